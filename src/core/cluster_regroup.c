@@ -561,11 +561,10 @@ struct qd_mono qd_regroup_deadline(const struct qd_cluster *c, const struct qd_t
 		if (c->set == 0)
 			return QD_NEVER; /* in nobody's set, not even its own */
 		/* Its turn; when it has come, only news can change anything. */
-		const struct qd_mono at = qd_turn_at(c);
-		const bool ready = qd_turn_sets_agree(c) && qd_turn_could_be_quorate(c);
-		if (!ready)
-			return QD_NEVER;
-		return qd_mono_is_never(c->due_since) ? qd_mono_min(qd_turn_leaderless_at(c, times), at) : at;
+		d = qd_mono_is_never(c->due_since) ? qd_turn_leaderless_at(c, times) : qd_turn_at(c);
+		const bool ready =
+			!qd_mono_is_never(d) && qd_turn_sets_agree(c) && qd_turn_could_be_quorate(c);
+		return ready ? d : QD_NEVER;
 	}
 	case QD_CLUSTER_GETTING_EXTRA:
 		if (qd_extra_is_below(c))

@@ -300,8 +300,8 @@ bool qd_turn_could_be_quorate(const struct qd_cluster *c)
 
 struct qd_mono qd_turn_at(const struct qd_cluster *c)
 {
-	const uint32_t place = qd_turn_rank(c);
-	if (place >= QD_NODES_MAX || qd_mono_is_never(c->due_since))
+	const uint32_t place = qd_mono_is_never(c->due_since) ? QD_NODES_MAX : qd_turn_rank(c);
+	if (place >= QD_NODES_MAX)
 		return QD_NEVER;
 	const struct qd_mono at = qd_mono_add(c->due_since, qd_span_mul(c->config.detection, place));
 	const struct qd_mono short_until = c->set == c->short_set ? c->short_until : QD_MONO_ZERO;
