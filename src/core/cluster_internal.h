@@ -114,6 +114,7 @@ struct qd_mono qd_turn_at(const struct qd_cluster *c);
 bool qd_turn_sets_agree(const struct qd_cluster *c);
 /* As far as this node can tell. */
 bool qd_turn_could_be_quorate(const struct qd_cluster *c);
+bool qd_turn_is_awaited_in_vain(const struct qd_cluster *c);
 
 /* --- cluster_lead.c: leading, proof of quorum ------------------------------------------------------------------ */
 void qd_lead_begin(struct qd_cluster_turn *t);

@@ -211,6 +211,13 @@ static void installed(struct qd_cluster_turn *t, uint32_t from, const struct qd_
 	c->members[from - 1].said_in = t->now;
 }
 
+/* Whoever promised waits for a proposal as long as this node keeps to it. */
+static void withdraw(struct qd_cluster *c)
+{
+	c->max_counter++;
+	c->want.promised = qd_epoch_make(c->max_counter, c->config.node_id);
+}
+
 /* The others may have better luck with the disk, or the witness: their turn comes first. */
 static void stand_back(struct qd_cluster_turn *t)
 {
@@ -219,9 +226,7 @@ static void stand_back(struct qd_cluster_turn *t)
 	if (others != 0) {
 		c->back_until =
 			qd_mono_add(t->now, qd_span_mul(c->config.detection, qd_set_count(others) + 1));
-		/* Whoever promised waits for this proposal as long as this node keeps to it. */
-		c->max_counter++;
-		c->want.promised = qd_epoch_make(c->max_counter, c->config.node_id);
+		withdraw(c);
 	}
 	abandon(t, c->wait);
 }
@@ -535,6 +540,8 @@ void qd_regroup_think(struct qd_cluster_turn *t)
 	}
 	if (qd_mono_is_never(c->due_since))
 		c->due_since = t->now;
+	if (qd_turn_is_awaited_in_vain(c))
+		withdraw(c);
 	if (t->late || qd_cluster_is_stuck(c, t->now) || !qd_mono_reached(t->now, qd_turn_at(c)) ||
 	    !qd_turn_could_be_quorate(c))
 		return;

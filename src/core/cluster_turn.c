@@ -298,6 +298,22 @@ bool qd_turn_could_be_quorate(const struct qd_cluster *c)
 	return !knows_newest(c) || qd_head_quorate(&c->kept.head, who_counts(c), extras);
 }
 
+/* Somebody still waits for this node's last proposal, and it can make no other: that one may, with a disk or witness that is
+ * not to be had here. */
+bool qd_turn_is_awaited_in_vain(const struct qd_cluster *c)
+{
+	const uint64_t epoch = c->lead.view.epoch;
+	const uint64_t others = c->set & ~qd_set_of(c->config.node_id);
+	if (c->state != QD_CLUSTER_JOINING || c->want.promised != epoch || !QD_RULE(PROMISE_FREED))
+		return false;
+	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
+		const struct qd_news *n = &c->members[id - 1].news;
+		if (n->promised == epoch && n->installed != epoch && !qd_set_has(c->lead.installed_by, id))
+			return !qd_turn_could_be_quorate(c);
+	}
+	return false;
+}
+
 struct qd_mono qd_turn_at(const struct qd_cluster *c)
 {
 	const uint32_t place = qd_mono_is_never(c->due_since) ? QD_NODES_MAX : qd_turn_rank(c);
