@@ -1,0 +1,96 @@
+#!/bin/bash
+# SPDX-License-Identifier: Apache-2.0
+# A kept run: SEEDS schedules of ten simulated minutes, in a hundred chunks, JOBS (2) at a time. A run that was ended goes on
+# with the chunks that are missing: they are kept in DIR (build/kept), with the program that made them. Revision, commands,
+# results and fault coverage go to docs/runs/.
+# usage: [SEEDS=n] [JOBS=n] [DIR=path] tests/sim/kept.sh disk|cluster|groups
+set -eu
+kind=${1-} jobs=${JOBS-2} top=${DIR-build/kept}
+declare -A options_of=([disk]='--mode disk' [cluster]='--mode cluster --nodes 5' [groups]='--mode cluster --groups --relations --nodes 3')
+case $kind in
+disk) seeds=1000000 what='before one disk' ;;
+cluster) seeds=200000 what='of five nodes' ;;
+groups) seeds=200000 what='of three nodes with groups' ;;
+*) sed -n 's/^# usage/usage/p' "$0" >&2; exit 64 ;;
+esac
+chunk=$((seeds / 100)) seeds=${SEEDS-$seeds} dir=$top/$kind
+page=docs/runs/$kind-$seeds.txt
+options="${options_of[$kind]} --minutes 10 --keep-going --coverage"
+mkdir -p "$dir" docs/runs
+
+# The simulator for this processor, with no room for ids that it never uses, and compiled by what a short run of it shows:
+# nearly twice as fast as build/sim, with the same digests.
+build()
+{
+  local flags='-march=native -DQD_NODES_MAX=16 -w' each
+  make -s B="$top" CPPFLAGS="$flags -fprofile-generate" LDFLAGS='-w -fprofile-generate' "$top/fast/sim"
+  find "$top" -name '*.gcda' -delete
+  # shellcheck disable=SC2086 # words
+  for each in disk:600 cluster:60 groups:40; do "$top/fast/sim" ${options_of[${each%:*}]} --seeds "1..${each#*:}"; done
+  make -s B="$top" CPPFLAGS="$flags -fprofile-use" LDFLAGS='-w -fprofile-use' "$top/fast/sim"
+}
+
+# The program of the first start is the one of all chunks, whatever is built meanwhile.
+if [ ! -x "$top/sim" ]; then
+  git rev-parse HEAD >"$top/revision"
+  git diff --quiet HEAD -- src witness tests/sim || echo "with changes that are not committed" >>"$top/revision"
+  build >/dev/null
+  cp "$top/fast/sim" "$top/sim"
+fi
+
+# run_chunk FROM: its output is there when it is whole
+run_chunk()
+{
+  local from=$1 to=$(($1 + chunk - 1)) rc=0
+  [ "$to" -le "$seeds" ] || to=$seeds
+  if grep -qs "^digest of $from\.\.$to:" "$dir/$from"; then return; fi
+  # shellcheck disable=SC2086 # words
+  "$top/sim" $options --seeds "$from..$to" >"$dir/$from.part" 2>&1 || rc=$?
+  [ $rc -le 1 ] || { echo "chunk $from..$to ended with $rc" >&2; return 1; }
+  mv "$dir/$from.part" "$dir/$from"
+}
+
+# faults FILE...: what was injected, summed up
+faults()
+{
+  awk '/^faults injected:/ { on = 1; next } /^[a-z]/ { on = 0 }
+    on { n[$1] += $2; text = $0; sub(/^ *[A-Z_]+ +[0-9]+ +/, "", text); what[$1] = text; if (!($1 in at)) { at[$1] = ++k; name[k] = $1 } }
+    END { for (i = 1; i <= k; i++) printf "  %-20s %14d  %s\n", name[i], n[name[i]], what[name[i]] }' "$@"
+}
+
+pids=()
+for ((from = 1; from <= seeds; from += chunk)); do
+  run_chunk "$from" &
+  pids+=($!)
+  if [ ${#pids[@]} -ge "$jobs" ]; then
+    wait "${pids[0]}"
+    pids=("${pids[@]:1}")
+  fi
+done
+for pid in "${pids[@]}"; do wait "$pid"; done
+
+files=()
+for ((from = 1; from <= seeds; from += chunk)); do files+=("$dir/$from"); done
+read -r passed failed < <(awk '/ passed, [0-9]+ failed/ { p += $1; f += $3 } END { print p + 0, f + 0 }' "${files[@]}")
+# What is missing in each of them is missing in all.
+missing=$(grep -hE '^never ' "${files[@]}" | sort | uniq -c | awk -v n=${#files[@]} '$1 == n { sub(/^ *[0-9]+ /, ""); printf "%s%s", s, $0; s = "; " }')
+scheduled=$(grep -hoE '[0-9]+ scheduled faults' "${files[@]}" | awk '{ n += $1 } END { print n + 0 }')
+{
+  echo "# SPDX-License-Identifier: Apache-2.0"
+  echo "revision $(cat "$top/revision"), $(gcc --version | head -n 1)"
+  echo "$seeds schedules $what, 10 simulated minutes each: $passed passed, $failed failed"
+  [ "$kind" = disk ] || echo "$scheduled scheduled faults, $((scheduled / seeds)) in a schedule on average (faults of single packets, commands and steps not counted)"
+  echo
+  for file in "${files[@]}"; do
+    from=${file##*/} to=$((${file##*/} + chunk - 1))
+    echo "\$ build/sim $options --seeds $from..$((to < seeds ? to : seeds))"
+    grep -aE '^seed [0-9]+: |^digest of | passed, ' "$file"
+  done
+  echo
+  echo "faults injected, all chunks:"
+  faults "${files[@]}"
+  echo "never reached in any chunk: ${missing:-nothing}"
+} >"$page"
+sed -n '2,4p' "$page"
+tail -n 1 "$page"
+[ "$failed" = 0 ] && [ -z "$missing" ] && { [ "$kind" = disk ] || [ "$((scheduled / seeds))" -ge 20 ]; }
