@@ -82,6 +82,8 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 		/* The runner's own deadline came first. */
 		s->mine = false;
 		s->ordered = false;
+	} else if (!qd_group_may_run(is) && qd_here_keeps(t->g, s) && QD_RULE(GROUP_ENDED)) {
+		s->mine = false; /* the leader hears that it has ended here, and may start it elsewhere */
 	}
 	s->told = s->told && s->is == is;
 	s->is = is;
