@@ -75,6 +75,8 @@ uint64_t qd_relate_barred(const struct qd_groups *g, const struct qd_group_slot 
 uint64_t qd_relate_taken(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where one still is, or may be, that it must not run beside. */
 uint64_t qd_relate_used(const struct qd_groups *g, const struct qd_group_slot *s);
+/* Where such a one is to join those that it is together with. */
+uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slot *s);
 
 /* In maintenance on a node that runs it, or is not here to say that it does not: it goes on, whatever happens to others. */
 bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s);
@@ -98,6 +100,8 @@ bool qd_unit_goes_on_without(const struct qd_groups *g, const struct qd_group_sl
 /* On that node it would not be with all of those that run, or may run. */
 bool qd_unit_is_divided(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node,
 			struct qd_mono now);
+/* Where the others are that belong together with it. */
+uint64_t qd_unit_place(const struct qd_groups *g, const struct qd_group_slot *s);
 /* One of them failed on another node that it may have. */
 bool qd_unit_is_kept_away(const struct qd_groups *g, const struct qd_group_slot *s);
 

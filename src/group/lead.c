@@ -167,6 +167,9 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 {
 	struct qd_group_lead *l = &s->lead;
 	enum qd_group_why why = QD_WHY_NONE;
+	/* Not before its turn: those that come first look ahead for all that they are together with, and would go to and fro
+	 * if this one counted only while it runs. */
+	l->target = 0;
 	if (!qd_set_contains(l->said, t->g->right.members) && QD_RULE(GROUP_SAID))
 		return QD_WHY_UNSAID;
 	if (l->decided == 0 && l->claimer != 0) {
@@ -289,7 +292,6 @@ void qd_plan_think(struct qd_groups_turn *t)
 		const struct qd_group_word own = qd_here_word(t, &g->slots[i]);
 		qd_plan_said(t, g->node_id, &own);
 		g->slots[i].told = true;
-		g->slots[i].lead.target = 0;
 		g->slots[i].lead.leaves = false;
 	}
 	for (uint32_t i = 0; i < g->count; i++) {

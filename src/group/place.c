@@ -79,7 +79,11 @@ static uint32_t follow(const struct qd_unit *unit)
 	return qd_set_has(unit->may, first->target) ? first->target : 0;
 }
 
-/* `left`: only if there is no other one. */
+static uint64_t rather_not(uint64_t may, uint64_t nodes)
+{
+	return (may & ~nodes) != 0 ? may & ~nodes : may;
+}
+
 static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t left)
 {
 	const struct qd_group_lead *l = &s->lead;
@@ -91,12 +95,9 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 		return l->moving;
 	if (qd_set_has(may, l->back))
 		return l->back;
-	if ((may & ~left) != 0)
-		may &= ~left;
+	may = rather_not(may, left);
 	/* Nobody has to make room where that can be avoided. */
-	const uint64_t used = qd_relate_used(g, s);
-	if ((may & ~used) != 0)
-		may &= ~used;
+	may = rather_not(rather_not(may, qd_relate_used(g, s)), qd_relate_expected(g, s));
 	/* After a failure the next one of the list, so that it does not come back to where it has just failed. */
 	const uint32_t next = l->from != 0 ? listed(s, may, rank_of(s, l->from) + 1) : 0;
 	const uint32_t first = next != 0 ? next : listed(s, may, 0);
@@ -111,7 +112,8 @@ uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *
 /* A node that it prefers has come, and this is the hour for going there. Nobody has to make room for that. */
 static bool goes_back(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t others)
 {
-	const uint32_t better = listed(s, others & s->came & ~qd_relate_used(g, s), 0);
+	const uint64_t taken = qd_relate_used(g, s) | qd_relate_expected(g, s);
+	const uint32_t better = listed(s, others & s->came & ~taken, 0);
 	const bool rests = s->shown.is == QD_GROUP_IS_ONLINE;
 	return rests && (s->failback >> g->hour & 1) != 0 && better != 0 &&
 	       rank_of(s, better) < rank_of(s, s->lead.node);

@@ -195,3 +195,12 @@ uint64_t qd_relate_used(const struct qd_groups *g, const struct qd_group_slot *s
 			nodes |= g->slots[i].lead.may_run | node_set(g->slots[i].lead.node);
 	return nodes;
 }
+
+uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	uint64_t nodes = 0;
+	for (uint32_t i = 0; s->related && i < g->count; i++)
+		if (is_apart(s, &g->slots[i]) && g->slots[i].wanted)
+			nodes |= qd_unit_place(g, &g->slots[i]);
+	return nodes;
+}

@@ -42,8 +42,7 @@ static bool takes_part(const struct qd_groups *g, const struct qd_group_slot *s)
 	return s->known && s->wanted && !qd_relate_is_left_alone(g, s) && qd_relate_will_be_based(g, s);
 }
 
-/* Where the others are or go that belong together with it. */
-static uint64_t place_of_others(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_unit_place(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; i < g->count; i++)
@@ -61,9 +60,9 @@ struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot 
 		if (one != s && (!qd_unit_has(s, one) || !takes_part(g, one)))
 			continue;
 		uint64_t may = qd_place_alone(g, one);
-		if (one->lead
-			    .lone) /* the others have gone on without it: they do not move for another attempt */
-			may &= one->came | place_of_others(g, one);
+		/* The others have gone on without it: they do not move for another attempt. */
+		if (one->lead.lone)
+			may &= one->came | qd_unit_place(g, one);
 		const uint64_t both = unit.first != NULL ? may & unit.may : may;
 		if (both == 0)
 			continue;
@@ -77,7 +76,7 @@ struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot 
 
 bool qd_unit_goes_on_without(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->related && qd_unit_of(g, s).may == 0 && place_of_others(g, s) != 0;
+	return s->related && qd_unit_of(g, s).may == 0 && qd_unit_place(g, s) != 0;
 }
 
 bool qd_unit_is_divided(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node,
