@@ -374,7 +374,7 @@ static bool can_be_quorate(struct sim *s, uint64_t dead, const struct qd_head **
 			continue;
 		votes |= qd_set_of(i + 1);
 		voter_epoch = st->durable.voter_epoch > voter_epoch ? st->durable.voter_epoch : voter_epoch;
-		right |= st->durable.other_voter ? 0 : qd_set_of(i + 1);
+		right |= st->durable.other_voter ? 0 : qd_set_of(i + 1) & st->durable.head.votes.nodes;
 		configured = configured || qd_set_has(st->durable.head.votes.nodes, i + 1);
 		if (newest == NULL || qd_tag_compare(newest->tag, st->durable.head.tag) < 0)
 			newest = &st->durable.head;

@@ -121,6 +121,9 @@ void relations_check(struct sim *s, const struct sim_machine *m, uint32_t group)
 	if (!r->on || group >= SIM_RELATED_MAX || !counts(s, m, group))
 		return;
 	for (uint32_t i = 0; i < related_count(s) && !s->failed; i++) {
+		/* A start that was ordered while that one was in maintenance is still under way. */
+		if (s->c.groups.start[group].t <= r->kept_t[i] && s->t - r->kept_t[i] < LATE_S * SIM_S)
+			continue;
 		if (is_together(s, group, i))
 			check_together(s, m, group, i);
 		if ((r->apart[group] >> i & 1) != 0 && works_run(s, m, i) && counts(s, m, i))

@@ -84,7 +84,13 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 static void check_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t token)
 {
 	struct sim_groups *c = &s->c.groups;
-	if (token <= c->token[group] && !check_clock_lied(s, m))
+	const struct sim_start *last = &c->start[group];
+	const struct sim_start start = {s->t, m->node.cluster.config.incarnation, m->index, m->life};
+	/* Back with an old store under the very incarnation that it had: to the others a restart in place. */
+	const bool in_place = token == c->token[group] && start.machine == last->machine &&
+			      start.incarnation == last->incarnation && start.life != last->life;
+	c->start[group] = start;
+	if (token <= c->token[group] && !in_place && !check_clock_lied(s, m))
 		sim_fail(s, "G3: node %u starts group %" PRIu32 " with token %" PRIu64 " after %" PRIu64,
 			 m->node_id, group, token, c->token[group]);
 	if (!qd_set_has(c->owners[group], m->node_id))

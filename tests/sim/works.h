@@ -62,12 +62,20 @@ struct sim_relations {
 	uint8_t together;		    /* these are */
 	uint8_t after[SIM_RELATED_MAX];	    /* lower ones alone */
 	uint64_t online_t[SIM_RELATED_MAX]; /* it was online last; 0: never */
+	uint64_t kept_t[SIM_RELATED_MAX];   /* it was in maintenance last */
+};
+
+/* The last order to start a group. */
+struct sim_start {
+	uint64_t t, incarnation;
+	uint32_t machine, life;
 };
 
 /* The configuration, the same on all machines. */
 struct sim_groups {
 	uint32_t count; /* 0: there are none */
 	uint32_t parts[SIM_GROUPS_MAX];
+	struct sim_start start[SIM_GROUPS_MAX];
 	uint32_t ids[SIM_GROUPS_MAX];
 	uint64_t owners[SIM_GROUPS_MAX];
 	uint32_t failback[SIM_GROUPS_MAX]; /* as in the table */
