@@ -69,6 +69,19 @@ static bool is_fresh(struct qd_server *s, int32_t tenant, const struct qd_witnes
 	QD_UNREACHABLE("verdict on a request");
 }
 
+/* Only the holder can tell whether who is refused belongs to its cluster. */
+static void tell_rival(struct qd_tenants_one *one, const struct qd_witness_request *q,
+		       struct qd_witness_answer *a)
+{
+	if (q->ask == QD_WITNESS_LOCK && a->verdict != QD_WITNESS_OK)
+		one->rival = q->node;
+	if (q->ask != QD_WITNESS_RENEW || a->verdict != QD_WITNESS_OK || one->rival == 0)
+		return;
+	a->last = one->rival;
+	a->age_ns = 0;
+	one->rival = 0;
+}
+
 static void decide(struct qd_server *s, int32_t tenant, const struct qd_witness_request *q,
 		   const struct qd_route *from, uint64_t source, struct qd_mono now)
 {
@@ -93,8 +106,10 @@ static void decide(struct qd_server *s, int32_t tenant, const struct qd_witness_
 		s->route[tenant] = *from;
 		qd_scribe_submit(&s->scribe, &job);
 	}
-	if ((wants & QD_TENANT_ANSWER) != 0)
-		answer(s, tenant, q->node, &a, from);
+	if ((wants & QD_TENANT_ANSWER) == 0)
+		return;
+	tell_rival(one, q, &a);
+	answer(s, tenant, q->node, &a, from);
 }
 
 /* An address that a node of the cluster has used may send as much as a cluster needs, everybody else little: who knows

@@ -41,6 +41,7 @@ struct qd_tenants_one {
 	bool seen;     /* mark of a reload */
 	int32_t place; /* in the store */
 	struct qd_tenant lock;
+	uint32_t rival; /* was refused the lock since its last renewal; 0: nobody */
 	struct qd_rate known;
 	struct qd_rate unknown;
 	struct qd_tenants_counts counts;

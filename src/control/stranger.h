@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who holds the witness or the quorum disk with this cluster's key and is not of this cluster: said by quorumd in its log, and
+/* Who holds or wants the witness or the quorum disk with this cluster's key and is not of this cluster: said by quorumd in its log, and
  * by quorum-api to whoever asks. */
 #ifndef QD_CONTROL_STRANGER_H
 #define QD_CONTROL_STRANGER_H
@@ -20,17 +20,20 @@ static inline bool qd_control_is_stranger(const struct qd_control_snapshot *s, u
 static inline bool qd_control_stranger(const struct qd_control_snapshot *s, char *text, size_t cap_bytes)
 {
 	const struct qd_arbiter_status *a = &s->arbiter;
-	const bool witness =
-		s->has_witness && s->witness.known && qd_control_is_stranger(s, s->witness.holder);
+	const bool known = s->has_witness && s->witness.known;
+	const bool wanted = known && qd_control_is_stranger(s, s->witness.rival);
+	const uint32_t locker = wanted ? s->witness.rival : s->witness.holder;
+	const bool witness = known && qd_control_is_stranger(s, locker);
 	const bool disk = a->hold != QD_HOLD_FOREIGN && qd_control_is_stranger(s, a->owner_node);
 	if (!witness && !disk)
 		return false;
-	(void)snprintf(
-		text, cap_bytes,
-		"The %s is held by node %" PRIu32 ", which this cluster does not have: another cluster uses "
-		"the same %s (give each its own%s), or a node that was removed still runs (stop it).",
-		witness ? "witness's lock" : "quorum disk", witness ? s->witness.holder : a->owner_node,
-		witness ? "key file" : "disk", witness ? ", by quorumctl keygen" : "");
+	(void)snprintf(text, cap_bytes,
+		       "The %s is %s by node %" PRIu32
+		       ", which this cluster does not have: another cluster uses "
+		       "the same %s (give each its own%s), or a node that was removed still runs (stop it).",
+		       witness ? "witness's lock" : "quorum disk", wanted ? "asked for" : "held",
+		       witness ? locker : a->owner_node, witness ? "key file" : "disk",
+		       witness ? ", by quorumctl keygen" : "");
 	return true;
 }
 

@@ -289,6 +289,7 @@ static inline void qd_wire_witness(struct qd_fields *f, struct qd_control_witnes
 		(enum qd_witness_verdict)qd_field_below(f, (uint32_t)w->verdict, QD_WITNESS_VERDICT_COUNT);
 	qd_field_u64(f, &w->epoch);
 	qd_field_u32(f, &w->holder);
+	qd_field_u32(f, &w->rival);
 	qd_wire_tag(f, &w->tag);
 	qd_field_mono(f, &w->renewed);
 	qd_field_u64(f, &w->refused);

@@ -37,6 +37,7 @@ struct qd_control_witness {
 	enum qd_witness_verdict verdict;
 	uint64_t epoch;
 	uint32_t holder;
+	uint32_t rival; /* asks for the lock that this node holds; 0: nobody */
 	struct qd_tag tag;
 	struct qd_mono renewed; /* by the holder, as far as it was said; 0: not known */
 	/* of a share */

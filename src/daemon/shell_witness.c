@@ -38,6 +38,7 @@ struct qd_shell_witness {
 	struct qd_witness_caller caller;
 	uint64_t session; /* of the witness, by its last answer */
 	uint64_t next_id; /* of this module: they grow over the core's questions and its own */
+	struct qd_mono rival_until;
 	uint64_t open_id; /* the last question; 0: answered */
 	uint64_t core_id; /* the core's last question, in its own numbers */
 	uint64_t core_as; /* and in ours; 0: answered */
@@ -292,6 +293,18 @@ bool qd_shell_witness_holder(const struct qd_shell_witness *w, struct qd_mono si
 
 /* ------------------------------------------------ answers */
 
+static void note_rival(struct qd_shell_witness *w, const struct qd_witness_answer *a, struct qd_mono now)
+{
+	enum { RIVAL_MS = 30000 }; /* it pauses between its attempts */
+	const bool holds = w->shown.kind == QD_CONTROL_WITNESS_DAEMON && a->holder == w->config.node;
+	if (holds && a->age_ns == 0 && a->last != 0) {
+		w->shown.rival = a->last;
+		w->rival_until = qd_mono_add(now, qd_span_ms(RIVAL_MS));
+	} else if (!holds || qd_mono_reached(now, w->rival_until)) {
+		w->shown.rival = 0;
+	}
+}
+
 static void note(struct qd_shell_witness *w, const struct qd_witness_answer *a, struct qd_mono now)
 {
 	struct qd_control_witness *s = &w->shown;
@@ -312,6 +325,7 @@ static void note(struct qd_shell_witness *w, const struct qd_witness_answer *a, 
 	s->epoch = a->epoch;
 	s->holder = a->holder;
 	s->tag = a->tag;
+	note_rival(w, a, now);
 	w->others = QD_MONO_ZERO;
 	if (a->age_ns < now.ns)
 		w->others = (struct qd_mono){now.ns - a->age_ns};

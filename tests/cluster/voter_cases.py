@@ -3,6 +3,7 @@
 nowhere. Each case leads the second node to a twin; then the nodes do not hear each other any more."""
 
 import os
+import re
 import shutil
 
 import many
@@ -165,3 +166,20 @@ def two_shares(rig, note):
     node.lose_share()
     need(node.mounted('mount', '--bind', other, share.mount), 'not mounted')
     one_half_runs(rig, note, node)
+
+
+@case('two clusters with one key file and one witness: both say so', Plan(4, 'node_and_witness'))
+def one_key(rig, note):
+    def said(numbers, words):
+        lines = [line for n in numbers for line in rig.nodes[n].ctl('why')[1].splitlines()]
+        return next((line for line in lines if re.search(words, line)), None)
+
+    for numbers, words in (((1, 2), 'witness has a vote, and .* holds it'), ((3, 4), 'lock is held by node [12], which')):
+        nodes = ', '.join('%s: {id: %d, addresses: ["%s"]}' % (many.NAMES[n], n, rig.networks.address('lan0', many.NAMES[n]))
+                          for n in numbers)
+        for n in numbers:
+            text = re.sub('(?m)^group: .*$', '', rig.nodes[n].text())
+            rig.nodes[n].create(re.sub('(?m)^nodes: .*$', 'nodes: {%s}' % nodes, text))
+        rig.start_all(numbers)
+        wait_for(lambda n=numbers, w=words: said(n, w), 20000, words)
+    note(wait_for(lambda: said((1, 2), 'lock is asked for by node [34], which'), 20000, 'a word of the holder'))
