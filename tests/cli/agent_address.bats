@@ -161,3 +161,11 @@ YAML
   command -v ocf-tester >/dev/null || skip "the package resource-agents is not installed"
   in_space 1 ocf-tester -n address -o ip=10.9.0.7 "$AGENT" 3>&-
 }
+
+@test "another machine that has it is found right after the link came" {
+  in_space 2 ip address add fd09::77/64 dev clients nodad
+  in_space 1 ip link set clients down
+  in_space 1 ip link set clients up
+  run -160 agent 1 start ip=fd09::77/64 interface=clients
+  [[ $output == *"another machine has fd09::77"* ]]
+}
