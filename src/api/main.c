@@ -215,6 +215,7 @@ static int run(struct program *p, char *const *child)
 
 int main(int argc, char **argv)
 {
+	(void)setvbuf(stderr, NULL, _IOLBF, 0); /* whole lines: quorumd and its runner write there, too */
 	static char follow[] = "--follow";
 	struct program p = {.options = {.user = "", .mode = 0660}};
 	char **child = calloc((size_t)argc + 2, sizeof(*child));
