@@ -219,7 +219,7 @@ check: deps-build deps-test
 	+@tests/run_all.sh check
 
 ## check-all: check, then all that is slower: other compilers and sanitizers, linters, fuzzing, the upgrade, guests
-check-all: deps-build deps-test deps-rest deps-vm
+check-all: deps
 	+@tests/run_all.sh check rest
 
 ## demo: three nodes run two servers: crashes, deaths, cut networks, and what a client misses (RENEW=3s, or 300ms)

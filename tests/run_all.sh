@@ -5,16 +5,18 @@
 #        tests/run_all.sh -l                          their names
 # `check` tests every behaviour once. `rest` is the same under other compilers, sanitizers and valgrind, the model of the
 # protocol, the slow linters, fuzzing, the upgrade from the release before, the demo and guests.
-# Outputs are build/check/STAGE.log. Builds run alone (they use every processor), then what is independent of time
-# runs two at a time, then what mostly waits for real daemons, then what measures time alone.
+# Outputs are build/check/STAGE.log. Builds come first. Then what mostly waits for real daemons runs two at a time, and after
+# it what measures time, one at a time; what is independent of time (the pool) gets the processors that they leave.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 # Stages start makes of their own; they shall not ask this one's caller for job slots.
 unset MAKEFLAGS MFLAGS MAKELEVEL GNUMAKEFLAGS
-export CI=1
+# The tools of packages.txt, not a version manager's wrappers, which take ten times as long to start.
+export CI=1 PATH=/usr/sbin:/usr/bin:$PATH
+sockets=$(mktemp -d)
 dir=build/check
 mkdir -p $dir
-limit=${STAGE_LIMIT:-900}
+limit=${STAGE_LIMIT:-1500}
 seeds=${SEEDS:-5000}
 fuzz_seconds=${FUZZ_SECONDS:-2}
 names=() parts=() kinds=() commands=()
@@ -33,39 +35,40 @@ stage build-gcc build 'make -k programs tests-gcc'
 # One simulator, of the build that can switch rules off; sim-digest proves that the others do the same.
 # shellcheck disable=SC2016 # the stage's own shell expands it
 stage build-mutants build 'make -k build/sim-mutants build/explore/explore $(grep -oE "build/mutants/tests/unit/[a-z_]+" docs/MUTANTS.md | sort -u)'
-stage explore pool 'make -s explore'
-stage lint pool 'JOBS=1 tests/lint/run.sh shell format man tidy size spdx paths docs'
+stage explore pool 'MOST=250000 make -s explore'
+stage lint pool 'JOBS=1 tests/lint/run.sh format man tidy size spdx paths docs'
 stage sim-mutants pool 'tests/run_sim.sh mutants'
 stage sim pool "tests/run_sim.sh seeds $seeds"
 stage sim-cluster pool "tests/run_sim.sh cluster $((seeds / 33))"
 stage sim-share pool "tests/run_sim.sh share $((seeds / 100))"
-stage sim-groups pool "tests/run_sim.sh groups $((seeds / 20))"
-stage unit pool 'make -s unit-gcc'
+stage sim-groups pool "tests/run_sim.sh groups $((seeds / 100))"
 stage conform-model pool 'CONFORM=build/gcc/conform tests/conform/run model'
-stage cli waits 'JOBS=3 make -s cli'
-stage drv waits 'make -s drv-gcc'
+stage cluster waits 'make -s cluster'
+stage cli waits 'JOBS=4 make -s cli'
+stage drv waits 'JOBS=4 make -s drv-gcc'
+stage unit waits 'JOBS=2 make -s unit-gcc'
 stage conform-tgt waits 'CONFORM=build/gcc/conform tests/conform/run tgt'
-stage cluster alone 'make -s cluster'
 
 part=rest
 stage build-clang build 'make -k programs-clang tests-clang'
 stage build-plain build 'make -k programs-plain tests-plain'
 stage build-asan build 'make -k programs-asan tests-asan'
 stage build-fuzz build 'make -k fuzz-build all'
+stage packages pool 'make -s deb && tests/packages.sh'
+stage explore-deep pool 'make -s explore'
 stage model pool 'make -s model'
 stage clang-tidy pool 'JOBS=1 tests/lint/run.sh clang_tidy'
-stage lint-slow pool 'JOBS=1 tests/lint/run.sh cppcheck install headers pure'
+stage lint-slow pool 'JOBS=1 tests/lint/run.sh cppcheck shell python install headers pure'
 stage sim-digest pool "tests/run_sim.sh digest $((seeds / 10))"
 stage fuzz pool "make -s fuzz FUZZ_SECONDS=$fuzz_seconds"
-stage unit-valgrind pool "UNIT_QUICK=1 RANDOM_RUNS=20 WRAP='$valgrind' make -s unit-plain"
-stage unit-asan pool 'make -s unit-asan'
-stage unit-clang pool 'make -s unit-clang'
+stage unit-valgrind waits "UNIT_QUICK=1 RANDOM_RUNS=20 WRAP='$valgrind' make -s unit-plain"
+stage unit-asan waits 'make -s unit-asan'
+stage unit-clang waits 'make -s unit-clang'
 # Under valgrind, beside others, an owner can't keep its times of 300 ms: t_pair is left to the other two.
 stage drv-valgrind waits "WITHOUT=t_pair WRAP='$valgrind' make -s drv-plain"
-stage drv-asan waits 'make -s drv-asan'
+stage drv-asan waits 'JOBS=3 make -s drv-asan'
 stage upgrade waits 'make -s upgrade'
 stage demo alone 'make -s demo RENEW=300ms'
-stage packages waits 'make -s deb && tests/packages.sh'
 stage guests-lio alone 'make -s vm-test CASE=lio'
 stage guests-arbiter alone 'make -s vm-test CASE=arbiter'
 stage guests-disk alone 'make -s vm-test CASE=disk'
@@ -96,8 +99,10 @@ passed=0 failed=0 skipped=0
 # Run stage INDEX; the report is made by `reap`, in the parent.
 run()
 {
-  local name=${names[$1]} TIMEFORMAT='%R %U %S' rc
-  { time timeout -k 10 "$limit" bash -c "${commands[$1]}" >"$dir/$name.log" 2>&1 </dev/null; } 2>"$dir/$name.time"
+  local name=${names[$1]} TIMEFORMAT='%R %U %S' rc nice=0
+  [ "${kinds[$1]}" != pool ] || nice=10
+  export TGT_IPC_SOCKET=$sockets/$name # each stage numbers its targets for itself
+  { time nice -n $nice timeout -k 10 "$limit" bash -c "${commands[$1]}" >"$dir/$name.log" 2>&1 </dev/null; } 2>"$dir/$name.time"
   rc=$?
   echo "$rc $(tail -n 1 "$dir/$name.time")" >"$dir/$name.new"
   mv "$dir/$name.new" "$dir/$name.rc"
@@ -121,11 +126,12 @@ reap()
     "$(awk -v u="$user" -v s="$sys" 'BEGIN { print u + s }')" "$p" "$f" "$s"
   if [ "$rc" = 124 ]; then echo "     longer than $limit s, ended"; fi
   if [ "$s" != 0 ]; then
-    grep -aiE '^ *skip|# skip|left out:' "$dir/$name.log" | sed -E 's/^ *(skip:? *)?/     skip: /' ||
+    grep -aiE '^ *skip|# skip|left out:' "$dir/$name.log" | sed -E 's/^ *(skip:? *)?/     skip: /' | head -n 5 | grep . ||
       echo "     skip: no reason given, which is a mistake of this stage"
+    [ "$s" -le 5 ] || echo "     all of them: $dir/$name.log"
   fi
   if [ "$f" != 0 ]; then
-    { grep -aE '^ *(FAIL|not ok)|error:|warning:|undefined reference' "$dir/$name.log" | head -n 12
+    { grep -aE '^ *(FAIL|not ok)|[0-9]: (error|warning):|undefined reference' "$dir/$name.log" | head -n 12
       echo '...'
       tail -n 12 "$dir/$name.log"; } | cut -c1-200 | sed 's/^/     /'
     echo "     all of it: $dir/$name.log"
@@ -147,38 +153,48 @@ reap_finished()
   done
 }
 
-# run_kind KIND SLOTS NAME...
-run_kind()
+# Whether a stage of this KIND may begin beside those that run.
+has_room()
 {
-  local kind=$1 slots=$2 index
-  shift 2
-  for index in "${!names[@]}"; do
-    if [ "${kinds[$index]}" != "$kind" ] || ! wanted "$index" "$@"; then continue; fi
-    while [ ${#running[@]} -ge "$slots" ]; do wait -n; reap_finished; done
-    rm -f "$dir/${names[$index]}.rc"
-    run "$index" &
-    running[$index]=$!
-  done
-  while [ ${#running[@]} -gt 0 ]; do wait -n; reap_finished; done
+  local index build=0 pool=0 waits=0 alone=0
+  for index in "${!running[@]}"; do ((++${kinds[$index]})); done
+  case $1 in
+  build) ((build == 0)) ;;
+  pool) ((build == 0 && pool < 2)) ;;
+  waits) ((build + alone == 0 && waits < 2)) ;;
+  alone) ((build + alone + waits == 0)) ;;
+  esac
 }
 
-run_kinds()
+# run_stages NAME...: in the order in which they stand above, each as soon as there is room
+run_stages()
 {
-  run_kind build 1 "$@"
-  run_kind pool 2 "$@"
-  run_kind waits 2 "$@"
-  run_kind alone 1 "$@"
+  local index left=()
+  for index in "${!names[@]}"; do
+    if wanted "$index" "$@"; then left[index]=1; fi
+  done
+  while ((${#left[@]} + ${#running[@]} > 0)); do
+    for index in "${!left[@]}"; do
+      has_room "${kinds[$index]}" || continue
+      rm -f "$dir/${names[$index]}.rc"
+      run "$index" &
+      running[$index]=$!
+      unset "left[index]"
+    done
+    wait -n
+    reap_finished
+  done
 }
 
 # What runs on is ended with this script: below each stage's process is its `timeout`, which passes the signal on.
-trap 'for p in "${running[@]}"; do pkill -TERM -P "$p"; kill "$p" 2>/dev/null; done' EXIT
+trap 'for p in "${running[@]}"; do pkill -TERM -P "$p"; kill "$p" 2>/dev/null; done; rm -rf "$sockets"' EXIT
 # A part is done before the next one begins: who waits for `check` need not wait for the rest.
 for part in check rest; do
   if [[ " $* " != *" $part "* ]]; then continue; fi
   begin=$SECONDS
-  run_kinds $part
+  run_stages $part
   echo "$part took $((SECONDS - begin)) s"
 done
-if [[ " check rest " != *" $1 "* ]]; then run_kinds "$@"; fi
+if [[ " check rest " != *" $1 "* ]]; then run_stages "$@"; fi
 echo "$passed passed, $failed failed, $skipped skipped"
 [ $failed = 0 ]

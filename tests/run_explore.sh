@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The explorer's part of make check; last line as in the other stages.
 #   tests/run_explore.sh          short searches with every rule on, and the rules whose loss is found at once
+#   MOST=n tests/run_explore.sh   without the searches of more states than that
 #   FULL=1 tests/run_explore.sh   the kept searches and every mutant of docs/EXPLORER.md (an hour, 6 GB)
 # Both are read from the tables of docs/EXPLORER.md: | * `OPTIONS` | STATES ... and | * RULE | `OPTIONS` | STEPS ...; what is
 # marked with - instead runs with FULL=1 only.
@@ -21,6 +22,7 @@ search()
 {
   local said=$1 found
   shift
+  [ "$said" -le "${MOST-$said}" ] || return 0
   found=$($explore --quiet "$@" 2>&1)
   if [[ $found != *': no violation, '* ]]; then
     fail "$* $found"

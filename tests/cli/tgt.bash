@@ -4,16 +4,16 @@
 
 TGT_IQN=iqn.2026-11.org.example:disk
 
-# tgt_wait SECONDS COMMAND...: until it succeeds
+# tgt_wait SECONDS COMMAND...: until it succeeds. A look costs more than the daemons do: less and less often.
 tgt_wait() {
-  local end=$((SECONDS + $1))
+  local end=$((SECONDS + $1)) pauses=(0.02 0.05 0.1 0.15 0.2 0.25) looks=0
   shift
   until "$@" >/dev/null 2>&1; do
     if ((SECONDS >= end)); then
       echo "waited in vain: $*" >&2
       return 1
     fi
-    read -rt 0.02 <> <(:) || true
+    read -rt "${pauses[looks < 5 ? looks++ : 5]}" <> <(:) || true
   done
 }
 

@@ -7,7 +7,7 @@ views_conf() {
   local model=$1 n=0 i=0
   shift
   # one port for all; each node has addresses of its own
-  VIEWS_PORT=$((20000 + RANDOM % 20000))
+  VIEWS_PORT=$((10000 + $$ % 22000)) # no other test that runs has it, nor does the kernel give it away
   "$CTL" keygen "$BATS_TEST_TMPDIR/key" >"$BATS_TEST_TMPDIR/keygen"
   for _ in "$@"; do
     n=$((n + 1))
@@ -49,7 +49,9 @@ views_start() {
 
 # field N JQ-EXPRESSION: of the status that node N gives
 field() {
-  ctl "$1" status --json 2>/dev/null | jq -r "$2"
+  local status
+  status=$(ctl "$1" status --json 2>/dev/null) || true
+  [ -z "$status" ] || jq -r "$2" <<<"$status"
 }
 
 field_is() {

@@ -24,11 +24,11 @@ def parents():
         if not name.isdigit():
             continue
         try:
-            with open('/proc/%s/stat' % name, encoding='utf-8', errors='replace') as f:
-                fields = f.read().rpartition(')')[2].split()
+            with open('/proc/%s/stat' % name, 'rb', buffering=0) as f:
+                fields = f.read(128).rpartition(b')')[2].split(None, 2)
         except OSError:
             continue
-        if fields[0] not in 'ZX':
+        if fields[0] not in b'ZX':
             found[int(name)] = int(fields[1])
     return found
 

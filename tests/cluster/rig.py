@@ -29,7 +29,8 @@ CLUSTER = 'demo'
 NAMES = {1: 'alpha', 2: 'beta'}
 LUN_MIB = 16
 LINES_TOLD = 25
-LOOK_S = 0.003  # between two looks at something that another process changes
+LOOK_S = 0.003  # between two looks at something that another process changes; later a tenth of the time waited,
+LOOK_MAX_S = 0.05  # up to this
 
 
 class Unexpected(Exception):
@@ -49,14 +50,15 @@ def end_cleanly():
 
 def wait_for(look, limit_ms, what):
     """The first true value of look(); Unexpected after limit_ms."""
-    end = boot_ms() + limit_ms
+    begun = boot_ms()
     while True:
+        waited = boot_ms() - begun
         found = look()
         if found:
             return found
-        if boot_ms() > end:
+        if waited > limit_ms:
             raise Unexpected('%s: not within %d ms' % (what, limit_ms))
-        time.sleep(LOOK_S)
+        time.sleep(min(max(LOOK_S, waited / 10000), LOOK_MAX_S))
 
 
 def waited_ms():
