@@ -60,7 +60,8 @@ static void fails_to_start(void)
 	(void)begin_unit("web.service");
 	put("unit.fails", "");
 	becomes("web", QD_GROUP_IS_FAILED, go());
-	UNIT_TEXT(of("web")->text, "server: start: exit status 1");
+	UNIT_TEXT(of("web")->text, "server: start: exit status 1: web.service: StartUnit: the job ended as "
+				   "\"failed\"; see: systemctl status web.service");
 	end();
 	/* one that is not there */
 	(void)begin_unit("other.service");

@@ -26,7 +26,9 @@ static bool has(const void *file)
 static bool is_alive(const char *file)
 {
 	const long pid = strtol(text_of(file), NULL, 10);
-	return UNIT_OK(pid > 1) && kill((pid_t)pid, 0) == 0;
+	char program[64]; /* one that has ended has none, however late its parent looks */
+	(void)snprintf(program, sizeof program, "/proc/%ld/exe", pid);
+	return UNIT_OK(pid > 1) && access(program, F_OK) == 0;
 }
 
 static void is_kept_running(void)
