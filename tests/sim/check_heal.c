@@ -4,9 +4,8 @@
 
 #include <inttypes.h>
 
-/* Of those who live, and may be in one view, nobody may run the group: all are paused, or configured no more, were
- * started to join only or keep themselves out. */
-static bool nobody_may(const struct sim *s)
+/* Those who live and may run the group: not paused, configured, not started to join only, nor keeping themselves out. */
+static uint64_t who_may(const struct sim *s)
 {
 	const struct qd_head *newest = &s->c.stores[0].durable.head;
 	uint64_t dead = 0;
@@ -18,7 +17,24 @@ static bool nobody_may(const struct sim *s)
 		const bool out = m->dead || (m->process && (m->node.cluster.prevented || held));
 		dead |= out ? 1ull << i : 0;
 	}
-	const uint64_t may = newest->votes.nodes & ~newest->votes.paused & ~dead;
+	return newest->votes.nodes & ~newest->votes.paused & ~dead;
+}
+
+/* Healing; or later, when all of them had fallen out too often and the first one came back. */
+static uint64_t may_since(const struct sim *s)
+{
+	const uint64_t may = who_may(s);
+	uint64_t first = may != 0 ? SIM_NEVER : 0;
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		if ((may >> i & 1) != 0 && s->c.seen[i].held_t < first)
+			first = s->c.seen[i].held_t;
+	return first > s->o.heal_ns ? first : s->o.heal_ns;
+}
+
+/* Of those who may be in one view. */
+static bool nobody_may(const struct sim *s)
+{
+	const uint64_t may = who_may(s);
 	const uint64_t scar = s->c.facts.scar;
 	const uint64_t one = scar & (~scar + 1);
 	return (may & ~one) == 0 || (may & ~(scar ^ one)) == 0;
@@ -47,7 +63,8 @@ void check_cluster_end(struct sim *s)
 		s->cover->not_quorate++;
 		return;
 	}
-	if (s->o.heal_ns + bound > s->o.end_ns || (f->heal_owner == SIM_MACHINES_MAX && nobody_may(s))) {
+	const uint64_t since = may_since(s);
+	if (since + bound > s->o.end_ns || (f->heal_owner == SIM_MACHINES_MAX && nobody_may(s))) {
 		s->cover->heal_waived++;
 		return;
 	}
@@ -55,7 +72,7 @@ void check_cluster_end(struct sim *s)
 		works_check_end(s, bound);
 		return;
 	}
-	const uint64_t took = f->heal_since_t > s->o.heal_ns ? f->heal_since_t - s->o.heal_ns : 0;
+	const uint64_t took = f->heal_since_t > since ? f->heal_since_t - since : 0;
 	if (f->heal_owner == SIM_MACHINES_MAX)
 		sim_fail(s, "I6: %" PRIu64 " s after healing nobody runs the group",
 			 (s->t - s->o.heal_ns) / SIM_S);

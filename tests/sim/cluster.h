@@ -158,6 +158,7 @@ struct sim_seen {
 	uint32_t asked; /* replies that operators wait for */
 	bool asked_change;
 	uint64_t lead_epoch;
+	uint64_t held_t; /* until then it kept itself out of the views */
 	/* of its store, over restarts, until it is lost */
 	uint64_t told_promise; /* the highest that it told anybody */
 	struct qd_tag told_tag;

@@ -414,6 +414,30 @@ static void bury(struct sim *s, struct sim_machine *m)
 		m->paths[p].out_down_until = m->paths[p].in_down_until = FOR_EVER;
 }
 
+/* All who were in the newest view saw its leader hold another disk or witness than theirs, and that one may vote by now: the
+ * others cannot prove that it does not. */
+static bool voter_is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_head *newest)
+{
+	uint64_t doubted = 0, sure = 0, votes = 0;
+	for (uint32_t i = 0; i < s->o.machines; i++) {
+		const struct qd_kept *k = &s->c.stores[i].durable;
+		uint64_t *last = k->other_voter ? &doubted : &sure;
+		if ((dead >> i & 1) != 0 || !k->has_vote)
+			continue;
+		votes |= qd_set_of(i + 1);
+		if (k->installed.epoch > *last && qd_set_has(k->head.votes.nodes, i + 1))
+			*last = k->installed.epoch;
+	}
+	const bool disk = (qd_head_extras(newest) & QD_EXTRA_DISK) != 0;
+	const struct qd_tag tag = disk ? sim_disk_peek_slot(&s->disk)->tag : s->c.witness.durable.tag;
+	return doubted > sure && !takes_voter(doubted, tag.epoch) && !qd_head_quorate(newest, votes, 0);
+}
+
+static bool can_go_on(struct sim *s, uint64_t dead, const struct qd_head **newest)
+{
+	return can_be_quorate(s, dead, newest) && !voter_is_in_doubt(s, dead, *newest);
+}
+
 /* A change that was on its way when the others died may have taken their majority from those who live. */
 bool cluster_lost_quorum(struct sim *s)
 {
@@ -424,8 +448,7 @@ bool cluster_lost_quorum(struct sim *s)
 	const uint64_t scar = s->c.facts.scar;
 	const uint64_t one = scar & (~scar + 1);
 	/* Without either of two who do not hear each other. */
-	const bool can =
-		can_be_quorate(s, dead | one, &newest) && can_be_quorate(s, dead | (scar ^ one), &newest);
+	const bool can = can_go_on(s, dead | one, &newest) && can_go_on(s, dead | (scar ^ one), &newest);
 	if (can || newest == NULL)
 		return false;
 	return heads_find(s, heads_id(newest))->made_t <= s->o.heal_ns + cluster_detection_ns(&s->o);

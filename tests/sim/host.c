@@ -209,6 +209,8 @@ static void step(struct sim *s, struct sim_machine *m, struct qd_event *ev)
 	else
 		qd_node_step(&m->node, ev, &s->out);
 	s->stepping = NULL;
+	if (s->o.c.on && (m->node.cluster.flags & QD_NEWS_HELD) != 0)
+		s->c.seen[m->index].held_t = s->t;
 	s->cover->steps++;
 	s->cover->group[m->node.group.state]++;
 	host_note_traces(s, m);

@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# A kept run: SEEDS schedules of ten simulated minutes, in a hundred chunks, JOBS (2) at a time. A run that was ended goes on
-# with the chunks that are missing: they are kept in DIR (build/kept), with the program that made them. Revision, commands,
-# results and fault coverage go to docs/runs/.
+# A kept run: SEEDS schedules of ten simulated minutes, in a hundred chunks, JOBS (2) at a time. Chunks that passed are kept in DIR
+# (build/kept): a run that was ended, or whose failures were mended, goes on with the others. Commands, results, the revision
+# of every chunk and fault coverage go to docs/runs/.
 # usage: [SEEDS=n] [JOBS=n] [DIR=path] tests/sim/kept.sh disk|cluster|groups
 set -eu
 kind=${1-} jobs=${JOBS-2} top=${DIR-build/kept}
@@ -16,6 +16,7 @@ esac
 chunk=$((seeds / 100)) seeds=${SEEDS-$seeds} dir=$top/$kind
 page=docs/runs/$kind-$seeds.txt
 options="${options_of[$kind]} --minutes 10 --keep-going --coverage"
+sources=(src/{base,codec,core,group} witness/{core,peer}.c 'tests/sim/*.[ch]')
 mkdir -p "$dir" docs/runs
 
 # The simulator for this processor, with no room for ids that it never uses, and compiled by what a short run of it shows:
@@ -30,12 +31,12 @@ build()
   make -s B="$top" CPPFLAGS="$flags -fprofile-use" LDFLAGS='-w -fprofile-use' "$top/fast/sim"
 }
 
-# The program of the first start is the one of all chunks, whatever is built meanwhile.
-if [ ! -x "$top/sim" ]; then
-  git rev-parse HEAD >"$top/revision"
-  git diff --quiet HEAD -- src witness tests/sim || echo "with changes that are not committed" >>"$top/revision"
+revision=$(git log -1 --format=%h -- "${sources[@]}")
+git diff --quiet HEAD -- "${sources[@]}" || { echo "kept.sh: commit first: a kept run names its revision" >&2; exit 1; }
+sim=$top/sim-$revision
+if [ ! -x "$sim" ]; then
   build >/dev/null
-  cp "$top/fast/sim" "$top/sim"
+  cp "$top/fast/sim" "$sim"
 fi
 
 # run_chunk FROM: its output is there when it is whole
@@ -43,9 +44,10 @@ run_chunk()
 {
   local from=$1 to=$(($1 + chunk - 1)) rc=0
   [ "$to" -le "$seeds" ] || to=$seeds
-  if grep -qs "^digest of $from\.\.$to:" "$dir/$from"; then return; fi
+  if grep -qs "^$((to - from + 1)) passed, 0 failed" "$dir/$from"; then return; fi
+  echo "revision $revision" >"$dir/$from.part"
   # shellcheck disable=SC2086 # words
-  "$top/sim" $options --seeds "$from..$to" >"$dir/$from.part" 2>&1 || rc=$?
+  "$sim" $options --seeds "$from..$to" >>"$dir/$from.part" 2>&1 || rc=$?
   [ $rc -le 1 ] || { echo "chunk $from..$to ended with $rc" >&2; return 1; }
   mv "$dir/$from.part" "$dir/$from"
 }
@@ -77,14 +79,14 @@ missing=$(grep -hE '^never ' "${files[@]}" | sort | uniq -c | awk -v n=${#files[
 scheduled=$(grep -hoE '[0-9]+ scheduled faults' "${files[@]}" | awk '{ n += $1 } END { print n + 0 }')
 {
   echo "# SPDX-License-Identifier: Apache-2.0"
-  echo "revision $(cat "$top/revision"), $(gcc --version | head -n 1)"
+  echo "$(grep -h '^revision' "${files[@]}" | sort | uniq -c | awk '{ printf "%d chunks at %s, ", $1, $3 }')$(gcc --version | head -n 1)"
   echo "$seeds schedules $what, 10 simulated minutes each: $passed passed, $failed failed"
   [ "$kind" = disk ] || echo "$scheduled scheduled faults, $((scheduled / seeds)) in a schedule on average (faults of single packets, commands and steps not counted)"
   echo
   for file in "${files[@]}"; do
     from=${file##*/} to=$((${file##*/} + chunk - 1))
     echo "\$ build/sim $options --seeds $from..$((to < seeds ? to : seeds))"
-    grep -aE '^seed [0-9]+: |^digest of | passed, ' "$file"
+    grep -aE '^revision |^seed [0-9]+: |^digest of | passed, ' "$file"
   done
   echo
   echo "faults injected, all chunks:"

@@ -174,8 +174,8 @@ static uint64_t due_since(const struct sim *s, uint32_t group, uint64_t bound_ns
 	uint64_t from = s->o.heal_ns;
 	for (uint32_t k = 0; k < s->o.machines; k++)
 		if (qd_set_has(s->c.groups.owners[group], s->machines[k].node_id) &&
-		    s->machines[k].works.held_t > from)
-			from = s->machines[k].works.held_t;
+		    s->c.seen[k].held_t > from)
+			from = s->c.seen[k].held_t;
 	return from + bound_ns;
 }
 

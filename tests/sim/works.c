@@ -426,8 +426,6 @@ void works_step(struct sim *s, struct sim_machine *m, const struct qd_event *ev)
 	m->groups.hour = (uint32_t)(s->t / (30 * SIM_S) % 24);
 	qd_groups_step(&m->groups, &m->node, ev, &s->out);
 	wanted_check_said(s, m);
-	if ((m->node.cluster.flags & QD_NEWS_HELD) != 0)
-		m->works.held_t = s->t;
 }
 
 void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)

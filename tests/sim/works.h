@@ -46,7 +46,6 @@ struct sim_works {
 	uint32_t version;
 	uint32_t body;	     /* its number */
 	uint64_t said_t;     /* its last report comes then: none overtakes another */
-	uint64_t held_t;     /* until then this node kept itself out of the views */
 	uint64_t begin_stop; /* local */
 	uint64_t stopped_by;
 	uint64_t next_t;       /* true time of the next tick */
