@@ -53,7 +53,7 @@ bool qd_why_group_is_pending(const struct qd_control_groups *g, uint32_t i)
 		return state->why != (wanted ? QD_WHY_NOBODY : QD_WHY_NOT_WANTED) &&
 		       state->why != QD_WHY_KEPT && !qd_why_waits_in_vain(g, i);
 	case QD_GROUP_IS_FAILED:
-		return wanted && state->why != QD_WHY_FAILED;
+		return wanted && !qd_group_is_given_up(state->why);
 	case QD_GROUP_IS_STUCK:
 		return false;
 	case QD_GROUP_IS_COUNT:
@@ -149,7 +149,10 @@ static void say_nowhere(const struct about *a)
 	char why[QD_WHY_TEXT_MAX / 2];
 	switch (a->state->why) {
 	case QD_WHY_FAILED:
-		say(a, "Group %s failed on every node that may run it", a->name);
+	case QD_WHY_HELD:
+		say(a, "Group %s failed %s", a->name,
+		    a->state->why == QD_WHY_HELD ? "more often than failover_threshold allows"
+						 : "on every node that may run it");
 		say_failures(a);
 		say(a, ". Mend the cause, then \"quorumctl group reset %s\".", a->name);
 		return;

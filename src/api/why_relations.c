@@ -75,6 +75,7 @@ static bool is_in_the_way(const struct qd_control_groups *g, uint32_t i, uint32_
 	case QD_WHY_NOT_WANTED:
 	case QD_WHY_NOBODY:
 	case QD_WHY_FAILED:
+	case QD_WHY_HELD:
 	case QD_WHY_MOVES:
 	case QD_WHY_COUNT:
 		break;

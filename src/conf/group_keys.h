@@ -20,6 +20,8 @@ enum qd_group_key {
 	QD_KEY_TOGETHER,
 	QD_KEY_AFTER,
 	QD_KEY_MAINTENANCE,
+	QD_KEY_FAILOVER_THRESHOLD,
+	QD_KEY_FAILOVER_PERIOD,
 	QD_KEY_RETRY_PERIOD,
 	QD_KEY_RESOURCES,
 	/* of a resource, and of a group that is one resource */

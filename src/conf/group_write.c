@@ -178,11 +178,29 @@ static void add_maintenance(struct qd_yaml *y, const struct place *p)
 		    p->conf->nodes[p->group->kept].name);
 }
 
+/* True: it is what the key is when absent. */
+static bool add_usual(struct qd_yaml *y, enum qd_group_key key, int64_t number)
+{
+	add_number(y, key, number);
+	return number == qd_group_key(key)->fallback;
+}
+
+static bool add_failover(struct qd_yaml *y, const struct qd_table_group *g, enum qd_group_key key)
+{
+	if (key != QD_KEY_FAILOVER_THRESHOLD)
+		return add_usual(
+			y, key,
+			qd_span_to_ms(key == QD_KEY_RETRY_PERIOD ? g->failed_for : g->failover_period));
+	if (g->failover_threshold != QD_FAILOVERS_BY_NODES)
+		return add_usual(y, key, g->failover_threshold);
+	qd_yaml_add(y, "nodes - 1");
+	return true;
+}
+
 /* The value of a key but `resources` and `parameters`. True: it need not be written. */
 static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
 	const size_t before = y->at;
-	int64_t number = 0;
 	switch (key) {
 	case QD_KEY_OWNERS:
 		add_nodes(y, p, key);
@@ -207,9 +225,10 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_MAINTENANCE:
 		add_maintenance(y, p);
 		return p->group->kept == 0;
+	case QD_KEY_FAILOVER_THRESHOLD:
+	case QD_KEY_FAILOVER_PERIOD:
 	case QD_KEY_RETRY_PERIOD:
-		number = qd_span_to_ms(p->group->failed_for);
-		break;
+		return add_failover(y, p->group, key);
 	case QD_KEY_CHECK_TCP:
 	case QD_KEY_CHECK_HTTP:
 	case QD_KEY_CHECK_FILE:
@@ -241,13 +260,11 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_RESTART_THRESHOLD:
 	case QD_KEY_RESTART_PERIOD:
 	case QD_KEY_RESTART_DELAY:
-		number = qd_group_key_get(key, &p->resource->rule);
-		break;
+		return add_usual(y, key, qd_group_key_get(key, &p->resource->rule));
 	case QD_KEY_COUNT:
-		QD_UNREACHABLE("key of a group");
+		break;
 	}
-	add_number(y, key, number);
-	return number == qd_group_key(key)->fallback;
+	QD_UNREACHABLE("key of a group");
 }
 
 /* ------------------------------------------------ writing */

@@ -225,11 +225,23 @@ static bool is_unique(struct qd_group_read *r, const struct qd_group_map *m, con
 	return true;
 }
 
+static void read_failover(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g)
+{
+	int64_t number = 0;
+	g->failover_threshold = QD_FAILOVERS_BY_NODES;
+	if (m->keys[QD_KEY_FAILOVER_THRESHOLD] != NULL &&
+	    qd_group_number(r, m, QD_KEY_FAILOVER_THRESHOLD, &number))
+		g->failover_threshold = number;
+	if (qd_group_number(r, m, QD_KEY_FAILOVER_PERIOD, &number))
+		g->failover_period = qd_span_ms(number);
+	if (qd_group_number(r, m, QD_KEY_RETRY_PERIOD, &number))
+		g->failed_for = qd_span_ms(number);
+}
+
 static void read_group(struct qd_group_read *r, const yaml_node_t *key, const yaml_node_t *value)
 {
 	struct qd_group_map m = {0};
 	const char *name = qd_conf_tree_scalar(key);
-	int64_t retry = 0;
 	if (name == NULL || !qd_value_is_name(name, QD_CONF_NAME_MAX - 1)) {
 		char found[QD_CONF_FOUND_MAX];
 		qd_conf_tree_found(key, found);
@@ -252,8 +264,7 @@ static void read_group(struct qd_group_read *r, const yaml_node_t *key, const ya
 	read_failback(r, &m, g);
 	read_priority(r, &m, g);
 	read_maintenance(r, &m, g);
-	if (qd_group_number(r, &m, QD_KEY_RETRY_PERIOD, &retry))
-		g->failed_for = qd_span_ms(retry);
+	read_failover(r, &m, g);
 	if (m.keys[QD_KEY_RESOURCES] != NULL) {
 		refuse_beside(r, &m);
 		read_resources(r, &m, g->first);

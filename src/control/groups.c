@@ -107,7 +107,7 @@ enum qd_group_is qd_control_group_state(const struct qd_control_groups *g, uint3
 		return one->is;
 	if (runs_here(one) || one->here == QD_GROUP_IS_STUCK)
 		return one->here;
-	if (one->why == QD_WHY_FAILED)
+	if (qd_group_is_given_up(one->why))
 		return QD_GROUP_IS_FAILED;
 	/* Somebody still has to say that it has stopped. */
 	return one->why == QD_WHY_MOVES || one->here == QD_GROUP_IS_STOPPING ? QD_GROUP_IS_STOPPING

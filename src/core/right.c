@@ -12,6 +12,7 @@ void qd_right_of_views(const struct qd_cluster *c, struct qd_mono now, bool stop
 	*out = (struct qd_right){
 		.epoch = active ? v->epoch : 0,
 		.members = active ? v->members : 0,
+		.nodes = c->kept.head.votes.nodes,
 		.paused = c->kept.head.votes.paused,
 		.leader = active ? qd_view_leader(v) : 0,
 		.held = qd_cluster_right_runs(c, now) && !stops && !c->interrupted,

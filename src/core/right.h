@@ -10,6 +10,7 @@
 struct qd_right {
 	uint64_t epoch; /* of the view that this node is in; 0: none */
 	uint64_t members;
+	uint64_t nodes;	 /* that are configured */
 	uint64_t paused; /* those that begin nothing */
 	uint32_t leader;
 	bool held;  /* something may run here */

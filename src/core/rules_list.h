@@ -122,6 +122,11 @@
 	X(GROUP_ENDED, "G.7", "what has ended in maintenance starts again by its old number")                \
 	X(GROUP_BEHIND, "G.8", "a group starts by a configuration that was replaced")                        \
 	X(GROUP_LATE, "G.1", "what runs is moved, and the best node passed over, by a new configuration")    \
+	X(GROUP_OWNERS, "G.12", "a group starts on a node that is none of its owners")                       \
+	X(GROUP_STAYS, "G.5", "a member stops its groups while it has no leader")                            \
+	X(GROUP_HELD, "G.13", "a group starts again at once where it was given up")                          \
+	X(GROUP_FAILOVERS, "G.13", "a group fails over more often than failover_threshold")                  \
+	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
 	X(GROUP_APART, "G.9", "a group starts where one still runs that it must not run beside")             \
 	X(GROUP_AFTER, "G.10", "a group starts while one that it runs after is not online")                  \
 	X(GROUP_USED, "G.10", "a group starts while one still runs that runs after it")                      \

@@ -181,7 +181,7 @@ static void say_moves(struct qd_shell_groups *g)
 			say(g, QD_LEVEL_NOTICE, "group %s: belongs to %s", name_of(g, s->id),
 			    g->config.conf->nodes[s->shown.node].name);
 		else
-			say(g, why == QD_WHY_FAILED ? QD_LEVEL_ERROR : QD_LEVEL_NOTICE,
+			say(g, qd_group_is_given_up(why) ? QD_LEVEL_ERROR : QD_LEVEL_NOTICE,
 			    "group %s: nowhere: %s", name_of(g, s->id),
 			    qd_group_why_text((enum qd_group_why)why));
 	}

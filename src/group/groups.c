@@ -22,6 +22,7 @@ const char *qd_group_why_text(enum qd_group_why why)
 		"waits for another group",
 		"groups that run after it stop first",
 		"not without the groups that it is together with",
+		"it failed more often than failover_threshold allows",
 	};
 	qd_assert((unsigned)why < QD_WHY_COUNT);
 	return texts[why];
@@ -103,6 +104,8 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->wanted = groups[i].wanted != 0;
 		s->owners = groups[i].owners;
 		s->failed_for = groups[i].failed_for;
+		s->failover_period = groups[i].failover_period;
+		s->failover_threshold = groups[i].failover_threshold;
 		s->failback = groups[i].failback;
 		s->number = i;
 		s->priority = groups[i].priority;

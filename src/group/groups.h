@@ -31,8 +31,15 @@ enum qd_group_why {
 	QD_WHY_AFTER,	   /* one that it runs after is not online */
 	QD_WHY_USED,	   /* those that run after it stop first */
 	QD_WHY_TOGETHER, /* not where the others are; of one that runs: it is there because one of them failed elsewhere */
+	QD_WHY_HELD, /* it failed over too often */
 	QD_WHY_COUNT,
 };
+
+/* It is nowhere until retry_period is over, or a person resets it. */
+static inline bool qd_group_is_given_up(enum qd_group_why why)
+{
+	return why == QD_WHY_FAILED || why == QD_WHY_HELD;
+}
 
 /* A leader's knowledge of a group, all of it learnt under its epoch. */
 struct qd_group_lead {
@@ -63,6 +70,13 @@ struct qd_group_lead {
 	uint32_t from;	 /* it failed there, or with that node; 0: it begins anew */
 };
 
+/* What this node has counted while it led, over all its views. */
+struct qd_failovers {
+	uint32_t count;
+	bool held;	      /* they were too many: it starts nowhere */
+	struct qd_mono until; /* then all this is forgotten */
+};
+
 #define QD_ANYWHERE UINT32_MAX
 
 struct qd_group_slot {
@@ -73,6 +87,8 @@ struct qd_group_slot {
 	uint64_t owners;
 	uint8_t preferred[QD_OWNERS_MAX];
 	struct qd_span failed_for;
+	struct qd_span failover_period;
+	int64_t failover_threshold;
 	uint32_t failback; /* hours of the day, a bit each, in which it goes back to a better owner */
 	uint32_t number;   /* its place in the table, by which others name it; QD_GROUPS_MAX: it has none */
 	uint32_t priority;
@@ -97,6 +113,7 @@ struct qd_group_slot {
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */
 	struct qd_group_lead lead;
+	struct qd_failovers failovers;
 };
 
 struct qd_groups {

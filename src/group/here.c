@@ -35,7 +35,7 @@ static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 	if (qd_here_keeps(t->g, s))
 		return;
 	/* Work by a right that is over is over, whatever right comes next; so is that of a group that was removed. */
-	if (!t->g->right.held || !s->known)
+	if (!r->held || !s->known || (r->leader == 0 && !QD_RULE(GROUP_STAYS)))
 		s->mine = false;
 	if (s->mine != s->ordered || s->again)
 		tell_runner(t, s, s->mine);
@@ -77,7 +77,7 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 		return; /* said before the last order */
 	if (s->ordered && is == QD_GROUP_IS_FAILED) {
 		s->mine = false;
-		s->barred_until = qd_mono_add(t->now, s->failed_for);
+		s->barred_until = QD_RULE(GROUP_HELD) ? qd_mono_add(t->now, s->failed_for) : t->now;
 	} else if (s->ordered && is == QD_GROUP_IS_OFFLINE) {
 		/* The runner's own deadline came first. */
 		s->mine = false;

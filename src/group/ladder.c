@@ -2,6 +2,7 @@
 #include "group/ladder.h"
 
 #include "base/assert.h"
+#include "core/rules.h"
 
 #include <string.h>
 
@@ -483,6 +484,8 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 		checked(l, resource, did, ended, now);
 	} else if (what == QD_DO_CHECK && r->verify) {
 		proved(l, resource, ended ? QD_DID_BAD : did, now);
+	} else if (what == QD_DO_STOP && did == QD_DID_GOOD && !QD_RULE(GROUP_PROVED)) {
+		stopped(l, resource, now);
 	} else if (what == QD_DO_STOP) {
 		r->verify = true;
 	}

@@ -28,6 +28,19 @@ static uint64_t next_token(struct qd_groups_turn *t, struct qd_group_lead *l)
 
 /* ------------------------------------------------ what members say */
 
+/* The node where it belongs has given it up. */
+static void count_failover(struct qd_groups_turn *t, struct qd_group_slot *s)
+{
+	struct qd_failovers *f = &s->failovers;
+	const int64_t others = (int64_t)qd_set_count(t->g->right.nodes) - 1;
+	const int64_t most = s->failover_threshold == QD_FAILOVERS_BY_NODES ? others : s->failover_threshold;
+	if (f->count++ == 0)
+		f->until = qd_mono_add(t->now, s->failover_period);
+	f->held = f->count > most && QD_RULE(GROUP_FAILOVERS);
+	if (f->held)
+		f->until = qd_mono_add(t->now, s->failed_for);
+}
+
 void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_word *word)
 {
 	struct qd_group_slot *s = qd_groups_find(t->g, word->group);
@@ -60,6 +73,8 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	const bool keeps = word->why == QD_WHY_KEPT;
 	const bool able =
 		word->why == QD_WHY_NONE || word->why == QD_WHY_GAVE_UP || late || (keeps && active);
+	if (gave_up && from == l->node && (l->gave_up & member) == 0)
+		count_failover(t, s);
 	l->keeps = keeps ? l->keeps | member : l->keeps & ~member;
 	l->gave_up = gave_up ? l->gave_up | member : l->gave_up & ~member;
 	l->barred = gave_up || !able ? l->barred | member : l->barred & ~member;
@@ -122,6 +137,8 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 		return QD_WHY_APART;
 	if (node == 0 && qd_place_alone(g, s) != 0)
 		return QD_WHY_TOGETHER;
+	if (s->failovers.held && (g->right.members & s->owners & ~s->lead.gave_up) != 0)
+		return QD_WHY_HELD;
 	if (node == 0)
 		return (g->right.members & s->owners & s->lead.gave_up) != 0 ? QD_WHY_FAILED : QD_WHY_NOBODY;
 	if (qd_set_has(qd_relate_used(g, s), node) && QD_RULE(GROUP_APART))
@@ -170,6 +187,9 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 	/* Not before its turn: those that come first look ahead for all that they are together with, and would go to and fro
 	 * if this one counted only while it runs. */
 	l->target = 0;
+	/* Another leader may have started it meanwhile. */
+	if (qd_mono_reached(t->now, s->failovers.until) || (s->failovers.held && l->online != 0))
+		s->failovers = (struct qd_failovers){0};
 	if (!qd_set_contains(l->said, t->g->right.members) && QD_RULE(GROUP_SAID))
 		return QD_WHY_UNSAID;
 	if (l->decided == 0 && l->claimer != 0) {
@@ -332,6 +352,7 @@ static enum qd_reply reset(struct qd_group_slot *s)
 	s->lead.barred &= ~s->lead.gave_up;
 	s->lead.forgiven |= s->lead.gave_up;
 	s->lead.gave_up = 0;
+	s->failovers = (struct qd_failovers){0};
 	return QD_REPLY_DONE;
 }
 

@@ -5,7 +5,8 @@
 /* Were it alone in the cluster. */
 static uint64_t able(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return g->right.members & s->owners & ~g->right.paused & ~s->lead.barred;
+	const uint64_t owners = QD_RULE(GROUP_OWNERS) ? s->owners : qd_set_all();
+	return s->failovers.held ? 0 : g->right.members & owners & ~g->right.paused & ~s->lead.barred;
 }
 
 uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s)

@@ -121,7 +121,7 @@ bool qd_relate_is_based(const struct qd_groups *g, const struct qd_group_slot *s
 static bool is_hopeless(const struct qd_group_slot *s, const struct qd_group_slot *base)
 {
 	const enum qd_group_why why = (enum qd_group_why)base->shown.why;
-	const bool nowhere = why == QD_WHY_NOBODY || why == QD_WHY_FAILED || why == QD_WHY_APART;
+	const bool nowhere = why == QD_WHY_NOBODY || qd_group_is_given_up(why) || why == QD_WHY_APART;
 	return !base->wanted ||
 	       (base->lead.node == 0 && (base->lead.lone || (nowhere && !qd_unit_has(s, base))));
 }

@@ -18,8 +18,9 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 2,
-	QD_OWNERS_MAX = 16, /* in order of preference */
+	QD_TABLE_VERSION = 3,
+	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
+	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
 	QD_PRIORITY_MEDIUM = 2000, /* of a group; the higher, the more important */
 };
@@ -72,9 +73,11 @@ struct qd_table_group {
 	uint32_t wanted;		  /* 0: it is to be offline */
 	uint32_t line;
 	struct qd_span failed_for; /* a node that gave it up is not chosen for so long */
-	uint32_t failback;	   /* hours of the day in which it goes back to a better owner, a bit each */
-	uint8_t kept;		   /* in maintenance: it runs on this node, and is left alone; 0: it is not */
-	uint8_t kept_ends;	   /* that node takes it over again; the others wait until it has */
+	struct qd_span failover_period;
+	int64_t failover_threshold;
+	uint32_t failback; /* hours of the day in which it goes back to a better owner, a bit each */
+	uint8_t kept;	   /* in maintenance: it runs on this node, and is left alone; 0: it is not */
+	uint8_t kept_ends; /* that node takes it over again; the others wait until it has */
 	uint16_t priority;
 	struct qd_groups_set apart;    /* never on one node with these, nor these with it */
 	struct qd_groups_set after;    /* runs only while these are online; without a circle */

@@ -142,3 +142,20 @@ health_is() {
   run -0 --separate-stderr ctl 2 group start web
   [[ $output =~ ^'web: online on '(alpha|beta)$ ]]
 }
+
+@test "beyond failover_threshold a group stays failed: until a reset, or retry_period is over" {
+  ctl 1 config show | sed 's/^  web:$/&\n    failover_threshold: 0/' >"$T/body"
+  run -0 ctl 1 config apply "$T/body" --yes
+  [[ $output == *'groups.web.failover_threshold: nodes - 1 -> 0'* ]]
+  ctl 2 resource fail web/server || true
+  tgt_wait 30 is 3 web failed
+  run -0 ctl 3 why
+  [[ $output == *'Group web failed more often than failover_threshold allows'*'"quorumctl group reset web"'* ]]
+  [ -z "$(runs web)" ]
+  run -0 ctl 3 group reset web
+  ctl 1 config show | sed 's/^  web:$/&\n    retry_period: 3s/' >"$T/body"
+  ctl 1 config apply "$T/body" --yes
+  ctl 2 resource fail web/server || true
+  tgt_wait 30 is 3 web failed
+  tgt_wait 30 health_is 3 healthy
+}
