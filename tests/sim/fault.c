@@ -91,7 +91,9 @@ static void operator_asks(struct sim *s, struct sim_machine *m, enum sim_fault f
 	struct qd_event ev = {.kind = QD_EVENT_SHUTDOWN};
 	if (s->o.c.on && f == SIM_FAULT_HANDOVER && !operator_may_ask(s, m, false))
 		return;
-	if (f == SIM_FAULT_HANDOVER) {
+	if (f == SIM_FAULT_HANDOVER && s->o.c.groups && sim_chance(s, 160)) {
+		moves_order(s, &ev);
+	} else if (f == SIM_FAULT_HANDOVER) {
 		ev.kind = QD_EVENT_HANDOVER;
 		ev.u.handover.to = (uint32_t)sim_below(s, s->o.nodes + 1u);
 	} else if (f == SIM_FAULT_TIMES) {

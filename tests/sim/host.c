@@ -150,7 +150,8 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 	case QD_ACTION_SELF_RESET:
 		if (s->o.c.groups && works_are_over(s, m))
 			sim_fail(s,
-				 "G7: node %u resets its machine, where every group is known to be offline",
+				 "contract: node %u resets its machine, where every group is known to be "
+				 "offline",
 				 m->node_id);
 		host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;

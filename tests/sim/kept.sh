@@ -6,16 +6,15 @@
 # usage: [SEEDS=n] [JOBS=n] [DIR=path] tests/sim/kept.sh disk|cluster|groups
 set -eu
 kind=${1-} jobs=${JOBS-2} top=${DIR-build/kept}
-declare -A options_of=([disk]='--mode disk' [cluster]='--mode cluster --nodes 5' [groups]='--mode cluster --groups --relations --nodes 3')
+declare -A options_of=([disk]='--mode disk' [cluster]='--mode cluster' [groups]='--mode cluster --groups --relations')
 case $kind in
-disk) seeds=1000000 what='before one disk' ;;
-cluster) seeds=200000 what='of five nodes' ;;
-groups) seeds=200000 what='of three nodes with groups' ;;
+disk) seeds=1000000 nodes=('') what='before one disk' ;;
+cluster) seeds=200000 nodes=(5) what='of five nodes' ;;
+groups) seeds=200000 nodes=(3 2 3 2 2 3 2 3 2 4) what='of two to four nodes with 1 to 40 groups' ;; # chunk by chunk
 *) sed -n 's/^# usage/usage/p' "$0" >&2; exit 64 ;;
 esac
 chunk=$((seeds / 100)) seeds=${SEEDS-$seeds} dir=$top/$kind
 page=docs/runs/$kind-$seeds.txt
-options="${options_of[$kind]} --minutes 10 --keep-going --coverage"
 sources=(src/{base,codec,core,group} witness/{core,peer}.c 'tests/sim/*.[ch]')
 mkdir -p "$dir" docs/runs
 
@@ -27,7 +26,8 @@ build()
   make -s B="$top" CPPFLAGS="$flags -fprofile-generate" LDFLAGS='-w -fprofile-generate' "$top/fast/sim"
   find "$top" -name '*.gcda' -delete
   # shellcheck disable=SC2086 # words
-  for each in disk:600 cluster:60 groups:40; do "$top/fast/sim" ${options_of[${each%:*}]} --seeds "1..${each#*:}"; done
+  for each in cluster:5 groups:3; do "$top/fast/sim" ${options_of[${each%:*}]} --nodes "${each#*:}" --seeds 1..60; done
+  "$top/fast/sim" --seeds 1..600
   make -s B="$top" CPPFLAGS="$flags -fprofile-use" LDFLAGS='-w -fprofile-use' "$top/fast/sim"
 }
 
@@ -39,6 +39,13 @@ if [ ! -x "$sim" ]; then
   cp "$top/fast/sim" "$sim"
 fi
 
+# options FROM: of that chunk
+options()
+{
+  local count=${nodes[$1 / chunk % ${#nodes[@]}]} to=$(($1 + chunk - 1))
+  echo "${options_of[$kind]}${count:+ --nodes $count} --minutes 10 --keep-going --coverage --seeds $1..$((to < seeds ? to : seeds))"
+}
+
 # run_chunk FROM: its output is there when it is whole
 run_chunk()
 {
@@ -46,8 +53,8 @@ run_chunk()
   [ "$to" -le "$seeds" ] || to=$seeds
   if grep -qs "^$((to - from + 1)) passed, 0 failed" "$dir/$from"; then return; fi
   echo "revision $revision" >"$dir/$from.part"
-  # shellcheck disable=SC2086 # words
-  "$sim" $options --seeds "$from..$to" >>"$dir/$from.part" 2>&1 || rc=$?
+  # shellcheck disable=SC2046 # words
+  "$sim" $(options "$from") >>"$dir/$from.part" 2>&1 || rc=$?
   [ $rc -le 1 ] || { echo "chunk $from..$to ended with $rc" >&2; return 1; }
   mv "$dir/$from.part" "$dir/$from"
 }
@@ -84,8 +91,7 @@ scheduled=$(grep -hoE '[0-9]+ scheduled faults' "${files[@]}" | awk '{ n += $1 }
   [ "$kind" = disk ] || echo "$scheduled scheduled faults, $((scheduled / seeds)) in a schedule on average (faults of single packets, commands and steps not counted)"
   echo
   for file in "${files[@]}"; do
-    from=${file##*/} to=$((${file##*/} + chunk - 1))
-    echo "\$ build/sim $options --seeds $from..$((to < seeds ? to : seeds))"
+    echo "\$ build/sim $(options "${file##*/}")"
     grep -aE '^revision |^seed [0-9]+: |^digest of | passed, ' "$file"
   done
   echo

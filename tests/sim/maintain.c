@@ -20,6 +20,7 @@ static void set(struct sim *s, uint32_t group, uint32_t node, bool ends)
 {
 	const uint32_t count = s->c.groups.count;
 	s->cover->maintained[node == 0] += ends ? 0 : 1;
+	s->c.groups.reasons[group].changed = true;
 	if (group < SIM_RELATED_MAX)
 		s->c.groups.relations.kept_t[group] = s->t;
 	for (uint32_t v = 0; v < 2; v++) {

@@ -183,7 +183,10 @@ static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads
 {
 	const struct qd_right *right = &leads->groups.right;
 	const bool wanted = s->c.groups.off[leads->works.body] != group + 1;
-	return wanted ? right->members & ~right->paused & s->c.groups.owners[group] : 0;
+	uint64_t leave = 0; /* for ever, where a group is stuck */
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		leave |= s->machines[i].groups.right.leaves ? qd_set_of(s->machines[i].node_id) : 0;
+	return wanted ? right->members & ~leave & ~right->paused & s->c.groups.owners[group] : 0;
 }
 
 /* Nothing can be asked of it: a group that was given up is tried again when the node's time for that is over. */

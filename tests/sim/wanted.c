@@ -13,6 +13,7 @@ void wanted_ask(struct sim *s, uint32_t from, uint32_t body, bool about_groups)
 	if (c->count == 0 || !about_groups)
 		return;
 	const uint32_t group = (uint32_t)sim_below(s, c->count);
+	c->reasons[group].moved = true;
 	c->off[body] = c->off[from] == 0 ? (uint8_t)(group + 1) : 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		if (c->off[body] == i + 1)

@@ -81,14 +81,19 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 }
 
 /* G3 and G4. */
-static void check_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t token)
+static void check_start(struct sim *s, struct sim_machine *m, uint32_t group, uint64_t token)
 {
 	struct sim_groups *c = &s->c.groups;
 	const struct sim_start *last = &c->start[group];
-	const struct sim_start start = {s->t, m->node.cluster.config.incarnation, m->index, m->life};
-	/* Back with an old store under the very incarnation that it had: to the others a restart in place. */
+	const struct sim_start start = {s->t, m->node.cluster.config.incarnation, m->groups.right.epoch,
+					m->index, m->life};
+	/* To the others a restart in place: the node is back with an old store under the very incarnation that it had; or the
+	 * group came out of maintenance between two leases. */
 	const bool in_place = token == c->token[group] && start.machine == last->machine &&
-			      start.incarnation == last->incarnation && start.life != last->life;
+			      start.incarnation == last->incarnation &&
+			      (start.life != last->life || c->reasons[group].changed);
+	if (!in_place)
+		moves_check_start(s, m, group);
 	c->start[group] = start;
 	if (token <= c->token[group] && !in_place && !check_clock_lied(s, m))
 		sim_fail(s, "G3: node %u starts group %" PRIu32 " with token %" PRIu64 " after %" PRIu64,
@@ -140,7 +145,7 @@ static void ask_agent(struct sim *s, struct sim_machine *m, uint32_t group, cons
 		return;
 	}
 	p->busy = ask->what;
-	p->fails = p->waits = false;
+	p->fails = p->waits = p->lies = false;
 	p->done_at = now + time_of(s, ask->what);
 	if (ask->what == QD_DO_START) {
 		if (now < p->again_at)
@@ -157,6 +162,7 @@ static void ask_agent(struct sim *s, struct sim_machine *m, uint32_t group, cons
 		}
 	} else if (ask->what == QD_DO_STOP && fault_on(s, SIM_FAULT_STOP_FAILS) && sim_chance(s, 24)) {
 		fault_count(s, SIM_FAULT_STOP_FAILS, m->index, group);
+		p->lies = sim_chance(s, 128);
 		p->fails = true;
 		p->done_at = sim_chance(s, 64) ? SIM_NEVER : p->done_at;
 	}
@@ -196,7 +202,7 @@ static enum qd_resource_did answer_of(struct sim_part *p)
 		return p->runs ? QD_DID_GOOD : QD_DID_STOPPED;
 	if (p->busy == QD_DO_LOOK)
 		return p->runs ? QD_DID_GOOD : QD_DID_BAD;
-	return p->fails ? QD_DID_BAD : p->waits ? QD_DID_WAITS : QD_DID_GOOD;
+	return p->fails && !p->lies ? QD_DID_BAD : p->waits ? QD_DID_WAITS : QD_DID_GOOD;
 }
 
 static void finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
@@ -232,6 +238,7 @@ static void plan(struct sim *s, struct sim_machine *m)
 	struct sim_works *w = &m->works;
 	uint64_t at = SIM_NEVER; /* local */
 	w->next_t = w->dog_t = SIM_NEVER;
+	s->c.groups.clock_stood = s->c.groups.clock_stood || m->frozen;
 	if (!w->on || !m->powered || m->frozen)
 		return;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
@@ -371,6 +378,7 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		work->token = a->u.run.token;
 		qd_ladder_start(&work->ladder, now);
 	} else {
+		moves_check_stop(s, m, group);
 		qd_ladder_stop(&work->ladder, now);
 	}
 	settle(s, m, group);
@@ -425,6 +433,7 @@ void works_step(struct sim *s, struct sim_machine *m, const struct qd_event *ev)
 	m->groups.drained = s->c.groups.drains ? qd_set_all() : 0;
 	m->groups.hour = (uint32_t)(s->t / (30 * SIM_S) % 24);
 	qd_groups_step(&m->groups, &m->node, ev, &s->out);
+	s->c.groups.drained |= m->groups.drained & m->groups.right.paused;
 	wanted_check_said(s, m);
 }
 
@@ -434,6 +443,10 @@ void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	ev.u.group_is.group = s->c.groups.ids[e->index >> IS_BITS];
 	ev.u.group_is.is = e->index & ((1u << IS_BITS) - 1);
 	ev.u.group_is.turn = e->gen & ((1u << TURN_BITS) - 1);
+	const struct qd_group_slot *slot = qd_groups_find(&m->groups, ev.u.group_is.group);
+	if (ev.u.group_is.is == QD_GROUP_IS_FAILED && slot != NULL && slot->ordered &&
+	    slot->turn == ev.u.group_is.turn)
+		moves_note_failed(s, m, e->index >> IS_BITS);
 	host_step(s, m, &ev);
 }
 

@@ -8,11 +8,14 @@
 
 enum {
 	SIM_GROUPS_MAX = 200,
-	SIM_FEW_GROUPS = 4,  /* at most, unless a number was asked for */
-	SIM_RELATED_MAX = 4, /* the first ones may depend on each other */
-	SIM_PARTS_MAX = 16,  /* resources of one */
+	SIM_FEW_GROUPS = 4,   /* at most, unless a number was asked for; */
+	SIM_MORE_GROUPS = 40, /* in one seed of 32 */
+	SIM_RELATED_MAX = 4,  /* the first ones may depend on each other */
+	SIM_PARTS_MAX = 9,    /* resources of one */
+	SIM_ALL_PARTS = 1674, /* of SIM_GROUPS_MAX groups */
 	SIM_FEW_PARTS = 3,
 	SIM_TABLE_BYTES = 1 << 19,
+	SIM_FAILED_MIN_S = 20,
 	SIM_FAILED_MAX_S = 120, /* a node that gave one up is not chosen for so long at most */
 	SIM_BODIES_MAX = 250,	/* bodies of configurations in one run: one bit each in a store */
 };
@@ -22,6 +25,7 @@ struct sim_part {
 	enum qd_resource_do busy;
 	uint64_t done_at; /* local; SIM_NEVER: it hangs until it is killed */
 	bool fails;
+	bool lies; /* and says that it went well */
 	bool waits;
 	uint64_t again_at; /* local; not started before, since it waited */
 	bool runs;
@@ -66,8 +70,16 @@ struct sim_relations {
 
 /* The last order to start a group. */
 struct sim_start {
-	uint64_t t, incarnation;
+	uint64_t t, incarnation, epoch;
 	uint32_t machine, life;
+};
+
+/* What has happened to a group in this run that may move it. */
+struct sim_moves {
+	bool moved, reset; /* by hand; a stop by hand is a move */
+	bool changed;	   /* removed, or in maintenance */
+	uint64_t failed_t; /* the node that started it last gave it up */
+	int64_t failover_threshold;
 };
 
 /* The configuration, the same on all machines. */
@@ -75,6 +87,9 @@ struct sim_groups {
 	uint32_t count; /* 0: there are none */
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
+	struct sim_moves reasons[SIM_GROUPS_MAX];
+	uint64_t drained; /* nodes that ever were */
+	bool clock_stood; /* of some machine: a group may have run twice */
 	uint32_t ids[SIM_GROUPS_MAX];
 	uint64_t owners[SIM_GROUPS_MAX];
 	uint32_t failback[SIM_GROUPS_MAX]; /* as in the table */
@@ -110,6 +125,13 @@ void relations_note(struct sim *s, uint32_t group); /* it may be online no more 
 bool relations_is_used(const struct sim *s, uint32_t group);
 void relations_check(struct sim *s, const struct sim_machine *m,
 		     uint32_t group); /* some of it starts there */
+
+/* --- moves.c: why groups move */
+void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */
+void moves_note_failed(struct sim *s, const struct sim_machine *m,
+		       uint32_t group); /* its quorumd is told so */
+void moves_check_stop(struct sim *s, struct sim_machine *m, uint32_t group);
+void moves_check_start(struct sim *s, struct sim_machine *m, uint32_t group);
 
 /* --- wanted.c: groups that a person stops and starts */
 /* `body` is asked for in place of `from`. */

@@ -88,7 +88,10 @@ static void make_table(struct sim *s, uint32_t variant)
 			.count = c->parts[i],
 			.owners = c->owners[i],
 			.wanted = 1,
-			.failed_for = qd_span_ms((int64_t)sim_between(s, 20, SIM_FAILED_MAX_S) * 1000),
+			.failed_for = qd_span_ms((int64_t)sim_between(s, SIM_FAILED_MIN_S, SIM_FAILED_MAX_S) *
+						 1000),
+			.failover_period = qd_span_ms(200000),
+			.failover_threshold = c->reasons[i].failover_threshold,
 		};
 		groups[i].id = c->ids[i] = qd_group_id(text + groups[i].name);
 		set_group(s, &groups[i], i);
@@ -108,13 +111,17 @@ void works_set_up(struct sim *s)
 	if (!s->o.c.groups)
 		return;
 	const bool few = s->o.c.group_count == 0;
-	c->count = few ? 1 + (uint32_t)sim_below(s, SIM_FEW_GROUPS) : s->o.c.group_count;
+	const uint32_t most = sim_chance(s, 8) ? SIM_MORE_GROUPS : SIM_FEW_GROUPS;
+	c->count = few ? 1 + (uint32_t)sim_below(s, most) : s->o.c.group_count;
 	for (uint32_t i = 0; i < c->count; i++) {
-		c->parts[i] = 1 + (uint32_t)sim_below(s, few ? SIM_FEW_PARTS : SIM_PARTS_MAX);
+		c->parts[i] = few ? 1 + (uint32_t)sim_below(s, SIM_FEW_PARTS)
+				  : (SIM_ALL_PARTS + i) / SIM_GROUPS_MAX;
 		c->owners[i] = draw_owners(s);
 		c->online_t[i] = SIM_NEVER;
 		c->machine[i] = SIM_MACHINES_MAX;
 		draw_rules(s, i);
+		c->reasons[i].failover_threshold =
+			sim_chance(s, 64) ? (int64_t)sim_below(s, 2) : QD_FAILOVERS_BY_NODES;
 		const uint32_t when = (uint32_t)sim_below(s, 3);
 		c->failback[i] = when == 0 ? 0 : when == 1 ? QD_ALL_HOURS : 0xfff;
 	}
@@ -137,6 +144,7 @@ void works_change(struct sim *s)
 	if (c->count < 2)
 		return;
 	c->variant = 1 - c->variant;
+	c->reasons[c->count - 1].changed = true;
 	works_spread(s);
 }
 

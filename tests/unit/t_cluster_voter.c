@@ -160,7 +160,25 @@ static void two_locks_take_two_views(void)
 	vw_free(w);
 }
 
+/* Node 3 dies as node 1 proposes. Without it the witness is needed, which only node 2 reaches. */
+static void frees_who_promised(void)
+{
+	struct vw *w = vw_new(3, QD_MODEL_NODE_AND_WITNESS);
+	w->votes.dynamic = false;
+	vw_start_all(w);
+	vw_run(w, 20000);
+	UNIT_EQUAL(vw_owner(w), 1);
+	struct qd_cluster *c = &w->node[1].core.cluster;
+	c->want.other_voter = c->kept.other_voter = true;
+	c->heir = 1;
+	vw_kill(w, 3);
+	vw_run(w, 60000);
+	UNIT_EQUAL(vw_owner(w), 2);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"who cannot be quorate any more frees those who promised to it", frees_who_promised},
 	{"members keep the view whose tag the one that votes has", members_learn_which_one_votes},
 	{"a copy with every tag, which the leader does not hold, has no vote", a_copy_has_no_vote},
 	{"another one is taken in by a leader that does not need it", another_one_is_taken_in},

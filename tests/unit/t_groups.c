@@ -83,7 +83,43 @@ static void waits_for_a_late_member(void)
 	UNIT_OK(lead->node != 0 && lead->node != BEST);
 }
 
+static void waits_for_the_newest(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.stale = true;
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	UNIT_EQUAL(g.slots[0].lead.node, 0);
+	g.stale = false;
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	UNIT_EQUAL(g.slots[0].lead.node, BEST);
+}
+
+/* ------------------------------------------------ maintenance */
+
+/* It gets its number while the runner still looks whether it runs. */
+static void ended_in_maintenance(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	begin_leading(&t);
+	s->kept = 1;
+	qd_here_is(&t, s, QD_GROUP_IS_STARTING, 0);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	UNIT_OK(s->mine);
+	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, 0);
+	s->kept = 0;
+	qd_here_obey(&t);
+	UNIT_OK(!s->ordered);
+}
+
 static const struct unit_test TESTS[] = {
+	{"nothing starts by a configuration that was replaced", waits_for_the_newest},
+	{"what has ended in maintenance needs a new decision", ended_in_maintenance},
 	{"a new configuration moves nothing, and the best node has time to get it", waits_for_a_late_member},
 	{"what is left of a plan is not due when its leader leads no more", half_a_plan_is_dropped},
 };
