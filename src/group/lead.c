@@ -123,8 +123,10 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 	/* Whoever stops a group by hand relies on it, too. */
 	if (!s->lead.inside && !qd_mono_reached(t->now, g->right.free_at) && QD_RULE(GROUP_OUTSIDE))
 		return QD_WHY_OUTSIDE;
-	if (!s->known || !s->wanted)
+	if (!s->known || !s->wanted) {
+		s->lead.left = s->lead.from = s->lead.back = 0; /* it begins anew */
 		return QD_WHY_NOT_WANTED;
+	}
 	if (!qd_relate_said(g, s))
 		return QD_WHY_UNSAID;
 	if (!qd_relate_is_based(g, s) && QD_RULE(GROUP_AFTER))
