@@ -18,6 +18,8 @@ enum {
 	FETCH_AGAIN_MS = 200,
 };
 
+_Static_assert((int)TEXTS_KEPT <= (int)QD_TRANSFER_REPORT, "every text that is kept is served");
+
 struct text {
 	uint8_t digest[QD_DIGEST_BYTES];
 	size_t len_bytes; /* 0: none */
@@ -32,7 +34,6 @@ struct qd_shell_config {
 	struct qd_transfer *transfer;
 	struct text texts[TEXTS_KEPT];
 	uint64_t uses;
-	uint32_t served; /* the next slot of the transfer to be replaced */
 	/* QD_ACTION_KEEP under way */
 	bool open;
 	bool writing;
@@ -103,7 +104,7 @@ bool qd_shell_config_take(void *config, const uint8_t digest[QD_DIGEST_BYTES], c
 	t->len_bytes = len_bytes;
 	t->used = ++c->uses;
 	if (c->transfer != NULL) /* others may ask for it from now on */
-		qd_transfer_put(c->transfer, c->served++ % QD_TRANSFER_REPORT, t->bytes, len_bytes, own);
+		qd_transfer_put(c->transfer, (uint32_t)(t - c->texts), t->bytes, len_bytes, own);
 	return true;
 }
 
