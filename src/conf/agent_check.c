@@ -6,6 +6,8 @@
 #include "ocf/meta.h"
 #include "quorumd/errors.h"
 
+#include <errno.h>
+#include <libgen.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,6 +18,35 @@ static struct qd_ocf *ask(const char *agent)
 	char why[QD_OCF_WHY_MAX];
 	qd_ocf_file(agent, file);
 	return access(file, X_OK) == 0 ? qd_ocf_ask(agent, why) : NULL;
+}
+
+/* Each file once. It may be on the owners alone, or on a shared disk; but a provider has the same agents everywhere. */
+static bool look_at_file(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
+{
+	const struct qd_table_resource *all = qd_table_resources(groups);
+	const struct qd_conf_mark at = {.line = all[i].line, .column = 1, .file = tree->file};
+	const char *agent = qd_table_text(groups, all[i].agent);
+	char path[QD_GROUP_PATH_MAX];
+	char file[QD_CONF_FILE_MAX];
+	const char *key = NULL;
+	uint32_t first = 0;
+	while (all[first].kind != all[i].kind || strcmp(qd_table_text(groups, all[first].agent), agent) != 0)
+		first++;
+	if (first < i || !qd_conf_groups_file(groups, i, file, &key) || access(file, X_OK) == 0)
+		return true;
+	const int problem = errno;
+	char provider[QD_CONF_FILE_MAX];
+	memcpy(provider, file, sizeof provider);
+	qd_conf_groups_path(groups, i, path);
+	if (all[i].kind == QD_AGENT_OCF && problem == ENOENT && access(dirname(provider), F_OK) == 0) {
+		qd_conf_tree_message(tree, at,
+				     "%s.type: there is no agent ocf:%s; quorumctl type list shows them",
+				     path, agent);
+		return false;
+	}
+	qd_conf_tree_warning(tree, at, "%s.%s: %s cannot be run here: %s", path, key, file,
+			     strerrordesc_np(problem));
+	return true;
 }
 
 int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct qd_conf_messages *messages)
@@ -30,6 +61,8 @@ int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct
 		char parameter[QD_CONF_NAME_MAX];
 		char why[QD_OCF_WHY_MAX];
 		const char *agent = qd_table_text(groups, all[i].agent);
+		if (!look_at_file(&tree, groups, i))
+			result = -QD_ERR_CONFIG;
 		if (all[i].kind != QD_AGENT_OCF)
 			continue;
 		if (strcmp(agent, asked) != 0) { /* mostly those of one kind stand together */

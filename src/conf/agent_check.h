@@ -6,7 +6,7 @@
 #include "conf/conf.h"
 #include "group/table.h"
 
-/* Parameters that an OCF agent does not have, or needs and does not get. What is not installed here is not asked. `name` is
+/* Parameters that an OCF agent does not have, or needs and does not get. What cannot be run here gets a warning. `name` is
  * what messages call the configuration. 0, or -QD_ERR_CONFIG and a message for each resource. */
 int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct qd_conf_messages *messages);
 

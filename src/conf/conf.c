@@ -18,7 +18,7 @@ enum {
 void qd_conf_known_nodes(const struct qd_conf *conf, char to[QD_CONF_KNOWN_MAX])
 {
 	size_t at = 0;
-	to[0] = '\0';
+	(void)snprintf(to, QD_CONF_KNOWN_MAX, " none");
 	for (size_t i = QD_NODE_ID_MIN; i <= QD_NODE_ID_MAX && at < QD_CONF_KNOWN_MAX; i++) {
 		if (conf->nodes[i].name[0] != '\0')
 			at += (size_t)snprintf(to + at, QD_CONF_KNOWN_MAX - at, " %s (%zu)",

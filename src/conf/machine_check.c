@@ -188,27 +188,6 @@ static struct qd_table *groups_of(const char *file, const struct qd_conf *conf)
 	return groups;
 }
 
-/* Each file once, however many resources it is of. */
-static void look_at_scripts(const char *file, const struct qd_table *groups)
-{
-	const struct qd_table_resource *all = qd_table_resources(groups);
-	char path[QD_GROUP_PATH_MAX];
-	char script[QD_CONF_FILE_MAX];
-	const char *key = NULL;
-	for (uint32_t i = 0; i < groups->resource_count; i++) {
-		const char *agent = qd_table_text(groups, all[i].agent);
-		uint32_t first = 0;
-		while (all[first].kind != all[i].kind ||
-		       strcmp(qd_table_text(groups, all[first].agent), agent) != 0)
-			first++;
-		if (first < i || !qd_conf_groups_file(groups, i, script, &key) || access(script, X_OK) == 0)
-			continue;
-		const int problem = errno;
-		qd_conf_groups_path(groups, i, path);
-		warn(file, "%s.%s: %s cannot be run here: %s", path, key, script, strerrordesc_np(problem));
-	}
-}
-
 static int look_at_agents(const char *file, const struct qd_table *groups)
 {
 	static struct qd_conf_messages messages;
@@ -224,10 +203,12 @@ static void look_at_rights(const char *file, const struct qd_conf *conf, const s
 	static struct qd_conf_messages messages;
 	messages = (struct qd_conf_messages){0};
 	(void)qd_conf_check_rights(file, conf, &messages); /* what it finds is printed */
+	const uint32_t own = messages.count;
 	if (groups != NULL)
 		(void)qd_conf_check_scripts(file, groups, &messages);
 	for (uint32_t i = 0; i < messages.count && i < QD_CONF_MESSAGES_MAX; i++)
-		qd_say(stderr, "warning: quorumd does not start with it: %s", messages.text[i]);
+		qd_say(stderr, "warning: %s does not start with it: %s", i < own ? "quorumd" : "its group",
+		       messages.text[i]);
 }
 
 /* ------------------------------------------------ portals */
@@ -304,8 +285,6 @@ int qd_machine_check(const char *file, const struct qd_conf *conf, bool online)
 	int rc = look_at_node(file, conf, true);
 	struct qd_table *groups = groups_of(file, conf);
 	look_at_script(conf);
-	if (groups != NULL)
-		look_at_scripts(file, groups);
 	look_at_rights(file, conf, groups);
 	if (groups != NULL && rc == 0)
 		rc = look_at_agents(file, groups);

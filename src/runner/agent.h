@@ -24,7 +24,6 @@ struct qd_agent_call {
 	enum qd_agent_step step;
 	uint64_t token;	    /* of its start; 0: this process has not started it */
 	bool forced;	    /* QD_DO_STOP: asking politely was not enough */
-	bool ran;	    /* it may: it was started, or seen to run, since it was proved to have stopped */
 	bool online;	    /* it is said to run: else a check is a probe */
 	const char *helper; /* the program quorum-agent */
 	const char *cluster;
@@ -63,6 +62,8 @@ struct qd_agent_kind {
 	bool (*prepare)(const struct qd_agent_call *call, struct qd_command *to);
 	/* What the exit status says. QD_DID_STOPPED from a look or a check is not believed while a process is left. */
 	enum qd_resource_did (*judge)(const struct qd_agent_call *call, int exit_status);
+	/* It says that it cannot work here, or not with these parameters. NULL: no status says that. */
+	bool (*refuses)(int exit_status);
 	/* What is executed for a start is the resource itself: started when it stays, stopped by a signal, and nobody
 	 * else is asked how it is. */
 	bool stays;

@@ -3,9 +3,6 @@
 #include "base/assert.h"
 #include "runner/agent.h"
 
-#include <errno.h>
-#include <unistd.h>
-
 enum {
 	HAS_NOT_THIS_HOOK = 3,
 	NOT_RUNNING = 7,
@@ -42,16 +39,12 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 /* Only is-alive proves anything, and so no file can do without it. */
 static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
 {
-	const char *file = qd_table_text(call->table, call->resource->agent);
 	if (call->what == QD_DO_START && exit_status != HAS_NOT_THIS_HOOK)
 		return qd_start_says(exit_status);
 	if (call->what != QD_DO_CHECK)
 		return exit_status == 0 || exit_status == HAS_NOT_THIS_HOOK ? QD_DID_GOOD : QD_DID_BAD;
 	if (exit_status == 0)
 		return QD_DID_GOOD;
-	/* A node on which it is not installed has not started it. */
-	if (exit_status == 127 && call->token == 0 && access(file, F_OK) != 0 && errno == ENOENT)
-		return QD_DID_STOPPED;
 	return exit_status == 1 || exit_status == NOT_RUNNING ? QD_DID_STOPPED : QD_DID_BAD;
 }
 

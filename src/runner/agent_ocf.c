@@ -65,16 +65,15 @@ static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_sta
 		return exit_status == SUCCESS || checks ? QD_DID_GOOD : QD_DID_BAD;
 	case NOT_RUNNING:
 		return checks ? QD_DID_STOPPED : QD_DID_BAD;
-	case ERR_ARGS:
-	case ERR_INSTALLED:
-	case ERR_CONFIGURED:
-	case 127: /* the agent itself is not installed */
-		/* What cannot be started here, and was not, does not run. */
-		return checks && !call->ran ? QD_DID_STOPPED : QD_DID_BAD;
 	case FAILED_PROMOTED:
 	default:
 		return QD_DID_BAD;
 	}
 }
 
-const struct qd_agent_kind qd_agent_ocf = {.prepare = prepare, .judge = judge};
+static bool refuses(int exit_status)
+{
+	return exit_status == ERR_ARGS || exit_status == ERR_INSTALLED || exit_status == ERR_CONFIGURED;
+}
+
+const struct qd_agent_kind qd_agent_ocf = {.prepare = prepare, .judge = judge, .refuses = refuses};

@@ -3,9 +3,6 @@
 #include "runner/agent.h"
 #include "runner/runner.h"
 
-#include <errno.h>
-#include <unistd.h>
-
 static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 {
 	to->arguments[0] = qd_table_text(call->table, call->resource->agent);
@@ -36,9 +33,6 @@ static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_sta
 		return qd_start_says(exit_status);
 	if (call->what == QD_DO_STOP)
 		return exit_status == 0 ? QD_DID_GOOD : QD_DID_BAD;
-	/* A node on which it is not installed has not started it. */
-	if (exit_status == 127 && call->token == 0 && access(file, F_OK) != 0 && errno == ENOENT)
-		return QD_DID_STOPPED;
 	return qd_script_says(file, exit_status);
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "drv/owned_file.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -101,8 +102,16 @@ static _Noreturn void become(const struct qd_process_start *start)
 		const char *const *given;
 		char *const *wanted;
 	} argv = {.given = start->argv}, variables = {.given = start->variables};
-	(void)execve(start->argv[0], argv.wanted, variables.wanted);
-	(void)dprintf(STDERR_FILENO, "%s: %s\n", start->argv[0], strerrordesc_np(errno));
+	char why[512]; /* looked at here, where a file system that hangs holds up nobody else */
+	if (!start->owned || qd_owned_file_check(start->argv[0], why, sizeof why)) {
+		(void)execve(start->argv[0], argv.wanted, variables.wanted);
+		const int problem = errno;
+		const bool is_there = problem == ENOENT && access(start->argv[0], F_OK) == 0;
+		(void)snprintf(why, sizeof why, "%s: %s", start->argv[0],
+			       is_there ? "its first line names no program that is here, or ends with CR LF"
+					: strerrordesc_np(problem));
+	}
+	(void)dprintf(STDERR_FILENO, QD_NOT_EXECUTED "%s\n", why);
 	_exit(127);
 }
 

@@ -22,11 +22,13 @@ struct qd_process_start {
 	const char *const *variables; /* NULL-terminated "NAME=value"; nothing else is in the environment */
 	int output_fd;		      /* standard output and error of the process; -1: those of this one */
 	bool leaves_nothing; /* in a room: what it started and left in its session is killed when it ends */
+	bool owned;	     /* the file is executed only if nobody but root can change it */
 	int cgroup_fd; /* the folder of the cgroup that it enters first of all; 0: it stays in this one's */
 };
 
 /* Start it as a service manager would: in a session and a process group of its own, in "/", with standard input from
- * /dev/null, nothing else open, every signal at its default, umask 022 and no protection from the OOM killer. The id, or -1 (errno). A file that cannot be executed exits with 127. */
+ * /dev/null, nothing else open, every signal at its default, umask 022 and no protection from the OOM killer. The id, or -1 (errno). A file that cannot be executed exits with 127, after a line that begins with QD_NOT_EXECUTED. */
+#define QD_NOT_EXECUTED "not executed: "
 pid_t qd_process_spawn(const struct qd_process_start *start);
 
 /* Which of this process's children are meant, each with all that is below it. */

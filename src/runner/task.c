@@ -111,9 +111,12 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, const st
 	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || t->step == QD_CALL_TESTS;
 	const int out = qd_output_make(place->outputs, call->group,
 				       qd_table_text(call->table, call->resource->name), checks, &t->output);
+	/* By the configuration. What runs is checked and stopped, whatever has become of its file's mode. */
+	const bool is_named = t->step != QD_CALL_TESTS && call->resource->kind != QD_AGENT_SYSTEMD;
 	const struct qd_process_start how = {.argv = command->arguments,
 					     .variables = command->variables,
 					     .output_fd = out,
+					     .owned = is_named && (t->what == QD_DO_START || !t->ran),
 					     .leaves_nothing = checks};
 	t->pid = qd_room_spawn(place->rooms, place->room, &how);
 	t->problem = t->pid < 0 ? errno : 0;
@@ -263,6 +266,20 @@ static void let_go(struct qd_task *t, const struct qd_task_place *place)
 	t->gone = !t->lives && kind_of(place)->stays;
 }
 
+/* What cannot be executed here, or refuses its parameters, has started nothing; and what was not started does not run. Else a
+ * mistyped name would leave a resource that nobody can ever prove to be stopped. */
+static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place *place, int exit_status)
+{
+	const struct qd_agent_kind *kind = performer(t, place);
+	const bool unexecuted =
+		exit_status == 127 && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) == 0;
+	const bool refuses = unexecuted || (kind->refuses != NULL && kind->refuses(exit_status));
+	if (!refuses || t->step == QD_CALL_TESTS || kind->elsewhere)
+		return kind->judge(&place->call, exit_status);
+	t->ran = t->ran && t->what != QD_DO_START;
+	return t->what == QD_DO_CHECK && !t->ran ? QD_DID_STOPPED : QD_DID_BAD;
+}
+
 void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int status, struct qd_mono now)
 {
 	qd_assert(t->phase == QD_TASK_RUNNING);
@@ -276,9 +293,7 @@ void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int st
 	if (t->step == QD_CALL_CLOSE)
 		t->did = QD_DID_STOPPED; /* that was proved before it */
 	else
-		t->did = WIFEXITED(status) && !t->gone
-				 ? performer(t, place)->judge(&place->call, WEXITSTATUS(status))
-				 : QD_DID_BAD;
+		t->did = WIFEXITED(status) && !t->gone ? judge(t, place, WEXITSTATUS(status)) : QD_DID_BAD;
 	if (t->did == QD_DID_STOPPED)
 		t->words[0] = '\0'; /* that says all */
 	if (t->what == QD_DO_CHECK && t->did == QD_DID_GOOD && t->step == QD_CALL_MAIN) {
@@ -380,7 +395,7 @@ void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes)
 		(void)snprintf(to, cap_bytes, "it runs and does not answer, see the log");
 	else if (t->left)
 		(void)snprintf(to, cap_bytes, "it says that nothing runs, but processes are left");
-	else if (t->gone)
+	else if (t->gone && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) != 0)
 		describe_end(t->fate != -1 ? t->fate : t->status, true, to, cap_bytes);
 	else
 		describe_answer(t, to, cap_bytes);

@@ -64,7 +64,6 @@ static struct qd_task_place place_of(const struct qd_work *k, uint32_t i)
 		.call = {.what = k->tasks[i].what,
 			 .token = k->tasks[i].token,
 			 .forced = k->tasks[i].forced,
-			 .ran = k->tasks[i].ran,
 			 .online = k->begun && k->ladder.resources[i].state == QD_RESOURCE_ONLINE,
 			 .helper = k->place->helper,
 			 .cluster = k->place->cluster,

@@ -73,11 +73,11 @@ file() {
   [ "$status" -eq 0 ]
   # once, however many resources it is of
   [ "$(grep -c 'cannot be run here' <<<"$stderr")" -eq 1 ]
-  [[ $stderr == *"warning: $FILE: groups.web.resources.address.script: $SCRIPT cannot be run here: Permission denied"* ]]
+  [[ $stderr == *"warning: $FILE:"*": groups.web.resources.address.script: $SCRIPT cannot be run here: Permission denied"* ]]
   chmod 777 "$SCRIPT"
   run --separate-stderr build/quorumd --check "$FILE"
   [ "$status" -eq 0 ]
-  [[ $stderr == *"quorumd does not start with it: $FILE: groups.db.script: $SCRIPT "* ]]
+  [[ $stderr == *"its group does not start with it: $FILE: groups.db.script: $SCRIPT "* ]]
 }
 
 @test "parameters that an OCF agent does not have are refused with their line" {
