@@ -11,9 +11,10 @@
 struct qd_edit {
 	const char *command; /* for messages */
 	const char *socket;
-	bool yes;   /* do not ask */
-	bool json;  /* the differences, and what came of it */
-	bool quiet; /* only what went wrong is said */
+	bool yes;	/* do not ask */
+	bool json;	/* the differences, and what came of it */
+	bool quiet;	/* only what went wrong is said */
+	bool maintains; /* it may begin and end maintenance */
 	struct qd_tag tag;
 	json_t *document; /* of /v1/config: owns the text */
 	struct qd_conf_text text;

@@ -442,9 +442,10 @@ static int run_move(int argc, char **argv)
 	struct move m = {0};
 	json_t *before = NULL;
 	json_t *group = NULL;
-	const struct qd_ctl_option options[] = {
-		{NULL, NULL, &m.name},	   {"--to", NULL, &m.to},	    {"--json", &a.json, NULL},
-		{"--wait", &a.wait, NULL}, {"--no-wait", &a.no_wait, NULL}, {"--socket", NULL, &a.socket}};
+	const struct qd_ctl_option options[] = {{NULL, NULL, &m.name},	      {NULL, NULL, &m.to},
+						{"--to", NULL, &m.to},	      {"--json", &a.json, NULL},
+						{"--wait", &a.wait, NULL},    {"--no-wait", &a.no_wait, NULL},
+						{"--socket", NULL, &a.socket}};
 	int status = qd_ctl_options(argc, argv, options, COUNT(options));
 	if (status == 0)
 		status = need_name(&a, m.name);
@@ -504,7 +505,7 @@ static const struct qd_ctl_command commands[] = {
 	 "before,\nit is tried again.\n\n" WAIT_HELP},
 	{"stop", run_stop, "GROUP [--no-wait] [--json] [--socket PATH]",
 	 "Stop a group: it stays so over restarts, until it is started.\n\n" WAIT_HELP},
-	{"move", run_move, "GROUP [--to NODE] [--no-wait] [--json] [--socket PATH]",
+	{"move", run_move, "GROUP [[--to] NODE] [--no-wait] [--json] [--socket PATH]",
 	 "Stop a group where it runs and start it on another node.\n\n"
 	 "  --to NODE      on this one; else on the best other one\n" WAIT_HELP},
 	{"reset", run_reset, "GROUP [--no-wait] [--json] [--socket PATH]",

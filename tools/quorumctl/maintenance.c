@@ -69,7 +69,7 @@ static int begin(const struct qd_groups_ask *a, const char **name, json_t **all)
 	edit.command = a->command;
 	edit.socket = a->socket;
 	edit.json = a->json;
-	edit.quiet = true;
+	edit.quiet = edit.maintains = true;
 	edit.yes = true; /* the other one takes it back */
 	const int status = qd_groups_get(a, all);
 	if (status == 0 && *name == NULL)
