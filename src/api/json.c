@@ -400,6 +400,8 @@ char *qd_json_why(const struct qd_control_snapshot *s, const struct qd_control_g
 	for (uint32_t i = 0; g != NULL && i < g->count; i++)
 		if (qd_why_group(s, g, i, text, sizeof(text)))
 			(void)json_array_append_new(list, qd_json_text(text)); /* as warn() */
+	if (g != NULL && g->trouble[0] != '\0')
+		(void)json_array_append_new(list, qd_json_text(g->trouble)); /* as warn() */
 	return qd_json_dump(json_pack("{s:b,s:o}", "quorate", why.quorate, "sentences", list));
 }
 

@@ -241,8 +241,11 @@ bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings)
 			(void)snprintf(names + at, sizeof(names) - at, "%s%s", at > 0 ? ", " : "",
 				       text_of(g, group_of(g, i)->name));
 	}
+	const bool trouble = g != NULL && g->trouble[0] != '\0';
+	if (trouble)
+		qd_json_warn(warnings, "stuck", g->trouble);
 	if (bad == 0)
-		return false;
+		return trouble;
 	(void)snprintf(text, sizeof(text),
 		       "%" PRIu32 " of %" PRIu32
 		       " groups %s not as wanted: %s%s. \"quorumctl why\" says why.",

@@ -246,7 +246,7 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 		if (node != 0 || here)
 			say_reason(a, node);
 		else
-			say(a, "; \"quorumctl group show %s\" there says more", a->name);
+			say(a, "; \"quorumctl status\" names it");
 		say(a, ". It is tried again every second: end by hand what is left of it.");
 		return;
 	case QD_GROUP_IS_ONLINE:

@@ -55,7 +55,7 @@ const struct qd_control_groups *qd_control_groups_check(const void *bytes, size_
 	    g->leader > QD_NODE_ID_MAX || g->table_at % 8 != 0 || g->table_at > len_bytes ||
 	    g->table_at < sizeof(*g) + g->count * sizeof(g->list[0]))
 		return NULL;
-	if (!failures_are_good(g, len_bytes))
+	if (!failures_are_good(g, len_bytes) || memchr(g->trouble, 0, sizeof(g->trouble)) == NULL)
 		return NULL;
 	const struct qd_table *table = qd_control_groups_table(g);
 	if (!qd_table_check(table, table_bytes(g)) || table->group_count != g->count)
@@ -72,8 +72,8 @@ bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd
 		return a != b;
 	const struct qd_table *x = qd_control_groups_table(a);
 	const struct qd_table *y = qd_control_groups_table(b);
-	if (a->leader != b->leader || a->count != b->count || x->bytes != y->bytes ||
-	    memcmp(x, y, x->bytes) != 0 || a->failure_count != b->failure_count ||
+	if (a->leader != b->leader || strcmp(a->trouble, b->trouble) != 0 || a->count != b->count ||
+	    x->bytes != y->bytes || memcmp(x, y, x->bytes) != 0 || a->failure_count != b->failure_count ||
 	    memcmp(qd_control_groups_failures(a), qd_control_groups_failures(b),
 		   a->failure_count * sizeof(struct qd_failure)) != 0)
 		return true;

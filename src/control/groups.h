@@ -36,6 +36,9 @@ struct qd_control_groups {
 	uint32_t table_at;    /* offset of the struct qd_table */
 	uint32_t failures_at; /* of the struct qd_failure of all nodes */
 	uint32_t failure_count;
+	char trouble
+		[2 *
+		 QD_GROUP_REASON_MAX]; /* a sentence: what only a person can end, on which node; "": nothing */
 	struct qd_control_group list[];
 };
 

@@ -5,7 +5,7 @@
 
 enum { REPORT_VERSION = 1 };
 
-_Static_assert(10 + QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
+_Static_assert(14 + QD_HISTORY_REASON_MAX + QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
 			       QD_GROUPS_MAX * (26 + QD_RESOURCES_MAX + QD_HISTORY_REASON_MAX) <=
 		       QD_REPORT_BYTES_MAX,
 	       "a report has room for all that is kept");
@@ -111,6 +111,9 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 		struct qd_group_there one = groups[i];
 		walk_group(&f, &one);
 	}
+	char trouble[QD_HISTORY_REASON_MAX];
+	memcpy(trouble, h->trouble[node], sizeof trouble);
+	qd_field_text(&f, trouble, sizeof trouble);
 	return qd_fields_written(&f);
 }
 
@@ -134,6 +137,8 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 		if (to != NULL)
 			qd_history_there(to, &one);
 	}
+	char nowhere[QD_HISTORY_REASON_MAX] = "";
+	qd_field_text(&f, to != NULL ? to->trouble[node] : nowhere, sizeof nowhere);
 	return qd_fields_read_all(&f);
 }
 

@@ -31,6 +31,8 @@ struct qd_history {
 	uint32_t failure_count;
 	struct qd_failure failures[QD_FAILURES_MAX];
 	struct qd_group_there groups[QD_GROUPS_MAX];
+	char trouble[QD_NODES_MAX + 1]
+		    [QD_HISTORY_REASON_MAX]; /* by node: what only a person can end there; "": nothing */
 };
 
 /* In place of what was known of that resource on that node. One without a failure and a slow check is forgotten. */
@@ -42,7 +44,7 @@ void qd_history_there(struct qd_history *h, const struct qd_group_there *g);
 /* NULL: that node has said nothing of it. */
 const struct qd_group_there *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node);
 
-/* A report of `node`: its failures out of `h`, and those of `groups` that are not down. The length; 0: cap_bytes is too
+/* A report of `node`: its failures and its trouble out of `h`, and those of `groups` that are not down. The length; 0: cap_bytes is too
  * small, QD_REPORT_BYTES_MAX never is. */
 size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes);

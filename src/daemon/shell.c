@@ -63,8 +63,7 @@ static bool has_room(void *context)
 static void on_runner_lost(void *context)
 {
 	struct qd_shell *s = context;
-	qd_shell_say(s, QD_LEVEL_ERROR,
-		     "quorum-runner is gone: it stops what it started, and nothing is known of it");
+	qd_shell_say(s, QD_LEVEL_ERROR, "quorum-runner is gone: what it started may run on; restart quorumd");
 	struct qd_event ev = {.kind = QD_EVENT_GROUP};
 	ev.u.group.report = QD_REPORT_RUNNER_LOST;
 	qd_shell_post(s, &ev);

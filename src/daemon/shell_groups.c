@@ -12,7 +12,8 @@
 
 /* What the runner said of a group last, and what was said of it to people. */
 struct told {
-	uint32_t id; /* 0: free */
+	uint32_t id;		     /* 0: free */
+	char name[QD_CONF_NAME_MAX]; /* also when the configuration has it no more */
 	uint32_t culprit;
 	uint8_t resources[QD_RESOURCES_MAX];
 	char reason[QD_GROUP_REASON_MAX];
@@ -62,8 +63,10 @@ static struct told *told_of(struct qd_shell_groups *g, uint32_t id)
 		const bool gone = t->id == 0 || qd_groups_find(&g->groups, t->id) == NULL;
 		free_one = free_one == NULL && gone ? t : free_one;
 	}
-	if (free_one != NULL)
-		*free_one = (struct told){.id = id, .culprit = UINT32_MAX};
+	if (free_one == NULL)
+		return NULL;
+	*free_one = (struct told){.id = id, .culprit = UINT32_MAX};
+	(void)snprintf(free_one->name, sizeof free_one->name, "%s", name_of(g, id));
 	return free_one;
 }
 
@@ -187,6 +190,24 @@ static void say_moves(struct qd_shell_groups *g)
 	}
 }
 
+/* What only a person can end here. The other nodes see no more of it than that a group does not come. */
+static void note_trouble(struct qd_shell_groups *g)
+{
+	char *text = g->history.trouble[g->groups.node_id];
+	text[0] = '\0';
+	if (g->groups.right.out)
+		(void)snprintf(text, QD_HISTORY_REASON_MAX,
+			       "nobody knows what still runs, since quorum-runner is gone or a stop failed: "
+			       "restart quorumd there, or reset that machine");
+	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++) {
+		const struct qd_group_slot *s = &g->groups.slots[i];
+		const struct told *t = s->is == QD_GROUP_IS_STUCK ? told_of(g, s->id) : NULL;
+		if (t != NULL)
+			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s",
+				       t->name, s->known ? "" : ", which was removed,", t->reason);
+	}
+}
+
 /* What the leader goes by besides: who is drained, and the hour of the day. */
 static void look_around(struct qd_shell_groups *g)
 {
@@ -212,6 +233,7 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
 			order(g, &out->list[i]);
 	say_moves(g);
+	note_trouble(g);
 }
 
 struct qd_mono qd_shell_groups_deadline(const struct qd_shell_groups *g)
@@ -369,6 +391,12 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		.failures_at = (uint32_t)failures_at,
 		.failure_count = g->history.failure_count,
 	};
+	const uint64_t here = g->groups.right.members | qd_set_of(g->groups.node_id);
+	for (uint32_t id = qd_set_next(here, 0); id != 0 && shown->trouble[0] == '\0';
+	     id = qd_set_next(here, id))
+		if (g->history.trouble[id][0] != '\0')
+			(void)snprintf(shown->trouble, sizeof shown->trouble, "On %s %s.",
+				       g->config.conf->nodes[id].name, g->history.trouble[id]);
 	for (uint32_t i = 0; i < g->table->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(g->table)[i];
 		show_one(g, now, group->id, &shown->list[i]);

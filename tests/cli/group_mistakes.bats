@@ -1,0 +1,109 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# Ordinary mistakes with groups: none runs a service twice, or leaves an outage that correcting it does not end.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load cluster
+  load views
+  load groups
+  export OCF_ROOT=$PWD/build/ocf
+  groups_agent
+  views_conf node_majority alpha beta
+  cat >"$T/groups" <<YAML
+groups:
+  web: {script: $T/agent, preferred_owners: beta, restart_threshold: 0, stop_timeout: 1s}
+  db: {script: $T/agent, wanted: offline}
+YAML
+  groups_start 1 2
+  tgt_wait 30 is 1 web 'online on beta'
+}
+
+teardown() {
+  rm -f "$T"/runs.*
+  cluster_stop
+}
+
+# apply SED-SCRIPT: the first configuration, changed
+apply() {
+  sed "$1" "$T/body" >"$T/other"
+  ctl 1 config apply "$T/other" --yes
+}
+
+says() {
+  ctl "$1" why | grep -q -- "$2"
+}
+
+@test "a file from before the maintenance does not end it; a start by hand goes to the preferred owner" {
+  ctl 1 maintenance on beta
+  ctl 1 config show >"$T/during"
+  for change in '' '/^  web/d'; do
+    run -1 apply "$change"
+    [[ $output == *'web is in maintenance on beta: "quorumctl maintenance off beta" first'* ]]
+  done
+  run -1 ctl 1 group stop web
+  ctl 1 group start db
+  ctl 1 maintenance off beta
+  run -1 ctl 1 config apply "$T/during" --yes
+  [[ $output == *'groups.web.maintenance: remove this key'* ]]
+  ctl 1 group stop web
+  run -0 ctl 1 group start web
+  [[ $output == *'web: online on beta' ]]
+  run -0 ctl 1 group move web alpha
+  [[ $output == *'web: online on alpha' ]]
+}
+
+# fails_with WHAT-RUNS-IT REASON
+fails_with() {
+  apply "/^  web/s|script: [^,]*|$1|"
+  tgt_wait 30 is 1 web failed
+  ctl 1 group show web | grep -- "$2"
+  apply ''
+  ctl 1 group reset web
+}
+
+@test "what cannot be executed, or refuses its parameters, fails and is not stuck" {
+  sed 's/$/\r/' "$T/agent" >"$T/crlf"
+  chmod 755 "$T/crlf"
+  install -m 644 "$T/agent" "$T/plain"
+  fails_with "script: $T/agnet" 'No such file'
+  fails_with "script: $T/plain" 'Permission denied'
+  fails_with "type: hooks, script: $T/crlf" 'CR LF'
+  fails_with "command: $T/nothing" 'No such file'
+  fails_with 'type: "ocf:quorumd:address", parameters: {ip: banana}' 'no IP address'
+  run -78 apply '/^  web/s|script: [^,]*|type: "ocf:heartbeat:Dumy"|'
+  [[ $output == *'groups.web.type: there is no agent ocf:heartbeat:Dumy'* ]]
+}
+
+@test "a script that others may write is refused, and starts nothing" {
+  chmod 777 "$T/agent"
+  run -78 apply 's/, wanted: offline//'
+  [[ $output == *"chmod go-w $T/agent"* ]]
+  run -1 ctl 1 group start db
+  ctl 1 group show db | grep 'has mode 0777'
+  [ -z "$(runs db)" ]
+  ctl 1 group stop web
+  [ -z "$(runs web)" ]
+}
+
+@test "a group that was removed and does not stop: every node says so" {
+  sed -i 's/^stop) .*/stop) exit 1 ;;/' "$T/agent"
+  apply '/^  web/d'
+  for n in 1 2; do
+    tgt_wait 30 says $n 'On beta group web, which was removed, cannot be stopped'
+    run -1 ctl $n status
+  done
+  rm "$T"/runs.*
+  tgt_wait 30 ctl 1 status
+}
+
+@test "quorum-runner is killed: every node names the mend, and it works" {
+  pkill -KILL -P "$NODE_PID_2" -x quorum-runner
+  for n in 1 2; do tgt_wait 30 says $n 'On beta nobody knows what still runs.*restart quorumd there'; done
+  node_stop 2
+  node_start 2
+  tgt_wait 30 ctl 1 status
+  [[ $(runs web) =~ ^web\.(alpha|beta)$ ]]
+}
