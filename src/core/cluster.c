@@ -353,7 +353,7 @@ void qd_cluster_init(struct qd_cluster *c, const struct qd_cluster_config *confi
 	c->voter = (struct qd_voter_watch){.missed = QD_NEVER,
 					   .told = QD_NEVER,
 					   .strange = QD_NEVER,
-					   .extra = qd_votes_extra(&config->kept.head.votes)};
+					   .extra = qd_voter_watched(&config->kept.head)};
 	c->lead.free_at = QD_NEVER;
 	c->joining_since = QD_NEVER; /* set by the first turn, which knows the times */
 	qd_cluster_saw_epoch(c, config->kept.promised);

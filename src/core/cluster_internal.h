@@ -194,6 +194,8 @@ struct qd_mono qd_ask_at(const struct qd_cluster *c, const struct qd_times *time
 
 /* --- cluster_voter.c: one disk, or witness, for all -------------------------------------------------------------- */
 void qd_voter_think(struct qd_cluster_turn *t);
+uint32_t qd_voter_watched(const struct qd_head *h);
+uint32_t qd_voter_other(const struct qd_cluster *c); /* was seen not to be the one that votes; 0: none */
 /* Held extra voters that are not, or not yet, the one that votes. */
 uint32_t qd_voter_strange(const struct qd_cluster *c);
 /* As proposer: the one that is needed and held is not the one that votes. */

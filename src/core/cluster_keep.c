@@ -98,6 +98,10 @@ void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_keep_result 
 
 void qd_keep_drop_pending(struct qd_cluster *c)
 {
+	if (qd_voter_watched(&c->want.head) != qd_voter_watched(&c->kept.head)) {
+		c->want.voter_epoch = c->kept.voter_epoch; /* it was forgotten for that head */
+		c->want.other_voter = c->kept.other_voter;
+	}
 	c->want.head = c->kept.head;
 	c->want.installed = c->kept.installed;
 	c->install.open = false;

@@ -9,16 +9,24 @@ static bool has_others(const struct qd_cluster *c, const struct qd_view *v)
 	return (v->members & ~qd_set_of(c->config.node_id)) != 0;
 }
 
-/* An old rule that does not count this disk or witness decides as well: whichever the new one has found is the one. */
-static bool comes_in(const struct qd_cluster *c)
+/* What a node knows is about one of the two; during a change about the old rule's, which still decides. */
+uint32_t qd_voter_watched(const struct qd_head *h)
+{
+	const uint32_t old = h->has_old && QD_RULE(VOTER_GOES) ? qd_votes_extra(&h->old) : 0;
+	return old != 0 ? old : qd_votes_extra(&h->votes);
+}
+
+/* An old rule that does not count this disk or witness decides as well. */
+static bool comes_in(const struct qd_cluster *c, uint32_t extra)
 {
 	const struct qd_head *h = qd_cluster_makes(c) ? &c->lead.head : &c->kept.head;
-	return h->has_old && qd_votes_extra(&h->old) != qd_votes_extra(&h->votes);
+	const uint32_t asked = QD_RULE(VOTER_GOES) ? extra : qd_votes_extra(&h->votes);
+	return h->has_old && (qd_votes_extra(&h->old) & asked) == 0;
 }
 
 /* The disk or witness that votes has the tag of this view, or a newer one. Whoever was in newer views than this node knows
  * better. */
-static uint64_t least_epoch(const struct qd_cluster *c)
+static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 {
 	const uint64_t elsewhere = qd_cluster_makes(c) ? c->lead.elsewhere : 0;
 	/* Nobody has told this node of a certain one: whoever needs none takes the first, or who has everybody here. */
@@ -27,8 +35,10 @@ static uint64_t least_epoch(const struct qd_cluster *c)
 		qd_set_contains(set, c->kept.head.votes.nodes) || qd_head_quorate(&c->kept.head, set, 0);
 	const uint64_t kept = c->kept.voter_epoch == QD_VOTER_SOME && any ? 0 : c->kept.voter_epoch;
 	const uint64_t own = c->voter.held > kept ? c->voter.held : kept;
-	if (comes_in(c))
-		return 0;
+	/* Whichever the leader of that change has found is the one; it may have ended the change unheard. */
+	const bool led = qd_view_leader(&c->kept.installed) == c->config.node_id && elsewhere == 0;
+	if (comes_in(c, extra))
+		return led || any || !QD_RULE(VOTER_COMES) ? 0 : QD_VOTER_SOME;
 	return elsewhere > own ? elsewhere : own;
 }
 
@@ -40,7 +50,7 @@ static bool was_seen(const struct qd_cluster *c, uint32_t extra, uint64_t least)
 	const bool same = extra == QD_EXTRA_DISK
 				  ? c->disk.before == leader
 				  : c->witness.session == c->voter.session || !QD_RULE(VOTER_SAME);
-	return leader != 0 && c->voter.seen >= least && same;
+	return leader != 0 && extra == c->voter.extra && c->voter.seen >= least && same;
 }
 
 static struct qd_tag tag_of(const struct qd_cluster *c, uint32_t extra)
@@ -50,26 +60,32 @@ static struct qd_tag tag_of(const struct qd_cluster *c, uint32_t extra)
 
 static bool has_followed(const struct qd_cluster *c, uint32_t extra)
 {
-	const uint64_t least = least_epoch(c);
+	const uint64_t least = least_epoch(c, extra);
 	return tag_of(c, extra).epoch >= least || was_seen(c, extra, least) || !QD_RULE(VOTER_FOLLOWED);
 }
 
 /* A change that brings a disk or witness in is done when that has its tag: what was known of another one is of no use. */
 static bool is_new(const struct qd_cluster *c)
 {
-	return c->voter.extra != qd_votes_extra(&c->kept.head.votes);
+	return c->voter.extra != qd_voter_watched(&c->kept.head);
+}
+
+uint32_t qd_voter_other(const struct qd_cluster *c)
+{
+	return c->kept.other_voter && QD_RULE(VOTER_SEEN) ? qd_voter_watched(&c->kept.head) : 0;
 }
 
 uint32_t qd_voter_strange(const struct qd_cluster *c)
 {
 	uint32_t mask = 0;
 	const bool adopted = c->voter.adopted != 0 && c->voter.adopted == c->lead.view.epoch;
-	const bool seen_other = c->kept.other_voter && QD_RULE(VOTER_SEEN);
+	const uint32_t other = qd_voter_other(c);
 	if (adopted)
 		return 0;
-	if (c->disk.held && c->disk.slots_known && (seen_other || !has_followed(c, QD_EXTRA_DISK)))
+	if (c->disk.held && c->disk.slots_known &&
+	    (other == QD_EXTRA_DISK || !has_followed(c, QD_EXTRA_DISK)))
 		mask |= QD_EXTRA_DISK;
-	if (c->witness.epoch != 0 && (seen_other || !has_followed(c, QD_EXTRA_WITNESS)))
+	if (c->witness.epoch != 0 && (other == QD_EXTRA_WITNESS || !has_followed(c, QD_EXTRA_WITNESS)))
 		mask |= QD_EXTRA_WITNESS;
 	return mask;
 }
@@ -78,7 +94,7 @@ bool qd_voter_is_refused(struct qd_cluster_turn *t)
 {
 	const uint32_t strange = qd_voter_strange(t->c) & qd_head_extras(&t->c->lead.head);
 	if (strange != 0)
-		qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(t->c),
+		qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(t->c, strange),
 				 tag_of(t->c, strange).epoch);
 	return strange != 0;
 }
@@ -107,12 +123,17 @@ bool qd_voter_is_unsure(const struct qd_cluster *c)
 	       c->kept.voter_epoch != c->lead.view.epoch;
 }
 
-bool qd_voter_needs_epoch(const struct qd_cluster *c)
+/* The former one has this view's tag, or its lock. */
+static bool epoch_is_used(const struct qd_cluster *c)
 {
 	const uint64_t epoch = c->lead.view.epoch;
-	const bool locked_both = c->witness.twice_epoch == epoch && QD_RULE(VOTER_TWICE);
+	return c->kept.voter_epoch == epoch || (c->witness.twice_epoch == epoch && QD_RULE(VOTER_TWICE));
+}
+
+bool qd_voter_needs_epoch(const struct qd_cluster *c)
+{
 	return qd_cluster_leads(c) && !qd_mono_is_never(c->voter.strange) && !c->lead.change_open &&
-	       !c->leaving && !c->handing && (c->kept.voter_epoch == epoch || locked_both);
+	       !c->leaving && !c->handing && epoch_is_used(c);
 }
 
 /* A view that is quorate without it makes another disk, or witness, the one that votes: by a tag that the former one cannot
@@ -120,7 +141,7 @@ bool qd_voter_needs_epoch(const struct qd_cluster *c)
 static void lead_think(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
-	const uint32_t counted = qd_votes_extra(&c->kept.head.votes);
+	const uint32_t counted = qd_voter_watched(&c->kept.head);
 	if (qd_voter_is_unsure(c))
 		c->want.voter_epoch = c->lead.view.epoch;
 	const uint32_t strange = qd_voter_strange(c) & counted;
@@ -134,11 +155,11 @@ static void lead_think(struct qd_cluster_turn *t)
 	}
 	if (qd_mono_is_never(c->voter.strange)) {
 		c->voter.strange = t->now;
-		qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(c),
+		qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(c, strange),
 				 tag_of(c, strange).epoch);
 	}
 	if (!qd_mono_reached(t->now, adopt_at(c, t->times)) || !qd_cluster_right_runs(c, t->now) ||
-	    qd_voter_needs_epoch(c))
+	    epoch_is_used(c))
 		return;
 	c->voter.adopted = c->lead.view.epoch;
 	qd_cluster_trace(t, QD_TRACE_ADOPT_VOTER, strange, c->lead.view.epoch, 0);
@@ -260,10 +281,11 @@ static void learn(struct qd_cluster *c)
 void qd_voter_think(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
-	const uint32_t extra = qd_votes_extra(&c->kept.head.votes);
+	const uint32_t extra = qd_voter_watched(&c->kept.head);
 	const uint32_t leader = qd_view_leader(&c->kept.installed);
-	if (qd_votes_extra(&c->want.head.votes) != c->voter.extra) {
-		c->want.voter_epoch = 0; /* durable with the head that changes it */
+	const uint32_t next = qd_voter_watched(&c->want.head);
+	if (next != c->voter.extra) { /* durable with the head that changes it */
+		c->want.voter_epoch = next != 0 && has_others(c, &c->want.installed) ? QD_VOTER_SOME : 0;
 		c->want.other_voter = false;
 	}
 	if (qd_tag_compare(c->voter.head, c->kept.head.tag) != 0) {
@@ -277,6 +299,10 @@ void qd_voter_think(struct qd_cluster_turn *t)
 						   .extra = extra,
 						   .head = c->voter.head,
 						   .head_since = c->voter.head_since};
+		return;
+	}
+	if (next != extra) { /* nothing more is learnt of the one that goes */
+		c->voter.strange = c->voter.missed = c->voter.told = QD_NEVER;
 		return;
 	}
 	if (extra != 0)
@@ -293,9 +319,8 @@ void qd_voter_think(struct qd_cluster_turn *t)
 
 struct qd_mono qd_voter_deadline(const struct qd_cluster *c, const struct qd_times *times)
 {
-	const struct qd_mono adopt = qd_voter_needs_epoch(c) || c->voter.adopted == c->lead.view.epoch
-					     ? QD_NEVER
-					     : adopt_at(c, times);
+	const struct qd_mono adopt =
+		epoch_is_used(c) || c->voter.adopted == c->lead.view.epoch ? QD_NEVER : adopt_at(c, times);
 	const struct qd_mono told = has_other(c) ? c->voter.say_at : QD_NEVER;
 	return qd_mono_min(qd_mono_min(adopt, told), c->want.other_voter ? QD_NEVER : other_at(c, times));
 }

@@ -177,7 +177,47 @@ static void frees_who_promised(void)
 	vw_free(w);
 }
 
+/* Node 2 has the first half of a change from the witness to a disk. Cut off, it holds an unused one of each. */
+static void a_change_takes_no_other_one(void)
+{
+	struct vw *w = settled();
+	struct qd_cluster *c = &w->node[2].core.cluster;
+	struct qd_head *h = &c->want.head;
+	h->old = h->votes;
+	h->has_old = true;
+	h->votes.model = QD_MODEL_NODE_AND_DISK;
+	h->tag.version++;
+	think(w, 2);
+	think(w, 2);
+	c->state = QD_CLUSTER_GETTING_EXTRA;
+	c->lead.head = *h;
+	c->lead.view.members = qd_set_of(2);
+	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true};
+	c->witness = (struct qd_witness_voter){.epoch = 1, .tag = {.epoch = 1}};
+	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK | QD_EXTRA_WITNESS);
+	c->disk.head.tag = c->witness.tag = h->tag;
+	UNIT_EQUAL(qd_voter_strange(c), 0);
+	vw_free(w);
+}
+
+static void a_dropped_change_forgets_nothing(void)
+{
+	struct vw *w = settled();
+	struct qd_cluster *c = &w->node[2].core.cluster;
+	const struct qd_kept before = c->kept;
+	c->want.head.votes.model = QD_MODEL_NODE_MAJORITY;
+	think(w, 2);
+	c->kept = before; /* it was not written yet */
+	qd_keep_drop_pending(c);
+	UNIT_EQUAL(c->want.voter_epoch, before.installed.epoch);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"during a change of the model neither rule counts another disk or witness",
+	 a_change_takes_no_other_one},
+	{"what is known of the one that votes outlives a change that is dropped",
+	 a_dropped_change_forgets_nothing},
 	{"who cannot be quorate any more frees those who promised to it", frees_who_promised},
 	{"members keep the view whose tag the one that votes has", members_learn_which_one_votes},
 	{"a copy with every tag, which the leader does not hold, has no vote", a_copy_has_no_vote},
