@@ -169,6 +169,7 @@ struct qd_witness_voter {
 
 /* Is the disk, or the witness, that this node reaches the one that votes? (docs/MEMBERSHIP.md section 6) */
 struct qd_voter_watch {
+	bool first;    /* nobody but this start has led since one is wanted, and it has found none yet */
 	uint64_t seen; /* view whose leader was seen to hold the very one that this node reaches; 0: none */
 	uint64_t session;      /* of the witness that was seen then */
 	struct qd_mono missed; /* the leader holds one, and not this, since then; QD_NEVER */

@@ -24,21 +24,38 @@ static bool comes_in(const struct qd_cluster *c, uint32_t extra)
 	return h->has_old && (qd_votes_extra(&h->old) & asked) == 0;
 }
 
+/* The one that both rules count; 0: none. */
+static uint32_t settled(const struct qd_head *h)
+{
+	const uint32_t extra = qd_votes_extra(&h->votes);
+	return h->has_old ? extra & qd_votes_extra(&h->old) : extra;
+}
+
+/* None has voted yet, so it takes the one that it finds. */
+static bool is_first(const struct qd_cluster *c)
+{
+	return qd_cluster_leads(c) &&
+	       (c->voter.first || (c->kept.voter_epoch == QD_VOTER_SOME && !QD_RULE(VOTER_FIRST)));
+}
+
 /* The disk or witness that votes has the tag of this view, or a newer one. Whoever was in newer views than this node knows
  * better. */
 static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 {
 	const uint64_t elsewhere = qd_cluster_makes(c) ? c->lead.elsewhere : 0;
-	/* Nobody has told this node of a certain one: whoever needs none takes the first, or who has everybody here. */
 	const uint64_t set = c->lead.view.members;
-	const bool any =
-		qd_set_contains(set, c->kept.head.votes.nodes) || qd_head_quorate(&c->kept.head, set, 0);
-	const uint64_t kept = c->kept.voter_epoch == QD_VOTER_SOME && any ? 0 : c->kept.voter_epoch;
-	const uint64_t own = c->voter.held > kept ? c->voter.held : kept;
+	const bool all = qd_set_contains(set, c->kept.head.votes.nodes);
+	const bool enough = qd_head_quorate(&c->kept.head, set, 0);
 	/* Whichever the leader of that change has found is the one; it may have ended the change unheard. */
 	const bool led = qd_view_leader(&c->kept.installed) == c->config.node_id && elsewhere == 0;
 	if (comes_in(c, extra))
-		return led || any || !QD_RULE(VOTER_COMES) ? 0 : QD_VOTER_SOME;
+		return led || all || enough || !QD_RULE(VOTER_COMES) ? 0 : QD_VOTER_SOME;
+	if (is_first(c))
+		return 0;
+	/* An unused one is adopted like any other, unless not even all nodes together could do that. */
+	const bool any = c->kept.voter_epoch == QD_VOTER_SOME && all && !enough;
+	const uint64_t kept = any ? 0 : c->kept.voter_epoch;
+	const uint64_t own = c->voter.held > kept ? c->voter.held : kept;
 	return elsewhere > own ? elsewhere : own;
 }
 
@@ -92,11 +109,13 @@ uint32_t qd_voter_strange(const struct qd_cluster *c)
 
 bool qd_voter_is_refused(struct qd_cluster_turn *t)
 {
-	const uint32_t strange = qd_voter_strange(t->c) & qd_head_extras(&t->c->lead.head);
-	if (strange != 0)
-		qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(t->c, strange),
-				 tag_of(t->c, strange).epoch);
-	return strange != 0;
+	const struct qd_lead *l = &t->c->lead;
+	const uint32_t strange = qd_voter_strange(t->c) & qd_head_extras(&l->head);
+	if (qd_head_quorate(&l->head, l->voting, qd_head_extras(&l->head) & ~strange))
+		return false;
+	qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(t->c, strange),
+			 tag_of(t->c, strange).epoch);
+	return true;
 }
 
 /* ------------------------------------------------ the leader's side */
@@ -114,7 +133,7 @@ static struct qd_mono adopt_at(const struct qd_cluster *c, const struct qd_times
  * that saw its leader's lock there. */
 bool qd_voter_confirms_below(const struct qd_cluster *c)
 {
-	return c->want.voter_epoch > QD_VOTER_SOME && QD_RULE(VOTER_CONFIRMED);
+	return c->want.voter_epoch != 0 && !is_first(c) && QD_RULE(VOTER_CONFIRMED);
 }
 
 bool qd_voter_is_unsure(const struct qd_cluster *c)
@@ -149,7 +168,7 @@ static void lead_think(struct qd_cluster_turn *t)
 		c->voter.strange = QD_NEVER;
 		if ((qd_extra_counted(c) & counted) != 0 && c->kept.head.tag.epoch == c->lead.view.epoch) {
 			c->want.voter_epoch = c->lead.view.epoch;
-			c->want.other_voter = false;
+			c->want.other_voter = c->voter.first = false;
 		}
 		return;
 	}
@@ -272,10 +291,31 @@ static void learn(struct qd_cluster *c)
 		return;
 	/* Proved by these votes, not by those before a change. */
 	if (qd_mono_before(c->voter.head_since, c->right.start) &&
-	    !qd_head_quorate(&c->kept.head, v->members, 0))
+	    !qd_head_quorate(&c->kept.head, v->members, qd_head_extras(&c->kept.head) & ~c->voter.extra)) {
 		c->want.voter_epoch = v->epoch;
-	else if (c->want.voter_epoch == 0 && has_others(c, v))
+	} else if (c->want.voter_epoch == 0 && has_others(c, v)) {
 		c->want.voter_epoch = QD_VOTER_SOME;
+		c->voter.first = qd_cluster_leads(c);
+	}
+}
+
+/* Durable with the head that changes the model. What comes in gets the tag of the view in which that is done: one that has
+ * voted at an earlier time is no better than any other. */
+static void follow_model(struct qd_cluster *c)
+{
+	const struct qd_head *next = &c->want.head;
+	const bool shared = has_others(c, &c->want.installed);
+	if (qd_voter_watched(next) != qd_voter_watched(&c->kept.head)) {
+		c->want.voter_epoch = qd_voter_watched(next) != 0 && shared ? QD_VOTER_SOME : 0;
+		c->want.other_voter = c->voter.first = false;
+	}
+	if (settled(next) == 0 || settled(next) == settled(&c->kept.head) || !shared)
+		return;
+	c->voter.first = qd_cluster_leads(c);
+	const bool proposed = qd_view_leader(&c->want.installed) == c->config.node_id &&
+			      c->want.installed.epoch != c->kept.installed.epoch;
+	if (!proposed && QD_RULE(VOTER_AGAIN))
+		c->want.voter_epoch = next->tag.epoch;
 }
 
 void qd_voter_think(struct qd_cluster_turn *t)
@@ -284,10 +324,7 @@ void qd_voter_think(struct qd_cluster_turn *t)
 	const uint32_t extra = qd_voter_watched(&c->kept.head);
 	const uint32_t leader = qd_view_leader(&c->kept.installed);
 	const uint32_t next = qd_voter_watched(&c->want.head);
-	if (next != c->voter.extra) { /* durable with the head that changes it */
-		c->want.voter_epoch = next != 0 && has_others(c, &c->want.installed) ? QD_VOTER_SOME : 0;
-		c->want.other_voter = false;
-	}
+	follow_model(c);
 	if (qd_tag_compare(c->voter.head, c->kept.head.tag) != 0) {
 		c->voter.head = c->kept.head.tag;
 		c->voter.head_since = t->now;
@@ -297,6 +334,7 @@ void qd_voter_think(struct qd_cluster_turn *t)
 						   .told = QD_NEVER,
 						   .strange = QD_NEVER,
 						   .extra = extra,
+						   .first = c->voter.first,
 						   .head = c->voter.head,
 						   .head_since = c->voter.head_since};
 		return;
@@ -307,6 +345,10 @@ void qd_voter_think(struct qd_cluster_turn *t)
 	}
 	if (extra != 0)
 		learn(c);
+	/* Another node has led, or may: it may have found one. */
+	if (leader != c->config.node_id ||
+	    (qd_cluster_makes(c) && c->lead.elsewhere >= c->want.voter_epoch && c->lead.elsewhere != 0))
+		c->voter.first = false;
 	if (qd_cluster_leads(c))
 		lead_think(t);
 	else

@@ -9,7 +9,7 @@ kind=${1-} jobs=${JOBS-2} top=${DIR-build/kept}
 declare -A options_of=([disk]='--mode disk' [cluster]='--mode cluster' [groups]='--mode cluster --groups --relations')
 case $kind in
 disk) seeds=1000000 nodes=('') what='before one disk' ;;
-cluster) seeds=200000 nodes=(5) what='of five nodes' ;;
+cluster) seeds=200000 nodes=(2 5 3 2 4) what='of two to five nodes' ;;
 groups) seeds=200000 nodes=(3 2 3 2 2 3 2 3 2 4) what='of two to four nodes with 1 to 40 groups' ;; # chunk by chunk
 *) sed -n 's/^# usage/usage/p' "$0" >&2; exit 64 ;;
 esac

@@ -137,7 +137,7 @@ void operator_force(struct sim *s)
 	struct sim_cluster_facts *f = &s->c.facts;
 	struct sim_machine *m = &s->machines[sim_below(s, s->o.machines)];
 	const struct sim_store *st = &s->c.stores[m->index];
-	if (f->force_asked || !st->own || operator_prevents(s, m) || misses_a_force(s, m))
+	if (f->force_asked || f->force_told || !st->own || operator_prevents(s, m) || misses_a_force(s, m))
 		return;
 	f->force_asked = true;
 	f->force_machine = m->index;

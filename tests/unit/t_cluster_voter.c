@@ -213,7 +213,47 @@ static void a_dropped_change_forgets_nothing(void)
 	vw_free(w);
 }
 
+static bool second_owns(const struct vw *w)
+{
+	return vw_owner(w) == 2;
+}
+
+/* Node 1 has led for a moment with a witness of its own. Node 2 leads next, and reaches an unused one. */
+static void a_second_leader_adopts(void)
+{
+	struct vw *w = vw_new(2, QD_MODEL_NODE_AND_WITNESS);
+	const struct qd_cluster *c = &w->node[2].core.cluster;
+	struct qd_event ev = {.kind = QD_EVENT_HANDOVER, .u.handover.to = 2};
+	vw_cut(w, 0, 1, true);
+	vw_start_all(w);
+	UNIT_OK(vw_until(w, somebody_owns, 10000));
+	vw_event(w, 1, &ev);
+	UNIT_OK(vw_until(w, second_owns, 10000));
+	vw_run(w, 15000);
+	UNIT_EQUAL(qd_extra_counted(c), 0);
+	vw_run(w, 15000);
+	UNIT_EQUAL(qd_extra_counted(c), QD_EXTRA_WITNESS);
+	vw_free(w);
+}
+
+/* The model was changed to a disk. Node 2 is cut off before one that voted at an earlier time. */
+static void an_earlier_one_has_no_vote(void)
+{
+	struct vw *w = settled();
+	struct qd_cluster *c = &w->node[2].core.cluster;
+	c->want.head.votes.model = QD_MODEL_NODE_AND_DISK;
+	think(w, 2);
+	think(w, 2);
+	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true, .head = c->kept.head};
+	UNIT_EQUAL(qd_voter_strange(c), 0);
+	c->disk.head.tag.epoch--;
+	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"only the first leader takes an unused witness at once", a_second_leader_adopts},
+	{"what comes in needs the tag of the view that brought it in", an_earlier_one_has_no_vote},
 	{"during a change of the model neither rule counts another disk or witness",
 	 a_change_takes_no_other_one},
 	{"what is known of the one that votes outlives a change that is dropped",
