@@ -11,7 +11,7 @@ import rig as cluster
 from group_cases import Groups
 from sixteen import line
 
-SIZES = (100, 200, 400)  # resources on one node
+SIZES = (100, 200, 400, 500)  # resources on one node
 A_GROUP = 5
 IDLE_S = 20
 MOVE_MS = 300
@@ -109,8 +109,8 @@ def moves(count):
 
 
 def death(groups):
-    """A node with a third of them dies; those of the others are not touched."""
-    with Groups(many.Plan(3, groups=lambda _: value(groups, '[]', 1))) as rig:
+    """One of eight nodes dies; the groups of the others are not touched. Its own wait until its right is over."""
+    with Groups(many.Plan(8, groups=lambda _: value(groups, '[]', 1))) as rig:
         rig.start_all()
         cluster.wait_for(lambda: sum(len(lines_of(n, r'quorum-runner: (g\d+) is online$')) for n in rig.nodes.values()) >= groups,
                          120000, 'all groups')
@@ -121,10 +121,12 @@ def death(groups):
         at, _ = victim.power_off()
         last = all_say(leader, r'group (g\d+): belongs to', len(lost), at)
         first = min(t for t, _ in lines_of(leader, r'group (g\d+): belongs to', at))
+        known = all_say(leader, r'group (g\d+): nowhere: a node that is not here', len(lost), at) - leader.views(at)[0][0]
         disturbed = [g for n in rig.nodes.values() if n is not victim
                      for _, g in lines_of(n, r'quorum-runner: (g\d+) is offline pending$', at)]
-    print('a node with %d of %d groups dies: others disturbed: %d' % (len(lost), groups, len(disturbed)))
-    return line('from the first decision to the last', [last - first], 'ms', DECIDED_MS) and not disturbed
+    print('one of 8 nodes, with %d of %d groups, dies: others disturbed: %d' % (len(lost), groups, len(disturbed)))
+    good = line('from the view until all of them wait for the end of its right', [known], 'ms', DECIDED_MS)
+    return line('then, from the first that is placed to the last', [last - first], 'ms', DECIDED_MS) and good and not disturbed
 
 
 def crashes(count):

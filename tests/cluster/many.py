@@ -19,7 +19,7 @@ import space
 import stamps
 from rig import Unexpected, wait_for
 
-NAMES = {1: 'alpha', 2: 'beta', 3: 'gamma', 4: 'delta', 5: 'epsilon'}
+NAMES = {1: 'alpha', 2: 'beta', 3: 'gamma', 4: 'delta', 5: 'epsilon', 6: 'zeta', 7: 'eta', 8: 'theta'}
 TARGET, WITNESS = 'target', 'witness'
 TARGET_NUMBER, WITNESS_NUMBER = 101, 102
 STORAGE, FAR = 'san', 'far'  # the networks of the disk and of the witness

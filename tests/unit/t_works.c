@@ -305,6 +305,12 @@ static void keeps_in_maintenance(void)
 	end();
 }
 
+static bool server_is_checked(const void *context)
+{
+	(void)context;
+	return works.list[0]->ladder.resources[1].busy == QD_DO_NONE;
+}
+
 /* The next process leaves it alone, and takes it over without a word to its agents. */
 static void finds_maintenance(void)
 {
@@ -321,8 +327,9 @@ static void finds_maintenance(void)
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
 	UNIT_TEXT(deeds(), "");
+	until(server_is_checked, NULL, "the check at the end of maintenance");
 	UNIT_EQUAL(unlink(path("web.server.up")), 0);
-	works.list[0]->ladder.resources[1].check_at = qd_process_now();
+	works.list[0]->next = works.list[0]->ladder.resources[1].check_at = qd_process_now();
 	until(has_begun_again, NULL, "a start of what has ended");
 	UNIT_OK(strncmp(text_of("web.server.up"), "alpha 78", 8) == 0);
 	end();

@@ -46,6 +46,8 @@ check "node2 logs in" server_disks node2
 
 note "taking a disk"
 check "a disk that is not taken" says 7 "" agent node1 monitor 0
+check "ocf-tester has nothing to say" says 0 "passed all tests" guest_exec node1 \
+  "QUORUMD_CLUSTER=payroll QUORUMD_EPOCH=63 ocf-tester -n disk -o device=$SERVER_DISK /usr/lib/ocf/resource.d/quorumd/disk"
 check "it is taken" says 0 "is ours" agent node1 start 64
 check "it is ours" says 0 "" agent node1 monitor 64
 check "again: nothing happens" says 0 "" agent node1 start 64
