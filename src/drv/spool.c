@@ -46,6 +46,7 @@ void qd_spool_put(const char *folder, const char *name, int64_t unix_ms, const c
 		return;
 	const int head_len = snprintf(head, sizeof head, "%c%" PRId64 "\n", MARK, unix_ms);
 	union { /* writev() takes the text without const; it does not change it */
+		/* cppcheck-suppress unusedStructMember */
 		const char *given;
 		void *wanted;
 	} text = {.given = lines};

@@ -3,7 +3,7 @@
 #include "group/groups_internal.h"
 
 /* Were it alone in the cluster. */
-static uint64_t able(const struct qd_groups *g, const struct qd_group_slot *s)
+static uint64_t candidates(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const uint64_t owners = QD_RULE(GROUP_OWNERS) ? s->owners : qd_set_all();
 	return s->failovers.held ? 0 : g->right.members & owners & ~g->right.paused & ~s->lead.barred;
@@ -14,7 +14,7 @@ uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s
 	const uint64_t here = s->lead.node != 0 ? qd_set_of(s->lead.node) : 0;
 	const uint64_t barred = qd_relate_barred(g, s);
 	const uint64_t stays = here & s->owners & ~s->lead.barred;
-	return ((able(g, s) & ~qd_relate_taken(g, s)) | stays) & ~barred;
+	return ((candidates(g, s) & ~qd_relate_taken(g, s)) | stays) & ~barred;
 }
 
 static struct qd_unit unit_of(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -24,7 +24,7 @@ static struct qd_unit unit_of(const struct qd_groups *g, const struct qd_group_s
 
 bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return able(g, s) != 0 && qd_place_alone(g, s) == 0;
+	return candidates(g, s) != 0 && qd_place_alone(g, s) == 0;
 }
 
 uint64_t qd_place_others(const struct qd_groups *g, const struct qd_group_slot *s)

@@ -172,7 +172,6 @@ static void say_asked(const struct qd_groups_ask *a, const struct goal *g, const
 static int follow(const struct qd_groups_ask *a, const struct goal *g, json_t **shown)
 {
 	char told[TOLD_MAX] = "";
-	enum progress p = UNDER_WAY;
 	for (int tries = 0;; tries++) {
 		json_t *all = NULL;
 		int status = qd_groups_get(a, &all);
@@ -181,7 +180,7 @@ static int follow(const struct qd_groups_ask *a, const struct goal *g, json_t **
 		const json_t *group = qd_groups_look(json_object_get(all, "groups"), g->group);
 		const json_t *r = qd_groups_look(json_object_get(group, "resources"), g->resource);
 		const bool pending = strstr(qd_status_text(r, "state"), "pending") != NULL;
-		p = a->no_wait ? ELSEWHERE : look(g, group, r);
+		const enum progress p = a->no_wait ? ELSEWHERE : look(g, group, r);
 		if (p == UNDER_WAY && tries < TRIES) {
 			if (pending)
 				tell(g, group, r, told);
