@@ -103,6 +103,7 @@ struct qd_lead {
 	uint64_t before;     /* the newest epoch that a promiser or the extra voter had */
 	uint64_t elsewhere;  /* the newest one that another promiser had, if newer than this node's */
 	uint32_t elsewhere_at;
+	uint32_t voted; /* extra voters that have counted in this view */
 	bool forced;
 	bool used_up; /* leading: the decisions about groups need the numbers of the next epoch */
 	struct qd_mono since;

@@ -93,7 +93,11 @@ static bool is_everywhere(const struct qd_cluster *c)
 	const uint32_t tagged = qd_extra_tagged(c, h) & qd_head_extras(h);
 	if (held != tagged && QD_RULE(DONE_EVERYWHERE))
 		return false;
-	return qd_head_quorate(h, voting, tagged) || !QD_RULE(DONE_EVERYWHERE);
+	/* Who takes the disk waits from its last beat on: that must cover what the old votes gave without it. */
+	const bool behind =
+		h->has_old && qd_mono_before(c->disk.start, c->right.start) && QD_RULE(CHANGE_BEATS);
+	return qd_head_quorate(h, voting, behind ? tagged & ~(uint32_t)QD_EXTRA_DISK : tagged) ||
+	       !QD_RULE(DONE_EVERYWHERE);
 }
 
 static void tell_operator(struct qd_cluster_turn *t, enum qd_reply reply)

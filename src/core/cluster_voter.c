@@ -17,9 +17,8 @@ uint32_t qd_voter_watched(const struct qd_head *h)
 }
 
 /* An old rule that does not count this disk or witness decides as well. */
-static bool comes_in(const struct qd_cluster *c, uint32_t extra)
+static bool comes_in(const struct qd_head *h, uint32_t extra)
 {
-	const struct qd_head *h = qd_cluster_makes(c) ? &c->lead.head : &c->kept.head;
 	const uint32_t asked = QD_RULE(VOTER_GOES) ? extra : qd_votes_extra(&h->votes);
 	return h->has_old && (qd_votes_extra(&h->old) & asked) == 0;
 }
@@ -29,6 +28,12 @@ static uint32_t settled(const struct qd_head *h)
 {
 	const uint32_t extra = qd_votes_extra(&h->votes);
 	return h->has_old ? extra & qd_votes_extra(&h->old) : extra;
+}
+
+/* One has this view's tag, whatever the model was meanwhile. */
+static bool has_voted(const struct qd_cluster *c, uint32_t extra)
+{
+	return qd_cluster_leads(c) && (c->lead.voted & extra) != 0;
 }
 
 /* None has voted yet, so it takes the one that it finds. */
@@ -44,12 +49,15 @@ static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 {
 	const uint64_t elsewhere = qd_cluster_makes(c) ? c->lead.elsewhere : 0;
 	const uint64_t set = c->lead.view.members;
-	const bool all = qd_set_contains(set, c->kept.head.votes.nodes);
-	const bool enough = qd_head_quorate(&c->kept.head, set, 0);
-	/* Whichever the leader of that change has found is the one; it may have ended the change unheard. */
-	const bool led = qd_view_leader(&c->kept.installed) == c->config.node_id && elsewhere == 0;
-	if (comes_in(c, extra))
-		return led || all || enough || !QD_RULE(VOTER_COMES) ? 0 : QD_VOTER_SOME;
+	const struct qd_head *h = qd_extra_proposes(c) ? &c->lead.head : &c->kept.head;
+	const bool all = qd_set_contains(set, h->votes.nodes);
+	const bool enough = qd_head_quorate(h, set, 0);
+	if (has_voted(c, extra))
+		return c->lead.view.epoch;
+	/* Whichever the last leader has found is the one; it may have ended the change unheard. */
+	const bool led = h->tag.epoch != 0 && qd_epoch_node(h->tag.epoch) == c->config.node_id;
+	if (comes_in(h, extra))
+		return led || all || enough || !QD_RULE(VOTER_COMES) ? 0 : h->tag.epoch;
 	if (is_first(c))
 		return 0;
 	/* An unused one is adopted like any other, unless not even all nodes together could do that. */
@@ -87,6 +95,13 @@ static bool is_new(const struct qd_cluster *c)
 	return c->voter.extra != qd_voter_watched(&c->kept.head);
 }
 
+/* The former one has this view's tag, or its lock. */
+static bool epoch_is_used(const struct qd_cluster *c)
+{
+	const uint64_t epoch = c->lead.view.epoch;
+	return c->kept.voter_epoch == epoch || (c->witness.twice_epoch == epoch && QD_RULE(VOTER_TWICE));
+}
+
 uint32_t qd_voter_other(const struct qd_cluster *c)
 {
 	return c->kept.other_voter && QD_RULE(VOTER_SEEN) ? qd_voter_watched(&c->kept.head) : 0;
@@ -97,7 +112,7 @@ uint32_t qd_voter_strange(const struct qd_cluster *c)
 	uint32_t mask = 0;
 	const bool adopted = c->voter.adopted != 0 && c->voter.adopted == c->lead.view.epoch;
 	const uint32_t other = qd_voter_other(c);
-	if (adopted)
+	if (adopted && !epoch_is_used(c)) /* that was one, and not whichever answers next */
 		return 0;
 	if (c->disk.held && c->disk.slots_known &&
 	    (other == QD_EXTRA_DISK || !has_followed(c, QD_EXTRA_DISK)))
@@ -142,13 +157,6 @@ bool qd_voter_is_unsure(const struct qd_cluster *c)
 	       c->kept.voter_epoch != c->lead.view.epoch;
 }
 
-/* The former one has this view's tag, or its lock. */
-static bool epoch_is_used(const struct qd_cluster *c)
-{
-	const uint64_t epoch = c->lead.view.epoch;
-	return c->kept.voter_epoch == epoch || (c->witness.twice_epoch == epoch && QD_RULE(VOTER_TWICE));
-}
-
 bool qd_voter_needs_epoch(const struct qd_cluster *c)
 {
 	return qd_cluster_leads(c) && !qd_mono_is_never(c->voter.strange) && !c->lead.change_open &&
@@ -161,6 +169,7 @@ static void lead_think(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
 	const uint32_t counted = qd_voter_watched(&c->kept.head);
+	c->lead.voted |= qd_extra_counted(c);
 	if (qd_voter_is_unsure(c))
 		c->want.voter_epoch = c->lead.view.epoch;
 	const uint32_t strange = qd_voter_strange(c) & counted;
@@ -263,7 +272,9 @@ static void member_think(struct qd_cluster_turn *t, uint32_t extra)
 	    qd_mono_reached(c->right.start, qd_mono_add(c->voter.told, t->times->takeover)))
 		c->voter.held = epoch;
 	if (sees(c, extra, leader, t->now)) {
-		c->voter.seen = epoch;
+		/* Later that node may come to any disk, and take it only to find that it is another one. */
+		if (c->state == QD_CLUSTER_MEMBER || extra == QD_EXTRA_WITNESS)
+			c->voter.seen = epoch;
 		c->voter.session = c->witness.shown_session;
 		c->voter.missed = QD_NEVER;
 		if (c->want.other_voter)
@@ -311,7 +322,7 @@ static void follow_model(struct qd_cluster *c)
 	}
 	if (settled(next) == 0 || settled(next) == settled(&c->kept.head) || !shared)
 		return;
-	c->voter.first = qd_cluster_leads(c);
+	c->voter.first = qd_cluster_leads(c) && !has_voted(c, settled(next));
 	const bool proposed = qd_view_leader(&c->want.installed) == c->config.node_id &&
 			      c->want.installed.epoch != c->kept.installed.epoch;
 	if (!proposed && QD_RULE(VOTER_AGAIN))

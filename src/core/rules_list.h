@@ -96,9 +96,10 @@
 	X(VOTER_FOLLOWED, "M.6", "a disk or witness votes that missed the views of the one that did")        \
 	X(VOTER_SAME, "M.6", "another witness votes because this node saw the right one before")             \
 	X(VOTER_GOES, "M.6", "during a change of the model any disk or witness votes for the old one")       \
-	X(VOTER_COMES, "M.6", "who missed the end of such a change takes an unused one for the new one")     \
+	X(VOTER_COMES, "M.6", "who missed the end of such a change takes another one for the new one")       \
 	X(VOTER_FIRST, "M.6", "a second leader takes an unused disk or witness for the first one")           \
 	X(VOTER_AGAIN, "M.6", "a tag from before a change of the model proves which one came in")            \
+	X(CHANGE_BEATS, "M.7", "votes go to a disk whose last beat is older than the right that runs")       \
 	X(VOTER_SEEN, "M.6", "a copy of the disk or witness votes although its leader held another one")     \
 	X(VOTER_ADOPTED, "M.6", "another disk or witness votes at once, before the members have looked")     \
 	X(VOTER_CONFIRMED, "M.6", "a witness votes as soon as it is confirmed")                              \

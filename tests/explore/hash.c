@@ -189,6 +189,8 @@ static void eat_lead(struct sink *s, const struct ex_world *w, const struct ex_l
 	if ((l->disk || l->witness) && !qd_mono_is_never(c->voter.strange))
 		eat_until(s, w, qd_mono_add(c->voter.strange, qd_span_mul(ex_times()->takeover, 2)));
 	eat(s, c->voter.adopted == lead->view.epoch);
+	eat(s, c->voter.first);
+	eat(s, qd_cluster_leads(c) ? lead->voted : 0);
 	if (c->state == QD_CLUSTER_LEADING)
 		eat_leading(s, w, l, c);
 }

@@ -414,28 +414,39 @@ static void bury(struct sim *s, struct sim_machine *m)
 		m->paths[p].out_down_until = m->paths[p].in_down_until = FOR_EVER;
 }
 
-/* All who were in the newest view saw its leader hold another disk or witness than theirs, and that one may vote by now: the
- * others cannot prove that it does not. */
-static bool voter_is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_head *newest)
+/* Another disk or witness may vote by now, and nobody who lives can prove that it does not: all who were in the newest view
+ * saw its leader hold another one, or hold one for long that has not its tag here; or a change brings it in. */
+static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_head *newest, uint32_t extra)
 {
+	const struct qd_tag tag =
+		extra == QD_EXTRA_DISK ? sim_disk_peek_slot(&s->disk)->tag : s->c.witness.durable.tag;
 	uint64_t doubted = 0, sure = 0, votes = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct qd_kept *k = &s->c.stores[i].durable;
-		uint64_t *last = k->other_voter ? &doubted : &sure;
+		uint64_t *last = k->other_voter || s->machines[i].node.cluster.voter.held > tag.epoch
+					 ? &doubted
+					 : &sure;
 		if ((dead >> i & 1) != 0 || !k->has_vote)
 			continue;
 		votes |= qd_set_of(i + 1);
 		if (k->installed.epoch > *last && qd_set_has(k->head.votes.nodes, i + 1))
 			*last = k->installed.epoch;
 	}
-	const bool disk = (qd_head_extras(newest) & QD_EXTRA_DISK) != 0;
-	const struct qd_tag tag = disk ? sim_disk_peek_slot(&s->disk)->tag : s->c.witness.durable.tag;
-	return doubted > sure && !takes_voter(doubted, tag.epoch) && !qd_head_quorate(newest, votes, 0);
+	const bool comes =
+		newest->has_old && qd_votes_extra(&newest->old) != extra && (dead & newest->votes.nodes) != 0;
+	const uint64_t least = comes ? newest->tag.epoch : doubted > sure ? doubted : 0;
+	return !takes_voter(least, tag.epoch) &&
+	       !qd_head_quorate(newest, votes, qd_head_extras(newest) & ~extra);
 }
 
 static bool can_go_on(struct sim *s, uint64_t dead, const struct qd_head **newest)
 {
-	return can_be_quorate(s, dead, newest) && !voter_is_in_doubt(s, dead, *newest);
+	if (!can_be_quorate(s, dead, newest))
+		return false;
+	const struct qd_head *slot = sim_disk_peek_slot(&s->disk);
+	const struct qd_head *h =
+		s->o.c.has_disk && qd_tag_compare((*newest)->tag, slot->tag) < 0 ? slot : *newest;
+	return !is_in_doubt(s, dead, h, QD_EXTRA_DISK) && !is_in_doubt(s, dead, h, QD_EXTRA_WITNESS);
 }
 
 /* A change that was on its way when the others died may have taken their majority from those who live. */

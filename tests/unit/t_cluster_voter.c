@@ -197,6 +197,8 @@ static void a_change_takes_no_other_one(void)
 	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK | QD_EXTRA_WITNESS);
 	c->disk.head.tag = c->witness.tag = h->tag;
 	UNIT_EQUAL(qd_voter_strange(c), 0);
+	c->kept.other_voter = true;
+	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
 	vw_free(w);
 }
 
@@ -233,6 +235,9 @@ static void a_second_leader_adopts(void)
 	UNIT_EQUAL(qd_extra_counted(c), 0);
 	vw_run(w, 15000);
 	UNIT_EQUAL(qd_extra_counted(c), QD_EXTRA_WITNESS);
+	unit_case("the next one that answers is not adopted with it");
+	w->node[2].core.cluster.witness.tag.epoch--;
+	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
 	vw_free(w);
 }
 
@@ -251,7 +256,31 @@ static void an_earlier_one_has_no_vote(void)
 	vw_free(w);
 }
 
+/* Node 1, alone, has the only vote and a right by it, and gives votes to the disk and to node 2. */
+static void votes_go_after_a_beat(void)
+{
+	struct vw *w = settled();
+	struct qd_cluster *c = &w->node[1].core.cluster;
+	struct qd_cluster_turn t = {.c = c, .times = &w->times, .now = w->now, .out = &w->out};
+	struct qd_head *h = &c->kept.head;
+	h->votes.model = QD_MODEL_NODE_AND_DISK;
+	h->old = h->votes;
+	h->old.out = qd_set_of(2);
+	h->old.extra_out = h->has_old = c->lead.change_open = true;
+	c->want.head = *h;
+	c->lead.view.members = qd_set_of(1);
+	c->disk = (struct qd_disk_voter){
+		.held = true, .slots_known = true, .head = *h, .start = {c->right.start.ns - 1}};
+	qd_change_think(&t);
+	UNIT_OK(c->want.head.has_old);
+	c->disk.start = c->right.start;
+	qd_change_think(&t);
+	UNIT_OK(!c->want.head.has_old);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"votes go to the disk when its beat covers the right that runs", votes_go_after_a_beat},
 	{"only the first leader takes an unused witness at once", a_second_leader_adopts},
 	{"what comes in needs the tag of the view that brought it in", an_earlier_one_has_no_vote},
 	{"during a change of the model neither rule counts another disk or witness",
