@@ -154,7 +154,9 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_why *why)
 {
 	struct qd_group_lead *l = &s->lead;
-	const uint32_t next = qd_place_where(t->g, s);
+	/* A leader that is behind could start it nowhere, and its reason may be gone with the next configuration. */
+	const bool stays = t->g->stale && s->known && s->wanted && !qd_set_has(l->barred, l->node);
+	const uint32_t next = stays ? l->node : qd_place_where(t->g, s);
 	const bool based = !qd_relate_said(t->g, s) || qd_relate_is_based(t->g, s);
 	const bool used = qd_relate_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;

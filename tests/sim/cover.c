@@ -12,8 +12,8 @@ static bool exists(const struct sim_cover *c, enum sim_fault f, bool with_views)
 		return false; /* a share is asked until it answers */
 	if (f >= SIM_FAULT_SHARE_HANG && f <= SIM_FAULT_SHARE_TWICE && c->shares == 0)
 		return false;
-	if (f == SIM_FAULT_START_WAITS && c->groups_started == 0)
-		return false;
+	if (f == (c->has_groups ? SIM_FAULT_LEFTOVERS : SIM_FAULT_START_WAITS))
+		return false; /* of the other runner */
 	return with_views ? f != SIM_FAULT_COPIED_ID && (!disks_is_fault(f) || disks_is_for_views(f))
 			  : f <= SIM_FAULT_DISK_MOVED || f == SIM_FAULT_LEFTOVERS;
 }
@@ -203,7 +203,10 @@ uint32_t cover_missing(const struct sim_cover *c, bool with_views, bool print)
 			     ? 0
 			     : missed(print, "injected", sim_fault_name(f));
 	for (enum qd_trace_code t = 0; t < QD_TRACE_COUNT; t++) {
-		const bool elsewhere = with_views ? is_of_disk(t) : t >= QD_TRACE_CLUSTER;
+		const bool of_script =
+			t == QD_TRACE_GROUP_START || t == QD_TRACE_GROUP_REPORT || t == QD_TRACE_GROUP_FAILED;
+		const bool elsewhere =
+			with_views ? is_of_disk(t) || (c->has_groups && of_script) : t >= QD_TRACE_CLUSTER;
 		n += c->traces[t] > 0 || unreachable(t) || elsewhere
 			     ? 0
 			     : missed(print, "traced", qd_trace_name(t));

@@ -32,6 +32,7 @@ struct sim_cover {
 	uint64_t packets[QD_MSG_KIND_COUNT];
 	uint64_t refusals[QD_REFUSAL_COUNT];
 	uint64_t verdicts[QD_WITNESS_VERDICT_COUNT];
+	bool has_groups; /* and not one script */
 	uint64_t replies[QD_REPLY_COUNT];
 	uint64_t models[QD_MODEL_COUNT];
 	uint64_t shares; /* worlds with a witness on a share */

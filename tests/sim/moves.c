@@ -18,19 +18,21 @@ void moves_order(struct sim *s, struct qd_event *ev)
 }
 
 /* It was never removed or in maintenance, and depends on no other one. */
-static bool is_plain(const struct sim *s, struct sim_machine *m, uint32_t group)
+static bool is_plain(const struct sim *s, uint32_t group)
 {
-	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
-	return slot != NULL && !slot->related && !s->c.groups.reasons[group].changed &&
-	       !s->c.groups.clock_stood;
+	const struct sim_relations *r = &s->c.groups.relations;
+	const bool related =
+		group < SIM_RELATED_MAX && (r->apart[group] != 0 || r->after[group] != 0 ||
+					    (r->together >> group & 1) != 0 || relations_is_used(s, group));
+	return !related && !s->c.groups.reasons[group].changed && !s->c.groups.clock_stood;
 }
 
-void moves_check_stop(struct sim *s, struct sim_machine *m, uint32_t group)
+void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_groups *c = &s->c.groups;
 	const struct sim_moves *v = &c->reasons[group];
 	const struct qd_right *right = &m->groups.right;
-	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, m, group) ||
+	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
 	    !right->held || right->leaves || right->out)
 		return;
 	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id))
@@ -44,12 +46,12 @@ void moves_note_failed(struct sim *s, const struct sim_machine *m, uint32_t grou
 		s->c.groups.reasons[group].failed_t = s->t;
 }
 
-void moves_check_start(struct sim *s, struct sim_machine *m, uint32_t group)
+void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_start *last = &s->c.groups.start[group];
 	const struct sim_moves *v = &s->c.groups.reasons[group];
 	if (v->failed_t <= last->t || s->t - v->failed_t >= (SIM_FAILED_MIN_S - 1) * SIM_S || v->reset ||
-	    !is_plain(s, m, group))
+	    !is_plain(s, group))
 		return;
 	if (last->machine == m->index && last->life == m->life)
 		sim_fail(s, "G7: node %u starts group %" PRIu32 ", which it has just given up", m->node_id,

@@ -14,6 +14,12 @@ static uint32_t related_count(const struct sim *s)
 	return s->c.groups.count < SIM_RELATED_MAX ? s->c.groups.count : SIM_RELATED_MAX;
 }
 
+/* Without one that was removed. */
+static uint32_t related_now(const struct sim *s)
+{
+	return related_count(s) - (s->c.groups.count <= SIM_RELATED_MAX ? s->c.groups.variant : 0);
+}
+
 void relations_draw(struct sim *s)
 {
 	static const uint16_t priorities[4] = {1000, QD_PRIORITY_MEDIUM, QD_PRIORITY_MEDIUM, 3000};
@@ -210,7 +216,7 @@ static bool is_excused(const struct sim *s, const struct sim_machine *leads, uin
 			if ((all >> i & 1) != 0)
 				all |= r->after[i];
 		}
-	for (uint32_t i = 0; i < related_count(s) - s->c.groups.variant; i++)
+	for (uint32_t i = 0; i < related_now(s); i++)
 		if ((all >> i & 1) != 0 && is_waived(s, leads, i))
 			return true;
 	return is_waived(s, leads, group);
@@ -220,7 +226,7 @@ static bool is_excused(const struct sim *s, const struct sim_machine *leads, uin
 static uint32_t importance(const struct sim *s, uint32_t group)
 {
 	const struct sim_relations *r = &s->c.groups.relations;
-	const uint32_t count = related_count(s) - s->c.groups.variant;
+	const uint32_t count = related_now(s);
 	uint32_t users = 1u << group;
 	uint32_t most = 0;
 	for (uint32_t step = 0; step < SIM_RELATED_MAX; step++)
@@ -238,10 +244,10 @@ static bool has_no_room(const struct sim *s, uint32_t group, uint64_t may)
 {
 	const struct sim_groups *c = &s->c.groups;
 	const struct sim_relations *r = &c->relations;
-	for (uint32_t i = 0; i < related_count(s) - c->variant; i++)
+	for (uint32_t i = 0; i < related_now(s); i++)
 		if (is_together(s, group, i) && c->online_t[i] != SIM_NEVER)
 			may &= qd_set_of(s->machines[c->machine[i]].node_id);
-	for (uint32_t i = 0; i < related_count(s) - c->variant && group < SIM_RELATED_MAX; i++)
+	for (uint32_t i = 0; i < related_now(s) && group < SIM_RELATED_MAX; i++)
 		if ((r->apart[group] >> i & 1) != 0 && c->online_t[i] != SIM_NEVER &&
 		    importance(s, i) >= importance(s, group))
 			may &= ~qd_set_of(s->machines[c->machine[i]].node_id);

@@ -81,7 +81,7 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 }
 
 /* G3 and G4. */
-static void check_start(struct sim *s, struct sim_machine *m, uint32_t group, uint64_t token)
+static void check_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t token)
 {
 	struct sim_groups *c = &s->c.groups;
 	const struct sim_start *last = &c->start[group];
@@ -136,7 +136,10 @@ static void ask_agent(struct sim *s, struct sim_machine *m, uint32_t group, cons
 		return;
 	}
 	if (ask->what == QD_DO_END) {
-		p->stuck = p->stuck || (p->runs && fault_on(s, SIM_FAULT_STOP_HANGS) && sim_chance(s, 16));
+		if (!p->stuck && p->runs && fault_on(s, SIM_FAULT_STOP_HANGS) && sim_chance(s, 16)) {
+			fault_count(s, SIM_FAULT_STOP_HANGS, m->index, group);
+			p->stuck = true;
+		}
 		if (!p->stuck)
 			set_runs(s, m, group, ask->resource, false);
 		if (p->busy != QD_DO_NONE)

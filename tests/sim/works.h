@@ -130,8 +130,8 @@ void relations_check(struct sim *s, const struct sim_machine *m,
 void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */
 void moves_note_failed(struct sim *s, const struct sim_machine *m,
 		       uint32_t group); /* its quorumd is told so */
-void moves_check_stop(struct sim *s, struct sim_machine *m, uint32_t group);
-void moves_check_start(struct sim *s, struct sim_machine *m, uint32_t group);
+void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group);
+void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- wanted.c: groups that a person stops and starts */
 /* `body` is asked for in place of `from`. */

@@ -110,6 +110,7 @@ void works_set_up(struct sim *s)
 	memset(c, 0, sizeof(*c));
 	if (!s->o.c.groups)
 		return;
+	s->cover->has_groups = true;
 	const bool few = s->o.c.group_count == 0;
 	const uint32_t most = sim_chance(s, 8) ? SIM_MORE_GROUPS : SIM_FEW_GROUPS;
 	c->count = few ? 1 + (uint32_t)sim_below(s, most) : s->o.c.group_count;

@@ -95,6 +95,11 @@ static void waits_for_the_newest(void)
 	g.stale = false;
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(g.slots[0].lead.node, BEST);
+	unit_case("nor is it stopped for a move");
+	g.stale = true;
+	g.slots[0].lead.moving = QD_ANYWHERE;
+	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
+	UNIT_EQUAL(g.slots[0].lead.node, BEST);
 }
 
 /* ------------------------------------------------ maintenance */
