@@ -185,14 +185,20 @@ static uint64_t due_since(const struct sim *s, uint32_t group, uint64_t bound_ns
 	return from + bound_ns;
 }
 
+/* A node that shuts down does so for ever where a group is stuck. */
+static uint64_t who_stays(const struct sim *s, const struct sim_machine *leads)
+{
+	uint64_t leave = 0;
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		leave |= s->machines[i].groups.right.leaves ? qd_set_of(s->machines[i].node_id) : 0;
+	return leads->groups.right.members & ~leave;
+}
+
 static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads, uint32_t group)
 {
 	const struct qd_right *right = &leads->groups.right;
 	const bool wanted = s->c.groups.off[leads->works.body] != group + 1;
-	uint64_t leave = 0; /* for ever, where a group is stuck */
-	for (uint32_t i = 0; i < s->o.machines; i++)
-		leave |= s->machines[i].groups.right.leaves ? qd_set_of(s->machines[i].node_id) : 0;
-	return wanted ? right->members & ~leave & ~right->paused & s->c.groups.owners[group] : 0;
+	return wanted ? who_stays(s, leads) & ~right->paused & s->c.groups.owners[group] : 0;
 }
 
 /* Nothing can be asked of it: a group that was given up is tried again when the node's time for that is over. */
@@ -285,7 +291,7 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 	for (uint32_t i = 0; i < count && !s->failed; i++) {
 		const uint64_t since = c->online_t[i];
 		const uint64_t may = owners_here(s, m, i);
-		if (qd_set_has(m->groups.right.members, maintained_on(s, i)) && !is_stuck(s, i))
+		if (qd_set_has(who_stays(s, m), maintained_on(s, i)) && !is_stuck(s, i))
 			sim_fail(s, "G10: group %" PRIu32 " stays in maintenance", i);
 		else if (is_excused(s, m, i) ||
 			 (since == SIM_NEVER && (has_no_room(s, i, may) || has_no_base(s, i))))

@@ -376,7 +376,10 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	const struct qd_mono now = {host_local(s, m)};
 	work->turn = a->u.run.turn;
 	if (a->kind == QD_ACTION_RUN) {
-		if (!work->ladder.wanted || a->u.run.token != s->c.groups.token[group]) /* else it runs on */
+		/* Else it runs on; where a clock stood, perhaps beside a later start. */
+		const uint64_t token = s->c.groups.clock_stood ? work->token : s->c.groups.token[group];
+		if (!work->ladder.wanted ||
+		    (a->u.run.token != token && a->u.run.token != s->c.groups.token[group]))
 			check_start(s, m, group, a->u.run.token);
 		work->token = a->u.run.token;
 		qd_ladder_start(&work->ladder, now);
