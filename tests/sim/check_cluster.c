@@ -345,7 +345,9 @@ static void check_pair(struct sim *s, const struct sim_machine *leader, const st
 	if (m->node.cluster.right_epoch > s->c.seen[leader->index].free_epoch && !acts_free(s, m))
 		return;
 	if (outlasts_restart(s, leader, m)) {
-		s->cover->excluded++;
+		s->cover->excluded++; /* and so is what runs by that right */
+		s->machines[m->index].runner.overlap_ok_until =
+			host_global(s, m, m->node.cluster.right.stopped_by.ns);
 		return;
 	}
 	const struct qd_lease *r = &m->node.cluster.right;

@@ -2,28 +2,11 @@
 /* Groups of scripts on this machine, with real processes. */
 #include "unit.h"
 
-#include "unit/works_rig.h"
+#include "unit/works_web.h"
 
 #define NOT_STOPPED                                                                                          \
 	"server: monitor: exit status 7, not stopped by the cluster (\"quorumctl group stop web\" does "     \
 	"that)"
-
-/* One group: a disk, and a service that needs it. */
-static void add_group(const char *name, const char *parameter)
-{
-	(void)group_table_group(&table, name);
-	(void)group_table_script(&table, "disk", script, parameter);
-	(void)group_table_script(&table, "server", script, "");
-}
-
-static void begin_online(void)
-{
-	begin();
-	add_group("web", "COLOUR=red");
-	send_table();
-	becomes("web", QD_GROUP_IS_OFFLINE, 0);
-	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
-}
 
 static void starts_and_stops_in_order(void)
 {
@@ -266,12 +249,6 @@ static void start_follows_the_table(void)
 	end();
 }
 
-static bool has_begun_again(const void *context)
-{
-	(void)context;
-	return strcmp(deeds(), "stop server, start server") == 0 && of("web")->group.is == QD_GROUP_IS_ONLINE;
-}
-
 static void finds_what_runs(void)
 {
 	begin();
@@ -281,79 +258,6 @@ static void finds_what_runs(void)
 	becomes("web", QD_GROUP_IS_OFFLINE, 0);
 	UNIT_TEXT(deeds(), "stop disk");
 	end();
-}
-
-/* quorumd is gone: a group in maintenance runs on, unnoticed failures and the end of the lease included, until its time is
- * over. */
-static void keeps_in_maintenance(void)
-{
-	begin_online();
-	table.node = table.groups[0].kept = 3;
-	table.kept_min = 1;
-	send_table();
-	works.lease =
-		(struct qd_window){qd_process_now(), qd_mono_add(qd_process_now(), qd_span_ms(LIMIT_MS))};
-	qd_works_end(&works, qd_process_now());
-	UNIT_OK(qd_works_keep(&works) && !qd_works_run(&works));
-	bool good = false;
-	turn_once();
-	UNIT_OK(!qd_works_are_over(&works, &good));
-	UNIT_TEXT(deeds(), "start disk, start server");
-	works.kept_until = qd_process_now();
-	until(are_over, NULL, "the end of what was in maintenance for too long");
-	UNIT_TEXT(deeds(), "start disk, start server, stop server, stop disk");
-	end();
-}
-
-static bool server_is_checked(const void *context)
-{
-	(void)context;
-	return works.list[0]->ladder.resources[1].busy == QD_DO_NONE;
-}
-
-/* The next process leaves it alone, and takes it over without a word to its agents. */
-static void finds_maintenance(void)
-{
-	begin();
-	add_group("web", "");
-	add_group("mail", "");
-	table.node = table.groups[0].kept = table.groups[1].kept = 3;
-	put("web.disk.up", "of an earlier time");
-	put("web.server.up", "of an earlier time");
-	send_table();
-	becomes("web", QD_GROUP_IS_ONLINE, 0);
-	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
-	table.groups[0].kept = 0;
-	send_table();
-	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
-	UNIT_TEXT(deeds(), "");
-	until(server_is_checked, NULL, "the check at the end of maintenance");
-	UNIT_EQUAL(unlink(path("web.server.up")), 0);
-	works.list[0]->next = works.list[0]->ladder.resources[1].check_at = qd_process_now();
-	until(has_begun_again, NULL, "a start of what has ended");
-	UNIT_OK(strncmp(text_of("web.server.up"), "alpha 78", 8) == 0);
-	end();
-}
-
-static void ends_maintenance_early(void)
-{
-	for (int turns = 0; turns < 12; turns++) {
-		unit_case("after %d turns", turns);
-		begin();
-		add_group("web", "");
-		table.node = table.groups[0].kept = 3;
-		put("web.disk.up", "of an earlier time");
-		put("web.server.up", "of an earlier time");
-		send_table();
-		for (int i = 0; i < turns; i++)
-			turn_once();
-		table.groups[0].kept = 0;
-		send_table();
-		becomes("web", QD_GROUP_IS_ONLINE, 0);
-		becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
-		UNIT_TEXT(deeds(), "");
-		end();
-	}
 }
 
 static bool is_at_work(const void *context)
@@ -588,9 +492,6 @@ static const struct unit_test TESTS[] = {
 	{"a stop during a check is still a stop", stops_during_a_check},
 	{"a service that ends is noticed at once", notices_an_end},
 	{"what ran before this process is stopped", finds_what_runs},
-	{"in maintenance a group runs on without quorumd, for a while", keeps_in_maintenance},
-	{"the next process finds what is in maintenance, and takes it over", finds_maintenance},
-	{"maintenance that ends before everything was looked at stops nothing", ends_maintenance_early},
 	{"what an earlier process left of groups that are gone is killed", tidies_up},
 	{"what a check leaves behind is ended with it", tidies_up_after_checks},
 	{"an order to a group that is not there is answered", knows_no_such_group},

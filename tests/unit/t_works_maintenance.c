@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Groups in maintenance on this machine, with real processes. */
+#include "unit.h"
+
+#include "unit/works_web.h"
+
+static bool has_begun_again(const void *context)
+{
+	(void)context;
+	return strcmp(deeds(), "stop server, start server") == 0 && of("web")->group.is == QD_GROUP_IS_ONLINE;
+}
+
+/* quorumd is gone: a group in maintenance runs on, unnoticed failures and the end of the lease included, until its time is
+ * over. */
+static void keeps_in_maintenance(void)
+{
+	begin_online();
+	table.node = table.groups[0].kept = 3;
+	table.kept_min = 1;
+	send_table();
+	works.lease =
+		(struct qd_window){qd_process_now(), qd_mono_add(qd_process_now(), qd_span_ms(LIMIT_MS))};
+	qd_works_end(&works, qd_process_now());
+	UNIT_OK(qd_works_keep(&works) && !qd_works_run(&works));
+	bool good = false;
+	turn_once();
+	UNIT_OK(!qd_works_are_over(&works, &good));
+	UNIT_TEXT(deeds(), "start disk, start server");
+	works.kept_until = qd_process_now();
+	until(are_over, NULL, "the end of what was in maintenance for too long");
+	UNIT_TEXT(deeds(), "start disk, start server, stop server, stop disk");
+	end();
+}
+
+static bool server_is_checked(const void *context)
+{
+	(void)context;
+	return works.list[0]->ladder.resources[1].busy == QD_DO_NONE;
+}
+
+/* The next process leaves it alone, and takes it over without a word to its agents. */
+static void finds_maintenance(void)
+{
+	begin();
+	add_group("web", "");
+	add_group("mail", "");
+	table.node = table.groups[0].kept = table.groups[1].kept = 3;
+	put("web.disk.up", "of an earlier time");
+	put("web.server.up", "of an earlier time");
+	send_table();
+	becomes("web", QD_GROUP_IS_ONLINE, 0);
+	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
+	table.groups[0].kept = 0;
+	send_table();
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
+	UNIT_TEXT(deeds(), "");
+	until(server_is_checked, NULL, "the check at the end of maintenance");
+	UNIT_EQUAL(unlink(path("web.server.up")), 0);
+	works.list[0]->next = works.list[0]->ladder.resources[1].check_at = qd_process_now();
+	until(has_begun_again, NULL, "a start of what has ended");
+	UNIT_OK(strncmp(text_of("web.server.up"), "alpha 78", 8) == 0);
+	end();
+}
+
+static void ends_maintenance_early(void)
+{
+	for (int turns = 0; turns < 12; turns++) {
+		unit_case("after %d turns", turns);
+		begin();
+		add_group("web", "");
+		table.node = table.groups[0].kept = 3;
+		put("web.disk.up", "of an earlier time");
+		put("web.server.up", "of an earlier time");
+		send_table();
+		for (int i = 0; i < turns; i++)
+			turn_once();
+		table.groups[0].kept = 0;
+		send_table();
+		becomes("web", QD_GROUP_IS_ONLINE, 0);
+		becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
+		UNIT_TEXT(deeds(), "");
+		end();
+	}
+}
+
+static const struct unit_test TESTS[] = {
+	{"in maintenance a group runs on without quorumd, for a while", keeps_in_maintenance},
+	{"the next process finds what is in maintenance, and takes it over", finds_maintenance},
+	{"maintenance that ends before everything was looked at stops nothing", ends_maintenance_early},
+};
+
+int main(void)
+{
+	return unit_run("t_works_maintenance", TESTS, UNIT_COUNT(TESTS));
+}
