@@ -153,8 +153,8 @@ bool qd_voter_confirms_below(const struct qd_cluster *c)
 
 bool qd_voter_is_unsure(const struct qd_cluster *c)
 {
-	return c->witness.verdict == QD_WITNESS_UNCONFIRMED && qd_voter_confirms_below(c) &&
-	       c->kept.voter_epoch != c->lead.view.epoch;
+	return c->voter.extra == QD_EXTRA_WITNESS && c->witness.verdict == QD_WITNESS_UNCONFIRMED &&
+	       qd_voter_confirms_below(c) && c->kept.voter_epoch != c->lead.view.epoch;
 }
 
 bool qd_voter_needs_epoch(const struct qd_cluster *c)

@@ -253,6 +253,9 @@ static void an_earlier_one_has_no_vote(void)
 	UNIT_EQUAL(qd_voter_strange(c), 0);
 	c->disk.head.tag.epoch--;
 	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK);
+	unit_case("what the witness said last is nothing to the disk");
+	c->witness.verdict = QD_WITNESS_UNCONFIRMED;
+	UNIT_OK(!qd_voter_is_unsure(c));
 	vw_free(w);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The group that most tests of works run. */
-#ifndef QD_UNIT_WORKS_WEB_H
-#define QD_UNIT_WORKS_WEB_H
+#ifndef QD_TESTS_WORKS_WEB_H
+#define QD_TESTS_WORKS_WEB_H
 
 #include "unit/works_rig.h"
 
