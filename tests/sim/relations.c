@@ -293,7 +293,7 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 		const uint64_t may = owners_here(s, m, i);
 		if (qd_set_has(who_stays(s, m), maintained_on(s, i)) && !is_stuck(s, i))
 			sim_fail(s, "G10: group %" PRIu32 " stays in maintenance", i);
-		else if (is_excused(s, m, i) ||
+		else if (is_excused(s, m, i) || due_since(s, i, bound_ns) > s->t ||
 			 (since == SIM_NEVER && (has_no_room(s, i, may) || has_no_base(s, i))))
 			s->cover->heal_waived++;
 		else if (since != SIM_NEVER && c->drains && is_paused(s, &m->groups.right, c->machine[i]) &&
