@@ -60,8 +60,8 @@ static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 		return led || all || enough || !QD_RULE(VOTER_COMES) ? 0 : h->tag.epoch;
 	if (is_first(c))
 		return 0;
-	/* An unused one is adopted like any other, unless not even all nodes together could do that. */
-	const bool any = c->kept.voter_epoch == QD_VOTER_SOME && all && !enough;
+	/* An unused one is adopted like any other, unless a change under way leaves not even all nodes enough for that. */
+	const bool any = c->kept.voter_epoch == QD_VOTER_SOME && h->has_old && all && !enough;
 	const uint64_t kept = any ? 0 : c->kept.voter_epoch;
 	const uint64_t own = c->voter.held > kept ? c->voter.held : kept;
 	return elsewhere > own ? elsewhere : own;
