@@ -123,6 +123,9 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	uint64_t until;
 	if (!m->process || st->life != m->life || (uint32_t)st->turn != e->gen)
 		return;
+	/* The end of an earlier start's write, under the same number, brings no text. */
+	if (st->writing && e->index == QD_KEEP_DURABLE && !store_has_body(s, m, st->next.head.body))
+		return;
 	if (st->writing) {
 		st->writing = false;
 		if (e->index == QD_KEEP_DURABLE)
