@@ -50,7 +50,7 @@ static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 	const uint64_t elsewhere = qd_cluster_makes(c) ? c->lead.elsewhere : 0;
 	const uint64_t set = c->lead.view.members;
 	const struct qd_head *h = qd_extra_proposes(c) ? &c->lead.head : &c->kept.head;
-	const bool all = qd_set_contains(set, h->votes.nodes);
+	const bool all = qd_set_contains(set, h->votes.nodes | (h->has_old ? h->old.nodes : 0));
 	const bool enough = qd_head_quorate(h, set, 0);
 	if (has_voted(c, extra))
 		return c->lead.view.epoch;

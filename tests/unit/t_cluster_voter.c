@@ -195,6 +195,8 @@ static void a_change_takes_no_other_one(void)
 	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true};
 	c->witness = (struct qd_witness_voter){.epoch = 1, .tag = {.epoch = 1}};
 	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK | QD_EXTRA_WITNESS);
+	c->lead.head.votes.nodes = qd_set_of(2); /* who is removed by it may not know that */
+	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK | QD_EXTRA_WITNESS);
 	c->disk.head.tag = c->witness.tag = h->tag;
 	UNIT_EQUAL(qd_voter_strange(c), 0);
 	c->kept.other_voter = true;
