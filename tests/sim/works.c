@@ -381,6 +381,11 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		if (!work->ladder.wanted ||
 		    (a->u.run.token != token && a->u.run.token != s->c.groups.token[group]))
 			check_start(s, m, group, a->u.run.token);
+		if (!w->leased) { /* quorum-runner would wait for it: nothing runs without one */
+			w->begin_stop = m->node.cluster.right.begin_stop.ns;
+			w->stopped_by = m->node.cluster.right.stopped_by.ns;
+			w->leased = true;
+		}
 		work->token = a->u.run.token;
 		qd_ladder_start(&work->ladder, now);
 	} else {
