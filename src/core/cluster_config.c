@@ -233,11 +233,12 @@ static uint32_t healthy_extras(const struct qd_cluster *c)
 	       (witness ? QD_EXTRA_WITNESS : 0u);
 }
 
-/* The old votes' majority is here, too, without which no change is ever done. A member that has just started again is not:
- * a change that waits for it would need this leader for good, even where enough others come back. */
+/* The old votes' majority is here, too, without which no change is ever done. A member that has just started again is not,
+ * nor one that is not heard: a change that waits for it would need this leader for good, even where enough others come back. */
 static bool can_be_done(const struct qd_cluster *c)
 {
-	return qd_head_quorate(&c->kept.head, who_votes(c), qd_extra_held(c)) || !QD_RULE(DOOMED_CHANGE);
+	return qd_head_quorate(&c->kept.head, who_votes(c) & c->hears, qd_extra_held(c)) ||
+	       !QD_RULE(DOOMED_CHANGE);
 }
 
 static void dynamic_think(struct qd_cluster_turn *t)

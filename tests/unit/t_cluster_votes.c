@@ -72,7 +72,25 @@ static void nobody_is_needed_for_good(void)
 	vw_free(w);
 }
 
+/* The view of two is due for new votes, and its right still runs, when the other one has gone, too. */
+static void none_go_to_the_unheard(void)
+{
+	struct vw *w = dynamic(3);
+	struct qd_cluster *c = &w->node[1].core.cluster;
+	vw_kill(w, 3);
+	vw_run(w, 10000);
+	for (uint64_t hears = 1; hears <= 3; hears += 2) {
+		struct qd_cluster_turn t = {.c = c, .times = &w->times, .now = w->now, .out = &w->out};
+		c->hears = hears;
+		c->lead.stable_since = QD_MONO_ZERO;
+		qd_change_think(&t);
+		UNIT_EQUAL(c->want.head.has_old, hears == 3);
+	}
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"votes do not change while a member that is needed is not heard", none_go_to_the_unheard},
 	{"with too few votes that count no view is proposed", too_few_wait},
 	{"votes that cannot follow need nobody for good", nobody_is_needed_for_good},
 };
