@@ -84,6 +84,12 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 
 /* ------------------------------------------------ decisions */
 
+/* A node that has it in maintenance says that it runs until it has looked, and it may run outside of the view instead. */
+static bool runs_by_right(const struct qd_group_lead *l, uint32_t node)
+{
+	return !qd_set_has(l->keeps, node) || !QD_RULE(GROUP_LOOKED);
+}
+
 static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t node)
 {
 	struct qd_groups *g = t->g;
@@ -99,7 +105,7 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 		l->heard = false;
 		l->forgiven &= ~qd_set_of(node); /* it begins anew, and may give it up anew */
 		l->may_run |= qd_set_of(node);
-		l->inside = true;
+		l->inside = l->inside || runs_by_right(l, node);
 		l->moving = 0;
 		l->left = 0;
 		l->back = 0;
@@ -201,12 +207,14 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 		l->node = l->named_node = l->claimer;
 		l->decided = l->named = l->claim;
 		l->heard = true;
-		l->inside = true;
+		l->inside = runs_by_right(l, l->claimer);
 		l->from = 0;
 	}
 	if (qd_relate_is_left_alone(t->g, s)) {
-		/* Its number is known to nobody any more: it gets another one, and runs on. */
-		if (l->node == 0 && qd_set_has(t->g->right.members, s->kept))
+		/* Its number is known to nobody any more: it gets another one, and runs on. That is a start where
+		 * it turns out not to run, and so it waits for who is outside like any other. */
+		const bool outside = !qd_mono_reached(t->now, t->g->right.free_at) && QD_RULE(GROUP_LOOKED);
+		if (l->node == 0 && qd_set_has(t->g->right.members, s->kept) && !outside)
 			(void)decide(t, s, s->kept);
 		return QD_WHY_KEPT;
 	}

@@ -120,6 +120,10 @@ static void ended_in_maintenance(void)
 	s->kept = 0;
 	qd_here_obey(&t);
 	UNIT_OK(!s->ordered);
+	unit_case("it may have run outside of the view all the time");
+	g.right.free_at = qd_mono_add(t.now, qd_span_ms(9000));
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	UNIT_EQUAL(s->shown.why, QD_WHY_OUTSIDE);
 }
 
 static const struct unit_test TESTS[] = {
