@@ -65,6 +65,16 @@ static void miss_text(struct qd_cluster_turn *t)
 		qd_keep_drop_pending(c);
 }
 
+/* With what is known of its disk or witness. */
+static void want_kept_head(struct qd_cluster *c)
+{
+	if (qd_voter_watched(&c->want.head) != qd_voter_watched(&c->kept.head)) {
+		c->want.voter_epoch = c->kept.voter_epoch;
+		c->want.other_voter = c->kept.other_voter;
+	}
+	c->want.head = c->kept.head;
+}
+
 void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_keep_result result)
 {
 	struct qd_cluster *c = t->c;
@@ -91,18 +101,14 @@ void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_keep_result 
 	c->kept = c->keeping;
 	/* What was given up meanwhile may have become durable all the same. */
 	if (qd_tag_compare(c->kept.head.tag, c->want.head.tag) > 0)
-		c->want.head = c->kept.head;
+		want_kept_head(c);
 	if (c->kept.installed.epoch > c->want.installed.epoch)
 		c->want.installed = c->kept.installed;
 }
 
 void qd_keep_drop_pending(struct qd_cluster *c)
 {
-	if (qd_voter_watched(&c->want.head) != qd_voter_watched(&c->kept.head)) {
-		c->want.voter_epoch = c->kept.voter_epoch; /* it was forgotten for that head */
-		c->want.other_voter = c->kept.other_voter;
-	}
-	c->want.head = c->kept.head;
+	want_kept_head(c);
 	c->want.installed = c->kept.installed;
 	c->install.open = false;
 	c->change_to = 0;
