@@ -164,8 +164,7 @@ static bool run_step(struct qd_task *t, const struct qd_task_place *place, struc
 		return false;
 	}
 	t->phase = QD_TASK_RUNNING;
-	if (may_stay(t, place))
-		t->look_at = qd_mono_add(now, qd_span_ms(STAYS_MS));
+	t->look_at = may_stay(t, place) ? qd_mono_add(now, qd_span_ms(STAYS_MS)) : QD_NEVER;
 	t->pause = qd_span_ms(LOOK_FIRST_MS);
 	return true;
 }

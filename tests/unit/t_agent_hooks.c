@@ -7,6 +7,7 @@
 /* It writes down what it is called for. `WORD.says` is its exit status then. */
 static const char HOOKS[] = "#!/bin/sh\n"
 			    "D=${0%/*}\n"
+			    "[ ! -e $D/$1.slow ] || sleep 0.3\n"
 			    "case $1 in *alive) ;; *) echo \"$1\" >>$D/log ;; esac\n"
 			    "[ ! -e $D/$1.hangs ] || sleep 1000\n"
 			    "[ ! -e $D/$1.says ] || exit $(cat $D/$1.says)\n"
@@ -37,6 +38,7 @@ static uint64_t go(void)
 static void calls_all_in_order(void)
 {
 	(void)begin_hooks();
+	put("close.slow", "");
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
 	UNIT_TEXT(deeds(), "open, online, offline, close");
