@@ -7,7 +7,6 @@
 #include "quorumd/errors.h"
 
 #include <errno.h>
-#include <libgen.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -36,9 +35,10 @@ static bool look_at_file(struct qd_conf_tree *tree, const struct qd_table *group
 		return true;
 	const int problem = errno;
 	char provider[QD_CONF_FILE_MAX];
-	memcpy(provider, file, sizeof provider);
+	const char *slash = strrchr(file, '/');
+	(void)snprintf(provider, sizeof provider, "%.*s", slash != NULL ? (int)(slash - file) : 0, file);
 	qd_conf_groups_path(groups, i, path);
-	if (all[i].kind == QD_AGENT_OCF && problem == ENOENT && access(dirname(provider), F_OK) == 0) {
+	if (all[i].kind == QD_AGENT_OCF && problem == ENOENT && access(provider, F_OK) == 0) {
 		qd_conf_tree_message(tree, at,
 				     "%s.type: there is no agent ocf:%s; quorumctl type list shows them",
 				     path, agent);

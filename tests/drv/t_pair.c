@@ -164,7 +164,12 @@ static void a_lost_session_does_not_lose_the_disk(void)
 		qd_session_close(qd_paths_session(first->paths, (uint32_t)i % 2));
 		/* the driver notices by itself when the core next sends there: as if the target had reset it */
 		qd_paths_teardown(first->paths, (uint32_t)i % 2);
-		run_for(400);
+		/* One loss after the other, however slow this machine is. */
+		const struct qd_arbiter *a = &first->core.arbiter;
+		const uint64_t rounds = a->stats.rounds_good;
+		const struct qd_mono deadline = rig_deadline(RIG_LIMIT_MS);
+		while (first->mine && a->stats.rounds_good < rounds + 2 && !rig_over(deadline))
+			pair_turn(&loop, nodes, 2, deadline);
 	}
 	CHECK(owner() == first && first->epoch == epoch);
 	finish();

@@ -9,7 +9,8 @@ GUEST_EXEC_SECONDS=60
 # agent NODE ACTION TOKEN: as quorum-runner calls it
 agent() {
   guest_exec "$1" "OCF_RESKEY_device=$SERVER_DISK QUORUMD_CLUSTER=payroll QUORUMD_EPOCH=$3 \
-    /usr/lib/ocf/resource.d/quorumd/disk $2"
+    /usr/lib/ocf/resource.d/quorumd/disk $2" || return
+  guest_exec "$1" "udevadm settle" # a disk that was found again gets its names anew
 }
 
 # says STATUS TEXT COMMAND...: it ends with that, and prints the text
