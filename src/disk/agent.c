@@ -131,7 +131,10 @@ static bool clean(struct disk *d)
 		say("%s. Until this machine is started again, it cannot have the disk", why);
 		return false;
 	}
-	return qd_disk_scsi_open(&d->scsi, &d->found) < 0;
+	if (qd_disk_scsi_open(&d->scsi, &d->found) < 0)
+		return true;
+	say("%s was found again, and cannot be opened", d->found.given);
+	return false;
 }
 
 static bool take(const char *given, struct qd_key own)

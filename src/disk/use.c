@@ -174,7 +174,9 @@ static bool is_known(const struct qd_disk_found *found)
 	for (uint32_t i = 0; i < found->path_count; i++) {
 		char device[QD_DISK_NAME_MAX + 8];
 		qd_disk_file(found->paths[i], device);
-		if (stat(device, &st) != 0)
+		const int fd =
+			open(device, O_RDONLY | O_NONBLOCK | O_CLOEXEC); /* its name comes before it does */
+		if (fd < 0 || close(fd) != 0 || stat(device, &st) != 0)
 			return false;
 		(void)snprintf(file, sizeof(file), "/run/udev/data/b%u:%u", major(st.st_rdev),
 			       minor(st.st_rdev));
@@ -194,10 +196,13 @@ bool qd_disk_renew(struct qd_disk_found *found, char why[QD_DISK_WHY_MAX])
 			return false;
 		}
 	for (int waited = 0; waited <= RENEW_MS; waited += AGAIN_MS) {
-		if (qd_disk_find(old.given, found, why) && found->path_count == old.path_count &&
+		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
+		/* Until udev has worked off the removal, links and entries are those of the old device. Other devices may
+		 * keep it busy for ever. */
+		const bool busy = waited < RENEW_MS / 2 && access("/run/udev/queue", F_OK) == 0;
+		if (!busy && qd_disk_find(old.given, found, why) && found->path_count == old.path_count &&
 		    is_known(found))
 			return true;
-		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
 	}
 	(void)snprintf(why, QD_DISK_WHY_MAX, "%s has not come back after its device was removed", old.given);
 	*found = old;
