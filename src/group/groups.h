@@ -48,6 +48,7 @@ struct qd_group_lead {
 	uint64_t stuck;	   /* those of them that cannot stop it */
 	uint64_t barred;   /* members that do not start it */
 	uint64_t gave_up;  /* because it failed there */
+	uint64_t other;	   /* because they have another configuration */
 	uint64_t keeps;	   /* they leave it alone */
 	uint64_t online;   /* all of it is, there */
 	uint64_t waits;	   /* something of it failed there, and starts again by a new decision */

@@ -66,7 +66,9 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 		l->claim = word->token;
 		l->claimer = from;
 	}
-	const bool gave_up = word->why == QD_WHY_GAVE_UP && heard && (l->forgiven & member) == 0;
+	/* A word from before the last start may have been overtaken by the one that told of the failure. */
+	const bool gave_up = (word->why == QD_WHY_GAVE_UP && heard && (l->forgiven & member) == 0) ||
+			     (word->token < l->named && (l->gave_up & member) != 0);
 	/* What runs goes on, and the best node is not passed over, where a new configuration comes a moment later. */
 	const bool late = word->why == QD_WHY_OTHER && QD_RULE(GROUP_LATE) &&
 			  (active || qd_mono_before(t->now, t->g->spread_by));
@@ -76,6 +78,7 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	if (gave_up && from == l->node && (l->gave_up & member) == 0)
 		count_failover(t, s);
 	l->keeps = keeps ? l->keeps | member : l->keeps & ~member;
+	l->other = word->why == QD_WHY_OTHER && !gave_up ? l->other | member : l->other & ~member;
 	l->gave_up = gave_up ? l->gave_up | member : l->gave_up & ~member;
 	l->barred = gave_up || !able ? l->barred | member : l->barred & ~member;
 	if (from == l->node)
@@ -317,6 +320,8 @@ void qd_plan_think(struct qd_groups_turn *t)
 	if (g->spread != g->config) {
 		g->spread = g->config;
 		g->spread_by = qd_mono_add(t->now, qd_span_ms(SPREAD_MS));
+		for (uint32_t i = 0; i < g->count; i++) /* they may have had this one first */
+			g->slots[i].lead.barred &= ~g->slots[i].lead.other;
 	}
 	if (g->led != g->right.epoch)
 		begin_leading(t);

@@ -81,6 +81,32 @@ static void waits_for_a_late_member(void)
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
 	UNIT_OK(lead->node != 0 && lead->node != BEST);
+	unit_case("a node that has it before the leader is not passed over");
+	begin_leading(&t);
+	g.slots[0].wanted = false;
+	t.now = qd_mono_add(t.now, qd_span_ms(6000));
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
+	g.slots[0].wanted = true;
+	g.config++;
+	qd_plan_think(&t);
+	UNIT_EQUAL(lead->node, BEST);
+}
+
+static void an_overtaken_word_forgives_nothing(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.slots[0].owners = qd_set_of(BEST);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	UNIT_EQUAL(g.slots[0].lead.node, BEST);
+	say(&t, BEST, QD_GROUP_IS_FAILED, QD_WHY_GAVE_UP);
+	qd_plan_said(&t, BEST, &(struct qd_group_word){.group = GROUP, .is = QD_GROUP_IS_OFFLINE});
+	qd_plan_think(&t);
+	UNIT_EQUAL(g.slots[0].lead.node, 0);
+	say(&t, BEST, QD_GROUP_IS_FAILED, QD_WHY_NONE);
+	UNIT_EQUAL(g.slots[0].lead.node, BEST);
 }
 
 static void waits_for_the_newest(void)
@@ -130,6 +156,7 @@ static const struct unit_test TESTS[] = {
 	{"nothing starts by a configuration that was replaced", waits_for_the_newest},
 	{"what has ended in maintenance needs a new decision", ended_in_maintenance},
 	{"a new configuration moves nothing, and the best node has time to get it", waits_for_a_late_member},
+	{"a packet from before a failure does not end the wait after it", an_overtaken_word_forgives_nothing},
 	{"what is left of a plan is not due when its leader leads no more", half_a_plan_is_dropped},
 };
 
