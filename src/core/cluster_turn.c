@@ -20,7 +20,9 @@ bool qd_regroup_usable(const struct qd_cluster *c, uint32_t id)
 		return false;
 	const struct qd_head *h = &c->kept.head;
 	const bool follows = qd_cluster_leads(c) && qd_set_has(c->lead.view.members, id);
-	return (flags & QD_NEWS_LEAVING) == 0 || qd_votes_of(&h->votes, id) != 0 || follows ||
+	const uint64_t leading = self ? c->news.leading : c->members[id - 1].news.leading;
+	const bool stays = leading != 0 && (flags & QD_NEWS_RUNS) != 0;
+	return (flags & QD_NEWS_LEAVING) == 0 || qd_votes_of(&h->votes, id) != 0 || follows || stays ||
 	       (h->has_old && qd_votes_of(&h->old, id) != 0);
 }
 

@@ -89,7 +89,36 @@ static void none_go_to_the_unheard(void)
 	vw_free(w);
 }
 
+static void a_leader_that_cannot_end_takes_others_in(void)
+{
+	struct vw *w = vw_new(5, QD_MODEL_NODE_MAJORITY);
+	for (uint32_t id = 1; id <= 5; id++)
+		w->node[id].disk.head.votes.weight[0] = 0; /* as every node where the disk alone votes */
+	vw_start_all(w);
+	vw_run(w, 20000);
+	const uint32_t leader = vw_owner(w);
+	const struct qd_cluster *c = &w->node[leader].core.cluster;
+	vw_kill(w, 5);
+	vw_run(w, 20000);
+	w->node[leader].core.config.stop_limit = QD_SPAN_ZERO;
+	vw_event(w, leader, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
+	for (uint32_t i = 0; i < w->queue_count; i++)
+		if (w->queue[i].kind == VW_REPORT) /* the stop takes long */
+			w->queue[i].at = qd_mono_add(w->now, qd_span_ms(60000));
+	vw_run(w, 15000);
+	UNIT_EQUAL(qd_votes_of(&c->kept.head.votes, leader), 0);
+	vw_start(w, 5);
+	vw_run(w, 15000);
+	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
+	UNIT_EQUAL(qd_set_count(c->lead.view.members), 5);
+	vw_run(w, 45000);
+	UNIT_OK(w->node[leader].off && vw_owner(w) != 0);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a leader that shuts down takes others in while its stop lasts",
+	 a_leader_that_cannot_end_takes_others_in},
 	{"votes do not change while a member that is needed is not heard", none_go_to_the_unheard},
 	{"with too few votes that count no view is proposed", too_few_wait},
 	{"votes that cannot follow need nobody for good", nobody_is_needed_for_good},
