@@ -59,7 +59,10 @@ void qd_disk_note(struct qd_turn *t)
 {
 	struct qd_arbiter *a = t->a;
 	const bool other = !qd_uuid_equal(a->known.uuid, a->disk_uuid);
-	const bool news = other || a->newest.epoch > a->known.epoch || a->know_failed || !a->disk_is_kept ||
+	/* Under the key of `disk move` a late write may land that the next disk never gets. */
+	const bool foreign = a->sight.held && qd_key_tag(a->sight.holder) != t->config->cluster_tag;
+	const uint64_t epoch = foreign ? a->known.epoch : a->newest.epoch;
+	const bool news = other || epoch > a->known.epoch || a->know_failed || !a->disk_is_kept ||
 			  memcmp(a->known.lun, a->disk_lun, sizeof(a->known.lun)) != 0;
 	if (t->config->has_cluster || a->know_asked || !news)
 		return;
@@ -67,7 +70,7 @@ void qd_disk_note(struct qd_turn *t)
 		a->disk_is_kept = false;
 	memcpy(a->known.uuid, a->disk_uuid, sizeof(a->known.uuid));
 	memcpy(a->known.lun, a->disk_lun, sizeof(a->known.lun));
-	a->known.epoch = a->newest.epoch;
+	a->known.epoch = epoch;
 	a->know_asked = true;
 	qd_arb_act(t, QD_ACTION_KNOW_DISK)->u.disk = a->known;
 }

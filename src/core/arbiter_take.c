@@ -321,6 +321,8 @@ static void round_done(struct qd_turn *t, const struct qd_batch *b)
 		return;
 	}
 	qd_watch_saw(t, b);
+	/* The own epoch is on the disk, and on any that follows it: a copy without it is older. */
+	qd_disk_note(t);
 	announce(t, QD_RULE(TAKEOVER_LEASE) ? b->started : t->now);
 }
 
@@ -340,10 +342,8 @@ static bool expired(struct qd_turn *t, enum qd_step at)
 	return true;
 }
 
-/* The own epoch is on the disk: from now on an older copy of it is known for what it is, here, too. */
 static void recorded(struct qd_turn *t, const struct qd_batch *b)
 {
-	qd_disk_note(t);
 	if (QD_RULE(LAST_ROUND))
 		last_round(t);
 	else

@@ -61,7 +61,11 @@ void qd_watch_saw(struct qd_turn *t, const struct qd_batch *b)
 	 * earlier session does not age on. A session that has been up since before the sight vouches for it. */
 	const bool continuous = qd_mono_before(a->paths[b->path].since, s->since) ||
 				a->paths[b->path].since.ns == s->since.ns;
-	const bool restart = !continuous && (r->held ? QD_RULE(SIGHT_RESTART) : QD_RULE(UNRESERVED_RESTART));
+	/* Case 5: two machines with one id have the same keys. One that was struck can be back when C has passed unseen. */
+	const bool missed = s->known && s->generation != r->generation &&
+			    qd_mono_reached(t->now, qd_mono_add(s->last_look, t->times->challenge));
+	const bool restart =
+		(!continuous || missed) && (r->held ? QD_RULE(SIGHT_RESTART) : QD_RULE(UNRESERVED_RESTART));
 
 	if (!continuous || !s->known)
 		a->own_node_beats = 0; /* a target that restarted may show old keys of ours */

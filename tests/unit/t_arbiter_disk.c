@@ -138,7 +138,48 @@ static void takes_nothing_before_it_is_kept(void)
 	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, LONG_MS));
 }
 
+/* "disk move" holds the disk and has copied its records; then a write lands that was admitted before. */
+static void keeps_no_epoch_that_lands_during_a_move(void)
+{
+	struct fx *fx = fx_owned(&TWO);
+	const uint64_t copied = fx->target.records[0].epoch;
+	fx_kill(fx, 1);
+	fx->target.pr.holder.key = (struct qd_key){1};
+	fx->target.records[0].epoch = qd_epoch_make(qd_epoch_counter(copied) + 1, 1);
+	UNIT_OK(fx_run(fx, LONG_MS));
+	UNIT_EQUAL(fx_core(fx, 2)->config.known_disk.epoch, copied);
+}
+
+static void keeps_no_epoch_of_a_takeover_that_fails(void)
+{
+	struct fx *fx = fx_owned(&TWO);
+	const uint64_t copied = fx->target.records[0].epoch;
+	fx_kill(fx, 1);
+	fx_fault(fx, &(struct fx_fault){.step = QD_STEP_LAST_ROUND, .silent = true});
+	UNIT_OK(fx_until(fx, 2, QD_ARB_RETIRING, LONG_MS));
+	UNIT_OK(fx->target.records[1].epoch > copied);
+	UNIT_EQUAL(fx_core(fx, 2)->config.known_disk.epoch, copied);
+}
+
+/* It may have been struck meanwhile, and be that of a machine with the same id now. */
+static void a_key_does_not_age_unseen(void)
+{
+	struct fx *fx = fx_owned(&TWO);
+	fx_kill(fx, 1);
+	UNIT_OK(fx_run(fx, 2500));
+	fx_pause(fx, 2);
+	UNIT_OK(fx_run(fx, 15000));
+	fx->target.pr.generation += 4;
+	fx_resume(fx, 2);
+	UNIT_OK(fx_run(fx, 6900));
+	UNIT_EQUAL(fx_target_holder(fx), 1);
+	UNIT_OK(fx_until(fx, 2, QD_ARB_OWNER, 1500));
+}
+
 static const struct unit_test TESTS[] = {
+	{"an epoch that lands while the disk is moved is not kept", keeps_no_epoch_that_lands_during_a_move},
+	{"the own epoch is kept only after the last round", keeps_no_epoch_of_a_takeover_that_fails},
+	{"a key does not age unseen on a disk that others have changed", a_key_does_not_age_unseen},
 	{"a node keeps which disk it uses and the newest epoch there", keeps_what_it_sees},
 	{"another disk of the cluster is refused", refuses_an_unrelated_disk},
 	{"a disk that follows the known one is taken, under a higher epoch", takes_a_disk_that_follows},
