@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-enum { LATE_S = 40 };
+enum { LATE_S = 40, RESUME_S = 10 };
 
 /* ------------------------------------------------ configuration */
 
@@ -126,17 +126,19 @@ void relations_check(struct sim *s, const struct sim_machine *m, uint32_t group)
 	const struct sim_relations *r = &s->c.groups.relations;
 	if (!r->on || group >= SIM_RELATED_MAX || !counts(s, m, group))
 		return;
+	/* What was missing of it in maintenance starts when that ends; the others have gone on without it. */
+	const bool resumes = r->kept_t[group] != 0 && s->t - r->kept_t[group] < RESUME_S * SIM_S;
 	for (uint32_t i = 0; i < related_count(s) && !s->failed; i++) {
 		/* A start that was ordered while that one was in maintenance is still under way. */
 		if (s->c.groups.start[group].t <= r->kept_t[i] && s->t - r->kept_t[i] < LATE_S * SIM_S)
 			continue;
-		if (is_together(s, group, i))
+		if (is_together(s, group, i) && !resumes)
 			check_together(s, m, group, i);
 		if ((r->apart[group] >> i & 1) != 0 && works_run(s, m, i) && counts(s, m, i))
 			sim_fail(s,
 				 "G11: group %" PRIu32 " starts beside group %" PRIu32 " on machine %" PRIu32,
 				 group, i, m->index);
-		else if ((r->after[i] >> group & 1) != 0)
+		else if ((r->after[i] >> group & 1) != 0 && !resumes)
 			check_used(s, m, group, i);
 		else if ((r->after[group] >> i & 1) != 0 && counts(s, m, i) && !was_online(s, i) &&
 			 !check_clock_lied(s, m))
@@ -155,6 +157,12 @@ static const struct sim_machine *leader(const struct sim *s)
 	for (uint32_t i = 0; i < s->o.machines; i++)
 		if (s->machines[i].process && s->machines[i].groups.right.leads)
 			return &s->machines[i];
+	/* Until its first round in a new view it goes on by the right of the one before. */
+	for (uint32_t i = 0; i < s->o.machines; i++) {
+		const struct sim_machine *m = &s->machines[i];
+		if (m->process && m->groups.right.held && m->groups.right.leader == m->node_id)
+			return m;
+	}
 	return NULL;
 }
 

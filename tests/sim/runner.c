@@ -115,6 +115,9 @@ void runner_order(struct sim *s, struct sim_machine *m, const struct qd_action *
 	if (a->kind == QD_ACTION_GROUP_START) {
 		begin_start(s, m, a);
 	} else if (a->kind == QD_ACTION_GROUP_STOP) {
+		/* Each start of quorumd gives what it finds the whole time to stop. */
+		if (m->node.leftovers && r->state == SIM_RUNNER_HUNG && r->overlap_ok_until > s->t)
+			r->overlap_ok_until += (uint64_t)m->config.stop_limit.ns;
 		if (r->state == SIM_RUNNER_OFF)
 			runner_report(s, m, QD_REPORT_STOPPED, a->u.group.turn);
 		else
