@@ -20,6 +20,7 @@ static json_t *heir_of(const char *text)
 
 enum {
 	AGAIN_MS = 200,
+	BUSY_TRIES = 10,
 	TRIES = 300, /* a minute in which nobody runs it, and nobody is about to */
 };
 
@@ -113,7 +114,8 @@ static int report(const json_t *answer, long http, const char *socket, json_int_
 		 "this node does not own: ask the node that \"quorumctl owner\" names"},
 		{"no-such-node", 66, "there is no such other node in the configuration"},
 		{"heir-silent", 1, "the heir did not come forward in time: this node still owns"},
-		{"busy", 1, "a hand-over or a stop is under way already"},
+		{"busy", 1,
+		 "a hand-over or a stop is under way already, or a change of the votes: ask again"},
 		{"failed", 1, "ownership was lost, or a command failed, on the way: see quorumctl log"},
 	};
 	const char *reply = json_string_value(json_object_get(answer, "reply"));
@@ -129,6 +131,27 @@ static int report(const json_t *answer, long http, const char *socket, json_int_
 	}
 	qd_ctl_complain("quorumd answers: %s", reply);
 	return 1;
+}
+
+/* For a moment after a node has come or gone the leader changes the votes, and refuses. */
+static int ask(const char *socket, const char *body, json_int_t from, json_t **answer, long *http)
+{
+	struct found f = {0};
+	int status = 0;
+	for (int tries = 0; tries < BUSY_TRIES; tries++) {
+		json_decref(*answer);
+		*answer = NULL;
+		status = qd_api_ask(socket, "/v1/handover", body, answer, http) != 0 ? QD_CTL_UNREACHABLE : 0;
+		if (status != 0 || strcmp(qd_status_text(*answer, "reply"), "busy") != 0)
+			break;
+		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
+		if (look(socket, &f) != 0 || owner_of(&f) != from ||
+		    !json_is_object(json_object_get(f.status, "view")))
+			break;
+	}
+	json_decref(f.status);
+	json_decref(f.group);
+	return status;
 }
 
 int qd_ctl_handover_run(int argc, char **argv)
@@ -150,8 +173,8 @@ int qd_ctl_handover_run(int argc, char **argv)
 	long http = 0;
 	struct found before = {0};
 	status = look(socket, &before);
-	if (status == 0 && qd_api_ask(socket, "/v1/handover", body, &answer, &http) != 0)
-		status = QD_CTL_UNREACHABLE;
+	if (status == 0)
+		status = ask(socket, body, owner_of(&before), &answer, &http);
 	if (status == 0)
 		status = report(answer, http, socket, owner_of(&before));
 	json_decref(before.status);
