@@ -95,7 +95,7 @@ wanted()
   return 1
 }
 
-passed=0 failed=0 skipped=0
+passed=0 failed=0 skipped=0 failures=()
 
 # Run stage INDEX; the report is made by `reap`, in the parent.
 run()
@@ -132,7 +132,9 @@ reap()
     [ "$s" -le 5 ] || echo "     all of them: $dir/$name.log"
   fi
   if [ "$f" != 0 ]; then
-    { grep -aE '^ *(FAIL|not ok)|[0-9]: (error|warning):|undefined reference' "$dir/$name.log" | head -n 12
+    grep -aE -A 3 '^ *(FAIL|not ok)|[0-9]: (error|warning):|undefined reference' "$dir/$name.log" | head -n 20 >"$dir/$name.failed"
+    failures+=("$name")
+    { cat "$dir/$name.failed"
       echo '...'
       tail -n 12 "$dir/$name.log"; } | cut -c1-200 | sed 's/^/     /'
     echo "     all of it: $dir/$name.log"
@@ -197,5 +199,9 @@ for part in check rest; do
   echo "$part took $((SECONDS - begin)) s"
 done
 if [[ " check rest " != *" $1 "* ]]; then run_stages "$@"; fi
+for name in "${failures[@]}"; do
+  echo "failed: $name"
+  head -n 4 "$dir/$name.failed" | cut -c1-200 | sed 's/^/     /'
+done
 echo "$passed passed, $failed failed, $skipped skipped"
 [ $failed = 0 ]
