@@ -176,8 +176,7 @@ struct qd_voter_watch {
 	struct qd_mono missed; /* the leader holds one, and not this, since then; QD_NEVER */
 	struct qd_mono say_at; /* not told the leader again before this that this node reaches another one */
 	struct qd_mono told;   /* the leader says that it holds one since then; QD_NEVER */
-	uint64_t held; /* view whose leader said so for T: the one that it holds has this tag, or soon will */
-	uint32_t extra; /* what the configuration counted when last looked at: QD_EXTRA_DISK, ... */
+	uint32_t extra;	       /* what the configuration counted when last looked at: QD_EXTRA_DISK, ... */
 	uint64_t
 		adopted; /* view, quorate without it, whose leader has made the one that it holds the one that votes */
 	struct qd_tag head;	   /* of the configuration that was kept last ... */

@@ -63,8 +63,7 @@ static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 	/* An unused one is adopted like any other, unless a change under way leaves not even all nodes enough for that. */
 	const bool any = c->kept.voter_epoch == QD_VOTER_SOME && h->has_old && all && !enough;
 	const uint64_t kept = any ? 0 : c->kept.voter_epoch;
-	const uint64_t own = c->voter.held > kept ? c->voter.held : kept;
-	return elsewhere > own ? elsewhere : own;
+	return elsewhere > kept ? elsewhere : kept;
 }
 
 /* This node saw the leader of that view hold the very disk that it has taken from it, or the very witness: after a restart
@@ -263,14 +262,10 @@ static void member_think(struct qd_cluster_turn *t, uint32_t extra)
 		c->voter.told = QD_NEVER;
 	else if (qd_mono_is_never(c->voter.told))
 		c->voter.told = t->now;
-	/* It led for so long since that this has the tag, also if it is another one than before. */
-	const struct qd_span patience = qd_span_add(qd_span_mul(t->times->takeover, 2), t->times->renew);
+	/* Durable before its leader may adopt another one: what does not answer this node meanwhile cannot be looked at. */
+	const struct qd_span patience = qd_span_mul(t->times->takeover, QD_RULE(VOTER_KEPT) ? 1 : 3);
 	if (holds && c->right.held && qd_mono_reached(c->right.start, qd_mono_add(c->voter.told, patience)))
 		c->want.voter_epoch = epoch;
-	/* Before its leader may adopt another one: what does not answer this node meanwhile cannot be looked at. */
-	if (holds && c->right.held &&
-	    qd_mono_reached(c->right.start, qd_mono_add(c->voter.told, t->times->takeover)))
-		c->voter.held = epoch;
 	if (sees(c, extra, leader, t->now)) {
 		/* Later that node may come to any disk, and take it only to find that it is another one. */
 		if (c->state == QD_CLUSTER_MEMBER || extra == QD_EXTRA_WITNESS)

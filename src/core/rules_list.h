@@ -101,6 +101,7 @@
 	X(VOTER_AGAIN, "M.6", "a tag from before a change of the model proves which one came in")            \
 	X(CHANGE_BEATS, "M.7", "votes go to a disk whose last beat is older than the right that runs")       \
 	X(VOTER_SEEN, "M.6", "a copy of the disk or witness votes although its leader held another one")     \
+	X(VOTER_KEPT, "M.6", "a member that restarts counts the disk or witness that was replaced")          \
 	X(VOTER_ADOPTED, "M.6", "another disk or witness votes at once, before the members have looked")     \
 	X(VOTER_CONFIRMED, "M.6", "a witness votes as soon as it is confirmed")                              \
 	X(VOTER_TWICE, "M.6", "another witness votes in a view whose lock the former one shows")             \

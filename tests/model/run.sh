@@ -1,16 +1,17 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Searches tests/model/arbiter.pml and regroup.pml: the protocol as it should be must have no violation in the whole state
+# Searches the models of this folder: the protocol as it should be must have no violation in the whole state
 # space, and each rule taken away must give one.  FULL=1 adds larger bounds of the right models (minutes, more memory).
 # MODEL_TRACE=NAME prints a short counter-example of one removed rule of arbiter.pml instead; "MODEL_TRACE=NAME of regroup"
 # with the settings of the list below (MODEL_TRACE="GAVE_ECHO of regroup NODES=3 WITNESS=0 ...") one of regroup.pml.
-# MODEL_ONLY=arbiter or regroup searches one of the two.
+# MODEL_ONLY=arbiter, regroup or voter searches one of them.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+model=arbiter.pml
 passed=0
 failed=0
 
@@ -28,10 +29,10 @@ build() {
         read -ra spin_flags <<<"$2"
         read -ra cc_flags <<<"$3"
         mkdir "$work/$1"
-        cp "$here/arbiter.pml" "$work/$1/"
+        cp "$here/$model" "$work/$1/"
         (
                 cd "$work/$1"
-                spin ${spin_flags[@]+"${spin_flags[@]}"} -a arbiter.pml >spin.log 2>&1 || { cat spin.log >&2; exit 1; }
+                spin ${spin_flags[@]+"${spin_flags[@]}"} -a "$model" >spin.log 2>&1 || { cat spin.log >&2; exit 1; }
                 "${CC:-gcc}" -w -DSAFETY -DNOREDUCE -DNOCOMP -DSFH "${cc_flags[@]}" -o pan pan.c
         )
 }
@@ -235,6 +236,16 @@ arbiter() {
         breaks OLD_KEY_GOES_ON -DNARROW
 }
 
+voter() {
+        local model=voter.pml
+        holds one-voter '' 500 22
+        breaks VOTER_FOLLOWED
+        breaks VOTER_ADOPTED
+        breaks VOTER_KEPT
+        breaks LED_BACK
+}
+
+[[ ${MODEL_ONLY:-voter} != voter ]] || voter
 [[ ${MODEL_ONLY:-arbiter} != arbiter ]] || arbiter
 [[ ${MODEL_ONLY:-regroup} != regroup ]] || regroup
 

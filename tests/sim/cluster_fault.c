@@ -415,7 +415,7 @@ static void bury(struct sim *s, struct sim_machine *m)
 }
 
 /* Another disk or witness may vote by now, and nobody who lives can prove that it does not: all who were in the newest view
- * saw its leader hold another one, or hold one for long that has not its tag here; or a change brings it in. */
+ * saw its leader hold another one; or a change brings it in. */
 static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_head *newest, uint32_t extra)
 {
 	const struct qd_tag tag =
@@ -423,9 +423,7 @@ static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_head
 	uint64_t doubted = 0, sure = 0, votes = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct qd_kept *k = &s->c.stores[i].durable;
-		uint64_t *last = k->other_voter || s->machines[i].node.cluster.voter.held > tag.epoch
-					 ? &doubted
-					 : &sure;
+		uint64_t *last = k->other_voter ? &doubted : &sure;
 		if ((dead >> i & 1) != 0 || !k->has_vote)
 			continue;
 		votes |= qd_set_of(i + 1);

@@ -95,6 +95,24 @@ static void another_one_is_taken_in(void)
 	vw_free(w);
 }
 
+static bool both_are_in(const struct vw *w)
+{
+	return w->node[2].core.cluster.state == QD_CLUSTER_MEMBER;
+}
+
+/* Node 2 cannot look at its witness, its leader adopts another one, and node 2 restarts at once: its store must know. */
+static void a_member_knows_before_the_adoption(void)
+{
+	struct vw *w = settled();
+	vw_kill(w, 2);
+	vw_cut(w, 2, 0, true);
+	vw_start(w, 2);
+	UNIT_OK(vw_until(w, both_are_in, 30000));
+	vw_run(w, 2 * qd_span_to_ms(w->times.takeover) - qd_span_to_ms(w->times.begin_stop));
+	UNIT_EQUAL(w->node[2].disk.voter_epoch, w->node[1].disk.installed.epoch);
+	vw_free(w);
+}
+
 /* Node 2 saw node 1's lock at a witness. Another one answers it later, which missed that view. */
 static void what_was_seen_counts_for_that_witness(void)
 {
@@ -285,6 +303,8 @@ static void votes_go_after_a_beat(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"before its leader can adopt another one, a member's store knows",
+	 a_member_knows_before_the_adoption},
 	{"votes go to the disk when its beat covers the right that runs", votes_go_after_a_beat},
 	{"only the first leader takes an unused witness at once", a_second_leader_adopts},
 	{"what comes in needs the tag of the view that brought it in", an_earlier_one_has_no_vote},
