@@ -146,6 +146,16 @@ static void short_reason(const struct qd_control_snapshot *s, const struct qd_co
 		(void)snprintf(to, cap_bytes, "%s", by_hand ? "stopped by hand" : "");
 }
 
+/* Whoever reads "offline" may start it by hand. */
+static const char *state_of(const struct qd_control_groups *g, uint32_t i)
+{
+	const enum qd_group_is is = qd_control_group_shown(g, i);
+	const enum qd_group_why why = g->list[i].why;
+	const bool may_run =
+		why == QD_WHY_KEPT || why == QD_WHY_UNSAID || why == QD_WHY_OUTSIDE || g->leader == 0;
+	return is == QD_GROUP_IS_OFFLINE && may_run ? "unknown" : qd_group_is_name(is);
+}
+
 /* What every list of groups shows. */
 static json_t *short_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)
 {
@@ -154,9 +164,8 @@ static json_t *short_of(const struct qd_control_snapshot *s, const struct qd_con
 	char why[QD_WHY_TEXT_MAX];
 	short_reason(s, g, i, why, sizeof(why));
 	return json_pack("{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o}", "name", text_of(g, t->name), "state",
-			 qd_group_is_name(qd_control_group_shown(g, i)), "node",
-			 name_or_null(s, qd_control_group_node(g, i)), "why", why, "wanted",
-			 t->wanted != 0 ? "online" : "offline", "good", qd_why_group_is_good(g, i),
+			 state_of(g, i), "node", name_or_null(s, qd_control_group_node(g, i)), "why", why,
+			 "wanted", t->wanted != 0 ? "online" : "offline", "good", qd_why_group_is_good(g, i),
 			 "since_unix_ms", since > 0 ? json_integer(since) : json_null(), "failures",
 			 failures_of(s, g, i, UINT32_MAX));
 }

@@ -169,7 +169,8 @@ static void say_moves(struct qd_shell_groups *g)
 		const struct qd_group_slot *s = &g->groups.slots[i];
 		struct told *t = told_of(g, s->id);
 		const uint8_t why = s->shown.node != 0 ? 0 : s->shown.why;
-		if (t == NULL || s->shown.token == 0)
+		/* Its node is gone: that is known before the first decision of the view. */
+		if (t == NULL || (s->shown.token == 0 && (t->node == 0 || why != QD_WHY_OUTSIDE)))
 			continue;
 		const bool moved = t->node != s->shown.node || t->why != why;
 		if (moved || t->is != s->shown.is)

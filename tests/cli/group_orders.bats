@@ -74,7 +74,7 @@ health_is() {
   views_start 1 2 3
   for n in 1 2 3; do tgt_wait 30 sees $n 3; done
   tgt_wait 30 health_is 1 healthy
-  is 1 web offline
+  tgt_wait 30 is 1 web offline
   [ -z "$(runs web)" ]
   run -0 --separate-stderr ctl 1 group start web --json
   # shellcheck disable=SC2154 # run sets it

@@ -306,6 +306,7 @@ def maintained(rig, note):
         rig.settle()
         untouched()
         wait_for(lambda: 'Group web is in maintenance on alpha, which is not here' in beta.ctl('why')[1], rig.limit(), 'why to say so')
+        need('web: unknown' in beta.ctl('status')[1], 'status does not say that web may run')
         note('it runs on without quorumd')
         alpha.start()
         rig.wait_view([1, 2, 3])

@@ -121,9 +121,13 @@ static size_t left_there(const json_t *groups, const char *node, json_t *left, b
 
 static void complain_left(const char *node, const json_t *left)
 {
-	for (size_t i = 0; i < json_array_size(left); i++)
-		qd_ctl_complain("node pause: %s still runs on %s: no other node may have it now",
-				qd_status_text(json_array_get(left, i), "name"), node);
+	for (size_t i = 0; i < json_array_size(left); i++) {
+		const json_t *g = json_array_get(left, i);
+		qd_ctl_complain("node pause: %s still runs on %s: %s", qd_status_text(g, "name"), node,
+				json_is_string(json_object_get(g, "maintenance"))
+					? "it is in maintenance, until \"quorumctl maintenance off\""
+					: "no other node may have it now");
+	}
 	qd_ctl_complain(
 		"node pause: %s is paused; what is left there goes on, and leaves as soon as another node "
 		"may have it",
