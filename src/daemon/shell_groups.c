@@ -256,6 +256,8 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 		to->is =
 			s->shown.is < QD_GROUP_IS_COUNT ? (enum qd_group_is)s->shown.is : QD_GROUP_IS_OFFLINE;
 		to->why = s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
+		if (s->shown.group == 0) /* no leader has told of it yet */
+			to->why = QD_WHY_UNSAID;
 		to->token = s->shown.token;
 		to->here = s->is;
 		/* Without a view nobody tells how it is elsewhere; a moment between two views is none without. */

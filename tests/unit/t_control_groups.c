@@ -358,7 +358,30 @@ static void health(void)
 	json_decref(s);
 }
 
+static void what_is_not_known(void)
+{
+	static const struct {
+		enum qd_group_why why;
+		const char *state, *left_alone;
+	} rows[] = {
+		{QD_WHY_UNSAID, "\"unknown\"", "null"},
+		{QD_WHY_KEPT, "\"unknown\"", "true"},
+		{QD_WHY_OUTSIDE, "\"unknown\"", "false"},
+		{QD_WHY_NOT_WANTED, "\"offline\"", "false"},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(rows); i++) {
+		unit_case("%s", qd_group_why_text(rows[i].why));
+		fill();
+		g->list[SHOWN_DB].why = rows[i].why;
+		json_t *db = parsed(qd_json_group(snapshot, g, "db"));
+		equals(json_object_get(db, "state"), rows[i].state);
+		equals(json_object_get(db, "left_alone"), rows[i].left_alone);
+		json_decref(db);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"what may still run is neither offline nor out of maintenance", what_is_not_known},
 	{"a block is taken only when all in it may be used", whole_or_not},
 	{"time that passes is no news, everything else is", what_is_news},
 	{"what a group is, and why it is not as wanted, with the mend", says},

@@ -63,6 +63,16 @@ static int change(const json_t *groups, const char *name, enum step step, uint32
 
 /* ------------------------------------------------ on, off */
 
+/* There is a leader, and it has not heard yet what runs where. */
+static bool is_early(const json_t *all)
+{
+	const json_t *groups = json_object_get(all, "groups");
+	for (size_t i = 0; i < json_array_size(groups); i++)
+		if (json_is_null(json_object_get(json_array_get(groups, i), "left_alone")))
+			return json_is_string(json_object_get(all, "leader"));
+	return false;
+}
+
 /* Options are read: what there is now. *name NULL: the node that was asked. */
 static int begin(const struct qd_groups_ask *a, const char **name, json_t **all)
 {
@@ -71,7 +81,18 @@ static int begin(const struct qd_groups_ask *a, const char **name, json_t **all)
 	edit.json = a->json;
 	edit.quiet = edit.maintains = true;
 	edit.yes = true; /* the other one takes it back */
-	const int status = qd_groups_get(a, all);
+	int status = qd_groups_get(a, all);
+	for (int tries = 0; status == 0 && is_early(*all); tries++) {
+		json_decref(*all);
+		*all = NULL;
+		if (tries == TRIES) {
+			qd_ctl_complain("%s: not every node has said yet what it runs: see quorumctl why",
+					a->command);
+			return QD_CTL_DEGRADED;
+		}
+		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
+		status = qd_groups_get(a, all);
+	}
 	if (status == 0 && *name == NULL)
 		*name = qd_status_text(*all, "answers");
 	return status;
@@ -82,8 +103,9 @@ static bool is_done(const json_t *groups, const char *name, bool alone)
 {
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
+		const json_t *is = json_object_get(g, "left_alone"); /* null: not all have said it yet */
 		if (strcmp(qd_status_text(g, "maintenance"), name) == 0 &&
-		    json_is_true(json_object_get(g, "left_alone")) != alone)
+		    !(alone ? json_is_true(is) : json_is_false(is)))
 			return false;
 	}
 	return true;
