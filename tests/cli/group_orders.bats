@@ -91,6 +91,7 @@ health_is() {
   echo "$output" "$stderr"
   [ "$output" = "web: online on alpha" ]
   [ "$(runs web)" = "address.alpha server.alpha" ]
+  for n in 1 2; do tgt_wait 30 is $n web 'online on alpha'; done
   run -0 ctl 2 events --group web
   echo "$output"
   [[ $output == *'group web: belongs to beta'*'group web: belongs to alpha'* ]]

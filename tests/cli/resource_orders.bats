@@ -31,7 +31,10 @@ groups:
   db: {script: $T/agent}
 YAML
   groups_start 1 2 3
-  for n in 1 2 3; do tgt_wait 30 is $n web 'online on beta'; done
+  for n in 1 2 3; do
+    tgt_wait 30 is $n web 'online on beta'
+    tgt_wait 30 field_is $n .health healthy
+  done
 }
 
 teardown() {
@@ -94,11 +97,11 @@ teardown() {
 @test "a resource fails by hand: in place, then its group moves; a reset forgets it" {
   # mail has three starts in place, web none
   mail=$(ctl 1 group show mail --json | jq -r .node)
-  was=$(stat -c %Y.%i "$T/runs.mail.box.$mail")
+  was=$(stat -c %y.%i "$T/runs.mail.box.$mail")
   run -0 --separate-stderr ctl 3 resource fail box
   echo "$output" "$stderr"
   [ "$output" = "mail: online on $mail" ]
-  [ "$(stat -c %Y.%i "$T/runs.mail.box.$mail")" != "$was" ]
+  [ "$(stat -c %y.%i "$T/runs.mail.box.$mail")" != "$was" ]
   run -0 --separate-stderr ctl 3 resource fail web/server
   echo "$output" "$stderr"
   [ "$output" = "web: online on alpha" ]

@@ -57,10 +57,11 @@ class Groups(many.Many):
         return next(iter(nodes)) if len(nodes) == 1 and len(seen) == 2 else None
 
     def wait_where(self, group, but=None):
-        """Where it runs, and since when it does so there."""
-        wait_for(lambda: self.where(group) not in (None, but), self.limit(), '%s to run%s' % (group, ' elsewhere' if but else ''))
-        node = self.where(group)
-        return node
+        """Where it runs."""
+        def look():
+            node = self.where(group)
+            return node if node != but else None
+        return wait_for(look, self.limit(), '%s to run%s' % (group, ' elsewhere' if but else ''))
 
     def judged(self):
         """Two nodes never run one resource, and tokens rise from start to start."""
@@ -92,7 +93,11 @@ def case(sentence, plan):
 def up(rig):
     rig.start_all()
     rig.wait_view(sorted(rig.nodes))
-    return {group: rig.wait_where(group) for group in GROUPS}
+    where = {group: rig.wait_where(group) for group in GROUPS}
+    for node in rig.nodes.values():
+        for group in (g for g in GROUPS if where[g] == node.name):
+            node.wait_line('quorum-runner: %s is online$' % group, rig.limit())
+    return where
 
 
 def pid_of(rig, node, resource):
@@ -111,6 +116,7 @@ def life(rig, note):
     os.kill(pid_of(rig, 'alpha', 'web.server'), 9)
     wait_for(lambda: rig.said('start', at, 'web'), rig.limit(), 'another start')
     need(rig.wait_where('web') == 'alpha', 'web has moved after one crash')
+    rig.nodes[1].wait_line('quorum-runner: web is online$', rig.limit(), at)
     again = [e for e in rig.said('start', at)]
     need([e.resource for e in again] == ['web.server'], 'started again: %s' % [e.resource for e in again])
     note('started again in place after %.0f ms' % (again[0].at - at))
@@ -120,7 +126,7 @@ def life(rig, note):
     there = rig.wait_where('web', but='alpha')
     moved = min(e.at for e in rig.said('start', at, 'web') if e.node == there)
     note('moved after %.0f ms' % (moved - at))
-    need(rig.where('data') == 'beta' and not rig.said('stop', at, 'data'), 'data was disturbed')
+    need(rig.wait_where('data') == 'beta' and not rig.said('stop', at, 'data'), 'data was disturbed')
 
     victim = next(n for n in rig.nodes.values() if n.name == 'beta')
     at, _ = victim.power_off()
@@ -157,7 +163,7 @@ def undisturbed(rig, note):
     at = rig.now()
     done = leader.ctl('handover', 'gamma')
     need(done[0] == 0, 'quorumctl handover: %s' % done[1])
-    wait_for(lambda: rig.leader() and rig.leader()[0].name == 'gamma', rig.limit(), 'gamma to lead')
+    wait_for(lambda: rig.settled() is rig.nodes[3], rig.limit(), 'gamma to lead')
     need(not rig.said('stop', at) and not rig.said('start', at), 'a hand-over of leadership stopped something')
     note('handed over')
     gamma = rig.nodes[3]
@@ -165,7 +171,7 @@ def undisturbed(rig, note):
     rig.wait_view([1, 2])
     rig.settle()
     need(not rig.said('stop', at) and not rig.said('start', at), 'the death of a leader that ran nothing stopped something')
-    need({g: rig.where(g) for g in GROUPS} == where, 'something moved')
+    need({g: rig.wait_where(g) for g in GROUPS} == where, 'something moved')
     note('a leader died')
     gamma.start()
     rig.wait_view([1, 2, 3])

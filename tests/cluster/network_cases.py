@@ -251,8 +251,8 @@ def outcome_c(rig, note):
         """nobody runs the service"""
         return not rig.running()
     quiet(rig, rig.now(), 2 * rig.times.takeover, nobody)
-    rig.target.start()
     back = rig.now()
+    rig.target.start()
     entry = rig.wait_service('run', 2 * rig.limit(), back)
     note('ran for %.0f ms; again %.0f ms after the disk was back' % (ran, entry.at - back))
 

@@ -65,7 +65,7 @@ class Scenario(Groups):
             found = self.leader()
             node = found and found[0]
         groups = node.api('GET', '/v1/groups').get('groups', []) if node else []
-        return next((g for g in groups if g['name'] == group), {'state': None, 'node': None, 'text': '', 'reason': ''})
+        return next((g for g in groups if g['name'] == group), {'state': None, 'node': None, 'text': '', 'reason': '', 'why': ''})
 
     def wait_online(self, group, on=None, but=None):
         """Name of the node where it is online, which is `on`, and not `but`."""
@@ -324,7 +324,7 @@ def at_boot(rig, note):
     wait_for(lambda: ('stop', 'disk', 'alpha') in rig.done(at), rig.limit(), 'the end of the copy')
     rig.settle()
     need([rig.pid(where, 'g.' + name) for name in CHAIN] == kept, 'g was disturbed')
-    need(rig.shown('g')['state'] == 'online' and rig.shown('g')['node'] == where, 'g: %s' % rig.shown('g'))
+    rig.wait_online('g', where)
 
 
 @scenario(30, 'a service that is stopped with its own command is started again, and the log says how to stop it')
@@ -432,8 +432,8 @@ def power_cut(rig, note):
         """nothing is started"""
         return not rig.started(at) and not rig.started(at, 'h')
     quiet(rig, rig.now(), 3 * rig.times.takeover, alone)
-    rig.mend_all()
     mended = rig.now()
+    rig.mend_all()
     rig.wait_online('g')
     rig.wait_online('h')
     rig.settle()
@@ -522,7 +522,7 @@ def disk_is_full(rig, note):
 
 
 def clocked(folder):
-    return usual(folder, restart_threshold=1, restart_period='4s')
+    return usual(folder, restart_threshold=1, restart_period='7s')
 
 
 @scenario(22, 'the clock steps an hour: nothing is disturbed, and failures are forgotten when it is time', clocked)
@@ -560,7 +560,7 @@ def clock_steps(rig, note):
     need(rig.wait_online('g') == 'beta', 'the first failure was forgotten at once')
     at = crash()
     step(0)
-    quiet(rig, at, 4000, lambda: rig.shown('g')['node'] == 'beta')
+    quiet(rig, at, 7000, lambda: rig.shown('g')['node'] == 'beta')
     crash()
     need(rig.wait_online('g') == 'beta', 'a failure was not forgotten in time')
 
