@@ -20,6 +20,8 @@ enum {
 	READ_BYTES = 4096,
 	PIPES_A_TURN = 8,
 	BRIEF_LINES = 20,
+	BURST_LINES = 1000, /* in BURST_S: a journal that gets much more drops the lines of quorumd, too */
+	BURST_S = 10,
 	WORDS_READS = 16, /* as much as a pipe holds */
 };
 
@@ -30,6 +32,7 @@ struct qd_output {
 	bool brief;
 	bool asked; /* its words were */
 	uint64_t line_count;
+	time_t burst; /* which BURST_S these are of; a brief one counts all */
 	size_t line_len;
 	char name[NAME_BYTES];
 	char line[LINE_BYTES];
@@ -137,24 +140,44 @@ static void keep(const struct qd_outputs *o, const struct qd_output *out, const 
 	qd_spool_put(o->folder, name, (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, k->text, k->len);
 }
 
+static uint64_t lines_over(const struct qd_output *out)
+{
+	const uint64_t most = out->brief ? BRIEF_LINES : BURST_LINES;
+	return out->line_count > most ? out->line_count - most : 0;
+}
+
 static void put_line(struct qd_output *out, struct kept *k)
 {
 	if (out->line_len == 0)
 		return;
 	out->line[out->line_len] = '\0';
 	keep_line(out, k);
-	if (!out->brief || out->line_count++ < BRIEF_LINES)
+	out->line_count++;
+	if (lines_over(out) == 0)
 		qd_log_line(QD_LEVEL_NOTICE, "%s: %s", out->name, out->line);
+	else if (lines_over(out) == 1 && !out->brief)
+		qd_log_line(QD_LEVEL_WARNING, "%s: more than %d lines in %d s: the rest is left out here",
+			    out->name, BURST_LINES, BURST_S);
 	out->line_len = 0;
+}
+
+static void count_anew(struct qd_output *out)
+{
+	struct timespec now = {0};
+	(void)clock_gettime(CLOCK_BOOTTIME, &now); /* cannot fail for this clock */
+	if (out->brief || out->burst == now.tv_sec / BURST_S)
+		return;
+	out->burst = now.tv_sec / BURST_S;
+	out->line_count = 0;
 }
 
 /* Nothing more comes. */
 static void put_last(struct qd_output *out, struct kept *k)
 {
 	put_line(out, k); /* it may have no newline */
-	if (out->line_count > BRIEF_LINES)
+	if (lines_over(out) > 0)
 		qd_log_line(QD_LEVEL_NOTICE, "%s: %" PRIu64 " lines more, the last one: %s", out->name,
-			    out->line_count - BRIEF_LINES, out->line);
+			    lines_over(out), out->line);
 }
 
 /* False: there is no more now; its fd is -1 when there never will be. */
@@ -163,6 +186,7 @@ static bool read_one(const struct qd_outputs *o, struct qd_output *out)
 	char text[READ_BYTES];
 	struct kept k;
 	k.len = 0;
+	count_anew(out);
 	const ssize_t n = read(out->fd, text, sizeof text);
 	for (ssize_t i = 0; i < n; i++) {
 		if (text[i] == '\n' || out->line_len == sizeof out->line - 1)

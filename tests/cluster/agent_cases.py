@@ -14,7 +14,7 @@ from cases import need
 from many import Plan
 from network_cases import ALL, quiet
 from rig import TOP, wait_for
-from scenario_cases import Scenario, ScenarioCase, resource
+from scenario_cases import Scenario, ScenarioCase, cmdline, groups_of, resource, usual
 
 CLIENTS, CLIENT = 'clients', 'client'  # their network, and a machine that is no node
 ADDRESS, WEB = 'fd00:2::77', '10.2.0.78'
@@ -232,3 +232,49 @@ def database(rig, note):
     need(rig.within(CLIENT, 'curl', '-s', 'http://%s/' % WEB) == 'open', 'the web server does not answer')
     with open(rig.folder + '/nginx.pid', encoding='utf-8') as now:
         need(now.read() == nginx, 'the web server was disturbed')
+
+
+def of_debian(folder):
+    def agent(name, *needs, **parameters):
+        return {'type': 'ocf:heartbeat:' + name, 'needs': needs, 'parameters': parameters}
+    return json.dumps({'web': {'preferred_owners': ['alpha', 'beta'], 'resources': {
+        'address': agent('IPaddr2', ip=WEB, nic=CLIENTS, cidr_netmask='24'),
+        'files': agent('Filesystem', device=folder + '/disk', directory=folder + '/data', fstype='ext4', force_unmount='false'),
+        'nginx': agent('nginx', 'address', 'files', configfile=folder + '/site.conf')}}})
+
+
+@case('IPaddr2, Filesystem and nginx of Debian\'s resource-agents serve a file, and are moved', DatabaseCase,
+      groups=of_debian, family=4)
+def debian_agents(rig, note):
+    with open(rig.folder + '/site.conf', 'w', encoding='utf-8') as conf:
+        conf.write('user root;\npid {0}/data/nginx.pid;\nerror_log {0}/data/log;\nevents {{}}\nhttp {{\naccess_log off;\n'
+                   'server {{\nlisten {1}:80;\nroot {0}/data/main;\n}}\n}}\n'.format(rig.folder, WEB))
+    rig.start_all()
+    rig.wait_view([1, 2, 3])
+    rig.wait_online('web', 'alpha')
+    at = rig.now()
+    done = rig.nodes[3].ctl('group', 'move', 'web', '--to', 'beta', limit_s=60)
+    need(done[0] == 0, 'group move: %s' % (done,))
+    note('moved in %.0f ms' % (rig.now() - at))
+    need(rig.within(CLIENT, 'curl', '-s', 'http://%s/PG_VERSION' % WEB) == '15', 'the file of the disk is not served')
+    need(WEB not in rig.within('alpha', 'ip', '-o', 'address'), 'alpha still has the address')
+    need(not rig.shown('web')['failures'], 'failures: %s' % rig.shown('web')['failures'])
+
+
+# ------------------------------------------------ an agent that floods
+
+@case('a start that prints a gigabyte: memory and log stay small, and its neighbour runs', ScenarioCase,
+      groups=groups_of(lambda folder: usual(folder, start_timeout='2m')))
+def floods(rig, note):
+    rig.first('g.service.start', 'yes "$(printf %0999d 0)" | head -c 1000000000')
+    rig.start_all()
+    rig.wait_online('h', 'alpha')
+    wait_for(lambda: rig.shown('g')['state'] == 'online', 120000, 'the end of the flood')
+    alpha = rig.nodes[1]
+    runner = next(pid for pid in alpha.pids() if ''.join(cmdline(pid)[:1]).endswith('quorum-runner'))
+    with open('/proc/%d/status' % runner, encoding='utf-8') as f:
+        most_kib = int(re.search(r'VmHWM:\s*(\d+)', f.read()).group(1))
+    note('quorum-runner had %d KiB at most, the log has %d lines' % (most_kib, len(alpha.lines)))
+    need(most_kib < 64 << 10 and len(alpha.lines) < 15000, 'that is too much')
+    need(alpha.find_line('g/service: more than 1000 lines|lines were dropped'), 'nobody says that lines are left out')
+    need(rig.done(group='h') == [('start', 'one', 'alpha')], 'h: %s' % rig.done(group='h'))
