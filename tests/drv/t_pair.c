@@ -3,7 +3,9 @@
 #include "drv/pair.h"
 #include "drv/rig.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum {
 	TAKEOVER_MS = 2000, /* PAIR_RENEW_MS : takeover = 3 : 10 */
@@ -205,5 +207,8 @@ int main(int argc, char **argv)
 		{"lost sessions do not lose the disk", a_lost_session_does_not_lose_the_disk},
 		{"the target forgets everything and comes back", the_target_restarts},
 	};
+	/* The target's disk in memory: beside a build, a sync of this machine's own can take longer than a lease. */
+	if (access("/dev/shm", W_OK) == 0)
+		(void)setenv("TMPDIR", "/dev/shm", 1); /* NOLINT(concurrency-mt-unsafe): one thread */
 	return rig_main("t_pair", tests, sizeof tests / sizeof tests[0], argc, argv);
 }
