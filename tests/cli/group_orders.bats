@@ -160,3 +160,23 @@ health_is() {
   tgt_wait 30 is 3 web failed
   tgt_wait 30 health_is 3 healthy
 }
+
+@test "a change that waits for its yes outlasts another view, and not another change" {
+  # ask SED-SCRIPT: until the question stands there; descriptor 7 answers it
+  ask() {
+    ctl 1 config show | sed "$1" >"$T/asked"
+    : >"$T/said"
+    exec 7> >(script -qefc "$CTL config apply $T/asked --socket $T/n1/run/api.sock" /dev/null >"$T/said" 3>&-)
+    tgt_wait 30 grep -q 'Apply?' "$T/said"
+  }
+  ask 's/^  web:$/&\n    retry_period: 7m/'
+  node_stop 3
+  tgt_wait 30 sees 1 2
+  echo y >&7
+  tgt_wait 30 grep -q 'done: it is durable' "$T/said"
+  ask 's/7m/8m/'
+  ctl 1 group start db
+  echo y >&7
+  tgt_wait 30 grep -q 'was changed meanwhile' "$T/said"
+  exec 7>&-
+}

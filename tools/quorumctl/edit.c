@@ -11,12 +11,13 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { PATH_BYTES = 128 };
+enum { PATH_BYTES = 128, STALE_TRIES = 10, STALE_AGAIN_MS = 100 };
 
 /* ------------------------------------------------ reading */
 
@@ -407,6 +408,42 @@ static bool keeps_maintenance(struct qd_edit *e, const char *text, size_t len_by
 	return same;
 }
 
+/* *answer is replaced. */
+static int send_text(const struct qd_edit *e, const char *text, size_t len_bytes, json_t **answer, long *http)
+{
+	json_t *request = json_pack("{s:{s:I,s:I},s:o}", "from", "epoch", (json_int_t)e->tag.epoch, "version",
+				    (json_int_t)e->tag.version, "text", json_stringn(text, len_bytes));
+	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
+	json_decref(request);
+	json_decref(*answer);
+	*answer = NULL;
+	if (body == NULL) {
+		qd_ctl_complain("%s: the configuration is no UTF-8 text", e->command);
+		return qd_ctl_exit_status(QD_ERR_CONFIG);
+	}
+	const int rc = qd_api_ask(e->socket, "/v1/config", body, answer, http);
+	free(body);
+	return rc != 0 ? QD_CTL_UNREACHABLE : 0;
+}
+
+/* A new view, and votes that follow the members, keep the leader busy for a moment and give the same text another tag:
+ * e->tag is that one then. */
+static bool only_tag_moved(struct qd_edit *e, const json_t *answer)
+{
+	const char *reply = json_string_value(json_object_get(answer, "reply"));
+	json_t *now = NULL;
+	long http = 0;
+	if (reply == NULL || (strcmp(reply, "stale") != 0 && strcmp(reply, "busy") != 0))
+		return false;
+	(void)poll(NULL, 0, STALE_AGAIN_MS); /* a pause; a signal may end it early */
+	const bool same = qd_api_ask_file(e->socket, "/v1/config", &now, &http) == 0 && http == 200 &&
+			  json_equal(json_object_get(now, "text"), json_object_get(e->document, "text")) != 0;
+	if (same)
+		e->tag = tag_of(now);
+	json_decref(now);
+	return same;
+}
+
 int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes)
 {
 	if (!e->maintains && !keeps_maintenance(e, text, len_bytes))
@@ -419,19 +456,13 @@ int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes)
 	}
 	if (!confirmed(e))
 		return QD_CTL_USAGE;
-	json_t *request = json_pack("{s:{s:I,s:I},s:o}", "from", "epoch", (json_int_t)e->tag.epoch, "version",
-				    (json_int_t)e->tag.version, "text", json_stringn(text, len_bytes));
-	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
-	json_decref(request);
-	if (body == NULL) {
-		qd_ctl_complain("%s: the configuration is no UTF-8 text", e->command);
-		return qd_ctl_exit_status(QD_ERR_CONFIG);
-	}
 	json_t *answer = NULL;
 	long http = 0;
-	const int rc = qd_api_ask(e->socket, "/v1/config", body, &answer, &http);
-	free(body);
-	const int status = rc != 0 ? QD_CTL_UNREACHABLE : report(e, answer, http);
+	int status = send_text(e, text, len_bytes, &answer, &http);
+	for (int tries = 0; status == 0 && tries < STALE_TRIES && only_tag_moved(e, answer); tries++)
+		status = send_text(e, text, len_bytes, &answer, &http);
+	if (status == 0)
+		status = report(e, answer, http);
 	json_decref(answer);
 	return status;
 }
