@@ -162,8 +162,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	fill(data + HEAD, size - HEAD);
 	bool confirmed = false;
 	for (uint32_t i = 0; i < share.count; i++)
-		confirmed =
-			confirmed || strcmp(share.name[i], "store-0000000000000011-0000000000000022") == 0;
+		confirmed = confirmed ||
+			    strcmp(share.name[i], "store-0000000000000011-0000000000000022") == 0 ||
+			    strcmp(share.name[i], "store-0000000000000011-0000000000000000") ==
+				    0; /* no birth time */
 	qd_share_lock_ask(&l, &q, &answer);
 	qd_assert(answer.verdict < QD_WITNESS_VERDICT_COUNT && answer.id == q.id);
 	qd_assert(answer.holder <= QD_NODES_MAX);
