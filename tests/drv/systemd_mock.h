@@ -196,6 +196,16 @@ static inline bool mock_has(const void *file)
 	return is_there(file);
 }
 
+/* Its socket is there a moment earlier. */
+static inline bool mock_listens(const void *context)
+{
+	sd_bus *bus = NULL;
+	(void)context;
+	const int status = sd_bus_open_system(&bus);
+	sd_bus_close_unref(bus);
+	return status >= 0;
+}
+
 static inline void mock_end(void)
 {
 	const long pid = strtol(text_of("unit.pid"), NULL, 10);
@@ -227,7 +237,7 @@ static inline void mock_begin(void)
 			     NULL);
 		_exit(127);
 	}
-	until(mock_has, "bus", "a bus");
+	until(mock_listens, NULL, "a bus");
 	mock_manager = fork();
 	if (mock_manager == 0)
 		mock_be_manager();
