@@ -131,6 +131,7 @@ struct qd_groups {
 	uint64_t newest; /* decision about any group that was taken: one that comes anew takes no older one */
 	struct qd_right right;	  /* as it was looked at last */
 	uint64_t led;		  /* epoch of everything in `lead`; 0: this node does not lead */
+	uint64_t follows;	  /* the view whose leader `told` is about */
 	bool used_up;		  /* it needs the numbers of another one */
 	uint32_t top;		  /* the most decisions about one group in this view */
 	uint64_t spread;	  /* the configuration that members are to have ... */

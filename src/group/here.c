@@ -144,6 +144,10 @@ static void say_changes(struct qd_groups_turn *t)
 	struct qd_msg *m = NULL;
 	if (g->right.leader == 0 || g->right.leader == g->node_id)
 		return;
+	/* The first plan of a view may have come before this node was in it. */
+	for (uint32_t i = 0; i < g->count && g->follows != g->right.epoch; i++)
+		g->slots[i].told = false;
+	g->follows = g->right.epoch;
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[i];
 		if (s->told)

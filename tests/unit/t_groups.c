@@ -152,7 +152,25 @@ static void ended_in_maintenance(void)
 	UNIT_EQUAL(s->shown.why, QD_WHY_OUTSIDE);
 }
 
+static void a_member_speaks_first(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	qd_groups_init(&g, 2);
+	g.count = 1;
+	g.slots[0] = (struct qd_group_slot){.id = GROUP, .known = true};
+	for (uint64_t view = 1; view <= 2; view++) {
+		g.right = (struct qd_right){
+			.epoch = qd_epoch_make(view * QD_VIEW_COUNTERS, 1), .members = 3, .leader = 1};
+		qd_here_think(&t);
+		qd_here_think(&t);
+		UNIT_EQUAL(out.send_count, view);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"in a new view a member says once, unasked, what it runs", a_member_speaks_first},
 	{"nothing starts by a configuration that was replaced", waits_for_the_newest},
 	{"what has ended in maintenance needs a new decision", ended_in_maintenance},
 	{"a new configuration moves nothing, and the best node has time to get it", waits_for_a_late_member},
