@@ -57,7 +57,9 @@ void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struc
 	const bool goes_on =
 		mine && s->mine && s->ordered && !qd_here_keeps(g, s) && qd_group_is_active(s->is);
 	const bool may = able && (goes_on || qd_group_may_run(s->is) == qd_here_keeps(g, s));
-	if (mine && !may)
+	/* A late word may make the leader think that it is still in maintenance here, and only needs a number. */
+	const bool unwanted = !s->wanted && !qd_group_may_run(s->is);
+	if (mine && (!may || unwanted))
 		return;
 	s->sure = g->right.epoch;
 	s->token = word->token;

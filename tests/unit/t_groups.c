@@ -169,7 +169,22 @@ static void a_member_speaks_first(void)
 	}
 }
 
+static void what_is_stopped_by_hand_is_not_taken(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	const struct qd_group_word word = {.group = GROUP, .node = 1, .token = 4097};
+	begin_leading(&t);
+	for (int wanted = 0; wanted <= 1; wanted++) {
+		g.slots[0].wanted = wanted != 0;
+		qd_here_take(&t, &g.slots[0], &word, g.config);
+		UNIT_EQUAL(g.slots[0].ordered, wanted);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a member starts nothing that a person has stopped", what_is_stopped_by_hand_is_not_taken},
 	{"in a new view a member says once, unasked, what it runs", a_member_speaks_first},
 	{"nothing starts by a configuration that was replaced", waits_for_the_newest},
 	{"what has ended in maintenance needs a new decision", ended_in_maintenance},
