@@ -44,13 +44,21 @@ static bool set_up(void)
 	return true;
 }
 
-/* a owns and its group runs, b stands by. */
+static bool has_written(struct daemon_node *d)
+{
+	struct stamps s;
+	char file[128];
+	rig_file(&target, file, sizeof file);
+	return daemon_group_online(d) && stamps_judge(file, stdout, &s) && s.stamps > 0;
+}
+
+/* a owns, has written, and its group runs; b stands by. */
 static bool begin(void)
 {
 	if (!set_up())
 		return false;
 	daemon_start(&a);
-	if (!CHECK(daemon_until(&a, daemon_group_online, RIG_LIMIT_MS)))
+	if (!CHECK(daemon_until(&a, has_written, RIG_LIMIT_MS)))
 		return false;
 	daemon_start(&b);
 	return CHECK(daemon_until(&b, daemon_status, RIG_LIMIT_MS));
