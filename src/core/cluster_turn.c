@@ -21,7 +21,8 @@ bool qd_regroup_usable(const struct qd_cluster *c, uint32_t id)
 	const struct qd_head *h = &c->kept.head;
 	const bool follows = qd_cluster_leads(c) && qd_set_has(c->lead.view.members, id);
 	const uint64_t leading = self ? c->news.leading : c->members[id - 1].news.leading;
-	const bool stays = leading != 0 && (flags & QD_NEWS_RUNS) != 0;
+	/* A group that is stuck keeps any node for ever: all must count it alike, or no view is made meanwhile. */
+	const bool stays = (leading != 0 || c->config.has_groups) && (flags & QD_NEWS_RUNS) != 0;
 	return (flags & QD_NEWS_LEAVING) == 0 || qd_votes_of(&h->votes, id) != 0 || follows || stays ||
 	       (h->has_old && qd_votes_of(&h->old, id) != 0);
 }

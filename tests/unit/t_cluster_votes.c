@@ -116,7 +116,24 @@ static void a_leader_that_cannot_end_takes_others_in(void)
 	vw_free(w);
 }
 
+static void all_count_a_member_that_cannot_end(void)
+{
+	struct vw *w = vw_new(3, QD_MODEL_NODE_MAJORITY);
+	vw_start_all(w);
+	vw_run(w, 20000);
+	for (uint32_t id = 1; id <= 2; id++) {
+		struct qd_cluster *c = &w->node[id].core.cluster;
+		unit_case("node %u", id);
+		c->config.has_groups = true;
+		c->kept.head.votes.weight[2] = 0;
+		c->members[2].news.flags = QD_NEWS_LEAVING | QD_NEWS_RUNS;
+		UNIT_OK(qd_regroup_usable(c, 3));
+	}
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a member whose shutdown is stuck is in everybody's set", all_count_a_member_that_cannot_end},
 	{"a leader that shuts down takes others in while its stop lasts",
 	 a_leader_that_cannot_end_takes_others_in},
 	{"votes do not change while a member that is needed is not heard", none_go_to_the_unheard},
