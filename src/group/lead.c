@@ -53,6 +53,8 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	const bool online = is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL;
 	/* Whoever was named may not have heard of it yet when it said that it runs nothing. */
 	const bool heard = from != l->named_node || word->token >= l->named || !QD_RULE(GROUP_ECHO);
+	if (!heard && l->heard)
+		return; /* overtaken by a later one */
 	l->heard = l->heard || (from == l->named_node && word->token >= l->named);
 	l->said |= member;
 	if (qd_group_may_run(is))
@@ -143,7 +145,7 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 	if (qd_relate_is_used(g, s, t->now) && QD_RULE(GROUP_USED))
 		return QD_WHY_USED;
 	const uint32_t node = s->lead.target;
-	s->lead.lone = node == 0 && (s->lead.lone || qd_unit_goes_on_without(g, s));
+	s->lead.lone = node == 0 && qd_unit_goes_on_without(g, s);
 	if (node == 0 && qd_place_is_crowded(g, s))
 		return QD_WHY_APART;
 	if (node == 0 && qd_place_alone(g, s) != 0)

@@ -76,6 +76,10 @@ struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot 
 
 bool qd_unit_goes_on_without(const struct qd_groups *g, const struct qd_group_slot *s)
 {
+	/* They still do while they move; not when all of them wait for this one. */
+	for (uint32_t i = 0; s->lead.lone && i < g->count; i++)
+		if (&g->slots[i] != s && qd_unit_has(s, &g->slots[i]) && takes_part(g, &g->slots[i]))
+			return true;
 	return s->related && qd_unit_of(g, s).may == 0 && qd_unit_place(g, s) != 0;
 }
 
