@@ -201,13 +201,13 @@ static uint64_t led_epoch(const struct qd_cluster *c, struct qd_mono now)
 }
 
 /* Where the disk alone votes those who are configured come before those who are not: they can lead. */
-static uint64_t voters(const struct qd_head *h)
+static uint64_t voters(const struct qd_votes *v)
 {
 	uint64_t set = 0;
-	if (h->votes.model == QD_MODEL_DISK_ONLY)
-		return h->votes.nodes;
-	for (uint32_t id = qd_set_next(h->votes.nodes, 0); id != 0; id = qd_set_next(h->votes.nodes, id))
-		if (qd_votes_of(&h->votes, id) != 0)
+	if (v->model == QD_MODEL_DISK_ONLY)
+		return v->nodes;
+	for (uint32_t id = qd_set_next(v->nodes, 0); id != 0; id = qd_set_next(v->nodes, id))
+		if (qd_votes_of(v, id) != 0)
 			set |= qd_set_of(id);
 	return set;
 }
@@ -457,7 +457,8 @@ void qd_cluster_think(struct qd_cluster_turn *t)
 	struct qd_cluster *c = t->c;
 	prevention_think(t);
 	c->flags = own_flags(t);
-	c->own_voters = voters(&c->kept.head);
+	/* A change needs the old voters until it is done. */
+	c->own_voters = voters(&c->kept.head.votes) | (c->kept.head.has_old ? voters(&c->kept.head.old) : 0);
 	c->interrupted = c->interrupted && t->runs;
 	if (c->state != QD_CLUSTER_LEFT) {
 		qd_regroup_candidate(t);

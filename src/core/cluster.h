@@ -160,8 +160,7 @@ struct qd_witness_voter {
 	struct qd_mono last_answer;
 	bool silence_told;
 	uint32_t holder;	 /* by the last answer */
-	uint64_t shown_epoch;	 /* that it has granted, as a member saw ... */
-	uint64_t shown_session;	 /* ... of this start of it */
+	uint64_t shown_epoch;	 /* that it has granted, as a member saw */
 	uint64_t locked_epoch;	 /* asked for its lock, or confirmed, last under this epoch ... */
 	uint64_t locked_session; /* ... at this start of it */
 	uint64_t twice_epoch;	 /* under this one at two starts of it, or at two witnesses; 0: never */
@@ -170,9 +169,7 @@ struct qd_witness_voter {
 
 /* Is the disk, or the witness, that this node reaches the one that votes? (docs/MEMBERSHIP.md section 6) */
 struct qd_voter_watch {
-	bool first;    /* nobody but this start has led since one is wanted, and it has found none yet */
-	uint64_t seen; /* view whose leader was seen to hold the very one that this node reaches; 0: none */
-	uint64_t session;      /* of the witness that was seen then */
+	bool first; /* nobody but this start has led since one is wanted, and it has found none yet */
 	struct qd_mono missed; /* the leader holds one, and not this, since then; QD_NEVER */
 	struct qd_mono say_at; /* not told the leader again before this that this node reaches another one */
 	struct qd_mono told;   /* the leader says that it holds one since then; QD_NEVER */

@@ -66,26 +66,15 @@ static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 	return elsewhere > kept ? elsewhere : kept;
 }
 
-/* This node saw the leader of that view hold the very disk that it has taken from it, or the very witness: after a restart
- * of that, or at another address, its tag alone counts. */
-static bool was_seen(const struct qd_cluster *c, uint32_t extra, uint64_t least)
-{
-	const uint32_t leader = c->voter.seen == 0 ? 0 : qd_epoch_node(c->voter.seen);
-	const bool same = extra == QD_EXTRA_DISK
-				  ? c->disk.before == leader
-				  : c->witness.session == c->voter.session || !QD_RULE(VOTER_SAME);
-	return leader != 0 && extra == c->voter.extra && c->voter.seen >= least && same;
-}
-
 static struct qd_tag tag_of(const struct qd_cluster *c, uint32_t extra)
 {
 	return (extra & QD_EXTRA_DISK) != 0 ? c->disk.head.tag : c->witness.tag;
 }
 
+/* That a leader was seen there is not enough: until that one has adopted it, it may be led back to the former one. */
 static bool has_followed(const struct qd_cluster *c, uint32_t extra)
 {
-	const uint64_t least = least_epoch(c, extra);
-	return tag_of(c, extra).epoch >= least || was_seen(c, extra, least) || !QD_RULE(VOTER_FOLLOWED);
+	return tag_of(c, extra).epoch >= least_epoch(c, extra) || !QD_RULE(VOTER_FOLLOWED);
 }
 
 /* A change that brings a disk or witness in is done when that has its tag: what was known of another one is of no use. */
@@ -143,8 +132,7 @@ static struct qd_mono adopt_at(const struct qd_cluster *c, const struct qd_times
 }
 
 /* A witness that asks to be confirmed has lost what it was granted, or is another one than the one that voted: it gets a tag
- * below this view's, which the one that votes is said to have from then on. So it votes when it is adopted, or for a node
- * that saw its leader's lock there. */
+ * below this view's, which the one that votes is said to have from then on. So it votes when it is adopted. */
 bool qd_voter_confirms_below(const struct qd_cluster *c)
 {
 	return c->want.voter_epoch != 0 && !is_first(c) && QD_RULE(VOTER_CONFIRMED);
@@ -267,10 +255,6 @@ static void member_think(struct qd_cluster_turn *t, uint32_t extra)
 	if (holds && c->right.held && qd_mono_reached(c->right.start, qd_mono_add(c->voter.told, patience)))
 		c->want.voter_epoch = epoch;
 	if (sees(c, extra, leader, t->now)) {
-		/* Later that node may come to any disk, and take it only to find that it is another one. */
-		if (c->state == QD_CLUSTER_MEMBER || extra == QD_EXTRA_WITNESS)
-			c->voter.seen = epoch;
-		c->voter.session = c->witness.shown_session;
 		c->voter.missed = QD_NEVER;
 		if (c->want.other_voter)
 			qd_cluster_trace(t, QD_TRACE_SAME_VOTER, extra, leader, 0);

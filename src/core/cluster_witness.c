@@ -227,7 +227,6 @@ static void shown(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
 	w->last_answer = t->now;
 	w->holder = a->holder;
 	w->shown_epoch = a->verdict == QD_WITNESS_OK ? a->epoch : 0;
-	w->shown_session = a->session;
 	w->tag = a->tag;
 }
 

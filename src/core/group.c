@@ -146,8 +146,9 @@ void qd_group_think(struct qd_turn *t)
 	if (g->state == QD_GROUP_STARTING && qd_mono_reached(t->now, g->start_by))
 		failed(t, QD_REPORT_START_FAILED);
 	else if (g->state == QD_GROUP_STOPPING && qd_mono_reached(t->now, g->stopped_by)) {
-		/* Of many groups the reports come one after the other; the runner holds the deadline itself. */
-		if (t->node->cluster.config.has_groups && t->late)
+		/* After a pause the reports of many groups come one after the other; the runner holds the deadline itself. */
+		const struct qd_mono punctual = qd_mono_add(g->stopped_by, qd_span_div(t->times->look, 8));
+		if (t->node->cluster.config.has_groups && (t->late || qd_mono_reached(t->now, punctual)))
 			g->stopped_by = qd_mono_add(t->now, t->times->look);
 		else
 			must_reset(t);

@@ -94,7 +94,6 @@
 	X(DISK_OUTGROWN, "M.6", "the disk counts in a view beyond those that its owner's epoch stands for")  \
 	X(EXTRA_TAG, "M.6", "disk or witness counts before it has the view's tag")                           \
 	X(VOTER_FOLLOWED, "M.6", "a disk or witness votes that missed the views of the one that did")        \
-	X(VOTER_SAME, "M.6", "another witness votes because this node saw the right one before")             \
 	X(VOTER_GOES, "M.6", "during a change of the model any disk or witness votes for the old one")       \
 	X(VOTER_COMES, "M.6", "who missed the end of such a change takes another one for the new one")       \
 	X(VOTER_FIRST, "M.6", "a second leader takes an unused disk or witness for the first one")           \

@@ -242,7 +242,6 @@ voter() {
         breaks VOTER_FOLLOWED
         breaks VOTER_ADOPTED
         breaks VOTER_KEPT
-        breaks LED_BACK
 }
 
 [[ ${MODEL_ONLY:-voter} != voter ]] || voter

@@ -17,15 +17,12 @@ byte age;		/* in T, since it has held its voter */
 bit at[2];		/* the voter that a node reaches */
 byte kept[2] = 1;	/* durable: the one that votes has this tag, or a newer one */
 bool other[2];		/* durable: its leader was not to be seen there */
-byte seen[2];		/* until a restart: the view whose leader it saw there */
 bool alone[2];		/* it is quorate by its voter */
-
-bool met[2];		/* no node knows this: both have been at the voter that it reaches, and one saw the other */
 
 #ifdef VOTER_FOLLOWED
 #define followed(n) true
 #else
-#define followed(n) (tag[at[n]] >= kept[n] || seen[n] >= kept[n])
+#define followed(n) (tag[at[n]] >= kept[n])
 #endif
 #define votes(n) (followed(n) && !other[n])
 
@@ -39,13 +36,6 @@ bool met[2];		/* no node knows this: both have been at the voter that it reaches
 #define KEEP_AGE 3
 #else
 #define KEEP_AGE 1
-#endif
-
-/* A limit of the protocol: both have come to a new one, and one is led back while the former one still counts for it. */
-#ifdef LED_BACK
-#define may_change(n) true
-#else
-#define may_change(n) (!met[n] || tag[1 - at[n]] < kept[n])
 #endif
 
 inline count(n)
@@ -77,8 +67,7 @@ end:	do
 	/* Not in every run: a voter may not answer. */
 	:: atomic { leader == 1 - n && at[n] == at[leader] ->
 		printf("%d sees its leader\n", n);
-		seen[n] = epoch; other[n] = false;
-		met[0] = true; met[1] = true }
+		other[n] = false }
 	:: atomic { leader == 1 - n && at[n] != at[leader] && age >= 1 ->
 		printf("%d misses its leader\n", n);
 		other[n] = true }
@@ -87,10 +76,10 @@ end:	do
 		printf("%d goes on alone with voter %d\n", n, at[n]);
 		end_view(); epoch++; count(n); alone[n] = true;
 		assert(!alone[1 - n]) }
-	:: atomic { end_view(); alone[n] = false; seen[n] = 0;
+	:: atomic { end_view(); alone[n] = false;
 		if
 		:: skip
-		:: may_change(n) -> at[n] = 1 - at[n]; met[n] = false
+		:: at[n] = 1 - at[n]
 		fi;
 		printf("%d restarts before voter %d\n", n, at[n]) }
 	od

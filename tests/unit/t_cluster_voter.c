@@ -113,15 +113,13 @@ static void a_member_knows_before_the_adoption(void)
 	vw_free(w);
 }
 
-/* Node 2 saw node 1's lock at a witness. Another one answers it later, which missed that view. */
-static void what_was_seen_counts_for_that_witness(void)
+/* Node 2 saw node 1's lock at a witness that node 1 has not adopted: node 1 may be back at the former one. */
+static void a_sight_gives_no_vote(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[2].core.cluster;
 	c->witness.epoch = c->kept.installed.epoch + 64; /* locked by node 2 */
 	c->witness.tag = (struct qd_tag){.epoch = 0};
-	UNIT_EQUAL(qd_voter_strange(c), 0);
-	c->witness.session++;
 	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
 	vw_free(w);
 }
@@ -316,7 +314,7 @@ static const struct unit_test TESTS[] = {
 	{"members keep the view whose tag the one that votes has", members_learn_which_one_votes},
 	{"a copy with every tag, which the leader does not hold, has no vote", a_copy_has_no_vote},
 	{"another one is taken in by a leader that does not need it", another_one_is_taken_in},
-	{"what was seen at one witness does not count for another", what_was_seen_counts_for_that_witness},
+	{"that the leader was seen at a witness gives it no vote", a_sight_gives_no_vote},
 	{"a witness that was confirmed votes when all had the time to look", a_confirmed_one_waits},
 	{"a view whose lock two witnesses have adopts neither", two_locks_take_two_views},
 };
