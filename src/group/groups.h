@@ -57,6 +57,7 @@ struct qd_group_lead {
 	uint32_t claimer;  /* ... and which one */
 	uint32_t node;	   /* it belongs there; 0: nowhere */
 	uint32_t target;   /* it goes there as soon as there is room: less important ones make it */
+	bool blocked;	   /* one that it runs after has no place: nobody makes room */
 	bool leaves;	   /* as soon as those that run after it have stopped */
 	bool lone;	   /* those that it is to be together with have gone on without it */
 	uint32_t back;	   /* it ran there until one stopped that it runs after */

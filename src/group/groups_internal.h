@@ -84,6 +84,8 @@ bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_sl
 bool qd_relate_is_based(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Or will be. */
 bool qd_relate_will_be_based(const struct qd_groups *g, const struct qd_group_slot *s);
+/* One that it runs after has no node, and none to go to. */
+bool qd_relate_is_blocked(const struct qd_groups *g, const struct qd_group_slot *s);
 /* One that runs after it may run still, here or outside. */
 bool qd_relate_is_used(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
 

@@ -49,7 +49,10 @@ void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struc
 		s->sure = word->token != 0 ? g->right.epoch : s->sure;
 		return;
 	}
-	const bool mine = word->node == g->node_id;
+	/* An earlier quorumd here has started it by this word, and a lost store hides the restart: that start has ended. */
+	const bool spent =
+		s->turn == 0 && !qd_group_may_run(s->is) && qd_group_is_active((enum qd_group_is)word->is);
+	const bool mine = word->node == g->node_id && !spent;
 	/* Until it can be obeyed it is not taken, and so not answered: the leader says it again, or decides anew. */
 	const bool able = g->right.held && !g->right.leaves && config == g->config && s->known &&
 			  !(g->stale && QD_RULE(GROUP_BEHIND));

@@ -202,6 +202,7 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 	/* Not before its turn: those that come first look ahead for all that they are together with, and would go to and fro
 	 * if this one counted only while it runs. */
 	l->target = 0;
+	l->blocked = qd_relate_is_blocked(t->g, s);
 	/* Another leader may have started it meanwhile. */
 	if (qd_mono_reached(t->now, s->failovers.until) || (s->failovers.held && l->online != 0))
 		s->failovers = (struct qd_failovers){0};

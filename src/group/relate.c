@@ -135,6 +135,17 @@ bool qd_relate_will_be_based(const struct qd_groups *g, const struct qd_group_sl
 	return true;
 }
 
+bool qd_relate_is_blocked(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	for (uint32_t i = 0; s->related && i < g->count; i++) {
+		const struct qd_group_slot *base = &g->slots[i];
+		if (is_after(s, base) && base->lead.node == 0 &&
+		    (base->shown.why == QD_WHY_APART || base->lead.blocked))
+			return true;
+	}
+	return false;
+}
+
 bool qd_relate_is_used(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
@@ -168,7 +179,8 @@ uint64_t qd_relate_barred(const struct qd_groups *g, const struct qd_group_slot 
 			continue;
 		nodes |= kept_at(other);
 		if (comes_before(other, s))
-			nodes |= node_set(other->lead.node) | node_set(other->lead.target);
+			nodes |= node_set(other->lead.node) |
+				 (other->lead.blocked ? 0 : node_set(other->lead.target));
 	}
 	return nodes;
 }

@@ -122,8 +122,8 @@ void check_landed(struct sim *s, const struct sim_op *op)
 	const struct sim_machine *m = &s->machines[op->machine];
 	bool nobody = s->disk.pr.holder == SIM_NO_REG || sim_disk_holder_key(&s->disk) == SIM_FOREIGN_KEY;
 	bool unfenced = (op->frozen || check_clock_lied(s, m)) && (nobody || op->admitted_t != 0);
-	/* Nobody holds the disk since an operator cleared it: it fences nobody. */
-	bool open = s->disk.pr.holder == SIM_NO_REG && op->sent_t <= s->facts.cleared_t;
+	/* No node holds the disk since somebody else cleared it, or took it for all registrants: it fences nobody. */
+	bool open = nobody && op->sent_t <= s->facts.cleared_t;
 	bool rolled = s->facts.rolled_back && s->t <= s->facts.rolled_until;
 	/* Two machines with one initiator name are one nexus to the target: it cannot fence one of them. */
 	bool one_nexus =

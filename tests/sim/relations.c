@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-enum { LATE_S = 40, RESUME_S = 10 };
+enum { LATE_S = 40, RESUME_S = 10, PLAN_S = 2 };
 
 /* ------------------------------------------------ configuration */
 
@@ -129,8 +129,9 @@ void relations_check(struct sim *s, const struct sim_machine *m, uint32_t group)
 	/* What was missing of it in maintenance starts when that ends; the others have gone on without it. */
 	const bool resumes = r->kept_t[group] != 0 && s->t - r->kept_t[group] < RESUME_S * SIM_S;
 	for (uint32_t i = 0; i < related_count(s) && !s->failed; i++) {
-		/* A start that was ordered while that one was in maintenance is still under way. */
-		if (s->c.groups.start[group].t <= r->kept_t[i] && s->t - r->kept_t[i] < LATE_S * SIM_S)
+		/* A start that was decided while that one was in maintenance is still under way. */
+		if (r->kept_t[i] != 0 && s->c.groups.start[group].t <= r->kept_t[i] + PLAN_S * SIM_S &&
+		    s->t - r->kept_t[i] < LATE_S * SIM_S)
 			continue;
 		if (is_together(s, group, i) && !resumes)
 			check_together(s, m, group, i);
@@ -181,14 +182,33 @@ static bool is_paused(const struct sim *s, const struct qd_right *right, uint32_
 	return qd_set_has(right->paused, s->machines[machine].node_id);
 }
 
-/* How long it must have been online at least, at the end: since healing, or since the last owner came back who fell out too
- * often. */
+/* The groups that it is related to, over any number of others. */
+static uint32_t kin_of(const struct sim *s, uint32_t group)
+{
+	const struct sim_relations *r = &s->c.groups.relations;
+	uint32_t all = group < SIM_RELATED_MAX ? 1u << group : 0;
+	for (uint32_t step = 0; step < SIM_RELATED_MAX; step++)
+		for (uint32_t i = 0; i < related_count(s); i++) {
+			if (((r->apart[i] | r->after[i]) & all) != 0)
+				all |= 1u << i;
+			if ((r->together >> i & 1) != 0 && (r->together & all) != 0)
+				all |= r->together;
+			if ((all >> i & 1) != 0)
+				all |= r->after[i];
+		}
+	return all;
+}
+
+/* How long it must have been online at least, at the end: since healing, or since the last owner of it or its kin came back
+ * who fell out too often. */
 static uint64_t due_since(const struct sim *s, uint32_t group, uint64_t bound_ns)
 {
 	uint64_t from = s->o.heal_ns;
+	uint64_t owners = s->c.groups.owners[group];
+	for (uint32_t i = 0; i < related_now(s); i++)
+		owners |= (kin_of(s, group) >> i & 1) != 0 ? s->c.groups.owners[i] : 0;
 	for (uint32_t k = 0; k < s->o.machines; k++)
-		if (qd_set_has(s->c.groups.owners[group], s->machines[k].node_id) &&
-		    s->c.seen[k].held_t > from)
+		if (qd_set_has(owners, s->machines[k].node_id) && s->c.seen[k].held_t > from)
 			from = s->c.seen[k].held_t;
 	return from + bound_ns;
 }
@@ -219,17 +239,7 @@ static bool is_waived(const struct sim *s, const struct sim_machine *leads, uint
 /* Nor of one that makes room for such a one, at whatever time. */
 static bool is_excused(const struct sim *s, const struct sim_machine *leads, uint32_t group)
 {
-	const struct sim_relations *r = &s->c.groups.relations;
-	uint32_t all = group < SIM_RELATED_MAX ? 1u << group : 0;
-	for (uint32_t step = 0; step < SIM_RELATED_MAX; step++)
-		for (uint32_t i = 0; i < related_count(s); i++) {
-			if (((r->apart[i] | r->after[i]) & all) != 0)
-				all |= 1u << i;
-			if ((r->together >> i & 1) != 0 && (r->together & all) != 0)
-				all |= r->together;
-			if ((all >> i & 1) != 0)
-				all |= r->after[i];
-		}
+	const uint32_t all = kin_of(s, group);
 	for (uint32_t i = 0; i < related_now(s); i++)
 		if ((all >> i & 1) != 0 && is_waived(s, leads, i))
 			return true;
