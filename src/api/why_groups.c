@@ -42,6 +42,7 @@ bool qd_why_group_is_pending(const struct qd_control_groups *g, uint32_t i)
 	switch (qd_control_group_state(g, i)) {
 	case QD_GROUP_IS_STARTING:
 	case QD_GROUP_IS_WAITING:
+	case QD_GROUP_IS_RECOVERING:
 	case QD_GROUP_IS_STOPPING:
 		return true;
 	case QD_GROUP_IS_ONLINE:
@@ -159,6 +160,7 @@ static void say_nowhere(const struct about *a)
 	case QD_WHY_NOBODY:
 		say_nobody(a);
 		return;
+	case QD_WHY_EARLY:
 	case QD_WHY_OUTSIDE:
 		say(a, "Group %s waits: %s. It starts by itself as soon as that one must have stopped.",
 		    a->name, qd_group_why_text(a->state->why));
@@ -217,6 +219,12 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 			    : here    ? "this node"
 				      : "the node where it ran";
 	switch (is) {
+	case QD_GROUP_IS_RECOVERING:
+		say(a,
+		    "Group %s recovers its disks on %s. The rest starts when it has surely stopped "
+		    "elsewhere.",
+		    a->name, where);
+		return;
 	case QD_GROUP_IS_WAITING:
 		say(a, "Group %s starts again on %s, when those that run after it have stopped.", a->name,
 		    where);

@@ -71,6 +71,7 @@ static bool is_in_the_way(const struct qd_control_groups *g, uint32_t i, uint32_
 	case QD_WHY_KEPT:
 	case QD_WHY_UNSAID:
 	case QD_WHY_BEHIND:
+	case QD_WHY_EARLY:
 	case QD_WHY_OUTSIDE:
 	case QD_WHY_NOT_WANTED:
 	case QD_WHY_NOBODY:

@@ -73,6 +73,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_NEEDS] = {"needs", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of names of resources of the same group", "none",
 		"Resources that are started before this one, and stopped after it."},
+	[QD_KEY_RECOVER] = {"recover", QD_VALUE_BEHIND, FIELD(behind), 0, 1, 0, "after_wait or behind_disk", "after_wait",
+		"behind_disk: when a node is lost it starts at once, while it may still run there.\nOnly for a disk whose target passes\n.Ql quorumctl disk check --scratch ,\nand for what nothing but such disks can notice: a volume group, a file system."},
 	[QD_KEY_RESOURCE_WANTED] = {"wanted", QD_VALUE_OFF, FIELD(off), 0, 1, 0, "online or offline", "online",
 		"In\n.Ic resources\nalone.\noffline: this resource stays down, and with it what needs it, while the rest of the group runs.\n.Ql quorumctl resource stop\nsets it."},
 	[QD_KEY_START_TIMEOUT] = {"start_timeout", QD_VALUE_SPAN, FIELD(start_timeout), LIMIT_MIN, DAY, INT64_C(3) * MINUTE, NULL, NULL,
@@ -164,10 +166,12 @@ const char *qd_group_key_word(enum qd_group_key key, int64_t number)
 {
 	static const char *const actions[QD_RESTART_ACTION_COUNT] = {"none", "restart", "move"};
 	static const char *const wishes[] = {"online", "offline"};
+	static const char *const moments[] = {"after_wait", "behind_disk"};
 	const struct qd_group_key_rule *r = qd_group_key(key);
 	if (number < r->min || number > r->max)
 		return NULL;
-	return r->value == QD_VALUE_SIGNAL ? sigabbrev_np((int)number)
-	       : r->value == QD_VALUE_OFF  ? wishes[number]
-					   : actions[number];
+	return r->value == QD_VALUE_SIGNAL   ? sigabbrev_np((int)number)
+	       : r->value == QD_VALUE_OFF    ? wishes[number]
+	       : r->value == QD_VALUE_BEHIND ? moments[number]
+					     : actions[number];
 }

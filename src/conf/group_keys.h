@@ -31,6 +31,7 @@ enum qd_group_key {
 	QD_KEY_STOP_SIGNAL,
 	QD_KEY_PARAMETERS,
 	QD_KEY_NEEDS,
+	QD_KEY_RECOVER,
 	QD_KEY_RESOURCE_WANTED, /* not of a group that is one resource: there the word is the group's */
 	QD_KEY_START_TIMEOUT,
 	QD_KEY_STOP_TIMEOUT,
@@ -58,6 +59,7 @@ enum qd_group_value {
 	QD_VALUE_ACTION,    /* enum qd_restart_action */
 	QD_VALUE_SIGNAL,    /* uint32_t */
 	QD_VALUE_OFF,	    /* uint32_t, 1: offline */
+	QD_VALUE_BEHIND,    /* uint32_t, 1: behind_disk */
 };
 
 struct qd_group_key_rule {

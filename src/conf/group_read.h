@@ -10,6 +10,7 @@
 /* What a resource needs, until all names are known. */
 struct qd_group_needs {
 	const yaml_node_t *list; /* the value of that key, or NULL */
+	const yaml_node_t *recover;
 };
 
 /* The table on its way. */

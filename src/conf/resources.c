@@ -164,6 +164,7 @@ void qd_resource_read(struct qd_group_read *r, const struct qd_group_map *m, con
 {
 	qd_assert(r->resource_count < r->resource_room);
 	r->needs[r->resource_count].list = m->values[QD_KEY_NEEDS];
+	r->needs[r->resource_count].recover = m->values[QD_KEY_RECOVER];
 	struct qd_table_resource *to = &r->resources[r->resource_count++];
 	to->name = qd_group_text(r, name, strlen(name));
 	to->line = line;
@@ -289,6 +290,27 @@ static void refuse_knot(struct qd_group_read *r, const struct qd_table_group *g,
 			"expected an order, found a circle: %s; remove one of these", circle);
 }
 
+/* Behind a disk is the disk itself, and what needs nothing else. */
+static void check_behind(struct qd_group_read *r, const struct qd_table_group *g, uint32_t i)
+{
+	const struct qd_table_resource *all = &r->resources[g->first];
+	const yaml_node_t *at = r->needs[g->first + i].recover;
+	const bool disk = all[i].kind == QD_AGENT_OCF && strcmp(r->text + all[i].agent, "quorumd:disk") == 0;
+	struct qd_group_map m = {0};
+	name_resource(r, g, g->first + i, &m);
+	if (!disk && all[i].rule.needs == 0)
+		qd_group_refuse(
+			r, &m, QD_KEY_RECOVER, at,
+			"expected a resource that needs an ocf:quorumd:disk, found one that needs nothing; "
+			"name its disk in `needs`, or remove this key");
+	for (uint32_t k = 0; k < g->count; k++)
+		if ((all[i].rule.needs >> k & 1) != 0 && all[k].rule.behind == 0)
+			qd_group_refuse(r, &m, QD_KEY_RECOVER, at,
+					"expected that all it needs is behind_disk, found %s, which is not; "
+					"say it there, too, or remove this key",
+					r->text + all[k].name);
+}
+
 void qd_resource_needs(struct qd_group_read *r, const struct qd_table_group *group)
 {
 	const uint32_t before = r->tree->messages->count;
@@ -297,4 +319,7 @@ void qd_resource_needs(struct qd_group_read *r, const struct qd_table_group *gro
 	const uint64_t knot = r->tree->messages->count == before ? find_knot(r, group) : 0;
 	if (knot != 0)
 		refuse_knot(r, group, knot);
+	for (uint32_t i = 0; i < group->count && r->tree->messages->count == before; i++)
+		if (r->resources[group->first + i].rule.behind != 0)
+			check_behind(r, group, i);
 }

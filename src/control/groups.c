@@ -90,7 +90,7 @@ bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd
 static bool runs_here(const struct qd_control_group *g)
 {
 	return g->node == 0 && (g->here == QD_GROUP_IS_STARTING || g->here == QD_GROUP_IS_ONLINE ||
-				g->here == QD_GROUP_IS_PARTIAL || g->here == QD_GROUP_IS_WAITING);
+				g->here == QD_GROUP_IS_PARTIAL || qd_group_awaits_order(g->here));
 }
 
 uint32_t qd_control_group_node(const struct qd_control_groups *g, uint32_t i)

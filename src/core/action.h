@@ -83,6 +83,7 @@ struct qd_action {
 			uint32_t group; /* id */
 			uint64_t turn;	/* of this order */
 			uint64_t token; /* number of the start */
+			bool early;	/* only of what is behind its disks */
 		} run;
 	} u;
 };

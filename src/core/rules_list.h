@@ -132,6 +132,8 @@
 	X(GROUP_STAYS, "G.5", "a member stops its groups while it has no leader")                            \
 	X(GROUP_HELD, "G.13", "a group starts again at once where it was given up")                          \
 	X(GROUP_FAILOVERS, "G.13", "a group fails over more often than failover_threshold")                  \
+	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \
+	X(GROUP_OPENS, "G.15", "a group that recovers goes on while a member still stops it")                \
 	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
 	X(GROUP_APART, "G.9", "a group starts where one still runs that it must not run beside")             \
 	X(GROUP_AFTER, "G.10", "a group starts while one that it runs after is not online")                  \

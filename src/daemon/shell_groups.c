@@ -116,13 +116,18 @@ static void order(struct qd_shell_groups *g, struct qd_action *a)
 {
 	const bool run = a->kind == QD_ACTION_RUN;
 	const struct qd_order o = {
-		.kind = run ? QD_ORDER_GROUP_START : QD_ORDER_GROUP_STOP,
+		.kind = !run		 ? QD_ORDER_GROUP_STOP
+			: a->u.run.early ? QD_ORDER_GROUP_RECOVER
+					 : QD_ORDER_GROUP_START,
 		.group = a->u.run.group,
 		.turn = a->u.run.turn,
 		.epoch = a->u.run.token,
 	};
-	say(g, QD_LEVEL_NOTICE, run ? "group %s: started here, token %" PRIu64 : "group %s: stopped here",
-	    name_of(g, a->u.run.group), a->u.run.token);
+	if (run)
+		say(g, QD_LEVEL_NOTICE, "group %s: %s here, token %" PRIu64, name_of(g, o.group),
+		    a->u.run.early ? "its disks are recovered" : "started", o.epoch);
+	else
+		say(g, QD_LEVEL_NOTICE, "group %s: stopped here", name_of(g, o.group));
 	qd_runner_order(g->config.runner, &o);
 	a->kind = QD_ACTION_NONE;
 }

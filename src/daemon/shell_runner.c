@@ -104,7 +104,8 @@ void qd_runner_order(struct qd_runner_link *r, const struct qd_order *order)
 	uint8_t packet[QD_RUNNER_PACKET_MAX];
 	if (r->fd < 0)
 		return;
-	r->started = r->started || order->kind == QD_ORDER_START || order->kind == QD_ORDER_GROUP_START;
+	r->started = r->started || order->kind == QD_ORDER_START || order->kind == QD_ORDER_GROUP_START ||
+		     order->kind == QD_ORDER_GROUP_RECOVER;
 	size_t len = qd_order_encode(order, packet, sizeof packet);
 	qd_assert(len > 0);
 	if (send(r->fd, packet, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len)

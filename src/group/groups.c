@@ -23,6 +23,7 @@ const char *qd_group_why_text(enum qd_group_why why)
 		"groups that run after it stop first",
 		"not without the groups that it is together with",
 		"it failed more often than failover_threshold allows",
+		"its disks are recovered, the rest may still run elsewhere",
 	};
 	qd_assert((unsigned)why < QD_WHY_COUNT);
 	return texts[why];
@@ -102,6 +103,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		}
 		s->known = true;
 		s->wanted = groups[i].wanted != 0;
+		s->recovers = qd_table_recovers(table, &groups[i]);
 		s->owners = groups[i].owners;
 		s->failed_for = groups[i].failed_for;
 		s->failover_period = groups[i].failover_period;

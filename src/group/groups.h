@@ -31,7 +31,8 @@ enum qd_group_why {
 	QD_WHY_AFTER,	   /* one that it runs after is not online */
 	QD_WHY_USED,	   /* those that run after it stop first */
 	QD_WHY_TOGETHER, /* not where the others are; of one that runs: it is there because one of them failed elsewhere */
-	QD_WHY_HELD, /* it failed over too often */
+	QD_WHY_HELD,  /* it failed over too often */
+	QD_WHY_EARLY, /* of one that belongs to a node: only what is behind its disks starts there */
 	QD_WHY_COUNT,
 };
 
@@ -51,10 +52,11 @@ struct qd_group_lead {
 	uint64_t other;	   /* because they have another configuration */
 	uint64_t keeps;	   /* they leave it alone */
 	uint64_t online;   /* all of it is, there */
-	uint64_t waits;	   /* something of it failed there, and starts again by a new decision */
+	uint64_t waits;	   /* it is started in part there, and goes on by a new decision */
 	uint64_t forgiven; /* an operator has reset that; they say so until they are named again */
 	uint64_t claim;	   /* the highest token under which a member runs it ... */
 	uint32_t claimer;  /* ... and which one */
+	bool early;	   /* that start, or the one decided since, is only of what is behind its disks */
 	uint32_t node;	   /* it belongs there; 0: nowhere */
 	uint32_t target;   /* it goes there as soon as there is room: less important ones make it */
 	bool blocked;	   /* one that it runs after has no place: nobody makes room */
@@ -86,6 +88,7 @@ struct qd_group_slot {
 	bool known; /* the configuration has it; else it is here until it is offline */
 	/* by the configuration */
 	bool wanted;
+	bool recovers; /* something of it is behind a disk */
 	uint64_t owners;
 	uint8_t preferred[QD_OWNERS_MAX];
 	struct qd_span failed_for;
@@ -109,6 +112,7 @@ struct qd_group_slot {
 	enum qd_group_is is;
 	uint64_t token; /* of the newest decision that was taken */
 	bool mine;	/* it named this node */
+	bool early;	/* for what is behind its disks alone */
 	bool ordered;	/* the runner was told to run it */
 	uint64_t turn;	/* of that order */
 	struct qd_mono barred_until;

@@ -24,7 +24,7 @@ static inline bool qd_group_may_run(enum qd_group_is is)
 static inline bool qd_group_is_active(enum qd_group_is is)
 {
 	return is == QD_GROUP_IS_STARTING || is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL ||
-	       is == QD_GROUP_IS_WAITING;
+	       qd_group_awaits_order(is);
 }
 
 /* A message to fill, NULL when this step has no room left: what is due stays due. */

@@ -13,6 +13,7 @@ static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool 
 	a->u.run.group = s->id;
 	a->u.run.turn = s->turn;
 	a->u.run.token = s->token;
+	a->u.run.early = s->early;
 	s->ordered = run;
 	s->again = false;
 	s->told = false;
@@ -49,9 +50,10 @@ void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struc
 		s->sure = word->token != 0 ? g->right.epoch : s->sure;
 		return;
 	}
-	/* An earlier quorumd here has started it by this word, and a lost store hides the restart: that start has ended. */
-	const bool spent =
-		s->turn == 0 && !qd_group_may_run(s->is) && qd_group_is_active((enum qd_group_is)word->is);
+	const enum qd_group_is thought = (enum qd_group_is)word->is;
+	/* The word is about a start that has ended meanwhile; or with an earlier quorumd, whose lost store hides the restart. */
+	const bool spent = !qd_group_may_run(s->is) &&
+			   (s->turn == 0 ? qd_group_is_active(thought) : qd_group_awaits_order(thought));
 	const bool mine = word->node == g->node_id && !spent;
 	/* Until it can be obeyed it is not taken, and so not answered: the leader says it again, or decides anew. */
 	const bool able = g->right.held && !g->right.leaves && config == g->config && s->known &&
@@ -69,7 +71,8 @@ void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struc
 	if (s->token > t->g->newest)
 		t->g->newest = s->token;
 	s->mine = mine;
-	s->again = s->again || (goes_on && s->is == QD_GROUP_IS_WAITING);
+	s->again = s->again || (goes_on && (s->is == QD_GROUP_IS_WAITING || s->early));
+	s->early = mine && word->why == QD_WHY_EARLY;
 	s->told = false;
 	if (mine)
 		s->barred_until = QD_MONO_ZERO;
@@ -104,6 +107,8 @@ struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct q
 		word.is = QD_GROUP_IS_STARTING;
 	else if (!keeps && !s->mine && s->ordered && qd_group_may_run(s->is))
 		word.is = QD_GROUP_IS_STOPPING;
+	if (s->early && word.is == QD_GROUP_IS_STARTING)
+		word.is = QD_GROUP_IS_RECOVERING;
 	if (keeps)
 		word.why = QD_WHY_KEPT;
 	else if (t->g->right.leaves)

@@ -22,9 +22,9 @@ const char *qd_resource_state_name(enum qd_resource_state state)
 
 const char *qd_group_is_name(enum qd_group_is is)
 {
-	static const char *const names[QD_GROUP_IS_COUNT] = {"offline",	       "online pending",  "online",
-							     "partial online", "offline pending", "failed",
-							     "stuck",	       "online pending"};
+	static const char *const names[QD_GROUP_IS_COUNT] = {
+		"offline", "online pending", "online",	       "partial online", "offline pending",
+		"failed",  "stuck",	     "online pending", "online pending"};
 	qd_assert((unsigned)is < QD_GROUP_IS_COUNT);
 	return names[is];
 }
@@ -57,7 +57,8 @@ static bool is_wanted(const struct qd_ladder *l, uint32_t i)
 /* Those that use the group have to stop first. */
 static bool may_start(const struct qd_ladder *l, uint32_t i)
 {
-	return (l->open || !l->used) && is_wanted(l, i);
+	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
+	return !too_early && (l->open || !l->used) && is_wanted(l, i);
 }
 
 /* Those that a person has stopped, and those that cannot run without them. */
@@ -337,6 +338,7 @@ void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const str
 	l->wanted = old->wanted;
 	l->used = old->used;
 	l->open = old->open;
+	l->early = old->early;
 	for (uint32_t i = 0; i < count; i++)
 		if (from[i] < old->count)
 			l->resources[i] = old->resources[from[i]];
@@ -368,9 +370,10 @@ void qd_ladder_use(struct qd_ladder *l, bool used)
 	l->used = used;
 }
 
-void qd_ladder_start(struct qd_ladder *l, struct qd_mono now)
+static void start(struct qd_ladder *l, bool early, struct qd_mono now)
 {
-	const bool goes_on = qd_ladder_is(l) == QD_GROUP_IS_WAITING;
+	const bool goes_on = qd_group_awaits_order(qd_ladder_is(l));
+	l->early = early;
 	l->ask_count = 0;
 	l->open = true;
 	for (uint32_t i = 0; i < l->count && !goes_on; i++) {
@@ -385,6 +388,16 @@ void qd_ladder_start(struct qd_ladder *l, struct qd_mono now)
 	l->ordered = true;
 	l->given_up = false;
 	think_all(l, now);
+}
+
+void qd_ladder_start(struct qd_ladder *l, struct qd_mono now)
+{
+	start(l, false, now);
+}
+
+void qd_ladder_recover(struct qd_ladder *l, struct qd_mono now)
+{
+	start(l, true, now);
 }
 
 void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now)
@@ -563,6 +576,8 @@ enum qd_group_is qd_ladder_is(const struct qd_ladder *l)
 			return QD_GROUP_IS_STOPPING;
 		return l->given_up ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
 	}
+	if (l->early)
+		return QD_GROUP_IS_RECOVERING;
 	if (in[QD_RESOURCE_ONLINE] == l->count)
 		return QD_GROUP_IS_ONLINE;
 	const enum qd_group_is starts = l->used && !l->open ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;

@@ -42,6 +42,7 @@ struct qd_resource_rule {
 	struct qd_span check_file_age; /* of a file that is a sign of life */
 	uint32_t check_depth;	       /* of thorough checks, where an agent has several */
 	uint32_t off;		       /* 1: a person has stopped it, and it stays down */
+	uint32_t behind; /* 1: nothing but disks that fence can notice it; all that it needs is so, too */
 };
 
 /*
@@ -119,11 +120,18 @@ enum qd_group_is {
 	QD_GROUP_IS_ONLINE,  /* but for what a person has stopped of it, and what needs that */
 	QD_GROUP_IS_PARTIAL, /* some of it is online, the rest has failed for good */
 	QD_GROUP_IS_STOPPING,
-	QD_GROUP_IS_FAILED,  /* offline, and given up here */
-	QD_GROUP_IS_STUCK,   /* something of it cannot be stopped */
-	QD_GROUP_IS_WAITING, /* something failed, and starts again when no other group uses this one */
+	QD_GROUP_IS_FAILED,	/* offline, and given up here */
+	QD_GROUP_IS_STUCK,	/* something of it cannot be stopped */
+	QD_GROUP_IS_WAITING,	/* something failed, and starts again when no other group uses this one */
+	QD_GROUP_IS_RECOVERING, /* only what is behind its disks may start: the rest may still run elsewhere */
 	QD_GROUP_IS_COUNT,
 };
+
+/* It is started in part, and goes on by another order. */
+static inline bool qd_group_awaits_order(enum qd_group_is is)
+{
+	return is == QD_GROUP_IS_WAITING || is == QD_GROUP_IS_RECOVERING;
+}
 
 struct qd_ladder {
 	uint32_t count;
@@ -135,6 +143,7 @@ struct qd_ladder {
 	bool ordered;  /* a start was */
 	bool used;     /* other groups run only while it is online: once it was, each start is asked for */
 	bool open;     /* that is granted, until it is online again */
+	bool early;    /* only what is behind a disk starts */
 	uint64_t held; /* resources that stay down until there are others, qd_ladder_renew() */
 	bool hurried;  /* until all is down, nobody is asked politely, and nothing starts */
 	bool given_up; /* here: `culprit` failed too often */
@@ -167,6 +176,8 @@ void qd_ladder_use(struct qd_ladder *l, bool used);
 
 /* Bring it online; one that is WAITING goes on. Failures that led to its being given up are forgotten; others count on. */
 void qd_ladder_start(struct qd_ladder *l, struct qd_mono now);
+/* The same for what is behind a disk; qd_ladder_start() goes on from there. */
+void qd_ladder_recover(struct qd_ladder *l, struct qd_mono now);
 void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now);
 /* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. */
 void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now);

@@ -62,11 +62,12 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	else if (heard)
 		l->may_run &= ~member;
 	l->online = online && heard ? l->online | member : l->online & ~member;
-	l->waits = is == QD_GROUP_IS_WAITING && heard ? l->waits | member : l->waits & ~member;
+	l->waits = qd_group_awaits_order(is) && heard ? l->waits | member : l->waits & ~member;
 	l->stuck = is == QD_GROUP_IS_STUCK ? l->stuck | member : l->stuck & ~member;
 	if (active && word->token > l->claim) {
 		l->claim = word->token;
 		l->claimer = from;
+		l->early = l->decided == 0 ? is == QD_GROUP_IS_RECOVERING : l->early;
 	}
 	/* A word from before the last start may have been overtaken by the one that told of the failure. */
 	const bool gave_up = (word->why == QD_WHY_GAVE_UP && heard && (l->forgiven & member) == 0) ||
@@ -83,7 +84,8 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	l->other = word->why == QD_WHY_OTHER && !gave_up ? l->other | member : l->other & ~member;
 	l->gave_up = gave_up ? l->gave_up | member : l->gave_up & ~member;
 	l->barred = gave_up || !able ? l->barred | member : l->barred & ~member;
-	if (from == l->node)
+	/* By this the member tells an order to go on from a new start, until it has taken it. */
+	if (from == l->node && (heard || !qd_group_awaits_order((enum qd_group_is)s->shown.is)))
 		s->shown.is = word->is;
 }
 
@@ -95,6 +97,17 @@ static bool runs_by_right(const struct qd_group_lead *l, uint32_t node)
 	return !qd_set_has(l->keeps, node) || !QD_RULE(GROUP_LOOKED);
 }
 
+static bool may_run_outside(const struct qd_groups_turn *t, const struct qd_group_lead *l)
+{
+	return !l->inside && !qd_mono_reached(t->now, t->g->right.free_at) && QD_RULE(GROUP_OUTSIDE);
+}
+
+/* Who ran it may have come back into the view, and still stop it. */
+static bool may_open(const struct qd_groups_turn *t, const struct qd_group_lead *l)
+{
+	return !may_run_outside(t, l) && ((l->may_run & ~qd_set_of(l->node)) == 0 || !QD_RULE(GROUP_OPENS));
+}
+
 static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t node)
 {
 	struct qd_groups *g = t->g;
@@ -102,6 +115,7 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 	const uint64_t token = next_token(t, l);
 	if (token == 0)
 		return false;
+	l->early = node != 0 && l->may_run == 0 && may_run_outside(t, l);
 	l->node = node;
 	l->decided = token;
 	if (node != 0) {
@@ -110,7 +124,7 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 		l->heard = false;
 		l->forgiven &= ~qd_set_of(node); /* it begins anew, and may give it up anew */
 		l->may_run |= qd_set_of(node);
-		l->inside = l->inside || runs_by_right(l, node);
+		l->inside = l->inside || (runs_by_right(l, node) && !l->early);
 		l->moving = 0;
 		l->left = 0;
 		l->back = 0;
@@ -132,7 +146,7 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 	if (g->stale && QD_RULE(GROUP_BEHIND))
 		return QD_WHY_BEHIND;
 	/* Whoever stops a group by hand relies on it, too. */
-	if (!s->lead.inside && !qd_mono_reached(t->now, g->right.free_at) && QD_RULE(GROUP_OUTSIDE))
+	if (may_run_outside(t, &s->lead) && !(s->recovers && s->lead.target != 0 && s->kept == 0))
 		return QD_WHY_OUTSIDE;
 	if (!s->known || !s->wanted) {
 		s->lead.left = s->lead.from = s->lead.back = 0; /* it begins anew */
@@ -172,7 +186,8 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	const bool used = qd_relate_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;
 	if (based && next == l->node) {
-		if (qd_set_has(l->waits, l->node) && (used || !decide(t, s, l->node)))
+		const bool due = qd_set_has(l->waits, l->node) && (!l->early || may_open(t, l));
+		if (due && (used || !decide(t, s, l->node)))
 			*why = QD_WHY_USED;
 		else if (qd_unit_is_kept_away(t->g, s))
 			*why = QD_WHY_TOGETHER;
@@ -213,7 +228,7 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 		l->node = l->named_node = l->claimer;
 		l->decided = l->named = l->claim;
 		l->heard = true;
-		l->inside = runs_by_right(l, l->claimer);
+		l->inside = runs_by_right(l, l->claimer) && !l->early;
 		l->from = 0;
 	}
 	if (qd_relate_is_left_alone(t->g, s)) {
@@ -338,6 +353,8 @@ void qd_plan_think(struct qd_groups_turn *t)
 		struct qd_group_slot *s = &g->slots[g->order[i]];
 		s->shown.why = (uint8_t)think(t, s);
 		s->shown.node = (uint8_t)s->lead.node;
+		if (s->lead.node != 0 && s->lead.early)
+			s->shown.why = QD_WHY_EARLY; /* part of the decision */
 		if (s->lead.node == 0)
 			s->shown.is = s->lead.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
 		const struct qd_group_word word = word_of(s);

@@ -23,7 +23,7 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 		if (s->barred_until.ns != 0)
 			at = qd_mono_min(at, s->barred_until);
 		const bool outside = s->shown.why == QD_WHY_OUTSIDE || s->shown.why == QD_WHY_USED ||
-				     s->shown.why == QD_WHY_TOGETHER;
+				     s->shown.why == QD_WHY_TOGETHER || s->shown.why == QD_WHY_EARLY;
 		if (g->right.leads && outside && qd_mono_before(now, g->right.free_at))
 			at = qd_mono_min(at, g->right.free_at);
 	}

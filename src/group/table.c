@@ -35,7 +35,7 @@ static bool rule_is_good(const struct qd_resource_rule *r, uint32_t count)
 	return (r->needs & ~others) == 0 && r->start_timeout.ns > 0 && r->stop_timeout.ns > 0 &&
 	       r->check_timeout.ns > 0 && r->looks_alive_interval.ns >= 0 && r->is_alive_interval.ns >= 0 &&
 	       r->restart_delay.ns >= 0 && r->restart_period.ns >= 0 &&
-	       r->restart_threshold <= QD_RESTARTS_MAX && r->off <= 1 &&
+	       r->restart_threshold <= QD_RESTARTS_MAX && r->off <= 1 && r->behind <= 1 &&
 	       (uint32_t)r->restart_action < QD_RESTART_ACTION_COUNT;
 }
 
@@ -78,4 +78,12 @@ bool qd_table_check(const struct qd_table *t, size_t len_bytes)
 		}
 	}
 	return true;
+}
+
+bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g)
+{
+	for (uint32_t i = 0; i < g->count; i++)
+		if (qd_table_resources(t)[g->first + i].rule.behind != 0)
+			return true;
+	return false;
 }

@@ -18,7 +18,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 3,
+	QD_TABLE_VERSION = 4,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
@@ -131,6 +131,9 @@ uint32_t qd_group_id(const char *name);
 
 /* Others run only while it is online. */
 bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g);
+
+/* Something of it is behind a disk. */
+bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g);
 
 /* NULL: there is none. */
 const struct qd_table_group *qd_table_find(const struct qd_table *t, uint32_t id);

@@ -479,6 +479,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		take_table(r, fd, now);
 		break;
 	case QD_ORDER_GROUP_START:
+	case QD_ORDER_GROUP_RECOVER:
 	case QD_ORDER_GROUP_STOP:
 		qd_works_order(&r->works, order, now);
 		break;

@@ -45,6 +45,7 @@ enum qd_order_kind {
 	QD_ORDER_RESOURCE_RESET, /* its failures are forgotten; 0: those of the whole group */
 	QD_ORDER_WATCHDOG, /* `watchdog`, the timeout of the open device that comes with the packet; without one there is
 			    * none from now on */
+	QD_ORDER_GROUP_RECOVER, /* QD_ORDER_GROUP_START for what is behind its disks */
 	QD_ORDER_KIND_COUNT,
 };
 
@@ -144,7 +145,8 @@ static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
 	qd_field_u64(f, &o->turn);
 	qd_field_mono(f, &o->begin_stop);
 	qd_field_mono(f, &o->stopped_by);
-	if (o->kind == QD_ORDER_GROUP_START || o->kind == QD_ORDER_GROUP_STOP)
+	if (o->kind == QD_ORDER_GROUP_START || o->kind == QD_ORDER_GROUP_STOP ||
+	    o->kind == QD_ORDER_GROUP_RECOVER)
 		qd_field_u32(f, &o->group);
 	if (o->kind == QD_ORDER_RESOURCE_FAIL || o->kind == QD_ORDER_RESOURCE_RESET) {
 		qd_field_u32(f, &o->group);

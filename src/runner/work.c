@@ -435,9 +435,9 @@ static void start(struct qd_work *k, struct qd_mono now)
 		k->token = k->order.token;
 	k->adopted = false;
 	k->armed = true;
-	if (k->ladder.wanted && !k->ladder.given_up && k->order.token == k->token)
+	if (k->ladder.wanted && !k->ladder.given_up && !k->ladder.early && k->order.token == k->token)
 		return;
-	const bool goes_on = qd_ladder_is(&k->ladder) == QD_GROUP_IS_WAITING;
+	const bool goes_on = qd_group_awaits_order(qd_ladder_is(&k->ladder));
 	if (k->order.token != k->token &&
 	    !goes_on) { /* what was started with another one is not this start's */
 		qd_ladder_stop(&k->ladder, now);
@@ -446,7 +446,10 @@ static void start(struct qd_work *k, struct qd_mono now)
 	k->token = k->order.token;
 	if (!goes_on)
 		explain(k, QD_RESOURCE_ANY, "%s", "");
-	qd_ladder_start(&k->ladder, now);
+	if (k->order.early)
+		qd_ladder_recover(&k->ladder, now);
+	else
+		qd_ladder_start(&k->ladder, now);
 }
 
 static void obey(struct qd_work *k, bool may_start, struct qd_mono now)

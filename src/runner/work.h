@@ -23,6 +23,7 @@ struct qd_work_place {
 struct qd_work_order {
 	bool due;
 	bool start; /* else stop */
+	bool early; /* only what is behind its disks */
 	uint64_t turn;
 	uint64_t token; /* of a start */
 };

@@ -163,8 +163,10 @@ bool qd_works_table(struct qd_works *w, int fd, struct qd_mono now, char *why, s
 
 void qd_works_order(struct qd_works *w, const struct qd_order *o, struct qd_mono now)
 {
-	const struct qd_work_order order = {
-		.start = o->kind == QD_ORDER_GROUP_START, .turn = o->turn, .token = o->epoch};
+	const struct qd_work_order order = {.start = o->kind != QD_ORDER_GROUP_STOP,
+					    .early = o->kind == QD_ORDER_GROUP_RECOVER,
+					    .turn = o->turn,
+					    .token = o->epoch};
 	if (order.start && o->begin_stop.ns != 0)
 		qd_works_lease(w, o->begin_stop, o->stopped_by);
 	struct qd_work *k = find(w, o->group);

@@ -41,24 +41,33 @@ bool works_are_over(const struct sim *s, const struct sim_machine *m)
 	return m->works.on && m->works.said_t < s->t;
 }
 
-/* G1: never on two machines. */
-static void check_one(struct sim *s, uint32_t group)
+/* G2: beside an earlier start runs only what is behind the disk that has fenced that one. */
+static bool has_fenced(const struct sim *s, const struct sim_machine *m, const struct sim_machine *old,
+		       uint32_t group)
 {
-	const struct sim_machine *first = NULL;
-	for (uint32_t i = 0; i < s->o.machines; i++) {
-		const struct sim_machine *m = &s->machines[i];
-		if (!works_run(s, m, group))
+	const struct sim_work *w = &m->works.list[group];
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
+		if (w->parts[i].runs && s->room.rules[group][i].behind == 0)
+			return false;
+	return w->fence > old->works.list[group].fence;
+}
+
+/* G1: never on two machines. */
+static void check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	for (uint32_t i = 0; i < s->o.machines && !s->failed; i++) {
+		const struct sim_machine *other = &s->machines[i];
+		if (other == m || !works_run(s, other, group) || has_fenced(s, m, other, group) ||
+		    has_fenced(s, other, m, group))
 			continue;
-		if (first != NULL && !check_clock_lied(s, first) && !check_clock_lied(s, m)) {
+		if (check_clock_lied(s, other) || check_clock_lied(s, m))
+			s->cover->overlaps_excluded++;
+		else
 			sim_fail(s,
 				 "G1: group %" PRIu32 " runs on machines %u (token %" PRIu64
 				 ") and %u (token %" PRIu64 ")",
-				 group, first->index, first->works.list[group].token, m->index,
+				 group, other->index, other->works.list[group].token, m->index,
 				 m->works.list[group].token);
-			return;
-		}
-		s->cover->overlaps_excluded += first != NULL ? 1 : 0;
-		first = m;
 	}
 }
 
@@ -115,7 +124,9 @@ static void set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint3
 		return;
 	p->runs = now_runs;
 	if (now_runs) {
-		check_one(s, group);
+		if (part == 0)
+			m->works.list[group].fence = m->works.list[group].token;
+		check_one(s, m, group);
 		relations_check(s, m, group);
 	}
 }
@@ -378,16 +389,22 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	if (a->kind == QD_ACTION_RUN) {
 		/* Else it runs on; where a clock stood, perhaps beside a later start. */
 		const uint64_t token = s->c.groups.clock_stood ? work->token : s->c.groups.token[group];
+		const uint64_t highest = s->c.groups.token[group];
 		if (!work->ladder.wanted ||
 		    (a->u.run.token != token && a->u.run.token != s->c.groups.token[group]))
 			check_start(s, m, group, a->u.run.token);
+		if (a->u.run.early) /* who is outside may still start it, all but its disk */
+			s->c.groups.token[group] = highest;
 		if (!w->leased) { /* quorum-runner would wait for it: nothing runs without one */
 			w->begin_stop = m->node.cluster.right.begin_stop.ns;
 			w->stopped_by = m->node.cluster.right.stopped_by.ns;
 			w->leased = true;
 		}
 		work->token = a->u.run.token;
-		qd_ladder_start(&work->ladder, now);
+		if (a->u.run.early)
+			qd_ladder_recover(&work->ladder, now);
+		else
+			qd_ladder_start(&work->ladder, now);
 	} else {
 		moves_check_stop(s, m, group);
 		qd_ladder_stop(&work->ladder, now);

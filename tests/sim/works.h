@@ -35,6 +35,7 @@ struct sim_part {
 struct sim_work {
 	uint64_t turn; /* of the last order that was obeyed */
 	uint64_t token;
+	uint64_t fence;	       /* the token with which its first resource was started */
 	enum qd_group_is told; /* QD_GROUP_IS_COUNT: nothing yet */
 	uint64_t told_turn;
 	struct qd_ladder ladder;

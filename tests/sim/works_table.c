@@ -34,6 +34,17 @@ static void draw_rules(struct sim *s, uint32_t group)
 		};
 }
 
+/* In one seed of three the first resource is a disk, and all but the last that need nothing else are behind it. */
+static void put_behind(struct sim *s, uint32_t group)
+{
+	struct qd_resource_rule *rules = s->room.rules[group];
+	uint64_t behind = 0;
+	for (uint32_t i = 0; s->o.seed % 3 == 0 && i + 1 < s->c.groups.parts[group]; i++) {
+		rules[i].behind = i == 0 || (rules[i].needs != 0 && (rules[i].needs & ~behind) == 0);
+		behind |= (uint64_t)rules[i].behind << i;
+	}
+}
+
 /* Before the groups' names: that of nothing, and that of every resource and agent. */
 static const char first_text[] = "\0service";
 enum { TEXT_MAX = sizeof(first_text) + SIM_GROUPS_MAX * sizeof("g199") };
@@ -121,6 +132,7 @@ void works_set_up(struct sim *s)
 		c->online_t[i] = SIM_NEVER;
 		c->machine[i] = SIM_MACHINES_MAX;
 		draw_rules(s, i);
+		put_behind(s, i);
 		c->reasons[i].failover_threshold =
 			sim_chance(s, 64) ? (int64_t)sim_below(s, 2) : QD_FAILOVERS_BY_NODES;
 		const uint32_t when = (uint32_t)sim_below(s, 3);

@@ -36,6 +36,7 @@ static void print_line(const struct qd_times *t)
 	at(QD_SPAN_ZERO, look, "it first sees that beat");
 	at(t->challenge, qd_span_add(t->challenge, look),
 	   "challenge: its sight is old enough, it may strike");
+	at(t->challenge, qd_span_add(t->challenge, look), "with quorum it starts what is behind_disk");
 	at(t->wait, qd_span_add(t->wait, look), "wait: it may start what no disk fences");
 	(void)printf("in short\n");
 	(void)printf("  power loss to the strike               at most %.3f s\n",
