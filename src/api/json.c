@@ -200,15 +200,12 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 		qd_why_reset(s, awaits, sizeof(awaits));
 		qd_json_warn(warnings, "no-watchdog", awaits);
 	}
-	if (s->has_group && s->mine && s->group.state != QD_GROUP_ONLINE) {
-		qd_json_warn(warnings, "group", "This node owns and the group is not online.");
-		degraded = true;
-	}
-	if (s->has_group && s->group.failed) {
-		qd_json_warn(warnings, "group-failed",
-			     "The group failed here and is not started again in this epoch.");
-		degraded = true;
-	}
+	const char *group = qd_why_one_group(s);
+	if (group != NULL)
+		qd_json_warn(warnings, "group", group);
+	if (s->has_group && s->group.failed)
+		qd_json_warn(warnings, "group-failed", QD_WHY_ONE_GROUP_FAILED);
+	degraded = degraded || group != NULL || (s->has_group && s->group.failed);
 	return degraded;
 }
 
@@ -320,10 +317,12 @@ static const char *health_of(const struct qd_control_snapshot *s, bool degraded)
 
 static json_t *group_of(const struct qd_control_snapshot *s)
 {
+	const uint32_t owner = owner_id(s);
 	if (!s->has_group)
 		return json_null();
-	return json_pack("{s:s,s:s,s:b}", "name", s->group_name, "state", qd_group_state_name(s->group.state),
-			 "failed", s->group.failed);
+	return json_pack("{s:s,s:s?,s:s,s:b}", "name", s->group_name, "node",
+			 owner != 0 && qd_why_one_group(s) == NULL ? qd_json_node_name(s, owner) : NULL,
+			 "state", qd_group_state_name(s->group.state), "failed", s->group.failed);
 }
 
 static json_t *times_of(const struct qd_times *t)
@@ -393,6 +392,10 @@ char *qd_json_why(const struct qd_control_snapshot *s, const struct qd_control_g
 	qd_why_explain(s, &why);
 	for (uint32_t i = 0; i < why.count; i++)
 		(void)json_array_append_new(list, qd_json_text(why.text[i])); /* as warn() */
+	if (qd_why_one_group(s) != NULL)
+		(void)json_array_append_new(
+			list, qd_json_text(s->group.failed ? QD_WHY_ONE_GROUP_FAILED
+							   : qd_why_one_group(s))); /* as warn() */
 	if ((s->has_group || g != NULL) && s->awaits[0] == '\0') {
 		qd_why_reset(s, text, sizeof(text));
 		(void)json_array_append_new(list, qd_json_text(text)); /* as warn() */

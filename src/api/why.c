@@ -374,6 +374,20 @@ bool qd_why_leftovers(const struct qd_control_snapshot *s, char *text, size_t te
 	return true;
 }
 
+const char *qd_why_one_group(const struct qd_control_snapshot *s)
+{
+	const struct qd_cluster_status *v = &s->views;
+	if (!s->has_group)
+		return NULL;
+	if (s->mine)
+		return s->group.state != QD_GROUP_ONLINE ? "This node owns and the group is not online."
+							 : NULL;
+	if (s->has_cluster && v->quorate && v->leader != 0 &&
+	    (v->news_flags[v->leader - 1] & QD_NEWS_RUNS) == 0)
+		return "The group does not run on the node that owns: \"quorumctl status\" there says why.";
+	return NULL;
+}
+
 static void say_leftovers(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	char text[QD_WHY_TEXT_MAX];

@@ -95,4 +95,11 @@ void qd_why_names(const struct qd_control_snapshot *s, uint64_t set, char *to, s
 /* Proof rounds, or rounds on the quorum disk, that may be missed from now on until the stop begins. */
 uint32_t qd_why_rounds_left(const struct qd_control_snapshot *s);
 
+/* The group of `group.script` is known not to run on the owner: the sentence; else NULL. */
+const char *qd_why_one_group(const struct qd_control_snapshot *s);
+
+#define QD_WHY_ONE_GROUP_FAILED                                                                              \
+	"The group failed here. It is started again three times, then on the next node; what has failed on " \
+	"all is tried again after an hour, or by \"quorumctl handover\"."
+
 #endif

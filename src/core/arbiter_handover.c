@@ -42,6 +42,19 @@ void qd_handover_request(struct qd_turn *t, uint32_t to)
 	offer_to(t, heir);
 }
 
+void qd_handover_failed_group(struct qd_turn *t)
+{
+	struct qd_group *g = &t->node->group;
+	if (!qd_group_is_given_away(g) || t->a->own.handover != QD_HANDOVER_NONE ||
+	    qd_mono_before(t->now, g->offer_at))
+		return;
+	g->heir = next_candidate(t, g->heir) != 0 ? next_candidate(t, g->heir) : next_candidate(t, 0);
+	g->offer_at = qd_mono_add(t->now, t->times->takeover);
+	t->a->own.heir_any = false;
+	if (g->heir != 0)
+		offer_to(t, g->heir);
+}
+
 static void call_off(struct qd_turn *t, enum qd_reply reply)
 {
 	struct qd_arbiter *a = t->a;

@@ -254,6 +254,7 @@ static void think_group(struct qd_turn *t)
 		return;
 	if (g->state == QD_GROUP_OFFLINE && !g->failed && qd_mono_reached(t->now, a->own.start_at))
 		qd_group_start(t, a->own.epoch);
+	qd_handover_failed_group(t);
 }
 
 /* The views do not need the disk here, or need it again. */

@@ -418,7 +418,18 @@ static void end_handover(struct qd_cluster_turn *t, enum qd_reply reply)
 	c->handing_operator = false;
 }
 
-/* Who was removed leads no more; who is paused and runs nothing lets somebody lead who may. 0: nobody. */
+/* In a ring, so that a group that fails is tried on all. */
+static uint32_t next_heir(const struct qd_cluster *c)
+{
+	const uint64_t members = c->lead.view.members;
+	for (uint32_t id = qd_set_next(members, c->config.node_id); id != 0; id = qd_set_next(members, id))
+		if (can_be_heir(c, id) && !qd_change_is_paused(&c->kept.head, id))
+			return id;
+	return free_heir(c);
+}
+
+/* Who was removed leads no more; who cannot run the group, or is paused and runs nothing, lets somebody lead who may.
+ * 0: nobody. */
 static uint32_t gives_way_to(const struct qd_cluster_turn *t)
 {
 	const struct qd_cluster *c = t->c;
@@ -427,6 +438,8 @@ static uint32_t gives_way_to(const struct qd_cluster_turn *t)
 		return 0;
 	if (!qd_change_has_node(&c->kept.head, self))
 		return any_heir(c);
+	if (t->gives_up)
+		return next_heir(c);
 	const bool idle = !t->acts && !c->config.has_groups;
 	return qd_change_is_paused(&c->kept.head, self) && idle ? free_heir(c) : 0;
 }

@@ -24,6 +24,7 @@ struct qd_cluster_turn {
 	struct qd_gate *gate; /* what the arbiter shall do */
 	bool runs;	      /* something of the group may run here */
 	bool acts;	      /* the same; without a group: it was announced that this node owns */
+	bool gives_up;	      /* the group has failed here too often */
 	bool late;	      /* this step ran late: observe, do not act */
 };
 

@@ -1,6 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/arbiter_internal.h"
 
+/* The defaults of a resource in `groups`. */
+enum {
+	RESTART_THRESHOLD = 3,
+	RESTART_DELAY_MS = 500,
+	RESTART_PERIOD_MS = 15 * 60 * 1000,
+	RETRY_PERIOD_MS = 60 * 60 * 1000,
+};
+
 void qd_group_start(struct qd_turn *t, uint64_t epoch)
 {
 	struct qd_group *g = &t->node->group;
@@ -96,7 +104,17 @@ static void stopped(struct qd_group *g)
 static void failed(struct qd_turn *t, enum qd_group_report report)
 {
 	struct qd_group *g = &t->node->group;
-	g->failed = true; /* not again in this epoch: nothing flaps */
+	if (qd_mono_reached(t->now, g->counted_until)) {
+		g->failures = 0;
+		g->counted_until = qd_mono_add(t->now, qd_span_ms(RESTART_PERIOD_MS));
+	}
+	g->failed = true;
+	g->failures++;
+	/* Only once: what comes back has failed on the others, too. */
+	g->moves = g->failures == RESTART_THRESHOLD + 1;
+	g->heir = t->config->node_id;
+	g->again_at = qd_mono_add(
+		t->now, qd_span_ms(g->failures > RESTART_THRESHOLD ? RETRY_PERIOD_MS : RESTART_DELAY_MS));
 	qd_arb_trace(t, QD_TRACE_GROUP_FAILED, report, 0, 0);
 	qd_group_stop(t,
 		      t->config->stop_limit.ns > 0 ? qd_mono_add(t->now, t->config->stop_limit) : QD_NEVER);
@@ -156,8 +174,8 @@ void qd_group_think(struct qd_turn *t)
 	/* A new epoch is a new chance. */
 	const bool over =
 		t->config->has_cluster ? !qd_cluster_leads(&t->node->cluster) : t->a->state == QD_ARB_STANDBY;
-	if (g->state == QD_GROUP_FAILED && over) {
-		g->failed = false;
+	if (g->state == QD_GROUP_FAILED && (over || qd_mono_reached(t->now, g->again_at))) {
+		g->failed = g->moves = false;
 		g->state = QD_GROUP_OFFLINE;
 	}
 }
@@ -166,5 +184,7 @@ struct qd_mono qd_group_deadline(const struct qd_group *g)
 {
 	if (g->state == QD_GROUP_STARTING)
 		return g->start_by;
+	if (g->state == QD_GROUP_FAILED)
+		return g->again_at;
 	return g->state == QD_GROUP_STOPPING ? g->stopped_by : QD_NEVER;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one group of this release: it starts when its node owns and the wait has passed, stops when told or when
- * ownership is lost, and answers whether everything of it is proved to be stopped. Pure. */
+/* The one group of `group.script`: it starts when its node owns and the wait has passed, stops when told or when
+ * ownership is lost, and answers whether everything of it is proved to be stopped. After a failure it is started again,
+ * and after too many, ownership goes to the next node. Pure. */
 #ifndef QD_CORE_GROUP_H
 #define QD_CORE_GROUP_H
 
@@ -24,7 +25,7 @@ enum qd_group_state {
 	QD_GROUP_STARTING,
 	QD_GROUP_ONLINE,
 	QD_GROUP_STOPPING,
-	QD_GROUP_FAILED,  /* stopped, and not started again in this epoch */
+	QD_GROUP_FAILED,  /* stopped, and not started again before `again_at` */
 	QD_GROUP_UNKNOWN, /* it may still run: the self-reset was asked for */
 	QD_GROUP_STATE_COUNT,
 };
@@ -37,7 +38,13 @@ struct qd_group {
 	uint64_t epoch;	   /* under which it was started */
 	struct qd_mono stopped_by; /* while STOPPING */
 	struct qd_mono start_by;   /* while STARTING; QD_NEVER without a limit */
-	bool failed;		   /* in this epoch: do not start again */
+	bool failed;		   /* since its last start */
+	bool moves;		   /* that was once too often: another node is to own */
+	uint32_t failures;
+	struct qd_mono counted_until; /* then they are forgotten */
+	struct qd_mono again_at;
+	uint32_t heir;		 /* without views: who was offered the disk last, ... */
+	struct qd_mono offer_at; /* ... and when the next one is */
 };
 
 const char *qd_group_state_name(enum qd_group_state state);
@@ -46,6 +53,11 @@ const char *qd_group_state_name(enum qd_group_state state);
 static inline bool qd_group_is_stopped(const struct qd_group *g)
 {
 	return g->state == QD_GROUP_OFFLINE || g->state == QD_GROUP_FAILED;
+}
+
+static inline bool qd_group_is_given_away(const struct qd_group *g)
+{
+	return g->state == QD_GROUP_FAILED && g->moves;
 }
 
 #endif

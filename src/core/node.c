@@ -64,6 +64,7 @@ static struct qd_cluster_turn cluster_turn(struct qd_turn *t)
 		.runs = !qd_group_is_stopped(&t->node->group),
 		.acts = t->config->has_group ? !qd_group_is_stopped(&t->node->group)
 					     : t->node->announced != 0,
+		.gives_up = qd_group_is_given_away(&t->node->group),
 		.late = t->late,
 	};
 }
@@ -172,10 +173,15 @@ void qd_node_next_view(struct qd_node *n)
 
 void qd_node_has_groups(struct qd_node *n)
 {
+	n->rests_until = QD_MONO_ZERO;
+	n->retires = !n->cluster.config.has_groups && !n->leftovers && !qd_group_is_stopped(&n->group);
+	if (n->retires)
+		return;
 	n->config.has_group = true;
 	n->config.stop_limit = QD_SPAN_ZERO; /* each of their resources has its own */
 	n->cluster.config.has_groups = true;
-	n->rests_until = QD_MONO_ZERO;
+	n->group.again_at = QD_MONO_ZERO;
+	n->group.moves = false;
 }
 
 void qd_node_runs(struct qd_node *n, bool runs)

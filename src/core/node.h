@@ -58,6 +58,7 @@ struct qd_node {
 	struct qd_cluster cluster;
 	bool for_groups; /* the message of the last step is good, and speaks of groups */
 	bool leftovers;	 /* of an earlier start may run: their stop is not proved yet, and goes by no right */
+	bool retires;	 /* the one group stops, and then there are groups */
 	uint64_t announced;	   /* with views: epoch of the ownership that clients were told of; 0: none */
 	struct qd_mono told_start; /* of the right that the runner was told of last */
 	struct qd_mono due;	   /* when something is due, the links apart */

@@ -107,7 +107,8 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 	if (!qd_groups_configure(&g->groups, table))
 		say(g, QD_LEVEL_ERROR,
 		    "groups: no room for all while those that were removed still run here: apply it again");
-	qd_runner_table(g->config.runner, table);
+	if (!g->config.node->retires)
+		qd_runner_table(g->config.runner, table);
 }
 
 /* ------------------------------------------------ the runner */
@@ -234,7 +235,10 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 	g->groups.stale = stale;
 	if (g->groups.right.leads)
 		look_around(g);
+	const bool retired = g->config.node->retires;
 	qd_groups_step(&g->groups, g->config.node, ev, out);
+	if (retired && !g->config.node->retires)
+		qd_runner_table(g->config.runner, g->table);
 	for (uint32_t i = 0; i < out->count; i++)
 		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
 			order(g, &out->list[i]);

@@ -12,7 +12,7 @@ void qd_shell_ask_group(void *context)
 		return;
 	if (!s->mine)
 		qd_control_server_reply(s->control, QD_REPLY_NOT_OWNER);
-	else if (!s->conf.has_group || state == QD_GROUP_ONLINE)
+	else if (!s->conf.has_group || s->node.cluster.config.has_groups || state == QD_GROUP_ONLINE)
 		qd_control_server_reply(s->control, QD_REPLY_DONE);
 	else
 		qd_control_server_refuse(s->control,

@@ -36,8 +36,11 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	if (!n->cluster.config.has_groups) {
 		qd_node_step(n, ev, out);
 		qd_right_get(n, &g->right);
-		qd_groups_hear(&t, ev, n->for_groups); /* who asks is told that there are none here */
+		/* Who asks is told that there are none here; not while the one group runs, which may be one of them now. */
+		qd_groups_hear(&t, ev, n->for_groups && qd_group_is_stopped(&n->group));
 		qd_node_address(n, out);
+		if (n->retires)
+			qd_node_has_groups(n);
 		return;
 	}
 	/* That all has stopped comes before the deadline for that. */

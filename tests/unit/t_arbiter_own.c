@@ -456,6 +456,15 @@ static void group_fails_and_stays_down(void)
 		      "1: owner: epoch 64, unfenced work in 0.0 ms\n"
 		      "1: start the group under epoch 64\n"
 		      "1: the group does not run: start failed\n"
+		      "1: stop the group, 0.0 ms to do it\n"
+		      "1: start the group under epoch 64\n"
+		      "1: the group does not run: start failed\n"
+		      "1: stop the group, 0.0 ms to do it\n"
+		      "1: start the group under epoch 64\n"
+		      "1: the group does not run: start failed\n"
+		      "1: stop the group, 0.0 ms to do it\n"
+		      "1: start the group under epoch 64\n"
+		      "1: the group does not run: start failed\n"
 		      "1: stop the group, 0.0 ms to do it\n");
 }
 
@@ -509,7 +518,7 @@ static const struct unit_test TESTS[] = {
 	{"keys of strangers, removed nodes and own old sessions are scrubbed, members' are not",
 	 strangers_are_scrubbed},
 	{"more strangers than one look keeps are scrubbed, too", many_strangers_are_scrubbed},
-	{"a group that does not start is not tried again in this epoch", group_fails_and_stays_down},
+	{"a group that does not start is tried three more times", group_fails_and_stays_down},
 	{"an incarnation without beats is ended in time", beats_run_out},
 };
 

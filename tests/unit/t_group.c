@@ -216,7 +216,7 @@ static void monitor_fails(void)
 	UNIT_EQUAL(state(s), QD_GROUP_FAILED);
 	UNIT_OK(qd_group_is_stopped(&s->node->group));
 	qd_group_think(&s->turn);
-	UNIT_EQUAL(state(s), QD_GROUP_FAILED); /* in this epoch */
+	UNIT_EQUAL(state(s), QD_GROUP_FAILED); /* until its delay is over */
 	s->node->arbiter.state = QD_ARB_STANDBY;
 	qd_group_think(&s->turn);
 	UNIT_EQUAL(state(s), QD_GROUP_OFFLINE);
@@ -257,7 +257,7 @@ static const struct unit_test TESTS[] = {
 	{"a runner that stopped by itself is believed", stopped_by_itself},
 	{"a stop that failed and a lost runner ask for the self-reset, once", must_reset},
 	{"a stop that is not done at its instant asks for the self-reset", stop_limit},
-	{"a failed monitor stops the group for this epoch", monitor_fails},
+	{"a failed monitor stops the group", monitor_fails},
 	{"a start that takes too long is stopped", start_takes_too_long},
 };
 

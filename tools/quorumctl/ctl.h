@@ -91,4 +91,7 @@ enum qd_ctl_colour {
 };
 const char *qd_ctl_colour(enum qd_ctl_colour colour);
 
+/* handover.c; `node` NULL: to any. The exit status. */
+int qd_ctl_hand_over(const char *socket, const char *node);
+
 #endif

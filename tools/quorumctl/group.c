@@ -39,7 +39,9 @@ static int run_list(int argc, char **argv)
 	int status = qd_ctl_options(argc, argv, options, COUNT(options));
 	if (status == 0)
 		status = qd_groups_get(&a, &all);
-	const json_t *list = json_object_get(all, "groups");
+	json_t *list = json_object_get(all, "groups");
+	if (status == 0 && json_array_size(list) == 0)
+		(void)json_array_append_new(list, qd_groups_only(&a)); /* NULL is not appended */
 	if (status == 0 && a.json)
 		qd_api_dump(list);
 	for (size_t i = 0; !a.json && i < json_array_size(list); i++)
@@ -449,6 +451,12 @@ static int run_move(int argc, char **argv)
 	int status = qd_ctl_options(argc, argv, options, COUNT(options));
 	if (status == 0)
 		status = need_name(&a, m.name);
+	json_t *only = status == 0 ? qd_groups_only(&a) : NULL;
+	const bool hands_over =
+		only != NULL && m.name != NULL && strcmp(qd_status_text(only, "name"), m.name) == 0;
+	json_decref(only);
+	if (hands_over)
+		return qd_ctl_hand_over(a.socket, m.to);
 	if (status == 0)
 		status = look(&a, m.name, &before);
 	edit.command = a.command;

@@ -30,6 +30,25 @@ int qd_groups_get(const struct qd_groups_ask *a, json_t **out)
 	return status;
 }
 
+json_t *qd_groups_only(const struct qd_groups_ask *a)
+{
+	json_t *s = NULL;
+	long http = 0;
+	if (qd_api_ask(a->socket, "/v1/status", NULL, &s, &http) != 0)
+		return NULL;
+	const json_t *g = json_object_get(s, "group");
+	const char *node = json_string_value(json_object_get(g, "node"));
+	const bool mine = json_is_true(json_object_get(s, "mine"));
+	const bool heard = mine || json_is_object(json_object_get(s, "view"));
+	const char *state = !heard ? "unknown" : node != NULL ? "online" : qd_status_text(g, "state");
+	json_t *only = NULL;
+	if (json_is_object(g))
+		only = json_pack("{s:s,s:s,s:s?,s:b}", "name", qd_status_text(g, "name"), "state", state,
+				 "node", node, "good", node != NULL);
+	json_decref(s);
+	return only;
+}
+
 const json_t *qd_groups_look(const json_t *list, const char *name)
 {
 	for (size_t i = 0; i < json_array_size(list); i++)
@@ -54,12 +73,18 @@ const json_t *qd_groups_find(const struct qd_groups_ask *a, const json_t *list, 
 			meant = other;
 		}
 	}
-	if (meant != NULL)
+	json_t *only = json_array_size(list) == 0 ? qd_groups_only(a) : NULL;
+	if (only != NULL)
+		qd_ctl_complain("%s: the key `group` allows only list and move; write it as groups: {%s: "
+				"{script: ...}}",
+				a->command, qd_status_text(only, "name"));
+	else if (meant != NULL)
 		qd_ctl_complain("%s: there is no %s \"%s\"; did you mean \"%s\"?", a->command, what, name,
 				meant);
 	else
 		qd_ctl_complain("%s: there is no %s \"%s\": quorumctl %s list shows %s", a->command, what,
 				name, what, json_array_size(list) > 0 ? "them" : "that there is none");
+	json_decref(only);
 	return NULL;
 }
 

@@ -19,6 +19,9 @@ struct qd_groups_ask {
 /* /v1/groups: the caller calls json_decref(). The exit status, after a message. */
 int qd_groups_get(const struct qd_groups_ask *a, json_t **out);
 
+/* The group of `group.script` as an entry of that list; NULL: there is none. The caller calls json_decref(). */
+json_t *qd_groups_only(const struct qd_groups_ask *a);
+
 /* The one of that name in a list of things that have names, borrowed; NULL. The second says so, and which one was meant; `what`
  * is "group", "resource" or "node". */
 const json_t *qd_groups_look(const json_t *list, const char *name);

@@ -112,7 +112,9 @@ static int report(const json_t *answer, long http, const char *socket, json_int_
 	} table[] = {
 		{"not-owner", QD_CTL_NO_OWNER,
 		 "this node does not own: ask the node that \"quorumctl owner\" names"},
-		{"no-such-node", 66, "there is no such other node in the configuration"},
+		{"no-such-node", 66,
+		 "there is no such other node in the configuration, or it owns already, is paused or is not "
+		 "here"},
 		{"heir-silent", 1, "the heir did not come forward in time: this node still owns"},
 		{"busy", 1,
 		 "a hand-over or a stop is under way already, or a change of the votes: ask again"},
@@ -154,14 +156,8 @@ static int ask(const char *socket, const char *body, json_int_t from, json_t **a
 	return status;
 }
 
-int qd_ctl_handover_run(int argc, char **argv)
+int qd_ctl_hand_over(const char *socket, const char *node)
 {
-	const char *node = NULL;
-	const char *socket = NULL;
-	const struct qd_ctl_option options[] = {{NULL, NULL, &node}, {"--socket", NULL, &socket}};
-	int status = qd_ctl_options(argc, argv, options, sizeof(options) / sizeof(options[0]));
-	if (status != 0)
-		return status;
 	json_t *request = json_pack("{s:o}", "to", heir_of(node));
 	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
 	json_decref(request);
@@ -172,7 +168,7 @@ int qd_ctl_handover_run(int argc, char **argv)
 	json_t *answer = NULL;
 	long http = 0;
 	struct found before = {0};
-	status = look(socket, &before);
+	int status = look(socket, &before);
 	if (status == 0)
 		status = ask(socket, body, owner_of(&before), &answer, &http);
 	if (status == 0)
@@ -182,4 +178,13 @@ int qd_ctl_handover_run(int argc, char **argv)
 	free(body);
 	json_decref(answer);
 	return status;
+}
+
+int qd_ctl_handover_run(int argc, char **argv)
+{
+	const char *node = NULL;
+	const char *socket = NULL;
+	const struct qd_ctl_option options[] = {{NULL, NULL, &node}, {"--socket", NULL, &socket}};
+	const int status = qd_ctl_options(argc, argv, options, sizeof(options) / sizeof(options[0]));
+	return status != 0 ? status : qd_ctl_hand_over(socket, node);
 }
