@@ -46,6 +46,7 @@ const struct qd_table_group *qd_conf_groups_forget(struct qd_table *groups, uint
 				g->preferred[count++] = g->preferred[k];
 		while (count < QD_OWNERS_MAX)
 			g->preferred[count++] = 0;
+		g->failback = g->preferred[0] != 0 ? g->failback : 0; /* there is nowhere to go back to */
 	}
 	return NULL;
 }

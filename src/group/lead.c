@@ -296,6 +296,8 @@ static void begin_round(struct qd_groups_turn *t)
 static void say_plan(struct qd_groups_turn *t)
 {
 	struct qd_groups *g = t->g;
+	if (g->plan_at >= g->count) /* groups were removed meanwhile, or there are none */
+		g->plan_due = 0;
 	while (g->plan_due != 0) {
 		for (uint32_t id = qd_set_next(g->plan_left, 0); id != 0;
 		     id = qd_set_next(g->plan_left, id)) {

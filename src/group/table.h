@@ -138,4 +138,16 @@ bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g)
 /* NULL: there is none. */
 const struct qd_table_group *qd_table_find(const struct qd_table *t, uint32_t id);
 
+/* --- table_same.c. Times and other numbers make no difference. */
+bool qd_table_same_text(const struct qd_table *a, uint32_t in_a, const struct qd_table *b, uint32_t in_b);
+/* Their agents get the same words and parameters. */
+bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource *x, const struct qd_table *b,
+			const struct qd_table_resource *y);
+/* The same resources in the same order; `any_script`: whichever files their scripts are. */
+bool qd_table_same_group(const struct qd_table *a, const struct qd_table_group *of_a,
+			 const struct qd_table *b, const struct qd_table_group *of_b, bool any_script);
+/* Its index in `group`; QD_RESOURCES_MAX: that has none that is the same. */
+uint32_t qd_table_find_same(const struct qd_table *in, const struct qd_table_group *group,
+			    const struct qd_table *of, const struct qd_table_resource *resource);
+
 #endif

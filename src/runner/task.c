@@ -391,7 +391,7 @@ void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes)
 	else if (t->gone && t->fate == -1 && t->what != QD_DO_START)
 		(void)snprintf(to, cap_bytes, "no process of it is left");
 	else if (t->step == QD_CALL_TESTS && !t->gone)
-		(void)snprintf(to, cap_bytes, "it runs and does not answer, see the log");
+		(void)snprintf(to, cap_bytes, "it runs and does not answer: %s", t->words);
 	else if (t->left)
 		(void)snprintf(to, cap_bytes, "it says that nothing runs, but processes are left");
 	else if (t->gone && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) != 0)

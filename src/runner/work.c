@@ -108,13 +108,15 @@ static void explain_failure(struct qd_work *k, uint32_t i)
 	const bool starts = t->what == QD_DO_START;
 	const char *action = starts ? "start" : "monitor";
 	const struct qd_span limit = starts ? rule->start_timeout : rule->check_timeout;
+	const bool tested = t->step == QD_CALL_TESTS && t->words[0] != '\0';
 	const bool alien = !t->killed && !starts && t->did == QD_DID_STOPPED && !t->gone;
 	char how[QD_RUNNER_TEXT_MAX];
 	char said[QD_RUNNER_TEXT_MAX + 64];
 	qd_task_describe(t, how, sizeof how);
 	if (t->killed)
-		(void)snprintf(said, sizeof said, "%s took longer than %g s", action,
-			       (double)qd_span_to_ms(limit) / 1000);
+		(void)snprintf(said, sizeof said, "%s took longer than %g s%s%s", action,
+			       (double)qd_span_to_ms(limit) / 1000, tested ? ": " : "",
+			       tested ? t->words : "");
 	else
 		(void)snprintf(said, sizeof said, "%s: %s%s", action, how,
 			       alien ? ", not stopped by the cluster" : "");
@@ -364,7 +366,7 @@ bool qd_work_make_room(struct qd_work *k, const struct qd_table *t, const struct
 	if (!k->begun || !k->ladder.wanted || k->ladder.given_up)
 		return false;
 	for (uint32_t i = 0; i < k->ladder.count; i++)
-		if (qd_definition_find(t, group, k->definition->table, resource(k, i)) == QD_RESOURCES_MAX)
+		if (qd_table_find_same(t, group, k->definition->table, resource(k, i)) == QD_RESOURCES_MAX)
 			changed |= bit(i);
 	qd_ladder_hold(&k->ladder, changed, now);
 	settle(k, now);
@@ -380,7 +382,7 @@ static void take_over(struct qd_work *k, const struct qd_work *old, struct qd_mo
 	k->suspects = 0;
 	for (uint32_t i = 0; i < k->group->count; i++) {
 		rules[i] = resource(k, i)->rule;
-		from[i] = qd_definition_find(old->definition->table, old->group, k->definition->table,
+		from[i] = qd_table_find_same(old->definition->table, old->group, k->definition->table,
 					     resource(k, i));
 		if (from[i] == QD_RESOURCES_MAX) {
 			qd_task_init(&k->tasks[i]);
@@ -433,6 +435,8 @@ static void start(struct qd_work *k, struct qd_mono now)
 {
 	if (k->adopted && k->ladder.wanted)
 		k->token = k->order.token;
+	for (uint32_t i = 0; k->adopted && i < k->ladder.count; i++)
+		k->tasks[i].token = k->tasks[i].token != 0 ? k->tasks[i].token : k->token;
 	k->adopted = false;
 	k->armed = true;
 	if (k->ladder.wanted && !k->ladder.given_up && !k->ladder.early && k->order.token == k->token)

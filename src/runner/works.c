@@ -87,6 +87,13 @@ static void adopt(struct qd_works *w, struct qd_mono now)
 static void exchange(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 {
 	const struct qd_table_group *g = qd_table_find(w->newest->table, k->message.group.id);
+	if (g != NULL && k->begun && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK &&
+	    qd_table_same_group(k->definition->table, k->group, w->newest->table, g, true)) {
+		k->changes = false; /* a script that was corrected stops what the old one cannot */
+		qd_work_define(k, w->newest, g);
+		k->ladder.held = 0;
+		return;
+	}
 	if (!qd_work_is_down(k)) {
 		(void)(g != NULL && qd_work_renew(k, w->newest, g, now)); /* else it is asked again */
 		return;
@@ -105,8 +112,8 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 {
 	const struct qd_table *t = w->newest->table;
 	const struct qd_table_group *g = qd_table_find(t, k->message.group.id);
-	const bool same =
-		g != NULL && k->group != NULL && qd_definition_is_same(k->definition->table, k->group, t, g);
+	const bool same = g != NULL && k->group != NULL &&
+			  qd_table_same_group(k->definition->table, k->group, t, g, false);
 	k->due = true;
 	k->gone = false;
 	k->changes = !same;

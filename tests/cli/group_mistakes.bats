@@ -107,3 +107,38 @@ fails_with() {
   tgt_wait 30 ctl 1 status
   [[ $(runs web) =~ ^web\.(alpha|beta)$ ]]
 }
+
+@test "a group is renamed, or gives a resource away, only when that is stopped" {
+  run -1 apply 's/^  web:/  shop:/'
+  [[ $output == *'web/web goes to group shop'*'"quorumctl group stop web" first' ]]
+  ctl 1 group stop web
+  both="s|^  web:.*|  shop: {preferred_owners: beta, resources: {a: {script: $T/agent}, b: {script: $T/agent}}}|"
+  apply "$both"
+  tgt_wait 30 is 1 shop 'online on beta'
+  apart="$both; s|, b: \({[^}]*}\)}}|}}\n  b: \1|"
+  run -1 apply "$apart"
+  [[ $output == *'"quorumctl resource stop shop/b" first' ]]
+  ctl 2 resource stop shop/b
+  tgt_wait 30 apply "$apart"
+  tgt_wait 30 is 1 b 'online on alpha'
+}
+
+@test "the last group is removed, and another one comes" {
+  apply '/^groups/,$d'
+  tgt_wait 30 test ! -e "$T/runs.web.web.beta"
+  ctl 1 node pause alpha
+  apply ''
+  tgt_wait 30 is 1 web 'online on beta'
+}
+
+@test "a script was moved while it ran: its new name in the configuration ends the trouble" {
+  mv "$T/agent" "$T/moved"
+  run -1 ctl 1 group stop web
+  apply 's|/agent|/moved|'
+  tgt_wait 30 ctl 1 status
+  tgt_wait 30 field_is 1 '.groups[0].state' online
+}
+
+@test "a check that is never passed is named" {
+  fails_with "script: $T/agent, check_file: $T/beat, start_timeout: 2s" "took longer than 2 s: check_file=$T/beat"
+}

@@ -59,7 +59,7 @@ static void asks_for_a_connection(void)
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_ONLINE);
 	(void)close(fd);
 	becomes("web", QD_GROUP_IS_FAILED, start);
-	UNIT_OK(strstr(of("web")->text, "server: monitor: it runs and does not answer, see the log") != NULL);
+	UNIT_OK(strstr(of("web")->text, "server: monitor: it runs and does not answer: check_") != NULL);
 	end();
 }
 

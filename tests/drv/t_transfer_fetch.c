@@ -386,6 +386,9 @@ static void a_network_that_swallows_everything(void)
 	netns_do(
 		&ns[1],
 		"nft add rule ip f i meta length > 99 drop"); /* SYN, ACK and hello pass, the question does not */
+	/* Nor the server's end, whose patience is as long as that of who asks. */
+	netns_do(&ns[1], "nft add chain ip f o { type filter hook output priority 0 ; }");
+	netns_do(&ns[1], "nft add rule ip f o tcp flags fin,rst drop");
 	CHECK(tr_fetch() != 0 && tr_ended_with(QD_TRANSFER_TIMEOUT, NULL));
 	CHECK(tr_until(&tr_served()->too_slow, 1) || tr_served()->cut > 0);
 	netns_do(&ns[1], "nft delete table ip f");

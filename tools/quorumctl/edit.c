@@ -372,42 +372,6 @@ static bool confirmed(const struct qd_edit *e)
 	return false;
 }
 
-/* The first group in maintenance by `a` of which `b` says something else. */
-static const struct qd_table_group *other_maintenance(const struct qd_table *a, const struct qd_table *b)
-{
-	for (uint32_t i = 0; i < a->group_count; i++) {
-		const struct qd_table_group *g = &qd_table_groups(a)[i];
-		const struct qd_table_group *same = qd_table_find(b, g->id);
-		if (g->kept != 0 && (same == NULL || same->kept != g->kept ||
-				     same->kept_ends != g->kept_ends || same->wanted != g->wanted))
-			return g;
-	}
-	return NULL;
-}
-
-/* That key is all that keeps others from starting what runs on without quorumd; a file from before does not have it. */
-static bool keeps_maintenance(struct qd_edit *e, const char *text, size_t len_bytes)
-{
-	const struct qd_conf_text body = {
-		.name = "the new configuration", .text = text, .len_bytes = len_bytes};
-	struct qd_table *groups = NULL;
-	if (complain_all(qd_conf_groups(&body, &e->fresh, &groups, &e->messages), &e->messages) != 0)
-		return false;
-	const struct qd_table_group *is = other_maintenance(e->groups, groups);
-	const struct qd_table_group *would = other_maintenance(groups, e->groups);
-	const bool same = is == NULL && would == NULL;
-	if (is != NULL)
-		qd_ctl_complain("%s: %s is in maintenance on %s: \"quorumctl maintenance off %s\" first",
-				e->command, qd_table_text(e->groups, is->name), e->conf.nodes[is->kept].name,
-				e->conf.nodes[is->kept].name);
-	else if (would != NULL)
-		qd_ctl_complain(
-			"%s: groups.%s.maintenance: remove this key; \"quorumctl maintenance on\" sets it",
-			e->command, qd_table_text(groups, would->name));
-	free(groups);
-	return same;
-}
-
 /* *answer is replaced. */
 static int send_text(const struct qd_edit *e, const char *text, size_t len_bytes, json_t **answer, long *http)
 {
@@ -446,7 +410,7 @@ static bool only_tag_moved(struct qd_edit *e, const json_t *answer)
 
 int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes)
 {
-	if (!e->maintains && !keeps_maintenance(e, text, len_bytes))
+	if (!e->maintains && !qd_edit_is_safe(e, text, len_bytes))
 		return QD_CTL_DEGRADED;
 	if (qd_edit_print(e, text, len_bytes) == 0 && len_bytes == e->text.len_bytes &&
 	    memcmp(text, e->text.text, len_bytes) == 0) {

@@ -38,6 +38,9 @@ int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_mes
 /* Print how e->fresh, which is what the text says, differs. How many keys do. */
 uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes);
 
+/* edit_guard.c: false after a message where that text would run a service twice. */
+bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes);
+
 /* Show, ask, send. The text is a body, and e->fresh is what it says. The exit status. */
 int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes);
 

@@ -124,6 +124,9 @@ static int wait_for_node(const struct qd_groups_ask *a, const char *said, bool a
 		json_decref(all);
 		if (done)
 			return 0;
+		if (tries == TRIES / 15)
+			(void)fprintf(stderr, "waiting for quorumd on %s%s\n", name,
+				      alone ? "" : "; where that machine is switched off, use --is-off");
 		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
 	}
 	qd_ctl_complain(

@@ -158,6 +158,13 @@ static int forget_owner(uint32_t id)
 	if (edit.changed == NULL)
 		return qd_ctl_exit_status(QD_ERR_NOMEM);
 	memcpy(edit.changed, edit.groups, edit.groups->bytes);
+	for (uint32_t i = 0; i < edit.groups->group_count; i++)
+		if (qd_table_groups(edit.groups)[i].kept == id) {
+			qd_ctl_complain("node remove: it has groups in maintenance: \"quorumctl maintenance "
+					"off %s\" first",
+					edit.conf.nodes[id].name);
+			return qd_ctl_exit_status(QD_ERR_REFUSED);
+		}
 	const struct qd_table_group *group = qd_conf_groups_forget(edit.changed, id);
 	if (group == NULL)
 		return 0;

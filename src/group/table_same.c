@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What two tables have in common. */
+#include "group/table.h"
+
+bool qd_table_same_text(const struct qd_table *a, uint32_t in_a, const struct qd_table *b, uint32_t in_b)
+{
+	const char *x = qd_table_text(a, in_a), *y = qd_table_text(b, in_b);
+	while (*x != '\0' && *x == *y)
+		x++, y++;
+	return *x == *y;
+}
+
+/* The same ones, up to the empty one. */
+static bool same_texts(const struct qd_table *a, uint32_t in_a, const struct qd_table *b, uint32_t in_b)
+{
+	const char *x = qd_table_text(a, in_a), *y = qd_table_text(b, in_b);
+	for (char before = '\0'; *x == *y; before = *x++, y++)
+		if (*x == '\0' && before == '\0')
+			return true;
+	return false;
+}
+
+bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource *x, const struct qd_table *b,
+			const struct qd_table_resource *y)
+{
+	return x->kind == y->kind && same_texts(a, x->words, b, y->words) &&
+	       same_texts(a, x->parameters, b, y->parameters);
+}
+
+static bool same_resource(const struct qd_table *a, const struct qd_table_resource *x,
+			  const struct qd_table *b, const struct qd_table_resource *y, bool any_script)
+{
+	const bool script = x->kind == QD_AGENT_SCRIPT || x->kind == QD_AGENT_HOOKS;
+	return qd_table_same_text(a, x->name, b, y->name) &&
+	       ((script && any_script) || qd_table_same_text(a, x->agent, b, y->agent)) &&
+	       same_texts(a, x->tests, b, y->tests) && qd_table_same_call(a, x, b, y);
+}
+
+bool qd_table_same_group(const struct qd_table *a, const struct qd_table_group *of_a,
+			 const struct qd_table *b, const struct qd_table_group *of_b, bool any_script)
+{
+	if (of_a->count != of_b->count || !qd_table_same_text(a, of_a->name, b, of_b->name))
+		return false;
+	for (uint32_t i = 0; i < of_a->count; i++)
+		if (!same_resource(a, &qd_table_resources(a)[of_a->first + i], b,
+				   &qd_table_resources(b)[of_b->first + i], any_script))
+			return false;
+	return true;
+}
+
+uint32_t qd_table_find_same(const struct qd_table *in, const struct qd_table_group *group,
+			    const struct qd_table *of, const struct qd_table_resource *resource)
+{
+	for (uint32_t i = 0; i < group->count; i++)
+		if (same_resource(in, &qd_table_resources(in)[group->first + i], of, resource, false))
+			return i;
+	return QD_RESOURCES_MAX;
+}
