@@ -81,16 +81,11 @@ struct qd_mono qd_lead_proof(const struct qd_cluster *c, uint32_t without)
 	return best;
 }
 
-struct qd_mono qd_lead_free_at(const struct qd_cluster *c, const struct qd_times *times)
+/* The extra voter renewed others, too, before it was this node's. */
+static struct qd_mono extra_end(const struct qd_cluster *c, const struct qd_times *times)
 {
 	const struct qd_lead *l = &c->lead;
 	struct qd_mono at = QD_MONO_ZERO;
-	if (!QD_RULE(WAIT_FOR_DEAD))
-		return at;
-	for (uint32_t id = 1; id <= QD_NODES_MAX; id++)
-		if (!qd_set_has(l->view.members, id))
-			at = qd_mono_max(at, c->until[id - 1]);
-	/* The extra voter renewed others, too, before it was this node's. */
 	const uint32_t tagged = qd_extra_counted(c);
 	const bool disk_told = c->disk.before != 0 && qd_set_has(l->view.members, c->disk.before);
 	if ((tagged & QD_EXTRA_DISK) != 0 && !disk_told)
@@ -98,6 +93,29 @@ struct qd_mono qd_lead_free_at(const struct qd_cluster *c, const struct qd_times
 	if ((tagged & QD_EXTRA_WITNESS) != 0 && c->witness.others.ns != 0)
 		at = qd_mono_max(at, qd_mono_add(c->witness.others, times->wait));
 	return at;
+}
+
+/* Among the ages it outlasts the voter's counting, this view and this leader. */
+static void remember_extra(struct qd_cluster_turn *t)
+{
+	struct qd_cluster *c = t->c;
+	const struct qd_head *h = &c->kept.head;
+	const struct qd_mono end = extra_end(c, t->times);
+	const uint64_t all = c->config.peers | h->votes.nodes | (h->has_old ? h->old.nodes : 0);
+	const uint64_t outside = all & ~c->lead.view.members;
+	if (!qd_mono_before(t->now, end) || !QD_RULE(EXTRA_AGES))
+		return;
+	for (uint32_t id = qd_set_next(outside, 0); id != 0; id = qd_set_next(outside, id))
+		qd_cluster_gave(c, id, end);
+}
+
+struct qd_mono qd_lead_free_at(const struct qd_cluster *c, const struct qd_times *times)
+{
+	struct qd_mono at = extra_end(c, times);
+	for (uint32_t id = 1; id <= QD_NODES_MAX; id++)
+		if (!qd_set_has(c->lead.view.members, id))
+			at = qd_mono_max(at, c->until[id - 1]);
+	return QD_RULE(WAIT_FOR_DEAD) ? at : QD_MONO_ZERO;
 }
 
 bool qd_lead_owns_any(const struct qd_cluster *c, struct qd_mono now)
@@ -280,6 +298,7 @@ void qd_lead_think(struct qd_cluster_turn *t)
 		begin_round(t);
 	renew_right(t);
 	remind(t);
+	remember_extra(t);
 	l->free_at =
 		c->right.held && c->right_epoch == l->view.epoch ? qd_lead_free_at(c, t->times) : QD_NEVER;
 }

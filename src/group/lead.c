@@ -228,6 +228,8 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 		l->node = l->named_node = l->claimer;
 		l->decided = l->named = l->claim;
 		l->heard = true;
+		if (qd_set_has(l->waits, l->node))
+			s->shown.is = l->early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_WAITING;
 		l->inside = runs_by_right(l, l->claimer) && !l->early;
 		l->from = 0;
 	}
