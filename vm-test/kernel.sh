@@ -6,7 +6,7 @@
 # Modules by role. The guest's init loads /mods/<list>, one name a line, in that order.
 VM_MODS_base="virtio_pci virtio_net virtio_blk crc32c_generic ext4"
 VM_MODS_target="target_core_mod target_core_file iscsi_target_mod crct10dif_generic"
-VM_MODS_node="iscsi_tcp sd_mod sg softdog i6300esb crct10dif_generic"
+VM_MODS_node="iscsi_tcp sd_mod sg dm_multipath dm_service_time dm_round_robin scsi_dh_alua softdog i6300esb crct10dif_generic"
 
 # Parts of the module tree that no guest needs; leaving them out halves the unpacking time.
 VM_TAR_SKIP=(--exclude='*/gpu/*' --exclude='*/sound/*' --exclude='*/media/*' --exclude='*/wireless/*'

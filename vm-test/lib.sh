@@ -58,7 +58,7 @@ wait_until() {
   shift
   until "$@"; do
     [ "$(now_ms)" -lt "$deadline" ] || return 1
-    sleep 0.05
+    sleep "${VM_PAUSE:-0.05}"
   done
 }
 

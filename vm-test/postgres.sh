@@ -11,6 +11,8 @@
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=60
 pg_address=10.77.0.100
+pg_model=node_and_disk
+pg_quorum_disk="paths: ['iscsi://10.77.0.10/$TARGET_IQN/0'], initiator: 'iqn.2026-01.test:quorumd'"
 
 pg_configuration() { # MORE
   cat <<END
@@ -20,19 +22,18 @@ key_file: /etc/quorumd/payroll.key
 nodes:
   node1: {id: 1, addresses: [10.77.0.1, 10.77.1.1]}
   node2: {id: 2, addresses: [10.77.0.2, 10.77.1.2]}
-quorum: {model: node_and_disk}
-quorum_disk:
-  paths: ["iscsi://10.77.0.10/$TARGET_IQN/0"]
-  initiator: iqn.2026-01.test:quorumd
+quorum: {model: $pg_model}
+quorum_disk: {$pg_quorum_disk}
 groups:
   payroll:
     preferred_owners: [node1, node2]
     resources:
-      disk: {type: "ocf:quorumd:disk", parameters: {device: $SERVER_DISK}}
+      disk: {type: "ocf:quorumd:disk", recover: behind_disk, parameters: {device: $SERVER_DISK}}
       files:
         type: ocf:quorumd:filesystem
         parameters: {device: $SERVER_DISK, directory: /srv/payroll, make_directory: "true"}
         needs: disk
+        recover: behind_disk
       address: {type: "ocf:quorumd:address", parameters: {ip: $pg_address}}
       database:
         command: /usr/bin/setpriv --reuid=postgres --regid=postgres --init-groups
@@ -51,7 +52,7 @@ pg_begin() {
   mkdir -p "$VM_RUN/overlay/install/etc/quorumd"
   "$VM_TREE/build/quorumctl" keygen "$VM_RUN/overlay/install/etc/quorumd/payroll.key" >/dev/null
   pg_configuration "$1" >"$VM_RUN/overlay/install/etc/quorumd/quorumd.yaml"
-  guest_start target target state=sync
+  guest_start target target state=sync portals="$SERVER_PATHS"
   for name in node1 node2; do server_start "$name"; done
   target_ready 90 >/dev/null
   for name in node1 node2; do
@@ -77,7 +78,7 @@ pg_end() {
 pg_join() {
   server_disks "$1" >/dev/null || die "$1 has no disk"
   guest_exec "$1" "date -s @$EPOCHREALTIME; sed -i s/NODE/$1/ /etc/quorumd/quorumd.yaml" >/dev/null
-  [ "$1" != node1 ] || guest_exec node1 "quorumctl disk format --config /etc/quorumd/quorumd.yaml" >/dev/null ||
+  [ "$1" != node1 ] || [ -e "$VM_RUN/rows" ] || guest_exec node1 "quorumctl disk format --config /etc/quorumd/quorumd.yaml" >/dev/null ||
     die "no quorum disk"
   guest_exec "$1" "quorumctl cluster create /etc/quorumd/quorumd.yaml" >/dev/null || die "no store on $1"
   pg_quorumd "$1"
@@ -98,10 +99,12 @@ pg_rows_since() { [ -e "$VM_RUN/rows" ] && awk -v since="$1" '$1 > since + 1 { n
 
 # need TEXT SECONDS COMMAND...: without it the rest has no meaning
 need() {
-  local text=$1
+  local text=$1 name
   wait_until "$2" "${@:3}" && pass "$text" && return
-  guest_exec node1 "tail -n 30 /tmp/quorumd.log" | sed 's/^/# node1: /'
-  guest_exec node2 "tail -n 30 /tmp/quorumd.log" | sed 's/^/# node2: /'
+  # shellcheck disable=SC2154  # lib.sh sets it
+  for name in "${!guest_pid[@]}"; do
+    [ "$name" = target ] || guest_exec "$name" "tail -n 40 /tmp/quorumd.log" | sed "s/^/# $name: /"
+  done
   die "not in $2 s: $text"
 }
 
@@ -117,9 +120,10 @@ pg_phases() {
       printf "# %6.1f s  %s\n", $1 + late - since, text; exit }' "$VM_RUN/phases"
   done <<'END'
 detected:is not heard any more
-decided:group payroll: started here
+decided:group payroll: (started|its disks are recovered) here
 the disk is taken:payroll/disk: .* is ours
 it is mounted:mounted filesystem
+the wait is over:group payroll: started here
 the database starts:starting PostgreSQL
 the database is up:ready to accept connections
 END

@@ -6,9 +6,13 @@
 #   server_start NAME             boot; each time from the same image: what it has written is gone
 #   server_disks NAME             log the kernel in to the target; /dev/disk/by-id/wwn-... is there afterwards
 #   SERVER_DISK                   the shared disk's name there
+#   SERVER_PATHS                  a case that sets it to 2 gets both portals, and dm-multipath
 # shellcheck source=vm-test/image.sh
 . "$VM_HERE/image.sh"
 
+# shellcheck disable=SC2034  # for wait_until: a question costs such a guest a good part of a second
+VM_PAUSE=1
+SERVER_PATHS=1
 SERVER_LUN=2
 SERVER_DISK=/dev/disk/by-id/wwn-0x600140571756f72${SERVER_LUN}0000000000000000
 
@@ -19,6 +23,7 @@ servers_install() {
     die "cannot install: $(tail -n 5 "$VM_RUN/build.log")"
   rm -rf "$to"/usr/local/{share,include,lib}
   find "$to" -type f -size +100k -exec strip {} +
+  install -D "$VM_HERE/multipath.conf" "$to/etc/multipath.conf"
   cp "$VM_HERE/vm-init" "$VM_RUN/overlay/"
 }
 
@@ -32,6 +37,22 @@ servers_store() {
   rm -r "$VM_RUN/store"
   truncate -s 16M "$VM_RUN/target.b.state.disk"
   mke2fs -q -t ext4 "$VM_RUN/target.b.state.disk"
+}
+
+# In place of servers_prepare: machines without the product, to be started with systemd=yes, that load modules by themselves.
+servers_with_systemd() {
+  local to=$VM_RUN/overlay/install unit file
+  install -D -m 644 -t "$to/etc/systemd/system" "$VM_HERE/vm-shell.service"
+  mkdir -p "$to/etc/systemd/system/graphical.target.wants"
+  ln -s ../vm-shell.service "$to/etc/systemd/system/graphical.target.wants/"
+  # What only costs time here.
+  for unit in multipathd.{service,socket} {getty@tty1,serial-getty@ttyS0,ldconfig,e2scrub_reap}.service timers.target; do
+    ln -s /dev/null "$to/etc/systemd/system/$unit"
+  done
+  # shellcheck disable=SC2086,SC2154  # lists of names, of kernel.sh
+  for file in $(kernel_module_files $VM_MODS_target $VM_MODS_node) "$VM_MODULES/lib/modules/$VM_VERSION"/modules.*; do
+    install -D -m 644 "$file" "$to/usr${file#"$VM_MODULES"}"
+  done
 }
 
 servers_prepare() {
@@ -50,7 +71,17 @@ server_start() {
 # udev needs some seconds here for the names of a new disk.
 server_has_disk() { guest_exec "$1" "test -e $SERVER_DISK"; }
 server_disks() {
-  local node="iscsiadm -m node -T $TARGET_IQN -p $TARGET_PORTAL"
-  guest_exec "$1" "$node -o new && $node -o update -n node.session.timeo.replacement_timeout -v 10 && $node --login" &&
-    wait_until 60 server_has_disk "$1"
+  local node portal
+  [ "$SERVER_PATHS" = 1 ] || guest_exec "$1" multipathd
+  for portal in $TARGET_PORTAL $TARGET_PORTAL_2; do
+    node="iscsiadm -m node -T $TARGET_IQN -p $portal"
+    guest_exec "$1" "$node -o new && $node -o update -n node.session.timeo.replacement_timeout -v 10 && $node --login" || return
+    [ "$SERVER_PATHS" != 1 ] || break
+  done
+  wait_until 90 server_has_disk "$1" && { [ "$SERVER_PATHS" = 1 ] || wait_until 90 server_has_paths "$1" 2; }
+}
+
+# server_has_paths NAME COUNT: that dm-multipath uses
+server_has_paths() {
+  [ "$(guest_exec "$1" "udevadm settle; multipathd show map 3${SERVER_DISK##*0x} raw format %N" | xargs)" = "$2" ]
 }

@@ -89,6 +89,29 @@ static void check_pair(struct qd_conf_tree *tree, const char *key, const char *n
 		qd_conf_tree_message(tree, mark, "%s: needs %s too", key, needs);
 }
 
+/* A device stands in the place of the paths. */
+static void check_device(struct qd_conf_tree *tree)
+{
+	struct qd_conf *conf = tree->conf;
+	const struct qd_conf_mark mark = qd_conf_tree_at(tree, "quorum_disk.device");
+	if (conf->device[0] == '\0') {
+		check_pair(tree, "quorum_disk.id", "quorum_disk.paths");
+		return;
+	}
+	if (conf->path_count > 0)
+		qd_conf_tree_message(
+			tree, mark,
+			"quorum_disk.device: expected this or quorum_disk.paths, found both; remove one");
+	else if (strncmp(conf->device, "/dev/disk/", 10) != 0 &&
+		 strncmp(conf->device, "/dev/mapper/", 12) != 0)
+		qd_conf_tree_message(tree, mark,
+				     "quorum_disk.device: expected a name in /dev/disk/by-id, which is the "
+				     "same on every node and after every boot, found \"%s\"",
+				     conf->device);
+	conf->path_count = 1;
+	memcpy(conf->paths[0].url, conf->device, sizeof(conf->device));
+}
+
 static void check_pairs(struct qd_conf_tree *tree)
 {
 	static const char *const pairs[][2] = {
@@ -97,7 +120,6 @@ static void check_pairs(struct qd_conf_tree *tree)
 		{"quorum_disk.chap.mutual_user", "quorum_disk.chap.mutual_secret_file"},
 		{"quorum_disk.chap.mutual_secret_file", "quorum_disk.chap.mutual_user"},
 		{"quorum_disk.chap.mutual_user", "quorum_disk.chap.user"},
-		{"quorum_disk.id", "quorum_disk.paths"},
 		{"group.name", "group.script"},
 		{"test.machine_id", "test.boot_id"},
 		{"test.boot_id", "test.machine_id"},
@@ -249,6 +271,7 @@ static int finish(struct qd_conf_tree *tree)
 {
 	if (!tree->broken)
 		qd_conf_tree_missing(tree);
+	check_device(tree);
 	check_all(tree);
 	return tree->messages->count == 0 ? 0 : -QD_ERR_CONFIG;
 }

@@ -109,6 +109,7 @@ struct qd_conf {
 
 	uint32_t path_count;
 	struct qd_conf_path paths[QD_PATHS_MAX];
+	char device[QD_CONF_FILE_MAX]; /* instead of those: then there is one, with this as its url */
 	bool has_disk_id;
 	uint8_t disk_id[QD_QDISK_UUID_BYTES]; /* with has_disk_id: disk_uuid of the one that is meant */
 	char initiator[QD_CONF_IQN_MAX];      /* base: a path's own name is qd_conf_initiator() */

@@ -253,9 +253,21 @@ static bool reach(const struct qd_conf_path *path)
 	return problem == 0;
 }
 
+static int look_at_device(const struct qd_conf *conf)
+{
+	if (access(conf->device, F_OK) != 0) {
+		qd_say(stderr, "quorum_disk.device: %s: %s", conf->device, strerrordesc_np(errno));
+		return -QD_ERR_UNREACHABLE;
+	}
+	qd_say(stdout, "quorum_disk.device: %s is there", conf->device);
+	return 0;
+}
+
 static int look_at_portals(const struct qd_conf *conf)
 {
 	bool good = true;
+	if (conf->device[0] != '\0')
+		return look_at_device(conf);
 	for (uint32_t i = 0; i < conf->path_count; i++)
 		good = reach(&conf->paths[i]) && good;
 	return good ? 0 : -QD_ERR_UNREACHABLE;

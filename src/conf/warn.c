@@ -148,7 +148,7 @@ static void warn_addresses(struct qd_conf_tree *tree)
 		if (warn_host(tree, "witness.addresses", conf->witness[i].host))
 			break;
 	}
-	for (uint32_t i = 0; i < conf->path_count; i++) {
+	for (uint32_t i = 0; i < conf->path_count && conf->device[0] == '\0'; i++) {
 		if (warn_host(tree, "quorum_disk.paths", conf->paths[i].host))
 			break;
 	}

@@ -32,7 +32,8 @@ static void add_node(struct qd_yaml *t, const struct qd_conf_node *n, uint32_t i
 
 static uint32_t list_count(const struct qd_conf_key *key, const struct qd_conf *conf)
 {
-	return key->type == QD_CONF_TYPE_URLS ? conf->path_count : conf->witness_count;
+	return key->type == QD_CONF_TYPE_URLS ? (conf->device[0] != '\0' ? 0 : conf->path_count)
+					      : conf->witness_count;
 }
 
 static void add_element(struct qd_yaml *t, const struct qd_conf_key *key, const struct qd_conf *conf,

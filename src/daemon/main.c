@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumd: options, configuration, memory and priority; then the shell. */
+#include "drv/program.h"
 #include "drv/say.h"
 #include "conf/conf.h"
 #include "quorumd/errors.h"
@@ -19,12 +20,10 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 enum {
 	STACK_TOUCHED_BYTES = 256 * 1024, /* more than the deepest call needs; touched before it is locked */
-	PATH_BYTES = 512,
 };
 
 static const char USAGE[] =
@@ -66,23 +65,6 @@ static int check(const char *file, bool online)
 	return rc;
 }
 
-/* A program beside our own binary (a build tree), else the installed one. */
-static void find_program(const char *name, char to[PATH_BYTES])
-{
-	char self[PATH_BYTES - 32];
-	ssize_t n = readlink("/proc/self/exe", self, sizeof self - 1);
-	if (n > 0) {
-		self[n] = '\0';
-		char *slash = strrchr(self, '/');
-		if (slash != NULL)
-			*slash = '\0';
-		(void)snprintf(to, PATH_BYTES, "%s/%s", self, name);
-		if (access(to, X_OK) == 0)
-			return;
-	}
-	(void)snprintf(to, PATH_BYTES, "%s/%s", QD_LIBEXECDIR, name);
-}
-
 static void complain(const char *what, const char *consequence)
 {
 	char line[256];
@@ -112,18 +94,7 @@ static void harden(void)
  * later, and the one for a state directory that is another user's. The runner was started before and keeps all. */
 static void drop_privileges(void)
 {
-	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
-	struct __user_cap_data_struct have[2] = {{0}};
-	if (syscall(SYS_capget, &header, have) != 0) {
-		complain("capget", "no capability is dropped");
-		return;
-	}
-	const uint32_t keep = 1u << CAP_IPC_LOCK | 1u << CAP_DAC_OVERRIDE;
-	have[0].permitted &= keep;
-	have[0].effective &= keep;
-	have[0].inheritable = 0;
-	have[1] = (struct __user_cap_data_struct){0};
-	if (syscall(SYS_capset, &header, have) != 0)
+	if (!qd_program_keep_rights(1u << CAP_IPC_LOCK | 1u << CAP_DAC_OVERRIDE))
 		complain("capset", "no capability is dropped");
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
 		complain("prctl", "secrets may end in a core dump");
@@ -131,7 +102,7 @@ static void drop_privileges(void)
 
 static int run(const char *file, bool join_only)
 {
-	char runner[PATH_BYTES], api[PATH_BYTES];
+	char runner[QD_PROGRAM_BYTES], api[QD_PROGRAM_BYTES];
 	struct qd_shell *shell = NULL;
 	int rc = qd_shell_config_load(file, &conf, &messages);
 	qd_conf_messages_print(&messages, stderr);
@@ -139,8 +110,8 @@ static int run(const char *file, bool join_only)
 		rc = qd_machine_check_node(file, &conf);
 	if (rc != 0)
 		return rc;
-	find_program("quorum-runner", runner);
-	find_program("quorum-api", api);
+	qd_program_find("quorum-runner", runner);
+	qd_program_find("quorum-api", api);
 	if (access(api, X_OK) != 0)
 		api[0] = '\0';
 	(void)umask(0077);

@@ -341,7 +341,7 @@ int qd_shell_run(struct qd_shell *s)
 						       qd_shell_config_deadline(s->config)));
 		if (s->queue_count > 0)
 			wake = s->now;
-		int rc = qd_loop_arm(&s->loop, wake);
+		int rc = qd_loop_arm(&s->loop, qd_mono_min(wake, qd_shell_say_alive(s)));
 		if (rc == 0)
 			rc = qd_loop_turn(&s->loop);
 		if (rc < 0) {
@@ -477,7 +477,8 @@ static void rest(struct qd_shell *s)
 	const struct qd_mono again = qd_mono_add(qd_clock_now(), qd_span_ms(OPEN_AGAIN_MS));
 	for (s->now = qd_clock_now(); !s->shutting_down && qd_mono_before(s->now, again);
 	     s->now = qd_clock_now()) {
-		if (qd_loop_arm(&s->loop, again) < 0 || qd_loop_turn(&s->loop) < 0)
+		if (qd_loop_arm(&s->loop, qd_mono_min(again, qd_shell_say_alive(s))) < 0 ||
+		    qd_loop_turn(&s->loop) < 0)
 			return;
 		s->queue_count = 0; /* of the runner, to nobody */
 	}
@@ -541,8 +542,8 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 		     "quorumd %s: cluster %s, node %u, incarnation %llu, renew %lld ms, %u path%s",
 		     QD_VERSION, s->conf.cluster, s->conf.node_id,
 		     (unsigned long long)s->node.config.incarnation,
-		     (long long)qd_span_to_ms(s->conf.times.renew), s->conf.path_count,
-		     s->conf.path_count == 1 ? "" : "s");
+		     (long long)qd_span_to_ms(s->conf.times.renew), s->node.config.path_count,
+		     s->node.config.path_count == 1 ? "" : "s");
 	return 0;
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "quorumd/errors.h"
+#include "disk/find.h"
 #include "store/known_disk.h"
 #include "store/identity.h"
 #include "daemon/shell_state.h"
@@ -9,10 +10,6 @@
 #include <string.h>
 #include <systemd/sd-daemon.h>
 
-enum {
-	LEAVE_S = 60, /* beyond the resource's own time to stop: leadership, vote and disk are handed over */
-};
-
 static void on_terminate(void *context, int number)
 {
 	struct qd_shell *s = context;
@@ -20,10 +17,7 @@ static void on_terminate(void *context, int number)
 	if (s->shutting_down)
 		return;
 	s->shutting_down = true;
-	const long long limit_us = s->conf.stop_timeout.ns / 1000 + LEAVE_S * 1000000LL;
-	(void)sd_notifyf(
-		0, "STOPPING=1\nEXTEND_TIMEOUT_USEC=%lld\nSTATUS=stopping the group and releasing the disk",
-		limit_us);
+	qd_shell_say_stopping(s);
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 }
 
@@ -126,6 +120,7 @@ static int fill_target(struct qd_shell *s, uint32_t path, struct qd_iscsi_target
 										: QD_ISCSI_DIGEST_NONE,
 		.data_digest = s->conf.data_digest == QD_CONF_DIGEST_CRC32C,
 	};
+	(void)snprintf(t->device, sizeof t->device, "%s", s->conf.device);
 	(void)snprintf(t->host, sizeof t->host, "%s", c->host);
 	(void)snprintf(t->target, sizeof t->target, "%s", c->target);
 	if (!qd_conf_initiator(&s->conf, path, t->initiator)) {
@@ -161,12 +156,12 @@ int qd_shell_open_paths(struct qd_shell *s)
 {
 	struct qd_iscsi_target targets[QD_PATHS_MAX];
 	int rc = 0;
-	for (uint32_t p = 0; p < s->conf.path_count && rc == 0; p++)
+	for (uint32_t p = 0; p < s->node.config.path_count && rc == 0; p++)
 		rc = fill_target(s, p, &targets[p]);
 	if (rc == 0) {
 		struct qd_paths_config config = {
 			.loop = &s->loop,
-			.count = s->conf.path_count,
+			.count = s->node.config.path_count,
 			.targets = targets,
 			.record_count = records_read(s),
 			.cluster_tag = qd_cluster_tag(s->conf.cluster),
@@ -182,6 +177,16 @@ int qd_shell_open_paths(struct qd_shell *s)
 	return rc;
 }
 
+/* Of a device those that the kernel has now; one for a device that comes later. */
+static uint32_t count_paths(const struct qd_conf *conf)
+{
+	struct qd_disk_found found;
+	char why[QD_DISK_WHY_MAX];
+	if (conf->device[0] == '\0' || !qd_disk_find(conf->device, &found, why))
+		return conf->path_count;
+	return found.path_count < QD_PATHS_MAX ? found.path_count : QD_PATHS_MAX;
+}
+
 int qd_shell_open_node(struct qd_shell *s)
 {
 	char why[QD_STORE_WHY_MAX];
@@ -189,7 +194,7 @@ int qd_shell_open_node(struct qd_shell *s)
 		.node_id = s->conf.node_id,
 		.members = s->conf.members,
 		.cluster_tag = qd_cluster_tag(s->conf.cluster),
-		.path_count = s->conf.path_count,
+		.path_count = count_paths(&s->conf),
 		.times = s->conf.times,
 		.start_limit = s->conf.start_timeout,
 		.stop_limit = s->conf.stop_timeout,

@@ -108,6 +108,7 @@ struct qd_shell {
 	bool join_only; /* prevent quorum, for this start */
 	bool off;
 	bool mine;
+	struct qd_mono alive_at; /* systemd is told so next */
 	bool shutting_down;
 	uint64_t epoch;
 	struct qd_mono now; /* of the present turn */
@@ -213,5 +214,9 @@ int qd_shell_watch_signals(struct qd_shell *s);
 void qd_shell_reload(struct qd_shell *s);
 int qd_shell_open_paths(struct qd_shell *s);
 int qd_shell_open_node(struct qd_shell *s);
+
+/* shell_systemd.c. The first one in every turn; it says when it is due next. */
+struct qd_mono qd_shell_say_alive(struct qd_shell *s);
+void qd_shell_say_stopping(const struct qd_shell *s);
 
 #endif

@@ -2,6 +2,7 @@
 #include "disk/agent.h"
 
 #include "base/assert.h"
+#include "disk/multipath.h"
 #include "disk/record.h"
 #include "disk/scsi.h"
 
@@ -27,6 +28,38 @@ __attribute__((format(printf, 1, 2))) static void say(const char *format, ...)
 	(void)fputc('\n', stderr);
 }
 
+/* dm-multipath goes on without a path, and multipathd registers it when it is back. False: this one cannot be missed. */
+static bool leave_out(struct qd_disk_found *found, uint32_t path)
+{
+	if (found->map[0] == '\0' || found->path_count == 1)
+		return false;
+	memmove(found->paths[path], found->paths[--found->path_count], QD_DISK_NAME_MAX);
+	return true;
+}
+
+/* -1, or the path that cannot be opened, with errno. */
+static int open_paths(struct disk *d)
+{
+	for (uint32_t i = d->found.path_count; i > 0; i--)
+		if (!qd_disk_path_runs(d->found.paths[i - 1]))
+			(void)leave_out(&d->found, i - 1); /* else a command says it */
+	return qd_disk_scsi_open(&d->scsi, &d->found);
+}
+
+/* On the paths that answer, and that have the key where it is looked for: a fencing takes it from all. */
+static struct qd_disk_taken on_paths(struct disk *d, qd_disk_step *step, struct qd_key key)
+{
+	for (;;) {
+		const struct qd_disk_taken t = step(&d->scsi.lun, key);
+		const bool silent = t.end == QD_DISK_END_FAILED && t.outcome == QD_OUTCOME_UNKNOWN;
+		const bool bare = step == qd_disk_keep && t.end == QD_DISK_END_JUDGED &&
+				  t.judged.what == QD_DISK_ABSENT;
+		if ((!silent && !bare) || !leave_out(&d->found, t.path))
+			return t;
+		qd_disk_scsi_drop(&d->scsi, t.path);
+	}
+}
+
 /* The disk with its record and open paths; close it with qd_disk_scsi_close(). */
 static bool open_disk(const char *given, struct disk *d)
 {
@@ -42,7 +75,7 @@ static bool open_disk(const char *given, struct disk *d)
 		    given);
 		return false;
 	}
-	const int path = qd_disk_scsi_open(&d->scsi, &d->found);
+	const int path = open_paths(d);
 	if (path >= 0)
 		say("%s: /dev/%s: %s", given, d->found.paths[path], strerrordesc_np(errno));
 	return path < 0;
@@ -68,7 +101,7 @@ static enum qd_ocf_status look_after(const char *given, struct qd_key own)
 		return QD_OCF_NOT_RUNNING;
 	if (!open_disk(given, &d))
 		return QD_OCF_GENERIC;
-	const struct qd_disk_taken kept = qd_disk_keep(&d.scsi.lun, d.record.key);
+	const struct qd_disk_taken kept = on_paths(&d, qd_disk_keep, d.record.key);
 	const bool good = (qd_key_is_none(own) || qd_key_equal(own, d.record.key)) && say_taken(&d, &kept);
 	if (good && kept.preempted_count > 0)
 		say("%s: %" PRIu32 " keys of earlier starts have come back, and were removed", given,
@@ -104,11 +137,12 @@ static bool may_take(const char *given, struct qd_key own)
 	char why[QD_DISK_WHY_MAX];
 	if (!open_disk(given, &d))
 		return false;
-	bool good = qd_disk_is_free(&d.found, why);
+	bool good = qd_disk_is_free(&d.found, why) &&
+		    (d.found.map[0] == '\0' || qd_multipath_fits(&d.found, why));
 	if (!good)
 		say("%s", why);
 	if (good) {
-		const struct qd_disk_taken seen = qd_disk_look(&d.scsi.lun, own);
+		const struct qd_disk_taken seen = on_paths(&d, qd_disk_look, own);
 		good = say_taken(&d, &seen);
 	}
 	qd_disk_scsi_close(&d.scsi);
@@ -131,9 +165,18 @@ static bool clean(struct disk *d)
 		say("%s. Until this machine is started again, it cannot have the disk", why);
 		return false;
 	}
-	if (qd_disk_scsi_open(&d->scsi, &d->found) < 0)
+	if (open_paths(d) < 0)
 		return true;
 	say("%s was found again, and cannot be opened", d->found.given);
+	return false;
+}
+
+static bool tell_multipath(const struct disk *d)
+{
+	char why[QD_DISK_WHY_MAX];
+	if (d->found.map[0] == '\0' || qd_multipath_tell(&d->found, d->record.key, why))
+		return true;
+	say("%s", why);
 	return false;
 }
 
@@ -151,8 +194,8 @@ static bool take(const char *given, struct qd_key own)
 			say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
 	}
 	if (good) {
-		const struct qd_disk_taken taken = qd_disk_take(&d.scsi.lun, own);
-		good = say_taken(&d, &taken);
+		const struct qd_disk_taken taken = on_paths(&d, qd_disk_take, own);
+		good = say_taken(&d, &taken) && tell_multipath(&d);
 		if (good)
 			say("%s is ours (key 0x%" PRIx64 ", earlier keys removed: %" PRIu32 ")", given,
 			    own.value, taken.preempted_count);
@@ -183,29 +226,39 @@ enum qd_ocf_status qd_disks_start(const struct qd_disks *d)
 
 /* ------------------------------------------------ stop */
 
-/* Key and reservation stay: a release would let in what a fenced node still has under way. */
-static bool leave(const char *given)
+/* All has reached the disk, which is still ours. */
+static bool is_clean(const char *given)
 {
 	struct disk d;
 	char why[QD_DISK_WHY_MAX];
-	if (!qd_disk_record_find(given))
-		return true;
 	if (!open_disk(given, &d))
 		return false;
-	bool good = qd_disk_is_free(&d.found, why);
-	if (!good) {
+	const bool flushed = qd_disk_flush(&d.found, why);
+	if (!flushed)
 		say("%s", why);
-	} else {
-		const bool flushed = qd_disk_flush(&d.found, why);
-		if (!flushed)
-			say("%s", why);
-		const bool has = qd_disk_has(&d.scsi.lun, d.record.key);
-		d.record.kept = flushed && has ? QD_DISK_KEPT_NONE : QD_DISK_KEPT_LEFT;
-		good = qd_disk_record_write(d.found.wwid, &d.record);
-		if (!good)
-			say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
-	}
+	const bool has = qd_disk_has(&d.scsi.lun, d.record.key);
 	qd_disk_scsi_close(&d.scsi);
+	return flushed && has;
+}
+
+/* Key and reservation stay: a release would let in what a fenced node still has under way. A disk that cannot be reached is
+ * stopped, too, or a node that has lost its storage would keep the group for ever: the next owner fences it. */
+static bool leave(const char *given)
+{
+	const struct qd_disk_record none = {.kept = QD_DISK_KEPT_NONE};
+	struct qd_disk_found found;
+	char why[QD_DISK_WHY_MAX];
+	if (!qd_disk_record_find(given))
+		return true;
+	const bool here = qd_disk_find(given, &found, why);
+	if (here && !qd_disk_is_free(&found, why)) {
+		say("%s", why);
+		return false;
+	}
+	const bool good = here && is_clean(given) ? qd_disk_record_write(found.wwid, &none)
+						  : qd_disk_record_leave(given);
+	if (!good)
+		say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
 	return good;
 }
 

@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -36,6 +37,34 @@ static bool wwid_of(const char *name, char wwid[QD_DISK_WWID_MAX])
 	return read_line(file, wwid, QD_DISK_WWID_MAX);
 }
 
+bool qd_disk_path_runs(const char *name)
+{
+	char file[QD_DISK_NAME_MAX + 32], state[32];
+	(void)snprintf(file, sizeof(file), "/sys/block/%.*s/device/state", QD_DISK_NAME_MAX, name);
+	return read_line(file, state, sizeof(state)) && strcmp(state, "running") == 0;
+}
+
+static bool is_map(const char *name)
+{
+	char file[QD_DISK_NAME_MAX + 32], uuid[sizeof("mpath-")];
+	(void)snprintf(file, sizeof(file), "/sys/block/%.*s/dm/uuid", QD_DISK_NAME_MAX, name);
+	return read_line(file, uuid, sizeof(uuid)) && strcmp(uuid, "mpath-") == 0;
+}
+
+/* The first of its "holders", or of its "slaves". */
+static bool neighbour(const char *name, const char *side, char to[QD_DISK_NAME_MAX])
+{
+	char pattern[QD_DISK_NAME_MAX + 32];
+	glob_t list = {0};
+	(void)snprintf(pattern, sizeof(pattern), "/sys/block/%.*s/%s/?*", QD_DISK_NAME_MAX, name, side);
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): it is safe without GLOB_TILDE */
+	const bool found = glob(pattern, 0, NULL, &list) == 0;
+	if (found)
+		(void)snprintf(to, QD_DISK_NAME_MAX, "%s", strrchr(list.gl_pathv[0], '/') + 1);
+	globfree(&list);
+	return found;
+}
+
 /* naa.600..., wwn-0x600... and 3600... are one name. */
 static const char *plain(const char *wwid)
 {
@@ -51,6 +80,9 @@ static bool add_path(struct qd_disk_found *found, const char *name)
 	if (found->path_count == QD_DISK_FOUND_MAX || strlen(name) >= QD_DISK_NAME_MAX)
 		return false;
 	(void)snprintf(found->paths[found->path_count++], QD_DISK_NAME_MAX, "%s", name);
+	char above[QD_DISK_NAME_MAX];
+	if (neighbour(name, "holders", above) && is_map(above))
+		memcpy(found->map, above, sizeof(above));
 	return true;
 }
 
@@ -105,6 +137,9 @@ bool qd_disk_find(const char *given, struct qd_disk_found *found, char why[QD_DI
 		return false;
 	}
 	const char *name = strrchr(real, '/') + 1;
+	char below[QD_DISK_NAME_MAX];
+	if (is_map(name) && neighbour(name, "slaves", below))
+		name = below;
 	if (strlen(name) >= QD_DISK_NAME_MAX || !wwid_of(name, found->wwid)) {
 		(void)snprintf(why, QD_DISK_WHY_MAX,
 			       "%s is %.200s, and that is no whole SCSI disk: name the disk itself, not a "

@@ -20,6 +20,7 @@ struct qd_disk_found {
 	char given[QD_DISK_WWID_MAX]; /* how the configuration names it */
 	uint32_t path_count;
 	char paths[QD_DISK_FOUND_MAX][QD_DISK_NAME_MAX];
+	char map[QD_DISK_NAME_MAX]; /* of dm-multipath over them, dm-3; "": none */
 };
 
 /* "/dev/" and the name. */
@@ -27,6 +28,9 @@ void qd_disk_file(const char *name, char file[QD_DISK_NAME_MAX + 8]);
 
 /* By a file below /dev, or by its wwid as the kernel, udev or multipath write it. False: why. */
 bool qd_disk_find(const char *given, struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
+
+/* The kernel does not know that this path is lost. */
+bool qd_disk_path_runs(const char *name);
 
 /* Nobody has it mounted, swaps to it, or has built another device on it or on a part of it. False: who. */
 bool qd_disk_is_free(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);

@@ -68,22 +68,37 @@ bool qd_disk_record_read(const char *wwid, struct qd_disk_record *r)
 	return problem == 0 || problem == ENOENT;
 }
 
-bool qd_disk_record_find(const char *given)
+static bool find(const char *given, char file[PATH_MAX], struct qd_disk_record *r)
 {
-	char file[PATH_MAX];
 	bool found = false;
 	DIR *folder = opendir(FOLDER);
 	if (folder == NULL)
 		return false;
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and this stream is nobody else's */
 	for (const struct dirent *e = readdir(folder); e != NULL && !found; e = readdir(folder)) {
-		struct qd_disk_record r;
-		(void)snprintf(file, sizeof(file), "%s/%s", FOLDER, e->d_name);
-		found = read_file(file, &r) == 0 && r.kept == QD_DISK_KEPT_TAKEN &&
-			strcmp(r.given, given) == 0;
+		(void)snprintf(file, PATH_MAX, "%s/%s", FOLDER, e->d_name);
+		found = read_file(file, r) == 0 && r->kept == QD_DISK_KEPT_TAKEN &&
+			strcmp(r->given, given) == 0;
 	}
 	(void)closedir(folder);
 	return found;
+}
+
+bool qd_disk_record_find(const char *given)
+{
+	char file[PATH_MAX];
+	struct qd_disk_record r;
+	return find(given, file, &r);
+}
+
+bool qd_disk_record_leave(const char *given)
+{
+	char file[PATH_MAX];
+	struct qd_disk_record r;
+	if (!find(given, file, &r))
+		return true;
+	r.kept = QD_DISK_KEPT_LEFT;
+	return qd_disk_record_write(file + sizeof(FOLDER), &r);
 }
 
 bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *r)

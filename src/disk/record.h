@@ -26,6 +26,8 @@ bool qd_disk_record_decode(const char *text, struct qd_disk_record *record);
 bool qd_disk_record_read(const char *wwid, struct qd_disk_record *record);
 /* Is a disk that is not here any more, by the name that the configuration has for it, still taken? */
 bool qd_disk_record_find(const char *given);
+/* Such a one is QD_DISK_KEPT_LEFT from now on. False: errno. */
+bool qd_disk_record_leave(const char *given);
 /* QD_DISK_KEPT_NONE removes it. False: errno. */
 bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *record);
 

@@ -7,63 +7,71 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 enum {
 	ANSWER_S = 5, /* the agent itself is ended after its group's start_timeout or check_timeout */
-	SENSE_BYTES = 64,
-	OPCODE_AT = 0,
 };
 
-/* What do_scsi_pt() came to. That it returns 0 says only that the command was sent. */
-static enum qd_outcome outcome_of(struct sg_pt_base *p, int sent, const uint8_t *cdb, const uint8_t *sense)
+void qd_disk_scsi_ask(int fd, const struct qd_kernel_ask *ask, uint8_t *data, int limit_s,
+		      struct qd_kernel_answer *a)
 {
-	if (sent != 0 || get_scsi_pt_os_err(p) != 0)
-		return QD_OUTCOME_UNKNOWN;
-	const int status = get_scsi_pt_status_response(p);
-	if (status == QD_SCSI_GOOD && get_scsi_pt_result_category(p) == SCSI_PT_RESULT_TRANSPORT_ERR)
-		return QD_OUTCOME_UNKNOWN;
-	const int sense_bytes = get_scsi_pt_sense_len(p);
-	return qd_outcome_of(cdb[OPCODE_AT], (uint8_t)status,
-			     qd_sense_decode(sense, sense_bytes > 0 ? (size_t)sense_bytes : 0));
+	struct sg_pt_base *p = construct_scsi_pt_obj();
+	*a = (struct qd_kernel_answer){0};
+	if (p == NULL) {
+		(void)snprintf(a->trouble, sizeof(a->trouble), "out of memory");
+		return;
+	}
+	set_scsi_pt_cdb(p, ask->cdb, (int)ask->cdb_len);
+	set_scsi_pt_sense(p, a->sense, sizeof(a->sense));
+	if (ask->in_bytes > 0)
+		set_scsi_pt_data_in(p, data, (int)ask->in_bytes);
+	else if (ask->out_bytes > 0)
+		set_scsi_pt_data_out(p, data, (int)ask->out_bytes);
+	/* That it returns 0 says only that the command was sent. */
+	const int sent = do_scsi_pt(p, fd, limit_s, 0);
+	const uint32_t missing = (uint32_t)get_scsi_pt_resid(p);
+	const uint32_t sense_bytes = (uint32_t)get_scsi_pt_sense_len(p);
+	a->status = (uint8_t)get_scsi_pt_status_response(p);
+	a->sense_bytes = sense_bytes <= sizeof(a->sense) ? sense_bytes : 0;
+	a->received_bytes = missing <= ask->in_bytes ? ask->in_bytes - missing : 0;
+	if (get_scsi_pt_os_err(p) != 0)
+		(void)snprintf(a->trouble, sizeof(a->trouble), "%s", strerrordesc_np(get_scsi_pt_os_err(p)));
+	else if (sent != 0 || (a->status == QD_SCSI_GOOD &&
+			       get_scsi_pt_result_category(p) == SCSI_PT_RESULT_TRANSPORT_ERR))
+		(void)snprintf(a->trouble, sizeof(a->trouble), "the kernel does not reach the target");
+	destruct_scsi_pt_obj(p);
+}
+
+static enum qd_outcome run(int fd, const struct qd_kernel_ask *ask, uint8_t *data, size_t *len_bytes)
+{
+	struct qd_kernel_answer a;
+	qd_disk_scsi_ask(fd, ask, data, ANSWER_S, &a);
+	*len_bytes = a.received_bytes;
+	return a.trouble[0] != '\0'
+		       ? QD_OUTCOME_UNKNOWN
+		       : qd_outcome_of(ask->cdb[0], a.status, qd_sense_decode(a.sense, a.sense_bytes));
 }
 
 static enum qd_outcome pr_in(void *context, uint32_t path, enum qd_pr_in action, uint8_t *data,
 			     uint16_t cap_bytes, size_t *len_bytes)
 {
 	const struct qd_disk_scsi *s = context;
-	uint8_t cdb[QD_PR_CDB_LEN];
-	uint8_t sense[SENSE_BYTES] = {0};
-	struct sg_pt_base *p = construct_scsi_pt_obj();
-	if (p == NULL)
-		return QD_OUTCOME_UNKNOWN;
-	qd_pr_in_encode(action, cap_bytes, cdb);
-	set_scsi_pt_cdb(p, cdb, sizeof(cdb));
-	set_scsi_pt_sense(p, sense, sizeof(sense));
-	set_scsi_pt_data_in(p, data, cap_bytes);
-	const enum qd_outcome outcome = outcome_of(p, do_scsi_pt(p, s->fds[path], ANSWER_S, 0), cdb, sense);
-	const int missing = get_scsi_pt_resid(p);
-	*len_bytes = missing >= 0 && missing <= cap_bytes ? (size_t)(cap_bytes - missing) : 0;
-	destruct_scsi_pt_obj(p);
-	return outcome;
+	struct qd_kernel_ask ask = {.cdb_len = QD_PR_CDB_LEN, .in_bytes = cap_bytes};
+	qd_pr_in_encode(action, cap_bytes, ask.cdb);
+	return run(s->fds[path], &ask, data, len_bytes);
 }
 
 static enum qd_outcome pr_out(void *context, uint32_t path, const struct qd_pr_out_args *args)
 {
 	const struct qd_disk_scsi *s = context;
-	uint8_t cdb[QD_PR_CDB_LEN];
+	struct qd_kernel_ask ask = {.cdb_len = QD_PR_CDB_LEN, .out_bytes = QD_PR_OUT_LIST_LEN};
 	uint8_t list[QD_PR_OUT_LIST_LEN];
-	uint8_t sense[SENSE_BYTES] = {0};
-	struct sg_pt_base *p = construct_scsi_pt_obj();
-	if (p == NULL)
-		return QD_OUTCOME_UNKNOWN;
-	qd_pr_out_encode(args, cdb, list);
-	set_scsi_pt_cdb(p, cdb, sizeof(cdb));
-	set_scsi_pt_sense(p, sense, sizeof(sense));
-	set_scsi_pt_data_out(p, list, sizeof(list));
-	const enum qd_outcome outcome = outcome_of(p, do_scsi_pt(p, s->fds[path], ANSWER_S, 0), cdb, sense);
-	destruct_scsi_pt_obj(p);
-	return outcome;
+	size_t none = 0;
+	qd_pr_out_encode(args, ask.cdb, list);
+	return run(s->fds[path], &ask, list, &none);
 }
 
 int qd_disk_scsi_open(struct qd_disk_scsi *s, const struct qd_disk_found *found)
@@ -93,4 +101,11 @@ void qd_disk_scsi_close(struct qd_disk_scsi *s)
 	for (uint32_t i = 0; i < s->lun.path_count; i++)
 		(void)close(s->fds[i]); /* nothing was written */
 	s->lun.path_count = 0;
+}
+
+void qd_disk_scsi_drop(struct qd_disk_scsi *s, uint32_t path)
+{
+	qd_assert(path < s->lun.path_count);
+	(void)close(s->fds[path]); /* nothing was written */
+	s->fds[path] = s->fds[--s->lun.path_count];
 }

@@ -6,6 +6,7 @@
 
 #include "disk/find.h"
 #include "disk/take.h"
+#include "drv/kernel_words.h"
 
 struct qd_disk_scsi {
 	int fds[QD_DISK_PATHS_MAX];
@@ -15,5 +16,11 @@ struct qd_disk_scsi {
 /* Open all its paths. -1, or the path that cannot be opened, with errno. */
 int qd_disk_scsi_open(struct qd_disk_scsi *s, const struct qd_disk_found *found);
 void qd_disk_scsi_close(struct qd_disk_scsi *s);
+/* Close one; the last takes its place. */
+void qd_disk_scsi_drop(struct qd_disk_scsi *s, uint32_t path);
+
+/* Any one command; it waits for the kernel. */
+void qd_disk_scsi_ask(int fd, const struct qd_kernel_ask *ask, uint8_t *data, int limit_s,
+		      struct qd_kernel_answer *a);
 
 #endif

@@ -36,6 +36,8 @@ struct qd_disk_taken {
 	uint32_t preempted_count; /* keys of earlier starts that were removed */
 };
 
+typedef struct qd_disk_taken qd_disk_step(const struct qd_disk_lun *lun, struct qd_key own);
+
 /* Ask every path; touch nothing. QD_DISK_END_OURS: nothing forbids to take it. */
 struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is this key registered on every path? */

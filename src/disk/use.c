@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who uses a disk here, and the way to a kernel that holds nothing of it any more. */
 #include "disk/find.h"
+#include "disk/multipath.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,6 +20,14 @@ enum {
 	AGAIN_MS = 50,
 	RENEW_MS = 20000, /* udev starts many programs for a new disk */
 };
+
+/* What programs open: the map, or without one each path. NULL: no more. */
+static const char *front(const struct qd_disk_found *found, uint32_t i)
+{
+	if (found->map[0] != '\0')
+		return i == 0 ? found->map : NULL;
+	return i < found->path_count ? found->paths[i] : NULL;
+}
 
 /* ------------------------------------------------ who uses it */
 
@@ -85,16 +94,17 @@ bool qd_disk_is_free(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX
 {
 	char file[QD_DISK_NAME_MAX + 8];
 	char use[440];
-	for (uint32_t i = 0; i < found->path_count; i++) {
-		const char *name = found->paths[i];
+	for (uint32_t i = 0; front(found, i) != NULL; i++) {
+		const char *name = front(found, i);
 		qd_disk_file(name, file);
-		/* The kernel gives a disk to one at a time who wants it alone: a mount, swap, a volume group, a multipath map. */
+		/* The kernel gives a disk to one at a time who wants it alone: a mount, swap, a volume group. */
 		const int fd = open(file, O_RDONLY | O_EXCL | O_CLOEXEC);
 		const int problem = errno;
 		if (fd >= 0)
 			(void)close(fd); /* nothing was written */
 		if (!find_mount(name, use, sizeof(use)) && !find_swap(name, use, sizeof(use))) {
-			if (fd >= 0)
+			if (fd >= 0 ||
+			    problem == ENXIO) /* the kernel has lost it, and a start fails for that */
 				continue;
 			(void)snprintf(use, sizeof(use), "%s",
 				       problem == EBUSY ? "another device is built on it, or a mount "
@@ -113,8 +123,8 @@ bool qd_disk_flush(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX])
 {
 	char file[QD_DISK_NAME_MAX + 8];
 	bool good = true;
-	for (uint32_t i = 0; i < found->path_count; i++) {
-		qd_disk_file(found->paths[i], file);
+	for (uint32_t i = 0; front(found, i) != NULL; i++) {
+		qd_disk_file(front(found, i), file);
 		const int fd = open(file, O_RDONLY | O_CLOEXEC);
 		if (fd < 0 || fsync(fd) != 0 || ioctl(fd, BLKFLSBUF, 0) != 0) {
 			(void)snprintf(why, QD_DISK_WHY_MAX,
@@ -171,9 +181,9 @@ static bool is_known(const struct qd_disk_found *found)
 	struct stat st;
 	if (access("/run/udev/data", F_OK) != 0)
 		return true;
-	for (uint32_t i = 0; i < found->path_count; i++) {
+	for (uint32_t i = 0; front(found, i) != NULL; i++) {
 		char device[QD_DISK_NAME_MAX + 8];
-		qd_disk_file(found->paths[i], device);
+		qd_disk_file(front(found, i), device);
 		const int fd =
 			open(device, O_RDONLY | O_NONBLOCK | O_CLOEXEC); /* its name comes before it does */
 		if (fd < 0 || close(fd) != 0 || stat(device, &st) != 0)
@@ -189,7 +199,10 @@ static bool is_known(const struct qd_disk_found *found)
 bool qd_disk_renew(struct qd_disk_found *found, char why[QD_DISK_WHY_MAX])
 {
 	const struct qd_disk_found old = *found;
-	for (uint32_t i = 0; i < old.path_count; i++)
+	const bool mapped = old.map[0] != '\0';
+	if (mapped && !qd_multipath_renew(&old, why))
+		return false;
+	for (uint32_t i = 0; !mapped && i < old.path_count; i++)
 		if (!renew_path(old.paths[i])) {
 			(void)snprintf(why, QD_DISK_WHY_MAX, "/dev/%s cannot be removed and found again: %s",
 				       old.paths[i], strerrordesc_np(errno));
@@ -200,8 +213,8 @@ bool qd_disk_renew(struct qd_disk_found *found, char why[QD_DISK_WHY_MAX])
 		/* Until udev has worked off the removal, links and entries are those of the old device. Other devices may
 		 * keep it busy for ever. */
 		const bool busy = waited < RENEW_MS / 2 && access("/run/udev/queue", F_OK) == 0;
-		if (!busy && qd_disk_find(old.given, found, why) && found->path_count == old.path_count &&
-		    is_known(found))
+		if (!busy && qd_disk_find(old.given, found, why) &&
+		    (mapped ? found->map[0] != '\0' : found->path_count == old.path_count) && is_known(found))
 			return true;
 	}
 	(void)snprintf(why, QD_DISK_WHY_MAX, "%s has not come back after its device was removed", old.given);

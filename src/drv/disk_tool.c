@@ -3,15 +3,18 @@
 
 #include "drv/disk_iscsi.h"
 #include "drv/host.h"
+#include "drv/kernel_path.h"
 #include "drv/pr_iscsi.h"
 #include "quorumd/errors.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum {
-	NAME_LIMIT_MS = 60000, /* a name service that is down answers late */
+	NAME_LIMIT_MS = 60000,	  /* a name service that is down answers late */
+	READY_TO_TRANSFER = 0x31, /* RFC 7143 11.8 */
 };
 
 struct qd_disk_tool {
@@ -59,10 +62,9 @@ static bool turn(struct qd_disk_tool *t, struct qd_mono deadline)
 	return qd_loop_arm(&t->loop, deadline) == 0 && qd_loop_turn(&t->loop) == 0;
 }
 
-static int log_in(struct qd_disk_tool *t, const struct sockaddr_storage *to, char *why)
+static int log_in(struct qd_disk_tool *t, char *why)
 {
 	const struct qd_mono deadline = qd_mono_add(qd_clock_now(), t->limit);
-	qd_iscsi_target_portal(&t->target, to);
 	t->login_over = false;
 	bool begun = qd_session_open(&t->session);
 	while (begun && !t->login_over && turn(t, deadline))
@@ -96,10 +98,19 @@ static int log_in_somewhere(struct qd_disk_tool *t, char *why)
 	}
 	for (uint32_t i = 0; to != NULL && i < host.count && rc != 0; i++) {
 		qd_session_close(&t->session);
-		rc = log_in(t, &host.address[i], why);
+		qd_iscsi_target_portal(&t->target, &host.address[i]);
+		rc = log_in(t, why);
 	}
 	qd_host_close(&host);
 	return rc;
+}
+
+static int open_device(struct qd_disk_tool *t, char *why)
+{
+	(void)snprintf(t->target.address, sizeof t->target.address, "the kernel");
+	if (!qd_kernel_path_begin(&t->session, false))
+		return -QD_ERR_NOMEM;
+	return log_in(t, why) == 0 ? 0 : -QD_ERR_UNREACHABLE;
 }
 
 int qd_disk_tool_open(const struct qd_iscsi_target *target, struct qd_span limit, struct qd_disk_tool **out,
@@ -121,7 +132,9 @@ int qd_disk_tool_open(const struct qd_iscsi_target *target, struct qd_span limit
 		.on_lost = on_lost,
 		.context = t,
 	};
-	int rc = qd_loop_open(&t->loop) != 0 ? -QD_ERR_NOMEM : log_in_somewhere(t, why);
+	int rc = qd_loop_open(&t->loop) != 0 ? -QD_ERR_NOMEM
+		 : target->device[0] != '\0' ? open_device(t, why)
+					     : log_in_somewhere(t, why);
 	if (rc != 0) {
 		qd_disk_tool_close(t);
 		return rc;
@@ -135,6 +148,7 @@ void qd_disk_tool_close(struct qd_disk_tool *t)
 	if (t == NULL)
 		return;
 	qd_session_close(&t->session);
+	qd_kernel_path_end(&t->session);
 	qd_loop_close(&t->loop);
 	explicit_bzero(&t->target, sizeof t->target);
 	free(t);
@@ -184,19 +198,23 @@ static enum qd_outcome describe(struct qd_disk_tool *t, enum qd_outcome outcome)
 	return outcome;
 }
 
-/* Send t->command once and wait for its answer. */
-static enum qd_outcome send_once(struct qd_disk_tool *t)
+static bool send_only(struct qd_disk_tool *t)
 {
-	if (t->dead)
-		return QD_OUTCOME_UNKNOWN;
-	const struct qd_mono deadline = qd_mono_add(qd_clock_now(), t->limit);
 	t->answered = false;
 	t->command.done = on_answer;
 	t->command.context = t;
 	t->command.sense = (struct qd_sense){0};
-	if (!qd_session_send(&t->session, &t->command))
-		return give_up(t, "the command cannot be sent");
+	if (!t->dead && !qd_session_send(&t->session, &t->command))
+		(void)give_up(t, "the command cannot be sent");
+	if (t->dead)
+		return false;
 	qd_session_flush(&t->session);
+	return true;
+}
+
+enum qd_outcome qd_disk_tool_finish(struct qd_disk_tool *t)
+{
+	const struct qd_mono deadline = qd_mono_add(qd_clock_now(), t->limit);
 	while (!t->answered && !t->dead && turn(t, deadline))
 		;
 	if (t->dead)
@@ -204,6 +222,12 @@ static enum qd_outcome send_once(struct qd_disk_tool *t)
 	if (!t->answered)
 		return give_up(t, "no answer in time");
 	return describe(t, t->command.outcome);
+}
+
+/* Send t->command once and wait for its answer. */
+static enum qd_outcome send_once(struct qd_disk_tool *t)
+{
+	return send_only(t) ? qd_disk_tool_finish(t) : QD_OUTCOME_UNKNOWN;
 }
 
 /* The same; unit attentions are taken: the command that they end was not executed. */
@@ -307,6 +331,21 @@ enum qd_outcome qd_disk_tool_write(struct qd_disk_tool *t, uint64_t lba, uint32_
 	}
 	free(data);
 	return o == QD_OUTCOME_GOOD && t->no_fua ? qd_disk_tool_synchronize(t) : o;
+}
+
+bool qd_disk_tool_hold_write(struct qd_disk_tool *t, uint64_t lba, const uint8_t *from)
+{
+	uint8_t opcode = 0;
+	qd_assert(t->target.waits_for_r2t && t->session.kernel == NULL);
+	if (read_capacity(t) != QD_OUTCOME_GOOD)
+		return false;
+	memcpy(t->data, from, t->capacity.sector_bytes);
+	qd_disk_iscsi_write(&t->command, lba, 1, t->capacity.sector_bytes, false, t->data);
+	if (!send_only(t) || t->dead)
+		return false;
+	struct pollfd answer = {.fd = iscsi_get_fd(t->session.iscsi), .events = POLLIN};
+	return poll(&answer, 1, (int)qd_span_to_ms(t->limit)) == 1 &&
+	       recv(answer.fd, &opcode, 1, MSG_PEEK) == 1 && opcode == READY_TO_TRANSFER;
 }
 
 enum qd_outcome qd_disk_tool_synchronize(struct qd_disk_tool *t)

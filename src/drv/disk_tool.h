@@ -66,6 +66,11 @@ enum qd_outcome qd_disk_tool_read(struct qd_disk_tool *t, uint64_t lba, uint32_t
 enum qd_outcome qd_disk_tool_write(struct qd_disk_tool *t, uint64_t lba, uint32_t count, const uint8_t *from);
 enum qd_outcome qd_disk_tool_synchronize(struct qd_disk_tool *t); /* the whole cache */
 
+/* With waits_for_r2t: a write of one sector that the target has accepted, and whose data it gets only with _finish(), which is
+ * the next call. False: it has not asked for the data. */
+bool qd_disk_tool_hold_write(struct qd_disk_tool *t, uint64_t lba, const uint8_t *from);
+enum qd_outcome qd_disk_tool_finish(struct qd_disk_tool *t);
+
 /* Persistent reservations, as codec/pr.h has them. */
 enum qd_outcome qd_disk_tool_pr_out(struct qd_disk_tool *t, const struct qd_pr_out_args *args);
 /* keys[] has keys_max places; asked again larger when truncated, up to QD_PR_KEYS_MAX keys. */

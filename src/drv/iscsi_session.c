@@ -2,6 +2,7 @@
 #include "drv/iscsi_session.h"
 
 #include "drv/iscsi_login.h"
+#include "drv/kernel_path.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -231,8 +232,10 @@ static const char *configure(struct iscsi_context *iscsi, const struct qd_iscsi_
 	bool ok = iscsi_set_session_type(iscsi, ISCSI_SESSION_NORMAL) == 0 &&
 		  iscsi_set_targetname(iscsi, t->target) == 0 &&
 		  iscsi_set_isid_random(iscsi, t->isid & 0xffffffu, 0) == 0 &&
-		  iscsi_set_immediate_data(iscsi, ISCSI_IMMEDIATE_DATA_YES) == 0 &&
-		  iscsi_set_initial_r2t(iscsi, ISCSI_INITIAL_R2T_NO) == 0 &&
+		  iscsi_set_immediate_data(iscsi, t->waits_for_r2t ? ISCSI_IMMEDIATE_DATA_NO
+								   : ISCSI_IMMEDIATE_DATA_YES) == 0 &&
+		  iscsi_set_initial_r2t(iscsi, t->waits_for_r2t ? ISCSI_INITIAL_R2T_YES
+								: ISCSI_INITIAL_R2T_NO) == 0 &&
 		  iscsi_set_header_digest(iscsi, digest_offer(t->header_digest)) == 0;
 	if (ok && t->user[0] != '\0')
 		ok = iscsi_set_initiator_username_pwd(iscsi, t->user, t->secret) == 0;
@@ -244,6 +247,8 @@ static const char *configure(struct iscsi_context *iscsi, const struct qd_iscsi_
 bool qd_session_open(struct qd_session *s)
 {
 	qd_assert(s->state == QD_SESSION_DOWN && s->iscsi == NULL);
+	if (s->kernel != NULL)
+		return qd_kernel_path_open(s->kernel);
 	qd_assert(s->target->address[0] != '\0' && s->on_login != NULL && s->on_lost != NULL);
 	s->why[0] = '\0';
 	s->broken = false;
@@ -286,7 +291,10 @@ bool qd_session_open(struct qd_session *s)
 
 void qd_session_close(struct qd_session *s)
 {
-	end(s, true);
+	if (s->kernel != NULL)
+		qd_kernel_path_close(s->kernel);
+	else
+		end(s, true);
 }
 
 /* ------------------------------------------------ commands */
@@ -342,6 +350,8 @@ bool qd_session_send(struct qd_session *s, struct qd_scsi_command *c)
 	c->session = s;
 	c->outcome = QD_OUTCOME_UNKNOWN;
 	c->received_bytes = 0;
+	if (s->kernel != NULL)
+		return qd_kernel_path_send(s->kernel, c);
 	c->task = (struct scsi_task){
 		.cdb_size = (int)c->cdb_len,
 		.xfer_dir = c->direction == QD_SCSI_IN	  ? SCSI_XFER_READ
@@ -365,7 +375,7 @@ bool qd_session_send(struct qd_session *s, struct qd_scsi_command *c)
 
 void qd_session_flush(struct qd_session *s)
 {
-	if (s->state != QD_SESSION_UP || (iscsi_which_events(s->iscsi) & POLLOUT) == 0)
+	if (s->state != QD_SESSION_UP || s->kernel != NULL || (iscsi_which_events(s->iscsi) & POLLOUT) == 0)
 		return;
 	service(s, POLLOUT);
 	if (s->broken)

@@ -51,6 +51,7 @@ struct qd_scsi_command {
 	struct scsi_task task;
 	struct scsi_iovec vector;
 	struct qd_session *session;
+	struct qd_scsi_command *next;
 };
 
 enum qd_session_state {
@@ -75,6 +76,7 @@ struct qd_session {
 	void *context;
 	/* private */
 	enum qd_session_state state;
+	struct qd_kernel_path *kernel; /* not NULL: it stands in for libiscsi */
 	struct iscsi_context *iscsi;
 	struct qd_io io;
 	bool broken;	       /* libiscsi said so during the present call */

@@ -37,7 +37,10 @@ struct qd_iscsi_target {
 	char target_user[QD_ISCSI_SECRET_MAX];
 	char target_secret[QD_ISCSI_SECRET_MAX];
 	enum qd_iscsi_digest header_digest; /* CRC-32C over PDU headers */
-	bool data_digest; /* demanded; libiscsi 1.19 has none, so the session refuses it with a message */
+	bool data_digest;   /* demanded; libiscsi 1.19 has none, so the session refuses it with a message */
+	bool waits_for_r2t; /* no data leaves before the target asks for it */
+	/* Not "": none of the above counts; it is this disk of the kernel's (drv/kernel_path.h). */
+	char device[QD_ISCSI_HOST_MAX];
 	/* set by qd_iscsi_target_portal(): "10.0.0.1:3260", "[::1]:3260" */
 	char address[QD_ISCSI_ADDRESS_MAX];
 };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "drv/paths.h"
 
+#include "drv/kernel_path.h"
 #include "drv/paths_ops.h"
 #include "drv/paths_slots.h"
 #include "drv/pr_iscsi.h"
@@ -104,6 +105,8 @@ static struct qd_slot *slot_take(struct qd_path_driver *path, const struct qd_op
 /* False: it failed at once. */
 static bool log_in(struct qd_path_driver *path)
 {
+	if (path->session.kernel != NULL)
+		return qd_session_open(&path->session);
 	const struct sockaddr_storage *to = qd_host_address(&path->host);
 	path->why[0] = '\0';
 	if (to == NULL) {
@@ -304,7 +307,8 @@ int qd_paths_open(const struct qd_paths_config *config, struct qd_paths **out)
 		path->config_work = &p->config_work;
 		path->record_count = config->record_count;
 		path->records = calloc(config->record_count, (size_t)QD_QDISK_COPIES * QD_QDISK_SECTOR_MAX);
-		if (path->records == NULL)
+		if (path->records == NULL ||
+		    (path->target.device[0] != '\0' && !qd_kernel_path_begin(&path->session, true)))
 			rc = -QD_ERR_NOMEM;
 		for (size_t k = 0; k < QD_PATHS_OPS_MAX; k++)
 			path->slots[k].path = path;
@@ -313,7 +317,8 @@ int qd_paths_open(const struct qd_paths_config *config, struct qd_paths **out)
 		qd_paths_close(p);
 		return rc;
 	}
-	find_hosts(p);
+	if (p->paths[0].session.kernel == NULL)
+		find_hosts(p);
 	*out = p;
 	return 0;
 }
@@ -324,6 +329,7 @@ void qd_paths_close(struct qd_paths *p)
 		return;
 	for (uint32_t i = 0; i < p->count; i++) {
 		qd_session_close(&p->paths[i].session);
+		qd_kernel_path_end(&p->paths[i].session);
 		qd_host_close(&p->paths[i].host);
 		free(p->paths[i].records);
 		explicit_bzero(&p->paths[i].target, sizeof p->paths[i].target);

@@ -17,9 +17,9 @@ teardown() {
   fi
 }
 
-# fake MODE: a stand-in for a target; sets TGT_URL
+# fake MODE [PROGRAM]: a stand-in for a target; sets TGT_URL
 fake() {
-  python3 tests/cli/fake_target.py "$1" >"$BATS_TEST_TMPDIR/port" 3>&- &
+  python3 "tests/cli/${2:-fake_target}.py" "$1" >"$BATS_TEST_TMPDIR/port" 3>&- &
   FAKE_PID=$!
   tgt_wait 20 test -s "$BATS_TEST_TMPDIR/port"
   TGT_URL=iscsi://127.0.0.1:$(cat "$BATS_TEST_TMPDIR/port")/iqn.2026-11.org.example:disk/1
@@ -329,4 +329,45 @@ second_lun() {
   echo "$output"
   [ "$status" -eq 1 ]
   [ "$(jq -r .copy_of <<<"$output")" = "$lun" ]
+}
+
+@test "disk check --scratch: names the gaps of tgt, leaves the LUN empty, and touches no other" {
+  tgt_start
+  before=$(image_sum)
+  run -1 "$CTL" disk check "$TGT_URL" --scratch --json
+  echo "$output"
+  [ "$(jq -r '.write_exclusive, .registrants_only' <<<"$output" | uniq)" = 'PREEMPT fences' ]
+  [ "$(jq -r .write_same <<<"$output")" = 'a fenced initiator can write with WRITE SAME' ]
+  [[ $(jq -r '.aptpl + .preempt_and_abort' <<<"$output") == refusedrefused* ]]
+  [ "$(image_sum)" = "$before" ]
+  "$CTL" disk format "$TGT_URL" --cluster demo
+  before=$(image_sum)
+  run ! "$CTL" disk check "$TGT_URL" --scratch
+  [[ $output == *'needs an empty LUN without keys, and this one has a quorum disk'* ]]
+  [ "$(image_sum)" = "$before" ]
+}
+
+@test "disk check --scratch: a target that says GOOD to PREEMPT AND ABORT and aborts nothing" {
+  fake no-abort no_abort_target
+  run -1 "$CTL" disk check "$TGT_URL" --scratch --json
+  echo "$output"
+  [ "$(jq -r .registrants_only <<<"$output")" = 'PREEMPT fences' ]
+  [ "$(jq -r .preempt_and_abort <<<"$output")" = 'answers GOOD and aborts nothing' ]
+}
+
+@test "a device as the quorum disk: what is none is named" {
+  conf=$BATS_TEST_TMPDIR/conf.yaml
+  with() { printf 'cluster: demo\nnode: a\nnodes: {a: 1, b: 2}\nquorum_disk: {%s}\n' "$1" >"$conf"; }
+  with 'device: /dev/sdb'
+  run -78 build/quorumd --check "$conf"
+  [[ $output == *':4:'*'quorum_disk.device: expected a name in /dev/disk/by-id'* ]]
+  with 'device: /dev/disk/by-id/wwn-0x1, paths: ["iscsi://127.0.0.1/iqn.2026-11.org.example:disk/1"]'
+  run -78 build/quorumd --check "$conf"
+  [[ $output == *'found both'* ]]
+  with 'device: /dev/disk/by-id/wwn-0x1'
+  build/quorumd --check "$conf"
+  run -3 "$CTL" disk show --config "$conf"
+  [[ $output == *'wwn-0x1: No such file'* ]]
+  run -3 "$CTL" disk show /dev/null
+  [[ $output == *'that is no whole SCSI disk'* ]]
 }

@@ -49,12 +49,12 @@ class Session:
         for key in (b'HeaderDigest', b'DataDigest'):
             if key in pairs:
                 answer.append(key + b'=' + pairs[key].split(b',')[0] if key == b'DataDigest' else key + b'=None')
-        for key, value in ((b'ImmediateData', b'Yes'), (b'InitialR2T', b'No'), (b'MaxBurstLength', b'262144'),
+        for key, value in ((b'ImmediateData', None), (b'InitialR2T', None), (b'MaxBurstLength', b'262144'),
                            (b'FirstBurstLength', b'262144'), (b'MaxConnections', b'1'), (b'ErrorRecoveryLevel', b'0'),
                            (b'DefaultTime2Wait', b'2'), (b'DefaultTime2Retain', b'0'), (b'MaxOutstandingR2T', b'1'),
                            (b'DataPDUInOrder', b'Yes'), (b'DataSequenceInOrder', b'Yes')):
             if key in pairs:
-                answer.append(key + b'=' + value)
+                answer.append(key + b'=' + (value or pairs[key]))
         head = bytearray(48)
         head[0] = 0x23
         head[1] = bhs[1] & 0x8f
@@ -78,7 +78,7 @@ class Session:
             return bytes(wanted)
         return None
 
-    def command(self, bhs):
+    def command(self, bhs, _data):
         cdb = bhs[32:48]
         wanted = struct.unpack('>I', bhs[20:24])[0]
         cmd_sn = struct.unpack('>I', bhs[24:28])[0] + 1
@@ -110,7 +110,7 @@ class Session:
             if op == 0x03:
                 self.login(bhs, data)
             elif op == 0x01:
-                self.command(bhs)
+                self.command(bhs, data)
             elif op in (0x00, 0x06):
                 head = bytearray(48)
                 head[0], head[1] = (0x20, 0x80) if op == 0 else (0x26, 0x80)

@@ -142,3 +142,10 @@ fails_with() {
 @test "a check that is never passed is named" {
   fails_with "script: $T/agent, check_file: $T/beat, start_timeout: 2s" "took longer than 2 s: check_file=$T/beat"
 }
+
+@test "only a disk, and what needs nothing else, recovers during the wait" {
+  run -78 apply 's/stop_timeout: 1s/recover: behind_disk/'
+  [[ $output == *'groups.web.recover: expected a resource that needs an ocf:quorumd:disk'* ]]
+  run -78 apply "s|^  db:.*|  db: {resources: {a: {script: $T/agent}, b: {script: $T/agent, needs: a, recover: behind_disk}}}|"
+  [[ $output == *'b.recover: expected that all it needs is behind_disk, found a'* ]]
+}

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #define COMMON_HELP                                                                                          \
-	"  URL            iscsi://host:port/target/lun\n"                                                    \
+	"  URL            iscsi://host:port/target/lun, or a disk in /dev\n"                                 \
 	"  --config FILE  take the cluster, credentials, digests and, without URL, the first path from it\n" \
 	"  --user NAME, --secret-file FILE                  CHAP; the file must be mode 0600\n"              \
 	"  --mutual-user NAME, --mutual-secret-file FILE    the target proves itself, too\n"                 \
@@ -45,11 +45,13 @@ static const struct qd_ctl_command commands[] = {
 	 "Show the superblock, the owner records, the configuration slots, the reservation and the keys.\n"
 	 "Reads only.\n\n"
 	 "  --json         as JSON\n" COMMON_HELP},
-	{"check", qd_disk_check_run, "URL [--json] [--before-power-cut | --after-power-cut] [OPTION ...]",
+	{"check", qd_disk_check_run,
+	 "URL [--json] [--scratch | --before-power-cut | --after-power-cut] [OPTION ...]",
 	 "Say which protections the target gives and which it does not. Leaves the disk as it was; APTPL "
 	 "and\n"
 	 "PREEMPT AND ABORT are tried only on a quorum disk that nobody uses.\n\n"
 	 "  --json         as JSON\n"
+	 "  --scratch      on an empty LUN: prove with real writes that the target fences\n"
 	 "  --before-power-cut   preempt a key, then ask you to cut the target's power\n"
 	 "  --after-power-cut    when it is back: has it forgotten?\n" COMMON_HELP
 	 "\nExit status: 0 all protections are there, 1 some are missing; else an error.\n"},
@@ -88,6 +90,11 @@ int qd_disk_refuse(const struct qd_disk *d, int error, const char *format, ...)
 
 int qd_disk_failed(const struct qd_disk *d, const char *what, enum qd_outcome outcome)
 {
+	if (outcome == QD_OUTCOME_CONFLICT && d->target.device[0] != '\0')
+		return qd_disk_refuse(d, QD_ERR_IO,
+				      "%s: conflict; where this machine's own key is still on the disk, ask "
+				      "on another node",
+				      what);
 	return qd_disk_refuse(d, outcome == QD_OUTCOME_GARBAGE ? QD_ERR_PROTOCOL : QD_ERR_IO, "%s: %s (%s)",
 			      what, qd_disk_tool_why(d->tool), qd_outcome_name(outcome));
 }
@@ -148,6 +155,8 @@ static int make_target(const struct qd_disk_options *o, struct qd_disk *d)
 				   ? QD_ISCSI_DIGEST_PREFER
 				   : QD_ISCSI_DIGEST_NONE;
 	t->data_digest = o->config != NULL && c->data_digest == QD_CONF_DIGEST_CRC32C;
+	if (d->path.url[0] == '/')
+		(void)snprintf(t->device, sizeof(t->device), "%.255s", d->path.url);
 	memcpy(t->host, d->path.host, sizeof(t->host));
 	memcpy(t->target, d->path.target, sizeof(t->target));
 	(void)snprintf(t->initiator, sizeof(t->initiator), "%.200s:quorumctl", usual);
@@ -199,7 +208,9 @@ int qd_disk_open(const char *name, const struct qd_disk_options *options, struct
 		qd_ctl_complain("%s: expected the URL of a disk; see --help", name);
 		return QD_CTL_USAGE;
 	}
-	if (options->url != NULL && qd_conf_url_parse(options->url, &d->path, &wrong) != 0) {
+	if (options->url != NULL && strncmp(options->url, "/dev/", 5) == 0) {
+		(void)snprintf(d->path.url, sizeof(d->path.url), "%s", options->url);
+	} else if (options->url != NULL && qd_conf_url_parse(options->url, &d->path, &wrong) != 0) {
 		const char *at = strrchr(options->url, '@');
 		qd_ctl_complain("%s: %s%s: this URL %s", name, at != NULL ? "...@" : "",
 				at != NULL ? at + 1 : options->url, wrong);
@@ -228,6 +239,12 @@ struct qd_disk_tool *qd_disk_open_second(const struct qd_disk *d, const char *su
 	char why[QD_DISK_TOOL_WHY_MAX];
 	struct qd_iscsi_target target = d->target;
 	struct qd_disk_tool *tool = NULL;
+	if (target.device[0] != '\0') {
+		(void)qd_disk_refuse(d, QD_ERR_REFUSED,
+				     "this needs two initiators, and a device is one; give an iSCSI URL");
+		return NULL;
+	}
+	target.waits_for_r2t = true;
 	size_t len = strlen(target.initiator);
 	(void)snprintf(target.initiator + len, sizeof(target.initiator) - len, "%s", suffix);
 	int status = qd_disk_tool_open(&target, qd_span_ms(QD_DISK_LIMIT_MS), &tool, why);

@@ -119,6 +119,10 @@ qd_ctl_run qd_disk_format_run;
 qd_ctl_run qd_disk_show_run;
 qd_ctl_run qd_disk_check_run;
 
+/* Takeovers on an empty LUN, which is left empty. `cost`: of a protection that is missing, else NULL. The exit status. */
+typedef void qd_disk_finding(void *context, const char *name, const char *text, const char *cost);
+int qd_disk_trial(const struct qd_disk *d, qd_disk_finding *report, void *context);
+
 /* The two steps of the power-loss test (protocol case 15). The exit status. */
 int qd_disk_power_before(struct qd_disk *d);
 int qd_disk_power_after(struct qd_disk *d);

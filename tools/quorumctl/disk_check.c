@@ -33,6 +33,14 @@ static void miss(struct report *r, const char *name, const char *text, const cha
 	r->complete = false;
 }
 
+static void on_finding(void *context, const char *name, const char *text, const char *cost)
+{
+	if (cost != NULL)
+		miss(context, name, text, cost);
+	else
+		say(context, name, text);
+}
+
 /* Which quorum disk it is: what two nodes compare when they doubt that they mean the same one. */
 static int check_identity(const struct qd_disk *d, struct report *r)
 {
@@ -210,6 +218,8 @@ static const char *why_not(const struct qd_disk *d)
 	struct qd_key list[QD_PR_KEYS_MAX];
 	uint64_t newest = 0;
 	bool taken = false;
+	if (d->target.device[0] != '\0')
+		return "not tried: a device is one initiator";
 	if (qd_disk_content_read(d, &content) != 0 || content.verdict != QD_QDISK_OK)
 		return "not tried: it is no quorum disk of ours";
 	if (qd_disk_tool_read_reservation(d->tool, &reservation) != QD_OUTCOME_GOOD || reservation.held)
@@ -247,7 +257,7 @@ static int try_reservations(const struct qd_disk *d, struct report *r)
 	return outcome == QD_OUTCOME_GOOD ? 0 : qd_disk_failed(d, "CLEAR after the trial", outcome);
 }
 
-static int check(const struct qd_disk *d, struct report *r)
+static int check(const struct qd_disk *d, bool scratch, struct report *r)
 {
 	char size[64];
 	(void)snprintf(size, sizeof(size), "%" PRIu64 " sectors of %" PRIu32 " bytes", d->info.sectors,
@@ -265,13 +275,14 @@ static int check(const struct qd_disk *d, struct report *r)
 	if (status == 0)
 		status = check_identity(d, r);
 	if (status == 0)
-		status = try_reservations(d, r);
+		status = scratch ? qd_disk_trial(d, on_finding, r) : try_reservations(d, r);
 	if (status == 0)
 		status = check_latency(d, r);
 	if (status != 0)
 		return status;
 	check_full_status(d, r);
-	check_digests(d, r);
+	if (d->target.device[0] == '\0')
+		check_digests(d, r);
 	return r->complete ? 0 : 1;
 }
 
@@ -282,14 +293,17 @@ int qd_disk_check_run(int argc, char **argv)
 	bool json = false;
 	bool before = false;
 	bool after = false;
-	struct qd_ctl_option table[QD_DISK_OPTION_COUNT + 3] = {0};
+	bool scratch = false;
+	struct qd_ctl_option table[QD_DISK_OPTION_COUNT + 4] = {0};
 	qd_disk_options_fill(&o, table);
 	table[QD_DISK_OPTION_COUNT] = (struct qd_ctl_option){"--json", &json, NULL};
 	table[QD_DISK_OPTION_COUNT + 1] = (struct qd_ctl_option){"--before-power-cut", &before, NULL};
 	table[QD_DISK_OPTION_COUNT + 2] = (struct qd_ctl_option){"--after-power-cut", &after, NULL};
-	int status = qd_ctl_options(argc, argv, table, QD_DISK_OPTION_COUNT + 3);
-	if (status == 0 && before && after) {
-		qd_ctl_complain("disk check: --before-power-cut and --after-power-cut are two steps");
+	table[QD_DISK_OPTION_COUNT + 3] = (struct qd_ctl_option){"--scratch", &scratch, NULL};
+	int status = qd_ctl_options(argc, argv, table, QD_DISK_OPTION_COUNT + 4);
+	if (status == 0 && before + after + scratch > 1) {
+		qd_ctl_complain("disk check: --before-power-cut and --after-power-cut are two steps, and "
+				"--scratch is a third");
 		status = QD_CTL_USAGE;
 	}
 	if (status == 0)
@@ -302,8 +316,11 @@ int qd_disk_check_run(int argc, char **argv)
 		return status;
 	}
 	struct report r = {.document = json_object(), .missing = json_array(), .complete = true};
-	status = check(&d, &r);
+	status = check(&d, scratch, &r);
 	qd_disk_close(&d);
+	if (status > 1)
+		(void)json_array_append_new(r.missing,
+					    json_string("The check has ended early: more may be missing."));
 	(void)json_object_set_new(r.document, "missing_protections", r.missing);
 	int printed = qd_document_print(r.document, json);
 	return printed != 0 ? printed : status;

@@ -45,6 +45,13 @@ guest_ready node2 90
 check "node1 logs in" server_disks node1
 check "node2 logs in" server_disks node2
 
+# How fast an emulated target reads is no protection.
+protections() {
+  in_ns "$VM_TREE/build/quorumctl" disk check --scratch --json "iscsi://$TARGET_PORTAL/$TARGET_IQN/1" | tee /dev/stderr |
+    jq -se '.[0] | .aptpl and (.missing_protections | all(startswith("Reads are slow")))'
+}
+check "disk check --scratch misses nothing" protections
+
 note "taking a disk"
 check "a disk that is not taken" says 7 "" agent node1 monitor 0
 check "ocf-tester has nothing to say" says 0 "passed all tests" guest_exec node1 \
@@ -64,6 +71,11 @@ check "a disk that is mounted is not stopped" says 1 "it is mounted at /mnt" eva
 check "nor taken by another start" says 1 "it is mounted at /mnt" agent node2 start 66
 check "without the mount it stops" says 0 "" eval 'guest_exec node2 "umount /mnt"; agent node2 stop 65'
 check "the machine's own disk is refused" says 1 "no whole SCSI disk" eval 'SERVER_DISK=/dev/vda agent node1 start 66'
+
+check "a node that has lost the target stops the disk" says 0 "" eval \
+  'agent node2 start 65 && guest_exec node2 "iscsiadm -m node --logout; udevadm settle" && agent node2 stop 65'
+check "and says so" says 7 "" agent node2 monitor 65
+check "node2 logs in again" server_disks node2
 
 note "old data in memory"
 # Dirty pages stay in memory as long as these cases take.

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What systemd is told of time: that the loop turns, with quorum or without; and how long an end in order may take. */
+#include "daemon/shell_state.h"
+
+#include <systemd/sd-daemon.h>
+
+enum {
+	LEAVE_S = 60, /* beyond the resources' own time to stop: leadership, vote and disk are handed over */
+	SIGNS_A_PERIOD = 4,
+};
+
+struct qd_mono qd_shell_say_alive(struct qd_shell *s)
+{
+	uint64_t period_us = 0;
+	if (qd_mono_before(s->now, s->alive_at))
+		return s->alive_at;
+	s->alive_at = QD_NEVER;
+	if (sd_watchdog_enabled(0, &period_us) > 0) {
+		(void)sd_notify(0, "WATCHDOG=1"); /* more follow in time */
+		s->alive_at = qd_mono_add(s->now, qd_span_ms((int64_t)(period_us / 1000 / SIGNS_A_PERIOD)));
+	}
+	return s->alive_at;
+}
+
+/* Groups stop side by side, their resources at worst one after the other. */
+static int64_t longest_stop_ns(const struct qd_shell *s)
+{
+	const struct qd_table *t = s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
+	int64_t longest = s->conf.stop_timeout.ns;
+	for (uint32_t i = 0; t != NULL && i < t->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(t)[i];
+		int64_t sum = 0;
+		for (uint32_t k = 0; k < g->count; k++)
+			sum += qd_table_resources(t)[g->first + k].rule.stop_timeout.ns;
+		longest = sum > longest ? sum : longest;
+	}
+	return longest;
+}
+
+void qd_shell_say_stopping(const struct qd_shell *s)
+{
+	const long long limit_us = longest_stop_ns(s) / 1000 + LEAVE_S * 1000000LL;
+	(void)sd_notifyf(
+		0, "STOPPING=1\nEXTEND_TIMEOUT_USEC=%lld\nSTATUS=stopping the group and releasing the disk",
+		limit_us);
+}

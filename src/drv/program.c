@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "drv/program.h"
+
+#include <linux/capability.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+void qd_program_find(const char *name, char to[QD_PROGRAM_BYTES])
+{
+	char self[QD_PROGRAM_BYTES - 32];
+	ssize_t n = readlink("/proc/self/exe", self, sizeof self - 1);
+	if (n > 0) {
+		self[n] = '\0';
+		char *slash = strrchr(self, '/');
+		if (slash != NULL)
+			*slash = '\0';
+		(void)snprintf(to, QD_PROGRAM_BYTES, "%s/%s", self, name);
+		if (access(to, X_OK) == 0)
+			return;
+	}
+	(void)snprintf(to, QD_PROGRAM_BYTES, "%s/%s", QD_LIBEXECDIR, name);
+}
+
+bool qd_program_keep_rights(uint32_t keep)
+{
+	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+	struct __user_cap_data_struct have[2] = {{0}};
+	if (syscall(SYS_capget, &header, have) != 0)
+		return false;
+	have[0].permitted &= keep;
+	have[0].effective &= keep;
+	have[0].inheritable = 0;
+	have[1] = (struct __user_cap_data_struct){0};
+	return syscall(SYS_capset, &header, have) == 0;
+}

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* disk check --scratch: does the target fence? A loser and a winner, each an initiator of its own, go through a takeover on an
+ * empty LUN; what counts is what the disk holds afterwards, not what the target answers. */
+#include "disk.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum {
+	LBA = 8, /* in the part that was seen to be empty */
+	WRITE_SAME_16 = 0x93,
+	/* no node has id 0 */
+	KEY_LOSER = 0x105e600,
+	KEY_WINNER = 0x77e5600,
+};
+
+struct trial {
+	const struct qd_disk *d;
+	struct qd_disk_tool *loser;
+	struct qd_disk_tool *winner;
+	enum qd_pr_type type;
+	uint8_t mark[QD_QDISK_SECTOR_MAX]; /* what the loser writes last */
+	char found[QD_DISK_TOOL_WHY_MAX + 64];
+};
+
+static bool found(struct trial *t, const char *what, const struct qd_disk_tool *by)
+{
+	(void)snprintf(t->found, sizeof(t->found), "%s%s%s", what, by != NULL ? ": " : "",
+		       by != NULL ? qd_disk_tool_why(by) : "");
+	return false;
+}
+
+static bool tell(struct trial *t, struct qd_disk_tool *by, enum qd_pr_out action, const char *refused)
+{
+	const uint64_t own = by == t->loser ? KEY_LOSER : KEY_WINNER;
+	const bool registers = action == QD_PR_REGISTER_AND_IGNORE;
+	const bool preempts = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
+	const struct qd_pr_out_args args = {.action = action,
+					    .type = t->type,
+					    .key = {registers ? 0 : own},
+					    .sa_key = {registers  ? own
+						       : preempts ? KEY_LOSER
+								  : 0}};
+	return qd_disk_tool_pr_out(by, &args) == QD_OUTCOME_GOOD || found(t, refused, by);
+}
+
+static bool is_held_by(struct trial *t, uint64_t key)
+{
+	struct qd_pr_reservation r;
+	if (qd_disk_tool_read_reservation(t->winner, &r) != QD_OUTCOME_GOOD)
+		return found(t, "READ RESERVATION", t->winner);
+	return (r.held && r.holder.value == key && r.type == t->type) ||
+	       found(t, "answers GOOD, and the reservation is another one", NULL);
+}
+
+static bool has_not_landed(struct trial *t, const char *otherwise)
+{
+	uint8_t sector[QD_QDISK_SECTOR_MAX];
+	if (qd_disk_tool_read(t->winner, LBA, 1, sector) != QD_OUTCOME_GOOD)
+		return found(t, "reading", t->winner);
+	return sector[0] != t->mark[0] || found(t, otherwise, NULL);
+}
+
+/* The loser holds the disk, and has written to it. */
+static bool loser_owns(struct trial *t)
+{
+	static const uint8_t zeros[QD_QDISK_SECTOR_MAX];
+	return tell(t, t->loser, QD_PR_REGISTER_AND_IGNORE, "REGISTER is refused") &&
+	       tell(t, t->loser, QD_PR_RESERVE, "RESERVE is refused") && is_held_by(t, KEY_LOSER) &&
+	       (qd_disk_tool_write(t->loser, LBA, 1, zeros) == QD_OUTCOME_GOOD ||
+		found(t, "the holder cannot write", t->loser)) &&
+	       tell(t, t->winner, QD_PR_REGISTER_AND_IGNORE, "a second REGISTER is refused");
+}
+
+static bool preempts(struct trial *t)
+{
+	return tell(t, t->winner, QD_PR_PREEMPT, "PREEMPT is refused") && is_held_by(t, KEY_WINNER);
+}
+
+/* ------------------------------------------------ each from where the loser owns */
+
+static bool fences(struct trial *t)
+{
+	if (!preempts(t))
+		return false;
+	const enum qd_outcome outcome = qd_disk_tool_write(t->loser, LBA, 1, t->mark);
+	return has_not_landed(t, "a fenced initiator can write") &&
+	       (outcome == QD_OUTCOME_CONFLICT || found(t, "no conflict for a fenced write", t->loser));
+}
+
+static bool fences_write_same(struct trial *t)
+{
+	const uint8_t cdb[16] = {WRITE_SAME_16, [9] = LBA, [13] = 1};
+	if (!fences(t))
+		return false;
+	if (qd_disk_tool_command(t->loser, cdb, sizeof(cdb), t->mark, t->d->info.sector_bytes, NULL, NULL) ==
+	    QD_OUTCOME_UNKNOWN)
+		return found(t, "WRITE SAME", t->loser);
+	return has_not_landed(t, "a fenced initiator can write with WRITE SAME");
+}
+
+/* Nobody takes the unit attention before the key is used. */
+static bool tells_the_loser(struct trial *t)
+{
+	(void)qd_disk_tool_unit_attention(t->loser); /* those of before */
+	if (!preempts(t))
+		return false;
+	if (qd_disk_pr(t->loser, QD_PR_REGISTER, KEY_LOSER, KEY_LOSER + 1, false) != QD_OUTCOME_CONFLICT)
+		return found(t, "a key that was preempted is renewed", t->loser);
+	return qd_disk_tool_unit_attention(t->loser) != QD_OUTCOME_UNKNOWN ||
+	       found(t, "the loser gets none", NULL);
+}
+
+static bool spares_a_renewed_key(struct trial *t)
+{
+	if (qd_disk_pr(t->loser, QD_PR_REGISTER, KEY_LOSER, KEY_LOSER + 1, false) != QD_OUTCOME_GOOD)
+		return found(t, "the holder cannot change its key", t->loser);
+	(void)qd_disk_pr(t->winner, QD_PR_PREEMPT, KEY_WINNER, KEY_LOSER, false); /* who holds then tells */
+	return is_held_by(t, KEY_LOSER + 1);
+}
+
+static bool aborts(struct trial *t)
+{
+	if (!qd_disk_tool_hold_write(t->loser, LBA, t->mark))
+		return found(t, "not proved: no write could be held open", NULL);
+	const bool struck = tell(t, t->winner, QD_PR_PREEMPT_AND_ABORT, "refused");
+	(void)qd_disk_tool_finish(t->loser); /* an aborted write need not be answered */
+	return struck && is_held_by(t, KEY_WINNER) && has_not_landed(t, "answers GOOD and aborts nothing");
+}
+
+static bool takes_aptpl(struct trial *t)
+{
+	return qd_disk_pr(t->winner, QD_PR_REGISTER, KEY_WINNER, KEY_WINNER, true) == QD_OUTCOME_GOOD ||
+	       found(t, "refused", NULL);
+}
+
+static const struct step {
+	const char *name;
+	bool (*run)(struct trial *t);
+	enum qd_pr_type type;
+	const char *good;
+	const char *cost;
+} STEPS[] = {
+	{"write_exclusive", fences, QD_PR_TYPE_WRITE_EXCLUSIVE, "PREEMPT fences",
+	 "It cannot be a quorum disk."},
+	{"registrants_only", fences, QD_PR_TYPE_WRITE_EXCLUSIVE_RO, "PREEMPT fences",
+	 "It cannot be a data disk."},
+	{"renewed_key", spares_a_renewed_key, QD_PR_TYPE_WRITE_EXCLUSIVE, "is not preempted by its old value",
+	 "An owner that lives could lose the disk: it cannot be a quorum disk."},
+	{"write_same", fences_write_same, QD_PR_TYPE_WRITE_EXCLUSIVE_RO, "is fenced",
+	 "A fenced node can still zero blocks, as file systems do: it cannot be a data disk."},
+	{"unit_attention", tells_the_loser, QD_PR_TYPE_WRITE_EXCLUSIVE,
+	 "waits for the loser, whose key is dead", "A loser may not learn what has happened."},
+	{"preempt_and_abort", aborts, QD_PR_TYPE_WRITE_EXCLUSIVE_RO,
+	 "a write that was held open does not land",
+	 "Writes that a loser has under way may land after those of the winner: never use recover: "
+	 "behind_disk."},
+	{"aptpl", takes_aptpl, QD_PR_TYPE_WRITE_EXCLUSIVE_RO,
+	 "accepted; whether it holds is seen by --before-power-cut and --after-power-cut",
+	 "After a loss of power the target lets everybody write: it cannot be a data disk."},
+};
+
+static int clean_up(const struct qd_disk *d)
+{
+	static const uint8_t zeros[QD_QDISK_SECTOR_MAX];
+	enum qd_outcome outcome = qd_disk_pr(d->tool, QD_PR_REGISTER_AND_IGNORE, 0, KEY_WINNER, false);
+	if (outcome == QD_OUTCOME_GOOD)
+		outcome = qd_disk_pr(d->tool, QD_PR_CLEAR, KEY_WINNER, 0, false);
+	if (outcome == QD_OUTCOME_GOOD)
+		outcome = qd_disk_tool_write(d->tool, LBA, 1, zeros);
+	return outcome == QD_OUTCOME_GOOD ? 0 : qd_disk_failed(d, "cleaning up after the trial", outcome);
+}
+
+static int check_scratch(const struct qd_disk *d)
+{
+	struct qd_disk_content content;
+	struct qd_pr_keys keys;
+	struct qd_key list[QD_PR_KEYS_MAX];
+	int status = qd_disk_content_read(d, &content);
+	if (status == 0)
+		status = qd_disk_read_keys(d, list, &keys);
+	if (status != 0 || (content.empty && keys.total_count == 0))
+		return status;
+	return qd_disk_refuse(d, QD_ERR_IN_USE,
+			      "--scratch needs an empty LUN without keys, and this one has %s; make a new "
+			      "one on the same target",
+			      content.empty  ? "keys"
+			      : content.ours ? "a quorum disk"
+					     : content.what);
+}
+
+int qd_disk_trial(const struct qd_disk *d, qd_disk_finding *report, void *context)
+{
+	int status = check_scratch(d);
+	for (size_t i = 0; status == 0 && i < sizeof(STEPS) / sizeof(STEPS[0]); i++) {
+		const struct step *s = &STEPS[i];
+		struct trial t = {
+			.d = d, .type = s->type, .winner = d->tool, .loser = qd_disk_open_second(d, ".b")};
+		if (t.loser == NULL)
+			return qd_ctl_exit_status(QD_ERR_UNREACHABLE);
+		memset(t.mark, 'a' + (int)i, sizeof(t.mark));
+		const bool good = loser_owns(&t) && s->run(&t);
+		report(context, s->name, good ? s->good : t.found, good ? NULL : s->cost);
+		status = clean_up(d);
+		qd_disk_tool_close(t.loser);
+	}
+	return status;
+}
