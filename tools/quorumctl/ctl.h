@@ -55,6 +55,7 @@ qd_ctl_run qd_ctl_witness_run;
 qd_ctl_run qd_ctl_group_run;
 qd_ctl_run qd_ctl_resource_run;
 qd_ctl_run qd_ctl_type_run;
+qd_ctl_run qd_ctl_watchdog_run;
 
 /* The exit status for what /v1/status calls "health". */
 int qd_ctl_health_status(const char *health);

@@ -80,6 +80,7 @@ static const struct qd_ctl_command commands[] = {
 	{"network", qd_ctl_network_run, "list [OPTION ...]",
 	 "List this machine's networks as the cluster sees them"},
 	{"witness", qd_ctl_witness_run, "status [--json]", "Show the witness as this node sees it"},
+	{"watchdog", qd_ctl_watchdog_run, "test [FILE]", "Prove that the watchdog resets this machine"},
 	{"cluster", qd_ctl_cluster_run, "create [FILE]", "Make this node one of a new cluster"},
 	{"version", qd_ctl_version_run, "[--socket PATH]",
 	 "Print the versions of quorumctl and quorumd.\n\n" QD_CTL_SOCKET_HELP},

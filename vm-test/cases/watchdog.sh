@@ -188,6 +188,14 @@ boot "a machine without a watchdog" 'watchdog: optional'
 start_there
 service_to node1
 reset_after "quorum-runner is killed, and the service runs: the kernel resets it" KILL quorum-runner
+
+boot "quorumctl watchdog test" 'watchdog: required'
+dog_test="/opt/quorumctl watchdog test /node/quorumd.yaml"
+in_guest 'insmod /mods/softdog.ko soft_noboot=1'
+check "the wrong node: nothing happens" in_guest_says "printf 'reset\\nnode2\\n' | $dog_test" 'nothing is done'
+check "one that resets nothing fails" in_guest_says "printf 'reset\\nnode1\\n' | $dog_test" FAILED
+in_guest "rmmod softdog; insmod /mods/softdog.ko; printf 'reset\\nnode1\\n' | $dog_test &" >/dev/null
+check "a good one resets the machine" wait_until 30 is_reset
 for dog_pid in "${dog_pids[@]}"; do
   kill -TERM "$dog_pid"
   wait "$dog_pid"
