@@ -271,6 +271,7 @@ struct qd_cluster {
 	bool vote_is_new; /* it came with a new cluster, or a view has given it since this start */
 	bool prevented;	  /* prevent quorum: it may only join; until a quorate view has taken it in */
 	bool leaving;
+	bool ran; /* something may have run here in the turn before */
 	struct qd_mono leaving_since;
 	bool forcing; /* an operator waits for a forced quorum to be durable */
 	struct qd_tag forcing_tag;

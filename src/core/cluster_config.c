@@ -505,6 +505,12 @@ static struct qd_mono patience_end(const struct qd_cluster *c, const struct qd_t
 void qd_leaving_think(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
+	/* However long the stop has taken, the others have T from its end. */
+	if (c->ran && !t->runs) {
+		c->leaving_since = c->leaving ? t->now : c->leaving_since;
+		c->handing_since = c->handing && !c->config.has_groups ? t->now : c->handing_since;
+	}
+	c->ran = t->runs;
 	forcing_think(t);
 	handover_think(t);
 	if (!c->leaving || c->state == QD_CLUSTER_LEFT || t->runs || hands_over_first(t))

@@ -141,6 +141,9 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 			if (plan->config != g->config && said.why == QD_WHY_NONE)
 				said.why = QD_WHY_OTHER;
 			s->told = answer != NULL;
+		} else if (word->node == g->node_id && word->token > g->newest) {
+			g->newest =
+				word->token; /* it is declined, also if it comes again after the group has */
 		}
 		if (answer != NULL)
 			answer->u.words.list[answer->u.words.count++] = said;

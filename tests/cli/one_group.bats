@@ -61,3 +61,14 @@ runs_on() {
   [ -z "$(runs web)" ]
   for n in 1 2 3; do tgt_wait 30 ctl $n status; done
 }
+
+@test "one group: a stop that takes longer than a takeover costs neither the hand-over nor the vote" {
+  sed -i 's/^stop) /stop) sleep 2.5; /' "$T/agent"
+  node_stop 3
+  ctl 1 handover beta
+  runs_on beta
+  ctl 1 quorum set --lower-priority alpha --yes
+  tgt_wait 30 field_is 1 '[.nodes[].vote] | @csv' 0,1,0
+  node_stop 2
+  tgt_wait 30 runs_on alpha
+}

@@ -183,7 +183,32 @@ static void what_is_stopped_by_hand_is_not_taken(void)
 	}
 }
 
+/* The leader takes the answer for "it does not run here", and names another node. */
+static void what_was_declined_stays_so(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	static struct qd_msg plan = {
+		.from = 1, .u.words = {.count = 1, .list = {{.group = GROUP, .node = 2, .token = 4097}}}};
+	static const struct {
+		struct qd_table head;
+		struct qd_table_group group;
+	} table = {{.group_count = 1}, {.id = GROUP, .wanted = 1}};
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	qd_groups_init(&g, 2);
+	g.right = (struct qd_right){.members = 3, .leader = 1, .held = true};
+	qd_here_plan(&t, &plan);
+	UNIT_OK(qd_groups_configure(&g, &table.head));
+	qd_here_is(&t, &g.slots[0], QD_GROUP_IS_OFFLINE, 0);
+	qd_here_plan(&t, &plan);
+	UNIT_OK(!g.slots[0].ordered);
+	plan.u.words.list[0].token++;
+	qd_here_plan(&t, &plan);
+	UNIT_OK(g.slots[0].ordered);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a start of a group that was not known yet is not taken later", what_was_declined_stays_so},
 	{"a member starts nothing that a person has stopped", what_is_stopped_by_hand_is_not_taken},
 	{"in a new view a member says once, unasked, what it runs", a_member_speaks_first},
 	{"nothing starts by a configuration that was replaced", waits_for_the_newest},
