@@ -22,4 +22,7 @@ enum qd_helper_status qd_helper_announce(const char *address);
 /* flush DEVICE: all that was written is on it, and nobody on this machine has it mounted or uses it otherwise. */
 enum qd_helper_status qd_helper_flush(const char *device);
 
+/* drop_in.c. 1: it is new, and systemd has to read it; 0: it was there; or a negative errno. */
+int qd_helper_drop_in(const char *unit);
+
 #endif

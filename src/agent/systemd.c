@@ -115,6 +115,33 @@ static int on_removed(sd_bus_message *m, void *context, sd_bus_error *error)
 	return 0;
 }
 
+/* The bus is that of this machine's own systemd. */
+static bool is_init(void)
+{
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
+	return sd_booted() > 0 && getenv("DBUS_SYSTEM_BUS_ADDRESS") == NULL;
+}
+
+/* While quorumd.service stops, the unit's own stop would wait for it, by the drop-in. */
+static const char *mode_of(sd_bus *bus, const char *method)
+{
+	char *state = is_init() && strcmp(method, "StopUnit") == 0 ? state_of(bus, "quorumd.service") : NULL;
+	const bool ends = state != NULL && strcmp(state, "deactivating") == 0;
+	free(state);
+	return ends ? "ignore-dependencies" : "replace";
+}
+
+static void claim(sd_bus *bus, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	int status = is_init() ? qd_helper_drop_in(unit) : 0;
+	if (status > 0)
+		status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "Reload", &error, NULL, "");
+	if (status < 0)
+		(void)fail(unit, "no drop-in, so systemd may restart or stop it by itself", &error, status);
+	sd_bus_error_free(&error);
+}
+
 /* StartUnit or StopUnit; with `kill`, whatever it still runs is killed on the way. */
 static enum qd_helper_status run_job(sd_bus *bus, const char *method, const char *unit, bool kill)
 {
@@ -128,7 +155,7 @@ static enum qd_helper_status run_job(sd_bus *bus, const char *method, const char
 		status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "Subscribe", &error, NULL, "");
 	if (status >= 0)
 		status = sd_bus_call_method(bus, SYSTEMD, MANAGER, method, &error, &reply, "ss", unit,
-					    "replace");
+					    mode_of(bus, method));
 	const bool is_unknown = sd_bus_error_has_name(&error, SYSTEMD ".NoSuchUnit");
 	if (status >= 0)
 		status = sd_bus_message_read(reply, "o", &path);
@@ -181,6 +208,7 @@ enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, ui
 		/* Where systemd does not run it runs nothing. */
 		return sd_booted() == 0 && strcmp(action, "start") != 0 ? QD_HELPER_NOT_RUNNING : is;
 	}
+	claim(bus, unit);
 	if (strcmp(action, "monitor") == 0)
 		is = monitor(bus, unit, at_least);
 	else if (strcmp(action, "start") == 0)
