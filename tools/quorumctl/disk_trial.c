@@ -34,13 +34,13 @@ static bool tell(struct trial *t, struct qd_disk_tool *by, enum qd_pr_out action
 {
 	const uint64_t own = by == t->loser ? KEY_LOSER : KEY_WINNER;
 	const bool registers = action == QD_PR_REGISTER_AND_IGNORE;
-	const bool preempts = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
+	const bool strikes = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
 	const struct qd_pr_out_args args = {.action = action,
 					    .type = t->type,
 					    .key = {registers ? 0 : own},
-					    .sa_key = {registers  ? own
-						       : preempts ? KEY_LOSER
-								  : 0}};
+					    .sa_key = {registers ? own
+						       : strikes ? KEY_LOSER
+								 : 0}};
 	return qd_disk_tool_pr_out(by, &args) == QD_OUTCOME_GOOD || found(t, refused, by);
 }
 
@@ -176,9 +176,9 @@ static int check_scratch(const struct qd_disk *d)
 	struct qd_disk_content content;
 	struct qd_pr_keys keys;
 	struct qd_key list[QD_PR_KEYS_MAX];
-	int status = qd_disk_content_read(d, &content);
+	int status = qd_disk_read_keys(d, list, &keys);
 	if (status == 0)
-		status = qd_disk_read_keys(d, list, &keys);
+		status = qd_disk_content_read(d, &content);
 	if (status != 0 || (content.empty && keys.total_count == 0))
 		return status;
 	return qd_disk_refuse(d, QD_ERR_IN_USE,
