@@ -99,7 +99,7 @@ uint32_t qd_why_rounds_left(const struct qd_control_snapshot *s);
 const char *qd_why_one_group(const struct qd_control_snapshot *s);
 
 #define QD_WHY_ONE_GROUP_FAILED                                                                              \
-	"The group failed here. It is started again three times, then on the next node; what has failed on " \
-	"all is tried again after an hour, or by \"quorumctl handover\"."
+	"The group failed here. It is started again three times, then on the next node: ever later if that " \
+	"repeats, at once by \"quorumctl handover\"."
 
 #endif

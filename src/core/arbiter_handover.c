@@ -45,8 +45,7 @@ void qd_handover_request(struct qd_turn *t, uint32_t to)
 void qd_handover_failed_group(struct qd_turn *t)
 {
 	struct qd_group *g = &t->node->group;
-	if (!qd_group_is_given_away(g) || t->a->own.handover != QD_HANDOVER_NONE ||
-	    qd_mono_before(t->now, g->offer_at))
+	if (!g->moves || t->a->own.handover != QD_HANDOVER_NONE || qd_mono_before(t->now, g->offer_at))
 		return;
 	g->heir = next_candidate(t, g->heir) != 0 ? next_candidate(t, g->heir) : next_candidate(t, 0);
 	g->offer_at = qd_mono_add(t->now, t->times->takeover);

@@ -9,6 +9,11 @@ enum {
 	RETRY_PERIOD_MS = 60 * 60 * 1000,
 };
 
+enum {
+	REST_FIRST_MS = 15 * 1000,
+	OFFER_MS = 60 * 1000, /* then nobody takes it, and it is tried here again */
+};
+
 void qd_group_start(struct qd_turn *t, uint64_t epoch)
 {
 	struct qd_group *g = &t->node->group;
@@ -101,20 +106,31 @@ static void stopped(struct qd_group *g)
 	g->state = g->failed ? QD_GROUP_FAILED : QD_GROUP_OFFLINE;
 }
 
-static void failed(struct qd_turn *t, enum qd_group_report report)
+/* Nobody knows here whether it has failed on the others, too: it goes on at once the first time, and ever later. */
+static void count_failure(struct qd_turn *t)
 {
 	struct qd_group *g = &t->node->group;
-	if (qd_mono_reached(t->now, g->counted_until)) {
+	if (qd_mono_reached(t->now, g->counted_until) || g->failures > RESTART_THRESHOLD) {
 		g->failures = 0;
 		g->counted_until = qd_mono_add(t->now, qd_span_ms(RESTART_PERIOD_MS));
 	}
-	g->failed = true;
-	g->failures++;
-	/* Only once: what comes back has failed on the others, too. */
-	g->moves = g->failures == RESTART_THRESHOLD + 1;
+	if (qd_mono_reached(t->now, qd_mono_add(g->again_at, qd_span_ms(RETRY_PERIOD_MS))))
+		g->rest_ms = 0;
+	g->offer_at = QD_NEVER;
+	g->again_at = qd_mono_add(t->now, qd_span_ms(RESTART_DELAY_MS));
+	if (++g->failures <= RESTART_THRESHOLD)
+		return;
 	g->heir = t->config->node_id;
-	g->again_at = qd_mono_add(
-		t->now, qd_span_ms(g->failures > RESTART_THRESHOLD ? RETRY_PERIOD_MS : RESTART_DELAY_MS));
+	g->offer_at = qd_mono_add(t->now, qd_span_ms(g->rest_ms));
+	g->again_at = qd_mono_add(g->offer_at, qd_span_add(t->config->stop_limit, qd_span_ms(OFFER_MS)));
+	g->rest_ms = g->rest_ms == 0 ? REST_FIRST_MS : g->rest_ms * 4;
+	g->rest_ms = g->rest_ms < RETRY_PERIOD_MS ? g->rest_ms : RETRY_PERIOD_MS;
+}
+
+static void failed(struct qd_turn *t, enum qd_group_report report)
+{
+	t->node->group.failed = true;
+	count_failure(t);
 	qd_arb_trace(t, QD_TRACE_GROUP_FAILED, report, 0, 0);
 	qd_group_stop(t,
 		      t->config->stop_limit.ns > 0 ? qd_mono_add(t->now, t->config->stop_limit) : QD_NEVER);
@@ -171,6 +187,7 @@ void qd_group_think(struct qd_turn *t)
 		else
 			must_reset(t);
 	}
+	g->moves = g->state == QD_GROUP_FAILED && (g->moves || qd_mono_reached(t->now, g->offer_at));
 	/* A new epoch is a new chance. */
 	const bool over =
 		t->config->has_cluster ? !qd_cluster_leads(&t->node->cluster) : t->a->state == QD_ARB_STANDBY;
@@ -185,6 +202,6 @@ struct qd_mono qd_group_deadline(const struct qd_group *g)
 	if (g->state == QD_GROUP_STARTING)
 		return g->start_by;
 	if (g->state == QD_GROUP_FAILED)
-		return g->again_at;
+		return g->moves ? g->again_at : qd_mono_min(g->offer_at, g->again_at);
 	return g->state == QD_GROUP_STOPPING ? g->stopped_by : QD_NEVER;
 }

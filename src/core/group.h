@@ -40,11 +40,12 @@ struct qd_group {
 	struct qd_mono start_by;   /* while STARTING; QD_NEVER without a limit */
 	bool failed;		   /* since its last start */
 	bool moves;		   /* that was once too often: another node is to own */
+	uint32_t rest_ms;	   /* before it is given away the next time */
 	uint32_t failures;
 	struct qd_mono counted_until; /* then they are forgotten */
 	struct qd_mono again_at;
-	uint32_t heir;		 /* without views: who was offered the disk last, ... */
-	struct qd_mono offer_at; /* ... and when the next one is */
+	uint32_t heir;		 /* without views: who was offered the disk last */
+	struct qd_mono offer_at; /* it is offered to another node from then on */
 };
 
 const char *qd_group_state_name(enum qd_group_state state);
@@ -53,11 +54,6 @@ const char *qd_group_state_name(enum qd_group_state state);
 static inline bool qd_group_is_stopped(const struct qd_group *g)
 {
 	return g->state == QD_GROUP_OFFLINE || g->state == QD_GROUP_FAILED;
-}
-
-static inline bool qd_group_is_given_away(const struct qd_group *g)
-{
-	return g->state == QD_GROUP_FAILED && g->moves;
 }
 
 #endif

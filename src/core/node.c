@@ -64,7 +64,7 @@ static struct qd_cluster_turn cluster_turn(struct qd_turn *t)
 		.runs = !qd_group_is_stopped(&t->node->group),
 		.acts = t->config->has_group ? !qd_group_is_stopped(&t->node->group)
 					     : t->node->announced != 0,
-		.gives_up = qd_group_is_given_away(&t->node->group),
+		.gives_up = t->node->group.moves,
 		.late = t->late,
 	};
 }

@@ -191,6 +191,8 @@ static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fr
 	char why[QD_CONF_MESSAGE_BYTES];
 	const bool groups = fresh->groups_digest != s->conf.groups_digest;
 	s->unapplied[0] = '\0';
+	s->lacks_script = fresh->has_group &&
+			  (!s->conf.has_group || s->node.cluster.config.has_groups || s->node.retires);
 	qd_conf_diff(&s->conf, fresh, &changes);
 	if (changes.count == 0)
 		return;

@@ -48,6 +48,9 @@ void qd_shell_show(struct qd_shell *s)
 		(void)snprintf(s->snapshot.spread.unasked, sizeof s->snapshot.spread.unasked, "%s",
 			       qd_look_unasked(s->look, s->now));
 		memcpy(s->snapshot.unapplied, s->unapplied, sizeof s->snapshot.unapplied);
+		if (s->lacks_script && s->unapplied[0] == '\0')
+			(void)snprintf(s->snapshot.unapplied, sizeof s->snapshot.unapplied,
+				       "group.script is new, and is not run before you restart quorumd here");
 	}
 	tell_stranger(s);
 	s->pushed = s->snapshot;

@@ -109,6 +109,7 @@ struct qd_shell {
 	bool off;
 	bool mine;
 	struct qd_mono alive_at; /* systemd is told so next */
+	bool lacks_script;	 /* the configuration in force has a group.script, and this start runs none */
 	bool shutting_down;
 	uint64_t epoch;
 	struct qd_mono now; /* of the present turn */

@@ -25,6 +25,10 @@ teardown() {
   cluster_stop
 }
 
+has_failed() {
+  [ "$(grep -c 'the group does not run' "$T/n$1/log")" -ge "$2" ]
+}
+
 runs_on() {
   [[ $(runs web) =~ ^[a-z]*\.$1$ ]]
 }
@@ -38,7 +42,8 @@ runs_on() {
   tgt_wait 30 is 2 web 'online on gamma'
   touch "$T"/fails.web.gamma
   rm "$T"/runs.*
-  tgt_wait 60 is 1 web failed
+  tgt_wait 60 has_failed 1 8
+  tgt_wait 30 is 1 web failed
   tgt_wait 30 field_is 2 .health degraded
   ctl 2 why | grep 'does not run on the node that owns'
   rm "$T"/fails.*
@@ -60,6 +65,9 @@ runs_on() {
   tgt_wait 30 is 1 shop 'online on beta'
   [ -z "$(runs web)" ]
   for n in 1 2 3; do tgt_wait 30 ctl $n status; done
+  ctl 1 config apply "$T/n1/conf.yaml" --yes
+  tgt_wait 30 field_is 1 .health degraded
+  tgt_wait 30 eval "ctl 1 status | grep 'group.script.*restart quorumd'"
 }
 
 @test "one group: a stop that takes longer than a takeover costs neither the hand-over nor the vote" {
