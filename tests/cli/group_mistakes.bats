@@ -149,3 +149,8 @@ fails_with() {
   run -78 apply "s|^  db:.*|  db: {resources: {a: {script: $T/agent}, b: {script: $T/agent, needs: a, recover: behind_disk}}}|"
   [[ $output == *'b.recover: expected that all it needs is behind_disk, found a'* ]]
 }
+
+@test "a node that runs a group is not removed" {
+  run -1 ctl 1 node remove beta --yes
+  [[ $output == *'beta runs web: "quorumctl node pause beta --drain" first' ]]
+}

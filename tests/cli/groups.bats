@@ -138,6 +138,7 @@ YAML
   # a node that goes is no owner any more
   node_stop 2
   tgt_wait 30 sees 1 2
+  tgt_wait 30 field_is 1 '[.groups[].node] | index("beta")' null
   run -0 ctl 1 node remove beta --yes
   echo "$output"
   [[ $output == *'groups.web.owners: [alpha, beta] -> [alpha]'* ]]

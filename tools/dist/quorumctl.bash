@@ -38,6 +38,8 @@ _quorumctl() {
     return
   elif [[ $word == -* ]]; then
     choice=$(grep -oE -e '--[a-z][a-z-]+' <<<"$help" | sort -u)
+  elif [[ ${help%%$'\n'*} == *" $before GROUP"* ]]; then
+    choice=$(_quorumctl_groups "$ctl")
   elif head -n 1 <<<"$help" | sed 's/--[a-z-]* NODE//g' | grep -qw NODE; then
     choice=$(_quorumctl_nodes "$ctl")
   elif head -n 1 <<<"$help" | grep -qw TYPE; then

@@ -313,7 +313,8 @@ static void say_restart(const struct qd_edit *e)
 	static struct qd_conf_changes changes;
 	qd_conf_diff(&e->conf, &e->fresh, &changes);
 	for (uint32_t i = 0; i < changes.count; i++)
-		if (!changes.list[i].live)
+		if (!changes.list[i].live &&
+		    !(e->fresh.has_groups && strncmp(changes.list[i].key, "group.", 6) == 0))
 			(void)fprintf(stderr,
 				      "%s: used from each node's next start on: restart quorumd on one node "
 				      "after the other\n",

@@ -57,7 +57,7 @@ static bool has(const struct qd_table *t, const struct qd_table_group *group, co
 	return group != NULL && qd_table_find_same(t, group, of, r) != QD_RESOURCES_MAX;
 }
 
-/* Another group in which its agent is new with its parameters, or with its name where `from` loses that; NULL: none. */
+/* Another group in which its agent is new with its parameters, or with its name or as a command where `from` loses that; NULL: none. */
 static const char *heir_of(const struct qd_table *old, const struct qd_table_group *from,
 			   const struct qd_table_resource *r, const struct qd_table *fresh)
 {
@@ -68,7 +68,8 @@ static const char *heir_of(const struct qd_table *old, const struct qd_table_gro
 			const struct qd_table_resource *x = &qd_table_resources(fresh)[g->first + k];
 			const bool like = qd_table_same_text(fresh, x->agent, old, r->agent) &&
 					  (qd_table_same_call(fresh, x, old, r) ||
-					   (goes && qd_table_same_text(fresh, x->name, old, r->name)));
+					   (goes && (r->kind == QD_AGENT_PROCESS ||
+						     qd_table_same_text(fresh, x->name, old, r->name))));
 			if (like && !has(old, qd_table_find(old, g->id), fresh, x))
 				return qd_table_text(fresh, g->name);
 		}
@@ -118,6 +119,30 @@ static bool gives_nothing_away(const struct qd_edit *e, const struct qd_table_gr
 	return true;
 }
 
+/* ------------------------------------------------ a node that goes */
+
+/* It would lose its right at once, and have no more time to stop than one that is cut off. */
+static bool drops_no_owner(const struct qd_edit *e)
+{
+	const struct qd_groups_ask ask = {.command = e->command, .socket = e->socket};
+	const uint64_t dropped = e->conf.members & ~e->fresh.members;
+	json_t *all = NULL;
+	if (dropped == 0 || e->groups->group_count == 0)
+		return true;
+	bool safe = qd_groups_get(&ask, &all) == 0;
+	const json_t *list = json_object_get(all, "groups");
+	for (size_t i = 0; safe && i < json_array_size(list); i++) {
+		const json_t *g = json_array_get(list, i);
+		const char *node = qd_status_text(g, "node");
+		safe = !qd_set_has(dropped, qd_conf_node_find(&e->conf, node));
+		if (!safe)
+			qd_ctl_complain("%s: %s runs %s: \"quorumctl node pause %s --drain\" first",
+					e->command, node, qd_status_text(g, "name"), node);
+	}
+	json_decref(all);
+	return safe;
+}
+
 bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes)
 {
 	const struct qd_conf_text body = {
@@ -127,7 +152,7 @@ bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes)
 		qd_conf_messages_print(&e->messages, stderr);
 		return false;
 	}
-	bool safe = keeps_maintenance(e, fresh);
+	bool safe = keeps_maintenance(e, fresh) && drops_no_owner(e);
 	for (uint32_t i = 0; safe && i < e->groups->group_count; i++)
 		safe = gives_nothing_away(e, &qd_table_groups(e->groups)[i], fresh);
 	free(fresh);

@@ -59,7 +59,10 @@ static void print_self(const json_t *s)
 	if (json_is_object(group))
 		(void)printf("  group    %s: %s%s\n", qd_status_text(group, "name"),
 			     qd_status_text(group, "state"),
-			     json_is_true(json_object_get(group, "failed")) ? ", failed" : "");
+			     json_is_true(json_object_get(group, "failed")) &&
+					     strcmp(qd_status_text(group, "state"), "failed") != 0
+				     ? ", failed"
+				     : "");
 	if (json_is_object(lease))
 		(void)printf("  lease    last good round %.1f s ago; without another one the stop begins in "
 			     "%.1f s and "
