@@ -37,7 +37,8 @@ static void show_votes(const struct qd_cluster *c, uint64_t present, struct qd_c
 	uint64_t set = 0;
 	for (uint32_t id = qd_set_next(present, 0); id != 0; id = qd_set_next(present, id))
 		set |= (out->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0 ? qd_set_of(id) : 0;
-	const uint32_t extras = qd_set_has(present, out->extra_holder) ? qd_head_extras(h) : 0;
+	const uint32_t extras =
+		qd_set_has(present, out->extra_holder) ? qd_head_extras(h) & ~qd_voter_strange(c) : 0;
 	const struct qd_votes *votes = qd_head_short(h, set, extras);
 	out->votes_present = qd_votes_sum(votes, set, extras);
 	out->votes_needed = qd_votes_need(votes);

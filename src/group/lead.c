@@ -105,7 +105,8 @@ static bool may_run_outside(const struct qd_groups_turn *t, const struct qd_grou
 /* Who ran it may have come back into the view, and still stop it. */
 static bool may_open(const struct qd_groups_turn *t, const struct qd_group_lead *l)
 {
-	return !may_run_outside(t, l) && ((l->may_run & ~qd_set_of(l->node)) == 0 || !QD_RULE(GROUP_OPENS));
+	return !may_run_outside(t, l) && !(t->g->stale && QD_RULE(GROUP_BEHIND)) &&
+	       ((l->may_run & ~qd_set_of(l->node)) == 0 || !QD_RULE(GROUP_OPENS));
 }
 
 static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t node)
@@ -181,7 +182,9 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	struct qd_group_lead *l = &s->lead;
 	/* A leader that is behind could start it nowhere, and its reason may be gone with the next configuration. */
 	const bool stays = t->g->stale && s->known && s->wanted && !qd_set_has(l->barred, l->node);
-	const uint32_t next = stays ? l->node : qd_place_where(t->g, s);
+	/* Where it ran it has gone into maintenance meanwhile, and so it has not stopped. */
+	const bool kept = l->early && s->kept != 0 && s->kept != l->node;
+	const uint32_t next = kept ? 0 : stays ? l->node : qd_place_where(t->g, s);
 	const bool based = !qd_relate_said(t->g, s) || qd_relate_is_based(t->g, s);
 	const bool used = qd_relate_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;

@@ -207,7 +207,30 @@ static void what_was_declined_stays_so(void)
 	UNIT_OK(g.slots[0].ordered);
 }
 
+static void recovery_gives_way_to_maintenance(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	for (uint32_t kept = 0; kept <= 4; kept += 4) { /* node 4 is outside */
+		begin_leading(&t);
+		s->recovers = true;
+		g.right.free_at = qd_mono_add(t.now, qd_span_ms(4000));
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+		say(&t, BEST, QD_GROUP_IS_RECOVERING, QD_WHY_NONE);
+		UNIT_EQUAL(s->shown.why, QD_WHY_EARLY);
+		s->kept = kept;
+		t.now = g.right.free_at;
+		say(&t, BEST, QD_GROUP_IS_RECOVERING, QD_WHY_NONE);
+		UNIT_OK(!s->lead.early);
+		UNIT_EQUAL(s->lead.node, kept == 0 ? BEST : 0);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a recovery goes on after the wait, unless the group is in maintenance elsewhere",
+	 recovery_gives_way_to_maintenance},
 	{"a start of a group that was not known yet is not taken later", what_was_declined_stays_so},
 	{"a member starts nothing that a person has stopped", what_is_stopped_by_hand_is_not_taken},
 	{"in a new view a member says once, unasked, what it runs", a_member_speaks_first},
