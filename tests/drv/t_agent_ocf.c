@@ -128,7 +128,7 @@ static void understands_its_words(void)
 	begin_own()->rule.is_alive_interval = qd_span_ms(20);
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	put("monitor.says", "8");
-	const struct qd_mono later = qd_mono_add(qd_process_now(), qd_span_ms(150));
+	const struct qd_mono later = qd_mono_add(rig_now(), qd_span_ms(150));
 	until(has_come, &later, "some checks");
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_ONLINE);
 	put("monitor.says", "9");
@@ -138,19 +138,14 @@ static void understands_its_words(void)
 	end_own();
 }
 
-static bool is_stuck(const void *context)
-{
-	(void)context;
-	return of("web")->group.is == QD_GROUP_IS_STUCK;
-}
-
 static void is_not_offline_by_an_error(void)
 {
-	begin_own()->rule.stop_timeout = qd_span_ms(100);
+	(void)begin_own();
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	put("monitor.says", "1");
 	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
-	until(is_stuck, NULL, "a group that is stuck");
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
+	until(is_stuck, "web", "a group that is stuck");
 	UNIT_EQUAL(unlink(path("monitor.says")), 0);
 	becomes("web", QD_GROUP_IS_OFFLINE, stop);
 	end_own();

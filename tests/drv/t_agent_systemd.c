@@ -81,30 +81,33 @@ static void finds_what_a_stop_left(void)
 	end();
 }
 
-static void kills_what_hangs(void)
+static bool has_logged(const void *word)
 {
-	begin_unit("web.service")->rule.stop_timeout = qd_span_ms(200);
-	becomes("web", QD_GROUP_IS_ONLINE, go());
-	put("unit.hangs", "");
-	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
-	UNIT_OK(!is_alive());
-	end();
+	return strstr(text_of("unit.log"), word) != NULL;
 }
 
-static bool is_stuck(const void *context)
+static void kills_what_hangs(void)
 {
-	(void)context;
-	return of("web")->group.is == QD_GROUP_IS_STUCK;
+	(void)begin_unit("web.service");
+	becomes("web", QD_GROUP_IS_ONLINE, go());
+	put("unit.hangs", "");
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
+	until(has_logged, "stop", "a stop that hangs");
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
+	becomes("web", QD_GROUP_IS_OFFLINE, stop);
+	UNIT_OK(!is_alive());
+	end();
 }
 
 /* Nobody can say whether it has stopped. */
 static void is_stuck_without_a_manager(void)
 {
-	begin_unit("web.service")->rule.stop_timeout = qd_span_ms(200);
+	(void)begin_unit("web.service");
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	UNIT_EQUAL(kill(mock_manager, SIGSTOP), 0);
 	(void)order(QD_ORDER_GROUP_STOP, "web", 0);
-	until(is_stuck, NULL, "a group that is stuck");
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
+	until(is_stuck, "web", "a group that is stuck");
 	UNIT_EQUAL(kill(mock_manager, SIGCONT), 0);
 	becomes("web", QD_GROUP_IS_OFFLINE, turn);
 	UNIT_OK(!is_alive());

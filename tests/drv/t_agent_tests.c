@@ -54,7 +54,7 @@ static void asks_for_a_connection(void)
 	(void)begin_test(tests_text);
 	const uint64_t start = go();
 	becomes("web", QD_GROUP_IS_ONLINE, start);
-	const struct qd_mono later = qd_mono_add(qd_process_now(), qd_span_ms(300));
+	const struct qd_mono later = qd_mono_add(rig_now(), qd_span_ms(300));
 	until(has_come, &later, "some checks");
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_ONLINE);
 	(void)close(fd);

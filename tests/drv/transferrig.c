@@ -82,7 +82,8 @@ uint64_t tr_fetch(void)
 {
 	if (tr.a.ns != NULL)
 		netns_enter(tr.a.ns);
-	const uint64_t id = qd_transfer_fetch(tr.a.t, &tr.want, qd_clock_now());
+	tr.fetched_at = qd_clock_now();
+	const uint64_t id = qd_transfer_fetch(tr.a.t, &tr.want, tr.fetched_at);
 	if (tr.a.ns != NULL)
 		netns_enter(NULL);
 	return id;
@@ -90,7 +91,7 @@ uint64_t tr_fetch(void)
 
 void tr_think(void)
 {
-	const struct qd_mono now = qd_clock_now();
+	const struct qd_mono now = tr.stands_at.ns != 0 ? tr.stands_at : qd_clock_now();
 	if (tr.a.t != NULL)
 		qd_transfer_think(tr.a.t, now);
 	if (tr.b.t != NULL)
@@ -126,7 +127,10 @@ static bool has_ended(void *context)
 
 bool tr_ended_with(enum qd_transfer_result result, void (*move)(void))
 {
+	const bool answered = result == QD_TRANSFER_OK || result == QD_TRANSFER_ABSENT;
+	tr.stands_at = answered ? tr.fetched_at : QD_MONO_ZERO;
 	const bool good = netns_until(&tr.loop, has_ended, &move) && tr.a.ended == 1 && tr.a.result == result;
+	tr.stands_at = QD_MONO_ZERO;
 	if (!good)
 		printf("  ended %u, %s\n", tr.a.ended, qd_transfer_result_text(tr.a.result));
 	tr.a.ended = 0;

@@ -33,7 +33,9 @@ struct transferrig {
 	uint8_t digest[QD_DIGEST_BYTES];
 	struct qd_transfer_want want; /* what B serves, from A */
 	uint16_t port;
-	bool patient; /* from the next tr_begin() to tr_end(): TR_PATIENT_MS */
+	struct qd_mono fetched_at;
+	struct qd_mono stands_at; /* not 0: so late it is for both nodes */
+	bool patient;		  /* from the next tr_begin() to tr_end(): TR_PATIENT_MS */
 };
 
 extern struct transferrig tr; /* the one of this program */
@@ -51,7 +53,8 @@ const struct qd_transfer_counters *tr_served(void);
 
 /* Turns until the counter is there. */
 bool tr_until(const uint64_t *counter, uint64_t reaches);
-/* Turns until the only fetch of A has ended so; what else moves in every turn, NULL: nothing. */
+/* Turns until the only fetch of A has ended so; what else moves in every turn, NULL: nothing. Where an answer is expected no limit runs
+ * out meanwhile, however slow this machine is. */
 bool tr_ended_with(enum qd_transfer_result result, void (*move)(void));
 /* A whole fetch, right to the byte. */
 bool tr_fetches(size_t len);

@@ -10,6 +10,7 @@
 #include <string.h>
 
 enum { GROUP_TABLE_GROUPS = 8, GROUP_TABLE_RESOURCES = 32, GROUP_TABLE_TEXT = 8192 };
+enum { GROUP_TABLE_TIMEOUT_MS = 20000 }; /* of a start, a stop and a check */
 
 struct group_table {
 	uint32_t group_count, resource_count, text_bytes;
@@ -61,9 +62,9 @@ static inline struct qd_table_resource *group_table_script(struct group_table *t
 	}
 	r->rule = (struct qd_resource_rule){
 		.needs = g->count > 0 ? UINT64_C(1) << (g->count - 1) : 0,
-		.start_timeout = qd_span_ms(20000),
-		.stop_timeout = qd_span_ms(20000),
-		.check_timeout = qd_span_ms(20000),
+		.start_timeout = qd_span_ms(GROUP_TABLE_TIMEOUT_MS),
+		.stop_timeout = qd_span_ms(GROUP_TABLE_TIMEOUT_MS),
+		.check_timeout = qd_span_ms(GROUP_TABLE_TIMEOUT_MS),
 		.restart_delay = qd_span_ms(1),
 		.restart_period = qd_span_ms(900000),
 		.restart_threshold = 1,

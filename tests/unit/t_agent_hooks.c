@@ -9,7 +9,7 @@ static const char HOOKS[] = "#!/bin/sh\n"
 			    "D=${0%/*}\n"
 			    "[ ! -e $D/$1.slow ] || sleep 0.3\n"
 			    "case $1 in *alive) ;; *) echo \"$1\" >>$D/log ;; esac\n"
-			    "[ ! -e $D/$1.hangs ] || sleep 1000\n"
+			    "[ ! -e $D/$1.hangs ] || { rm $D/$1.hangs; sleep 1000; }\n"
 			    "[ ! -e $D/$1.says ] || exit $(cat $D/$1.says)\n"
 			    "case $1 in\n"
 			    "online) : >$D/up ;;\n"
@@ -63,28 +63,25 @@ static void terminates_what_does_not_stop(void)
 	UNIT_TEXT(deeds(), "open, online, offline, terminate, close");
 	end();
 	/* and what hangs */
-	begin_hooks()->rule.stop_timeout = qd_span_ms(100);
+	(void)begin_hooks();
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	put("offline.hangs", "");
-	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
+	hangs_too_long("offline.hangs");
+	becomes("web", QD_GROUP_IS_OFFLINE, stop);
 	UNIT_TEXT(deeds(), "open, online, offline, terminate, close");
 	end();
-}
-
-static bool is_stuck(const void *context)
-{
-	(void)context;
-	return of("web")->group.is == QD_GROUP_IS_STUCK;
 }
 
 /* A file that cannot say whether it runs proves no stop. */
 static void is_stuck_without_a_proof(void)
 {
-	begin_hooks()->rule.stop_timeout = qd_span_ms(100);
+	(void)begin_hooks();
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	put("is-alive.says", "3");
 	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
-	until(is_stuck, NULL, "a group that is stuck");
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
+	until(is_stuck, "web", "a group that is stuck");
 	UNIT_EQUAL(unlink(path("is-alive.says")), 0);
 	becomes("web", QD_GROUP_IS_OFFLINE, stop);
 	end();
@@ -103,7 +100,7 @@ static void looks_before_it_checks(void)
 	begin_hooks()->rule.looks_alive_interval = qd_span_ms(10);
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	put("looks-alive.says", "1");
-	const struct qd_mono later = qd_mono_add(qd_process_now(), qd_span_ms(100));
+	const struct qd_mono later = qd_mono_add(rig_now(), qd_span_ms(100));
 	until(has_come, &later, "some looks");
 	UNIT_TEXT(deeds(), "open, online");
 	UNIT_EQUAL(unlink(path("up")), 0);

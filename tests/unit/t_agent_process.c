@@ -18,9 +18,10 @@ static uint64_t go(void)
 	return order(QD_ORDER_GROUP_START, "web", 77);
 }
 
-static bool has(const void *file)
+/* A command is online when it has run for a moment, however far it has come. */
+static bool has_written(const void *file)
 {
-	return is_there(file);
+	return strchr(text_of(file), '\n') != NULL;
 }
 
 static bool is_alive(const char *file)
@@ -39,6 +40,7 @@ static void is_kept_running(void)
 		    "echo \"$QUORUMD_RESOURCE $QUORUMD_EPOCH\" >$1/who; while :; do sleep 0.05; done");
 	r->rule.stop_signal = SIGINT;
 	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "who", "its first lines");
 	UNIT_TEXT(text_of("who"), "server 77\n");
 	UNIT_OK(is_alive("pid"));
 	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
@@ -59,6 +61,7 @@ static void is_started_again(void)
 	begin();
 	(void)add("echo 1 >>$1/starts; echo $$ >$1/pid; exec sleep 1000");
 	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "its first lines");
 	UNIT_EQUAL(kill((pid_t)strtol(text_of("pid"), NULL, 10), SIGKILL), 0);
 	until(is_second, NULL, "another start");
 	UNIT_TEXT(of("web")->text, "server: monitor: it was ended by signal 9");
@@ -85,6 +88,7 @@ static void may_leave_a_daemon(void)
 	(void)add("setsid sh -c 'echo $$ >$0/new; mv $0/new $0/pid; exec sleep 1000' $1 & until [ -e $1/pid "
 		  "]; do sleep 0.01; done");
 	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "the daemon");
 	UNIT_OK(is_alive("pid"));
 	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
 	UNIT_OK(!is_alive("pid"));
@@ -94,13 +98,13 @@ static void may_leave_a_daemon(void)
 static void is_killed_when_it_does_not_stop(void)
 {
 	begin();
-	struct qd_table_resource *r =
-		add("trap 'echo >$1/asked' TERM; echo $$ >$1/pid; while :; do sleep 0.05; done");
-	r->rule.stop_timeout = qd_span_ms(300);
+	(void)add("trap 'echo >$1/asked' TERM; echo $$ >$1/pid; while :; do sleep 0.05; done");
 	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "its first line");
 	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
-	until(has, "asked", "SIGTERM");
+	until(has_written, "asked", "SIGTERM");
 	UNIT_OK(is_alive("pid"));
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
 	becomes("web", QD_GROUP_IS_OFFLINE, stop);
 	UNIT_OK(!is_alive("pid"));
 	end();
@@ -114,7 +118,7 @@ static void has_too_few_processes(void)
 	r->rule.looks_alive_interval = qd_span_ms(20);
 	r->rule.restart_threshold = 0;
 	becomes("web", QD_GROUP_IS_ONLINE, go());
-	const struct qd_mono later = qd_mono_add(qd_process_now(), qd_span_ms(100));
+	const struct qd_mono later = qd_mono_add(rig_now(), qd_span_ms(100));
 	until(has_come, &later, "some looks");
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_ONLINE);
 	UNIT_EQUAL(kill((pid_t)strtol(text_of("worker"), NULL, 10), SIGKILL), 0);

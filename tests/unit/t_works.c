@@ -64,15 +64,16 @@ static void kills_what_hangs(void)
 {
 	begin();
 	add_group("web", "");
-	table.resources[0].rule.stop_timeout = qd_span_ms(100);
-	table.resources[1].rule.start_timeout = qd_span_ms(100);
 	put("web.server.start.hangs", "");
 	put("web.disk.stop.hangs", "");
 	send_table();
-	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
-	UNIT_TEXT(of("web")->text, "server: start took longer than 0.1 s");
-	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
-	UNIT_OK(!is_there("web.disk.stop.hangs"));
+	const uint64_t start = order(QD_ORDER_GROUP_START, "web", 77);
+	hangs_too_long("web.server.start.hangs");
+	becomes("web", QD_GROUP_IS_ONLINE, start);
+	UNIT_TEXT(of("web")->text, "server: start took longer than 20 s");
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
+	hangs_too_long("web.disk.stop.hangs");
+	becomes("web", QD_GROUP_IS_OFFLINE, stop);
 	end();
 }
 
@@ -114,8 +115,7 @@ static void lease_ends(void)
 	const uint64_t mail = order(QD_ORDER_GROUP_START, "mail", 78);
 	becomes("web", QD_GROUP_IS_ONLINE, web);
 	becomes("mail", QD_GROUP_IS_ONLINE, mail);
-	works.lease =
-		(struct qd_window){qd_process_now(), qd_mono_add(qd_process_now(), qd_span_ms(LIMIT_MS))};
+	works.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
 	becomes("web", QD_GROUP_IS_OFFLINE, web);
 	becomes("mail", QD_GROUP_IS_OFFLINE, mail);
 	UNIT_OK(!stop_failed);
@@ -140,7 +140,7 @@ static void lease_ends_in_vain(void)
 {
 	begin_online();
 	put("web.server.stop.fails", "");
-	works.lease = (struct qd_window){qd_process_now(), qd_mono_add(qd_process_now(), qd_span_ms(300))};
+	works.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(300))};
 	until(has_failed, NULL, "the report that it has not stopped");
 	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
 	UNIT_OK(strstr(works.failure.text, "web") != NULL);
@@ -150,13 +150,29 @@ static void lease_ends_in_vain(void)
 	end();
 }
 
-/* The stop hangs, and there are 3 s. */
+/* Time passes only while no script runs, so a slow machine costs none of the last second. */
+static bool is_down_in_own_time(const void *context)
+{
+	const struct qd_work *k = works.list[0];
+	(void)context;
+	if (of("web")->group.is == QD_GROUP_IS_OFFLINE)
+		return true;
+	if (k->tasks[0].phase == QD_TASK_IDLE && k->tasks[1].phase == QD_TASK_IDLE)
+		stands_at = qd_mono_max(stands_at, qd_works_deadline(&works));
+	else if (k->tasks[0].phase == QD_TASK_LEAVING || k->tasks[1].phase == QD_TASK_LEAVING)
+		stands_at = qd_mono_add(stands_at, qd_span_ms(1));
+	return false;
+}
+
+/* The stop hangs, and the lease ends before its own time to stop does. */
 static void lease_hurries(void)
 {
 	begin_online();
 	put("web.server.stop.hangs", "");
-	works.lease = (struct qd_window){qd_process_now(), qd_mono_add(qd_process_now(), qd_span_ms(3000))};
-	becomes("web", QD_GROUP_IS_OFFLINE, 1);
+	works.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(15000))};
+	until(is_gone, "web.server.stop.hangs", "a stop that hangs");
+	stands_at = works.kill_at;
+	until(is_down_in_own_time, NULL, "the end of the group");
 	UNIT_OK(!stop_failed);
 	end();
 }
@@ -164,7 +180,7 @@ static void lease_hurries(void)
 static void sleeps_through_its_lease(void)
 {
 	begin_online();
-	const struct qd_mono now = qd_process_now();
+	const struct qd_mono now = rig_now();
 	works.lease = (struct qd_window){{now.ns - 40000000000u}, {now.ns - 20000000000u}};
 	becomes("web", QD_GROUP_IS_OFFLINE, 1);
 	UNIT_OK(!stop_failed);
@@ -297,7 +313,7 @@ static void looks_at_processes(void)
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
 	const size_t len = strlen(text_of("log"));
-	const struct qd_mono later = qd_mono_add(qd_process_now(), qd_span_ms(100));
+	const struct qd_mono later = qd_mono_add(rig_now(), qd_span_ms(100));
 	until(has_come, &later, "a while with some looks");
 	UNIT_EQUAL(strlen(text_of("log")), len);
 	/* It ends, and so somebody has to be asked. */
@@ -307,24 +323,17 @@ static void looks_at_processes(void)
 	end();
 }
 
-static bool is_checking(const void *context)
-{
-	(void)context;
-	return !is_there("web.server.monitor.hangs");
-}
-
 static void begin_slow_check(void)
 {
 	begin();
 	add_group("web", "");
 	table.resources[1].rule.is_alive_interval = qd_span_ms(20);
-	table.resources[1].rule.check_timeout = qd_span_ms(200);
 	table.resources[1].rule.slow_checks = 1;
 	put("web.server.forks", "");
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
 	put("web.server.monitor.hangs", "");
-	until(is_checking, NULL, "a check that hangs");
+	until(is_gone, "web.server.monitor.hangs", "a check that hangs");
 }
 
 static bool says(const void *text)
@@ -335,10 +344,9 @@ static bool says(const void *text)
 static void survives_a_slow_check(void)
 {
 	begin_slow_check();
-	until(says, "server: monitor took longer than 0.2 s, 1 of 1 in a row that may", "word of it");
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
+	until(says, "server: monitor took longer than 20 s, 1 of 1 in a row that may", "word of it");
 	until(says, "", "its end");
-	const struct qd_mono later = qd_mono_add(qd_process_now(), qd_span_ms(400));
-	until(has_come, &later, "the end of the check");
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_ONLINE);
 	UNIT_OK(is_alive("web.server.pid"));
 	UNIT_TEXT(deeds(), "start disk, start server");
@@ -447,7 +455,7 @@ static void refuses_what_is_no_table(void)
 			   sealed(t, t->bytes, SEALS & ~F_SEAL_SHRINK)};
 	for (size_t i = 0; i < UNIT_COUNT(fds); i++) {
 		unit_case("table %zu", i);
-		UNIT_OK(!qd_works_table(&works, fds[i], qd_process_now(), why, sizeof why));
+		UNIT_OK(!qd_works_table(&works, fds[i], rig_now(), why, sizeof why));
 		UNIT_OK(why[0] != '\0');
 		if (fds[i] >= 0)
 			(void)close(fds[i]);

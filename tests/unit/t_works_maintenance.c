@@ -18,15 +18,14 @@ static void keeps_in_maintenance(void)
 	table.node = table.groups[0].kept = 3;
 	table.kept_min = 1;
 	send_table();
-	works.lease =
-		(struct qd_window){qd_process_now(), qd_mono_add(qd_process_now(), qd_span_ms(LIMIT_MS))};
-	qd_works_end(&works, qd_process_now());
+	works.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
+	qd_works_end(&works, rig_now());
 	UNIT_OK(qd_works_keep(&works) && !qd_works_run(&works));
 	bool good = false;
 	turn_once();
 	UNIT_OK(!qd_works_are_over(&works, &good));
 	UNIT_TEXT(deeds(), "start disk, start server");
-	works.kept_until = qd_process_now();
+	works.kept_until = rig_now();
 	until(are_over, NULL, "the end of what was in maintenance for too long");
 	UNIT_TEXT(deeds(), "start disk, start server, stop server, stop disk");
 	end();
@@ -56,7 +55,7 @@ static void finds_maintenance(void)
 	UNIT_TEXT(deeds(), "");
 	until(server_is_checked, NULL, "the check at the end of maintenance");
 	UNIT_EQUAL(unlink(path("web.server.up")), 0);
-	works.list[0]->next = works.list[0]->ladder.resources[1].check_at = qd_process_now();
+	works.list[0]->next = works.list[0]->ladder.resources[1].check_at = rig_now();
 	until(has_begun_again, NULL, "a start of what has ended");
 	UNIT_OK(strncmp(text_of("web.server.up"), "alpha 78", 8) == 0);
 	end();

@@ -15,7 +15,7 @@ static void order_resource(enum qd_order_kind kind, const char *resource)
 	const struct qd_order o = {.kind = kind,
 				   .group = qd_group_id("web"),
 				   .resource = resource != NULL ? qd_group_id(resource) : 0};
-	qd_works_order_resource(&works, &o, qd_process_now());
+	qd_works_order_resource(&works, &o, rig_now());
 }
 
 static void begin_online(void)
@@ -117,12 +117,12 @@ static void tells_of_slow_checks(void)
 	begin();
 	add_group();
 	failure = (struct qd_failure){0};
-	table.resources[1].rule.check_timeout = qd_span_ms(200);
 	table.resources[1].rule.is_alive_interval = qd_span_ms(50);
 	table.resources[1].rule.slow_checks = 5;
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
 	put("web.server.monitor.hangs", "");
+	hangs_too_long("web.server.monitor.hangs");
 	tells("", 0, 1);
 	tells("", 0, 0);
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_ONLINE);

@@ -31,6 +31,13 @@ static bool deaf;	     /* quorumd reads nothing */
 static struct qd_runner_message told[GROUP_TABLE_GROUPS]; /* the newest of each group */
 static uint32_t told_count;
 static struct qd_failure failure; /* the newest that was told */
+static struct qd_span ahead;	  /* of this machine's clock: what time_passes() has added */
+static struct qd_mono stands_at;  /* not 0: so late it is, until end() */
+
+static inline struct qd_mono rig_now(void)
+{
+	return stands_at.ns != 0 ? stands_at : qd_mono_add(qd_process_now(), ahead);
+}
 
 /* It writes down what it is called for. Files that the test makes change what it does. */
 static const char SCRIPT[] =
@@ -135,15 +142,15 @@ static inline void turn_once(void)
 {
 	int status = 0;
 	for (pid_t pid = waitpid(-1, &status, WNOHANG); pid > 0; pid = waitpid(-1, &status, WNOHANG))
-		(void)qd_works_exited(&works, pid, status, qd_process_now());
-	qd_works_collect(&works, qd_process_now());
-	qd_works_look(&works, qd_process_now());
-	qd_works_turn(&works, qd_process_now());
+		(void)qd_works_exited(&works, pid, status, rig_now());
+	qd_works_collect(&works, rig_now());
+	qd_works_look(&works, rig_now());
+	qd_works_turn(&works, rig_now());
 	qd_outputs_read(&works.place.outputs);
 	const struct qd_runner_message *m = deaf ? NULL : qd_works_next(&works);
 	for (; m != NULL; m = qd_works_next(&works)) {
 		hear(m);
-		qd_works_told(&works, qd_process_now());
+		qd_works_told(&works, rig_now());
 	}
 	struct pollfd fds[] = {{.fd = works.place.outputs.epoll_fd, .events = POLLIN},
 			       {.fd = works.place.rooms.changes_fd, .events = POLLIN}};
@@ -197,21 +204,45 @@ static inline bool becomes(const char *group, enum qd_group_is is, uint64_t of_t
 static inline bool has_come(const void *context)
 {
 	const struct qd_mono *at = context;
-	return qd_mono_reached(qd_process_now(), *at);
+	return qd_mono_reached(rig_now(), *at);
 }
 
 /* ------------------------------------------------ orders */
 
 static inline void lease(int64_t begin_ms, int64_t by_ms)
 {
-	const struct qd_mono now = qd_process_now();
+	const struct qd_mono now = rig_now();
 	qd_works_lease(&works, qd_mono_add(now, qd_span_ms(begin_ms)), qd_mono_add(now, qd_span_ms(by_ms)));
+}
+
+/* So a limit is reached when the test has seen what shall run into it, and by nothing that is only slow. */
+static inline void time_passes(int64_t ms)
+{
+	ahead = qd_span_add(ahead, qd_span_ms(ms));
+	lease(2 * LIMIT_MS, 3 * LIMIT_MS);
+}
+
+static inline bool is_gone(const void *name)
+{
+	return !is_there(name);
+}
+
+/* The script takes the file away when it begins to hang. */
+static inline void hangs_too_long(const char *file)
+{
+	until(is_gone, file, "a script that hangs");
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
+}
+
+static inline bool is_stuck(const void *group)
+{
+	return of(group)->group.is == QD_GROUP_IS_STUCK;
 }
 
 static inline uint64_t order(enum qd_order_kind kind, const char *group, uint64_t token)
 {
 	const struct qd_order o = {.kind = kind, .epoch = token, .turn = ++turn, .group = qd_group_id(group)};
-	qd_works_order(&works, &o, qd_process_now());
+	qd_works_order(&works, &o, rig_now());
 	return o.turn;
 }
 
@@ -228,7 +259,7 @@ static inline void send_table(void)
 	char why[128] = "";
 	struct qd_table *t = group_table_make(&table);
 	const int fd = sealed(t, t->bytes, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL);
-	UNIT_OK(qd_works_table(&works, fd, qd_process_now(), why, sizeof why));
+	UNIT_OK(qd_works_table(&works, fd, rig_now(), why, sizeof why));
 	UNIT_TEXT(why, "");
 	(void)close(fd);
 	free(t);
@@ -245,7 +276,7 @@ static inline void begin(void)
 	qd_log_set_level(getenv("VERBOSE") != NULL ? QD_LEVEL_DEBUG : QD_LEVEL_COUNT);
 	qd_works_init(&works);
 	(void)snprintf(works.place.node, sizeof works.place.node, "alpha");
-	qd_works_begin(&works, strrchr(dir, '/') + 1, qd_process_now());
+	qd_works_begin(&works, strrchr(dir, '/') + 1, rig_now());
 	if (rooms == OLD_CGROUPS)
 		works.place.rooms.cgroups.has_kill = false;
 	if (rooms == GUARDS) {
@@ -283,9 +314,12 @@ static inline int take_away(const char *name, const struct stat *st, int type, s
 /* Everything stops, and no process is left. */
 static inline void end(void)
 {
-	qd_works_end(&works, qd_process_now());
+	if (qd_mono_before(qd_mono_add(qd_process_now(), ahead), stands_at))
+		ahead = qd_mono_sub(stands_at, qd_process_now());
+	stands_at = QD_MONO_ZERO;
+	qd_works_end(&works, rig_now());
 	for (uint32_t i = 0; i < works.count; i++)
-		qd_work_hurry(works.list[i], qd_process_now());
+		qd_work_hurry(works.list[i], rig_now());
 	until(are_over, NULL, "the end of all");
 	if (at_end != NULL)
 		at_end();
