@@ -65,10 +65,10 @@ SH
   run ctl 1 status --json
   echo "$output"
   [ "$status" -eq 0 ]
-  [ "$(jq -r '[.health, .owner.name, .group.state, .mine, .online] | @csv' <<<"$output")" = \
+  [ "$(gojq -r '[.health, .owner.name, .group.state, .mine, .online] | @csv' <<<"$output")" = \
     '"healthy","alpha","online",true,true' ]
-  [ "$(jq .epoch <<<"$output")" = "$(cat "$BATS_TEST_TMPDIR/token")" ]
-  [ "$(jq '.lease.stopped_in_ms > 0' <<<"$output")" = true ]
+  [ "$(gojq .epoch <<<"$output")" = "$(cat "$BATS_TEST_TMPDIR/token")" ]
+  [ "$(gojq '.lease.stopped_in_ms > 0' <<<"$output")" = true ]
   run ctl 1 status
   [ "$status" -eq 0 ]
   [[ $output == *"owner    alpha (1), epoch"*", this node"* ]]
@@ -95,7 +95,7 @@ SH
   [ "$(code /v1/handover -d '{"to": "nobody"}')" = 404 ]
   [ "$(code /v1/handover -d 'x')" = 404 ]
   [ "$(code /v1/handover -d "$(head -c 600 /dev/zero | tr '\0' x)")" = 413 ]
-  [ "$(get /nothing | jq -r .error.code)" = not-found ]
+  [ "$(get /nothing | gojq -r .error.code)" = not-found ]
   [ "$(code /v1/status)" = 200 ]
 }
 
@@ -105,7 +105,7 @@ SH
   [ "$status" -eq 0 ]
   node_stop 1 KILL
   tgt_wait 20 is_code 503 /v1/status
-  [ "$(get /v1/status | jq -r .error.code)" = unreachable ]
+  [ "$(get /v1/status | gojq -r .error.code)" = unreachable ]
   [ "$(code /v1/events)" = 503 ]
   [ "$(code /v1/log)" = 503 ]
   [ "$(code /v1/handover -d '{}')" = 503 ]
@@ -161,7 +161,7 @@ SH
   run ctl 2 log
   [[ $output == *"hand-over: done"* ]]
   run ctl 2 log --json --since 1
-  [ "$(head -1 <<<"$output" | jq .number)" = 1 ]
+  [ "$(head -1 <<<"$output" | gojq .number)" = 1 ]
 }
 
 @test "owner --wait waits for the first owner" {

@@ -41,7 +41,7 @@ record_stop() {
 }
 
 recorded_from() {
-  [ "$(attacker count "$T/packets" "$1" | jq .count)" -ge "$2" ]
+  [ "$(attacker count "$T/packets" "$1" | gojq .count)" -ge "$2" ]
 }
 
 # the address of node $1 on network $2 (0, 1)
@@ -115,7 +115,7 @@ replays_change_nothing() {
       run attacker replay "$T/packets" "$(addresses "$dead")" "$order" 1.2 "$as"
       echo "$as $order: $output"
       [ "$status" -eq 0 ]
-      [ "$(jq .sent <<<"$output")" -ge 500 ]
+      [ "$(gojq .sent <<<"$output")" -ge 500 ]
       after=$(for n in "$@"; do picture "$n" "$dead"; done)
       echo "before $before"
       echo "after  $after"
@@ -148,7 +148,7 @@ witness_stop() {
 
 # witness JQ-EXPRESSION: of its status
 witness() {
-  build/quorum-witnessd --status --json --socket "$T/witness/status" 2>/dev/null | jq -r "$1"
+  build/quorum-witnessd --status --json --socket "$T/witness/status" 2>/dev/null | gojq -r "$1"
 }
 
 witness_says() {

@@ -26,7 +26,7 @@ fake() {
 }
 
 image_sum() {
-  sha256sum <"$TGT_IMAGE"
+  cksum <"$TGT_IMAGE"
 }
 
 # refused STATUS TEXT COMMAND...: exit status and a part of the message; the image is what it was
@@ -50,11 +50,11 @@ refused() {
   uuid=$output
   run "$CTL" disk show "$TGT_URL" --json
   [ "$status" -eq 0 ]
-  [ "$(jq -r .superblock.uuid <<<"$output")" = "$uuid" ]
-  [ "$(jq -r .superblock.cluster <<<"$output")" = demo ]
-  [ "$(jq -r .reservation <<<"$output")" = none ]
-  [ "$(jq -c .keys <<<"$output")" = '[]' ]
-  [ "$(jq -c .slots <<<"$output")" = '[]' ]
+  [ "$(gojq -r .superblock.uuid <<<"$output")" = "$uuid" ]
+  [ "$(gojq -r .superblock.cluster <<<"$output")" = demo ]
+  [ "$(gojq -r .reservation <<<"$output")" = none ]
+  [ "$(gojq -c .keys <<<"$output")" = '[]' ]
+  [ "$(gojq -c .slots <<<"$output")" = '[]' ]
 }
 
 @test "disk show: a configuration slot that does not count says so" {
@@ -63,7 +63,7 @@ refused() {
   printf qdconfig | dd of="$TGT_IMAGE" bs=512 seek=2184 conv=notrunc status=none
   run "$CTL" disk show "$TGT_URL" --json
   [ "$status" -eq 0 ]
-  [ "$(jq -c '.slots | map([.slot, .state, .bytes])' <<<"$output")" = '[[1,"damaged",0]]' ]
+  [ "$(gojq -c '.slots | map([.slot, .state, .bytes])' <<<"$output")" = '[[1,"damaged",0]]' ]
 }
 
 @test "disk format: a quorum disk is formatted again only by its UUID" {
@@ -77,7 +77,7 @@ refused() {
   [ "$status" -eq 0 ]
   [ "$output" != "$uuid" ]
   run "$CTL" disk show "$TGT_URL" --json
-  [ "$(jq -r .superblock.cluster <<<"$output")" = other ]
+  [ "$(gojq -r .superblock.cluster <<<"$output")" = other ]
 }
 
 @test "disk format: a file system is named and kept" {
@@ -212,25 +212,25 @@ refused() {
   run "$CTL" disk check "$TGT_URL" --json
   echo "$output"
   [ "$status" -eq 1 ]
-  [ "$(jq -r .aptpl <<<"$output")" = refused ]
-  [ "$(jq -r .preempt_and_abort <<<"$output")" = refused ]
-  [ "$(jq '.missing_protections | length' <<<"$output")" -eq 2 ]
-  [[ $(jq -r .latency <<<"$output") == "20 reads:"* ]]
+  [ "$(gojq -r .aptpl <<<"$output")" = refused ]
+  [ "$(gojq -r .preempt_and_abort <<<"$output")" = refused ]
+  [ "$(gojq '.missing_protections | length' <<<"$output")" -eq 2 ]
+  [[ $(gojq -r .latency <<<"$output") == "20 reads:"* ]]
   [ "$before" = "$(image_sum)" ]
   run "$CTL" disk show "$TGT_URL" --json
-  [ "$(jq -c '[.reservation, .keys]' <<<"$output")" = '["none",[]]' ]
+  [ "$(gojq -c '[.reservation, .keys]' <<<"$output")" = '["none",[]]' ]
 }
 
 @test "disk check: tries nothing on a disk that is reserved or not ours" {
   tgt_start
   run "$CTL" disk check "$TGT_URL" --json
-  [[ $(jq -r .aptpl <<<"$output") == "not tried: it is no quorum disk of ours" ]]
+  [[ $(gojq -r .aptpl <<<"$output") == "not tried: it is no quorum disk of ours" ]]
   "$CTL" disk format "$TGT_URL" --cluster demo
   python3 tests/cli/reserve.py "$TGT_URL" 1122334455667788
   run "$CTL" disk check "$TGT_URL" --json
-  [[ $(jq -r .aptpl <<<"$output") == "not tried: the disk is reserved" ]]
+  [[ $(gojq -r .aptpl <<<"$output") == "not tried: the disk is reserved" ]]
   run "$CTL" disk show "$TGT_URL" --json
-  [[ $(jq -r .reservation.holder <<<"$output") == "0x1122334455667788"* ]]
+  [[ $(gojq -r .reservation.holder <<<"$output") == "0x1122334455667788"* ]]
 }
 
 @test "disk check: the power-loss test where the target has no APTPL" {
@@ -259,7 +259,7 @@ refused() {
   [ "$status" -eq 0 ]
   [[ $output == "nobody has reserved it, and no key is registered" ]]
 
-  tag=$("$CTL" disk show "$TGT_URL" --json | jq .superblock.cluster_tag)
+  tag=$("$CTL" disk show "$TGT_URL" --json | gojq .superblock.cluster_tag)
   python3 tests/cli/reserve.py "$TGT_URL" "$(printf '%04x010007000003' "$tag")" # node 1, incarnation 7, beat 3
   refused 77 'then "quorumctl disk clear"' "$CTL" disk format "$TGT_URL" --cluster demo --force "$uuid"
   run "$CTL" disk clear "$TGT_URL"
@@ -267,7 +267,7 @@ refused() {
   [ "$status" -eq 0 ]
   [[ $output == "cleared: nobody has reserved it any more"* ]]
   run "$CTL" disk show "$TGT_URL" --json
-  [ "$(jq -c '[.reservation, .keys, .superblock.uuid]' <<<"$output")" = "[\"none\",[],\"$uuid\"]" ]
+  [ "$(gojq -c '[.reservation, .keys, .superblock.uuid]' <<<"$output")" = "[\"none\",[],\"$uuid\"]" ]
 }
 
 @test "disk clear: another program's reservation needs its key" {
@@ -297,9 +297,9 @@ second_lun() {
   [[ $output =~ ^"quorum disk "([0-9a-f-]{36})" has taken the place of $old" ]]
   new=${BASH_REMATCH[1]}
   run "$CTL" disk check "$TGT_URL" --json
-  [ "$(jq -r '.id + " " + .followed_by' <<<"$output")" = "$old $new" ]
+  [ "$(gojq -r '.id + " " + .followed_by' <<<"$output")" = "$old $new" ]
   run "$CTL" disk check "$TGT_OTHER" --json
-  [ "$(jq -r '.id + " " + .cluster + " " + .holder' <<<"$output")" = "$new demo nobody" ]
+  [ "$(gojq -r '.id + " " + .cluster + " " + .holder' <<<"$output")" = "$new demo nobody" ]
   # again: nothing is left to do, and it says the same
   run "$CTL" disk move "$TGT_URL" "$TGT_OTHER"
   [ "$status" -eq 0 ]
@@ -323,12 +323,12 @@ second_lun() {
   "$CTL" disk format "$TGT_URL" --cluster demo
   cp "$TGT_IMAGE" "$BATS_TEST_TMPDIR/other.img"
   run "$CTL" disk check "$TGT_URL" --json
-  [ "$(jq -r .copy_of <<<"$output")" = null ]
-  lun=$(jq -r .lun <<<"$output")
+  [ "$(gojq -r .copy_of <<<"$output")" = null ]
+  lun=$(gojq -r .lun <<<"$output")
   run "$CTL" disk check "$TGT_OTHER" --json
   echo "$output"
   [ "$status" -eq 1 ]
-  [ "$(jq -r .copy_of <<<"$output")" = "$lun" ]
+  [ "$(gojq -r .copy_of <<<"$output")" = "$lun" ]
 }
 
 @test "disk check --scratch: names the gaps of tgt, leaves the LUN empty, and touches no other" {
@@ -336,9 +336,9 @@ second_lun() {
   before=$(image_sum)
   run -1 "$CTL" disk check "$TGT_URL" --scratch --json
   echo "$output"
-  [ "$(jq -r '.write_exclusive, .registrants_only' <<<"$output" | uniq)" = 'PREEMPT fences' ]
-  [ "$(jq -r .write_same <<<"$output")" = 'a fenced initiator can write with WRITE SAME' ]
-  [[ $(jq -r '.aptpl + .preempt_and_abort' <<<"$output") == refusedrefused* ]]
+  [ "$(gojq -r '.write_exclusive, .registrants_only' <<<"$output" | uniq)" = 'PREEMPT fences' ]
+  [ "$(gojq -r .write_same <<<"$output")" = 'a fenced initiator can write with WRITE SAME' ]
+  [[ $(gojq -r '.aptpl + .preempt_and_abort' <<<"$output") == refusedrefused* ]]
   [ "$(image_sum)" = "$before" ]
   "$CTL" disk format "$TGT_URL" --cluster demo
   before=$(image_sum)
@@ -351,8 +351,8 @@ second_lun() {
   fake no-abort no_abort_target
   run -1 "$CTL" disk check "$TGT_URL" --scratch --json
   echo "$output"
-  [ "$(jq -r .registrants_only <<<"$output")" = 'PREEMPT fences' ]
-  [ "$(jq -r .preempt_and_abort <<<"$output")" = 'answers GOOD and aborts nothing' ]
+  [ "$(gojq -r .registrants_only <<<"$output")" = 'PREEMPT fences' ]
+  [ "$(gojq -r .preempt_and_abort <<<"$output")" = 'answers GOOD and aborts nothing' ]
 }
 
 @test "a device as the quorum disk: what is none is named" {

@@ -49,7 +49,7 @@ health_is() {
   [[ $output =~ 'resource server  '.*' online  '.*' script, needs address' ]]
   run -0 ctl 2 resource list web
   [[ ${lines[1]} =~ ^'web/server  '.*' online  '.*", needs address" ]]
-  [ "$(ctl 2 resource show web/server --json | jq -c '[.group, .needs, .state]')" = '["web",["address"],"online"]' ]
+  [ "$(ctl 2 resource show web/server --json | gojq -c '[.group, .needs, .state]')" = '["web",["address"],"online"]' ]
   run -0 ctl 2 resource show db
   run -66 ctl 3 group show wep
   [ "$output" = 'quorumctl: group show: there is no group "wep"; did you mean "web"?' ]
@@ -79,7 +79,7 @@ health_is() {
   run -0 --separate-stderr ctl 1 group start web --json
   # shellcheck disable=SC2154 # run sets it
   echo "$output" "$stderr"
-  [ "$(jq -r .node <<<"$output")" = beta ]
+  [ "$(gojq -r .node <<<"$output")" = beta ]
   [ "$(runs web)" = "address.beta server.beta" ]
   run -0 ctl 2 group start db
   echo "$output"
@@ -96,7 +96,7 @@ health_is() {
   echo "$output"
   [[ $output == *'group web: belongs to beta'*'group web: belongs to alpha'* ]]
   [[ $output != *'view:'* && $output != *'group db'* ]]
-  [ "$(ctl 2 log --group web --json | jq -s 'length')" -ge 3 ]
+  [ "$(ctl 2 log --group web --json | gojq -s 'length')" -ge 3 ]
   run -66 ctl 2 log --group wep
   [ "$output" = 'quorumctl: log: there is no group "wep"; did you mean "web"?' ]
   run -0 ctl 1 group move web --to 1

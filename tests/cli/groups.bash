@@ -37,7 +37,7 @@ groups_start() {
 
 # is NODE GROUP STATE: as that node shows it
 is() {
-  [ "$(ctl "$1" group list --json | jq -r --arg g "$2" \
+  [ "$(ctl "$1" group list --json | gojq -r --arg g "$2" \
     '.[] | select(.name == $g) | .state + if .node then " on " + .node else "" end')" = "$3" ]
 }
 

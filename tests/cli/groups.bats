@@ -105,9 +105,9 @@ YAML
   grep -q '^process  *a program that is kept running$' <<<"$output"
   grep -qx ocf:heartbeat:IPaddr2 <<<"$output"
   run ! grep -qx ocf:heartbeat:redis <<<"$output"
-  build/quorumctl type list --json | jq -e '.[] | select(.type == "ocf:heartbeat:redis") | .usable | not'
+  build/quorumctl type list --json | gojq -e '.[] | select(.type == "ocf:heartbeat:redis") | .usable | not'
   build/quorumctl type show ocf:heartbeat:IPaddr2 | grep -q '^  ip  .*(required)$'
-  build/quorumctl type show ocf:heartbeat:Filesystem --json | jq -e '.check_depths == ["0"]'
+  build/quorumctl type show ocf:heartbeat:Filesystem --json | gojq -e '.check_depths == ["0"]'
   build/quorumctl type show script | grep -q 'script: /path/to/it'
   run --separate-stderr build/quorumctl type show ocf:heartbeat:none
   [ "$status" -eq 66 ]
@@ -132,7 +132,7 @@ YAML
   run -0 ctl 2 node pause gamma
   run ! grep -q 'the shop' <(ctl 3 config show)
   run -1 ctl 3 config diff "$T/body" --json
-  [ "$(jq -c 'map(.key)' <<<"$output")" = '["nodes.gamma"]' ]
+  [ "$(gojq -c 'map(.key)' <<<"$output")" = '["nodes.gamma"]' ]
   ctl 3 config show --for beta --config "$T/n3/conf.yaml" >"$T/beta.yaml"
   run -0 ctl 3 config diff "$T/beta.yaml"
   # a node that goes is no owner any more

@@ -23,7 +23,7 @@ teardown() {
 
 # the configuration in force, by its digest
 in_force() {
-  ctl "$1" config show --json | jq -r .digest
+  ctl "$1" config show --json | gojq -r .digest
 }
 
 @test "a change that one member could not start with is refused, names it, and changes nothing" {

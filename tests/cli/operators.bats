@@ -45,12 +45,12 @@ three_nodes() {
 
 # the group runs on node $1, and on no other
 runs_on() {
-  [ "$(ctl "$1" status --json 2>/dev/null | jq -r .group.state)" = online ]
+  [ "$(ctl "$1" status --json 2>/dev/null | gojq -r .group.state)" = online ]
 }
 
 @test "changes on a member that does not lead: quorum set, node add and remove, config rollback, the same history" {
   three_nodes
-  version=$(ctl $A config history --json | jq '.[-1].configuration.version')
+  version=$(ctl $A config history --json | gojq '.[-1].configuration.version')
   run ctl $A quorum set --weight alpha=2 --yes
   echo "$output"
   [ "$status" -eq 0 ]
@@ -92,9 +92,9 @@ runs_on() {
   sock=$BATS_TEST_TMPDIR/n$A/run/api.sock
   ctl $A config show --json >"$BATS_TEST_TMPDIR/shown"
   post() { curl -s --max-time 20 --unix-socket "$sock" -d @- "http://x/v1/config"; }
-  jq -c '{from: {epoch: .configuration.epoch, version: (.configuration.version - 1)}, text: (.text + "# more\n")}' \
+  gojq -c '{from: {epoch: .configuration.epoch, version: (.configuration.version - 1)}, text: (.text + "# more\n")}' \
     "$BATS_TEST_TMPDIR/shown" | post >"$BATS_TEST_TMPDIR/answer"
-  [ "$(jq -r .reply "$BATS_TEST_TMPDIR/answer")" = stale ]
+  [ "$(gojq -r .reply "$BATS_TEST_TMPDIR/answer")" = stale ]
   run ctl $A node remove "${NAMES[$LEADER]}" --yes
   [ "$status" -eq 1 ]
   [[ $output == *"node ${NAMES[$LEADER]} leads, and the new configuration has none of that id: stop quorumd there first"* ]]
@@ -105,7 +105,7 @@ runs_on() {
   [ "$status" -eq 1 ]
   [[ $output == *"node ${NAMES[$LEADER]}, which leads: "*"conf.yaml:"* ]]
   run ctl $A quorum show --json
-  jq -e '.votes_total >= 2' <<<"$output"
+  gojq -e '.votes_total >= 2' <<<"$output"
 }
 
 @test "node add on a member: the new node comes in, with the text from whoever has it; removed and added while it runs" {
@@ -127,7 +127,7 @@ runs_on() {
   for n in 1 2 3; do tgt_wait 30 sees $n 3; done
   cmp <(ctl 1 config show) <(ctl 3 config show)
   # a new view overtakes the change when a node goes, or comes, whose quorumd runs: done is done all the same
-  with=$(ctl $other config history --json | jq '.[-1].configuration.version')
+  with=$(ctl $other config history --json | gojq '.[-1].configuration.version')
   run ctl $other node remove gamma --yes
   echo "$output"
   [ "$status" -eq 0 ]

@@ -49,7 +49,7 @@ load attacks
   before=$(field 1 .view.epoch)
   logged=$(log_lines 1)
   run attacker replay "$T/packets" "$(addresses 1),$(addresses 2),$(addresses 3)" once 0
-  sent=$(jq .sent <<<"$output")
+  sent=$(gojq .sent <<<"$output")
   [ "$sent" -gt 300 ]
   all_counted() { [ $(($(counted 1 cluster) + $(counted 2 cluster) + $(counted 3 cluster))) -ge "$sent" ]; }
   tgt_wait 10 all_counted
@@ -83,7 +83,7 @@ load attacks
   epoch=$(field "$other" .view.epoch)
   wait $replayer
   cat "$T/replayed"
-  [ "$(jq .sent "$T/replayed")" -ge 2500 ]
+  [ "$(gojq .sent "$T/replayed")" -ge 2500 ]
   [ "$(witness '.tenants[0] | [.holder, .granted] | @csv')" = "$other,$granted" ]
   [ "$(field "$other" '[.quorum.quorate, .view.epoch] | @csv')" = "true,$epoch" ]
   [ "$(witness '.packets.stale + .packets.limited')" -ge $((stale + 2000)) ]

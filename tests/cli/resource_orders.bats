@@ -67,7 +67,7 @@ teardown() {
   run -1 ctl 1 resource start web/server
   [ "$output" = 'quorumctl: resource start: server needs files, which is stopped by hand: "quorumctl resource start web/files" first' ]
   run -0 --separate-stderr ctl 2 resource start web/files --json
-  [ "$(jq -c '[.name, .state, .wanted]' <<<"$output")" = '["files","online","online"]' ]
+  [ "$(gojq -c '[.name, .state, .wanted]' <<<"$output")" = '["files","online","online"]' ]
   for n in 1 2 3; do tgt_wait 10 is $n web 'online on beta'; done
   [ "$(runs web)" = "address.beta files.beta server.beta" ]
 }
@@ -96,7 +96,7 @@ teardown() {
 
 @test "a resource fails by hand: in place, then its group moves; a reset forgets it" {
   # mail has three starts in place, web none
-  mail=$(ctl 1 group show mail --json | jq -r .node)
+  mail=$(ctl 1 group show mail --json | gojq -r .node)
   was=$(stat -c %y.%i "$T/runs.mail.box.$mail")
   run -0 --separate-stderr ctl 3 resource fail box
   echo "$output" "$stderr"
@@ -106,7 +106,7 @@ teardown() {
   echo "$output" "$stderr"
   [ "$output" = "web: online on alpha" ]
   [ "$(runs web)" = "address.alpha files.alpha server.alpha" ]
-  failures() { ctl "$1" group show web --json | jq -c '[.failures[] | .resource, .node, .count, .text]'; }
+  failures() { ctl "$1" group show web --json | gojq -c '[.failures[] | .resource, .node, .count, .text]'; }
   [ "$(failures 3)" = '["server","beta",1,"failed by hand"]' ]
   run -0 ctl 1 resource reset web/server
   [ "$output" = "web/server: its failures are forgotten" ]
@@ -132,9 +132,9 @@ teardown() {
     [[ $output =~ 'web: online on alpha since 20'[0-9-]+' '[0-9:]+$'\n''           server failed once on beta, last 20' ]]
     run -0 ctl $n resource show web/server
     [[ $output == *'web/server '*' online '*'  server failed once on beta, last 20'* ]]
-    [ "$(ctl $n group show web --json | jq -c '[.told_by, (.failures[] | .node, .count, .text)]')" = \
+    [ "$(ctl $n group show web --json | gojq -c '[.told_by, (.failures[] | .node, .count, .text)]')" = \
       '["alpha","beta",1,"monitor: exit status 2: no space left"]' ]
-    [ "$(ctl $n group show web --json | jq '(now * 1000 - .since_unix_ms) < 600000')" = true ]
+    [ "$(ctl $n group show web --json | gojq '(now * 1000 - .since_unix_ms) < 600000')" = true ]
   done
   # nowhere: the last words of each node
   touch "$T/fails.web.alpha" "$T/fails.web.beta"
@@ -147,11 +147,11 @@ teardown() {
   done
   rm "$T"/fails.*
   run -0 ctl 3 group reset web
-  for n in 1 2 3; do [ "$(ctl $n group show web --json | jq -c .failures)" = '[]' ]; done
+  for n in 1 2 3; do [ "$(ctl $n group show web --json | gojq -c .failures)" = '[]' ]; done
 }
 
 @test "a check that only is slow is in the status of every node while it is, and moves nothing" {
-  mail=$(ctl 1 group show mail --json | jq -r .node)
+  mail=$(ctl 1 group show mail --json | gojq -r .node)
   touch "$T/hangs.mail.box"
   for n in 1 2 3; do
     says() { ctl "$1" status | grep -Eq "^ +box: check slow on $mail, [0-9]+ timeouts? in a row$"; }
@@ -159,7 +159,7 @@ teardown() {
     is $n mail "online on $mail"
   done
   rm "$T/hangs.mail.box"
-  well() { [ "$(ctl 3 group show mail --json | jq -c .failures)" = '[]' ]; }
+  well() { [ "$(ctl 3 group show mail --json | gojq -c .failures)" = '[]' ]; }
   tgt_wait 30 well
 }
 
@@ -181,5 +181,5 @@ teardown() {
   run -66 ctl 2 log --resource web/serwer
   run -64 ctl 2 log --resource web/server --follow
   ls -l "$RUN_DIRS"/*/output
-  [ "$(ctl 2 log --resource box --json | jq -r .resource | sort -u)" = box ]
+  [ "$(ctl 2 log --resource box --json | gojq -r .resource | sort -u)" = box ]
 }

@@ -41,7 +41,7 @@ as() {
 
 # the status, as an ordinary user sees it
 others_see() {
-  [ "$(as 54321 curl -s --max-time 10 --unix-socket "$RUN/api.sock" http://x/v1/status | jq -r .quorum.quorate)" = true ]
+  [ "$(as 54321 curl -s --max-time 10 --unix-socket "$RUN/api.sock" http://x/v1/status | gojq -r .quorum.quorate)" = true ]
 }
 
 post() {
@@ -51,7 +51,7 @@ post() {
 @test "the configuration and the force are root's: refused to others by quorum-api, and by quorumd to quorum-api's own user" {
   one_node
   "$CTL" config show --json >"$BATS_TEST_TMPDIR/shown"
-  jq -c '{from: .configuration, text: (.text + "# more\n")}' "$BATS_TEST_TMPDIR/shown" >"$BATS_TEST_TMPDIR/change"
+  gojq -c '{from: .configuration, text: (.text + "# more\n")}' "$BATS_TEST_TMPDIR/shown" >"$BATS_TEST_TMPDIR/change"
   other=54321
   tgt_wait 10 others_see
   [ "$(post $other /v1/config "$(cat "$BATS_TEST_TMPDIR/change")")" = 403 ]
@@ -68,7 +68,7 @@ post() {
     [ "$status" -eq 0 ]
     [[ $output == *"only root may change the configuration, steer groups or force the quorum" ]]
   done
-  [ "$("$CTL" config show --json | jq -c .configuration)" = "$(jq -c .configuration "$BATS_TEST_TMPDIR/shown")" ]
+  [ "$("$CTL" config show --json | gojq -c .configuration)" = "$(gojq -c .configuration "$BATS_TEST_TMPDIR/shown")" ]
   # root's, by the same path
   [ "$(curl -s --max-time 10 -o /dev/null -w '%{http_code}' --unix-socket "$RUN/api.sock" http://x/v1/config \
     -d @"$BATS_TEST_TMPDIR/change")" = 200 ]
@@ -84,7 +84,7 @@ post() {
   exec 9>"$BATS_TEST_TMPDIR/go"
   tgt_wait 20 grep -q held "$BATS_TEST_TMPDIR/root"
   run curl -s --max-time 10 --unix-socket "$RUN/api.sock" http://x/v1/events
-  [ "$(jq -r .error.code <<<"$output")" = busy ]
+  [ "$(gojq -r .error.code <<<"$output")" = busy ]
   "$CTL" status
   exec 9>&-
   # of somebody else: whatever room there is

@@ -100,7 +100,7 @@ load attacks
   echo "$output"
   [ "$status" -eq 0 ]
   # a welcome, which is 77 bytes, and never a byte more; nothing at all without a right hello
-  jq -e '(.welcomed | all(. == 77)) and (.other_key | all(. == 0)) and (.noise | all(. == 0))' <<<"$output"
+  gojq -e '(.welcomed | all(. == 77)) and (.other_key | all(. == 0)) and (.noise | all(. == 0))' <<<"$output"
   attacker hold "$(address "$LEADER" 0)" "$VIEWS_PORT" 8 >"$T/held" 3>&- &
   BG_PID=$!
   crowded() { [ "$(descriptors "$LEADER")" -ge $((at_rest + 16)) ]; }
@@ -114,7 +114,7 @@ load attacks
   wait "$BG_PID"
   BG_PID=
   cat "$T/held"
-  [ "$(jq .ended "$T/held")" -ge 48 ]
+  [ "$(gojq .ended "$T/held")" -ge 48 ]
   [ "$(field "$LEADER" .view.epoch)" = "$before" ]
   for n in 1 2 3; do
     sees $n 3

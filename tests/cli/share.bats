@@ -117,7 +117,7 @@ in_log() {
   tgt_wait 30 field_is "$OTHER" .witness.record.holder "$AT"
   run ctl "$OTHER" witness status --json
   [ "$status" -eq 0 ]
-  jq -e --arg dir "$SHARE" '.kind == "share" and .ways[0].address == $dir and .record.confirmed and .reachable' <<<"$output"
+  gojq -e --arg dir "$SHARE" '.kind == "share" and .ways[0].address == $dir and .record.confirmed and .reachable' <<<"$output"
   before=$(grants)
   epoch=$(field "$AT" .witness.record.epoch)
   node_stop "$AT" KILL

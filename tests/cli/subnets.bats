@@ -35,7 +35,7 @@ inside() {
 }
 
 subnets() {
-  ctl 1 status --json 2>/dev/null | jq -c '[.nodes[] | select(.self | not) | [.name, .links[0].subnet, .links[0].delay_ms]]'
+  ctl 1 status --json 2>/dev/null | gojq -c '[.nodes[] | select(.self | not) | [.name, .links[0].subnet, .links[0].delay_ms]]'
 }
 
 subnets_are() {
@@ -46,7 +46,7 @@ subnets_are() {
   run inside 16 "$CTL" network list --json --config "$conf"
   echo "$output"
   [ "$status" -eq 0 ]
-  jq -e '.[] | select(.network == 0) | .peers == [{node: "beta", subnet: "same"}, {node: "gamma", subnet: "cross"}]' <<<"$output"
+  gojq -e '.[] | select(.network == 0) | .peers == [{node: "beta", subnet: "same"}, {node: "gamma", subnet: "cross"}]' <<<"$output"
   run inside 24 "$CTL" network list --config "$conf"
   [[ $output == *"to beta: cross subnet"* ]]
 }

@@ -51,7 +51,7 @@ views_start() {
 field() {
   local status
   status=$(ctl "$1" status --json 2>/dev/null) || true
-  [ -z "$status" ] || jq -r "$2" <<<"$status"
+  [ -z "$status" ] || gojq -r "$2" <<<"$status"
 }
 
 field_is() {

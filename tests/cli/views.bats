@@ -39,13 +39,13 @@ health_is() {
   tgt_wait 30 sees 1 1
   run ctl 1 status --json
   [ "$status" -eq 0 ]
-  jq -e '.health == "healthy" and .owner.name == "alpha" and .mine and .quorum.model == "node_majority" and
+  gojq -e '.health == "healthy" and .owner.name == "alpha" and .mine and .quorum.model == "node_majority" and
     .quorum.votes_needed == 1 and .view.leader.name == "alpha" and (.view.configuration.version | type) == "number" and
     (.view.body | length) == 64 and .nodes[0].state == "up" and .nodes[0].weight == 1 and .nodes[0].vote == 1 and
     .nodes[0].incarnation > 0 and (.networks | length) == 2 and .networks[0].open and .packets.ok == 0 and
     .margin.by == "quorum" and .margin.rounds_left > 0 and (.margin.histogram | length) > 0 and .margin.rounds > 0 and
     .witness == null and .paths == []' <<<"$output"
-  jq -e '.arbitration.text | startswith("this node leads epoch ")' <<<"$output"
+  gojq -e '.arbitration.text | startswith("this node leads epoch ")' <<<"$output"
   run ctl 1 status
   [[ $output == *"quorum   yes, node_majority: 1 of 1 votes, 1 needed, dynamic votes on"* ]]
   [[ $output != *$'\033'* ]]
@@ -58,11 +58,11 @@ health_is() {
   three_nodes
   run ctl 1 status --json
   [ "$status" -eq 0 ]
-  jq -e '[.nodes[] | select(.self | not) | .links[] | select(.up and .exchanges > 0 and .rtt_smooth_us > 0)] | length == 4' \
+  gojq -e '[.nodes[] | select(.self | not) | .links[] | select(.up and .exchanges > 0 and .rtt_smooth_us > 0)] | length == 4' \
     <<<"$output"
   run ctl "$LEADER" why --json
   [ "$status" -eq 0 ]
-  jq -e '.quorate and (.sentences | index("It survives the failure of any one node.") != null)' <<<"$output"
+  gojq -e '.quorate and (.sentences | index("It survives the failure of any one node.") != null)' <<<"$output"
   other=$((LEADER % 3 + 1))
   ctl "$LEADER" events --follow --json >"$BATS_TEST_TMPDIR/events" 3>&- &
   BG_PID=$!
@@ -102,7 +102,7 @@ health_is() {
   [ "$status" -eq 1 ]
   [ "$output" = "  heartbeat.same_subnet_delay: 100ms -> 150ms" ]
   run ctl "$LEADER" config diff --json "$BATS_TEST_TMPDIR/new.yaml"
-  jq -e '. == [{key: "heartbeat.same_subnet_delay", old: "100ms", new: "150ms"}]' <<<"$output"
+  gojq -e '. == [{key: "heartbeat.same_subnet_delay", old: "100ms", new: "150ms"}]' <<<"$output"
   # without a word, nothing is done
   run ctl "$LEADER" config apply "$BATS_TEST_TMPDIR/new.yaml" </dev/null
   [ "$status" -eq 64 ]
@@ -119,7 +119,7 @@ health_is() {
   [[ $output == *"nothing differs"* ]]
   run ctl "$LEADER" config history
   [ "${#lines[@]}" -eq 2 ]
-  version=$(ctl "$LEADER" config history --json | jq '.[0].configuration.version')
+  version=$(ctl "$LEADER" config history --json | gojq '.[0].configuration.version')
   run ctl "$LEADER" config show "$version"
   [ "$output" = "$(cat "$BATS_TEST_TMPDIR/body")" ]
   run ctl "$LEADER" config rollback "$version" --yes
@@ -141,15 +141,15 @@ health_is() {
   sock=$BATS_TEST_TMPDIR/n1/run/api.sock
   ctl 1 config show --json >"$BATS_TEST_TMPDIR/shown"
   post() { curl -s --max-time 20 --unix-socket "$sock" -d @- "http://x/v1/config"; }
-  jq -c '{from: {epoch: .configuration.epoch, version: (.configuration.version - 1)}, text: (.text + "# more\n")}' \
+  gojq -c '{from: {epoch: .configuration.epoch, version: (.configuration.version - 1)}, text: (.text + "# more\n")}' \
     "$BATS_TEST_TMPDIR/shown" | post >"$BATS_TEST_TMPDIR/answer"
-  [ "$(jq -r .reply "$BATS_TEST_TMPDIR/answer")" = stale ]
-  jq -c '{from: .configuration, text: "cluster: demo\n"}' "$BATS_TEST_TMPDIR/shown" | post >"$BATS_TEST_TMPDIR/answer"
-  [ "$(jq -r .reply "$BATS_TEST_TMPDIR/answer")" = invalid ]
-  jq -e '.text | contains("nodes")' "$BATS_TEST_TMPDIR/answer"
-  [ "$(printf '{"from": {"epoch": 1}}' | post | jq -r .error.code)" = invalid ]
-  [ "$(printf 'no json' | post | jq -r .error.code)" = invalid ]
-  ctl 1 config show | cmp - <(jq -j .text "$BATS_TEST_TMPDIR/shown")
+  [ "$(gojq -r .reply "$BATS_TEST_TMPDIR/answer")" = stale ]
+  gojq -c '{from: .configuration, text: "cluster: demo\n"}' "$BATS_TEST_TMPDIR/shown" | post >"$BATS_TEST_TMPDIR/answer"
+  [ "$(gojq -r .reply "$BATS_TEST_TMPDIR/answer")" = invalid ]
+  gojq -e '.text | contains("nodes")' "$BATS_TEST_TMPDIR/answer"
+  [ "$(printf '{"from": {"epoch": 1}}' | post | gojq -r .error.code)" = invalid ]
+  [ "$(printf 'no json' | post | gojq -r .error.code)" = invalid ]
+  ctl 1 config show | cmp - <(gojq -j .text "$BATS_TEST_TMPDIR/shown")
 }
 
 @test "a configuration of a mebibyte goes there and comes back" {
@@ -168,7 +168,7 @@ health_is() {
   echo "$output"
   [ "$status" -eq 0 ]
   run ctl 1 node list --json
-  jq -e '.[3].name == "delta" and .[3].state == "down" and .[3].weight == 2' <<<"$output"
+  gojq -e '.[3].name == "delta" and .[3].state == "down" and .[3].weight == 2' <<<"$output"
   run ctl "$LEADER" node add echo 4 127.0.0.15 127.0.1.15 --yes
   [ "$status" -eq 64 ]
   [[ $output == *"id 4 is that of node delta"* ]]
@@ -186,10 +186,10 @@ health_is() {
   echo "$output"
   [ "$status" -eq 0 ]
   run ctl 1 quorum show --json
-  jq -e '.votes_total == 4 and .votes_needed == 3 and (.dynamic | not) and .lower_priority_node.name == "gamma"' <<<"$output"
+  gojq -e '.votes_total == 4 and .votes_needed == 3 and (.dynamic | not) and .lower_priority_node.name == "gamma"' <<<"$output"
   run ctl "$LEADER" quorum set --lower-priority none --yes
   [ "$status" -eq 0 ]
-  jq -e '.lower_priority_node == null' <<<"$(ctl "$LEADER" quorum show --json)"
+  gojq -e '.lower_priority_node == null' <<<"$(ctl "$LEADER" quorum show --json)"
   run ctl "$LEADER" quorum set --weight alpha=16 --yes
   [ "$status" -eq 64 ]
   run ctl "$LEADER" quorum set --model node_and_disk --yes
@@ -260,7 +260,7 @@ health_is() {
   run ctl "$LEADER" quorum force --yes-the-others-are-off
   [ "$status" -eq 77 ]
   sock=$BATS_TEST_TMPDIR/n1/run/api.sock
-  [ "$(curl -s --unix-socket "$sock" -d '{}' http://x/v1/quorum/force | jq -r .error.code)" = unconfirmed ]
+  [ "$(curl -s --unix-socket "$sock" -d '{}' http://x/v1/quorum/force | gojq -r .error.code)" = unconfirmed ]
   for n in 1 2 3; do [ "$n" = "$LEADER" ] || node_stop "$n" KILL; done
   tgt_wait 30 health_is "$LEADER" no-quorum
   run ctl "$LEADER" quorum force --yes-the-others-are-off
@@ -268,7 +268,7 @@ health_is() {
   tgt_wait 30 sees "$LEADER" 1
   run ctl "$LEADER" status --json
   [ "$status" -eq 1 ]
-  jq -e --argjson n "$LEADER" '.quorum.forced.node.id == $n and .quorum.forced.unix_s > 1000000000 and
+  gojq -e --argjson n "$LEADER" '.quorum.forced.node.id == $n and .quorum.forced.unix_s > 1000000000 and
     .quorum.forced.over == false and any(.warnings[]; .code == "forced")' <<<"$output"
   # the others come back, and may only join: then it is history
   for n in 1 2 3; do [ "$n" = "$LEADER" ] || node_start "$n"; done
@@ -303,9 +303,9 @@ health_is() {
   [ "$status" -eq 0 ]
   [[ ${lines[0]} == "This node owns the quorum disk under epoch "* ]]
   run ctl 1 status --json
-  jq -e '.quorum == null and .view == null and .networks == [] and .margin.by == "disk" and .margin.rounds_left > 0' \
+  gojq -e '.quorum == null and .view == null and .networks == [] and .margin.by == "disk" and .margin.rounds_left > 0' \
     <<<"$output"
-  jq -e '.arbitration.text | startswith("owner: epoch ")' <<<"$output"
+  gojq -e '.arbitration.text | startswith("owner: epoch ")' <<<"$output"
   for command in "config show" "config history" "quorum force --yes-the-others-are-off"; do
     # shellcheck disable=SC2086
     run ctl 1 $command
@@ -360,10 +360,10 @@ health_is() {
 @test "network list: as JSON, and numbered by a configuration" {
   run "$CTL" network list --json
   [ "$status" -eq 0 ]
-  jq -e 'type == "array" and all(.[]; .network == null and (.role | IN("cluster", "both")))' <<<"$output"
+  gojq -e 'type == "array" and all(.[]; .network == null and (.role | IN("cluster", "both")))' <<<"$output"
   views_conf node_majority alpha
   sed -i 's/127\.0\.0\.11/127.0.0.1/' "$BATS_TEST_TMPDIR/n1/conf.yaml"
   run "$CTL" network list --json --config "$BATS_TEST_TMPDIR/n1/conf.yaml"
   [ "$status" -eq 0 ]
-  jq -e 'any(.[]; .network == 0 and .address == "127.0.0.1")' <<<"$output"
+  gojq -e 'any(.[]; .network == 0 and .address == "127.0.0.1")' <<<"$output"
 }

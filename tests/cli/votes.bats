@@ -137,7 +137,7 @@ two_and_witness() {
 }
 
 witness_packets() {
-  build/quorum-witnessd --status --json --socket "$DIR/status" | jq -r '.addresses[0] | .received, .sent' | xargs
+  build/quorum-witnessd --status --json --socket "$DIR/status" | gojq -r '.addresses[0] | .received, .sent' | xargs
 }
 
 # in PACKETS the witness's packets, in and out, when there are at least $1 and all are answered

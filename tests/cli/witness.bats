@@ -159,12 +159,12 @@ full_witness() {
   tgt_wait 60 field_is "$at" .witness.verdict "store failed"
   grep -q "No space left on device; grants are refused until it can" "$T/log"
   "$W" --status --json --socket "$T/status" >"$T/json"
-  jq -e '.store.writable == false' "$T/json"
+  gojq -e '.store.writable == false' "$T/json"
   sees "$at" 2
   rm "$STORE/filler"
   tgt_wait 60 field_is "$at" '[.witness.verdict, .witness.record.confirmed, .witness.record.holder] | @csv' "\"ok\",true,$at"
   "$W" --status --json --socket "$T/status" >"$T/json"
-  jq -e '.store.writable' "$T/json"
+  gojq -e '.store.writable' "$T/json"
   # it has its vote again, if it had lost it
   tgt_wait 60 field_is "$at" '[.quorum.votes_total, .quorum.changing] | @csv' 3,false
   # full again: who has a place goes on

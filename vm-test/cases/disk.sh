@@ -48,7 +48,7 @@ check "node2 logs in" server_disks node2
 # How fast an emulated target reads is no protection.
 protections() {
   in_ns "$VM_TREE/build/quorumctl" disk check --scratch --json "iscsi://$TARGET_PORTAL/$TARGET_IQN/1" | tee /dev/stderr |
-    jq -se '.[0] | .aptpl and (.missing_protections | all(startswith("Reads are slow")))'
+    gojq -se '.[0] | .aptpl and (.missing_protections | all(startswith("Reads are slow")))'
 }
 check "disk check --scratch misses nothing" protections
 

@@ -8,7 +8,7 @@ SERVER_PATHS=2 pg_model=disk_only pg_quorum_disk="device: ${SERVER_DISK/f722/f72
 
 # portal NUMBER NODE add|del: add makes it silent towards that node
 portal() { guest_exec target "ip route $3 blackhole 10.77.$1.${2#node}/32"; }
-status() { guest_exec "$1" "quorumctl status --json | cat" | jq -r "$2"; }
+status() { guest_exec "$1" "quorumctl status --json | cat" | gojq -r "$2"; }
 quorum_paths() { [ "$(status "$1" '[.paths[] | select(.state == "ready")] | length')" = "$2" ]; }
 starts() { guest_exec "$1" "grep -c 'starting PostgreSQL' /tmp/quorumd.log"; }
 never_lost() { ! guest_exec "$1" "grep -E 'lease over|ownership lost' /tmp/quorumd.log" && [ "$(starts "$1")" = 1 ]; }
