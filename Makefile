@@ -5,7 +5,7 @@
 # the files with a main() become programs and the others an archive that tests and sister programs link:
 #   src/base src/codec src/core src/group   pure code
 #   src/drv                       the drivers
-#   src/daemon src/runner src/agent src/check src/disk src/path src/api tools/quorumctl witness   a program each
+#   src/daemon src/runner src/agent src/check src/disk src/path src/hold src/api tools/quorumctl witness   a program each
 #   src/libquorumd                the client library
 #   agents                        OCF resource agents; build/ocf is an OCF_ROOT with them and those of this machine
 #   tests/unit tests/drv tests/bench   a program for each main(); the folder's other files go into all of them
@@ -178,7 +178,7 @@ SIM := $(if $(call mains,tests/sim),sim)
 
 # name:folder of the programs, and those of them that are there
 PROGRAM_DIRS := quorumd:src/daemon quorum-runner:src/runner quorum-agent:src/agent quorum-check:src/check quorum-disk:src/disk \
-	quorum-path:src/path quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
+	quorum-path:src/path quorum-hold:src/hold quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
 PROGRAMS := $(foreach p,$(PROGRAM_DIRS),$(if $(call mains,$(lastword $(subst :, ,$p))),$(firstword $(subst :, ,$p))))
 AGENTS := $(notdir $(wildcard agents/*))
 SO := $(if $(filter libquorumd,$(ARCHIVE_NAMES)),libquorumd.so.0)
@@ -323,10 +323,11 @@ install: shipped
 	put 755 '$(BINDIR)' $(addprefix $B/$V/,$(filter quorumctl,$(PROGRAMS))); \
 	install -D -m 644 tools/dist/quorumctl.bash "$$D$(PREFIX)/share/bash-completion/completions/quorumctl"; \
 	put 644 '$(PREFIX)/share/zsh/site-functions' tools/dist/_quorumctl; \
-	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-api,$(PROGRAMS))); \
+	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-hold quorum-api,$(PROGRAMS))); \
 	$(foreach a,$(AGENTS),fill agents/$a '$(OCFDIR)/resource.d/quorumd' $a; \
 	  chmod 755 "$$D$(OCFDIR)/resource.d/quorumd/$a";) \
-	$(if $(filter quorum-disk,$(PROGRAMS)),install -D -m 755 $B/$V/quorum-disk "$$D$(OCFDIR)/resource.d/quorumd/disk";) \
+	$(if $(filter quorum-disk,$(PROGRAMS)),install -D -m 755 $B/$V/quorum-disk "$$D$(OCFDIR)/resource.d/quorumd/disk"; \
+	  ln -sfnr "$$D$(OCFDIR)/resource.d/quorumd/disk" "$$D$(SBINDIR)/fence_quorumd";) \
 	put 644 '$(INCLUDEDIR)/quorumd' $(wildcard include/quorumd/*.h); \
 	$(if $(SO),put 755 '$(LIBDIR)' $B/$V/libquorumd.so.0; put 644 '$(LIBDIR)' $B/$V/libquorumd.a; \
 	  ln -sfn libquorumd.so.0 "$$D$(LIBDIR)/libquorumd.so"; \

@@ -5,7 +5,6 @@
 #include "drv/program.h"
 
 #include <errno.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -140,19 +139,11 @@ bool qd_kernel_path_send(struct qd_kernel_path *k, struct qd_scsi_command *c)
 /* 0, or errno. */
 static int spawn(const struct qd_iscsi_target *target, bool alone, int socket_fd, int data_fd)
 {
-	char program[QD_PROGRAM_BYTES], device[sizeof target->device], word[] = "alone";
-	char *const argv[] = {program, device, alone ? word : NULL, NULL};
-	posix_spawn_file_actions_t files;
-	qd_program_find("quorum-path", program);
+	char device[sizeof target->device], word[] = "alone";
+	const int fds[2] = {[QD_KERNEL_SOCKET_FD] = socket_fd, [QD_KERNEL_DATA_FD] = data_fd};
+	pid_t pid = 0;
 	memcpy(device, target->device, sizeof device);
-	if (posix_spawn_file_actions_init(&files) != 0)
-		return ENOMEM;
-	const bool ready = posix_spawn_file_actions_adddup2(&files, socket_fd, QD_KERNEL_SOCKET_FD) == 0 &&
-			   posix_spawn_file_actions_adddup2(&files, data_fd, QD_KERNEL_DATA_FD) == 0 &&
-			   posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1) == 0;
-	const int problem = ready ? posix_spawn(NULL, program, &files, NULL, argv, environ) : ENOMEM;
-	(void)posix_spawn_file_actions_destroy(&files); /* frees, and no more */
-	return problem;
+	return qd_program_start("quorum-path", (char *const[]){device, alone ? word : NULL, NULL}, fds, &pid);
 }
 
 static int start(struct qd_kernel_path *k, bool alone, int data_fd)

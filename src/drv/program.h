@@ -5,11 +5,16 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
-enum { QD_PROGRAM_BYTES = 512 };
+enum { QD_PROGRAM_BYTES = 512, QD_PROGRAM_WORDS_MAX = 2 };
 
 /* A program beside our own binary (a build tree), else the installed one. */
 void qd_program_find(const char *name, char to[QD_PROGRAM_BYTES]);
+
+/* Start such a one, in a session of its own, with `fds` as its descriptors 0 and 1, our standard error, and no others. `words`
+ * end with NULL. 0 and *pid, or errno. */
+int qd_program_start(const char *name, char *const *words, const int fds[2], pid_t *pid);
 
 /* This thread gives up all capabilities but these, a bit each. False: errno. */
 bool qd_program_keep_rights(uint32_t keep);

@@ -84,7 +84,8 @@ pid_t qd_watchdog_holder(const char *file, char name[QD_WATCHDOG_NAME_MAX])
 
 static bool is_ours(const char *program)
 {
-	return strcmp(program, "quorumd") == 0 || strcmp(program, "quorum-runner") == 0;
+	return strcmp(program, "quorumd") == 0 || strcmp(program, "quorum-runner") == 0 ||
+	       strcmp(program, "quorum-hold") == 0;
 }
 
 bool qd_watchdog_name_holder(const char *file, char why[QD_WATCHDOG_WHY_MAX])

@@ -12,6 +12,7 @@
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 enum {
@@ -87,6 +88,29 @@ static bool begin(struct qd_feeder *f)
 
 /* ------------------------------------------------ the runner's side */
 
+static void hold(struct qd_feeder *f)
+{
+	const int problem = qd_holder_begin(&f->holder, f->fd, f->timeout);
+	if (problem != 0)
+		qd_log_line(QD_LEVEL_ERROR,
+			    "quorum-hold cannot be started: %s. If quorumd and quorum-runner are killed "
+			    "together, the watchdog resets this machine late",
+			    strerrordesc_np(problem));
+}
+
+bool qd_feeder_exited(struct qd_feeder *f, pid_t pid, int status)
+{
+	if (pid != f->holder.pid)
+		return false;
+	const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+	qd_holder_forget(&f->holder);
+	qd_log_line(killed ? QD_LEVEL_WARNING : QD_LEVEL_ERROR, "quorum-hold %s",
+		    killed ? "was killed, and is started again" : "has failed: restart quorumd");
+	if (killed)
+		hold(f);
+	return true;
+}
+
 void qd_feeder_end(struct qd_feeder *f)
 {
 	const uint64_t one = 1;
@@ -95,6 +119,7 @@ void qd_feeder_end(struct qd_feeder *f)
 	(void)!write(f->end_fd, &one, sizeof one); /* there is room for more than one */
 	(void)pthread_join(f->thread, NULL);	   /* it is there, and ends */
 	(void)close(f->end_fd);			   /* nobody reads it any more */
+	qd_holder_end(&f->holder);
 	qd_watchdog_release(qd_watchdog_of(f->fd), f->fd);
 	f->fd = -1;
 }
@@ -106,8 +131,10 @@ void qd_feeder_device(struct qd_feeder *f, int fd, struct qd_span timeout)
 		return;
 	f->timeout = timeout;
 	f->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
-	if (f->fd >= 0 && begin(f))
+	if (f->fd >= 0 && begin(f)) {
+		hold(f);
 		return;
+	}
 	qd_log_line(QD_LEVEL_ERROR, "this machine has no watchdog, for nobody can feed it: no thread");
 	qd_watchdog_release(qd_watchdog_of(fd), f->fd);
 	f->fd = -1;
@@ -117,6 +144,7 @@ void qd_feeder_feed(struct qd_feeder *f, const struct qd_feeding *by)
 {
 	if (f->resets)
 		return;
+	qd_holder_tell(&f->holder, qd_mono_is_never(by->free_at));
 	atomic_store(&f->free_at_ns, by->free_at.ns);
 	atomic_store(&f->stopped_by_ns, by->stopped_by.ns);
 }
@@ -131,6 +159,7 @@ void qd_feeder_reset(struct qd_feeder *f, const char *why, struct qd_mono now)
 	if (never)
 		return;
 	f->resets = true;
+	qd_holder_tell(&f->holder, true);
 	atomic_store(&f->free_at_ns, UINT64_MAX);
 	const struct qd_mono by = {atomic_exchange(&f->stopped_by_ns, 0)};
 	f->reset_at = qd_lease_ask_kernel_at(by, f->fd >= 0 ? f->timeout : QD_SPAN_ZERO, now);

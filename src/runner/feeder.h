@@ -8,6 +8,7 @@
 #define QD_RUNNER_FEEDER_H
 
 #include "core/lease.h"
+#include "runner/holder.h"
 
 #include <pthread.h>
 
@@ -26,6 +27,7 @@ struct qd_span qd_feeding_pause(const struct qd_feeding *f, struct qd_span timeo
 struct qd_feeder {
 	/* Where the kernel is asked for a reset (drv/watchdog.h). "": this machine is never reset, and the log says so. */
 	char trigger[256];
+	struct qd_holder holder; /* its process is a child of this one */
 	/* private */
 	int fd; /* -1: there is no watchdog */
 	int end_fd;
@@ -45,6 +47,9 @@ void qd_feeder_init(struct qd_feeder *f);
 /* Feed this one from now on, which is copied, instead of the one before. -1: none. */
 void qd_feeder_device(struct qd_feeder *f, int fd, struct qd_span timeout);
 void qd_feeder_feed(struct qd_feeder *f, const struct qd_feeding *by);
+
+/* A child has ended; true: it was the holder, and one that was killed is there again. */
+bool qd_feeder_exited(struct qd_feeder *f, pid_t pid, int status);
 
 /* What must have stopped may still run: reset this machine, or say what would have been done. */
 void qd_feeder_reset(struct qd_feeder *f, const char *why, struct qd_mono now);

@@ -67,12 +67,12 @@ static void set_kill_at(struct qd_runner *r, struct qd_mono now)
 	r->kill_at = qd_window_kill_at(&r->lease, stopped_by(r), now);
 }
 
-/* Whose processes are the script's: all but quorum-api's and those of the table's resources. */
+/* Whose processes are the script's: all but quorum-api, quorum-hold and those of the table's resources. */
 static enum qd_process_chosen choose(const void *context, pid_t child, const char *name)
 {
 	const struct qd_runner *r = context;
-	return child == r->keeper.pid || qd_works_have(&r->works, child, name) ? QD_PROCESS_SPARED
-									       : QD_PROCESS_MEANT;
+	const bool helps = child == r->keeper.pid || child == r->feeder.holder.pid;
+	return helps || qd_works_have(&r->works, child, name) ? QD_PROCESS_SPARED : QD_PROCESS_MEANT;
 }
 
 static int count_left(const struct qd_runner *r)
@@ -363,7 +363,7 @@ static void script_ended(struct qd_runner *r, int status, struct qd_mono now)
 void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono now)
 {
 	qd_runner_look(r, now);
-	if (qd_keeper_exited(&r->keeper, pid, status, now))
+	if (qd_keeper_exited(&r->keeper, pid, status, now) || qd_feeder_exited(&r->feeder, pid, status))
 		return;
 	if (r->script_pid != 0 && pid == r->script_pid)
 		script_ended(r, status, now);
@@ -388,6 +388,8 @@ static void take_start(struct qd_runner *r, const struct qd_order *o, struct qd_
 	r->order_by = QD_NEVER;
 	r->verified = false;
 	r->phase = QD_PHASE_DIRTY;
+	const struct qd_feeding feeding = qd_runner_feeding(r);
+	qd_feeder_feed(&r->feeder, &feeding); /* before there is a process */
 	if (qd_mono_reached(now, r->lease.begin_stop))
 		qd_runner_tell(r, QD_REPORT_START_FAILED, o->turn,
 			       "start is refused: its lease is over already");

@@ -127,19 +127,82 @@ static void what_hangs_resets_it(void)
 	CHECK(until_got("b.V"));
 }
 
+static void read_file(const char *name, char *to, size_t cap)
+{
+	FILE *f = fopen(name, "r");
+	to[f != NULL ? fread(to, 1, cap - 1, f) : 0] = '\0';
+	if (f != NULL)
+		(void)fclose(f);
+}
+
+/* 0: it has none of that name. */
+static pid_t child_of(pid_t parent, const char *program)
+{
+	char children[256], name[64], is[32];
+	char *at = children;
+	(void)snprintf(name, sizeof name, "/proc/%d/task/%d/children", (int)parent, (int)parent);
+	read_file(name, children, sizeof children);
+	for (long pid = strtol(at, &at, 10); pid > 0; pid = strtol(at, &at, 10)) {
+		(void)snprintf(name, sizeof name, "/proc/%ld/comm", pid);
+		read_file(name, is, sizeof is);
+		if (strncmp(is, program, strlen(program)) == 0)
+			return (pid_t)pid;
+	}
+	return 0;
+}
+
+static pid_t holder_other_than(pid_t runner, pid_t before)
+{
+	const struct qd_mono deadline = rig_deadline(RIG_LIMIT_MS);
+	pid_t pid = 0;
+	while (((pid = child_of(runner, "quorum-hold")) == 0 || pid == before) && !rig_over(deadline))
+		rig_pause_between_looks();
+	return pid != before ? pid : 0;
+}
+
+/* Neither sees the other one die. */
+static void kill_both(pid_t runner)
+{
+	(void)kill(a.pid, SIGSTOP);
+	(void)kill(runner, SIGKILL);
+	(void)daemon_end(&a, SIGKILL);
+}
+
+/* Descriptors have no name after their process has ended. */
+static bool has_it_open(pid_t pid)
+{
+	char name[64], target[160] = "";
+	(void)snprintf(name, sizeof name, "/proc/%d/fd/1", (int)pid);
+	return readlink(name, target, sizeof target - 1) > 0 && strcmp(target, device) == 0;
+}
+
+static void it_stays_open_without_both(void)
+{
+	if (!begin())
+		return;
+	const pid_t runner = child_of(a.pid, "quorum-runner");
+	const pid_t first = holder_other_than(runner, 0);
+	NEED(runner > 1 && first > 1);
+	(void)kill(first, SIGKILL);
+	const pid_t holder = holder_other_than(runner, first);
+	NEED(holder > 1);
+	CHECK(has_it_open(holder));
+	const struct qd_mono killed = qd_clock_now();
+	const struct qd_mono deadline = rig_deadline(RIG_LIMIT_MS);
+	kill_both(runner);
+	while (has_it_open(holder) && !rig_over(deadline))
+		rig_pause_between_looks();
+	CHECK(!has_it_open(holder) && qd_span_to_ms(qd_mono_sub(qd_clock_now(), killed)) > 1000);
+	CHECK(strchr(got(), 'V') == NULL);
+}
+
 static void without_a_runner_quorumd_resets_it(void)
 {
 	if (!begin())
 		return;
-	char children[64] = {0}, name[64];
-	(void)snprintf(name, sizeof name, "/proc/%d/task/%d/children", (int)a.pid, (int)a.pid);
-	FILE *f = fopen(name, "r");
-	const size_t n = f != NULL ? fread(children, 1, sizeof children - 1, f) : 0;
-	if (f != NULL)
-		(void)fclose(f);
-	const long runner = n > 0 ? strtol(children, NULL, 10) : 0;
+	const pid_t runner = child_of(a.pid, "quorum-runner");
 	NEED(runner > 1);
-	(void)kill((pid_t)runner, SIGKILL);
+	(void)kill(runner, SIGKILL);
 	CHECK(until_got("b"));
 	CHECK(daemon_said(&a, "THIS MACHINE IS RESET NOW"));
 	(void)daemon_end(&a, SIGTERM);
@@ -171,6 +234,8 @@ int main(int argc, char **argv)
 		{"a killed quorumd resets nothing when its runner stops the group", the_runner_lets_it_go},
 		{"what cannot be stopped ends with the machine, in time", what_hangs_resets_it},
 		{"when the runner is killed quorumd resets the machine", without_a_runner_quorumd_resets_it},
+		{"when both are killed it stays open for longer than its timeout",
+		 it_stays_open_without_both},
 		{"without a required watchdog nothing starts", a_required_one_is_waited_for},
 	};
 	return rig_main("t_self_reset", tests, sizeof tests / sizeof tests[0], argc, argv);

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The runner's end of quorum-hold, which has the watchdog open beside quorumd and this process. It gets the reading end of a
+ * pipe: a byte lies in it while something runs here. When this process is gone and the byte is there, the watchdog stays open,
+ * unfed, until it resets the machine; without the byte it is let go. */
+#ifndef QD_RUNNER_HOLDER_H
+#define QD_RUNNER_HOLDER_H
+
+#include "base/time.h"
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+enum { QD_HOLDER_PIPE_FD = 0, QD_HOLDER_WATCHDOG_FD = 1 }; /* of quorum-hold */
+
+struct qd_holder {
+	pid_t pid; /* 0: there is none */
+	int pipe[2];
+	bool runs;
+};
+
+/* 0, or errno. */
+int qd_holder_begin(struct qd_holder *h, int watchdog_fd, struct qd_span timeout);
+/* Before anything starts, and when all has stopped. */
+void qd_holder_tell(struct qd_holder *h, bool runs);
+/* It has been collected by somebody else. */
+void qd_holder_forget(struct qd_holder *h);
+/* Back when it has closed its copy. */
+void qd_holder_end(struct qd_holder *h);
+
+#endif
