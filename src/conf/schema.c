@@ -68,7 +68,7 @@ static const struct qd_conf_key schema[] = {
 	 "IPv6 addresses stand in brackets.\nThe port is 3260 unless given."},
 	{"quorum_disk.device", QD_CONF_TYPE_FILE, FIELD(device), 0, 0, NULL, NEWER, "none",
 	 "The quorum disk as a SCSI disk of the kernel's, by its name in\n.Pa /dev/disk/by-id ,\ninstead of\n.Ic paths :\nfor SAS, Fibre Channel and open-iscsi.\n"
-	 "As many paths are used as the kernel has at the start, up to 8."},
+	 "As many paths are used side by side as the kernel has at the start, up to 8.\nOne that comes later takes the place of one that is down."},
 	{"quorum_disk.id", QD_CONF_TYPE_HEX, FIELD(disk_id), 1, 0, NULL, NEWER, "none: whichever disk of the cluster is there",
 	 "Which disk is meant: the id that\n.Ql quorumctl disk format\nprinted.\nAnother disk is refused.\n"
 	 "Give it where the nodes have no addresses: at their very first start nothing else tells them that they see two disks."},

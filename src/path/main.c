@@ -21,6 +21,7 @@ enum { ANSWER_S = 30 }; /* then the kernel begins to abort and reset; the core h
 
 /* INQUIRY, MODE SENSE, READ, WRITE, SYNCHRONIZE CACHE, PERSISTENT RESERVE, READ CAPACITY: its right is good for more. */
 static const uint8_t ALLOWED[] = {0x12, 0x1a, 0x28, 0x88, 0x2a, 0x8a, 0x35, 0x5e, 0x5f, 0x9e};
+enum { WRITE_SAME_16 = 0x93 }; /* for the trial of quorumctl */
 
 struct path {
 	const char *given;
@@ -56,29 +57,40 @@ static int claim(struct path *p, const char *name)
 	return problem;
 }
 
-/* It keeps its path, whose nexus has its key, for as long as the kernel has that. */
+/* It keeps its path, whose nexus has its key, while that is up or no other one is free: a path that came after the start is
+ * not lost to it. To the core another path is a log-in that has not found the old registration. */
 static void open_path(struct path *p, struct qd_kernel_answer *a)
 {
 	struct qd_disk_found found;
 	struct stat device;
+	struct path other = {.given = p->given, .alone = p->alone, .fd = -1, .lock_fd = -1};
 	char why[QD_DISK_WHY_MAX];
 	int problem = ENXIO;
-	if (p->fd >= 0 && fstat(p->fd, &device) == 0 && device.st_nlink > 0) {
-		if (!qd_disk_path_runs(p->name))
-			(void)snprintf(a->trouble, sizeof(a->trouble), "/dev/%s is down", p->name);
+	if (p->fd >= 0 && (fstat(p->fd, &device) != 0 || device.st_nlink == 0))
+		let_go(p);
+	if (p->fd >= 0 && qd_disk_path_runs(p->name))
 		return;
-	}
-	let_go(p);
-	if (!qd_disk_find(p->given, &found, why)) {
+	const bool is_here = qd_disk_find(p->given, &found, why);
+	for (uint32_t i = 0; is_here && i < found.path_count && problem != 0; i++)
+		problem = qd_disk_path_runs(found.paths[i]) ? claim(&other, found.paths[i]) : problem;
+	if (problem == 0) {
+		let_go(p);
+		*p = other;
+	} else if (p->fd >= 0) {
+		(void)snprintf(a->trouble, sizeof(a->trouble), "/dev/%s is down", p->name);
+	} else if (!is_here) {
 		(void)snprintf(a->trouble, sizeof(a->trouble), "%.255s", why);
-		return;
-	}
-	for (uint32_t i = 0; i < found.path_count && problem != 0; i++)
-		problem = qd_disk_path_runs(found.paths[i]) ? claim(p, found.paths[i]) : problem;
-	if (problem != 0)
+	} else {
 		(void)snprintf(a->trouble, sizeof(a->trouble), "%.150s: %s", p->given,
 			       problem == EWOULDBLOCK ? "no further path to it is up"
 						      : strerrordesc_np(problem));
+	}
+}
+
+static bool is_allowed(const struct path *p, uint8_t operation)
+{
+	return memchr(ALLOWED, operation, sizeof(ALLOWED)) != NULL ||
+	       (!p->alone && operation == WRITE_SAME_16);
 }
 
 static void serve(struct path *p, uint8_t *data)
@@ -89,8 +101,7 @@ static void serve(struct path *p, uint8_t *data)
 		if (ask.cdb_len == 0)
 			open_path(p, &answer);
 		else if (ask.cdb_len > sizeof(ask.cdb) || ask.in_bytes > QD_KERNEL_DATA_BYTES ||
-			 ask.out_bytes > QD_KERNEL_DATA_BYTES ||
-			 memchr(ALLOWED, ask.cdb[0], sizeof(ALLOWED)) == NULL)
+			 ask.out_bytes > QD_KERNEL_DATA_BYTES || !is_allowed(p, ask.cdb[0]))
 			(void)snprintf(answer.trouble, sizeof(answer.trouble),
 				       "quorum-path sends no such command");
 		else
