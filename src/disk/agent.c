@@ -2,93 +2,28 @@
 #include "disk/agent.h"
 
 #include "base/assert.h"
-#include "disk/multipath.h"
-#include "disk/record.h"
-#include "disk/scsi.h"
+#include "disk/own.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
-/* One disk, while it is looked at. */
-struct disk {
-	struct qd_disk_found found;
-	struct qd_disk_record record;
-	struct qd_disk_scsi scsi;
-};
-
-__attribute__((format(printf, 1, 2))) static void say(const char *format, ...)
+bool qd_disks_split(const char *text, struct qd_disks *d)
 {
-	va_list args;
-	va_start(args, format);
-	(void)vfprintf(stderr, format, args);
-	va_end(args);
-	(void)fputc('\n', stderr);
-}
-
-/* dm-multipath goes on without a path, and multipathd registers it when it is back. False: this one cannot be missed. */
-static bool leave_out(struct qd_disk_found *found, uint32_t path)
-{
-	if (found->map[0] == '\0' || found->path_count == 1)
-		return false;
-	memmove(found->paths[path], found->paths[--found->path_count], QD_DISK_NAME_MAX);
-	return true;
-}
-
-/* -1, or the path that cannot be opened, with errno. */
-static int open_paths(struct disk *d)
-{
-	for (uint32_t i = d->found.path_count; i > 0; i--)
-		if (!qd_disk_path_runs(d->found.paths[i - 1]))
-			(void)leave_out(&d->found, i - 1); /* else a command says it */
-	return qd_disk_scsi_open(&d->scsi, &d->found);
-}
-
-/* On the paths that answer, and that have the key where it is looked for: a fencing takes it from all. */
-static struct qd_disk_taken on_paths(struct disk *d, qd_disk_step *step, struct qd_key key)
-{
-	for (;;) {
-		const struct qd_disk_taken t = step(&d->scsi.lun, key);
-		const bool silent = t.end == QD_DISK_END_FAILED && t.outcome == QD_OUTCOME_UNKNOWN;
-		const bool bare = step == qd_disk_keep && t.end == QD_DISK_END_JUDGED &&
-				  t.judged.what == QD_DISK_ABSENT;
-		if ((!silent && !bare) || !leave_out(&d->found, t.path))
-			return t;
-		qd_disk_scsi_drop(&d->scsi, t.path);
+	while (*text != '\0') {
+		text += strspn(text, ", ");
+		size_t len = strcspn(text, ",");
+		const char *next = text + len;
+		while (len > 0 && text[len - 1] == ' ')
+			len--;
+		if (len > 0) {
+			if (d->count == QD_DISKS_MAX || len >= QD_DISK_WWID_MAX)
+				return false;
+			memcpy(d->given[d->count++], text, len);
+		}
+		text = next;
 	}
-}
-
-/* The disk with its record and open paths; close it with qd_disk_scsi_close(). */
-static bool open_disk(const char *given, struct disk *d)
-{
-	char why[QD_DISK_WHY_MAX];
-	if (!qd_disk_find(given, &d->found, why)) {
-		say("%s", why);
-		return false;
-	}
-	if (!qd_disk_record_read(d->found.wwid, &d->record)) {
-		say("%s: what /run/quorum-disk says of it cannot be read: nobody knows whether old data of "
-		    "it is in this machine's "
-		    "memory. Start the machine again",
-		    given);
-		return false;
-	}
-	const int path = open_paths(d);
-	if (path >= 0)
-		say("%s: /dev/%s: %s", given, d->found.paths[path], strerrordesc_np(errno));
-	return path < 0;
-}
-
-static bool say_taken(const struct disk *d, const struct qd_disk_taken *taken)
-{
-	char why[QD_DISK_WHY_MAX];
-	if (taken->end == QD_DISK_END_OURS)
-		return true;
-	qd_disk_explain(&d->found, taken, why);
-	say("%s", why);
-	return false;
+	return d->count > 0;
 }
 
 /* ------------------------------------------------ monitor */
@@ -96,16 +31,17 @@ static bool say_taken(const struct disk *d, const struct qd_disk_taken *taken)
 /* `own`: only under this key; none: under whatever key it was taken. */
 static enum qd_ocf_status look_after(const char *given, struct qd_key own)
 {
-	struct disk d;
+	struct qd_own d;
 	if (!qd_disk_record_find(given))
 		return QD_OCF_NOT_RUNNING;
-	if (!open_disk(given, &d))
+	if (!qd_own_open(given, &d))
 		return QD_OCF_GENERIC;
-	const struct qd_disk_taken kept = on_paths(&d, qd_disk_keep, d.record.key);
-	const bool good = (qd_key_is_none(own) || qd_key_equal(own, d.record.key)) && say_taken(&d, &kept);
+	const struct qd_disk_taken kept = qd_own_step(&d, qd_disk_keep, d.record.key);
+	const bool good =
+		(qd_key_is_none(own) || qd_key_equal(own, d.record.key)) && qd_own_is_ours(&d, &kept);
 	if (good && kept.preempted_count > 0)
-		say("%s: %" PRIu32 " keys of earlier starts have come back, and were removed", given,
-		    kept.preempted_count);
+		qd_own_say("%s: %" PRIu32 " keys of earlier starts have come back, and were removed", given,
+			   kept.preempted_count);
 	qd_disk_scsi_close(&d.scsi);
 	return good ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
 }
@@ -130,98 +66,64 @@ enum qd_ocf_status qd_disks_monitor(const struct qd_disks *d)
 
 /* ------------------------------------------------ start */
 
-/* Nothing forbids to take it, and nobody here uses it. Touches nothing. */
-static bool may_take(const char *given, struct qd_key own)
+/* All of them are looked at before the first is touched. */
+static bool may_take_all(const struct qd_disks *d, struct qd_key own, struct qd_key *highest)
 {
-	struct disk d;
-	char why[QD_DISK_WHY_MAX];
-	if (!open_disk(given, &d))
-		return false;
-	bool good = qd_disk_is_free(&d.found, why) &&
-		    (d.found.map[0] == '\0' || qd_multipath_fits(&d.found, why));
-	if (!good)
-		say("%s", why);
-	if (good) {
-		const struct qd_disk_taken seen = on_paths(&d, qd_disk_look, own);
-		good = say_taken(&d, &seen);
-	}
-	qd_disk_scsi_close(&d.scsi);
-	return good;
+	for (uint32_t i = 0; i < d->count; i++)
+		if (!qd_own_may_take(d->given[i], own, highest))
+			return false;
+	return true;
 }
 
-/* Whatever this machine's memory still holds of the disk gets to it under the key that it was written under, or never. */
-static bool clean(struct disk *d)
+static enum qd_ocf_status take_all(const struct qd_disks *d, struct qd_key own)
 {
-	char why[QD_DISK_WHY_MAX];
-	/* A failure is no surprise here: a fenced node's pages are refused, and forgotten. */
-	const bool flushed = qd_disk_flush(&d->found, why);
-	if (d->record.kept == QD_DISK_KEPT_NONE || (flushed && qd_disk_has(&d->scsi.lun, d->record.key)))
-		return true;
-	say("%s: this node was fenced while it had the disk: its device is removed and found again, so that "
-	    "no old data is written",
-	    d->found.given);
-	qd_disk_scsi_close(&d->scsi);
-	if (!qd_disk_renew(&d->found, why)) {
-		say("%s. Until this machine is started again, it cannot have the disk", why);
-		return false;
-	}
-	if (open_paths(d) < 0)
-		return true;
-	say("%s was found again, and cannot be opened", d->found.given);
-	return false;
+	for (uint32_t i = 0; i < d->count; i++)
+		if (!qd_own_take(d->given[i], qd_disk_take, own))
+			return QD_OCF_GENERIC;
+	return QD_OCF_SUCCESS;
 }
 
-static bool tell_multipath(const struct disk *d)
+/* The key of the cluster's lowest token. */
+static struct qd_key first_key(const struct qd_disks *d)
 {
-	char why[QD_DISK_WHY_MAX];
-	if (d->found.map[0] == '\0' || qd_multipath_tell(&d->found, d->record.key, why))
-		return true;
-	say("%s", why);
-	return false;
+	struct qd_key first = qd_disk_foreign_key(d->cluster);
+	const bool good = d->foreign || qd_disk_key(d->cluster, 1, &first);
+	qd_assert(good);
+	return first;
 }
 
-static bool take(const char *given, struct qd_key own)
+/* A manager without tokens says only that this start is the latest: its token is the next one after those on the disks. */
+static enum qd_ocf_status start_next(const struct qd_disks *d)
 {
-	struct disk d;
-	if (!open_disk(given, &d))
-		return false;
-	bool good = clean(&d);
-	if (good) {
-		d.record = (struct qd_disk_record){.kept = QD_DISK_KEPT_TAKEN, .key = own};
-		(void)snprintf(d.record.given, sizeof(d.record.given), "%s", given);
-		good = qd_disk_record_write(d.found.wwid, &d.record);
-		if (!good)
-			say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
+	const struct qd_key last = qd_disk_key_last(first_key(d));
+	struct qd_key highest = first_key(d);
+	if (qd_disks_monitor(d) == QD_OCF_SUCCESS)
+		return QD_OCF_SUCCESS;
+	if (!may_take_all(d, last, &highest))
+		return QD_OCF_GENERIC;
+	if (qd_key_equal(highest, last)) {
+		qd_own_say("a disk has the key 0x%" PRIx64
+			   ", and there is none after it: clear it as quorum-disk(8) says",
+			   last.value);
+		return QD_OCF_GENERIC;
 	}
-	if (good) {
-		const struct qd_disk_taken taken = on_paths(&d, qd_disk_take, own);
-		good = say_taken(&d, &taken) && tell_multipath(&d);
-		if (good)
-			say("%s is ours (key 0x%" PRIx64 ", earlier keys removed: %" PRIu32 ")", given,
-			    own.value, taken.preempted_count);
-	}
-	qd_disk_scsi_close(&d.scsi);
-	return good;
+	return take_all(d, (struct qd_key){highest.value + 1});
 }
 
 enum qd_ocf_status qd_disks_start(const struct qd_disks *d)
 {
 	struct qd_key own;
+	struct qd_key highest = {0};
+	if (d->foreign)
+		return start_next(d);
 	if (!qd_disk_key(d->cluster, d->token, &own)) {
-		say("QUORUMD_EPOCH is %" PRIu64 ": a key has room for a token from 1 to 2^%d - 1", d->token,
-		    QD_DISK_TOKEN_BITS);
+		qd_own_say("QUORUMD_EPOCH is %" PRIu64 ": a key has room for a token from 1 to 2^%d - 1",
+			   d->token, QD_DISK_TOKEN_BITS);
 		return QD_OCF_ARGS;
 	}
 	if (look_after_all(d, own) == QD_OCF_SUCCESS)
 		return QD_OCF_SUCCESS;
-	/* All of them are looked at before the first is touched. */
-	for (uint32_t i = 0; i < d->count; i++)
-		if (!may_take(d->given[i], own))
-			return QD_OCF_GENERIC;
-	for (uint32_t i = 0; i < d->count; i++)
-		if (!take(d->given[i], own))
-			return QD_OCF_GENERIC;
-	return QD_OCF_SUCCESS;
+	return may_take_all(d, own, &highest) ? take_all(d, own) : QD_OCF_GENERIC;
 }
 
 /* ------------------------------------------------ stop */
@@ -229,13 +131,13 @@ enum qd_ocf_status qd_disks_start(const struct qd_disks *d)
 /* All has reached the disk, which is still ours. */
 static bool is_clean(const char *given)
 {
-	struct disk d;
+	struct qd_own d;
 	char why[QD_DISK_WHY_MAX];
-	if (!open_disk(given, &d))
+	if (!qd_own_open(given, &d))
 		return false;
 	const bool flushed = qd_disk_flush(&d.found, why);
 	if (!flushed)
-		say("%s", why);
+		qd_own_say("%s", why);
 	const bool has = qd_disk_has(&d.scsi.lun, d.record.key);
 	qd_disk_scsi_close(&d.scsi);
 	return flushed && has;
@@ -252,13 +154,13 @@ static bool leave(const char *given)
 		return true;
 	const bool here = qd_disk_find(given, &found, why);
 	if (here && !qd_disk_is_free(&found, why)) {
-		say("%s", why);
+		qd_own_say("%s", why);
 		return false;
 	}
 	const bool good = here && is_clean(given) ? qd_disk_record_write(found.wwid, &none)
 						  : qd_disk_record_leave(given);
 	if (!good)
-		say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
+		qd_own_say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
 	return good;
 }
 
@@ -274,11 +176,10 @@ enum qd_ocf_status qd_disks_stop(const struct qd_disks *d)
 
 enum qd_ocf_status qd_disks_validate(const struct qd_disks *d)
 {
-	struct qd_key last;
-	const bool good = qd_disk_key(d->cluster, (UINT64_C(1) << QD_DISK_TOKEN_BITS) - 1, &last);
-	qd_assert(good);
+	const struct qd_key last = qd_disk_key_last(first_key(d));
+	struct qd_key highest = {0};
 	for (uint32_t i = 0; i < d->count; i++)
-		if (!qd_disk_record_find(d->given[i]) && !may_take(d->given[i], last))
+		if (!qd_disk_record_find(d->given[i]) && !qd_own_may_take(d->given[i], last, &highest))
 			return QD_OCF_INSTALLED;
 	return QD_OCF_SUCCESS;
 }

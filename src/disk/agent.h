@@ -24,15 +24,15 @@ struct qd_disks {
 	char given[QD_DISKS_MAX][QD_DISK_WWID_MAX];
 	const char *cluster;
 	uint64_t token; /* 0: of no start */
+	bool foreign;	/* the cluster is another manager's, and has no tokens */
 };
+
+/* Names between commas, without the blanks around them. False: none, too many, or one too long. */
+bool qd_disks_split(const char *text, struct qd_disks *d);
 
 enum qd_ocf_status qd_disks_start(const struct qd_disks *d);
 enum qd_ocf_status qd_disks_stop(const struct qd_disks *d);
 enum qd_ocf_status qd_disks_monitor(const struct qd_disks *d);
 enum qd_ocf_status qd_disks_validate(const struct qd_disks *d);
-
-/* Why it was not taken, or is not ours any more, and the mend. */
-void qd_disk_explain(const struct qd_disk_found *found, const struct qd_disk_taken *taken,
-		     char why[QD_DISK_WHY_MAX]);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "disk/agent.h"
+#include "disk/own.h"
 
 #include "base/assert.h"
 
@@ -28,9 +28,8 @@ static void explain_key(const char *given, const char *file, const struct qd_dis
 			given, j->key.value, file, file);
 		return;
 	case QD_DISK_ABSENT:
-		(void)snprintf(why, QD_DISK_WHY_MAX,
-			       "%s: the key of this start is gone from %s: this node was fenced", given,
-			       file);
+		(void)snprintf(why, QD_DISK_WHY_MAX, "%s: its key is gone from %s: this node was fenced",
+			       given, file);
 		return;
 	case QD_DISK_FREE:
 		(void)snprintf(

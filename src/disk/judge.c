@@ -6,13 +6,36 @@
 
 #include <string.h>
 
+enum { OF_QUORUMD = 0, OF_RESOURCE_AGENT, OF_FENCE_AGENT };
+
+/* Tags go from 1 to 255. */
+static struct qd_key key_of(const char *cluster, uint32_t kind, uint64_t token)
+{
+	const uint8_t sum = (uint8_t)qd_crc32c(0, cluster, strlen(cluster));
+	const uint32_t tag = ((sum != 0 ? sum - 1u : 0) + kind) % 255 + 1;
+	return (struct qd_key){(uint64_t)tag << QD_DISK_TOKEN_BITS | token};
+}
+
+struct qd_key qd_disk_foreign_key(const char *cluster)
+{
+	return key_of(cluster, OF_RESOURCE_AGENT, 1);
+}
+
+/* FNV-1a, folded; its lowest bit is set, since no token is 0. */
+struct qd_key qd_disk_node_key(const char *cluster, const char *node)
+{
+	uint64_t sum = UINT64_C(0xcbf29ce484222325);
+	for (const char *at = node; *at != '\0'; at++)
+		sum = (sum ^ (uint8_t)*at) * UINT64_C(0x100000001b3);
+	return key_of(cluster, OF_FENCE_AGENT, ((sum ^ sum >> 55) << 9 >> 8) | 1);
+}
+
 bool qd_disk_key(const char *cluster, uint64_t token, struct qd_key *key)
 {
 	*key = (struct qd_key){0};
 	if (token == 0 || token >> QD_DISK_TOKEN_BITS != 0)
 		return false;
-	const uint8_t tag = (uint8_t)qd_crc32c(0, cluster, strlen(cluster));
-	key->value = (uint64_t)(tag != 0 ? tag : 1) << QD_DISK_TOKEN_BITS | token;
+	*key = key_of(cluster, OF_QUORUMD, token);
 	return true;
 }
 

@@ -15,6 +15,17 @@ enum { QD_DISK_TOKEN_BITS = 56 };
 /* False: the token is 0, or does not fit. */
 bool qd_disk_key(const char *cluster, uint64_t token, struct qd_key *key);
 
+/* Under another manager a cluster of the same name has other tags, one for the resource agent and one for the fence agent: no
+ * two of the three take each other's disks. The first is of token 1; the second has 56 bits of the node's name as its token. */
+struct qd_key qd_disk_foreign_key(const char *cluster);
+struct qd_key qd_disk_node_key(const char *cluster, const char *node);
+
+/* The highest one of its cluster. */
+static inline struct qd_key qd_disk_key_last(struct qd_key k)
+{
+	return (struct qd_key){k.value | ((UINT64_C(1) << QD_DISK_TOKEN_BITS) - 1)};
+}
+
 static inline uint8_t qd_disk_key_tag(struct qd_key k)
 {
 	return (uint8_t)(k.value >> QD_DISK_TOKEN_BITS);

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorum-disk, the OCF agent ocf:quorumd:disk: its parameters come as OCF gives them, in the environment. */
+/* quorum-disk, the OCF agent ocf:quorumd:disk: its parameters come as OCF gives them, in the environment. Called by the
+ * name fence_quorumd it is the fence agent. */
 #include "disk/agent.h"
+#include "disk/fence.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +35,12 @@ static const char META_DATA[] = "<?xml version=\"1.0\"?>\n"
 				"<shortdesc lang=\"en\">Disks by world wide name</shortdesc>\n"
 				"<content type=\"string\"/>\n"
 				"</parameter>\n"
+				"<parameter name=\"cluster\" unique=\"0\" required=\"0\">\n"
+				"<longdesc lang=\"en\">Only under Pacemaker, and there it is needed: the "
+				"cluster's name, which tells its keys from others.</longdesc>\n"
+				"<shortdesc lang=\"en\">Name of a Pacemaker cluster</shortdesc>\n"
+				"<content type=\"string\"/>\n"
+				"</parameter>\n"
 				"</parameters>\n"
 				"<actions>\n"
 				"<action name=\"start\" timeout=\"60s\"/>\n"
@@ -52,25 +61,6 @@ static const struct {
 	{"validate-all", qd_disks_validate},
 };
 
-/* Names between commas, without the blanks around them. False: too many, or one too long. */
-static bool split(const char *text, struct qd_disks *d)
-{
-	while (*text != '\0') {
-		text += strspn(text, ", ");
-		size_t len = strcspn(text, ",");
-		const char *next = text + len;
-		while (len > 0 && text[len - 1] == ' ')
-			len--;
-		if (len > 0) {
-			if (d->count == QD_DISKS_MAX || len >= QD_DISK_WWID_MAX)
-				return false;
-			memcpy(d->given[d->count++], text, len);
-		}
-		text = next;
-	}
-	return true;
-}
-
 /* Empty is as good as none. */
 static const char *variable(const char *name)
 {
@@ -86,26 +76,31 @@ static enum qd_ocf_status read_environment(struct qd_disks *d)
 	const char *token = variable("QUORUMD_EPOCH");
 	d->cluster = variable("QUORUMD_CLUSTER");
 	d->token = token != NULL ? strtoull(token, NULL, 10) : 0;
-	if ((device != NULL) == (wwid != NULL) || !split(device != NULL ? device : wwid, d) ||
-	    d->count == 0) {
+	if ((device != NULL) == (wwid != NULL) || !qd_disks_split(device != NULL ? device : wwid, d)) {
 		(void)fprintf(
 			stderr,
 			"either the parameter device or wwid has to name the disk, or up to %d of them\n",
 			QD_DISKS_MAX);
 		return QD_OCF_CONFIGURED;
 	}
-	if (d->cluster == NULL) {
-		(void)fputs("QUORUMD_CLUSTER is missing: quorumd sets it, and no other cluster can use this "
-			    "agent\n",
+	const char *foreign = variable("OCF_RESKEY_cluster");
+	if ((d->cluster != NULL) == (foreign != NULL)) {
+		(void)fputs(foreign != NULL ? "the parameter cluster is for Pacemaker: remove it\n"
+					    : "the parameter cluster is missing: outside of quorumd it has "
+					      "to name the cluster\n",
 			    stderr);
 		return QD_OCF_ARGS;
 	}
+	d->foreign = foreign != NULL;
+	d->cluster = d->foreign ? foreign : d->cluster;
 	return QD_OCF_SUCCESS;
 }
 
 int main(int argc, char **argv)
 {
 	const char *action = argc == 2 ? argv[1] : "";
+	if (strcmp(program_invocation_short_name, "fence_quorumd") == 0)
+		return qd_fence_main(argc, argv);
 	if (strcmp(action, "meta-data") == 0)
 		return fputs(META_DATA, stdout) >= 0 && fflush(stdout) == 0 ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
 	for (size_t i = 0; i < sizeof(ACTIONS) / sizeof(ACTIONS[0]); i++)
@@ -116,7 +111,7 @@ int main(int argc, char **argv)
 		}
 	const bool asked = strcmp(action, "--help") == 0 || strcmp(action, "usage") == 0;
 	(void)fputs("usage: quorum-disk start | stop | monitor | validate-all | meta-data\n"
-		    "The OCF agent ocf:quorumd:disk; quorumd starts it. See quorum-disk(8).\n",
+		    "The OCF agent ocf:quorumd:disk; quorumd or Pacemaker starts it. See quorum-disk(8).\n",
 		    asked ? stdout : stderr);
 	return asked ? QD_OCF_SUCCESS : QD_OCF_UNIMPLEMENTED;
 }

@@ -128,6 +128,9 @@ static bool look(struct take *t)
 		const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
 		if (j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE || j.what == QD_DISK_TYPE)
 			return forbidden(t, j);
+		for (uint32_t i = 0; i < t->sight.key_count; i++)
+			if (t->keys[i].value > t->taken.highest.value)
+				t->taken.highest = t->keys[i];
 	}
 	return true;
 }
@@ -238,5 +241,90 @@ struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key o
 		const bool tells = j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE;
 		(void)forbidden(&t, tells ? j : (struct qd_disk_judged){QD_DISK_ABSENT, own});
 	}
+	return t.taken;
+}
+
+/* ------------------------------------------------ a disk that is shared */
+
+static bool is_listed(const struct take *t, struct qd_key key)
+{
+	for (uint32_t i = 0; i < t->sight.key_count; i++)
+		if (qd_key_equal(t->keys[i], key))
+			return true;
+	return false;
+}
+
+/* Under another type the nodes that are registered could not write, or one holder could not be told from another. */
+static bool is_shared(struct take *t)
+{
+	return t->sight.held.type == QD_PR_TYPE_WRITE_EXCLUSIVE_RO ||
+	       forbidden(t, (struct qd_disk_judged){QD_DISK_TYPE, t->sight.held.holder});
+}
+
+/* Reserved first: without a reservation a key that is removed fences nobody. `other` may be none. */
+static bool share_without(struct take *t, struct qd_key other)
+{
+	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
+		if (!see(t, 0))
+			return false;
+		const bool reserves = !t->sight.held.held;
+		if (!is_listed(t, t->own))
+			return forbidden(t, (struct qd_disk_judged){QD_DISK_ABSENT, t->own});
+		if (!reserves && !is_shared(t))
+			return false;
+		if (!reserves && (qd_key_is_none(other) || !is_listed(t, other)))
+			return true;
+		const enum qd_outcome outcome =
+			reserves ? tell(t, 0, QD_PR_RESERVE, t->own, (struct qd_key){0})
+				 : tell(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, other);
+		if (outcome != QD_OUTCOME_GOOD && outcome != QD_OUTCOME_CONFLICT)
+			return failed(t, reserves ? "RESERVE" : PREEMPTION, 0, outcome);
+		if (!reserves && outcome == QD_OUTCOME_GOOD)
+			t->taken.preempted_count++;
+	}
+	t->taken.end = QD_DISK_END_RESTLESS;
+	return false;
+}
+
+struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	struct take t = {.lun = lun, .own = qd_disk_key_last(own)};
+	if (!look(&t) || (t.sight.held.held && !is_shared(&t)))
+		return t.taken;
+	t.own = own;
+	if (enroll(&t) && share_without(&t, (struct qd_key){0}))
+		return ours(&t);
+	withdraw(&t);
+	return t.taken;
+}
+
+struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	struct take t = {.lun = lun, .own = own};
+	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
+	const uint32_t path = enrolled(&t, &outcome);
+	if (path == lun->path_count)
+		return share_without(&t, (struct qd_key){0}) ? ours(&t) : t.taken;
+	(void)failed(&t, "REGISTER", path, outcome);
+	if (outcome == QD_OUTCOME_CONFLICT)
+		(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, own});
+	return t.taken;
+}
+
+struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key own, struct qd_key other)
+{
+	struct take t = {.lun = lun, .own = own};
+	qd_assert(!qd_key_is_none(other) && !qd_key_equal(own, other));
+	return share_without(&t, other) ? ours(&t) : t.taken;
+}
+
+struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_key key)
+{
+	struct take t = {.lun = lun, .own = key};
+	if (!see(&t, 0))
+		return t.taken;
+	if (!t.sight.held.held || is_listed(&t, key))
+		return ours(&t);
+	(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, key});
 	return t.taken;
 }

@@ -34,6 +34,7 @@ struct qd_disk_taken {
 	enum qd_outcome outcome;
 	uint32_t path;
 	uint32_t preempted_count; /* keys of earlier starts that were removed */
+	struct qd_key highest;	  /* that qd_disk_look() has seen */
 };
 
 typedef struct qd_disk_taken qd_disk_step(const struct qd_disk_lun *lun, struct qd_key own);
@@ -46,5 +47,16 @@ bool qd_disk_has(const struct qd_disk_lun *lun, struct qd_key key);
 struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is it still ours, on every path? Keys of earlier starts are removed; our own is never registered anew. */
 struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key own);
+
+/* A disk that the nodes of a cluster share, each with its own key (disk/fence.h). */
+
+/* Register beside the others, and reserve it if nobody has. */
+struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own);
+/* Is it still as that has left it, on every path? */
+struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key own);
+/* Until the disk is reserved and `other` is not on it. Who has lost its own key removes none. */
+struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key own, struct qd_key other);
+/* QD_DISK_END_OURS: who has that key may write; QD_DISK_ABSENT: the disk keeps it out. Touches nothing. */
+struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_key key);
 
 #endif

@@ -55,3 +55,34 @@ agent() {
   agent stop OCF_RESKEY_wwid=naa.6001405ffffffff0
   [ "$status" = 0 ]
 }
+
+@test "disk agent: the parameter cluster is Pacemaker's, and needed there" {
+  agent start OCF_RESKEY_device=/dev/null OCF_RESKEY_cluster=payroll
+  [ "$status" = 2 ]
+  [[ $stderr == *'the parameter cluster is for Pacemaker: remove it' ]]
+  agent start OCF_RESKEY_device=/dev/null QUORUMD_CLUSTER=
+  [[ $stderr == *'the parameter cluster is missing'* ]]
+  agent monitor OCF_RESKEY_wwid=naa.6001405ffffffff0 QUORUMD_CLUSTER= QUORUMD_EPOCH= OCF_RESKEY_cluster=payroll
+  [ "$status" = 7 ]
+}
+
+@test "fence agent: says what it is, names what is missing, and never says off of a disk that it does not have" {
+  fence=$BATS_TEST_TMPDIR/fence_quorumd
+  ln -s "$PWD/build/quorum-disk" "$fence"
+  "$fence" -o metadata | xmllint --xpath '//action[@name="on"][@on_target="1"][@automatic="1"]' -
+  run -0 "$fence" --help
+  run -1 "$fence" -o reboot
+  [[ $output == 'action: expected on, off, '*'found "reboot"' ]]
+  run -1 "$fence" -o off -c payroll -n node2
+  [[ $output == 'devices: expected'* ]]
+  run -1 "$fence" -o off -d naa.600 -n node2
+  [[ $output == 'cluster: expected'* ]]
+  run -1 "$fence" -o off -d naa.600 -c payroll
+  [[ $output == 'plug: expected'* ]]
+  run -1 "$fence" -o off -d naa.600 -c payroll -n "$(printf %0300d 1)"
+  [[ $output == *'too long' ]]
+  for action in on off status monitor validate-all; do
+    run -1 "$fence" <<<$'# of Pacemaker\r\naction='$action$'\r\nnodename=node2\npcmk_host_list=a\n cluster=payroll\ndevices=naa.6001405ffffffff0'
+    [[ $output == 'naa.6001405ffffffff0 is not here'* ]]
+  done
+}

@@ -248,6 +248,91 @@ static void sees_what_was_taken_away(void)
 	UNIT_OK(qd_disk_has(&lun, key_of("payroll", 64)));
 }
 
+static struct qd_key node_at(uint32_t nexus)
+{
+	return qd_disk_node_key("payroll", nexus == OLD ? "node1" : "node2");
+}
+
+/* A step of the machine at `nexus` about the node at `of`. */
+static enum qd_disk_end about(qd_disk_step *step, uint32_t nexus, uint32_t of)
+{
+	struct machine m = {.disk = &disk, .nexus = nexus};
+	const struct qd_disk_lun lun = lun_of(&m);
+	return step(&lun, node_at(of)).end;
+}
+
+static enum qd_disk_end expel(struct machine m, uint32_t other)
+{
+	const struct qd_disk_lun lun = lun_of(&m);
+	return qd_disk_expel(&lun, node_at(m.nexus), node_at(other)).end;
+}
+
+static void begin_shared(void)
+{
+	begin();
+	UNIT_EQUAL(about(qd_disk_lets_in, NEW, OLD), QD_DISK_END_OURS); /* nobody has reserved it */
+	UNIT_EQUAL(about(qd_disk_join, OLD, OLD), QD_DISK_END_OURS);
+	UNIT_EQUAL(about(qd_disk_join, NEW, NEW), QD_DISK_END_OURS);
+	UNIT_OK(writes(OLD) && writes(OLD + 1) && writes(NEW) && writes(NEW + 1) && !writes(NOBODY));
+}
+
+static void fences_one_of_those_who_share(void)
+{
+	for (uint32_t loser = OLD; loser <= NEW; loser += NEW) {
+		const uint32_t winner = NEW - loser;
+		unit_case("the loser %s", loser == OLD ? "holds it" : "is only registered");
+		begin_shared();
+		UNIT_EQUAL(about(qd_disk_lets_in, winner, loser), QD_DISK_END_OURS);
+		UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = winner}, loser), QD_DISK_END_OURS);
+		UNIT_OK(!writes(loser) && !writes(loser + 1) && writes(winner));
+		UNIT_EQUAL(about(qd_disk_lets_in, winner, loser), QD_DISK_END_JUDGED);
+		UNIT_EQUAL(about(qd_disk_shares, loser, loser), QD_DISK_END_JUDGED);
+		UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = loser}, winner),
+			   QD_DISK_END_JUDGED);
+		UNIT_EQUAL(about(qd_disk_shares, winner, winner), QD_DISK_END_OURS);
+	}
+}
+
+static void old_is_faster(struct sim_disk *d)
+{
+	UNIT_EQUAL(expel((struct machine){.disk = d, .nexus = OLD}, NEW), QD_DISK_END_OURS);
+}
+
+static void one_of_two_fences(void)
+{
+	begin_shared();
+	const struct machine late = {
+		.disk = &disk, .nexus = NEW, .surprise_at = 1, .surprise = old_is_faster};
+	UNIT_EQUAL(expel(late, OLD), QD_DISK_END_JUDGED);
+	UNIT_OK(writes(OLD) && !writes(NEW));
+}
+
+static void fences_nobody_without_a_reservation(void)
+{
+	const struct qd_pr_out_args release = {
+		.action = QD_PR_RELEASE, .type = QD_PR_TYPE_WRITE_EXCLUSIVE_RO, .key = node_at(OLD)};
+	begin_shared();
+	UNIT_EQUAL(sim_disk_pr_out(&disk, OLD, &release), QD_OUTCOME_GOOD);
+	UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = NEW}, OLD), QD_DISK_END_OURS);
+	UNIT_OK(!writes(OLD));
+}
+
+static void managers_keep_apart(void)
+{
+	struct machine m = {.disk = &disk, .nexus = NEW};
+	const struct qd_disk_lun lun = lun_of(&m);
+	const struct qd_key first = qd_disk_foreign_key("payroll");
+	begin();
+	(void)take(OLD, 64);
+	UNIT_EQUAL(about(qd_disk_join, NEW, NEW), QD_DISK_END_JUDGED);
+	UNIT_EQUAL(qd_disk_look(&lun, qd_disk_key_last(first)).judged.what, QD_DISK_STRANGE);
+	UNIT_OK(writes(OLD) && !writes(NEW));
+	begin();
+	UNIT_EQUAL(qd_disk_take(&lun, (struct qd_key){first.value + 5}).end, QD_DISK_END_OURS);
+	UNIT_EQUAL(qd_disk_look(&lun, qd_disk_key_last(first)).highest.value, first.value + 5);
+	UNIT_EQUAL(about(qd_disk_join, OLD, OLD), QD_DISK_END_JUDGED);
+}
+
 static void records_are_read(void)
 {
 	struct qd_disk_record r;
@@ -274,6 +359,10 @@ static const struct unit_test TESTS[] = {
 	{"another cluster's disk is refused, and nothing changes on it", refuses_another_cluster},
 	{"a target without APTPL or PREEMPT AND ABORT is refused", refuses_a_target_that_lacks_something},
 	{"a key that is gone is seen, and never registered by a check", sees_what_was_taken_away},
+	{"who is fenced from a shared disk writes no more, and fences nobody", fences_one_of_those_who_share},
+	{"of two that fence each other one succeeds", one_of_two_fences},
+	{"a disk that was released is reserved before a key is removed", fences_nobody_without_a_reservation},
+	{"quorumd and the two agents for Pacemaker refuse each other's disks", managers_keep_apart},
 	{"what a machine remembers of a disk is read, and nothing else", records_are_read},
 };
 
