@@ -371,3 +371,26 @@ second_lun() {
   run -3 "$CTL" disk show /dev/null
   [[ $output == *'that is no whole SCSI disk'* ]]
 }
+
+@test "disk check --scratch --second: the loser is another process, and finds the same" {
+  tgt_start
+  before=$(image_sum)
+  run -1 --separate-stderr "$CTL" disk check "$TGT_URL" --scratch --json --second "$CTL disk second $TGT_URL"
+  echo "$output"
+  [ "$(gojq -r '.write_exclusive, .registrants_only' <<<"$output" | uniq)" = 'PREEMPT fences' ]
+  [ "$(gojq -r .write_same <<<"$output")" = 'a fenced initiator can write with WRITE SAME' ]
+  [ "$(gojq -r .renewed_key <<<"$output")" = 'is not preempted by its old value' ]
+  [ "$(image_sum)" = "$before" ]
+  run -3 "$CTL" disk check "$TGT_URL" --scratch --second 'echo welcome'
+  [[ $output == *'--second: expected a command that runs "quorumctl disk second DISK"'* ]]
+  run -3 "$CTL" disk check "$TGT_URL" --scratch --second "echo '{\"lun\": \"naa.1\", \"boot\": \"\"}'"
+  [[ $output == *'is another LUN'* ]]
+  run -64 "$CTL" disk check "$TGT_URL" --second true
+  # It clears and preempts nothing, and leaves a disk alone that holds anything.
+  run ! "$CTL" disk second "$TGT_URL" <<<'{"action": 3, "type": 5, "key": 1, "sa_key": 0, "aptpl": false}'
+  [[ $output == *'expected the orders of'* ]]
+  "$CTL" disk format "$TGT_URL" --cluster demo
+  before=$(image_sum)
+  run ! "$CTL" disk second "$TGT_URL" <<<'{"write": 1, "same": false}'
+  [ "$(image_sum)" = "$before" ]
+}

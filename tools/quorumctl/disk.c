@@ -46,15 +46,21 @@ static const struct qd_ctl_command commands[] = {
 	 "Reads only.\n\n"
 	 "  --json         as JSON\n" COMMON_HELP},
 	{"check", qd_disk_check_run,
-	 "URL [--json] [--scratch | --before-power-cut | --after-power-cut] [OPTION ...]",
+	 "URL [--json] [--scratch [--second COMMAND] | --before-power-cut | --after-power-cut] [OPTION ...]",
 	 "Say which protections the target gives and which it does not. Leaves the disk as it was; APTPL "
 	 "and\n"
 	 "PREEMPT AND ABORT are tried only on a quorum disk that nobody uses.\n\n"
 	 "  --json         as JSON\n"
 	 "  --scratch      on an empty LUN: prove with real writes that the target fences\n"
+	 "  --second COMMAND     with --scratch: the loser is another machine, for a disk in /dev;\n"
+	 "                       such as 'ssh node2 quorumctl disk second DISK'\n"
 	 "  --before-power-cut   preempt a key, then ask you to cut the target's power\n"
 	 "  --after-power-cut    when it is back: has it forgotten?\n" COMMON_HELP
 	 "\nExit status: 0 all protections are there, 1 some are missing; else an error.\n"},
+	{"second", qd_disk_second_run, "URL [OPTION ...]",
+	 "Be the other machine of a check: \"disk check --scratch --second\" starts this, and gives its "
+	 "orders on\n"
+	 "standard input. Refused unless the LUN is empty and has no keys.\n\n" COMMON_HELP},
 };
 
 int qd_ctl_disk_run(int argc, char **argv)
@@ -159,7 +165,7 @@ static int make_target(const struct qd_disk_options *o, struct qd_disk *d)
 		(void)snprintf(t->device, sizeof(t->device), "%.255s", d->path.url);
 	memcpy(t->host, d->path.host, sizeof(t->host));
 	memcpy(t->target, d->path.target, sizeof(t->target));
-	(void)snprintf(t->initiator, sizeof(t->initiator), "%.200s:quorumctl", usual);
+	(void)snprintf(t->initiator, sizeof(t->initiator), "%.200s:quorumctl%s", usual, o->other ? ".b" : "");
 	memcpy(t->user, c->chap.user, sizeof(t->user));
 	memcpy(t->secret, c->chap.secret, sizeof(t->secret));
 	memcpy(t->target_user, c->chap.mutual_user, sizeof(t->target_user));
@@ -241,7 +247,8 @@ struct qd_disk_tool *qd_disk_open_second(const struct qd_disk *d, const char *su
 	struct qd_disk_tool *tool = NULL;
 	if (target.device[0] != '\0') {
 		(void)qd_disk_refuse(d, QD_ERR_REFUSED,
-				     "this needs two initiators, and a device is one; give an iSCSI URL");
+				     "this needs two initiators, and a device is one; give an iSCSI URL, or "
+				     "with --scratch --second 'ssh NODE quorumctl disk second DISK'");
 		return NULL;
 	}
 	target.waits_for_r2t = true;

@@ -24,6 +24,7 @@ struct qd_disk_options {
 	const char *mutual_secret_file;
 	const char *initiator;
 	bool second; /* another disk is open, too: its session must not replace that one's */
+	bool other;  /* it is the second initiator of a trial, and has that one's name */
 };
 
 enum { QD_DISK_OPTION_COUNT = 7 };
@@ -118,10 +119,15 @@ qd_ctl_run qd_disk_clear_run;
 qd_ctl_run qd_disk_format_run;
 qd_ctl_run qd_disk_show_run;
 qd_ctl_run qd_disk_check_run;
+qd_ctl_run qd_disk_second_run;
 
-/* Takeovers on an empty LUN, which is left empty. `cost`: of a protection that is missing, else NULL. The exit status. */
+/* It is empty, and has no keys. 0, or the exit status after a message. */
+int qd_disk_is_scratch(const struct qd_disk *d);
+
+/* Takeovers on an empty LUN, which is left empty. `cost`: of a protection that is missing, else NULL. `second`: see
+ * qd_loser_open(). The exit status. */
 typedef void qd_disk_finding(void *context, const char *name, const char *text, const char *cost);
-int qd_disk_trial(const struct qd_disk *d, qd_disk_finding *report, void *context);
+int qd_disk_trial(const struct qd_disk *d, const char *second, qd_disk_finding *report, void *context);
 
 /* The two steps of the power-loss test (protocol case 15). The exit status. */
 int qd_disk_power_before(struct qd_disk *d);

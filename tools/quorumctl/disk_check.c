@@ -257,7 +257,7 @@ static int try_reservations(const struct qd_disk *d, struct report *r)
 	return outcome == QD_OUTCOME_GOOD ? 0 : qd_disk_failed(d, "CLEAR after the trial", outcome);
 }
 
-static int check(const struct qd_disk *d, bool scratch, struct report *r)
+static int check(const struct qd_disk *d, bool scratch, const char *second, struct report *r)
 {
 	char size[64];
 	(void)snprintf(size, sizeof(size), "%" PRIu64 " sectors of %" PRIu32 " bytes", d->info.sectors,
@@ -275,7 +275,7 @@ static int check(const struct qd_disk *d, bool scratch, struct report *r)
 	if (status == 0)
 		status = check_identity(d, r);
 	if (status == 0)
-		status = scratch ? qd_disk_trial(d, on_finding, r) : try_reservations(d, r);
+		status = scratch ? qd_disk_trial(d, second, on_finding, r) : try_reservations(d, r);
 	if (status == 0)
 		status = check_latency(d, r);
 	if (status != 0)
@@ -294,16 +294,22 @@ int qd_disk_check_run(int argc, char **argv)
 	bool before = false;
 	bool after = false;
 	bool scratch = false;
-	struct qd_ctl_option table[QD_DISK_OPTION_COUNT + 4] = {0};
+	const char *second = NULL;
+	struct qd_ctl_option table[QD_DISK_OPTION_COUNT + 5] = {0};
 	qd_disk_options_fill(&o, table);
 	table[QD_DISK_OPTION_COUNT] = (struct qd_ctl_option){"--json", &json, NULL};
 	table[QD_DISK_OPTION_COUNT + 1] = (struct qd_ctl_option){"--before-power-cut", &before, NULL};
 	table[QD_DISK_OPTION_COUNT + 2] = (struct qd_ctl_option){"--after-power-cut", &after, NULL};
 	table[QD_DISK_OPTION_COUNT + 3] = (struct qd_ctl_option){"--scratch", &scratch, NULL};
-	int status = qd_ctl_options(argc, argv, table, QD_DISK_OPTION_COUNT + 4);
+	table[QD_DISK_OPTION_COUNT + 4] = (struct qd_ctl_option){"--second", NULL, &second};
+	int status = qd_ctl_options(argc, argv, table, QD_DISK_OPTION_COUNT + 5);
 	if (status == 0 && before + after + scratch > 1) {
 		qd_ctl_complain("disk check: --before-power-cut and --after-power-cut are two steps, and "
 				"--scratch is a third");
+		status = QD_CTL_USAGE;
+	}
+	if (status == 0 && second != NULL && !scratch) {
+		qd_ctl_complain("disk check: --second needs --scratch");
 		status = QD_CTL_USAGE;
 	}
 	if (status == 0)
@@ -316,7 +322,7 @@ int qd_disk_check_run(int argc, char **argv)
 		return status;
 	}
 	struct report r = {.document = json_object(), .missing = json_array(), .complete = true};
-	status = check(&d, scratch, &r);
+	status = check(&d, scratch, second, &r);
 	qd_disk_close(&d);
 	if (status > 1)
 		(void)json_array_append_new(r.missing,

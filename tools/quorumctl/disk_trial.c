@@ -1,38 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* disk check --scratch: does the target fence? A loser and a winner, each an initiator of its own, go through a takeover on an
  * empty LUN; what counts is what the disk holds afterwards, not what the target answers. */
-#include "disk.h"
+#include "disk_loser.h"
 
 #include <stdio.h>
 #include <string.h>
 
 enum {
-	LBA = 8, /* in the part that was seen to be empty */
-	WRITE_SAME_16 = 0x93,
 	/* no node has id 0 */
 	KEY_LOSER = 0x105e600,
 	KEY_WINNER = 0x77e5600,
 };
 
+enum who { NOBODY = 0, LOSER, WINNER };
+
 struct trial {
 	const struct qd_disk *d;
-	struct qd_disk_tool *loser;
+	struct qd_loser *loser;
 	struct qd_disk_tool *winner;
 	enum qd_pr_type type;
 	uint8_t mark[QD_QDISK_SECTOR_MAX]; /* what the loser writes last */
 	char found[QD_DISK_TOOL_WHY_MAX + 64];
 };
 
-static bool found(struct trial *t, const char *what, const struct qd_disk_tool *by)
+/* With the last words of `by`. */
+static bool found(struct trial *t, const char *what, enum who by)
 {
-	(void)snprintf(t->found, sizeof(t->found), "%s%s%s", what, by != NULL ? ": " : "",
-		       by != NULL ? qd_disk_tool_why(by) : "");
+	(void)snprintf(t->found, sizeof(t->found), "%s%s%s", what, by != NOBODY ? ": " : "",
+		       by == LOSER    ? t->loser->why
+		       : by == WINNER ? qd_disk_tool_why(t->winner)
+				      : "");
 	return false;
 }
 
-static bool tell(struct trial *t, struct qd_disk_tool *by, enum qd_pr_out action, const char *refused)
+static bool tell(struct trial *t, enum who by, enum qd_pr_out action, const char *refused)
 {
-	const uint64_t own = by == t->loser ? KEY_LOSER : KEY_WINNER;
+	const uint64_t own = by == LOSER ? KEY_LOSER : KEY_WINNER;
 	const bool registers = action == QD_PR_REGISTER_AND_IGNORE;
 	const bool strikes = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
 	const struct qd_pr_out_args args = {.action = action,
@@ -41,97 +44,114 @@ static bool tell(struct trial *t, struct qd_disk_tool *by, enum qd_pr_out action
 					    .sa_key = {registers ? own
 						       : strikes ? KEY_LOSER
 								 : 0}};
-	return qd_disk_tool_pr_out(by, &args) == QD_OUTCOME_GOOD || found(t, refused, by);
+	const enum qd_outcome outcome =
+		by == LOSER ? qd_loser_pr(t->loser, &args) : qd_disk_tool_pr_out(t->winner, &args);
+	return outcome == QD_OUTCOME_GOOD || found(t, refused, by);
+}
+
+static enum qd_outcome renew(struct trial *t)
+{
+	const struct qd_pr_out_args args = {
+		.action = QD_PR_REGISTER, .type = t->type, .key = {KEY_LOSER}, .sa_key = {KEY_LOSER + 1}};
+	return qd_loser_pr(t->loser, &args);
 }
 
 static bool is_held_by(struct trial *t, uint64_t key)
 {
 	struct qd_pr_reservation r;
 	if (qd_disk_tool_read_reservation(t->winner, &r) != QD_OUTCOME_GOOD)
-		return found(t, "READ RESERVATION", t->winner);
+		return found(t, "READ RESERVATION", WINNER);
 	return (r.held && r.holder.value == key && r.type == t->type) ||
-	       found(t, "answers GOOD, and the reservation is another one", NULL);
+	       found(t, "answers GOOD, and the reservation is another one", NOBODY);
 }
 
 static bool has_not_landed(struct trial *t, const char *otherwise)
 {
 	uint8_t sector[QD_QDISK_SECTOR_MAX];
-	if (qd_disk_tool_read(t->winner, LBA, 1, sector) != QD_OUTCOME_GOOD)
-		return found(t, "reading", t->winner);
-	return sector[0] != t->mark[0] || found(t, otherwise, NULL);
+	if (qd_disk_tool_read(t->winner, QD_TRIAL_LBA, 1, sector) != QD_OUTCOME_GOOD)
+		return found(t, "reading", WINNER);
+	return sector[0] != t->mark[0] || found(t, otherwise, NOBODY);
 }
 
 /* The loser holds the disk, and has written to it. */
 static bool loser_owns(struct trial *t)
 {
-	static const uint8_t zeros[QD_QDISK_SECTOR_MAX];
-	return tell(t, t->loser, QD_PR_REGISTER_AND_IGNORE, "REGISTER is refused") &&
-	       tell(t, t->loser, QD_PR_RESERVE, "RESERVE is refused") && is_held_by(t, KEY_LOSER) &&
-	       (qd_disk_tool_write(t->loser, LBA, 1, zeros) == QD_OUTCOME_GOOD ||
-		found(t, "the holder cannot write", t->loser)) &&
-	       tell(t, t->winner, QD_PR_REGISTER_AND_IGNORE, "a second REGISTER is refused");
+	return tell(t, LOSER, QD_PR_REGISTER_AND_IGNORE, "REGISTER is refused") &&
+	       tell(t, LOSER, QD_PR_RESERVE, "RESERVE is refused") && is_held_by(t, KEY_LOSER) &&
+	       (qd_loser_write(t->loser, 0, false) == QD_OUTCOME_GOOD ||
+		found(t, "the holder cannot write", LOSER)) &&
+	       tell(t, WINNER, QD_PR_REGISTER_AND_IGNORE, "a second REGISTER is refused");
 }
 
 static bool preempts(struct trial *t)
 {
-	return tell(t, t->winner, QD_PR_PREEMPT, "PREEMPT is refused") && is_held_by(t, KEY_WINNER);
+	return tell(t, WINNER, QD_PR_PREEMPT, "PREEMPT is refused") && is_held_by(t, KEY_WINNER);
+}
+
+static bool is_refused(struct trial *t)
+{
+	const enum qd_outcome outcome = qd_loser_write(t->loser, t->mark[0], false);
+	return has_not_landed(t, "a fenced initiator can write") &&
+	       (outcome == QD_OUTCOME_CONFLICT || found(t, "no conflict for a fenced write", LOSER));
 }
 
 /* ------------------------------------------------ each from where the loser owns */
 
 static bool fences(struct trial *t)
 {
-	if (!preempts(t))
-		return false;
-	const enum qd_outcome outcome = qd_disk_tool_write(t->loser, LBA, 1, t->mark);
-	return has_not_landed(t, "a fenced initiator can write") &&
-	       (outcome == QD_OUTCOME_CONFLICT || found(t, "no conflict for a fenced write", t->loser));
+	return preempts(t) && is_refused(t);
 }
 
 static bool fences_write_same(struct trial *t)
 {
-	const uint8_t cdb[16] = {WRITE_SAME_16, [9] = LBA, [13] = 1};
 	if (!fences(t))
 		return false;
-	if (qd_disk_tool_command(t->loser, cdb, sizeof(cdb), t->mark, t->d->info.sector_bytes, NULL, NULL) ==
-	    QD_OUTCOME_UNKNOWN)
-		return found(t, "WRITE SAME", t->loser);
+	if (qd_loser_write(t->loser, t->mark[0], true) == QD_OUTCOME_UNKNOWN)
+		return found(t, "WRITE SAME", LOSER);
 	return has_not_landed(t, "a fenced initiator can write with WRITE SAME");
 }
 
 /* Nobody takes the unit attention before the key is used. */
 static bool tells_the_loser(struct trial *t)
 {
-	(void)qd_disk_tool_unit_attention(t->loser); /* those of before */
+	(void)qd_loser_unit_attention(t->loser); /* those of before */
 	if (!preempts(t))
 		return false;
-	if (qd_disk_pr(t->loser, QD_PR_REGISTER, KEY_LOSER, KEY_LOSER + 1, false) != QD_OUTCOME_CONFLICT)
-		return found(t, "a key that was preempted is renewed", t->loser);
-	return qd_disk_tool_unit_attention(t->loser) != QD_OUTCOME_UNKNOWN ||
-	       found(t, "the loser gets none", NULL);
+	if (renew(t) != QD_OUTCOME_CONFLICT)
+		return found(t, "a key that was preempted is renewed", LOSER);
+	return qd_loser_unit_attention(t->loser) != QD_OUTCOME_UNKNOWN ||
+	       found(t, "the loser gets none", NOBODY);
 }
 
 static bool spares_a_renewed_key(struct trial *t)
 {
-	if (qd_disk_pr(t->loser, QD_PR_REGISTER, KEY_LOSER, KEY_LOSER + 1, false) != QD_OUTCOME_GOOD)
-		return found(t, "the holder cannot change its key", t->loser);
+	if (renew(t) != QD_OUTCOME_GOOD)
+		return found(t, "the holder cannot change its key", LOSER);
 	(void)qd_disk_pr(t->winner, QD_PR_PREEMPT, KEY_WINNER, KEY_LOSER, false); /* who holds then tells */
 	return is_held_by(t, KEY_LOSER + 1);
 }
 
 static bool aborts(struct trial *t)
 {
-	if (!qd_disk_tool_hold_write(t->loser, LBA, t->mark))
-		return found(t, "not proved: no write could be held open", NULL);
-	const bool struck = tell(t, t->winner, QD_PR_PREEMPT_AND_ABORT, "refused");
-	(void)qd_disk_tool_finish(t->loser); /* an aborted write need not be answered */
+	/* Whether it fences at all is still seen. */
+	if (t->loser->tool == NULL)
+		return tell(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused") && is_held_by(t, KEY_WINNER) &&
+		       is_refused(t) &&
+		       found(t,
+			     "fences; not proved that it aborts: only an iSCSI URL without --second can hold "
+			     "a write open",
+			     NOBODY);
+	if (!qd_disk_tool_hold_write(t->loser->tool, QD_TRIAL_LBA, t->mark))
+		return found(t, "not proved: no write could be held open", NOBODY);
+	const bool struck = tell(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused");
+	(void)qd_disk_tool_finish(t->loser->tool); /* an aborted write need not be answered */
 	return struck && is_held_by(t, KEY_WINNER) && has_not_landed(t, "answers GOOD and aborts nothing");
 }
 
 static bool takes_aptpl(struct trial *t)
 {
 	return qd_disk_pr(t->winner, QD_PR_REGISTER, KEY_WINNER, KEY_WINNER, true) == QD_OUTCOME_GOOD ||
-	       found(t, "refused", NULL);
+	       found(t, "refused", NOBODY);
 }
 
 static const struct step {
@@ -167,11 +187,11 @@ static int clean_up(const struct qd_disk *d)
 	if (outcome == QD_OUTCOME_GOOD)
 		outcome = qd_disk_pr(d->tool, QD_PR_CLEAR, KEY_WINNER, 0, false);
 	if (outcome == QD_OUTCOME_GOOD)
-		outcome = qd_disk_tool_write(d->tool, LBA, 1, zeros);
+		outcome = qd_disk_tool_write(d->tool, QD_TRIAL_LBA, 1, zeros);
 	return outcome == QD_OUTCOME_GOOD ? 0 : qd_disk_failed(d, "cleaning up after the trial", outcome);
 }
 
-static int check_scratch(const struct qd_disk *d)
+int qd_disk_is_scratch(const struct qd_disk *d)
 {
 	struct qd_disk_content content;
 	struct qd_pr_keys keys;
@@ -189,20 +209,25 @@ static int check_scratch(const struct qd_disk *d)
 					     : content.what);
 }
 
-int qd_disk_trial(const struct qd_disk *d, qd_disk_finding *report, void *context)
+int qd_disk_trial(const struct qd_disk *d, const char *second, qd_disk_finding *report, void *context)
 {
-	int status = check_scratch(d);
+	struct qd_loser loser = {0};
+	int status = qd_disk_is_scratch(d);
 	for (size_t i = 0; status == 0 && i < sizeof(STEPS) / sizeof(STEPS[0]); i++) {
 		const struct step *s = &STEPS[i];
-		struct trial t = {
-			.d = d, .type = s->type, .winner = d->tool, .loser = qd_disk_open_second(d, ".b")};
-		if (t.loser == NULL)
-			return qd_ctl_exit_status(QD_ERR_UNREACHABLE);
+		struct trial t = {.d = d, .type = s->type, .winner = d->tool, .loser = &loser};
+		/* A session may not outlive what a step does to it; another machine's kernel looks after its own. */
+		if (second == NULL || i == 0) {
+			qd_loser_close(&loser);
+			status = qd_loser_open(d, second, &loser);
+		}
+		if (status != 0)
+			break;
 		memset(t.mark, 'a' + (int)i, sizeof(t.mark));
 		const bool good = loser_owns(&t) && s->run(&t);
 		report(context, s->name, good ? s->good : t.found, good ? NULL : s->cost);
 		status = clean_up(d);
-		qd_disk_tool_close(t.loser);
 	}
+	qd_loser_close(&loser);
 	return status;
 }
