@@ -46,6 +46,7 @@ static void find_kind(struct qd_exchange *x, const char *url, const char *method
 		{"/v1/groups/*/reset", "POST", QD_EXCHANGE_GROUPS_RESET},
 		{"/v1/groups/*/fail", "POST", QD_EXCHANGE_GROUPS_FAIL},
 		{"/v1/groups/*/output", "GET", QD_EXCHANGE_GROUPS_OUTPUT},
+		{"/v1/history", "GET", QD_EXCHANGE_ARRIVALS},
 		{"/v1/quorum/force", "POST", QD_EXCHANGE_FORCE},
 		{"/health", "GET", QD_EXCHANGE_HEALTH},
 	};
@@ -202,6 +203,10 @@ static void answer_groups(struct qd_exchange *x, const struct qd_seen *seen)
 	char text[QD_CONF_NAME_MAX + 64];
 	if (x->kind == QD_EXCHANGE_GROUPS) {
 		finish(x, MHD_HTTP_OK, qd_json_groups(&seen->snapshot, seen->groups));
+		return;
+	}
+	if (x->kind == QD_EXCHANGE_ARRIVALS) {
+		finish(x, MHD_HTTP_OK, qd_json_arrivals(&seen->snapshot, seen->groups));
 		return;
 	}
 	char *body = qd_json_group(&seen->snapshot, seen->groups, x->group);

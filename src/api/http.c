@@ -242,6 +242,7 @@ static uint64_t limit_of(enum qd_exchange_kind kind)
 	case QD_EXCHANGE_WHY:
 	case QD_EXCHANGE_GROUPS:
 	case QD_EXCHANGE_GROUPS_ONE:
+	case QD_EXCHANGE_ARRIVALS:
 	case QD_EXCHANGE_COUNT:
 		break;
 	}
@@ -304,6 +305,7 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x)
 	case QD_EXCHANGE_GROUP:
 	case QD_EXCHANGE_GROUPS:
 	case QD_EXCHANGE_GROUPS_ONE:
+	case QD_EXCHANGE_ARRIVALS:
 	case QD_EXCHANGE_GROUPS_MOVE:
 	case QD_EXCHANGE_GROUPS_RESET:
 	case QD_EXCHANGE_GROUPS_FAIL:
@@ -314,10 +316,11 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x)
 	case QD_EXCHANGE_EVENTS:
 		return begin_stream(h, x);
 	case QD_EXCHANGE_NONE:
-		return qd_exchange_refuse(x, MHD_HTTP_NOT_FOUND, "not-found",
-					  "expected /v1/status, /v1/why, /v1/events, /v1/log, /v1/config, "
-					  "/v1/config/history, /v1/group, /v1/groups, /v1/handover, "
-					  "/v1/quorum/force or /health");
+		return qd_exchange_refuse(
+			x, MHD_HTTP_NOT_FOUND, "not-found",
+			"expected /v1/status, /v1/why, /v1/events, /v1/log, /v1/config, "
+			"/v1/config/history, /v1/group, /v1/groups, /v1/history, /v1/handover, "
+			"/v1/quorum/force or /health");
 	case QD_EXCHANGE_COUNT:
 		break;
 	}

@@ -219,6 +219,7 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 		[QD_EXCHANGE_GROUP] = QD_ASK_GROUP,
 		[QD_EXCHANGE_GROUPS] = QD_ASK_GROUPS,
 		[QD_EXCHANGE_GROUPS_ONE] = QD_ASK_GROUPS,
+		[QD_EXCHANGE_ARRIVALS] = QD_ASK_GROUPS,
 		[QD_EXCHANGE_GROUPS_MOVE] = QD_ASK_GROUP_ORDER,
 		[QD_EXCHANGE_GROUPS_RESET] = QD_ASK_GROUP_ORDER,
 		[QD_EXCHANGE_GROUPS_FAIL] = QD_ASK_RESOURCE_ORDER,
@@ -238,6 +239,7 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 	case QD_EXCHANGE_GROUP:
 	case QD_EXCHANGE_GROUPS:
 	case QD_EXCHANGE_GROUPS_ONE:
+	case QD_EXCHANGE_ARRIVALS:
 		return true;
 	case QD_EXCHANGE_GROUPS_RESET:
 	case QD_EXCHANGE_GROUPS_FAIL:

@@ -9,7 +9,8 @@
 _Static_assert(sizeof(struct qd_control_groups) + QD_GROUPS_MAX * sizeof(struct qd_control_group) +
 			       sizeof(struct qd_table) + QD_GROUPS_MAX * sizeof(struct qd_table_group) +
 			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_table_resource) + QD_TABLE_TEXT_MAX +
-			       QD_FAILURES_MAX * sizeof(struct qd_failure) + 16 <=
+			       QD_FAILURES_MAX * sizeof(struct qd_failure) +
+			       QD_ARRIVALS_MAX * sizeof(struct qd_arrival) + 16 <=
 		       QD_CONTROL_GROUPS_BYTES,
 	       "QD_CONTROL_GROUPS_BYTES is too small");
 
@@ -27,12 +28,19 @@ static bool group_is_good(const struct qd_control_group *g, const struct qd_tabl
 }
 
 /* Behind the table, whose length its own check wants. */
-static bool failures_are_good(const struct qd_control_groups *g, size_t len_bytes)
+static bool history_is_good(const struct qd_control_groups *g, size_t len_bytes)
 {
 	if (g->failure_count > QD_FAILURES_MAX || g->failures_at % 8 != 0 || g->failures_at < g->table_at ||
-	    g->failures_at > len_bytes ||
-	    len_bytes - g->failures_at != g->failure_count * sizeof(struct qd_failure))
+	    g->failures_at > len_bytes || g->arrival_count > QD_ARRIVALS_MAX ||
+	    len_bytes - g->failures_at != g->failure_count * sizeof(struct qd_failure) +
+						  g->arrival_count * sizeof(struct qd_arrival))
 		return false;
+	for (uint32_t i = 0; i < g->arrival_count; i++) {
+		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
+		if (a->node > QD_NODE_ID_MAX || a->from > QD_NODE_ID_MAX || a->count > QD_RESOURCES_MAX ||
+		    (uint32_t)a->cause >= QD_ARRIVAL_CAUSE_COUNT)
+			return false;
+	}
 	for (uint32_t i = 0; i < g->failure_count; i++) {
 		const struct qd_failure *f = &qd_control_groups_failures(g)[i];
 		if (f->node > QD_NODE_ID_MAX || memchr(f->text, 0, sizeof(f->text)) == NULL)
@@ -55,7 +63,7 @@ const struct qd_control_groups *qd_control_groups_check(const void *bytes, size_
 	    g->leader > QD_NODE_ID_MAX || g->table_at % 8 != 0 || g->table_at > len_bytes ||
 	    g->table_at < sizeof(*g) + g->count * sizeof(g->list[0]))
 		return NULL;
-	if (!failures_are_good(g, len_bytes) || memchr(g->trouble, 0, sizeof(g->trouble)) == NULL)
+	if (!history_is_good(g, len_bytes) || memchr(g->trouble, 0, sizeof(g->trouble)) == NULL)
 		return NULL;
 	const struct qd_table *table = qd_control_groups_table(g);
 	if (!qd_table_check(table, table_bytes(g)) || table->group_count != g->count)

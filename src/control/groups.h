@@ -7,7 +7,7 @@
 
 enum {
 	QD_GROUP_REASON_MAX = QD_HISTORY_REASON_MAX,
-	QD_CONTROL_GROUPS_BYTES = 2 << 20, /* of the longest block */
+	QD_CONTROL_GROUPS_BYTES = 3 << 20, /* of the longest block */
 };
 
 /* One group, in the order of the table. */
@@ -28,7 +28,7 @@ struct qd_control_group {
 	uint32_t unused;		     /* no byte between the members: they are compared as one */
 };
 
-/* Then `table` and `failures`, each at the next multiple of 8. */
+/* Then `table` and `failures`, each at the next multiple of 8, and right behind them the arrivals. */
 struct qd_control_groups {
 	uint32_t node_id;
 	uint32_t leader; /* who decides; 0: nobody now */
@@ -36,6 +36,7 @@ struct qd_control_groups {
 	uint32_t table_at;    /* offset of the struct qd_table */
 	uint32_t failures_at; /* of the struct qd_failure of all nodes */
 	uint32_t failure_count;
+	uint32_t arrival_count;
 	char trouble
 		[2 *
 		 QD_GROUP_REASON_MAX]; /* a sentence: what only a person can end, on which node; "": nothing */
@@ -53,6 +54,11 @@ static inline const struct qd_table *qd_control_groups_table(const struct qd_con
 static inline const struct qd_failure *qd_control_groups_failures(const struct qd_control_groups *g)
 {
 	return (const struct qd_failure *)(const void *)((const char *)g + g->failures_at);
+}
+
+static inline const struct qd_arrival *qd_control_groups_arrivals(const struct qd_control_groups *g)
+{
+	return (const struct qd_arrival *)(const void *)(qd_control_groups_failures(g) + g->failure_count);
 }
 
 /* They say different things, not only how much time is left. Both may be NULL: there are no groups. */

@@ -3,9 +3,10 @@
 
 #include <string.h>
 
-enum { REPORT_VERSION = 1 };
+enum { REPORT_VERSION = 2 };
 
-_Static_assert(14 + QD_HISTORY_REASON_MAX + QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
+_Static_assert(20 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX + QD_HISTORY_REASON_MAX +
+			       QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
 			       QD_GROUPS_MAX * (26 + QD_RESOURCES_MAX + QD_HISTORY_REASON_MAX) <=
 		       QD_REPORT_BYTES_MAX,
 	       "a report has room for all that is kept");
@@ -46,6 +47,25 @@ void qd_history_forget(struct qd_history *h, uint32_t group, uint32_t resource)
 	for (uint32_t i = h->failure_count; i-- > 0;)
 		if (h->failures[i].group == group && (resource == 0 || h->failures[i].resource == resource))
 			remove_failure(h, i);
+}
+
+void qd_history_arrived(struct qd_history *h, const struct qd_arrival *a)
+{
+	uint32_t at = h->arrival_count;
+	for (; at > 0 && h->arrivals[at - 1].unix_ms >= a->unix_ms; at--) {
+		struct qd_arrival *known = &h->arrivals[at - 1];
+		if (known->unix_ms == a->unix_ms && known->group == a->group && known->node == a->node) {
+			*known = *a;
+			return;
+		}
+	}
+	if (h->arrival_count < QD_ARRIVALS_MAX) {
+		memmove(&h->arrivals[at + 1], &h->arrivals[at], (h->arrival_count++ - at) * sizeof(*a));
+		h->arrivals[at] = *a;
+	} else if (at > 0) {
+		memmove(&h->arrivals[0], &h->arrivals[1], (at - 1) * sizeof(*a));
+		h->arrivals[at - 1] = *a;
+	}
 }
 
 /* Several nodes may have said something of a group while it moved. */
@@ -114,6 +134,15 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 	char trouble[QD_HISTORY_REASON_MAX];
 	memcpy(trouble, h->trouble[node], sizeof trouble);
 	qd_field_text(&f, trouble, sizeof trouble);
+	own = 0;
+	for (uint32_t i = 0; i < h->arrival_count; i++)
+		own += h->arrivals[i].node == node;
+	(void)walk_head(&f, own, QD_ARRIVALS_MAX); /* as above */
+	for (uint32_t i = 0; i < h->arrival_count; i++) {
+		struct qd_arrival one = h->arrivals[i];
+		if (one.node == node)
+			qd_field_arrival(&f, &one);
+	}
 	return qd_fields_written(&f);
 }
 
@@ -139,6 +168,13 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 	}
 	char nowhere[QD_HISTORY_REASON_MAX] = "";
 	qd_field_text(&f, to != NULL ? to->trouble[node] : nowhere, sizeof nowhere);
+	const uint32_t arrivals = walk_head(&f, 0, QD_ARRIVALS_MAX);
+	for (uint32_t i = 0; i < arrivals && !f.invalid && !f.r.failed; i++) {
+		struct qd_arrival one = {.node = node};
+		qd_field_arrival(&f, &one);
+		if (to != NULL)
+			qd_history_arrived(to, &one);
+	}
 	return qd_fields_read_all(&f);
 }
 

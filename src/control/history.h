@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What people ask after a bad night, of all nodes: since when a group is what it is, and which resource failed where, how often,
- * when last. Each node keeps its own and what others told it when somebody looked; reports are how they tell it. Nothing
+/* What people ask after a bad night, of all nodes: since when a group is what it is, how it came there, and which resource
+ * failed where, how often, when last. Each node keeps its own and what others told it when somebody looked; reports are how they tell it. Nothing
  * is decided by it. */
 #ifndef QD_CONTROL_HISTORY_H
 #define QD_CONTROL_HISTORY_H
 
+#include "control/arrival.h"
 #include "control/failure.h"
 #include "group/groups.h"
 
 enum {
 	QD_FAILURES_MAX = 512, /* of all nodes together: the oldest one makes room */
+	QD_ARRIVALS_MAX = 256, /* likewise */
 	QD_HISTORY_REASON_MAX = 256,
-	QD_REPORT_BYTES_MAX = 1 << 18,
+	QD_REPORT_BYTES_MAX = 1 << 19,
 };
 
 /* A group on the node where it is not down, as that node said it. */
@@ -31,6 +33,8 @@ struct qd_history {
 	uint32_t failure_count;
 	struct qd_failure failures[QD_FAILURES_MAX];
 	struct qd_group_there groups[QD_GROUPS_MAX];
+	uint32_t arrival_count;
+	struct qd_arrival arrivals[QD_ARRIVALS_MAX]; /* oldest first */
 	char trouble[QD_NODES_MAX + 1]
 		    [QD_HISTORY_REASON_MAX]; /* by node: what only a person can end there; "": nothing */
 };
@@ -39,12 +43,14 @@ struct qd_history {
 void qd_history_note(struct qd_history *h, const struct qd_failure *f);
 /* Of one resource on every node; 0: of the whole group. */
 void qd_history_forget(struct qd_history *h, uint32_t group, uint32_t resource);
+/* A new one, or more of one that is known. They outlive the quorumd that has told them. */
+void qd_history_arrived(struct qd_history *h, const struct qd_arrival *a);
 /* The same of a group on another node. */
 void qd_history_there(struct qd_history *h, const struct qd_group_there *g);
 /* NULL: that node has said nothing of it. */
 const struct qd_group_there *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node);
 
-/* A report of `node`: its failures and its trouble out of `h`, and those of `groups` that are not down. The length; 0: cap_bytes is too
+/* A report of `node`: its failures, arrivals and trouble out of `h`, and those of `groups` that are not down. The length; 0: cap_bytes is too
  * small, QD_REPORT_BYTES_MAX never is. */
 size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell_groups.h"
 
+#include "daemon/stopwatch.h"
 #include "quorumd/errors.h"
 
 #include <inttypes.h>
@@ -24,6 +25,7 @@ struct told {
 	int64_t seen_ms; /* that it is so; 0: it was when this process began */
 	uint8_t here;	 /* enum qd_group_is */
 	int64_t here_ms;
+	struct qd_lap lap;
 };
 
 struct qd_shell_groups {
@@ -32,6 +34,7 @@ struct qd_shell_groups {
 	struct qd_table *table; /* NULL: there are none */
 	struct told told[QD_GROUPS_MAX];
 	struct qd_history history;
+	struct qd_stopwatch stopwatch;
 };
 
 __attribute__((format(printf, 3, 4))) static void say(struct qd_shell_groups *g, enum qd_trace_level level,
@@ -83,6 +86,7 @@ int qd_shell_groups_open(const struct qd_shell_groups_config *config, struct qd_
 	if (g == NULL)
 		return -QD_ERR_NOMEM;
 	g->config = *config;
+	g->stopwatch.history = &g->history;
 	qd_groups_init(&g->groups, config->conf->node_id);
 	return 0;
 }
@@ -148,6 +152,18 @@ void qd_shell_groups_failed(struct qd_shell_groups *g, const struct qd_failure *
 	qd_history_note(&g->history, &f);
 }
 
+static void time_resources(struct qd_shell_groups *g, struct qd_lap *lap, const struct qd_runner_group *r)
+{
+	const struct qd_table_group *group = g->table != NULL ? qd_table_find(g->table, r->id) : NULL;
+	const struct qd_mono now = qd_clock_now();
+	for (uint32_t i = 0; group != NULL && group->count == r->count && i < r->count; i++) {
+		const char *name =
+			qd_table_text(g->table, qd_table_resources(g->table)[group->first + i].name);
+		qd_stopwatch_resource(&g->stopwatch, lap, qd_group_id(name),
+				      (enum qd_resource_state)r->states[i], now);
+	}
+}
+
 bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_message *m, struct qd_event *ev)
 {
 	const struct qd_runner_group *r = &m->group;
@@ -158,6 +174,7 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 		t->culprit = r->culprit;
 		memcpy(t->resources, r->states, sizeof t->resources);
 		(void)snprintf(t->reason, sizeof t->reason, "%s", m->text);
+		time_resources(g, &t->lap, r);
 	}
 	ev->kind = QD_EVENT_GROUP_IS;
 	ev->u.group_is.group = r->id;
@@ -169,12 +186,16 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 /* ------------------------------------------------ steps */
 
 /* The leader's decisions, on every node. */
-static void say_moves(struct qd_shell_groups *g)
+static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
 {
+	const struct qd_stopwatch_now instant = {now, unix_ms()};
+	qd_stopwatch_nodes(&g->stopwatch, &g->config.node->links, &g->groups.right, now);
 	for (uint32_t i = 0; i < g->groups.count; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
 		struct told *t = told_of(g, s->id);
 		const uint8_t why = s->shown.node != 0 ? 0 : s->shown.why;
+		if (t != NULL)
+			qd_stopwatch_group(&g->stopwatch, &t->lap, &g->groups, s, instant);
 		/* Its node is gone: that is known before the first decision of the view. */
 		if (t == NULL || (s->shown.token == 0 && (t->node == 0 || why != QD_WHY_OUTSIDE)))
 			continue;
@@ -242,7 +263,7 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 	for (uint32_t i = 0; i < out->count; i++)
 		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
 			order(g, &out->list[i]);
-	say_moves(g);
+	say_moves(g, ev->now);
 	note_trouble(g);
 }
 
@@ -393,8 +414,10 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	const size_t table_at = (list + 7) / 8 * 8;
 	const size_t failures_at = (table_at + g->table->bytes + 7) / 8 * 8;
 	const size_t failure_bytes = g->history.failure_count * sizeof g->history.failures[0];
-	if (cap_bytes < failures_at + failure_bytes)
-		return failures_at + failure_bytes;
+	const size_t arrival_bytes = g->history.arrival_count * sizeof g->history.arrivals[0];
+	const size_t all_bytes = failures_at + failure_bytes + arrival_bytes;
+	if (cap_bytes < all_bytes)
+		return all_bytes;
 	*shown = (struct qd_control_groups){
 		.node_id = g->config.conf->node_id,
 		.leader = g->groups.right.leader,
@@ -402,6 +425,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		.table_at = (uint32_t)table_at,
 		.failures_at = (uint32_t)failures_at,
 		.failure_count = g->history.failure_count,
+		.arrival_count = g->history.arrival_count,
 	};
 	const uint64_t here = g->groups.right.members | qd_set_of(g->groups.node_id);
 	for (uint32_t id = qd_set_next(here, 0); id != 0 && shown->trouble[0] == '\0';
@@ -416,5 +440,6 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	}
 	memcpy((char *)to + table_at, g->table, g->table->bytes);
 	memcpy((char *)to + failures_at, g->history.failures, failure_bytes);
-	return failures_at + failure_bytes;
+	memcpy((char *)to + failures_at + failure_bytes, g->history.arrivals, arrival_bytes);
+	return all_bytes;
 }

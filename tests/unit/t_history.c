@@ -94,12 +94,38 @@ static void reports_what_happened_there(void)
 	UNIT_EQUAL(b.failure_count, 1);
 }
 
+static void arrive(struct qd_history *h, uint32_t node, int64_t unix_ms, uint32_t count)
+{
+	qd_history_arrived(
+		h, &(struct qd_arrival){.group = WEB, .node = node, .unix_ms = unix_ms, .count = count});
+}
+
+static void arrivals_are_kept_in_order(void)
+{
+	begin();
+	arrive(&a, 1, 300, 0);
+	arrive(&a, 1, 100, 0);
+	arrive(&a, 1, 300, 2); /* more of the first */
+	arrive(&a, 3, 150, 0);
+	arrive(&b, 1, 200, 0); /* of an earlier quorumd there */
+	const size_t len = qd_report_write(&a, 1, NULL, 0, report, sizeof(report));
+	UNIT_OK(qd_report_read(&b, 1, report, len) && qd_report_read(&b, 1, report, len));
+	UNIT_EQUAL(b.arrival_count, 3);
+	UNIT_OK(b.arrivals[0].unix_ms == 100 && b.arrivals[1].unix_ms == 200 && b.arrivals[2].count == 2);
+	for (uint32_t i = 0; i < QD_ARRIVALS_MAX - 1; i++)
+		arrive(&b, 2, 1000 + i, 0);
+	arrive(&b, 2, 50, 0); /* older than all that there is room for */
+	UNIT_EQUAL(b.arrival_count, QD_ARRIVALS_MAX);
+	UNIT_EQUAL(b.arrivals[0].unix_ms, 300);
+}
+
 static void refuses_what_is_no_report(void)
 {
 	const struct qd_group_there web = there();
 	begin();
 	note(&a, SERVER, 1, 3, 100);
 	note(&b, DISK, 1, 1, 50);
+	arrive(&a, 1, 100, 2);
 	const size_t len = qd_report_write(&a, 1, &web, 1, report, sizeof(report));
 	for (size_t cut = 0; cut < len; cut++) {
 		uint8_t *part = malloc(cut + 1); /* an error beyond its end is seen */
@@ -124,6 +150,8 @@ static void the_longest_report_fits(void)
 		memset(f.text, 'x', sizeof(f.text) - 1);
 		qd_history_note(&a, &f);
 	}
+	for (uint32_t i = 0; i < QD_ARRIVALS_MAX; i++)
+		arrive(&a, 1, i, QD_RESOURCES_MAX);
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
 		all[i] = there();
 		all[i].id = i + 1;
@@ -140,6 +168,7 @@ static const struct unit_test TESTS[] = {
 	{"of each resource on each node the newest is kept, until it is forgotten", keeps_the_newest_of_each},
 	{"when there is no room the oldest goes", the_oldest_makes_room},
 	{"a report says what happened at its node, in place of the one before", reports_what_happened_there},
+	{"starts of groups are kept once each, the newest ones", arrivals_are_kept_in_order},
 	{"what is no report changes nothing", refuses_what_is_no_report},
 	{"the longest report fits", the_longest_report_fits},
 };

@@ -43,6 +43,7 @@ qd_ctl_run qd_ctl_keygen_run;
 qd_ctl_run qd_ctl_version_run;
 qd_ctl_run qd_ctl_why_run;
 qd_ctl_run qd_ctl_events_run;
+qd_ctl_run qd_ctl_history_run;
 qd_ctl_run qd_ctl_config_run;
 qd_ctl_run qd_ctl_node_run;
 qd_ctl_run qd_ctl_pause_run;

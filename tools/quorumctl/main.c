@@ -29,7 +29,7 @@ static const struct qd_ctl_command commands[] = {
 	 "\nExit status: 0 done, 1 it did not work, 2 this node does not own, 3 the daemon cannot be "
 	 "reached,\n"
 	 "66 there is no such node.\n"},
-	{"disk", qd_ctl_disk_run, "format|clear|show|check|move URL [OPTION ...]",
+	{"disk", qd_ctl_disk_run, "format|clear|show|check|second|move URL [OPTION ...]",
 	 "Make, clear, show, check or replace the quorum disk"},
 	{"keygen", qd_ctl_keygen_run, "[--add | --use | --retire] FILE",
 	 "Make the cluster's key file, or change its key: the same for every node and the witness. Each step "
@@ -64,6 +64,12 @@ static const struct qd_ctl_command commands[] = {
 	 "  --follow       go on\n"
 	 "  --json         one JSON document a line: number, unix_ms, level, event, text\n"
 	 "  --since N      from line number N on\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0, 3 the daemon cannot be reached, 66 no such group.\n"},
+	{"history", qd_ctl_history_run, "[--group GROUP] [--json] [--socket PATH]",
+	 "Show when groups came to which node, and where the time went: detection, quorum, the wait,\n"
+	 "each resource. The oldest comes first.\n\n"
+	 "  --group GROUP  only this one\n"
+	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0, 3 the daemon cannot be reached, 66 no such group.\n"},
 	{"config", qd_ctl_config_run, "show|check|diff|apply|history|rollback [OPTION ...]",
 	 "Show, check, compare, change or take back the configuration"},

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One start of a group on a node, and how long each step to it took: measured by the node where it happened, on its own clock,
+ * shown to people by `quorumctl history`. Nothing is decided by it. */
+#ifndef QD_CONTROL_ARRIVAL_H
+#define QD_CONTROL_ARRIVAL_H
+
+#include "control/fields.h"
+#include "group/groups.h"
+
+#define QD_ARRIVAL_NOT UINT32_MAX /* in place of milliseconds: it has not happened */
+
+enum qd_arrival_cause {
+	QD_ARRIVAL_FIRST = 0, /* it ran nowhere, as far as that node knows */
+	QD_ARRIVAL_STOPPED,   /* `from` has stopped it */
+	QD_ARRIVAL_LOST,      /* `from` has fallen out of the view with it */
+	QD_ARRIVAL_CAUSE_COUNT,
+};
+
+/* In the order in which they come. */
+enum qd_arrival_phase {
+	QD_ARRIVAL_HEARD = 0, /* `from`, for the last time */
+	QD_ARRIVAL_MISSED,
+	QD_ARRIVAL_QUORUM, /* in a view without it */
+	QD_ARRIVAL_LEAVES, /* or: it is to stop there */
+	QD_ARRIVAL_RECOVERS,
+	QD_ARRIVAL_STARTS,
+	QD_ARRIVAL_ONLINE,
+	QD_ARRIVAL_ENDS, /* before it was online */
+	QD_ARRIVAL_PHASE_COUNT,
+};
+
+struct qd_arrival_resource {
+	uint32_t id; /* qd_group_id() of its name */
+	uint32_t begun_ms;
+	uint32_t online_ms;
+};
+
+struct qd_arrival {
+	uint32_t group;
+	uint32_t node;
+	uint32_t from; /* 0: QD_ARRIVAL_FIRST */
+	enum qd_arrival_cause cause;
+	int64_t unix_ms; /* of its first phase, from which all others count */
+	uint32_t phases_ms[QD_ARRIVAL_PHASE_COUNT];
+	uint32_t count;
+	struct qd_arrival_resource resources[QD_RESOURCES_MAX]; /* as they have begun */
+};
+
+enum { QD_ARRIVAL_BYTES_MAX = 24 + 4 * QD_ARRIVAL_PHASE_COUNT + 12 * QD_RESOURCES_MAX }; /* in a report */
+
+static inline void qd_field_arrival(struct qd_fields *f, struct qd_arrival *v)
+{
+	qd_field_u32(f, &v->group);
+	v->from = qd_field_below(f, v->from, QD_NODES_MAX + 1);
+	v->cause = (enum qd_arrival_cause)qd_field_below(f, (uint32_t)v->cause, QD_ARRIVAL_CAUSE_COUNT);
+	qd_field_i64(f, &v->unix_ms);
+	for (uint32_t i = 0; i < QD_ARRIVAL_PHASE_COUNT; i++)
+		qd_field_u32(f, &v->phases_ms[i]);
+	v->count = qd_field_below(f, v->count, QD_RESOURCES_MAX + 1);
+	for (uint32_t i = 0; i < v->count; i++) {
+		qd_field_u32(f, &v->resources[i].id);
+		qd_field_u32(f, &v->resources[i].begun_ms);
+		qd_field_u32(f, &v->resources[i].online_ms);
+	}
+}
+
+#endif

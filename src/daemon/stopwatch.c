@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "daemon/stopwatch.h"
+
+/* ------------------------------------------------ nodes */
+
+static struct qd_mono heard_last(const struct qd_peer *peer)
+{
+	struct qd_mono at = QD_MONO_ZERO;
+	for (uint32_t i = 0; i < QD_LINKS_MAX; i++)
+		at = qd_mono_max(at, peer->links[i].heard_at);
+	return at;
+}
+
+void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links, const struct qd_right *right,
+			struct qd_mono now)
+{
+	w->members = right->epoch != 0 ? right->members : w->members;
+	/* Another node may miss it first: then it leaves the view while it still counts as heard here. */
+	const uint64_t present = w->members & links->heard;
+	for (uint32_t id = qd_set_next(right->nodes, 0); id != 0; id = qd_set_next(right->nodes, id)) {
+		struct qd_absence *a = &w->absences[id];
+		if (qd_set_has(present, id))
+			*a = (struct qd_absence){0};
+		else if (qd_set_has(w->present, id))
+			*a = (struct qd_absence){.heard_at = heard_last(&links->peers[id - 1]),
+						 .missed_at = now};
+		if (right->epoch != 0 && right->held && !qd_set_has(w->members, id) && a->quorum_at.ns == 0)
+			a->quorum_at = now;
+	}
+	w->present = present;
+}
+
+/* ------------------------------------------------ groups */
+
+static uint32_t since(const struct qd_lap *lap, struct qd_mono at)
+{
+	const int64_t ms = qd_mono_before(at, lap->begin) ? 0 : qd_span_to_ms(qd_mono_sub(at, lap->begin));
+	return ms < QD_ARRIVAL_NOT ? (uint32_t)ms : QD_ARRIVAL_NOT - 1;
+}
+
+/* True: for the first time. */
+static bool reach(struct qd_lap *lap, enum qd_arrival_phase phase, struct qd_mono at)
+{
+	if (at.ns == 0 || lap->arrival.phases_ms[phase] != QD_ARRIVAL_NOT)
+		return false;
+	lap->arrival.phases_ms[phase] = since(lap, at);
+	return true;
+}
+
+static void follow(const struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_group_word *shown,
+		   struct qd_mono now)
+{
+	/* Before the first decision of a view the leader only knows whose node is gone. */
+	if (shown->token == 0 && shown->why != QD_WHY_OUTSIDE)
+		return;
+	if (lap->node != 0 && lap->node != shown->node) {
+		lap->from = lap->node;
+		lap->lost = !qd_set_has(w->members, lap->node);
+		lap->left_at = now;
+	}
+	lap->node = shown->node;
+	const bool rests = shown->why == QD_WHY_NOT_WANTED || shown->why == QD_WHY_NOBODY ||
+			   qd_group_is_given_up((enum qd_group_why)shown->why);
+	if (shown->node == 0 && rests)
+		lap->from = 0;
+}
+
+static void begin(const struct qd_stopwatch *w, struct qd_lap *lap, uint32_t group, uint32_t node,
+		  struct qd_stopwatch_now now)
+{
+	const struct qd_absence *a = &w->absences[lap->from];
+	const bool lost = lap->from != 0 && lap->lost;
+	const struct qd_mono before[] = {
+		[QD_ARRIVAL_HEARD] = lost ? a->heard_at : QD_MONO_ZERO,
+		[QD_ARRIVAL_MISSED] = lost ? a->missed_at : QD_MONO_ZERO,
+		[QD_ARRIVAL_QUORUM] = lost ? a->quorum_at : QD_MONO_ZERO,
+		[QD_ARRIVAL_LEAVES] = lap->from != 0 && !lost ? lap->left_at : QD_MONO_ZERO,
+	};
+	lap->begin = now.mono;
+	for (uint32_t i = 0; i <= QD_ARRIVAL_LEAVES; i++)
+		lap->begin = before[i].ns != 0 ? qd_mono_min(lap->begin, before[i]) : lap->begin;
+	lap->arrival = (struct qd_arrival){
+		.group = group,
+		.node = node,
+		.from = lap->from,
+		.cause = lost		  ? QD_ARRIVAL_LOST
+			 : lap->from != 0 ? QD_ARRIVAL_STOPPED
+					  : QD_ARRIVAL_FIRST,
+		.unix_ms = now.unix_ms - since(lap, now.mono),
+	};
+	for (uint32_t i = 0; i < QD_ARRIVAL_PHASE_COUNT; i++)
+		lap->arrival.phases_ms[i] = QD_ARRIVAL_NOT;
+	for (uint32_t i = 0; i <= QD_ARRIVAL_LEAVES; i++)
+		(void)reach(lap, (enum qd_arrival_phase)i, before[i]); /* each for the first time */
+	lap->from = 0;
+	lap->open = true;
+}
+
+void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
+			const struct qd_group_slot *slot, struct qd_stopwatch_now now)
+{
+	follow(w, lap, &slot->shown, now.mono);
+	if (slot->ordered && !lap->ordered)
+		begin(w, lap, slot->id, groups->node_id, now);
+	lap->ordered = slot->ordered;
+	if (!lap->open)
+		return;
+	const bool online = slot->is == QD_GROUP_IS_ONLINE || slot->is == QD_GROUP_IS_PARTIAL;
+	const enum qd_arrival_phase phase = !slot->ordered ? QD_ARRIVAL_ENDS
+					    : slot->early  ? QD_ARRIVAL_RECOVERS
+					    : online	   ? QD_ARRIVAL_ONLINE
+							   : QD_ARRIVAL_STARTS;
+	lap->open = phase < QD_ARRIVAL_ONLINE;
+	if (reach(lap, phase, now.mono))
+		qd_history_arrived(w->history, &lap->arrival);
+}
+
+void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t resource,
+			   enum qd_resource_state state, struct qd_mono now)
+{
+	struct qd_arrival *a = &lap->arrival;
+	uint32_t i = 0;
+	if (!lap->open || (state != QD_RESOURCE_STARTING && state != QD_RESOURCE_ONLINE))
+		return;
+	while (i < a->count && a->resources[i].id != resource)
+		i++;
+	if (i == QD_RESOURCES_MAX) /* the configuration has changed meanwhile */
+		return;
+	const bool begins = i == a->count;
+	if (begins)
+		a->resources[a->count++] =
+			(struct qd_arrival_resource){resource, since(lap, now), QD_ARRIVAL_NOT};
+	const bool arrives = state == QD_RESOURCE_ONLINE && a->resources[i].online_ms == QD_ARRIVAL_NOT;
+	if (arrives)
+		a->resources[i].online_ms = since(lap, now);
+	if (begins || arrives)
+		qd_history_arrived(w->history, a);
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Times the way of groups to this node (control/arrival.h) by looking at the core after each of its steps. Pure. */
+#ifndef QD_DAEMON_STOPWATCH_H
+#define QD_DAEMON_STOPWATCH_H
+
+#include "control/history.h"
+
+/* How this node has lost another one. Zeros: that has not happened. */
+struct qd_absence {
+	struct qd_mono heard_at;
+	struct qd_mono missed_at;
+	struct qd_mono quorum_at;
+};
+
+struct qd_stopwatch {
+	struct qd_history *history;		      /* borrowed */
+	uint64_t members;			      /* of the last view */
+	uint64_t present;			      /* those of them that are heard */
+	struct qd_absence absences[QD_NODES_MAX + 1]; /* by id */
+};
+
+/* Of one group; zeros at first. */
+struct qd_lap {
+	uint32_t node; /* it belongs there */
+	uint32_t from; /* and belonged there before; 0: that says nothing of its next start */
+	bool lost;
+	struct qd_mono left_at;
+	bool ordered;
+	bool open;	      /* `arrival` is not complete */
+	struct qd_mono begin; /* of it */
+	struct qd_arrival arrival;
+};
+
+/* An instant by both clocks. */
+struct qd_stopwatch_now {
+	struct qd_mono mono;
+	int64_t unix_ms;
+};
+
+/* After a step: first this, then the next for each group. */
+void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links, const struct qd_right *right,
+			struct qd_mono now);
+void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
+			const struct qd_group_slot *slot, struct qd_stopwatch_now now);
+
+/* What the runner says of one of its resources. */
+void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t resource,
+			   enum qd_resource_state state, struct qd_mono now);
+
+#endif

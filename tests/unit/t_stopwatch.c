@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What node 1 measures of the way of a group from node 2, with a core that is made up. */
+#include "unit.h"
+
+#include "daemon/stopwatch.h"
+
+enum { WEB = 7, DISK = 70, EPOCH_MS = 1000000 };
+
+static struct qd_history history;
+static struct qd_stopwatch watch;
+static struct qd_lap lap;
+static struct qd_links links;
+static struct qd_groups groups;
+static struct qd_group_slot slot;
+
+static struct qd_mono at_ms(int64_t ms)
+{
+	return qd_mono_add(QD_MONO_ZERO, qd_span_ms(ms));
+}
+
+static void step(int64_t ms)
+{
+	qd_stopwatch_nodes(&watch, &links, &groups.right, at_ms(ms));
+	qd_stopwatch_group(&watch, &lap, &groups, &slot, (struct qd_stopwatch_now){at_ms(ms), EPOCH_MS + ms});
+}
+
+static void begin(void)
+{
+	memset(&history, 0, sizeof(history));
+	watch = (struct qd_stopwatch){.history = &history};
+	lap = (struct qd_lap){0};
+	links.heard = qd_set_of(2);
+	groups.node_id = 1;
+	groups.right = (struct qd_right){.epoch = 1, .members = 3, .nodes = 3, .held = true};
+	slot = (struct qd_group_slot){.id = WEB, .shown = {.token = 1, .node = 2}};
+	step(1000);
+}
+
+static void comes_here(int64_t ms)
+{
+	slot.shown = (struct qd_group_word){.token = 2, .node = 1};
+	slot.ordered = true;
+	slot.is = QD_GROUP_IS_STARTING;
+	step(ms);
+}
+
+static void times_a_failover(void)
+{
+	const struct qd_arrival *a = &history.arrivals[0];
+	begin();
+	links.peers[1].links[1].heard_at = at_ms(2000);
+	links.heard = 0;
+	step(7000);
+	groups.right = (struct qd_right){.epoch = 2, .members = 1, .nodes = 3};
+	step(7100);
+	groups.right.held = true;
+	slot.early = true;
+	comes_here(9000);
+	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_STARTING, at_ms(9010));
+	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9500));
+	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9900));
+	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_STARTS], QD_ARRIVAL_NOT);
+	slot.early = false;
+	step(11000);
+	slot.is = QD_GROUP_IS_ONLINE;
+	step(12000);
+	slot.ordered = false;
+	step(50000);
+	const uint32_t phases_ms[] = {0, 5000, 7000, QD_ARRIVAL_NOT, 7000, 9000, 10000, QD_ARRIVAL_NOT};
+	UNIT_EQUAL(history.arrival_count, 1);
+	UNIT_OK(a->cause == QD_ARRIVAL_LOST && a->from == 2 && a->node == 1 && a->unix_ms == EPOCH_MS + 2000);
+	UNIT_BYTES(a->phases_ms, phases_ms, sizeof(phases_ms));
+	UNIT_OK(a->count == 1 && a->resources[0].begun_ms == 7010 && a->resources[0].online_ms == 7500);
+}
+
+static void another_node_misses_it_first(void)
+{
+	begin();
+	links.peers[1].links[0].heard_at = at_ms(2000);
+	groups.right = (struct qd_right){.epoch = 2, .members = 1, .nodes = 3, .held = true};
+	step(6500);
+	links.heard = 0;
+	comes_here(7000);
+	UNIT_EQUAL(history.arrivals[0].phases_ms[QD_ARRIVAL_MISSED], 4500);
+	UNIT_EQUAL(history.arrivals[0].phases_ms[QD_ARRIVAL_QUORUM], 4500);
+}
+
+static void times_a_move_that_fails(void)
+{
+	const struct qd_arrival *a = &history.arrivals[0];
+	begin();
+	slot.shown = (struct qd_group_word){.token = 2, .why = QD_WHY_MOVES};
+	step(2000);
+	comes_here(2500);
+	slot.ordered = false;
+	step(3000);
+	UNIT_OK(a->cause == QD_ARRIVAL_STOPPED && a->from == 2);
+	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_STARTS], 500);
+	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_ONLINE], QD_ARRIVAL_NOT);
+	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_ENDS], 1000);
+}
+
+static void does_not_time_a_rest(void)
+{
+	begin();
+	slot.shown = (struct qd_group_word){.token = 2, .why = QD_WHY_NOT_WANTED};
+	step(2000);
+	comes_here(900000);
+	UNIT_OK(history.arrivals[0].cause == QD_ARRIVAL_FIRST && history.arrivals[0].from == 0);
+	UNIT_EQUAL(history.arrivals[0].unix_ms, EPOCH_MS + 900000);
+}
+
+static const struct unit_test TESTS[] = {
+	{"a failover counts from when the lost node was heard last", times_a_failover},
+	{"it is missed when it leaves the view, if that comes first", another_node_misses_it_first},
+	{"a move counts from its stop, and may end before it is online", times_a_move_that_fails},
+	{"a group that a person had stopped comes from nowhere", does_not_time_a_rest},
+};
+
+int main(void)
+{
+	return unit_run("t_stopwatch", TESTS, UNIT_COUNT(TESTS));
+}
