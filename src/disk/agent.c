@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 bool qd_disks_split(const char *text, struct qd_disks *d)
@@ -26,14 +27,29 @@ bool qd_disks_split(const char *text, struct qd_disks *d)
 	return d->count > 0;
 }
 
+/* The key of the cluster's lowest token. */
+static struct qd_key first_key(const struct qd_disks *d)
+{
+	struct qd_key first = qd_disk_foreign_key(d->cluster);
+	const bool good = d->foreign || qd_disk_key(d->cluster, 1, &first);
+	qd_assert(good);
+	return first;
+}
+
+/* By this cluster: the fence agent remembers its keys in the same place. Without a cluster nothing was started. */
+static bool is_taken(const struct qd_disks *d, uint32_t i)
+{
+	struct qd_key key;
+	return d->cluster != NULL && qd_disk_record_find(d->given[i], &key) &&
+	       qd_disk_key_tag(key) == qd_disk_key_tag(first_key(d));
+}
+
 /* ------------------------------------------------ monitor */
 
 /* `own`: only under this key; none: under whatever key it was taken. */
 static enum qd_ocf_status look_after(const char *given, struct qd_key own)
 {
 	struct qd_own d;
-	if (!qd_disk_record_find(given))
-		return QD_OCF_NOT_RUNNING;
 	if (!qd_own_open(given, &d))
 		return QD_OCF_GENERIC;
 	const struct qd_disk_taken kept = qd_own_step(&d, qd_disk_keep, d.record.key);
@@ -50,7 +66,8 @@ static enum qd_ocf_status look_after_all(const struct qd_disks *d, struct qd_key
 {
 	uint32_t stopped = 0;
 	for (uint32_t i = 0; i < d->count; i++) {
-		const enum qd_ocf_status status = look_after(d->given[i], own);
+		const enum qd_ocf_status status =
+			is_taken(d, i) ? look_after(d->given[i], own) : QD_OCF_NOT_RUNNING;
 		if (status == QD_OCF_GENERIC)
 			return status;
 		stopped += status == QD_OCF_NOT_RUNNING ? 1 : 0;
@@ -83,31 +100,22 @@ static enum qd_ocf_status take_all(const struct qd_disks *d, struct qd_key own)
 	return QD_OCF_SUCCESS;
 }
 
-/* The key of the cluster's lowest token. */
-static struct qd_key first_key(const struct qd_disks *d)
-{
-	struct qd_key first = qd_disk_foreign_key(d->cluster);
-	const bool good = d->foreign || qd_disk_key(d->cluster, 1, &first);
-	qd_assert(good);
-	return first;
-}
-
-/* A manager without tokens says only that this start is the latest: its token is the next one after those on the disks. */
+/* A manager without tokens says only that this start is the latest: its token is one after those on the disks. */
 static enum qd_ocf_status start_next(const struct qd_disks *d)
 {
 	const struct qd_key last = qd_disk_key_last(first_key(d));
 	struct qd_key highest = first_key(d);
+	struct qd_key own;
 	if (qd_disks_monitor(d) == QD_OCF_SUCCESS)
 		return QD_OCF_SUCCESS;
 	if (!may_take_all(d, last, &highest))
 		return QD_OCF_GENERIC;
-	if (qd_key_equal(highest, last)) {
-		qd_own_say("a disk has the key 0x%" PRIx64
-			   ", and there is none after it: clear it as quorum-disk(8) says",
-			   last.value);
-		return QD_OCF_GENERIC;
-	}
-	return take_all(d, (struct qd_key){highest.value + 1});
+	if (qd_disk_key_after(highest, arc4random(), &own))
+		return take_all(d, own);
+	qd_own_say("a disk has the key 0x%" PRIx64
+		   ", and there is none after it: clear it as quorum-disk(8) says",
+		   highest.value);
+	return QD_OCF_GENERIC;
 }
 
 enum qd_ocf_status qd_disks_start(const struct qd_disks *d)
@@ -150,8 +158,6 @@ static bool leave(const char *given)
 	const struct qd_disk_record none = {.kept = QD_DISK_KEPT_NONE};
 	struct qd_disk_found found;
 	char why[QD_DISK_WHY_MAX];
-	if (!qd_disk_record_find(given))
-		return true;
 	const bool here = qd_disk_find(given, &found, why);
 	if (here && !qd_disk_is_free(&found, why)) {
 		qd_own_say("%s", why);
@@ -168,7 +174,7 @@ enum qd_ocf_status qd_disks_stop(const struct qd_disks *d)
 {
 	bool good = true;
 	for (uint32_t i = 0; i < d->count; i++)
-		good = leave(d->given[i]) && good;
+		good = (!is_taken(d, i) || leave(d->given[i])) && good;
 	return good ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
 }
 
@@ -179,7 +185,7 @@ enum qd_ocf_status qd_disks_validate(const struct qd_disks *d)
 	const struct qd_key last = qd_disk_key_last(first_key(d));
 	struct qd_key highest = {0};
 	for (uint32_t i = 0; i < d->count; i++)
-		if (!qd_disk_record_find(d->given[i]) && !qd_own_may_take(d->given[i], last, &highest))
+		if (!is_taken(d, i) && !qd_own_may_take(d->given[i], last, &highest))
 			return QD_OCF_INSTALLED;
 	return QD_OCF_SUCCESS;
 }

@@ -22,9 +22,9 @@ enum qd_ocf_status {
 struct qd_disks {
 	uint32_t count;
 	char given[QD_DISKS_MAX][QD_DISK_WWID_MAX];
-	const char *cluster;
-	uint64_t token; /* 0: of no start */
-	bool foreign;	/* the cluster is another manager's, and has no tokens */
+	const char *cluster; /* may be NULL for a stop and a monitor */
+	uint64_t token;	     /* 0: of no start */
+	bool foreign;	     /* the cluster is another manager's, and has no tokens */
 };
 
 /* Names between commas, without the blanks around them. False: none, too many, or one too long. */

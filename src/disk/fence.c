@@ -63,11 +63,18 @@ static int let_in(const struct fence *f, const char *given)
 	struct qd_key highest = {0};
 	if (!qd_own_open(given, &d))
 		return FAILED;
-	const bool is_in = d.record.kept == QD_DISK_KEPT_TAKEN && qd_key_equal(d.record.key, f->key) &&
-			   qd_own_step(&d, qd_disk_shares, f->key).end == QD_DISK_END_OURS;
+	const bool has_key = d.record.kept == QD_DISK_KEPT_TAKEN;
+	const bool is_other = has_key && !qd_key_equal(d.record.key, f->key);
+	const bool is_in =
+		has_key && !is_other && qd_own_step(&d, qd_disk_shares, f->key).end == QD_DISK_END_OURS;
 	qd_disk_scsi_close(&d.scsi);
-	if (is_in)
-		return GOOD;
+	if (is_other)
+		qd_own_say("%s: this machine has it under the key 0x%" PRIx64
+			   ", which is not that of %s: \"on\" is for "
+			   "the node itself. After a change of names start the machine again",
+			   given, d.record.key.value, f->node);
+	if (is_in || is_other)
+		return is_in ? GOOD : FAILED;
 	return qd_own_may_take(given, qd_disk_key_last(f->key), &highest) &&
 			       qd_own_take(given, qd_disk_join, f->key)
 		       ? GOOD

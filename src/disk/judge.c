@@ -21,6 +21,12 @@ struct qd_key qd_disk_foreign_key(const char *cluster)
 	return key_of(cluster, OF_RESOURCE_AGENT, 1);
 }
 
+bool qd_disk_key_after(struct qd_key highest, uint32_t chance, struct qd_key *key)
+{
+	key->value = ((highest.value >> 32) + 1) << 32 | chance;
+	return qd_disk_key_tag(*key) == qd_disk_key_tag(highest);
+}
+
 /* FNV-1a, folded; its lowest bit is set, since no token is 0. */
 struct qd_key qd_disk_node_key(const char *cluster, const char *node)
 {

@@ -20,6 +20,10 @@ bool qd_disk_key(const char *cluster, uint64_t token, struct qd_key *key);
 struct qd_key qd_disk_foreign_key(const char *cluster);
 struct qd_key qd_disk_node_key(const char *cluster, const char *node);
 
+/* For a manager without tokens: a key above `highest`. Two starts that have seen the same must not make the same, or both would own
+ * the disk: below a counter it has 32 bits of chance. False: there is none. */
+bool qd_disk_key_after(struct qd_key highest, uint32_t chance, struct qd_key *key);
+
 /* The highest one of its cluster. */
 static inline struct qd_key qd_disk_key_last(struct qd_key k)
 {

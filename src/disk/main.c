@@ -54,11 +54,12 @@ static const char META_DATA[] = "<?xml version=\"1.0\"?>\n"
 static const struct {
 	const char *name;
 	enum qd_ocf_status (*run)(const struct qd_disks *disks);
+	bool strict; /* about the cluster's name; a stop that fails for it would have Pacemaker fence the node */
 } ACTIONS[] = {
-	{"start", qd_disks_start},
-	{"stop", qd_disks_stop},
-	{"monitor", qd_disks_monitor},
-	{"validate-all", qd_disks_validate},
+	{"start", qd_disks_start, true},
+	{"stop", qd_disks_stop, false},
+	{"monitor", qd_disks_monitor, false},
+	{"validate-all", qd_disks_validate, true},
 };
 
 /* Empty is as good as none. */
@@ -69,7 +70,7 @@ static const char *variable(const char *name)
 	return value != NULL && value[0] != '\0' ? value : NULL;
 }
 
-static enum qd_ocf_status read_environment(struct qd_disks *d)
+static enum qd_ocf_status read_environment(struct qd_disks *d, bool strict)
 {
 	const char *device = variable("OCF_RESKEY_device");
 	const char *wwid = variable("OCF_RESKEY_wwid");
@@ -84,14 +85,14 @@ static enum qd_ocf_status read_environment(struct qd_disks *d)
 		return QD_OCF_CONFIGURED;
 	}
 	const char *foreign = variable("OCF_RESKEY_cluster");
-	if ((d->cluster != NULL) == (foreign != NULL)) {
+	if ((d->cluster != NULL) == (foreign != NULL) && strict) {
 		(void)fputs(foreign != NULL ? "the parameter cluster is for Pacemaker: remove it\n"
 					    : "the parameter cluster is missing: outside of quorumd it has "
 					      "to name the cluster\n",
 			    stderr);
-		return QD_OCF_ARGS;
+		return QD_OCF_CONFIGURED;
 	}
-	d->foreign = foreign != NULL;
+	d->foreign = d->cluster == NULL;
 	d->cluster = d->foreign ? foreign : d->cluster;
 	return QD_OCF_SUCCESS;
 }
@@ -106,7 +107,7 @@ int main(int argc, char **argv)
 	for (size_t i = 0; i < sizeof(ACTIONS) / sizeof(ACTIONS[0]); i++)
 		if (strcmp(action, ACTIONS[i].name) == 0) {
 			struct qd_disks disks = {0};
-			const enum qd_ocf_status status = read_environment(&disks);
+			const enum qd_ocf_status status = read_environment(&disks, ACTIONS[i].strict);
 			return (int)(status == QD_OCF_SUCCESS ? ACTIONS[i].run(&disks) : status);
 		}
 	const bool asked = strcmp(action, "--help") == 0 || strcmp(action, "usage") == 0;

@@ -84,11 +84,13 @@ static bool find(const char *given, char file[PATH_MAX], struct qd_disk_record *
 	return found;
 }
 
-bool qd_disk_record_find(const char *given)
+bool qd_disk_record_find(const char *given, struct qd_key *key)
 {
 	char file[PATH_MAX];
-	struct qd_disk_record r;
-	return find(given, file, &r);
+	struct qd_disk_record r = {0};
+	const bool found = find(given, file, &r);
+	*key = r.key;
+	return found;
 }
 
 bool qd_disk_record_leave(const char *given)

@@ -24,8 +24,8 @@ bool qd_disk_record_decode(const char *text, struct qd_disk_record *record);
 
 /* By its wwid. False: there is one that cannot be read. */
 bool qd_disk_record_read(const char *wwid, struct qd_disk_record *record);
-/* Is a disk that is not here any more, by the name that the configuration has for it, still taken? */
-bool qd_disk_record_find(const char *given);
+/* Is a disk that is not here any more, by the name that the configuration has for it, still taken? Under *key. */
+bool qd_disk_record_find(const char *given, struct qd_key *key);
 /* Such a one is QD_DISK_KEPT_LEFT from now on. False: errno. */
 bool qd_disk_record_leave(const char *given);
 /* QD_DISK_KEPT_NONE removes it. False: errno. */

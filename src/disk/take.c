@@ -140,9 +140,12 @@ static bool look(struct take *t)
 static void withdraw(struct take *t)
 {
 	const struct qd_key none = {0};
-	if (!qd_key_equal(t->sight.held.holder, t->own))
+	const struct qd_disk_taken why = t->taken;
+	/* Looked at anew: a reservation that this machine had follows the key that it has just registered. */
+	if (see(t, 0) && !qd_key_equal(t->sight.held.holder, t->own))
 		for (uint32_t path = 0; path < t->lun->path_count; path++)
 			(void)tell(t, path, QD_PR_REGISTER, t->own, none); /* else that start removes it */
+	t->taken = why;
 }
 
 static bool enroll(struct take *t)
@@ -261,11 +264,18 @@ static bool is_shared(struct take *t)
 	       forbidden(t, (struct qd_disk_judged){QD_DISK_TYPE, t->sight.held.holder});
 }
 
+/* Any node may be behind a key that is not of this cluster. */
+static bool knows_all(struct take *t)
+{
+	const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
+	return j.what != QD_DISK_STRANGE || forbidden(t, j);
+}
+
 /* Reserved first: without a reservation a key that is removed fences nobody. `other` may be none. */
-static bool share_without(struct take *t, struct qd_key other)
+static bool share_without(struct take *t, uint32_t path, struct qd_key other)
 {
 	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
-		if (!see(t, 0))
+		if (!see(t, path))
 			return false;
 		const bool reserves = !t->sight.held.held;
 		if (!is_listed(t, t->own))
@@ -275,10 +285,10 @@ static bool share_without(struct take *t, struct qd_key other)
 		if (!reserves && (qd_key_is_none(other) || !is_listed(t, other)))
 			return true;
 		const enum qd_outcome outcome =
-			reserves ? tell(t, 0, QD_PR_RESERVE, t->own, (struct qd_key){0})
-				 : tell(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, other);
+			reserves ? tell(t, path, QD_PR_RESERVE, t->own, (struct qd_key){0})
+				 : tell(t, path, QD_PR_PREEMPT_AND_ABORT, t->own, other);
 		if (outcome != QD_OUTCOME_GOOD && outcome != QD_OUTCOME_CONFLICT)
-			return failed(t, reserves ? "RESERVE" : PREEMPTION, 0, outcome);
+			return failed(t, reserves ? "RESERVE" : PREEMPTION, path, outcome);
 		if (!reserves && outcome == QD_OUTCOME_GOOD)
 			t->taken.preempted_count++;
 	}
@@ -292,7 +302,7 @@ struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key o
 	if (!look(&t) || (t.sight.held.held && !is_shared(&t)))
 		return t.taken;
 	t.own = own;
-	if (enroll(&t) && share_without(&t, (struct qd_key){0}))
+	if (enroll(&t) && share_without(&t, 0, (struct qd_key){0}))
 		return ours(&t);
 	withdraw(&t);
 	return t.taken;
@@ -304,7 +314,7 @@ struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key
 	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
 	const uint32_t path = enrolled(&t, &outcome);
 	if (path == lun->path_count)
-		return share_without(&t, (struct qd_key){0}) ? ours(&t) : t.taken;
+		return share_without(&t, 0, (struct qd_key){0}) ? ours(&t) : t.taken;
 	(void)failed(&t, "REGISTER", path, outcome);
 	if (outcome == QD_OUTCOME_CONFLICT)
 		(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, own});
@@ -315,13 +325,24 @@ struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key 
 {
 	struct take t = {.lun = lun, .own = own};
 	qd_assert(!qd_key_is_none(other) && !qd_key_equal(own, other));
-	return share_without(&t, other) ? ours(&t) : t.taken;
+	/* A path that came later has no key, and can preempt none. */
+	for (uint32_t path = 0; path < lun->path_count; path++) {
+		const enum qd_outcome outcome = tell(&t, path, QD_PR_REGISTER, own, own);
+		if (outcome == QD_OUTCOME_GOOD)
+			return share_without(&t, path, other) && knows_all(&t) ? ours(&t) : t.taken;
+		if (outcome != QD_OUTCOME_CONFLICT) {
+			(void)failed(&t, "REGISTER", path, outcome);
+			return t.taken;
+		}
+	}
+	(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, own});
+	return t.taken;
 }
 
 struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_key key)
 {
 	struct take t = {.lun = lun, .own = key};
-	if (!see(&t, 0))
+	if (!see(&t, 0) || !knows_all(&t))
 		return t.taken;
 	if (!t.sight.held.held || is_listed(&t, key))
 		return ours(&t);

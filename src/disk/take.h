@@ -54,7 +54,8 @@ struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key o
 struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is it still as that has left it, on every path? */
 struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key own);
-/* Until the disk is reserved and `other` is not on it. Who has lost its own key removes none. */
+/* Until the disk is reserved and `other` is not on it. Who has lost its own key removes none. This and the next
+ * end with QD_DISK_STRANGE where there is a key that any node may have. */
 struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key own, struct qd_key other);
 /* QD_DISK_END_OURS: who has that key may write; QD_DISK_ABSENT: the disk keeps it out. Touches nothing. */
 struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_key key);

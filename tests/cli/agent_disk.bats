@@ -28,7 +28,7 @@ agent() {
   agent start OCF_RESKEY_device=/dev/null OCF_RESKEY_wwid=naa.600
   [ "$status" = 6 ]
   agent start OCF_RESKEY_device=/dev/null QUORUMD_CLUSTER=
-  [ "$status" = 2 ]
+  [ "$status" = 6 ]
   for token in 0 72057594037927936 99999999999999999999; do
     agent start OCF_RESKEY_device=/dev/null QUORUMD_EPOCH=$token
     [ "$status" = 2 ]
@@ -58,10 +58,12 @@ agent() {
 
 @test "disk agent: the parameter cluster is Pacemaker's, and needed there" {
   agent start OCF_RESKEY_device=/dev/null OCF_RESKEY_cluster=payroll
-  [ "$status" = 2 ]
+  [ "$status" = 6 ]
   [[ $stderr == *'the parameter cluster is for Pacemaker: remove it' ]]
   agent start OCF_RESKEY_device=/dev/null QUORUMD_CLUSTER=
   [[ $stderr == *'the parameter cluster is missing'* ]]
+  agent stop OCF_RESKEY_device=/dev/null QUORUMD_CLUSTER=
+  [ "$status" = 0 ]
   agent monitor OCF_RESKEY_wwid=naa.6001405ffffffff0 QUORUMD_CLUSTER= QUORUMD_EPOCH= OCF_RESKEY_cluster=payroll
   [ "$status" = 7 ]
 }

@@ -302,7 +302,7 @@ static void one_of_two_fences(void)
 {
 	begin_shared();
 	const struct machine late = {
-		.disk = &disk, .nexus = NEW, .surprise_at = 1, .surprise = old_is_faster};
+		.disk = &disk, .nexus = NEW, .surprise_at = 2, .surprise = old_is_faster};
 	UNIT_EQUAL(expel(late, OLD), QD_DISK_END_JUDGED);
 	UNIT_OK(writes(OLD) && !writes(NEW));
 }
@@ -315,6 +315,58 @@ static void fences_nobody_without_a_reservation(void)
 	UNIT_EQUAL(sim_disk_pr_out(&disk, OLD, &release), QD_OUTCOME_GOOD);
 	UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = NEW}, OLD), QD_DISK_END_OURS);
 	UNIT_OK(!writes(OLD));
+}
+
+static void register_as(uint32_t nexus, struct qd_key key)
+{
+	(void)writes(nexus); /* takes its unit attentions */
+	const struct qd_pr_out_args args = {.action = QD_PR_REGISTER_AND_IGNORE, .sa_key = key};
+	UNIT_EQUAL(sim_disk_pr_out(&disk, nexus, &args), QD_OUTCOME_GOOD);
+}
+
+static void fences_over_the_path_that_has_the_key(void)
+{
+	begin_shared();
+	register_as(NEW, (struct qd_key){0});
+	UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = NEW}, OLD), QD_DISK_END_OURS);
+	UNIT_OK(!writes(OLD));
+}
+
+static void a_strange_key_may_be_anybody(void)
+{
+	begin_shared();
+	register_as(OLD + 1, key_of("payroll", 64));
+	UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = NEW}, OLD), QD_DISK_END_JUDGED);
+	UNIT_OK(!writes(OLD) && writes(OLD + 1));
+	struct machine m = {.disk = &disk, .nexus = NEW};
+	const struct qd_disk_lun lun = lun_of(&m);
+	UNIT_EQUAL(qd_disk_lets_in(&lun, node_at(OLD)).judged.what, QD_DISK_STRANGE);
+}
+
+static void starts_without_tokens_differ(void)
+{
+	const struct qd_key seen = qd_disk_foreign_key("payroll");
+	struct qd_key a, b, c;
+	UNIT_OK(qd_disk_key_after(seen, UINT32_MAX, &a) && qd_disk_key_after(seen, 0, &b));
+	UNIT_OK(qd_disk_key_after(a, 0, &c));
+	UNIT_OK(seen.value < b.value && b.value < a.value && a.value < c.value);
+	UNIT_OK(!qd_disk_key_after(qd_disk_key_last(seen), 0, &c));
+}
+
+static enum qd_outcome out_but_for_path_1(void *context, uint32_t path, const struct qd_pr_out_args *args)
+{
+	return path == 1 ? QD_OUTCOME_UNKNOWN : out(context, path, args);
+}
+
+static void a_start_that_fails_releases_nothing(void)
+{
+	struct machine m = {.disk = &disk, .nexus = OLD};
+	struct qd_disk_lun lun = lun_of(&m);
+	lun.out = out_but_for_path_1;
+	begin();
+	(void)take(OLD, 64);
+	UNIT_EQUAL(qd_disk_take(&lun, key_of("payroll", 65)).end, QD_DISK_END_FAILED);
+	UNIT_OK(!writes(NOBODY));
 }
 
 static void managers_keep_apart(void)
@@ -362,6 +414,11 @@ static const struct unit_test TESTS[] = {
 	{"who is fenced from a shared disk writes no more, and fences nobody", fences_one_of_those_who_share},
 	{"of two that fence each other one succeeds", one_of_two_fences},
 	{"a disk that was released is reserved before a key is removed", fences_nobody_without_a_reservation},
+	{"a path without the key is passed over", fences_over_the_path_that_has_the_key},
+	{"nobody is called fenced beside a key of others", a_strange_key_may_be_anybody},
+	{"two starts that have seen the same keys make different ones", starts_without_tokens_differ},
+	{"a holder's next start that fails half way leaves the reservation",
+	 a_start_that_fails_releases_nothing},
 	{"quorumd and the two agents for Pacemaker refuse each other's disks", managers_keep_apart},
 	{"what a machine remembers of a disk is read, and nothing else", records_are_read},
 };
