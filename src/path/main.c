@@ -21,13 +21,14 @@ enum { ANSWER_S = 30 }; /* then the kernel begins to abort and reset; the core h
 
 /* INQUIRY, MODE SENSE, READ, WRITE, SYNCHRONIZE CACHE, PERSISTENT RESERVE, READ CAPACITY: its right is good for more. */
 static const uint8_t ALLOWED[] = {0x12, 0x1a, 0x28, 0x88, 0x2a, 0x8a, 0x35, 0x5e, 0x5f, 0x9e};
-enum { WRITE_SAME_16 = 0x93 }; /* for the trial of quorumctl */
+enum { READ_10 = 0x28, READ_16 = 0x88, WRITE_SAME_16 = 0x93 /* for the trial of quorumctl */ };
 
 struct path {
 	const char *given;
 	bool alone;
 	int fd;
 	int lock_fd;
+	bool has_read; /* since the last log-in */
 	char name[QD_DISK_NAME_MAX];
 };
 
@@ -57,27 +58,44 @@ static int claim(struct path *p, const char *name)
 	return problem;
 }
 
-/* It keeps its path, whose nexus has its key, while that is up or no other one is free: a path that came after the start is
- * not lost to it. To the core another path is a log-in that has not found the old registration. */
+/* A free one that is up, in turn after the one that `p` has. 0, or errno. */
+static int claim_next(const struct path *p, const struct qd_disk_found *found, struct path *next)
+{
+	int problem = ENXIO;
+	uint32_t first = 0;
+	for (uint32_t i = 0; i < found->path_count; i++)
+		first = p->fd >= 0 && strcmp(found->paths[i], p->name) == 0 ? i + 1 : first;
+	for (uint32_t i = 0; i < found->path_count && problem != 0; i++) {
+		const char *name = found->paths[(first + i) % found->path_count];
+		problem = qd_disk_path_runs(name) ? claim(next, name) : problem;
+	}
+	return problem;
+}
+
+/* It keeps its path, whose nexus has its key, while that serves or no other one is free: so neither one that came after the start
+ * is lost to it, nor is it left with one that only stands by. To the core another path is a log-in that has not found the old
+ * registration. */
 static void open_path(struct path *p, struct qd_kernel_answer *a)
 {
 	struct qd_disk_found found;
 	struct stat device;
 	struct path other = {.given = p->given, .alone = p->alone, .fd = -1, .lock_fd = -1};
 	char why[QD_DISK_WHY_MAX];
-	int problem = ENXIO;
+	const bool has_served = p->has_read;
+	p->has_read = false;
 	if (p->fd >= 0 && (fstat(p->fd, &device) != 0 || device.st_nlink == 0))
 		let_go(p);
-	if (p->fd >= 0 && qd_disk_path_runs(p->name))
+	const bool is_up = p->fd >= 0 && qd_disk_path_runs(p->name);
+	if (is_up && has_served)
 		return;
 	const bool is_here = qd_disk_find(p->given, &found, why);
-	for (uint32_t i = 0; is_here && i < found.path_count && problem != 0; i++)
-		problem = qd_disk_path_runs(found.paths[i]) ? claim(&other, found.paths[i]) : problem;
+	const int problem = is_here ? claim_next(p, &found, &other) : ENXIO;
 	if (problem == 0) {
 		let_go(p);
 		*p = other;
 	} else if (p->fd >= 0) {
-		(void)snprintf(a->trouble, sizeof(a->trouble), "/dev/%s is down", p->name);
+		if (!is_up)
+			(void)snprintf(a->trouble, sizeof(a->trouble), "/dev/%s is down", p->name);
 	} else if (!is_here) {
 		(void)snprintf(a->trouble, sizeof(a->trouble), "%.255s", why);
 	} else {
@@ -106,6 +124,9 @@ static void serve(struct path *p, uint8_t *data)
 				       "quorum-path sends no such command");
 		else
 			qd_disk_scsi_ask(p->fd, &ask, data, ANSWER_S, &answer);
+		p->has_read =
+			p->has_read || (ask.cdb_len > 0 && (ask.cdb[0] == READ_10 || ask.cdb[0] == READ_16) &&
+					answer.trouble[0] == '\0' && answer.status == QD_SCSI_GOOD);
 		(void)send(QD_KERNEL_SOCKET_FD, &answer, sizeof(answer),
 			   MSG_NOSIGNAL); /* else recv() ends it */
 	}
