@@ -100,8 +100,7 @@ static void settle(struct program *p)
 {
 	bool good = false;
 	const bool sent = send_all(p);
-	const struct qd_feeding feeding = qd_runner_feeding(&p->runner);
-	qd_feeder_feed(&p->runner.feeder, &feeding);
+	qd_runner_feed(&p->runner);
 	qd_feeder_look(&p->runner.feeder, qd_process_now());
 	if (p->runner.works.relieved) /* and its quorumd needs it */
 		qd_feeder_end(&p->runner.feeder);

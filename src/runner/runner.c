@@ -278,6 +278,7 @@ bool qd_runner_has_work(const struct qd_runner *r)
 void qd_runner_work(struct qd_runner *r, struct qd_mono now)
 {
 	qd_runner_look(r, now);
+	qd_runner_feed(r); /* before there is a process */
 	qd_works_turn(&r->works, now);
 }
 
@@ -388,8 +389,7 @@ static void take_start(struct qd_runner *r, const struct qd_order *o, struct qd_
 	r->order_by = QD_NEVER;
 	r->verified = false;
 	r->phase = QD_PHASE_DIRTY;
-	const struct qd_feeding feeding = qd_runner_feeding(r);
-	qd_feeder_feed(&r->feeder, &feeding); /* before there is a process */
+	qd_runner_feed(r); /* before there is a process */
 	if (qd_mono_reached(now, r->lease.begin_stop))
 		qd_runner_tell(r, QD_REPORT_START_FAILED, o->turn,
 			       "start is refused: its lease is over already");
@@ -556,14 +556,15 @@ static struct qd_mono over_at(const struct qd_window *lease)
 	return qd_mono_is_never(lease->begin_stop) ? QD_MONO_ZERO : lease->begin_stop;
 }
 
-struct qd_feeding qd_runner_feeding(const struct qd_runner *r)
+void qd_runner_feed(struct qd_runner *r)
 {
 	const struct qd_window *a = &r->lease;
 	const struct qd_window *b = &r->works.lease;
-	return (struct qd_feeding){
+	const struct qd_feeding by = {
 		.stopped_by = qd_mono_min(a->stopped_by, b->stopped_by),
 		.free_at = qd_runner_runs(r) ? QD_NEVER : qd_mono_max(over_at(a), over_at(b)),
 	};
+	qd_feeder_feed(&r->feeder, &by);
 }
 
 bool qd_runner_is_over(const struct qd_runner *r, bool *good)

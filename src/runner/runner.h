@@ -105,8 +105,8 @@ bool qd_runner_is_over(const struct qd_runner *r, bool *good);
 
 /* Something that was started here may run. */
 bool qd_runner_runs(const struct qd_runner *r);
-/* By what the watchdog may be fed. */
-struct qd_feeding qd_runner_feeding(const struct qd_runner *r);
+/* Tell the feeder by what the watchdog may be fed. */
+void qd_runner_feed(struct qd_runner *r);
 
 const char *qd_runner_phase_name(enum qd_runner_phase phase);
 
