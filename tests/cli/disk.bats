@@ -385,6 +385,8 @@ second_lun() {
   [[ $output == *'--second: expected a command that runs "quorumctl disk second DISK"'* ]]
   run -3 "$CTL" disk check "$TGT_URL" --scratch --second "echo '{\"lun\": \"naa.1\", \"boot\": \"\"}'"
   [[ $output == *'is another LUN'* ]]
+  run -3 "$CTL" disk check "$TGT_URL" --scratch --second "sed -u 5q | $CTL disk second $TGT_URL"
+  [[ $output == *'the other machine answers no more'* && $output != *'It cannot be'* ]]
   run -64 "$CTL" disk check "$TGT_URL" --second true
   # It clears and preempts nothing, and leaves a disk alone that holds anything.
   run ! "$CTL" disk second "$TGT_URL" <<<'{"action": 3, "type": 5, "key": 1, "sa_key": 0, "aptpl": false}'

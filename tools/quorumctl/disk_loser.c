@@ -67,10 +67,9 @@ static enum qd_outcome there(struct qd_loser *l, json_t *order)
 	const char *name = "";
 	const char *why = NULL;
 	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
-	json_t *answer = say(fileno(l->link), order) ? hear(l->link) : NULL;
-	if (json_unpack(answer, "{s:s,s:s}", "outcome", &name, "why", &why) != 0)
-		why = "the other machine does not answer";
-	(void)snprintf(l->why, sizeof(l->why), "%s", why);
+	json_t *answer = say(l->broken ? -1 : fileno(l->link), order) ? hear(l->link) : NULL;
+	l->broken = json_unpack(answer, "{s:s,s:s}", "outcome", &name, "why", &why) != 0;
+	(void)snprintf(l->why, sizeof(l->why), "%s", l->broken ? "no answer" : why);
 	for (uint32_t i = 0; i < QD_OUTCOME_COUNT; i++)
 		outcome =
 			strcmp(name, qd_outcome_name((enum qd_outcome)i)) == 0 ? (enum qd_outcome)i : outcome;

@@ -15,6 +15,7 @@ struct qd_loser {
 	uint32_t sector_bytes;
 	pid_t pid;
 	FILE *link;
+	bool broken;			/* an answer has not come, and a later one could be taken for it */
 	char why[QD_DISK_TOOL_WHY_MAX]; /* of the last outcome */
 };
 

@@ -225,8 +225,12 @@ int qd_disk_trial(const struct qd_disk *d, const char *second, qd_disk_finding *
 			break;
 		memset(t.mark, 'a' + (int)i, sizeof(t.mark));
 		const bool good = loser_owns(&t) && s->run(&t);
-		report(context, s->name, good ? s->good : t.found, good ? NULL : s->cost);
+		if (!loser.broken)
+			report(context, s->name, good ? s->good : t.found, good ? NULL : s->cost);
 		status = clean_up(d);
+		if (status == 0 && loser.broken)
+			status = qd_disk_refuse(d, QD_ERR_UNREACHABLE,
+						"--second: the other machine answers no more");
 	}
 	qd_loser_close(&loser);
 	return status;
