@@ -2,6 +2,7 @@
 #include "api/exchange.h"
 
 #include "api/json.h"
+#include "api/metrics.h"
 #include "base/assert.h"
 
 #include <stdio.h>
@@ -49,13 +50,17 @@ static void find_kind(struct qd_exchange *x, const char *url, const char *method
 		{"/v1/history", "GET", QD_EXCHANGE_ARRIVALS},
 		{"/v1/quorum/force", "POST", QD_EXCHANGE_FORCE},
 		{"/health", "GET", QD_EXCHANGE_HEALTH},
+		{"/ready/*", "GET", QD_EXCHANGE_READY},
+		{"/var/modules/*/ready.txt", "GET", QD_EXCHANGE_READY},
+		{"/metrics", "GET", QD_EXCHANGE_METRICS},
 	};
 	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
 		if (!is_path(url, table[i].url, x->group))
 			continue;
 		x->kind = table[i].kind;
 		x->expects = table[i].method;
-		if (strcmp(method, table[i].method) == 0) {
+		if (strcmp(method, table[i].method) == 0 ||
+		    (qd_exchange_is_probe(x->kind) && strcmp(method, "HEAD") == 0)) {
 			x->expects = NULL;
 			return;
 		}
@@ -172,6 +177,17 @@ static unsigned int status_of_reply(enum qd_exchange_kind kind, enum qd_reply re
 static void answer_snapshot(struct qd_exchange *x, const struct qd_control_snapshot *s,
 			    const struct qd_control_groups *g)
 {
+	x->plain = qd_exchange_is_probe(x->kind);
+	if (x->kind == QD_EXCHANGE_METRICS) {
+		finish(x, MHD_HTTP_OK, qd_metrics(s, g));
+		return;
+	}
+	if (x->kind == QD_EXCHANGE_READY) {
+		const bool ready = qd_metrics_is_ready(s, g, x->group);
+		finish(x, ready ? MHD_HTTP_OK : MHD_HTTP_NOT_FOUND,
+		       strdup(ready ? "OK\n" : "not online here\n"));
+		return;
+	}
 	bool good = x->kind != QD_EXCHANGE_HEALTH || qd_json_is_online(s);
 	finish(x, good ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE,
 	       x->kind == QD_EXCHANGE_WHY ? qd_json_why(s, g) : qd_json_status(s, g));
@@ -269,7 +285,9 @@ enum MHD_Result qd_exchange_respond(struct qd_exchange *x)
 	if (response == NULL)
 		return MHD_NO;
 	x->body = NULL; /* the response's now */
-	enum MHD_Result result = MHD_add_response_header(response, "Content-Type", "application/json");
+	enum MHD_Result result = MHD_add_response_header(response, "Content-Type",
+							 x->plain ? "text/plain; version=0.0.4; charset=utf-8"
+								  : "application/json");
 	if (result == MHD_YES)
 		result = MHD_queue_response(x->connection, x->status, response);
 	MHD_destroy_response(response);

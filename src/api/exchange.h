@@ -41,6 +41,8 @@ enum qd_exchange_kind {
 	QD_EXCHANGE_GROUPS_FAIL,
 	QD_EXCHANGE_GROUPS_OUTPUT,
 	QD_EXCHANGE_ARRIVALS,
+	QD_EXCHANGE_READY,
+	QD_EXCHANGE_METRICS,
 	QD_EXCHANGE_COUNT,
 };
 
@@ -67,6 +69,7 @@ struct qd_exchange {
 	struct qd_control_request again;
 	unsigned int status;
 	char *body; /* owned */
+	bool plain; /* it is text, not JSON */
 	bool upload_over;
 	size_t upload_len;
 	size_t upload_cap;
@@ -84,6 +87,12 @@ struct qd_stream {
 	char *line; /* owned */
 	uint64_t version;
 };
+
+/* What load balancers and Prometheus ask: all that the TCP port has. */
+static inline bool qd_exchange_is_probe(enum qd_exchange_kind kind)
+{
+	return kind == QD_EXCHANGE_READY || kind == QD_EXCHANGE_METRICS;
+}
 
 /* NULL: out of memory. */
 struct qd_exchange *qd_exchange_new(struct MHD_Connection *connection, const char *url, const char *method);

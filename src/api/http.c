@@ -19,8 +19,9 @@
 enum {
 	STREAMS_MAX = 64,      /* /v1/events */
 	CONNECTIONS_MAX = 128, /* so that there is always room for a question beside them */
-	IDLE_S = 30,	       /* an HTTP connection without a request, or a client that does not read */
-	TICK_US = 250000,      /* deadlines of requests are looked at this often, while there are any */
+	OF_ONE_ADDRESS_MAX = 16,
+	IDLE_S = 30,	  /* an HTTP connection without a request, or a client that does not read */
+	TICK_US = 250000, /* deadlines of requests are looked at this often, while there are any */
 	GROUPS_US =
 		1000000, /* quorumd does not say when groups change: it is asked, while somebody watches */
 	KEEPALIVE_US = 5000000, /* a stream gets an empty line this often: its reader can tell that we live */
@@ -28,7 +29,7 @@ enum {
 
 struct qd_http {
 	sd_event *event; /* borrowed */
-	bool for_root;
+	enum qd_http_for whom;
 	sd_event_source *io;
 	sd_event_source *timer;
 	sd_event_source *tick;
@@ -119,9 +120,32 @@ static uint32_t count_streams(const struct qd_http *h)
 	return count;
 }
 
+/* All that have come since the last tick share one question. */
+static void ask_for_probes(struct qd_http *h, uint64_t usec)
+{
+	struct qd_control_request groups = {.ask = QD_ASK_GROUPS_HERE};
+	struct qd_control_request status = {.ask = QD_ASK_STATUS};
+	uint64_t id = 0;
+	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
+		if (!qd_exchange_is_probe(x->kind) || !x->waits || x->id != 0)
+			continue;
+		if (id == 0 && h->seen.any &&
+		    (!h->seen.snapshot.has_cluster || qd_daemon_ask(h->daemon, &groups, -1) != 0))
+			id = qd_daemon_ask(h->daemon, &status, -1);
+		x->id = id;
+		x->deadline_us = usec + QD_EXCHANGE_ASK_US;
+		if (id == 0)
+			qd_exchange_fail(x, MHD_HTTP_SERVICE_UNAVAILABLE, "unreachable",
+					 "quorumd cannot be reached: is it running?");
+	}
+}
+
 static int on_tick(sd_event_source *source, uint64_t usec, void *context)
 {
 	struct qd_http *h = context;
+	(void)sd_event_now(h->event, CLOCK_MONOTONIC,
+			   &usec); /* it was due long ago, if nobody has asked since */
+	ask_for_probes(h, usec);
 	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
 		if (x->asks_again)
 			ask_again(h, x, usec);
@@ -169,7 +193,7 @@ static bool take_groups(struct qd_http *h, uint64_t len_bytes, const struct qd_c
 		free(h->seen.groups);
 		h->seen.groups = fresh;
 	}
-	if (h->unpublished || differ)
+	if (h->unpublished || (differ && h->whom != QD_HTTP_FOR_NETWORK))
 		publish(h);
 	return good;
 }
@@ -178,15 +202,18 @@ static void on_answered(void *context, const struct qd_control_answer *answer,
 			const struct qd_control_text *text)
 {
 	struct qd_http *h = context;
-	struct qd_exchange *x = h->first;
 	const bool good = answer->tell != QD_TELL_GROUPS || take_groups(h, answer->u.groups_bytes, text);
-	while (x != NULL && !(x->waits && x->id == answer->id))
-		x = x->next;
-	if (x != NULL && good)
-		qd_exchange_answer(x, answer, text, &h->seen);
-	else if (x != NULL)
-		qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "protocol",
-				 "the groups did not come whole");
+	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
+		/* A probe is not answered by groups that are older than itself. */
+		const bool probes = qd_exchange_is_probe(x->kind);
+		if (!x->waits || x->id == 0 || (x->id != answer->id && (good || !probes)))
+			continue;
+		if (good)
+			qd_exchange_answer(x, answer, text, &h->seen);
+		else
+			qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "protocol",
+					 "the groups did not come whole");
+	}
 	pump(h);
 }
 
@@ -195,6 +222,8 @@ static void on_changed(void *context, const struct qd_control_snapshot *snapshot
 	struct qd_http *h = context;
 	h->seen.snapshot = *snapshot;
 	h->seen.any = true;
+	if (h->whom == QD_HTTP_FOR_NETWORK) /* it has no streams */
+		return;
 	h->unpublished = true;
 	if (snapshot->has_cluster)
 		ask_groups(h);
@@ -243,6 +272,8 @@ static uint64_t limit_of(enum qd_exchange_kind kind)
 	case QD_EXCHANGE_GROUPS:
 	case QD_EXCHANGE_GROUPS_ONE:
 	case QD_EXCHANGE_ARRIVALS:
+	case QD_EXCHANGE_READY:
+	case QD_EXCHANGE_METRICS:
 	case QD_EXCHANGE_COUNT:
 		break;
 	}
@@ -289,7 +320,7 @@ static enum MHD_Result begin_stream(struct qd_http *h, struct qd_exchange *x)
 
 static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x)
 {
-	if (is_roots(x->kind) && !h->for_root)
+	if (is_roots(x->kind) && h->whom != QD_HTTP_FOR_ROOT)
 		return qd_exchange_refuse(
 			x, MHD_HTTP_FORBIDDEN, "forbidden",
 			"only root may change the configuration, steer groups or force the quorum: ask as "
@@ -313,6 +344,10 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x)
 	case QD_EXCHANGE_CHANGE:
 	case QD_EXCHANGE_FORCE:
 		return ask(h, x);
+	case QD_EXCHANGE_READY:
+	case QD_EXCHANGE_METRICS:
+		qd_exchange_wait(x); /* for the next tick */
+		return MHD_YES;
 	case QD_EXCHANGE_EVENTS:
 		return begin_stream(h, x);
 	case QD_EXCHANGE_NONE:
@@ -320,7 +355,7 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x)
 			x, MHD_HTTP_NOT_FOUND, "not-found",
 			"expected /v1/status, /v1/why, /v1/events, /v1/log, /v1/config, "
 			"/v1/config/history, /v1/group, /v1/groups, /v1/history, /v1/handover, "
-			"/v1/quorum/force or /health");
+			"/v1/quorum/force, /health, /ready/GROUP or /metrics");
 	case QD_EXCHANGE_COUNT:
 		break;
 	}
@@ -344,6 +379,12 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
 		h->first = x;
 		*place = x;
 		return MHD_YES;
+	}
+	if (h->whom == QD_HTTP_FOR_NETWORK && !qd_exchange_is_probe(x->kind)) {
+		x->kind = QD_EXCHANGE_NONE; /* nor has it the room of a configuration */
+		if (*upload_len == 0)
+			return qd_exchange_refuse(x, MHD_HTTP_NOT_FOUND, "not-found",
+						  "expected /ready/GROUP or /metrics");
 	}
 	if (*upload_len > 0) {
 		qd_exchange_upload(x, upload, *upload_len);
@@ -382,10 +423,12 @@ static int open_mhd(struct qd_http *h)
 {
 	/* Without MHD_USE_ERROR_LOG: of a unix socket that it has not accepted itself it says with every answer that it is no
 	 * TCP. */
-	h->mhd = MHD_start_daemon(MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME, 0,
-				  NULL, NULL, on_request, h, MHD_OPTION_NOTIFY_COMPLETED, on_completed, h,
-				  MHD_OPTION_CONNECTION_LIMIT, (unsigned int)CONNECTIONS_MAX,
-				  MHD_OPTION_CONNECTION_TIMEOUT, (unsigned int)IDLE_S, MHD_OPTION_END);
+	h->mhd = MHD_start_daemon(
+		MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
+		on_request, h, MHD_OPTION_NOTIFY_COMPLETED, on_completed, h, MHD_OPTION_CONNECTION_LIMIT,
+		(unsigned int)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, (unsigned int)IDLE_S,
+		MHD_OPTION_PER_IP_CONNECTION_LIMIT,
+		h->whom == QD_HTTP_FOR_NETWORK ? (unsigned int)OF_ONE_ADDRESS_MAX : 0u, MHD_OPTION_END);
 	const union MHD_DaemonInfo *info =
 		h->mhd != NULL ? MHD_get_daemon_info(h->mhd, MHD_DAEMON_INFO_EPOLL_FD) : NULL;
 	if (info == NULL || sd_event_add_io(h->event, &h->io, info->epoll_fd, EPOLLIN, on_io, h) < 0)
@@ -393,15 +436,20 @@ static int open_mhd(struct qd_http *h)
 	return 0;
 }
 
-void qd_http_take(struct qd_http *h, int fd)
+void qd_http_take_from(struct qd_http *h, int fd, const struct sockaddr *from, socklen_t len)
 {
-	static const struct sockaddr_un nobody = {.sun_family = AF_UNIX};
 	/* It is closed where it cannot be served: who asked sees that, and asks again. */
-	(void)MHD_add_connection(h->mhd, fd, (const struct sockaddr *)&nobody, sizeof(nobody));
+	(void)MHD_add_connection(h->mhd, fd, from, len);
 	pump(h);
 }
 
-int qd_http_open(sd_event *event, const char *control, bool for_root, struct qd_http **out)
+void qd_http_take(struct qd_http *h, int fd)
+{
+	static const struct sockaddr_un nobody = {.sun_family = AF_UNIX};
+	qd_http_take_from(h, fd, (const struct sockaddr *)&nobody, sizeof(nobody));
+}
+
+int qd_http_open(sd_event *event, const char *control, enum qd_http_for whom, struct qd_http **out)
 {
 	*out = NULL;
 	struct qd_http *h = calloc(1, sizeof(*h));
@@ -410,7 +458,7 @@ int qd_http_open(sd_event *event, const char *control, bool for_root, struct qd_
 	const struct qd_daemon_events events = {
 		.answered = on_answered, .changed = on_changed, .lost = on_lost, .context = h};
 	h->event = event;
-	h->for_root = for_root;
+	h->whom = whom;
 	int status = open_mhd(h);
 	if (status == 0 && (sd_event_add_time(event, &h->timer, CLOCK_MONOTONIC, 0, 1000, on_timer, h) < 0 ||
 			    sd_event_add_time(event, &h->tick, CLOCK_MONOTONIC, 0, 1000, on_tick, h) < 0))

@@ -7,15 +7,23 @@
 #include <systemd/sd-event.h>
 
 #include <stdbool.h>
+#include <sys/socket.h>
 
 struct qd_http; /* opaque */
 
-/* control: path of quorumd's socket. for_root: every connection will be root's; else orders that are root's are refused
- * here already. 0 or a negative error. */
-int qd_http_open(sd_event *event, const char *control, bool for_root, struct qd_http **out);
+/* Whose connections it gets. */
+enum qd_http_for {
+	QD_HTTP_FOR_NETWORK = 0, /* anybody's: they get /ready and /metrics */
+	QD_HTTP_FOR_USERS,	 /* orders that are root's are refused here already */
+	QD_HTTP_FOR_ROOT,
+};
+
+/* control: path of quorumd's socket. 0 or a negative error. */
+int qd_http_open(sd_event *event, const char *control, enum qd_http_for whom, struct qd_http **out);
 void qd_http_close(struct qd_http *h);
 
 /* Serve a connection, which is taken over. */
 void qd_http_take(struct qd_http *h, int fd);
+void qd_http_take_from(struct qd_http *h, int fd, const struct sockaddr *from, socklen_t len);
 
 #endif

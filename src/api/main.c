@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-api: options, the listening socket, the user, the loop. */
 #include "api/door.h"
+#include "api/port.h"
 #include "drv/say.h"
 
 #include <systemd/sd-event.h>
@@ -33,7 +34,8 @@ struct options {
 	const char *socket;
 	const char *user;
 	mode_t mode;
-	bool follow; /* the process without rights: serves what the other one hands to it */
+	struct qd_port port; /* number 0: none */
+	bool follow;	     /* the process without rights: serves what the other one hands to it */
 };
 
 struct program {
@@ -43,7 +45,8 @@ struct program {
 };
 
 static const char usage[] =
-	"usage: quorum-api --control PATH --socket PATH [--user NAME] [--mode OCTAL]\n"
+	"usage: quorum-api --control PATH --socket PATH [--user NAME] [--mode OCTAL] [--port N [--address "
+	"IP]]\n"
 	"Serves HTTP and JSON on the unix socket; quorum-runner starts it. See quorumd(8).\n"
 	"It starts itself again with --follow, as user NAME, for everybody but root.\n";
 
@@ -61,13 +64,22 @@ static bool read_mode(const char *text, mode_t *mode)
 	return *text >= '0' && *text <= '7' && *end == '\0' && v <= 0777;
 }
 
+static bool read_port(const char *text, uint16_t *port)
+{
+	char *end = NULL;
+	const unsigned long v = strtoul(text, &end, 10);
+	*port = (uint16_t)v;
+	return *end == '\0' && v > 0 && v <= UINT16_MAX;
+}
+
 static int read_options(int argc, char **argv, struct options *o)
 {
 	static const struct option names[] = {
 		{"control", required_argument, NULL, 'c'}, {"socket", required_argument, NULL, 's'},
 		{"user", required_argument, NULL, 'u'},	   {"mode", required_argument, NULL, 'm'},
 		{"follow", no_argument, NULL, 'f'},	   {"help", no_argument, NULL, 'h'},
-		{"version", no_argument, NULL, 'V'},	   {NULL, 0, NULL, 0}};
+		{"version", no_argument, NULL, 'V'},	   {"port", required_argument, NULL, 'p'},
+		{"address", required_argument, NULL, 'a'}, {NULL, 0, NULL, 0}};
 	for (int c = getopt_long(argc, argv, "", names, NULL); c != -1;
 	     c = getopt_long(argc, argv, "", names, NULL)) {
 		if (c == 'c')
@@ -78,7 +90,9 @@ static int read_options(int argc, char **argv, struct options *o)
 			o->user = optarg;
 		else if (c == 'f')
 			o->follow = true;
-		else if (c == 'm' && read_mode(optarg, &o->mode))
+		else if ((c == 'm' && read_mode(optarg, &o->mode)) ||
+			 (c == 'p' && read_port(optarg, &o->port.number)) ||
+			 (c == 'a' && (optarg[0] == '\0' || qd_address_parse(optarg, &o->port.address))))
 			continue;
 		else if (c == 'h' || c == 'V') {
 			(void)fputs(c == 'h' ? usage : "quorum-api " QD_VERSION "\n", stdout);
@@ -177,6 +191,16 @@ static void block_signals(void)
 		fatal("signals", errno);
 }
 
+static void open_port(struct program *p)
+{
+	struct qd_port *port = &p->options.port;
+	if (port->number == 0)
+		return;
+	if (qd_http_open(p->event, p->options.control, QD_HTTP_FOR_NETWORK, &port->http) != 0)
+		fatal("HTTP", errno);
+	need(qd_port_open(p->event, port), "api.port");
+}
+
 static int run(struct program *p, char *const *child)
 {
 	struct qd_http *http = NULL;
@@ -195,10 +219,12 @@ static int run(struct program *p, char *const *child)
 	need(sd_event_new(&p->event), "event loop");
 	need(sd_event_add_signal(p->event, NULL, SIGTERM, NULL, NULL), "SIGTERM");
 	need(sd_event_add_signal(p->event, NULL, SIGINT, NULL, NULL), "SIGINT");
-	if (qd_http_open(p->event, p->options.control, !p->options.follow, &http) != 0)
+	if (qd_http_open(p->event, p->options.control,
+			 p->options.follow ? QD_HTTP_FOR_USERS : QD_HTTP_FOR_ROOT, &http) != 0)
 		fatal("HTTP", errno);
 	if (p->options.follow) {
 		need(qd_door_follow(p->event, http), "connections");
+		open_port(p);
 	} else {
 		need(sd_event_add_time_relative(p->event, NULL, CLOCK_MONOTONIC, REPLACED_LOOK_US, 100000,
 						on_look, p),
@@ -209,6 +235,7 @@ static int run(struct program *p, char *const *child)
 	int status = sd_event_loop(p->event);
 	qd_door_close(door);
 	qd_http_close(http);
+	qd_http_close(p->options.port.http);
 	(void)sd_event_unref(p->event); /* returns NULL */
 	return status < 0 ? EXIT_FAILURE : status;
 }

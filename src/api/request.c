@@ -261,6 +261,8 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 		return read_force(x, out, problem);
 	case QD_EXCHANGE_NONE:
 	case QD_EXCHANGE_EVENTS:
+	case QD_EXCHANGE_READY:
+	case QD_EXCHANGE_METRICS:
 	case QD_EXCHANGE_COUNT:
 		break;
 	}

@@ -267,11 +267,27 @@ static int take_text(struct qd_conf_tree *tree, const char *name, enum qd_conf_p
 	return status == -QD_ERR_CONFIG ? 0 : status; /* finish() counts what was said */
 }
 
+static void check_port(struct qd_conf_tree *tree)
+{
+	const struct qd_conf *conf = tree->conf;
+	const struct qd_conf_mark mark = qd_conf_tree_at(tree, "api.address");
+	struct qd_address address;
+	if (conf->api_address[0] == '\0')
+		return;
+	if (!qd_address_parse(conf->api_address, &address))
+		qd_conf_tree_message(tree, mark,
+				     "api.address: expected an IPv4 or IPv6 address, found \"%s\"",
+				     conf->api_address);
+	else if (conf->api_port == 0)
+		qd_conf_tree_message(tree, mark, "api.address: needs api.port, such as 9010");
+}
+
 static int finish(struct qd_conf_tree *tree)
 {
 	if (!tree->broken)
 		qd_conf_tree_missing(tree);
 	check_device(tree);
+	check_port(tree);
 	check_all(tree);
 	return tree->messages->count == 0 ? 0 : -QD_ERR_CONFIG;
 }

@@ -140,6 +140,8 @@ struct qd_conf {
 	char control_socket[QD_CONF_FILE_MAX]; /* run_dir/control.sock; no key of its own */
 	char api_user[QD_CONF_NAME_MAX];       /* "": quorum-api keeps its user */
 	uint32_t api_mode;		       /* permission bits of api_socket */
+	uint32_t api_port;		       /* 0: none */
+	char api_address[256];		       /* "": all */
 	enum qd_trace_level log_level;
 
 	/* For tests only. */

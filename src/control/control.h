@@ -26,8 +26,9 @@ enum {
 					* log lines 18 KiB */
 	QD_CONTROL_LOG_BATCH = 64,  /* lines in one packet */
 	QD_CONTROL_LOG_RING = 4096, /* lines kept: 1.1 MiB, allocated at start */
-	QD_CONTROL_CLIENTS_MAX = 8, /* quorum-api has two processes; four during its restart */
-	QD_CONTROL_OTHERS_MAX = 4,  /* of these, that are not root's */
+	QD_CONTROL_CLIENTS_MAX =
+		8, /* quorum-api has up to three connections; twice as many during its restart */
+	QD_CONTROL_OTHERS_MAX = 4, /* of these, that are not root's */
 	QD_CONTROL_VERSION_TEXT = 32,
 	QD_CONTROL_WHY_MAX =
 		QD_CONF_MESSAGE_BYTES, /* of a refusal: the configuration's first mistake, or a reason */
@@ -51,6 +52,7 @@ enum qd_control_ask {
 	QD_ASK_GROUP_ORDER, /* `group` is to move to node `to`, 0: any other; or its failures are forgotten */
 	QD_ASK_RESOURCE_ORDER, /* `resource` of `group` is to fail now, or its failures are forgotten */
 	QD_ASK_OUTPUT,	       /* what `resource` of `group` printed on any node; "": all of the group */
+	QD_ASK_GROUPS_HERE,    /* as QD_ASK_GROUPS, and no other node is asked for what failed there */
 	QD_ASK_COUNT,
 };
 

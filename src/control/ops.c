@@ -84,6 +84,7 @@ static bool can_do(const struct qd_control_calls *c, enum qd_control_ask ask)
 	case QD_ASK_SUBSCRIBE:
 	case QD_ASK_LOG:
 	case QD_ASK_GROUPS:
+	case QD_ASK_GROUPS_HERE:
 	case QD_ASK_COUNT:
 		break;
 	}
@@ -126,6 +127,7 @@ static void begin(struct qd_control_server *s, const struct qd_control_request *
 	case QD_ASK_SUBSCRIBE:
 	case QD_ASK_LOG:
 	case QD_ASK_GROUPS:
+	case QD_ASK_GROUPS_HERE:
 	case QD_ASK_COUNT:
 		break;
 	}

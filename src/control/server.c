@@ -128,6 +128,9 @@ static void take_request(struct qd_control_server *s, struct qd_control_client *
 	case QD_ASK_GROUPS:
 		look_at_groups(s, c, r->id);
 		return;
+	case QD_ASK_GROUPS_HERE:
+		send_groups(s, c, r->id);
+		return;
 	case QD_ASK_HANDOVER:
 	case QD_ASK_CHANGE:
 	case QD_ASK_FORCE:

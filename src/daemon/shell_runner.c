@@ -211,6 +211,8 @@ void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, c
 	(void)snprintf(c->api_socket, sizeof c->api_socket, "%s", conf->api_socket);
 	(void)snprintf(c->api_user, sizeof c->api_user, "%s", conf->api_user);
 	c->api_mode = conf->api_mode;
+	c->api_port = conf->api_port;
+	(void)snprintf(c->api_address, sizeof c->api_address, "%.63s", conf->api_address);
 	(void)snprintf(c->control_socket, sizeof c->control_socket, "%s", conf->control_socket);
 	if (conf->has_cluster)
 		qd_runner_output(conf, c->output);

@@ -19,7 +19,8 @@ enum {
 
 static void start(struct qd_keeper *k, struct qd_mono now)
 {
-	char mode[16];
+	char mode[16], port[16];
+	(void)snprintf(port, sizeof(port), "%u", (unsigned int)k->config.api_port);
 	(void)snprintf(mode, sizeof(mode), "%04o", (unsigned int)k->config.api_mode);
 	const char *argv[] = {k->config.api_program,
 			      "--control",
@@ -30,6 +31,10 @@ static void start(struct qd_keeper *k, struct qd_mono now)
 			      mode,
 			      "--user",
 			      k->config.api_user,
+			      k->config.api_port != 0 ? "--port" : NULL,
+			      port,
+			      "--address",
+			      k->config.api_address,
 			      NULL};
 	static const char *const variables[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C", NULL};
 	const struct qd_process_start how = {.argv = argv, .variables = variables, .output_fd = -1};
@@ -47,6 +52,7 @@ static bool same(const struct qd_runner_config *a, const struct qd_runner_config
 {
 	return strcmp(a->api_program, b->api_program) == 0 && strcmp(a->api_socket, b->api_socket) == 0 &&
 	       strcmp(a->api_user, b->api_user) == 0 && a->api_mode == b->api_mode &&
+	       a->api_port == b->api_port && strcmp(a->api_address, b->api_address) == 0 &&
 	       strcmp(a->control_socket, b->control_socket) == 0;
 }
 

@@ -18,7 +18,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 7,
+	QD_RUNNER_VERSION = 8,
 	QD_RUNNER_PACKET_MAX = 4096,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -65,6 +65,8 @@ struct qd_runner_config {
 	char api_socket[QD_RUNNER_FILE_MAX];
 	char api_user[QD_RUNNER_NAME_MAX]; /* "": it keeps its user */
 	uint32_t api_mode;
+	uint32_t api_port;		      /* 0: none */
+	char api_address[QD_RUNNER_NAME_MAX]; /* "": all */
 	char control_socket[QD_RUNNER_FILE_MAX];
 	char output[QD_RUNNER_FILE_MAX]; /* folder for what resources print */
 	char claim[QD_CLAIM_NAME_MAX];	 /* name of this node's runner; "": nothing is claimed */
@@ -135,6 +137,8 @@ static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner
 	qd_field_text(f, c->claim, sizeof(c->claim));
 	qd_field_text(f, c->reset, sizeof(c->reset));
 	qd_field_text(f, c->peers, sizeof(c->peers));
+	qd_field_u32(f, &c->api_port);
+	qd_field_text(f, c->api_address, sizeof(c->api_address));
 }
 
 static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)

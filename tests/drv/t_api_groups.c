@@ -87,7 +87,7 @@ static void begin(bool for_root)
 	qd_control_server_push(server, &shown.snapshot);
 	UNIT_OK(sd_event_new(&event) >= 0 &&
 		sd_event_add_io(event, NULL, qd_control_server_fd(server), EPOLLIN, on_control, NULL) >= 0);
-	UNIT_EQUAL(qd_http_open(event, path, for_root, &http), 0);
+	UNIT_EQUAL(qd_http_open(event, path, for_root ? QD_HTTP_FOR_ROOT : QD_HTTP_FOR_USERS, &http), 0);
 }
 
 static void end(void)

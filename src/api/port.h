@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The TCP port of api.port, in the process without rights: it listens as soon as it can, and hands its connections to an HTTP side
+ * of their own, so that they take no room from the unix socket's. */
+#ifndef QD_API_PORT_H
+#define QD_API_PORT_H
+
+#include "api/http.h"
+#include "drv/address.h"
+
+struct qd_port {
+	struct qd_address address; /* AF_UNSPEC: all */
+	uint16_t number;
+	struct qd_http *http; /* borrowed */
+	bool complained;
+};
+
+/* `port` is borrowed for as long as the loop runs. 0 or a negative errno. */
+int qd_port_open(sd_event *event, struct qd_port *port);
+
+#endif
