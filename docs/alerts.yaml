@@ -14,10 +14,10 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} has no quorum: quorumctl why"}
       - alert: QuorumdGroupDown
-        expr: max by (job, group) (quorumd_group_as_wanted) == 0
+        expr: max by (cluster, group) (quorumd_group_as_wanted * on (job, instance) group_left (cluster) quorumd_info) == 0
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "group {{ $labels.group }} is online nowhere: quorumctl why"}
+        annotations: {summary: "group {{ $labels.group }} of {{ $labels.cluster }} is online nowhere: quorumctl why"}
       - alert: QuorumdDegraded
         expr: quorumd_healthy == 0 and quorumd_quorate == 1
         for: 5m

@@ -20,6 +20,7 @@ enum {
 	STREAMS_MAX = 64,      /* /v1/events */
 	CONNECTIONS_MAX = 128, /* so that there is always room for a question beside them */
 	OF_ONE_ADDRESS_MAX = 16,
+	CROWD = 96,	  /* over the network: then the oldest connection makes room for a new one */
 	IDLE_S = 30,	  /* an HTTP connection without a request, or a client that does not read */
 	TICK_US = 250000, /* deadlines of requests are looked at this often, while there are any */
 	GROUPS_US =
@@ -41,6 +42,8 @@ struct qd_http {
 	struct qd_stream stream;
 	uint64_t kept_alive_at;
 	struct qd_exchange *first;
+	uint32_t crowd_count;
+	int crowd[CROWD]; /* microhttpd's descriptors, the oldest first */
 };
 
 /* Let microhttpd do what it can, and note when it wants to be called without input. */
@@ -419,15 +422,42 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
 	*place = NULL;
 }
 
+static void leave_crowd(struct qd_http *h, uint32_t i)
+{
+	memmove(&h->crowd[i], &h->crowd[i + 1], (--h->crowd_count - i) * sizeof(h->crowd[0]));
+}
+
+/* Who holds connections open, and says nothing or little, keeps no load balancer out. */
+static void on_connection(void *context, struct MHD_Connection *connection, void **place,
+			  enum MHD_ConnectionNotificationCode what)
+{
+	struct qd_http *h = context;
+	const union MHD_ConnectionInfo *info =
+		MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+	(void)place;
+	if (h->whom != QD_HTTP_FOR_NETWORK || info == NULL)
+		return;
+	for (uint32_t i = h->crowd_count; i > 0; i--)
+		if (h->crowd[i - 1] == info->connect_fd)
+			leave_crowd(h, i - 1);
+	if (what != MHD_CONNECTION_NOTIFY_STARTED)
+		return;
+	if (h->crowd_count == CROWD) {
+		(void)shutdown(h->crowd[0], SHUT_RDWR); /* microhttpd sees the end, and closes it */
+		leave_crowd(h, 0);
+	}
+	h->crowd[h->crowd_count++] = info->connect_fd;
+}
+
 static int open_mhd(struct qd_http *h)
 {
 	/* Without MHD_USE_ERROR_LOG: of a unix socket that it has not accepted itself it says with every answer that it is no
 	 * TCP. */
 	h->mhd = MHD_start_daemon(
 		MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
-		on_request, h, MHD_OPTION_NOTIFY_COMPLETED, on_completed, h, MHD_OPTION_CONNECTION_LIMIT,
-		(unsigned int)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, (unsigned int)IDLE_S,
-		MHD_OPTION_PER_IP_CONNECTION_LIMIT,
+		on_request, h, MHD_OPTION_NOTIFY_COMPLETED, on_completed, h, MHD_OPTION_NOTIFY_CONNECTION,
+		on_connection, h, MHD_OPTION_CONNECTION_LIMIT, (unsigned int)CONNECTIONS_MAX,
+		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned int)IDLE_S, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
 		h->whom == QD_HTTP_FOR_NETWORK ? (unsigned int)OF_ONE_ADDRESS_MAX : 0u, MHD_OPTION_END);
 	const union MHD_DaemonInfo *info =
 		h->mhd != NULL ? MHD_get_daemon_info(h->mhd, MHD_DAEMON_INFO_EPOLL_FD) : NULL;

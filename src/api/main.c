@@ -196,6 +196,12 @@ static void open_port(struct program *p)
 	struct qd_port *port = &p->options.port;
 	if (port->number == 0)
 		return;
+	if (geteuid() == 0) {
+		qd_say(stderr, "<3>quorum-api: api.port stays closed, for root would serve it: let api.user "
+			       "name a user "
+			       "that exists (systemd-sysusers makes quorumd), and restart quorumd");
+		return;
+	}
 	if (qd_http_open(p->event, p->options.control, QD_HTTP_FOR_NETWORK, &port->http) != 0)
 		fatal("HTTP", errno);
 	need(qd_port_open(p->event, port), "api.port");

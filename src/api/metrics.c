@@ -3,6 +3,7 @@
 
 #include "api/json_parts.h"
 #include "api/why.h"
+#include "drv/loop.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -108,6 +109,10 @@ static const char *name_of(const struct qd_control_groups *g, uint32_t i)
 bool qd_metrics_is_ready(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			 const char *group)
 {
+	/* A quorumd that wakes from a pause answers before it has heard that its runner has stopped everything. */
+	const struct qd_mono until = s->has_cluster ? s->views.begin_stop : s->lease.begin_stop;
+	if (qd_mono_is_never(until) || qd_mono_reached(qd_clock_now(), until))
+		return false;
 	for (uint32_t i = 0; g != NULL && i < g->count; i++)
 		if (strcmp(name_of(g, i), group) == 0)
 			return g->list[i].here == QD_GROUP_IS_ONLINE &&
@@ -152,7 +157,7 @@ static void put_groups(struct page *p, const struct qd_control_snapshot *s, cons
 	for (uint32_t i = 0; i < count; i++)
 		sample(p, LABELS("group", name_of(g, i)), qd_metrics_is_ready(s, g, name_of(g, i)));
 	if (s->has_group && count == 0)
-		sample(p, LABELS("group", s->group_name), qd_json_is_online(s));
+		sample(p, LABELS("group", s->group_name), qd_metrics_is_ready(s, g, s->group_name));
 	begin(p, "group_as_wanted",
 	      "1 while the group is online on some node, or stopped because a person wants that.");
 	for (uint32_t i = 0; i < count; i++)

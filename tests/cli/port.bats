@@ -12,7 +12,14 @@ setup() {
   groups_agent
   views_conf node_majority alpha beta gamma
   PORT=$(tgt_free_port)
-  for n in 1 2 3; do sed -i "s/^api:/api:\n  port: $PORT\n  address: 127.0.2.1$n/" "$T/n$n/conf.yaml"; done
+  # bats keeps its folders for root; the sockets' is everybody's to search, as /run/quorumd is
+  RUN=$(mktemp -d)
+  chmod 0755 "$RUN"
+  for n in 1 2 3; do
+    mv "$T/n$n/run" "$RUN/$n"
+    ln -s "$RUN/$n" "$T/n$n/run"
+    sed -i "s|^run_dir: .*|run_dir: $RUN/$n|; s|^  user: .*|  user: nobody\n  port: $PORT\n  address: 127.0.2.1$n|" "$T/n$n/conf.yaml"
+  done
   cat >"$T/groups" <<YAML
 groups:
   web:
@@ -24,7 +31,9 @@ YAML
 }
 
 teardown() {
+  [ -z "${NODE_PID_2:-}" ] || kill -CONT "$NODE_PID_2"
   cluster_stop
+  rm -rf "$RUN"
 }
 
 # answers NODE PATH STATUS [OPTION...]
@@ -63,10 +72,44 @@ measures() {
 
   ctl 1 resource stop web/server
   tgt_wait 30 answers 3 /ready/web 404
-  node_stop 2
+  kill -STOP "$NODE_PID_2" "$NODE_PID_3" # together: one after the other, the votes would follow
+  node_stop 2 KILL
   node_stop 3 KILL
   tgt_wait 30 measures 1 'quorate 0'
-  measures 1 'link_up{peer="beta",network="0"} 0'
+  tgt_wait 30 measures 1 'link_up{peer="beta",network="0"} 0'
+}
+
+@test "api.port: a crowd keeps nobody out, and a node that wakes from a pause is not ready" {
+  groups_start 1 2 3
+  tgt_wait 30 answers 2 /ready/web 200
+  run -0 python3 - "$PORT" <<'END'
+import socket, sys
+def call(source, text):
+    s = socket.create_connection(('127.0.2.12', int(sys.argv[1])), 20, ('127.0.3.%d' % source, 0))
+    s.sendall(text)
+    return s
+crowd = [call(1 + n // 10, b'G') for n in range(140)]
+print(call(99, b'GET /ready/web HTTP/1.0\r\n\r\n').recv(12).decode())
+END
+  [ "$output" = 'HTTP/1.1 200' ]
+  kill -STOP "$NODE_PID_2"
+  elsewhere() { answers 1 /ready/web 200 || answers 3 /ready/web 200; }
+  tgt_wait 30 elsewhere
+  exec 8<>"/dev/tcp/127.0.2.12/$PORT"
+  printf 'GET /ready/web HTTP/1.0\r\n\r\n' >&8
+  asked() { ss -xH src "$RUN/2/control.sock*" | awk '$3 > 0 { n++ } END { exit !n }'; }
+  tgt_wait 30 asked
+  kill -CONT "$NODE_PID_2"
+  read -r _ code _ <&8
+  [[ $code == 404 || $code == 503 ]]
+}
+
+@test "api.port: root does not serve it" {
+  [ "$(id -u)" -eq 0 ] || skip "needs root"
+  sed -i 's/user: nobody/&-of-this-name/' "$T/n1/conf.yaml"
+  node_start 1
+  tgt_wait 30 grep 'api.port stays closed' "$T/n1/log"
+  answers 1 /metrics 000
 }
 
 @test "api.address: what is none is named" {
