@@ -13,13 +13,13 @@
 void qd_own_say(const char *format, ...)
 {
 	char text[2 * QD_DISK_WHY_MAX];
-	char clean[sizeof(text)];
+	char plain[sizeof(text)];
 	va_list args;
 	va_start(args, format);
 	(void)vsnprintf(text, sizeof(text), format, args); /* cut off is better than none */
 	va_end(args);
-	(void)qd_text_copy(text, strlen(text), clean, sizeof(clean));
-	(void)fprintf(stderr, "%s\n", clean);
+	(void)qd_text_copy(text, strlen(text), plain, sizeof(plain));
+	(void)fprintf(stderr, "%s\n", plain);
 }
 
 /* dm-multipath goes on without a path, and multipathd registers it when it is back. False: this one cannot be missed. */

@@ -72,6 +72,7 @@ measures() {
 
   ctl 1 resource stop web/server
   tgt_wait 30 answers 3 /ready/web 404
+  # shellcheck disable=SC2153  # node_start sets it
   kill -STOP "$NODE_PID_2" "$NODE_PID_3" # together: one after the other, the votes would follow
   node_stop 2 KILL
   node_stop 3 KILL

@@ -112,6 +112,7 @@ static int start(const char *command, struct qd_loser *l)
 	const struct sigaction ignore = {.sa_handler = SIG_IGN};
 	const struct timeval limit = {.tv_sec = SILENT_S};
 	char shell[] = "/bin/sh", option[] = "-c", text[LINE_BYTES];
+	char *const argv[] = {shell, option, text, NULL};
 	posix_spawn_file_actions_t files;
 	int ends[2];
 	if (snprintf(text, sizeof(text), "%s", command) >= (int)sizeof(text))
@@ -125,8 +126,7 @@ static int start(const char *command, struct qd_loser *l)
 	int problem = ENOMEM;
 	if (ready && posix_spawn_file_actions_adddup2(&files, ends[1], STDIN_FILENO) == 0 &&
 	    posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO) == 0)
-		problem = posix_spawn(&l->pid, shell, &files, NULL,
-				      (char *const[]){shell, option, text, NULL}, environ);
+		problem = posix_spawn(&l->pid, shell, &files, NULL, argv, environ);
 	if (ready)
 		(void)posix_spawn_file_actions_destroy(&files); /* frees, and no more */
 	(void)close(ends[1]);					/* the command has it */

@@ -15,7 +15,6 @@ enum {
 enum who { NOBODY = 0, LOSER, WINNER };
 
 struct trial {
-	const struct qd_disk *d;
 	struct qd_loser *loser;
 	struct qd_disk_tool *winner;
 	enum qd_pr_type type;
@@ -215,7 +214,7 @@ int qd_disk_trial(const struct qd_disk *d, const char *second, qd_disk_finding *
 	int status = qd_disk_is_scratch(d);
 	for (size_t i = 0; status == 0 && i < sizeof(STEPS) / sizeof(STEPS[0]); i++) {
 		const struct step *s = &STEPS[i];
-		struct trial t = {.d = d, .type = s->type, .winner = d->tool, .loser = &loser};
+		struct trial t = {.type = s->type, .winner = d->tool, .loser = &loser};
 		/* A session may not outlive what a step does to it; another machine's kernel looks after its own. */
 		if (second == NULL || i == 0) {
 			qd_loser_close(&loser);
