@@ -264,7 +264,9 @@ static void no_descriptors_is_no_end(void)
 	netns_quiet(&tr.loop, 50);
 	CHECK(tr.loop.turns - turns < 20); /* it does not spin */
 	CHECK(setrlimit(RLIMIT_NOFILE, &limit) == 0);
+	const int later = dial(0); /* valgrind has taken the first one, and closed it */
 	CHECK(tr_until(&tr_served()->accepted, 1) && tr_fetches(10)); /* it goes on */
+	(void)close(later);
 	(void)close(fd);
 	tr_end();
 }
