@@ -97,13 +97,16 @@ wanted()
 
 passed=0 failed=0 skipped=0 failures=()
 
+# The pool gets next to nothing for as long as the others use all processors that are free.
+limit_of() { if [ "${kinds[$1]}" = pool ]; then echo $((2 * limit)); else echo "$limit"; fi; }
+
 # Run stage INDEX; the report is made by `reap`, in the parent.
 run()
 {
   local name=${names[$1]} TIMEFORMAT='%R %U %S' rc nice=0
   [ "${kinds[$1]}" != pool ] || nice=10
   export TGT_IPC_SOCKET=$sockets/$name # each stage numbers its targets for itself
-  { time nice -n $nice timeout -k 10 "$limit" bash -c "${commands[$1]}" >"$dir/$name.log" 2>&1 </dev/null; } 2>"$dir/$name.time"
+  { time nice -n $nice timeout -k 10 "$(limit_of "$1")" bash -c "${commands[$1]}" >"$dir/$name.log" 2>&1 </dev/null; } 2>"$dir/$name.time"
   rc=$?
   echo "$rc $(tail -n 1 "$dir/$name.time")" >"$dir/$name.new"
   mv "$dir/$name.new" "$dir/$name.rc"
@@ -125,7 +128,7 @@ reap()
   passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   printf '%-4s %-15s %6.1f s (%3.0f s of processors)  %d passed, %d failed, %d skipped\n' $word "$name" "$real" \
     "$(awk -v u="$user" -v s="$sys" 'BEGIN { print u + s }')" "$p" "$f" "$s"
-  if [ "$rc" = 124 ]; then echo "     longer than $limit s, ended"; fi
+  if [ "$rc" = 124 ]; then echo "     longer than $(limit_of "$1") s, ended"; fi
   if [ "$s" != 0 ]; then
     grep -aiE '^ *skip|# skip|left out:' "$dir/$name.log" | sed -E 's/^ *(skip:? *)?/     skip: /' | head -n 5 | grep . ||
       echo "     skip: no reason given, which is a mistake of this stage"
