@@ -36,6 +36,7 @@ fence_with_dirty_pages() { # TEXT TOKEN
 }
 
 servers_prepare
+install -D -t "$VM_RUN/overlay/install/usr/local/bin" "$(command -v busybox)"
 guest_start target target state=sync
 server_start node1
 server_start node2
@@ -51,6 +52,44 @@ protections() {
     gojq -se '.[0] | .aptpl and (.missing_protections | all(startswith("Reads are slow")))'
 }
 check "disk check --scratch misses nothing" protections
+
+note "two machines check a disk"
+scratch=${SERVER_DISK/f722/f721}
+from_two_nodes() {
+  guest_exec node2 "busybox nc -l -p 7700 -e quorumctl disk second $scratch &" >/dev/null
+  wait_until 30 guest_exec node2 "ss -ltn | grep :7700" >/dev/null
+  guest_exec node1 "quorumctl disk check $scratch --scratch --json --second 'busybox nc 10.77.0.2 7700' | cat" | tee /dev/stderr |
+    gojq -se '.[0] | .registrants_only == "PREEMPT fences" and .write_same == "is fenced" and
+      (.preempt_and_abort | startswith("fences; not proved")) and
+      (.missing_protections | map(select(startswith("Reads are slow") | not)) | length == 1)'
+}
+check "one machine is not enough" says 3 "runs on this machine" guest_exec node1 \
+  "quorumctl disk check $scratch --scratch --second 'quorumctl disk second $scratch'"
+check "only a write that is held open is left unproved" from_two_nodes
+
+note "Pacemaker's fence agent"
+fence() { guest_exec "$1" "fence_quorumd -c payroll -d $scratch -o $2 -n $3"; }
+writes() { guest_exec "$1" "udevadm settle; dd if=/dev/zero of=$scratch bs=4096 count=1 oflag=direct conv=nocreat"; }
+check "it can fence nobody before it is let in" says 1 "has no key on it" fence node1 off node2
+check "both are let in, and write" eval 'fence node1 on node1 && fence node2 on node2 && writes node1 && writes node2'
+check "no node is let in on another machine" says 1 "is for the node itself" fence node1 on node2
+check "the resource agent leaves that disk alone" says 7 "" guest_exec node1 \
+  "OCF_RESKEY_device=$scratch OCF_RESKEY_cluster=payroll /usr/lib/ocf/resource.d/quorumd/disk monitor"
+check "node1 is on" says 0 "Status: ON" fence node2 status node1
+check "node1 is fenced" says 0 "node1 cannot write to it" fence node2 off node1
+check "it is off" says 2 "Status: OFF" fence node2 status node1
+check "it cannot write" says 1 "Invalid exchange" writes node1
+check "nor fence the other one" says 1 "this node was fenced" fence node1 off node2
+check "it is let in again, clean" says 0 "removed and found again" fence node1 on node1
+check "and writes" writes node1
+
+note "the resource agent without tokens"
+foreign() {
+  guest_exec "$1" "OCF_RESKEY_device=${SERVER_DISK/f722/f720} OCF_RESKEY_cluster=payroll /usr/lib/ocf/resource.d/quorumd/disk $2"
+}
+check "one node takes the disk" says 0 "earlier keys removed: 0" foreign node1 start
+check "the next one takes it away" says 0 "earlier keys removed: 1" foreign node2 start
+check "the first one sees it" says 1 "this node was fenced" foreign node1 monitor
 
 note "taking a disk"
 check "a disk that is not taken" says 7 "" agent node1 monitor 0
