@@ -155,7 +155,10 @@ static void promised(struct qd_cluster_turn *t, uint32_t from, const struct qd_p
 static void interrupt(struct qd_cluster_turn *t, uint64_t before)
 {
 	struct qd_cluster *c = t->c;
-	if (!t->runs || before <= c->kept.installed.epoch || c->interrupted || !QD_RULE(WORK_INTERRUPTED))
+	/* What an earlier start has left is stopped with or without a right. If it is stuck, this node must still prove quorum
+	 * for the others when it leads. */
+	const bool by_a_right = t->runs && c->right.start.ns != 0;
+	if (!by_a_right || before <= c->kept.installed.epoch || c->interrupted || !QD_RULE(WORK_INTERRUPTED))
 		return;
 	c->interrupted = true;
 	qd_cluster_trace(t, QD_TRACE_INTERRUPTED, c->kept.installed.epoch, before, 0);

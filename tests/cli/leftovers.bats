@@ -1,0 +1,43 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# What an earlier quorumd has left on one of three nodes, and nobody can stop.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load cluster
+  load views
+  load groups
+  groups_agent
+  sed -i 's/^stop) rm/stop) [ -e "$d\/sticks.$QUORUMD_NODE" ] || rm/' "$T/agent"
+  views_conf node_majority alpha beta gamma
+  cat >"$T/groups" <<YAML
+groups:
+  web: {script: $T/agent, wanted: offline, stop_timeout: 500ms}
+  db: {script: $T/agent, owners: gamma}
+YAML
+}
+
+teardown() {
+  rm -f "$T/sticks.alpha"
+  cluster_stop
+}
+
+leads_with_quorum() {
+  field_is 3 '[.view.leader.id, .quorum.quorate] | @csv' 1,true
+}
+
+@test "a node with a leftover that is stuck still proves quorum for the others when it leads" {
+  groups_start 1 2 3
+  tgt_wait 30 is 3 db 'online on gamma'
+  node_stop 1
+  tgt_wait 30 sees 3 2
+  touch "$T/sticks.alpha" "$T/runs.web.web.alpha"
+  node_start 1
+  tgt_wait 30 grep 'web is stuck' "$T/n1/log"
+  tgt_wait 30 field_is 3 '[.nodes[].vote] | add' 3
+  leads_with_quorum || tgt_wait 30 ctl 3 handover alpha
+  tgt_wait 30 leads_with_quorum
+  tgt_wait 30 is 3 db 'online on gamma'
+}
