@@ -144,8 +144,8 @@ runs_on() {
   [ "$status" -eq 0 ]
   for n in 1 2 3; do field_is $n ".nodes[$((LEADER - 1))].paused" true; done
   runs_on "$LEADER"
-  run ctl $A node list
-  [[ $output == *"${NAMES[$LEADER]} "*", paused, leads"* ]]
+  is_listed() { [[ $(ctl $A node list) == *"${NAMES[$LEADER]} "*", paused, leads"* ]]; }
+  tgt_wait 30 is_listed
   run ctl $A node pause "${NAMES[$LEADER]}" --drain
   echo "$output"
   [ "$status" -eq 0 ]

@@ -247,9 +247,8 @@ health_is() {
   run ctl "$at" status
   [[ $output == *"The witness does not answer"* ]]
   [[ $output == *"2 of 3 votes"* ]]
-  run ctl "$at" why
-  [ "$status" -eq 0 ]
-  [[ $output == *"The quorum is lost when one of nodes alpha and beta fails."* ]]
+  has_no_reserve() { [[ $(ctl "$at" why) == *"The quorum is lost when one of nodes alpha and beta fails."* ]]; }
+  tgt_wait 30 has_no_reserve
 }
 
 @test "quorum force: a text and no change without its option, refused with a quorum, done without" {
