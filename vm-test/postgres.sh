@@ -1,10 +1,12 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: Apache-2.0
-# The whole chain: a PostgreSQL on a shared disk, on one of two nodes, and a client on this machine that writes rows.
+# The whole chain: a PostgreSQL on a shared disk, on one of the nodes, and a client on this machine that writes rows.
 # Sourced by cases.
 #
 #   pg_begin MORE                 boot everything, with more in the configuration; it runs on node1, and the client writes
-#   pg_phases NODE SINCE          print what happened there when
+#   pg_find_owner [NODE]          $pg_owner is where the group is online, as another node than that one says
+#   pg_all_are_back               boot those that are off, and wait until the cluster is healthy
+#   pg_phases NODE SINCE          print what happened there when; pg_phase_times: the same as the numbers of PG_PHASES
 #   pg_end                        end the client; no row that was acknowledged may be missing
 # shellcheck source=vm-test/server.sh
 . "$VM_HERE/server.sh"
@@ -12,6 +14,9 @@
 GUEST_EXEC_SECONDS=60
 pg_address=10.77.0.100
 pg_model=node_and_disk
+pg_nodes=(node1 node2)
+pg_boot=() # options of the guests
+pg_owner=node1
 pg_quorum_disk="paths: ['iscsi://10.77.0.10/$TARGET_IQN/0'], initiator: 'iqn.2026-01.test:quorumd'"
 
 pg_configuration() { # MORE
@@ -20,10 +25,9 @@ cluster: payroll
 node: NODE
 key_file: /etc/quorumd/payroll.key
 nodes:
-  node1: {id: 1, addresses: [10.77.0.1, 10.77.1.1]}
-  node2: {id: 2, addresses: [10.77.0.2, 10.77.1.2]}
+$(for n in "${pg_nodes[@]#node}"; do echo "  node$n: {id: $n, addresses: [10.77.0.$n, 10.77.1.$n]}"; done)
 quorum: {model: $pg_model}
-quorum_disk: {$pg_quorum_disk}
+$([ $pg_model = node_majority ] || echo "quorum_disk: {$pg_quorum_disk}")
 groups:
   payroll:
     preferred_owners: [node1, node2]
@@ -53,13 +57,17 @@ pg_begin() {
   "$VM_TREE/build/quorumctl" keygen "$VM_RUN/overlay/install/etc/quorumd/payroll.key" >/dev/null
   pg_configuration "$1" >"$VM_RUN/overlay/install/etc/quorumd/quorumd.yaml"
   guest_start target target state=sync portals="$SERVER_PATHS"
-  for name in node1 node2; do server_start "$name"; done
+  for name in "${pg_nodes[@]}"; do server_start "$name" "${pg_boot[@]}"; done
   target_ready 90 >/dev/null
-  for name in node1 node2; do
+  for name in "${pg_nodes[@]}"; do
     guest_ready "$name" 90
     pg_join "$name"
   done
   need "the database runs on node1" 120 pg_runs_on node1
+  pg_client_begin
+}
+
+pg_client_begin() {
   nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig TERM \
     /usr/bin/python3 "$VM_HERE/rows.py" $pg_address "$VM_RUN/rows" >"$VM_RUN/rows.out" 2>&1 &
   pg_client=$!
@@ -78,17 +86,40 @@ pg_end() {
 pg_join() {
   server_disks "$1" >/dev/null || die "$1 has no disk"
   guest_exec "$1" "date -s @$EPOCHREALTIME; sed -i s/NODE/$1/ /etc/quorumd/quorumd.yaml" >/dev/null
-  [ "$1" != node1 ] || [ -e "$VM_RUN/rows" ] || guest_exec node1 "quorumctl disk format --config /etc/quorumd/quorumd.yaml" >/dev/null ||
-    die "no quorum disk"
+  [ "$1" != node1 ] || [ -e "$VM_RUN/rows" ] || [ $pg_model = node_majority ] ||
+    guest_exec node1 "quorumctl disk format --config /etc/quorumd/quorumd.yaml" >/dev/null || die "no quorum disk"
   guest_exec "$1" "quorumctl cluster create /etc/quorumd/quorumd.yaml" >/dev/null || die "no store on $1"
   pg_quorumd "$1"
 }
 
-# Start quorumd; each line of its log gets the time.
-# shellcheck disable=SC2016  # variables of the guest's shell
-pg_quorumd() {
-  guest_exec "$1" 'quorumd 2>&1 | while IFS= read -r line; do echo "$EPOCHREALTIME $line"; done >>/tmp/quorumd.log &' \
-    >/dev/null
+pg_quorumd() { guest_exec "$1" 'quorumd >>/tmp/quorumd.log 2>&1 &' >/dev/null; }
+pg_quorumd_again() { guest_exec "$1" "pkill -x quorumd; pidwait -x quorumd" >/dev/null; pg_quorumd "$1"; }
+
+pg_is_up() { [ -n "${guest_pid[$1]:-}" ] && guest_alive "$1"; }
+pg_is_healthy() { guest_exec "$1" "quorumctl status" >/dev/null; }
+
+pg_find_owner() {
+  local name
+  for name in "${pg_nodes[@]}"; do
+    if [ "$name" = "${1:-}" ] || ! pg_is_up "$name"; then continue; fi
+    pg_owner=$(guest_exec "$name" "quorumctl group list | cat" | awk '$2 == "online" && $3 ~ /^node/ { print $3 }')
+    [ -n "$pg_owner" ]
+    return
+  done
+}
+
+pg_all_are_back() {
+  local name
+  for name in "${pg_nodes[@]}"; do
+    if ! pg_is_up "$name"; then
+      [ -z "${guest_pid[$name]:-}" ] || guest_forget "$name"
+      server_start "$name" "${pg_boot[@]}"
+      guest_ready "$name" 90
+      pg_join "$name"
+    fi
+  done
+  for name in "${pg_nodes[@]}"; do need "$name says that all is well" 120 pg_is_healthy "$name"; done
+  need "the group is online" 60 pg_find_owner
 }
 
 pg_said() { guest_exec "$1" "grep -F -- '$2' /tmp/quorumd.log" >/dev/null; }
@@ -108,24 +139,36 @@ need() {
   die "not in $2 s: $text"
 }
 
-# pg_phases NODE SINCE: what happened there when, in seconds since then, by this machine's clock
+# The longest time without a row since then: a stop in order lets the client write on at first.
+pg_gap_since() {
+  awk -v since="$1" 'BEGIN { last = since } $1 > since { if ($1 - last > most) { most = $1 - last; end = $1 }; last = $1 }
+    END { printf "%.1f", end - since }' "$VM_RUN/rows"
+}
+
+# shellcheck disable=SC2034  # for cases
+PG_PHASES=(missed quorum taken mounted wait-over address database client)
+
+# pg_phase_times NODE SINCE: seconds since then, by this machine's clock
+pg_phase_times() {
+  local late
+  guest_exec "$1" "quorumctl history --json | cat" >"$VM_RUN/history"
+  # shellcheck disable=SC2016  # the guest's shell expands it
+  late=$(guest_exec "$1" 'echo $EPOCHREALTIME' | awk '{ "date +%s.%N" | getline now; printf "%.3f", now - $1; exit }')
+  # shellcheck disable=SC2016  # variables of gojq
+  gojq -r --arg node "$1" --argjson late "$late" --argjson since "$2" '
+    map(select(.node == $node)) | last | (.unix_ms / 1000 + $late - $since) as $zero |
+    ([(.phases[] | {(.name): .ms}), (.resources[] | {(.name): .online_ms})] | add) as $at |
+    [$at["missed", "quorum", "disk", "files", "starts", "address", "database"] |
+      if . then ($zero + . / 1000) * 10 | round / 10 | tostring else "-" end] | join(" ")' "$VM_RUN/history"
+  pg_gap_since "$2"
+}
+
+pg_recovered_early() {
+  guest_exec "$1" "quorumctl history --json | cat" |
+    gojq -e 'last | [.cause, (.phases[].name | select(. != "heard" and . != "missed"))] == ["lost", "quorum", "recovers", "starts", "online"]'
+}
+
 pg_phases() {
-  local text pattern late
-  # shellcheck disable=SC2016  # variables of the guest's shell
-  guest_exec "$1" 'cat /tmp/quorumd.log; dmesg --time-format iso | grep EXT4-fs | while read -r at line; do
-    echo "$(date -d "$at" +%s.%N) $line"; done; echo "$EPOCHREALTIME now"' >"$VM_RUN/phases"
-  late=$(awk -v now="$EPOCHREALTIME" 'END { printf "%.3f", now - $1 }' "$VM_RUN/phases")
-  while IFS=: read -r text pattern; do
-    awk -v since="$2" -v late="$late" -v text="$text" -v pattern="$pattern" '$1 + late > since && $0 ~ pattern {
-      printf "# %6.1f s  %s\n", $1 + late - since, text; exit }' "$VM_RUN/phases"
-  done <<'END'
-detected:is not heard any more
-decided:group payroll: (started|its disks are recovered) here
-the disk is taken:payroll/disk: .* is ours
-it is mounted:mounted filesystem
-the wait is over:group payroll: started here
-the database starts:starting PostgreSQL
-the database is up:ready to accept connections
-END
-  awk -v since="$2" '$1 > since + 1 { printf "# %6.1f s  the client has written a row\n", $1 - since; exit }' "$VM_RUN/rows"
+  guest_exec "$1" "quorumctl history | cat" | awk -v RS= '{ last = $0 } END { print last }' | sed 's/^/# /'
+  note "the client has written again $(pg_gap_since "$2") s after the fault"
 }

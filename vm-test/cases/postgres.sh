@@ -1,21 +1,25 @@
 # shellcheck shell=bash
-# a PostgreSQL on a shared disk moves when its machine loses power, CUTS times (1); no row is lost
+# a PostgreSQL on a shared disk moves when its machine loses power, ROUNDS times (1); no row is lost. MODEL=node_majority: three nodes
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck source=vm-test/postgres.sh
 . "$VM_HERE/postgres.sh"
+# shellcheck source=vm-test/series.sh
+. "$VM_HERE/series.sh"
+pg_model=${MODEL:-node_and_disk}
+[ "$pg_model" != node_majority ] || pg_nodes+=(node3)
 
 pg_begin ""
-for ((round = 1; round <= ${CUTS:-1}; round++)); do
-  owner=node$((2 - round % 2)) other=node$((1 + round % 2))
-  if [ "$round" -gt 1 ]; then
-    server_start "$other"
-    guest_ready "$other" 90
-    pg_join "$other"
-    need "$other is back" 90 guest_exec "$other" "quorumctl status >/dev/null"
-  fi
+series_begin "$pg_model" "${PG_PHASES[@]}"
+for round in $series; do
+  pg_all_are_back
   cut=$EPOCHREALTIME
-  guest_power_cut "$owner"
-  need "$owner has lost power: $other takes over, and the client goes on" 90 pg_rows_since "$cut"
-  pg_phases "$other" "$cut"
+  guest_power_cut "$pg_owner"
+  need "$pg_owner has lost power: another node takes over, and the client goes on" 90 pg_rows_since "$cut"
+  need "the group is online" 60 pg_find_owner
+  # shellcheck disable=SC2046  # a word a phase
+  series_row "$round" $(pg_phase_times "$pg_owner" "$cut")
 done
+pg_phases "$pg_owner" "$cut"
+check "history has the recovery before the end of the wait" pg_recovered_early "$pg_owner"
 pg_end
+series_end

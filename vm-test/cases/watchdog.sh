@@ -1,10 +1,14 @@
 # shellcheck shell=bash
-# a machine whose service cannot be stopped, or whose processes all hang, is reset in time; others are not
+# a machine whose service cannot be stopped, or whose processes all hang, is reset in time, ROUNDS times (1); others are not
 # SPDX-License-Identifier: Apache-2.0
+
+# shellcheck source=vm-test/series.sh
+. "$VM_HERE/series.sh"
 
 # node1 is a guest. node2 and the witness are processes of this machine in the run's namespace; node2 has a test.machine_id,
 # so that it resets nothing. The service is a file.
 dog_stopped_ms=8982 # of `quorumctl times`: from the last proof of quorum until all has stopped, or the machine is reset
+dog_timeout_ms=5000 # after it was fed last, which is at most 3 s after the last proof where nothing feeds any more
 dog_noise_ms=500    # an emulated machine on a busy one
 dog_here=$VM_RUN/node2
 dog_pids=()
@@ -14,7 +18,7 @@ install_programs() {
   local program lib
   make -s -C "$VM_TREE" programs >"$VM_RUN/build.log" 2>&1 || die "cannot build: $(tail -n 5 "$VM_RUN/build.log")"
   mkdir -p "$VM_RUN/overlay/opt"
-  for program in quorumd quorum-runner quorum-api quorumctl; do
+  for program in quorumd quorum-runner quorum-hold quorum-api quorumctl; do
     cp -L "$VM_TREE/build/$program" "$VM_RUN/overlay/opt/"
     while read -r lib; do
       [ -e "$VM_RUN/overlay$lib" ] || install -D "$lib" "$VM_RUN/overlay$lib"
@@ -103,18 +107,20 @@ within() {
   if [ "$2" -le $(($3 + dog_noise_ms)) ]; then pass "$said"; else fail "$said"; fi
 }
 
-# reset_after TEXT SIGNAL NAME...: the signal ends it in time, and the other node waits for that
+# reset_after TEXT MOST COMMAND...: that ends it within so many ms, $dog_took_ms, and the other node waits for that
 reset_after() {
   local text=$1 sent ended started
   rm -f "$VM_RUN/ended"
   (cd "$VM_RUN" && exec python3 "$VM_HERE/guest.py" ended node1.qmp) >"$VM_RUN/ended" &
   wait_until 10 test -s "$VM_RUN/ended" || die "QEMU does not answer"
-  kill_there "${@:2}"
+  "${@:3}"
   sent=$(now_ms)
   wait_until 30 is_reset || die "$text: it was not"
   guest_forget node1
   ended=$(tail -n 1 "$VM_RUN/ended")
-  within "$text" $((ended - sent)) $dog_stopped_ms
+  dog_took_ms=$((ended - sent))
+  [ "$2" != $dog_timeout_ms ] || [ $dog_took_ms -gt 0 ] || die "$text: it had ended before"
+  within "$text" $dog_took_ms "$2"
   need "no takeover" 60 runs_here
   started=$(date -r "$dog_here/up" +%s%3N)
   within "from the other node's start of the service to the end of this one" $((ended - started)) 0
@@ -167,7 +173,7 @@ not_reset "and the machine is not reset"
 start_there
 service_to node1
 in_guest ': >/node/hangs'
-reset_after "quorumd is killed, and the service cannot be stopped: the machine is reset" KILL quorumd
+reset_after "quorumd is killed, and the service cannot be stopped: the machine is reset" $dog_stopped_ms kill_there KILL quorumd
 
 # shellcheck disable=SC2034  # for guest_start
 GUEST_QEMU=()
@@ -181,13 +187,44 @@ service_to node1
 kill_there KILL quorumd
 start_there
 service_to node1
-reset_after "quorumd was killed and started again; all its processes hang: the watchdog resets it" STOP quorumd quorum-runner
+reset_after "quorumd was killed and started again; all its processes hang: the watchdog resets it" $dog_timeout_ms \
+  kill_there STOP quorumd quorum-runner
 check "it was the watchdog" node_said 'softdog: Initiating system reboot'
 
+# Killed when the watchdog has little time left: the kernel would give it all again, if they were the last to have it open.
+# shellcheck disable=SC2016  # the guest's shell expands it
+both_killed() { in_guest 'both=$(pidof quorumd quorum-runner); kill -STOP $both; (sleep 3; kill -KILL $both) &' >/dev/null; }
+both_paused() { kill_there STOP quorumd quorum-runner; }
+kernel_hung() { in_guest 'echo 0 >/proc/sys/kernel/panic; (usleep 300000; echo c >/proc/sysrq-trigger) &' >/dev/null; }
+faults=(both_paused both_killed kernel_hung)
+series_begin resets paused killed hung
+for round in $series; do
+  took=()
+  for fault in "${faults[@]}"; do
+    GUEST_QEMU=(-device i6300esb)
+    boot "round $round" 'watchdog: required' watchdog=i6300esb
+    start_there
+    service_to node1
+    reset_after "${fault/_/ }: the watchdog resets it" $dog_timeout_ms "$fault"
+    took+=("$dog_took_ms")
+  done
+  series_row "$round" "${took[@]}"
+done
+series_end
+
+boot "a machine that runs nothing" 'watchdog: required' watchdog=i6300esb
+start_there
+need "no watchdog" 30 in_guest pidof quorum-hold
+kill_there KILL quorumd quorum-runner
+not_reset "both are killed: it is not reset"
+guest_power_cut node1
+
+# shellcheck disable=SC2034  # for guest_start
+GUEST_QEMU=()
 boot "a machine without a watchdog" 'watchdog: optional'
 start_there
 service_to node1
-reset_after "quorum-runner is killed, and the service runs: the kernel resets it" KILL quorum-runner
+reset_after "quorum-runner is killed, and the service runs: the kernel resets it" $dog_stopped_ms kill_there KILL quorum-runner
 
 boot "quorumctl watchdog test" 'watchdog: required'
 dog_test="/opt/quorumctl watchdog test /node/quorumd.yaml"
