@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -86,8 +87,15 @@ static void on_readable(void *context, int fd, uint32_t events)
 			lost(r);
 			return;
 		}
+		r->has_spoken = true;
 		r->on_message(r->context, &message);
 	}
+}
+
+bool qd_runner_await(const struct qd_runner_link *r, int limit_ms)
+{
+	struct pollfd first = {.fd = r->fd, .events = POLLIN};
+	return r->has_spoken || poll(&first, 1, limit_ms) == 1;
 }
 
 int qd_runner_watch(struct qd_runner_link *r, struct qd_loop *loop)

@@ -22,7 +22,8 @@ struct qd_runner_link {
 	void *context;
 	char claim[QD_CLAIM_NAME_MAX]; /* of its runner, on this machine */
 	const char *reset;	       /* where it may ask the kernel to reset this machine; "": nowhere */
-	bool started;		       /* it was told to start something */
+	bool has_spoken;
+	bool started; /* it was told to start something */
 	/* private */
 	pid_t pid;
 	int fd; /* -1: lost, or never started */
@@ -40,6 +41,8 @@ void qd_runner_output(const struct qd_conf *conf, char folder[QD_RUNNER_FILE_MAX
 
 /* The configuration as the runner needs it; api_program may be "". */
 void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, const char *api_program);
+/* After that: blocks until it has answered, and leaves the answer to the loop. False: not in that time. */
+bool qd_runner_await(const struct qd_runner_link *r, int limit_ms);
 
 /* Send an order. A lease that is not taken at once is dropped: the runner then keeps the earlier deadline, which is
  * the safe one. Any other order that is not taken means that the runner is lost. */

@@ -14,6 +14,7 @@ enum {
 	AGAIN_MS = 1000, /* at first; it doubles */
 	AGAIN_MOST_MS = 64000,
 	POSTPONED_MS = 100,
+	RUNNER_MS = 10000, /* then it is said, and waited for again */
 	HELD_COUNT =
 		4, /* so often it may be held by another one before that is said: an earlier start lets it go soon */
 };
@@ -84,6 +85,12 @@ int qd_shell_watchdog_open(struct qd_shell *s)
 	char why[QD_WATCHDOG_WHY_MAX] = "";
 	if (w->device == NULL || w->fd >= 0 || s->runner.fd < 0)
 		return 0;
+	/* Opening starts it, and a machine that boots may need longer than its timeout to load the one who feeds it. */
+	if (!qd_runner_await(&s->runner, RUNNER_MS)) {
+		qd_shell_miss(
+			s, "quorum-runner has not answered yet: without it nobody would feed the watchdog");
+		return -QD_ERR_IO;
+	}
 	const int rc = open_it(s, why);
 	if (rc == 0)
 		return 0;
