@@ -72,12 +72,19 @@ class Initiator:
     def login(self, target, name):
         text = ''.join(k + '\0' for k in (
             'InitiatorName=' + name, 'TargetName=' + target, 'SessionType=Normal', 'HeaderDigest=None',
-            'DataDigest=None', 'InitialR2T=Yes', 'ImmediateData=Yes', 'MaxRecvDataSegmentLength=262144')).encode()
+            'DataDigest=None', 'InitialR2T=Yes', 'ImmediateData=Yes', 'MaxRecvDataSegmentLength=262144',
+            'MaxBurstLength=262144', 'FirstBurstLength=65536', 'MaxOutstandingR2T=1', 'MaxConnections=1', 'DataPDUInOrder=Yes',
+            'DataSequenceInOrder=Yes', 'ErrorRecoveryLevel=0', 'DefaultTime2Wait=2', 'DefaultTime2Retain=0')).encode()
         # version 0, from operational negotiation straight to full feature phase
-        header = struct.pack('>BBBBB3s6sHIHHII16x', LOGIN, 0x87, 0, 0, 0, len(text).to_bytes(3, 'big'),
-                             b'\x80\x00\x00' + self.tag.to_bytes(3, 'big'), 0, 0, 0, 0, self.command_number, 0)
-        self.socket.sendall(header + text + bytes(-len(text) % 4))
-        answer, _ = self.receive()
+        for text in (text, b''):  # LIO names its own values first, and goes on when nobody objects
+            header = struct.pack('>BBBBB3s6sHIHHII16x', LOGIN, 0x87, 0, 0, 0, len(text).to_bytes(3, 'big'),
+                                 b'\x80\x00\x00' + self.tag.to_bytes(3, 'big'), 0, 0, 0, 0, self.command_number,
+                                 self.status_number)
+            self.socket.sendall(header + text + bytes(-len(text) % 4))
+            answer, _ = self.receive()
+            if answer[36] != 0 or answer[1] & 0x80:
+                break
+            self.status_number = int.from_bytes(answer[24:28], 'big') + 1
         if answer[0] != LOGIN_ANSWER or answer[36] != 0 or answer[1] & 0x83 != 0x83:
             raise Failed('login was refused: %s' % answer[:48].hex())
         self.status_number = int.from_bytes(answer[24:28], 'big')
