@@ -190,8 +190,14 @@ static void the_target_restarts(void)
 	rig_target_again(&t[0]);
 	struct pair_node *next = until_owner(NULL);
 	NEED(next != NULL);
-	run_for(4L * TAKEOVER_MS);
-	CHECK(owner() != NULL);
+	/* It lasts; a machine that is late for a whole lease begins the count anew. */
+	const struct qd_mono deadline = rig_deadline(3L * RIG_LIMIT_MS);
+	struct qd_mono kept_at = rig_deadline(2L * TAKEOVER_MS);
+	while (!rig_over(kept_at) && !rig_over(deadline)) {
+		pair_turn(&loop, nodes, 2, deadline);
+		kept_at = owner() != NULL ? kept_at : rig_deadline(2L * TAKEOVER_MS);
+	}
+	CHECK(owner() != NULL && rig_over(kept_at));
 	CHECK(!(nodes[0].mine && nodes[1].mine));
 	finish();
 }
