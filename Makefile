@@ -214,7 +214,7 @@ $(LINKS) $B/libquorumd.a:
 	@ln -sfn $(patsubst $B/%,%,$<) $@
 	@$(if $(filter %.so.0,$@),ln -sfn $(@F) $(@:.0=))
 
-## check: every behaviour once, in about 7 minutes on two cores
+## check: every behaviour once, in 7 to 12 minutes on two cores
 check: deps-build deps-test
 	+@tests/run_all.sh check
 
