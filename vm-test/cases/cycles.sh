@@ -1,0 +1,76 @@
+# shellcheck shell=bash
+# random faults of the node that runs a PostgreSQL, of three, ROUNDS times (1), with a checker of their writes outside. SEED (1)
+# SPDX-License-Identifier: Apache-2.0
+# It has not run to its end yet: a failure may be one of the case.
+# shellcheck source=vm-test/postgres.sh
+. "$VM_HERE/postgres.sh"
+# shellcheck source=vm-test/series.sh
+. "$VM_HERE/series.sh"
+pg_model=node_majority pg_nodes+=(node3) pg_boot=(watchdog=softdog)
+faults=(power frozen paused links quorumd runner both)
+
+is_over() { [ "$(now_ms)" -gt "$1" ]; }
+# Where the machine's clock has gone on, or may not have, it runs for a moment before it knows: FAULTS.md.
+excuse() { touch "$VM_RUN/asleep.${1#node}"; }
+
+# strike FAULT NODE; mend FAULT NODE
+strike() {
+  case $1 in
+    power) guest_power_cut "$2" ;;
+    frozen) guest_freeze "$2" && excuse "$2" ;;
+    paused) guest_pause "$2" && excuse "$2" ;;
+    links) link_cut "$2" 0 && link_cut "$2" 1 ;;
+    quorumd) guest_exec "$2" "pkill -KILL -x quorumd" ;;
+    runner) guest_exec "$2" "pkill -KILL -x quorum-runner" ;;
+    both) guest_exec "$2" "pkill -KILL -x 'quorumd|quorum-runner'" ;;
+  esac >/dev/null 2>&1
+}
+
+mend() {
+  case $1 in
+    frozen) guest_thaw "$2" ;;
+    paused) guest_resume "$2" ;;
+    links) link_join "$2" 0 && link_join "$2" 1 ;;
+  esac
+}
+
+is_reset() { [ -z "${guest_pid[$1]:-}" ] || ! guest_alive "$1"; }
+has_settled() { is_reset "$1" || guest_exec "$1" "! pgrep -x 'postgres|stamp' && ! grep /srv/payroll /proc/mounts" >/dev/null 2>&1; }
+runs_elsewhere() { pg_find_owner "$1" && [ "$pg_owner" != "$1" ]; }
+has_stamps_of() { grep -q "^node ${1#node} " <(tail -n 1 "$VM_RUN/stamps"); }
+no_errors() { ! guest_exec "$1" "dmesg | grep 'EXT4-fs error'"; }
+is_in_order() { ! grep WRONG "$VM_RUN/stamps"; }
+
+install -D -t "$VM_RUN/overlay/install/usr/local/bin" "$VM_HERE/stamp"
+pg_begin "      stamp: {command: /usr/local/bin/stamp $SERVER_DISK, needs: [disk, address]}
+watchdog: required"
+nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig TERM \
+  /usr/bin/python3 "$VM_HERE/stamps.py" 10.77.0.10 "$TARGET_IQN" "$SERVER_LUN" "$VM_RUN" >"$VM_RUN/stamps" 2>&1 &
+checker=$!
+
+series_begin cycles fault of to client came-back
+for round in $series; do
+  pg_all_are_back
+  need "the checker sees the writes of $pg_owner" 60 has_stamps_of "$pg_owner"
+  RANDOM=$((${SEED:-1} * 1000 + round))
+  fault=${FAULT:-${faults[RANDOM % ${#faults[@]}]}} victim=$pg_owner cut=$EPOCHREALTIME begun=$(now_ms)
+  strike "$fault" "$victim"
+  need "$fault, $victim: another node takes over" 120 runs_elsewhere "$victim"
+  wait_until 30 is_over $((begun + 20000))
+  mend "$fault" "$victim"
+  need "the client goes on" 90 pg_rows_since "$EPOCHREALTIME"
+  need "$victim has stopped everything, or is reset" 90 has_settled "$victim"
+  back=itself
+  if is_reset "$victim"; then back=reset; else pg_quorumd_again "$victim"; fi
+  rm -f "$VM_RUN/asleep.${victim#node}"
+  check "no write of an earlier owner, and no group on two nodes" is_in_order
+  check "the journal was enough for the file system" no_errors "$pg_owner"
+  series_row "$round" "$fault" "$victim" "$pg_owner" "$(pg_gap_since "$cut")" $back
+done
+kill -TERM $checker
+check "the checker has looked all the time" wait $checker
+note "$(tail -n 1 "$VM_RUN/stamps")"
+pg_end
+check "the file system is clean" guest_exec "$pg_owner" "quorumctl group stop payroll && e2fsck -fn $SERVER_DISK"
+check "the writer outlives a stop, so only fencing has ended the others" guest_exec "$pg_owner" "pgrep -x writer"
+series_end
