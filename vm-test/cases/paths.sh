@@ -50,8 +50,7 @@ need "node1 has its paths" 120 server_has_paths node1 2
 need "it has stopped everything" 60 pg_is_gone_from node1
 check "it cannot write" guest_exec node1 "! dd if=/dev/zero of=$SERVER_DISK bs=1M seek=512 count=1 oflag=direct"
 # Its stop hung in the kernel for too long. A machine with a watchdog would have been reset.
-guest_exec node1 "pkill -x quorumd; pidwait -x quorumd" >/dev/null
-pg_quorumd node1
+pg_quorumd_again node1
 need "it gets the database again" 180 moves_to node1
 check "with a new map" pg_said node1 "removed and found again"
 need "the client goes on" 60 pg_rows_since "$EPOCHREALTIME"
