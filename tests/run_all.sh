@@ -135,7 +135,7 @@ reap()
     [ "$s" -le 5 ] || echo "     all of them: $dir/$name.log"
   fi
   if [ "$f" != 0 ]; then
-    grep -aE -A 3 '^ *(FAIL|not ok)|[0-9]: (error|warning):|undefined reference' "$dir/$name.log" | head -n 20 >"$dir/$name.failed"
+    grep -aE -A 3 '^ *(FAIL|not ok|tests/[a-z_/]+\.c:[0-9]+: )|[0-9]: error:|undefined reference' "$dir/$name.log" | head -n 20 >"$dir/$name.failed"
     failures+=("$name")
     { cat "$dir/$name.failed"
       echo '...'

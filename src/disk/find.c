@@ -77,9 +77,10 @@ static const char *plain(const char *wwid)
 
 static bool add_path(struct qd_disk_found *found, const char *name)
 {
-	if (found->path_count == QD_DISK_FOUND_MAX || strlen(name) >= QD_DISK_NAME_MAX)
+	const size_t size = strlen(name) + 1;
+	if (found->path_count == QD_DISK_FOUND_MAX || size > QD_DISK_NAME_MAX)
 		return false;
-	(void)snprintf(found->paths[found->path_count++], QD_DISK_NAME_MAX, "%s", name);
+	memcpy(found->paths[found->path_count++], name, size);
 	char above[QD_DISK_NAME_MAX];
 	if (neighbour(name, "holders", above) && is_map(above))
 		memcpy(found->map, above, sizeof(above));

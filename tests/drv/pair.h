@@ -30,6 +30,10 @@ struct pair_node {
 	uint64_t steps;
 	uint64_t step_ns_max;
 	uint64_t step_ns_sum;
+	bool asks;		 /* a command is under way */
+	struct qd_mono asked_at; /* since then */
+	/* How late this machine was at worst: with a turn, or, while the node was no owner, with the target's answer. */
+	int64_t late_ms;
 };
 
 /* count nodes with ids 1..count, paths[path_count] each (their initiator is replaced). */

@@ -8,7 +8,8 @@
 #include <unistd.h>
 
 enum {
-	TAKEOVER_MS = 2000, /* PAIR_RENEW_MS : takeover = 3 : 10 */
+	TAKEOVER_MS = 2000,	     /* PAIR_RENEW_MS : takeover = 3 : 10 */
+	LATE_MS = PAIR_RENEW_MS / 4, /* a little less than a command may take */
 };
 
 static struct pair_node nodes[2];
@@ -41,6 +42,23 @@ static void run_for(int64_t ms)
 		pair_turn(&loop, nodes, 2, deadline);
 }
 
+/* Whether what needs a machine that keeps time has failed on one that has not: then the test shows nothing. */
+static bool excused(bool good)
+{
+	const int64_t late_ms = nodes[0].late_ms > nodes[1].late_ms ? nodes[0].late_ms : nodes[1].late_ms;
+	char reason[80];
+	if (good)
+		return false;
+	(void)snprintf(reason, sizeof reason, "this machine was late by %lld ms, the limit is %d",
+		       (long long)late_ms, LATE_MS);
+	if (late_ms < LATE_MS)
+		printf("  %s\n", reason);
+	else
+		rig_skip(reason);
+	return late_ms >= LATE_MS;
+}
+#define CHECK_IN_TIME(cond) (void)(excused(cond) || CHECK(cond))
+
 static void begin(struct qd_iscsi_target *t, uint32_t path_count)
 {
 	rig_target(&(struct rig_lun){0}, "x", &t[0]);
@@ -64,11 +82,11 @@ static void one_owns_and_renews(void)
 	NEED(first != NULL);
 	const uint64_t epoch = first->epoch;
 	run_for(6L * PAIR_RENEW_MS);
-	CHECK(owner() == first && first->epoch == epoch);
+	CHECK_IN_TIME(owner() == first && first->epoch == epoch);
 	const struct qd_arbiter_stats *stats = &first->core.arbiter.stats;
-	CHECK(stats->rounds_good >= 5 && stats->rounds_bad == 0);
-	CHECK(first->core.group.state == QD_GROUP_ONLINE);
-	CHECK(first->stamper.counters.good > 100 && first->stamper.counters.conflict == 0);
+	CHECK_IN_TIME(stats->rounds_good >= 5 && stats->rounds_bad == 0);
+	CHECK_IN_TIME(first->core.group.state == QD_GROUP_ONLINE);
+	CHECK_IN_TIME(first->stamper.counters.good > 100 && first->stamper.counters.conflict == 0);
 	printf("  rounds good %llu, last %llu us, worst %llu us; step max %llu ns, mean %llu ns\n",
 	       (unsigned long long)stats->rounds_good, (unsigned long long)stats->last_round_ns / 1000,
 	       (unsigned long long)stats->worst_round_ns / 1000, (unsigned long long)first->step_ns_max,
@@ -115,7 +133,8 @@ static void the_paused_owner_is_fenced(void)
 	CHECK(after->conflict > 0 || after->unknown > before.unknown); /* it tried */
 	printf("  tried after waking: conflict %llu, unknown %llu\n", (unsigned long long)after->conflict,
 	       (unsigned long long)(after->unknown - before.unknown));
-	CHECK(!first->mine && owner() == second);
+	CHECK(!first->mine);
+	CHECK_IN_TIME(owner() == second);
 	CHECK(first->core.group.state == QD_GROUP_OFFLINE);
 	finish();
 }
@@ -133,7 +152,7 @@ static void hand_over(void)
 	NEED(second != NULL);
 	printf("  handed over in %lld ms\n", (long long)qd_span_to_ms(qd_mono_sub(qd_clock_now(), asked)));
 	run_for(500);
-	CHECK(owner() == second);
+	CHECK_IN_TIME(owner() == second);
 	finish();
 }
 
@@ -173,7 +192,7 @@ static void a_lost_session_does_not_lose_the_disk(void)
 		while (first->mine && a->stats.rounds_good < rounds + 2 && !rig_over(deadline))
 			pair_turn(&loop, nodes, 2, deadline);
 	}
-	CHECK(owner() == first && first->epoch == epoch);
+	CHECK_IN_TIME(owner() == first && first->epoch == epoch);
 	finish();
 }
 
