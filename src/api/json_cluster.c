@@ -277,6 +277,15 @@ static bool warn_quorum(const struct qd_control_snapshot *s, json_t *warnings)
 	return true;
 }
 
+static bool warn_votes(const struct qd_control_snapshot *s, json_t *warnings)
+{
+	char text[QD_WHY_TEXT_MAX];
+	if (!qd_why_votes_lag(s, text, sizeof(text)))
+		return false;
+	qd_json_warn(warnings, "votes", text);
+	return true;
+}
+
 bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings)
 {
 	const struct qd_head *h = &s->views.head;
@@ -291,6 +300,7 @@ bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings)
 	degraded = warn_networks(s, warnings) || degraded;
 	degraded = qd_json_warn_witness(s, warnings) || degraded;
 	degraded = warn_voter(s, warnings) || degraded;
+	degraded = warn_votes(s, warnings) || degraded;
 	degraded = warn_store(s, warnings) || degraded;
 	degraded = warn_unapplied(s, warnings) || degraded;
 	degraded = warn_config(s, warnings) || degraded;

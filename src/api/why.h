@@ -29,6 +29,9 @@ bool qd_why_is_forced(const struct qd_control_snapshot *s);
 /* Too few votes are here: what would bring enough, in one text. False: there is a quorum, or it is not for want of votes. */
 bool qd_why_short(const struct qd_control_snapshot *s, char *to, size_t cap_bytes);
 
+/* These members survive the failure of any one, but only once the votes have followed them: whose not yet, as a text. */
+bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_bytes);
+
 /* The start still waits for something: what, as a sentence. */
 bool qd_why_awaits(const struct qd_control_snapshot *s, char *text, size_t text_bytes);
 

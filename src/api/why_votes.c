@@ -87,6 +87,15 @@ static void say_store(const struct qd_control_snapshot *s, struct qd_why *w)
 			      "disk that state_dir is on.");
 }
 
+/* Who is here with a store that does not remember enough for its vote to count. */
+static uint64_t without_store(const struct qd_control_snapshot *s)
+{
+	uint64_t set = 0;
+	for (uint32_t id = qd_set_next(s->views.set, 0); id != 0; id = qd_set_next(s->views.set, id))
+		set |= (s->views.news_flags[id - 1] & QD_NEWS_NO_VOTE) != 0 ? qd_set_of(id) : 0;
+	return set;
+}
+
 /* ------------------------------------------------ quorate */
 
 void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
@@ -111,20 +120,52 @@ void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
 		say_store(s, w);
 }
 
-void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
+/* Members without any one of which `voters` have no quorum under that head. */
+static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_head *h, uint64_t voters,
+			  uint32_t extras)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extras = extras_of(s, v->members);
-	char names[QD_WHY_TEXT_MAX / 2];
 	const bool itself = v->other_voter && v->leader != s->node_id;
 	const uint64_t others = v->others | (itself ? qd_set_of(s->node_id) : 0);
 	uint64_t needed = 0;
 	for (uint32_t id = qd_set_next(v->members, 0); id != 0; id = qd_set_next(v->members, id)) {
 		/* Whoever is left can take the disk or the witness over, if it reaches the same one. */
-		const uint64_t left = v->members & ~qd_set_of(id);
-		if (!qd_head_quorate(&v->head, left, (left & ~others) != 0 ? extras : 0))
+		const uint64_t left = voters & ~qd_set_of(id);
+		if (!qd_head_quorate(h, left, (left & ~others) != 0 ? extras : 0))
 			needed |= qd_set_of(id);
 	}
+	return needed;
+}
+
+bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_bytes)
+{
+	const struct qd_cluster_status *v = &s->views;
+	const uint32_t extra = qd_votes_extra(&v->head.votes);
+	char names[QD_WHY_TEXT_MAX / 2];
+	if (!v->quorate)
+		return false;
+	const struct qd_head whole = {.votes = qd_votes_dynamic(&v->head.votes, v->members, extra)};
+	const uint64_t needed =
+		needed_of(s, &v->head, v->members & ~without_store(s), qd_head_extras(&v->head));
+	if (needed == 0 || needed_of(s, &whole, v->members, extra) != 0)
+		return false;
+	qd_why_names(s, needed, names, sizeof(names));
+	(void)snprintf(
+		to, cap_bytes,
+		"Not all votes count at present: the quorum is lost when %s%s fails. Votes follow %.0f s "
+		"after nodes have come or gone%s%s%s.",
+		qd_set_count(needed) == 1 ? "" : "one of ", names, seconds(s->times.takeover),
+		extra != 0 ? ", if the " : "", extra != 0 ? extra_name(extra) : "",
+		extra != 0 ? " answers" : "");
+	return true;
+}
+
+void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
+{
+	const struct qd_cluster_status *v = &s->views;
+	const uint32_t extras = extras_of(s, v->members);
+	char names[QD_WHY_TEXT_MAX / 2];
+	const uint64_t needed = needed_of(s, &v->head, v->members & ~without_store(s), extras);
 	const bool extra_needed = extras != 0 && !qd_head_quorate(&v->head, v->members, 0);
 	if (needed == 0 && !extra_needed) {
 		qd_why_say(w, "It survives the failure of any one node%s%s.",
@@ -144,15 +185,6 @@ void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
 }
 
 /* ------------------------------------------------ not quorate */
-
-/* Who is here with a store that does not remember enough for its vote to count. */
-static uint64_t without_store(const struct qd_control_snapshot *s)
-{
-	uint64_t set = 0;
-	for (uint32_t id = qd_set_next(s->views.set, 0); id != 0; id = qd_set_next(s->views.set, id))
-		set |= (s->views.news_flags[id - 1] & QD_NEWS_NO_VOTE) != 0 ? qd_set_of(id) : 0;
-	return set;
-}
 
 /* Who is here with a vote that counts. */
 static uint64_t counted(const struct qd_control_snapshot *s)

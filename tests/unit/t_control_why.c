@@ -505,6 +505,38 @@ static void exit_statuses(void)
 	UNIT_EQUAL(qd_ctl_health_status("-"), 3);
 }
 
+/* Two nodes and the disk: beta has come back to an alpha that was alone. */
+static void not_healthy_before_the_votes(void)
+{
+	struct qd_head *head = &snapshot.views.head;
+	char text[QD_WHY_TEXT_MAX];
+	fill(&(struct why_case){.model = QD_MODEL_NODE_AND_DISK,
+				.nodes = 2,
+				.set = 3,
+				.quorate = true,
+				.holder = 1,
+				.out = 2,
+				.extra_out = true},
+	     &snapshot);
+	UNIT_EQUAL(status_of(&snapshot), 1);
+	UNIT_OK(qd_why_votes_lag(&snapshot, text, sizeof(text)));
+	UNIT_TEXT(text, "Not all votes count at present: the quorum is lost when node alpha fails. Votes "
+			"follow 10 s after nodes have come or gone, if the quorum disk answers.");
+	head->has_old = true;
+	head->old = head->votes;
+	head->votes = qd_votes_dynamic(&head->old, 3, QD_EXTRA_DISK);
+	UNIT_EQUAL(status_of(&snapshot), 1);
+	head->has_old = false;
+	UNIT_EQUAL(status_of(&snapshot), 0);
+	snapshot.views.news_flags[1] = QD_NEWS_NO_VOTE;
+	UNIT_EQUAL(status_of(&snapshot), 1);
+	/* No later vote makes two nodes alone survive either failure, and the fourth of four is not needed. */
+	fill(&(struct why_case){.nodes = 2, .set = 3, .quorate = true}, &snapshot);
+	UNIT_EQUAL(status_of(&snapshot), 0);
+	fill(&(struct why_case){.nodes = 4, .set = 15, .quorate = true, .out = 8}, &snapshot);
+	UNIT_EQUAL(status_of(&snapshot), 0);
+}
+
 static void rounds_left(void)
 {
 	fill(&CASES[0], &snapshot);
@@ -582,6 +614,7 @@ static const struct unit_test TESTS[] = {
 	{"64 nodes with the longest names fit", fits_64},
 	{"without networks the sentences are about the disk", disk_alone},
 	{"the exit status is 0 healthy, 1 degraded, 2 no quorum, 3 not known", exit_statuses},
+	{"a cluster is not healthy before the votes of who came back count", not_healthy_before_the_votes},
 	{"the rounds that may be missed are those before the stop begins", rounds_left},
 	{"a node's state is said in one word", node_states},
 	{"what resets the machine is said", resets},
