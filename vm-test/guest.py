@@ -38,7 +38,8 @@ def shell(path, seconds, command):
     deadline = time.monotonic() + float(seconds)
     tag = "Q%d" % (time.time_ns() % 10**12)
     s = socket.socket(socket.AF_UNIX)
-    s.connect(path)
+    if s.connect_ex(path) != 0:  # the guest has ended
+        return 125
     s.sendall(("\nstty -echo; echo %s''B; { %s\n} 2>&1; echo %s''E$?\n" % (tag, command, tag)).encode())
     text = ""
     while True:

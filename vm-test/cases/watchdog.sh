@@ -66,10 +66,8 @@ runs_here() { [ -e "$dog_here/up" ]; }
 not() { ! "$@"; }
 node_said() { guest_log_has node1 "$1"; }
 
-# shellcheck disable=SC2016  # variables of the guest's shell
-start_there() {
-  in_guest '/opt/quorumd --config /node/quorumd.yaml >/dev/console 2>&1 & echo $! >/node/pid' >/dev/null
-}
+# No child of the guest's shell: that can lose the line that it reads when one ends.
+start_there() { in_guest '(/opt/quorumd --config /node/quorumd.yaml >/dev/console 2>&1 &)' >/dev/null; }
 
 # here NAME PROGRAM...: in the namespace, until this script ends
 here() {
