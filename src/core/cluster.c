@@ -253,6 +253,9 @@ static uint32_t own_flags(const struct qd_cluster_turn *t)
 	/* Who was removed by the configuration that it knows of may be a member, without a say. */
 	if (c->prevented || !qd_change_has_node(&c->kept.head, c->config.node_id))
 		flags |= QD_NEWS_JOIN_ONLY;
+	/* Where no reset comes, it could neither take the disk nor, once interrupted, prove quorum for the others. */
+	if (t->must_reset && QD_RULE(RESET_JOINS))
+		flags |= QD_NEWS_JOIN_ONLY;
 	if (c->leaving)
 		flags |= QD_NEWS_LEAVING;
 	if (qd_extra_held(c) != 0)

@@ -25,6 +25,7 @@ struct qd_cluster_turn {
 	bool runs;	      /* something of the group may run here */
 	bool acts;	      /* the same; without a group: it was announced that this node owns */
 	bool gives_up;	      /* the group has failed here too often */
+	bool must_reset;      /* it has not stopped in time, and nothing but a reset ends that */
 	bool late;	      /* this step ran late: observe, do not act */
 };
 

@@ -157,7 +157,7 @@ static void interrupt(struct qd_cluster_turn *t, uint64_t before)
 	struct qd_cluster *c = t->c;
 	/* What an earlier start has left is stopped with or without a right. If it is stuck, this node must still prove quorum
 	 * for the others when it leads. */
-	const bool by_a_right = t->runs && c->right.start.ns != 0;
+	const bool by_a_right = t->runs && (c->right.start.ns != 0 || !QD_RULE(LEFTOVER_PROVES));
 	if (!by_a_right || before <= c->kept.installed.epoch || c->interrupted || !QD_RULE(WORK_INTERRUPTED))
 		return;
 	c->interrupted = true;

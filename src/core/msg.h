@@ -52,7 +52,7 @@ enum qd_news_flag {
 	QD_NEWS_STUCK = 1u << 1,     /* its store cannot be written, or does not answer */
 	QD_NEWS_HELD = 1u << 2,	     /* keeps itself out after falling out too often */
 	QD_NEWS_JOINING = 1u << 3,   /* in its join wait: proposes nothing unless everybody is there */
-	QD_NEWS_JOIN_ONLY = 1u << 4, /* prevent quorum */
+	QD_NEWS_JOIN_ONLY = 1u << 4, /* prevent quorum; it was removed; it waits for its reset */
 	QD_NEWS_LEAVING = 1u << 5,
 	QD_NEWS_HOLDS = 1u << 6, /* has the disk or the witness */
 	QD_NEWS_RUNS = 1u << 7,	 /* something of the group may run there */

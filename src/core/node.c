@@ -65,6 +65,7 @@ static struct qd_cluster_turn cluster_turn(struct qd_turn *t)
 		.acts = t->config->has_group ? !qd_group_is_stopped(&t->node->group)
 					     : t->node->announced != 0,
 		.gives_up = t->node->group.moves,
+		.must_reset = t->a->state == QD_ARB_RESET,
 		.late = t->late,
 	};
 }
@@ -88,7 +89,8 @@ static void show_disk(struct qd_node *n)
 		.beats_until =
 			s->known && s->held ? qd_mono_add(s->since, qd_arb_challenge(n)) : QD_MONO_ZERO,
 		.takeable = (a->takeable && qd_path_ready(a, a->look_path)) || a->state == QD_ARB_TAKING,
-		.reachable = qd_path_ready(a, owner ? a->own.path : a->look_path),
+		/* Who waits for its reset looks no more: what it saw last says nothing of its leader. */
+		.reachable = a->state != QD_ARB_RESET && qd_path_ready(a, owner ? a->own.path : a->look_path),
 		.place = owner ? a->own.place : (struct qd_place){0},
 		.replaced = a->replaced,
 		.looked = a->records_known,

@@ -81,6 +81,8 @@
 	X(DISK_EPOCH, "M.6", "a view with the disk's vote goes below one that an earlier owner proposed")    \
 	X(DISK_ROUND, "M.6", "the disk votes for a proposal by a round from before its epoch was chosen")    \
 	X(PROMISED_WAITS, "M.3", "a promise to a node that was removed holds up every other proposal")       \
+	X(RESET_JOINS, "M.4", "a node that waits for its reset leads, and proves no quorum")                 \
+	X(LEFTOVER_PROVES, "M.4", "a leftover that is stuck keeps its node from proving quorum")             \
 	X(PROMISE_FREED, "M.3", "a promise to a node that cannot be quorate holds up one that can")          \
 	X(KEEP_GIVES_UP, "M.3", "a store waits for ever for a text whose leader is gone")                    \
 	X(TEXT_GONE, "M.3", "a node that misses a text keeps no promise after its leader's death")           \

@@ -71,7 +71,12 @@ static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 		report(w, id, QD_REPORT_STARTED, a->u.group.turn, VW_START_MS);
 		return;
 	case QD_ACTION_GROUP_STOP:
-		report(w, id, QD_REPORT_STOPPED, a->u.group.turn, VW_STOP_MS);
+		if (!n->sticks)
+			report(w, id, QD_REPORT_STOPPED, a->u.group.turn, VW_STOP_MS);
+		return;
+	case QD_ACTION_SELF_RESET:
+		UNIT_OK(n->sticks);
+		n->runs = false; /* from here on it is its administrator's */
 		return;
 	case QD_ACTION_OWNER:
 		owner(w, n, a);
@@ -86,7 +91,6 @@ static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 	case QD_ACTION_LEASE:
 	case QD_ACTION_NONE:
 		return;
-	case QD_ACTION_SELF_RESET:
 	case QD_ACTION_OP:
 	case QD_ACTION_TEARDOWN:
 	case QD_ACTION_STORE:

@@ -56,6 +56,7 @@ struct vw_node {
 	uint64_t epoch;
 	bool runs;
 	bool off;
+	bool sticks;  /* no stop ends, and no reset comes */
 	bool prevent; /* its operator starts it with prevent quorum */
 	enum qd_reply reply;
 	bool replied;
