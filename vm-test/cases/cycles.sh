@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # random faults of the node that runs a PostgreSQL, of three, ROUNDS times (1), with a checker of their writes outside. SEED (1)
 # SPDX-License-Identifier: Apache-2.0
-# It has not run to its end yet: a failure may be one of the case.
 # shellcheck source=vm-test/postgres.sh
 . "$VM_HERE/postgres.sh"
 # shellcheck source=vm-test/series.sh
@@ -50,6 +49,7 @@ checker=$!
 
 series_begin cycles fault of to client came-back
 for round in $series; do
+  series_has_time || break
   pg_all_are_back
   need "the checker sees the writes of $pg_owner" 60 has_stamps_of "$pg_owner"
   RANDOM=$((${SEED:-1} * 1000 + round))
@@ -67,10 +67,15 @@ for round in $series; do
   check "the journal was enough for the file system" no_errors "$pg_owner"
   series_row "$round" "$fault" "$victim" "$pg_owner" "$(pg_gap_since "$cut")" $back
 done
-kill -TERM $checker
-check "the checker has looked all the time" wait $checker
-note "$(tail -n 1 "$VM_RUN/stamps")"
 pg_end
 check "the file system is clean" guest_exec "$pg_owner" "quorumctl group stop payroll && e2fsck -fn $SERVER_DISK"
 check "the writer outlives a stop, so only fencing has ended the others" guest_exec "$pg_owner" "pgrep -x writer"
+check "no write of an earlier owner to the end" is_in_order
+# What fencing is there to prevent: so the checker can fail.
+guest_exec "$pg_owner" "pkill -x writer; printf '%-512s' '1 0' |
+  dd of=$SERVER_DISK bs=512 seek=$((512 * 2048 + ${pg_owner#node})) oflag=direct conv=notrunc" >/dev/null
+check "a write under an old token that is let in: the checker says so" wait_until 30 grep WRONG "$VM_RUN/stamps"
+kill -TERM $checker
+check "it has looked all the time" wait $checker
+note "$(tail -n 1 "$VM_RUN/stamps")"
 series_end

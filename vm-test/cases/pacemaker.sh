@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # the same power cuts, ROUNDS each (1), under quorumd and under Pacemaker with fence_scsi and with our agents; MANAGERS= some of them
 # SPDX-License-Identifier: Apache-2.0
-# It has not run to its end yet: a failure may be one of the case.
 # shellcheck source=vm-test/postgres.sh
 . "$VM_HERE/postgres.sh"
 # shellcheck source=vm-test/series.sh
@@ -16,6 +15,7 @@ cuts() {
   "$2_begin" ""
   series_begin "$1" client
   for round in $series; do
+    series_has_time || break
     "$2_all_are_back"
     cut=$EPOCHREALTIME
     guest_power_cut "$pg_owner"

@@ -11,6 +11,7 @@ pg_model=${MODEL:-node_and_disk}
 pg_begin ""
 series_begin "$pg_model" "${PG_PHASES[@]}"
 for round in $series; do
+  series_has_time || break
   pg_all_are_back
   cut=$EPOCHREALTIME
   guest_power_cut "$pg_owner"

@@ -197,6 +197,7 @@ kernel_hung() { in_guest 'echo 0 >/proc/sys/kernel/panic; (usleep 300000; echo c
 faults=(both_paused both_killed kernel_hung)
 series_begin resets paused killed hung
 for round in $series; do
+  series_has_time || break
   took=()
   for fault in "${faults[@]}"; do
     GUEST_QEMU=(-device i6300esb)
