@@ -80,7 +80,7 @@ void qd_conf_links(const struct qd_conf *conf, qd_conf_same_subnet_fn *same, voi
 
 /* The last exchange was complete just before the death; the end that does not begin exchanges misses the first one after
  * one and a half of them. */
-static struct qd_span link_detection(struct qd_link_config link)
+struct qd_span qd_conf_link_detection(struct qd_link_config link)
 {
 	return qd_span_add(qd_span_mul(link.delay, link.threshold), qd_span_div(link.delay, 2));
 }
@@ -91,7 +91,7 @@ static struct qd_span pair_detection(const struct qd_conf *conf, const struct qd
 	struct qd_span longest = QD_SPAN_ZERO;
 	for (uint32_t k = 0; k < a->address_count && k < b->address_count; k++) {
 		bool near = same_site(a, b) && qd_conf_same_subnet(&a->addresses[k], &b->addresses[k]);
-		struct qd_span d = link_detection(link_of(conf, near));
+		struct qd_span d = qd_conf_link_detection(link_of(conf, near));
 		longest = d.ns > longest.ns ? d : longest;
 	}
 	return longest;

@@ -244,6 +244,9 @@ bool qd_conf_is_near(const struct qd_conf *conf, uint32_t peer, uint32_t network
 void qd_conf_links(const struct qd_conf *conf, qd_conf_same_subnet_fn *same, void *context,
 		   struct qd_links_config *out);
 
+/* The longest time until a link that is watched like this counts as down. */
+struct qd_span qd_conf_link_detection(struct qd_link_config link);
+
 /* The longest time until every node has noticed that one is dead, all links in the slower of the two classes. */
 struct qd_span qd_conf_detection(const struct qd_conf *conf);
 

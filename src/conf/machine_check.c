@@ -22,15 +22,26 @@
 
 enum { PORTAL_LIMIT_MS = 3000 };
 
-/* "warning: FILE: ..." */
-__attribute__((format(printf, 2, 3))) static void warn(const char *file, const char *format, ...)
+enum { TEXT_BYTES = 4 * QD_CONF_MESSAGE_BYTES }; /* a file's name, a reason and our words */
+
+__attribute__((format(printf, 4, 5))) static void tell(const struct qd_machine_look *l,
+						       enum qd_machine_part part, enum qd_machine_level level,
+						       const char *format, ...)
 {
-	char text[QD_CONF_MESSAGE_BYTES];
+	char text[TEXT_BYTES];
 	va_list args;
 	va_start(args, format);
 	(void)vsnprintf(text, sizeof(text), format, args); /* a cut message is still one */
 	va_end(args);
-	qd_say(stderr, "warning: %s: %s", file, text);
+	l->found(l->context, part, level, text);
+}
+
+static void print(void *context, enum qd_machine_part part, enum qd_machine_level level, const char *text)
+{
+	const bool warns = level == QD_MACHINE_WARNING || level == QD_MACHINE_UNSEEN;
+	(void)context;
+	(void)part;
+	qd_say(level == QD_MACHINE_FACT ? stdout : stderr, "%s%s", warns ? "warning: " : "", text);
 }
 
 /* ------------------------------------------------ which machine this is */
@@ -71,24 +82,26 @@ static const struct qd_address *other_here(const struct qd_conf *conf, const str
 }
 
 /* Without addresses there is only the machine's name to go by, and that may be anything. */
-static void look_at_name(const char *file, const struct qd_conf *conf)
+static void look_at_name(const struct qd_machine_look *l)
 {
+	const struct qd_conf *conf = l->conf;
 	char name[256] = "";
 	if (gethostname(name, sizeof(name) - 1) != 0)
 		return;
 	name[strcspn(name, ".")] = '\0';
 	const uint32_t id = qd_conf_node_find(conf, name);
 	if (id != 0 && id != conf->node_id && strcmp(conf->nodes[id].name, name) == 0)
-		warn(file,
-		     "node: it says %s, and this machine is called %s, which is another node; if the file "
-		     "was "
-		     "copied from there, set node: %s",
-		     conf->nodes[conf->node_id].name, name, name);
+		tell(l, QD_MACHINE_NODE, QD_MACHINE_WARNING,
+		     "%s: node: it says %s, and this machine is called %s, which is another node; if the "
+		     "file "
+		     "was copied from there, set node: %s",
+		     l->file, conf->nodes[conf->node_id].name, name, name);
 }
 
-/* `tell`: also of addresses that may still come. */
-static int look_at_node(const char *file, const struct qd_conf *conf, bool tell)
+/* `all`: also of addresses that may still come. */
+static int look_at_node(const struct qd_machine_look *l, bool all)
 {
+	const struct qd_conf *conf = l->conf;
 	const struct qd_conf_node *own = &conf->nodes[conf->node_id];
 	struct ifaddrs *list = NULL;
 	char text[QD_ADDRESS_TEXT_MAX];
@@ -96,7 +109,7 @@ static int look_at_node(const char *file, const struct qd_conf *conf, bool tell)
 	uint32_t id = 0;
 	int rc = 0;
 	if (!conf->has_cluster)
-		look_at_name(file, conf);
+		look_at_name(l);
 	if (!conf->has_cluster || getifaddrs(&list) != 0)
 		return 0; /* nothing is known against it */
 	for (uint32_t k = 0; k < own->address_count; k++)
@@ -104,20 +117,21 @@ static int look_at_node(const char *file, const struct qd_conf *conf, bool tell)
 	const struct qd_address *other = here == 0 ? other_here(conf, list, conf->node_id, &id) : NULL;
 	if (other != NULL) {
 		qd_address_format(other, text, sizeof(text));
-		qd_say(stderr,
-		       "%s: node: it says %s, none of whose addresses is on this machine; %s is, that "
-		       "of %s: the file was copied from another node; set node: %s",
-		       file, own->name, text, conf->nodes[id].name, conf->nodes[id].name);
+		tell(l, QD_MACHINE_NODE, QD_MACHINE_ERROR,
+		     "%s: node: it says %s, none of whose addresses is on this machine; %s is, that "
+		     "of %s: the file was copied from another node; set node: %s",
+		     l->file, own->name, text, conf->nodes[id].name, conf->nodes[id].name);
 		rc = -QD_ERR_CONFIG;
 	}
-	for (uint32_t k = 0; k < own->address_count && tell && rc == 0; k++) {
+	for (uint32_t k = 0; k < own->address_count && all && rc == 0; k++) {
 		if (is_here(list, &own->addresses[k]))
 			continue;
 		qd_address_format(&own->addresses[k], text, sizeof(text));
-		warn(file,
-		     "nodes.%s.addresses: %s is on no interface of this machine now; until it is, %s is not "
+		tell(l, QD_MACHINE_NODE, QD_MACHINE_WARNING,
+		     "%s: nodes.%s.addresses: %s is on no interface of this machine now; until it is, %s is "
+		     "not "
 		     "heard on network %" PRIu32,
-		     own->name, text, own->name, k + 1);
+		     l->file, own->name, text, own->name, k + 1);
 	}
 	freeifaddrs(list);
 	return rc;
@@ -125,52 +139,57 @@ static int look_at_node(const char *file, const struct qd_conf *conf, bool tell)
 
 int qd_machine_check_node(const char *file, const struct qd_conf *conf)
 {
-	return look_at_node(file, conf, false);
+	const struct qd_machine_look l = {.file = file, .conf = conf, .found = print};
+	return look_at_node(&l, false);
 }
 
 /* ------------------------------------------------ files */
 
 /* What is there must be right; what is missing may be copied later, or the file is another machine's. */
-static int look_at_key(const char *file, const struct qd_conf *conf, struct qd_keyfile *keys)
+static int look_at_key(const struct qd_machine_look *l, struct qd_keyfile *keys)
 {
+	const struct qd_conf *conf = l->conf;
 	char why[QD_KEYFILE_WHY_MAX];
 	if (!conf->has_cluster || qd_keyfile_read(conf->key_file, keys, why) == 0)
 		return 0;
 	if (access(conf->key_file, F_OK) == 0) {
-		qd_say(stderr, "%s: key_file: %s", file, why);
+		tell(l, QD_MACHINE_KEY, QD_MACHINE_ERROR, "%s: key_file: %s", l->file, why);
 		return -QD_ERR_CONFIG;
 	}
-	warn(file,
-	     "key_file: %s; quorumd waits for it: copy it from another node, or make the "
+	tell(l, QD_MACHINE_KEY, QD_MACHINE_WARNING,
+	     "%s: key_file: %s; quorumd waits for it: copy it from another node, or make the "
 	     "first one by quorumctl keygen %s",
-	     why, conf->key_file);
+	     l->file, why, conf->key_file);
 	return 0;
 }
 
 /* A share is looked at, for it can be what is wrong; it is the same one for every node. */
-static int look_at_share(const struct qd_conf *conf, const struct qd_keyfile *keys)
+static int look_at_share(const struct qd_machine_look *l, const struct qd_keyfile *keys)
 {
+	const struct qd_conf *conf = l->conf;
 	char why[QD_SHARE_WHY_MAX];
 	if (!conf->has_cluster || conf->witness_share[0] == '\0')
 		return 0;
 	if (keys->count == 0) {
-		qd_say(stderr, "warning: witness.share is not looked at: %s is needed for it",
-		       conf->key_file);
+		tell(l, QD_MACHINE_SHARE, QD_MACHINE_UNSEEN,
+		     "witness.share is not looked at: %s is needed for it", conf->key_file);
 		return 0;
 	}
 	const bool good = qd_share_check(&qd_share_files_kernel, conf->witness_share, keys->cluster,
 					 conf->node_id, why);
 	if (why[0] != '\0')
-		qd_say(stderr, "%switness.share: %s", good ? "warning: " : "", why);
+		tell(l, QD_MACHINE_SHARE, good ? QD_MACHINE_WARNING : QD_MACHINE_ERROR, "witness.share: %s",
+		     why);
 	return good ? 0 : -QD_ERR_CONFIG;
 }
 
 /* Only a warning: the file may be checked on another machine than the one that runs the group. */
-static void look_at_script(const struct qd_conf *conf)
+static void look_at_script(const struct qd_machine_look *l)
 {
+	const struct qd_conf *conf = l->conf;
 	if (conf->has_group && access(conf->group_script, X_OK) != 0)
-		qd_say(stderr, "warning: group.script: %s cannot be run here: %s", conf->group_script,
-		       strerrordesc_np(errno));
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "group.script: %s cannot be run here: %s",
+		     conf->group_script, strerrordesc_np(errno));
 }
 
 /* The groups of a file that was valid a moment ago; NULL: it is not any more. */
@@ -188,27 +207,33 @@ static struct qd_table *groups_of(const char *file, const struct qd_conf *conf)
 	return groups;
 }
 
-static int look_at_agents(const char *file, const struct qd_table *groups)
+static int look_at_agents(const struct qd_machine_look *l)
 {
 	static struct qd_conf_messages messages;
 	messages = (struct qd_conf_messages){0};
-	const int rc = qd_conf_check_agents(file, groups, &messages);
-	qd_conf_messages_print(&messages, stderr);
+	const int rc = qd_conf_check_agents(l->file, l->groups, &messages);
+	for (uint32_t i = 0; i < messages.count && i < QD_CONF_MESSAGES_MAX; i++)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_ERROR, "%s", messages.text[i]);
+	if (messages.count > QD_CONF_MESSAGES_MAX)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_ERROR, "and %" PRIu32 " more",
+		     messages.count - QD_CONF_MESSAGES_MAX);
+	for (uint32_t i = 0; i < messages.warning_count; i++)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "%s", messages.warning[i]);
 	return rc;
 }
 
 /* The same: it may be a draft in somebody's home. */
-static void look_at_rights(const char *file, const struct qd_conf *conf, const struct qd_table *groups)
+static void look_at_rights(const struct qd_machine_look *l)
 {
 	static struct qd_conf_messages messages;
 	messages = (struct qd_conf_messages){0};
-	(void)qd_conf_check_rights(file, conf, &messages); /* what it finds is printed */
+	(void)qd_conf_check_rights(l->file, l->conf, &messages); /* what it finds is printed */
 	const uint32_t own = messages.count;
-	if (groups != NULL)
-		(void)qd_conf_check_scripts(file, groups, &messages);
+	if (l->groups != NULL)
+		(void)qd_conf_check_scripts(l->file, l->groups, &messages);
 	for (uint32_t i = 0; i < messages.count && i < QD_CONF_MESSAGES_MAX; i++)
-		qd_say(stderr, "warning: %s does not start with it: %s", i < own ? "quorumd" : "its group",
-		       messages.text[i]);
+		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "%s does not start with it: %s",
+		     i < own ? "quorumd" : "its group", messages.text[i]);
 }
 
 /* ------------------------------------------------ portals */
@@ -229,7 +254,7 @@ static int try_address(const struct addrinfo *a)
 	return problem;
 }
 
-static bool reach(const struct qd_conf_path *path)
+static bool reach(const struct qd_machine_look *l, const struct qd_conf_path *path)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
 	struct addrinfo *list = NULL;
@@ -247,67 +272,92 @@ static bool reach(const struct qd_conf_path *path)
 	if (list != NULL)
 		freeaddrinfo(list);
 	if (problem == 0)
-		qd_say(stdout, "quorum_disk.paths: %s answers", path->portal);
+		tell(l, QD_MACHINE_PORTALS, QD_MACHINE_FACT, "quorum_disk.paths: %s answers", path->portal);
 	else
-		qd_say(stderr, "quorum_disk.paths: %s cannot be reached from here: %s", path->portal, why);
+		tell(l, QD_MACHINE_PORTALS, QD_MACHINE_ERROR,
+		     "quorum_disk.paths: %s cannot be reached from here: %s", path->portal, why);
 	return problem == 0;
 }
 
-static int look_at_device(const struct qd_conf *conf)
+static int look_at_device(const struct qd_machine_look *l)
 {
+	const struct qd_conf *conf = l->conf;
 	if (access(conf->device, F_OK) != 0) {
-		qd_say(stderr, "quorum_disk.device: %s: %s", conf->device, strerrordesc_np(errno));
+		tell(l, QD_MACHINE_PORTALS, QD_MACHINE_ERROR, "quorum_disk.device: %s: %s", conf->device,
+		     strerrordesc_np(errno));
 		return -QD_ERR_UNREACHABLE;
 	}
-	qd_say(stdout, "quorum_disk.device: %s is there", conf->device);
+	tell(l, QD_MACHINE_PORTALS, QD_MACHINE_FACT, "quorum_disk.device: %s is there", conf->device);
 	return 0;
 }
 
-static int look_at_portals(const struct qd_conf *conf)
+static int look_at_portals(const struct qd_machine_look *l)
 {
+	const struct qd_conf *conf = l->conf;
 	bool good = true;
 	if (conf->device[0] != '\0')
-		return look_at_device(conf);
+		return look_at_device(l);
 	for (uint32_t i = 0; i < conf->path_count; i++)
-		good = reach(&conf->paths[i]) && good;
+		good = reach(l, &conf->paths[i]) && good;
 	return good ? 0 : -QD_ERR_UNREACHABLE;
 }
 
 /* Without opening it. What is missing may still come: a driver, an end of whoever holds it. */
-static void look_at_watchdog(const char *file, const struct qd_conf *conf)
+static void look_at_watchdog(const struct qd_machine_look *l)
 {
+	const struct qd_conf *conf = l->conf;
 	char why[QD_WATCHDOG_WHY_MAX];
 	const bool required = conf->watchdog == QD_CONF_WATCHDOG_REQUIRED;
 	if (conf->watchdog == QD_CONF_WATCHDOG_NONE)
-		qd_say(stdout, "watchdog: none: this machine is never reset");
+		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT, "watchdog: none: this machine is never reset");
 	else if (conf->has_test_ids)
-		qd_say(stdout, "watchdog: this machine is never reset, for test.machine_id is set");
+		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT,
+		     "watchdog: this machine is never reset, for test.machine_id is set");
 	else if (qd_watchdog_look(conf->watchdog_device, &conf->times, why) == 0)
-		qd_say(stdout, "%s", why);
+		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT, "%s", why);
 	else
-		warn(file, "%s; until then %s", why,
+		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_WARNING, "%s: %s; until then %s", l->file, why,
 		     required					  ? "quorumd waits, and starts nothing"
 		     : qd_watchdog_can_reset(QD_WATCHDOG_TRIGGER) ? QD_WATCHDOG_KERNEL_ONLY
 								  : QD_WATCHDOG_NOTHING);
 }
 
-int qd_machine_check(const char *file, const struct qd_conf *conf, bool online)
+static bool wants(const struct qd_machine_look *l, enum qd_machine_part part)
+{
+	return (l->parts >> part & 1) != 0;
+}
+
+int qd_machine_look(const struct qd_machine_look *l)
 {
 	struct qd_keyfile keys = {0};
-	int rc = look_at_node(file, conf, true);
-	struct qd_table *groups = groups_of(file, conf);
-	look_at_script(conf);
-	look_at_rights(file, conf, groups);
-	if (groups != NULL && rc == 0)
-		rc = look_at_agents(file, groups);
-	free(groups);
-	const int key = look_at_key(file, conf, &keys);
-	const int share = key == 0 ? look_at_share(conf, &keys) : 0;
+	int rc = wants(l, QD_MACHINE_NODE) ? look_at_node(l, true) : 0;
+	if (wants(l, QD_MACHINE_AGENTS))
+		look_at_script(l);
+	if (wants(l, QD_MACHINE_RIGHTS))
+		look_at_rights(l);
+	if (wants(l, QD_MACHINE_AGENTS) && l->groups != NULL && rc == 0)
+		rc = look_at_agents(l);
+	const int key = wants(l, QD_MACHINE_KEY) ? look_at_key(l, &keys) : 0;
+	const int share = wants(l, QD_MACHINE_SHARE) && key == 0 ? look_at_share(l, &keys) : 0;
 	qd_keyfile_wipe(&keys);
-	const int portals = online ? look_at_portals(conf) : 0;
-	if (online)
-		look_at_watchdog(file, conf);
+	const int portals = wants(l, QD_MACHINE_PORTALS) ? look_at_portals(l) : 0;
+	if (wants(l, QD_MACHINE_WATCHDOG))
+		look_at_watchdog(l);
 	rc = rc != 0 ? rc : key;
 	rc = rc != 0 ? rc : share;
 	return rc != 0 ? rc : portals;
+}
+
+int qd_machine_check(const char *file, const struct qd_conf *conf, bool online)
+{
+	const uint32_t far = 1u << QD_MACHINE_PORTALS | 1u << QD_MACHINE_WATCHDOG;
+	struct qd_table *groups = groups_of(file, conf);
+	const struct qd_machine_look l = {.file = file,
+					  .conf = conf,
+					  .groups = groups,
+					  .parts = online ? UINT32_MAX : ~far,
+					  .found = print};
+	const int rc = qd_machine_look(&l);
+	free(groups);
+	return rc;
 }
