@@ -155,6 +155,20 @@ int qd_api_ask(const char *socket, const char *path, const char *body, json_t **
 	return -QD_ERR_PROTOCOL;
 }
 
+json_t *qd_api_try(const char *socket, const char *path, char why[QD_CTL_COMPLAINT_BYTES])
+{
+	json_t *answer = NULL;
+	long http = 0;
+	qd_ctl_keep_complaint(why);
+	if (ask(socket, path, NULL, &answer, &http) == 0 && http != 200) {
+		(void)qd_api_complain(answer, http); /* the words are all that counts */
+		json_decref(answer);
+		answer = NULL;
+	}
+	qd_ctl_keep_complaint(NULL);
+	return answer;
+}
+
 int qd_api_stream(const char *socket, const char *path, qd_api_line_fn *line, void *context)
 {
 	struct answer a = {.line = line, .context = context};

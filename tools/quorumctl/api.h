@@ -3,6 +3,8 @@
 #ifndef QD_QUORUMCTL_API_H
 #define QD_QUORUMCTL_API_H
 
+#include "ctl.h"
+
 #include <jansson.h>
 
 #include <stdbool.h>
@@ -14,6 +16,9 @@ int qd_api_ask(const char *socket, const char *path, const char *body, json_t **
 
 /* The same with every text as it was sent: a configuration is a file, whose lines stay lines. */
 int qd_api_ask_file(const char *socket, const char *path, json_t **out, long *http);
+
+/* A part of a report, with every text as it was sent; the caller calls json_decref(). Prints nothing. NULL: `why` says it. */
+json_t *qd_api_try(const char *socket, const char *path, char why[QD_CTL_COMPLAINT_BYTES]);
 
 /* Call `line` with every document of the stream until it returns false or the stream ends; borrowed by it. 0 when it
  * returned false, else as above. */

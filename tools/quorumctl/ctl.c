@@ -13,6 +13,8 @@
 
 enum { WORD_MAX = 32 }; /* of ours: 8 */
 
+static char *kept_complaint;
+
 /* Without a line break the help is that of a table of its own. */
 static bool has_own_table(const struct qd_ctl_command *c)
 {
@@ -152,12 +154,24 @@ int qd_ctl_options(int argc, char **argv, const struct qd_ctl_option *options, s
 	return 0;
 }
 
+void qd_ctl_keep_complaint(char to[QD_CTL_COMPLAINT_BYTES])
+{
+	kept_complaint = to;
+	if (to != NULL)
+		to[0] = '\0';
+}
+
 void qd_ctl_complain(const char *format, ...)
 {
 	va_list args;
 	va_start(args, format);
-	(void)fputs("quorumctl: ", stderr);
-	qd_say_args(stderr, format, args);
+	if (kept_complaint != NULL) {
+		(void)vsnprintf(kept_complaint, QD_CTL_COMPLAINT_BYTES, format,
+				args); /* a cut one is still one */
+	} else {
+		(void)fputs("quorumctl: ", stderr);
+		qd_say_args(stderr, format, args);
+	}
 	va_end(args);
 }
 

@@ -57,6 +57,8 @@ qd_ctl_run qd_ctl_group_run;
 qd_ctl_run qd_ctl_resource_run;
 qd_ctl_run qd_ctl_type_run;
 qd_ctl_run qd_ctl_watchdog_run;
+qd_ctl_run qd_ctl_validate_run;
+qd_ctl_run qd_ctl_snapshot_run;
 
 /* The exit status for what /v1/status calls "health". */
 int qd_ctl_health_status(const char *health);
@@ -78,6 +80,10 @@ int qd_ctl_options(int argc, char **argv, const struct qd_ctl_option *options, s
 
 /* "quorumctl: " and the text to standard error. */
 void qd_ctl_complain(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* From now on the newest complaint is kept in `to` instead, which begins empty: for a report. NULL: they are printed again. */
+enum { QD_CTL_COMPLAINT_BYTES = 1024 };
+void qd_ctl_keep_complaint(char to[QD_CTL_COMPLAINT_BYTES]);
 
 /* The exit status of an error of errors.h (positive or negative), 0 for 0. */
 int qd_ctl_exit_status(int error);

@@ -133,6 +133,11 @@ static int load_config(const struct qd_disk_options *o, struct qd_disk *d)
 	static struct qd_conf_messages messages;
 	if (o->config == NULL)
 		return 0;
+	if (o->loaded != NULL) {
+		d->conf = *o->loaded;
+		d->path = d->conf.paths[o->path];
+		return 0;
+	}
 	int status = qd_conf_load(o->config, &d->conf, &messages);
 	qd_conf_messages_print(&messages, stderr);
 	if (status == 0 && d->conf.path_count == 0) {

@@ -9,6 +9,8 @@
 #include "conf/conf.h"
 #include "conf/value.h"
 
+#include <jansson.h>
+
 enum {
 	QD_DISK_KEY_TEXT = 96,
 	QD_DISK_LIMIT_MS = 5000, /* of every command: a disk that needs longer is of no use for arbitration */
@@ -18,6 +20,9 @@ enum {
 struct qd_disk_options {
 	const char *url;
 	const char *config; /* credentials, digests and, without a URL, the first path come from it */
+	const struct qd_conf
+		*loaded; /* what `config` says, where it was read before; then this one of its paths: */
+	uint32_t path;
 	const char *user;
 	const char *secret_file;
 	const char *mutual_user;
@@ -128,6 +133,9 @@ int qd_disk_is_scratch(const struct qd_disk *d);
  * qd_loser_open(). The exit status. */
 typedef void qd_disk_finding(void *context, const char *name, const char *text, const char *cost);
 int qd_disk_trial(const struct qd_disk *d, const char *second, qd_disk_finding *report, void *context);
+
+/* What `disk check` finds by reading alone, as its document; the caller calls json_decref(). Its exit status. */
+int qd_disk_look(const struct qd_disk *d, json_t **out);
 
 /* The two steps of the power-loss test (protocol case 15). The exit status. */
 int qd_disk_power_before(struct qd_disk *d);

@@ -18,6 +18,7 @@ struct report {
 	json_t *document;
 	json_t *missing;
 	bool complete;
+	bool reads_only; /* no reservation is tried */
 };
 
 static void say(struct report *r, const char *name, const char *text)
@@ -274,7 +275,7 @@ static int check(const struct qd_disk *d, bool scratch, const char *second, stru
 	int status = check_capabilities(d, r);
 	if (status == 0)
 		status = check_identity(d, r);
-	if (status == 0)
+	if (status == 0 && !r->reads_only)
 		status = scratch ? qd_disk_trial(d, second, on_finding, r) : try_reservations(d, r);
 	if (status == 0)
 		status = check_latency(d, r);
@@ -284,6 +285,16 @@ static int check(const struct qd_disk *d, bool scratch, const char *second, stru
 	if (d->target.device[0] == '\0')
 		check_digests(d, r);
 	return r->complete ? 0 : 1;
+}
+
+int qd_disk_look(const struct qd_disk *d, json_t **out)
+{
+	struct report r = {
+		.document = json_object(), .missing = json_array(), .complete = true, .reads_only = true};
+	const int status = check(d, false, NULL, &r);
+	(void)json_object_set_new(r.document, "missing_protections", r.missing); /* the status says it, too */
+	*out = r.document;
+	return status;
 }
 
 int qd_disk_check_run(int argc, char **argv)

@@ -52,8 +52,9 @@ static json_t *next_entry(struct level *l, const char **name)
 	return json_object_iter_value(l->at);
 }
 
-static bool clean_string(json_t *v)
+static bool clean_string(void *context, json_t *v)
 {
+	(void)context;
 	const size_t len = json_string_length(v);
 	const size_t room = len * QD_TEXT_GROWTH + 1;
 	char *clean = malloc(room);
@@ -64,7 +65,7 @@ static bool clean_string(json_t *v)
 	return done;
 }
 
-bool qd_document_clean(json_t *document)
+bool qd_document_each_text(json_t *document, qd_document_text_fn *fn, void *context)
 {
 	struct level levels[DEPTH_MAX] = {{.value = document}};
 	size_t depth = 1;
@@ -76,10 +77,24 @@ bool qd_document_clean(json_t *document)
 			depth--;
 		else if (nested && depth < DEPTH_MAX)
 			levels[depth++] = (struct level){.value = v};
-		else if (nested || (json_is_string(v) && !clean_string(v)))
+		else if (nested || (json_is_string(v) && !fn(context, v)))
 			return false;
 	}
 	return true;
+}
+
+bool qd_document_clean(json_t *document)
+{
+	return qd_document_each_text(document, clean_string, NULL);
+}
+
+json_t *qd_document_text(const char *text)
+{
+	json_t *v = json_string_nocheck(text);
+	if (v == NULL || clean_string(NULL, v))
+		return v;
+	json_decref(v);
+	return NULL;
 }
 
 static void print_text(const json_t *document)

@@ -11,6 +11,13 @@
  * memory is short. */
 bool qd_document_clean(json_t *document);
 
+/* Call `fn` with every text in a map or list, which it may change. False: it did return that, or as above. */
+typedef bool qd_document_text_fn(void *context, json_t *text);
+bool qd_document_each_text(json_t *document, qd_document_text_fn *fn, void *context);
+
+/* A text of any bytes, cleaned in the same way. NULL: memory is short. */
+json_t *qd_document_text(const char *text);
+
 /* Print it, as JSON or as text, and release it; NULL: says that memory is short. The exit status. */
 int qd_document_print(json_t *document, bool json);
 

@@ -88,6 +88,28 @@ static const struct qd_ctl_command commands[] = {
 	{"witness", qd_ctl_witness_run, "status [--json]", "Show the witness as this node sees it"},
 	{"watchdog", qd_ctl_watchdog_run, "test [FILE]", "Prove that the watchdog resets this machine"},
 	{"cluster", qd_ctl_cluster_run, "create [FILE]", "Make this node one of a new cluster"},
+	{"validate", qd_ctl_validate_run,
+	 "[CATEGORY ...] [--config FILE] [--draft] [--meet D] [--json] [--socket PATH]",
+	 "Check this machine and its ways to the others: before the cluster exists, or while it runs.\n"
+	 "Nothing is changed. Each finding names the thing and the mend; run it on every node.\n\n"
+	 "  CATEGORY       inventory, config, networks, routes, addresses, subnets, communication, storage,\n"
+	 "                 cluster (default: all)\n"
+	 "  --config FILE  this machine's file (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --draft        take the cluster's keys from the file, too, where this node's store has others\n"
+	 "  --meet D       where quorumd does not run: wait so long (1m) for the same command on the other\n"
+	 "                 nodes, measure every link with them, and compare the machines\n"
+	 "  --json         as JSON\n"
+	 "  --socket PATH  quorum-api's socket (default: $QUORUMD_SOCKET, or that of the file)\n"
+	 "\nExit status: 2 something failed, 1 warnings, 3 neither, but a whole category was not looked at,\n"
+	 "else 0.\n"},
+	{"snapshot", qd_ctl_snapshot_run, "[OUTPUT] [--config FILE] [--socket PATH]",
+	 "Write one file for support: versions, machine, configuration, status, why, groups, history, log\n"
+	 "and validation, as JSON with mode 0600. Keys, passwords and arguments of commands are hidden.\n\n"
+	 "  OUTPUT         a file that is not there yet (default quorumd-snapshot-TIME.json)\n"
+	 "  --config FILE  this machine's file (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --socket PATH  quorum-api's socket (default: $QUORUMD_SOCKET, or that of the file)\n"
+	 "\nExit status: 0 written, 1 written with parts missing, 74 it is there already or cannot be "
+	 "written.\n"},
 	{"version", qd_ctl_version_run, "[--socket PATH]",
 	 "Print the versions of quorumctl and quorumd.\n\n" QD_CTL_SOCKET_HELP},
 };

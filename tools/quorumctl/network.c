@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "network.h"
+
 #include "ctl.h"
 #include "document.h"
 #include "control/networks.h"
@@ -18,8 +20,7 @@ static void on_interfaces(void *context, const struct qd_interfaces *now)
 	*(struct qd_interfaces *)context = *now;
 }
 
-/* What the kernel has, once. 0 or a negative errno. */
-static int read_interfaces(struct qd_interfaces *out)
+int qd_ctl_interfaces_read(struct qd_interfaces *out)
 {
 	struct qd_loop loop = {0};
 	struct qd_interfaces_watch *watch = NULL;
@@ -52,26 +53,20 @@ static int number_of(const struct qd_conf *conf, const struct qd_network *n)
 	return NOT_CONFIGURED;
 }
 
-struct found {
-	const struct qd_networks *networks;
-};
-
-static bool same_subnet(void *context, uint32_t network, const struct qd_address *own,
+bool qd_ctl_same_subnet(void *context, uint32_t network, const struct qd_address *own,
 			const struct qd_address *other)
 {
-	const struct found *f = context;
 	(void)network;
-	return qd_networks_same_subnet(f->networks, own, other);
+	return qd_networks_same_subnet(context, own, other);
 }
 
 /* The other nodes on a configured network: who is near, whose heartbeats are the same_subnet ones. */
-static json_t *peers_of(const struct qd_conf *conf, int number, const struct qd_networks *networks)
+static json_t *peers_of(const struct qd_conf *conf, int number, struct qd_networks *networks)
 {
-	struct found f = {.networks = networks};
 	json_t *list = json_array();
 	const uint64_t peers = number >= 0 ? conf->members & ~qd_set_of(conf->node_id) : 0;
 	for (uint32_t id = qd_set_next(peers, 0); id != 0; id = qd_set_next(peers, id)) {
-		const bool near = qd_conf_is_near(conf, id, (uint32_t)number, same_subnet, &f);
+		const bool near = qd_conf_is_near(conf, id, (uint32_t)number, qd_ctl_same_subnet, networks);
 		(void)json_array_append_new(list, json_pack("{s:s,s:s}", "node", conf->nodes[id].name,
 							    "subnet", near ? "same" : "cross"));
 	}
@@ -79,7 +74,7 @@ static json_t *peers_of(const struct qd_conf *conf, int number, const struct qd_
 }
 
 static json_t *network_of(const struct qd_conf *conf, const struct qd_network *n,
-			  const struct qd_networks *networks)
+			  struct qd_networks *networks)
 {
 	char address[QD_ADDRESS_TEXT_MAX];
 	char prefix[QD_ADDRESS_TEXT_MAX];
@@ -148,7 +143,7 @@ static int run_list(int argc, char **argv)
 		status = load(file, &conf);
 	if (status != 0)
 		return status;
-	const int rc = read_interfaces(&interfaces);
+	const int rc = qd_ctl_interfaces_read(&interfaces);
 	if (rc != 0) {
 		qd_ctl_complain("network list: the kernel does not list its interfaces: %s",
 				strerrordesc_np(-rc));

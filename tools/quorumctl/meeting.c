@@ -1,0 +1,414 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "meeting.h"
+
+#include "base/bytes.h"
+#include "drv/net_udp.h"
+#include "machine.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	TICK_MS = 20,
+	GREETING_TICKS = 5,
+	LATE_PROBES = 25,   /* an answer that is overtaken by that to a probe half a second later is lost */
+	DEAF_MS = 3000,	    /* of a node that sends, and does not answer */
+	SILENCE_MS = 15000, /* of one that does neither: it may be busy */
+	CONNECT_MS = 3000,
+	FAREWELLS = 3,		      /* who misses all of them waits for the silence */
+	BACKLOG = 2 * QD_NODE_ID_MAX, /* nothing is accepted: the kernel's handshake is the test */
+	MAGIC_BYTES = 8,
+	HEAD_BYTES = MAGIC_BYTES + crypto_secretbox_NONCEBYTES,
+	PLAIN_BYTES = QD_NET_WHOLE_MAX - HEAD_BYTES - crypto_secretbox_MACBYTES,
+	ALL_ANSWERED = (1 << QD_MEETING_PROBES) - 1,
+};
+
+/* Begins a datagram, and is the context of its key. */
+static const char MAGIC[MAGIC_BYTES] = {'q', 'd', 'm', 'e', 'e', 't', '0', '1'};
+
+enum kind { KIND_GREETING = 0, KIND_PROBE, KIND_ANSWER, KIND_DONE, KIND_COUNT };
+
+/* An answer repeats session, number and sent_ns of its probe. */
+struct message {
+	uint64_t kind, from, to, network, session, number, sent_ns, unix_ms;
+	struct qd_meeting_facts facts;
+};
+
+struct progress {
+	uint32_t sent;	 /* probes */
+	uint64_t newest; /* number of an answer */
+	struct qd_mono heard_at;
+	struct qd_mono answered_at; /* or first heard */
+	struct qd_span rtt_least;
+	bool measured;
+	bool done;	       /* it has said so */
+	int fds[QD_LINKS_MAX]; /* connections under way; -1: none */
+};
+
+struct room {
+	const struct qd_conf *conf;
+	const struct qd_meeting_facts *own;
+	struct qd_meeting *out;
+	struct qd_loop loop;
+	struct qd_net *net;
+	uint64_t others;
+	uint64_t session;
+	uint32_t key_count;
+	uint32_t send_key;
+	uint8_t keys[QD_KEYFILE_SLOTS][crypto_secretbox_KEYBYTES];
+	int listeners[QD_LINKS_MAX];
+	struct progress progress[QD_NODE_ID_MAX + 1];
+};
+
+/* ------------------------------------------------ TCP */
+
+/* Bound to the own address on that network, which need not be there. The descriptor, or a negative errno. */
+static int open_stream(const struct qd_conf *conf, uint32_t network, uint16_t port)
+{
+	const struct qd_address *own = &conf->nodes[conf->node_id].addresses[network];
+	struct sockaddr_storage sock;
+	const int on = 1;
+	const socklen_t len = qd_address_to_sock(own, NULL, port, &sock);
+	if (len == 0)
+		return -ENODEV;
+	const int fd = socket(own->family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return -errno;
+	if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
+	    setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on)) == 0 &&
+	    bind(fd, (const struct sockaddr *)&sock, len) == 0)
+		return fd;
+	const int problem = errno;
+	(void)close(fd); /* nothing was sent */
+	return -problem;
+}
+
+static void begin_connections(const struct qd_conf *conf, uint32_t id, int fds[QD_LINKS_MAX],
+			      struct qd_meeting_peer *peer)
+{
+	for (uint32_t k = 0; k < conf->network_count; k++) {
+		struct sockaddr_storage to;
+		const socklen_t len = qd_address_to_sock(&conf->nodes[id].addresses[k],
+							 conf->nodes[conf->node_id].addresses[k].scope,
+							 (uint16_t)conf->heartbeat_port, &to);
+		const int fd = open_stream(conf, k, 0);
+		const bool begun = fd >= 0 && (connect(fd, (const struct sockaddr *)&to, len) == 0 ||
+					       errno == EINPROGRESS);
+		peer->links[k].connected = begun ? ETIMEDOUT : fd < 0 ? -fd : errno;
+		fds[k] = begun ? fd : -1;
+		if (!begun && fd >= 0)
+			(void)close(fd); /* as above */
+	}
+}
+
+/* Take the verdict of those that have one by `limit`. True: some have none yet; `last`: these are given up. */
+static bool end_connections(const struct qd_conf *conf, int fds[QD_LINKS_MAX], struct qd_mono limit,
+			    bool last, struct qd_meeting_peer *peer)
+{
+	bool pending = false;
+	for (uint32_t k = 0; k < conf->network_count; k++) {
+		struct pollfd wait = {.fd = fds[k], .events = POLLOUT};
+		int *connected = &peer->links[k].connected;
+		socklen_t len = sizeof(*connected);
+		const int64_t left_ms = qd_span_to_ms(qd_mono_sub(limit, qd_clock_now()));
+		if (fds[k] < 0)
+			continue;
+		const bool known = poll(&wait, 1, left_ms > 0 ? (int)left_ms : 0) == 1;
+		pending = pending || !known;
+		if (!known && !last)
+			continue;
+		if (known)
+			(void)getsockopt(fds[k], SOL_SOCKET, SO_ERROR, connected,
+					 &len); /* else it stays a timeout */
+		*connected =
+			*connected == ECONNRESET ? 0 : *connected; /* it stood, and the other end has left */
+		(void)close(fds[k]);				   /* as above */
+		fds[k] = -1;
+	}
+	return pending;
+}
+
+void qd_meeting_connect(const struct qd_conf *conf, uint64_t nodes, struct qd_meeting *out)
+{
+	int fds[QD_NODE_ID_MAX + 1][QD_LINKS_MAX] = {{0}};
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
+		begin_connections(conf, id, fds[id], &out->peers[id]);
+	const struct qd_mono limit = qd_mono_add(qd_clock_now(), qd_span_ms(CONNECT_MS));
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
+		(void)end_connections(conf, fds[id], limit, true, &out->peers[id]); /* none is left */
+}
+
+/* ------------------------------------------------ datagrams: MAGIC, a nonce, and sealed: eight numbers, the facts, zeros */
+
+static void send_message(struct room *r, const struct message *m)
+{
+	uint8_t plain[PLAIN_BYTES] = {0};
+	uint8_t packet[QD_NET_WHOLE_MAX];
+	const uint64_t numbers[] = {m->kind,	r->conf->node_id, m->to,      m->network,
+				    m->session, m->number,	  m->sent_ns, (uint64_t)qd_machine_unix_ms()};
+	struct qd_writer w = qd_writer_make(plain, sizeof(plain));
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+		qd_write_le(&w, 8, numbers[i]);
+	qd_write_copy(&w, (const uint8_t *)r->own->version, QD_MEETING_WORD_BYTES);
+	qd_write_copy(&w, (const uint8_t *)r->own->kernel, QD_MEETING_WORD_BYTES);
+	qd_write_copy(&w, (const uint8_t *)r->own->architecture, QD_MEETING_WORD_BYTES);
+	qd_write_copy(&w, r->own->configuration, QD_DIGEST_BYTES);
+	qd_assert(!w.failed);
+	memcpy(packet, MAGIC, MAGIC_BYTES);
+	randombytes_buf(packet + MAGIC_BYTES, crypto_secretbox_NONCEBYTES);
+	(void)crypto_secretbox_easy(packet + HEAD_BYTES, plain, sizeof(plain), packet + MAGIC_BYTES,
+				    r->keys[r->send_key]); /* always 0 */
+	(void)qd_net_send(r->net, (uint32_t)m->to, 1u << m->network, packet,
+			  sizeof(packet)); /* what cannot leave is not answered */
+}
+
+static void read_word(struct qd_reader *in, char to[QD_MEETING_WORD_BYTES])
+{
+	qd_read_copy(in, (uint8_t *)to, QD_MEETING_WORD_BYTES);
+	to[QD_MEETING_WORD_BYTES - 1] = '\0';
+}
+
+static bool open_message(const struct room *r, const uint8_t packet[QD_NET_WHOLE_MAX], struct message *m)
+{
+	uint8_t plain[PLAIN_BYTES] = {0};
+	uint64_t *const numbers[] = {&m->kind,	  &m->from,   &m->to,	   &m->network,
+				     &m->session, &m->number, &m->sent_ns, &m->unix_ms};
+	bool opened = false;
+	for (uint32_t i = 0; i < r->key_count && !opened; i++)
+		opened = crypto_secretbox_open_easy(plain, packet + HEAD_BYTES, QD_NET_WHOLE_MAX - HEAD_BYTES,
+						    packet + MAGIC_BYTES, r->keys[i]) == 0;
+	struct qd_reader in = qd_reader_make(plain, sizeof(plain));
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+		*numbers[i] = qd_read_le(&in, 8);
+	read_word(&in, m->facts.version);
+	read_word(&in, m->facts.kernel);
+	read_word(&in, m->facts.architecture);
+	qd_read_copy(&in, m->facts.configuration, QD_DIGEST_BYTES);
+	return opened;
+}
+
+static void send_on_all(struct room *r, uint32_t id, enum kind kind, uint32_t number)
+{
+	struct message m = {.kind = kind,
+			    .to = id,
+			    .session = r->session,
+			    .number = number,
+			    .sent_ns = qd_clock_now().ns};
+	for (; m.network < r->conf->network_count; m.network++)
+		send_message(r, &m);
+	qd_net_flush(r->net);
+}
+
+/* ------------------------------------------------ what comes in */
+
+static void hear(struct room *r, uint32_t id, struct qd_mono now)
+{
+	struct progress *p = &r->progress[id];
+	p->heard_at = now;
+	if (r->out->peers[id].heard)
+		return;
+	r->out->peers[id].heard = true;
+	p->answered_at = now;
+	begin_connections(r->conf, id, p->fds, &r->out->peers[id]); /* it listened before it sent */
+}
+
+/* Whose address it is; 0: nobody's. */
+static uint32_t sender_of(const struct room *r, const struct qd_net_received *in)
+{
+	uint16_t port = 0;
+	const struct qd_address from = qd_address_from_sock(in->from, &port);
+	uint32_t id = qd_set_next(r->others, 0);
+	while (id != 0 && !qd_address_same_prefix(&from, &r->conf->nodes[id].addresses[in->link],
+						  qd_address_bits(&from)))
+		id = qd_set_next(r->others, id);
+	return id;
+}
+
+static void take_answer(struct room *r, const struct message *m, struct qd_mono now)
+{
+	struct progress *p = &r->progress[m->from];
+	struct qd_meeting_peer *peer = &r->out->peers[m->from];
+	struct qd_meeting_link *link = &peer->links[m->network];
+	if (m->session != r->session || m->number >= p->sent || m->sent_ns > now.ns || m->unix_ms > INT64_MAX)
+		return;
+	const struct qd_span rtt = qd_mono_sub(now, (struct qd_mono){m->sent_ns});
+	p->answered_at = now;
+	p->newest = m->number > p->newest ? m->number : p->newest;
+	if (!peer->answered || rtt.ns < p->rtt_least.ns) {
+		/* It read its clock at some instant of the round trip. */
+		const int64_t ahead_ms = (int64_t)m->unix_ms - qd_machine_unix_ms();
+		const int64_t behind_ms = -ahead_ms - qd_span_to_ms(rtt);
+		peer->ahead_ms = ahead_ms > 0 ? ahead_ms : behind_ms > 0 ? -behind_ms : 0;
+		p->rtt_least = rtt;
+	}
+	peer->answered = true;
+	peer->facts = m->facts;
+	if (m->number >= QD_MEETING_PROBES || (link->answered >> m->number & 1) != 0)
+		return;
+	link->answered |= 1u << m->number;
+	link->rtt_sum = qd_span_add(link->rtt_sum, rtt);
+	link->rtt_worst = rtt.ns > link->rtt_worst.ns ? rtt : link->rtt_worst;
+}
+
+static void on_datagram(void *context, const struct qd_net_received *in)
+{
+	struct room *r = context;
+	struct message m = {0};
+	const struct qd_mono now = qd_clock_now();
+	if (in->len_bytes != QD_NET_WHOLE_MAX || memcmp(in->data, MAGIC, MAGIC_BYTES) != 0)
+		return;
+	if (!open_message(r, in->data, &m)) {
+		const uint32_t id = sender_of(r, in);
+		if (id == 0)
+			return;
+		r->out->peers[id].other_key = true;
+		if (!r->out->peers[id].heard) /* what proves nothing does not keep us here */
+			hear(r, id, now);
+		return;
+	}
+	if (m.from == 0 || m.from > QD_NODE_ID_MAX || !qd_set_has(r->others, (uint32_t)m.from) ||
+	    m.to != r->conf->node_id || m.network != in->link)
+		return;
+	hear(r, (uint32_t)m.from, now);
+	r->out->peers[m.from].links[in->link].heard = true;
+	if (m.kind == KIND_ANSWER) {
+		take_answer(r, &m, now);
+	} else if (m.kind == KIND_DONE) {
+		r->progress[m.from].done = true;
+	} else if (m.kind == KIND_PROBE) {
+		m.kind = KIND_ANSWER;
+		m.to = m.from;
+		send_message(r, &m);
+	}
+}
+
+/* ------------------------------------------------ the course of it */
+
+static bool is_silent(struct qd_mono since, struct qd_mono now)
+{
+	return qd_mono_reached(now, qd_mono_add(since, qd_span_ms(SILENCE_MS)));
+}
+
+/* By answers rather than by the clock: a busy machine is late, and has lost nothing. */
+static bool is_measured(const struct room *r, uint32_t id, struct qd_mono now)
+{
+	const struct progress *p = &r->progress[id];
+	const struct qd_meeting_peer *peer = &r->out->peers[id];
+	const bool deaf = qd_mono_reached(p->heard_at, qd_mono_add(p->answered_at, qd_span_ms(DEAF_MS)));
+	bool whole = true;
+	for (uint32_t k = 0; k < r->conf->network_count; k++)
+		whole = whole && peer->links[k].answered == ALL_ANSWERED;
+	return p->sent >= QD_MEETING_PROBES &&
+	       (whole || deaf || (peer->other_key && !peer->answered) ||
+		p->newest >= QD_MEETING_PROBES + LATE_PROBES || is_silent(p->answered_at, now));
+}
+
+/* True: there is more to do with this node. */
+static bool tick(struct room *r, uint32_t id, bool greets, struct qd_mono limit)
+{
+	struct progress *p = &r->progress[id];
+	struct qd_meeting_peer *peer = &r->out->peers[id];
+	const struct qd_mono now = qd_clock_now();
+	const bool connects = peer->heard && end_connections(r->conf, p->fds, now, false, peer) &&
+			      p->sent < CONNECT_MS / TICK_MS;
+	p->measured = p->measured || (peer->heard && !connects && is_measured(r, id, now));
+	if (peer->heard && !p->measured) {
+		send_on_all(r, id, KIND_PROBE, p->sent++);
+		return true;
+	}
+	if (greets)
+		send_on_all(r, id, p->measured ? KIND_DONE : KIND_GREETING, 0);
+	if (!peer->heard)
+		return !qd_mono_reached(now, limit);
+	const struct qd_mono last = qd_mono_max(limit, p->answered_at); /* also for one that never hears us */
+	return peer->answered && !p->done && !is_silent(qd_mono_min(p->heard_at, last), now);
+}
+
+static int run(struct room *r, struct qd_mono limit)
+{
+	int rc = 0;
+	bool more = true;
+	for (uint32_t ticks = 0; more && rc == 0; ticks++) {
+		more = false;
+		for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
+			more = tick(r, id, ticks % GREETING_TICKS == 0, limit) || more;
+		const struct qd_mono next = qd_mono_add(qd_clock_now(), qd_span_ms(TICK_MS));
+		do {
+			rc = qd_loop_arm(&r->loop, next);
+			rc = rc == 0 ? qd_loop_turn(&r->loop) : rc;
+			qd_net_flush(r->net);
+		} while (rc == 0 && !qd_mono_reached(qd_clock_now(), next));
+	}
+	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id)) {
+		for (uint32_t i = 0; i < FAREWELLS && r->progress[id].measured; i++)
+			send_on_all(r, id, KIND_DONE, 0);
+		if (r->out->peers[id].heard)
+			(void)end_connections(r->conf, r->progress[id].fds, qd_clock_now(), true,
+					      &r->out->peers[id]); /* none is left */
+	}
+	return rc;
+}
+
+/* Only a port that is taken ends it: a network that is missing is a finding. */
+static int open_sockets(struct room *r)
+{
+	const struct qd_conf *conf = r->conf;
+	struct qd_net_config config = {.port = (uint16_t)conf->heartbeat_port};
+	int rc = 0;
+	for (uint32_t k = 0; k < conf->network_count; k++) {
+		config.local[k] = conf->nodes[conf->node_id].addresses[k];
+		for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
+			config.peer[id - 1][k] = conf->nodes[id].addresses[k];
+	}
+	r->net = qd_net_open(&r->loop, &config, on_datagram, r);
+	if (r->net == NULL)
+		return -ENOMEM;
+	for (uint32_t k = 0; k < conf->network_count && rc == 0; k++) {
+		rc = qd_net_link(r->net, k)->open_error;
+		r->listeners[k] = rc == 0 ? open_stream(conf, k, config.port) : rc;
+		rc = r->listeners[k] < 0		     ? r->listeners[k]
+		     : listen(r->listeners[k], BACKLOG) == 0 ? 0
+							     : -errno;
+		rc = rc == -ENODEV ? 0 : rc;
+	}
+	return rc;
+}
+
+int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
+		    const struct qd_meeting_facts *own, struct qd_span limit, struct qd_meeting *out)
+{
+	struct room *r = sodium_init() >= 0 ? malloc(sizeof(*r)) : NULL;
+	if (r == NULL)
+		return -ENOMEM;
+	*r = (struct room){.conf = conf,
+			   .own = own,
+			   .out = out,
+			   .others = conf->members & ~qd_set_of(conf->node_id),
+			   .key_count = keys->count,
+			   .send_key = qd_keyfile_send_slot(keys)};
+	memset(out, 0, sizeof(*out));
+	randombytes_buf(&r->session, sizeof(r->session));
+	for (uint32_t i = 0; i < keys->count; i++)
+		(void)crypto_kdf_derive_from_key(r->keys[i], sizeof(r->keys[i]), 0, MAGIC,
+						 keys->slot[i].key); /* it knows this length */
+	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
+		r->listeners[k] = -1;
+	int rc = qd_loop_open(&r->loop);
+	if (rc == 0)
+		rc = open_sockets(r);
+	if (rc == 0)
+		rc = run(r, qd_mono_add(qd_clock_now(), limit));
+	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
+		if (r->listeners[k] >= 0)
+			(void)close(r->listeners[k]); /* nothing was sent */
+	qd_net_close(r->net);
+	qd_loop_close(&r->loop);
+	sodium_memzero(r, sizeof(*r));
+	free(r);
+	return rc;
+}
