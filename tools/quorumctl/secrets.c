@@ -360,10 +360,10 @@ static bool hide_in(void *context, json_t *v)
 	const size_t len = strlen(text);
 	bool *marks = calloc(len + 1, sizeof(*marks));
 	char *rest = malloc((len / 2 + 1) * sizeof(HIDDEN) + 1); /* every other byte */
-	size_t from = 0;
-	size_t n = 0;
 	bool done = marks != NULL && rest != NULL;
 	if (done) {
+		size_t from = 0;
+		size_t n = 0;
 		mark_known(context, text, len, marks);
 		for (struct span f = next_form(text, &from); f.len > 0; f = next_form(text, &from))
 			memset(marks + f.at, true, f.len);

@@ -20,14 +20,14 @@ struct place {
 
 static struct text text_of(const struct qd_address *a)
 {
-	struct text t;
+	struct text t = {""};
 	qd_address_format(a, t.text, sizeof(t.text));
 	return t;
 }
 
 static struct text network_name(uint32_t network)
 {
-	struct text t;
+	struct text t = {""};
 	(void)snprintf(t.text, sizeof(t.text), "network %" PRIu32, network);
 	return t;
 }

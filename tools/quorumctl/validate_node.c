@@ -347,10 +347,10 @@ static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUI
 void qd_validate_storage(struct qd_validate *v)
 {
 	struct qd_findings *f = &v->findings;
-	char first[QD_UUID_TEXT] = "";
 	if (v->conf.path_count == 0) {
 		qd_findings_add(f, QD_FINDING_NOTE, "quorum disk", "none is configured");
 	} else {
+		char first[QD_UUID_TEXT] = "";
 		/* A disk in use is left alone: over a device our commands would take the daemon's unit attentions. */
 		if (v->status != NULL)
 			look_at_paths_in_use(v);
