@@ -41,7 +41,7 @@ try "quorumd runs" says 'quorumd 0' quorumd --version
 try "quorumctl runs" says 'there is no quorumd\|not running\|cannot be reached' quorumctl status
 try "quorum-witnessd runs" says 'quorum-witnessd' quorum-witnessd --help
 try "the users are there" inside id quorumd quorum-witness
-try "the agents are there" is_there /usr/lib/ocf/resource.d/quorumd/{address,disk,filesystem}
+try "the agents are there" is_there /usr/lib/ocf/resource.d/quorumd/{address,disk,dns,filesystem}
 mkdir -p "$root/etc/quorumd" "$root/var/lib/quorumd"
 echo 'cluster: demo' >"$root/etc/quorumd/quorumd.yaml"
 try "install again" inside sh -c 'apt-get install -y --reinstall /deb/*.deb'
