@@ -1,0 +1,36 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# /metrics and docs/alerts.yaml, as Prometheus' own promtool judges them. No Prometheus runs.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load cluster
+  load views
+  load groups
+}
+
+teardown() {
+  cluster_stop
+}
+
+@test "promtool: the rules are valid, and each alert fires when it should, and not before" {
+  promtool check rules --lint-fatal docs/alerts.yaml
+  promtool test rules tests/cli/prometheus.yaml
+  while read -r name; do
+    grep -A 1 "alertname: $name$" tests/cli/prometheus.yaml | grep exp_alerts:$
+  done < <(sed -n 's/.*- alert: //p' docs/alerts.yaml)
+}
+
+@test "promtool: the metrics of a node follow the conventions" {
+  groups_agent
+  views_conf node_majority alpha beta
+  echo "groups: {web: {script: $T/agent, owners: alpha}}" >"$T/groups"
+  groups_start 1 2
+  scrape() { curl -sf --unix-socket "$T/n1/run/api.sock" -o "$T/metrics" http://localhost/metrics && grep "$1" "$T/metrics"; }
+  tgt_wait 30 scrape '^quorumd_group_start_duration_seconds{'
+  promtool check metrics <"$T/metrics"
+  # The series that the rules are tried with are those that a node has.
+  while read -r name; do grep "^${name}[ {]" "$T/metrics"; done < <(grep -o 'quorumd_[a-z_]*' tests/cli/prometheus.yaml | sort -u)
+}
