@@ -347,6 +347,7 @@ static int load_secret(struct qd_conf_tree *tree, const char *key, const char *f
 	int status = qd_conf_secret_read(file, secret, why);
 	if (status != 0)
 		qd_conf_tree_message(tree, qd_conf_tree_at(tree, key), "%s: %s", key, why);
+	tree->conf->chap.unread = status == -QD_ERR_IO;
 	return status;
 }
 

@@ -64,6 +64,7 @@ struct qd_conf_chap {
 	char mutual_user[QD_CONF_SECRET_MAX];
 	char mutual_secret_file[QD_CONF_FILE_MAX];
 	char mutual_secret[QD_CONF_SECRET_MAX];
+	bool unread; /* the load failed only because one of the two files could not be read */
 };
 
 struct qd_conf_node {

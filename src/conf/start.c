@@ -60,7 +60,7 @@ static int load_earlier(const char *file, struct kept *k, struct qd_conf_origin 
 	struct qd_conf_messages *again = calloc(1, sizeof *again);
 	char why[QD_KEPT_WHY_MAX];
 	int rc = -QD_ERR_CONFIG;
-	for (uint32_t i = k->bodies.count; i > 0 && rc != 0 && again != NULL; i--) {
+	for (uint32_t i = k->bodies.count; i > 0 && rc != 0 && !out->chap.unread && again != NULL; i--) {
 		const struct qd_body_entry *e = &k->bodies.history[i - 1];
 		if (memcmp(e->digest, k->head.body, sizeof e->digest) == 0 ||
 		    qd_bodies_read(&k->bodies, e->digest, origin->body.text, QD_BODY_BYTES_MAX,

@@ -5,6 +5,7 @@
 #include "conf/conf.h"
 #include "quorumd/errors.h"
 #include "conf/machine_check.h"
+#include "conf/rights.h"
 #include "daemon/shell.h"
 #include "daemon/shell_config.h"
 #include "daemon/shell_log.h"
@@ -105,6 +106,10 @@ static int run(const char *file, bool join_only)
 	char runner[QD_PROGRAM_BYTES], api[QD_PROGRAM_BYTES];
 	struct qd_shell *shell = NULL;
 	int rc = qd_shell_config_load(file, &conf, &messages);
+	if (rc == -QD_ERR_IO && conf.chap.unread) { /* the shell says so, and waits for it */
+		messages.count = 0;
+		rc = qd_conf_check_rights(file, &conf, &messages);
+	}
 	qd_conf_messages_print(&messages, stderr);
 	if (rc == 0)
 		rc = qd_machine_check_node(file, &conf);

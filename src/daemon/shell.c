@@ -437,6 +437,8 @@ static int claim_node(struct qd_shell *s)
 static int open_node(struct qd_shell *s)
 {
 	int rc = qd_shell_watchdog_open(s);
+	if (rc == 0 && s->conf.chap.unread)
+		rc = qd_shell_read_secrets(s);
 	if (rc == 0 && s->conf.has_cluster)
 		rc = qd_shell_open_cluster(s);
 	if (rc == 0 && s->conf.has_cluster)
@@ -484,7 +486,7 @@ static void rest(struct qd_shell *s)
 	}
 }
 
-/* A key file that is not there yet, no room in the state folder: that ends nothing. Nobody has heard of this start before all
+/* A key or secret that is not there yet, no room in the state folder: that ends nothing. Nobody has heard of this start before all
  * that it must keep is durable; what an earlier one left running is stopped, for nobody can say whether it still may. */
 static int open_node_in_time(struct qd_shell *s)
 {

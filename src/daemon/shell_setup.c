@@ -108,6 +108,19 @@ int qd_shell_watch_signals(struct qd_shell *s)
 	return rc == 0 ? qd_signal_add(&s->loop, &s->user, SIGUSR1) : rc;
 }
 
+int qd_shell_read_secrets(struct qd_shell *s)
+{
+	char why[QD_CONF_MESSAGE_BYTES];
+	struct qd_conf_chap *chap = &s->conf.chap;
+	int rc = qd_conf_secret_read(chap->secret_file, chap->secret, why);
+	if (rc == 0 && chap->mutual_secret_file[0] != '\0')
+		rc = qd_conf_secret_read(chap->mutual_secret_file, chap->mutual_secret, why);
+	if (rc != 0)
+		qd_shell_miss(s, why);
+	chap->unread = rc != 0;
+	return rc;
+}
+
 static int fill_target(struct qd_shell *s, uint32_t path, struct qd_iscsi_target *t)
 {
 	const struct qd_conf_path *c = &s->conf.paths[path];

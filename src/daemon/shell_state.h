@@ -213,6 +213,7 @@ void qd_shell_tell_stray(struct qd_shell *s);
 int qd_shell_watch_signals(struct qd_shell *s);
 /* Every turn: whether a reload has been read. */
 void qd_shell_reload(struct qd_shell *s);
+int qd_shell_read_secrets(struct qd_shell *s);
 int qd_shell_open_paths(struct qd_shell *s);
 int qd_shell_open_node(struct qd_shell *s);
 

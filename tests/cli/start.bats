@@ -136,6 +136,21 @@ PY
   [ "$(grep -c 'key: No such file' "$BATS_TEST_TMPDIR/n1/log")" = 1 ]
 }
 
+@test "a CHAP secret that is not there yet is waited for" {
+  tgt_start
+  build/quorumctl disk format "$TGT_URL" --cluster demo
+  tgt_admin --lld iscsi --op new --mode account --user ed --password right-secret-1
+  tgt_admin --lld iscsi --op bind --mode account --tid 1 --user ed
+  node_conf 1 alpha
+  sed -i "s|^times:|  chap: {user: ed, secret_file: $BATS_TEST_TMPDIR/secret}\ntimes:|" "$conf"
+  node_start 1
+  tgt_wait 30 field_is 1 '.warnings | map(.code) | index("start") != null' true
+  ctl 1 why | grep -q "tries again every second: $BATS_TEST_TMPDIR/secret: No such file"
+  (umask 077 && echo right-secret-1 >"$BATS_TEST_TMPDIR/later")
+  mv "$BATS_TEST_TMPDIR/later" "$BATS_TEST_TMPDIR/secret"
+  tgt_wait 30 owner_is 1 alpha
+}
+
 @test "a full state folder is waited for, and nothing is promised before; SIGTERM ends the waiting" {
   MOUNTED=$BATS_TEST_TMPDIR/n1/state
   mount -t tmpfs -o size=256k none "$MOUNTED"
