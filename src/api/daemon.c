@@ -157,3 +157,14 @@ uint64_t qd_daemon_ask(struct qd_daemon *d, struct qd_control_request *request, 
 		return 0;
 	return d->next_id++;
 }
+
+struct qd_control_groups *qd_daemon_copy_groups(uint64_t len_bytes, const struct qd_control_text *text)
+{
+	if (text == NULL || text->len_bytes != len_bytes ||
+	    qd_control_groups_check(text->text, text->len_bytes) == NULL)
+		return NULL;
+	struct qd_control_groups *copy = malloc(text->len_bytes);
+	if (copy != NULL)
+		memcpy(copy, text->text, text->len_bytes);
+	return copy;
+}

@@ -174,22 +174,10 @@ static void publish(struct qd_http *h)
 	qd_stream_publish(&h->stream, h->first, qd_json_status(&h->seen.snapshot, h->seen.groups));
 }
 
-/* A copy; NULL: they did not come whole. */
-static struct qd_control_groups *copy_groups(uint64_t len_bytes, const struct qd_control_text *text)
-{
-	if (text == NULL || text->len_bytes != len_bytes ||
-	    qd_control_groups_check(text->text, text->len_bytes) == NULL)
-		return NULL;
-	struct qd_control_groups *copy = malloc(text->len_bytes);
-	if (copy != NULL)
-		memcpy(copy, text->text, text->len_bytes);
-	return copy;
-}
-
 /* False: those from before are still the newest. */
 static bool take_groups(struct qd_http *h, uint64_t len_bytes, const struct qd_control_text *text)
 {
-	struct qd_control_groups *fresh = len_bytes > 0 ? copy_groups(len_bytes, text) : NULL;
+	struct qd_control_groups *fresh = len_bytes > 0 ? qd_daemon_copy_groups(len_bytes, text) : NULL;
 	const bool good = fresh != NULL || len_bytes == 0;
 	const bool differ = good && qd_control_groups_differ(h->seen.groups, fresh);
 	if (good) {

@@ -133,6 +133,16 @@ void qd_json_warn(json_t *warnings, const char *code, const char *text)
 				    json_pack("{s:s,s:o}", "code", code, "text", qd_json_text(text)));
 }
 
+void qd_json_warn_about(json_t *warnings, const char *code, const char *text, const char *format, ...)
+{
+	va_list args;
+	va_start(args, format);
+	json_t *about = json_vsprintf(format, args);
+	va_end(args);
+	(void)json_array_append_new(warnings, json_pack("{s:s,s:o,s:o}", "code", code, "text",
+							qd_json_text(text), "about", about)); /* as above */
+}
+
 /* What somebody should look at. Returns true when the cluster is degraded by it. */
 static bool warn_paths(const struct qd_control_snapshot *s, json_t *warnings)
 {
@@ -145,13 +155,13 @@ static bool warn_paths(const struct qd_control_snapshot *s, json_t *warnings)
 		degraded = true;
 		if (p->disk != QD_DISK_OK) {
 			qd_why_disk(s, i, text, sizeof(text));
-			qd_json_warn(warnings, "wrong-disk", text);
+			qd_json_warn_about(warnings, "wrong-disk", text, "%" PRIu32, i);
 			continue;
 		}
 		(void)snprintf(text, sizeof(text),
 			       "Path %" PRIu32 " to the quorum disk is %s, last error: %s.", i,
 			       qd_path_state_name(p->state), qd_outcome_name(p->last_error));
-		qd_json_warn(warnings, "path", text);
+		qd_json_warn_about(warnings, "path", text, "%" PRIu32, i);
 	}
 	return degraded;
 }

@@ -144,7 +144,7 @@ static bool warn_node(const struct qd_control_snapshot *s, uint32_t id, json_t *
 			text, sizeof(text),
 			"The vote of node %s does not count: its store is new, or not provably its own.",
 			name);
-		qd_json_warn(warnings, "no-vote", text);
+		qd_json_warn_about(warnings, "no-vote", text, "%s", name);
 	}
 	if (strcmp(state, "up") == 0)
 		return false;
@@ -159,7 +159,7 @@ static bool warn_node(const struct qd_control_snapshot *s, uint32_t id, json_t *
 			       state);
 	else
 		(void)snprintf(text, sizeof(text), "Node %s is no member of the view: %s.", name, state);
-	qd_json_warn(warnings, "node", text);
+	qd_json_warn_about(warnings, "node", text, "%s", name);
 	return true;
 }
 
@@ -176,7 +176,8 @@ static bool warn_links(const struct qd_control_snapshot *s, json_t *warnings)
 			       "The link to node %s on network %" PRIu32
 			       " is down: it is heard on others only.",
 			       qd_json_node_name(s, l->node), l->network);
-		qd_json_warn(warnings, "link", text);
+		qd_json_warn_about(warnings, "link", text, "%s/%" PRIu32, qd_json_node_name(s, l->node),
+				   l->network);
 		degraded = true;
 	}
 	return degraded;
@@ -192,7 +193,7 @@ static bool warn_networks(const struct qd_control_snapshot *s, json_t *warnings)
 			continue;
 		(void)snprintf(text, sizeof(text), "Network %" PRIu32 " (%s) cannot be used: %s.", i,
 			       n->address, strerrordesc_np((int)-n->open_error));
-		qd_json_warn(warnings, "network", text);
+		qd_json_warn_about(warnings, "network", text, "%" PRIu32, i);
 		degraded = true;
 	}
 	return degraded;

@@ -29,6 +29,10 @@ json_t *qd_json_histogram(const uint64_t *buckets, size_t count);
 
 void qd_json_warn(json_t *warnings, const char *code, const char *text);
 
+/* A kind of which there can be several: `format` says which one this is. */
+__attribute__((format(printf, 4, 5))) void qd_json_warn_about(json_t *warnings, const char *code,
+							      const char *text, const char *format, ...);
+
 /* json_cluster.c: what there is with networks. */
 json_t *qd_json_quorum(const struct qd_control_snapshot *s);
 json_t *qd_json_view(const struct qd_control_snapshot *s);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-api: options, the listening socket, the user, the loop. */
+#include "api/alerts.h"
 #include "api/door.h"
 #include "api/port.h"
 #include "drv/say.h"
@@ -187,6 +188,7 @@ static void block_signals(void)
 	(void)sigaddset(&mask, SIGTERM);
 	(void)sigaddset(&mask, SIGINT);
 	(void)sigaddset(&mask, SIGPIPE);
+	(void)sigaddset(&mask, SIGCHLD);
 	if (sigprocmask(SIG_SETMASK, &mask, NULL) != 0)
 		fatal("signals", errno);
 }
@@ -211,6 +213,7 @@ static int run(struct program *p, char *const *child)
 {
 	struct qd_http *http = NULL;
 	struct qd_door *door = NULL;
+	struct qd_alerts *alerts = NULL;
 	uid_t uid = 0;
 	gid_t gid = 0;
 	int fd = -1;
@@ -237,8 +240,10 @@ static int run(struct program *p, char *const *child)
 		     "timer");
 		if (qd_door_open(p->event, fd, child, http, &door) != 0)
 			fatal("connections", errno);
+		alerts = qd_alerts_open(p->event, p->options.control);
 	}
 	int status = sd_event_loop(p->event);
+	qd_alerts_close(alerts);
 	qd_door_close(door);
 	qd_http_close(http);
 	qd_http_close(p->options.port.http);

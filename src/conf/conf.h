@@ -67,6 +67,12 @@ struct qd_conf_chap {
 	bool unread; /* the load failed only because one of the two files could not be read */
 };
 
+struct qd_conf_alerts {
+	char script[QD_CONF_FILE_MAX]; /* "": none */
+	struct qd_span timeout;
+	struct qd_span delay;
+};
+
 struct qd_conf_node {
 	char name[QD_CONF_NAME_MAX];		   /* "": no node has this id */
 	uint32_t line;				   /* in the file, for messages */
@@ -143,6 +149,7 @@ struct qd_conf {
 	uint32_t api_mode;		       /* permission bits of api_socket */
 	uint32_t api_port;		       /* 0: none */
 	char api_address[256];		       /* "": all */
+	struct qd_conf_alerts alerts;
 	enum qd_trace_level log_level;
 
 	/* For tests only. */

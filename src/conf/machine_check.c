@@ -190,6 +190,9 @@ static void look_at_script(const struct qd_machine_look *l)
 	if (conf->has_group && access(conf->group_script, X_OK) != 0)
 		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "group.script: %s cannot be run here: %s",
 		     conf->group_script, strerrordesc_np(errno));
+	if (conf->alerts.script[0] != '\0' && access(conf->alerts.script, X_OK) != 0)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "alerts.script: %s cannot be run here: %s",
+		     conf->alerts.script, strerrordesc_np(errno));
 }
 
 /* The groups of a file that was valid a moment ago; NULL: it is not any more. */

@@ -15,6 +15,8 @@ int qd_conf_check_rights(const char *file, const struct qd_conf *conf, struct qd
 		qd_conf_tree_message(&tree, nowhere, "%s", why);
 	if (conf->has_group && !qd_owned_file_check(conf->group_script, why, sizeof(why)))
 		qd_conf_tree_message(&tree, nowhere, "group.script: %s", why);
+	if (conf->alerts.script[0] != '\0' && !qd_owned_file_check(conf->alerts.script, why, sizeof(why)))
+		qd_conf_tree_message(&tree, nowhere, "alerts.script: %s", why);
 	return messages->count == 0 ? 0 : -QD_ERR_CONFIG;
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What runs as root is named by files that only root may write: the configuration, and the group's script. */
+/* What runs as root is named by files that only root may write: the configuration, the group's script, and that for alerts. */
 #ifndef QD_CONF_RIGHTS_H
 #define QD_CONF_RIGHTS_H
 

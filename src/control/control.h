@@ -27,7 +27,7 @@ enum {
 	QD_CONTROL_LOG_BATCH = 64,  /* lines in one packet */
 	QD_CONTROL_LOG_RING = 4096, /* lines kept: 1.1 MiB, allocated at start */
 	QD_CONTROL_CLIENTS_MAX =
-		8, /* quorum-api has up to three connections; twice as many during its restart */
+		8, /* quorum-api has up to four connections; twice as many during its restart */
 	QD_CONTROL_OTHERS_MAX = 4, /* of these, that are not root's */
 	QD_CONTROL_VERSION_TEXT = 32,
 	QD_CONTROL_WHY_MAX =
