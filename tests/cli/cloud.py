@@ -8,6 +8,7 @@ to answer with. FOLDER/leak appears when the token is on a command line during a
 import http.server
 import json
 import pathlib
+import socketserver
 import sys
 
 folder = pathlib.Path(sys.argv[1])
@@ -76,6 +77,6 @@ class Provider(http.server.BaseHTTPRequestHandler):
         self.answer(202)
 
 
-server = http.server.HTTPServer(('127.0.0.1', 0), Provider)
-(folder / 'port').write_text(str(server.server_port))
+server = socketserver.TCPServer(('127.0.0.1', 0), Provider)
+(folder / 'port').write_text(str(server.server_address[1]))
 server.serve_forever()

@@ -8,6 +8,7 @@ enum { DELAY_S = 10 };
 
 static struct qd_control_snapshot s;
 static struct qd_alert_finder finder;
+static char name[32];
 
 static struct qd_mono second(uint64_t n)
 {
@@ -24,7 +25,7 @@ static void fresh(void)
 /* The one alert of a look at that second whose kind begins so; "": there is none. */
 static const char *found(uint64_t at_s, const char *kind)
 {
-	static char name[32];
+
 	name[0] = '\0';
 	s.now = second(at_s);
 	json_t *alerts = qd_alert_find(&finder, &s, NULL, s.now);
