@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Watches what vm-test/stamp writes and says on all nodes, from outside, and asks the cluster nothing.
 
-stamps.py PORTAL TARGET LUN FOLDER    until SIGTERM. Prints "node N token T" for each new owner of the disk, and a line with WRONG for
-                                      a write, or a word over the network, of a token after one of a higher token. The words of a node
-                                      do not count while FOLDER/asleep.N is there.
+stamps.py PORTAL TARGET LUN FOLDER    until SIGTERM. Prints "node N token T" for each new owner of the disk, "heard N token T" for its first
+                                      word over the network, and a line with WRONG for a write or a word of a token after one of a
+                                      higher token. The words of a node do not count while FOLDER/asleep.N is there.
 """
 import os
 import select
@@ -57,7 +57,9 @@ def main(portal, target, lun, folder):
             words += 1
             if token < highest and not os.path.exists('%s/asleep.%d' % (folder, node)):
                 print('WRONG: node %d runs under token %d after token %d' % (node, token, highest), flush=True)
-            highest = max(highest, token)
+            if token > highest:
+                highest = token
+                print('heard %d token %d' % (node, token), flush=True)
             if select.select([ears], [], [], 0)[0]:
                 continue
         writes.see(disk.read(FIRST_LBA, NODES + 1))

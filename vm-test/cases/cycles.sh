@@ -36,7 +36,7 @@ mend() {
 is_reset() { [ -z "${guest_pid[$1]:-}" ] || ! guest_alive "$1"; }
 has_settled() { is_reset "$1" || guest_exec "$1" "! pgrep -x 'postgres|stamp' && ! grep /srv/payroll /proc/mounts" >/dev/null 2>&1; }
 runs_elsewhere() { pg_find_owner "$1" && [ "$pg_owner" != "$1" ]; }
-has_stamps_of() { grep -q "^node ${1#node} " <(tail -n 1 "$VM_RUN/stamps"); }
+has_stamps_of() { awk -v n="${1#node}" '{ last[$1] = $2 } END { exit last["node"] != n || last["heard"] != n }' "$VM_RUN/stamps"; }
 no_errors() { ! guest_exec "$1" "dmesg | grep 'EXT4-fs error'"; }
 is_in_order() { ! grep WRONG "$VM_RUN/stamps"; }
 
@@ -51,7 +51,7 @@ series_begin cycles fault of to client came-back
 for round in $series; do
   series_has_time || break
   pg_all_are_back
-  need "the checker sees the writes of $pg_owner" 60 has_stamps_of "$pg_owner"
+  need "the checker sees and hears $pg_owner" 60 has_stamps_of "$pg_owner"
   RANDOM=$((${SEED:-1} * 1000 + round))
   fault=${FAULT:-${faults[RANDOM % ${#faults[@]}]}} victim=$pg_owner cut=$EPOCHREALTIME begun=$(now_ms)
   strike "$fault" "$victim"

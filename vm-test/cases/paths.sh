@@ -8,7 +8,7 @@ SERVER_PATHS=2 pg_model=disk_only pg_quorum_disk="device: ${SERVER_DISK/f722/f72
 
 # portal NUMBER NODE add|del: add makes it silent towards that node
 portal() { guest_exec target "ip route $3 blackhole 10.77.$1.${2#node}/32"; }
-status() { guest_exec "$1" "quorumctl status --json | cat" | gojq -r "$2"; }
+status() { guest_exec "$1" "quorumctl status --json | cat" | gojq -r "$2" 2>/dev/null; }
 quorum_paths() { [ "$(status "$1" '[.paths[] | select(.state == "ready")] | length')" = "$2" ]; }
 starts() { guest_exec "$1" "grep -c 'starting PostgreSQL' /tmp/quorumd.log"; }
 never_lost() { ! guest_exec "$1" "grep -E 'lease over|ownership lost' /tmp/quorumd.log" && [ "$(starts "$1")" = 1 ]; }
@@ -62,6 +62,9 @@ second="iscsiadm -m node -T $TARGET_IQN -p $TARGET_PORTAL_2"
 has_changed_path() { [ "$(status node2 '.paths | map([.state, .logins > 1]) | tojson')" = '[["ready",true]]' ]; }
 portal 0 node2 del
 need "node2 has its paths" 120 server_has_paths node2 2
+pg_end
+# Its stop would hang in the kernel when the lease ends, and ask for a reset.
+check "the database is stopped" guest_exec node1 "quorumctl group stop payroll"
 guest_exec node2 "$second --logout" >/dev/null
 pg_quorumd_again node2
 need "quorumd has started with one" 60 quorum_paths node2 1
@@ -69,4 +72,3 @@ guest_exec node2 "$second --login" >/dev/null
 need "the other one comes" 120 server_has_paths node2 2
 portal 0 node2 add
 need "the first one goes, and quorumd takes the other" 120 has_changed_path
-pg_end
