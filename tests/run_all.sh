@@ -106,7 +106,8 @@ run()
   local name=${names[$1]} TIMEFORMAT='%R %U %S' rc nice=0
   [ "${kinds[$1]}" != pool ] || nice=10
   export TGT_IPC_SOCKET=$sockets/$name # each stage numbers its targets for itself
-  { time nice -n $nice timeout -k 10 "$(limit_of "$1")" bash -c "${commands[$1]}" >"$dir/$name.log" 2>&1 </dev/null; } 2>"$dir/$name.time"
+  { time nice -n $nice setpriv --pdeathsig TERM timeout -k 10 "$(limit_of "$1")" bash -c "${commands[$1]}" \
+    >"$dir/$name.log" 2>&1 </dev/null; } 2>"$dir/$name.time"
   rc=$?
   echo "$rc $(tail -n 1 "$dir/$name.time")" >"$dir/$name.new"
   mv "$dir/$name.new" "$dir/$name.rc"
@@ -192,8 +193,8 @@ run_stages()
   done
 }
 
-# What runs on is ended with this script: below each stage's process is its `timeout`, which passes the signal on.
-trap 'for p in "${running[@]}"; do pkill -TERM -P "$p"; kill "$p" 2>/dev/null; done; rm -rf "$sockets"' EXIT
+# What runs on is ended with this script: below each stage's process is its `timeout`, which learns of that end and passes it on.
+trap 'kill "${running[@]}" 2>/dev/null; rm -rf "$sockets"' EXIT
 # A part is done before the next one begins: who waits for `check` need not wait for the rest.
 for part in check rest; do
   if [[ " $* " != *" $part "* ]]; then continue; fi
