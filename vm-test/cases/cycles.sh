@@ -51,9 +51,10 @@ series_begin cycles fault of to client came-back
 for round in $series; do
   series_has_time || break
   pg_all_are_back
-  need "the checker sees and hears $pg_owner" 60 has_stamps_of "$pg_owner"
-  RANDOM=$((${SEED:-1} * 1000 + round))
-  fault=${FAULT:-${faults[RANDOM % ${#faults[@]}]}} victim=$pg_owner cut=$EPOCHREALTIME begun=$(now_ms)
+  check "the checker sees and hears $pg_owner" wait_until 60 has_stamps_of "$pg_owner"
+  [ "$VM_FAILED" = 0 ] || die "$(tail -n 8 "$VM_RUN/stamps"; guest_exec "$pg_owner" "cat /run/stamp.log")"
+  lot=0x$(echo "${SEED:-1} $round" | sha256sum | cut -c1-8)
+  fault=${FAULT:-${faults[lot % ${#faults[@]}]}} victim=$pg_owner cut=$EPOCHREALTIME begun=$(now_ms)
   strike "$fault" "$victim"
   need "$fault, $victim: another node takes over" 120 runs_elsewhere "$victim"
   wait_until 30 is_over $((begun + 20000))
