@@ -6,7 +6,8 @@ import socket
 import struct
 
 LOGIN, LOGIN_ANSWER = 0x43, 0x23
-COMMAND, ANSWER, DATA_IN, NOP_IN = 0x01, 0x21, 0x25, 0x20
+COMMAND, ANSWER, DATA_IN, NOP_IN, NOP_OUT = 0x01, 0x21, 0x25, 0x20, 0x40
+NO_TAG = b'\xff' * 4
 CHECK_CONDITION, UNIT_ATTENTION = 2, 6
 TRIES = 5  # a new session begins with unit attentions
 
@@ -89,6 +90,12 @@ class Initiator:
             raise Failed('login was refused: %s' % answer[:48].hex())
         self.status_number = int.from_bytes(answer[24:28], 'big')
 
+    def answer_ping(self, ping):
+        """LIO closes a connection that does not, however busy it is."""
+        if ping[20:24] != NO_TAG:
+            self.socket.sendall(struct.pack('>BB6x8s4s4sII16x', NOP_OUT, 0x80, ping[8:16], NO_TAG, ping[20:24],
+                                            self.command_number, self.status_number + 1))
+
     def once(self, cdb, expected):
         """Data and (status, sense) of one command that reads."""
         tag, self.tag = self.tag, self.tag + 1
@@ -100,6 +107,7 @@ class Initiator:
         while True:
             answer, more = self.receive()
             if answer[0] == NOP_IN:
+                self.answer_ping(answer)
                 continue
             if int.from_bytes(answer[16:20], 'big') != tag:
                 raise Failed('an answer to something else: %s' % answer.hex())
