@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ctl.h"
-#include "disk.h"
 #include "edit.h"
+#include "first_store.h"
+#include "joining.h"
+#include "launch.h"
 #include "daemon/shell_config.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -22,40 +23,10 @@ static void print_created(const char *file, const struct qd_conf *conf, const ch
 	(void)printf(": must be the same on every node\n");
 }
 
-/* A quorum disk that was used before knows a newer configuration than a new store does, and later epochs. *views: what they
- * begin above. True: somebody renews it, so there is no new cluster to make. */
-static bool look_at_disk(const char *file, const struct qd_conf *conf, uint64_t *views)
-{
-	static struct qd_disk d;
-	const struct qd_disk_options options = {.config = file};
-	struct qd_disk_content content;
-	struct qd_disk_use use = {0};
-	*views = 0;
-	if (conf->path_count == 0)
-		return false;
-	int status = qd_disk_open("cluster create", &options, &d);
-	if (status != 0) {
-		qd_ctl_complain("cluster create: so it is not known whether the quorum disk was used before");
-		return false;
-	}
-	status = qd_disk_content_read(&d, &content);
-	const bool own = status == 0 && content.verdict == QD_QDISK_OK &&
-			 strcmp(content.superblock.cluster, conf->cluster) == 0;
-	if (own && qd_disk_use_read(&d, &content.superblock, &use) == 0)
-		(void)qd_disk_use_watch(&d, &use); /* not readable: said already */
-	qd_disk_close(&d);
-	*views = use.views;
-	if (use.renewed)
-		(void)printf("%s: node %u renews the quorum disk: this cluster runs. Start quorumd here: the "
-			     "others take "
-			     "it in, and then it has its vote\n",
-			     file, qd_key_node(use.reservation.holder));
-	return use.renewed;
-}
-
 static int create(const char *file)
 {
 	uint64_t views = 0;
+	uint32_t holder = 0;
 	static struct qd_conf conf;
 	static struct qd_conf body;
 	static struct qd_conf_messages messages;
@@ -77,7 +48,10 @@ static int create(const char *file)
 	const int status = qd_edit_read_file(file, &body, &messages, &text, &len);
 	if (status != 0)
 		return status;
-	if (look_at_disk(file, &conf, &views)) {
+	if (qd_first_store_disk("cluster create", file, &conf, &views, &holder)) {
+		(void)printf("%s: node %u renews the quorum disk: this cluster runs. Start quorumd here: the "
+			     "others take it in, and then it has its vote\n",
+			     file, holder);
 		free(text);
 		return 0;
 	}
@@ -112,6 +86,36 @@ static const struct qd_ctl_command commands[] = {
 	 "  FILE           configuration (default /etc/quorumd/quorumd.yaml)\n"
 	 "\nExit status: 0, 74 it cannot be written, 77 there is a store already, 78 the configuration is "
 	 "not valid.\n"},
+	{"invite", qd_ctl_invite_run,
+	 "[NODE ... | --add NAME ID ADDRESS ... [--yes]] [--new] [--expires D] [--address ADDRESS] [--port "
+	 "N] "
+	 "[--no-scripts] [--anyway] [--no-start] [--config FILE] [--json] [--socket PATH]",
+	 "Let other machines join: prints the line to run there, and waits until they have.\n"
+	 "Whoever has the line can get the cluster's key until it ends. Where the file's key_file is not\n"
+	 "there yet, the cluster is new: key and first store are made, and quorumd is started.\n\n"
+	 "  NODE           who may join, once each (default: every other node that does not run)\n"
+	 "  --add          add a node to the running cluster first, as quorumctl node add does\n"
+	 "  --yes          do not ask before that\n"
+	 "  --new          the key is there, but this cluster has never run: those who join get votes\n"
+	 "  --expires D    how long to wait (default 15m)\n"
+	 "  --address ADDRESS  where to listen (default: this node's on the first network)\n"
+	 "  --port N       which TCP port (default: heartbeat.port + 1)\n"
+	 "  --no-scripts   send configuration and secrets only\n" QD_LAUNCH_HELP
+	 "  --config FILE  this machine's file (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --json         the line, and whom it is for, as one line of JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0 all have joined, 1 one has not finished or quorumd did not start, 2 this machine "
+	 "is\n"
+	 "not ready, 66 nobody to invite, 75 expired, 77 refused, 78 the configuration is not valid.\n"},
+	{"join", qd_ctl_join_run,
+	 "[ADDRESS PORT [TOKEN]] [--node NODE] [--anyway] [--no-start] [--config FILE] [--json]",
+	 "Make this machine a node by an invitation: takes configuration, key, secrets and scripts, checks\n"
+	 "the machine and starts quorumd. It writes all or nothing, and replaces no file.\n"
+	 "Without TOKEN that is read from standard input; without all three, the whole line.\n\n"
+	 "  --node NODE    which one this is (default: the one whose address it has)\n" QD_LAUNCH_HELP
+	 "  --config FILE  where to write it (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --json         files, checksums, vote and the check of the machine as JSON\n"
+	 "\nExit status: 0 joined, 1 joined but quorumd did not start, 2 this machine is not ready, 3 no\n"
+	 "invitation is open there, 74 it cannot be written, 75 or 76 the exchange broke off, 77 refused.\n"},
 };
 
 int qd_ctl_cluster_run(int argc, char **argv)
