@@ -125,11 +125,11 @@ static void next_nonce(struct qd_channel_way *way, uint8_t nonce[NONCE_BYTES])
 
 int qd_channel_send(struct qd_channel *c, json_t *document)
 {
-	uint8_t nonce[NONCE_BYTES];
 	const size_t len = document != NULL ? json_dumpb(document, NULL, 0, JSON_COMPACT) : 0;
 	uint8_t *frame = len > 0 ? malloc(LENGTH_BYTES + len + SEAL_BYTES) : NULL;
 	int problem = ENOMEM;
 	if (frame != NULL && json_dumpb(document, (char *)frame + LENGTH_BYTES, len, JSON_COMPACT) == len) {
+		uint8_t nonce[NONCE_BYTES];
 		struct qd_writer w = qd_writer_make(frame, LENGTH_BYTES);
 		qd_write_le(&w, LENGTH_BYTES, len);
 		next_nonce(&c->out, nonce);

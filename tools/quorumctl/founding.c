@@ -75,7 +75,6 @@ static int found(const struct qd_founding *f, const struct qd_node_file *own, bo
 		 uint64_t views)
 {
 	const struct qd_conf *conf = &own->conf;
-	char why[QD_KEPT_WHY_MAX] = "out of memory";
 	json_t *report = NULL;
 	int status = has_key ? 0 : make_key(conf->key_file);
 	if (status != 0)
@@ -85,6 +84,7 @@ static int found(const struct qd_founding *f, const struct qd_node_file *own, bo
 		status = qd_launch_check(COMMAND, own->file, f->anyway, &report);
 	json_decref(report);
 	if (status == 0 && !has_store) {
+		char why[QD_KEPT_WHY_MAX] = "out of memory";
 		status = qd_ctl_exit_status(qd_shell_config_create(own->file, conf, views, why));
 		if (status != 0)
 			qd_ctl_complain(COMMAND ": %s", why);

@@ -214,11 +214,11 @@ static void serve(struct invite *v, const struct qd_door_caller *caller)
 	struct qd_channel c = {.fd = caller->fd,
 			       .limit = qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_ANSWER_MS))};
 	char from[QD_ADDRESS_TEXT_MAX];
-	char why[QD_PARCEL_WHY_BYTES];
 	json_t *ask = NULL;
 	qd_address_format(&caller->from, from, sizeof(from));
 	if (qd_channel_welcome(&c, v->line.token, caller->greeting) == 0 &&
 	    qd_channel_receive(&c, QD_CHANNEL_SHORT_BYTES, &ask) == 0) {
+		char why[QD_PARCEL_WHY_BYTES];
 		c.limit = qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_WORK_MS));
 		const uint32_t id = offer(v, &c, ask, why);
 		if (id != 0)

@@ -346,7 +346,7 @@ static int read_options(int argc, char **argv, struct join *j)
 	if (status == 0)
 		status = read_line(j, words);
 	/* Every user can read a command line. */
-	for (int i = 1; i < argc; i++)
+	for (int i = 1; i < argc && words[2] != NULL; i++)
 		if (argv[i] == words[2])
 			memset(argv[i], 'x', strlen(argv[i]));
 	return status;
