@@ -87,7 +87,8 @@ static const struct qd_ctl_command commands[] = {
 	 "List this machine's networks as the cluster sees them"},
 	{"witness", qd_ctl_witness_run, "status [--json]", "Show the witness as this node sees it"},
 	{"watchdog", qd_ctl_watchdog_run, "test [FILE]", "Prove that the watchdog resets this machine"},
-	{"cluster", qd_ctl_cluster_run, "create [FILE]", "Make this node one of a new cluster"},
+	{"cluster", qd_ctl_cluster_run, "create|invite|join ...",
+	 "Make a new cluster, or bring machines into one"},
 	{"validate", qd_ctl_validate_run,
 	 "[CATEGORY ...] [--config FILE] [--draft] [--meet D] [--json] [--socket PATH]",
 	 "Check this machine and its ways to the others: before the cluster exists, or while it runs.\n"
