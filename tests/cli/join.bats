@@ -83,6 +83,7 @@ SH
   run -0 on 2 "${LINE[@]}"
   [[ $output == *"this is node beta of cluster demo: it has a store with a vote"*"quorumd is started here"* ]]
   run -0 --separate-stderr on 3 quorumctl cluster join --json <<<"${LINE[*]}"
+  # shellcheck disable=SC2154 # set by run
   [[ $stderr == *"start it here: quorumd --config /etc/quorumd/quorumd.yaml"* ]]
   [ "$(gojq -r '[.node, .vote, .started] | @csv' <<<"$output")" = '"gamma",true,false' ]
   gojq -r '.files[] | "\(.sha256)  \(.path)"' <<<"$output" | on 3 sha256sum --check --strict
