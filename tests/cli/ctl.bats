@@ -130,6 +130,8 @@ zsh_offers() {
   grep -qx '  mode: 0600' "$BATS_TEST_TMPDIR/gamma.yaml"
   grep -qx '  level: debug' "$BATS_TEST_TMPDIR/gamma.yaml"
   run ! grep -q ^test: "$BATS_TEST_TMPDIR/gamma.yaml"
+  sed 's/^api:/&\n  port: 9010\n  address: 127.0.1.11/' "$BATS_TEST_TMPDIR/n1/conf.yaml" >"$BATS_TEST_TMPDIR/like.yaml"
+  ctl 1 config show --for gamma --config "$BATS_TEST_TMPDIR/like.yaml" | grep -x '  address: "127.0.1.13"'
   export QUORUMD_SOCKET=$BATS_TEST_TMPDIR/n1/run/api.sock
   [ "$(bash_offers quorumctl handover g)" = gamma ]
   [ "$(zsh_offers quorumctl config show --for '' | xargs)" = "alpha beta gamma" ]

@@ -3,6 +3,7 @@
 #include "ctl.h"
 #include "drv/say.h"
 #include "edit.h"
+#include "node_file.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,7 +18,6 @@ static struct qd_edit edit;
 static int print_for(const char *node, const char *like)
 {
 	static struct qd_conf own;
-	static char text[QD_BODY_BYTES_MAX];
 	struct qd_conf_text file = {.name = like};
 	char *bytes = NULL;
 	const uint32_t id = qd_edit_node(&edit, node);
@@ -34,13 +34,19 @@ static int print_for(const char *node, const char *like)
 	const struct qd_conf_full full = {&edit.conf, edit.groups};
 	const int rc = qd_conf_parse_own(&file, &own, &edit.messages);
 	free(bytes);
-	const size_t len = rc == 0 ? qd_conf_file_write(&full, &own, id, text, sizeof(text)) : 0;
-	if (rc != 0)
+	if (rc != 0) {
 		qd_conf_messages_print(&edit.messages, stderr);
-	else if (len == 0)
+		return qd_ctl_exit_status(rc);
+	}
+	char *text = malloc(QD_BODY_BYTES_MAX);
+	size_t len = text != NULL ? qd_conf_file_write(&full, &own, id, text, QD_BODY_BYTES_MAX) : 0;
+	const bool made = len > 0 && qd_node_file_move_api(&edit.conf, own.api_address, id, &text, &len);
+	if (made)
+		(void)fwrite(text, 1, len, stdout); /* main() looks whether it was written */
+	else
 		qd_ctl_complain("config show: the configuration is too long to be written anew");
-	(void)fwrite(text, 1, len, stdout); /* main() looks whether it was written */
-	return rc != 0 ? qd_ctl_exit_status(rc) : len > 0 ? 0 : qd_ctl_exit_status(QD_ERR_CONFIG);
+	free(text);
+	return made ? 0 : qd_ctl_exit_status(QD_ERR_CONFIG);
 }
 
 static int run_show(int argc, char **argv)

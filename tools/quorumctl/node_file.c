@@ -106,15 +106,20 @@ static const char *copy(const struct qd_node_file *n, uint32_t id, char **out, s
 	return set_value(out, len_bytes, NULL, "node", n->conf.nodes[id].name) ? NULL : NO_MEMORY;
 }
 
-static bool move_api(const struct qd_conf *conf, uint32_t id, char **text, size_t *len_bytes)
+bool qd_node_file_move_api(const struct qd_conf *conf, const char *address, uint32_t id, char **text,
+			   size_t *len_bytes)
 {
 	struct qd_address own;
 	char other[QD_ADDRESS_TEXT_MAX];
-	for (uint32_t k = 0; k < conf->network_count && qd_address_parse(conf->api_address, &own); k++) {
-		if (!qd_address_equal(&own, &conf->nodes[conf->node_id].addresses[k]))
-			continue;
-		qd_address_format(&conf->nodes[id].addresses[k], other, sizeof(other));
-		return set_value(text, len_bytes, "api", "address", other);
+	if (!qd_address_parse(address, &own))
+		return true;
+	for (uint32_t of = qd_set_next(conf->members, 0); of != 0; of = qd_set_next(conf->members, of)) {
+		for (uint32_t k = 0; k < conf->network_count; k++) {
+			if (!qd_address_equal(&own, &conf->nodes[of].addresses[k]))
+				continue;
+			qd_address_format(&conf->nodes[id].addresses[k], other, sizeof(other));
+			return set_value(text, len_bytes, "api", "address", other);
+		}
 	}
 	return true;
 }
@@ -137,7 +142,7 @@ const char *qd_node_file_make(const struct qd_node_file *n, uint32_t id, char **
 {
 	*out = NULL;
 	const char *why = n->origin.kept ? write_anew(n, id, out, len_bytes) : copy(n, id, out, len_bytes);
-	if (why == NULL && !move_api(&n->conf, id, out, len_bytes))
+	if (why == NULL && !qd_node_file_move_api(&n->conf, n->conf.api_address, id, out, len_bytes))
 		why = NO_MEMORY;
 	if (why == NULL && !is_right(n, id, &(struct qd_conf_text){n->file, *out, *len_bytes}))
 		why = "no file for another node can be made of it: write node as a plain line of its own";

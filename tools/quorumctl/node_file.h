@@ -22,4 +22,8 @@ void qd_node_file_close(struct qd_node_file *n);
  * the same network. NULL and *out, which the caller frees; or why not (a static text). */
 const char *qd_node_file_make(const struct qd_node_file *n, uint32_t id, char **out, size_t *len_bytes);
 
+/* That last step alone, for a file whose api.address is `address`: *text may be freed and replaced. False: no memory. */
+bool qd_node_file_move_api(const struct qd_conf *conf, const char *address, uint32_t id, char **text,
+			   size_t *len_bytes);
+
 #endif
