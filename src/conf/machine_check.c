@@ -131,7 +131,7 @@ static int look_at_node(const struct qd_machine_look *l, bool all)
 		     "%s: nodes.%s.addresses: %s is on no interface of this machine now; until it is, %s is "
 		     "not "
 		     "heard on network %" PRIu32,
-		     l->file, own->name, text, own->name, k + 1);
+		     l->file, own->name, text, own->name, k);
 	}
 	freeifaddrs(list);
 	return rc;

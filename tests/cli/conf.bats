@@ -81,7 +81,7 @@ on() {
   of_cluster 10.98.0.1 10.98.0.2
   on 10.98.0.1 build/quorumd --check "$FILE"
   [ "$status" -eq 0 ]
-  [ "$stderr" = "warning: $FILE: nodes.alpha.addresses: 10.98.1.1 is on no interface of this machine now; until it is, alpha is not heard on network 2" ]
+  [ "$stderr" = "warning: $FILE: nodes.alpha.addresses: 10.98.1.1 is on no interface of this machine now; until it is, alpha is not heard on network 1" ]
 }
 
 @test "the key file: missing is a warning, wrong an error" {
