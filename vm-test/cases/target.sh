@@ -8,7 +8,7 @@ pg_boot=(watchdog=softdog)
 other_node() { if [ "$pg_owner" = node1 ]; then echo node2; else echo node1; fi; }
 # The first command after a restart meets a unit attention.
 is_fenced() {
-  pg_find_owner && guest_exec "$(other_node)" "sg_turs $SERVER_DISK; dd if=/dev/zero of=$SERVER_DISK bs=1M seek=512 count=1 oflag=direct 2>&1 |
+  pg_find_owner "" && guest_exec "$(other_node)" "sg_turs $SERVER_DISK; dd if=/dev/zero of=$SERVER_DISK bs=1M seek=512 count=1 oflag=direct 2>&1 |
     grep 'Invalid exchange'" >/dev/null
 }
 
