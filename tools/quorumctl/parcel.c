@@ -18,7 +18,7 @@
 
 enum {
 	SECRETS = 3,		 /* key_file and the two of CHAP */
-	RESOURCES = SECRETS + 1, /* begin behind group.script */
+	RESOURCES = SECRETS + 2, /* begin behind group.script and alerts.script */
 	MODE_SECRET = 0600,
 	MODE_CONFIGURATION = 0644,
 	MODE_SCRIPT = 0755,
@@ -36,7 +36,7 @@ static const char *name_at(const struct qd_conf_full *full, uint32_t i)
 {
 	const struct qd_conf *c = full->conf;
 	const char *const first[RESOURCES] = {c->key_file, c->chap.secret_file, c->chap.mutual_secret_file,
-					      c->has_group ? c->group_script : ""};
+					      c->has_group ? c->group_script : "", c->alerts.script};
 	if (i < RESOURCES)
 		return first[i];
 	const struct qd_table_resource *r = &qd_table_resources(full->groups)[i - RESOURCES];
