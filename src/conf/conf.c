@@ -267,19 +267,40 @@ static int take_text(struct qd_conf_tree *tree, const char *name, enum qd_conf_p
 	return status == -QD_ERR_CONFIG ? 0 : status; /* finish() counts what was said */
 }
 
-static void check_port(struct qd_conf_tree *tree)
+static void check_address(struct qd_conf_tree *tree, const char *key, const char *text, const char *lacks)
+{
+	const struct qd_conf_mark mark = qd_conf_tree_at(tree, key);
+	struct qd_address address;
+	if (text[0] == '\0')
+		return;
+	if (!qd_address_parse(text, &address))
+		qd_conf_tree_message(tree, mark, "%s: expected an IPv4 or IPv6 address, found \"%s\"", key,
+				     text);
+	else if (lacks != NULL)
+		qd_conf_tree_message(tree, mark, "%s: needs %s", key, lacks);
+}
+
+/* Without console.port its other keys may stay: that one line turns it on and off. */
+static void check_ports(struct qd_conf_tree *tree)
 {
 	const struct qd_conf *conf = tree->conf;
-	const struct qd_conf_mark mark = qd_conf_tree_at(tree, "api.address");
-	struct qd_address address;
-	if (conf->api_address[0] == '\0')
+	const struct qd_conf_console *c = &conf->console;
+	const char *const files[][2] = {{"certificate_file", c->certificate_file},
+					{"key_file", c->key_file},
+					{"password_file", c->password_file}};
+	check_address(tree, "api.address", conf->api_address,
+		      conf->api_port == 0 ? "api.port, such as 9010" : NULL);
+	check_address(tree, "console.address", c->address, NULL);
+	if (c->port == 0)
 		return;
-	if (!qd_address_parse(conf->api_address, &address))
-		qd_conf_tree_message(tree, mark,
-				     "api.address: expected an IPv4 or IPv6 address, found \"%s\"",
-				     conf->api_address);
-	else if (conf->api_port == 0)
-		qd_conf_tree_message(tree, mark, "api.address: needs api.port, such as 9010");
+	const struct qd_conf_mark mark = qd_conf_tree_at(tree, "console.port");
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		if (files[i][1][0] == '\0')
+			qd_conf_tree_message(
+				tree, mark, "console.port: needs console.%s; CONSOLE.md shows how to make it",
+				files[i][0]);
+	if (c->port == conf->api_port)
+		qd_conf_tree_message(tree, mark, "console.port: that is api.port already; take another one");
 }
 
 static int finish(struct qd_conf_tree *tree)
@@ -287,7 +308,7 @@ static int finish(struct qd_conf_tree *tree)
 	if (!tree->broken)
 		qd_conf_tree_missing(tree);
 	check_device(tree);
-	check_port(tree);
+	check_ports(tree);
 	check_all(tree);
 	return tree->messages->count == 0 ? 0 : -QD_ERR_CONFIG;
 }

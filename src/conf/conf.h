@@ -84,6 +84,15 @@ struct qd_conf_portal {
 	uint16_t port;
 };
 
+struct qd_conf_console {
+	uint32_t port;	   /* 0: there is none */
+	char address[256]; /* "": all */
+	char certificate_file[QD_CONF_FILE_MAX];
+	char key_file[QD_CONF_FILE_MAX];
+	char password_file[QD_CONF_FILE_MAX];
+	bool actions;
+};
+
 struct qd_conf {
 	char cluster[QD_CONF_NAME_MAX];
 	uint32_t node_id;			       /* this node, 1..64 */
@@ -142,6 +151,7 @@ struct qd_conf {
 	uint32_t api_mode;		       /* permission bits of api_socket */
 	uint32_t api_port;		       /* 0: none */
 	char api_address[256];		       /* "": all */
+	struct qd_conf_console console;
 	enum qd_trace_level log_level;
 
 	/* For tests only. */
