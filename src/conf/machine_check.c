@@ -2,6 +2,7 @@
 #include "conf/machine_check.h"
 
 #include "conf/agent_check.h"
+#include "drv/console_files.h"
 #include "drv/keyfile.h"
 #include "drv/say.h"
 #include "drv/share_check.h"
@@ -236,6 +237,19 @@ static void look_at_rights(const struct qd_machine_look *l)
 		     i < own ? "quorumd" : "its group", messages.text[i]);
 }
 
+/* The same: the cluster runs without its console. */
+static void look_at_console(const struct qd_machine_look *l)
+{
+	const struct qd_conf_console *c = &l->conf->console;
+	const struct qd_console_names names = {
+		.certificate = c->certificate_file, .key = c->key_file, .password = c->password_file};
+	struct qd_console_files files = {0};
+	char why[QD_CONSOLE_WHY_MAX];
+	if (c->port != 0 && !qd_console_files_read(&names, &files, why))
+		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "console.port stays closed: %s", why);
+	qd_console_files_free(&files);
+}
+
 /* ------------------------------------------------ portals */
 
 /* 0, or the errno of a connection that was not accepted in time. */
@@ -335,6 +349,8 @@ int qd_machine_look(const struct qd_machine_look *l)
 		look_at_script(l);
 	if (wants(l, QD_MACHINE_RIGHTS))
 		look_at_rights(l);
+	if (wants(l, QD_MACHINE_RIGHTS))
+		look_at_console(l);
 	if (wants(l, QD_MACHINE_AGENTS) && l->groups != NULL && rc == 0)
 		rc = look_at_agents(l);
 	const int key = wants(l, QD_MACHINE_KEY) ? look_at_key(l, &keys) : 0;
