@@ -199,6 +199,16 @@ void qd_runner_output(const struct qd_conf *conf, char folder[QD_RUNNER_FILE_MAX
 		       conf->run_dir); /* its sockets are shorter */
 }
 
+static void copy_console(const struct qd_conf_console *from, struct qd_runner_console *to)
+{
+	to->port = from->port;
+	to->actions = from->actions;
+	(void)snprintf(to->address, sizeof to->address, "%.63s", from->address);
+	(void)snprintf(to->certificate_file, sizeof to->certificate_file, "%s", from->certificate_file);
+	(void)snprintf(to->key_file, sizeof to->key_file, "%s", from->key_file);
+	(void)snprintf(to->password_file, sizeof to->password_file, "%s", from->password_file);
+}
+
 void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, const char *api_program)
 {
 	struct qd_order order = {.kind = QD_ORDER_CONFIG};
@@ -221,6 +231,7 @@ void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, c
 	c->api_mode = conf->api_mode;
 	c->api_port = conf->api_port;
 	(void)snprintf(c->api_address, sizeof c->api_address, "%.63s", conf->api_address);
+	copy_console(&conf->console, &c->console);
 	(void)snprintf(c->control_socket, sizeof c->control_socket, "%s", conf->control_socket);
 	if (conf->has_cluster)
 		qd_runner_output(conf, c->output);

@@ -19,23 +19,37 @@ enum {
 
 static void start(struct qd_keeper *k, struct qd_mono now)
 {
-	char mode[16], port[16];
-	(void)snprintf(port, sizeof(port), "%u", (unsigned int)k->config.api_port);
-	(void)snprintf(mode, sizeof(mode), "%04o", (unsigned int)k->config.api_mode);
-	const char *argv[] = {k->config.api_program,
-			      "--control",
-			      k->config.control_socket,
-			      "--socket",
-			      k->config.api_socket,
-			      "--mode",
-			      mode,
-			      "--user",
-			      k->config.api_user,
-			      k->config.api_port != 0 ? "--port" : NULL,
-			      port,
-			      "--address",
-			      k->config.api_address,
-			      NULL};
+	const struct qd_runner_config *c = &k->config;
+	char mode[16], port[16], console_port[16];
+	(void)snprintf(port, sizeof(port), "%u", (unsigned int)c->api_port);
+	(void)snprintf(console_port, sizeof(console_port), "%u", (unsigned int)c->console.port);
+	(void)snprintf(mode, sizeof(mode), "%04o", (unsigned int)c->api_mode);
+	const bool console = c->console.port != 0;
+	const struct {
+		bool given;
+		const char *name;
+		const char *value; /* NULL: it takes none */
+	} options[] = {
+		{true, "--control", c->control_socket},
+		{true, "--socket", c->api_socket},
+		{true, "--mode", mode},
+		{true, "--user", c->api_user},
+		{c->api_port != 0, "--port", port},
+		{c->api_port != 0, "--address", c->api_address},
+		{console, "--console-port", console_port},
+		{console, "--console-address", c->console.address},
+		{console, "--console-certificate-file", c->console.certificate_file},
+		{console, "--console-key-file", c->console.key_file},
+		{console, "--console-password-file", c->console.password_file},
+		{console && c->console.actions != 0, "--console-actions", NULL},
+	};
+	const char *argv[2 * (sizeof(options) / sizeof(options[0])) + 2] = {c->api_program};
+	for (size_t i = 0, at = 1; i < sizeof(options) / sizeof(options[0]); i++) {
+		if (options[i].given)
+			argv[at++] = options[i].name;
+		if (options[i].given && options[i].value != NULL)
+			argv[at++] = options[i].value;
+	}
 	static const char *const variables[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C", NULL};
 	const struct qd_process_start how = {.argv = argv, .variables = variables, .output_fd = -1};
 	pid_t pid = qd_process_spawn(&how);
@@ -53,6 +67,7 @@ static bool same(const struct qd_runner_config *a, const struct qd_runner_config
 	return strcmp(a->api_program, b->api_program) == 0 && strcmp(a->api_socket, b->api_socket) == 0 &&
 	       strcmp(a->api_user, b->api_user) == 0 && a->api_mode == b->api_mode &&
 	       a->api_port == b->api_port && strcmp(a->api_address, b->api_address) == 0 &&
+	       memcmp(&a->console, &b->console, sizeof(a->console)) == 0 && /* decoded texts end in zeros */
 	       strcmp(a->control_socket, b->control_socket) == 0;
 }
 

@@ -18,7 +18,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 8,
+	QD_RUNNER_VERSION = 9,
 	QD_RUNNER_PACKET_MAX = 4096,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -49,6 +49,16 @@ enum qd_order_kind {
 	QD_ORDER_KIND_COUNT,
 };
 
+/* The keys of console, for quorum-api. */
+struct qd_runner_console {
+	uint32_t port; /* 0: none */
+	uint32_t actions;
+	char address[QD_RUNNER_NAME_MAX];
+	char certificate_file[QD_RUNNER_FILE_MAX];
+	char key_file[QD_RUNNER_FILE_MAX];
+	char password_file[QD_RUNNER_FILE_MAX];
+};
+
 struct qd_runner_config {
 	char cluster[QD_RUNNER_NAME_MAX]; /* QUORUMD_CLUSTER */
 	char node[QD_RUNNER_NAME_MAX];	  /* QUORUMD_NODE */
@@ -67,6 +77,7 @@ struct qd_runner_config {
 	uint32_t api_mode;
 	uint32_t api_port;		      /* 0: none */
 	char api_address[QD_RUNNER_NAME_MAX]; /* "": all */
+	struct qd_runner_console console;
 	char control_socket[QD_RUNNER_FILE_MAX];
 	char output[QD_RUNNER_FILE_MAX]; /* folder for what resources print */
 	char claim[QD_CLAIM_NAME_MAX];	 /* name of this node's runner; "": nothing is claimed */
@@ -85,6 +96,9 @@ struct qd_order {
 	struct qd_runner_config config; /* QD_ORDER_CONFIG */
 	struct qd_span watchdog;	/* QD_ORDER_WATCHDOG */
 };
+
+/* A text takes one byte more in a packet than in its field, and there are fewer than 32. */
+_Static_assert(sizeof(struct qd_order) + 32 <= QD_RUNNER_PACKET_MAX, "the longest order fits a packet");
 
 /* runner -> quorumd */
 enum qd_runner_tell {
@@ -139,6 +153,12 @@ static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner
 	qd_field_text(f, c->peers, sizeof(c->peers));
 	qd_field_u32(f, &c->api_port);
 	qd_field_text(f, c->api_address, sizeof(c->api_address));
+	qd_field_u32(f, &c->console.port);
+	qd_field_u32(f, &c->console.actions);
+	qd_field_text(f, c->console.address, sizeof(c->console.address));
+	qd_field_text(f, c->console.certificate_file, sizeof(c->console.certificate_file));
+	qd_field_text(f, c->console.key_file, sizeof(c->console.key_file));
+	qd_field_text(f, c->console.password_file, sizeof(c->console.password_file));
 }
 
 static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-VERSION = 8
+VERSION = 9
 CONFIG, START, STOP, LEASE, QUIT = range(1, 6)
 STARTED, START_FAILED, STOPPED, STOP_FAILED, MONITOR_FAILED = range(5)
 NEVER = 2**64 - 1
@@ -60,7 +60,7 @@ class Runner:
         body = text('payroll') + text('node-a') + text('web') + text(self.script)
         body += b''.join(struct.pack('<q', int(s * 1e9)) for s in spans)
         body += struct.pack('<I', 1) + text('') + text('') + text('') + struct.pack('<I', 0) + text('') + text('') + text(claim) + text('') + text('')
-        body += struct.pack('<I', 0) + text('')
+        body += struct.pack('<I', 0) + text('') + struct.pack('<II', 0, 0) + text('') * 4
         self.order(CONFIG, body=body)
         assert self.message()[0] == 1, 'ready'
 
