@@ -6,6 +6,7 @@
 #   src/base src/codec src/core src/group   pure code
 #   src/drv                       the drivers
 #   src/daemon src/runner src/agent src/check src/disk src/path src/hold src/api tools/quorumctl witness   a program each
+#   src/console                   the console's page, which src/api/page.c puts into quorum-api as it is
 #   src/libquorumd                the client library
 #   agents                        OCF resource agents; build/ocf is an OCF_ROOT with them and those of this machine
 #   tests/unit tests/drv tests/bench   a program for each main(); the folder's other files go into all of them
@@ -133,7 +134,7 @@ LIBS_runner := -lsystemd
 LIBS_agent := -lsystemd
 LIBS_check := -lcurl
 LIBS_disk := -lsgutils2
-LIBS_api := -lmicrohttpd -ljansson -lsystemd
+LIBS_api := -lmicrohttpd -ljansson -lsystemd -lsodium
 LIBS_libquorumd := -ljansson
 LIBS_quorumctl := -lcurl -ljansson
 LIBS_witness := -lsodium -lsystemd
@@ -190,7 +191,7 @@ EXTRA := $(foreach f,$(EXTRA_SRC),$(call extra_name,$f))
 # ---------------------------------------------------------------- entry targets
 
 .PHONY: all programs check check-all demo sim bench asan tidy model fuzz vm-test install shipped deb help
-.PHONY: explore unit drv cli cluster upgrade conform lint fuzz-build analyze format clean deps FORCE
+.PHONY: explore unit drv cli cluster console upgrade conform lint fuzz-build analyze format clean deps FORCE
 
 LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) $(if $(SIM),sim sim-mutants))
 
@@ -262,6 +263,10 @@ cli: programs deps-test
 ## cluster: whole nodes on a real target, with faults
 cluster: programs deps-test
 	@QD_BUILD=$B/$V tests/cluster/run
+
+## console: the console in a headless browser, while a node dies (SCREENSHOTS=docs writes its pictures)
+console: programs deps-test deps-console
+	@SCREENSHOTS='$(SCREENSHOTS)' bats tests/console
 
 ## upgrade: a running cluster of the release before becomes one of this build, node by node
 upgrade: programs deps-test
@@ -337,7 +342,7 @@ install: shipped
 	$(if $(filter quorum-witnessd,$(PROGRAMS)),fill tools/dist/quorum-witnessd.service.in '$(UNITDIR)' quorum-witnessd.service; \
 	  fill tools/dist/quorum-witnessd.sysusers '$(PREFIX)/lib/sysusers.d' quorum-witnessd.conf;) \
 	$(foreach n,1 3 5 7 8,put 644 '$(MANDIR)/man$n' $(wildcard docs/*.$n);) \
-	put 644 '$(DOCDIR)' LICENSE $(wildcard README.md docs/*.md); \
+	put 644 '$(DOCDIR)' LICENSE $(wildcard README.md docs/*.md docs/*.png); \
 	put 644 '$(DOCDIR)/examples' $(wildcard docs/*.yaml docs/examples/* tools/dist/*.example)
 
 ## help: this list
@@ -346,7 +351,7 @@ help:
 	@echo "Variables: CC=gcc|clang CI=1 (warnings are errors) V=$(subst $() ,|,$(VARIANTS)) DESTDIR= PREFIX=$(PREFIX)"
 
 ## deps: install the Debian packages of packages.txt that are missing
-DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb
+DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb deps-console
 .PHONY: $(DEPS)
 deps: $(DEPS)
 $(DEPS): deps-%:
@@ -400,6 +405,7 @@ $B/$1/.flags: FORCE
 	  [ "$$$$(cat $$@ 2>/dev/null)" = "$$$$flags" ] || echo "$$$$flags" >$$@
 
 $(addprefix $B/$1/,$(DEFS_OBJECTS)): $B/.defs
+$B/$1/src/api/page.o: $(wildcard src/console/*)
 $B/$1/%.o: %.c $B/$1/.flags | deps-build
 	@mkdir -p $$(@D)
 	$$(QUIET_CC)$(CC_$1) -std=c11 $$(INCLUDES) $$(if $$(filter $(PURE_DIRS),$$(patsubst %/,%,$$(dir $$<))),,$$(DEFS_SHELL) $$(PKG_CFLAGS)) \

@@ -134,7 +134,7 @@ void qd_exchange_wait(struct qd_exchange *x)
 	suspend(x);
 }
 
-static void finish(struct qd_exchange *x, unsigned int status, char *body)
+void qd_exchange_finish(struct qd_exchange *x, unsigned int status, char *body)
 {
 	free(x->body);
 	x->body = body;
@@ -177,26 +177,26 @@ static unsigned int status_of_reply(enum qd_exchange_kind kind, enum qd_reply re
 static void answer_snapshot(struct qd_exchange *x, const struct qd_control_snapshot *s,
 			    const struct qd_control_groups *g)
 {
-	x->plain = qd_exchange_is_probe(x->kind);
+	x->type = qd_exchange_is_probe(x->kind) ? "text/plain; version=0.0.4; charset=utf-8" : NULL;
 	if (x->kind == QD_EXCHANGE_METRICS) {
-		finish(x, MHD_HTTP_OK, qd_metrics(s, g));
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_metrics(s, g));
 		return;
 	}
 	if (x->kind == QD_EXCHANGE_READY) {
 		const bool ready = qd_metrics_is_ready(s, g, x->group);
-		finish(x, ready ? MHD_HTTP_OK : MHD_HTTP_NOT_FOUND,
-		       strdup(ready ? "OK\n" : "not online here\n"));
+		qd_exchange_finish(x, ready ? MHD_HTTP_OK : MHD_HTTP_NOT_FOUND,
+				   strdup(ready ? "OK\n" : "not online here\n"));
 		return;
 	}
 	bool good = x->kind != QD_EXCHANGE_HEALTH || qd_json_is_online(s);
-	finish(x, good ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE,
-	       x->kind == QD_EXCHANGE_WHY ? qd_json_why(s, g) : qd_json_status(s, g));
+	qd_exchange_finish(x, good ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE,
+			   x->kind == QD_EXCHANGE_WHY ? qd_json_why(s, g) : qd_json_status(s, g));
 }
 
 static void answer_lines(struct qd_exchange *x, const struct qd_control_lines *lines)
 {
 	if (lines->count > 0 || x->wait_us == 0) {
-		finish(x, MHD_HTTP_OK, qd_json_lines(lines));
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_lines(lines));
 		return;
 	}
 	x->waits = false;
@@ -211,23 +211,23 @@ static void answer_config(struct qd_exchange *x, const struct qd_control_config 
 		qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "protocol",
 				 "the text of the configuration did not come");
 	else
-		finish(x, MHD_HTTP_OK, qd_json_config(config, text->text, text->len_bytes));
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_config(config, text->text, text->len_bytes));
 }
 
 static void answer_groups(struct qd_exchange *x, const struct qd_seen *seen)
 {
 	char text[QD_CONF_NAME_MAX + 64];
 	if (x->kind == QD_EXCHANGE_GROUPS) {
-		finish(x, MHD_HTTP_OK, qd_json_groups(&seen->snapshot, seen->groups));
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_groups(&seen->snapshot, seen->groups));
 		return;
 	}
 	if (x->kind == QD_EXCHANGE_ARRIVALS) {
-		finish(x, MHD_HTTP_OK, qd_json_arrivals(&seen->snapshot, seen->groups));
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_arrivals(&seen->snapshot, seen->groups));
 		return;
 	}
 	char *body = qd_json_group(&seen->snapshot, seen->groups, x->group);
 	if (body != NULL) {
-		finish(x, MHD_HTTP_OK, body);
+		qd_exchange_finish(x, MHD_HTTP_OK, body);
 		return;
 	}
 	(void)snprintf(text, sizeof(text), "the configuration has no group \"%s\"", x->group);
@@ -245,21 +245,22 @@ void qd_exchange_answer(struct qd_exchange *x, const struct qd_control_answer *a
 		answer_lines(x, &answer->u.lines);
 		return;
 	case QD_TELL_REPLY:
-		finish(x, status_of_reply(x->kind, answer->u.reply.reply), qd_json_reply(&answer->u.reply));
+		qd_exchange_finish(x, status_of_reply(x->kind, answer->u.reply.reply),
+				   qd_json_reply(&answer->u.reply));
 		return;
 	case QD_TELL_CONFIG:
 		answer_config(x, &answer->u.config, text);
 		return;
 	case QD_TELL_HISTORY:
-		finish(x, MHD_HTTP_OK, qd_json_history(&answer->u.history));
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_history(&answer->u.history));
 		return;
 	case QD_TELL_GROUPS:
 		answer_groups(x, seen);
 		return;
 	case QD_TELL_OUTPUT:
-		finish(x, MHD_HTTP_OK,
-		       qd_json_output(&seen->snapshot, text != NULL ? text->text : "",
-				      text != NULL ? text->len_bytes : 0));
+		qd_exchange_finish(x, MHD_HTTP_OK,
+				   qd_json_output(&seen->snapshot, text != NULL ? text->text : "",
+						  text != NULL ? text->len_bytes : 0));
 		return;
 	case QD_TELL_NONE:
 	case QD_TELL_REFUSED:
@@ -272,7 +273,7 @@ void qd_exchange_answer(struct qd_exchange *x, const struct qd_control_answer *a
 
 void qd_exchange_fail(struct qd_exchange *x, unsigned int status, const char *code, const char *text)
 {
-	finish(x, status, qd_json_error(code, text));
+	qd_exchange_finish(x, status, qd_json_error(code, text));
 }
 
 enum MHD_Result qd_exchange_respond(struct qd_exchange *x)
@@ -286,8 +287,9 @@ enum MHD_Result qd_exchange_respond(struct qd_exchange *x)
 		return MHD_NO;
 	x->body = NULL; /* the response's now */
 	enum MHD_Result result = MHD_add_response_header(response, "Content-Type",
-							 x->plain ? "text/plain; version=0.0.4; charset=utf-8"
-								  : "application/json");
+							 x->type != NULL ? x->type : "application/json");
+	for (const char *const *h = x->headers; h != NULL && h[0] != NULL && result == MHD_YES; h += 2)
+		result = MHD_add_response_header(response, h[0], h[1]);
 	if (result == MHD_YES)
 		result = MHD_queue_response(x->connection, x->status, response);
 	MHD_destroy_response(response);

@@ -68,8 +68,9 @@ struct qd_exchange {
 	bool asks_again;
 	struct qd_control_request again;
 	unsigned int status;
-	char *body; /* owned */
-	bool plain; /* it is text, not JSON */
+	char *body;		    /* owned */
+	const char *type;	    /* static: of the body; NULL: JSON */
+	const char *const *headers; /* static: names and values by turns, then NULL; NULL: none */
 	bool upload_over;
 	size_t upload_len;
 	size_t upload_cap;
@@ -106,6 +107,9 @@ void qd_exchange_wait(struct qd_exchange *x);
 void qd_exchange_answer(struct qd_exchange *x, const struct qd_control_answer *answer,
 			const struct qd_control_text *text, const struct qd_seen *seen);
 void qd_exchange_fail(struct qd_exchange *x, unsigned int status, const char *code, const char *text);
+
+/* The answer is `body`, which is taken over; NULL: there was no memory for it. */
+void qd_exchange_finish(struct qd_exchange *x, unsigned int status, char *body);
 
 /* Answer now, from within microhttpd's call. */
 enum MHD_Result qd_exchange_respond(struct qd_exchange *x);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/http.h"
 
+#include "api/console.h"
 #include "api/daemon.h"
 #include "api/exchange.h"
 #include "api/json.h"
@@ -31,6 +32,7 @@ enum {
 struct qd_http {
 	sd_event *event; /* borrowed */
 	enum qd_http_for whom;
+	struct qd_console *console; /* borrowed; QD_HTTP_FOR_BROWSERS only */
 	sd_event_source *io;
 	sd_event_source *timer;
 	sd_event_source *tick;
@@ -45,6 +47,12 @@ struct qd_http {
 	uint32_t crowd_count;
 	int crowd[CROWD]; /* microhttpd's descriptors, the oldest first */
 };
+
+/* Its connections are strangers', and it has no streams. */
+static bool is_tcp(const struct qd_http *h)
+{
+	return h->whom == QD_HTTP_FOR_NETWORK || h->whom == QD_HTTP_FOR_BROWSERS;
+}
 
 /* Let microhttpd do what it can, and note when it wants to be called without input. */
 static void pump(struct qd_http *h)
@@ -196,7 +204,7 @@ static bool take_groups(struct qd_http *h, uint64_t len_bytes, const struct qd_c
 		free(h->seen.groups);
 		h->seen.groups = fresh;
 	}
-	if (h->unpublished || (differ && h->whom != QD_HTTP_FOR_NETWORK))
+	if (h->unpublished || (differ && !is_tcp(h)))
 		publish(h);
 	return good;
 }
@@ -225,7 +233,7 @@ static void on_changed(void *context, const struct qd_control_snapshot *snapshot
 	struct qd_http *h = context;
 	h->seen.snapshot = *snapshot;
 	h->seen.any = true;
-	if (h->whom == QD_HTTP_FOR_NETWORK) /* it has no streams */
+	if (is_tcp(h))
 		return;
 	h->unpublished = true;
 	if (snapshot->has_cluster)
@@ -378,6 +386,8 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
 		x = qd_exchange_new(connection, url, method);
 		if (x == NULL)
 			return MHD_NO;
+		if (h->console != NULL)
+			qd_console_narrow(x);
 		x->next = h->first;
 		h->first = x;
 		*place = x;
@@ -394,7 +404,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
 		*upload_len = 0;
 		return MHD_YES;
 	}
-	if (x->done)
+	if (x->done || (h->console != NULL && !qd_console_admit(h->console, x, url, method)))
 		return qd_exchange_respond(x);
 	if (x->expects != NULL)
 		return qd_exchange_refuse(x, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
@@ -435,7 +445,7 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
 	const union MHD_ConnectionInfo *info =
 		MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
 	(void)place;
-	if (h->whom != QD_HTTP_FOR_NETWORK || info == NULL)
+	if (!is_tcp(h) || info == NULL)
 		return;
 	for (uint32_t i = h->crowd_count; i > 0; i--)
 		if (h->crowd[i - 1] == info->connect_fd)
@@ -451,14 +461,23 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
 
 static int open_mhd(struct qd_http *h)
 {
+	static char versions[] = "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2";
+	struct MHD_OptionItem tls[4] = {{MHD_OPTION_END, 0, NULL}}; /* the last one stays the end */
+	if (h->console != NULL) {
+		tls[0] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_MEM_CERT, 0, h->console->files.certificate};
+		tls[1] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_MEM_KEY, 0, h->console->files.key};
+		tls[2] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_PRIORITIES, 0, versions};
+	}
 	/* Without MHD_USE_ERROR_LOG: of a unix socket that it has not accepted itself it says with every answer that it is no
 	 * TCP. */
-	h->mhd = MHD_start_daemon(
-		MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
-		on_request, h, MHD_OPTION_NOTIFY_COMPLETED, on_completed, h, MHD_OPTION_NOTIFY_CONNECTION,
-		on_connection, h, MHD_OPTION_CONNECTION_LIMIT, (unsigned int)CONNECTIONS_MAX,
-		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned int)IDLE_S, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
-		h->whom == QD_HTTP_FOR_NETWORK ? (unsigned int)OF_ONE_ADDRESS_MAX : 0u, MHD_OPTION_END);
+	h->mhd = MHD_start_daemon(MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME |
+					  (h->console != NULL ? MHD_USE_TLS : 0),
+				  0, NULL, NULL, on_request, h, MHD_OPTION_NOTIFY_COMPLETED, on_completed, h,
+				  MHD_OPTION_NOTIFY_CONNECTION, on_connection, h, MHD_OPTION_CONNECTION_LIMIT,
+				  (unsigned int)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
+				  (unsigned int)IDLE_S, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
+				  is_tcp(h) ? (unsigned int)OF_ONE_ADDRESS_MAX : 0u, MHD_OPTION_ARRAY, tls,
+				  MHD_OPTION_END);
 	const union MHD_DaemonInfo *info =
 		h->mhd != NULL ? MHD_get_daemon_info(h->mhd, MHD_DAEMON_INFO_EPOLL_FD) : NULL;
 	if (info == NULL || sd_event_add_io(h->event, &h->io, info->epoll_fd, EPOLLIN, on_io, h) < 0)
@@ -479,8 +498,10 @@ void qd_http_take(struct qd_http *h, int fd)
 	qd_http_take_from(h, fd, (const struct sockaddr *)&nobody, sizeof(nobody));
 }
 
-int qd_http_open(sd_event *event, const char *control, enum qd_http_for whom, struct qd_http **out)
+static int open_for(sd_event *event, const char *control, enum qd_http_for whom, struct qd_console *console,
+		    struct qd_http **out)
 {
+	qd_assert((whom == QD_HTTP_FOR_BROWSERS) == (console != NULL));
 	*out = NULL;
 	struct qd_http *h = calloc(1, sizeof(*h));
 	if (h == NULL)
@@ -489,6 +510,7 @@ int qd_http_open(sd_event *event, const char *control, enum qd_http_for whom, st
 		.answered = on_answered, .changed = on_changed, .lost = on_lost, .context = h};
 	h->event = event;
 	h->whom = whom;
+	h->console = console;
 	int status = open_mhd(h);
 	if (status == 0 && (sd_event_add_time(event, &h->timer, CLOCK_MONOTONIC, 0, 1000, on_timer, h) < 0 ||
 			    sd_event_add_time(event, &h->tick, CLOCK_MONOTONIC, 0, 1000, on_tick, h) < 0))
@@ -501,6 +523,17 @@ int qd_http_open(sd_event *event, const char *control, enum qd_http_for whom, st
 	}
 	*out = h;
 	return 0;
+}
+
+int qd_http_open(sd_event *event, const char *control, enum qd_http_for whom, struct qd_http **out)
+{
+	return open_for(event, control, whom, NULL, out);
+}
+
+int qd_http_open_console(sd_event *event, const char *control, struct qd_console *console,
+			 struct qd_http **out)
+{
+	return open_for(event, control, QD_HTTP_FOR_BROWSERS, console, out);
 }
 
 void qd_http_close(struct qd_http *h)

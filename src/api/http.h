@@ -10,16 +10,21 @@
 #include <sys/socket.h>
 
 struct qd_http; /* opaque */
+struct qd_console;
 
 /* Whose connections it gets. */
 enum qd_http_for {
 	QD_HTTP_FOR_NETWORK = 0, /* anybody's: they get /ready and /metrics */
+	QD_HTTP_FOR_BROWSERS,	 /* anybody's, over TLS: they get what api/console.h lets through */
 	QD_HTTP_FOR_USERS,	 /* orders that are root's are refused here already */
 	QD_HTTP_FOR_ROOT,
 };
 
 /* control: path of quorumd's socket. 0 or a negative error. */
 int qd_http_open(sd_event *event, const char *control, enum qd_http_for whom, struct qd_http **out);
+/* For QD_HTTP_FOR_BROWSERS; `console` is borrowed while it is open. -QD_ERR_IO also where TLS refuses its key or certificate. */
+int qd_http_open_console(sd_event *event, const char *control, struct qd_console *console,
+			 struct qd_http **out);
 void qd_http_close(struct qd_http *h);
 
 /* Serve a connection, which is taken over. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-api: options, the listening socket, the user, the loop. */
+#include "api/console.h"
 #include "api/door.h"
 #include "api/port.h"
 #include "drv/say.h"
@@ -35,18 +36,24 @@ struct options {
 	const char *user;
 	mode_t mode;
 	struct qd_port port; /* number 0: none */
-	bool follow;	     /* the process without rights: serves what the other one hands to it */
+	struct qd_port console_port;
+	struct qd_console_names console_names;
+	bool console_actions;
+	bool follow; /* the process without rights: serves what the other one hands to it */
 };
 
 struct program {
 	struct options options;
 	sd_event *event;
+	struct qd_console console;
 	struct stat identity; /* of the socket that we made */
 };
 
 static const char usage[] =
 	"usage: quorum-api --control PATH --socket PATH [--user NAME] [--mode OCTAL] [--port N [--address "
 	"IP]]\n"
+	"       [--console-port N --console-certificate-file PATH --console-key-file PATH\n"
+	"        --console-password-file PATH [--console-address IP] [--console-actions]]\n"
 	"Serves HTTP and JSON on the unix socket; quorum-runner starts it. See quorumd(8).\n"
 	"It starts itself again with --follow, as user NAME, for everybody but root.\n";
 
@@ -72,14 +79,46 @@ static bool read_port(const char *text, uint16_t *port)
 	return *end == '\0' && v > 0 && v <= UINT16_MAX;
 }
 
+static bool read_address(const char *text, struct qd_address *address)
+{
+	return text[0] == '\0' || qd_address_parse(text, address);
+}
+
+/* False: it is none of the console's, or its value is wrong. */
+static bool read_console_option(int c, const char *value, struct options *o)
+{
+	if (c == 'C')
+		o->console_names.certificate = value;
+	else if (c == 'K')
+		o->console_names.key = value;
+	else if (c == 'W')
+		o->console_names.password = value;
+	else if (c == 'X')
+		o->console_actions = true;
+	else
+		return (c == 'P' && read_port(value, &o->console_port.number)) ||
+		       (c == 'A' && read_address(value, &o->console_port.address));
+	return true;
+}
+
 static int read_options(int argc, char **argv, struct options *o)
 {
-	static const struct option names[] = {
-		{"control", required_argument, NULL, 'c'}, {"socket", required_argument, NULL, 's'},
-		{"user", required_argument, NULL, 'u'},	   {"mode", required_argument, NULL, 'm'},
-		{"follow", no_argument, NULL, 'f'},	   {"help", no_argument, NULL, 'h'},
-		{"version", no_argument, NULL, 'V'},	   {"port", required_argument, NULL, 'p'},
-		{"address", required_argument, NULL, 'a'}, {NULL, 0, NULL, 0}};
+	static const struct option names[] = {{"control", required_argument, NULL, 'c'},
+					      {"socket", required_argument, NULL, 's'},
+					      {"user", required_argument, NULL, 'u'},
+					      {"mode", required_argument, NULL, 'm'},
+					      {"follow", no_argument, NULL, 'f'},
+					      {"help", no_argument, NULL, 'h'},
+					      {"version", no_argument, NULL, 'V'},
+					      {"port", required_argument, NULL, 'p'},
+					      {"address", required_argument, NULL, 'a'},
+					      {"console-port", required_argument, NULL, 'P'},
+					      {"console-address", required_argument, NULL, 'A'},
+					      {"console-certificate-file", required_argument, NULL, 'C'},
+					      {"console-key-file", required_argument, NULL, 'K'},
+					      {"console-password-file", required_argument, NULL, 'W'},
+					      {"console-actions", no_argument, NULL, 'X'},
+					      {NULL, 0, NULL, 0}};
 	for (int c = getopt_long(argc, argv, "", names, NULL); c != -1;
 	     c = getopt_long(argc, argv, "", names, NULL)) {
 		if (c == 'c')
@@ -92,7 +131,8 @@ static int read_options(int argc, char **argv, struct options *o)
 			o->follow = true;
 		else if ((c == 'm' && read_mode(optarg, &o->mode)) ||
 			 (c == 'p' && read_port(optarg, &o->port.number)) ||
-			 (c == 'a' && (optarg[0] == '\0' || qd_address_parse(optarg, &o->port.address))))
+			 (c == 'a' && read_address(optarg, &o->port.address)) ||
+			 read_console_option(c, optarg, o))
 			continue;
 		else if (c == 'h' || c == 'V') {
 			(void)fputs(c == 'h' ? usage : "quorum-api " QD_VERSION "\n", stdout);
@@ -100,6 +140,9 @@ static int read_options(int argc, char **argv, struct options *o)
 		} else
 			return STATUS_USAGE;
 	}
+	const struct qd_console_names *n = &o->console_names;
+	if (o->console_port.number != 0 && (n->certificate == NULL || n->key == NULL || n->password == NULL))
+		return STATUS_USAGE;
 	return o->control == NULL || o->socket == NULL || optind != argc ? STATUS_USAGE : 0;
 }
 
@@ -191,20 +234,55 @@ static void block_signals(void)
 		fatal("signals", errno);
 }
 
+static bool may_open(const struct qd_port *port)
+{
+	if (port->number != 0 && geteuid() == 0)
+		qd_say(stderr,
+		       "<3>quorum-api: %s stays closed, for root would serve it: let api.user "
+		       "name a user that exists (systemd-sysusers makes quorumd), and restart quorumd",
+		       port->key);
+	return port->number != 0 && geteuid() != 0;
+}
+
 static void open_port(struct program *p)
 {
 	struct qd_port *port = &p->options.port;
-	if (port->number == 0)
+	if (!may_open(port))
 		return;
-	if (geteuid() == 0) {
-		qd_say(stderr, "<3>quorum-api: api.port stays closed, for root would serve it: let api.user "
-			       "name a user "
-			       "that exists (systemd-sysusers makes quorumd), and restart quorumd");
-		return;
-	}
 	if (qd_http_open(p->event, p->options.control, QD_HTTP_FOR_NETWORK, &port->http) != 0)
 		fatal("HTTP", errno);
-	need(qd_port_open(p->event, port), "api.port");
+	need(qd_port_open(p->event, port), port->key);
+}
+
+/* While this process has its rights. What is wrong with the console takes nothing from the socket and api.port. */
+static void read_console(struct program *p)
+{
+	struct options *o = &p->options;
+	char why[QD_CONSOLE_WHY_MAX];
+	if (o->console_port.number == 0 ||
+	    qd_console_open(&p->console, &o->console_names, o->console_actions, why))
+		return;
+	qd_say(stderr, "<3>quorum-api: console.port stays closed: %s; then restart quorumd", why);
+	o->console_port.number = 0;
+}
+
+static void open_console(struct program *p)
+{
+	struct qd_port *port = &p->options.console_port;
+	const struct qd_console_names *names = &p->options.console_names;
+	if (!may_open(port))
+		return;
+	/* Other processes of api.user do not read key and sessions here. */
+	if (prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
+		fatal("PR_SET_DUMPABLE", errno);
+	if (qd_http_open_console(p->event, p->options.control, &p->console, &port->http) == 0)
+		need(qd_port_open(p->event, port), port->key);
+	else
+		qd_say(stderr,
+		       "<3>quorum-api: console.port stays closed: TLS does not start with %s and %s: "
+		       "expected a "
+		       "certificate and its own key, as PEM without a passphrase; then restart quorumd",
+		       names->certificate, names->key);
 }
 
 static int run(struct program *p, char *const *child)
@@ -215,6 +293,7 @@ static int run(struct program *p, char *const *child)
 	gid_t gid = 0;
 	int fd = -1;
 	if (p->options.follow) {
+		read_console(p);
 		become(&p->options);
 	} else {
 		find_user(p->options.user, &uid, &gid);
@@ -231,6 +310,7 @@ static int run(struct program *p, char *const *child)
 	if (p->options.follow) {
 		need(qd_door_follow(p->event, http), "connections");
 		open_port(p);
+		open_console(p);
 	} else {
 		need(sd_event_add_time_relative(p->event, NULL, CLOCK_MONOTONIC, REPLACED_LOOK_US, 100000,
 						on_look, p),
@@ -242,6 +322,8 @@ static int run(struct program *p, char *const *child)
 	qd_door_close(door);
 	qd_http_close(http);
 	qd_http_close(p->options.port.http);
+	qd_http_close(p->options.console_port.http);
+	qd_console_close(&p->console);
 	(void)sd_event_unref(p->event); /* returns NULL */
 	return status < 0 ? EXIT_FAILURE : status;
 }
@@ -250,7 +332,10 @@ int main(int argc, char **argv)
 {
 	(void)setvbuf(stderr, NULL, _IOLBF, 0); /* whole lines: quorumd and its runner write there, too */
 	static char follow[] = "--follow";
-	struct program p = {.options = {.user = "", .mode = 0660}};
+	struct program p = {.options = {.user = "",
+					.mode = 0660,
+					.port.key = "api.port",
+					.console_port.key = "console.port"}};
 	char **child = calloc((size_t)argc + 2, sizeof(*child));
 	if (child == NULL)
 		fatal("arguments", ENOMEM);

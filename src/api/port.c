@@ -65,12 +65,12 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 	const int fd = listen_as_told(p);
 	(void)usec;
 	if (fd >= 0 && p->complained)
-		qd_say(stderr, "<5>quorum-api: api.port %u is open now", (unsigned int)p->number);
+		qd_say(stderr, "<5>quorum-api: %s %u is open now", p->key, (unsigned int)p->number);
 	if (fd >= 0)
 		return sd_event_add_io(sd_event_source_get_event(source), NULL, fd, EPOLLIN, on_connection,
 				       p);
 	if (!p->complained)
-		qd_say(stderr, "<4>quorum-api: api.port %u: %s; it is tried again every second",
+		qd_say(stderr, "<4>quorum-api: %s %u: %s; it is tried again every second", p->key,
 		       (unsigned int)p->number, strerrordesc_np(-fd));
 	p->complained = true;
 	const int status = sd_event_source_set_time_relative(source, AGAIN_US);

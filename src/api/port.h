@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The TCP port of api.port, in the process without rights: it listens as soon as it can, and hands its connections to an HTTP side
+/* The TCP port of api.port or console.port, in the process without rights: it listens as soon as it can, and hands its connections to an HTTP side
  * of their own, so that they take no room from the unix socket's. */
 #ifndef QD_API_PORT_H
 #define QD_API_PORT_H
@@ -8,6 +8,7 @@
 #include "drv/address.h"
 
 struct qd_port {
+	const char *key;	   /* static: its name in the configuration */
 	struct qd_address address; /* AF_UNSPEC: all */
 	uint16_t number;
 	struct qd_http *http; /* borrowed */

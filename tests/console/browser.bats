@@ -1,0 +1,67 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# Clusters for visit.py, which looks at their console in Chromium.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  for part in tgt cluster views groups console; do load "../cli/$part"; done
+  groups_agent
+}
+
+teardown() {
+  [ -z "${NODE_PID_1:-}" ] || kill -CONT "$NODE_PID_1" || true
+  console_stop
+  [ -z "${TGT_PID:-}" ] || tgt_stop
+}
+
+# Debian's Python is the one that has python3-selenium.
+visit() {
+  export CONSOLE PASSWORD T NODE_PID_1 NODE_PID_2 NODE_PID_3
+  API_PID=$(pgrep -P "$(api_pid)") timeout -k 5 240 /usr/bin/python3 -B tests/console/visit.py "$1" 3>&-
+}
+
+@test "console: a node dies while the page is open, and then the page's own" {
+  views_conf node_majority alpha beta gamma
+  # A browser beside them keeps the nodes waiting now and then.
+  for n in 1 2 3; do
+    sed -i 's/renew: .*/renew: 1500ms/; s/same_subnet_delay: .*/same_subnet_delay: 400ms/' "$T/n$n/conf.yaml"
+    rm -r "$T/n$n/state"/*
+    "$CTL" cluster create "$T/n$n/conf.yaml" >"$T/n$n/created"
+  done
+  console_conf 1
+  echo '  actions: on' >>"$T/n1/conf.yaml"
+  sed -i 's/no space left/<img src=x onerror=alert(1)> \&amp; full/' "$T/agent"
+  cat >"$T/groups" <<YAML
+groups:
+  database:
+    preferred_owners: [beta, gamma]
+    resources:
+      volume: {script: $T/agent}
+      address: {script: $T/agent}
+      postgres: {script: $T/agent, needs: [volume, address]}
+  files:
+    preferred_owners: gamma
+    resources:
+      volume: {script: $T/agent}
+      nfs: {script: $T/agent, needs: volume}
+  web:
+    preferred_owners: alpha
+    resources:
+      address: {script: $T/agent}
+      nginx: {script: $T/agent, needs: address, looks_alive_interval: 200ms, is_alive_interval: 200ms}
+YAML
+  groups_start 1 2 3 >"$T/applied"
+  tgt_wait 30 answers / 200
+  visit groups
+}
+
+@test "console: nodes without addresses, and no actions" {
+  tgt_start
+  RENEW=1500ms SCRIPT=$T/agent node_conf 1 alpha beta
+  "$CTL" disk format --config "$T/n1/conf.yaml"
+  console_conf 1
+  node_start 1
+  tgt_wait 30 answers / 200
+  visit disk
+}

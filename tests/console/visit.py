@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What an administrator sees and does in the console, by keyboard alone. browser.bats makes the cluster: visit.py groups|disk."""
+
+import os
+import pathlib
+import signal
+import sys
+import time
+
+from selenium.webdriver import Keys
+
+from page import Page
+
+FOLDER = pathlib.Path(os.environ['T'])
+MARKUP = '<img src=x onerror=alert(1)> &amp; full'
+
+
+def send(process, number):
+    os.kill(int(os.environ[process]), number)
+
+
+def row(table, name):
+    return f'#{table} tr[data-key={name}]'
+
+
+def signs_in(page):
+    page.screen(1100, 1250, 'light')
+    page.driver.get(os.environ['CONSOLE'])
+    page.until('the field of the password', lambda: page.focus() == 'password')
+    page.keys('a guess', Keys.ENTER)
+    page.shows('#refusal', 'wrong password')
+    assert 'demo' not in page.text('body')
+    page.keys(os.environ['PASSWORD'], Keys.ENTER)
+    page.shows('header', 'demo .* as alpha sees it')
+
+
+def beats(page):
+    first = int(page.shows('#beat', r'until the stop.*Beat (\d+)')[1])
+    page.shows('#beat', rf'Beat (?!{first} )\d+')
+
+
+def is_healthy(page):
+    page.shows('#health', 'healthy')
+    page.shows('#votes', '3 of 3 votes are here, 2 are needed: quorum')
+    page.shows(row('groups', 'database'), 'online beta .* postgres')
+    page.shows('#why', 'quorum')
+    beats(page)
+
+
+def hands_over(page):
+    leader = page.shows('#nodes', r'(\w+) up leads')[1]
+    heir = 'alpha' if leader != 'alpha' else 'gamma'
+    page.tab_to('heir')
+    page.keys(heir, Keys.TAB, Keys.ENTER)
+    page.shows('#confirm', f'Hand over to {heir}.*Groups stay')
+    page.keys(Keys.ESCAPE)
+    page.until('the question to go', lambda: page.text('#confirm') == '')
+    page.keys(Keys.ENTER)
+    page.shows('#confirm', 'Hand over')
+    assert page.text('#handed') == '' and page.focus() == 'Cancel'
+    page.keys(Keys.TAB, Keys.ENTER)
+    page.shows('#handed', 'Handed over')
+    page.shows(row('nodes', heir), 'leads')
+    page.shows(row('groups', 'database'), 'online beta')
+
+
+def sees_a_death(page):
+    page.driver.refresh()  # the session stays
+    page.shows('#health', 'healthy')
+    page.tab_to('filter')
+    if os.environ.get('SCREENSHOTS'):
+        page.until('some beats to show', lambda: page.run('return document.querySelectorAll("#beat rect").length') > 30)
+    send('NODE_PID_2', signal.SIGKILL)
+    page.shows(row('nodes', 'beta'), 'down')
+    page.shows('#health', 'degraded')
+    page.shows(row('groups', 'database'), 'online gamma')
+    page.shows('#failovers', r'database to gamma: beta was lost, online after [\d.]+ s.*beta is missed.*postgres starts')
+    page.shows('#log', 'beta')
+    assert page.focus() == 'filter'
+    page.keys('files')
+    page.until('one group', lambda: page.text('#groups tbody th') == 'files')
+    page.keys(Keys.ESCAPE)
+    page.until('all groups', lambda: page.text('#groups tbody th') == 'database files web')
+    page.run('document.activeElement.blur()')
+    page.screen(1100, 1480, 'light')
+    page.picture('console.png')
+
+
+def fits_a_phone_in_the_dark(page):
+    page.screen(380, 1100, 'dark')
+    page.picture('console-phone.png')
+    page.screen(320, 600, 'dark')
+    assert page.run('return document.documentElement.scrollWidth') <= 320
+    assert page.run('return getComputedStyle(document.body).backgroundColor.match(/\\d+/g).every((part) => part < 64)')
+    page.screen(1100, 480, 'dark')
+
+
+def keeps_text_as_text(page):
+    says = FOLDER / 'says.web.nginx.alpha'
+    says.touch()
+    page.until('the words of the agent', lambda: MARKUP in page.text(row('groups', 'web')))
+    says.unlink()
+    assert page.run('return document.querySelectorAll("main img").length') == 0
+
+
+def is_lost(page, reason):
+    page.shows('#lost', f'No connection since .*{reason}')
+    assert page.text('#health') == 'no connection' and page.driver.title == 'demo: no connection'
+    assert page.text('#present') == '' and page.text('#seen-by') == ''
+
+
+def loses_its_node(page):
+    send('API_PID', signal.SIGSTOP)  # no refusal and no end of a connection: as when the network is cut
+    try:
+        is_lost(page, 'does not answer')
+        page.picture('console-lost.png')
+    finally:
+        send('API_PID', signal.SIGCONT)
+    page.shows('#health', 'degraded')
+    assert page.text('#lost') == ''
+    send('NODE_PID_1', signal.SIGKILL)
+    is_lost(page, '')
+
+
+def shows_the_disk(page):
+    page.shows('#votes', 'alpha owns.*disk path 0: ready')
+    page.shows(row('groups', 'web'), 'online alpha')
+    beats(page)
+    assert page.text('#handover') == ''
+
+
+def signs_out(page):
+    page.tab_to('sign-out')
+    page.keys(Keys.ENTER)
+    page.shows('#sign-in', 'Password')
+    assert 'alpha' not in page.run('return document.body.textContent') and page.run('return sessionStorage.length') == 0
+
+
+def outlives_its_session(page):
+    page.keys(os.environ['PASSWORD'], Keys.ENTER)
+    page.shows('#votes', 'alpha owns')
+    send('API_PID', signal.SIGTERM)  # it is started again, and knows nobody
+    page.shows('#refusal', 'The session is over')
+
+
+VISITS = {
+    'groups': [signs_in, is_healthy, hands_over, sees_a_death, fits_a_phone_in_the_dark, keeps_text_as_text, loses_its_node],
+    'disk': [signs_in, shows_the_disk, signs_out, outlives_its_session],
+}
+
+
+def main():
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit('out of time'))
+    page = Page(FOLDER / 'profile')
+    try:
+        for step in VISITS[sys.argv[1]]:
+            print(time.strftime('%T'), step.__name__, flush=True)
+            step(page)
+            complaints = page.complaints()
+            assert not complaints, complaints
+    finally:
+        page.driver.quit()
+
+
+main()
