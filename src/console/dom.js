@@ -65,8 +65,8 @@ export function table(heads, rows) {
       html('th', {scope: 'row'}, name), cells.map((cell, i) => html('td', {'data-label': heads[i + 1]}, cell))))));
 }
 
-export const seconds = (ms, digits = 1) => `${(ms / 1000).toFixed(digits)} s`;
-export const milliseconds = (us) => `${(us / 1000).toFixed(1)} ms`;
+export const seconds = (ms, digits = 1) => `${(ms / 1000).toFixed(digits)}\u00a0s`;
+export const milliseconds = (us) => `${(us / 1000).toFixed(1)}\u00a0ms`;
 
 // In the browser's time zone; with the date unless it is today.
 export function clock(unixMs) {

@@ -20,7 +20,7 @@ export function showHandover({status}) {
 
 // Nobody decides by what is not known any more.
 export function withdrawQuestion() {
-  dialog.close('');
+  dialog.close();
 }
 
 byId('handover').addEventListener('submit', (event) => {
@@ -30,12 +30,13 @@ byId('handover').addEventListener('submit', (event) => {
   show('question', `Hand over to ${heir || 'any other node'}?`);
   show('consequence', movesService ? 'The service stops where it runs and starts there. Its clients are interrupted.'
     : 'That node will lead the cluster. Groups stay where they are; root moves them with quorumctl group move.');
-  dialog.returnValue = '';
   dialog.showModal();
 });
 
-dialog.addEventListener('close', async () => {
-  if (dialog.returnValue !== 'yes') return;
+byId('no').addEventListener('click', withdrawQuestion);
+
+byId('yes').addEventListener('click', async () => {
+  withdrawQuestion();
   const say = (tone, text) => show('handed', html('span', {class: tone}, `${clock(Date.now())} ${text}`));
   underWay = true;
   say('dim', 'Handing over…');

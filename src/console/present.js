@@ -36,7 +36,8 @@ function votes(status) {
     html('div', {}, html('span', {class: `figure ${tone}`}, `${q.votes_present} of ${q.votes_total}`),
       ` votes are here, ${q.votes_needed} ${q.votes_needed === 1 ? 'is' : 'are'} needed: ${q.quorate ? 'quorum' : 'no quorum'}`),
     svg('svg', {class: `chart ${tone}`, 'aria-hidden': true}, Array.from({length: q.votes_total}, (_, i) =>
-      svg('rect', {x: `${i * step}%`, width: `${step * 0.97}%`, y: 10, height: 24, rx: 4, class: i < q.votes_present ? '' : 'track'}))),
+      svg('rect', {x: `${i * step}%`, width: `${step - Math.min(1, step / 10)}%`, y: 10, height: 24, rx: 4,
+        class: i < q.votes_present ? '' : 'track'}))),
     aside(`Model ${q.model}`, q.dynamic && '; votes follow the members', q.changing && '; they are changing', '.'),
     extraVote(status),
   ];
@@ -45,8 +46,7 @@ function votes(status) {
 const marginTone = (ms, full) => (ms > full / 3 ? 'good' : ms > 0 ? 'warn' : 'bad');
 
 // A bar a second; where the page had no answer there is none.
-function chart(full) {
-  const now = performance.now();
+function chart(full, now) {
   const top = Math.max(full, ...margins.map((m) => m.ms));
   return svg('svg', {class: 'chart', role: 'img', 'aria-label': 'The margin in the last minute'},
     svg('rect', {class: 'track', width: '100%', height: '100%', rx: 4}),
@@ -57,13 +57,13 @@ function chart(full) {
     }));
 }
 
-function beat(status) {
+function beat(status, now) {
   const m = status.margin;
   const full = status.times.begin_stop_ms;
   if (m.begin_stop_in_ms === null) {
     const watches = m.by === 'disk' && status.owner !== null && !status.mine && status.disk.seen_ms !== null;
     return [
-      html('div', {class: `figure ${watches ? 'dim' : 'bad'}`}, watches ? 'Standing by' : 'No beat'), chart(full),
+      html('div', {class: `figure ${watches ? 'dim' : 'bad'}`}, watches ? 'Standing by' : 'No beat'), chart(full, now),
       aside(watches ? `The owner's key has been the same for ${seconds(status.disk.seen_ms)}; ` +
         `it is struck at ${seconds(status.times.challenge_ms)}.` : 'Nothing may start on this node.'),
     ];
@@ -72,7 +72,7 @@ function beat(status) {
   return [
     html('div', {}, html('span', {class: `figure ${marginTone(left, full)}`},
       html('span', {class: 'pulse', 'data-key': m.rounds}), seconds(left)), ' until the stop, without another beat'),
-    chart(full),
+    chart(full, now),
     aside(`Beat ${m.rounds} took ${milliseconds(m.last_us)}, the slowest ${milliseconds(m.worst_us)}. `,
       `${m.rounds_left} may be missed.`),
   ];
@@ -132,7 +132,7 @@ export function showGroups({status, groups}) {
 
 export function showPresent(seen) {
   const {status, why} = seen;
-  const now = performance.now();
+  const now = seen.asked.steady;
   const health = status.health.replace('-', ' ');
   margins = margins.filter((m) => now - m.at < CHART_S * 1000);
   if (status.margin.begin_stop_in_ms !== null) margins.push({at: now, ms: status.margin.begin_stop_in_ms});
@@ -142,7 +142,7 @@ export function showPresent(seen) {
   show('seen-by', `as ${status.node.name} sees it at ${clock(Date.now())}`);
   show('warnings', status.warnings.map((w) => html('p', {class: `notice ${WARNINGS_BAD.includes(w.code) ? 'bad' : 'warn'}`}, w.text)));
   show('votes', votes(status));
-  show('beat', beat(status));
+  show('beat', beat(status, now));
   show('nodes', nodes(status));
   showGroups(seen);
   show('why', html('ul', {}, why.sentences.map((sentence) => html('li', {}, sentence))));

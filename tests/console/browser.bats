@@ -25,7 +25,7 @@ visit() {
   views_conf node_majority alpha beta gamma
   # A browser beside them keeps the nodes waiting now and then.
   for n in 1 2 3; do
-    sed -i 's/renew: .*/renew: 1500ms/; s/same_subnet_delay: .*/same_subnet_delay: 400ms/' "$T/n$n/conf.yaml"
+    sed -i 's/renew: .*/renew: 1500ms/; s/same_subnet_delay: .*/same_subnet_delay: 400ms/; s/^quorum:/&\n  dynamic: off/' "$T/n$n/conf.yaml"
     rm -r "$T/n$n/state"/*
     "$CTL" cluster create "$T/n$n/conf.yaml" >"$T/n$n/created"
   done
@@ -51,7 +51,7 @@ groups:
       address: {script: $T/agent}
       nginx: {script: $T/agent, needs: address, looks_alive_interval: 200ms, is_alive_interval: 200ms}
 YAML
-  groups_start 1 2 3 >"$T/applied"
+  groups_start 1 2 3 >"$T/applied" 2>&1
   tgt_wait 30 answers / 200
   visit groups
 }

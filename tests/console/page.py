@@ -65,7 +65,8 @@ class Page:
 
     def screen(self, width, height, scheme):
         self.driver.execute_cdp_cmd('Emulation.setDeviceMetricsOverride', {'width': width, 'height': height, 'deviceScaleFactor': 1, 'mobile': False})
-        self.driver.execute_cdp_cmd('Emulation.setEmulatedMedia', {'features': [{'name': 'prefers-color-scheme', 'value': scheme}]})
+        self.driver.execute_cdp_cmd('Emulation.setEmulatedMedia', {'features': [{'name': 'prefers-color-scheme', 'value': scheme},
+                                                                                {'name': 'prefers-reduced-motion', 'value': 'reduce'}]})
 
     def complaints(self):
         """Errors of scripts, and what the security policy had to refuse; not requests that failed."""

@@ -57,7 +57,7 @@ def hands_over(page):
     page.until('the question to go', lambda: page.text('#confirm') == '')
     page.keys(Keys.ENTER)
     page.shows('#confirm', 'Hand over')
-    assert page.text('#handed') == '' and page.focus() == 'Cancel'
+    assert page.text('#handed') == '' and page.focus() == 'no'
     page.keys(Keys.TAB, Keys.ENTER)
     page.shows('#handed', 'Handed over')
     page.shows(row('nodes', heir), 'leads')
@@ -69,30 +69,31 @@ def sees_a_death(page):
     page.shows('#health', 'healthy')
     page.tab_to('filter')
     if os.environ.get('SCREENSHOTS'):
-        page.until('some beats to show', lambda: page.run('return document.querySelectorAll("#beat rect").length') > 30)
+        page.until('some beats to show', lambda: page.run('return document.querySelectorAll("#beat rect").length') > 20)
     send('NODE_PID_2', signal.SIGKILL)
     page.shows(row('nodes', 'beta'), 'down')
     page.shows('#health', 'degraded')
+    page.shows('#votes', '2 of 3 votes are here, 2 are needed: quorum')
     page.shows(row('groups', 'database'), 'online gamma')
     page.shows('#failovers', r'database to gamma: beta was lost, online after [\d.]+ s.*beta is missed.*postgres starts')
-    page.shows('#log', 'beta')
+    page.shows('#log', 'group database: belongs to gamma')
     assert page.focus() == 'filter'
     page.keys('files')
     page.until('one group', lambda: page.text('#groups tbody th') == 'files')
     page.keys(Keys.ESCAPE)
     page.until('all groups', lambda: page.text('#groups tbody th') == 'database files web')
     page.run('document.activeElement.blur()')
-    page.screen(1100, 1480, 'light')
+    page.screen(1100, 1400, 'light')
     page.picture('console.png')
 
 
 def fits_a_phone_in_the_dark(page):
-    page.screen(380, 1100, 'dark')
+    page.screen(380, 1000, 'dark')
     page.picture('console-phone.png')
     page.screen(320, 600, 'dark')
     assert page.run('return document.documentElement.scrollWidth') <= 320
     assert page.run('return getComputedStyle(document.body).backgroundColor.match(/\\d+/g).every((part) => part < 64)')
-    page.screen(1100, 480, 'dark')
+    page.screen(1100, 470, 'dark')
 
 
 def keeps_text_as_text(page):
@@ -112,12 +113,16 @@ def is_lost(page, reason):
 def loses_its_node(page):
     send('API_PID', signal.SIGSTOP)  # no refusal and no end of a connection: as when the network is cut
     try:
+        send('NODE_PID_3', signal.SIGKILL)  # the quorum goes while the page cannot know
         is_lost(page, 'does not answer')
         page.picture('console-lost.png')
     finally:
         send('API_PID', signal.SIGCONT)
-    page.shows('#health', 'degraded')
-    assert page.text('#lost') == ''
+    page.shows('#health', 'no quorum')
+    page.shows('#votes', '1 of 3 votes are here, 2 are needed: no quorum')
+    page.shows('#beat', 'No beat')
+    page.shows(row('groups', 'database'), 'unknown')
+    page.until('the notice to go', lambda: page.text('#lost') == '')
     send('NODE_PID_1', signal.SIGKILL)
     is_lost(page, '')
 
@@ -126,7 +131,10 @@ def shows_the_disk(page):
     page.shows('#votes', 'alpha owns.*disk path 0: ready')
     page.shows(row('groups', 'web'), 'online alpha')
     beats(page)
-    assert page.text('#handover') == ''
+    assert page.text('#handover') == '' and 'debug: ' not in page.text('#log')
+    page.tab_to('least')
+    page.keys(Keys.UP)
+    page.shows('#log', 'debug: ')
 
 
 def signs_out(page):
