@@ -58,7 +58,7 @@ stage packages pool 'make -s deb && tests/packages.sh'
 stage explore-deep pool 'make -s explore'
 stage model pool 'make -s model'
 stage clang-tidy pool 'JOBS=1 tests/lint/run.sh clang_tidy'
-stage lint-slow pool 'JOBS=1 tests/lint/run.sh cppcheck shell python install headers pure'
+stage lint-slow pool 'JOBS=1 tests/lint/run.sh cppcheck shell python web install headers pure'
 stage sim-large pool 'build/plain/sim --mode cluster --nodes 8 --group-count 200 --seeds 1..2'
 stage sim-digest pool "tests/run_sim.sh digest $((seeds / 10))"
 stage fuzz pool "make -s fuzz FUZZ_SECONDS=$fuzz_seconds"
