@@ -72,9 +72,11 @@ static bool is_cross_site(const struct qd_exchange *x)
 	return origin != NULL && (origin_host == NULL || host == NULL || strcmp(origin_host, host) != 0);
 }
 
-static void answer_sign_in(const struct qd_console *c, struct qd_exchange *x, enum qd_sign_in outcome,
-			   const char *token)
+static void try_password(struct qd_console *c, struct qd_exchange *x, const char *password)
 {
+	char token[QD_SESSIONS_TOKEN_TEXT] = "";
+	const enum qd_sign_in outcome =
+		qd_sessions_sign_in(&c->sessions, peer_of(x), password, qd_clock_now(), token);
 	switch (outcome) {
 	case QD_SIGN_IN_DONE:
 		note(x, LOG_NOTICE, "has signed in");
@@ -103,13 +105,10 @@ static void answer_sign_in(const struct qd_console *c, struct qd_exchange *x, en
 /* {"password": text} */
 static void sign_in(struct qd_console *c, struct qd_exchange *x)
 {
-	char token[QD_SESSIONS_TOKEN_TEXT] = "";
 	json_t *body = x->upload_over ? NULL : json_loadb(x->upload, x->upload_len, 0, NULL);
 	const char *password = json_string_value(json_object_get(body, "password"));
 	if (password != NULL)
-		answer_sign_in(c, x,
-			       qd_sessions_sign_in(&c->sessions, peer_of(x), password, qd_clock_now(), token),
-			       token);
+		try_password(c, x, password);
 	else
 		qd_exchange_fail(x, MHD_HTTP_BAD_REQUEST, "invalid",
 				 "expected {\"password\": TEXT} in at most 512 bytes");

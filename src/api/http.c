@@ -461,9 +461,9 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
 
 static int open_mhd(struct qd_http *h)
 {
-	static char versions[] = "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2";
 	struct MHD_OptionItem tls[4] = {{MHD_OPTION_END, 0, NULL}}; /* the last one stays the end */
 	if (h->console != NULL) {
+		static char versions[] = "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2";
 		tls[0] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_MEM_CERT, 0, h->console->files.certificate};
 		tls[1] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_MEM_KEY, 0, h->console->files.key};
 		tls[2] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_PRIORITIES, 0, versions};
