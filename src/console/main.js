@@ -4,12 +4,14 @@ import {Refusal, ask, forget, session, signIn, signOut} from './api.js';
 import {badge, byId, clock, html, show} from './dom.js';
 import {showHandover, withdrawQuestion} from './handover.js';
 import {clearPast, readLog, rewindLog, showFailovers} from './past.js';
-import {clearPresent, showGroups, showPresent} from './present.js';
+import {clearPresent, listedGroups, showGroups, showPresent} from './present.js';
 
 const EVERY_MS = 1000;
 const DETAILS_MS = 3000; // they make the node ask all others: so often, and when the status has changed
 const STALE_MS = 4000; // counted from the question, not from its answer
 const WATCH_MS = 250;
+const ALL_GROUPS_MAX = 50; // /v1/groups of more is a large answer, and load balancers wait while it is made
+const SOME_GROUPS = 5;
 
 let seen = null; // {status, groups, why, history, asked, detailsAsked}; null: nothing is known of the present
 let lastAnswer = null; // wall clock
@@ -57,6 +59,12 @@ function showSignIn(why) {
   byId('password').focus();
 }
 
+async function askGroups(status) {
+  if (status.groups.length <= ALL_GROUPS_MAX) return (await ask('v1/groups')).groups;
+  const removed = (error) => (error.status === 404 ? {} : Promise.reject(error));
+  return Promise.all(listedGroups(status).slice(0, SOME_GROUPS).map((g) => ask(`v1/groups/${g.name}`).catch(removed)));
+}
+
 async function look() {
   const before = seen;
   const asked = instant();
@@ -64,7 +72,7 @@ async function look() {
   if (before && outline(before.status) === outline(status) && age(before.detailsAsked) < DETAILS_MS) {
     return {...before, status, asked};
   }
-  const [groups, why, history] = await Promise.all(['v1/groups', 'v1/why', 'v1/history'].map((path) => ask(path)));
+  const [groups, why, history] = await Promise.all([askGroups(status), ask('v1/why'), ask('v1/history')]);
   return {status, groups, why, history, asked, detailsAsked: asked};
 }
 

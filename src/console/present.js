@@ -114,19 +114,27 @@ function groupRow(g) {
   ];
 }
 
-// What is not as wanted comes first.
+// Those that fit the filter; what is not as wanted comes first.
+export function listedGroups(status) {
+  const filter = byId('filter').value.trim().toLowerCase();
+  const fits = (g) => [g.name, g.node || '', g.state].some((text) => text.toLowerCase().includes(filter));
+  return status.groups.filter(fits).sort((a, b) => a.good - b.good);
+}
+
+// groups: those that were asked for with their resources
 export function showGroups({status, groups}) {
   const one = status.group;
-  const filter = byId('filter').value.trim().toLowerCase();
-  const found = groups.groups.filter((g) => [g.name, g.node || '', g.state].some((t) => t.toLowerCase().includes(filter)));
-  byId('filter').hidden = groups.groups.length === 0;
+  const unasked = {resources: [], maintenance: null};
+  const found = listedGroups(status).map((g) => ({...(groups.find((whole) => whole.name === g.name) || unasked), ...g}));
+  byId('filter').hidden = status.groups.length === 0;
   if (one) {
     show('groups', table(['Group', 'State on this node', 'Node'],
       [[one.name, badge(one.failed ? 'bad' : RESOURCE[one.state] || 'warn', one.state), one.node]]));
   } else if (found.length > 0) {
-    show('groups', table(['Group', 'State', 'Node', 'Since', 'Resources'], found.sort((a, b) => a.good - b.good).map(groupRow)));
+    show('groups', groups.length < status.groups.length && aside('Of so many groups the first show their resources: filter for others.'),
+      table(['Group', 'State', 'Node', 'Since', 'Resources'], found.map(groupRow)));
   } else {
-    show('groups', aside(groups.groups.length > 0 ? 'No group fits the filter.' : 'The configuration has no groups.'));
+    show('groups', aside(status.groups.length > 0 ? 'No group fits the filter.' : 'The configuration has no groups.'));
   }
 }
 

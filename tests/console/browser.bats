@@ -17,7 +17,7 @@ teardown() {
 
 # Debian's Python is the one that has python3-selenium.
 visit() {
-  export CONSOLE PASSWORD T NODE_PID_1 NODE_PID_2 NODE_PID_3
+  export CTL CONSOLE PASSWORD T NODE_PID_1 NODE_PID_2 NODE_PID_3
   API_PID=$(pgrep -P "$(api_pid)") timeout -k 5 240 /usr/bin/python3 -B tests/console/visit.py "$1" 3>&-
 }
 
@@ -52,6 +52,8 @@ groups:
       nginx: {script: $T/agent, needs: address, looks_alive_interval: 200ms, is_alive_interval: 200ms}
 YAML
   groups_start 1 2 3 >"$T/applied" 2>&1
+  cp "$T/body" "$T/many"
+  for n in {1..57}; do echo "  spare$n: {wanted: offline, resources: {part$n: {script: $T/agent}}}"; done >>"$T/many"
   tgt_wait 30 answers / 200
   visit groups
 }

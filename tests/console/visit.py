@@ -4,6 +4,7 @@
 import os
 import pathlib
 import signal
+import subprocess
 import sys
 import time
 
@@ -104,6 +105,16 @@ def keeps_text_as_text(page):
     assert page.run('return document.querySelectorAll("main img").length') == 0
 
 
+def finds_one_of_many(page):
+    subprocess.run([os.environ['CTL'], 'config', 'apply', FOLDER / 'many', '--yes'], check=True, stdout=subprocess.DEVNULL,
+                   env={'QUORUMD_SOCKET': FOLDER / 'n1/run/api.sock'})
+    page.shows('#groups', 'filter for others.*spare57')
+    page.run('document.getElementById("filter").focus()')
+    page.keys('57')
+    page.shows('#groups tbody', '^spare57 offline .*part57')
+    page.keys(Keys.ESCAPE)
+
+
 def is_lost(page, reason):
     page.shows('#lost', f'No connection since .*{reason}')
     assert page.text('#health') == 'no connection' and page.driver.title == 'demo: no connection'
@@ -152,7 +163,8 @@ def outlives_its_session(page):
 
 
 VISITS = {
-    'groups': [signs_in, is_healthy, hands_over, sees_a_death, fits_a_phone_in_the_dark, keeps_text_as_text, loses_its_node],
+    'groups': [signs_in, is_healthy, hands_over, sees_a_death, fits_a_phone_in_the_dark, keeps_text_as_text, finds_one_of_many,
+               loses_its_node],
     'disk': [signs_in, shows_the_disk, signs_out, outlives_its_session],
 }
 
