@@ -266,7 +266,7 @@ cluster: programs deps-test
 
 ## console: the console in a headless browser, while a node dies (SCREENSHOTS=docs writes its pictures)
 console: programs deps-test deps-console
-	@SCREENSHOTS='$(SCREENSHOTS)' bats tests/console
+	@SCREENSHOTS='$(SCREENSHOTS)' JOBS=2 tests/run_bats.sh tests/console
 
 ## upgrade: a running cluster of the release before becomes one of this build, node by node
 upgrade: programs deps-test

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What an administrator sees and does in the console, by keyboard alone. browser.bats makes the cluster: visit.py groups|disk."""
+"""What an administrator sees and does in the console, by keyboard alone. A bats file makes the cluster: visit.py groups|disk."""
 
 import os
 import pathlib

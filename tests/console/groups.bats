@@ -1,25 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# Clusters for visit.py, which looks at their console in Chromium.
-bats_require_minimum_version 1.5.0
-
-setup() {
-  cd "$BATS_TEST_DIRNAME/../.." || return 1
-  for part in tgt cluster views groups console; do load "../cli/$part"; done
-  groups_agent
-}
-
-teardown() {
-  [ -z "${NODE_PID_1:-}" ] || kill -CONT "$NODE_PID_1" || true
-  console_stop
-  [ -z "${TGT_PID:-}" ] || tgt_stop
-}
-
-# Debian's Python is the one that has python3-selenium.
-visit() {
-  export CTL CONSOLE PASSWORD T NODE_PID_1 NODE_PID_2 NODE_PID_3
-  API_PID=$(pgrep -P "$(api_pid)") timeout -k 5 240 /usr/bin/python3 -B tests/console/visit.py "$1" 3>&-
-}
+# The console of three nodes that run groups.
+load visit
 
 @test "console: a node dies while the page is open, and then the page's own" {
   views_conf node_majority alpha beta gamma
@@ -56,14 +38,4 @@ YAML
   for n in {1..57}; do echo "  spare$n: {wanted: offline, resources: {part$n: {script: $T/agent}}}"; done >>"$T/many"
   tgt_wait 30 answers / 200
   visit groups
-}
-
-@test "console: nodes without addresses, and no actions" {
-  tgt_start
-  RENEW=1500ms SCRIPT=$T/agent node_conf 1 alpha beta
-  "$CTL" disk format --config "$T/n1/conf.yaml"
-  console_conf 1
-  node_start 1
-  tgt_wait 30 answers / 200
-  visit disk
 }
