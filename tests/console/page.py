@@ -14,7 +14,9 @@ from selenium.webdriver.support.ui import WebDriverWait
 LIMIT_S = 40
 FLAGS = ['--headless', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
          '--disable-component-update', '--disable-sync', '--no-proxy-server', '--disable-dev-shm-usage', '--hide-scrollbars',
-         '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.*']
+         '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.*',
+         # Chromium's own window is made of pages, too: they cost a third of its start.
+         '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,PreloadTopChromeWebUI,WebUIReloadButton']
 
 
 def program(name):
