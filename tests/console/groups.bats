@@ -1,0 +1,41 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# The console of three nodes that run groups.
+load visit
+
+@test "console: a node dies while the page is open, and then the page's own" {
+  views_conf node_majority alpha beta gamma
+  # A browser beside them keeps the nodes waiting now and then.
+  for n in 1 2 3; do
+    sed -i 's/renew: .*/renew: 1500ms/; s/same_subnet_delay: .*/same_subnet_delay: 400ms/; s/^quorum:/&\n  dynamic: off/' "$T/n$n/conf.yaml"
+    rm -r "$T/n$n/state"/*
+    "$CTL" cluster create "$T/n$n/conf.yaml" >"$T/n$n/created"
+  done
+  console_conf 1
+  echo '  actions: on' >>"$T/n1/conf.yaml"
+  sed -i 's/no space left/<img src=x onerror=alert(1)> \&amp; full/' "$T/agent"
+  cat >"$T/groups" <<YAML
+groups:
+  database:
+    preferred_owners: [beta, gamma]
+    resources:
+      volume: {script: $T/agent}
+      address: {script: $T/agent}
+      postgres: {script: $T/agent, needs: [volume, address]}
+  files:
+    preferred_owners: gamma
+    resources:
+      volume: {script: $T/agent}
+      nfs: {script: $T/agent, needs: volume}
+  web:
+    preferred_owners: alpha
+    resources:
+      address: {script: $T/agent}
+      nginx: {script: $T/agent, needs: address, looks_alive_interval: 200ms, is_alive_interval: 200ms}
+YAML
+  groups_start 1 2 3 >"$T/applied" 2>&1
+  cp "$T/body" "$T/many"
+  for n in {1..57}; do echo "  spare$n: {wanted: offline, resources: {part$n: {script: $T/agent}}}"; done >>"$T/many"
+  tgt_wait 30 answers / 200
+  visit groups
+}
