@@ -57,6 +57,17 @@ static json_t *related_of(const struct qd_control_groups *g, uint32_t i,
 	return list;
 }
 
+static json_t *together_of(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_groups_set all = qd_why_together_with(qd_control_groups_table(g), i);
+	json_t *list = json_array();
+	for (uint32_t k = 0; k < g->count; k++)
+		if (qd_groups_set_has(&all, k))
+			(void)json_array_append_new(
+				list, json_string(text_of(g, group_of(g, k)->name))); /* as above */
+	return list;
+}
+
 static json_t *needs_of(const struct qd_control_groups *g, const struct qd_table_group *t, uint32_t k)
 {
 	const struct qd_table_resource *all = &qd_table_resources(qd_control_groups_table(g))[t->first];
@@ -183,7 +194,7 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 		state->why == QD_WHY_UNSAID ? json_null() : json_boolean(state->why == QD_WHY_KEPT), "text",
 		qd_json_text(text), "owners", owners_of(s, t), "preferred_owners", preferred_of(s, t),
 		"priority", t->priority, "apart", related_of(g, i, qd_why_is_apart), "after",
-		related_of(g, i, qd_why_is_after), "together", related_of(g, i, qd_why_is_together), "token",
+		related_of(g, i, qd_why_is_after), "together", together_of(g, i), "token",
 		qd_json_integer(state->token), "here", qd_group_is_name(state->here), "held_ms",
 		json_integer(qd_span_to_ms(state->held_for)), "culprit",
 		text_or_null(qd_why_group_culprit(g, i)), "reason", text_or_null(state->reason), "told_by",

@@ -68,6 +68,7 @@ bool qd_why_waits_in_vain(const struct qd_control_groups *g, uint32_t i);
 bool qd_why_is_apart(const struct qd_table *t, uint32_t a, uint32_t b);
 bool qd_why_is_after(const struct qd_table *t, uint32_t a, uint32_t b);
 /* They must share a node. */
+struct qd_groups_set qd_why_together_with(const struct qd_table *t, uint32_t a); /* but for itself */
 bool qd_why_is_together(const struct qd_table *t, uint32_t a, uint32_t b);
 
 /* A group is as it is wanted. */

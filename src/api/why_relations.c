@@ -17,25 +17,28 @@ bool qd_why_is_after(const struct qd_table *t, uint32_t a, uint32_t b)
 }
 
 /* Whoever is together with one of them is together with all. */
-bool qd_why_is_together(const struct qd_table *t, uint32_t a, uint32_t b)
+struct qd_groups_set qd_why_together_with(const struct qd_table *t, uint32_t a)
 {
 	const struct qd_table_group *groups = qd_table_groups(t);
 	struct qd_groups_set all = {{0}};
-	bool changed = true;
-	qd_groups_set_add(&all, a);
-	while (changed && !qd_groups_set_has(&all, b)) {
-		changed = false;
-		for (uint32_t i = 0; i < t->group_count; i++)
-			for (uint32_t k = 0; k < t->group_count; k++) {
-				if (!qd_groups_set_has(&groups[i].together, k) ||
-				    qd_groups_set_has(&all, i) == qd_groups_set_has(&all, k))
-					continue;
-				qd_groups_set_add(&all, i);
-				qd_groups_set_add(&all, k);
-				changed = true;
-			}
-	}
-	return a != b && qd_groups_set_has(&all, b);
+	uint32_t found[QD_GROUPS_MAX] = {a};
+	uint32_t count = 1;
+	for (uint32_t n = 0; n < count; n++)
+		for (uint32_t k = 0; k < t->group_count; k++) {
+			if (k == a || qd_groups_set_has(&all, k) ||
+			    (!qd_groups_set_has(&groups[found[n]].together, k) &&
+			     !qd_groups_set_has(&groups[k].together, found[n])))
+				continue;
+			qd_groups_set_add(&all, k);
+			found[count++] = k;
+		}
+	return all;
+}
+
+bool qd_why_is_together(const struct qd_table *t, uint32_t a, uint32_t b)
+{
+	const struct qd_groups_set all = qd_why_together_with(t, a);
+	return qd_groups_set_has(&all, b);
 }
 
 static bool is_online(const struct qd_control_groups *g, uint32_t i)
