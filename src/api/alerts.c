@@ -4,7 +4,6 @@
 #include "api/alert_find.h"
 #include "api/alert_run.h"
 #include "api/daemon.h"
-#include "control/alerts.h"
 #include "drv/loop.h"
 #include "drv/say.h"
 
@@ -144,23 +143,18 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *context)
 	return set < 0 ? set : sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
-struct qd_alerts *qd_alerts_open(sd_event *event, const char *control_socket)
+struct qd_alerts *qd_alerts_open(sd_event *event, const char *control_socket,
+				 const struct qd_conf_alerts *conf)
 {
-	char why[QD_CONF_MESSAGE_BYTES];
-	struct qd_conf_alerts conf;
-	if (!qd_control_alerts_read(control_socket, &conf, why, sizeof(why))) {
-		qd_say(stderr, "<3>quorum-api: alerts.script is not run: %s", why);
-		return NULL;
-	}
-	if (conf.script[0] == '\0')
+	if (conf->script[0] == '\0')
 		return NULL;
 	struct qd_alerts *a = calloc(1, sizeof(*a));
 	const struct qd_daemon_events events = {
 		.answered = on_answered, .changed = on_changed, .lost = end_look, .context = a};
 	if (a != NULL)
 		*a = (struct qd_alerts){.event = event,
-					.conf = conf,
-					.finder = {.delay = conf.delay},
+					.conf = *conf,
+					.finder = {.delay = conf->delay},
 					.waiting = json_array()};
 	if (a != NULL && a->waiting != NULL &&
 	    qd_daemon_open(event, control_socket, &events, &a->daemon) == 0 &&

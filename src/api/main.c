@@ -40,6 +40,7 @@ struct options {
 	struct qd_port console_port;
 	struct qd_console_names console_names;
 	bool console_actions;
+	struct qd_conf_alerts alerts;
 	bool follow; /* the process without rights: serves what the other one hands to it */
 };
 
@@ -55,6 +56,7 @@ static const char usage[] =
 	"IP]]\n"
 	"       [--console-port N --console-certificate-file PATH --console-key-file PATH\n"
 	"        --console-password-file PATH [--console-address IP] [--console-actions]]\n"
+	"       [--alerts-script PATH --alerts-timeout-ms N --alerts-delay-ms N]\n"
 	"Serves HTTP and JSON on the unix socket; quorum-runner starts it. See quorumd(8).\n"
 	"It starts itself again with --follow, as user NAME, for everybody but root.\n";
 
@@ -102,6 +104,22 @@ static bool read_console_option(int c, const char *value, struct options *o)
 	return true;
 }
 
+static bool read_ms(const char *text, struct qd_span *span)
+{
+	char *end = NULL;
+	const unsigned long v = strtoul(text, &end, 10);
+	*span = qd_span_ms((int64_t)(v & INT32_MAX));
+	return end != text && *end == '\0' && v <= INT32_MAX;
+}
+
+/* False: it is none of the alerts', or its value is wrong. */
+static bool read_alerts_option(int c, const char *value, struct qd_conf_alerts *a)
+{
+	if (c == 'S')
+		return (size_t)snprintf(a->script, sizeof(a->script), "%s", value) < sizeof(a->script);
+	return (c == 'T' && read_ms(value, &a->timeout)) || (c == 'D' && read_ms(value, &a->delay));
+}
+
 static int read_options(int argc, char **argv, struct options *o)
 {
 	static const struct option names[] = {{"control", required_argument, NULL, 'c'},
@@ -119,6 +137,9 @@ static int read_options(int argc, char **argv, struct options *o)
 					      {"console-key-file", required_argument, NULL, 'K'},
 					      {"console-password-file", required_argument, NULL, 'W'},
 					      {"console-actions", no_argument, NULL, 'X'},
+					      {"alerts-script", required_argument, NULL, 'S'},
+					      {"alerts-timeout-ms", required_argument, NULL, 'T'},
+					      {"alerts-delay-ms", required_argument, NULL, 'D'},
 					      {NULL, 0, NULL, 0}};
 	for (int c = getopt_long(argc, argv, "", names, NULL); c != -1;
 	     c = getopt_long(argc, argv, "", names, NULL)) {
@@ -133,7 +154,7 @@ static int read_options(int argc, char **argv, struct options *o)
 		else if ((c == 'm' && read_mode(optarg, &o->mode)) ||
 			 (c == 'p' && read_port(optarg, &o->port.number)) ||
 			 (c == 'a' && read_address(optarg, &o->port.address)) ||
-			 read_console_option(c, optarg, o))
+			 read_console_option(c, optarg, o) || read_alerts_option(c, optarg, &o->alerts))
 			continue;
 		else if (c == 'h' || c == 'V') {
 			(void)fputs(c == 'h' ? usage : "quorum-api " QD_VERSION "\n", stdout);
@@ -320,7 +341,7 @@ static int run(struct program *p, char *const *child)
 		     "timer");
 		if (qd_door_open(p->event, fd, child, http, &door) != 0)
 			fatal("connections", errno);
-		alerts = qd_alerts_open(p->event, p->options.control);
+		alerts = qd_alerts_open(p->event, p->options.control, &p->options.alerts);
 	}
 	int status = sd_event_loop(p->event);
 	qd_alerts_close(alerts);

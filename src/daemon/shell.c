@@ -535,7 +535,6 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 		rc = -QD_ERR_IO;
 	if (rc != 0)
 		return rc;
-	qd_shell_pass_alerts(s);
 	qd_runner_configure(&s->runner, &s->conf, s->api_program);
 	rc = open_node_in_time(s);
 	if (rc != 0 || s->off)

@@ -232,6 +232,9 @@ void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, c
 	c->api_port = conf->api_port;
 	(void)snprintf(c->api_address, sizeof c->api_address, "%.63s", conf->api_address);
 	copy_console(&conf->console, &c->console);
+	(void)snprintf(c->alerts_script, sizeof c->alerts_script, "%s", conf->alerts.script);
+	c->alerts_timeout = conf->alerts.timeout;
+	c->alerts_delay = conf->alerts.delay;
 	(void)snprintf(c->control_socket, sizeof c->control_socket, "%s", conf->control_socket);
 	if (conf->has_cluster)
 		qd_runner_output(conf, c->output);

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "control/alerts.h"
 #include "quorumd/errors.h"
 #include "disk/find.h"
 #include "store/known_disk.h"
 #include "store/identity.h"
 #include "daemon/shell_state.h"
 
-#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -241,11 +239,4 @@ int qd_shell_open_node(struct qd_shell *s)
 	qd_node_init(&s->node, &c, s->now);
 	qd_stamper_init(&s->stamper, s->conf.stamp_interval, c.node_id);
 	return 0;
-}
-
-void qd_shell_pass_alerts(struct qd_shell *s)
-{
-	if (!qd_control_alerts_write(&s->conf))
-		qd_shell_say(s, QD_LEVEL_ERROR, "alerts.script cannot be passed to quorum-api: %s: %s",
-			     s->conf.run_dir, strerrordesc_np(errno));
 }

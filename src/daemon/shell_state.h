@@ -211,8 +211,6 @@ void qd_shell_tell_stray(struct qd_shell *s);
 
 /* shell_setup.c */
 int qd_shell_watch_signals(struct qd_shell *s);
-/* Once, before quorum-api is started. */
-void qd_shell_pass_alerts(struct qd_shell *s);
 /* Every turn: whether a reload has been read. */
 void qd_shell_reload(struct qd_shell *s);
 int qd_shell_read_secrets(struct qd_shell *s);

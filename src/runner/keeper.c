@@ -20,11 +20,14 @@ enum {
 static void start(struct qd_keeper *k, struct qd_mono now)
 {
 	const struct qd_runner_config *c = &k->config;
-	char mode[16], port[16], console_port[16];
+	char mode[16], port[16], console_port[16], timeout[24], delay[24];
+	(void)snprintf(timeout, sizeof(timeout), "%lld", (long long)qd_span_to_ms(c->alerts_timeout));
+	(void)snprintf(delay, sizeof(delay), "%lld", (long long)qd_span_to_ms(c->alerts_delay));
 	(void)snprintf(port, sizeof(port), "%u", (unsigned int)c->api_port);
 	(void)snprintf(console_port, sizeof(console_port), "%u", (unsigned int)c->console.port);
 	(void)snprintf(mode, sizeof(mode), "%04o", (unsigned int)c->api_mode);
 	const bool console = c->console.port != 0;
+	const bool alerts = c->alerts_script[0] != '\0';
 	const struct {
 		bool given;
 		const char *name;
@@ -42,6 +45,9 @@ static void start(struct qd_keeper *k, struct qd_mono now)
 		{console, "--console-key-file", c->console.key_file},
 		{console, "--console-password-file", c->console.password_file},
 		{console && c->console.actions != 0, "--console-actions", NULL},
+		{alerts, "--alerts-script", c->alerts_script},
+		{alerts, "--alerts-timeout-ms", timeout},
+		{alerts, "--alerts-delay-ms", delay},
 	};
 	const char *argv[2 * (sizeof(options) / sizeof(options[0])) + 2] = {c->api_program};
 	for (size_t i = 0, at = 1; i < sizeof(options) / sizeof(options[0]); i++) {

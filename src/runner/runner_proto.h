@@ -78,6 +78,9 @@ struct qd_runner_config {
 	uint32_t api_port;		      /* 0: none */
 	char api_address[QD_RUNNER_NAME_MAX]; /* "": all */
 	struct qd_runner_console console;
+	char alerts_script[QD_RUNNER_FILE_MAX]; /* "": none */
+	struct qd_span alerts_timeout;
+	struct qd_span alerts_delay;
 	char control_socket[QD_RUNNER_FILE_MAX];
 	char output[QD_RUNNER_FILE_MAX]; /* folder for what resources print */
 	char claim[QD_CLAIM_NAME_MAX];	 /* name of this node's runner; "": nothing is claimed */
@@ -159,6 +162,9 @@ static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner
 	qd_field_text(f, c->console.certificate_file, sizeof(c->console.certificate_file));
 	qd_field_text(f, c->console.key_file, sizeof(c->console.key_file));
 	qd_field_text(f, c->console.password_file, sizeof(c->console.password_file));
+	qd_field_text(f, c->alerts_script, sizeof(c->alerts_script));
+	qd_field_span(f, &c->alerts_timeout);
+	qd_field_span(f, &c->alerts_delay);
 }
 
 static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
