@@ -136,7 +136,7 @@ static int run_show(int argc, char **argv)
 		status = qd_groups_get(&a, &all);
 	if (status != 0)
 		return status;
-	const json_t *g = qd_groups_find(&a, json_object_get(all, "groups"), "group", name);
+	const json_t *g = qd_groups_need(&a, json_object_get(all, "groups"), "group", name);
 	if (g == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	else if (a.json)
@@ -154,7 +154,7 @@ static int look(const struct qd_groups_ask *a, const char *name, json_t **group)
 {
 	json_t *all = NULL;
 	const int status = qd_groups_get(a, &all);
-	*group = json_deep_copy(qd_groups_find(a, json_object_get(all, "groups"), "group", name));
+	*group = json_deep_copy(qd_groups_need(a, json_object_get(all, "groups"), "group", name));
 	json_decref(all);
 	return status != 0 ? status : *group == NULL ? qd_ctl_exit_status(QD_ERR_NOT_FOUND) : 0;
 }
@@ -237,7 +237,7 @@ static int complain_unknown(const struct qd_groups_ask *a, const char *name)
 			list,
 			json_pack("{s:s}", "name",
 				  qd_table_text(t, qd_table_groups(t)[i].name))); /* one less to be meant */
-	(void)qd_groups_find(a, list, "group", name);
+	(void)qd_groups_need(a, list, "group", name);
 	json_decref(list);
 	return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 }
@@ -410,7 +410,7 @@ static const json_t *find_node(const struct qd_groups_ask *a, const json_t *node
 		if (strcmp(id, text) == 0)
 			return node;
 	}
-	return qd_groups_find(a, nodes, "node", text);
+	return qd_groups_need(a, nodes, "node", text);
 }
 
 static int find_and_move(const struct qd_groups_ask *a, struct move *m, const json_t *before, json_t **group)

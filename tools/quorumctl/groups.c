@@ -57,7 +57,7 @@ const json_t *qd_groups_look(const json_t *list, const char *name)
 	return NULL;
 }
 
-const json_t *qd_groups_find(const struct qd_groups_ask *a, const json_t *list, const char *what,
+const json_t *qd_groups_need(const struct qd_groups_ask *a, const json_t *list, const char *what,
 			     const char *name)
 {
 	const json_t *found = qd_groups_look(list, name);
@@ -118,7 +118,7 @@ static const json_t *find_anywhere(const struct qd_groups_ask *a, const json_t *
 		count++;
 	}
 	if (count == 0)
-		(void)qd_groups_find(a, all, "resource", name);
+		(void)qd_groups_need(a, all, "resource", name);
 	json_decref(all);
 	if (count <= 1)
 		return found;
@@ -137,8 +137,8 @@ const json_t *qd_groups_resource(const struct qd_groups_ask *a, const json_t *gr
 	if (slash == NULL)
 		return find_anywhere(a, groups, name, group);
 	(void)snprintf(group_name, sizeof(group_name), "%.*s", (int)(slash - name), name);
-	*group = qd_groups_find(a, groups, "group", group_name);
-	return *group != NULL ? qd_groups_find(a, json_object_get(*group, "resources"), "resource", slash + 1)
+	*group = qd_groups_need(a, groups, "group", group_name);
+	return *group != NULL ? qd_groups_need(a, json_object_get(*group, "resources"), "resource", slash + 1)
 			      : NULL;
 }
 
@@ -207,7 +207,7 @@ int qd_groups_wait(const struct qd_groups_ask *a, const struct qd_groups_goal *g
 		const json_t *group = qd_groups_look(list, goal->name);
 		const bool heard = (group != NULL && has_heard(goal, group)) || ++unheard > HEARD_TRIES;
 		if (group == NULL && heard) /* it was removed meanwhile */
-			(void)qd_groups_find(a, list, "group", goal->name);
+			(void)qd_groups_need(a, list, "group", goal->name);
 		*out = json_deep_copy(group);
 		json_decref(all);
 		if (*out == NULL && heard)

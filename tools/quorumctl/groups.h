@@ -25,7 +25,7 @@ json_t *qd_groups_only(const struct qd_groups_ask *a);
 /* The one of that name in a list of things that have names, borrowed; NULL. The second says so, and which one was meant; `what`
  * is "group", "resource" or "node". */
 const json_t *qd_groups_look(const json_t *list, const char *name);
-const json_t *qd_groups_find(const struct qd_groups_ask *a, const json_t *list, const char *what,
+const json_t *qd_groups_need(const struct qd_groups_ask *a, const json_t *list, const char *what,
 			     const char *name);
 
 /* GROUP/RESOURCE, or the resource alone where only one group has one of that name: borrowed, with its group. NULL after a

@@ -88,7 +88,7 @@ static int check_group(const struct qd_groups_ask *a, const char *name)
 {
 	json_t *all = NULL;
 	int status = qd_groups_get(a, &all);
-	if (status == 0 && qd_groups_find(a, json_object_get(all, "groups"), "group", name) == NULL)
+	if (status == 0 && qd_groups_need(a, json_object_get(all, "groups"), "group", name) == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	json_decref(all);
 	return status;

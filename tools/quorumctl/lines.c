@@ -52,7 +52,7 @@ static int check_names(struct qd_lines *l, const char *command)
 	if (status == 0 && l->resource != NULL)
 		r = qd_groups_resource(&a, groups, l->resource, &group);
 	else if (status == 0)
-		group = qd_groups_find(&a, groups, "group", l->group);
+		group = qd_groups_need(&a, groups, "group", l->group);
 	if (status == 0 && (group == NULL || (l->resource != NULL && r == NULL)))
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	if (status == 0 && l->has_output && l->next == 0)

@@ -73,7 +73,7 @@ static int run_list(int argc, char **argv)
 	if (status != 0)
 		return status;
 	const json_t *groups = json_object_get(all, "groups");
-	const json_t *only = name != NULL ? qd_groups_find(&a, groups, "group", name) : NULL;
+	const json_t *only = name != NULL ? qd_groups_need(&a, groups, "group", name) : NULL;
 	json_t *list = name == NULL || only != NULL ? resources_of(groups, only) : NULL;
 	if (list == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
