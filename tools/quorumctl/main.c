@@ -18,6 +18,17 @@ static const struct qd_ctl_command commands[] = {
 	 "it.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 quorate, 2 not, 3 the daemon cannot be reached.\n"},
+	{"plan", qd_ctl_plan_run,
+	 "[--node-dies NODE | --group-fails GROUP | --config FILE] [--json] [--socket PATH]",
+	 "Say what would happen, and change nothing: whether the quorum holds, which group goes where and\n"
+	 "why, and whether all have a place. Without a flag: the death of each member in turn.\n\n"
+	 "  --node-dies NODE     it loses power\n"
+	 "  --group-fails GROUP  it is given up on the node where it runs\n"
+	 "  --config FILE        it is applied\n"
+	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0 it fits, 1 it does not, or that is not known, 2 the quorum would be lost, or is,\n"
+	 "3 the daemon cannot be reached, 66 no such node or group, 69 the nodes have no addresses,\n"
+	 "74 FILE cannot be read, 75 a change is under way, 77 the group does not run, 78 FILE is not valid.\n"},
 	{"owner", qd_ctl_owner_run, "[--wait] [--socket PATH]",
 	 "Print the name of the node that owns.\n\n"
 	 "  --wait         until there is one\n" QD_CTL_SOCKET_HELP
