@@ -132,6 +132,7 @@ static void print_groups(const json_t *plan)
 static void print_plan(const json_t *plan)
 {
 	const json_t *fits = json_object_get(plan, "fits");
+	const json_t *notes = json_object_get(plan, "notes");
 	const json_t *doubts = json_object_get(plan, "doubts");
 	const char *event = says(plan, "event", "node-dies") ? "dies"
 			    : says(plan, "event", "config")  ? "is applied"
@@ -149,6 +150,8 @@ static void print_plan(const json_t *plan)
 			     qd_status_text(plan, "refused"));
 	(void)printf("  %s\n", qd_status_text(json_object_get(plan, "quorum"), "text"));
 	print_groups(plan);
+	for (size_t i = 0; i < json_array_size(notes); i++)
+		(void)printf("  %s\n", json_string_value(json_array_get(notes, i)));
 	for (size_t i = 0; i < json_array_size(doubts); i++)
 		(void)printf("  Not certain: %s\n", json_string_value(json_array_get(doubts, i)));
 	(void)putchar('\n');

@@ -73,6 +73,7 @@ struct qd_case {
 	uint32_t votes_present;
 	bool needs_extra; /* the nodes' own votes are not enough */
 	bool lapses;	  /* all rights end before the disk or witness is taken over */
+	bool may_lapse;	  /* or perhaps, before the death of the leader is noticed */
 
 	/* qd_case_rehearse() */
 	bool unlike;	/* the rules do not leave the groups where they are now */

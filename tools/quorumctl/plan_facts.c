@@ -121,8 +121,8 @@ static void take_status(struct qd_facts *f, const json_t *status)
 	f->holder = id_of(json_object_get(extra, "holder"));
 	f->reaches = json_is_object(extra) && reaches_extra(f, status, extra);
 	/* The last proof is up to a round old, and the new view is given another one. */
-	f->slow = qd_status_number(view, "detection_ms") + 2 * qd_status_number(times, "renew_ms") / 3 >
-		  qd_status_number(times, "begin_stop_ms");
+	f->lasts_ms = qd_status_number(times, "begin_stop_ms") - 2 * qd_status_number(times, "renew_ms") / 3;
+	f->detection_ms = qd_status_number(view, "detection_ms");
 	if (warns(status, "stuck") || warns(status, "reset") || warns(status, "leftovers"))
 		note_unrest(f, "something", "on a node", "not stopped yet");
 	if (warns(status, "not-applied"))

@@ -23,9 +23,10 @@ struct qd_facts {
 	uint64_t members;
 	uint64_t voters; /* members whose stores count */
 	struct qd_votes votes;
-	uint32_t holder; /* of the disk or witness, which answers; 0: nobody */
-	bool reaches;	 /* this node could take that over */
-	bool slow;	 /* rights may end before the death of the leader is noticed */
+	uint32_t holder;      /* of the disk or witness, which answers; 0: nobody */
+	bool reaches;	      /* this node could take that over */
+	int64_t detection_ms; /* at most, until a death is noticed */
+	int64_t lasts_ms;     /* rights outlast the leader so long, with time for a new view */
 	uint32_t hour;
 	char unrest[QD_FACTS_TEXT_BYTES];	     /* what is under way, or stuck; "": nothing */
 	struct qd_facts_group groups[QD_GROUPS_MAX]; /* in the order of config.groups */

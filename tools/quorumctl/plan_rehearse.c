@@ -176,7 +176,7 @@ static uint32_t doubts_of(const struct qd_case *c)
 		doubts |= t->failback != 0 || (f->groups[i].node == 0 && t->wanted != 0) ? 1u << QD_DOUBT_PAST
 											 : 0;
 	}
-	if (c->kind == QD_CASE_NODE_DIES && c->node == f->leader && f->slow && !c->lapses)
+	if (c->may_lapse)
 		doubts |= 1u << QD_DOUBT_LAPSE;
 	return doubts;
 }
@@ -200,7 +200,11 @@ static void node_dies(struct qd_stage *s, bool lapses, bool first)
 		return; /* it is down already */
 	s->alive = c->members;
 	if (lapses || c->quorum == QD_CASE_NO) {
+		const bool only_some =
+			c->may_lapse && by_chance(s); /* each right ends at an instant of its own */
 		qd_stage_view(s, 0, &c->votes);
+		for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
+			s->nodes[id]->groups.right.held = only_some && by_chance(s);
 		for (uint32_t n = 2 + qd_stage_delay(s); n > 0; n--)
 			(void)qd_stage_round(s); /* what has not stopped by then goes on with it */
 	}

@@ -64,4 +64,6 @@ void qd_case_count(struct qd_case *c)
 	/* Nobody gets it before the rights that count on it are over (docs/MEMBERSHIP.md section 6). */
 	c->lapses =
 		c->kind == QD_CASE_NODE_DIES && c->quorum != QD_CASE_NO && c->needs_extra && !keeps_extra(c);
+	c->may_lapse = c->kind == QD_CASE_NODE_DIES && c->quorum != QD_CASE_NO && !c->lapses &&
+		       c->node == f->leader && f->detection_ms > f->lasts_ms;
 }

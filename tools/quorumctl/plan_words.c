@@ -218,16 +218,19 @@ static void say_unknown(struct words *w, const struct qd_case_group *g)
 		[QD_DOUBT_FAILOVERS] = "how many failovers the leader has counted",
 		[QD_DOUBT_PAST] =
 			"where groups ran last and which nodes have come since, which nodes do not show",
-		[QD_DOUBT_LAPSE] = "whether the death is noticed before all rights end, which heartbeat and "
-				   "times leave open",
+		[QD_DOUBT_LAPSE] = "how soon the death is noticed",
 	};
 	const char *between = ": that depends on ";
 	if (g->from != 0 && g->nodes == qd_set_of(g->from) && !g->nowhere) {
 		say(w, "%s stays on %s, perhaps with a stop and a start", g->name, name_of(w->c, g->from));
 	} else {
-		say(w, "%s ends up on ", g->name);
-		say_nodes(w, g->nodes, " or ");
-		say(w, "%s", g->nowhere ? ", or nowhere" : "");
+		const uint64_t nodes = g->stays && !g->restarts ? g->nodes & ~qd_set_of(g->from) : g->nodes;
+		say(w, "%s ", g->name);
+		if (g->stays)
+			say(w, "stays on %s, or stops and ", name_of(w->c, g->from));
+		say(w, "%s", nodes != 0 ? "ends up on " : "runs nowhere");
+		say_nodes(w, nodes, " or ");
+		say(w, "%s", g->nowhere && nodes != 0 ? ", or nowhere" : "");
 	}
 	for (uint32_t doubt = 0; doubt < QD_DOUBT_COUNT; doubt++) {
 		if ((g->doubts >> doubt & 1) == 0)
@@ -353,6 +356,19 @@ static json_t *doubts_of(const struct qd_case *c)
 	return list;
 }
 
+static json_t *notes_of(const struct qd_case *c)
+{
+	const struct qd_facts *f = c->facts;
+	json_t *list = json_array();
+	if (c->may_lapse)
+		add(list,
+		    "%s leads, and its death is noticed after up to %" PRId64
+		    " ms: the other nodes may have begun to stop all groups by then. Up to %" PRId64
+		    " ms would be in time: shorten the delays or thresholds of `heartbeat`.",
+		    name_of(c, f->leader), f->detection_ms, f->lasts_ms);
+	return list;
+}
+
 static enum qd_case_answer fits(const struct qd_case *c, bool certain)
 {
 	enum qd_case_answer answer = certain ? QD_CASE_YES : QD_CASE_UNKNOWN;
@@ -377,9 +393,9 @@ json_t *qd_case_document(const struct qd_case *c, const char *refusal)
 	const bool certain = json_array_size(doubts) == 0 && c->quorum != QD_CASE_UNKNOWN;
 	for (uint32_t i = 0; i < c->count; i++)
 		(void)json_array_append_new(groups, group_of(c, &c->groups[i], certain));
-	return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o}", "event", kinds[c->kind], "subject",
+	return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "event", kinds[c->kind], "subject",
 			 qd_document_text(c->subject), "fits",
 			 answer_of(refusal != NULL ? QD_CASE_NO : fits(c, certain)), "refused",
 			 refusal != NULL ? qd_document_text(refusal) : json_null(), "quorum", quorum_of(c),
-			 "groups", groups, "doubts", doubts);
+			 "groups", groups, "notes", notes_of(c), "doubts", doubts);
 }
