@@ -98,6 +98,9 @@ void qd_why_names(const struct qd_control_snapshot *s, uint64_t set, char *to, s
 /* Proof rounds, or rounds on the quorum disk, that may be missed from now on until the stop begins. */
 uint32_t qd_why_rounds_left(const struct qd_control_snapshot *s);
 
+/* The last renewal was slow, or the next one is long overdue: a sentence. False: neither, or nothing may run here anyway. */
+bool qd_why_margin(const struct qd_control_snapshot *s, char *to, size_t cap_bytes);
+
 /* The group of `group.script` is known not to run on the owner: the sentence; else NULL. */
 const char *qd_why_one_group(const struct qd_control_snapshot *s);
 
