@@ -200,6 +200,8 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 		qd_why_reset(s, awaits, sizeof(awaits));
 		qd_json_warn(warnings, "no-watchdog", awaits);
 	}
+	if (qd_why_margin(s, awaits, sizeof(awaits)))
+		qd_json_warn(warnings, "margin", awaits);
 	const char *group = qd_why_one_group(s);
 	if (group != NULL)
 		qd_json_warn(warnings, "group", group);
