@@ -71,7 +71,8 @@ static void take_node(struct qd_facts *f, const json_t *node, const json_t *view
 	const bool member = json_is_true(json_object_get(node, "member"));
 	f->votes.nodes |= qd_set_of(id);
 	f->votes.weight[id - 1] = (uint8_t)qd_status_number(node, "weight");
-	f->votes.out |= qd_status_number(node, "vote") == 0 ? qd_set_of(id) : 0;
+	if (qd_status_number(node, "vote") < qd_status_number(node, "weight"))
+		f->votes.out |= qd_set_of(id);
 	f->votes.paused |= json_is_true(json_object_get(node, "paused")) ? qd_set_of(id) : 0;
 	f->members |= member ? qd_set_of(id) : 0;
 	f->voters |= member && json_is_true(json_object_get(node, "has_vote")) ? qd_set_of(id) : 0;
