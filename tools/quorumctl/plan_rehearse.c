@@ -87,6 +87,21 @@ static bool is_left_behind(const struct qd_stage *s, uint32_t i)
 	return false;
 }
 
+/* As a leader has it that has led for a while. A new one learns it group by group, and may move some meanwhile. */
+static struct qd_group_lead lead_of(uint32_t node)
+{
+	if (node == 0)
+		return (struct qd_group_lead){0};
+	return (struct qd_group_lead){.node = node,
+				      .named_node = node,
+				      .decided = FIRST_TOKEN,
+				      .named = FIRST_TOKEN,
+				      .heard = true,
+				      .inside = true,
+				      .may_run = qd_set_of(node),
+				      .online = qd_set_of(node)};
+}
+
 /* False: the rules would not leave it so. */
 static bool set_stage(struct qd_stage *s, struct qd_groups *scratch)
 {
@@ -100,6 +115,7 @@ static bool set_stage(struct qd_stage *s, struct qd_groups *scratch)
 	s->nodes[s->leader]->groups.led = s->nodes[s->leader]->groups.right.epoch;
 	for (uint32_t i = 0; i < count; i++) {
 		struct qd_group_slot *slot = slot_of(s, s->leader, i);
+		slot->lead = lead_of(f->groups[i].node);
 		slot->lead.lone = is_left_behind(s, i);
 		if (f->groups[i].held)
 			slot->failovers = (struct qd_failovers){.held = true, .until = far_away()};

@@ -63,7 +63,7 @@ static json_t *quorum_of(const struct qd_case *c)
 	    : c->kind == QD_CASE_CONFIG ? "It would lose the quorum: "
 					: "The quorum is lost: ");
 	say_nodes(&w, c->members, " and ");
-	say(&w, "%s", c->members == 0 ? "nobody" : "");
+	say(&w, "%s", c->members == 0 ? "no member is left, so the cluster" : "");
 	if (c->votes_present > qd_votes_sum(&c->votes, c->members & c->facts->voters, 0))
 		say(&w, ", with the %s,", extra);
 	say(&w, " would have %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.", c->votes_present,
@@ -195,7 +195,7 @@ static void say_why_there(struct words *w, const struct qd_case_group *g)
 	const struct qd_case *c = w->c;
 	const struct qd_group_slot *s = rules_of(c, g);
 	const uint32_t node = g->fate.node;
-	const uint64_t left = g->from != 0 ? qd_set_of(g->from) : 0;
+	const uint64_t left = g->from != 0 && !c->lapses ? qd_set_of(g->from) : 0;
 	const char *first = followed(c, g);
 	if (s == NULL)
 		say(w, "it is removed");
