@@ -71,26 +71,35 @@ END
 shop preferred_owners: [beta, gamma, alpha], looks_alive_interval: 100ms
 cache together: shop
 web preferred_owners: alpha, after: shop
+db owners: [beta, gamma], preferred_owners: gamma, looks_alive_interval: 100ms
+index together: db
+tape owners: beta, apart: index
 END
   three_nodes
   tgt_wait 30 is 3 web 'online on alpha'
   plan 3 --group-fails shop
   [ "$PLANNED" = 0 ]
-  [ "$(changes)" = "shop:moves:gamma cache:moves:gamma web:restarts:alpha" ]
+  [[ $(changes) == "shop:moves:gamma cache:moves:gamma web:restarts:alpha "* ]]
   touch "$T/broken.shop.beta"
   kept 3
 
   plan 2 --group-fails shop
-  [ "$(changes)" = "shop:moves:alpha cache:moves:alpha web:restarts:alpha" ]
+  [[ $(changes) == "shop:moves:alpha cache:moves:alpha web:restarts:alpha "* ]]
   touch "$T/broken.shop.gamma"
   kept 2
+
+  # one is left behind; a new leader would let it push tape away, the present one does not
+  plan 1 --group-fails db
+  [[ $(changes) == *" db:moves:beta index:stops tape:stays:beta" ]]
+  touch "$T/broken.db.gamma"
+  kept 1
 
   # beta knows that it has given shop up; of gamma it cannot be sure, also after a reset that forgets the failures
   rm "$T"/broken.*
   ctl 2 group reset shop
   plan 2 --node-dies alpha
   [ "$PLANNED" = 1 ]
-  [ "$(planned '.fits, .groups[0].change')" = "null unknown" ]
+  [ "$(planned '.groups[0] | .change, .certain')" = "unknown false" ]
   [[ $PLAN == *"shop ends up on "*"or nowhere: that depends on whether a node has given a group up"* ]]
 }
 
@@ -113,6 +122,11 @@ END
   [ "$(changes)" = "shop:changes:alpha web:restarts:gamma mail:stays:alpha news:moves:gamma old:stops new:starts:beta" ]
   ctl 1 config apply "$T/new" --yes
   kept 1
+
+  # whether a node has come since is not shown, and a new failback acts on it
+  edit 's/^  news: {/&failback: immediately, /; s/, apart: news//'
+  plan 2 --config "$T/new"
+  [[ $PLAN == *"news stays on gamma, or stops and ends up on beta: that depends on where groups ran last"* ]]
 
   # what apply refuses
   edit '/^  gamma:/d; s/\[gamma, /[/; s/, gamma\]/]/'

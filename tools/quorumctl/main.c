@@ -28,7 +28,8 @@ static const struct qd_ctl_command commands[] = {
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 it fits, 1 it does not, or that is not known, 2 the quorum would be lost, or is,\n"
 	 "3 the daemon cannot be reached, 66 no such node or group, 69 the nodes have no addresses,\n"
-	 "74 FILE cannot be read, 75 a change is under way, 77 the group does not run, 78 FILE is not valid.\n"},
+	 "74 FILE cannot be read, 75 a change is under way, 77 the group does not run, 78 FILE is not "
+	 "valid.\n"},
 	{"owner", qd_ctl_owner_run, "[--wait] [--socket PATH]",
 	 "Print the name of the node that owns.\n\n"
 	 "  --wait         until there is one\n" QD_CTL_SOCKET_HELP

@@ -158,8 +158,7 @@ static void vary_past(struct qd_stage *s, uint32_t i, uint32_t run)
 		l->back = run % 3 == 2 && slot->related ? last : 0;
 		l->lone = l->lone || (is_left_behind(s, i) && by_chance(s));
 	}
-	if (slot->failback != 0 || l->lone)
-		vary_came(s, i, run == 0 ? s->alive : s->alive & qd_rand_u64(&s->rand));
+	vary_came(s, i, run == 0 ? s->alive : s->alive & qd_rand_u64(&s->rand));
 }
 
 static void vary_group(struct qd_stage *s, uint32_t i, uint32_t doubts, uint32_t run)
@@ -181,6 +180,18 @@ static void vary_group(struct qd_stage *s, uint32_t i, uint32_t doubts, uint32_t
 		vary_past(s, i, run);
 }
 
+/* Nodes that have come are remembered for every group, also while its configuration makes no use of that. */
+static bool minds_came(const struct qd_table *table)
+{
+	const struct qd_groups_set none = {{0}};
+	for (uint32_t i = 0; i < table->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(table)[i];
+		if (g->failback != 0 || memcmp(&g->together, &none, sizeof(none)) != 0)
+			return true;
+	}
+	return false;
+}
+
 static uint32_t doubts_of(const struct qd_case *c)
 {
 	const struct qd_facts *f = c->facts;
@@ -189,9 +200,10 @@ static uint32_t doubts_of(const struct qd_case *c)
 		const struct qd_table_group *t = &qd_table_groups(f->config.groups)[i];
 		doubts |= f->groups[i].perhaps != 0 ? 1u << QD_DOUBT_GAVE_UP : 0;
 		doubts |= f->groups[i].failovers != 0 ? 1u << QD_DOUBT_FAILOVERS : 0;
-		doubts |= t->failback != 0 || (f->groups[i].node == 0 && t->wanted != 0) ? 1u << QD_DOUBT_PAST
-											 : 0;
+		doubts |= f->groups[i].node == 0 && t->wanted != 0 ? 1u << QD_DOUBT_PAST : 0;
 	}
+	if (minds_came(f->config.groups) || minds_came(c->table))
+		doubts |= 1u << QD_DOUBT_PAST;
 	if (c->may_lapse)
 		doubts |= 1u << QD_DOUBT_LAPSE;
 	return doubts;
