@@ -70,6 +70,7 @@ stage drv-valgrind waits "WITHOUT=t_pair WRAP='$valgrind' make -s drv-plain"
 stage drv-asan waits 'JOBS=3 make -s drv-asan'
 stage upgrade waits 'make -s upgrade'
 stage demo alone 'make -s demo RENEW=300ms'
+stage console alone 'make -s console'
 stage guests-lio alone 'make -s vm-test CASE=lio'
 stage guests-arbiter alone 'make -s vm-test CASE=arbiter'
 stage guests-disk alone 'make -s vm-test CASE=disk'
