@@ -44,13 +44,14 @@ static uint32_t leader_heard(const struct qd_cluster *c, uint64_t among)
 	return best == 0 ? 0 : qd_epoch_node(best);
 }
 
-/* Who says that it is in the view of that epoch. */
+/* Who has installed the view of that epoch, or a later one. Not who says that it is in it: the last news of a dead node say
+ * so for ever, while who promises the next view leaves it, and so a proposal would turn its own set over. */
 static uint64_t members_heard(const struct qd_cluster *c, uint64_t among, uint64_t epoch)
 {
 	uint64_t found = 0;
 	for (uint32_t id = qd_set_next(among, 0); id != 0 && epoch != 0; id = qd_set_next(among, id)) {
 		const struct qd_news *n = id == c->config.node_id ? &c->news : &c->members[id - 1].news;
-		found |= n->installed == epoch ? qd_set_of(id) : 0;
+		found |= n->tag.epoch >= epoch ? qd_set_of(id) : 0;
 	}
 	return found;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Proposals that come to nothing, soon after the nodes have started. */
+/* Proposals that come to nothing, and those that must not. */
 #include "views.h"
 
 static bool somebody_owns(const struct vw *w)
@@ -33,7 +33,29 @@ static void the_next_one_comes_at_once(void)
 	vw_free(w);
 }
 
+/* Others may miss a dead node before the leader does. Its last news say for ever that it is in the view, while those who
+ * promise leave it: a proposal that is given up for that may cost them what they run (WORK_INTERRUPTED). */
+static void a_death_costs_one_proposal(void)
+{
+	for (uint32_t nodes = 3; nodes <= VW_NODES_MAX; nodes++) {
+		struct vw *w = vw_new(nodes, QD_MODEL_NODE_MAJORITY);
+		const struct qd_cluster *leader = &w->node[1].core.cluster;
+		vw_start_all(w);
+		UNIT_OK(vw_until(w, somebody_owns, 10000));
+		vw_run(w, 20000);
+		const uint64_t proposals = leader->proposals;
+		vw_cut(w, 2, nodes, true);
+		vw_run(w, 2000);
+		vw_kill(w, nodes);
+		vw_run(w, 10000);
+		UNIT_EQUAL(leader->kept.installed.members, qd_set_of(nodes) - 1);
+		UNIT_EQUAL(leader->proposals, proposals + 1);
+		vw_free(w);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a death that the leader notices last costs one proposal", a_death_costs_one_proposal},
 	{"the proposal after one that came to nothing comes at once", the_next_one_comes_at_once},
 };
 
