@@ -71,6 +71,12 @@ struct qd_span qd_times_watchdog(const struct qd_times *t)
 	return qd_span_ms((s < 0 ? 0 : s > QD_WATCHDOG_MAX_S ? QD_WATCHDOG_MAX_S : s) * 1000);
 }
 
+/* The last proof is up to a round old, and the new view is given another one. */
+struct qd_span qd_times_detection(const struct qd_times *t)
+{
+	return qd_span_sub(t->begin_stop, qd_span_mul(t->look, 2));
+}
+
 const char *qd_times_rule(enum qd_times_verdict verdict)
 {
 	switch (verdict) {

@@ -66,6 +66,9 @@ struct qd_times_finding qd_times_check(const struct qd_times *t);
  * does. */
 struct qd_span qd_times_watchdog(const struct qd_times *t);
 
+/* How late a leader's death may be noticed, so that its members have a new view before their rights end. */
+struct qd_span qd_times_detection(const struct qd_times *t);
+
 /* The inequality as text, e.g. "challenge >= 2*renew + slack". */
 const char *qd_times_rule(enum qd_times_verdict verdict);
 

@@ -43,14 +43,14 @@ class Page:
         return self.run('return [...document.querySelectorAll(arguments[0])].filter((e) => e.checkVisibility())'
                         '.map((e) => e.innerText).join(" ").replace(/\\s+/g, " ").trim()', selector)
 
-    def until(self, what, condition):
+    def until(self, what, condition, selector='body'):
         try:
             return WebDriverWait(self.driver, LIMIT_S, 0.1).until(lambda _: condition())
         except TimeoutException:
-            raise AssertionError(f'waited in vain for {what}; the page says: {self.text("body")}; {self.complaints()}') from None
+            raise AssertionError(f'waited in vain for {what}\n{self.text(selector)}\n{self.complaints()}') from None
 
     def shows(self, selector, pattern):
-        return self.until(f'"{pattern}" in {selector}', lambda: re.search(pattern, self.text(selector)))
+        return self.until(f'"{pattern}" in {selector}', lambda: re.search(pattern, self.text(selector)), selector)
 
     def keys(self, *keys):
         webdriver.ActionChains(self.driver, duration=0).send_keys(*keys).perform()

@@ -76,7 +76,9 @@ def sees_a_death(page):
     page.shows('#health', 'degraded')
     page.shows('#votes', '2 of 3 votes are here, 2 are needed: quorum')
     page.shows(row('groups', 'database'), 'online gamma')
-    page.shows('#failovers', r'database to gamma: beta was lost, online after [\d.]+ s.*beta is missed.*postgres starts')
+    page.shows('#failovers', r'database to gamma: beta was lost, online after [\d.]+ s')
+    page.run('for (const failover of document.querySelectorAll("#failovers details")) failover.open = true')
+    page.shows('#failovers', 'beta is missed.*postgres starts')
     page.shows('#log', 'group database: belongs to gamma')
     assert page.focus() == 'filter'
     page.keys('files')

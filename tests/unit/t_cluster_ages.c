@@ -179,7 +179,41 @@ static void owners_views_rise(void)
 	vw_free(w);
 }
 
+/* Of deaths of the leader at 25 instants of its rounds and exchanges: after how many a member's right begins to stop. */
+static uint32_t lapses(uint32_t nodes, struct qd_span delay)
+{
+	uint32_t count = 0;
+	for (int64_t phase_ms = 0; phase_ms < 13000; phase_ms += 530) {
+		struct vw *w = vw_new(nodes, QD_MODEL_NODE_MAJORITY);
+		bool lapsed = false;
+		w->delay = delay;
+		vw_start_all(w);
+		vw_run(w, 15000 + phase_ms);
+		vw_kill(w, vw_owner(w));
+		for (int step = 0; step < 400; step++) {
+			vw_run(w, 20);
+			for (uint32_t id = 1; id <= nodes; id++)
+				lapsed =
+					lapsed || (w->node[id].up &&
+						   !qd_cluster_right_runs(&w->node[id].core.cluster, w->now));
+		}
+		count += lapsed;
+		vw_free(w);
+	}
+	return count;
+}
+
+static void rights_outlast_the_leader(void)
+{
+	const struct qd_times times = qd_times_from_renew(qd_span_ms(3000), QD_SPAN_ZERO);
+	const struct qd_span delay = qd_span_div(qd_times_detection(&times), 5 + 1);
+	UNIT_EQUAL(lapses(3, delay), 0);
+	UNIT_EQUAL(lapses(5, delay), 0);
+	UNIT_OK(lapses(3, qd_span_ms(1000)) > 0);
+}
+
 static const struct unit_test TESTS[] = {
+	{"members keep their rights where a dead leader is noticed in time", rights_outlast_the_leader},
 	{"a late farewell clears nothing that came with later promises", late_farewell},
 	{"a farewell hands over what its sender knows of others", farewell_with_ages},
 	{"what runs is not carried on over a view that was led in between", interrupted},

@@ -288,6 +288,29 @@ static void tells_the_links(void)
 	UNIT_EQUAL(qd_span_to_ms(links.link[0][0].delay), 300);
 }
 
+static void groups_shorten_the_delays(void)
+{
+	static const struct {
+		const char *more;
+		int64_t same_ms;
+		int64_t cross_ms;
+	} CASES[] = {
+		{"", 650, 650},
+		{"heartbeat: {same_subnet_delay: 1s}\n", 1000, 650},
+		{"heartbeat: {cross_subnet_threshold: 9}\n", 650, 400},
+		{"times: {renew: 9s}\n", 1000, 1000},
+		{"times: {renew: 100ms}\n", 50, 50},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(CASES); i++) {
+		char yaml[1024];
+		(void)snprintf(yaml, sizeof yaml, THREE "groups: {web: {script: /s}}\n%s", CASES[i].more);
+		unit_case("%s", CASES[i].more);
+		UNIT_EQUAL(parse(yaml, &conf), 0);
+		UNIT_EQUAL(qd_span_to_ms(conf.same_subnet_delay), CASES[i].same_ms);
+		UNIT_EQUAL(qd_span_to_ms(conf.cross_subnet_delay), CASES[i].cross_ms);
+	}
+}
+
 static void warns(const char *yaml, const char *warning)
 {
 	unit_case("%.200s", yaml);
@@ -414,6 +437,7 @@ static void tells_what_a_reload_may_change(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"groups shorten the delays that are not given", groups_shorten_the_delays},
 	{"addresses that do not reach: what it costs", warns_of_addresses_that_do_not_reach},
 	{"an IPv6 witness without brackets", takes_a_witness_as_the_manual_shows_it},
 	{"nodes with wrong addresses, weights, sites or ids are refused", refuses_wrong_nodes},

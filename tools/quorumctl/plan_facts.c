@@ -121,8 +121,11 @@ static void take_status(struct qd_facts *f, const json_t *status)
 		f->votes.out = 0; /* no node has a vote, and none has lost one */
 	f->holder = id_of(json_object_get(extra, "holder"));
 	f->reaches = json_is_object(extra) && reaches_extra(f, status, extra);
-	/* The last proof is up to a round old, and the new view is given another one. */
-	f->lasts_ms = qd_status_number(times, "begin_stop_ms") - 2 * qd_status_number(times, "renew_ms") / 3;
+	const struct qd_times in_force =
+		qd_times_make(qd_span_ms(qd_status_number(times, "renew_ms")),
+			      qd_span_ms(qd_status_number(times, "challenge_ms")),
+			      qd_span_ms(qd_status_number(times, "takeover_ms")), QD_SPAN_ZERO);
+	f->lasts_ms = qd_span_to_ms(qd_times_detection(&in_force));
 	f->detection_ms = qd_status_number(view, "detection_ms");
 	if (warns(status, "stuck") || warns(status, "reset") || warns(status, "leftovers"))
 		note_unrest(f, "something", "on a node", "not stopped yet");
