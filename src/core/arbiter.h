@@ -90,6 +90,8 @@ struct qd_sight {
 	uint32_t generation;
 	struct qd_mono since;	  /* first seen so; the age that C and W are measured by */
 	struct qd_mono last_look; /* when the last answer came */
+	struct qd_mono asked;	  /* when that look began */
+	struct qd_mono beat_due;  /* the holder's next beat comes within R/3 of this; ZERO: none was seen */
 };
 
 /* Why a node that could take the disk does not, for people. */

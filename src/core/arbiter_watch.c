@@ -71,6 +71,7 @@ void qd_watch_saw(struct qd_turn *t, const struct qd_batch *b)
 		a->own_node_beats = 0; /* a target that restarted may show old keys of ours */
 	if (!same || moved || restart)
 		sight_is_new(t, r, continuous && s->known && !same);
+	const bool beat = s->known && r->held && !same; /* made after the look before this one began */
 	*s = (struct qd_sight){
 		.known = true,
 		.held = r->held,
@@ -79,6 +80,8 @@ void qd_watch_saw(struct qd_turn *t, const struct qd_batch *b)
 		.generation = r->generation,
 		.since = s->since,
 		.last_look = t->now,
+		.asked = b->started,
+		.beat_due = beat ? qd_mono_add(s->asked, t->times->renew) : s->beat_due,
 	};
 }
 
@@ -387,6 +390,21 @@ static void consider(struct qd_turn *t)
 		consider_unreserved(t);
 }
 
+/* Every R/3, which the bound needs, and oftener where a beat is due: C and W count from the first sight of the last one. That
+ * closes in on the beat within a round, and then costs one look more in each. */
+static struct qd_mono next_look(const struct qd_turn *t, struct qd_mono last)
+{
+	const struct qd_mono due = t->a->sight.beat_due;
+	const struct qd_mono usual = qd_mono_add(last, t->times->look);
+	if (t->a->heir_mode)
+		return qd_mono_add(last, qd_span_ms(QD_HEIR_LOOK_MS));
+	if (qd_mono_before(last, due))
+		return qd_mono_min(usual, due);
+	if (due.ns != 0 && qd_mono_before(last, qd_mono_add(due, t->times->look)))
+		return qd_mono_add(last, qd_span_div(t->times->look, QD_CLOSE_LOOKS));
+	return usual;
+}
+
 void qd_watch_done(struct qd_turn *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
@@ -414,8 +432,7 @@ void qd_watch_done(struct qd_turn *t, const struct qd_batch *b)
 		a->stats.looks++;
 		qd_watch_saw(t, b);
 		qd_leave_settle(t);
-		a->next_look =
-			qd_mono_add(b->started, a->heir_mode ? qd_span_ms(QD_HEIR_LOOK_MS) : t->times->look);
+		a->next_look = next_look(t, b->started);
 		consider(t);
 	} else if (b->step == QD_STEP_HEIR_REGISTER) {
 		a->next_look = t->now;

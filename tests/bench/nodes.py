@@ -30,21 +30,21 @@ def summary(what, values, bound, digits=0):
     return late == 0
 
 
-def random_phase(rig, owner, dice):
-    """Some moment within a round of `owner`."""
+def wait_phase(rig, owner, share):
+    """Until that share of a round of `owner` is over."""
     cases.wait_rounds(rig, owner, 1)
-    at = rig.now() + dice.uniform(0, rig.times.renew)
+    at = rig.now() + share * rig.times.renew
     cluster.wait_for(lambda: rig.now() >= at, cases.limit(rig), 'the phase')
 
 
 def kill_many(renew_ms, count):
-    dice = random.Random(SEED)
     took = []
     with cluster.Rig(renew_ms, stamp_ms=20) as rig:
         rig.observe(5)
         owner, other = cases.both_up(rig)
-        for _ in range(count):
-            random_phase(rig, owner, dice)
+        for i in range(count):
+            cases.wait_rounds(rig, owner, 2)  # the other one learns when the beats come
+            wait_phase(rig, owner, (i + 0.5) / count)  # spread evenly: the mean is no matter of luck
             at, _ = owner.power_off()
             took.append(rig.wait_service('run', cases.limit(rig), at, other).at - at)
             begun = rig.now()
@@ -57,6 +57,7 @@ def kill_many(renew_ms, count):
         bound = rig.times.takeover + cases.GRACE_MS
     good = summary('renew %d ms: death of the owner to the service on the other node' % renew_ms, took, bound)
     histogram(took, renew_ms / 6)
+    print('  mean %.0f ms' % (sum(took) / count))
     print('  two services at the same time: %d; errors in the log of blocks: %d' % (len(overlaps), len(errors)))
     return good and not errors and not overlaps
 
@@ -74,7 +75,7 @@ def pauses(part):
         rig.observe(5)
         owner, other = cases.both_up(rig)
         for _ in range(30 // part):
-            random_phase(rig, owner, dice)
+            wait_phase(rig, owner, dice.random())
             at, _ = owner.pause()
             took.append(rig.wait_service('run', cases.limit(rig), at, other).at - at)
             end = at + rig.times.takeover * dice.uniform(1.2, 2)

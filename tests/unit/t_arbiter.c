@@ -527,7 +527,31 @@ static void longer_times_of_the_owner(void)
 	UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.strikes, 0);
 }
 
+/* An owner dies R/2 after its beat on average, and the start comes W after the sight: 7.5 s is the floor. */
+static void the_beat_is_seen_soon(void)
+{
+	enum { DEATHS = 30 };
+	int64_t sum_ms = 0;
+	for (int64_t i = 0; i < DEATHS; i++) {
+		struct fx *fx = fx_owned(&TWO);
+		fx_kill(fx, 2);
+		UNIT_OK(fx_run(fx, 37 * i)); /* the looks have any phase to the beats */
+		fx_start(fx, 2, 2);
+		UNIT_OK(fx_run(fx, 9000));
+		const uint64_t looks = fx_core(fx, 2)->arbiter.stats.looks;
+		UNIT_OK(fx_run(fx, 9000));
+		UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.looks - looks, 3 * 4);
+		UNIT_OK(fx_run(fx, 63 * i));
+		fx_kill(fx, 1);
+		const int64_t death_ms = fx_ms(fx);
+		UNIT_OK(fx_until_group(fx, 2, true, 9000 + 100 + 100 + 10));
+		sum_ms += fx_ms(fx) - death_ms;
+	}
+	UNIT_OK(sum_ms / DEATHS <= 7500 + 200);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a beat is seen soon after it is made, by one look more a round", the_beat_is_seen_soon},
 	{"a reservation by a foreign key is left alone, and named", foreign_is_left},
 	{"a reservation of another type is left alone, also with a key of ours", other_type_is_left},
 	{"a record of another machine under this node's id is refused", other_machine_is_refused},
