@@ -11,9 +11,12 @@ struct qd_place qd_place_next(const struct qd_cluster *c)
 	const uint64_t others = c->lead.view.members & ~qd_set_of(c->config.node_id);
 	if (!qd_cluster_leads(c) || !c->disk.held || !QD_RULE(PLACE_TOLD))
 		return (struct qd_place){0};
-	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id))
-		if (qd_lead_gives_vote(c, id))
-			return (struct qd_place){id, qd_cluster_incarnation(c, id) - 1};
+	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
+		/* Only the start that is in the view answers; of a node that was removed meanwhile none is known. */
+		const uint64_t member = c->lead.view.incarnation[id - 1];
+		if (member == qd_cluster_incarnation(c, id) && qd_lead_gives_vote(c, id))
+			return (struct qd_place){id, member - 1};
+	}
 	return (struct qd_place){0};
 }
 

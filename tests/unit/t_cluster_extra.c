@@ -375,6 +375,10 @@ static void gives_a_vote_after_the_disk_knows(void)
 	UNIT_OK(!qd_place_is_told(c, 2));
 	c->disk.place = t.gate->place;
 	UNIT_OK(qd_place_is_told(c, 2));
+	/* It was removed from the configuration, and is in the view still: nothing is known of it any more. */
+	(void)qd_cluster_heard(&t, 2, false, 0);
+	qd_extra_think(&t);
+	UNIT_EQUAL(t.gate->place.node, 0);
 	vw_free(w);
 }
 
