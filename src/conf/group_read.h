@@ -79,6 +79,9 @@ void qd_resource_read(struct qd_group_read *r, const struct qd_group_map *m, con
 /* What they are to each other, when all groups are read. */
 void qd_relations_read(struct qd_group_read *r, const yaml_node_t *groups);
 
+/* That no disk is named twice, when all groups are read. */
+void qd_disks_check(struct qd_group_read *r);
+
 /* `needs` of a whole group, when all groups are read. */
 void qd_resource_needs(struct qd_group_read *r, const struct qd_table_group *group);
 

@@ -349,6 +349,8 @@ static bool read_all(struct qd_group_read *r, const yaml_node_t *groups)
 		qd_resource_needs(r, &r->groups[i]);
 	if (r->tree->messages->count == before)
 		qd_relations_read(r, groups);
+	if (r->tree->messages->count == before && !r->too_long && !r->no_memory)
+		qd_disks_check(r);
 	if (r->too_long)
 		qd_conf_tree_message(
 			r->tree, qd_conf_tree_mark(r->tree, groups),
