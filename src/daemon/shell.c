@@ -64,6 +64,7 @@ static void on_runner_lost(void *context)
 {
 	struct qd_shell *s = context;
 	qd_shell_say(s, QD_LEVEL_ERROR, "quorum-runner is gone: what it started may run on; restart quorumd");
+	s->runner_lost = !s->shutting_down;
 	struct qd_event ev = {.kind = QD_EVENT_GROUP};
 	ev.u.group.report = QD_REPORT_RUNNER_LOST;
 	qd_shell_post(s, &ev);
@@ -312,6 +313,17 @@ static struct qd_mono cluster_deadline(const struct qd_shell *s)
 	return qd_mono_min(at, qd_shell_rounds_deadline(s));
 }
 
+/* A node that can start nothing must not pass for one that stands by. Where something may run, the core has its say. */
+static void end_without_runner(struct qd_shell *s)
+{
+	if (!s->runner_lost || s->shutting_down || s->queue_count > 0 ||
+	    !(s->conf.has_group || s->conf.has_groups) || !qd_group_is_stopped(&s->node.group))
+		return;
+	qd_shell_say(s, QD_LEVEL_ERROR,
+		     "nothing ran here: quorumd ends, to be started again with a new runner");
+	qd_shell_end(s);
+}
+
 int qd_shell_run(struct qd_shell *s)
 {
 	if (s->off) /* ended before it had begun */
@@ -322,7 +334,8 @@ int qd_shell_run(struct qd_shell *s)
 	for (;;) {
 		serve(s);
 		if (s->off)
-			return 0;
+			return s->runner_lost ? -QD_ERR_IO : 0;
+		end_without_runner(s);
 		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
 		    qd_mono_is_never(s->watchdog.reset_at)) {
 			/* No reset comes, so waiting would be for ever. The runner goes on trying to stop. */
@@ -369,7 +382,7 @@ static int open_runner(struct qd_shell *s, const char *program)
 	if (program[0] == '\0')
 		return 0;
 	int rc = qd_runner_start(&s->runner, program, why, sizeof why);
-	if (rc == 0 || !s->conf.has_group) {
+	if (rc == 0 || !(s->conf.has_group || s->conf.has_groups)) {
 		if (rc != 0)
 			qd_shell_say(s, QD_LEVEL_WARNING, "no quorum-runner and so no quorum-api: %s", why);
 		return 0;
@@ -494,6 +507,8 @@ static int open_node_in_time(struct qd_shell *s)
 	int rc = open_node(s);
 	if (rc == -QD_ERR_IO && s->conf.has_group)
 		qd_runner_order(&s->runner, &stop);
+	if (rc == -QD_ERR_IO && s->conf.has_groups)
+		qd_shell_stop_leftovers(s);
 	while (rc == -QD_ERR_IO) {
 		close_node(s);
 		s->node.config.times = s->conf.times; /* all that there is to show */

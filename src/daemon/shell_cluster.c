@@ -80,6 +80,21 @@ static int load_groups(const struct qd_shell *s, struct qd_table **table, struct
 	return rc;
 }
 
+/* The runner stops whatever it finds of the groups of a table, until it is told to start them. */
+void qd_shell_stop_leftovers(struct qd_shell *s)
+{
+	static struct qd_conf_messages messages;
+	struct qd_table *table = NULL;
+	if (load_groups(s, &table, &messages) != 0) {
+		qd_shell_say(s, QD_LEVEL_ERROR, "what an earlier start left running cannot be stopped: %s",
+			     messages.count > 0 ? messages.text[0] : "no memory for the groups");
+		return;
+	}
+	qd_shell_groups_sign(table, &s->conf);
+	qd_runner_table(&s->runner, table);
+	free(table);
+}
+
 int qd_shell_open_groups(struct qd_shell *s)
 {
 	static struct qd_conf_messages messages;

@@ -99,13 +99,18 @@ void qd_shell_groups_close(struct qd_shell_groups *g)
 	free(g);
 }
 
+void qd_shell_groups_sign(struct qd_table *table, const struct qd_conf *conf)
+{
+	table->config = conf->groups_digest;
+	table->node = (uint16_t)conf->node_id;
+	table->kept_min = (uint16_t)(qd_span_to_ms(conf->maintenance_limit) / 60000);
+}
+
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 {
 	free(g->table);
 	g->table = table;
-	table->config = g->config.conf->groups_digest;
-	table->node = (uint16_t)g->config.conf->node_id;
-	table->kept_min = (uint16_t)(qd_span_to_ms(g->config.conf->maintenance_limit) / 60000);
+	qd_shell_groups_sign(table, g->config.conf);
 	if (table->group_count > 0)
 		qd_node_has_groups(g->config.node);
 	if (!qd_groups_configure(&g->groups, table))

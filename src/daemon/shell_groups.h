@@ -24,6 +24,9 @@ struct qd_shell_groups_config {
 int qd_shell_groups_open(const struct qd_shell_groups_config *config, struct qd_shell_groups **out);
 void qd_shell_groups_close(struct qd_shell_groups *g); /* takes NULL */
 
+/* What a table needs of this node before a runner gets it. */
+void qd_shell_groups_sign(struct qd_table *table, const struct qd_conf *conf);
+
 /* The groups of a configuration that came into force; it is taken over (malloc'ed). */
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table);
 

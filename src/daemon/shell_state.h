@@ -111,6 +111,7 @@ struct qd_shell {
 	struct qd_mono alive_at; /* systemd is told so next */
 	bool lacks_script;	 /* the configuration in force has a group.script, and this start runs none */
 	bool shutting_down;
+	bool runner_lost; /* before that */
 	uint64_t epoch;
 	struct qd_mono now; /* of the present turn */
 	/* statistics */
@@ -188,6 +189,7 @@ void qd_shell_self_reset(struct qd_shell *s);
 /* shell_cluster.c: with networks between the nodes */
 /* After qd_node_init(): the groups of the configuration that the node begins with. */
 int qd_shell_open_groups(struct qd_shell *s);
+void qd_shell_stop_leftovers(struct qd_shell *s); /* while they cannot be opened */
 int qd_shell_open_cluster(struct qd_shell *s);
 /* What the core begins with, after qd_shell_open_cluster(). */
 int qd_shell_fill_cluster(struct qd_shell *s, struct qd_node_config *c);
@@ -211,6 +213,7 @@ void qd_shell_tell_stray(struct qd_shell *s);
 
 /* shell_setup.c */
 int qd_shell_watch_signals(struct qd_shell *s);
+void qd_shell_end(struct qd_shell *s); /* in order, as by SIGTERM */
 /* Every turn: whether a reload has been read. */
 void qd_shell_reload(struct qd_shell *s);
 int qd_shell_read_secrets(struct qd_shell *s);

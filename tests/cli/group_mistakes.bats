@@ -154,3 +154,39 @@ fails_with() {
   run -1 ctl 1 node remove beta --yes
   [[ $output == *'beta runs web: "quorumctl node pause beta --drain" first' ]]
 }
+
+@test "a disk in two groups is refused, however it is written" {
+  disks() { apply "s|^  db:.*|  db: {type: 'ocf:quorumd:disk', wanted: offline, parameters: {$1}}\n  copy: {type: 'ocf:quorumd:disk', wanted: offline, parameters: {$2}}|"; }
+  wwn=6001405a1b2c3d4e
+  for again in "device: /dev/disk/by-id/wwn-0x$wwn" "device: /dev/mapper/3$wwn" "wwid: 'naa.5000000000000001, naa.${wwn^^}'"; do
+    run -78 disks "device: /dev/disk/by-id/wwn-0x$wwn" "$again"
+    [[ $output == *'resource copy: expected a disk of its own, found that of db on line '* ]]
+  done
+  run -78 disks "wwid: naa.$wwn" 'device: /dev/sdb'
+  [[ $output == *'resource copy: expected a name in /dev/disk/by-id'* ]]
+  run -0 disks "wwid: naa.$wwn" 'wwid: naa.5000000000000001'
+}
+
+@test "quorum-runner is killed where nothing runs: quorumd ends with a failure, for its service manager" {
+  pkill -KILL -P "$NODE_PID_1" -x quorum-runner
+  tgt_wait 30 grep -q 'quorumd ends, to be started again' "$T/n1/log"
+  ended=0
+  wait "$NODE_PID_1" || ended=$?
+  [ $ended = 74 ]
+  node_start 1
+  tgt_wait 30 ctl 1 group move web alpha
+}
+
+@test "a start that waits for its key stops what an earlier one has left" {
+  key=$(sed -n 's/^key_file: //p' "$T/n2/conf.yaml")
+  runner=$(pgrep -P "$NODE_PID_2" -x quorum-runner)
+  kill -STOP "$NODE_PID_2"
+  kill -KILL "$runner"
+  node_stop 2 KILL
+  [ -e "$T/runs.web.web.beta" ]
+  mv "$key" "$key.away"
+  node_start 2
+  tgt_wait 30 test ! -e "$T/runs.web.web.beta"
+  mv "$key.away" "$key"
+  tgt_wait 30 ctl 2 group move web beta
+}
