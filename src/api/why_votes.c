@@ -284,8 +284,13 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 	case QD_WAIT_TURN:
 	case QD_WAIT_PROMISES:
 	case QD_WAIT_INSTALL:
+		if (s->arbiter.state == QD_ARB_RESET)
+			qd_why_say(w, "This node makes no view, for something here did not stop in time. If "
+				      "that is "
+				      "so on all nodes, none comes until quorumd is started again on one.");
 		/* None comes of votes that do not count. */
-		if (without_store(s) == 0 || qd_head_quorate(&v->head, counted(s), qd_head_extras(&v->head)))
+		else if (without_store(s) == 0 ||
+			 qd_head_quorate(&v->head, counted(s), qd_head_extras(&v->head)))
 			qd_why_say(w, "A view is being made: %s. This takes some seconds at most.",
 				   qd_cluster_wait_text(v->wait));
 		return;

@@ -56,7 +56,7 @@ static const struct qd_ctl_command commands[] = {
 	 "                       such as 'ssh node2 quorumctl disk second DISK'\n"
 	 "  --before-power-cut   preempt a key, then ask you to cut the target's power\n"
 	 "  --after-power-cut    when it is back: has it forgotten?\n" COMMON_HELP
-	 "\nExit status: 0 all protections are there, 1 some are missing; else an error.\n"},
+	 "\nExit status: 0 no protection that was tried is missing, 1 some are missing; else an error.\n"},
 	{"second", qd_disk_second_run, "URL [OPTION ...]",
 	 "Be the other machine of a check: \"disk check --scratch --second\" starts this, and gives its "
 	 "orders on\n"

@@ -245,6 +245,8 @@ static int try_reservations(const struct qd_disk *d, struct report *r)
 	if (why != NULL) {
 		say(r, "aptpl", why);
 		say(r, "preempt_and_abort", why);
+		say(r, "fencing",
+		    "NOT PROVED by this check: --scratch proves it, on an empty LUN of the same target");
 		return 0;
 	}
 	struct qd_disk_tool *b = qd_disk_open_second(d, ".b");
