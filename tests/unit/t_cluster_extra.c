@@ -542,7 +542,32 @@ static void waits_for_who_may_propose(void)
 	vw_free(w);
 }
 
+/* Node 3 may have a right by the disk that node 1 has never heard of. It does not end when the disk is lost again. */
+static void remembers_what_the_disk_knew(void)
+{
+	struct vw *w = vw_new(3, QD_MODEL_NODE_MAJORITY);
+	vw_start(w, 1);
+	vw_start(w, 2);
+	vw_run(w, 40000);
+	struct qd_cluster *c = &w->node[1].core.cluster;
+	struct qd_cluster_turn t = turn_of(w, 1);
+	const struct qd_mono end = qd_mono_add(w->now, qd_span_ms(2000));
+	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
+	UNIT_OK(qd_mono_reached(w->now, qd_lead_free_at(c, &w->times)));
+	c->disk = (struct qd_disk_voter){.held = true,
+					 .epoch = qd_epoch_make(9, 1),
+					 .start = c->right.start,
+					 .earlier_end = end,
+					 .slots_known = true,
+					 .head = c->kept.head};
+	qd_lead_think(&t);
+	c->disk = (struct qd_disk_voter){0};
+	UNIT_EQUAL(qd_lead_free_at(c, &w->times).ns, end.ns);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"what the disk knew of others outlasts its vote", remembers_what_the_disk_knew},
 	{"the disk is given to the heir when that has all promises", given_when_it_knows},
 	{"not while something runs that the heir alone was told of", kept_while_something_runs},
 	{"and in the view that was promised, when that is proved", given_in_its_view},
