@@ -542,15 +542,15 @@ static void waits_for_who_may_propose(void)
 	vw_free(w);
 }
 
-/* Node 3 may have a right by the disk that node 1 has never heard of. It does not end when the disk is lost again. */
+/* Node 3 may have a right by the disk that the leader has never heard of. It does not end when the disk is lost again. */
 static void remembers_what_the_disk_knew(void)
 {
 	struct vw *w = vw_new(3, QD_MODEL_NODE_MAJORITY);
 	vw_start(w, 1);
 	vw_start(w, 2);
 	vw_run(w, 40000);
-	struct qd_cluster *c = &w->node[1].core.cluster;
-	struct qd_cluster_turn t = turn_of(w, 1);
+	struct qd_cluster *c = &w->node[vw_owner(w)].core.cluster;
+	struct qd_cluster_turn t = turn_of(w, vw_owner(w));
 	const struct qd_mono end = qd_mono_add(w->now, qd_span_ms(2000));
 	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
 	UNIT_OK(qd_mono_reached(w->now, qd_lead_free_at(c, &w->times)));
