@@ -46,6 +46,14 @@ static json_t *preferred_of(const struct qd_control_snapshot *s, const struct qd
 	return list;
 }
 
+static json_t *classes_of(const struct qd_control_groups *g, const struct qd_table_group *t)
+{
+	json_t *list = json_array();
+	for (const char *name = text_of(g, t->classes); *name != '\0'; name += strlen(name) + 1)
+		(void)json_array_append_new(list, qd_json_text(name)); /* as above */
+	return list;
+}
+
 static json_t *related_of(const struct qd_control_groups *g, uint32_t i,
 			  bool (*is)(const struct qd_table *, uint32_t, uint32_t))
 {
@@ -189,16 +197,17 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 	(void)qd_why_group(s, g, i, text, sizeof(text)); /* "": there is nothing to say */
 	json_t *group = short_of(s, g, i);
 	json_t *rest = json_pack(
-		"{s:b,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o}", "pending",
+		"{s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o}", "pending",
 		qd_why_group_is_pending(g, i), "maintenance", name_or_null(s, t->kept), "left_alone",
 		state->why == QD_WHY_UNSAID ? json_null() : json_boolean(state->why == QD_WHY_KEPT), "text",
 		qd_json_text(text), "owners", owners_of(s, t), "preferred_owners", preferred_of(s, t),
-		"priority", t->priority, "apart", related_of(g, i, qd_why_is_apart), "after",
-		related_of(g, i, qd_why_is_after), "together", together_of(g, i), "token",
-		qd_json_integer(state->token), "here", qd_group_is_name(state->here), "held_ms",
-		json_integer(qd_span_to_ms(state->held_for)), "culprit",
-		text_or_null(qd_why_group_culprit(g, i)), "reason", text_or_null(state->reason), "told_by",
-		name_or_null(s, state->told_by), "resources", resources_of(s, g, i));
+		"random_seed", t->random_seed != 0 ? json_integer(t->random_seed) : json_null(), "priority",
+		t->priority, "anti_affinity_class_names", classes_of(g, t), "apart",
+		related_of(g, i, qd_why_is_apart), "after", related_of(g, i, qd_why_is_after), "together",
+		together_of(g, i), "token", qd_json_integer(state->token), "here",
+		qd_group_is_name(state->here), "held_ms", json_integer(qd_span_to_ms(state->held_for)),
+		"culprit", text_or_null(qd_why_group_culprit(g, i)), "reason", text_or_null(state->reason),
+		"told_by", name_or_null(s, state->told_by), "resources", resources_of(s, g, i));
 	if (group == NULL || rest == NULL || json_object_update(group, rest) != 0) {
 		json_decref(group);
 		group = NULL;

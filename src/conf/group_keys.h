@@ -13,9 +13,11 @@ enum qd_group_key {
 	/* of a group */
 	QD_KEY_OWNERS = 0,
 	QD_KEY_PREFERRED,
+	QD_KEY_RANDOM_SEED,
 	QD_KEY_WANTED,
 	QD_KEY_FAILBACK,
 	QD_KEY_PRIORITY,
+	QD_KEY_CLASSES,
 	QD_KEY_APART,
 	QD_KEY_TOGETHER,
 	QD_KEY_AFTER,
@@ -81,7 +83,10 @@ enum qd_group_level {
 	QD_GROUP_LOW,
 	QD_GROUP_LEVEL_COUNT,
 };
-enum { QD_PRIORITY_MAX = 9999 };
+enum {
+	QD_PRIORITY_MAX = 9999,
+	QD_CLASSES_MAX = 8, /* of one group: each is compared with each of every other group */
+};
 struct qd_group_level_rule {
 	const char *word;
 	uint32_t priority;

@@ -17,7 +17,10 @@ uint64_t qd_groups_digest(const struct qd_table *t)
 		struct qd_table_group g;
 		memcpy(&g, &qd_table_groups(t)[i], sizeof(g));
 		g.line = 0;
-		(void)crypto_generichash_update(&state, (const unsigned char *)&g, sizeof(g));
+		/* Nodes compare it: who uses neither key has the same with a build that does not know them. */
+		const bool plain = g.classes == 0 && g.random_seed == 0;
+		(void)crypto_generichash_update(&state, (const unsigned char *)&g,
+						plain ? offsetof(struct qd_table_group, alike) : sizeof(g));
 	}
 	for (uint32_t i = 0; i < t->resource_count; i++) {
 		struct qd_table_resource resource;

@@ -119,6 +119,17 @@ static void add_groups(struct qd_yaml *y, const struct place *p, const struct qd
 		qd_yaml_add(y, "]");
 }
 
+static void add_classes(struct qd_yaml *y, const struct place *p)
+{
+	uint32_t count = 0;
+	for (const char *t = text_at(p, p->group->classes); *t != '\0'; t += strlen(t) + 1) {
+		qd_yaml_add(y, count++ == 0 ? "[" : ", ");
+		qd_yaml_quoted(y, t);
+	}
+	if (count > 0)
+		qd_yaml_add(y, "]");
+}
+
 /* Those of one sort. */
 static void add_tests(struct qd_yaml *y, const struct place *p, const char *sort)
 {
@@ -166,7 +177,13 @@ static void add_agent(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 static void add_relation(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
 	const struct qd_table_group *g = p->group;
-	add_groups(y, p, key == QD_KEY_APART ? &g->apart : key == QD_KEY_TOGETHER ? &g->together : &g->after);
+	if (key == QD_KEY_CLASSES)
+		add_classes(y, p);
+	else
+		add_groups(y, p,
+			   key == QD_KEY_APART	    ? &g->apart
+			   : key == QD_KEY_TOGETHER ? &g->together
+						    : &g->after);
 }
 
 /* The node on which a group stays as it is, if one is named. */
@@ -203,11 +220,11 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	const size_t before = y->at;
 	switch (key) {
 	case QD_KEY_OWNERS:
-		add_nodes(y, p, key);
-		return p->group->owners == qd_set_all();
 	case QD_KEY_PREFERRED:
 		add_nodes(y, p, key);
-		return y->at == before;
+		return key == QD_KEY_OWNERS ? p->group->owners == qd_set_all() : y->at == before;
+	case QD_KEY_RANDOM_SEED:
+		return p->group->random_seed == 0 || add_usual(y, key, p->group->random_seed);
 	case QD_KEY_WANTED:
 		qd_yaml_add(y, p->group->wanted != 0 ? "online" : "offline");
 		return p->group->wanted != 0;
@@ -217,6 +234,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_PRIORITY:
 		add_priority(y, p->group->priority);
 		return p->group->priority == QD_PRIORITY_MEDIUM;
+	case QD_KEY_CLASSES:
 	case QD_KEY_APART:
 	case QD_KEY_TOGETHER:
 	case QD_KEY_AFTER:

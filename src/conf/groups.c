@@ -95,6 +95,42 @@ static void read_priority(struct qd_group_read *r, const struct qd_group_map *m,
 	g->priority = (uint16_t)number;
 }
 
+static void read_classes(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g)
+{
+	const yaml_node_t *list = m->values[QD_KEY_CLASSES];
+	const char *names[QD_CLASSES_MAX];
+	size_t count = 0;
+	if (list != NULL &&
+	    (list->type == YAML_MAPPING_NODE || qd_group_entry(r, list, QD_CLASSES_MAX) != NULL)) {
+		qd_group_refuse_value(r, m, QD_KEY_CLASSES, list);
+		return;
+	}
+	for (size_t i = 0; i < QD_CLASSES_MAX && qd_group_entry(r, list, i) != NULL; i++) {
+		const yaml_node_t *at = qd_group_entry(r, list, i);
+		const char *name = qd_conf_tree_scalar(at);
+		if (name == NULL || !qd_value_is_name(name, QD_CONF_NAME_MAX - 1)) {
+			qd_group_refuse_value(r, m, QD_KEY_CLASSES, at);
+			continue;
+		}
+		for (size_t k = 0; k < count; k++)
+			if (strcmp(names[k], name) == 0)
+				qd_group_refuse(r, m, QD_KEY_CLASSES, at,
+						"%s stands there already; remove one", name);
+		const uint32_t offset = qd_group_text(r, name, strlen(name));
+		g->classes = count == 0 ? offset : g->classes;
+		names[count++] = name;
+	}
+	if (count > 0)
+		(void)qd_group_text(r, "", 0); /* ends the list */
+}
+
+static void read_random_seed(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g)
+{
+	int64_t number = 0;
+	if (m->keys[QD_KEY_RANDOM_SEED] != NULL && qd_group_number(r, m, QD_KEY_RANDOM_SEED, &number))
+		g->random_seed = (uint32_t)number;
+}
+
 /* One or two digits. */
 static bool read_hour(const char **text, uint32_t *hour)
 {
@@ -263,6 +299,8 @@ static void read_group(struct qd_group_read *r, const yaml_node_t *key, const ya
 	read_wanted(r, &m, g);
 	read_failback(r, &m, g);
 	read_priority(r, &m, g);
+	read_classes(r, &m, g);
+	read_random_seed(r, &m, g);
 	read_maintenance(r, &m, g);
 	read_failover(r, &m, g);
 	if (m.keys[QD_KEY_RESOURCES] != NULL) {

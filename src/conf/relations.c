@@ -174,6 +174,28 @@ static void refuse_contradictions(struct qd_group_read *r, const yaml_node_t *gr
 		}
 }
 
+/* ------------------------------------------------ classes */
+
+static bool share_a_class(const char *of_a, const char *of_b)
+{
+	for (const char *a = of_a; *a != '\0'; a += strlen(a) + 1)
+		for (const char *b = of_b; *b != '\0'; b += strlen(b) + 1)
+			if (strcmp(a, b) == 0)
+				return true;
+	return false;
+}
+
+static void find_alike(struct qd_group_read *r)
+{
+	for (uint32_t i = 0; i < r->group_count; i++)
+		for (uint32_t k = 0; k < i; k++) {
+			if (!share_a_class(r->text + r->groups[i].classes, r->text + r->groups[k].classes))
+				continue;
+			qd_groups_set_add(&r->groups[i].alike, k);
+			qd_groups_set_add(&r->groups[k].alike, i);
+		}
+}
+
 void qd_relations_read(struct qd_group_read *r, const yaml_node_t *groups)
 {
 	const uint32_t before = r->tree->messages->count;
@@ -188,4 +210,6 @@ void qd_relations_read(struct qd_group_read *r, const yaml_node_t *groups)
 		refuse_knot(r, groups, &knot);
 	if (r->tree->messages->count == before)
 		refuse_contradictions(r, groups);
+	if (!r->too_long && !r->no_memory) /* else a list of names may have no end */
+		find_alike(r);
 }

@@ -114,6 +114,8 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->apart = groups[i].apart;
 		s->after = groups[i].after;
 		s->together = groups[i].together;
+		s->alike = groups[i].alike;
+		s->random_seed = groups[i].random_seed;
 		const bool ends =
 			qd_here_keeps(g, s) && (groups[i].kept != g->node_id || groups[i].kept_ends != 0);
 		s->again = s->again || ends;

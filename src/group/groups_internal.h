@@ -55,6 +55,8 @@ bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s);
 uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s);
 /* 0: nobody may have it. */
 uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *s);
+/* After a failure its list does not begin again: lots are drawn. `nodes`: all that are configured. */
+bool qd_place_ends_in_lot(const struct qd_group_slot *s, uint64_t nodes);
 /* It could run, were it not for the groups that it must not run beside. */
 bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *s);
 /* It belongs to a node: that one while it stays there, or another one that is better; 0: it leaves, wherever it goes. */
@@ -77,6 +79,8 @@ uint64_t qd_relate_taken(const struct qd_groups *g, const struct qd_group_slot *
 uint64_t qd_relate_used(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where such a one is to join those that it is together with. */
 uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slot *s);
+/* Where one is, or a more important one goes, that has a class of it, or of those that it is together with. */
+uint64_t qd_relate_alike(const struct qd_groups *g, const struct qd_group_slot *s);
 
 /* In maintenance on a node that runs it, or is not here to say that it does not: it goes on, whatever happens to others. */
 bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which node a group goes to, and when it leaves the one where it runs. */
+#include "base/rand.h"
 #include "group/groups_internal.h"
 
 /* Were it alone in the cluster. */
@@ -71,6 +72,33 @@ static uint32_t idlest(const struct qd_groups *g, uint64_t may)
 	return best;
 }
 
+/* Each node has a lot of its own, and the highest wins. So every leader, at every step, and `quorumctl plan` draw the same
+ * node, and one that comes or goes changes no draw between the others. */
+static uint32_t drawn(const struct qd_group_slot *s, uint64_t may)
+{
+	struct qd_rand of_group = {(uint64_t)s->random_seed << 32 | s->id};
+	const uint64_t first = qd_rand_u64(&of_group);
+	uint64_t highest = 0;
+	uint32_t best = 0;
+	for (uint32_t id = qd_set_next(may, 0); id != 0; id = qd_set_next(may, id)) {
+		struct qd_rand of_node = {first + id};
+		const uint64_t lot = qd_rand_u64(&of_node);
+		if (lot >= highest) {
+			highest = lot;
+			best = id;
+		}
+	}
+	return best;
+}
+
+bool qd_place_ends_in_lot(const struct qd_group_slot *s, uint64_t nodes)
+{
+	uint64_t unlisted = s->owners & nodes;
+	for (uint32_t i = 0; i < QD_OWNERS_MAX && s->preferred[i] != 0; i++)
+		unlisted &= ~qd_set_of(s->preferred[i]);
+	return s->random_seed != 0 && unlisted != 0;
+}
+
 /* Where the first one is, or goes. 0: that is not known yet. */
 static uint32_t follow(const struct qd_unit *unit)
 {
@@ -99,10 +127,12 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 	may = rather_not(may, left);
 	/* Nobody has to make room where that can be avoided. */
 	may = rather_not(rather_not(may, qd_relate_used(g, s)), qd_relate_expected(g, s));
+	may = rather_not(may, qd_relate_alike(g, s));
 	/* After a failure the next one of the list, so that it does not come back to where it has just failed. */
 	const uint32_t next = l->from != 0 ? listed(s, may, rank_of(s, l->from) + 1) : 0;
-	const uint32_t first = next != 0 ? next : listed(s, may, 0);
-	return first != 0 ? first : idlest(g, may);
+	const bool ends = l->from != 0 && qd_place_ends_in_lot(s, g->right.nodes);
+	const uint32_t first = next != 0 || ends ? next : listed(s, may, 0);
+	return first != 0 ? first : s->random_seed != 0 ? drawn(s, may) : idlest(g, may);
 }
 
 uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -114,7 +144,8 @@ uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *
 static bool goes_back(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t others)
 {
 	const uint64_t taken = qd_relate_used(g, s) | qd_relate_expected(g, s);
-	const uint32_t better = listed(s, others & s->came & ~taken, 0);
+	const uint64_t good = rather_not((others & ~taken) | qd_set_of(s->lead.node), qd_relate_alike(g, s));
+	const uint32_t better = listed(s, good & others & s->came, 0);
 	const bool rests = s->shown.is == QD_GROUP_IS_ONLINE;
 	return rests && (s->failback >> g->hour & 1) != 0 && better != 0 &&
 	       rank_of(s, better) < rank_of(s, s->lead.node);

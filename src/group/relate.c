@@ -13,6 +13,11 @@ static bool is_apart(const struct qd_group_slot *s, const struct qd_group_slot *
 	return is_known(other) && qd_groups_set_has(&s->apart, other->number);
 }
 
+static bool is_alike(const struct qd_group_slot *s, const struct qd_group_slot *other)
+{
+	return is_known(other) && qd_groups_set_has(&s->alike, other->number);
+}
+
 /* It runs only while the other one is online. */
 static bool is_after(const struct qd_group_slot *s, const struct qd_group_slot *other)
 {
@@ -64,6 +69,24 @@ static void lift_all(struct qd_groups *g)
 	}
 }
 
+/* Groups that are together go as one, and so each has the classes of all. */
+static void share_classes(struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count; i++) {
+		struct qd_group_slot *s = &g->slots[i];
+		for (uint32_t k = 0; is_known(s) && k < g->count; k++) {
+			const struct qd_group_slot *mate = &g->slots[k];
+			if (k != i && !qd_unit_has(s, mate))
+				continue;
+			for (size_t n = 0; n < sizeof(s->alike.bits) / sizeof(s->alike.bits[0]); n++) {
+				s->alike.bits[n] =
+					(s->alike.bits[n] | mate->alike.bits[n]) & ~s->together.bits[n];
+				s->related = s->related || s->alike.bits[n] != 0;
+			}
+		}
+	}
+}
+
 void qd_relate_configure(struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count; i++) {
@@ -79,6 +102,7 @@ void qd_relate_configure(struct qd_groups *g)
 			}
 	}
 	qd_unit_configure(g);
+	share_classes(g);
 	lift_all(g);
 	put_in_order(g);
 }
@@ -86,7 +110,7 @@ void qd_relate_configure(struct qd_groups *g)
 static bool is_related(const struct qd_group_slot *s, const struct qd_group_slot *other)
 {
 	return is_apart(s, other) || is_after(s, other) || (is_known(other) && is_after(other, s)) ||
-	       qd_unit_has(s, other);
+	       qd_unit_has(s, other) || is_alike(s, other);
 }
 
 bool qd_relate_said(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -214,5 +238,19 @@ uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slo
 	for (uint32_t i = 0; s->related && i < g->count; i++)
 		if (is_apart(s, &g->slots[i]) && g->slots[i].wanted)
 			nodes |= qd_unit_place(g, &g->slots[i]);
+	return nodes;
+}
+
+uint64_t qd_relate_alike(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	uint64_t nodes = 0;
+	for (uint32_t i = 0; s->related && i < g->count; i++) {
+		const struct qd_group_slot *other = &g->slots[i];
+		if (!is_alike(s, other))
+			continue;
+		/* Of two that look for a node only one minds the other: else both would change their minds for ever. */
+		const bool goes = other->lead.target != 0 && comes_before(other, s);
+		nodes |= node_set(goes ? other->lead.target : other->lead.node);
+	}
 	return nodes;
 }

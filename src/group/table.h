@@ -18,7 +18,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 4,
+	QD_TABLE_VERSION = 5,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
@@ -82,6 +82,9 @@ struct qd_table_group {
 	struct qd_groups_set apart;    /* never on one node with these, nor these with it */
 	struct qd_groups_set after;    /* runs only while these are online; without a circle */
 	struct qd_groups_set together; /* on one node with these */
+	struct qd_groups_set alike;    /* the others that have one of its classes: rather not on one node */
+	uint32_t classes;	       /* their names, with their NULs as `parameters` */
+	uint32_t random_seed;	       /* 0: no lots are drawn */
 };
 
 struct qd_table {

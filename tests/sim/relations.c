@@ -44,6 +44,24 @@ static bool is_together(const struct sim *s, uint32_t a, uint32_t b)
 	return a != b && a < SIM_RELATED_MAX && b < SIM_RELATED_MAX && (unit >> a & unit >> b & 1) != 0;
 }
 
+/* By a generator of its own: the faults of a seed are the same without these. No name of a class is looked at here. */
+static void fill_wishes(const struct sim *s, struct qd_table_group *groups, uint32_t count)
+{
+	struct qd_rand rand = {s->o.seed};
+	uint64_t classes[SIM_GROUPS_MAX];
+	const uint64_t all = qd_rand_below(&rand, 4); /* none, one or two */
+	for (uint32_t i = 0; i < count; i++) {
+		classes[i] = qd_rand_u64(&rand) & all;
+		groups[i].random_seed = (uint32_t)qd_rand_below(&rand, 3);
+		for (uint32_t k = 0; k < i; k++) {
+			if ((classes[i] & classes[k]) == 0)
+				continue;
+			qd_groups_set_add(&groups[i].alike, k);
+			qd_groups_set_add(&groups[k].alike, i);
+		}
+	}
+}
+
 /* One side says it. */
 void relations_fill(const struct sim *s, struct qd_table_group *groups, uint32_t count)
 {
@@ -60,6 +78,8 @@ void relations_fill(const struct sim *s, struct qd_table_group *groups, uint32_t
 			if (is_together(s, i, k))
 				qd_groups_set_add(&groups[i].together, k);
 	}
+	if (r->on)
+		fill_wishes(s, groups, count);
 }
 
 bool relations_is_used(const struct sim *s, uint32_t group)

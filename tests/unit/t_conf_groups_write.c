@@ -102,6 +102,21 @@ static void writes_relations(void)
 	       "\"/d\"\n");
 }
 
+static void writes_classes_and_seeds(void)
+{
+	writes("groups: {a: {script: /a, anti_affinity_class_names: [y, x], random_seed: 4294967295}, b: "
+	       "{script: /b, anti_affinity_class_names: []}}\n",
+	       "groups:\n  a:\n    random_seed: 4294967295\n    anti_affinity_class_names: [\"y\", \"x\"]\n  "
+	       "  script: \"/a\"\n  b:\n    script: \"/b\"\n");
+	unit_case("each of them is a change, and without them the digest is the one that nodes know");
+	take_text(&a, "groups: {a: {script: /a}}\n");
+	UNIT_EQUAL(a.conf.groups_digest, 0);
+	take_text(&b, "groups: {a: {script: /a, random_seed: 1}}\n");
+	UNIT_OK(a.conf.groups_digest != b.conf.groups_digest);
+	take_text(&b, "groups: {a: {script: /a, anti_affinity_class_names: x}}\n");
+	UNIT_OK(a.conf.groups_digest != b.conf.groups_digest);
+}
+
 static void writes_commands(void)
 {
 	writes("groups: {a: {command: /bin/a -x 7, stop_signal: INT, at_least: 2}, b: {type: process, "
@@ -370,6 +385,7 @@ static void go_round(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"classes and seeds are written", writes_classes_and_seeds},
 	{"what is not usual is written", writes_what_is_not_usual},
 	{"a command is written as a list of words", writes_commands},
 	{"what groups are to each other", writes_relations},

@@ -77,6 +77,24 @@ static void refuses_what_names_no_other_group(void)
 		"f:9:23: groups.a.resources.r.apart: is of the whole group; write it beside `resources`");
 }
 
+static void refuses_classes_and_seeds(void)
+{
+#define CLASSES "groups.a.anti_affinity_class_names: "
+#define NAMES "expected a list of at most 8 names of 1 to 63 letters, digits, '.', '_' or '-', found "
+	refuses("groups:\n  a: {script: /a, anti_affinity_class_names: [x, 'y z']}\n",
+		"f:7:50: " CLASSES NAMES "\"y z\"");
+	refuses("groups:\n  a: {script: /a, anti_affinity_class_names: {x: 1}}\n",
+		"f:7:46: " CLASSES NAMES "a map");
+	refuses("groups:\n  a: {script: /a, anti_affinity_class_names: [a, b, c, d, e, f, g, h, i]}\n",
+		"f:7:46: " CLASSES NAMES "a list");
+	refuses("groups:\n  a: {script: /a, anti_affinity_class_names: [x, x]}\n",
+		"f:7:50: " CLASSES "x stands there already; remove one");
+	refuses("groups:\n  a: {script: /a, random_seed: 0}\n",
+		"f:7:32: groups.a.random_seed: expected a number from 1 to 4294967295, found \"0\"");
+	refuses("groups:\n  a: {script: /a, random_seed: 4294967296}\n",
+		"f:7:32: groups.a.random_seed: expected a number from 1 to 4294967295, found \"4294967296\"");
+}
+
 static void refuses_circles(void)
 {
 	refuses("groups:\n  a: {script: /a, after: [b]}\n  b: {script: /b, after: a}\n",
@@ -108,6 +126,7 @@ static void refuses_contradictions(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"what is no class, or no seed, is refused", refuses_classes_and_seeds},
 	{"a priority is a word or a number", takes_priorities},
 	{"groups that must not share a node", takes_groups_that_are_apart},
 	{"groups that wait for each other are refused", refuses_circles},

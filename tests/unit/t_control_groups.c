@@ -310,6 +310,8 @@ static void documents(void)
 	equals(json_object_get(web, "node"), "\"beta\"");
 	equals(json_object_get(web, "owners"), "[\"alpha\",\"beta\"]");
 	equals(json_object_get(web, "preferred_owners"), "[\"beta\"]");
+	equals(json_object_get(web, "anti_affinity_class_names"), "[]");
+	equals(json_object_get(web, "random_seed"), "null");
 	equals(json_object_get(web, "token"), "4161");
 	equals(json_array_get(resources, 0), "{\"name\":\"address\",\"type\":\"script\",\"agent\":\"/"
 					     "a\",\"needs\":[],\"wanted\":\"online\",\"state\":\"online\","

@@ -65,6 +65,60 @@ static void preferred_owners(void)
 	}
 }
 
+/* The reference's table. "Random" is every one of those nodes by some seed, and no other one by any. */
+static void preferred_owners_with_lots(void)
+{
+	static const struct {
+		const char *what;
+		uint8_t listed[5], here[5];
+		uint32_t from; /* 0: a person moves it to the best one */
+		uint8_t goes[5];
+	} rows[] = {
+		{"all listed, moved: the highest", {2, 1, 4, 3}, {1, 2, 3, 4}, 0, {2}},
+		{"all listed, moved: the highest that is up", {2, 1, 4, 3}, {3, 4}, 0, {4}},
+		{"all listed, failed: the next", {2, 1, 4, 3}, {1, 2, 3, 4}, 1, {4}},
+		{"all listed, failed on the last: the first", {2, 1, 4, 3}, {1, 2, 3, 4}, 3, {2}},
+		{"some listed, moved: the highest that is up", {3, 1}, {1, 2, 4}, 0, {1}},
+		{"some listed, moved, none is up: random", {3, 1}, {2, 4}, 0, {2, 4}},
+		{"some listed, failed: the next", {3, 1}, {1, 2, 3, 4}, 3, {1}},
+		{"some listed, failed on the last: random", {3, 1}, {1, 2, 3, 4}, 1, {2, 3, 4}},
+		{"some listed, failed on one that is not: random", {3, 1}, {1, 2, 3, 4}, 2, {1, 3, 4}},
+		{"none listed, moved: random", {0}, {1, 2, 3, 4}, 0, {1, 2, 3, 4}},
+		{"none listed, failed: random", {0}, {1, 2, 3, 4}, 2, {1, 3, 4}},
+		{"nobody is here", {0}, {0}, 0, {0}},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(rows); i++) {
+		struct qd_group_slot *s = begin(rows[i].listed, rows[i].here);
+		uint64_t seen = 0;
+		groups.right.nodes = set(NODES(1, 2, 3, 4));
+		s->lead.from = rows[i].from;
+		s->lead.barred = rows[i].from != 0 ? qd_set_of(rows[i].from) : 0;
+		for (s->random_seed = 1; s->random_seed <= 64; s->random_seed++)
+			seen |= set(NODES((uint8_t)qd_place_choose(&groups, s)));
+		unit_case("%s", rows[i].what);
+		UNIT_EQUAL(seen, set(rows[i].goes));
+	}
+}
+
+/* Of one seed: groups spread evenly, and so do those of a node that is gone, while the others draw what they drew. */
+static void lots_are_fair(void)
+{
+	struct qd_group_slot *s = begin(NULL, NODES(1, 2, 3, 4));
+	uint32_t count[5] = {0}, heirs[5] = {0};
+	s->random_seed = 1;
+	for (s->id = 1; s->id <= 12000; s->id++) {
+		groups.right.members = set(NODES(1, 2, 3, 4));
+		const uint32_t node = qd_place_choose(&groups, s);
+		groups.right.members = set(NODES(2, 3, 4));
+		const uint32_t then = qd_place_choose(&groups, s);
+		count[node]++;
+		heirs[then] += node == 1 ? 1 : 0;
+		UNIT_OK(node == 1 || then == node);
+	}
+	for (uint32_t id = 2; id <= 4; id++)
+		UNIT_OK(count[id] > 2800 && count[id] < 3200 && heirs[id] > 880 && heirs[id] < 1120);
+}
+
 static bool stays(const struct qd_group_slot *s)
 {
 	return qd_place_where(&groups, s) == s->lead.node;
@@ -174,6 +228,8 @@ static void apart(void)
 
 static const struct unit_test TESTS[] = {
 	{"the table of preferred owners", preferred_owners},
+	{"the same with random_seed", preferred_owners_with_lots},
+	{"lots are fair", lots_are_fair},
 	{"an operator moves a group", operators},
 	{"a paused node, and one that is drained", drained},
 	{"two groups that must not share a node", apart},

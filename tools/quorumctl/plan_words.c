@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A case in sentences, and as a document. They describe what the rehearsals did; nothing here chooses a node. */
 #include "document.h"
+#include "group/groups_internal.h"
 #include "plan.h"
 
 #include <inttypes.h>
@@ -190,6 +191,31 @@ static void say_why_leaves(struct words *w, const struct qd_case_group *g)
 		    moves && s != NULL && s->failback != 0 ? "failback says so" : "others move meanwhile");
 }
 
+/* In the end another owner runs one of its class, and its own node does not. */
+static bool avoids_its_class(const struct qd_case *c, const struct qd_case_group *g,
+			     const struct qd_group_slot *s)
+{
+	uint64_t nodes = 0;
+	for (uint32_t i = 0; s->related && i < c->count; i++) {
+		const struct qd_case_group *other = &c->groups[i];
+		const struct qd_group_slot *o = rules_of(c, other);
+		if (o != NULL && other->fate.node != 0 && qd_groups_set_has(&s->alike, o->number))
+			nodes |= qd_set_of(other->fate.node);
+	}
+	return (nodes & s->owners) != 0 && !qd_set_has(nodes, g->fate.node);
+}
+
+/* Not if the list had ended, and the lot fell on one of it. */
+static bool is_by_list(const struct qd_case *c, const struct qd_case_group *g, const struct qd_group_slot *s)
+{
+	const uint8_t *to = memchr(s->preferred, (int)g->fate.node, sizeof(s->preferred));
+	const bool failed = g->from != 0 && (!qd_set_has(c->members, g->from) ||
+					     (c->kind == QD_CASE_GROUP_FAILS && g == &c->groups[c->group]));
+	if (to == NULL || !failed || !qd_place_ends_in_lot(s, c->conf->members))
+		return to != NULL;
+	return memchr(s->preferred, (int)g->from, (size_t)(to - s->preferred)) != NULL;
+}
+
 static void say_why_there(struct words *w, const struct qd_case_group *g)
 {
 	const struct qd_case *c = w->c;
@@ -203,8 +229,12 @@ static void say_why_there(struct words *w, const struct qd_case_group *g)
 		say(w, "it goes where %s is", first);
 	else if ((s->owners & c->members & ~c->votes.paused & ~left) == qd_set_of(node))
 		say(w, "no other node may have it");
-	else if (memchr(s->preferred, (int)node, sizeof(s->preferred)) != NULL)
+	else if (avoids_its_class(c, g, s))
+		say(w, "%s runs no other group of its class", name_of(c, node));
+	else if (is_by_list(c, g, s))
 		say(w, "%s is the next preferred owner that is free for it", name_of(c, node));
+	else if (s->random_seed != 0)
+		say(w, "of the owners that are free for it the lot falls on %s", name_of(c, node));
 	else
 		say(w, "of the owners that are free for it %s has the fewest groups", name_of(c, node));
 }
