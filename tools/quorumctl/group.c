@@ -97,6 +97,9 @@ static void print_whole(const json_t *all, const json_t *g)
 	print_names(json_object_get(g, "owners"));
 	(void)printf("%s", json_array_size(preferred) > 0 ? "; preferred " : "");
 	print_names(preferred);
+	if (qd_status_number(g, "random_seed") > 0)
+		(void)printf("; by lot, seed %lld", (long long)qd_status_number(g, "random_seed"));
+	print_related("classes", json_object_get(g, "anti_affinity_class_names"));
 	print_related("apart", json_object_get(g, "apart"));
 	print_related("after", json_object_get(g, "after"));
 	print_related("together", json_object_get(g, "together"));
@@ -216,9 +219,8 @@ static bool has_failed(const json_t *group)
 
 /* ------------------------------------------------ start, stop */
 
-static struct qd_table_group *find_changed(const char *name)
+static struct qd_table_group *find_changed(struct qd_table *t, const char *name)
 {
-	struct qd_table *t = edit.changed;
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		const uint32_t offset = qd_table_groups(t)[i].name;
 		if (strcmp(qd_table_text(t, offset), name) == 0)
@@ -228,9 +230,8 @@ static struct qd_table_group *find_changed(const char *name)
 }
 
 /* There is none: which one was meant? */
-static int complain_unknown(const struct qd_groups_ask *a, const char *name)
+static int complain_unknown(const struct qd_groups_ask *a, const struct qd_table *t, const char *name)
 {
-	const struct qd_table *t = edit.groups;
 	json_t *list = json_array();
 	for (uint32_t i = 0; i < t->group_count; i++)
 		(void)json_array_append_new(
@@ -242,20 +243,30 @@ static int complain_unknown(const struct qd_groups_ask *a, const char *name)
 	return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 }
 
+int qd_groups_edit(const struct qd_groups_ask *a, struct qd_edit *e, const char *name,
+		   struct qd_table_group **group)
+{
+	int status = need_name(a, name);
+	if (status == 0)
+		status = qd_edit_open(e, NULL);
+	if (status != 0)
+		return status;
+	e->changed = malloc(e->groups->bytes);
+	if (e->changed == NULL)
+		return qd_ctl_exit_status(QD_ERR_NOMEM);
+	memcpy(e->changed, e->groups, e->groups->bytes);
+	*group = find_changed(e->changed, name);
+	return *group != NULL ? 0 : complain_unknown(a, e->groups, name);
+}
+
 /* It is a key of the configuration, so that it outlives every restart. */
 static int set_wanted(const struct qd_groups_ask *a, const char *name, bool online)
 {
-	const int status = qd_edit_open(&edit, NULL);
+	struct qd_table_group *group = NULL;
+	const int status = qd_groups_edit(a, &edit, name, &group);
 	bool refused = false;
-	if (status != 0)
+	if (status != 0 || group == NULL)
 		return status;
-	edit.changed = malloc(edit.groups->bytes);
-	if (edit.changed == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOMEM);
-	memcpy(edit.changed, edit.groups, edit.groups->bytes);
-	struct qd_table_group *group = find_changed(name);
-	if (group == NULL)
-		return complain_unknown(a, name);
 	/* Who asks for a start wants it tried, also where it failed before. */
 	const int forgotten = online ? qd_groups_order(a, name, "reset", "{}", &refused) : 0;
 	if (forgotten != 0 && !refused)
@@ -518,6 +529,15 @@ static const struct qd_ctl_command commands[] = {
 	 "  --to NODE      on this one; else on the best other one\n" WAIT_HELP},
 	{"reset", run_reset, "GROUP [--no-wait] [--json] [--socket PATH]",
 	 "Forget that a group failed: nodes that gave it up may have it again.\n\n" WAIT_HELP},
+	{"owners", qd_groups_owners_run,
+	 "GROUP [NODE,...] [--possible NODE,...] [--yes] [--json] [--socket PATH]",
+	 "Show or set the nodes that a group prefers, the best first (or: none), and those that may run "
+	 "it.\n\n"
+	 "  --possible NODE,...  only these may run it (or: all); it leaves any other one\n"
+	 "  --yes          do not ask before that\n"
+	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0, 2 no quorum, 66 no such group or node, 77 only for root, 78 the lists do not "
+	 "fit.\n"},
 };
 
 int qd_ctl_group_run(int argc, char **argv)

@@ -50,6 +50,16 @@ int qd_groups_wait(const struct qd_groups_ask *a, const struct qd_groups_goal *g
 /* group.c: what `group start` and `group stop` do. The exit status. */
 int qd_groups_want(const struct qd_groups_ask *a, const char *name, bool online);
 
+/* group.c: open the configuration in force, and find the group in e->changed, a copy of its groups. The exit status, after a
+ * message. The caller calls qd_edit_close() in any case. */
+struct qd_edit;
+struct qd_table_group;
+int qd_groups_edit(const struct qd_groups_ask *a, struct qd_edit *e, const char *name,
+		   struct qd_table_group **group);
+
+/* group_owners.c: `group owners`. The exit status. */
+int qd_groups_owners_run(int argc, char **argv);
+
 /* group.c: POST /v1/groups/NAME/VERB. The exit status after a message; *refused: the leader will not, and nothing was said. */
 int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char *verb, const char *body,
 		    bool *refused);

@@ -89,7 +89,7 @@ static const struct qd_ctl_command commands[] = {
 	 "Let groups run on while quorumd is restarted or upgraded"},
 	{"node", qd_ctl_node_run, "list|add|remove|pause|resume [OPTION ...]",
 	 "List, add, remove, pause or resume nodes"},
-	{"group", qd_ctl_group_run, "list|show|start|stop|move|reset [OPTION ...]",
+	{"group", qd_ctl_group_run, "list|show|start|stop|move|reset|owners [OPTION ...]",
 	 "Show, start, stop or move groups of resources"},
 	{"resource", qd_ctl_resource_run, "list|show|start|stop|fail|reset [OPTION ...]",
 	 "Show, start or stop single resources of groups"},
