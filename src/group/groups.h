@@ -53,18 +53,20 @@ struct qd_group_lead {
 	uint64_t keeps;	   /* they leave it alone */
 	uint64_t online;   /* all of it is, there */
 	uint64_t waits;	   /* it is started in part there, and goes on by a new decision */
-	uint64_t forgiven; /* an operator has reset that; they say so until they are named again */
-	uint64_t claim;	   /* the highest token under which a member runs it ... */
-	uint32_t claimer;  /* ... and which one */
-	bool early;	   /* that start, or the one decided since, is only of what is behind its disks */
-	uint32_t node;	   /* it belongs there; 0: nowhere */
-	uint32_t target;   /* it goes there as soon as there is room: less important ones make it */
-	bool blocked;	   /* one that it runs after has no place: nobody makes room */
-	bool leaves;	   /* as soon as those that run after it have stopped */
-	bool lone;	   /* those that it is to be together with have gone on without it */
-	uint32_t back;	   /* it ran there until one stopped that it runs after */
-	uint64_t decided;  /* number of that decision; 0: none yet */
-	uint64_t named;	   /* number of the last one that named a node ... */
+	uint64_t forgiven; /* an operator has reset that; it holds until they are named again */
+	uint64_t rues;	   /* members whose last word was that they gave it up */
+	uint64_t unaware; /* members that have not answered the last decision, which a person has asked for */
+	uint64_t claim;	  /* the highest token under which a member runs it ... */
+	uint32_t claimer; /* ... and which one */
+	bool early;	  /* that start, or the one decided since, is only of what is behind its disks */
+	uint32_t node;	  /* it belongs there; 0: nowhere */
+	uint32_t target;  /* it goes there as soon as there is room: less important ones make it */
+	bool blocked;	  /* one that it runs after has no place: nobody makes room */
+	bool leaves;	  /* as soon as those that run after it have stopped */
+	bool lone;	  /* those that it is to be together with have gone on without it */
+	uint32_t back;	  /* it ran there until one stopped that it runs after */
+	uint64_t decided; /* number of that decision; 0: none yet */
+	uint64_t named;	  /* number of the last one that named a node ... */
 	uint32_t named_node;
 	bool heard;	 /* that one has taken it */
 	uint32_t count;	 /* of decisions */

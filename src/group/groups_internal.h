@@ -15,6 +15,13 @@ struct qd_groups_turn {
 	struct qd_actions *out;
 };
 
+/* What a later leader has to know is kept by the members. It is told to each in place of the reason, by values that no
+ * leader gives as one, until that member has answered. */
+enum qd_group_news {
+	QD_NEWS_FORGIVEN = QD_WHY_GAVE_UP, /* that member may have it again */
+	QD_NEWS_BY_HAND = QD_WHY_LEAVES,   /* it stays there, whoever has come before */
+};
+
 static inline bool qd_group_may_run(enum qd_group_is is)
 {
 	return is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED;

@@ -122,6 +122,22 @@ struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct q
 	return word;
 }
 
+/* A word that was overtaken is no news: since then the group may have failed here again, or a node may have come. */
+static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint64_t epoch)
+{
+	/* Before its first decision a leader's word has no number, or that of an earlier start. */
+	const bool of_this_view = s->token > qd_epoch_counter(epoch) << 6;
+	const uint8_t why = s->shown.node == word->node ? s->shown.why : (uint8_t)QD_WHY_NONE;
+	s->shown = *word;
+	if (word->why != QD_NEWS_FORGIVEN && word->why != QD_NEWS_BY_HAND)
+		return;
+	s->shown.why = why;
+	if (word->why == QD_NEWS_FORGIVEN && (word->token >= s->token || !of_this_view))
+		s->barred_until = QD_MONO_ZERO;
+	if (word->why == QD_NEWS_BY_HAND && word->token > s->token)
+		s->came = 0;
+}
+
 /* Every word is answered, also about what this node does not know: it runs nothing of that. */
 void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 {
@@ -135,7 +151,7 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 		struct qd_group_slot *s = qd_groups_find(g, word->group);
 		struct qd_group_word said = {.group = word->group, .token = word->token, .why = QD_WHY_OTHER};
 		if (s != NULL) {
-			s->shown = *word;
+			hear(s, word, plan->epoch);
 			qd_here_take(t, s, word, plan->config);
 			said = qd_here_word(t, s);
 			if (plan->config != g->config && said.why == QD_WHY_NONE)
@@ -177,13 +193,13 @@ static void say_changes(struct qd_groups_turn *t)
 void qd_here_obey(struct qd_groups_turn *t)
 {
 	for (uint32_t i = 0; i < t->g->count; i++)
-		obey(t, &t->g->slots[i]);
+		obey(t, &t->g->slots[t->g->order[i]]);
 }
 
 void qd_here_think(struct qd_groups_turn *t)
 {
 	for (uint32_t i = 0; i < t->g->count; i++) {
-		struct qd_group_slot *s = &t->g->slots[i];
+		struct qd_group_slot *s = &t->g->slots[t->g->order[i]];
 		obey(t, s);
 		if (s->barred_until.ns != 0 && qd_mono_reached(t->now, s->barred_until)) {
 			s->barred_until = QD_MONO_ZERO;

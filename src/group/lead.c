@@ -41,6 +41,16 @@ static void count_failover(struct qd_groups_turn *t, struct qd_group_slot *s)
 		f->until = qd_mono_add(t->now, s->failed_for);
 }
 
+static void note_answer(struct qd_groups_turn *t, struct qd_group_lead *l, uint64_t member,
+			const struct qd_group_word *word)
+{
+	const uint64_t before = (l->rues & l->forgiven) | l->unaware;
+	l->rues = word->why == QD_WHY_GAVE_UP ? l->rues | member : l->rues & ~member;
+	l->unaware &= word->token >= l->named ? ~member : qd_set_all();
+	if ((before & ~((l->rues & l->forgiven) | l->unaware)) != 0)
+		t->g->round_at = t->now; /* it has not heard the reason yet */
+}
+
 void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_word *word)
 {
 	struct qd_group_slot *s = qd_groups_find(t->g, word->group);
@@ -57,6 +67,7 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 		return; /* overtaken by a later one */
 	l->heard = l->heard || (from == l->named_node && word->token >= l->named);
 	l->said |= member;
+	note_answer(t, l, member, word);
 	if (qd_group_may_run(is))
 		l->may_run |= member;
 	else if (heard)
@@ -126,6 +137,8 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 		l->forgiven &= ~qd_set_of(node); /* it begins anew, and may give it up anew */
 		l->may_run |= qd_set_of(node);
 		l->inside = l->inside || (runs_by_right(l, node) && !l->early);
+		if (l->moving != 0)
+			l->unaware = g->right.members & ~qd_set_of(g->node_id);
 		l->moving = 0;
 		l->left = 0;
 		l->back = 0;
@@ -184,8 +197,11 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	const bool stays = t->g->stale && s->known && s->wanted && !qd_set_has(l->barred, l->node);
 	/* Where it ran it has gone into maintenance meanwhile, and so it has not stopped. */
 	const bool kept = l->early && s->kept != 0 && s->kept != l->node;
-	const uint32_t next = kept ? 0 : stays ? l->node : qd_place_where(t->g, s);
-	const bool based = !qd_relate_said(t->g, s) || qd_relate_is_based(t->g, s);
+	const bool said = qd_relate_said(t->g, s);
+	const uint32_t best = kept ? 0 : stays ? l->node : qd_place_where(t->g, s);
+	/* Who else is there is not known before that. */
+	const uint32_t next = best == 0 || said ? best : l->node;
+	const bool based = !said || qd_relate_is_based(t->g, s);
 	const bool used = qd_relate_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;
 	if (based && next == l->node) {
@@ -213,6 +229,26 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	return false;
 }
 
+static bool is_said(const struct qd_groups *g, const struct qd_group_lead *l)
+{
+	return qd_set_contains(l->said, g->right.members) || !QD_RULE(GROUP_SAID);
+}
+
+/* It goes on where it runs; of two, where it was started last. */
+static void adopt(const struct qd_groups *g, struct qd_group_slot *s)
+{
+	struct qd_group_lead *l = &s->lead;
+	if (l->decided != 0 || l->claimer == 0 || !is_said(g, l))
+		return;
+	l->node = l->named_node = l->claimer;
+	l->decided = l->named = l->claim;
+	l->heard = true;
+	if (qd_set_has(l->waits, l->node))
+		s->shown.is = l->early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_WAITING;
+	l->inside = runs_by_right(l, l->claimer) && !l->early;
+	l->from = 0;
+}
+
 static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s)
 {
 	struct qd_group_lead *l = &s->lead;
@@ -224,18 +260,8 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 	/* Another leader may have started it meanwhile. */
 	if (qd_mono_reached(t->now, s->failovers.until) || (s->failovers.held && l->online != 0))
 		s->failovers = (struct qd_failovers){0};
-	if (!qd_set_contains(l->said, t->g->right.members) && QD_RULE(GROUP_SAID))
+	if (!is_said(t->g, l))
 		return QD_WHY_UNSAID;
-	if (l->decided == 0 && l->claimer != 0) {
-		/* It goes on where it runs; of two, where it was started last. */
-		l->node = l->named_node = l->claimer;
-		l->decided = l->named = l->claim;
-		l->heard = true;
-		if (qd_set_has(l->waits, l->node))
-			s->shown.is = l->early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_WAITING;
-		l->inside = runs_by_right(l, l->claimer) && !l->early;
-		l->from = 0;
-	}
 	if (qd_relate_is_left_alone(t->g, s)) {
 		/* Its number is known to nobody any more: it gets another one, and runs on. That is a start where
 		 * it turns out not to run, and so it waits for who is outside like any other. */
@@ -272,6 +298,20 @@ static struct qd_group_word word_of(const struct qd_group_slot *s)
 	};
 }
 
+static struct qd_group_word word_for(const struct qd_group_slot *s, uint32_t to)
+{
+	const struct qd_group_lead *l = &s->lead;
+	struct qd_group_word word = word_of(s);
+	if (word.why == QD_WHY_EARLY && to == l->node)
+		return word; /* part of the decision */
+	if (qd_set_has(l->unaware, to))
+		word.why = QD_NEWS_BY_HAND;
+	else if (qd_set_has(l->rues & l->forgiven, to))
+		word.why = QD_NEWS_FORGIVEN;
+	return word;
+}
+
+/* The most important group first: a member starts them as it hears of them. */
 static bool say_part(struct qd_groups_turn *t, uint32_t to)
 {
 	const struct qd_groups *g = t->g;
@@ -280,7 +320,7 @@ static bool say_part(struct qd_groups_turn *t, uint32_t to)
 		return false;
 	struct qd_words *words = &m->u.words;
 	for (uint32_t i = g->plan_at; i < g->count && words->count < QD_WORDS_MAX; i++)
-		words->list[words->count++] = word_of(&g->slots[i]);
+		words->list[words->count++] = word_for(&g->slots[g->order[i]], to);
 	return true;
 }
 
@@ -355,6 +395,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 		qd_plan_said(t, g->node_id, &own);
 		g->slots[i].told = true;
 		g->slots[i].lead.leaves = false;
+		adopt(g, &g->slots[i]); /* all before any is placed: else their nodes look free */
 	}
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[g->order[i]];
@@ -384,15 +425,18 @@ static enum qd_reply move(struct qd_groups_turn *t, struct qd_group_slot *s, uin
 		return QD_REPLY_NOWHERE;
 	if (to != 0 && to != l->node && !qd_set_has(others, to))
 		return QD_REPLY_NO_SUCH_NODE;
-	if (to != l->node)
-		l->moving = to == 0 ? QD_ANYWHERE : to;
+	if (to == l->node)
+		return QD_REPLY_DONE;
+	l->moving = to == 0 ? QD_ANYWHERE : to;
 	s->came = 0; /* it stays where it was wanted */
 	return QD_REPLY_DONE;
 }
 
 /* Who gave it up may be chosen again: whoever is named forgets its failures. */
-static enum qd_reply reset(struct qd_group_slot *s)
+static enum qd_reply reset(struct qd_groups_turn *t, struct qd_group_slot *s)
 {
+	s->barred_until = QD_MONO_ZERO;
+	t->g->round_at = t->now; /* the others hear of it */
 	s->lead.barred &= ~s->lead.gave_up;
 	s->lead.forgiven |= s->lead.gave_up;
 	s->lead.gave_up = 0;
@@ -407,7 +451,7 @@ void qd_plan_order(struct qd_groups_turn *t, const struct qd_event *ev)
 	enum qd_reply reply = QD_REPLY_NO_VIEW;
 	if (t->g->right.leads && t->g->led == t->g->right.epoch)
 		reply = s == NULL		  ? QD_REPLY_NOWHERE
-			: ev->u.group_order.reset ? reset(s)
+			: ev->u.group_order.reset ? reset(t, s)
 						  : move(t, s, ev->u.group_order.to);
 	qd_assert(out->count < QD_ACTIONS_MAX); /* the step was told of nothing else */
 	struct qd_action *a = &out->list[out->count++];

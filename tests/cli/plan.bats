@@ -29,6 +29,11 @@ three_nodes() {
   groups_start 1 2 3 >/dev/null
 }
 
+# may_have NODE GROUP: it has not given that one up
+may_have() {
+  [ "$(ctl "$1" group show "$2" --json | gojq .held_ms)" = 0 ]
+}
+
 # edit SED-SCRIPT: the configuration in force, changed, is $T/new
 edit() {
   ctl 1 config show | sed "$1" >"$T/new"
@@ -88,7 +93,7 @@ END
   touch "$T/broken.shop.gamma"
   kept 2
 
-  # one is left behind; a new leader would let it push tape away, the present one does not
+  # one is left behind, and does not push tape away
   plan 1 --group-fails db
   [[ $(changes) == *" db:moves:beta index:stops tape:stays:beta" ]]
   touch "$T/broken.db.gamma"
@@ -96,11 +101,45 @@ END
 
   # beta knows that it has given shop up; of gamma it cannot be sure, also after a reset that forgets the failures
   rm "$T"/broken.*
-  ctl 2 group reset shop
+  ctl 2 resource reset shop/shop
   plan 2 --node-dies alpha
   [ "$PLANNED" = 1 ]
   [ "$(planned '.groups[0] | .change, .certain')" = "unknown false" ]
   [[ $PLAN == *"shop ends up on "*"or nowhere: that depends on whether a node has given a group up"* ]]
+
+  # a reset of the group is known to beta itself, and so to every later leader
+  ctl 2 group reset shop
+  tgt_wait 30 may_have 2 shop
+  plan 2 --node-dies alpha
+  [ "$(planned '.groups[0] | .change, .to')" = "moves beta" ]
+}
+
+@test "classes, lots, and owners that are changed by hand" {
+  plan_groups <<'END'
+shop preferred_owners: [alpha, beta, gamma], anti_affinity_class_names: [database, big]
+mail preferred_owners: beta, anti_affinity_class_names: database
+wiki owners: [alpha, beta], preferred_owners: alpha, random_seed: 7
+END
+  three_nodes
+  tgt_wait 30 is 2 wiki 'online on alpha'
+  [[ $(ctl 2 group show shop) == *"classes  database, big"* ]]
+  [ "$(ctl 2 group show wiki --json | gojq -c '[.random_seed, .anti_affinity_class_names]')" = '[7,[]]' ]
+  run -66 ctl 2 group owners wiki alpha,betta
+  [[ $output == *'there is no node "betta"'* ]]
+  run -64 ctl 2 group owners wiki alpha,1
+  [[ $output == *'expected each node once, found alpha twice' ]]
+  run -78 ctl 2 group owners wiki gamma,alpha
+  [[ $output == *'gamma would be preferred, and is none of the possible owners of wiki'* ]]
+  run -64 ctl 2 group owners wiki --possible all </dev/null
+  [ "$(ctl 2 group owners wiki | xargs)" = "possible alpha,beta preferred alpha" ]
+  ctl 2 group owners wiki none --possible all --yes
+  ctl 2 group owners mail beta,gamma
+  [ "$(ctl 2 group owners mail --json | gojq -c .preferred_owners)" = '["beta","gamma"]' ]
+  plan 2 --node-dies alpha
+  [[ $PLAN == *"shop moves from alpha to gamma: alpha is gone, and gamma runs no other group of its class."* ]]
+  [[ $PLAN == *"wiki moves from alpha to "*"the lot falls on "* ]]
+  node_stop 1 KILL
+  kept 2
 }
 
 @test "configurations are applied, and a node dies while another one is paused" {

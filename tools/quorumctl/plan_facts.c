@@ -137,8 +137,8 @@ static bool is_within(const struct documents *d, const json_t *dated, struct qd_
 	return qd_status_number(dated, "unix_ms") + qd_span_to_ms(span) + CLOCKS_MS > d->unix_ms;
 }
 
-/* Nodes that it has left so lately that they may be barred. Failures do not tell: a reset forgets them, and the node keeps its
- * bar. */
+/* Nodes that it has left so lately that they may be barred. Failures do not tell: `resource reset` forgets them, and the node
+ * keeps its bar. */
 static uint64_t left_lately(const struct qd_facts *f, const struct documents *d, const char *name,
 			    struct qd_span span)
 {
@@ -175,8 +175,7 @@ static void take_group(struct qd_facts *f, const struct documents *d, uint32_t i
 		g->failovers += is_within(d, failure, t->failover_period) ? count : 0;
 	}
 	const uint64_t own = qd_status_number(shown, "held_ms") > 0 ? self : 0;
-	/* A bar without a failure was reset: that holds for as long as the view lasts. */
-	g->perhaps = ((g->gave_up | left_lately(f, d, name, t->failed_for)) & ~self) | (own & ~g->gave_up);
+	g->perhaps = (g->gave_up | left_lately(f, d, name, t->failed_for)) & ~self;
 	g->gave_up = (g->gave_up & ~self) | own;
 	if (g->failed) {
 		g->gave_up |= t->owners & ~f->votes.paused;

@@ -87,7 +87,7 @@ static bool is_left_behind(const struct qd_stage *s, uint32_t i)
 	return false;
 }
 
-/* As a leader has it that has led for a while. A new one learns it group by group, and may move some meanwhile. */
+/* As a leader has it that has led for a while. A new one does not know who was left behind. */
 static struct qd_group_lead lead_of(uint32_t node)
 {
 	if (node == 0)
