@@ -110,7 +110,7 @@ static void writes_classes_and_seeds(void)
 	       "  script: \"/a\"\n  b:\n    script: \"/b\"\n");
 	unit_case("each of them is a change, and without them the digest is the one that nodes know");
 	take_text(&a, "groups: {a: {script: /a}}\n");
-	UNIT_EQUAL(a.conf.groups_digest, 0);
+	UNIT_EQUAL(a.conf.groups_digest, UINT64_C(0xd4fe4f98dbe0abaa));
 	take_text(&b, "groups: {a: {script: /a, random_seed: 1}}\n");
 	UNIT_OK(a.conf.groups_digest != b.conf.groups_digest);
 	take_text(&b, "groups: {a: {script: /a, anti_affinity_class_names: x}}\n");
