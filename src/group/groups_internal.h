@@ -15,6 +15,13 @@ struct qd_groups_turn {
 	struct qd_actions *out;
 };
 
+/* What a later leader has to know is kept by the members. It is told to each in place of the reason, by values that no
+ * leader gives as one, until that member has answered. */
+enum qd_group_news {
+	QD_NEWS_FORGIVEN = QD_WHY_GAVE_UP, /* that member may have it again */
+	QD_NEWS_BY_HAND = QD_WHY_LEAVES,   /* it stays there, whoever has come before */
+};
+
 static inline bool qd_group_may_run(enum qd_group_is is)
 {
 	return is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED;
@@ -55,6 +62,8 @@ bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s);
 uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s);
 /* 0: nobody may have it. */
 uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *s);
+/* After a failure its list does not begin again: lots are drawn. `nodes`: all that are configured. */
+bool qd_place_ends_in_lot(const struct qd_group_slot *s, uint64_t nodes);
 /* It could run, were it not for the groups that it must not run beside. */
 bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *s);
 /* It belongs to a node: that one while it stays there, or another one that is better; 0: it leaves, wherever it goes. */
@@ -77,6 +86,8 @@ uint64_t qd_relate_taken(const struct qd_groups *g, const struct qd_group_slot *
 uint64_t qd_relate_used(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where such a one is to join those that it is together with. */
 uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slot *s);
+/* Where one is, or a more important one goes, that has a class of it, or of those that it is together with. */
+uint64_t qd_relate_alike(const struct qd_groups *g, const struct qd_group_slot *s);
 
 /* In maintenance on a node that runs it, or is not here to say that it does not: it goes on, whatever happens to others. */
 bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s);
