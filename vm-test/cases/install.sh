@@ -1,20 +1,20 @@
 # shellcheck shell=bash
-# docs/INSTALL.md on four machines with systemd; then an upgrade, a shutdown, a power cut and a purge. Needs `make deb`
+# The blocks of docs/INSTALL.md on four machines with systemd; then an upgrade, a shutdown, a removal and a purge. Needs `make deb`
 # SPDX-License-Identifier: Apache-2.0
+# A block's first line says where it is typed: "# on NAME ...", and perhaps ", once NAME is off".
 # shellcheck source=vm-test/server.sh
 . "$VM_HERE/server.sh"
 # shellcheck disable=SC2034  # for guest_exec
-GUEST_EXEC_SECONDS=400
+GUEST_EXEC_SECONDS=600
 nodes=(node1 node2 node3)
+home=$VM_RUN/overlay/install/root
+pasted=
 
-run_block() { guest_exec "$1" "cd /root && DEBIAN_FRONTEND=noninteractive bash -e /root/block.$2 </dev/null"; }
-copy_key() { guest_exec "$1" "echo $(guest_exec node1 'base64 -w0 /etc/quorumd/payroll.key') | base64 -d | install -m 600 /proc/self/fd/0 /etc/quorumd/payroll.key"; }
 owner_by() { guest_exec "$1" "quorumctl group list | cat" | awk '$2 == "online" && $3 ~ /^node/ { print $3 }'; }
 runs_on() { [ "$(owner_by "$1")" = "$1" ]; }
-is_healthy() { guest_exec "$1" "quorumctl status >/dev/null"; }
-sql() { guest_exec "$1" "cd /; runuser -u postgres -- /usr/lib/postgresql/15/bin/psql -Atqc '$2' | cat"; }
-main_pid() { guest_exec "$1" "systemctl show -P MainPID payroll | cat"; }
-has_row() { [ "$(sql "$1" "select max(n) from beat")" = "$2" ]; }
+sql() { guest_exec "$1" "cd /; runuser -u payroll -- psql postgres -Atqc '$2' | cat"; }
+main_pid() { guest_exec "$1" "systemctl show -P MainPID $2 | cat"; }
+has_row() { [ "$(sql "$1" "select amount from wages")" = 42 ]; }
 is_off() { ! guest_alive "$1"; }
 # need TEXT COMMAND...: without it the rest has no meaning
 need() {
@@ -23,40 +23,77 @@ need() {
   for name in "${nodes[@]}"; do guest_exec "$name" "journalctl -u quorumd -n 30 -o cat | cat" | sed "s/^/# $name: /"; done
   die "$1"
 }
+# shown TEXT COMMAND...: the same, and what it has printed, without the token
+shown() {
+  local begin
+  begin=$(now_ms)
+  need "$@"
+  sed -E '/Reading database/d; s/[0-9a-f]{48}/TOKEN/; s/^/#   /; s/ +$//' "$VM_RUN/check.out"
+  note "$(seconds_since "$begin") s"
+}
+
+typed() { echo "(cd /root; DEBIAN_FRONTEND=noninteractive bash -e block.$1 <<<'$pasted' 2>&1; echo \$? >status.$1) | cat"; }
+has_passed() { guest_exec "$1" "grep -qx 0 /root/status.$2"; }
+run_block() { guest_exec "$1" "$(typed "$2")" && has_passed "$@"; }
+has_invited() { guest_exec node1 "grep -q '^quorumctl cluster join' /root/said || test -e /root/status.$1"; }
+# The invitation stays open in its terminal while the next block is typed.
+invite() {
+  guest_exec node1 "($(typed "$1") >/root/said &)" && wait_until 200 has_invited "$1"
+  pasted=$(guest_exec node1 "grep '^quorumctl cluster join' /root/said | cat")
+  [ -n "$pasted" ] || { guest_exec node1 "cat /root/said"; false; }
+}
+invitation_ends() {
+  wait_until 200 guest_exec node1 "test -e /root/status.$1"
+  guest_exec node1 "cat /root/said" && has_passed node1 "$1"
+}
+
+follow() {
+  local where name
+  where=$(sed -n "1s/^# on //p" "$home/block.$1")
+  [ -n "$where" ] || die "block $1 does not say where it is typed"
+  if [[ $where =~ ,\ once\ (.*)\ is\ off$ ]]; then
+    guest_power_cut "${BASH_REMATCH[1]}"
+    read -ra nodes <<<"${nodes[*]/${BASH_REMATCH[1]}/}"
+  fi
+  if grep -q '^quorumctl cluster invite' "$home/block.$1"; then
+    need "block $1 on node1 prints a line" invite "$1"
+    return
+  fi
+  for name in ${where%%,*}; do shown "block $1 on $name" run_block "$name" "$1"; done
+  [ -z "$pasted" ] || shown "the invitation ends" invitation_ends $(($1 - 1))
+  pasted=
+}
 
 image_prepare
 servers_with_systemd
-install -D -t "$VM_RUN/overlay/install/root" "$VM_TREE"/build/deb/quorumd_*.deb || die "run make deb first"
-blocks=$(awk -v to="$VM_RUN/overlay/install/root/block." '/^```/ { on = $0 == "```sh"; n += on; next }
+install -D -t "$home" "$VM_TREE"/build/deb/quorumd_*.deb || die "run make deb first"
+# The guests reach no mirror: what the page takes from Debian is in their image.
+install -D -m 644 /dev/null "$VM_RUN/overlay/install/etc/apt/sources.list.d/0000debian.sources"
+blocks=$(awk -v to="$home/block." '/^```/ { on = $0 == "```sh"; n += on; next }
   on { print >(to n) } END { print n }' "$VM_TREE/docs/INSTALL.md")
 for name in target "${nodes[@]}"; do server_start "$name" systemd=yes net.ifnames=0; done
 for name in target "${nodes[@]}"; do guest_ready "$name" 400; done
 
 begin=$(now_ms)
-for block in $(seq "$blocks"); do
-  where=$(sed -n "1s/^# on //p" "$VM_RUN/overlay/install/root/block.$block")
-  for name in ${where/every node/${nodes[*]}}; do need "step $block on $name" run_block "$name" "$block"; done
-  [ "$where" != node1 ] || for name in node2 node3; do need "the key goes to $name" copy_key "$name"; done
-done
-need "the cluster is healthy" wait_until 200 is_healthy node1
-note "the page took $(seconds_since "$begin") s"
-need "the database goes to node1" guest_exec node1 "quorumctl group move payroll node1"
-need "it takes a row" sql node1 "create table beat as select 1 as n"
+for block in $(seq "$blocks"); do follow "$block"; done
+note "the page took $(seconds_since "$begin") s, one machine after the other"
+
+need "the row is on node2" has_row node2
+for name in "${nodes[@]}"; do need "quorumd would start with $name" guest_exec "$name" "systemctl is-enabled quorumd"; done
 # shellcheck disable=SC2016  # the guest's shell expands it
-need "systemd hears that the loop turns" guest_exec node1 \
+need "systemd hears that the loop turns" guest_exec node2 \
   '[ "$(systemctl show -P WatchdogTimestampMonotonic quorumd)" -gt "$(systemctl show -P ActiveEnterTimestampMonotonic quorumd)" ]'
 
-before=$(main_pid node1)
-need "the package is installed again, and quorumd restarted, in maintenance" guest_exec node1 \
-  "quorumctl maintenance on && dpkg -i /root/quorumd_*.deb && systemctl restart quorumd"
-need "maintenance ends" wait_until 100 guest_exec node1 "quorumctl maintenance off"
-need "the cluster is healthy" wait_until 100 is_healthy node1
-need "the database has run on" [ "$(main_pid node1)" = "$before" ]
-
-guest_power_cut node1
-nodes=(node2 node3)
-need "node1 has lost power: node2 takes over" wait_until 120 runs_on node2
-need "the row is there" has_row node2 1
+database=$(main_pid node2 payroll) daemon=$(main_pid node2 quorumd)
+need "the unit is another one than the package's" guest_exec node2 \
+  "sed -i 's/^Description=.*/Description=old/' /lib/systemd/system/quorumd.service && systemctl daemon-reload"
+need "the package is installed over it" guest_exec node2 "dpkg -i /root/quorumd_*.deb"
+need "systemd has the new unit" guest_exec node2 "systemctl show -P Description quorumd | grep Quorum"
+need "that has restarted nothing" [ "$(main_pid node2 quorumd)" = "$daemon" ]
+need "quorumd is restarted in maintenance" guest_exec node2 "quorumctl maintenance on && systemctl restart quorumd"
+need "maintenance ends" wait_until 100 guest_exec node2 "quorumctl maintenance off"
+need "the group is online" wait_until 100 runs_on node2
+need "the database has run on" [ "$(main_pid node2 payroll)" = "$database" ]
 
 guest_exec node2 "systemctl --no-block poweroff" >/dev/null 2>&1
 need "node2 shuts down" wait_until 100 is_off node2
@@ -65,5 +102,9 @@ need "in order, not by its watchdog" guest_log_has node2 "reboot: Power down"
 need "node3 takes over" wait_until 120 runs_on node3
 need "the database was stopped in order" guest_exec node3 "journalctl -u payroll | grep 'database system was shut down'"
 
+need "the package is removed" guest_exec node3 "dpkg --remove quorumd"
+need "nothing is left running" guest_exec node3 "! pgrep -l 'quorum|postgres' && ! grep payroll /proc/mounts && ! ip address | grep 10.77.0.100"
+need "the node's store is kept" guest_exec node3 "test -e /var/lib/quorumd/kept.0"
 need "the package is purged" guest_exec node3 "dpkg --purge quorumd"
-need "nothing is left running" guest_exec node3 "! pgrep -l 'quorum|postgres' && ! grep payroll /proc/mounts"
+need "store and links to the unit are gone" guest_exec node3 "! find /var/lib /etc/systemd -maxdepth 3 -name 'quorumd*' | grep ."
+need "configuration and key are kept" guest_exec node3 "ls /etc/quorumd/quorumd.yaml /etc/quorumd/payroll.key"
