@@ -12,6 +12,7 @@ pasted=
 
 owner_by() { guest_exec "$1" "quorumctl group list | cat" | awk '$2 == "online" && $3 ~ /^node/ { print $3 }'; }
 runs_on() { [ "$(owner_by "$1")" = "$1" ]; }
+is_online() { guest_exec "$1" "quorumctl owner --wait && quorumctl group start payroll"; }
 sql() { guest_exec "$1" "cd /; runuser -u payroll -- psql postgres -Atqc '$2' | cat"; }
 main_pid() { guest_exec "$1" "systemctl show -P MainPID $2 | cat"; }
 has_row() { [ "$(sql "$1" "select amount from wages")" = 42 ]; }
@@ -59,7 +60,11 @@ follow() {
     need "block $1 on node1 prints a line" invite "$1"
     return
   fi
-  for name in ${where%%,*}; do shown "block $1 on $name" run_block "$name" "$1"; done
+  for name in ${where%%,*}; do
+    shown "block $1 on $name" run_block "$name" "$1"
+    # Three guests that all start quorumd starve each other for longer than a right lasts.
+    [ -z "$pasted" ] || [ "$name" != node2 ] || need "two nodes run the database" wait_until 300 is_online node1
+  done
   [ -z "$pasted" ] || shown "the invitation ends" invitation_ends $(($1 - 1))
   pasted=
 }
