@@ -51,7 +51,8 @@ static uint64_t members_heard(const struct qd_cluster *c, uint64_t among, uint64
 	uint64_t found = 0;
 	for (uint32_t id = qd_set_next(among, 0); id != 0 && epoch != 0; id = qd_set_next(among, id)) {
 		const struct qd_news *n = id == c->config.node_id ? &c->news : &c->members[id - 1].news;
-		found |= n->tag.epoch >= epoch ? qd_set_of(id) : 0;
+		const bool restarted = (n->flags & QD_NEWS_JOINING) != 0;
+		found |= n->tag.epoch >= epoch && !restarted ? qd_set_of(id) : 0;
 	}
 	return found;
 }

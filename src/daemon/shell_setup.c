@@ -10,19 +10,15 @@
 #include <string.h>
 #include <systemd/sd-daemon.h>
 
-void qd_shell_end(struct qd_shell *s)
+static void on_terminate(void *context, int number)
 {
+	struct qd_shell *s = context;
+	(void)number;
 	if (s->shutting_down)
 		return;
 	s->shutting_down = true;
 	qd_shell_say_stopping(s);
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
-}
-
-static void on_terminate(void *context, int number)
-{
-	(void)number;
-	qd_shell_end(context);
 }
 
 static void say_changes(struct qd_shell *s, const struct qd_conf_changes *changes)
