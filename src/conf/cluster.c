@@ -182,16 +182,18 @@ static void choose_model(struct qd_conf_tree *tree)
 }
 
 /* Members run groups by their leader's right: when it dies, they need a new view before that ends. Without groups only the
- * leader runs anything, and the longer delay bears longer breaks of the network. */
-static void choose_delay(struct qd_conf_tree *tree, const char *key, struct qd_span *delay,
-			 uint32_t threshold)
+ * leader runs anything, and the longer delay bears longer breaks of the network. Who sets a threshold means a time by it. */
+static void choose_delay(struct qd_conf_tree *tree, const char *key, const char *threshold_key,
+			 struct qd_span *delay, uint32_t threshold)
 {
-	if (!tree->conf->has_groups || qd_conf_tree_at(tree, key).line != 0)
+	enum { STEP_MS = 50, LEAST_MS = 250 }; /* two round trips must fit into it */
+	if (!tree->conf->has_groups || qd_conf_tree_at(tree, key).line != 0 ||
+	    qd_conf_tree_at(tree, threshold_key).line != 0)
 		return;
 	const int64_t fits_ms = qd_span_to_ms(qd_times_detection(&tree->conf->times)) / (threshold + 1);
-	const int64_t ms = fits_ms - fits_ms % QD_LINK_DELAY_MIN_MS;
+	const int64_t ms = fits_ms - fits_ms % STEP_MS;
 	if (ms < qd_span_to_ms(*delay))
-		*delay = qd_span_ms(ms > 0 ? ms : QD_LINK_DELAY_MIN_MS);
+		*delay = qd_span_ms(ms > LEAST_MS ? ms : LEAST_MS);
 }
 
 /* What the model counts must be there. */
@@ -253,10 +255,10 @@ void qd_conf_cluster_check(struct qd_conf_tree *tree)
 		return; /* what was refused is not there to be compared */
 	if (conf->has_cluster) {
 		choose_model(tree);
-		choose_delay(tree, "heartbeat.same_subnet_delay", &conf->same_subnet_delay,
-			     conf->same_subnet_threshold);
-		choose_delay(tree, "heartbeat.cross_subnet_delay", &conf->cross_subnet_delay,
-			     conf->cross_subnet_threshold);
+		choose_delay(tree, "heartbeat.same_subnet_delay", "heartbeat.same_subnet_threshold",
+			     &conf->same_subnet_delay, conf->same_subnet_threshold);
+		choose_delay(tree, "heartbeat.cross_subnet_delay", "heartbeat.cross_subnet_threshold",
+			     &conf->cross_subnet_delay, conf->cross_subnet_threshold);
 	}
 	qd_conf_votes(conf, &votes);
 	check_extras(tree, &votes);

@@ -66,14 +66,15 @@ static size_t take_list(struct qd_group_read *r, const struct qd_table_resource 
 {
 	size_t count = 0;
 	for (const char *at = list + strspn(list, ", "); *at != '\0'; at += strspn(at, ", "), count++) {
-		const size_t len = strcspn(at, ", ");
+		size_t len = strcspn(at, ","); /* a name of T10 has blanks inside */
+		while (at[len - 1] == ' ')
+			len--;
 		if (to != NULL)
 			to[count] = disk_of(at, len, of);
 		if (to != NULL && strncmp(at, "/dev/sd", 7) == 0 && !qd_group_enough(r))
 			qd_conf_tree_message(r->tree, mark_of(r, of),
 					     "groups: resource %s: expected a name in /dev/disk/by-id, which "
-					     "is the same on every "
-					     "node and after every boot, found \"%.*s\"",
+					     "is the same on every node and after every boot, found \"%.*s\"",
 					     r->text + of->name, (int)(len < 16 ? len : 16), at);
 		at += len;
 	}

@@ -43,7 +43,7 @@ static const struct qd_conf_key schema[] = {
 	{"heartbeat.port", QD_CONF_TYPE_NUMBER, FIELD(heartbeat_port), 1, 65535, "3343", 0, NULL,
 	 "UDP and TCP port of every node."},
 	{"heartbeat.same_subnet_delay", QD_CONF_TYPE_SPAN, FIELD(same_subnet_delay), QD_LINK_DELAY_MIN_MS, 2000, "1s", LIVE, NULL,
-	 "Between two exchanges with a node in the same subnet.\nWith\n.Ic groups\nthe default is shortened until a dead leader is noticed before the other nodes must stop theirs: to 650ms with the default times and threshold."},
+	 "Between two exchanges with a node in the same subnet.\nWith\n.Ic groups\nand no threshold given, the default is shortened until a dead leader is noticed before the other nodes must stop theirs: to 650ms with the default times, and never below 250ms."},
 	{"heartbeat.same_subnet_threshold", QD_CONF_TYPE_NUMBER, FIELD(same_subnet_threshold), QD_LINK_THRESHOLD_MIN, QD_LINK_THRESHOLD_MAX, "5", LIVE, NULL,
 	 "So many exchanges missed in a row: that link is down."},
 	{"heartbeat.cross_subnet_delay", QD_CONF_TYPE_SPAN, FIELD(cross_subnet_delay), QD_LINK_DELAY_MIN_MS, QD_LINK_DELAY_MAX_MS, "1s", LIVE, NULL,

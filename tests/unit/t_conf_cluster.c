@@ -297,9 +297,9 @@ static void groups_shorten_the_delays(void)
 	} CASES[] = {
 		{"", 650, 650},
 		{"heartbeat: {same_subnet_delay: 1s}\n", 1000, 650},
-		{"heartbeat: {cross_subnet_threshold: 9}\n", 650, 400},
+		{"heartbeat: {cross_subnet_threshold: 9}\n", 650, 1000},
 		{"times: {renew: 9s}\n", 1000, 1000},
-		{"times: {renew: 100ms}\n", 50, 50},
+		{"times: {renew: 100ms}\n", 250, 250},
 	};
 	for (size_t i = 0; i < UNIT_COUNT(CASES); i++) {
 		char yaml[1024];
