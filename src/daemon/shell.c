@@ -64,7 +64,7 @@ static void on_runner_lost(void *context)
 {
 	struct qd_shell *s = context;
 	qd_shell_say(s, QD_LEVEL_ERROR, "quorum-runner is gone: what it started may run on; restart quorumd");
-	s->runner_lost = !s->shutting_down;
+	s->runner_lost = true;
 	struct qd_event ev = {.kind = QD_EVENT_GROUP};
 	ev.u.group.report = QD_REPORT_RUNNER_LOST;
 	qd_shell_post(s, &ev);
@@ -313,15 +313,20 @@ static struct qd_mono cluster_deadline(const struct qd_shell *s)
 	return qd_mono_min(at, qd_shell_rounds_deadline(s));
 }
 
-/* A node that can start nothing must not pass for one that stands by. Where something may run, the core has its say. */
-static void end_without_runner(struct qd_shell *s)
+/* A node that can start nothing must not pass for one that stands by. Where something that it has started may run, the core
+ * has its say; what is in maintenance is a person's. */
+static bool is_useless(const struct qd_shell *s)
 {
-	if (!s->runner_lost || s->shutting_down || s->queue_count > 0 ||
-	    !(s->conf.has_group || s->conf.has_groups) || !qd_group_is_stopped(&s->node.group))
-		return;
+	return s->runner_lost && !s->shutting_down && (s->conf.has_group || s->conf.has_groups) &&
+	       (s->groups == NULL || !qd_shell_groups_keep(s->groups)) &&
+	       (!s->runner.started || (s->queue_count == 0 && qd_group_is_stopped(&s->node.group)));
+}
+
+static int give_up(struct qd_shell *s)
+{
 	qd_shell_say(s, QD_LEVEL_ERROR,
 		     "nothing ran here: quorumd ends, to be started again with a new runner");
-	qd_shell_end(s);
+	return -QD_ERR_IO;
 }
 
 int qd_shell_run(struct qd_shell *s)
@@ -334,8 +339,9 @@ int qd_shell_run(struct qd_shell *s)
 	for (;;) {
 		serve(s);
 		if (s->off)
-			return s->runner_lost ? -QD_ERR_IO : 0;
-		end_without_runner(s);
+			return 0;
+		if (is_useless(s))
+			return give_up(s);
 		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
 		    qd_mono_is_never(s->watchdog.reset_at)) {
 			/* No reset comes, so waiting would be for ever. The runner goes on trying to stop. */
@@ -518,6 +524,8 @@ static int open_node_in_time(struct qd_shell *s)
 		s->off = s->shutting_down;
 		if (s->off)
 			return 0;
+		if (is_useless(s))
+			return give_up(s);
 		rc = open_node(s);
 	}
 	if (rc == 0 && s->awaits[0] != '\0')

@@ -106,6 +106,14 @@ void qd_shell_groups_sign(struct qd_table *table, const struct qd_conf *conf)
 	table->kept_min = (uint16_t)(qd_span_to_ms(conf->maintenance_limit) / 60000);
 }
 
+bool qd_shell_groups_keep(const struct qd_shell_groups *g)
+{
+	for (uint32_t i = 0; g->table != NULL && i < g->table->group_count; i++)
+		if (qd_table_groups(g->table)[i].kept == g->table->node)
+			return true;
+	return false;
+}
+
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 {
 	free(g->table);

@@ -111,7 +111,7 @@ struct qd_shell {
 	struct qd_mono alive_at; /* systemd is told so next */
 	bool lacks_script;	 /* the configuration in force has a group.script, and this start runs none */
 	bool shutting_down;
-	bool runner_lost; /* before that */
+	bool runner_lost;
 	uint64_t epoch;
 	struct qd_mono now; /* of the present turn */
 	/* statistics */
@@ -213,7 +213,6 @@ void qd_shell_tell_stray(struct qd_shell *s);
 
 /* shell_setup.c */
 int qd_shell_watch_signals(struct qd_shell *s);
-void qd_shell_end(struct qd_shell *s); /* in order, as by SIGTERM */
 /* Every turn: whether a reload has been read. */
 void qd_shell_reload(struct qd_shell *s);
 int qd_shell_read_secrets(struct qd_shell *s);

@@ -164,7 +164,7 @@ fails_with() {
   done
   run -78 disks "wwid: naa.$wwn" 'device: /dev/sdb'
   [[ $output == *'resource copy: expected a name in /dev/disk/by-id'* ]]
-  run -0 disks "wwid: naa.$wwn" 'wwid: naa.5000000000000001'
+  run -0 disks "wwid: 't10.ACME  DISK  0001'" "wwid: 't10.ACME  DISK  0002'"
 }
 
 @test "quorum-runner is killed where nothing runs: quorumd ends with a failure, for its service manager" {
@@ -187,6 +187,10 @@ fails_with() {
   mv "$key" "$key.away"
   node_start 2
   tgt_wait 30 test ! -e "$T/runs.web.web.beta"
+  pkill -KILL -P "$NODE_PID_2" -x quorum-runner # it would join, and never say what runs there
+  tgt_wait 30 grep -q 'quorumd ends, to be started again' "$T/n2/log"
+  node_stop 2
+  node_start 2
   mv "$key.away" "$key"
   tgt_wait 30 ctl 2 group move web beta
 }
