@@ -531,8 +531,7 @@ static const struct qd_ctl_command commands[] = {
 	 "Forget that a group failed: nodes that gave it up may have it again.\n\n" WAIT_HELP},
 	{"owners", qd_groups_owners_run,
 	 "GROUP [NODE,...] [--possible NODE,...] [--yes] [--json] [--socket PATH]",
-	 "Show or set the nodes that a group prefers, the best first (or: none), and those that may run "
-	 "it.\n\n"
+	 "Show or set where a group may run: the nodes that it prefers, the best first, or none.\n\n"
 	 "  --possible NODE,...  only these may run it (or: all); it leaves any other one\n"
 	 "  --yes          do not ask before that\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
