@@ -114,6 +114,11 @@ bool qd_shell_groups_keep(const struct qd_shell_groups *g)
 	return false;
 }
 
+bool qd_shell_groups_looked(const struct qd_shell_groups *g)
+{
+	return g->groups.looked;
+}
+
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 {
 	free(g->table);

@@ -194,3 +194,18 @@ fails_with() {
   mv "$key.away" "$key"
   tgt_wait 30 ctl 2 group move web beta
 }
+
+@test "a node that loses its right while it still looks for leftovers is not out for good" {
+  node_stop 2
+  touch "$T/slow"
+  # shellcheck disable=SC2016 # the agent expands it
+  sed -i 's|^case |while [ "$QUORUMD_NODE$QUORUMD_GROUP" = betadb ] \&\& [ -e "$d/slow" ]; do sleep 0.1; done\n&|' "$T/agent"
+  node_start 2
+  tgt_wait 30 sees 2 2
+  tgt_wait 30 field_is 2 .quorum.quorate true
+  kill -STOP "$NODE_PID_1"
+  tgt_wait 30 grep -q 'standby -> reset' "$T/n2/log"
+  kill -CONT "$NODE_PID_1"
+  rm "$T/slow"
+  tgt_wait 30 grep -q 'quorumd ends, to be started again' "$T/n2/log"
+}
