@@ -33,7 +33,7 @@ static bool take_posted(struct qd_shell *s, struct qd_event *ev)
 	return true;
 }
 
-/* ------------------------------------------------ what others tell */
+/* ------------------------------------------------ what the runner tells */
 
 static void on_runner_message(void *context, const struct qd_runner_message *m)
 {
@@ -69,110 +69,6 @@ static void on_runner_lost(void *context)
 	ev.u.group.report = QD_REPORT_RUNNER_LOST;
 	qd_shell_post(s, &ev);
 	qd_shell_watchdog_alone(s);
-}
-
-static void on_handover(void *context, uint32_t to)
-{
-	struct qd_shell *s = context;
-	struct qd_event ev = {.kind = QD_EVENT_HANDOVER};
-	if (s->queue_count > QD_SHELL_QUEUE / 2) { /* clients that come and go must not fill it */
-		qd_control_server_reply(s->control, QD_REPLY_BUSY);
-		return;
-	}
-	if (s->forward != NULL && qd_forward_handover(s->forward, to))
-		return;
-	ev.u.handover.to = to;
-	qd_shell_post(s, &ev);
-}
-
-static void on_change(void *context, struct qd_tag from, const char *text, size_t len_bytes)
-{
-	struct qd_shell *s = context;
-	qd_operator_change(s->operator, from, text, len_bytes);
-}
-
-static void on_force(void *context, uint64_t unix_s)
-{
-	struct qd_shell *s = context;
-	qd_operator_force(s->operator, unix_s);
-}
-
-static void on_get_config(void *context, const uint8_t digest[QD_DIGEST_BYTES])
-{
-	struct qd_shell *s = context;
-	qd_operator_get_config(s->operator, digest);
-}
-
-static void on_history(void *context)
-{
-	struct qd_shell *s = context;
-	qd_operator_history(s->operator);
-}
-
-static void on_post(void *context, const struct qd_event *ev)
-{
-	qd_shell_post(context, ev);
-}
-
-static bool on_forward(void *context, struct qd_tag from, const uint8_t digest[QD_DIGEST_BYTES])
-{
-	const struct qd_shell *s = context;
-	return qd_forward_change(s->forward, from, digest);
-}
-
-static int open_operator(struct qd_shell *s)
-{
-	const struct qd_look_config look = {
-		.conf = &s->conf,
-		.node = &s->node,
-		.transfer = qd_shell_config_transfer(s->config),
-		.judge = s->judge,
-	};
-	if (qd_look_open(&look, &s->look) != 0)
-		return -QD_ERR_NOMEM;
-	const struct qd_operator_config config = {
-		.judge = s->judge,
-		.look = s->look,
-		.conf = &s->conf,
-		.node = &s->node,
-		.control = s->control,
-		.witness = qd_shell_net_witness(s->net),
-		.store = qd_shell_config_store(s->config),
-		.take = qd_shell_config_take,
-		.texts = s->config,
-		.forward = on_forward,
-		.post = on_post,
-		.context = s,
-	};
-	int rc = qd_operator_open(&config, &s->operator);
-	qd_shell_open_orders(s);
-	qd_shell_open_output(s);
-	rc = rc == 0 ? qd_shell_open_reports(s) : rc;
-	const struct qd_forward_config forward = {
-		.conf = &s->conf,
-		.node = &s->node,
-		.control = s->control,
-		.transfer = qd_shell_config_transfer(s->config),
-		.operator= s->operator,
-		.look = s->look,
-		.handover = on_handover,
-		.group = qd_shell_ask_group,
-		.group_order = qd_shell_order_group,
-		.resource_order = qd_shell_order_resource,
-		.report = qd_shell_report,
-		.output = qd_shell_output,
-		.context = s,
-	};
-	return rc == 0 ? qd_forward_open(&forward, &s->forward) : rc;
-}
-
-static void on_control(void *context, int fd, uint32_t events)
-{
-	struct qd_shell *s = context;
-	(void)fd;
-	(void)events;
-	qd_shell_show(s);
-	qd_control_server_service(s->control);
 }
 
 /* ------------------------------------------------ turns */
@@ -423,32 +319,6 @@ static int open_judge(struct qd_shell *s)
 	return qd_io_add(&s->loop, &s->judge_io, qd_judge_fd(s->judge), EPOLLIN) < 0 ? -QD_ERR_IO : 0;
 }
 
-static int open_control(struct qd_shell *s)
-{
-	struct qd_control_calls calls = {.handover = on_handover,
-					 .group = qd_shell_ask_group,
-					 .groups = qd_shell_write_groups,
-					 .context = s};
-	if (s->conf.has_cluster) {
-		calls.change = on_change;
-		calls.force = on_force;
-		calls.get_config = on_get_config;
-		calls.history = on_history;
-		calls.group_order = qd_shell_order_named;
-		calls.resource_order = qd_shell_order_resource_named;
-		calls.look = qd_shell_look_at_groups;
-		calls.output = qd_shell_ask_output;
-	}
-	int rc = qd_control_server_open(s->conf.control_socket, s->conf.api_user, &calls, &s->control);
-	if (rc != 0) {
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s: %s", s->conf.control_socket, strerrordesc_np(errno));
-		return rc;
-	}
-	s->control_io = (struct qd_io){.fn = on_control, .context = s};
-	return qd_io_add(&s->loop, &s->control_io, qd_control_server_fd(s->control), EPOLLIN) < 0 ? -QD_ERR_IO
-												  : 0;
-}
-
 /* Before anything of the node is touched. */
 static int claim_node(struct qd_shell *s)
 {
@@ -468,7 +338,7 @@ static int open_node(struct qd_shell *s)
 	if (rc == 0 && s->conf.has_cluster)
 		rc = qd_shell_open_cluster(s);
 	if (rc == 0 && s->conf.has_cluster)
-		rc = open_operator(s);
+		rc = qd_shell_open_operator(s);
 	if (rc == 0 && s->conf.has_cluster)
 		rc = qd_control_networks_open(&s->loop, &s->conf, on_interfaces, s, &s->networks);
 	if (rc == 0)
@@ -560,7 +430,7 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 	if (rc == 0)
 		rc = open_judge(s);
 	if (rc == 0)
-		rc = open_control(s);
+		rc = qd_shell_open_control(s);
 	if (rc == 0 && (qd_shell_watch_signals(s) < 0 || qd_runner_watch(&s->runner, &s->loop) < 0))
 		rc = -QD_ERR_IO;
 	if (rc != 0)

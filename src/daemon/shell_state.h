@@ -171,6 +171,10 @@ void qd_shell_ask_output(void *shell, const char *group, const char *resource);
 /* As qd_shell_report(). */
 void qd_shell_output(void *shell, uint32_t group, uint32_t resource, uint8_t digest[QD_DIGEST_BYTES]);
 
+/* shell_control.c */
+int qd_shell_open_control(struct qd_shell *s);
+int qd_shell_open_operator(struct qd_shell *s); /* with views */
+
 /* shell_watchdog.c */
 void qd_shell_watchdog_init(struct qd_shell *s);
 /* 0 or -QD_ERR_IO: it is required, and missing. */

@@ -241,8 +241,13 @@ static void differ(const char *old, const char *fresh, const char *expected)
 	static struct qd_conf_changes changes;
 	struct said said = {.len = 0};
 	unit_case("%.100s", fresh);
-	take_text(&a, old);
-	take_text(&b, fresh);
+	/* Else their defaults would change with the first group. */
+	static const char DELAYS[] = "heartbeat: {same_subnet_delay: 1s, cross_subnet_delay: 1s}\n";
+	char text[1024];
+	(void)snprintf(text, sizeof text, "%s%s", DELAYS, old);
+	take_text(&a, text);
+	(void)snprintf(text, sizeof text, "%s%s", DELAYS, fresh);
+	take_text(&b, text);
 	const uint32_t count = qd_conf_body_compare(&a.full, &b.full, note, &said);
 	UNIT_TEXT(said.text, expected);
 	qd_conf_diff(&a.conf, &b.conf, &changes);
