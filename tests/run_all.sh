@@ -65,8 +65,9 @@ stage fuzz pool "make -s fuzz FUZZ_SECONDS=$fuzz_seconds"
 stage unit-valgrind waits "UNIT_QUICK=1 RANDOM_RUNS=20 WRAP='$valgrind' make -s unit-plain"
 stage unit-asan waits 'make -s unit-asan'
 stage unit-clang waits 'make -s unit-clang'
-# Under valgrind, beside others, an owner can't keep its times of 300 ms: t_pair is left to the other two.
-stage drv-valgrind waits "WITHOUT=t_pair WRAP='$valgrind' make -s drv-plain"
+# Under valgrind, beside others, an owner can't keep its short times: t_pair and t_quorumd are left to the other two. Valgrind
+# would not see the daemons that the latter starts.
+stage drv-valgrind waits "WITHOUT='t_pair t_quorumd' WRAP='$valgrind' make -s drv-plain"
 stage drv-asan waits 'JOBS=3 make -s drv-asan'
 stage upgrade waits 'make -s upgrade'
 stage demo alone 'make -s demo RENEW=300ms'
