@@ -143,9 +143,10 @@ uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *
 /* A node that it prefers has come, and this is the hour for going there. Nobody has to make room for that. */
 static bool goes_back(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t others)
 {
-	const uint64_t taken = qd_relate_used(g, s) | qd_relate_expected(g, s);
-	const uint64_t good = rather_not((others & ~taken) | qd_set_of(s->lead.node), qd_relate_alike(g, s));
-	const uint32_t better = listed(s, good & others & s->came, 0);
+	/* Not to one of its class, even if one is beside it now: that one may run after it, and stop for the move, which
+	 * would end the reason for it, again and again. */
+	const uint64_t taken = qd_relate_used(g, s) | qd_relate_expected(g, s) | qd_relate_alike(g, s);
+	const uint32_t better = listed(s, others & s->came & ~taken, 0);
 	const bool rests = s->shown.is == QD_GROUP_IS_ONLINE;
 	return rests && (s->failback >> g->hour & 1) != 0 && better != 0 &&
 	       rank_of(s, better) < rank_of(s, s->lead.node);

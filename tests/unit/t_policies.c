@@ -288,7 +288,7 @@ static void failback_minds_the_class(void)
 		dies(ALPHA);
 		UNIT_EQUAL(where("a"), BETA);
 		returns(ALPHA);
-		UNIT_EQUAL(where("a"), all ? ALPHA : BETA);
+		UNIT_EQUAL(where("a"), BETA);
 	}
 }
 
@@ -479,7 +479,7 @@ static const struct unit_test TESTS[] = {
 	{"groups avoid each other if they have any class in common", any_common_class_counts},
 	{"a new leader hears where the class runs before it chooses", a_new_leader_knows_the_classes},
 	{"groups that are together have the classes of all", who_is_together_has_the_classes_of_all},
-	{"a group goes back to its class only where every owner runs that", failback_minds_the_class},
+	{"a group does not go back to its class", failback_minds_the_class},
 	{"a node is told to start the more important group first", starts_go_by_priority},
 	{"a new view pushes away no group that is as important", a_new_view_evicts_no_equal},
 	{"a group does not go back before the leader has heard who is there", no_failback_before_all_is_said},
