@@ -43,8 +43,8 @@ groups:
         command: /usr/bin/setpriv --reuid=postgres --regid=postgres --init-groups
           /usr/lib/postgresql/15/bin/postgres -D /srv/payroll/pg
         stop_signal: INT
-        check_tcp: $pg_address:5432
-        needs: [files, address]
+        check_tcp: 127.0.0.1:5432
+        needs: files # it listens on all addresses, and recovers while this one is set
 $1
 END
 }
