@@ -5,6 +5,7 @@
 #include "conf/body.h"
 #include "conf/groups.h"
 #include "conf/rights.h"
+#include "drv/watchdog.h"
 #include "quorumd/errors.h"
 #include "daemon/shell_config.h"
 
@@ -57,6 +58,18 @@ static void refuse(struct qd_judged *j, int status, const char *why)
 
 /* ------------------------------------------------ the thread's side */
 
+/* A start waits for a required watchdog; a node that runs could only go on without it. */
+static void check_watchdog(struct qd_judged *r)
+{
+	char why[QD_WATCHDOG_WHY_MAX];
+	const struct qd_conf *conf = &r->conf;
+	if (conf->watchdog != QD_CONF_WATCHDOG_REQUIRED ||
+	    qd_watchdog_fits(conf->watchdog_device, &conf->times))
+		return;
+	qd_watchdog_explain(ERANGE, conf->watchdog_device, &conf->times, why);
+	refuse(r, -QD_ERR_CONFIG, why);
+}
+
 static void judge(struct qd_judge *j, enum qd_judge_place which)
 {
 	struct place *p = &j->place[which];
@@ -70,6 +83,8 @@ static void judge(struct qd_judge *j, enum qd_judge_place which)
 		r->status = qd_conf_load_known(j->file, &body, p->node_id, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_RELOAD)
 		r->status = qd_conf_check_rights(j->file, &r->conf, &r->messages);
+	if (r->status == 0 && which != QD_JUDGE_KEPT)
+		check_watchdog(r);
 	if (r->status == 0 && which == QD_JUDGE_KEPT)
 		r->status = qd_conf_groups(&body, &r->conf, &r->groups, &r->messages);
 	if (r->status != 0 && r->messages.count == 0)

@@ -128,3 +128,20 @@ END
   touch "$BATS_TEST_TMPDIR/go"
   tgt_wait 30 field_is 1 .group.state online
 }
+
+@test "times that the required watchdog cannot keep are refused, and the node stays as it is" {
+  local T=$BATS_TEST_TMPDIR
+  sed -i 's/renew: 500ms/renew: 2s/' "$conf"
+  printf 'watchdog: required\nwatchdog_device: %s/dog\n' "$T" >>"$conf"
+  : >"$T/dog"
+  mkdir -p "$T/class/watchdog/dog"
+  echo 2 >"$T/class/watchdog/dog/min_timeout"
+  # shellcheck disable=SC2016  # its shell expands them
+  unshare -m sh -c 'mount --bind "$1" /sys/class && exec build/quorumd --config "$2"' sh "$T/class" "$conf" >>"$log" 2>&1 3>&- &
+  NODE_PID_1=$!
+  tgt_wait 30 sees 1 1
+  ctl 1 config show | sed 's/renew: 2s/renew: 1s/' >"$T/body"
+  run ! ctl 1 config apply "$T/body" --yes
+  [[ $output == *"$T/dog has no timeout of at most 1 s, which these times need: make times.renew longer"* ]]
+  ctl 1 config show | grep -q 'renew: 2s'
+}
