@@ -89,17 +89,18 @@ CC_clang := $(CLANG)
 FLAGS_clang := $(CFLAGS) $(WARN) $(HARD) $(HARD_CLANG)
 LINK_clang := $(LINK_HARD)
 CC_plain := gcc
-FLAGS_plain := -O2 -g $(WARN) $(WARN_GCC)
+# -g1 has the lines that valgrind and the sanitizers print, and compiles faster.
+FLAGS_plain := -O2 -g1 $(WARN) $(WARN_GCC)
 LINK_plain := -pie
 CC_fast := gcc
-FLAGS_fast := -O3 -flto=auto -g $(WARN) $(WARN_GCC)
+FLAGS_fast := -O3 -flto=auto -g1 $(WARN) $(WARN_GCC)
 LINK_fast := -pie -O3 -flto=auto
 # Compiled as fast as gcc can: who tries the demo waits for it.
 CC_demo := gcc
 FLAGS_demo := -O0
 LINK_demo := -pie
 CC_asan := gcc
-FLAGS_asan := -O1 -g $(WARN_SAN) $(SAN)
+FLAGS_asan := -O1 -g1 $(WARN_SAN) $(SAN)
 LINK_asan := -pie $(SAN)
 CC_mutants := gcc
 FLAGS_mutants := -O2 -g $(WARN) $(WARN_GCC) -DQD_MUTANTS
@@ -110,7 +111,7 @@ CC_explore := gcc
 FLAGS_explore := -O2 -g $(WARN) $(WARN_GCC) -Wno-array-bounds -Wno-stringop-overflow -DQD_MUTANTS -DQD_NODES_MAX=3 -DQD_WORDS_MAX=1 -DQD_GROUPS_MAX=2
 LINK_explore := -pie
 CC_fuzz := $(CLANG)
-FLAGS_fuzz := -O1 -g $(WARN) $(SAN) -fsanitize=fuzzer-no-link
+FLAGS_fuzz := -O1 -g1 $(WARN) $(SAN) -fsanitize=fuzzer-no-link
 LINK_fuzz := -pie $(SAN)
 
 INCLUDES := -Iinclude -Isrc -I. -Itests
