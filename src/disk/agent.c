@@ -2,6 +2,7 @@
 #include "disk/agent.h"
 
 #include "base/assert.h"
+#include "disk/foreign.h"
 #include "disk/own.h"
 
 #include <errno.h>
@@ -83,11 +84,21 @@ enum qd_ocf_status qd_disks_monitor(const struct qd_disks *d)
 
 /* ------------------------------------------------ start */
 
+static bool may_take(const char *given, struct qd_key own, struct qd_key *highest)
+{
+	struct qd_disk_found found;
+	char why[QD_DISK_WHY_MAX];
+	if (qd_disk_find(given, &found, why) && !qd_disk_is_foreign(&found, why))
+		return qd_own_may_take(given, own, highest);
+	qd_own_say("%s", why);
+	return false;
+}
+
 /* All of them are looked at before the first is touched. */
 static bool may_take_all(const struct qd_disks *d, struct qd_key own, struct qd_key *highest)
 {
 	for (uint32_t i = 0; i < d->count; i++)
-		if (!qd_own_may_take(d->given[i], own, highest))
+		if (!may_take(d->given[i], own, highest))
 			return false;
 	return true;
 }
@@ -185,7 +196,7 @@ enum qd_ocf_status qd_disks_validate(const struct qd_disks *d)
 	const struct qd_key last = qd_disk_key_last(first_key(d));
 	struct qd_key highest = {0};
 	for (uint32_t i = 0; i < d->count; i++)
-		if (!is_taken(d, i) && !qd_own_may_take(d->given[i], last, &highest))
+		if (!is_taken(d, i) && !may_take(d->given[i], last, &highest))
 			return QD_OCF_INSTALLED;
 	return QD_OCF_SUCCESS;
 }

@@ -77,6 +77,15 @@ void qd_disk_explain(const struct qd_disk_found *found, const struct qd_disk_tak
 			       "%s: others go on changing its keys: \"sg_persist --read-keys %s\"",
 			       found->given, file);
 		return;
+	case QD_DISK_END_TWIN:
+		(void)snprintf(
+			why, QD_DISK_WHY_MAX,
+			"%s: another initiator has registered this start's own key 0x%" PRIx64
+			": another group has the LUN under another name, or another cluster of this name has "
+			"it. "
+			"Give each a LUN of its own; \"sg_persist --read-full-status %s\" shows who it is",
+			found->given, t->judged.key.value, file);
+		return;
 	case QD_DISK_END_OURS:
 		break;
 	}

@@ -34,10 +34,13 @@ static bool leave_out(struct qd_disk_found *found, uint32_t path)
 /* -1, or the path that cannot be opened, with errno. */
 static int open_paths(struct qd_own *d)
 {
-	for (uint32_t i = d->found.path_count; i > 0; i--)
+	const uint32_t all = d->found.path_count;
+	for (uint32_t i = all; i > 0; i--)
 		if (!qd_disk_path_runs(d->found.paths[i - 1]))
 			(void)leave_out(&d->found, i - 1); /* else a command says it */
-	return qd_disk_scsi_open(&d->scsi, &d->found);
+	const int path = qd_disk_scsi_open(&d->scsi, &d->found);
+	d->scsi.lun.lost_count = all - d->found.path_count;
+	return path;
 }
 
 static bool drop(struct qd_own *d, uint32_t path)
@@ -162,6 +165,9 @@ bool qd_own_take(const char *given, qd_disk_step *step, struct qd_key own)
 	if (good) {
 		const struct qd_disk_taken taken = qd_own_step(&d, step, own);
 		good = qd_own_is_ours(&d, &taken) && tell_multipath(&d);
+		/* Our key may be on it, and must not pass for having the disk. */
+		if (taken.end == QD_DISK_END_TWIN && !qd_disk_record_leave(given))
+			qd_own_say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
 		if (good && step == qd_disk_join)
 			qd_own_say("%s: this machine may write to it (key 0x%" PRIx64 ")", given, own.value);
 		else if (good)

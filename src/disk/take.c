@@ -101,6 +101,14 @@ static bool see(struct take *t, uint32_t path)
 	return false;
 }
 
+static bool is_listed(const struct take *t, struct qd_key key)
+{
+	for (uint32_t i = 0; i < t->sight.key_count; i++)
+		if (qd_key_equal(t->keys[i], key))
+			return true;
+	return false;
+}
+
 /* What a group relies on, as far as the target says it. */
 static bool has_all(struct take *t, uint32_t path)
 {
@@ -200,12 +208,40 @@ struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key o
 	return look(&t) ? ours(&t) : t.taken;
 }
 
+/* Tokens count by group and cluster. So two groups that name one disk in two ways may have the same key, and so may two clusters
+ * of one name. False: it was seen more often than `most`, which this machine accounts for. */
+static bool has_no_twin(struct take *t, uint32_t most)
+{
+	uint32_t count = 0;
+	for (uint32_t i = 0; i < t->sight.key_count; i++)
+		count += qd_key_equal(t->keys[i], t->own) ? 1 : 0;
+	if (count <= most)
+		return true;
+	t->taken.end = QD_DISK_END_TWIN;
+	t->taken.judged.key = t->own;
+	return false;
+}
+
+/* Before anything is registered: a key that is there already is ours only if one of our paths has it. */
+static bool is_first(struct take *t)
+{
+	if (!is_listed(t, t->own))
+		return true;
+	for (uint32_t path = 0; path < t->lun->path_count; path++) {
+		const enum qd_outcome outcome = tell(t, path, QD_PR_REGISTER, t->own, t->own);
+		if (outcome != QD_OUTCOME_CONFLICT)
+			return outcome == QD_OUTCOME_GOOD || failed(t, "REGISTER", path, outcome);
+	}
+	return has_no_twin(t, 0);
+}
+
 struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key own)
 {
 	struct take t = {.lun = lun, .own = own};
-	if (!look(&t))
+	if (!look(&t) || !is_first(&t))
 		return t.taken;
-	if (enroll(&t) && clear(&t, true))
+	/* Of two that have both found it free, at least the later one sees both. */
+	if (enroll(&t) && clear(&t, true) && has_no_twin(&t, lun->path_count + lun->lost_count))
 		return ours(&t);
 	withdraw(&t);
 	return t.taken;
@@ -248,14 +284,6 @@ struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key o
 }
 
 /* ------------------------------------------------ a disk that is shared */
-
-static bool is_listed(const struct take *t, struct qd_key key)
-{
-	for (uint32_t i = 0; i < t->sight.key_count; i++)
-		if (qd_key_equal(t->keys[i], key))
-			return true;
-	return false;
-}
 
 /* Under another type the nodes that are registered could not write, or one holder could not be told from another. */
 static bool is_shared(struct take *t)

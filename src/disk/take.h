@@ -12,6 +12,7 @@ enum { QD_DISK_PATHS_MAX = 64 };
 /* One disk and the way to it. */
 struct qd_disk_lun {
 	uint32_t path_count;
+	uint32_t lost_count; /* further paths of this machine, which do not answer and may have its key */
 	void *context;
 	/* One command on one path. `in` sets *len_bytes to what came. */
 	enum qd_outcome (*in)(void *context, uint32_t path, enum qd_pr_in action, uint8_t *data,
@@ -25,6 +26,7 @@ enum qd_disk_end {
 	QD_DISK_END_JUDGED,   /* `judged` forbids it */
 	QD_DISK_END_LACKS,    /* it does not know `doing` */
 	QD_DISK_END_RESTLESS, /* it was never twice the same */
+	QD_DISK_END_TWIN, /* another machine has our very key, `judged.key`: neither could fence the other */
 };
 
 struct qd_disk_taken {

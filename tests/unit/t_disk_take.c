@@ -179,6 +179,49 @@ static void loses_every_race_to_a_later_start(void)
 	}
 }
 
+static void refuses_its_own_key_from_another_machine(void)
+{
+	begin();
+	(void)take(OLD, 64);
+	UNIT_EQUAL(take(NEW, 64).end, QD_DISK_END_TWIN);
+	UNIT_OK(!writes(NEW) && !writes(NEW + 1));
+	UNIT_EQUAL(keep(OLD, 64).end, QD_DISK_END_OURS);
+}
+
+static enum qd_disk_end twin_end;
+
+static void twin_takes_it(struct sim_disk *d)
+{
+	(void)d;
+	twin_end = take(NEW, 64).end;
+}
+
+/* Not at once, and not when they try again. */
+static void twins_never_both_have_it(void)
+{
+	for (uint32_t at = 1; at <= 4; at++) {
+		begin();
+		unit_case("the other one comes before command %u", at);
+		struct machine m = {
+			.disk = &disk, .nexus = OLD, .surprise_at = at, .surprise = twin_takes_it};
+		const struct qd_disk_lun lun = lun_of(&m);
+		bool first = qd_disk_take(&lun, key_of("payroll", 64)).end == QD_DISK_END_OURS;
+		UNIT_OK(m.told_count >= at);
+		first = first || take(OLD, 64).end == QD_DISK_END_OURS;
+		UNIT_OK(!first || (twin_end != QD_DISK_END_OURS && take(NEW, 64).end == QD_DISK_END_TWIN));
+	}
+}
+
+static void a_lost_path_is_no_twin(void)
+{
+	begin();
+	(void)take(OLD, 64);
+	struct machine m = {.disk = &disk, .nexus = OLD};
+	struct qd_disk_lun lun = lun_of(&m);
+	lun.path_count = lun.lost_count = 1;
+	UNIT_EQUAL(qd_disk_take(&lun, key_of("payroll", 64)).end, QD_DISK_END_OURS);
+}
+
 static void reset_happens(struct sim_disk *d)
 {
 	sim_disk_lun_reset(d);
@@ -406,6 +449,9 @@ static const struct unit_test TESTS[] = {
 	{"the start before loses its key on all paths, and sees it", fences_the_one_before},
 	{"the key of a later start is never touched", never_touches_a_later_start},
 	{"a later start wins, whenever it comes", loses_every_race_to_a_later_start},
+	{"the same key from another machine is refused", refuses_its_own_key_from_another_machine},
+	{"of two starts with one key that race, at most one has the disk", twins_never_both_have_it},
+	{"the key of a path that is lost is not another machine's", a_lost_path_is_no_twin},
 	{"a command that a unit attention has cost is sent again", repeats_after_a_unit_attention},
 	{"the key of an earlier start that comes back is removed", removes_an_earlier_key_that_comes_back},
 	{"another cluster's disk is refused, and nothing changes on it", refuses_another_cluster},

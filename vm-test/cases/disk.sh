@@ -101,6 +101,7 @@ check "again: nothing happens" says 0 "" agent node1 start 64
 check "a token that does not fit" says 2 "a key has room for a token from 1 to 2^56 - 1" agent node1 start 72057594037927936
 check "the other node cannot write" says 1 "Invalid exchange" guest_exec node2 \
   "dd if=/dev/zero of=$SERVER_DISK bs=4096 seek=1000 count=1 oflag=direct"
+check "nor take it with the same token, as a second group on this LUN would" says 1 "this start's own key" agent node2 start 64
 check "a later start takes it" says 0 "earlier keys removed: 1" agent node2 start 65
 check "the first one sees it" says 1 "this node was fenced" agent node1 monitor 64
 check "and cannot take it back with its token" says 1 "belongs to a later start" agent node1 start 64
@@ -110,6 +111,13 @@ check "a disk that is mounted is not stopped" says 1 "it is mounted at /mnt" eva
 check "nor taken by another start" says 1 "it is mounted at /mnt" agent node2 start 66
 check "without the mount it stops" says 0 "" eval 'guest_exec node2 "umount /mnt"; agent node2 stop 65'
 check "the machine's own disk is refused" says 1 "no whole SCSI disk" eval 'SERVER_DISK=/dev/vda agent node1 start 66'
+# shellcheck disable=SC2016  # the guest's shell expands it
+check "so is one of its fstab that is not mounted" says 1 "/etc/fstab has UUID=" eval \
+  'guest_exec node1 "echo UUID=\$(blkid -o value -s UUID $SERVER_DISK) /boot ext4 noauto >>/etc/fstab"; agent node1 start 66'
+guest_exec node1 "sed -i /boot/d /etc/fstab"
+# The magic number of a VMFS volume, as blkid knows it.
+check "and a disk of other machines" says 1 "holds VMFS" eval 'guest_exec node1 "printf \"\015\320\001\300\" |
+  dd of=$scratch bs=1M seek=1 conv=fsync; udevadm trigger --settle $scratch"; SERVER_DISK=$scratch agent node1 start 66'
 
 check "a node that has lost the target stops the disk" says 0 "" eval \
   'agent node2 start 65 && guest_exec node2 "iscsiadm -m node --logout; udevadm settle" && agent node2 stop 65'
