@@ -166,7 +166,6 @@ static bool is_clean(const char *given)
  * stopped, too, or a node that has lost its storage would keep the group for ever: the next owner fences it. */
 static bool leave(const char *given)
 {
-	const struct qd_disk_record none = {.kept = QD_DISK_KEPT_NONE};
 	struct qd_disk_found found;
 	char why[QD_DISK_WHY_MAX];
 	const bool here = qd_disk_find(given, &found, why);
@@ -174,8 +173,8 @@ static bool leave(const char *given)
 		qd_own_say("%s", why);
 		return false;
 	}
-	const bool good = here && is_clean(given) ? qd_disk_record_write(found.wwid, &none)
-						  : qd_disk_record_leave(given);
+	const bool good =
+		qd_disk_record_leave(given, here && is_clean(given) ? QD_DISK_KEPT_CLEAN : QD_DISK_KEPT_LEFT);
 	if (!good)
 		qd_own_say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
 	return good;

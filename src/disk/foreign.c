@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "disk/foreign.h"
 
+#include <blkid/blkid.h>
 #include <glob.h>
 #include <limits.h>
 #include <mntent.h>
@@ -67,24 +68,42 @@ static bool is_in_fstab(dev_t part, const char *given, char why[QD_DISK_WHY_MAX]
 	return found;
 }
 
-static bool is_shared(dev_t part, const char *given, char why[QD_DISK_WHY_MAX])
+static bool is_of_several(const char *type)
+{
+	return begins(type, "gfs") || begins(type, "ocfs") || begins(type, "VMFS");
+}
+
+static bool udev_says_shared(dev_t part)
 {
 	static const char TYPE[] = "E:ID_FS_TYPE=";
 	char line[LINE_BYTES];
-	const char *type = line + strlen(TYPE);
 	bool found = false;
 	(void)snprintf(line, sizeof(line), "/run/udev/data/b%u:%u", major(part), minor(part));
 	FILE *data = fopen(line, "re");
 	while (data != NULL && !found && fgets(line, sizeof(line), data) != NULL)
-		found = begins(line, TYPE) &&
-			(begins(type, "gfs") || begins(type, "ocfs") || begins(type, "VMFS"));
-	if (found)
-		(void)snprintf(why, QD_DISK_WHY_MAX,
-			       "%s holds %.*s, which several machines use at once: taking it would lock them "
-			       "out. If that is gone for good, erase it with wipefs",
-			       given, (int)strcspn(type, "\n"), type);
+		found = begins(line, TYPE) && is_of_several(line + strlen(TYPE));
 	if (data != NULL)
 		(void)fclose(data); /* nothing was written */
+	return found;
+}
+
+/* udev's word costs a takeover no time, but another node may have made a new file system since: then the disk is read. */
+static bool is_shared(dev_t part, const char *given, char why[QD_DISK_WHY_MAX])
+{
+	char file[64];
+	const char *type = "";
+	if (!udev_says_shared(part))
+		return false;
+	(void)snprintf(file, sizeof(file), "/dev/block/%u:%u", major(part), minor(part));
+	blkid_probe probe = blkid_new_probe_from_filename(file);
+	const bool found = probe != NULL && blkid_do_safeprobe(probe) == 0 &&
+			   blkid_probe_lookup_value(probe, "TYPE", &type, NULL) == 0 && is_of_several(type);
+	if (found)
+		(void)snprintf(why, QD_DISK_WHY_MAX,
+			       "%s holds %s, which several machines use at once: taking it would lock them "
+			       "out. Give the group another LUN",
+			       given, type);
+	blkid_free_probe(probe);
 	return found;
 }
 

@@ -6,7 +6,7 @@
 #include "disk/find.h"
 
 /* The disk, or a partition of it, is this machine's own by /etc/fstab, or holds what several machines use at once: a reservation
- * would lock them out. By what udev has found; the disk is not read. True: why. */
+ * would lock them out. True: why. */
 bool qd_disk_is_foreign(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
 
 #endif

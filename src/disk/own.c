@@ -34,13 +34,10 @@ static bool leave_out(struct qd_disk_found *found, uint32_t path)
 /* -1, or the path that cannot be opened, with errno. */
 static int open_paths(struct qd_own *d)
 {
-	const uint32_t all = d->found.path_count;
-	for (uint32_t i = all; i > 0; i--)
+	for (uint32_t i = d->found.path_count; i > 0; i--)
 		if (!qd_disk_path_runs(d->found.paths[i - 1]))
 			(void)leave_out(&d->found, i - 1); /* else a command says it */
-	const int path = qd_disk_scsi_open(&d->scsi, &d->found);
-	d->scsi.lun.lost_count = all - d->found.path_count;
-	return path;
+	return qd_disk_scsi_open(&d->scsi, &d->found);
 }
 
 static bool drop(struct qd_own *d, uint32_t path)
@@ -123,7 +120,8 @@ static bool clean(struct qd_own *d)
 	char why[QD_DISK_WHY_MAX];
 	/* A failure is no surprise here: a fenced node's pages are refused, and forgotten. */
 	const bool flushed = qd_disk_flush(&d->found, why);
-	if (d->record.kept == QD_DISK_KEPT_NONE || (flushed && qd_disk_has(&d->scsi.lun, d->record.key)))
+	if (d->record.kept == QD_DISK_KEPT_NONE || d->record.kept == QD_DISK_KEPT_CLEAN ||
+	    (flushed && qd_disk_has(&d->scsi.lun, d->record.key)))
 		return true;
 	qd_own_say("%s: this node was fenced while it had the disk: its device is removed and found again, "
 		   "so that "
@@ -149,25 +147,27 @@ static bool tell_multipath(const struct qd_own *d)
 	return false;
 }
 
+static bool remember(struct qd_own *d, const char *given, struct qd_key own)
+{
+	d->record = (struct qd_disk_record){.kept = QD_DISK_KEPT_TAKEN, .key = own};
+	(void)snprintf(d->record.given, sizeof(d->record.given), "%s", given);
+	if (qd_disk_record_write(d->found.wwid, &d->record))
+		return true;
+	qd_own_say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
+	return false;
+}
+
 bool qd_own_take(const char *given, qd_disk_step *step, struct qd_key own)
 {
 	struct qd_own d;
 	if (!qd_own_open(given, &d))
 		return false;
+	if (step == qd_disk_take && qd_key_equal(d.record.key, own))
+		step = qd_disk_take_again;
 	bool good = clean(&d);
 	if (good) {
-		d.record = (struct qd_disk_record){.kept = QD_DISK_KEPT_TAKEN, .key = own};
-		(void)snprintf(d.record.given, sizeof(d.record.given), "%s", given);
-		good = qd_disk_record_write(d.found.wwid, &d.record);
-		if (!good)
-			qd_own_say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
-	}
-	if (good) {
 		const struct qd_disk_taken taken = qd_own_step(&d, step, own);
-		good = qd_own_is_ours(&d, &taken) && tell_multipath(&d);
-		/* Our key may be on it, and must not pass for having the disk. */
-		if (taken.end == QD_DISK_END_TWIN && !qd_disk_record_leave(given))
-			qd_own_say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
+		good = qd_own_is_ours(&d, &taken) && remember(&d, given, own) && tell_multipath(&d);
 		if (good && step == qd_disk_join)
 			qd_own_say("%s: this machine may write to it (key 0x%" PRIx64 ")", given, own.value);
 		else if (good)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "disk/record.h"
 
+#include "base/assert.h"
+
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
@@ -18,7 +20,8 @@ static const char FOLDER[] = "/run/quorum-disk";
 
 enum { RECORD_BYTES = QD_DISK_WWID_MAX + 64 };
 
-static const char *const WORDS[] = {[QD_DISK_KEPT_TAKEN] = "taken", [QD_DISK_KEPT_LEFT] = "left"};
+static const char *const WORDS[] = {
+	[QD_DISK_KEPT_TAKEN] = "taken", [QD_DISK_KEPT_LEFT] = "left", [QD_DISK_KEPT_CLEAN] = "clean"};
 
 bool qd_disk_record_decode(const char *text, struct qd_disk_record *r)
 {
@@ -27,7 +30,7 @@ bool qd_disk_record_decode(const char *text, struct qd_disk_record *r)
 	r->key.value = strtoull(text, &word, 16);
 	if (qd_key_is_none(r->key) || *word++ != ' ')
 		return false;
-	for (enum qd_disk_kept kept = QD_DISK_KEPT_TAKEN; kept <= QD_DISK_KEPT_LEFT; kept++) {
+	for (enum qd_disk_kept kept = QD_DISK_KEPT_TAKEN; kept <= QD_DISK_KEPT_CLEAN; kept++) {
 		const size_t skip = strlen(WORDS[kept]);
 		const size_t len = strncmp(word, WORDS[kept], skip) == 0 ? strcspn(word + skip, "\n") : 0;
 		if (len < 2 || word[skip] != ' ' || len > sizeof(r->given))
@@ -93,13 +96,13 @@ bool qd_disk_record_find(const char *given, struct qd_key *key)
 	return found;
 }
 
-bool qd_disk_record_leave(const char *given)
+bool qd_disk_record_leave(const char *given, enum qd_disk_kept kept)
 {
 	char file[PATH_MAX];
 	struct qd_disk_record r;
 	if (!find(given, file, &r))
 		return true;
-	r.kept = QD_DISK_KEPT_LEFT;
+	r.kept = kept;
 	return qd_disk_record_write(file + sizeof(FOLDER), &r);
 }
 
@@ -109,8 +112,7 @@ bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *r)
 	char fresh[PATH_MAX + 8];
 	char text[RECORD_BYTES];
 	file_of(wwid, file);
-	if (r->kept == QD_DISK_KEPT_NONE)
-		return unlink(file) == 0 || errno == ENOENT;
+	qd_assert(r->kept != QD_DISK_KEPT_NONE);
 	if (mkdir(FOLDER, 0700) != 0 && errno != EEXIST)
 		return false;
 	(void)snprintf(fresh, sizeof(fresh), "%s.new", file);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What this machine remembers, until it is started again, of each data disk that it may still hold old pages of: written before
- * its key is registered, removed by a stop after which nothing is left. */
+/* What this machine remembers, until it is started again, of each data disk that it has had: under which key, and whether it may
+ * still hold old pages of it. Written when the disk has been taken, before anything may use it. */
 #ifndef QD_DISK_RECORD_H
 #define QD_DISK_RECORD_H
 
@@ -9,8 +9,9 @@
 
 enum qd_disk_kept {
 	QD_DISK_KEPT_NONE = 0,
-	QD_DISK_KEPT_TAKEN, /* a start has it, or tries to */
+	QD_DISK_KEPT_TAKEN, /* a start has it */
 	QD_DISK_KEPT_LEFT,  /* stopped, but the disk had been lost: nobody knows what the kernel holds */
+	QD_DISK_KEPT_CLEAN, /* stopped, and nothing of it is left */
 };
 
 struct qd_disk_record {
@@ -26,9 +27,9 @@ bool qd_disk_record_decode(const char *text, struct qd_disk_record *record);
 bool qd_disk_record_read(const char *wwid, struct qd_disk_record *record);
 /* Is a disk that is not here any more, by the name that the configuration has for it, still taken? Under *key. */
 bool qd_disk_record_find(const char *given, struct qd_key *key);
-/* Such a one is QD_DISK_KEPT_LEFT from now on. False: errno. */
-bool qd_disk_record_leave(const char *given);
-/* QD_DISK_KEPT_NONE removes it. False: errno. */
+/* Such a one is `kept` from now on. False: errno. */
+bool qd_disk_record_leave(const char *given, enum qd_disk_kept kept);
+/* False: errno. */
 bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *record);
 
 #endif

@@ -108,5 +108,4 @@ void qd_disk_scsi_drop(struct qd_disk_scsi *s, uint32_t path)
 	qd_assert(path < s->lun.path_count);
 	(void)close(s->fds[path]); /* nothing was written */
 	s->fds[path] = s->fds[--s->lun.path_count];
-	s->lun.lost_count++;
 }

@@ -235,16 +235,26 @@ static bool is_first(struct take *t)
 	return has_no_twin(t, 0);
 }
 
-struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key own)
+static struct qd_disk_taken take(const struct qd_disk_lun *lun, struct qd_key own, bool proved)
 {
 	struct take t = {.lun = lun, .own = own};
-	if (!look(&t) || !is_first(&t))
+	if (!look(&t) || !(proved || is_first(&t)))
 		return t.taken;
 	/* Of two that have both found it free, at least the later one sees both. */
-	if (enroll(&t) && clear(&t, true) && has_no_twin(&t, lun->path_count + lun->lost_count))
+	if (enroll(&t) && clear(&t, true) && (proved || has_no_twin(&t, lun->path_count)))
 		return ours(&t);
 	withdraw(&t);
 	return t.taken;
+}
+
+struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	return take(lun, own, false);
+}
+
+struct qd_disk_taken qd_disk_take_again(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	return take(lun, own, true);
 }
 
 /* Our key to our key: that changes nothing, and conflicts where it is not. The first path that does not have it. */

@@ -12,7 +12,6 @@ enum { QD_DISK_PATHS_MAX = 64 };
 /* One disk and the way to it. */
 struct qd_disk_lun {
 	uint32_t path_count;
-	uint32_t lost_count; /* further paths of this machine, which do not answer and may have its key */
 	void *context;
 	/* One command on one path. `in` sets *len_bytes to what came. */
 	enum qd_outcome (*in)(void *context, uint32_t path, enum qd_pr_in action, uint8_t *data,
@@ -45,8 +44,10 @@ typedef struct qd_disk_taken qd_disk_step(const struct qd_disk_lun *lun, struct 
 struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is this key registered on every path? */
 bool qd_disk_has(const struct qd_disk_lun *lun, struct qd_key key);
-/* Take it from whoever had it before. */
+/* Take it from whoever had it before. Of two machines with the same key at most one succeeds; the other one's key may stay. */
 struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key own);
+/* The same where that has succeeded with this key before: sessions that have ended since have left it on the disk, too. */
+struct qd_disk_taken qd_disk_take_again(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is it still ours, on every path? Keys of earlier starts are removed; our own is never registered anew. */
 struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key own);
 

@@ -212,14 +212,15 @@ static void twins_never_both_have_it(void)
 	}
 }
 
-static void a_lost_path_is_no_twin(void)
+/* NEW is the same machine after it has logged in again. */
+static void an_old_session_is_no_twin(void)
 {
 	begin();
 	(void)take(OLD, 64);
-	struct machine m = {.disk = &disk, .nexus = OLD};
-	struct qd_disk_lun lun = lun_of(&m);
-	lun.path_count = lun.lost_count = 1;
-	UNIT_EQUAL(qd_disk_take(&lun, key_of("payroll", 64)).end, QD_DISK_END_OURS);
+	struct machine m = {.disk = &disk, .nexus = NEW};
+	const struct qd_disk_lun lun = lun_of(&m);
+	UNIT_EQUAL(qd_disk_take_again(&lun, key_of("payroll", 64)).end, QD_DISK_END_OURS);
+	UNIT_OK(writes(NEW) && writes(NEW + 1));
 }
 
 static void reset_happens(struct sim_disk *d)
@@ -451,7 +452,8 @@ static const struct unit_test TESTS[] = {
 	{"a later start wins, whenever it comes", loses_every_race_to_a_later_start},
 	{"the same key from another machine is refused", refuses_its_own_key_from_another_machine},
 	{"of two starts with one key that race, at most one has the disk", twins_never_both_have_it},
-	{"the key of a path that is lost is not another machine's", a_lost_path_is_no_twin},
+	{"who has had the disk takes it again beside the keys of its old sessions",
+	 an_old_session_is_no_twin},
 	{"a command that a unit attention has cost is sent again", repeats_after_a_unit_attention},
 	{"the key of an earlier start that comes back is removed", removes_an_earlier_key_that_comes_back},
 	{"another cluster's disk is refused, and nothing changes on it", refuses_another_cluster},

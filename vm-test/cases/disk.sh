@@ -114,7 +114,7 @@ check "the machine's own disk is refused" says 1 "no whole SCSI disk" eval 'SERV
 # shellcheck disable=SC2016  # the guest's shell expands it
 check "so is one of its fstab that is not mounted" says 1 "/etc/fstab has UUID=" eval \
   'guest_exec node1 "echo UUID=\$(blkid -o value -s UUID $SERVER_DISK) /boot ext4 noauto >>/etc/fstab"; agent node1 start 66'
-guest_exec node1 "sed -i /boot/d /etc/fstab"
+check "but not for a line with noauto" says 0 "" eval 'guest_exec node1 "sed -i s,/boot,/srv, /etc/fstab"; agent node1 validate-all 66'
 # The magic number of a VMFS volume, as blkid knows it.
 check "and a disk of other machines" says 1 "holds VMFS" eval 'guest_exec node1 "printf \"\015\320\001\300\" |
   dd of=$scratch bs=1M seek=1 conv=fsync; udevadm trigger --settle $scratch"; SERVER_DISK=$scratch agent node1 start 66'
@@ -123,6 +123,7 @@ check "a node that has lost the target stops the disk" says 0 "" eval \
   'agent node2 start 65 && guest_exec node2 "iscsiadm -m node --logout; udevadm settle" && agent node2 stop 65'
 check "and says so" says 7 "" agent node2 monitor 65
 check "node2 logs in again" server_disks node2
+check "its old session's key is not another machine's" says 0 "is ours" eval 'agent node2 start 65 && agent node2 stop 65'
 
 note "old data in memory"
 # Dirty pages stay in memory as long as these cases take.
