@@ -5,6 +5,7 @@
 #                  cluster N   N schedules of whole clusters, every safety rule on
 #                  share N     the same, with the witness on a share wherever there is one
 #                  groups N    the same, with groups that depend on each other
+#                  farm N      the same, with a farm beside other groups
 #                  digest N    N schedules before one disk, and a tenth of N of whole clusters, end in the same digests
 #                              built by gcc, by clang and with rules that can be switched off, and when run again; the
 #                              clusters also with --every-step
@@ -124,9 +125,10 @@ case $mode in
 seeds) exec build/mutants/sim --seeds 1.."$count" --keep-going --coverage ;;
 cluster) exec build/mutants/sim --mode cluster --seeds 1.."$count" --keep-going --coverage ;;
 share) exec build/mutants/sim --mode cluster --share --seeds 1.."$count" --keep-going --coverage ;;
+farm) exec build/mutants/sim --mode cluster --groups --farm --seeds 1.."$count" --keep-going ;;
 groups) exec build/mutants/sim --mode cluster --groups --relations --seeds 1.."$count" --keep-going --coverage ;;
 mutants | shrink | digest) ;;
-*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|digest|mutants|shrink [N]" >&2; exit 64 ;;
+*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|farm|digest|mutants|shrink [N]" >&2; exit 64 ;;
 esac
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

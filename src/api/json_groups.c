@@ -182,11 +182,11 @@ static json_t *short_of(const struct qd_control_snapshot *s, const struct qd_con
 	const int64_t since = g->list[i].since_unix_ms;
 	char why[QD_WHY_TEXT_MAX];
 	short_reason(s, g, i, why, sizeof(why));
-	return json_pack("{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o}", "name", text_of(g, t->name), "state",
+	return json_pack("{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o,s:o}", "name", text_of(g, t->name), "state",
 			 state_of(g, i), "node", name_or_null(s, qd_control_group_node(g, i)), "why", why,
 			 "wanted", t->wanted != 0 ? "online" : "offline", "good", qd_why_group_is_good(g, i),
 			 "since_unix_ms", since > 0 ? json_integer(since) : json_null(), "failures",
-			 failures_of(s, g, i, UINT32_MAX));
+			 failures_of(s, g, i, UINT32_MAX), "farm", text_or_null(text_of(g, t->farm)));
 }
 
 static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)
@@ -232,21 +232,34 @@ char *qd_json_groups(const struct qd_control_snapshot *s, const struct qd_contro
 				      name_or_null(s, g != NULL ? g->leader : 0), "groups", list));
 }
 
+/* A group, or a farm with its instances. NULL: there is none. */
+static json_t *named_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			const char *name)
+{
+	json_t *instances = NULL;
+	for (uint32_t i = 0; i < count_of(g); i++) {
+		const struct qd_table_group *t = group_of(g, i);
+		if (strcmp(text_of(g, t->name), name) == 0)
+			return whole_of(s, g, i); /* no farm has that name then */
+		if (t->farm == 0 || strcmp(text_of(g, t->farm), name) != 0)
+			continue;
+		instances = instances != NULL ? instances : json_array();
+		(void)json_array_append_new(instances, whole_of(s, g, i)); /* as above */
+	}
+	return instances != NULL ? json_pack("{s:s,s:o}", "name", name, "instances", instances) : NULL;
+}
+
 char *qd_json_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, const char *name)
 {
-	for (uint32_t i = 0; i < count_of(g); i++) {
-		if (strcmp(text_of(g, group_of(g, i)->name), name) != 0)
-			continue;
-		json_t *group = whole_of(s, g, i);
-		if (json_object_set_new(group, "answers", json_string(qd_json_node_name(s, s->node_id))) !=
-			    0 ||
-		    json_object_set_new(group, "leader", name_or_null(s, g->leader)) != 0) {
-			json_decref(group);
-			group = NULL;
-		}
-		return qd_json_dump(group);
+	json_t *group = named_of(s, g, name);
+	if (group == NULL)
+		return NULL;
+	if (json_object_set_new(group, "answers", json_string(qd_json_node_name(s, s->node_id))) != 0 ||
+	    json_object_set_new(group, "leader", name_or_null(s, g->leader)) != 0) {
+		json_decref(group);
+		group = NULL;
 	}
-	return NULL;
+	return qd_json_dump(group);
 }
 
 json_t *qd_json_groups_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g)

@@ -106,6 +106,15 @@ static const char *name_of(const struct qd_control_groups *g, uint32_t i)
 	return qd_table_text(t, qd_table_groups(t)[i].name);
 }
 
+/* The name of a farm means this node's instance. */
+static bool is_meant(const struct qd_control_groups *g, uint32_t i, const char *name)
+{
+	const struct qd_table *t = qd_control_groups_table(g);
+	const struct qd_table_group *group = &qd_table_groups(t)[i];
+	return strcmp(name_of(g, i), name) == 0 ||
+	       (group->instance == g->node_id && strcmp(qd_table_key(t, group), name) == 0);
+}
+
 bool qd_metrics_is_ready(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			 const char *group)
 {
@@ -114,7 +123,7 @@ bool qd_metrics_is_ready(const struct qd_control_snapshot *s, const struct qd_co
 	if (qd_mono_is_never(until) || qd_mono_reached(qd_clock_now(), until))
 		return false;
 	for (uint32_t i = 0; g != NULL && i < g->count; i++)
-		if (strcmp(name_of(g, i), group) == 0)
+		if (is_meant(g, i, group))
 			return g->list[i].here == QD_GROUP_IS_ONLINE &&
 			       qd_control_group_shown(g, i) != QD_GROUP_IS_PARTIAL;
 	return s->has_group && strcmp(s->group_name, group) == 0 && qd_json_is_online(s);

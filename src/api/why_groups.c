@@ -28,11 +28,24 @@ __attribute__((format(printf, 2, 3))) static void say(const struct about *a, con
 	va_end(args);
 }
 
+/* An instance whose node is away or paused, of a farm that is online elsewhere: nothing is wrong with the farm. */
+static bool is_spared(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_table_group *all = qd_table_groups(qd_control_groups_table(g));
+	if (all[i].farm == 0 || g->list[i].why != QD_WHY_NOBODY ||
+	    qd_control_group_state(g, i) != QD_GROUP_IS_OFFLINE)
+		return false;
+	for (uint32_t k = 0; k < g->count; k++)
+		if (all[k].farm == all[i].farm && qd_control_group_state(g, k) == QD_GROUP_IS_ONLINE)
+			return true;
+	return false;
+}
+
 bool qd_why_group_is_good(const struct qd_control_groups *g, uint32_t i)
 {
 	const enum qd_group_is is = qd_control_group_state(g, i);
 	const bool wanted = qd_table_groups(qd_control_groups_table(g))[i].wanted != 0;
-	return wanted ? is == QD_GROUP_IS_ONLINE : is != QD_GROUP_IS_STUCK;
+	return wanted ? is == QD_GROUP_IS_ONLINE || is_spared(g, i) : is != QD_GROUP_IS_STUCK;
 }
 
 bool qd_why_group_is_pending(const struct qd_control_groups *g, uint32_t i)
@@ -145,6 +158,28 @@ static void say_nobody(const struct about *a)
 	say(a, "name another node in groups.%s.owners.", a->name);
 }
 
+/* The same of an instance. False: its node is not what keeps it. */
+static bool say_without_node(const struct about *a)
+{
+	const struct qd_cluster_status *v = &a->s->views;
+	const uint32_t id = a->group->instance;
+	const bool away = !qd_set_has(v->members, id);
+	if (id == 0 || (a->state->why != QD_WHY_NOBODY && (a->state->why != QD_WHY_OUTSIDE || !away)))
+		return false;
+	const char *node = qd_why_name(a->s, id);
+	if (away)
+		say(a, "Group %s waits for its node: start quorumd on %s.", a->name, node);
+	else if (qd_set_has(v->head.votes.paused, id))
+		say(a, "Group %s waits for its node, which is paused: \"quorumctl node resume %s\".", a->name,
+		    node);
+	else
+		say(a,
+		    "Group %s waits for its node, which starts nothing now: \"quorumctl status\" on %s says "
+		    "why.",
+		    a->name, node);
+	return true;
+}
+
 static void say_nowhere(const struct about *a)
 {
 	char why[QD_WHY_TEXT_MAX / 2];
@@ -153,6 +188,7 @@ static void say_nowhere(const struct about *a)
 	case QD_WHY_HELD:
 		say(a, "Group %s failed %s", a->name,
 		    a->state->why == QD_WHY_HELD ? "more often than failover_threshold allows"
+		    : a->group->farm != 0	 ? "on its node"
 						 : "on every node that may run it");
 		say_failures(a);
 		say(a, ". Mend the cause, then \"quorumctl group reset %s\".", a->name);
@@ -273,7 +309,7 @@ static void say_stopped(const struct about *a)
 		const char *name = qd_table_text(t, r->name);
 		if (r->rule.off != 0)
 			say(a, "%s%s is stopped by hand: \"quorumctl resource start %s/%s\" starts it.",
-			    a->to[0] != '\0' ? " " : "", name, a->name, name);
+			    a->to[0] != '\0' ? " " : "", name, qd_table_key(t, a->group), name);
 	}
 }
 
@@ -297,7 +333,7 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 		say_state(&a, is, node);
 	else if (!good && !s->views.quorate)
 		say(&a, "Group %s does not run here: there is no quorum.", a.name);
-	else if (!good)
+	else if (!good && !say_without_node(&a))
 		say_nowhere(&a);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
 		say_stopped(&a);

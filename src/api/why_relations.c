@@ -131,7 +131,13 @@ void qd_why_group_short(const struct qd_control_snapshot *s, const struct qd_con
 			(void)snprintf(to, cap_bytes, "one that it is together with failed elsewhere");
 		return;
 	}
-	if (names[0] == '\0')
+	const uint32_t node = qd_table_groups(t)[i].instance;
+	if (why == QD_WHY_NOBODY && node != 0)
+		(void)snprintf(to, cap_bytes, "%s %s", qd_why_name(s, node),
+			       !qd_set_has(s->views.members, node)	      ? "is not here"
+			       : qd_set_has(s->views.head.votes.paused, node) ? "is paused"
+									      : "starts nothing now");
+	else if (names[0] == '\0')
 		(void)snprintf(to, cap_bytes, "%s", qd_group_why_text(why));
 	else if (why == QD_WHY_TOGETHER)
 		(void)snprintf(to, cap_bytes, "it can't be where %s is", names);

@@ -12,6 +12,7 @@
 enum qd_group_key {
 	/* of a group */
 	QD_KEY_OWNERS = 0,
+	QD_KEY_MODE,
 	QD_KEY_PREFERRED,
 	QD_KEY_RANDOM_SEED,
 	QD_KEY_WANTED,

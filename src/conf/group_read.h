@@ -13,13 +13,21 @@ struct qd_group_needs {
 	const yaml_node_t *recover;
 };
 
+/* What is written of a farm, until it has instances. */
+struct qd_group_farm {
+	const yaml_node_t *mode;
+	uint64_t kept; /* nodes on which it is in maintenance */
+	uint64_t kept_ends;
+};
+
 /* The table on its way. */
 struct qd_group_read {
 	struct qd_conf_tree *tree;  /* where messages go */
 	const struct qd_conf *conf; /* who is a node */
 	yaml_document_t *document;
 	uint32_t group_count;
-	struct qd_table_group *groups;
+	struct qd_table_group *groups; /* with room for QD_GROUPS_MAX */
+	struct qd_group_farm *farms;   /* by group, as they are written */
 	uint32_t resource_count;
 	uint32_t resource_room;
 	struct qd_table_resource *resources;
@@ -78,6 +86,12 @@ void qd_resource_read(struct qd_group_read *r, const struct qd_group_map *m, con
 
 /* What they are to each other, when all groups are read. */
 void qd_relations_read(struct qd_group_read *r, const yaml_node_t *groups);
+
+/* The key `mode`. True: it is a farm. */
+bool qd_farm_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g);
+
+/* Each farm is replaced by its instances, when everything else is read and found good. */
+void qd_farms_expand(struct qd_group_read *r);
 
 /* That no disk is named twice, when all groups are read. */
 void qd_disks_check(struct qd_group_read *r);

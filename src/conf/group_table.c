@@ -17,10 +17,12 @@ uint64_t qd_groups_digest(const struct qd_table *t)
 		struct qd_table_group g;
 		memcpy(&g, &qd_table_groups(t)[i], sizeof(g));
 		g.line = 0;
-		/* Nodes compare it: who uses neither key has the same with a build that does not know them. */
+		/* Nodes compare it: who uses none of the later keys has the same with a build that does not know them. */
 		const bool plain = g.classes == 0 && g.random_seed == 0;
-		(void)crypto_generichash_update(&state, (const unsigned char *)&g,
-						plain ? offsetof(struct qd_table_group, alike) : sizeof(g));
+		const size_t known = g.farm != 0 ? sizeof(g)
+				     : plain	 ? offsetof(struct qd_table_group, alike)
+						 : offsetof(struct qd_table_group, farm);
+		(void)crypto_generichash_update(&state, (const unsigned char *)&g, known);
 	}
 	for (uint32_t i = 0; i < t->resource_count; i++) {
 		struct qd_table_resource resource;
@@ -60,7 +62,7 @@ void qd_conf_groups_path(const struct qd_table *groups, uint32_t i, char to[QD_G
 	const char *name = qd_table_text(groups, qd_table_resources(groups)[i].name);
 	while (i < g->first || i - g->first >= g->count)
 		g++;
-	const char *group = qd_table_text(groups, g->name);
+	const char *group = qd_table_key(groups, g);
 	if (g->count == 1 && strcmp(group, name) == 0)
 		(void)snprintf(to, QD_GROUP_PATH_MAX, "groups.%.63s", group);
 	else

@@ -32,11 +32,18 @@ static const struct qd_table_resource *resource_at(const struct place *p, uint32
 	return &qd_table_resources(p->table)[p->group->first + i];
 }
 
+/* Of a farm the first instance stands for all. */
+static bool is_written(const struct qd_table *t, uint32_t i)
+{
+	const struct qd_table_group *groups = qd_table_groups(t);
+	return i == 0 || groups[i].farm == 0 || groups[i].farm != groups[i - 1].farm;
+}
+
 /* Its keys stand in the group, where `wanted` is the group's. */
 static bool is_single(const struct place *p)
 {
 	return p->group->count == 1 && resource_at(p, 0)->rule.off == 0 &&
-	       strcmp(text_at(p, p->group->name), text_at(p, resource_at(p, 0)->name)) == 0;
+	       strcmp(qd_table_key(p->table, p->group), text_at(p, resource_at(p, 0)->name)) == 0;
 }
 
 /* ------------------------------------------------ values */
@@ -186,13 +193,24 @@ static void add_relation(struct qd_yaml *y, const struct place *p, enum qd_group
 						    : &g->after);
 }
 
-/* The node on which a group stays as it is, if one is named. */
+/* The node on which a group stays as it is, if one is named; of a farm a list. */
 static void add_maintenance(struct qd_yaml *y, const struct place *p)
 {
-	if (p->group->kept == 0)
-		return;
-	qd_yaml_add(y, "%s%s", p->group->kept_ends != 0 ? "ending " : "",
-		    p->conf->nodes[p->group->kept].name);
+	const struct qd_table_group *all = qd_table_groups(p->table);
+	const bool farm = p->group->farm != 0;
+	uint32_t count = 0;
+	for (const struct qd_table_group *g = p->group; g < all + p->table->group_count; g++) {
+		if (g != p->group && is_written(p->table, (uint32_t)(g - all)))
+			break;
+		if (g->kept != 0)
+			qd_yaml_add(y, "%s%s%s",
+				    !farm	   ? ""
+				    : count++ == 0 ? "["
+						   : ", ",
+				    g->kept_ends != 0 ? "ending " : "", p->conf->nodes[g->kept].name);
+	}
+	if (count > 0)
+		qd_yaml_add(y, "]");
 }
 
 /* True: it is what the key is when absent. */
@@ -223,6 +241,9 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_PREFERRED:
 		add_nodes(y, p, key);
 		return key == QD_KEY_OWNERS ? p->group->owners == qd_set_all() : y->at == before;
+	case QD_KEY_MODE:
+		qd_yaml_add(y, p->group->farm != 0 ? "farm" : "failover");
+		return p->group->farm == 0;
 	case QD_KEY_RANDOM_SEED:
 		return p->group->random_seed == 0 || add_usual(y, key, p->group->random_seed);
 	case QD_KEY_WANTED:
@@ -242,7 +263,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 		return y->at == before;
 	case QD_KEY_MAINTENANCE:
 		add_maintenance(y, p);
-		return p->group->kept == 0;
+		return y->at == before;
 	case QD_KEY_FAILOVER_THRESHOLD:
 	case QD_KEY_FAILOVER_PERIOD:
 	case QD_KEY_RETRY_PERIOD:
@@ -316,7 +337,9 @@ void qd_groups_write(struct qd_yaml *y, const struct qd_conf_full *from)
 	qd_yaml_add(y, "groups:\n");
 	for (uint32_t i = 0; i < groups->group_count; i++) {
 		struct place p = {.conf = from->conf, .table = groups, .group = &qd_table_groups(groups)[i]};
-		qd_yaml_add(y, "  %s:\n", text_at(&p, p.group->name));
+		if (!is_written(groups, i))
+			continue;
+		qd_yaml_add(y, "  %s:\n", qd_table_key(groups, p.group));
 		write_keys(y, &p, QD_KEY_OWNERS, QD_KEY_RETRY_PERIOD, 4);
 		const bool single = is_single(&p);
 		if (!single)
@@ -404,7 +427,7 @@ static struct place find_group(const struct place *in, const char *name)
 {
 	struct place p = {.conf = in->conf, .table = in->table};
 	for (uint32_t i = 0; i < group_count(in) && p.group == NULL; i++)
-		if (strcmp(text_at(in, qd_table_groups(in->table)[i].name), name) == 0)
+		if (strcmp(qd_table_key(in->table, &qd_table_groups(in->table)[i]), name) == 0)
 			p.group = &qd_table_groups(in->table)[i];
 	return p;
 }
@@ -459,16 +482,17 @@ uint32_t qd_groups_compare(const struct qd_conf_full *old, const struct qd_conf_
 	const struct place a = {.conf = old->conf, .table = old->groups};
 	const struct place b = {.conf = fresh->conf, .table = fresh->groups};
 	for (uint32_t i = 0; i < group_count(&a); i++) {
-		const char *name = text_at(&a, qd_table_groups(a.table)[i].name);
+		const char *name = qd_table_key(a.table, &qd_table_groups(a.table)[i]);
 		const struct place x = find_group(&a, name);
 		const struct place y = find_group(&b, name);
-		compare_group(&c, name, &x, &y);
+		if (is_written(a.table, i))
+			compare_group(&c, name, &x, &y);
 	}
 	for (uint32_t i = 0; i < group_count(&b); i++) {
-		const char *name = text_at(&b, qd_table_groups(b.table)[i].name);
+		const char *name = qd_table_key(b.table, &qd_table_groups(b.table)[i]);
 		const struct place x = find_group(&a, name);
 		const struct place y = find_group(&b, name);
-		if (x.group == NULL)
+		if (x.group == NULL && is_written(b.table, i))
 			compare_group(&c, name, &x, &y);
 	}
 	return c.count;

@@ -169,20 +169,50 @@ static void read_failback(struct qd_group_read *r, const struct qd_group_map *m,
 				"there is nobody to go back to; give preferred_owners");
 }
 
-/* NODE, or "ending NODE" while that one takes the group over again. */
-static void read_maintenance(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g)
+/* NODE, or "ending NODE" while that one takes the group over again. 0 after a message. */
+static uint32_t read_keeper(struct qd_group_read *r, const struct qd_group_map *m, const yaml_node_t *node,
+			    bool *ends)
 {
 	static const char ending[] = "ending ";
-	const yaml_node_t *node = m->values[QD_KEY_MAINTENANCE];
-	const char *text = node != NULL ? qd_conf_tree_scalar(node) : NULL;
-	if (node == NULL)
-		return;
-	g->kept_ends = text != NULL && strncmp(text, ending, sizeof(ending) - 1) == 0;
-	if (g->kept_ends != 0)
+	const char *text = qd_conf_tree_scalar(node);
+	*ends = text != NULL && strncmp(text, ending, sizeof(ending) - 1) == 0;
+	if (*ends)
 		text += sizeof(ending) - 1;
-	g->kept = text != NULL ? (uint8_t)qd_conf_node_find(r->conf, text) : 0;
-	if (g->kept == 0)
+	const uint32_t id = text != NULL ? qd_conf_node_find(r->conf, text) : 0;
+	if (id == 0)
 		qd_group_refuse_value(r, m, QD_KEY_MAINTENANCE, node);
+	return id;
+}
+
+static void read_maintenance(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g)
+{
+	const yaml_node_t *node = m->values[QD_KEY_MAINTENANCE];
+	bool ends = false;
+	g->kept = node != NULL ? (uint8_t)read_keeper(r, m, node, &ends) : 0;
+	g->kept_ends = ends;
+}
+
+static void read_farm_maintenance(struct qd_group_read *r, const struct qd_group_map *m,
+				  const struct qd_table_group *g)
+{
+	const yaml_node_t *list = m->values[QD_KEY_MAINTENANCE];
+	struct qd_group_farm *farm = &r->farms[g - r->groups];
+	if (list != NULL && qd_group_entry(r, list, 0) == NULL)
+		qd_group_refuse_value(r, m, QD_KEY_MAINTENANCE, list);
+	for (size_t i = 0; qd_group_entry(r, list, i) != NULL && !qd_group_enough(r); i++) {
+		const yaml_node_t *at = qd_group_entry(r, list, i);
+		bool ends = false;
+		const uint32_t id = read_keeper(r, m, at, &ends);
+		if (id == 0)
+			continue;
+		if (!qd_set_has(g->owners & ~farm->kept, id))
+			qd_group_refuse(r, m, QD_KEY_MAINTENANCE, at, "%s %s", r->conf->nodes[id].name,
+					qd_set_has(farm->kept, id)
+						? "stands there already; remove one"
+						: "is not among the owners; end its maintenance first");
+		farm->kept |= qd_set_of(id);
+		farm->kept_ends |= ends ? qd_set_of(id) : 0;
+	}
 }
 
 /* What stands beside `resources` and is of one of them. */
@@ -295,13 +325,17 @@ static void read_group(struct qd_group_read *r, const yaml_node_t *key, const ya
 	g->id = qd_group_id(name);
 	g->first = r->resource_count;
 	g->line = (uint32_t)key->start_mark.line + 1;
+	const bool farm = qd_farm_read(r, &m, g);
 	read_owners(r, &m, g);
 	read_wanted(r, &m, g);
 	read_failback(r, &m, g);
 	read_priority(r, &m, g);
 	read_classes(r, &m, g);
 	read_random_seed(r, &m, g);
-	read_maintenance(r, &m, g);
+	if (farm)
+		read_farm_maintenance(r, &m, g);
+	else
+		read_maintenance(r, &m, g);
 	read_failover(r, &m, g);
 	if (m.keys[QD_KEY_RESOURCES] != NULL) {
 		refuse_beside(r, &m);
@@ -363,14 +397,15 @@ static void *make_room(struct qd_group_read *r, const yaml_node_t *groups)
 				     QD_TABLE_RESOURCES_MAX, count);
 		return NULL;
 	}
-	char *room = calloc(1, group_count * sizeof(*r->groups) +
+	char *room = calloc(1, QD_GROUPS_MAX * sizeof(*r->groups) + group_count * sizeof(*r->farms) +
 				       count * (sizeof(*r->resources) + sizeof(*r->needs)));
 	r->no_memory = room == NULL;
 	if (room == NULL)
 		return NULL;
 	r->resource_room = (uint32_t)count;
 	r->groups = (struct qd_table_group *)(void *)room;
-	r->resources = (struct qd_table_resource *)(void *)(r->groups + group_count);
+	r->farms = (struct qd_group_farm *)(void *)(r->groups + QD_GROUPS_MAX);
+	r->resources = (struct qd_table_resource *)(void *)(r->farms + group_count);
 	r->needs = (struct qd_group_needs *)(void *)(r->resources + count);
 	return room;
 }
@@ -389,6 +424,8 @@ static bool read_all(struct qd_group_read *r, const yaml_node_t *groups)
 		qd_relations_read(r, groups);
 	if (r->tree->messages->count == before && !r->too_long && !r->no_memory)
 		qd_disks_check(r);
+	if (r->tree->messages->count == before && !r->too_long && !r->no_memory)
+		qd_farms_expand(r);
 	if (r->too_long)
 		qd_conf_tree_message(
 			r->tree, qd_conf_tree_mark(r->tree, groups),

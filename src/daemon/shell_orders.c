@@ -112,10 +112,27 @@ static void forget(struct qd_shell *s, uint32_t group, uint32_t resource, uint32
 	qd_round_begin(&s->orders, qd_set_all(), &question, s->now);
 }
 
+bool qd_shell_refuse_farm(struct qd_shell *s, const char *name)
+{
+	const struct qd_table *t = s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
+	for (uint32_t i = 0; t != NULL && i < t->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(t)[i];
+		if (g->farm == 0 || strcmp(qd_table_key(t, g), name) != 0)
+			continue;
+		qd_control_server_refuse(s->control, QD_REPLY_INVALID,
+					 "%s is a farm: name one of its instances, such as %s", name,
+					 qd_table_text(t, g->name));
+		return true;
+	}
+	return false;
+}
+
 void qd_shell_order_named(void *context, const char *group, bool reset, uint32_t to)
 {
 	struct qd_shell *s = context;
 	const uint32_t id = s->groups != NULL ? qd_shell_groups_id(s->groups, group) : 0;
+	if (qd_shell_refuse_farm(s, group))
+		return;
 	if (id == 0)
 		qd_control_server_refuse(s->control, QD_REPLY_INVALID,
 					 "the configuration has no group \"%s\"", group);
@@ -133,6 +150,8 @@ void qd_shell_order_resource_named(void *context, const char *group, const char 
 	const uint32_t id = s->groups != NULL ? qd_shell_groups_id(s->groups, group) : 0;
 	const uint32_t node = id != 0 ? qd_shell_groups_node(s->groups, id) : 0;
 	uint32_t at = 0;
+	if (qd_shell_refuse_farm(s, group))
+		return;
 	if (id == 0 || !qd_shell_groups_has(s->groups, id, qd_group_id(resource), &at)) {
 		qd_control_server_refuse(s->control, QD_REPLY_INVALID,
 					 "the configuration has no resource \"%s/%s\"", group, resource);

@@ -121,6 +121,8 @@ void qd_shell_ask_output(void *context, const char *group, const char *resource)
 	const uint32_t id = s->groups != NULL ? qd_shell_groups_id(s->groups, group) : 0;
 	const uint32_t of = resource[0] != '\0' ? qd_group_id(resource) : 0;
 	uint32_t at = 0;
+	if (qd_shell_refuse_farm(s, group))
+		return;
 	if (id == 0 || (of != 0 && !qd_shell_groups_has(s->groups, id, of, &at))) {
 		qd_control_server_refuse(s->control, QD_REPLY_INVALID, "the configuration has no \"%s%s%s\"",
 					 group, of != 0 ? "/" : "", resource);

@@ -104,7 +104,8 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->known = true;
 		s->wanted = groups[i].wanted != 0;
 		s->recovers = qd_table_recovers(table, &groups[i]);
-		s->owners = groups[i].owners;
+		s->owners = qd_table_owners(&groups[i]);
+		s->farm = groups[i].farm;
 		s->failed_for = groups[i].failed_for;
 		s->failover_period = groups[i].failover_period;
 		s->failover_threshold = groups[i].failover_threshold;

@@ -105,6 +105,7 @@ struct qd_group_slot {
 	struct qd_groups_set together; /* all of them say the same, and name themselves, too */
 	struct qd_groups_set alike;    /* of one class with it; they say the same */
 	uint32_t random_seed;	       /* 0: who has the fewest groups gets it */
+	uint32_t farm;		       /* the same number for all instances of one; 0: it is none */
 	uint32_t level;		       /* longest way from one to the next of those */
 	uint64_t came;		       /* nodes since it was decided about last */
 	uint32_t kept;	/* in maintenance on this node: left alone, with or without a right; 0: none */

@@ -157,7 +157,16 @@ struct qd_ladder {
 void qd_ladder_init(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
 		    struct qd_mono now);
 
-/* The same for one in maintenance: what runs is left alone. */
+/* Nothing is checked, and so nothing is stopped: of another node's instance of a farm, the agents would find this node's. */
+static inline void qd_ladder_rest(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count)
+{
+	qd_ladder_init(l, rules, count, 0, QD_MONO_ZERO);
+	l->ask_count = 0;
+	for (uint32_t i = 0; i < count; i++)
+		l->resources[i] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
+}
+
+/* As qd_ladder_init(), for one in maintenance: what runs is left alone. */
 void qd_ladder_adopt(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
 		     struct qd_mono now);
 /* Leave it alone from now on, or care for it again: then everything that runs is checked first. */

@@ -152,6 +152,18 @@ static bool goes_back(const struct qd_groups *g, const struct qd_group_slot *s, 
 	       rank_of(s, better) < rank_of(s, s->lead.node);
 }
 
+/* Another instance of its farm is online, on a node that is not drained. */
+static bool farm_goes_on(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	const uint64_t drained = g->drained & g->right.paused;
+	for (uint32_t i = 0; s->farm != 0 && i < g->count; i++) {
+		const struct qd_group_slot *other = &g->slots[i];
+		if (other->known && other->farm == s->farm && (other->lead.online & ~drained) != 0)
+			return true;
+	}
+	return false;
+}
+
 uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const struct qd_group_lead *l = &s->lead;
@@ -162,7 +174,10 @@ uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s
 	if (unit.first != s) /* it stays until that one knows where to */
 		return follow(&unit) != 0 ? follow(&unit) : l->node;
 	const uint64_t others = qd_place_others(g, s);
-	const bool drained = (g->drained & g->right.paused & here) != 0 && others != 0;
+	const bool drains = (g->drained & g->right.paused & here) != 0;
+	if (drains && farm_goes_on(g, s))
+		return 0;
+	const bool drained = drains && others != 0;
 	const bool moves = l->moving == QD_ANYWHERE ? others != 0
 						    : l->moving != l->node && qd_set_has(others, l->moving);
 	return moves || drained || goes_back(g, s, others) ? choose(g, s, here) : l->node;

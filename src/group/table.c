@@ -65,7 +65,8 @@ bool qd_table_check(const struct qd_table *t, size_t len_bytes)
 		const struct qd_table_group *g = &qd_table_groups(t)[i];
 		if (g->name >= t->text_bytes || g->id == 0 || g->count == 0 || g->count > QD_RESOURCES_MAX ||
 		    g->first > t->resource_count || g->count > t->resource_count - g->first ||
-		    !parameters_end(text, g->classes, t->text_bytes))
+		    !parameters_end(text, g->classes, t->text_bytes) || g->farm >= t->text_bytes ||
+		    (g->farm == 0) != (g->instance == 0) || g->instance > QD_NODES_MAX)
 			return false;
 		for (uint32_t k = 0; k < g->count; k++) {
 			const struct qd_table_resource *r = &qd_table_resources(t)[g->first + k];

@@ -6,6 +6,7 @@
 #define QD_GROUP_TABLE_H
 
 #include "base/assert.h"
+#include "base/nodeset.h"
 #include "group/ladder.h"
 
 #include <stddef.h>
@@ -18,7 +19,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 5,
+	QD_TABLE_VERSION = 6,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
@@ -68,7 +69,7 @@ struct qd_table_group {
 	uint32_t id;	/* qd_group_id() of the name: what nodes call it among themselves */
 	uint32_t first; /* of its resources */
 	uint32_t count;
-	uint64_t owners;		  /* nodes that may run it */
+	uint64_t owners;		  /* as they are written; see qd_table_owners() */
 	uint8_t preferred[QD_OWNERS_MAX]; /* ids, the best first; 0: no more */
 	uint32_t wanted;		  /* 0: it is to be offline */
 	uint32_t line;
@@ -85,6 +86,9 @@ struct qd_table_group {
 	struct qd_groups_set alike;    /* the others that have one of its classes: rather not on one node */
 	uint32_t classes;	       /* their names, with their NULs as `parameters` */
 	uint32_t random_seed;	       /* 0: no lots are drawn */
+	/* A farm is one group for each of its owners, named FARM@NODE. They follow each other, and share their resources. */
+	uint32_t farm;	   /* its name; 0: this is no instance of one */
+	uint32_t instance; /* the node that this one is for */
 };
 
 struct qd_table {
@@ -118,6 +122,24 @@ static inline const struct qd_table_resource *qd_table_resources(const struct qd
 static inline const char *qd_table_text(const struct qd_table *t, uint32_t offset)
 {
 	return (const char *)(qd_table_resources(t) + t->resource_count) + offset;
+}
+
+/* What the configuration calls it: of an instance, the name of its farm. */
+static inline const char *qd_table_key(const struct qd_table *t, const struct qd_table_group *g)
+{
+	return qd_table_text(t, g->farm != 0 ? g->farm : g->name);
+}
+
+/* Nodes that may run it. */
+static inline uint64_t qd_table_owners(const struct qd_table_group *g)
+{
+	return g->farm != 0 ? qd_set_of(g->instance) : g->owners;
+}
+
+/* Another node's instance. What its agents would find on this node is this node's own. */
+static inline bool qd_table_is_foreign(const struct qd_table_group *g, uint32_t node)
+{
+	return g->farm != 0 && g->instance != node;
 }
 
 /* In maintenance here: left alone. */

@@ -95,7 +95,8 @@ bool qd_command_usual(struct qd_command *c, const struct qd_agent_call *call, co
 	for (; good && *p != '\0'; p += strlen(p) + 1)
 		good = prefix[0] == '\0' ? qd_command_set(c, p) : qd_command_format(c, "%s%s", prefix, p);
 	return good && qd_command_format(c, "QUORUMD_CLUSTER=%s", call->cluster) &&
-	       qd_command_format(c, "QUORUMD_GROUP=%s", call->group) &&
+	       qd_command_format(c, "QUORUMD_GROUP=%.*s", (int)strcspn(call->group, "@"),
+				 call->group) && /* of an instance, its farm */
 	       qd_command_format(c, "QUORUMD_RESOURCE=%s",
 				 qd_table_text(call->table, call->resource->name)) &&
 	       qd_command_format(c, "QUORUMD_NODE=%s", call->node) &&

@@ -43,7 +43,7 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 	to->arguments[0] = qd_command_text(to, "%s", file);
 	to->arguments[1] = qd_agent_word(call->what);
 	to->arguments[2] = NULL;
-	/* Agents name files after the instance, so no two groups may share one; '@' is in no name of ours. */
+	/* Agents name files after the instance, so no two groups may share one; '@' is in no name that a person gives. */
 	return to->arguments[0] != NULL && qd_command_usual(to, call, "OCF_RESKEY_") &&
 	       qd_command_format(to, "OCF_ROOT=%.*s", (int)(strstr(file, "/resource.d/") - file), file) &&
 	       qd_command_format(to, "OCF_RA_VERSION_MAJOR=1") &&

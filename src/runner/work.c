@@ -122,7 +122,7 @@ static void explain_failure(struct qd_work *k, uint32_t i)
 			       alien ? ", not stopped by the cluster" : "");
 	if (alien)
 		explain(k, i, "%s: %s (\"quorumctl group stop %s\" does that)", resource_name(k, i), said,
-			qd_work_name(k));
+			qd_table_key(k->definition->table, k->group));
 	else
 		explain(k, i, "%s: %s", resource_name(k, i), said);
 	qd_failures_add(&k->failures, resource_id(k, i), said);
@@ -340,6 +340,8 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 	k->adopted = qd_table_keeps(k->definition->table, k->group);
 	if (k->adopted)
 		qd_ladder_adopt(&k->ladder, rules, k->group->count, seed, now);
+	else if (qd_table_is_foreign(k->group, k->definition->table->node))
+		qd_ladder_rest(&k->ladder, rules, k->group->count);
 	else
 		qd_ladder_init(&k->ladder, rules, k->group->count, seed, now);
 	qd_ladder_use(&k->ladder, qd_table_is_used(k->definition->table, k->group));

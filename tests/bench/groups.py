@@ -13,6 +13,8 @@ from sixteen import line
 
 SIZES = (100, 200, 400, 500)  # resources on one node
 A_GROUP = 5
+MOST = 1674  # what a Windows cluster can have in theory
+A_LARGE_GROUP = 9
 IDLE_S = 20
 MOVE_MS = 300
 DECIDED_MS = 50
@@ -66,10 +68,11 @@ def all_say(node, text, count, since=0.0, limit_ms=120000):
     return max(at for at, _ in lines_of(node, text, since))
 
 
-def load(resources, idle_s):
+def load(resources, idle_s, size=A_GROUP):
     """One node runs them all."""
-    count = resources // A_GROUP
-    with Groups(many.Plan(3, groups=lambda _: value(count, 'alpha'))) as rig:
+    count = resources // size
+    resources = count * size
+    with Groups(many.Plan(3, groups=lambda _: value(count, 'alpha', size))) as rig:
         rig.start_all()
         alpha = rig.nodes[1]
         end = all_say(alpha, r'quorum-runner: (g\d+) is online$', count)
@@ -186,6 +189,7 @@ def groups(part):
     found = [load(size // part or A_GROUP, IDLE_S // part) for size in SIZES]
     print('from %d to %d resources, the time to start grows %.1f times, the checks %.1f times' % (
         SIZES[0] // part, SIZES[-1] // part, found[-1][0] / found[0][0], found[-1][1] / found[0][1]))
+    load(MOST // part, IDLE_S // part, A_LARGE_GROUP)
     good = moves(20 // part)
     good = crashes(CRASHES // part) and good
     busy(BUSY // part, ROUNDS // part)

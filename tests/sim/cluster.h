@@ -31,6 +31,7 @@ struct sim_cluster_options {
 	bool share;	       /* it is a directory on one */
 	bool groups;	       /* of all nodes, in place of the one */
 	uint32_t group_count;  /* 0: by seed */
+	bool farm;	       /* the first ones are its instances, one for each node */
 	bool relations;	       /* and they depend on each other */
 	struct qd_votes votes; /* of the first configuration */
 	uint32_t nets;

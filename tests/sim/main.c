@@ -39,12 +39,12 @@ static struct sim_cover cover;
 
 static void usage(void)
 {
-	fprintf(stderr,
-		"usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
-		"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] [--relations]\n"
-		"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
-		"           [--coverage] [--digest] [--bench]\n"
-		"       sim --hunt [--mode MODE] [--mutant NAME] [--limit SEEDS] | --list-mutants\n");
+	fprintf(stderr, "usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
+			"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] "
+			"[--relations | --farm]\n"
+			"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
+			"           [--coverage] [--digest] [--bench]\n"
+			"       sim --hunt [--mode MODE] [--mutant NAME] [--limit SEEDS] | --list-mutants\n");
 	exit(EXIT_USAGE);
 }
 
@@ -130,6 +130,7 @@ static bool flag(const char *name, struct args *a)
 		{"--every-step", &a->request.every_step},
 		{"--share", &a->request.share},
 		{"--groups", &a->request.groups},
+		{"--farm", &a->request.farm},
 		{"--relations", &a->request.relations},
 	};
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
@@ -216,6 +217,8 @@ static void print_command(uint64_t seed, const struct sim_request *request, uint
 		printf(" --group-count %" PRIu32, request->group_count);
 	else if (request->groups)
 		printf(" --groups");
+	if (request->farm)
+		printf(" --farm");
 	if (request->relations)
 		printf(" --relations");
 	for (enum sim_fault f = 0; f < SIM_FAULT_COUNT; f++)

@@ -316,6 +316,20 @@ static const char *said_why(const struct sim_machine *leads, uint32_t id)
 	return "unknown";
 }
 
+/* G8 of a farm: no instance is on a drained node while one has been online elsewhere for long. */
+static void check_farm_end(struct sim *s, const struct sim_machine *leads, uint32_t count)
+{
+	const struct sim_groups *c = &s->c.groups;
+	uint64_t online = 0;
+	for (uint32_t i = 0; i < c->instances && i < count && c->drains; i++)
+		if (c->online_t[i] != SIM_NEVER && c->online_t[i] + LATE_S * SIM_S < s->t &&
+		    maintained_on(s, i) == 0)
+			online |= qd_set_of(i + 1) & who_stays(s, leads);
+	if ((online & leads->groups.right.paused) != 0 && (online & ~leads->groups.right.paused) != 0)
+		sim_fail(s, "G8: an instance is still on node %" PRIu32 ", which is drained",
+			 qd_set_first(online & leads->groups.right.paused));
+}
+
 /* G5 and G8. */
 void works_check_end(struct sim *s, uint64_t bound_ns)
 {
@@ -326,6 +340,7 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 		sim_fail(s, "G5: %" PRIu64 " s after healing nobody leads", (s->t - s->o.heal_ns) / SIM_S);
 		return;
 	}
+	check_farm_end(s, m, count);
 	for (uint32_t i = 0; i < count && !s->failed; i++) {
 		const uint64_t since = c->online_t[i];
 		const uint64_t may = owners_here(s, m, i);

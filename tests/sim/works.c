@@ -317,6 +317,8 @@ static void begin(struct sim *s, struct sim_machine *m)
 		if (is_kept(s, m, i))
 			qd_ladder_adopt(&work->ladder, s->room.rules[i], c->parts[i], qd_rand_u64(&s->rand),
 					now);
+		else if (i < c->instances && i + 1 != m->node_id)
+			qd_ladder_rest(&work->ladder, s->room.rules[i], c->parts[i]);
 		else
 			qd_ladder_init(&work->ladder, s->room.rules[i], c->parts[i], qd_rand_u64(&s->rand),
 				       now);

@@ -85,7 +85,8 @@ struct sim_moves {
 
 /* The configuration, the same on all machines. */
 struct sim_groups {
-	uint32_t count; /* 0: there are none */
+	uint32_t count;	    /* 0: there are none */
+	uint32_t instances; /* the first so many are a farm: group 0 on node 1, and so on */
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
 	struct sim_moves reasons[SIM_GROUPS_MAX];

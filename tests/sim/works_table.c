@@ -67,6 +67,12 @@ static void set_group(struct sim *s, struct qd_table_group *g, uint32_t group)
 	const uint32_t best = (uint32_t)sim_below(s, s->o.nodes) + 1;
 	const uint32_t next = best % s->o.nodes + 1;
 	uint32_t listed = 0;
+	if (group < c->instances) {
+		g->farm = 1;
+		g->instance = group + 1;
+		g->owners = qd_set_all();
+		return;
+	}
 	if (qd_set_has(c->owners[group], best))
 		g->preferred[listed++] = (uint8_t)best;
 	if (qd_set_has(c->owners[group], next) && next != best)
@@ -125,18 +131,21 @@ void works_set_up(struct sim *s)
 	const bool few = s->o.c.group_count == 0;
 	const uint32_t most = sim_chance(s, 8) ? SIM_MORE_GROUPS : SIM_FEW_GROUPS;
 	c->count = few ? 1 + (uint32_t)sim_below(s, most) : s->o.c.group_count;
+	c->instances = s->o.c.farm ? s->o.nodes : 0;
+	c->count += few ? c->instances : 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		c->parts[i] = few ? 1 + (uint32_t)sim_below(s, SIM_FEW_PARTS)
 				  : (SIM_ALL_PARTS + i) / SIM_GROUPS_MAX;
-		c->owners[i] = draw_owners(s);
+		c->owners[i] = i < c->instances ? qd_set_of(i + 1) : draw_owners(s);
 		c->online_t[i] = SIM_NEVER;
 		c->machine[i] = SIM_MACHINES_MAX;
 		draw_rules(s, i);
-		put_behind(s, i);
+		if (i >= c->instances)
+			put_behind(s, i);
 		c->reasons[i].failover_threshold =
 			sim_chance(s, 64) ? (int64_t)sim_below(s, 2) : QD_FAILOVERS_BY_NODES;
 		const uint32_t when = (uint32_t)sim_below(s, 3);
-		c->failback[i] = when == 0 ? 0 : when == 1 ? QD_ALL_HOURS : 0xfff;
+		c->failback[i] = when == 0 || i < c->instances ? 0 : when == 1 ? QD_ALL_HOURS : 0xfff;
 	}
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		s->machines[i].works.list = s->room.works[i];

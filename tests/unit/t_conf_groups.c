@@ -143,7 +143,7 @@ static void refuses_what_is_not_understood(void)
 		{"groups: {a: {owner: alpha}}\n",
 		 "groups.a: unknown key \"owner\"; did you mean \"owners\"?"},
 		{"groups: {a: {colour: red}}\n",
-		 "unknown key \"colour\"; expected one of owners, preferred_owners"},
+		 "unknown key \"colour\"; expected one of owners, mode, preferred_owners"},
 		{"groups: {a: {resources: {b: {colour: red}}}}\n",
 		 "\"colour\"; expected one of type, script, command, stop"},
 		{"groups: {a: {[b]: red}}\n", "groups.a: expected a key that is a plain word"},

@@ -20,6 +20,7 @@ static struct qd_conf conf;
 static struct qd_table *table;
 static struct qd_case play;
 static struct qd_stage stage;
+static uint64_t drained;
 static struct qd_stage_node nodes[DELTA + 1];
 
 /* ------------------------------------------------ a cluster of four */
@@ -32,7 +33,9 @@ static void settle(void)
 static void new_view(uint32_t leader, uint32_t wait_rounds)
 {
 	stage.free_at = stage.round + wait_rounds;
-	qd_stage_view(&stage, leader, &(struct qd_votes){.nodes = conf.members});
+	for (uint32_t id = ALPHA; id <= DELTA; id++)
+		nodes[id].groups.drained = drained;
+	qd_stage_view(&stage, leader, &(struct qd_votes){.nodes = conf.members, .paused = drained});
 	settle();
 }
 
@@ -71,6 +74,7 @@ static void begin(const char *groups, uint32_t leader)
 	for (uint32_t i = 0; i < play.count; i++)
 		play.groups[i].id = qd_table_groups(table)[i].id;
 	stage = (struct qd_stage){.c = &play};
+	drained = 0;
 	for (uint32_t id = ALPHA; id <= DELTA; id++)
 		boot(id);
 	new_view(leader, 0);
@@ -110,6 +114,12 @@ static void dies(uint32_t id)
 static void returns(uint32_t id)
 {
 	boot(id);
+	new_view(stage.leader, 0);
+}
+
+static void drain(uint32_t id, bool on)
+{
+	drained = on ? drained | qd_set_of(id) : drained & ~qd_set_of(id);
 	new_view(stage.leader, 0);
 }
 
@@ -162,6 +172,8 @@ static void happens(char *event)
 		dies(qd_conf_node_find(&conf, event));
 	else if (strcmp(verb, "returns") == 0)
 		returns(qd_conf_node_find(&conf, event));
+	else if (strcmp(verb, "is drained") == 0 || strcmp(verb, "is resumed") == 0)
+		drain(qd_conf_node_find(&conf, event), strcmp(verb, "is drained") == 0);
 	else if (strcmp(verb, "fails") == 0)
 		fails(event);
 	else if (strcmp(verb, "is moved") == 0)
@@ -202,6 +214,8 @@ static void play_page(uint32_t leader, uint32_t slowest)
 	qd_assert(page != NULL);
 	for (uint32_t number = 1; fgets(line, sizeof(line), page) != NULL; number++) {
 		unit_case("docs/PLACEMENT.md:%u, node %u leads", number, leader);
+		if (strcmp(line, "## Farms\n") == 0) /* no template follows */
+			break;
 		if (strcmp(line, "```yaml\n") == 0) {
 			inside = true;
 			len = 0;

@@ -7,11 +7,11 @@ _quorumctl_nodes() {
 }
 
 _quorumctl_groups() {
-  "$1" group list 2>/dev/null | awk '{ print $1 }'
+  "$1" group list 2>/dev/null | awk '{ print $1 } sub(/@.*/, "") && !seen[$1]++'
 }
 
 _quorumctl_resources() {
-  "$1" resource list 2>/dev/null | awk '$1 ~ "/" { print $1 }'
+  "$1" resource list 2>/dev/null | awk '$1 ~ "/" { print $1; if (sub(/@[^\/]*/, "") && !seen[$1]++) print $1 }'
 }
 
 _quorumctl() {

@@ -35,7 +35,7 @@ static bool keeps_maintenance(const struct qd_edit *e, const struct qd_table *gr
 	else if (would != NULL)
 		qd_ctl_complain(
 			"%s: groups.%s.maintenance: remove this key; \"quorumctl maintenance on\" sets it",
-			e->command, qd_table_text(groups, would->name));
+			e->command, qd_table_key(groups, would));
 	return same;
 }
 
@@ -64,7 +64,9 @@ static const char *heir_of(const struct qd_table *old, const struct qd_table_gro
 	const bool goes = !has_name(fresh, qd_table_find(fresh, from->id), old, r);
 	for (uint32_t i = 0; i < fresh->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(fresh)[i];
-		for (uint32_t k = 0; g->id != from->id && k < g->count; k++) {
+		/* On each node a farm has resources of its own. */
+		const bool beside = from->farm != 0 && qd_table_is_foreign(g, from->instance);
+		for (uint32_t k = 0; g->id != from->id && !beside && k < g->count; k++) {
 			const struct qd_table_resource *x = &qd_table_resources(fresh)[g->first + k];
 			const bool like = qd_table_same_text(fresh, x->agent, old, r->agent) &&
 					  (qd_table_same_call(fresh, x, old, r) ||
@@ -112,8 +114,27 @@ static bool gives_nothing_away(const struct qd_edit *e, const struct qd_table_gr
 			continue;
 		qd_ctl_complain("%s: %s/%s goes to group %s, and could start there before it has stopped: "
 				"\"quorumctl %s stop %s%s%s\" first",
-				e->command, group, name, heir, stays != NULL ? "resource" : "group", group,
-				stays != NULL ? "/" : "", stays != NULL ? name : "");
+				e->command, group, name, heir, stays != NULL ? "resource" : "group",
+				qd_table_key(e->groups, g), stays != NULL ? "/" : "",
+				stays != NULL ? name : "");
+		return false;
+	}
+	return true;
+}
+
+/* A farm and a group of its name are different groups, and neither waits for the other. */
+static bool keeps_mode(const struct qd_edit *e, const struct qd_table_group *g, const struct qd_table *fresh)
+{
+	const char *key = qd_table_key(e->groups, g);
+	for (uint32_t i = 0; i < fresh->group_count; i++) {
+		const struct qd_table_group *next = &qd_table_groups(fresh)[i];
+		if ((next->farm != 0) == (g->farm != 0) || strcmp(qd_table_key(fresh, next), key) != 0)
+			continue;
+		if (is_stopped(e, qd_table_text(e->groups, g->name), ""))
+			return true;
+		qd_ctl_complain("%s: groups.%s.mode changes, and it could start before it has stopped "
+				"everywhere: \"quorumctl group stop %s\" first",
+				e->command, key, key);
 		return false;
 	}
 	return true;
@@ -154,7 +175,8 @@ bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes)
 	}
 	bool safe = keeps_maintenance(e, fresh) && drops_no_owner(e);
 	for (uint32_t i = 0; safe && i < e->groups->group_count; i++)
-		safe = gives_nothing_away(e, &qd_table_groups(e->groups)[i], fresh);
+		safe = keeps_mode(e, &qd_table_groups(e->groups)[i], fresh) &&
+		       gives_nothing_away(e, &qd_table_groups(e->groups)[i], fresh);
 	free(fresh);
 	return safe;
 }

@@ -13,102 +13,6 @@
 
 static struct qd_edit edit;
 
-/* ------------------------------------------------ list, show */
-
-static void print_names(const json_t *list)
-{
-	for (size_t i = 0; i < json_array_size(list); i++)
-		(void)printf("%s%s", i > 0 ? ", " : "", json_string_value(json_array_get(list, i)));
-}
-
-static void print_group(const json_t *g)
-{
-	const char *node = json_string_value(json_object_get(g, "node"));
-	const char *why = qd_status_text(g, "why");
-	const bool good = json_is_true(json_object_get(g, "good"));
-	(void)printf("%-20s %s%-15s%s %-12s%s\n", qd_status_text(g, "name"),
-		     qd_ctl_colour(good ? QD_CTL_GREEN : QD_CTL_RED), qd_status_text(g, "state"),
-		     qd_ctl_colour(QD_CTL_PLAIN), node != NULL ? node : "-", why);
-}
-
-static int run_list(int argc, char **argv)
-{
-	struct qd_groups_ask a = {.command = "group list"};
-	json_t *all = NULL;
-	const struct qd_ctl_option options[] = {{"--json", &a.json, NULL}, {"--socket", NULL, &a.socket}};
-	int status = qd_ctl_options(argc, argv, options, COUNT(options));
-	if (status == 0)
-		status = qd_groups_get(&a, &all);
-	json_t *list = json_object_get(all, "groups");
-	if (status == 0 && json_array_size(list) == 0)
-		(void)json_array_append_new(list, qd_groups_only(&a)); /* NULL is not appended */
-	if (status == 0 && a.json)
-		qd_api_dump(list);
-	for (size_t i = 0; !a.json && i < json_array_size(list); i++)
-		print_group(json_array_get(list, i));
-	json_decref(all);
-	return status;
-}
-
-/* With what the node says where it is, and what went wrong on any. */
-static void print_there(const json_t *all, const json_t *g)
-{
-	const char *culprit = json_string_value(json_object_get(g, "culprit"));
-	const char *reason = json_string_value(json_object_get(g, "reason"));
-	const json_t *list = json_object_get(g, "resources");
-	(void)printf("  here     %s on %s", qd_status_text(g, "here"), qd_status_text(all, "answers"));
-	if (qd_status_number(g, "held_ms") > 0)
-		(void)printf(", which is not chosen for %.0f s", qd_status_seconds(g, "held_ms"));
-	(void)printf("\n");
-	if (culprit != NULL || reason != NULL)
-		(void)printf("  reason   %s on %s\n", reason != NULL ? reason : culprit,
-			     qd_status_text(g, "told_by"));
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		const json_t *r = json_array_get(list, i);
-		const json_t *needs = json_object_get(r, "needs");
-		(void)printf("  resource %-20s %-15s %s%s", qd_status_text(r, "name"),
-			     qd_status_text(r, "state"), qd_status_text(r, "type"),
-			     json_array_size(needs) > 0 ? ", needs " : "");
-		print_names(needs);
-		(void)printf("\n");
-	}
-	qd_status_print_failures(json_object_get(g, "failures"), "  failure  ", SIZE_MAX);
-}
-
-static void print_related(const char *word, const json_t *names)
-{
-	if (json_array_size(names) == 0)
-		return;
-	(void)printf("\n  %-8s ", word);
-	print_names(names);
-}
-
-static void print_whole(const json_t *all, const json_t *g)
-{
-	const json_t *preferred = json_object_get(g, "preferred_owners");
-	const char *text = qd_status_text(g, "text");
-	(void)printf("  group    %s: ", qd_status_text(g, "name"));
-	qd_groups_print_state(g, stdout);
-	if (qd_status_number(g, "token") > 0)
-		(void)printf(", token %lld", (long long)qd_status_number(g, "token"));
-	qd_status_print_since(g);
-	(void)printf("\n  wanted   %s, priority %lld\n  owners   ", qd_status_text(g, "wanted"),
-		     (long long)qd_status_number(g, "priority"));
-	print_names(json_object_get(g, "owners"));
-	(void)printf("%s", json_array_size(preferred) > 0 ? "; preferred " : "");
-	print_names(preferred);
-	if (qd_status_number(g, "random_seed") > 0)
-		(void)printf("; by lot, seed %lld", (long long)qd_status_number(g, "random_seed"));
-	print_related("classes", json_object_get(g, "anti_affinity_class_names"));
-	print_related("apart", json_object_get(g, "apart"));
-	print_related("after", json_object_get(g, "after"));
-	print_related("together", json_object_get(g, "together"));
-	(void)printf("\n  leader   %s\n", qd_status_text(all, "leader"));
-	print_there(all, g);
-	if (text[0] != '\0')
-		(void)printf("  %s\n", text);
-}
-
 static int need_name(const struct qd_groups_ask *a, const char *name)
 {
 	if (name != NULL)
@@ -133,33 +37,34 @@ static int run_show(int argc, char **argv)
 {
 	struct qd_groups_ask a = {.command = "group show"};
 	const char *name = NULL;
-	json_t *all = NULL;
-	int status = read_options(argc, argv, &a, &name);
-	if (status == 0)
-		status = qd_groups_get(&a, &all);
-	if (status != 0)
-		return status;
-	const json_t *g = qd_groups_need(&a, json_object_get(all, "groups"), "group", name);
-	if (g == NULL)
-		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	else if (a.json)
-		qd_api_dump(g);
-	else
-		print_whole(all, g);
-	json_decref(all);
-	return status;
+	const int status = read_options(argc, argv, &a, &name);
+	return status == 0 ? qd_groups_show(&a, name) : status;
 }
 
 /* ------------------------------------------------ orders */
 
-/* One group as it is before an order: 0, or the exit status after a message. */
-static int look(const struct qd_groups_ask *a, const char *name, json_t **group)
+/* A group, or the instances of a farm, as they are before an order: 0, or the exit status after a message. */
+static int look_all(const struct qd_groups_ask *a, const char *name, json_t **named)
 {
 	json_t *all = NULL;
-	const int status = qd_groups_get(a, &all);
-	*group = json_deep_copy(qd_groups_need(a, json_object_get(all, "groups"), "group", name));
+	int status = qd_groups_get(a, &all);
+	*named = qd_groups_named(json_object_get(all, "groups"), name);
+	if (status == 0 && json_array_size(*named) == 0) {
+		(void)qd_groups_need(a, json_object_get(all, "groups"), "group", name);
+		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+	}
 	json_decref(all);
-	return status != 0 ? status : *group == NULL ? qd_ctl_exit_status(QD_ERR_NOT_FOUND) : 0;
+	return status;
+}
+
+/* The first of those. */
+static int look(const struct qd_groups_ask *a, const char *name, json_t **group)
+{
+	json_t *named = NULL;
+	const int status = look_all(a, name, &named);
+	*group = json_incref(json_array_get(named, 0));
+	json_decref(named);
+	return status;
 }
 
 int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char *verb, const char *body,
@@ -222,8 +127,7 @@ static bool has_failed(const json_t *group)
 static struct qd_table_group *find_changed(struct qd_table *t, const char *name)
 {
 	for (uint32_t i = 0; i < t->group_count; i++) {
-		const uint32_t offset = qd_table_groups(t)[i].name;
-		if (strcmp(qd_table_text(t, offset), name) == 0)
+		if (strcmp(qd_table_key(t, &qd_table_groups(t)[i]), name) == 0)
 			return (struct qd_table_group *)(void *)(t + 1) + i;
 	}
 	return NULL;
@@ -232,12 +136,14 @@ static struct qd_table_group *find_changed(struct qd_table *t, const char *name)
 /* There is none: which one was meant? */
 static int complain_unknown(const struct qd_groups_ask *a, const struct qd_table *t, const char *name)
 {
+	const struct qd_table_group *instance = qd_table_find(t, qd_group_id(name));
+	if (instance != NULL && strcmp(qd_table_text(t, instance->name), name) == 0)
+		return qd_farm_refuse_instance(a, name);
 	json_t *list = json_array();
 	for (uint32_t i = 0; i < t->group_count; i++)
 		(void)json_array_append_new(
-			list,
-			json_pack("{s:s}", "name",
-				  qd_table_text(t, qd_table_groups(t)[i].name))); /* one less to be meant */
+			list, json_pack("{s:s}", "name",
+					qd_table_key(t, &qd_table_groups(t)[i]))); /* one less to be meant */
 	(void)qd_groups_need(a, list, "group", name);
 	json_decref(list);
 	return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
@@ -259,8 +165,18 @@ int qd_groups_edit(const struct qd_groups_ask *a, struct qd_edit *e, const char 
 	return *group != NULL ? 0 : complain_unknown(a, e->groups, name);
 }
 
+/* Of one group, or of each instance, up to the first that it does not work for. As qd_groups_order(). */
+static int reset_all(const struct qd_groups_ask *a, const json_t *named, bool *refused)
+{
+	int status = 0;
+	for (size_t i = 0; status == 0 && i < json_array_size(named); i++)
+		status = qd_groups_order(a, qd_status_text(json_array_get(named, i), "name"), "reset", "{}",
+					 refused);
+	return status;
+}
+
 /* It is a key of the configuration, so that it outlives every restart. */
-static int set_wanted(const struct qd_groups_ask *a, const char *name, bool online)
+static int set_wanted(const struct qd_groups_ask *a, const char *name, const json_t *named, bool online)
 {
 	struct qd_table_group *group = NULL;
 	const int status = qd_groups_edit(a, &edit, name, &group);
@@ -268,7 +184,7 @@ static int set_wanted(const struct qd_groups_ask *a, const char *name, bool onli
 	if (status != 0 || group == NULL)
 		return status;
 	/* Who asks for a start wants it tried, also where it failed before. */
-	const int forgotten = online ? qd_groups_order(a, name, "reset", "{}", &refused) : 0;
+	const int forgotten = online ? reset_all(a, named, &refused) : 0;
 	if (forgotten != 0 && !refused)
 		return forgotten;
 	if ((group->wanted != 0) == online)
@@ -289,15 +205,18 @@ int qd_groups_want(const struct qd_groups_ask *a, const char *name, bool online)
 	edit.socket = a->socket;
 	edit.yes = true; /* the other one takes it back */
 	edit.quiet = a->json;
-	const json_t *before = qd_groups_look(json_object_get(all, "groups"), name);
+	json_t *named = qd_groups_named(json_object_get(all, "groups"), name);
+	const json_t *before = json_array_get(named, 0);
 	const struct qd_groups_goal goal = {
 		.name = name,
 		.wanted = online ? "online" : "offline",
 		.token = online && has_failed(before) ? qd_status_number(before, "token") : -1};
 	json_decref(all);
-	status = set_wanted(a, name, online);
+	status = set_wanted(a, name, named, online);
 	if (status == 0)
-		status = follow(a, &goal, &group);
+		status = qd_groups_is_farm(named, name) ? qd_farm_wait(a, named, goal.wanted, &group)
+							: follow(a, &goal, &group);
+	json_decref(named);
 	return finish(a, status, group);
 }
 
@@ -470,6 +389,13 @@ static int run_move(int argc, char **argv)
 		return qd_ctl_hand_over(a.socket, m.to);
 	if (status == 0)
 		status = look(&a, m.name, &before);
+	if (qd_groups_farm(before) != NULL) {
+		qd_ctl_complain("group move: %s is a farm: it runs on each of its owners, so there is "
+				"nowhere to move it to. "
+				"To take a node out: \"quorumctl node pause NODE --drain\"",
+				qd_groups_farm(before));
+		status = QD_CTL_DEGRADED;
+	}
 	edit.command = a.command;
 	edit.socket = a.socket;
 	if (status == 0)
@@ -484,23 +410,25 @@ static int run_reset(int argc, char **argv)
 {
 	struct qd_groups_ask a = {.command = "group reset"};
 	const char *name = NULL;
-	json_t *before = NULL;
+	json_t *named = NULL;
 	json_t *group = NULL;
 	bool refused = false;
 	int status = read_options(argc, argv, &a, &name);
 	if (status == 0)
-		status = look(&a, name, &before);
+		status = look_all(&a, name, &named);
+	const json_t *before = json_array_get(named, 0);
 	edit.command = a.command;
 	edit.socket = a.socket;
 	const struct qd_groups_goal goal = {
 		.name = name, .token = has_failed(before) ? qd_status_number(before, "token") : -1};
-	json_decref(before);
 	if (status == 0)
-		status = qd_groups_order(&a, name, "reset", "{}", &refused);
+		status = reset_all(&a, named, &refused);
 	if (refused)
 		qd_ctl_complain("group reset: the leader has another configuration just now: ask again");
 	if (status == 0)
-		status = follow(&a, &goal, &group);
+		status = qd_groups_is_farm(named, name) ? qd_farm_wait(&a, named, NULL, &group)
+							: follow(&a, &goal, &group);
+	json_decref(named);
 	return finish(&a, status, group);
 }
 
@@ -511,17 +439,19 @@ static int run_reset(int argc, char **argv)
 	"root.\n"
 
 static const struct qd_ctl_command commands[] = {
-	{"list", run_list, "[--json] [--socket PATH]",
-	 "List the groups: name, state, the node that each belongs to, and why one is nowhere.\n\n"
+	{"list", qd_groups_list_run, "[GROUP] [--json] [--socket PATH]",
+	 "List the groups, or one: name, state, the node that each belongs to, and why one is nowhere.\nA "
+	 "farm has a line for each node, GROUP@NODE.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP},
 	{"show", run_show, "GROUP [--json] [--socket PATH]",
 	 "Show one group: where it runs, where it may, what keeps it, its resources, and how often, when "
 	 "last "
-	 "and with which words they failed on any node.\n\n"
+	 "and with which words they failed on any node.\nOf a farm, each of its instances.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP},
 	{"start", run_start, "GROUP [--no-wait] [--json] [--socket PATH]",
-	 "Have a group run, on the best node that may have it: from now on, over restarts. Where it failed "
-	 "before,\nit is tried again.\n\n" WAIT_HELP},
+	 "Have a group run, on the best node that may have it, a farm on all: from now on, over "
+	 "restarts.\nWhere it failed "
+	 "before, it is tried again.\n\n" WAIT_HELP},
 	{"stop", run_stop, "GROUP [--no-wait] [--json] [--socket PATH]",
 	 "Stop a group: it stays so over restarts, until it is started.\n\n" WAIT_HELP},
 	{"move", run_move, "GROUP [[--to] NODE] [--no-wait] [--json] [--socket PATH]",

@@ -41,7 +41,12 @@ static int read_ids(const struct qd_edit *e, const char *text, struct ids *out)
 
 static int check(const struct qd_edit *e, const struct qd_table_group *g)
 {
-	const char *name = qd_table_text(e->changed, g->name);
+	const char *name = qd_table_key(e->changed, g);
+	if (g->farm != 0 && g->preferred[0] != 0) {
+		qd_ctl_complain("%s: %s is a farm, which prefers no node: --possible says where it runs",
+				e->command, name);
+		return qd_ctl_exit_status(QD_ERR_CONFIG);
+	}
 	if (g->failback != 0 && g->preferred[0] == 0) {
 		qd_ctl_complain(
 			"%s: %s has failback, and would have nobody to go back to: remove that key first",

@@ -57,6 +57,29 @@ const json_t *qd_groups_look(const json_t *list, const char *name)
 	return NULL;
 }
 
+json_t *qd_groups_named(const json_t *list, const char *name)
+{
+	json_t *found = json_array();
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		json_t *g = json_array_get(list, i);
+		const char *farm = qd_groups_farm(g);
+		if (strcmp(qd_status_text(g, "name"), name) == 0 || (farm != NULL && strcmp(farm, name) == 0))
+			(void)json_array_append(found, g); /* a missing one is seen */
+	}
+	return found;
+}
+
+const char *qd_groups_farm(const json_t *group)
+{
+	return json_string_value(json_object_get(group, "farm"));
+}
+
+bool qd_groups_is_farm(const json_t *named, const char *name)
+{
+	const char *farm = qd_groups_farm(json_array_get(named, 0));
+	return farm != NULL && strcmp(farm, name) == 0;
+}
+
 const json_t *qd_groups_need(const struct qd_groups_ask *a, const json_t *list, const char *what,
 			     const char *name)
 {
@@ -66,7 +89,14 @@ const json_t *qd_groups_need(const struct qd_groups_ask *a, const json_t *list, 
 	if (found != NULL)
 		return found;
 	for (size_t i = 0; i < json_array_size(list); i++) {
-		const char *other = qd_status_text(json_array_get(list, i), "name");
+		const char *own = qd_status_text(json_array_get(list, i), "name");
+		const char *farm = qd_groups_farm(json_array_get(list, i));
+		if (farm != NULL && strcmp(farm, name) == 0) {
+			qd_ctl_complain("%s: %s is a farm: name one of its instances, such as %s", a->command,
+					name, own);
+			return NULL;
+		}
+		const char *other = farm != NULL && strchr(name, '@') == NULL ? farm : own;
 		const size_t edits = qd_value_distance(name, other);
 		if (2 * edits <= strlen(other) && edits < least) {
 			least = edits;
@@ -187,11 +217,14 @@ static int report(const struct qd_groups_ask *a, const struct qd_groups_goal *go
 		return 0;
 	(void)printf("%s: ", goal->name);
 	qd_groups_print_state(group, stdout);
+	if (strcmp(qd_status_text(group, "state"), "offline") == 0 &&
+	    strcmp(qd_status_text(group, "wanted"), "online") == 0)
+		(void)printf(": %s", qd_status_text(group, "why")); /* an instance without its node */
 	(void)printf("\n");
 	return 0;
 }
 
-int qd_groups_wait(const struct qd_groups_ask *a, const struct qd_groups_goal *goal, json_t **out)
+int qd_groups_await(const struct qd_groups_ask *a, const struct qd_groups_goal *goal, json_t **out)
 {
 	char told[TOLD_MAX] = "";
 	int unheard = 0;
@@ -221,5 +254,11 @@ int qd_groups_wait(const struct qd_groups_ask *a, const struct qd_groups_goal *g
 			tries = 0;	       /* for as long as it is allowed to */
 		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
 	}
-	return report(a, goal, *out);
+	return 0;
+}
+
+int qd_groups_wait(const struct qd_groups_ask *a, const struct qd_groups_goal *goal, json_t **out)
+{
+	const int status = qd_groups_await(a, goal, out);
+	return status != 0 ? status : report(a, goal, *out);
 }

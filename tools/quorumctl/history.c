@@ -88,16 +88,26 @@ static int check_group(const struct qd_groups_ask *a, const char *name)
 {
 	json_t *all = NULL;
 	int status = qd_groups_get(a, &all);
-	if (status == 0 && qd_groups_need(a, json_object_get(all, "groups"), "group", name) == NULL)
+	json_t *named = qd_groups_named(json_object_get(all, "groups"), name);
+	if (status == 0 && json_array_size(named) == 0 &&
+	    qd_groups_need(a, json_object_get(all, "groups"), "group", name) == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+	json_decref(named);
 	json_decref(all);
 	return status;
+}
+
+/* It is that group, or an instance of that farm. */
+static bool is_of(const char *name, const char *group)
+{
+	const size_t len = strlen(group);
+	return strncmp(name, group, len) == 0 && (name[len] == '\0' || name[len] == '@');
 }
 
 static void print_all(json_t *list, const char *group, bool json)
 {
 	for (size_t i = json_array_size(list); group != NULL && i > 0; i--)
-		if (strcmp(qd_status_text(json_array_get(list, i - 1), "group"), group) != 0)
+		if (!is_of(qd_status_text(json_array_get(list, i - 1), "group"), group))
 			(void)json_array_remove(list, i - 1); /* it is there */
 	if (json) {
 		qd_api_dump(list);

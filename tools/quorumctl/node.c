@@ -169,7 +169,7 @@ static int forget_owner(uint32_t id)
 	if (group == NULL)
 		return 0;
 	qd_ctl_complain("node remove: groups.%s.owners names no other node: give it another owner first",
-			qd_table_text(edit.changed, group->name));
+			qd_table_key(edit.changed, group));
 	return qd_ctl_exit_status(QD_ERR_REFUSED);
 }
 

@@ -126,6 +126,8 @@ static void complain_left(const char *node, const json_t *left)
 		qd_ctl_complain("node pause: %s still runs on %s: %s", qd_status_text(g, "name"), node,
 				json_is_string(json_object_get(g, "maintenance"))
 					? "it is in maintenance, until \"quorumctl maintenance off\""
+				: json_is_string(json_object_get(g, "farm"))
+					? "no other instance of its farm is online"
 					: "no other node may have it now");
 	}
 	qd_ctl_complain(

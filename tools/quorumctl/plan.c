@@ -59,6 +59,14 @@ static int plan_failure(json_t *plans, const char *name)
 {
 	const struct qd_table *table = facts.config.groups;
 	const struct qd_table_group *group = qd_table_find(table, qd_group_id(name));
+	for (uint32_t i = 0; group == NULL && i < table->group_count; i++) {
+		const struct qd_table_group *instance = &qd_table_groups(table)[i];
+		if (strcmp(qd_table_key(table, instance), name) != 0)
+			continue;
+		qd_ctl_complain("plan: %s is a farm: name one of its instances, such as %s", name,
+				qd_table_text(table, instance->name));
+		return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+	}
 	if (group == NULL || strcmp(qd_table_text(table, group->name), name) != 0) {
 		qd_ctl_complain("plan: there is no group \"%s\" below the key `groups`: quorumctl group list "
 				"shows them",

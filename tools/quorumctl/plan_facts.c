@@ -181,7 +181,7 @@ static void take_group(struct qd_facts *f, const struct documents *d, uint32_t i
 	g->perhaps = (g->gave_up | left_lately(f, d, name, t->failed_for)) & ~self;
 	g->gave_up = (g->gave_up & ~self) | own;
 	if (g->failed) {
-		g->gave_up |= t->owners & ~f->votes.paused;
+		g->gave_up |= qd_table_owners(t) & ~f->votes.paused;
 		g->perhaps &= f->votes.paused;
 	}
 	g->gave_up &= f->members & ~set_of(g->node);

@@ -125,6 +125,19 @@ static bool say_related(struct words *w, const struct qd_case_group *g, enum rel
 	return count > 0;
 }
 
+/* Nodes on which its farm runs in the end, by every rehearsal. */
+static uint64_t farm_of(const struct qd_case *c, const struct qd_case_group *g)
+{
+	const struct qd_group_slot *s = rules_of(c, g);
+	uint64_t nodes = 0;
+	for (uint32_t i = 0; s != NULL && s->farm != 0 && i < c->count; i++) {
+		const struct qd_group_slot *o = rules_of(c, &c->groups[i]);
+		if (o != NULL && o->farm == s->farm && !c->groups[i].nowhere)
+			nodes |= c->groups[i].nodes;
+	}
+	return nodes;
+}
+
 static void say_why_nowhere(struct words *w, const struct qd_case_group *g)
 {
 	const struct qd_case *c = w->c;
@@ -139,6 +152,9 @@ static void say_why_nowhere(struct words *w, const struct qd_case_group *g)
 		    name_of(c, s->kept), name_of(c, s->kept));
 	} else if (c->quorum == QD_CASE_NO) {
 		say(w, "there is no quorum");
+	} else if (farm_of(c, g) != 0) {
+		say(w, "its farm runs on ");
+		say_nodes(w, farm_of(c, g), " and ");
 	} else if (why == QD_WHY_NOBODY && (s->owners & c->members & c->votes.paused) != 0) {
 		say(w, "of its owners only paused ones are here (");
 		say_nodes(w, s->owners & c->members & c->votes.paused, ", ");
@@ -225,6 +241,8 @@ static void say_why_there(struct words *w, const struct qd_case_group *g)
 	const char *first = followed(c, g);
 	if (s == NULL)
 		say(w, "it is removed");
+	else if (s->farm != 0)
+		say(w, "a farm runs on each of its owners");
 	else if (first != NULL)
 		say(w, "it goes where %s is", first);
 	else if ((s->owners & c->members & ~c->votes.paused & ~left) == qd_set_of(node))
@@ -323,12 +341,13 @@ static const char *say_group(struct words *w, const struct qd_case_group *g)
 	return "moves";
 }
 
-/* It is to run, and that it does not is no older than the case. */
+/* It is to run, and that it does not is no older than the case. For a farm one instance is enough. */
 static bool needs_place(const struct qd_case *c, const struct qd_case_group *g)
 {
 	const struct qd_group_slot *s = rules_of(c, g);
 	const struct qd_table_group *was = qd_table_find(c->facts->config.groups, g->id);
-	return s != NULL && s->wanted && (g->from != 0 || was == NULL || was->wanted == 0);
+	return s != NULL && s->wanted && (g->from != 0 || was == NULL || was->wanted == 0) &&
+	       farm_of(c, g) == 0;
 }
 
 static json_t *group_of(const struct qd_case *c, const struct qd_case_group *g, bool certain)

@@ -47,9 +47,8 @@ static json_t *resources_of(const json_t *groups, const json_t *only)
 }
 
 /* A node of an earlier release does not tell others. */
-static void print_where(const json_t *all, const json_t *only)
+static void print_where(const json_t *groups, const json_t *only)
 {
-	const json_t *groups = json_object_get(all, "groups");
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
 		const char *node = json_string_value(json_object_get(g, "node"));
@@ -73,8 +72,11 @@ static int run_list(int argc, char **argv)
 	if (status != 0)
 		return status;
 	const json_t *groups = json_object_get(all, "groups");
-	const json_t *only = name != NULL ? qd_groups_need(&a, groups, "group", name) : NULL;
-	json_t *list = name == NULL || only != NULL ? resources_of(groups, only) : NULL;
+	json_t *named =
+		name != NULL ? qd_groups_named(groups, name) : json_copy(json_object_get(all, "groups"));
+	const bool known = name == NULL || json_array_size(named) > 0 ||
+			   qd_groups_need(&a, groups, "group", name) != NULL;
+	json_t *list = known ? resources_of(named, NULL) : NULL;
 	if (list == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	else if (a.json)
@@ -82,7 +84,8 @@ static int run_list(int argc, char **argv)
 	for (size_t i = 0; !a.json && i < json_array_size(list); i++)
 		print_resource(json_array_get(list, i));
 	if (!a.json && json_array_size(list) > 0)
-		print_where(all, only);
+		print_where(named, NULL);
+	json_decref(named);
 	json_decref(list);
 	json_decref(all);
 	return status;
@@ -101,7 +104,7 @@ static int show(const struct qd_groups_ask *a, const json_t *all, const char *na
 	} else {
 		print_resource(r);
 		qd_status_print_failures(json_object_get(r, "failures"), "  ", SIZE_MAX);
-		print_where(all, group);
+		print_where(json_object_get(all, "groups"), group);
 	}
 	json_decref(list);
 	return 0;

@@ -90,7 +90,8 @@ static int set_wanted(const struct goal *g)
 		qd_ctl_complain(
 			"%s: %s needs %s, which is stopped by hand: \"quorumctl resource start %s/%s\" "
 			"first",
-			edit.command, g->resource, text_of(missing->name), g->group, text_of(missing->name));
+			edit.command, g->resource, text_of(missing->name), qd_table_key(edit.changed, group),
+			text_of(missing->name));
 		return QD_CTL_DEGRADED;
 	}
 	if ((r->rule.off == 0) == g->online)
@@ -265,33 +266,85 @@ static int order(const struct qd_groups_ask *a, const struct goal *g, const char
 	return status;
 }
 
+/* The resource in each group that an order is about: one, or the instances of a farm, which share its key `wanted`. */
+struct goals {
+	struct goal list[QD_NODES_MAX];
+	size_t count;
+	struct found found;
+	char key[QD_CONF_NAME_MAX]; /* of the group, or the farm */
+};
+
+static int find_all(const struct qd_groups_ask *a, const char *name, struct goals *g)
+{
+	json_t *all = NULL;
+	const char *slash = strchr(name, '/');
+	int status = qd_groups_get(a, &all);
+	(void)snprintf(g->key, sizeof(g->key), "%.*s", (int)strcspn(name, "/"), name);
+	json_t *named = qd_groups_named(json_object_get(all, "groups"), g->key);
+	const bool farm = slash != NULL && qd_groups_is_farm(named, g->key);
+	while (status == 0 && farm && g->count < json_array_size(named) && g->count < QD_NODES_MAX) {
+		char one[4 * QD_CONF_NAME_MAX]; /* what is cut is no name */
+		(void)snprintf(one, sizeof(one), "%s%s",
+			       qd_status_text(json_array_get(named, g->count), "name"), slash);
+		status = find(a, one, &g->list[g->count++], &g->found);
+	}
+	json_decref(named);
+	json_decref(all);
+	if (status != 0 || farm)
+		return status;
+	status = find(a, name, &g->list[g->count++], &g->found);
+	memcpy(g->key, g->list[0].group, sizeof(g->key));
+	return status == 0 && strchr(g->key, '@') != NULL ? qd_farm_refuse_instance(a, g->key) : status;
+}
+
+/* With --json the resource; of a farm the whole farm. */
+static int follow_all(const struct qd_groups_ask *a, const struct goals *g)
+{
+	json_t *shown = NULL;
+	int worst = 0;
+	for (size_t i = 0; i < g->count; i++) {
+		json_decref(shown);
+		shown = NULL;
+		const int status = follow(a, &g->list[i], &shown);
+		worst = worst != 0 ? worst : status;
+	}
+	if (a->json && strcmp(g->key, g->list[0].group) != 0) {
+		json_decref(shown);
+		shown = NULL;
+		const int status = qd_farm_get(a, g->key, &shown);
+		worst = worst != 0 ? worst : status;
+	}
+	if (a->json && shown != NULL)
+		qd_api_dump(shown);
+	json_decref(shown);
+	return worst;
+}
+
 static int run_wanted(int argc, char **argv, bool online)
 {
 	struct qd_groups_ask a = {.command = online ? "resource start" : "resource stop"};
-	struct goal goal = {.online = online};
+	struct goals goals = {0};
 	const char *name = NULL;
-	json_t *shown = NULL;
-	struct found found = {0};
 	int status = read_options(argc, argv, &a, &name);
 	if (status == 0)
-		status = find(&a, name, &goal, &found);
+		status = find_all(&a, name, &goals);
 	if (status != 0)
 		return status;
-	if (found.whole)
-		return qd_groups_want(&a, goal.group, online);
+	if (goals.found.whole)
+		return qd_groups_want(&a, goals.key, online);
 	edit.command = a.command;
 	edit.socket = a.socket;
 	edit.yes = true; /* the other one takes it back */
 	edit.quiet = a.json;
-	/* Who asks for a start wants it tried, also where it failed before. */
-	status = online ? order(&a, &goal, "reset") : 0;
+	for (size_t i = 0; i < goals.count; i++) {
+		goals.list[i].online = online;
+		/* Who asks for a start wants it tried, also where it failed before. */
+		status = status == 0 && online ? order(&a, &goals.list[i], "reset") : status;
+	}
 	if (status == 0)
-		status = set_wanted(&goal);
+		status = set_wanted(&goals.list[0]);
 	if (status == 0)
-		status = follow(&a, &goal, &shown);
-	if (a.json && shown != NULL)
-		qd_api_dump(shown);
-	json_decref(shown);
+		status = follow_all(&a, &goals);
 	qd_edit_close(&edit);
 	return status;
 }

@@ -469,7 +469,7 @@ void qd_validate_subnets(struct qd_validate *v)
 	}
 	for (uint32_t g = 0; v->groups != NULL && g < v->groups->group_count; g++) {
 		const struct qd_table_group *group = &qd_table_groups(v->groups)[g];
-		for (uint32_t i = 0; i < group->count && qd_set_has(group->owners, c->node_id); i++)
+		for (uint32_t i = 0; i < group->count && qd_set_has(qd_table_owners(group), c->node_id); i++)
 			judge_reach(v, group->first + i);
 	}
 }

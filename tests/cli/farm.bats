@@ -1,0 +1,116 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# A farm beside an ordinary group, on three nodes.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load cluster
+  load views
+  load groups
+  groups_agent
+  # shellcheck disable=SC2016 # the agent's own variables
+  sed -i '/^stop)/s/rm -f/echo "$QUORUMD_GROUP $QUORUMD_NODE" >>"$d\/stops"; &/' "$T/agent"
+  views_conf node_majority alpha beta gamma
+  cat >"$T/groups" <<YAML
+groups:
+  web:
+    mode: farm
+    resources:
+      cache: {script: $T/agent, restart_threshold: 0}
+      server: {script: $T/agent, restart_threshold: 0, needs: cache}
+  db: {script: $T/agent, preferred_owners: [gamma, beta]}
+YAML
+  groups_start 1 2 3
+  for n in 1 2 3; do tgt_wait 30 all_online $n; done
+}
+
+teardown() {
+  cluster_stop
+}
+
+all_online() {
+  [ "$(ctl "$1" group list --json | gojq 'length == 4 and all(.state == "online")')" = true ]
+}
+
+# serves NODE...: there, and nowhere else, its server really runs
+serves() {
+  [ "$(runs web.server)" = "$*" ]
+}
+
+# ready NODE STATUS
+ready() {
+  [ "$(curl -s -o /dev/null -w '%{http_code}' --unix-socket "$T/n$1/run/api.sock" http://localhost/ready/web)" = "$2" ]
+}
+
+# edited SED-SCRIPT: the configuration in force, changed, is applied
+edited() {
+  ctl 1 config show | sed "$1" >"$T/edited"
+  ctl 1 config apply "$T/edited" --yes
+}
+
+@test "farm: orders are about all instances, and changes of nodes about one" {
+  serves alpha beta gamma
+  for n in 1 2 3; do ready $n 200; done
+  run -0 ctl 2 group list web
+  [[ ${#lines[@]} = 3 && ${lines[2]} =~ ^'web@gamma  '.*' online  '.*' gamma' ]]
+  run -0 ctl 2 group show web
+  [[ $output == *"farm     web: 3 of 3 online"*"instance web@beta: online"*"resource server"* ]]
+  run -1 ctl 2 group move web --to alpha
+  [[ $output == *"web is a farm"*"nowhere to move it to"* ]]
+  run -1 ctl 2 group stop web@beta
+  [[ $output == *"holds for its whole farm"*"node pause beta --drain"* ]]
+  run -1 edited '/mode: farm/d'
+  [[ $output == *'groups.web.mode changes'*'"quorumctl group stop web" first' ]]
+
+  # An instance that is new finds, on the other nodes, a service that is not its own.
+  ctl 1 group owners web --possible alpha,beta --yes
+  tgt_wait 30 serves alpha beta
+  ready 3 404
+  ctl 1 group owners web --possible all --yes
+  tgt_wait 30 all_online 1
+  serves alpha beta gamma
+  [ "$(sort -u "$T/stops")" = "web gamma" ]
+
+  touch "$T/fails.web.beta"
+  run -0 ctl 3 group stop web
+  serves
+  ready 1 404
+  run -1 ctl 3 group start web
+  [[ $output == *"web@alpha: online on alpha"* && $output == *"Group web@beta failed on its node"* ]]
+  serves alpha gamma
+  rm "$T/fails.web.beta"
+  run -0 ctl 3 group reset web
+  serves alpha beta gamma
+
+  run -0 ctl 3 resource stop web/server
+  [ "$(runs web)" = "cache.alpha cache.beta cache.gamma" ]
+  ready 2 404
+  [ "$(runs db)" = db.gamma ]
+}
+
+@test "farm: a drain, a shutdown and a loss of quorum stop one instance each" {
+  ctl 1 quorum set --dynamic off --yes
+  run -0 ctl 1 plan --node-dies gamma
+  [[ $output == *"it fits"*"web@gamma is lost with gamma and runs nowhere: its farm runs on alpha and beta."* ]]
+  run -0 ctl 1 node pause gamma --drain
+  serves alpha beta
+  ready 3 404
+  run -0 ctl 1 group list web@gamma --json
+  [ "$(gojq -c '.[0] | [.farm, .state, .why, .good]' <<<"$output")" = '["web","offline","gamma is paused",true]' ]
+  ctl 1 node resume gamma
+  tgt_wait 30 ready 3 200
+
+  node_stop 3
+  serves alpha beta
+  tgt_wait 30 sees 1 2
+  ready 1 200
+  ready 2 200
+  [ "$(grep ^web "$T/stops" | sort -u)" = "web gamma" ]
+  [ "$(runs db)" = db.beta ]
+
+  node_stop 2 KILL
+  tgt_wait 30 serves
+  ready 1 404
+}
