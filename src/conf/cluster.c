@@ -143,7 +143,8 @@ static void check_without_cluster(struct qd_conf_tree *tree)
 		if (tree->marks[i].line == 0 || strcmp(key, "quorum.model") == 0)
 			continue;
 		if (strncmp(key, "heartbeat.", 10) == 0 || strncmp(key, "quorum.", 7) == 0 ||
-		    strncmp(key, "witness.", 8) == 0 || strcmp(key, "groups") == 0)
+		    strncmp(key, "witness.", 8) == 0 || strcmp(key, "groups") == 0 ||
+		    strcmp(key, "networks") == 0)
 			qd_conf_tree_message(
 				tree, tree->marks[i],
 				"%s: needs nodes with addresses; without them the quorum disk alone "
@@ -249,6 +250,7 @@ void qd_conf_cluster_check(struct qd_conf_tree *tree)
 	struct qd_conf *conf = tree->conf;
 	struct qd_votes votes;
 	check_addresses(tree);
+	qd_conf_networks_check(tree);
 	if (!conf->has_cluster)
 		check_without_cluster(tree);
 	if (tree->messages->count > 0)

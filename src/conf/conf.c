@@ -245,6 +245,8 @@ static int take_groups(struct qd_conf_tree *tree, yaml_document_t *document)
 	tree->groups = NULL;
 	tree->conf->has_groups = true;
 	tree->conf->groups_digest = table != NULL ? qd_groups_digest(table) : 0;
+	if (table != NULL && tree->messages->count == 0) /* a network that was refused is not there */
+		qd_conf_service_addresses_check(tree, table);
 	free(table);
 	return status;
 }

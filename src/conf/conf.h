@@ -84,6 +84,34 @@ struct qd_conf_node {
 	struct qd_address addresses[QD_LINKS_MAX]; /* by network */
 };
 
+enum {
+	QD_CONF_NETWORKS_MAX = 16,    /* twice as many as nodes can have addresses in */
+	QD_CONF_NETWORK_LIST_MAX = 4, /* subnets of one: two families at two sites */
+	QD_CONF_NETWORK_NAME_MAX = 32,
+};
+
+struct qd_conf_subnet {
+	struct qd_address prefix;
+	uint32_t bits;
+};
+
+/* An entry of `networks` (conf/networks.h). Without padding, and zeros where nothing is: compared as bytes. */
+struct qd_conf_network {
+	char name[QD_CONF_NETWORK_NAME_MAX];
+	uint32_t subnet_count;
+	struct qd_conf_subnet subnets[QD_CONF_NETWORK_LIST_MAX];
+	uint32_t has_role; /* 0: as it is found */
+	uint32_t role;	   /* enum qd_network_role */
+	uint32_t metric;   /* 0: as it is found */
+	uint32_t use_count;
+	char uses[QD_CONF_NETWORK_LIST_MAX][QD_CONF_NETWORK_NAME_MAX]; /* `carries` */
+};
+
+struct qd_conf_networks {
+	uint32_t count;
+	struct qd_conf_network list[QD_CONF_NETWORKS_MAX];
+};
+
 /* host:port, resolved by who uses it. */
 struct qd_conf_portal {
 	char host[QD_CONF_HOST_MAX];	 /* without brackets */
@@ -110,6 +138,7 @@ struct qd_conf {
 	bool has_cluster;
 	bool ipv6; /* all addresses of the nodes; else IPv4 */
 	uint32_t network_count;
+	struct qd_conf_networks networks; /* what is said of subnets; not by the numbers of the links */
 	uint32_t heartbeat_port;
 	struct qd_span same_subnet_delay;
 	uint32_t same_subnet_threshold;

@@ -38,6 +38,14 @@ static const struct qd_conf_key schema[] = {
 	 ".Ic weight\nis the node's votes, 0 to 15, 1 unless given.\n"
 	 ".Ic site\nis a name; between nodes of different sites the times of\n.Ic heartbeat.cross_subnet_delay\ncount.\n"
 	 ".Ic paused\non: the node is a member and votes, but starts nothing new;\ndrain: its groups go to other nodes, too;\n.Ql quorumctl node pause\nand\n.Ql node resume\nset it."},
+	{"networks", QD_CONF_TYPE_NETWORKS, FIELD(networks), 1, QD_CONF_NETWORKS_MAX, NULL, LIVE | NEWER, "none: all is as each machine finds it",
+	 "Names, roles and metrics of subnets: a map of name to a map of\n.Ic subnet , role , metric\nand\n.Ic carries ;\nsee\n.Pa NETWORKS.md .\n"
+	 "It makes no link and takes none away: heartbeats go to all addresses of\n.Ic nodes .\n"
+	 ".Ic subnet\nis required: one like 10.1.0.0/24, or a list of up to 4.\n"
+	 ".Ic role\nis cluster (the nodes' addresses may lie there), client (service addresses may), both, storage or none.\n"
+	 "Once a network is for clients, every service address must lie in such a one.\n"
+	 ".Ic metric ,\n1 to 65535: transfers over TCP and\n.Ql quorumctl network pick\ntake the lowest first.\n"
+	 ".Ic carries\nnames up to 4 heavy uses, such as backup, for\n.Ql quorumctl validate ."},
 	{"key_file", QD_CONF_TYPE_FILE, FIELD(key_file), 0, 0, NULL, LOCAL, "none",
 	 "File with the cluster's key, made by\n.Ql quorumctl keygen .\nThe same on every node; under the rules of\n.Ic quorum_disk.chap.secret_file .\nNeeded where nodes have addresses."},
 	{"heartbeat.port", QD_CONF_TYPE_NUMBER, FIELD(heartbeat_port), 1, 65535, "3343", 0, NULL,
@@ -196,6 +204,8 @@ static const char *fixed_expectation(enum qd_conf_type type)
 		return "a name or an id of `nodes`";
 	case QD_CONF_TYPE_NODES:
 		return "a map of 1 to 64 names to ids from 1 to 64, or to maps";
+	case QD_CONF_TYPE_NETWORKS:
+		return "a map of 1 to 16 names to networks";
 	case QD_CONF_TYPE_GROUPS:
 		return "a map of 1 to 256 names to groups";
 	case QD_CONF_TYPE_WITNESS:

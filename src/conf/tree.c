@@ -255,6 +255,8 @@ static void take_value(struct walk *w, const struct qd_conf_key *key, const yaml
 	bool good = true;
 	if (key->type == QD_CONF_TYPE_NODES)
 		good = qd_conf_nodes_take(w->tree, w->document, node);
+	else if (key->type == QD_CONF_TYPE_NETWORKS)
+		good = qd_conf_networks_take(w->tree, w->document, node);
 	else if (key->type == QD_CONF_TYPE_URLS)
 		take_urls(w, key, node);
 	else if (key->type == QD_CONF_TYPE_WITNESS)

@@ -38,6 +38,7 @@ struct qd_conf_tree {
 	struct qd_conf *conf;
 	struct qd_conf_messages *messages;
 	struct qd_conf_mark marks[QD_CONF_CHANGES_MAX]; /* by schema index */
+	struct qd_conf_mark network_marks[QD_CONF_NETWORKS_MAX];
 	struct qd_conf_mark path_marks[QD_PATHS_MAX];
 	struct qd_conf_mark node_marks[QD_NODE_ID_MAX + 1]; /* by id */
 	char node[QD_CONF_NAME_MAX];			    /* the value of `node` */
@@ -58,7 +59,16 @@ void qd_conf_tree_missing(struct qd_conf_tree *tree);
 /* The value of `nodes` (conf_nodes.c). False: it is no map with anything in it. */
 bool qd_conf_nodes_take(struct qd_conf_tree *tree, yaml_document_t *document, const yaml_node_t *node);
 
+/* The value of `networks` (networks.c). False: it is no map of as many as there may be. */
+bool qd_conf_networks_take(struct qd_conf_tree *tree, yaml_document_t *document, const yaml_node_t *node);
+
+/* Their roles against the addresses of the nodes. */
+void qd_conf_networks_check(struct qd_conf_tree *tree);
+
 struct qd_table;
+/* And against those of services (service_address.c). */
+void qd_conf_service_addresses_check(struct qd_conf_tree *tree, const struct qd_table *groups);
+
 /* The value of `groups`, or NULL, made into a table (groups.c). conf: who is a node. 0 and *out, which the caller frees;
  * -QD_ERR_CONFIG after a message; or -QD_ERR_NOMEM. */
 int qd_groups_read(struct qd_conf_tree *tree, const struct qd_conf *conf, yaml_document_t *document,

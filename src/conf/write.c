@@ -2,6 +2,7 @@
 #include "base/assert.h"
 #include "conf/tree.h"
 #include "conf/group_write.h"
+#include "conf/networks.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -115,6 +116,7 @@ static void add_scalar(struct qd_yaml *t, const struct qd_conf_key *key, const s
 		qd_yaml_add(t, "%04" PRIo32, number);
 		return;
 	case QD_CONF_TYPE_NODES:
+	case QD_CONF_TYPE_NETWORKS:
 	case QD_CONF_TYPE_GROUPS:
 	case QD_CONF_TYPE_COUNT:
 		break; /* of nodes there are many */
@@ -187,6 +189,8 @@ static size_t write_keys(const struct qd_conf_full *body, const struct qd_conf *
 		const int indent = write_sections(&t, schema[i].key, before);
 		if (schema[i].type == QD_CONF_TYPE_GROUPS)
 			qd_groups_write(&t, body);
+		else if (schema[i].type == QD_CONF_TYPE_NETWORKS)
+			qd_conf_networks_write(&t, conf);
 		else
 			write_key(&t, &schema[i], conf, indent);
 		before = schema[i].key;
@@ -265,6 +269,10 @@ uint32_t qd_conf_body_compare(const struct qd_conf_full *old, const struct qd_co
 		}
 		if (schema[i].type == QD_CONF_TYPE_NODES) {
 			count += compare_nodes(old->conf, fresh->conf, fn, context);
+			continue;
+		}
+		if (schema[i].type == QD_CONF_TYPE_NETWORKS) {
+			count += qd_conf_networks_compare(old->conf, fresh->conf, fn, context);
 			continue;
 		}
 		add_scalar(&x, &schema[i], old->conf);

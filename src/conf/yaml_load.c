@@ -293,6 +293,14 @@ static bool says(const char *words, const char *part)
 	return words != NULL && strstr(words, part) != NULL;
 }
 
+/* In [...] and {...} a colon that begins or ends a word is taken for that of a key. */
+static bool is_at_two_colons(struct line l, size_t column)
+{
+	const size_t from = column > 2 ? column - 2 : 0;
+	const size_t to = column + 2 < l.len ? column + 2 : l.len;
+	return from < to && memmem(l.text + from, to - from, "::", 2) != NULL;
+}
+
 /* What is wrong, in words, and *at where. */
 static const char *explain(const struct qd_conf_text *text, const yaml_parser_t *p, yaml_mark_t *at)
 {
@@ -302,6 +310,8 @@ static const char *explain(const struct qd_conf_text *text, const yaml_parser_t 
 		at->column = (size_t)(tab - line.text);
 		return "found a tab before the first word; indent with spaces";
 	}
+	if (is_at_two_colons(line, at->column))
+		return "an IPv6 address that begins or ends with \"::\" needs quotes here, as in [\"::1\"]";
 	if (says(p->problem, "mapping values are not allowed"))
 		return explain_colon(text, at);
 	const struct hint *h = hints;

@@ -6,10 +6,11 @@ bool qd_way_go(struct qd_way *w, const struct qd_conf *conf, struct qd_transfer 
 {
 	if (w->link >= conf->network_count)
 		return false;
+	const uint32_t link = qd_transfer_link(transfer, conf->network_count, w->link);
 	const struct qd_transfer_want want = {
 		.peer = w->peer,
-		.from = conf->nodes[conf->node_id].addresses[w->link],
-		.to = conf->nodes[w->peer].addresses[w->link],
+		.from = conf->nodes[conf->node_id].addresses[link],
+		.to = conf->nodes[w->peer].addresses[link],
 		.question = w->question,
 		.done = done,
 		.context = context,

@@ -9,7 +9,7 @@
 struct qd_way {
 	uint64_t fetch; /* 0: none */
 	uint32_t peer;
-	uint32_t link;
+	uint32_t link; /* by rank: 0 is the one with the lowest metric */
 	struct qd_transfer_question question;
 };
 

@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "conf/body.h"
 #include "conf/groups.h"
+#include "conf/networks.h"
 #include "conf/start.h"
 #include "quorumd/errors.h"
 #include "daemon/shell_state.h"
@@ -165,6 +166,16 @@ static void tell_links(struct qd_shell *s)
 	qd_shell_post(s, &ev);
 }
 
+static void tell_metrics(struct qd_shell *s)
+{
+	const struct qd_networks *found = qd_control_networks_list(s->networks);
+	for (uint32_t l = 0; l < s->conf.network_count; l++) {
+		const struct qd_network n = qd_conf_network_of_link(&s->conf, found, l);
+		const bool down = n.interface[0] != '\0' && !n.up; /* then it is tried last */
+		qd_transfer_set_metric(qd_shell_config_transfer(s->config), l, down ? 0 : n.metric);
+	}
+}
+
 static bool same_links(const struct qd_links_config *a, const struct qd_links_config *b)
 {
 	for (unsigned i = 0; i < QD_NODES_MAX; i++)
@@ -180,6 +191,7 @@ static bool same_links(const struct qd_links_config *a, const struct qd_links_co
 void qd_shell_interfaces_changed(struct qd_shell *s)
 {
 	static struct qd_links_config links;
+	tell_metrics(s);
 	links = s->node.config.links;
 	qd_conf_links(&s->conf, qd_shell_same_subnet, s, &links);
 	if (same_links(&links, &s->node.config.links))
@@ -222,6 +234,7 @@ static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fr
 		qd_shell_say(s, QD_LEVEL_ERROR, "%s: %s: this node goes on without the witness", name, why);
 	qd_shell_config_configure(s->config, &s->conf, s->now);
 	tell_links(s);
+	tell_metrics(s);
 	qd_shell_tell_times(s);
 	if (groups && *table != NULL) {
 		qd_shell_groups_apply(s->groups, *table);

@@ -39,7 +39,6 @@ struct qd_shell_config {
 	bool writing;
 	uint64_t turn;
 	uint32_t from;
-	uint32_t link;			 /* to ask over next */
 	uint32_t tries;			 /* fetches that failed, since the keeping began */
 	bool no_text;			 /* it cannot be had */
 	uint8_t missed[QD_DIGEST_BYTES]; /* the last of which that was said */
@@ -138,7 +137,7 @@ static void fetch(struct qd_shell_config *c, struct qd_mono now)
 		c->no_text = true;
 		return;
 	}
-	const uint32_t link = c->link++ % links;
+	const uint32_t link = qd_transfer_link(c->transfer, links, c->tries % links);
 	struct qd_transfer_want want = {
 		.peer = c->from,
 		.from = conf->nodes[conf->node_id].addresses[link],

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What clients of the control socket see. */
+#include "conf/networks.h"
 #include "control/stranger.h"
 #include "daemon/shell_state.h"
 
@@ -10,9 +11,8 @@ static void show_networks(struct qd_shell *s)
 {
 	const struct qd_networks *found = qd_control_networks_list(s->networks);
 	for (uint32_t l = 0; l < s->conf.network_count; l++) {
-		const struct qd_address *local = &s->conf.nodes[s->conf.node_id].addresses[l];
-		qd_control_snapshot_network(&s->snapshot, l, local, qd_shell_net_link(s->net, l),
-					    qd_networks_find(found, local));
+		const struct qd_network n = qd_conf_network_of_link(&s->conf, found, l);
+		qd_control_snapshot_network(&s->snapshot, l, &n.address, qd_shell_net_link(s->net, l), &n);
 	}
 	for (uint32_t i = 0; i < s->snapshot.link_count; i++) {
 		struct qd_control_link *l = &s->snapshot.links[i];

@@ -154,6 +154,25 @@ bool qd_networks_same_subnet(const struct qd_networks *n, const struct qd_addres
 	return network != NULL && qd_address_same_prefix(&network->prefix, peer, network->prefix_bits);
 }
 
+static bool is_better(const uint32_t *metrics, uint32_t a, uint32_t b)
+{
+	if (metrics[a] == metrics[b])
+		return a < b;
+	return metrics[b] == 0 || (metrics[a] != 0 && metrics[a] < metrics[b]);
+}
+
+uint32_t qd_networks_rank(const uint32_t *metrics, uint32_t count, uint32_t nth)
+{
+	for (uint32_t i = 0; i < count; i++) {
+		uint32_t better = 0;
+		for (uint32_t k = 0; k < count; k++)
+			better += is_better(metrics, k, i) ? 1 : 0;
+		if (better == nth)
+			return i;
+	}
+	QD_UNREACHABLE("a rank behind the last network");
+}
+
 const char *qd_network_role_name(enum qd_network_role role)
 {
 	switch (role) {
@@ -163,8 +182,31 @@ const char *qd_network_role_name(enum qd_network_role role)
 		return "cluster";
 	case QD_NETWORK_BOTH:
 		return "both";
+	case QD_NETWORK_CLIENT:
+		return "client";
+	case QD_NETWORK_STORAGE:
+		return "storage";
 	case QD_NETWORK_ROLE_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("a role of a network that is none");
+}
+
+enum qd_network_role qd_network_role_of(const char *name)
+{
+	int role = 0;
+	while (role < QD_NETWORK_ROLE_COUNT &&
+	       strcmp(name, qd_network_role_name((enum qd_network_role)role)) != 0)
+		role++;
+	return (enum qd_network_role)role;
+}
+
+bool qd_network_role_has_nodes(enum qd_network_role role)
+{
+	return role == QD_NETWORK_CLUSTER || role == QD_NETWORK_BOTH;
+}
+
+bool qd_network_role_has_clients(enum qd_network_role role)
+{
+	return role == QD_NETWORK_CLIENT || role == QD_NETWORK_BOTH;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What networks a machine's interfaces are in, with the roles and metrics that the reference gives them. They are shown:
- * which networks a cluster uses is said by its nodes' addresses. From a list to a list; asks and changes nothing. */
+/* What networks a machine's interfaces are in, with the roles and metrics that they have until conf/networks.h says others.
+ * Which of them a cluster uses is said by its nodes' addresses. From a list to a list; asks and changes nothing. */
 #ifndef QD_DRV_NETWORKS_H
 #define QD_DRV_NETWORKS_H
 
@@ -16,9 +16,11 @@ enum {
 };
 
 enum qd_network_role {
-	QD_NETWORK_NONE,    /* of an address that no interface has */
+	QD_NETWORK_NONE,    /* of nobody; also of an address that no interface has */
 	QD_NETWORK_CLUSTER, /* of the nodes alone */
 	QD_NETWORK_BOTH,    /* with a default gateway: of clients, too */
+	QD_NETWORK_CLIENT,
+	QD_NETWORK_STORAGE,
 	QD_NETWORK_ROLE_COUNT,
 };
 
@@ -63,6 +65,13 @@ bool qd_networks_same_subnet(const struct qd_networks *n, const struct qd_addres
 /* The one whose address it is; NULL: none. Borrowed from n. */
 const struct qd_network *qd_networks_find(const struct qd_networks *n, const struct qd_address *local);
 
-const char *qd_network_role_name(enum qd_network_role role); /* "none", "cluster", "both" */
+/* The index of the `nth` best (from 0) of `count` metrics: the lowest first, of equal ones the earlier, 0 (not known) last. */
+uint32_t qd_networks_rank(const uint32_t *metrics, uint32_t count, uint32_t nth);
+
+const char *
+qd_network_role_name(enum qd_network_role role); /* "none", "cluster", "both", "client", "storage" */
+enum qd_network_role qd_network_role_of(const char *name); /* QD_NETWORK_ROLE_COUNT: it names none */
+bool qd_network_role_has_nodes(enum qd_network_role role);
+bool qd_network_role_has_clients(enum qd_network_role role);
 
 #endif

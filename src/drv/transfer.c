@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "drv/transfer_state.h"
+#include "drv/networks.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -141,6 +142,18 @@ void qd_transfer_configure(struct qd_transfer *t, const struct qd_address local[
 		t->config.local[i] = local[i];
 	}
 	qd_transfer_look_again(t, now);
+}
+
+void qd_transfer_set_metric(struct qd_transfer *t, uint32_t link, uint32_t metric)
+{
+	qd_assert(link < QD_LINKS_MAX);
+	t->metrics[link] = metric;
+}
+
+uint32_t qd_transfer_link(const struct qd_transfer *t, uint32_t count, uint32_t nth)
+{
+	qd_assert(nth < count && count <= QD_LINKS_MAX);
+	return qd_networks_rank(t->metrics, count, nth);
 }
 
 int qd_transfer_listen_error(const struct qd_transfer *t, uint32_t link)

@@ -147,6 +147,10 @@ void qd_transfer_configure(struct qd_transfer *t, const struct qd_address local[
 			   struct qd_mono now);
 void qd_transfer_look_again(struct qd_transfer *t, struct qd_mono now);
 
+/* The metric of a link, 0 until it is told; and which of the first `count` links is tried as the `nth` (from 0). */
+void qd_transfer_set_metric(struct qd_transfer *t, uint32_t link, uint32_t metric);
+uint32_t qd_transfer_link(const struct qd_transfer *t, uint32_t count, uint32_t nth);
+
 /* 0, or why that link is not listened at: a negative errno. Unused links: 0. */
 int qd_transfer_listen_error(const struct qd_transfer *t, uint32_t link);
 

@@ -118,6 +118,7 @@ struct qd_transfer {
 	uint64_t last_number; /* of connections and fetches */
 	uint8_t *memory;      /* of all bodies */
 	struct qd_transfer_counters counters;
+	uint32_t metrics[QD_LINKS_MAX];
 	struct qd_listener listeners[QD_LINKS_MAX];
 	struct qd_body bodies[QD_TRANSFER_BODIES];
 	struct qd_serve serves[QD_TRANSFER_SERVES];

@@ -357,9 +357,9 @@ health_is() {
 }
 
 @test "network list: as JSON, and numbered by a configuration" {
-  run "$CTL" network list --json
+  run ctl 1 network list --json # no daemon is there
   [ "$status" -eq 0 ]
-  gojq -e 'type == "array" and all(.[]; .network == null and (.role | IN("cluster", "both")))' <<<"$output"
+  gojq -e 'type == "array" and all(.[]; .network == null and (.role | IN("cluster", "both", "storage")))' <<<"$output"
   views_conf node_majority alpha
   sed -i 's/127\.0\.0\.11/127.0.0.1/' "$BATS_TEST_TMPDIR/n1/conf.yaml"
   run "$CTL" network list --json --config "$BATS_TEST_TMPDIR/n1/conf.yaml"

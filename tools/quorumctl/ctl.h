@@ -52,6 +52,7 @@ qd_ctl_run qd_ctl_maintenance_run;
 qd_ctl_run qd_ctl_resume_run;
 qd_ctl_run qd_ctl_quorum_run;
 qd_ctl_run qd_ctl_network_run;
+qd_ctl_run qd_ctl_firewall_run;
 qd_ctl_run qd_ctl_cluster_run;
 qd_ctl_run qd_ctl_witness_run;
 qd_ctl_run qd_ctl_group_run;

@@ -24,4 +24,10 @@ void qd_invitation_print(const struct qd_invitation *in, char to[QD_INVITATION_L
 /* That line, or its last three words. NULL; or what is wrong (a static text: it never quotes the token), and *out is zeros. */
 const char *qd_invitation_parse(const char *line, struct qd_invitation *out);
 
+/* Where an invitation waits, unless another port is named. */
+static inline uint32_t qd_invitation_port(uint32_t heartbeat_port)
+{
+	return heartbeat_port < UINT16_MAX ? heartbeat_port + 1 : UINT16_MAX - 1;
+}
+
 #endif

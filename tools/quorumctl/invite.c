@@ -255,7 +255,7 @@ static int open_door(struct invite *v)
 {
 	const struct qd_conf *conf = &v->own.conf;
 	char address[QD_ADDRESS_TEXT_MAX];
-	uint64_t port = conf->heartbeat_port < UINT16_MAX ? conf->heartbeat_port + 1 : UINT16_MAX - 1;
+	uint64_t port = qd_invitation_port(conf->heartbeat_port);
 	v->line.address = conf->nodes[conf->node_id].addresses[0];
 	if (v->address != NULL && !qd_address_parse(v->address, &v->line.address)) {
 		qd_ctl_complain(COMMAND ": --address: expected an IPv4 or IPv6 address, found \"%s\"",

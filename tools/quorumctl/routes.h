@@ -19,7 +19,7 @@ struct qd_routes {
 	struct qd_route list[QD_ROUTES_MAX];
 };
 
-/* With the rules that go by the source. 0 or a negative errno, which is also how the kernel says that there is none. */
+/* With the rules that go by the source; zeros there: any. 0 or a negative errno, which is also how the kernel says that there is none. */
 int qd_routes_find(const struct qd_address *from, const struct qd_address *to, struct qd_route *out);
 
 /* Those of the main table, the one that is used first. 0 or a negative errno. */

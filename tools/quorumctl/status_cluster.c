@@ -124,7 +124,8 @@ void qd_status_print_nodes(const json_t *s)
 			number(tag, "version"), json_is_true(json_object_get(n, "self")) ? ", this node" : "",
 			json_is_true(json_object_get(n, "owner")) ? ", leads" : "");
 		if (number(n, "replayed") > 0)
-			(void)printf(", %lld packets replayed", number(n, "replayed"));
+			(void)printf(", %lld packet%s replayed", number(n, "replayed"),
+				     number(n, "replayed") == 1 ? "" : "s");
 		(void)printf("\n");
 		for (size_t k = 0; k < json_array_size(links); k++)
 			print_link(json_array_get(links, k));
@@ -153,7 +154,7 @@ void qd_status_print_networks(const json_t *s)
 		bad += number(packets, refused[i]);
 	if (bad == 0)
 		return;
-	(void)printf("  refused  %lld packets:", bad);
+	(void)printf("  refused  %lld packet%s:", bad, bad == 1 ? "" : "s");
 	for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
 		if (number(packets, refused[i]) > 0)
 			(void)printf(" %s %lld", refused[i], number(packets, refused[i]));

@@ -4,7 +4,6 @@
 
 #include "api.h"
 #include "conf/value.h"
-#include "control/networks.h"
 #include "document.h"
 #include "machine.h"
 #include "network.h"
@@ -111,8 +110,9 @@ static void load(struct qd_validate *v)
 		return;
 	v->others = v->conf.has_cluster ? v->conf.members & ~qd_set_of(v->conf.node_id) : 0;
 	v->listed = qd_ctl_interfaces_read(&v->interfaces);
-	const struct qd_networks_config config = qd_control_networks_config(&v->conf);
-	qd_networks_make(&v->interfaces, &config, &v->networks);
+	qd_iscsi_ways_find(&v->conf, &v->iscsi);
+	qd_ctl_networks_find(&v->conf, &v->interfaces, &v->iscsi, v->conf.ipv6 ? AF_INET6 : AF_INET,
+			     &v->networks);
 }
 
 /* What another node or cluster says is no evidence about this one. */

@@ -9,6 +9,7 @@
 #include "ctl.h"
 #include "drv/networks.h"
 #include "findings.h"
+#include "iscsi_ways.h"
 #include "meeting.h"
 
 #define QD_VALIDATE_FILE QD_SYSCONFDIR "/quorumd.yaml"
@@ -39,6 +40,7 @@ struct qd_validate {
 	int listed; /* 0, or the negative errno of the next two */
 	struct qd_interfaces interfaces;
 	struct qd_networks networks;
+	struct qd_iscsi_ways iscsi;
 	bool met;
 	char no_meeting[QD_CTL_COMPLAINT_BYTES]; /* one was asked for, and could not be */
 	struct qd_meeting_facts facts;
@@ -62,6 +64,11 @@ qd_validate_fn qd_validate_subnets;
 qd_validate_fn qd_validate_communication;
 qd_validate_fn qd_validate_storage;
 qd_validate_fn qd_validate_cluster;
+
+/* Parts of them. */
+qd_validate_fn qd_validate_uses;
+qd_validate_fn qd_validate_balancers;
+qd_validate_fn qd_validate_paths;
 
 /* Add what `quorumd --check` finds of that part. True: nothing that needs a mend. */
 bool qd_validate_machine(struct qd_validate *v, enum qd_machine_part part);

@@ -2,6 +2,7 @@
 /* The categories that hold the configuration against this machine's interfaces and routes. Nothing is sent. */
 #include "validate.h"
 
+#include "conf/service_address.h"
 #include "network.h"
 #include "routes.h"
 
@@ -131,10 +132,11 @@ void qd_validate_networks(struct qd_validate *v)
 	uint32_t with_clients = 0;
 	for (uint32_t i = 0; i < v->networks.count; i++) {
 		const struct qd_network *n = &v->networks.list[i];
-		qd_findings_add(f, QD_FINDING_NOTE, n->name,
-				"%s/%" PRIu32 ", role %s, metric %" PRIu32 "%s%s", text_of(&n->address).text,
-				n->prefix_bits, qd_network_role_name(n->role), n->metric,
-				n->up ? "" : ", down", n->redundant ? ", redundant" : "");
+		qd_findings_add(
+			f, QD_FINDING_NOTE, n->name, "%s/%" PRIu32 ", role %s, metric %" PRIu32 "%s%s%s",
+			text_of(&n->address).text, n->prefix_bits, qd_network_role_name(n->role), n->metric,
+			qd_iscsi_way_over(&v->iscsi, n->interface) != NULL ? ", iSCSI" : "",
+			n->up ? "" : ", down", n->redundant ? ", redundant" : "");
 	}
 	for (uint32_t k = 0; k < v->conf.network_count; k++) {
 		struct place p;
@@ -146,6 +148,7 @@ void qd_validate_networks(struct qd_validate *v)
 	if (with_clients > 0 && with_clients == v->conf.network_count)
 		qd_findings_add(f, QD_FINDING_NOTE, "roles",
 				"no network is the nodes' alone: each has a default gateway");
+	qd_validate_uses(v);
 	if (v->interfaces.left_out + v->networks.left_out > 0) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, "interfaces",
 				"%" PRIu32 " interfaces or addresses are more than can be listed",
@@ -229,30 +232,6 @@ void qd_validate_routes(struct qd_validate *v)
 }
 
 /* ------------------------------------------------ addresses */
-
-/* NULL: it has none of that name. */
-static const char *parameter(const struct qd_table *t, const struct qd_table_resource *r, const char *name)
-{
-	const size_t len = strlen(name);
-	for (const char *p = qd_table_text(t, r->parameters); *p != '\0'; p += strlen(p) + 1)
-		if (strncmp(p, name, len) == 0 && p[len] == '=')
-			return p + len + 1;
-	return NULL;
-}
-
-/* The address that resource `i` takes from node to node. False: it is no such resource. */
-static bool floating_of(const struct qd_table *t, uint32_t i, struct qd_address *out)
-{
-	const struct qd_table_resource *r = &qd_table_resources(t)[i];
-	const char *agent = qd_table_text(t, r->agent);
-	const char *ip = parameter(t, r, "ip");
-	char text[QD_ADDRESS_TEXT_MAX];
-	if (r->kind != QD_AGENT_OCF || ip == NULL ||
-	    (strcmp(agent, "quorumd:address") != 0 && strcmp(agent, "heartbeat:IPaddr2") != 0))
-		return false;
-	(void)snprintf(text, sizeof(text), "%.*s", (int)strcspn(ip, "/"), ip);
-	return qd_address_parse(text, out);
-}
 
 static void judge_floating(struct qd_validate *v, uint32_t i, const struct qd_address *a)
 {
@@ -361,8 +340,9 @@ void qd_validate_addresses(struct qd_validate *v)
 		look_for_others(v, k);
 	}
 	for (uint32_t i = 0; v->groups != NULL && i < v->groups->resource_count; i++)
-		if (floating_of(v->groups, i, &a))
+		if (qd_conf_service_address(v->groups, i, &a))
 			judge_floating(v, i, &a);
+	qd_validate_balancers(v);
 }
 
 /* ------------------------------------------------ subnets */
@@ -421,16 +401,15 @@ static bool has_subnet_of(const struct qd_validate *v, const struct qd_address *
 /* An address can only move within its subnet. */
 static void judge_reach(struct qd_validate *v, uint32_t i)
 {
-	const struct qd_table_resource *r = &qd_table_resources(v->groups)[i];
 	char thing[QD_GROUP_PATH_MAX];
 	struct qd_address a;
-	if (!floating_of(v->groups, i, &a))
+	if (!qd_conf_service_address(v->groups, i, &a))
 		return;
 	qd_conf_groups_path(v->groups, i, thing);
 	if (has_subnet_of(v, &a)) {
 		qd_findings_add(&v->findings, QD_FINDING_PASSED, thing, "%s lies in a subnet of this machine",
 				text_of(&a).text);
-	} else if (parameter(v->groups, r, "interface") != NULL || parameter(v->groups, r, "nic") != NULL) {
+	} else if (qd_conf_service_interface(v->groups, i) != NULL) {
 		qd_findings_add(&v->findings, QD_FINDING_UNSEEN, thing,
 				"whether clients find %s on the interface that it names: that has no address "
 				"of its subnet",

@@ -371,6 +371,7 @@ void qd_validate_storage(struct qd_validate *v)
 		qd_findings_add(f, QD_FINDING_UNSEEN, thing, "the disks of groups are left alone");
 		qd_findings_mend(f, "try an empty LUN of the same target: quorumctl disk check --scratch");
 	}
+	qd_validate_paths(v);
 }
 
 /* ------------------------------------------------ cluster */

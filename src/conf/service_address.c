@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/service_address.h"
+
+#include "conf/groups.h"
+#include "conf/networks.h"
+#include "conf/tree.h"
+
+#include <string.h>
+
+const char *qd_conf_parameter(const struct qd_table *t, uint32_t i, const char *name)
+{
+	const size_t len = strlen(name);
+	for (const char *p = qd_table_text(t, qd_table_resources(t)[i].parameters); *p != '\0';
+	     p += strlen(p) + 1)
+		if (strncmp(p, name, len) == 0 && p[len] == '=')
+			return p + len + 1;
+	return NULL;
+}
+
+bool qd_conf_service_address(const struct qd_table *t, uint32_t i, struct qd_address *out)
+{
+	const struct qd_table_resource *r = &qd_table_resources(t)[i];
+	const char *agent = qd_table_text(t, r->agent);
+	const char *ip = qd_conf_parameter(t, i, "ip");
+	char text[QD_ADDRESS_TEXT_MAX];
+	if (r->kind != QD_AGENT_OCF || ip == NULL ||
+	    (strcmp(agent, "quorumd:address") != 0 && strcmp(agent, "heartbeat:IPaddr2") != 0))
+		return false;
+	(void)snprintf(text, sizeof(text), "%.*s", (int)strcspn(ip, "/"), ip);
+	return qd_address_parse(text, out);
+}
+
+const char *qd_conf_service_interface(const struct qd_table *t, uint32_t i)
+{
+	const char *name = qd_conf_parameter(t, i, "interface");
+	return name != NULL ? name : qd_conf_parameter(t, i, "nic");
+}
+
+static bool is_for_clients(const struct qd_conf_network *n)
+{
+	return n->has_role != 0 && qd_network_role_has_clients((enum qd_network_role)n->role);
+}
+
+/* Only roles that are written count: those that are found differ from machine to machine. */
+void qd_conf_service_addresses_check(struct qd_conf_tree *tree, const struct qd_table *groups)
+{
+	const struct qd_conf *conf = tree->conf;
+	bool named = false; /* the clients' networks are */
+	for (uint32_t k = 0; k < conf->networks.count; k++)
+		named = named || is_for_clients(&conf->networks.list[k]);
+	for (uint32_t i = 0; i < groups->resource_count; i++) {
+		const struct qd_conf_mark at = {qd_table_resources(groups)[i].line, 1, tree->file};
+		char path[QD_GROUP_PATH_MAX];
+		char text[QD_ADDRESS_TEXT_MAX];
+		struct qd_address a;
+		if (!qd_conf_service_address(groups, i, &a))
+			continue;
+		const struct qd_conf_network *n = qd_conf_network_with(conf, &a);
+		qd_conf_groups_path(groups, i, path);
+		qd_address_format(&a, text, sizeof(text));
+		if (n == NULL && named)
+			qd_conf_tree_message(
+				tree, at,
+				"%s.parameters.ip: expected an address of a network for clients, "
+				"found %s, which is in none of `networks`; add its subnet there "
+				"with role: client",
+				path, text);
+		else if (n != NULL && !is_for_clients(n) && (named || n->has_role != 0))
+			qd_conf_tree_message(
+				tree, at,
+				"%s.parameters.ip: expected an address of a network for clients, "
+				"found %s of %s, whose role is %s; take another one, or give that "
+				"network the role client or both",
+				path, text, n->name,
+				n->has_role != 0 ? qd_network_role_name((enum qd_network_role)n->role)
+						 : "not given");
+	}
+}
