@@ -43,6 +43,20 @@ agent() {
   [ ! -e "$T/leak" ]
 }
 
+@test "with keep a stop leaves it attached, asks nobody, and is a stop all the same" {
+  local keep=(keep=true "state_dir=$T/alpha")
+  agent alpha start "${keep[@]}"
+  agent alpha monitor "${keep[@]}"
+  echo 404 >"$T/mood"
+  agent alpha stop "${keep[@]}"
+  run -7 agent alpha monitor "${keep[@]}"
+  : >"$T/mood"
+  agent alpha monitor
+  agent beta start keep=true "state_dir=$T/beta"
+  [ "$(xargs <"$T/posts")" = 'attach i-a attach i-b' ]
+  run -6 agent alpha start keep=perhaps
+}
+
 @test "what is not proved has failed, a stop too" {
   echo slow >"$T/mood"
   run -1 agent alpha start patience=0

@@ -127,10 +127,38 @@ agent() {
   run -7 agent 1 monitor
 }
 
+@test "a server that is not required only gets a warning, and the name at a later check" {
+  local both=(required=false 'server=127.0.0.2 127.0.0.1')
+  run -0 agent 1 start "${both[@]}"
+  [[ $output == *'WARNING: 127.0.0.2 cannot be asked for web.cluster.test'* ]]
+  [[ $output == *'127.0.0.1 has 10.9.1.5 for web.cluster.test'* ]]
+  server_stop
+  agent 2 start "${both[@]}"
+  agent 2 monitor "${both[@]}" CRM_meta_interval=5000
+  server_start
+  agent 2 monitor "${both[@]}" CRM_meta_interval=5000
+  has A 10.9.2.5
+  # a probe finds what was left, and changes nothing
+  agent 1 monitor "${both[@]}"
+  agent 1 stop "${both[@]}"
+  has A 10.9.2.5
+  server_stop
+  agent 2 stop "${both[@]}"
+  run -7 agent 2 monitor "${both[@]}"
+}
+
+@test "of several servers that are required each has to answer" {
+  run -1 agent 1 start 'server=127.0.0.1 127.0.0.2'
+  has A 10.9.1.5
+  agent 1 stop 'server=127.0.0.1 127.0.0.2'
+  has A ''
+  run -7 agent 1 monitor 'server=127.0.0.1 127.0.0.2'
+}
+
 @test "what is wrong is named, and nothing is entered" {
   agent 1 meta-data | xmllint --noout --nonet --dtdvalid /usr/share/resource-agents/ra-api-1.dtd -
   agent 1 validate-all
-  for wrong in $'name=web.cluster.test\nsend' server= ttl=1m 'ip=10.9.1.5 fd09:1::5' keep=perhaps; do
+  for wrong in $'name=web.cluster.test\nsend' server= ttl=1m 'ip=10.9.1.5 fd09:1::5' keep=perhaps required=no "server=a -b"; do
     run -6 agent 1 start "$wrong"
     [[ $output == "ocf-exit-reason:${wrong%%=*}: "* ]]
   done
