@@ -440,7 +440,7 @@ char *qd_json_history(const struct qd_control_history *history)
 	return qd_json_dump(json_pack("{s:o}", "history", list));
 }
 
-static const char *level_name(enum qd_trace_level level)
+const char *qd_json_level(enum qd_trace_level level)
 {
 	static const char *const names[QD_LEVEL_COUNT] = {"debug", "notice", "warning", "error"};
 	qd_assert((unsigned int)level < QD_LEVEL_COUNT);
@@ -461,7 +461,7 @@ char *qd_json_lines(const struct qd_control_lines *lines)
 		(void)json_array_append_new(
 			list, json_pack("{s:o,s:I,s:o,s:s,s:s,s:o}", "number", qd_json_integer(l->number),
 					"unix_ms", (json_int_t)l->unix_ms, "boot_us",
-					qd_json_integer(l->at.ns / 1000), "level", level_name(l->level),
+					qd_json_integer(l->at.ns / 1000), "level", qd_json_level(l->level),
 					"event", event_name(l->code), "text", qd_json_text(l->text)));
 	}
 	return qd_json_dump(json_pack("{s:o,s:o,s:o}", "first", qd_json_integer(lines->first), "next",

@@ -131,24 +131,38 @@ static json_t *reason_of(const struct qd_control_group *state, const struct qd_t
 	return state->culprit == k ? text_or_null(state->reason) : json_null();
 }
 
+/* Those at this place, of the node that tells of its group. */
+static json_t *checks_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t at,
+			 uint32_t node)
+{
+	const struct qd_check_times *c = at < g->check_count ? &qd_control_groups_checks(g)[at] : NULL;
+	if (c == NULL || c->count == 0 || c->node != node)
+		return json_null();
+	return json_pack("{s:o,s:I,s:I,s:I,s:I}", "node", name_or_null(s, node), "count",
+			 (json_int_t)c->count, "last_us", (json_int_t)c->last_us, "mean_us",
+			 (json_int_t)c->mean_us, "longest_us", (json_int_t)c->longest_us);
+}
+
 static json_t *resources_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			    uint32_t i)
 {
 	static const char *const types[QD_AGENT_COUNT] = {"script", "ocf", "systemd", "process", "hooks"};
 	const struct qd_table_group *t = group_of(g, i);
 	const struct qd_control_group *state = &g->list[i];
+	const uint32_t first_check = qd_checks_first(qd_control_groups_table(g), i);
 	json_t *list = json_array();
 	for (uint32_t k = 0; k < t->count; k++) {
 		const struct qd_table_resource *r =
 			&qd_table_resources(qd_control_groups_table(g))[t->first + k];
 		(void)json_array_append_new(
-			list, json_pack("{s:s,s:s,s:o,s:o,s:s,s:s,s:o,s:o}", "name", text_of(g, r->name),
-					"type", types[r->kind], "agent", qd_json_text(text_of(g, r->agent)),
-					"needs", needs_of(g, t, k), "wanted",
-					r->rule.off != 0 ? "offline" : "online", "state",
-					qd_resource_state_name((enum qd_resource_state)state->resources[k]),
-					"reason", reason_of(state, r, k), "failures",
-					failures_of(s, g, i, k))); /* as above */
+			list,
+			json_pack("{s:s,s:s,s:o,s:o,s:s,s:s,s:o,s:o,s:o}", "name", text_of(g, r->name),
+				  "type", types[r->kind], "agent", qd_json_text(text_of(g, r->agent)),
+				  "needs", needs_of(g, t, k), "wanted",
+				  r->rule.off != 0 ? "offline" : "online", "state",
+				  qd_resource_state_name((enum qd_resource_state)state->resources[k]),
+				  "reason", reason_of(state, r, k), "failures", failures_of(s, g, i, k),
+				  "checks", checks_of(s, g, first_check + k, state->told_by))); /* as above */
 	}
 	return list;
 }

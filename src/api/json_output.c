@@ -2,6 +2,7 @@
 /* What resources printed, as a document: the lines of all nodes in the order of their time. */
 #include "api/json.h"
 #include "api/json_parts.h"
+#include "drv/line_level.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,9 +38,11 @@ static bool read_line(const struct qd_control_snapshot *s, char *text, struct li
 	if (said == NULL)
 		return false;
 	*said++ = '\0';
-	out->document = json_pack("{s:I,s:s,s:o,s:o}", "unix_ms", (json_int_t)out->unix_ms, "node",
+	const char *bare = NULL;
+	const enum qd_trace_level level = qd_line_level(said, &bare);
+	out->document = json_pack("{s:I,s:s,s:o,s:s,s:o}", "unix_ms", (json_int_t)out->unix_ms, "node",
 				  qd_json_node_name(s, (uint32_t)node), "resource", qd_json_text(resource),
-				  "text", qd_json_text(said));
+				  "level", qd_json_level(level), "text", qd_json_text(bare));
 	return out->document != NULL;
 }
 

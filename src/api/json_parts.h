@@ -45,6 +45,9 @@ int qd_json_node_details(const struct qd_control_snapshot *s, uint32_t id, json_
 /* What somebody should look at. True: the cluster is degraded by it. */
 bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings);
 
+/* "warning" */
+const char *qd_json_level(enum qd_trace_level level);
+
 /* json_groups.c: name, state, node, whether it is wanted and as it is wanted, of each. */
 json_t *qd_json_groups_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
 bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-check: whether a resource answers. Started by quorum-runner, which ends it when it takes too long. */
+#include "check/ping.h"
+
 #include <curl/curl.h>
 
 #include <errno.h>
@@ -23,7 +25,7 @@ enum {
 /* ------------------------------------------------ a connection */
 
 /* 0, or why not. */
-static int try_one(const struct addrinfo *a)
+static int try_one(const struct addrinfo *a, int limit_ms)
 {
 	const int fd = socket(a->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (fd < 0)
@@ -32,28 +34,23 @@ static int try_one(const struct addrinfo *a)
 	struct pollfd wait = {.fd = fd, .events = POLLOUT};
 	socklen_t len = sizeof(problem);
 	if (problem == EINPROGRESS &&
-	    (poll(&wait, 1, ANSWER_MS) != 1 || getsockopt(fd, SOL_SOCKET, SO_ERROR, &problem, &len) != 0))
+	    (poll(&wait, 1, limit_ms) != 1 || getsockopt(fd, SOL_SOCKET, SO_ERROR, &problem, &len) != 0))
 		problem = ETIMEDOUT;
 	(void)close(fd); /* nothing was sent */
 	return problem;
 }
 
-/* ADDRESS:PORT, [ADDRESS]:PORT */
-static bool accepts(const char *target, char why[WHY_BYTES])
+typedef int ask_fn(const struct addrinfo *a, int limit_ms);
+
+/* At one of its addresses. */
+static bool answers(const char *host, const char *port, ask_fn *ask, char why[WHY_BYTES])
 {
-	const char *port = strrchr(target, ':');
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
 	struct addrinfo *list = NULL;
-	char host[256];
-	if (port == NULL)
-		return false;
-	const bool brackets = target[0] == '[';
-	(void)snprintf(host, sizeof(host), "%.*s", (int)(port - target) - (brackets ? 2 : 0),
-		       target + (brackets ? 1 : 0));
-	const int failed = getaddrinfo(host, port + 1, &hints, &list);
+	const int failed = getaddrinfo(host, port, &hints, &list);
 	int problem = failed != 0 ? EHOSTUNREACH : 0;
 	for (const struct addrinfo *a = list; a != NULL; a = a->ai_next) {
-		problem = try_one(a);
+		problem = ask(a, ANSWER_MS);
 		if (problem == 0)
 			break;
 	}
@@ -61,6 +58,19 @@ static bool accepts(const char *target, char why[WHY_BYTES])
 		freeaddrinfo(list);
 	(void)snprintf(why, WHY_BYTES, "%s", failed != 0 ? gai_strerror(failed) : strerrordesc_np(problem));
 	return problem == 0;
+}
+
+/* ADDRESS:PORT, [ADDRESS]:PORT */
+static bool accepts(const char *target, char why[WHY_BYTES])
+{
+	const char *port = strrchr(target, ':');
+	char host[256];
+	if (port == NULL)
+		return false;
+	const bool brackets = target[0] == '[';
+	(void)snprintf(host, sizeof(host), "%.*s", (int)(port - target) - (brackets ? 2 : 0),
+		       target + (brackets ? 1 : 0));
+	return answers(host, port + 1, try_one, why);
 }
 
 /* ------------------------------------------------ a page */
@@ -127,6 +137,8 @@ static bool passes(const char *test, long long age_ms, char why[WHY_BYTES])
 		return accepts(what, why);
 	if (strncmp(test, "http=", 5) == 0)
 		return is_served(what, why);
+	if (strncmp(test, "ping=", 5) == 0)
+		return answers(what, NULL, qd_ping, why);
 	return strncmp(test, "file=", 5) == 0 && is_fresh(what, age_ms, why);
 }
 

@@ -89,6 +89,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"A start that takes longer has failed."},
 	[QD_KEY_STOP_TIMEOUT] = {"stop_timeout", QD_VALUE_SPAN, FIELD(stop_timeout), LIMIT_MIN, DAY, INT64_C(3) * MINUTE, NULL, NULL,
 		"A stop that takes longer is ended by SIGKILL.\nA stop because the right to run ends has only the time that is left of it."},
+	[QD_KEY_TERMINATE_TIMEOUT] = {"terminate_timeout", QD_VALUE_SPAN, FIELD(terminate_timeout), QD_KILLING_MS, DAY, QD_KILLING_MS, NULL, NULL,
+		"After that SIGKILL the stop is asked for again, of\n.Cm hooks\nas\n.Cm terminate .\nWhat is not proved to be stopped within this time is stuck.\nThe end of the right to run does not wait for it."},
 	[QD_KEY_CHECK_TIMEOUT] = {"check_timeout", QD_VALUE_SPAN, FIELD(check_timeout), LIMIT_MIN, DAY, INT64_C(30) * SECOND, NULL, NULL,
 		"A check that takes longer has failed."},
 	[QD_KEY_LOOKS_ALIVE_INTERVAL] = {"looks_alive_interval", QD_VALUE_SPAN, FIELD(looks_alive_interval), 0, DAY, INT64_C(5) * SECOND, NULL, NULL,
@@ -107,6 +109,9 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_CHECK_HTTP] = {"check_http", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 URLs of http or https", "none",
 		"The same of a page: its status is from 200 to 399."},
+	[QD_KEY_CHECK_PING] = {"check_ping", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"a list of at most 8 addresses or names of hosts", "none",
+		"The same of a host: it answers one of ten ICMP echo requests in 5 seconds."},
 	[QD_KEY_CHECK_FILE] = {"check_file", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 absolute paths", "none",
 		"The same of a file that the resource writes again and again:\nit is not older than\n.Ic check_file_age ."},
@@ -120,6 +125,11 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"Failures that are longer ago do not count."},
 	[QD_KEY_RESTART_DELAY] = {"restart_delay", QD_VALUE_SPAN, FIELD(restart_delay), 0, HOUR, 500, NULL, NULL,
 		"Before a resource that failed is started again."},
+	[QD_KEY_ON_FAILURE] = {"on_failure", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"a map of what fails to restart, move, wait or stop", "none",
+		"What follows when\n.Cm start , monitor ,\nor one of the resource's\n.Ic check_tcp , check_http , check_ping , check_file\nfails, or when a start, a thorough check or a\n.Ic command\nends with an exit status that is named here, 5 at most; the rule of a status goes first.\n.Cm restart :\nas without a rule.\n.Cm move :\nthe group is given up on this node at once.\n.Cm stop :\nthe resource stays failed, and with it what needs it.\n.Cm wait :\nit is stopped and tried again every 5 seconds, which is no failure; a check with this rule is asked before each start, too."},
+	[QD_KEY_OUTPUT] = {"output", QD_VALUE_OUTPUT, FIELD(output), 0, QD_OUTPUT_COUNT - 1, QD_OUTPUT_ALL, "all, warnings or none", "all",
+		"Which of the lines that the resource prints go to the log; what runs already goes on as it began.\nThe last line before a failure is shown as its reason all the same."},
 };
 /* clang-format on */
 
@@ -175,11 +185,13 @@ const char *qd_group_key_word(enum qd_group_key key, int64_t number)
 	static const char *const actions[QD_RESTART_ACTION_COUNT] = {"none", "restart", "move"};
 	static const char *const wishes[] = {"online", "offline"};
 	static const char *const moments[] = {"after_wait", "behind_disk"};
+	static const char *const outputs[QD_OUTPUT_COUNT] = {"all", "warnings", "none"};
 	const struct qd_group_key_rule *r = qd_group_key(key);
 	if (number < r->min || number > r->max)
 		return NULL;
 	return r->value == QD_VALUE_SIGNAL   ? sigabbrev_np((int)number)
 	       : r->value == QD_VALUE_OFF    ? wishes[number]
 	       : r->value == QD_VALUE_BEHIND ? moments[number]
+	       : r->value == QD_VALUE_OUTPUT ? outputs[number]
 					     : actions[number];
 }

@@ -38,6 +38,7 @@ enum qd_group_key {
 	QD_KEY_RESOURCE_WANTED, /* not of a group that is one resource: there the word is the group's */
 	QD_KEY_START_TIMEOUT,
 	QD_KEY_STOP_TIMEOUT,
+	QD_KEY_TERMINATE_TIMEOUT,
 	QD_KEY_CHECK_TIMEOUT,
 	QD_KEY_LOOKS_ALIVE_INTERVAL,
 	QD_KEY_IS_ALIVE_INTERVAL,
@@ -46,12 +47,15 @@ enum qd_group_key {
 	QD_KEY_CHECK_DEPTH,
 	QD_KEY_CHECK_TCP,
 	QD_KEY_CHECK_HTTP,
+	QD_KEY_CHECK_PING,
 	QD_KEY_CHECK_FILE,
 	QD_KEY_CHECK_FILE_AGE,
 	QD_KEY_RESTART_ACTION,
 	QD_KEY_RESTART_THRESHOLD,
 	QD_KEY_RESTART_PERIOD,
 	QD_KEY_RESTART_DELAY,
+	QD_KEY_ON_FAILURE,
+	QD_KEY_OUTPUT,
 	QD_KEY_COUNT,
 };
 
@@ -63,6 +67,7 @@ enum qd_group_value {
 	QD_VALUE_SIGNAL,    /* uint32_t */
 	QD_VALUE_OFF,	    /* uint32_t, 1: offline */
 	QD_VALUE_BEHIND,    /* uint32_t, 1: behind_disk */
+	QD_VALUE_OUTPUT,    /* enum qd_output_kept */
 };
 
 struct qd_group_key_rule {

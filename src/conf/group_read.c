@@ -11,6 +11,7 @@
 
 enum {
 	SUGGEST_DISTANCE = 3, /* more edits than this is another word */
+	KNOWN_BYTES = 400,    /* of the keys that a message lists: it has room for no more */
 	TEXT_ROOM = 4096,     /* of a table at first */
 };
 
@@ -123,7 +124,11 @@ static void refuse_unknown(struct qd_group_read *r, const struct qd_group_map *m
 		const char *candidate = qd_group_key(k)->key;
 		if (look_up(candidate, first) != k)
 			continue; /* a group has that word, too */
-		at += (size_t)snprintf(known + at, sizeof(known) - at, "%s%s", at > 0 ? ", " : "", candidate);
+		if (at < KNOWN_BYTES)
+			at += (size_t)snprintf(known + at, sizeof(known) - at, "%s%s", at > 0 ? ", " : "",
+					       candidate);
+		else
+			(void)snprintf(known + at, sizeof(known) - at, ", or another of quorumd.yaml(5)");
 		qd_assert(at < sizeof(known));
 		const size_t distance = qd_value_distance(name, candidate);
 		if (distance <= best_distance) {

@@ -81,6 +81,9 @@ uint32_t qd_group_text(struct qd_group_read *r, const char *from, size_t len_byt
 /* What runs a resource: its kind, `agent` and `words`. */
 void qd_agent_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to);
 
+/* `on_failure`, when its kind is known. */
+void qd_reactions_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to);
+
 /* The next resource of the table. */
 void qd_resource_read(struct qd_group_read *r, const struct qd_group_map *m, const char *name, uint32_t line);
 

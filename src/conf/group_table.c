@@ -7,6 +7,16 @@
 #include <sodium.h>
 #include <string.h>
 
+/* Nodes compare it: one without the last three keys has the same with a build that does not know them. */
+static size_t digested_bytes(const struct qd_table_resource *r)
+{
+	static const struct qd_reactions none;
+	const bool plain = r->rule.terminate_timeout.ns == qd_span_ms(QD_KILLING_MS).ns &&
+			   r->rule.output == QD_OUTPUT_ALL &&
+			   memcmp(&r->rule.on_failure, &none, sizeof(none)) == 0;
+	return plain ? offsetof(struct qd_table_resource, rule.terminate_timeout) : sizeof(*r);
+}
+
 uint64_t qd_groups_digest(const struct qd_table *t)
 {
 	unsigned char digest[crypto_generichash_BYTES];
@@ -28,7 +38,8 @@ uint64_t qd_groups_digest(const struct qd_table *t)
 		struct qd_table_resource resource;
 		memcpy(&resource, &qd_table_resources(t)[i], sizeof(resource));
 		resource.line = 0;
-		(void)crypto_generichash_update(&state, (const unsigned char *)&resource, sizeof(resource));
+		(void)crypto_generichash_update(&state, (const unsigned char *)&resource,
+						digested_bytes(&resource));
 	}
 	(void)crypto_generichash_update(&state, (const unsigned char *)qd_table_text(t, 0), t->text_bytes);
 	(void)crypto_generichash_final(&state, digest, sizeof(digest));

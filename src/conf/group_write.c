@@ -67,7 +67,8 @@ static void add_nodes(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 		qd_yaml_add(y, "]");
 }
 
-static void add_needs(struct qd_yaml *y, const struct place *p)
+/* True: there are none. */
+static bool add_needs(struct qd_yaml *y, const struct place *p)
 {
 	const uint64_t needs = p->resource->rule.needs;
 	uint32_t count = 0;
@@ -77,6 +78,7 @@ static void add_needs(struct qd_yaml *y, const struct place *p)
 				    text_at(p, resource_at(p, i)->name));
 	if (count > 0)
 		qd_yaml_add(y, "]");
+	return count == 0;
 }
 
 static void add_command(struct qd_yaml *y, const struct place *p)
@@ -152,6 +154,22 @@ static void add_tests(struct qd_yaml *y, const struct place *p, const char *sort
 		qd_yaml_add(y, "]");
 }
 
+/* True: there are none. */
+static bool add_reactions(struct qd_yaml *y, const struct qd_reactions *rules)
+{
+	uint32_t count = 0;
+	for (enum qd_cause c = 0; c < QD_CAUSE_COUNT; c++)
+		if (rules->by_cause[c] != QD_REACT_UNSAID)
+			qd_yaml_add(y, "%s%s: %s", count++ == 0 ? "{" : ", ", qd_cause_name(c),
+				    qd_reaction_name((enum qd_reaction)rules->by_cause[c]));
+	for (uint32_t i = 0; i < QD_STATUS_RULES_MAX && rules->statuses[i] != 0; i++)
+		qd_yaml_add(y, "%s%d: %s", count++ == 0 ? "{" : ", ", rules->statuses[i],
+			    qd_reaction_name((enum qd_reaction)rules->by_status[i]));
+	if (count > 0)
+		qd_yaml_add(y, "}");
+	return count == 0;
+}
+
 static void add_number(struct qd_yaml *y, enum qd_group_key key, int64_t number)
 {
 	char span[32];
@@ -193,11 +211,12 @@ static void add_relation(struct qd_yaml *y, const struct place *p, enum qd_group
 						    : &g->after);
 }
 
-/* The node on which a group stays as it is, if one is named; of a farm a list. */
-static void add_maintenance(struct qd_yaml *y, const struct place *p)
+/* The node on which a group stays as it is, if one is named; of a farm a list. True: none is. */
+static bool add_maintenance(struct qd_yaml *y, const struct place *p)
 {
 	const struct qd_table_group *all = qd_table_groups(p->table);
 	const bool farm = p->group->farm != 0;
+	const size_t before = y->at;
 	uint32_t count = 0;
 	for (const struct qd_table_group *g = p->group; g < all + p->table->group_count; g++) {
 		if (g != p->group && is_written(p->table, (uint32_t)(g - all)))
@@ -211,6 +230,7 @@ static void add_maintenance(struct qd_yaml *y, const struct place *p)
 	}
 	if (count > 0)
 		qd_yaml_add(y, "]");
+	return y->at == before;
 }
 
 /* True: it is what the key is when absent. */
@@ -262,20 +282,21 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 		add_relation(y, p, key);
 		return y->at == before;
 	case QD_KEY_MAINTENANCE:
-		add_maintenance(y, p);
-		return y->at == before;
+		return add_maintenance(y, p);
 	case QD_KEY_FAILOVER_THRESHOLD:
 	case QD_KEY_FAILOVER_PERIOD:
 	case QD_KEY_RETRY_PERIOD:
 		return add_failover(y, p->group, key);
 	case QD_KEY_CHECK_TCP:
 	case QD_KEY_CHECK_HTTP:
+	case QD_KEY_CHECK_PING:
 	case QD_KEY_CHECK_FILE:
 		add_tests(y, p, qd_group_key(key)->key + strlen("check_"));
 		return y->at == before;
+	case QD_KEY_ON_FAILURE:
+		return add_reactions(y, &p->resource->rule.on_failure);
 	case QD_KEY_NEEDS:
-		add_needs(y, p);
-		return p->resource->rule.needs == 0;
+		return add_needs(y, p);
 	case QD_KEY_TYPE:
 	case QD_KEY_SCRIPT:
 	case QD_KEY_COMMAND:
@@ -288,6 +309,8 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_STOP_SIGNAL:
 	case QD_KEY_START_TIMEOUT:
 	case QD_KEY_STOP_TIMEOUT:
+	case QD_KEY_TERMINATE_TIMEOUT:
+	case QD_KEY_OUTPUT:
 	case QD_KEY_CHECK_TIMEOUT:
 	case QD_KEY_LOOKS_ALIVE_INTERVAL:
 	case QD_KEY_IS_ALIVE_INTERVAL:

@@ -114,6 +114,15 @@ static bool is_port_of_host(const char *text)
 	       (text[0] == '[') == (memchr(text, ':', (size_t)(colon - text)) != NULL);
 }
 
+/* A name, an address of IPv4, or one of IPv6, which has several colons and may have "%INTERFACE". */
+static bool is_host(const char *text)
+{
+	const char *colon = strchr(text, ':');
+	return text[0] != '\0' && text[0] != '-' && (colon == NULL || colon != strrchr(text, ':')) &&
+	       text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:%_-")] ==
+		       '\0';
+}
+
 static bool is_page(const char *text)
 {
 	const size_t scheme = strncmp(text, "http://", 7) == 0	  ? 7
@@ -128,6 +137,7 @@ static bool is_test(enum qd_group_key key, const char *text)
 		return false;
 	return key == QD_KEY_CHECK_TCP	  ? is_port_of_host(text)
 	       : key == QD_KEY_CHECK_HTTP ? is_page(text)
+	       : key == QD_KEY_CHECK_PING ? is_host(text)
 					  : qd_value_is_file(text, QD_CONF_FILE_MAX - 1);
 }
 
@@ -173,6 +183,7 @@ void qd_resource_read(struct qd_group_read *r, const struct qd_group_map *m, con
 	qd_agent_read(r, m, to);
 	read_parameters(r, m, to);
 	read_tests(r, m, to);
+	qd_reactions_read(r, m, to);
 	for (enum qd_group_key k = QD_KEY_TYPE; k < QD_KEY_COUNT; k++) {
 		int64_t number = 0;
 		if (qd_group_key(k)->value != QD_VALUE_OTHER && qd_group_number(r, m, k, &number))

@@ -10,7 +10,8 @@ _Static_assert(sizeof(struct qd_control_groups) + QD_GROUPS_MAX * sizeof(struct 
 			       sizeof(struct qd_table) + QD_GROUPS_MAX * sizeof(struct qd_table_group) +
 			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_table_resource) + QD_TABLE_TEXT_MAX +
 			       QD_FAILURES_MAX * sizeof(struct qd_failure) +
-			       QD_ARRIVALS_MAX * sizeof(struct qd_arrival) + 16 <=
+			       QD_ARRIVALS_MAX * sizeof(struct qd_arrival) +
+			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_check_times) + 16 <=
 		       QD_CONTROL_GROUPS_BYTES,
 	       "QD_CONTROL_GROUPS_BYTES is too small");
 
@@ -32,8 +33,10 @@ static bool history_is_good(const struct qd_control_groups *g, size_t len_bytes)
 {
 	if (g->failure_count > QD_FAILURES_MAX || g->failures_at % 8 != 0 || g->failures_at < g->table_at ||
 	    g->failures_at > len_bytes || g->arrival_count > QD_ARRIVALS_MAX ||
+	    g->check_count > QD_TABLE_RESOURCES_MAX ||
 	    len_bytes - g->failures_at != g->failure_count * sizeof(struct qd_failure) +
-						  g->arrival_count * sizeof(struct qd_arrival))
+						  g->arrival_count * sizeof(struct qd_arrival) +
+						  g->check_count * sizeof(struct qd_check_times))
 		return false;
 	for (uint32_t i = 0; i < g->arrival_count; i++) {
 		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];

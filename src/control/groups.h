@@ -28,7 +28,7 @@ struct qd_control_group {
 	uint32_t unused;		     /* no byte between the members: they are compared as one */
 };
 
-/* Then `table` and `failures`, each at the next multiple of 8, and right behind them the arrivals. */
+/* Then `table` and `failures`, each at the next multiple of 8, and right behind them the arrivals and the times of checks. */
 struct qd_control_groups {
 	uint32_t node_id;
 	uint32_t leader; /* who decides; 0: nobody now */
@@ -37,6 +37,7 @@ struct qd_control_groups {
 	uint32_t failures_at; /* of the struct qd_failure of all nodes */
 	uint32_t failure_count;
 	uint32_t arrival_count;
+	uint32_t check_count; /* by qd_checks_first() of the table */
 	char trouble
 		[2 *
 		 QD_GROUP_REASON_MAX]; /* a sentence: what only a person can end, on which node; "": nothing */
@@ -61,7 +62,13 @@ static inline const struct qd_arrival *qd_control_groups_arrivals(const struct q
 	return (const struct qd_arrival *)(const void *)(qd_control_groups_failures(g) + g->failure_count);
 }
 
-/* They say different things, not only how much time is left. Both may be NULL: there are no groups. */
+static inline const struct qd_check_times *qd_control_groups_checks(const struct qd_control_groups *g)
+{
+	return (const struct qd_check_times *)(const void *)(qd_control_groups_arrivals(g) +
+							     g->arrival_count);
+}
+
+/* They say different things, not only how much time is left or checks took. Both may be NULL: there are no groups. */
 bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd_control_groups *b);
 
 /* Where a group is, as far as this node knows, and what it is there; 0: nowhere. */

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-enum { REPORT_VERSION = 2 };
+enum { REPORT_VERSION = 2, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
 
 _Static_assert(20 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX + QD_HISTORY_REASON_MAX +
 			       QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
@@ -12,6 +12,13 @@ _Static_assert(20 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX + QD_HISTORY_REASON_M
 	       "a report has room for all that is kept");
 
 /* ------------------------------------------------ what is kept */
+
+void qd_history_configure(struct qd_history *h, uint64_t config)
+{
+	if (h->config != config)
+		memset(h->checks, 0, sizeof(h->checks));
+	h->config = config;
+}
 
 static void remove_failure(struct qd_history *h, uint32_t i)
 {
@@ -113,6 +120,44 @@ static uint32_t walk_head(struct qd_fields *f, uint32_t count, uint32_t most)
 	return qd_field_below(f, count, most + 1);
 }
 
+/* The last part of a report, where there are any: as many as have room beside the rest, which is all but in the longest one. */
+static void write_checks(struct qd_fields *f, const struct qd_history *h, uint32_t node)
+{
+	uint64_t config = h->config;
+	const size_t used = f->w.at + CHECKS_HEAD_BYTES;
+	const size_t room = used < QD_REPORT_BYTES_MAX ? (QD_REPORT_BYTES_MAX - used) / CHECK_BYTES : 0;
+	uint32_t own = 0;
+	for (uint32_t i = 0; i < QD_TABLE_RESOURCES_MAX && own < room; i++)
+		own += h->checks[i].node == node;
+	if (own == 0)
+		return;
+	(void)walk_head(f, own, QD_TABLE_RESOURCES_MAX); /* as it was given */
+	qd_field_u64(f, &config);
+	for (uint32_t i = 0; own > 0; i++) {
+		struct qd_check_times one = h->checks[i];
+		if (one.node != node)
+			continue;
+		own--;
+		qd_field_u32(f, &i);
+		qd_field_check_times(f, &one);
+	}
+}
+
+/* With another table they are of other resources. */
+static void read_checks(struct qd_fields *f, struct qd_history *to, uint32_t node)
+{
+	uint64_t config = 0;
+	const uint32_t count = walk_head(f, 0, QD_TABLE_RESOURCES_MAX);
+	qd_field_u64(f, &config);
+	for (uint32_t i = 0; i < count && !f->invalid && !f->r.failed; i++) {
+		struct qd_check_times one = {.node = node};
+		const uint32_t at = qd_field_below(f, 0, QD_TABLE_RESOURCES_MAX);
+		qd_field_check_times(f, &one);
+		if (to != NULL && config == to->config)
+			to->checks[at] = one;
+	}
+}
+
 size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes)
 {
@@ -143,6 +188,7 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 		if (one.node == node)
 			qd_field_arrival(&f, &one);
 	}
+	write_checks(&f, h, node);
 	return qd_fields_written(&f);
 }
 
@@ -175,6 +221,8 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 		if (to != NULL)
 			qd_history_arrived(to, &one);
 	}
+	if (f.r.at < len_bytes)
+		read_checks(&f, to, node);
 	return qd_fields_read_all(&f);
 }
 
@@ -188,5 +236,8 @@ bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, si
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++)
 		if (h->groups[i].node == node)
 			h->groups[i] = (struct qd_group_there){0};
+	for (uint32_t i = 0; i < QD_TABLE_RESOURCES_MAX; i++)
+		if (h->checks[i].node == node)
+			h->checks[i] = (struct qd_check_times){0};
 	return read_all(h, node, data, len_bytes);
 }

@@ -6,6 +6,7 @@
 #define QD_CONTROL_HISTORY_H
 
 #include "control/arrival.h"
+#include "control/checks.h"
 #include "control/failure.h"
 #include "group/groups.h"
 
@@ -37,7 +38,12 @@ struct qd_history {
 	struct qd_arrival arrivals[QD_ARRIVALS_MAX]; /* oldest first */
 	char trouble[QD_NODES_MAX + 1]
 		    [QD_HISTORY_REASON_MAX]; /* by node: what only a person can end there; "": nothing */
+	uint64_t config;		     /* of the table */
+	struct qd_check_times checks[QD_TABLE_RESOURCES_MAX]; /* by qd_checks_first() of that */
 };
+
+/* The table is another one now: the times of checks are told anew. */
+void qd_history_configure(struct qd_history *h, uint64_t config);
 
 /* In place of what was known of that resource on that node. One without a failure and a slow check is forgotten. */
 void qd_history_note(struct qd_history *h, const struct qd_failure *f);
@@ -50,7 +56,7 @@ void qd_history_there(struct qd_history *h, const struct qd_group_there *g);
 /* NULL: that node has said nothing of it. */
 const struct qd_group_there *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node);
 
-/* A report of `node`: its failures, arrivals and trouble out of `h`, and those of `groups` that are not down. The length; 0: cap_bytes is too
+/* A report of `node`: its failures, arrivals, times of checks and trouble out of `h`, and those of `groups` that are not down. The length; 0: cap_bytes is too
  * small, QD_REPORT_BYTES_MAX never is. */
 size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes);

@@ -124,6 +124,7 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 	free(g->table);
 	g->table = table;
 	qd_shell_groups_sign(table, g->config.conf);
+	qd_history_configure(&g->history, table->config);
 	if (table->group_count > 0)
 		qd_node_has_groups(g->config.node);
 	if (!qd_groups_configure(&g->groups, table))
@@ -170,6 +171,42 @@ void qd_shell_groups_failed(struct qd_shell_groups *g, const struct qd_failure *
 	qd_history_note(&g->history, &f);
 }
 
+static bool is_down(enum qd_group_is is)
+{
+	return is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
+}
+
+static uint32_t first_check(const struct qd_shell_groups *g, const struct qd_table_group *group)
+{
+	return qd_checks_first(g->table, (uint32_t)(group - qd_table_groups(g->table)));
+}
+
+void qd_shell_groups_checked(struct qd_shell_groups *g, const struct qd_runner_checks *checks)
+{
+	uint32_t at = 0;
+	const struct told *t = told_of(g, checks->group);
+	if (t == NULL || is_down((enum qd_group_is)t->here) ||
+	    !qd_shell_groups_has(g, checks->group, checks->resource, &at))
+		return;
+	at += first_check(g, qd_table_find(g->table, checks->group));
+	if (at >= QD_TABLE_RESOURCES_MAX)
+		return;
+	g->history.checks[at] = checks->times;
+	g->history.checks[at].node = g->config.conf->node_id;
+}
+
+/* It is down here: the node where it runs tells of its checks. */
+static void forget_checks(struct qd_shell_groups *g, uint32_t id)
+{
+	const struct qd_table_group *group = g->table != NULL ? qd_table_find(g->table, id) : NULL;
+	if (group == NULL)
+		return;
+	const uint32_t first = first_check(g, group);
+	for (uint32_t i = first; i < first + group->count && i < QD_TABLE_RESOURCES_MAX; i++)
+		if (g->history.checks[i].node == g->config.conf->node_id)
+			g->history.checks[i] = (struct qd_check_times){0};
+}
+
 static void time_resources(struct qd_shell_groups *g, struct qd_lap *lap, const struct qd_runner_group *r)
 {
 	const struct qd_table_group *group = g->table != NULL ? qd_table_find(g->table, r->id) : NULL;
@@ -194,6 +231,8 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 		(void)snprintf(t->reason, sizeof t->reason, "%s", m->text);
 		time_resources(g, &t->lap, r);
 	}
+	if (is_down(r->is))
+		forget_checks(g, r->id);
 	ev->kind = QD_EVENT_GROUP_IS;
 	ev->u.group_is.group = r->id;
 	ev->u.group_is.is = (uint32_t)r->is;
@@ -433,7 +472,9 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	const size_t failures_at = (table_at + g->table->bytes + 7) / 8 * 8;
 	const size_t failure_bytes = g->history.failure_count * sizeof g->history.failures[0];
 	const size_t arrival_bytes = g->history.arrival_count * sizeof g->history.arrivals[0];
-	const size_t all_bytes = failures_at + failure_bytes + arrival_bytes;
+	const size_t checks_at = failures_at + failure_bytes + arrival_bytes;
+	const uint32_t check_count = qd_checks_first(g->table, g->table->group_count);
+	const size_t all_bytes = checks_at + check_count * sizeof g->history.checks[0];
 	if (cap_bytes < all_bytes)
 		return all_bytes;
 	*shown = (struct qd_control_groups){
@@ -444,6 +485,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		.failures_at = (uint32_t)failures_at,
 		.failure_count = g->history.failure_count,
 		.arrival_count = g->history.arrival_count,
+		.check_count = check_count,
 	};
 	const uint64_t here = g->groups.right.members | qd_set_of(g->groups.node_id);
 	for (uint32_t id = qd_set_next(here, 0); id != 0 && shown->trouble[0] == '\0';
@@ -459,5 +501,6 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	memcpy((char *)to + table_at, g->table, g->table->bytes);
 	memcpy((char *)to + failures_at, g->history.failures, failure_bytes);
 	memcpy((char *)to + failures_at + failure_bytes, g->history.arrivals, arrival_bytes);
+	memcpy((char *)to + checks_at, g->history.checks, all_bytes - checks_at);
 	return all_bytes;
 }

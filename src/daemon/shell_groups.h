@@ -46,6 +46,7 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 
 /* QD_RUNNER_FAILURE */
 void qd_shell_groups_failed(struct qd_shell_groups *g, const struct qd_failure *failure);
+void qd_shell_groups_checked(struct qd_shell_groups *g, const struct qd_runner_checks *checks);
 
 /* What this node tells others when somebody looks there, as qd_report_write(), and what they told. */
 size_t qd_shell_groups_report(const struct qd_shell_groups *g, uint8_t *to, size_t cap_bytes);

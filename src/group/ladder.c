@@ -2,89 +2,14 @@
 #include "group/ladder.h"
 
 #include "base/assert.h"
-#include "core/rules.h"
+#include "group/ladder_internal.h"
 
 #include <string.h>
 
 enum {
-	STOP_AGAIN_MS = 100, /* between two stops of what is not proved to be stopped */
-	KILLING_MS =
-		1000, /* from the first SIGKILL until it counts as stuck; and between two attempts then */
+	STOP_AGAIN_MS = 100,   /* between two stops of what is not proved to be stopped */
+	STUCK_AGAIN_MS = 1000, /* the same of what is stuck */
 };
-
-const char *qd_resource_state_name(enum qd_resource_state state)
-{
-	static const char *const names[QD_RESOURCE_STATE_COUNT] = {
-		"offline", "online pending", "online", "offline pending", "failed", "stuck"};
-	qd_assert((unsigned)state < QD_RESOURCE_STATE_COUNT);
-	return names[state];
-}
-
-const char *qd_group_is_name(enum qd_group_is is)
-{
-	static const char *const names[QD_GROUP_IS_COUNT] = {
-		"offline", "online pending", "online",	       "partial online", "offline pending",
-		"failed",  "stuck",	     "online pending", "online pending"};
-	qd_assert((unsigned)is < QD_GROUP_IS_COUNT);
-	return names[is];
-}
-
-/* ------------------------------------------------ what follows from the states of all */
-
-static uint64_t bit(uint32_t i)
-{
-	return UINT64_C(1) << i;
-}
-
-static bool may_run(const struct qd_ladder *l, uint32_t i)
-{
-	const enum qd_resource_state s = l->resources[i].state;
-	return s != QD_RESOURCE_OFFLINE && s != QD_RESOURCE_FAILED;
-}
-
-static bool is_wanted(const struct qd_ladder *l, uint32_t i)
-{
-	const struct qd_resource *r = &l->resources[i];
-	if (!l->wanted || l->hurried || l->given_up || r->given_up || r->broken || l->rules[i].off != 0 ||
-	    (l->held & bit(i)) != 0)
-		return false;
-	for (uint32_t k = 0; k < l->count; k++)
-		if ((l->rules[i].needs & bit(k)) != 0 && l->resources[k].state != QD_RESOURCE_ONLINE)
-			return false;
-	return true;
-}
-
-/* Those that use the group have to stop first. */
-static bool may_start(const struct qd_ladder *l, uint32_t i)
-{
-	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
-	return !too_early && (l->open || !l->used) && is_wanted(l, i);
-}
-
-/* Those that a person has stopped, and those that cannot run without them. */
-static uint64_t switched_off(const struct qd_ladder *l)
-{
-	uint64_t off = 0;
-	uint64_t before = 1;
-	while (off != before) {
-		before = off;
-		for (uint32_t i = 0; i < l->count; i++)
-			if (l->rules[i].off != 0 || (l->rules[i].needs & off) != 0)
-				off |= bit(i);
-	}
-	return off;
-}
-
-/* Somebody still uses it. When time runs out, a stuck one does not keep the others from being stopped. */
-static bool is_needed(const struct qd_ladder *l, uint32_t i)
-{
-	for (uint32_t k = 0; k < l->count; k++) {
-		const bool stuck = l->resources[k].state == QD_RESOURCE_STUCK && l->hurried;
-		if ((l->rules[k].needs & bit(i)) != 0 && may_run(l, k) && !stuck)
-			return true;
-	}
-	return false;
-}
 
 /* ------------------------------------------------ one resource */
 
@@ -138,14 +63,13 @@ static void begin_stopping(struct qd_ladder *l, uint32_t i)
 	r->state = QD_RESOURCE_STOPPING;
 	r->verify = false;
 	r->killed = false;
+	r->lingers = false;
 	r->stop_by = QD_NEVER; /* its time begins with the stop, not while others need it */
 	r->next = QD_MONO_ZERO;
 }
 
-static void fail(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static void count_failure(struct qd_resource *r, const struct qd_resource_rule *rule, struct qd_mono now)
 {
-	struct qd_resource *r = &l->resources[i];
-	const struct qd_resource_rule *rule = &l->rules[i];
 	uint32_t kept = 0;
 	for (uint32_t k = 0; k < r->failure_count; k++)
 		if (qd_mono_before(now, qd_mono_add(r->failures[k], rule->restart_period)))
@@ -154,15 +78,33 @@ static void fail(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		memmove(&r->failures[0], &r->failures[1], --kept * sizeof(r->failures[0]));
 	r->failures[kept++] = now;
 	r->failure_count = kept;
-	r->broken = true;
+}
+
+/* What follows a failure that no rule names. */
+static enum qd_reaction by_threshold(const struct qd_resource *r, const struct qd_resource_rule *rule)
+{
+	if (r->failure_count <= rule->restart_threshold && rule->restart_action != QD_RESTART_NONE)
+		return QD_REACT_RESTART;
+	return rule->restart_action == QD_RESTART_AND_MOVE ? QD_REACT_MOVE : QD_REACT_STOP;
+}
+
+static void fail(struct qd_ladder *l, uint32_t i, enum qd_reaction reaction, struct qd_mono now)
+{
+	struct qd_resource *r = &l->resources[i];
 	begin_stopping(l, i);
-	const bool over = kept > rule->restart_threshold || rule->restart_action == QD_RESTART_NONE;
-	if (!over || l->given_up)
+	r->waits = reaction == QD_REACT_WAIT;
+	if (r->waits)
 		return;
-	if (rule->restart_action == QD_RESTART_AND_MOVE) {
+	count_failure(r, &l->rules[i], now);
+	r->broken = true;
+	if (l->given_up)
+		return;
+	if (reaction == QD_REACT_UNSAID || reaction == QD_REACT_RESTART)
+		reaction = by_threshold(r, &l->rules[i]);
+	if (reaction == QD_REACT_MOVE) {
 		l->given_up = true;
 		l->culprit = i;
-	} else {
+	} else if (reaction == QD_REACT_STOP) {
 		r->given_up = true;
 	}
 }
@@ -193,9 +135,13 @@ static void think_online(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
+	const struct qd_resource_rule *rule = &l->rules[i];
 	if (r->killed)
 		r->state = QD_RESOURCE_STUCK; /* tried again and again, with its whole time */
-	r->stop_by = qd_mono_add(now, r->killed ? l->rules[i].stop_timeout : qd_span_ms(KILLING_MS));
+	const struct qd_span least = r->killed ? rule->stop_timeout : qd_span_ms(QD_KILLING_MS);
+	r->lingers = !l->hurried && rule->terminate_timeout.ns > qd_span_ms(QD_KILLING_MS).ns &&
+		     rule->terminate_timeout.ns > least.ns;
+	r->stop_by = qd_mono_add(now, r->lingers ? rule->terminate_timeout : least);
 	r->killed = true;
 	ask(l, i, QD_DO_END, now);
 }
@@ -203,6 +149,9 @@ static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
+	/* The lease does not wait for a forced stop: that is killed like any other, and has a second again. */
+	if (l->hurried && r->lingers)
+		r->killed = false;
 	if (l->hurried && !r->killed)
 		r->stop_by = now;
 	if (qd_mono_reached(now, r->stop_by))
@@ -421,19 +370,20 @@ void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now)
 	think_all(l, now);
 }
 
-static void checked(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, bool ended, struct qd_mono now)
+/* False: it has failed. */
+static bool checked(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, bool ended, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool slow = ended && did != QD_DID_STOPPED;
 	if (did == QD_DID_GOOD && !ended) {
 		r->slow = 0;
-		checks_again(l, i, now);
 	} else if (slow && r->slow < l->rules[i].slow_checks) {
 		r->slow++;
-		checks_again(l, i, now);
 	} else {
-		fail(l, i, now);
+		return false;
 	}
+	checks_again(l, i, now);
+	return true;
 }
 
 static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, struct qd_mono now)
@@ -451,7 +401,7 @@ static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, st
 		return;
 	}
 	r->verify = false;
-	const int64_t pause_ms = r->state == QD_RESOURCE_STUCK ? KILLING_MS : STOP_AGAIN_MS;
+	const int64_t pause_ms = r->state == QD_RESOURCE_STUCK ? STUCK_AGAIN_MS : STOP_AGAIN_MS;
 	/* The first look after the start of this process has found it running: nothing to wait for. */
 	r->next = qd_mono_is_never(r->stop_by) ? now : qd_mono_add(now, qd_span_ms(pause_ms));
 }
@@ -469,10 +419,12 @@ static void settle_adoption(struct qd_ladder *l)
 	l->adopts = false;
 }
 
-void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did did, struct qd_mono now)
+void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did did, struct qd_mishap mishap,
+		    struct qd_mono now)
 {
 	qd_assert(resource < l->count);
 	struct qd_resource *r = &l->resources[resource];
+	const enum qd_reaction reaction = qd_reaction_to(&l->rules[resource].on_failure, mishap);
 	const enum qd_resource_do what = r->busy;
 	const bool ended = r->ended;
 	qd_assert(what != QD_DO_NONE);
@@ -480,21 +432,20 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 	r->busy = QD_DO_NONE;
 	r->ended = false;
 	if (r->state == QD_RESOURCE_STARTING) {
-		r->waits = did == QD_DID_WAITS && !ended;
 		if (did == QD_DID_GOOD && !ended) {
 			r->state = QD_RESOURCE_ONLINE;
+			r->waits = false;
 			checks_again(l, resource, now);
-		} else if (r->waits) {
-			begin_stopping(l, resource);
 		} else {
-			fail(l, resource, now);
+			fail(l, resource, did == QD_DID_WAITS && !ended ? QD_REACT_WAIT : reaction, now);
 		}
 	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_LOOK) {
 		r->look_at = later(l, l->rules[resource].looks_alive_interval, now);
 		if (did != QD_DID_GOOD || ended)
 			r->check_at = now;
 	} else if (r->state == QD_RESOURCE_ONLINE) {
-		checked(l, resource, did, ended, now);
+		if (!checked(l, resource, did, ended, now))
+			fail(l, resource, reaction, now);
 	} else if (what == QD_DO_CHECK && r->verify) {
 		proved(l, resource, ended ? QD_DID_BAD : did, now);
 	} else if (what == QD_DO_STOP && did == QD_DID_GOOD && !QD_RULE(GROUP_PROVED)) {
@@ -508,9 +459,10 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 
 void qd_ladder_ended(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
 {
+	const struct qd_mishap mishap = {.cause = QD_CAUSE_MONITOR};
 	l->ask_count = 0;
 	if (l->resources[resource].state == QD_RESOURCE_ONLINE)
-		fail(l, resource, now);
+		fail(l, resource, qd_reaction_to(&l->rules[resource].on_failure, mishap), now);
 	think_all(l, now);
 }
 
@@ -535,62 +487,4 @@ void qd_ladder_look(struct qd_ladder *l, struct qd_mono now)
 {
 	l->ask_count = 0;
 	think_all(l, now);
-}
-
-/* ------------------------------------------------ what can be asked */
-
-static struct qd_mono due(const struct qd_ladder *l, uint32_t i)
-{
-	const struct qd_resource *r = &l->resources[i];
-	const bool stopping = r->state == QD_RESOURCE_STOPPING || r->state == QD_RESOURCE_STUCK;
-	struct qd_mono at = stopping ? r->stop_by : QD_NEVER;
-	if (r->busy != QD_DO_NONE)
-		return r->ended ? at : qd_mono_min(at, r->busy_by);
-	if (l->adopts)
-		return QD_NEVER; /* it waits for the looks at the others */
-	if (r->state == QD_RESOURCE_ONLINE)
-		return qd_mono_min(r->look_at, r->check_at);
-	const bool waits =
-		stopping ? r->verify || !is_needed(l, i) : r->state == QD_RESOURCE_OFFLINE && may_start(l, i);
-	return waits ? qd_mono_min(at, r->next) : at;
-}
-
-struct qd_mono qd_ladder_deadline(const struct qd_ladder *l)
-{
-	struct qd_mono at = QD_NEVER;
-	for (uint32_t i = 0; i < l->count && !l->kept; i++)
-		at = qd_mono_min(at, due(l, i));
-	return at;
-}
-
-enum qd_group_is qd_ladder_is(const struct qd_ladder *l)
-{
-	uint32_t in[QD_RESOURCE_STATE_COUNT] = {0};
-	for (uint32_t i = 0; i < l->count; i++)
-		in[l->resources[i].state]++;
-	if (in[QD_RESOURCE_STUCK] > 0)
-		return QD_GROUP_IS_STUCK;
-	const uint32_t down = in[QD_RESOURCE_OFFLINE] + in[QD_RESOURCE_FAILED];
-	if (!l->wanted || l->given_up) {
-		if (down < l->count)
-			return QD_GROUP_IS_STOPPING;
-		return l->given_up ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
-	}
-	if (l->early)
-		return QD_GROUP_IS_RECOVERING;
-	if (in[QD_RESOURCE_ONLINE] == l->count)
-		return QD_GROUP_IS_ONLINE;
-	const enum qd_group_is starts = l->used && !l->open ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
-	if (l->held != 0)
-		return starts;
-	const uint64_t off = switched_off(l);
-	bool whole = true;
-	for (uint32_t i = 0; i < l->count; i++) {
-		const enum qd_resource_state state = l->resources[i].state;
-		if (state != QD_RESOURCE_ONLINE && state != QD_RESOURCE_FAILED &&
-		    (state != QD_RESOURCE_OFFLINE || is_wanted(l, i)))
-			return starts;
-		whole = whole && (state == QD_RESOURCE_ONLINE || (off & bit(i)) != 0);
-	}
-	return whole ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_PARTIAL;
 }

@@ -7,6 +7,7 @@
 
 #include "base/rand.h"
 #include "base/time.h"
+#include "group/reaction.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -15,6 +16,18 @@ enum {
 	QD_RESOURCES_MAX = 64, /* of one group: a mask names them */
 	QD_RESTARTS_MAX = 15,  /* a failure more than that is remembered of each resource */
 	QD_WAIT_MS = 5000,     /* at least, from the end of a start that waits to the next one */
+	QD_KILLING_MS =
+		1000, /* at least, from the first SIGKILL until it counts as stuck; in a hurry no more */
+	QD_EXIT_WAITS =
+		160, /* of a start: it cannot be now, and no other node could either. Free in OCF and LSB. */
+};
+
+/* Which of the lines that a resource prints are kept. */
+enum qd_output_kept {
+	QD_OUTPUT_ALL = 0,
+	QD_OUTPUT_WARNINGS, /* and errors */
+	QD_OUTPUT_NONE,
+	QD_OUTPUT_COUNT,
 };
 
 enum qd_restart_action {
@@ -43,6 +56,9 @@ struct qd_resource_rule {
 	uint32_t check_depth;	       /* of thorough checks, where an agent has several */
 	uint32_t off;		       /* 1: a person has stopped it, and it stays down */
 	uint32_t behind; /* 1: nothing but disks that fence can notice it; all that it needs is so, too */
+	struct qd_span terminate_timeout; /* of the forced stop, where that is more than QD_KILLING_MS */
+	struct qd_reactions on_failure;
+	enum qd_output_kept output;
 };
 
 /*
@@ -51,11 +67,11 @@ struct qd_resource_rule {
  *      ^                           | fails, takes too long, is not wanted any more     |
  *      | stopped, and             v                                                    |
  *      +----------------------- STOPPING <---------------------------------------------+
- *      | a check says so           | not within stop_timeout, and a second of killing
+ *      | a check says so           | not within stop_timeout, and terminate_timeout
  *      |                           v
  *      +------------------------ STUCK: tried again every second
  *   A start that waits is cleaned up like one that fails; it counts no failure, and the group stays.
- *   FAILED is OFFLINE that is not started again: the threshold was passed.
+ *   FAILED is OFFLINE that is not started again: the threshold was passed, or `on_failure` says so.
  */
 enum qd_resource_state {
 	QD_RESOURCE_OFFLINE = 0,
@@ -100,6 +116,7 @@ struct qd_resource {
 	bool broken;		  /* it has failed: cleaned up first, then started again */
 	bool verify;		  /* STOPPING: the next thing is the proof */
 	bool killed;		  /* STOPPING: its time is over */
+	bool lingers;		  /* STOPPING: its forced stop has a time of its own, which a hurry ends */
 	bool adopts;		  /* STOPPING: the first look at what may run in maintenance: then it stays */
 	bool given_up;		  /* not started again, until the group is started anew, or it is reset */
 	bool waits;    /* for what no node can change: started again and again, which is no failure */
@@ -110,7 +127,7 @@ struct qd_resource {
 	struct qd_mono next;			      /* another start, stop, or proof, not before this */
 	struct qd_mono look_at;
 	struct qd_mono check_at;
-	struct qd_mono stop_by; /* STOPPING: killed from here on, STUCK a second later */
+	struct qd_mono stop_by; /* STOPPING: killed from here on, STUCK after terminate_timeout */
 };
 
 /* What the cluster has to know of the group here. */
@@ -191,8 +208,9 @@ void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now);
 /* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. */
 void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now);
 
-/* What was asked for a resource is over. */
-void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did did, struct qd_mono now);
+/* What was asked for a resource is over. `mishap` counts where that is a failure. */
+void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did did, struct qd_mishap mishap,
+		    struct qd_mono now);
 /* It was noticed to have ended by itself: as a check that failed. */
 void qd_ladder_ended(struct qd_ladder *l, uint32_t resource, struct qd_mono now);
 /* A person fails it, or forgets its failures. */

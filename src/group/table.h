@@ -19,7 +19,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 6,
+	QD_TABLE_VERSION = 7,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
@@ -59,7 +59,7 @@ struct qd_table_resource {
 	uint32_t parameters; /* "name=value", one after the other, each with its NUL; "" ends them */
 	uint32_t line;	     /* in the configuration */
 	uint32_t words;	     /* of a command after its file: "=word", with their NULs as `parameters` */
-	uint32_t tests;	     /* that it has to pass besides: "tcp=", "http=", "file=", the same way */
+	uint32_t tests; /* that it has to pass besides: "tcp=", "http=", "file=", "ping=", the same way */
 	uint32_t unused;
 	struct qd_resource_rule rule;
 };

@@ -12,9 +12,10 @@
 /* What is done may take several executables, one after the other. */
 enum qd_agent_step {
 	QD_CALL_MAIN = 0,
-	QD_CALL_OPEN,  /* before a start */
-	QD_CALL_CLOSE, /* after the proof that it has stopped */
-	QD_CALL_TESTS, /* after what says that it runs: those that the configuration names */
+	QD_CALL_OPEN,	 /* before a start */
+	QD_CALL_CLOSE,	 /* after the proof that it has stopped */
+	QD_CALL_TESTS,	 /* after what says that it runs: those that the configuration names */
+	QD_CALL_AWAITED, /* before a start and its open: those of them that `on_failure` waits for */
 	QD_CALL_COUNT,
 };
 
@@ -39,9 +40,6 @@ enum {
 	QD_COMMAND_VARIABLES_MAX = 1024, /* more are no environment of a program any more */
 	QD_COMMAND_TEXT_BYTES = 2560,	 /* besides the parameters that are written anew */
 };
-
-/* Of a start: it cannot be now, and no other node could either. Free in OCF and LSB. */
-enum { QD_EXIT_WAITS = 160 };
 
 /* What is executed. Texts that are not in the table live in `text`. */
 struct qd_command {
@@ -81,8 +79,12 @@ extern const struct qd_agent_kind qd_agent_process;
 extern const struct qd_agent_kind qd_agent_systemd;
 extern const struct qd_agent_kind qd_agent_ocf;
 extern const struct qd_agent_kind qd_agent_hooks;
-/* QD_CALL_TESTS of every kind. */
+/* QD_CALL_TESTS and QD_CALL_AWAITED of every kind. */
 extern const struct qd_agent_kind qd_agent_tests;
+/* There is something to do at QD_CALL_AWAITED. */
+bool qd_tests_are_awaited(const struct qd_resource_rule *rule);
+/* The one that quorum-check's last words are about; `otherwise`: none. */
+enum qd_cause qd_tests_cause(const char *words, enum qd_cause otherwise);
 
 /* Set NAME=value, instead of an earlier one of this name. The text is borrowed. False: there are too many. */
 bool qd_command_set(struct qd_command *c, const char *variable);

@@ -6,17 +6,48 @@
 #include <inttypes.h>
 #include <string.h>
 
+static const char BEFORE[] = "check_"; /* a test's sort, in keys and in what quorum-check says */
+
+/* Of "tcp=..." */
+static enum qd_cause cause_of(const char *test, enum qd_cause otherwise)
+{
+	for (enum qd_cause c = QD_CAUSE_TCP; c < QD_CAUSE_COUNT; c++) {
+		const char *sort = qd_cause_name(c) + strlen(BEFORE);
+		if (strncmp(test, sort, strlen(sort)) == 0 && test[strlen(sort)] == '=')
+			return c;
+	}
+	return otherwise;
+}
+
+enum qd_cause qd_tests_cause(const char *words, enum qd_cause otherwise)
+{
+	return strncmp(words, BEFORE, strlen(BEFORE)) == 0 ? cause_of(words + strlen(BEFORE), otherwise)
+							   : otherwise;
+}
+
+bool qd_tests_are_awaited(const struct qd_resource_rule *rule)
+{
+	for (enum qd_cause c = QD_CAUSE_TCP; c < QD_CAUSE_COUNT; c++)
+		if (rule->on_failure.by_cause[c] == QD_REACT_WAIT)
+			return true;
+	return false;
+}
+
 static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 {
 	const char *slash = strrchr(call->helper, '/');
 	uint32_t count = 0;
 	to->arguments[count++] = qd_command_text(
 		to, "%.*s/quorum-check", slash != NULL ? (int)(slash - call->helper) : 0, call->helper);
-	to->arguments[count++] = call->what == QD_DO_START ? "wait" : "now";
+	to->arguments[count++] = call->what == QD_DO_START && call->step == QD_CALL_TESTS ? "wait" : "now";
 	to->arguments[count++] =
 		qd_command_text(to, "%" PRId64, qd_span_to_ms(call->resource->rule.check_file_age));
 	for (const char *t = qd_table_text(call->table, call->resource->tests); *t != '\0';
 	     t += strlen(t) + 1) {
+		const uint8_t reaction =
+			call->resource->rule.on_failure.by_cause[cause_of(t, QD_CAUSE_START)];
+		if (call->step == QD_CALL_AWAITED && reaction != QD_REACT_WAIT)
+			continue;
 		if (count == QD_COMMAND_ARGUMENTS_MAX)
 			return false;
 		to->arguments[count++] = t;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/output.h"
 
+#include "drv/line_level.h"
 #include "drv/spool.h"
 #include "runner/log.h"
 
@@ -30,7 +31,8 @@ struct qd_output {
 	struct qd_output **at; /* what points to it */
 	int fd;
 	bool brief;
-	bool asked; /* its words were */
+	enum qd_trace_level least; /* lines below it are not kept */
+	bool asked;		   /* its words were */
 	uint64_t line_count;
 	time_t burst; /* which BURST_S these are of; a brief one counts all */
 	size_t line_len;
@@ -86,17 +88,19 @@ void qd_outputs_close(struct qd_outputs *o)
 	o->epoll_fd = -1;
 }
 
-int qd_output_make(struct qd_outputs *o, const char *group, const char *resource, bool brief,
-		   struct qd_output **made)
+int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made)
 {
+	static const enum qd_trace_level least[QD_OUTPUT_COUNT] = {QD_LEVEL_DEBUG, QD_LEVEL_WARNING,
+								   QD_LEVEL_COUNT};
 	int fds[2] = {-1, -1};
 	struct qd_output *out = o->epoll_fd < 0 ? NULL : calloc(1, sizeof *out);
 	*made = NULL;
 	if (out == NULL)
 		return -1;
 	struct epoll_event event = {.events = EPOLLIN, .data.ptr = out};
-	(void)snprintf(out->name, sizeof out->name, "%s/%s", group, resource);
-	out->brief = brief;
+	(void)snprintf(out->name, sizeof out->name, "%s/%s", source->group, source->resource);
+	out->brief = source->brief;
+	out->least = least[source->kept];
 	if (pipe2(fds, O_CLOEXEC) == 0 && fcntl(fds[0], F_SETFL, O_NONBLOCK) == 0 &&
 	    epoll_ctl(o->epoll_fd, EPOLL_CTL_ADD, fds[0], &event) == 0) {
 		out->fd = fds[0];
@@ -150,11 +154,17 @@ static void put_line(struct qd_output *out, struct kept *k)
 {
 	if (out->line_len == 0)
 		return;
+	const char *text = NULL;
 	out->line[out->line_len] = '\0';
+	const enum qd_trace_level level = qd_line_level(out->line, &text);
+	if (level < out->least) {
+		out->line_len = 0;
+		return;
+	}
 	keep_line(out, k);
 	out->line_count++;
 	if (lines_over(out) == 0)
-		qd_log_line(QD_LEVEL_NOTICE, "%s: %s", out->name, out->line);
+		qd_log_line(level, "%s: %s", out->name, text);
 	else if (lines_over(out) == 1 && !out->brief)
 		qd_log_line(QD_LEVEL_WARNING, "%s: more than %d lines in %d s: the rest is left out here",
 			    out->name, BURST_LINES, BURST_S);
@@ -174,10 +184,14 @@ static void count_anew(struct qd_output *out)
 /* Nothing more comes. */
 static void put_last(struct qd_output *out, struct kept *k)
 {
+	const char *text = NULL;
 	put_line(out, k); /* it may have no newline */
-	if (lines_over(out) > 0)
-		qd_log_line(QD_LEVEL_NOTICE, "%s: %" PRIu64 " lines more, the last one: %s", out->name,
-			    lines_over(out), out->line);
+	if (lines_over(out) == 0)
+		return;
+	const enum qd_trace_level level = qd_line_level(out->line, &text);
+	qd_log_line(level > QD_LEVEL_NOTICE ? level : QD_LEVEL_NOTICE,
+		    "%s: %" PRIu64 " lines more, the last one: %s", out->name, lines_over(out),
+		    level >= out->least ? text : "(left out)");
 }
 
 /* False: there is no more now; its fd is -1 when there never will be. */
@@ -216,7 +230,9 @@ void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to
 	/* After the end of a line its text is still there. */
 	if (out->line_len > 0)
 		out->line[out->line_len] = '\0';
-	(void)snprintf(to, cap_bytes, "%s", out->line);
+	const char *text = NULL;
+	(void)qd_line_level(out->line, &text); /* a reason has none */
+	(void)snprintf(to, cap_bytes, "%s", text);
 	out->asked = true;
 	if (out->fd < 0)
 		drop(out);

@@ -4,6 +4,8 @@
 #ifndef QD_RUNNER_OUTPUT_H
 #define QD_RUNNER_OUTPUT_H
 
+#include "group/ladder.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -20,11 +22,17 @@ bool qd_outputs_open(struct qd_outputs *o);
 /* What was printed and not read is lost. */
 void qd_outputs_close(struct qd_outputs *o);
 
-/* Where a process is to print to, until the last one that has it ends; the caller closes it. -1: there is none. Of a
- * `brief` one the log has the first lines and the last one. *made is what qd_output_words() takes; NULL: nothing. */
-int qd_output_make(struct qd_outputs *o, const char *group, const char *resource, bool brief,
-		   struct qd_output **made);
-/* The last line that was printed until now, "" for none. To be called once for each that was made; NULL is legal. */
+struct qd_output_source {
+	const char *group;
+	const char *resource;
+	bool brief; /* the log has the first lines and the last one */
+	enum qd_output_kept kept;
+};
+
+/* Where a process is to print to, until the last one that has it ends; the caller closes it. -1: there is none. *made is what
+ * qd_output_words() takes; NULL: nothing. */
+int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made);
+/* The last line that was printed until now, kept or not, "" for none. To be called once for each that was made; NULL is legal. */
 void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes);
 
 /* Some of what there is: it never takes long. */

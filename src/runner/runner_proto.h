@@ -9,6 +9,7 @@
 #include "base/time.h"
 #include "core/event.h"
 #include "core/trace.h"
+#include "control/checks.h"
 #include "control/failure.h"
 #include "group/table.h"
 #include "runner/claim.h"
@@ -111,6 +112,7 @@ enum qd_runner_tell {
 	QD_RUNNER_NOTE,	  /* `level`, `text`: a line for the log */
 	QD_RUNNER_GROUP,  /* `group`, after every change of it and once after a table; `turn`, `text`: why */
 	QD_RUNNER_FAILURE, /* `failure`: of a resource, after every change; none is left when its counts are 0 */
+	QD_RUNNER_CHECKS, /* `checks`: of a resource, after each one that is timed, and once after a table */
 	QD_RUNNER_TELL_COUNT,
 };
 
@@ -124,14 +126,21 @@ struct qd_runner_group {
 	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
 };
 
+struct qd_runner_checks {
+	uint32_t group; /* qd_group_id() of the names */
+	uint32_t resource;
+	struct qd_check_times times;
+};
+
 struct qd_runner_message {
 	enum qd_runner_tell tell;
 	enum qd_group_report report;
 	uint64_t turn; /* QD_RUNNER_GROUP: of the newest order that the group has obeyed; 0: none */
 	enum qd_trace_level level;
 	char text[QD_RUNNER_TEXT_MAX];
-	struct qd_runner_group group; /* QD_RUNNER_GROUP */
-	struct qd_failure failure;    /* QD_RUNNER_FAILURE; its node is this one */
+	struct qd_runner_group group;	/* QD_RUNNER_GROUP */
+	struct qd_failure failure;	/* QD_RUNNER_FAILURE; its node is this one */
+	struct qd_runner_checks checks; /* QD_RUNNER_CHECKS; as above */
 };
 
 static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner_config *c)
@@ -212,6 +221,11 @@ static inline void qd_runner_message_fields(struct qd_fields *f, struct qd_runne
 		qd_runner_group_fields(f, &m->group);
 	if (m->tell == QD_RUNNER_FAILURE)
 		qd_field_failure(f, &m->failure);
+	if (m->tell == QD_RUNNER_CHECKS) {
+		qd_field_u32(f, &m->checks.group);
+		qd_field_u32(f, &m->checks.resource);
+		qd_field_check_times(f, &m->checks.times);
+	}
 }
 
 /* Encoders return the length, or 0 when cap_bytes is too small (QD_RUNNER_PACKET_MAX never is). Decoders return

@@ -2,6 +2,7 @@
 #include "runner/task.h"
 
 #include "base/assert.h"
+#include "drv/line_level.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -37,6 +38,8 @@ void qd_task_ask(struct qd_task *t, enum qd_resource_do what)
 		t->force = false;
 		t->ran = true;
 	}
+	t->executed = false;
+	t->begun_at = QD_NEVER;
 	t->killed = false;
 	t->left = false;
 	t->gone = false;
@@ -81,6 +84,12 @@ static const struct qd_agent_kind *kind_of(const struct qd_task_place *place)
 	return qd_agent_kind((enum qd_agent)place->call.resource->kind);
 }
 
+/* quorum-check does this step. */
+static bool is_tested(const struct qd_task *t)
+{
+	return t->step == QD_CALL_TESTS || t->step == QD_CALL_AWAITED;
+}
+
 static void leave(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
 {
 	const bool stops = t->what == QD_DO_STOP;
@@ -96,23 +105,24 @@ static void leave(struct qd_task *t, const struct qd_task_place *place, struct q
 /* What its process said last: agents end with the reason of a failure. */
 static void take_words(struct qd_task *t, const struct qd_task_place *place)
 {
-	static const char of_ocf[] =
-		"ocf-exit-reason:"; /* ocf_exit_reason and Pacemaker have it before the text */
-	const size_t len = sizeof(of_ocf) - 1;
+	const size_t len = strlen(QD_OCF_REASON);
 	qd_output_words(place->outputs, t->output, t->words, sizeof t->words);
 	t->output = NULL;
-	if (strncmp(t->words, of_ocf, len) == 0)
+	if (strncmp(t->words, QD_OCF_REASON, len) == 0)
 		memmove(t->words, t->words + len, strlen(t->words + len) + 1);
 }
 
 static void spawn(struct qd_task *t, const struct qd_task_place *place, const struct qd_command *command)
 {
 	const struct qd_agent_call *call = &place->call;
-	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || t->step == QD_CALL_TESTS;
-	const int out = qd_output_make(place->outputs, call->group,
-				       qd_table_text(call->table, call->resource->name), checks, &t->output);
+	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || is_tested(t);
+	const struct qd_output_source source = {.group = call->group,
+						.resource = qd_table_text(call->table, call->resource->name),
+						.brief = checks,
+						.kept = call->resource->rule.output};
+	const int out = qd_output_make(place->outputs, &source, &t->output);
 	/* By the configuration. What runs is checked and stopped, whatever has become of its file's mode. */
-	const bool is_named = t->step != QD_CALL_TESTS && call->resource->kind != QD_AGENT_SYSTEMD;
+	const bool is_named = !is_tested(t) && call->resource->kind != QD_AGENT_SYSTEMD;
 	const struct qd_process_start how = {.argv = command->arguments,
 					     .variables = command->variables,
 					     .output_fd = out,
@@ -137,7 +147,7 @@ static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place 
 
 static const struct qd_agent_kind *performer(const struct qd_task *t, const struct qd_task_place *place)
 {
-	return t->step == QD_CALL_TESTS ? &qd_agent_tests : kind_of(place);
+	return is_tested(t) ? &qd_agent_tests : kind_of(place);
 }
 
 /* A command that is being started: it is one when it stays. */
@@ -164,6 +174,7 @@ static bool run_step(struct qd_task *t, const struct qd_task_place *place, struc
 		return false;
 	}
 	t->phase = QD_TASK_RUNNING;
+	t->executed = true;
 	t->look_at = may_stay(t, place) ? qd_mono_add(now, qd_span_ms(STAYS_MS)) : QD_NEVER;
 	t->pause = qd_span_ms(LOOK_FIRST_MS);
 	return true;
@@ -173,6 +184,15 @@ static bool run_step(struct qd_task *t, const struct qd_task_place *place, struc
 static void go_on(struct qd_task *t, const struct qd_task_place *place, enum qd_resource_did did,
 		  struct qd_mono now)
 {
+	if (t->step == QD_CALL_AWAITED) {
+		t->ran = did == QD_DID_GOOD && !t->killed; /* else nothing of it was started */
+		t->step = !t->ran ? QD_CALL_AWAITED : kind_of(place)->has_hooks ? QD_CALL_OPEN : QD_CALL_MAIN;
+		if (t->ran)
+			(void)run_step(t, place, now); /* it is running, or done */
+		else
+			done(t, QD_DID_BAD);
+		return;
+	}
 	const bool opens = t->step == QD_CALL_OPEN && did == QD_DID_GOOD;
 	const bool closes = t->step == QD_CALL_MAIN && did == QD_DID_STOPPED && t->ran &&
 			    !place->call.online && kind_of(place)->has_hooks;
@@ -194,6 +214,11 @@ static void ask_processes(struct qd_task *t, const struct qd_task_place *place, 
 {
 	const int signal = (int)place->call.resource->rule.stop_signal;
 	t->gone = qd_room_is_empty(place->rooms, place->room);
+	if (t->what == QD_DO_CHECK && t->gone && t->unreaped && place->call.online) {
+		t->did = QD_DID_STOPPED; /* a room is empty a moment before the exit status is there */
+		leave(t, place, now);
+		return;
+	}
 	if (t->what != QD_DO_STOP) {
 		go_on(t, place, t->gone ? QD_DID_STOPPED : count(t, place), now);
 		return;
@@ -207,6 +232,7 @@ static void ask_processes(struct qd_task *t, const struct qd_task_place *place, 
 static bool begin(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
 {
 	const struct qd_agent_kind *kind = kind_of(place);
+	t->begun_at = now;
 	if (kind == NULL) { /* nobody can have started it here */
 		t->problem = ENOSYS;
 		done(t, t->what == QD_DO_CHECK ? QD_DID_STOPPED : QD_DID_BAD);
@@ -223,7 +249,9 @@ static bool begin(struct qd_task *t, const struct qd_task_place *place, struct q
 		ask_processes(t, place, now);
 		return false;
 	}
-	if (t->what == QD_DO_START && kind->has_hooks)
+	if (t->what == QD_DO_START && qd_tests_are_awaited(&place->call.resource->rule))
+		t->step = QD_CALL_AWAITED;
+	else if (t->what == QD_DO_START && kind->has_hooks)
 		t->step = QD_CALL_OPEN;
 	return run_step(t, place, now);
 }
@@ -260,6 +288,7 @@ static void let_go(struct qd_task *t, const struct qd_task_place *place)
 	t->starter = t->pid;
 	t->pid = 0;
 	t->fate = -1;
+	t->unreaped = false;
 	t->watch = qd_room_watch(place->rooms, place->room);
 	t->lives = !qd_room_is_empty(place->rooms, place->room);
 	t->gone = !t->lives && kind_of(place)->stays;
@@ -273,7 +302,7 @@ static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place 
 	const bool unexecuted =
 		exit_status == 127 && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) == 0;
 	const bool refuses = unexecuted || (kind->refuses != NULL && kind->refuses(exit_status));
-	if (!refuses || t->step == QD_CALL_TESTS || kind->elsewhere)
+	if (!refuses || is_tested(t) || kind->elsewhere)
 		return kind->judge(&place->call, exit_status);
 	t->ran = t->ran && t->what != QD_DO_START;
 	return t->what == QD_DO_CHECK && !t->ran ? QD_DID_STOPPED : QD_DID_BAD;
@@ -308,6 +337,7 @@ void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int st
 void qd_task_lost(struct qd_task *t, int status)
 {
 	t->fate = status;
+	t->unreaped = false;
 	/* It will never answer. One that ended well may have left a daemon. */
 	if (t->phase == QD_TASK_RUNNING && t->what == QD_DO_START && t->step == QD_CALL_TESTS &&
 	    status != 0) {
@@ -329,11 +359,15 @@ void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct q
 		}
 		take_words(t, place);
 		let_go(t, place);
+		t->unreaped = true;
 		go_on(t, place, t->lives ? QD_DID_GOOD : QD_DID_BAD, now);
 		return;
 	}
 	if (t->phase == QD_TASK_LEAVING && qd_room_is_empty(place->rooms, place->room)) {
-		go_on(t, place, t->did, now);
+		if (t->what == QD_DO_CHECK && t->unreaped && !qd_mono_reached(now, t->leave_by))
+			look_again(t, now);
+		else
+			go_on(t, place, t->did, now);
 		return;
 	}
 	if (t->phase == QD_TASK_LEAVING && t->what != QD_DO_STOP && qd_mono_reached(now, t->leave_by)) {
@@ -354,12 +388,44 @@ bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place)
 	return true;
 }
 
+bool qd_task_time(struct qd_task *t, struct qd_mono now)
+{
+	struct qd_check_times *c = &t->checks;
+	if (!qd_mono_reached(now, t->begun_at) || (t->what != QD_DO_CHECK && !t->executed))
+		return false;
+	const uint64_t us = (uint64_t)qd_mono_sub(now, t->begun_at).ns / 1000;
+	if (c->count == UINT32_MAX)
+		qd_task_forget_times(t);
+	c->last_us = us < UINT32_MAX ? (uint32_t)us : UINT32_MAX;
+	c->longest_us = c->last_us > c->longest_us ? c->last_us : c->longest_us;
+	t->checks_sum_us += c->last_us;
+	c->mean_us = (uint32_t)(t->checks_sum_us / ++c->count);
+	return true;
+}
+
+void qd_task_forget_times(struct qd_task *t)
+{
+	t->checks = (struct qd_check_times){0};
+	t->checks_sum_us = 0;
+}
+
 enum qd_resource_did qd_task_take(struct qd_task *t)
 {
 	qd_assert(t->phase == QD_TASK_DONE);
 	t->phase = QD_TASK_IDLE;
 	t->force = t->force && t->did != QD_DID_STOPPED;
 	return t->did;
+}
+
+struct qd_mishap qd_task_mishap(const struct qd_task *t)
+{
+	const enum qd_cause cause = t->what == QD_DO_START ? QD_CAUSE_START : QD_CAUSE_MONITOR;
+	if (is_tested(t) && !t->gone)
+		return (struct qd_mishap){.cause = qd_tests_cause(t->words, cause)};
+	/* Of a command that ended at once, `fate` is forgotten with its start. */
+	const int status = t->gone && t->fate != -1 ? t->fate : t->status;
+	const bool tells = WIFEXITED(status) && !t->killed;
+	return (struct qd_mishap){.cause = cause, .status = tells ? (uint8_t)WEXITSTATUS(status) : 0};
 }
 
 static void describe_end(int status, bool of_command, char *to, size_t cap_bytes)
@@ -390,6 +456,8 @@ void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes)
 		(void)snprintf(to, cap_bytes, "processes: %" PRIu32 ", fewer than at_least", t->found);
 	else if (t->gone && t->fate == -1 && t->what != QD_DO_START)
 		(void)snprintf(to, cap_bytes, "no process of it is left");
+	else if (t->step == QD_CALL_AWAITED)
+		(void)snprintf(to, cap_bytes, "%s", t->words);
 	else if (t->step == QD_CALL_TESTS && !t->gone)
 		(void)snprintf(to, cap_bytes, "it runs and does not answer: %s", t->words);
 	else if (t->left)

@@ -4,6 +4,7 @@
 #ifndef QD_RUNNER_TASK_H
 #define QD_RUNNER_TASK_H
 
+#include "control/checks.h"
 #include "runner/agent.h"
 #include "runner/output.h"
 #include "runner/room.h"
@@ -46,12 +47,17 @@ struct qd_task {
 	char words[QD_TASK_WORDS_MAX]; /* the last that was printed */
 	uint64_t token;		       /* of the last start */
 	pid_t starter; /* the process of that, which may be the guard of what it left behind */
+	bool unreaped; /* it is a command, and nobody has told yet how that process ended */
 	int watch;     /* number of its room; -1: nobody tells of changes */
 	bool lives;    /* while nothing was done for it, there were processes */
 	enum qd_resource_did did;
 	struct qd_mono look_at; /* QD_NEVER: not by the clock */
 	struct qd_mono leave_by;
 	struct qd_span pause; /* between two looks */
+	bool executed;	      /* a process was started for this */
+	struct qd_mono begun_at;
+	uint64_t checks_sum_us;
+	struct qd_check_times checks;
 };
 
 /* Where it is done. */
@@ -84,10 +90,16 @@ void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct q
 /* It had processes, and they are gone: somebody should ask whether it still does what it should. Once. */
 bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place);
 
+/* DONE, of a resource that is online: `checks` counts it. False: it was a quick check that executed nothing. */
+bool qd_task_time(struct qd_task *t, struct qd_mono now);
+void qd_task_forget_times(struct qd_task *t);
+
 /* DONE: the answer, and IDLE again. */
 enum qd_resource_did qd_task_take(struct qd_task *t);
 
 /* How the last thing went: "exit status 3: no such disk", with the last words of what was executed. */
 void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes);
+/* The same for the rules of `on_failure`. */
+struct qd_mishap qd_task_mishap(const struct qd_task *t);
 
 #endif

@@ -128,13 +128,16 @@ static void explain_failure(struct qd_work *k, uint32_t i)
 	qd_failures_add(&k->failures, resource_id(k, i), said);
 }
 
-/* Its start waits for what no node can change. Said once, however often it is tried. */
+/* It waits for what no node can change. Said once, however often it is tried. */
 static void explain_wait(struct qd_work *k, uint32_t i)
 {
 	char text[QD_RUNNER_TEXT_MAX];
-	const char *words = k->tasks[i].words;
+	char how[QD_TASK_WORDS_MAX] = "its start says that no node could start it now";
+	const struct qd_task *t = &k->tasks[i];
+	if (t->did != QD_DID_WAITS)
+		qd_task_describe(t, how, sizeof how);
 	(void)snprintf(text, sizeof text, "%s: waits: %s", resource_name(k, i),
-		       words[0] != '\0' ? words : "its start says that no node could start it now");
+		       t->words[0] != '\0' ? t->words : how);
 	if (strcmp(text, k->message.text) != 0)
 		explain(k, i, "%s", text);
 }
@@ -228,20 +231,23 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 	const struct qd_resource *r = &k->ladder.resources[i];
 	const bool was_broken = r->broken;
 	const bool waited = r->waits;
+	const bool was_up = r->state == QD_RESOURCE_STARTING || r->state == QD_RESOURCE_ONLINE;
 	const uint32_t was_slow = r->slow;
 	/* Nobody has asked for a stop yet: this is the first look at it. */
 	const bool first = r->state == QD_RESOURCE_STOPPING && r->busy == QD_DO_CHECK && r->verify &&
 			   qd_mono_is_never(r->stop_by);
+	if (r->state == QD_RESOURCE_ONLINE && qd_task_time(&k->tasks[i], now))
+		k->timed |= bit(i);
 	const enum qd_resource_did did = qd_task_take(&k->tasks[i]);
 	if (first && did == QD_DID_GOOD && !k->ladder.kept)
 		qd_log_line(QD_LEVEL_WARNING, "%s: %s: found running: it is stopped first", qd_work_name(k),
 			    resource_name(k, i));
-	qd_ladder_done(&k->ladder, i, did, now);
+	qd_ladder_done(&k->ladder, i, did, qd_task_mishap(&k->tasks[i]), now);
 	if (r->broken && !was_broken)
 		explain_failure(k, i);
 	else if (r->state == QD_RESOURCE_ONLINE && r->slow != was_slow)
 		explain_slowness(k, i);
-	else if (did == QD_DID_WAITS && r->waits)
+	else if (was_up && r->waits)
 		explain_wait(k, i);
 	else if (waited && !r->waits && k->message.group.culprit == i)
 		explain(k, QD_RESOURCE_ANY, "%s", "");
@@ -542,6 +548,8 @@ void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now)
 			continue;
 		if (k->message.group.culprit == i)
 			explain(k, QD_RESOURCE_ANY, "%s", "");
+		qd_task_forget_times(&k->tasks[i]);
+		k->timed |= bit(i);
 		qd_ladder_reset(&k->ladder, i, now);
 		settle(k, now);
 	}

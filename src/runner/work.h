@@ -41,6 +41,7 @@ struct qd_work {
 	struct qd_work_order order; /* the newest, until it is obeyed */
 	uint64_t due_tasks;	    /* by index: qd_task_turn() has something to do */
 	uint64_t suspects;   /* their processes have changed: looked at when nothing is done for them */
+	uint64_t timed;	     /* the times of their checks are to be sent */
 	struct qd_mono next; /* qd_work_look() is due */
 	bool due;	     /* `message` is to be sent */
 	struct qd_runner_message message;

@@ -126,6 +126,8 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 		qd_work_stop(k, now);
 	if (k->changes)
 		exchange(w, k, now);
+	for (uint32_t i = 0; i < k->ladder.count; i++) /* quorumd keeps them by their place in the table */
+		k->timed |= k->tasks[i].checks.count > 0 ? UINT64_C(1) << i : 0;
 }
 
 static void tidy_one(void *context, const char *room)
@@ -449,6 +451,27 @@ void qd_works_collect(struct qd_works *w, struct qd_mono now)
 
 /* ------------------------------------------------ what quorumd is told */
 
+static const struct qd_runner_message *next_checks(struct qd_works *w)
+{
+	for (uint32_t i = 0; i < w->count; i++) {
+		struct qd_work *k = w->list[i];
+		const uint32_t at = k->timed != 0 ? (uint32_t)__builtin_ctzll(k->timed) : QD_RESOURCES_MAX;
+		if (at >= k->ladder.count) {
+			k->timed = 0; /* of another definition */
+			continue;
+		}
+		const struct qd_table *t = k->definition->table;
+		const uint32_t name = qd_table_resources(t)[k->group->first + at].name;
+		w->told_at = i;
+		w->detail = (struct qd_runner_message){
+			.tell = QD_RUNNER_CHECKS,
+			.checks = {k->group->id, qd_group_id(qd_table_text(t, name)), k->tasks[at].checks}};
+		w->detail_next = true;
+		return &w->detail;
+	}
+	return NULL;
+}
+
 /* After all that the core waits for. */
 static const struct qd_runner_message *next_detail(struct qd_works *w)
 {
@@ -461,7 +484,7 @@ static const struct qd_runner_message *next_detail(struct qd_works *w)
 		w->detail_next = true;
 		return &w->detail;
 	}
-	return NULL;
+	return next_checks(w);
 }
 
 const struct qd_runner_message *qd_works_next(struct qd_works *w)
@@ -484,6 +507,10 @@ void qd_works_told(struct qd_works *w, struct qd_mono now)
 		return;
 	}
 	struct qd_work *k = w->list[w->told_at];
+	if (w->detail_next && w->detail.tell == QD_RUNNER_CHECKS) {
+		k->timed &= k->timed - 1;
+		return;
+	}
 	if (w->detail_next) {
 		qd_failures_told(&k->failures);
 		return;

@@ -226,11 +226,20 @@ static void finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 	if (p->busy == QD_DO_STOP && !p->fails && !p->stuck)
 		set_runs(s, m, group, part, false);
 	const enum qd_resource_did did = answer_of(p);
+	const struct qd_resource *r = &w->ladder.resources[part];
+	const bool starts = r->state == QD_RESOURCE_STARTING;
+	const bool up = starts || r->state == QD_RESOURCE_ONLINE;
+	const bool fatal = starts && did == QD_DID_BAD && s->t / SIM_MS % 2 == 0;
+	const struct qd_mishap mishap = {starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
+					 fatal ? SIM_FATAL_STATUS : 0};
 	p->busy = QD_DO_NONE;
 	p->done_at = SIM_NEVER;
-	qd_ladder_done(&w->ladder, part, did, (struct qd_mono){host_local(s, m)});
-	if (did == QD_DID_WAITS && w->ladder.resources[part].waits)
+	qd_ladder_done(&w->ladder, part, did, mishap, (struct qd_mono){host_local(s, m)});
+	if (up && r->waits)
 		p->again_at = host_local(s, m) + QD_WAIT_MS * SIM_MS;
+	if (fatal && s->room.rules[group][part].on_failure.statuses[0] != 0 && !w->ladder.given_up)
+		sim_fail(s, "G7: machine %u keeps group %" PRIu32 " after a status whose rule is move",
+			 m->index, group);
 	settle(s, m, group);
 }
 
@@ -278,6 +287,16 @@ static void plan(struct sim *s, struct sim_machine *m)
 		w->next_t = w->dog_t;
 }
 
+/* G14: no forced stop keeps its own time beyond the lease's. */
+static void check_hurry(struct sim *s, const struct qd_ladder *l, struct qd_mono now)
+{
+	const struct qd_mono latest = qd_mono_add(now, qd_span_ms(QD_KILLING_MS));
+	for (uint32_t i = 0; l->hurried && !l->kept && i < l->count; i++)
+		if (l->resources[i].state == QD_RESOURCE_STOPPING &&
+		    qd_mono_before(latest, l->resources[i].stop_by))
+			sim_fail(s, "G14: resource %" PRIu32 " takes its time to stop when there is none", i);
+}
+
 static void stop_all(struct sim *s, struct sim_machine *m, bool hurry)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
@@ -287,6 +306,7 @@ static void stop_all(struct sim *s, struct sim_machine *m, bool hurry)
 			qd_ladder_hurry(l, now);
 		else
 			qd_ladder_stop(l, now);
+		check_hurry(s, l, now);
 		settle(s, m, i);
 	}
 }

@@ -14,6 +14,7 @@ enum {
 	SIM_PARTS_MAX = 9,    /* resources of one */
 	SIM_ALL_PARTS = 1674, /* of SIM_GROUPS_MAX groups */
 	SIM_FEW_PARTS = 3,
+	SIM_FATAL_STATUS = 99, /* of an agent, where a rule names it: the group is given up at once */
 	SIM_TABLE_BYTES = 1 << 19,
 	SIM_FAILED_MIN_S = 20,
 	SIM_FAILED_MAX_S = 120, /* a node that gave one up is not chosen for so long at most */

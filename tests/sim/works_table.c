@@ -34,6 +34,20 @@ static void draw_rules(struct sim *s, uint32_t group)
 		};
 }
 
+/* In one seed of eight, and without a draw: the others stay what they are. */
+static void give_reactions(struct sim *s, uint32_t group)
+{
+	for (uint32_t i = 0; s->o.seed % 8 == 7 && i < s->c.groups.parts[group]; i++) {
+		struct qd_resource_rule *rule = &s->room.rules[group][i];
+		const uint64_t n = s->o.seed / 8 + group + i;
+		rule->terminate_timeout = qd_span_ms(n % 2 == 0 ? 4000 : 1500);
+		rule->on_failure.by_cause[QD_CAUSE_MONITOR] = (uint8_t)(n % QD_REACT_COUNT);
+		rule->on_failure.by_cause[QD_CAUSE_START] = (uint8_t)(n / 2 % QD_REACT_COUNT);
+		rule->on_failure.statuses[0] = SIM_FATAL_STATUS;
+		rule->on_failure.by_status[0] = QD_REACT_MOVE;
+	}
+}
+
 /* In one seed of three the first resource is a disk, and all but the last that need nothing else are behind it. */
 static void put_behind(struct sim *s, uint32_t group)
 {
@@ -142,6 +156,7 @@ void works_set_up(struct sim *s)
 		draw_rules(s, i);
 		if (i >= c->instances)
 			put_behind(s, i);
+		give_reactions(s, i);
 		c->reasons[i].failover_threshold =
 			sim_chance(s, 64) ? (int64_t)sim_below(s, 2) : QD_FAILOVERS_BY_NODES;
 		const uint32_t when = (uint32_t)sim_below(s, 3);

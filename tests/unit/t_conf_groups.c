@@ -243,6 +243,29 @@ static void refuses_what_runs_nothing(void)
 		refuses(cases[i].groups, cases[i].message);
 }
 
+static void refuses_rules_that_cannot_hold(void)
+{
+	refuses("groups: {a: {script: /a, on_failure: move}}\n",
+		"f:8:38: groups.a.on_failure: expected a map of what fails to");
+	refuses("groups: {a: {script: /a, on_failure: {start: go}}}\n",
+		"f:8:46: groups.a.on_failure: start: expected restart, move, wait or stop, found \"go\"");
+	refuses("groups: {a: {script: /a, on_failure: {stop: move}}}\n",
+		"\"stop\": expected start, monitor,");
+	refuses("groups: {a: {script: /a, on_failure: {0: move}}}\n", "an exit status from 1 to 255");
+	refuses("groups: {a: {script: /a, on_failure: {256: move}}}\n", "an exit status from 1 to 255");
+	refuses("groups: {a: {script: /a, on_failure: {160: move}}}\n", "that it waits");
+	refuses("groups: {a: {script: /a, on_failure: {check_ping: move}}}\n", "has no such check");
+	refuses("groups: {a: {script: /a, on_failure: {9: move, 9: stop}}}\n", "stands there already");
+	refuses("groups: {a: {script: /a, on_failure: {6: move, 5: move, 4: move, 3: move, 2: move, 1: "
+		"move}}}\n",
+		"at most 5 exit statuses");
+	refuses("groups: {a: {type: systemd:a, on_failure: {9: move}}}\n", "exit status of a unit");
+	refuses("groups: {a: {script: /a, check_ping: a:80}}\n",
+		"addresses or names of hosts, found \"a:80\"");
+	refuses("groups: {a: {script: /a, terminate_timeout: 0s}}\n", "a duration from 1s to 24h");
+	refuses("groups: {a: {script: /a, output: off}}\n", "expected all, warnings or none, found \"off\"");
+}
+
 static void refuses_owners_that_are_no_nodes(void)
 {
 	refuses("groups: {a: {script: /a, owners: [alpha, delta]}}\n",
@@ -415,6 +438,7 @@ static void bounds_what_aliases_repeat(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"rules of failures that cannot hold are refused", refuses_rules_that_cannot_hold},
 	{"groups and their resources become a table", takes_groups_of_resources},
 	{"a command is a line or a list of words", takes_commands},
 	{"without the key the table is empty", makes_an_empty_table_without_the_key},

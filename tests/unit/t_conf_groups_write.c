@@ -141,6 +141,10 @@ static void writes_checks(void)
 	       "['[::1]:80', 'e:81']}}\n",
 	       "groups:\n  a:\n    script: \"/a\"\n    check_tcp: [\"[::1]:80\", \"e:81\"]\n"
 	       "    check_http: [\"http://c/d\"]\n    check_file: [\"/b\"]\n    check_file_age: 5s\n");
+	writes("groups: {a: {script: /a, output: none, terminate_timeout: 5m, check_ping: '::1', "
+	       "on_failure: {99: stop, check_ping: wait, 6: move, start: restart}}}\n",
+	       "groups:\n  a:\n    script: \"/a\"\n    terminate_timeout: 5m\n    check_ping: [\"::1\"]\n"
+	       "    on_failure: {start: restart, check_ping: wait, 6: move, 99: stop}\n    output: none\n");
 }
 
 /* Where a resource alone is offline, the word does not become the group's. */

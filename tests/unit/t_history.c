@@ -164,7 +164,28 @@ static void the_longest_report_fits(void)
 	UNIT_EQUAL(b.failure_count, QD_FAILURES_MAX);
 }
 
+static void times_of_checks_go_with_their_table(void)
+{
+	begin();
+	qd_history_configure(&a, 5);
+	qd_history_configure(&b, 5);
+	a.checks[9] = (struct qd_check_times){2, 3, 10, 20, 30};
+	a.checks[10] = (struct qd_check_times){.node = 3, .count = 1}; /* hearsay */
+	b.checks[11] = (struct qd_check_times){.node = 2, .count = 1}; /* what it said before */
+	const size_t len = qd_report_write(&a, 2, NULL, 0, report, sizeof(report));
+	UNIT_OK(!qd_report_read(&b, 2, report, len - 1));
+	UNIT_OK(qd_report_read(&b, 2, report, len));
+	UNIT_OK(memcmp(&b.checks[9], &a.checks[9], sizeof(a.checks[9])) == 0);
+	UNIT_EQUAL(b.checks[10].count + b.checks[11].count, 0);
+	qd_history_configure(&b, 6);
+	UNIT_OK(qd_report_read(&b, 2, report, len));
+	UNIT_EQUAL(b.checks[9].count, 0);
+	report[len - 18] = 1; /* its place is beyond every table */
+	UNIT_OK(!qd_report_read(&b, 2, report, len));
+}
+
 static const struct unit_test TESTS[] = {
+	{"times of checks are taken from a node with the same table", times_of_checks_go_with_their_table},
 	{"of each resource on each node the newest is kept, until it is forgotten", keeps_the_newest_of_each},
 	{"when there is no room the oldest goes", the_oldest_makes_room},
 	{"a report says what happened at its node, in place of the one before", reports_what_happened_there},

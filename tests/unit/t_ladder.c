@@ -2,131 +2,7 @@
 /* The order and the ladder of one group, with agents that do what the test says. */
 #include "unit.h"
 
-#include "group/ladder.h"
-
-enum { DISK, FILES, ADDRESS, SERVICE, RESOURCES };
-
-/* What is under way at the agents, and what runs. */
-struct world {
-	struct qd_ladder ladder;
-	struct qd_mono now;
-	enum qd_resource_do at[QD_RESOURCES_MAX];
-	bool runs[QD_RESOURCES_MAX];
-	char log[4096]; /* "start0 good0 ..." */
-};
-
-static struct world w;
-
-static struct qd_resource_rule rule(uint64_t needs)
-{
-	return (struct qd_resource_rule){
-		.needs = needs,
-		.start_timeout = qd_span_ms(60000),
-		.stop_timeout = qd_span_ms(60000),
-		.check_timeout = qd_span_ms(30000),
-		.looks_alive_interval = qd_span_ms(5000),
-		.is_alive_interval = qd_span_ms(60000),
-		.restart_delay = qd_span_ms(500),
-		.restart_period = qd_span_ms(900000),
-		.restart_threshold = 2,
-		.restart_action = QD_RESTART_AND_MOVE,
-	};
-}
-
-static void note(const char *what, uint32_t resource)
-{
-	const size_t used = strlen(w.log);
-	(void)snprintf(w.log + used, sizeof(w.log) - used, "%s%s%" PRIu32, used > 0 ? " " : "", what,
-		       resource);
-}
-
-/* Take what is asked; END and CANCEL answer nothing. */
-static void take(void)
-{
-	static const char *const names[QD_DO_COUNT] = {"", "start", "stop", "look", "check", "cancel", "end"};
-	for (uint32_t i = 0; i < w.ladder.ask_count; i++) {
-		const struct qd_resource_ask *a = &w.ladder.asks[i];
-		if (a->what != QD_DO_CHECK && a->what != QD_DO_LOOK)
-			note(names[a->what], a->resource);
-		if (a->what != QD_DO_END && a->what != QD_DO_CANCEL) {
-			UNIT_EQUAL(w.at[a->resource], QD_DO_NONE);
-			w.at[a->resource] = a->what;
-		}
-	}
-}
-
-static void answer(uint32_t i, enum qd_resource_did did)
-{
-	w.at[i] = QD_DO_NONE;
-	qd_ladder_done(&w.ladder, i, did, w.now);
-	take();
-}
-
-/* The agent does what is asked of it. */
-static void obey(uint32_t i)
-{
-	const enum qd_resource_do what = w.at[i];
-	if (what == QD_DO_START)
-		w.runs[i] = true;
-	else if (what == QD_DO_STOP)
-		w.runs[i] = false;
-	answer(i, w.runs[i] || what == QD_DO_STOP ? QD_DID_GOOD : QD_DID_STOPPED);
-}
-
-static bool somebody_works(void)
-{
-	for (uint32_t i = 0; i < w.ladder.count; i++)
-		if (w.at[i] != QD_DO_NONE)
-			return true;
-	return false;
-}
-
-static void all_obey(void)
-{
-	for (int turns = 0; somebody_works() && turns < 1000; turns++)
-		for (uint32_t i = 0; i < w.ladder.count; i++)
-			if (w.at[i] != QD_DO_NONE)
-				obey(i);
-	UNIT_OK(!somebody_works());
-}
-
-static void pass(int64_t ms)
-{
-	const struct qd_mono end = qd_mono_add(w.now, qd_span_ms(ms));
-	while (qd_mono_reached(end, qd_ladder_deadline(&w.ladder))) {
-		w.now = qd_mono_max(w.now, qd_ladder_deadline(&w.ladder));
-		qd_ladder_look(&w.ladder, w.now);
-		take();
-		all_obey();
-	}
-	w.now = end;
-}
-
-/* Disk, files on it, an address beside them, a service that needs both. */
-static void begin(void)
-{
-	const struct qd_resource_rule rules[RESOURCES] = {
-		[DISK] = rule(0),
-		[FILES] = rule(1u << DISK),
-		[ADDRESS] = rule(0),
-		[SERVICE] = rule(1u << FILES | 1u << ADDRESS),
-	};
-	memset(&w, 0, sizeof(w));
-	w.now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(1000));
-	qd_ladder_init(&w.ladder, rules, RESOURCES, 1, w.now);
-	take();
-}
-
-static void begin_online(void)
-{
-	begin();
-	all_obey();
-	qd_ladder_start(&w.ladder, w.now);
-	take();
-	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
-	w.log[0] = '\0';
-}
+#include "unit/ladder_rig.h"
 
 static void looks_first(void)
 {
@@ -508,8 +384,12 @@ static void any_agents_keep_the_order(void)
 		const uint32_t count = 1 + run % 12;
 		seed = run + 1;
 		unit_case("seed %" PRIu32, run + 1);
-		for (uint32_t i = 0; i < count; i++)
+		for (uint32_t i = 0; i < count; i++) {
 			rules[i] = rule(unit_random(&seed) & unit_random(&seed) & ((1u << i) - 1));
+			rules[i].terminate_timeout = qd_span_ms(run % 5 == 0 ? 20000 : 0);
+			rules[i].on_failure.by_cause[QD_CAUSE_MONITOR] =
+				(uint8_t)(run % 5 == 0 ? (run / 5 + i) % QD_REACT_COUNT : 0);
+		}
 		memset(&w, 0, sizeof(w));
 		qd_ladder_init(&w.ladder, rules, count, seed, w.now);
 		take();

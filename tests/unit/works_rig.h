@@ -126,6 +126,8 @@ static inline void hear(const struct qd_runner_message *m)
 		stop_failed = m->report == QD_REPORT_STOP_FAILED;
 		return;
 	}
+	if (m->tell == QD_RUNNER_CHECKS)
+		return;
 	if (m->tell == QD_RUNNER_FAILURE) {
 		failure = m->failure;
 		return;

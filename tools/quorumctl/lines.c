@@ -140,9 +140,13 @@ static void print_output(struct qd_lines *l, json_int_t before_ms)
 			print_json(line);
 			continue;
 		}
+		const char *level = json_string_value(json_object_get(line, "level"));
 		print_time(unix_ms);
-		(void)printf("printed %s on %s: %s\n", qd_status_text(line, "resource"),
-			     qd_status_text(line, "node"), qd_status_text(line, "text"));
+		(void)printf("printed %s on %s", qd_status_text(line, "resource"),
+			     qd_status_text(line, "node"));
+		if (level != NULL && strcmp(level, "notice") != 0)
+			(void)printf(" (%s)", level);
+		(void)printf(": %s\n", qd_status_text(line, "text"));
 	}
 }
 

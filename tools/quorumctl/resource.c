@@ -91,6 +91,17 @@ static int run_list(int argc, char **argv)
 	return status;
 }
 
+static void print_checks(const json_t *c)
+{
+	if (!json_is_object(c))
+		return;
+	(void)printf("  checks on %s: %lld, last %.1f ms, mean %.1f ms, longest %.1f ms\n",
+		     qd_status_text(c, "node"), (long long)qd_status_number(c, "count"),
+		     (double)qd_status_number(c, "last_us") / 1000,
+		     (double)qd_status_number(c, "mean_us") / 1000,
+		     (double)qd_status_number(c, "longest_us") / 1000);
+}
+
 static int show(const struct qd_groups_ask *a, const json_t *all, const char *name)
 {
 	const json_t *group = NULL;
@@ -103,6 +114,7 @@ static int show(const struct qd_groups_ask *a, const json_t *all, const char *na
 		qd_api_dump(r);
 	} else {
 		print_resource(r);
+		print_checks(json_object_get(r, "checks"));
 		qd_status_print_failures(json_object_get(r, "failures"), "  ", SIZE_MAX);
 		print_where(json_object_get(all, "groups"), group);
 	}
@@ -143,7 +155,7 @@ static const struct qd_ctl_command commands[] = {
 	 "wrong.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP},
 	{"show", run_show, "GROUP/RESOURCE [--json] [--socket PATH]",
-	 "Show one resource: its state, and its failures on every node.\n\n"
+	 "Show one resource: its state, how long its checks take, and its failures on every node.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP},
 	{"start", qd_ctl_resource_start, "RESOURCE [--no-wait] [--json] [--socket PATH]",
 	 "Have a resource run again that was stopped by hand.\n\n" ORDER_HELP},
@@ -154,7 +166,9 @@ static const struct qd_ctl_command commands[] = {
 	 "Have a resource fail, as if its check had just said so. For a drill: it is started again in "
 	 "place, or its\ngroup moves, and the reason says \"failed by hand\".\n\n" ORDER_HELP},
 	{"reset", qd_ctl_resource_reset, "RESOURCE [--json] [--socket PATH]",
-	 "Forget the failures of a resource, on every node. One that stayed down for them is started.\n\n"
+	 "Forget the failures of a resource and the times of its checks, on every node. One that stayed down "
+	 "for "
+	 "its\nfailures is started.\n\n"
 	 "  RESOURCE       GROUP/RESOURCE, or its name alone where only one group has it\n"
 	 "  --json         the resource as it is then, as JSON\n" QD_CTL_SOCKET_HELP},
 };

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What can be asked of a ladder; nothing here changes one. */
+#include "base/assert.h"
+#include "group/ladder_internal.h"
+
+const char *qd_resource_state_name(enum qd_resource_state state)
+{
+	static const char *const names[QD_RESOURCE_STATE_COUNT] = {
+		"offline", "online pending", "online", "offline pending", "failed", "stuck"};
+	qd_assert((unsigned)state < QD_RESOURCE_STATE_COUNT);
+	return names[state];
+}
+
+const char *qd_group_is_name(enum qd_group_is is)
+{
+	static const char *const names[QD_GROUP_IS_COUNT] = {
+		"offline", "online pending", "online",	       "partial online", "offline pending",
+		"failed",  "stuck",	     "online pending", "online pending"};
+	qd_assert((unsigned)is < QD_GROUP_IS_COUNT);
+	return names[is];
+}
+
+/* Those that a person has stopped, and those that cannot run without them. */
+static uint64_t switched_off(const struct qd_ladder *l)
+{
+	uint64_t off = 0;
+	uint64_t before = 1;
+	while (off != before) {
+		before = off;
+		for (uint32_t i = 0; i < l->count; i++)
+			if (l->rules[i].off != 0 || (l->rules[i].needs & off) != 0)
+				off |= bit(i);
+	}
+	return off;
+}
+
+static struct qd_mono due(const struct qd_ladder *l, uint32_t i)
+{
+	const struct qd_resource *r = &l->resources[i];
+	const bool stopping = r->state == QD_RESOURCE_STOPPING || r->state == QD_RESOURCE_STUCK;
+	struct qd_mono at = stopping ? r->stop_by : QD_NEVER;
+	if (r->busy != QD_DO_NONE)
+		return r->ended ? at : qd_mono_min(at, r->busy_by);
+	if (l->adopts)
+		return QD_NEVER; /* it waits for the looks at the others */
+	if (r->state == QD_RESOURCE_ONLINE)
+		return qd_mono_min(r->look_at, r->check_at);
+	const bool waits =
+		stopping ? r->verify || !is_needed(l, i) : r->state == QD_RESOURCE_OFFLINE && may_start(l, i);
+	return waits ? qd_mono_min(at, r->next) : at;
+}
+
+struct qd_mono qd_ladder_deadline(const struct qd_ladder *l)
+{
+	struct qd_mono at = QD_NEVER;
+	for (uint32_t i = 0; i < l->count && !l->kept; i++)
+		at = qd_mono_min(at, due(l, i));
+	return at;
+}
+
+enum qd_group_is qd_ladder_is(const struct qd_ladder *l)
+{
+	uint32_t in[QD_RESOURCE_STATE_COUNT] = {0};
+	for (uint32_t i = 0; i < l->count; i++)
+		in[l->resources[i].state]++;
+	if (in[QD_RESOURCE_STUCK] > 0)
+		return QD_GROUP_IS_STUCK;
+	const uint32_t down = in[QD_RESOURCE_OFFLINE] + in[QD_RESOURCE_FAILED];
+	if (!l->wanted || l->given_up) {
+		if (down < l->count)
+			return QD_GROUP_IS_STOPPING;
+		return l->given_up ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
+	}
+	if (l->early)
+		return QD_GROUP_IS_RECOVERING;
+	if (in[QD_RESOURCE_ONLINE] == l->count)
+		return QD_GROUP_IS_ONLINE;
+	const enum qd_group_is starts = l->used && !l->open ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
+	if (l->held != 0)
+		return starts;
+	const uint64_t off = switched_off(l);
+	bool whole = true;
+	for (uint32_t i = 0; i < l->count; i++) {
+		const enum qd_resource_state state = l->resources[i].state;
+		if (state != QD_RESOURCE_ONLINE && state != QD_RESOURCE_FAILED &&
+		    (state != QD_RESOURCE_OFFLINE || is_wanted(l, i)))
+			return starts;
+		whole = whole && (state == QD_RESOURCE_ONLINE || (off & bit(i)) != 0);
+	}
+	return whole ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_PARTIAL;
+}
