@@ -192,7 +192,7 @@ EXTRA := $(foreach f,$(EXTRA_SRC),$(call extra_name,$f))
 # ---------------------------------------------------------------- entry targets
 
 .PHONY: all programs check check-all demo sim bench asan tidy model fuzz vm-test install shipped deb help
-.PHONY: explore unit drv cli cluster console upgrade conform lint fuzz-build analyze format clean deps FORCE
+.PHONY: explore unit drv cli cluster console templates upgrade conform lint fuzz-build analyze format clean deps FORCE
 
 LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) $(if $(SIM),sim sim-mutants))
 
@@ -269,6 +269,10 @@ cluster: programs deps-test
 console: programs deps-test deps-console
 	@SCREENSHOTS='$(SCREENSHOTS)' JOBS=2 tests/run_bats.sh tests/console
 
+## templates: the templates of groups with their real servers, Samba, Postfix and CUPS among them, which it installs
+templates: programs deps-test deps-templates
+	@tests/templates/run
+
 ## upgrade: a running cluster of the release before becomes one of this build, node by node
 upgrade: programs deps-test
 	@QD_BUILD=$B/$V tests/upgrade/run
@@ -343,6 +347,8 @@ install: shipped
 	$(if $(filter quorum-witnessd,$(PROGRAMS)),fill tools/dist/quorum-witnessd.service.in '$(UNITDIR)' quorum-witnessd.service; \
 	  fill tools/dist/quorum-witnessd.sysusers '$(PREFIX)/lib/sysusers.d' quorum-witnessd.conf;) \
 	$(foreach n,1 3 5 7 8,put 644 '$(MANDIR)/man$n' $(wildcard docs/*.$n);) \
+	put 644 '$(PREFIX)/share/quorumd/templates' $(wildcard tools/templates/*.yaml); \
+	put 755 '$(PREFIX)/share/quorumd/templates' tools/templates/thin-script; \
 	put 644 '$(DOCDIR)' LICENSE $(wildcard README.md docs/*.md docs/*.png); \
 	put 644 '$(DOCDIR)/examples' $(wildcard docs/*.yaml docs/examples/* tools/dist/*.example)
 
@@ -353,9 +359,9 @@ help:
 
 ## deps: install the Debian packages of packages.txt that are missing
 DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb deps-console
-.PHONY: $(DEPS)
+.PHONY: $(DEPS) deps-templates
 deps: $(DEPS)
-$(DEPS): deps-%:
+$(DEPS) deps-templates: deps-%:
 	@tools/deps.sh $*
 
 ## clean: remove build/
@@ -369,7 +375,7 @@ objects = $(patsubst %.c,$B/$1/%.o,$2)
 # What the explorer takes of the core; core/candidate is its own.
 EXPLORED := $(filter-out %/cluster_status.c,$(wildcard src/core/cluster*.c)) $(addsuffix .c,$(addprefix src/core/,\
 	votes lease times msg witness_msg names trace right)) src/codec/sense.c src/base/crc32c.c witness/core.c \
-	$(filter-out %/step.c %/ladder.c,$(wildcard src/group/*.c))
+	$(filter-out %/step.c src/group/ladder%,$(wildcard src/group/*.c))
 # $(call archives,variant,names): those of the names that exist
 archives = $(foreach a,$(filter $2,$(ARCHIVE_NAMES)),$B/$1/lib/$a.a)
 # Everything links what its folder includes, and what that includes in turn: work in progress

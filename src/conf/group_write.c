@@ -92,21 +92,24 @@ static void add_command(struct qd_yaml *y, const struct place *p)
 	qd_yaml_add(y, "]");
 }
 
-static void add_hours(struct qd_yaml *y, uint32_t hours)
+/* True: there are none. */
+static bool add_hours(struct qd_yaml *y, uint32_t hours)
 {
 	uint32_t from = 0, to = 0;
 	if (hours == 0 || hours == QD_ALL_HOURS) {
 		qd_yaml_add(y, hours == 0 ? "never" : "immediately");
-		return;
+		return hours == 0;
 	}
 	while ((hours >> from & 1) == 0 || (hours >> (from + 23) % 24 & 1) != 0)
 		from++;
 	for (to = from; (hours >> to & 1) != 0; to = (to + 1) % 24)
 		;
 	qd_yaml_add(y, "%" PRIu32 "-%" PRIu32, from, to);
+	return false;
 }
 
-static void add_priority(struct qd_yaml *y, uint32_t priority)
+/* True: it is what the key is when absent. */
+static bool add_priority(struct qd_yaml *y, uint32_t priority)
 {
 	const char *word = NULL;
 	for (enum qd_group_level l = 0; l < QD_GROUP_LEVEL_COUNT; l++)
@@ -115,6 +118,7 @@ static void add_priority(struct qd_yaml *y, uint32_t priority)
 		qd_yaml_add(y, "%s", word);
 	else
 		qd_yaml_add(y, "%" PRIu32, priority);
+	return priority == QD_PRIORITY_MEDIUM;
 }
 
 static void add_groups(struct qd_yaml *y, const struct place *p, const struct qd_groups_set *set)
@@ -139,8 +143,8 @@ static void add_classes(struct qd_yaml *y, const struct place *p)
 		qd_yaml_add(y, "]");
 }
 
-/* Those of one sort. */
-static void add_tests(struct qd_yaml *y, const struct place *p, const char *sort)
+/* Those of one sort. True: there are none. */
+static bool add_tests(struct qd_yaml *y, const struct place *p, const char *sort)
 {
 	const size_t len = strlen(sort);
 	uint32_t count = 0;
@@ -152,6 +156,7 @@ static void add_tests(struct qd_yaml *y, const struct place *p, const char *sort
 	}
 	if (count > 0)
 		qd_yaml_add(y, "]");
+	return count == 0;
 }
 
 /* True: there are none. */
@@ -270,11 +275,9 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 		qd_yaml_add(y, p->group->wanted != 0 ? "online" : "offline");
 		return p->group->wanted != 0;
 	case QD_KEY_FAILBACK:
-		add_hours(y, p->group->failback);
-		return p->group->failback == 0;
+		return add_hours(y, p->group->failback);
 	case QD_KEY_PRIORITY:
-		add_priority(y, p->group->priority);
-		return p->group->priority == QD_PRIORITY_MEDIUM;
+		return add_priority(y, p->group->priority);
 	case QD_KEY_CLASSES:
 	case QD_KEY_APART:
 	case QD_KEY_TOGETHER:
@@ -291,8 +294,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_CHECK_HTTP:
 	case QD_KEY_CHECK_PING:
 	case QD_KEY_CHECK_FILE:
-		add_tests(y, p, qd_group_key(key)->key + strlen("check_"));
-		return y->at == before;
+		return add_tests(y, p, qd_group_key(key)->key + strlen("check_"));
 	case QD_KEY_ON_FAILURE:
 		return add_reactions(y, &p->resource->rule.on_failure);
 	case QD_KEY_NEEDS:

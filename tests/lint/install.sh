@@ -27,6 +27,7 @@ want=("$p/share/doc/quorumd/LICENSE")
 for file in $(files 'include/quorumd/*.h'); do want+=("$p/$file"); done
 for page in $(files 'docs/*.[13578]'); do want+=("$p/share/man/man${page##*.}/${page##*/}"); done
 for file in $(files 'agents/*'); do want+=("usr/lib/ocf/resource.d/quorumd/${file##*/}"); done
+for file in $(files 'tools/templates/*'); do want+=("$p/share/quorumd/templates/${file##*/}"); done
 findings=
 for file in "${want[@]}"; do [ -e "$dest/$file" ] || findings+="$file is missing"$'\n'; done
 findings+=$(find "$dest" -type f -perm /022 -printf '%P can be written by others\n')

@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: Apache-2.0
+# PostgreSQL on a shared disk.
+# Every node: apt install postgresql resource-agents; systemctl disable --now postgresql; mkdir /srv/payroll; the same number for
+# the user postgres.
+# Once, on one node: mkfs.ext4 -L payroll on the disk, and while it is mounted on /srv/payroll:
+#   install -d -o postgres -g postgres /srv/payroll/main
+#   cd / && runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb -D /srv/payroll/main
+groups:
+  payroll:
+    resources:
+      disk: {type: "ocf:quorumd:disk", parameters: {device: /dev/disk/by-id/wwn-0x6001405a1b2c3d15}}
+      files: {type: "ocf:quorumd:filesystem", needs: disk, parameters: {device: LABEL=payroll, directory: /srv/payroll}}
+      address: {type: "ocf:quorumd:address", parameters: {ip: 10.0.0.15}}
+      database:
+        type: ocf:heartbeat:pgsql
+        needs: [files, address]
+        start_timeout: 15m  # after a crash it replays its log first
+        parameters:
+          pgctl: /usr/lib/postgresql/15/bin/pg_ctl
+          psql: /usr/lib/postgresql/15/bin/psql
+          pgdata: /srv/payroll/main
+          start_opt: -c listen_addresses=*
+          logfile: /srv/payroll/main/log
