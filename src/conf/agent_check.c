@@ -63,7 +63,8 @@ int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct
 		const char *agent = qd_table_text(groups, all[i].agent);
 		if (!look_at_file(&tree, groups, i))
 			result = -QD_ERR_CONFIG;
-		if (all[i].kind != QD_AGENT_OCF)
+		/* Nothing of a configuration that is only being checked is executed. */
+		if (all[i].kind != QD_AGENT_OCF || all[i].script != 0)
 			continue;
 		if (strcmp(agent, asked) != 0) { /* mostly those of one kind stand together */
 			qd_ocf_free(says);

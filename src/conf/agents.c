@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What runs a resource: its type, and the one key that says what of that type. */
 #include "conf/group_read.h"
+#include "conf/scripts.h"
 #include "conf/value.h"
 #include "ocf/meta.h"
 
@@ -43,7 +44,9 @@ static void read_script(struct qd_group_read *r, const struct qd_group_map *m, s
 {
 	const yaml_node_t *node = m->values[QD_KEY_SCRIPT];
 	const char *text = qd_conf_tree_scalar(node);
-	if (text == NULL || !qd_value_is_file(text, QD_CONF_FILE_MAX - 1)) {
+	if (text != NULL && qd_scripts_is_name(text)) {
+		to->script = qd_scripts_use(r, m, QD_KEY_SCRIPT, node, text);
+	} else if (text == NULL || !qd_value_is_file(text, QD_CONF_FILE_MAX - 1)) {
 		qd_group_refuse_value(r, m, QD_KEY_SCRIPT, node);
 		return;
 	}
@@ -107,6 +110,8 @@ static void read_command(struct qd_group_read *r, const struct qd_group_map *m, 
 	if (count > WORDS_MAX)
 		qd_group_refuse(r, m, QD_KEY_COMMAND, node,
 				"expected at most %d words, found more; write a script", WORDS_MAX);
+	else if (count > 0 && qd_scripts_is_name(r->text + to->agent))
+		to->script = qd_scripts_use(r, m, QD_KEY_COMMAND, node, r->text + to->agent);
 	else if (count == 0 || !qd_value_is_file(r->text + to->agent, QD_CONF_FILE_MAX - 1))
 		qd_group_refuse_value(r, m, QD_KEY_COMMAND, node);
 }
@@ -181,6 +186,8 @@ static void read_ocf(struct qd_group_read *r, const struct qd_group_map *m, stru
 			agent);
 	else if (why != NULL)
 		qd_group_refuse(r, m, QD_KEY_TYPE, node, "ocf:%s cannot be used: %s", agent, why);
+	else if (strncmp(agent, QD_SCRIPTS_PROVIDER, strlen(QD_SCRIPTS_PROVIDER)) == 0)
+		to->script = qd_scripts_use(r, m, QD_KEY_TYPE, node, agent + strlen(QD_SCRIPTS_PROVIDER));
 	to->agent = qd_group_text(r, agent, strlen(agent));
 }
 

@@ -135,6 +135,7 @@ bool qd_conf_assign(const struct qd_conf_key *key, const char *text, struct qd_c
 	case QD_CONF_TYPE_WITNESS:
 	case QD_CONF_TYPE_NETWORKS:
 	case QD_CONF_TYPE_GROUPS:
+	case QD_CONF_TYPE_SCRIPTS:
 	case QD_CONF_TYPE_COUNT:
 		break;
 	}

@@ -269,11 +269,12 @@ static bool says_the_same(struct workplace *w, size_t wanted, const struct qd_co
 	const struct qd_conf_text text = {.name = "body", .text = body->text, .len_bytes = body->len_bytes};
 	if (qd_conf_parse_body(&text, &w->again, &w->ignored) != 0)
 		return false;
-	/* Of groups the digest is enough. */
+	/* Of groups and scripts the digest is enough. */
 	const struct qd_conf_full again = {&w->again, w->groups};
 	size_t found = qd_conf_body_write(&again, w->found, sizeof(w->found));
 	return found == wanted && memcmp(w->found, w->wanted, wanted) == 0 &&
-	       w->again.groups_digest == w->whole.groups_digest;
+	       w->again.groups_digest == w->whole.groups_digest &&
+	       w->again.scripts_digest == w->whole.scripts_digest;
 }
 
 static int refuse(struct qd_conf_messages *messages, const char *file, const char *what)

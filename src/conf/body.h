@@ -32,7 +32,8 @@ int qd_conf_body_split(const struct qd_conf_text *whole, struct qd_conf_body *ou
 /* What a body says. Borrowed. */
 struct qd_conf_full {
 	const struct qd_conf *conf;
-	const struct qd_table *groups; /* of qd_conf_groups(); may be NULL where conf->has_groups is false */
+	const struct qd_table
+		*groups; /* of qd_conf_groups(); may be NULL where there are neither groups nor scripts */
 };
 
 /* The cluster's keys that are given, in the order of the schema: the same for the same values. The length without a final

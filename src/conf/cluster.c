@@ -144,7 +144,7 @@ static void check_without_cluster(struct qd_conf_tree *tree)
 			continue;
 		if (strncmp(key, "heartbeat.", 10) == 0 || strncmp(key, "quorum.", 7) == 0 ||
 		    strncmp(key, "witness.", 8) == 0 || strcmp(key, "groups") == 0 ||
-		    strcmp(key, "networks") == 0)
+		    strcmp(key, "networks") == 0 || strcmp(key, "scripts") == 0)
 			qd_conf_tree_message(
 				tree, tree->marks[i],
 				"%s: needs nodes with addresses; without them the quorum disk alone "

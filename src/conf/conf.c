@@ -2,6 +2,7 @@
 #include "conf/conf.h"
 
 #include "base/assert.h"
+#include "conf/scripts.h"
 #include "conf/tree.h"
 #include "conf/value.h"
 #include "conf/yaml_load.h"
@@ -239,12 +240,14 @@ static void check_all(struct qd_conf_tree *tree)
 static int take_groups(struct qd_conf_tree *tree, yaml_document_t *document)
 {
 	struct qd_table *table = NULL;
-	if (tree->groups == NULL)
+	if (tree->groups == NULL && tree->scripts == NULL)
 		return 0;
 	const int status = qd_groups_read(tree, tree->conf, document, tree->groups, &table);
+	tree->conf->has_groups = tree->groups != NULL;
+	tree->conf->groups_digest = table != NULL && tree->groups != NULL ? qd_groups_digest(table) : 0;
+	tree->conf->scripts_digest = table != NULL ? qd_scripts_digest(table) : 0;
 	tree->groups = NULL;
-	tree->conf->has_groups = true;
-	tree->conf->groups_digest = table != NULL ? qd_groups_digest(table) : 0;
+	tree->scripts = NULL;
 	if (table != NULL && tree->messages->count == 0) /* a network that was refused is not there */
 		qd_conf_service_addresses_check(tree, table);
 	free(table);

@@ -174,7 +174,8 @@ struct qd_conf {
 	struct qd_span monitor_timeout;
 
 	bool has_groups;
-	uint64_t groups_digest; /* of what qd_conf_groups() makes of them, wherever that stands */
+	uint64_t groups_digest;	 /* of what qd_conf_groups() makes of them, wherever that stands */
+	uint64_t scripts_digest; /* of the names and texts of `scripts`; 0: there are none */
 
 	enum qd_conf_watchdog watchdog;
 	char watchdog_device[QD_CONF_FILE_MAX];

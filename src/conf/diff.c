@@ -63,6 +63,7 @@ bool qd_conf_same_value(const struct qd_conf_key *key, const struct qd_conf *a, 
 	case QD_CONF_TYPE_MODEL:
 	case QD_CONF_TYPE_NETWORKS:
 	case QD_CONF_TYPE_GROUPS:
+	case QD_CONF_TYPE_SCRIPTS:
 	case QD_CONF_TYPE_WATCHDOG:
 		return memcmp(x, y, key->size_bytes) == 0;
 	case QD_CONF_TYPE_COUNT:

@@ -35,6 +35,8 @@ struct qd_group_read {
 	char *text;
 	size_t text_bytes;
 	size_t text_room;
+	uint32_t scripts; /* as that of the table */
+	bool scripts_refused;
 	bool too_long;
 	bool no_memory;
 };

@@ -91,5 +91,5 @@ bool qd_conf_groups_file(const struct qd_table *groups, uint32_t i, char file[QD
 		qd_ocf_file(agent, file);
 	else
 		(void)snprintf(file, QD_CONF_FILE_MAX, "%s", agent);
-	return r->kind != QD_AGENT_SYSTEMD;
+	return r->kind != QD_AGENT_SYSTEMD && r->script == 0;
 }

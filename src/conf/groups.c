@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "base/assert.h"
 #include "conf/group_read.h"
+#include "conf/scripts.h"
 #include "conf/value.h"
 #include "conf/yaml_load.h"
 #include "quorumd/errors.h"
@@ -445,6 +446,7 @@ static struct qd_table *put_together(const struct qd_group_read *r)
 	t->group_count = r->group_count;
 	t->resource_count = r->resource_count;
 	t->text_bytes = (uint32_t)r->text_bytes;
+	t->scripts = r->scripts;
 	char *to = (char *)(t + 1);
 	if (r->group_count > 0) {
 		memcpy(to, r->groups, r->group_count * sizeof(*r->groups));
@@ -463,11 +465,13 @@ int qd_groups_read(struct qd_conf_tree *tree, const struct qd_conf *conf, yaml_d
 	struct qd_group_read r = {.tree = tree, .conf = conf, .document = document};
 	void *room = NULL;
 	(void)qd_group_text(&r, "", 0); /* offset 0 is no text */
+	qd_scripts_read(&r, tree->scripts);
 	bool good = !r.no_memory;
 	if (good && groups != NULL) {
 		room = is_map_of_groups(&r, groups) ? make_room(&r, groups) : NULL;
 		good = room != NULL && read_all(&r, groups);
 	}
+	good = good && !r.scripts_refused;
 	*out = good ? put_together(&r) : NULL;
 	free(room);
 	free(r.text);
@@ -476,14 +480,14 @@ int qd_groups_read(struct qd_conf_tree *tree, const struct qd_conf *conf, yaml_d
 	return good || r.no_memory ? -QD_ERR_NOMEM : -QD_ERR_CONFIG;
 }
 
-/* The value of `groups`, or NULL. */
-static const yaml_node_t *find_groups(yaml_document_t *document)
+/* The value of a key at the top, or NULL. */
+static const yaml_node_t *find_value(yaml_document_t *document, const char *name)
 {
 	const yaml_node_t *root = yaml_document_get_root_node(document);
 	for (size_t i = 0; root != NULL && i < qd_group_map_size(root); i++) {
 		const yaml_node_pair_t *p = &root->data.mapping.pairs.start[i];
 		const char *key = qd_conf_tree_scalar(yaml_document_get_node(document, p->key));
-		if (key != NULL && strcmp(key, "groups") == 0)
+		if (key != NULL && strcmp(key, name) == 0)
 			return yaml_document_get_node(document, p->value);
 	}
 	return NULL;
@@ -495,12 +499,13 @@ int qd_conf_groups(const struct qd_conf_text *text, const struct qd_conf *conf, 
 	struct qd_conf_tree tree = {.file = text->name, .messages = messages};
 	yaml_document_t document;
 	*out = NULL;
-	if (!conf->has_groups)
+	if (!conf->has_groups && conf->scripts_digest == 0)
 		return qd_groups_read(&tree, conf, NULL, NULL, out);
 	int status = qd_conf_yaml_load(&tree, text, &document);
 	if (status != 0)
 		return status;
-	status = qd_groups_read(&tree, conf, &document, find_groups(&document), out);
+	tree.scripts = find_value(&document, "scripts");
+	status = qd_groups_read(&tree, conf, &document, find_value(&document, "groups"), out);
 	yaml_document_delete(&document);
 	return status;
 }

@@ -26,7 +26,7 @@ int qd_conf_groups(const struct qd_conf_text *text, const struct qd_conf *conf, 
  * that one resource. */
 void qd_conf_groups_path(const struct qd_table *groups, uint32_t i, char to[QD_GROUP_PATH_MAX]);
 
-/* The file that is executed for resource `i`, and the key that names it. False: none is. */
+/* The file that is executed for resource `i`, and the key that names it. False: none is, or it is one of `scripts`. */
 bool qd_conf_groups_file(const struct qd_table *groups, uint32_t i, char file[QD_CONF_FILE_MAX],
 			 const char **key);
 

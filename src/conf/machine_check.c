@@ -4,7 +4,9 @@
 #include "conf/agent_check.h"
 #include "drv/console_files.h"
 #include "drv/keyfile.h"
+#include "drv/owned_file.h"
 #include "drv/say.h"
+#include "drv/script_copy.h"
 #include "drv/share_check.h"
 #include "drv/watchdog.h"
 #include "conf/groups.h"
@@ -19,6 +21,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 enum { PORTAL_LIMIT_MS = 3000 };
@@ -211,6 +214,54 @@ static struct qd_table *groups_of(const char *file, const struct qd_conf *conf)
 	return groups;
 }
 
+/* One of `scripts`. A copy that is missing is made when it is needed. */
+static void look_at_copy(const struct qd_machine_look *l, const char *id)
+{
+	const struct qd_script_copy copy = {l->conf->state_dir, id, qd_script_text(id)};
+	const char *name = qd_script_name(id);
+	const char *first = copy.text + 2 + strspn(copy.text + 2, " \t");
+	char path[QD_SCRIPT_COPY_PATH_MAX];
+	char other[QD_SCRIPT_COPY_PATH_MAX + sizeof(QD_SCRIPT_COPY_ASIDE)];
+	qd_script_copy_path(&copy, path);
+	const enum qd_script_copy_is is = qd_script_copy_look(&copy);
+	if (is == QD_SCRIPT_COPY_UNREAD)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_UNSEEN, "scripts.%s: %s is not looked at: %s", name,
+		     path, strerrordesc_np(errno));
+	if (is == QD_SCRIPT_COPY_CHANGED)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		     "scripts.%s: %s was changed on this node, and will not be run; quorumctl script push "
+		     "makes it the cluster's, else remove it",
+		     name, path);
+	(void)snprintf(other, sizeof(other), "%s" QD_SCRIPT_COPY_ASIDE, path);
+	if (access(other, F_OK) == 0)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		     "scripts.%s: it was changed on this node, and put aside as %s; take from that what is "
+		     "wanted for quorumctl script push, and remove it",
+		     name, other);
+	(void)snprintf(other, sizeof(other), "%.*s", (int)strcspn(first, " \t\n"), first);
+	if (access(other, X_OK) != 0)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		     "scripts.%s: \"%s\" of its first line cannot be run here: %s", name, other,
+		     strerrordesc_np(errno));
+}
+
+static void look_at_copies(const struct qd_machine_look *l)
+{
+	const char *folder = l->conf->state_dir;
+	char why[QD_SCRIPT_COPY_WHY_MAX];
+	struct statvfs fs;
+	if (l->groups->scripts == 0)
+		return;
+	if (statvfs(folder, &fs) == 0 && (fs.f_flag & ST_NOEXEC) != 0)
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		     "scripts: none can be run here: state_dir, %s, is mounted with noexec", folder);
+	if (!qd_owned_file_check(folder, why, sizeof(why)))
+		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "scripts: none can be run here: %s", why);
+	const char *id = qd_table_text(l->groups, l->groups->scripts);
+	for (; *id != '\0'; id = qd_script_next(id))
+		look_at_copy(l, id);
+}
+
 static int look_at_agents(const struct qd_machine_look *l)
 {
 	static struct qd_conf_messages messages;
@@ -223,6 +274,7 @@ static int look_at_agents(const struct qd_machine_look *l)
 		     messages.count - QD_CONF_MESSAGES_MAX);
 	for (uint32_t i = 0; i < messages.warning_count; i++)
 		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "%s", messages.warning[i]);
+	look_at_copies(l);
 	return rc;
 }
 

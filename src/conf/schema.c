@@ -121,6 +121,11 @@ static const struct qd_conf_key schema[] = {
 	 "They are instead of\n.Ic group ,\nand need nodes with addresses."},
 	{"maintenance_limit", QD_CONF_TYPE_SPAN, FIELD(maintenance_limit), 60000, 30LL * 24 * 3600000, "1h", LIVE | NEWER, NULL,
 	 "Groups in maintenance are stopped when\n.Nm quorumd\nhas been gone for so long."},
+	{"scripts", QD_CONF_TYPE_SCRIPTS, FIELD(scripts_digest), 0, 0, NULL, LIVE | NEWER, "none",
+	 "Scripts and agents that every node gets with the configuration, 512 KiB in all: each as\n.Ql NAME: |\nwith its lines below, the first of which begins with #!.\n"
+	 "A resource of\n.Ic groups\nnames one in\n.Ic script\nor\n.Ic command ,\nor as\n.Ql type: ocf:scripts:NAME .\n"
+	 "When its text changes, that resource is stopped with the old text and started with the new one.\n"
+	 "Whoever may read the configuration can read them.\n.Ql quorumctl script push\ntakes them from files."},
 	{"watchdog", QD_CONF_TYPE_WATCHDOG, FIELD(watchdog), 0, 0, "none", LOCAL, NULL,
 	 "Whether this machine is reset when what ran here is not proved to be stopped in time; see\n.Xr quorumd 8 .\n"
 	 ".Cm required :\nby its watchdog; without one\n.Nm quorumd\nwaits, and starts nothing.\n"
@@ -208,6 +213,8 @@ static const char *fixed_expectation(enum qd_conf_type type)
 		return "a map of 1 to 16 names to networks";
 	case QD_CONF_TYPE_GROUPS:
 		return "a map of 1 to 256 names to groups";
+	case QD_CONF_TYPE_SCRIPTS:
+		return "a map of 1 to 256 names to texts";
 	case QD_CONF_TYPE_WITNESS:
 		return "a list of 1 to 4 addresses or names, each alone or as host:port or [IPv6]:port";
 	case QD_CONF_TYPE_MODEL:

@@ -26,6 +26,7 @@ enum qd_conf_type {
 	QD_CONF_TYPE_MODEL,   /* of the quorum: qd_model_name() */
 	QD_CONF_TYPE_WITNESS, /* list of host:port */
 	QD_CONF_TYPE_GROUPS,  /* map of name to group: groups.h */
+	QD_CONF_TYPE_SCRIPTS, /* map of name to text: scripts.h */
 	/* map of name to network: networks.h */
 	QD_CONF_TYPE_NETWORKS,
 	/* none, optional, required */

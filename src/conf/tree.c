@@ -263,6 +263,8 @@ static void take_value(struct walk *w, const struct qd_conf_key *key, const yaml
 		take_witness(w, key, node);
 	else if (key->type == QD_CONF_TYPE_GROUPS)
 		w->tree->groups = node; /* read when `nodes` is known */
+	else if (key->type == QD_CONF_TYPE_SCRIPTS)
+		w->tree->scripts = node; /* with the groups */
 	else if (key->type == QD_CONF_TYPE_NODE)
 		good = take_reference(w, key, text);
 	else

@@ -45,6 +45,7 @@ struct qd_conf_tree {
 	uint32_t known_id;	    /* which node this machine is, whatever its name; 0: not known */
 	char low[QD_CONF_NAME_MAX]; /* the value of `quorum.lower_priority_node` */
 	const yaml_node_t *groups;  /* the value of that key in the present document; NULL */
+	const yaml_node_t *scripts; /* the same */
 };
 
 /* The defaults; before the first walk. */
@@ -69,7 +70,7 @@ struct qd_table;
 /* And against those of services (service_address.c). */
 void qd_conf_service_addresses_check(struct qd_conf_tree *tree, const struct qd_table *groups);
 
-/* The value of `groups`, or NULL, made into a table (groups.c). conf: who is a node. 0 and *out, which the caller frees;
+/* The value of `groups`, or NULL, and tree->scripts made into a table (groups.c). conf: who is a node. 0 and *out, which the caller frees;
  * -QD_ERR_CONFIG after a message; or -QD_ERR_NOMEM. */
 int qd_groups_read(struct qd_conf_tree *tree, const struct qd_conf *conf, yaml_document_t *document,
 		   const yaml_node_t *groups, struct qd_table **out);

@@ -3,6 +3,7 @@
 #include "conf/tree.h"
 #include "conf/group_write.h"
 #include "conf/networks.h"
+#include "conf/scripts.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -118,6 +119,7 @@ static void add_scalar(struct qd_yaml *t, const struct qd_conf_key *key, const s
 	case QD_CONF_TYPE_NODES:
 	case QD_CONF_TYPE_NETWORKS:
 	case QD_CONF_TYPE_GROUPS:
+	case QD_CONF_TYPE_SCRIPTS:
 	case QD_CONF_TYPE_COUNT:
 		break; /* of nodes there are many */
 	}
@@ -191,6 +193,8 @@ static size_t write_keys(const struct qd_conf_full *body, const struct qd_conf *
 			qd_groups_write(&t, body);
 		else if (schema[i].type == QD_CONF_TYPE_NETWORKS)
 			qd_conf_networks_write(&t, conf);
+		else if (schema[i].type == QD_CONF_TYPE_SCRIPTS)
+			qd_scripts_write(&t, body->groups);
 		else
 			write_key(&t, &schema[i], conf, indent);
 		before = schema[i].key;
@@ -265,6 +269,10 @@ uint32_t qd_conf_body_compare(const struct qd_conf_full *old, const struct qd_co
 			continue;
 		if (schema[i].type == QD_CONF_TYPE_GROUPS) {
 			count += qd_groups_compare(old, fresh, fn, context);
+			continue;
+		}
+		if (schema[i].type == QD_CONF_TYPE_SCRIPTS) {
+			count += qd_scripts_compare(old->groups, fresh->groups, fn, context);
 			continue;
 		}
 		if (schema[i].type == QD_CONF_TYPE_NODES) {

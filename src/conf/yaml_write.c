@@ -62,3 +62,24 @@ void qd_yaml_quoted(struct qd_yaml *y, const char *value)
 	}
 	qd_yaml_add(y, "\"");
 }
+
+void qd_yaml_block(struct qd_yaml *y, const char *text, int indent)
+{
+	const size_t len = strlen(text);
+	qd_assert(len > 1 && strchr(" \t\n", text[0]) == NULL);
+	for (const char *p = text; *p != '\0'; p++) {
+		unsigned c = 0;
+		if (*p == '\n' || *p == '\t' || unwritable(p, &c) == 0)
+			continue;
+		qd_yaml_quoted(y, text);
+		qd_yaml_add(y, "\n");
+		return;
+	}
+	/* How many line breaks it ends with: none, one, more. */
+	qd_yaml_add(y, "|%s\n", text[len - 1] != '\n' ? "-" : text[len - 2] != '\n' ? "" : "+");
+	for (const char *p = text; *p != '\0';) {
+		const size_t line = strcspn(p, "\n");
+		qd_yaml_add(y, "%*s%.*s\n", line > 0 ? indent : 0, "", (int)line, p);
+		p += line + (p[line] != '\0' ? 1 : 0);
+	}
+}

@@ -18,4 +18,8 @@ void qd_yaml_add(struct qd_yaml *y, const char *format, ...) __attribute__((form
 /* A scalar in double quotes, of any UTF-8 text. */
 void qd_yaml_quoted(struct qd_yaml *y, const char *value);
 
+/* The same as lines below a `|`, or in quotes where a character cannot stand there; with the line's end. The text begins with
+ * neither a blank nor a line break. */
+void qd_yaml_block(struct qd_yaml *y, const char *text, int indent);
+
 #endif

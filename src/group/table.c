@@ -52,6 +52,55 @@ static bool parameters_end(const char *text, uint32_t from, uint32_t text_bytes)
 	return false;
 }
 
+static const char *behind(const char *text)
+{
+	while (*text != '\0')
+		text++;
+	return text + 1;
+}
+
+const char *qd_script_text(const char *id)
+{
+	return behind(id);
+}
+
+const char *qd_script_next(const char *id)
+{
+	return behind(behind(id));
+}
+
+/* An id that leads nowhere but to a file in a folder of its own, and a text behind it. The table's text ends with a NUL. */
+static bool is_script(const char *text, uint32_t at, uint32_t text_bytes)
+{
+	if (at >= text_bytes)
+		return false;
+	const char *c = text + at;
+	for (uint32_t i = 0; i < QD_SCRIPT_SUM_DIGITS; i++, c++)
+		if ((*c < '0' || *c > '9') && (*c < 'a' || *c > 'f'))
+			return false;
+	if (*c++ != '/' || *c == '.' || *c == '\0')
+		return false;
+	while (*c != '\0' && *c != '/')
+		c++;
+	return *c == '\0' && c + 1 < text + text_bytes && behind(c + 1) < text + text_bytes;
+}
+
+static bool scripts_are_good(const struct qd_table *t)
+{
+	const char *text = qd_table_text(t, 0);
+	if (t->scripts >= t->text_bytes || t->state_dir[sizeof(t->state_dir) - 1] != '\0')
+		return false;
+	for (const char *id = text + t->scripts; *id != '\0'; id = qd_script_next(id))
+		if (!is_script(text, (uint32_t)(id - text), t->text_bytes))
+			return false;
+	for (uint32_t i = 0; i < t->resource_count; i++) {
+		const uint32_t at = qd_table_resources(t)[i].script;
+		if (at != 0 && !is_script(text, at, t->text_bytes))
+			return false;
+	}
+	return true;
+}
+
 bool qd_table_check(const struct qd_table *t, size_t len_bytes)
 {
 	if (len_bytes < sizeof(*t) || t->version != QD_TABLE_VERSION || t->bytes != len_bytes ||
@@ -60,7 +109,7 @@ bool qd_table_check(const struct qd_table *t, size_t len_bytes)
 	    qd_table_bytes(t->group_count, t->resource_count, t->text_bytes) != len_bytes)
 		return false;
 	const char *text = qd_table_text(t, 0);
-	if (text[0] != '\0' || text[t->text_bytes - 1] != '\0')
+	if (text[0] != '\0' || text[t->text_bytes - 1] != '\0' || !scripts_are_good(t))
 		return false;
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(t)[i];

@@ -24,6 +24,8 @@ enum {
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
 	QD_PRIORITY_MEDIUM = 2000, /* of a group; the higher, the more important */
+	QD_SCRIPT_SUM_DIGITS = 64, /* SHA-256 */
+	QD_TABLE_FOLDER_MAX = 256,
 };
 
 /* Groups by their place in the table, a bit each. */
@@ -59,8 +61,8 @@ struct qd_table_resource {
 	uint32_t parameters; /* "name=value", one after the other, each with its NUL; "" ends them */
 	uint32_t line;	     /* in the configuration */
 	uint32_t words;	     /* of a command after its file: "=word", with their NULs as `parameters` */
-	uint32_t tests; /* that it has to pass besides: "tcp=", "http=", "file=", "ping=", the same way */
-	uint32_t unused;
+	uint32_t tests;	 /* that it has to pass besides: "tcp=", "http=", "file=", "ping=", the same way */
+	uint32_t script; /* the id of one of the table's scripts, which is run for `agent`; 0: none is */
 	struct qd_resource_rule rule;
 };
 
@@ -100,7 +102,11 @@ struct qd_table {
 	uint16_t node;	   /* that works with it */
 	uint16_t kept_min; /* in maintenance without quorumd: stopped after so many minutes */
 	uint64_t config;   /* first 8 bytes of the digest of the configuration that it is of */
-			   /* groups, resources and text follow */
+	uint32_t
+		scripts; /* that the configuration carries: of each its id, "SHA256/NAME", then its text; "" ends them */
+	uint32_t unused;
+	char state_dir[QD_TABLE_FOLDER_MAX]; /* of that node: their files are made there */
+					     /* groups, resources and text follow */
 };
 
 static inline size_t qd_table_bytes(uint32_t groups, uint32_t resources, uint32_t text_bytes)
@@ -142,6 +148,14 @@ static inline bool qd_table_is_foreign(const struct qd_table_group *g, uint32_t 
 	return g->farm != 0 && g->instance != node;
 }
 
+/* Of a script's id: its name, its text, and the id of the next one. */
+static inline const char *qd_script_name(const char *id)
+{
+	return id + QD_SCRIPT_SUM_DIGITS + 1;
+}
+const char *qd_script_text(const char *id);
+const char *qd_script_next(const char *id);
+
 /* In maintenance here: left alone. */
 static inline bool qd_table_keeps(const struct qd_table *t, const struct qd_table_group *g)
 {
@@ -168,7 +182,7 @@ bool qd_table_same_text(const struct qd_table *a, uint32_t in_a, const struct qd
 /* Their agents get the same words and parameters. */
 bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource *x, const struct qd_table *b,
 			const struct qd_table_resource *y);
-/* The same resources in the same order; `any_script`: whichever files their scripts are. */
+/* The same resources in the same order; `any_script`: whichever files and texts their scripts are. */
 bool qd_table_same_group(const struct qd_table *a, const struct qd_table_group *of_a,
 			 const struct qd_table *b, const struct qd_table_group *of_b, bool any_script);
 /* Its index in `group`; QD_RESOURCES_MAX: that has none that is the same. */

@@ -33,6 +33,7 @@ static bool same_resource(const struct qd_table *a, const struct qd_table_resour
 	const bool script = x->kind == QD_AGENT_SCRIPT || x->kind == QD_AGENT_HOOKS;
 	return qd_table_same_text(a, x->name, b, y->name) &&
 	       ((script && any_script) || qd_table_same_text(a, x->agent, b, y->agent)) &&
+	       (any_script || qd_table_same_text(a, x->script, b, y->script)) &&
 	       same_texts(a, x->tests, b, y->tests) && qd_table_same_call(a, x, b, y);
 }
 

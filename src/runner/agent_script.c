@@ -3,6 +3,8 @@
 #include "runner/agent.h"
 #include "runner/runner.h"
 
+#include <string.h>
+
 static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 {
 	to->arguments[0] = qd_table_text(call->table, call->resource->agent);
@@ -33,6 +35,10 @@ static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_sta
 		return qd_start_says(exit_status);
 	if (call->what == QD_DO_STOP)
 		return exit_status == 0 ? QD_DID_GOOD : QD_DID_BAD;
+	if (call->resource->script != 0 && exit_status == 1) { /* its text says what its file would */
+		const char *text = qd_script_text(qd_table_text(call->table, call->resource->script));
+		return strstr(text, "OCF_") != NULL ? QD_DID_BAD : QD_DID_STOPPED;
+	}
 	return qd_script_says(file, exit_status);
 }
 

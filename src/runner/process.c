@@ -77,6 +77,16 @@ static bool enter(int cgroup_fd)
 	return procs >= 0 && write(procs, "0", 1) == 1 && close(procs) == 0;
 }
 
+/* False: why. */
+static bool may_execute(const struct qd_process_start *start, char why[QD_SCRIPT_COPY_WHY_MAX])
+{
+	if (start->copy != NULL && !qd_script_copy_make(start->copy, why))
+		return false;
+	if (start->copy != NULL && why[0] != '\0')
+		(void)dprintf(STDERR_FILENO, "%s\n", why);
+	return !start->owned || qd_owned_file_check(start->argv[0], why, QD_SCRIPT_COPY_WHY_MAX);
+}
+
 static _Noreturn void become(const struct qd_process_start *start)
 {
 	if (start->cgroup_fd > 0 && !enter(start->cgroup_fd))
@@ -102,8 +112,8 @@ static _Noreturn void become(const struct qd_process_start *start)
 		const char *const *given;
 		char *const *wanted;
 	} argv = {.given = start->argv}, variables = {.given = start->variables};
-	char why[512]; /* looked at here, where a file system that hangs holds up nobody else */
-	if (!start->owned || qd_owned_file_check(start->argv[0], why, sizeof why)) {
+	char why[QD_SCRIPT_COPY_WHY_MAX]; /* looked at here, where a file system that hangs holds up nobody else */
+	if (may_execute(start, why)) {
 		(void)execve(start->argv[0], argv.wanted, variables.wanted);
 		const int problem = errno;
 		const bool is_there = problem == ENOENT && access(start->argv[0], F_OK) == 0;

@@ -5,6 +5,7 @@
 #define QD_RUNNER_PROCESS_H
 
 #include "base/time.h"
+#include "drv/script_copy.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -23,6 +24,8 @@ struct qd_process_start {
 	int output_fd;		      /* standard output and error of the process; -1: those of this one */
 	bool leaves_nothing; /* in a room: what it started and left in its session is killed when it ends */
 	bool owned;	     /* the file is executed only if nobody but root can change it */
+	const struct qd_script_copy
+		*copy; /* the file is this one, and made right first; NULL: it is another */
 	int cgroup_fd; /* the folder of the cgroup that it enters first of all; 0: it stays in this one's */
 };
 

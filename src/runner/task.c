@@ -112,7 +112,7 @@ static void take_words(struct qd_task *t, const struct qd_task_place *place)
 		memmove(t->words, t->words + len, strlen(t->words + len) + 1);
 }
 
-static void spawn(struct qd_task *t, const struct qd_task_place *place, const struct qd_command *command)
+static void spawn(struct qd_task *t, const struct qd_task_place *place, struct qd_command *command)
 {
 	const struct qd_agent_call *call = &place->call;
 	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || is_tested(t);
@@ -123,7 +123,16 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, const st
 	const int out = qd_output_make(place->outputs, &source, &t->output);
 	/* By the configuration. What runs is checked and stopped, whatever has become of its file's mode. */
 	const bool is_named = !is_tested(t) && call->resource->kind != QD_AGENT_SYSTEMD;
-	const struct qd_process_start how = {.argv = command->arguments,
+	const bool carried = is_named && call->resource->script != 0;
+	const char *id = qd_table_text(call->table, call->resource->script);
+	const struct qd_script_copy copy = {call->table->state_dir, id, carried ? qd_script_text(id) : ""};
+	static char path[QD_SCRIPT_COPY_PATH_MAX]; /* as long as the command */
+	if (carried) {
+		qd_script_copy_path(&copy, path);
+		command->arguments[0] = path;
+	}
+	const struct qd_process_start how = {.copy = carried ? &copy : NULL,
+					     .argv = command->arguments,
 					     .variables = command->variables,
 					     .output_fd = out,
 					     .owned = is_named && (t->what == QD_DO_START || !t->ran),

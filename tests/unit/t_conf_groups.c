@@ -192,7 +192,7 @@ static void refuses_what_runs_nothing(void)
 	} cases[] = {
 		{"groups: {a: {}}\n",
 		 "groups.a: expected `script: /path/to/it`, found none, and no `resources`"},
-		{"groups: {a: {script: a.sh}}\n",
+		{"groups: {a: {script: ./a.sh}}\n",
 		 "groups.a.script: expected an absolute path of at most 255 bytes"},
 		{"groups: {a: {type: hooks}}\n", "groups.a: expected `script: /path/to/it`, found none"},
 		{"groups: {a: {type: \"hooks:../a\"}}\n",
@@ -222,9 +222,9 @@ static void refuses_what_runs_nothing(void)
 		 "edit a"},
 		{"groups: {a: {type: process}}\n",
 		 "groups.a: expected `command: /path/to/program`, found none"},
-		{"groups: {a: {type: process, command: x}}\n",
-		 "groups.a.command: expected an absolute path and its arguments, in one line or as a list of "
-		 "words, found \"x\""},
+		{"groups: {a: {type: process, command: ./x}}\n",
+		 "groups.a.command: expected an absolute path or a name of `scripts`, and its arguments, in "
+		 "one line or as a list of words, found \"./x\""},
 		{"groups: {a: {command: []}}\n", "groups.a.command: expected an absolute path"},
 		{"groups: {a: {command: [/a, [b]]}}\n", "groups.a.command: expected an absolute path"},
 		{"groups: {a: {command: /a | b}}\n", "groups.a.command: no shell reads it"},

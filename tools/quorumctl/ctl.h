@@ -57,6 +57,7 @@ qd_ctl_run qd_ctl_cluster_run;
 qd_ctl_run qd_ctl_witness_run;
 qd_ctl_run qd_ctl_group_run;
 qd_ctl_run qd_ctl_resource_run;
+qd_ctl_run qd_ctl_script_run;
 qd_ctl_run qd_ctl_type_run;
 qd_ctl_run qd_ctl_watchdog_run;
 qd_ctl_run qd_ctl_validate_run;

@@ -3,8 +3,10 @@
 
 #include "api.h"
 #include "conf/agent_check.h"
+#include "conf/group_write.h"
 #include "conf/groups.h"
 #include "conf/rights.h"
+#include "conf/scripts.h"
 #include "ctl.h"
 #include "document.h"
 #include "drv/say.h"
@@ -248,6 +250,27 @@ static void print_difference(void *context, const char *key, const char *old, co
 		print_change(key, old[0] != '\0' ? old : "none", fresh[0] != '\0' ? fresh : "none");
 }
 
+/* The differences do not name the resources whose script gets another text. */
+static void print_restarts(const struct qd_table *old, const struct qd_table *fresh)
+{
+	uint32_t count = 0;
+	for (uint32_t i = 0; i < old->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(old)[i];
+		for (uint32_t k = 0; k < g->count && qd_table_find(fresh, g->id) != NULL; k++) {
+			const struct qd_table_resource *r = &qd_table_resources(old)[g->first + k];
+			const char *id = qd_table_text(old, r->script);
+			const uint32_t now = r->script != 0 ? qd_scripts_find(fresh, qd_script_name(id)) : 0;
+			if (now != 0 && !qd_table_same_text(old, r->script, fresh, now))
+				(void)printf("%s %s/%s",
+					     count++ == 0 ? "  restarted for that, with what needs them:"
+							  : ",",
+					     qd_table_text(old, g->name), qd_table_text(old, r->name));
+		}
+	}
+	if (count > 0)
+		(void)putchar('\n');
+}
+
 uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes)
 {
 	const struct qd_conf_text body = {
@@ -259,6 +282,8 @@ uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes)
 	const struct qd_conf_full fresh = {&e->fresh, groups};
 	const uint32_t count =
 		qd_conf_body_compare(&old, &fresh, e->quiet ? print_nothing : print_difference, list);
+	if (groups != NULL && !e->json && !e->quiet)
+		print_restarts(e->groups, groups);
 	free(groups);
 	if (e->json)
 		(void)qd_document_print(list, true); /* a list that is missing has been said */
@@ -432,20 +457,38 @@ int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes)
 	return status;
 }
 
+void qd_edit_write_rest(const struct qd_edit *e, struct qd_yaml *y)
+{
+	static struct qd_conf rest;
+	const struct qd_conf_full full = {&rest, e->groups};
+	rest = e->conf;
+	rest.given &=
+		~(UINT64_C(1) << qd_conf_tree_index("groups") | UINT64_C(1) << qd_conf_tree_index("scripts"));
+	*y = (struct qd_yaml){.to = malloc(QD_BODY_BYTES_MAX), .cap_bytes = QD_BODY_BYTES_MAX};
+	y->at = y->to != NULL ? qd_conf_body_write(&full, y->to, y->cap_bytes) : 0;
+	y->full = y->at == 0;
+	if (e->conf.has_groups)
+		qd_groups_write(y, &full);
+}
+
+int qd_edit_apply_written(struct qd_edit *e, const char *text, size_t len_bytes)
+{
+	if (len_bytes == 0) {
+		qd_ctl_complain("%s: the configuration does not fit on a quorum disk", e->command);
+		return qd_ctl_exit_status(QD_ERR_CONFIG);
+	}
+	const struct qd_conf_text body = {
+		.name = "the new configuration", .text = text, .len_bytes = len_bytes};
+	const int status = complain_all(qd_conf_parse_body(&body, &e->fresh, &e->messages), &e->messages);
+	return status != 0 ? status : qd_edit_apply(e, text, len_bytes);
+}
+
 int qd_edit_apply_fresh(struct qd_edit *e)
 {
 	char *text = malloc(QD_BODY_BYTES_MAX);
 	const struct qd_conf_full fresh = {&e->fresh, e->changed != NULL ? e->changed : e->groups};
 	const size_t len = text != NULL ? qd_conf_body_write(&fresh, text, QD_BODY_BYTES_MAX) : 0;
-	if (len == 0) {
-		free(text);
-		qd_ctl_complain("%s: the configuration does not fit on a quorum disk", e->command);
-		return qd_ctl_exit_status(QD_ERR_CONFIG);
-	}
-	const struct qd_conf_text body = {.name = "the new configuration", .text = text, .len_bytes = len};
-	int status = complain_all(qd_conf_parse_body(&body, &e->fresh, &e->messages), &e->messages);
-	if (status == 0)
-		status = qd_edit_apply(e, text, len);
+	const int status = qd_edit_apply_written(e, text, len);
 	free(text);
 	return status;
 }

@@ -5,6 +5,7 @@
 #define QD_QUORUMCTL_EDIT_H
 
 #include "conf/body.h"
+#include "conf/yaml_write.h"
 
 #include <jansson.h>
 
@@ -43,6 +44,12 @@ bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes);
 
 /* Show, ask, send. The text is a body, and e->fresh is what it says. The exit status. */
 int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes);
+
+/* Begin a new text: the configuration in force without its scripts, and with its groups last. The caller frees y->to. */
+void qd_edit_write_rest(const struct qd_edit *e, struct qd_yaml *y);
+
+/* qd_edit_apply() of a text that was just made, which is checked first. A length of 0: it did not fit. */
+int qd_edit_apply_written(struct qd_edit *e, const char *text, size_t len_bytes);
 
 /* The same of e->fresh, which was changed by hand: written anew and checked first. */
 int qd_edit_apply_fresh(struct qd_edit *e);

@@ -50,11 +50,17 @@ static bool has_name(const struct qd_table *t, const struct qd_table_group *grou
 	return false;
 }
 
-/* Whether `group` of `t`, which may be NULL, has `r` of another table unchanged. */
+/* Whether `group` of `t`, which may be NULL, has `r` of another table, under its name and called in the same way. */
 static bool has(const struct qd_table *t, const struct qd_table_group *group, const struct qd_table *of,
 		const struct qd_table_resource *r)
 {
-	return group != NULL && qd_table_find_same(t, group, of, r) != QD_RESOURCES_MAX;
+	for (uint32_t i = 0; group != NULL && i < group->count; i++) {
+		const struct qd_table_resource *x = &qd_table_resources(t)[group->first + i];
+		if (qd_table_same_text(t, x->name, of, r->name) &&
+		    qd_table_same_text(t, x->agent, of, r->agent) && qd_table_same_call(t, x, of, r))
+			return true;
+	}
+	return false;
 }
 
 /* Another group in which its agent is new with its parameters, or with its name or as a command where `from` loses that; NULL: none. */

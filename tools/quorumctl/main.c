@@ -93,6 +93,8 @@ static const struct qd_ctl_command commands[] = {
 	 "Show, start, stop or move groups of resources"},
 	{"resource", qd_ctl_resource_run, "list|show|start|stop|fail|reset [OPTION ...]",
 	 "Show, start or stop single resources of groups"},
+	{"script", qd_ctl_script_run, "list|show|push|remove [OPTION ...]",
+	 "Show or change the scripts that every node gets with the configuration"},
 	{"type", qd_ctl_type_run, "list|show [OPTION ...]", "Show what can run a resource on this machine"},
 	{"quorum", qd_ctl_quorum_run, "show|set|force [OPTION ...]", "Show or change whose votes count"},
 	{"network", qd_ctl_network_run, "list|propose|set|forget|pick [OPTION ...]",

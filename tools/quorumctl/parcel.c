@@ -40,8 +40,10 @@ static const char *name_at(const struct qd_conf_full *full, uint32_t i)
 	if (i < RESOURCES)
 		return first[i];
 	const struct qd_table_resource *r = &qd_table_resources(full->groups)[i - RESOURCES];
-	return r->kind == QD_AGENT_SCRIPT || r->kind == QD_AGENT_HOOKS ? qd_table_text(full->groups, r->agent)
-								       : "";
+	const bool is_file = r->script == 0; /* else it is in the configuration */
+	return is_file && (r->kind == QD_AGENT_SCRIPT || r->kind == QD_AGENT_HOOKS)
+		       ? qd_table_text(full->groups, r->agent)
+		       : "";
 }
 
 /* The bits that its mode may have; 0: it is not named. */

@@ -225,12 +225,32 @@ struct walk {
 	char path[PATH_BYTES];
 };
 
+/* Line by line: a value ends with its line. */
+static void learn_script(struct qd_secrets *s, const char *text)
+{
+	for (const char *at = text; *at != '\0'; at += strspn(at, "\r\n")) {
+		const size_t len = strcspn(at, "\r\n");
+		char *line = strndup(at, len);
+		s->failed = s->failed || line == NULL;
+		if (line != NULL) {
+			learn_forms(s, line);
+			learn_options(s, line);
+		}
+		free(line);
+		at += len;
+	}
+}
+
 /* How much of a value may be shown. Options are hidden whole, for every program has its own. */
 static size_t judge(struct walk *w, const struct level *l, const char *value)
 {
 	struct qd_secrets *s = w->secrets;
 	const bool of_groups = strncmp(w->path, "groups", 6) == 0;
 	char *pair = NULL;
+	if (strncmp(w->path, "scripts", 7) == 0) {
+		learn_script(s, value);
+		return 0;
+	}
 	if (asprintf(&pair, "%s %s", l->before != NULL && l->before[0] == '-' ? l->before : "", value) < 0) {
 		s->failed = true;
 		return 0;

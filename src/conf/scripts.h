@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The key `scripts`: texts by name, which the cluster's configuration carries in the table of its groups. Read, written anew and
+ * compared. Their files are those of drv/script_copy.h. */
+#ifndef QD_CONF_SCRIPTS_H
+#define QD_CONF_SCRIPTS_H
+
+#include "conf/body.h"
+#include "conf/group_read.h"
+#include "conf/yaml_write.h"
+
+enum {
+	QD_SCRIPTS_MAX = 256,		  /* one for each group */
+	QD_SCRIPTS_BYTES_MAX = 512 << 10, /* of all: half of a body; more is software, for a package */
+};
+
+/* `type: ocf:scripts:NAME` */
+#define QD_SCRIPTS_PROVIDER "scripts:"
+
+/* Whether a script may be called so: it is the name of its file. */
+bool qd_scripts_is_name(const char *name);
+
+/* NULL, or "expected ..., found ..." (a static text, which quotes nothing of the script). */
+const char *qd_scripts_refuse(const char *text);
+
+/* The value of the key, or NULL, into the table on its way; before its groups. */
+void qd_scripts_read(struct qd_group_read *r, const yaml_node_t *scripts);
+
+/* A resource names one at `at`: its offset for `script`; 0 after a message. */
+uint32_t qd_scripts_use(struct qd_group_read *r, const struct qd_group_map *m, enum qd_group_key key,
+			const yaml_node_t *at, const char *name);
+
+/* Its offset; 0: there is none. `t` may be NULL. */
+uint32_t qd_scripts_find(const struct qd_table *t, const char *name);
+
+/* Of their names and texts. */
+uint64_t qd_scripts_digest(const struct qd_table *t);
+
+/* The key and its value; nothing where there are none. */
+void qd_scripts_write(struct qd_yaml *y, const struct qd_table *t);
+/* One entry of that value. */
+void qd_scripts_write_one(struct qd_yaml *y, const char *name, const char *text);
+
+/* As qd_conf_body_compare(): "scripts.web", with checksums for values. */
+uint32_t qd_scripts_compare(const struct qd_table *old, const struct qd_table *fresh,
+			    qd_conf_difference_fn *fn, void *context);
+
+#endif
