@@ -74,6 +74,22 @@ static int run_create(int argc, char **argv)
 }
 
 static const struct qd_ctl_command commands[] = {
+	{"init", qd_ctl_init_run,
+	 "[CLUSTER] [NAME=ADDRESS ...] [--node NAME] [--address ADDRESS] [--quorum-disk URL | --witness "
+	 "HOST] "
+	 "[--watchdog MODE] [--config FILE] [--json]",
+	 "Write the configuration of a new cluster: on its first machine, before quorumctl cluster invite.\n"
+	 "Without nodes it asks, at a terminal.\n\n"
+	 "  NAME=ADDRESS   each other node; with several networks NAME=ADDRESS,ADDRESS\n"
+	 "  --node NAME    this one (default: the host name)\n"
+	 "  --address ADDRESS  its addresses (default: those that lead to the first other node)\n"
+	 "  --quorum-disk URL  iscsi://host/target/lun, or a name in /dev/disk/by-id\n"
+	 "  --witness HOST where quorum-witnessd runs\n"
+	 "  --watchdog MODE    required, optional or none (default): whether a machine may be reset\n"
+	 "  --config FILE  where to write it (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --json         the file and its text as JSON\n"
+	 "\nExit status: 0 written, 74 it cannot be written, 77 the file is there already, 78 it is not "
+	 "valid.\n"},
 	{"create", run_create, "[FILE]",
 	 "Make this node one of a new cluster: writes the store that its promises are kept in, with a vote. "
 	 "Run it\n"

@@ -54,6 +54,7 @@ qd_ctl_run qd_ctl_quorum_run;
 qd_ctl_run qd_ctl_network_run;
 qd_ctl_run qd_ctl_firewall_run;
 qd_ctl_run qd_ctl_cluster_run;
+qd_ctl_run qd_ctl_init_run;
 qd_ctl_run qd_ctl_witness_run;
 qd_ctl_run qd_ctl_group_run;
 qd_ctl_run qd_ctl_resource_run;

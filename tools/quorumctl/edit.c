@@ -120,6 +120,16 @@ static int ask_agents(const struct qd_conf_text *text, const struct qd_conf *con
 	return rc;
 }
 
+int qd_edit_check_body(const struct qd_conf_text *text, struct qd_conf *conf,
+		       struct qd_conf_messages *messages)
+{
+	int rc = qd_conf_parse_body(text, conf, messages);
+	if (rc == 0)
+		rc = ask_agents(text, conf, messages);
+	qd_conf_messages_print(messages, stderr);
+	return qd_ctl_exit_status(rc);
+}
+
 int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_messages *messages, char **text,
 		      size_t *len_bytes)
 {

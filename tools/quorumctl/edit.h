@@ -36,6 +36,10 @@ void qd_edit_close(struct qd_edit *e);
 int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_messages *messages, char **text,
 		      size_t *len_bytes);
 
+/* Check a body as `config apply` checks a file, and print its warnings. Returns and fills as above. */
+int qd_edit_check_body(const struct qd_conf_text *text, struct qd_conf *conf,
+		       struct qd_conf_messages *messages);
+
 /* Print how e->fresh, which is what the text says, differs. How many keys do. */
 uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes);
 

@@ -448,6 +448,26 @@ static const struct qd_ctl_command commands[] = {
 	 "last "
 	 "and with which words they failed on any node.\nOf a farm, each of its instances.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP},
+	{"add", qd_groups_add_run,
+	 "[NAME] [--address IP] [--disk DEVICE [--directory PATH]] [--unit UNIT | --command LINE | --script "
+	 "FILE] "
+	 "[--at-least N] [--check-tcp ADDRESS] [--yes] [--no-wait] [--json] [--socket PATH]",
+	 "Add a group: a service, with an address and a shared disk that move with it.\n"
+	 "Without any of the three it asks, at a terminal. Says which nodes have it, and waits until it "
+	 "runs.\n\n"
+	 "  --address IP   where clients find it\n"
+	 "  --disk DEVICE  a shared disk, by its name in /dev/disk/by-id\n"
+	 "  --directory PATH     where the file system that fills that disk is mounted\n"
+	 "  --unit UNIT    the service is this systemd unit, which must be disabled on every node\n"
+	 "  --command LINE it is this program with its arguments, kept running\n"
+	 "  --script FILE  it is started, stopped and checked by this script, which every node gets\n"
+	 "  --at-least N   it has failed with fewer processes\n"
+	 "  --check-tcp ADDRESS  it has failed when nothing answers at this address:port\n"
+	 "  --yes          do not ask before the change\n"
+	 "  --no-wait      do not wait until it runs\n"
+	 "  --json         nodes and group as JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0, 1 it does not run, 2 no quorum, 74 FILE cannot be read, 77 the name is taken,\n"
+	 "78 it is not valid.\n"},
 	{"start", run_start, "GROUP [--no-wait] [--json] [--socket PATH]",
 	 "Have a group run, on the best node that may have it, a farm on all: from now on, over "
 	 "restarts.\nWhere it failed "

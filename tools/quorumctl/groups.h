@@ -79,6 +79,9 @@ struct qd_table_group;
 int qd_groups_edit(const struct qd_groups_ask *a, struct qd_edit *e, const char *name,
 		   struct qd_table_group **group);
 
+/* group_add.c: `group add`. The exit status. */
+int qd_groups_add_run(int argc, char **argv);
+
 /* group_owners.c: `group owners`. The exit status. */
 int qd_groups_owners_run(int argc, char **argv);
 

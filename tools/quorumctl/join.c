@@ -379,6 +379,7 @@ int qd_ctl_join_run(int argc, char **argv)
 {
 	static struct join j;
 	j.channel.fd = -1;
+	j.placing.command = COMMAND;
 	j.warnings = json_array();
 	int status = read_options(argc, argv, &j);
 	if (status == 0)

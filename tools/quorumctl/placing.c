@@ -38,18 +38,18 @@ static bool is_same(const struct qd_parcel_file *f)
 }
 
 /* False after a message. */
-static bool may_place(const struct qd_parcel_file *f, bool *missing)
+static bool may_place(const struct qd_placing *p, const struct qd_parcel_file *f, bool *missing)
 {
 	struct stat st;
 	char why[QD_PARCEL_WHY_BYTES];
 	*missing = lstat(f->path, &st) != 0;
 	if (!*missing && !is_same(f)) {
-		qd_ctl_complain("cluster join: %s is there, and is not what the cluster has: move it away",
+		qd_ctl_complain("%s: %s is there, and is not what the cluster has: move it away", p->command,
 				f->path);
 		return false;
 	}
 	if (*missing && !qd_owned_file_check(f->path, why, sizeof(why))) {
-		qd_ctl_complain("cluster join: %s", why);
+		qd_ctl_complain("%s: %s", p->command, why);
 		return false;
 	}
 	return true;
@@ -152,7 +152,7 @@ int qd_placing_begin(struct qd_placing *p, const struct qd_parcel *parcel, const
 	const char *path = NULL;
 	bool may = true;
 	for (uint32_t i = 0; i < parcel->count; i++)
-		may = may_place(&parcel->files[i], &p->written[i]) && may;
+		may = may_place(p, &parcel->files[i], &p->written[i]) && may;
 	if (!may)
 		return qd_ctl_exit_status(QD_ERR_REFUSED);
 	p->made = json_array();
@@ -161,7 +161,7 @@ int qd_placing_begin(struct qd_placing *p, const struct qd_parcel *parcel, const
 	(void)umask(mask);
 	if (problem == 0)
 		return 0;
-	qd_ctl_complain("cluster join: %s cannot be made: %s", path, strerrordesc_np(problem));
+	qd_ctl_complain("%s: %s cannot be made: %s", p->command, path, strerrordesc_np(problem));
 	return qd_ctl_exit_status(QD_ERR_IO);
 }
 
@@ -170,7 +170,7 @@ void qd_placing_end(struct qd_placing *p, bool keep)
 	for (size_t i = json_array_size(p->made); i > 0 && !keep; i--) {
 		const char *path = json_string_value(json_array_get(p->made, i - 1));
 		if (remove(path) != 0)
-			qd_ctl_complain("cluster join: %s was made, and cannot be removed: %s", path,
+			qd_ctl_complain("%s: %s was made, and cannot be removed: %s", p->command, path,
 					strerrordesc_np(errno));
 	}
 	json_decref(p->made);

@@ -7,11 +7,12 @@
 #include "parcel.h"
 
 struct qd_placing {
+	const char *command;		   /* for messages */
 	bool written[QD_PARCEL_FILES_MAX]; /* false: it was there, and the same */
 	json_t *made;			   /* paths of files and folders, oldest first */
 };
 
-/* `p` begins as zeros; the parcel's first file has its path. 0; or the exit status after messages, which name every file that
+/* `p` begins as zeros but for `command`; the parcel's first file has its path. 0; or the exit status after messages, which name every file that
  * differs. Ended by qd_placing_end() in any case. `state_dir` is made, too. */
 int qd_placing_begin(struct qd_placing *p, const struct qd_parcel *parcel, const char *state_dir);
 

@@ -1,0 +1,81 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# quorumctl cluster init and group add: from bare machines to a service, without an editor.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load spaces
+  load machines
+  T=$BATS_TEST_TMPDIR
+  unshare --net --mount true 2>/dev/null || skip "no namespaces can be made here"
+}
+
+teardown() {
+  if [ -z "${BATS_TEST_COMPLETED:-}" ]; then tail -n 20 "$T"/said "$T"/m*/log || true; fi
+  machines_close
+}
+
+# typing N COMMAND ANSWER...: at a terminal of machine N, whose host name is alpha.example.com
+typing() {
+  printf '%s\n' "${@:3}" | on "$1" unshare --uts script -qec "hostname alpha.example.com && $2" /dev/null
+}
+
+three_are_up() {
+  [ "$(on 1 quorumctl node list | grep -c ' up ')" = 3 ]
+}
+
+@test "init writes what it was told, and nothing that is not valid" {
+  machines_open 1
+  file=$T/m1/etc/quorumd/quorumd.yaml
+  run -64 on 1 quorumctl cluster init shop </dev/null
+  [[ $output == *"expected another node as NAME=ADDRESS"*"found nothing"* ]]
+  run -64 on 1 quorumctl cluster init shop beta=10.1.0.2, --node alpha
+  [[ $output == *'found "beta=10.1.0.2,"'* ]]
+  run -64 on 1 quorumctl cluster init shop beta=10.9.0.2 --node alpha
+  [[ $output == *"--address: expected this machine's IP address"* ]]
+  run -78 on 1 quorumctl cluster init shop beta=10.1.0.2 beta=10.1.0.3 --node alpha
+  run -64 typing 1 'quorumctl cluster init' shop
+  [ ! -e "$file" ]
+
+  run -0 on 1 quorumctl cluster init shop b=10.1.0.2,10.2.0.2 a=10.1.0.1,10.2.0.1 --node a --watchdog required \
+    --quorum-disk iscsi://10.1.0.9/iqn.2026-11.com.example:q/1
+  [[ $output == *"quorumctl disk format iscsi://10.1.0.9/iqn.2026-11.com.example:q/1 --cluster shop"* ]]
+  grep -qxF '  a: {id: 2, addresses: ["10.1.0.1", "10.2.0.1"]}' "$file"
+  grep -qx 'watchdog: required' "$file"
+  run -77 on 1 quorumctl cluster init other beta=10.1.0.2 --node alpha
+  grep -qx 'cluster: shop' "$file"
+}
+
+@test "three bare machines run a script behind an address, by answers alone" {
+  export OCF_ROOT=$PWD/build/ocf
+  machines_open 1 2 3
+  run -0 typing 1 'quorumctl cluster init' shop '' beta beta=10.1.0.2 gamma=10.1.0.3 '' '' '' '' ''
+  [[ $output == *"Name of this node [alpha]: "*"expected another node"*"each network [10.1.0.1]: "* ]]
+  # only so that the test is short
+  printf 'heartbeat: {same_subnet_delay: 100ms}\ntimes: {renew: 500ms}\n' >>"$T/m1/etc/quorumd/quorumd.yaml"
+  mkfifo "$T/line"
+  become 1 quorumctl cluster invite >"$T/line" 2>"$T/said" 3>&- &
+  read -rt 60 -a line <"$T/line"
+  for n in 2 3; do run -0 on $n "${line[@]}"; done
+  for n in 1 2 3; do become $n quorumd >>"$T/m$n/log" 2>&1 3>&- & done
+  tgt_wait 60 three_are_up
+
+  cat >"$T/web.sh" <<'SH'
+#!/bin/sh
+case $1 in start) : >/run/web ;; stop) rm -f /run/web ;; monitor) [ -e /run/web ] || exit 7 ;; esac
+SH
+  run -0 typing 1 'quorumctl group add' web 10.1.0.100 '' '' '' "$T/web.sh" '' '' y
+  [[ $output == *"alpha has it"*"beta has it"*"gamma has it"*"web: online on "* ]]
+  run -0 on 2 quorumctl group move web gamma
+  [ -e "$T/m3/run/web" ]
+  on 3 ip address | grep -qF 10.1.0.100
+
+  run -77 on 2 quorumctl group add web --command '/bin/sleep 600' --yes
+  echo '# another one' >>"$T/web.sh"
+  run -77 on 2 quorumctl group add two --script "$T/web.sh" --yes
+  run -64 on 2 quorumctl group add two --unit a --command /bin/b --yes
+  run -0 --separate-stderr on 2 quorumctl group add two --command '/bin/sleep 600' --at-least 1 --yes --json
+  [ "$(gojq -c '[.nodes.gamma, .group.state]' <<<"$output")" = '[true,"online"]' ]
+}
