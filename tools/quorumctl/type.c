@@ -3,6 +3,8 @@
 #include "api.h"
 #include "conf/groups.h"
 #include "ctl.h"
+#include "document.h"
+#include "drv/say.h"
 #include "ocf/meta.h"
 
 #include <dirent.h>
@@ -33,9 +35,11 @@ static const struct {
 
 /* ------------------------------------------------ list */
 
+enum { NAME_WIDTH = 24 };
+
 static json_t *entry(const char *type, const char *summary)
 {
-	return json_pack("{s:s, s:s}", "type", type, "summary", summary);
+	return json_pack("{s:o, s:s}", "type", qd_document_text(type), "summary", summary);
 }
 
 static void add_agent(void *list, const char *agent)
@@ -124,21 +128,42 @@ static json_t *depths_of(const struct qd_ocf *o)
 	return list;
 }
 
+/* An agent's words, with their line breaks and no other control. */
+static void print_lines(const char *text)
+{
+	while (*text != '\0') {
+		const size_t len = strcspn(text, "\n");
+		qd_say_text(stdout, text, len);
+		text += len;
+		if (*text == '\n')
+			(void)fputc(*text++, stdout);
+	}
+}
+
 static void print_agent(const struct qd_ocf *o, const char *type)
 {
-	(void)printf("%s: %s\n\n%s\n\nParameters:\n", type, o->summary, o->text);
+	(void)printf("%s: ", type);
+	print_lines(o->summary);
+	(void)printf("\n\n");
+	print_lines(o->text);
+	(void)printf("\n\nParameters:\n");
 	for (uint32_t i = 0; i < o->parameter_count; i++) {
 		const struct qd_ocf_parameter *p = &o->parameters[i];
-		(void)printf("  %-24s %s", p->name, p->summary);
+		(void)printf("  ");
+		print_lines(p->name);
+		(void)printf("%*s ", strlen(p->name) < NAME_WIDTH ? NAME_WIDTH - (int)strlen(p->name) : 0,
+			     "");
+		print_lines(p->summary);
 		if (p->required)
-			(void)printf(" (required)");
+			qd_say(stdout, " (required)");
 		else if (p->fallback[0] != '\0')
-			(void)printf(" (default: %s)", p->fallback);
-		(void)printf("\n");
+			qd_say(stdout, " (default: %s)", p->fallback);
+		else
+			(void)printf("\n");
 	}
 	for (uint32_t i = 0; i < o->action_count; i++)
 		if (strcmp(o->actions[i].name, "monitor") == 0 && o->actions[i].depth[0] != '\0')
-			(void)printf("check_depth: %s\n", o->actions[i].depth);
+			qd_say(stdout, "check_depth: %s", o->actions[i].depth);
 }
 
 static int show_agent(const char *type, bool json)
@@ -157,7 +182,9 @@ static int show_agent(const char *type, bool json)
 		json_t *all =
 			json_pack("{s:s, s:s, s:s, s:o, s:o}", "type", type, "summary", o->summary, "text",
 				  o->text, "parameters", parameters_of(o), "check_depths", depths_of(o));
-		qd_api_dump(all);
+		/* Descriptions keep their lines, so they are not written out: only JSON's own escapes reach a terminal. */
+		if (json_dumpf(all, stdout, JSON_INDENT(2) | JSON_ENSURE_ASCII) == 0)
+			(void)fputc('\n', stdout);
 		json_decref(all);
 	} else {
 		print_agent(o, type);
