@@ -33,4 +33,8 @@ teardown() {
   promtool check metrics <"$T/metrics"
   # The series that the rules are tried with are those that a node has.
   while read -r name; do grep "^${name}[ {]" "$T/metrics"; done < <(grep -o 'quorumd_[a-z_]*' tests/cli/prometheus.yaml | sort -u)
+  # The dashboard's queries find something in them, on the node that leads.
+  sed 's/^quorumd_leader .*/quorumd_leader 1/' "$T/metrics" >"$T/leads"
+  python3 tests/cli/grafana.py docs/grafana.json "$T/leads" >"$T/dashboard.yaml"
+  promtool test rules "$T/dashboard.yaml"
 }
