@@ -53,9 +53,12 @@ class Member:
         nodes = '\n'.join('  node%d: {id: %d, addresses: [%s, %s]}' % (i, i, address(i, 1), address(i, 2))
                           for i in range(1, NODES + 1))
         with open(self.file(), 'w', encoding='utf-8') as f:
-            f.write(CONFIGURATION % {'id': number, 'folder': folder, 'port': port, 'nodes': nodes})
+            f.write(self.text(CONFIGURATION % {'id': number, 'folder': folder, 'port': port, 'nodes': nodes}))
         subprocess.run([cluster.program('quorumctl'), 'cluster', 'create', self.file()], check=True,
                        stdout=subprocess.DEVNULL)
+
+    def text(self, plain):
+        return plain
 
     def file(self):
         return os.path.join(self.dir, 'conf.yaml')
