@@ -117,7 +117,7 @@ LINK_fuzz := -pie $(SAN)
 INCLUDES := -Iinclude -Isrc -I. -Itests
 # Everything outside the pure folders may use what Linux offers.
 DEFS_SHELL := -D_GNU_SOURCE= -DQD_VERSION='"$(VERSION)"' -DQD_SYSCONFDIR='"/etc/quorumd"' \
-	-DQD_RUNDIR='"/run/quorumd"' -DQD_LIBEXECDIR='"$(LIBEXECDIR)"'
+	-DQD_RUNDIR='"/run/quorumd"' -DQD_LIBEXECDIR='"$(LIBEXECDIR)"' -DQD_BINDIR='"$(BINDIR)"'
 
 # pkg-config is asked once, and only when something is about to be compiled: on a bare machine it is
 # installed by `deps` first.
@@ -350,7 +350,7 @@ install: shipped
 	put 644 '$(PREFIX)/share/quorumd/templates' $(wildcard tools/templates/*.yaml); \
 	put 755 '$(PREFIX)/share/quorumd/templates' tools/templates/thin-script; \
 	put 644 '$(DOCDIR)' LICENSE $(wildcard README.md docs/*.md docs/*.png); \
-	put 644 '$(DOCDIR)/examples' $(wildcard docs/*.yaml docs/examples/* tools/dist/*.example)
+	put 644 '$(DOCDIR)/examples' $(wildcard docs/*.yaml docs/*.json docs/examples/* tools/dist/*.example)
 
 ## help: this list
 help:
@@ -449,7 +449,7 @@ $(foreach d,unit drv bench,$(foreach t,$(basename $(call mains,tests/$d)),\
 endef
 
 # Only what names the folders is compiled again when they change; a header that does makes that everything.
-DEFS_FILES := $(shell grep -lE '\bQD_(VERSION|SYSCONFDIR|RUNDIR|LIBEXECDIR)\b' /dev/null \
+DEFS_FILES := $(shell grep -lE '\bQD_(VERSION|SYSCONFDIR|RUNDIR|LIBEXECDIR|BINDIR)\b' /dev/null \
 	src/*/*.[ch] tools/*/*.[ch] tests/*/*.[ch] witness/*.[ch] 2>/dev/null)
 DEFS_OBJECTS := $(patsubst %.c,%.o,$(if $(filter %.h,$(DEFS_FILES)),$(filter-out $(addsuffix /%,$(PURE_DIRS)),\
 	$(wildcard src/*/*.c tools/*/*.c tests/*/*.c witness/*.c)),$(DEFS_FILES)))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/console.h"
 
+#include "api/errand_ask.h"
 #include "api/json_parts.h"
 #include "api/page.h"
 #include "base/assert.h"
@@ -80,9 +81,9 @@ static void try_password(struct qd_console *c, struct qd_exchange *x, const char
 	switch (outcome) {
 	case QD_SIGN_IN_DONE:
 		note(x, LOG_NOTICE, "has signed in");
-		qd_exchange_finish(
-			x, MHD_HTTP_OK,
-			qd_json_dump(json_pack("{s:s,s:b}", "token", token, "actions", c->actions)));
+		qd_exchange_finish(x, MHD_HTTP_OK,
+				   qd_json_dump(json_pack("{s:s,s:b,s:b}", "token", token, "actions",
+							  c->actions, "configures", c->configures)));
 		return;
 	case QD_SIGN_IN_WRONG:
 	case QD_SIGN_IN_WRONG_LAST:
@@ -121,8 +122,13 @@ static void judge_path(const struct qd_console *c, struct qd_exchange *x)
 	if (x->kind == QD_EXCHANGE_NONE)
 		qd_exchange_fail(
 			x, MHD_HTTP_NOT_FOUND, "not-found",
-			"expected /v1/status, /v1/why, /v1/groups, /v1/history, /v1/log or /v1/handover; "
-			"for anything else use quorumctl on a node");
+			"expected /v1/status, /v1/why, /v1/groups, /v1/history, /v1/log, /v1/handover or "
+			"/commands/NAME; for anything else use quorumctl on a node");
+	else if (x->kind == QD_EXCHANGE_ERRAND && c->errands_fd < 0)
+		qd_exchange_fail(x, MHD_HTTP_FORBIDDEN, "forbidden",
+				 "this console only shows: set console.actions to on, or "
+				 "console.configure_password_file, in "
+				 "this node's configuration, or use quorumctl");
 	else if (x->kind == QD_EXCHANGE_HANDOVER && !c->actions)
 		qd_exchange_fail(x, MHD_HTTP_FORBIDDEN, "forbidden",
 				 "this console only shows: set console.actions to on in this node's "
@@ -131,10 +137,12 @@ static void judge_path(const struct qd_console *c, struct qd_exchange *x)
 		note(x, LOG_NOTICE, "asks for a hand-over");
 }
 
-bool qd_console_open(struct qd_console *c, const struct qd_console_names *names, bool actions,
+bool qd_console_open(struct qd_console *c, const struct qd_console_names *names, bool actions, int errands_fd,
 		     char why[QD_CONSOLE_WHY_MAX])
 {
-	*c = (struct qd_console){.actions = actions};
+	*c = (struct qd_console){.actions = actions,
+				 .configures = names->configure_password != NULL,
+				 .errands_fd = errands_fd};
 	if (sodium_init() < 0) {
 		(void)snprintf(why, QD_CONSOLE_WHY_MAX, "libsodium does not start: see to /dev/urandom");
 		return false;
@@ -151,24 +159,52 @@ void qd_console_close(struct qd_console *c)
 	qd_console_files_free(&c->files);
 }
 
-/* Not the configuration, for parameters of resources may be secrets, and no stream, which would outlast its session. */
-void qd_console_narrow(struct qd_exchange *x)
+static struct qd_session *session_of(struct qd_console *c, const struct qd_exchange *x)
 {
+	const char *token = behind(header(x, "Authorization"), "Bearer ");
+	return token != NULL ? qd_sessions_find(&c->sessions, token, qd_clock_now()) : NULL;
+}
+
+static enum qd_errand_verb verb_of(const char *url)
+{
+	const char *name = behind(url, "/commands/");
+	return name != NULL ? qd_errand_find(name) : QD_ERRAND_NONE;
+}
+
+/* Not /v1/config, for parameters of resources may be secrets, and no stream, which would outlast its session. */
+void qd_console_narrow(struct qd_console *c, struct qd_exchange *x, const char *url, const char *method)
+{
+	const enum qd_errand_verb verb = verb_of(url);
 	const enum qd_exchange_kind k = x->kind;
 	x->headers = HEADERS;
 	if (k != QD_EXCHANGE_STATUS && k != QD_EXCHANGE_WHY && k != QD_EXCHANGE_GROUPS &&
 	    k != QD_EXCHANGE_GROUPS_ONE && k != QD_EXCHANGE_ARRIVALS && k != QD_EXCHANGE_LOG &&
 	    k != QD_EXCHANGE_HANDOVER)
 		x->kind = QD_EXCHANGE_NONE;
+	if (verb == QD_ERRAND_NONE)
+		return;
+	x->kind = QD_EXCHANGE_ERRAND;
+	x->expects = strcmp(method, "POST") != 0 ? "POST" : NULL;
+	x->takes_text = qd_errand_has_text(verb) && c->configures && session_of(c, x) != NULL;
+}
+
+bool qd_console_errand(struct qd_console *c, struct qd_exchange *x, const char *url)
+{
+	struct qd_errand sent;
+	char what[2 * QD_CONF_NAME_MAX];
+	if (!qd_errand_ask(c->errands_fd, x, verb_of(url), &sent))
+		return false;
+	(void)snprintf(what, sizeof(what), "asks for %s%s%s", qd_errand_name(sent.verb),
+		       sent.name[0] != '\0' ? " " : "", sent.name);
+	note(x, LOG_NOTICE, what);
+	return true;
 }
 
 bool qd_console_admit(struct qd_console *c, struct qd_exchange *x, const char *url, const char *method)
 {
 	const struct qd_page *page = qd_page_find(url);
 	const bool of_session = strcmp(url, "/session") == 0;
-	const char *token = behind(header(x, "Authorization"), "Bearer ");
-	struct qd_session *session =
-		token != NULL ? qd_sessions_find(&c->sessions, token, qd_clock_now()) : NULL;
+	struct qd_session *session = session_of(c, x);
 	qd_assert(!x->done && x->headers == HEADERS);
 	if (page != NULL && (strcmp(method, "GET") == 0 || strcmp(method, "HEAD") == 0)) {
 		x->type = page->type;

@@ -26,7 +26,8 @@ struct qd_door {
 	sd_event_source *end; /* of the child: readable when it is gone */
 	sd_event_source *timer;
 	int listen_fd;
-	int child_fd; /* -1: there is no child */
+	int errands_fd; /* borrowed; -1: none */
+	int child_fd;	/* -1: there is no child */
 	pid_t pid;
 	char *const *child;
 	struct qd_http *http;
@@ -34,16 +35,17 @@ struct qd_door {
 
 /* ------------------------------------------------ the child */
 
-static _Noreturn void become_child(char *const *argv, int fd)
+static _Noreturn void become_child(char *const *argv, int fd, int errands_fd)
 {
 	sigset_t none;
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL); /* cannot fail with these arguments */
-	if (fd == QD_DOOR_FD)
-		(void)fcntl(fd, F_SETFD, 0); /* the child says so when it finds nothing there */
-	else if (dup2(fd, QD_DOOR_FD) < 0)
-		_exit(EXIT_FAILURE);
-	if (close_range(QD_DOOR_FD + 1, ~0u, 0) == 0)
+	/* First out of the way: each may have the number that the other is to get. */
+	const int door = fcntl(fd, F_DUPFD, QD_DOOR_ERRANDS_FD + 1);
+	const int commands = errands_fd >= 0 ? fcntl(errands_fd, F_DUPFD, QD_DOOR_ERRANDS_FD + 1) : -1;
+	const unsigned int last = errands_fd >= 0 ? QD_DOOR_ERRANDS_FD : QD_DOOR_FD;
+	if (dup2(door, QD_DOOR_FD) >= 0 && (errands_fd < 0 || dup2(commands, QD_DOOR_ERRANDS_FD) >= 0) &&
+	    close_range(last + 1, ~0u, 0) == 0)
 		(void)execv("/proc/self/exe", argv);
 	_exit(EXIT_FAILURE);
 }
@@ -80,7 +82,7 @@ static int start_child(struct qd_door *d)
 		return -errno;
 	d->pid = fork();
 	if (d->pid == 0)
-		become_child(d->child, fds[1]);
+		become_child(d->child, fds[1], d->errands_fd);
 	(void)close(fds[1]); /* the child's */
 	if (d->pid < 0) {
 		(void)close(fds[0]); /* of no use */
@@ -121,15 +123,19 @@ static int on_connection(sd_event_source *source, int fd, uint32_t events, void 
 	return 0;
 }
 
-int qd_door_open(sd_event *event, int listen_fd, char *const *child, struct qd_http *http,
+int qd_door_open(sd_event *event, int listen_fd, int errands_fd, char *const *child, struct qd_http *http,
 		 struct qd_door **out)
 {
 	struct qd_door *d = calloc(1, sizeof(*d));
 	*out = NULL;
 	if (d == NULL)
 		return -QD_ERR_NOMEM;
-	*d = (struct qd_door){
-		.event = event, .listen_fd = listen_fd, .child_fd = -1, .child = child, .http = http};
+	*d = (struct qd_door){.event = event,
+			      .listen_fd = listen_fd,
+			      .errands_fd = errands_fd,
+			      .child_fd = -1,
+			      .child = child,
+			      .http = http};
 	if (sd_event_add_time(event, &d->timer, CLOCK_MONOTONIC, 0, 100000, on_timer, d) < 0 ||
 	    sd_event_source_set_enabled(d->timer, SD_EVENT_OFF) < 0 || start_child(d) < 0 ||
 	    sd_event_add_io(event, &d->listener, listen_fd, EPOLLIN, on_connection, d) < 0) {

@@ -81,6 +81,8 @@ void qd_exchange_free(struct qd_exchange *x)
 {
 	free(x->body);
 	free(x->line);
+	if (x->upload != NULL)
+		explicit_bzero(x->upload, x->upload_len); /* it may hold a password */
 	free(x->upload);
 	free(x);
 }
@@ -88,7 +90,7 @@ void qd_exchange_free(struct qd_exchange *x)
 /* Room for so many bytes. False: there is none, or it may not be so much. */
 static bool grow_upload(struct qd_exchange *x, size_t wanted)
 {
-	const size_t most = x->kind == QD_EXCHANGE_CHANGE ? QD_EXCHANGE_TEXT_MAX : QD_EXCHANGE_UPLOAD_MAX;
+	const size_t most = x->takes_text ? QD_EXCHANGE_TEXT_MAX : QD_EXCHANGE_UPLOAD_MAX;
 	if (wanted > most)
 		return false;
 	if (wanted <= x->upload_cap)
@@ -174,23 +176,42 @@ static unsigned int status_of_reply(enum qd_exchange_kind kind, enum qd_reply re
 	QD_UNREACHABLE("reply to an operator");
 }
 
+static void answer_group(struct qd_exchange *x, const struct qd_control_snapshot *s,
+			 const struct qd_control_groups *g)
+{
+	char text[QD_CONF_NAME_MAX + 64];
+	char *body = qd_json_group(s, g, x->group);
+	if (body != NULL) {
+		qd_exchange_finish(x, MHD_HTTP_OK, body);
+		return;
+	}
+	(void)snprintf(text, sizeof(text), "the configuration has no group \"%s\"", x->group);
+	qd_exchange_fail(x, MHD_HTTP_NOT_FOUND, "no-such-group", text);
+}
+
 static void answer_snapshot(struct qd_exchange *x, const struct qd_control_snapshot *s,
 			    const struct qd_control_groups *g)
 {
 	x->type = qd_exchange_is_probe(x->kind) ? "text/plain; version=0.0.4; charset=utf-8" : NULL;
 	if (x->kind == QD_EXCHANGE_METRICS) {
 		qd_exchange_finish(x, MHD_HTTP_OK, qd_metrics(s, g));
-		return;
-	}
-	if (x->kind == QD_EXCHANGE_READY) {
+	} else if (x->kind == QD_EXCHANGE_READY) {
 		const bool ready = qd_metrics_is_ready(s, g, x->group);
 		qd_exchange_finish(x, ready ? MHD_HTTP_OK : MHD_HTTP_NOT_FOUND,
 				   strdup(ready ? "OK\n" : "not online here\n"));
-		return;
+	} else if (x->kind == QD_EXCHANGE_GROUPS) {
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_groups(s, g));
+	} else if (x->kind == QD_EXCHANGE_GROUPS_ONE) {
+		answer_group(x, s, g);
+	} else if (x->kind == QD_EXCHANGE_ARRIVALS) {
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_arrivals(s, g));
+	} else if (x->kind == QD_EXCHANGE_WHY) {
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_why(s, g));
+	} else {
+		const bool good = x->kind != QD_EXCHANGE_HEALTH || qd_json_is_online(s);
+		qd_exchange_finish(x, good ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE,
+				   qd_json_status(s, g));
 	}
-	bool good = x->kind != QD_EXCHANGE_HEALTH || qd_json_is_online(s);
-	qd_exchange_finish(x, good ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE,
-			   x->kind == QD_EXCHANGE_WHY ? qd_json_why(s, g) : qd_json_status(s, g));
 }
 
 static void answer_lines(struct qd_exchange *x, const struct qd_control_lines *lines)
@@ -214,26 +235,6 @@ static void answer_config(struct qd_exchange *x, const struct qd_control_config 
 		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_config(config, text->text, text->len_bytes));
 }
 
-static void answer_groups(struct qd_exchange *x, const struct qd_seen *seen)
-{
-	char text[QD_CONF_NAME_MAX + 64];
-	if (x->kind == QD_EXCHANGE_GROUPS) {
-		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_groups(&seen->snapshot, seen->groups));
-		return;
-	}
-	if (x->kind == QD_EXCHANGE_ARRIVALS) {
-		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_arrivals(&seen->snapshot, seen->groups));
-		return;
-	}
-	char *body = qd_json_group(&seen->snapshot, seen->groups, x->group);
-	if (body != NULL) {
-		qd_exchange_finish(x, MHD_HTTP_OK, body);
-		return;
-	}
-	(void)snprintf(text, sizeof(text), "the configuration has no group \"%s\"", x->group);
-	qd_exchange_fail(x, MHD_HTTP_NOT_FOUND, "no-such-group", text);
-}
-
 void qd_exchange_answer(struct qd_exchange *x, const struct qd_control_answer *answer,
 			const struct qd_control_text *text, const struct qd_seen *seen)
 {
@@ -254,15 +255,13 @@ void qd_exchange_answer(struct qd_exchange *x, const struct qd_control_answer *a
 	case QD_TELL_HISTORY:
 		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_history(&answer->u.history));
 		return;
-	case QD_TELL_GROUPS:
-		answer_groups(x, seen);
-		return;
 	case QD_TELL_OUTPUT:
 		qd_exchange_finish(x, MHD_HTTP_OK,
 				   qd_json_output(&seen->snapshot, text != NULL ? text->text : "",
 						  text != NULL ? text->len_bytes : 0));
 		return;
 	case QD_TELL_NONE:
+	case QD_TELL_GROUPS: /* they are in `seen` when the snapshot comes */
 	case QD_TELL_REFUSED:
 	case QD_TELL_COUNT:
 		break;

@@ -43,6 +43,7 @@ enum qd_exchange_kind {
 	QD_EXCHANGE_ARRIVALS,
 	QD_EXCHANGE_READY,
 	QD_EXCHANGE_METRICS,
+	QD_EXCHANGE_ERRAND, /* only the console makes one */
 	QD_EXCHANGE_COUNT,
 };
 
@@ -71,6 +72,8 @@ struct qd_exchange {
 	char *body;		    /* owned */
 	const char *type;	    /* static: of the body; NULL: JSON */
 	const char *const *headers; /* static: names and values by turns, then NULL; NULL: none */
+	bool answers_json;	    /* ERRAND: what it prints is a document */
+	bool takes_text;	    /* the body may be as long as a configuration */
 	bool upload_over;
 	size_t upload_len;
 	size_t upload_cap;
@@ -99,7 +102,7 @@ static inline bool qd_exchange_is_probe(enum qd_exchange_kind kind)
 struct qd_exchange *qd_exchange_new(struct MHD_Connection *connection, const char *url, const char *method);
 void qd_exchange_free(struct qd_exchange *x);
 
-/* At most QD_EXCHANGE_UPLOAD_MAX bytes, of a configuration QD_EXCHANGE_TEXT_MAX. */
+/* At most QD_EXCHANGE_UPLOAD_MAX bytes, with `takes_text` QD_EXCHANGE_TEXT_MAX. */
 void qd_exchange_upload(struct qd_exchange *x, const char *data, size_t len);
 
 /* Suspend until one of _answer, _fail. */

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/http.h"
 
+#include "api/errand_ask.h"
 #include "api/console.h"
 #include "api/daemon.h"
 #include "api/exchange.h"
 #include "api/json.h"
+#include "api/reads.h"
 #include "api/request.h"
 #include "base/assert.h"
 #include "quorumd/errors.h"
@@ -36,9 +38,11 @@ struct qd_http {
 	sd_event_source *io;
 	sd_event_source *timer;
 	sd_event_source *tick;
+	sd_event_source *results; /* of the console's commands */
 	struct MHD_Daemon *mhd;
 	struct qd_daemon *daemon;
 	struct qd_seen seen;
+	struct qd_reads reads;
 	bool unpublished; /* the snapshot, until its groups have come */
 	uint64_t groups_asked_at;
 	struct qd_stream stream;
@@ -59,6 +63,7 @@ static void pump(struct qd_http *h)
 {
 	MHD_UNSIGNED_LONG_LONG ms = 0;
 	(void)MHD_run(h->mhd); /* fails only without external polling */
+	qd_reads_ask(&h->reads, h->daemon, h->first, &h->seen);
 	bool waits = MHD_get_timeout(h->mhd, &ms) == MHD_YES;
 	if (waits)
 		(void)sd_event_source_set_time_relative(h->timer, ms * 1000); /* fails only without a clock */
@@ -93,7 +98,7 @@ static bool is_roots(enum qd_exchange_kind kind)
 /* What an operator has asked for goes on in quorumd: only the answer was not waited for. */
 static void give_up(struct qd_exchange *x)
 {
-	if (x->kind == QD_EXCHANGE_HANDOVER || is_roots(x->kind))
+	if (x->kind == QD_EXCHANGE_HANDOVER || x->kind == QD_EXCHANGE_ERRAND || is_roots(x->kind))
 		qd_exchange_fail(
 			x, MHD_HTTP_GATEWAY_TIMEOUT, "timeout",
 			"not done in time, and not given up: quorumctl status shows what comes of it, "
@@ -103,24 +108,14 @@ static void give_up(struct qd_exchange *x)
 				 "quorumd does not answer in time");
 }
 
-static void ask_again(struct qd_http *h, struct qd_exchange *x, uint64_t usec)
+static void ask_again(struct qd_exchange *x, uint64_t usec)
 {
 	x->asks_again = false;
 	if (usec >= x->wait_us)
 		x->wait_us = 0; /* the last time */
-	x->id = qd_daemon_ask(h->daemon, &x->again, -1);
+	x->id = 0;
 	x->deadline_us = usec + QD_EXCHANGE_ASK_US;
 	x->waits = true;
-	if (x->id == 0)
-		qd_exchange_fail(x, MHD_HTTP_SERVICE_UNAVAILABLE, "unreachable", "quorumd has gone away");
-}
-
-/* Answers come in the order of the questions: what is asked next is answered with these. */
-static void ask_groups(struct qd_http *h)
-{
-	struct qd_control_request request = {.ask = QD_ASK_GROUPS};
-	if (h->seen.any && h->seen.snapshot.has_cluster)
-		(void)qd_daemon_ask(h->daemon, &request, -1); /* who is gone is asked again when it is back */
 }
 
 static uint32_t count_streams(const struct qd_http *h)
@@ -131,41 +126,21 @@ static uint32_t count_streams(const struct qd_http *h)
 	return count;
 }
 
-/* All that have come since the last tick share one question. */
-static void ask_for_probes(struct qd_http *h, uint64_t usec)
-{
-	struct qd_control_request groups = {.ask = QD_ASK_GROUPS_HERE};
-	struct qd_control_request status = {.ask = QD_ASK_STATUS};
-	uint64_t id = 0;
-	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
-		if (!qd_exchange_is_probe(x->kind) || !x->waits || x->id != 0)
-			continue;
-		if (id == 0 && h->seen.any &&
-		    (!h->seen.snapshot.has_cluster || qd_daemon_ask(h->daemon, &groups, -1) != 0))
-			id = qd_daemon_ask(h->daemon, &status, -1);
-		x->id = id;
-		x->deadline_us = usec + QD_EXCHANGE_ASK_US;
-		if (id == 0)
-			qd_exchange_fail(x, MHD_HTTP_SERVICE_UNAVAILABLE, "unreachable",
-					 "quorumd cannot be reached: is it running?");
-	}
-}
-
 static int on_tick(sd_event_source *source, uint64_t usec, void *context)
 {
 	struct qd_http *h = context;
 	(void)sd_event_now(h->event, CLOCK_MONOTONIC,
 			   &usec); /* it was due long ago, if nobody has asked since */
-	ask_for_probes(h, usec);
+	qd_reads_ask_probes(h->daemon, h->first, &h->seen);
 	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
 		if (x->asks_again)
-			ask_again(h, x, usec);
+			ask_again(x, usec);
 		if (x->waits && usec >= x->deadline_us)
 			give_up(x);
 	}
 	if (usec - h->groups_asked_at >= GROUPS_US && count_streams(h) > 0) {
 		h->groups_asked_at = usec;
-		ask_groups(h);
+		h->reads.groups_wanted = true;
 	}
 	if (usec - h->kept_alive_at >= KEEPALIVE_US) {
 		h->kept_alive_at = usec;
@@ -201,31 +176,23 @@ static void on_answered(void *context, const struct qd_control_answer *answer,
 			const struct qd_control_text *text)
 {
 	struct qd_http *h = context;
-	const bool good = answer->tell != QD_TELL_GROUPS || take_groups(h, answer->u.groups_bytes, text);
-	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
-		/* A probe is not answered by groups that are older than itself. */
-		const bool probes = qd_exchange_is_probe(x->kind);
-		if (!x->waits || x->id == 0 || (x->id != answer->id && (good || !probes)))
-			continue;
-		if (good)
-			qd_exchange_answer(x, answer, text, &h->seen);
-		else
-			qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "protocol",
-					 "the groups did not come whole");
-	}
+	if (answer->tell == QD_TELL_GROUPS && !take_groups(h, answer->u.groups_bytes, text))
+		qd_reads_miss_groups(h->first);
+	qd_reads_answer(&h->reads, h->first, answer, text, &h->seen);
 	pump(h);
 }
 
 static void on_changed(void *context, const struct qd_control_snapshot *snapshot)
 {
 	struct qd_http *h = context;
+	struct qd_control_request groups = {.ask = QD_ASK_GROUPS};
 	h->seen.snapshot = *snapshot;
 	h->seen.any = true;
 	if (is_tcp(h))
 		return;
 	h->unpublished = true;
 	if (snapshot->has_cluster)
-		ask_groups(h);
+		(void)qd_daemon_ask(h->daemon, &groups, -1); /* who is gone is asked again when it is back */
 	else
 		publish(h);
 	pump(h);
@@ -235,6 +202,7 @@ static void on_lost(void *context)
 {
 	struct qd_http *h = context;
 	h->seen.any = false;
+	h->reads = (struct qd_reads){0};
 	free(h->seen.groups);
 	h->seen.groups = NULL;
 	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
@@ -251,6 +219,7 @@ static uint64_t limit_of(enum qd_exchange_kind kind)
 {
 	switch (kind) {
 	case QD_EXCHANGE_HANDOVER:
+	case QD_EXCHANGE_ERRAND:
 		return QD_EXCHANGE_HANDOVER_US;
 	case QD_EXCHANGE_CHANGE:
 	case QD_EXCHANGE_FORCE:
@@ -279,7 +248,7 @@ static uint64_t limit_of(enum qd_exchange_kind kind)
 	return QD_EXCHANGE_ASK_US;
 }
 
-/* Send a question to quorumd; the answer ends the exchange. */
+/* A question to quorumd, now or when it is its turn; the answer ends the exchange. */
 static enum MHD_Result ask(struct qd_http *h, struct qd_exchange *x)
 {
 	struct qd_request request;
@@ -288,9 +257,8 @@ static enum MHD_Result ask(struct qd_http *h, struct qd_exchange *x)
 	if (!qd_request_read(x, h->seen.any ? &h->seen.snapshot : NULL, &request, &problem))
 		return qd_exchange_refuse(x, problem.status, problem.code, problem.text);
 	const int clock = sd_event_now(h->event, CLOCK_MONOTONIC, &now);
-	if (x->kind == QD_EXCHANGE_STATUS || x->kind == QD_EXCHANGE_WHY)
-		ask_groups(h);
-	x->id = qd_daemon_ask(h->daemon, &request.control, request.fd);
+	if (!qd_reads_has(x->kind))
+		x->id = qd_daemon_ask(h->daemon, &request.control, request.fd);
 	if (request.fd >= 0)
 		(void)close(request.fd); /* quorumd has its own */
 	if (clock < 0)
@@ -298,11 +266,33 @@ static enum MHD_Result ask(struct qd_http *h, struct qd_exchange *x)
 	x->deadline_us = now + limit_of(x->kind);
 	x->wait_us = request.wait_us > 0 ? now + request.wait_us : 0;
 	x->again = request.control;
-	if (x->id == 0)
+	if (x->id == 0 && !qd_reads_has(x->kind))
 		return qd_exchange_refuse(x, MHD_HTTP_SERVICE_UNAVAILABLE, "unreachable",
 					  "quorumd cannot be reached: is it running?");
 	qd_exchange_wait(x);
 	return MHD_YES;
+}
+
+static enum MHD_Result command(struct qd_http *h, struct qd_exchange *x, const char *url)
+{
+	uint64_t now = 0;
+	if (sd_event_now(h->event, CLOCK_MONOTONIC, &now) < 0)
+		return MHD_NO;
+	if (!qd_console_errand(h->console, x, url))
+		return qd_exchange_respond(x);
+	x->deadline_us = now + limit_of(x->kind);
+	qd_exchange_wait(x);
+	return MHD_YES;
+}
+
+static int on_result(sd_event_source *source, int fd, uint32_t events, void *context)
+{
+	struct qd_http *h = context;
+	(void)events;
+	if (!qd_errand_hear(fd, h->first))
+		return sd_event_source_set_enabled(source, SD_EVENT_OFF);
+	pump(h);
+	return 0;
 }
 
 static enum MHD_Result begin_stream(struct qd_http *h, struct qd_exchange *x)
@@ -313,11 +303,12 @@ static enum MHD_Result begin_stream(struct qd_http *h, struct qd_exchange *x)
 	if (count_streams(h) >= STREAMS_MAX)
 		return qd_exchange_refuse(x, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
 					  "64 event streams are open already: end some, or ask /v1/status");
-	ask_groups(h); /* nobody may have asked for long: what differs follows the first line */
+	h->reads.groups_wanted =
+		true; /* nobody may have asked for long: what differs follows the first line */
 	return qd_exchange_stream(x, &h->stream);
 }
 
-static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x)
+static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const char *url)
 {
 	if (is_roots(x->kind) && h->whom != QD_HTTP_FOR_ROOT)
 		return qd_exchange_refuse(
@@ -342,13 +333,13 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x)
 	case QD_EXCHANGE_GROUPS_OUTPUT:
 	case QD_EXCHANGE_CHANGE:
 	case QD_EXCHANGE_FORCE:
-		return ask(h, x);
 	case QD_EXCHANGE_READY:
 	case QD_EXCHANGE_METRICS:
-		qd_exchange_wait(x); /* for the next tick */
-		return MHD_YES;
+		return ask(h, x);
 	case QD_EXCHANGE_EVENTS:
 		return begin_stream(h, x);
+	case QD_EXCHANGE_ERRAND:
+		return command(h, x, url);
 	case QD_EXCHANGE_NONE:
 		return qd_exchange_refuse(
 			x, MHD_HTTP_NOT_FOUND, "not-found",
@@ -374,19 +365,17 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
 		x = qd_exchange_new(connection, url, method);
 		if (x == NULL)
 			return MHD_NO;
+		x->takes_text = x->kind == QD_EXCHANGE_CHANGE && !is_tcp(h);
 		if (h->console != NULL)
-			qd_console_narrow(x);
+			qd_console_narrow(h->console, x, url, method);
 		x->next = h->first;
 		h->first = x;
 		*place = x;
 		return MHD_YES;
 	}
-	if (h->whom == QD_HTTP_FOR_NETWORK && !qd_exchange_is_probe(x->kind)) {
-		x->kind = QD_EXCHANGE_NONE; /* nor has it the room of a configuration */
-		if (*upload_len == 0)
-			return qd_exchange_refuse(x, MHD_HTTP_NOT_FOUND, "not-found",
-						  "expected /ready/GROUP or /metrics");
-	}
+	if (h->whom == QD_HTTP_FOR_NETWORK && !qd_exchange_is_probe(x->kind) && *upload_len == 0)
+		return qd_exchange_refuse(x, MHD_HTTP_NOT_FOUND, "not-found",
+					  "expected /ready/GROUP or /metrics");
 	if (*upload_len > 0) {
 		qd_exchange_upload(x, upload, *upload_len);
 		*upload_len = 0;
@@ -400,7 +389,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
 	if (x->upload_over)
 		return qd_exchange_refuse(x, MHD_HTTP_CONTENT_TOO_LARGE, "too-large",
 					  "expected a body of 512 bytes, or a configuration of 1 MiB");
-	return begin(h, x);
+	return begin(h, x, url);
 }
 
 static void on_completed(void *context, struct MHD_Connection *connection, void **place,
@@ -503,6 +492,9 @@ static int open_for(sd_event *event, const char *control, enum qd_http_for whom,
 	if (status == 0 && (sd_event_add_time(event, &h->timer, CLOCK_MONOTONIC, 0, 1000, on_timer, h) < 0 ||
 			    sd_event_add_time(event, &h->tick, CLOCK_MONOTONIC, 0, 1000, on_tick, h) < 0))
 		status = -QD_ERR_IO;
+	if (status == 0 && console != NULL && console->errands_fd >= 0 &&
+	    sd_event_add_io(event, &h->results, console->errands_fd, EPOLLIN, on_result, h) < 0)
+		status = -QD_ERR_IO;
 	if (status == 0)
 		status = qd_daemon_open(event, control, &events, &h->daemon);
 	if (status != 0) {
@@ -534,8 +526,9 @@ void qd_http_close(struct qd_http *h)
 	h->io = sd_event_source_disable_unref(h->io);
 	if (h->mhd != NULL)
 		MHD_stop_daemon(h->mhd);
-	(void)sd_event_source_disable_unref(h->timer); /* returns NULL */
-	(void)sd_event_source_disable_unref(h->tick);  /* returns NULL */
+	(void)sd_event_source_disable_unref(h->timer);	 /* returns NULL */
+	(void)sd_event_source_disable_unref(h->tick);	 /* returns NULL */
+	(void)sd_event_source_disable_unref(h->results); /* returns NULL */
 	free(h->stream.line);
 	free(h->seen.groups);
 	free(h);

@@ -43,14 +43,18 @@ static json_t *key_text(struct qd_key key)
 	return json_string(text);
 }
 
-json_t *qd_json_text(const char *text)
+json_t *qd_json_bytes(const char *text, size_t len)
 {
-	const size_t len = strlen(text);
 	const size_t room = len * QD_TEXT_GROWTH + 1;
 	char *clean = malloc(room);
 	json_t *v = clean != NULL ? json_stringn(clean, qd_text_copy(text, len, clean, room)) : NULL;
 	free(clean);
 	return v;
+}
+
+json_t *qd_json_text(const char *text)
+{
+	return qd_json_bytes(text, strlen(text));
 }
 
 json_t *qd_json_between(struct qd_mono a, struct qd_mono b)

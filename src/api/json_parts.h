@@ -14,6 +14,7 @@ json_t *qd_json_integer(uint64_t v);
 
 /* Words that others may have had a hand in: messages with names, paths, errors. By qd_text_copy(), so that it is UTF-8. */
 json_t *qd_json_text(const char *text);
+json_t *qd_json_bytes(const char *text, size_t len);
 json_t *qd_json_tag(struct qd_tag tag);
 json_t *qd_json_digest(const uint8_t digest[QD_DIGEST_BYTES]);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-api: options, the listening socket, the user, the loop. */
 #include "api/alerts.h"
+#include "api/errand_gate.h"
 #include "api/console.h"
 #include "api/door.h"
 #include "api/port.h"
@@ -55,7 +56,8 @@ static const char usage[] =
 	"usage: quorum-api --control PATH --socket PATH [--user NAME] [--mode OCTAL] [--port N [--address "
 	"IP]]\n"
 	"       [--console-port N --console-certificate-file PATH --console-key-file PATH\n"
-	"        --console-password-file PATH [--console-address IP] [--console-actions]]\n"
+	"        --console-password-file PATH [--console-address IP] [--console-actions]\n"
+	"        [--console-configure-password-file PATH]]\n"
 	"       [--alerts-script PATH --alerts-timeout-ms N --alerts-delay-ms N]\n"
 	"Serves HTTP and JSON on the unix socket; quorum-runner starts it. See quorumd(8).\n"
 	"It starts itself again with --follow, as user NAME, for everybody but root.\n";
@@ -96,6 +98,8 @@ static bool read_console_option(int c, const char *value, struct options *o)
 		o->console_names.key = value;
 	else if (c == 'W')
 		o->console_names.password = value;
+	else if (c == 'G')
+		o->console_names.configure_password = value;
 	else if (c == 'X')
 		o->console_actions = true;
 	else
@@ -122,25 +126,27 @@ static bool read_alerts_option(int c, const char *value, struct qd_conf_alerts *
 
 static int read_options(int argc, char **argv, struct options *o)
 {
-	static const struct option names[] = {{"control", required_argument, NULL, 'c'},
-					      {"socket", required_argument, NULL, 's'},
-					      {"user", required_argument, NULL, 'u'},
-					      {"mode", required_argument, NULL, 'm'},
-					      {"follow", no_argument, NULL, 'f'},
-					      {"help", no_argument, NULL, 'h'},
-					      {"version", no_argument, NULL, 'V'},
-					      {"port", required_argument, NULL, 'p'},
-					      {"address", required_argument, NULL, 'a'},
-					      {"console-port", required_argument, NULL, 'P'},
-					      {"console-address", required_argument, NULL, 'A'},
-					      {"console-certificate-file", required_argument, NULL, 'C'},
-					      {"console-key-file", required_argument, NULL, 'K'},
-					      {"console-password-file", required_argument, NULL, 'W'},
-					      {"console-actions", no_argument, NULL, 'X'},
-					      {"alerts-script", required_argument, NULL, 'S'},
-					      {"alerts-timeout-ms", required_argument, NULL, 'T'},
-					      {"alerts-delay-ms", required_argument, NULL, 'D'},
-					      {NULL, 0, NULL, 0}};
+	static const struct option names[] = {
+		{"control", required_argument, NULL, 'c'},
+		{"socket", required_argument, NULL, 's'},
+		{"user", required_argument, NULL, 'u'},
+		{"mode", required_argument, NULL, 'm'},
+		{"follow", no_argument, NULL, 'f'},
+		{"help", no_argument, NULL, 'h'},
+		{"version", no_argument, NULL, 'V'},
+		{"port", required_argument, NULL, 'p'},
+		{"address", required_argument, NULL, 'a'},
+		{"console-port", required_argument, NULL, 'P'},
+		{"console-address", required_argument, NULL, 'A'},
+		{"console-certificate-file", required_argument, NULL, 'C'},
+		{"console-key-file", required_argument, NULL, 'K'},
+		{"console-password-file", required_argument, NULL, 'W'},
+		{"console-actions", no_argument, NULL, 'X'},
+		{"console-configure-password-file", required_argument, NULL, 'G'},
+		{"alerts-script", required_argument, NULL, 'S'},
+		{"alerts-timeout-ms", required_argument, NULL, 'T'},
+		{"alerts-delay-ms", required_argument, NULL, 'D'},
+		{NULL, 0, NULL, 0}};
 	for (int c = getopt_long(argc, argv, "", names, NULL); c != -1;
 	     c = getopt_long(argc, argv, "", names, NULL)) {
 		if (c == 'c')
@@ -277,13 +283,33 @@ static void open_port(struct program *p)
 	need(qd_port_open(p->event, port), port->key);
 }
 
+static bool takes_commands(const struct options *o)
+{
+	return o->console_port.number != 0 &&
+	       (o->console_actions || o->console_names.configure_password != NULL);
+}
+
+/* NULL: the console only shows, if there is one. */
+static struct qd_errand_gate *open_gate(const struct program *p)
+{
+	const struct options *o = &p->options;
+	const struct qd_errand_gate_config config = {
+		.socket = o->socket, .actions = o->console_actions, .names = o->console_names};
+	if (!takes_commands(o))
+		return NULL;
+	struct qd_errand_gate *gate = qd_errand_gate_open(p->event, &config);
+	if (gate == NULL)
+		fatal("the console's commands", errno);
+	return gate;
+}
+
 /* While this process has its rights. What is wrong with the console takes nothing from the socket and api.port. */
 static void read_console(struct program *p)
 {
 	struct options *o = &p->options;
 	char why[QD_CONSOLE_WHY_MAX];
-	if (o->console_port.number == 0 ||
-	    qd_console_open(&p->console, &o->console_names, o->console_actions, why))
+	if (o->console_port.number == 0 || qd_console_open(&p->console, &o->console_names, o->console_actions,
+							   takes_commands(o) ? QD_DOOR_ERRANDS_FD : -1, why))
 		return;
 	qd_say(stderr, "<3>quorum-api: console.port stays closed: %s; then restart quorumd", why);
 	o->console_port.number = 0;
@@ -313,6 +339,7 @@ static int run(struct program *p, char *const *child)
 	struct qd_http *http = NULL;
 	struct qd_door *door = NULL;
 	struct qd_alerts *alerts = NULL;
+	struct qd_errand_gate *gate = NULL;
 	uid_t uid = 0;
 	gid_t gid = 0;
 	int fd = -1;
@@ -339,13 +366,16 @@ static int run(struct program *p, char *const *child)
 		need(sd_event_add_time_relative(p->event, NULL, CLOCK_MONOTONIC, REPLACED_LOOK_US, 100000,
 						on_look, p),
 		     "timer");
-		if (qd_door_open(p->event, fd, child, http, &door) != 0)
+		gate = open_gate(p);
+		if (qd_door_open(p->event, fd, gate != NULL ? qd_errand_gate_fd(gate) : -1, child, http,
+				 &door) != 0)
 			fatal("connections", errno);
 		alerts = qd_alerts_open(p->event, p->options.control, &p->options.alerts);
 	}
 	int status = sd_event_loop(p->event);
 	qd_alerts_close(alerts);
 	qd_door_close(door);
+	qd_errand_gate_close(gate);
 	qd_http_close(http);
 	qd_http_close(p->options.port.http);
 	qd_http_close(p->options.console_port.http);

@@ -18,7 +18,9 @@ EMBED(qd_page_api, "api.js");
 EMBED(qd_page_dom, "dom.js");
 EMBED(qd_page_present, "present.js");
 EMBED(qd_page_past, "past.js");
-EMBED(qd_page_handover, "handover.js");
+EMBED(qd_page_question, "question.js");
+EMBED(qd_page_actions, "actions.js");
+EMBED(qd_page_configure, "configure.js");
 
 static const char SCRIPT[] = "text/javascript; charset=utf-8";
 
@@ -31,7 +33,9 @@ static const struct qd_page PAGES[] = {
 	{"/dom.js", SCRIPT, qd_page_dom},
 	{"/present.js", SCRIPT, qd_page_present},
 	{"/past.js", SCRIPT, qd_page_past},
-	{"/handover.js", SCRIPT, qd_page_handover},
+	{"/question.js", SCRIPT, qd_page_question},
+	{"/actions.js", SCRIPT, qd_page_actions},
+	{"/configure.js", SCRIPT, qd_page_configure},
 };
 
 const struct qd_page *qd_page_find(const char *url)

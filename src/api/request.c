@@ -207,9 +207,6 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 		     struct qd_request *out, struct qd_request_problem *problem)
 {
 	static const enum qd_control_ask asks[QD_EXCHANGE_COUNT] = {
-		[QD_EXCHANGE_STATUS] = QD_ASK_STATUS,
-		[QD_EXCHANGE_HEALTH] = QD_ASK_STATUS,
-		[QD_EXCHANGE_WHY] = QD_ASK_STATUS,
 		[QD_EXCHANGE_LOG] = QD_ASK_LOG,
 		[QD_EXCHANGE_HANDOVER] = QD_ASK_HANDOVER,
 		[QD_EXCHANGE_CONFIG] = QD_ASK_CONFIG,
@@ -217,9 +214,6 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 		[QD_EXCHANGE_CHANGE] = QD_ASK_CHANGE,
 		[QD_EXCHANGE_FORCE] = QD_ASK_FORCE,
 		[QD_EXCHANGE_GROUP] = QD_ASK_GROUP,
-		[QD_EXCHANGE_GROUPS] = QD_ASK_GROUPS,
-		[QD_EXCHANGE_GROUPS_ONE] = QD_ASK_GROUPS,
-		[QD_EXCHANGE_ARRIVALS] = QD_ASK_GROUPS,
 		[QD_EXCHANGE_GROUPS_MOVE] = QD_ASK_GROUP_ORDER,
 		[QD_EXCHANGE_GROUPS_RESET] = QD_ASK_GROUP_ORDER,
 		[QD_EXCHANGE_GROUPS_FAIL] = QD_ASK_RESOURCE_ORDER,
@@ -240,6 +234,8 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 	case QD_EXCHANGE_GROUPS:
 	case QD_EXCHANGE_GROUPS_ONE:
 	case QD_EXCHANGE_ARRIVALS:
+	case QD_EXCHANGE_READY:
+	case QD_EXCHANGE_METRICS:
 		return true;
 	case QD_EXCHANGE_GROUPS_RESET:
 	case QD_EXCHANGE_GROUPS_FAIL:
@@ -261,8 +257,7 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 		return read_force(x, out, problem);
 	case QD_EXCHANGE_NONE:
 	case QD_EXCHANGE_EVENTS:
-	case QD_EXCHANGE_READY:
-	case QD_EXCHANGE_METRICS:
+	case QD_EXCHANGE_ERRAND:
 	case QD_EXCHANGE_COUNT:
 		break;
 	}

@@ -80,20 +80,36 @@ void qd_sessions_init(struct qd_sessions *s, const char *password)
 	digest_of(password, s->password);
 }
 
-enum qd_sign_in qd_sessions_sign_in(struct qd_sessions *s, const struct sockaddr *from, const char *password,
-				    struct qd_mono now, char token[QD_SESSIONS_TOKEN_TEXT])
+static enum qd_sign_in guess(struct qd_sessions_source *source, const uint8_t right[QD_SESSIONS_DIGEST_BYTES],
+			     const char *password, struct qd_mono now)
 {
 	uint8_t digest[QD_SESSIONS_DIGEST_BYTES];
-	struct qd_sessions_source *source = place_of(s, from, now);
 	if (source == NULL || source->wrong_count >= QD_SESSIONS_GUESSES_MAX)
 		return QD_SIGN_IN_PAUSED;
 	digest_of(password, digest);
-	if (sodium_memcmp(digest, s->password, sizeof(digest)) == 0) {
-		begin(s, now, token);
+	if (sodium_memcmp(digest, right, sizeof(digest)) == 0)
 		return QD_SIGN_IN_DONE;
-	}
 	source->until = after(now, QD_SESSIONS_PAUSE_S);
 	return ++source->wrong_count < QD_SESSIONS_GUESSES_MAX ? QD_SIGN_IN_WRONG : QD_SIGN_IN_WRONG_LAST;
+}
+
+enum qd_sign_in qd_sessions_sign_in(struct qd_sessions *s, const struct sockaddr *from, const char *password,
+				    struct qd_mono now, char token[QD_SESSIONS_TOKEN_TEXT])
+{
+	const enum qd_sign_in outcome = guess(place_of(s, from, now), s->password, password, now);
+	if (outcome == QD_SIGN_IN_DONE)
+		begin(s, now, token);
+	return outcome;
+}
+
+enum qd_sign_in qd_sessions_guess(struct qd_sessions_source *source, const char *right, const char *password,
+				  struct qd_mono now)
+{
+	uint8_t digest[QD_SESSIONS_DIGEST_BYTES];
+	if (qd_mono_reached(now, source->until))
+		source->wrong_count = 0;
+	digest_of(right, digest);
+	return guess(source, digest, password, now);
 }
 
 struct qd_session *qd_sessions_find(struct qd_sessions *s, const char *token, struct qd_mono now)

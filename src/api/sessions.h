@@ -57,6 +57,10 @@ void qd_sessions_init(struct qd_sessions *s, const char *password);
 enum qd_sign_in qd_sessions_sign_in(struct qd_sessions *s, const struct sockaddr *from, const char *password,
 				    struct qd_mono now, char token[QD_SESSIONS_TOKEN_TEXT]);
 
+/* The same limit on guesses for a password without sessions; `source` begins as zeros. */
+enum qd_sign_in qd_sessions_guess(struct qd_sessions_source *source, const char *right, const char *password,
+				  struct qd_mono now);
+
 /* Borrowed until the next sign-in; NULL: there is none with this token, or it is over. */
 struct qd_session *qd_sessions_find(struct qd_sessions *s, const char *token, struct qd_mono now);
 

@@ -125,6 +125,7 @@ struct qd_conf_console {
 	char certificate_file[QD_CONF_FILE_MAX];
 	char key_file[QD_CONF_FILE_MAX];
 	char password_file[QD_CONF_FILE_MAX];
+	char configure_password_file[QD_CONF_FILE_MAX]; /* "": it does not configure */
 	bool actions;
 };
 

@@ -296,12 +296,19 @@ static void look_at_rights(const struct qd_machine_look *l)
 static void look_at_console(const struct qd_machine_look *l)
 {
 	const struct qd_conf_console *c = &l->conf->console;
-	const struct qd_console_names names = {
-		.certificate = c->certificate_file, .key = c->key_file, .password = c->password_file};
+	const struct qd_console_names names = {.certificate = c->certificate_file,
+					       .key = c->key_file,
+					       .password = c->password_file,
+					       .configure_password = c->configure_password_file};
 	struct qd_console_files files = {0};
 	char why[QD_CONSOLE_WHY_MAX];
+	char second[QD_CONSOLE_PASSWORD_MAX + 1];
 	if (c->port != 0 && !qd_console_files_read(&names, &files, why))
 		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "console.port stays closed: %s", why);
+	else if (c->port != 0 && c->configure_password_file[0] != '\0' &&
+		 !qd_console_files_second(&names, second, why))
+		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "the console does not configure: %s", why);
+	explicit_bzero(second, sizeof(second));
 	qd_console_files_free(&files);
 }
 

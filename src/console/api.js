@@ -2,6 +2,7 @@
 // Requests to quorum-api, and the session that they are made in. It lasts as long as the tab.
 
 const LIMIT_MS = 10000;
+export const LONG_MS = 1800000; // for what changes the cluster: quorum-api's own
 
 // status: of HTTP; 0: there was no answer
 export class Refusal extends Error {
@@ -11,7 +12,7 @@ export class Refusal extends Error {
   }
 }
 
-// {token, actions}, or null
+// {token, actions, configures}, or null
 export const session = () => JSON.parse(sessionStorage.getItem('session'));
 export const forget = () => sessionStorage.removeItem('session');
 
@@ -28,6 +29,9 @@ export async function ask(path, {method = 'GET', body, limitMs = LIMIT_MS} = {})
   if (!response.ok) throw new Refusal(response.status, (answer.error || answer).text);
   return answer;
 }
+
+// What quorumctl made of it, as root: {status, lines}.
+export const command = (verb, body) => ask(`commands/${verb}`, {method: 'POST', body, limitMs: LONG_MS});
 
 export async function signIn(password) {
   sessionStorage.setItem('session', JSON.stringify(await ask('session', {method: 'POST', body: {password}})));

@@ -50,7 +50,9 @@ function patchChildren(parent, list) {
 // Make these the children of an element. What has not changed stays, and with it focus and selection; data-key says which
 // child is which.
 export function show(id, ...children) {
+  const focused = document.activeElement;
   patchChildren(byId(id), [...html('div', {}, children).childNodes]);
+  if (!focused.isConnected && byId(focused.id)) byId(focused.id).focus({preventScroll: true}); // its row has moved
 }
 
 // tone: good, warn, bad or dim

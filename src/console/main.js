@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page is signed out, live or lost. It asks every second, and takes away what it cannot vouch for any more.
+import {offerActions} from './actions.js';
 import {Refusal, ask, forget, session, signIn, signOut} from './api.js';
+import {closeConfiguration} from './configure.js';
 import {badge, byId, clock, html, show} from './dom.js';
-import {showHandover, withdrawQuestion} from './handover.js';
 import {clearPast, readLog, rewindLog, showFailovers} from './past.js';
-import {clearPresent, listedGroups, showGroups, showPresent} from './present.js';
+import {clearPresent, showGroups, showPresent} from './present.js';
+import {clearNotes, withdrawQuestion} from './question.js';
 
 const EVERY_MS = 1000;
 const DETAILS_MS = 3000; // they make the node ask all others: so often, and when the status has changed
 const STALE_MS = 4000; // counted from the question, not from its answer
 const WATCH_MS = 250;
-const ALL_GROUPS_MAX = 50; // /v1/groups of more is a large answer, and load balancers wait while it is made
-const SOME_GROUPS = 5;
 
 let seen = null; // {status, groups, why, history, asked, detailsAsked}; null: nothing is known of the present
 let lastAnswer = null; // wall clock
@@ -52,17 +52,12 @@ function showSignIn(why) {
   document.title = 'quorumd';
   show('cluster', 'quorumd');
   show('lost');
-  show('handed');
+  clearNotes();
+  closeConfiguration();
   show('refusal', why);
-  byId('past').hidden = byId('sign-out').hidden = true;
+  byId('past').hidden = byId('configuration').hidden = byId('sign-out').hidden = true;
   byId('sign-in').hidden = false;
   byId('password').focus();
-}
-
-async function askGroups(status) {
-  if (status.groups.length <= ALL_GROUPS_MAX) return (await ask('v1/groups')).groups;
-  const removed = (error) => (error.status === 404 ? {} : Promise.reject(error));
-  return Promise.all(listedGroups(status).slice(0, SOME_GROUPS).map((g) => ask(`v1/groups/${g.name}`).catch(removed)));
 }
 
 async function look() {
@@ -72,7 +67,7 @@ async function look() {
   if (before && outline(before.status) === outline(status) && age(before.detailsAsked) < DETAILS_MS) {
     return {...before, status, asked};
   }
-  const [groups, why, history] = await Promise.all([askGroups(status), ask('v1/why'), ask('v1/history')]);
+  const [{groups}, why, history] = await Promise.all([ask('v1/groups'), ask('v1/why'), ask('v1/history')]);
   return {status, groups, why, history, asked, detailsAsked: asked};
 }
 
@@ -81,7 +76,6 @@ function showLive(fresh) {
   seen = fresh;
   lastAnswer = Date.now();
   showPresent(seen);
-  showHandover(seen);
   showFailovers(seen);
   show('lost');
   byId('present').hidden = byId('past').hidden = false;
@@ -111,6 +105,7 @@ function watch() {
 function begin() {
   byId('sign-in').hidden = true;
   byId('sign-out').hidden = false;
+  byId('configuration').hidden = !session().configures;
   byId('cluster').focus();
   show('health', badge('dim', 'asking'));
   poll();
@@ -132,6 +127,12 @@ byId('sign-in').addEventListener('submit', async (event) => {
 byId('sign-out').addEventListener('click', () => {
   signOut().catch((error) => show('refusal', `This tab has forgotten the session, but the node was not told: ${error.message}`));
   showSignIn('');
+});
+
+byId('present').addEventListener('click', ({target}) => {
+  if (!target.matches('.act')) return;
+  target.focus(); // not every browser does that
+  offerActions(target.id, seen);
 });
 
 byId('filter').addEventListener('input', () => seen && showGroups(seen));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is so now: health, votes, beat, nodes, groups and why, from /v1/status, /v1/groups and /v1/why.
+import {actionButton} from './actions.js';
 import {aside, badge, byId, clock, html, milliseconds, seconds, show, svg, table} from './dom.js';
 
 const CHART_S = 60;
@@ -85,13 +86,15 @@ function link(l) {
 }
 
 function nodes(status) {
-  if (!status.quorum) return table(['Node', 'Role'], status.nodes.map((n) => [n.name, n.owner && badge('good', 'owner')]));
+  if (!status.quorum) {
+    return table(['Node', 'Role'], status.nodes.map((n) => [n.name, [actionButton('node', n.name), n.owner && badge('good', 'owner')]]));
+  }
   return table(['Node', 'State', 'Votes', 'Groups', 'Links from this node'], status.nodes.map((n) => [
     n.name,
     [badge(NODE[n.state] || 'warn', n.state), n.paused && badge('warn', 'paused'), n.owner && 'leads'],
     n.has_vote ? `${n.vote}` : 'does not count',
     `${status.groups.filter((g) => g.node === n.name).length + (status.group && status.group.node === n.name ? 1 : 0)}`,
-    n.self ? html('span', {class: 'dim'}, 'this node') : n.links.map(link),
+    [actionButton('node', n.name), n.self ? html('span', {class: 'dim'}, 'this node') : n.links.map(link)],
   ]));
 }
 
@@ -106,6 +109,7 @@ function groupRow(g) {
     g.name, [badge(groupTone(g), g.state), g.maintenance !== null && badge('warn', 'maintenance')], g.node,
     g.since_unix_ms !== null && clock(g.since_unix_ms),
     [
+      actionButton('group', g.name),
       g.resources.map((r) => badge(RESOURCE[r.state] || 'warn', r.state === 'online' ? r.name : `${r.name}: ${r.state}`)),
       (g.text || g.why) && html('p', {}, g.text || g.why),
       failure !== undefined && aside(`${failure.resource} on ${failure.node}`,
@@ -115,13 +119,13 @@ function groupRow(g) {
 }
 
 // Those that fit the filter; what is not as wanted comes first.
-export function listedGroups(status) {
+function listedGroups(status) {
   const filter = byId('filter').value.trim().toLowerCase();
   const fits = (g) => [g.name, g.node || '', g.state].some((text) => text.toLowerCase().includes(filter));
   return status.groups.filter(fits).sort((a, b) => a.good - b.good);
 }
 
-// groups: those that were asked for with their resources
+// groups: with their resources, and up to some seconds older than the status
 export function showGroups({status, groups}) {
   const one = status.group;
   const unasked = {resources: [], maintenance: null};
@@ -131,8 +135,7 @@ export function showGroups({status, groups}) {
     show('groups', table(['Group', 'State on this node', 'Node'],
       [[one.name, badge(one.failed ? 'bad' : RESOURCE[one.state] || 'warn', one.state), one.node]]));
   } else if (found.length > 0) {
-    show('groups', groups.length < status.groups.length && aside('Of so many groups the first show their resources: filter for others.'),
-      table(['Group', 'State', 'Node', 'Since', 'Resources'], found.map(groupRow)));
+    show('groups', table(['Group', 'State', 'Node', 'Since', 'Resources'], found.map(groupRow)));
   } else {
     show('groups', aside(status.groups.length > 0 ? 'No group fits the filter.' : 'The configuration has no groups.'));
   }

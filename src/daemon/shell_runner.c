@@ -207,6 +207,8 @@ static void copy_console(const struct qd_conf_console *from, struct qd_runner_co
 	(void)snprintf(to->certificate_file, sizeof to->certificate_file, "%s", from->certificate_file);
 	(void)snprintf(to->key_file, sizeof to->key_file, "%s", from->key_file);
 	(void)snprintf(to->password_file, sizeof to->password_file, "%s", from->password_file);
+	(void)snprintf(to->configure_password_file, sizeof to->configure_password_file, "%s",
+		       from->configure_password_file);
 }
 
 void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, const char *api_program)

@@ -13,7 +13,6 @@
 enum {
 	FILE_BYTES_MAX = 65536, /* a chain of certificates has a tenth of it */
 	PASSWORD_BYTES_MIN = 16,
-	PASSWORD_BYTES_MAX = 128, /* as JSON it fits the body of a request */
 };
 
 static void wipe(char *text)
@@ -54,16 +53,22 @@ static bool has_pem(const char *key, const char *file, const char *text, const c
 	return strstr(text, label) != NULL;
 }
 
-static bool cut_password(const char *file, char *text, char why[QD_CONSOLE_WHY_MAX])
+/* Without the end of its line. NULL: why. */
+static char *read_password(const char *key, const char *file, char why[QD_CONSOLE_WHY_MAX])
 {
+	char *text = read_text(key, file, true, why);
+	if (text == NULL)
+		return NULL;
 	const size_t len = strcspn(text, "\r\n");
 	const bool one_line = text[len + strspn(text + len, "\r\n")] == '\0';
 	text[len] = '\0';
+	if (one_line && len >= PASSWORD_BYTES_MIN && len <= QD_CONSOLE_PASSWORD_MAX)
+		return text;
 	(void)snprintf(why, QD_CONSOLE_WHY_MAX,
-		       "console.password_file: %s: expected one line of %d to %d bytes, such as openssl rand "
-		       "-base64 18 prints",
-		       file, PASSWORD_BYTES_MIN, PASSWORD_BYTES_MAX);
-	return one_line && len >= PASSWORD_BYTES_MIN && len <= PASSWORD_BYTES_MAX;
+		       "%s: %s: expected one line of %d to %d bytes, such as openssl rand -base64 18 prints",
+		       key, file, PASSWORD_BYTES_MIN, QD_CONSOLE_PASSWORD_MAX);
+	wipe(text);
+	return NULL;
 }
 
 static bool read_all(const struct qd_console_names *names, struct qd_console_files *out,
@@ -76,8 +81,8 @@ static bool read_all(const struct qd_console_names *names, struct qd_console_fil
 	out->key = read_text("console.key_file", names->key, true, why);
 	if (out->key == NULL || !has_pem("console.key_file", names->key, out->key, "PRIVATE KEY-----", why))
 		return false;
-	out->password = read_text("console.password_file", names->password, true, why);
-	return out->password != NULL && cut_password(names->password, out->password, why);
+	out->password = read_password("console.password_file", names->password, why);
+	return out->password != NULL;
 }
 
 bool qd_console_files_read(const struct qd_console_names *names, struct qd_console_files *out,
@@ -88,6 +93,24 @@ bool qd_console_files_read(const struct qd_console_names *names, struct qd_conso
 		return true;
 	qd_console_files_free(out);
 	return false;
+}
+
+bool qd_console_files_second(const struct qd_console_names *names, char out[QD_CONSOLE_PASSWORD_MAX + 1],
+			     char why[QD_CONSOLE_WHY_MAX])
+{
+	static const char key[] = "console.configure_password_file";
+	char *first = read_password("console.password_file", names->password, why);
+	char *second = first != NULL ? read_password(key, names->configure_password, why) : NULL;
+	const bool good = second != NULL && strcmp(first, second) != 0;
+	if (good)
+		memcpy(out, second, strlen(second) + 1);
+	else if (second != NULL)
+		(void)snprintf(why, QD_CONSOLE_WHY_MAX,
+			       "%s: %s: expected another password than that of console.password_file", key,
+			       names->configure_password);
+	wipe(first);
+	wipe(second);
+	return good;
 }
 
 void qd_console_files_free(struct qd_console_files *files)

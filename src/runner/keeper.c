@@ -45,6 +45,8 @@ static void start(struct qd_keeper *k, struct qd_mono now)
 		{console, "--console-key-file", c->console.key_file},
 		{console, "--console-password-file", c->console.password_file},
 		{console && c->console.actions != 0, "--console-actions", NULL},
+		{console && c->console.configure_password_file[0] != '\0',
+		 "--console-configure-password-file", c->console.configure_password_file},
 		{alerts, "--alerts-script", c->alerts_script},
 		{alerts, "--alerts-timeout-ms", timeout},
 		{alerts, "--alerts-delay-ms", delay},

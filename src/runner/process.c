@@ -100,9 +100,9 @@ static _Noreturn void become(const struct qd_process_start *start)
 	}
 	give_up_oom_protection();
 	(void)umask(022); /* returns the mask, not a status */
-	int null = open("/dev/null", O_RDWR);
+	int in = start->input_fd > 0 ? start->input_fd : open("/dev/null", O_RDWR);
 	int out = start->output_fd >= 0 ? start->output_fd : STDERR_FILENO;
-	if (setsid() < 0 || chdir("/") != 0 || null < 0 || dup2(null, STDIN_FILENO) < 0 ||
+	if (setsid() < 0 || chdir("/") != 0 || in < 0 || dup2(in, STDIN_FILENO) < 0 ||
 	    dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0 ||
 	    syscall(SYS_close_range, 3u, ~0u, 0u) != 0)
 		_exit(126);

@@ -22,6 +22,7 @@ struct qd_process_start {
 	const char *const *argv;      /* NULL-terminated; argv[0] is the file */
 	const char *const *variables; /* NULL-terminated "NAME=value"; nothing else is in the environment */
 	int output_fd;		      /* standard output and error of the process; -1: those of this one */
+	int input_fd;		      /* its standard input; 0 or less: /dev/null */
 	bool leaves_nothing; /* in a room: what it started and left in its session is killed when it ends */
 	bool owned;	     /* the file is executed only if nobody but root can change it */
 	const struct qd_script_copy
@@ -29,8 +30,8 @@ struct qd_process_start {
 	int cgroup_fd; /* the folder of the cgroup that it enters first of all; 0: it stays in this one's */
 };
 
-/* Start it as a service manager would: in a session and a process group of its own, in "/", with standard input from
- * /dev/null, nothing else open, every signal at its default, umask 022 and no protection from the OOM killer. The id, or -1 (errno). A file that cannot be executed exits with 127, after a line that begins with QD_NOT_EXECUTED. */
+/* Start it as a service manager would: in a session and a process group of its own, in "/", with nothing else
+ * open, every signal at its default, umask 022 and no protection from the OOM killer. The id, or -1 (errno). A file that cannot be executed exits with 127, after a line that begins with QD_NOT_EXECUTED. */
 #define QD_NOT_EXECUTED "not executed: "
 pid_t qd_process_spawn(const struct qd_process_start *start);
 

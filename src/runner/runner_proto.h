@@ -20,7 +20,7 @@
 enum {
 	QD_RUNNER_FD = 3,
 	QD_RUNNER_VERSION = 9,
-	QD_RUNNER_PACKET_MAX = 5120,
+	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
 	QD_RUNNER_PEERS_MAX = 1024,
@@ -58,6 +58,7 @@ struct qd_runner_console {
 	char certificate_file[QD_RUNNER_FILE_MAX];
 	char key_file[QD_RUNNER_FILE_MAX];
 	char password_file[QD_RUNNER_FILE_MAX];
+	char configure_password_file[QD_RUNNER_FILE_MAX]; /* "": none */
 };
 
 struct qd_runner_config {
@@ -174,6 +175,7 @@ static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner
 	qd_field_text(f, c->alerts_script, sizeof(c->alerts_script));
 	qd_field_span(f, &c->alerts_timeout);
 	qd_field_span(f, &c->alerts_delay);
+	qd_field_text(f, c->console.configure_password_file, sizeof(c->console.configure_password_file));
 }
 
 static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)

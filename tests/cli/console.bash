@@ -28,6 +28,34 @@ console:
 YAML
 }
 
+# console_configures N: with $SECOND
+console_configures() {
+  SECOND='another <one> for root'
+  (umask 077 && echo "$SECOND" >"$BATS_TEST_TMPDIR/second")
+  echo "  configure_password_file: $BATS_TEST_TMPDIR/second" >>"$BATS_TEST_TMPDIR/n$1/conf.yaml"
+}
+
+# "${AS[@]}" are curl's options for the session.
+console_sign_in() {
+  tgt_wait 30 answers /session 200 -d "$(gojq -nc --arg p "$PASSWORD" '{password: $p}')"
+  AS=(-H "Authorization: Bearer $(gojq -r .token "$BATS_TEST_TMPDIR/answer")")
+  tgt_wait 30 answers /v1/status 200 "${AS[@]}"
+}
+
+# commands VERB HTTP-STATUS BODY: that is of jq, with $second, $from ($FROM) and $text (the file `text`)
+commands() {
+  local dir=$BATS_TEST_TMPDIR
+  touch "$dir/text"
+  gojq -nc --arg second "${SECOND:-}" --arg from "${FROM:-}" --rawfile text "$dir/text" "$3" >"$dir/request"
+  answers "/commands/$1" "$2" "${AS[@]}" --data-binary "@$dir/request"
+}
+
+# ends VERB EXIT-STATUS BODY: root has run it
+ends() {
+  commands "$1" 200 "$3"
+  gojq -e ".status == $2" "$BATS_TEST_TMPDIR/answer" || { cat "$BATS_TEST_TMPDIR/answer" && return 1; }
+}
+
 # answers PATH STATUS [OPTION...]: the body is left in the file `answer`, the headers in `headers`
 answers() {
   local dir=$BATS_TEST_TMPDIR code

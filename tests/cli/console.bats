@@ -8,6 +8,7 @@ setup() {
   load tgt
   load cluster
   load views
+  load groups
   load console
   T=$BATS_TEST_TMPDIR
   views_conf node_majority alpha
@@ -19,12 +20,9 @@ teardown() {
   console_stop
 }
 
-# Starts the node; "${AS[@]}" are curl's options for the session.
 sign_in() {
   node_start 1
-  tgt_wait 30 answers /session 200 -d "$RIGHT"
-  AS=(-H "Authorization: Bearer $(gojq -r .token "$T/answer")")
-  tgt_wait 30 answers /v1/status 200 "${AS[@]}"
+  console_sign_in
 }
 
 @test "console: the page for anybody, the API in a session, and nothing for another site" {
@@ -38,7 +36,7 @@ sign_in() {
   done
   grep -i "^content-security-policy: default-src 'none'; script-src 'self';.*frame-ancestors 'none'" "$T/headers"
   for path in /v1/status /v1/log /v1/config /metrics /session /../conf.yaml; do answers $path 401; done
-  answers /v1/handover 401 -X POST
+  for path in /v1/handover /commands/group-stop; do answers $path 401 -X POST; done
   answers /v1/status 401 -H "Authorization: Bearer $PASSWORD"
   answers /v1/status 401 -H 'Authorization: Bearer '
   answers /v1/status 401 -H "${AS[1]}0"
@@ -50,13 +48,15 @@ sign_in() {
   run -1 grep -i '^access-control\|^set-cookie' "$T/headers"
   answers /v1/handover 403 "${AS[@]}" -X POST
   grep 'set console.actions to on' "$T/answer"
+  commands group-stop 403 '{name: "web"}'
+  commands config-show 403 '{password: "any"}'
   CONSOLE=${CONSOLE/https/http} answers / 000
   run ! openssl s_client -connect "${CONSOLE#https://}" -tls1_1 -cipher DEFAULT@SECLEVEL=0 </dev/null
   answers /session 200 "${AS[@]}" -X DELETE
   answers /v1/status 401 "${AS[@]}"
 }
 
-@test "console: with actions a hand-over gets through, and none of root's orders" {
+@test "console: with actions a hand-over gets through, and none of root's paths" {
   echo '  actions: on' >>"$T/n1/conf.yaml"
   sign_in
   answers /v1/handover 404 "${AS[@]}" -d '{"to": "nobody"}'
@@ -69,6 +69,82 @@ sign_in() {
   done
   for path in config config/history events groups/web/output; do answers "/v1/$path" 404 "${AS[@]}"; done
   [ "$(id -u)" -ne 0 ] || [ "$(ps -o user= -p "$(ss -tlpH src "${CONSOLE#https://}" | sed 's/.*pid=\([0-9]*\).*/\1/')")" = nobody ]
+}
+
+# shellcheck disable=SC2016 # jq's variables
+@test "console: with actions root steers groups and nodes, and does not configure" {
+  echo '  actions: on' >>"$T/n1/conf.yaml"
+  groups_agent
+  echo "groups: {web: {script: $T/agent}}" >"$T/groups"
+  groups_start 1
+  console_sign_in
+  ends group-stop 0 '{name: "web"}'
+  [ "$(runs web)" = '' ]
+  ends group-start 0 '{name: "web"}'
+  [ "$(runs web)" = web.alpha ]
+  ends group-reset 0 '{name: "web"}'
+  ends group-move 1 '{name: "web", to: null}'
+  grep 'there is no other node' "$T/answer"
+  ends node-resume 66 '{name: "nobody"}'
+  grep 'console: 127.* asks for group-stop web' "$T/n1/log"
+  grep 'console: root runs group-stop web' "$T/n1/log"
+  for body in '{name: "--help"}' '{name: "web --json"}' '{name: "web", to: "alpha"}' '{name: "web", text: "a"}' '{name: 1}' '[]'; do
+    commands group-stop 400 "$body"
+  done
+  commands quorum-force 404 '{}'
+  answers /commands/group-stop 405 "${AS[@]}"
+  ctl 1 config show >"$T/text"
+  commands config-show 403 '{password: "any"}'
+  grep 'set console.configure_password_file' "$T/answer"
+  commands config-check 413 '{password: "any", text: ($text * 10)}'
+  grep 'console: root refuses config-show' "$T/n1/log"
+}
+
+# shellcheck disable=SC2016 # jq's variables
+@test "console: with the second password root shows, checks and applies the configuration, and does not steer" {
+  console_configures 1
+  groups_agent
+  sign_in
+  tgt_wait 30 sees 1 1
+  commands group-stop 403 '{name: "web"}'
+  grep 'root refuses group-stop: this console does not steer' "$T/n1/log"
+  ends config-show 0 '{password: $second}'
+  export FROM
+  FROM=$(gojq -r .document.digest "$T/answer")
+  gojq -j .document.text "$T/answer" >"$T/text"
+  ctl 1 config show | cmp - "$T/text"
+  ends config-check 78 '{password: $second, text: ($text + "\"<b>\\e[2J\\x9b\\nfaked\": {}\n")}'
+  grep '/dev/stdin:[0-9].*<b>' "$T/answer"
+  cp "$T/answer" "$T/answer.json"
+  python3 tests/cli/is_text.py "$T/answer.json"
+  echo "groups: {web: {script: $T/agent}} # $(printf %0600d 0)" >>"$T/text"
+  ends config-check 0 '{password: $second, $text}'
+  ends config-diff 1 '{password: $second, $text, $from}'
+  grep groups.web "$T/answer"
+  ends config-plan 0 '{password: $second, $text}'
+  answers /commands/config-apply 401 --data-binary "@$T/request"
+  commands config-apply 400 '{password: $second, $text}'
+  SECOND=$PASSWORD commands config-apply 403 '{password: $second, $text, $from}'
+  run -1 grep web <(ctl 1 config show)
+  ends config-apply 0 '{password: $second, $text, $from}'
+  tgt_wait 30 is 1 web 'online on alpha'
+  # The same copy would undo the stop.
+  ctl 1 group stop web
+  ends config-apply 75 '{password: $second, $text, $from}'
+  is 1 web offline
+
+  # The file is judged at each command.
+  chmod 640 "$T/second"
+  commands config-show 403 '{password: $second}'
+  grep "chmod 0600 $T/second" "$T/answer"
+  cp -p "$T/password" "$T/second"
+  SECOND=$PASSWORD commands config-show 403 '{password: $second}'
+  grep 'expected another password' "$T/answer"
+  build/quorumd --check "$T/n1/conf.yaml" 2>&1 | grep 'the console does not configure: .*expected another password'
+  echo "$SECOND" >"$T/second"
+  for _ in 1 2 3 4 5; do commands config-show 403 '{password: "a guess"}' || grep guesses "$T/answer"; done
+  commands config-show 429 '{password: $second}'
+  run -1 grep 'a guess\|<one>' "$T/n1/log"
 }
 
 @test "console: guesses and connections of one address are limited, and keep nobody else out" {

@@ -179,12 +179,12 @@ YAML
   T=$BATS_TEST_TMPDIR
   export OCF_ROOT=$T/ocf
   mkdir -p "$OCF_ROOT/resource.d/own"
-  words='&lt;b>&#x9b;2J&#x202e;&#13;faked'
+  claim='&lt;b>&#x9b;2J&#x202e;&#13;faked'
   cat >"$OCF_ROOT/resource.d/own/odd" <<SH
 #!/bin/sh
-echo '<resource-agent name="odd"><longdesc>$words
-second line</longdesc><shortdesc>$words</shortdesc><parameters><parameter name="$words"><shortdesc>$words</shortdesc>
-<content type="string" default="$words"/></parameter></parameters><actions><action name="monitor" depth="$words"/></actions></resource-agent>'
+echo '<resource-agent name="odd"><longdesc>$claim
+second line</longdesc><shortdesc>$claim</shortdesc><parameters><parameter name="$claim"><shortdesc>$claim</shortdesc>
+<content type="string" default="$claim"/></parameter></parameters><actions><action name="monitor" depth="$claim"/></actions></resource-agent>'
 SH
   chmod 755 "$OCF_ROOT/resource.d/own/odd"
   keep show "$CTL" type show ocf:own:odd

@@ -13,6 +13,7 @@ load visit
   done
   console_conf 1
   echo '  actions: on' >>"$T/n1/conf.yaml"
+  console_configures 1
   sed -i 's/no space left/<img src=x onerror=alert(1)> \&amp; full/' "$T/agent"
   cat >"$T/groups" <<YAML
 groups:
@@ -35,7 +36,8 @@ groups:
 YAML
   groups_start 1 2 3 >"$T/applied" 2>&1
   cp "$T/body" "$T/many"
-  for n in {1..57}; do echo "  spare$n: {wanted: offline, resources: {part$n: {script: $T/agent}}}"; done >>"$T/many"
+  echo "  pool: {mode: farm, wanted: offline, script: $T/agent}" >>"$T/many"
+  for n in {1..194}; do echo "  spare$n: {wanted: offline, resources: {part$n: {script: $T/agent}}}"; done >>"$T/many"
   tgt_wait 30 answers / 200
   visit groups
 }

@@ -8,6 +8,7 @@ import subprocess
 
 from selenium import webdriver
 from selenium.common.exceptions import TimeoutException
+from selenium.webdriver import Keys
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.support.ui import WebDriverWait
 
@@ -59,10 +60,12 @@ class Page:
         return self.run('return document.activeElement.id || document.activeElement.innerText')
 
     def tab_to(self, name):
-        for _ in range(20):
-            self.keys(webdriver.Keys.TAB)
+        back = self.run('return document.activeElement.compareDocumentPosition(document.getElementById(arguments[0])) & 2', name)
+        for _ in range(30):
             if self.focus() == name:
                 return
+            chain = webdriver.ActionChains(self.driver, duration=0)
+            (chain.key_down(Keys.SHIFT).send_keys(Keys.TAB).key_up(Keys.SHIFT) if back else chain.send_keys(Keys.TAB)).perform()
         raise AssertionError(f'the tab key does not reach {name}')
 
     def screen(self, width, height, scheme):
@@ -74,9 +77,9 @@ class Page:
         """Errors of scripts, and what the security policy had to refuse; not requests that failed."""
         return [entry['message'] for entry in self.driver.get_log('browser') if entry['level'] == 'SEVERE' and entry['source'] != 'network']
 
-    def picture(self, name):
+    def picture(self, name, top='body'):
         folder = os.environ.get('SCREENSHOTS')
         if folder:
-            self.run('scrollTo(0, 0)')
+            self.run('scrollTo(0, scrollY + document.querySelector(arguments[0]).getBoundingClientRect().top - 12)', top)
             with open(os.path.join(folder, name), 'wb') as file:
                 subprocess.run([program('pngquant'), '--nofs', '--strip', '128', '-'], input=self.driver.get_screenshot_as_png(), stdout=file, check=True)

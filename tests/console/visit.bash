@@ -14,6 +14,6 @@ teardown() {
 
 # Debian's Python is the one that has python3-selenium.
 visit() {
-  export CTL CONSOLE PASSWORD T NODE_PID_1 NODE_PID_2 NODE_PID_3
-  API_PID=$(pgrep -P "$(api_pid)") timeout -k 5 240 /usr/bin/python3 -B tests/console/visit.py "$1" 3>&-
+  export CTL CONSOLE PASSWORD SECOND T NODE_PID_1 NODE_PID_2 NODE_PID_3
+  API_PID=$(pgrep -P "$(api_pid)") timeout -k 5 360 /usr/bin/python3 -B tests/console/visit.py "$1" 3>&-
 }

@@ -3,6 +3,7 @@
 
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -48,21 +49,94 @@ def is_healthy(page):
     beats(page)
 
 
+def acts(page, button, choice, consequence):
+    """A select takes the choice whose first letters are typed."""
+    page.tab_to(button)
+    page.keys(Keys.ENTER)
+    page.until('the question', lambda: page.focus() in ('choice', 'no'))
+    if page.focus() == 'choice':
+        page.keys(choice, Keys.TAB)
+    page.shows('#consequence', consequence)
+    page.keys(Keys.TAB, Keys.ENTER)
+    page.shows('#outcomes > :last-child', f'{choice}.* Done')
+    assert page.focus() == button
+
+
 def hands_over(page):
     leader = page.shows('#nodes', r'(\w+) up leads')[1]
     heir = 'alpha' if leader != 'alpha' else 'gamma'
-    page.tab_to('heir')
-    page.keys(heir, Keys.TAB, Keys.ENTER)
-    page.shows('#confirm', f'Hand over to {heir}.*Groups stay')
+    page.tab_to(f'node:{heir}')
+    page.keys(Keys.ENTER)
+    page.shows('#confirm', f'Node {heir}')
     page.keys(Keys.ESCAPE)
     page.until('the question to go', lambda: page.text('#confirm') == '')
-    page.keys(Keys.ENTER)
-    page.shows('#confirm', 'Hand over')
-    assert page.text('#handed') == '' and page.focus() == 'no'
-    page.keys(Keys.TAB, Keys.ENTER)
-    page.shows('#handed', 'Handed over')
+    assert page.text('#notes') == ''
+    acts(page, f'node:{heir}', f'Hand over to {heir}', 'Groups stay')
     page.shows(row('nodes', heir), 'leads')
     page.shows(row('groups', 'database'), 'online beta')
+
+
+def steers_a_group(page):
+    acts(page, 'group:web', 'Stop web', 'stays stopped')
+    page.shows(row('groups', 'web'), 'web offline')
+    assert not list(FOLDER.glob('runs.web.*'))
+    acts(page, 'group:web', 'Start web', 'best node')
+    page.shows(row('groups', 'web'), 'online alpha')
+    acts(page, 'group:web', 'Move web to gamma', 'stops on alpha')
+    page.shows(row('groups', 'web'), 'online gamma')
+    assert [file.name for file in FOLDER.glob('runs.web.nginx.*')] == ['runs.web.nginx.gamma']
+
+
+def steers_a_node(page):
+    acts(page, 'node:gamma', 'Pause gamma', 'goes on')
+    page.shows(row('nodes', 'gamma'), 'paused')
+    page.shows(row('groups', 'web'), 'online gamma')
+    acts(page, 'node:gamma', 'Drain gamma', 'groups move')
+    assert not list(FOLDER.glob('runs.*.gamma'))
+    page.shows(row('groups', 'web'), 'online alpha')
+    acts(page, 'node:gamma', 'Resume gamma', 'again')
+    page.until('the pause to end', lambda: 'paused' not in page.text('#nodes'))
+    page.tab_to('dismiss')
+    page.keys(Keys.ENTER)
+    assert page.text('#notes') == ''
+
+
+def types_a_line(page, line):
+    page.tab_to('text')
+    page.driver.switch_to.active_element.send_keys(Keys.CONTROL, Keys.END)
+    page.keys(line, Keys.TAB, Keys.ENTER)
+
+
+def configures(page):
+    page.tab_to('second')
+    page.keys(os.environ['PASSWORD'], Keys.ENTER)
+    page.shows('#findings', 'wrong password')
+    page.keys(os.environ['SECOND'], Keys.ENTER)
+    page.until('the editor', lambda: page.focus() == 'text')
+    types_a_line(page, f'  mail: {{command: "/bin/sleep 1000", priority: {MARKUP}}}')
+    page.shows('#findings', rf'Not valid .*line \d+.*{re.escape(MARKUP)}')
+    assert page.run('const text = document.activeElement; return text.value.slice(text.selectionStart)').startswith('  mail:')
+    page.keys(Keys.TAB, Keys.TAB, Keys.ENTER)
+    page.shows('#findings', 'Check it first')
+    types_a_line(page, Keys.BACKSPACE * (len(MARKUP) + 1) + '5}\n')
+    page.shows('#findings', '^Valid .*What differs .*groups.mail.* What would happen .*mail')
+    page.screen(1100, 900, 'light')
+    page.picture('console-configure.png', '#configuration')
+    page.screen(320, 600, 'dark')
+    page.keys(Keys.TAB, Keys.ENTER)
+    page.shows('#confirm', 'Apply this configuration.*as root')
+    assert page.focus() == 'no' and page.run('return document.documentElement.scrollWidth') <= 320
+    page.keys(Keys.TAB, Keys.ENTER)
+    page.shows('#outcomes', 'done: it is durable on every member')
+    page.shows(row('groups', 'mail'), 'online')
+    page.screen(1100, 1250, 'light')
+    page.until('the new version', lambda: page.text('#findings') == '')
+    acts(page, 'group:mail', 'Stop mail', 'stays stopped')
+    types_a_line(page, '# this copy would start it again')
+    page.shows('#findings', 'changed meanwhile')
+    page.keys(Keys.TAB, Keys.TAB, Keys.ENTER)
+    assert page.focus() == 'second' and page.run('return document.getElementById("text").value') == ''
+    assert os.environ['SECOND'] not in page.run('return JSON.stringify([sessionStorage, localStorage])')
 
 
 def sees_a_death(page):
@@ -84,7 +158,7 @@ def sees_a_death(page):
     page.keys('files')
     page.until('one group', lambda: page.text('#groups tbody th') == 'files')
     page.keys(Keys.ESCAPE)
-    page.until('all groups', lambda: page.text('#groups tbody th') == 'database files web')
+    page.until('all groups', lambda: page.text('#groups tbody th') == 'database files web mail')
     page.run('document.activeElement.blur()')
     page.screen(1100, 1400, 'light')
     page.picture('console.png')
@@ -110,10 +184,14 @@ def keeps_text_as_text(page):
 def finds_one_of_many(page):
     subprocess.run([os.environ['CTL'], 'config', 'apply', FOLDER / 'many', '--yes'], check=True, stdout=subprocess.DEVNULL,
                    env={'QUORUMD_SOCKET': FOLDER / 'n1/run/api.sock'})
-    page.shows('#groups', 'filter for others.*spare57')
+    page.shows('#groups', 'part1 .*part194')
     page.run('document.getElementById("filter").focus()')
-    page.keys('57')
-    page.shows('#groups tbody', '^spare57 offline .*part57')
+    page.keys('157')
+    page.shows('#groups tbody', '^spare157 offline .*part157$')
+    page.keys(Keys.ESCAPE, 'pool')
+    acts(page, 'group:pool@alpha', 'Start pool on every node', 'each of its owners')
+    page.shows('#groups tbody', 'pool@alpha online .*pool@gamma online')
+    page.tab_to('filter')
     page.keys(Keys.ESCAPE)
 
 
@@ -144,7 +222,7 @@ def shows_the_disk(page):
     page.shows('#votes', 'alpha owns.*disk path 0: ready')
     page.shows(row('groups', 'web'), 'online alpha')
     beats(page)
-    assert page.text('#handover') == '' and 'debug: ' not in page.text('#log')
+    assert page.text('.act, #configuration') == '' and 'debug: ' not in page.text('#log')
     page.tab_to('least')
     page.keys(Keys.UP)
     page.shows('#log', 'debug: ')
@@ -165,8 +243,8 @@ def outlives_its_session(page):
 
 
 VISITS = {
-    'groups': [signs_in, is_healthy, hands_over, sees_a_death, fits_a_phone_in_the_dark, keeps_text_as_text, finds_one_of_many,
-               loses_its_node],
+    'groups': [signs_in, is_healthy, hands_over, steers_a_group, steers_a_node, configures, sees_a_death, fits_a_phone_in_the_dark,
+               keeps_text_as_text, finds_one_of_many, loses_its_node],
     'disk': [signs_in, shows_the_disk, signs_out, outlives_its_session],
 }
 

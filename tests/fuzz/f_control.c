@@ -1,12 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Input: a packet between quorumd and quorum-api, or quorumd and quorum-runner; its first byte says which. What was accepted
+/* Input: a packet between quorumd and quorum-api, quorumd and quorum-runner, or the two processes of quorum-api; its first byte says which. What was accepted
  * is written again as the same bytes. */
 #include "fuzz.h"
 
+#include "api/errand.h"
 #include "control/wire.h"
 #include "runner/runner_proto.h"
 
-enum { FUZZ_REQUEST = 0, FUZZ_ANSWER, FUZZ_ORDER, FUZZ_REPORT, FUZZ_WHICH };
+enum {
+	FUZZ_REQUEST = 0,
+	FUZZ_ANSWER,
+	FUZZ_ORDER,
+	FUZZ_REPORT,
+	FUZZ_COMMAND,
+	FUZZ_RESULT,
+	FUZZ_BODY,
+	FUZZ_WHICH
+};
 
 static uint8_t again[QD_CONTROL_PACKET_MAX];
 
@@ -49,13 +59,47 @@ static void report(const uint8_t *data, size_t size)
 		  memcmp(again, data, size) == 0);
 }
 
+/* What the console has chosen is never an option of quorumctl, nor a path. */
+static void command(const uint8_t *data, size_t size)
+{
+	struct qd_errand c;
+	const char *words[QD_ERRAND_WORDS_MAX];
+	if (!qd_errand_decode(data, size, &c))
+		return;
+	qd_assert(qd_errand_encode(&c, again) == size && memcmp(again, data, size) == 0);
+	const size_t count = qd_errand_words(&c, words);
+	for (size_t i = 0; i < count; i++) {
+		qd_assert(words[i] != c.password);
+		QD_ERGO(words[i] == c.name || words[i] == c.to || words[i] == c.from,
+			words[i][0] != '-' && strchr(words[i], '/') == NULL);
+	}
+}
+
+static void result(const uint8_t *data, size_t size)
+{
+	struct qd_errand_result r;
+	if (qd_errand_result_decode(data, size, &r))
+		qd_assert(qd_errand_result_encode(&r, again) == size && memcmp(again, data, size) == 0);
+}
+
+/* A verb and the JSON that the page sends with it: what the one process takes, the other does not refuse as a packet. */
+static void body(const uint8_t *data, size_t size)
+{
+	struct qd_errand c;
+	if (size == 0)
+		return;
+	json_t *document = json_loadb((const char *)data + 1, size - 1, 0, NULL);
+	if (qd_errand_read((enum qd_errand_verb)(data[0] % QD_ERRAND_COUNT), document, &c) == NULL)
+		qd_assert(qd_errand_decode(again, qd_errand_encode(&c, again), &c));
+	json_decref(document);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static void (*const kinds[FUZZ_WHICH])(const uint8_t *, size_t) = {
-		[FUZZ_REQUEST] = request,
-		[FUZZ_ANSWER] = answer,
-		[FUZZ_ORDER] = order,
-		[FUZZ_REPORT] = report,
+		[FUZZ_REQUEST] = request, [FUZZ_ANSWER] = answer,   [FUZZ_ORDER] = order,
+		[FUZZ_REPORT] = report,	  [FUZZ_COMMAND] = command, [FUZZ_RESULT] = result,
+		[FUZZ_BODY] = body,
 	};
 	if (size > 0)
 		kinds[data[0] % FUZZ_WHICH](data + 1, size - 1);

@@ -42,6 +42,16 @@ static void pauses(void)
 	UNIT_EQUAL(try("192.0.2.1", RIGHT, QD_SESSIONS_PAUSE_S), QD_SIGN_IN_DONE);
 }
 
+static void without_sessions(void)
+{
+	struct qd_sessions_source all = {0};
+	for (int i = 1; i < QD_SESSIONS_GUESSES_MAX; i++)
+		UNIT_EQUAL(qd_sessions_guess(&all, RIGHT, "", at(0)), QD_SIGN_IN_WRONG);
+	UNIT_EQUAL(qd_sessions_guess(&all, RIGHT, "", at(0)), QD_SIGN_IN_WRONG_LAST);
+	UNIT_EQUAL(qd_sessions_guess(&all, RIGHT, RIGHT, at(QD_SESSIONS_PAUSE_S - 1)), QD_SIGN_IN_PAUSED);
+	UNIT_EQUAL(qd_sessions_guess(&all, RIGHT, RIGHT, at(QD_SESSIONS_PAUSE_S)), QD_SIGN_IN_DONE);
+}
+
 static void sources(void)
 {
 	qd_sessions_init(&sessions, RIGHT);
@@ -85,6 +95,7 @@ static void ends(void)
 
 static const struct unit_test TESTS[] = {
 	{"after five wrong passwords not even the right one is heard for a minute", pauses},
+	{"the same holds of a password without sessions", without_sessions},
 	{"an IPv6 /64 is one source, and so is an IPv4 address in either form", sources},
 	{"guesses from many sources stop sign-ins, and end no session", many_sources},
 	{"a session ends with its time, or as the oldest of too many", ends},

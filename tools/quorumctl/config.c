@@ -112,13 +112,29 @@ static int run_check(int argc, char **argv)
 	return status;
 }
 
+/* Who has edited a copy does not undo what others have changed since. `digest` NULL: whichever is in force. */
+static int open_from(const char *digest)
+{
+	const int status = qd_edit_open(&edit, NULL);
+	const char *in_force = json_string_value(json_object_get(edit.document, "digest"));
+	if (status != 0 || digest == NULL || (in_force != NULL && strcmp(in_force, digest) == 0))
+		return status;
+	qd_ctl_complain("%s: the configuration in force is not the one that this was made from: look at it "
+			"and do it again",
+			edit.command);
+	return qd_ctl_exit_status(QD_ERR_STALE);
+}
+
 static int run_diff(int argc, char **argv)
 {
 	const char *file = NULL;
 	char *text = NULL;
 	size_t len = 0;
-	const struct qd_ctl_option options[] = {
-		{NULL, NULL, &file}, {"--json", &edit.json, NULL}, {"--socket", NULL, &edit.socket}};
+	const char *from = NULL;
+	const struct qd_ctl_option options[] = {{NULL, NULL, &file},
+						{"--from", NULL, &from},
+						{"--json", &edit.json, NULL},
+						{"--socket", NULL, &edit.socket}};
 	int status = qd_ctl_options(argc, argv, options, COUNT(options));
 	edit.command = "config diff";
 	if (status == 0)
@@ -126,7 +142,7 @@ static int run_diff(int argc, char **argv)
 	if (status == 0)
 		status = qd_edit_read_file(file, &edit.fresh, &edit.messages, &text, &len);
 	if (status == 0)
-		status = qd_edit_open(&edit, NULL);
+		status = open_from(from);
 	if (status == 0)
 		status = qd_edit_print(&edit, text, len) > 0 ? QD_CTL_DEGRADED : 0;
 	qd_edit_close(&edit);
@@ -139,7 +155,9 @@ static int run_apply(int argc, char **argv)
 	const char *file = NULL;
 	char *text = NULL;
 	size_t len = 0;
+	const char *from = NULL;
 	const struct qd_ctl_option options[] = {{NULL, NULL, &file},
+						{"--from", NULL, &from},
 						{"--yes", &edit.yes, NULL},
 						{"--json", &edit.json, NULL},
 						{"--socket", NULL, &edit.socket}};
@@ -151,7 +169,7 @@ static int run_apply(int argc, char **argv)
 		status = qd_edit_read_file(file, &edit.fresh, &edit.messages, &text, &len);
 	if (status == 0) {
 		qd_conf_messages_print(&edit.messages, stderr); /* warnings */
-		status = qd_edit_open(&edit, NULL);
+		status = open_from(from);
 	}
 	if (status == 0)
 		status = qd_edit_apply(&edit, text, len);
@@ -233,6 +251,7 @@ static int run_rollback(int argc, char **argv)
 	return roll_back(version);
 }
 
+#define FROM_HELP "  --from DIGEST  only while that one is in force: the digest of config show --json\n"
 #define APPLY_HELP                                                                                           \
 	"  --yes          do not ask\n"                                                                      \
 	"  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP                                      \
@@ -250,14 +269,14 @@ static const struct qd_ctl_command commands[] = {
 	{"check", run_check, "FILE",
 	 "Check a whole configuration or the cluster's part of one. Asks nobody, reads no secrets.\n\n"
 	 "Exit status: 0 valid, 78 not; messages name file, line and key.\n"},
-	{"diff", run_diff, "FILE [--json] [--socket PATH]",
-	 "Show key by key how the cluster's part of FILE differs from the configuration in force.\n\n"
-	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
-	 "\nExit status: 0 nothing differs, 1 something does.\n"},
-	{"apply", run_apply, "FILE [--yes] [--json] [--socket PATH]",
+	{"diff", run_diff, "FILE [--from DIGEST] [--json] [--socket PATH]",
+	 "Show key by key how the cluster's part of FILE differs from the configuration in "
+	 "force.\n\n" FROM_HELP "  --json         as JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0 nothing differs, 1 something does, 75 another one is in force.\n"},
+	{"apply", run_apply, "FILE [--from DIGEST] [--yes] [--json] [--socket PATH]",
 	 "Make the cluster's part of FILE the configuration of the whole cluster. Shows the differences and "
 	 "asks.\nDone means: durable on every member, and the disk or witness knows it. May be asked on any "
-	 "member.\n\n" APPLY_HELP},
+	 "member.\n\n" FROM_HELP APPLY_HELP},
 	{"history", run_history, "[--json] [--socket PATH]",
 	 "List the configurations that were in force here, newest first.\n\n"
 	 "  --json         as JSON, oldest first\n" QD_CTL_SOCKET_HELP},

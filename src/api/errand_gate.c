@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "api/errand_gate.h"
+
+#include "api/errand_run.h"
+#include "api/sessions.h"
+#include "conf/body.h"
+#include "control/text.h"
+#include "drv/loop.h"
+#include "drv/say.h"
+
+#include <sodium.h>
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { RUNS_MAX = 8 }; /* a drain that takes long does not keep out the resume that ends it */
+
+struct run {
+	struct qd_errand_gate *gate;
+	sd_event_source *child; /* NULL: the place is free */
+	struct qd_errand_run process;
+	uint64_t id;
+	enum qd_errand_verb verb;
+};
+
+struct qd_errand_gate {
+	sd_event *event; /* borrowed */
+	sd_event_source *io;
+	struct qd_errand_gate_config config;
+	int fds[2];
+	struct qd_sessions_source guesses; /* of all together: who asked is hearsay here */
+	struct run runs[RUNS_MAX];
+};
+
+static void reply(const struct qd_errand_gate *g, const struct qd_errand_result *result, int output)
+{
+	uint8_t packet[QD_ERRAND_PACKET_MAX];
+	/* Who does not read does not get it. */
+	(void)qd_control_text_send(g->fds[0], packet, qd_errand_result_encode(result, packet), output);
+}
+
+static bool refuse(struct qd_errand_result *result, enum qd_errand_outcome outcome, const char *why)
+{
+	result->outcome = outcome;
+	(void)snprintf(result->why, sizeof(result->why), "%s", why);
+	return false;
+}
+
+/* The file is read each time: a new password counts at once, and none stays in memory. */
+static bool knows_password(struct qd_errand_gate *g, const struct qd_errand *c,
+			   struct qd_errand_result *result)
+{
+	char password[QD_CONSOLE_PASSWORD_MAX + 1];
+	if (g->config.names.configure_password == NULL)
+		return refuse(result, QD_ERRAND_FORBIDDEN,
+			      "this console does not configure: set console.configure_password_file in this "
+			      "node's configuration, or use quorumctl config");
+	if (!qd_console_files_second(&g->config.names, password, result->why)) {
+		result->outcome = QD_ERRAND_FORBIDDEN;
+		return false;
+	}
+	const enum qd_sign_in outcome = qd_sessions_guess(&g->guesses, password, c->password, qd_clock_now());
+	sodium_memzero(password, sizeof(password));
+	if (outcome == QD_SIGN_IN_PAUSED)
+		return refuse(result, QD_ERRAND_PAUSED, "too many wrong passwords: try again in a minute");
+	return outcome == QD_SIGN_IN_DONE ||
+	       refuse(result, QD_ERRAND_WRONG_PASSWORD,
+		      "wrong password: expected the one in this node's console.configure_password_file");
+}
+
+static bool is_allowed(struct qd_errand_gate *g, const struct qd_errand *c, struct qd_errand_result *result)
+{
+	if (qd_errand_configures(c->verb))
+		return knows_password(g, c, result);
+	return g->config.actions || refuse(result, QD_ERRAND_FORBIDDEN,
+					   "this console does not steer: set console.actions to on in this "
+					   "node's configuration, or "
+					   "use quorumctl");
+}
+
+/* Sealed memory and nothing else: no file of root's, and nothing that changes after it was checked. */
+static bool is_text(int fd)
+{
+	struct qd_control_text text = {0};
+	const bool good = fd >= 0 && qd_control_text_map(fd, QD_BODY_BYTES_MAX, &text);
+	qd_control_text_unmap(&text);
+	return good;
+}
+
+static int on_child(sd_event_source *source, const siginfo_t *info, void *context)
+{
+	struct run *r = context;
+	struct qd_errand_result result = {.id = r->id};
+	const int output = qd_errand_run_end(&r->process, info, &result);
+	if (result.outcome == QD_ERRAND_RAN)
+		qd_say(stderr, "<5>quorum-api: console: %s has ended with status %u", qd_errand_name(r->verb),
+		       result.status);
+	else
+		qd_say(stderr, "<4>quorum-api: console: %s: %s", qd_errand_name(r->verb), result.why);
+	reply(r->gate, &result, output);
+	if (output >= 0)
+		(void)close(output); /* the other end has its own */
+	r->child = sd_event_source_unref(source);
+	return 0;
+}
+
+static bool begin(struct qd_errand_gate *g, const struct qd_errand *c, int text,
+		  struct qd_errand_result *result)
+{
+	struct run *r = g->runs;
+	if (qd_errand_has_text(c->verb) ? !is_text(text) : text >= 0)
+		return refuse(result, QD_ERRAND_FAILED, "expected a configuration of less than 1 MiB");
+	while (r < g->runs + RUNS_MAX && r->child != NULL)
+		r++;
+	if (r == g->runs + RUNS_MAX)
+		return refuse(result, QD_ERRAND_BUSY,
+			      "8 commands are under way: ask again when one has ended");
+	*r = (struct run){.gate = g, .id = c->id, .verb = c->verb};
+	if (!qd_errand_run_begin(&r->process, c, text, g->config.socket))
+		return refuse(result, QD_ERRAND_FAILED, strerrordesc_np(errno));
+	if (sd_event_add_child(g->event, &r->child, r->process.pid, WEXITED, on_child, r) < 0)
+		(void)sd_event_exit(g->event, EXIT_FAILURE); /* quorum-runner starts a new one */
+	qd_say(stderr, "<5>quorum-api: console: root runs %s%s%s%s%s", qd_errand_name(c->verb),
+	       c->name[0] != '\0' ? " " : "", c->name, c->to[0] != '\0' ? " to " : "", c->to);
+	return true;
+}
+
+static int on_packet(sd_event_source *source, int fd, uint32_t events, void *context)
+{
+	struct qd_errand_gate *g = context;
+	uint8_t packet[QD_ERRAND_PACKET_MAX];
+	struct qd_errand c = {0};
+	int text = -1;
+	(void)source;
+	(void)events;
+	const ssize_t len = qd_control_text_receive(fd, packet, sizeof(packet), &text);
+	if (len > 0 && qd_errand_decode(packet, (size_t)len, &c)) {
+		struct qd_errand_result result = {.id = c.id};
+		if (!is_allowed(g, &c, &result) || !begin(g, &c, text, &result)) {
+			qd_say(stderr, "<4>quorum-api: console: root refuses %s: %s", qd_errand_name(c.verb),
+			       result.why);
+			reply(g, &result, -1);
+		}
+	} else if (len >= 0) {
+		/* Also the end of the file, which would wake this up for ever. */
+		qd_say(stderr,
+		       "<3>quorum-api: console: what its process has sent is no command: none is taken "
+		       "any more; restart quorumd");
+		(void)shutdown(fd, SHUT_RD); /* so that who sends is told */
+		g->io = sd_event_source_disable_unref(g->io);
+	}
+	sodium_memzero(packet, sizeof(packet));
+	sodium_memzero(&c, sizeof(c));
+	if (text >= 0)
+		(void)close(text); /* quorumctl has its own */
+	return 0;
+}
+
+struct qd_errand_gate *qd_errand_gate_open(sd_event *event, const struct qd_errand_gate_config *config)
+{
+	struct qd_errand_gate *g = calloc(1, sizeof(*g));
+	if (g == NULL)
+		return NULL;
+	*g = (struct qd_errand_gate){.event = event, .config = *config};
+	if (sodium_init() < 0 ||
+	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, g->fds) != 0) {
+		free(g);
+		return NULL;
+	}
+	const int status = sd_event_add_io(event, &g->io, g->fds[0], EPOLLIN, on_packet, g);
+	if (status >= 0)
+		return g;
+	qd_errand_gate_close(g);
+	errno = -status;
+	return NULL;
+}
+
+void qd_errand_gate_close(struct qd_errand_gate *g)
+{
+	if (g == NULL)
+		return;
+	for (struct run *r = g->runs; r < g->runs + RUNS_MAX; r++) {
+		if (r->child != NULL)
+			qd_errand_run_abandon(&r->process);
+		(void)sd_event_source_disable_unref(r->child); /* returns NULL */
+	}
+	(void)sd_event_source_disable_unref(g->io); /* returns NULL */
+	(void)close(g->fds[0]);			    /* nothing to lose */
+	(void)close(g->fds[1]);
+	free(g);
+}
+
+int qd_errand_gate_fd(const struct qd_errand_gate *g)
+{
+	return g->fds[1];
+}
