@@ -25,12 +25,12 @@ from groups import cpu_s, late
 
 GROUPS = 200
 A_GROUP = 3
-RENEW_MS = 1000
+RENEW_MS = 3000  # as it comes
 ASKS = 100
 PAUSE_S = 0.15  # quorumd keeps for 0.1 s what the other nodes said: after this each question goes to all of them again
 ANSWER_MS = 100
 CROWD_S = 100
-ROUND_MS = RENEW_MS / 10
+ROUND_MS = 100
 PASSWORD = 'the password of a bench'
 HOST = '127.16.3.1'
 DETAILS = ('/v1/groups', '/v1/why', '/v1/history')
@@ -60,7 +60,6 @@ class Member(sixteen.Member):
         resources = ', '.join('r%d: {command: /bin/sleep 1000000}' % i for i in range(A_GROUP))
         own = OWN % {'port': self.port, 'console': self.console, 'host': HOST, 'folder': self.folder}
         plain = plain.replace('api:\n  user: nobody-of-this-name\n', own)
-        plain = plain.replace('heartbeat:\n', 'times: {renew: %dms}\nheartbeat:\n  same_subnet_delay: %dms\n' % (RENEW_MS, RENEW_MS / 2))
         return plain + 'groups:\n' + ''.join('  g%03d: {resources: {%s}}\n' % (i, resources) for i in range(GROUPS))
 
     def socket(self):
@@ -248,7 +247,7 @@ def measure(members, part):
     for m in dying:
         m.stop()
     cluster.wait_for(lambda: time.sleep(0.5) or all(g['state'] in ('offline', 'unknown') for g in leader.status()['groups']),
-                     60000, 'the end of the groups')
+                     120000, 'the end of the groups')
     return answers(leader, 'without quorum', (2,), ASKS // part) and good
 
 
