@@ -21,6 +21,7 @@ enum {
 	OTHERS_MAX = 16, /* this one may be among them */
 	TEXT_BYTES = 16384,
 	ADDRESSES_BYTES = QD_LINKS_MAX * QD_ADDRESS_TEXT_MAX,
+	HOST_BYTES = 256, /* Linux has 64 at most */
 	MODE_FILE = 0640,
 };
 
@@ -123,10 +124,9 @@ static struct qd_question questions[QUESTIONS] = {
 /* ------------------------------------------------ what this machine is */
 
 /* NULL: it is no name of a node. */
-static const char *host_name(void)
+static const char *host_name(char name[HOST_BYTES])
 {
-	static char name[256];
-	if (gethostname(name, sizeof(name) - 1) != 0)
+	if (gethostname(name, HOST_BYTES) != 0)
 		return NULL;
 	name[strcspn(name, ".")] = '\0';
 	return qd_question_is_name(name) ? name : NULL;
@@ -163,9 +163,8 @@ static size_t own_entry(void)
 }
 
 /* Those that it was named with, or that lead to the first other node. NULL: there is no way to it. */
-static const char *own_addresses(void)
+static const char *own_addresses(char all[ADDRESSES_BYTES])
 {
-	static char all[ADDRESSES_BYTES];
 	struct qd_conf_node other;
 	size_t at = 0;
 	if (own_entry() < QUESTIONS)
@@ -176,7 +175,7 @@ static const char *own_addresses(void)
 		char one[QD_ADDRESS_TEXT_MAX];
 		if (!source_for(&other.addresses[k], one))
 			return NULL;
-		at += (size_t)snprintf(all + at, sizeof(all) - at, "%s%s", k > 0 ? "," : "", one);
+		at += (size_t)snprintf(all + at, ADDRESSES_BYTES - at, "%s%s", k > 0 ? "," : "", one);
 	}
 	return all;
 }
@@ -193,16 +192,18 @@ static int check_given(void)
 
 static int ask_all(void)
 {
+	char host[HOST_BYTES];
+	char addresses[ADDRESSES_BYTES];
 	int status = qd_question_ask(COMMAND, &questions[CLUSTER], NULL);
 	if (status == 0)
-		status = qd_question_ask(COMMAND, &questions[NODE], host_name());
+		status = qd_question_ask(COMMAND, &questions[NODE], host_name(host));
 	for (size_t i = OTHERS; status == 0 && i < QUESTIONS - 1; i++) {
 		status = qd_question_ask(COMMAND, &questions[i], NULL);
 		if (questions[i].answer == NULL)
 			break;
 	}
 	if (status == 0)
-		status = qd_question_ask(COMMAND, &questions[ADDRESS], own_addresses());
+		status = qd_question_ask(COMMAND, &questions[ADDRESS], own_addresses(addresses));
 	if (status == 0 && questions[WITNESS].answer == NULL)
 		status = qd_question_ask(COMMAND, &questions[DISK], NULL);
 	if (status == 0 && questions[DISK].answer == NULL)
@@ -212,13 +213,14 @@ static int ask_all(void)
 
 static int take_usual(void)
 {
+	_Static_assert((int)ADDRESSES_BYTES <= (int)QD_QUESTION_BYTES, "they stand where typed ones would");
 	struct qd_question *node = &questions[NODE];
 	struct qd_question *address = &questions[ADDRESS];
-	node->answer = node->answer != NULL ? node->answer : host_name();
+	node->answer = node->answer != NULL ? node->answer : host_name(node->typed);
 	if (qd_question_check(COMMAND, &questions[CLUSTER]) != 0 ||
 	    qd_question_check(COMMAND, &questions[OTHERS]) != 0 || qd_question_check(COMMAND, node) != 0)
 		return QD_CTL_USAGE;
-	address->answer = address->answer != NULL ? address->answer : own_addresses();
+	address->answer = address->answer != NULL ? address->answer : own_addresses(address->typed);
 	return qd_question_check(COMMAND, address);
 }
 
