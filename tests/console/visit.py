@@ -184,10 +184,10 @@ def keeps_text_as_text(page):
 def finds_one_of_many(page):
     subprocess.run([os.environ['CTL'], 'config', 'apply', FOLDER / 'many', '--yes'], check=True, stdout=subprocess.DEVNULL,
                    env={'QUORUMD_SOCKET': FOLDER / 'n1/run/api.sock'})
-    page.shows('#groups', 'part1 .*part194')
+    page.shows('#groups', 'part1:.*part194')
     page.run('document.getElementById("filter").focus()')
     page.keys('157')
-    page.shows('#groups tbody', '^spare157 offline .*part157$')
+    page.shows('#groups tbody', '^spare157 offline .*part157: offline it is not wanted$')
     page.keys(Keys.ESCAPE, 'pool')
     acts(page, 'group:pool@alpha', 'Start pool on every node', 'each of its owners')
     page.shows('#groups tbody', 'pool@alpha online .*pool@gamma online')
