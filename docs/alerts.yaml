@@ -31,3 +31,8 @@ groups:
         expr: increase(quorumd_resource_failures_total[15m]) > 0
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.group }}/{{ $labels.resource }} has failed on {{ $labels.instance }}"}
+      - alert: QuorumdCannotTakeOver
+        expr: max by (cluster, peer) (quorumd_standby_groups{answer="no"} * on (job, instance) group_left (cluster) quorumd_info) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.peer }} of {{ $labels.cluster }} could not take a group over: quorumctl why"}

@@ -183,6 +183,7 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 	}
 	degraded = qd_json_warn_cluster(s, warnings) || degraded;
 	degraded = qd_json_warn_groups(g, warnings) || degraded;
+	degraded = qd_json_warn_standby(s, g, warnings) || degraded;
 	if (a->capabilities_known && !a->aptpl)
 		qd_json_warn(
 			warnings, "no-aptpl",
@@ -421,6 +422,7 @@ char *qd_json_why(const struct qd_control_snapshot *s, const struct qd_control_g
 			(void)json_array_append_new(list, qd_json_text(text)); /* as warn() */
 	if (g != NULL && g->trouble[0] != '\0')
 		(void)json_array_append_new(list, qd_json_text(g->trouble)); /* as warn() */
+	qd_json_why_standby(s, g, list);
 	return qd_json_dump(json_pack("{s:b,s:o}", "quorate", why.quorate, "sentences", list));
 }
 

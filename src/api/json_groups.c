@@ -196,11 +196,12 @@ static json_t *short_of(const struct qd_control_snapshot *s, const struct qd_con
 	const int64_t since = g->list[i].since_unix_ms;
 	char why[QD_WHY_TEXT_MAX];
 	short_reason(s, g, i, why, sizeof(why));
-	return json_pack("{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o,s:o}", "name", text_of(g, t->name), "state",
+	return json_pack("{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o,s:o,s:o}", "name", text_of(g, t->name), "state",
 			 state_of(g, i), "node", name_or_null(s, qd_control_group_node(g, i)), "why", why,
 			 "wanted", t->wanted != 0 ? "online" : "offline", "good", qd_why_group_is_good(g, i),
 			 "since_unix_ms", since > 0 ? json_integer(since) : json_null(), "failures",
-			 failures_of(s, g, i, UINT32_MAX), "farm", text_or_null(text_of(g, t->farm)));
+			 failures_of(s, g, i, UINT32_MAX), "farm", text_or_null(text_of(g, t->farm)),
+			 "standby", qd_json_standby(s, g, i));
 }
 
 static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)

@@ -3,6 +3,7 @@
 
 #include "api/json_parts.h"
 #include "api/why.h"
+#include "api/why_standby.h"
 #include "drv/loop.h"
 
 #include <inttypes.h>
@@ -180,6 +181,40 @@ static void put_groups(struct page *p, const struct qd_control_snapshot *s, cons
 		put_failures(p, g, i);
 }
 
+static void put_standby_of(const struct page *p, const struct qd_control_snapshot *s,
+			   const struct qd_control_groups *g, uint32_t id)
+{
+	uint32_t counts[QD_COULD_COUNT] = {0};
+	for (uint32_t i = 0; i < g->count; i++)
+		if (qd_why_standby_matters(g, i) && qd_set_has(qd_why_standby_nodes(s, g, i), id))
+			counts[qd_why_standby(s, g, i, id).could]++;
+	for (enum qd_could could = 0; could < QD_COULD_COUNT; could++)
+		sample(p, LABELS("peer", qd_json_node_name(s, id), "answer", qd_why_could_name(could)),
+		       counts[could]);
+}
+
+static void put_standby(struct page *p, const struct qd_control_snapshot *s,
+			const struct qd_control_groups *g)
+{
+	const uint64_t nodes = g != NULL ? s->members : 0;
+	begin(p, "standby_groups",
+	      "Wanted groups that this peer may run and does not, by whether it could start them.");
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
+		put_standby_of(p, s, g, id);
+	begin(p, "standby_unable",
+	      "1 for each wanted group that this peer could not start, with the resource at fault.");
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
+		for (uint32_t i = 0; i < g->count; i++) {
+			const struct qd_why_standby is = qd_why_standby(s, g, i, id);
+			if (is.could == QD_COULD_NOT && qd_why_standby_matters(g, i))
+				sample(p,
+				       LABELS("peer", qd_json_node_name(s, id), "group", name_of(g, i),
+					      "resource", is.resource),
+				       1);
+		}
+	}
+}
+
 char *qd_metrics(const struct qd_control_snapshot *s, const struct qd_control_groups *g)
 {
 	char *text = qd_json_status(s, g);
@@ -203,6 +238,7 @@ char *qd_metrics(const struct qd_control_snapshot *s, const struct qd_control_gr
 		put_status(&p, status);
 		put_ways(&p, s);
 		put_groups(&p, s, g);
+		put_standby(&p, s, g);
 	}
 	json_decref(status);
 	const bool failed = p.to == NULL || ferror(p.to) != 0;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What is asked of a table that is made. */
+#include "conf/group_keys.h"
 #include "conf/groups.h"
 #include "conf/tree.h"
 #include "ocf/meta.h"
@@ -7,14 +8,17 @@
 #include <sodium.h>
 #include <string.h>
 
-/* Nodes compare it: one without the last three keys has the same with a build that does not know them. */
+/* Nodes compare it: one without the later keys has the same with a build that does not know them. */
 static size_t digested_bytes(const struct qd_table_resource *r)
 {
 	static const struct qd_reactions none;
+	if (qd_span_to_ms(r->rule.standby_interval) != qd_group_key(QD_KEY_STANDBY_INTERVAL)->fallback)
+		return sizeof(*r);
 	const bool plain = r->rule.terminate_timeout.ns == qd_span_ms(QD_KILLING_MS).ns &&
 			   r->rule.output == QD_OUTPUT_ALL &&
 			   memcmp(&r->rule.on_failure, &none, sizeof(none)) == 0;
-	return plain ? offsetof(struct qd_table_resource, rule.terminate_timeout) : sizeof(*r);
+	return plain ? offsetof(struct qd_table_resource, rule.terminate_timeout)
+		     : offsetof(struct qd_table_resource, rule.standby_interval);
 }
 
 uint64_t qd_groups_digest(const struct qd_table *t)

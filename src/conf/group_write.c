@@ -257,6 +257,12 @@ static bool add_failover(struct qd_yaml *y, const struct qd_table_group *g, enum
 	return true;
 }
 
+static bool add_wanted(struct qd_yaml *y, const struct qd_table_group *g)
+{
+	qd_yaml_add(y, g->wanted != 0 ? "online" : "offline");
+	return g->wanted != 0;
+}
+
 /* The value of a key but `resources` and `parameters`. True: it need not be written. */
 static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
@@ -272,8 +278,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_RANDOM_SEED:
 		return p->group->random_seed == 0 || add_usual(y, key, p->group->random_seed);
 	case QD_KEY_WANTED:
-		qd_yaml_add(y, p->group->wanted != 0 ? "online" : "offline");
-		return p->group->wanted != 0;
+		return add_wanted(y, p->group);
 	case QD_KEY_FAILBACK:
 		return add_hours(y, p->group->failback);
 	case QD_KEY_PRIORITY:
@@ -316,6 +321,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_CHECK_TIMEOUT:
 	case QD_KEY_LOOKS_ALIVE_INTERVAL:
 	case QD_KEY_IS_ALIVE_INTERVAL:
+	case QD_KEY_STANDBY_INTERVAL:
 	case QD_KEY_SLOW_CHECKS:
 	case QD_KEY_AT_LEAST:
 	case QD_KEY_CHECK_DEPTH:

@@ -11,7 +11,8 @@ _Static_assert(sizeof(struct qd_control_groups) + QD_GROUPS_MAX * sizeof(struct 
 			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_table_resource) + QD_TABLE_TEXT_MAX +
 			       QD_FAILURES_MAX * sizeof(struct qd_failure) +
 			       QD_ARRIVALS_MAX * sizeof(struct qd_arrival) +
-			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_check_times) + 16 <=
+			       QD_NODES_MAX * sizeof(struct qd_standbys) +
+			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_check_times) + 24 <=
 		       QD_CONTROL_GROUPS_BYTES,
 	       "QD_CONTROL_GROUPS_BYTES is too small");
 
@@ -28,15 +29,28 @@ static bool group_is_good(const struct qd_control_group *g, const struct qd_tabl
 	return true;
 }
 
+static bool standbys_are_good(const struct qd_control_groups *g, size_t after, size_t len_bytes)
+{
+	if (g->standby_count > QD_NODES_MAX || g->standbys_at != (after + 7) / 8 * 8 ||
+	    len_bytes != g->standbys_at + g->standby_count * sizeof(struct qd_standbys))
+		return false;
+	for (uint32_t i = 0; i < g->standby_count; i++)
+		if (!qd_standbys_check(&qd_control_groups_standbys(g)[i]))
+			return false;
+	return true;
+}
+
 /* Behind the table, whose length its own check wants. */
 static bool history_is_good(const struct qd_control_groups *g, size_t len_bytes)
 {
 	if (g->failure_count > QD_FAILURES_MAX || g->failures_at % 8 != 0 || g->failures_at < g->table_at ||
 	    g->failures_at > len_bytes || g->arrival_count > QD_ARRIVALS_MAX ||
-	    g->check_count > QD_TABLE_RESOURCES_MAX ||
-	    len_bytes - g->failures_at != g->failure_count * sizeof(struct qd_failure) +
-						  g->arrival_count * sizeof(struct qd_arrival) +
-						  g->check_count * sizeof(struct qd_check_times))
+	    g->check_count > QD_TABLE_RESOURCES_MAX)
+		return false;
+	const size_t end = g->failures_at + g->failure_count * sizeof(struct qd_failure) +
+			   g->arrival_count * sizeof(struct qd_arrival) +
+			   g->check_count * sizeof(struct qd_check_times);
+	if (g->standby_count == 0 ? len_bytes != end : !standbys_are_good(g, end, len_bytes))
 		return false;
 	for (uint32_t i = 0; i < g->arrival_count; i++) {
 		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
@@ -87,6 +101,10 @@ bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd
 	    x->bytes != y->bytes || memcmp(x, y, x->bytes) != 0 || a->failure_count != b->failure_count ||
 	    memcmp(qd_control_groups_failures(a), qd_control_groups_failures(b),
 		   a->failure_count * sizeof(struct qd_failure)) != 0)
+		return true;
+	if (a->standby_count != b->standby_count ||
+	    memcmp(qd_control_groups_standbys(a), qd_control_groups_standbys(b),
+		   a->standby_count * sizeof(struct qd_standbys)) != 0)
 		return true;
 	for (uint32_t i = 0; i < a->count; i++) {
 		struct qd_control_group one = a->list[i];

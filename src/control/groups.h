@@ -4,10 +4,11 @@
 #define QD_CONTROL_GROUPS_H
 
 #include "control/history.h"
+#include "control/standbys.h"
 
 enum {
 	QD_GROUP_REASON_MAX = QD_HISTORY_REASON_MAX,
-	QD_CONTROL_GROUPS_BYTES = 3 << 20, /* of the longest block */
+	QD_CONTROL_GROUPS_BYTES = 4 << 20, /* of the longest block */
 };
 
 /* One group, in the order of the table. */
@@ -28,7 +29,8 @@ struct qd_control_group {
 	uint32_t unused;		     /* no byte between the members: they are compared as one */
 };
 
-/* Then `table` and `failures`, each at the next multiple of 8, and right behind them the arrivals and the times of checks. */
+/* Then `table` and `failures`, each at the next multiple of 8, and right behind them the arrivals and the times of checks. The
+ * standbys are the end, at a multiple of 8. */
 struct qd_control_groups {
 	uint32_t node_id;
 	uint32_t leader; /* who decides; 0: nobody now */
@@ -38,6 +40,8 @@ struct qd_control_groups {
 	uint32_t failure_count;
 	uint32_t arrival_count;
 	uint32_t check_count; /* by qd_checks_first() of the table */
+	uint32_t standbys_at;
+	uint32_t standby_count; /* nodes that have said which groups they could start */
 	char trouble
 		[2 *
 		 QD_GROUP_REASON_MAX]; /* a sentence: what only a person can end, on which node; "": nothing */
@@ -66,6 +70,11 @@ static inline const struct qd_check_times *qd_control_groups_checks(const struct
 {
 	return (const struct qd_check_times *)(const void *)(qd_control_groups_arrivals(g) +
 							     g->arrival_count);
+}
+
+static inline const struct qd_standbys *qd_control_groups_standbys(const struct qd_control_groups *g)
+{
+	return (const struct qd_standbys *)(const void *)((const char *)g + g->standbys_at);
 }
 
 /* They say different things, not only how much time is left or checks took. Both may be NULL: there are no groups. */

@@ -13,7 +13,7 @@
 /* What the words of a request say; its digest is that of the new configuration. */
 struct words {
 	uint32_t ask; /* enum qd_control_ask, or one of enum qd_forward_word */
-	uint32_t to;  /* a node; of QD_RESOURCE_WORD the resource's id */
+	uint32_t to;  /* a node; of QD_RESOURCE_WORD the resource's id; of QD_REPORT_WORD its parts */
 	struct qd_tag from;
 	uint32_t group; /* id */
 	bool reset;
@@ -286,7 +286,7 @@ static void answer_document(const struct qd_forward *f, uint64_t number, const s
 	uint8_t bytes[QD_TRANSFER_ANSWER_MAX];
 	struct qd_fields fields = qd_fields_writing(bytes, sizeof(bytes));
 	if (w->ask == QD_REPORT_WORD)
-		f->config.report(f->config.context, digest);
+		f->config.report(f->config.context, w->to, digest);
 	else
 		f->config.output(f->config.context, w->group, w->to, digest);
 	walk_report(&fields, digest);

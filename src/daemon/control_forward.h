@@ -25,7 +25,7 @@ struct qd_forward_config {
 	void (*resource_order)(void *context, uint32_t group, uint32_t resource, bool reset,
 			       struct qd_control_reply *reply);
 	/* What this node knows of its groups goes into the transfer: the digest. */
-	void (*report)(void *context, uint8_t digest[QD_DIGEST_BYTES]);
+	void (*report)(void *context, uint32_t parts, uint8_t digest[QD_DIGEST_BYTES]);
 	/* The same of what its resources printed. */
 	void (*output)(void *context, uint32_t group, uint32_t resource, uint8_t digest[QD_DIGEST_BYTES]);
 	void *context;

@@ -49,6 +49,8 @@ static void on_runner_message(void *context, const struct qd_runner_message *m)
 		qd_shell_groups_failed(s->groups, &m->failure);
 	if (m->tell == QD_RUNNER_CHECKS && s->groups != NULL)
 		qd_shell_groups_checked(s->groups, &m->checks);
+	if (m->tell == QD_RUNNER_STANDBY)
+		qd_shell_standby_told(s, &m->standby);
 	if (m->tell != QD_RUNNER_REPORT)
 		return;
 	ev.u.group.report = m->report;

@@ -179,5 +179,7 @@ void qd_shell_order_resource_named(void *context, const char *group, const char 
 size_t qd_shell_write_groups(void *context, void *to, size_t cap_bytes)
 {
 	const struct qd_shell *s = context;
-	return s->groups != NULL ? qd_shell_groups_show(s->groups, qd_clock_now(), to, cap_bytes) : 0;
+	const size_t len =
+		s->groups != NULL ? qd_shell_groups_show(s->groups, qd_clock_now(), to, cap_bytes) : 0;
+	return len > 0 ? qd_shell_standby_show(s, to, len, cap_bytes) : 0;
 }

@@ -43,15 +43,27 @@ struct qd_shell_watchdog {
 	struct qd_mono reset_at;      /* ask the kernel, if that is still to be done then */
 };
 
-/* What other nodes know of their groups, asked for when somebody looks here. */
+/* What other nodes know of their groups, asked for when somebody looks here, and of one node after the other anyway. */
 struct qd_shell_reports {
 	struct qd_round round;
 	bool fetching; /* the answer that comes next is a report */
+	bool unasked;  /* this round is for nobody, and to one node alone */
+	bool wanted;   /* somebody waits for the next one */
+	uint32_t turn; /* the node that was asked so last */
+	struct qd_mono turn_at;
 	struct qd_mono fresh_until;
 	uint64_t silent; /* nodes that did not answer, or do not know the question: left out for a while */
 	struct qd_mono silent_until;
 	uint8_t digests[QD_NODES_MAX + 1][QD_DIGEST_BYTES]; /* of what each node said last */
 	uint8_t *own;					    /* room for this node's */
+};
+
+/* Which node could start which group. */
+struct qd_shell_standby {
+	struct qd_standbys_own own;
+	uint64_t heard;				/* in the turn before */
+	uint8_t misses[QD_NODES_MAX];		/* [id - 1]: questions in a row that it has not answered */
+	struct qd_standbys nodes[QD_NODES_MAX]; /* [id - 1] */
 };
 
 /* What resources printed, on its way to a person. */
@@ -85,6 +97,7 @@ struct qd_shell {
 	bool order_resets;
 	uint32_t order_then; /* a group whose failures the leader is to forget after that; 0: none */
 	struct qd_shell_reports reports;
+	struct qd_shell_standby standby;
 	struct qd_shell_output output;
 	struct qd_judge *judge;
 	struct qd_io judge_io;
@@ -160,8 +173,19 @@ int qd_shell_open_reports(struct qd_shell *s); /* 0 or -QD_ERR_NOMEM */
 void qd_shell_close_reports(struct qd_shell *s);
 /* Somebody looks at the groups. True: other nodes are asked first, and the control server is told when that is over. */
 bool qd_shell_look_at_groups(void *shell);
-/* Another node asks: the digest of what it can fetch. */
-void qd_shell_report(void *shell, uint8_t digest[QD_DIGEST_BYTES]);
+/* Another node asks: the digest of what it can fetch. `parts`: that it reads besides the report. */
+void qd_shell_report(void *shell, uint32_t parts, uint8_t digest[QD_DIGEST_BYTES]);
+
+/* shell_standby.c */
+void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_told *told); /* by the runner */
+/* As qd_standbys_write() of this node, and qd_standbys_read() of another one. */
+size_t qd_shell_standby_write(const struct qd_shell *s, uint8_t to[QD_STANDBYS_BYTES_MAX]);
+size_t qd_shell_standby_read(struct qd_shell *s, uint32_t from, const uint8_t *data, size_t len_bytes);
+/* What a node said is forgotten when it answers no more, or is heard no more: the second one every turn. */
+void qd_shell_standby_asked(struct qd_shell *s, uint32_t id, bool answered);
+void qd_shell_standby_think(struct qd_shell *s);
+/* Goes on behind the len_bytes of qd_shell_groups_show(), in the same way. */
+size_t qd_shell_standby_show(const struct qd_shell *s, void *to, size_t len_bytes, size_t cap_bytes);
 
 /* Every turn: questions to other nodes, of this file, shell_orders.c and shell_output.c. */
 void qd_shell_think_rounds(struct qd_shell *s);

@@ -84,12 +84,12 @@ enum qd_ocf_status qd_disks_monitor(const struct qd_disks *d)
 
 /* ------------------------------------------------ start */
 
-static bool may_take(const char *given, struct qd_key own, struct qd_key *highest)
+static bool may_take(const char *given, bool standby, struct qd_key own, struct qd_key *highest)
 {
 	struct qd_disk_found found;
 	char why[QD_DISK_WHY_MAX];
 	if (qd_disk_find(given, &found, why) && !qd_disk_is_foreign(&found, why))
-		return qd_own_may_take(given, own, highest);
+		return standby ? qd_own_could_take(given, own) : qd_own_may_take(given, own, highest);
 	qd_own_say("%s", why);
 	return false;
 }
@@ -98,7 +98,7 @@ static bool may_take(const char *given, struct qd_key own, struct qd_key *highes
 static bool may_take_all(const struct qd_disks *d, struct qd_key own, struct qd_key *highest)
 {
 	for (uint32_t i = 0; i < d->count; i++)
-		if (!may_take(d->given[i], own, highest))
+		if (!may_take(d->given[i], false, own, highest))
 			return false;
 	return true;
 }
@@ -195,7 +195,7 @@ enum qd_ocf_status qd_disks_validate(const struct qd_disks *d)
 	const struct qd_key last = qd_disk_key_last(first_key(d));
 	struct qd_key highest = {0};
 	for (uint32_t i = 0; i < d->count; i++)
-		if (!is_taken(d, i) && !may_take(d->given[i], last, &highest))
+		if (!is_taken(d, i) && !may_take(d->given[i], d->standby, last, &highest))
 			return QD_OCF_INSTALLED;
 	return QD_OCF_SUCCESS;
 }

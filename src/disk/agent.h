@@ -25,6 +25,7 @@ struct qd_disks {
 	const char *cluster; /* may be NULL for a stop and a monitor */
 	uint64_t token;	     /* 0: of no start */
 	bool foreign;	     /* the cluster is another manager's, and has no tokens */
+	bool standby;	     /* quorumd asks whether this node could take over */
 };
 
 /* Names between commas, without the blanks around them. False: none, too many, or one too long. */

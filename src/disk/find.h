@@ -35,6 +35,9 @@ bool qd_disk_path_runs(const char *name);
 /* Nobody has it mounted, swaps to it, or has built another device on it or on a part of it. False: who. */
 bool qd_disk_is_free(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
 
+/* The same by the kernel's tables alone, which know mounts and swap: whoever opens it at that moment is not kept out. */
+bool qd_disk_seems_free(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
+
 /* Write what is not written yet, and forget the rest. False: not all could be written. */
 bool qd_disk_flush(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
 

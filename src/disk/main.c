@@ -76,6 +76,7 @@ static enum qd_ocf_status read_environment(struct qd_disks *d, bool strict)
 	const char *wwid = variable("OCF_RESKEY_wwid");
 	const char *token = variable("QUORUMD_EPOCH");
 	d->cluster = variable("QUORUMD_CLUSTER");
+	d->standby = variable("QUORUMD_STANDBY") != NULL;
 	d->token = token != NULL ? strtoull(token, NULL, 10) : 0;
 	if ((device != NULL) == (wwid != NULL) || !qd_disks_split(device != NULL ? device : wwid, d)) {
 		(void)fprintf(

@@ -95,13 +95,13 @@ bool qd_own_is_ours(const struct qd_own *d, const struct qd_disk_taken *taken)
 	return false;
 }
 
-bool qd_own_may_take(const char *given, struct qd_key own, struct qd_key *highest)
+static bool look(const char *given, bool aside, struct qd_key own, struct qd_key *highest)
 {
 	struct qd_own d;
 	char why[QD_DISK_WHY_MAX];
 	if (!qd_own_open(given, &d))
 		return false;
-	bool good = qd_disk_is_free(&d.found, why) &&
+	bool good = (aside ? qd_disk_seems_free : qd_disk_is_free)(&d.found, why) &&
 		    (d.found.map[0] == '\0' || qd_multipath_fits(&d.found, why));
 	if (!good)
 		qd_own_say("%s", why);
@@ -112,6 +112,17 @@ bool qd_own_may_take(const char *given, struct qd_key own, struct qd_key *highes
 	}
 	qd_disk_scsi_close(&d.scsi);
 	return good;
+}
+
+bool qd_own_may_take(const char *given, struct qd_key own, struct qd_key *highest)
+{
+	return look(given, false, own, highest);
+}
+
+bool qd_own_could_take(const char *given, struct qd_key own)
+{
+	struct qd_key highest = {0};
+	return look(given, true, own, &highest);
 }
 
 /* Whatever this machine's memory still holds of the disk gets to it under the key that it was written under, or never. */

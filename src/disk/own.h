@@ -27,6 +27,8 @@ bool qd_own_is_ours(const struct qd_own *d, const struct qd_disk_taken *taken);
 
 /* Nothing forbids to take it under that key, and nobody here uses it. Touches nothing. *highest is raised to its highest key. */
 bool qd_own_may_take(const char *given, struct qd_key own, struct qd_key *highest);
+/* The same where a start may come at any moment: it never holds the device. */
+bool qd_own_could_take(const char *given, struct qd_key own);
 /* After that: get rid of old data, remember the key, and register it by `step`. */
 bool qd_own_take(const char *given, qd_disk_step *step, struct qd_key own);
 

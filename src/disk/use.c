@@ -117,6 +117,19 @@ bool qd_disk_is_free(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX
 	return true;
 }
 
+bool qd_disk_seems_free(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX])
+{
+	char use[440];
+	for (uint32_t i = 0; front(found, i) != NULL; i++) {
+		const char *name = front(found, i);
+		if (!find_mount(name, use, sizeof(use)) && !find_swap(name, use, sizeof(use)))
+			continue;
+		(void)snprintf(why, QD_DISK_WHY_MAX, "%s (/dev/%s) is in use: %s", found->given, name, use);
+		return false;
+	}
+	return true;
+}
+
 /* ------------------------------------------------ rid of it */
 
 bool qd_disk_flush(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX])

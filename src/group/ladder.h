@@ -59,6 +59,7 @@ struct qd_resource_rule {
 	struct qd_span terminate_timeout; /* of the forced stop, where that is more than QD_KILLING_MS */
 	struct qd_reactions on_failure;
 	enum qd_output_kept output;
+	struct qd_span standby_interval; /* of the looks where it does not run; 0: none */
 };
 
 /*

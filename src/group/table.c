@@ -34,7 +34,7 @@ static bool rule_is_good(const struct qd_resource_rule *r, uint32_t count)
 	const uint64_t others = count == QD_RESOURCES_MAX ? UINT64_MAX : (UINT64_C(1) << count) - 1;
 	return (r->needs & ~others) == 0 && r->start_timeout.ns > 0 && r->stop_timeout.ns > 0 &&
 	       r->check_timeout.ns > 0 && r->looks_alive_interval.ns >= 0 && r->is_alive_interval.ns >= 0 &&
-	       r->restart_delay.ns >= 0 && r->restart_period.ns >= 0 &&
+	       r->standby_interval.ns >= 0 && r->restart_delay.ns >= 0 && r->restart_period.ns >= 0 &&
 	       r->restart_threshold <= QD_RESTARTS_MAX && r->off <= 1 && r->behind <= 1 &&
 	       (uint32_t)r->restart_action < QD_RESTART_ACTION_COUNT && r->terminate_timeout.ns >= 0 &&
 	       qd_reactions_are_good(&r->on_failure) && (uint32_t)r->output < QD_OUTPUT_COUNT;

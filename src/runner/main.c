@@ -73,7 +73,11 @@ static bool send_all(struct program *p)
 	for (; m != NULL && r->configured && r->queue_count == 0 && (r->lost || send_one(m));
 	     m = qd_works_next(&r->works))
 		qd_works_told(&r->works, qd_process_now());
-	return r->queue_count == 0 && m == NULL;
+	if (r->queue_count > 0 || m != NULL)
+		return false;
+	while ((m = qd_standby_next(&r->standby, &r->works)) != NULL && (r->lost || send_one(m)))
+		qd_standby_told(&r->standby, &r->works);
+	return m == NULL;
 }
 
 static int on_outputs(sd_event_source *source, int fd, uint32_t events, void *context);
@@ -99,6 +103,8 @@ static bool must_wait_for_reset(const struct program *p)
 static void settle(struct program *p)
 {
 	bool good = false;
+	qd_standby_look(&p->runner.standby, &p->runner.works,
+			qd_process_now()); /* a group may be down by now */
 	const bool sent = send_all(p);
 	qd_runner_feed(&p->runner);
 	qd_feeder_look(&p->runner.feeder, qd_process_now());

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -26,6 +27,7 @@ enum {
 	KILL_PAUSE_MS = 2, /* between two rounds of killing: exits need a moment */
 	NAME_BYTES = 16,   /* as much of it as the kernel keeps */
 	VERDICT_UNKNOWN = -1,
+	ASIDE_NICE = 10, /* a tenth of a busy processor: it gives way, and does not starve */
 };
 
 struct entry {
@@ -131,6 +133,25 @@ pid_t qd_process_spawn(const struct qd_process_start *start)
 	if (pid == 0)
 		become(start);
 	return pid;
+}
+
+pid_t qd_process_fork_aside(const char *name)
+{
+	const pid_t parent = getpid();
+	const pid_t pid = fork();
+	if (pid != 0)
+		return pid;
+	sigset_t none;
+	(void)sigemptyset(&none);
+	if (syscall(SYS_close_range, 3u, ~0u, 0u) != 0 || prctl(PR_SET_NAME, name) != 0 ||
+	    prctl(PR_SET_PDEATHSIG, SIGTERM) != 0 || getppid() != parent || !qd_process_adopt() ||
+	    setsid() < 0)
+		_exit(126);
+	give_up_oom_protection();
+	(void)setpriority(PRIO_PROCESS, 0, ASIDE_NICE); /* refused only where it is lower already */
+	(void)sigaction(SIGTERM, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+	(void)sigprocmask(SIG_SETMASK, &none, NULL); /* neither can fail with these arguments */
+	return 0;
 }
 
 /* "pid (name with blanks and parentheses) S ppid ..." (proc(5)); fields are counted from the last ')'. */

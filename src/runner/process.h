@@ -35,6 +35,10 @@ struct qd_process_start {
 #define QD_NOT_EXECUTED "not executed: "
 pid_t qd_process_spawn(const struct qd_process_start *start);
 
+/* As fork(), for slow work that nothing waits for. The child has that name, nothing open but 0, 1 and 2, a low priority and no
+ * blocked signal, is the subreaper of what it starts, and gets SIGTERM when this process ends. */
+pid_t qd_process_fork_aside(const char *name);
+
 /* Which of this process's children are meant, each with all that is below it. */
 enum qd_process_chosen {
 	QD_PROCESS_SPARED = 0,

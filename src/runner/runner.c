@@ -43,6 +43,7 @@ void qd_runner_init(struct qd_runner *r, int output_fd)
 		.keeper = {.next = QD_NEVER},
 	};
 	qd_works_init(&r->works);
+	qd_standby_init(&r->standby);
 	qd_feeder_init(&r->feeder);
 }
 
@@ -67,11 +68,11 @@ static void set_kill_at(struct qd_runner *r, struct qd_mono now)
 	r->kill_at = qd_window_kill_at(&r->lease, stopped_by(r), now);
 }
 
-/* Whose processes are the script's: all but quorum-api, quorum-hold and those of the table's resources. */
+/* Whose processes are the script's: all but quorum-api, quorum-hold, a scout and those of the table's resources. */
 static enum qd_process_chosen choose(const void *context, pid_t child, const char *name)
 {
 	const struct qd_runner *r = context;
-	const bool helps = child == r->keeper.pid || child == r->feeder.holder.pid;
+	const bool helps = child == r->keeper.pid || child == r->feeder.holder.pid || child == r->standby.pid;
 	return helps || qd_works_have(&r->works, child, name) ? QD_PROCESS_SPARED : QD_PROCESS_MEANT;
 }
 
@@ -272,13 +273,15 @@ void qd_runner_look(struct qd_runner *r, struct qd_mono now)
 
 bool qd_runner_has_work(const struct qd_runner *r)
 {
-	return qd_works_is_due(&r->works);
+	return qd_works_is_due(&r->works) || r->standby.ready;
 }
 
 void qd_runner_work(struct qd_runner *r, struct qd_mono now)
 {
 	qd_runner_look(r, now);
 	qd_runner_feed(r); /* before there is a process */
+	if (!qd_works_is_due(&r->works))
+		qd_standby_turn(&r->standby, &r->works, now);
 	qd_works_turn(&r->works, now);
 }
 
@@ -364,7 +367,8 @@ static void script_ended(struct qd_runner *r, int status, struct qd_mono now)
 void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono now)
 {
 	qd_runner_look(r, now);
-	if (qd_keeper_exited(&r->keeper, pid, status, now) || qd_feeder_exited(&r->feeder, pid, status))
+	if (qd_keeper_exited(&r->keeper, pid, status, now) || qd_feeder_exited(&r->feeder, pid, status) ||
+	    qd_standby_exited(&r->standby, &r->works, pid, now))
 		return;
 	if (r->script_pid != 0 && pid == r->script_pid)
 		script_ended(r, status, now);
@@ -537,6 +541,7 @@ void qd_runner_quit(struct qd_runner *r, struct qd_mono now)
 struct qd_mono qd_runner_deadline(const struct qd_runner *r)
 {
 	struct qd_mono at = qd_mono_min(qd_mono_min(r->next, r->keeper.next), qd_works_deadline(&r->works));
+	at = qd_mono_min(at, r->standby.next);
 	if (may_run(r))
 		at = qd_mono_min(at, r->lease.begin_stop);
 	if (is_stopping(r))

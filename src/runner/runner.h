@@ -8,6 +8,7 @@
 #include "runner/feeder.h"
 #include "runner/keeper.h"
 #include "runner/runner_proto.h"
+#include "runner/standby.h"
 #include "runner/window.h"
 #include "runner/works.h"
 
@@ -78,6 +79,7 @@ struct qd_runner {
 	int output_fd; /* what scripts write to */
 	struct qd_keeper keeper;
 	struct qd_works works;
+	struct qd_standby_turns standby;
 	struct qd_feeder feeder;
 
 	uint32_t queue_count;

@@ -11,6 +11,7 @@
 #include "core/trace.h"
 #include "control/checks.h"
 #include "control/failure.h"
+#include "control/standby.h"
 #include "group/table.h"
 #include "runner/claim.h"
 
@@ -113,7 +114,8 @@ enum qd_runner_tell {
 	QD_RUNNER_NOTE,	  /* `level`, `text`: a line for the log */
 	QD_RUNNER_GROUP,  /* `group`, after every change of it and once after a table; `turn`, `text`: why */
 	QD_RUNNER_FAILURE, /* `failure`: of a resource, after every change; none is left when its counts are 0 */
-	QD_RUNNER_CHECKS, /* `checks`: of a resource, after each one that is timed, and once after a table */
+	QD_RUNNER_CHECKS,  /* `checks`: of a resource, after each one that is timed, and once after a table */
+	QD_RUNNER_STANDBY, /* `standby`: of a group, after every change of it, and once when it is new */
 	QD_RUNNER_TELL_COUNT,
 };
 
@@ -142,6 +144,7 @@ struct qd_runner_message {
 	struct qd_runner_group group;	/* QD_RUNNER_GROUP */
 	struct qd_failure failure;	/* QD_RUNNER_FAILURE; its node is this one */
 	struct qd_runner_checks checks; /* QD_RUNNER_CHECKS; as above */
+	struct qd_standby_told standby; /* QD_RUNNER_STANDBY */
 };
 
 static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner_config *c)
@@ -227,6 +230,10 @@ static inline void qd_runner_message_fields(struct qd_fields *f, struct qd_runne
 		qd_field_u32(f, &m->checks.group);
 		qd_field_u32(f, &m->checks.resource);
 		qd_field_check_times(f, &m->checks.times);
+	}
+	if (m->tell == QD_RUNNER_STANDBY) {
+		qd_field_standby(f, &m->standby.is);
+		qd_field_text(f, m->standby.text, sizeof(m->standby.text));
 	}
 }
 

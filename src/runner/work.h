@@ -28,6 +28,16 @@ struct qd_work_order {
 	uint64_t token; /* of a start */
 };
 
+/* Whether it could start here: standby.c's. Zeros at first. */
+struct qd_work_standby {
+	bool current;	/* `at` goes by the newest table */
+	bool same;	/* no table has changed its resources since `found` */
+	bool stands_by; /* this node may run it, and does not */
+	bool told;
+	struct qd_mono at; /* the next look is due */
+	struct qd_standby_told found;
+};
+
 struct qd_work {
 	struct qd_work_place *place;
 	struct qd_definition *definition;   /* that it works with; NULL: nothing is known of it */
@@ -46,6 +56,7 @@ struct qd_work {
 	bool due;	     /* `message` is to be sent */
 	struct qd_runner_message message;
 	struct qd_failures failures;
+	struct qd_work_standby standby;
 	struct qd_ladder ladder;
 	struct qd_task tasks[QD_RESOURCES_MAX];
 };

@@ -117,6 +117,8 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 	k->due = true;
 	k->gone = false;
 	k->changes = !same;
+	k->standby.current = false;
+	k->standby.same = k->standby.same && same;
 	qd_work_keep(k, g != NULL && qd_table_keeps(t, g), now);
 	if (same)
 		qd_work_define(k, w->newest, g);

@@ -81,3 +81,20 @@ tests:
           - exp_labels: {severity: warning, job: quorumd, instance: a, group: web, resource: server}
             exp_annotations: {summary: web/server has failed on a}
       - {eval_time: 18m, alertname: QuorumdResourceFails}
+
+  # both nodes say it of beta: one alert
+  - interval: 1m
+    input_series:
+      - {series: 'quorumd_info{job="quorumd",instance="a",cluster="shop",node="alpha",version="1"}', values: 1x11}
+      - {series: 'quorumd_info{job="quorumd",instance="b",cluster="shop",node="beta",version="1"}', values: 1x11}
+      - {series: 'quorumd_standby_groups{job="quorumd",instance="a",peer="alpha",answer="yes"}', values: 1x11}
+      - {series: 'quorumd_standby_groups{job="quorumd",instance="a",peer="beta",answer="no"}', values: 0 0 1x4 0x4}
+      - {series: 'quorumd_standby_groups{job="quorumd",instance="b",peer="beta",answer="no"}', values: 0 0 1x4 0x4}
+    alert_rule_test:
+      - {eval_time: 3m30s, alertname: QuorumdCannotTakeOver}
+      - eval_time: 4m
+        alertname: QuorumdCannotTakeOver
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, peer: beta}
+            exp_annotations: {summary: "beta of shop could not take a group over: quorumctl why"}
+      - {eval_time: 8m, alertname: QuorumdCannotTakeOver}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A bus of its own, and on it what answers as systemd's manager for one unit, web.service, which is one process. Files of
- * the test's folder change what it does: unit.fails (a start), unit.hangs (a stop), unit.leaves (a stop, a process). */
+ * the test's folder change what it does: unit.fails (a start), unit.hangs (a stop), unit.leaves (a stop, a process),
+ * unit.enabled, and unit.load, which holds its LoadState. */
 #ifndef QD_TESTS_SYSTEMD_MOCK_H
 #define QD_TESTS_SYSTEMD_MOCK_H
 
@@ -150,6 +151,26 @@ static inline int mock_state(sd_bus *bus, const char *object, const char *interf
 						   : "failed");
 }
 
+static inline int mock_file(sd_bus *bus, const char *object, const char *interface, const char *property,
+			    sd_bus_message *reply, void *context, sd_bus_error *error)
+{
+	(void)bus;
+	(void)object;
+	(void)interface;
+	(void)context;
+	(void)error;
+	return sd_bus_message_append(reply, "s",
+				     strcmp(property, "Id") == 0 ? "web.service" : text_of("unit.load"));
+}
+
+static inline int mock_file_state(sd_bus_message *m, void *context, sd_bus_error *error)
+{
+	(void)context;
+	if (!mock_knows(m, error))
+		return -ENOENT;
+	return sd_bus_reply_method_return(m, "s", is_there("unit.enabled") ? "enabled" : "disabled");
+}
+
 static const sd_bus_vtable MOCK_MANAGER_TABLE[] = {
 	SD_BUS_VTABLE_START(0),
 	SD_BUS_METHOD("Subscribe", "", "", mock_nothing, SD_BUS_VTABLE_UNPRIVILEGED),
@@ -158,6 +179,7 @@ static const sd_bus_vtable MOCK_MANAGER_TABLE[] = {
 	SD_BUS_METHOD("KillUnit", "ssi", "", mock_kill, SD_BUS_VTABLE_UNPRIVILEGED),
 	SD_BUS_METHOD("LoadUnit", "s", "o", mock_load, SD_BUS_VTABLE_UNPRIVILEGED),
 	SD_BUS_METHOD("GetUnitProcesses", "s", "a(sus)", mock_processes, SD_BUS_VTABLE_UNPRIVILEGED),
+	SD_BUS_METHOD("GetUnitFileState", "s", "s", mock_file_state, SD_BUS_VTABLE_UNPRIVILEGED),
 	SD_BUS_SIGNAL("JobRemoved", "uoss", 0),
 	SD_BUS_VTABLE_END,
 };
@@ -165,6 +187,8 @@ static const sd_bus_vtable MOCK_MANAGER_TABLE[] = {
 static const sd_bus_vtable MOCK_UNIT_TABLE[] = {
 	SD_BUS_VTABLE_START(0),
 	SD_BUS_PROPERTY("ActiveState", "s", mock_state, 0, 0),
+	SD_BUS_PROPERTY("LoadState", "s", mock_file, 0, 0),
+	SD_BUS_PROPERTY("Id", "s", mock_file, 0, 0),
 	SD_BUS_VTABLE_END,
 };
 

@@ -346,7 +346,9 @@ static void health(void)
 	equals(json_array_get(json_object_get(s, "groups"), SHOWN_DB),
 	       "{\"name\":\"db\",\"state\":\"offline\",\"node\":null,\"why\":\"it is not "
 	       "wanted\",\"wanted\":\"offline\",\"good\":true,"
-	       "\"since_unix_ms\":null,\"failures\":[],\"farm\":null}");
+	       "\"since_unix_ms\":null,\"failures\":[],\"farm\":null,"
+	       "\"standby\":{\"unknown\":[\"alpha\",\"beta\",\"gamma\"],"
+	       "\"yes\":[],\"perhaps\":[],\"no\":[]}}");
 	json_decref(s);
 	g->list[SHOWN_WEB].is = QD_GROUP_IS_STARTING;
 	s = parsed(qd_json_status(snapshot, g));

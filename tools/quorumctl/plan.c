@@ -223,7 +223,7 @@ int qd_ctl_plan_run(int argc, char **argv)
 	if (status == 0)
 		status = print(plans, json);
 	json_decref(plans);
-	qd_edit_close(&facts.config);
+	qd_facts_close(&facts);
 	free(text);
 	return status;
 }

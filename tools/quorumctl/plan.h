@@ -90,6 +90,9 @@ void qd_case_count(struct qd_case *c);
 /* plan_rehearse.c: then what becomes of the groups. False: memory is short. */
 bool qd_case_rehearse(struct qd_case *c);
 
+/* plan_standby.c: then whether the nodes that get groups could start them, by their own word; sentences go to `notes`. */
+enum qd_case_answer qd_case_standby(const struct qd_case *c, json_t *notes);
+
 /* plan_words.c: then all of it as a document; `refusal`: why `config apply` would not do it, or NULL. NULL: memory is short. */
 json_t *qd_case_document(const struct qd_case *c, const char *refusal);
 

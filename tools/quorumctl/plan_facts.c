@@ -167,6 +167,7 @@ static void take_group(struct qd_facts *f, const struct documents *d, uint32_t i
 	struct qd_facts_group *g = &f->groups[i];
 	*g = (struct qd_facts_group){
 		.node = named(f, shown, "node"),
+		.shown = shown,
 		.failed = says(shown, "why", qd_group_why_text(QD_WHY_FAILED)),
 		.held = says(shown, "why", qd_group_why_text(QD_WHY_HELD)),
 	};
@@ -246,7 +247,7 @@ static int read_once(struct qd_facts *f, bool *quorate, bool *whole)
 	(void)clock_gettime(CLOCK_REALTIME, &now); /* cannot fail for this clock */
 	d.unix_ms = (int64_t)now.tv_sec * 1000;
 	f->hour = localtime_r(&now.tv_sec, &local) != NULL ? (uint32_t)local.tm_hour : 0;
-	qd_edit_close(&f->config);
+	qd_facts_close(f);
 	int status = qd_edit_open(&f->config, NULL);
 	if (status == 0)
 		status = qd_groups_get(&ask, &d.groups);
@@ -256,7 +257,7 @@ static int read_once(struct qd_facts *f, bool *quorate, bool *whole)
 		status = get(f, "/v1/status", &d.status);
 	*quorate = json_is_true(json_object_get(json_object_get(d.status, "quorum"), "quorate"));
 	*whole = status == 0 && take(f, &d);
-	json_decref(d.groups);
+	f->documents = d.groups;
 	json_decref(d.history);
 	json_decref(d.status);
 	return status;
@@ -284,4 +285,11 @@ int qd_facts_read(struct qd_facts *f)
 	qd_ctl_complain("plan: votes or configuration are just changing: ask again; if that lasts, "
 			"\"quorumctl status\" says why");
 	return qd_ctl_exit_status(QD_ERR_TIMEOUT);
+}
+
+void qd_facts_close(struct qd_facts *f)
+{
+	qd_edit_close(&f->config);
+	json_decref(f->documents);
+	f->documents = NULL;
 }

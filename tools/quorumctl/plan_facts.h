@@ -8,12 +8,13 @@
 enum { QD_FACTS_TEXT_BYTES = 256 };
 
 struct qd_facts_group {
-	uint32_t node;	    /* 0: nowhere */
-	bool failed;	    /* nowhere, until retry_period is over */
-	bool held;	    /* the same, by failover_threshold */
-	uint64_t gave_up;   /* nodes that have most likely given it up */
-	uint64_t perhaps;   /* nodes of which the opposite may be true: each knows that only of itself */
-	uint32_t failovers; /* the leader has counted at most so many */
+	uint32_t node;	     /* 0: nowhere */
+	bool failed;	     /* nowhere, until retry_period is over */
+	bool held;	     /* the same, by failover_threshold */
+	uint64_t gave_up;    /* nodes that have most likely given it up */
+	uint64_t perhaps;    /* nodes of which the opposite may be true: each knows that only of itself */
+	uint32_t failovers;  /* the leader has counted at most so many */
+	const json_t *shown; /* its document, in `documents` */
 };
 
 struct qd_facts {
@@ -28,12 +29,14 @@ struct qd_facts {
 	int64_t detection_ms; /* at most, until a death is noticed */
 	int64_t lasts_ms;     /* rights outlast the leader so long, with time for a new view */
 	uint32_t hour;
+	json_t *documents;			     /* of the groups; owned */
 	char unrest[QD_FACTS_TEXT_BYTES];	     /* what is under way, or stuck; "": nothing */
 	struct qd_facts_group groups[QD_GROUPS_MAX]; /* in the order of config.groups */
 };
 
 /* config.command and config.socket are set. The exit status, after a message: also without networks, and without quorum. The
- * caller ends it with qd_edit_close() in any case. */
+ * caller ends it with qd_facts_close() in any case. */
 int qd_facts_read(struct qd_facts *f);
+void qd_facts_close(struct qd_facts *f);
 
 #endif

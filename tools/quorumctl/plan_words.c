@@ -439,12 +439,15 @@ json_t *qd_case_document(const struct qd_case *c, const char *refusal)
 	static const char *const kinds[QD_CASE_KIND_COUNT] = {"node-dies", "group-fails", "config"};
 	json_t *doubts = doubts_of(c);
 	json_t *groups = json_array();
+	json_t *notes = notes_of(c);
+	const enum qd_case_answer starts = refusal != NULL ? QD_CASE_NO : qd_case_standby(c, notes);
 	const bool certain = json_array_size(doubts) == 0 && c->quorum != QD_CASE_UNKNOWN;
+	const enum qd_case_answer places = fits(c, certain);
 	for (uint32_t i = 0; i < c->count; i++)
 		(void)json_array_append_new(groups, group_of(c, &c->groups[i], certain));
 	return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "event", kinds[c->kind], "subject",
 			 qd_document_text(c->subject), "fits",
-			 answer_of(refusal != NULL ? QD_CASE_NO : fits(c, certain)), "refused",
-			 refusal != NULL ? qd_document_text(refusal) : json_null(), "quorum", quorum_of(c),
-			 "groups", groups, "notes", notes_of(c), "doubts", doubts);
+			 answer_of(starts == QD_CASE_YES || places == QD_CASE_NO ? places : starts),
+			 "refused", refusal != NULL ? qd_document_text(refusal) : json_null(), "quorum",
+			 quorum_of(c), "groups", groups, "notes", notes, "doubts", doubts);
 }

@@ -153,6 +153,7 @@ static void print_status(const json_t *s)
 	qd_status_print_quorum(s);
 	print_self(s);
 	qd_status_print_groups(s);
+	qd_status_print_standby(s);
 	qd_status_print_margin(s);
 	qd_status_print_arbitration(s);
 	print_nodes(s);

@@ -26,6 +26,11 @@ void qd_status_print_failures(const json_t *list, const char *indent, size_t mos
 /* One a line; of many only those that are not as they are wanted. */
 void qd_status_print_groups(const json_t *s);
 
+/* Which nodes could take over, in a line. */
+void qd_status_print_standby(const json_t *s);
+/* The entry of that node below `answer` in a group's "standby"; NULL: it is not there. */
+const json_t *qd_status_standby(const json_t *group, const char *answer, const char *node);
+
 /* How much may still go wrong, and what was decided last. */
 void qd_status_print_margin(const json_t *s);
 void qd_status_print_arbitration(const json_t *s);

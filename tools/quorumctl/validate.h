@@ -76,4 +76,7 @@ bool qd_validate_machine(struct qd_validate *v, enum qd_machine_part part);
 /* "beta on network 0", with the number that status and network list show. */
 void qd_validate_link_name(const char *node, uint32_t network, char to[QD_VALIDATE_THING_BYTES]);
 
+/* A part of config: units of systemd. */
+void qd_validate_units(struct qd_validate *v);
+
 #endif

@@ -228,6 +228,7 @@ void qd_validate_config(struct qd_validate *v)
 		qd_findings_add(f, QD_FINDING_PASSED, "agents",
 				"every file that a resource names can be run here, and no agent's meta-data "
 				"refuses a parameter");
+	qd_validate_units(v);
 	if (c->has_cluster && qd_validate_machine(v, QD_MACHINE_KEY))
 		qd_findings_add(f, QD_FINDING_PASSED, "key", "%s is valid, and nobody else can read it",
 				c->key_file);

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether one node could start one group now: found by quorum-runner, which looks, kept by quorumd, shown to people. Nothing is
+ * decided by it. */
+#ifndef QD_CONTROL_STANDBY_H
+#define QD_CONTROL_STANDBY_H
+
+#include "control/fields.h"
+
+enum { QD_STANDBY_TEXT_MAX = 224 }; /* a path and its mend */
+
+/* The later, the worse. */
+enum qd_could {
+	QD_COULD_UNKNOWN = 0, /* it has not looked, or runs the group */
+	QD_COULD_YES,
+	QD_COULD_PERHAPS, /* nothing speaks against it, and something cannot be told before a start */
+	QD_COULD_NOT,
+	QD_COULD_COUNT,
+};
+
+struct qd_standby {
+	uint32_t group;	   /* qd_group_id() of the names: a change of the configuration moves none of them */
+	uint32_t resource; /* that the reason is about; 0: there is none */
+	uint32_t boots;	   /* the first resource whose unit systemd starts at boot there; 0: none */
+	enum qd_could could;
+};
+
+/* With its reason. */
+struct qd_standby_told {
+	struct qd_standby is;
+	char text[QD_STANDBY_TEXT_MAX];
+};
+
+static inline void qd_field_standby(struct qd_fields *f, struct qd_standby *v)
+{
+	qd_field_u32(f, &v->group);
+	qd_field_u32(f, &v->resource);
+	qd_field_u32(f, &v->boots);
+	v->could = (enum qd_could)qd_field_below(f, (uint32_t)v->could, QD_COULD_COUNT);
+}
+
+#endif

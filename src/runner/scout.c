@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "runner/scout.h"
+
+#include "drv/owned_file.h"
+#include "drv/systemd_unit.h"
+#include "ocf/meta.h"
+#include "runner/process.h"
+#include "runner/scout_agent.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum {
+	LIMIT_LEAST_MS = 3000,	/* it gives way to all other work, and a check does not */
+	GRACE_MS = 2000,	/* to end an agent that has taken too long */
+	FIRST_LINE_BYTES = 256, /* as much as the kernel reads of a script */
+};
+
+/* One resource. */
+struct look {
+	const struct qd_table *table;
+	const struct qd_table_resource *resource;
+	bool depends; /* what starts before it may bring files that are not there now */
+	char why[QD_STANDBY_TEXT_MAX];
+};
+
+/* ------------------------------------------------ what a start would bring */
+
+static bool is_agent(const struct qd_table *t, const struct qd_table_resource *r, const char *agent)
+{
+	return r->kind == QD_AGENT_OCF && strcmp(qd_table_text(t, r->agent), agent) == 0;
+}
+
+/* All that it needs, also through others. */
+static uint64_t all_needs(const struct qd_table_resource *all, uint32_t count, uint32_t i)
+{
+	uint64_t needs = all[i].rule.needs;
+	for (uint64_t before = 0; needs != before;) {
+		before = needs;
+		for (uint32_t k = 0; k < count; k++)
+			needs |= (before >> k & 1) != 0 ? all[k].rule.needs : 0;
+	}
+	return needs;
+}
+
+static bool brings_nothing(const struct qd_table *t, const struct qd_table_resource *r)
+{
+	return is_agent(t, r, "quorumd:address") || is_agent(t, r, "quorumd:dns") ||
+	       is_agent(t, r, "quorumd:disk") || is_agent(t, r, "heartbeat:IPaddr2");
+}
+
+/* The configuration mounts a file system above it. */
+static bool is_below_mount(const struct qd_table *t, const char *file)
+{
+	static const char key[] = "directory=";
+	for (uint32_t i = 0; i < t->resource_count; i++) {
+		const struct qd_table_resource *r = &qd_table_resources(t)[i];
+		if (!is_agent(t, r, "quorumd:filesystem") && !is_agent(t, r, "heartbeat:Filesystem"))
+			continue;
+		for (const char *p = qd_table_text(t, r->parameters); *p != '\0'; p += strlen(p) + 1) {
+			if (strncmp(p, key, strlen(key)) != 0)
+				continue;
+			const char *folder = p + strlen(key);
+			size_t len = strlen(folder);
+			while (len > 0 && folder[len - 1] == '/')
+				len--;
+			if (len > 0 && strncmp(file, folder, len) == 0 && file[len] == '/')
+				return true;
+		}
+	}
+	return false;
+}
+
+/* Its way ends at an empty folder, as a mount point is, or at a link that leads nowhere yet. */
+static bool awaits_mount(const char *file)
+{
+	char way[PATH_MAX];
+	struct stat st;
+	(void)snprintf(way, sizeof(way), "%s", file);
+	while (lstat(way, &st) != 0) {
+		char *slash = strrchr(way, '/');
+		if (slash == NULL || slash == way)
+			return false;
+		*slash = '\0';
+	}
+	DIR *folder = opendir(way);
+	if (folder == NULL)
+		return errno == ENOENT;
+	uint32_t count = 0;
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and this stream is nobody else's */
+	while (count <= 2 && readdir(folder) != NULL)
+		count++;
+	(void)closedir(folder); /* read-only: nothing can be lost */
+	return count <= 2;	/* "." and ".." */
+}
+
+static bool may_come(const struct look *l, const char *file)
+{
+	return is_below_mount(l->table, file) || (l->depends && awaits_mount(file));
+}
+
+/* ------------------------------------------------ files */
+
+static enum qd_could look_at_program(struct look *l, const char *what, const char *file)
+{
+	struct stat st;
+	const int problem = stat(file, &st) != 0 || access(file, X_OK) != 0 ? errno
+			    : S_ISREG(st.st_mode)			    ? 0
+									    : EACCES;
+	if (problem == 0)
+		return QD_COULD_YES;
+	const bool comes = problem == ENOENT && may_come(l, file);
+	(void)snprintf(l->why, sizeof(l->why), "%s%.150s%s%s", what, file,
+		       comes ? " is not there, and may come with a mount" : " cannot be run: ",
+		       comes ? "" : strerrordesc_np(problem));
+	return comes ? QD_COULD_PERHAPS : QD_COULD_NOT;
+}
+
+/* `line`: how a program begins. */
+static enum qd_could look_at_interpreter(struct look *l, char *line)
+{
+	if (strncmp(line, "#!", 2) != 0)
+		return QD_COULD_YES;
+	char *name = line + 2 + strspn(line + 2, " \t");
+	name[strcspn(name, " \t\n")] = '\0'; /* a CR is part of it, for the kernel, too */
+	return look_at_program(l, "its interpreter ", name);
+}
+
+static enum qd_could look_into(struct look *l, const char *file)
+{
+	char line[FIRST_LINE_BYTES + 1] = "";
+	const int fd = open(file, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return QD_COULD_YES;		 /* it may be executed all the same */
+	(void)!read(fd, line, FIRST_LINE_BYTES); /* what did not come stays zeros */
+	(void)close(fd);			 /* read-only: nothing can be lost */
+	return look_at_interpreter(l, line);
+}
+
+/* As a start would find it. */
+static enum qd_could look_at_file(struct look *l, const char *file)
+{
+	const enum qd_could could = look_at_program(l, "", file);
+	if (could != QD_COULD_YES)
+		return could;
+	return qd_owned_file_check(file, l->why, sizeof(l->why)) ? look_into(l, file) : QD_COULD_NOT;
+}
+
+/* ------------------------------------------------ agents */
+
+/* An agent refuses as well when its data is on a disk that is not mounted here. Only a missing program is told from that: by the
+ * words of check_binary, which the agents of resource-agents share. */
+static enum qd_could weigh_refusal(const struct look *l)
+{
+	static const char words[] = "couldn't find command: ";
+	const char *lacks = strstr(l->why, words);
+	const char *program = lacks != NULL ? lacks + strlen(words) : NULL;
+	if (program != NULL)
+		return program[0] == '/' && may_come(l, program) ? QD_COULD_PERHAPS : QD_COULD_NOT;
+	return l->depends ? QD_COULD_PERHAPS : QD_COULD_NOT;
+}
+
+/* A script of the configuration whose copy a start has still to make. */
+static enum qd_could look_at_text(struct look *l, const char *text)
+{
+	char line[FIRST_LINE_BYTES + 1];
+	(void)snprintf(line, sizeof(line), "%.*s", FIRST_LINE_BYTES, text);
+	const enum qd_could could = look_at_interpreter(l, line);
+	if (could != QD_COULD_YES || l->resource->kind != QD_AGENT_OCF)
+		return could;
+	(void)snprintf(l->why, sizeof(l->why), "validate-all is not asked: the agent has no copy here yet");
+	return QD_COULD_PERHAPS;
+}
+
+/* Whatever is executed for it. */
+static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand *e, struct qd_span limit)
+{
+	const struct qd_table_resource *r = l->resource;
+	const char *id = qd_table_text(l->table, r->script);
+	char own[QD_SCRIPT_COPY_PATH_MAX];
+	const char *file = own;
+	_Static_assert((int)QD_OCF_FILE_MAX <= (int)QD_SCRIPT_COPY_PATH_MAX, "it is either");
+	if (r->script != 0) {
+		const struct qd_script_copy copy = {l->table->state_dir, id, qd_script_text(id)};
+		if (qd_script_copy_look(&copy) != QD_SCRIPT_COPY_RIGHT)
+			return look_at_text(l, copy.text);
+		qd_script_copy_path(&copy, own);
+	} else if (r->kind == QD_AGENT_OCF) {
+		qd_ocf_file(qd_table_text(l->table, r->agent), own);
+	} else {
+		file = qd_table_text(l->table, r->agent);
+	}
+	const enum qd_could could = look_at_file(l, file);
+	if (could != QD_COULD_YES || r->kind != QD_AGENT_OCF)
+		return could;
+	struct qd_agent_call call = e->call;
+	call.resource = r;
+	return qd_scout_validate(&call, file, limit, l->why) ? QD_COULD_YES : weigh_refusal(l);
+}
+
+/* ------------------------------------------------ the group */
+
+static void note(struct qd_standby_told *found, enum qd_could could, uint32_t resource, const char *why)
+{
+	if (found->is.could == QD_COULD_UNKNOWN || could <= found->is.could)
+		return; /* nobody asks, or it is no worse */
+	found->is.could = could;
+	found->is.resource = resource;
+	(void)snprintf(found->text, sizeof(found->text), "%.*s", QD_STANDBY_TEXT_MAX - 1, why);
+}
+
+/* False: a person has stopped it, or what it needs, so a start leaves it out. */
+static bool prepare(struct look *l, const struct qd_table_group *g, uint32_t i)
+{
+	static const struct qd_groups_set none;
+	const struct qd_table_resource *all = &qd_table_resources(l->table)[g->first];
+	const uint64_t needs = all_needs(all, g->count, i);
+	bool starts = all[i].rule.off == 0;
+	l->resource = &all[i];
+	l->depends = memcmp(&g->after, &none, sizeof(none)) != 0;
+	for (uint32_t k = 0; k < g->count; k++) {
+		if ((needs >> k & 1) == 0)
+			continue;
+		starts = starts && all[k].rule.off == 0;
+		l->depends = l->depends || !brings_nothing(l->table, &all[k]);
+	}
+	return starts;
+}
+
+static void look_at_resource(const struct qd_scout_errand *e, struct qd_mono sent, uint32_t i,
+			     struct qd_standby_told *found)
+{
+	struct look l = {.table = e->call.table};
+	const bool starts = prepare(&l, e->group, i);
+	const struct qd_table_resource *r = l.resource;
+	const char *agent = qd_table_text(l.table, r->agent);
+	const uint32_t id = qd_group_id(qd_table_text(l.table, r->name));
+	const struct qd_span least = qd_span_ms(LIMIT_LEAST_MS);
+	const struct qd_span limit = r->rule.check_timeout.ns > least.ns ? r->rule.check_timeout : least;
+	e->slate->resource = id;
+	e->slate->allowed_ns = qd_mono_sub(qd_process_now(), sent).ns + limit.ns + qd_span_ms(GRACE_MS).ns;
+	if (r->rule.standby_interval.ns == 0) {
+		note(found, starts ? QD_COULD_PERHAPS : QD_COULD_YES, id,
+		     "it is not looked at: standby_interval is 0s");
+	} else if (r->kind == QD_AGENT_SYSTEMD) {
+		struct qd_unit_seen unit;
+		qd_unit_look(agent, limit, &unit);
+		note(found, unit.loaded || !starts ? QD_COULD_YES : QD_COULD_NOT, id, unit.why);
+		found->is.boots = unit.boots && found->is.boots == 0 ? id : found->is.boots;
+	} else if (starts && e->stands_by && found->is.could != QD_COULD_NOT) {
+		const enum qd_could could = look_at_agent(&l, e, limit);
+		note(found, could, id, l.why);
+	}
+}
+
+static struct qd_span cost_of(int who)
+{
+	struct rusage used = {0};
+	(void)getrusage(who, &used); /* cannot fail with these arguments */
+	return qd_span_us((int64_t)(used.ru_utime.tv_sec + used.ru_stime.tv_sec) * 1000000 +
+			  used.ru_utime.tv_usec + used.ru_stime.tv_usec);
+}
+
+pid_t qd_scout_send(const struct qd_scout_errand *e)
+{
+	const struct qd_mono sent = qd_process_now();
+	const pid_t pid = qd_process_fork_aside("quorum-standby");
+	if (pid != 0)
+		return pid;
+	struct qd_standby_told found = {
+		.is = {.group = e->group->id, .could = e->stands_by ? QD_COULD_YES : QD_COULD_UNKNOWN}};
+	for (uint32_t i = 0; i < e->group->count; i++)
+		look_at_resource(e, sent, i, &found);
+	e->slate->found = found;
+	e->slate->cost = qd_span_add(cost_of(RUSAGE_SELF), cost_of(RUSAGE_CHILDREN));
+	e->slate->done = true;
+	_exit(0);
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One look at one group that does not run here: are its files and units there, and do its agents agree? It is a process of its
+ * own, so whatever hangs or floods holds up nothing but that. It starts and changes nothing. */
+#ifndef QD_RUNNER_SCOUT_H
+#define QD_RUNNER_SCOUT_H
+
+#include "control/standby.h"
+#include "runner/agent.h"
+
+#include <stdatomic.h>
+#include <sys/types.h>
+
+/* In memory that the scout shares with who sent it. */
+struct qd_scout_slate {
+	_Atomic int64_t allowed_ns; /* since it was sent: it hangs when it is not further by then */
+	_Atomic uint32_t resource;  /* that it looks at: qd_group_id() of its name */
+	_Atomic bool done;	    /* the rest is written */
+	struct qd_span cost;	    /* of the processor's time, with all that it has started */
+	struct qd_standby_told found;
+};
+
+struct qd_scout_errand {
+	struct qd_agent_call call; /* who asks, and the table */
+	const struct qd_table_group *group;
+	bool stands_by; /* else only whether a unit starts at boot */
+	struct qd_scout_slate *slate;
+};
+
+/* Its id, or -1 (errno). SIGTERM ends it with all that it has started, and so does the end of this process. */
+pid_t qd_scout_send(const struct qd_scout_errand *errand);
+
+#endif

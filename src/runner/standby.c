@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "runner/standby.h"
+
+#include "base/nodeset.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/mman.h>
+
+enum {
+	REST_FACTOR = 19, /* times what a look has cost: all of them take a twentieth of one processor */
+	REST_LEAST_MS = 10,
+	REST_MOST_MS = 10000,
+	INTERVAL_LEAST_MS = 100,
+	MENDED_MS = 10000,   /* after a no: who mends it does not wait long for the yes */
+	OVERDUE_MS = 600000, /* a yes whose next look is so late is withdrawn */
+	FIRST_STEP_MS = 10000,
+};
+
+void qd_standby_init(struct qd_standby_turns *s)
+{
+	*s = (struct qd_standby_turns){.next = QD_NEVER};
+}
+
+static struct qd_work *find(const struct qd_works *w, uint32_t id)
+{
+	for (uint32_t i = 0; i < w->count; i++)
+		if (w->list[i]->message.group.id == id)
+			return w->list[i];
+	return NULL;
+}
+
+/* ------------------------------------------------ one group */
+
+static bool is_settled(const struct qd_work *k)
+{
+	return k->begun && k->group != NULL && !k->changes && !k->gone;
+}
+
+static bool stands_by(const struct qd_work *k)
+{
+	const enum qd_group_is is = k->message.group.is;
+	return is_settled(k) && (is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED) && !k->armed &&
+	       !k->order.due && qd_set_has(qd_table_owners(k->group), k->definition->table->node);
+}
+
+/* The shortest one of its resources that are looked at; 0: none is. */
+static struct qd_span interval_of(const struct qd_work *k)
+{
+	const struct qd_table_resource *all = &qd_table_resources(k->definition->table)[k->group->first];
+	struct qd_span least = QD_SPAN_ZERO;
+	if (qd_table_is_foreign(k->group, k->definition->table->node))
+		return least; /* this node's own instance has the same units */
+	for (uint32_t i = 0; i < k->group->count; i++) {
+		const struct qd_span one = all[i].rule.standby_interval;
+		if (one.ns > 0 && (least.ns == 0 || one.ns < least.ns) &&
+		    (k->standby.stands_by || all[i].kind == QD_AGENT_SYSTEMD))
+			least = one;
+	}
+	return least;
+}
+
+static void answer(struct qd_work *k, const struct qd_standby_told *found)
+{
+	struct qd_work_standby *b = &k->standby;
+	b->told = b->told && memcmp(&b->found.is, &found->is, sizeof(found->is)) == 0 &&
+		  strcmp(b->found.text, found->text) == 0;
+	b->found = *found;
+}
+
+static void withdraw(struct qd_work *k)
+{
+	const struct qd_standby is = {.group = k->message.group.id, .boots = k->standby.found.is.boots};
+	answer(k, &(struct qd_standby_told){.is = is});
+}
+
+static void schedule(struct qd_work *k, struct qd_mono now)
+{
+	int64_t ms = qd_span_to_ms(interval_of(k));
+	if (k->standby.found.is.could == QD_COULD_NOT && ms > MENDED_MS)
+		ms = MENDED_MS;
+	k->standby.at =
+		ms == 0 ? QD_NEVER
+			: qd_mono_add(now, qd_span_ms(ms > INTERVAL_LEAST_MS ? ms : INTERVAL_LEAST_MS));
+}
+
+/* True: it has become another question. */
+static bool follow(struct qd_work *k, struct qd_mono now)
+{
+	struct qd_work_standby *b = &k->standby;
+	const bool stands = stands_by(k);
+	const bool other = b->stands_by != stands || !b->same;
+	const bool anew = other || !b->current;
+	const bool overdue = !qd_mono_is_never(b->at) && b->found.is.could != QD_COULD_NOT &&
+			     qd_mono_reached(now, qd_mono_add(b->at, qd_span_ms(OVERDUE_MS)));
+	if (other || overdue)
+		withdraw(k);
+	b->stands_by = stands;
+	b->same = true;
+	if (!anew)
+		return false;
+	b->current = is_settled(k);
+	if (b->current && (stands || interval_of(k).ns > 0)) {
+		b->at = b->at.ns != 0 ? qd_mono_min(b->at, now) : now;
+		return true;
+	}
+	b->at = QD_NEVER;
+	if (b->current) /* nothing of it is looked at */
+		answer(k, &(struct qd_standby_told){.is = {.group = k->message.group.id}});
+	return true;
+}
+
+/* ------------------------------------------------ the scout */
+
+static struct qd_mono hangs_at(const struct qd_standby_turns *s)
+{
+	return s->slate->done ? QD_NEVER : qd_mono_add(s->sent_at, (struct qd_span){s->slate->allowed_ns});
+}
+
+static void call_back(struct qd_standby_turns *s)
+{
+	(void)kill(s->pid, SIGTERM); /* it is our child and not collected: it exists */
+	s->group = 0;
+}
+
+/* The look itself went wrong, at that resource. */
+static void fail(struct qd_work *k, uint32_t resource, const char *why, struct qd_mono now)
+{
+	struct qd_standby_told found = {
+		.is = {.group = k->message.group.id, .boots = k->standby.found.is.boots}};
+	if (k->standby.stands_by) {
+		found.is.could = QD_COULD_NOT;
+		found.is.resource = resource;
+		(void)snprintf(found.text, sizeof(found.text), "%s", why);
+	}
+	answer(k, &found);
+	schedule(k, now);
+}
+
+/* Who has waited longest; NULL: none is to be looked at. */
+static struct qd_work *first_in_line(const struct qd_works *w)
+{
+	struct qd_work *first = NULL;
+	for (uint32_t i = 0; i < w->count; i++)
+		if (qd_mono_before(w->list[i]->standby.at, first != NULL ? first->standby.at : QD_NEVER))
+			first = w->list[i];
+	return first;
+}
+
+void qd_standby_look(struct qd_standby_turns *s, const struct qd_works *w, struct qd_mono now)
+{
+	struct qd_work *looked_at = NULL;
+	for (uint32_t i = 0; i < w->count; i++)
+		if (!follow(w->list[i], now) && w->list[i]->message.group.id == s->group)
+			looked_at = w->list[i];
+	if (s->group != 0 && (looked_at == NULL || w->ending)) {
+		call_back(s);
+	} else if (s->group != 0 && qd_mono_reached(now, hangs_at(s))) {
+		fail(looked_at, s->slate->resource,
+		     "the look at it hangs: does a file system or disk answer?", now);
+		call_back(s);
+	}
+	const struct qd_work *first = s->pid == 0 && !w->ending ? first_in_line(w) : NULL;
+	const struct qd_mono at = first != NULL ? qd_mono_max(first->standby.at, s->rest_until) : QD_NEVER;
+	s->ready = qd_mono_reached(now, at);
+	s->next = s->group != 0 && !s->slate->done ? hangs_at(s)
+		  : s->pid != 0 ? qd_mono_add(now, qd_span_ms(REST_MOST_MS)) /* others grow old meanwhile */
+		  : s->ready	? QD_NEVER
+				: at;
+}
+
+static pid_t send_scout(struct qd_standby_turns *s, const struct qd_work *k, struct qd_mono now)
+{
+	void *memory = s->slate != NULL ? s->slate
+					: mmap(NULL, sizeof(*s->slate), PROT_READ | PROT_WRITE,
+					       MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (memory == MAP_FAILED)
+		return -1;
+	s->slate = memory;
+	s->sent_at = now;
+	s->slate->allowed_ns = qd_span_ms(FIRST_STEP_MS).ns;
+	s->slate->resource = 0;
+	s->slate->done = false;
+	return qd_scout_send(&(struct qd_scout_errand){.call = {.what = QD_DO_CHECK,
+								.helper = k->place->helper,
+								.cluster = k->place->cluster,
+								.node = k->place->node,
+								.peers = k->place->peers,
+								.group = qd_work_name(k),
+								.table = k->definition->table},
+						       .group = k->group,
+						       .stands_by = k->standby.stands_by,
+						       .slate = s->slate});
+}
+
+void qd_standby_turn(struct qd_standby_turns *s, const struct qd_works *w, struct qd_mono now)
+{
+	qd_standby_look(s, w, now);
+	if (!s->ready)
+		return;
+	struct qd_work *k = first_in_line(w);
+	qd_assert(s->pid == 0 && k != NULL);
+	const pid_t pid = send_scout(s, k, now);
+	if (pid > 0) {
+		s->pid = pid;
+		s->group = k->message.group.id;
+	} else {
+		char why[QD_STANDBY_TEXT_MAX];
+		(void)snprintf(why, sizeof(why), "no process can be started: %s", strerrordesc_np(errno));
+		fail(k, 0, why, now);
+		s->rest_until = qd_mono_add(now, qd_span_ms(REST_MOST_MS));
+	}
+}
+
+bool qd_standby_exited(struct qd_standby_turns *s, const struct qd_works *w, pid_t pid, struct qd_mono now)
+{
+	if (s->pid == 0 || pid != s->pid)
+		return false;
+	struct qd_work *k = s->group != 0 ? find(w, s->group) : NULL;
+	const int64_t rest_ms = s->slate->done ? qd_span_to_ms(qd_span_mul(s->slate->cost, REST_FACTOR)) : 0;
+	if (k != NULL && s->slate->done) {
+		answer(k, &s->slate->found);
+		schedule(k, now);
+	} else if (k != NULL) { /* somebody has killed it, which says nothing about the group */
+		schedule(k, now);
+		withdraw(k);
+	}
+	s->pid = 0;
+	s->group = 0;
+	s->rest_until = qd_mono_add(now, qd_span_ms(rest_ms < REST_LEAST_MS  ? REST_LEAST_MS
+						    : rest_ms > REST_MOST_MS ? REST_MOST_MS
+									     : rest_ms));
+	return true;
+}
+
+/* ------------------------------------------------ what quorumd is told */
+
+const struct qd_runner_message *qd_standby_next(struct qd_standby_turns *s, const struct qd_works *w)
+{
+	for (uint32_t i = 0; i < w->count; i++) {
+		const struct qd_work_standby *b = &w->list[i]->standby;
+		if (b->told || !b->same)
+			continue;
+		s->message = (struct qd_runner_message){.tell = QD_RUNNER_STANDBY, .standby = b->found};
+		return &s->message;
+	}
+	return NULL;
+}
+
+void qd_standby_told(const struct qd_standby_turns *s, const struct qd_works *w)
+{
+	struct qd_work *k = find(w, s->message.standby.is.group);
+	qd_assert(k != NULL);
+	k->standby.told = true;
+}

@@ -1,0 +1,82 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# "Could this node take over?": a node that could not is seen from the others.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load cluster
+  load views
+  load groups
+  groups_agent
+  export OCF_ROOT=$PWD/build/ocf
+}
+
+teardown() {
+  cluster_stop
+}
+
+# Each node has a $T/bin of its own.
+start_apart() {
+  mkdir -p "$T/bin" "$T/bin$1"
+  cp /bin/sleep "$T/bin$1/server"
+  # shellcheck disable=SC2016 # that shell's own arguments
+  unshare --mount sh -c 'mount --bind "$0/bin$1" "$0/bin" && exec build/quorumd --config "$0/n$1/conf.yaml"' \
+    "$T" "$1" >>"$T/n$1/log" 2>&1 3>&- &
+  eval "NODE_PID_$1=$!"
+}
+
+metric() {
+  curl -sf --unix-socket "$T/n$1/run/api.sock" http://localhost/metrics | grep -Fx "$2"
+}
+
+@test "a program is removed on a standby: degraded on another node, until it is back" {
+  unshare --mount true || skip 'no mount namespaces here'
+  views_conf node_majority alpha beta gamma
+  # shellcheck disable=SC2016 # the script's own variables
+  printf '#!/bin/sh\necho "$QUORUMD_ALERT $QUORUMD_WARNING $QUORUMD_ABOUT $QUORUMD_TEXT" >>%s/told\n' "$T" >"$T/alert"
+  chmod 755 "$T/alert"
+  echo "alerts: {script: $T/alert, delay: 0s}" >>"$T/n1/conf.yaml"
+  for n in 1 2 3; do start_apart $n; done
+  for n in 1 2 3; do tgt_wait 30 sees $n 3; done
+  ctl 1 config show >"$T/body"
+  cat >>"$T/body" <<YAML
+groups:
+  web:
+    preferred_owners: [alpha, gamma, beta]
+    resources: {server: {command: $T/bin/server 1000, standby_interval: 200ms}}
+  data:
+    wanted: offline
+    resources: {disk: {type: "ocf:quorumd:disk", parameters: {wwid: naa.6001405000000000000000000000dead}}}
+YAML
+  ctl 1 config apply "$T/body" --yes
+  tgt_wait 30 field_is 1 '[.health, .groups[0].standby.yes[], .groups[1].standby.no[].node] | join(" ")' \
+    'healthy beta gamma alpha beta gamma'
+  field 1 '.groups[1].standby.no[2].reason' | grep 'dead is not here: no disk of this machine has that name'
+  ctl 2 status | grep -x '  standby  could take over: beta, gamma'
+
+  rm "$T/bin3/server"
+  reason="server: $T/bin/server cannot be run: No such file or directory."
+  # Nobody has asked on alpha.
+  tgt_wait 30 grep -Fx "warning-begins standby gamma Node gamma could not take over web: $reason" "$T/told"
+  metric 1 'quorumd_standby_unable{peer="gamma",group="web",resource="server"} 1'
+  metric 1 'quorumd_healthy 0'
+  run -1 ctl 2 status
+  [[ $output == *'health   degraded'*'standby  could not take over: gamma; could take over: beta'* ]]
+  [[ $output == *"warning  Node gamma could not take over web: $reason"* ]]
+  { ctl 2 why || true; } | grep -Fx "Node gamma could not take over web: $reason"
+  # It informs: the group would go there all the same.
+  run -1 ctl 2 plan --node-dies alpha
+  [[ $output == *'not known whether it fits'*'web moves from alpha to gamma'*"But gamma could not start web: $reason"* ]]
+  is 2 web 'online on alpha'
+
+  cp /bin/sleep "$T/bin3/server"
+  tgt_wait 30 field_is 1 .health healthy
+  tgt_wait 30 grep '^warning-ends standby gamma' "$T/told"
+  ctl 3 log | grep 'group web: could start here again'
+
+  # What a node said goes with it.
+  node_stop 3
+  tgt_wait 30 field_is 1 '.groups[0].standby | [.yes, .unknown] | tojson' '[["beta"],["gamma"]]'
+}
