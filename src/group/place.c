@@ -158,7 +158,8 @@ static bool farm_goes_on(const struct qd_groups *g, const struct qd_group_slot *
 	const uint64_t drained = g->drained & g->right.paused;
 	for (uint32_t i = 0; s->farm != 0 && i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
-		if (other->known && other->farm == s->farm && (other->lead.online & ~drained) != 0)
+		if (other->known && other->farm == s->farm && other->shown.is == QD_GROUP_IS_ONLINE &&
+		    (other->lead.online & ~drained) != 0)
 			return true;
 	}
 	return false;
