@@ -31,7 +31,8 @@ static int64_t longest_stop_ns(const struct qd_shell *s)
 		const struct qd_table_group *g = &qd_table_groups(t)[i];
 		int64_t sum = 0;
 		for (uint32_t k = 0; k < g->count; k++)
-			sum += qd_table_resources(t)[g->first + k].rule.stop_timeout.ns;
+			sum += qd_table_resources(t)[g->first + k].rule.stop_timeout.ns +
+			       qd_table_resources(t)[g->first + k].rule.terminate_timeout.ns;
 		longest = sum > longest ? sum : longest;
 	}
 	return longest;
