@@ -79,14 +79,15 @@ static bool enter(int cgroup_fd)
 	return procs >= 0 && write(procs, "0", 1) == 1 && close(procs) == 0;
 }
 
-/* False: why. */
-static bool may_execute(const struct qd_process_start *start, char why[QD_SCRIPT_COPY_WHY_MAX])
+/* A copy that cannot be made is a call that fails: unlike a program that is missing, the script may have run here before. */
+static void make_copy(const struct qd_process_start *start)
 {
-	if (start->copy != NULL && !qd_script_copy_make(start->copy, why))
-		return false;
-	if (start->copy != NULL && why[0] != '\0')
+	char why[QD_SCRIPT_COPY_WHY_MAX];
+	const bool made = qd_script_copy_make(start->copy, why);
+	if (why[0] != '\0')
 		(void)dprintf(STDERR_FILENO, "%s\n", why);
-	return !start->owned || qd_owned_file_check(start->argv[0], why, QD_SCRIPT_COPY_WHY_MAX);
+	if (!made)
+		_exit(126);
 }
 
 static _Noreturn void become(const struct qd_process_start *start)
@@ -115,7 +116,9 @@ static _Noreturn void become(const struct qd_process_start *start)
 		char *const *wanted;
 	} argv = {.given = start->argv}, variables = {.given = start->variables};
 	char why[QD_SCRIPT_COPY_WHY_MAX]; /* looked at here, where a file system that hangs holds up nobody else */
-	if (may_execute(start, why)) {
+	if (start->copy != NULL)
+		make_copy(start);
+	if (!start->owned || qd_owned_file_check(start->argv[0], why, sizeof why)) {
 		(void)execve(start->argv[0], argv.wanted, variables.wanted);
 		const int problem = errno;
 		const bool is_there = problem == ENOENT && access(start->argv[0], F_OK) == 0;

@@ -44,6 +44,7 @@ struct qd_work {
 	const struct qd_table_group *group; /* in that */
 	bool begun;			    /* the ladder has it */
 	bool changes; /* its definition is not the newest one's: what that changes stops, then it gets it */
+	bool trusts;  /* it was reset while stuck: the newest texts of its scripts may stop it */
 	bool gone;    /* in no table any more, and offline: forgotten when that was told */
 	bool adopted; /* it was left alone until now: whichever start is ordered next is its own */
 	bool armed;   /* started, and not yet proved to be offline: the lease is about it */

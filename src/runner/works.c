@@ -83,13 +83,26 @@ static void adopt(struct qd_works *w, struct qd_mono now)
 	}
 }
 
+/* A script that was corrected stops what the old one cannot. Another text of a script may be about another thing, and would call
+ * it stopped: a person has to say so. */
+static bool is_corrected(const struct qd_works *w, const struct qd_work *k, const struct qd_table_group *g)
+{
+	if (g == NULL || !k->begun || qd_ladder_is(&k->ladder) != QD_GROUP_IS_STUCK)
+		return false;
+	const struct qd_table *old = k->definition->table, *fresh = w->newest->table;
+	bool good = qd_table_same_group(old, k->group, fresh, g, true);
+	for (uint32_t i = 0; good && !k->trusts && i < g->count; i++)
+		good = qd_table_same_text(old, qd_table_resources(old)[k->group->first + i].script, fresh,
+					  qd_table_resources(fresh)[g->first + i].script);
+	return good;
+}
+
 /* What it works with is not the newest definition, which it gets as soon as nothing runs that this one changes. */
 static void exchange(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 {
 	const struct qd_table_group *g = qd_table_find(w->newest->table, k->message.group.id);
-	if (g != NULL && k->begun && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK &&
-	    qd_table_same_group(k->definition->table, k->group, w->newest->table, g, true)) {
-		k->changes = false; /* a script that was corrected stops what the old one cannot */
+	if (is_corrected(w, k, g)) {
+		k->changes = false;
 		qd_work_define(k, w->newest, g);
 		k->ladder.held = 0;
 		return;
@@ -117,6 +130,7 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 	k->due = true;
 	k->gone = false;
 	k->changes = !same;
+	k->trusts = false;
 	k->standby.current = false;
 	k->standby.same = k->standby.same && same;
 	qd_work_keep(k, g != NULL && qd_table_keeps(t, g), now);
@@ -197,10 +211,12 @@ void qd_works_order_resource(struct qd_works *w, const struct qd_order *o, struc
 	struct qd_work *k = find(w, o->group);
 	if (k == NULL || !k->begun) /* there is nothing to fail or to forget */
 		return;
-	if (o->kind == QD_ORDER_RESOURCE_FAIL)
+	if (o->kind == QD_ORDER_RESOURCE_FAIL) {
 		qd_work_fail(k, o->resource, now);
-	else
-		qd_work_reset(k, o->resource, now);
+		return;
+	}
+	k->trusts = k->changes && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK;
+	qd_work_reset(k, o->resource, now);
 }
 
 static void end_maintenance(struct qd_works *w, const char *why, struct qd_mono now)

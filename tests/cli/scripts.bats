@@ -95,13 +95,21 @@ YAML
   run -66 ctl 3 script show none
   [ "$(ctl 1 script show web.sh | sha256sum)" = "$sum  -" ]
 
-  # one that cannot stop is mended by the next, which a rollback brings
+  # one that cannot stop is mended by the next, which a rollback brings, when a person says so
   good=$(ctl 1 config history --json | gojq '.[-1].configuration.version')
   run -0 ctl 3 script push "$T/web.sh" --yes
   ctl 2 script show web.sh | cmp - "$T/web.sh"
   tgt_wait 30 called web 'start broken alpha'
   tgt_wait 30 is 1 web 'online on alpha'
+  run -0 ctl 1 maintenance on alpha
+  version three >"$T/web.sh"
+  run ! ctl 1 script push "$T/web.sh" --yes
+  [[ $output == *"web is in maintenance on alpha"* ]]
+  run -0 ctl 1 maintenance off alpha
   run -0 ctl 1 config rollback "$good" --yes
+  tgt_wait 30 is 1 web 'stuck on alpha'
+  run ! called web 'stop two alpha' 'start two alpha'
+  for group in web twin; do ctl 1 resource reset $group/$group; done
   tgt_wait 30 called web 'stop two alpha' 'start two alpha'
   [ "$(<"$T/calls.agent")" = 'start one alpha' ]
 

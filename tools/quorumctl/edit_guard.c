@@ -9,14 +9,30 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A quorumd that starts during the maintenance has only the newest texts, which did not start what runs. */
+static bool has_same_scripts(const struct qd_table *a, const struct qd_table_group *of_a,
+			     const struct qd_table *b, const struct qd_table_group *of_b)
+{
+	for (const struct qd_table_resource *x = qd_table_resources(a) + of_a->first, *end = x + of_a->count;
+	     x < end; x++)
+		for (uint32_t i = 0; i < of_b->count; i++) {
+			const struct qd_table_resource *y = &qd_table_resources(b)[of_b->first + i];
+			if (qd_table_same_text(a, x->name, b, y->name) &&
+			    !qd_table_same_text(a, x->script, b, y->script))
+				return false;
+		}
+	return true;
+}
+
 /* The first group in maintenance by `a` of which `b` says something else. */
 static const struct qd_table_group *other_maintenance(const struct qd_table *a, const struct qd_table *b)
 {
 	for (uint32_t i = 0; i < a->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(a)[i];
 		const struct qd_table_group *same = qd_table_find(b, g->id);
-		if (g->kept != 0 && (same == NULL || same->kept != g->kept ||
-				     same->kept_ends != g->kept_ends || same->wanted != g->wanted))
+		if (g->kept != 0 &&
+		    (same == NULL || same->kept != g->kept || same->kept_ends != g->kept_ends ||
+		     same->wanted != g->wanted || !has_same_scripts(a, g, b, same)))
 			return g;
 	}
 	return NULL;
