@@ -74,7 +74,11 @@ void qd_conf_tree_message(struct qd_conf_tree *tree, struct qd_conf_mark mark, c
 void qd_conf_tree_warning(struct qd_conf_tree *tree, struct qd_conf_mark mark, const char *format, ...)
 {
 	struct qd_conf_messages *m = tree->messages;
-	qd_assert(m->warning_count < QD_CONF_WARNINGS_MAX);
+	if (m->warning_count == QD_CONF_WARNINGS_MAX) {
+		(void)snprintf(m->warning[QD_CONF_WARNINGS_MAX - 1], QD_CONF_MESSAGE_BYTES,
+			       "there are more: mend these first");
+		return;
+	}
 	va_list args;
 	va_start(args, format);
 	write_message(m->warning[m->warning_count++], tree->file, mark, format, args);

@@ -145,3 +145,10 @@ END
   [[ $output == *"$T/dog has no timeout of at most 1 s, which these times need: make times.renew longer"* ]]
   ctl 1 config show | grep -q 'renew: 2s'
 }
+
+@test "config check with more warnings than there is room for" {
+  echo groups: >>"$conf"
+  for n in {1..20}; do echo "  g$n: {script: /nowhere/$n}"; done >>"$conf"
+  run -0 "$CTL" config check "$conf"
+  [[ $output == *"/nowhere/1 cannot be run here"*"warning: there are more"* ]]
+}
