@@ -273,9 +273,12 @@ static void outputs(void)
 {
 	begin(true);
 	UNIT_EQUAL(asks("GET", "/v1/groups/web/output", ""), 200);
-	says("{\"lines\":[{\"unix_ms\":1000,\"node\":\"alpha\",\"resource\":\"address\",\"text\":\"hello\"},"
-	     "{\"unix_ms\":2000,\"node\":\"beta\",\"resource\":\"server\",\"text\":\"it is \\\\x1b[1m bad\"},"
-	     "{\"unix_ms\":2000,\"node\":\"alpha\",\"resource\":\"server\",\"text\":\"x\"}]}");
+	says("{\"lines\":[{\"unix_ms\":1000,\"node\":\"alpha\",\"resource\":\"address\",\"level\":\"notice\","
+	     "\"text\":\"hello\"},"
+	     "{\"unix_ms\":2000,\"node\":\"beta\",\"resource\":\"server\",\"level\":\"notice\",\"text\":\"it "
+	     "is \\\\x1b[1m bad\"},"
+	     "{\"unix_ms\":2000,\"node\":\"alpha\",\"resource\":\"server\",\"level\":\"notice\",\"text\":"
+	     "\"x\"}]}");
 	UNIT_EQUAL(asks("GET", "/v1/groups/web/output?resource=server", ""), 200);
 	says("{\"lines\":[]}");
 	end();
