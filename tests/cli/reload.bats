@@ -146,9 +146,9 @@ END
   ctl 1 config show | grep -q 'renew: 2s'
 }
 
-@test "config check with more warnings than there is room for" {
+@test "--check with more warnings than there is room for" {
   echo groups: >>"$conf"
   for n in {1..20}; do echo "  g$n: {script: /nowhere/$n}"; done >>"$conf"
-  run -0 "$CTL" config check "$conf"
+  run -0 build/quorumd --check "$conf"
   [[ $output == *"/nowhere/1 cannot be run here"*"warning: there are more"* ]]
 }

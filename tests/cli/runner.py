@@ -60,7 +60,7 @@ class Runner:
         body = text('payroll') + text('node-a') + text('web') + text(self.script)
         body += b''.join(struct.pack('<q', int(s * 1e9)) for s in spans)
         body += struct.pack('<I', 1) + text('') + text('') + text('') + struct.pack('<I', 0) + text('') + text('') + text(claim) + text('') + text('')
-        body += struct.pack('<I', 0) + text('') + struct.pack('<II', 0, 0) + text('') * 5 + struct.pack('<qq', 0, 0)
+        body += struct.pack('<I', 0) + text('') + struct.pack('<II', 0, 0) + text('') * 5 + struct.pack('<qq', 0, 0) + text('')
         self.order(CONFIG, body=body)
         assert self.message()[0] == 1, 'ready'
 
