@@ -25,7 +25,6 @@ for number in 0 1; do
   portal $number node1 del
   need "it is back" 120 has_paths node1 2
 done
-check "no round was missed" [ "$(status node1 '.. | .rounds_bad? | numbers')" = 0 ]
 check "no lease has ended, and no write has failed" never_lost node1
 
 note "node2 takes over with one path; its other one was never registered"
