@@ -64,7 +64,7 @@ static int watch(const struct qd_errand *c, int text, int output, const char *so
 	(void)qd_process_kill_all(&(struct qd_process_choice){.choose = everybody},
 				  qd_mono_add(qd_process_now(), qd_span_ms(KILLING_MS)));
 	while (waitpid(-1, NULL, WNOHANG) > 0)
-		continue;
+		;
 	return status;
 }
 

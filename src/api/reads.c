@@ -50,7 +50,7 @@ static void ask_look(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange
 		     const struct qd_seen *seen)
 {
 	bool wanted = r->groups_wanted;
-	bool groups = r->groups_wanted;
+	bool groups = wanted;
 	for (const struct qd_exchange *x = first; x != NULL; x = x->next) {
 		if (!is_in_line(x) || !is_look(x->kind))
 			continue;
@@ -89,7 +89,7 @@ void qd_reads_ask(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange *f
 		  const struct qd_seen *seen)
 {
 	while (ask_log(d, first))
-		continue;
+		;
 	if (r->look_id == 0)
 		ask_look(r, d, first, seen);
 }

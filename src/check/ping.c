@@ -21,6 +21,7 @@ enum {
 /* RFC 792, RFC 4443 section 4. */
 struct echo {
 	uint8_t type;
+	/* cppcheck-suppress unusedStructMember */
 	uint8_t code;
 	uint16_t checksum;
 	uint32_t id_and_sequence;

@@ -263,6 +263,12 @@ static bool add_wanted(struct qd_yaml *y, const struct qd_table_group *g)
 	return g->wanted != 0;
 }
 
+static bool add_mode(struct qd_yaml *y, const struct qd_table_group *g)
+{
+	qd_yaml_add(y, g->farm != 0 ? "farm" : "failover");
+	return g->farm == 0;
+}
+
 /* The value of a key but `resources` and `parameters`. True: it need not be written. */
 static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
@@ -273,8 +279,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 		add_nodes(y, p, key);
 		return key == QD_KEY_OWNERS ? p->group->owners == qd_set_all() : y->at == before;
 	case QD_KEY_MODE:
-		qd_yaml_add(y, p->group->farm != 0 ? "farm" : "failover");
-		return p->group->farm == 0;
+		return add_mode(y, p->group);
 	case QD_KEY_RANDOM_SEED:
 		return p->group->random_seed == 0 || add_usual(y, key, p->group->random_seed);
 	case QD_KEY_WANTED:

@@ -55,8 +55,8 @@ static bool is_named(struct qd_group_read *r, const yaml_node_t *map, const yaml
 {
 	const yaml_node_t *key = yaml_document_get_node(r->document, pair->key);
 	const char *name = qd_conf_tree_scalar(key);
-	char found[QD_CONF_FOUND_MAX];
 	if (name == NULL || !qd_scripts_is_name(name)) {
+		char found[QD_CONF_FOUND_MAX];
 		qd_conf_tree_found(key, found);
 		qd_conf_tree_message(
 			r->tree, qd_conf_tree_mark(r->tree, key),

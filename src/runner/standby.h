@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "Could this node start that group now?", asked again and again: whose turn it is for a scout, and what quorumd has to be told.
+/* Whether this node could start a group now, asked again and again: whose turn it is for a scout, and what quorumd has to be told.
  * One scout is out at a time, and no start or stop ever waits for it. */
 #ifndef QD_RUNNER_STANDBY_H
 #define QD_RUNNER_STANDBY_H

@@ -48,19 +48,19 @@ static bool parse_node(const char *text, struct qd_conf_node *to)
 {
 	const size_t len = strcspn(text, "=");
 	(void)snprintf(to->name, sizeof(to->name), "%.*s", (int)len, text);
-	return text[len] == '=' && len < sizeof(to->name) && qd_question_is_name(to->name) &&
+	return len < sizeof(to->name) && text[len] == '=' && qd_question_is_name(to->name) &&
 	       parse_addresses(text + len + 1, to);
 }
 
 static bool is_addresses(const char *text)
 {
-	struct qd_conf_node node;
+	struct qd_conf_node node = {0};
 	return parse_addresses(text, &node);
 }
 
 static bool is_node(const char *text)
 {
-	struct qd_conf_node node;
+	struct qd_conf_node node = {0};
 	return parse_node(text, &node);
 }
 
@@ -155,7 +155,7 @@ static bool source_for(const struct qd_address *other, char to[QD_ADDRESS_TEXT_M
 /* Its place among the nodes that were named; QUESTIONS: it is not among them. */
 static size_t own_entry(void)
 {
-	struct qd_conf_node node;
+	struct qd_conf_node node = {0};
 	for (size_t i = OTHERS; i < QUESTIONS && questions[i].answer != NULL; i++)
 		if (parse_node(questions[i].answer, &node) && strcmp(node.name, questions[NODE].answer) == 0)
 			return i;
@@ -165,7 +165,7 @@ static size_t own_entry(void)
 /* Those that it was named with, or that lead to the first other node. NULL: there is no way to it. */
 static const char *own_addresses(char all[ADDRESSES_BYTES])
 {
-	struct qd_conf_node other;
+	struct qd_conf_node other = {0};
 	size_t at = 0;
 	if (own_entry() < QUESTIONS)
 		return strchr(questions[own_entry()].answer, '=') + 1;
@@ -192,18 +192,20 @@ static int check_given(void)
 
 static int ask_all(void)
 {
-	char host[HOST_BYTES];
-	char addresses[ADDRESSES_BYTES];
 	int status = qd_question_ask(COMMAND, &questions[CLUSTER], NULL);
-	if (status == 0)
+	if (status == 0) {
+		char host[HOST_BYTES];
 		status = qd_question_ask(COMMAND, &questions[NODE], host_name(host));
+	}
 	for (size_t i = OTHERS; status == 0 && i < QUESTIONS - 1; i++) {
 		status = qd_question_ask(COMMAND, &questions[i], NULL);
 		if (questions[i].answer == NULL)
 			break;
 	}
-	if (status == 0)
+	if (status == 0) {
+		char addresses[ADDRESSES_BYTES];
 		status = qd_question_ask(COMMAND, &questions[ADDRESS], own_addresses(addresses));
+	}
 	if (status == 0 && questions[WITNESS].answer == NULL)
 		status = qd_question_ask(COMMAND, &questions[DISK], NULL);
 	if (status == 0 && questions[DISK].answer == NULL)

@@ -164,11 +164,11 @@ static void write_value(struct qd_yaml *y, const char *before, const char *value
 
 static void write_service(struct qd_yaml *y, const char *script)
 {
-	char unit[QD_QUESTION_BYTES];
 	const char *storage = answer(DIRECTORY) != NULL ? "files" : answer(DISK) != NULL ? "disk" : "";
 	const char *address = answer(ADDRESS) != NULL ? "address" : "";
 	qd_yaml_add(y, "      service:\n");
 	if (answer(UNIT) != NULL) {
+		char unit[QD_QUESTION_BYTES];
 		(void)snprintf(unit, sizeof(unit), "systemd:%s", answer(UNIT));
 		write_value(y, "        type: ", unit, "\n");
 	}

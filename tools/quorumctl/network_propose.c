@@ -76,7 +76,7 @@ static int take_machine(struct proposal *p, const char *word)
 	const size_t len = strcspn(word, "=");
 	uint64_t number = 0;
 	(void)snprintf(m->name, sizeof(m->name), "%.*s", (int)len, word);
-	bool good = word[len] == '=' && len < sizeof(m->name) && qd_value_is_name(m->name, len) &&
+	bool good = len < sizeof(m->name) && word[len] == '=' && qd_value_is_name(m->name, len) &&
 		    !qd_value_decimal(m->name, QD_NODE_ID_MAX, &number);
 	for (uint32_t i = 0; i < p->machine_count; i++)
 		good = good && strcmp(p->machines[i].name, m->name) != 0;
