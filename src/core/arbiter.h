@@ -114,7 +114,7 @@ enum { QD_ROUND_BUCKETS = 20 };
 
 struct qd_arbiter_stats {
 	uint64_t rounds_good;
-	uint64_t rounds_bad;
+	uint64_t rounds_bad; /* but for those that another path made good before the next was due */
 	uint64_t looks;
 	uint64_t strikes;
 	uint64_t takeovers;

@@ -130,6 +130,8 @@ struct qd_mono qd_own_deadline(const struct qd_node *n);
 /* Whoever owned before has stopped, too: only now may this node say "released", which nobody waits for. */
 bool qd_own_wait_is_over(const struct qd_turn *t);
 void qd_own_good_round(struct qd_turn *t, const struct qd_batch *b);
+/* Counts a round that was passed on to another path, if there is one. */
+void qd_own_settle_round(struct qd_arbiter *a, bool made_good);
 void qd_recover_think(struct qd_turn *t, uint32_t path);
 void qd_recover_done(struct qd_turn *t, const struct qd_batch *b);
 void qd_handover_request(struct qd_turn *t, uint32_t to);

@@ -26,6 +26,7 @@ static void finish_handover(struct qd_turn *t, enum qd_reply reply)
 static void end_of_ownership(struct qd_turn *t)
 {
 	qd_lease_end(&t->node->lease);
+	qd_own_settle_round(t->a, false);
 	finish_handover(t, QD_REPLY_FAILED);
 }
 

@@ -54,6 +54,13 @@ static void count_round(struct qd_turn *t, struct qd_mono started)
 		s->worst_round_ns = took;
 }
 
+void qd_own_settle_round(struct qd_arbiter *a, bool made_good)
+{
+	if (a->own.passed_on && !made_good)
+		a->stats.rounds_bad++;
+	a->own.passed_on = false;
+}
+
 bool qd_own_wait_is_over(const struct qd_turn *t)
 {
 	return qd_mono_reached(t->now, t->a->own.start_at) || !QD_RULE(RELEASE_AFTER_WAIT);
@@ -65,6 +72,7 @@ void qd_own_good_round(struct qd_turn *t, const struct qd_batch *b)
 	/* The lease counts from the sending: the others' C and W count from a sight of this beat, never earlier. */
 	renew(t, QD_RULE(LEASE_FROM_SEND) ? b->started : t->now);
 	count_round(t, b->started);
+	qd_own_settle_round(a, qd_mono_before(t->now, a->own.next_round));
 	qd_watch_saw(t, b);
 	/* The REGISTER of this round is one; whatever else moved PRGENERATION was not counted as ours. */
 	if (b->reservation.generation != a->own.generation + 1)
@@ -80,7 +88,12 @@ void qd_own_good_round(struct qd_turn *t, const struct qd_batch *b)
 static void bad_round(struct qd_turn *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
-	a->stats.rounds_bad++;
+	qd_own_settle_round(a, false);
+	/* Case 9: only a round finds out that a path is silent, and the next path does that round. */
+	a->own.passed_on = a->own.bad_rounds == 0 && !qd_path_ready(a, b->path) &&
+			   qd_path_pick(t->node, b->path) < t->config->path_count;
+	if (!a->own.passed_on)
+		a->stats.rounds_bad++;
 	a->own.bad_rounds++;
 	a->own.need_check = true;
 	if (b->outcome[QD_ROLE_OUT] == QD_OUTCOME_CONFLICT)

@@ -121,6 +121,7 @@ struct qd_owning {
 	bool scrub;	     /* PRGENERATION moved by other hands: READ KEYS */
 	uint32_t attentions; /* checks in a row that ended in a unit attention */
 	uint32_t bad_rounds; /* in a row */
+	bool passed_on;	     /* the last one went down with its path, and is not counted yet */
 	uint32_t refused; /* REGISTERs naming the present holder that conflicted: this nexus is another one */
 	uint32_t generation;	     /* as of the last answer */
 	struct qd_mono next_extra;   /* scrubbing and still keys that failed are tried again from here on */

@@ -352,10 +352,23 @@ static void path_dies(void)
 static void path_hangs(void)
 {
 	struct fx *fx = fx_owned(&TWO_PATHS);
+	const struct qd_arbiter_stats *stats = &fx_core(fx, 1)->arbiter.stats;
+	const uint64_t before = stats->rounds_good;
 	fx_fault(fx, &(struct fx_fault){.one_path = true, .path = 0, .silent = true});
-	UNIT_OK(fx_run(fx, 20000));
+	UNIT_OK(fx_run(fx, 21000));
 	UNIT_OK(keeps(fx));
 	UNIT_EQUAL(fx->target.pr.holder.path, 1);
+	UNIT_EQUAL(stats->rounds_good - before, 7);
+	UNIT_EQUAL(stats->rounds_bad, 0);
+}
+
+static void both_paths_hang(void)
+{
+	struct fx *fx = fx_owned(&TWO_PATHS);
+	fx_fault(fx, &(struct fx_fault){.silent = true});
+	UNIT_OK(fx_run(fx, 20000));
+	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
+	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.rounds_bad, 1);
 }
 
 static void path_answers_errors(void)
@@ -511,6 +524,7 @@ static const struct unit_test TESTS[] = {
 	{"every unit attention is followed by a round", unit_attention_is_looked_into},
 	{"another path takes over from one that died", path_dies},
 	{"another path takes over from one that hangs", path_hangs},
+	{"a round that no path makes good is a bad one", both_paths_hang},
 	{"another path takes over from one that answers errors", path_answers_errors},
 	{"eight paths die in turn and ownership goes along", eight_paths_in_turn},
 	{"eight paths die at once, for less than the lease", all_paths_at_once},
