@@ -13,7 +13,7 @@
 
 /* What the runner said of a group last, and what was said of it to people. */
 struct told {
-	uint32_t id;		     /* 0: free */
+	uint32_t id;
 	char name[QD_CONF_NAME_MAX]; /* also when the configuration has it no more */
 	uint32_t culprit;
 	uint8_t resources[QD_RESOURCES_MAX];
@@ -31,8 +31,8 @@ struct told {
 struct qd_shell_groups {
 	struct qd_shell_groups_config config;
 	struct qd_groups groups;
-	struct qd_table *table; /* NULL: there are none */
-	struct told told[QD_GROUPS_MAX];
+	struct qd_table *table;		 /* NULL: there are none */
+	struct told told[QD_GROUPS_MAX]; /* of the slot with the same index */
 	struct qd_history history;
 	struct qd_stopwatch stopwatch;
 };
@@ -58,19 +58,27 @@ static const char *name_of(const struct qd_shell_groups *g, uint32_t id)
 
 static struct told *told_of(struct qd_shell_groups *g, uint32_t id)
 {
-	struct told *free_one = NULL;
-	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
+	const uint32_t at = qd_groups_index(&g->groups, id);
+	return at < g->groups.count ? &g->told[at] : NULL;
+}
+
+/* There were so many slots before; both lists are sorted by id. */
+static void follow_slots(struct qd_shell_groups *g, uint32_t before)
+{
+	uint32_t kept = 0;
+	for (uint32_t i = 0; i < before; i++)
+		if (qd_groups_find(&g->groups, g->told[i].id) != NULL)
+			g->told[kept++] = g->told[i];
+	for (uint32_t i = g->groups.count; i-- > 0;) {
 		struct told *t = &g->told[i];
-		if (t->id == id)
-			return t;
-		const bool gone = t->id == 0 || qd_groups_find(&g->groups, t->id) == NULL;
-		free_one = free_one == NULL && gone ? t : free_one;
+		const uint32_t id = g->groups.slots[i].id;
+		if (kept > 0 && g->told[kept - 1].id == id) {
+			*t = g->told[--kept];
+		} else {
+			*t = (struct told){.id = id, .culprit = UINT32_MAX};
+			(void)snprintf(t->name, sizeof t->name, "%s", name_of(g, id));
+		}
 	}
-	if (free_one == NULL)
-		return NULL;
-	*free_one = (struct told){.id = id, .culprit = UINT32_MAX};
-	(void)snprintf(free_one->name, sizeof free_one->name, "%s", name_of(g, id));
-	return free_one;
 }
 
 uint32_t qd_shell_groups_id(const struct qd_shell_groups *g, const char *name)
@@ -128,7 +136,10 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 	qd_history_configure(&g->history, table->config);
 	if (table->group_count > 0)
 		qd_node_has_groups(g->config.node);
-	if (!qd_groups_configure(&g->groups, table))
+	const uint32_t before = g->groups.count;
+	const bool all = qd_groups_configure(&g->groups, table);
+	follow_slots(g, before);
+	if (!all)
 		say(g, QD_LEVEL_ERROR,
 		    "groups: no room for all while those that were removed still run here: apply it again");
 	if (!g->config.node->retires)
@@ -238,7 +249,7 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 	ev->u.group_is.group = r->id;
 	ev->u.group_is.is = (uint32_t)r->is;
 	ev->u.group_is.turn = m->turn;
-	return qd_groups_find(&g->groups, r->id) != NULL;
+	return t != NULL;
 }
 
 /* ------------------------------------------------ steps */
@@ -250,12 +261,11 @@ static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
 	qd_stopwatch_nodes(&g->stopwatch, &g->config.node->links, &g->groups.right, now);
 	for (uint32_t i = 0; i < g->groups.count; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
-		struct told *t = told_of(g, s->id);
+		struct told *t = &g->told[i];
 		const uint8_t why = s->shown.node != 0 ? 0 : s->shown.why;
-		if (t != NULL)
-			qd_stopwatch_group(&g->stopwatch, &t->lap, &g->groups, s, instant);
+		qd_stopwatch_group(&g->stopwatch, &t->lap, &g->groups, s, instant);
 		/* Its node is gone: that is known before the first decision of the view. */
-		if (t == NULL || (s->shown.token == 0 && (t->node == 0 || why != QD_WHY_OUTSIDE)))
+		if (s->shown.token == 0 && (t->node == 0 || why != QD_WHY_OUTSIDE))
 			continue;
 		const bool moved = t->node != s->shown.node || t->why != why;
 		if (moved || t->is != s->shown.is)
@@ -287,8 +297,8 @@ static void note_trouble(struct qd_shell_groups *g)
 			       "restart quorumd there, or reset that machine");
 	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
-		const struct told *t = s->is == QD_GROUP_IS_STUCK ? told_of(g, s->id) : NULL;
-		if (t != NULL)
+		const struct told *t = &g->told[i];
+		if (s->is == QD_GROUP_IS_STUCK)
 			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s",
 				       t->name, s->known ? "" : ", which was removed,", t->reason);
 	}
@@ -336,37 +346,31 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 		     struct qd_control_group *to)
 {
 	*to = (struct qd_control_group){.id = id, .culprit = UINT32_MAX, .told_by = g->groups.node_id};
-	for (uint32_t i = 0; i < g->groups.count; i++) {
-		const struct qd_group_slot *s = &g->groups.slots[i];
-		if (s->id != id)
-			continue;
-		to->node = s->shown.node;
-		to->is =
-			s->shown.is < QD_GROUP_IS_COUNT ? (enum qd_group_is)s->shown.is : QD_GROUP_IS_OFFLINE;
-		to->why = s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
-		if (s->shown.group == 0) /* no leader has told of it yet */
-			to->why = QD_WHY_UNSAID;
-		to->token = s->shown.token;
-		to->here = s->is;
-		/* Without a view nobody tells how it is elsewhere; a moment between two views is none without. */
-		if (g->groups.right.leader == 0 && !g->groups.right.held) {
-			const bool none = s->is == QD_GROUP_IS_OFFLINE || s->is == QD_GROUP_IS_FAILED;
-			to->node = none ? 0 : g->groups.node_id;
-			to->is = s->is;
-			to->why = QD_WHY_UNSAID;
-		}
-		if (qd_mono_before(now, s->barred_until))
-			to->held_for = qd_mono_sub(s->barred_until, now);
+	const uint32_t at = qd_groups_index(&g->groups, id);
+	if (at == g->groups.count)
+		return;
+	const struct qd_group_slot *s = &g->groups.slots[at];
+	const struct told *t = &g->told[at];
+	to->node = s->shown.node;
+	to->is = s->shown.is < QD_GROUP_IS_COUNT ? (enum qd_group_is)s->shown.is : QD_GROUP_IS_OFFLINE;
+	to->why = s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
+	if (s->shown.group == 0) /* no leader has told of it yet */
+		to->why = QD_WHY_UNSAID;
+	to->token = s->shown.token;
+	to->here = s->is;
+	/* Without a view nobody tells how it is elsewhere; a moment between two views is none without. */
+	if (g->groups.right.leader == 0 && !g->groups.right.held) {
+		const bool none = s->is == QD_GROUP_IS_OFFLINE || s->is == QD_GROUP_IS_FAILED;
+		to->node = none ? 0 : g->groups.node_id;
+		to->is = s->is;
+		to->why = QD_WHY_UNSAID;
 	}
-	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
-		const struct told *t = &g->told[i];
-		if (t->id != id)
-			continue;
-		to->since_unix_ms = to->node == g->groups.node_id ? t->here_ms : t->seen_ms;
-		to->culprit = t->culprit;
-		memcpy(to->reason, t->reason, sizeof to->reason);
-		memcpy(to->resources, t->resources, sizeof to->resources);
-	}
+	if (qd_mono_before(now, s->barred_until))
+		to->held_for = qd_mono_sub(s->barred_until, now);
+	to->since_unix_ms = to->node == g->groups.node_id ? t->here_ms : t->seen_ms;
+	to->culprit = t->culprit;
+	memcpy(to->reason, t->reason, sizeof to->reason);
+	memcpy(to->resources, t->resources, sizeof to->resources);
 }
 
 /* It is on another node, which has told how it is there. With another configuration it speaks of other resources. */

@@ -51,10 +51,16 @@ static uint32_t place_of(const struct qd_groups *g, uint32_t id)
 	return from;
 }
 
-struct qd_group_slot *qd_groups_find(struct qd_groups *g, uint32_t id)
+uint32_t qd_groups_index(const struct qd_groups *g, uint32_t id)
 {
 	const uint32_t at = place_of(g, id);
-	return at < g->count && g->slots[at].id == id ? &g->slots[at] : NULL;
+	return at < g->count && g->slots[at].id == id ? at : g->count;
+}
+
+struct qd_group_slot *qd_groups_find(struct qd_groups *g, uint32_t id)
+{
+	const uint32_t at = qd_groups_index(g, id);
+	return at < g->count ? &g->slots[at] : NULL;
 }
 
 static struct qd_group_slot *add(struct qd_groups *g, uint32_t id)

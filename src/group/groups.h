@@ -169,6 +169,8 @@ struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_nod
 
 /* NULL: there is none. */
 struct qd_group_slot *qd_groups_find(struct qd_groups *g, uint32_t id);
+/* In slots, until the next qd_groups_configure(); count: there is none. */
+uint32_t qd_groups_index(const struct qd_groups *g, uint32_t id);
 
 const char *qd_group_why_text(enum qd_group_why why);
 
