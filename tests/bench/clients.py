@@ -66,12 +66,15 @@ class Member(sixteen.Member):
         return os.path.join(self.dir, 'run', 'api.sock')
 
     def lacks(self):
-        """What is not yet as it should be; nothing: all groups run on all nodes."""
+        """What is not yet as it should be; nothing: all groups run, and every other node has looked at each of them."""
         status = self.status()
         if not status or 'groups' not in status:
             return 'node %d does not answer' % self.number
         members, online = len((status['view'] or {}).get('members', ())), sum(g['state'] == 'online' for g in status['groups'])
-        return None if (members, online) == (sixteen.NODES, GROUPS) else '%d members, %d groups online' % (members, online)
+        unknown = sum(len(g['standby']['unknown']) for g in status['groups'])
+        if (members, online, unknown) == (sixteen.NODES, GROUPS, 0):
+            return None
+        return '%d members, %d groups online, %d looks of standbys to come' % (members, online, unknown)
 
     def api_cpu_s(self):
         total = 0
