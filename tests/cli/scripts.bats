@@ -23,7 +23,7 @@ version() {
 #!/bin/sh
 password=c4nary-of-$1
 runs=$T/runs.\$QUORUMD_GROUP.\$QUORUMD_NODE
-[ \$1 = monitor ] || echo "\$1 $1 \$QUORUMD_NODE" >>$T/calls.\$QUORUMD_GROUP
+case \$1 in start | stop) echo "\$1 $1 \$QUORUMD_NODE" >>$T/calls.\$QUORUMD_GROUP ;; esac
 case \$1 in
 start) touch \$runs ;;
 stop) [ $1 = broken ] || rm -f \$runs ;;
@@ -61,7 +61,7 @@ YAML
   # with one node away; what does not use it runs on
   node_stop 3
   tgt_wait 30 sees 1 2
-  sed -i '/web.sh: |/,/esac/s/ one / two /' "$T/body"
+  sed -i '/web.sh: |/,/^  other:/s/ one / two /' "$T/body"
   run -1 ctl 2 config diff "$T/body"
   [[ $output == "  scripts.web.sh: sha256 "*" -> sha256 "*"restarted for that, with what needs them: web/web, twin/twin" ]]
   run -0 ctl 2 config apply "$T/body" --yes
