@@ -23,6 +23,7 @@ struct qd_operator {
 	bool judging; /* the new text is read */
 	bool looking; /* members look at it */
 	char newer[QD_CONF_KEY_MAX];
+	const struct qd_table *groups; /* of the new text; the judge's */
 	/* the change that the core has */
 	bool changing;
 	uint8_t change[QD_DIGEST_BYTES];
@@ -144,6 +145,7 @@ static void judged(struct qd_operator *o, struct qd_judged *r)
 	o->judging = false;
 	if (is_good(o, r) && keeps_witness(o, &r->conf)) {
 		qd_conf_votes(&r->conf, &o->votes);
+		o->groups = r->groups;
 		(void)snprintf(o->newer, sizeof(o->newer), "%s", qd_conf_newer_key(&r->conf));
 		begin(o, &job);
 	}
@@ -174,6 +176,10 @@ static void looked(struct qd_operator *o, const struct qd_control_reply *r)
 		qd_control_server_refuse(o->config.control, r->reply, "%s", r->why);
 		return;
 	}
+	/* Last of all, for what runs may have changed while the members looked. Who does not lead, the core refuses. */
+	if (o->config.node->cluster.state == QD_CLUSTER_LEADING &&
+	    o->config.refuses(o->config.context, o->groups))
+		return;
 	ev.u.change.from = o->from;
 	ev.u.change.votes = &o->votes;
 	memcpy(ev.u.change.body, o->change, sizeof(ev.u.change.body));

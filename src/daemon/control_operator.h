@@ -27,6 +27,8 @@ struct qd_operator_config {
 	void *texts;
 	/* To the leader, when that is another node: false: it is this one's to do. The text is one of `texts`. */
 	bool (*forward)(void *context, struct qd_tag from, const uint8_t digest[QD_DIGEST_BYTES]);
+	/* True: these groups cannot follow the present ones now, and who asked was told why. */
+	bool (*refuses)(void *context, const struct qd_table *groups);
 	void (*post)(void *context, const struct qd_event *ev); /* to the core; what it points to stays */
 	void *context;
 };

@@ -85,7 +85,7 @@ static void judge(struct qd_judge *j, enum qd_judge_place which)
 		r->status = qd_conf_check_rights(j->file, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_KEPT)
 		check_watchdog(r);
-	if (r->status == 0 && which == QD_JUDGE_KEPT)
+	if (r->status == 0 && (which == QD_JUDGE_KEPT || which == QD_JUDGE_CHANGE))
 		r->status = qd_conf_groups(&body, &r->conf, &r->groups, &r->messages);
 	if (r->status != 0 && r->messages.count == 0)
 		refuse(r, r->status, "no memory to read a configuration");

@@ -77,6 +77,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.take = qd_shell_config_take,
 		.texts = s->config,
 		.forward = on_forward,
+		.refuses = qd_shell_refuse_groups,
 		.post = on_post,
 		.context = s,
 	};

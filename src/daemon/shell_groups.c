@@ -146,6 +146,13 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 		qd_runner_table(g->config.runner, table);
 }
 
+struct qd_objection qd_shell_groups_object(struct qd_shell_groups *g, const struct qd_table *fresh,
+					   struct qd_mono now)
+{
+	return g->table != NULL ? qd_groups_object(&g->groups, g->table, fresh, now)
+				: (struct qd_objection){QD_OBJECTION_NONE, NULL};
+}
+
 /* ------------------------------------------------ the runner */
 
 static void order(struct qd_shell_groups *g, struct qd_action *a)

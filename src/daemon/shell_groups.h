@@ -36,6 +36,10 @@ bool qd_shell_groups_keep(const struct qd_shell_groups *g);
 /* The groups of a configuration that came into force; it is taken over (malloc'ed). */
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table);
 
+/* qd_groups_object() */
+struct qd_objection qd_shell_groups_object(struct qd_shell_groups *g, const struct qd_table *fresh,
+					   struct qd_mono now);
+
 /* A step of the node with its groups; what the runner is to do is done. `stale`: a newer configuration is in force. */
 void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd_event *ev,
 			  struct qd_actions *out);

@@ -38,6 +38,35 @@ void qd_shell_order_group(void *context, uint32_t group, bool reset, uint32_t to
 	qd_shell_post(s, &ev);
 }
 
+bool qd_shell_refuse_groups(void *context, const struct qd_table *fresh)
+{
+	struct qd_shell *s = context;
+	/* Not for one that this node cannot use: the next one is its mend. */
+	if (qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->judge, QD_JUDGE_KEPT)) {
+		qd_control_server_refuse(s->control, QD_REPLY_BUSY,
+					 "the one before is still being read: ask again");
+		return true;
+	}
+	const struct qd_table *old = qd_shell_groups_table(s->groups);
+	const struct qd_objection o = qd_shell_groups_object(s->groups, fresh, s->now);
+	if (o.kind == QD_OBJECTION_MODE) {
+		const char *key = qd_table_key(old, o.group);
+		qd_control_server_refuse(s->control, QD_REPLY_FAILED,
+					 "groups.%s.mode changes, and it could start before it has stopped "
+					 "everywhere: \"quorumctl group stop %s\" first",
+					 key, key);
+	} else if (o.kind == QD_OBJECTION_SCRIPT) {
+		const uint32_t id =
+			o.group->kept != 0 ? o.group->kept : qd_table_find(fresh, o.group->id)->kept;
+		qd_control_server_refuse(s->control, QD_REPLY_FAILED,
+					 "%s is in maintenance on %s, and a script of it changes: "
+					 "\"quorumctl maintenance off %s\" first",
+					 qd_table_text(old, o.group->name), s->conf.nodes[id].name,
+					 s->conf.nodes[id].name);
+	}
+	return o.kind != QD_OBJECTION_NONE;
+}
+
 /* ------------------------------------------------ about single resources */
 
 enum { ROUND_MS = 5000 };

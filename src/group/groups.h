@@ -162,6 +162,22 @@ void qd_groups_init(struct qd_groups *g, uint32_t node_id);
  * false, then try again. The next step looks at them. */
 bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table);
 
+enum qd_objection_kind {
+	QD_OBJECTION_NONE = 0,
+	QD_OBJECTION_SCRIPT, /* one of its scripts gets another text while it is in maintenance */
+	QD_OBJECTION_MODE,   /* it becomes a farm, or ends to be one, and may still run */
+	QD_OBJECTION_COUNT,
+};
+
+struct qd_objection {
+	enum qd_objection_kind kind;
+	const struct qd_table_group *group; /* of `old` */
+};
+
+/* The leader's word on whether `fresh` may follow `old`, which its groups are of. Changes nothing. */
+struct qd_objection qd_groups_object(struct qd_groups *g, const struct qd_table *old,
+				     const struct qd_table *fresh, struct qd_mono now);
+
 /* A step of the node, and what follows from it for its groups. Nothing comes of it before qd_node_has_groups(). */
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev,
 		    struct qd_actions *out);

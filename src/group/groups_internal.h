@@ -122,5 +122,7 @@ bool qd_unit_is_kept_away(const struct qd_groups *g, const struct qd_group_slot 
 void qd_plan_think(struct qd_groups_turn *t);
 void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_word *word);
 void qd_plan_order(struct qd_groups_turn *t, const struct qd_event *ev);
+/* Proved: it runs nowhere, and starts nowhere. */
+bool qd_plan_has_stopped(const struct qd_groups_turn *t, const struct qd_group_slot *s);
 
 #endif

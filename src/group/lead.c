@@ -415,6 +415,14 @@ void qd_plan_think(struct qd_groups_turn *t)
 
 /* ------------------------------------------------ operators */
 
+bool qd_plan_has_stopped(const struct qd_groups_turn *t, const struct qd_group_slot *s)
+{
+	const struct qd_groups *g = t->g;
+	const struct qd_group_lead *l = &s->lead;
+	const bool knows = g->right.leads && g->led == g->right.epoch && !g->stale && is_said(g, l);
+	return knows && !s->wanted && s->kept == 0 && l->may_run == 0 && !may_run_outside(t, l);
+}
+
 static enum qd_reply move(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t to)
 {
 	if (s->related && qd_unit_of(t->g, s).may != 0) /* the others follow */

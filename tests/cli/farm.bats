@@ -62,7 +62,11 @@ edited() {
   run -1 ctl 2 group stop web@beta
   [[ $output == *"holds for its whole farm"*"node pause beta --drain"* ]]
   run -1 edited '/mode: farm/d'
-  [[ $output == *'groups.web.mode changes'*'"quorumctl group stop web" first' ]]
+  [[ $output == *'"quorumctl group stop web" first' ]]
+  for n in 1 2; do # one of them does not lead
+    run -0 posted $n "$T/edited"
+    [[ $output == *'groups.web.mode changes'*' 409' ]]
+  done
 
   # An instance that is new finds, on the other nodes, a service that is not its own.
   ctl 1 group owners web --possible alpha,beta --yes
@@ -88,6 +92,11 @@ edited() {
   [ "$(runs web)" = "cache.alpha cache.beta cache.gamma" ]
   ready 2 404
   [ "$(runs db)" = db.gamma ]
+
+  ctl 3 group stop db
+  run -0 edited '/^  db:/s/$/\n    mode: farm/; /preferred_owners/d'
+  run -0 ctl 3 group start db
+  [ "$(runs db)" = "db.alpha db.beta db.gamma" ]
 }
 
 @test "farm: a drain, a shutdown and a loss of quorum stop one instance each" {

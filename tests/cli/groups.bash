@@ -46,3 +46,10 @@ runs() {
   # shellcheck disable=SC2012 # names of our own
   ls "$T" | sed -n "s/^runs\.$1\.//p" | xargs
 }
+
+# posted NODE FILE: that text goes to the API as the next configuration, without quorumctl. Prints the answer, then the status.
+posted() {
+  local api=(curl -s --unix-socket "$T/n$1/run/api.sock" http://localhost/v1/config)
+  # shellcheck disable=SC2016 # gojq's own variable
+  "${api[@]}" | gojq --rawfile text "$2" '{from: .configuration, text: $text}' | "${api[@]}" -d @- -w ' %{http_code}'
+}

@@ -9,30 +9,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A quorumd that starts during the maintenance has only the newest texts, which did not start what runs. */
-static bool has_same_scripts(const struct qd_table *a, const struct qd_table_group *of_a,
-			     const struct qd_table *b, const struct qd_table_group *of_b)
-{
-	for (const struct qd_table_resource *x = qd_table_resources(a) + of_a->first, *end = x + of_a->count;
-	     x < end; x++)
-		for (uint32_t i = 0; i < of_b->count; i++) {
-			const struct qd_table_resource *y = &qd_table_resources(b)[of_b->first + i];
-			if (qd_table_same_text(a, x->name, b, y->name) &&
-			    !qd_table_same_text(a, x->script, b, y->script))
-				return false;
-		}
-	return true;
-}
-
 /* The first group in maintenance by `a` of which `b` says something else. */
 static const struct qd_table_group *other_maintenance(const struct qd_table *a, const struct qd_table *b)
 {
 	for (uint32_t i = 0; i < a->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(a)[i];
 		const struct qd_table_group *same = qd_table_find(b, g->id);
-		if (g->kept != 0 &&
-		    (same == NULL || same->kept != g->kept || same->kept_ends != g->kept_ends ||
-		     same->wanted != g->wanted || !has_same_scripts(a, g, b, same)))
+		if (g->kept != 0 && (same == NULL || same->kept != g->kept ||
+				     same->kept_ends != g->kept_ends || same->wanted != g->wanted))
 			return g;
 	}
 	return NULL;
@@ -144,24 +128,6 @@ static bool gives_nothing_away(const struct qd_edit *e, const struct qd_table_gr
 	return true;
 }
 
-/* A farm and a group of its name are different groups, and neither waits for the other. */
-static bool keeps_mode(const struct qd_edit *e, const struct qd_table_group *g, const struct qd_table *fresh)
-{
-	const char *key = qd_table_key(e->groups, g);
-	for (uint32_t i = 0; i < fresh->group_count; i++) {
-		const struct qd_table_group *next = &qd_table_groups(fresh)[i];
-		if ((next->farm != 0) == (g->farm != 0) || strcmp(qd_table_key(fresh, next), key) != 0)
-			continue;
-		if (is_stopped(e, qd_table_text(e->groups, g->name), ""))
-			return true;
-		qd_ctl_complain("%s: groups.%s.mode changes, and it could start before it has stopped "
-				"everywhere: \"quorumctl group stop %s\" first",
-				e->command, key, key);
-		return false;
-	}
-	return true;
-}
-
 /* ------------------------------------------------ a node that goes */
 
 /* It would lose its right at once, and have no more time to stop than one that is cut off. */
@@ -197,8 +163,7 @@ bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes)
 	}
 	bool safe = keeps_maintenance(e, fresh) && drops_no_owner(e);
 	for (uint32_t i = 0; safe && i < e->groups->group_count; i++)
-		safe = keeps_mode(e, &qd_table_groups(e->groups)[i], fresh) &&
-		       gives_nothing_away(e, &qd_table_groups(e->groups)[i], fresh);
+		safe = gives_nothing_away(e, &qd_table_groups(e->groups)[i], fresh);
 	free(fresh);
 	return safe;
 }
