@@ -29,6 +29,7 @@ RENEW_MS = 3000  # as it comes
 ASKS = 100
 PAUSE_S = 0.15  # quorumd keeps for 0.1 s what the other nodes said: after this each question goes to all of them again
 ANSWER_MS = 100
+IDLE_S = 60  # standby_interval as it comes
 CROWD_S = 100
 ROUND_MS = 100
 PASSWORD = 'the password of a bench'
@@ -82,6 +83,14 @@ class Member(sixteen.Member):
             with open('/proc/%d/cmdline' % pid, 'rb') as f:
                 total += cpu_s(pid) if b'--control' in f.read() else 0
         return total
+
+    def runner_cpu_s(self):
+        """With the processes that it has collected: checks, and the looks of a standby."""
+        for pid in machine.below(self.process.pid):
+            name, fields = pathlib.Path('/proc/%d/stat' % pid).read_text(encoding='utf-8').rsplit(')', 1)
+            if name.endswith('(quorum-runner'):
+                return sum(map(int, fields.split()[11:15])) / os.sysconf('SC_CLK_TCK')
+        raise cluster.Unexpected('node %d has no quorum-runner' % self.number)
 
     def stop(self):
         """quorum-runner stops the groups and ends by itself, quorum-api when its socket is gone."""
@@ -137,6 +146,16 @@ def timed(what, act, member, count):
     good = sixteen.line(what, took, 'ms', ANSWER_MS)
     print('  processor time of each: %.1f ms in quorumd, %.1f ms in quorum-api, %.1f ms in quorumctl' % each, flush=True)
     return good
+
+
+def idle(members, seconds):
+    before, began = [(m.cpu_s(), m.runner_cpu_s()) for m in members], cluster.boot_ms()
+    time.sleep(seconds)
+    percent = 100 * 1000 / (cluster.boot_ms() - began)
+    daemons = [percent * (m.cpu_s() - cpu) for m, (cpu, _) in zip(members, before)]
+    runners = [percent * (m.runner_cpu_s() - cpu) for m, (_, cpu) in zip(members, before)]
+    print('nobody asks for %d s: quorumd takes %.1f to %.1f %% of a core, quorum-runner with its looks %.1f to %.1f %%' % (
+        seconds, min(daemons), max(daemons), min(runners), max(runners)), flush=True)
 
 
 def run_status(member, expected):
@@ -242,6 +261,7 @@ def measure(members, part):
         raise cluster.Unexpected('\n'.join(['%s: %s' % (problem, members[0].lacks()), *log])) from None
     leader = members[members[0].status()['view']['leader']['id'] - 1]
     print('%d nodes, %d groups of %d resources, renew %d ms' % (len(members), GROUPS, A_GROUP, RENEW_MS))
+    idle(members, IDLE_S // part)
     good = answers(leader, 'with quorum', (0, 1), ASKS // part)
     good = crowd(leader, CROWD_S // part) and good
     dying = [m for m in members if m is not leader][:len(members) // 2 + 1]
