@@ -24,6 +24,11 @@ struct qd_operator {
 	bool looking; /* members look at it */
 	char newer[QD_CONF_KEY_MAX];
 	const struct qd_table *groups; /* of the new text; the judge's */
+	/* the history as it was read last, after so many writes to the store */
+	bool has_history;
+	uint64_t history_writes;
+	uint32_t history_count;
+	struct qd_body_entry history[QD_BODIES_HISTORY];
 	/* the change that the core has */
 	bool changing;
 	uint8_t change[QD_DIGEST_BYTES];
@@ -155,7 +160,7 @@ static void judged(struct qd_operator *o, struct qd_judged *r)
 /* It is durable here. Who leads lets the members look at it; another node asks who leads. */
 static void put_done(struct qd_operator *o, const struct qd_body_result *r)
 {
-	if (!o->config.take(o->config.texts, r->digest, (const uint8_t *)o->text, o->len_bytes)) {
+	if (!qd_shell_config_take(o->config.texts, r->digest, (const uint8_t *)o->text, o->len_bytes)) {
 		qd_control_server_refuse(o->config.control, QD_REPLY_BUSY,
 					 "other configurations are on their way: ask again");
 		return;
@@ -272,30 +277,52 @@ static const struct qd_head *head_of(const struct qd_operator *o)
 	return &o->config.node->cluster.kept.head;
 }
 
-void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGEST_BYTES])
-{
-	static const uint8_t in_force[QD_DIGEST_BYTES];
-	memcpy(o->digest, memcmp(digest, in_force, QD_DIGEST_BYTES) == 0 ? head_of(o)->body : digest,
-	       QD_DIGEST_BYTES);
-	struct qd_body_job job = {.kind = QD_BODY_JOB_GET, .to = o->text, .cap_bytes = QD_BODY_BYTES_MAX};
-	memcpy(job.digest, o->digest, sizeof(job.digest));
-	begin(o, &job);
-}
-
-static void get_done(struct qd_operator *o, const struct qd_body_result *r)
+static void give_text(struct qd_operator *o, size_t len_bytes)
 {
 	struct qd_control_config config = {
 		.tag = head_of(o)->tag,
 		.in_force = memcmp(o->digest, head_of(o)->body, QD_DIGEST_BYTES) == 0,
 	};
 	memcpy(config.digest, o->digest, sizeof(config.digest));
-	qd_control_server_config(o->config.control, &config, o->text, r->body_bytes);
+	qd_control_server_config(o->config.control, &config, o->text, len_bytes);
+}
+
+/* Anybody may read, and while the store is waited for every order is answered "busy": so the one in force comes from memory. */
+void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGEST_BYTES])
+{
+	static const uint8_t in_force[QD_DIGEST_BYTES];
+	size_t len_bytes = 0;
+	memcpy(o->digest, memcmp(digest, in_force, QD_DIGEST_BYTES) == 0 ? head_of(o)->body : digest,
+	       QD_DIGEST_BYTES);
+	if (memcmp(o->digest, head_of(o)->body, QD_DIGEST_BYTES) == 0 &&
+	    qd_shell_config_give(o->config.texts, o->digest, (uint8_t *)o->text, &len_bytes)) {
+		give_text(o, len_bytes);
+		return;
+	}
+	struct qd_body_job job = {.kind = QD_BODY_JOB_GET, .to = o->text, .cap_bytes = QD_BODY_BYTES_MAX};
+	memcpy(job.digest, o->digest, sizeof(job.digest));
+	begin(o, &job);
 }
 
 void qd_operator_history(struct qd_operator *o)
 {
 	struct qd_body_job job = {.kind = QD_BODY_JOB_HISTORY};
+	const uint64_t writes = qd_shell_config_writes(o->config.texts);
+	if (o->has_history && o->history_writes == writes) {
+		qd_control_server_history(o->config.control, o->history, o->history_count);
+		return;
+	}
+	o->has_history = false;
+	o->history_writes = writes;
 	begin(o, &job);
+}
+
+static void history_done(struct qd_operator *o, const struct qd_body_result *r)
+{
+	o->has_history = true;
+	o->history_count = r->count;
+	memcpy(o->history, r->history, sizeof(o->history));
+	qd_control_server_history(o->config.control, o->history, o->history_count);
 }
 
 void qd_operator_think(struct qd_operator *o, struct qd_mono now)
@@ -325,10 +352,10 @@ void qd_operator_think(struct qd_operator *o, struct qd_mono now)
 		put_done(o, r);
 		return;
 	case QD_BODY_JOB_GET:
-		get_done(o, r);
+		give_text(o, r->body_bytes);
 		return;
 	case QD_BODY_JOB_HISTORY:
-		qd_control_server_history(o->config.control, r->history, r->count);
+		history_done(o, r);
 		return;
 	case QD_BODY_JOB_NONE:
 	case QD_BODY_JOB_COUNT:

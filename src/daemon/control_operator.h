@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What operators ask of the one configuration, carried out: a new text is checked, made durable on this node and handed to
- * the core; texts and history are read from the store. Every request is answered at the control server, or by the core.
- * Decides nothing. One request at a time, as the control server has it; everything is allocated by qd_operator_open(). */
+ * the core; earlier texts and the history are read from the store. Every request is answered at the control server, or by the
+ * core. Decides nothing. One request at a time, as the control server has it; everything is allocated by qd_operator_open(). */
 #ifndef QD_DAEMON_CONTROL_OPERATOR_H
 #define QD_DAEMON_CONTROL_OPERATOR_H
 
@@ -9,6 +9,7 @@
 #include "control/control.h"
 #include "daemon/control_look.h"
 #include "daemon/judge.h"
+#include "daemon/shell_config.h"
 #include "store/kept.h"
 #include "daemon/shell_witness.h"
 
@@ -20,11 +21,8 @@ struct qd_operator_config {
 	const struct qd_node *node;
 	struct qd_control_server *control;
 	struct qd_shell_witness *witness;
-	struct qd_kept_store *store; /* nobody else has body jobs there */
-	/* Keep a text at hand, to be served to others and written to the quorum disk: qd_shell_config_take(). */
-	bool (*take)(void *texts, const uint8_t digest[QD_DIGEST_BYTES], const uint8_t *text,
-		     size_t len_bytes);
-	void *texts;
+	struct qd_kept_store *store;   /* nobody else has body jobs there */
+	struct qd_shell_config *texts; /* at hand, to be served to others and written to the quorum disk */
 	/* To the leader, when that is another node: false: it is this one's to do. The text is one of `texts`. */
 	bool (*forward)(void *context, struct qd_tag from, const uint8_t digest[QD_DIGEST_BYTES]);
 	/* True: these groups cannot follow the present ones now, and who asked was told why. */

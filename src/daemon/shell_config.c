@@ -48,6 +48,7 @@ struct qd_shell_config {
 	struct qd_mono fetch_at;
 	struct qd_kept kept;
 	struct qd_kept durable;
+	uint64_t writes;
 	struct qd_kept_trouble trouble;
 	bool repeats; /* the last result was a failure that was said before */
 	bool changed; /* durable.head.body is not the one that was reported last */
@@ -241,6 +242,12 @@ static void take_durable(struct qd_shell_config *c)
 		c->spread.why[0] = '\0';
 	c->changed = c->changed || other;
 	c->durable = c->kept;
+	c->writes++;
+}
+
+uint64_t qd_shell_config_writes(const struct qd_shell_config *c)
+{
+	return c->writes;
 }
 
 void qd_shell_config_spread(const struct qd_shell_config *c, struct qd_control_spread *out)

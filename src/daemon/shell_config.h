@@ -45,6 +45,9 @@ const char *qd_shell_config_trouble(const struct qd_shell_config *c);
 /* Where the configuration in force has come to, and what keeps a newer one from this node. */
 void qd_shell_config_spread(const struct qd_shell_config *c, struct qd_control_spread *out);
 
+/* How many have succeeded: only with one of them does the store's history change. */
+uint64_t qd_shell_config_writes(const struct qd_shell_config *c);
+
 /* qd_shell_config_changed() has something to say. */
 bool qd_shell_config_is_new(const struct qd_shell_config *c);
 /* The kept configuration changed since the last call: *text is the cluster's part of it, in force from now on. */

@@ -74,7 +74,6 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.control = s->control,
 		.witness = qd_shell_net_witness(s->net),
 		.store = qd_shell_config_store(s->config),
-		.take = qd_shell_config_take,
 		.texts = s->config,
 		.forward = on_forward,
 		.refuses = qd_shell_refuse_groups,

@@ -95,6 +95,21 @@ post() {
   "$CTL" quorum set --weight alpha=2 --yes
 }
 
+@test "who reads the configuration and its history keeps none of root's orders out" {
+  one_node
+  tgt_wait 10 others_see
+  local ask=(curl -s --no-progress-meter -o /dev/null -w '%{http_code}\n' --unix-socket "$RUN/api.sock")
+  "$CTL" quorum set --weight alpha=2 --yes
+  [ "$("$CTL" config history --json | gojq length)" = 2 ]
+  as 54321 "${ask[@]}" -Z --parallel-immediate --parallel-max 8 'http://x/v1/config{,/history}?[1-200]' >"$BATS_TEST_TMPDIR/read" 3>&- &
+  "${ask[@]}" -d '{}' 'http://x/v1/groups/none/move?[1-200]' >"$BATS_TEST_TMPDIR/ordered"
+  wait $!
+  [ "$(sort -u "$BATS_TEST_TMPDIR/ordered")" = 404 ]
+  [ "$(sort -u "$BATS_TEST_TMPDIR/read")" = 200 ]
+  "$CTL" quorum set --weight alpha=3 --yes
+  [ "$("$CTL" config history --json | gojq length)" = 3 ]
+}
+
 @test "quorum-api without rights ends again and again: root is served all the time, others soon again" {
   one_node
   for _ in 1 2; do
