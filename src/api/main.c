@@ -27,7 +27,6 @@
 
 enum {
 	STATUS_USAGE = 64,
-	BACKLOG = 64,
 	REPLACED_LOOK_US = 1000000, /* whether another quorum-api has taken the socket's name */
 	PASSWD_BYTES = 16384,
 };
@@ -205,7 +204,7 @@ static int make_socket(struct program *p, uid_t uid, gid_t gid)
 		fatal(p->options.socket, errno);
 	(void)umask(mask); /* returns the mask, not a status */
 	if ((uid != 0 && chown(address.sun_path, uid, gid) != 0) ||
-	    chmod(address.sun_path, p->options.mode) != 0 || listen(fd, BACKLOG) != 0 ||
+	    chmod(address.sun_path, p->options.mode) != 0 || listen(fd, SOMAXCONN) != 0 ||
 	    lstat(address.sun_path, &p->identity) != 0 || rename(address.sun_path, p->options.socket) != 0)
 		fatal(p->options.socket, errno);
 	return fd;

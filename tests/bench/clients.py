@@ -184,8 +184,8 @@ def ask_on(client, path, begin, end, counts):
     while not end.is_set():
         try:
             counts[client.ask(path)[0]] += 1
-        except (OSError, http.client.HTTPException):
-            counts['no answer'] += 1
+        except (OSError, http.client.HTTPException) as problem:
+            counts[type(problem).__name__] += 1
             client.connection.close()
 
 

@@ -128,6 +128,19 @@ SH
   tgt_wait 20 is_code 200 /health
 }
 
+@test "as many clients as quorum-api serves may come while it is busy" {
+  one_node
+  api=$(ss -xlpH src "$SOCK*" | sed -n 's/.*pid=\([0-9]*\).*/\1/p' | head -n 1)
+  kill -STOP "$api"
+  # without waiting, as curl connects
+  run python3 -c '
+import socket, sys
+for client in [socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK) for _ in range(128)]:
+    client.connect(sys.argv[1])' "$SOCK"
+  kill -CONT "$api"
+  [ "$status" -eq 0 ]
+}
+
 @test "nobody listens: exit status 3" {
   mkdir -p "$BATS_TEST_TMPDIR/n1/run"
   run ctl 1 status
