@@ -80,7 +80,7 @@ static void note_proof(struct qd_link *link, struct qd_mono now)
 static void miss(struct qd_links *l, uint32_t id, uint32_t k)
 {
 	struct qd_link *link = &l->peers[id - 1].links[k];
-	link->lost++;
+	link->lost += link->bound ? 0 : 1; /* that HELLO may have left before the other node was there */
 	link->missed += link->missed < QD_LINK_MISSED_MAX ? 1 : 0;
 	if (link->up && link->missed >= config_of(l, id, k)->threshold)
 		set_up(l, id, k, false);
@@ -160,6 +160,8 @@ static void replace_session(const struct incoming *in)
 		struct qd_link *link = &p->links[k];
 		set_up(l, in->msg->from, k, false);
 		link->complete = false;
+		link->exchanges = 0;
+		link->lost = 0;
 		if (begins(l, in->msg->from)) {
 			link->number = link->answers == 0 ? link->number : 0;
 			link->bound = true;

@@ -80,8 +80,8 @@ struct qd_link {
 		struct qd_mono sent;
 	} fresh;
 	/* statistics */
-	uint64_t exchanges; /* complete */
-	uint64_t lost;	    /* missed */
+	uint64_t exchanges; /* complete, since peer.session was proved */
+	uint64_t lost;	    /* missed, since then */
 	uint64_t
 		rtt_ns; /* of the last exchange: the lower id's HELLO to HELLO_OK, the higher's HELLO_OK to BACK */
 	uint64_t rtt_worst_ns;

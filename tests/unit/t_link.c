@@ -331,6 +331,28 @@ static void late_is_missed(void)
 	UNIT_EQUAL(net.sent_by_kind[QD_MSG_BACK], backs);
 }
 
+static void absence_is_no_loss(void)
+{
+	for (uint32_t id = 1; id <= 2; id++) {
+		unit_case("node %" PRIu32 " starts again", id);
+		begin_settled(2);
+		net.node[id - 1].asleep = true;
+		net_run_ms(&net, 30L * NET_DELAY_MS);
+		/* The second link's HELLO is still unanswered when the first one is up. */
+		fate.links = 2;
+		net_start(&net, id, 2);
+		while (!net_hears(&net, 3 - id, id))
+			net_run_ms(&net, 1);
+		fate.links = 0;
+		net_run_ms(&net, 10L * NET_DELAY_MS);
+		for (uint32_t k = 0; k < 2; k++) {
+			const struct qd_link *link = net_link(&net, 3 - id, id, k);
+			UNIT_OK(link->up && link->exchanges <= 12);
+			UNIT_EQUAL(link->lost, 0);
+		}
+	}
+}
+
 static void sleeper_accuses_nobody(void)
 {
 	for (uint32_t id = 1; id <= 2; id++) {
@@ -525,6 +547,7 @@ static const struct unit_test TESTS[] = {
 	{"one of two links is enough", one_of_two_links},
 	{"packets may come twice, and in any order", twice_and_mixed},
 	{"an answer at the next deadline is too late", late_is_missed},
+	{"what was missed before a node's start is no loss of its links", absence_is_no_loss},
 	{"who slept accuses nobody", sleeper_accuses_nobody},
 	{"who is always late finds out all the same", sleeper_finds_out},
 	{"sixty-three peers on eight links do not fit into one call", overflow},

@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LOSS_PERMILLE = 10 }; /* of a daemon's whole life, in which the other node was restarted, too */
+enum { LOSS_PERMILLE = 10 }; /* of all heartbeats since the later start of the two daemons */
 
 /* A link that carries something. */
 struct measure {
@@ -39,9 +39,9 @@ static void judge(struct qd_validate *v, const struct measure *m)
 			" ms between heartbeats: raise the heartbeat's delay, or find what holds packets up",
 			m->delay_ms);
 	else if (lossy)
-		qd_findings_mend(f, "look for errors and drops along the way (ip -s link)%s",
-				 v->status != NULL ? "; what was missed while that node was down counts, too"
-						   : "");
+		qd_findings_mend(
+			f, "look for errors and drops along the way (ip -s link)%s",
+			v->status != NULL ? "; all counts since quorumd was last started here or there" : "");
 	if (m->connected == 0)
 		return;
 	qd_findings_add(f, QD_FINDING_FAILED, m->thing, "TCP: %s; configurations and orders travel by it",
