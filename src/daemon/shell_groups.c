@@ -128,6 +128,18 @@ bool qd_shell_groups_looked(const struct qd_shell_groups *g)
 	return g->groups.looked;
 }
 
+struct qd_mono qd_shell_groups_holdup(const struct qd_shell_groups *g, struct qd_mono since,
+				      const char **name)
+{
+	const struct qd_holdup h =
+		g->table != NULL ? qd_groups_holdup(&g->groups, g->table) : (struct qd_holdup){0};
+	if (h.group == 0)
+		return QD_NEVER;
+	*name = name_of(g, h.group);
+	/* The leader orders each stop, and there may have been none just then. */
+	return qd_mono_add(since, qd_span_add(h.within, g->config.conf->times.takeover));
+}
+
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 {
 	free(g->table);

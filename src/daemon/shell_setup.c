@@ -17,6 +17,7 @@ static void on_terminate(void *context, int number)
 	if (s->shutting_down)
 		return;
 	s->shutting_down = true;
+	s->shutdown_at = qd_clock_now();
 	qd_shell_say_stopping(s);
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 }

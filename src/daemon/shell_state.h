@@ -124,6 +124,7 @@ struct qd_shell {
 	struct qd_mono alive_at; /* systemd is told so next */
 	bool lacks_script;	 /* the configuration in force has a group.script, and this start runs none */
 	bool shutting_down;
+	struct qd_mono shutdown_at;
 	bool runner_lost;
 	uint64_t epoch;
 	struct qd_mono now; /* of the present turn */

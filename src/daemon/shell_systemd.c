@@ -22,25 +22,14 @@ struct qd_mono qd_shell_say_alive(struct qd_shell *s)
 	return s->alive_at;
 }
 
-/* Groups stop side by side, their resources at worst one after the other. */
-static int64_t longest_stop_ns(const struct qd_shell *s)
-{
-	const struct qd_table *t = s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
-	int64_t longest = s->conf.stop_timeout.ns;
-	for (uint32_t i = 0; t != NULL && i < t->group_count; i++) {
-		const struct qd_table_group *g = &qd_table_groups(t)[i];
-		int64_t sum = 0;
-		for (uint32_t k = 0; k < g->count; k++)
-			sum += qd_table_resources(t)[g->first + k].rule.stop_timeout.ns +
-			       qd_table_resources(t)[g->first + k].rule.terminate_timeout.ns;
-		longest = sum > longest ? sum : longest;
-	}
-	return longest;
-}
-
 void qd_shell_say_stopping(const struct qd_shell *s)
 {
-	const long long limit_us = longest_stop_ns(s) / 1000 + LEAVE_S * 1000000LL;
+	const struct qd_table *t = s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
+	/* As long as qd_shell_groups_holdup() may say. */
+	const struct qd_span groups =
+		t != NULL ? qd_span_add(qd_table_stop_span(t, NULL), s->conf.times.takeover) : QD_SPAN_ZERO;
+	const struct qd_span longest = groups.ns > s->conf.stop_timeout.ns ? groups : s->conf.stop_timeout;
+	const long long limit_us = longest.ns / 1000 + LEAVE_S * 1000000LL;
 	(void)sd_notifyf(
 		0, "STOPPING=1\nEXTEND_TIMEOUT_USEC=%lld\nSTATUS=stopping the group and releasing the disk",
 		limit_us);

@@ -183,6 +183,13 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 		    struct qd_actions *out);
 struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_node *n);
 
+/* What keeps a node from leaving while none of its groups is on its way down any more. */
+struct qd_holdup {
+	uint32_t group;	       /* id of one that is stuck, or waits for those that run after it; 0: none */
+	struct qd_span within; /* all that still runs here should have stopped */
+};
+struct qd_holdup qd_groups_holdup(const struct qd_groups *g, const struct qd_table *table);
+
 /* NULL: there is none. */
 struct qd_group_slot *qd_groups_find(struct qd_groups *g, uint32_t id);
 /* In slots, until the next qd_groups_configure(); count: there is none. */

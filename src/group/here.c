@@ -211,14 +211,37 @@ void qd_here_think(struct qd_groups_turn *t)
 
 /* A group that came with a change of the configuration is looked at, too; but whatever runs of it does so by no right of
  * this node, and no deadline of one counts for it. */
+static bool runs(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	if (qd_here_keeps(g, s))
+		return false; /* others know it by the configuration */
+	return s->mine || (qd_group_may_run(s->is) && (s->turn != 0 || !g->looked));
+}
+
 bool qd_here_runs(const struct qd_groups *g)
 {
+	for (uint32_t i = 0; i < g->count; i++)
+		if (runs(g, &g->slots[i]))
+			return true;
+	return false;
+}
+
+struct qd_holdup qd_groups_holdup(const struct qd_groups *g, const struct qd_table *table)
+{
+	struct qd_holdup h = {0};
+	struct qd_groups_set here = {0};
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
-		if (qd_here_keeps(g, s))
-			continue; /* others know it by the configuration */
-		if (s->mine || (qd_group_may_run(s->is) && (s->turn != 0 || !g->looked)))
-			return true;
+		if (!runs(g, s))
+			continue;
+		if (s->is == QD_GROUP_IS_STOPPING)
+			return (struct qd_holdup){0}; /* it has its own times, maybe of an earlier table */
+		if (s->known)
+			qd_groups_set_add(&here, s->number);
+		if (h.group == 0 || s->is == QD_GROUP_IS_STUCK)
+			h.group = s->id;
 	}
-	return false;
+	if (h.group != 0)
+		h.within = qd_table_stop_span(table, &here);
+	return h;
 }

@@ -139,3 +139,40 @@ bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g)
 			return true;
 	return false;
 }
+
+static int64_t own_stop_ns(const struct qd_table *t, const struct qd_table_group *g)
+{
+	int64_t sum = 0;
+	for (uint32_t i = 0; i < g->count; i++) {
+		const struct qd_resource_rule *rule = &qd_table_resources(t)[g->first + i].rule;
+		sum += rule->stop_timeout.ns + rule->terminate_timeout.ns;
+	}
+	return sum;
+}
+
+struct qd_span qd_table_stop_span(const struct qd_table *t, const struct qd_groups_set *which)
+{
+	const struct qd_table_group *groups = qd_table_groups(t);
+	int64_t waits_ns[QD_GROUPS_MAX] = {0}; /* for those that run after it */
+	bool grew = true;
+	for (uint32_t round = 0; grew && round < t->group_count; round++) {
+		grew = false;
+		for (uint32_t user = 0; user < t->group_count; user++) {
+			const int64_t done_ns = waits_ns[user] + own_stop_ns(t, &groups[user]);
+			for (uint32_t base = 0; base < t->group_count; base++) {
+				if (!qd_groups_set_has(&groups[user].after, base) ||
+				    waits_ns[base] >= done_ns)
+					continue;
+				waits_ns[base] = done_ns;
+				grew = true;
+			}
+		}
+	}
+	struct qd_span longest = QD_SPAN_ZERO;
+	for (uint32_t i = 0; i < t->group_count; i++) {
+		const int64_t done_ns = waits_ns[i] + own_stop_ns(t, &groups[i]);
+		if ((which == NULL || qd_groups_set_has(which, i)) && done_ns > longest.ns)
+			longest.ns = done_ns;
+	}
+	return longest;
+}

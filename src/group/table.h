@@ -174,6 +174,9 @@ bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g);
 /* Something of it is behind a disk. */
 bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g);
 
+/* The longest that stopping these may take (NULL: all): first the groups that run after one, then its resources, one by one. */
+struct qd_span qd_table_stop_span(const struct qd_table *t, const struct qd_groups_set *which);
+
 /* NULL: there is none. */
 const struct qd_table_group *qd_table_find(const struct qd_table *t, uint32_t id);
 

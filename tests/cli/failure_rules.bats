@@ -83,6 +83,12 @@ YAML
   run ! kill -0 "$pid"
   ctl 1 group stop slow
   grep 'slow: stop took longer than 0.2 s: SIGKILL' "$T/n1/log"
+  # and so it has at a shutdown
+  ctl 1 group start slow
+  kill -TERM "$NODE_PID_1"
+  wait "$NODE_PID_1"
+  NODE_PID_1=
+  [ ! -e "$T/up.alpha" ]
   run -1 grep 'slow is stuck' "$T/n1/log"
 }
 

@@ -41,3 +41,25 @@ leads_with_quorum() {
   tgt_wait 30 leads_with_quorum
   tgt_wait 30 is 3 db 'online on gamma'
 }
+
+has_ended() {
+  ! kill -0 "$1" 2>/dev/null
+}
+
+@test "a shutdown waits for a stop that fails as long as its times say, and ends without calling it stopped" {
+  sed -i 's/wanted: offline,/owners: alpha, terminate_timeout: 2s,/' "$T/groups"
+  groups_start 1 2 3
+  tgt_wait 30 is 3 web 'online on alpha'
+  touch "$T/sticks.alpha"
+  local began=${EPOCHREALTIME/./} status=0
+  kill -TERM "$NODE_PID_1"
+  tgt_wait 30 has_ended "$NODE_PID_1"
+  ((${EPOCHREALTIME/./} - began >= 2500000))
+  wait "$NODE_PID_1" || status=$?
+  NODE_PID_1=
+  [ $status = 77 ]
+  grep 'ended without proof that group web is stopped' "$T/n1/log"
+  [ "$(runs web)" = web.alpha ]
+  run -1 grep 'web is offline$' <(sed '1,/web is online/d' "$T/n1/log")
+  run -1 grep -e "left the view" -e "hand over to" <(sed "1,/shutting down/d" "$T/n1/log")
+}

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which new tables the leader objects to, because of what runs. */
+/* What has to wait for a stop: a new table, and the end of quorumd. */
 #include "unit.h"
 
 #include "group/groups.h"
@@ -76,12 +76,58 @@ static void scripts_stay_in_maintenance(void)
 	}
 }
 
+/* The name of who holds the node up, and for how many stops of a resource. */
+static void holds_up(const struct qd_table *t, const char *name, int64_t stops)
+{
+	const struct qd_holdup h = qd_groups_holdup(&groups, t);
+	UNIT_EQUAL(h.group, name != NULL ? qd_group_id(name) : 0);
+	UNIT_EQUAL(qd_span_to_ms(h.within), stops * (GROUP_TABLE_TIMEOUT_MS + 1000));
+}
+
+static void is(const char *name, enum qd_group_is state)
+{
+	struct qd_group_slot *s = qd_groups_find(&groups, qd_group_id(name));
+	qd_assert(s != NULL);
+	s->is = state;
+}
+
+static void a_shutdown_waits_for_what_is_here(void)
+{
+	static struct group_table t;
+	static const char *const names[] = {"db", "app", "front", "beside"};
+	group_table_begin(&t);
+	for (uint32_t i = 0; i < UNIT_COUNT(names); i++) {
+		struct qd_table_group *g = group_table_group(&t, names[i]);
+		group_table_script(&t, "one", "/a", "")->rule.terminate_timeout = qd_span_ms(1000);
+		if (i == 1 || i == 2)
+			qd_groups_set_add(&g->after, i - 1);
+	}
+	group_table_script(&t, "two", "/a", "")->rule.terminate_timeout = qd_span_ms(1000);
+	struct qd_table *table = group_table_make(&t);
+	(void)lead(table);
+	for (uint32_t i = 0; i < UNIT_COUNT(names); i++)
+		is(names[i], QD_GROUP_IS_OFFLINE);
+	holds_up(table, NULL, 0);
+	is("beside", QD_GROUP_IS_STUCK);
+	holds_up(table, "beside", 2);
+	is("db", QD_GROUP_IS_ONLINE); /* the two that run after it are elsewhere */
+	holds_up(table, "beside", 3);
+	is("db", QD_GROUP_IS_STOPPING);
+	holds_up(table, NULL, 0);
+	is("db", QD_GROUP_IS_ONLINE);
+	is("beside", QD_GROUP_IS_OFFLINE);
+	holds_up(table, "db", 3);
+	free(table);
+}
+
 static const struct unit_test TESTS[] = {
 	{"a mode changes only where the group is proved to be stopped", mode_changes_only_when_stopped},
 	{"no script changes as maintenance begins, lasts or ends", scripts_stay_in_maintenance},
+	{"a shutdown waits for the times of what is here, and of what runs after that",
+	 a_shutdown_waits_for_what_is_here},
 };
 
 int main(void)
 {
-	return unit_run("t_groups_change", TESTS, UNIT_COUNT(TESTS));
+	return unit_run("t_groups_stop", TESTS, UNIT_COUNT(TESTS));
 }
