@@ -36,7 +36,7 @@ has_told() {
 #!/bin/sh
 [ "\$1" != stop ] || exit 0
 [ "\$1" = start ] || exit 7
-echo "it failed with \$db_password \$(cat $T/in $T/out | xargs) s3cr-url s3cr-arg s3cr-line2 \$(tail -n 1 $T/key | cut -d' ' -f4) token=s3cr-new"
+echo "it failed with \$db_password \$(cat $T/in $T/out | xargs) s3cr-url s3cr-arg s3cr-line2 \$(tail -n 1 $T/key | cut -d' ' -f4) token=s3cr-new s3cr-oracle s3cr-bare \$go"
 exit 1
 SH
   chmod 755 "$T/agent"
@@ -60,13 +60,23 @@ groups:
       dsn: host=db password='s3cr two s3cr'
       options: --verbose -x s3cr-option
       header: "Authorization: Bearer s3cr-bearer"
+      login: scott/s3cr-oracle@orcl
+      go: ed:s3cr@tcp(db:3306)/payroll
+      hook: https://chat.example:8443/s3cr?sig=s3cr
+      word: s3cr
+      random: /S3cr/x
+      program: /bin/x s3cr
+      type: ed:s3cr
       port: 5432
+      ip: 10.0.0.7/24
+      fstype: ext4
+      device: /dev/disk/by-id/wwn-0x6001
       key_file: /etc/payroll.key
   worker:
     wanted: offline
     type: process
     command: [/bin/true, -p, s3cr-arg, s3cr-bare]
-    check_http: http://127.0.0.1/health?sig=s3cr-http
+    check_http: http://127.0.0.1/s3cr?sig=s3cr-http
   other: {wanted: offline, type: process, command: /bin/true s3cr-word}
 YAML
   rm -r "$T/n1/state"/*
@@ -84,7 +94,8 @@ YAML
     and .file_times.renew_ms == 500 and (.log | length > 5) and .validation.running
     and (.groups | tostring | contains("it failed with (hidden)"))
     and ([.file, .configuration.text] | all(contains(["keycloak.parameters.port: 5432", "key_file: /etc/payroll.key",
-      "source: iscsi://(hidden)@san/", "db_password: (hidden)", "worker.command: /bin/true"])))'
+      "ip: 10.0.0.7/24", "fstype: ext4", "device: /dev/disk/by-id/wwn-0x6001", "hook: https://chat.example:8443/(hidden)",
+      "source: iscsi://(hidden)", "db_password: (hidden)", "worker.command: /bin/true"])))'
 
   node_stop 1
   run -1 "$CTL" snapshot "$T/stopped" --config "$conf"

@@ -3,6 +3,7 @@
 
 #include "conf/yaml_load.h"
 #include "document.h"
+#include "drv/address.h"
 #include "quorumd/errors.h"
 
 #include <ctype.h>
@@ -13,10 +14,16 @@
 #include <unistd.h>
 
 #define HIDDEN "(hidden)"
+#define SMALL "abcdefghijklmnopqrstuvwxyz"
+#define LETTERS SMALL "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define DIGITS "0123456789"
+#define WORD LETTERS DIGITS "._-"
 
 enum {
 	LEAST_BYTES = 4,   /* a shorter one would be found in every text, and could be read from the gaps */
 	CUT_BYTES = 12,	   /* so much of its beginning is hidden, too: messages are cut */
+	ODD_BYTES = 8,	   /* a hidden word that is so long, and no plain name, may be a password */
+	NUMBER_BYTES = 5,  /* a port */
 	KEY_BYTES = 40,	   /* a word of a secret file that is so long is one by itself */
 	FILE_BYTES = 4096, /* of a key file */
 	PATH_BYTES = 512,
@@ -30,7 +37,9 @@ static const char *const SUSPECT[] = {"pass", "pwd",	   "pw",     "secret",	"tok
 static const char *const CERTAIN[] = {"password", "passwd", "passphrase", "pwd",	   "secret", "token",
 				      "api_key",  "apikey", "api-key",	  "authorization", NULL};
 static const char *const PLACES[] = {"file", "path", "dir", NULL};
-static const char *const PLAIN[] = {"true", "false", "none", NULL};
+/* Parameters whose value is shown, if it is one word. */
+static const char *const HARMLESS[] = {"interface", "nic", "type", "fstype", "wwid", NULL};
+static const char *const SWITCHES[] = {"true", "false", "yes", "no", "on", "off", "none", NULL};
 
 /* ------------------------------------------------ names */
 
@@ -43,6 +52,13 @@ static bool has_any(const char *name, size_t len, const char *const *words, bool
 				return true;
 	}
 	return false;
+}
+
+static bool is_one_of(const char *name, const char *const *words)
+{
+	while (*words != NULL && strcasecmp(name, *words) != 0)
+		words++;
+	return *words != NULL;
 }
 
 static bool is_name_byte(char c)
@@ -117,15 +133,55 @@ static struct span next_form(const char *text, size_t *from)
 	return (struct span){0};
 }
 
+/* ------------------------------------------------ values under harmless names */
+
+static bool is_all(const char *text, const char *bytes)
+{
+	return text[strspn(text, bytes)] == '\0';
+}
+
+/* With or without a port or the length of a prefix. */
+static bool is_address(const char *value)
+{
+	char alone[QD_ADDRESS_TEXT_MAX];
+	struct qd_address ignored;
+	const size_t len = strcspn(value, strchr(value, ':') == strrchr(value, ':') ? ":/" : "/");
+	const char *number = value + len + (value[len] != '\0' ? 1 : 0);
+	(void)snprintf(alone, sizeof(alone), "%.*s", (int)len, value);
+	return len < sizeof(alone) && qd_address_parse(alone, &ignored) && is_all(number, DIGITS) &&
+	       strlen(number) <= NUMBER_BYTES;
+}
+
+/* Base64 may begin with a slash, but hardly with a folder in small letters. */
+static bool is_path(const char *value)
+{
+	return value[0] == '/' && strspn(value + 1, SMALL) == strcspn(value + 1, "/") &&
+	       is_all(value, WORD "/:");
+}
+
+/* A password can have any name and any form, so only what is known to be none is shown: so many bytes. */
+static size_t harmless_bytes(const char *name, const char *value)
+{
+	const size_t len = strlen(value);
+	const size_t scheme = strspn(value, SMALL "+");
+	if ((len <= NUMBER_BYTES && is_all(value, DIGITS)) || is_one_of(value, SWITCHES) ||
+	    is_address(value) || is_path(value) || (is_one_of(name, HARMLESS) && is_all(value, WORD)))
+		return len;
+	if (strncmp(value + scheme, "://", 3) != 0)
+		return 0;
+	const size_t end = scheme + 3 + strspn(value + scheme + 3, WORD ":[]");
+	if (strchr(value, '@') != NULL || (value[end] != '/' && value[end] != '\0'))
+		return scheme + 3;
+	return value[end] == '/' ? end + 1 : end;
+}
+
 /* ------------------------------------------------ learning */
 
 /* As it would stand in a document: cleaned. */
 static void learn(struct qd_secrets *s, const char *text, size_t len)
 {
 	char *copy = len >= LEAST_BYTES ? strndup(text, len) : NULL;
-	bool plain = len < LEAST_BYTES;
-	for (size_t i = 0; copy != NULL && PLAIN[i] != NULL; i++)
-		plain = plain || strcasecmp(copy, PLAIN[i]) == 0;
+	const bool plain = len < LEAST_BYTES || (copy != NULL && is_one_of(copy, SWITCHES));
 	json_t *clean = copy != NULL ? qd_document_text(copy) : NULL;
 	if (!plain &&
 	    (clean == NULL || json_object_set_new(s->known, json_string_value(clean), json_true()) != 0))
@@ -140,6 +196,19 @@ static void learn_pieces(struct qd_secrets *s, const char *text, const char *sep
 	for (const char *at = text; *at != '\0'; at += strspn(at, separators)) {
 		const size_t len = strcspn(at, separators);
 		if (len >= least)
+			learn(s, at, len);
+		at += len;
+	}
+}
+
+/* Of what is hidden only for being unknown. Short names and addresses are not learnt: they would be missed everywhere. */
+static void learn_odd_words(struct qd_secrets *s, const char *text)
+{
+	static const char SEPARATORS[] = " \t\r\n:/@%=&;,?'\"<>()";
+	for (const char *at = text; *at != '\0'; at += strspn(at, SEPARATORS)) {
+		const size_t len = strcspn(at, SEPARATORS);
+		if (len >= ODD_BYTES && strspn(at, DIGITS ".") < len &&
+		    (len >= CUT_BYTES || strspn(at, SMALL "._-") < len))
 			learn(s, at, len);
 		at += len;
 	}
@@ -215,6 +284,7 @@ struct level {
 	size_t path_len;
 	const char *name;   /* the last key */
 	bool secret;	    /* all below it */
+	bool parameter;	    /* it, or all below it */
 	const char *before; /* of a list: its last word */
 };
 
@@ -267,10 +337,16 @@ static size_t judge(struct walk *w, const struct level *l, const char *value)
 		learn_pieces(s, value, "\r\n", LEAST_BYTES);
 		return 0;
 	}
-	if (of_groups && strcmp(l->name, "command") == 0)
-		return l->before != NULL ? 0 : strcspn(value, " \n");
-	if (of_groups && strcmp(l->name, "check_http") == 0 && strchr(value, '?') != NULL)
-		return strchr(strchr(value, '?'), '@') != NULL ? 0 : strcspn(value, "?") + 1;
+	const bool command = of_groups && !l->parameter && strcmp(l->name, "command") == 0;
+	if (command || l->parameter || (of_groups && strcmp(l->name, "check_http") == 0)) {
+		const size_t shown = !command		 ? harmless_bytes(l->name, value)
+				     : l->before != NULL ? 0
+							 : strcspn(value, " \t\n");
+		learn_odd_words(s, value + shown);
+		if (!command)
+			learn_pieces(s, value + shown, "\r\n", CUT_BYTES);
+		return shown;
+	}
 	size_t from = 0;
 	const struct span form = next_form(value, &from);
 	const bool assigns = form.len > 0 && value[form.at + form.len] != '@';
@@ -301,7 +377,8 @@ static void add_line(struct walk *w, const struct level *l, const yaml_node_t *s
 static struct level descend(struct walk *w, struct level *l)
 {
 	const yaml_node_t *n = l->node;
-	struct level below = {.name = l->name, .secret = l->secret, .before = l->before};
+	struct level below = {
+		.name = l->name, .secret = l->secret, .parameter = l->parameter, .before = l->before};
 	const size_t i = l->next++;
 	w->path[l->path_len] = '\0';
 	if (n->type == YAML_SEQUENCE_NODE && n->data.sequence.items.start + i < n->data.sequence.items.top) {
@@ -318,6 +395,7 @@ static struct level descend(struct walk *w, struct level *l)
 		/* A node or a group may be called keycloak. */
 		below.secret = strcmp(w->path, "nodes") != 0 &&
 			       has_any(below.name, strlen(below.name), SUSPECT, false);
+		below.parameter = l->parameter || strcmp(l->name, "parameters") == 0;
 		below.before = NULL;
 		(void)snprintf(w->path + l->path_len, sizeof(w->path) - l->path_len, "%s%s",
 			       l->path_len > 0 ? "." : "", below.name);

@@ -212,11 +212,12 @@ static void gather(struct snapshot *s)
 /* NULL: memory is short. */
 static json_t *document_of(struct snapshot *s, const char *now)
 {
-	json_t *document = json_pack(
-		"{s:i,s:s,s:[s,s,s],s:O}", "snapshot", FORMAT, "time", now, "left_out",
-		"secrets, comments of the configuration, scripts, and arguments of commands",
-		"what resources printed: quorumctl log --resource",
-		"the journal, with the log of earlier starts: journalctl -u quorumd", "missing", s->missing);
+	json_t *document = json_pack("{s:i,s:s,s:[s,s,s],s:O}", "snapshot", FORMAT, "time", now, "left_out",
+				     "secrets, comments of the configuration, scripts, arguments of "
+				     "commands, and most values of parameters",
+				     "what resources printed: quorumctl log --resource",
+				     "the journal, with the log of earlier starts: journalctl -u quorumd",
+				     "missing", s->missing);
 	qd_secrets_hide(&s->secrets, s->missing);
 	for (void *i = json_object_iter(s->parts); i != NULL; i = json_object_iter_next(s->parts, i))
 		qd_secrets_hide(&s->secrets, json_object_iter_value(i));
