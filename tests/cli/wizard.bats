@@ -44,6 +44,10 @@ three_are_up() {
   [[ $output == *"quorumctl disk format iscsi://10.1.0.9/iqn.2026-11.com.example:q/1 --cluster shop"* ]]
   grep -qxF '  a: {id: 2, addresses: ["10.1.0.1", "10.2.0.1"]}' "$file"
   grep -qx 'watchdog: required' "$file"
+  run -0 on 1 quorumctl cluster init pair b=10.1.0.2 --node a --witness 10.1.0.9:4000 --config /etc/pair.yaml
+  [[ $output == *"cluster invite"*"/etc/pair.key, to the witness"* && $output != *"witness is on"* ]]
+  run -0 on 1 quorumctl cluster init pair b=10.1.0.2 --node a --witness 10.1.0.2:4000 --config /etc/near.yaml
+  [[ $output == *"witness is on node b"* ]]
   run -77 on 1 quorumctl cluster init other beta=10.1.0.2 --node alpha
   grep -qx 'cluster: shop' "$file"
 }
@@ -73,6 +77,12 @@ SH
   on 3 ip address | grep -qF 10.1.0.100
 
   run -77 on 2 quorumctl group add web --command '/bin/sleep 600' --yes
+  # the cluster would take that address from the node
+  run -1 on 2 quorumctl group add two --address 10.1.0.2/24 --yes
+  [[ $output == *"10.1.0.2 is the address of node beta"* ]]
+  run -1 on 2 quorumctl node add delta 4 10.1.0.100 --yes
+  run -77 on 2 quorumctl group add two --address 10.1.0.100 --yes
+  [[ $output == *"groups.web.resources.address has 10.1.0.100"* ]]
   echo '# another one' >>"$T/web.sh"
   run -77 on 2 quorumctl group add two --script "$T/web.sh" --yes
   run -64 on 2 quorumctl group add two --unit a --command /bin/b --yes

@@ -8,6 +8,7 @@
 #include "placing.h"
 #include "question.h"
 #include "validate.h"
+#include "whose.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -307,7 +308,22 @@ static int tell(const char *file, const struct qd_conf *conf, const char *text, 
 		qd_say(stdout, "  quorumctl disk format %s --cluster %s", questions[DISK].answer,
 		       conf->cluster);
 	qd_say(stdout, "  quorumctl cluster invite%s%s", option, named);
+	if (questions[WITNESS].answer != NULL)
+		qd_say(stdout, "  bring the key that this makes, %s, to the witness: quorum-witnessd(8)",
+		       conf->key_file);
 	return 0;
+}
+
+static void warn_of_witness(const struct qd_conf *conf)
+{
+	struct qd_address a;
+	const bool known = conf->witness_count > 0 && qd_address_parse(conf->witness[0].host, &a);
+	const uint32_t id = known ? qd_whose_node(conf, &a) : 0;
+	if (id != 0)
+		qd_say(stderr,
+		       "warning: the witness is on node %s: both votes fail together; run it on another "
+		       "machine",
+		       conf->nodes[id].name);
 }
 
 static int make(const char *file, bool json)
@@ -326,6 +342,7 @@ static int make(const char *file, bool json)
 		qd_ctl_complain(COMMAND ": that is not valid, and is not written");
 		return qd_ctl_exit_status(rc);
 	}
+	warn_of_witness(&conf);
 	const int status = place(file, &(struct qd_conf_text){file, text, y.at}, conf.state_dir);
 	return status != 0 ? status : tell(file, &conf, text, json);
 }

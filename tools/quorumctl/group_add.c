@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl group add: the usual group, a service with its address and its disk, from a few answers. */
 #include "api.h"
+#include "conf/groups.h"
 #include "conf/scripts.h"
 #include "conf/value.h"
 #include "ctl.h"
@@ -10,6 +11,7 @@
 #include "question.h"
 #include "script_file.h"
 #include "status.h"
+#include "whose.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,15 +24,20 @@ static struct qd_edit edit;
 /* ------------------------------------------------ answers */
 
 /* With or without the length of its prefix. */
-static bool is_address(const char *text)
+static bool parse_address(const char *text, struct qd_address *to)
 {
 	char alone[QD_ADDRESS_TEXT_MAX];
-	struct qd_address address;
 	uint64_t bits = 0;
 	const size_t len = strcspn(text, "/");
 	(void)snprintf(alone, sizeof(alone), "%.*s", (int)len, text);
-	return qd_address_parse(alone, &address) &&
-	       (text[len] == '\0' || qd_value_decimal(text + len + 1, qd_address_bits(&address), &bits));
+	return qd_address_parse(alone, to) &&
+	       (text[len] == '\0' || qd_value_decimal(text + len + 1, qd_address_bits(to), &bits));
+}
+
+static bool is_address(const char *text)
+{
+	struct qd_address address;
+	return parse_address(text, &address);
 }
 
 static bool is_path(const char *text)
@@ -207,13 +214,29 @@ static bool is_taken(void)
 	return false;
 }
 
+/* `by`: the resource that has it. */
+static bool is_address_taken(char by[QD_GROUP_PATH_MAX])
+{
+	struct qd_address address;
+	if (answer(ADDRESS) == NULL || !parse_address(answer(ADDRESS), &address))
+		return false;
+	const uint32_t i = qd_whose_resource(edit.groups, &address);
+	if (i < edit.groups->resource_count)
+		qd_conf_groups_path(edit.groups, i, by);
+	return i < edit.groups->resource_count;
+}
+
 /* It adds, and changes nothing that is there. */
 static int check_new(const char *script, const char *text)
 {
 	const uint32_t at = script != NULL ? qd_scripts_find(edit.groups, script) : 0;
+	char by[QD_GROUP_PATH_MAX];
 	if (is_taken())
 		qd_ctl_complain(COMMAND ": there is a group %s already: quorumctl config apply changes it",
 				answer(NAME));
+	else if (is_address_taken(by))
+		qd_ctl_complain(COMMAND ": %s has %s already: give this group an address of its own", by,
+				answer(ADDRESS));
 	else if (at != 0 && strcmp(qd_script_text(qd_table_text(edit.groups, at)), text) != 0)
 		qd_ctl_complain(COMMAND
 				": the cluster has another script %s: rename the file, or replace that "

@@ -5,6 +5,7 @@
 #include "conf/service_address.h"
 #include "network.h"
 #include "routes.h"
+#include "whose.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -237,16 +238,19 @@ static void judge_floating(struct qd_validate *v, uint32_t i, const struct qd_ad
 {
 	char thing[QD_GROUP_PATH_MAX];
 	qd_conf_groups_path(v->groups, i, thing);
-	for (uint32_t id = qd_set_next(v->conf.members, 0); id != 0; id = qd_set_next(v->conf.members, id)) {
-		for (uint32_t k = 0; k < v->conf.network_count; k++) {
-			if (!is_same(a, &v->conf.nodes[id].addresses[k]))
-				continue;
-			qd_findings_add(&v->findings, QD_FINDING_FAILED, thing,
-					"%s is the address of node %s", text_of(a).text,
-					v->conf.nodes[id].name);
-			qd_findings_mend(&v->findings,
-					 "give the service an address that no machine has for itself");
-		}
+	const uint32_t id = qd_whose_node(&v->conf, a);
+	const uint32_t first = qd_whose_resource(v->groups, a);
+	if (id != 0) {
+		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing, "%s is the address of node %s",
+				text_of(a).text, v->conf.nodes[id].name);
+		qd_findings_mend(&v->findings, "give the service an address that no machine has for itself");
+	} else if (first != i) {
+		char other[QD_GROUP_PATH_MAX];
+		qd_conf_groups_path(v->groups, first, other);
+		qd_findings_add(&v->findings, QD_FINDING_WARNING, thing,
+				"%s has %s, too: the stop of one takes it from the other", other,
+				text_of(a).text);
+		qd_findings_mend(&v->findings, "give each its own, or put both services into one group");
 	}
 }
 
