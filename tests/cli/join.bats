@@ -69,6 +69,7 @@ has_store() {
   machines_open 1 2 3 4
   configure alpha beta gamma <<'YAML'
 api: {user: nobody-of-this-name, port: 9343, address: 10.1.0.1}
+console: {port: 9443, address: 10.1.0.1, certificate_file: /etc/c.crt, key_file: /etc/c.key, password_file: /etc/c.password}
 groups: {web: {script: /etc/quorumd/scripts/web, preferred_owners: gamma}}
 YAML
   mkdir -p "$T"/m1/etc/quorumd/scripts "$T"/m{1,2}/run/systemd/system
@@ -81,7 +82,7 @@ SH
   has_store 1
   [ ! -e "$T/m1/run/systemctl" ]
   run -0 on 2 "${LINE[@]}"
-  [[ $output == *"this is node beta of cluster demo: it has a store with a vote"*"quorumd is started here"* ]]
+  [[ $output == *"/etc/c.crt"*"-> each node has its own files"*"this is node beta of cluster demo: it has a store with a vote"*"quorumd is started here"* ]]
   run -0 --separate-stderr on 3 quorumctl cluster join --json <<<"${LINE[*]}"
   # shellcheck disable=SC2154 # set by run
   [[ $stderr == *"start it here: quorumd --config /etc/quorumd/quorumd.yaml"* ]]
@@ -94,7 +95,7 @@ SH
 
   [ "$(cd "$T/m3/etc/quorumd" && stat -c %a . demo.key scripts/web | xargs)" = "750 600 750" ]
   cmp "$T"/m{1,3}/etc/quorumd/demo.key
-  grep -q 'address: "10.1.0.3"' "$T/m3/etc/quorumd/quorumd.yaml"
+  [ "$(grep -c 'address: "10.1.0.3"' "$T/m3/etc/quorumd/quorumd.yaml")" = 2 ]
   # a body is named by its digest
   [ "$(ls "$T/m1/var/lib/quorumd/config")" = "$(ls "$T/m3/var/lib/quorumd/config")" ]
   for n in 1 2 3; do start $n; done
@@ -109,6 +110,7 @@ SH
   [[ $output == *"node delta of cluster demo: it gets its vote when the others have taken it in"* ]]
   invitation_ends 0
   run ! has_store 4
+  [ "$(grep -c 'address: "10.1.0.4"' "$T/m4/etc/quorumd/quorumd.yaml")" = 2 ]
   start 4
   tgt_wait 60 grep -q 'it has a vote from now on' "$T/m4/log"
 

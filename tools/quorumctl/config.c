@@ -40,7 +40,7 @@ static int print_for(const char *node, const char *like)
 	}
 	char *text = malloc(QD_BODY_BYTES_MAX);
 	size_t len = text != NULL ? qd_conf_file_write(&full, &own, id, text, QD_BODY_BYTES_MAX) : 0;
-	const bool made = len > 0 && qd_node_file_move_api(&edit.conf, own.api_address, id, &text, &len);
+	const bool made = len > 0 && qd_node_file_move_ports(&edit.conf, &own, id, &text, &len);
 	if (made)
 		(void)fwrite(text, 1, len, stdout); /* main() looks whether it was written */
 	else

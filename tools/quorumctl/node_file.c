@@ -106,8 +106,8 @@ static const char *copy(const struct qd_node_file *n, uint32_t id, char **out, s
 	return set_value(out, len_bytes, NULL, "node", n->conf.nodes[id].name) ? NULL : NO_MEMORY;
 }
 
-bool qd_node_file_move_api(const struct qd_conf *conf, const char *address, uint32_t id, char **text,
-			   size_t *len_bytes)
+static bool move_address(const struct qd_conf *conf, const char *section, const char *address, uint32_t id,
+			 char **text, size_t *len_bytes)
 {
 	struct qd_address own;
 	char other[QD_ADDRESS_TEXT_MAX];
@@ -118,10 +118,17 @@ bool qd_node_file_move_api(const struct qd_conf *conf, const char *address, uint
 			if (!qd_address_equal(&own, &conf->nodes[of].addresses[k]))
 				continue;
 			qd_address_format(&conf->nodes[id].addresses[k], other, sizeof(other));
-			return set_value(text, len_bytes, "api", "address", other);
+			return set_value(text, len_bytes, section, "address", other);
 		}
 	}
 	return true;
+}
+
+bool qd_node_file_move_ports(const struct qd_conf *conf, const struct qd_conf *own, uint32_t id, char **text,
+			     size_t *len_bytes)
+{
+	return move_address(conf, "api", own->api_address, id, text, len_bytes) &&
+	       move_address(conf, "console", own->console.address, id, text, len_bytes);
 }
 
 static bool is_right(const struct qd_node_file *n, uint32_t id, const struct qd_conf_text *text)
@@ -142,7 +149,7 @@ const char *qd_node_file_make(const struct qd_node_file *n, uint32_t id, char **
 {
 	*out = NULL;
 	const char *why = n->origin.kept ? write_anew(n, id, out, len_bytes) : copy(n, id, out, len_bytes);
-	if (why == NULL && !qd_node_file_move_api(&n->conf, n->conf.api_address, id, out, len_bytes))
+	if (why == NULL && !qd_node_file_move_ports(&n->conf, &n->conf, id, out, len_bytes))
 		why = NO_MEMORY;
 	if (why == NULL && !is_right(n, id, &(struct qd_conf_text){n->file, *out, *len_bytes}))
 		why = "no file for another node can be made of it: write node as a plain line of its own";

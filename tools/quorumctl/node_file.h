@@ -18,12 +18,12 @@ int qd_node_file_load(struct qd_node_file *n);
 void qd_node_file_close(struct qd_node_file *n);
 
 /* Of a node that has been a member: what `config show --for` prints. Else this node's file with another `node`, byte for byte,
- * since the first stores of a cluster must have one digest. An api.address that is one of this node's becomes that node's on
- * the same network. NULL and *out, which the caller frees; or why not (a static text). */
+ * since the first stores of a cluster must have one digest. An api.address or console.address that is one of this node's
+ * becomes that node's on the same network. NULL and *out, which the caller frees; or why not (a static text). */
 const char *qd_node_file_make(const struct qd_node_file *n, uint32_t id, char **out, size_t *len_bytes);
 
-/* That last step alone, for a file whose api.address is `address`: *text may be freed and replaced. False: no memory. */
-bool qd_node_file_move_api(const struct qd_conf *conf, const char *address, uint32_t id, char **text,
-			   size_t *len_bytes);
+/* That last step alone, for a file with the own keys of `own`: *text may be freed and replaced. False: no memory. */
+bool qd_node_file_move_ports(const struct qd_conf *conf, const struct qd_conf *own, uint32_t id, char **text,
+			     size_t *len_bytes);
 
 #endif

@@ -26,7 +26,8 @@ static const struct {
 			     "give this machine the addresses of its node, or correct node and nodes"},
 	[QD_MACHINE_RIGHTS] = {"rights", "let root alone write to the file and the folders above it"},
 	[QD_MACHINE_AGENTS] = {"agents", "install it on every node that may run it, or correct the resource"},
-	[QD_MACHINE_KEY] = {"key", "every node needs the same file of quorumctl keygen, with mode 0600"},
+	[QD_MACHINE_KEY] = {"key", "every node needs the same file, with mode 0600; quorumctl cluster invite "
+				   "makes and spreads it"},
 	[QD_MACHINE_SHARE] = {"witness", "mount the share for writing, and have the key file here"},
 	[QD_MACHINE_PORTALS] = {"quorum disk", "correct quorum_disk, or open the way to the target"},
 	[QD_MACHINE_WATCHDOG] = {"watchdog",
@@ -45,8 +46,13 @@ static void on_machine(void *context, enum qd_machine_part part, enum qd_machine
 	const size_t len = strlen(parts[part].thing);
 	const bool named = strncmp(text, parts[part].thing, len) == 0 && strncmp(text + len, ": ", 2) == 0;
 	qd_findings_add(&v->findings, kinds[level], parts[part].thing, "%s", named ? text + len + 2 : text);
+	const bool console = part == QD_MACHINE_RIGHTS &&
+			     (strncmp(text, "console.", 8) == 0 || strncmp(text, "the console ", 12) == 0);
 	if (level != QD_MACHINE_FACT)
-		qd_findings_mend(&v->findings, "%s", parts[part].mend);
+		qd_findings_mend(
+			&v->findings, "%s",
+			console ? "each node has its own files for the console: CONSOLE.md makes them"
+				: parts[part].mend);
 }
 
 static void on_share(void *context, enum qd_machine_part part, enum qd_machine_level level, const char *text)
