@@ -48,7 +48,10 @@ export function clearNotes() {
 
 byId('choice').addEventListener('change', showChoice);
 byId('no').addEventListener('click', withdrawQuestion);
-byId('dismiss').addEventListener('click', clearNotes);
+byId('dismiss').addEventListener('click', () => {
+  clearNotes();
+  (byId(opener) || byId('cluster')).focus();
+});
 
 byId('yes').addEventListener('click', async () => {
   const choice = choices[byId('choice').selectedIndex];

@@ -96,9 +96,15 @@ def steers_a_node(page):
     page.shows(row('groups', 'web'), 'online alpha')
     acts(page, 'node:gamma', 'Resume gamma', 'again')
     page.until('the pause to end', lambda: 'paused' not in page.text('#nodes'))
+    page.screen(360, 640, 'dark')
+    for name in ('group:web', 'second', 'least'):
+        page.tab_to(name)
+        assert page.run('return document.activeElement.getBoundingClientRect().bottom <= '
+                        'document.getElementById("notes").getBoundingClientRect().top'), f'the notes cover {name}'
+    page.screen(1100, 1250, 'light')
     page.tab_to('dismiss')
     page.keys(Keys.ENTER)
-    assert page.text('#notes') == ''
+    assert page.text('#notes') == '' and page.focus() == 'node:gamma'
 
 
 def types_a_line(page, line):
