@@ -169,6 +169,9 @@ propose() {
   on 2 quorumd --check
   echo '[{"address": "10.1.0.2", "prefix_bits": 99}]' >"$T/list2"
   run -78 build/quorumctl network propose "alpha=$T/list1" "beta=$T/list2"
+  gojq -n '[24, 16 | {address: "10.1.0.2", prefix_bits: ., interface: "e\(.)", role: "cluster", up: true}]' >"$T/list2"
+  run -78 build/quorumctl network propose "beta=$T/list2"
+  [[ $output == *"10.1.0.2 is that of beta"*"that is not valid"* ]]
   run -1 build/quorumctl network propose "alpha=$T/list1" "beta=$T/list1"
   run -64 build/quorumctl network propose "$T/list1"
 }

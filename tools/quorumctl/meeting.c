@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "meeting.h"
 
-#include "base/bytes.h"
-#include "drv/net_udp.h"
 #include "machine.h"
+#include "meeting_wire.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -22,21 +21,7 @@ enum {
 	CONNECT_MS = 3000,
 	FAREWELLS = 3,		      /* who misses all of them waits for the silence */
 	BACKLOG = 2 * QD_NODE_ID_MAX, /* nothing is accepted: the kernel's handshake is the test */
-	MAGIC_BYTES = 8,
-	HEAD_BYTES = MAGIC_BYTES + crypto_secretbox_NONCEBYTES,
-	PLAIN_BYTES = QD_NET_WHOLE_MAX - HEAD_BYTES - crypto_secretbox_MACBYTES,
 	ALL_ANSWERED = (1 << QD_MEETING_PROBES) - 1,
-};
-
-/* Begins a datagram, and is the context of its key. */
-static const char MAGIC[MAGIC_BYTES] = {'q', 'd', 'm', 'e', 'e', 't', '0', '1'};
-
-enum kind { KIND_GREETING = 0, KIND_PROBE, KIND_ANSWER, KIND_DONE, KIND_COUNT };
-
-/* An answer repeats session, number and sent_ns of its probe. */
-struct message {
-	uint64_t kind, from, to, network, session, number, sent_ns, unix_ms;
-	struct qd_meeting_facts facts;
 };
 
 struct progress {
@@ -60,7 +45,7 @@ struct room {
 	uint64_t session;
 	uint32_t key_count;
 	uint32_t send_key;
-	uint8_t keys[QD_KEYFILE_SLOTS][crypto_secretbox_KEYBYTES];
+	uint8_t keys[QD_KEYFILE_SLOTS][QD_MEETING_KEY_BYTES];
 	int listeners[QD_LINKS_MAX];
 	struct progress progress[QD_NODE_ID_MAX + 1];
 };
@@ -143,62 +128,26 @@ void qd_meeting_connect(const struct qd_conf *conf, uint64_t nodes, struct qd_me
 		(void)end_connections(conf, fds[id], limit, true, &out->peers[id]); /* none is left */
 }
 
-/* ------------------------------------------------ datagrams: MAGIC, a nonce, and sealed: eight numbers, the facts, zeros */
+/* ------------------------------------------------ what goes out */
 
-static void send_message(struct room *r, const struct message *m)
+static void send_message(struct room *r, struct qd_meeting_message *m)
 {
-	uint8_t plain[PLAIN_BYTES] = {0};
 	uint8_t packet[QD_NET_WHOLE_MAX];
-	const uint64_t numbers[] = {m->kind,	r->conf->node_id, m->to,      m->network,
-				    m->session, m->number,	  m->sent_ns, (uint64_t)qd_machine_unix_ms()};
-	struct qd_writer w = qd_writer_make(plain, sizeof(plain));
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		qd_write_le(&w, 8, numbers[i]);
-	qd_write_copy(&w, (const uint8_t *)r->own->version, QD_MEETING_WORD_BYTES);
-	qd_write_copy(&w, (const uint8_t *)r->own->kernel, QD_MEETING_WORD_BYTES);
-	qd_write_copy(&w, (const uint8_t *)r->own->architecture, QD_MEETING_WORD_BYTES);
-	qd_write_copy(&w, r->own->configuration, QD_DIGEST_BYTES);
-	qd_assert(!w.failed);
-	memcpy(packet, MAGIC, MAGIC_BYTES);
-	randombytes_buf(packet + MAGIC_BYTES, crypto_secretbox_NONCEBYTES);
-	(void)crypto_secretbox_easy(packet + HEAD_BYTES, plain, sizeof(plain), packet + MAGIC_BYTES,
-				    r->keys[r->send_key]); /* always 0 */
+	m->from = r->conf->node_id;
+	m->unix_ms = (uint64_t)qd_machine_unix_ms();
+	m->facts = *r->own;
+	qd_meeting_seal(m, r->keys[r->send_key], packet);
 	(void)qd_net_send(r->net, (uint32_t)m->to, 1u << m->network, packet,
 			  sizeof(packet)); /* what cannot leave is not answered */
 }
 
-static void read_word(struct qd_reader *in, char to[QD_MEETING_WORD_BYTES])
+static void send_on_all(struct room *r, uint32_t id, enum qd_meeting_kind kind, uint32_t number)
 {
-	qd_read_copy(in, (uint8_t *)to, QD_MEETING_WORD_BYTES);
-	to[QD_MEETING_WORD_BYTES - 1] = '\0';
-}
-
-static bool open_message(const struct room *r, const uint8_t packet[QD_NET_WHOLE_MAX], struct message *m)
-{
-	uint8_t plain[PLAIN_BYTES] = {0};
-	uint64_t *const numbers[] = {&m->kind,	  &m->from,   &m->to,	   &m->network,
-				     &m->session, &m->number, &m->sent_ns, &m->unix_ms};
-	bool opened = false;
-	for (uint32_t i = 0; i < r->key_count && !opened; i++)
-		opened = crypto_secretbox_open_easy(plain, packet + HEAD_BYTES, QD_NET_WHOLE_MAX - HEAD_BYTES,
-						    packet + MAGIC_BYTES, r->keys[i]) == 0;
-	struct qd_reader in = qd_reader_make(plain, sizeof(plain));
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		*numbers[i] = qd_read_le(&in, 8);
-	read_word(&in, m->facts.version);
-	read_word(&in, m->facts.kernel);
-	read_word(&in, m->facts.architecture);
-	qd_read_copy(&in, m->facts.configuration, QD_DIGEST_BYTES);
-	return opened;
-}
-
-static void send_on_all(struct room *r, uint32_t id, enum kind kind, uint32_t number)
-{
-	struct message m = {.kind = kind,
-			    .to = id,
-			    .session = r->session,
-			    .number = number,
-			    .sent_ns = qd_clock_now().ns};
+	struct qd_meeting_message m = {.kind = kind,
+				       .to = id,
+				       .session = r->session,
+				       .number = number,
+				       .sent_ns = qd_clock_now().ns};
 	for (; m.network < r->conf->network_count; m.network++)
 		send_message(r, &m);
 	qd_net_flush(r->net);
@@ -229,12 +178,12 @@ static uint32_t sender_of(const struct room *r, const struct qd_net_received *in
 	return id;
 }
 
-static void take_answer(struct room *r, const struct message *m, struct qd_mono now)
+static void take_answer(struct room *r, const struct qd_meeting_message *m, struct qd_mono now)
 {
 	struct progress *p = &r->progress[m->from];
 	struct qd_meeting_peer *peer = &r->out->peers[m->from];
 	struct qd_meeting_link *link = &peer->links[m->network];
-	if (m->session != r->session || m->number >= p->sent || m->sent_ns > now.ns || m->unix_ms > INT64_MAX)
+	if (m->session != r->session || m->number >= p->sent || m->sent_ns > now.ns)
 		return;
 	const struct qd_span rtt = qd_mono_sub(now, (struct qd_mono){m->sent_ns});
 	p->answered_at = now;
@@ -258,11 +207,12 @@ static void take_answer(struct room *r, const struct message *m, struct qd_mono 
 static void on_datagram(void *context, const struct qd_net_received *in)
 {
 	struct room *r = context;
-	struct message m = {0};
+	struct qd_meeting_message m = {0};
 	const struct qd_mono now = qd_clock_now();
-	if (in->len_bytes != QD_NET_WHOLE_MAX || memcmp(in->data, MAGIC, MAGIC_BYTES) != 0)
-		return;
-	if (!open_message(r, in->data, &m)) {
+	enum qd_meeting_opened is = QD_MEETING_OTHER_KEY;
+	for (uint32_t i = 0; i < r->key_count && is == QD_MEETING_OTHER_KEY; i++)
+		is = qd_meeting_open(in->data, in->len_bytes, r->keys[i], &m);
+	if (is == QD_MEETING_OTHER_KEY) {
 		const uint32_t id = sender_of(r, in);
 		if (id == 0)
 			return;
@@ -271,17 +221,17 @@ static void on_datagram(void *context, const struct qd_net_received *in)
 			hear(r, id, now);
 		return;
 	}
-	if (m.from == 0 || m.from > QD_NODE_ID_MAX || !qd_set_has(r->others, (uint32_t)m.from) ||
-	    m.to != r->conf->node_id || m.network != in->link)
+	if (is != QD_MEETING_OPENED || !qd_set_has(r->others, (uint32_t)m.from) || m.to != r->conf->node_id ||
+	    m.network != in->link)
 		return;
 	hear(r, (uint32_t)m.from, now);
 	r->out->peers[m.from].links[in->link].heard = true;
-	if (m.kind == KIND_ANSWER) {
+	if (m.kind == QD_MEETING_ANSWER) {
 		take_answer(r, &m, now);
-	} else if (m.kind == KIND_DONE) {
+	} else if (m.kind == QD_MEETING_DONE) {
 		r->progress[m.from].done = true;
-	} else if (m.kind == KIND_PROBE) {
-		m.kind = KIND_ANSWER;
+	} else if (m.kind == QD_MEETING_PROBE) {
+		m.kind = QD_MEETING_ANSWER;
 		m.to = m.from;
 		send_message(r, &m);
 	}
@@ -318,11 +268,11 @@ static bool tick(struct room *r, uint32_t id, bool greets, struct qd_mono limit)
 			      p->sent < CONNECT_MS / TICK_MS;
 	p->measured = p->measured || (peer->heard && !connects && is_measured(r, id, now));
 	if (peer->heard && !p->measured) {
-		send_on_all(r, id, KIND_PROBE, p->sent++);
+		send_on_all(r, id, QD_MEETING_PROBE, p->sent++);
 		return true;
 	}
 	if (greets)
-		send_on_all(r, id, p->measured ? KIND_DONE : KIND_GREETING, 0);
+		send_on_all(r, id, p->measured ? QD_MEETING_DONE : QD_MEETING_GREETING, 0);
 	if (!peer->heard)
 		return !qd_mono_reached(now, limit);
 	const struct qd_mono last = qd_mono_max(limit, p->answered_at); /* also for one that never hears us */
@@ -346,7 +296,7 @@ static int run(struct room *r, struct qd_mono limit)
 	}
 	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id)) {
 		for (uint32_t i = 0; i < FAREWELLS && r->progress[id].measured; i++)
-			send_on_all(r, id, KIND_DONE, 0);
+			send_on_all(r, id, QD_MEETING_DONE, 0);
 		if (r->out->peers[id].heard)
 			(void)end_connections(r->conf, r->progress[id].fds, qd_clock_now(), true,
 					      &r->out->peers[id]); /* none is left */
@@ -394,7 +344,7 @@ int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
 	memset(out, 0, sizeof(*out));
 	randombytes_buf(&r->session, sizeof(r->session));
 	for (uint32_t i = 0; i < keys->count; i++)
-		(void)crypto_kdf_derive_from_key(r->keys[i], sizeof(r->keys[i]), 0, MAGIC,
+		(void)crypto_kdf_derive_from_key(r->keys[i], sizeof(r->keys[i]), 0, QD_MEETING_MAGIC,
 						 keys->slot[i].key); /* it knows this length */
 	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
 		r->listeners[k] = -1;

@@ -251,7 +251,7 @@ static const struct qd_ctl_command commands[] = {
 	 "Each FILE holds what quorumctl network list printed as JSON on the machine NAME.\n\n"
 	 "  --json         as JSON\n"
 	 "\nExit status: 0, 1 the machines share no subnet, 74 a FILE cannot be read, 78 it is no such "
-	 "list.\n"},
+	 "list,\nor its addresses make no valid configuration.\n"},
 	{"set", qd_ctl_network_set_run, "NAME KEY=VALUE ... [--yes] [--json] [--socket PATH]",
 	 "Give a network a role or a metric: one of quorumctl network list, or a new one with its subnet.\n"
 	 "KEY= without a value takes that key away.\n\n"

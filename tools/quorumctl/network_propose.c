@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorumctl network propose: the keys `nodes` and `networks`, from what `network list --json` printed on each machine.
- * It is text for an administrator to read and paste: no machine is asked or changed. */
+/* The command prints text for an administrator to read and paste: no machine is asked or changed. */
+#include "network_propose.h"
+
 #include "api.h"
 #include "base/assert.h"
 #include "conf/networks.h"
@@ -11,31 +12,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-
-enum {
-	MACHINES_MAX = 16, /* as many as are supported */
-	TEXT_BYTES = 32768,
-};
-
-struct machine {
-	char name[QD_CONF_NAME_MAX];
-	uint32_t count;
-	struct qd_network list[2 * QD_NETWORKS_MAX];
-};
-
-/* A subnet that all machines are in. */
-struct shared {
-	const struct qd_network *on[MACHINES_MAX];
-	enum qd_network_role role;
-};
-
-struct proposal {
-	uint32_t machine_count;
-	struct machine machines[MACHINES_MAX];
-	uint32_t count;
-	struct shared list[2 * QD_NETWORKS_MAX];
-	struct qd_conf conf;
-};
 
 /* ------------------------------------------------ reading */
 
@@ -54,13 +30,19 @@ static bool take_network(const json_t *v, struct qd_network *n)
 	return true;
 }
 
-static int read_list(const char *file, struct machine *m)
+bool qd_proposal_take(struct qd_proposal_machine *m, const json_t *list)
 {
-	json_error_t error;
-	json_t *list = json_load_file(file, 0, &error);
 	bool good = json_is_array(list) && json_array_size(list) <= sizeof(m->list) / sizeof(m->list[0]);
 	for (size_t i = 0; good && i < json_array_size(list); i++)
 		good = take_network(json_array_get(list, i), &m->list[m->count++]);
+	return good;
+}
+
+static int read_list(const char *file, struct qd_proposal_machine *m)
+{
+	json_error_t error;
+	json_t *list = json_load_file(file, 0, &error);
+	const bool good = qd_proposal_take(m, list);
 	const bool unread = list == NULL && json_error_code(&error) == json_error_cannot_open_file;
 	if (!good)
 		qd_ctl_complain("network propose: %s: expected what quorumctl network list --json prints on "
@@ -70,9 +52,9 @@ static int read_list(const char *file, struct machine *m)
 	return good ? 0 : qd_ctl_exit_status(unread ? QD_ERR_IO : QD_ERR_CONFIG);
 }
 
-static int take_machine(struct proposal *p, const char *word)
+static int take_machine(struct qd_proposal *p, const char *word)
 {
-	struct machine *m = &p->machines[p->machine_count];
+	struct qd_proposal_machine *m = &p->machines[p->machine_count];
 	const size_t len = strcspn(word, "=");
 	uint64_t number = 0;
 	(void)snprintf(m->name, sizeof(m->name), "%.*s", (int)len, word);
@@ -93,7 +75,7 @@ static int take_machine(struct proposal *p, const char *word)
 
 /* ------------------------------------------------ choosing */
 
-static const struct qd_network *same_on(const struct machine *m, const struct qd_network *like)
+static const struct qd_network *same_on(const struct qd_proposal_machine *m, const struct qd_network *like)
 {
 	for (const struct qd_network *n = m->list; n < m->list + m->count; n++)
 		if (n->prefix_bits == like->prefix_bits &&
@@ -103,10 +85,10 @@ static const struct qd_network *same_on(const struct machine *m, const struct qd
 }
 
 /* Why the subnet of `first` is not one that all share, said of machine *who; or NULL and *s. */
-static const char *share(const struct proposal *p, const struct qd_network *first, struct shared *s,
-			 uint32_t *who)
+static const char *share(const struct qd_proposal *p, const struct qd_network *first,
+			 struct qd_proposal_subnet *s, uint32_t *who)
 {
-	*s = (struct shared){.role = QD_NETWORK_CLUSTER};
+	*s = (struct qd_proposal_subnet){.role = QD_NETWORK_CLUSTER};
 	for (*who = 0; *who < p->machine_count; (*who)++) {
 		const struct qd_network *n = s->on[*who] = same_on(&p->machines[*who], first);
 		if (n == NULL)
@@ -124,9 +106,9 @@ static const char *share(const struct proposal *p, const struct qd_network *firs
 	return NULL;
 }
 
-static void find_shared(struct proposal *p, struct qd_yaml *y)
+static void find_shared(struct qd_proposal *p, struct qd_yaml *y)
 {
-	const struct machine *first = &p->machines[0];
+	const struct qd_proposal_machine *first = &p->machines[0];
 	for (const struct qd_network *n = first->list; n < first->list + first->count; n++) {
 		char text[QD_SUBNET_TEXT_MAX];
 		uint32_t who = 0;
@@ -139,7 +121,8 @@ static void find_shared(struct proposal *p, struct qd_yaml *y)
 	}
 }
 
-static bool share_interface(const struct proposal *p, const struct shared *a, const struct shared *b)
+static bool share_interface(const struct qd_proposal *p, const struct qd_proposal_subnet *a,
+			    const struct qd_proposal_subnet *b)
 {
 	for (uint32_t i = 0; i < p->machine_count; i++)
 		if (strcmp(a->on[i]->interface, b->on[i]->interface) == 0)
@@ -148,10 +131,12 @@ static bool share_interface(const struct proposal *p, const struct shared *a, co
 }
 
 /* The subnets of a family for heartbeats, no two on one interface. How many. */
-static uint32_t links_of(const struct proposal *p, int family, const struct shared *links[QD_LINKS_MAX])
+static uint32_t links_of(const struct qd_proposal *p, int family,
+			 const struct qd_proposal_subnet *links[QD_LINKS_MAX])
 {
 	uint32_t count = 0;
-	for (const struct shared *s = p->list; s < p->list + p->count && count < QD_LINKS_MAX; s++) {
+	for (const struct qd_proposal_subnet *s = p->list; s < p->list + p->count && count < QD_LINKS_MAX;
+	     s++) {
 		bool good = s->on[0]->address.family == family && qd_network_role_has_nodes(s->role);
 		for (uint32_t i = 0; i < count; i++)
 			good = good && !share_interface(p, s, links[i]);
@@ -162,9 +147,9 @@ static uint32_t links_of(const struct proposal *p, int family, const struct shar
 }
 
 /* False: there is no way between them. */
-static bool choose_nodes(struct proposal *p, struct qd_yaml *y)
+static bool choose_nodes(struct qd_proposal *p, struct qd_yaml *y)
 {
-	const struct shared *six[QD_LINKS_MAX], *four[QD_LINKS_MAX];
+	const struct qd_proposal_subnet *six[QD_LINKS_MAX], *four[QD_LINKS_MAX];
 	const uint32_t six_count = links_of(p, AF_INET6, six);
 	const uint32_t four_count = links_of(p, AF_INET, four);
 	struct qd_conf *c = &p->conf;
@@ -187,7 +172,7 @@ static bool choose_nodes(struct proposal *p, struct qd_yaml *y)
 }
 
 /* Subnets of one name and role are one network. NULL: no room. */
-static struct qd_conf_network *entry_for(struct qd_conf *c, const struct shared *s)
+static struct qd_conf_network *entry_for(struct qd_conf *c, const struct qd_proposal_subnet *s)
 {
 	struct qd_conf_networks *all = &c->networks;
 	const char *name = s->on[0]->name;
@@ -205,14 +190,14 @@ static struct qd_conf_network *entry_for(struct qd_conf *c, const struct shared 
 	return &all->list[all->count++];
 }
 
-static void choose_networks(struct proposal *p)
+static void choose_networks(struct qd_proposal *p)
 {
 	struct qd_conf_networks *all = &p->conf.networks;
 	uint32_t next[2] = {QD_METRIC_CLUSTER, QD_METRIC_CLIENT};
-	for (const struct shared *s = p->list; s < p->list + p->count; s++) {
+	for (const struct qd_proposal_subnet *s = p->list; s < p->list + p->count; s++) {
 		const struct qd_network *first = s->on[0];
 		bool overlaps = qd_conf_network_with(&p->conf, &first->prefix) != NULL;
-		for (const struct shared *o = p->list; o < s; o++)
+		for (const struct qd_proposal_subnet *o = p->list; o < s; o++)
 			overlaps = overlaps || qd_address_same_prefix(&o->on[0]->prefix, &first->prefix,
 								      first->prefix_bits);
 		struct qd_conf_network *n = overlaps ? NULL : entry_for(&p->conf, s);
@@ -232,28 +217,59 @@ static void choose_networks(struct proposal *p)
 	qd_conf_give(&p->conf, "networks");
 }
 
-static int propose(struct proposal *p, bool json)
+bool qd_proposal_write(struct qd_proposal *p, char text[QD_PROPOSAL_TEXT_BYTES], size_t *len_bytes)
 {
-	static char text[TEXT_BYTES];
-	struct qd_yaml y = {.to = text, .cap_bytes = sizeof(text)};
+	struct qd_yaml y = {.to = text, .cap_bytes = QD_PROPOSAL_TEXT_BYTES};
 	find_shared(p, &y);
-	const size_t reasons = y.at;
-	if (!choose_nodes(p, &y)) {
-		(void)fprintf(stderr, "%.*s", (int)reasons, text);
+	*len_bytes = y.at;
+	if (!choose_nodes(p, &y))
+		return false;
+	choose_networks(p);
+	const size_t len = qd_conf_body_write(&(struct qd_conf_full){&p->conf, NULL}, text + y.at,
+					      QD_PROPOSAL_TEXT_BYTES - y.at);
+	qd_assert(!y.full && len > 0); /* 64 reasons, 16 nodes and 16 networks are 24 KiB at most */
+	*len_bytes = y.at + len;
+	return true;
+}
+
+/* Odd lists make odd proposals: one address on two interfaces, or one that no machine can have. */
+int qd_proposal_check(const char *text, size_t len_bytes, struct qd_conf_messages *messages)
+{
+	static const char NAME[] = "cluster: any\n"; /* last, so that the lines keep their numbers */
+	static char all[QD_PROPOSAL_TEXT_BYTES + sizeof(NAME)];
+	static struct qd_conf conf;
+	qd_assert(len_bytes <= QD_PROPOSAL_TEXT_BYTES);
+	memcpy(all, text, len_bytes);
+	memcpy(all + len_bytes, NAME, sizeof(NAME));
+	return qd_conf_parse_body(&(struct qd_conf_text){"the proposal", all, len_bytes + strlen(NAME)},
+				  &conf, messages);
+}
+
+static int propose(struct qd_proposal *p, bool json)
+{
+	static char text[QD_PROPOSAL_TEXT_BYTES];
+	static struct qd_conf_messages messages;
+	size_t len = 0;
+	if (!qd_proposal_write(p, text, &len)) {
+		(void)fprintf(stderr, "%.*s", (int)len, text);
 		qd_ctl_complain("network propose: the machines share no subnet that is for nodes; addresses "
 				"behind routers are written by hand");
 		return QD_CTL_DEGRADED;
 	}
-	choose_networks(p);
-	const size_t len =
-		qd_conf_body_write(&(struct qd_conf_full){&p->conf, NULL}, text + y.at, sizeof(text) - y.at);
-	qd_assert(!y.full && len > 0); /* 64 reasons, 16 nodes and 16 networks are 24 KiB at most */
+	const int rc = qd_proposal_check(text, len, &messages);
+	if (rc != 0) {
+		(void)fprintf(stderr, "%.*s", (int)len, text);
+		qd_conf_messages_print(&messages, stderr);
+		qd_ctl_complain(
+			"network propose: that is not valid: mend the machines' addresses, or the text");
+		return qd_ctl_exit_status(rc);
+	}
 	if (!json) {
-		(void)printf("%.*s", (int)(y.at + len), text);
+		(void)printf("%.*s", (int)len, text);
 		return 0;
 	}
 	json_t *document = json_pack("{s:s,s:i,s:s%}", "family", p->conf.ipv6 ? "ipv6" : "ipv4", "networks",
-				     (int)p->conf.network_count, "text", text, y.at + len);
+				     (int)p->conf.network_count, "text", text, len);
 	if (document == NULL)
 		return qd_document_print(NULL, true);
 	qd_api_dump(document);
@@ -263,18 +279,18 @@ static int propose(struct proposal *p, bool json)
 
 int qd_ctl_network_propose_run(int argc, char **argv)
 {
-	static struct proposal p;
-	const char *words[MACHINES_MAX] = {NULL};
+	static struct qd_proposal p;
+	const char *words[QD_PROPOSAL_MACHINES_MAX] = {NULL};
 	bool json = false;
-	struct qd_ctl_option options[1 + MACHINES_MAX] = {{"--json", &json, NULL}};
-	for (size_t i = 0; i < MACHINES_MAX; i++)
+	struct qd_ctl_option options[1 + QD_PROPOSAL_MACHINES_MAX] = {{"--json", &json, NULL}};
+	for (size_t i = 0; i < QD_PROPOSAL_MACHINES_MAX; i++)
 		options[1 + i].value = &words[i];
 	int status = qd_ctl_options(argc, argv, options, sizeof(options) / sizeof(options[0]));
 	if (status == 0 && words[0] == NULL) {
 		qd_ctl_complain("network propose: expected NAME=FILE for each machine; see --help");
 		status = QD_CTL_USAGE;
 	}
-	for (size_t i = 0; i < MACHINES_MAX && words[i] != NULL && status == 0; i++)
+	for (size_t i = 0; i < QD_PROPOSAL_MACHINES_MAX && words[i] != NULL && status == 0; i++)
 		status = take_machine(&p, words[i]);
 	return status == 0 ? propose(&p, json) : status;
 }
