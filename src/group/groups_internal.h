@@ -84,6 +84,8 @@ uint64_t qd_relate_barred(const struct qd_groups *g, const struct qd_group_slot 
 uint64_t qd_relate_taken(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where one still is, or may be, that it must not run beside. */
 uint64_t qd_relate_used(const struct qd_groups *g, const struct qd_group_slot *s);
+/* Of those, where it was started. Others only look whether it runs, as each node does at a new group and at its own start. */
+uint64_t qd_relate_occupied(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where such a one is to join those that it is together with. */
 uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where one is, or a more important one goes, that has a class of it, or of those that it is together with. */

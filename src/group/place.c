@@ -126,7 +126,7 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 		return l->back;
 	may = rather_not(may, left);
 	/* Nobody has to make room where that can be avoided. */
-	may = rather_not(rather_not(may, qd_relate_used(g, s)), qd_relate_expected(g, s));
+	may = rather_not(rather_not(may, qd_relate_occupied(g, s)), qd_relate_expected(g, s));
 	may = rather_not(may, qd_relate_alike(g, s));
 	/* After a failure the next one of the list, so that it does not come back to where it has just failed. */
 	const uint32_t next = l->from != 0 ? listed(s, may, rank_of(s, l->from) + 1) : 0;

@@ -232,6 +232,17 @@ uint64_t qd_relate_used(const struct qd_groups *g, const struct qd_group_slot *s
 	return nodes;
 }
 
+uint64_t qd_relate_occupied(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	uint64_t nodes = 0;
+	for (uint32_t i = 0; s->related && i < g->count; i++) {
+		const struct qd_group_lead *other = &g->slots[i].lead;
+		if (is_apart(s, &g->slots[i]))
+			nodes |= (other->may_run & node_set(other->named_node)) | node_set(other->node);
+	}
+	return nodes;
+}
+
 uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;

@@ -224,6 +224,13 @@ static void apart(void)
 	UNIT_OK(stays(s) && stays(other));
 	other->lead.node = 0;
 	UNIT_OK(!stays(s));
+	unit_case("its preferred owner only looks whether the other one runs");
+	s->lead.node = 0;
+	other->lead.may_run = set(NODES(3));
+	UNIT_EQUAL(qd_place_choose(&groups, s), 3);
+	unit_case("the other one ran there, and still stops");
+	other->lead.named_node = 3;
+	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
 }
 
 static const struct unit_test TESTS[] = {
