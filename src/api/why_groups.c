@@ -273,7 +273,10 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 		say(a, ".");
 		return;
 	case QD_GROUP_IS_PARTIAL:
-		say(a, "Group %s runs on %s, but not all of it", a->name, where);
+		if (a->group->count == 1)
+			say(a, "Group %s stays on %s, and does not run", a->name, where);
+		else
+			say(a, "Group %s runs on %s, but not all of it", a->name, where);
 		say_reason(a, node);
 		say(a, ". Mend the cause, then \"quorumctl group reset %s\".", a->name);
 		return;

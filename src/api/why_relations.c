@@ -52,6 +52,13 @@ static bool is_somewhere(const struct qd_control_groups *g, uint32_t i)
 	return qd_control_group_node(g, i) != 0 || qd_control_group_state(g, i) == QD_GROUP_IS_STUCK;
 }
 
+/* One that is stuck may be on any. */
+static bool is_on_one_of(const struct qd_control_groups *g, uint32_t i, uint64_t nodes)
+{
+	const uint32_t node = qd_control_group_node(g, i);
+	return node != 0 ? qd_set_has(nodes, node) : is_somewhere(g, i);
+}
+
 /* Group k keeps group i from running. */
 static bool is_in_the_way(const struct qd_control_groups *g, uint32_t i, uint32_t k)
 {
@@ -59,7 +66,8 @@ static bool is_in_the_way(const struct qd_control_groups *g, uint32_t i, uint32_
 	switch (g->list[i].why) {
 	case QD_WHY_APART:
 	case QD_WHY_ROOM:
-		return qd_why_is_apart(t, i, k) && is_somewhere(g, k);
+		return qd_why_is_apart(t, i, k) &&
+		       is_on_one_of(g, k, qd_table_owners(&qd_table_groups(t)[i]));
 	case QD_WHY_TOGETHER:
 		return k != i && qd_why_is_together(t, i, k) && is_somewhere(g, k);
 	case QD_WHY_AFTER:

@@ -236,14 +236,17 @@ static void says(void)
 			"again every second: end by hand what is left of it.");
 }
 
+static struct qd_table_group *rules_of(uint32_t i)
+{
+	return (struct qd_table_group *)(void *)((char *)g + g->table_at + sizeof(struct qd_table)) + i;
+}
+
 /* One resource is stopped by hand: as it is wanted, and said all the same. */
 static void says_what_is_stopped_by_hand(void)
 {
 	char text[QD_WHY_TEXT_MAX];
 	fill();
-	struct qd_table *t = (struct qd_table *)(void *)((char *)g + g->table_at);
-	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
-	((struct qd_table_resource *)(void *)(groups + t->group_count))[1].rule.off = 1;
+	((struct qd_table_resource *)(void *)rules_of(g->count))[1].rule.off = 1;
 	UNIT_TEXT(qd_group_is_name(qd_control_group_shown(g, SHOWN_WEB)), "partial online");
 	UNIT_OK(qd_why_group_is_good(g, SHOWN_WEB));
 	UNIT_OK(!qd_why_group_is_pending(g, SHOWN_WEB));
@@ -254,6 +257,33 @@ static void says_what_is_stopped_by_hand(void)
 	UNIT_OK(qd_why_group(snapshot, g, SHOWN_WEB, text, sizeof(text)));
 	UNIT_OK(strstr(text, "but not all of it") != NULL);
 	UNIT_OK(strstr(text, " server is stopped by hand") != NULL);
+}
+
+static void says_that_nothing_runs(void)
+{
+	char text[QD_WHY_TEXT_MAX];
+	fill();
+	rules_of(SHOWN_DB)->wanted = 1;
+	g->list[SHOWN_DB].node = 1;
+	g->list[SHOWN_DB].is = g->list[SHOWN_DB].here = QD_GROUP_IS_PARTIAL;
+	UNIT_OK(qd_why_group(snapshot, g, SHOWN_DB, text, sizeof(text)));
+	UNIT_TEXT(text, "Group db stays on alpha, and does not run. Mend the cause, then \"quorumctl group "
+			"reset db\".");
+}
+
+static void names_who_is_in_the_way(void)
+{
+	char text[QD_WHY_TEXT_MAX];
+	fill();
+	qd_groups_set_add(&rules_of(SHOWN_WEB)->apart, SHOWN_DB);
+	g->list[SHOWN_WEB].node = 0;
+	g->list[SHOWN_WEB].why = QD_WHY_APART;
+	g->list[SHOWN_DB].node = 2;
+	qd_why_group_short(snapshot, g, SHOWN_WEB, text, sizeof(text));
+	UNIT_TEXT(text, "not beside db");
+	g->list[SHOWN_DB].node = 3; /* no owner of web */
+	qd_why_group_short(snapshot, g, SHOWN_WEB, text, sizeof(text));
+	UNIT_TEXT(text, "not beside another group");
 }
 
 /* With the last words of each node, also those of other ones. */
@@ -390,6 +420,8 @@ static const struct unit_test TESTS[] = {
 	{"time that passes is no news, everything else is", what_is_news},
 	{"what a group is, and why it is not as wanted, with the mend", says},
 	{"what a person has stopped is as wanted, and said", says_what_is_stopped_by_hand},
+	{"a group whose only resource stays failed is not said to run", says_that_nothing_runs},
+	{"a group is in the way only on an owner of the one that waits", names_who_is_in_the_way},
 	{"what failed everywhere is said with the last words of each node", says_who_failed_where},
 	{"the documents of all groups and of one", documents},
 	{"a cluster is healthy when every group is as wanted", health},
