@@ -2,7 +2,8 @@
 /* What quorumd and quorum-runner say to each other over a socketpair of type SOCK_SEQPACKET, one message a packet.
  * quorumd starts `quorum-runner` with its end as descriptor QD_RUNNER_FD and nothing else open but 0, 1 and 2; the
  * first message is QD_ORDER_CONFIG. End of file at the runner: it stops all that it started, then exits. End of file
- * at quorumd: QD_REPORT_RUNNER_LOST. Pure. */
+ * at quorumd: QD_REPORT_RUNNER_LOST. A runner that outlives its quorumd hears no other one, so two versions meet only
+ * where the programs were not installed together. Pure. */
 #ifndef QD_RUNNER_PROTO_H
 #define QD_RUNNER_PROTO_H
 
@@ -20,7 +21,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 9,
+	QD_RUNNER_VERSION = 10,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
