@@ -137,6 +137,8 @@
 	X(GROUP_FAILOVERS, "G.13", "a group fails over more often than failover_threshold")                  \
 	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \
 	X(GROUP_OPENS, "G.15", "a group that recovers goes on while a member still stops it")                \
+	X(GROUP_TWIN, "G.16", "a group's disk is taken with a key that another machine has")                 \
+	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \
 	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
 	X(GROUP_APART, "G.9", "a group starts where one still runs that it must not run beside")             \
 	X(GROUP_AFTER, "G.10", "a group starts while one that it runs after is not online")                  \

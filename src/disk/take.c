@@ -2,6 +2,7 @@
 #include "disk/take.h"
 
 #include "base/assert.h"
+#include "core/rules.h"
 
 enum {
 	ATTEMPTS_MAX = 16, /* for one command: a unit attention each from as many events */
@@ -232,7 +233,7 @@ static bool is_first(struct take *t)
 		if (outcome != QD_OUTCOME_CONFLICT)
 			return outcome == QD_OUTCOME_GOOD || failed(t, "REGISTER", path, outcome);
 	}
-	return has_no_twin(t, 0);
+	return !QD_RULE(GROUP_TWIN) || has_no_twin(t, 0);
 }
 
 static struct qd_disk_taken take(const struct qd_disk_lun *lun, struct qd_key own, bool proved)
@@ -241,7 +242,8 @@ static struct qd_disk_taken take(const struct qd_disk_lun *lun, struct qd_key ow
 	if (!look(&t) || !(proved || is_first(&t)))
 		return t.taken;
 	/* Of two that have both found it free, at least the later one sees both. */
-	if (enroll(&t) && clear(&t, true) && (proved || has_no_twin(&t, lun->path_count)))
+	if (enroll(&t) && clear(&t, true) &&
+	    (proved || !QD_RULE(GROUP_TWINS_RACE) || has_no_twin(&t, lun->path_count)))
 		return ours(&t);
 	withdraw(&t);
 	return t.taken;
