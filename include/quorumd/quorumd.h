@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* libquorumd: who owns the cluster's group, changes of it, and the fencing token, from quorum-api's unix socket.
  *
+ * With `groups` in the configuration the owner only leads: each group runs where that node places it, and has a token
+ * of its own. Ask for those with qd_group_get().
+ *
  * Nothing here renews, takes or gives up ownership. What is reported was true when quorumd said so; between that and
  * the caller's next line of code any time may pass. Work that must not be done twice carries the token, and whoever
  * carries it out refuses a token lower than the highest that it has seen.
@@ -31,7 +34,7 @@ enum {
 struct qd_ownership {
 	bool known;	   /* false: quorumd or quorum-api cannot be reached; everything below is 0 */
 	bool mine;	   /* the node of this socket owns */
-	bool online;	   /* mine, and its group runs */
+	bool online;	   /* mine, and its group runs; never with `groups` */
 	uint64_t token;	   /* mine: the fencing token, larger than that of every earlier owner; else 0 */
 	uint64_t sequence; /* grows with every change, as long as quorumd runs */
 	uint32_t owner_id; /* 1..64, 0: nobody that is seen to be alive */
@@ -49,6 +52,20 @@ struct qd_client; /* opaque: a subscription to changes */
  * is not what quorum-api says), -QD_ERR_NOMEM, -QD_ERR_INVALID (the path is too long).
  * Threads: any. Blocks for at most limit_ms. */
 int qd_owner_get(const char *path, int limit_ms, struct qd_ownership *out);
+
+/* Where one of the `groups` is, as one node sees it. Plain data. */
+struct qd_whereabouts {
+	bool online;	/* all of it runs on the node of this socket, whose proof of quorum has not run out */
+	uint64_t token; /* online: the fencing token, larger than that of every earlier start of it; else 0 */
+	char node[QD_CLIENT_NAME_MAX]; /* where it belongs, "" for nowhere */
+};
+
+/* Ask once where a group is. The name of a farm means this node's instance.
+ * path, limit_ms: as above. group: borrowed until return. out: filled on success, else all 0.
+ * Returns as qd_owner_get(), -QD_ERR_INVALID also where that is no name; or -QD_ERR_NOT_FOUND (there is no such
+ * group), -QD_ERR_IO (no descriptors left).
+ * Threads: any. Blocks for at most limit_ms. */
+int qd_group_get(const char *path, const char *group, int limit_ms, struct qd_whereabouts *out);
 
 /* Subscribe to changes. The connection is made, and made again whenever it is lost, by qd_client_next().
  * path: as above; copied. out: the client, to be freed with qd_client_close().

@@ -107,7 +107,7 @@ json_t *qd_json_histogram(const uint64_t *buckets, size_t count)
 
 bool qd_json_is_online(const struct qd_control_snapshot *s)
 {
-	return s->mine && (!s->has_group || s->group.state == QD_GROUP_ONLINE);
+	return s->mine && !s->has_groups && (!s->has_group || s->group.state == QD_GROUP_ONLINE);
 }
 
 /* 0: nobody. */

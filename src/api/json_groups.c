@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Groups and their resources in the documents. */
 #include "api/json_parts.h"
+#include "api/metrics.h"
 #include "api/why.h"
 
 #include <inttypes.h>
@@ -212,8 +213,9 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 	(void)qd_why_group(s, g, i, text, sizeof(text)); /* "": there is nothing to say */
 	json_t *group = short_of(s, g, i);
 	json_t *rest = json_pack(
-		"{s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o}", "pending",
-		qd_why_group_is_pending(g, i), "maintenance", name_or_null(s, t->kept), "left_alone",
+		"{s:b,s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o}", "ready",
+		qd_metrics_is_ready(s, g, text_of(g, t->name)), "pending", qd_why_group_is_pending(g, i),
+		"maintenance", name_or_null(s, t->kept), "left_alone",
 		state->why == QD_WHY_UNSAID ? json_null() : json_boolean(state->why == QD_WHY_KEPT), "text",
 		qd_json_text(text), "owners", owners_of(s, t), "preferred_owners", preferred_of(s, t),
 		"random_seed", t->random_seed != 0 ? json_integer(t->random_seed) : json_null(), "priority",

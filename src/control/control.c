@@ -126,7 +126,8 @@ void qd_control_snapshot_fill(const struct qd_conf *conf, const struct qd_node *
 	out->members = conf->members;
 	for (size_t i = 0; i <= QD_NODE_ID_MAX; i++)
 		memcpy(out->node_names[i], conf->nodes[i].name, sizeof(out->node_names[i]));
-	out->has_group = conf->has_group && !node->cluster.config.has_groups;
+	out->has_groups = node->cluster.config.has_groups;
+	out->has_group = conf->has_group && !out->has_groups;
 	memcpy(out->group_name, conf->group_name, sizeof(out->group_name));
 	out->has_witness = conf->has_cluster && qd_conf_has_witness(conf);
 	out->detection = node->config.has_cluster ? node->cluster.config.detection : QD_SPAN_ZERO;

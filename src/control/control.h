@@ -20,7 +20,7 @@
 #include <stdint.h>
 
 enum {
-	QD_CONTROL_VERSION = 11, /* of the messages; another one is refused */
+	QD_CONTROL_VERSION = 12, /* of the messages; another one is refused */
 	QD_CONTROL_PACKET_MAX =
 		65536, /* a snapshot of 16 nodes on 2 links is about 6 KiB, of 64 on 8 links 46 KiB, 64
 					* log lines 18 KiB */
@@ -163,6 +163,7 @@ struct qd_control_snapshot {
 	struct qd_times times;
 	struct qd_lease lease;
 	bool has_group;
+	bool has_groups; /* each has its own node, which need not be the one that owns */
 	char group_name[QD_CONF_NAME_MAX];
 	struct qd_group group;
 	bool mine; /* QD_ACTION_OWNER: ownership as announced to clients */

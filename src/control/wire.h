@@ -359,6 +359,7 @@ static inline void qd_wire_snapshot(struct qd_fields *f, struct qd_control_snaps
 	qd_field_mono(f, &s->lease.begin_stop);
 	qd_field_mono(f, &s->lease.stopped_by);
 	qd_field_bool(f, &s->has_group);
+	qd_field_bool(f, &s->has_groups);
 	qd_field_text(f, s->group_name, sizeof(s->group_name));
 	qd_wire_group(f, &s->group);
 	qd_field_bool(f, &s->mine);

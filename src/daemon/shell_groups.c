@@ -375,7 +375,7 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 	to->why = s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
 	if (s->shown.group == 0) /* no leader has told of it yet */
 		to->why = QD_WHY_UNSAID;
-	to->token = s->shown.token;
+	to->token = s->mine ? s->token : s->shown.token; /* a new leader has not heard of it yet */
 	to->here = s->is;
 	/* Without a view nobody tells how it is elsewhere; a moment between two views is none without. */
 	if (g->groups.right.leader == 0 && !g->groups.right.held) {

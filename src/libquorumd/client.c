@@ -1,22 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "libquorumd/line.h"
 #include "libquorumd/ownership.h"
 
 #include <errno.h>
 #include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/socket.h>
 #include <sys/timerfd.h>
-#include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
 enum {
-	AGAIN_MS = 200,		/* after a connection was lost or refused */
-	SILENCE_MS = 15000,	/* quorum-api sends an empty line every 5 s: three are missing */
-	BUFFER_BYTES = 1 << 18, /* a status of 16 nodes on 2 links is about 20 KiB, of 64 on 8 some 200 */
+	AGAIN_MS = 200,	    /* after a connection was lost or refused */
+	SILENCE_MS = 15000, /* quorum-api sends an empty line every 5 s: three are missing */
 	PIECES_A_TURN = 16,
 };
 
@@ -24,16 +20,13 @@ enum {
 static const char request[] = "GET /v1/events HTTP/1.0\r\n\r\n";
 
 struct qd_client {
-	struct sockaddr_un address;
+	struct qd_line line;
 	int epoll_fd;
 	int timer_fd; /* to connect again; while connected, to notice silence */
-	int fd;	      /* -1: not connected */
 	bool in_body;
 	bool told_lost; /* known = false was the last that the caller saw */
 	bool changed;	/* `ownership` is to be handed out */
 	struct qd_ownership ownership;
-	size_t len;
-	char buffer[BUFFER_BYTES];
 };
 
 static int set_timer(const struct qd_client *c, int ms)
@@ -46,10 +39,7 @@ static int set_timer(const struct qd_client *c, int ms)
 
 static int lose(struct qd_client *c)
 {
-	if (c->fd >= 0)
-		(void)close(c->fd); /* nothing to lose; it leaves the epoll set by itself */
-	c->fd = -1;
-	c->len = 0;
+	qd_line_end(&c->line);
 	c->in_body = false;
 	c->ownership = (struct qd_ownership){0};
 	c->changed = !c->told_lost;
@@ -58,14 +48,11 @@ static int lose(struct qd_client *c)
 
 static int connect_now(struct qd_client *c)
 {
-	c->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	struct epoll_event event = {.events = EPOLLIN};
-	if (c->fd < 0)
-		return -QD_ERR_IO;
-	if (connect(c->fd, (const struct sockaddr *)&c->address, sizeof(c->address)) != 0 ||
-	    send(c->fd, request, sizeof(request) - 1, MSG_NOSIGNAL) != (ssize_t)sizeof(request) - 1)
-		return lose(c);
-	if (epoll_ctl(c->epoll_fd, EPOLL_CTL_ADD, c->fd, &event) != 0)
+	const int status = qd_line_ask(&c->line, request);
+	if (status != 0)
+		return status == -QD_ERR_UNREACHABLE ? lose(c) : status;
+	if (epoll_ctl(c->epoll_fd, EPOLL_CTL_ADD, c->line.fd, &event) != 0)
 		return -QD_ERR_IO;
 	return set_timer(c, SILENCE_MS);
 }
@@ -73,14 +60,13 @@ static int connect_now(struct qd_client *c)
 /* The end of the HTTP header. False: the connection is of no use. */
 static bool take_header(struct qd_client *c)
 {
-	const char *end = memmem(c->buffer, c->len, "\r\n\r\n", 4);
-	if (end == NULL)
+	const size_t body_at = qd_line_body_at(&c->line);
+	if (body_at == 0)
 		return true;
-	if (c->len < 12 || memcmp(c->buffer, "HTTP/1.", 7) != 0 || memcmp(c->buffer + 8, " 200", 4) != 0)
+	if (body_at < 12 || memcmp(c->line.bytes, "HTTP/1.", 7) != 0 ||
+	    memcmp(c->line.bytes + 8, " 200", 4) != 0)
 		return false;
-	size_t skip = (size_t)(end + 4 - c->buffer);
-	memmove(c->buffer, c->buffer + skip, c->len - skip);
-	c->len -= skip;
+	qd_line_drop(&c->line, body_at);
 	c->in_body = true;
 	return true;
 }
@@ -90,31 +76,27 @@ static bool take_lines(struct qd_client *c)
 {
 	size_t at = 0;
 	for (;;) {
-		const char *end = memchr(c->buffer + at, '\n', c->len - at);
+		const char *end = memchr(c->line.bytes + at, '\n', c->line.len_bytes - at);
 		if (end == NULL)
 			break;
-		size_t len = (size_t)(end - (c->buffer + at));
+		size_t len = (size_t)(end - (c->line.bytes + at));
 		if (len > 0) {
-			if (qd_ownership_parse(c->buffer + at, len, &c->ownership) != 0)
+			if (qd_ownership_parse(c->line.bytes + at, len, &c->ownership) != 0)
 				return false;
 			c->changed = true;
 		}
 		at += len + 1;
 	}
-	memmove(c->buffer, c->buffer + at, c->len - at);
-	c->len -= at;
+	qd_line_drop(&c->line, at);
 	return true;
 }
 
 static int take_input(struct qd_client *c)
 {
-	for (int i = 0; i < PIECES_A_TURN && c->fd >= 0; i++) {
-		ssize_t n = recv(c->fd, c->buffer + c->len, sizeof(c->buffer) - c->len, MSG_DONTWAIT);
-		if (n < 0 && (errno == EAGAIN || errno == EINTR))
-			return 0;
-		if (n <= 0)
-			return lose(c); /* also when the buffer is full without a line feed: n is 0 */
-		c->len += (size_t)n;
+	for (int i = 0; i < PIECES_A_TURN && c->line.fd >= 0; i++) {
+		const int came = qd_line_read(&c->line);
+		if (came <= 0)
+			return came < 0 ? lose(c) : 0;
 		int status = set_timer(c, SILENCE_MS);
 		if (status != 0)
 			return status;
@@ -129,13 +111,13 @@ static int take_timer(struct qd_client *c)
 	uint64_t times = 0;
 	if (read(c->timer_fd, &times, sizeof(times)) != (ssize_t)sizeof(times))
 		return 0; /* not yet */
-	return c->fd >= 0 ? lose(c) : connect_now(c);
+	return c->line.fd >= 0 ? lose(c) : connect_now(c);
 }
 
 int qd_client_next(struct qd_client *client, struct qd_ownership *out)
 {
 	int status = take_timer(client);
-	if (status == 0 && client->fd >= 0)
+	if (status == 0 && client->line.fd >= 0)
 		status = take_input(client);
 	if (status != 0)
 		return status;
@@ -147,21 +129,14 @@ int qd_client_next(struct qd_client *client, struct qd_ownership *out)
 	return 1;
 }
 
-static int64_t now_ms(void)
-{
-	struct timespec t = {0};
-	(void)clock_gettime(CLOCK_MONOTONIC, &t); /* cannot fail for this clock */
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
 int qd_client_wait(struct qd_client *client, int limit_ms, struct qd_ownership *out)
 {
-	int64_t end = now_ms() + limit_ms;
+	int64_t end = qd_line_now_ms() + limit_ms;
 	for (;;) {
 		int status = qd_client_next(client, out);
 		if (status != 0)
 			return status;
-		int64_t left = limit_ms < 0 ? -1 : end - now_ms();
+		int64_t left = limit_ms < 0 ? -1 : end - qd_line_now_ms();
 		struct pollfd p = {.fd = client->epoll_fd, .events = POLLIN};
 		if (limit_ms >= 0 && left <= 0)
 			return 0;
@@ -176,20 +151,14 @@ int qd_client_open(const char *path, struct qd_client **out)
 	struct qd_client *c = calloc(1, sizeof(*c));
 	if (c == NULL)
 		return -QD_ERR_NOMEM;
-	c->fd = -1;
-	c->address.sun_family = AF_UNIX;
-	int len = snprintf(c->address.sun_path, sizeof(c->address.sun_path), "%s",
-			   path != NULL ? path : QD_CLIENT_SOCKET);
+	int status = qd_line_init(&c->line, path);
 	c->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
 	c->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 	struct epoll_event event = {.events = EPOLLIN};
-	int status = 0;
-	if (len < 0 || (size_t)len >= sizeof(c->address.sun_path))
-		status = -QD_ERR_INVALID;
-	else if (c->epoll_fd < 0 || c->timer_fd < 0 ||
-		 epoll_ctl(c->epoll_fd, EPOLL_CTL_ADD, c->timer_fd, &event) != 0)
+	if (status == 0 && (c->epoll_fd < 0 || c->timer_fd < 0 ||
+			    epoll_ctl(c->epoll_fd, EPOLL_CTL_ADD, c->timer_fd, &event) != 0))
 		status = -QD_ERR_IO;
-	else
+	if (status == 0)
 		status = set_timer(c, 0);
 	if (status != 0) {
 		qd_client_close(c);
@@ -203,7 +172,8 @@ void qd_client_close(struct qd_client *client)
 {
 	if (client == NULL)
 		return;
-	int fds[] = {client->fd, client->timer_fd, client->epoll_fd};
+	qd_line_end(&client->line);
+	int fds[] = {client->timer_fd, client->epoll_fd};
 	for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++) {
 		if (fds[i] >= 0)
 			(void)close(fds[i]); /* nothing to lose */

@@ -45,3 +45,43 @@ int qd_ownership_parse(const char *text, size_t len_bytes, struct qd_ownership *
 		*out = (struct qd_ownership){0};
 	return status;
 }
+
+static int take_group(const json_t *group, struct qd_whereabouts *out)
+{
+	const json_t *ready = json_object_get(group, "ready");
+	if (!json_is_boolean(ready))
+		return -QD_ERR_PROTOCOL;
+	const json_int_t token = json_integer_value(json_object_get(group, "token"));
+	out->online = json_is_true(ready) && token > 0;
+	out->token = out->online ? (uint64_t)token : 0;
+	take_name(json_object_get(group, "node"), out->node);
+	return 0;
+}
+
+static int take_named(const json_t *document, struct qd_whereabouts *out)
+{
+	const json_t *error = json_object_get(document, "error");
+	const json_t *instances = json_object_get(document, "instances");
+	if (json_is_object(error)) {
+		const char *code = json_string_value(json_object_get(error, "code"));
+		return code != NULL && strcmp(code, "no-such-group") == 0 ? -QD_ERR_NOT_FOUND
+									  : -QD_ERR_UNREACHABLE;
+	}
+	if (instances == NULL)
+		return take_group(document, out);
+	for (size_t i = 0; i < json_array_size(instances); i++) {
+		const json_t *one = json_array_get(instances, i);
+		if (json_equal(json_object_get(one, "node"), json_object_get(document, "answers")))
+			return take_group(one, out);
+	}
+	return 0;
+}
+
+int qd_whereabouts_parse(const char *text, size_t len_bytes, struct qd_whereabouts *out)
+{
+	*out = (struct qd_whereabouts){0};
+	json_t *document = json_loadb(text, len_bytes, 0, NULL);
+	const int status = take_named(document, out);
+	json_decref(document);
+	return status;
+}

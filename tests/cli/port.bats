@@ -80,6 +80,34 @@ measures() {
   tgt_wait 30 measures 1 'link_up{peer="beta",network="0"} 0'
 }
 
+@test "libquorumd and /health: to lead is not to run a group" {
+  echo "  all: {mode: farm, owners: [alpha, beta], script: $T/agent}" >>"$T/groups"
+  cc -std=c11 -Wall -Wextra -Werror -Iinclude -o "$T/example" docs/example-group.c -Lbuild -lquorumd -Wl,-rpath,"$PWD/build"
+  asks() { "$T/example" "$2" "$RUN/$1/api.sock"; }
+  groups_start 1 2 3
+  tgt_wait 30 asks 2 web
+  first=$(asks 2 web)
+  for n in 1 2 3; do
+    field_is $n .online false
+    [ "$(curl -s -o /dev/null -w '%{http_code}' --unix-socket "$RUN/$n/api.sock" http://x/health)" = 503 ]
+  done
+  ctl 1 group move web gamma
+  run -1 asks 2 web
+  [[ $output == 'not online here; it belongs to '* ]]
+  run -0 asks 3 web
+  [ "${output##* }" -gt "${first##* }" ]
+  [ "${output##* }" = "$(ctl 3 group show web --json | gojq .token)" ]
+  tgt_wait 30 asks 1 all
+  run -1 asks 3 all
+  run -1 asks 3 none
+  [ "$output" = 'not found' ]
+  run -1 asks 3 'web HTTP/1.0'
+  [ "$output" = 'an argument is out of range' ]
+  node_stop 3 KILL
+  run -1 asks 3 web
+  [ "$output" = 'the daemon cannot be reached' ]
+}
+
 @test "api.port: a crowd keeps nobody out, and a node that wakes from a pause is not ready" {
   groups_start 1 2 3
   tgt_wait 30 answers 2 /ready/web 200

@@ -56,6 +56,10 @@ static void ownership(const uint8_t *data, size_t size)
 		  strnlen(o.node, sizeof o.node) < sizeof o.node);
 	QD_ERGO(status != 0, !o.known && !o.mine);
 	QD_ERGO(o.online, o.mine);
+	struct qd_whereabouts w;
+	const int found = qd_whereabouts_parse(text, size, &w);
+	QD_ERGO(found != 0, !w.online);
+	qd_assert(w.online == (w.token != 0) && strnlen(w.node, sizeof w.node) < sizeof w.node);
 	free(text);
 }
 
