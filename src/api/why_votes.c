@@ -268,6 +268,31 @@ static void say_newer(const struct qd_control_snapshot *s, struct qd_why *w)
 		"in again.");
 }
 
+static void say_making(const struct qd_control_snapshot *s, struct qd_why *w)
+{
+	const bool all = qd_set_contains(s->views.hears | qd_set_of(s->node_id), s->members);
+	qd_why_say(w, "A view is being made: %s. This takes some seconds at most%s.",
+		   qd_cluster_wait_text(s->views.wait),
+		   all ? ""
+		       : ", unless the others are in one with a node that is not heard here: then look at "
+			 "the network to that");
+}
+
+static void say_witness(const struct qd_control_snapshot *s, struct qd_why *w)
+{
+	const struct qd_cluster_status *v = &s->views;
+	if (v->witness_answered && v->witness_verdict == QD_WITNESS_HELD)
+		qd_why_say(w, "The witness's vote is needed, and another node has renewed it lately. If that "
+			      "one lives, look at the networks between the nodes.");
+	else
+		qd_why_say(w, "The witness's vote is needed, and %s (%s). Look at %s.",
+			   v->witness_answered ? "it does not give it" : "it does not answer",
+			   v->witness_answered ? qd_witness_verdict_name(v->witness_verdict)
+					       : "is it reachable from here?",
+			   s->witness.kind == QD_CONTROL_WITNESS_SHARE ? "the share"
+								       : "quorum-witnessd there");
+}
+
 static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
@@ -291,8 +316,7 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 		/* None comes of votes that do not count. */
 		else if (without_store(s) == 0 ||
 			 qd_head_quorate(&v->head, counted(s), qd_head_extras(&v->head)))
-			qd_why_say(w, "A view is being made: %s. This takes some seconds at most.",
-				   qd_cluster_wait_text(v->wait));
+			say_making(s, w);
 		return;
 	case QD_WAIT_DISK:
 		qd_why_say(w, "The quorum disk's vote is needed. %s",
@@ -303,12 +327,7 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 		say_other_voter(s, w);
 		return;
 	case QD_WAIT_WITNESS:
-		qd_why_say(w, "The witness's vote is needed, and %s (%s). Look at %s.",
-			   v->witness_answered ? "it does not give it" : "it does not answer",
-			   v->witness_answered ? qd_witness_verdict_name(v->witness_verdict)
-					       : "is it reachable from here?",
-			   s->witness.kind == QD_CONTROL_WITNESS_SHARE ? "the share"
-								       : "quorum-witnessd there");
+		say_witness(s, w);
 		return;
 	case QD_WAIT_NEWER:
 		say_newer(s, w);

@@ -32,6 +32,26 @@ static void tell_stranger(struct qd_shell *s)
 	s->stranger = is;
 }
 
+/* That a whole node is gone the core says. */
+static void tell_links(struct qd_shell *s)
+{
+	const struct qd_control_snapshot *c = &s->snapshot;
+	for (uint32_t i = 0; i < c->link_count; i++) {
+		const struct qd_control_link *l = &c->links[i];
+		const struct qd_control_link *before = &s->pushed.links[i];
+		bool *told = &s->links_down[l->node - 1][l->network];
+		const bool fell = !l->up && i < s->pushed.link_count && before->up &&
+				  before->node == l->node && before->network == l->network &&
+				  qd_set_has(c->views.members & c->views.hears, l->node);
+		if (!fell && !(l->up && *told))
+			continue;
+		*told = fell;
+		qd_shell_say(s, fell ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
+			     "the link to %s on network %u is %s", c->node_names[l->node],
+			     (unsigned)l->network, fell ? "down" : "up again");
+	}
+}
+
 void qd_shell_show(struct qd_shell *s)
 {
 	qd_control_snapshot_fill(&s->conf, &s->node, s->now, &s->snapshot);
@@ -53,6 +73,7 @@ void qd_shell_show(struct qd_shell *s)
 				       "group.script is new, and is not run before you restart quorumd here");
 	}
 	tell_stranger(s);
+	tell_links(s);
 	s->pushed = s->snapshot;
 	qd_control_server_push(s->control, &s->snapshot);
 }

@@ -114,7 +114,8 @@ struct qd_shell {
 	struct qd_shell_watchdog watchdog;
 	struct qd_control_snapshot snapshot; /* what differs() sees and the arbiter: of the last step */
 	bool stranger; /* somebody of another cluster holds disk or witness: it was said */
-	struct qd_control_snapshot pushed; /* what the control server has */
+	bool links_down[QD_NODES_MAX][QD_LINKS_MAX]; /* that was said last of them */
+	struct qd_control_snapshot pushed;	     /* what the control server has */
 	struct qd_event queue[QD_SHELL_QUEUE];
 	uint32_t queue_first;
 	uint32_t queue_count;

@@ -152,6 +152,8 @@ def one_link(rig, note):
         rig.fault('lan%d is mended' % number)
         wait_for(lambda n=number: link(beta, alpha, n)['up'] and link(alpha, beta, n)['up'], rig.limit(),
                  'the link as up, ' + what)
+        for state in ('down', 'up again'):
+            beta.wait_line('the link to alpha on network %d is %s' % (number, state), rig.limit(), at)
     no_new_view(rig, since)
     need(len(rig.journal('run')) == 1 and not rig.journal('stop', since=since), 'the service was stopped')
 

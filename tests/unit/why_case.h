@@ -24,8 +24,9 @@ struct why_case {
 	bool extra_out;
 	uint32_t holder;
 	enum qd_cluster_wait wait;
-	bool follows;	  /* not quorate, and a member */
-	uint64_t flagged; /* who has `flag` */
+	bool witness_held; /* says its last answer */
+	bool follows;	   /* not quorate, and a member */
+	uint64_t flagged;  /* who has `flag` */
 	uint32_t flag;
 	uint32_t heavy; /* node of weight 3 */
 	uint64_t paused;
@@ -75,6 +76,8 @@ static inline void fill(const struct why_case *c, struct qd_control_snapshot *s)
 	v->quorate = c->quorate;
 	v->state = c->quorate ? QD_CLUSTER_LEADING : c->follows ? QD_CLUSTER_MEMBER : QD_CLUSTER_JOINING;
 	v->wait = c->wait;
+	v->witness_answered = c->witness_held;
+	v->witness_verdict = c->witness_held ? QD_WITNESS_HELD : QD_WITNESS_OK;
 	v->set = c->set;
 	v->members = c->quorate ? c->set : 0;
 	v->hears = c->hears != 0 ? c->hears : c->set;
