@@ -24,6 +24,9 @@ static int check_free(const struct qd_disk *d)
 	enum qd_outcome outcome = qd_disk_tool_read_keys(d->tool, list, QD_PR_KEYS_MAX, &keys);
 	if (outcome != QD_OUTCOME_GOOD)
 		return qd_disk_failed(d, "READ KEYS", outcome);
+	if (keys.count > 0 && (list[0].value == key_winner || list[0].value == key_loser))
+		return qd_disk_refuse(d, QD_ERR_IN_USE,
+				      "an earlier test has left its key; end that one with --after-power-cut");
 	if (keys.total_count > 0)
 		return qd_disk_refuse(d, QD_ERR_IN_USE,
 				      "keys are registered on the disk; stop quorumd on every node first");
@@ -62,15 +65,19 @@ int qd_disk_power_before(struct qd_disk *d)
 }
 
 /* Whatever is left of the test goes: any nexus may register and CLEAR. */
-static int clean_up(const struct qd_disk *d)
+static int clean_up(const struct qd_disk *d, struct qd_disk_tool *by)
 {
-	enum qd_outcome outcome = qd_disk_pr(d->tool, QD_PR_REGISTER_AND_IGNORE, 0, key_winner, false);
+	enum qd_outcome outcome = qd_disk_pr(by, QD_PR_REGISTER_AND_IGNORE, 0, key_winner, false);
 	if (outcome == QD_OUTCOME_GOOD)
-		outcome = qd_disk_pr(d->tool, QD_PR_CLEAR, key_winner, 0, false);
-	return outcome == QD_OUTCOME_GOOD ? 0 : qd_disk_failed(d, "CLEAR after the test", outcome);
+		outcome = qd_disk_pr(by, QD_PR_CLEAR, key_winner, 0, false);
+	if (outcome == QD_OUTCOME_GOOD)
+		return 0;
+	return qd_disk_refuse(d, QD_ERR_IO, "CLEAR after the test: %s; its keys are still on the disk",
+			      qd_disk_tool_why(by));
 }
 
-int qd_disk_power_after(struct qd_disk *d)
+/* `loser`: NULL on a device, which is one initiator, and none of the first step's. */
+static int judge(const struct qd_disk *d, struct qd_disk_tool *loser)
 {
 	struct qd_pr_reservation r;
 	enum qd_outcome outcome = qd_disk_tool_read_reservation(d->tool, &r);
@@ -94,6 +101,20 @@ int qd_disk_power_after(struct qd_disk *d)
 		(void)puts("The target kept the last reservation over its loss of power.");
 		verdict = 0;
 	}
-	int status = clean_up(d);
+	/* LIO refuses a session that has the holder's name and another ISID, registered or not. */
+	const int status = clean_up(d, verdict == 0 && loser != NULL ? loser : d->tool);
 	return status != 0 ? status : verdict;
+}
+
+int qd_disk_power_after(struct qd_disk *d)
+{
+	if (d->target.device[0] != '\0')
+		return judge(d, NULL);
+	/* With dynamic ACLs LIO brings a key back only when its initiator logs in. */
+	struct qd_disk_tool *loser = qd_disk_open_second(d, ".loser");
+	if (loser == NULL)
+		return qd_ctl_exit_status(QD_ERR_UNREACHABLE);
+	const int status = judge(d, loser);
+	qd_disk_tool_close(loser);
+	return status;
 }

@@ -14,17 +14,21 @@ is_fenced() {
 
 # ctl_disk VERB OPTION...: of a LUN that the cluster does not use
 ctl_disk() { in_ns "$VM_TREE/build/quorumctl" disk "$1" "iscsi://$TARGET_PORTAL/$TARGET_IQN/1" "${@:2}"; }
+verdict_is() { [[ $(ctl_disk check --after-power-cut | tee /dev/stderr) == *"$1"* ]]; }
+has_no_keys() { ctl_disk show | tee /dev/stderr | grep -x 'keys none'; }
+declare -A verdict=([yes]="kept the last reservation" [no]="forgot every reservation")
 
 pg_begin "watchdog: required"
 ctl_disk format --cluster trial >/dev/null
 for aptpl in yes no; do
   pg_all_are_back
-  [ $aptpl = no ] || check "disk check --before-power-cut" ctl_disk check --before-power-cut
+  check "disk check --before-power-cut" ctl_disk check --before-power-cut
   cut=$EPOCHREALTIME
   guest_power_cut target
   guest_start target target state=sync aptpl=$aptpl
   note "the target is back after $(target_ready 90) s; reservations kept: $aptpl"
-  [ $aptpl = no ] || check "disk check --after-power-cut" ctl_disk check --after-power-cut
+  check "disk check --after-power-cut: it ${verdict[$aptpl]}" verdict_is "${verdict[$aptpl]}"
+  check "and leaves no key" has_no_keys
   need "the client goes on" 180 pg_rows_since "$EPOCHREALTIME"
   need "the other node is fenced" 120 is_fenced
   need "the client goes on" 180 pg_rows_since "$EPOCHREALTIME"
