@@ -151,6 +151,17 @@ damage() {
   [ "$status" = 7 ]
 }
 
+@test "a directory whose name the kernel escapes; read-only there is a failure" {
+  AT=$T/$'a b\tc\\040'
+  agent start make_directory=true
+  agent monitor
+  inside mount -o remount,ro "$AT"
+  run -1 agent monitor
+  [[ $output == *"is read-only"* ]]
+  agent stop
+  run -7 agent monitor
+}
+
 @test "directories: one that is missing, is taken, or is to be made" {
   refused "$T/none is not here; on each node: mkdir -p $T/none, or make_directory: true" "directory=$T/none"
   agent start "directory=$T/none" make_directory=true
