@@ -228,6 +228,52 @@ static void recovery_gives_way_to_maintenance(void)
 	}
 }
 
+/* ------------------------------------------------ a farm */
+
+/* Its instances are on nodes 2 and 3: that one says how its own is, and the other one that it runs none of it. */
+static void instance_is(struct qd_groups_turn *t, uint32_t node, enum qd_group_is is)
+{
+	const struct qd_group_slot *s = &t->g->slots[node - 2];
+	qd_plan_said(t, 5 - node, &(struct qd_group_word){.group = s->id, .token = s->lead.decided});
+	qd_plan_said(t, node,
+		     &(struct qd_group_word){.group = s->id, .is = (uint8_t)is, .token = s->lead.decided});
+	t->out->count = t->out->send_count = 0;
+	qd_plan_think(t);
+}
+
+static void a_drain_waits_for_a_whole_instance(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	static const enum qd_group_is partly[] = {QD_GROUP_IS_STARTING, QD_GROUP_IS_PARTIAL,
+						  QD_GROUP_IS_STUCK};
+	begin_leading(&t);
+	g.count = 2;
+	for (uint16_t i = 0; i < g.count; i++) {
+		g.slots[i] = (struct qd_group_slot){
+			.id = i + 1u, .known = true, .wanted = true, .owners = qd_set_of(i + 2u), .farm = 1};
+		g.order[i] = i;
+	}
+	instance_is(&t, 2, QD_GROUP_IS_OFFLINE);
+	instance_is(&t, 3, QD_GROUP_IS_OFFLINE);
+	instance_is(&t, 2, QD_GROUP_IS_ONLINE);
+	g.drained = g.right.paused = qd_set_of(2);
+	for (uint32_t i = 0; i < UNIT_COUNT(partly); i++) {
+		unit_case("beside one that is %s", qd_group_is_name(partly[i]));
+		instance_is(&t, 3, partly[i]);
+		UNIT_EQUAL(g.slots[0].lead.node, 2);
+	}
+	unit_case("beside one that is drained, too");
+	g.drained = g.right.paused = qd_set_of(2) | qd_set_of(3);
+	instance_is(&t, 3, QD_GROUP_IS_ONLINE);
+	UNIT_OK(g.slots[0].lead.node == 2 && g.slots[1].lead.node == 3);
+	unit_case("beside a whole one that stays");
+	g.drained = g.right.paused = qd_set_of(2);
+	instance_is(&t, 3, QD_GROUP_IS_ONLINE);
+	UNIT_OK(g.slots[0].lead.node == 0 && g.slots[1].lead.node == 3);
+}
+
 static const struct unit_test TESTS[] = {
 	{"a recovery goes on after the wait, unless the group is in maintenance elsewhere",
 	 recovery_gives_way_to_maintenance},
@@ -239,6 +285,7 @@ static const struct unit_test TESTS[] = {
 	{"a new configuration moves nothing, and the best node has time to get it", waits_for_a_late_member},
 	{"a packet from before a failure does not end the wait after it", an_overtaken_word_forgives_nothing},
 	{"what is left of a plan is not due when its leader leads no more", half_a_plan_is_dropped},
+	{"a drain stops a farm's instance only beside a whole one", a_drain_waits_for_a_whole_instance},
 };
 
 int main(void)
