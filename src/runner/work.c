@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define UNENDED "its processes cannot be ended"
+
 struct qd_work *qd_work_new(struct qd_work_place *place, uint32_t id)
 {
 	struct qd_work *k = calloc(1, sizeof *k);
@@ -162,7 +164,7 @@ static void explain_stuck(struct qd_work *k, uint32_t i)
 	char how[QD_RUNNER_TEXT_MAX];
 	qd_task_describe(t, how, sizeof how);
 	if (t->phase == QD_TASK_RUNNING || t->phase == QD_TASK_LEAVING)
-		explain(k, i, "%s: its processes cannot be ended", resource_name(k, i));
+		explain(k, i, "%s: " UNENDED, resource_name(k, i));
 	else if (t->did == QD_DID_GOOD)
 		explain(k, i, "%s: was stopped, and monitor says that it runs", resource_name(k, i));
 	else
@@ -233,6 +235,7 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 	const bool waited = r->waits;
 	const bool was_up = r->state == QD_RESOURCE_STARTING || r->state == QD_RESOURCE_ONLINE;
 	const uint32_t was_slow = r->slow;
+	const bool proof = r->busy == QD_DO_CHECK && !r->ended;
 	/* Nobody has asked for a stop yet: this is the first look at it. */
 	const bool first = r->state == QD_RESOURCE_STOPPING && r->busy == QD_DO_CHECK && r->verify &&
 			   qd_mono_is_never(r->stop_by);
@@ -247,6 +250,9 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 		explain_failure(k, i);
 	else if (r->state == QD_RESOURCE_ONLINE && r->slow != was_slow)
 		explain_slowness(k, i);
+	else if (proof && r->state == QD_RESOURCE_STUCK && k->message.group.culprit == i &&
+		 strstr(k->message.text, UNENDED) != NULL)
+		explain_stuck(k, i); /* they could: a call was under way as its time ran out */
 	else if (was_up && r->waits)
 		explain_wait(k, i);
 	else if (waited && !r->waits && k->message.group.culprit == i)
@@ -575,16 +581,6 @@ bool qd_work_is_down(const struct qd_work *k)
 {
 	const enum qd_group_is is = k->begun ? qd_ladder_is(&k->ladder) : QD_GROUP_IS_OFFLINE;
 	return is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
-}
-
-bool qd_work_has_tried(const struct qd_work *k)
-{
-	for (uint32_t i = 0; i < k->ladder.count; i++) {
-		const enum qd_resource_state s = k->ladder.resources[i].state;
-		if (s != QD_RESOURCE_OFFLINE && s != QD_RESOURCE_FAILED && s != QD_RESOURCE_STUCK)
-			return false;
-	}
-	return true;
 }
 
 bool qd_work_has_room(const struct qd_work *k, const char *room)

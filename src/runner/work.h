@@ -103,7 +103,15 @@ void qd_work_changed(struct qd_work *k, int watch, pid_t guard, struct qd_mono n
 /* Proved: nothing of it runs. Or it has not begun, and nothing of it was ever started here. */
 bool qd_work_is_down(const struct qd_work *k);
 /* Nothing more can be done to stop it: all of it is down or stuck. */
-bool qd_work_has_tried(const struct qd_work *k);
+static inline bool qd_work_has_tried(const struct qd_work *k)
+{
+	for (uint32_t i = 0; i < k->ladder.count; i++) {
+		const enum qd_resource_state s = k->ladder.resources[i].state;
+		if (s != QD_RESOURCE_OFFLINE && s != QD_RESOURCE_FAILED && s != QD_RESOURCE_STUCK)
+			return false;
+	}
+	return true;
+}
 
 const char *qd_work_name(const struct qd_work *k);
 /* One of its resources lives there. */

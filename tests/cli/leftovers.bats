@@ -33,9 +33,12 @@ leads_with_quorum() {
   tgt_wait 30 is 3 db 'online on gamma'
   node_stop 1
   tgt_wait 30 sees 3 2
+  # shellcheck disable=SC2016 # the agent's own variables
+  sed -i 's/^stop)/& [ ! -e "$d\/sticks.$QUORUMD_NODE" ] || sleep 100;/' "$T/agent"
   touch "$T/sticks.alpha" "$T/runs.web.web.alpha"
   node_start 1
   tgt_wait 30 grep 'web is stuck' "$T/n1/log"
+  tgt_wait 10 grep 'web: was stopped, and monitor says that it runs' "$T/n1/log" # though a stop was under way just then
   tgt_wait 30 field_is 3 '[.nodes[].vote] | add' 3
   leads_with_quorum || tgt_wait 30 ctl 3 handover alpha
   tgt_wait 30 leads_with_quorum
