@@ -117,3 +117,19 @@ YAML
   grep -q '"scripts.web.sh: (hidden)"' "$T/snapshot"
   run ! grep c4nary "$T/snapshot"
 }
+
+@test "a copy that cannot be written says why, proves no stop, and is made as soon as it can be" {
+  views_conf node_majority alpha
+  { printf 'groups:\n  web: {script: web.sh, stop_timeout: 200ms}\nscripts:\n  web.sh: |\n' && version one | sed 's/^/    /'; } >"$T/groups"
+  groups_start 1
+  tgt_wait 30 is 1 web 'online on alpha'
+  mkdir "$T/n1/state/scripts/new~" # in the way of root, too
+  rm "$T"/n1/state/scripts/*/web.sh
+  run ! ctl 1 group stop web
+  says_why() { [[ $(ctl 1 group show web) == *stuck*"script web.sh cannot be written to "* ]]; }
+  tgt_wait 30 says_why
+  [ "$(runs web)" = alpha ]
+  rmdir "$T/n1/state/scripts/new~"
+  tgt_wait 30 is 1 web offline
+  called web 'start one alpha' 'stop one alpha'
+}

@@ -7,6 +7,8 @@
 #include "quorumd/errors.h"
 
 #include <fcntl.h>
+#include <signal.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 
 #define HEAD "cluster: demo\nnodes:\n  alpha: {id: 1, addresses: [10.0.0.1]}\n"
@@ -178,6 +180,28 @@ static void have_files(void)
 	remove_copy(&b);
 }
 
+/* As on a disk that is full: the write ends half way. */
+static void are_never_half_there(void)
+{
+	char folder[] = "/tmp/t_conf_scripts.XXXXXX";
+	char why[QD_SCRIPT_COPY_WHY_MAX];
+	const struct qd_script_copy a = {folder, SUM "/a", "#!/bin/sh\n"};
+	struct rlimit before = {0};
+	struct sigaction usual;
+	UNIT_OK(mkdtemp(folder) != NULL && getrlimit(RLIMIT_FSIZE, &before) == 0);
+	UNIT_OK(sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = SIG_IGN}, &usual) == 0);
+	const bool limited = setrlimit(RLIMIT_FSIZE, &(struct rlimit){4, before.rlim_max}) == 0;
+	const bool made = qd_script_copy_make(&a, why);
+	UNIT_OK(setrlimit(RLIMIT_FSIZE, &before) == 0 && sigaction(SIGXFSZ, &usual, NULL) == 0 && limited);
+	UNIT_OK(!made && strstr(why, "script a cannot be written to /tmp/") != NULL);
+	UNIT_OK(strstr(why, "/scripts: File too large") != NULL);
+	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_MISSING);
+
+	UNIT_OK(qd_script_copy_make(&a, why) && why[0] == '\0');
+	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_RIGHT);
+	remove_copy(&a); /* nothing else is left */
+}
+
 static const struct unit_test TESTS[] = {
 	{"what is no script, or names none, is refused with one message", are_refused},
 	{"written anew a script has the same bytes", keep_every_byte},
@@ -185,6 +209,7 @@ static const struct unit_test TESTS[] = {
 	{"the key is held back until every node reads it", wait_for_every_node},
 	{"a table whose script could lead to another folder is none", lead_nowhere_else},
 	{"a copy is made, mended and removed", have_files},
+	{"a copy that cannot be written is refused, and is never half there", are_never_half_there},
 };
 
 int main(void)
