@@ -353,6 +353,15 @@ int qd_conf_parse_body(const struct qd_conf_text *body, struct qd_conf *out,
 	return parse_part(body, QD_CONF_BODY, out, messages);
 }
 
+int qd_conf_parse_agreed(const struct qd_conf_text *body, struct qd_conf *out,
+			 struct qd_conf_messages *messages)
+{
+	struct qd_conf_tree tree = begin(out, messages);
+	tree.agreed = true;
+	const int status = take_text(&tree, body->name, QD_CONF_BODY, body);
+	return status == 0 ? finish(&tree) : status;
+}
+
 int qd_conf_parse_merged(const struct qd_conf_text *own, const struct qd_conf_text *body, struct qd_conf *out,
 			 struct qd_conf_messages *messages)
 {
@@ -398,29 +407,43 @@ int qd_conf_load_merged(const char *file, const struct qd_conf_text *body, struc
 	return qd_conf_load_known(file, body, 0, out, messages);
 }
 
-int qd_conf_load_known(const char *file, const struct qd_conf_text *body, uint32_t node_id,
-		       struct qd_conf *out, struct qd_conf_messages *messages)
+static int load(struct qd_conf_tree *tree, const char *file, const struct qd_conf_text *body)
 {
-	struct qd_conf_tree tree = begin(out, messages);
 	char *text = NULL;
 	size_t len = 0;
 	int problem = qd_conf_read_file(file, &text, &len);
-	tree.known_id = node_id;
-	tree.file = file;
+	tree->file = file;
 	if (problem != 0) {
-		qd_conf_tree_message(&tree, (struct qd_conf_mark){0}, "the configuration cannot be read: %s",
+		qd_conf_tree_message(tree, (struct qd_conf_mark){0}, "the configuration cannot be read: %s",
 				     qd_conf_read_why(problem));
 		return -QD_ERR_IO;
 	}
 	const struct qd_conf_text own = {.name = file, .text = text, .len_bytes = len};
-	int status = take_text(&tree, file, body != NULL ? QD_CONF_OWN : QD_CONF_WHOLE, &own);
+	int status = take_text(tree, file, body != NULL ? QD_CONF_OWN : QD_CONF_WHOLE, &own);
 	if (status == 0 && body != NULL)
-		status = take_text(&tree, body->name, QD_CONF_BODY, body);
-	tree.file = file;
+		status = take_text(tree, body->name, QD_CONF_BODY, body);
+	tree->file = file;
 	if (status == 0)
-		status = finish(&tree);
+		status = finish(tree);
 	free(text);
-	return status == 0 ? load_secrets(&tree) : status;
+	return status == 0 ? load_secrets(tree) : status;
+}
+
+int qd_conf_load_known(const char *file, const struct qd_conf_text *body, uint32_t node_id,
+		       struct qd_conf *out, struct qd_conf_messages *messages)
+{
+	struct qd_conf_tree tree = begin(out, messages);
+	tree.known_id = node_id;
+	return load(&tree, file, body);
+}
+
+int qd_conf_load_agreed(const char *file, const struct qd_conf_text *body, uint32_t node_id,
+			struct qd_conf *out, struct qd_conf_messages *messages)
+{
+	struct qd_conf_tree tree = begin(out, messages);
+	tree.known_id = node_id;
+	tree.agreed = true;
+	return load(&tree, file, body);
 }
 
 bool qd_conf_initiator(const struct qd_conf *conf, uint32_t path, char to[QD_CONF_IQN_MAX])

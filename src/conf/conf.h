@@ -241,13 +241,22 @@ int qd_conf_load_merged(const char *file, const struct qd_conf_text *body, struc
 int qd_conf_load_known(const char *file, const struct qd_conf_text *body, uint32_t node_id,
 		       struct qd_conf *out, struct qd_conf_messages *messages);
 
-/* The same from memory, without reading secret files. */
+/* The same for a body that the cluster has agreed on. What earlier versions let pass is a warning in it: it must be read to
+ * be mended. */
+int qd_conf_load_agreed(const char *file, const struct qd_conf_text *body, uint32_t node_id,
+			struct qd_conf *out, struct qd_conf_messages *messages);
+
+/* qd_conf_load_merged() from memory, without reading secret files. */
 int qd_conf_parse_merged(const struct qd_conf_text *own, const struct qd_conf_text *body, struct qd_conf *out,
 			 struct qd_conf_messages *messages);
 
 /* A body alone: a machine's own key in it is refused, and *out has no node_id. */
 int qd_conf_parse_body(const struct qd_conf_text *body, struct qd_conf *out,
 		       struct qd_conf_messages *messages);
+
+/* The same for one that the cluster has agreed on: see qd_conf_load_agreed(). */
+int qd_conf_parse_agreed(const struct qd_conf_text *body, struct qd_conf *out,
+			 struct qd_conf_messages *messages);
 
 /* A machine's own keys alone: *out has neither nodes nor times. The cluster's keys are passed over. */
 int qd_conf_parse_own(const struct qd_conf_text *own, struct qd_conf *out, struct qd_conf_messages *messages);

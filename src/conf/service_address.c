@@ -36,6 +36,25 @@ const char *qd_conf_service_interface(const struct qd_table *t, uint32_t i)
 	return name != NULL ? name : qd_conf_parameter(t, i, "nic");
 }
 
+uint32_t qd_conf_node_with(const struct qd_conf *conf, const struct qd_address *a)
+{
+	for (uint32_t id = qd_set_next(conf->members, 0); id != 0; id = qd_set_next(conf->members, id))
+		for (uint32_t k = 0; k < conf->nodes[id].address_count; k++)
+			if (qd_address_same_prefix(a, &conf->nodes[id].addresses[k], qd_address_bits(a)))
+				return id;
+	return 0;
+}
+
+uint32_t qd_conf_resource_with(const struct qd_table *t, const struct qd_address *a)
+{
+	struct qd_address moved;
+	for (uint32_t i = 0; i < t->resource_count; i++)
+		if (qd_conf_service_address(t, i, &moved) &&
+		    qd_address_same_prefix(a, &moved, qd_address_bits(a)))
+			return i;
+	return t->resource_count;
+}
+
 static bool is_for_clients(const struct qd_conf_network *n)
 {
 	return n->has_role != 0 && qd_network_role_has_clients((enum qd_network_role)n->role);
@@ -58,7 +77,14 @@ void qd_conf_service_addresses_check(struct qd_conf_tree *tree, const struct qd_
 		const struct qd_conf_network *n = qd_conf_network_with(conf, &a);
 		qd_conf_groups_path(groups, i, path);
 		qd_address_format(&a, text, sizeof(text));
-		if (n == NULL && named)
+		const uint32_t id = qd_conf_node_with(conf, &a);
+		if (id != 0)
+			(tree->agreed ? qd_conf_tree_warning : qd_conf_tree_message)(
+				tree, at,
+				"%s.parameters.ip: %s is the address of node %s, which would lose it; give "
+				"the service and the node each their own",
+				path, text, conf->nodes[id].name);
+		else if (n == NULL && named)
 			qd_conf_tree_message(
 				tree, at,
 				"%s.parameters.ip: expected an address of a network for clients, "

@@ -3,6 +3,7 @@
 #ifndef QD_CONF_SERVICE_ADDRESS_H
 #define QD_CONF_SERVICE_ADDRESS_H
 
+#include "conf/conf.h"
 #include "drv/address.h"
 #include "group/table.h"
 
@@ -14,5 +15,11 @@ bool qd_conf_service_address(const struct qd_table *t, uint32_t i, struct qd_add
 
 /* The interface that it names; NULL: the subnet chooses. Borrowed. */
 const char *qd_conf_service_interface(const struct qd_table *t, uint32_t i);
+
+/* The node that has it on one of its networks, whatever the interface; 0: none. */
+uint32_t qd_conf_node_with(const struct qd_conf *conf, const struct qd_address *a);
+
+/* The first resource that moves it; t->resource_count: none. */
+uint32_t qd_conf_resource_with(const struct qd_table *t, const struct qd_address *a);
 
 #endif

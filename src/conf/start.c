@@ -49,7 +49,7 @@ static int load_body(const char *file, const struct kept *k, const struct qd_con
 	char name[QD_BODY_NAME_MAX];
 	qd_conf_body_name(origin->tag, name);
 	const struct qd_conf_text body = {name, origin->body.text, origin->body.len_bytes};
-	return qd_conf_load_known(file, &body, k->node_id, out, messages);
+	return qd_conf_load_agreed(file, &body, k->node_id, out, messages);
 }
 
 /* The cluster agreed on something that this machine cannot use: it has an older program, or its own file does not go with it.

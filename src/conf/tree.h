@@ -35,6 +35,7 @@ struct qd_conf_tree {
 	bool has_body;		/* and those of the cluster */
 	bool broken;		/* a text is no map of keys: what it lacks is not worth a word */
 	bool partial;		/* some of `nodes` was refused, and is not there to be named */
+	bool agreed;		/* the body is or was in force */
 	struct qd_conf *conf;
 	struct qd_conf_messages *messages;
 	struct qd_conf_mark marks[QD_CONF_CHANGES_MAX]; /* by schema index */

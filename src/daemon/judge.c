@@ -79,6 +79,8 @@ static void judge(struct qd_judge *j, enum qd_judge_place which)
 	r->groups = NULL;
 	if (which == QD_JUDGE_RELOAD)
 		r->status = qd_shell_config_load(j->file, &r->conf, &r->messages);
+	else if (which == QD_JUDGE_KEPT)
+		r->status = qd_conf_load_agreed(j->file, &body, p->node_id, &r->conf, &r->messages);
 	else
 		r->status = qd_conf_load_known(j->file, &body, p->node_id, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_RELOAD)

@@ -74,7 +74,6 @@ nodes:
   beta: {id: 2, addresses: [10.1.0.2, 10.9.0.2, 10.1.0.3, 10.2.0.9]}
 heartbeat: {cross_subnet_delay: 500ms}
 groups:
-  one: {type: "ocf:quorumd:address", parameters: {ip: 10.1.0.2}}
   two: {type: "ocf:quorumd:address", parameters: {ip: 10.77.0.7}}
   three: {type: "ocf:quorumd:address", parameters: {ip: 10.77.0.7/24}}
 YAML
@@ -105,7 +104,6 @@ IP
   found 'addresses|warning|network 1|its subnet is on e1, and with 10.2.0.9 on e2'
   found 'addresses|warning|network 2|169.254.0.1 is of 169.254.0.0/16'
   found 'addresses|failed|beta on network 3|its address 10.2.0.9 is on e2'
-  found 'addresses|failed|groups.one|10.1.0.2 is the address of node beta'
   found 'addresses|warning|groups.three|groups.two has 10.77.0.7, too'
   found 'addresses|not looked at|network 0|.*|arping'
   found 'subnets|passed|beta on network 1|cross subnet: 5 heartbeats, 500 ms apart'

@@ -78,9 +78,13 @@ SH
 
   run -77 on 2 quorumctl group add web --command '/bin/sleep 600' --yes
   # the cluster would take that address from the node
-  run -1 on 2 quorumctl group add two --address 10.1.0.2/24 --yes
+  run -78 on 2 quorumctl group add two --address 10.1.0.2/24 --yes
   [[ $output == *"10.1.0.2 is the address of node beta"* ]]
-  run -1 on 2 quorumctl node add delta 4 10.1.0.100 --yes
+  run -78 on 2 quorumctl node add delta 4 10.1.0.100 --yes
+  api=(curl -s --unix-socket "$T/m2/run/quorumd/api.sock" http://localhost/v1/config)
+  "${api[@]}" | gojq '{from: .configuration, text: .text | sub("10.1.0.100"; "10.1.0.2")}' >"$T/posted"
+  run -0 "${api[@]}" -d "@$T/posted" -w ' %{http_code}'
+  [[ $output == *"10.1.0.2 is the address of node beta"*" 422" ]]
   run -77 on 2 quorumctl group add two --address 10.1.0.100 --yes
   [[ $output == *"groups.web.resources.address has 10.1.0.100"* ]]
   echo '# another one' >>"$T/web.sh"

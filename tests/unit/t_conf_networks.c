@@ -80,6 +80,23 @@ static void roles_bind_addresses(void)
 	UNIT_EQUAL(parse(NETWORKS("x: {subnet: 10.1.0.0/24, metric: 5}") SERVICE("10.1.0.7"), &conf), 0);
 }
 
+static void a_node_keeps_its_address(void)
+{
+	static const char yaml[] =
+		"cluster: demo\nnodes: {a: {id: 1, addresses: [10.1.0.1]}}\n" SERVICE("10.1.0.1");
+	const struct qd_conf_text body = {"f", yaml, sizeof(yaml) - 1};
+	refuses(ONE SERVICE("10.1.0.1/24"),
+		"f:5:1: groups.web.parameters.ip: 10.1.0.1 is the address of node a");
+	refuses(OWN SERVICE("fd00:0::1") "nodes: {a: {id: 1, addresses: ['fd01::1', 'fd00::1']}}\n",
+		"fd00::1 is the address of node a");
+	refuses(ONE "groups: {web: {type: 'ocf:heartbeat:IPaddr2', parameters: {ip: 10.1.0.1}}}\n",
+		"is the address of node a");
+	UNIT_EQUAL(-qd_conf_parse_body(&body, &conf, &messages), QD_ERR_CONFIG);
+	/* What is in force must be read to be mended. */
+	UNIT_EQUAL(qd_conf_parse_agreed(&body, &conf, &messages), 0);
+	UNIT_OK(strstr(messages.warning[0], "is the address of node a") != NULL);
+}
+
 static void is_written_as_it_was_read(void)
 {
 	static struct qd_conf_changes changes;
@@ -142,6 +159,7 @@ static const struct unit_test TESTS[] = {
 	{"wrong entries are refused, with their place", refuses_wrong_entries},
 	{"an IPv6 address without quotes is named as that", says_where_quotes_are_missing},
 	{"roles say where nodes and services may have addresses", roles_bind_addresses},
+	{"no service gets the address of a node", a_node_keeps_its_address},
 	{"it is written as it was read, and is a newer key", is_written_as_it_was_read},
 	{"metrics order the networks of the worked example", metrics_order_the_worked_example},
 };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl cluster init: the first node's quorumd.yaml, from a few answers. */
+#include "conf/service_address.h"
 #include "conf/value.h"
 #include "conf/yaml_write.h"
 #include "ctl.h"
@@ -8,7 +9,6 @@
 #include "placing.h"
 #include "question.h"
 #include "validate.h"
-#include "whose.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -318,7 +318,7 @@ static void warn_of_witness(const struct qd_conf *conf)
 {
 	struct qd_address a;
 	const bool known = conf->witness_count > 0 && qd_address_parse(conf->witness[0].host, &a);
-	const uint32_t id = known ? qd_whose_node(conf, &a) : 0;
+	const uint32_t id = known ? qd_conf_node_with(conf, &a) : 0;
 	if (id != 0)
 		qd_say(stderr,
 		       "warning: the witness is on node %s: both votes fail together; run it on another "

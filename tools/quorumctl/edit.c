@@ -41,7 +41,7 @@ static int take_document(struct qd_edit *e)
 	e->text = (struct qd_conf_text){.name = "the configuration in force",
 					.text = json_string_value(text),
 					.len_bytes = json_string_length(text)};
-	int rc = qd_conf_parse_body(&e->text, &e->conf, &e->messages);
+	int rc = qd_conf_parse_agreed(&e->text, &e->conf, &e->messages);
 	if (rc == 0)
 		rc = qd_conf_groups(&e->text, &e->conf, &e->groups, &e->messages);
 	if (rc != 0)

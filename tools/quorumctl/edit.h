@@ -43,7 +43,7 @@ int qd_edit_check_body(const struct qd_conf_text *text, struct qd_conf *conf,
 /* Print how e->fresh, which is what the text says, differs. How many keys do. */
 uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes);
 
-/* edit_guard.c: false after a message where that text would run a service twice, or take a node's address. */
+/* edit_guard.c: false after a message where that text would run a service twice. */
 bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes);
 
 /* Show, ask, send. The text is a body, and e->fresh is what it says. The exit status. */

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Valid configurations that would run a service twice, because of what runs now, or cut a node off. */
+/* Valid configurations that would run a service twice, because of what runs now. */
 #include "conf/groups.h"
-#include "conf/service_address.h"
 #include "ctl.h"
 #include "edit.h"
 #include "groups.h"
 #include "status.h"
-#include "whose.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -154,29 +152,6 @@ static bool drops_no_owner(const struct qd_edit *e)
 	return safe;
 }
 
-/* ------------------------------------------------ a node's address */
-
-/* The node would find the resource running, and remove its own address. Where that is so already, other changes must go on. */
-static bool takes_no_address(const struct qd_edit *e, const struct qd_table *fresh)
-{
-	for (uint32_t i = 0; i < fresh->resource_count; i++) {
-		char path[QD_GROUP_PATH_MAX];
-		char text[QD_ADDRESS_TEXT_MAX];
-		struct qd_address a;
-		const uint32_t id = qd_conf_service_address(fresh, i, &a) ? qd_whose_node(&e->fresh, &a) : 0;
-		if (id == 0 || (qd_whose_node(&e->conf, &a) != 0 &&
-				qd_whose_resource(e->groups, &a) < e->groups->resource_count))
-			continue;
-		qd_conf_groups_path(fresh, i, path);
-		qd_address_format(&a, text, sizeof(text));
-		qd_ctl_complain("%s: %s: %s is the address of node %s, which would lose it: give the service "
-				"and the node each their own",
-				e->command, path, text, e->fresh.nodes[id].name);
-		return false;
-	}
-	return true;
-}
-
 bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes)
 {
 	const struct qd_conf_text body = {
@@ -186,7 +161,7 @@ bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes)
 		qd_conf_messages_print(&e->messages, stderr);
 		return false;
 	}
-	bool safe = keeps_maintenance(e, fresh) && drops_no_owner(e) && takes_no_address(e, fresh);
+	bool safe = keeps_maintenance(e, fresh) && drops_no_owner(e);
 	for (uint32_t i = 0; safe && i < e->groups->group_count; i++)
 		safe = gives_nothing_away(e, &qd_table_groups(e->groups)[i], fresh);
 	free(fresh);

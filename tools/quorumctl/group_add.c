@@ -3,6 +3,7 @@
 #include "api.h"
 #include "conf/groups.h"
 #include "conf/scripts.h"
+#include "conf/service_address.h"
 #include "conf/value.h"
 #include "ctl.h"
 #include "document.h"
@@ -11,7 +12,6 @@
 #include "question.h"
 #include "script_file.h"
 #include "status.h"
-#include "whose.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -220,7 +220,7 @@ static bool is_address_taken(char by[QD_GROUP_PATH_MAX])
 	struct qd_address address;
 	if (answer(ADDRESS) == NULL || !parse_address(answer(ADDRESS), &address))
 		return false;
-	const uint32_t i = qd_whose_resource(edit.groups, &address);
+	const uint32_t i = qd_conf_resource_with(edit.groups, &address);
 	if (i < edit.groups->resource_count)
 		qd_conf_groups_path(edit.groups, i, by);
 	return i < edit.groups->resource_count;

@@ -5,7 +5,6 @@
 #include "conf/service_address.h"
 #include "network.h"
 #include "routes.h"
-#include "whose.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -237,21 +236,15 @@ void qd_validate_routes(struct qd_validate *v)
 static void judge_floating(struct qd_validate *v, uint32_t i, const struct qd_address *a)
 {
 	char thing[QD_GROUP_PATH_MAX];
+	char other[QD_GROUP_PATH_MAX];
+	const uint32_t first = qd_conf_resource_with(v->groups, a);
+	if (first == i)
+		return;
 	qd_conf_groups_path(v->groups, i, thing);
-	const uint32_t id = qd_whose_node(&v->conf, a);
-	const uint32_t first = qd_whose_resource(v->groups, a);
-	if (id != 0) {
-		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing, "%s is the address of node %s",
-				text_of(a).text, v->conf.nodes[id].name);
-		qd_findings_mend(&v->findings, "give the service an address that no machine has for itself");
-	} else if (first != i) {
-		char other[QD_GROUP_PATH_MAX];
-		qd_conf_groups_path(v->groups, first, other);
-		qd_findings_add(&v->findings, QD_FINDING_WARNING, thing,
-				"%s has %s, too: the stop of one takes it from the other", other,
-				text_of(a).text);
-		qd_findings_mend(&v->findings, "give each its own, or put both services into one group");
-	}
+	qd_conf_groups_path(v->groups, first, other);
+	qd_findings_add(&v->findings, QD_FINDING_WARNING, thing,
+			"%s has %s, too: the stop of one takes it from the other", other, text_of(a).text);
+	qd_findings_mend(&v->findings, "give each its own, or put both services into one group");
 }
 
 /* The kernel answers for a subnet over one interface, whichever was asked. */
