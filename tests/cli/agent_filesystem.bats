@@ -152,14 +152,14 @@ damage() {
 }
 
 @test "a directory whose name the kernel escapes; read-only there is a failure" {
-  AT=$T/$'a b\tc\\040'
-  agent start make_directory=true
-  agent monitor
-  inside mount -o remount,ro "$AT"
-  run -1 agent monitor
+  local odd=$T/$'a b\tc\\040'
+  agent start "directory=$odd" make_directory=true
+  agent monitor "directory=$odd"
+  inside mount -o remount,ro "$odd"
+  run -1 agent monitor "directory=$odd"
   [[ $output == *"is read-only"* ]]
-  agent stop
-  run -7 agent monitor
+  agent stop "directory=$odd"
+  run -7 agent monitor "directory=$odd"
 }
 
 @test "directories: one that is missing, is taken, or is to be made" {
