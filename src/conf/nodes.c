@@ -135,6 +135,16 @@ static void take_address(struct entry *e, const yaml_node_t *node)
 	struct qd_address a;
 	char found[QD_CONF_FOUND_MAX];
 	qd_conf_tree_found(node, found);
+	if (text != NULL && qd_value_is_host_name(text)) {
+		refuse(e, mark,
+		       ".addresses: expected an IPv6 or IPv4 address, found the name %s: quorumd does not "
+		       "depend on "
+		       "the DNS; write the address, or give the name to quorumctl cluster init or node add, "
+		       "which "
+		       "look it up once",
+		       found);
+		return;
+	}
 	if (text == NULL || !qd_address_parse(text, &a)) {
 		refuse(e, mark,
 		       ".addresses: expected an IPv6 or IPv4 address (no name, no port, no prefix length), "

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/value.h"
 
+#include <arpa/inet.h>
 #include <string.h>
 #include <strings.h>
 
@@ -112,6 +113,13 @@ bool qd_value_is_name(const char *text, size_t len_max)
 	}
 	/* A leading '-' would be taken for an option on a command line. */
 	return n > 0 && n <= len_max && text[0] != '-';
+}
+
+bool qd_value_is_host_name(const char *text)
+{
+	struct in_addr number;
+	return qd_value_is_name(text, QD_VALUE_HOST_NAME_MAX) && text[strspn(text, "0123456789.")] != '\0' &&
+	       inet_aton(text, &number) == 0;
 }
 
 bool qd_value_is_file(const char *text, size_t len_max)

@@ -25,6 +25,10 @@ bool qd_value_hex16(const char *text, uint8_t out[16]);
 bool qd_value_switch(const char *text, bool *out, bool *loose);
 
 bool qd_value_is_name(const char *text, size_t len_max);
+
+/* What the name service may be asked for. Not a mistyped address like 10.1.2, which it would read as 10.1.0.2. */
+enum { QD_VALUE_HOST_NAME_MAX = 254 }; /* RFC 1035, with a last dot */
+bool qd_value_is_host_name(const char *text);
 /* An absolute path without control characters. */
 bool qd_value_is_file(const char *text, size_t len_max);
 bool qd_value_is_iqn(const char *text, size_t len_max);

@@ -22,6 +22,14 @@ typing() {
   printf '%s\n' "${@:3}" | on "$1" unshare --uts script -qec "hostname alpha.example.com && $2" /dev/null
 }
 
+# Machine 1 knows these names, and asks no name server.
+hosts() {
+  echo 'hosts: files' >"$T/m1/etc/nsswitch.conf"
+  echo 'multi on' >"$T/m1/etc/host.conf"
+  printf '%s\n' '127.0.1.1 alpha' '10.1.0.1 a.lan' '10.1.0.2 b.lan both' '10.1.0.2 b.lan' '10.2.0.2 b.san both' \
+    '10.2.0.1 a.san' '10.1.0.4 d.lan' 'fd00::4 dual' '10.1.0.4 dual' >"$T/m1/etc/hosts"
+}
+
 three_are_up() {
   [ "$(on 1 quorumctl node list | grep -c ' up ')" = 3 ]
 }
@@ -52,11 +60,37 @@ three_are_up() {
   grep -qx 'cluster: shop' "$file"
 }
 
+@test "init writes the address of a host name, if it has one that others reach" {
+  machines_open 1
+  hosts
+  file=$T/m1/etc/quorumd/quorumd.yaml
+  run -64 on 1 quorumctl cluster init shop b=both --node a
+  [[ $output == *"both has several addresses (10."[12]".0.2, 10."[12]".0.2)"* ]]
+  run -64 on 1 quorumctl cluster init shop b=b.lan a=alpha --node a
+  [[ $output == *"alpha is 127.0.1.1 here, a loopback address"* ]]
+  run -64 on 1 quorumctl cluster init shop b=nobody --node a
+  [[ $output == *"nobody cannot be looked up"* ]]
+  run -64 on 1 quorumctl cluster init shop b=10.1.2 --node a
+  [[ $output == *'found "b=10.1.2"'* ]]
+  [ ! -e "$file" ]
+
+  run -0 --separate-stderr on 1 quorumctl cluster init shop b=b.lan,b.san --node a --address 10.1.0.1,a.san --json
+  # shellcheck disable=SC2154 # run sets it
+  [[ $stderr == *"a.san is 10.2.0.1"*"b.lan is 10.1.0.2"*"b.san is 10.2.0.2"* ]]
+  [ "$(gojq -r .node <<<"$output")" = a ]
+  grep -qxF '  a: {id: 1, addresses: ["10.1.0.1", "10.2.0.1"]}' "$file"
+  grep -qxF '  b: {id: 2, addresses: ["10.1.0.2", "10.2.0.2"]}' "$file"
+  sed -i s/10.1.0.2/b.lan/ "$file"
+  run -78 on 1 quorumctl config check /etc/quorumd/quorumd.yaml
+  [[ $output == *'found the name "b.lan"'*"cluster init or node add, which look it up once"* ]]
+}
+
 @test "three bare machines run a script behind an address, by answers alone" {
   export OCF_ROOT=$PWD/build/ocf
   machines_open 1 2 3
-  run -0 typing 1 'quorumctl cluster init' shop '' beta beta=10.1.0.2 gamma=10.1.0.3 '' '' '' '' ''
-  [[ $output == *"Name of this node [alpha]: "*"expected another node"*"each network [10.1.0.1]: "* ]]
+  hosts
+  run -0 typing 1 'quorumctl cluster init' shop '' beta beta=both beta=b.lan gamma=10.1.0.3 '' '' '' '' ''
+  [[ $output == *"Name of this node [alpha]: "*"expected another node"*"several addresses"*"each network [10.1.0.1]: "* ]]
   # only so that the test is short
   printf 'heartbeat: {same_subnet_delay: 100ms}\ntimes: {renew: 500ms}\n' >>"$T/m1/etc/quorumd/quorumd.yaml"
   mkfifo "$T/line"
@@ -92,4 +126,9 @@ SH
   run -64 on 2 quorumctl group add two --unit a --command /bin/b --yes
   run -0 --separate-stderr on 2 quorumctl group add two --command '/bin/sleep 600' --at-least 1 --yes --json
   [ "$(gojq -c '[.nodes.gamma, .group.state]' <<<"$output")" = '[true,"online"]' ]
+
+  run -64 on 1 quorumctl node add delta 4 dual --yes
+  [[ $output == *"dual has several addresses"* && $output == *fd00::4* && $output == *10.1.0.4* ]]
+  run -75 on 1 quorumctl cluster invite --add delta 4 d.lan --address a.lan --yes --expires 1ms
+  [[ $output == *"d.lan is 10.1.0.4"*'addresses: ["10.1.0.4"]'*"cluster join 10.1.0.1 "* ]]
 }

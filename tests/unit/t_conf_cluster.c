@@ -61,7 +61,9 @@ static void refuses_wrong_nodes(void)
 	refuses_address("10.0.0.2/24",
 			"expected an IPv6 or IPv4 address (no name, no port, no prefix length), found "
 			"\"10.0.0.2/24\"");
-	refuses_address("beta", "expected an IPv6 or IPv4 address");
+	refuses_address("beta", "found the name \"beta\": quorumd does not depend on the DNS");
+	refuses_address("10.0.2", "(no name, no port, no prefix length)");
+	refuses_address("0xa.0.0.2", "(no name, no port, no prefix length)");
 	refuses_address(
 		"[x]", "expected an IPv6 or IPv4 address (no name, no port, no prefix length), found a list");
 	refuses_address("'10.0.0.2:3343'", "expected an IPv6 or IPv4 address");

@@ -79,7 +79,7 @@ static const struct qd_ctl_command commands[] = {
 	 "HOST] "
 	 "[--watchdog MODE] [--config FILE] [--json]",
 	 "Write the configuration of a new cluster: on its first machine, before quorumctl cluster invite.\n"
-	 "Without nodes it asks, at a terminal.\n\n"
+	 "Without nodes it asks, at a terminal. A host name in place of an ADDRESS is looked up once.\n\n"
 	 "  NAME=ADDRESS   each other node; with several networks NAME=ADDRESS,ADDRESS\n"
 	 "  --node NAME    this one (default: the host name)\n"
 	 "  --address ADDRESS  its addresses (default: those that lead to the first other node)\n"

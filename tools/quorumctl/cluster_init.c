@@ -6,6 +6,7 @@
 #include "ctl.h"
 #include "document.h"
 #include "drv/say.h"
+#include "lookup.h"
 #include "placing.h"
 #include "question.h"
 #include "validate.h"
@@ -28,15 +29,22 @@ enum {
 
 /* ------------------------------------------------ answers */
 
-/* "ADDRESS,ADDRESS" */
-static bool parse_addresses(const char *text, struct qd_conf_node *to)
+/* "HOST,HOST", taken apart: addresses or host names. */
+struct hosts {
+	char texts[QD_LINKS_MAX][QD_VALUE_HOST_NAME_MAX + 1];
+	uint32_t count;
+};
+
+static bool parse_hosts(const char *text, struct hosts *to)
 {
-	to->address_count = 0;
-	for (const char *at = text; to->address_count < QD_LINKS_MAX; at += strcspn(at, ",") + 1) {
-		char one[QD_ADDRESS_TEXT_MAX];
+	to->count = 0;
+	for (const char *at = text; to->count < QD_LINKS_MAX; at += strcspn(at, ",") + 1) {
+		char *one = to->texts[to->count++];
 		const size_t len = strcspn(at, ",");
-		(void)snprintf(one, sizeof(one), "%.*s", (int)len, at);
-		if (len >= sizeof(one) || !qd_address_parse(one, &to->addresses[to->address_count++]))
+		struct qd_address address;
+		(void)snprintf(one, sizeof(to->texts[0]), "%.*s", (int)len, at);
+		if (len >= sizeof(to->texts[0]) ||
+		    !(qd_address_parse(one, &address) || qd_value_is_host_name(one)))
 			return false;
 		if (at[len] == '\0')
 			return true;
@@ -44,25 +52,47 @@ static bool parse_addresses(const char *text, struct qd_conf_node *to)
 	return false;
 }
 
-/* "NAME=ADDRESS,ADDRESS" */
-static bool parse_node(const char *text, struct qd_conf_node *to)
-{
-	const size_t len = strcspn(text, "=");
-	(void)snprintf(to->name, sizeof(to->name), "%.*s", (int)len, text);
-	return len < sizeof(to->name) && text[len] == '=' && qd_question_is_name(to->name) &&
-	       parse_addresses(text + len + 1, to);
-}
-
 static bool is_addresses(const char *text)
 {
-	struct qd_conf_node node = {0};
-	return parse_addresses(text, &node);
+	struct hosts hosts;
+	return parse_hosts(text, &hosts);
 }
 
+/* "NAME=HOST,HOST" */
 static bool is_node(const char *text)
 {
-	struct qd_conf_node node = {0};
-	return parse_node(text, &node);
+	char name[QD_CONF_NAME_MAX];
+	const size_t len = strcspn(text, "=");
+	(void)snprintf(name, sizeof(name), "%.*s", (int)len, text);
+	return len < sizeof(name) && text[len] == '=' && qd_question_is_name(name) &&
+	       is_addresses(text + len + 1);
+}
+
+/* A good answer of either kind gets addresses in place of its host names. 0, or QD_CTL_USAGE after a message. */
+static int look_up(struct qd_question *q)
+{
+	_Static_assert(QD_CONF_NAME_MAX + ADDRESSES_BYTES <= QD_QUESTION_BYTES,
+		       "they stand where typed ones would");
+	struct hosts hosts;
+	if (q->answer == NULL)
+		return 0;
+	const char *equals = strchr(q->answer, '=');
+	size_t at = equals != NULL ? (size_t)(equals + 1 - q->answer) : 0;
+	const bool good = parse_hosts(q->answer + at, &hosts);
+	qd_assert(good);
+	memmove(q->typed, q->answer, at);
+	q->answer = NULL;
+	for (uint32_t k = 0; k < hosts.count; k++) {
+		struct qd_address address;
+		if (qd_lookup_address(COMMAND, hosts.texts[k], &address) != 0)
+			return QD_CTL_USAGE;
+		if (k > 0)
+			q->typed[at++] = ',';
+		qd_address_format(&address, q->typed + at, QD_ADDRESS_TEXT_MAX);
+		at += strlen(q->typed + at);
+	}
+	q->answer = q->typed;
+	return 0;
 }
 
 static bool is_disk(const char *text)
@@ -97,11 +127,13 @@ static struct qd_question questions[QUESTIONS] = {
 		  .expected = QD_QUESTION_NAME,
 		  .is_good = qd_question_is_name,
 		  .required = true},
-	[ADDRESS] = {.name = "--address",
-		     .text = "This node's address on each network",
-		     .expected = "this machine's IP address on each network, with commas between them",
-		     .is_good = is_addresses,
-		     .required = true},
+	[ADDRESS] =
+		{.name = "--address",
+		 .text = "This node's address on each network",
+		 .expected =
+			 "this machine's IP address or host name on each network, with commas between them",
+		 .is_good = is_addresses,
+		 .required = true},
 	[DISK] = {.name = "--quorum-disk",
 		  .text = "Quorum disk",
 		  .expected = "iscsi://HOST/TARGET/LUN, or a name in /dev/disk/by-id",
@@ -116,7 +148,8 @@ static struct qd_question questions[QUESTIONS] = {
 		      .is_good = is_watchdog},
 	[OTHERS] = {.name = "NAME=ADDRESS",
 		    .text = "Another node, as NAME=ADDRESS",
-		    .expected = "another node as NAME=ADDRESS, with an IP address on each network and commas "
+		    .expected = "another node as NAME=ADDRESS, with an IP address or host name on each "
+				"network and commas "
 				"between them",
 		    .is_good = is_node,
 		    .required = true},
@@ -156,9 +189,10 @@ static bool source_for(const struct qd_address *other, char to[QD_ADDRESS_TEXT_M
 /* Its place among the nodes that were named; QUESTIONS: it is not among them. */
 static size_t own_entry(void)
 {
-	struct qd_conf_node node = {0};
+	const char *name = questions[NODE].answer;
+	const size_t len = strlen(name);
 	for (size_t i = OTHERS; i < QUESTIONS && questions[i].answer != NULL; i++)
-		if (parse_node(questions[i].answer, &node) && strcmp(node.name, questions[NODE].answer) == 0)
+		if (strncmp(questions[i].answer, name, len) == 0 && questions[i].answer[len] == '=')
 			return i;
 	return QUESTIONS;
 }
@@ -166,15 +200,16 @@ static size_t own_entry(void)
 /* Those that it was named with, or that lead to the first other node. NULL: there is no way to it. */
 static const char *own_addresses(char all[ADDRESSES_BYTES])
 {
-	struct qd_conf_node other = {0};
+	struct hosts other;
 	size_t at = 0;
 	if (own_entry() < QUESTIONS)
 		return strchr(questions[own_entry()].answer, '=') + 1;
-	if (!parse_node(questions[OTHERS].answer, &other))
+	if (!parse_hosts(strchr(questions[OTHERS].answer, '=') + 1, &other))
 		return NULL;
-	for (uint32_t k = 0; k < other.address_count; k++) {
+	for (uint32_t k = 0; k < other.count; k++) {
+		struct qd_address address;
 		char one[QD_ADDRESS_TEXT_MAX];
-		if (!source_for(&other.addresses[k], one))
+		if (!qd_address_parse(other.texts[k], &address) || !source_for(&address, one))
 			return NULL;
 		at += (size_t)snprintf(all + at, ADDRESSES_BYTES - at, "%s%s", k > 0 ? "," : "", one);
 	}
@@ -191,6 +226,23 @@ static int check_given(void)
 	return status;
 }
 
+static int look_up_given(void)
+{
+	int status = look_up(&questions[ADDRESS]);
+	for (size_t i = OTHERS; i < QUESTIONS && status == 0; i++)
+		status = look_up(&questions[i]);
+	return status;
+}
+
+/* Until its names have addresses. */
+static int ask_hosts(struct qd_question *q, const char *usual)
+{
+	int status = qd_question_ask(COMMAND, q, usual);
+	while (status == 0 && look_up(q) != 0)
+		status = qd_question_ask(COMMAND, q, usual);
+	return status;
+}
+
 static int ask_all(void)
 {
 	int status = qd_question_ask(COMMAND, &questions[CLUSTER], NULL);
@@ -199,13 +251,13 @@ static int ask_all(void)
 		status = qd_question_ask(COMMAND, &questions[NODE], host_name(host));
 	}
 	for (size_t i = OTHERS; status == 0 && i < QUESTIONS - 1; i++) {
-		status = qd_question_ask(COMMAND, &questions[i], NULL);
+		status = ask_hosts(&questions[i], NULL);
 		if (questions[i].answer == NULL)
 			break;
 	}
 	if (status == 0) {
 		char addresses[ADDRESSES_BYTES];
-		status = qd_question_ask(COMMAND, &questions[ADDRESS], own_addresses(addresses));
+		status = ask_hosts(&questions[ADDRESS], own_addresses(addresses));
 	}
 	if (status == 0 && questions[WITNESS].answer == NULL)
 		status = qd_question_ask(COMMAND, &questions[DISK], NULL);
@@ -216,7 +268,6 @@ static int ask_all(void)
 
 static int take_usual(void)
 {
-	_Static_assert((int)ADDRESSES_BYTES <= (int)QD_QUESTION_BYTES, "they stand where typed ones would");
 	struct qd_question *node = &questions[NODE];
 	struct qd_question *address = &questions[ADDRESS];
 	node->answer = node->answer != NULL ? node->answer : host_name(node->typed);
@@ -386,6 +437,8 @@ int qd_ctl_init_run(int argc, char **argv)
 	}
 	if (status == 0)
 		status = check_file(file);
+	if (status == 0)
+		status = look_up_given();
 	if (status == 0)
 		status = questions[OTHERS].answer == NULL && qd_question_can_ask() ? ask_all() : take_usual();
 	return status == 0 ? make(file, json) : status;

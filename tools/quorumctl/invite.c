@@ -7,6 +7,7 @@
 #include "drv/say.h"
 #include "founding.h"
 #include "launch.h"
+#include "lookup.h"
 #include "machine.h"
 #include "parcel.h"
 #include "store/bodies.h"
@@ -257,11 +258,8 @@ static int open_door(struct invite *v)
 	char address[QD_ADDRESS_TEXT_MAX];
 	uint64_t port = qd_invitation_port(conf->heartbeat_port);
 	v->line.address = conf->nodes[conf->node_id].addresses[0];
-	if (v->address != NULL && !qd_address_parse(v->address, &v->line.address)) {
-		qd_ctl_complain(COMMAND ": --address: expected an IPv4 or IPv6 address, found \"%s\"",
-				v->address);
+	if (v->address != NULL && qd_lookup_address(COMMAND ": --address", v->address, &v->line.address) != 0)
 		return QD_CTL_USAGE;
-	}
 	if (v->port != NULL &&
 	    (!qd_value_decimal(v->port, UINT16_MAX, &port) || port == 0 || port == conf->heartbeat_port)) {
 		qd_ctl_complain(COMMAND ": --port: expected 1 to 65535, but not heartbeat.port, found \"%s\"",

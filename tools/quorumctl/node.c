@@ -2,6 +2,7 @@
 #include "api.h"
 #include "ctl.h"
 #include "edit.h"
+#include "lookup.h"
 #include "conf/groups.h"
 #include "conf/value.h"
 
@@ -55,10 +56,8 @@ static int take_addresses(struct qd_conf_node *node, const char *const *texts)
 	for (; node->address_count < QD_LINKS_MAX && texts[node->address_count] != NULL;
 	     node->address_count++) {
 		const char *text = texts[node->address_count];
-		if (!qd_address_parse(text, &node->addresses[node->address_count])) {
-			qd_ctl_complain("node add: expected an IPv4 or IPv6 address, found \"%s\"", text);
+		if (qd_lookup_address("node add", text, &node->addresses[node->address_count]) != 0)
 			return QD_CTL_USAGE;
-		}
 	}
 	return 0;
 }
@@ -233,6 +232,7 @@ static const struct qd_ctl_command commands[] = {
 	 "  --json         as JSON, with the links to each\n" QD_CTL_SOCKET_HELP},
 	{"add", run_add, "NAME ID ADDRESS ... [--weight N] [--yes] [--json] [--socket PATH]",
 	 "Add a node to the configuration: one address on each network, in the order of the networks.\n"
+	 "A host name in its place is looked up once, and its address is written.\n"
 	 "Then bring the key file and what quorumctl config show --for NAME prints to it, and start quorumd "
 	 "there.\n\n"
 	 "  --weight N     its votes, 0 to 15 (default 1)\n" EDIT_HELP},
