@@ -214,6 +214,9 @@ struct qd_conf_messages {
 	char warning[QD_CONF_WARNINGS_MAX][QD_CONF_MESSAGE_BYTES];
 };
 
+/* In the one warning that a machine can judge better than a text, for it sees its bonds. */
+#define QD_CONF_ONE_NETWORK "nodes: there is one network only"
+
 /* Read, parse and check `file` and the secret files that it names, and fill *out. 0, -QD_ERR_CONFIG, -QD_ERR_IO (the
  * file cannot be read) or -QD_ERR_SECRET_MODE; then *messages says why and *out is not to be used. Not for a
  * real-time path: it reads files and allocates. */

@@ -47,7 +47,8 @@ static void warn_networks(struct qd_conf_tree *tree)
 	if (qd_set_count(conf->members) > 1 && conf->network_count == 1)
 		qd_conf_tree_warning(
 			tree, qd_conf_tree_at(tree, "nodes"),
-			"nodes: there is one network only: when it fails, no node hears another; give each "
+			QD_CONF_ONE_NETWORK
+			": when it fails, no node hears another; give each "
 			"node an address on a second one, unless this one is redundant (a bond or a team)");
 }
 

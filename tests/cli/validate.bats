@@ -63,6 +63,9 @@ inside() {
   found 'config|failed|.*127.0.0.11 is that of alpha'
   found 'routes|not looked at'
   lacks '[a-z]*|passed'
+  # Only the check of the networks sees whether the single one is a bond.
+  run "$CTL" validate config networks --config "$T/alpha.yaml"
+  [[ $output == *"it is the only one, and lo is no bond"* && $output != *"one network only"* ]]
 }
 
 @test "mistakes of interfaces, routes, addresses and subnets are named" {

@@ -221,6 +221,8 @@ void qd_validate_config(struct qd_validate *v)
 				"store. --draft takes the file's",
 				body);
 	for (uint32_t i = 0; i < v->messages.warning_count; i++) {
+		if (strstr(v->messages.warning[i], QD_CONF_ONE_NETWORK) != NULL)
+			continue; /* qd_validate_networks() says it, unless it is a bond */
 		qd_findings_add(f, QD_FINDING_WARNING, "configuration", "%s", v->messages.warning[i]);
 		qd_findings_mend(f, v->origin.kept
 					    ? "unless it is meant: quorumctl config show, change it, "
