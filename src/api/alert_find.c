@@ -135,11 +135,15 @@ __attribute__((format(printf, 2, 3))) static bool is_new(const struct look *l, c
 	       json_object_get(l->finder->facts, key) == NULL;
 }
 
-static void tell_move(const struct look *l, const char *group, uint32_t from, bool lost)
+/* `a`: NULL for the one script of `group`. */
+static void tell_move(const struct look *l, const char *group, uint32_t from, const struct qd_arrival *a)
 {
+	char reason[QD_JSON_REASON_BYTES] = "";
+	if (a != NULL)
+		qd_json_reason(l->s, l->g, a, reason);
 	const char *name = qd_json_node_name(l->s, from);
-	json_t *alert = tell(l, "group-moved", "Group %s has moved from %s%s to %s.", group, name,
-			     lost ? ", which was lost," : "", l->node);
+	json_t *alert = tell(l, "group-moved", "Group %s has moved from %s to %s%s%s.", group, name, l->node,
+			     a != NULL ? ": " : "", reason);
 	set(alert, "GROUP", group);
 	set(alert, "FROM", name);
 }
@@ -180,9 +184,9 @@ static void find_groups(const struct look *l)
 		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
 		const struct qd_table_group *group = qd_table_find(t, a->group);
 		if (group != NULL && a->node == g->node_id && a->from != 0 && a->from != a->node &&
-		    a->phases_ms[QD_ARRIVAL_ONLINE] != QD_ARRIVAL_NOT &&
+		    a->phases_ms[QD_ARRIVAL_ONLINE] != QD_ARRIVAL_NOT && a->asks == 0 &&
 		    is_new(l, "arrival %" PRIu32 " %" PRId64, a->group, a->unix_ms))
-			tell_move(l, qd_table_text(t, group->name), a->from, a->cause == QD_ARRIVAL_LOST);
+			tell_move(l, qd_table_text(t, group->name), a->from, a);
 	}
 }
 
@@ -200,7 +204,7 @@ static void find_one_group(const struct look *l, const json_t *status)
 		return;
 	l->finder->owner = owner;
 	if (owner == s->node_id && before != 0 && before != owner)
-		tell_move(l, s->group_name, before, false);
+		tell_move(l, s->group_name, before, NULL);
 }
 
 json_t *qd_alert_find(struct qd_alert_finder *f, const struct qd_control_snapshot *s,

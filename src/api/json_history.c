@@ -2,6 +2,7 @@
 /* The starts of groups on all nodes, each with its phases, as a document. */
 #include "api/json.h"
 #include "api/json_parts.h"
+#include "base/assert.h"
 
 #include <stdio.h>
 
@@ -24,6 +25,83 @@ static const struct {
 };
 
 static const char *const CAUSES[QD_ARRIVAL_CAUSE_COUNT] = {"first", "stopped", "lost"};
+
+static const char *const MOTIVES[QD_MOTIVE_COUNT] = {
+	[QD_MOTIVE_FAILED] = "failed", [QD_MOTIVE_BY_HAND] = "by-hand",	  [QD_MOTIVE_FAILBACK] = "failback",
+	[QD_MOTIVE_DRAIN] = "drain",   [QD_MOTIVE_SHUTDOWN] = "shutdown", [QD_MOTIVE_OWNERS] = "owners",
+	[QD_MOTIVE_ROOM] = "room",     [QD_MOTIVE_TOGETHER] = "together", [QD_MOTIVE_AFTER] = "after",
+};
+
+/* Here and below: it may have been removed since. */
+static const char *group_name(const struct qd_table *t, uint32_t id)
+{
+	const struct qd_table_group *group = qd_table_find(t, id);
+	return group != NULL ? qd_table_text(t, group->name) : "another group";
+}
+
+static const char *resource_name(const struct qd_table *t, const struct qd_table_group *group, uint32_t id)
+{
+	for (uint32_t k = 0; group != NULL && k < group->count; k++) {
+		const char *name = qd_table_text(t, qd_table_resources(t)[group->first + k].name);
+		if (qd_group_id(name) == id)
+			return name;
+	}
+	return NULL;
+}
+
+static void say_motive(const struct qd_table *t, const struct qd_arrival *a, const char *from, char *to)
+{
+	const size_t cap = QD_JSON_REASON_BYTES;
+	const char *other = group_name(t, a->reason.motive.other);
+	const char *resource = resource_name(t, qd_table_find(t, a->group), a->reason.motive.other);
+	switch (a->reason.motive.kind) {
+	case QD_MOTIVE_UNKNOWN:
+		(void)snprintf(to, cap, "%s has stopped it", from);
+		return;
+	case QD_MOTIVE_FAILED:
+		(void)snprintf(to, cap, "%s failed on %s%s%s", resource != NULL ? resource : "it", from,
+			       a->reason.text[0] != '\0' ? ": " : "", a->reason.text);
+		return;
+	case QD_MOTIVE_BY_HAND:
+		(void)snprintf(to, cap, "moved by hand");
+		return;
+	case QD_MOTIVE_FAILBACK:
+		(void)snprintf(to, cap, "went back to its preferred owner");
+		return;
+	case QD_MOTIVE_DRAIN:
+		(void)snprintf(to, cap, "%s was drained", from);
+		return;
+	case QD_MOTIVE_SHUTDOWN:
+		(void)snprintf(to, cap, "%s shut down", from);
+		return;
+	case QD_MOTIVE_OWNERS:
+		(void)snprintf(to, cap, "the configuration took %s from its owners", from);
+		return;
+	case QD_MOTIVE_ROOM:
+		(void)snprintf(to, cap, "made room for %s", other);
+		return;
+	case QD_MOTIVE_TOGETHER:
+		(void)snprintf(to, cap, "has to be together with %s", other);
+		return;
+	case QD_MOTIVE_AFTER:
+		(void)snprintf(to, cap, "had to stop with %s, which it runs after", other);
+		return;
+	case QD_MOTIVE_COUNT:
+		break;
+	}
+	QD_UNREACHABLE("motive of an arrival");
+}
+
+void qd_json_reason(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+		    const struct qd_arrival *a, char to[QD_JSON_REASON_BYTES])
+{
+	if (a->cause == QD_ARRIVAL_FIRST || a->from == 0)
+		(void)snprintf(to, QD_JSON_REASON_BYTES, "it ran nowhere");
+	else if (a->cause == QD_ARRIVAL_LOST)
+		(void)snprintf(to, QD_JSON_REASON_BYTES, "%s was lost", qd_json_node_name(s, a->from));
+	else
+		say_motive(qd_control_groups_table(g), a, qd_json_node_name(s, a->from), to);
+}
 
 static json_t *ms_or_null(uint32_t ms)
 {
@@ -54,14 +132,12 @@ static json_t *resources_of(const struct qd_arrival *a, const struct qd_table *t
 {
 	json_t *list = json_array();
 	for (uint32_t i = 0; i < a->count; i++) {
-		for (uint32_t k = 0; k < group->count; k++) {
-			const char *name = qd_table_text(t, qd_table_resources(t)[group->first + k].name);
-			if (qd_group_id(name) == a->resources[i].id)
-				(void)json_array_append_new(
-					list, json_pack("{s:o,s:o,s:o}", "name", qd_json_text(name),
-							"begun_ms", ms_or_null(a->resources[i].begun_ms),
-							"online_ms", ms_or_null(a->resources[i].online_ms)));
-		}
+		const char *name = resource_name(t, group, a->resources[i].id);
+		if (name != NULL)
+			(void)json_array_append_new(
+				list, json_pack("{s:o,s:o,s:o}", "name", qd_json_text(name), "begun_ms",
+						ms_or_null(a->resources[i].begun_ms), "online_ms",
+						ms_or_null(a->resources[i].online_ms)));
 	}
 	return list;
 }
@@ -76,12 +152,17 @@ char *qd_json_arrivals(const struct qd_control_snapshot *s, const struct qd_cont
 		const char *from = a->from != 0 ? qd_json_node_name(s, a->from) : NULL;
 		if (group == NULL)
 			continue;
-		(void)json_array_append_new(
-			list, json_pack("{s:I,s:o,s:s,s:s?,s:s,s:o,s:o}", "unix_ms", (json_int_t)a->unix_ms,
-					"group", qd_json_text(qd_table_text(t, group->name)), "node",
-					qd_json_node_name(s, a->node), "from", from, "cause",
-					CAUSES[a->cause], "phases", phases_of(a, from != NULL ? from : ""),
-					"resources", resources_of(a, t, group)));
+		char reason[QD_JSON_REASON_BYTES];
+		qd_json_reason(s, g, a, reason);
+		(void)json_array_append_new(list, json_pack("{s:I,s:o,s:s,s:s?,s:s,s:s?,s:o,s:o,s:o}",
+							    "unix_ms", (json_int_t)a->unix_ms, "group",
+							    qd_json_text(qd_table_text(t, group->name)),
+							    "node", qd_json_node_name(s, a->node), "from",
+							    from, "cause", CAUSES[a->cause], "motive",
+							    MOTIVES[a->reason.motive.kind], "reason",
+							    qd_json_text(reason), "phases",
+							    phases_of(a, from != NULL ? from : ""),
+							    "resources", resources_of(a, t, group)));
 	}
 	return qd_json_dump(
 		json_pack("{s:s,s:o}", "answers", qd_json_node_name(s, s->node_id), "history", list));

@@ -31,10 +31,9 @@ function steps(start) {
 
 function failover(start, index) {
   const online = start.phases.find((p) => p.name === 'online');
-  const cause = start.cause === 'lost' ? 'was lost' : 'stopped it';
   return html('details', {'data-key': `${start.unix_ms} ${start.group} ${start.node}`, ...(index === 0 ? {open: ''} : {})},
     html('summary', {}, html('span', {class: 'dim'}, clock(start.unix_ms), ' '), html('b', {}, start.group), ` to ${start.node}: `,
-      start.from !== null && `${start.from} ${cause}, `, online ? `online after ${seconds(online.ms, 2)}` : 'not online'),
+      `${start.reason}, `, online ? `online after ${seconds(online.ms, 2)}` : 'not online'),
     steps(start));
 }
 

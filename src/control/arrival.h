@@ -16,6 +16,22 @@ enum qd_arrival_cause {
 	QD_ARRIVAL_CAUSE_COUNT,
 };
 
+enum { QD_REASON_TEXT_MAX = 128 };
+
+/* Why a node has stopped a group. */
+struct qd_reason {
+	struct qd_motive motive;
+	char text[QD_REASON_TEXT_MAX]; /* of QD_MOTIVE_FAILED: what the resource said; "": not known */
+};
+
+/* The end of a group on a node, as the leader or that node knows it. */
+struct qd_departure {
+	uint32_t group; /* 0: free */
+	uint32_t node;
+	uint64_t token; /* of the last decision that named that node */
+	struct qd_reason reason;
+};
+
 /* In the order in which they come. */
 enum qd_arrival_phase {
 	QD_ARRIVAL_HEARD = 0, /* `from`, for the last time */
@@ -44,9 +60,36 @@ struct qd_arrival {
 	uint32_t phases_ms[QD_ARRIVAL_PHASE_COUNT];
 	uint32_t count;
 	struct qd_arrival_resource resources[QD_RESOURCES_MAX]; /* as they have begun */
+	struct qd_reason reason;				/* of QD_ARRIVAL_STOPPED */
+	/* Only in the quorumd that measures it; zeros elsewhere. */
+	uint32_t asks;	/* 1: others are being asked for the reason */
+	uint64_t token; /* of this start ... */
+	uint64_t
+		from_token; /* ... and the last one seen that named `from`: its departure lies between them */
 };
 
-enum { QD_ARRIVAL_BYTES_MAX = 24 + 4 * QD_ARRIVAL_PHASE_COUNT + 12 * QD_RESOURCES_MAX }; /* in a report */
+/* In a report. */
+enum {
+	QD_REASON_BYTES_MAX = 10 + QD_REASON_TEXT_MAX,
+	QD_DEPARTURE_BYTES_MAX = 16 + QD_REASON_BYTES_MAX,
+	QD_ARRIVAL_BYTES_MAX = 24 + 4 * QD_ARRIVAL_PHASE_COUNT + 12 * QD_RESOURCES_MAX + QD_REASON_BYTES_MAX,
+};
+
+static inline void qd_field_reason(struct qd_fields *f, struct qd_reason *v)
+{
+	v->motive.kind = (enum qd_motive_kind)qd_field_below(f, (uint32_t)v->motive.kind, QD_MOTIVE_COUNT);
+	qd_field_u32(f, &v->motive.other);
+	qd_field_text(f, v->text, sizeof(v->text));
+}
+
+static inline void qd_field_departure(struct qd_fields *f, struct qd_departure *v)
+{
+	qd_field_u32(f, &v->group);
+	v->node = qd_field_below(f, v->node, QD_NODES_MAX + 1);
+	qd_field_u64(f, &v->token);
+	qd_field_reason(f, &v->reason);
+	f->invalid = f->invalid || v->group == 0;
+}
 
 static inline void qd_field_arrival(struct qd_fields *f, struct qd_arrival *v)
 {
@@ -62,6 +105,7 @@ static inline void qd_field_arrival(struct qd_fields *f, struct qd_arrival *v)
 		qd_field_u32(f, &v->resources[i].begun_ms);
 		qd_field_u32(f, &v->resources[i].online_ms);
 	}
+	qd_field_reason(f, &v->reason);
 }
 
 #endif

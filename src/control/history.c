@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-enum { REPORT_VERSION = 2, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
+enum { REPORT_VERSION = 3, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
 
-_Static_assert(20 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX + QD_HISTORY_REASON_MAX +
-			       QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
+_Static_assert(26 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX + QD_GROUPS_MAX * QD_DEPARTURE_BYTES_MAX +
+			       QD_HISTORY_REASON_MAX + QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
 			       QD_GROUPS_MAX * (26 + QD_RESOURCES_MAX + QD_HISTORY_REASON_MAX) <=
 		       QD_REPORT_BYTES_MAX,
 	       "a report has room for all that is kept");
@@ -56,16 +56,68 @@ void qd_history_forget(struct qd_history *h, uint32_t group, uint32_t resource)
 			remove_failure(h, i);
 }
 
-void qd_history_arrived(struct qd_history *h, const struct qd_arrival *a)
+/* Of two reasons for one stop. Only the node itself knows the words of a failure. */
+static bool says_more(const struct qd_reason *fresh, const struct qd_reason *known)
 {
+	if (known->motive.kind == QD_MOTIVE_FAILED)
+		return fresh->motive.kind == QD_MOTIVE_FAILED && fresh->motive.other != 0;
+	return fresh->motive.kind != QD_MOTIVE_UNKNOWN;
+}
+
+static void explain(struct qd_arrival *a, const struct qd_departure *d)
+{
+	const bool follows = a->cause == QD_ARRIVAL_STOPPED && a->group == d->group && a->from == d->node &&
+			     a->from_token <= d->token && d->token < a->token;
+	const bool astray = d->reason.motive.kind == QD_MOTIVE_FAILBACK && d->reason.motive.other != a->node;
+	if (follows && !astray && says_more(&d->reason, &a->reason))
+		a->reason = d->reason;
+}
+
+/* Its place; for another group that of the oldest, which is a free one where there is any. */
+static struct qd_departure *departure_of(struct qd_history *h, uint32_t group)
+{
+	struct qd_departure *oldest_one = &h->departures[0];
+	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
+		if (h->departures[i].group == group)
+			return &h->departures[i];
+		if (h->departures[i].token < oldest_one->token)
+			oldest_one = &h->departures[i];
+	}
+	return oldest_one;
+}
+
+void qd_history_departed(struct qd_history *h, const struct qd_departure *d)
+{
+	struct qd_departure *known = departure_of(h, d->group);
+	if (known->group != d->group || known->token < d->token ||
+	    (known->token == d->token && says_more(&d->reason, &known->reason)))
+		*known = *d;
+	for (uint32_t i = 0; i < h->arrival_count; i++)
+		explain(&h->arrivals[i], d);
+}
+
+void qd_history_asked(struct qd_history *h)
+{
+	for (uint32_t i = 0; h->to_ask == 0 && i < h->arrival_count; i++)
+		h->arrivals[i].asks = 0;
+}
+
+void qd_history_arrived(struct qd_history *h, const struct qd_arrival *arrival)
+{
+	struct qd_arrival fresh = *arrival;
+	const struct qd_arrival *a = &fresh;
 	uint32_t at = h->arrival_count;
 	for (; at > 0 && h->arrivals[at - 1].unix_ms >= a->unix_ms; at--) {
 		struct qd_arrival *known = &h->arrivals[at - 1];
 		if (known->unix_ms == a->unix_ms && known->group == a->group && known->node == a->node) {
+			/* Who measures it has not heard what was learnt since. */
+			fresh.reason = a->token != 0 ? known->reason : a->reason;
+			fresh.asks = known->asks;
 			*known = *a;
 			return;
 		}
 	}
+	explain(&fresh, departure_of(h, a->group));
 	if (h->arrival_count < QD_ARRIVALS_MAX) {
 		memmove(&h->arrivals[at + 1], &h->arrivals[at], (h->arrival_count++ - at) * sizeof(*a));
 		h->arrivals[at] = *a;
@@ -158,6 +210,54 @@ static void read_checks(struct qd_fields *f, struct qd_history *to, uint32_t nod
 	}
 }
 
+static void write_arrivals(struct qd_fields *f, const struct qd_history *h, uint32_t node)
+{
+	uint32_t own = 0;
+	for (uint32_t i = 0; i < h->arrival_count; i++)
+		own += h->arrivals[i].node == node;
+	(void)qd_field_below(f, own, QD_ARRIVALS_MAX + 1); /* as it was given */
+	for (uint32_t i = 0; i < h->arrival_count; i++) {
+		struct qd_arrival one = h->arrivals[i];
+		if (one.node == node)
+			qd_field_arrival(f, &one);
+	}
+}
+
+static void read_arrivals(struct qd_fields *f, struct qd_history *to, uint32_t node)
+{
+	const uint32_t count = qd_field_below(f, 0, QD_ARRIVALS_MAX + 1);
+	for (uint32_t i = 0; i < count && !f->invalid && !f->r.failed; i++) {
+		struct qd_arrival one = {.node = node};
+		qd_field_arrival(f, &one);
+		if (to != NULL)
+			qd_history_arrived(to, &one);
+	}
+}
+
+static void write_departures(struct qd_fields *f, const struct qd_history *h)
+{
+	uint32_t count = 0;
+	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++)
+		count += h->departures[i].group != 0;
+	(void)walk_head(f, count, QD_GROUPS_MAX); /* as it was given */
+	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
+		struct qd_departure one = h->departures[i];
+		if (one.group != 0)
+			qd_field_departure(f, &one);
+	}
+}
+
+static void read_departures(struct qd_fields *f, struct qd_history *to)
+{
+	const uint32_t count = walk_head(f, 0, QD_GROUPS_MAX);
+	for (uint32_t i = 0; i < count && !f->invalid && !f->r.failed; i++) {
+		struct qd_departure one = {0};
+		qd_field_departure(f, &one);
+		if (to != NULL)
+			qd_history_departed(to, &one);
+	}
+}
+
 size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes)
 {
@@ -179,15 +279,8 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 	char trouble[QD_HISTORY_REASON_MAX];
 	memcpy(trouble, h->trouble[node], sizeof trouble);
 	qd_field_text(&f, trouble, sizeof trouble);
-	own = 0;
-	for (uint32_t i = 0; i < h->arrival_count; i++)
-		own += h->arrivals[i].node == node;
-	(void)walk_head(&f, own, QD_ARRIVALS_MAX); /* as above */
-	for (uint32_t i = 0; i < h->arrival_count; i++) {
-		struct qd_arrival one = h->arrivals[i];
-		if (one.node == node)
-			qd_field_arrival(&f, &one);
-	}
+	write_arrivals(&f, h, node);
+	write_departures(&f, h);
 	write_checks(&f, h, node);
 	return qd_fields_written(&f);
 }
@@ -214,13 +307,8 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 	}
 	char nowhere[QD_HISTORY_REASON_MAX] = "";
 	qd_field_text(&f, to != NULL ? to->trouble[node] : nowhere, sizeof nowhere);
-	const uint32_t arrivals = walk_head(&f, 0, QD_ARRIVALS_MAX);
-	for (uint32_t i = 0; i < arrivals && !f.invalid && !f.r.failed; i++) {
-		struct qd_arrival one = {.node = node};
-		qd_field_arrival(&f, &one);
-		if (to != NULL)
-			qd_history_arrived(to, &one);
-	}
+	read_arrivals(&f, to, node);
+	read_departures(&f, to);
 	if (f.r.at < len_bytes)
 		read_checks(&f, to, node);
 	return qd_fields_read_all(&f);

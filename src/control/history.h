@@ -36,6 +36,9 @@ struct qd_history {
 	struct qd_group_there groups[QD_GROUPS_MAX];
 	uint32_t arrival_count;
 	struct qd_arrival arrivals[QD_ARRIVALS_MAX]; /* oldest first */
+	/* The last one of each group that this node has heard of. */
+	struct qd_departure departures[QD_GROUPS_MAX];
+	uint64_t to_ask; /* nodes that may know the reason of an arrival here, and were not asked yet */
 	char trouble[QD_NODES_MAX + 1]
 		    [QD_HISTORY_REASON_MAX]; /* by node: what only a person can end there; "": nothing */
 	uint64_t config;		     /* of the table */
@@ -51,12 +54,16 @@ void qd_history_note(struct qd_history *h, const struct qd_failure *f);
 void qd_history_forget(struct qd_history *h, uint32_t group, uint32_t resource);
 /* A new one, or more of one that is known. They outlive the quorumd that has told them. */
 void qd_history_arrived(struct qd_history *h, const struct qd_arrival *a);
+/* It is passed on in reports, and is the reason of the arrival here that follows it, now or later. */
+void qd_history_departed(struct qd_history *h, const struct qd_departure *d);
+/* A round of questions has ended. */
+void qd_history_asked(struct qd_history *h);
 /* The same of a group on another node. */
 void qd_history_there(struct qd_history *h, const struct qd_group_there *g);
 /* NULL: that node has said nothing of it. */
 const struct qd_group_there *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node);
 
-/* A report of `node`: its failures, arrivals, times of checks and trouble out of `h`, and those of `groups` that are not down. The length; 0: cap_bytes is too
+/* A report of `node`: its failures, arrivals, times of checks and trouble out of `h`, all departures, and those of `groups` that are not down. The length; 0: cap_bytes is too
  * small, QD_REPORT_BYTES_MAX never is. */
 size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes);

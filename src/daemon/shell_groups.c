@@ -250,6 +250,20 @@ static void time_resources(struct qd_shell_groups *g, struct qd_lap *lap, const 
 	}
 }
 
+/* The runner's last words begin with the name of the resource that they are about. */
+static void note_failure(struct qd_shell_groups *g, const struct told *t, const struct qd_runner_message *m)
+{
+	const struct qd_runner_group *r = &m->group;
+	const char *colon = strstr(m->text, ": ");
+	const bool known =
+		colon != NULL && r->culprit < r->count && r->states[r->culprit] == QD_RESOURCE_FAILED;
+	char name[QD_CONF_NAME_MAX];
+	if (r->is != QD_GROUP_IS_FAILED || m->turn < qd_groups_find(&g->groups, r->id)->turn)
+		return;
+	(void)snprintf(name, sizeof name, "%.*s", known ? (int)(colon - m->text) : 0, m->text);
+	qd_stopwatch_failed(&g->stopwatch, &t->lap, known ? qd_group_id(name) : 0, known ? colon + 2 : "");
+}
+
 bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_message *m, struct qd_event *ev)
 {
 	const struct qd_runner_group *r = &m->group;
@@ -261,6 +275,7 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 		memcpy(t->resources, r->states, sizeof t->resources);
 		(void)snprintf(t->reason, sizeof t->reason, "%s", m->text);
 		time_resources(g, &t->lap, r);
+		note_failure(g, t, m);
 	}
 	if (is_down(r->is))
 		forget_checks(g, r->id);
@@ -277,6 +292,7 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
 {
 	const struct qd_stopwatch_now instant = {now, unix_ms()};
+	qd_stopwatch_leaving(&g->stopwatch, &g->config.node->cluster);
 	qd_stopwatch_nodes(&g->stopwatch, &g->config.node->links, &g->groups.right, now);
 	for (uint32_t i = 0; i < g->groups.count; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];

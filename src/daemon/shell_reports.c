@@ -67,6 +67,7 @@ static void ask(struct qd_shell *s, uint64_t nodes, bool unasked, struct qd_mono
 static void on_ended(void *context)
 {
 	struct qd_shell *s = context;
+	qd_history_asked(qd_shell_groups_history(s->groups));
 	if (s->reports.unasked) {
 		if (s->reports.wanted)
 			ask(s, qd_set_all(), false, qd_clock_now());
@@ -93,6 +94,20 @@ bool qd_shell_look_at_groups(void *context)
 	else
 		ask(s, qd_set_all(), false, now);
 	return r->round.open;
+}
+
+/* A group has come here: its alert waits for the answers. */
+static bool seeks_reason(const struct qd_shell *s)
+{
+	return s->groups != NULL && !s->reports.round.open && qd_shell_groups_history(s->groups)->to_ask != 0;
+}
+
+static void ask_for_reason(struct qd_shell *s)
+{
+	struct qd_history *h = qd_shell_groups_history(s->groups);
+	const uint64_t nodes = h->to_ask;
+	h->to_ask = 0;
+	ask(s, nodes, true, s->now);
 }
 
 static void take_turn(struct qd_shell *s)
@@ -124,12 +139,16 @@ void qd_shell_think_rounds(struct qd_shell *s)
 	qd_round_think(&s->reports.round, s->now);
 	qd_round_think(&s->output.round, s->now);
 	qd_shell_standby_think(s);
+	if (seeks_reason(s))
+		ask_for_reason(s);
 	take_turn(s);
 }
 
 struct qd_mono qd_shell_rounds_deadline(const struct qd_shell *s)
 {
 	const struct qd_shell_reports *r = &s->reports;
+	if (seeks_reason(s))
+		return QD_MONO_ZERO;
 	const struct qd_mono reports =
 		r->round.open || !has_groups(s) ? qd_round_deadline(&r->round) : r->turn_at;
 	return qd_mono_min(qd_round_deadline(&s->orders),

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/stopwatch.h"
 
+#include <string.h>
+
 /* ------------------------------------------------ nodes */
 
 static struct qd_mono heard_last(const struct qd_peer *peer)
@@ -9,6 +11,14 @@ static struct qd_mono heard_last(const struct qd_peer *peer)
 	for (uint32_t i = 0; i < QD_LINKS_MAX; i++)
 		at = qd_mono_max(at, peer->links[i].heard_at);
 	return at;
+}
+
+void qd_stopwatch_leaving(struct qd_stopwatch *w, const struct qd_cluster *c)
+{
+	w->leaving = 0;
+	for (uint32_t id = qd_set_next(w->members, 0); id != 0; id = qd_set_next(w->members, id))
+		if ((c->members[id - 1].news.flags & QD_NEWS_LEAVING) != 0)
+			w->leaving |= qd_set_of(id);
 }
 
 void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links, const struct qd_right *right,
@@ -56,17 +66,43 @@ static void follow(const struct qd_stopwatch *w, struct qd_lap *lap, const struc
 	if (lap->node != 0 && lap->node != shown->node) {
 		lap->from = lap->node;
 		lap->lost = !qd_set_has(w->members, lap->node);
+		lap->shut_down = qd_set_has(w->leaving, lap->node);
+		lap->from_token = lap->token;
 		lap->left_at = now;
 	}
 	lap->node = shown->node;
+	lap->token = shown->token;
 	const bool rests = shown->why == QD_WHY_NOT_WANTED || shown->why == QD_WHY_NOBODY ||
 			   qd_group_is_given_up((enum qd_group_why)shown->why);
 	if (shown->node == 0 && rests)
 		lap->from = 0;
 }
 
-static void begin(const struct qd_stopwatch *w, struct qd_lap *lap, uint32_t group, uint32_t node,
-		  struct qd_stopwatch_now now)
+/* This node leads, and has just decided that it stops. */
+static void note_decision(struct qd_stopwatch *w, const struct qd_lap *lap, const struct qd_group_slot *slot)
+{
+	const struct qd_group_lead *l = &slot->lead;
+	if (lap->node == 0 || slot->shown.node != 0 || l->motive.kind == QD_MOTIVE_UNKNOWN)
+		return;
+	const struct qd_departure d = {slot->id, l->named_node, l->named, {.motive = l->motive}};
+	qd_history_departed(w->history, &d);
+}
+
+/* The leader knows why it has decided so, the node before why it has given up. One that shuts down may have been both, and be
+ * gone by now. */
+static void seek_reason(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups)
+{
+	const uint32_t leader = groups->right.leader;
+	const uint64_t others =
+		(qd_set_of(lap->from) | (leader != 0 ? qd_set_of(leader) : 0)) & ~qd_set_of(groups->node_id);
+	lap->arrival.from_token = lap->from_token;
+	lap->arrival.reason.motive.kind = lap->shut_down ? QD_MOTIVE_SHUTDOWN : QD_MOTIVE_UNKNOWN;
+	lap->arrival.asks = others != 0;
+	w->history->to_ask |= others;
+}
+
+static void begin(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
+		  const struct qd_group_slot *slot, struct qd_stopwatch_now now)
 {
 	const struct qd_absence *a = &w->absences[lap->from];
 	const bool lost = lap->from != 0 && lap->lost;
@@ -80,8 +116,9 @@ static void begin(const struct qd_stopwatch *w, struct qd_lap *lap, uint32_t gro
 	for (uint32_t i = 0; i <= QD_ARRIVAL_LEAVES; i++)
 		lap->begin = before[i].ns != 0 ? qd_mono_min(lap->begin, before[i]) : lap->begin;
 	lap->arrival = (struct qd_arrival){
-		.group = group,
-		.node = node,
+		.group = slot->id,
+		.node = groups->node_id,
+		.token = slot->token,
 		.from = lap->from,
 		.cause = lost		  ? QD_ARRIVAL_LOST
 			 : lap->from != 0 ? QD_ARRIVAL_STOPPED
@@ -92,6 +129,8 @@ static void begin(const struct qd_stopwatch *w, struct qd_lap *lap, uint32_t gro
 		lap->arrival.phases_ms[i] = QD_ARRIVAL_NOT;
 	for (uint32_t i = 0; i <= QD_ARRIVAL_LEAVES; i++)
 		(void)reach(lap, (enum qd_arrival_phase)i, before[i]); /* each for the first time */
+	if (lap->arrival.cause == QD_ARRIVAL_STOPPED)
+		seek_reason(w, lap, groups);
 	lap->from = 0;
 	lap->open = true;
 }
@@ -99,9 +138,13 @@ static void begin(const struct qd_stopwatch *w, struct qd_lap *lap, uint32_t gro
 void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
 			const struct qd_group_slot *slot, struct qd_stopwatch_now now)
 {
+	if (groups->right.leads)
+		note_decision(w, lap, slot);
 	follow(w, lap, &slot->shown, now.mono);
+	if (lap->node == groups->node_id && lap->token > lap->run_token)
+		lap->run_token = lap->token;
 	if (slot->ordered && !lap->ordered)
-		begin(w, lap, slot->id, groups->node_id, now);
+		begin(w, lap, groups, slot, now);
 	lap->ordered = slot->ordered;
 	if (!lap->open)
 		return;
@@ -135,4 +178,17 @@ void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t 
 		a->resources[i].online_ms = since(lap, now);
 	if (begins || arrives)
 		qd_history_arrived(w->history, a);
+}
+
+void qd_stopwatch_failed(struct qd_stopwatch *w, const struct qd_lap *lap, uint32_t resource,
+			 const char *words)
+{
+	struct qd_departure d = {.group = lap->arrival.group,
+				 .node = lap->arrival.node,
+				 .token = lap->run_token,
+				 .reason.motive = {QD_MOTIVE_FAILED, resource}};
+	if (!lap->ordered) /* it was on its way down for another reason */
+		return;
+	memcpy(d.reason.text, words, strnlen(words, sizeof d.reason.text - 1));
+	qd_history_departed(w->history, &d);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Times the way of groups to this node (control/arrival.h) by looking at the core after each of its steps. Pure. */
+/* Times the way of groups to this node, and notes why they leave one (control/arrival.h), by looking at the core after each of its steps. Pure. */
 #ifndef QD_DAEMON_STOPWATCH_H
 #define QD_DAEMON_STOPWATCH_H
 
@@ -16,16 +16,21 @@ struct qd_stopwatch {
 	struct qd_history *history;		      /* borrowed */
 	uint64_t members;			      /* of the last view */
 	uint64_t present;			      /* those of them that are heard */
+	uint64_t leaving;			      /* nodes that say that they shut down */
 	struct qd_absence absences[QD_NODES_MAX + 1]; /* by id */
 };
 
 /* Of one group; zeros at first. */
 struct qd_lap {
-	uint32_t node; /* it belongs there */
-	uint32_t from; /* and belonged there before; 0: that says nothing of its next start */
+	uint32_t node;	/* it belongs there */
+	uint32_t from;	/* and belonged there before; 0: that says nothing of its next start */
+	uint64_t token; /* the last one that named `node` */
+	uint64_t from_token;
 	bool lost;
+	bool shut_down; /* `from` was about to when the group left it */
 	struct qd_mono left_at;
 	bool ordered;
+	uint64_t run_token;   /* the last one that named this node */
 	bool open;	      /* `arrival` is not complete */
 	struct qd_mono begin; /* of it */
 	struct qd_arrival arrival;
@@ -37,7 +42,8 @@ struct qd_stopwatch_now {
 	int64_t unix_ms;
 };
 
-/* After a step: first this, then the next for each group. */
+/* After a step: first these two, then the next for each group. */
+void qd_stopwatch_leaving(struct qd_stopwatch *w, const struct qd_cluster *c);
 void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links, const struct qd_right *right,
 			struct qd_mono now);
 void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
@@ -46,5 +52,9 @@ void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct
 /* What the runner says of one of its resources. */
 void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t resource,
 			   enum qd_resource_state state, struct qd_mono now);
+
+/* Before the core hears it: the runner has given the group up, for that resource with these words. 0 and "": not known. */
+void qd_stopwatch_failed(struct qd_stopwatch *w, const struct qd_lap *lap, uint32_t resource,
+			 const char *words);
 
 #endif

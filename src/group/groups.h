@@ -7,6 +7,7 @@
 
 #include "core/node.h"
 #include "core/right.h"
+#include "group/motive.h"
 #include "group/table.h"
 
 /* Why a group is not online, or goes. */
@@ -74,6 +75,10 @@ struct qd_group_lead {
 	uint32_t moving; /* an operator wants it elsewhere: at this node; QD_ANYWHERE */
 	uint64_t left;	 /* members that it was moved away from by hand */
 	uint32_t from;	 /* it failed there, or with that node; 0: it begins anew */
+	/* for people */
+	uint64_t shuts_down; /* members that have said so */
+	struct qd_motive
+		motive; /* of the last stop that was decided, until the next decision that names a node */
 };
 
 /* What this node has counted while it led, over all its views. */

@@ -68,6 +68,8 @@ bool qd_place_ends_in_lot(const struct qd_group_slot *s, uint64_t nodes);
 bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *s);
 /* It belongs to a node: that one while it stays there, or another one that is better; 0: it leaves, wherever it goes. */
 uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s);
+/* An operator wants it elsewhere, and it may go there. */
+bool qd_place_is_moved(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Who else may have it. */
 uint64_t qd_place_others(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Who has come since the last look, on every node: any of them may lead later. */
@@ -80,6 +82,8 @@ void qd_relate_configure(struct qd_groups *g);
 bool qd_relate_said(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where it must not be, nor stay: a more important one is there, or comes. */
 uint64_t qd_relate_barred(const struct qd_groups *g, const struct qd_group_slot *s);
+/* Id of one by which that node is among them; 0: it is not. */
+uint32_t qd_relate_rival(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node);
 /* Where it cannot go besides: one that does not make room for it is there. */
 uint64_t qd_relate_taken(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Where one still is, or may be, that it must not run beside. */
@@ -95,6 +99,8 @@ uint64_t qd_relate_alike(const struct qd_groups *g, const struct qd_group_slot *
 bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s);
 /* All that it runs after is online, and stays so. */
 bool qd_relate_is_based(const struct qd_groups *g, const struct qd_group_slot *s);
+/* Id of one by which that is not so; 0: it is. */
+uint32_t qd_relate_missing_base(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Or will be. */
 bool qd_relate_will_be_based(const struct qd_groups *g, const struct qd_group_slot *s);
 /* One that it runs after has no node, and none to go to. */
@@ -119,6 +125,9 @@ bool qd_unit_is_divided(const struct qd_groups *g, const struct qd_group_slot *s
 uint64_t qd_unit_place(const struct qd_groups *g, const struct qd_group_slot *s);
 /* One of them failed on another node that it may have. */
 bool qd_unit_is_kept_away(const struct qd_groups *g, const struct qd_group_slot *s);
+
+/* --- motive.c: why it is to stop at the node that it belongs to; `next` as of qd_place_where() */
+struct qd_motive qd_motive_of(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t next);
 
 /* --- lead.c: this node as the leader */
 void qd_plan_think(struct qd_groups_turn *t);

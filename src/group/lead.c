@@ -91,6 +91,7 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 		word->why == QD_WHY_NONE || word->why == QD_WHY_GAVE_UP || late || (keeps && active);
 	if (gave_up && from == l->node && (l->gave_up & member) == 0)
 		count_failover(t, s);
+	l->shuts_down = word->why == QD_WHY_LEAVES ? l->shuts_down | member : l->shuts_down & ~member;
 	l->keeps = keeps ? l->keeps | member : l->keeps & ~member;
 	l->other = word->why == QD_WHY_OTHER && !gave_up ? l->other | member : l->other & ~member;
 	l->gave_up = gave_up ? l->gave_up | member : l->gave_up & ~member;
@@ -140,6 +141,7 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 		if (l->moving != 0)
 			l->unaware = g->right.members & ~qd_set_of(g->node_id);
 		l->moving = 0;
+		l->motive = (struct qd_motive){0};
 		l->left = 0;
 		l->back = 0;
 		l->lone = false;
@@ -218,10 +220,14 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 		return true;
 	}
 	l->leaves = true;
-	if (used)
+	if (used) {
 		*why = QD_WHY_USED;
-	if (used || !decide(t, s, 0))
 		return true;
+	}
+	const struct qd_motive motive = qd_motive_of(t->g, s, next);
+	if (!decide(t, s, 0))
+		return true;
+	l->motive = motive;
 	if (next == l->named_node)
 		l->back = next;
 	else

@@ -165,6 +165,16 @@ static bool farm_goes_on(const struct qd_groups *g, const struct qd_group_slot *
 	return false;
 }
 
+static bool is_moved(const struct qd_group_lead *l, uint64_t others)
+{
+	return l->moving == QD_ANYWHERE ? others != 0 : l->moving != l->node && qd_set_has(others, l->moving);
+}
+
+bool qd_place_is_moved(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return is_moved(&s->lead, qd_place_others(g, s));
+}
+
 uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const struct qd_group_lead *l = &s->lead;
@@ -179,9 +189,7 @@ uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s
 	if (drains && farm_goes_on(g, s))
 		return 0;
 	const bool drained = drains && others != 0;
-	const bool moves = l->moving == QD_ANYWHERE ? others != 0
-						    : l->moving != l->node && qd_set_has(others, l->moving);
-	return moves || drained || goes_back(g, s, others) ? choose(g, s, here) : l->node;
+	return is_moved(l, others) || drained || goes_back(g, s, others) ? choose(g, s, here) : l->node;
 }
 
 void qd_place_note(struct qd_groups *g)

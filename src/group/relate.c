@@ -130,15 +130,20 @@ bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_sl
 	       (qd_set_has(l->may_run, s->kept) && qd_set_has(l->keeps, s->kept));
 }
 
-bool qd_relate_is_based(const struct qd_groups *g, const struct qd_group_slot *s)
+uint32_t qd_relate_missing_base(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
 		const struct qd_group_lead *base = &g->slots[i].lead;
 		if (is_after(s, &g->slots[i]) && !qd_relate_is_left_alone(g, &g->slots[i]) &&
 		    (base->node == 0 || !qd_set_has(base->online, base->node) || base->leaves))
-			return false;
+			return g->slots[i].id;
 	}
-	return true;
+	return 0;
+}
+
+bool qd_relate_is_based(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return qd_relate_missing_base(g, s) == 0;
 }
 
 /* Nothing of this changes while groups move: else those that are together would go to and fro. */
@@ -194,19 +199,30 @@ static uint64_t kept_at(const struct qd_group_slot *s)
 	return s->lead.may_run & s->lead.keeps;
 }
 
+static uint64_t barred_by(const struct qd_group_slot *s, const struct qd_group_slot *other)
+{
+	if (!is_apart(s, other))
+		return 0;
+	if (!comes_before(other, s))
+		return kept_at(other);
+	return kept_at(other) | node_set(other->lead.node) |
+	       (other->lead.blocked ? 0 : node_set(other->lead.target));
+}
+
 uint64_t qd_relate_barred(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
-	for (uint32_t i = 0; s->related && i < g->count; i++) {
-		const struct qd_group_slot *other = &g->slots[i];
-		if (!is_apart(s, other))
-			continue;
-		nodes |= kept_at(other);
-		if (comes_before(other, s))
-			nodes |= node_set(other->lead.node) |
-				 (other->lead.blocked ? 0 : node_set(other->lead.target));
-	}
+	for (uint32_t i = 0; s->related && i < g->count; i++)
+		nodes |= barred_by(s, &g->slots[i]);
 	return nodes;
+}
+
+uint32_t qd_relate_rival(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node)
+{
+	for (uint32_t i = 0; s->related && i < g->count; i++)
+		if (qd_set_has(barred_by(s, &g->slots[i]), node))
+			return g->slots[i].id;
+	return 0;
 }
 
 uint64_t qd_relate_taken(const struct qd_groups *g, const struct qd_group_slot *s)

@@ -62,6 +62,7 @@ YAML
   told 'alpha group-failed web'
   told 'beta group-moved web alpha'
   tgt_wait 30 grep -F "demo 0 Resource web/server has failed on alpha: monitor: exit status 2: \$(touch $T/run) " "$T/texts"
+  tgt_wait 30 grep -F 'Group web has moved from alpha to beta: ' "$T/texts"
   run -1 grep $'\033' "$T/texts"
   [ ! -e "$T/run" ]
   run -1 grep -E '^(beta|gamma) .*-failed' "$T/told"

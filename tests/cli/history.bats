@@ -31,20 +31,77 @@ start_on() {
   [ "$(ctl "$2" history --group web --json | gojq -r ".[] | select(.node == \"$1\") | $3")" = "$4" ]
 }
 
+# came NAME REASON [GROUP]: the newest start of web
+came() {
+  tgt_wait 30 newest_is "${3:-web}" "$1 online: $2"
+}
+
+newest_is() {
+  local newest
+  newest=$(ctl 1 history --group "$1" --json | gojq -r 'last | "\(.node) \(.phases[-1].name): \(.reason)"')
+  echo "$newest"
+  [ "$newest" = "$2" ]
+}
+
+# change SED-SCRIPT: of the configuration
+change() {
+  ctl 1 config show | sed "$1" >"$T/body"
+  ctl 1 config apply "$T/body" --yes
+}
+
 @test "history: a start, a move and a failover, each with its phases in order, on any node" {
   steps='[.from // "-", .cause, .phases[].name, .resources[].name] | join(" ")'
   groups_start 1 2 3
   tgt_wait 30 start_on beta 1 "$steps" '- first starts online address server'
   ctl 1 group move web gamma
+  came gamma 'moved by hand'
   tgt_wait 30 start_on gamma 2 "$steps" 'beta stopped leaves starts online address server'
   node_stop 3 KILL
   tgt_wait 30 start_on alpha 2 "$steps" 'gamma lost heard missed quorum starts online address server'
   start_on alpha 1 '[.phases[:-1][].ms, (.resources[] | .begun_ms, .online_ms), .phases[-1].ms] | . == sort and first == 0' true
   run -0 ctl 2 history
   echo "$output"
-  [[ $output == *'web to gamma: beta has stopped it'* && $output == *'web to alpha: gamma was lost'* ]]
+  [[ $output == *'web to gamma: moved by hand'* && $output == *'web to alpha: gamma was lost'* ]]
   [[ $output == *'0.00 s  |....'*'gamma is heard for the last time'*'quorum without gamma'*'  server: '*' online'* ]]
   [[ $output == *'db to alpha: it ran nowhere'* ]]
   run -66 ctl 1 history --group wbe
   [[ $output == *wbe* ]]
+}
+
+@test "history: the reason tells apart what makes a node stop a group" {
+  cat >"$T/groups" <<YAML
+groups:
+  web:
+    preferred_owners: [beta, gamma, alpha]
+    failback: immediately
+    owners: [alpha, beta, gamma]
+    resources:
+      server: {script: $T/agent, restart_threshold: 0, looks_alive_interval: 100ms}
+  db: {script: $T/agent, owners: alpha, priority: high}
+YAML
+  groups_start 1 2 3
+  came beta 'it ran nowhere'
+  ctl 1 node pause beta --drain
+  came gamma 'beta was drained'
+  ctl 1 node resume beta
+  came beta 'went back to its preferred owner'
+
+  touch "$T/says.web.server.beta"
+  came gamma 'server failed on beta: monitor: exit status 2: no space left'
+  rm "$T/says.web.server.beta"
+  ctl 1 group reset web
+  touch "$T/fails.web.alpha"
+  run -1 ctl 3 group move web alpha
+  echo "$output"
+  [[ $output == *'it did not start on alpha, and runs on beta: server failed on alpha: start: exit status 1'* ]]
+  rm "$T/fails.web.alpha"
+  ctl 1 group reset web
+
+  change 's/ owners: .alpha, beta, gamma./ owners: [alpha, gamma]/; s/.beta, gamma, alpha./[alpha, gamma]/'
+  came alpha 'the configuration took beta from its owners'
+  change 's/^\( *\)priority: high/&\n\1apart: web/'
+  came gamma 'made room for db'
+  change '/apart:/d'
+  node_stop 3
+  came alpha 'gamma shut down'
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which changes are worth an alert, where that is a matter of moments that no running cluster can be held in. */
-#include "unit.h"
+#include "unit/shown_groups.h"
 
 #include "api/alert_find.h"
 
@@ -112,7 +112,41 @@ static void the_one_group_moves_and_fails(void)
 	UNIT_TEXT(found(5, "group"), "");
 }
 
+static void tells(struct shown *shown, const char *text)
+{
+	json_t *alerts = qd_alert_find(&finder, &shown->snapshot, shown_groups(shown), second(1));
+	const char *said = json_string_value(json_object_get(json_array_get(alerts, 0), "TEXT"));
+	UNIT_TEXT(said != NULL ? said : "", text);
+	json_decref(alerts);
+}
+
+static void a_move_waits_for_its_reason(void)
+{
+	static struct shown shown;
+	struct qd_table *table = shown_table();
+	fresh();
+	shown_fill(&shown, table);
+	free(table);
+	struct qd_arrival *a = (struct qd_arrival *)(void *)(shown.block + shown.len_bytes);
+	tells(&shown, "");
+	shown_groups(&shown)->arrival_count = 1;
+	*a = (struct qd_arrival){.group = qd_group_id("web"),
+				 .node = 1,
+				 .from = 2,
+				 .cause = QD_ARRIVAL_STOPPED,
+				 .asks = 1,
+				 .token = 1};
+	tells(&shown, "");
+	a->asks = 0;
+	a->reason = (struct qd_reason){{QD_MOTIVE_FAILED, qd_group_id("server")}, "no space left"};
+	tells(&shown, "Group web has moved from beta to alpha: server failed on beta: no space left.");
+	a->unix_ms++;
+	a->reason = (struct qd_reason){0};
+	tells(&shown, "Group web has moved from beta to alpha: beta has stopped it.");
+}
+
 static const struct unit_test TESTS[] = {
+	{"a move is told when its reason was asked for, with what is known", a_move_waits_for_its_reason},
 	{"quorum is lost with the right, not between two views, at a start or at an end",
 	 quorum_is_lost_with_the_right},
 	{"a disk that changes hands has not lost its owner", a_disk_may_change_hands},

@@ -128,6 +128,57 @@ static void waits_for_the_newest(void)
 	UNIT_EQUAL(g.slots[0].lead.node, BEST);
 }
 
+/* ------------------------------------------------ motives */
+
+/* GROUP and a less important one run on BEST. */
+static struct qd_group_slot *two_on_one_node(struct qd_groups *g)
+{
+	qd_groups_init(g, 1);
+	g->count = 2;
+	g->right = (struct qd_right){.members = 7, .nodes = 7};
+	for (uint32_t i = 0; i < 2; i++)
+		g->slots[i] = (struct qd_group_slot){
+			.id = GROUP + i,
+			.number = i,
+			.known = true,
+			.wanted = true,
+			.owners = 7,
+			.lead = {.node = BEST, .online = qd_set_of(BEST), .may_run = qd_set_of(BEST)}};
+	return &g->slots[1];
+}
+
+static bool leaves_for(struct qd_groups *g, const struct qd_group_slot *s, enum qd_motive_kind kind,
+		       uint32_t other)
+{
+	qd_relate_configure(g);
+	const struct qd_motive m = qd_motive_of(g, s, qd_place_where(g, s));
+	return m.kind == kind && m.other == other;
+}
+
+/* The others are in tests/cli/history.bats. */
+static void names_the_group_that_it_stops_for(void)
+{
+	static struct qd_groups g;
+	struct qd_group_slot *s = two_on_one_node(&g);
+	qd_groups_set_add(&s->after, 0);
+	g.slots[0].lead.leaves = true;
+	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_AFTER, GROUP));
+	unit_case("it follows");
+	s = two_on_one_node(&g);
+	qd_groups_set_add(&s->together, 0);
+	g.slots[0].lead = (struct qd_group_lead){.target = 3};
+	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_TOGETHER, GROUP));
+	unit_case("the first one goes for another");
+	s = two_on_one_node(&g);
+	qd_groups_set_add(&s->together, 0);
+	s->lead.barred = s->lead.gave_up = qd_set_of(BEST);
+	UNIT_OK(leaves_for(&g, &g.slots[0], QD_MOTIVE_TOGETHER, 0));
+	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_FAILED, 0));
+	unit_case("a node that does not start it for another reason");
+	s->lead.gave_up = 0;
+	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_UNKNOWN, 0));
+}
+
 /* ------------------------------------------------ maintenance */
 
 /* It gets its number while the runner still looks whether it runs. */
@@ -275,6 +326,7 @@ static void a_drain_waits_for_a_whole_instance(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a stop for the sake of another group names it", names_the_group_that_it_stops_for},
 	{"a recovery goes on after the wait, unless the group is in maintenance elsewhere",
 	 recovery_gives_way_to_maintenance},
 	{"a start of a group that was not known yet is not taken later", what_was_declined_stays_so},

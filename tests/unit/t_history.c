@@ -155,6 +155,10 @@ static void the_longest_report_fits(void)
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
 		all[i] = there();
 		all[i].id = i + 1;
+		struct qd_departure d = {.group = i + 1, .node = 1, .token = 1};
+		memset(d.reason.text, 'x', sizeof(d.reason.text) - 1);
+		qd_history_departed(&a, &d);
+		a.arrivals[i].reason = d.reason;
 		all[i].count = QD_RESOURCES_MAX;
 		memset(all[i].reason, 'x', sizeof(all[i].reason) - 1);
 	}
@@ -162,6 +166,8 @@ static void the_longest_report_fits(void)
 	UNIT_OK(len > 0);
 	UNIT_OK(qd_report_read(&b, 1, report, len));
 	UNIT_EQUAL(b.failure_count, QD_FAILURES_MAX);
+	UNIT_BYTES(b.departures, a.departures, sizeof(a.departures));
+	UNIT_BYTES(b.arrivals, a.arrivals, sizeof(a.arrivals));
 }
 
 static void times_of_checks_go_with_their_table(void)

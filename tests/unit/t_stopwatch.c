@@ -39,6 +39,7 @@ static void begin(void)
 static void comes_here(int64_t ms)
 {
 	slot.shown = (struct qd_group_word){.token = 2, .node = 1};
+	slot.token = 2;
 	slot.ordered = true;
 	slot.is = QD_GROUP_IS_STARTING;
 	step(ms);
@@ -110,11 +111,61 @@ static void does_not_time_a_rest(void)
 	UNIT_EQUAL(history.arrivals[0].unix_ms, EPOCH_MS + 900000);
 }
 
+static void depart(uint32_t node, uint64_t token, enum qd_motive_kind kind, uint32_t other)
+{
+	qd_history_departed(&history, &(struct qd_departure){WEB, node, token, {.motive = {kind, other}}});
+}
+
+static void takes_the_reason_of_that_stop(void)
+{
+	const struct qd_arrival *a = &history.arrivals[0];
+	begin();
+	groups.right.leader = 3;
+	comes_here(2000);
+	UNIT_OK(a->asks == 1 && history.to_ask == (qd_set_of(2) | qd_set_of(3)));
+	qd_history_asked(&history); /* a round that began before */
+	UNIT_EQUAL(a->asks, 1);
+	depart(2, 0, QD_MOTIVE_DRAIN, 0);    /* an earlier one */
+	depart(2, 2, QD_MOTIVE_DRAIN, 0);    /* a later one */
+	depart(3, 1, QD_MOTIVE_DRAIN, 0);    /* of another node */
+	depart(2, 1, QD_MOTIVE_FAILBACK, 3); /* it did not get there */
+	UNIT_EQUAL(a->reason.motive.kind, QD_MOTIVE_UNKNOWN);
+	depart(2, 1, QD_MOTIVE_FAILED, DISK);
+	depart(2, 1, QD_MOTIVE_FAILED, 0); /* the leader knows less */
+	history.to_ask = 0;
+	qd_history_asked(&history);
+	slot.is = QD_GROUP_IS_ONLINE;
+	step(3000);
+	UNIT_OK(a->reason.motive.kind == QD_MOTIVE_FAILED && a->reason.motive.other == DISK && a->asks == 0);
+	unit_case("it was known before");
+	begin();
+	depart(2, 1, QD_MOTIVE_BY_HAND, 0);
+	comes_here(2000);
+	UNIT_EQUAL(a->reason.motive.kind, QD_MOTIVE_BY_HAND);
+}
+
+static void sees_a_shutdown_itself(void)
+{
+	for (int before = 0; before < 2; before++) {
+		begin();
+		watch.leaving = before ? qd_set_of(2) : 0;
+		slot.shown = (struct qd_group_word){.token = 2, .why = QD_WHY_MOVES};
+		step(2000);
+		watch.leaving = qd_set_of(2);
+		comes_here(2500);
+		UNIT_EQUAL(history.arrivals[0].reason.motive.kind,
+			   before ? QD_MOTIVE_SHUTDOWN : QD_MOTIVE_UNKNOWN);
+	}
+}
+
 static const struct unit_test TESTS[] = {
 	{"a failover counts from when the lost node was heard last", times_a_failover},
 	{"it is missed when it leaves the view, if that comes first", another_node_misses_it_first},
 	{"a move counts from its stop, and may end before it is online", times_a_move_that_fails},
 	{"a group that a person had stopped comes from nowhere", does_not_time_a_rest},
+	{"its reason is that of the stop right before it, whenever that is heard of",
+	 takes_the_reason_of_that_stop},
+	{"a shutdown is the reason only where it came before the stop", sees_a_shutdown_itself},
 };
 
 int main(void)

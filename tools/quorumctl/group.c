@@ -299,14 +299,40 @@ static void complain_refused(const struct move *m)
 			text[0] != '\0' ? text : "there is no other node");
 }
 
+static bool has_failure(const json_t *group, const json_t *failure)
+{
+	const json_t *list = json_object_get(group, "failures");
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (json_equal(json_array_get(list, i), failure))
+			return true;
+	return false;
+}
+
+/* The newest failure since the order, where it was to go, as the end of a sentence; "": none is known. */
+static void say_failure(const struct move *m, const json_t *group, char *to, size_t cap_bytes)
+{
+	const json_t *list = json_object_get(group, "failures");
+	to[0] = '\0';
+	for (size_t i = 0; i < json_array_size(list) && to[0] == '\0'; i++) {
+		const json_t *f = json_array_get(list, i);
+		const char *node = qd_status_text(f, "node");
+		const bool there = m->to != NULL ? strcmp(node, m->to) == 0 : strcmp(node, m->from) != 0;
+		if (there && qd_status_number(f, "count") > 0 && !has_failure(m->group, f))
+			(void)snprintf(to, cap_bytes, ": %s failed on %s: %s", qd_status_text(f, "resource"),
+				       node, qd_status_text(f, "text"));
+	}
+}
+
 /* It runs somewhere: there, where it was to go? */
 static int judge(const struct move *m, const json_t *group)
 {
 	const char *node = qd_status_text(group, "node");
+	char why[1024];
+	say_failure(m, group, why, sizeof(why));
 	if (m->to != NULL && strcmp(node, m->to) != 0)
-		qd_ctl_complain("group move: it did not start on %s, and runs on %s", m->to, node);
+		qd_ctl_complain("group move: it did not start on %s, and runs on %s%s", m->to, node, why);
 	else if (m->to == NULL && strcmp(node, m->from) == 0)
-		qd_ctl_complain("group move: it started on no other node, and runs on %s again", node);
+		qd_ctl_complain("group move: it started on no other node, and runs on %s again%s", node, why);
 	else
 		return 0;
 	return QD_CTL_DEGRADED;

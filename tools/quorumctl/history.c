@@ -57,15 +57,10 @@ static void print_start(const json_t *start)
 	const json_t *phases = json_object_get(start, "phases");
 	const json_t *resources = json_object_get(start, "resources");
 	const json_int_t all_ms = length_ms(phases, resources);
-	const char *cause = qd_status_text(start, "cause");
 	size_t next = 0;
 	qd_status_print_time(qd_status_number(start, "unix_ms") / 1000);
-	(void)printf("  %s to %s", qd_status_text(start, "group"), qd_status_text(start, "node"));
-	if (strcmp(cause, "first") == 0)
-		(void)puts(": it ran nowhere");
-	else
-		(void)printf(": %s %s\n", qd_status_text(start, "from"),
-			     strcmp(cause, "lost") == 0 ? "was lost" : "has stopped it");
+	(void)printf("  %s to %s: %s\n", qd_status_text(start, "group"), qd_status_text(start, "node"),
+		     qd_status_text(start, "reason"));
 	/* Each resource stands below the last phase before it; the last phase is what ends them. */
 	for (size_t i = 0; i < json_array_size(phases); i++) {
 		const json_t *phase = json_array_get(phases, i);
