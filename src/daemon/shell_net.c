@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell_net.h"
 
+#include "drv/meeting_wire.h"
 #include "quorumd/errors.h"
 
 #include <stdio.h>
@@ -14,6 +15,7 @@ struct waiting {
 
 struct qd_shell_net {
 	struct qd_packet packet;
+	struct qd_meeting_keys knock_keys;
 	struct qd_net *net;
 	struct qd_net_config addresses;
 	struct qd_shell_witness *witness;
@@ -67,6 +69,10 @@ bool qd_shell_net_stray(struct qd_shell_net *n, struct qd_mono now, struct qd_st
 static void on_datagram(void *context, const struct qd_net_received *in)
 {
 	struct qd_shell_net *n = context;
+	struct qd_meeting_message knock; /* of cluster join; the core never hears of it */
+	if (qd_meeting_open_any(in, &n->knock_keys, &knock) == QD_MEETING_OPENED &&
+	    qd_meeting_answer_knock(&knock, in->link, n->packet.self, &n->knock_keys, n->net))
+		return;
 	const uint32_t node = take(n, in->link, in->data, in->len_bytes);
 	if (node != 0)
 		note_stray(n, node, in);
@@ -84,6 +90,7 @@ static int open_keys(struct qd_shell_net *n, const struct qd_conf *conf, char *w
 	if (rc != 0)
 		return rc;
 	rc = qd_packet_init(&n->packet, conf->node_id, &keys);
+	qd_meeting_derive(&n->knock_keys, &keys);
 	qd_keyfile_wipe(&keys);
 	if (rc != 0)
 		(void)snprintf(why, QD_CONF_MESSAGE_BYTES, "libsodium does not start");
@@ -144,6 +151,7 @@ void qd_shell_net_close(struct qd_shell_net *n)
 	qd_shell_witness_close(n->witness);
 	qd_net_close(n->net);
 	qd_packet_close(&n->packet);
+	explicit_bzero(&n->knock_keys, sizeof n->knock_keys);
 	free(n);
 }
 
@@ -211,6 +219,8 @@ int qd_shell_net_rekey(struct qd_shell_net *n, const struct qd_conf *conf, char 
 	if (rc != 0)
 		return rc;
 	rc = qd_packet_rekey(&n->packet, &keys);
+	if (rc == 0)
+		qd_meeting_derive(&n->knock_keys, &keys);
 	qd_keyfile_wipe(&keys);
 	if (rc != 0)
 		(void)snprintf(why, QD_KEYFILE_WHY_MAX, "%s: it is another cluster's: the old keys stay",

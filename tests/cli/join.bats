@@ -159,6 +159,27 @@ SH
   run ! has_store 2
 }
 
+@test "join tries UDP and TCP to every node that can answer, and names a firewall" {
+  machines_open 1 2 3 4
+  configure alpha beta gamma delta </dev/null
+  invite 1
+  run -0 on 2 "${LINE[@]}" # no quorumd runs: the invitation answers
+  [[ $output == *"alpha on network 0: UDP and TCP get through, round trip "*"gamma: not tried"* ]]
+  start 2
+  tgt_wait 60 on 2 quorumctl node list
+  on 1 nft -f - <<<'table inet f { chain in { type filter hook input priority 0; udp dport 3343 drop; }; }'
+  run -0 on 3 "${LINE[@]}"
+  [[ $output == *"warning: alpha on network 0: TCP connects, UDP is not answered"*"let UDP port 3343 pass"* ]]
+  [[ $output == *"beta on network 0: UDP and TCP get through"* && $output != *"warning: "[bd]e* ]]
+  on 1 nft flush ruleset
+  on 2 nft -f - <<<'table inet f { chain in { type filter hook input priority 0; tcp dport 3343 reject; }; }'
+  run -0 --separate-stderr on 4 "${LINE[@]}" --json
+  [[ $stderr == *"warning: beta on network 0: UDP is answered"*"let TCP port 3343 pass"* ]]
+  [ "$(gojq -c '[.links[] | [.node, .udp, .tcp, .rtt_us > 0]]' <<<"$output")" = \
+    '[["alpha",true,true,true],["beta",true,false,true],["gamma",null,null,false]]' ]
+  invitation_ends 0
+}
+
 @test "a stranger gets nothing, a refusal leaves nothing, and neither uses the invitation up" {
   machines_open 1 2 3 4
   configure alpha beta gamma <<<'groups: {web: {script: /etc/scripts/web}}'

@@ -4,7 +4,7 @@
  * what opens is sealed and opened again as the same. */
 #include "fuzz.h"
 
-#include "tools/quorumctl/meeting_wire.h"
+#include "drv/meeting_wire.h"
 #include "tools/quorumctl/network_propose.h"
 
 #include <sodium.h>

@@ -163,9 +163,9 @@ static uint32_t offer(struct invite *v, struct qd_channel *c, const json_t *ask,
 			c, json_pack("{s:o}", "refused", qd_document_text(why))); /* said here, too */
 		return 0;
 	}
-	const int problem = qd_channel_send(c, json_pack("{s:s,s:s,s:I,s:o}", "version", QD_VERSION, "node",
-							 conf->nodes[conf->node_id].name, "unix_ms",
-							 (json_int_t)qd_machine_unix_ms(), "files",
+	const int problem = qd_channel_send(c, json_pack("{s:b,s:s,s:s,s:I,s:o}", "knock", true, "version",
+							 QD_VERSION, "node", conf->nodes[conf->node_id].name,
+							 "unix_ms", (json_int_t)qd_machine_unix_ms(), "files",
 							 qd_parcel_pack(&v->parcel)));
 	qd_parcel_wipe(&v->parcel);
 	if (problem != 0)
@@ -173,21 +173,46 @@ static uint32_t offer(struct invite *v, struct qd_channel *c, const json_t *ask,
 	return problem == 0 ? id : 0;
 }
 
-static bool hears(struct qd_channel *c, const char *word)
+/* The guest's next document; NULL: there is none. */
+static json_t *hear(struct qd_channel *c)
 {
 	json_t *document = NULL;
 	c->limit = qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_WORK_MS));
-	const bool heard = qd_channel_receive(c, QD_CHANNEL_SHORT_BYTES, &document) == 0 &&
-			   json_is_true(json_object_get(document, word));
+	return qd_channel_receive(c, QD_CHANNEL_SHORT_BYTES, &document) == 0 ? document : NULL;
+}
+
+/* Releases the document. */
+static bool says(json_t *document, const char *word)
+{
+	const bool is = json_is_true(json_object_get(document, word));
 	json_decref(document);
-	return heard;
+	return is;
+}
+
+/* What the guest says when it has tried the ways to here. */
+static json_t *hear_after_knocks(const struct qd_conf *conf, struct qd_channel *c)
+{
+	struct qd_keyfile keys;
+	char why[QD_KEYFILE_WHY_MAX];
+	json_t *document = hear(c);
+	if (!says(json_incref(document), "knock"))
+		return document;
+	json_decref(document);
+	const bool has_key = qd_keyfile_read(conf->key_file, &keys, why) == 0;
+	if (!has_key)
+		qd_ctl_complain(COMMAND ": %s", why);
+	struct qd_meeting_room *room = has_key ? qd_meeting_stand_in(conf, &keys) : NULL;
+	qd_keyfile_wipe(&keys);
+	(void)qd_channel_send(c, json_pack("{s:b}", "knock", true)); /* else no next word comes */
+	qd_meeting_answer(room, c->fd, qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_ANSWER_MS)));
+	return hear(c);
 }
 
 static void give_place(struct invite *v, struct qd_channel *c, uint32_t id, const char *from)
 {
 	const struct qd_conf *conf = &v->own.conf;
 	const char *name = conf->nodes[id].name;
-	if (!hears(c, "take")) {
+	if (!says(hear_after_knocks(conf, c), "take")) {
 		qd_say(stderr, "%s got the files of %s and has not joined; it says why. The place stays open",
 		       from, name);
 		return;
@@ -195,7 +220,7 @@ static void give_place(struct invite *v, struct qd_channel *c, uint32_t id, cons
 	v->open &= ~qd_set_of(id);
 	v->taken |= qd_set_of(id);
 	const bool vote = qd_founding_gives_vote(&v->founding, conf);
-	if (qd_channel_send(c, json_pack("{s:b}", "vote", vote)) != 0 || !hears(c, "done")) {
+	if (qd_channel_send(c, json_pack("{s:b}", "vote", vote)) != 0 || !says(hear(c), "done")) {
 		qd_ctl_complain(COMMAND
 				": %s took the place of %s and has not said that it is done: look there",
 				from, name);

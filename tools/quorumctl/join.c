@@ -7,6 +7,7 @@
 #include "document.h"
 #include "drv/say.h"
 #include "first_store.h"
+#include "join_links.h"
 #include "launch.h"
 #include "machine.h"
 #include "network.h"
@@ -46,6 +47,7 @@ struct join {
 	struct qd_placing placing;
 	json_t *report;
 	json_t *warnings;
+	json_t *links;
 	bool vote;
 };
 
@@ -181,7 +183,6 @@ __attribute__((format(printf, 2, 3))) static void warn(struct join *j, const cha
 /* What validate needs a meeting for, as far as the one machine that is known to be up tells it. */
 static void compare_with_host(struct join *j)
 {
-	static struct qd_meeting ways;
 	const char *version = qd_status_text(j->offer, "version");
 	const uint32_t id = qd_conf_node_find(&j->conf, qd_status_text(j->offer, "node"));
 	if (id == 0)
@@ -193,13 +194,34 @@ static void compare_with_host(struct join *j)
 	if (llabs(j->ahead_s) > CLOCK_APART_S)
 		warn(j, "the clock of %s is %lld s %s this one: synchronize the clocks (NTP)", name,
 		     llabs(j->ahead_s), j->ahead_s > 0 ? "ahead of" : "behind");
-	qd_meeting_connect(&j->conf, qd_set_of(id), &ways);
-	for (uint32_t k = 0; k < j->conf.network_count; k++) {
-		const int problem = ways.peers[id].links[k].connected;
-		if (problem != 0 && problem != ECONNREFUSED) /* its quorumd need not run yet */
-			warn(j, "%s on network %u: TCP: %s; let TCP and UDP port %u pass between the nodes",
-			     name, k, strerrordesc_np(problem), j->conf.heartbeat_port);
+}
+
+/* The ways to the other nodes. The inviting one answers even if its quorumd does not run. */
+static int try_links(struct join *j)
+{
+	const uint32_t host = qd_conf_node_find(&j->conf, qd_status_text(j->offer, "node"));
+	const bool answers = host != 0 && json_is_true(json_object_get(j->offer, "knock"));
+	if (answers) {
+		json_t *ready = NULL;
+		allow(j, QD_JOINING_WORK_MS);
+		int problem = qd_channel_send(&j->channel, json_pack("{s:b}", "knock", true));
+		if (problem == 0)
+			problem = qd_channel_receive(&j->channel, QD_CHANNEL_SHORT_BYTES, &ready);
+		json_decref(ready);
+		if (problem != 0)
+			return complain_lost(j, problem);
 	}
+	char why[QD_KEYFILE_WHY_MAX];
+	j->links = json_array();
+	if (!qd_join_links(&j->conf, answers ? qd_set_of(host) : 0, j->links, why))
+		warn(j,
+		     "the ways to the other nodes are not tried: %s; run quorumctl validate when the nodes "
+		     "run",
+		     why);
+	for (size_t i = 0; i < json_array_size(j->links); i++)
+		if (json_is_true(json_object_get(json_array_get(j->links, i), "warning")))
+			warn(j, "%s", qd_status_text(json_array_get(j->links, i), "text"));
+	return 0;
 }
 
 /* ------------------------------------------------ taking the place */
@@ -264,8 +286,10 @@ static int settle(struct join *j)
 		status = qd_launch_check(COMMAND, j->file, j->anyway, &j->report);
 	if (status == 0) {
 		compare_with_host(j);
-		status = take_place(j);
+		status = try_links(j);
 	}
+	if (status == 0)
+		status = take_place(j);
 	qd_placing_end(&j->placing, status == 0);
 	for (size_t i = 0; i < COUNT(signals); i++)
 		(void)sigaction(signals[i], &before[i], NULL);
@@ -279,6 +303,9 @@ static void print_text(const struct join *j)
 	for (uint32_t i = 0; i < j->parcel.count; i++)
 		qd_say(stdout, "  %-8s %s", j->placing.written[i] ? "written" : "the same",
 		       j->parcel.files[i].path);
+	for (size_t i = 0; i < json_array_size(j->links); i++)
+		if (!json_is_true(json_object_get(json_array_get(j->links, i), "warning")))
+			qd_say(stdout, "  %s", qd_status_text(json_array_get(j->links, i), "text"));
 	qd_say(stdout, "this is node %s of cluster %s: %s", j->conf.nodes[j->conf.node_id].name,
 	       j->conf.cluster,
 	       j->vote ? "it has a store with a vote" : "it gets its vote when the others have taken it in");
@@ -296,10 +323,10 @@ static int print_json(const struct join *j, bool started)
 					 "sha256", checksum, "written",
 					 j->placing.written[i])); /* one that is missing is seen */
 	}
-	return qd_document_print(json_pack("{s:s,s:s,s:b,s:b,s:o,s:O,s:O}", "cluster", j->conf.cluster,
+	return qd_document_print(json_pack("{s:s,s:s,s:b,s:b,s:o,s:O,s:O,s:O}", "cluster", j->conf.cluster,
 					   "node", j->conf.nodes[j->conf.node_id].name, "vote", j->vote,
 					   "started", started, "files", files, "warnings", j->warnings,
-					   "validation", j->report),
+					   "links", j->links, "validation", j->report),
 				 true);
 }
 
@@ -389,5 +416,6 @@ int qd_ctl_join_run(int argc, char **argv)
 	json_decref(j.offer);
 	json_decref(j.report);
 	json_decref(j.warnings);
+	json_decref(j.links);
 	return status;
 }

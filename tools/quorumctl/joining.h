@@ -3,8 +3,11 @@
  *
  *   join                                         invite
  *   {node, addresses}                     ->     which open place that is
- *                                         <-     {version, node, unix_ms, files}, or {refused}
+ *                                         <-     {version, node, unix_ms, files, knock: true}, or {refused}
  *   places the files, checks the machine
+ *   {knock: true}                         ->     stands in for its quorumd, if that does not run, until the next word
+ *                                         <-     {knock: true}
+ *   knocks at all nodes (meeting.h)
  *   {take: true}                          ->     the place is taken, whatever follows: it gives one vote at most
  *                                         <-     {vote}
  *   makes its store

@@ -2,7 +2,6 @@
 #include "meeting.h"
 
 #include "machine.h"
-#include "meeting_wire.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -19,7 +18,9 @@ enum {
 	DEAF_MS = 3000,	    /* of a node that sends, and does not answer */
 	SILENCE_MS = 15000, /* of one that does neither: it may be busy */
 	CONNECT_MS = 3000,
-	FAREWELLS = 3,		      /* who misses all of them waits for the silence */
+	KNOCK_MS = 90, /* QD_MEETING_PROBES of them take less than 2 s */
+	KNOCKS = 3,    /* answers are enough; and so many without one, where no connection is made either */
+	FAREWELLS = 3, /* who misses all of them waits for the silence */
 	BACKLOG = 2 * QD_NODE_ID_MAX, /* nothing is accepted: the kernel's handshake is the test */
 	ALL_ANSWERED = (1 << QD_MEETING_PROBES) - 1,
 };
@@ -35,7 +36,7 @@ struct progress {
 	int fds[QD_LINKS_MAX]; /* connections under way; -1: none */
 };
 
-struct room {
+struct qd_meeting_room {
 	const struct qd_conf *conf;
 	const struct qd_meeting_facts *own;
 	struct qd_meeting *out;
@@ -43,9 +44,8 @@ struct room {
 	struct qd_net *net;
 	uint64_t others;
 	uint64_t session;
-	uint32_t key_count;
-	uint32_t send_key;
-	uint8_t keys[QD_KEYFILE_SLOTS][QD_MEETING_KEY_BYTES];
+	bool meets; /* else it only knocks, or answers knocks */
+	struct qd_meeting_keys keys;
 	int listeners[QD_LINKS_MAX];
 	struct progress progress[QD_NODE_ID_MAX + 1];
 };
@@ -130,18 +130,18 @@ void qd_meeting_connect(const struct qd_conf *conf, uint64_t nodes, struct qd_me
 
 /* ------------------------------------------------ what goes out */
 
-static void send_message(struct room *r, struct qd_meeting_message *m)
+static void send_message(struct qd_meeting_room *r, struct qd_meeting_message *m)
 {
 	uint8_t packet[QD_NET_WHOLE_MAX];
 	m->from = r->conf->node_id;
 	m->unix_ms = (uint64_t)qd_machine_unix_ms();
 	m->facts = *r->own;
-	qd_meeting_seal(m, r->keys[r->send_key], packet);
+	qd_meeting_seal(m, r->keys.key[r->keys.send], packet);
 	(void)qd_net_send(r->net, (uint32_t)m->to, 1u << m->network, packet,
 			  sizeof(packet)); /* what cannot leave is not answered */
 }
 
-static void send_on_all(struct room *r, uint32_t id, enum qd_meeting_kind kind, uint32_t number)
+static void send_on_all(struct qd_meeting_room *r, uint32_t id, enum qd_meeting_kind kind, uint32_t number)
 {
 	struct qd_meeting_message m = {.kind = kind,
 				       .to = id,
@@ -155,7 +155,7 @@ static void send_on_all(struct room *r, uint32_t id, enum qd_meeting_kind kind, 
 
 /* ------------------------------------------------ what comes in */
 
-static void hear(struct room *r, uint32_t id, struct qd_mono now)
+static void hear(struct qd_meeting_room *r, uint32_t id, struct qd_mono now)
 {
 	struct progress *p = &r->progress[id];
 	p->heard_at = now;
@@ -167,7 +167,7 @@ static void hear(struct room *r, uint32_t id, struct qd_mono now)
 }
 
 /* Whose address it is; 0: nobody's. */
-static uint32_t sender_of(const struct room *r, const struct qd_net_received *in)
+static uint32_t sender_of(const struct qd_meeting_room *r, const struct qd_net_received *in)
 {
 	uint16_t port = 0;
 	const struct qd_address from = qd_address_from_sock(in->from, &port);
@@ -178,7 +178,7 @@ static uint32_t sender_of(const struct room *r, const struct qd_net_received *in
 	return id;
 }
 
-static void take_answer(struct room *r, const struct qd_meeting_message *m, struct qd_mono now)
+static void take_answer(struct qd_meeting_room *r, const struct qd_meeting_message *m, struct qd_mono now)
 {
 	struct progress *p = &r->progress[m->from];
 	struct qd_meeting_peer *peer = &r->out->peers[m->from];
@@ -206,12 +206,15 @@ static void take_answer(struct room *r, const struct qd_meeting_message *m, stru
 
 static void on_datagram(void *context, const struct qd_net_received *in)
 {
-	struct room *r = context;
+	struct qd_meeting_room *r = context;
 	struct qd_meeting_message m = {0};
 	const struct qd_mono now = qd_clock_now();
-	enum qd_meeting_opened is = QD_MEETING_OTHER_KEY;
-	for (uint32_t i = 0; i < r->key_count && is == QD_MEETING_OTHER_KEY; i++)
-		is = qd_meeting_open(in->data, in->len_bytes, r->keys[i], &m);
+	const enum qd_meeting_opened is = qd_meeting_open_any(in, &r->keys, &m);
+	if (is == QD_MEETING_OPENED &&
+	    qd_meeting_answer_knock(&m, in->link, r->conf->node_id, &r->keys, r->net))
+		return;
+	if (!r->meets && (r->out == NULL || is != QD_MEETING_OPENED || m.kind != QD_MEETING_ANSWER))
+		return;
 	if (is == QD_MEETING_OTHER_KEY) {
 		const uint32_t id = sender_of(r, in);
 		if (id == 0)
@@ -245,7 +248,7 @@ static bool is_silent(struct qd_mono since, struct qd_mono now)
 }
 
 /* By answers rather than by the clock: a busy machine is late, and has lost nothing. */
-static bool is_measured(const struct room *r, uint32_t id, struct qd_mono now)
+static bool is_measured(const struct qd_meeting_room *r, uint32_t id, struct qd_mono now)
 {
 	const struct progress *p = &r->progress[id];
 	const struct qd_meeting_peer *peer = &r->out->peers[id];
@@ -259,7 +262,7 @@ static bool is_measured(const struct room *r, uint32_t id, struct qd_mono now)
 }
 
 /* True: there is more to do with this node. */
-static bool tick(struct room *r, uint32_t id, bool greets, struct qd_mono limit)
+static bool tick(struct qd_meeting_room *r, uint32_t id, bool greets, struct qd_mono limit)
 {
 	struct progress *p = &r->progress[id];
 	struct qd_meeting_peer *peer = &r->out->peers[id];
@@ -279,7 +282,19 @@ static bool tick(struct room *r, uint32_t id, bool greets, struct qd_mono limit)
 	return peer->answered && !p->done && !is_silent(qd_mono_min(p->heard_at, last), now);
 }
 
-static int run(struct room *r, struct qd_mono limit)
+static int listen_for(struct qd_meeting_room *r, int64_t ms)
+{
+	const struct qd_mono next = qd_mono_add(qd_clock_now(), qd_span_ms(ms));
+	int rc = 0;
+	do {
+		rc = qd_loop_arm(&r->loop, next);
+		rc = rc == 0 ? qd_loop_turn(&r->loop) : rc;
+		qd_net_flush(r->net);
+	} while (rc == 0 && !qd_mono_reached(qd_clock_now(), next));
+	return rc;
+}
+
+static int run(struct qd_meeting_room *r, struct qd_mono limit)
 {
 	int rc = 0;
 	bool more = true;
@@ -287,12 +302,7 @@ static int run(struct room *r, struct qd_mono limit)
 		more = false;
 		for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
 			more = tick(r, id, ticks % GREETING_TICKS == 0, limit) || more;
-		const struct qd_mono next = qd_mono_add(qd_clock_now(), qd_span_ms(TICK_MS));
-		do {
-			rc = qd_loop_arm(&r->loop, next);
-			rc = rc == 0 ? qd_loop_turn(&r->loop) : rc;
-			qd_net_flush(r->net);
-		} while (rc == 0 && !qd_mono_reached(qd_clock_now(), next));
+		rc = listen_for(r, TICK_MS);
 	}
 	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id)) {
 		for (uint32_t i = 0; i < FAREWELLS && r->progress[id].measured; i++)
@@ -305,7 +315,7 @@ static int run(struct room *r, struct qd_mono limit)
 }
 
 /* Only a port that is taken ends it: a network that is missing is a finding. */
-static int open_sockets(struct room *r)
+static int open_sockets(struct qd_meeting_room *r)
 {
 	const struct qd_conf *conf = r->conf;
 	struct qd_net_config config = {.port = (uint16_t)conf->heartbeat_port};
@@ -329,30 +339,8 @@ static int open_sockets(struct room *r)
 	return rc;
 }
 
-int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
-		    const struct qd_meeting_facts *own, struct qd_span limit, struct qd_meeting *out)
+static void close_room(struct qd_meeting_room *r)
 {
-	struct room *r = sodium_init() >= 0 ? malloc(sizeof(*r)) : NULL;
-	if (r == NULL)
-		return -ENOMEM;
-	*r = (struct room){.conf = conf,
-			   .own = own,
-			   .out = out,
-			   .others = conf->members & ~qd_set_of(conf->node_id),
-			   .key_count = keys->count,
-			   .send_key = qd_keyfile_send_slot(keys)};
-	memset(out, 0, sizeof(*out));
-	randombytes_buf(&r->session, sizeof(r->session));
-	for (uint32_t i = 0; i < keys->count; i++)
-		(void)crypto_kdf_derive_from_key(r->keys[i], sizeof(r->keys[i]), 0, QD_MEETING_MAGIC,
-						 keys->slot[i].key); /* it knows this length */
-	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
-		r->listeners[k] = -1;
-	int rc = qd_loop_open(&r->loop);
-	if (rc == 0)
-		rc = open_sockets(r);
-	if (rc == 0)
-		rc = run(r, qd_mono_add(qd_clock_now(), limit));
 	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
 		if (r->listeners[k] >= 0)
 			(void)close(r->listeners[k]); /* nothing was sent */
@@ -360,5 +348,107 @@ int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
 	qd_loop_close(&r->loop);
 	sodium_memzero(r, sizeof(*r));
 	free(r);
+}
+
+/* NULL: *rc says why. */
+static struct qd_meeting_room *open_room(const struct qd_conf *conf, const struct qd_keyfile *keys,
+					 struct qd_meeting *out, int *rc)
+{
+	static const struct qd_meeting_facts none;
+	struct qd_meeting_room *r = sodium_init() >= 0 ? malloc(sizeof(*r)) : NULL;
+	*rc = -ENOMEM;
+	if (out != NULL)
+		memset(out, 0, sizeof(*out));
+	if (r == NULL)
+		return NULL;
+	*r = (struct qd_meeting_room){
+		.conf = conf, .own = &none, .out = out, .others = conf->members & ~qd_set_of(conf->node_id)};
+	randombytes_buf(&r->session, sizeof(r->session));
+	qd_meeting_derive(&r->keys, keys);
+	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
+		r->listeners[k] = -1;
+	*rc = qd_loop_open(&r->loop);
+	if (*rc == 0)
+		*rc = open_sockets(r);
+	if (*rc == 0)
+		return r;
+	close_room(r);
+	return NULL;
+}
+
+int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
+		    const struct qd_meeting_facts *own, struct qd_span limit, struct qd_meeting *out)
+{
+	int rc = 0;
+	struct qd_meeting_room *r = open_room(conf, keys, out, &rc);
+	if (r == NULL)
+		return rc;
+	r->own = own;
+	r->meets = true;
+	rc = run(r, qd_mono_add(qd_clock_now(), limit));
+	close_room(r);
 	return rc;
+}
+
+/* ------------------------------------------------ knocks */
+
+bool qd_meeting_is_there(const struct qd_conf *conf, const struct qd_meeting_peer *peer)
+{
+	bool there = peer->answered;
+	for (uint32_t k = 0; k < conf->network_count; k++)
+		there = there || peer->links[k].connected == 0;
+	return there;
+}
+
+/* True: there is more to learn of this node, and it was knocked at. */
+static bool knock(struct qd_meeting_room *r, uint32_t id, bool awaited)
+{
+	struct progress *p = &r->progress[id];
+	struct qd_meeting_peer *peer = &r->out->peers[id];
+	bool more = end_connections(r->conf, p->fds, qd_clock_now(), false, peer) || p->sent < KNOCKS;
+	if (awaited || qd_meeting_is_there(r->conf, peer))
+		for (uint32_t k = 0; k < r->conf->network_count; k++)
+			more = more || __builtin_popcount(peer->links[k].answered) < KNOCKS;
+	if (more)
+		send_on_all(r, id, QD_MEETING_KNOCK, p->sent++);
+	return more;
+}
+
+int qd_meeting_knock(const struct qd_conf *conf, const struct qd_keyfile *keys, uint64_t awaited,
+		     struct qd_meeting *out)
+{
+	int rc = 0;
+	struct qd_meeting_room *r = open_room(conf, keys, out, &rc);
+	if (r == NULL)
+		return rc;
+	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
+		hear(r, id, qd_clock_now()); /* no greeting is waited for */
+	bool more = true;
+	for (uint32_t n = 0; n < QD_MEETING_PROBES && more && rc == 0; n++) {
+		more = false;
+		for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
+			more = knock(r, id, qd_set_has(awaited, id)) || more;
+		rc = more ? listen_for(r, KNOCK_MS) : 0;
+	}
+	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
+		(void)end_connections(conf, r->progress[id].fds, qd_clock_now(), true,
+				      &out->peers[id]); /* none is left */
+	close_room(r);
+	return rc;
+}
+
+struct qd_meeting_room *qd_meeting_stand_in(const struct qd_conf *conf, const struct qd_keyfile *keys)
+{
+	int rc = 0;
+	return open_room(conf, keys, NULL, &rc);
+}
+
+void qd_meeting_answer(struct qd_meeting_room *r, int fd, struct qd_mono limit)
+{
+	struct pollfd wait = {.fd = fd, .events = POLLIN};
+	if (r == NULL)
+		return;
+	for (int rc = 0; rc == 0 && poll(&wait, 1, 0) == 0 && !qd_mono_reached(qd_clock_now(), limit);)
+		rc = listen_for(r, TICK_MS);
+	close_room(r);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The test of the networks where quorumd does not run yet: the quorumctl of every node takes its place at the cluster's
- * port, and they send each other probes that are sealed with a key derived from the cluster's. No daemon opens one. Blocks.
+ * port, and they send each other probes that are sealed with a key derived from the cluster's. Of these a daemon answers knocks alone. Blocks.
  *
  *   until a node is heard       a greeting on every network, ten times a second
  *   then                        QD_MEETING_PROBES numbered probes on each; more, uncounted, until answers show that those are over
@@ -10,20 +10,9 @@
 #define QD_QUORUMCTL_MEETING_H
 
 #include "conf/conf.h"
-#include "drv/keyfile.h"
+#include "drv/meeting_wire.h"
 
-enum {
-	QD_MEETING_PROBES = 20,
-	QD_MEETING_WORD_BYTES = 72, /* a field of uname(2) has 65 */
-};
-
-/* What a node says of itself. */
-struct qd_meeting_facts {
-	char version[QD_MEETING_WORD_BYTES];
-	char kernel[QD_MEETING_WORD_BYTES];
-	char architecture[QD_MEETING_WORD_BYTES];
-	uint8_t configuration[QD_DIGEST_BYTES];
-};
+enum { QD_MEETING_PROBES = 20 };
 
 struct qd_meeting_link {
 	uint32_t answered; /* a bit for each counted probe */
@@ -50,6 +39,20 @@ struct qd_meeting {
  * had, and nothing was sent. */
 int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
 		    const struct qd_meeting_facts *own, struct qd_span limit, struct qd_meeting *out);
+
+/* A meeting of one side, for 2 s at most: knocks at all other nodes, which a quorumd answers, too, and a connection to each. Fills
+ * the links. It waits for a node of which something comes, and for the `awaited`. Returns as above. */
+int qd_meeting_knock(const struct qd_conf *conf, const struct qd_keyfile *keys, uint64_t awaited,
+		     struct qd_meeting *out);
+
+/* Something has come of it, by UDP or by TCP. */
+bool qd_meeting_is_there(const struct qd_conf *conf, const struct qd_meeting_peer *peer);
+
+/* Stand in for this node's quorumd, if the port is free; NULL: it is not. */
+struct qd_meeting_room *qd_meeting_stand_in(const struct qd_conf *conf, const struct qd_keyfile *keys);
+
+/* Answer knocks until `fd` is readable, or `limit` has come. Frees the room; takes NULL. */
+void qd_meeting_answer(struct qd_meeting_room *r, int fd, struct qd_mono limit);
 
 /* Fill `connected` alone, for the nodes of the set: a connection to the cluster's port on every network, all at once and for
  * 3 s at most, over which nothing is sent. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "meeting_wire.h"
+#include "drv/meeting_wire.h"
 
 #include "base/bytes.h"
 
@@ -42,7 +42,7 @@ static void read_word(struct qd_reader *in, char to[QD_MEETING_WORD_BYTES])
 
 static bool is_id(uint64_t id)
 {
-	return id > 0 && id <= QD_NODE_ID_MAX;
+	return id > 0 && id <= QD_NODES_MAX;
 }
 
 enum qd_meeting_opened qd_meeting_open(const uint8_t *packet, size_t len_bytes,
@@ -66,4 +66,40 @@ enum qd_meeting_opened qd_meeting_open(const uint8_t *packet, size_t len_bytes,
 	return is_id(m->from) && is_id(m->to) && m->network < QD_LINKS_MAX && m->unix_ms <= INT64_MAX
 		       ? QD_MEETING_OPENED
 		       : QD_MEETING_FOREIGN;
+}
+
+void qd_meeting_derive(struct qd_meeting_keys *to, const struct qd_keyfile *keys)
+{
+	*to = (struct qd_meeting_keys){.count = keys->count, .send = qd_keyfile_send_slot(keys)};
+	for (uint32_t i = 0; i < keys->count; i++)
+		(void)crypto_kdf_derive_from_key(to->key[i], sizeof(to->key[i]), 0, QD_MEETING_MAGIC,
+						 keys->slot[i].key); /* it knows this length */
+}
+
+enum qd_meeting_opened qd_meeting_open_any(const struct qd_net_received *in,
+					   const struct qd_meeting_keys *keys, struct qd_meeting_message *m)
+{
+	enum qd_meeting_opened is = QD_MEETING_OTHER_KEY;
+	for (uint32_t i = 0; i < keys->count && is == QD_MEETING_OTHER_KEY; i++)
+		is = qd_meeting_open(in->data, in->len_bytes, keys->key[i], m);
+	return is;
+}
+
+bool qd_meeting_answer_knock(const struct qd_meeting_message *m, uint32_t link, uint32_t self,
+			     const struct qd_meeting_keys *keys, struct qd_net *net)
+{
+	if (m->kind != QD_MEETING_KNOCK || m->to != self || m->network != link)
+		return false;
+	uint8_t packet[QD_NET_WHOLE_MAX];
+	const struct qd_meeting_message answer = {.kind = QD_MEETING_ANSWER,
+						  .from = self,
+						  .to = m->from,
+						  .network = link,
+						  .session = m->session,
+						  .number = m->number,
+						  .sent_ns = m->sent_ns};
+	qd_meeting_seal(&answer, keys->key[keys->send], packet);
+	(void)qd_net_send(net, (uint32_t)m->from, 1u << link, packet,
+			  sizeof(packet)); /* lost, as on the way */
+	return true;
 }
