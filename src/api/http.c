@@ -436,6 +436,14 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
 	h->crowd[h->crowd_count++] = info->connect_fd;
 }
 
+/* A NUL would end the text, and what stands before it would be taken for the whole. With its escapes it names nothing. */
+static size_t unescape(void *context, struct MHD_Connection *connection, char *text)
+{
+	(void)context;
+	(void)connection;
+	return strstr(text, "%00") != NULL ? strlen(text) : MHD_http_unescape(text);
+}
+
 static int open_mhd(struct qd_http *h)
 {
 	struct MHD_OptionItem tls[4] = {{MHD_OPTION_END, 0, NULL}}; /* the last one stays the end */
@@ -454,7 +462,7 @@ static int open_mhd(struct qd_http *h)
 				  (unsigned int)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
 				  (unsigned int)IDLE_S, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
 				  is_tcp(h) ? (unsigned int)OF_ONE_ADDRESS_MAX : 0u, MHD_OPTION_ARRAY, tls,
-				  MHD_OPTION_END);
+				  MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
 	const union MHD_DaemonInfo *info =
 		h->mhd != NULL ? MHD_get_daemon_info(h->mhd, MHD_DAEMON_INFO_EPOLL_FD) : NULL;
 	if (info == NULL || sd_event_add_io(h->event, &h->io, info->epoll_fd, EPOLLIN, on_io, h) < 0)

@@ -53,6 +53,8 @@ measures() {
   answers 2 /ready/web 200 --head
   answers 1 /ready/web 404
   answers 2 /ready/other 404
+  answers 2 /ready/web%00x 404
+  answers 2 /ready/w%65b 200
   ctl 1 group move web gamma
   answers 2 /ready/web 404
   answers 3 /ready/web 200
