@@ -78,13 +78,31 @@ static void find_quorum(const struct look *l)
 			   l->node, has ? "an" : "no");
 }
 
+/* These are known of a node only while it is here: that they go with it mends nothing. */
+static bool is_out_of_sight(const struct look *l, const json_t *w)
+{
+	static const char *const codes[] = {"standby", "enabled-at-boot", "no-vote", "link"};
+	const uint64_t away = l->s->members & ~l->s->views.members & ~qd_set_of(l->s->node_id);
+	const char *about = text_in(w, "about");
+	const size_t len = strcspn(about, "/");
+	bool of_node = false;
+	for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++)
+		of_node = of_node || strcmp(text_in(w, "code"), codes[i]) == 0;
+	for (uint32_t id = qd_set_next(away, 0); of_node && id != 0; id = qd_set_next(away, id)) {
+		const char *name = qd_json_node_name(l->s, id);
+		if (strlen(name) == len && memcmp(name, about, len) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* One that comes and goes within the delay is never told. False: there is nothing to remember of it. */
 static bool follow_warning(const struct look *l, json_t *w, bool stands)
 {
 	const bool told = json_is_true(json_object_get(w, "told"));
-	if (told == stands) {
+	if (told == stands || (told && is_out_of_sight(l, w))) {
 		(void)json_object_del(w, "due");
-		return stands;
+		return told;
 	}
 	if (json_object_get(w, "due") == NULL)
 		(void)json_object_set_new(w, "due",

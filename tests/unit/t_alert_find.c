@@ -94,6 +94,28 @@ static void a_warning_has_to_last(void)
 	UNIT_TEXT(found(100, "warning"), "");
 }
 
+static void a_death_mends_nothing(void)
+{
+	static const char *const of[][2] = {
+		{"standby", "beta"}, {"enabled-at-boot", "beta"}, {"no-vote", "beta"}, {"link", "beta/1"}};
+	for (size_t i = 0; i < UNIT_COUNT(of); i++) {
+		unit_case("%s", of[i][0]);
+		fresh();
+		s.members = qd_set_of(1) | qd_set_of(2);
+		s.views.members = qd_set_of(1);
+		finder.warnings = json_pack("{s:{s:s,s:s,s:b}}", "told before", "code", of[i][0], "about",
+					    of[i][1], "told", 1);
+		UNIT_TEXT(found(1, "warning-ends"), "");
+		UNIT_TEXT(found(100, "warning-ends"), "");
+		if (i % 2 == 0) /* it is back; or it is no node any more */
+			s.views.members = s.members;
+		else
+			s.members = s.views.members;
+		UNIT_TEXT(found(101, "warning-ends"), "");
+		UNIT_TEXT(found(101 + DELAY_S, "warning-ends"), "warning-ends");
+	}
+}
+
 static void the_one_group_moves_and_fails(void)
 {
 	fresh();
@@ -151,6 +173,7 @@ static const struct unit_test TESTS[] = {
 	 quorum_is_lost_with_the_right},
 	{"a disk that changes hands has not lost its owner", a_disk_may_change_hands},
 	{"a warning and its end have to last, whatever its words", a_warning_has_to_last},
+	{"a warning about a node does not end with that node's death", a_death_mends_nothing},
 	{"the one script of group moves and fails, once each", the_one_group_moves_and_fails},
 };
 
