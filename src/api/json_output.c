@@ -46,9 +46,20 @@ static bool read_line(const struct qd_control_snapshot *s, char *text, struct li
 	return out->document != NULL;
 }
 
+/* "NODE-ID -": that node keeps nothing. */
+static void note_unkept(const struct qd_control_snapshot *s, const char *text, json_t *nodes)
+{
+	char *end = NULL;
+	const unsigned long node = strtoul(text, &end, 10);
+	if (node <= QD_NODE_ID_MAX && strcmp(end, " -") == 0)
+		(void)json_array_append_new(nodes,
+					    json_string(qd_json_node_name(s, (uint32_t)node))); /* seen */
+}
+
 char *qd_json_output(const struct qd_control_snapshot *s, const char *text, size_t len_bytes)
 {
 	json_t *list = json_array();
+	json_t *unkept = json_array();
 	size_t most = 0;
 	size_t count = 0;
 	for (size_t i = 0; i < len_bytes; i++)
@@ -61,6 +72,7 @@ char *qd_json_output(const struct qd_control_snapshot *s, const char *text, size
 			break;
 		(void)snprintf(copy, sizeof(copy), "%.*s", (int)(end - text - (ptrdiff_t)at), text + at);
 		at = (size_t)(end - text) + 1;
+		note_unkept(s, copy, unkept);
 		lines[count].number = count;
 		count += read_line(s, copy, &lines[count]) ? 1 : 0;
 	}
@@ -69,5 +81,5 @@ char *qd_json_output(const struct qd_control_snapshot *s, const char *text, size
 	for (size_t i = 0; i < count; i++)
 		(void)json_array_append_new(list, lines[i].document); /* a missing one is seen */
 	free(lines);
-	return qd_json_dump(json_pack("{s:o}", "lines", list));
+	return qd_json_dump(json_pack("{s:o,s:o}", "lines", list, "not_kept", unkept));
 }

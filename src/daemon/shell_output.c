@@ -31,13 +31,17 @@ static void add_line(void *context, int64_t unix_ms, const char *line, size_t le
 		w->len += (size_t)len; /* else it is cut off before this line */
 }
 
-/* "UNIX-MS RESOURCE TEXT" a line. */
+/* "UNIX-MS RESOURCE TEXT" a line; or the one line "-": nothing is kept here. */
 static void write_own(const struct qd_shell *s, uint32_t group, uint32_t resource, struct writer *w)
 {
 	char folder[QD_RUNNER_FILE_MAX];
 	const struct qd_table *t = qd_shell_groups_table(s->groups);
 	const struct qd_table_group *g = t != NULL ? qd_table_find(t, group) : NULL;
 	qd_runner_output(&s->conf, folder);
+	if (!qd_spool_is_there(folder)) {
+		w->len = (size_t)snprintf(w->to, w->cap, "-\n");
+		return;
+	}
 	for (uint32_t i = 0; g != NULL && i < g->count; i++) {
 		char name[QD_SPOOL_NAME_MAX];
 		w->resource = qd_table_text(t, qd_table_resources(t)[g->first + i].name);

@@ -18,8 +18,13 @@ enum { MARK = '\x01', PATH_BYTES = 512 };
 
 bool qd_spool_make(const char *folder)
 {
+	return (mkdir(folder, 0700) == 0 || errno == EEXIST) && qd_spool_is_there(folder);
+}
+
+bool qd_spool_is_there(const char *folder)
+{
 	struct statfs fs;
-	if ((mkdir(folder, 0700) != 0 && errno != EEXIST) || statfs(folder, &fs) != 0)
+	if (statfs(folder, &fs) != 0)
 		return false;
 	if (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC)
 		return true;

@@ -16,6 +16,9 @@ enum {
 /* Make the folder, for this user alone. False (errno): there is none; ENOTSUP: it is on no memory file system. */
 bool qd_spool_make(const char *folder);
 
+/* Whether qd_spool_make() has succeeded with it. */
+bool qd_spool_is_there(const char *folder);
+
 /* Whole lines, each with its newline; all get this instant. `name` is that of a file. What cannot be written is lost. */
 void qd_spool_put(const char *folder, const char *name, int64_t unix_ms, const char *lines, size_t len_bytes);
 

@@ -443,7 +443,9 @@ static void keep_output(struct qd_runner *r, const char *folder)
 {
 	char *to = r->works.place.outputs.folder;
 	const bool kept = folder[0] != '\0' && qd_spool_make(folder);
-	if (folder[0] != '\0' && !kept)
+	const bool said = r->unkept;
+	r->unkept = folder[0] != '\0' && !kept;
+	if (r->unkept && !said)
 		qd_log_line(QD_LEVEL_NOTICE, "what resources print is in the journal alone: %s: %s", folder,
 			    errno == ENOTSUP ? "run_dir is on no memory file system"
 					     : strerrordesc_np(errno));

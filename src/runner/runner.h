@@ -60,6 +60,7 @@ struct qd_runner {
 	bool waits;    /* for one; that was said */
 	bool verified; /* IDLE: this process has seen the group stopped */
 	bool lost;     /* quorumd is gone */
+	bool unkept;   /* what resources print; that was said */
 	bool quitting; /* by order or by signal */
 	uint64_t epoch;
 	uint64_t start_turn;

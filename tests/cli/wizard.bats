@@ -131,4 +131,9 @@ SH
   [[ $output == *"dual has several addresses"* && $output == *fd00::4* && $output == *10.1.0.4* ]]
   run -75 on 1 quorumctl cluster invite --add delta 4 d.lan --address a.lan --yes --expires 1ms
   [[ $output == *"d.lan is 10.1.0.4"*'addresses: ["10.1.0.4"]'*"cluster join 10.1.0.1 "* ]]
+
+  [[ $(stat -fc %T "$T") != *[pm]fs ]] || return 0
+  run -0 on 2 quorumctl log --resource web/address
+  [[ $output == *"alpha keeps nothing"*"journalctl"*"gamma keeps nothing"* ]]
+  [ "$(grep -c 'in the journal alone' "$T/m1/log")" = 1 ]
 }

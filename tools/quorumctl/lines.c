@@ -199,11 +199,22 @@ static int print_all(struct qd_lines *l)
 	}
 }
 
+static void print_resource(struct qd_lines *l)
+{
+	const json_t *nodes = json_object_get(l->output, "not_kept");
+	print_output(l, INT64_MAX);
+	for (size_t i = 0; i < json_array_size(nodes); i++)
+		qd_ctl_complain(
+			"log: %s keeps nothing of what resources print, for that needs a run_dir on a "
+			"tmpfs: it is in \"journalctl -u quorumd\" there, or on quorumd's standard error",
+			json_string_value(json_array_get(nodes, i)));
+}
+
 int qd_lines_print(struct qd_lines *l)
 {
 	int status = 0;
 	if (l->resource != NULL)
-		print_output(l, INT64_MAX);
+		print_resource(l);
 	else
 		status = print_all(l);
 	json_decref(l->output);
