@@ -269,7 +269,8 @@ void qd_conf_cluster_check(struct qd_conf_tree *tree)
 		qd_conf_tree_message(
 			tree, (struct qd_conf_mark){0},
 			"key_file: expected an absolute path, found nothing: nodes have addresses, and "
-			"what they say to each other is encrypted; quorumctl keygen makes a key");
+			"what they say to each other is encrypted; name a file, and quorumctl cluster invite "
+			"makes the key");
 	if (tree->messages->count == 0)
 		qd_conf_warn(tree, &votes);
 }

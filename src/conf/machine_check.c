@@ -161,9 +161,9 @@ static int look_at_key(const struct qd_machine_look *l, struct qd_keyfile *keys)
 		return -QD_ERR_CONFIG;
 	}
 	tell(l, QD_MACHINE_KEY, QD_MACHINE_WARNING,
-	     "%s: key_file: %s; quorumd waits for it: copy it from another node, or make the "
-	     "first one by quorumctl keygen %s",
-	     l->file, why, conf->key_file);
+	     "%s: key_file: %s; quorumd waits for it: copy it from another node; for a new "
+	     "cluster, quorumctl cluster invite makes it",
+	     l->file, why);
 	return 0;
 }
 

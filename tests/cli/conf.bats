@@ -89,7 +89,8 @@ on() {
   rm "$BATS_TEST_TMPDIR/key"
   run --separate-stderr build/quorumd --check "$FILE"
   [ "$status" -eq 0 ]
-  [[ $stderr == *"warning: $FILE: key_file: $BATS_TEST_TMPDIR/key: No such file or directory; quorumd waits for it"* ]]
+  [[ $stderr == *"warning: $FILE: key_file: $BATS_TEST_TMPDIR/key: No such file or directory; quorumd waits for it"*"quorumctl cluster invite"* ]]
+  [[ $stderr != *keygen* ]]
   build/quorumctl keygen "$BATS_TEST_TMPDIR/key" >/dev/null
   chmod 0644 "$BATS_TEST_TMPDIR/key"
   refused "$FILE: key_file: $BATS_TEST_TMPDIR/key has mode 0644"
