@@ -227,8 +227,9 @@ refused() {
   [[ $(gojq -r .aptpl <<<"$output") == "not tried: it is no quorum disk of ours" ]]
   "$CTL" disk format "$TGT_URL" --cluster demo
   python3 tests/cli/reserve.py "$TGT_URL" 1122334455667788
-  run "$CTL" disk check "$TGT_URL" --json
+  run -1 "$CTL" disk check "$TGT_URL" --json
   [[ $(gojq -r .aptpl <<<"$output") == "not tried: the disk is reserved" ]]
+  [[ $(gojq -r '.missing_protections[]' <<<"$output") == "Without APTPL"* ]]
   run "$CTL" disk show "$TGT_URL" --json
   [[ $(gojq -r .reservation.holder <<<"$output") == "0x1122334455667788"* ]]
 }

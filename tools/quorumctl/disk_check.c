@@ -163,6 +163,10 @@ static void check_digests(const struct qd_disk *d, struct report *r)
 static const uint64_t key_a = 0x0000000000a11ce0;
 static const uint64_t key_b = 0x0000000000b0b000;
 
+static const char without_aptpl[] =
+	"Without APTPL the target forgets reservations when it loses power: a write "
+	"of an earlier owner may then succeed.";
+
 static void try_aptpl(const struct qd_disk *d, struct report *r)
 {
 	enum qd_outcome outcome = qd_disk_pr(d->tool, QD_PR_REGISTER, 0, key_a, true);
@@ -171,10 +175,7 @@ static void try_aptpl(const struct qd_disk *d, struct report *r)
 		    "accepted; whether it holds is seen by --before-power-cut and --after-power-cut");
 		return;
 	}
-	miss(r, "aptpl", "refused",
-	     "Without APTPL the target forgets reservations when it loses power: a write of an earlier owner "
-	     "may then "
-	     "succeed.");
+	miss(r, "aptpl", "refused", without_aptpl);
 	outcome = qd_disk_pr(d->tool, QD_PR_REGISTER, 0, key_a, false);
 	if (outcome != QD_OUTCOME_GOOD)
 		miss(r, "register", qd_outcome_name(outcome),
@@ -243,7 +244,10 @@ static int try_reservations(const struct qd_disk *d, struct report *r)
 {
 	const char *why = why_not(d);
 	if (why != NULL) {
-		say(r, "aptpl", why);
+		if (json_is_false(json_object_get(r->document, "aptpl_reported")))
+			miss(r, "aptpl", why, without_aptpl);
+		else
+			say(r, "aptpl", why);
 		say(r, "preempt_and_abort", why);
 		say(r, "fencing",
 		    "NOT PROVED by this check: --scratch proves it, on an empty LUN of the same target");
