@@ -235,7 +235,7 @@ load attacks
   run ctl "$LEADER" node remove "${names[$other]}" --yes
   echo "$output"
   [ "$status" -eq 77 ]
-  [[ $output == *"would have 1 node votes of 2 votes, and 2 are needed"* ]]
+  [[ $output == *"would have 1 node vote of 2 votes, and 2 are needed"* ]]
   run ctl "$LEADER" quorum set --weight "${names[$dead]}=5" --yes
   echo "$output"
   [ "$status" -eq 77 ]

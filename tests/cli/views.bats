@@ -46,6 +46,7 @@ health_is() {
     .margin.by == "quorum" and .margin.rounds_left > 0 and (.margin.histogram | length) > 0 and .margin.rounds > 0 and
     .witness == null and .paths == []' <<<"$output"
   gojq -e '.arbitration.text | startswith("this node leads epoch ")' <<<"$output"
+  [[ $(ctl 1 quorum show) == *"1 is needed"* ]]
   run ctl 1 status
   [[ $output == *"quorum   yes, node_majority: 1 of 1 votes, 1 needed, dynamic votes on"* ]]
   [[ $output != *$'\033'* ]]

@@ -336,9 +336,11 @@ static void complain_would_lose(const struct qd_edit *e)
 	json_decref(s);
 	qd_conf_votes(&e->fresh, &votes);
 	const uint32_t nodes = qd_votes_sum(&votes, members, 0);
-	qd_ctl_complain("%s: refused: with it, who is here would have %" PRIu32 " node votes of %" PRIu32
-			" votes, and %" PRIu32 " are needed%s; start more nodes first, or make smaller steps",
-			e->command, nodes, qd_votes_total(&votes), qd_votes_need(&votes),
+	const uint32_t total = qd_votes_total(&votes), need = qd_votes_need(&votes);
+	qd_ctl_complain("%s: refused: with it, who is here would have %" PRIu32 " node vote%s of %" PRIu32
+			" vote%s, and %" PRIu32 " %s needed%s; start more nodes first, or make smaller steps",
+			e->command, nodes, nodes == 1 ? "" : "s", total, total == 1 ? "" : "s", need,
+			need == 1 ? "is" : "are",
 			qd_votes_extra(&votes) != 0 ? ", and its disk or witness cannot be had now" : "");
 }
 

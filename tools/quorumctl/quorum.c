@@ -48,9 +48,9 @@ static void print_quorum(const json_t *s)
 	const char *model = json_string_value(json_object_get(q, "model"));
 	(void)printf("  model    %s, dynamic votes %s\n", model != NULL ? model : "?",
 		     json_is_true(json_object_get(q, "dynamic")) ? "on" : "off");
-	(void)printf("  votes    %lld of %lld are here, %lld are needed: %squorate\n",
+	(void)printf("  votes    %lld of %lld are here, %lld %s needed: %squorate\n",
 		     (long long)number(q, "votes_present"), (long long)number(q, "votes_total"),
-		     (long long)number(q, "votes_needed"),
+		     (long long)number(q, "votes_needed"), number(q, "votes_needed") == 1 ? "is" : "are",
 		     json_is_true(json_object_get(q, "quorate")) ? "" : "not ");
 	print_votes(s);
 	if (json_is_object(extra))
