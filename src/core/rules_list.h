@@ -133,6 +133,8 @@
 	X(GROUP_LATE, "G.1", "what runs is moved, and the best node passed over, by a new configuration")    \
 	X(GROUP_OWNERS, "G.12", "a group starts on a node that is none of its owners")                       \
 	X(GROUP_STAYS, "G.5", "a member stops its groups while it has no leader")                            \
+	X(GROUP_FARM_LAST, "G.6", "a drain stops the last instance of a farm")                               \
+	X(GROUP_FARM_WHOLE, "G.6", "a drain stops an instance beside one that is online in part")            \
 	X(GROUP_HELD, "G.13", "a group starts again at once where it was given up")                          \
 	X(GROUP_FAILOVERS, "G.13", "a group fails over more often than failover_threshold")                  \
 	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \

@@ -52,7 +52,8 @@ struct qd_group_lead {
 	uint64_t gave_up;  /* because it failed there */
 	uint64_t other;	   /* because they have another configuration */
 	uint64_t keeps;	   /* they leave it alone */
-	uint64_t online;   /* all of it is, there */
+	uint64_t online;   /* all of it is, there, or all that has not failed for good */
+	uint64_t whole;	   /* those of them at which nothing has */
 	uint64_t waits;	   /* it is started in part there, and goes on by a new decision */
 	uint64_t forgiven; /* an operator has reset that; it holds until they are named again */
 	uint64_t rues;	   /* members whose last word was that they gave it up */

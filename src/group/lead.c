@@ -73,6 +73,7 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	else if (heard)
 		l->may_run &= ~member;
 	l->online = online && heard ? l->online | member : l->online & ~member;
+	l->whole = is == QD_GROUP_IS_ONLINE && heard ? l->whole | member : l->whole & ~member;
 	l->waits = qd_group_awaits_order(is) && heard ? l->waits | member : l->waits & ~member;
 	l->stuck = is == QD_GROUP_IS_STUCK ? l->stuck | member : l->stuck & ~member;
 	if (active && word->token > l->claim) {
@@ -147,6 +148,7 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 		l->lone = false;
 		l->from = 0;
 		l->online &= ~qd_set_of(node);
+		l->whole &= ~qd_set_of(node);
 		l->waits &= ~qd_set_of(node);
 		s->came &= ~qd_set_of(node);
 	}

@@ -156,10 +156,10 @@ static bool goes_back(const struct qd_groups *g, const struct qd_group_slot *s, 
 static bool farm_goes_on(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const uint64_t drained = g->drained & g->right.paused;
-	for (uint32_t i = 0; s->farm != 0 && i < g->count; i++) {
+	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
-		if (other->known && other->farm == s->farm && other->shown.is == QD_GROUP_IS_ONLINE &&
-		    (other->lead.online & ~drained) != 0)
+		const uint64_t up = QD_RULE(GROUP_FARM_WHOLE) ? other->lead.whole : other->lead.online;
+		if (other->known && other->farm == s->farm && qd_set_has(up & ~drained, other->lead.node))
 			return true;
 	}
 	return false;
@@ -186,7 +186,7 @@ uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s
 		return follow(&unit) != 0 ? follow(&unit) : l->node;
 	const uint64_t others = qd_place_others(g, s);
 	const bool drains = (g->drained & g->right.paused & here) != 0;
-	if (drains && farm_goes_on(g, s))
+	if (drains && s->farm != 0 && (farm_goes_on(g, s) || !QD_RULE(GROUP_FARM_LAST)))
 		return 0;
 	const bool drained = drains && others != 0;
 	return is_moved(l, others) || drained || goes_back(g, s, others) ? choose(g, s, here) : l->node;

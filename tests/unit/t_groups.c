@@ -315,6 +315,11 @@ static void a_drain_waits_for_a_whole_instance(void)
 		instance_is(&t, 3, partly[i]);
 		UNIT_EQUAL(g.slots[0].lead.node, 2);
 	}
+	unit_case("whatever people are shown of it");
+	instance_is(&t, 3, QD_GROUP_IS_PARTIAL);
+	g.slots[1].shown.is = QD_GROUP_IS_ONLINE;
+	qd_plan_think(&t);
+	UNIT_EQUAL(g.slots[0].lead.node, 2);
 	unit_case("beside one that is drained, too");
 	g.drained = g.right.paused = qd_set_of(2) | qd_set_of(3);
 	instance_is(&t, 3, QD_GROUP_IS_ONLINE);
@@ -323,6 +328,10 @@ static void a_drain_waits_for_a_whole_instance(void)
 	g.drained = g.right.paused = qd_set_of(2);
 	instance_is(&t, 3, QD_GROUP_IS_ONLINE);
 	UNIT_OK(g.slots[0].lead.node == 0 && g.slots[1].lead.node == 3);
+	unit_case("beside one that is told to stop, and has not answered yet");
+	g.drained = g.right.paused = qd_set_of(3);
+	qd_plan_think(&t);
+	UNIT_EQUAL(g.slots[1].lead.node, 3);
 }
 
 static const struct unit_test TESTS[] = {
