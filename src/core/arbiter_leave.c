@@ -51,6 +51,12 @@ void qd_leave_stop(struct qd_turn *t)
 	a->hold = QD_HOLD_NONE;
 }
 
+/* Later another may have owned, and a disk that was cleared since, or forgot, would take the record from anybody. */
+static bool is_in_time(const struct qd_turn *t)
+{
+	return qd_mono_before(t->now, t->node->lease.begin_stop) || !QD_RULE(RELEASE_IN_LEASE);
+}
+
 static void write_released(struct qd_turn *t, uint32_t path)
 {
 	const struct qd_arbiter *a = t->a;
@@ -73,12 +79,12 @@ void qd_leave_release(struct qd_turn *t)
 	qd_arb_move(t, QD_ARB_RELEASING);
 	qd_lease_end(&t->node->lease);
 	if (!qd_path_ready(a, path) || qd_key_is_none(a->paths[path].key) || a->own.lost ||
-	    !qd_own_wait_is_over(t)) {
+	    !qd_own_wait_is_over(t) || !is_in_time(t)) {
 		qd_leave_retire(t);
 		return;
 	}
 	qd_arb_trace(t, QD_TRACE_RELEASE, a->own.epoch, 0, 0);
-	/* From here on the epoch is over, whatever the answer says. Only the holder's nexus can write this. */
+	/* From here on the epoch is over, whatever the answer says. */
 	a->release_retries = 0;
 	write_released(t, path);
 }
@@ -197,7 +203,7 @@ void qd_leave_done(struct qd_turn *t, const struct qd_batch *b)
 	if (a->state != QD_ARB_RELEASING)
 		return; /* the last answers of a round that nobody waits for any more */
 	if ((qd_outcome_is_unit_attention(o) || o == QD_OUTCOME_BUSY) && qd_path_ready(a, b->path) &&
-	    a->release_retries++ < QD_RETRIES_MAX) {
+	    is_in_time(t) && a->release_retries++ < QD_RETRIES_MAX) {
 		write_released(t, b->path); /* not executed */
 		return;
 	}
