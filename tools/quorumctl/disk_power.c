@@ -25,8 +25,9 @@ static int check_free(const struct qd_disk *d)
 	if (outcome != QD_OUTCOME_GOOD)
 		return qd_disk_failed(d, "READ KEYS", outcome);
 	if (keys.count > 0 && (list[0].value == key_winner || list[0].value == key_loser))
-		return qd_disk_refuse(d, QD_ERR_IN_USE,
-				      "an earlier test has left its key; end that one with --after-power-cut");
+		return qd_disk_refuse(
+			d, QD_ERR_IN_USE,
+			"an earlier test has left its key; end that one with --after-power-cut");
 	if (keys.total_count > 0)
 		return qd_disk_refuse(d, QD_ERR_IN_USE,
 				      "keys are registered on the disk; stop quorumd on every node first");
