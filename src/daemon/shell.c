@@ -236,8 +236,8 @@ static int give_up(struct qd_shell *s)
 	return -QD_ERR_IO;
 }
 
-/* Waiting would be for ever. Nothing is handed over: for the others and for the runner, quorumd has died. Else *by
- * says when that may be. */
+/* Waiting would be for ever. Nothing is handed over: for the others and for the runner, quorumd has died, and the group
+ * starts elsewhere. Else *by says when that may be. */
 static bool leaves_unproved(struct qd_shell *s, struct qd_mono *by)
 {
 	const char *group = "";
@@ -254,11 +254,22 @@ static bool leaves_unproved(struct qd_shell *s, struct qd_mono *by)
 		*by = qd_shell_groups_holdup(s->groups, s->shutdown_at, &group);
 	if (!qd_mono_reached(s->now, *by))
 		return false;
-	qd_shell_say(s, QD_LEVEL_ERROR,
-		     "ended without proof that group %s is stopped: its time is over. Unless this machine is "
-		     "reset, stop what is left by hand before it runs elsewhere",
-		     group);
-	return true;
+	if (qd_shell_watchdog_by(s) != QD_RESET_BY_NOTHING) {
+		qd_shell_say(s, QD_LEVEL_ERROR,
+			     "ended without proof that group %s is stopped: its time is over, and the reset "
+			     "is to stop it",
+			     group);
+		return true;
+	}
+	*by = QD_NEVER;
+	if (!s->said_holdup)
+		qd_shell_say(s, QD_LEVEL_ERROR,
+			     "group %s cannot be stopped, and nothing resets this machine: quorumd stays, so "
+			     "that it "
+			     "starts nowhere else. Stop it by hand, or mend its stop",
+			     group);
+	s->said_holdup = true;
+	return false;
 }
 
 int qd_shell_run(struct qd_shell *s)

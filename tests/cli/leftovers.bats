@@ -49,8 +49,23 @@ has_ended() {
   ! kill -0 "$1" 2>/dev/null
 }
 
-@test "a shutdown waits for a stop that fails as long as its times say, and ends without calling it stopped" {
+@test "without a reset a shutdown waits for a stop that fails, and the group starts nowhere else" {
+  sed -i 's/wanted: offline,/preferred_owners: alpha,/' "$T/groups"
+  groups_start 1 2 3
+  tgt_wait 30 is 3 web 'online on alpha'
+  touch "$T/sticks.alpha"
+  kill -TERM "$NODE_PID_1"
+  tgt_wait 30 grep 'group web cannot be stopped, and nothing resets this machine' "$T/n1/log"
+  [ "$(runs web)" = web.alpha ]
+  rm "$T/sticks.alpha"
+  wait "$NODE_PID_1"
+  NODE_PID_1=
+}
+
+@test "with a reset it waits as long as the times say, and ends without calling the group stopped" {
   sed -i 's/wanted: offline,/owners: alpha, terminate_timeout: 2s,/' "$T/groups"
+  touch "$T/reset"
+  printf 'watchdog: optional\nwatchdog_device: %s/reset\n' "$T" >>"$T/n1/conf.yaml"
   groups_start 1 2 3
   tgt_wait 30 is 3 web 'online on alpha'
   touch "$T/sticks.alpha"
