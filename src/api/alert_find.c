@@ -201,7 +201,8 @@ static void find_groups(const struct look *l)
 	for (uint32_t i = 0; i < g->arrival_count; i++) {
 		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
 		const struct qd_table_group *group = qd_table_find(t, a->group);
-		if (group != NULL && a->node == g->node_id && a->from != 0 && a->from != a->node &&
+		/* Without a token it is of another node, or of an earlier quorumd. */
+		if (group != NULL && a->token != 0 && a->from != 0 && a->from != a->node &&
 		    a->phases_ms[QD_ARRIVAL_ONLINE] != QD_ARRIVAL_NOT && a->asks == 0 &&
 		    is_new(l, "arrival %" PRIu32 " %" PRId64, a->group, a->unix_ms))
 			tell_move(l, qd_table_text(t, group->name), a->from, a);

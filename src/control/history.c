@@ -1,9 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "control/history.h"
 
+#include "base/crc32c.h"
+
 #include <string.h>
 
 enum { REPORT_VERSION = 3, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
+/* Another form of an arrival is another format of the file, too. */
+enum { STARTS_FORMAT = 1, CRC_BYTES = 4 };
+
+static const uint64_t STARTS_MAGIC = UINT64_C(0x7374726174736471); /* "qdstarts" */
 
 _Static_assert(26 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX + QD_GROUPS_MAX * QD_DEPARTURE_BYTES_MAX +
 			       QD_HISTORY_REASON_MAX + QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
@@ -60,17 +66,21 @@ void qd_history_forget(struct qd_history *h, uint32_t group, uint32_t resource)
 static bool says_more(const struct qd_reason *fresh, const struct qd_reason *known)
 {
 	if (known->motive.kind == QD_MOTIVE_FAILED)
-		return fresh->motive.kind == QD_MOTIVE_FAILED && fresh->motive.other != 0;
-	return fresh->motive.kind != QD_MOTIVE_UNKNOWN;
+		return fresh->motive.kind == QD_MOTIVE_FAILED && fresh->motive.other != 0 &&
+		       known->motive.other == 0;
+	return fresh->motive.kind != QD_MOTIVE_UNKNOWN && fresh->motive.kind != known->motive.kind;
 }
 
-static void explain(struct qd_arrival *a, const struct qd_departure *d)
+/* True: its reason is that one now. */
+static bool explain(struct qd_arrival *a, const struct qd_departure *d)
 {
 	const bool follows = a->cause == QD_ARRIVAL_STOPPED && a->group == d->group && a->from == d->node &&
 			     a->from_token <= d->token && d->token < a->token;
 	const bool astray = d->reason.motive.kind == QD_MOTIVE_FAILBACK && d->reason.motive.other != a->node;
-	if (follows && !astray && says_more(&d->reason, &a->reason))
-		a->reason = d->reason;
+	if (!follows || astray || !says_more(&d->reason, &a->reason))
+		return false;
+	a->reason = d->reason;
+	return true;
 }
 
 /* Its place; for another group that of the oldest, which is a free one where there is any. */
@@ -93,7 +103,7 @@ void qd_history_departed(struct qd_history *h, const struct qd_departure *d)
 	    (known->token == d->token && says_more(&d->reason, &known->reason)))
 		*known = *d;
 	for (uint32_t i = 0; i < h->arrival_count; i++)
-		explain(&h->arrivals[i], d);
+		h->arrival_changes += explain(&h->arrivals[i], d);
 }
 
 void qd_history_asked(struct qd_history *h)
@@ -107,6 +117,7 @@ void qd_history_arrived(struct qd_history *h, const struct qd_arrival *arrival)
 	struct qd_arrival fresh = *arrival;
 	const struct qd_arrival *a = &fresh;
 	uint32_t at = h->arrival_count;
+	h->arrival_changes += a->token != 0;
 	for (; at > 0 && h->arrivals[at - 1].unix_ms >= a->unix_ms; at--) {
 		struct qd_arrival *known = &h->arrivals[at - 1];
 		if (known->unix_ms == a->unix_ms && known->group == a->group && known->node == a->node) {
@@ -117,7 +128,7 @@ void qd_history_arrived(struct qd_history *h, const struct qd_arrival *arrival)
 			return;
 		}
 	}
-	explain(&fresh, departure_of(h, a->group));
+	(void)explain(&fresh, departure_of(h, a->group)); /* it is counted as a change */
 	if (h->arrival_count < QD_ARRIVALS_MAX) {
 		memmove(&h->arrivals[at + 1], &h->arrivals[at], (h->arrival_count++ - at) * sizeof(*a));
 		h->arrivals[at] = *a;
@@ -328,4 +339,36 @@ bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, si
 		if (h->checks[i].node == node)
 			h->checks[i] = (struct qd_check_times){0};
 	return read_all(h, node, data, len_bytes);
+}
+
+/* ------------------------------------------------ the file */
+
+static void walk_starts_head(struct qd_fields *f, uint32_t node)
+{
+	f->invalid = qd_field_number(f, STARTS_MAGIC, 8) != STARTS_MAGIC ||
+		     qd_field_number(f, STARTS_FORMAT, 2) != STARTS_FORMAT ||
+		     qd_field_number(f, node, 4) != node;
+}
+
+size_t qd_starts_write(const struct qd_history *h, uint32_t node, uint8_t to[QD_STARTS_BYTES_MAX])
+{
+	struct qd_fields f = qd_fields_writing(to, QD_STARTS_BYTES_MAX);
+	walk_starts_head(&f, node);
+	write_arrivals(&f, h, node);
+	qd_write_le(&f.w, CRC_BYTES, qd_crc32c(0, to, f.w.at));
+	return qd_fields_written(&f);
+}
+
+static bool read_starts(struct qd_history *to, uint32_t node, const uint8_t *data, size_t len_bytes)
+{
+	struct qd_fields f = qd_fields_reading(data, len_bytes);
+	walk_starts_head(&f, node);
+	read_arrivals(&f, to, node);
+	const uint32_t crc = qd_crc32c(0, data, f.r.at);
+	return qd_read_le(&f.r, CRC_BYTES) == crc && qd_fields_read_all(&f);
+}
+
+bool qd_starts_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes)
+{
+	return read_starts(NULL, node, data, len_bytes) && read_starts(h, node, data, len_bytes);
 }

@@ -15,6 +15,7 @@ enum {
 	QD_ARRIVALS_MAX = 256, /* likewise */
 	QD_HISTORY_REASON_MAX = 256,
 	QD_REPORT_BYTES_MAX = 1 << 19,
+	QD_STARTS_BYTES_MAX = 22 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX,
 };
 
 /* A group on the node where it is not down, as that node said it. */
@@ -36,6 +37,7 @@ struct qd_history {
 	struct qd_group_there groups[QD_GROUPS_MAX];
 	uint32_t arrival_count;
 	struct qd_arrival arrivals[QD_ARRIVALS_MAX]; /* oldest first */
+	uint64_t arrival_changes;		     /* of those that this quorumd measures */
 	/* The last one of each group that this node has heard of. */
 	struct qd_departure departures[QD_GROUPS_MAX];
 	uint64_t to_ask; /* nodes that may know the reason of an arrival here, and were not asked yet */
@@ -69,5 +71,10 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 		       uint32_t count, uint8_t *to, size_t cap_bytes);
 /* What another node reports, in place of all that it said before. False: it is none, and nothing changes. */
 bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes);
+
+/* The arrivals of `node` as state_dir/starts has them (docs/KEPT.md), in the form of a report's. The length. */
+size_t qd_starts_write(const struct qd_history *h, uint32_t node, uint8_t to[QD_STARTS_BYTES_MAX]);
+/* False: damaged, or of another format or node, and nothing changes. */
+bool qd_starts_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell_groups.h"
 
+#include "daemon/diary.h"
 #include "daemon/stopwatch.h"
 #include "quorumd/errors.h"
 
@@ -35,6 +36,7 @@ struct qd_shell_groups {
 	struct told told[QD_GROUPS_MAX]; /* of the slot with the same index */
 	struct qd_history history;
 	struct qd_stopwatch stopwatch;
+	struct qd_diary *diary;
 };
 
 __attribute__((format(printf, 3, 4))) static void say(struct qd_shell_groups *g, enum qd_trace_level level,
@@ -96,13 +98,16 @@ int qd_shell_groups_open(const struct qd_shell_groups_config *config, struct qd_
 	g->config = *config;
 	g->stopwatch.history = &g->history;
 	qd_groups_init(&g->groups, config->conf->node_id);
-	return 0;
+	const struct qd_diary_config diary = {config->conf->state_dir, config->conf->node_id, &g->history,
+					      config->say, config->context};
+	return qd_diary_open(&diary, &g->diary);
 }
 
 void qd_shell_groups_close(struct qd_shell_groups *g)
 {
 	if (g == NULL)
 		return;
+	qd_diary_close(g->diary);
 	free(g->table);
 	free(g);
 }
@@ -368,6 +373,7 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 			order(g, &out->list[i]);
 	say_moves(g, ev->now);
 	note_trouble(g);
+	qd_diary_think(g->diary, ev->now);
 }
 
 struct qd_mono qd_shell_groups_deadline(const struct qd_shell_groups *g)

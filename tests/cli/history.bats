@@ -43,13 +43,17 @@ newest_is() {
   [ "$newest" = "$2" ]
 }
 
+shows() {
+  ctl "$1" history | grep -F "$2"
+}
+
 # change SED-SCRIPT: of the configuration
 change() {
   ctl 1 config show | sed "$1" >"$T/body"
   ctl 1 config apply "$T/body" --yes
 }
 
-@test "history: a start, a move and a failover, each with its phases in order, on any node" {
+@test "history: a start, a move and a failover, each with its phases in order, on any node and after a restart of all" {
   steps='[.from // "-", .cause, .phases[].name, .resources[].name] | join(" ")'
   groups_start 1 2 3
   tgt_wait 30 start_on beta 1 "$steps" '- first starts online address server'
@@ -66,6 +70,17 @@ change() {
   [[ $output == *'db to alpha: it ran nowhere'* ]]
   run -66 ctl 1 history --group wbe
   [[ $output == *wbe* ]]
+
+  # All end, one of them without a chance to write; what gamma has kept is damaged.
+  tgt_wait 30 test -s "$T/n2/state/starts"
+  node_stop 2 KILL
+  node_stop 1
+  echo damaged >"$T/n3/state/starts"
+  views_start 1 2 3
+  tgt_wait 30 shows 3 'web to alpha: gamma was lost'
+  tgt_wait 30 shows 3 'web to beta: it ran nowhere'
+  run -1 shows 3 'moved by hand'
+  [ "$(grep -c 'starts is ignored' "$T/n3/log")" = 1 ]
 }
 
 @test "history: the reason tells apart what makes a node stop a group" {
@@ -79,6 +94,9 @@ groups:
       server: {script: $T/agent, restart_threshold: 0, looks_alive_interval: 100ms}
   db: {script: $T/agent, owners: alpha, priority: high}
 YAML
+  # Who opens this to write hangs, as in a dead disk: that holds up no move and no end.
+  mkdir -p "$T/n3/state"
+  mkfifo "$T/n3/state/starts.new"
   groups_start 1 2 3
   came beta 'it ran nowhere'
   ctl 1 node pause beta --drain

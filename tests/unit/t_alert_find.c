@@ -165,6 +165,10 @@ static void a_move_waits_for_its_reason(void)
 	a->unix_ms++;
 	a->reason = (struct qd_reason){0};
 	tells(&shown, "Group web has moved from beta to alpha: beta has stopped it.");
+	unit_case("one that was read from the file is no news");
+	a->unix_ms++;
+	a->token = 0;
+	tells(&shown, "");
 }
 
 static const struct unit_test TESTS[] = {

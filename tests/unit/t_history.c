@@ -168,6 +168,43 @@ static void the_longest_report_fits(void)
 	UNIT_EQUAL(b.failure_count, QD_FAILURES_MAX);
 	UNIT_BYTES(b.departures, a.departures, sizeof(a.departures));
 	UNIT_BYTES(b.arrivals, a.arrivals, sizeof(a.arrivals));
+	UNIT_OK(qd_starts_read(&b, 1, report, qd_starts_write(&a, 1, report)));
+}
+
+/* The bytes are those of docs/KEPT.md: a later release has to read them. */
+static void the_file_has_the_starts_of_its_node(void)
+{
+	static const uint8_t file[] =
+		"\x71\x64\x73\x74\x61\x72\x74\x73\x01\x00\x02\x00\x00\x00\x01\x00\x00\x00\x07\x00"
+		"\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x64\x00\x00\x00\x00\x00\x00\x00\x01\x00"
+		"\x00\x00\x02\x00\x00\x00\x03\x00\x00\x00\x04\x00\x00\x00\x05\x00\x00\x00\x06\x00"
+		"\x00\x00\x07\x00\x00\x00\x08\x00\x00\x00\x01\x00\x00\x00\x46\x00\x00\x00\x06\x00"
+		"\x00\x00\x07\x00\x00\x00\x01\x00\x00\x00\x46\x00\x00\x00\x04\x00\x66\x75\x6c\x6c"
+		"\x00\x68\xc4\x19";
+	const struct qd_arrival one = {.group = WEB,
+				       .node = 2,
+				       .from = 1,
+				       .cause = QD_ARRIVAL_STOPPED,
+				       .unix_ms = 100,
+				       .phases_ms = {1, 2, 3, 4, 5, 6, 7, 8},
+				       .count = 1,
+				       .resources = {{SERVER, 6, 7}},
+				       .reason = {{QD_MOTIVE_FAILED, SERVER}, "full"}};
+	begin();
+	qd_history_arrived(&a, &one);
+	arrive(&a, 3, 150, 0);
+	UNIT_EQUAL(qd_starts_write(&a, 2, report), sizeof(file) - 1);
+	UNIT_BYTES(report, file, sizeof(file) - 1);
+	for (size_t i = 0; i < sizeof(file) - 1; i++) {
+		UNIT_OK(!qd_starts_read(&b, 2, report, i));
+		report[i] ^= 1;
+		UNIT_OK(!qd_starts_read(&b, 2, report, sizeof(file) - 1));
+		report[i] ^= 1;
+	}
+	UNIT_OK(!qd_starts_read(&b, 2, file, sizeof(file)) && !qd_starts_read(&b, 3, file, sizeof(file) - 1));
+	UNIT_EQUAL(b.arrival_count, 0);
+	UNIT_OK(qd_starts_read(&b, 2, file, sizeof(file) - 1) && b.arrival_count == 1);
+	UNIT_BYTES(&b.arrivals[0], &one, sizeof(one));
 }
 
 static void times_of_checks_go_with_their_table(void)
@@ -191,6 +228,8 @@ static void times_of_checks_go_with_their_table(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"the file has the starts of its node, and is taken whole or not at all",
+	 the_file_has_the_starts_of_its_node},
 	{"times of checks are taken from a node with the same table", times_of_checks_go_with_their_table},
 	{"of each resource on each node the newest is kept, until it is forgotten", keeps_the_newest_of_each},
 	{"when there is no room the oldest goes", the_oldest_makes_room},

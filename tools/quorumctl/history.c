@@ -109,7 +109,7 @@ static void print_all(json_t *list, const char *group, bool json)
 		return;
 	}
 	if (json_array_size(list) == 0)
-		(void)puts("No node that answers has started a group of \"groups\" since its quorumd began.");
+		(void)puts("No node that answers has started a group of \"groups\".");
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		(void)fputs(i > 0 ? "\n" : "", stdout);
 		print_start(json_array_get(list, i));

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* This node's arrivals in state_dir/starts (docs/KEPT.md), so that `quorumctl history` outlives quorumd. For people: no decision
+ * reads it, and none waits for it. A thread of its own writes it: in that of the node's store it would hold up promises. */
+#ifndef QD_DAEMON_DIARY_H
+#define QD_DAEMON_DIARY_H
+
+#include "control/history.h"
+
+#define QD_DIARY_FILE "starts"
+
+struct qd_diary;
+
+struct qd_diary_config {
+	const char *state_dir; /* copied */
+	uint32_t node_id;
+	struct qd_history *history; /* borrowed until qd_diary_close() */
+	void (*say)(void *context, enum qd_trace_level level, const char *text);
+	void *context;
+};
+
+/* Reads the file into the history, and blocks for that as files do: for the start. One that cannot be used is said, and replaced
+ * at the next arrival. 0 or -QD_ERR_NOMEM. */
+int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out);
+
+/* As often as one likes; never blocks. What has changed is written at the first call that is a second later. */
+void qd_diary_think(struct qd_diary *d, struct qd_mono now);
+
+/* Writes what is left. A thread that hangs in the disk is left behind after a second, with its memory. Takes NULL. */
+void qd_diary_close(struct qd_diary *d);
+
+#endif
