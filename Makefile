@@ -269,7 +269,7 @@ cluster: programs deps-test
 console: programs deps-test deps-console
 	@SCREENSHOTS='$(SCREENSHOTS)' JOBS=2 tests/run_bats.sh tests/console
 
-## templates: the templates of groups with their real servers, Samba, Postfix and CUPS among them, which it installs
+## templates: the templates of groups with their real servers, Samba, Postfix, CUPS and libvirt among them, which it installs
 templates: programs deps-test deps-templates
 	@tests/templates/run
 

@@ -40,6 +40,7 @@ teardown() {
   grep -h quorum-runner "$T"/n?/log | tail -n 40
   cluster_stop
   [ -z "${SERVER-}" ] || kill "$SERVER"
+  [ -z "${LIBVIRT-}" ] || kill "${LIBVIRT[@]}"
   [ -z "${LOOP-}" ] || losetup --detach "$LOOP"
 }
 
@@ -57,7 +58,7 @@ prepare() {
 
 # start TEMPLATE GROUP
 start() {
-  sed "/^      disk:/d; s/ needs: disk,//; s|/etc/quorumd/|$T/|; s/^  $2:/&\n    preferred_owners: alpha/" \
+  sed "/^      disk:/d; /^        needs: disk$/d; s/ needs: disk,//; s|/etc/quorumd/|$T/|; s/^  $2:/&\n    preferred_owners: alpha/" \
     "tools/templates/$1.yaml" >"$T/groups"
   views_conf node_majority alpha beta
   sed -i 's/renew: 500ms/renew: 3s/; s/same_subnet_delay: 100ms/same_subnet_delay: 500ms/' "$T"/n?/conf.yaml
@@ -145,4 +146,43 @@ sql() {
   run -1 ctl 1 group start web
   tgt_wait 60 is 1 web failed
   ctl 1 group show web | grep 'address failed once on .*check_ping=10.0.0.1: Connection timed out'
+}
+
+# guest_has BOOTS SHUTDOWNS: by its own count
+guest_has() {
+  [ "$(od -An -tu1 -j508 -N2 "$LOOP" | xargs)" = "$1 $2" ]
+}
+
+@test "virtual-machine: it is shut down in order for a move, and boots again when it is killed" {
+  load libvirt
+  as -o "$T/guest.o" tests/templates/guest.s
+  objcopy -O binary -j .text "$T/guest.o" "$T/disk"
+  truncate -s 1M "$T/disk"
+  LOOP=$(losetup --find --show "$T/disk")
+  cat >"$T/vm1.xml" <<END
+<domain type="qemu">
+  <name>vm1</name>
+  <memory unit="MiB">16</memory>
+  <os><type arch="x86_64" machine="pc">hvm</type></os>
+  <features><acpi/></features>
+  <devices>
+    <emulator>/usr/bin/qemu-system-x86_64</emulator>
+    <disk type="block"><driver type="raw"/><source dev="$LOOP"/><target dev="vda" bus="virtio"/></disk>
+    <controller type="usb" model="none"/>
+    <memballoon model="none"/>
+  </devices>
+</domain>
+END
+  libvirt_start 1 2
+  start virtual-machine vm1
+  tgt_wait 60 guest_has 1 0
+  move vm1
+  tgt_wait 60 guest_has 2 1
+  [ -z "$(virsh_on 1 list --all --name)" ]
+  kill -KILL "$(cat /run/libvirt.2/qemu/vm1.pid)"
+  tgt_wait 90 guest_has 3 1
+  tgt_wait 60 is 1 vm1 'online on beta'
+  ctl 1 group stop vm1
+  guest_has 3 2
+  run -1 grep WARNING "$T"/n?/log
 }
