@@ -7,14 +7,12 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/capability.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -50,9 +48,7 @@ struct qd_diary {
 static void *run(void *context)
 {
 	struct qd_diary *d = context;
-	/* As main.c does it for its own thread, which says when that is forbidden. */
-	(void)qd_program_keep_rights(1u << CAP_DAC_OVERRIDE);
-	(void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+	qd_program_humble_thread();
 	for (;;) {
 		if (sem_wait(&d->given) != 0)
 			continue; /* interrupted */

@@ -6,6 +6,7 @@
 #include <spawn.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -57,4 +58,10 @@ bool qd_program_keep_rights(uint32_t keep)
 	have[0].inheritable = 0;
 	have[1] = (struct __user_cap_data_struct){0};
 	return syscall(SYS_capset, &header, have) == 0;
+}
+
+void qd_program_humble_thread(void)
+{
+	(void)qd_program_keep_rights(1u << CAP_IPC_LOCK | 1u << CAP_DAC_OVERRIDE);
+	(void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }

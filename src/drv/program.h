@@ -19,4 +19,8 @@ int qd_program_start(const char *name, char *const *words, const int fds[2], pid
 /* This thread gives up all capabilities but these, a bit each. False: errno. */
 bool qd_program_keep_rights(uint32_t keep);
 
+/* For a thread that may begin before quorumd's main one has given up its rights: it keeps no more than that one, which
+ * also says it where this is forbidden. */
+void qd_program_humble_thread(void);
+
 #endif

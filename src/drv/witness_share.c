@@ -2,6 +2,7 @@
 #include "drv/witness_share.h"
 
 #include "drv/loop.h"
+#include "drv/program.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -106,6 +107,7 @@ static void *run(void *context)
 	struct qd_witness_share *s = context;
 	struct qd_witness_request request;
 	struct qd_witness_answer answer;
+	qd_program_humble_thread();
 	lock(s);
 	while (next(s, &request)) {
 		unlock(s);

@@ -95,6 +95,14 @@ post() {
   "$CTL" quorum set --weight alpha=2 --yes
 }
 
+@test "no thread of quorumd keeps root's capabilities" {
+  one_node
+  tgt_wait 10 others_see
+  # those that are left: CAP_IPC_LOCK, CAP_DAC_OVERRIDE
+  humble() { ! grep -E '^(CapPrm|NoNewPrivs)' /proc/"$NODE_PID_1"/task/*/status | grep -vE 'CapPrm:.0+[04]00[02]$|NoNewPrivs:.1$'; }
+  tgt_wait 10 humble
+}
+
 @test "who reads the configuration and its history keeps none of root's orders out" {
   one_node
   tgt_wait 10 others_see
