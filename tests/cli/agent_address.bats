@@ -118,29 +118,6 @@ knows() {
   in_space 1 ip -o route get fd09::3 | grep -w 'src fd09::1'
 }
 
-@test "what the machine has for itself is not taken from it; what an agent has left is" {
-  in_space 1 ip address add 10.9.0.11/24 brd + dev clients
-  in_space 1 ip address add 10.9.0.12/32 dev lo
-  before=$(in_space 1 ip -o address show scope global)
-  for IP in 10.9.0.1 10.9.0.1/24 10.9.0.11/24 10.9.0.12 fd09::1 fd09::1/64; do
-    run -7 agent 1 monitor "ip=$IP"
-    agent 1 stop "ip=$IP"
-    run -1 agent 1 start "ip=$IP"
-    [[ $output == *"ocf-exit-reason:this machine has ${IP%/*} for itself, on "* ]]
-  done
-  agent 1 start ip=10.8.0.7/24 interface=clients probe=false
-  agent 1 stop ip=10.8.0.7 # the configuration was changed while quorumd was down
-  # as earlier versions set them
-  in_space 1 ip address add 10.9.0.7/32 dev clients
-  in_space 1 ip address add 10.9.0.8/24 dev clients
-  in_space 1 ip address add fd09::7/128 dev clients nodad preferred_lft 0
-  for IP in 10.9.0.7 10.9.0.8/24 fd09::7; do
-    agent 1 monitor "ip=$IP"
-    agent 1 stop "ip=$IP"
-  done
-  [ "$(in_space 1 ip -o address show scope global)" = "$before" ]
-}
-
 @test "an address that no interface is near needs one by name" {
   run agent 1 start ip=10.8.0.7
   [ "$status" = 5 ]
