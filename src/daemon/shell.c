@@ -236,42 +236,6 @@ static int give_up(struct qd_shell *s)
 	return -QD_ERR_IO;
 }
 
-/* Waiting would be for ever. Nothing is handed over: for the others and for the runner, quorumd has died, and the group
- * starts elsewhere. Else *by says when that may be. */
-static bool leaves_unproved(struct qd_shell *s, struct qd_mono *by)
-{
-	const char *group = "";
-	*by = QD_NEVER;
-	if (!s->shutting_down || !qd_mono_is_never(s->watchdog.reset_at))
-		return false;
-	if (s->node.arbiter.state == QD_ARB_RESET) { /* and no reset comes */
-		qd_shell_say(s, QD_LEVEL_ERROR,
-			     "ended without proof that the group is stopped: stop what is left of it by hand "
-			     "before it runs elsewhere");
-		return true;
-	}
-	if (s->groups != NULL)
-		*by = qd_shell_groups_holdup(s->groups, s->shutdown_at, &group);
-	if (!qd_mono_reached(s->now, *by))
-		return false;
-	if (qd_shell_watchdog_by(s) != QD_RESET_BY_NOTHING) {
-		qd_shell_say(s, QD_LEVEL_ERROR,
-			     "ended without proof that group %s is stopped: its time is over, and the reset "
-			     "is to stop it",
-			     group);
-		return true;
-	}
-	*by = QD_NEVER;
-	if (!s->said_holdup)
-		qd_shell_say(s, QD_LEVEL_ERROR,
-			     "group %s cannot be stopped, and nothing resets this machine: quorumd stays, so "
-			     "that it "
-			     "starts nowhere else. Stop it by hand, or mend its stop",
-			     group);
-	s->said_holdup = true;
-	return false;
-}
-
 int qd_shell_run(struct qd_shell *s)
 {
 	if (s->off) /* ended before it had begun */
@@ -285,10 +249,18 @@ int qd_shell_run(struct qd_shell *s)
 			return 0;
 		if (is_useless(s) || (waits_in_vain(s) && !s->shutting_down))
 			return give_up(s);
-		struct qd_mono wake;
-		if (leaves_unproved(s, &wake))
+		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
+		    qd_mono_is_never(s->watchdog.reset_at)) {
+			/* No reset comes, so waiting would be for ever. The runner goes on trying to stop. */
+			qd_shell_say(s, QD_LEVEL_ERROR,
+				     "ended without proof that the group is stopped: stop what is left of it "
+				     "by hand "
+				     "before it runs elsewhere");
 			return -QD_ERR_REFUSED;
-		wake = qd_mono_min(wake, qd_mono_min(deadline_of(s), qd_stamper_deadline(&s->stamper)));
+		}
+		struct qd_mono wake = qd_mono_min(deadline_of(s), qd_stamper_deadline(&s->stamper));
+		if (s->shutting_down && s->groups != NULL)
+			wake = qd_mono_min(wake, qd_shell_groups_holdup(s->groups, s->shutdown_at, s->now));
 		wake = qd_mono_min(wake,
 				   qd_mono_min(qd_judge_deadline(s->judge), qd_shell_watchdog_deadline(s)));
 		if (s->net != NULL)

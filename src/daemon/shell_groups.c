@@ -36,6 +36,7 @@ struct qd_shell_groups {
 	struct told told[QD_GROUPS_MAX]; /* of the slot with the same index */
 	struct qd_history history;
 	struct qd_stopwatch stopwatch;
+	bool said_holdup;
 	struct qd_diary *diary;
 };
 
@@ -133,16 +134,23 @@ bool qd_shell_groups_looked(const struct qd_shell_groups *g)
 	return g->groups.looked;
 }
 
-struct qd_mono qd_shell_groups_holdup(const struct qd_shell_groups *g, struct qd_mono since,
-				      const char **name)
+struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono since, struct qd_mono now)
 {
-	const struct qd_holdup h =
-		g->table != NULL ? qd_groups_holdup(&g->groups, g->table) : (struct qd_holdup){0};
+	if (g->table == NULL || g->said_holdup)
+		return QD_NEVER;
+	const struct qd_holdup h = qd_groups_holdup(&g->groups, g->table);
 	if (h.group == 0)
 		return QD_NEVER;
-	*name = name_of(g, h.group);
 	/* The leader orders each stop, and there may have been none just then. */
-	return qd_mono_add(since, qd_span_add(h.within, g->config.conf->times.takeover));
+	const struct qd_mono by = qd_mono_add(since, qd_span_add(h.within, g->config.conf->times.takeover));
+	if (qd_mono_before(now, by))
+		return by;
+	g->said_holdup = true;
+	say(g, QD_LEVEL_ERROR, "the shutdown waits for group %s, which %s", name_of(g, h.group),
+	    qd_groups_find(&g->groups, h.group)->is == QD_GROUP_IS_STUCK
+		    ? "cannot be stopped: stop it by hand, or mend its stop"
+		    : "was not told to stop yet: \"quorumctl why\" says what it waits for");
+	return QD_NEVER;
 }
 
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)

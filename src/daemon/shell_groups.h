@@ -33,9 +33,9 @@ bool qd_shell_groups_looked(const struct qd_shell_groups *g);
 /* One of them is in maintenance on this node. */
 bool qd_shell_groups_keep(const struct qd_shell_groups *g);
 
-/* Of a node that leaves since then: until when it waits for the group that holds it up, and its name. QD_NEVER: none does. */
-struct qd_mono qd_shell_groups_holdup(const struct qd_shell_groups *g, struct qd_mono since,
-				      const char **name);
+/* Of a node that leaves since then: says once which group holds it up, when its time is over. When to ask again. The node
+ * stays, for its end would let the others start what still runs here. */
+struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono since, struct qd_mono now);
 
 /* The groups of a configuration that came into force; it is taken over (malloc'ed). */
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table);

@@ -126,7 +126,6 @@ struct qd_shell {
 	bool lacks_script;	 /* the configuration in force has a group.script, and this start runs none */
 	bool shutting_down;
 	struct qd_mono shutdown_at;
-	bool said_holdup;
 	bool runner_lost;
 	uint64_t epoch;
 	struct qd_mono now; /* of the present turn */

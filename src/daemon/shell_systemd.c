@@ -25,7 +25,7 @@ struct qd_mono qd_shell_say_alive(struct qd_shell *s)
 void qd_shell_say_stopping(const struct qd_shell *s)
 {
 	const struct qd_table *t = s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
-	/* As long as qd_shell_groups_holdup() may say. */
+	/* qd_shell_groups_holdup() speaks before systemd acts. */
 	const struct qd_span groups =
 		t != NULL ? qd_span_add(qd_table_stop_span(t, NULL), s->conf.times.takeover) : QD_SPAN_ZERO;
 	const struct qd_span longest = groups.ns > s->conf.stop_timeout.ns ? groups : s->conf.stop_timeout;

@@ -109,7 +109,7 @@ YAML
   rm "$T/says.web.server.beta"
   ctl 1 group reset web
   touch "$T/fails.web.alpha"
-  run -1 ctl 3 group move web alpha
+  run -1 ctl 1 group move web alpha
   echo "$output"
   [[ $output == *'it did not start on alpha, and runs on beta: server failed on alpha: start: exit status 1'* ]]
   rm "$T/fails.web.alpha"

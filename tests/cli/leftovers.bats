@@ -45,39 +45,18 @@ leads_with_quorum() {
   tgt_wait 30 is 3 db 'online on gamma'
 }
 
-has_ended() {
-  ! kill -0 "$1" 2>/dev/null
-}
-
-@test "without a reset a shutdown waits for a stop that fails, and the group starts nowhere else" {
-  sed -i 's/wanted: offline,/preferred_owners: alpha,/' "$T/groups"
+@test "a shutdown waits for a stop that fails, names the group when its times are over, and hands nothing over" {
+  sed -i 's/wanted: offline,/preferred_owners: alpha, terminate_timeout: 2s,/' "$T/groups"
   groups_start 1 2 3
   tgt_wait 30 is 3 web 'online on alpha'
   touch "$T/sticks.alpha"
+  local began=${EPOCHREALTIME/./}
   kill -TERM "$NODE_PID_1"
-  tgt_wait 30 grep 'group web cannot be stopped, and nothing resets this machine' "$T/n1/log"
+  tgt_wait 30 grep 'the shutdown waits for group web, which cannot be stopped' "$T/n1/log"
+  ((${EPOCHREALTIME/./} - began >= 2500000))
   [ "$(runs web)" = web.alpha ]
+  run -1 grep "left the view" "$T/n1/log"
   rm "$T/sticks.alpha"
   wait "$NODE_PID_1"
   NODE_PID_1=
-}
-
-@test "with a reset it waits as long as the times say, and ends without calling the group stopped" {
-  sed -i 's/wanted: offline,/owners: alpha, terminate_timeout: 2s,/' "$T/groups"
-  touch "$T/reset"
-  printf 'watchdog: optional\nwatchdog_device: %s/reset\n' "$T" >>"$T/n1/conf.yaml"
-  groups_start 1 2 3
-  tgt_wait 30 is 3 web 'online on alpha'
-  touch "$T/sticks.alpha"
-  local began=${EPOCHREALTIME/./} status=0
-  kill -TERM "$NODE_PID_1"
-  tgt_wait 30 has_ended "$NODE_PID_1"
-  ((${EPOCHREALTIME/./} - began >= 2500000))
-  wait "$NODE_PID_1" || status=$?
-  NODE_PID_1=
-  [ $status = 77 ]
-  grep 'ended without proof that group web is stopped' "$T/n1/log"
-  [ "$(runs web)" = web.alpha ]
-  run -1 grep 'web is offline$' <(sed '1,/web is online/d' "$T/n1/log")
-  run -1 grep -e "left the view" -e "hand over to" <(sed "1,/shutting down/d" "$T/n1/log")
 }
