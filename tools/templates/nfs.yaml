@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # A folder that is exported by NFS. The kernel has one NFS server: one such group in a cluster, with as many exports as needed.
-# Every node: apt install nfs-kernel-server resource-agents; systemctl disable --now nfs-server; mkdir /srv/nfs
+# Every node: apt install nfs-kernel-server resource-agents, and then the following. nfsdcld has the clients' records open,
+# which move with the disk: it must end with the server.
+#   mkdir -p /srv/nfs /etc/systemd/system/nfsdcld.service.d
+#   printf '%s\n' '[Unit]' 'PartOf=nfs-server.service' >/etc/systemd/system/nfsdcld.service.d/quorumd.conf
+#   systemctl disable --now nfs-server nfsdcld
+# For the locks of NFSv3, nfs_ip needs a name in the DNS or in /etc/hosts.
 # Once, on one node: mkfs.ext4 -L nfs on the disk, and while it is mounted on /srv/nfs:
 #   mkdir /srv/nfs/state /srv/nfs/data
 groups:
