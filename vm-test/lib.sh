@@ -157,6 +157,13 @@ guest_disks() {
   done
 }
 
+# A guest's TSC is this machine's. Its kernel may misjudge the rate when it boots on a busy one, and all its clocks with it.
+# "cpu MHz" is that rate where nothing measures or scales the frequency.
+guest_tsc() {
+  grep -qw aperfmperf /proc/cpuinfo || [ -e /sys/devices/system/cpu/cpu0/cpufreq ] ||
+    awk '/^cpu MHz/ { printf " tsc_early_khz=%d", $4 * 1000; exit }' /proc/cpuinfo
+}
+
 # guest_start NAME ROLE [option=value ...]; QEMU arguments of a case go into the array GUEST_QEMU
 guest_start() {
   local name=$1 role=$2 number append net=() disks bridge
@@ -166,7 +173,7 @@ guest_start() {
   guest_taps "$name"
   guest_initrd
   mapfile -t disks < <(guest_disks "$name")
-  append="console=ttyS0 quiet panic=-1 tsc=reliable mitigations=off random.trust_cpu=on no_timer_check"
+  append="console=ttyS0 quiet panic=-1 tsc=reliable mitigations=off random.trust_cpu=on no_timer_check$(guest_tsc)"
   append+=" role=$role name=$name ip=10.77.0.$number/24,10.77.1.$number/24 $*"
   for bridge in 0 1; do
     net+=(-netdev "tap,id=n$bridge,ifname=$name-$bridge,script=no,downscript=no"

@@ -8,6 +8,7 @@
 #   pg_all_are_back               boot those that are off, and wait until the cluster is healthy
 #   pg_phases NODE SINCE          print what happened there when; pg_phase_times: the same as the numbers of PG_PHASES
 #   pg_end                        end the client; no row that was acknowledged may be missing
+#   RENEW=6s                      longer times than the default, for a machine that is too busy for that
 # shellcheck source=vm-test/server.sh
 . "$VM_HERE/server.sh"
 # shellcheck disable=SC2034  # for guest_exec
@@ -17,6 +18,7 @@ pg_model=node_and_disk
 pg_nodes=(node1 node2)
 pg_boot=() # options of the guests
 pg_owner=node1
+pg_disks=$SERVER_DISK # of the resource "disk"
 pg_quorum_disk="paths: ['iscsi://10.77.0.10/$TARGET_IQN/0'], initiator: 'iqn.2026-01.test:quorumd'"
 
 pg_configuration() { # MORE
@@ -27,12 +29,13 @@ key_file: /etc/quorumd/payroll.key
 nodes:
 $(for n in "${pg_nodes[@]#node}"; do echo "  node$n: {id: $n, addresses: [10.77.0.$n, 10.77.1.$n]}"; done)
 quorum: {model: $pg_model}
+${RENEW:+times: {renew: $RENEW\}}
 $([ $pg_model = node_majority ] || echo "quorum_disk: {$pg_quorum_disk}")
 groups:
   payroll:
     preferred_owners: [node1, node2]
     resources:
-      disk: {type: "ocf:quorumd:disk", recover: behind_disk, parameters: {device: $SERVER_DISK}}
+      disk: {type: "ocf:quorumd:disk", recover: behind_disk, parameters: {device: "$pg_disks"}}
       files:
         type: ocf:quorumd:filesystem
         parameters: {device: $SERVER_DISK, directory: /srv/payroll, make_directory: "true"}
@@ -68,7 +71,7 @@ pg_begin() {
 }
 
 pg_client_begin() {
-  nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig TERM \
+  nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL \
     /usr/bin/python3 "$VM_HERE/rows.py" $pg_address "$VM_RUN/rows" >"$VM_RUN/rows.out" 2>&1 &
   pg_client=$!
   need "a client writes" 30 pg_rows_since 0
@@ -89,7 +92,15 @@ pg_join() {
   [ "$1" != node1 ] || [ -e "$VM_RUN/rows" ] || [ $pg_model = node_majority ] ||
     guest_exec node1 "quorumctl disk format --config /etc/quorumd/quorumd.yaml" >/dev/null || die "no quorum disk"
   guest_exec "$1" "quorumctl cluster create /etc/quorumd/quorumd.yaml" >/dev/null || die "no store on $1"
+  [ ${#pg_boot[@]} = 0 ] || pg_log_outside "$1"
   pg_quorumd "$1"
+}
+
+# A reset takes the log with it, so the console gets a copy, with the time.
+# shellcheck disable=SC2016  # the guest's shell expands it
+pg_log_outside() {
+  guest_exec "$1" 'touch /tmp/quorumd.log
+    (tail -f /tmp/quorumd.log | while read -r line; do echo "${EPOCHREALTIME%???} $line"; done >/dev/console &)' >/dev/null
 }
 
 pg_quorumd() { guest_exec "$1" 'quorumd >>/tmp/quorumd.log 2>&1 &' >/dev/null; }

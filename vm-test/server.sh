@@ -27,9 +27,9 @@ servers_install() {
   cp "$VM_HERE/vm-init" "$VM_RUN/overlay/"
 }
 
-# The target's store, with the database on LUN 2.
+# The target's store, with the database on LUN 2, and what the case has put into $VM_RUN/store.
 servers_store() {
-  mkdir "$VM_RUN/store"
+  mkdir -p "$VM_RUN/store"
   cp --sparse=always "$IMAGE_DATA" "$VM_RUN/store/lun$SERVER_LUN"
   truncate -s +1M "$VM_RUN/store/lun$SERVER_LUN" # beside the file system
   truncate -s 1G "$VM_RUN/target.a.store.disk"
@@ -81,7 +81,11 @@ server_disks() {
   wait_until 90 server_has_disk "$1" && { [ "$SERVER_PATHS" = 1 ] || wait_until 90 server_has_paths "$1" 2; }
 }
 
-# server_has_paths NAME COUNT: that dm-multipath uses
+# server_has_paths NAME COUNT [DISK]: that dm-multipath uses
 server_has_paths() {
-  [ "$(guest_exec "$1" "udevadm settle; multipathd show map 3${SERVER_DISK##*0x} raw format %N" | xargs)" = "$2" ]
+  local disk=${3:-$SERVER_DISK}
+  [ "$(guest_exec "$1" "udevadm settle; multipathd show map 3${disk##*0x} raw format %N" | xargs)" = "$2" ]
 }
+
+# portal NUMBER NODE add|del: add makes it silent towards that node
+portal() { guest_exec target "ip route $3 blackhole 10.77.$1.${2#node}/32"; }

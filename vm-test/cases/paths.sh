@@ -6,8 +6,6 @@
 # shellcheck disable=SC2034  # for pg_begin
 SERVER_PATHS=2 pg_model=disk_only pg_quorum_disk="device: ${SERVER_DISK/f722/f720}"
 
-# portal NUMBER NODE add|del: add makes it silent towards that node
-portal() { guest_exec target "ip route $3 blackhole 10.77.$1.${2#node}/32"; }
 status() { guest_exec "$1" "quorumctl status --json | cat" | gojq -r "$2" 2>/dev/null; }
 quorum_paths() { [ "$(status "$1" '[.paths[] | select(.state == "ready")] | length')" = "$2" ]; }
 starts() { guest_exec "$1" "grep -c 'starting PostgreSQL' /tmp/quorumd.log"; }
@@ -18,6 +16,7 @@ moves_to() { guest_exec "$1" "quorumctl group reset payroll; quorumctl group mov
 pg_begin ""
 need "node1 has two paths to both disks" 60 has_paths node1 2
 check "it holds the quorum disk" [ "$(status node1 .state)" = owner ]
+bad_before=$(status node1 .stats.rounds_bad)
 for number in 0 1; do
   portal $number node1 add
   need "path $number is lost" 90 server_has_paths node1 1
@@ -25,6 +24,9 @@ for number in 0 1; do
   portal $number node1 del
   need "it is back" 120 has_paths node1 2
 done
+note "$(status node1 '.stats | tojson')"
+check "the path that beat was cut" pg_said node1 "is ours on another nexus"
+check "no round was missed" [ "$(status node1 .stats.rounds_bad)" -eq "$bad_before" ]
 check "no lease has ended, and no write has failed" never_lost node1
 
 note "node2 takes over with one path; its other one was never registered"
