@@ -522,6 +522,8 @@ void qd_runner_lost(struct qd_runner *r, struct qd_mono now)
 	if (may_run(r) || is_stopping(r))
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: what was started is stopped (%s)",
 			    qd_runner_phase_name(r->phase));
+	else if (qd_works_run(&r->works))
+		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups that it started are stopped");
 	else if (!qd_works_keep(&r->works))
 		qd_log_line(QD_LEVEL_NOTICE, "quorumd has ended, and nothing that it started runs");
 	stop_alone(r, now);
