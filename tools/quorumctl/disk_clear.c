@@ -56,7 +56,8 @@ static int take_over(const struct qd_disk *d, const struct qd_disk_use *u, uint6
 			 false); /* the session's end does the same on most */
 	return outcome == QD_OUTCOME_CONFLICT
 		       ? qd_disk_refuse(d, QD_ERR_IN_USE,
-					"its holder has renewed it this moment: stop it first")
+					"its holder has renewed it this moment: stop it first. Or an earlier "
+					"quorumctl holds it, and the target wants another name: --initiator")
 		       : qd_disk_failed(d, "PREEMPT", outcome);
 }
 
