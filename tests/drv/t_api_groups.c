@@ -278,9 +278,9 @@ static void outputs(void)
 	     "{\"unix_ms\":2000,\"node\":\"beta\",\"resource\":\"server\",\"level\":\"notice\",\"text\":\"it "
 	     "is \\\\x1b[1m bad\"},"
 	     "{\"unix_ms\":2000,\"node\":\"alpha\",\"resource\":\"server\",\"level\":\"notice\",\"text\":"
-	     "\"x\"}]}");
+	     "\"x\"}],\"not_kept\":[]}");
 	UNIT_EQUAL(asks("GET", "/v1/groups/web/output?resource=server", ""), 200);
-	says("{\"lines\":[]}");
+	says("{\"lines\":[],\"not_kept\":[]}");
 	end();
 	begin(false);
 	UNIT_EQUAL(asks("GET", "/v1/groups/web/output", ""), 403);
