@@ -83,7 +83,8 @@ YAML
   mkdir "$T/gate"
   {
     echo groups:
-    for n in $(seq 34); do echo "  g$n: {command: /bin/false, restart_threshold: 0}"; done
+    # again and again: what has failed before the first look of quorum-api is no news
+    for n in $(seq 34); do echo "  g$n: {command: /bin/false, restart_threshold: 0, retry_period: 2s}"; done
   } >"$T/groups"
   groups_start 1
   tgt_wait 60 grep '64 alerts wait' "$T/n1/log"
