@@ -16,7 +16,8 @@
 # Variants: gcc and clang (as shipped), plain (gcc, not hardened: valgrind, nm, simulator), fast (plain as fast as gcc
 #   makes it: build/sim, for runs of hours; nothing else),
 #   asan (gcc, ASan+UBSan), mutants (plain with -DQD_MUTANTS), fuzz (clang, libFuzzer+ASan+UBSan),
-#   explore (as mutants, for three nodes at most: build/explore/explore, nothing else), demo (what make demo runs).
+#   explore (as mutants, for three nodes at most: build/explore/explore, nothing else), demo (what make demo runs),
+#   arm64 (as shipped, by the cross compiler: objects only).
 
 VERSION := 0.1.0
 
@@ -67,10 +68,17 @@ WARN_GCC := -Wlogical-op -Wduplicated-cond -Wduplicated-branches -Wjump-misses-i
 	-Wformat-signedness -Wstringop-overflow=4
 # The sanitizers' own code makes gcc's flow-based warnings guess wrong.
 WARN_SAN := $(filter-out -Wnull-dereference,$(WARN)) -Wno-maybe-uninitialized -Wno-stringop-overflow
-HARD := -D_FORTIFY_SOURCE=3 -fstack-protector-strong -fstack-clash-protection -fcf-protection=full \
-	-ftrivial-auto-var-init=zero
-# clang 14 wants to be told twice.
-HARD_CLANG := -enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang
+# $(call accepted,compiler,flags): the flags, if that compiler and its C library take them without a warning
+accepted = $(shell echo 'int main(void) { return 0; }' | \
+	$1 -O2 -Werror $2 -include string.h -S -o /dev/null -x c - 2>/dev/null && echo $2)
+# $(call hardening,compiler): what it has on its architecture. clang 14 wants to be told twice to zero variables.
+hardening = $(strip $(or $(call accepted,$1,-D_FORTIFY_SOURCE=3),$(call accepted,$1,-D_FORTIFY_SOURCE=2)) \
+	$(call accepted,$1,-fstack-protector-strong) $(call accepted,$1,-fstack-clash-protection) \
+	$(or $(call accepted,$1,-fcf-protection=full),$(call accepted,$1,-mbranch-protection=standard)) \
+	$(or $(call accepted,$1,-ftrivial-auto-var-init=zero),$(call accepted,$1,-ftrivial-auto-var-init=zero \
+	-enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang)))
+# $(call hard,variant): its compiler is asked once, and only after `deps` has installed it.
+hard = $(or $(HARD_$1),$(eval HARD_$1 := $(call hardening,$(CC_$1)))$(HARD_$1))
 SAN := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 LINK_HARD := -pie -Wl,-z,relro,-z,now,-z,noexecstack
 
@@ -78,16 +86,18 @@ CFLAGS ?= -O2 -g
 CPPFLAGS ?=
 LDFLAGS ?=
 WERROR := $(if $(filter 1 true yes,$(CI)),-Werror)
-$(foreach v,gcc clang plain fast mutants fuzz explore,$(eval WERROR_$v := $(WERROR)))
+$(foreach v,gcc clang plain fast mutants fuzz explore arm64,$(eval WERROR_$v := $(WERROR)))
 
-VARIANTS := gcc clang plain fast asan mutants fuzz explore demo
+VARIANTS := gcc clang plain fast asan mutants fuzz explore demo arm64
 
 CC_gcc := $(GCC)
-FLAGS_gcc := $(CFLAGS) $(WARN) $(WARN_GCC) $(HARD)
+FLAGS_gcc = $(CFLAGS) $(WARN) $(WARN_GCC) $(call hard,gcc)
 LINK_gcc := $(LINK_HARD)
 CC_clang := $(CLANG)
-FLAGS_clang := $(CFLAGS) $(WARN) $(HARD) $(HARD_CLANG)
+FLAGS_clang = $(CFLAGS) $(WARN) $(call hard,clang)
 LINK_clang := $(LINK_HARD)
+CC_arm64 := aarch64-linux-gnu-gcc
+FLAGS_arm64 = -O2 $(WARN) $(WARN_GCC) $(call hard,arm64)
 CC_plain := gcc
 # -g1 has the lines that valgrind and the sanitizers print, and compiles faster.
 FLAGS_plain := -O2 -g1 $(WARN) $(WARN_GCC)
@@ -121,8 +131,10 @@ DEFS_SHELL := -D_GNU_SOURCE= -DQD_VERSION='"$(VERSION)"' -DQD_SYSCONFDIR='"/etc/
 
 # pkg-config is asked once, and only when something is about to be compiled: on a bare machine it is
 # installed by `deps` first.
-PKGS := libiscsi libsodium libsystemd yaml-0.1 expat jansson libmicrohttpd libcurl
+PKGS := libiscsi libsodium libsystemd yaml-0.1 expat jansson libmicrohttpd libcurl libmnl
 PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell pkg-config --cflags $(PKGS)))$(PKG_CFLAGS)
+# The cross compiler reads this machine's headers of the libraries, but after those of its own C library.
+pkg_cflags = $(if $(filter arm64,$1),$(patsubst -I%,-idirafter %,$(PKG_CFLAGS)),$(PKG_CFLAGS))
 
 # Libraries by archive; a program gets those of all it links, and keeps what it uses (--as-needed).
 LIBS_drv := -liscsi -lsodium -lsystemd
@@ -133,6 +145,7 @@ LIBS_store := -lsodium
 LIBS_daemon := -lsystemd -lsodium
 LIBS_runner := -lsystemd
 LIBS_agent := -lsystemd
+LIBS_address := -lmnl
 LIBS_check := -lcurl
 LIBS_disk := -lsgutils2 -lblkid
 LIBS_api := -lmicrohttpd -ljansson -lsystemd -lsodium
@@ -192,7 +205,7 @@ EXTRA := $(foreach f,$(EXTRA_SRC),$(call extra_name,$f))
 # ---------------------------------------------------------------- entry targets
 
 .PHONY: all programs check check-all demo sim bench asan tidy model fuzz vm-test install shipped deb help
-.PHONY: explore unit drv cli cluster console templates upgrade conform lint fuzz-build analyze format clean deps FORCE
+.PHONY: explore unit drv cli cluster console templates upgrade conform lint fuzz-build analyze arm64 format clean deps FORCE
 
 LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) $(if $(SIM),sim sim-mutants))
 
@@ -290,6 +303,10 @@ analyze: deps-build
 	@for f in $(wildcard src/*/*.c tools/*/*.c); do echo "$$f"; \
 	  $(GCC) -std=c11 -O2 $(INCLUDES) $(DEFS_SHELL) -fanalyzer -c -o /dev/null "$$f" || exit 1; done
 
+## arm64: compile everything that is installed for arm64; nothing is linked or run
+arm64: $(patsubst %.c,$B/arm64/%.o,$(wildcard src/*/*.c tools/quorumctl/*.c witness/*.c))
+$B/arm64/.flags: | deps-arm64
+
 ## model: the model checker
 model: deps-test
 	@$(or $(firstword $(wildcard tests/model/run tests/model/run.sh)),false)
@@ -358,7 +375,7 @@ help:
 	@echo "Variables: CC=gcc|clang CI=1 (warnings are errors) V=$(subst $() ,|,$(VARIANTS)) DESTDIR= PREFIX=$(PREFIX)"
 
 ## deps: install the Debian packages of packages.txt that are missing
-DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb deps-console
+DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb deps-console deps-arm64
 .PHONY: $(DEPS) deps-templates
 deps: $(DEPS)
 $(DEPS) deps-templates: deps-%:
@@ -407,16 +424,16 @@ QUIET_AR = @echo "  AR   $@";
 endif
 
 define variant
-$B/$1/.flags: FORCE
-	@mkdir -p $$(@D); flags=$$(call quote,$(CC_$1) $(FLAGS_$1) $(CPPFLAGS)); \
+$B/$1/.flags: FORCE | deps-build
+	@mkdir -p $$(@D); flags=$$(call quote,$(CC_$1) $$(FLAGS_$1) $$(CPPFLAGS)); \
 	  [ "$$$$(cat $$@ 2>/dev/null)" = "$$$$flags" ] || echo "$$$$flags" >$$@
 
 $(addprefix $B/$1/,$(DEFS_OBJECTS)): $B/.defs
 $B/$1/src/api/page.o: $(wildcard src/console/*)
 $B/$1/%.o: %.c $B/$1/.flags | deps-build
 	@mkdir -p $$(@D)
-	$$(QUIET_CC)$(CC_$1) -std=c11 $$(INCLUDES) $$(if $$(filter $(PURE_DIRS),$$(patsubst %/,%,$$(dir $$<))),,$$(DEFS_SHELL) $$(PKG_CFLAGS)) \
-	  $(FLAGS_$1) $(WERROR_$1) $$(PIC) $(CPPFLAGS) -MMD -MP -c -o $$@ $$< 2>$$@.warned; \
+	$$(QUIET_CC)$(CC_$1) -std=c11 $$(INCLUDES) $$(if $$(filter $(PURE_DIRS),$$(patsubst %/,%,$$(dir $$<))),,$$(DEFS_SHELL) $$(call pkg_cflags,$1)) \
+	  $$(FLAGS_$1) $(WERROR_$1) $$(PIC) $(CPPFLAGS) -MMD -MP -c -o $$@ $$< 2>$$@.warned; \
 	  rc=$$$$?; if [ -s $$@.warned ]; then cat $$@.warned >&2; else rm -f $$@.warned; fi; exit $$$$rc
 
 # The client library is also a shared one: it and what it takes from below must be position independent.
