@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/alert_run.h"
 
-#include "drv/say.h"
+#include "api/log.h"
 #include "runner/process.h"
 
 #include <errno.h>
@@ -139,8 +139,8 @@ static void watch(const struct qd_conf_alerts *conf, const json_t *alert)
 		trouble = exited;
 	}
 	if (trouble != NULL)
-		qd_say(stderr, "<4>quorum-api: alerts.script: %s: %s%s%s", value_of(alert, "ALERT"), trouble,
-		       r.words[0] != '\0' ? ": " : "", r.words);
+		qd_api_log(LOG_WARNING, "alerts.script: %s: %s%s%s", value_of(alert, "ALERT"), trouble,
+			   r.words[0] != '\0' ? ": " : "", r.words);
 }
 
 pid_t qd_alert_run(const struct qd_conf_alerts *conf, const json_t *alert)

@@ -5,7 +5,7 @@
 #include "api/alert_run.h"
 #include "api/daemon.h"
 #include "drv/loop.h"
-#include "drv/say.h"
+#include "api/log.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -72,8 +72,7 @@ static void drop_one(struct qd_alerts *a)
 		i++;
 	(void)json_array_remove(a->waiting, i < WAITING_MAX ? i : 0);
 	if (a->dropped++ == 0)
-		qd_say(stderr, "<4>quorum-api: alerts.script: %d alerts wait: older ones are dropped",
-		       WAITING_MAX);
+		qd_api_log(LOG_WARNING, "alerts.script: %d alerts wait: older ones are dropped", WAITING_MAX);
 }
 
 static void take(struct qd_alerts *a, json_t *alert)
@@ -160,7 +159,7 @@ struct qd_alerts *qd_alerts_open(sd_event *event, const char *control_socket,
 	    qd_daemon_open(event, control_socket, &events, &a->daemon) == 0 &&
 	    sd_event_add_time_relative(event, &a->tick, CLOCK_MONOTONIC, 0, 10000, on_tick, a) >= 0)
 		return a;
-	qd_say(stderr, "<3>quorum-api: alerts.script is not run: %s", strerrordesc_np(ENOMEM));
+	qd_api_log(LOG_ERR, "alerts.script is not run: %s", strerrordesc_np(ENOMEM));
 	qd_alerts_close(a);
 	return NULL;
 }

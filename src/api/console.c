@@ -6,7 +6,7 @@
 #include "api/page.h"
 #include "base/assert.h"
 #include "drv/loop.h"
-#include "drv/say.h"
+#include "api/log.h"
 
 #include <sodium.h>
 
@@ -58,7 +58,7 @@ static void note(const struct qd_exchange *x, int priority, const char *what)
 	char host[NI_MAXHOST] = "somebody";
 	(void)getnameinfo(from, len, host, sizeof(host), NULL, 0,
 			  NI_NUMERICHOST); /* else it stays somebody */
-	qd_say(stderr, "<%d>quorum-api: console: %s %s", priority, host, what);
+	qd_api_log(priority, "console: %s %s", host, what);
 }
 
 /* As the browser says. Another site has no token, but it could guess, and use up the guesses of its visitor. */

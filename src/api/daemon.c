@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/daemon.h"
 
+#include "api/log.h"
 #include "control/wire.h"
 #include "quorumd/errors.h"
 
@@ -71,8 +72,7 @@ static int on_readable(sd_event_source *source, int fd, uint32_t events, void *c
 		if (good)
 			continue;
 		if (n > 0)
-			(void)fputs("<3>quorum-api: quorumd is of another version: install both together\n",
-				    stderr);
+			qd_api_log(LOG_ERR, "quorumd is of another version: install both together");
 		lose(d);
 	}
 	return 0;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/door.h"
 
+#include "api/log.h"
 #include "control/text.h"
 #include "quorumd/errors.h"
 #include "control/peer.h"
@@ -68,8 +69,7 @@ static int on_child_gone(sd_event_source *source, int fd, uint32_t events, void 
 	(void)fd;
 	(void)events;
 	lose_child(d);
-	(void)fputs("<4>quorum-api: the process for everybody but root has ended: it is started again\n",
-		    stderr);
+	qd_api_log(LOG_WARNING, "the process for everybody but root has ended: it is started again");
 	if (sd_event_source_set_time_relative(d->timer, AGAIN_US) < 0)
 		return -EIO;
 	return sd_event_source_set_enabled(d->timer, SD_EVENT_ONESHOT);

@@ -6,7 +6,7 @@
 #include "conf/body.h"
 #include "control/text.h"
 #include "drv/loop.h"
-#include "drv/say.h"
+#include "api/log.h"
 
 #include <sodium.h>
 
@@ -98,10 +98,10 @@ static int on_child(sd_event_source *source, const siginfo_t *info, void *contex
 	struct qd_errand_result result = {.id = r->id};
 	const int output = qd_errand_run_end(&r->process, info, &result);
 	if (result.outcome == QD_ERRAND_RAN)
-		qd_say(stderr, "<5>quorum-api: console: %s has ended with status %u", qd_errand_name(r->verb),
-		       result.status);
+		qd_api_log(LOG_NOTICE, "console: %s has ended with status %u", qd_errand_name(r->verb),
+			   result.status);
 	else
-		qd_say(stderr, "<4>quorum-api: console: %s: %s", qd_errand_name(r->verb), result.why);
+		qd_api_log(LOG_WARNING, "console: %s: %s", qd_errand_name(r->verb), result.why);
 	reply(r->gate, &result, output);
 	if (output >= 0)
 		(void)close(output); /* the other end has its own */
@@ -125,8 +125,8 @@ static bool begin(struct qd_errand_gate *g, const struct qd_errand *c, int text,
 		return refuse(result, QD_ERRAND_FAILED, strerrordesc_np(errno));
 	if (sd_event_add_child(g->event, &r->child, r->process.pid, WEXITED, on_child, r) < 0)
 		(void)sd_event_exit(g->event, EXIT_FAILURE); /* quorum-runner starts a new one */
-	qd_say(stderr, "<5>quorum-api: console: root runs %s%s%s%s%s", qd_errand_name(c->verb),
-	       c->name[0] != '\0' ? " " : "", c->name, c->to[0] != '\0' ? " to " : "", c->to);
+	qd_api_log(LOG_NOTICE, "console: root runs %s%s%s%s%s", qd_errand_name(c->verb),
+		   c->name[0] != '\0' ? " " : "", c->name, c->to[0] != '\0' ? " to " : "", c->to);
 	return true;
 }
 
@@ -142,15 +142,14 @@ static int on_packet(sd_event_source *source, int fd, uint32_t events, void *con
 	if (len > 0 && qd_errand_decode(packet, (size_t)len, &c)) {
 		struct qd_errand_result result = {.id = c.id};
 		if (!is_allowed(g, &c, &result) || !begin(g, &c, text, &result)) {
-			qd_say(stderr, "<4>quorum-api: console: root refuses %s: %s", qd_errand_name(c.verb),
-			       result.why);
+			qd_api_log(LOG_WARNING, "console: root refuses %s: %s", qd_errand_name(c.verb),
+				   result.why);
 			reply(g, &result, -1);
 		}
 	} else if (len >= 0) {
 		/* Also the end of the file, which would wake this up for ever. */
-		qd_say(stderr,
-		       "<3>quorum-api: console: what its process has sent is no command: none is taken "
-		       "any more; restart quorumd");
+		qd_api_log(LOG_ERR, "console: what its process has sent is no command: none is taken "
+				    "any more; restart quorumd");
 		(void)shutdown(fd, SHUT_RD); /* so that who sends is told */
 		g->io = sd_event_source_disable_unref(g->io);
 	}

@@ -15,6 +15,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -22,8 +23,13 @@
 enum {
 	STREAMS_MAX = 64,      /* /v1/events */
 	CONNECTIONS_MAX = 128, /* so that there is always room for a question beside them */
-	OF_ONE_ADDRESS_MAX = 16,
-	CROWD = 96,	  /* over the network: then the oldest connection makes room for a new one */
+	/* Over the network: of one address; and in all, before the oldest connection makes room for a new one. */
+	CONSOLE_OF_ONE_MAX = 16,
+	CONSOLE_CROWD = 96,
+	PORT_OF_ONE_MAX = 2 * QD_GROUPS_MAX, /* a load balancer may check all groups at the same moment */
+	PORT_CROWD = 3 * PORT_OF_ONE_MAX,
+	CLOSING_MAX = CONNECTIONS_MAX - CONSOLE_CROWD, /* that have made room, and are not closed yet */
+	OTHER_FILES_MAX = 3 * CONNECTIONS_MAX,	       /* of the socket, the console and all else */
 	IDLE_S = 30,	  /* an HTTP connection without a request, or a client that does not read */
 	TICK_US = 250000, /* deadlines of requests are looked at this often, while there are any */
 	GROUPS_US =
@@ -48,8 +54,9 @@ struct qd_http {
 	struct qd_stream stream;
 	uint64_t kept_alive_at;
 	struct qd_exchange *first;
+	uint32_t crowd_max;
 	uint32_t crowd_count;
-	int crowd[CROWD]; /* microhttpd's descriptors, the oldest first */
+	int crowd[PORT_CROWD]; /* microhttpd's descriptors, the oldest first */
 };
 
 /* Its connections are strangers', and it has no streams. */
@@ -62,11 +69,17 @@ static bool is_tcp(const struct qd_http *h)
 static void pump(struct qd_http *h)
 {
 	MHD_UNSIGNED_LONG_LONG ms = 0;
-	(void)MHD_run(h->mhd); /* fails only without external polling */
+	uint64_t now = 0;
+	(void)MHD_run(h->mhd);				     /* fails only without external polling */
+	(void)sd_event_now(h->event, CLOCK_MONOTONIC, &now); /* fails only without a clock */
 	qd_reads_ask(&h->reads, h->daemon, h->first, &h->seen);
-	bool waits = MHD_get_timeout(h->mhd, &ms) == MHD_YES;
+	const uint64_t probes_us = qd_reads_ask_probes(&h->reads, h->daemon, h->first, &h->seen, now);
+	uint64_t in_us = MHD_get_timeout(h->mhd, &ms) == MHD_YES ? ms * 1000 : UINT64_MAX;
+	if (probes_us != 0 && probes_us < in_us)
+		in_us = probes_us;
+	const bool waits = in_us != UINT64_MAX;
 	if (waits)
-		(void)sd_event_source_set_time_relative(h->timer, ms * 1000); /* fails only without a clock */
+		(void)sd_event_source_set_time_relative(h->timer, in_us);		      /* as above */
 	(void)sd_event_source_set_enabled(h->timer, waits ? SD_EVENT_ONESHOT : SD_EVENT_OFF); /* as above */
 	(void)sd_event_source_set_enabled(h->tick, h->first != NULL ? SD_EVENT_ONESHOT : SD_EVENT_OFF);
 }
@@ -131,7 +144,6 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *context)
 	struct qd_http *h = context;
 	(void)sd_event_now(h->event, CLOCK_MONOTONIC,
 			   &usec); /* it was due long ago, if nobody has asked since */
-	qd_reads_ask_probes(h->daemon, h->first, &h->seen);
 	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
 		if (x->asks_again)
 			ask_again(x, usec);
@@ -429,7 +441,7 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
 			leave_crowd(h, i - 1);
 	if (what != MHD_CONNECTION_NOTIFY_STARTED)
 		return;
-	if (h->crowd_count == CROWD) {
+	if (h->crowd_count == h->crowd_max) {
 		(void)shutdown(h->crowd[0], SHUT_RDWR); /* microhttpd sees the end, and closes it */
 		leave_crowd(h, 0);
 	}
@@ -444,8 +456,29 @@ static size_t unescape(void *context, struct MHD_Connection *connection, char *t
 	return strstr(text, "%00") != NULL ? strlen(text) : MHD_http_unescape(text);
 }
 
+/* As many of PORT_CROWD as this process may have descriptors for. */
+static uint32_t port_crowd(void)
+{
+	const rlim_t wanted = PORT_CROWD + OTHER_FILES_MAX;
+	struct rlimit files;
+	if (getrlimit(RLIMIT_NOFILE, &files) != 0)
+		return CONSOLE_CROWD;
+	if (files.rlim_cur >= wanted)
+		return PORT_CROWD;
+	files.rlim_cur = files.rlim_max < wanted ? files.rlim_max : wanted;
+	if (files.rlim_cur < CONSOLE_CROWD + OTHER_FILES_MAX || setrlimit(RLIMIT_NOFILE, &files) != 0)
+		return CONSOLE_CROWD;
+	return (uint32_t)(files.rlim_cur - OTHER_FILES_MAX);
+}
+
 static int open_mhd(struct qd_http *h)
 {
+	const bool is_port = h->whom == QD_HTTP_FOR_NETWORK;
+	h->crowd_max = is_port ? port_crowd() : CONSOLE_CROWD;
+	const unsigned int half = h->crowd_max / 2; /* one address never pushes all others out */
+	const unsigned int of_one = !is_port		     ? CONSOLE_OF_ONE_MAX
+				    : half < PORT_OF_ONE_MAX ? half
+							     : PORT_OF_ONE_MAX;
 	struct MHD_OptionItem tls[4] = {{MHD_OPTION_END, 0, NULL}}; /* the last one stays the end */
 	if (h->console != NULL) {
 		static char versions[] = "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2";
@@ -459,9 +492,9 @@ static int open_mhd(struct qd_http *h)
 					  (h->console != NULL ? MHD_USE_TLS : 0),
 				  0, NULL, NULL, on_request, h, MHD_OPTION_NOTIFY_COMPLETED, on_completed, h,
 				  MHD_OPTION_NOTIFY_CONNECTION, on_connection, h, MHD_OPTION_CONNECTION_LIMIT,
-				  (unsigned int)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
+				  h->crowd_max + CLOSING_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
 				  (unsigned int)IDLE_S, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
-				  is_tcp(h) ? (unsigned int)OF_ONE_ADDRESS_MAX : 0u, MHD_OPTION_ARRAY, tls,
+				  is_tcp(h) ? of_one : 0u, MHD_OPTION_ARRAY, tls,
 				  MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
 	const union MHD_DaemonInfo *info =
 		h->mhd != NULL ? MHD_get_daemon_info(h->mhd, MHD_DAEMON_INFO_EPOLL_FD) : NULL;

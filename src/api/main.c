@@ -4,8 +4,9 @@
 #include "api/errand_gate.h"
 #include "api/console.h"
 #include "api/door.h"
+#include "api/log.h"
 #include "api/port.h"
-#include "drv/say.h"
+#include "drv/log_sink.h"
 
 #include <systemd/sd-event.h>
 
@@ -63,7 +64,7 @@ static const char usage[] =
 
 static _Noreturn void fatal(const char *what, int problem)
 {
-	qd_say(stderr, "<3>quorum-api: %s: %s", what, strerrordesc_np(problem));
+	qd_api_log(LOG_ERR, "%s: %s", what, strerrordesc_np(problem));
 	exit(EXIT_FAILURE);
 }
 
@@ -216,14 +217,14 @@ static void become(const struct options *o)
 	gid_t gid = 0;
 	find_user(o->user, &uid, &gid);
 	if (uid == 0 && geteuid() == 0 && o->user[0] != '\0')
-		qd_say(stderr, "<4>quorum-api: there is no user %s: it goes on as root", o->user);
+		qd_api_log(LOG_WARNING, "there is no user %s: it goes on as root", o->user);
 	if (uid != 0 && (setgroups(0, NULL) != 0 || setgid(gid) != 0 || setuid(uid) != 0))
 		fatal("user", errno);
 	if (faccessat(AT_FDCWD, o->socket, F_OK, AT_EACCESS) != 0) {
-		qd_say(stderr,
-		       "<3>quorum-api: %s: user %s cannot reach it: allow everybody to search its "
-		       "folder (chmod a+x)",
-		       o->socket, o->user);
+		qd_api_log(LOG_ERR,
+			   "%s: user %s cannot reach it: allow everybody to search its "
+			   "folder (chmod a+x)",
+			   o->socket, o->user);
 		exit(EXIT_FAILURE);
 	}
 }
@@ -236,7 +237,7 @@ static int on_look(sd_event_source *source, uint64_t usec, void *context)
 	bool seen = lstat(p->options.socket, &now) == 0;
 	if ((!seen && errno == ENOENT) ||
 	    (seen && (now.st_ino != p->identity.st_ino || now.st_dev != p->identity.st_dev))) {
-		(void)fputs("<5>quorum-api: another one has the socket: this one ends\n", stderr);
+		qd_api_log(LOG_NOTICE, "another one has the socket: this one ends");
 		return sd_event_exit(p->event, EXIT_SUCCESS);
 	}
 	if (sd_event_source_set_time_relative(source, REPLACED_LOOK_US) < 0)
@@ -265,10 +266,10 @@ static void block_signals(void)
 static bool may_open(const struct qd_port *port)
 {
 	if (port->number != 0 && geteuid() == 0)
-		qd_say(stderr,
-		       "<3>quorum-api: %s stays closed, for root would serve it: let api.user "
-		       "name a user that exists (systemd-sysusers makes quorumd), and restart quorumd",
-		       port->key);
+		qd_api_log(LOG_ERR,
+			   "%s stays closed, for root would serve it: let api.user "
+			   "name a user that exists (systemd-sysusers makes quorumd), and restart quorumd",
+			   port->key);
 	return port->number != 0 && geteuid() != 0;
 }
 
@@ -310,7 +311,7 @@ static void read_console(struct program *p)
 	if (o->console_port.number == 0 || qd_console_open(&p->console, &o->console_names, o->console_actions,
 							   takes_commands(o) ? QD_DOOR_ERRANDS_FD : -1, why))
 		return;
-	qd_say(stderr, "<3>quorum-api: console.port stays closed: %s; then restart quorumd", why);
+	qd_api_log(LOG_ERR, "console.port stays closed: %s; then restart quorumd", why);
 	o->console_port.number = 0;
 }
 
@@ -326,11 +327,11 @@ static void open_console(struct program *p)
 	if (qd_http_open_console(p->event, p->options.control, &p->console, &port->http) == 0)
 		need(qd_port_open(p->event, port), port->key);
 	else
-		qd_say(stderr,
-		       "<3>quorum-api: console.port stays closed: TLS does not start with %s and %s: "
-		       "expected a "
-		       "certificate and its own key, as PEM without a passphrase; then restart quorumd",
-		       names->certificate, names->key);
+		qd_api_log(LOG_ERR,
+			   "console.port stays closed: TLS does not start with %s and %s: "
+			   "expected a "
+			   "certificate and its own key, as PEM without a passphrase; then restart quorumd",
+			   names->certificate, names->key);
 }
 
 static int run(struct program *p, char *const *child)
@@ -343,6 +344,7 @@ static int run(struct program *p, char *const *child)
 	gid_t gid = 0;
 	int fd = -1;
 	if (p->options.follow) {
+		qd_log_sink_detach();
 		read_console(p);
 		become(&p->options);
 	} else {
@@ -385,7 +387,6 @@ static int run(struct program *p, char *const *child)
 
 int main(int argc, char **argv)
 {
-	(void)setvbuf(stderr, NULL, _IOLBF, 0); /* whole lines: quorumd and its runner write there, too */
 	static char follow[] = "--follow";
 	struct program p = {.options = {.user = "",
 					.mode = 0660,

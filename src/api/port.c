@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/port.h"
 
-#include "drv/say.h"
+#include "api/log.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 enum {
-	BACKLOG = 64,
 	CONNECTIONS_A_TURN = 16,
 	AGAIN_US =
 		1000000, /* the quorum-api before this one ends within that, and an address may come late */
@@ -28,7 +27,7 @@ static int listen_at(const struct qd_address *address, uint16_t number)
 	if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0 &&
 	    (address->family != AF_INET6 ||
 	     setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &(int){0}, sizeof(int)) == 0) &&
-	    bind(fd, (const struct sockaddr *)&at, len) == 0 && listen(fd, BACKLOG) == 0)
+	    bind(fd, (const struct sockaddr *)&at, len) == 0 && listen(fd, SOMAXCONN) == 0)
 		return fd;
 	const int problem = errno;
 	(void)close(fd); /* nobody has come */
@@ -65,13 +64,13 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 	const int fd = listen_as_told(p);
 	(void)usec;
 	if (fd >= 0 && p->complained)
-		qd_say(stderr, "<5>quorum-api: %s %u is open now", p->key, (unsigned int)p->number);
+		qd_api_log(LOG_NOTICE, "%s %u is open now", p->key, (unsigned int)p->number);
 	if (fd >= 0)
 		return sd_event_add_io(sd_event_source_get_event(source), NULL, fd, EPOLLIN, on_connection,
 				       p);
 	if (!p->complained)
-		qd_say(stderr, "<4>quorum-api: %s %u: %s; it is tried again every second", p->key,
-		       (unsigned int)p->number, strerrordesc_np(-fd));
+		qd_api_log(LOG_WARNING, "%s %u: %s; it is tried again every second", p->key,
+			   (unsigned int)p->number, strerrordesc_np(-fd));
 	p->complained = true;
 	const int status = sd_event_source_set_time_relative(source, AGAIN_US);
 	return status < 0 ? status : sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);

@@ -3,7 +3,10 @@
 
 #include <string.h>
 
-enum { LOGS_MAX = 4 }; /* under way: quorumd drops a client for whose answers its socket has no room */
+enum {
+	LOGS_MAX = 4, /* under way: quorumd drops a client for whose answers its socket has no room */
+	PROBE_PACE_US = 100000, /* a tenth of the time that a load balancer usually gives a check at least */
+};
 
 static bool is_about_groups(enum qd_exchange_kind kind)
 {
@@ -94,16 +97,25 @@ void qd_reads_ask(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange *f
 		ask_look(r, d, first, seen);
 }
 
-void qd_reads_ask_probes(struct qd_daemon *d, struct qd_exchange *first, const struct qd_seen *seen)
+uint64_t qd_reads_ask_probes(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange *first,
+			     const struct qd_seen *seen, uint64_t now_us)
 {
-	uint64_t id = 0;
+	bool asked = false;
+	if (r->probe_id != 0)
+		return 0;
 	for (struct qd_exchange *x = first; x != NULL; x = x->next) {
 		if (!is_in_line(x) || !qd_exchange_is_probe(x->kind))
 			continue;
-		if (id == 0)
-			id = ask_snapshot(d, seen, QD_ASK_GROUPS_HERE);
-		set_asked(x, id);
+		if (!asked && now_us < r->probe_us)
+			return r->probe_us - now_us;
+		if (!asked) {
+			asked = true;
+			r->probe_id = ask_snapshot(d, seen, QD_ASK_GROUPS_HERE);
+			r->probe_us = now_us + PROBE_PACE_US;
+		}
+		set_asked(x, r->probe_id);
 	}
+	return 0;
 }
 
 void qd_reads_answer(struct qd_reads *r, struct qd_exchange *first, const struct qd_control_answer *answer,
@@ -112,6 +124,8 @@ void qd_reads_answer(struct qd_reads *r, struct qd_exchange *first, const struct
 	const struct qd_exchange *made[QD_EXCHANGE_COUNT] = {0};
 	if (answer->id == r->look_id)
 		r->look_id = 0;
+	if (answer->id == r->probe_id)
+		r->probe_id = 0;
 	for (struct qd_exchange *x = first; x != NULL; x = x->next) {
 		const struct qd_exchange *same = made[x->kind];
 		if (!x->waits || x->id == 0 || x->id != answer->id)

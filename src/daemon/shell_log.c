@@ -2,17 +2,16 @@
 #include "daemon/shell_log.h"
 
 #include "base/text.h"
+#include "drv/log_sink.h"
 
-#include <poll.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 enum {
-	LINE_MAX_BYTES = 640, /* below PIPE_BUF: a pipe that polls writable takes it whole */
+	LINE_MAX_BYTES = 640, /* below PIPE_BUF: a pipe takes it whole or not at all */
 };
 
 static struct {
@@ -79,7 +78,6 @@ void qd_shell_log(enum qd_trace_level level, const char *text)
 		return;
 	const size_t len = (size_t)n < sizeof line ? (size_t)n : sizeof line - 1;
 	line[len - 1] = '\n';
-	struct pollfd p = {.fd = STDERR_FILENO, .events = POLLOUT};
-	if (poll(&p, 1, 0) != 1 || write(STDERR_FILENO, line, len) != (ssize_t)len)
+	if (!qd_log_sink_write(line, len))
 		state.dropped++;
 }

@@ -2,18 +2,17 @@
 #include "runner/log.h"
 
 #include "base/text.h"
+#include "drv/log_sink.h"
 
 #include <limits.h>
-#include <poll.h>
 #include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { LINE_BYTES = 1024 };
 
-_Static_assert(LINE_BYTES <= PIPE_BUF, "a pipe that polls writable takes a whole line");
+_Static_assert(LINE_BYTES <= PIPE_BUF, "a pipe takes a line whole or not at all");
 
 struct log_state {
 	enum qd_trace_level level;
@@ -45,9 +44,7 @@ static int priority(enum qd_trace_level level)
 
 static void put(const char *line, int len)
 {
-	struct pollfd p = {.fd = STDERR_FILENO, .events = POLLOUT};
-	if (len <= 0 || poll(&p, 1, 0) != 1 || (p.revents & POLLOUT) == 0 ||
-	    write(STDERR_FILENO, line, (size_t)len) != len)
+	if (len <= 0 || !qd_log_sink_write(line, (size_t)len))
 		state.dropped_count++;
 }
 

@@ -114,12 +114,13 @@ measures() {
   groups_start 1 2 3
   tgt_wait 30 answers 2 /ready/web 200
   run -0 python3 - "$PORT" <<'END'
-import socket, sys
+import resource, socket, sys
+resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
 def call(source, text):
     s = socket.create_connection(('127.0.2.12', int(sys.argv[1])), 20, ('127.0.3.%d' % source, 0))
     s.sendall(text)
     return s
-crowd = [call(1 + n // 10, b'G') for n in range(140)]
+crowd = [call(1 + n // 400, b'G') for n in range(2000)]
 print(call(99, b'GET /ready/web HTTP/1.0\r\n\r\n').recv(12).decode())
 END
   [ "$output" = 'HTTP/1.1 200' ]
