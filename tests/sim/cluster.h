@@ -33,6 +33,7 @@ struct sim_cluster_options {
 	uint32_t group_count;  /* 0: by seed */
 	bool farm;	       /* the first ones are its instances, one for each node */
 	bool relations;	       /* and they depend on each other */
+	bool one_death;	       /* nothing goes wrong but that, at healing */
 	struct qd_votes votes; /* of the first configuration */
 	uint32_t nets;
 	uint32_t delay_ms[SIM_NETS_MAX];
@@ -165,7 +166,18 @@ struct sim_seen {
 	struct qd_tag told_tag;
 };
 
+/* With --one-death. */
+struct sim_death {
+	uint64_t t; /* 0: it has not come yet */
+	uint32_t events_left;
+	uint32_t machine;
+	bool of_leader;
+	bool untouched[SIM_GROUPS_MAX]; /* it ran elsewhere */
+	bool orphaned[SIM_GROUPS_MAX];	/* it ran there, has other owners, and has not begun on one yet */
+};
+
 struct sim_cluster_facts {
+	struct sim_death death;
 	uint64_t group_epoch; /* of the newest start of the group */
 	uint32_t group_machine;
 	uint64_t done_id; /* newest change that was told to be done */

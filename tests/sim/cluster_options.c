@@ -124,6 +124,8 @@ void cluster_options_draw(struct sim_options *o, struct qd_rand *r, const struct
 	if (o->end_ns < 2 * heal)
 		o->end_ns = 2 * heal;
 	o->heal_ns = o->end_ns - heal;
+	if (request->one_death)
+		one_death_options(o, r, request);
 }
 
 void cluster_options_print(const struct sim_options *o)

@@ -118,6 +118,20 @@ void cover_print(const struct sim_cover *c, uint64_t seeds, bool with_views)
 		       c->maintained[0], c->maintained[1]);
 }
 
+void cover_print_takeovers(const struct sim_cover *c)
+{
+	for (enum qd_model model = 0; model < QD_MODEL_COUNT; model++) {
+		for (int leader = 0; leader < 2; leader++) {
+			const struct sim_takeovers *t = &c->takeovers[model][leader];
+			if (t->count > 0)
+				printf("%s, %s dies: %" PRIu64 " groups begin elsewhere after %" PRIu64
+				       " ms on average, %" PRIu64 " ms at most\n",
+				       qd_model_name(model), leader != 0 ? "the leader" : "a member",
+				       t->count, t->sum_ns / t->count / SIM_MS, t->max_ns / SIM_MS);
+		}
+	}
+}
+
 /* Lines of the trace that come only where one disk decides. */
 static bool is_of_disk(enum qd_trace_code t)
 {

@@ -9,6 +9,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* From a death to the beginning of a group elsewhere. */
+struct sim_takeovers {
+	uint64_t count, sum_ns, max_ns;
+};
+
 struct sim_cover {
 	uint64_t faults[SIM_FAULT_COUNT];
 	uint64_t pairs[QD_ARB_STATE_COUNT][QD_ARB_STATE_COUNT];
@@ -42,9 +47,11 @@ struct sim_cover {
 	uint64_t wire_checked;
 	uint64_t not_quorate; /* I6 not asked for: who is left has no majority */
 	uint64_t faults_injected;
+	struct sim_takeovers takeovers[QD_MODEL_COUNT][2]; /* [1]: the leader died */
 };
 
 void cover_print(const struct sim_cover *c, uint64_t seeds, bool with_views);
+void cover_print_takeovers(const struct sim_cover *c);
 /* Number of faults, transitions and trace codes never seen that are not in the list of those that cannot be. */
 uint32_t cover_missing(const struct sim_cover *c, bool with_views, bool print);
 

@@ -41,7 +41,7 @@ static void usage(void)
 {
 	fprintf(stderr, "usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
 			"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] "
-			"[--relations | --farm]\n"
+			"[--relations | --farm | --one-death]\n"
 			"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
 			"           [--coverage] [--digest] [--bench]\n"
 			"       sim --hunt [--mode MODE] [--mutant NAME] [--limit SEEDS] | --list-mutants\n");
@@ -131,6 +131,7 @@ static bool flag(const char *name, struct args *a)
 		{"--share", &a->request.share},
 		{"--groups", &a->request.groups},
 		{"--farm", &a->request.farm},
+		{"--one-death", &a->request.one_death},
 		{"--relations", &a->request.relations},
 	};
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
@@ -174,6 +175,7 @@ static void parse(int argc, char **argv, struct args *a)
 	}
 	if (!a->mode_given && a->mutant != QD_RULE_COUNT)
 		a->request.cluster = is_of_views(a->mutant);
+	a->request.cluster = a->request.cluster || a->request.one_death;
 	const uint32_t nodes_max = a->request.cluster ? SIM_NODES_MAX : SIM_DISK_MACHINES_MAX;
 	if (a->request.nodes == 1 || a->request.nodes > nodes_max)
 		usage();
@@ -219,6 +221,8 @@ static void print_command(uint64_t seed, const struct sim_request *request, uint
 		printf(" --groups");
 	if (request->farm)
 		printf(" --farm");
+	if (request->one_death)
+		printf(" --one-death");
 	if (request->relations)
 		printf(" --relations");
 	for (enum sim_fault f = 0; f < SIM_FAULT_COUNT; f++)
@@ -281,6 +285,7 @@ static int run_seeds(const struct args *a)
 		missing = cover_missing(&cover, a->request.cluster, true);
 		missing = seeds >= COVER_SEEDS ? missing : 0;
 	}
+	cover_print_takeovers(&cover);
 	printf("digest of %" PRIu64 "..%" PRIu64 ": %016" PRIx64 "\n", a->from, a->to, digest);
 	printf("%" PRIu64 " passed, %" PRIu64 " failed, 0 skipped\n", seeds - failed, failed + missing);
 	return failed + missing == 0 ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -354,10 +354,12 @@ static void run(struct sim *s, const struct sim_options *o)
 		} else {
 			tick(s, &s->machines[machine]);
 		}
-		if (s->healed)
+		if (s->healed && o->c.one_death)
+			one_death_step(s);
+		else if (s->healed)
 			check_heal(s);
 	}
-	if (!s->failed) {
+	if (!s->failed && !o->c.one_death) {
 		s->t = o->end_ns;
 		if (o->c.on)
 			check_cluster_end(s);

@@ -75,6 +75,7 @@ struct sim_request {
 	bool farm;	/* the first groups are the instances of one */
 	bool relations; /* of the first groups, among each other */
 	bool every_step;
+	bool one_death; /* a calm cluster with groups, in which one node loses power */
 };
 
 enum sim_event_kind {
@@ -333,6 +334,10 @@ void cluster_options_draw(struct sim_options *o, struct qd_rand *r, const struct
 void cluster_options_print(const struct sim_options *o);
 uint64_t cluster_heal_bound_ns(const struct sim_options *o);
 uint64_t cluster_detection_ns(const struct sim_options *o);
+
+/* --- one_death.c */
+void one_death_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request);
+void one_death_step(struct sim *s); /* after every event, from healing on */
 
 /* --- run.c */
 /* Run one seed to its end or to the first violation; s->failed says which. */

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* --one-death: a calm cluster with groups, at the default times, in which one node loses power (docs/SIMULATOR.md).
+ * D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead node's groups begin elsewhere
+ * within T. */
+#include "sim/sim.h"
+
+#include <inttypes.h>
+
+enum {
+	RENEW_MS = 3000,
+	HEARTBEAT_MS = 650, /* what a configuration without `heartbeat` gets at these times */
+	HEARTBEAT_THRESHOLD = 5,
+	LATENCY_MAX_US = 2000, /* one way: one site */
+	SETTLED_S = 45,	       /* all have joined, and dynamic votes have followed */
+	DEATH_WINDOW_S = 12,
+	AFTERMATH_S = 40,
+	EVENTS_LATER_MAX = 64,
+};
+
+static uint64_t at_most(uint64_t value, uint64_t limit)
+{
+	return value < limit ? value : limit;
+}
+
+void one_death_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request)
+{
+	static const uint8_t sizes[8] = {2, 2, 2, 2, 2, 3, 4, 5};
+	const uint32_t size = sizes[qd_rand_below(r, 8)];
+	const bool disk = qd_rand_below(r, 2) == 0;
+	o->machines = o->nodes = request->nodes != 0 ? request->nodes : size;
+	o->c.has_disk = o->nodes == 2 && disk;
+	o->c.has_witness = o->nodes == 2 && !disk;
+	o->c.votes = (struct qd_votes){.model = o->c.has_disk	   ? QD_MODEL_NODE_AND_DISK
+						: o->c.has_witness ? QD_MODEL_NODE_AND_WITNESS
+								   : QD_MODEL_NODE_MAJORITY,
+				       .nodes = (1ull << o->nodes) - 1,
+				       .dynamic = o->c.votes.dynamic};
+	for (uint32_t i = 0; i < o->nodes; i++) {
+		o->c.votes.weight[i] = 1;
+		o->ppm[i] = (int32_t)qd_rand_below(r, 1999) - 999;
+	}
+	o->paths = o->c.has_disk ? 1 + (uint32_t)qd_rand_below(r, 2) : 0;
+	o->latency_ns = at_most(o->latency_ns, LATENCY_MAX_US * UINT64_C(1000));
+	for (uint32_t i = 0; i < o->c.nets; i++) {
+		o->c.delay_ms[i] = HEARTBEAT_MS;
+		o->c.threshold[i] = HEARTBEAT_THRESHOLD;
+		o->c.latency_ns[i] = at_most(o->c.latency_ns[i], LATENCY_MAX_US * UINT64_C(1000));
+	}
+	o->times = o->times_later = qd_times_from_renew(qd_span_ms(RENEW_MS), QD_SPAN_ZERO);
+	o->faults = (struct sim_faults){.bits = {0}};
+	o->c.groups = o->c.one_death = true;
+	o->c.share = o->c.relations = o->c.farm = false;
+	o->heal_ns = SETTLED_S * SIM_S + qd_rand_below(r, DEATH_WINDOW_S * SIM_S);
+	o->end_ns = o->heal_ns + AFTERMATH_S * SIM_S;
+}
+
+/* Mostly the leader: the others' leases come from it. */
+static struct sim_machine *choose_victim(struct sim *s)
+{
+	const uint32_t leader = s->machines[0].groups.right.leader;
+	const uint32_t any = (uint32_t)sim_below(s, s->o.machines);
+	return &s->machines[leader != 0 && sim_chance(s, 160) ? leader - 1 : any];
+}
+
+static void cut_power(struct sim *s)
+{
+	struct sim_death *d = &s->c.facts.death;
+	const struct sim_groups *c = &s->c.groups;
+	struct sim_machine *victim = choose_victim(s);
+	d->t = s->t;
+	d->machine = victim->index;
+	d->of_leader = victim->groups.right.leads;
+	for (uint32_t g = 0; g < c->count; g++) {
+		if (c->online_t[g] == SIM_NEVER)
+			sim_fail(s, "I6: group %" PRIu32 " is not online in a calm cluster", g);
+		d->orphaned[g] = c->machine[g] == victim->index && c->owners[g] != qd_set_of(victim->node_id);
+		d->untouched[g] = c->machine[g] != victim->index;
+	}
+	victim->dead = true;
+	host_crash(s, victim, SIM_S);
+}
+
+static void check_leases(struct sim *s)
+{
+	for (uint32_t i = 0; i < s->o.machines; i++) {
+		const struct sim_machine *m = &s->machines[i];
+		if (i == s->c.facts.death.machine)
+			continue;
+		if (!m->process || !m->groups.right.held || host_local(s, m) >= m->works.begin_stop)
+			sim_fail(s,
+				 "D1: the lease of node %u lapses %" PRIu64 " ms after the death of node %u",
+				 m->node_id, (s->t - s->c.facts.death.t) / SIM_MS,
+				 s->c.facts.death.machine + 1);
+	}
+}
+
+/* All of it, not only what is behind its disks. */
+static bool has_begun(struct sim *s, uint32_t group)
+{
+	for (uint32_t i = 0; i < s->o.machines; i++) {
+		struct sim_machine *m = &s->machines[i];
+		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
+		if (m->process && slot != NULL && slot->ordered && !slot->early && works_run(s, m, group))
+			return true;
+	}
+	return false;
+}
+
+static void check_takeover(struct sim *s, uint32_t group)
+{
+	struct sim_death *d = &s->c.facts.death;
+	const uint64_t took = s->t - d->t;
+	if (took > (uint64_t)s->o.times.takeover.ns) {
+		sim_fail(s, "D2: group %" PRIu32 " has not begun %" PRIu64 " ms after the death of node %u",
+			 group, took / SIM_MS, d->machine + 1);
+	} else if (has_begun(s, group)) {
+		struct sim_takeovers *t = &s->cover->takeovers[s->o.c.votes.model][d->of_leader];
+		d->orphaned[group] = false;
+		t->count++;
+		t->sum_ns += took;
+		t->max_ns = took > t->max_ns ? took : t->max_ns;
+	}
+}
+
+void one_death_step(struct sim *s)
+{
+	struct sim_death *d = &s->c.facts.death;
+	const struct sim_groups *c = &s->c.groups;
+	if (d->t == 0) {
+		/* Counted in events, a death falls between two messages as often as between two rounds. */
+		if (d->events_left == 0)
+			d->events_left =
+				sim_chance(s, 128) ? 1 : 1 + (uint32_t)sim_below(s, EVENTS_LATER_MAX);
+		if (--d->events_left == 0)
+			cut_power(s);
+		return;
+	}
+	check_leases(s);
+	for (uint32_t g = 0; g < c->count; g++) {
+		if (d->untouched[g] && c->online_t[g] > d->t)
+			sim_fail(s, "D1: group %" PRIu32 " is stopped on node %u, which lives", g,
+				 c->machine[g] + 1);
+		if (d->orphaned[g])
+			check_takeover(s, g);
+	}
+}
