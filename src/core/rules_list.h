@@ -138,6 +138,10 @@
 	X(GROUP_FARM_WHOLE, "G.6", "a drain stops an instance beside one that is online in part")            \
 	X(GROUP_HELD, "G.13", "a group starts again at once where it was given up")                          \
 	X(GROUP_FAILOVERS, "G.13", "a group fails over more often than failover_threshold")                  \
+	X(GROUP_LAST_RESORT, "G.17", "a group stays down beside a node that gave it up earlier")             \
+	X(GROUP_ONE_TRY, "G.17", "a banned node is tried again and again")                                   \
+	X(GROUP_CAUSE_GONE, "G.18", "a group stays failed when the cause of its failures is gone")           \
+	X(GROUP_RESTS, "G.21", "groups move again and again for one that never starts")                      \
 	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \
 	X(GROUP_OPENS, "G.15", "a group that recovers goes on while a member still stops it")                \
 	X(GROUP_TWIN, "G.16", "a group's disk is taken with a key that another machine has")                 \

@@ -43,6 +43,13 @@ static inline bool qd_group_is_given_up(enum qd_group_why why)
 	return why == QD_WHY_FAILED || why == QD_WHY_HELD;
 }
 
+/* Whether those that a group is together with have moved while it ran nowhere. They do that once for it. */
+enum qd_pull {
+	QD_PULL_NONE = 0,
+	QD_PULL_MOVING,
+	QD_PULL_SPENT,
+};
+
 /* A leader's knowledge of a group, all of it learnt under its epoch. */
 struct qd_group_lead {
 	uint64_t said;	   /* members that have said it */
@@ -66,6 +73,7 @@ struct qd_group_lead {
 	bool blocked;	  /* one that it runs after has no place: nobody makes room */
 	bool leaves;	  /* as soon as those that run after it have stopped */
 	bool lone;	  /* those that it is to be together with have gone on without it */
+	enum qd_pull pull;
 	uint32_t back;	  /* it ran there until one stopped that it runs after */
 	uint64_t decided; /* number of that decision; 0: none yet */
 	uint64_t named;	  /* number of the last one that named a node ... */
@@ -87,6 +95,18 @@ struct qd_failovers {
 	uint32_t count;
 	bool held;	      /* they were too many: it starts nowhere */
 	struct qd_mono until; /* then all this is forgotten */
+	uint64_t nodes;	      /* that gave it up */
+	uint64_t lifted;      /* and have said since that the cause is gone */
+};
+
+enum { QD_STABLE_MS = 60000 }; /* online for so long: earlier failures were not the group's own */
+
+/* What every node keeps of the leader's words: any of them may lead later. */
+struct qd_bans {
+	uint64_t stale; /* nodes since whose last attempt the group has been well elsewhere */
+	uint32_t last;	/* it runs there, or it is not known yet how it has ended there */
+	bool online;
+	struct qd_mono stable_at;
 };
 
 #define QD_ANYWHERE UINT32_MAX
@@ -131,6 +151,7 @@ struct qd_group_slot {
 	struct qd_group_word shown; /* the leader's last word about it, for people */
 	struct qd_group_lead lead;
 	struct qd_failovers failovers;
+	struct qd_bans bans;
 };
 
 struct qd_groups {

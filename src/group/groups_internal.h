@@ -75,6 +75,18 @@ uint64_t qd_place_others(const struct qd_groups *g, const struct qd_group_slot *
 /* Who has come since the last look, on every node: any of them may lead later. */
 void qd_place_note(struct qd_groups *g);
 
+/* --- ban.c: nodes that gave a group up */
+/* After every word of the leader, on every node. */
+void qd_ban_track(struct qd_group_slot *s, struct qd_mono now);
+/* The leader knows that it runs at no member. */
+void qd_ban_ended(struct qd_group_slot *s);
+/* Banned members that may have it where nobody else may. */
+uint64_t qd_ban_last_resort(const struct qd_group_slot *s);
+/* That node begins anew, and may give it up anew. */
+void qd_ban_named(struct qd_group_slot *s, uint32_t node);
+/* That member says that nothing of it has failed there. */
+void qd_ban_lifted(struct qd_group_slot *s, uint32_t node);
+
 /* --- relate.c: groups among each other */
 /* Each relation is known to both sides, and who goes first. */
 void qd_relate_configure(struct qd_groups *g);
@@ -116,6 +128,11 @@ struct qd_unit {
 struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot *s);
 void qd_unit_configure(struct qd_groups *g);
 bool qd_unit_has(const struct qd_group_slot *s, const struct qd_group_slot *other);
+/* It is stopped for the sake of those that it is together with; it is started. */
+void qd_unit_leaves(struct qd_groups *g, const struct qd_group_slot *s);
+void qd_unit_arrives(struct qd_groups *g, struct qd_group_slot *s);
+/* Other nodes, or another configuration: all may move once more. */
+void qd_unit_forget_moves(struct qd_groups *g);
 /* It is left out, and others run. */
 bool qd_unit_goes_on_without(const struct qd_groups *g, const struct qd_group_slot *s);
 /* On that node it would not be with all of those that run, or may run. */

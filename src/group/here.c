@@ -93,6 +93,8 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 	} else if (!qd_group_may_run(is) && qd_here_keeps(t->g, s) && QD_RULE(GROUP_ENDED)) {
 		s->mine = false; /* the leader hears that it has ended here, and may start it elsewhere */
 	}
+	if (s->is == QD_GROUP_IS_FAILED && is == QD_GROUP_IS_OFFLINE)
+		s->barred_until = QD_MONO_ZERO; /* its cause is gone: qd_ladder_probed() */
 	s->told = s->told && s->is == is;
 	s->is = is;
 	t->g->looked = t->g->looked || !qd_here_runs(t->g);
@@ -154,7 +156,9 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 			hear(s, word, plan->epoch);
 			qd_here_take(t, s, word, plan->config);
 			said = qd_here_word(t, s);
-			if (plan->config != g->config && said.why == QD_WHY_NONE)
+			const bool last_resort = said.why == QD_WHY_GAVE_UP && word->node == g->node_id &&
+						 word->token > s->token;
+			if (plan->config != g->config && (said.why == QD_WHY_NONE || last_resort))
 				said.why = QD_WHY_OTHER;
 			s->told = answer != NULL;
 		} else if (word->node == g->node_id && word->token > g->newest) {
@@ -201,6 +205,7 @@ void qd_here_think(struct qd_groups_turn *t)
 	for (uint32_t i = 0; i < t->g->count; i++) {
 		struct qd_group_slot *s = &t->g->slots[t->g->order[i]];
 		obey(t, s);
+		qd_ban_track(s, t->now);
 		if (s->barred_until.ns != 0 && qd_mono_reached(t->now, s->barred_until)) {
 			s->barred_until = QD_MONO_ZERO;
 			s->told = false;

@@ -34,6 +34,7 @@ static void count_failover(struct qd_groups_turn *t, struct qd_group_slot *s)
 	struct qd_failovers *f = &s->failovers;
 	const int64_t others = (int64_t)qd_set_count(t->g->right.nodes) - 1;
 	const int64_t most = s->failover_threshold == QD_FAILOVERS_BY_NODES ? others : s->failover_threshold;
+	f->nodes |= qd_set_of(s->lead.node);
 	if (f->count++ == 0)
 		f->until = qd_mono_add(t->now, s->failover_period);
 	f->held = f->count > most && QD_RULE(GROUP_FAILOVERS);
@@ -92,6 +93,8 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 		word->why == QD_WHY_NONE || word->why == QD_WHY_GAVE_UP || late || (keeps && active);
 	if (gave_up && from == l->node && (l->gave_up & member) == 0)
 		count_failover(t, s);
+	else if (!gave_up && is == QD_GROUP_IS_OFFLINE && word->why == QD_WHY_NONE)
+		qd_ban_lifted(s, from);
 	l->shuts_down = word->why == QD_WHY_LEAVES ? l->shuts_down | member : l->shuts_down & ~member;
 	l->keeps = keeps ? l->keeps | member : l->keeps & ~member;
 	l->other = word->why == QD_WHY_OTHER && !gave_up ? l->other | member : l->other & ~member;
@@ -136,7 +139,8 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 		l->named = token;
 		l->named_node = node;
 		l->heard = false;
-		l->forgiven &= ~qd_set_of(node); /* it begins anew, and may give it up anew */
+		qd_ban_named(s, node);
+		qd_unit_arrives(g, s);
 		l->may_run |= qd_set_of(node);
 		l->inside = l->inside || (runs_by_right(l, node) && !l->early);
 		if (l->moving != 0)
@@ -230,6 +234,8 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	if (!decide(t, s, 0))
 		return true;
 	l->motive = motive;
+	if (motive.kind == QD_MOTIVE_TOGETHER)
+		qd_unit_leaves(t->g, s);
 	if (next == l->named_node)
 		l->back = next;
 	else
@@ -284,6 +290,8 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 	}
 	if (l->node != 0 && goes_on(t, s, &why))
 		return why;
+	if (l->may_run == 0)
+		qd_ban_ended(s);
 	/* Less important ones make room already now. */
 	if (s->known && s->wanted && !(t->g->stale && QD_RULE(GROUP_BEHIND)) && qd_relate_said(t->g, s) &&
 	    qd_relate_will_be_based(t->g, s))
@@ -395,6 +403,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 		g->spread_by = qd_mono_add(t->now, qd_span_ms(SPREAD_MS));
 		for (uint32_t i = 0; i < g->count; i++) /* they may have had this one first */
 			g->slots[i].lead.barred &= ~g->slots[i].lead.other;
+		qd_unit_forget_moves(g);
 	}
 	if (g->led != g->right.epoch)
 		begin_leading(t);
@@ -456,6 +465,7 @@ static enum qd_reply reset(struct qd_groups_turn *t, struct qd_group_slot *s)
 	s->lead.barred &= ~s->lead.gave_up;
 	s->lead.forgiven |= s->lead.gave_up;
 	s->lead.gave_up = 0;
+	s->lead.pull = QD_PULL_NONE;
 	s->failovers = (struct qd_failovers){0};
 	return QD_REPLY_DONE;
 }

@@ -4,10 +4,11 @@
 #include "group/groups_internal.h"
 
 /* Were it alone in the cluster. */
-static uint64_t candidates(const struct qd_groups *g, const struct qd_group_slot *s)
+static uint64_t candidates(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t pardoned)
 {
 	const uint64_t owners = QD_RULE(GROUP_OWNERS) ? s->owners : qd_set_all();
-	return s->failovers.held ? 0 : g->right.members & owners & ~g->right.paused & ~s->lead.barred;
+	const uint64_t barred = s->lead.barred & ~pardoned;
+	return s->failovers.held ? 0 : g->right.members & owners & ~g->right.paused & ~barred;
 }
 
 uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -15,7 +16,9 @@ uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s
 	const uint64_t here = s->lead.node != 0 ? qd_set_of(s->lead.node) : 0;
 	const uint64_t barred = qd_relate_barred(g, s);
 	const uint64_t stays = here & s->owners & ~s->lead.barred;
-	return ((candidates(g, s) & ~qd_relate_taken(g, s)) | stays) & ~barred;
+	const uint64_t open = ~qd_relate_taken(g, s) & ~barred;
+	const uint64_t may = (candidates(g, s, 0) & open) | (stays & ~barred);
+	return may != 0 ? may : candidates(g, s, qd_ban_last_resort(s)) & open;
 }
 
 static struct qd_unit unit_of(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -25,7 +28,7 @@ static struct qd_unit unit_of(const struct qd_groups *g, const struct qd_group_s
 
 bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return candidates(g, s) != 0 && qd_place_alone(g, s) == 0;
+	return candidates(g, s, qd_ban_last_resort(s)) != 0 && qd_place_alone(g, s) == 0;
 }
 
 uint64_t qd_place_others(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -125,6 +128,8 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 	if (qd_set_has(may, l->back))
 		return l->back;
 	may = rather_not(may, left);
+	if (qd_set_has(l->gave_up, l->from)) /* each owner has its turn before one has a second */
+		may = rather_not(may, s->failovers.lifted);
 	/* Nobody has to make room where that can be avoided. */
 	may = rather_not(rather_not(may, qd_relate_occupied(g, s)), qd_relate_expected(g, s));
 	may = rather_not(may, qd_relate_alike(g, s));
@@ -201,6 +206,7 @@ void qd_place_note(struct qd_groups *g)
 	const uint64_t came = g->seen ? able & ~g->able : able & qd_set_of(g->node_id);
 	for (uint32_t i = 0; i < g->count; i++)
 		g->slots[i].came |= came;
+	qd_unit_forget_moves(g);
 	g->able = able;
 	g->seen = true;
 }

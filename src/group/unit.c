@@ -63,6 +63,9 @@ struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot 
 		/* The others have gone on without it: they do not move for another attempt. */
 		if (one->lead.lone)
 			may &= one->came | qd_unit_place(g, one);
+		/* Their move may have moved what is in its way, too: the next one would do the same. */
+		if (one->lead.pull == QD_PULL_SPENT && qd_unit_place(g, one) != 0 && QD_RULE(GROUP_RESTS))
+			may &= qd_unit_place(g, one);
 		const uint64_t both = unit.first != NULL ? may & unit.may : may;
 		if (both == 0)
 			continue;
@@ -72,6 +75,30 @@ struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot 
 	}
 	unit.may = in ? unit.may : 0;
 	return unit;
+}
+
+void qd_unit_leaves(struct qd_groups *g, const struct qd_group_slot *s)
+{
+	for (uint32_t i = 0; i < g->count; i++) {
+		struct qd_group_lead *mate = &g->slots[i].lead;
+		if (&g->slots[i] != s && qd_unit_has(s, &g->slots[i]) && mate->node == 0 &&
+		    mate->pull == QD_PULL_NONE)
+			mate->pull = QD_PULL_MOVING;
+	}
+}
+
+void qd_unit_arrives(struct qd_groups *g, struct qd_group_slot *s)
+{
+	s->lead.pull = QD_PULL_NONE;
+	for (uint32_t i = 0; s->related && i < g->count; i++)
+		if (qd_unit_has(s, &g->slots[i]) && g->slots[i].lead.pull == QD_PULL_MOVING)
+			g->slots[i].lead.pull = QD_PULL_SPENT;
+}
+
+void qd_unit_forget_moves(struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count; i++)
+		g->slots[i].lead.pull = QD_PULL_NONE;
 }
 
 bool qd_unit_goes_on_without(const struct qd_groups *g, const struct qd_group_slot *s)

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A node that gave a group up is banned for it. That is a preference: where no other node is left, a banned one is tried, once,
+ * if the group has been well elsewhere since. So what fails everywhere still comes to rest. */
+#include "group/groups_internal.h"
+
+void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
+{
+	struct qd_bans *b = &s->bans;
+	const uint32_t node = s->shown.node;
+	const enum qd_group_is is = (enum qd_group_is)s->shown.is;
+	if (qd_group_is_given_up((enum qd_group_why)s->shown.why) || (node != 0 && node != b->last))
+		b->last = 0;
+	if (node == 0 || is != QD_GROUP_IS_ONLINE)
+		b->online = false;
+	if (node == 0)
+		return;
+	if (qd_group_is_active(is))
+		b->last = node;
+	if (is == QD_GROUP_IS_ONLINE && !b->online) {
+		b->online = true;
+		b->stable_at = qd_mono_add(now, qd_span_ms(QD_STABLE_MS));
+	}
+	if (b->online && qd_mono_reached(now, b->stable_at))
+		b->stale = qd_set_all();
+	b->stale &= ~qd_set_of(node);
+}
+
+void qd_ban_ended(struct qd_group_slot *s)
+{
+	struct qd_bans *b = &s->bans;
+	if (b->last != 0 && !qd_set_has(s->lead.gave_up, b->last))
+		b->stale = qd_set_all();
+	b->last = 0;
+}
+
+uint64_t qd_ban_last_resort(const struct qd_group_slot *s)
+{
+	const struct qd_group_lead *l = &s->lead;
+	if (l->node != 0 || !QD_RULE(GROUP_LAST_RESORT))
+		return 0;
+	return l->gave_up & ~l->shuts_down & (QD_RULE(GROUP_ONE_TRY) ? s->bans.stale : qd_set_all());
+}
+
+void qd_ban_named(struct qd_group_slot *s, uint32_t node)
+{
+	struct qd_group_lead *l = &s->lead;
+	const uint64_t member = qd_set_of(node);
+	l->barred &= ~(l->gave_up & member);
+	l->gave_up &= ~member;
+	l->forgiven &= ~member;
+	s->failovers.nodes &= ~member;
+}
+
+void qd_ban_lifted(struct qd_group_slot *s, uint32_t node)
+{
+	struct qd_failovers *f = &s->failovers;
+	if (!qd_set_has(f->nodes, node))
+		return;
+	f->nodes &= ~qd_set_of(node);
+	f->lifted |= qd_set_of(node);
+	/* While it runs elsewhere, what that node's probe has found may be the group's own doing. */
+	if (s->lead.may_run == 0 && QD_RULE(GROUP_CAUSE_GONE))
+		*f = (struct qd_failovers){0};
+}
