@@ -5,7 +5,7 @@
 # the files with a main() become programs and the others an archive that tests and sister programs link:
 #   src/base src/codec src/core src/group   pure code
 #   src/drv                       the drivers
-#   src/daemon src/runner src/agent src/check src/disk src/path src/hold src/api tools/quorumctl witness   a program each
+#   src/daemon src/runner src/agent src/address src/check src/disk src/path src/hold src/api tools/quorumctl witness   a program each
 #   src/console                   the console's page, which src/api/page.c puts into quorum-api as it is
 #   src/libquorumd                the client library
 #   agents                        OCF resource agents; build/ocf is an OCF_ROOT with them and those of this machine
@@ -161,7 +161,7 @@ MAINS := $(shell grep -lE '^int (main|LLVMFuzzerTestOneInput)\b' /dev/null \
 	src/*/*.c tools/*/*.c tests/*/*.c witness/*.c 2>/dev/null)
 mains = $(filter $1/%,$(MAINS))
 helpers = $(filter-out $(MAINS),$(wildcard $1/*.c))
-ARCHIVES := base codec core group drv ocf conf control store daemon runner agent check disk api libquorumd quorumctl witness sim conform
+ARCHIVES := base codec core group drv ocf conf control store daemon runner agent address check disk api libquorumd quorumctl witness sim conform
 DIR_base := src/base
 DIR_codec := src/codec
 DIR_core := src/core
@@ -174,6 +174,7 @@ DIR_store := src/store
 DIR_daemon := src/daemon
 DIR_runner := src/runner
 DIR_agent := src/agent
+DIR_address := src/address
 DIR_check := src/check
 DIR_disk := src/disk
 DIR_api := src/api
@@ -193,9 +194,11 @@ SIM := $(if $(call mains,tests/sim),sim)
 
 # name:folder of the programs, and those of them that are there
 PROGRAM_DIRS := quorumd:src/daemon quorum-runner:src/runner quorum-agent:src/agent quorum-check:src/check quorum-disk:src/disk \
-	quorum-path:src/path quorum-hold:src/hold quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
+	quorum-address:src/address quorum-path:src/path quorum-hold:src/hold quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
 PROGRAMS := $(foreach p,$(PROGRAM_DIRS),$(if $(call mains,$(lastword $(subst :, ,$p))),$(firstword $(subst :, ,$p))))
 AGENTS := $(notdir $(wildcard agents/*))
+# ocf:quorumd:NAME is the program quorum-NAME.
+C_AGENTS := address disk
 SO := $(if $(filter libquorumd,$(ARCHIVE_NAMES)),libquorumd.so.0)
 # tests/conform/tgt.c -> conform-tgt
 extra_name = $(subst -main,,$(notdir $(patsubst %/,%,$(dir $1)))-$(basename $(notdir $1)))
@@ -213,14 +216,14 @@ LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) $(if $(SIM),sim sim-mutants))
 all: programs $(if $(SIM),$B/sim) $(addsuffix .a,$(addprefix $B/$V/lib/,$(ARCHIVE_NAMES)))
 
 # What tests with real daemons need.
-programs: $(patsubst %,$B/ocf/resource.d/quorumd/%,$(AGENTS) disk) $(addprefix $B/,$(PROGRAMS) $(SO)) $(addprefix $B/$V/,$(EXTRA)) $(if $(SO),$B/libquorumd.a)
+programs: $(patsubst %,$B/ocf/resource.d/quorumd/%,$(AGENTS) $(C_AGENTS)) $(addprefix $B/,$(PROGRAMS) $(SO)) $(addprefix $B/$V/,$(EXTRA)) $(if $(SO),$B/libquorumd.a)
 
 $B/ocf/resource.d/quorumd/%: agents/%
 	@mkdir -p $(@D); ln -sfn /usr/lib/ocf/lib $B/ocf/lib; ln -sfn /usr/lib/ocf/resource.d/heartbeat $(@D)/../heartbeat
 	@sed 's|@LIBEXECDIR@|$(CURDIR)/$B/$V|' $< >$@; chmod 755 $@
 
-$B/ocf/resource.d/quorumd/disk: $B/quorum-disk
-	@mkdir -p $(@D); ln -sfn $(CURDIR)/$B/$V/quorum-disk $@
+$(addprefix $B/ocf/resource.d/quorumd/,$(C_AGENTS)): $B/ocf/resource.d/quorumd/%: $B/quorum-%
+	@mkdir -p $(@D); ln -sfn $(CURDIR)/$B/$V/quorum-$* $@
 
 $B/sim: $B/fast/sim
 $B/sim-mutants: $B/mutants/sim
@@ -353,8 +356,8 @@ install: shipped
 	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-hold quorum-api,$(PROGRAMS))); \
 	$(foreach a,$(AGENTS),fill agents/$a '$(OCFDIR)/resource.d/quorumd' $a; \
 	  chmod 755 "$$D$(OCFDIR)/resource.d/quorumd/$a";) \
-	$(if $(filter quorum-disk,$(PROGRAMS)),install -D -m 755 $B/$V/quorum-disk "$$D$(OCFDIR)/resource.d/quorumd/disk"; \
-	  ln -sfnr "$$D$(OCFDIR)/resource.d/quorumd/disk" "$$D$(SBINDIR)/fence_quorumd";) \
+	$(foreach a,$(C_AGENTS),install -D -m 755 $B/$V/quorum-$a "$$D$(OCFDIR)/resource.d/quorumd/$a";) \
+	ln -sfnr "$$D$(OCFDIR)/resource.d/quorumd/disk" "$$D$(SBINDIR)/fence_quorumd"; \
 	put 644 '$(INCLUDEDIR)/quorumd' $(wildcard include/quorumd/*.h); \
 	$(if $(SO),put 755 '$(LIBDIR)' $B/$V/libquorumd.so.0; put 644 '$(LIBDIR)' $B/$V/libquorumd.a; \
 	  ln -sfn libquorumd.so.0 "$$D$(LIBDIR)/libquorumd.so"; \
@@ -397,7 +400,7 @@ EXPLORED := $(filter-out %/cluster_status.c,$(wildcard src/core/cluster*.c)) $(a
 archives = $(foreach a,$(filter $2,$(ARCHIVE_NAMES)),$B/$1/lib/$a.a)
 # Everything links what its folder includes, and what that includes in turn: work in progress
 # in one place does not stop the tests of another.
-USES := $(shell grep -oE '^\#include "(base|codec|core|group|drv|ocf|conf|control|store|daemon|quorumd|runner|disk|api|libquorumd|tools/quorumctl|witness|tests/sim|sim|conform)/[a-z_]+' \
+USES := $(shell grep -oE '^\#include "(base|codec|core|group|drv|ocf|conf|control|store|daemon|quorumd|runner|address|disk|api|libquorumd|tools/quorumctl|witness|tests/sim|sim|conform)/[a-z_]+' \
 	/dev/null src/*/*.[ch] tools/*/*.[ch] tests/*/*.[ch] witness/*.[ch] 2>/dev/null | \
 	sed 's|\#include "||; s|quorumd/quorumd$$|libquorumd/|; /quorumd\/errors$$/d; s|/[a-z_]*$$||; s|:tools/|:|; s|:tests/|:|' | sort -u)
 used = $(sort $(foreach f,$1,$(patsubst $f:%,%,$(filter $f:%,$(USES)))))

@@ -16,9 +16,6 @@ enum qd_helper_status {
 /* systemd start|stop|kill|monitor UNIT: over the system bus. With fewer processes than at_least it has failed. */
 enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, uint32_t at_least);
 
-/* announce ADDRESS: of this machine, to its network, five times in four seconds, as long as it is here. */
-enum qd_helper_status qd_helper_announce(const char *address);
-
 /* flush DEVICE: all that was written is on it, and nobody on this machine has it mounted or uses it otherwise. */
 enum qd_helper_status qd_helper_flush(const char *device);
 

@@ -133,7 +133,7 @@ knows() {
 
 @test "what is no address is refused, before anything is done" {
   for IP in '' web 10.9.0 10.9.0.256 10.9.0.7/33 'fd09::7 dev lo' fd09::zz; do
-    for action in start stop monitor validate-all; do
+    for action in start stop suspend resume monitor validate-all; do
       run agent 1 $action "ip=$IP"
       [ "$status" = 6 ]
       [[ $output == ocf-exit-reason:*ip* ]]
@@ -168,4 +168,109 @@ YAML
   in_space 1 ip link set clients up
   run -160 agent 1 start ip=fd09::77/64 interface=clients
   [[ $output == *"another machine has fd09::77"* ]]
+}
+
+@test "an interface where nobody can be asked gets it all the same" {
+  in_space 1 ip link add mute type veth peer name other
+  in_space 1 ip link set mute arp off up
+  in_space 1 ip link set other up
+  for interface in lo mute; do
+    agent 1 start ip=10.7.0.7/255.255.255.0 "interface=$interface"
+    in_space 1 ip -o address show dev "$interface" | grep -w 10.7.0.7/24
+    agent 1 stop ip=10.7.0.7
+  done
+}
+
+@test "the smallest subnet decides, and one behind a router does not count" {
+  in_space 1 ip link add inner type veth peer name other
+  in_space 1 ip address add 10.9.0.129/26 dev inner
+  in_space 1 ip link set inner up
+  in_space 1 ip link set other up
+  in_space 1 ip route add 10.9.0.136/30 via 10.9.0.3
+  agent 1 start ip=10.9.0.137
+  agent 1 monitor ip=10.9.0.137 interface=inner
+  agent 1 start ip=10.9.0.193
+  agent 1 monitor ip=10.9.0.193 interface=clients
+}
+
+@test "the first address of a subnet goes without the others" {
+  in_space 1 sh -c 'for of in all clients; do echo 0 >/proc/sys/net/ipv4/conf/$of/promote_secondaries; done'
+  for action in suspend stop; do
+    agent 1 start ip=10.8.0.7/24 interface=clients
+    in_space 1 ip address add 10.8.0.8/24 dev clients
+    agent 1 $action ip=10.8.0.7/24
+    run -7 agent 1 monitor ip=10.8.0.7/24
+    agent 1 monitor ip=10.8.0.8
+    agent 1 stop ip=10.8.0.8
+  done
+}
+
+@test "suspended it is nowhere, however often it was set" {
+  agent 1 suspend ip=10.9.0.7
+  in_space 1 ip address add 10.9.0.7/24 dev clients
+  in_space 1 ip address add 10.9.0.7/32 dev clients
+  in_space 1 ip address add 10.9.0.7 peer 10.6.0.1 dev lo
+  in_space 1 ip address add 10.6.0.2 peer 10.9.0.7 dev lo
+  agent 1 suspend ip=10.9.0.7
+  [ "$(in_space 1 ip -4 -o address show | awk '{ print $4 }' | sort | xargs)" = '10.6.0.2 10.9.0.1/24 127.0.0.1/8' ]
+}
+
+@test "a suspend that cannot remove it says so" {
+  agent 1 resume ip=10.9.0.7
+  run -1 in_space 1 setpriv --bounding-set -net_admin env OCF_RESKEY_ip=10.9.0.7 "$AGENT" suspend
+  [ "$output" = 'ocf-exit-reason:10.9.0.7 cannot be removed from clients: Operation not permitted' ]
+}
+
+@test "a connection outlives suspend and resume, and what was sent meanwhile arrives" {
+  for IP in 10.9.0.7 fd09::7; do
+    agent 1 start "ip=$IP"
+    OCF_RESKEY_ip=$IP in_space 1 python3 - "$AGENT" "$IP" "$(space 3)" 3>&- <<'PY'
+import ctypes, os, socket, subprocess, sys
+agent, ip, client_space = sys.argv[1:]
+family = socket.AF_INET6 if ':' in ip else socket.AF_INET
+listener = socket.create_server((ip, 0), family=family)
+home, setns = os.open('/proc/self/ns/net', os.O_RDONLY), ctypes.CDLL(None).setns
+assert setns(os.open(client_space, os.O_RDONLY), 0) == 0
+client = socket.create_connection(listener.getsockname()[:2], timeout=30)
+assert setns(home, 0) == 0
+server = listener.accept()[0]
+server.settimeout(0.5)
+subprocess.run([agent, 'suspend'], check=True)
+client.sendall(b'question')
+try:
+    sys.exit('while it was suspended, %r arrived' % server.recv(100))
+except TimeoutError:
+    server.sendall(b'notice')
+subprocess.run([agent, 'resume'], check=True)
+server.settimeout(30)
+assert (server.recv(100), client.recv(100)) == (b'question', b'notice')
+PY
+  done
+}
+
+@test "resume asks nobody, needs no link, and clients learn of it" {
+  for IP in 10.9.0.7 fd09::7; do
+    agent 2 start "ip=$IP"
+    in_space 3 ip neighbour replace "$IP" dev clients lladdr 02:00:00:00:00:01 nud stale
+    agent 1 resume "ip=$IP"
+    agent 2 stop "ip=$IP"
+    [ -z "$(in_space 1 ip address show to "$IP" tentative)" ]
+    tgt_wait 5 knows 1
+    agent 1 resume "ip=$IP"
+    agent 1 suspend "ip=$IP"
+  done
+  in_space 4 ip link set port1 down
+  agent 1 resume ip=10.9.0.7
+  run -1 agent 1 monitor ip=10.9.0.7
+}
+
+@test "all addresses of a node are suspended and resumed at once" {
+  all() { seq 10 250 | in_space 1 xargs -P 32 -I N sh -c 'OCF_RESKEY_ip=$2 "$0" "$1"' "$AGENT" "$1" "$2" 3>&-; }
+  ours() { in_space 1 ip -o address show dev clients | grep -cE '/(32|128) ' || true; }
+  for IP in 10.9.0.N fd09::N; do
+    all resume "$IP"
+    [ "$(ours)" = 241 ]
+    all suspend "$IP"
+    [ "$(ours)" = 0 ]
+  done
 }
