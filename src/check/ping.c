@@ -44,7 +44,8 @@ static uint16_t checksum(const struct echo *e)
 	for (size_t i = 0; i < sizeof(words) / 2; i++)
 		sum += words[i];
 	sum = (sum & 0xffff) + (sum >> 16);
-	return (uint16_t) ~(sum + (sum >> 16));
+	sum += sum >> 16;
+	return (uint16_t)~sum;
 }
 
 /* A raw socket of IPv4 gives a header before it, and every socket the echo last: nothing has to be taken apart. */

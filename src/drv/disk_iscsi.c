@@ -63,6 +63,7 @@ enum qd_outcome qd_disk_iscsi_capacity_of(const struct qd_scsi_command *c, struc
 /* READ and WRITE, (10) or (16): SBC-3 5.8, 5.10, 5.32, 5.34. */
 static void transfer(struct qd_scsi_command *c, bool write, uint64_t lba, uint32_t count)
 {
+	qd_assert(c != NULL);
 	bool small = lba <= UINT32_MAX && count <= COUNT_10_MAX;
 	struct qd_writer w = qd_writer_make(c->cdb, sizeof c->cdb);
 	if (small)

@@ -2,9 +2,17 @@
 #include "ocf/meta.h"
 
 #include <expat.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* expat 2.9 deprecates the only one that those before it have. */
+#if XML_MAJOR_VERSION * 100 + XML_MINOR_VERSION >= 209
+#define LINE_NUMBER XML_GetCurrentLineNumber64
+#else
+#define LINE_NUMBER XML_GetCurrentLineNumber
+#endif
 
 enum { TEXT_MAX = 16384 };
 
@@ -133,8 +141,8 @@ struct qd_ocf *qd_ocf_read(const char *xml, size_t len_bytes, char why[QD_OCF_WH
 		XML_SetCharacterDataHandler(parser, on_text);
 		good = XML_Parse(parser, xml, (int)len_bytes, XML_TRUE) == XML_STATUS_OK;
 		if (!good)
-			(void)snprintf(why, QD_OCF_WHY_MAX, "its metadata is no XML: line %lu: %s",
-				       (unsigned long)XML_GetCurrentLineNumber(parser),
+			(void)snprintf(why, QD_OCF_WHY_MAX, "its metadata is no XML: line %" PRIu64 ": %s",
+				       (uint64_t)LINE_NUMBER(parser),
 				       XML_ErrorString(XML_GetErrorCode(parser)));
 		else if (to->name[0] == '\0')
 			(void)snprintf(why, QD_OCF_WHY_MAX, "its metadata has no <resource-agent name=...>");

@@ -2,6 +2,7 @@
 """The agents that quorumd brings, with services that people have: an address that clients reach over a network of their own,
 a file system on a disk that all nodes see. The database's group is the one that docs/GROUPS.md shows."""
 
+import glob
 import json
 import os
 import re
@@ -18,7 +19,8 @@ from scenario_cases import Scenario, ScenarioCase, cmdline, groups_of, resource,
 
 CLIENTS, CLIENT = 'clients', 'client'  # their network, and a machine that is no node
 ADDRESS, WEB = 'fd00:2::77', '10.2.0.78'
-POSTGRES = '/usr/lib/postgresql/15/bin/'
+DOCUMENTED = '/usr/lib/postgresql/15/bin/'  # Debian 12's; the tests take the newest that is installed
+POSTGRES = max(glob.glob('/usr/lib/postgresql/*/bin/initdb'), default=DOCUMENTED).removesuffix('initdb')
 
 
 class Networks(space.Networks):
@@ -132,7 +134,7 @@ def documented(folder):
     """The group of docs/GROUPS.md, without the disk's own agent: that needs a kernel with SCSI."""
     with open(os.path.join(TOP, 'docs/GROUPS.md'), encoding='utf-8') as page:
         text = re.search(r'```yaml\ngroups:\n(  payroll:\n    preferred.*?)```', page.read(), re.DOTALL).group(1)
-    text = re.sub(r'^ *disk: .*\n', '', text, flags=re.MULTILINE).replace('needs: disk, ', '')
+    text = re.sub(r'^ *disk: .*\n', '', text, flags=re.MULTILINE).replace('needs: disk, ', '').replace(DOCUMENTED, POSTGRES)
     text = text.replace('LABEL=payroll', folder + '/disk').replace('/srv/payroll', folder + '/data').replace('10.0.0.7', '10.2.0.77')
     web = {'preferred_owners': ['alpha'], 'resources': {
         'address': {'type': 'ocf:quorumd:address', 'parameters': {'ip': WEB}},

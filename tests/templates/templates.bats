@@ -44,6 +44,12 @@ teardown() {
   [ -z "${LOOP-}" ] || losetup --detach "$LOOP"
 }
 
+# template NAME: with the version of PostgreSQL that is installed
+template() {
+  local versions=(/usr/lib/postgresql/*/bin/initdb)
+  sed "s|/usr/lib/postgresql/15/bin|${versions[-1]%/*}|" "tools/templates/$1.yaml"
+}
+
 # prepare TEMPLATE LABEL
 prepare() {
   truncate -s 200M "$T/disk"
@@ -51,15 +57,15 @@ prepare() {
   LOOP=$(losetup --find --show "$T/disk")
   mkdir "/srv/$2"
   mount "$LOOP" "/srv/$2"
-  sed -n 's/^#   //p' "tools/templates/$1.yaml" | sh -e
+  template "$1" | sed -n 's/^#   //p' | sh -e
   if [ "$1" = share ]; then printf 'secret\nsecret\n' | smbpasswd -s -c /srv/files/samba/smb.conf -a root; fi
   umount "/srv/$2"
 }
 
 # start TEMPLATE GROUP
 start() {
-  sed "/^      disk:/d; /^        needs: disk$/d; s/ needs: disk,//; s|/etc/quorumd/|$T/|; s/^  $2:/&\n    preferred_owners: alpha/" \
-    "tools/templates/$1.yaml" >"$T/groups"
+  template "$1" |
+    sed "/^      disk:/d; /^        needs: disk$/d; s/ needs: disk,//; s|/etc/quorumd/|$T/|; s/^  $2:/&\n    preferred_owners: alpha/" >"$T/groups"
   views_conf node_majority alpha beta
   sed -i 's/renew: 500ms/renew: 3s/; s/same_subnet_delay: 100ms/same_subnet_delay: 500ms/' "$T"/n?/conf.yaml
   groups_start 1 2
