@@ -406,7 +406,7 @@ static void a_reset_outlasts_the_view(void)
 			order("a", true, 0);
 			UNIT_EQUAL(nodes[ALPHA].groups.slots[0].shown.why, QD_WHY_NONE);
 			new_view(next, 0);
-			dies(DELTA);
+			fails("a");
 			UNIT_EQUAL(where("a"), ALPHA);
 		}
 }
@@ -420,7 +420,7 @@ static void a_reset_in_a_later_view_outlasts_it(void)
 	new_view(GAMMA, 0);
 	order("a", true, 0);
 	UNIT_EQUAL(where("a"), ALPHA);
-	dies(ALPHA);
+	fails("a");
 	UNIT_EQUAL(where("a"), DELTA);
 }
 
@@ -445,7 +445,7 @@ static void a_late_reset_forgives_no_later_failure(void)
 	out.count = out.send_count = 0;
 	qd_here_plan(&t, &late);
 	new_view(GAMMA, 0);
-	dies(DELTA);
+	fails("a");
 	UNIT_EQUAL(where("a"), 0);
 }
 
