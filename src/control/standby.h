@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether one node could start one group now: found by quorum-runner, which looks, kept by quorumd, shown to people. Nothing is
- * decided by it. */
+/* Whether one node could start one group now: found by quorum-runner, which looks, kept by quorumd, shown to people. Placement
+ * does not go by it. */
 #ifndef QD_CONTROL_STANDBY_H
 #define QD_CONTROL_STANDBY_H
 
 #include "control/fields.h"
 
 enum { QD_STANDBY_TEXT_MAX = 224 }; /* a path and its mend */
+
+/* The reason of a node's QD_COULD_PERHAPS while it is banned for the group; `quorumctl plan` knows it by these words. */
+#define QD_STANDBY_BANNED "it gave the group up, and gets it again only when no other node is left"
 
 /* The later, the worse. */
 enum qd_could {

@@ -63,6 +63,17 @@ void qd_standbys_gather(const struct qd_standbys_own *own, struct qd_standbys *t
 				to->list[i].text = keep_text(to, own->list[i].text);
 }
 
+void qd_standbys_ban(struct qd_standbys *s, uint32_t index)
+{
+	qd_assert(index < s->count);
+	struct qd_standby_entry *e = &s->list[index];
+	if (e->is.could == QD_COULD_NOT)
+		return;
+	e->is.could = QD_COULD_PERHAPS;
+	e->is.resource = 0;
+	e->text = keep_text(s, QD_STANDBY_BANNED);
+}
+
 /* ------------------------------------------------ between nodes */
 
 static void walk(struct qd_fields *f, struct qd_standbys *s)

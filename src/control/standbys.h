@@ -39,6 +39,9 @@ void qd_standbys_note(struct qd_standbys_own *own, const struct qd_table *table,
 /* Where there is no room for all reasons, those of QD_COULD_NOT go first. `config` and `node` are the caller's to set. */
 void qd_standbys_gather(const struct qd_standbys_own *own, struct qd_standbys *to);
 
+/* The node is banned for that group: whatever its probe has found, it promises no start. */
+void qd_standbys_ban(struct qd_standbys *s, uint32_t index);
+
 /* The length, never above QD_STANDBYS_BYTES_MAX. */
 size_t qd_standbys_write(const struct qd_standbys *s, uint8_t to[QD_STANDBYS_BYTES_MAX]);
 /* From the beginning of what `node` sent: the bytes that it took. 0: they begin with something else, and *to is empty. */

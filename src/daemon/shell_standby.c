@@ -60,6 +60,9 @@ static void own_now(const struct qd_shell *s, struct qd_standbys *to)
 	to->node = s->conf.node_id;
 	to->config = t != NULL ? t->config : 0;
 	to->count = s->runner_lost ? 0 : to->count;
+	for (uint32_t i = 0; t != NULL && i < to->count; i++)
+		if (qd_shell_groups_is_banned(s->groups, to->list[i].is.group))
+			qd_standbys_ban(to, i);
 }
 
 size_t qd_shell_standby_write(const struct qd_shell *s, uint8_t to[QD_STANDBYS_BYTES_MAX])

@@ -171,3 +171,13 @@ agent() {
   run -5 agent 1 start
   has A ''
 }
+
+@test "a standby asks the servers that are required" {
+  QUORUMD_STANDBY=1 agent 1 validate-all
+  has A ''
+  server_stop
+  agent 1 validate-all
+  QUORUMD_STANDBY=1 agent 1 validate-all required=false
+  QUORUMD_STANDBY=1 run -1 agent 1 validate-all
+  [[ $output == 'ocf-exit-reason:127.0.0.1 cannot be asked for web.cluster.test'* ]]
+}

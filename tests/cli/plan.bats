@@ -105,7 +105,8 @@ END
   plan 2 --node-dies alpha
   [ "$PLANNED" = 1 ]
   [ "$(planned '.groups[0] | .change, .certain')" = "unknown false" ]
-  [[ $PLAN == *"shop ends up on "*"or nowhere: that depends on whether a node has given a group up"* ]]
+  [[ $PLAN == *"shop ends up on beta or gamma: that depends on whether a node has given a group up"* ]]
+  [[ $PLAN == *"But beta gave shop up lately: it is tried there once"* ]]
 
   # a reset of the group is known to beta itself, and so to every later leader
   ctl 2 group reset shop

@@ -5,6 +5,7 @@
 #include "plan_stage.h"
 
 #include <stdlib.h>
+#include <time.h>
 
 enum {
 	RUNS = 16,	    /* for each doubt */
@@ -56,6 +57,15 @@ static bool configure(struct qd_groups *g, const struct qd_conf *conf, const str
 	return all;
 }
 
+/* It has been online for so long that every ban is stale. */
+static bool is_stable(const struct qd_facts_group *fact)
+{
+	struct timespec now = {0};
+	(void)clock_gettime(CLOCK_REALTIME, &now); /* cannot fail for this clock */
+	const json_int_t since_ms = json_integer_value(json_object_get(fact->shown, "since_unix_ms"));
+	return fact->node != 0 && since_ms > 0 && since_ms + QD_STABLE_MS <= (int64_t)now.tv_sec * 1000;
+}
+
 static void set_node(struct qd_stage *s, uint32_t id, const struct qd_groups *configured)
 {
 	const struct qd_facts *f = s->c->facts;
@@ -73,6 +83,7 @@ static void set_node(struct qd_stage *s, uint32_t id, const struct qd_groups *co
 		slot->is = w->is = w->next = slot->mine ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE;
 		slot->token = FIRST_TOKEN;
 		slot->barred_until = qd_set_has(f->groups[i].gave_up, id) ? far_away() : QD_MONO_ZERO;
+		slot->bans.stale = is_stable(&f->groups[i]) ? qd_set_all() : 0;
 	}
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the nodes that a plan sends groups to have said themselves: whether they could start them. Placement does not go by it. */
+#include "control/standby.h"
 #include "document.h"
 #include "plan.h"
 #include "status.h"
@@ -26,6 +27,12 @@ static const json_t *said(const struct qd_case *c, uint32_t i, const char *answe
 	return qd_status_standby(f->groups[i].shown, answer, f->config.conf.nodes[node].name);
 }
 
+static bool is_banned(const struct qd_case *c, uint32_t i, uint32_t node)
+{
+	const json_t *perhaps = said(c, i, "perhaps", node);
+	return perhaps != NULL && strcmp(qd_status_text(perhaps, "reason"), QD_STANDBY_BANNED) == 0;
+}
+
 /* After a failed start it goes on to another owner. */
 static bool has_way_out(const struct qd_case *c, uint32_t i)
 {
@@ -50,7 +57,7 @@ static void note_unknown(const struct qd_case *c, uint32_t node, json_t *notes)
 	uint32_t count = 0;
 	for (uint32_t i = 0; i < c->count; i++)
 		if (qd_set_has(new_nodes(&c->groups[i]), node) && said(c, i, "yes", node) == NULL &&
-		    said(c, i, "no", node) == NULL && count++ == 0)
+		    said(c, i, "no", node) == NULL && !is_banned(c, i, node) && count++ == 0)
 			first = c->groups[i].name;
 	if (count > 1)
 		add(notes, "%s has not confirmed that it could start %s, and %" PRIu32 " more.",
@@ -66,6 +73,13 @@ enum qd_case_answer qd_case_standby(const struct qd_case *c, json_t *notes)
 		const uint64_t nodes = new_nodes(&c->groups[i]);
 		for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
 			const json_t *no = said(c, i, "no", id);
+			if (is_banned(c, i, id)) {
+				add(notes,
+				    "But %s gave %s up lately: it is tried there once, for want of another "
+				    "node.",
+				    c->conf->nodes[id].name, c->groups[i].name);
+				fits = fits == QD_CASE_NO ? QD_CASE_NO : QD_CASE_UNKNOWN;
+			}
 			if (no == NULL)
 				continue;
 			const bool goes_on = has_way_out(c, i);
