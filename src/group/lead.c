@@ -190,6 +190,12 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 		return QD_WHY_HELD;
 	if (node == 0)
 		return (g->right.members & s->owners & s->lead.gave_up) != 0 ? QD_WHY_FAILED : QD_WHY_NOBODY;
+	/* Its configuration has not come yet; after SPREAD_MS it is no target any more. A node that does not know the group
+	 * would decline it, which cannot be told from a start that has ended there. */
+	if (qd_set_has(s->lead.other, node)) {
+		t->g->round_at = qd_mono_min(g->round_at, qd_mono_add(t->now, qd_span_ms(QD_RESEND_MS)));
+		return QD_WHY_UNSAID;
+	}
 	if (qd_set_has(qd_relate_used(g, s), node) && QD_RULE(GROUP_APART))
 		return QD_WHY_ROOM;
 	if (qd_unit_is_divided(g, s, node, t->now) && QD_RULE(GROUP_TOGETHER))

@@ -66,7 +66,12 @@ static void waits_for_a_late_member(void)
 	const struct qd_group_lead *lead = &g.slots[0].lead;
 	unit_case("it starts there as soon as it can");
 	begin_leading(&t);
-	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
+	/* One that does not know the group repeats each number that it hears. */
+	for (int answers = 0; answers < 100; answers++)
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
+	UNIT_EQUAL(lead->decided, 0);
+	UNIT_OK(qd_mono_before(g.round_at, qd_mono_add(t.now, t.look)));
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(lead->node, BEST);
 	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
 	unit_case("what runs goes on, however long the next one takes");
@@ -76,9 +81,8 @@ static void waits_for_a_late_member(void)
 	unit_case("a node that does not get it is not waited for");
 	begin_leading(&t);
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
-	UNIT_EQUAL(lead->node, BEST);
+	UNIT_EQUAL(lead->node, 0);
 	t.now = qd_mono_add(t.now, qd_span_ms(6000));
-	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
 	UNIT_OK(lead->node != 0 && lead->node != BEST);
 	unit_case("a node that has it before the leader is not passed over");
@@ -89,6 +93,7 @@ static void waits_for_a_late_member(void)
 	g.slots[0].wanted = true;
 	g.config++;
 	qd_plan_think(&t);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(lead->node, BEST);
 }
 
