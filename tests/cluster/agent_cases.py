@@ -258,7 +258,8 @@ def debian_agents(rig, note):
     done = rig.nodes[3].ctl('group', 'move', 'web', '--to', 'beta', limit_s=60)
     need(done[0] == 0, 'group move: %s' % (done,))
     note('moved in %.0f ms' % (rig.now() - at))
-    need(rig.within(CLIENT, 'curl', '-s', 'http://%s/PG_VERSION' % WEB) == '15', 'the file of the disk is not served')
+    version = POSTGRES.split('/')[-3]
+    need(rig.within(CLIENT, 'curl', '-s', 'http://%s/PG_VERSION' % WEB) == version, 'the file of the disk is not served')
     need(WEB not in rig.within('alpha', 'ip', '-o', 'address'), 'alpha still has the address')
     need(not rig.shown('web')['failures'], 'failures: %s' % rig.shown('web')['failures'])
 
