@@ -77,7 +77,6 @@ sign_in() {
   groups_agent
   echo "groups: {web: {script: $T/agent}}" >"$T/groups"
   groups_start 1
-  tgt_wait 30 is 1 web 'online on alpha' # the first groups bring a new view
   console_sign_in
   ends group-stop 0 '{name: "web"}'
   [ "$(runs web)" = '' ]

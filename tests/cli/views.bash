@@ -63,7 +63,11 @@ sees() {
   field_is "$1" '[.quorum.quorate, (.view.members | length)] | @csv' "true,$2"
 }
 
-# the number of the node that leads, as node $1 sees it
+# the number of the node that leads, as node $1 sees it. While a view is being replaced nobody does, and a second one often
+# follows the first.
 leader() {
-  field "$1" .view.leader.id
+  local id
+  has_leader() { id=$(field "$1" '.view.leader.id // empty') && [ -n "$id" ]; }
+  tgt_wait 30 has_leader "$1"
+  echo "$id"
 }

@@ -302,6 +302,22 @@ uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes)
 
 /* ------------------------------------------------ sending */
 
+int qd_edit_ask_leader(const struct qd_edit *e, const char *path, const char *body, json_t **answer,
+		       long *http)
+{
+	int rc = qd_api_ask(e->socket, path, body, answer, http);
+	for (int tries = 0; rc == 0 && tries < STALE_TRIES; tries++) {
+		const char *reply = json_string_value(json_object_get(*answer, "reply"));
+		if (reply == NULL || strcmp(reply, "no-view") != 0)
+			break;
+		json_decref(*answer);
+		*answer = NULL;
+		(void)poll(NULL, 0, STALE_AGAIN_MS); /* a pause; a signal may end it early */
+		rc = qd_api_ask(e->socket, path, body, answer, http);
+	}
+	return rc;
+}
+
 /* The request goes to the leader by itself: there is none, or there was none just then. */
 void qd_edit_complain_no_view(const struct qd_edit *e)
 {
@@ -428,14 +444,15 @@ static int send_text(const struct qd_edit *e, const char *text, size_t len_bytes
 	return rc != 0 ? QD_CTL_UNREACHABLE : 0;
 }
 
-/* A new view, and votes that follow the members, keep the leader busy for a moment and give the same text another tag:
- * e->tag is that one then. */
+/* A new view, and votes that follow the members, keep the leader away or busy for a moment and give the same text another
+ * tag: e->tag is that one then. */
 static bool only_tag_moved(struct qd_edit *e, const json_t *answer)
 {
 	const char *reply = json_string_value(json_object_get(answer, "reply"));
 	json_t *now = NULL;
 	long http = 0;
-	if (reply == NULL || (strcmp(reply, "stale") != 0 && strcmp(reply, "busy") != 0))
+	if (reply == NULL ||
+	    (strcmp(reply, "stale") != 0 && strcmp(reply, "busy") != 0 && strcmp(reply, "no-view") != 0))
 		return false;
 	(void)poll(NULL, 0, STALE_AGAIN_MS); /* a pause; a signal may end it early */
 	const bool same = qd_api_ask_file(e->socket, "/v1/config", &now, &http) == 0 && http == 200 &&

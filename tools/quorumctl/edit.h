@@ -58,6 +58,10 @@ int qd_edit_apply_written(struct qd_edit *e, const char *text, size_t len_bytes)
 /* The same of e->fresh, which was changed by hand: written anew and checked first. */
 int qd_edit_apply_fresh(struct qd_edit *e);
 
+/* qd_api_ask() of an order for the leader; again for a second while there is none, as between two views. */
+int qd_edit_ask_leader(const struct qd_edit *e, const char *path, const char *body, json_t **answer,
+		       long *http);
+
 /* Why nobody took the order: no quorum, or a view that is just changing. */
 void qd_edit_complain_no_view(const struct qd_edit *e);
 

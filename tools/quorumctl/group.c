@@ -78,7 +78,7 @@ int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char 
 	edit.command = a->command;
 	edit.socket = a->socket;
 	(void)snprintf(path, sizeof(path), "/v1/groups/%s/%s", name, verb);
-	if (qd_api_ask(edit.socket, path, body, &answer, &http) != 0)
+	if (qd_edit_ask_leader(&edit, path, body, &answer, &http) != 0)
 		return QD_CTL_UNREACHABLE;
 	const char *reply = json_string_value(json_object_get(answer, "reply"));
 	if (reply == NULL) {
