@@ -69,7 +69,7 @@ static void must_stop(struct qd_turn *t)
 	/* Another one leads, or this one goes: it stops in its own time, inside its right. */
 	const bool active = g->state == QD_GROUP_STARTING || g->state == QD_GROUP_ONLINE;
 	const bool lost = (c->state == QD_CLUSTER_MEMBER || c->handing) && !c->config.has_groups;
-	if (active && (lost || c->leaving || c->interrupted || t->node->retires))
+	if (active && (lost || c->leaving || c->resigns || c->interrupted || t->node->retires))
 		qd_group_stop(t, t->config->stop_limit.ns > 0 ? qd_mono_add(t->now, t->config->stop_limit)
 							      : QD_NEVER);
 }
@@ -79,7 +79,7 @@ static bool may_start(const struct qd_turn *t)
 	const struct qd_cluster *c = &t->node->cluster;
 	const struct qd_group *g = &t->node->group;
 	return g->state == QD_GROUP_OFFLINE && !g->failed && !t->late && !c->config.has_groups &&
-	       !t->node->retires && may_begin(t->node) && qd_lead_is_free(c, t->now);
+	       !t->node->retires && !c->resigns && may_begin(t->node) && qd_lead_is_free(c, t->now);
 }
 
 void qd_acting_think(struct qd_turn *t)

@@ -54,6 +54,17 @@ void qd_handover_failed_group(struct qd_turn *t)
 		offer_to(t, g->heir);
 }
 
+/* With views an offer only finds out whether the node answers it: what follows is theirs to decide. */
+void qd_handover_probe(struct qd_turn *t)
+{
+	struct qd_owning *o = &t->a->own;
+	const struct qd_probe *probe = &t->node->gate.probe;
+	if (probe->node == 0 || probe->since.ns == o->probed.ns || o->handover != QD_HANDOVER_NONE)
+		return;
+	o->probed = probe->since;
+	offer_to(t, probe->node);
+}
+
 static void call_off(struct qd_turn *t, enum qd_reply reply)
 {
 	struct qd_arbiter *a = t->a;
@@ -74,7 +85,9 @@ static void write_heir(struct qd_turn *t, enum qd_step step, uint32_t heir)
 	struct qd_arbiter *a = t->a;
 	qd_batch_begin(t, step, a->own.path, qd_arb_patience(t, a->own.path));
 	qd_batch_write(t, QD_RECORD_TAKEN, a->own.epoch, heir, a->mine.heir_turn + 1);
-	if (heir != 0)
+	if (heir != 0 && t->config->has_cluster)
+		qd_arb_trace(t, QD_TRACE_PROBE, heir, 0, 0);
+	else if (heir != 0)
 		qd_arb_trace(t, QD_TRACE_OFFER, heir, a->mine.heir_turn + 1, 0);
 }
 
@@ -83,7 +96,8 @@ static bool think_silence(struct qd_turn *t)
 	struct qd_arbiter *a = t->a;
 	if (!qd_mono_reached(t->now, a->own.heir_deadline))
 		return false;
-	qd_arb_trace(t, QD_TRACE_HEIR_SILENT, a->own.heir, 0, 0);
+	if (!t->config->has_cluster)
+		qd_arb_trace(t, QD_TRACE_HEIR_SILENT, a->own.heir, 0, 0);
 	a->own.handover = QD_HANDOVER_WITHDRAW;
 	write_heir(t, QD_STEP_WITHDRAW, 0);
 	return true;
@@ -94,7 +108,8 @@ static bool think_wait(struct qd_turn *t)
 	struct qd_arbiter *a = t->a;
 	if (think_silence(t))
 		return true;
-	a->own.next_heir_look = qd_mono_add(t->now, qd_span_ms(QD_HEIR_LOOK_MS));
+	const struct qd_span pace = t->config->has_cluster ? t->times->look : qd_span_ms(QD_HEIR_LOOK_MS);
+	a->own.next_heir_look = qd_mono_add(t->now, pace);
 	ask_keys(t, QD_STEP_HEIR_KEYS);
 	return true;
 }
@@ -164,6 +179,12 @@ static void heir_keys_read(struct qd_turn *t, const struct qd_batch *b)
 		return;
 	/* The heir's REGISTER moved PRGENERATION; that needs no scrubbing. */
 	a->own.generation = b->keys_generation;
+	if (t->config->has_cluster) {
+		a->own.answered = a->own.probed;
+		a->own.handover = QD_HANDOVER_WITHDRAW;
+		a->own.next_heir_look = t->now;
+		return;
+	}
 	a->own.handover = QD_HANDOVER_STOP;
 	qd_arb_trace(t, QD_TRACE_HEIR_READY, a->own.heir, key.value, 0);
 }

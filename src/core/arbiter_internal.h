@@ -136,6 +136,7 @@ void qd_recover_think(struct qd_turn *t, uint32_t path);
 void qd_recover_done(struct qd_turn *t, const struct qd_batch *b);
 void qd_handover_request(struct qd_turn *t, uint32_t to);
 void qd_handover_failed_group(struct qd_turn *t); /* to one node after the other, until one takes it */
+void qd_handover_probe(struct qd_turn *t);	  /* the gate's, if that is new */
 bool qd_handover_think(struct qd_turn *t);
 void qd_handover_done(struct qd_turn *t, const struct qd_batch *b);
 struct qd_mono qd_handover_deadline(const struct qd_arbiter *a);

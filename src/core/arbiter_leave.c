@@ -84,6 +84,11 @@ void qd_leave_release(struct qd_turn *t)
 		return;
 	}
 	qd_arb_trace(t, QD_TRACE_RELEASE, a->own.epoch, 0, 0);
+	/* Only the heir knows whose rights still run, and it may die with that: everybody else waits as for a dead owner. */
+	if (t->config->has_cluster && qd_extra_heir(&t->node->cluster) != 0) {
+		a->own.handover = QD_HANDOVER_STOP;
+		a->own.heir = QD_RULE(HEIR_DIES) ? qd_extra_heir(&t->node->cluster) : 0;
+	}
 	/* From here on the epoch is over, whatever the answer says. */
 	a->release_retries = 0;
 	write_released(t, path);

@@ -276,7 +276,9 @@ static void mind_the_gate(struct qd_turn *t)
 	struct qd_arbiter *a = t->a;
 	if (!t->config->has_cluster || t->node->gate.give_up == a->own.by_gate)
 		return;
-	if (!a->own.by_gate && a->own.handover != QD_HANDOVER_NONE)
+	/* A probe ends between two of its steps. */
+	const bool probes = a->own.handover != QD_HANDOVER_NONE && a->own.handover != QD_HANDOVER_STOP;
+	if (!a->own.by_gate && (a->own.handover == QD_HANDOVER_STOP || (probes && !qd_batch_idle(a))))
 		return;
 	a->own.by_gate = t->node->gate.give_up;
 	a->own.handover = a->own.by_gate ? QD_HANDOVER_STOP : QD_HANDOVER_NONE;
@@ -319,6 +321,7 @@ void qd_own_think(struct qd_turn *t)
 	if (a->state != QD_ARB_OWNER)
 		return;
 	mind_the_gate(t);
+	qd_handover_probe(t);
 	if (a->shutdown && qd_arb_disk_is_free(t) && qd_own_wait_is_over(t) && qd_batch_idle(a)) {
 		qd_leave_release(t);
 		return;

@@ -139,9 +139,11 @@ struct qd_owning {
 	struct qd_mono earlier_end; /* until when rights that the owner before renewed may run; 0: released */
 	uint32_t struck_node;	    /* that node; 0: not known */
 	bool by_gate;		    /* the hand-over is one that the views want */
-	bool slots_known;	    /* both configuration slots were read */
-	struct qd_head slots;	    /* the newest of them */
-	struct qd_place place;	    /* the last one that the disk was told of */
+	struct qd_mono probed; /* with views an offer is a probe: `since` of the last one that was made ... */
+	struct qd_mono answered; /* ... and of the last one that was answered */
+	bool slots_known;	 /* both configuration slots were read */
+	struct qd_head slots;	 /* the newest of them */
+	struct qd_place place;	 /* the last one that the disk was told of */
 };
 
 struct qd_arbiter {

@@ -190,7 +190,7 @@ static void mind_heir(struct qd_turn *t)
 		a->heir_mode = false;
 		qd_arb_trace(t, QD_TRACE_HEIR_OVER, 0, 0, 0);
 	}
-	if (!offered || (n->epoch == a->heir_epoch && n->heir_turn == a->heir_turn))
+	if (!offered || !t->node->gate.bids || (n->epoch == a->heir_epoch && n->heir_turn == a->heir_turn))
 		return; /* an offer is answered once */
 	a->heir_mode = true;
 	a->heir_epoch = n->epoch;

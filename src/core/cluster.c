@@ -256,8 +256,10 @@ static uint32_t own_flags(const struct qd_cluster_turn *t)
 	/* Where no reset comes, it could neither take the disk nor, once interrupted, prove quorum for the others. */
 	if (t->must_reset && QD_RULE(RESET_JOINS))
 		flags |= QD_NEWS_JOIN_ONLY;
-	if (c->leaving)
+	if (c->leaving && !qd_leave_is_silent(t))
 		flags |= QD_NEWS_LEAVING;
+	if (c->condition.bad_config)
+		flags |= QD_NEWS_UNFIT;
 	if (qd_extra_held(c) != 0)
 		flags |= QD_NEWS_HOLDS;
 	if (t->runs)
@@ -353,6 +355,7 @@ void qd_cluster_init(struct qd_cluster *c, const struct qd_cluster_config *confi
 	c->set = c->hears;
 	c->due_since = QD_NEVER;
 	c->keep_after = QD_NEVER;
+	c->removed_since = QD_NEVER;
 	c->voter = (struct qd_voter_watch){.missed = QD_NEVER,
 					   .told = QD_NEVER,
 					   .strange = QD_NEVER,
@@ -420,11 +423,11 @@ void qd_cluster_message(struct qd_cluster_turn *t, const struct qd_msg *m)
 		 * gives is counted anew. */
 		qd_cluster_trace(t, QD_TRACE_RIGHT_ENDED, m->from, m->u.ended.epoch, 0);
 		qd_cluster_ages_in(t, &m->u.ended.ages);
+		c->members[m->from - 1].left = true; /* this start of it */
 		/* A late one: what is known of a later start of that node came with promises of later epochs. */
 		if (c->kept.promised > m->u.ended.epoch && QD_RULE(LEFT_EPOCH))
 			break;
 		c->until[m->from - 1] = QD_MONO_ZERO;
-		c->members[m->from - 1].left = true;
 		break;
 	case QD_MSG_NONE:
 	case QD_MSG_HELLO:
@@ -465,6 +468,8 @@ void qd_cluster_think(struct qd_cluster_turn *t)
 	c->interrupted = c->interrupted && t->runs;
 	if (c->state != QD_CLUSTER_LEFT) {
 		qd_regroup_candidate(t);
+		qd_carrier_think(t);
+		qd_resign_think(t);
 		qd_extra_think(t);
 		qd_regroup_think(t);
 		if (qd_cluster_leads(c))
@@ -492,7 +497,7 @@ struct qd_mono qd_cluster_deadline(const struct qd_cluster *c, const struct qd_t
 		d = qd_mono_min(d, c->held_until);
 	if ((c->flags & QD_NEWS_JOINING) != 0)
 		d = qd_mono_min(d, c->joining_since);
-	if (c->leaving && c->state != QD_CLUSTER_LEFT && (c->flags & QD_NEWS_RUNS) == 0)
+	if (c->leaving && !c->awaits_stop && (c->flags & QD_NEWS_RUNS) == 0)
 		d = qd_mono_min(d, qd_mono_add(c->leaving_since, times->takeover));
 	if (c->handing && ((c->flags & QD_NEWS_RUNS) == 0 || c->config.has_groups)) {
 		d = qd_mono_min(d, qd_mono_add(c->handing_since, times->takeover));
@@ -506,6 +511,7 @@ struct qd_mono qd_cluster_deadline(const struct qd_cluster *c, const struct qd_t
 	d = qd_mono_min(d, qd_member_deadline(c, times));
 	d = qd_mono_min(d, qd_change_deadline(c, times));
 	d = qd_mono_min(d, qd_voter_deadline(c, times));
+	d = qd_mono_min(d, qd_mono_min(qd_resign_at(c, times), qd_carrier_deadline(c, times)));
 	if (qd_cluster_leads(c))
 		d = qd_mono_min(d, qd_lead_deadline(c, times));
 	return d;
@@ -521,6 +527,10 @@ struct qd_mono qd_cluster_rests_until(const struct qd_cluster *c, const struct q
 		d = qd_mono_min(d, c->disk.beats_until);
 	if (qd_mono_before(now, c->back_until))
 		d = qd_mono_min(d, c->back_until);
+	if (qd_mono_before(now, c->short_until))
+		d = qd_mono_min(d, c->short_until);
+	if (qd_mono_before(now, qd_leave_listens_until(c, times)))
+		d = qd_mono_min(d, qd_leave_listens_until(c, times));
 	const struct qd_mono fallen_at = qd_turn_fallen_at(c, times);
 	return qd_mono_before(now, fallen_at) ? qd_mono_min(d, fallen_at) : d;
 }

@@ -7,6 +7,7 @@
 
 #include "base/rand.h"
 #include "core/candidate.h"
+#include "core/event.h"
 #include "core/lease.h"
 #include "core/msg.h"
 #include "core/witness_msg.h"
@@ -105,6 +106,7 @@ struct qd_lead {
 	uint32_t elsewhere_at;
 	uint32_t voted; /* extra voters that have counted in this view */
 	bool forced;
+	bool invited; /* its leader has asked for it, and waits: it is proposed again where the set changes meanwhile */
 	bool used_up; /* leading: the decisions about groups need the numbers of the next epoch */
 	struct qd_mono since;
 	struct qd_mono resend_at;
@@ -139,6 +141,22 @@ struct qd_disk_voter {
 	bool replaced;		     /* it says that a later start has this node's place */
 	bool looked;		     /* its owner records were read ... */
 	uint64_t owners;	     /* ... and this is the highest counter of an owner's epoch */
+	struct qd_mono
+		answered; /* `since` of the last probe that was answered under this ownership; 0: none */
+};
+
+/* A question of the disk's holder to a node that it does not hear: would it serve in its place? */
+struct qd_probe {
+	uint32_t node; /* 0: none */
+	struct qd_mono since;
+};
+
+/* Since this node has no carrier and hears nobody (cluster_carrier.c). */
+struct qd_carrier {
+	struct qd_probe probe;	/* the last one */
+	uint32_t successor;	/* it has answered, and gets the disk; 0: nobody */
+	struct qd_mono offered; /* when the witness's lock was offered to the others; 0: it was not */
+	bool declines;		/* the lock was such an offer, and not for this node: it goes back */
 };
 
 struct qd_witness_voter {
@@ -160,6 +178,7 @@ struct qd_witness_voter {
 	struct qd_mono last_answer;
 	bool silence_told;
 	uint32_t holder;	 /* by the last answer */
+	uint64_t granted;	 /* the epoch that it has granted last, by the same */
 	uint64_t shown_epoch;	 /* that it has granted, as a member saw */
 	uint64_t locked_epoch;	 /* asked for its lock, or confirmed, last under this epoch ... */
 	uint64_t locked_session; /* ... at this start of it */
@@ -261,6 +280,10 @@ struct qd_cluster {
 	struct qd_disk_voter disk;
 	struct qd_witness_voter witness;
 	struct qd_voter_watch voter;
+	struct qd_condition condition;
+	struct qd_carrier carrier;
+	uint64_t
+		older; /* nodes that are known to lack QD_FEATURE_CONDITION; set by core/node.c before every turn */
 
 	/* the right to act: leader's or member's */
 	struct qd_lease right;
@@ -273,7 +296,11 @@ struct qd_cluster {
 	bool leaving;
 	bool ran; /* something may have run here in the turn before */
 	struct qd_mono leaving_since;
-	bool forcing; /* an operator waits for a forced quorum to be durable */
+	bool awaits_stop; /* it would have left, but another node that leaves needs it until its stop is done */
+	struct qd_mono
+		removed_since; /* it makes views although it is configured no more; QD_NEVER: it does not */
+	bool resigns;	       /* what runs here stops, then it leads no more */
+	bool forcing;	       /* an operator waits for a forced quorum to be durable */
 	struct qd_tag forcing_tag;
 	uint32_t
 		force_alive; /* a quorum was not forced, because this node lives; 0: none was refused for that */

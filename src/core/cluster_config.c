@@ -169,16 +169,38 @@ static uint32_t heir_among(const struct qd_cluster *c, uint64_t nodes)
 	return 0;
 }
 
-/* Who may also run what runs here. */
-static uint32_t free_heir(const struct qd_cluster *c)
+/* Members that can use the configuration in force. */
+static uint64_t who_is_fit(const struct qd_cluster *c)
 {
-	return heir_among(c, c->lead.view.members & ~c->kept.head.votes.paused);
+	uint64_t fit = c->lead.view.members;
+	for (uint32_t id = qd_set_next(fit, 0); id != 0; id = qd_set_next(fit, id))
+		if ((c->members[id - 1].news.flags & QD_NEWS_UNFIT) != 0)
+			fit &= ~qd_set_of(id);
+	return fit;
 }
 
-/* Rather a paused one than nobody: so everything that is known of rights goes on. */
-static uint32_t any_heir(const struct qd_cluster *c)
+/* Who may also run what runs here. */
+static uint64_t who_is_free(const struct qd_cluster *c)
+{
+	return who_is_fit(c) & ~c->kept.head.votes.paused;
+}
+
+static uint32_t free_heir(const struct qd_cluster *c)
+{
+	return heir_among(c, who_is_free(c));
+}
+
+/* A paused leader still decides about groups. */
+static uint32_t fit_heir(const struct qd_cluster *c)
 {
 	const uint32_t heir = free_heir(c);
+	return heir != 0 || !c->config.has_groups ? heir : heir_among(c, who_is_fit(c));
+}
+
+/* Rather a paused or unfit one than nobody: so everything that is known of rights goes on. */
+static uint32_t any_heir(const struct qd_cluster *c)
+{
+	const uint32_t heir = fit_heir(c);
 	return heir != 0 ? heir : heir_among(c, c->lead.view.members);
 }
 
@@ -200,9 +222,10 @@ static uint64_t who_stays(const struct qd_cluster *c)
 	uint64_t stays = who_votes(c);
 	for (uint32_t id = qd_set_next(stays, 0); id != 0; id = qd_set_next(stays, id)) {
 		const bool self = id == c->config.node_id;
-		const uint32_t flags = self ? c->news.flags : c->members[id - 1].news.flags;
+		const bool leaves =
+			self ? c->leaving : (c->members[id - 1].news.flags & QD_NEWS_LEAVING) != 0;
 		/* A leader that leaves hands over first, with its vote. */
-		if ((flags & QD_NEWS_LEAVING) != 0 && !(self && any_heir(c) != 0))
+		if (leaves && !(self && any_heir(c) != 0))
 			stays &= ~qd_set_of(id);
 	}
 	return stays;
@@ -220,6 +243,9 @@ static bool somebody_leaves(const struct qd_cluster *c)
 static struct qd_mono dynamic_at(const struct qd_cluster *c, const struct qd_times *times)
 {
 	if (!c->kept.head.votes.dynamic || !qd_cluster_leads(c) || c->lead.change_open)
+		return QD_NEVER;
+	/* The disk keeps its vote for a node that comes with a carrier. */
+	if (qd_carrier_is_cut(c) && (qd_head_extras(&c->kept.head) & QD_EXTRA_DISK) != 0)
 		return QD_NEVER;
 	return somebody_leaves(c) ? c->lead.leaving_look : qd_mono_add(c->lead.stable_since, times->takeover);
 }
@@ -376,6 +402,13 @@ static void forcing_think(struct qd_cluster_turn *t)
 
 /* ------------------------------------------------ handing over, leaving in order */
 
+/* Nobody's right is renewed until the heir has the disk: the rights begin that time with a round of their own. */
+static bool needs_round(const struct qd_cluster *c)
+{
+	return c->handing && c->config.has_groups && qd_cluster_leads(c) && c->disk.held &&
+	       !qd_head_quorate(&c->kept.head, c->lead.view.members, 0);
+}
+
 /* Towards `heir`; whoever asked for it. */
 static void begin_handover(struct qd_cluster_turn *t, uint32_t heir)
 {
@@ -384,7 +417,9 @@ static void begin_handover(struct qd_cluster_turn *t, uint32_t heir)
 	c->handing_to = heir;
 	c->handing = true;
 	c->handing_since = t->now;
-	c->lead_resend_at = t->now;
+	c->lead_resend_at = needs_round(c) ? qd_mono_add(t->now, qd_span_div(t->times->look, 4)) : t->now;
+	if (needs_round(c))
+		t->gate->round_from = t->now;
 	qd_cluster_trace(t, QD_TRACE_HAND_OVER, heir, c->lead.view.epoch, 0);
 }
 
@@ -395,11 +430,8 @@ enum qd_reply qd_handover_to(struct qd_cluster_turn *t, uint32_t to)
 		return QD_REPLY_NOT_OWNER;
 	if (c->handing || c->lead.change_open)
 		return QD_REPLY_BUSY;
-	/* The disk would have to change its owner, and does not while something runs by its vote. */
-	if (c->config.has_groups && !qd_head_quorate(&c->kept.head, c->lead.view.members, 0))
-		return QD_REPLY_WOULD_LOSE;
 	const uint32_t heir = to != 0 ? to : free_heir(c);
-	if (heir == 0 || !can_be_heir(c, heir) || qd_change_is_paused(&c->kept.head, heir))
+	if (heir == 0 || !can_be_heir(c, heir) || !qd_set_has(who_is_free(c), heir))
 		return QD_REPLY_NO_SUCH_NODE;
 	begin_handover(t, heir);
 	c->handing_operator = true;
@@ -423,13 +455,13 @@ static uint32_t next_heir(const struct qd_cluster *c)
 {
 	const uint64_t members = c->lead.view.members;
 	for (uint32_t id = qd_set_next(members, c->config.node_id); id != 0; id = qd_set_next(members, id))
-		if (can_be_heir(c, id) && !qd_change_is_paused(&c->kept.head, id))
+		if (can_be_heir(c, id) && qd_set_has(who_is_free(c), id))
 			return id;
 	return free_heir(c);
 }
 
-/* Who was removed leads no more; who cannot run the group, or is paused and runs nothing, lets somebody lead who may.
- * 0: nobody. */
+/* Who was removed leads no more; who cannot run the group or use the configuration, or is paused and runs nothing, lets
+ * somebody lead who may. 0: nobody. */
 static uint32_t gives_way_to(const struct qd_cluster_turn *t)
 {
 	const struct qd_cluster *c = t->c;
@@ -440,6 +472,8 @@ static uint32_t gives_way_to(const struct qd_cluster_turn *t)
 		return any_heir(c);
 	if (t->gives_up)
 		return next_heir(c);
+	if (c->condition.bad_config && (c->config.has_groups || !t->runs) && QD_RULE(UNFIT_HANDS_OVER))
+		return fit_heir(c);
 	const bool idle = !t->acts && !c->config.has_groups;
 	return qd_change_is_paused(&c->kept.head, self) && idle ? free_heir(c) : 0;
 }
@@ -465,6 +499,8 @@ static void handover_think(struct qd_cluster_turn *t)
 		end_handover(t, patience ? QD_REPLY_FAILED : QD_REPLY_HEIR_SILENT);
 		return;
 	}
+	if (needs_round(c))
+		t->gate->round_from = c->handing_since;
 	if (!qd_cluster_leads(c) || !qd_mono_reached(t->now, c->lead_resend_at))
 		return;
 	struct qd_msg *m = qd_cluster_say(t, QD_MSG_LEAD, c->handing_to);
@@ -479,7 +515,7 @@ static bool hands_over_first(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
 	if (!qd_lead_owns_any(c, t->now) ||
-	    qd_mono_reached(t->now, qd_mono_add(c->leaving_since, t->times->takeover)))
+	    (!c->awaits_stop && qd_mono_reached(t->now, qd_mono_add(c->leaving_since, t->times->takeover))))
 		return false;
 	if (!c->handing && any_heir(c) != 0)
 		begin_handover(t, any_heir(c));
@@ -493,7 +529,8 @@ static bool vote_is_gone(const struct qd_cluster *c)
 	const struct qd_head *h = &c->kept.head;
 	const uint64_t self = qd_set_of(c->config.node_id);
 	const bool alone = qd_cluster_leads(c) && c->lead.view.members == self && c->set == self;
-	const bool gone = alone || qd_votes_of(&h->votes, c->config.node_id) == 0 || !h->votes.dynamic;
+	const bool gone = alone || qd_leave_is_general(c) || qd_votes_of(&h->votes, c->config.node_id) == 0 ||
+			  !h->votes.dynamic;
 	return (gone && !h->has_old) || c->state == QD_CLUSTER_JOINING;
 }
 
@@ -511,11 +548,15 @@ void qd_leaving_think(struct qd_cluster_turn *t)
 		c->handing_since = c->handing && !c->config.has_groups ? t->now : c->handing_since;
 	}
 	c->ran = t->runs;
+	const bool awaited = c->awaits_stop;
+	c->awaits_stop = c->leaving && qd_leave_awaits_stop(c);
+	if (awaited && !c->awaits_stop)
+		c->leaving_since = t->now;
 	forcing_think(t);
 	handover_think(t);
-	if (!c->leaving || c->state == QD_CLUSTER_LEFT || t->runs || hands_over_first(t))
+	if (!c->leaving || c->state == QD_CLUSTER_LEFT || t->runs || hands_over_first(t) || c->awaits_stop)
 		return;
-	if (!vote_is_gone(c) && !qd_mono_reached(t->now, patience_end(c, t->times)))
+	if ((!vote_is_gone(c) || qd_leave_is_early(t)) && !qd_mono_reached(t->now, patience_end(c, t->times)))
 		return;
 	const uint64_t others = c->hears & ~qd_set_of(c->config.node_id);
 	qd_cluster_trace(t, QD_TRACE_LEFT, c->kept.installed.epoch, 0, 0);

@@ -116,24 +116,8 @@ static struct qd_mono others_end(const struct qd_cluster *c)
 	return end;
 }
 
-/* The heir may die with what it was told. A view that was proved has members enough who know it, too; before that, nothing
- * may run elsewhere: who has promised this node its view, and said that it runs nothing, starts nothing by an earlier one. */
-static bool heir_is_enough(const struct qd_cluster *c, struct qd_mono now)
-{
-	if (!QD_RULE(HEIR_DIES))
-		return true;
-	if (c->state == QD_CLUSTER_MEMBER)
-		return c->right_epoch == c->kept.installed.epoch;
-	for (uint32_t id = 1; id <= QD_NODES_MAX; id++) {
-		const bool still = qd_set_has(c->lead.promised_by, id) && !c->members[id - 1].runs;
-		if (id != c->config.node_id && !still && qd_mono_before(now, c->until[id - 1]))
-			return false;
-	}
-	return true;
-}
-
 /* No right that runs, here or at a node that this one knows of, needs this voter; or the heir knows of them. Who takes it
- * after a release waits for nobody that it does not know of. An heir that took the disk and gives it up again knows of
+ * after a release for itself, or for anybody, waits for nobody that it does not know of. An heir that took the disk and gives it up again knows of
  * rights that it never gave (five nodes of the version before, seed 14640). */
 bool qd_extra_is_uncounted(const struct qd_cluster *c, uint32_t extra, struct qd_mono now,
 			   const struct qd_times *times, bool runs)
@@ -149,8 +133,10 @@ bool qd_extra_is_uncounted(const struct qd_cluster *c, uint32_t extra, struct qd
 		return start.ns != 0 && qd_mono_before(now, end) && qd_mono_reached(start, c->right.start) &&
 		       qd_mono_reached(start, c->given);
 	}
-	return !runs &&
-	       (qd_mono_reached(now, others_end(c)) || (qd_extra_heir_knows(c) && heir_is_enough(c, now)));
+	/* Groups run on, here too, while the disk changes hands; the one group of a leader stops first. */
+	if (qd_extra_heir_knows(c) && (!runs || c->config.has_groups))
+		return true;
+	return !runs && qd_mono_reached(now, others_end(c));
 }
 
 /* ------------------------------------------------ disk */
@@ -184,7 +170,9 @@ static struct qd_mono idle_at(const struct qd_cluster *c, const struct qd_times 
  * the version before). */
 static bool disk_is_idle(const struct qd_cluster *c, const struct qd_times *times, struct qd_mono now)
 {
-	const bool stands_back = qd_mono_before(now, c->back_until);
+	const bool is_short =
+		c->set == c->short_set && qd_mono_before(now, c->short_until) && QD_RULE(SHORT_HOLDER);
+	const bool stands_back = qd_mono_before(now, c->back_until) || is_short;
 	return !qd_turn_may_propose(c) || stands_back || qd_mono_reached(now, idle_at(c, times));
 }
 
@@ -194,15 +182,16 @@ static void disk_think(struct qd_cluster_turn *t)
 	/* A leader that leaves keeps it until the next one leads, or it has ended its part: it hands over first. */
 	const bool leads = qd_cluster_leads(c);
 	const bool of_use = disk_is_of_use(c);
-	t->gate->take = !c->disk.held && of_use && ((leads && !c->leaving) || qd_extra_proposes(c));
-	t->gate->heir = qd_extra_heir(c);
+	t->gate->take = !c->disk.held && of_use && ((leads && qd_leave_serves(c)) || qd_extra_proposes(c));
+	const uint32_t heir = qd_extra_heir(c);
+	t->gate->heir = heir != 0 ? heir : c->carrier.successor;
 	/* While a view is being made, the promises say what the disk is good for. */
 	const bool makes = qd_cluster_makes(c) && !leads;
 	const bool idle = !leads && !makes && disk_is_idle(c, t->times, t->now);
 	t->gate->least = QD_RULE(DISK_OUTGROWN) ? c->max_counter / QD_OWNER_COUNTERS : 0;
-	t->gate->give_up =
-		c->disk.held && (t->gate->heir != 0 || disk_is_outgrown(c) || (!of_use && !makes) ||
-				 (idle && QD_RULE(IDLE_HOLDER)) || (c->leaving && !t->runs && !leads));
+	t->gate->give_up = c->disk.held &&
+			   (heir != 0 || disk_is_outgrown(c) || (!of_use && !makes) ||
+			    (idle && QD_RULE(IDLE_HOLDER)) || (c->leaving && !t->runs && !leads && !makes));
 	/* Given up with nothing running: then this node's own right is over, too. */
 	if (t->gate->give_up && !t->runs && !leads && c->right.held)
 		qd_lease_end(&c->right);
@@ -267,7 +256,7 @@ static bool outbid(const struct qd_cluster *c)
 	if (qd_extra_is_below(c))
 		return true;
 	return c->state == QD_CLUSTER_GETTING_EXTRA && c->witness.verdict == QD_WITNESS_OLD_EPOCH &&
-	       c->max_counter >= qd_epoch_counter(c->lead.view.epoch) + 1;
+	       c->witness.granted >= c->lead.view.epoch;
 }
 
 /* Nodes that are quorate without the disk know every configuration that was ever in force. What it has beyond that is of a
@@ -310,6 +299,7 @@ void qd_extra_think(struct qd_cluster_turn *t)
 		c->witness.verdict = QD_WITNESS_OK;
 		qd_cluster_move(t, QD_CLUSTER_JOINING); /* and proposes again at once */
 		c->lead.resend_at = t->now;
+		c->heir = c->lead.invited ? c->config.node_id : c->heir;
 		return;
 	}
 	qd_ask_think(t);

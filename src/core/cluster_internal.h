@@ -224,6 +224,33 @@ void qd_place_mind(struct qd_cluster_turn *t);
 struct qd_place qd_place_next(const struct qd_cluster *c);
 bool qd_place_is_told(const struct qd_cluster *c, uint32_t id);
 
+/* --- cluster_leave.c: what is owed to the others before going ---------------------------------------------------- */
+/* It leaves and does not say so yet: without a vote it would be in nobody's set, and could hand nothing over. */
+bool qd_leave_is_silent(const struct qd_cluster_turn *t);
+/* Another node that leaves still stops something, by a lease that needs this one. */
+bool qd_leave_awaits_stop(const struct qd_cluster *c);
+/* The others cannot do without this node yet, or it has not had the time to hear who else leaves. */
+bool qd_leave_is_early(const struct qd_cluster_turn *t);
+struct qd_mono qd_leave_listens_until(const struct qd_cluster *c, const struct qd_times *times);
+/* Everybody leaves, and nothing runs elsewhere: nobody is there to take a vote. */
+bool qd_leave_is_general(const struct qd_cluster *c);
+/* Although it leaves: it has begun to take over; or everybody leaves, and groups still stop. */
+bool qd_leave_may_propose(const struct qd_cluster *c, uint32_t id);
+/* As leader: it does not leave, or something still runs by its leases. */
+bool qd_leave_serves(const struct qd_cluster *c);
+void qd_resign_think(struct qd_cluster_turn *t);
+struct qd_mono qd_resign_at(const struct qd_cluster *c, const struct qd_times *times);
+
+/* --- cluster_carrier.c: a holder without carrier ----------------------------------------------------------------- */
+void qd_carrier_think(struct qd_cluster_turn *t);
+struct qd_mono qd_carrier_deadline(const struct qd_cluster *c, const struct qd_times *times);
+/* It has no carrier, and hears nobody. */
+bool qd_carrier_is_cut(const struct qd_cluster *c);
+/* It renews the witness's lock once more, yields it, and asks for it again with its next view. */
+bool qd_carrier_offers(const struct qd_cluster *c);
+/* The lock has come from another node, whose last renewal keeps it until `lapses` unless it was yielded. */
+void qd_carrier_locked(struct qd_cluster_turn *t, struct qd_mono lapses);
+
 /* --- cluster_config.c: changes of the head, force, leaving ------------------------------------------------------ */
 /* The node is configured, by the votes or by the old ones while they count. */
 static inline bool qd_change_has_node(const struct qd_head *h, uint32_t id)

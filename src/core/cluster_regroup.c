@@ -21,6 +21,7 @@ static void prepare(struct qd_cluster_turn *t)
 	/* Who waits for a change of the view before is told that it is not known (qd_change_think()). */
 	const bool asked = l->change_operator && QD_RULE(CHANGE_ANSWERED);
 	*l = (struct qd_lead){.since = t->now, .free_at = QD_NEVER, .round = round, .change_operator = asked};
+	l->invited = c->heir == c->config.node_id;
 	l->view.epoch = epoch;
 	l->view.members = c->set;
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
@@ -94,7 +95,10 @@ static void fall_short(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
 	c->short_set = c->lead.view.members;
-	c->short_until = qd_mono_add(t->now, c->config.detection);
+	/* Who is not even named there has no reason to take the disk again soon. */
+	const bool removed = !qd_change_has_node(&c->lead.head, c->config.node_id) && c->disk.held;
+	c->short_until =
+		qd_mono_add(t->now, removed ? qd_span_mul(t->times->takeover, 2) : c->config.detection);
 	abandon(t, QD_WAIT_VOTES);
 }
 
@@ -291,6 +295,7 @@ static void think_proposing(struct qd_cluster_turn *t)
 	const bool waits_for_extra = c->state == QD_CLUSTER_GETTING_EXTRA;
 	if (c->want.promised != l->view.epoch || (!l->forced && !still_wanted(c))) {
 		abandon(t, QD_WAIT_NEWS);
+		c->heir = l->invited ? c->config.node_id : c->heir;
 		return;
 	}
 	if (!waits_for_extra && qd_mono_reached(t->now, qd_mono_add(l->since, patience))) {

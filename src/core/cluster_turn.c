@@ -179,7 +179,8 @@ bool qd_turn_could_propose(const struct qd_cluster *c, uint32_t id)
 {
 	const struct qd_news *n = id == c->config.node_id ? &c->news : &c->members[id - 1].news;
 	const uint32_t flags = flags_of(c, id);
-	if ((flags & (QD_NEWS_JOIN_ONLY | QD_NEWS_LEAVING)) != 0)
+	if ((flags & QD_NEWS_JOIN_ONLY) != 0 ||
+	    ((flags & QD_NEWS_LEAVING) != 0 && !qd_leave_may_propose(c, id)))
 		return n->leading != 0; /* a leader on its way out still takes care of its view */
 	if (!qd_change_has_node(&c->kept.head, id))
 		return false; /* it was removed: it may be a member, without a say */
@@ -226,14 +227,22 @@ bool qd_turn_may_propose(const struct qd_cluster *c)
 	return qd_set_has(c->set, c->config.node_id) && qd_turn_could_propose(c, c->config.node_id);
 }
 
-/* Who has the disk or witness comes first, then the lower ids, and who is paused after all who are not: what it leads
- * starts nothing. */
+/* All of the set must come to one order, or each would wait for the other. */
+static bool is_unfit(const struct qd_cluster *c, uint32_t id)
+{
+	return (flags_of(c, id) & QD_NEWS_UNFIT) != 0 && (c->set & c->older) == 0 && QD_RULE(UNFIT_LAST);
+}
+
+/* Who has the disk or witness comes first, then the lower ids; who is paused after all who are not, and last who cannot use
+ * the configuration: what they lead starts nothing. */
 static bool comes_first(const struct qd_cluster *c, uint32_t id, uint32_t holder)
 {
 	const uint32_t self = c->config.node_id;
 	const bool paused = qd_change_is_paused(&c->kept.head, self);
 	if (!qd_turn_could_propose(c, id))
 		return false;
+	if (is_unfit(c, self) != is_unfit(c, id))
+		return is_unfit(c, self);
 	if (paused != qd_change_is_paused(&c->kept.head, id))
 		return paused;
 	return id == holder || (self != holder && id < self);

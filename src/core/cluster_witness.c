@@ -103,7 +103,13 @@ static bool due_ask(const struct qd_cluster *c, const struct qd_times *times, st
 	const bool counts = (qd_head_extras(&c->kept.head) & QD_EXTRA_WITNESS) != 0;
 	const bool counts_there = (qd_head_extras(&c->lead.head) & QD_EXTRA_WITNESS) != 0;
 	const bool leads = qd_cluster_leads(c);
-	const bool wanted = (leads && counts && !c->leaving) || (qd_extra_proposes(c) && counts_there);
+	const bool wanted = (leads && counts && qd_leave_serves(c)) || (qd_extra_proposes(c) && counts_there);
+	if (qd_carrier_offers(c) || c->carrier.declines) {
+		const bool renewed =
+			c->carrier.declines || qd_mono_reached(c->right.start, c->carrier.offered);
+		*what = renewed ? QD_WITNESS_YIELD : QD_WITNESS_PUT;
+		return qd_extra_has_witness(c);
+	}
 	if (!wanted && !qd_extra_has_witness(c) && c->state == QD_CLUSTER_MEMBER && counts && !c->leaving) {
 		*what = QD_WITNESS_SHOW;
 		return true;
@@ -202,6 +208,7 @@ static void locked(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_witness_voter *w = &c->witness;
+	const bool held = qd_extra_has_witness(c);
 	w->released = false;
 	w->epoch = c->lead.view.epoch;
 	w->start = w->asked_at;
@@ -215,6 +222,8 @@ static void locked(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
 	if (a->last != 0 && a->last != c->config.node_id && renewed.ns != 0)
 		qd_cluster_gave(c, a->last, qd_mono_add(renewed, t->times->wait));
 	heed_newer(t, a); /* a witness of an earlier version grants it all the same */
+	if (!held && a->last != 0 && a->last != c->config.node_id)
+		qd_carrier_locked(t, qd_mono_add(renewed, lock_lasts(t->times)));
 }
 
 /* A member looks whether its witness is the leader's. Nothing is decided by it but that. */
@@ -252,6 +261,7 @@ void qd_extra_witness(struct qd_cluster_turn *t, const struct qd_witness_answer 
 	w->silence_told = false;
 	w->last_answer = t->now;
 	w->holder = a->holder;
+	w->granted = a->epoch;
 	qd_cluster_saw_epoch(c, a->epoch);
 	if (a->verdict == QD_WITNESS_SESSION)
 		return; /* it restarted, or was never met: the same again, addressed to it */

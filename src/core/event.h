@@ -31,7 +31,14 @@ enum qd_event_kind {
 	QD_EVENT_GROUP_IS, /* the runner says what one of the groups is: `group_is` */
 	QD_EVENT_GROUP_ORDER, /* an operator wants something of one: `group_order`; for the leader, answered by
 				* QD_ACTION_REPLY */
+	QD_EVENT_CONDITION,   /* what this machine could serve with has changed: `condition` */
 	QD_EVENT_KIND_COUNT,
+};
+
+/* What the driver finds wrong with this machine. All false until it says otherwise. */
+struct qd_condition {
+	bool no_carrier; /* on every network of the cluster */
+	bool bad_config; /* the configuration in force cannot be used here */
 };
 
 enum qd_group_report {
@@ -88,6 +95,7 @@ struct qd_event {
 			enum qd_keep_result result;
 		} kept;
 		struct qd_witness_answer witness;
+		struct qd_condition condition;
 		const struct qd_links_config *links; /* borrowed for the step */
 		struct {
 			struct qd_tag from; /* the configuration that it was made from */

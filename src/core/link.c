@@ -63,8 +63,8 @@ static struct qd_msg *append(struct qd_links *l, uint32_t id, uint32_t k, enum q
 	m->to_session = p->session;
 	m->from_incarnation = l->config.incarnation;
 	m->sequence = ++p->sequence;
-	m->exchange.number = 0;
-	m->exchange.echo = 0;
+	m->exchange.number = kind == QD_MSG_BACK_OK ? QD_FEATURES : 0;
+	m->exchange.echo = kind == QD_MSG_HELLO ? QD_FEATURES : 0;
 	return m;
 }
 
@@ -156,6 +156,7 @@ static void replace_session(const struct incoming *in)
 	p->session = in->msg->from_session;
 	p->top = in->msg->sequence;
 	p->window = 1;
+	p->features = begins(l, in->msg->from) ? 0 : in->link->fresh.features;
 	for (uint32_t k = 0; k < QD_LINKS_MAX; k++) {
 		struct qd_link *link = &p->links[k];
 		set_up(l, in->msg->from, k, false);
@@ -211,6 +212,7 @@ static void answer_another(const struct incoming *in)
 	}
 	link->fresh.session = msg->from_session;
 	link->fresh.incarnation = msg->from_incarnation;
+	link->fresh.features = (uint32_t)(msg->exchange.echo & QD_FEATURES);
 	link->fresh.number = draw(in->l);
 	link->fresh.answers = msg->exchange.number;
 	link->fresh.asked = msg->sequence;
@@ -274,6 +276,7 @@ static void complete_back_ok(const struct incoming *in)
 	link->exchanges++;
 	link->complete = true;
 	link->missed = 0;
+	in->peer->features = (uint32_t)(in->msg->exchange.number & QD_FEATURES);
 	set_up(in->l, in->msg->from, in->k, true);
 }
 
@@ -410,6 +413,8 @@ bool qd_links_address(struct qd_links *l, struct qd_msg *msg)
 	msg->to_session = p->session;
 	msg->from_incarnation = l->config.incarnation;
 	msg->sequence = ++p->sequence;
+	if (msg->kind == QD_MSG_NEWS)
+		msg->news.flags &= qd_links_flags(l, msg->to);
 	return true;
 }
 
@@ -424,6 +429,23 @@ uint32_t qd_links_to(const struct qd_links *l, uint32_t id)
 uint64_t qd_links_heard(const struct qd_links *l)
 {
 	return l->heard;
+}
+
+uint64_t qd_links_lacking(const struct qd_links *l, enum qd_feature feature)
+{
+	uint64_t found = 0;
+	for (uint32_t id = qd_set_next(l->config.peers, 0); id != 0; id = qd_set_next(l->config.peers, id))
+		if (l->peers[id - 1].session != 0 && (l->peers[id - 1].features & (uint32_t)feature) == 0)
+			found |= qd_set_of(id);
+	return found;
+}
+
+uint32_t qd_links_flags(const struct qd_links *l, uint32_t id)
+{
+	uint32_t flags = QD_NEWS_FLAGS_ALL;
+	if ((l->peers[id - 1].features & QD_FEATURE_CONDITION) == 0 && QD_RULE(FLAGS_BY_FEATURE))
+		flags &= ~(uint32_t)QD_NEWS_UNFIT;
+	return flags;
 }
 
 struct qd_span qd_links_detection(const struct qd_links_config *config)

@@ -74,6 +74,7 @@ struct qd_link {
 	struct {
 		uint64_t session; /* 0: none */
 		uint64_t incarnation;
+		uint32_t features;
 		uint64_t number;
 		uint64_t answers;
 		uint64_t asked;
@@ -101,6 +102,7 @@ struct qd_peer {
 	uint32_t used;	      /* mask of links */
 	uint64_t session;     /* proved to be alive; 0: none */
 	uint64_t incarnation; /* as the newest packet of the session says */
+	uint32_t features;    /* of the session: enum qd_feature; known by the time that it is heard */
 	uint64_t top;	      /* highest sequence taken in `session` */
 	uint64_t window;      /* bit n: top - n was taken */
 	uint64_t sequence;    /* last one sent */
@@ -173,6 +175,12 @@ uint32_t qd_links_to(const struct qd_links *l, uint32_t id);
 
 /* Nodes with a link up. */
 uint64_t qd_links_heard(const struct qd_links *l);
+
+/* The nodes whose last session has not named that feature. One that was never heard is not among them. */
+uint64_t qd_links_lacking(const struct qd_links *l, enum qd_feature feature);
+
+/* The flags of news that node `id` understands. */
+uint32_t qd_links_flags(const struct qd_links *l, uint32_t id);
 
 /*
  * The longest time from a node's death until every other one no longer hears it: (threshold + 1) delays of its slowest used

@@ -58,7 +58,16 @@ enum qd_news_flag {
 	QD_NEWS_RUNS = 1u << 7,	 /* something of the group may run there */
 	/* It proposes the epoch that it promised, has the promises of all, and needs the disk or the witness now. */
 	QD_NEWS_GATHERED = 1u << 8,
-	QD_NEWS_FLAGS_ALL = (1u << 9) - 1,
+	QD_NEWS_UNFIT = 1u << 9, /* it cannot use the configuration in force; with QD_FEATURE_CONDITION */
+	QD_NEWS_FLAGS_ALL = (1u << 10) - 1,
+};
+
+/* What a program knows beyond format 1 as it was first released. A decoder refuses a packet with anything that it does not
+ * know, so such things go only to a node that has named the feature. Unknown features are ignored. */
+enum qd_feature {
+	QD_FEATURE_CONDITION =
+		1u << 0,	     /* QD_NEWS_UNFIT; and it minds its carrier at the disk and the witness */
+	QD_FEATURES = (1u << 1) - 1, /* of this program */
 };
 
 /* What a node says of itself, always its present state. */
@@ -168,8 +177,10 @@ struct qd_msg {
 	uint64_t from_incarnation;
 	uint64_t sequence; /* grows with every packet of this session to this node, on whatever link */
 	struct {
-		uint64_t number; /* HELLO, HELLO_OK: drawn now; BACK: 1 while its sender's link is down */
-		uint64_t echo;	 /* HELLO_OK, BACK, BACK_OK: the other end's; BACK_OK echoes HELLO's again */
+		/* HELLO, HELLO_OK: drawn now; BACK: 1 while its sender's link is down; BACK_OK: its features */
+		uint64_t number;
+		/* HELLO_OK, BACK, BACK_OK: the other end's, BACK_OK echoes HELLO's again; HELLO: its features */
+		uint64_t echo;
 	} exchange;
 	struct qd_news news; /* in the exchange and in NEWS */
 	union {

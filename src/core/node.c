@@ -37,7 +37,7 @@ void qd_node_init(struct qd_node *n, const struct qd_node_config *config, struct
 	memset(n, 0, sizeof(*n));
 	n->config = *config;
 	n->now = now;
-	n->gate.take = !config->has_cluster;
+	n->gate.take = n->gate.bids = !config->has_cluster;
 	qd_arb_init(n, now);
 	if (config->has_cluster) {
 		qd_links_init(&n->links, &config->links, now);
@@ -95,6 +95,7 @@ static void show_disk(struct qd_node *n)
 		.replaced = a->replaced,
 		.looked = a->records_known,
 		.owners = a->max_counter,
+		.answered = owner ? a->own.answered : QD_MONO_ZERO,
 	};
 }
 
@@ -107,6 +108,7 @@ static void send_packets(struct qd_turn *t, const struct qd_link_sends *sends)
 		struct qd_msg *m = &t->out->sends[t->out->send_count];
 		memcpy(m, &sends->list[i].msg, offsetof(struct qd_msg, news));
 		qd_news_copy(&m->news, &t->node->cluster.news);
+		m->news.flags &= qd_links_flags(&t->node->links, m->to);
 		struct qd_action *action = qd_arb_act(t, QD_ACTION_SEND);
 		action->u.send.index = t->out->send_count++;
 		action->u.send.to = m->to;
@@ -207,6 +209,7 @@ static void think_views(struct qd_turn *t, const struct qd_link_sends *sends)
 {
 	struct qd_node *n = t->node;
 	show_disk(n);
+	n->cluster.older = qd_links_lacking(&n->links, QD_FEATURE_CONDITION);
 	struct qd_cluster_turn ct = cluster_turn(t);
 	qd_cluster_think(&ct);
 	send_packets(t, sends);
@@ -321,6 +324,9 @@ static void take_event(struct qd_turn *t, const struct qd_event *ev)
 		break;
 	case QD_EVENT_LIMITS:
 		qd_group_limit(t, ev->u.limits.start, ev->u.limits.stop);
+		break;
+	case QD_EVENT_CONDITION:
+		t->node->cluster.condition = ev->u.condition;
 		break;
 	case QD_EVENT_GROUP_IS:
 	case QD_EVENT_GROUP_ORDER:

@@ -94,7 +94,7 @@
 	X(LOCK_LASTS, "M.6", "the witness grants its lock before the holder's right is over")                \
 	X(LOCK_GROWS, "M.6", "a renewal that named shorter times proves the lock for longer ones")           \
 	X(YIELDED_LASTS, "M.6", "a yielded lock goes to shorter times before the rights of longer ones end") \
-	X(HEIR_DIES, "M.8", "the disk is released for what the heir knows while something runs elsewhere")   \
+	X(HEIR_DIES, "M.8", "the disk is released for anybody because of what only the heir knows")          \
 	X(DISK_OUTGROWN, "M.6", "the disk counts in a view beyond those that its owner's epoch stands for")  \
 	X(EXTRA_TAG, "M.6", "disk or witness counts before it has the view's tag")                           \
 	X(VOTER_FOLLOWED, "M.6", "a disk or witness votes that missed the views of the one that did")        \
@@ -120,6 +120,18 @@
 	X(WORK_INTERRUPTED, "M.5", "a new right carries on work although another view was led in between")   \
 	X(LEFT_EPOCH, "M.8", "a late RIGHT_ENDED clears what is known of a later start")                     \
 	X(HEIR_KNOWS, "M.8", "disk and witness are given to the heir before it has all promises")            \
+	X(REMOVED_RESIGNS, "M.8", "a removed node that finds no successor leads on and keeps the disk")      \
+	X(SHORT_HOLDER, "M.6", "who has too few votes by the disk's configuration keeps the disk")           \
+	X(LEAVER_HANDS_OVER, "M.8",                                                                          \
+	  "a leader without a vote drops out of the sets before it has handed over")                         \
+	X(LEAVER_WAITS, "M.8", "a node leaves before the others are quorate without it")                     \
+	X(LEAVER_RENEWS, "M.8", "a leader that leaves stops renewing the witness while something runs")      \
+	X(VOTES_STAY, "M.8", "a node leaves while the stop of another one needs its vote")                   \
+	X(UNFIT_HANDS_OVER, "M.8", "a leader that cannot use the configuration leads on")                    \
+	X(UNFIT_LAST, "M.3", "a node that cannot use the configuration proposes before those that can")      \
+	X(FLAGS_BY_FEATURE, "M.2", "a node is sent flags that its program refuses")                          \
+	X(CARRIER_YIELDS, "M.6", "a holder without carrier keeps the vote from a challenger that has one")   \
+	X(CARRIER_BIDS, "M.6", "a challenger without carrier takes the vote from a holder that lives")       \
 	X(LEFTOVERS_RUN, "M.5", "what an earlier start left behind is taken for stopped")                    \
 	X(RUNS_STOPS_START, "M.5", "work starts while a member says that it may still run there")            \
 	X(PAUSED_STARTS, "M.8", "a paused node starts work")                                                 \

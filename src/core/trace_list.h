@@ -110,6 +110,12 @@
 	X(OPERATOR, NOTICE, "the operator is told: {a:reply}")                                               \
 	X(LEFT, NOTICE, "left the view of epoch {a} in order")                                               \
 	X(HAND_OVER, NOTICE, "hand over to node {a}, which shall lead after epoch {b}")                      \
+	X(RESIGN_REMOVED, WARNING, "this node was removed, and nobody takes over: it ends epoch {a}")        \
+	X(RESIGN_CARRIER, WARNING,                                                                           \
+	  "no carrier here, and node {a} has one: stop, and release the disk for it")                        \
+	X(PROBE, DEBUG, "no carrier here: ask node {a} through the disk whether it has one")                 \
+	X(OFFER_WITNESS, WARNING, "no carrier here: for {a:ms} ms a node that has one may take the witness") \
+	X(DECLINE_WITNESS, NOTICE, "no carrier here either: the witness goes back to its holder")            \
 	X(PREVENTED, NOTICE,                                                                                 \
 	  "taken into the view of epoch {a}, which is quorate: quorum is not prevented any more")
 

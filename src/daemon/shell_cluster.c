@@ -176,6 +176,35 @@ static void tell_metrics(struct qd_shell *s)
 	}
 }
 
+/* An address that was never seen on an interface may have one. One that has gone went with it: IPv6 addresses do, and those
+ * of network managers. */
+static bool has_carrier(struct qd_shell *s)
+{
+	const struct qd_networks *found = qd_control_networks_list(s->networks);
+	bool any = s->conf.network_count == 0;
+	for (uint32_t l = 0; l < s->conf.network_count; l++) {
+		const struct qd_network n = qd_conf_network_of_link(&s->conf, found, l);
+		if (n.interface[0] != '\0')
+			s->seen_addresses[l] = n.address;
+		any = any || n.up || !qd_address_equal(&s->seen_addresses[l], &n.address);
+	}
+	return any;
+}
+
+static void tell_condition(struct qd_shell *s)
+{
+	const struct qd_condition now = {.no_carrier = !has_carrier(s),
+					 .bad_config = s->unapplied[0] != '\0'};
+	if (now.no_carrier && !s->condition.no_carrier)
+		qd_shell_say(s, QD_LEVEL_WARNING, "interfaces: no network of the cluster has a carrier here");
+	else if (!now.no_carrier && s->condition.no_carrier)
+		qd_shell_say(s, QD_LEVEL_NOTICE, "interfaces: a network of the cluster has a carrier again");
+	else if (now.bad_config == s->condition.bad_config)
+		return;
+	s->condition = now;
+	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_CONDITION, .u.condition = now});
+}
+
 static bool same_links(const struct qd_links_config *a, const struct qd_links_config *b)
 {
 	for (unsigned i = 0; i < QD_NODES_MAX; i++)
@@ -192,6 +221,7 @@ void qd_shell_interfaces_changed(struct qd_shell *s)
 {
 	static struct qd_links_config links;
 	tell_metrics(s);
+	tell_condition(s);
 	links = s->node.config.links;
 	qd_conf_links(&s->conf, qd_shell_same_subnet, s, &links);
 	if (same_links(&links, &s->node.config.links))
@@ -259,6 +289,7 @@ void qd_shell_apply(struct qd_shell *s)
 			apply(s, name, &r->conf, &r->groups);
 		else
 			refuse_kept(s, name, &r->messages);
+		tell_condition(s);
 		explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
 	}
 	if (!qd_judge_is_free(s->judge, QD_JUDGE_KEPT) ||

@@ -138,6 +138,7 @@ static void nobody_leaves_amid_a_change(void)
 	c->kept.head.tag.version++;
 	c->want.head.tag.version++;
 	c->lead.change_open = true;
+	w->witness_up = false;
 	vw_event(w, 1, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 	vw_run(w, 2000);
 	UNIT_EQUAL(vw_owner(w), 0);

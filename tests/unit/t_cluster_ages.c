@@ -53,7 +53,7 @@ static void late_farewell(void)
 	const struct qd_msg late = farewell(c->kept.promised - 64);
 	tell(w, &late, false);
 	UNIT_OK(qd_mono_before(w->now, c->until[0]));
-	UNIT_OK(!c->members[0].left);
+	UNIT_OK(c->members[0].left); /* no view waits for its promise */
 	const struct qd_msg present = farewell(c->kept.promised);
 	tell(w, &present, false);
 	UNIT_EQUAL(c->until[0].ns, 0);

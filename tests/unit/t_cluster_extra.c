@@ -89,27 +89,24 @@ static void given_when_it_knows(void)
 	vw_free(w);
 }
 
-/* The heir may die with what it was told, and who takes a released disk waits for nobody that it does not know of. */
-static void kept_while_something_runs(void)
+/* The release names the heir, which knows of it; t_cluster_leave has what the others do when that one dies. */
+static void given_while_groups_run(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	heir_says(w, c->promise_told, QD_NEWS_GATHERED);
-	UNIT_OK(disk_is_free(w, false));
 	c->members[1].runs = true; /* by a right of an earlier view, which goes on */
-	UNIT_OK(!disk_is_free(w, false));
-	c->members[1].runs = false;
-	c->until[2] = qd_mono_add(w->now, qd_span_ms(1000)); /* nobody knows what node 3 does */
-	UNIT_OK(!disk_is_free(w, false));
-	c->members[2].runs = false; /* said under a view of before, and not again */
-	UNIT_OK(!disk_is_free(w, false));
-	c->lead.promised_by |= qd_set_of(3);
 	UNIT_OK(disk_is_free(w, false));
-	c->lead.promised_by &= ~qd_set_of(3);
+	UNIT_OK(!disk_is_free(w, true)); /* the one group stops first */
+	c->config.has_groups = true;
+	UNIT_OK(disk_is_free(w, true));
+	heir_says(w, c->promise_told, 0);
+	UNIT_OK(!disk_is_free(w, false));
 	const struct qd_mono wakes = qd_extra_rests_until(c, &w->times, w->now);
-	UNIT_OK(!qd_mono_before(c->until[2], wakes));
-	w->now = c->until[2];
+	UNIT_OK(!qd_mono_before(c->until[1], wakes));
+	w->now = c->until[1];
 	UNIT_OK(disk_is_free(w, false));
+	UNIT_OK(!disk_is_free(w, true));
 	vw_free(w);
 }
 
@@ -121,8 +118,6 @@ static void given_in_its_view(void)
 	heir_says(w, c->promise_told, 0);
 	c->kept.installed = c->promise.view;
 	c->state = QD_CLUSTER_MEMBER;
-	UNIT_OK(!disk_is_free(w, false)); /* perhaps nobody but its leader has installed it, too */
-	c->right_epoch = c->promise.view.epoch;
 	UNIT_OK(disk_is_free(w, false));
 	c->promise_told -= 64;
 	UNIT_OK(!disk_is_free(w, false));
@@ -569,7 +564,7 @@ static void remembers_what_the_disk_knew(void)
 static const struct unit_test TESTS[] = {
 	{"what the disk knew of others outlasts its vote", remembers_what_the_disk_knew},
 	{"the disk is given to the heir when that has all promises", given_when_it_knows},
-	{"not while something runs that the heir alone was told of", kept_while_something_runs},
+	{"also while groups run that the heir was told of", given_while_groups_run},
 	{"and in the view that was promised, when that is proved", given_in_its_view},
 	{"the witness is given to the heir when that has all promises", yielded_when_it_knows},
 	{"who asks for the lock names its configuration, and heeds a newer one", names_its_configuration},

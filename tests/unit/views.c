@@ -40,6 +40,27 @@ static void report(struct vw *w, uint32_t id, enum qd_group_report what, uint64_
 	i->u.report.turn = turn;
 }
 
+/* What the arbiter asks for. False: something else. */
+static bool act_for_disk(struct vw *w, uint32_t id, const struct qd_action *a)
+{
+	struct qd_event ev = {.kind = QD_EVENT_DISK_KNOWN, .u.disk_known.ok = true};
+	if (a->kind == QD_ACTION_TEARDOWN) {
+		ev = (struct qd_event){.kind = QD_EVENT_SESSION_LOST, .u.path = 0};
+	} else if (a->kind == QD_ACTION_STORE) {
+		w->node[id].incarnation = a->u.incarnation;
+		ev = (struct qd_event){.kind = QD_EVENT_STORED, .u.stored = {a->u.incarnation, true}};
+	} else if (a->kind != QD_ACTION_OP && a->kind != QD_ACTION_KNOW_DISK) {
+		return false;
+	}
+	struct vw_item *i = post(w, a->kind == QD_ACTION_OP ? VW_COMMAND : VW_EVENT, id, id, VW_PACKET_US);
+	i->life = w->node[id].life;
+	if (a->kind == QD_ACTION_OP)
+		i->u.op = a->u.op;
+	else
+		i->u.event = ev;
+	return true;
+}
+
 static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 {
 	struct vw_node *n = &w->node[id];
@@ -72,7 +93,7 @@ static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 		return;
 	case QD_ACTION_GROUP_STOP:
 		if (!n->sticks)
-			report(w, id, QD_REPORT_STOPPED, a->u.group.turn, VW_STOP_MS);
+			report(w, id, QD_REPORT_STOPPED, a->u.group.turn, n->stop_ms);
 		return;
 	case QD_ACTION_SELF_RESET:
 		UNIT_OK(n->sticks);
@@ -117,10 +138,20 @@ void vw_event(struct vw *w, uint32_t id, struct qd_event *ev)
 		printf("%8" PRId64 ".%03u %u %s\n", vw_ms(w), (unsigned)(w->now.ns / 1000 % 1000), id, text);
 	}
 	for (uint32_t i = 0; i < w->out.count; i++)
-		act(w, id, &w->out.list[i]);
+		if (!w->has_disk || !act_for_disk(w, id, &w->out.list[i]))
+			act(w, id, &w->out.list[i]);
+	n->lapsed = n->lapsed || (n->serves && !qd_cluster_right_runs(&n->core.cluster, w->now));
 	if (n->off)
 		n->up = false;
 	check(w);
+}
+
+void vw_serve(struct vw *w, uint32_t id)
+{
+	UNIT_OK(w->has_groups && qd_cluster_right_runs(&w->node[id].core.cluster, w->now));
+	w->node[id].serves = true;
+	qd_node_runs(&w->node[id].core, true);
+	vw_event(w, id, &(struct qd_event){.kind = QD_EVENT_TIMEOUT});
 }
 
 static void tell(struct vw *w, uint32_t to, const struct qd_witness_answer *answer)
@@ -155,12 +186,23 @@ static bool has_text(const struct vw *w, const struct vw_node *n, const struct v
 	       (w->node[from].up && !w->no_texts);
 }
 
+static void between_releases(const struct vw *w, struct qd_msg *m)
+{
+	if (w->node[m->to].older && m->kind <= QD_MSG_NEWS)
+		UNIT_OK(m->news.flags < QD_NEWS_UNFIT); /* it would refuse the packet */
+	if (w->node[m->from].older && m->kind == QD_MSG_HELLO)
+		m->exchange.echo = 0;
+	if (w->node[m->from].older && m->kind == QD_MSG_BACK_OK)
+		m->exchange.number = 0;
+}
+
 static void deliver(struct vw *w, struct vw_item *i)
 {
 	struct vw_node *n = &w->node[i->to];
 	struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
 	switch (i->kind) {
 	case VW_MESSAGE:
+		between_releases(w, &i->u.message);
 		ev.kind = QD_EVENT_MESSAGE;
 		ev.u.message.message = &i->u.message;
 		ev.u.message.link = i->link;
@@ -185,10 +227,21 @@ static void deliver(struct vw *w, struct vw_item *i)
 		if (i->life != n->life)
 			return;
 		if (i->u.report.report == QD_REPORT_STOPPED)
-			n->runs = false;
+			n->runs = n->serves = false;
 		ev.kind = QD_EVENT_GROUP;
 		ev.u.group.report = i->u.report.report;
 		ev.u.group.turn = i->u.report.turn;
+		break;
+	case VW_COMMAND:
+		if (!n->up || i->life != n->life)
+			return;
+		ev.kind = QD_EVENT_DONE;
+		ev.u.answer = vw_disk_execute(&w->disk, i->to, &i->u.op);
+		break;
+	case VW_EVENT:
+		if (i->life != n->life)
+			return;
+		ev = i->u.event;
 		break;
 	}
 	vw_event(w, i->to, &ev);
@@ -278,7 +331,8 @@ void vw_start(struct vw *w, uint32_t id)
 		.incarnation = ++n->incarnation,
 		.times = w->times,
 		.seed = id,
-		.has_group = true,
+		.path_count = w->has_disk ? 1 : 0,
+		.has_group = !w->has_groups,
 		.has_cluster = true,
 	};
 	n->life++;
@@ -301,10 +355,13 @@ void vw_start(struct vw *w, uint32_t id)
 		.detection = qd_links_detection(&c.links),
 		.join_only = n->prevent,
 		.has_witness = w->has_witness,
+		.has_disk = w->has_disk,
 		.seed = id,
 		.kept = n->disk,
 	};
 	qd_node_init(&n->core, &c, w->now);
+	if (w->has_groups)
+		qd_node_has_groups(&n->core);
 	vw_event(w, id, &(struct qd_event){.kind = QD_EVENT_TIMEOUT});
 }
 
@@ -317,7 +374,7 @@ void vw_start_all(struct vw *w)
 void vw_kill(struct vw *w, uint32_t id)
 {
 	w->node[id].up = false;
-	w->node[id].runs = false;
+	w->node[id].runs = w->node[id].serves = false;
 	w->node[id].mine = false;
 	w->node[id].life++;
 }
@@ -353,12 +410,15 @@ struct vw *vw_new(uint32_t nodes, enum qd_model model)
 		w->votes.weight[id - 1] = 1;
 	w->has_witness = model == QD_MODEL_NODE_AND_WITNESS;
 	w->witness_up = true;
+	w->disk.superblock.disk_uuid[0] = 1;
 	const struct qd_witness_record record = {.confirmed = true};
 	qd_tenant_init(&w->tenant, &record, w->now);
 	w->verbose = getenv("VIEWS_VERBOSE") != NULL;
-	for (uint32_t id = 1; id <= nodes; id++)
+	for (uint32_t id = 1; id <= nodes; id++) {
+		w->node[id].stop_ms = VW_STOP_MS;
 		w->node[id].disk = (struct qd_kept){
 			.has_vote = true, .head = {.tag = {.epoch = 0, .version = 1}, .votes = w->votes}};
+	}
 	return w;
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A few nodes with networks between them and perhaps a witness, all in memory, for scenarios of the views: packets take a
+/* A few nodes with networks between them and perhaps a witness or a disk, all in memory, for scenarios of the views: packets take a
  * millisecond, stores two, nothing is random but the nodes' own generators. Links are cut, nodes are killed and started
  * by the test. After every step the worlds's few invariants are checked: one owner, epochs that only grow. */
 #ifndef QD_TESTS_UNIT_VIEWS_H
@@ -21,7 +21,7 @@ enum {
 	VW_STOP_MS = 50,
 };
 
-enum vw_kind { VW_MESSAGE = 0, VW_KEPT, VW_REQUEST, VW_ANSWER, VW_REPORT };
+enum vw_kind { VW_MESSAGE = 0, VW_KEPT, VW_REQUEST, VW_ANSWER, VW_REPORT, VW_COMMAND, VW_EVENT };
 
 struct vw_item {
 	struct qd_mono at;
@@ -30,7 +30,7 @@ struct vw_item {
 	uint32_t from;
 	uint32_t to; /* node id; 0: the witness */
 	uint32_t link;
-	uint32_t life; /* of the receiver, for KEPT and REPORT; of the sender else */
+	uint32_t life; /* of the receiver, for KEPT, REPORT, COMMAND and EVENT; of the sender else */
 	union {
 		struct qd_msg message;
 		struct {
@@ -44,7 +44,20 @@ struct vw_item {
 			enum qd_group_report report;
 			uint64_t turn;
 		} report;
+		struct qd_op op;
+		struct qd_event event;
 	} u;
+};
+
+struct vw_disk {
+	uint32_t generation;
+	uint32_t holder;		     /* node id; 0: unreserved */
+	struct qd_key key[VW_NODES_MAX + 1]; /* by id */
+	struct qd_key listed[VW_NODES_MAX];
+	struct qd_owner_record records[QD_RECORDS_LEAST];
+	struct qd_head slot;
+	struct qd_superblock superblock;
+	char lun[QD_QDISK_LUN_BYTES];
 };
 
 struct vw_node {
@@ -58,6 +71,10 @@ struct vw_node {
 	bool off;
 	bool sticks;  /* no stop ends, and no reset comes */
 	bool prevent; /* its operator starts it with prevent quorum */
+	bool older;   /* on the wire it is of a release without features */
+	bool serves;  /* with `has_groups`: some run here */
+	bool lapsed;  /* and did so when the lease ended */
+	int64_t stop_ms;
 	enum qd_reply reply;
 	bool replied;
 	struct qd_node core;
@@ -74,6 +91,9 @@ struct vw {
 	struct qd_votes votes;
 	bool has_witness;
 	bool witness_up;
+	bool has_disk;
+	bool has_groups; /* in place of the one; the test says where they run: vw_serve() */
+	struct vw_disk disk;
 	bool no_texts; /* heartbeats pass, and nothing longer */
 	bool verbose;
 	struct qd_tenant tenant;
@@ -95,11 +115,22 @@ void vw_kill(struct vw *w, uint32_t id);
 void vw_cut(struct vw *w, uint32_t a, uint32_t b, bool cut); /* both ways, on all links */
 void vw_isolate(struct vw *w, uint32_t id, bool cut);
 void vw_event(struct vw *w, uint32_t id, struct qd_event *ev);
+void vw_serve(struct vw *w, uint32_t id);
 void vw_run(struct vw *w, int64_t ms);
 /* Run until `holds`, at most `ms`; false: it never did. */
 bool vw_until(struct vw *w, bool (*holds)(const struct vw *w), int64_t ms);
 /* The node that runs the group; 0: none. */
 uint32_t vw_owner(const struct vw *w);
 int64_t vw_ms(const struct vw *w);
+
+/* views_groups.c: all nodes are in a view that has settled and that node 1 leads, with groups, the disk that the model asks for, and the default
+ * heartbeat of a cluster with groups. */
+struct vw *vw_settled(uint32_t nodes, enum qd_model model, bool dynamic);
+uint32_t vw_leader(const struct vw *w); /* with a lease; 0: nobody */
+void vw_shut_down(struct vw *w, uint32_t id);
+void vw_condition(struct vw *w, uint32_t id, struct qd_condition condition);
+
+/* views_disk.c: what the answer points to is valid until the next command. */
+struct qd_answer vw_disk_execute(struct vw_disk *d, uint32_t id, const struct qd_op *op);
 
 #endif

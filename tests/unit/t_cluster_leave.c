@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Who leaves, or was removed, gives its vote away and disturbs nobody (docs/MEMBERSHIP.md section 8). */
+#include "views.h"
+
+enum { SLOW_STOP_MS = 45000 };
+
+/* Calls `run` for every model, with and without dynamic votes. */
+static void in_every_model(uint32_t nodes, void (*run)(struct vw *w, uint32_t variant), uint32_t variants)
+{
+	for (enum qd_model model = 0; model < QD_MODEL_COUNT; model++)
+		for (uint32_t i = 0; i < 2 * variants; i++) {
+			unit_case("%u nodes, %s, dynamic %u, variant %u", nodes, qd_model_name(model), i % 2,
+				  i / 2);
+			struct vw *w = vw_settled(nodes, model, i % 2 != 0);
+			run(w, i / 2);
+			vw_free(w);
+		}
+}
+
+static bool needs_both(const struct vw *w)
+{
+	const struct qd_votes *v = &w->node[1].disk.head.votes;
+	return w->nodes == 2 && v->model == QD_MODEL_NODE_MAJORITY && !v->dynamic;
+}
+
+static void serve_everywhere(struct vw *w)
+{
+	for (uint32_t id = 1; id <= w->nodes; id++)
+		vw_serve(w, id);
+}
+
+static void nobody_lapsed(const struct vw *w)
+{
+	for (uint32_t id = 1; id <= w->nodes; id++)
+		UNIT_OK(!w->node[id].lapsed);
+}
+
+/* ------------------------------------------------ one after the other */
+
+/* The variant says who begins, and where between two rounds on the disk. */
+static void reboot_each(struct vw *w, uint32_t variant)
+{
+	if (needs_both(w))
+		return;
+	serve_everywhere(w);
+	for (uint32_t i = 0; i < 2 * w->nodes; i++) {
+		const uint32_t id = (variant + i) % w->nodes + 1;
+		w->node[id].stop_ms = i % 3 == 1 ? SLOW_STOP_MS : VW_STOP_MS;
+		vw_run(w, variant * 370);
+		vw_shut_down(w, id);
+		vw_run(w, w->node[id].stop_ms + 3000);
+		UNIT_OK(w->node[id].off);
+		vw_run(w, 20000);
+		vw_start(w, id);
+		vw_run(w, 30000);
+		vw_serve(w, id);
+	}
+	nobody_lapsed(w);
+}
+
+static void reboots_disturb_nobody(void)
+{
+	in_every_model(2, reboot_each, 8);
+	in_every_model(3, reboot_each, 3);
+}
+
+static void hand_over(struct vw *w, uint32_t variant)
+{
+	const uint32_t heir = vw_leader(w) % w->nodes + 1;
+	serve_everywhere(w);
+	vw_run(w, variant * 370);
+	vw_event(w, vw_leader(w), &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = heir});
+	vw_run(w, 20000);
+	UNIT_EQUAL(vw_leader(w), heir);
+	nobody_lapsed(w);
+}
+
+static void a_handover_disturbs_nobody(void)
+{
+	in_every_model(3, hand_over, 8);
+}
+
+static bool disk_is_released(const struct vw *w)
+{
+	return w->disk.holder != 0 && w->disk.records[w->disk.holder - 1].state == QD_RECORD_RELEASED;
+}
+
+static bool third_is_free(const struct vw *w)
+{
+	return qd_lead_is_free(&w->node[3].core.cluster, w->now);
+}
+
+/* Node 3 knows nothing of the leases that the leader gave since it was cut off. */
+static void the_heir_dies(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_DISK_ONLY, true);
+	vw_isolate(w, 3, true);
+	vw_run(w, 30000);
+	const uint32_t leader = vw_leader(w);
+	UNIT_OK(leader == 1 || leader == 2);
+	vw_serve(w, leader);
+	vw_event(w, leader, &(struct qd_event){.kind = QD_EVENT_HANDOVER});
+	UNIT_OK(vw_until(w, disk_is_released, 1000));
+	vw_kill(w, 3 - leader);
+	const struct qd_mono stopped_by = w->node[leader].core.cluster.right.stopped_by;
+	vw_kill(w, leader);
+	UNIT_OK(vw_until(w, third_is_free, 30000));
+	UNIT_OK(qd_mono_reached(w->now, stopped_by));
+	vw_free(w);
+}
+
+/* ------------------------------------------------ all at once */
+
+/* The variant says who is slow, and how far apart the signals come. */
+static void shut_down_all(struct vw *w, uint32_t variant)
+{
+	static const int64_t apart_ms[] = {0, 3, 400};
+	const uint32_t slow = variant % w->nodes + 1;
+	w->node[slow].stop_ms = SLOW_STOP_MS;
+	vw_serve(w, slow);
+	vw_run(w, 1000);
+	for (uint32_t id = 1; id <= w->nodes; id++) {
+		vw_shut_down(w, id);
+		vw_run(w, apart_ms[variant / w->nodes]);
+	}
+	vw_run(w, SLOW_STOP_MS + 10000);
+	nobody_lapsed(w);
+	for (uint32_t id = 1; id <= w->nodes; id++)
+		UNIT_OK(w->node[id].off);
+}
+
+static void votes_stay_for_the_last_stop(void)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++)
+		in_every_model(nodes, shut_down_all, 3 * nodes);
+}
+
+static void the_last_one_keeps_its_witness(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, false);
+	const uint32_t leader = vw_leader(w);
+	vw_serve(w, leader);
+	w->node[leader].stop_ms = SLOW_STOP_MS;
+	vw_kill(w, 3 - leader);
+	vw_run(w, 20000);
+	vw_shut_down(w, leader);
+	vw_run(w, SLOW_STOP_MS + 1000);
+	UNIT_OK(w->node[leader].off);
+	nobody_lapsed(w);
+	vw_free(w);
+}
+
+static void the_leader_dies_meanwhile(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	UNIT_EQUAL(vw_leader(w), 1);
+	vw_serve(w, 3);
+	w->node[3].stop_ms = SLOW_STOP_MS;
+	for (uint32_t id = 1; id <= 3; id++)
+		vw_shut_down(w, id);
+	vw_run(w, 5000);
+	vw_kill(w, 1);
+	vw_run(w, SLOW_STOP_MS);
+	UNIT_OK(w->node[2].off && w->node[3].off);
+	nobody_lapsed(w);
+	vw_free(w);
+}
+
+/* ------------------------------------------------ removed */
+
+static void configure(struct vw *w, uint64_t nodes)
+{
+	const struct qd_head *h = &w->node[vw_leader(w)].core.cluster.kept.head;
+	struct qd_votes votes = h->votes;
+	votes.nodes = nodes;
+	for (uint32_t id = 1; id <= w->nodes; id++)
+		votes.weight[id - 1] = qd_set_has(nodes, id);
+	vw_event(w, vw_leader(w),
+		 &(struct qd_event){.kind = QD_EVENT_CHANGE, .u.change = {.from = h->tag, .votes = &votes}});
+}
+
+static bool change_is_done(const struct vw *w)
+{
+	for (uint32_t id = 1; id <= w->nodes; id++)
+		if (w->node[id].replied)
+			return w->node[id].reply == QD_REPLY_DONE;
+	return false;
+}
+
+static void others_lead_soon(struct vw *w, uint32_t removed)
+{
+	vw_run(w, 45000);
+	UNIT_OK(vw_leader(w) != 0 && vw_leader(w) != removed);
+	UNIT_EQUAL(w->disk.holder, vw_leader(w));
+	vw_free(w);
+}
+
+/* The leader is removed, a member restarts at that moment, and another one hears the leader no more: the set of those who are
+ * configured is without the holder, so no promise of it frees the disk. */
+static void removed_and_a_member_restarts(void)
+{
+	struct vw *w = vw_settled(4, QD_MODEL_DISK_ONLY, true);
+	UNIT_EQUAL(vw_leader(w), 1);
+	configure(w, 0xe);
+	UNIT_OK(vw_until(w, change_is_done, 1000));
+	vw_cut(w, 1, 3, true);
+	vw_kill(w, 4);
+	vw_run(w, 1700);
+	vw_start(w, 4);
+	others_lead_soon(w, 1);
+}
+
+/* The same where a node that is configured does not hear the leader from before its removal on. */
+static void removed_and_unheard_by_one(void)
+{
+	struct vw *w = vw_settled(4, QD_MODEL_DISK_ONLY, true);
+	vw_cut(w, 1, 4, true);
+	vw_run(w, 20000);
+	UNIT_EQUAL(vw_leader(w), 1);
+	configure(w, 0xe);
+	UNIT_OK(vw_until(w, change_is_done, 1000));
+	others_lead_soon(w, 1);
+}
+
+/* Nobody speaks to it any more; only the disk tells it. */
+static void boots_first(enum qd_model model, uint64_t before, uint64_t after)
+{
+	struct vw *w = vw_settled(3, model, false);
+	if (before != 7) {
+		configure(w, before);
+		vw_run(w, 30000);
+	}
+	vw_kill(w, 3);
+	vw_isolate(w, 3, true);
+	vw_run(w, 30000);
+	configure(w, after);
+	vw_run(w, 30000);
+	UNIT_EQUAL(w->disk.slot.votes.nodes, after);
+	vw_kill(w, 1);
+	vw_kill(w, 2);
+	vw_start(w, 3);
+	vw_run(w, 25000);
+	UNIT_EQUAL(w->disk.holder, 3);
+	vw_start(w, 1);
+	others_lead_soon(w, 3);
+}
+
+static void removed_boots_first(void)
+{
+	boots_first(QD_MODEL_DISK_ONLY, 7, 3);
+}
+
+static void replaced_boots_first(void)
+{
+	boots_first(QD_MODEL_NODE_AND_DISK, 5, 3);
+}
+
+static const struct unit_test TESTS[] = {
+	{"a reboot of any node disturbs no group of another one, in every model", reboots_disturb_nobody},
+	{"nor does a hand-over of leadership", a_handover_disturbs_nobody},
+	{"a disk that was released for an heir that dies is waited for by the others", the_heir_dies},
+	{"when all shut down, votes stay until the last stop is done", votes_stay_for_the_last_stop},
+	{"the last node renews the witness while it stops", the_last_one_keeps_its_witness},
+	{"where all leave and the leader dies, one of them leads", the_leader_dies_meanwhile},
+	{"a removed leader releases the disk when a member restarts at that moment",
+	 removed_and_a_member_restarts},
+	{"and when a node that is configured does not hear it", removed_and_unheard_by_one},
+	{"a node that was removed while it was off, and boots first, releases the disk", removed_boots_first},
+	{"also where the disk's configuration leaves it too few votes for a view", replaced_boots_first},
+};
+
+int main(void)
+{
+	return unit_run("t_cluster_leave", TESTS, UNIT_COUNT(TESTS));
+}
