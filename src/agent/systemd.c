@@ -2,6 +2,8 @@
 /* A unit of systemd, over D-Bus: its jobs are waited for, and no word of its manager proves a stop while a process is left. */
 #include "agent/agent.h"
 
+#include "drv/client_program.h"
+
 #include <systemd/sd-bus.h>
 #include <systemd/sd-daemon.h>
 
@@ -30,8 +32,8 @@ static enum qd_helper_status fail(const char *unit, const char *what, const sd_b
 
 /* ------------------------------------------------ how it is */
 
-/* How many processes it has; -1 after a message: nobody knows. */
-static int count_processes(sd_bus *bus, const char *unit)
+/* How many processes it has; -1 after a message: nobody knows. *clients: one of them has its work done elsewhere. */
+static int count_processes(sd_bus *bus, const char *unit, bool *clients)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
 	sd_bus_message *reply = NULL;
@@ -46,8 +48,10 @@ static int count_processes(sd_bus *bus, const char *unit)
 	const char *cgroup = NULL;
 	const char *command = NULL;
 	uint32_t pid = 0;
-	while (status >= 0 && (status = sd_bus_message_read(reply, "(sus)", &cgroup, &pid, &command)) > 0)
+	while (status >= 0 && (status = sd_bus_message_read(reply, "(sus)", &cgroup, &pid, &command)) > 0) {
+		*clients = *clients || qd_program_is_client(command);
 		count++;
+	}
 	if (status < 0) {
 		(void)fail(unit, "its processes cannot be told", &error, status);
 		count = -1;
@@ -57,23 +61,30 @@ static int count_processes(sd_bus *bus, const char *unit)
 	return count;
 }
 
+/* A property of the unit, to be freed; or a negative errno. */
+static int get_text(sd_bus *bus, const char *unit, const char *property, sd_bus_error *error, char **text)
+{
+	sd_bus_message *reply = NULL;
+	const char *path = NULL;
+	int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "LoadUnit", error, &reply, "s", unit);
+	if (status >= 0)
+		status = sd_bus_message_read(reply, "o", &path);
+	if (status >= 0)
+		status = sd_bus_get_property_string(bus, SYSTEMD, path, SYSTEMD ".Unit", property, error,
+						    text);
+	sd_bus_message_unref(reply);
+	return status;
+}
+
 /* "active", ...; NULL after a message. To be freed. */
 static char *state_of(sd_bus *bus, const char *unit)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
-	sd_bus_message *reply = NULL;
-	const char *path = NULL;
 	char *state = NULL;
-	int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "LoadUnit", &error, &reply, "s", unit);
-	if (status >= 0)
-		status = sd_bus_message_read(reply, "o", &path);
-	if (status >= 0)
-		status = sd_bus_get_property_string(bus, SYSTEMD, path, SYSTEMD ".Unit", "ActiveState",
-						    &error, &state);
+	const int status = get_text(bus, unit, "ActiveState", &error, &state);
 	if (status < 0)
 		(void)fail(unit, "its state cannot be told", &error, status);
 	sd_bus_error_free(&error);
-	sd_bus_message_unref(reply);
 	return status < 0 ? NULL : state;
 }
 
@@ -83,7 +94,8 @@ static enum qd_helper_status monitor(sd_bus *bus, const char *unit, uint32_t at_
 	char *state = state_of(bus, unit);
 	const bool down = state != NULL && (strcmp(state, "inactive") == 0 || strcmp(state, "failed") == 0);
 	const bool up = state != NULL && (strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0);
-	const int count = down || (up && at_least > 0) ? count_processes(bus, unit) : 0;
+	bool clients = false;
+	const int count = down || (up && at_least > 0) ? count_processes(bus, unit, &clients) : 0;
 	if (down && count == 0)
 		is = QD_HELPER_NOT_RUNNING;
 	else if (down && count > 0)
@@ -96,6 +108,47 @@ static enum qd_helper_status monitor(sd_bus *bus, const char *unit, uint32_t at_
 	else if (state != NULL && !down && !up)
 		(void)fprintf(stderr, "%s: it is %s\n", unit, state);
 	free(state);
+	return is;
+}
+
+/* ------------------------------------------------ suspension */
+
+/* FreezeUnit or ThawUnit: systemd answers when the kernel has done it. */
+static enum qd_helper_status call_freezer(sd_bus *bus, const char *method, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	const int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, method, &error, NULL, "s", unit);
+	const enum qd_helper_status is = status < 0 ? fail(unit, method, &error, status) : QD_HELPER_GOOD;
+	sd_bus_error_free(&error);
+	return is;
+}
+
+static enum qd_helper_status suspend(sd_bus *bus, const char *unit)
+{
+	bool clients = false;
+	if (count_processes(bus, unit, &clients) > 0 && !clients)
+		return call_freezer(bus, "FreezeUnit", unit);
+	(void)fprintf(stderr, "%s: its work is not done by its own processes\n", unit);
+	return QD_HELPER_FAILED;
+}
+
+/* What is frozen never runs again: a stop job would thaw it. A systemd without a freezer has no such property. */
+static enum qd_helper_status discard_frozen(sd_bus *bus, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	char *state = NULL;
+	const bool frozen =
+		get_text(bus, unit, "FreezerState", NULL, &state) >= 0 && strcmp(state, "running") != 0;
+	free(state);
+	if (!frozen)
+		return QD_HELPER_GOOD;
+	const int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "KillUnit", &error, NULL, "ssi", unit,
+					      "all", SIGKILL);
+	const bool killed = status >= 0 || sd_bus_error_has_name(&error, SYSTEMD ".NoSuchProcess");
+	const enum qd_helper_status is = killed ? QD_HELPER_GOOD : fail(unit, "KillUnit", &error, status);
+	sd_bus_error_free(&error);
+	if (killed) /* fails where the unit has ended with its processes */
+		(void)sd_bus_call_method(bus, SYSTEMD, MANAGER, "ThawUnit", NULL, NULL, "s", unit);
 	return is;
 }
 
@@ -197,6 +250,12 @@ static enum qd_helper_status start(sd_bus *bus, const char *unit)
 	return is;
 }
 
+static enum qd_helper_status stop(sd_bus *bus, const char *unit, bool kill)
+{
+	return discard_frozen(bus, unit) == QD_HELPER_GOOD ? run_job(bus, "StopUnit", unit, kill)
+							   : QD_HELPER_FAILED;
+}
+
 enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, uint32_t at_least)
 {
 	sd_bus *bus = NULL;
@@ -214,7 +273,11 @@ enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, ui
 	else if (strcmp(action, "start") == 0)
 		is = start(bus, unit);
 	else if (strcmp(action, "stop") == 0 || strcmp(action, "kill") == 0)
-		is = run_job(bus, "StopUnit", unit, strcmp(action, "kill") == 0);
+		is = stop(bus, unit, strcmp(action, "kill") == 0);
+	else if (strcmp(action, "suspend") == 0)
+		is = suspend(bus, unit);
+	else if (strcmp(action, "resume") == 0)
+		is = call_freezer(bus, "ThawUnit", unit);
 	else
 		(void)fprintf(stderr, "%s: there is no action \"%s\"\n", unit, action);
 	sd_bus_flush_close_unref(bus);

@@ -157,13 +157,15 @@ static json_t *resources_of(const struct qd_control_snapshot *s, const struct qd
 			&qd_table_resources(qd_control_groups_table(g))[t->first + k];
 		(void)json_array_append_new(
 			list,
-			json_pack("{s:s,s:s,s:o,s:o,s:s,s:s,s:o,s:o,s:o}", "name", text_of(g, r->name),
-				  "type", types[r->kind], "agent", qd_json_text(text_of(g, r->agent)),
-				  "needs", needs_of(g, t, k), "wanted",
-				  r->rule.off != 0 ? "offline" : "online", "state",
-				  qd_resource_state_name((enum qd_resource_state)state->resources[k]),
-				  "reason", reason_of(state, r, k), "failures", failures_of(s, g, i, k),
-				  "checks", checks_of(s, g, first_check + k, state->told_by))); /* as above */
+			json_pack(
+				"{s:s,s:s,s:o,s:o,s:s,s:s,s:o,s:o,s:o}", "name", text_of(g, r->name), "type",
+				types[r->kind], "agent", qd_json_text(text_of(g, r->agent)), "needs",
+				needs_of(g, t, k), "wanted", r->rule.off != 0 ? "offline" : "online", "state",
+				state->suspended != 0 && state->resources[k] == QD_RESOURCE_STOPPING
+					? "suspended"
+					: qd_resource_state_name((enum qd_resource_state)state->resources[k]),
+				"reason", reason_of(state, r, k), "failures", failures_of(s, g, i, k),
+				"checks", checks_of(s, g, first_check + k, state->told_by))); /* as above */
 	}
 	return list;
 }
@@ -187,6 +189,8 @@ static const char *state_of(const struct qd_control_groups *g, uint32_t i)
 	const enum qd_group_why why = g->list[i].why;
 	const bool may_run =
 		why == QD_WHY_KEPT || why == QD_WHY_UNSAID || why == QD_WHY_OUTSIDE || g->leader == 0;
+	if (g->list[i].suspended != 0 && qd_control_group_node(g, i) == g->node_id)
+		return "suspended";
 	return is == QD_GROUP_IS_OFFLINE && may_run ? "unknown" : qd_group_is_name(is);
 }
 
@@ -222,9 +226,10 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 		t->priority, "anti_affinity_class_names", classes_of(g, t), "apart",
 		related_of(g, i, qd_why_is_apart), "after", related_of(g, i, qd_why_is_after), "together",
 		together_of(g, i), "token", qd_json_integer(state->token), "here",
-		qd_group_is_name(state->here), "held_ms", json_integer(qd_span_to_ms(state->held_for)),
-		"culprit", text_or_null(qd_why_group_culprit(g, i)), "reason", text_or_null(state->reason),
-		"told_by", name_or_null(s, state->told_by), "resources", resources_of(s, g, i));
+		state->suspended != 0 ? "suspended" : qd_group_is_name(state->here), "held_ms",
+		json_integer(qd_span_to_ms(state->held_for)), "culprit",
+		text_or_null(qd_why_group_culprit(g, i)), "reason", text_or_null(state->reason), "told_by",
+		name_or_null(s, state->told_by), "resources", resources_of(s, g, i));
 	if (group == NULL || rest == NULL || json_object_update(group, rest) != 0) {
 		json_decref(group);
 		group = NULL;

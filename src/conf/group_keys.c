@@ -130,6 +130,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_ON_FAILURE] = {"on_failure", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a map of what fails to restart, move, wait or stop", "none",
 		"What follows when\n.Cm start , monitor ,\nor one of the resource's\n.Ic check_tcp , check_http , check_ping , check_file\nfails, or when a start, a thorough check or a\n.Ic command\nends with an exit status that is named here, 5 at most; the rule of a status goes first.\n.Cm restart :\nas without a rule.\n.Cm move :\nthe group is given up on this node at once.\n.Cm stop :\nthe resource stays failed, and with it what needs it.\n.Cm wait :\nit is stopped and tried again every 5 seconds, which is no failure; a check with this rule is asked before each start, too."},
+	[QD_KEY_ON_QUORUM_LOSS] = {"on_quorum_loss", QD_VALUE_LOSS, FIELD(on_quorum_loss), 0, QD_ON_LOSS_COUNT - 1, QD_ON_LOSS_AUTO, "auto, suspend or stop", "auto",
+		"What happens when the node's lease ends.\nA group is suspended if all its resources can be, and stopped otherwise.\n.Cm auto :\ncommands, services of systemd, addresses, disks and the file systems and volumes on them can be.\n.Cm suspend :\nthe processes of this script or agent are all there is to it, so freezing them is enough.\n.Cm stop :\nit gets its stop, and has to end in the time that the lease leaves.\nWhat is suspended resumes, or gets SIGKILL; see\n.Xr quorumd-groups 7 ."},
 	[QD_KEY_OUTPUT] = {"output", QD_VALUE_OUTPUT, FIELD(output), 0, QD_OUTPUT_COUNT - 1, QD_OUTPUT_ALL, "all, warnings or none", "all",
 		"Which of the lines that the resource prints go to the log; what runs already goes on as it began.\nThe last line before a failure is shown as its reason all the same."},
 };
@@ -187,6 +189,7 @@ const char *qd_group_key_word(enum qd_group_key key, int64_t number)
 	static const char *const actions[QD_RESTART_ACTION_COUNT] = {"none", "restart", "move"};
 	static const char *const wishes[] = {"online", "offline"};
 	static const char *const moments[] = {"after_wait", "behind_disk"};
+	static const char *const losses[QD_ON_LOSS_COUNT] = {"auto", "suspend", "stop"};
 	static const char *const outputs[QD_OUTPUT_COUNT] = {"all", "warnings", "none"};
 	const struct qd_group_key_rule *r = qd_group_key(key);
 	if (number < r->min || number > r->max)
@@ -194,6 +197,7 @@ const char *qd_group_key_word(enum qd_group_key key, int64_t number)
 	return r->value == QD_VALUE_SIGNAL   ? sigabbrev_np((int)number)
 	       : r->value == QD_VALUE_OFF    ? wishes[number]
 	       : r->value == QD_VALUE_BEHIND ? moments[number]
+	       : r->value == QD_VALUE_LOSS   ? losses[number]
 	       : r->value == QD_VALUE_OUTPUT ? outputs[number]
 					     : actions[number];
 }

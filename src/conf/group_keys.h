@@ -56,6 +56,7 @@ enum qd_group_key {
 	QD_KEY_RESTART_PERIOD,
 	QD_KEY_RESTART_DELAY,
 	QD_KEY_ON_FAILURE,
+	QD_KEY_ON_QUORUM_LOSS,
 	QD_KEY_OUTPUT,
 	QD_KEY_COUNT,
 };
@@ -68,6 +69,7 @@ enum qd_group_value {
 	QD_VALUE_SIGNAL,    /* uint32_t */
 	QD_VALUE_OFF,	    /* uint32_t, 1: offline */
 	QD_VALUE_BEHIND,    /* uint32_t, 1: behind_disk */
+	QD_VALUE_LOSS,	    /* enum qd_on_quorum_loss */
 	QD_VALUE_OUTPUT,    /* enum qd_output_kept */
 };
 

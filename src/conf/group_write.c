@@ -332,6 +332,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_CHECK_DEPTH:
 	case QD_KEY_CHECK_FILE_AGE:
 	case QD_KEY_RECOVER:
+	case QD_KEY_ON_QUORUM_LOSS:
 	case QD_KEY_RESTART_ACTION:
 	case QD_KEY_RESTART_THRESHOLD:
 	case QD_KEY_RESTART_PERIOD:

@@ -2,6 +2,7 @@
 /* One resource of a group: what runs it, with what, and after which others. */
 #include "base/assert.h"
 #include "conf/group_read.h"
+#include "conf/suspension.h"
 #include "conf/value.h"
 
 #include <inttypes.h>
@@ -333,4 +334,5 @@ void qd_resource_needs(struct qd_group_read *r, const struct qd_table_group *gro
 	for (uint32_t i = 0; i < group->count && r->tree->messages->count == before; i++)
 		if (r->resources[group->first + i].rule.behind != 0)
 			check_behind(r, group, i);
+	qd_suspension_choose(&r->resources[group->first], group->count, r->text);
 }

@@ -26,7 +26,7 @@ struct qd_control_group {
 	uint32_t culprit;	 /* resource that `reason` is about; UINT32_MAX: none in particular */
 	char reason[QD_GROUP_REASON_MAX];    /* what that node's runner said last of it; "": nothing */
 	uint8_t resources[QD_RESOURCES_MAX]; /* enum qd_resource_state */
-	uint32_t unused;		     /* no byte between the members: they are compared as one */
+	uint32_t suspended;		     /* 1: on this node, until it has quorum again */
 };
 
 /* Then `table` and `failures`, each at the next multiple of 8, and right behind them the arrivals and the times of checks. The

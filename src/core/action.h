@@ -84,6 +84,7 @@ struct qd_action {
 			uint64_t turn;	/* of this order */
 			uint64_t token; /* number of the start */
 			bool early;	/* only of what is behind its disks */
+			bool pause;	/* it is only resumed, or suspended */
 		} run;
 	} u;
 };

@@ -31,7 +31,7 @@ static const uint32_t allowed[QD_ARB_STATE_COUNT] = {
 	[QD_ARB_RETIRING] =
 		1u << QD_ARB_STANDBY | 1u << QD_ARB_OFF | 1u << QD_ARB_REFUSED | 1u << QD_ARB_RESET,
 	[QD_ARB_REFUSED] = 1u << QD_ARB_OFF | 1u << QD_ARB_RESET,
-	[QD_ARB_RESET] = 0,
+	[QD_ARB_RESET] = 1u << QD_ARB_RETIRING | 1u << QD_ARB_STANDBY,
 	[QD_ARB_OFF] = 0,
 };
 
@@ -215,7 +215,7 @@ static void think(struct qd_turn *t)
 			(void)qd_arb_act(t, QD_ACTION_OFF);
 		}
 		break;
-	case QD_ARB_RESET: /* only the reset ends it: what must have stopped may still run */
+	case QD_ARB_RESET: /* what must have stopped may still run: until the reset, or the proof of the stop */
 	case QD_ARB_OFF:
 	case QD_ARB_STATE_COUNT:
 		break;

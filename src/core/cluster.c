@@ -156,6 +156,7 @@ bool qd_cluster_heard(struct qd_cluster_turn *t, uint32_t id, bool heard, uint64
 		qd_cluster_trace(t, heard ? QD_TRACE_HEARD : QD_TRACE_NOT_HEARD, id, incarnation, 0);
 	m->heard = heard;
 	if (heard) {
+		qd_continuity_heard(t);
 		c->hears |= qd_set_of(id);
 		c->news_due |= qd_set_of(id);
 	} else {
@@ -388,6 +389,7 @@ void qd_cluster_before(struct qd_cluster_turn *t)
 	struct qd_cluster *c = t->c;
 	if (qd_mono_is_never(c->joining_since))
 		begin(t);
+	qd_continuity_before(t);
 	if (!c->right.held || qd_lease_runs(&c->right, t->now) || !QD_RULE(RIGHT_ENDS))
 		return;
 	qd_cluster_trace(t, QD_TRACE_RIGHT_OVER, c->right_epoch,
@@ -468,6 +470,7 @@ void qd_cluster_think(struct qd_cluster_turn *t)
 	c->interrupted = c->interrupted && t->runs;
 	if (c->state != QD_CLUSTER_LEFT) {
 		qd_regroup_candidate(t);
+		qd_continuity_think(t);
 		qd_carrier_think(t);
 		qd_resign_think(t);
 		qd_extra_think(t);

@@ -200,6 +200,16 @@ struct qd_voter_watch {
 	struct qd_mono strange;	   /* as leader: it holds another one since then; QD_NEVER */
 };
 
+/* Whether what ran under one view may go on under a later one. */
+struct qd_continuity {
+	uint64_t breaks;   /* so often a view was led that may have given away what ran here */
+	uint64_t own_view; /* the last one that this start has installed as its leader */
+	uint64_t
+		quiet_after; /* all views after this one up to that were its own, and took nothing over ... */
+	bool took_over;	     /* ... unless the last one has */
+	bool gathers;	     /* it has waited for the others, as it heard the first one again */
+};
+
 /* For people: why there is no view, or no right. */
 enum qd_cluster_wait {
 	QD_WAIT_NONE = 0,
@@ -280,6 +290,7 @@ struct qd_cluster {
 	struct qd_disk_voter disk;
 	struct qd_witness_voter witness;
 	struct qd_voter_watch voter;
+	struct qd_continuity continuity;
 	struct qd_condition condition;
 	struct qd_carrier carrier;
 	uint64_t

@@ -272,4 +272,13 @@ enum qd_reply qd_handover_to(struct qd_cluster_turn *t, uint32_t to);
 void qd_leaving_think(struct qd_cluster_turn *t);
 struct qd_mono qd_change_deadline(const struct qd_cluster *c, const struct qd_times *times);
 
+/* --- cluster_continuity.c */
+/* This node installs another one's view, or its own. */
+void qd_continuity_install(struct qd_cluster_turn *t, uint64_t before);
+void qd_continuity_lead(struct qd_cluster_turn *t);
+/* First of all in a step; when another node is heard anew; with each turn. */
+void qd_continuity_before(struct qd_cluster_turn *t);
+void qd_continuity_heard(struct qd_cluster_turn *t);
+void qd_continuity_think(struct qd_cluster_turn *t);
+
 #endif

@@ -154,20 +154,6 @@ static void promised(struct qd_cluster_turn *t, uint32_t from, const struct qd_p
 	}
 }
 
-/* What runs here does so by a right of the last view. If another one was led since, its leader may have waited for just
- * this node and start any moment: the new right does not carry on what runs (simulator: seed 170 of the first version). */
-static void interrupt(struct qd_cluster_turn *t, uint64_t before)
-{
-	struct qd_cluster *c = t->c;
-	/* What an earlier start has left is stopped with or without a right. If it is stuck, this node must still prove quorum
-	 * for the others when it leads. */
-	const bool by_a_right = t->runs && (c->right.start.ns != 0 || !QD_RULE(LEFTOVER_PROVES));
-	if (!by_a_right || before <= c->kept.installed.epoch || c->interrupted || !QD_RULE(WORK_INTERRUPTED))
-		return;
-	c->interrupted = true;
-	qd_cluster_trace(t, QD_TRACE_INTERRUPTED, c->kept.installed.epoch, before, 0);
-}
-
 static void ask_installs(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
@@ -175,7 +161,7 @@ static void ask_installs(struct qd_cluster_turn *t)
 	if (c->kept.installed.epoch != l->view.epoch) {
 		/* Itself first. The same content under this epoch: whoever has an older one has this one, too. */
 		l->head.tag.epoch = l->view.epoch;
-		interrupt(t, l->before);
+		qd_continuity_lead(t);
 		c->want.installed = l->view;
 		c->want.head = l->head;
 		return;
@@ -441,7 +427,7 @@ static void asked_to_install(struct qd_cluster_turn *t, uint32_t from, const str
 	qd_cluster_ages_in(t, &i->ages);
 	if (i->view.epoch > c->want.promised)
 		c->want.promised = i->view.epoch;
-	interrupt(t, i->before);
+	qd_continuity_install(t, i->before);
 	c->want.installed = i->view;
 	c->want.head = i->head;
 	c->install.open = true;

@@ -64,6 +64,9 @@ struct qd_event {
 		struct {
 			uint32_t group; /* id */
 			uint32_t is;	/* enum qd_group_is */
+			uint32_t pause; /* enum qd_group_pause */
+			bool harmless;	/* another node may start it */
+			bool abandoned; /* and need not wait for its stop */
 			uint64_t turn;	/* the newest order about it that the runner has obeyed; 0: none */
 		} group_is;
 		struct {

@@ -101,6 +101,19 @@ static void must_reset(struct qd_turn *t)
 	qd_arb_move(t, QD_ARB_RESET);
 }
 
+/* Groups are told of one by one: no leader starts one that a member still stops. So the node stays of use for the others. */
+static void overdue(struct qd_turn *t)
+{
+	if (!t->node->cluster.config.has_groups) {
+		must_reset(t);
+		return;
+	}
+	t->node->group.state = QD_GROUP_UNKNOWN;
+	t->node->cluster.interrupted = false;
+	qd_arb_trace(t, QD_TRACE_SELF_RESET, 0, 0, 0);
+	(void)qd_arb_act(t, QD_ACTION_SELF_RESET);
+}
+
 static void stopped(struct qd_group *g)
 {
 	g->state = g->failed ? QD_GROUP_FAILED : QD_GROUP_OFFLINE;
@@ -159,11 +172,21 @@ void qd_group_reported(struct qd_turn *t, enum qd_group_report report, uint64_t 
 		} else if (active && turn == 0) {
 			g->failed = false;
 			stopped(g);
+		} else if (g->state == QD_GROUP_UNKNOWN && t->a->state == QD_ARB_RESET &&
+			   (turn >= g->stop_turn || turn == 0) && QD_RULE(LATE_STOP_RETURNS)) {
+			stopped(g);
+			if (t->config->path_count > 0)
+				qd_leave_retire(t);
+			else
+				qd_arb_move(t, QD_ARB_STANDBY);
 		}
 		break;
 	case QD_REPORT_STOP_FAILED:
-	case QD_REPORT_RUNNER_LOST:
 		if (g->state == QD_GROUP_STOPPING || active)
+			overdue(t);
+		break;
+	case QD_REPORT_RUNNER_LOST:
+		if (!qd_group_is_stopped(g) && t->a->state != QD_ARB_RESET)
 			must_reset(t);
 		break;
 	case QD_REPORT_COUNT:
@@ -185,7 +208,7 @@ void qd_group_think(struct qd_turn *t)
 		if (t->node->cluster.config.has_groups && (t->late || qd_mono_reached(t->now, punctual)))
 			g->stopped_by = qd_mono_add(t->now, t->times->look);
 		else
-			must_reset(t);
+			overdue(t);
 	}
 	g->moves = g->state == QD_GROUP_FAILED && (g->moves || qd_mono_reached(t->now, g->offer_at));
 	/* A new epoch is a new chance. */

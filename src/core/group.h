@@ -18,7 +18,7 @@
  *      +------------ STOPPING <-----------------+
  *      |                | STOP_FAILED, stopped_by passed, runner lost
  *   FAILED (start       v
- *   given up)         UNKNOWN: only the self-reset ends it
+ *   given up)         UNKNOWN: until the self-reset, or the proof of the stop
  */
 enum qd_group_state {
 	QD_GROUP_OFFLINE = 0,

@@ -191,10 +191,16 @@ void qd_node_has_groups(struct qd_node *n)
 void qd_node_runs(struct qd_node *n, bool runs)
 {
 	struct qd_group *g = &n->group;
-	if (runs != qd_group_is_stopped(g) || g->state == QD_GROUP_UNKNOWN)
+	if (runs != qd_group_is_stopped(g) || n->arbiter.state == QD_ARB_RESET ||
+	    (g->state == QD_GROUP_UNKNOWN && !QD_RULE(LATE_STOP_RETURNS)))
 		return;
 	g->state = runs ? QD_GROUP_ONLINE : QD_GROUP_OFFLINE;
 	n->rests_until = QD_MONO_ZERO;
+}
+
+void qd_node_takes_over(struct qd_node *n)
+{
+	n->cluster.continuity.took_over = true;
 }
 
 static void think_links(struct qd_turn *t, struct qd_link_sends *sends)

@@ -89,6 +89,8 @@ void qd_node_has_groups(struct qd_node *n);
 /* With `has_groups` the node's one group stands for all of them: something of any may run here, or nothing does. Before a
  * step. */
 void qd_node_runs(struct qd_node *n, bool runs);
+/* As the leader it has something started that a node outside may have had, before `free_at`. */
+void qd_node_takes_over(struct qd_node *n);
 
 /* The next one that this node leads has a new epoch, and is due. */
 void qd_node_next_view(struct qd_node *n);

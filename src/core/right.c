@@ -15,6 +15,8 @@ void qd_right_of_views(const struct qd_cluster *c, struct qd_mono now, bool stop
 		.nodes = c->kept.head.votes.nodes,
 		.paused = c->kept.head.votes.paused,
 		.leader = active ? qd_view_leader(v) : 0,
+		.breaks = c->continuity.breaks,
+		.leased = qd_cluster_right_runs(c, now) && !c->interrupted,
 		.held = qd_cluster_right_runs(c, now) && !stops && !c->interrupted,
 		.leads = qd_lead_owns_any(c, now),
 		.leaves = c->leaving,
@@ -27,5 +29,7 @@ void qd_right_get(const struct qd_node *n, struct qd_right *out)
 	const enum qd_group_state state = n->group.state;
 	qd_right_of_views(&n->cluster, n->now,
 			  state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
-	out->out = state == QD_GROUP_UNKNOWN;
+	out->out = n->arbiter.state == QD_ARB_RESET;
+	out->ends = !qd_cluster_right_runs(&n->cluster,
+					   qd_mono_add(n->now, qd_span_div(n->config.times.look, 2)));
 }

@@ -13,10 +13,13 @@ struct qd_right {
 	uint64_t nodes;	 /* that are configured */
 	uint64_t paused; /* those that begin nothing */
 	uint32_t leader;
-	bool held;  /* something may run here */
-	bool leads; /* and this node says what runs where */
+	uint64_t breaks; /* so often another view may have given away what ran here */
+	bool leased;	 /* nobody outside takes for free what runs here */
+	bool ends;	 /* that lease is about to: nothing is started on it */
+	bool held;	 /* something may run here */
+	bool leads;	 /* and this node says what runs where */
 	bool leaves;
-	bool out; /* something could not be stopped in time: nothing starts here before this machine was reset */
+	bool out;		/* nobody knows what runs here: nothing starts */
 	struct qd_mono free_at; /* leads: nobody outside runs anything any more; QD_NEVER: not known yet */
 };
 

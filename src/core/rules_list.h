@@ -135,6 +135,17 @@
 	X(LEFTOVERS_RUN, "M.5", "what an earlier start left behind is taken for stopped")                    \
 	X(RUNS_STOPS_START, "M.5", "work starts while a member says that it may still run there")            \
 	X(PAUSED_STARTS, "M.8", "a paused node starts work")                                                 \
+	X(QUIET_VIEWS, "M.4", "a view that has taken groups over does not count for who comes back")         \
+	X(RETURN_TOGETHER, "M.4", "the first nodes that hear each other again make a view at once")          \
+	X(LATE_STOP_RETURNS, "M.4", "a node stays out of service after a stop that was late")                \
+	X(GROUP_SUSPENDS, "G.4", "a group that could be suspended is stopped when the lease ends")           \
+	X(SUSPEND_ALL, "G.4", "a group is suspended although one of its resources cannot be")                \
+	X(SUSPEND_PROVED, "G.4", "a suspension that has failed counts")                                      \
+	X(SUSPENDED_KILLED, "G.4", "what was suspended is thawed for its stop")                              \
+	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \
+	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
+	X(STUCK_HARMLESS, "G.17", "whatever is stuck counts as harmless")                                    \
+	X(STUCK_MOVES, "G.17", "a group waits for a stuck stop that is harmless")                            \
 	X(GROUP_TOKEN, "G.1", "a member takes a decision about a group that was overtaken")                  \
 	X(GROUP_SAID, "G.2", "a leader plans before every member has said what it runs")                     \
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not heard that it was named")            \

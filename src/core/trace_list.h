@@ -82,7 +82,7 @@
 	X(MEMBER, NOTICE, "member of epoch {a}, nodes {b:set}")                                              \
 	X(VIEW_LOST, WARNING, "the view of epoch {a} is lost: join again")                                   \
 	X(RIGHT, NOTICE, "quorum proved under epoch {a}, {b:ms} ms ago")                                     \
-	X(RIGHT_OVER, WARNING, "the proof of quorum of epoch {a} began {b:ms} ms ago: stop everything")      \
+	X(RIGHT_OVER, WARNING, "the proof of quorum of epoch {a} began {b:ms} ms ago: the lease is over")    \
 	X(RIGHT_ENDED, NOTICE, "node {a} has ended its part in epoch {b}")                                   \
 	X(PLACE_OVER, NOTICE, "node {a}: starts up to incarnation {b} are over, says the disk")              \
 	X(PLACE_LOST, WARNING,                                                                               \

@@ -222,13 +222,6 @@ static bool is_useless(const struct qd_shell *s)
 	       (!s->runner.started || (s->queue_count == 0 && qd_group_is_stopped(&s->node.group)));
 }
 
-/* It did not see in time that an earlier start had left nothing, and no reset comes for that. By now it has seen it. */
-static bool waits_in_vain(const struct qd_shell *s)
-{
-	return s->node.arbiter.state == QD_ARB_RESET && !s->runner.started && s->conf.has_groups &&
-	       s->groups != NULL && qd_shell_groups_looked(s->groups) && !qd_shell_groups_keep(s->groups);
-}
-
 static int give_up(struct qd_shell *s)
 {
 	qd_shell_say(s, QD_LEVEL_ERROR,
@@ -247,7 +240,7 @@ int qd_shell_run(struct qd_shell *s)
 		serve(s);
 		if (s->off)
 			return 0;
-		if (is_useless(s) || (waits_in_vain(s) && !s->shutting_down))
+		if (is_useless(s))
 			return give_up(s);
 		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
 		    qd_mono_is_never(s->watchdog.reset_at)) {

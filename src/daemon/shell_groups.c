@@ -129,11 +129,6 @@ bool qd_shell_groups_keep(const struct qd_shell_groups *g)
 	return false;
 }
 
-bool qd_shell_groups_looked(const struct qd_shell_groups *g)
-{
-	return g->groups.looked;
-}
-
 struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono since, struct qd_mono now)
 {
 	if (g->table == NULL || g->said_holdup)
@@ -184,14 +179,18 @@ static void order(struct qd_shell_groups *g, struct qd_action *a)
 {
 	const bool run = a->kind == QD_ACTION_RUN;
 	const struct qd_order o = {
-		.kind = !run		 ? QD_ORDER_GROUP_STOP
+		.kind = a->u.run.pause	 ? (run ? QD_ORDER_GROUP_RESUME : QD_ORDER_GROUP_SUSPEND)
+			: !run		 ? QD_ORDER_GROUP_STOP
 			: a->u.run.early ? QD_ORDER_GROUP_RECOVER
 					 : QD_ORDER_GROUP_START,
 		.group = a->u.run.group,
 		.turn = a->u.run.turn,
 		.epoch = a->u.run.token,
 	};
-	if (run)
+	if (a->u.run.pause)
+		say(g, QD_LEVEL_NOTICE, "group %s: %s here", name_of(g, o.group),
+		    run ? "resumed" : "suspended");
+	else if (run)
 		say(g, QD_LEVEL_NOTICE, "group %s: %s here, token %" PRIu64, name_of(g, o.group),
 		    a->u.run.early ? "its disks are recovered" : "started", o.epoch);
 	else
@@ -295,6 +294,9 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 	ev->kind = QD_EVENT_GROUP_IS;
 	ev->u.group_is.group = r->id;
 	ev->u.group_is.is = (uint32_t)r->is;
+	ev->u.group_is.pause = (uint32_t)r->pause;
+	ev->u.group_is.harmless = r->harmless;
+	ev->u.group_is.abandoned = r->abandoned;
 	ev->u.group_is.turn = m->turn;
 	return t != NULL;
 }
@@ -391,6 +393,19 @@ struct qd_mono qd_shell_groups_deadline(const struct qd_shell_groups *g)
 
 /* ------------------------------------------------ clients */
 
+/* Nothing of it serves. Nodes of earlier releases are told of it by these states, too. */
+static void show_suspended(const struct qd_shell_groups *g, const struct qd_group_slot *s,
+			   struct qd_control_group *to)
+{
+	const bool resumes = s->pause == QD_PAUSE_RESUMES;
+	to->suspended = resumes ? 0 : 1;
+	to->here = resumes ? QD_GROUP_IS_STARTING : QD_GROUP_IS_STOPPING;
+	to->is = to->node == g->groups.node_id ? to->here : to->is;
+	for (uint32_t i = 0; i < QD_RESOURCES_MAX; i++)
+		if (to->resources[i] == QD_RESOURCE_ONLINE)
+			to->resources[i] = resumes ? QD_RESOURCE_STARTING : QD_RESOURCE_STOPPING;
+}
+
 static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32_t id,
 		     struct qd_control_group *to)
 {
@@ -420,6 +435,8 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 	to->culprit = t->culprit;
 	memcpy(to->reason, t->reason, sizeof to->reason);
 	memcpy(to->resources, t->resources, sizeof to->resources);
+	if (s->pause != QD_PAUSE_NONE && !is_down(s->is))
+		show_suspended(g, s, to);
 }
 
 /* It is on another node, which has told how it is there. With another configuration it speaks of other resources. */

@@ -27,9 +27,6 @@ void qd_shell_groups_close(struct qd_shell_groups *g); /* takes NULL */
 /* What a table needs of this node before a runner gets it. */
 void qd_shell_groups_sign(struct qd_table *table, const struct qd_conf *conf);
 
-/* Nothing is left of what an earlier start ran. */
-bool qd_shell_groups_looked(const struct qd_shell_groups *g);
-
 /* One of them is in maintenance on this node. */
 bool qd_shell_groups_keep(const struct qd_shell_groups *g);
 

@@ -51,15 +51,21 @@ static const char META_DATA[] = "<?xml version=\"1.0\"?>\n"
 				"</actions>\n"
 				"</resource-agent>\n";
 
+/* The next owner takes it, and this node never registers again by itself. */
+static enum qd_ocf_status leave_to_fence(const struct qd_disks *disks)
+{
+	(void)disks;
+	return QD_OCF_SUCCESS;
+}
+
 static const struct {
 	const char *name;
 	enum qd_ocf_status (*run)(const struct qd_disks *disks);
 	bool strict; /* about the cluster's name; a stop that fails for it would have Pacemaker fence the node */
 } ACTIONS[] = {
-	{"start", qd_disks_start, true},
-	{"stop", qd_disks_stop, false},
-	{"monitor", qd_disks_monitor, false},
-	{"validate-all", qd_disks_validate, true},
+	{"start", qd_disks_start, true},      {"stop", qd_disks_stop, false},
+	{"monitor", qd_disks_monitor, false}, {"suspend", leave_to_fence, false},
+	{"resume", qd_disks_monitor, false},  {"validate-all", qd_disks_validate, true},
 };
 
 /* Empty is as good as none. */

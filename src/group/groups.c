@@ -109,6 +109,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		}
 		s->known = true;
 		s->wanted = groups[i].wanted != 0;
+		s->suspends = qd_table_unsuspendable(table, &groups[i]) == NULL;
 		s->recovers = qd_table_recovers(table, &groups[i]);
 		s->owners = qd_table_owners(&groups[i]);
 		s->farm = groups[i].farm;
@@ -162,8 +163,10 @@ struct qd_msg *qd_groups_say(struct qd_groups_turn *t, enum qd_msg_kind kind, ui
 void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
 {
 	struct qd_group_slot *s = qd_groups_find(t->g, ev->u.group_is.group);
-	if (s != NULL && ev->u.group_is.is < QD_GROUP_IS_COUNT)
-		qd_here_is(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
+	if (s == NULL || ev->u.group_is.is >= QD_GROUP_IS_COUNT || ev->u.group_is.pause >= QD_PAUSE_COUNT)
+		return;
+	qd_here_pause(t, s, ev);
+	qd_here_is(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
 }
 
 void qd_groups_hear(struct qd_groups_turn *t, const struct qd_event *ev, bool good)

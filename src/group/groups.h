@@ -116,6 +116,7 @@ struct qd_group_slot {
 	bool known; /* the configuration has it; else it is here until it is offline */
 	/* by the configuration */
 	bool wanted;
+	bool suspends; /* all of it can be suspended */
 	bool recovers; /* something of it is behind a disk */
 	uint64_t owners;
 	uint8_t preferred[QD_OWNERS_MAX];
@@ -141,11 +142,15 @@ struct qd_group_slot {
 	uint64_t sure;	/* epoch under which it was told last where the group belongs */
 	/* at this node */
 	enum qd_group_is is;
-	uint64_t token; /* of the newest decision that was taken */
-	bool mine;	/* it named this node */
-	bool early;	/* for what is behind its disks alone */
-	bool ordered;	/* the runner was told to run it */
-	uint64_t turn;	/* of that order */
+	uint64_t token;		   /* of the newest decision that was taken */
+	bool mine;		   /* it named this node */
+	bool early;		   /* for what is behind its disks alone */
+	bool ordered;		   /* the runner was told to run it */
+	uint64_t turn;		   /* of that order */
+	enum qd_group_pause pause; /* by that order, or by the runner's word since */
+	bool harmless;		   /* by the runner's word: another node may start it */
+	bool abandoned;		   /* the same: it is stuck, and nobody has to wait for that */
+	uint64_t breaks;	   /* of the right, when it was named */
 	struct qd_mono barred_until;
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */

@@ -51,7 +51,11 @@ void qd_here_think(struct qd_groups_turn *t);
 void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_group_word *word,
 		  uint64_t config);
 void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m);
+/* The runner's word: whether it serves and is harmless, and then its state. */
+void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_event *ev);
 void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_is is, uint64_t turn);
+/* The runner has to be told something about it. */
+bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s);
 struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s);
 bool qd_here_runs(const struct qd_groups *g);
 /* In maintenance here: it runs by no right, and no order is given about it. */

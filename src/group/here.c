@@ -2,11 +2,12 @@
 /* This node as a member: it takes the leader's decisions, has its runner start and stop, and says what is true here. */
 #include "group/groups_internal.h"
 
-static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool run)
+/* False: the next step has room. */
+static bool order(struct qd_groups_turn *t, struct qd_group_slot *s, bool run, bool pause)
 {
 	struct qd_actions *out = t->out;
 	if (out->count >= QD_ACTIONS_MAX)
-		return; /* the next step has room */
+		return false;
 	struct qd_action *a = &out->list[out->count++];
 	a->kind = run ? QD_ACTION_RUN : QD_ACTION_HALT;
 	s->turn = ++t->g->turn;
@@ -14,6 +15,16 @@ static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool 
 	a->u.run.turn = s->turn;
 	a->u.run.token = s->token;
 	a->u.run.early = s->early;
+	a->u.run.pause = pause;
+	s->harmless = s->harmless && !run;
+	return true;
+}
+
+static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool run)
+{
+	if (!order(t, s, run, false))
+		return;
+	s->pause = QD_PAUSE_NONE;
 	s->ordered = run;
 	s->again = false;
 	s->told = false;
@@ -28,17 +39,35 @@ bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s)
 	return s->known && s->kept == g->node_id && (!s->kept_ends || s->waits);
 }
 
+/* It is suspended for as long as the right is away. */
+static bool pause_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return s->mine && s->ordered && g->right.held == (s->pause == QD_PAUSE_SUSPENDED);
+}
+
+bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return (s->ordered != s->mine || pause_is_due(g, s)) && !qd_here_keeps(g, s);
+}
+
 static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 {
 	const struct qd_right *r = &t->g->right;
 	s->waits = s->waits && s->kept_ends && qd_group_may_run(s->is) &&
 		   !(r->held && r->epoch != 0 && s->sure == r->epoch);
-	if (qd_here_keeps(t->g, s))
+	if (qd_here_keeps(t->g, s)) {
+		s->breaks = r->breaks; /* nobody else is given it */
 		return;
-	/* Work by a right that is over is over, whatever right comes next; so is that of a group that was removed. */
-	if (!r->held || !s->known || (r->leader == 0 && !QD_RULE(GROUP_STAYS)))
+	}
+	/* After a break another node may have had it: what is left of it here never runs again. */
+	const bool unbroken = s->breaks == r->breaks || !QD_RULE(RESUME_UNBROKEN);
+	const bool may_wait =
+		s->ordered && s->suspends && !r->leased && !r->leaves && !r->out && QD_RULE(GROUP_SUSPENDS);
+	if (!(r->held || may_wait) || !unbroken || !s->known || (r->leader == 0 && !QD_RULE(GROUP_STAYS)))
 		s->mine = false;
-	if (s->mine != s->ordered || s->again)
+	if (pause_is_due(t->g, s) && order(t, s, r->held, true))
+		s->pause = r->held ? QD_PAUSE_RESUMES : QD_PAUSE_SUSPENDED;
+	if (s->mine != s->ordered || (s->again && (r->held || !s->mine)))
 		tell_runner(t, s, s->mine);
 }
 
@@ -56,8 +85,8 @@ void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struc
 			   (s->turn == 0 ? qd_group_is_active(thought) : qd_group_awaits_order(thought));
 	const bool mine = word->node == g->node_id && !spent;
 	/* Until it can be obeyed it is not taken, and so not answered: the leader says it again, or decides anew. */
-	const bool able = g->right.held && !g->right.leaves && config == g->config && s->known &&
-			  !(g->stale && QD_RULE(GROUP_BEHIND));
+	const bool able = g->right.held && !g->right.ends && !g->right.leaves && config == g->config &&
+			  s->known && !(g->stale && QD_RULE(GROUP_BEHIND));
 	/* Something of it has failed, and may start again: that is a start, too, and has its number. */
 	const bool goes_on =
 		mine && s->mine && s->ordered && !qd_here_keeps(g, s) && qd_group_is_active(s->is);
@@ -71,12 +100,29 @@ void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struc
 	if (s->token > t->g->newest)
 		t->g->newest = s->token;
 	s->mine = mine;
+	s->breaks = g->right.breaks;
 	s->again = s->again || (goes_on && (s->is == QD_GROUP_IS_WAITING || s->early));
 	s->early = mine && word->why == QD_WHY_EARLY;
 	s->told = false;
 	if (mine)
 		s->barred_until = QD_MONO_ZERO;
 	obey(t, s);
+}
+
+void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_event *ev)
+{
+	const enum qd_group_is is = (enum qd_group_is)ev->u.group_is.is;
+	const enum qd_group_pause pause = (enum qd_group_pause)ev->u.group_is.pause;
+	if (ev->u.group_is.turn < s->turn)
+		return;
+	s->told = s->told && s->pause == pause && s->abandoned == ev->u.group_is.abandoned;
+	s->harmless = ev->u.group_is.harmless;
+	s->abandoned = ev->u.group_is.abandoned;
+	if (is == QD_GROUP_IS_STUCK && s->suspends && !qd_here_keeps(t->g, s))
+		s->mine = false; /* the rest of it stops, so that it can go on elsewhere */
+	if (s->pause == QD_PAUSE_SUSPENDED && !qd_group_is_active(is))
+		s->mine = false; /* the runner stops it instead */
+	s->pause = pause;
 }
 
 void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_is is, uint64_t turn)
@@ -100,6 +146,13 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 	t->g->looked = t->g->looked || !qd_here_runs(t->g);
 }
 
+/* To the others it has ended here, and this node cannot have it. */
+static bool is_abandoned(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return s->abandoned && s->harmless && !s->mine && !s->ordered && !qd_here_keeps(g, s) &&
+	       QD_RULE(STUCK_MOVES);
+}
+
 struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s)
 {
 	struct qd_group_word word = {.group = s->id, .token = s->token, .is = (uint8_t)s->is};
@@ -111,14 +164,20 @@ struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct q
 		word.is = QD_GROUP_IS_STOPPING;
 	if (s->early && word.is == QD_GROUP_IS_STARTING)
 		word.is = QD_GROUP_IS_RECOVERING;
+	const bool abandoned = is_abandoned(t->g, s);
+	if (abandoned)
+		word.is = QD_GROUP_IS_OFFLINE;
 	if (keeps)
 		word.why = QD_WHY_KEPT;
 	else if (t->g->right.leaves)
 		word.why = QD_WHY_LEAVES;
-	else if (t->g->right.out)
+	else if (t->g->right.out || abandoned)
 		word.why = QD_WHY_OUT;
 	else if (!s->known)
 		word.why = QD_WHY_OTHER;
+	else if (s->mine && s->pause != QD_PAUSE_NONE && QD_RULE(RESUME_FIRST))
+		word.why =
+			QD_WHY_UNSAID; /* others neither stop for it nor count on it: it is told when it serves */
 	else if (qd_mono_before(t->now, s->barred_until))
 		word.why = QD_WHY_GAVE_UP;
 	return word;
@@ -220,7 +279,11 @@ static bool runs(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	if (qd_here_keeps(g, s))
 		return false; /* others know it by the configuration */
-	return s->mine || (qd_group_may_run(s->is) && (s->turn != 0 || !g->looked));
+	if ((s->harmless && !g->right.leased) || is_abandoned(g, s))
+		return false; /* with a lease its stop is waited for: a file system has its data to write */
+	/* One that is stuck keeps no other group from starting here. */
+	const bool leftover = s->is == QD_GROUP_IS_STUCK ? g->right.leaves : !g->looked;
+	return s->mine || (qd_group_may_run(s->is) && (s->turn != 0 || leftover));
 }
 
 bool qd_here_runs(const struct qd_groups *g)

@@ -13,30 +13,30 @@ enum {
 
 /* ------------------------------------------------ one resource */
 
-static void ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, struct qd_mono now)
+void qd_ladder_ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const struct qd_resource_rule *rule = &l->rules[i];
-	qd_assert(l->ask_count < 2 * QD_RESOURCES_MAX);
+	qd_assert(l->ask_count < QD_LADDER_ASKS_MAX);
 	l->asks[l->ask_count++] = (struct qd_resource_ask){.resource = i, .what = what};
 	if (what == QD_DO_END || what == QD_DO_CANCEL) {
 		r->ended = r->busy != QD_DO_NONE;
 		return;
 	}
 	qd_assert(r->busy == QD_DO_NONE);
-	const bool checks = what == QD_DO_LOOK || what == QD_DO_CHECK;
 	r->busy = what;
 	r->ended = false;
-	r->busy_by = what == QD_DO_STOP
-			     ? QD_NEVER
-			     : qd_mono_add(now, checks ? rule->check_timeout : rule->start_timeout);
+	r->recalled = false;
+	r->busy_by = what == QD_DO_STOP ? QD_NEVER
+					: qd_mono_add(now, what == QD_DO_START ? rule->start_timeout
+									       : rule->check_timeout);
 }
 
 /* What is under way is not wanted any more. A service whose check hangs is stopped politely, if at all. */
 static void call_off(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	const enum qd_resource_do busy = l->resources[i].busy;
-	ask(l, i, busy == QD_DO_LOOK || busy == QD_DO_CHECK ? QD_DO_CANCEL : QD_DO_END, now);
+	qd_ladder_ask(l, i, busy == QD_DO_START || busy == QD_DO_STOP ? QD_DO_END : QD_DO_CANCEL, now);
 }
 
 /* So far from now, give or take a tenth: a thousand checks that began together do not stay together. */
@@ -64,6 +64,7 @@ static void begin_stopping(struct qd_ladder *l, uint32_t i)
 	r->verify = false;
 	r->killed = false;
 	r->lingers = false;
+	r->discarded = false;
 	r->stop_by = QD_NEVER; /* its time begins with the stop, not while others need it */
 	r->next = QD_MONO_ZERO;
 }
@@ -119,17 +120,18 @@ static void stopped(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		r->next = qd_mono_max(r->next, qd_mono_add(now, qd_span_ms(QD_WAIT_MS)));
 	r->broken = false;
 	r->slow = 0;
+	r->suspension = QD_SUSPENSION_NONE;
 }
 
 static void think_online(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
-	if (r->busy != QD_DO_NONE)
+	if (qd_suspension_think(l, i, now) || r->busy != QD_DO_NONE)
 		return;
 	if (qd_mono_reached(now, r->check_at))
-		ask(l, i, QD_DO_CHECK, now);
+		qd_ladder_ask(l, i, QD_DO_CHECK, now);
 	else if (qd_mono_reached(now, r->look_at))
-		ask(l, i, QD_DO_LOOK, now);
+		qd_ladder_ask(l, i, QD_DO_LOOK, now);
 }
 
 static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
@@ -143,16 +145,22 @@ static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		     rule->terminate_timeout.ns > least.ns;
 	r->stop_by = qd_mono_add(now, r->lingers ? rule->terminate_timeout : least);
 	r->killed = true;
-	ask(l, i, QD_DO_END, now);
+	qd_ladder_ask(l, i, QD_DO_END, now);
 }
 
 static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
+	/* A thaw would let it act beside the next owner. */
+	if (r->suspension != QD_SUSPENSION_NONE && !r->discarded && QD_RULE(SUSPENDED_KILLED)) {
+		r->discarded = true;
+		qd_ladder_ask(l, i, QD_DO_END, now);
+	}
 	/* The lease does not wait for a forced stop: that is killed like any other, and has a second again. */
-	if (l->hurried && r->lingers)
+	const bool hurried = l->hurried && !is_fenced(l, i);
+	if (hurried && r->lingers)
 		r->killed = false;
-	if (l->hurried && !r->killed)
+	if (hurried && !r->killed)
 		r->stop_by = now;
 	if (qd_mono_reached(now, r->stop_by))
 		out_of_time(l, i, now);
@@ -165,11 +173,11 @@ static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	if (!qd_mono_reached(now, r->next))
 		return;
 	if (r->verify) {
-		ask(l, i, QD_DO_CHECK, now);
+		qd_ladder_ask(l, i, QD_DO_CHECK, now);
 	} else if (!is_needed(l, i)) {
 		if (qd_mono_is_never(r->stop_by))
 			r->stop_by = qd_mono_add(now, l->rules[i].stop_timeout);
-		ask(l, i, QD_DO_STOP, now);
+		qd_ladder_ask(l, i, QD_DO_STOP, now);
 	}
 }
 
@@ -183,13 +191,13 @@ static bool think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	switch (r->state) {
 	case QD_RESOURCE_OFFLINE:
 		if (may_start(l, i) && qd_mono_reached(now, r->next)) {
-			ask(l, i, QD_DO_START, now);
+			qd_ladder_ask(l, i, QD_DO_START, now);
 			r->state = QD_RESOURCE_STARTING;
 		}
 		break;
 	case QD_RESOURCE_STARTING:
 	case QD_RESOURCE_ONLINE:
-		if (!is_wanted(l, i))
+		if (!is_wanted(l, i) && !l->suspended)
 			begin_stopping(l, i);
 		else if (r->state == QD_RESOURCE_ONLINE)
 			think_online(l, i, now);
@@ -224,9 +232,12 @@ static void wait_for_looks(struct qd_ladder *l, struct qd_mono now)
 	}
 }
 
-static void think_all(struct qd_ladder *l, struct qd_mono now)
+void qd_ladder_think(struct qd_ladder *l, struct qd_mono now)
 {
 	bool changed = !l->kept && !l->adopts;
+	if (l->suspended && qd_mono_reached(now, l->suspended_until))
+		l->wanted = false;
+	l->suspended = l->suspended && l->wanted;
 	if (!l->kept && l->adopts)
 		wait_for_looks(l, now);
 	while (changed) {
@@ -260,14 +271,14 @@ void qd_ladder_init(struct qd_ladder *l, const struct qd_resource_rule *rules, u
 {
 	fill(l, rules, count);
 	l->rand.state = seed;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_hold(struct qd_ladder *l, uint64_t resources, struct qd_mono now)
 {
 	l->ask_count = 0;
 	l->held = resources;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 bool qd_ladder_has_room(const struct qd_ladder *l)
@@ -281,7 +292,7 @@ bool qd_ladder_has_room(const struct qd_ladder *l)
 void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const struct qd_resource_rule *rules,
 		     const uint32_t *from, uint32_t count, struct qd_mono now)
 {
-	qd_assert(qd_ladder_has_room(old) && !old->given_up && !old->kept);
+	qd_assert(qd_ladder_has_room(old) && !old->given_up && !old->kept && !old->suspended);
 	fill(l, rules, count);
 	l->rand = old->rand;
 	l->wanted = old->wanted;
@@ -291,7 +302,7 @@ void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const str
 	for (uint32_t i = 0; i < count; i++)
 		if (from[i] < old->count)
 			l->resources[i] = old->resources[from[i]];
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_adopt(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
@@ -308,10 +319,12 @@ void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now)
 	l->ask_count = 0;
 	if (l->kept == kept)
 		return;
+	if (kept && qd_ladder_pause(l) != QD_PAUSE_NONE) /* nobody would resume it */
+		qd_ladder_stop(l, now);
 	l->kept = kept;
 	for (uint32_t i = 0; i < l->count; i++)
 		l->resources[i].check_at = now;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_use(struct qd_ladder *l, bool used)
@@ -334,9 +347,10 @@ static void start(struct qd_ladder *l, bool early, struct qd_mono now)
 			r->state = QD_RESOURCE_OFFLINE;
 	}
 	l->wanted = true;
+	l->suspended = false;
 	l->ordered = true;
 	l->given_up = false;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_start(struct qd_ladder *l, struct qd_mono now)
@@ -355,7 +369,7 @@ void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now)
 	if (l->kept)
 		return;
 	l->wanted = false;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now)
@@ -367,7 +381,7 @@ void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now)
 	l->hurried = true;
 	for (uint32_t i = 0; i < l->count; i++)
 		l->resources[i].adopts = false;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 /* False: it has failed. */
@@ -384,6 +398,18 @@ static bool checked(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, b
 	}
 	checks_again(l, i, now);
 	return true;
+}
+
+static void resumed(struct qd_ladder *l, uint32_t i, bool good, enum qd_reaction reaction, struct qd_mono now)
+{
+	struct qd_resource *r = &l->resources[i];
+	if (!good && !l->suspended) {
+		fail(l, i, reaction, now);
+		return;
+	}
+	r->suspension = QD_SUSPENSION_NONE;
+	checks_again(l, i, now); /* a thorough one would find its signs of life too old */
+	r->look_at = now;
 }
 
 static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, struct qd_mono now)
@@ -431,7 +457,13 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 	l->ask_count = 0;
 	r->busy = QD_DO_NONE;
 	r->ended = false;
-	if (r->state == QD_RESOURCE_STARTING) {
+	if (what == QD_DO_SUSPEND) {
+		qd_suspension_done(l, resource, did == QD_DID_GOOD && !ended);
+	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_RESUME) {
+		resumed(l, resource, did == QD_DID_GOOD && !ended, reaction, now);
+	} else if (r->state == QD_RESOURCE_ONLINE && r->recalled) {
+		r->recalled = false;
+	} else if (r->state == QD_RESOURCE_STARTING) {
 		if (did == QD_DID_GOOD && !ended) {
 			r->state = QD_RESOURCE_ONLINE;
 			r->waits = false;
@@ -454,16 +486,16 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 		r->verify = true;
 	}
 	settle_adoption(l);
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_ended(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
 {
 	const struct qd_mishap mishap = {.cause = QD_CAUSE_MONITOR};
 	l->ask_count = 0;
-	if (l->resources[resource].state == QD_RESOURCE_ONLINE)
+	if (l->resources[resource].state == QD_RESOURCE_ONLINE && !l->suspended)
 		fail(l, resource, qd_reaction_to(&l->rules[resource].on_failure, mishap), now);
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_fail(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
@@ -480,11 +512,11 @@ void qd_ladder_reset(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
 	r->next = QD_MONO_ZERO;
 	if (r->state == QD_RESOURCE_FAILED && !l->given_up)
 		r->state = QD_RESOURCE_OFFLINE;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }
 
 void qd_ladder_look(struct qd_ladder *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	think_all(l, now);
+	qd_ladder_think(l, now);
 }

@@ -13,11 +13,13 @@
 #include <stdint.h>
 
 enum {
-	QD_RESOURCES_MAX = 64, /* of one group: a mask names them */
-	QD_RESTARTS_MAX = 15,  /* a failure more than that is remembered of each resource */
-	QD_WAIT_MS = 5000,     /* at least, from the end of a start that waits to the next one */
+	QD_RESOURCES_MAX = 64,			   /* of one group: a mask names them */
+	QD_LADDER_ASKS_MAX = 4 * QD_RESOURCES_MAX, /* of one call: cancel, kill, kill in a hurry, stop */
+	QD_RESTARTS_MAX = 15, /* a failure more than that is remembered of each resource */
+	QD_WAIT_MS = 5000,    /* at least, from the end of a start that waits to the next one */
 	QD_KILLING_MS =
 		1000, /* at least, from the first SIGKILL until it counts as stuck; in a hurry no more */
+	QD_SUSPENDED_MAX_MS = 10 * 60 * 1000, /* then no client waits for it any more: it is stopped */
 	QD_EXIT_WAITS =
 		160, /* of a start: it cannot be now, and no other node could either. Free in OCF and LSB. */
 };
@@ -35,6 +37,23 @@ enum qd_restart_action {
 	QD_RESTART_HERE,     /* the same beyond the threshold */
 	QD_RESTART_AND_MOVE, /* beyond the threshold the group is given up on this node */
 	QD_RESTART_ACTION_COUNT,
+};
+
+/* What the configuration wishes for a resource when the node's lease ends. */
+enum qd_on_quorum_loss {
+	QD_ON_LOSS_AUTO = 0,
+	QD_ON_LOSS_SUSPEND, /* its processes are all there is to it */
+	QD_ON_LOSS_STOP,
+	QD_ON_LOSS_COUNT,
+};
+
+/* How it is made harmless then, without being stopped. */
+enum qd_suspend_by {
+	QD_SUSPEND_NEVER = 0,
+	QD_SUSPEND_FREEZE, /* its processes are frozen */
+	QD_SUSPEND_AGENT,  /* its agent takes away what others could notice */
+	QD_SUSPEND_FENCE,  /* nothing has to be done: the next owner fences its disks */
+	QD_SUSPEND_COUNT,
 };
 
 /* The numbers of one resource, by the names that the configuration has for them. */
@@ -60,6 +79,8 @@ struct qd_resource_rule {
 	struct qd_reactions on_failure;
 	enum qd_output_kept output;
 	struct qd_span standby_interval; /* of the looks where it does not run; 0: none */
+	enum qd_on_quorum_loss on_quorum_loss;
+	enum qd_suspend_by suspend_by; /* follows from that, its type and what it needs */
 };
 
 /*
@@ -94,6 +115,8 @@ enum qd_resource_do {
 	QD_DO_CANCEL, /* kill the check that is under way, which is its answer, and not what it looks at */
 	QD_DO_END, /* kill what is under way for it, and whatever runs of it; the answer is that of what was under way,
 		      * none when nothing was */
+	QD_DO_SUSPEND, /* GOOD: it is proved to be harmless. BAD: it goes on, and can be stopped in order */
+	QD_DO_RESUME,
 	QD_DO_COUNT,
 };
 
@@ -110,13 +133,23 @@ struct qd_resource_ask {
 	enum qd_resource_do what;
 };
 
+/* Of a resource that is ONLINE, and on its way down from there. */
+enum qd_suspension {
+	QD_SUSPENSION_NONE = 0,
+	QD_SUSPENSION_PARTIAL, /* it is being suspended or resumed */
+	QD_SUSPENSION_PROVED,
+};
+
 struct qd_resource {
 	enum qd_resource_state state;
+	enum qd_suspension suspension;
+	bool recalled;		  /* the check under way gave way to a suspension: its answer says nothing */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that was killed */
 	bool broken;		  /* it has failed: cleaned up first, then started again */
 	bool verify;		  /* STOPPING: the next thing is the proof */
 	bool killed;		  /* STOPPING: its time is over */
+	bool discarded;		  /* STOPPING: it was suspended, and is killed */
 	bool lingers;		  /* STOPPING: its forced stop has a time of its own, which a hurry ends */
 	bool adopts;		  /* STOPPING: the first look at what may run in maintenance: then it stays */
 	bool given_up;		  /* not started again, until the group is started anew, or it is reset */
@@ -145,6 +178,14 @@ enum qd_group_is {
 	QD_GROUP_IS_COUNT,
 };
 
+/* Whether what is online of a group serves. */
+enum qd_group_pause {
+	QD_PAUSE_NONE = 0,
+	QD_PAUSE_SUSPENDED, /* or on its way there; until it is resumed or stopped */
+	QD_PAUSE_RESUMES,
+	QD_PAUSE_COUNT,
+};
+
 /* It is started in part, and goes on by another order. */
 static inline bool qd_group_awaits_order(enum qd_group_is is)
 {
@@ -156,19 +197,21 @@ struct qd_ladder {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	struct qd_resource resources[QD_RESOURCES_MAX];
 	bool wanted;
-	bool kept;     /* in maintenance: nothing is done for it */
-	bool adopts;   /* not all of it was looked at yet, and what runs shall stay */
-	bool ordered;  /* a start was */
-	bool used;     /* other groups run only while it is online: once it was, each start is asked for */
-	bool open;     /* that is granted, until it is online again */
-	bool early;    /* only what is behind a disk starts */
-	uint64_t held; /* resources that stay down until there are others, qd_ladder_renew() */
-	bool hurried;  /* until all is down, nobody is asked politely, and nothing starts */
-	bool given_up; /* here: `culprit` failed too often */
+	bool kept;	/* in maintenance: nothing is done for it */
+	bool adopts;	/* not all of it was looked at yet, and what runs shall stay */
+	bool ordered;	/* a start was */
+	bool used;	/* other groups run only while it is online: once it was, each start is asked for */
+	bool open;	/* that is granted, until it is online again */
+	bool early;	/* only what is behind a disk starts */
+	uint64_t held;	/* resources that stay down until there are others, qd_ladder_renew() */
+	bool hurried;	/* until all is down, nobody is asked politely, and nothing starts */
+	bool given_up;	/* here: `culprit` failed too often */
+	bool suspended; /* what is online is held harmless: nothing is started, stopped or checked */
+	struct qd_mono suspended_until;
 	uint32_t culprit;
 	struct qd_rand rand; /* checks do not all come at once */
 	uint32_t ask_count;
-	struct qd_resource_ask asks[2 * QD_RESOURCES_MAX]; /* of the last call, in order */
+	struct qd_resource_ask asks[QD_LADDER_ASKS_MAX]; /* of the last call, in order */
 };
 
 /* Everything may run, until a check of each resource has said otherwise: what does is stopped. */
@@ -205,8 +248,15 @@ void qd_ladder_use(struct qd_ladder *l, bool used);
 void qd_ladder_start(struct qd_ladder *l, struct qd_mono now);
 /* The same for what is behind a disk; qd_ladder_start() goes on from there. */
 void qd_ladder_recover(struct qd_ladder *l, struct qd_mono now);
+/* What is suspended is killed: it never runs again. */
 void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now);
-/* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. */
+/* The lease is over. A group that is at rest, and of which all that runs can be, is suspended; any other one is stopped, and
+ * so is one whose suspension fails or lasts QD_SUSPENDED_MAX_MS. */
+void qd_ladder_suspend(struct qd_ladder *l, struct qd_mono now);
+/* There is a lease again, and nobody else was given the group. One that was stopped meanwhile stays so. */
+void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now);
+/* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. What is behind a
+ * fenced disk keeps its own time. */
 void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now);
 
 /* What was asked for a resource is over. `mishap` counts where that is a failure. */
@@ -222,7 +272,13 @@ void qd_ladder_reset(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
 void qd_ladder_look(struct qd_ladder *l, struct qd_mono now);
 struct qd_mono qd_ladder_deadline(const struct qd_ladder *l);
 
+/* A suspension changes nothing of this. */
 enum qd_group_is qd_ladder_is(const struct qd_ladder *l);
+/* Another node may start the group, and that stays so until it is started or resumed here. */
+bool qd_ladder_is_harmless(const struct qd_ladder *l);
+/* It is stuck and harmless, and all was tried that can be: nobody has to wait for it. */
+bool qd_ladder_is_abandoned(const struct qd_ladder *l);
+enum qd_group_pause qd_ladder_pause(const struct qd_ladder *l);
 
 const char *qd_resource_state_name(enum qd_resource_state state);
 const char *qd_group_is_name(enum qd_group_is is);

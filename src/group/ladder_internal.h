@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Between ladder.c and ladder_show.c: what follows for one resource from the states of all. */
+/* Between ladder.c, ladder_show.c and ladder_suspend.c: what follows for one resource from the states of all. */
 #ifndef QD_GROUP_LADDER_INTERNAL_H
 #define QD_GROUP_LADDER_INTERNAL_H
 
@@ -17,6 +17,11 @@ static inline bool may_run(const struct qd_ladder *l, uint32_t i)
 	return s != QD_RESOURCE_OFFLINE && s != QD_RESOURCE_FAILED;
 }
 
+static inline bool is_fenced(const struct qd_ladder *l, uint32_t i)
+{
+	return l->rules[i].suspend_by == QD_SUSPEND_FENCE;
+}
+
 static inline bool is_wanted(const struct qd_ladder *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
@@ -29,22 +34,49 @@ static inline bool is_wanted(const struct qd_ladder *l, uint32_t i)
 	return true;
 }
 
+/* All that it needs serves. */
+static inline bool needs_serve(const struct qd_ladder *l, uint32_t i)
+{
+	for (uint32_t k = 0; k < l->count; k++)
+		if ((l->rules[i].needs & bit(k)) != 0 && l->resources[k].suspension != QD_SUSPENSION_NONE)
+			return false;
+	return !l->suspended;
+}
+
 /* Those that use the group have to stop first. */
 static inline bool may_start(const struct qd_ladder *l, uint32_t i)
 {
 	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
-	return !too_early && (l->open || !l->used) && is_wanted(l, i);
+	return !too_early && (l->open || !l->used) && is_wanted(l, i) && needs_serve(l, i);
 }
 
-/* Somebody still uses it. When time runs out, a stuck one does not keep the others from being stopped. */
+/* Its processes have had SIGKILL, and are all there is to it: they sleep in the kernel, and run no code of their own again. */
+static inline bool is_dying(const struct qd_ladder *l, uint32_t i)
+{
+	const bool processes = l->rules[i].suspend_by == QD_SUSPEND_FREEZE || !QD_RULE(STUCK_HARMLESS);
+	return l->resources[i].state == QD_RESOURCE_STUCK && processes;
+}
+
+/* Somebody still uses it. One that is dying, or stuck when time runs out, does not keep the others from being stopped. */
 static inline bool is_needed(const struct qd_ladder *l, uint32_t i)
 {
 	for (uint32_t k = 0; k < l->count; k++) {
-		const bool stuck = l->resources[k].state == QD_RESOURCE_STUCK && l->hurried;
+		const bool stuck =
+			is_dying(l, k) || (l->resources[k].state == QD_RESOURCE_STUCK && l->hurried);
 		if ((l->rules[k].needs & bit(i)) != 0 && may_run(l, k) && !stuck)
 			return true;
 	}
 	return false;
 }
+
+/* --- ladder.c */
+void qd_ladder_ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, struct qd_mono now);
+void qd_ladder_think(struct qd_ladder *l, struct qd_mono now);
+
+/* --- ladder_suspend.c */
+/* Of a resource that is online. True: nothing else is to be done for it now. */
+bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now);
+/* The answer to QD_DO_SUSPEND. */
+void qd_suspension_done(struct qd_ladder *l, uint32_t i, bool good);
 
 #endif

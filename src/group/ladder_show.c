@@ -38,11 +38,13 @@ static struct qd_mono due(const struct qd_ladder *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
 	const bool stopping = r->state == QD_RESOURCE_STOPPING || r->state == QD_RESOURCE_STUCK;
-	struct qd_mono at = stopping ? r->stop_by : QD_NEVER;
+	struct qd_mono at = l->suspended ? l->suspended_until : stopping ? r->stop_by : QD_NEVER;
 	if (r->busy != QD_DO_NONE)
 		return r->ended ? at : qd_mono_min(at, r->busy_by);
 	if (l->adopts)
 		return QD_NEVER; /* it waits for the looks at the others */
+	if (l->suspended || (r->state == QD_RESOURCE_ONLINE && r->suspension != QD_SUSPENSION_NONE))
+		return at;
 	if (r->state == QD_RESOURCE_ONLINE)
 		return qd_mono_min(r->look_at, r->check_at);
 	const bool waits =

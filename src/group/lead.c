@@ -59,6 +59,10 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	if (s == NULL || word->is >= QD_GROUP_IS_COUNT || word->why >= QD_WHY_COUNT)
 		return;
 	struct qd_group_lead *l = &s->lead;
+	if (word->why == QD_WHY_UNSAID) { /* it is suspended there, and told of when it serves again */
+		l->may_run |= member;
+		return;
+	}
 	const enum qd_group_is is = (enum qd_group_is)word->is;
 	const bool active = qd_group_is_active(is);
 	const bool online = is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL;

@@ -2,12 +2,21 @@
 /* A step of the node, and then of its groups. */
 #include "group/groups_internal.h"
 
-/* The order to stop everything is this layer's to carry out: without a right every group here is halted. */
+/* The order to stop everything is this layer's to carry out: without a right every group here is suspended or halted. */
 static void take_stop(struct qd_actions *out)
 {
 	for (uint32_t i = 0; i < out->count; i++)
 		if (out->list[i].kind == QD_ACTION_GROUP_STOP)
 			out->list[i].kind = QD_ACTION_NONE;
+}
+
+/* This node leads, and has disks taken before the time of those outside is over. */
+static bool is_recovering(const struct qd_groups *g)
+{
+	for (uint32_t i = 0; g->right.leads && i < g->count; i++)
+		if (g->slots[i].lead.early)
+			return true;
+	return false;
 }
 
 static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
@@ -18,7 +27,7 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
 		const bool heard = s->told || g->right.leader == 0 || g->right.leader == g->node_id;
-		if (!heard || (s->ordered != s->mine && !qd_here_keeps(g, s)))
+		if (!heard || qd_here_is_due(g, s))
 			return QD_MONO_ZERO;
 		if (s->barred_until.ns != 0)
 			at = qd_mono_min(at, s->barred_until);
@@ -51,6 +60,8 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	take_stop(out);
 	qd_right_get(n, &g->right);
 	qd_groups_think(&t, ev, n->for_groups);
+	if (is_recovering(g))
+		qd_node_takes_over(n);
 	if (g->used_up && g->right.leads)
 		qd_node_next_view(n);
 	qd_node_address(n, out);
@@ -63,6 +74,6 @@ struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_nod
 		return qd_node_deadline(n);
 	/* The node has not heard yet that something runs, or that nothing does any more. */
 	const bool knows = qd_here_runs(g) != qd_group_is_stopped(&n->group);
-	return knows || n->group.state == QD_GROUP_UNKNOWN ? qd_mono_min(g->next, qd_node_deadline(n))
-							   : QD_MONO_ZERO;
+	return knows || n->arbiter.state == QD_ARB_RESET ? qd_mono_min(g->next, qd_node_deadline(n))
+							 : QD_MONO_ZERO;
 }

@@ -29,6 +29,16 @@ bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g)
 	return false;
 }
 
+const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
+						       const struct qd_table_group *g)
+{
+	const struct qd_table_resource *all = &qd_table_resources(t)[g->first];
+	for (uint32_t i = 0; i < g->count; i++)
+		if (all[i].rule.suspend_by == QD_SUSPEND_NEVER && all[i].rule.off == 0)
+			return &all[i];
+	return NULL;
+}
+
 static bool rule_is_good(const struct qd_resource_rule *r, uint32_t count)
 {
 	const uint64_t others = count == QD_RESOURCES_MAX ? UINT64_MAX : (UINT64_C(1) << count) - 1;
@@ -37,7 +47,8 @@ static bool rule_is_good(const struct qd_resource_rule *r, uint32_t count)
 	       r->standby_interval.ns >= 0 && r->restart_delay.ns >= 0 && r->restart_period.ns >= 0 &&
 	       r->restart_threshold <= QD_RESTARTS_MAX && r->off <= 1 && r->behind <= 1 &&
 	       (uint32_t)r->restart_action < QD_RESTART_ACTION_COUNT && r->terminate_timeout.ns >= 0 &&
-	       qd_reactions_are_good(&r->on_failure) && (uint32_t)r->output < QD_OUTPUT_COUNT;
+	       qd_reactions_are_good(&r->on_failure) && (uint32_t)r->output < QD_OUTPUT_COUNT &&
+	       (uint32_t)r->on_quorum_loss < QD_ON_LOSS_COUNT && (uint32_t)r->suspend_by < QD_SUSPEND_COUNT;
 }
 
 /* "a=b", NUL, "c=d", NUL, NUL: its end is inside the text. */

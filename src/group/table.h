@@ -19,7 +19,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 8,
+	QD_TABLE_VERSION = 9,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
@@ -173,6 +173,10 @@ bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g);
 
 /* Something of it is behind a disk. */
 bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g);
+
+/* The first resource for which the group is stopped when the lease ends; NULL: it is suspended. */
+const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
+						       const struct qd_table_group *g);
 
 /* The longest that stopping these may take (NULL: all): first the groups that run after one, then its resources, one by one. */
 struct qd_span qd_table_stop_span(const struct qd_table *t, const struct qd_groups_set *which);

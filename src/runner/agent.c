@@ -121,6 +121,10 @@ const char *qd_agent_word(enum qd_resource_do what)
 	case QD_DO_LOOK:
 	case QD_DO_CHECK:
 		return "monitor";
+	case QD_DO_SUSPEND:
+		return "suspend";
+	case QD_DO_RESUME:
+		return "resume";
 	case QD_DO_NONE:
 	case QD_DO_CANCEL:
 	case QD_DO_END:

@@ -22,6 +22,8 @@ static const char *hook(const struct qd_agent_call *call)
 	case QD_DO_NONE:
 	case QD_DO_CANCEL:
 	case QD_DO_END:
+	case QD_DO_SUSPEND:
+	case QD_DO_RESUME:
 	case QD_DO_COUNT:
 		break;
 	}

@@ -21,7 +21,8 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 
 static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
 {
-	if (exit_status == QD_HELPER_NOT_RUNNING && call->what != QD_DO_START)
+	if (exit_status == QD_HELPER_NOT_RUNNING && call->what != QD_DO_START && call->what != QD_DO_RESUME &&
+	    call->what != QD_DO_SUSPEND)
 		return call->what == QD_DO_STOP ? QD_DID_GOOD : QD_DID_STOPPED;
 	return exit_status == QD_HELPER_GOOD ? QD_DID_GOOD : QD_DID_BAD;
 }

@@ -229,19 +229,45 @@ void qd_cgroup_signal(const struct qd_cgroups *c, const char *name, int signal)
 	(void)signal_members(c, name, signal);
 }
 
+static bool write_digit(const struct qd_cgroups *c, const char *name, const char *file, char digit)
+{
+	char path[QD_CGROUP_PATH_MAX];
+	path_to(c, name, file, path);
+	const int fd = open(path, O_WRONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	const bool written = write(fd, &digit, 1) == 1;
+	(void)close(fd); /* the kernel has acted on the write */
+	return written;
+}
+
+static bool has_line(const struct qd_cgroups *c, const char *name, const char *file, const char *line)
+{
+	char path[QD_CGROUP_PATH_MAX];
+	char text[EVENTS_BYTES];
+	path_to(c, name, file, path);
+	return read_file(path, text, sizeof text) && strstr(text, line) != NULL;
+}
+
+bool qd_cgroup_freeze(const struct qd_cgroups *c, const char *name, bool frozen)
+{
+	return write_digit(c, name, "/cgroup.freeze", frozen ? '1' : '0');
+}
+
+bool qd_cgroup_is_freezing(const struct qd_cgroups *c, const char *name)
+{
+	return has_line(c, name, "/cgroup.freeze", "1\n");
+}
+
+bool qd_cgroup_is_frozen(const struct qd_cgroups *c, const char *name)
+{
+	return has_line(c, name, "/cgroup.events", "frozen 1\n");
+}
+
 void qd_cgroup_kill(const struct qd_cgroups *c, const char *name)
 {
-	if (c->has_kill) {
-		char path[QD_CGROUP_PATH_MAX];
-		path_to(c, name, "/cgroup.kill", path);
-		const int fd = open(path, O_WRONLY | O_CLOEXEC);
-		if (fd < 0)
-			return;		  /* there is none, and nobody in it */
-		(void)!write(fd, "1", 1); /* whether all have gone is asked anyway */
-		(void)close(fd);
-		return;
-	}
-	(void)signal_members(c, name, SIGKILL);
+	if (!c->has_kill || !write_digit(c, name, "/cgroup.kill", '1'))
+		(void)signal_members(c, name, SIGKILL);
 }
 
 void qd_cgroup_remove(const struct qd_cgroups *c, const char *name)

@@ -44,6 +44,12 @@ void qd_cgroup_events(const struct qd_cgroups *c, const char *name, char path[QD
 uint32_t qd_cgroup_count(const struct qd_cgroups *c, const char *name);
 /* A signal to each, once. */
 void qd_cgroup_signal(const struct qd_cgroups *c, const char *name, int signal);
+/* None of them runs code of its own until it is thawed; or that thaw. False: the kernel has refused it. */
+bool qd_cgroup_freeze(const struct qd_cgroups *c, const char *name, bool frozen);
+/* That was asked for. */
+bool qd_cgroup_is_freezing(const struct qd_cgroups *c, const char *name);
+/* All have come to rest. One that sleeps in the kernel does when it wakes. */
+bool qd_cgroup_is_frozen(const struct qd_cgroups *c, const char *name);
 /* SIGKILL to all that are in it. */
 void qd_cgroup_kill(const struct qd_cgroups *c, const char *name);
 /* Fails while somebody lives in it. */

@@ -201,6 +201,26 @@ void qd_room_signal(const struct qd_rooms *r, const char *room, int signal)
 		qd_cgroup_signal(&r->cgroups, room, signal);
 }
 
+static bool has_cgroups(const struct qd_rooms *r)
+{
+	return is_open(r) && !has_guards(r);
+}
+
+bool qd_room_freeze(const struct qd_rooms *r, const char *room, bool frozen)
+{
+	return has_cgroups(r) && qd_cgroup_freeze(&r->cgroups, room, frozen);
+}
+
+bool qd_room_is_freezing(const struct qd_rooms *r, const char *room)
+{
+	return has_cgroups(r) && qd_cgroup_is_freezing(&r->cgroups, room);
+}
+
+bool qd_room_is_frozen(const struct qd_rooms *r, const char *room)
+{
+	return has_cgroups(r) && qd_cgroup_is_frozen(&r->cgroups, room);
+}
+
 void qd_room_kill(const struct qd_rooms *r, const char *room, pid_t pid)
 {
 	char name[GUARD_NAME_BYTES];
@@ -214,6 +234,7 @@ void qd_room_kill(const struct qd_rooms *r, const char *room, pid_t pid)
 		(void)kill(pid, SIGKILL); /* it is our child and not collected: it exists */
 	if (is_open(r))
 		qd_cgroup_kill(&r->cgroups, room);
+	(void)qd_room_freeze(r, room, false); /* with SIGKILL pending nobody runs code of its own again */
 }
 
 static enum qd_process_chosen choose_one(const void *context, pid_t child, const char *name)

@@ -50,8 +50,12 @@ bool qd_room_is_empty(const struct qd_rooms *r, const char *room);
 uint32_t qd_room_count(const struct qd_rooms *r, const char *room);
 /* A signal to each of them, once. */
 void qd_room_signal(const struct qd_rooms *r, const char *room, int signal);
+/* As qd_cgroup_freeze() and its two questions. Without cgroups nothing is ever frozen. */
+bool qd_room_freeze(const struct qd_rooms *r, const char *room, bool frozen);
+bool qd_room_is_freezing(const struct qd_rooms *r, const char *room);
+bool qd_room_is_frozen(const struct qd_rooms *r, const char *room);
 /* SIGKILL to all that live in it, and to `pid`, which may still be on its way in; 0: nobody. To be said again until the
- * room is empty. */
+ * room is empty. One that was frozen can be used again. */
 void qd_room_kill(const struct qd_rooms *r, const char *room, pid_t pid);
 /* SIGKILL to one that qd_room_spawn() started and that has not ended, and to its process group. */
 void qd_room_kill_one(const struct qd_rooms *r, pid_t pid);

@@ -214,8 +214,12 @@ static void look_due(struct qd_runner *r, struct qd_mono now)
 			r->next = qd_mono_add(now, r->config.monitor_interval);
 	}
 	if (r->phase == QD_PHASE_STUCK && qd_mono_reached(now, r->next)) {
-		(void)kill_left(r, now); /* again in a second, however many are left */
 		r->next = qd_mono_add(now, qd_span_ms(STUCK_AGAIN_MS));
+		if (r->script_pid != 0)
+			return;
+		(void)kill_left(r, now); /* again in a second, however many are left */
+		if (qd_runner_is_alone(r))
+			(void)qd_runner_script(r, QD_SCRIPT_STOP, now); /* likewise */
 	}
 }
 
@@ -326,6 +330,8 @@ static void monitor_ended(struct qd_runner *r, enum qd_resource_did what, const 
 		r->next = QD_NEVER;
 		qd_runner_tell(r, QD_REPORT_MONITOR_FAILED, r->start_turn, "monitor of %s failed: %s",
 			       r->config.group, how);
+	} else if (r->phase == QD_PHASE_STUCK && what == QD_DID_STOPPED && count_left(r) == 0) {
+		finish_stopped(r);
 	} else if (r->phase == QD_PHASE_VERIFYING) {
 		if (what == QD_DID_STOPPED && count_left(r) == 0) {
 			finish_stopped(r);
@@ -361,6 +367,8 @@ static void script_ended(struct qd_runner *r, int status, struct qd_mono now)
 		if (!good)
 			qd_runner_note(r, QD_LEVEL_WARNING, "stop of %s: %s", r->config.group, how);
 		drain(r, now);
+	} else if (action == QD_SCRIPT_STOP && r->phase == QD_PHASE_STUCK) {
+		(void)qd_runner_script(r, QD_SCRIPT_MONITOR, now); /* else after the next stop */
 	}
 }
 
@@ -489,6 +497,8 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	case QD_ORDER_GROUP_START:
 	case QD_ORDER_GROUP_RECOVER:
 	case QD_ORDER_GROUP_STOP:
+	case QD_ORDER_GROUP_SUSPEND:
+	case QD_ORDER_GROUP_RESUME:
 		qd_works_order(&r->works, order, now);
 		break;
 	case QD_ORDER_RESOURCE_FAIL:

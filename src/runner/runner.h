@@ -24,7 +24,7 @@
  *   |          ^        (leftovers)            | still runs, or nobody knows: pause, then again
  *   |          +-------------------------------+
  *   +-- nothing is left and monitor says "does not run"
- *       stopped_by has come first: STUCK
+ *       stopped_by has come first: STUCK, which is stopped again every second until that is proved
  */
 enum qd_runner_phase {
 	QD_PHASE_IDLE = 0,

@@ -21,7 +21,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 10,
+	QD_RUNNER_VERSION = 11,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -49,6 +49,8 @@ enum qd_order_kind {
 	QD_ORDER_WATCHDOG, /* `watchdog`, the timeout of the open device that comes with the packet; without one there is
 			    * none from now on */
 	QD_ORDER_GROUP_RECOVER, /* QD_ORDER_GROUP_START for what is behind its disks */
+	QD_ORDER_GROUP_SUSPEND, /* `group`, turn: as at the end of the lease */
+	QD_ORDER_GROUP_RESUME,	/* `group`, turn. It waits for a lease, as a start does. */
 	QD_ORDER_KIND_COUNT,
 };
 
@@ -125,6 +127,9 @@ enum qd_runner_tell {
 struct qd_runner_group {
 	uint32_t id;
 	enum qd_group_is is;
+	enum qd_group_pause pause;
+	bool harmless;	  /* another node may start it */
+	bool abandoned;	  /* and need not wait for its stop */
 	uint32_t culprit; /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
 	uint32_t count;	  /* of resources */
 	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
@@ -191,7 +196,8 @@ static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
 	qd_field_mono(f, &o->begin_stop);
 	qd_field_mono(f, &o->stopped_by);
 	if (o->kind == QD_ORDER_GROUP_START || o->kind == QD_ORDER_GROUP_STOP ||
-	    o->kind == QD_ORDER_GROUP_RECOVER)
+	    o->kind == QD_ORDER_GROUP_RECOVER || o->kind == QD_ORDER_GROUP_SUSPEND ||
+	    o->kind == QD_ORDER_GROUP_RESUME)
 		qd_field_u32(f, &o->group);
 	if (o->kind == QD_ORDER_RESOURCE_FAIL || o->kind == QD_ORDER_RESOURCE_RESET) {
 		qd_field_u32(f, &o->group);
@@ -207,6 +213,9 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 {
 	qd_field_u32(f, &g->id);
 	g->is = (enum qd_group_is)qd_field_below(f, (uint32_t)g->is, QD_GROUP_IS_COUNT);
+	g->pause = (enum qd_group_pause)qd_field_below(f, (uint32_t)g->pause, QD_PAUSE_COUNT);
+	g->harmless = qd_field_below(f, g->harmless ? 1 : 0, 2) != 0;
+	g->abandoned = qd_field_below(f, g->abandoned ? 1 : 0, 2) != 0;
 	g->count = qd_field_below(f, g->count, QD_RESOURCES_MAX + 1);
 	qd_field_u32(f, &g->culprit);
 	f->invalid = f->invalid || (g->culprit >= g->count && g->culprit != QD_RESOURCE_ANY);

@@ -16,7 +16,9 @@ enum {
 	LEFTOVER_MS = 2000, /* what a stop left behind has this long to end by itself */
 	CHECK_LEFT_MS = 50, /* as long as the processes of a check itself may take to go */
 	STAYS_MS = 200,	    /* a command that ends sooner was not started */
-	LOOK_FIRST_MS = 1,  /* then ever slower */
+	FREEZING_MS =
+		30, /* who is not frozen by then sleeps in the kernel, and freezes before it runs code of its own */
+	LOOK_FIRST_MS = 1, /* then ever slower */
 	LOOK_LAST_MS = 100,
 };
 
@@ -62,7 +64,7 @@ void qd_task_end(struct qd_task *t, bool all)
 	t->kill_all = t->kill_all || all;
 	t->force = t->force || all;
 	t->killed = t->phase != QD_TASK_IDLE;
-	if (t->phase == QD_TASK_ASKED)
+	if (t->phase == QD_TASK_ASKED || t->phase == QD_TASK_FREEZING)
 		done(t, QD_DID_BAD);
 }
 
@@ -238,6 +240,39 @@ static void ask_processes(struct qd_task *t, const struct qd_task_place *place, 
 	leave(t, place, now);
 }
 
+/* Where no process is to be found, freezing proves nothing. */
+static void freeze(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	t->gone = qd_room_is_empty(place->rooms, place->room);
+	if (t->gone || !qd_room_freeze(place->rooms, place->room, true)) {
+		t->problem = t->gone ? 0 : ENOTSUP;
+		done(t, QD_DID_BAD);
+		return;
+	}
+	t->phase = QD_TASK_FREEZING;
+	t->leave_by = qd_mono_add(now, qd_span_ms(FREEZING_MS));
+	t->pause = qd_span_ms(LOOK_FIRST_MS);
+	look_again(t, now);
+}
+
+/* Only quorumd's own agents know these two actions. True: a process was started. */
+static bool suspend_or_resume(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	const struct qd_table_resource *r = place->call.resource;
+	const char *agent = qd_table_text(place->call.table, r->agent);
+	const bool own = r->kind == QD_AGENT_SYSTEMD ||
+			 (r->kind == QD_AGENT_OCF && strncmp(agent, "quorumd:", strlen("quorumd:")) == 0);
+	if (t->what == QD_DO_SUSPEND && r->rule.suspend_by == QD_SUSPEND_FREEZE)
+		freeze(t, place, now);
+	else if (t->what == QD_DO_RESUME && qd_room_is_freezing(place->rooms, place->room))
+		done(t, qd_room_freeze(place->rooms, place->room, false) ? QD_DID_GOOD : QD_DID_BAD);
+	else if (own)
+		return run_step(t, place, now);
+	else
+		done(t, QD_DID_GOOD);
+	return false;
+}
+
 static bool begin(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
 {
 	const struct qd_agent_kind *kind = kind_of(place);
@@ -247,6 +282,11 @@ static bool begin(struct qd_task *t, const struct qd_task_place *place, struct q
 		done(t, t->what == QD_DO_CHECK ? QD_DID_STOPPED : QD_DID_BAD);
 		return false;
 	}
+	if (t->what == QD_DO_SUSPEND || t->what == QD_DO_RESUME)
+		return suspend_or_resume(t, place, now);
+	if (qd_room_is_freezing(place->rooms,
+				place->room)) /* by an earlier process, or the freeze was called off */
+		qd_room_kill(place->rooms, place->room, 0);
 	if (t->what == QD_DO_LOOK && !kind->has_hooks && !qd_room_is_empty(place->rooms, place->room)) {
 		if (!t->lives) /* an earlier process has started it */
 			t->watch = qd_room_watch(place->rooms, place->room);
@@ -323,7 +363,7 @@ void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int st
 	take_words(t, place);
 	if (t->what == QD_DO_START && t->step == QD_CALL_MAIN)
 		let_go(t, place);
-	else if (t->what != QD_DO_STOP && t->step != QD_CALL_OPEN)
+	else if (t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || is_tested(t))
 		qd_room_tidy(place->rooms, t->pid); /* what a check leaves is no part of the resource */
 	t->pid = 0;
 	t->status = status;
@@ -360,6 +400,13 @@ void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct q
 {
 	if (!qd_mono_reached(now, t->look_at))
 		return;
+	if (t->phase == QD_TASK_FREEZING) {
+		if (qd_room_is_frozen(place->rooms, place->room) || qd_mono_reached(now, t->leave_by))
+			done(t, QD_DID_GOOD);
+		else
+			look_again(t, now);
+		return;
+	}
 	if (t->phase == QD_TASK_RUNNING && !t->killed && may_stay(t, place)) {
 		/* It has not ended, and so it is still on its way in. */
 		if (qd_room_is_empty(place->rooms, place->room)) {
@@ -400,7 +447,8 @@ bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place)
 bool qd_task_time(struct qd_task *t, struct qd_mono now)
 {
 	struct qd_check_times *c = &t->checks;
-	if (!qd_mono_reached(now, t->begun_at) || (t->what != QD_DO_CHECK && !t->executed))
+	if (!qd_mono_reached(now, t->begun_at) ||
+	    (t->what != QD_DO_CHECK && (t->what != QD_DO_LOOK || !t->executed)))
 		return false;
 	const uint64_t us = (uint64_t)qd_mono_sub(now, t->begun_at).ns / 1000;
 	if (c->count == UINT32_MAX)

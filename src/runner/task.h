@@ -18,7 +18,8 @@ enum qd_task_phase {
 	QD_TASK_IDLE = 0,
 	QD_TASK_ASKED,
 	QD_TASK_RUNNING,
-	QD_TASK_LEAVING, /* it has ended, and what it left behind is waited for */
+	QD_TASK_LEAVING,  /* it has ended, and what it left behind is waited for */
+	QD_TASK_FREEZING, /* its processes come to rest */
 	QD_TASK_DONE,
 	QD_TASK_PHASE_COUNT,
 };

@@ -3,14 +3,11 @@
 
 #include "base/assert.h"
 #include "runner/log.h"
+#include "runner/work_report.h"
 
-#include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define UNENDED "its processes cannot be ended"
 
 struct qd_work *qd_work_new(struct qd_work_place *place, uint32_t id)
 {
@@ -38,21 +35,6 @@ void qd_work_free(struct qd_work *k)
 
 /* ------------------------------------------------ its resources */
 
-static uint64_t bit(uint32_t i)
-{
-	return UINT64_C(1) << i;
-}
-
-static const struct qd_table_resource *resource(const struct qd_work *k, uint32_t i)
-{
-	return &qd_table_resources(k->definition->table)[k->group->first + i];
-}
-
-static const char *resource_name(const struct qd_work *k, uint32_t i)
-{
-	return qd_table_text(k->definition->table, resource(k, i)->name);
-}
-
 const char *qd_work_name(const struct qd_work *k)
 {
 	return k->group == NULL ? "an unknown group" : qd_table_text(k->definition->table, k->group->name);
@@ -77,126 +59,6 @@ static struct qd_task_place place_of(const struct qd_work *k, uint32_t i)
 	};
 	(void)snprintf(p.room, sizeof p.room, "%.70s:%.70s", qd_work_name(k), resource_name(k, i));
 	return p;
-}
-
-/* ------------------------------------------------ what is said of it */
-
-/* The newest reason stays until the next start. */
-static void explain(struct qd_work *k, uint32_t culprit, const char *format, ...)
-	__attribute__((format(printf, 3, 4)));
-
-static void explain(struct qd_work *k, uint32_t culprit, const char *format, ...)
-{
-	struct qd_runner_message *m = &k->message;
-	va_list args;
-	va_start(args, format);
-	(void)vsnprintf(m->text, sizeof m->text, format, args); /* cut off is better than none */
-	va_end(args);
-	m->group.culprit = culprit;
-	k->due = true;
-	if (m->text[0] != '\0')
-		qd_log_line(QD_LEVEL_WARNING, "%s: %s", qd_work_name(k), m->text);
-}
-
-static uint32_t resource_id(const struct qd_work *k, uint32_t i)
-{
-	return qd_group_id(resource_name(k, i));
-}
-
-static void explain_failure(struct qd_work *k, uint32_t i)
-{
-	const struct qd_task *t = &k->tasks[i];
-	const struct qd_resource_rule *rule = &k->ladder.rules[i];
-	const bool starts = t->what == QD_DO_START;
-	const char *action = starts ? "start" : "monitor";
-	const struct qd_span limit = starts ? rule->start_timeout : rule->check_timeout;
-	const bool tested = t->step == QD_CALL_TESTS && t->words[0] != '\0';
-	const bool alien = !t->killed && !starts && t->did == QD_DID_STOPPED && !t->gone;
-	char how[QD_RUNNER_TEXT_MAX];
-	char said[QD_RUNNER_TEXT_MAX + 64];
-	qd_task_describe(t, how, sizeof how);
-	if (t->killed)
-		(void)snprintf(said, sizeof said, "%s took longer than %g s%s%s", action,
-			       (double)qd_span_to_ms(limit) / 1000, tested ? ": " : "",
-			       tested ? t->words : "");
-	else
-		(void)snprintf(said, sizeof said, "%s: %s%s", action, how,
-			       alien ? ", not stopped by the cluster" : "");
-	if (alien)
-		explain(k, i, "%s: %s (\"quorumctl group stop %s\" does that)", resource_name(k, i), said,
-			qd_table_key(k->definition->table, k->group));
-	else
-		explain(k, i, "%s: %s", resource_name(k, i), said);
-	qd_failures_add(&k->failures, resource_id(k, i), said);
-}
-
-/* It waits for what no node can change. Said once, however often it is tried. */
-static void explain_wait(struct qd_work *k, uint32_t i)
-{
-	char text[QD_RUNNER_TEXT_MAX];
-	char how[QD_TASK_WORDS_MAX] = "its start says that no node could start it now";
-	const struct qd_task *t = &k->tasks[i];
-	if (t->did != QD_DID_WAITS)
-		qd_task_describe(t, how, sizeof how);
-	(void)snprintf(text, sizeof text, "%s: waits: %s", resource_name(k, i),
-		       t->words[0] != '\0' ? t->words : how);
-	if (strcmp(text, k->message.text) != 0)
-		explain(k, i, "%s", text);
-}
-
-/* Checks ran into their limit, and that is no failure yet; or they do not any more. */
-static void explain_slowness(struct qd_work *k, uint32_t i)
-{
-	const struct qd_resource_rule *rule = &k->ladder.rules[i];
-	const uint32_t slow = k->ladder.resources[i].slow;
-	if (slow > 0)
-		explain(k, i,
-			"%s: monitor took longer than %g s, %" PRIu32 " of %" PRIu32 " in a row that may",
-			resource_name(k, i), (double)qd_span_to_ms(rule->check_timeout) / 1000, slow,
-			rule->slow_checks);
-	else
-		explain(k, QD_RESOURCE_ANY, "%s", "");
-}
-
-static void explain_stuck(struct qd_work *k, uint32_t i)
-{
-	const struct qd_task *t = &k->tasks[i];
-	char how[QD_RUNNER_TEXT_MAX];
-	qd_task_describe(t, how, sizeof how);
-	if (t->phase == QD_TASK_RUNNING || t->phase == QD_TASK_LEAVING)
-		explain(k, i, "%s: " UNENDED, resource_name(k, i));
-	else if (t->did == QD_DID_GOOD)
-		explain(k, i, "%s: was stopped, and monitor says that it runs", resource_name(k, i));
-	else
-		explain(k, i, "%s: not proved to be stopped, monitor: %s", resource_name(k, i), how);
-}
-
-/* What has changed since it was told. */
-static void compare(struct qd_work *k)
-{
-	struct qd_runner_group *g = &k->message.group;
-	const enum qd_group_is is = k->begun	       ? qd_ladder_is(&k->ladder)
-				    : k->group == NULL ? QD_GROUP_IS_OFFLINE
-						       : QD_GROUP_IS_STOPPING;
-	const uint32_t count = k->group == NULL ? 0 : k->group->count;
-	for (uint32_t i = 0; i < count; i++) {
-		const enum qd_resource_state state =
-			k->begun ? k->ladder.resources[i].state : QD_RESOURCE_STOPPING;
-		const bool changed = i >= g->count || g->states[i] != (uint8_t)state;
-		g->states[i] = (uint8_t)state;
-		k->due = k->due || changed;
-		const uint32_t slow = k->begun ? k->ladder.resources[i].slow : 0;
-		if (slow > 0 || k->failures.first != NULL)
-			qd_failures_slow(&k->failures, resource_id(k, i), slow);
-		if (changed && state == QD_RESOURCE_STUCK)
-			explain_stuck(k, i);
-	}
-	k->due = k->due || count != g->count || is != g->is;
-	if (is != g->is && k->begun)
-		qd_log_line(QD_LEVEL_NOTICE, "%s is %s", qd_work_name(k), qd_group_is_name(is));
-	g->count = count;
-	g->is = is;
-	k->armed = k->armed && is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED;
 }
 
 /* ------------------------------------------------ between the ladder and the tasks */
@@ -235,6 +97,7 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 	const bool waited = r->waits;
 	const bool was_up = r->state == QD_RESOURCE_STARTING || r->state == QD_RESOURCE_ONLINE;
 	const uint32_t was_slow = r->slow;
+	const bool suspends = r->busy == QD_DO_SUSPEND && !r->ended;
 	const bool proof = r->busy == QD_DO_CHECK && !r->ended;
 	/* Nobody has asked for a stop yet: this is the first look at it. */
 	const bool first = r->state == QD_RESOURCE_STOPPING && r->busy == QD_DO_CHECK && r->verify &&
@@ -246,17 +109,19 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 		qd_log_line(QD_LEVEL_WARNING, "%s: %s: found running: it is stopped first", qd_work_name(k),
 			    resource_name(k, i));
 	qd_ladder_done(&k->ladder, i, did, qd_task_mishap(&k->tasks[i]), now);
-	if (r->broken && !was_broken)
-		explain_failure(k, i);
+	if (suspends && did != QD_DID_GOOD && r->suspension == QD_SUSPENSION_NONE)
+		qd_work_explain_suspension(k, i);
+	else if (r->broken && !was_broken)
+		qd_work_explain_failure(k, i);
 	else if (r->state == QD_RESOURCE_ONLINE && r->slow != was_slow)
-		explain_slowness(k, i);
+		qd_work_explain_slowness(k, i);
 	else if (proof && r->state == QD_RESOURCE_STUCK && k->message.group.culprit == i &&
 		 strstr(k->message.text, UNENDED) != NULL)
-		explain_stuck(k, i); /* they could: a call was under way as its time ran out */
+		qd_work_explain_stuck(k, i); /* they could: a call was under way as its time ran out */
 	else if (was_up && r->waits)
-		explain_wait(k, i);
+		qd_work_explain_wait(k, i);
 	else if (waited && !r->waits && k->message.group.culprit == i)
-		explain(k, QD_RESOURCE_ANY, "%s", "");
+		qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
 	take_asks(k);
 }
 
@@ -280,7 +145,7 @@ static void settle(struct qd_work *k, struct qd_mono now)
 		if ((k->suspects & bit(i)) != 0 && k->tasks[i].phase == QD_TASK_IDLE)
 			k->next = now;
 	}
-	compare(k);
+	qd_work_compare(k);
 }
 
 bool qd_work_turn(struct qd_work *k, struct qd_mono now)
@@ -413,8 +278,8 @@ bool qd_work_renew(struct qd_work *k, struct qd_definition *d, const struct qd_t
 		   struct qd_mono now)
 {
 	const struct qd_ladder *l = &k->ladder;
-	const bool can =
-		k->begun && l->wanted && !l->given_up && !l->kept && !l->adopts && qd_ladder_has_room(l);
+	const bool can = k->begun && l->wanted && !l->given_up && !l->kept && !l->adopts && !l->suspended &&
+			 qd_ladder_has_room(l);
 	struct qd_work *old = can ? malloc(sizeof *old) : NULL;
 	if (old == NULL)
 		return false;
@@ -432,7 +297,7 @@ bool qd_work_renew(struct qd_work *k, struct qd_definition *d, const struct qd_t
 	}
 	qd_definition_drop(old->definition);
 	free(old);
-	explain(k, QD_RESOURCE_ANY, "%s", "");
+	qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
 	settle(k, now);
 	return true;
 }
@@ -463,20 +328,32 @@ static void start(struct qd_work *k, struct qd_mono now)
 	}
 	k->token = k->order.token;
 	if (!goes_on)
-		explain(k, QD_RESOURCE_ANY, "%s", "");
+		qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
 	if (k->order.early)
 		qd_ladder_recover(&k->ladder, now);
 	else
 		qd_ladder_start(&k->ladder, now);
 }
 
+static void suspend_or_resume(struct qd_work *k, struct qd_mono now)
+{
+	if (k->begun && !k->order.start)
+		qd_ladder_suspend(&k->ladder, now);
+	if (k->begun && k->order.start && k->ladder.suspended) {
+		k->armed = true;
+		qd_ladder_resume(&k->ladder, now);
+	}
+}
+
 static void obey(struct qd_work *k, bool may_start, struct qd_mono now)
 {
 	const bool is_there = k->group != NULL && !k->gone;
-	if (is_there && (!k->begun || (k->order.start && (k->changes || !may_start))))
+	if (is_there && (!k->begun || (k->order.start && ((k->changes && !k->order.pause) || !may_start))))
 		return; /* a start waits for the newest definition */
-	if (k->order.start && !is_there)
-		explain(k, QD_RESOURCE_ANY, "not started: it is not in the configuration");
+	if (k->order.pause)
+		suspend_or_resume(k, now);
+	else if (k->order.start && !is_there)
+		qd_work_explain(k, QD_RESOURCE_ANY, "not started: it is not in the configuration");
 	else if (k->order.start)
 		start(k, now);
 	else if (k->begun)
@@ -540,7 +417,7 @@ void qd_work_fail(struct qd_work *k, uint32_t resource, struct qd_mono now)
 		    k->ladder.resources[i].state != QD_RESOURCE_ONLINE)
 			continue;
 		qd_ladder_fail(&k->ladder, i, now);
-		explain(k, i, "%s: failed by hand", resource_name(k, i));
+		qd_work_explain(k, i, "%s: failed by hand", resource_name(k, i));
 		qd_failures_add(&k->failures, resource_id(k, i), "failed by hand");
 		settle(k, now);
 	}
@@ -553,7 +430,7 @@ void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now)
 		if (!is_resource(k, i, resource))
 			continue;
 		if (k->message.group.culprit == i)
-			explain(k, QD_RESOURCE_ANY, "%s", "");
+			qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
 		qd_task_forget_times(&k->tasks[i]);
 		k->timed |= bit(i);
 		qd_ladder_reset(&k->ladder, i, now);
@@ -565,6 +442,13 @@ void qd_work_stop(struct qd_work *k, struct qd_mono now)
 {
 	if (k->begun)
 		qd_ladder_stop(&k->ladder, now);
+	settle(k, now);
+}
+
+void qd_work_suspend(struct qd_work *k, struct qd_mono now)
+{
+	if (k->begun)
+		qd_ladder_suspend(&k->ladder, now);
 	settle(k, now);
 }
 

@@ -23,6 +23,7 @@ struct qd_work_place {
 struct qd_work_order {
 	bool due;
 	bool start; /* else stop */
+	bool pause; /* these two mean resume and suspend */
 	bool early; /* only what is behind its disks */
 	uint64_t turn;
 	uint64_t token; /* of a start */
@@ -47,7 +48,7 @@ struct qd_work {
 	bool trusts;  /* it was reset while stuck: the newest texts of its scripts may stop it */
 	bool gone;    /* in no table any more, and offline: forgotten when that was told */
 	bool adopted; /* it was left alone until now: whichever start is ordered next is its own */
-	bool armed;   /* started, and not yet proved to be offline: the lease is about it */
+	bool armed;   /* started, and not yet proved to be harmless: the lease is about it */
 	uint64_t token;
 	struct qd_work_order order; /* the newest, until it is obeyed */
 	uint64_t due_tasks;	    /* by index: qd_task_turn() has something to do */
@@ -90,6 +91,7 @@ void qd_work_fail(struct qd_work *k, uint32_t resource, struct qd_mono now);
 void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now);
 
 void qd_work_stop(struct qd_work *k, struct qd_mono now);
+void qd_work_suspend(struct qd_work *k, struct qd_mono now);
 void qd_work_hurry(struct qd_work *k, struct qd_mono now);
 
 /* Begin or kill for one of its resources. True: a process was started. */

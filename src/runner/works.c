@@ -188,10 +188,12 @@ bool qd_works_table(struct qd_works *w, int fd, struct qd_mono now, char *why, s
 
 void qd_works_order(struct qd_works *w, const struct qd_order *o, struct qd_mono now)
 {
-	const struct qd_work_order order = {.start = o->kind != QD_ORDER_GROUP_STOP,
-					    .early = o->kind == QD_ORDER_GROUP_RECOVER,
-					    .turn = o->turn,
-					    .token = o->epoch};
+	const struct qd_work_order order = {
+		.start = o->kind != QD_ORDER_GROUP_STOP && o->kind != QD_ORDER_GROUP_SUSPEND,
+		.pause = o->kind == QD_ORDER_GROUP_SUSPEND || o->kind == QD_ORDER_GROUP_RESUME,
+		.early = o->kind == QD_ORDER_GROUP_RECOVER,
+		.turn = o->turn,
+		.token = o->epoch};
 	if (order.start && o->begin_stop.ns != 0)
 		qd_works_lease(w, o->begin_stop, o->stopped_by);
 	struct qd_work *k = find(w, o->group);
@@ -299,7 +301,8 @@ static void lease_ends(struct qd_works *w, struct qd_mono now)
 	if (armed > 0) {
 		qd_window_after_sleep(&w->lease, now);
 		qd_log_line(QD_LEVEL_WARNING,
-			    "the lease is over and no newer one came: %u groups are stopped, %lld ms left",
+			    "the lease is over and no newer one came: %u groups are suspended or stopped, "
+			    "%lld ms left",
 			    armed,
 			    qd_mono_reached(now, w->lease.stopped_by)
 				    ? 0LL
@@ -307,7 +310,7 @@ static void lease_ends(struct qd_works *w, struct qd_mono now)
 	}
 	w->kill_at = qd_window_kill_at(&w->lease, reset_at(w), now);
 	for (uint32_t i = 0; i < w->count; i++)
-		qd_work_stop(w->list[i], now);
+		qd_work_suspend(w->list[i], now);
 }
 
 /* "web, mail and 3 more are not proved ..." */
@@ -336,7 +339,8 @@ static void look_lease(struct qd_works *w, struct qd_mono now)
 	if (!w->hurried && qd_mono_reached(now, w->kill_at)) {
 		w->hurried = true;
 		for (uint32_t i = 0; i < w->count; i++)
-			qd_work_hurry(w->list[i], now);
+			if (w->list[i]->armed)
+				qd_work_hurry(w->list[i], now);
 	}
 	if (!w->failed && qd_mono_reached(now, reset_at(w)))
 		lease_failed(w);

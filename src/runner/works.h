@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All groups of the table: who has which definition, whose turn it is to begin something, and the lease, whose end stops
- * them all. Orders and reports are runner_proto.h's. */
+/* All groups of the table: who has which definition, whose turn it is to begin something, and the lease, whose end suspends
+ * or stops them all. Orders and reports are runner_proto.h's. */
 #ifndef QD_RUNNER_WORKS_H
 #define QD_RUNNER_WORKS_H
 
@@ -42,7 +42,7 @@ void qd_works_close(struct qd_works *w);
 
 /* QD_ORDER_TABLE: the sealed memory, which the caller closes. False: it is none, and nothing has changed (why). */
 bool qd_works_table(struct qd_works *w, int fd, struct qd_mono now, char *why, size_t why_cap);
-/* QD_ORDER_GROUP_START, QD_ORDER_GROUP_STOP */
+/* QD_ORDER_GROUP_* */
 void qd_works_order(struct qd_works *w, const struct qd_order *order, struct qd_mono now);
 /* QD_ORDER_RESOURCE_FAIL, QD_ORDER_RESOURCE_RESET */
 void qd_works_order_resource(struct qd_works *w, const struct qd_order *order, struct qd_mono now);

@@ -7,7 +7,6 @@ import datetime
 import os
 import re
 import shutil
-import signal
 import subprocess
 import tempfile
 import time
@@ -25,7 +24,7 @@ TARGET_NUMBER, WITNESS_NUMBER = 101, 102
 STORAGE, FAR = 'san', 'far'  # the networks of the disk and of the witness
 PORT, TARGET_PORT = 3343, 3260
 STAMP = re.compile(r'(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3})Z quorumd (.*)')
-RESET = re.compile('THIS MACHINE IS NOT RESET')  # quorumd's words, and its runner's
+OVERDUE = re.compile('THIS MACHINE IS NOT RESET')  # a stop is late, in quorumd's words and its runner's
 FRESH_MS = 500  # a service that runs has said so in this time, on a machine that tests keep busy
 MODELS = ('node_majority', 'node_and_disk', 'node_and_witness', 'disk_only')
 
@@ -177,16 +176,6 @@ class Machine(cluster.Node):
             self.worked = self.rig.now()
         return self.rig.now() > self.worked + self.rig.times.wait
 
-    def came(self, at, text):
-        """The rig is the watchdog of machines that have none."""
-        if not RESET.search(text):
-            return
-        machine.signal_all(self.pids(), signal.SIGKILL)
-        self.rig.resets.append((self.name, self.rig.written(at, text)[0], self.rig.now()))
-
-    def must_be_reset(self):
-        return self.find_line(RESET, self.begun) is not None
-
     def power_off(self):
         self.boots += 1
         wait_for(lambda: self.process.poll() is not None or self.pids(), 10000, self.name + ' to have begun')
@@ -335,7 +324,6 @@ class Many(cluster.Rig):
         self.nodes, self.target, self.witness, self.networks = {}, None, None, None
         self.faults = []  # (ms, words)
         self.wakings = []  # (node's name, ms)
-        self.resets = []  # (node's name, ms at which it said that it is reset, ms at which it was)
         self.lives, self.excused = [], 0
         self.asking = []  # quorumctl processes
 
@@ -511,7 +499,6 @@ class Many(cluster.Rig):
     def judged(self):
         """What is wrong with the whole run: two owners, or writes of one that was none any more."""
         excuses = [(n, at + self.began, at + self.began + judge.AWAKE_MS) for n, at in self.wakings]
-        excuses += [(n, since + self.began, end + self.began) for n, since, end in self.resets]
         wrong, self.lives, self.excused = judge.judge(os.path.join(self.folder, 'service.log'), excuses)
         return wrong + (self.wrong_stamps() if self.target is not None else [])
 

@@ -255,15 +255,10 @@ class Player:
                 self.begin(part, 'it is started')
 
     def switch_off(self, node):
-        """A machine without quorumd, when everything else that quorumd started had the time to end, too; and the rig is
-        the watchdog of those that have none."""
+        """A machine without quorumd, when everything else that quorumd started had the time to end, too."""
         if not node.present() or node.paused:
             return
-        if node.must_be_reset():
-            self.rig.fault(node.name + ' is reset by its watchdog')
-            self.counts['reset'] = self.counts.get('reset', 0) + 1
-            node.power_off()
-        elif node.process.poll() is not None or node.headless():
+        if node.process.poll() is not None or node.headless():
             node.power_off()
 
     def mend_machines(self):

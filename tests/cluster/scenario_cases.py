@@ -13,7 +13,7 @@ import machine
 import space
 from cases import need
 from group_cases import Groups
-from many import Plan
+from many import OVERDUE, Plan
 from network_cases import NetworkCase, ALL, quiet
 from rig import HERE, TOP, wait_for
 from voter_cases import apply
@@ -439,7 +439,8 @@ def power_cut(rig, note):
     rig.settle()
     need(sorted(name for name, _ in rig.started(at)) == sorted(CHAIN) and len(rig.started(at, 'h')) == 1,
          'started: %s' % rig.started(at))
-    need(not rig.resets and all(n.works() for n in rig.nodes.values()), 'resets: %s' % rig.resets)
+    late = [n.name for n in rig.nodes.values() if n.find_line(OVERDUE) or not n.works()]
+    need(not late, 'stops were late on %s' % ' '.join(late))
     note('online %.0f ms after the network' % (rig.said('started', mended, 'g')[-1].at - mended))
 
 

@@ -153,7 +153,8 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 				 "contract: node %u resets its machine, where every group is known to be "
 				 "offline",
 				 m->node_id);
-		host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
+		if (!s->o.c.groups || suspension_has_watchdog(s, m))
+			host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;
 	case QD_ACTION_REPLY:
 		return;

@@ -187,13 +187,12 @@ static const struct sim_machine *leader(const struct sim *s)
 	return NULL;
 }
 
-/* A process of it hangs in the kernel of a machine that is well: only a person ends that. */
+/* A process of it hangs in the kernel of a machine that is well, and is not harmless: only a person ends that. */
 static bool is_stuck(const struct sim *s, uint32_t group)
 {
 	for (uint32_t i = 0; i < s->o.machines; i++)
-		for (uint32_t k = 0; k < s->c.groups.parts[group]; k++)
-			if (s->machines[i].powered && s->machines[i].works.list[group].parts[k].stuck)
-				return true;
+		if (suspension_is_stuck(s, &s->machines[i], group, true))
+			return true;
 	return false;
 }
 
@@ -223,7 +222,7 @@ static uint32_t kin_of(const struct sim *s, uint32_t group)
  * who fell out too often. */
 static uint64_t due_since(const struct sim *s, uint32_t group, uint64_t bound_ns)
 {
-	uint64_t from = s->o.heal_ns;
+	uint64_t from = s->c.groups.slow_t > s->o.heal_ns ? s->c.groups.slow_t : s->o.heal_ns;
 	uint64_t owners = s->c.groups.owners[group];
 	for (uint32_t i = 0; i < related_now(s); i++)
 		owners |= (kin_of(s, group) >> i & 1) != 0 ? s->c.groups.owners[i] : 0;
@@ -246,7 +245,12 @@ static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads
 {
 	const struct qd_right *right = &leads->groups.right;
 	const bool wanted = s->c.groups.off[leads->works.body] != group + 1;
-	return wanted ? who_stays(s, leads) & ~right->paused & s->c.groups.owners[group] : 0;
+	uint64_t stuck = 0;
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		stuck |= suspension_is_stuck(s, &s->machines[i], group, false)
+				 ? qd_set_of(s->machines[i].node_id)
+				 : 0;
+	return wanted ? who_stays(s, leads) & ~stuck & ~right->paused & s->c.groups.owners[group] : 0;
 }
 
 /* Nothing can be asked of it: a group that was given up is tried again when the node's time for that is over. */

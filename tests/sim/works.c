@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups at work on a machine: agents that take their time, fail, hang, and leave things running; and what must hold of
- * the groups of all machines (docs/GROUPS.md). */
+/* Groups at work on a machine, as quorum-runner has them; and what must hold of the groups of all machines (docs/GROUPS.md). */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -8,7 +7,11 @@
 
 enum {
 	KILLING_PART = 3, /* of the time to stop is left when everything is killed */
-	IS_BITS = 4,
+	IS_BITS = 4,	  /* of an event's `index`: the state; then these flags; the group above them */
+	FLAG_BITS = 4,
+	PAUSE_MASK = 3,
+	HARMLESS = 4,
+	ABANDONED = 8,
 	TURN_BITS = 20, /* of an event's `gen`: the turn; the life of the process above it */
 };
 
@@ -17,17 +20,23 @@ enum {
 bool works_run(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
-		if (m->works.list[group].parts[i].runs)
-			return m->powered;
+		if (suspension_acts(s, m, group, i))
+			return m->powered && !suspension_excuses(s, m, group);
 	return false;
 }
 
-/* But for what is in maintenance. */
+/* Its runner has more to do than what is in maintenance, or stuck; or it waits for the reset. */
 static bool works_active(const struct sim *s, const struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		if (works_run(s, m, i) && !m->works.list[i].ladder.kept)
+		if (m->works.list[i].armed && suspension_has_watchdog(s, m))
 			return true;
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
+			if (m->works.list[i].parts[k].runs &&
+			    m->works.list[i].ladder.resources[k].state != QD_RESOURCE_STUCK &&
+			    !m->works.list[i].ladder.kept)
+				return true;
 	return false;
 }
 
@@ -53,9 +62,9 @@ static bool has_fenced(const struct sim *s, const struct sim_machine *m, const s
 }
 
 /* G1: never on two machines. */
-static void check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
+void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	for (uint32_t i = 0; i < s->o.machines && !s->failed; i++) {
+	for (uint32_t i = 0; i < s->o.machines && !s->failed && !suspension_excuses(s, m, group); i++) {
 		const struct sim_machine *other = &s->machines[i];
 		if (other == m || !works_run(s, other, group) || has_fenced(s, m, other, group) ||
 		    has_fenced(s, other, m, group))
@@ -76,8 +85,8 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 	struct sim_groups *c = &s->c.groups;
 	relations_note(s, group);
 	const enum qd_group_is is = qd_ladder_is(&m->works.list[group].ladder);
-	const bool online =
-		m->powered && m->works.on && (is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL);
+	const bool online = m->powered && m->works.on && !m->works.list[group].ladder.suspended &&
+			    (is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL);
 	if (online && (c->machine[group] != m->index || c->online_t[group] == SIM_NEVER)) {
 		c->moves += c->machine[group] != m->index ? 1 : 0;
 		c->machine[group] = m->index;
@@ -115,80 +124,21 @@ static void check_start(struct sim *s, const struct sim_machine *m, uint32_t gro
 	s->cover->groups_started++;
 }
 
-/* ------------------------------------------------ agents */
-
-static void set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool now_runs)
-{
-	struct sim_part *p = &m->works.list[group].parts[part];
-	if (p->runs == now_runs)
-		return;
-	p->runs = now_runs;
-	if (now_runs) {
-		if (part == 0)
-			m->works.list[group].fence = m->works.list[group].token;
-		check_one(s, m, group);
-		relations_check(s, m, group);
-	}
-}
-
-static uint64_t time_of(struct sim *s, enum qd_resource_do what)
-{
-	if (what == QD_DO_START)
-		return sim_between(s, 20, 600) * SIM_MS;
-	return what == QD_DO_STOP ? sim_between(s, 10, 300) * SIM_MS : sim_between(s, 1, 30) * SIM_MS;
-}
-
-static void ask_agent(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_resource_ask *ask)
-{
-	struct sim_part *p = &m->works.list[group].parts[ask->resource];
-	const uint64_t now = host_local(s, m);
-	if (ask->what == QD_DO_CANCEL) {
-		p->done_at = now + sim_between(s, 1, 20) * SIM_MS;
-		return;
-	}
-	if (ask->what == QD_DO_END) {
-		if (!p->stuck && p->runs && fault_on(s, SIM_FAULT_STOP_HANGS) && sim_chance(s, 16)) {
-			fault_count(s, SIM_FAULT_STOP_HANGS, m->index, group);
-			p->stuck = true;
-		}
-		if (!p->stuck)
-			set_runs(s, m, group, ask->resource, false);
-		if (p->busy != QD_DO_NONE)
-			p->done_at = now + sim_between(s, 1, 20) * SIM_MS;
-		p->fails = true;
-		return;
-	}
-	p->busy = ask->what;
-	p->fails = p->waits = p->lies = false;
-	p->done_at = now + time_of(s, ask->what);
-	if (ask->what == QD_DO_START) {
-		if (now < p->again_at)
-			sim_fail(s, "G11: machine %u starts group %" PRIu32 " again too soon", m->index,
-				 group);
-		set_runs(s, m, group, ask->resource, true); /* some of it, from its first moment on */
-		if (fault_on(s, SIM_FAULT_START_WAITS) && sim_chance(s, 64)) {
-			fault_count(s, SIM_FAULT_START_WAITS, m->index, group);
-			p->waits = true;
-		} else if (fault_on(s, SIM_FAULT_START_FAILS) && sim_chance(s, 24)) {
-			fault_count(s, SIM_FAULT_START_FAILS, m->index, group);
-			p->fails = true;
-			p->done_at = sim_chance(s, 64) ? SIM_NEVER : p->done_at;
-		}
-	} else if (ask->what == QD_DO_STOP && fault_on(s, SIM_FAULT_STOP_FAILS) && sim_chance(s, 24)) {
-		fault_count(s, SIM_FAULT_STOP_FAILS, m->index, group);
-		p->lies = sim_chance(s, 128);
-		p->fails = true;
-		p->done_at = sim_chance(s, 64) ? SIM_NEVER : p->done_at;
-	}
-}
+/* ------------------------------------------------ reports */
 
 static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
 	const enum qd_group_is is = qd_ladder_is(&w->ladder);
+	const bool harmless = qd_ladder_is_harmless(&w->ladder);
+	const uint32_t flags = (uint32_t)qd_ladder_pause(&w->ladder) | (harmless ? HARMLESS : 0u) |
+			       (qd_ladder_is_abandoned(&w->ladder) ? ABANDONED : 0u);
+	w->armed = w->armed && !harmless && !w->ladder.kept;
+	w->overdue = w->overdue && !harmless;
 	note_online(s, m, group);
-	if (is == w->told && w->turn == w->told_turn)
+	if (is == w->told && w->turn == w->told_turn && flags == w->told_flags)
 		return;
+	w->told_flags = flags;
 	w->told = is;
 	w->told_turn = w->turn;
 	sim_log_add(s, SIM_LOG_WORK, m->index, group, (uint64_t)is, w->token, w->turn);
@@ -196,7 +146,8 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 		return;
 	const uint64_t at = s->t + sim_between(s, 50, 1500) * 1000;
 	m->works.said_t = at > m->works.said_t ? at : m->works.said_t + 1;
-	sim_push(s, m->works.said_t, SIM_EV_GROUP_IS, m->index, group << IS_BITS | (uint32_t)is,
+	sim_push(s, m->works.said_t, SIM_EV_GROUP_IS, m->index,
+		 (group << FLAG_BITS | flags) << IS_BITS | (uint32_t)is,
 		 m->life << TURN_BITS | (uint32_t)w->turn);
 }
 
@@ -205,55 +156,25 @@ static void settle(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
 	for (uint32_t i = 0; i < w->ladder.ask_count; i++)
-		ask_agent(s, m, group, &w->ladder.asks[i]);
+		agents_ask(s, m, group, &w->ladder.asks[i]);
 	w->ladder.ask_count = 0;
 	report(s, m, group);
 }
 
-static enum qd_resource_did answer_of(struct sim_part *p)
-{
-	if (p->busy == QD_DO_CHECK)
-		return p->runs ? QD_DID_GOOD : QD_DID_STOPPED;
-	if (p->busy == QD_DO_LOOK)
-		return p->runs ? QD_DID_GOOD : QD_DID_BAD;
-	return p->fails && !p->lies ? QD_DID_BAD : p->waits ? QD_DID_WAITS : QD_DID_GOOD;
-}
-
-static void finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
-{
-	struct sim_work *w = &m->works.list[group];
-	struct sim_part *p = &w->parts[part];
-	if (p->busy == QD_DO_STOP && !p->fails && !p->stuck)
-		set_runs(s, m, group, part, false);
-	const enum qd_resource_did did = answer_of(p);
-	const struct qd_resource *r = &w->ladder.resources[part];
-	const bool starts = r->state == QD_RESOURCE_STARTING;
-	const bool up = starts || r->state == QD_RESOURCE_ONLINE;
-	const bool fatal = starts && did == QD_DID_BAD && s->t / SIM_MS % 2 == 0;
-	const struct qd_mishap mishap = {starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
-					 fatal ? SIM_FATAL_STATUS : 0};
-	p->busy = QD_DO_NONE;
-	p->done_at = SIM_NEVER;
-	qd_ladder_done(&w->ladder, part, did, mishap, (struct qd_mono){host_local(s, m)});
-	if (up && r->waits)
-		p->again_at = host_local(s, m) + QD_WAIT_MS * SIM_MS;
-	if (fatal && s->room.rules[group][part].on_failure.statuses[0] != 0 && !w->ladder.given_up)
-		sim_fail(s, "G7: machine %u keeps group %" PRIu32 " after a status whose rule is move",
-			 m->index, group);
-	settle(s, m, group);
-}
-
 /* ------------------------------------------------ the runner */
 
-/* Something runs, or a start waits and is tried again: the lease counts for both. */
+/* The lease counts for something. */
 static bool is_armed(const struct sim *s, const struct sim_machine *m)
 {
-	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const struct qd_ladder *l = &m->works.list[i].ladder;
-		if (l->wanted && !l->given_up && !l->kept)
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		if (m->works.list[i].armed)
 			return m->works.leased;
-	}
-	return m->works.leased && works_active(s, m);
+	return false;
+}
+
+static uint64_t kill_at(const struct sim_works *w)
+{
+	return w->stopped_by - (w->stopped_by - w->begin_stop) / KILLING_PART;
 }
 
 static void plan(struct sim *s, struct sim_machine *m)
@@ -267,16 +188,15 @@ static void plan(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const uint64_t due = qd_ladder_deadline(&w->list[i].ladder).ns;
 		at = due < at ? due : at;
+		at = w->list[i].harmless_by != 0 && w->list[i].harmless_by < at ? w->list[i].harmless_by : at;
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
 			if (w->list[i].parts[k].busy != QD_DO_NONE && w->list[i].parts[k].done_at < at)
 				at = w->list[i].parts[k].done_at;
 	}
 	if (is_armed(s, m)) {
-		const uint64_t now = host_local(s, m);
-		const uint64_t kill = w->stopped_by - (w->stopped_by - w->begin_stop) / KILLING_PART;
-		const uint64_t next = now < w->begin_stop ? w->begin_stop : now < kill ? kill : w->stopped_by;
+		const uint64_t next = !w->over ? w->begin_stop : !w->hurried ? kill_at(w) : SIM_NEVER;
 		at = next < at ? next : at;
-		w->dog_t = host_global(s, m, w->stopped_by);
+		w->dog_t = suspension_has_watchdog(s, m) ? host_global(s, m, w->stopped_by) : SIM_NEVER;
 	}
 	w->next_t = host_global(s, m, at);
 	if (w->next_t < m->halted_until)
@@ -293,22 +213,57 @@ static void check_hurry(struct sim *s, const struct qd_ladder *l, struct qd_mono
 	const struct qd_mono latest = qd_mono_add(now, qd_span_ms(QD_KILLING_MS));
 	for (uint32_t i = 0; l->hurried && !l->kept && i < l->count; i++)
 		if (l->resources[i].state == QD_RESOURCE_STOPPING &&
+		    l->rules[i].suspend_by != QD_SUSPEND_FENCE &&
 		    qd_mono_before(latest, l->resources[i].stop_by))
 			sim_fail(s, "G14: resource %" PRIu32 " takes its time to stop when there is none", i);
 }
 
-static void stop_all(struct sim *s, struct sim_machine *m, bool hurry)
+static void stop_all(struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		struct qd_ladder *l = &m->works.list[i].ladder;
-		const struct qd_mono now = {host_local(s, m)};
-		if (hurry)
-			qd_ladder_hurry(l, now);
-		else
-			qd_ladder_stop(l, now);
-		check_hurry(s, l, now);
+		m->works.list[i].harmless_by = 0;
+		qd_ladder_stop(&m->works.list[i].ladder, (struct qd_mono){host_local(s, m)});
 		settle(s, m, i);
 	}
+}
+
+/* The lease comes first of all. A machine that has slept through its time to stop has it again, as window.h says. */
+static void mind_lease(struct sim *s, struct sim_machine *m)
+{
+	struct sim_works *w = &m->works;
+	const struct qd_mono now = {host_local(s, m)};
+	if (!w->leased || now.ns < w->begin_stop)
+		return;
+	const bool ends = !w->over;
+	const bool hurries = !ends && !w->hurried && now.ns >= kill_at(w);
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		struct sim_work *work = &w->list[i];
+		work->overdue = work->overdue || (work->armed && now.ns >= w->stopped_by);
+		if (ends) {
+			suspension_check_lapse(s, m, i);
+			qd_ladder_suspend(&work->ladder, now);
+		} else if (hurries && work->armed) {
+			qd_ladder_hurry(&work->ladder, now);
+			check_hurry(s, &work->ladder, now);
+		}
+		settle(s, m, i);
+	}
+	if (ends && now.ns >= w->stopped_by) {
+		w->stopped_by += now.ns - w->begin_stop;
+		w->begin_stop = now.ns;
+	}
+	w->over = true;
+	w->hurried = w->hurried || hurries;
+}
+
+static void take_lease(struct sim_works *w, struct qd_mono begin_stop, struct qd_mono stopped_by)
+{
+	if (w->leased && begin_stop.ns <= w->begin_stop)
+		return;
+	w->begin_stop = begin_stop.ns;
+	w->stopped_by = stopped_by.ns;
+	w->leased = true;
+	w->over = w->hurried = false;
 }
 
 static bool is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group)
@@ -328,11 +283,14 @@ static void begin(struct sim *s, struct sim_machine *m)
 	w->leased = false;
 	for (uint32_t i = 0; i < c->count; i++) {
 		struct sim_work *work = &w->list[i];
-		work->turn = work->token = 0;
+		work->turn = work->token = work->harmless_by = 0;
+		work->overdue = work->overdue || work->armed; /* it was stuck, and is a leftover now */
+		work->armed = false;
 		work->told = QD_GROUP_IS_COUNT;
 		for (uint32_t k = 0; k < c->parts[i]; k++)
-			work->parts[k] =
-				(struct sim_part){.runs = work->parts[k].runs, .stuck = work->parts[k].stuck};
+			work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
+							   .suspended = work->parts[k].suspended,
+							   .stuck = work->parts[k].stuck};
 		const struct qd_mono now = {host_local(s, m)};
 		if (is_kept(s, m, i))
 			qd_ladder_adopt(&work->ladder, s->room.rules[i], c->parts[i], qd_rand_u64(&s->rand),
@@ -361,7 +319,7 @@ void works_process_ended(struct sim *s, struct sim_machine *m)
 	if (s->c.groups.count == 0 || !m->works.on)
 		return;
 	m->works.alone = true;
-	stop_all(s, m, false);
+	stop_all(s, m);
 	plan(s, m);
 }
 
@@ -395,12 +353,9 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	struct sim_works *w = &m->works;
 	if (w->alone || !w->on)
 		return; /* the one before is still stopping: the core sees that nothing begins */
+	mind_lease(s, m);
 	if (a->kind == QD_ACTION_LEASE) {
-		if (!w->leased || a->u.group.begin_stop.ns > w->begin_stop) {
-			w->begin_stop = a->u.group.begin_stop.ns;
-			w->stopped_by = a->u.group.stopped_by.ns;
-			w->leased = true;
-		}
+		take_lease(w, a->u.group.begin_stop, a->u.group.stopped_by);
 		plan(s, m);
 		return;
 	}
@@ -408,7 +363,17 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	struct sim_work *work = &w->list[group];
 	const struct qd_mono now = {host_local(s, m)};
 	work->turn = a->u.run.turn;
-	if (a->kind == QD_ACTION_RUN) {
+	if (a->kind == QD_ACTION_RUN) { /* quorum-runner would wait for a lease: nothing runs without one */
+		take_lease(w, m->node.cluster.right.begin_stop, m->node.cluster.right.stopped_by);
+		work->armed = work->armed || !a->u.run.pause || work->ladder.suspended;
+		work->harmless_by = 0;
+	}
+	if (a->u.run.pause && a->kind == QD_ACTION_RUN) {
+		qd_ladder_resume(&work->ladder, now);
+	} else if (a->u.run.pause) {
+		qd_ladder_suspend(&work->ladder, now);
+	} else if (a->kind == QD_ACTION_RUN) {
+		work->breaks = m->groups.right.breaks;
 		/* Else it runs on; where a clock stood, perhaps beside a later start. */
 		const uint64_t token = s->c.groups.clock_stood ? work->token : s->c.groups.token[group];
 		const uint64_t highest = s->c.groups.token[group];
@@ -417,11 +382,6 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 			check_start(s, m, group, a->u.run.token);
 		if (a->u.run.early) /* who is outside may still start it, all but its disk */
 			s->c.groups.token[group] = highest;
-		if (!w->leased) { /* quorum-runner would wait for it: nothing runs without one */
-			w->begin_stop = m->node.cluster.right.begin_stop.ns;
-			w->stopped_by = m->node.cluster.right.stopped_by.ns;
-			w->leased = true;
-		}
 		work->token = a->u.run.token;
 		if (a->u.run.early)
 			qd_ladder_recover(&work->ladder, now);
@@ -429,6 +389,8 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 			qd_ladder_start(&work->ladder, now);
 	} else {
 		moves_check_stop(s, m, group);
+		suspension_check_halt(s, m, group);
+		work->harmless_by = 0;
 		qd_ladder_stop(&work->ladder, now);
 	}
 	settle(s, m, group);
@@ -442,7 +404,7 @@ void works_fail(struct sim *s, struct sim_machine *m)
 	const uint32_t part = (uint32_t)sim_below(s, s->c.groups.parts[group]);
 	if (!m->works.on || !w->parts[part].runs || w->parts[part].stuck || w->parts[part].busy != QD_DO_NONE)
 		return;
-	set_runs(s, m, group, part, false);
+	agents_set_runs(s, m, group, part, false);
 	if (sim_chance(s, 128)) { /* else a check finds it */
 		qd_ladder_ended(&w->ladder, part, (struct qd_mono){host_local(s, m)});
 		settle(s, m, group);
@@ -454,20 +416,27 @@ void works_tick(struct sim *s, struct sim_machine *m)
 {
 	struct sim_works *w = &m->works;
 	const uint64_t now = host_local(s, m);
-	const bool armed = is_armed(s, m);
 	if (w->dog_t <= s->t) {
 		host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;
 	}
+	mind_lease(s, m);
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
-			if (w->list[i].parts[k].busy != QD_DO_NONE && w->list[i].parts[k].done_at <= now)
-				finish(s, m, i, k);
+		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++) {
+			if (w->list[i].parts[k].busy == QD_DO_NONE || w->list[i].parts[k].done_at > now)
+				continue;
+			agents_finish(s, m, i, k);
+			settle(s, m, i);
+		}
+		suspension_check_harmless(s, m, i);
 		qd_ladder_look(&w->list[i].ladder, (struct qd_mono){now});
 		settle(s, m, i);
+		if (w->alone && qd_ladder_is(&w->list[i].ladder) == QD_GROUP_IS_STUCK &&
+		    !w->list[i].ladder.hurried) {
+			qd_ladder_hurry(&w->list[i].ladder, (struct qd_mono){now});
+			settle(s, m, i);
+		}
 	}
-	if (armed && now >= w->begin_stop)
-		stop_all(s, m, now >= w->stopped_by - (w->stopped_by - w->begin_stop) / KILLING_PART);
 	if (w->alone && m->process && !works_active(s, m))
 		begin(s, m); /* the next process' runner has waited for this one */
 	plan(s, m);
@@ -490,13 +459,18 @@ void works_step(struct sim *s, struct sim_machine *m, const struct qd_event *ev)
 void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 {
 	struct qd_event ev = {.kind = QD_EVENT_GROUP_IS};
-	ev.u.group_is.group = s->c.groups.ids[e->index >> IS_BITS];
+	const uint32_t flags = e->index >> IS_BITS;
+	const uint32_t group = flags >> FLAG_BITS;
+	ev.u.group_is.group = s->c.groups.ids[group];
+	ev.u.group_is.pause = flags & PAUSE_MASK;
+	ev.u.group_is.harmless = (flags & HARMLESS) != 0;
+	ev.u.group_is.abandoned = (flags & ABANDONED) != 0;
 	ev.u.group_is.is = e->index & ((1u << IS_BITS) - 1);
 	ev.u.group_is.turn = e->gen & ((1u << TURN_BITS) - 1);
 	const struct qd_group_slot *slot = qd_groups_find(&m->groups, ev.u.group_is.group);
 	if (ev.u.group_is.is == QD_GROUP_IS_FAILED && slot != NULL && slot->ordered &&
 	    slot->turn == ev.u.group_is.turn)
-		moves_note_failed(s, m, e->index >> IS_BITS);
+		moves_note_failed(s, m, group);
 	host_step(s, m, &ev);
 }
 

@@ -30,7 +30,8 @@ struct sim_part {
 	bool waits;
 	uint64_t again_at; /* local; not started before, since it waited */
 	bool runs;
-	bool stuck; /* its process hangs in the kernel: only the machine's end ends it */
+	bool suspended; /* frozen, or taken away; or it hangs in the kernel with SIGKILL pending */
+	bool stuck;	/* its process hangs in the kernel: only the machine's end ends it */
 };
 
 struct sim_work {
@@ -38,7 +39,12 @@ struct sim_work {
 	uint64_t token;
 	uint64_t fence;	       /* the token with which its first resource was started */
 	enum qd_group_is told; /* QD_GROUP_IS_COUNT: nothing yet */
+	uint32_t told_flags;
 	uint64_t told_turn;
+	bool armed;	      /* started, and not proved to be harmless */
+	bool overdue;	      /* and still so when its lease gave no more time */
+	uint64_t harmless_by; /* local; 0: that is not asked for */
+	uint64_t breaks;      /* of its node's right, at its start */
 	struct qd_ladder ladder;
 	struct sim_part parts[SIM_PARTS_MAX];
 };
@@ -47,6 +53,8 @@ struct sim_work {
 struct sim_works {
 	bool on;	  /* it has looked at its groups */
 	bool alone;	  /* its quorumd is gone: it stops everything, and a later one waits for that */
+	bool over;	  /* the end of that was seen */
+	bool hurried;	  /* since then */
 	bool leased;	  /* a lease was told since it began */
 	uint32_t variant; /* of the configuration here */
 	uint32_t version;
@@ -91,8 +99,10 @@ struct sim_groups {
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
 	struct sim_moves reasons[SIM_GROUPS_MAX];
-	uint64_t drained; /* nodes that ever were */
-	bool clock_stood; /* of some machine: a group may have run twice */
+	bool suspends[SIM_GROUPS_MAX]; /* all its resources can be */
+	uint64_t slow_t;	       /* the last slow stop is over by then */
+	uint64_t drained;	       /* nodes that ever were */
+	bool clock_stood;	       /* of some machine: a group may have run twice */
 	uint32_t ids[SIM_GROUPS_MAX];
 	uint64_t owners[SIM_GROUPS_MAX];
 	uint32_t failback[SIM_GROUPS_MAX]; /* as in the table */
@@ -128,6 +138,29 @@ void relations_note(struct sim *s, uint32_t group); /* it may be online no more 
 bool relations_is_used(const struct sim *s, uint32_t group);
 void relations_check(struct sim *s, const struct sim_machine *m,
 		     uint32_t group); /* some of it starts there */
+
+/* --- suspension.c: watchdogs, slow stops, and what the end of a lease does */
+bool suspension_has_watchdog(const struct sim *s, const struct sim_machine *m);
+void suspension_draw(struct sim *s, uint32_t group);
+uint64_t suspension_stop_time(struct sim *s, const struct qd_resource_rule *rule, uint64_t usual_ns);
+/* Others can notice it. */
+bool suspension_acts(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part);
+/* It may act beside another start. */
+bool suspension_excuses(const struct sim *s, const struct sim_machine *m, uint32_t group);
+/* A process of it hangs in the kernel there; `for_all`: so that no other node can start it, either. */
+bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint32_t group, bool for_all);
+void suspension_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group);
+void suspension_check_lapse(struct sim *s, struct sim_machine *m, uint32_t group);
+void suspension_check_harmless(struct sim *s, struct sim_machine *m, uint32_t group);
+void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group);
+
+/* --- agents.c: what the ladder asks for takes its time, fails, hangs */
+void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_resource_ask *ask);
+/* Its time has come: the ladder is told. */
+void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part);
+void agents_set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool runs);
+/* --- works.c: G1 */
+void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- moves.c: why groups move */
 void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */

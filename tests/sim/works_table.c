@@ -157,6 +157,7 @@ void works_set_up(struct sim *s)
 		if (i >= c->instances)
 			put_behind(s, i);
 		give_reactions(s, i);
+		suspension_draw(s, i);
 		c->reasons[i].failover_threshold =
 			sim_chance(s, 64) ? (int64_t)sim_below(s, 2) : QD_FAILOVERS_BY_NODES;
 		const uint32_t when = (uint32_t)sim_below(s, 3);

@@ -47,7 +47,8 @@ static inline void note(const char *what, uint32_t resource)
 /* Take what is asked; END and CANCEL answer nothing. */
 static inline void take(void)
 {
-	static const char *const names[QD_DO_COUNT] = {"", "start", "stop", "look", "check", "cancel", "end"};
+	static const char *const names[QD_DO_COUNT] = {"",	 "start", "stop",    "look",  "check",
+						       "cancel", "end",	  "suspend", "resume"};
 	for (uint32_t i = 0; i < w.ladder.ask_count; i++) {
 		const struct qd_resource_ask *a = &w.ladder.asks[i];
 		if (a->what != QD_DO_CHECK && a->what != QD_DO_LOOK)

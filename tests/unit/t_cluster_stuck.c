@@ -60,7 +60,28 @@ static void left_by_an_earlier_start(void)
 	second_dies(w);
 }
 
+static bool first_owns_again(const struct vw *w)
+{
+	return vw_owner(w) == 1;
+}
+
+static void back_after_the_proof(void)
+{
+	struct vw *w = first_owns();
+	vw_isolate(w, 1, true);
+	vw_run(w, 15000);
+	UNIT_EQUAL(w->node[1].core.arbiter.state, QD_ARB_RESET);
+	w->node[1].sticks = w->node[1].runs = false;
+	vw_event(w, 1, &(struct qd_event){.kind = QD_EVENT_GROUP, .u.group.report = QD_REPORT_STOPPED});
+	vw_isolate(w, 1, false);
+	vw_run(w, 30000);
+	vw_kill(w, 2);
+	UNIT_OK(vw_until(w, first_owns_again, 20000));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node whose late stop is proved is of use again", back_after_the_proof},
 	{"a node that has not stopped in time leaves the lead to others", by_its_own_right},
 	{"one with a leftover of an earlier start proves quorum when it leads", left_by_an_earlier_start},
 };

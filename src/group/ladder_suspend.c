@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A group whose lease is over: its resources are made harmless side by side, and resumed in the order in which they start
+ * (docs/GROUPS.md, "When the lease ends"). */
+#include "group/ladder_internal.h"
+
+/* A start or a stop that is under way has effects which nobody can hold back. */
+static bool can_suspend(const struct qd_ladder *l)
+{
+	for (uint32_t i = 0; i < l->count; i++) {
+		const bool online = l->resources[i].state == QD_RESOURCE_ONLINE;
+		const bool able = l->rules[i].suspend_by != QD_SUSPEND_NEVER || !QD_RULE(SUSPEND_ALL);
+		if (may_run(l, i) && !(online && able))
+			return false;
+	}
+	return l->wanted && !l->given_up && !l->adopts && !l->early;
+}
+
+void qd_ladder_suspend(struct qd_ladder *l, struct qd_mono now)
+{
+	l->ask_count = 0;
+	if (l->kept || l->suspended)
+		return;
+	l->wanted = l->suspended = can_suspend(l);
+	l->suspended_until = qd_mono_add(now, qd_span_ms(QD_SUSPENDED_MAX_MS));
+	qd_ladder_think(l, now);
+}
+
+void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now)
+{
+	l->ask_count = 0;
+	l->suspended = false;
+	qd_ladder_think(l, now);
+}
+
+bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+{
+	struct qd_resource *r = &l->resources[i];
+	const bool checks = r->busy == QD_DO_LOOK || r->busy == QD_DO_CHECK;
+	const bool held = r->suspension != QD_SUSPENSION_NONE;
+	if (l->suspended && checks && !r->recalled) {
+		r->recalled = true;
+		qd_ladder_ask(l, i, QD_DO_CANCEL, now);
+	} else if (r->busy == QD_DO_NONE && (l->suspended ? !held : held && needs_serve(l, i))) {
+		r->suspension = QD_SUSPENSION_PARTIAL;
+		qd_ladder_ask(l, i, l->suspended ? QD_DO_SUSPEND : QD_DO_RESUME, now);
+	}
+	return l->suspended || held;
+}
+
+void qd_suspension_done(struct qd_ladder *l, uint32_t i, bool good)
+{
+	struct qd_resource *r = &l->resources[i];
+	if (good || is_fenced(l, i) || !QD_RULE(SUSPEND_PROVED)) {
+		r->suspension = QD_SUSPENSION_PROVED;
+		return;
+	}
+	r->suspension = QD_SUSPENSION_NONE;
+	l->wanted = false;
+}
+
+/* The start of a disk takes it from its owner. */
+static bool is_harmless(const struct qd_ladder *l, uint32_t i)
+{
+	const struct qd_resource *r = &l->resources[i];
+	if (!may_run(l, i) || r->suspension == QD_SUSPENSION_PROVED || is_dying(l, i))
+		return true;
+	return is_fenced(l, i) && r->busy != QD_DO_START;
+}
+
+bool qd_ladder_is_harmless(const struct qd_ladder *l)
+{
+	for (uint32_t i = 0; i < l->count; i++)
+		if (!is_harmless(l, i))
+			return false;
+	return l->suspended || !l->wanted || l->given_up;
+}
+
+bool qd_ladder_is_abandoned(const struct qd_ladder *l)
+{
+	bool stuck = false;
+	for (uint32_t i = 0; i < l->count; i++) {
+		stuck = stuck || l->resources[i].state == QD_RESOURCE_STUCK;
+		if (may_run(l, i) && l->resources[i].state != QD_RESOURCE_STUCK && !is_needed(l, i))
+			return false; /* a file system gets its time to write what it has */
+	}
+	return stuck && qd_ladder_is_harmless(l);
+}
+
+enum qd_group_pause qd_ladder_pause(const struct qd_ladder *l)
+{
+	if (l->suspended)
+		return QD_PAUSE_SUSPENDED;
+	for (uint32_t i = 0; i < l->count; i++)
+		if (l->resources[i].state == QD_RESOURCE_ONLINE &&
+		    l->resources[i].suspension != QD_SUSPENSION_NONE)
+			return QD_PAUSE_RESUMES;
+	return QD_PAUSE_NONE;
+}

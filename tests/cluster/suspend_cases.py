@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The end of a lease on machines without a watchdog: a service behind an address, which needs longer to stop than there is time."""
+
+import json
+import os
+import shutil
+import subprocess
+
+import many
+from cases import need
+from group_cases import Groups
+from many import Plan
+from network_cases import ALL, NetworkCase, quiet
+from rig import HERE, TOP, wait_for
+
+ADDRESS = '10.1.0.100'
+ROUNDS = int(os.environ.get('ROUNDS', '1'))
+
+
+def shop(on_quorum_loss='auto'):
+    def groups(folder):
+        shutil.copy(os.path.join(HERE, 'ticker.sh'), folder)
+        return json.dumps({'shop': {'preferred_owners': ['gamma'], 'resources': {
+            'address': {'type': 'ocf:quorumd:address', 'parameters': {'ip': ADDRESS}},
+            'server': {'command': folder + '/ticker.sh', 'needs': 'address', 'on_quorum_loss': on_quorum_loss,
+                       'parameters': {'LOG': folder + '/groups.log', 'STOP_S': 5}}}}})
+    return groups
+
+
+class SuspendCase(NetworkCase):
+    def open(self, _):
+        os.environ['OCF_ROOT'] = os.path.join(TOP, 'build', 'ocf')
+        return Groups(self.plan)
+
+
+def case(sentence, groups):
+    def add(run):
+        ALL.append(SuspendCase(sentence, Plan(3, family=4, groups=groups), run))
+        return run
+    return add
+
+
+def state(node):
+    """(state, node) of the group as this node shows it."""
+    return next(((g['state'], g['node']) for g in (node.status() or {}).get('groups') or []), (None, None))
+
+
+def has_address(node):
+    return ADDRESS in subprocess.run([*node.space.within(), 'ip', '-o', 'address'], capture_output=True, text=True,
+                                     check=True).stdout
+
+
+def owner(rig):
+    """The node that serves, once all are members and the votes rest."""
+    rig.wait_view(sorted(rig.nodes))
+    rig.settle()
+    return wait_for(lambda: next((n for n in rig.nodes.values() if state(n) == ('online', n.name)), None), rig.limit(),
+                    'shop to be online')
+
+
+def wait_suspended(rig, node, since):
+    """ms from the end of its lease until it was harmless."""
+    done, _ = node.wait_line('shop is suspended', rig.limit(), since)
+    over, _ = node.wait_line('ago: the lease is over', rig.limit(), since)
+    need(not has_address(node), 'the address is still there')
+    wait_for(lambda: state(node)[0] == 'suspended', rig.limit(), 'status to say so')
+    return done - over
+
+
+@case('all networks are away: the service is suspended, and resumes as the same process', shop())
+def all_networks_away(rig, note):
+    rig.start_all()
+    for _ in range(ROUNDS):
+        node = owner(rig)
+        cut = rig.cut_all_lans()
+        wait_suspended(rig, node, cut)
+        frozen = rig.now()
+        quiet(rig, frozen, rig.times.takeover, lambda: not rig.said('lives', frozen))
+        mended = rig.mend_all()
+        back = wait_for(lambda t=mended: rig.said('lives', t), rig.limit(), 'the service')[0]
+        need(owner(rig) is node and has_address(node), 'it has moved')
+        note('serves %.0f ms after the mend' % (back.at - mended))
+    need(len(rig.said('start')) == 1 and not rig.said('stop'), 'it was restarted')
+
+
+@case('its node is cut off: the service is suspended, starts elsewhere, and is killed when the node is back', shop())
+def cut_off(rig, note):
+    rig.start_all()
+    for _ in range(ROUNDS):
+        node = owner(rig)
+        cut = rig.isolate(node.number)
+        note('harmless after %.0f ms' % wait_suspended(rig, node, cut))
+        frozen = rig.now()
+        wait_for(lambda t=cut: rig.said('start', t), rig.limit(), 'a start elsewhere')
+        rig.mend_all()
+        node.wait_line('shop is offline$', rig.limit(), frozen)
+        need(not [e for e in rig.said(since=frozen) if e.node == node.name], 'it was thawed')
+        need(not node.find_line(many.OVERDUE), 'the stop was late')
+    need(owner(rig).ctl('group', 'move', 'shop', '--to', node.name)[0] == 0, 'the node is of no use afterwards')
+
+
+@case('on_quorum_loss: stop gives the service its signal, and SIGKILL before the time is over', shop('stop'))
+def by_signal(rig, _):
+    rig.start_all()
+    node = owner(rig)
+    cut = rig.isolate(node.number)
+    wait_for(lambda: rig.said('start', cut), rig.limit(), 'a start elsewhere')
+    need([e.node for e in rig.said('stop')] == [node.name], 'it had no signal')
+    need(not node.find_line('shop is suspended'), 'it was suspended')

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One group at the end of its lease: what is suspended, resumed or killed, and when it counts as harmless. */
+#include "unit.h"
+
+#include "conf/suspension.h"
+#include "ladder_rig.h"
+
+static void begin_suspendable(void)
+{
+	begin_online();
+	w.ladder.rules[DISK].suspend_by = w.ladder.rules[FILES].suspend_by = QD_SUSPEND_FENCE;
+	w.ladder.rules[ADDRESS].suspend_by = QD_SUSPEND_AGENT;
+	w.ladder.rules[SERVICE].suspend_by = QD_SUSPEND_FREEZE;
+}
+
+static void call(void (*order)(struct qd_ladder *, struct qd_mono))
+{
+	w.log[0] = '\0';
+	order(&w.ladder, w.now);
+	take();
+}
+
+static void begin_suspended(void)
+{
+	begin_suspendable();
+	call(qd_ladder_suspend);
+	all_obey();
+}
+
+static void jump(int64_t ms)
+{
+	w.now = qd_mono_add(w.now, qd_span_ms(ms));
+	qd_ladder_look(&w.ladder, w.now);
+	take();
+}
+
+static void harmless_by_proof(void)
+{
+	begin_suspendable();
+	call(qd_ladder_suspend);
+	UNIT_TEXT(w.log, "suspend0 suspend1 suspend2 suspend3");
+	answer(SERVICE, QD_DID_GOOD);
+	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	answer(ADDRESS, QD_DID_GOOD);
+	UNIT_OK(qd_ladder_is_harmless(&w.ladder)); /* the disk may not answer */
+	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+}
+
+static void resumes_in_order(void)
+{
+	begin_suspended();
+	call(qd_ladder_resume);
+	UNIT_TEXT(w.log, "resume0 resume2");
+	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_RESUMES);
+	all_obey();
+	UNIT_TEXT(w.log, "resume0 resume2 resume1 resume3");
+	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_NONE);
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+}
+
+static void no_thaw_without_the_disk(void)
+{
+	begin_suspended();
+	call(qd_ladder_resume);
+	answer(DISK, QD_DID_BAD);
+	all_obey();
+	UNIT_OK(strstr(w.log, "resume3") == NULL);
+	UNIT_OK(strstr(w.log, "end3 stop3") != NULL);
+}
+
+static void a_stop_kills_first(void)
+{
+	begin_suspended();
+	call(qd_ladder_stop);
+	UNIT_TEXT(w.log, "end0 end1 end2 end3 stop3");
+	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
+	call(qd_ladder_resume);
+	all_obey();
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+}
+
+static void a_check_gives_way(void)
+{
+	begin_suspendable();
+	jump(70000);
+	call(qd_ladder_suspend);
+	UNIT_TEXT(w.log, "cancel0 cancel1 cancel2 cancel3");
+	for (uint32_t i = 0; i < RESOURCES; i++)
+		answer(i, QD_DID_BAD);
+	all_obey();
+	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
+	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
+}
+
+static void a_script_stops_the_group(void)
+{
+	begin_suspendable();
+	w.ladder.rules[SERVICE].suspend_by = QD_SUSPEND_NEVER;
+	call(qd_ladder_suspend);
+	UNIT_TEXT(w.log, "stop3");
+	obey(SERVICE);
+	obey(SERVICE);
+	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	obey(ADDRESS);
+	obey(ADDRESS);
+	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
+	call(qd_ladder_hurry);
+	UNIT_TEXT(w.log, ""); /* the unmount takes its time */
+}
+
+static void a_failed_suspension_stops_it(void)
+{
+	begin_suspendable();
+	call(qd_ladder_suspend);
+	answer(ADDRESS, QD_DID_GOOD);
+	answer(SERVICE, QD_DID_BAD);
+	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	UNIT_OK(strstr(w.log, " end3") == NULL && strstr(w.log, "stop3") != NULL);
+	all_obey();
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+}
+
+static void not_for_ever(void)
+{
+	begin_suspended();
+	pass(QD_SUSPENDED_MAX_MS - 1);
+	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	pass(1);
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+}
+
+/* Its stop never ends, nor that of the file system below it. */
+static bool is_abandoned_with(enum qd_suspend_by service)
+{
+	begin_suspendable();
+	w.ladder.rules[SERVICE].suspend_by = service;
+	call(qd_ladder_stop);
+	jump(60000);
+	jump(QD_KILLING_MS);
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STUCK);
+	while (w.at[ADDRESS] != QD_DO_NONE)
+		obey(ADDRESS);
+	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	jump(60000);
+	jump(QD_KILLING_MS);
+	return qd_ladder_is_abandoned(&w.ladder);
+}
+
+static void stuck_and_harmless(void)
+{
+	UNIT_OK(is_abandoned_with(QD_SUSPEND_FREEZE));
+	UNIT_OK(!is_abandoned_with(QD_SUSPEND_NEVER));
+}
+
+static void by_type(void)
+{
+	static const struct {
+		const char *agent;
+		uint64_t needs;
+		enum qd_agent kind;
+		enum qd_on_quorum_loss wish;
+		enum qd_suspend_by by;
+	} rows[] = {
+		{"quorumd:disk", 0, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_FENCE},
+		{"heartbeat:LVM-activate", 1, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_FENCE},
+		{"quorumd:filesystem", 2, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_FENCE},
+		{"heartbeat:Filesystem", 4, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_NEVER},
+		{"quorumd:filesystem", 0, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_NEVER},
+		{"quorumd:filesystem", 1, QD_AGENT_OCF, QD_ON_LOSS_STOP, QD_SUSPEND_NEVER},
+		{"quorumd:address", 0, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_AGENT},
+		{"heartbeat:pgsql", 4, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_NEVER},
+		{"heartbeat:pgsql", 4, QD_AGENT_OCF, QD_ON_LOSS_SUSPEND, QD_SUSPEND_FREEZE},
+		{"/etc/web", 0, QD_AGENT_SCRIPT, QD_ON_LOSS_AUTO, QD_SUSPEND_NEVER},
+		{"/usr/bin/web", 0, QD_AGENT_PROCESS, QD_ON_LOSS_AUTO, QD_SUSPEND_FREEZE},
+		{"/usr/bin/web", 0, QD_AGENT_PROCESS, QD_ON_LOSS_STOP, QD_SUSPEND_NEVER},
+		{"/usr/bin/docker", 0, QD_AGENT_PROCESS, QD_ON_LOSS_AUTO, QD_SUSPEND_NEVER},
+		{"nginx.service", 0, QD_AGENT_SYSTEMD, QD_ON_LOSS_AUTO, QD_SUSPEND_AGENT},
+		{"srv.mount", 0, QD_AGENT_SYSTEMD, QD_ON_LOSS_SUSPEND, QD_SUSPEND_NEVER},
+	};
+	struct qd_table_resource resources[UNIT_COUNT(rows)];
+	char text[1024] = "";
+	uint32_t at = 1;
+	for (uint32_t i = 0; i < UNIT_COUNT(rows); i++) {
+		resources[i] = (struct qd_table_resource){
+			.agent = at,
+			.kind = rows[i].kind,
+			.rule = {.needs = rows[i].needs, .on_quorum_loss = rows[i].wish}};
+		at += (uint32_t)snprintf(text + at, sizeof text - at, "%s", rows[i].agent) + 1;
+	}
+	qd_suspension_choose(resources, UNIT_COUNT(rows), text);
+	for (uint32_t i = 0; i < UNIT_COUNT(rows); i++) {
+		unit_case("row %u, %s", i, rows[i].agent);
+		UNIT_EQUAL(resources[i].rule.suspend_by, rows[i].by);
+	}
+}
+
+static const struct unit_test TESTS[] = {
+	{"a group is harmless when all that no disk fences is proved to be suspended", harmless_by_proof},
+	{"it resumes in the order of its start", resumes_in_order},
+	{"what needs a disk that has another key is killed, not thawed", no_thaw_without_the_disk},
+	{"a stop kills what is suspended, and no resume undoes it", a_stop_kills_first},
+	{"a check that is under way gives way, and is no failure", a_check_gives_way},
+	{"one resource that cannot be suspended stops the group; only the disks take their time",
+	 a_script_stops_the_group},
+	{"a suspension that fails is followed by a stop in order", a_failed_suspension_stops_it},
+	{"a suspension ends with a stop after its limit", not_for_ever},
+	{"nobody waits for a stuck stop of which only killed processes and fenced disks are left",
+	 stuck_and_harmless},
+	{"type, needs and on_quorum_loss say how a resource is suspended", by_type},
+};
+
+int main(void)
+{
+	return unit_run("t_suspension", TESTS, UNIT_COUNT(TESTS));
+}
