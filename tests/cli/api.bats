@@ -8,6 +8,8 @@ setup() {
   load tgt
   load cluster
   SOCK=$BATS_TEST_TMPDIR/n1/run/api.sock
+  # The target's disk and the logs are files. Beside a build their file system stalls for longer than a lease of 600 ms.
+  export RENEW=1s
 }
 
 teardown() {
