@@ -61,7 +61,9 @@ shopt -s nullglob
 lists=(/var/lib/apt/lists/*_Packages*)
 try()
 {
-  apt-get -o DPkg::Lock::Timeout=300 install -y -q --no-install-recommends "${need[@]}" >"$log" 2>&1 </dev/null
+  # Nobody is there to answer dpkg: a file in /etc that is there already stays.
+  apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold install -y -q --no-install-recommends \
+    "${need[@]}" >"$log" 2>&1 </dev/null
 }
 update()
 {
