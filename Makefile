@@ -337,7 +337,7 @@ vm-test: programs deps-test deps-vm
 shipped: $(addprefix $B/$V/,$(PROGRAMS) $(SO)) $(if $(SO),$B/$V/libquorumd.a)
 
 ## deb: the Debian packages, in build/deb
-deb: deps-deb
+deb: deps-build deps-deb
 	@rm -rf $B/deb && mkdir -p $B/deb/quorumd-$(VERSION)
 	@git ls-files -z --cached --others --exclude-standard | xargs -0 cp -a --parents -t $B/deb/quorumd-$(VERSION)
 	@cd $B/deb/quorumd-$(VERSION) && dpkg-buildpackage -b -us -uc
