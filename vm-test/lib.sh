@@ -116,6 +116,11 @@ net_up() {
 
 in_ns() { nsenter --net="/proc/$VM_HOLDER/ns/net" "$@"; }
 link_cut() { in_ns ip link set "$1-$2" nomaster; }
+# links_apart on|off NAME...: these hear each other no more, and everybody else as before
+links_apart() {
+  local name
+  for name in "${@:2}"; do printf "link set $name-%s type bridge_slave isolated $1\n" 0 1; done | in_ns ip -batch -
+}
 link_join() { in_ns ip link set "$1-$2" master "br$2"; }
 
 # --- guests --------------------------------------------------------------------------------------------------------

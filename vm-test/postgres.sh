@@ -70,9 +70,13 @@ pg_begin() {
   pg_client_begin
 }
 
+# pg_write_rows ADDRESS FILE [PORT]: in the background, $! is the client
+pg_write_rows() {
+  nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 "$VM_HERE/rows.py" "$@" >"$2.out" 2>&1 &
+}
+
 pg_client_begin() {
-  nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL \
-    /usr/bin/python3 "$VM_HERE/rows.py" $pg_address "$VM_RUN/rows" >"$VM_RUN/rows.out" 2>&1 &
+  pg_write_rows $pg_address "$VM_RUN/rows"
   pg_client=$!
   need "a client writes" 30 pg_rows_since 0
 }
@@ -155,6 +159,19 @@ pg_gap_since() {
   awk -v since="$1" 'BEGIN { last = since } $1 > since { if ($1 - last > most) { most = $1 - last; end = $1 }; last = $1 }
     END { printf "%.1f", end - since }' "$VM_RUN/rows"
 }
+
+# pg_longest_gap FILE SINCE: the longest time without a row, until now
+pg_longest_gap() {
+  awk -v last="$2" -v now="$EPOCHREALTIME" '$1 > last { if ($1 - last > most) most = $1 - last; last = $1 }
+    END { printf "%.1f", (now - last > most ? now - last : most) }' "$1"
+}
+# pg_one_connection FILE SINCE
+pg_one_connection() { awk -v since="$2" '$1 > since - 1 && !($3 in seen) { seen[$3]; n++ } END { exit n != 1 }' "$1"; }
+pg_at_most() { awk -v is="$1" -v most="$2" 'BEGIN { exit is > most }'; }
+# It ignores SIGTERM, so an unmount has to wait for it.
+pg_shell_in() { guest_exec "$1" "(cd $2 && trap '' TERM && exec sleep 9999) >/dev/null 2>&1 &" >/dev/null; }
+pg_is_over() { [ "$(now_ms)" -gt "$1" ]; }
+pg_server() { guest_exec "$1" "head -n 1 /srv/payroll/pg/postmaster.pid"; }
 
 # shellcheck disable=SC2034  # for cases
 PG_PHASES=(missed quorum taken mounted wait-over address database client)

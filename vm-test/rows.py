@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Writes rows into a database that moves, one after the other, each in its own transaction.
 
-rows.py ADDRESS FILE    until SIGTERM. FILE gets a line "TIME NUMBER" for each row that was acknowledged. In the end all rows
-                        are read: prints how many were acknowledged and how many of those are missing.
+rows.py ADDRESS FILE [PORT]    until SIGTERM. FILE gets a line "TIME NUMBER SERVER" for each row that was acknowledged; SERVER is
+                               the process that has answered, and changes with the connection. In the end all rows are read:
+                               prints how many were acknowledged and how many of those are missing.
 """
 import signal
 import socket
@@ -15,12 +16,12 @@ import psycopg2
 stopped = []
 
 
-def connect(address):
+def connect(address, port):
     """A connection, or None: it is asked for again. libpq itself waits for two seconds at least."""
     try:
-        socket.create_connection((address, 5432), timeout=0.2).close()
-        c = psycopg2.connect(host=address, user="postgres", dbname="postgres", connect_timeout=2, tcp_user_timeout=1000,
-                             keepalives_idle=1, keepalives_interval=1, keepalives_count=1)
+        socket.create_connection((address, port), timeout=0.2).close()
+        c = psycopg2.connect(host=address, port=port, user="postgres", dbname="postgres", connect_timeout=2,
+                             tcp_user_timeout=1000, keepalives_idle=1, keepalives_interval=1, keepalives_count=1)
         c.autocommit = True
         return c
     except (OSError, psycopg2.Error):
@@ -37,18 +38,18 @@ def write(connection, number):
         return False
 
 
-def main(address, file):
+def main(address, file, port="5432"):
     signal.signal(signal.SIGTERM, lambda *_: stopped.append(True))
     connection = None
     number = 0
     with open(file, "w", encoding="ascii", buffering=1) as log:
         while not stopped or connection is None:
-            connection = connection or connect(address)
+            connection = connection or connect(address, int(port))
             if connection is None:
                 time.sleep(0.2)
             elif write(connection, number + 1):
                 number += 1
-                log.write("%.3f %d\n" % (time.time(), number))
+                log.write("%.3f %d %d\n" % (time.time(), number, connection.get_backend_pid()))
             else:
                 connection.close()
                 connection = None
