@@ -261,6 +261,8 @@ static uint32_t own_flags(const struct qd_cluster_turn *t)
 		flags |= QD_NEWS_LEAVING;
 	if (c->condition.bad_config)
 		flags |= QD_NEWS_UNFIT;
+	if (c->condition.store != QD_STORE_OK)
+		flags |= c->condition.store == QD_STORE_FULL ? QD_NEWS_FULL : QD_NEWS_UNWRITABLE;
 	if (qd_extra_held(c) != 0)
 		flags |= QD_NEWS_HOLDS;
 	if (t->runs)

@@ -155,7 +155,7 @@ static bool can_be_heir(const struct qd_cluster *c, uint32_t id)
 {
 	const struct qd_member *m = &c->members[id - 1];
 	const uint32_t unfit = QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY | QD_NEWS_STUCK | QD_NEWS_HELD |
-			       QD_NEWS_NO_VOTE; /* it might never have its turn */
+			       QD_NEWS_NO_VOTE | QD_NEWS_UNWRITABLE; /* it might never have its turn */
 	return qd_set_has(c->lead.view.members & c->kept.head.votes.nodes, id) && id != c->config.node_id &&
 	       m->heard && m->news_known && (m->news.flags & unfit) == 0 &&
 	       m->news.promised <= c->lead.view.epoch; /* else it follows no more */
@@ -267,6 +267,18 @@ static bool can_be_done(const struct qd_cluster *c)
 	       !QD_RULE(DOOMED_CHANGE);
 }
 
+/* It could not keep a change, would drop out for that, and stop what runs there. */
+static bool has_unwritable(const struct qd_cluster *c)
+{
+	const uint64_t members = c->lead.view.members & c->hears;
+	for (uint32_t id = qd_set_next(members, 0); id != 0; id = qd_set_next(members, id)) {
+		const uint32_t flags = id == c->config.node_id ? c->flags : c->members[id - 1].news.flags;
+		if ((flags & (QD_NEWS_UNWRITABLE | QD_NEWS_LEAVING)) == QD_NEWS_UNWRITABLE)
+			return QD_RULE(VOTES_SPARE_STORE);
+	}
+	return false;
+}
+
 static void dynamic_think(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
@@ -276,7 +288,7 @@ static void dynamic_think(struct qd_cluster_turn *t)
 	c->lead.stable_since = t->now; /* looked at; again after another T */
 	c->lead.leaving_look = qd_mono_add(t->now, qd_span_ms(QD_LEAVING_LOOK_MS));
 	if (qd_votes_equal(&next, &c->kept.head.votes) ||
-	    !qd_votes_quorate(&next, who_stays(c), qd_extra_held(c)) || !can_be_done(c))
+	    !qd_votes_quorate(&next, who_stays(c), qd_extra_held(c)) || !can_be_done(c) || has_unwritable(c))
 		return;
 	qd_change_begin(t, &next, NULL);
 }

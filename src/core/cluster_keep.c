@@ -39,6 +39,9 @@ void qd_keep_think(struct qd_cluster_turn *t)
 	qd_assert(qd_tag_compare(c->want.head.tag, c->kept.head.tag) >= 0 || !QD_RULE(TAG_RISES));
 	c->keep_open = true;
 	c->keep_since = t->now;
+	/* As if it had failed already: the others make their view without waiting for a store that hangs. */
+	if ((c->flags & QD_NEWS_UNWRITABLE) != 0 && QD_RULE(STUCK_AT_ONCE))
+		c->keep_after = t->now;
 	c->keeping = c->want;
 	t->out->keep = c->want;
 	struct qd_action *action = &t->out->list[t->out->count++];
@@ -118,7 +121,7 @@ struct qd_mono qd_keep_deadline(const struct qd_cluster *c)
 {
 	struct qd_mono d = QD_NEVER;
 	if (c->keep_open && (c->flags & QD_NEWS_STUCK) == 0)
-		d = qd_mono_add(c->keep_since, qd_span_ms(QD_KEEP_STUCK_MS));
+		d = qd_mono_min(c->keep_after, qd_mono_add(c->keep_since, qd_span_ms(QD_KEEP_STUCK_MS)));
 	if (!c->keep_open && is_due(c))
 		d = qd_mono_is_never(c->keep_after) ? QD_MONO_ZERO : c->keep_after;
 	return d;

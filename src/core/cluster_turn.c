@@ -306,10 +306,23 @@ static uint64_t who_counts(const struct qd_cluster *c)
 	return set;
 }
 
+/* Who promises gives up its view, which may still work: not for one that too few could keep. */
+static uint64_t who_could_keep(const struct qd_cluster *c)
+{
+	uint64_t set = c->set;
+	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
+		if ((flags_of(c, id) & QD_NEWS_UNWRITABLE) != 0 && QD_RULE(DOOMED_STORE))
+			set &= ~qd_set_of(id);
+	return set;
+}
+
 bool qd_turn_could_be_quorate(const struct qd_cluster *c)
 {
 	const uint32_t extras = qd_extra_held(c) | qd_extra_gettable(c);
-	return !knows_newest(c) || qd_head_quorate(&c->kept.head, who_counts(c), extras);
+	const uint64_t able = who_could_keep(c);
+	if (!knows_newest(c)) /* a leader can count them */
+		return able == c->set || leader_heard(c, c->set) == 0;
+	return qd_head_quorate(&c->kept.head, who_counts(c) & able, extras);
 }
 
 /* Somebody still waits for this node's last proposal, and it can make no other: that one may, with a disk or witness that is

@@ -7,6 +7,7 @@
 #include "core/head.h"
 #include "core/link.h"
 #include "core/op.h"
+#include "core/store_health.h"
 #include "core/times.h"
 #include "core/witness_msg.h"
 
@@ -35,10 +36,11 @@ enum qd_event_kind {
 	QD_EVENT_KIND_COUNT,
 };
 
-/* What the driver finds wrong with this machine. All false until it says otherwise. */
+/* What the driver finds wrong with this machine. All zeros until it says otherwise. */
 struct qd_condition {
 	bool no_carrier; /* on every network of the cluster */
 	bool bad_config; /* the configuration in force cannot be used here */
+	enum qd_store_health store;
 };
 
 enum qd_group_report {

@@ -444,7 +444,7 @@ uint32_t qd_links_flags(const struct qd_links *l, uint32_t id)
 {
 	uint32_t flags = QD_NEWS_FLAGS_ALL;
 	if ((l->peers[id - 1].features & QD_FEATURE_CONDITION) == 0 && QD_RULE(FLAGS_BY_FEATURE))
-		flags &= ~(uint32_t)QD_NEWS_UNFIT;
+		flags &= ~(uint32_t)QD_NEWS_OF_CONDITION;
 	return flags;
 }
 

@@ -59,14 +59,18 @@ enum qd_news_flag {
 	/* It proposes the epoch that it promised, has the promises of all, and needs the disk or the witness now. */
 	QD_NEWS_GATHERED = 1u << 8,
 	QD_NEWS_UNFIT = 1u << 9, /* it cannot use the configuration in force; with QD_FEATURE_CONDITION */
-	QD_NEWS_FLAGS_ALL = (1u << 10) - 1,
+	/* By the last probe of its store; they decide nothing about the view that it is in. With QD_FEATURE_CONDITION. */
+	QD_NEWS_UNWRITABLE = 1u << 10, /* it could keep no promise */
+	QD_NEWS_FULL = 1u << 11,       /* it could keep a promise, but takes no new configuration */
+	QD_NEWS_OF_CONDITION = QD_NEWS_UNFIT | QD_NEWS_UNWRITABLE | QD_NEWS_FULL,
+	QD_NEWS_FLAGS_ALL = (1u << 12) - 1,
 };
 
 /* What a program knows beyond format 1 as it was first released. A decoder refuses a packet with anything that it does not
  * know, so such things go only to a node that has named the feature. Unknown features are ignored. */
 enum qd_feature {
 	QD_FEATURE_CONDITION =
-		1u << 0,	     /* QD_NEWS_UNFIT; and it minds its carrier at the disk and the witness */
+		1u << 0, /* QD_NEWS_OF_CONDITION; it minds its carrier at the disk and the witness */
 	QD_FEATURES = (1u << 1) - 1, /* of this program */
 };
 

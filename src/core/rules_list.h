@@ -88,6 +88,9 @@
 	X(KEEP_GIVES_UP, "M.3", "a store waits for ever for a text whose leader is gone")                    \
 	X(TEXT_GONE, "M.3", "a node that misses a text keeps no promise after its leader's death")           \
 	X(FALLEN_MEMBER, "M.3", "a leader does not take a member in again that lost its view")               \
+	X(DOOMED_STORE, "M.3", "a view that works is given up for one that too few can store")               \
+	X(STUCK_AT_ONCE, "M.3", "a new view waits for a store that is known to hang")                        \
+	X(VOTES_SPARE_STORE, "M.3", "dynamic votes push out a member that cannot store them")                \
 	X(DOOMED_SET, "M.3", "a set whose votes do not count proposes views for ever")                       \
 	X(DOOMED_CHANGE, "M.7", "dynamic votes begin a change that the old majority cannot let be done")     \
 	X(IDLE_HOLDER, "M.6", "a node that may not propose keeps the disk from the others")                  \

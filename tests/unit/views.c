@@ -76,6 +76,8 @@ static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 		}
 		return;
 	case QD_ACTION_KEEP:
+		if (n->store_hangs)
+			return;
 		i = post(w, VW_KEPT, id, id, VW_STORE_US);
 		i->life = n->life;
 		i->u.kept.turn = a->u.keep.turn;

@@ -69,11 +69,12 @@ struct vw_node {
 	uint64_t epoch;
 	bool runs;
 	bool off;
-	bool sticks;  /* no stop ends, and no reset comes */
-	bool prevent; /* its operator starts it with prevent quorum */
-	bool older;   /* on the wire it is of a release without features */
-	bool serves;  /* with `has_groups`: some run here */
-	bool lapsed;  /* and did so when the lease ended */
+	bool sticks;	  /* no stop ends, and no reset comes */
+	bool store_hangs; /* no write that begins now ever ends */
+	bool prevent;	  /* its operator starts it with prevent quorum */
+	bool older;	  /* on the wire it is of a release without features */
+	bool serves;	  /* with `has_groups`: some run here */
+	bool lapsed;	  /* and did so when the lease ended */
 	int64_t stop_ms;
 	enum qd_reply reply;
 	bool replied;

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the last probe of a node's own store found (docs/KEPT.md). Pure. */
+#ifndef QD_CORE_STORE_HEALTH_H
+#define QD_CORE_STORE_HEALTH_H
+
+enum qd_store_health {
+	QD_STORE_OK = 0,
+	QD_STORE_FULL,	     /* it takes a promise, but no new configuration */
+	QD_STORE_UNWRITABLE, /* it takes nothing, or does not answer */
+	QD_STORE_HEALTH_COUNT,
+};
+
+#endif
