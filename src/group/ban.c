@@ -8,7 +8,9 @@ void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
 	struct qd_bans *b = &s->bans;
 	const uint32_t node = s->shown.node;
 	const enum qd_group_is is = (enum qd_group_is)s->shown.is;
-	if (qd_group_is_given_up((enum qd_group_why)s->shown.why) || (node != 0 && node != b->last))
+	if (qd_group_is_given_up((enum qd_group_why)s->shown.why))
+		*b = (struct qd_bans){0}; /* all have had their turn, also those that this node has not seen */
+	if (node != 0 && node != b->last)
 		b->last = 0;
 	if (node == 0 || is != QD_GROUP_IS_ONLINE)
 		b->online = false;
@@ -28,8 +30,9 @@ void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
 void qd_ban_ended(struct qd_group_slot *s)
 {
 	struct qd_bans *b = &s->bans;
+	/* One that is gone may have given it up first, and come back. */
 	if (b->last != 0 && !qd_set_has(s->lead.gave_up, b->last))
-		b->stale = qd_set_all();
+		b->stale = qd_set_all() & ~qd_set_of(b->last);
 	b->last = 0;
 }
 

@@ -173,6 +173,16 @@ static void it_is_tried_once(void)
 
 static void what_has_just_failed_everywhere_stays_down(void)
 {
+	unit_case("its only owner fails while it is away");
+	describe(1);
+	configure(up_to(A));
+	UNIT_EQUAL(node_of(0), A);
+	view(0);
+	UNIT_EQUAL(node_of(0), 0);
+	w.at[A][0] = (struct copy){.is = QD_GROUP_IS_FAILED, .token = w.at[A][0].token, .banned = true};
+	view(up_to(A));
+	UNIT_EQUAL(node_of(0), 0);
+	unit_case("one after the other");
 	fails_on_a_and_runs_on_b(100);
 	w.at[A][0].broken = false;
 	w.at[B][0].broken = true;
