@@ -183,6 +183,7 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 	}
 	degraded = qd_json_warn_cluster(s, warnings) || degraded;
 	degraded = qd_json_warn_groups(g, warnings) || degraded;
+	qd_json_warn_slow_stop(s, g, warnings);
 	degraded = qd_json_warn_standby(s, g, warnings) || degraded;
 	if (a->capabilities_known && !a->aptpl)
 		qd_json_warn(
@@ -208,7 +209,8 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 	}
 	if (a->state == QD_ARB_RESET || s->group.state == QD_GROUP_UNKNOWN) {
 		qd_json_warn(warnings, "reset",
-			     "The group could not be stopped: this machine must be reset.");
+			     "A group was not stopped in time, and may run on another node, too: stop it by "
+			     "hand, or reset this machine.");
 		degraded = true;
 	}
 	if (s->reset.why[0] != '\0' && s->awaits[0] == '\0') {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Groups and their resources in the documents. */
 #include "api/json_parts.h"
+#include "api/why_suspension.h"
 #include "api/metrics.h"
 #include "api/why.h"
 
@@ -200,13 +201,17 @@ static json_t *short_of(const struct qd_control_snapshot *s, const struct qd_con
 	const struct qd_table_group *t = group_of(g, i);
 	const int64_t since = g->list[i].since_unix_ms;
 	char why[QD_WHY_TEXT_MAX];
+	char twice[QD_WHY_TEXT_MAX] = "";
 	short_reason(s, g, i, why, sizeof(why));
-	return json_pack("{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o,s:o,s:o}", "name", text_of(g, t->name), "state",
-			 state_of(g, i), "node", name_or_null(s, qd_control_group_node(g, i)), "why", why,
-			 "wanted", t->wanted != 0 ? "online" : "offline", "good", qd_why_group_is_good(g, i),
-			 "since_unix_ms", since > 0 ? json_integer(since) : json_null(), "failures",
-			 failures_of(s, g, i, UINT32_MAX), "farm", text_or_null(text_of(g, t->farm)),
-			 "standby", qd_json_standby(s, g, i));
+	(void)qd_why_could_run_twice(s, g, i, twice, sizeof(twice)); /* "": it could not */
+	return json_pack(
+		"{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o,s:o,s:o,s:s,s:o}", "name", text_of(g, t->name), "state",
+		state_of(g, i), "node", name_or_null(s, qd_control_group_node(g, i)), "why", why, "wanted",
+		t->wanted != 0 ? "online" : "offline", "good", qd_why_group_is_good(g, i), "since_unix_ms",
+		since > 0 ? json_integer(since) : json_null(), "failures", failures_of(s, g, i, UINT32_MAX),
+		"farm", text_or_null(text_of(g, t->farm)), "standby", qd_json_standby(s, g, i),
+		"on_quorum_loss", qd_why_stopped_for(g, i) != NULL ? "stop" : "suspend", "could_run_twice",
+		text_or_null(twice));
 }
 
 static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)
@@ -290,6 +295,19 @@ json_t *qd_json_groups_short(const struct qd_control_snapshot *s, const struct q
 	for (uint32_t i = 0; i < count_of(g); i++)
 		(void)json_array_append_new(list, short_of(s, g, i)); /* as above */
 	return list;
+}
+
+/* The first one says it for all: the fix is mostly the same. */
+void qd_json_warn_slow_stop(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			    json_t *warnings)
+{
+	char text[QD_WHY_TEXT_MAX];
+	for (uint32_t i = 0; i < count_of(g); i++) {
+		if (qd_why_could_run_twice(s, g, i, text, sizeof(text))) {
+			qd_json_warn(warnings, "slow-stop", text);
+			return;
+		}
+	}
 }
 
 bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings)

@@ -52,6 +52,8 @@ const char *qd_json_level(enum qd_trace_level level);
 /* json_groups.c: name, state, node, whether it is wanted and as it is wanted, of each. */
 json_t *qd_json_groups_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
 bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings);
+void qd_json_warn_slow_stop(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			    json_t *warnings);
 
 /* json_standby.c: of group i, the nodes by what they say; warnings, as above; sentences for "why". */
 json_t *qd_json_standby(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i);

@@ -332,7 +332,12 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 	const enum qd_group_is is = qd_control_group_state(g, i);
 	to[0] = '\0';
 	const bool good = qd_why_group_is_good(g, i);
-	if (!good && (node != 0 || is == QD_GROUP_IS_STUCK))
+	if (a.state->suspended != 0)
+		say(&a,
+		    "Group %s is suspended here, for want of quorum. It resumes with it, unless another node "
+		    "was given the group meanwhile.",
+		    a.name);
+	else if (!good && (node != 0 || is == QD_GROUP_IS_STUCK))
 		say_state(&a, is, node);
 	else if (!good && !s->views.quorate)
 		say(&a, "Group %s does not run here: there is no quorum.", a.name);

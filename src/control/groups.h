@@ -22,8 +22,9 @@ struct qd_control_group {
 	enum qd_group_is here; /* on this node */
 	uint32_t
 		told_by; /* node that the resources, `culprit` and `reason` are about: where the group is, or this one */
-	struct qd_span held_for; /* this node gave it up, and is not chosen for so long */
-	uint32_t culprit;	 /* resource that `reason` is about; UINT32_MAX: none in particular */
+	struct qd_span stop_took; /* the last time on this node, until it was harmless */
+	struct qd_span held_for;  /* this node gave it up, and is not chosen for so long */
+	uint32_t culprit;	  /* resource that `reason` is about; UINT32_MAX: none in particular */
 	char reason[QD_GROUP_REASON_MAX];    /* what that node's runner said last of it; "": nothing */
 	uint8_t resources[QD_RESOURCES_MAX]; /* enum qd_resource_state */
 	uint32_t suspended;		     /* 1: on this node, until it has quorum again */

@@ -422,6 +422,7 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 		to->why = QD_WHY_UNSAID;
 	to->token = s->mine ? s->token : s->shown.token; /* a new leader has not heard of it yet */
 	to->here = s->is;
+	to->stop_took = s->stop_took;
 	/* Without a view nobody tells how it is elsewhere; a moment between two views is none without. */
 	if (g->groups.right.leader == 0 && !g->groups.right.held) {
 		const bool none = s->is == QD_GROUP_IS_OFFLINE || s->is == QD_GROUP_IS_FAILED;

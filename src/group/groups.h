@@ -151,6 +151,8 @@ struct qd_group_slot {
 	bool harmless;		   /* by the runner's word: another node may start it */
 	bool abandoned;		   /* the same: it is stuck, and nobody has to wait for that */
 	uint64_t breaks;	   /* of the right, when it was named */
+	struct qd_mono halted_at;  /* while it was online, and it is not harmless yet; 0 */
+	struct qd_span stop_took;  /* from there until it was, the last time; for people */
 	struct qd_mono barred_until;
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */

@@ -24,6 +24,7 @@ static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool 
 {
 	if (!order(t, s, run, false))
 		return;
+	s->halted_at = !run && s->is == QD_GROUP_IS_ONLINE ? t->now : QD_MONO_ZERO;
 	s->pause = QD_PAUSE_NONE;
 	s->ordered = run;
 	s->again = false;
@@ -123,6 +124,10 @@ void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const stru
 	if (s->pause == QD_PAUSE_SUSPENDED && !qd_group_is_active(is))
 		s->mine = false; /* the runner stops it instead */
 	s->pause = pause;
+	if (s->harmless && s->halted_at.ns != 0) {
+		s->stop_took = qd_mono_sub(t->now, s->halted_at);
+		s->halted_at = QD_MONO_ZERO;
+	}
 }
 
 void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_is is, uint64_t turn)

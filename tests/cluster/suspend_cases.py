@@ -107,3 +107,27 @@ def by_signal(rig, _):
     wait_for(lambda: rig.said('start', cut), rig.limit(), 'a start elsewhere')
     need([e.node for e in rig.said('stop')] == [node.name], 'it had no signal')
     need(not node.find_line('shop is suspended'), 'it was suspended')
+
+
+def slow_script(folder):
+    """Like a container, what it starts is no child of it: no SIGKILL ends that."""
+    with open(folder + '/slow', 'w', encoding='utf-8') as script:
+        script.write('#!/bin/sh\nup=%s/up.$QUORUMD_NODE\ncase $1 in\nstart) touch $up ;;\n'
+                     'stop) while [ -e $up.hold ]; do sleep 0.1; done; rm -f $up ;;\nmonitor) [ -e $up ] ;;\nesac\n' % folder)
+    os.chmod(folder + '/slow', 0o755)
+    return json.dumps({'shop': {'script': folder + '/slow', 'preferred_owners': ['gamma']}})
+
+
+@case('a stop that is later than the lease: the node is of use again after it, and says that the group could run twice', slow_script)
+def late_stop(rig, _):
+    rig.start_all()
+    node = owner(rig)
+    hold = '%s/up.%s.hold' % (rig.folder, node.name)
+    open(hold, 'w', encoding='utf-8').close()
+    cut = rig.cut_all_lans()
+    node.wait_line(many.OVERDUE, rig.limit(), cut)
+    rig.mend_all()
+    os.unlink(hold)
+    need(owner(rig).ctl('group', 'move', 'shop', '--to', node.name)[0] == 0, 'the node is out of service')
+    for words in (['status'], ['plan'], ['validate', 'cluster', '--config', node.folder + '/quorumd.yaml']):
+        need('shop could run twice' in ' '.join(node.ctl(*words)[1].split()), '%s does not say it' % words[0])

@@ -263,7 +263,9 @@ static int ask_all(void)
 		status = qd_question_ask(COMMAND, &questions[DISK], NULL);
 	if (status == 0 && questions[DISK].answer == NULL)
 		status = qd_question_ask(COMMAND, &questions[WITNESS], NULL);
-	return status == 0 ? qd_question_ask(COMMAND, &questions[WATCHDOG], NULL) : status;
+	return status == 0 ? qd_question_ask(COMMAND, &questions[WATCHDOG],
+					     access("/dev/watchdog", F_OK) == 0 ? "required" : NULL)
+			   : status;
 }
 
 static int take_usual(void)

@@ -106,6 +106,7 @@ static void print_keys(const json_t *all, const json_t *g)
 	print_related("apart", json_object_get(g, "apart"));
 	print_related("after", json_object_get(g, "after"));
 	print_related("together", json_object_get(g, "together"));
+	(void)printf("\n  on quorum loss: %s", qd_status_text(g, "on_quorum_loss"));
 	(void)printf("\n  leader   %s\n", qd_status_text(all, "leader"));
 }
 

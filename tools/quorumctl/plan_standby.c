@@ -66,6 +66,18 @@ static void note_unknown(const struct qd_case *c, uint32_t node, json_t *notes)
 		add(notes, "%s has not confirmed that it could start %s.", c->conf->nodes[node].name, first);
 }
 
+/* A node that is cut off looks dead to the others. */
+static void note_slow_stop(const struct qd_facts *f, json_t *notes)
+{
+	for (uint32_t i = 0; i < f->config.groups->group_count; i++) {
+		const char *text = json_string_value(json_object_get(f->groups[i].shown, "could_run_twice"));
+		if (text != NULL) {
+			(void)json_array_append_new(notes, qd_document_text(text));
+			return;
+		}
+	}
+}
+
 enum qd_case_answer qd_case_standby(const struct qd_case *c, json_t *notes)
 {
 	enum qd_case_answer fits = QD_CASE_YES;
@@ -94,5 +106,6 @@ enum qd_case_answer qd_case_standby(const struct qd_case *c, json_t *notes)
 	}
 	for (uint32_t id = qd_set_next(c->members, 0); id != 0; id = qd_set_next(c->members, id))
 		note_unknown(c, id, notes);
+	note_slow_stop(c->facts, notes);
 	return fits;
 }

@@ -15,6 +15,7 @@ groups:
       database:
         type: ocf:heartbeat:pgsql
         needs: [files, address]
+        on_quorum_loss: suspend  # its processes are all there is to it
         start_timeout: 15m  # after a crash it replays its log first
         parameters:
           pgctl: /usr/lib/postgresql/15/bin/pg_ctl
