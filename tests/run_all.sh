@@ -42,6 +42,8 @@ stage sim pool "tests/run_sim.sh seeds $seeds"
 stage sim-cluster pool "tests/run_sim.sh cluster $((seeds / 33))"
 stage sim-share pool "tests/run_sim.sh share $((seeds / 100))"
 stage sim-farm pool "tests/run_sim.sh farm $(((seeds + 999) / 1000))"
+stage sim-death pool "tests/run_sim.sh death $((seeds / 10))"
+stage sim-permits pool "tests/run_sim.sh permits $((seeds / 50))"
 stage sim-groups pool "tests/run_sim.sh groups $((seeds / 100))"
 stage conform-model pool 'CONFORM=build/gcc/conform tests/conform/run model'
 stage cluster waits 'make -s cluster'

@@ -6,6 +6,8 @@
 #                  share N     the same, with the witness on a share wherever there is one
 #                  groups N    the same, with groups that depend on each other
 #                  farm N      the same, with a farm beside other groups
+#                  death N     N calm clusters with groups, in which one node dies
+#                  permits N   N schedules of two voters and a tiebreaker, with faults in bursts
 #                  digest N    N schedules before one disk, and a tenth of N of whole clusters, end in the same digests
 #                              built by gcc, by clang and with rules that can be switched off, and when run again; the
 #                              clusters also with --every-step
@@ -127,8 +129,10 @@ cluster) exec build/mutants/sim --mode cluster --seeds 1.."$count" --keep-going 
 share) exec build/mutants/sim --mode cluster --share --seeds 1.."$count" --keep-going --coverage ;;
 farm) exec build/mutants/sim --mode cluster --groups --farm --seeds 1.."$count" --keep-going ;;
 groups) exec build/mutants/sim --mode cluster --groups --relations --seeds 1.."$count" --keep-going --coverage ;;
+death) exec build/mutants/sim --one-death --seeds 1.."$count" --keep-going ;;
+permits) exec build/mutants/sim --permits --seeds 1.."$count" --keep-going ;;
 mutants | shrink | digest) ;;
-*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|farm|digest|mutants|shrink [N]" >&2; exit 64 ;;
+*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|farm|death|permits|digest|mutants|shrink [N]" >&2; exit 64 ;;
 esac
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

@@ -192,7 +192,7 @@ static void learn_refusal(struct qd_turn *t)
 	const enum qd_step s = a->batch.step;
 	const bool registers = s == QD_STEP_HEIR_REGISTER || s == QD_STEP_TAKE_REGISTER ||
 			       s == QD_STEP_LAST_ROUND || s == QD_STEP_ROUND || s == QD_STEP_REREGISTER ||
-			       s == QD_STEP_STILL;
+			       s == QD_STEP_STILL || s == QD_STEP_NOTE;
 	const bool preempts = (s == QD_STEP_STRIKE && !a->taking.by_reserve) || s == QD_STEP_CLEAN ||
 			      s == QD_STEP_REPREEMPT || s == QD_STEP_SCRUB;
 	if (preempts && !a->no_abort) {

@@ -178,6 +178,8 @@ static void heir_keys_read(struct qd_turn *t, const struct qd_batch *b)
 	if (qd_key_is_none(key))
 		return;
 	/* The heir's REGISTER moved PRGENERATION; that needs no scrubbing. */
+	if (b->keys_generation != a->own.generation)
+		a->own.disturbed = t->now;
 	a->own.generation = b->keys_generation;
 	if (t->config->has_cluster) {
 		a->own.answered = a->own.probed;

@@ -148,6 +148,16 @@ void qd_place_done(struct qd_turn *t, const struct qd_batch *b);
 /* The disk says that a later start, which was not this machine's, has this node's place. */
 bool qd_place_is_lost(const struct qd_turn *t);
 
+/* --- arbiter_survivor.c ------------------------------------------------------------------------------------- */
+void qd_evidence_show(const struct qd_node *n, struct qd_disk_evidence *out);
+/* True: a batch has begun. */
+bool qd_note_think(struct qd_turn *t);
+void qd_note_done(struct qd_turn *t, const struct qd_batch *b);
+/* A look was answered. `unbroken`: nothing says that the target has restarted since the one before. */
+void qd_note_polled(struct qd_turn *t, const struct qd_batch *b, bool unbroken);
+void qd_revoke_think(struct qd_turn *t);
+bool qd_revoke_is_due(const struct qd_node *n); /* a round is, at once */
+
 /* --- arbiter_leave.c ---------------------------------------------------------------------------------------- */
 void qd_leave_stop(struct qd_turn *t); /* begin to stop; the caller traced why */
 void qd_leave_release(struct qd_turn *t);

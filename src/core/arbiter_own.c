@@ -32,6 +32,7 @@ void qd_own_enter(struct qd_turn *t, struct qd_mono round_start)
 	qd_arb_move(t, QD_ARB_OWNER);
 	a->hold = QD_HOLD_NONE;
 	a->heir_mode = false;
+	a->own.disturbed = t->now;
 	a->own.next_round = qd_mono_add(round_start, t->times->renew);
 	qd_lease_end(&t->node->lease);
 	renew(t, round_start);
@@ -75,8 +76,10 @@ void qd_own_good_round(struct qd_turn *t, const struct qd_batch *b)
 	qd_own_settle_round(a, qd_mono_before(t->now, a->own.next_round));
 	qd_watch_saw(t, b);
 	/* The REGISTER of this round is one; whatever else moved PRGENERATION was not counted as ours. */
-	if (b->reservation.generation != a->own.generation + 1)
+	if (b->reservation.generation != a->own.generation + 1) {
 		a->own.scrub = true;
+		a->own.disturbed = t->now;
+	}
 	a->own.generation = b->reservation.generation;
 	a->own.need_check = false;
 	a->observe = false;
@@ -220,6 +223,8 @@ void qd_own_done(struct qd_turn *t, const struct qd_batch *b)
 		qd_recover_done(t, b);
 	} else if (b->step == QD_STEP_SCRUB_KEYS) {
 		a->own.scrub = !qd_batch_all_good(b);
+		if (b->keys_generation != a->own.generation)
+			a->own.disturbed = t->now;
 		if (!a->own.scrub)
 			a->own.generation = b->keys_generation;
 		else
@@ -308,6 +313,8 @@ static bool mind_the_slots(struct qd_turn *t, uint32_t path)
 /* Views may want one before its time. */
 static struct qd_mono next_round(const struct qd_node *n)
 {
+	if (qd_revoke_is_due(n))
+		return n->now;
 	const bool wanted = n->config.has_cluster && qd_mono_before(n->lease.start, n->gate.round_from);
 	return wanted ? qd_mono_min(n->arbiter.own.next_round, n->gate.round_from)
 		      : n->arbiter.own.next_round;
@@ -321,6 +328,7 @@ void qd_own_think(struct qd_turn *t)
 	if (a->state != QD_ARB_OWNER)
 		return;
 	mind_the_gate(t);
+	qd_revoke_think(t);
 	qd_handover_probe(t);
 	if (a->shutdown && qd_arb_disk_is_free(t) && qd_own_wait_is_over(t) && qd_batch_idle(a)) {
 		qd_leave_release(t);

@@ -115,6 +115,7 @@ static void judge(struct qd_turn *t, const struct qd_batch *b)
 
 	a->own.generation = b->keys_generation;
 	a->own.scrub = true;
+	a->own.disturbed = t->now;
 	a->keys_next = a->keys_count; /* scrubbing begins with keys read after the recovery */
 	if (a->newest.epoch > a->own.epoch && QD_RULE(RECORD_NEWER_STOPS)) {
 		qd_arb_trace(t, QD_TRACE_LOST_RECORD, a->newest.epoch, a->own.epoch, 0);

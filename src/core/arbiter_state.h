@@ -54,6 +54,8 @@ enum qd_step {
 	QD_STEP_READ_SLOTS, /* both configuration slots */
 	QD_STEP_WRITE_SLOTS,
 	QD_STEP_PLACE, /* READ records, then WRITE that of a node whose place another start has */
+	/* standby, with views */
+	QD_STEP_NOTE, /* REGISTER AND IGNORE: this node is about to extend its lease */
 	QD_STEP_COUNT,
 };
 
@@ -118,10 +120,11 @@ struct qd_owning {
 	struct qd_mono next_round;
 	struct qd_mono next_check;
 	bool need_check;
-	bool scrub;	     /* PRGENERATION moved by other hands: READ KEYS */
-	uint32_t attentions; /* checks in a row that ended in a unit attention */
-	uint32_t bad_rounds; /* in a row */
-	bool passed_on;	     /* the last one went down with its path, and is not counted yet */
+	bool scrub;		  /* PRGENERATION moved by other hands: READ KEYS */
+	struct qd_mono disturbed; /* when that was found last, or could not be ruled out */
+	uint32_t attentions;	  /* checks in a row that ended in a unit attention */
+	uint32_t bad_rounds;	  /* in a row */
+	bool passed_on;		  /* the last one went down with its path, and is not counted yet */
 	uint32_t refused; /* REGISTERs naming the present holder that conflicted: this nexus is another one */
 	uint32_t generation;	     /* as of the last answer */
 	struct qd_mono next_extra;   /* scrubbing and still keys that failed are tried again from here on */
@@ -186,9 +189,12 @@ struct qd_arbiter {
 	struct qd_mono take_after; /* no takeover begins before this */
 	uint32_t own_node_beats;   /* new keys of our node id that we did not send: a copied identity */
 	struct qd_mono next_look;
-	struct qd_mono look_after; /* not before this, whatever is due: the last one failed */
-	struct qd_span jitter;	   /* added to W before an unreserved disk is taken */
-	uint32_t reserve_failures; /* in a row: the jitter's range doubles with each */
+	struct qd_mono look_after;  /* not before this, whatever is due: the last one failed */
+	struct qd_span jitter;	    /* added to W before an unreserved disk is taken */
+	uint32_t reserve_failures;  /* in a row: the jitter's range doubles with each */
+	struct qd_mono watched;	    /* the disk, without a break since then */
+	struct qd_mono note_sent;   /* of the last note that was answered */
+	struct qd_mono note_polled; /* the same, as of the last look */
 	bool heir_mode;
 	uint64_t heir_epoch; /* the offer that heir mode answers, or answered */
 	uint64_t heir_turn;

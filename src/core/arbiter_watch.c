@@ -69,6 +69,7 @@ void qd_watch_saw(struct qd_turn *t, const struct qd_batch *b)
 
 	if (!continuous || !s->known)
 		a->own_node_beats = 0; /* a target that restarted may show old keys of ours */
+	qd_note_polled(t, b, s->known && continuous && !missed);
 	if (!same || moved || restart)
 		sight_is_new(t, r, continuous && s->known && !same);
 	const bool beat = s->known && r->held && !same; /* made after the look before this one began */
@@ -436,6 +437,8 @@ void qd_watch_done(struct qd_turn *t, const struct qd_batch *b)
 		consider(t);
 	} else if (b->step == QD_STEP_HEIR_REGISTER) {
 		a->next_look = t->now;
+	} else if (b->step == QD_STEP_NOTE) {
+		qd_note_done(t, b);
 	}
 	/* UNREGISTER: qd_batch_learn() did it all */
 }
@@ -498,6 +501,8 @@ void qd_watch_think(struct qd_turn *t)
 		a->hold = a->paths[0].disk == QD_DISK_OK ? QD_HOLD_NO_PATH : QD_HOLD_WRONG_DISK;
 		return;
 	}
+	if (qd_note_think(t))
+		return;
 	if (qd_mono_reached(t->now, look_at(t->node))) {
 		qd_batch_begin(t, QD_STEP_LOOK, a->look_path, qd_arb_patience(t, a->look_path));
 		qd_batch_ask(t, QD_ROLE_RESERVATION);

@@ -381,6 +381,7 @@ static void begin(struct qd_cluster_turn *t)
 			       (h->has_old ? h->old.nodes : 0);
 	c->joining_since = join_wait_end(c, t->times, t->now);
 	qd_place_begin(t);
+	qd_survivor_begin(t);
 	for (uint32_t id = qd_set_next(known, 0); id != 0 && QD_RULE(GAVE_START); id = qd_set_next(known, id))
 		if (id != c->config.node_id)
 			qd_cluster_gave(c, id, qd_mono_add(c->started, t->times->wait));
@@ -471,6 +472,7 @@ void qd_cluster_think(struct qd_cluster_turn *t)
 	c->own_voters = voters(&c->kept.head.votes) | (c->kept.head.has_old ? voters(&c->kept.head.old) : 0);
 	c->interrupted = c->interrupted && t->runs;
 	if (c->state != QD_CLUSTER_LEFT) {
+		qd_survivor_think(t);
 		qd_regroup_candidate(t);
 		qd_continuity_think(t);
 		qd_carrier_think(t);
@@ -516,6 +518,7 @@ struct qd_mono qd_cluster_deadline(const struct qd_cluster *c, const struct qd_t
 	d = qd_mono_min(d, qd_member_deadline(c, times));
 	d = qd_mono_min(d, qd_change_deadline(c, times));
 	d = qd_mono_min(d, qd_voter_deadline(c, times));
+	d = qd_mono_min(d, qd_survivor_deadline(c, times));
 	d = qd_mono_min(d, qd_mono_min(qd_resign_at(c, times), qd_carrier_deadline(c, times)));
 	if (qd_cluster_leads(c))
 		d = qd_mono_min(d, qd_lead_deadline(c, times));

@@ -10,6 +10,7 @@
 #include "core/event.h"
 #include "core/lease.h"
 #include "core/msg.h"
+#include "core/survivor.h"
 #include "core/witness_msg.h"
 
 /*
@@ -141,6 +142,7 @@ struct qd_disk_voter {
 	bool replaced;		     /* it says that a later start has this node's place */
 	bool looked;		     /* its owner records were read ... */
 	uint64_t owners;	     /* ... and this is the highest counter of an owner's epoch */
+	struct qd_disk_evidence evidence;
 	struct qd_mono
 		answered; /* `since` of the last probe that was answered under this ownership; 0: none */
 };
@@ -290,6 +292,7 @@ struct qd_cluster {
 	struct qd_disk_voter disk;
 	struct qd_witness_voter witness;
 	struct qd_voter_watch voter;
+	struct qd_survivor survivor;
 	struct qd_continuity continuity;
 	struct qd_condition condition;
 	struct qd_carrier carrier;
@@ -364,7 +367,8 @@ struct qd_cluster_status {
 	enum qd_witness_verdict witness_verdict; /* of its last answer */
 	struct qd_tag witness_tag;
 	bool other_voter; /* the disk or witness that this node reaches is not the one that votes: it has no vote here */
-	uint64_t others; /* as leader: members of which that is known */
+	uint64_t others;   /* as leader: members of which that is known */
+	uint32_t survivor; /* whose lease outlasts the leader by a permit, as those two know; 0: nobody's */
 	bool leaving;
 	uint64_t views;
 	uint32_t falls; /* out of views, lately */

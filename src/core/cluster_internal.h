@@ -212,6 +212,24 @@ bool qd_voter_is_unsure(const struct qd_cluster *c);
 void qd_voter_heard(struct qd_cluster_turn *t, const struct qd_msg *m);
 struct qd_mono qd_voter_deadline(const struct qd_cluster *c, const struct qd_times *times);
 
+/* --- cluster_survivor.c: the survivor of two keeps its lease ---------------------------------------------------- */
+void qd_survivor_begin(struct qd_cluster_turn *t);
+void qd_survivor_think(struct qd_cluster_turn *t);
+struct qd_mono qd_survivor_deadline(const struct qd_cluster *c, const struct qd_times *times);
+/* Who holds a permit that can be used, as far as this node knows; 0: nobody. */
+uint32_t qd_survivor_of(const struct qd_cluster *c);
+/* The witness has answered the question that was under way. */
+void qd_survivor_witness(struct qd_cluster_turn *t, enum qd_witness_ask asked,
+			 const struct qd_witness_answer *a);
+/* As leader: a member has answered; `asked`: when that round began, ZERO: not known. */
+void qd_survivor_answer(struct qd_cluster_turn *t, uint32_t from, uint64_t round, struct qd_mono asked);
+/* As proposer that has the tiebreaker. False: the view has to wait for a renewal that no permit covers. */
+bool qd_survivor_revoke(struct qd_cluster_turn *t);
+/* As member: it has answered its leader; it is given a permit; it polls the witness early. */
+void qd_survivor_answered(struct qd_cluster_turn *t);
+void qd_survivor_permit(struct qd_cluster_turn *t, const struct qd_proved *proved);
+struct qd_mono qd_survivor_poll_at(const struct qd_cluster *c, const struct qd_times *times);
+
 /* --- cluster_place.c: who was here before, by the disk ---------------------------------------------------------- */
 enum {
 	QD_OWNER_COUNTERS =

@@ -229,6 +229,7 @@ void qd_lead_message(struct qd_cluster_turn *t, const struct qd_msg *m)
 	x->tag = a->tag;
 	x->runs = a->runs;
 	x->has_vote = a->has_vote;
+	qd_survivor_answer(t, m->from, a->round, round_start(l, a->round));
 	if (a->round <= x->answered)
 		return;
 	x->answered = a->round;

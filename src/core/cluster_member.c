@@ -39,6 +39,7 @@ static void answer(struct qd_cluster_turn *t, uint32_t to, uint64_t epoch, uint6
 		.has_vote = c->kept.has_vote,
 		.runs = t->runs,
 	};
+	qd_survivor_answered(t);
 	if (round == 0 || c->answer_round[round % QD_ROUNDS_KEPT] == round)
 		return; /* of a change; or said again: the first time counts */
 	c->answer_round[round % QD_ROUNDS_KEPT] = round;
@@ -54,8 +55,7 @@ static void proved(struct qd_cluster_turn *t, const struct qd_proved *p)
 		c->vote_is_new = true;
 		qd_cluster_trace(t, QD_TRACE_VOTE_TAKEN, p->epoch, 0, 0);
 	}
-	if (p->round == 0 || c->answer_round[at] != p->round || p->age_ns > (uint64_t)t->times->takeover.ns ||
-	    c->interrupted)
+	if (c->answer_round[at] != p->round || p->age_ns > (uint64_t)t->times->takeover.ns || c->interrupted)
 		return;
 	struct qd_mono start = c->answer_sent[at];
 	if (QD_RULE(MEMBER_RIGHT))
@@ -107,6 +107,8 @@ void qd_member_message(struct qd_cluster_turn *t, const struct qd_msg *m)
 		c->proof_at = t->now;
 		renewed(t, m->from, m->u.proof.wait_ns);
 		answer(t, m->from, epoch, m->u.proof.round);
+	} else if (m->kind == QD_MSG_PROVED && m->u.proved.round == 0) {
+		qd_survivor_permit(t, &m->u.proved);
 	} else if (m->kind == QD_MSG_PROVED) {
 		proved(t, &m->u.proved);
 	} else {

@@ -264,7 +264,7 @@ static void got_extra(struct qd_cluster_turn *t)
 		return;
 	}
 	if (!qd_head_quorate(&l->head, l->voting, qd_extra_read(c)) || qd_extra_is_below(c) ||
-	    qd_extra_is_stale(c))
+	    qd_extra_is_stale(c) || !qd_survivor_revoke(t))
 		return;
 	if (tag.epoch > l->before)
 		l->before = tag.epoch;

@@ -45,6 +45,18 @@ static void show_votes(const struct qd_cluster *c, uint64_t present, struct qd_c
 	out->votes_total = qd_votes_total(votes);
 }
 
+/* A permit is of use to a node that knows what it is, and notices the death before it expires. */
+static uint32_t survivor(const struct qd_node *n, uint64_t astray)
+{
+	const struct qd_cluster *c = &n->cluster;
+	const uint32_t id = qd_survivor_of(c);
+	const struct qd_span lasts = qd_span_mul(n->config.times.stopped, QD_PERMIT_WAITS);
+	if (id == 0 || qd_set_has(astray, id) || c->config.detection.ns > lasts.ns)
+		return 0;
+	return id == c->config.node_id || (n->links.peers[id - 1].features & QD_FEATURE_PERMITS) != 0 ? id
+												      : 0;
+}
+
 void qd_cluster_status_get(const struct qd_node *n, struct qd_cluster_status *out)
 {
 	const struct qd_cluster *c = &n->cluster;
@@ -73,6 +85,7 @@ void qd_cluster_status_get(const struct qd_node *n, struct qd_cluster_status *ou
 	for (uint32_t id = qd_set_next(out->members, 0); id != 0 && qd_cluster_leads(c);
 	     id = qd_set_next(out->members, id))
 		out->others |= qd_mono_before(n->now, c->members[id - 1].other_until) ? qd_set_of(id) : 0;
+	out->survivor = active ? survivor(n, out->others) : 0;
 	out->leaving = c->leaving;
 	out->views = c->views;
 	out->falls = c->falls;

@@ -110,7 +110,9 @@ static bool due_ask(const struct qd_cluster *c, const struct qd_times *times, st
 		*what = renewed ? QD_WITNESS_YIELD : QD_WITNESS_PUT;
 		return qd_extra_has_witness(c);
 	}
-	if (!wanted && !qd_extra_has_witness(c) && c->state == QD_CLUSTER_MEMBER && counts && !c->leaving) {
+	const bool watches = (c->state == QD_CLUSTER_MEMBER && counts && !c->leaving) ||
+			     !qd_mono_is_never(qd_survivor_poll_at(c, times));
+	if (!wanted && !qd_extra_has_witness(c) && watches) {
 		*what = QD_WITNESS_SHOW;
 		return true;
 	}
@@ -148,7 +150,7 @@ struct qd_mono qd_ask_at(const struct qd_cluster *c, const struct qd_times *time
 	if (!due)
 		return QD_NEVER;
 	if (what == QD_WITNESS_SHOW)
-		return qd_mono_add(w->shown_at, times->renew);
+		return qd_mono_min(qd_mono_add(w->shown_at, times->renew), qd_survivor_poll_at(c, times));
 	if (what == QD_WITNESS_RENEW)
 		return qd_mono_max(qd_mono_add(w->start, times->renew), w->ask_after);
 	return w->ask_after;
@@ -248,6 +250,7 @@ void qd_extra_witness(struct qd_cluster_turn *t, const struct qd_witness_answer 
 	w->session = a->session;
 	const enum qd_witness_ask what = w->asked;
 	w->asked_id = 0;
+	qd_survivor_witness(t, what, a);
 	if (what == QD_WITNESS_SHOW) {
 		shown(t, a);
 		return;

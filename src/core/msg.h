@@ -71,7 +71,8 @@ enum qd_news_flag {
 enum qd_feature {
 	QD_FEATURE_CONDITION =
 		1u << 0, /* QD_NEWS_OF_CONDITION; it minds its carrier at the disk and the witness */
-	QD_FEATURES = (1u << 1) - 1, /* of this program */
+	QD_FEATURE_PERMITS = 1u << 1, /* it uses them (core/survivor.h); the others ignore them */
+	QD_FEATURES = (1u << 2) - 1,  /* of this program */
 };
 
 /* What a node says of itself, always its present state. */

@@ -97,6 +97,7 @@ static void show_disk(struct qd_node *n)
 		.owners = a->max_counter,
 		.answered = owner ? a->own.answered : QD_MONO_ZERO,
 	};
+	qd_evidence_show(n, &n->cluster.disk.evidence);
 }
 
 /* Exchanges and news: of the body nothing is looked at, so nothing is copied. */

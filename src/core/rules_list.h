@@ -149,6 +149,23 @@
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
 	X(STUCK_HARMLESS, "G.17", "whatever is stuck counts as harmless")                                    \
 	X(STUCK_MOVES, "G.17", "a group waits for a stuck stop that is harmless")                            \
+	X(PERMIT_EXTENDS, "M.9", "the survivor of two loses its lease with its leader")                      \
+	X(PERMIT_UNUSED, "M.9", "a leader waits longer for a member that has extended nothing")              \
+	X(PERMIT_OF_TWO, "M.9", "a permit is given where others could go on without its giver")              \
+	X(PERMIT_REVOKED, "M.9", "a leader goes on alone while its key is one that a permit covers")         \
+	X(PERMIT_PATHS, "M.9", "a key that a permit covers holds again when a path fails")                   \
+	X(PERMIT_WAIT, "M.9", "a lease that may have been extended is not waited for")                       \
+	X(PERMIT_RESTART, "M.9", "a leader that restarts forgets the permits that it gave")                  \
+	X(PERMIT_AGES, "M.9", "a third node that proposes is not told of permits")                           \
+	X(PERMIT_EXPIRES, "M.9", "a permit extends a lease for ever")                                        \
+	X(PERMIT_ENDS, "M.9", "a permit is used after a promise to another node")                            \
+	X(PERMIT_VOTES, "M.9", "a permit is used after a change of votes")                                   \
+	X(PERMIT_KEY, "M.9", "a lease is extended whichever key holds the disk")                             \
+	X(PERMIT_WATCHED, "M.9", "a lease is extended by a disk that has restarted since the permit")        \
+	X(PERMIT_NOTE, "M.9", "a lease is extended before its note is on the disk")                          \
+	X(PERMIT_NOTE_FRESH, "M.9", "a note from before the last answer extends a lease")                    \
+	X(PERMIT_LOCK, "M.9", "a lease is extended whoever holds the witness, and whichever it is")          \
+	X(PERMIT_OVERDUE, "M.9", "a lease is extended while the leader renews at the witness")               \
 	X(GROUP_TOKEN, "G.1", "a member takes a decision about a group that was overtaken")                  \
 	X(GROUP_SAID, "G.2", "a leader plans before every member has said what it runs")                     \
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not heard that it was named")            \

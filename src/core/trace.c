@@ -78,7 +78,7 @@ static const char *step_text(uint64_t step)
 		"last-round",	  "back-out",	"round",       "check",		"reregister",
 		"repreempt",	  "rereserve",	"scrub-keys",  "scrub",		"still-key",
 		"offer-keys",	  "offer",	"heir-keys",   "withdraw",	"tell-times",
-		"release-record", "read-slots", "write-slots", "place"};
+		"release-record", "read-slots", "write-slots", "place",		"note"};
 	qd_assert(step < QD_STEP_COUNT);
 	return names[step];
 }

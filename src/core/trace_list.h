@@ -116,6 +116,8 @@
 	X(PROBE, DEBUG, "no carrier here: ask node {a} through the disk whether it has one")                 \
 	X(OFFER_WITNESS, WARNING, "no carrier here: for {a:ms} ms a node that has one may take the witness") \
 	X(DECLINE_WITNESS, NOTICE, "no carrier here either: the witness goes back to its holder")            \
+	X(LEASE_EXTENDED, WARNING, "node {a} is silent, also at the {b:extra}: this node extends its lease") \
+	X(PERMIT_USED, NOTICE, "node {a} may have extended its lease: it is waited for {b:ms} ms more")      \
 	X(PREVENTED, NOTICE,                                                                                 \
 	  "taken into the view of epoch {a}, which is quorate: quorum is not prevented any more")
 

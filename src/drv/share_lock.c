@@ -554,7 +554,7 @@ void qd_share_lock_ask(struct qd_share_lock *l, const struct qd_witness_request 
 	struct look k = {0};
 	char unfit[QD_SHARE_WHY_MAX / 2];
 	qd_assert(q->node == l->node);
-	*a = (struct qd_witness_answer){.session = q->session, .id = q->id, .incarnation = q->incarnation};
+	*a = (struct qd_witness_answer){.id = q->id, .incarnation = q->incarnation};
 	/* Each time: it may be mounted again, in another way. */
 	const bool fits = l->files->fit(l->dir, unfit, sizeof unfit);
 	a->verdict = fits ? decide(l, q, &k) : QD_WITNESS_STORE;

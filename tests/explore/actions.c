@@ -105,6 +105,12 @@ static void of_node(const struct ex_world *w, const struct ex_limits *l, uint32_
 		add(list, EX_TAKE_DISK, id, 0);
 	if (l->disk && ex_disk_may_give(w, n))
 		add(list, EX_GIVE_DISK, id, 0);
+	if (l->disk && ex_disk_may_note(n))
+		add(list, EX_NOTE, id, 0);
+	if (l->disk && ex_disk_may_poll(w, n))
+		add(list, EX_POLL, id, 0);
+	if (l->disk && ex_disk_may_revoke(w, n))
+		add(list, EX_REVOKE, id, 0);
 	if (!l->disk || !ex_disk_may_write(w, n))
 		return;
 	add(list, EX_SLOTS, id, 0);
@@ -183,6 +189,9 @@ void ex_world_describe(const struct ex_world *w, struct ex_action a, char *to, s
 		[EX_WITNESS_WRITTEN] = "durable: the witness",
 		[EX_TAKE_DISK] = "takes the quorum disk: node",
 		[EX_GIVE_DISK] = "releases the quorum disk: node",
+		[EX_NOTE] = "leaves a note on the disk: node",
+		[EX_POLL] = "polls the disk: node",
+		[EX_REVOKE] = "revokes its permits on the disk: node",
 		[EX_SLOTS] = "writes the slots: node",
 	};
 	if (a.kind == EX_DELIVER)

@@ -9,6 +9,20 @@ static bool leases(const struct ex_world *w, const struct ex_node *n)
 	       qd_mono_before(w->now, qd_mono_add(w->disk.renewed, ex_times()->begin_stop));
 }
 
+static struct qd_key key_of(const struct ex_disk *d)
+{
+	return d->last == 0 ? (struct qd_key){0} : qd_key_make(1, d->last, d->epoch, d->beat);
+}
+
+/* A standby takes every key for overdue: when it leaves a note decides nothing of what is searched for. */
+static struct qd_disk_evidence evidence_of(const struct ex_world *w, const struct ex_node *n)
+{
+	const struct qd_key key = key_of(&w->disk);
+	if (!leases(w, n))
+		return n->polled;
+	return (struct qd_disk_evidence){.key = key, .newest_key = key, .disturbed = w->disk.disturbed};
+}
+
 void ex_disk_show(const struct ex_world *w, const struct ex_limits *l, struct ex_node *n)
 {
 	if (!l->disk)
@@ -27,6 +41,7 @@ void ex_disk_show(const struct ex_world *w, const struct ex_limits *l, struct ex
 		.holder = w->disk.holder,
 		.takeable = ex_disk_may_take(w, n),
 		.reachable = true,
+		.evidence = evidence_of(w, n),
 	};
 }
 
@@ -40,6 +55,11 @@ void ex_disk_beat(struct ex_world *w, struct ex_node *n, bool answers)
 		return;
 	}
 	d->renewed = w->now;
+	if (d->noted)
+		d->disturbed = w->now;
+	d->noted = false;
+	if (qd_permit_covers(n->gate.revoke, key_of(d)))
+		d->beat = qd_key_beat(n->gate.revoke) + 1;
 }
 
 bool ex_disk_may_give(const struct ex_world *w, const struct ex_node *n)
@@ -71,6 +91,9 @@ void ex_disk_take(struct ex_world *w, struct ex_node *n)
 	w->disk.last = n->c.config.node_id;
 	w->disk.holder = n->c.config.node_id;
 	w->disk.renewed = w->now;
+	w->disk.beat = 0;
+	w->disk.noted = false;
+	w->disk.disturbed = w->now;
 	n->slots = w->disk.slots;
 }
 
@@ -86,4 +109,34 @@ void ex_disk_write(struct ex_world *w, struct ex_node *n, bool half)
 	w->disk.slots = n->c.kept.head;
 	if (!half)
 		n->slots = n->c.kept.head;
+}
+
+bool ex_disk_may_note(const struct ex_node *n)
+{
+	return n->gate.note_after.ns != 0 && qd_mono_reached(n->gate.note_after, n->note_sent);
+}
+
+bool ex_disk_may_poll(const struct ex_world *w, const struct ex_node *n)
+{
+	const bool same = n->polled.polled.ns == w->now.ns && n->polled.note_sent.ns == n->note_sent.ns &&
+			  qd_key_equal(n->polled.key, key_of(&w->disk));
+	return n->c.survivor.held.permit.epoch != 0 && !same;
+}
+
+bool ex_disk_may_revoke(const struct ex_world *w, const struct ex_node *n)
+{
+	return leases(w, n) && qd_permit_covers(n->gate.revoke, key_of(&w->disk));
+}
+
+void ex_disk_permit(struct ex_world *w, struct ex_node *n, enum ex_kind kind)
+{
+	if (kind == EX_REVOKE) {
+		ex_disk_beat(w, n, true);
+	} else if (kind == EX_NOTE) {
+		w->disk.noted = true;
+		n->note_sent = w->now;
+	} else {
+		n->polled = (struct qd_disk_evidence){
+			.key = key_of(&w->disk), .polled = w->now, .note_sent = n->note_sent};
+	}
 }

@@ -231,6 +231,48 @@ static void eat_extra(struct sink *s, const struct ex_world *w, const struct ex_
 	eat_tag(s, v->tag);
 }
 
+static void eat_permit(struct sink *s, const struct ex_world *w, const struct qd_permit *p)
+{
+	eat_epoch(s, p->epoch);
+	eat(s, round_of(w, p->epoch, p->round));
+	eat_epoch(s, p->mark);
+}
+
+/* When the witness's clock showed that; ZERO: it was another start's. */
+static struct qd_mono witness_time(const struct ex_world *w, uint64_t session, uint64_t clock_ns)
+{
+	return session == w->tenant_session ? (struct qd_mono){w->tenant.started.ns + clock_ns}
+					    : QD_MONO_ZERO;
+}
+
+static void eat_survivor(struct sink *s, const struct ex_world *w, const struct ex_limits *l,
+			 const struct ex_node *n)
+{
+	const struct qd_survivor *v = &n->c.survivor;
+	const struct qd_mono suspect = l->disk ? w->disk.disturbed : v->witness_overdue;
+	eat(s, v->given.to);
+	if (v->given.to != 0) {
+		eat_until(s, w, qd_mono_add(v->given.expires, v->given.wait));
+		eat_epoch(s, v->given.last_key.value);
+		eat(s, qd_mono_reached(suspect, v->given.heard));
+		eat_at(s, w, suspect);
+		eat_at(s, w, v->given.heard);
+	}
+	eat_epoch(s, v->renewal_epoch);
+	eat_at(s, w, witness_time(w, v->renewal_session, v->renewal_clock_ns));
+	if (!l->permits)
+		return;
+	eat_at(s, w, n->c.voter.head_since);
+	eat_epoch(s, n->polled.key.value);
+	eat_at(s, w, n->polled.polled);
+	eat_at(s, w, n->polled.note_sent);
+	eat_at(s, w, n->note_sent);
+	eat_permit(s, w, &v->held.permit);
+	eat_at(s, w, v->held.answered);
+	if (v->held.permit.epoch != 0)
+		eat_until(s, w, qd_mono_add(v->held.since, qd_span_mul(ex_times()->wait, QD_PERMIT_WAITS)));
+}
+
 static void eat_stores(struct sink *s, const struct ex_world *w, const struct ex_limits *l,
 		       const struct ex_node *n)
 {
@@ -291,9 +333,22 @@ static void eat_cluster(struct sink *s, const struct ex_world *w, const struct e
 		eat_until(s, w, qd_mono_add(c->leaving_since, ex_times()->takeover));
 	eat_lead(s, w, l, n);
 	eat_extra(s, w, l, n);
+	if (l->groups && (l->disk || l->witness))
+		eat_survivor(s, w, l, n);
 }
 
 /* ------------------------------------------------ a packet */
+
+static void eat_proved(struct sink *s, const struct ex_world *w, const struct qd_proved *p)
+{
+	const struct qd_permit permit = qd_permit_from_proved(p);
+	eat_epoch(s, p->epoch);
+	eat(s, round_of(w, p->epoch, p->round));
+	if (p->round == 0)
+		eat_permit(s, w, &permit);
+	else
+		eat(s, p->age_ns / 1000000 << 1 | p->take_vote);
+}
 
 static void eat_msg(struct sink *s, const struct ex_world *w, const struct qd_msg *m)
 {
@@ -330,9 +385,7 @@ static void eat_msg(struct sink *s, const struct ex_world *w, const struct qd_ms
 		eat(s, (uint64_t)m->u.answer.has_vote << 1 | m->u.answer.runs);
 		break;
 	case QD_MSG_PROVED:
-		eat_epoch(s, m->u.proved.epoch);
-		eat(s, round_of(w, m->u.proved.epoch, m->u.proved.round));
-		eat(s, m->u.proved.age_ns / 1000000 << 1 | m->u.proved.take_vote);
+		eat_proved(s, w, &m->u.proved);
 		break;
 	case QD_MSG_CHANGE:
 		eat_epoch(s, m->u.change.epoch);
@@ -386,6 +439,8 @@ static void eat_packet(struct sink *s, const struct ex_world *w, const struct ex
 		eat_epoch(s, a->epoch);
 		eat_tag(s, a->tag);
 		eat(s, a->last);
+		if (l->groups)
+			eat_at(s, w, witness_time(w, a->session, a->start_ns));
 		eat(s, a->age_ns < (uint64_t)ex_times()->wait.ns ? a->age_ns / 1000000 : UINT32_MAX);
 	}
 }
@@ -464,6 +519,7 @@ void ex_world_hash(const struct ex_world *w, const struct ex_limits *l, uint64_t
 		eat_at(&s, w, w->disk.renewed);
 		eat_at(&s, w, w->disk.struck);
 		eat(&s, w->disk.before | (uint64_t)w->disk.last << 8);
+		eat(&s, w->disk.beat << 1 | w->disk.noted);
 		eat_head(&s, &w->disk.slots);
 	}
 	digest(&s, result);

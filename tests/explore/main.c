@@ -29,7 +29,7 @@ static const struct {
 static void usage(void)
 {
 	fprintf(stderr, "usage: explore [--nodes 2|3] [--witness | --disk] [--warm] [--dynamic] [--groups "
-			"[--apart] [--after]] "
+			"[--apart] [--after] [--permits]] "
 			"[--slow-stores] [--wait 3|4]\n"
 			"               [--weight N] [--BUDGET N]... [--depth N] [--states N] [--beam N] "
 			"[--seed N] [--quiet]\n"
@@ -50,6 +50,8 @@ static void print_limits(const struct ex_limits *l)
 		printf(", dynamic");
 	if (l->groups)
 		printf(", two groups%s%s", l->apart ? " apart" : "", l->after ? " one after the other" : "");
+	if (l->permits)
+		printf(", permits");
 	if (l->slow_stores)
 		printf(", slow stores");
 	for (uint32_t i = 0; i < EX_BUDGET_COUNT; i++)
@@ -99,6 +101,7 @@ static bool take_flag(struct ex_search *s, const char *option)
 		{"--groups", &s->limits.groups},
 		{"--apart", &s->limits.apart},
 		{"--after", &s->limits.after},
+		{"--permits", &s->limits.permits},
 		{"--quiet", &s->quiet},
 	};
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
@@ -165,6 +168,7 @@ int main(int argc, char **argv)
 	}
 	const struct ex_limits *l = &s.limits;
 	if (l->nodes < 2 || l->nodes > EX_NODES_MAX || l->wait_ticks < 3 || l->wait_ticks > 4 ||
+	    (l->permits && (!l->groups || l->nodes != 2 || l->witness == l->disk)) ||
 	    (l->witness && l->disk) || s.depth_max > EX_DEPTH_MAX ||
 	    s.states_max >= UINT32_MAX - EX_ACTIONS_MAX)
 		usage();

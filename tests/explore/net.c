@@ -44,6 +44,11 @@ static uint64_t epoch_of(const struct qd_msg *m)
 	return 0;
 }
 
+static bool is_permit(const struct qd_msg *m)
+{
+	return m->kind == QD_MSG_PROVED && m->u.proved.round == 0;
+}
+
 /* ------------------------------------------------ what nobody takes any more */
 
 static bool is_dead_msg(const struct qd_cluster *c, const struct qd_msg *m)
@@ -113,6 +118,8 @@ static bool is_dead(const struct ex_world *w, const struct ex_limits *l, const s
 		       (q->incarnation == last && q->id <= w->asked[p->from - 1].id);
 	}
 	const struct ex_node *n = &w->node[p->to - 1];
+	if (is_permit(&p->u.msg) && !l->permits)
+		return true;
 	if (p->session != n->session || p->from_session < n->knows[p->from - 1])
 		return true;
 	return is_dead_msg(&n->c, &p->u.msg);
@@ -137,8 +144,17 @@ static bool heads_equal(const struct qd_head *a, const struct qd_head *b)
 	return qd_tag_compare(a->tag, b->tag) == 0 && a->has_old == b->has_old;
 }
 
+static bool covers_permit(const struct qd_msg *a, const struct qd_msg *b)
+{
+	const struct qd_permit of_a = qd_permit_from_proved(&a->u.proved);
+	const struct qd_permit of_b = qd_permit_from_proved(&b->u.proved);
+	return is_permit(a) && is_permit(b) && of_a.mark == of_b.mark && of_a.round >= of_b.round;
+}
+
 static bool covers_msg(const struct qd_msg *a, const struct qd_msg *b)
 {
+	if (is_permit(a) || is_permit(b))
+		return covers_permit(a, b);
 	switch (a->kind) {
 	case QD_MSG_PREPARE:
 	case QD_MSG_LEAD:

@@ -179,9 +179,9 @@ static const char *carry_out(struct ex_world *w, const struct ex_limits *l, stru
 		const struct qd_action *a = &out.list[i];
 		if (a->kind == QD_ACTION_SEND)
 			send(w, l, n, a);
-		else if (a->kind == QD_ACTION_WITNESS && a->u.witness.ask == QD_WITNESS_SHOW)
-			n->c.witness.asked_id =
-				0; /* a member's look decides nothing of what is searched for here */
+		else if (a->kind == QD_ACTION_WITNESS && a->u.witness.ask == QD_WITNESS_SHOW &&
+			 n->c.survivor.held.permit.epoch == 0)
+			n->c.witness.asked_id = 0; /* without a permit a member's look decides nothing here */
 		else if (a->kind == QD_ACTION_WITNESS)
 			ask(w, l, n, a);
 		else if (a->kind == QD_ACTION_RUN || a->kind == QD_ACTION_HALT)
@@ -303,11 +303,12 @@ static void warm_up(struct ex_world *w, const struct ex_limits *l)
 			const enum ex_kind kind = (enum ex_kind)list[k].kind;
 			const bool good = kind == EX_DELIVER || kind == EX_KEPT ||
 					  kind == EX_WITNESS_WRITTEN || kind == EX_TAKE_DISK ||
-					  (kind == EX_SLOTS && list[k].b == 0);
+					  kind == EX_POLL || (kind == EX_SLOTS && list[k].b == 0);
 			if (good && next == NULL)
 				next = &list[k];
 		}
-		if (next == NULL && (l->groups ? ex_groups_run(w, l) : w->node[0].runs))
+		const bool ready = !l->permits || w->node[1].c.survivor.held.permit.epoch != 0;
+		if (next == NULL && ready && (l->groups ? ex_groups_run(w, l) : w->node[0].runs))
 			break;
 		const struct ex_action r = {EX_TICK, 0,
 					    0}; /* a witness that has just started is waited for */
@@ -533,6 +534,8 @@ static const char *of_node(struct ex_world *w, const struct ex_limits *l, struct
 		ex_disk_give(w);
 	else if (a.kind == EX_SLOTS)
 		ex_disk_write(w, n, a.b != 0);
+	else if (a.kind == EX_NOTE || a.kind == EX_POLL || a.kind == EX_REVOKE)
+		ex_disk_permit(w, n, (enum ex_kind)a.kind);
 	else if (a.kind == EX_LEAVE) {
 		w->used[EX_BUDGET_LEAVES]++;
 		n->c.leaving = true;
@@ -563,6 +566,9 @@ static const char *perform(struct ex_world *w, const struct ex_limits *l, struct
 	case EX_DOWN:
 	case EX_FAIL:
 	case EX_MOVE:
+	case EX_NOTE:
+	case EX_POLL:
+	case EX_REVOKE:
 		return of_node(w, l, a, say);
 	case EX_RESTART:
 	case EX_WIPE:

@@ -48,6 +48,7 @@ struct ex_limits {
 	bool groups;	  /* two, on any node, in place of the one of the leader */
 	bool apart;	  /* which must not share a node */
 	bool after;	  /* of which the second runs only while the first does */
+	bool permits;	  /* they arrive, and are used; else all are lost */
 	uint32_t budget[EX_BUDGET_COUNT];
 };
 
@@ -73,7 +74,9 @@ struct ex_node {
 	uint32_t knows[EX_NODES_MAX]; /* the sessions of the others that it has met; 0: none */
 	struct qd_kept disk;
 	struct qd_gate gate;
-	struct qd_head slots; /* of the quorum disk, as it has read or written them as the owner */
+	struct qd_head slots;		/* of the quorum disk, as it has read or written them as the owner */
+	struct qd_disk_evidence polled; /* as its standby */
+	struct qd_mono note_sent;
 	struct qd_cluster c;
 };
 
@@ -86,7 +89,10 @@ struct ex_disk {
 	struct qd_mono struck; /* last renewal of the last one that did not release; 0: there was none */
 	uint32_t before;       /* that one */
 	uint32_t epoch;	       /* how often it was taken */
-	struct qd_head slots;  /* the newer of the two */
+	uint32_t beat; /* of the holder's key; it moves only when permits are revoked: the worst case */
+	bool noted;    /* somebody has registered since the holder's last round */
+	struct qd_mono disturbed; /* the holder found that last */
+	struct qd_head slots;	  /* the newer of the two */
 };
 
 /* A node's part in what runs where, and what is true of that. */
@@ -147,6 +153,9 @@ enum ex_kind {
 	EX_DOWN,      /* group `b` has stopped on node `a`, where it is not to run */
 	EX_FAIL,      /* it fails there, and is given up */
 	EX_MOVE,      /* an operator asks node `a`, the leader, to move group `b` */
+	EX_NOTE,      /* node `a`, which holds a permit, registers at the disk */
+	EX_POLL,      /* and reads who holds it */
+	EX_REVOKE,    /* node `a`, the owner, renews with a key that no permit covers */
 	EX_KIND_COUNT,
 };
 
@@ -191,6 +200,10 @@ bool ex_disk_may_give(const struct ex_world *w, const struct ex_node *n);
 void ex_disk_give(struct ex_world *w);
 bool ex_disk_may_write(const struct ex_world *w, const struct ex_node *n);
 void ex_disk_write(struct ex_world *w, struct ex_node *n, bool half);
+bool ex_disk_may_note(const struct ex_node *n);
+bool ex_disk_may_poll(const struct ex_world *w, const struct ex_node *n);
+bool ex_disk_may_revoke(const struct ex_world *w, const struct ex_node *n);
+void ex_disk_permit(struct ex_world *w, struct ex_node *n, enum ex_kind kind); /* one of these three */
 
 /* --- check.c ---------------------------------------------------------------------------------------------------- */
 const char *ex_check(const struct ex_world *w, const struct ex_limits *l);

@@ -358,6 +358,23 @@ static void check_pair(struct sim *s, const struct sim_machine *leader, const st
 		 m->node.cluster.right_epoch, (r->stopped_by.ns - host_local(s, m)) / SIM_MS);
 }
 
+/* A lease that a member has extended itself begins while its leader still has the tiebreaker. */
+static void check_extended(struct sim *s, const struct sim_machine *m, uint64_t start_t)
+{
+	const uint32_t leader = qd_epoch_node(m->node.cluster.right_epoch);
+	const uint64_t slop = SIM_MS + (s->t - start_t) / 400;
+	const bool disk = qd_key_node((struct qd_key){s->facts.holder_key}) == leader ||
+			  s->facts.holder_since_t + slop >= start_t;
+	const struct sim_witness *w = m->node.cluster.survivor.held.permit.mark == s->c.other_witness.session
+					      ? &s->c.other_witness
+					      : &s->c.witness;
+	const bool witness = w->granted_node == leader || w->granted_t + slop >= start_t;
+	const bool by_disk = m->node.cluster.survivor.held.tiebreaker == QD_EXTRA_DISK;
+	if (!(by_disk ? disk : witness) && !check_clock_lied(s, m))
+		sim_fail(s, "I4: node %u extends its lease by a tiebreaker that node %u does not hold",
+			 m->node_id, leader);
+}
+
 /* A right begins when its leader's does, or earlier; a leader's that begins after something was done knows of it. */
 static void check_start(struct sim *s, const struct sim_machine *m)
 {
@@ -367,6 +384,10 @@ static void check_start(struct sim *s, const struct sim_machine *m)
 	const struct sim_machine *leader = &s->machines[qd_epoch_node(c->right_epoch) - 1];
 	if (v == NULL)
 		return;
+	if (leader != m && c->right.start.ns == c->survivor.extended.ns) {
+		check_extended(s, m, start_t);
+		return;
+	}
 	if (giver_lied(s, m)) {
 		v->right_t = s->t; /* not known: at the latest now */
 		return;

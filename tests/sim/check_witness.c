@@ -46,6 +46,13 @@ void check_cluster_shared(struct sim *s, const struct qd_witness_request *q,
 			 a->tag.version);
 }
 
+static void note_holder(const struct sim *s, struct sim_witness *w, uint32_t node)
+{
+	if (w->granted_node != node)
+		w->granted_t = s->t;
+	w->granted_node = node;
+}
+
 void check_cluster_granted(struct sim *s, struct sim_witness *w, const struct qd_witness_request *q,
 			   const struct qd_witness_answer *a)
 {
@@ -55,7 +62,7 @@ void check_cluster_granted(struct sim *s, struct sim_witness *w, const struct qd
 	if (q->ask == QD_WITNESS_RELEASE)
 		w->ok_t[q->node - 1] = 0;
 	if (q->ask == QD_WITNESS_RELEASE || q->ask == QD_WITNESS_YIELD || q->ask == QD_WITNESS_CONFIRM)
-		w->granted_node = 0;
+		note_holder(s, w, 0);
 	if (!holds)
 		return;
 	if (r->epoch != q->epoch || r->holder != q->node || !r->confirmed) {
@@ -76,6 +83,6 @@ void check_cluster_granted(struct sim *s, struct sim_witness *w, const struct qd
 	w->granted_epoch = q->epoch;
 	if (q->ask == QD_WITNESS_LOCK)
 		check_lock(s, w, q, a);
-	w->granted_node = q->node;
+	note_holder(s, w, q->node);
 	w->ok_t[q->node - 1] = s->t;
 }

@@ -34,6 +34,7 @@ struct sim_cluster_options {
 	bool farm;	       /* the first ones are its instances, one for each node */
 	bool relations;	       /* and they depend on each other */
 	bool one_death;	       /* nothing goes wrong but that, at healing */
+	bool permits;	       /* faults come in bursts, too */
 	struct qd_votes votes; /* of the first configuration */
 	uint32_t nets;
 	uint32_t delay_ms[SIM_NETS_MAX];
@@ -109,6 +110,7 @@ struct sim_witness {
 	/* What the invariants remember of it. */
 	uint64_t granted_epoch; /* the highest that it granted since it lost its store */
 	uint32_t granted_node;	/* that holds its lock; 0: nobody */
+	uint64_t granted_t;	/* since then */
 	/* when it last answered a node's LOCK, RENEW or PUT with OK; 0: never, or that node released */
 	uint64_t ok_t[SIM_NODES_MAX];
 };
@@ -176,7 +178,16 @@ struct sim_death {
 	bool orphaned[SIM_GROUPS_MAX];	/* it ran there, has other owners, and has not begun on one yet */
 };
 
+/* With --permits. */
+struct sim_burst {
+	uint64_t next_t;
+	uint32_t faults_left;
+	uint32_t parts_at;	 /* with so many left the member is cut off */
+	uint32_t leader, member; /* machines */
+};
+
 struct sim_cluster_facts {
+	struct sim_burst burst;
 	struct sim_death death;
 	uint64_t group_epoch; /* of the newest start of the group */
 	uint32_t group_machine;

@@ -118,6 +118,8 @@ void cluster_options_draw(struct sim_options *o, struct qd_rand *r, const struct
 	draw_faults(o, r, request);
 	draw_rates(o, r);
 	o->c.dead_count = (uint32_t)qd_rand_below(r, (o->nodes + 1) / 2);
+	if (request->permits)
+		permits_options(o, r, request);
 	const uint64_t minutes = request->minutes != 0 ? request->minutes : 10;
 	const uint64_t heal = cluster_heal_bound_ns(o) + 3 * (uint64_t)o->times_later.takeover.ns;
 	o->end_ns = minutes * 60 * SIM_S;

@@ -219,8 +219,9 @@ uint32_t cover_missing(const struct sim_cover *c, bool with_views, bool print)
 	for (enum qd_trace_code t = 0; t < QD_TRACE_COUNT; t++) {
 		const bool of_script =
 			t == QD_TRACE_GROUP_START || t == QD_TRACE_GROUP_REPORT || t == QD_TRACE_GROUP_FAILED;
-		const bool elsewhere =
-			with_views ? is_of_disk(t) || (c->has_groups && of_script) : t >= QD_TRACE_CLUSTER;
+		const bool of_groups = t == QD_TRACE_LEASE_EXTENDED || t == QD_TRACE_PERMIT_USED;
+		const bool elsewhere = with_views ? is_of_disk(t) || (c->has_groups ? of_script : of_groups)
+						  : t >= QD_TRACE_CLUSTER;
 		n += c->traces[t] > 0 || unreachable(t) || elsewhere
 			     ? 0
 			     : missed(print, "traced", qd_trace_name(t));

@@ -41,7 +41,7 @@ static void usage(void)
 {
 	fprintf(stderr, "usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
 			"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] "
-			"[--relations | --farm | --one-death]\n"
+			"[--relations | --farm | --one-death | --permits]\n"
 			"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
 			"           [--coverage] [--digest] [--bench]\n"
 			"       sim --hunt [--mode MODE] [--mutant NAME] [--limit SEEDS] | --list-mutants\n");
@@ -131,6 +131,7 @@ static bool flag(const char *name, struct args *a)
 		{"--share", &a->request.share},
 		{"--groups", &a->request.groups},
 		{"--farm", &a->request.farm},
+		{"--permits", &a->request.permits},
 		{"--one-death", &a->request.one_death},
 		{"--relations", &a->request.relations},
 	};
@@ -175,7 +176,7 @@ static void parse(int argc, char **argv, struct args *a)
 	}
 	if (!a->mode_given && a->mutant != QD_RULE_COUNT)
 		a->request.cluster = is_of_views(a->mutant);
-	a->request.cluster = a->request.cluster || a->request.one_death;
+	a->request.cluster = a->request.cluster || a->request.one_death || a->request.permits;
 	const uint32_t nodes_max = a->request.cluster ? SIM_NODES_MAX : SIM_DISK_MACHINES_MAX;
 	if (a->request.nodes == 1 || a->request.nodes > nodes_max)
 		usage();
@@ -223,6 +224,8 @@ static void print_command(uint64_t seed, const struct sim_request *request, uint
 		printf(" --farm");
 	if (request->one_death)
 		printf(" --one-death");
+	if (request->permits)
+		printf(" --permits");
 	if (request->relations)
 		printf(" --relations");
 	for (enum sim_fault f = 0; f < SIM_FAULT_COUNT; f++)

@@ -354,6 +354,8 @@ static void run(struct sim *s, const struct sim_options *o)
 		} else {
 			tick(s, &s->machines[machine]);
 		}
+		if (o->c.permits)
+			permits_step(s);
 		if (s->healed && o->c.one_death)
 			one_death_step(s);
 		else if (s->healed)

@@ -76,6 +76,7 @@ struct sim_request {
 	bool relations; /* of the first groups, among each other */
 	bool every_step;
 	bool one_death; /* a calm cluster with groups, in which one node loses power */
+	bool permits;	/* two voters and a tiebreaker, with groups; faults in bursts */
 };
 
 enum sim_event_kind {
@@ -338,6 +339,10 @@ uint64_t cluster_detection_ns(const struct sim_options *o);
 /* --- one_death.c */
 void one_death_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request);
 void one_death_step(struct sim *s); /* after every event, from healing on */
+
+/* --- permits.c */
+void permits_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request);
+void permits_step(struct sim *s); /* after every event */
 
 /* --- run.c */
 /* Run one seed to its end or to the first violation; s->failed says which. */

@@ -41,7 +41,7 @@ static void name_a_clause(void)
 		unit_case("%s: %s", RULES[i].name, RULES[i].clause);
 		if (RULES[i].clause[0] == 'M') {
 			UNIT_EQUAL(sscanf(RULES[i].clause, "M.%u%c", &section, &rest), 1);
-			UNIT_OK(section >= 1 && section <= 8);
+			UNIT_OK(section >= 1 && section <= 9);
 			continue;
 		}
 		if (RULES[i].clause[0] == 'G') {

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The survivor of two keeps its lease (docs/MEMBERSHIP.md section 9). A leader that can go on without a member only by
+ * the tiebreaker gives that member a permit: while the tiebreaker shows that the leader stands still, the member may
+ * extend its own lease. Before the leader goes on without the member, it revokes the permit at the tiebreaker, and
+ * learns there whether it can have been used. Part of core/cluster.h. Pure. */
+#ifndef QD_CORE_SURVIVOR_H
+#define QD_CORE_SURVIVOR_H
+
+#include "base/time.h"
+#include "codec/key.h"
+#include "core/msg.h"
+
+enum {
+	QD_PERMIT_BEATS = 8, /* a permit covers so many keys ahead: no renewal in between makes it void */
+	QD_PERMIT_WAITS = 2, /* it extends no lease later than so many W after it was given */
+};
+
+struct qd_permit {
+	uint64_t epoch;		/* of the leader's view; 0: none */
+	uint64_t round;		/* whose answer the leader had when it gave this */
+	uint64_t mark;		/* disk: the last key that it covers; witness: that one's session */
+	struct qd_span overdue; /* witness: the leader's last renewal must be so old */
+	struct qd_span stopped; /* an extended lease ends no later than this after its start */
+};
+
+/* It travels as a PROVED of round 0, which released nodes ignore. Its times are whole milliseconds, rounded against the
+ * member. */
+struct qd_proved qd_permit_to_proved(const struct qd_permit *p);
+struct qd_permit qd_permit_from_proved(const struct qd_proved *p);
+
+/* `key` is of the same start of the same node as `last`, and not after it. */
+static inline bool qd_permit_covers(struct qd_key last, struct qd_key key)
+{
+	return !qd_key_is_none(last) && (last.value | QD_BEAT_MAX) == (key.value | QD_BEAT_MAX) &&
+	       qd_key_beat(key) <= qd_key_beat(last);
+}
+
+/* The leader's side: all permits of one view that are not revoked. */
+struct qd_permits_given {
+	uint32_t to; /* 0: none */
+	uint32_t tiebreaker;
+	uint64_t epoch;
+	struct qd_key last_key; /* disk: the highest that one covers; none: they are of an earlier start */
+	struct qd_span overdue; /* witness: the shortest that one names */
+	struct qd_span wait;	/* the longest W of that time */
+	struct qd_mono expires; /* none extends a lease from here on */
+	struct qd_mono heard;	/* the member has answered since: it is known what it used them for before */
+};
+
+/* The member's side: the newest one. */
+struct qd_permit_held {
+	struct qd_permit permit;
+	uint32_t tiebreaker;
+	struct qd_mono since;	 /* it was given later than this */
+	struct qd_mono answered; /* the leader, last */
+	bool wants_note;
+};
+
+struct qd_survivor {
+	struct qd_permits_given given;
+	struct qd_permit_held held;
+	struct qd_mono extended;   /* the newest start of a lease that this node has given itself */
+	uint64_t renewal_session;  /* of the witness, when it last answered a renewal; 0: it never has */
+	uint64_t renewal_clock_ns; /* and what its clock said */
+	uint64_t renewal_epoch;
+	struct qd_mono witness_overdue; /* when this node learnt last that a renewal may have been overdue */
+};
+
+/* The tiebreaker by which `leader` may give `member` a permit; 0: none. Every quorum without the member must need it, and
+ * the leader. */
+uint32_t qd_survivor_tiebreaker(const struct qd_votes *v, uint32_t leader, uint32_t member);
+
+/* What the arbiter shows of the disk for this. */
+struct qd_disk_evidence {
+	struct qd_key key; /* that holds, by the last poll or the last good round */
+	/* as its owner */
+	struct qd_key newest_key; /* that this node has used */
+	struct qd_mono disturbed; /* when it learnt last that somebody else may have registered */
+	/* as a standby */
+	struct qd_mono polled;	 /* when the last poll was sent */
+	struct qd_mono key_seen; /* first */
+	struct qd_mono
+		watched; /* without a break since then, and the key has changed meanwhile; else QD_NEVER */
+	struct qd_mono note_sent; /* of the last note that was answered before that poll; ZERO: none */
+};
+
+#endif
