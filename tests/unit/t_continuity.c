@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether what a node runs may go on, or resume, after it has been away. */
+#include "unit.h"
+
+#include "views.h"
+
+static bool all_have_a_right(const struct vw *w)
+{
+	for (uint32_t id = 1; id <= 3; id++) {
+		const struct qd_cluster *c = &w->node[id].core.cluster;
+		if (c->kept.installed.members != 7 || !c->right.held ||
+		    c->right_epoch != c->kept.installed.epoch)
+			return false;
+	}
+	return true;
+}
+
+static bool third_is_left_out(const struct vw *w)
+{
+	const struct qd_cluster *c = &w->node[1].core.cluster;
+	return c->kept.installed.members == 3 && c->right_epoch == c->kept.installed.epoch;
+}
+
+static struct vw *three_with_groups(void)
+{
+	struct vw *w = vw_new(3, QD_MODEL_NODE_MAJORITY);
+	w->delay = qd_span_ms(650);
+	vw_start_all(w);
+	for (uint32_t id = 1; id <= 3; id++)
+		qd_node_has_groups(&w->node[id].core);
+	UNIT_OK(vw_until(w, all_have_a_right, 20000));
+	vw_run(w, 15000);
+	return w;
+}
+
+/* Breaks that the third node counts when it comes back so long after the others have made a view without it. */
+static uint64_t breaks_after(int64_t ms, bool recovers)
+{
+	struct vw *w = three_with_groups();
+	const uint64_t before = w->node[3].core.cluster.continuity.breaks;
+	vw_isolate(w, 3, true);
+	UNIT_OK(vw_until(w, third_is_left_out, 6000));
+	if (recovers)
+		qd_node_takes_over(&w->node[1].core);
+	vw_run(w, ms);
+	vw_isolate(w, 3, false);
+	UNIT_OK(vw_until(w, all_have_a_right, 20000));
+	const uint64_t breaks = w->node[3].core.cluster.continuity.breaks - before;
+	vw_free(w);
+	return breaks;
+}
+
+static void back_in_time(void)
+{
+	UNIT_EQUAL(breaks_after(2500, false), 0);
+}
+
+static void back_too_late(void)
+{
+	UNIT_EQUAL(breaks_after(7000, false), 1);
+	UNIT_EQUAL(breaks_after(500, true), 1);
+}
+
+/* Views of the first two, which hear each other so long before they hear the third one. */
+static bool third_is_left_out_after(int64_t ms)
+{
+	struct vw *w = three_with_groups();
+	vw_isolate(w, 1, true);
+	vw_isolate(w, 2, true);
+	vw_run(w, 30000);
+	vw_cut(w, 1, 2, false);
+	const bool left_out = vw_until(w, third_is_left_out, ms);
+	vw_free(w);
+	return left_out;
+}
+
+static void the_first_wait_for_the_last(void)
+{
+	UNIT_OK(!third_is_left_out_after(1700));
+	UNIT_OK(third_is_left_out_after(4000));
+}
+
+static const struct unit_test TESTS[] = {
+	{"a view that has taken nothing over does not count for who comes back", back_in_time},
+	{"one that has waited for the dead, or has taken a disk, does", back_too_late},
+	{"after a loss of quorum the first nodes wait a moment for the others, and no longer",
+	 the_first_wait_for_the_last},
+};
+
+int main(void)
+{
+	return unit_run("t_continuity", TESTS, UNIT_COUNT(TESTS));
+}
