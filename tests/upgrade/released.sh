@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# Build the programs of the release before this one, from the repository's history, in build/released. Prints the folder
-# that they are in.
+# Build the programs of a release, from the repository's history, in build/released. Prints the folder that they are in.
+# usage: tests/upgrade/released.sh [COMMIT]   without one: the first release
 set -eu
 cd "$(dirname "$0")/../.."
-released=bd73b1a142ae07f5a83a7c9ba4ae68d671f471d2
+released=${1:-bd73b1a142ae07f5a83a7c9ba4ae68d671f471d2}
 tree=build/released/${released:0:7}
 if [ ! -e "$tree/Makefile" ]; then
   if ! git cat-file -e "$released^{commit}" 2>/dev/null; then
