@@ -185,10 +185,14 @@ static void given_think(struct qd_cluster_turn *t)
 	if (c->state == QD_CLUSTER_PROMISED && !qd_set_has(c->promise.view.members, g->to) &&
 	    c->config.has_groups && QD_RULE(PERMIT_AGES))
 		qd_cluster_gave(c, g->to, qd_mono_add(g->expires, g->wait));
+	/* A later start of the member does not know how far the earlier one has extended its lease. */
+	const struct qd_view *v = &c->kept.installed;
+	if (v->epoch != g->epoch && qd_set_has(v->members, g->to) && QD_RULE(PERMIT_LAST_USE))
+		qd_cluster_gave(c, g->to, qd_mono_add(t->now, g->wait));
 	/* The member has given them up for a later view, or for other votes; or that view has seen to them. */
 	const uint32_t tiebreaker =
 		qd_survivor_tiebreaker(earlier_votes(&c->kept.head), c->config.node_id, g->to);
-	if (c->kept.installed.epoch != g->epoch || tiebreaker != g->tiebreaker || c->members[g->to - 1].left)
+	if (v->epoch != g->epoch || tiebreaker != g->tiebreaker || c->members[g->to - 1].left)
 		*g = (struct qd_permits_given){0};
 }
 

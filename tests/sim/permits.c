@@ -70,6 +70,9 @@ static void burst_fault(struct sim *s, struct sim_machine *leader, struct sim_ma
 		const bool freeze = fault_on(s, SIM_FAULT_FREEZE) && sim_chance(s, 64);
 		fault_count(s, freeze ? SIM_FAULT_FREEZE : SIM_FAULT_PAUSE, leader->index, 0);
 		host_halt(s, leader, fault_end(s, sim_between(s, 500, 5000) * SIM_MS), freeze);
+	} else if (kind == 5 && fault_on(s, SIM_FAULT_KILL) && sim_chance(s, 96)) {
+		fault_count(s, SIM_FAULT_KILL, member->index, 0);
+		fault_machine(s, member, SIM_FAULT_KILL);
 	} else if (fault_on(s, f) && (!fault_is_target(f) || (s->o.c.has_disk && s->target_up))) {
 		fault_count(s, f, leader->index, 0);
 		if (fault_is_target(f))

@@ -135,7 +135,31 @@ static void restarted_leader_waits(void)
 	}
 }
 
-/* Its view is made, and then it stands still once more: the key of that view is no longer one that a permit covers. */
+static bool first_has_promises(const struct vw *w)
+{
+	return w->node[1].core.cluster.state == QD_CLUSTER_INSTALLING;
+}
+
+/* The member's runner outlives its quorumd, by the extended lease. The next start promises a view, and is cut off again. */
+static void restarted_member_is_waited_for(void)
+{
+	for (uint32_t i = 0; i < 2; i++) {
+		struct vw *w = pair(MODELS[i]);
+		part_and_stall(w);
+		const struct qd_mono stopped_by = cluster(w, 2)->right.stopped_by;
+		vw_kill(w, 2);
+		vw_start(w, 2);
+		stall(w, 1, false);
+		vw_cut(w, 1, 2, false);
+		UNIT_OK(vw_until(w, first_has_promises, 3000));
+		UNIT_EQUAL(cluster(w, 1)->lead.view.members, 3);
+		vw_cut(w, 1, 2, true);
+		UNIT_OK(vw_until(w, first_is_free, 40000));
+		UNIT_OK(qd_mono_reached(w->now, stopped_by));
+		vw_free(w);
+	}
+}
+
 static void revocation_lasts(void)
 {
 	struct vw *w = pair(QD_MODEL_NODE_AND_DISK);
@@ -341,6 +365,7 @@ static const struct unit_test TESTS[] = {
 	{"a leader that lives is not delayed", living_leader_is_not_delayed},
 	{"a leader that stood still waits for the extended lease", stalled_leader_waits},
 	{"so does its next start", restarted_leader_waits},
+	{"also for that of a member that has restarted since", restarted_member_is_waited_for},
 	{"a view without the member has a key that no permit covers", revocation_lasts},
 	{"nor does another path keep one", other_paths_forget_covered_keys},
 	{"a third node that proposes is told the worst", third_node_is_told},
