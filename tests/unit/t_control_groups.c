@@ -378,7 +378,7 @@ static void health(void)
 	       "wanted\",\"wanted\":\"offline\",\"good\":true,"
 	       "\"since_unix_ms\":null,\"failures\":[],\"farm\":null,"
 	       "\"standby\":{\"unknown\":[\"alpha\",\"beta\",\"gamma\"],"
-	       "\"yes\":[],\"perhaps\":[],\"no\":[]}}");
+	       "\"yes\":[],\"perhaps\":[],\"no\":[]},\"on_quorum_loss\":\"stop\",\"could_run_twice\":null}");
 	json_decref(s);
 	g->list[SHOWN_WEB].is = QD_GROUP_IS_STARTING;
 	s = parsed(qd_json_status(snapshot, g));

@@ -105,6 +105,7 @@ static void a_shutdown_waits_for_what_is_here(void)
 	group_table_script(&t, "two", "/a", "")->rule.terminate_timeout = qd_span_ms(1000);
 	struct qd_table *table = group_table_make(&t);
 	(void)lead(table);
+	groups.right.leaves = true;
 	for (uint32_t i = 0; i < UNIT_COUNT(names); i++)
 		is(names[i], QD_GROUP_IS_OFFLINE);
 	holds_up(table, NULL, 0);
