@@ -221,6 +221,20 @@ void qd_grants_write(struct qd_grants *g, struct qd_grants_job *jobs, uint32_t c
 	}
 }
 
+int qd_grants_probe(struct qd_grants *g)
+{
+	static const uint8_t empty[QD_WITNESS_SECTOR_BYTES];
+	if (g->renew_file || g->fd < 0)
+		return qd_grants_rewrite(g);
+	const off_t at = g->top < g->file_places ? copy_at(g->file_places, g->file_places - 1, COPIES - 1)
+						 : sector_at(IDENTITY_SECTORS - 1);
+	const int rc = put_bytes(g, g->fd, empty, sizeof empty, at);
+	if (rc != 0)
+		return rc;
+	g->renew_file = g->io.sync(g->fd) != 0; /* as after a grant's */
+	return g->renew_file ? -errno : 0;
+}
+
 /* ------------------------------------------------ reading */
 
 struct found {

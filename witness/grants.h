@@ -87,6 +87,9 @@ int32_t qd_grants_add(struct qd_grants *g, const uint8_t cluster[QD_WITNESS_CLUS
  * and are overwritten by the next one of their place. */
 void qd_grants_write(struct qd_grants *g, struct qd_grants_job *jobs, uint32_t count);
 
+/* Would a grant be durable? Tried where none lies, or with the new file that it would need. 0 or a negative errno. */
+int qd_grants_probe(struct qd_grants *g);
+
 /* A new file with everything in it, in the place of the old one. 0 or a negative errno. */
 int qd_grants_rewrite(struct qd_grants *g);
 

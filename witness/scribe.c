@@ -2,6 +2,7 @@
 #include "witness/scribe.h"
 
 #include "drv/loop.h"
+#include "witness/log.h"
 
 #include <errno.h>
 #include <string.h>
@@ -22,18 +23,37 @@ static void unlock(struct qd_scribe *s)
 	qd_assert(rc == 0);
 }
 
-/* With the mutex. False: time is up and nothing came. */
-static bool wait_for_work(struct qd_scribe *s)
+static struct qd_mono after(struct qd_mono at, int64_t seconds)
+{
+	return qd_mono_add(at, qd_span_ms(seconds * 1000));
+}
+
+/* With the mutex. No longer than until a probe is due. */
+static void wait_for_work(struct qd_scribe *s)
 {
 	struct timespec until;
 	if (clock_gettime(CLOCK_MONOTONIC, &until) != 0)
 		QD_UNREACHABLE("CLOCK_MONOTONIC is missing");
-	until.tv_sec += QD_SCRIBE_REWRITE_S;
+	until.tv_sec += s->counts.unwritable ? 1 : QD_SCRIBE_PROBE_S;
+	s->hangs_at = QD_NEVER;
 	int rc = 0;
 	while (s->queue_count == 0 && !s->stop && rc == 0)
-		rc = s->dirty ? pthread_cond_timedwait(&s->wake, &s->mutex, &until)
-			      : pthread_cond_wait(&s->wake, &s->mutex);
-	return rc == 0;
+		rc = pthread_cond_timedwait(&s->wake, &s->mutex, &until);
+	s->hangs_at = after(qd_clock_now(), QD_SCRIBE_HANGS_S);
+}
+
+static void probe(struct qd_scribe *s)
+{
+	const int rc = qd_grants_probe(s->grants);
+	lock(s);
+	const bool failed = s->counts.unwritable;
+	s->counts.unwritable = rc != 0;
+	unlock(s);
+	if (rc != 0 && !failed)
+		qd_log(QD_LOG_ERROR, "%s: the store fails its probe: %s; no new view gets a vote",
+		       s->grants->dir, strerrordesc_np(-rc));
+	else if (rc == 0 && failed)
+		qd_log(QD_LOG_NOTICE, "%s: the store passes its probe again", s->grants->dir);
 }
 
 static void write_batch(struct qd_scribe *s, uint32_t count)
@@ -62,10 +82,11 @@ static void *run(void *context)
 {
 	struct qd_scribe *s = context;
 	struct qd_mono rewritten = qd_clock_now();
+	struct qd_mono probed = rewritten;
 	bool stop = false;
 	while (!stop) {
 		lock(s);
-		(void)wait_for_work(s);
+		wait_for_work(s);
 		const uint32_t count = s->queue_count;
 		struct qd_grants_job *const jobs = s->queue;
 		s->queue = s->work;
@@ -77,8 +98,11 @@ static void *run(void *context)
 		if (count > 0)
 			write_batch(s, count);
 		const struct qd_mono now = qd_clock_now();
-		if (dirty &&
-		    qd_mono_sub(now, rewritten).ns >= qd_span_ms((int64_t)QD_SCRIBE_REWRITE_S * 1000).ns) {
+		if (!stop && (count == 0 || qd_mono_reached(now, after(probed, QD_SCRIBE_PROBE_S)))) {
+			probed = now;
+			probe(s);
+		}
+		if (dirty && qd_mono_reached(now, after(rewritten, QD_SCRIBE_REWRITE_S))) {
 			rewritten = now;
 			dirty = qd_grants_rewrite(s->grants) != 0;
 			lock(s);
@@ -99,7 +123,7 @@ static struct qd_grants_job *jobs_of(uint32_t cap)
 int qd_scribe_start(struct qd_scribe *s, struct qd_grants *grants, uint32_t cap)
 {
 	pthread_condattr_t attributes;
-	*s = (struct qd_scribe){.grants = grants, .cap = cap, .event_fd = -1};
+	*s = (struct qd_scribe){.grants = grants, .cap = cap, .event_fd = -1, .hangs_at = QD_NEVER};
 	s->queue = jobs_of(cap);
 	s->work = jobs_of(cap);
 	s->done = jobs_of(cap);
@@ -165,7 +189,8 @@ uint32_t qd_scribe_take(struct qd_scribe *s, const struct qd_grants_job **jobs)
 struct qd_scribe_counts qd_scribe_counts(struct qd_scribe *s)
 {
 	lock(s);
-	const struct qd_scribe_counts counts = s->counts;
+	struct qd_scribe_counts counts = s->counts;
+	counts.unwritable = counts.unwritable || qd_mono_reached(qd_clock_now(), s->hangs_at);
 	unlock(s);
 	return counts;
 }

@@ -12,6 +12,8 @@
 enum {
 	QD_SCRIBE_REWRITE_S =
 		600, /* after grants the file is written anew so often: see docs/WITNESS.md, restored stores */
+	QD_SCRIBE_PROBE_S = 10, /* the store is tried so often: as often as a node asks */
+	QD_SCRIBE_HANGS_S = 3,	/* a write that takes longer counts as failed until it ends */
 };
 
 struct qd_scribe_counts {
@@ -19,6 +21,7 @@ struct qd_scribe_counts {
 	uint64_t failed;
 	uint64_t syncs;
 	uint64_t slowest_ns; /* one write with its sync */
+	bool unwritable;     /* the last probe has failed, or the store hangs */
 };
 
 struct qd_scribe {
@@ -38,7 +41,8 @@ struct qd_scribe {
 	struct qd_grants_job *done;
 	struct qd_grants_job *taken;
 	struct qd_scribe_counts counts;
-	bool dirty; /* grants were written since the file was written anew */
+	struct qd_mono hangs_at; /* QD_NEVER: the thread waits for work */
+	bool dirty;		 /* grants were written since the file was written anew */
 };
 
 /* At most `cap` jobs are between submit and take at any time. 0 or a negative errno. */

@@ -109,6 +109,10 @@ static void decide(struct qd_server *s, int32_t tenant, const struct qd_witness_
 	if ((wants & QD_TENANT_ANSWER) == 0)
 		return;
 	tell_rival(one, q, &a);
+	/* As a share does: so the nodes can say it before they need a grant. */
+	if (q->ask == QD_WITNESS_SHOW && a.verdict == QD_WITNESS_OK &&
+	    qd_scribe_counts(&s->scribe).unwritable)
+		a.verdict = QD_WITNESS_STORE;
 	answer(s, tenant, q->node, &a, from);
 }
 

@@ -85,7 +85,8 @@ static void say_head(struct qd_status *st)
 		    "store    %s: %s at the start, %u damaged; %" PRIu64 " written with %" PRIu64
 		    " syncs, slowest %" PRIu64 " ms, %" PRIu64 " failed%s\n",
 		    dir, store_name(s->store_state), s->grants.damaged, w.written, w.syncs,
-		    w.slowest_ns / NS_PER_MS, w.failed, s->store_fails ? ": IT CANNOT BE WRITTEN" : "");
+		    w.slowest_ns / NS_PER_MS, w.failed,
+		    s->store_fails || w.unwritable ? ": IT CANNOT BE WRITTEN" : "");
 		say_addresses(st);
 		say(st,
 		    "packets  %" PRIu64 " good; dropped: %" PRIu64 " forged, %" PRIu64 " stale, %" PRIu64
@@ -101,7 +102,7 @@ static void say_head(struct qd_status *st)
 	    "\"store\":{\"state\":\"%s\",\"damaged\":%u,\"written\":%" PRIu64 ",\"failed\":%" PRIu64
 	    ",\"syncs\":%" PRIu64 ",\"slowest_us\":%" PRIu64 ",\"writable\":%s},\"addresses\":[",
 	    store_name(s->store_state), s->grants.damaged, w.written, w.failed, w.syncs, w.slowest_ns / 1000,
-	    s->store_fails ? "false" : "true");
+	    s->store_fails || w.unwritable ? "false" : "true");
 	say_addresses(st);
 	say(st,
 	    "],\"packets\":{\"good\":%" PRIu64 ",\"forged\":%" PRIu64 ",\"stale\":%" PRIu64

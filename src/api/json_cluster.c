@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/json_parts.h"
 #include "api/why.h"
+#include "api/why_store.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -117,12 +118,13 @@ int qd_json_node_details(const struct qd_control_snapshot *s, uint32_t id, json_
 			(void)json_array_append_new(links, link_of(s, &s->links[i])); /* as warn() */
 	}
 	json_t *rest = json_pack(
-		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:o,s:o}", "state", qd_why_node_state(s, id), "member",
+		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:s,s:o,s:o}", "state", qd_why_node_state(s, id), "member",
 		qd_set_has(v->members, id), "paused", qd_set_has(votes->paused, id), "weight",
 		qd_json_integer(votes->weight[id - 1]), "vote", qd_json_integer(qd_votes_of(votes, id)),
 		"incarnation", qd_json_integer(v->incarnation[id - 1]), "configuration",
 		qd_json_tag(v->tags[id - 1]), "has_vote", (v->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0,
-		"replayed", qd_json_integer(s->replayed[id - 1]), "links", links);
+		"store", qd_why_store_name(qd_why_store_health(s, id)), "replayed",
+		qd_json_integer(s->replayed[id - 1]), "links", links);
 	const int status = node != NULL && rest != NULL ? json_object_update(node, rest) : -1;
 	json_decref(rest);
 	return status;
@@ -230,14 +232,22 @@ static bool warn_voter(const struct qd_control_snapshot *s, json_t *warnings)
 	return true;
 }
 
-static bool warn_store(const struct qd_control_snapshot *s, json_t *warnings)
+static bool warn_stores(const struct qd_control_snapshot *s, json_t *warnings)
 {
-	char text[TEXT_BYTES + QD_CONTROL_WHY_MAX];
-	if (s->store_why[0] == '\0')
-		return false;
-	(void)snprintf(text, sizeof(text), "This node's own store cannot be written: %s.", s->store_why);
-	qd_json_warn(warnings, "store", text);
-	return true;
+	const char *witness = qd_why_witness_store(s);
+	bool degraded = witness != NULL;
+	if (witness != NULL)
+		qd_json_warn(warnings, "witness-store", witness);
+	for (uint32_t id = qd_set_next(s->members, 0); id != 0; id = qd_set_next(s->members, id)) {
+		const enum qd_store_health health = qd_why_store_health(s, id);
+		char text[QD_WHY_TEXT_MAX];
+		if (health == QD_STORE_OK)
+			continue;
+		qd_why_store_text(s, qd_set_of(id), health, text, sizeof(text));
+		qd_json_warn_about(warnings, "store", text, "%s", qd_json_node_name(s, id));
+		degraded = true;
+	}
+	return degraded;
 }
 
 static bool warn_unapplied(const struct qd_control_snapshot *s, json_t *warnings)
@@ -302,7 +312,7 @@ bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings)
 	degraded = qd_json_warn_witness(s, warnings) || degraded;
 	degraded = warn_voter(s, warnings) || degraded;
 	degraded = warn_votes(s, warnings) || degraded;
-	degraded = warn_store(s, warnings) || degraded;
+	degraded = warn_stores(s, warnings) || degraded;
 	degraded = warn_unapplied(s, warnings) || degraded;
 	degraded = warn_config(s, warnings) || degraded;
 	if (!qd_why_is_forced(s))

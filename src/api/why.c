@@ -424,6 +424,7 @@ void qd_why_explain(const struct qd_control_snapshot *s, struct qd_why *out)
 	say_paused(s, out);
 	say_leftovers(s, out);
 	say_config(s, out);
+	qd_why_say_stores(s, out);
 	say_stranger(s, out);
 	say_head(s, out);
 	if (v->quorate)

@@ -15,4 +15,7 @@ void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w);
 void qd_why_not_quorate(const struct qd_control_snapshot *s, struct qd_why *w);
 void qd_why_would_gain(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w);
 
+/* why_store.c: up to four sentences. */
+void qd_why_say_stores(const struct qd_control_snapshot *s, struct qd_why *w);
+
 #endif

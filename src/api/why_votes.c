@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/why_state.h"
+#include "api/why_store.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -96,6 +97,15 @@ static uint64_t without_store(const struct qd_control_snapshot *s)
 	return set;
 }
 
+/* Who could promise no new view. */
+static uint64_t unable(const struct qd_control_snapshot *s)
+{
+	uint64_t set = qd_why_stores(s, QD_STORE_UNWRITABLE);
+	for (uint32_t id = qd_set_next(s->views.members, 0); id != 0; id = qd_set_next(s->views.members, id))
+		set |= (s->views.news_flags[id - 1] & QD_NEWS_STUCK) != 0 ? qd_set_of(id) : 0;
+	return set;
+}
+
 /* ------------------------------------------------ quorate */
 
 void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
@@ -165,7 +175,8 @@ void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
 	const struct qd_cluster_status *v = &s->views;
 	const uint32_t extras = extras_of(s, v->members);
 	char names[QD_WHY_TEXT_MAX / 2];
-	const uint64_t needed = needed_of(s, &v->head, v->members & ~without_store(s), extras);
+	const uint64_t needed = needed_of(s, &v->head, v->members & ~without_store(s) & ~unable(s),
+					  qd_why_witness_store(s) == NULL ? extras : 0);
 	const bool extra_needed = extras != 0 && !qd_head_quorate(&v->head, v->members, 0);
 	if (needed == 0 && !extra_needed) {
 		qd_why_say(w, "It survives the failure of any one node%s%s.",
@@ -189,7 +200,7 @@ void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
 /* Who is here with a vote that counts. */
 static uint64_t counted(const struct qd_control_snapshot *s)
 {
-	return s->views.set & ~without_store(s);
+	return s->views.set & ~without_store(s) & ~qd_why_stores(s, QD_STORE_UNWRITABLE);
 }
 
 static bool has_enough(const struct qd_control_snapshot *s)
@@ -479,6 +490,10 @@ static bool say_gains(const struct qd_control_snapshot *s, uint64_t missing, str
 		qd_why_say(w, "It takes part again as soon as %s.",
 			   s->spread.why[0] != '\0' ? "it gets that configuration"
 						    : "its store can be written");
+		return false;
+	}
+	if (qd_head_quorate(&v->head, v->set & ~without_store(s), extra) && (v->set & unable(s)) != 0) {
+		qd_why_say(w, "It makes a new view as soon as enough of those stores can be written.");
 		return false;
 	}
 	const char *what = "";

@@ -7,6 +7,7 @@
 
 #include "core/action.h"
 #include "core/node.h"
+#include "core/store_health.h"
 #include "drv/net_udp.h"
 #include "drv/networks.h"
 #include "drv/packet.h"
@@ -20,7 +21,7 @@
 #include <stdint.h>
 
 enum {
-	QD_CONTROL_VERSION = 12, /* of the messages; another one is refused */
+	QD_CONTROL_VERSION = 13, /* of the messages; another one is refused */
 	QD_CONTROL_PACKET_MAX =
 		65536, /* a snapshot of 16 nodes on 2 links is about 6 KiB, of 64 on 8 links 46 KiB, 64
 					* log lines 18 KiB */
@@ -181,6 +182,8 @@ struct qd_control_snapshot {
 	struct qd_cluster_status views;
 	char awaits[QD_CONTROL_WHY_MAX];    /* the start waits for this; "": it is over */
 	char store_why[QD_CONTROL_WHY_MAX]; /* the node's own store cannot be written: why; "": it can */
+	enum qd_store_health probe_health;  /* what its last probe found */
+	char probe_why[QD_CONTROL_WHY_MAX];
 	struct qd_control_spread spread;
 	char unapplied
 		[QD_CONTROL_WHY_MAX]; /* the cluster's newest configuration is not used here: why; "": it is */
@@ -239,7 +242,7 @@ struct qd_control_answer {
 	} u;
 };
 
-/* Fill everything but sequence, mine, epoch, log_next, arbitration, reset, networks, packets, replayed, witness, awaits, store_why, spread and unapplied from the
+/* Fill everything but sequence, mine, epoch, log_next, arbitration, reset, networks, packets, replayed, witness, awaits, store_why, probe_*, spread and unapplied from the
  * configuration and the node's state. Keeps `proofs`. */
 void qd_control_snapshot_fill(const struct qd_conf *conf, const struct qd_node *node, struct qd_mono now,
 			      struct qd_control_snapshot *out);

@@ -283,6 +283,7 @@ static inline void qd_wire_witness(struct qd_fields *f, struct qd_control_witnes
 	for (uint32_t i = 0; i < w->way_count; i++)
 		qd_wire_witness_way(f, &w->way[i]);
 	qd_field_bool(f, &w->reachable);
+	qd_field_bool(f, &w->store_fails);
 	qd_field_bool(f, &w->known);
 	qd_field_mono(f, &w->answered_at);
 	w->verdict =
@@ -319,6 +320,9 @@ static inline void qd_wire_snapshot_cluster(struct qd_fields *f, struct qd_contr
 	qd_field_bool(f, &s->join_only);
 	qd_wire_cluster(f, &s->views);
 	qd_field_text(f, s->store_why, sizeof(s->store_why));
+	s->probe_health =
+		(enum qd_store_health)qd_field_below(f, (uint32_t)s->probe_health, QD_STORE_HEALTH_COUNT);
+	qd_field_text(f, s->probe_why, sizeof(s->probe_why));
 	qd_wire_spread(f, &s->spread);
 	qd_field_text(f, s->unapplied, sizeof(s->unapplied));
 	qd_field_span(f, &s->detection);

@@ -31,8 +31,9 @@ struct qd_control_witness {
 	uint32_t way_count;
 	uint32_t way_at; /* that is asked */
 	struct qd_control_witness_way way[QD_CONF_WITNESS_MAX];
-	bool reachable; /* the last question was answered, or may still be */
-	bool known;	/* there was an answer; the rest is its */
+	bool reachable;	  /* the last question was answered, or may still be */
+	bool store_fails; /* it could not grant anything: its store cannot be written */
+	bool known;	  /* there was an answer; the rest is its */
 	struct qd_mono answered_at;
 	enum qd_witness_verdict verdict;
 	uint64_t epoch;

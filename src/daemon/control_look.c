@@ -29,6 +29,7 @@ struct qd_look {
 	/* the member's end */
 	uint64_t number; /* of the connection that waits; 0: none */
 	bool judging;
+	bool storing; /* it is good, and the store has not answered yet */
 	struct qd_way text;
 };
 
@@ -165,6 +166,7 @@ static void answer(struct qd_look *l, enum qd_reply reply, const char *why)
 	qd_transfer_answer(l->config.transfer, l->number, bytes, len);
 	l->number = 0;
 	l->judging = false;
+	l->storing = false;
 	l->text = (struct qd_way){0};
 }
 
@@ -180,7 +182,9 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 						  .len_bytes = done->len_bytes};
 		l->judging = qd_judge_ask(l->config.judge, QD_JUDGE_LOOK, &body, l->config.conf->node_id,
 					  qd_clock_now());
-		if (!l->judging)
+		if (l->judging)
+			qd_store_monitor_stage(l->config.store, body.text, body.len_bytes);
+		else
 			answer(l, QD_REPLY_BUSY, "it still reads another one: ask again");
 		return;
 	}
@@ -201,18 +205,36 @@ void qd_look_asked(struct qd_look *l, const struct qd_transfer_asked *asked)
 		answer(l, QD_REPLY_BUSY, "other transfers are under way there: ask again");
 }
 
+/* Not FAILED: to the leader that is a program which cannot look. */
+static void answer_stored(struct qd_look *l)
+{
+	const struct qd_store_monitor *m = l->config.store;
+	char why[QD_CONTROL_WHY_MAX];
+	(void)snprintf(why, sizeof(why), "its store does not take it: %.400s; nothing is changed",
+		       m->staging_why);
+	if (m->staging == QD_STAGING_DONE)
+		answer(l, QD_REPLY_DONE, "");
+	else
+		answer(l, QD_REPLY_INVALID, why);
+}
+
 void qd_look_think(struct qd_look *l, struct qd_mono now)
 {
 	struct qd_judged *r = qd_judge_done(l->config.judge, QD_JUDGE_LOOK, now);
 	if (r != NULL) {
 		/* Who is removed by it need not be able to use it. */
 		const uint64_t members = r->conf.members;
-		const bool good =
-			r->status == 0 || (members != 0 && !qd_set_has(members, l->config.conf->node_id));
-		if (l->number != 0 && l->judging)
-			answer(l, good ? QD_REPLY_DONE : QD_REPLY_INVALID, good ? "" : r->messages.text[0]);
+		const bool removed = members != 0 && !qd_set_has(members, l->config.conf->node_id);
+		const bool awaited = l->number != 0 && l->judging;
+		if (awaited && (removed || r->status != 0))
+			answer(l, removed ? QD_REPLY_DONE : QD_REPLY_INVALID,
+			       removed ? "" : r->messages.text[0]);
+		else if (awaited)
+			l->storing = true;
 		explicit_bzero(&r->conf.chap, sizeof(r->conf.chap));
 	}
+	if (l->storing && l->config.store->staging != QD_STAGING_BUSY)
+		answer_stored(l);
 	if (!l->open || l->done || l->out.fetch == 0 ||
 	    qd_set_has(l->config.node->cluster.hears, l->out.peer))
 		return;

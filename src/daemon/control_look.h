@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Before a configuration is changed, each member looks whether it could use the new one: with its own file, its own program
- * and its own script. Else it would keep what it cannot start with. The leader asks one after the other; this is both ends.
+ * and its own script; and it stores the text. Else it would keep what it cannot start with, or fail to keep it.
+ * The leader asks one after the other; this is both ends.
  * Decides nothing about the cluster; allocates when it is opened. */
 #ifndef QD_DAEMON_CONTROL_LOOK_H
 #define QD_DAEMON_CONTROL_LOOK_H
@@ -9,6 +10,7 @@
 #include "drv/transfer.h"
 #include "control/control.h"
 #include "daemon/judge.h"
+#include "store/monitor.h"
 
 /* All borrowed for as long as it is open. */
 struct qd_look_config {
@@ -16,6 +18,7 @@ struct qd_look_config {
 	const struct qd_node *node;
 	struct qd_transfer *transfer;
 	struct qd_judge *judge;
+	struct qd_store_monitor *store;
 };
 
 struct qd_look;

@@ -144,11 +144,28 @@ void qd_operator_change(struct qd_operator *o, struct qd_tag from, const char *t
 					 "the one before is still being read: ask again");
 }
 
+static void refuse_text(struct qd_operator *o, const char *why)
+{
+	const struct qd_conf *conf = o->config.conf;
+	qd_control_server_refuse(o->config.control, QD_REPLY_FAILED,
+				 "node %s cannot store it: %s; nothing is changed",
+				 conf->nodes[conf->node_id].name, why);
+}
+
+/* A store that hangs would keep every other order waiting. */
+static bool may_store(struct qd_operator *o)
+{
+	const struct qd_store_monitor *m = qd_shell_config_monitor(o->config.texts);
+	if (m->overdue)
+		refuse_text(o, m->why);
+	return !m->overdue;
+}
+
 static void judged(struct qd_operator *o, struct qd_judged *r)
 {
 	struct qd_body_job job = {.kind = QD_BODY_JOB_PUT, .text = o->text, .text_bytes = o->len_bytes};
 	o->judging = false;
-	if (is_good(o, r) && keeps_witness(o, &r->conf)) {
+	if (is_good(o, r) && keeps_witness(o, &r->conf) && may_store(o)) {
 		qd_conf_votes(&r->conf, &o->votes);
 		o->groups = r->groups;
 		(void)snprintf(o->newer, sizeof(o->newer), "%s", qd_conf_newer_key(&r->conf));
@@ -343,6 +360,10 @@ void qd_operator_think(struct qd_operator *o, struct qd_mono now)
 	qd_assert(r->turn == o->turn);
 	const enum qd_body_job_kind kind = o->open;
 	o->open = QD_BODY_JOB_NONE;
+	if (r->status != 0 && kind == QD_BODY_JOB_PUT) {
+		refuse_text(o, r->why);
+		return;
+	}
 	if (r->status != 0) {
 		qd_control_server_refuse(o->config.control, QD_REPLY_FAILED, "%s", r->why);
 		return;

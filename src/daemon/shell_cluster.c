@@ -194,12 +194,13 @@ static bool has_carrier(struct qd_shell *s)
 static void tell_condition(struct qd_shell *s)
 {
 	const struct qd_condition now = {.no_carrier = !has_carrier(s),
-					 .bad_config = s->unapplied[0] != '\0'};
+					 .bad_config = s->unapplied[0] != '\0',
+					 .store = qd_shell_config_monitor(s->config)->health};
 	if (now.no_carrier && !s->condition.no_carrier)
 		qd_shell_say(s, QD_LEVEL_WARNING, "interfaces: no network of the cluster has a carrier here");
 	else if (!now.no_carrier && s->condition.no_carrier)
 		qd_shell_say(s, QD_LEVEL_NOTICE, "interfaces: a network of the cluster has a carrier again");
-	else if (now.bad_config == s->condition.bad_config)
+	else if (now.bad_config == s->condition.bad_config && now.store == s->condition.store)
 		return;
 	s->condition = now;
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_CONDITION, .u.condition = now});
@@ -278,10 +279,23 @@ bool qd_shell_is_stale(const struct qd_shell *s)
 				     !qd_judge_is_free(s->judge, QD_JUDGE_KEPT));
 }
 
+static void probe_store(struct qd_shell *s)
+{
+	struct qd_store_monitor *m = qd_shell_config_monitor(s->config);
+	if (!qd_store_monitor_think(m, s->now))
+		return;
+	if (m->health == QD_STORE_OK)
+		qd_shell_say(s, QD_LEVEL_NOTICE, "%s: the store passes its probe again", m->state_dir);
+	else
+		qd_shell_say(s, QD_LEVEL_ERROR, "the store fails its probe: %s", m->why);
+	tell_condition(s);
+}
+
 void qd_shell_apply(struct qd_shell *s)
 {
 	struct qd_conf_text body;
 	char name[QD_BODY_NAME_MAX];
+	probe_store(s);
 	struct qd_judged *r = qd_judge_done(s->judge, QD_JUDGE_KEPT, s->now);
 	if (r != NULL) {
 		qd_conf_body_name(s->applying, name);

@@ -3,6 +3,7 @@
 
 #include "conf/rights.h"
 #include "conf/start.h"
+#include "core/cluster.h"
 #include "quorumd/errors.h"
 #include "store/kept_trouble.h"
 #include "store/identity.h"
@@ -31,6 +32,7 @@ struct qd_shell_config {
 	struct qd_conf conf; /* who is where: of the configuration in force */
 	struct qd_kept_store *store;
 	struct qd_io store_io;
+	struct qd_store_monitor monitor;
 	struct qd_transfer *transfer;
 	struct text texts[TEXTS_KEPT];
 	uint64_t uses;
@@ -298,7 +300,8 @@ bool qd_shell_config_changed(struct qd_shell_config *c, struct qd_tag *tag, stru
 
 struct qd_mono qd_shell_config_deadline(const struct qd_shell_config *c)
 {
-	const struct qd_mono d = qd_transfer_deadline(c->transfer);
+	const struct qd_mono d =
+		qd_mono_min(qd_transfer_deadline(c->transfer), qd_store_monitor_deadline(&c->monitor));
 	return c->open && !c->writing && c->fetch == 0 ? qd_mono_min(d, c->fetch_at) : d;
 }
 
@@ -313,6 +316,11 @@ void qd_shell_config_think(struct qd_shell_config *c, struct qd_mono now)
 struct qd_kept_store *qd_shell_config_store(struct qd_shell_config *c)
 {
 	return c->store;
+}
+
+struct qd_store_monitor *qd_shell_config_monitor(struct qd_shell_config *c)
+{
+	return &c->monitor;
 }
 
 struct qd_transfer *qd_shell_config_transfer(struct qd_shell_config *c)
@@ -446,9 +454,10 @@ static int set_keys(struct qd_shell_config *c, const struct qd_conf *conf, char 
 
 static void on_store(void *context, int fd, uint32_t events)
 {
-	(void)context; /* the turn asks whether something is done */
+	const struct qd_shell_config *c = context;
 	(void)fd;
 	(void)events;
+	qd_kept_drain(c->store); /* the turn asks what is done */
 }
 
 static int open_transfer(struct qd_shell_config *c, struct qd_loop *loop, const struct qd_conf *conf,
@@ -517,6 +526,8 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 		qd_shell_config_close(c);
 		return rc;
 	}
+	c->monitor = (struct qd_store_monitor){
+		.store = c->store, .state_dir = c->conf.state_dir, .limit = qd_span_ms(QD_KEEP_STUCK_MS)};
 	c->spread.text_tag = c->durable.head.tag;
 	*kept = c->durable;
 	*out = c;
@@ -528,8 +539,7 @@ void qd_shell_config_close(struct qd_shell_config *c)
 	if (c == NULL)
 		return;
 	qd_io_remove(&c->store_io);
-	if (c->store != NULL)
-		qd_kept_close(c->store);
+	qd_store_monitor_close(&c->monitor, qd_kept_close(c->store));
 	qd_transfer_close(c->transfer);
 	for (uint32_t i = 0; i < TEXTS_KEPT; i++)
 		free(c->texts[i].bytes);

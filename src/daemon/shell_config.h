@@ -10,7 +10,7 @@
 #include "drv/transfer.h"
 #include "conf/conf.h"
 #include "control/spread.h"
-#include "store/kept.h"
+#include "store/monitor.h"
 
 struct qd_shell_config;
 
@@ -70,6 +70,8 @@ int qd_shell_config_rekey(struct qd_shell_config *c, const struct qd_conf *conf,
 
 /* For operators: jobs on the store. Borrowed. */
 struct qd_kept_store *qd_shell_config_store(struct qd_shell_config *c);
+/* Its probes, whose deadline is in _deadline(). Borrowed. */
+struct qd_store_monitor *qd_shell_config_monitor(struct qd_shell_config *c);
 /* And connections to other nodes. Borrowed. */
 struct qd_transfer *qd_shell_config_transfer(struct qd_shell_config *c);
 

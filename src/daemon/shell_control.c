@@ -63,6 +63,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.node = &s->node,
 		.transfer = qd_shell_config_transfer(s->config),
 		.judge = s->judge,
+		.store = qd_shell_config_monitor(s->config),
 	};
 	if (qd_look_open(&look, &s->look) != 0)
 		return -QD_ERR_NOMEM;

@@ -64,6 +64,10 @@ void qd_shell_show(struct qd_shell *s)
 	if (s->config != NULL) {
 		(void)snprintf(s->snapshot.store_why, sizeof s->snapshot.store_why, "%s",
 			       qd_shell_config_trouble(s->config)); /* a cut reason is one still */
+		(void)snprintf(s->snapshot.probe_why, sizeof s->snapshot.probe_why, "%.*s",
+			       (int)sizeof s->snapshot.probe_why - 1,
+			       qd_shell_config_monitor(s->config)->why);
+		s->snapshot.probe_health = qd_shell_config_monitor(s->config)->health;
 		qd_shell_config_spread(s->config, &s->snapshot.spread);
 		(void)snprintf(s->snapshot.spread.unasked, sizeof s->snapshot.spread.unasked, "%s",
 			       qd_look_unasked(s->look, s->now));

@@ -39,10 +39,12 @@ struct qd_shell_witness {
 	uint64_t session; /* of the witness, by its last answer */
 	uint64_t next_id; /* of this module: they grow over the core's questions and its own */
 	struct qd_mono rival_until;
-	uint64_t open_id; /* the last question; 0: answered */
-	uint64_t core_id; /* the core's last question, in its own numbers */
-	uint64_t core_as; /* and in ours; 0: answered */
+	uint64_t open_id;	   /* the last question; 0: answered */
+	uint64_t core_id;	   /* the core's last question, in its own numbers */
+	uint64_t core_as;	   /* and in ours; 0: answered */
+	enum qd_witness_ask asked; /* last */
 	struct qd_mono asked_at;
+	struct qd_mono shown_at;     /* the last question that was a SHOW */
 	struct qd_mono silent_since; /* the first question that was not answered; 0: none */
 	struct qd_control_witness shown;
 	struct qd_mono others;	     /* when another node last renewed, at the latest, by the last answer */
@@ -233,7 +235,10 @@ static void put(struct qd_shell_witness *w, struct qd_witness_request *request, 
 	}
 	request->id = w->open_id = ++w->next_id;
 	qd_witness_caller_ask(&w->caller, request);
+	w->asked = request->ask;
 	w->asked_at = now;
+	if (request->ask == QD_WITNESS_SHOW)
+		w->shown_at = now;
 	s->way[s->way_at].asked++;
 	if (s->kind == QD_CONTROL_WITNESS_DAEMON)
 		send_to(w, request);
@@ -320,6 +325,8 @@ static void note(struct qd_shell_witness *w, const struct qd_witness_answer *a, 
 	s->known = true;
 	s->answered_at = now;
 	s->verdict = a->verdict;
+	if (w->asked == QD_WITNESS_SHOW || s->kind == QD_CONTROL_WITNESS_SHARE)
+		s->store_fails = a->verdict == QD_WITNESS_STORE;
 	if (a->verdict == QD_WITNESS_STORE && s->kind == QD_CONTROL_WITNESS_SHARE)
 		return; /* a share that cannot be read does not say that nobody holds it */
 	s->epoch = a->epoch;
@@ -347,6 +354,11 @@ bool qd_shell_witness_answered(struct qd_shell_witness *w, struct qd_witness_ans
 	const bool own = a->id == w->open_id && !of_core;
 	if (a->id == w->open_id)
 		note(w, a, now);
+	/* The daemon writes no renewal: the holder, too, asks how its store is. Just after one, nothing else is due. */
+	if (w->open_id == 0 && w->asked == QD_WITNESS_RENEW && a->verdict == QD_WITNESS_OK &&
+	    w->shown.kind == QD_CONTROL_WITNESS_DAEMON &&
+	    qd_mono_reached(now, qd_mono_add(w->shown_at, qd_span_ms(QD_SHELL_WITNESS_LOOK_MS))))
+		qd_shell_witness_look(w);
 	/* It restarted, was never met, or took this start for an earlier one: the same again, as it is to be asked. */
 	if (own && (others_session || raised))
 		w->asked_at = QD_MONO_ZERO;

@@ -4,6 +4,7 @@
 #include "base/crc32c.h"
 #include "conf/body.h"
 #include "quorumd/errors.h"
+#include "store/reserve.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -74,16 +75,17 @@ static int sync_dir(const char *dir, char *why)
 	return rc;
 }
 
-/* A file as a whole, or not at all. */
+/* A file as a whole, or not at all. The blocks of a NAME.new that is there are written in place. */
 static int replace_file(const struct qd_bodies *b, const char *name, const char *data, size_t len_bytes,
 			char *why)
 {
 	char temporary[FILE_MAX + 8];
 	(void)snprintf(temporary, sizeof temporary, "%s.new", name);
-	int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+	int fd = open(temporary, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (fd < 0)
 		return complain(why, "cannot be written", temporary);
-	bool ok = write_whole(fd, data, len_bytes) == 0 && fsync(fd) == 0;
+	bool ok = write_whole(fd, data, len_bytes) == 0 && ftruncate(fd, (off_t)len_bytes) == 0 &&
+		  fsync(fd) == 0;
 	int rc = ok ? 0 : complain(why, "cannot be written", temporary);
 	if (close(fd) != 0 && ok)
 		rc = complain(why, "cannot be written", temporary);
@@ -332,4 +334,23 @@ int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uin
 		return 0;
 	file_name(b, digest, "", name);
 	return replace_file(b, name, text, len_bytes, why);
+}
+
+int qd_bodies_keep(struct qd_bodies *b, const char *state_dir, const char *text, size_t len_bytes, char *why)
+{
+	char temporary[FILE_MAX];
+	uint8_t digest[QD_DIGEST_BYTES];
+	const int rc = qd_bodies_write(b, text, len_bytes, digest, why);
+	if (rc != -QD_ERR_IO || qd_bodies_size(b, digest) != 0) /* with a name, it did not lack room */
+		return rc;
+	file_name(b, digest, ".new", temporary);
+	return qd_reserve_take(state_dir, temporary) ? qd_bodies_write(b, text, len_bytes, digest, why) : rc;
+}
+
+size_t qd_bodies_size(const struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES])
+{
+	char name[FILE_MAX];
+	struct stat st;
+	file_name(b, digest, "", name);
+	return lstat(name, &st) == 0 ? (size_t)st.st_size : 0;
 }

@@ -42,6 +42,12 @@ int qd_bodies_open(struct qd_bodies *b, const char *state_dir, char *why);
 int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uint8_t digest[QD_DIGEST_BYTES],
 		    char *why);
 
+/* The same for one that the cluster has decided on: without room it takes the reserve of `state_dir`. */
+int qd_bodies_keep(struct qd_bodies *b, const char *state_dir, const char *text, size_t len_bytes, char *why);
+
+/* Its length; 0: it is not there. */
+size_t qd_bodies_size(const struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES]);
+
 /* The body of this digest is there, and is what it was: 0, -QD_ERR_NOT_FOUND or -QD_ERR_IO (damaged) and why. */
 int qd_bodies_check(struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES], char *why);
 

@@ -4,6 +4,7 @@
 #include "base/crc32c.h"
 #include "codec/key.h"
 #include "quorumd/errors.h"
+#include "store/reserve.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -81,21 +82,32 @@ static int sync_dir(const char *dir, char *why)
 	return rc == 0 ? 0 : complain(why, -QD_ERR_IO, "fsync", dir);
 }
 
-int qd_store_put(const char *dir, const char *file, const char *text, size_t len, char *why)
+/* With `spare` the file before stays as FILE.new, and is written in place the next time: that needs no room. */
+static int replace(const char *dir, const char *file, const char *text, size_t len, bool spare, char *why)
 {
 	char name[FILE_MAX], temporary[FILE_MAX];
 	(void)snprintf(name, sizeof name, "%s/%s", dir, file);
 	(void)snprintf(temporary, sizeof temporary, "%s/%s.new", dir, file);
-	int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+	int fd = open(temporary, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (fd < 0)
 		return complain(why, -QD_ERR_IO, "cannot be written", temporary);
-	bool ok = write(fd, text, len) == (ssize_t)len && fsync(fd) == 0;
+	bool ok = write(fd, text, len) == (ssize_t)len && ftruncate(fd, (off_t)len) == 0 && fsync(fd) == 0;
 	int rc = ok ? 0 : complain(why, -QD_ERR_IO, "cannot be written", temporary);
 	if (close(fd) != 0 && ok)
 		rc = complain(why, -QD_ERR_IO, "cannot be written", temporary);
-	if (rc == 0 && rename(temporary, name) != 0)
-		rc = complain(why, -QD_ERR_IO, "cannot be renamed", temporary);
-	return rc == 0 ? sync_dir(dir, why) : rc;
+	if (rc != 0)
+		return rc;
+	const bool exchanged = spare && renameat2(AT_FDCWD, temporary, AT_FDCWD, name, RENAME_EXCHANGE) == 0;
+	if (!exchanged && rename(temporary, name) != 0)
+		return complain(why, -QD_ERR_IO, "cannot be renamed", temporary);
+	if (spare && !exchanged)
+		(void)qd_reserve_file(temporary, len); /* without it the next write needs room, and says so */
+	return sync_dir(dir, why);
+}
+
+int qd_store_put(const char *dir, const char *file, const char *text, size_t len, char *why)
+{
+	return replace(dir, file, text, len, false, why);
 }
 
 int qd_store_write(const struct qd_store *s, uint64_t incarnation, char *why)
@@ -110,7 +122,7 @@ int qd_store_write(const struct qd_store *s, uint64_t incarnation, char *why)
 	len += (size_t)snprintf(text + len, sizeof text - len, " %08x\n", (unsigned)qd_crc32c(0, text, len));
 	int rc = 0;
 	for (int i = 0; i < COPIES && rc == 0; i++)
-		rc = qd_store_put(s->dir, copies[i], text, len, why);
+		rc = replace(s->dir, copies[i], text, len, true, why);
 	return rc;
 }
 

@@ -58,6 +58,8 @@ struct qd_kept_store {
 	atomic_int body_state;	     /* of the two below */
 	struct qd_body_job body_job;
 	struct qd_body_result result;
+	atomic_int probe_state;
+	struct qd_store_probe probe;
 };
 
 static uint64_t unix_now(void)
@@ -86,7 +88,7 @@ static int keep_body(struct qd_kept_store *s)
 				       "the configuration that came is not the one that was announced");
 			return -QD_ERR_PROTOCOL;
 		}
-		rc = qd_bodies_write(&s->bodies, s->job.body, s->job.body_bytes, digest, s->job.why);
+		rc = qd_bodies_keep(&s->bodies, s->slots.dir, s->job.body, s->job.body_bytes, s->job.why);
 	}
 	if (rc == 0) {
 		memcpy(s->body_checked, wanted, sizeof s->body_checked);
@@ -140,6 +142,8 @@ static void work_on_body(struct qd_kept_store *s)
 	switch (job->kind) {
 	case QD_BODY_JOB_PUT:
 		r->status = qd_bodies_write(&s->bodies, job->text, job->text_bytes, r->digest, r->why);
+		if (r->status == 0)
+			r->status = qd_kept_slots_try(&s->slots, r->why);
 		break;
 	case QD_BODY_JOB_GET:
 		r->status = qd_bodies_read(&s->bodies, job->digest, job->to, job->cap_bytes, &r->body_bytes,
@@ -193,6 +197,11 @@ static void *run(void *context)
 			work(s);
 		if (atomic_load(&s->body_state) == JOB_GIVEN)
 			work_on_body(s);
+		if (atomic_load(&s->probe_state) == JOB_GIVEN) {
+			qd_store_probe_run(&s->probe, &s->slots, &s->bodies);
+			atomic_store(&s->probe_state, JOB_DONE);
+			wake_loop(s);
+		}
 	}
 	return NULL;
 }
@@ -330,7 +339,9 @@ static int write_both(struct qd_kept_store *s, const struct qd_kept *kept, char 
 	int rc = qd_kept_slots_write(&s->slots, kept, why);
 	if (rc == 0)
 		rc = qd_kept_slots_mirror(&s->slots, why);
-	return rc == 0 ? qd_bodies_note(&s->bodies, &entry, why) : rc;
+	if (rc == 0 && qd_bodies_note(&s->bodies, &entry, s->later) == 0) /* no start waits for the history */
+		s->later[0] = '\0';
+	return rc;
 }
 
 static int open_store(struct qd_kept_store *s, const struct qd_kept_options *o, char *why)
@@ -488,8 +499,7 @@ void qd_kept_write_async(struct qd_kept_store *s, uint64_t turn, const struct qd
 	wake_thread(s);
 }
 
-/* The descriptor is readable until somebody asks. */
-static void drain(struct qd_kept_store *s)
+void qd_kept_drain(struct qd_kept_store *s)
 {
 	uint64_t count = 0;
 	(void)!read(s->done, &count, sizeof count); /* nothing there: the states say what is done */
@@ -497,7 +507,6 @@ static void drain(struct qd_kept_store *s)
 
 bool qd_kept_done(struct qd_kept_store *s, uint64_t *turn, bool *ok, char *why)
 {
-	drain(s);
 	if (atomic_load(&s->state) != JOB_DONE)
 		return false;
 	*turn = s->job.turn;
@@ -523,11 +532,27 @@ void qd_kept_body_async(struct qd_kept_store *s, const struct qd_body_job *job)
 
 const struct qd_body_result *qd_kept_body_done(struct qd_kept_store *s)
 {
-	drain(s);
 	if (atomic_load(&s->body_state) != JOB_DONE)
 		return NULL;
 	atomic_store(&s->body_state, JOB_NONE);
 	return &s->result;
+}
+
+void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_bytes)
+{
+	qd_assert(atomic_load(&s->probe_state) == JOB_NONE);
+	s->probe.text = text;
+	s->probe.text_bytes = text_bytes;
+	atomic_store(&s->probe_state, JOB_GIVEN);
+	wake_thread(s);
+}
+
+const struct qd_store_probe *qd_kept_probe_done(struct qd_kept_store *s)
+{
+	if (atomic_load(&s->probe_state) != JOB_DONE)
+		return NULL;
+	atomic_store(&s->probe_state, JOB_NONE);
+	return &s->probe;
 }
 
 /* False: it did not end in time. */
@@ -544,14 +569,15 @@ static bool end_thread(struct qd_kept_store *s)
 	return false;
 }
 
-void qd_kept_close(struct qd_kept_store *s)
+bool qd_kept_close(struct qd_kept_store *s)
 {
 	if (s == NULL || (s->running && !end_thread(s)))
-		return;
+		return s == NULL;
 	qd_kept_slots_close(&s->slots);
 	if (s->wake >= 0)
 		(void)close(s->wake); /* an eventfd loses nothing */
 	if (s->done >= 0)
 		(void)close(s->done);
 	free(s);
+	return true;
 }

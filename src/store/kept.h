@@ -6,7 +6,7 @@
 #define QD_STORE_KEPT_H
 
 #include "codec/kept.h"
-#include "store/bodies.h"
+#include "store/probe.h"
 
 enum {
 	QD_KEPT_WHY_MAX = QD_BODIES_WHY_MAX,
@@ -60,8 +60,9 @@ int qd_kept_open(const struct qd_kept_options *options, struct qd_kept_store **o
 /* `cluster create`: the first store of a node, with a vote. -QD_ERR_REFUSED: there is one already. No thread. */
 int qd_kept_create(const struct qd_kept_options *options, char *why);
 
-/* Readable when qd_kept_done() or qd_kept_body_done() has something to say; ask both. */
+/* Readable from when a job is done until qd_kept_drain(); after that, ask for each kind whether it is. */
 int qd_kept_fd(const struct qd_kept_store *s);
+void qd_kept_drain(struct qd_kept_store *s);
 
 /* ---- what is kept: one job at a time */
 
@@ -81,7 +82,7 @@ bool qd_kept_done(struct qd_kept_store *s, uint64_t *turn, bool *ok, char *why);
 
 enum qd_body_job_kind {
 	QD_BODY_JOB_NONE = 0,
-	QD_BODY_JOB_PUT,     /* make `text` durable: before QD_EVENT_CHANGE; the digest is in the result */
+	QD_BODY_JOB_PUT, /* before QD_EVENT_CHANGE: make `text` durable, try a promise; the digest is in the result */
 	QD_BODY_JOB_GET,     /* the body of `digest` into to[cap_bytes] */
 	QD_BODY_JOB_HISTORY, /* which bodies were in force, oldest first */
 	QD_BODY_JOB_COUNT,
@@ -113,7 +114,14 @@ void qd_kept_body_async(struct qd_kept_store *s, const struct qd_body_job *job);
 /* The result, valid until the next such job; NULL: none is done. */
 const struct qd_body_result *qd_kept_body_done(struct qd_kept_store *s);
 
-/* Ends the thread. One that hangs in the disk is left behind after two seconds, with its memory: the process ends. */
-void qd_kept_close(struct qd_kept_store *s);
+/* ---- probes (store/probe.h): one at a time, after all other jobs */
+
+/* `text` is borrowed until it is done, or NULL. */
+void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_bytes);
+/* The result, valid until the next probe; NULL: none is done. */
+const struct qd_store_probe *qd_kept_probe_done(struct qd_kept_store *s);
+
+/* Ends the thread. False: it hangs in the disk, and is left behind after two seconds, with its memory: the process ends. */
+bool qd_kept_close(struct qd_kept_store *s);
 
 #endif

@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "drv/file_origin.h"
 #include "quorumd/errors.h"
+#include "store/reserve.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -143,6 +144,12 @@ int qd_kept_slots_open(struct qd_kept_slots *s, const char *dir, const struct qd
 
 /* ------------------------------------------------ writing */
 
+static int refuse_put(struct qd_kept_slots *s, char *why, const char *what, const char *file)
+{
+	s->no_room = errno == ENOSPC || errno == EDQUOT;
+	return complain(why, what, file);
+}
+
 static int put(struct qd_kept_slots *s, uint32_t i, const struct qd_kept *kept, char *why)
 {
 	const struct qd_kept_slot slot = {
@@ -157,14 +164,14 @@ static int put(struct qd_kept_slots *s, uint32_t i, const struct qd_kept *kept, 
 	for (size_t at = 0; at < sizeof bytes;) {
 		ssize_t n = pwrite(s->file[i].fd, bytes + at, sizeof bytes - at, (off_t)at);
 		if (n < 0 && errno != EINTR)
-			return complain(why, "cannot be written", name);
+			return refuse_put(s, why, "cannot be written", name);
 		at += n > 0 ? (size_t)n : 0;
 	}
 	/* What was behind a damaged one's end would spoil this one. */
 	if (ftruncate(s->file[i].fd, sizeof bytes) != 0)
-		return complain(why, "cannot be written", name);
+		return refuse_put(s, why, "cannot be written", name);
 	if (fdatasync(s->file[i].fd) != 0)
-		return complain(why, "cannot be made durable", name);
+		return refuse_put(s, why, "cannot be made durable", name);
 	return 0;
 }
 
@@ -175,6 +182,8 @@ int qd_kept_slots_write(struct qd_kept_slots *s, const struct qd_kept *kept, cha
 	const uint32_t i = s->newest == 0 ? 1 : 0;
 	s->sequence++;
 	int rc = put(s, i, kept, why);
+	if (rc != 0 && s->no_room && qd_reserve_release(s->dir))
+		rc = put(s, i, kept, why);
 	if (rc != 0)
 		return rc;
 	s->newest = i;
@@ -189,6 +198,12 @@ int qd_kept_slots_mirror(struct qd_kept_slots *s, char *why)
 	int rc = s->behind ? put(s, 1 - s->newest, &s->last, why) : 0;
 	s->behind = rc != 0;
 	return rc;
+}
+
+int qd_kept_slots_try(struct qd_kept_slots *s, char *why)
+{
+	s->behind = true;
+	return qd_kept_slots_mirror(s, why);
 }
 
 void qd_kept_slots_close(struct qd_kept_slots *s)

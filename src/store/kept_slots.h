@@ -22,6 +22,7 @@ struct qd_kept_slots {
 	uint32_t newest;     /* what was written last, or counts of what was read; QD_KEPT_SLOTS: neither */
 	uint64_t sequence;   /* the highest ever tried */
 	bool behind;	     /* the other file does not hold what the newest does */
+	bool no_room;	     /* the last write failed for that */
 	struct qd_kept last; /* what the newest holds */
 };
 
@@ -31,11 +32,14 @@ struct qd_kept_slots {
 int qd_kept_slots_open(struct qd_kept_slots *s, const char *dir, const struct qd_kept_origin *self,
 		       bool create, char *why);
 
-/* Make *kept durable in the file that is not the newest. 0, or -QD_ERR_IO and why; then the newest is what it was. */
+/* Make *kept durable in the file that is not the newest, with the reserve if need be. 0, or -QD_ERR_IO and why; then the newest is what it was. */
 int qd_kept_slots_write(struct qd_kept_slots *s, const struct qd_kept *kept, char *why);
 
 /* Give the other file the same contents. 0, or -QD_ERR_IO and why. */
 int qd_kept_slots_mirror(struct qd_kept_slots *s, char *why);
+
+/* The same, even if it has them: it is the one that the next write goes to. */
+int qd_kept_slots_try(struct qd_kept_slots *s, char *why);
 
 void qd_kept_slots_close(struct qd_kept_slots *s);
 

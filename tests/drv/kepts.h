@@ -26,6 +26,7 @@ static const char BODY[] = "cluster: demo\nnodes: {a: 1}\n";
 
 static atomic_int sync_skip;	 /* so many calls go well first */
 static atomic_int sync_failures; /* of the next ones so many fail */
+static atomic_int sync_errno = EIO;
 static atomic_int sync_calls;
 static atomic_int gate = -1; /* a pipe: every call waits for a byte of it */
 
@@ -40,7 +41,7 @@ static inline int one_sync(long number, int fd)
 		(void)atomic_fetch_sub(&sync_skip, 1);
 	} else if (atomic_load(&sync_failures) > 0) {
 		(void)atomic_fetch_sub(&sync_failures, 1);
-		errno = EIO;
+		errno = atomic_load(&sync_errno);
 		return -1;
 	}
 	return (int)syscall(number, fd);
@@ -148,17 +149,24 @@ static inline bool says(const char *text)
 	return false;
 }
 
+static inline bool is_woken(struct qd_kept_store *s)
+{
+	struct pollfd p = {.fd = qd_kept_fd(s), .events = POLLIN};
+	const bool woken = UNIT_EQUAL(poll(&p, 1, WAIT_MS), 1);
+	qd_kept_drain(s);
+	return woken;
+}
+
 /* One job, waited for. */
 static inline bool keep(struct qd_kept_store *s, const struct qd_kept *kept, const char *body)
 {
 	static uint64_t turn;
 	uint64_t answered = 0;
 	bool ok = false;
-	struct pollfd p = {.fd = qd_kept_fd(s), .events = POLLIN};
 	qd_kept_write_async(s, ++turn, kept, body, body != NULL ? strlen(body) : 0);
 	UNIT_OK(!qd_kept_idle(s));
 	while (!qd_kept_done(s, &answered, &ok, why))
-		if (!UNIT_EQUAL(poll(&p, 1, WAIT_MS), 1))
+		if (!is_woken(s))
 			return false;
 	UNIT_EQUAL(answered, turn);
 	UNIT_OK(qd_kept_idle(s));
@@ -168,10 +176,9 @@ static inline bool keep(struct qd_kept_store *s, const struct qd_kept *kept, con
 static inline const struct qd_body_result *body_job(struct qd_kept_store *s, const struct qd_body_job *job)
 {
 	const struct qd_body_result *r = NULL;
-	struct pollfd p = {.fd = qd_kept_fd(s), .events = POLLIN};
 	qd_kept_body_async(s, job);
 	while ((r = qd_kept_body_done(s)) == NULL)
-		if (!UNIT_EQUAL(poll(&p, 1, WAIT_MS), 1))
+		if (!is_woken(s))
 			abort();
 	UNIT_EQUAL(r->turn, job->turn);
 	return r;

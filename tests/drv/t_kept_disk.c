@@ -4,6 +4,8 @@
 
 #include "conf/start.h"
 #include "quorumd/errors.h"
+#include "store/monitor.h"
+#include "store/reserve.h"
 
 /* ------------------------------------------------ a disk that is full, fails, or hangs */
 
@@ -109,10 +111,77 @@ static void a_hanging_disk_holds_up_nobody(void)
 	atomic_store(&gate, -1);
 	UNIT_EQUAL(write(pipes[1], "xxxx", 4), 4);
 	const struct qd_body_result *r = NULL;
-	while ((r = qd_kept_body_done(s)) == NULL && poll(&p, 1, WAIT_MS) == 1)
+	while ((r = qd_kept_body_done(s)) == NULL && is_woken(s))
 		;
 	UNIT_OK(r != NULL && r->count == 1 && r->turn == 43);
 	qd_kept_close(s);
+	(void)close(pipes[0]);
+	(void)close(pipes[1]);
+}
+
+/* ------------------------------------------------ probes */
+
+/* The probe that is due next, to its end; the clock is the test's. True: it has found something new. */
+static bool probe(struct qd_store_monitor *m)
+{
+	const struct qd_mono now = qd_store_monitor_deadline(m);
+	bool changed = qd_store_monitor_think(m, now);
+	while (m->open && is_woken(m->store))
+		changed = qd_store_monitor_think(m, now) || changed;
+	return changed;
+}
+
+static void a_probe_finds_what_a_promise_would(void)
+{
+	struct qd_kept kept, again;
+	fresh_dir("probe");
+	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
+	struct qd_store_monitor m = {.store = s, .state_dir = dir, .limit = qd_span_ms(3000)};
+	UNIT_OK(!probe(&m) && m.health == QD_STORE_OK && qd_reserve_is_there(dir));
+	atomic_store(&sync_failures, 2);
+	UNIT_OK(probe(&m) && m.health == QD_STORE_UNWRITABLE && strstr(m.why, "Input/output error") != NULL);
+	UNIT_OK(!probe(&m));
+	UNIT_OK(probe(&m) && m.health == QD_STORE_OK && m.why[0] == '\0');
+
+	/* A file system that writes nothing in place: the reserve is for a promise, and not for a probe. */
+	atomic_store(&sync_errno, ENOSPC);
+	atomic_store(&sync_failures, 2);
+	UNIT_OK(probe(&m) && m.health == QD_STORE_FULL && qd_reserve_is_there(dir));
+	kept.promised = 7;
+	UNIT_OK(keep(s, &kept, NULL) && !qd_reserve_is_there(dir));
+	atomic_store(&sync_errno, EIO);
+	UNIT_OK(probe(&m) && m.health == QD_STORE_OK && qd_reserve_is_there(dir));
+	qd_store_monitor_close(&m, qd_kept_close(s));
+	qd_kept_close(open_store(&again, QD_KEPT_FOUND_OWN));
+	UNIT_OK(same_kept(&again, &kept));
+}
+
+static void a_probe_that_hangs_refuses_texts(void)
+{
+	struct qd_kept kept;
+	int pipes[2];
+	char name[512];
+	fresh_dir("probe2");
+	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
+	struct qd_store_monitor m = {.store = s, .state_dir = dir, .limit = qd_span_ms(3000)};
+	UNIT_EQUAL(pipe(pipes), 0);
+	atomic_store(&gate, pipes[0]);
+	UNIT_OK(!qd_store_monitor_think(&m, QD_MONO_ZERO));
+	qd_store_monitor_stage(&m, "a\n", 2);
+	UNIT_EQUAL(m.staging, QD_STAGING_BUSY);
+	UNIT_OK(qd_store_monitor_think(&m, qd_store_monitor_deadline(&m)));
+	UNIT_OK(m.health == QD_STORE_UNWRITABLE && m.staging == QD_STAGING_FAILED);
+	UNIT_OK(qd_mono_is_never(qd_store_monitor_deadline(&m)));
+	atomic_store(&gate, -1);
+	UNIT_EQUAL(write(pipes[1], "x", 1), 1);
+	UNIT_OK(is_woken(s) && qd_store_monitor_think(&m, QD_MONO_ZERO) && m.health == QD_STORE_OK);
+	qd_store_monitor_stage(&m, "b\n", 2);
+	(void)qd_store_monitor_think(&m, QD_MONO_ZERO);
+	while (m.staging == QD_STAGING_BUSY && is_woken(s))
+		(void)qd_store_monitor_think(&m, QD_MONO_ZERO);
+	body_name("b\n", name);
+	UNIT_OK(m.staging == QD_STAGING_DONE && there(name));
+	qd_store_monitor_close(&m, qd_kept_close(s));
 	(void)close(pipes[0]);
 	(void)close(pipes[1]);
 }
@@ -329,6 +398,8 @@ static const struct unit_test TESTS[] = {
 	{"a full disk is told, and the old stays", a_full_disk_keeps_the_old},
 	{"a disk that does not make durable is told, and the old stays", a_failing_disk_keeps_the_old},
 	{"a disk that hangs holds up nobody but the job", a_hanging_disk_holds_up_nobody},
+	{"a probe finds what a promise would, and changes nothing", a_probe_finds_what_a_promise_would},
+	{"a probe that hangs counts as failed until it ends", a_probe_that_hangs_refuses_texts},
 	{"nothing is kept without its body", keeping_needs_the_body},
 	{"the start takes the cluster's keys from the store", the_start_takes_what_was_kept},
 	{"the history is short, and outlives a line", history_is_short_and_whole},

@@ -34,6 +34,12 @@ static int finish(json_t *plans, const char *refusal)
 	qd_case_count(&one);
 	if (one.kind == QD_CASE_CONFIG && one.quorum == QD_CASE_NO && refusal == NULL)
 		refusal = "it would lose the quorum; start more nodes first, or make smaller steps";
+	const uint32_t refusing = qd_set_first(facts.refusing & one.conf->members);
+	char text[QD_CONF_NAME_MAX + 64];
+	if (one.kind == QD_CASE_CONFIG && refusing != 0 && refusal == NULL) {
+		(void)snprintf(text, sizeof(text), "node %s cannot store it", one.conf->nodes[refusing].name);
+		refusal = text;
+	}
 	if ((refusal != NULL || qd_case_rehearse(&one)) &&
 	    json_array_append_new(plans, qd_case_document(&one, refusal)) == 0)
 		return 0;

@@ -76,6 +76,8 @@ static void take_node(struct qd_facts *f, const json_t *node, const json_t *view
 	f->votes.paused |= json_is_true(json_object_get(node, "paused")) ? qd_set_of(id) : 0;
 	f->members |= member ? qd_set_of(id) : 0;
 	f->voters |= member && json_is_true(json_object_get(node, "has_vote")) ? qd_set_of(id) : 0;
+	f->unwritable |= member && says(node, "store", "unwritable") ? qd_set_of(id) : 0;
+	f->refusing |= f->unwritable | (member && says(node, "store", "full") ? qd_set_of(id) : 0);
 	if (!says(node, "state", member ? "up" : "down"))
 		note_unrest(f, "node", name, qd_status_text(node, "state"));
 	else if (member && json_equal(json_object_get(node, "configuration"),
@@ -107,7 +109,8 @@ static void take_status(struct qd_facts *f, const json_t *status)
 	const json_t *times = json_object_get(status, "times");
 	f->self = id_of(json_object_get(status, "node"));
 	f->leader = id_of(json_object_get(view, "leader"));
-	f->members = f->voters = 0;
+	f->members = f->voters = f->unwritable = f->refusing = 0;
+	f->witness_fails = warns(status, "witness-store");
 	f->votes = (struct qd_votes){
 		.dynamic = json_is_true(json_object_get(quorum, "dynamic")),
 		.low = id_of(json_object_get(quorum, "lower_priority_node")),

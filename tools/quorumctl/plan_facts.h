@@ -22,7 +22,10 @@ struct qd_facts {
 	uint32_t self;
 	uint32_t leader;
 	uint64_t members;
-	uint64_t voters; /* members whose stores count */
+	uint64_t voters;     /* members whose stores count */
+	uint64_t unwritable; /* members that would be in no new view, for their stores */
+	uint64_t refusing;   /* members that could not store a configuration */
+	bool witness_fails;  /* it could not store a grant to a new view */
 	struct qd_votes votes;
 	uint32_t holder;      /* of the disk or witness, which answers; 0: nobody */
 	bool reaches;	      /* this node could take that over */

@@ -50,10 +50,13 @@ void qd_case_count(struct qd_case *c)
 {
 	const struct qd_facts *f = c->facts;
 	c->members = f->members & c->conf->members & ~(c->kind == QD_CASE_NODE_DIES ? qd_set_of(c->node) : 0);
+	const bool regroups = c->kind == QD_CASE_NODE_DIES && c->members != f->members;
+	c->members &= regroups ? ~f->unwritable : qd_set_all();
 	c->votes = f->votes;
 	const bool taken = c->kind != QD_CASE_CONFIG || change_votes(c);
 	const uint64_t voters = c->members & f->voters;
-	const uint32_t extra = c->members != 0 ? qd_votes_extra(&c->votes) : 0;
+	const uint32_t extra =
+		c->members != 0 && !(regroups && f->witness_fails) ? qd_votes_extra(&c->votes) : 0;
 	c->needs_extra = !qd_votes_quorate(&c->votes, voters, 0);
 	if (!taken || !qd_votes_quorate(&c->votes, voters, extra))
 		c->quorum = QD_CASE_NO;

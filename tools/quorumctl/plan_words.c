@@ -409,6 +409,14 @@ static json_t *notes_of(const struct qd_case *c)
 {
 	const struct qd_facts *f = c->facts;
 	json_t *list = json_array();
+	const bool regroups = c->kind == QD_CASE_NODE_DIES && qd_set_has(f->members, c->node);
+	const uint64_t dropped = regroups ? f->unwritable & ~qd_set_of(c->node) : 0;
+	for (uint32_t id = qd_set_next(dropped, 0); id != 0; id = qd_set_next(dropped, id))
+		add(list,
+		    "The store of %s cannot be written: it is in no new view, and what runs there stops.",
+		    name_of(c, id));
+	if (regroups && f->witness_fails)
+		add(list, "The witness cannot write its store: it gives its vote to no new view.");
 	if (c->may_lapse)
 		add(list,
 		    "%s leads, and its death is noticed after up to %" PRId64

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The loop's side of the probes of the node's store: when the next one is due, what the last one found, and that one does
+ * not end. A configuration that is not proposed yet is stored by a probe, too. Never blocks, and decides nothing. */
+#ifndef QD_STORE_MONITOR_H
+#define QD_STORE_MONITOR_H
+
+#include "base/time.h"
+#include "store/kept.h"
+
+enum {
+	QD_STORE_PROBE_MS = 5000,	/* one synchronous write so often */
+	QD_STORE_PROBE_AGAIN_MS = 1000, /* while something is wrong */
+};
+
+enum qd_staging {
+	QD_STAGING_NONE = 0,
+	QD_STAGING_BUSY,
+	QD_STAGING_DONE,
+	QD_STAGING_FAILED, /* `staging_why` */
+};
+
+struct qd_store_monitor {
+	struct qd_kept_store *store; /* borrowed */
+	const char *state_dir;	     /* borrowed */
+	struct qd_span limit;	     /* a probe that takes longer counts as failed until it ends */
+	enum qd_store_health health;
+	char why[QD_KEPT_WHY_MAX]; /* "" with QD_STORE_OK */
+	enum qd_staging staging;
+	char staging_why[QD_KEPT_WHY_MAX];
+	bool overdue; /* the store does not answer */
+	/* private */
+	bool open;
+	struct qd_mono at; /* open: it is overdue then; else the next one is due */
+	char *given;	   /* owned: the text that the open probe has */
+	char *waiting;	   /* owned: the text for the next one */
+	size_t waiting_bytes;
+};
+
+/* Every turn, and at _deadline() at the latest. True: `health` or `why` has changed. */
+bool qd_store_monitor_think(struct qd_store_monitor *m, struct qd_mono now);
+struct qd_mono qd_store_monitor_deadline(const struct qd_store_monitor *m);
+
+/* Make `text` (copied) durable without the reserve, and try a promise. `staging` says how the newest such call stands. */
+void qd_store_monitor_stage(struct qd_store_monitor *m, const char *text, size_t len_bytes);
+
+/* After qd_kept_close(), with what that returned. */
+void qd_store_monitor_close(struct qd_store_monitor *m, bool has_ended);
+
+#endif

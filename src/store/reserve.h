@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The file state_dir/reserve: blocks and an inode that are set aside while there is room, for what the cluster has
+ * decided already when there is none. Its contents mean nothing. Blocks as files do. */
+#ifndef QD_STORE_RESERVE_H
+#define QD_STORE_RESERVE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Make the file `path` at least so long, with all its blocks. 0 or an errno. */
+int qd_reserve_file(const char *path, size_t len_bytes);
+
+/* The same for the reserve. */
+int qd_reserve_fill(const char *state_dir, size_t len_bytes);
+bool qd_reserve_is_there(const char *state_dir);
+
+/* It becomes the file `path`, to be written in place: nobody else gets the room in between. False: there is none. */
+bool qd_reserve_take(const char *state_dir, const char *path);
+
+/* Give its room to the file system, for one that writes nothing in place. False: there is none. */
+bool qd_reserve_release(const char *state_dir);
+
+#endif
