@@ -299,7 +299,7 @@ tidy lint: deps-build deps-test deps-rest
 
 ## format: rewrite the sources the way .clang-format says
 format: deps-test
-	git ls-files -co --exclude-standard '*.c' '*.h' | xargs clang-format -i
+	git ls-files -co --exclude-standard '*.c' '*.h' | xargs clang-format-19 -i
 
 ## analyze: gcc -fanalyzer over src
 analyze: deps-build
