@@ -529,9 +529,12 @@ static bool hands_over_first(struct qd_cluster_turn *t)
 	if (!qd_lead_owns_any(c, t->now) ||
 	    (!c->awaits_stop && qd_mono_reached(t->now, qd_mono_add(c->leaving_since, t->times->takeover))))
 		return false;
-	if (!c->handing && any_heir(c) != 0)
+	if (c->handing || any_heir(c) == 0)
+		return c->handing;
+	/* Amid a change of votes the members would not agree on who still belongs to the heir's set. */
+	if (!c->lead.change_open)
 		begin_handover(t, any_heir(c));
-	return c->handing;
+	return true;
 }
 
 /* The vote is somewhere else, or nobody is there who could take it. No change of votes is left half done (five nodes, seed

@@ -205,11 +205,15 @@ bool qd_turn_is_due(const struct qd_cluster *c, const struct qd_times *times, st
 			qd_mono_reached(now, qd_turn_leaderless_at(c, times)));
 	case QD_CLUSTER_PROMISED: {
 		/* While the one it was promised to is at it, nobody else is in the way. Who has learnt meanwhile that it
-		 * was removed is at nothing any more (five nodes of the version before, seed 14874). */
+		 * was removed is at nothing any more (five nodes of the version before, seed 14874); who has begun to
+		 * leave finishes it, or withdraws. */
 		const struct qd_member *m = &c->members[c->promise.to - 1];
-		const bool at_it = qd_set_has(c->set, c->promise.to) && m->news_known &&
-				   m->news.promised == c->promise.view.epoch &&
-				   (qd_turn_could_propose(c, c->promise.to) || !QD_RULE(PROMISED_WAITS));
+		const bool leaves =
+			(m->news.flags & (QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY)) == QD_NEWS_LEAVING;
+		const bool at_it =
+			qd_set_has(c->set, c->promise.to) && m->news_known &&
+			m->news.promised == c->promise.view.epoch &&
+			(leaves || qd_turn_could_propose(c, c->promise.to) || !QD_RULE(PROMISED_WAITS));
 		return c->set != 0 && !at_it;
 	}
 	case QD_CLUSTER_PREPARING:
@@ -336,7 +340,7 @@ bool qd_turn_is_awaited_in_vain(const struct qd_cluster *c)
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
 		const struct qd_news *n = &c->members[id - 1].news;
 		if (n->promised == epoch && n->installed != epoch && !qd_set_has(c->lead.installed_by, id))
-			return !qd_turn_could_be_quorate(c);
+			return !qd_turn_could_be_quorate(c) || (c->leaving && !qd_turn_may_propose(c));
 	}
 	return false;
 }

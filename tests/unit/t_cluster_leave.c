@@ -111,17 +111,19 @@ static void the_heir_dies(void)
 
 /* ------------------------------------------------ all at once */
 
+/* Into every step of a hand-over, and after it. */
+static const int64_t APART_MS[] = {0, 1, 2, 3, 4, 5, 6, 7, 8, 10, 12, 130, 255, 260, 400};
+
 /* The variant says who is slow, and how far apart the signals come. */
 static void shut_down_all(struct vw *w, uint32_t variant)
 {
-	static const int64_t apart_ms[] = {0, 3, 400};
 	const uint32_t slow = variant % w->nodes + 1;
 	w->node[slow].stop_ms = SLOW_STOP_MS;
 	vw_serve(w, slow);
 	vw_run(w, 1000);
 	for (uint32_t id = 1; id <= w->nodes; id++) {
 		vw_shut_down(w, id);
-		vw_run(w, apart_ms[variant / w->nodes]);
+		vw_run(w, APART_MS[variant / w->nodes]);
 	}
 	vw_run(w, SLOW_STOP_MS + 10000);
 	nobody_lapsed(w);
@@ -132,7 +134,7 @@ static void shut_down_all(struct vw *w, uint32_t variant)
 static void votes_stay_for_the_last_stop(void)
 {
 	for (uint32_t nodes = 2; nodes <= 4; nodes++)
-		in_every_model(nodes, shut_down_all, 3 * nodes);
+		in_every_model(nodes, shut_down_all, (uint32_t)UNIT_COUNT(APART_MS) * nodes);
 }
 
 static void the_last_one_keeps_its_witness(void)
