@@ -68,10 +68,16 @@ runs_on() {
   echo "$output"
   [ "$status" -eq 0 ]
   ctl "$LEADER" config show | cmp - "$BATS_TEST_TMPDIR/long"
-  # one whose store fails is left out, and says why; the change is done without it
+  # one whose store fails refuses by name; once it has missed a change it is left out, and says why
   mv "$BATS_TEST_TMPDIR/n$B/state/config" "$BATS_TEST_TMPDIR/away"
   touch "$BATS_TEST_TMPDIR/n$B/state/config"
+  run ! ctl $A quorum set --weight alpha=3 --yes
+  [[ $output == *"node ${NAMES[$B]} cannot use it: its store does not take it"*"Not a directory"* ]]
+  pid=NODE_PID_$B
+  kill -STOP "${!pid}"
+  tgt_wait 20 sees $A 2 || true # whatever comes of it, the node goes on first
   run ctl $A quorum set --weight alpha=3 --yes
+  kill -CONT "${!pid}"
   echo "$output"
   [ "$status" -eq 0 ]
   tgt_wait 20 field_is $B "[.quorum.quorate, .nodes[$((B - 1))].state] | @csv" 'false,"stuck"'

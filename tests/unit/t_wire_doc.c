@@ -131,7 +131,7 @@ static void values(void)
 		 QD_MODEL_COUNT},
 		{"| 40 | 2 | `flags` | 1 no vote, 2 stuck, 4 held, 8 joining, 16 join only, 32 leaving, 64 "
 		 "holds, "
-		 "128 runs, 256 gathered, 512 unfit | 0..",
+		 "128 runs, 256 gathered, 512 unfit, 1024 unwritable, 2048 full | 0..",
 		 QD_NEWS_FLAGS_ALL + 1},
 		{"| 2 | 1 | `traffic` | 0 node to node, 1 request to the witness, 2 its answer | 0..",
 		 QD_WIRE_TRAFFIC_COUNT},
