@@ -17,9 +17,10 @@ static json_t *extra_of(const struct qd_control_snapshot *s)
 	const uint32_t extra = qd_votes_extra(&v->head.votes);
 	if (extra == 0)
 		return json_null();
-	return json_pack("{s:s,s:o,s:o,s:b}", "kind", (extra & QD_EXTRA_DISK) != 0 ? "disk" : "witness",
+	return json_pack("{s:s,s:o,s:o,s:b,s:o}", "kind", (extra & QD_EXTRA_DISK) != 0 ? "disk" : "witness",
 			 "vote", qd_json_integer(qd_votes_of_extra(&v->head.votes)), "holder",
-			 qd_json_node(s, v->extra_holder), "another_here", v->other_voter);
+			 qd_json_node(s, v->extra_holder), "another_here", v->other_voter, "survivor",
+			 qd_json_node(s, v->survivor));
 }
 
 json_t *qd_json_quorum(const struct qd_control_snapshot *s)

@@ -427,8 +427,10 @@ void qd_why_explain(const struct qd_control_snapshot *s, struct qd_why *out)
 	qd_why_say_stores(s, out);
 	say_stranger(s, out);
 	say_head(s, out);
-	if (v->quorate)
-		qd_why_would_lose(s, out);
-	else
+	if (!v->quorate) {
 		qd_why_would_gain(s, missing, out);
+		return;
+	}
+	qd_why_would_lose(s, out);
+	qd_why_survivor(s, out);
 }

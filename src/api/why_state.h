@@ -12,6 +12,7 @@ __attribute__((format(printf, 2, 3))) void qd_why_say(struct qd_why *w, const ch
 /* With networks: how it is, and what would change it (why_votes.c). `missing`: configured nodes that take no part. */
 void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w);
 void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w);
+void qd_why_survivor(const struct qd_control_snapshot *s, struct qd_why *w); /* why_survivor.c */
 void qd_why_not_quorate(const struct qd_control_snapshot *s, struct qd_why *w);
 void qd_why_would_gain(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w);
 

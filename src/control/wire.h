@@ -215,6 +215,7 @@ static inline void qd_wire_cluster(struct qd_fields *f, struct qd_cluster_status
 	qd_wire_tag(f, &c->witness_tag);
 	qd_field_bool(f, &c->other_voter);
 	qd_field_u64(f, &c->others);
+	c->survivor = qd_field_below(f, c->survivor, QD_NODE_ID_MAX + 1);
 	qd_field_bool(f, &c->leaving);
 	qd_field_u64(f, &c->views);
 	qd_field_u32(f, &c->falls);

@@ -123,6 +123,7 @@ static void take_status(struct qd_facts *f, const json_t *status)
 	if (f->votes.model == QD_MODEL_DISK_ONLY)
 		f->votes.out = 0; /* no node has a vote, and none has lost one */
 	f->holder = id_of(json_object_get(extra, "holder"));
+	f->survivor = id_of(json_object_get(extra, "survivor"));
 	f->reaches = json_is_object(extra) && reaches_extra(f, status, extra);
 	const struct qd_times in_force =
 		qd_times_make(qd_span_ms(qd_status_number(times, "renew_ms")),

@@ -28,6 +28,7 @@ struct qd_facts {
 	bool witness_fails;  /* it could not store a grant to a new view */
 	struct qd_votes votes;
 	uint32_t holder;      /* of the disk or witness, which answers; 0: nobody */
+	uint32_t survivor;    /* keeps its lease when that one dies; 0: nobody is known to */
 	bool reaches;	      /* this node could take that over */
 	int64_t detection_ms; /* at most, until a death is noticed */
 	int64_t lasts_ms;     /* rights outlast the leader so long, with time for a new view */

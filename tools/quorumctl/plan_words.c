@@ -194,7 +194,7 @@ static void say_why_leaves(struct words *w, const struct qd_case_group *g)
 	else if (c->kind == QD_CASE_GROUP_FAILS && g == &c->groups[c->group])
 		say(w, "%s gives it up", from);
 	else if (c->lapses)
-		say(w, "everything stops until the %s is taken over", extra_of(c));
+		say(w, "the lease ends until the %s is taken over: it is suspended, or stopped", extra_of(c));
 	else if (s != NULL && !qd_set_has(s->owners, g->from))
 		say(w, "%s is none of its owners", from);
 	else if (moves && qd_set_has(c->rules->drained & c->votes.paused, g->from))
