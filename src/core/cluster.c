@@ -405,7 +405,8 @@ void qd_cluster_before(struct qd_cluster_turn *t)
 void qd_cluster_message(struct qd_cluster_turn *t, const struct qd_msg *m)
 {
 	struct qd_cluster *c = t->c;
-	if (c->state == QD_CLUSTER_LEFT)
+	/* Who has left may still hold the disk, for the rights of those who leave after it. */
+	if (c->state == QD_CLUSTER_LEFT && m->kind != QD_MSG_RIGHT_ENDED)
 		return;
 	switch (m->kind) {
 	case QD_MSG_PREPARE:

@@ -125,7 +125,8 @@ static void shut_down_all(struct vw *w, uint32_t variant)
 		vw_shut_down(w, id);
 		vw_run(w, APART_MS[variant / w->nodes]);
 	}
-	vw_run(w, SLOW_STOP_MS + 10000);
+	/* The holder keeps the disk for W more, and ends with its next round. */
+	vw_run(w, SLOW_STOP_MS + 1000 + qd_span_to_ms(qd_span_add(w->times.wait, w->times.renew)));
 	nobody_lapsed(w);
 	for (uint32_t id = 1; id <= w->nodes; id++)
 		UNIT_OK(w->node[id].off);

@@ -38,9 +38,12 @@ static void removed_and_a_member_restarts(void)
 	configure(w, 0xe);
 	UNIT_OK(vw_until(w, change_is_done, 1000));
 	vw_cut(w, 1, 3, true);
+	vw_cut(w, 1, 2, true); /* the heir proposes nothing while the holder is in its set */
 	vw_kill(w, 4);
 	vw_run(w, 1700);
 	vw_start(w, 4);
+	vw_run(w, 4000);
+	vw_cut(w, 1, 2, false);
 	others_lead_soon(w, 1);
 }
 
