@@ -216,6 +216,11 @@ static void refuse_others(struct qd_group_read *r, const struct qd_group_map *m,
 	if (types[type].kind != QD_AGENT_PROCESS && m->keys[QD_KEY_STOP_SIGNAL] != NULL)
 		qd_group_refuse(r, m, QD_KEY_STOP_SIGNAL, m->keys[QD_KEY_STOP_SIGNAL],
 				"is of `type: process` alone; remove it");
+	for (enum qd_group_key k = QD_KEY_MAX_TASKS; k <= QD_KEY_MAX_MEMORY; k++)
+		if (types[type].kind == QD_AGENT_SYSTEMD && m->keys[k] != NULL)
+			qd_group_refuse(r, m, k, m->keys[k],
+					"is not for a unit; remove it, and set %s in the unit",
+					k == QD_KEY_MAX_TASKS ? "TasksMax" : "MemoryMax");
 }
 
 void qd_agent_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to)

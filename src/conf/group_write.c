@@ -329,6 +329,8 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_STANDBY_INTERVAL:
 	case QD_KEY_SLOW_CHECKS:
 	case QD_KEY_AT_LEAST:
+	case QD_KEY_MAX_TASKS:
+	case QD_KEY_MAX_MEMORY:
 	case QD_KEY_CHECK_DEPTH:
 	case QD_KEY_CHECK_FILE_AGE:
 	case QD_KEY_RECOVER:

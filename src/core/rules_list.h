@@ -182,10 +182,15 @@
 	X(GROUP_FARM_WHOLE, "G.6", "a drain stops an instance beside one that is online in part")            \
 	X(GROUP_HELD, "G.13", "a group starts again at once where it was given up")                          \
 	X(GROUP_FAILOVERS, "G.13", "a group fails over more often than failover_threshold")                  \
-	X(GROUP_LAST_RESORT, "G.17", "a group stays down beside a node that gave it up earlier")             \
-	X(GROUP_ONE_TRY, "G.17", "a banned node is tried again and again")                                   \
-	X(GROUP_CAUSE_GONE, "G.18", "a group stays failed when the cause of its failures is gone")           \
-	X(GROUP_RESTS, "G.21", "groups move again and again for one that never starts")                      \
+	X(GROUP_LAST_RESORT, "G.13", "a group stays down beside a node that gave it up earlier")             \
+	X(GROUP_ONE_TRY, "G.13", "a banned node is tried again and again")                                   \
+	X(GROUP_CAUSE_GONE, "G.13", "a group stays failed when the cause of its failures is gone")           \
+	X(GROUP_ONE_ATTEMPT, "G.13", "what is not installed is started again in place")                      \
+	X(GROUP_NO_OWNER, "G.12", "a node is asked about a group that it never ran and does not own")        \
+	X(GROUP_FORMER_OWNER, "G.12", "a former owner is not asked about a group that it has started")       \
+	X(GROUP_STALL, "G.13", "a service is blamed for a check that its node did not get done")             \
+	X(GROUP_STALL_ENDS, "G.13", "checks that hang together are repeated for ever")                       \
+	X(GROUP_RESTS, "G.11", "groups move again and again for one that never starts")                      \
 	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \
 	X(GROUP_OPENS, "G.15", "a group that recovers goes on while a member still stops it")                \
 	X(GROUP_TWIN, "G.16", "a group's disk is taken with a key that another machine has")                 \

@@ -8,8 +8,9 @@ void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
 	struct qd_bans *b = &s->bans;
 	const uint32_t node = s->shown.node;
 	const enum qd_group_is is = (enum qd_group_is)s->shown.is;
+	/* All have had their turn, also those that this node has not seen. */
 	if (qd_group_is_given_up((enum qd_group_why)s->shown.why))
-		*b = (struct qd_bans){0}; /* all have had their turn, also those that this node has not seen */
+		*b = (struct qd_bans){0};
 	if (node != 0 && node != b->last)
 		b->last = 0;
 	if (node == 0 || is != QD_GROUP_IS_ONLINE)
@@ -52,6 +53,12 @@ void qd_ban_named(struct qd_group_slot *s, uint32_t node)
 	l->gave_up &= ~member;
 	l->forgiven &= ~member;
 	s->failovers.nodes &= ~member;
+}
+
+void qd_ban_heard(struct qd_group_slot *s, uint64_t token)
+{
+	if (token > s->token && token > s->lead.decided) /* it was tried while this node was away */
+		s->bans = (struct qd_bans){0};
 }
 
 void qd_ban_lifted(struct qd_group_slot *s, uint32_t node)

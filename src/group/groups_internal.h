@@ -88,6 +88,8 @@ void qd_ban_ended(struct qd_group_slot *s);
 uint64_t qd_ban_last_resort(const struct qd_group_slot *s);
 /* That node begins anew, and may give it up anew. */
 void qd_ban_named(struct qd_group_slot *s, uint32_t node);
+/* A member has taken that decision. */
+void qd_ban_heard(struct qd_group_slot *s, uint64_t token);
 /* That member says that nothing of it has failed there. */
 void qd_ban_lifted(struct qd_group_slot *s, uint32_t node);
 

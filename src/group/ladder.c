@@ -119,7 +119,7 @@ static void stopped(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	if (r->waits)
 		r->next = qd_mono_max(r->next, qd_mono_add(now, qd_span_ms(QD_WAIT_MS)));
 	r->broken = false;
-	r->slow = 0;
+	r->slow = r->repeats = 0;
 	r->suspension = QD_SUSPENSION_NONE;
 }
 
@@ -350,6 +350,7 @@ static void start(struct qd_ladder *l, bool early, struct qd_mono now)
 	l->suspended = false;
 	l->ordered = true;
 	l->given_up = false;
+	qd_ladder_blame(l, QD_CAUSE_MONITOR);
 	qd_ladder_think(l, now);
 }
 
@@ -450,7 +451,8 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 {
 	qd_assert(resource < l->count);
 	struct qd_resource *r = &l->resources[resource];
-	const enum qd_reaction reaction = qd_reaction_to(&l->rules[resource].on_failure, mishap);
+	const enum qd_reaction reaction = qd_ladder_reaction(&l->rules[resource], mishap);
+	const bool was_given_up = l->given_up;
 	const enum qd_resource_do what = r->busy;
 	const bool ended = r->ended;
 	qd_assert(what != QD_DO_NONE);
@@ -476,7 +478,7 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 		if (did != QD_DID_GOOD || ended)
 			r->check_at = now;
 	} else if (r->state == QD_RESOURCE_ONLINE) {
-		if (!checked(l, resource, did, ended, now))
+		if (!qd_ladder_repeats(r, mishap, now) && !checked(l, resource, did, ended, now))
 			fail(l, resource, reaction, now);
 	} else if (what == QD_DO_CHECK && r->verify) {
 		proved(l, resource, ended ? QD_DID_BAD : did, now);
@@ -485,6 +487,8 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 	} else if (what == QD_DO_STOP) {
 		r->verify = true;
 	}
+	if (l->given_up && !was_given_up)
+		qd_ladder_blame(l, mishap.cause);
 	settle_adoption(l);
 	qd_ladder_think(l, now);
 }

@@ -69,7 +69,9 @@ struct qd_resource_rule {
 	uint32_t restart_threshold; /* 0..QD_RESTARTS_MAX starts after a failure within the period */
 	uint32_t slow_checks; /* so many checks in a row may run into their limit without being a failure */
 	enum qd_restart_action restart_action;
-	uint32_t at_least;	       /* processes; with fewer a check says that it has failed */
+	uint32_t at_least;  /* processes; with fewer a check says that it has failed */
+	uint32_t max_tasks; /* threads of all its processes; with more a check says so, too. 0: any number */
+	uint32_t max_memory_mib;       /* the same of their private memory */
 	uint32_t stop_signal;	       /* of what is stopped by one; 0: SIGTERM */
 	struct qd_span check_file_age; /* of a file that is a sign of life */
 	uint32_t check_depth;	       /* of thorough checks, where an agent has several */
@@ -153,8 +155,10 @@ struct qd_resource {
 	bool lingers;		  /* STOPPING: its forced stop has a time of its own, which a hurry ends */
 	bool adopts;		  /* STOPPING: the first look at what may run in maintenance: then it stays */
 	bool given_up;		  /* not started again, until the group is started anew, or it is reset */
-	bool waits;    /* for what no node can change: started again and again, which is no failure */
-	uint32_t slow; /* checks in a row that took too long */
+	bool waits;	  /* for what no node can change: started again and again, which is no failure */
+	uint32_t slow;	  /* checks in a row that took too long */
+	uint32_t repeats; /* checks in a row that the node did not get done */
+	struct qd_mono witnessed; /* busy_by of the last check for which others were checked early */
 	uint32_t failure_count;
 	struct qd_mono failures[QD_RESTARTS_MAX + 1]; /* the newest last */
 	struct qd_mono busy_by;			      /* what is under way takes too long from here on */
@@ -192,6 +196,16 @@ static inline bool qd_group_awaits_order(enum qd_group_is is)
 	return is == QD_GROUP_IS_WAITING || is == QD_GROUP_IS_RECOVERING;
 }
 
+#define QD_PROBE_REFUSES UINT32_MAX
+
+/* Why a group was given up here, as far as a probe can see it. */
+struct qd_blame {
+	enum qd_cause cause;
+	uint32_t objections;	/* the most that a probe has had since */
+	uint32_t lifts;		/* of its ban, in a row */
+	struct qd_mono lift_at; /* the next one not before this */
+};
+
 struct qd_ladder {
 	uint32_t count;
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
@@ -209,6 +223,7 @@ struct qd_ladder {
 	bool suspended; /* what is online is held harmless: nothing is started, stopped or checked */
 	struct qd_mono suspended_until;
 	uint32_t culprit;
+	struct qd_blame blame;
 	struct qd_rand rand; /* checks do not all come at once */
 	uint32_t ask_count;
 	struct qd_resource_ask asks[QD_LADDER_ASKS_MAX]; /* of the last call, in order */
@@ -218,7 +233,7 @@ struct qd_ladder {
 void qd_ladder_init(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
 		    struct qd_mono now);
 
-/* Nothing is checked, and so nothing is stopped: of another node's instance of a farm, the agents would find this node's. */
+/* Nothing is checked, and so nothing is stopped: see qd_table_asks(). */
 static inline void qd_ladder_rest(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count)
 {
 	qd_ladder_init(l, rules, count, 0, QD_MONO_ZERO);
@@ -267,6 +282,12 @@ void qd_ladder_ended(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
 /* A person fails it, or forgets its failures. */
 void qd_ladder_fail(struct qd_ladder *l, uint32_t resource, struct qd_mono now);
 void qd_ladder_reset(struct qd_ladder *l, uint32_t resource, struct qd_mono now);
+
+/* Of a group that is FAILED: so many things may speak against its start; QD_PROBE_REFUSES: one does, or the check that has
+ * failed still does. With fewer than before the cause is gone, and it is OFFLINE. */
+void qd_ladder_probed(struct qd_ladder *l, uint32_t objections, struct qd_mono now);
+/* At most so many of these resources are checked at the next look. How many are. */
+uint32_t qd_ladder_check_now(struct qd_ladder *l, uint64_t resources, uint32_t most, struct qd_mono now);
 
 /* Time has passed; to be called at qd_ladder_deadline(), late is legal. Every call empties `asks` first. */
 void qd_ladder_look(struct qd_ladder *l, struct qd_mono now);

@@ -73,6 +73,13 @@ static inline bool is_needed(const struct qd_ladder *l, uint32_t i)
 void qd_ladder_ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, struct qd_mono now);
 void qd_ladder_think(struct qd_ladder *l, struct qd_mono now);
 
+/* --- ladder_blame.c */
+enum qd_reaction qd_ladder_reaction(const struct qd_resource_rule *rule, struct qd_mishap mishap);
+/* The answer to a thorough check. True: it says nothing, and another one follows. */
+bool qd_ladder_repeats(struct qd_resource *r, struct qd_mishap mishap, struct qd_mono now);
+/* It is given up for that; QD_CAUSE_MONITOR, too, while it is not. */
+void qd_ladder_blame(struct qd_ladder *l, enum qd_cause cause);
+
 /* --- ladder_suspend.c */
 /* Of a resource that is online. True: nothing else is to be done for it now. */
 bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now);

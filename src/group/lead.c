@@ -95,6 +95,8 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	const bool keeps = word->why == QD_WHY_KEPT;
 	const bool able =
 		word->why == QD_WHY_NONE || word->why == QD_WHY_GAVE_UP || late || (keeps && active);
+	if (gave_up)
+		qd_ban_heard(s, word->token);
 	if (gave_up && from == l->node && (l->gave_up & member) == 0)
 		count_failover(t, s);
 	else if (!gave_up && is == QD_GROUP_IS_OFFLINE && word->why == QD_WHY_NONE)

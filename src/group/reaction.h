@@ -32,7 +32,15 @@ enum qd_reaction {
 struct qd_mishap {
 	enum qd_cause cause;
 	uint8_t status; /* exit status of the agent or command; 0: none tells anything */
+	bool lasting; /* no retry mends it: what is to be started is not installed, or refuses its parameters */
+	bool blameless; /* of a check: the node did not get it done, which says nothing of the resource */
 };
+
+/* One of the checks that the configuration adds: what it asks may be outside of the node. */
+static inline bool qd_cause_is_check(enum qd_cause cause)
+{
+	return cause >= QD_CAUSE_TCP;
+}
 
 /* Each reaction is an enum qd_reaction. */
 struct qd_reactions {

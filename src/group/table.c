@@ -2,6 +2,7 @@
 #include "group/table.h"
 
 #include "base/crc32c.h"
+#include "core/rules.h"
 
 uint32_t qd_group_id(const char *name)
 {
@@ -18,6 +19,14 @@ const struct qd_table_group *qd_table_find(const struct qd_table *t, uint32_t id
 		if (groups[i].id == id)
 			return &groups[i];
 	return NULL;
+}
+
+bool qd_table_asks(const struct qd_table_group *g, uint32_t node, bool has_started)
+{
+	if (qd_table_is_foreign(g, node))
+		return false;
+	return qd_set_has(qd_table_owners(g), node) || (has_started && QD_RULE(GROUP_FORMER_OWNER)) ||
+	       !QD_RULE(GROUP_NO_OWNER);
 }
 
 bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g)

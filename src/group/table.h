@@ -19,7 +19,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 9,
+	QD_TABLE_VERSION = 10,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
@@ -147,6 +147,9 @@ static inline bool qd_table_is_foreign(const struct qd_table_group *g, uint32_t 
 {
 	return g->farm != 0 && g->instance != node;
 }
+
+/* Whether that node asks the group's agents if it runs. Else it has never started it, and may lack what they need. */
+bool qd_table_asks(const struct qd_table_group *g, uint32_t node, bool has_started);
 
 /* Of a script's id: its name, its text, and the id of the next one. */
 static inline const char *qd_script_name(const char *id)

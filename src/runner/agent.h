@@ -81,6 +81,8 @@ extern const struct qd_agent_kind qd_agent_ocf;
 extern const struct qd_agent_kind qd_agent_hooks;
 /* QD_CALL_TESTS and QD_CALL_AWAITED of every kind. */
 extern const struct qd_agent_kind qd_agent_tests;
+/* Its command for the checks of one sort; QD_CAUSE_COUNT: of all. */
+bool qd_tests_prepare_sort(const struct qd_agent_call *call, enum qd_cause sort, struct qd_command *to);
 /* There is something to do at QD_CALL_AWAITED. */
 bool qd_tests_are_awaited(const struct qd_resource_rule *rule);
 /* The one that quorum-check's last words are about; `otherwise`: none. */

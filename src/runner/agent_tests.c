@@ -33,7 +33,7 @@ bool qd_tests_are_awaited(const struct qd_resource_rule *rule)
 	return false;
 }
 
-static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
+bool qd_tests_prepare_sort(const struct qd_agent_call *call, enum qd_cause sort, struct qd_command *to)
 {
 	const char *slash = strrchr(call->helper, '/');
 	uint32_t count = 0;
@@ -44,9 +44,10 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 		qd_command_text(to, "%" PRId64, qd_span_to_ms(call->resource->rule.check_file_age));
 	for (const char *t = qd_table_text(call->table, call->resource->tests); *t != '\0';
 	     t += strlen(t) + 1) {
-		const uint8_t reaction =
-			call->resource->rule.on_failure.by_cause[cause_of(t, QD_CAUSE_START)];
-		if (call->step == QD_CALL_AWAITED && reaction != QD_REACT_WAIT)
+		const enum qd_cause cause = cause_of(t, QD_CAUSE_START);
+		const uint8_t reaction = call->resource->rule.on_failure.by_cause[cause];
+		if ((call->step == QD_CALL_AWAITED && reaction != QD_REACT_WAIT) ||
+		    (sort != QD_CAUSE_COUNT && cause != sort))
 			continue;
 		if (count == QD_COMMAND_ARGUMENTS_MAX)
 			return false;
@@ -54,6 +55,11 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 	}
 	to->arguments[count] = NULL;
 	return to->arguments[0] != NULL && to->arguments[2] != NULL && qd_command_usual(to, call, "");
+}
+
+static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
+{
+	return qd_tests_prepare_sort(call, QD_CAUSE_COUNT, to);
 }
 
 static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)

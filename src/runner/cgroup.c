@@ -194,6 +194,8 @@ bool qd_cgroup_is_empty(const struct qd_cgroups *c, const char *name)
 struct member {
 	const struct qd_cgroups *cgroups;
 	const char *cgroup;
+	int signal;
+	uint32_t count;
 };
 
 static bool is_member(const void *context, pid_t pid)
@@ -202,21 +204,32 @@ static bool is_member(const void *context, pid_t pid)
 	return lives_in(m->cgroups, m->cgroup, pid);
 }
 
-/* Signal 0 is none. */
-static uint32_t signal_members(const struct qd_cgroups *c, const char *name, int signal)
+void qd_cgroup_each(const struct qd_cgroups *c, const char *name, qd_process_fn *fn, void *context)
 {
 	char path[QD_CGROUP_PATH_MAX];
 	char line[32];
-	uint32_t count = 0;
-	const struct member member = {.cgroups = c, .cgroup = name};
 	path_to(c, name, "/cgroup.procs", path);
 	FILE *procs = fopen(path, "re");
-	for (; procs != NULL && fgets(line, sizeof line, procs) != NULL; count++)
-		if (signal != 0)
-			qd_process_signal((pid_t)strtol(line, NULL, 10), signal, is_member, &member);
+	while (procs != NULL && fgets(line, sizeof line, procs) != NULL)
+		fn(context, (pid_t)strtol(line, NULL, 10));
 	if (procs != NULL)
 		(void)fclose(procs); /* read-only: nothing can be lost */
-	return count;
+}
+
+static void signal_member(void *context, pid_t pid)
+{
+	struct member *m = context;
+	m->count++;
+	if (m->signal != 0)
+		qd_process_signal(pid, m->signal, is_member, m);
+}
+
+/* Signal 0 is none. */
+static uint32_t signal_members(const struct qd_cgroups *c, const char *name, int signal)
+{
+	struct member member = {.cgroups = c, .cgroup = name, .signal = signal};
+	qd_cgroup_each(c, name, signal_member, &member);
+	return member.count;
 }
 
 uint32_t qd_cgroup_count(const struct qd_cgroups *c, const char *name)

@@ -5,6 +5,8 @@
 #ifndef QD_RUNNER_CGROUP_H
 #define QD_RUNNER_CGROUP_H
 
+#include "runner/process.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -42,6 +44,8 @@ bool qd_cgroup_is_empty(const struct qd_cgroups *c, const char *name);
 void qd_cgroup_events(const struct qd_cgroups *c, const char *name, char path[QD_CGROUP_PATH_MAX]);
 /* How many live in it. */
 uint32_t qd_cgroup_count(const struct qd_cgroups *c, const char *name);
+/* `fn` for each of them. */
+void qd_cgroup_each(const struct qd_cgroups *c, const char *name, qd_process_fn *fn, void *context);
 /* A signal to each, once. */
 void qd_cgroup_signal(const struct qd_cgroups *c, const char *name, int signal);
 /* None of them runs code of its own until it is thawed; or that thaw. False: the kernel has refused it. */

@@ -116,6 +116,10 @@ static _Noreturn void become(const struct qd_process_start *start)
 		char *const *wanted;
 	} argv = {.given = start->argv}, variables = {.given = start->variables};
 	char why[QD_SCRIPT_COPY_WHY_MAX]; /* looked at here, where a file system that hangs holds up nobody else */
+	/* A full disk keeps no service down. */
+	if (start->started != NULL && !qd_started_note(start->started))
+		(void)dprintf(STDERR_FILENO, "<4>the start cannot be noted in %s: %s\n",
+			      start->started->state_dir, strerrordesc_np(errno));
 	if (start->copy != NULL)
 		make_copy(start);
 	if (!start->owned || qd_owned_file_check(start->argv[0], why, sizeof why)) {
@@ -306,6 +310,14 @@ static void signal_meant(int signal)
 	for (size_t i = 0; i < table.count; i++)
 		if (table.list[i].meant)
 			qd_process_signal(table.list[i].pid, signal, is_entry, &table.list[i]);
+}
+
+void qd_process_each(const struct qd_process_choice *of, qd_process_fn *fn, void *context)
+{
+	const bool any = qd_process_count(of) > 0;
+	for (size_t i = 0; any && i < table.count; i++)
+		if (table.list[i].meant)
+			fn(context, table.list[i].pid);
 }
 
 void qd_process_signal_all(const struct qd_process_choice *of, int signal)

@@ -6,6 +6,7 @@
 
 #include "base/time.h"
 #include "drv/script_copy.h"
+#include "runner/started.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -27,6 +28,7 @@ struct qd_process_start {
 	bool owned;	     /* the file is executed only if nobody but root can change it */
 	const struct qd_script_copy
 		*copy; /* the file is this one, and made right first; NULL: it is another */
+	const struct qd_started *started; /* noted first; NULL: it starts no group */
 	int cgroup_fd; /* the folder of the cgroup that it enters first of all; 0: it stays in this one's */
 };
 
@@ -57,6 +59,9 @@ int qd_process_count(const struct qd_process_choice *of);
 /* SIGKILL to all of them, in rounds because they may fork meanwhile, until none is left or `until` has come. The
  * number that is left; -1: that cannot be told. Exits of children must be collected by the caller afterwards. */
 int qd_process_kill_all(const struct qd_process_choice *of, struct qd_mono until);
+/* `fn` for each of them. */
+typedef void qd_process_fn(void *context, pid_t pid);
+void qd_process_each(const struct qd_process_choice *of, qd_process_fn *fn, void *context);
 /* A signal to all of them, once. */
 void qd_process_signal_all(const struct qd_process_choice *of, int signal);
 

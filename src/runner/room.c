@@ -191,6 +191,16 @@ uint32_t qd_room_count(const struct qd_rooms *r, const char *room)
 	return count < 0 ? 0 : (uint32_t)count;
 }
 
+void qd_room_each(const struct qd_rooms *r, const char *room, qd_process_fn *fn, void *context)
+{
+	char name[GUARD_NAME_BYTES];
+	guard_name(room, name);
+	if (has_guards(r))
+		qd_process_each(&(struct qd_process_choice){.choose = choose, .context = name}, fn, context);
+	else if (is_open(r))
+		qd_cgroup_each(&r->cgroups, room, fn, context);
+}
+
 void qd_room_signal(const struct qd_rooms *r, const char *room, int signal)
 {
 	char name[GUARD_NAME_BYTES];

@@ -48,6 +48,8 @@ int qd_rooms_changed(const struct qd_rooms *r);
 bool qd_room_is_empty(const struct qd_rooms *r, const char *room);
 /* How many do. */
 uint32_t qd_room_count(const struct qd_rooms *r, const char *room);
+/* `fn` for each of them. */
+void qd_room_each(const struct qd_rooms *r, const char *room, qd_process_fn *fn, void *context);
 /* A signal to each of them, once. */
 void qd_room_signal(const struct qd_rooms *r, const char *room, int signal);
 /* As qd_cgroup_freeze() and its two questions. Without cgroups nothing is ever frozen. */

@@ -233,7 +233,19 @@ static bool prepare(struct look *l, const struct qd_table_group *g, uint32_t i)
 	return starts;
 }
 
-static void look_at_resource(const struct qd_scout_errand *e, struct qd_mono sent, uint32_t i,
+/* The time for the next step, which is about that resource. */
+static struct qd_span allow(const struct qd_scout_errand *e, const struct qd_table_resource *r,
+			    struct qd_mono sent)
+{
+	const struct qd_span least = qd_span_ms(LIMIT_LEAST_MS);
+	const struct qd_span limit = r->rule.check_timeout.ns > least.ns ? r->rule.check_timeout : least;
+	e->slate->resource = qd_group_id(qd_table_text(e->call.table, r->name));
+	e->slate->allowed_ns = qd_mono_sub(qd_process_now(), sent).ns + limit.ns + qd_span_ms(GRACE_MS).ns;
+	return limit;
+}
+
+/* True: something may speak against its start. */
+static bool look_at_resource(const struct qd_scout_errand *e, struct qd_mono sent, uint32_t i,
 			     struct qd_standby_told *found)
 {
 	struct look l = {.table = e->call.table};
@@ -241,10 +253,7 @@ static void look_at_resource(const struct qd_scout_errand *e, struct qd_mono sen
 	const struct qd_table_resource *r = l.resource;
 	const char *agent = qd_table_text(l.table, r->agent);
 	const uint32_t id = qd_group_id(qd_table_text(l.table, r->name));
-	const struct qd_span least = qd_span_ms(LIMIT_LEAST_MS);
-	const struct qd_span limit = r->rule.check_timeout.ns > least.ns ? r->rule.check_timeout : least;
-	e->slate->resource = id;
-	e->slate->allowed_ns = qd_mono_sub(qd_process_now(), sent).ns + limit.ns + qd_span_ms(GRACE_MS).ns;
+	const struct qd_span limit = allow(e, r, sent);
 	if (r->rule.standby_interval.ns == 0) {
 		note(found, starts ? QD_COULD_PERHAPS : QD_COULD_YES, id,
 		     "it is not looked at: standby_interval is 0s");
@@ -256,7 +265,19 @@ static void look_at_resource(const struct qd_scout_errand *e, struct qd_mono sen
 	} else if (starts && e->stands_by && found->is.could != QD_COULD_NOT) {
 		const enum qd_could could = look_at_agent(&l, e, limit);
 		note(found, could, id, l.why);
+		return could != QD_COULD_YES;
 	}
+	return false;
+}
+
+/* People are not told: what it asks may be the group's own service, which runs nowhere. */
+static bool still_fails(const struct qd_scout_errand *e, struct qd_mono sent)
+{
+	struct qd_agent_call call = e->call;
+	if (!qd_cause_is_check(e->failed))
+		return false;
+	call.resource = &qd_table_resources(call.table)[e->group->first + e->culprit];
+	return !qd_scout_check(&call, e->failed, allow(e, call.resource, sent));
 }
 
 static struct qd_span cost_of(int who)
@@ -275,8 +296,11 @@ pid_t qd_scout_send(const struct qd_scout_errand *e)
 		return pid;
 	struct qd_standby_told found = {
 		.is = {.group = e->group->id, .could = e->stands_by ? QD_COULD_YES : QD_COULD_UNKNOWN}};
+	uint32_t doubts = 0;
 	for (uint32_t i = 0; i < e->group->count; i++)
-		look_at_resource(e, sent, i, &found);
+		doubts += look_at_resource(e, sent, i, &found) ? 1 : 0;
+	e->slate->objections =
+		found.is.could == QD_COULD_NOT || still_fails(e, sent) ? QD_PROBE_REFUSES : doubts;
 	e->slate->found = found;
 	e->slate->cost = qd_span_add(cost_of(RUSAGE_SELF), cost_of(RUSAGE_CHILDREN));
 	e->slate->done = true;

@@ -17,12 +17,15 @@ struct qd_scout_slate {
 	_Atomic bool done;	    /* the rest is written */
 	struct qd_span cost;	    /* of the processor's time, with all that it has started */
 	struct qd_standby_told found;
+	uint32_t objections; /* for qd_ladder_probed() */
 };
 
 struct qd_scout_errand {
 	struct qd_agent_call call; /* who asks, and the table */
 	const struct qd_table_group *group;
-	bool stands_by; /* else only whether a unit starts at boot */
+	bool stands_by;	      /* else only whether a unit starts at boot */
+	enum qd_cause failed; /* the group was given up here for that; a check is asked again */
+	uint32_t culprit;     /* of this resource, by its index */
 	struct qd_scout_slate *slate;
 };
 

@@ -117,28 +117,9 @@ static bool judge(const struct run *r, struct qd_span limit, char why[QD_STANDBY
 	return false;
 }
 
-/* Level 10 is about this machine, and not only about the parameters (OCF resource agent API 1.1). */
-static pid_t start(const struct qd_agent_call *call, const char *file, int out)
-{
-	static struct qd_command command; /* too large for the stack */
-	pid_t pid = -1;
-	errno = E2BIG;
-	if (qd_command_begin(&command, call) && qd_agent_ocf.prepare(call, &command) &&
-	    qd_command_set(&command, "OCF_RESKEY_CRM_meta_name=validate-all") &&
-	    qd_command_set(&command, "OCF_CHECK_LEVEL=10") && qd_command_set(&command, "QUORUMD_STANDBY=1")) {
-		command.arguments[0] = file;
-		command.arguments[1] = "validate-all";
-		pid = qd_process_spawn(&(struct qd_process_start){.argv = command.arguments,
-								  .variables = command.variables,
-								  .output_fd = out,
-								  .owned = true});
-	}
-	qd_command_end(&command);
-	return pid;
-}
-
-bool qd_scout_validate(const struct qd_agent_call *call, const char *file, struct qd_span limit,
-		       char why[QD_STANDBY_TEXT_MAX])
+/* `command`: NULL when it could not be made. */
+static bool execute(const struct qd_command *command, bool owned, struct qd_span limit,
+		    char why[QD_STANDBY_TEXT_MAX])
 {
 	int fds[2] = {-1, -1};
 	sigset_t mask;
@@ -147,8 +128,13 @@ bool qd_scout_validate(const struct qd_agent_call *call, const char *file, struc
 	(void)sigaddset(&mask, SIGTERM);
 	(void)sigprocmask(SIG_BLOCK, &mask, NULL); /* cannot fail with these arguments */
 	struct run r = {.pid = -1, .signals = signalfd(-1, &mask, SFD_NONBLOCK | SFD_CLOEXEC)};
-	if (r.signals >= 0 && pipe2(fds, O_CLOEXEC) == 0 && fcntl(fds[0], F_SETFL, O_NONBLOCK) == 0)
-		r.pid = start(call, file, fds[1]);
+	if (command == NULL)
+		errno = E2BIG;
+	else if (r.signals >= 0 && pipe2(fds, O_CLOEXEC) == 0 && fcntl(fds[0], F_SETFL, O_NONBLOCK) == 0)
+		r.pid = qd_process_spawn(&(struct qd_process_start){.argv = command->arguments,
+								    .variables = command->variables,
+								    .output_fd = fds[1],
+								    .owned = owned});
 	(void)snprintf(why, QD_STANDBY_TEXT_MAX, "validate-all cannot begin: %s", strerrordesc_np(errno));
 	(void)close(fds[1]); /* here and below: nothing was written, and -1 does no harm */
 	r.out = fds[0];
@@ -162,4 +148,30 @@ bool qd_scout_validate(const struct qd_agent_call *call, const char *file, struc
 	(void)close(r.signals);
 	(void)sigprocmask(SIG_UNBLOCK, &mask, NULL); /* as above */
 	return r.pid > 0 && judge(&r, limit, why);
+}
+
+/* Level 10 is about this machine, and not only about the parameters (OCF resource agent API 1.1). */
+bool qd_scout_validate(const struct qd_agent_call *call, const char *file, struct qd_span limit,
+		       char why[QD_STANDBY_TEXT_MAX])
+{
+	static struct qd_command command; /* too large for the stack */
+	const bool made = qd_command_begin(&command, call) && qd_agent_ocf.prepare(call, &command) &&
+			  qd_command_set(&command, "OCF_RESKEY_CRM_meta_name=validate-all") &&
+			  qd_command_set(&command, "OCF_CHECK_LEVEL=10") &&
+			  qd_command_set(&command, "QUORUMD_STANDBY=1");
+	command.arguments[0] = file;
+	command.arguments[1] = "validate-all";
+	const bool good = execute(made ? &command : NULL, true, limit, why);
+	qd_command_end(&command);
+	return good;
+}
+
+bool qd_scout_check(const struct qd_agent_call *call, enum qd_cause sort, struct qd_span limit)
+{
+	static struct qd_command command; /* too large for the stack */
+	char why[QD_STANDBY_TEXT_MAX];
+	const bool made = qd_command_begin(&command, call) && qd_tests_prepare_sort(call, sort, &command);
+	const bool good = execute(made ? &command : NULL, false, limit, why);
+	qd_command_end(&command);
+	return good;
 }

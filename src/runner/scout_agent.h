@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A scout asks an OCF agent for validate-all, and waits. */
+/* A scout asks an OCF agent for validate-all, or quorum-check, and waits. */
 #ifndef QD_RUNNER_SCOUT_AGENT_H
 #define QD_RUNNER_SCOUT_AGENT_H
 
@@ -9,5 +9,7 @@
 /* False: why. Nothing of the agent is left afterwards, also when SIGTERM has come meanwhile, which then ends this process. */
 bool qd_scout_validate(const struct qd_agent_call *call, const char *file, struct qd_span limit,
 		       char why[QD_STANDBY_TEXT_MAX]);
+/* The same of the resource's checks of that sort, without a reason. */
+bool qd_scout_check(const struct qd_agent_call *call, enum qd_cause sort, struct qd_span limit);
 
 #endif

@@ -75,11 +75,20 @@ static void withdraw(struct qd_work *k)
 	answer(k, &(struct qd_standby_told){.is = is});
 }
 
+/* It was given up here for something that a probe sees, and the node is still banned. */
+static bool awaits_pardon(const struct qd_work *k, struct qd_mono now)
+{
+	return k->message.group.is == QD_GROUP_IS_FAILED && k->ladder.blame.objections > 0 &&
+	       qd_mono_before(now, qd_mono_add(k->standby.since, k->group->failed_for));
+}
+
 static void schedule(struct qd_work *k, struct qd_mono now)
 {
 	int64_t ms = qd_span_to_ms(interval_of(k));
 	if (k->standby.found.is.could == QD_COULD_NOT && ms > MENDED_MS)
 		ms = MENDED_MS;
+	if (awaits_pardon(k, now) && ms > QD_WAIT_MS)
+		ms = QD_WAIT_MS;
 	k->standby.at =
 		ms == 0 ? QD_NEVER
 			: qd_mono_add(now, qd_span_ms(ms > INTERVAL_LEAST_MS ? ms : INTERVAL_LEAST_MS));
@@ -96,6 +105,7 @@ static bool follow(struct qd_work *k, struct qd_mono now)
 			     qd_mono_reached(now, qd_mono_add(b->at, qd_span_ms(OVERDUE_MS)));
 	if (other || overdue)
 		withdraw(k);
+	b->since = stands && !b->stands_by ? now : b->since;
 	b->stands_by = stands;
 	b->same = true;
 	if (!anew)
@@ -135,6 +145,7 @@ static void fail(struct qd_work *k, uint32_t resource, const char *why, struct q
 		(void)snprintf(found.text, sizeof(found.text), "%s", why);
 	}
 	answer(k, &found);
+	qd_work_probed(k, QD_PROBE_REFUSES, now);
 	schedule(k, now);
 }
 
@@ -191,6 +202,8 @@ static pid_t send_scout(struct qd_standby_turns *s, const struct qd_work *k, str
 								.table = k->definition->table},
 						       .group = k->group,
 						       .stands_by = k->standby.stands_by,
+						       .failed = k->ladder.blame.cause,
+						       .culprit = k->ladder.culprit,
 						       .slate = s->slate});
 }
 
@@ -221,6 +234,7 @@ bool qd_standby_exited(struct qd_standby_turns *s, const struct qd_works *w, pid
 	const int64_t rest_ms = s->slate->done ? qd_span_to_ms(qd_span_mul(s->slate->cost, REST_FACTOR)) : 0;
 	if (k != NULL && s->slate->done) {
 		answer(k, &s->slate->found);
+		qd_work_probed(k, s->slate->objections, now);
 		schedule(k, now);
 	} else if (k != NULL) { /* somebody has killed it, which says nothing about the group */
 		schedule(k, now);

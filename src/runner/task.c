@@ -46,6 +46,8 @@ void qd_task_ask(struct qd_task *t, enum qd_resource_do what)
 	t->left = false;
 	t->gone = false;
 	t->few = false;
+	t->excess.key = NULL;
+	t->refused = false;
 	t->status = 0;
 	t->problem = 0;
 	t->words[0] = '\0';
@@ -133,7 +135,9 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 		qd_script_copy_path(&copy, path);
 		command->arguments[0] = path;
 	}
-	const struct qd_process_start how = {.copy = carried ? &copy : NULL,
+	const struct qd_started started = {call->table->state_dir, call->group};
+	const struct qd_process_start how = {.started = t->what == QD_DO_START && !checks ? &started : NULL,
+					     .copy = carried ? &copy : NULL,
 					     .argv = command->arguments,
 					     .variables = command->variables,
 					     .output_fd = out,
@@ -147,13 +151,15 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 		take_words(t, place);
 }
 
-/* It runs: whether it has as many processes as it should. */
+/* It runs: whether it has as many processes as it should, and they use no more than they may. */
 static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place *place)
 {
 	const uint32_t least = kind_of(place)->elsewhere ? 0 : place->call.resource->rule.at_least;
 	t->found = least > 0 ? qd_room_count(place->rooms, place->room) : 0;
 	t->few = t->found < least;
-	return t->few ? QD_DID_BAD : QD_DID_GOOD;
+	if (place->call.online)
+		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
+	return t->few || t->excess.key != NULL ? QD_DID_BAD : QD_DID_GOOD;
 }
 
 static const struct qd_agent_kind *performer(const struct qd_task *t, const struct qd_task_place *place)
@@ -343,16 +349,21 @@ static void let_go(struct qd_task *t, const struct qd_task_place *place)
 	t->gone = !t->lives && kind_of(place)->stays;
 }
 
+static bool is_unexecuted(const struct qd_task *t, int exit_status)
+{
+	return exit_status == 127 && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) == 0;
+}
+
 /* What cannot be executed here, or refuses its parameters, has started nothing; and what was not started does not run. Else a
  * mistyped name would leave a resource that nobody can ever prove to be stopped. */
 static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place *place, int exit_status)
 {
 	const struct qd_agent_kind *kind = performer(t, place);
-	const bool unexecuted =
-		exit_status == 127 && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) == 0;
-	const bool refuses = unexecuted || (kind->refuses != NULL && kind->refuses(exit_status));
+	const bool refuses =
+		is_unexecuted(t, exit_status) || (kind->refuses != NULL && kind->refuses(exit_status));
 	if (!refuses || is_tested(t) || kind->elsewhere)
 		return kind->judge(&place->call, exit_status);
+	t->refused = true;
 	t->ran = t->ran && t->what != QD_DO_START;
 	return t->what == QD_DO_CHECK && !t->ran ? QD_DID_STOPPED : QD_DID_BAD;
 }
@@ -482,7 +493,22 @@ struct qd_mishap qd_task_mishap(const struct qd_task *t)
 	/* Of a command that ended at once, `fate` is forgotten with its start. */
 	const int status = t->gone && t->fate != -1 ? t->fate : t->status;
 	const bool tells = WIFEXITED(status) && !t->killed;
-	return (struct qd_mishap){.cause = cause, .status = tells ? (uint8_t)WEXITSTATUS(status) : 0};
+	return (struct qd_mishap){.cause = cause,
+				  .status = tells ? (uint8_t)WEXITSTATUS(status) : 0,
+				  .lasting = t->what == QD_DO_START &&
+					     (t->refused || is_unexecuted(t, WEXITSTATUS(status)))};
+}
+
+bool qd_task_lacks_processes(const struct qd_task *t)
+{
+	static const char *const words[] = {"Cannot fork", /* dash; then bash */
+					    "fork: Resource temporarily unavailable",
+					    "fork: retry: Resource temporarily unavailable",
+					    "fork: Cannot allocate memory"};
+	bool lacks = t->problem == EAGAIN || t->problem == ENOMEM;
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		lacks = lacks || strstr(t->words, words[i]) != NULL;
+	return lacks && t->did == QD_DID_BAD;
 }
 
 static void describe_end(int status, bool of_command, char *to, size_t cap_bytes)
@@ -511,6 +537,9 @@ void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes)
 		(void)snprintf(to, cap_bytes, "cannot begin: %s", strerrordesc_np(t->problem));
 	else if (t->few)
 		(void)snprintf(to, cap_bytes, "processes: %" PRIu32 ", fewer than at_least", t->found);
+	else if (t->excess.key != NULL)
+		(void)snprintf(to, cap_bytes, "it uses %" PRIu64 ", more than %s", t->excess.found,
+			       t->excess.key);
 	else if (t->gone && t->fate == -1 && t->what != QD_DO_START)
 		(void)snprintf(to, cap_bytes, "no process of it is left");
 	else if (t->step == QD_CALL_AWAITED)

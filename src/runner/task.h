@@ -8,6 +8,7 @@
 #include "runner/agent.h"
 #include "runner/output.h"
 #include "runner/room.h"
+#include "runner/usage.h"
 
 /*
  *   IDLE --ask--> ASKED --turn--> RUNNING --exited--> LEAVING --> DONE --take--> IDLE
@@ -41,6 +42,8 @@ struct qd_task {
 	bool gone;     /* it is a command, and no process of it is left */
 	bool few;      /* of its processes only `found` are there, and that is why it failed */
 	uint32_t found;
+	struct qd_excess excess;  /* the same of what they use */
+	bool refused;		  /* it could not be executed, or refuses its parameters */
 	int status;		  /* as waitpid() has it */
 	int fate;		  /* the same of the process that a command became; -1: it has not ended */
 	int problem;		  /* errno: it could not even begin */
@@ -102,5 +105,7 @@ enum qd_resource_did qd_task_take(struct qd_task *t);
 void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes);
 /* The same for the rules of `on_failure`. */
 struct qd_mishap qd_task_mishap(const struct qd_task *t);
+/* It failed because no process could be started, by this one or by a shell script. */
+bool qd_task_lacks_processes(const struct qd_task *t);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "runner/log.h"
+#include "runner/work_blame.h"
 #include "runner/work_report.h"
 
 #include <stdio.h>
@@ -97,6 +98,7 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 	const bool waited = r->waits;
 	const bool was_up = r->state == QD_RESOURCE_STARTING || r->state == QD_RESOURCE_ONLINE;
 	const uint32_t was_slow = r->slow;
+	const uint32_t repeats = r->repeats;
 	const bool suspends = r->busy == QD_DO_SUSPEND && !r->ended;
 	const bool proof = r->busy == QD_DO_CHECK && !r->ended;
 	/* Nobody has asked for a stop yet: this is the first look at it. */
@@ -108,13 +110,15 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 	if (first && did == QD_DID_GOOD && !k->ladder.kept)
 		qd_log_line(QD_LEVEL_WARNING, "%s: %s: found running: it is stopped first", qd_work_name(k),
 			    resource_name(k, i));
-	qd_ladder_done(&k->ladder, i, did, qd_task_mishap(&k->tasks[i]), now);
+	qd_ladder_done(&k->ladder, i, did, qd_work_mishap(k, i, now), now);
 	if (suspends && did != QD_DID_GOOD && r->suspension == QD_SUSPENSION_NONE)
 		qd_work_explain_suspension(k, i);
 	else if (r->broken && !was_broken)
 		qd_work_explain_failure(k, i);
 	else if (r->state == QD_RESOURCE_ONLINE && r->slow != was_slow)
 		qd_work_explain_slowness(k, i);
+	else if (r->state == QD_RESOURCE_ONLINE && r->repeats != repeats)
+		qd_work_explain_repeat(k, i);
 	else if (proof && r->state == QD_RESOURCE_STUCK && k->message.group.culprit == i &&
 		 strstr(k->message.text, UNENDED) != NULL)
 		qd_work_explain_stuck(k, i); /* they could: a call was under way as its time ran out */
@@ -139,7 +143,7 @@ static void settle(struct qd_work *k, struct qd_mono now)
 			answered = true;
 		}
 	}
-	k->next = qd_ladder_deadline(&k->ladder);
+	k->next = qd_mono_min(qd_ladder_deadline(&k->ladder), qd_stall_deadline(&k->ladder));
 	for (uint32_t i = 0; i < k->ladder.count; i++) {
 		k->next = qd_mono_min(k->next, k->tasks[i].look_at);
 		if ((k->suspects & bit(i)) != 0 && k->tasks[i].phase == QD_TASK_IDLE)
@@ -156,6 +160,7 @@ bool qd_work_turn(struct qd_work *k, struct qd_mono now)
 	const struct qd_task_place place = place_of(k, i);
 	k->due_tasks &= ~bit(i);
 	const bool started = qd_task_turn(&k->tasks[i], &place, now);
+	qd_work_note_check(k, i, now);
 	settle(k, now);
 	return started;
 }
@@ -192,6 +197,28 @@ static void forget(struct qd_work *k)
 	k->begun = false;
 }
 
+static struct qd_started note_of(const struct qd_work *k)
+{
+	return (struct qd_started){k->definition->table->state_dir, qd_work_name(k)};
+}
+
+static bool asks(const struct qd_work *k, bool has_started)
+{
+	const struct qd_table *t = k->definition->table;
+	return qd_table_asks(k->group, t->node, has_started) || qd_table_keeps(t, k->group);
+}
+
+/* An earlier release has left no note, but perhaps processes. */
+static bool has_started(const struct qd_work *k)
+{
+	bool found = k->was_started;
+	for (uint32_t i = 0; i < k->group->count && !found; i++) {
+		const struct qd_task_place place = place_of(k, i);
+		found = k->tasks[i].ran || !qd_room_is_empty(place.rooms, place.room);
+	}
+	return found;
+}
+
 void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_table_group *group)
 {
 	if (k->changes)
@@ -201,6 +228,8 @@ void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_
 	k->definition = d;
 	k->group = group;
 	k->changes = false;
+	const struct qd_started note = note_of(k);
+	k->was_started = !k->unasked && !asks(k, false) && qd_started_is_noted(&note);
 	for (uint32_t i = 0; i < k->ladder.count; i++)
 		k->ladder.rules[i] = resource(k, i)->rule;
 	qd_ladder_use(&k->ladder, qd_table_is_used(d->table, group));
@@ -215,15 +244,41 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 	}
 	const uint64_t seed = now.ns ^ (uint64_t)k->message.group.id << 32;
 	k->adopted = qd_table_keeps(k->definition->table, k->group);
+	k->unasked = !asks(k, false) && !asks(k, has_started(k));
 	if (k->adopted)
 		qd_ladder_adopt(&k->ladder, rules, k->group->count, seed, now);
-	else if (qd_table_is_foreign(k->group, k->definition->table->node))
+	else if (k->unasked)
 		qd_ladder_rest(&k->ladder, rules, k->group->count);
 	else
 		qd_ladder_init(&k->ladder, rules, k->group->count, seed, now);
 	qd_ladder_use(&k->ladder, qd_table_is_used(k->definition->table, k->group));
 	k->begun = true;
 	settle(k, now);
+}
+
+/* Between two attempts to stop it: its agents have been asked, and none is under way. */
+static bool is_idle(const struct qd_work *k)
+{
+	for (uint32_t i = 0; i < k->ladder.count; i++)
+		if (k->tasks[i].phase != QD_TASK_IDLE || k->tasks[i].kill)
+			return false;
+	return !k->ladder.wanted;
+}
+
+void qd_work_follow_owners(struct qd_work *k, struct qd_mono now)
+{
+	if (!k->begun || k->gone || k->order.due || k->unasked != asks(k, false))
+		return;
+	const bool down = qd_work_is_down(k);
+	if (k->unasked || (!down && is_idle(k) && !has_started(k))) {
+		qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
+		qd_work_begin(k, now);
+	} else if (down) {
+		const struct qd_started note = note_of(k);
+		qd_started_forget(&note);
+		k->was_started = false;
+		k->unasked = true;
+	}
 }
 
 void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now)
@@ -316,7 +371,7 @@ static void start(struct qd_work *k, struct qd_mono now)
 		k->token = k->order.token;
 	for (uint32_t i = 0; k->adopted && i < k->ladder.count; i++)
 		k->tasks[i].token = k->tasks[i].token != 0 ? k->tasks[i].token : k->token;
-	k->adopted = false;
+	k->adopted = k->unasked = false;
 	k->armed = true;
 	if (k->ladder.wanted && !k->ladder.given_up && !k->ladder.early && k->order.token == k->token)
 		return;
@@ -397,6 +452,8 @@ void qd_work_look(struct qd_work *k, bool may_start, struct qd_mono now)
 		qd_task_look(&k->tasks[i], &place, now);
 	}
 	look_at_suspects(k, now);
+	if (qd_stall_calls_witnesses(&k->place->stall, k->message.group.id, &k->ladder, now))
+		k->place->calls_witnesses = true;
 	if (k->begun)
 		qd_ladder_look(&k->ladder, now);
 	take_asks(k);
@@ -436,6 +493,17 @@ void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now)
 		qd_ladder_reset(&k->ladder, i, now);
 		settle(k, now);
 	}
+}
+
+void qd_work_probed(struct qd_work *k, uint32_t objections, struct qd_mono now)
+{
+	if (k->message.group.is != QD_GROUP_IS_FAILED)
+		return;
+	qd_ladder_probed(&k->ladder, objections, now);
+	if (!k->ladder.given_up)
+		qd_log_line(QD_LEVEL_NOTICE, "%s: what it failed for is gone: it may start here again",
+			    qd_work_name(k));
+	settle(k, now);
 }
 
 void qd_work_stop(struct qd_work *k, struct qd_mono now)

@@ -4,7 +4,7 @@
 #ifndef QD_RUNNER_WORK_H
 #define QD_RUNNER_WORK_H
 
-#include "group/ladder.h"
+#include "group/stall.h"
 #include "runner/definition.h"
 #include "runner/failures.h"
 #include "runner/runner_proto.h"
@@ -14,6 +14,8 @@
 struct qd_work_place {
 	struct qd_rooms rooms;
 	struct qd_outputs outputs;
+	struct qd_stall stall;
+	bool calls_witnesses; /* a check is half over */
 	char cluster[QD_RUNNER_NAME_MAX];
 	char node[QD_RUNNER_NAME_MAX];
 	char peers[QD_RUNNER_PEERS_MAX];
@@ -35,7 +37,8 @@ struct qd_work_standby {
 	bool same;	/* no table has changed its resources since `found` */
 	bool stands_by; /* this node may run it, and does not */
 	bool told;
-	struct qd_mono at; /* the next look is due */
+	struct qd_mono since; /* it stands by */
+	struct qd_mono at;    /* the next look is due */
 	struct qd_standby_told found;
 };
 
@@ -49,6 +52,8 @@ struct qd_work {
 	bool gone;    /* in no table any more, and offline: forgotten when that was told */
 	bool adopted; /* it was left alone until now: whichever start is ordered next is its own */
 	bool armed;   /* started, and not yet proved to be harmless: the lease is about it */
+	bool unasked; /* this node is no owner, and nothing of it can run here: its agents are not called */
+	bool was_started; /* by the note in state_dir, which is read only where this node is no owner */
 	uint64_t token;
 	struct qd_work_order order; /* the newest, until it is obeyed */
 	uint64_t due_tasks;	    /* by index: qd_task_turn() has something to do */
@@ -71,6 +76,8 @@ void qd_work_free(struct qd_work *k);
 void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_table_group *group);
 /* Look at everything that it has, and stop what runs, but for what is in maintenance. */
 void qd_work_begin(struct qd_work *k, struct qd_mono now);
+/* Begin anew, or let it rest, where this node has become an owner or is none any more. */
+void qd_work_follow_owners(struct qd_work *k, struct qd_mono now);
 /* Leave it alone, or care for it again. */
 void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now);
 
@@ -89,6 +96,11 @@ void qd_work_look(struct qd_work *k, bool may_start, struct qd_mono now);
 /* A person fails a resource that is online, or has its failures forgotten; `resource`: qd_group_id() of its name, 0: all. */
 void qd_work_fail(struct qd_work *k, uint32_t resource, struct qd_mono now);
 void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now);
+
+/* What a standby probe has found: qd_ladder_probed(). */
+void qd_work_probed(struct qd_work *k, uint32_t objections, struct qd_mono now);
+/* Check at most so many of its resources now, of those that execute something for it. How many are. */
+uint32_t qd_work_witness(struct qd_work *k, uint32_t most, struct qd_mono now);
 
 void qd_work_stop(struct qd_work *k, struct qd_mono now);
 void qd_work_suspend(struct qd_work *k, struct qd_mono now);

@@ -133,7 +133,8 @@ void qd_work_compare(struct qd_work *k)
 		const bool changed = i >= g->count || g->states[i] != (uint8_t)state;
 		g->states[i] = (uint8_t)state;
 		k->due = k->due || changed;
-		const uint32_t slow = k->begun ? k->ladder.resources[i].slow : 0;
+		const uint32_t slow =
+			k->begun ? k->ladder.resources[i].slow + k->ladder.resources[i].repeats : 0;
 		if (slow > 0 || k->failures.first != NULL)
 			qd_failures_slow(&k->failures, resource_id(k, i), slow);
 		if (changed && state == QD_RESOURCE_STUCK)

@@ -388,6 +388,7 @@ void qd_works_look(struct qd_works *w, struct qd_mono now)
 	const bool may = may_start(w, now);
 	for (uint32_t i = 0; i < w->count; i++) {
 		struct qd_work *k = w->list[i];
+		qd_work_follow_owners(k, now);
 		if (k->order.due || qd_mono_reached(now, k->next))
 			qd_work_look(k, may, now);
 		if (k->changes && !k->gone)
@@ -396,6 +397,10 @@ void qd_works_look(struct qd_works *w, struct qd_mono now)
 		if (w->ending && k->message.group.is == QD_GROUP_IS_STUCK && !k->ladder.hurried)
 			qd_work_hurry(k, now);
 	}
+	uint32_t witnesses = w->place.calls_witnesses ? QD_STALL_WITNESSES : 0;
+	for (uint32_t i = 0; i < w->count && witnesses > 0; i++)
+		witnesses -= qd_work_witness(w->list[i], witnesses, now);
+	w->place.calls_witnesses = false;
 }
 
 struct qd_mono qd_works_deadline(const struct qd_works *w)

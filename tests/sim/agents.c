@@ -102,10 +102,13 @@ void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const stru
 		p->fails = true;
 		p->done_at = sim_chance(s, 64) ? SIM_NEVER : p->done_at;
 	}
+	blame_ask(s, m, group, ask->resource);
 }
 
 static enum qd_resource_did answer_of(struct sim_part *p)
 {
+	if (p->unforked)
+		return QD_DID_BAD;
 	if (p->busy == QD_DO_CHECK)
 		return p->runs ? QD_DID_GOOD : QD_DID_STOPPED;
 	if (p->busy == QD_DO_LOOK)
@@ -126,8 +129,9 @@ void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 	const bool starts = r->state == QD_RESOURCE_STARTING;
 	const bool up = starts || r->state == QD_RESOURCE_ONLINE;
 	const bool fatal = starts && did == QD_DID_BAD && s->t / SIM_MS % 2 == 0;
-	const struct qd_mishap mishap = {starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
-					 fatal ? SIM_FATAL_STATUS : 0};
+	struct qd_mishap mishap = {.cause = starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
+				   .status = fatal ? SIM_FATAL_STATUS : 0};
+	blame_answer(s, m, group, part, &mishap);
 	p->busy = QD_DO_NONE;
 	p->done_at = SIM_NEVER;
 	qd_ladder_done(&w->ladder, part, did, mishap, (struct qd_mono){host_local(s, m)});

@@ -108,6 +108,10 @@
 	X(SHARE_TWICE, 0, "a write to the share is sent twice and lands again seconds later")                \
 	X(STORE_BELOW, 0, "a lost store comes back with an incarnation below what its node has used")        \
 	X(WITNESS_OTHER, 1, "a node reaches another witness for a while")                                    \
+	X(CHECKS_STALL, 0, "no check of a machine gets anywhere for seconds")                                \
+	X(CHECK_HANGS, 0, "the checks of one resource hang until it is stopped")                             \
+	X(FORK_FAILS, 0, "a check cannot be forked")                                                         \
+	X(CAUSE_OUTSIDE, 0, "a group starts on no machine for a while, and their probes see that")           \
 	X(START_WAITS, 0, "a group's start waits for what no node can change")
 
 #endif

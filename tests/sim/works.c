@@ -193,6 +193,8 @@ static void plan(struct sim *s, struct sim_machine *m)
 			if (w->list[i].parts[k].busy != QD_DO_NONE && w->list[i].parts[k].done_at < at)
 				at = w->list[i].parts[k].done_at;
 	}
+	const uint64_t blame_at = blame_deadline(s, m);
+	at = blame_at < at ? blame_at : at;
 	if (is_armed(s, m)) {
 		const uint64_t next = !w->over ? w->begin_stop : !w->hurried ? kill_at(w) : SIM_NEVER;
 		at = next < at ? next : at;
@@ -295,7 +297,7 @@ static void begin(struct sim *s, struct sim_machine *m)
 		if (is_kept(s, m, i))
 			qd_ladder_adopt(&work->ladder, s->room.rules[i], c->parts[i], qd_rand_u64(&s->rand),
 					now);
-		else if (i < c->instances && i + 1 != m->node_id)
+		else if (!blame_asks(s, m, i))
 			qd_ladder_rest(&work->ladder, s->room.rules[i], c->parts[i]);
 		else
 			qd_ladder_init(&work->ladder, s->room.rules[i], c->parts[i], qd_rand_u64(&s->rand),
@@ -421,6 +423,7 @@ void works_tick(struct sim *s, struct sim_machine *m)
 		return;
 	}
 	mind_lease(s, m);
+	blame_tick(s, m);
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++) {
 			if (w->list[i].parts[k].busy == QD_DO_NONE || w->list[i].parts[k].done_at > now)

@@ -5,6 +5,7 @@
 #define QD_SIM_WORKS_H
 
 #include "group/groups.h"
+#include "group/stall.h"
 
 enum {
 	SIM_GROUPS_MAX = 200,
@@ -29,6 +30,10 @@ struct sim_part {
 	bool lies; /* and says that it went well */
 	bool waits;
 	uint64_t again_at; /* local; not started before, since it waited */
+	bool hangs;	   /* its checks do */
+	bool unforked;	   /* this one */
+	bool innocent;	   /* the machine stalled when it began, and there were others to tell that by */
+	uint32_t changes;  /* of sim_blame then */
 	bool runs;
 	bool suspended; /* frozen, or taken away; or it hangs in the kernel with SIGKILL pending */
 	bool stuck;	/* its process hangs in the kernel: only the machine's end ends it */
@@ -49,6 +54,13 @@ struct sim_work {
 	struct sim_part parts[SIM_PARTS_MAX];
 };
 
+struct sim_blame {
+	struct qd_stall stall;
+	uint64_t stalled_until; /* local */
+	uint64_t probe_at;
+	uint32_t changes; /* of what can be checked */
+};
+
 /* quorum-runner of one machine. */
 struct sim_works {
 	bool on;	  /* it has looked at its groups */
@@ -62,8 +74,9 @@ struct sim_works {
 	uint64_t said_t;     /* its last report comes then: none overtakes another */
 	uint64_t begin_stop; /* local */
 	uint64_t stopped_by;
-	uint64_t next_t;       /* true time of the next tick */
-	uint64_t dog_t;	       /* true time at which the watchdog resets the machine */
+	uint64_t next_t; /* true time of the next tick */
+	uint64_t dog_t;	 /* true time at which the watchdog resets the machine */
+	struct sim_blame blame;
 	struct sim_work *list; /* by group */
 };
 
@@ -99,10 +112,11 @@ struct sim_groups {
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
 	struct sim_moves reasons[SIM_GROUPS_MAX];
-	bool suspends[SIM_GROUPS_MAX]; /* all its resources can be */
-	uint64_t slow_t;	       /* the last slow stop is over by then */
-	uint64_t drained;	       /* nodes that ever were */
-	bool clock_stood;	       /* of some machine: a group may have run twice */
+	bool suspends[SIM_GROUPS_MAX];		 /* all its resources can be */
+	uint64_t slow_t;			 /* the last slow stop is over by then */
+	uint64_t drained;			 /* nodes that ever were */
+	bool clock_stood;			 /* of some machine: a group may have run twice */
+	uint64_t outage_until_t[SIM_GROUPS_MAX]; /* of what it needs on every machine */
 	uint32_t ids[SIM_GROUPS_MAX];
 	uint64_t owners[SIM_GROUPS_MAX];
 	uint32_t failback[SIM_GROUPS_MAX]; /* as in the table */
@@ -161,6 +175,14 @@ void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 void agents_set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool runs);
 /* --- works.c: G1 */
 void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group);
+
+/* --- blame.c: whose fault a failure is */
+void blame_ask(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part); /* it has begun */
+void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
+		  struct qd_mishap *mishap);
+bool blame_asks(const struct sim *s, const struct sim_machine *m, uint32_t group); /* its runner does */
+void blame_tick(struct sim *s, struct sim_machine *m);
+uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 
 /* --- moves.c: why groups move */
 void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */

@@ -24,6 +24,7 @@ static inline void group_table_begin(struct group_table *t)
 {
 	memset(t, 0, sizeof(*t));
 	t->text_bytes = 1;
+	t->node = 1;
 }
 
 static inline uint32_t group_table_text(struct group_table *t, const char *text)
@@ -43,6 +44,7 @@ static inline struct qd_table_group *group_table_group(struct group_table *t, co
 	g->name = group_table_text(t, name);
 	g->id = qd_group_id(name);
 	g->first = t->resource_count;
+	g->owners = qd_set_all();
 	return g;
 }
 

@@ -15,7 +15,7 @@ static void check_fails(uint32_t i, enum qd_cause cause, uint8_t status)
 {
 	w.ladder.resources[i].check_at = w.now;
 	jump(0);
-	w.mishap = (struct qd_mishap){cause, status};
+	w.mishap = (struct qd_mishap){.cause = cause, .status = status};
 	answer(i, QD_DID_BAD);
 	all_obey();
 }
@@ -73,7 +73,7 @@ static void a_status_goes_first(void)
 	all_obey();
 	qd_ladder_start(&w.ladder, w.now);
 	take();
-	w.mishap = (struct qd_mishap){QD_CAUSE_START, 98};
+	w.mishap = (struct qd_mishap){.cause = QD_CAUSE_START, .status = 98};
 	answer(DISK, QD_DID_BAD);
 	all_obey();
 	jump(QD_WAIT_MS);

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "group/stall.h"
+
+#include "core/rules.h"
+
+enum {
+	PART_OF_LIMIT = 4, /* a stall that has cost a check so much of its time excuses it */
+	LEAST_MS = 100,	   /* any two checks overlap for less */
+};
+
+/* A limit may have become longer since its check began. */
+static struct qd_mono earlier(struct qd_mono at, uint64_t by_ns)
+{
+	return (struct qd_mono){at.ns > by_ns ? at.ns - by_ns : 0};
+}
+
+void qd_stall_begun(struct qd_stall *s, uint64_t who, struct qd_mono now)
+{
+	struct qd_stall_check *c = &s->unanswered[s->unanswered[0].who == 0 ? 0 : 1];
+	if (c->who == 0 && s->unanswered[0].who != who)
+		*c = (struct qd_stall_check){.who = who, .since = now};
+}
+
+void qd_stall_drop(struct qd_stall *s, uint64_t who)
+{
+	const bool first = s->unanswered[0].who == who;
+	if (first)
+		s->unanswered[0] = s->unanswered[1];
+	if (first || s->unanswered[1].who == who)
+		s->unanswered[1].who = 0;
+}
+
+static void answered(struct qd_stall *s, uint64_t who, struct qd_mono begun, struct qd_mono now)
+{
+	/* One that was killed may be reaped only after those that have outlasted the stall. */
+	const struct qd_mono from = qd_mono_max(s->unanswered[1].since, begun);
+	if (s->unanswered[1].who != 0 && qd_mono_reached(now, qd_mono_add(from, qd_span_ms(LEAST_MS)))) {
+		s->from = from;
+		s->until = now;
+	}
+	qd_stall_drop(s, who);
+	while (s->unanswered[0].who != 0 && qd_mono_reached(begun, s->unanswered[0].since))
+		qd_stall_drop(s, s->unanswered[0].who);
+}
+
+static bool has_cost(struct qd_mono from, struct qd_mono until, struct qd_mono begun, struct qd_span limit)
+{
+	const struct qd_span part = {limit.ns / PART_OF_LIMIT};
+	return qd_mono_reached(until, qd_mono_add(qd_mono_max(from, begun), part));
+}
+
+static bool excuses(const struct qd_stall *s, struct qd_mono begun, struct qd_span limit, uint32_t repeats,
+		    struct qd_mono now)
+{
+	if (!QD_RULE(GROUP_STALL) || (repeats >= QD_STALL_REPEATS && QD_RULE(GROUP_STALL_ENDS)))
+		return false;
+	return (s->unanswered[1].who != 0 && has_cost(s->unanswered[1].since, now, begun, limit)) ||
+	       has_cost(s->from, s->until, begun, limit);
+}
+
+bool qd_stall_ended(struct qd_stall *s, uint64_t who, const struct qd_resource *r, struct qd_span limit,
+		    struct qd_mono now)
+{
+	const struct qd_mono begun = earlier(r->busy_by, (uint64_t)limit.ns);
+	const bool online = r->state == QD_RESOURCE_ONLINE;
+	const bool late = online && r->ended && qd_mono_reached(now, r->busy_by);
+	const bool excused = late && excuses(s, begun, limit, r->repeats, now);
+	if (online && !r->ended)
+		answered(s, who, begun, now);
+	else if (!excused && !(late && r->busy == QD_DO_LOOK)) /* else another one follows */
+		qd_stall_drop(s, who);
+	return excused;
+}
+
+static struct qd_mono half_time(const struct qd_ladder *l, uint32_t i)
+{
+	const struct qd_resource *r = &l->resources[i];
+	const bool checks = r->busy == QD_DO_LOOK || r->busy == QD_DO_CHECK;
+	if (!checks || r->state != QD_RESOURCE_ONLINE || r->witnessed.ns == r->busy_by.ns)
+		return QD_NEVER;
+	return earlier(r->busy_by, (uint64_t)l->rules[i].check_timeout.ns / 2);
+}
+
+bool qd_stall_calls_witnesses(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now)
+{
+	bool calls = false;
+	for (uint32_t i = 0; i < l->count; i++) {
+		if (!qd_mono_reached(now, half_time(l, i)))
+			continue;
+		l->resources[i].witnessed = l->resources[i].busy_by;
+		qd_stall_begun(s, qd_stall_who(group, i),
+			       now); /* others may have answered before the stall */
+		calls = true;
+	}
+	return calls;
+}
+
+struct qd_mono qd_stall_deadline(const struct qd_ladder *l)
+{
+	struct qd_mono at = QD_NEVER;
+	for (uint32_t i = 0; i < l->count; i++)
+		at = qd_mono_min(at, half_time(l, i));
+	return at;
+}

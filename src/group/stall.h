@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tells a node that stalls from a service that hangs, by the checks of all groups that execute something: while several are
+ * unanswered and none that began later gets its answer, it is the node. Zeros at first. Pure. */
+#ifndef QD_GROUP_STALL_H
+#define QD_GROUP_STALL_H
+
+#include "group/ladder.h"
+
+enum {
+	QD_STALL_REPEATS = 3,	/* of one check in a row; services may hang together, too */
+	QD_STALL_WITNESSES = 2, /* other resources that are checked early when a check is slow */
+};
+
+struct qd_stall_check {
+	uint64_t who; /* 0: none */
+	struct qd_mono since;
+};
+
+struct qd_stall {
+	struct qd_stall_check unanswered[2]; /* the oldest ones that no answer has overtaken */
+	struct qd_mono from, until;	     /* the last stall that is over */
+};
+
+static inline uint64_t qd_stall_who(uint32_t group, uint32_t resource)
+{
+	return (uint64_t)group << 32 | (resource + 1);
+}
+
+/* A check of a resource that is online has begun. */
+void qd_stall_begun(struct qd_stall *s, uint64_t who, struct qd_mono now);
+/* It is over, and the ladder does not know yet; `limit`: its check_timeout. True: it ran into its limit, and that is the node's fault. */
+bool qd_stall_ended(struct qd_stall *s, uint64_t who, const struct qd_resource *r, struct qd_span limit,
+		    struct qd_mono now);
+/* It is over, and has executed nothing. */
+void qd_stall_drop(struct qd_stall *s, uint64_t who);
+
+/* True, once for each, when a check of that group is half over: others are to be checked now, and not when they are due. */
+bool qd_stall_calls_witnesses(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now);
+struct qd_mono qd_stall_deadline(const struct qd_ladder *l);
+
+#endif
