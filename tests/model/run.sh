@@ -5,7 +5,7 @@
 # space, and each rule taken away must give one.  FULL=1 adds larger bounds of the right models (minutes, more memory).
 # MODEL_TRACE=NAME prints a short counter-example of one removed rule of arbiter.pml instead; "MODEL_TRACE=NAME of regroup"
 # with the settings of the list below (MODEL_TRACE="GAVE_ECHO of regroup NODES=3 WITNESS=0 ...") one of regroup.pml.
-# MODEL_ONLY=arbiter, regroup or voter searches one of them.
+# MODEL_ONLY=arbiter, regroup, voter or permit searches one of them.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -71,7 +71,7 @@ breaks() {
         local name=${1%%=*} log
         log=$work/$name.log
         build "$name" "-D$1 ${2-}" "-O1 -DREVERSE -DMEMLIM=2500"
-        (cd "$work/$name" && ./pan -m50 -w22) >"$log" 2>&1 || true
+        (cd "$work/$name" && ./pan "-m${depth:-50}" -w22) >"$log" 2>&1 || true
         if grep -q 'assertion violated' "$log"; then
                 report "$name" 'ok, violates' "$log"
         else
@@ -244,6 +244,26 @@ voter() {
         breaks VOTER_KEPT
 }
 
+permit() {
+        local model=permit.pml depth=400000 calm='-DRESTARTS=0 -DFAULTS=0'
+        holds permit-disk '' 1000 22
+        holds permit-witness -DWITNESS 1000 22
+        holds permit-witness-patient "-DWITNESS -DOVERDUE=2 $calm" 1000 22
+        breaks PERMIT_REVOKED "$calm"
+        breaks PERMIT_PATHS
+        breaks PERMIT_WAIT "$calm"
+        breaks PERMIT_RESTART
+        breaks PERMIT_EXPIRES
+        breaks PERMIT_KEY "$calm"
+        breaks PERMIT_WATCHED
+        breaks PERMIT_NOTE "$calm"
+        breaks PERMIT_NOTE_FRESH "$calm"
+        breaks PERMIT_LOCK "-DWITNESS $calm"
+        breaks PERMIT_OVERDUE "-DWITNESS -DOVERDUE=2 $calm"
+        breaks LEASE_FROM_POLL_ANSWER "-DWITNESS $calm"
+}
+
+[[ ${MODEL_ONLY:-permit} != permit ]] || permit
 [[ ${MODEL_ONLY:-voter} != voter ]] || voter
 [[ ${MODEL_ONLY:-arbiter} != arbiter ]] || arbiter
 [[ ${MODEL_ONLY:-regroup} != regroup ]] || regroup
