@@ -33,6 +33,7 @@ struct sim_cluster_options {
 	uint32_t group_count;  /* 0: by seed */
 	bool farm;	       /* the first ones are its instances, one for each node */
 	bool relations;	       /* and they depend on each other */
+	bool one_shutdown;     /* with one_death: in order */
 	bool one_death;	       /* nothing goes wrong but that, at healing */
 	bool permits;	       /* faults come in bursts, too */
 	struct qd_votes votes; /* of the first configuration */
@@ -163,6 +164,8 @@ struct sim_seen {
 	bool asked_change;
 	uint64_t lead_epoch;
 	uint64_t held_t; /* until then it kept itself out of the views */
+	uint64_t no_carrier_until;
+	uint64_t bad_config_until;
 	/* of its store, over restarts, until it is lost */
 	uint64_t told_promise; /* the highest that it told anybody */
 	struct qd_tag told_tag;

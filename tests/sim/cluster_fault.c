@@ -188,6 +188,11 @@ static void fault_other(struct sim *s, struct sim_machine *m, enum sim_fault f)
 	case SIM_FAULT_LINKS:
 		reload_links(s, m);
 		return;
+	case SIM_FAULT_NO_CARRIER:
+	case SIM_FAULT_BAD_CONFIG:
+	case SIM_FAULT_ALL_SHUT_DOWN:
+		serving_fault(s, m, f);
+		return;
 	default:
 		operator_change(s, m, f);
 		return;
@@ -223,7 +228,7 @@ static uint32_t weight_of(const struct sim *s, enum sim_fault f)
 		return s->o.c.has_witness && !s->o.c.share ? 8 : 0;
 	if (is_witness(f))
 		return s->o.c.has_witness ? 4 : 0;
-	if (is_net(f))
+	if (is_net(f) || f == SIM_FAULT_NO_CARRIER)
 		return 12;
 	if (f == SIM_FAULT_FORCE || f == SIM_FAULT_ALL_OFF || f == SIM_FAULT_STORE_WIPED ||
 	    f == SIM_FAULT_STORE_OLD_COPY || f == SIM_FAULT_ONE_BY_ONE)

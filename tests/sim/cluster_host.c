@@ -61,6 +61,7 @@ void cluster_configure(struct sim *s, struct sim_machine *m)
 	seen->want = st->durable.head.tag;
 	seen->head_id = heads_id(&st->durable.head);
 	seen->state = QD_CLUSTER_JOINING;
+	serving_process_starts(s, m);
 }
 
 void cluster_ended(struct sim *s, struct sim_machine *m)
@@ -154,6 +155,13 @@ void cluster_handle(struct sim *s, struct sim_machine *m, const struct sim_event
 		return;
 	case SIM_EV_FLAP:
 		flap(s, m, e);
+		return;
+	case SIM_EV_CONDITION:
+		serving_tell(s, m);
+		return;
+	case SIM_EV_SHUT_DOWN:
+		if (!s->healed)
+			fault_machine(s, m, SIM_FAULT_SHUTDOWN);
 		return;
 	case SIM_EV_FORCE:
 		operator_force_now(s, m, e->gen);

@@ -112,6 +112,9 @@
 	X(CHECK_HANGS, 0, "the checks of one resource hang until it is stopped")                             \
 	X(FORK_FAILS, 0, "a check cannot be forked")                                                         \
 	X(CAUSE_OUTSIDE, 0, "a group starts on no machine for a while, and their probes see that")           \
-	X(START_WAITS, 0, "a group's start waits for what no node can change")
+	X(START_WAITS, 0, "a group's start waits for what no node can change")                               \
+	X(NO_CARRIER, 1, "a node, or all, has no carrier on any network for a while")                        \
+	X(BAD_CONFIG, 1, "a node cannot use the configuration in force for a while")                         \
+	X(ALL_SHUT_DOWN, 1, "every node is shut down in order at once")
 
 #endif

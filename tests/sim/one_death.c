@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* --one-death: a calm cluster with groups, at the default times, in which one node loses power (docs/SIMULATOR.md).
  * D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead node's groups begin elsewhere
- * within T. */
+ * within T. --one-shutdown: the same where it is shut down in order, in every model. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -22,19 +22,28 @@ static uint64_t at_most(uint64_t value, uint64_t limit)
 	return value < limit ? value : limit;
 }
 
+static enum qd_model draw_model(struct qd_rand *r, uint32_t nodes, bool in_order)
+{
+	if (in_order)
+		return (enum qd_model)qd_rand_below(r, QD_MODEL_COUNT);
+	const bool disk = qd_rand_below(r, 2) == 0;
+	return nodes != 2 ? QD_MODEL_NODE_MAJORITY
+	       : disk	  ? QD_MODEL_NODE_AND_DISK
+			  : QD_MODEL_NODE_AND_WITNESS;
+}
+
 void one_death_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request)
 {
 	static const uint8_t sizes[8] = {2, 2, 2, 2, 2, 3, 4, 5};
 	const uint32_t size = sizes[qd_rand_below(r, 8)];
-	const bool disk = qd_rand_below(r, 2) == 0;
 	o->machines = o->nodes = request->nodes != 0 ? request->nodes : size;
-	o->c.has_disk = o->nodes == 2 && disk;
-	o->c.has_witness = o->nodes == 2 && !disk;
-	o->c.votes = (struct qd_votes){.model = o->c.has_disk	   ? QD_MODEL_NODE_AND_DISK
-						: o->c.has_witness ? QD_MODEL_NODE_AND_WITNESS
-								   : QD_MODEL_NODE_MAJORITY,
-				       .nodes = (1ull << o->nodes) - 1,
-				       .dynamic = o->c.votes.dynamic};
+	const enum qd_model model = draw_model(r, o->nodes, request->one_shutdown);
+	const bool needs_both = o->nodes == 2 && model == QD_MODEL_NODE_MAJORITY;
+	o->c.votes = (struct qd_votes){
+		.model = model, .nodes = (1ull << o->nodes) - 1, .dynamic = o->c.votes.dynamic || needs_both};
+	o->c.has_disk = qd_votes_extra(&o->c.votes) == QD_EXTRA_DISK;
+	o->c.has_witness = qd_votes_extra(&o->c.votes) == QD_EXTRA_WITNESS;
+	o->c.one_shutdown = request->one_shutdown;
 	for (uint32_t i = 0; i < o->nodes; i++) {
 		o->c.votes.weight[i] = 1;
 		o->ppm[i] = (int32_t)qd_rand_below(r, 1999) - 999;
@@ -77,7 +86,10 @@ static void cut_power(struct sim *s)
 		d->untouched[g] = c->machine[g] != victim->index;
 	}
 	victim->dead = true;
-	host_crash(s, victim, SIM_S);
+	if (s->o.c.one_shutdown)
+		fault_machine(s, victim, SIM_FAULT_SHUTDOWN);
+	else
+		host_crash(s, victim, SIM_S);
 }
 
 static void check_leases(struct sim *s)

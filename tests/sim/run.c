@@ -231,6 +231,8 @@ static void handle(struct sim *s, const struct sim_event *e)
 	case SIM_EV_WITNESS_WRITTEN:
 	case SIM_EV_WITNESS_UP:
 	case SIM_EV_FLAP:
+	case SIM_EV_CONDITION:
+	case SIM_EV_SHUT_DOWN:
 	case SIM_EV_FORCE:
 	case SIM_EV_CHANGE:
 	case SIM_EV_CRASH:

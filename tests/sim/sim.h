@@ -75,8 +75,9 @@ struct sim_request {
 	bool farm;	/* the first groups are the instances of one */
 	bool relations; /* of the first groups, among each other */
 	bool every_step;
-	bool one_death; /* a calm cluster with groups, in which one node loses power */
-	bool permits;	/* two voters and a tiebreaker, with groups; faults in bursts */
+	bool one_shutdown; /* the same, and that node is shut down in order */
+	bool one_death;	   /* a calm cluster with groups, in which one node loses power */
+	bool permits;	   /* two voters and a tiebreaker, with groups; faults in bursts */
 };
 
 enum sim_event_kind {
@@ -101,6 +102,8 @@ enum sim_event_kind {
 	SIM_EV_ANSWER_ASK, /* the witness's answer `index` reaches its machine */
 	SIM_EV_WITNESS_WRITTEN,
 	SIM_EV_WITNESS_UP,
+	SIM_EV_CONDITION, /* the machine's driver tells what it could serve with */
+	SIM_EV_SHUT_DOWN,
 	SIM_EV_FLAP, /* the way from the machine to node index changes, `gen` times more */
 	SIM_EV_FORCE,
 	SIM_EV_CRASH,
@@ -531,6 +534,11 @@ bool cluster_lost_quorum(struct sim *s);
 void cluster_trap(struct sim *s, struct sim_machine *m, enum qd_msg_kind said);
 /* Right after a leader began a change of an operator's. */
 void cluster_trap_change(struct sim *s, struct sim_machine *m);
+
+/* --- serving.c */
+void serving_fault(struct sim *s, struct sim_machine *m, enum sim_fault f);
+void serving_process_starts(struct sim *s, const struct sim_machine *m);
+void serving_tell(struct sim *s, struct sim_machine *m);
 
 /* --- heads.c: which configuration was made from which */
 uint64_t heads_id(const struct qd_head *h);

@@ -34,7 +34,8 @@ void wanted_force(struct sim *s)
 
 bool wanted_behind(const struct sim *s, const struct sim_machine *m)
 {
-	return m->works.body != store_body_number(s->c.stores[m->index].durable.head.body);
+	return m->node.cluster.condition.bad_config ||
+	       m->works.body != store_body_number(s->c.stores[m->index].durable.head.body);
 }
 
 void wanted_configure(struct sim *s, struct sim_machine *m)
