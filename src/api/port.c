@@ -10,8 +10,9 @@
 
 enum {
 	CONNECTIONS_A_TURN = 16,
-	AGAIN_US =
-		1000000, /* the quorum-api before this one ends within that, and an address may come late */
+	AGAIN_US = 1000000, /* an address may come late */
+	SOON_US = 20000,    /* at first: the quorum-api before this one is about to end */
+	SOON_COUNT = 50,
 };
 
 /* A descriptor, or a negative errno. */
@@ -68,11 +69,12 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 	if (fd >= 0)
 		return sd_event_add_io(sd_event_source_get_event(source), NULL, fd, EPOLLIN, on_connection,
 				       p);
-	if (!p->complained)
+	const bool soon = fd == -EADDRINUSE && p->tries++ < SOON_COUNT;
+	if (!p->complained && !soon)
 		qd_api_log(LOG_WARNING, "%s %u: %s; it is tried again every second", p->key,
 			   (unsigned int)p->number, strerrordesc_np(-fd));
-	p->complained = true;
-	const int status = sd_event_source_set_time_relative(source, AGAIN_US);
+	p->complained = p->complained || !soon;
+	const int status = sd_event_source_set_time_relative(source, soon ? SOON_US : AGAIN_US);
 	return status < 0 ? status : sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 

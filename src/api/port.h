@@ -12,6 +12,7 @@ struct qd_port {
 	struct qd_address address; /* AF_UNSPEC: all */
 	uint16_t number;
 	struct qd_http *http; /* borrowed */
+	uint32_t tries;	      /* that found it in use */
 	bool complained;
 };
 

@@ -37,6 +37,9 @@ static void tell_lease(struct qd_turn *t)
 	const struct qd_lease *right = &n->cluster.right;
 	if (!right->held || right->start.ns == n->told_start.ns)
 		return;
+	/* What an earlier quorumd has left ends by the lease that it had, unless it is adopted. */
+	if (n->adopting && QD_RULE(ADOPT_OLD_LEASE))
+		return;
 	n->told_start = right->start;
 	struct qd_action *action = qd_arb_act(t, QD_ACTION_LEASE);
 	action->u.group.epoch = n->cluster.right_epoch;

@@ -70,6 +70,8 @@ struct qd_event {
 			bool harmless;	/* another node may start it */
 			bool abandoned; /* and need not wait for its stop */
 			uint64_t turn;	/* the newest order about it that the runner has obeyed; 0: none */
+			uint64_t token; /* of an earlier quorumd's start, */
+			uint64_t epoch; /* and of the last lease that it ran by; 0: it was not taken over */
 		} group_is;
 		struct {
 			uint32_t group; /* id */

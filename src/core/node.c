@@ -192,6 +192,7 @@ void qd_node_has_groups(struct qd_node *n)
 void qd_node_runs(struct qd_node *n, bool runs)
 {
 	struct qd_group *g = &n->group;
+	n->adopting = n->adopting && runs;
 	if (runs != qd_group_is_stopped(g) || n->arbiter.state == QD_ARB_RESET ||
 	    (g->state == QD_GROUP_UNKNOWN && !QD_RULE(LATE_STOP_RETURNS)))
 		return;
@@ -202,6 +203,15 @@ void qd_node_runs(struct qd_node *n, bool runs)
 void qd_node_takes_over(struct qd_node *n)
 {
 	n->cluster.continuity.took_over = true;
+}
+
+void qd_node_adopt(struct qd_node *n)
+{
+	if (n->group.state == QD_GROUP_UNKNOWN)
+		return;
+	n->adopting = n->leftovers = false;
+	n->group.state = QD_GROUP_ONLINE;
+	n->rests_until = QD_MONO_ZERO;
 }
 
 static void think_links(struct qd_turn *t, struct qd_link_sends *sends)

@@ -61,6 +61,7 @@ struct qd_node {
 	struct qd_links links;
 	struct qd_cluster cluster;
 	bool for_groups; /* the message of the last step is good, and speaks of groups */
+	bool adopting;	 /* with groups: what an earlier start has left is neither stopped nor adopted yet */
 	bool leftovers;	 /* of an earlier start may run: their stop is not proved yet, and goes by no right */
 	bool retires;	 /* the one group stops, and then there are groups */
 	uint64_t announced;	   /* with views: epoch of the ownership that clients were told of; 0: none */
@@ -93,6 +94,8 @@ void qd_node_has_groups(struct qd_node *n);
 void qd_node_runs(struct qd_node *n, bool runs);
 /* As the leader it has something started that a node outside may have had, before `free_at`. */
 void qd_node_takes_over(struct qd_node *n);
+/* All that an earlier start has left goes on by the right of this one. The next step tells the runner its lease. */
+void qd_node_adopt(struct qd_node *n);
 
 /* The next one that this node leads has a new epoch, and is due. */
 void qd_node_next_view(struct qd_node *n);

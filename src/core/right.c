@@ -29,6 +29,7 @@ void qd_right_get(const struct qd_node *n, struct qd_right *out)
 	const enum qd_group_state state = n->group.state;
 	qd_right_of_views(&n->cluster, n->now,
 			  state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
+	out->adopting = n->adopting;
 	out->out = n->arbiter.state == QD_ARB_RESET;
 	out->ends = !qd_cluster_right_runs(&n->cluster,
 					   qd_mono_add(n->now, qd_span_div(n->config.times.look, 2)));

@@ -19,6 +19,7 @@ struct qd_right {
 	bool held;	 /* something may run here */
 	bool leads;	 /* and this node says what runs where */
 	bool leaves;
+	bool adopting;		/* what an earlier quorumd has left is neither stopped nor adopted yet */
 	bool out;		/* nobody knows what runs here: nothing starts */
 	struct qd_mono free_at; /* leads: nobody outside runs anything any more; QD_NEVER: not known yet */
 };

@@ -196,6 +196,11 @@
 	X(GROUP_TWIN, "G.16", "a group's disk is taken with a key that another machine has")                 \
 	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \
 	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
+	X(ADOPT_EPOCH, "G.18", "a group is adopted that ran by a lease of another view than the last one")   \
+	X(ADOPT_OLD_LEASE, "G.18", "what an earlier quorumd has left gets the lease of the new one unasked") \
+	X(ADOPT_LAST, "G.18", "groups are adopted while others that were left still have to stop")           \
+	X(ADOPT_UNSETTLED, "G.18",                                                                           \
+	  "a start or stop that was under way when the runner died counts as stopped")                       \
 	X(GROUP_APART, "G.9", "a group starts where one still runs that it must not run beside")             \
 	X(GROUP_AFTER, "G.10", "a group starts while one that it runs after is not online")                  \
 	X(GROUP_USED, "G.10", "a group starts while one still runs that runs after it")                      \

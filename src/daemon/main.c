@@ -40,7 +40,7 @@ static const char USAGE[] =
 	"  -h, --help         print this\n"
 	"Signals: TERM stops the group, releases the disk and ends; HUP reads the configuration again; USR1 "
 	"writes the\n"
-	"flight recorder to the run directory.\n";
+	"flight recorder to the run directory; USR2 ends it and leaves the groups to the next start.\n";
 
 static struct qd_conf conf;
 static struct qd_conf_messages messages;

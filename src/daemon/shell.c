@@ -240,6 +240,8 @@ int qd_shell_run(struct qd_shell *s)
 		serve(s);
 		if (s->off)
 			return 0;
+		if (s->restarts)
+			return -QD_ERR_IO;
 		if (is_useless(s))
 			return give_up(s);
 		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
@@ -400,6 +402,8 @@ static int open_node_in_time(struct qd_shell *s)
 		s->off = s->shutting_down;
 		if (s->off)
 			return 0;
+		if (s->restarts)
+			return -QD_ERR_IO;
 		if (is_useless(s))
 			return give_up(s);
 		rc = open_node(s);
@@ -477,6 +481,8 @@ void qd_shell_close(struct qd_shell *s)
 	if (s == NULL)
 		return;
 	close_node(s);
+	if (s->restarts)
+		qd_runner_detach(&s->runner);
 	qd_runner_close(&s->runner);
 	qd_shell_watchdog_close(s);
 	qd_io_remove(&s->judge_io);
@@ -486,6 +492,7 @@ void qd_shell_close(struct qd_shell *s)
 	qd_signal_remove(&s->interrupt);
 	qd_signal_remove(&s->hangup);
 	qd_signal_remove(&s->user);
+	qd_signal_remove(&s->restart);
 	if (s->control != NULL)
 		qd_control_server_close(s->control);
 	qd_recorder_close(s->recorder);

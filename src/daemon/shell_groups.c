@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell_groups.h"
 
+#include "daemon/adoption_log.h"
 #include "daemon/diary.h"
 #include "daemon/stopwatch.h"
 #include "quorumd/errors.h"
@@ -298,6 +299,8 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 	ev->u.group_is.harmless = r->harmless;
 	ev->u.group_is.abandoned = r->abandoned;
 	ev->u.group_is.turn = m->turn;
+	ev->u.group_is.token = r->token;
+	ev->u.group_is.epoch = r->epoch;
 	return t != NULL;
 }
 
@@ -381,6 +384,7 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 	for (uint32_t i = 0; i < out->count; i++)
 		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
 			order(g, &out->list[i]);
+	qd_adoption_log(&g->groups, g->table, &g->config);
 	say_moves(g, ev->now);
 	note_trouble(g);
 	qd_diary_think(g->diary, ev->now);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell_runner.h"
 
+#include "group/liveness.h"
 #include "quorumd/errors.h"
+#include "runner/datagram.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -72,23 +74,36 @@ static void lost(struct qd_runner_link *r)
 	r->on_lost(r->context);
 }
 
+static void hear(struct qd_runner_link *r, const struct qd_runner_message *m,
+		 const struct qd_datagram *packet)
+{
+	if (m->tell == QD_RUNNER_READY && r->has_spoken)
+		(void)waitpid(r->pid, NULL, WNOHANG); /* it was replaced; later ones are no children */
+	r->has_spoken = true;
+	r->started = r->started || (m->tell == QD_RUNNER_GROUP && m->group.epoch != 0);
+	if (m->tell != QD_RUNNER_WATCHDOG)
+		r->on_message(r->context, m);
+	else if (packet->fd_count > 0 && r->on_watchdog != NULL)
+		r->on_watchdog(r->context, packet->fds[0], m->watchdog);
+}
+
 static void on_readable(void *context, int fd, uint32_t events)
 {
 	struct qd_runner_link *r = context;
-	uint8_t packet[QD_RUNNER_PACKET_MAX];
+	uint8_t bytes[QD_RUNNER_PACKET_MAX];
 	(void)events;
 	for (int i = 0; i < MESSAGES_A_TURN && r->fd >= 0 && (r->has_room == NULL || r->has_room(r->context));
 	     i++) {
 		struct qd_runner_message message;
-		ssize_t n = recv(fd, packet, sizeof packet, MSG_DONTWAIT);
+		struct qd_datagram packet = {.data = bytes};
+		const ssize_t n = qd_datagram_receive(fd, &packet, sizeof bytes, 0);
 		if (n < 0 && (errno == EAGAIN || errno == EINTR))
 			return;
-		if (n <= 0 || !qd_runner_message_decode(packet, (size_t)n, &message)) {
+		if (n > 0 && qd_runner_message_decode(bytes, (size_t)n, &message))
+			hear(r, &message, &packet);
+		else
 			lost(r);
-			return;
-		}
-		r->has_spoken = true;
-		r->on_message(r->context, &message);
+		qd_datagram_close(&packet);
 	}
 }
 
@@ -139,18 +154,12 @@ static int seal(const struct qd_table *table)
 /* The packet takes a copy of fd. */
 static bool send_with(const struct qd_runner_link *r, const struct qd_order *order, int fd)
 {
-	uint8_t packet[QD_RUNNER_PACKET_MAX];
-	_Alignas(struct cmsghdr) uint8_t beside[CMSG_SPACE(sizeof(int))] = {0};
-	const size_t len = qd_order_encode(order, packet, sizeof packet);
-	struct iovec text = {.iov_base = packet, .iov_len = len};
-	const struct msghdr message = {
-		.msg_iov = &text, .msg_iovlen = 1, .msg_control = beside, .msg_controllen = sizeof beside};
-	struct cmsghdr *head = CMSG_FIRSTHDR(&message);
-	*head = (struct cmsghdr){
-		.cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS, .cmsg_len = CMSG_LEN(sizeof fd)};
-	memcpy(CMSG_DATA(head), &fd, sizeof fd);
-	qd_assert(len > 0);
-	return sendmsg(r->fd, &message, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
+	uint8_t bytes[QD_RUNNER_PACKET_MAX];
+	const struct qd_datagram packet = {.data = bytes,
+					   .len_bytes = qd_order_encode(order, bytes, sizeof bytes),
+					   .fd_count = 1,
+					   .fds = {fd}};
+	return qd_datagram_send(r->fd, &packet);
 }
 
 void qd_runner_table(struct qd_runner_link *r, const struct qd_table *table)
@@ -226,6 +235,7 @@ void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, c
 	c->stop_timeout = conf->stop_timeout;
 	c->monitor_interval = conf->monitor_interval;
 	c->monitor_timeout = conf->monitor_timeout;
+	c->silence_limit = conf->has_groups ? qd_liveness_limit(conf->times.renew) : QD_SPAN_ZERO;
 	c->log_level = conf->log_level;
 	(void)snprintf(c->api_program, sizeof c->api_program, "%s", api_program);
 	(void)snprintf(c->api_socket, sizeof c->api_socket, "%s", conf->api_socket);
@@ -252,7 +262,14 @@ void qd_runner_close(struct qd_runner_link *r)
 	if (r->fd < 0)
 		return;
 	size_t len = qd_order_encode(&quit, packet, sizeof packet);
-	(void)send(r->fd, packet, len, MSG_DONTWAIT | MSG_NOSIGNAL); /* end of file says the same */
+	(void)send(r->fd, packet, len, MSG_DONTWAIT | MSG_NOSIGNAL); /* else the lease ends what is left */
+	qd_runner_detach(r);
+}
+
+void qd_runner_detach(struct qd_runner_link *r)
+{
+	if (r->fd < 0)
+		return;
 	qd_io_remove(&r->io);
 	(void)close(r->fd);
 	r->fd = -1;

@@ -18,12 +18,14 @@ struct qd_runner_link {
 	qd_runner_message_fn *on_message;
 	qd_runner_lost_fn
 		*on_lost; /* once: end of file, a message that is none, or an order that it does not take */
+	/* It feeds the watchdog of an earlier start; fd is borrowed. NULL: nobody cares. */
+	void (*on_watchdog)(void *context, int fd, struct qd_span timeout);
 	bool (*has_room)(void *context); /* for another message; else they wait in the socket. NULL: always */
 	void *context;
 	char claim[QD_CLAIM_NAME_MAX]; /* of its runner, on this machine */
 	const char *reset;	       /* where it may ask the kernel to reset this machine; "": nowhere */
 	bool has_spoken;
-	bool started; /* it was told to start something */
+	bool started; /* it was told to start something, or has taken something over */
 	/* private */
 	pid_t pid;
 	int fd; /* -1: lost, or never started */
@@ -57,5 +59,7 @@ void qd_runner_watchdog(struct qd_runner_link *r, int fd, struct qd_span timeout
 
 /* Say QUIT, close; the runner stops what it runs and goes. */
 void qd_runner_close(struct qd_runner_link *r);
+/* Close alone: it keeps the groups for the next quorumd, as if this one had been killed. */
+void qd_runner_detach(struct qd_runner_link *r);
 
 #endif

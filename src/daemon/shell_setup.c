@@ -95,13 +95,31 @@ static void on_user(void *context, int number)
 		     (unsigned long long)s->step_ns_max, (unsigned long long)s->late_ns_max / 1000);
 }
 
+static void on_restart(void *context, int number)
+{
+	struct qd_shell *s = context;
+	(void)number;
+	if (s->shutting_down)
+		return;
+	s->restarts = s->conf.has_groups && s->runner.fd >= 0;
+	if (s->restarts)
+		qd_shell_say(s, QD_LEVEL_NOTICE,
+			     "quorumd ends, to be started again: the groups are left to the next start");
+	else
+		qd_shell_say(s, QD_LEVEL_ERROR,
+			     "SIGUSR2 is ignored: there are no groups to be left running; restart quorumd");
+}
+
 int qd_shell_watch_signals(struct qd_shell *s)
 {
 	s->term = (struct qd_signal){.fn = on_terminate, .context = s};
 	s->interrupt = (struct qd_signal){.fn = on_terminate, .context = s};
 	s->hangup = (struct qd_signal){.fn = on_hangup, .context = s};
 	s->user = (struct qd_signal){.fn = on_user, .context = s};
+	s->restart = (struct qd_signal){.fn = on_restart, .context = s};
 	int rc = qd_signal_add(&s->loop, &s->term, SIGTERM);
+	if (rc == 0)
+		rc = qd_signal_add(&s->loop, &s->restart, SIGUSR2);
 	if (rc == 0)
 		rc = qd_signal_add(&s->loop, &s->interrupt, SIGINT);
 	if (rc == 0)

@@ -38,6 +38,7 @@ struct qd_shell_watchdog {
 	struct qd_span timeout;
 	struct qd_span most; /* that the times allowed when it was opened */
 	uint32_t tries;
+	bool had_one;		      /* since this start */
 	char why[QD_CONTROL_WHY_MAX]; /* there is none; "": there is, or none is wanted */
 	struct qd_mono again;	      /* look for it */
 	struct qd_mono reset_at;      /* ask the kernel, if that is still to be done then */
@@ -110,7 +111,7 @@ struct qd_shell {
 	struct qd_runner_link runner;
 	struct qd_control_server *control;
 	struct qd_io control_io;
-	struct qd_signal term, interrupt, hangup, user;
+	struct qd_signal term, interrupt, hangup, user, restart;
 	struct qd_recorder *recorder;
 	struct qd_stamper stamper;
 	struct qd_shell_watchdog watchdog;
@@ -128,6 +129,7 @@ struct qd_shell {
 	bool lacks_script;	 /* the configuration in force has a group.script, and this start runs none */
 	bool shutting_down;
 	struct qd_mono shutdown_at;
+	bool restarts; /* it ends, and leaves the groups to the next start */
 	bool runner_lost;
 	uint64_t epoch;
 	struct qd_mono now; /* of the present turn */

@@ -5,6 +5,7 @@
 #include "quorumd/errors.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -26,29 +27,10 @@ static bool is_file(const char *name)
 	return stat(name, &f) == 0 && (S_ISREG(f.st_mode) || S_ISFIFO(f.st_mode));
 }
 
-void qd_shell_watchdog_init(struct qd_shell *s)
+static void take_it(struct qd_shell *s, int fd, struct qd_span timeout)
 {
 	struct qd_shell_watchdog *w = &s->watchdog;
-	const struct qd_conf *conf = &s->conf;
-	const bool test = conf->has_test_ids;
-	*w = (struct qd_shell_watchdog){.fd = -1, .again = QD_NEVER, .reset_at = QD_NEVER, .trigger = ""};
-	s->runner.reset = w->trigger;
-	if (conf->watchdog == QD_CONF_WATCHDOG_NONE ||
-	    (test && conf->watchdog == QD_CONF_WATCHDOG_OPTIONAL && !is_file(conf->watchdog_device)))
-		return;
-	w->device = test ? &qd_watchdog_file : &qd_watchdog_kernel;
-	w->trigger = test ? s->conf.watchdog_device : QD_WATCHDOG_TRIGGER;
-	w->kernel = qd_watchdog_can_reset(w->trigger);
-	s->runner.reset = w->trigger;
-}
-
-static int open_it(struct qd_shell *s, char why[QD_WATCHDOG_WHY_MAX])
-{
-	struct qd_shell_watchdog *w = &s->watchdog;
-	struct qd_span timeout;
-	const int fd = qd_watchdog_open(w->device, s->conf.watchdog_device, &s->conf.times, &timeout, why);
-	if (fd < 0)
-		return fd;
+	w->had_one = true;
 	w->fd = fd;
 	w->timeout = timeout;
 	w->most = qd_times_watchdog(&s->conf.times);
@@ -60,6 +42,52 @@ static int open_it(struct qd_shell *s, char why[QD_WATCHDOG_WHY_MAX])
 		     "watchdog %s: it resets this machine when it was not fed for %lld s%s",
 		     s->conf.watchdog_device, (long long)qd_span_to_ms(timeout) / 1000,
 		     qd_watchdog_never_stops(s->conf.watchdog_device) ? QD_WATCHDOG_NEVER_STOPS : "");
+}
+
+/* The runner has it from the one before, and nobody can open it a second time. */
+static void on_inherited(void *context, int fd, struct qd_span timeout)
+{
+	struct qd_shell *s = context;
+	struct qd_shell_watchdog *w = &s->watchdog;
+	struct stat given, named;
+	if (w->had_one)
+		return; /* the runner has been told what counts */
+	const bool fits = w->device != NULL && timeout.ns <= qd_times_watchdog(&s->conf.times).ns &&
+			  fstat(fd, &given) == 0 && stat(s->conf.watchdog_device, &named) == 0 &&
+			  given.st_dev == named.st_dev && given.st_ino == named.st_ino;
+	const int own = fits ? fcntl(fd, F_DUPFD_CLOEXEC, 0) : -1;
+	if (own >= 0)
+		take_it(s, own, timeout);
+	else
+		qd_runner_watchdog(&s->runner, -1, QD_SPAN_ZERO);
+	w->had_one = true;
+}
+
+void qd_shell_watchdog_init(struct qd_shell *s)
+{
+	struct qd_shell_watchdog *w = &s->watchdog;
+	const struct qd_conf *conf = &s->conf;
+	const bool test = conf->has_test_ids;
+	*w = (struct qd_shell_watchdog){.fd = -1, .again = QD_NEVER, .reset_at = QD_NEVER, .trigger = ""};
+	s->runner.reset = w->trigger;
+	s->runner.on_watchdog = on_inherited;
+	if (conf->watchdog == QD_CONF_WATCHDOG_NONE ||
+	    (test && conf->watchdog == QD_CONF_WATCHDOG_OPTIONAL && !is_file(conf->watchdog_device)))
+		return;
+	w->device = test ? &qd_watchdog_file : &qd_watchdog_kernel;
+	w->trigger = test ? s->conf.watchdog_device : QD_WATCHDOG_TRIGGER;
+	w->kernel = qd_watchdog_can_reset(w->trigger);
+	s->runner.reset = w->trigger;
+}
+
+static int open_it(struct qd_shell *s, char why[QD_WATCHDOG_WHY_MAX])
+{
+	const struct qd_shell_watchdog *w = &s->watchdog;
+	struct qd_span timeout;
+	const int fd = qd_watchdog_open(w->device, s->conf.watchdog_device, &s->conf.times, &timeout, why);
+	if (fd < 0)
+		return fd;
+	take_it(s, fd, timeout);
 	return 0;
 }
 

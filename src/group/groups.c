@@ -167,6 +167,7 @@ void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
 		return;
 	qd_here_pause(t, s, ev);
 	qd_here_is(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
+	qd_adoption_offered(t->g, s, ev);
 }
 
 void qd_groups_hear(struct qd_groups_turn *t, const struct qd_event *ev, bool good)

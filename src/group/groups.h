@@ -153,6 +153,7 @@ struct qd_group_slot {
 	uint64_t breaks;	   /* of the right, when it was named */
 	struct qd_mono halted_at;  /* while it was online, and it is not harmless yet; 0 */
 	struct qd_span stop_took;  /* from there until it was, the last time; for people */
+	bool offered;		   /* an earlier quorumd has started it; for the log, which clears it */
 	struct qd_mono barred_until;
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */
@@ -170,8 +171,10 @@ struct qd_groups {
 	uint64_t able;	  /* members of the last view that were not paused */
 	bool seen;	  /* there was one */
 	uint32_t count;
-	uint64_t turn;	 /* of the last order to the runner */
-	bool looked;	 /* nothing of an earlier start runs: the runner has looked at every group */
+	uint64_t turn;	      /* of the last order to the runner */
+	bool looked;	      /* nothing of an earlier start runs: the runner has looked at every group */
+	uint64_t first_epoch; /* of the view that this node had installed when it began */
+	bool stepped;	      /* that is known */
 	uint64_t newest; /* decision about any group that was taken: one that comes anew takes no older one */
 	struct qd_right right;	  /* as it was looked at last */
 	uint64_t led;		  /* epoch of everything in `lead`; 0: this node does not lead */

@@ -57,9 +57,18 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 /* The runner has to be told something about it. */
 bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s);
 struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s);
-bool qd_here_runs(const struct qd_groups *g);
+bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s);
+bool qd_here_runs(const struct qd_groups *g); /* any of them */
 /* In maintenance here: it runs by no right, and no order is given about it. */
 bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s);
+
+/* --- adoption.c: what an earlier quorumd has started here */
+/* The runner has told how it is, and perhaps that it has taken it over. */
+void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev);
+/* It may go on, and gets no order until this start has a right. */
+bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s);
+/* It has one, and nothing else is left. */
+bool qd_adoption_is_due(const struct qd_groups *g);
 
 /* --- place.c: where a group goes */
 /* Where it may be, whatever those do that it is together with: also where it is, if it may stay. */

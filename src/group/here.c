@@ -43,7 +43,8 @@ bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s)
 /* It is suspended for as long as the right is away. */
 static bool pause_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->mine && s->ordered && g->right.held == (s->pause == QD_PAUSE_SUSPENDED);
+	return s->mine && s->ordered && g->right.held == (s->pause == QD_PAUSE_SUSPENDED) &&
+	       !qd_adoption_is_pending(g, s);
 }
 
 bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -62,8 +63,8 @@ static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 	}
 	/* After a break another node may have had it: what is left of it here never runs again. */
 	const bool unbroken = s->breaks == r->breaks || !QD_RULE(RESUME_UNBROKEN);
-	const bool may_wait =
-		s->ordered && s->suspends && !r->leased && !r->leaves && !r->out && QD_RULE(GROUP_SUSPENDS);
+	const bool lasts = qd_adoption_is_pending(t->g, s) || (s->suspends && !r->leased);
+	const bool may_wait = s->ordered && lasts && !r->leaves && !r->out && QD_RULE(GROUP_SUSPENDS);
 	if (!(r->held || may_wait) || !unbroken || !s->known || (r->leader == 0 && !QD_RULE(GROUP_STAYS)))
 		s->mine = false;
 	if (pause_is_due(t->g, s) && order(t, s, r->held, true))
@@ -280,7 +281,7 @@ void qd_here_think(struct qd_groups_turn *t)
 
 /* A group that came with a change of the configuration is looked at, too; but whatever runs of it does so by no right of
  * this node, and no deadline of one counts for it. */
-static bool runs(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	if (qd_here_keeps(g, s))
 		return false; /* others know it by the configuration */
@@ -294,7 +295,7 @@ static bool runs(const struct qd_groups *g, const struct qd_group_slot *s)
 bool qd_here_runs(const struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count; i++)
-		if (runs(g, &g->slots[i]))
+		if (qd_here_is_running(g, &g->slots[i]))
 			return true;
 	return false;
 }
@@ -305,7 +306,7 @@ struct qd_holdup qd_groups_holdup(const struct qd_groups *g, const struct qd_tab
 	struct qd_groups_set here = {0};
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
-		if (!runs(g, s))
+		if (!qd_here_is_running(g, s))
 			continue;
 		if (s->is == QD_GROUP_IS_STOPPING)
 			return (struct qd_holdup){0}; /* it has its own times, maybe of an earlier table */

@@ -42,6 +42,11 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
 	struct qd_groups_turn t = {.g = g, .now = ev->now, .look = n->config.times.look, .out = out};
+	if (!g->stepped) {
+		g->stepped = true;
+		g->first_epoch = n->cluster.kept.installed.epoch;
+		n->adopting = n->cluster.config.has_groups;
+	}
 	if (!n->cluster.config.has_groups) {
 		qd_node_step(n, ev, out);
 		qd_right_get(n, &g->right);
@@ -59,13 +64,19 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	qd_node_step(n, ev, out);
 	take_stop(out);
 	qd_right_get(n, &g->right);
+	const bool adopts = qd_adoption_is_due(g);
+	if (adopts) {
+		g->looked = true;
+		qd_node_adopt(n);
+		qd_right_get(n, &g->right);
+	}
 	qd_groups_think(&t, ev, n->for_groups);
 	if (is_recovering(g))
 		qd_node_takes_over(n);
 	if (g->used_up && g->right.leads)
 		qd_node_next_view(n);
 	qd_node_address(n, out);
-	g->next = next_of(g, t.now);
+	g->next = adopts && !n->adopting ? QD_MONO_ZERO : next_of(g, t.now);
 }
 
 struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_node *n)

@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 enum { TIMEOUTS = 2 }; /* a machine that is still there after so many has a watchdog that resets nothing */
 
@@ -27,8 +28,11 @@ int main(int argc, char **argv)
 	struct pollfd runner = {.fd = QD_HOLDER_PIPE_FD};
 	while (poll(&runner, 1, -1) <= 0)
 		;
-	runner.events = POLLIN;
-	const bool runs = poll(&runner, 1, 0) != 1 || runner.revents != POLLHUP;
+	char marks[QD_HOLDER_DISMISSED_BYTES];
+	const ssize_t count = read(QD_HOLDER_PIPE_FD, marks, sizeof marks);
+	if (count == QD_HOLDER_DISMISSED_BYTES)
+		return EXIT_SUCCESS;
+	const bool runs = count != 0;
 	if (runs)
 		(void)poll(NULL, 0, (int)(TIMEOUTS * timeout_ms)); /* no signal ends it early */
 	else

@@ -12,6 +12,7 @@
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -111,7 +112,7 @@ bool qd_feeder_exited(struct qd_feeder *f, pid_t pid, int status)
 	return true;
 }
 
-void qd_feeder_end(struct qd_feeder *f)
+void qd_feeder_leave(struct qd_feeder *f)
 {
 	const uint64_t one = 1;
 	if (f->fd < 0)
@@ -119,13 +120,30 @@ void qd_feeder_end(struct qd_feeder *f)
 	(void)!write(f->end_fd, &one, sizeof one); /* there is room for more than one */
 	(void)pthread_join(f->thread, NULL);	   /* it is there, and ends */
 	(void)close(f->end_fd);			   /* nobody reads it any more */
-	qd_holder_end(&f->holder);
-	qd_watchdog_release(qd_watchdog_of(f->fd), f->fd);
 	f->fd = -1;
+}
+
+void qd_feeder_end(struct qd_feeder *f)
+{
+	const int fd = f->fd;
+	if (fd < 0)
+		return;
+	qd_feeder_leave(f);
+	qd_holder_end(&f->holder);
+	qd_watchdog_release(qd_watchdog_of(fd), fd);
+}
+
+bool qd_feeder_has(const struct qd_feeder *f, int fd)
+{
+	struct stat own, other;
+	return fstat(f->fd, &own) == 0 && fstat(fd, &other) == 0 && own.st_dev == other.st_dev &&
+	       own.st_ino == other.st_ino;
 }
 
 void qd_feeder_device(struct qd_feeder *f, int fd, struct qd_span timeout)
 {
+	if (qd_feeder_has(f, fd) && timeout.ns == f->timeout.ns)
+		return; /* to let it go would give it another timeout */
 	qd_feeder_end(f);
 	if (fd < 0)
 		return;

@@ -28,12 +28,12 @@ struct qd_feeder {
 	/* Where the kernel is asked for a reset (drv/watchdog.h). "": this machine is never reset, and the log says so. */
 	char trigger[256];
 	struct qd_holder holder; /* its process is a child of this one */
-	/* private */
-	int fd; /* -1: there is no watchdog */
-	int end_fd;
-	pthread_t thread;
+	int fd;			 /* -1: there is no watchdog */
 	struct qd_span timeout;
 	bool resets;
+	/* private */
+	int end_fd;
+	pthread_t thread;
 	bool asked;		 /* the kernel, in vain */
 	struct qd_mono reset_at; /* QD_NEVER: the kernel is not to be asked */
 	/* what the thread goes by */
@@ -46,6 +46,8 @@ void qd_feeder_init(struct qd_feeder *f);
 
 /* Feed this one from now on, which is copied, instead of the one before. -1: none. */
 void qd_feeder_device(struct qd_feeder *f, int fd, struct qd_span timeout);
+/* It feeds the one that `fd` is of. */
+bool qd_feeder_has(const struct qd_feeder *f, int fd);
 void qd_feeder_feed(struct qd_feeder *f, const struct qd_feeding *by);
 
 /* A child has ended; true: it was the holder, and one that was killed is there again. */
@@ -61,5 +63,7 @@ struct qd_mono qd_feeder_deadline(const struct qd_feeder *f);
 
 /* Nothing runs here, and this process ends: the watchdog is let go. */
 void qd_feeder_end(struct qd_feeder *f);
+/* The next runner feeds it, and this process ends: it stays open until then, and as it is. */
+void qd_feeder_leave(struct qd_feeder *f);
 
 #endif

@@ -62,3 +62,9 @@ void qd_holder_end(struct qd_holder *h)
 	(void)waitpid(h->pid, NULL, 0); /* it waits for nothing that could hold it */
 	qd_holder_forget(h);
 }
+
+void qd_holder_dismiss(int pipe_fd)
+{
+	static const char bytes[QD_HOLDER_DISMISSED_BYTES] = {0};
+	(void)!write(pipe_fd, bytes, sizeof bytes); /* it fails when that one is gone already */
+}

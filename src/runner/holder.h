@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The runner's end of quorum-hold, which has the watchdog open beside quorumd and this process. It gets the reading end of a
  * pipe: a byte lies in it while something runs here. When this process is gone and the byte is there, the watchdog stays open,
- * unfed, until it resets the machine; without the byte it is let go. */
+ * unfed, until it resets the machine; without the byte it is let go. The next runner gets the writing end, and dismisses it
+ * when it has one of its own. */
 #ifndef QD_RUNNER_HOLDER_H
 #define QD_RUNNER_HOLDER_H
 
@@ -11,6 +12,8 @@
 #include <sys/types.h>
 
 enum { QD_HOLDER_PIPE_FD = 0, QD_HOLDER_WATCHDOG_FD = 1 }; /* of quorum-hold */
+
+enum { QD_HOLDER_DISMISSED_BYTES = 2 }; /* or more in the pipe: it ends, and touches nothing */
 
 struct qd_holder {
 	pid_t pid; /* 0: there is none */
@@ -26,5 +29,7 @@ void qd_holder_tell(struct qd_holder *h, bool runs);
 void qd_holder_forget(struct qd_holder *h);
 /* Back when it has closed its copy. */
 void qd_holder_end(struct qd_holder *h);
+/* That of an earlier runner, by the writing end of its pipe, which the caller closes. */
+void qd_holder_dismiss(int pipe_fd);
 
 #endif

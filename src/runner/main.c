@@ -3,7 +3,7 @@
 #include "base/assert.h"
 #include "runner/log.h"
 #include "runner/process.h"
-#include "runner/runner.h"
+#include "runner/succession.h"
 
 #include <systemd/sd-event.h>
 
@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -38,6 +39,7 @@ struct program {
 	sd_event_source *outputs; /* NULL: there are none yet */
 	sd_event_source *changes; /* the same */
 	struct qd_runner runner;
+	struct qd_succession succession;
 	int pipe_fd; /* where scripts' output is read */
 	char line[OUTPUT_LINE_BYTES];
 	size_t line_len;
@@ -50,12 +52,15 @@ static _Noreturn void fatal(const char *what, int problem)
 }
 
 /* False: full, so again soon; or broken, and the end of the file is seen by on_order(). */
-static bool send_one(const struct qd_runner_message *m)
+static bool send_one(const struct qd_runner *r, const struct qd_runner_message *m)
 {
-	uint8_t packet[QD_RUNNER_PACKET_MAX];
-	size_t len = qd_runner_message_encode(m, packet, sizeof(packet));
-	qd_assert(len > 0);
-	return send(QD_RUNNER_FD, packet, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
+	uint8_t bytes[QD_RUNNER_PACKET_MAX];
+	const struct qd_datagram packet = {.data = bytes,
+					   .len_bytes = qd_runner_message_encode(m, bytes, sizeof(bytes)),
+					   .fd_count =
+						   m->tell == QD_RUNNER_WATCHDOG && r->feeder.fd >= 0 ? 1 : 0,
+					   .fds = {r->feeder.fd}};
+	return qd_datagram_send(QD_RUNNER_FD, &packet);
 }
 
 /* Hand quorumd what waits for it: what has happened, then how the groups are now. False: there is more. */
@@ -63,19 +68,19 @@ static bool send_all(struct program *p)
 {
 	struct qd_runner *r = &p->runner;
 	uint32_t sent = 0;
-	while (sent < r->queue_count && !r->lost && send_one(&r->queue[sent]))
+	while (sent < r->queue_count && !r->lost && send_one(r, &r->queue[sent]))
 		sent++;
 	if (r->lost)
 		sent = r->queue_count;
 	memmove(&r->queue[0], &r->queue[sent], (r->queue_count - sent) * sizeof(r->queue[0]));
 	r->queue_count -= sent;
 	const struct qd_runner_message *m = qd_works_next(&r->works);
-	for (; m != NULL && r->configured && r->queue_count == 0 && (r->lost || send_one(m));
+	for (; m != NULL && r->configured && r->queue_count == 0 && (r->lost || send_one(r, m));
 	     m = qd_works_next(&r->works))
 		qd_works_told(&r->works, qd_process_now());
 	if (r->queue_count > 0 || m != NULL)
 		return false;
-	while ((m = qd_standby_next(&r->standby, &r->works)) != NULL && (r->lost || send_one(m)))
+	while ((m = qd_standby_next(&r->standby, &r->works)) != NULL && (r->lost || send_one(r, m)))
 		qd_standby_told(&r->standby, &r->works);
 	return m == NULL;
 }
@@ -103,6 +108,8 @@ static bool must_wait_for_reset(const struct program *p)
 static void settle(struct program *p)
 {
 	bool good = false;
+	if (qd_succession_look(&p->succession, qd_process_now()))
+		_exit(EXIT_SUCCESS); /* rooms and watchdog are the next one's: nothing is tidied up */
 	qd_standby_look(&p->runner.standby, &p->runner.works,
 			qd_process_now()); /* a group may be down by now */
 	const bool sent = send_all(p);
@@ -117,6 +124,7 @@ static void settle(struct program *p)
 	}
 	struct qd_mono at =
 		qd_mono_min(qd_runner_deadline(&p->runner), qd_feeder_deadline(&p->runner.feeder));
+	at = qd_mono_min(at, qd_succession_deadline(&p->succession));
 	if (!sent)
 		at = qd_mono_min(at, qd_mono_add(qd_process_now(), qd_span_ms(SEND_AGAIN_MS)));
 	uint64_t usec = qd_mono_is_never(at) ? UINT64_MAX : at.ns / 1000 + 1;
@@ -151,20 +159,30 @@ static int on_work(sd_event_source *source, void *context)
 	return 0;
 }
 
-/* A packet, and the descriptor that came with it or -1. */
-static ssize_t receive(int fd, void *packet, int *with)
+/* It leaves the socket when it is in the record: if this process dies before, the next one finds it. False: there is none. */
+static bool take_order(struct program *p, int fd)
 {
-	_Alignas(struct cmsghdr) uint8_t beside[CMSG_SPACE(sizeof(int))];
-	struct iovec text = {.iov_base = packet, .iov_len = QD_RUNNER_PACKET_MAX};
-	struct msghdr message = {
-		.msg_iov = &text, .msg_iovlen = 1, .msg_control = beside, .msg_controllen = sizeof(beside)};
-	const ssize_t n = recvmsg(fd, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
-	const struct cmsghdr *head = n > 0 ? CMSG_FIRSTHDR(&message) : NULL;
-	*with = -1;
-	if (head != NULL && head->cmsg_level == SOL_SOCKET && head->cmsg_type == SCM_RIGHTS &&
-	    head->cmsg_len == CMSG_LEN(sizeof(int)))
-		memcpy(with, CMSG_DATA(head), sizeof(int));
-	return n;
+	uint8_t bytes[QD_RUNNER_PACKET_MAX];
+	struct qd_datagram packet = {.data = bytes};
+	struct qd_order order;
+	const ssize_t n = qd_datagram_receive(fd, &packet, sizeof bytes, MSG_PEEK);
+	if (n < 0 && (errno == EAGAIN || errno == EINTR))
+		return false;
+	/* quorumd has closed with reports unread: that is told once, and before what it has sent. */
+	if (n < 0 && errno == ECONNRESET)
+		return true;
+	if (n > 0 && qd_order_decode(bytes, (size_t)n, &order)) {
+		qd_succession_order(&p->succession, &order, packet.fd_count > 0 ? packet.fds[0] : -1,
+				    qd_process_now());
+		if (recv(fd, NULL, 0, MSG_DONTWAIT) < 0) /* likewise */
+			(void)recv(fd, NULL, 0, MSG_DONTWAIT);
+	} else {
+		if (n > 0)
+			qd_log_line(QD_LEVEL_ERROR, "an order that is none: quorumd is of another version");
+		qd_runner_lost(&p->runner, qd_process_now());
+	}
+	qd_datagram_close(&packet); /* whoever needs one has copied it */
+	return true;
 }
 
 static int on_order(sd_event_source *source, int fd, uint32_t events, void *context)
@@ -173,24 +191,8 @@ static int on_order(sd_event_source *source, int fd, uint32_t events, void *cont
 	(void)events;
 	/* The deadline first: this process may have been stopped for a while. */
 	qd_runner_look(&p->runner, qd_process_now());
-	for (int i = 0; i < ORDERS_A_TURN && !p->runner.lost; i++) {
-		uint8_t packet[QD_RUNNER_PACKET_MAX];
-		struct qd_order order;
-		int with = -1;
-		ssize_t n = receive(fd, packet, &with);
-		if (n < 0 && (errno == EAGAIN || errno == EINTR))
-			break;
-		if (n > 0 && qd_order_decode(packet, (size_t)n, &order)) {
-			qd_runner_order(&p->runner, &order, with, qd_process_now());
-		} else if (n > 0) {
-			qd_log_line(QD_LEVEL_ERROR, "an order that is none: quorumd is of another version");
-			qd_runner_lost(&p->runner, qd_process_now());
-		} else {
-			qd_runner_lost(&p->runner, qd_process_now());
-		}
-		if (with >= 0)
-			(void)close(with); /* whoever needs it has mapped it */
-	}
+	for (int i = 0; i < ORDERS_A_TURN && !p->runner.lost && take_order(p, fd); i++)
+		;
 	if (p->runner.lost)
 		(void)sd_event_source_set_enabled(source,
 						  SD_EVENT_OFF); /* or it would be readable for ever */
@@ -209,7 +211,8 @@ static int on_child(sd_event_source *source, const struct signalfd_siginfo *info
 		pid_t pid = waitpid(-1, &status, WNOHANG);
 		if (pid <= 0)
 			break;
-		qd_runner_exited(&p->runner, pid, status, qd_process_now());
+		if (!qd_succession_exited(&p->succession, pid, status, qd_process_now()))
+			qd_runner_exited(&p->runner, pid, status, qd_process_now());
 	}
 	qd_works_collect(&p->runner.works, qd_process_now());
 	settle(p);
@@ -330,9 +333,9 @@ int main(int argc, char **argv)
 	int type = 0;
 	socklen_t type_len = sizeof(type);
 	int fds[2];
-	(void)argv;
-	if (argc != 1 || getsockopt(QD_RUNNER_FD, SOL_SOCKET, SO_TYPE, &type, &type_len) != 0 ||
-	    type != SOCK_SEQPACKET) {
+	const bool replaces = argc == 2 && strcmp(argv[1], QD_SPARE_OPTION) == 0;
+	if ((argc != 1 && !replaces) ||
+	    getsockopt(QD_RUNNER_FD, SOL_SOCKET, SO_TYPE, &type, &type_len) != 0 || type != SOCK_SEQPACKET) {
 		(void)fputs(
 			"quorum-runner is started by quorumd, which gives it descriptor 3; see quorumd(8)\n",
 			stderr);
@@ -356,8 +359,15 @@ int main(int argc, char **argv)
 	qd_runner_init(&p.runner, fds[1]);
 	find_helper(p.runner.works.place.helper, sizeof(p.runner.works.place.helper));
 	add_sources(&p);
+	qd_succession_init(&p.succession, &p.runner, qd_process_now());
+	if (replaces) {
+		(void)prctl(PR_SET_NAME, "quorum-runner"); /* it was executed by a descriptor; for people */
+		if (!qd_succession_replace(&p.succession, qd_process_now()))
+			_exit(EXIT_FAILURE); /* quorumd and quorum-hold find that there is no runner */
+	}
 	settle(&p);
 	int status = sd_event_loop(p.event);
+	qd_succession_end(&p.succession);
 	put_line(&p);
 	qd_feeder_end(&p.runner.feeder);
 	qd_works_close(&p.runner.works);

@@ -88,31 +88,58 @@ void qd_outputs_close(struct qd_outputs *o)
 	o->epoll_fd = -1;
 }
 
-int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made)
+/* It takes `reader`, also when it fails: NULL. */
+static struct qd_output *watch(struct qd_outputs *o, const struct qd_output_source *source, int reader)
 {
 	static const enum qd_trace_level least[QD_OUTPUT_COUNT] = {QD_LEVEL_DEBUG, QD_LEVEL_WARNING,
 								   QD_LEVEL_COUNT};
-	int fds[2] = {-1, -1};
-	struct qd_output *out = o->epoll_fd < 0 ? NULL : calloc(1, sizeof *out);
-	*made = NULL;
-	if (out == NULL)
-		return -1;
+	struct qd_output *out = calloc(1, sizeof *out);
 	struct epoll_event event = {.events = EPOLLIN, .data.ptr = out};
+	if (out == NULL || fcntl(reader, F_SETFL, O_NONBLOCK) != 0 ||
+	    epoll_ctl(o->epoll_fd, EPOLL_CTL_ADD, reader, &event) != 0) {
+		(void)close(reader); /* read-only */
+		free(out);
+		return NULL;
+	}
 	(void)snprintf(out->name, sizeof out->name, "%s/%s", source->group, source->resource);
 	out->brief = source->brief;
 	out->least = least[source->kept];
-	if (pipe2(fds, O_CLOEXEC) == 0 && fcntl(fds[0], F_SETFL, O_NONBLOCK) == 0 &&
-	    epoll_ctl(o->epoll_fd, EPOLL_CTL_ADD, fds[0], &event) == 0) {
-		out->fd = fds[0];
-		add(o, out);
-		*made = out;
-		return fds[1];
-	}
-	for (int i = 0; i < 2; i++)
-		if (fds[i] >= 0)
-			(void)close(fds[i]); /* nothing was written to it */
-	free(out);
+	out->fd = reader;
+	add(o, out);
+	return out;
+}
+
+/* See orphan_output.h. Without /proc it stays as it is. */
+static int open_both_ways(int writer)
+{
+	char path[32];
+	(void)snprintf(path, sizeof path, "/proc/self/fd/%d", writer);
+	const int both = open(path, O_RDWR | O_CLOEXEC);
+	if (both < 0)
+		return writer;
+	(void)close(writer); /* nothing was written to it */
+	return both;
+}
+
+int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made)
+{
+	int fds[2] = {-1, -1};
+	*made = NULL;
+	if (o->epoll_fd < 0 || pipe2(fds, O_CLOEXEC) != 0)
+		return -1;
+	*made = watch(o, source, fds[0]);
+	if (*made != NULL)
+		return source->brief ? fds[1] : open_both_ways(fds[1]); /* a check may end with its runner */
+	(void)close(fds[1]);						/* nothing was written to it */
 	return -1;
+}
+
+bool qd_output_adopt(struct qd_outputs *o, const struct qd_output_source *source, int reader)
+{
+	struct qd_output *out = watch(o, source, reader);
+	if (out != NULL)
+		out->asked = true; /* nobody will */
+	return out != NULL;
 }
 
 /* Lines that came at once, to be kept. */

@@ -32,6 +32,8 @@ struct qd_output_source {
 /* Where a process is to print to, until the last one that has it ends; the caller closes it. -1: there is none. *made is what
  * qd_output_words() takes; NULL: nothing. */
 int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made);
+/* The reading end of one that an earlier runner made. It is taken, also when this fails: false. */
+bool qd_output_adopt(struct qd_outputs *o, const struct qd_output_source *source, int reader);
 /* The last line that was printed until now, kept or not, "" for none. To be called once for each that was made; NULL is legal. */
 void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes);
 

@@ -528,6 +528,8 @@ void qd_runner_lost(struct qd_runner *r, struct qd_mono now)
 	if (r->lost)
 		return;
 	r->lost = true;
+	if (r->adoptable && qd_works_are_wanted(&r->works))
+		return;
 	qd_works_end(&r->works, now);
 	if (may_run(r) || is_stopping(r))
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: what was started is stopped (%s)",

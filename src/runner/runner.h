@@ -55,13 +55,14 @@ struct qd_runner {
 	struct qd_runner_config config;
 	bool configured;
 	enum qd_runner_phase phase;
-	int claim_fd;  /* of config.claim; negative: none */
-	bool alone;    /* no earlier runner of this node can call the script any more */
-	bool waits;    /* for one; that was said */
-	bool verified; /* IDLE: this process has seen the group stopped */
-	bool lost;     /* quorumd is gone */
-	bool unkept;   /* what resources print; that was said */
-	bool quitting; /* by order or by signal */
+	int claim_fd;	/* of config.claim; negative: none */
+	bool alone;	/* no earlier runner of this node can call the script any more */
+	bool waits;	/* for one; that was said */
+	bool verified;	/* IDLE: this process has seen the group stopped */
+	bool lost;	/* quorumd is gone */
+	bool adoptable; /* then the groups are kept for the next one: succession.h */
+	bool unkept;	/* what resources print; that was said */
+	bool quitting;	/* by order or by signal */
 	uint64_t epoch;
 	uint64_t start_turn;
 	uint64_t stop_turn; /* 0: by itself */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What quorumd and quorum-runner say to each other over a socketpair of type SOCK_SEQPACKET, one message a packet.
  * quorumd starts `quorum-runner` with its end as descriptor QD_RUNNER_FD and nothing else open but 0, 1 and 2; the
- * first message is QD_ORDER_CONFIG. End of file at the runner: it stops all that it started, then exits. End of file
- * at quorumd: QD_REPORT_RUNNER_LOST. A runner that outlives its quorumd hears no other one, so two versions meet only
+ * first message is QD_ORDER_CONFIG. End of file at the runner: it keeps the groups for the next one (succession.h) or stops
+ * them, then exits. A runner that is replaced leaves the socket to its successor; end of file at quorumd:
+ * QD_REPORT_RUNNER_LOST. A runner that outlives its quorumd hears no other one, so two versions meet only
  * where the programs were not installed together. Pure. */
 #ifndef QD_RUNNER_PROTO_H
 #define QD_RUNNER_PROTO_H
@@ -21,7 +22,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 11,
+	QD_RUNNER_VERSION = 12,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -76,6 +77,7 @@ struct qd_runner_config {
 	struct qd_span stop_timeout;
 	struct qd_span monitor_interval;
 	struct qd_span monitor_timeout;
+	struct qd_span silence_limit; /* then it is replaced; ZERO: there are no `groups`, and it never is */
 	enum qd_trace_level log_level;
 	char api_program[QD_RUNNER_FILE_MAX]; /* "": no quorum-api is started */
 	char api_socket[QD_RUNNER_FILE_MAX];
@@ -112,13 +114,14 @@ _Static_assert(sizeof(struct qd_order) + 32 <= QD_RUNNER_PACKET_MAX, "the longes
 /* runner -> quorumd */
 enum qd_runner_tell {
 	QD_RUNNER_TELL_NONE = 0,
-	QD_RUNNER_READY,  /* once, after the first QD_ORDER_CONFIG */
+	QD_RUNNER_READY,  /* once from each runner, when it has its configuration */
 	QD_RUNNER_REPORT, /* `report`, `turn` (0: it stopped by itself), `text` */
 	QD_RUNNER_NOTE,	  /* `level`, `text`: a line for the log */
 	QD_RUNNER_GROUP,  /* `group`, after every change of it and once after a table; `turn`, `text`: why */
 	QD_RUNNER_FAILURE, /* `failure`: of a resource, after every change; none is left when its counts are 0 */
 	QD_RUNNER_CHECKS,  /* `checks`: of a resource, after each one that is timed, and once after a table */
 	QD_RUNNER_STANDBY, /* `standby`: of a group, after every change of it, and once when it is new */
+	QD_RUNNER_WATCHDOG, /* `watchdog`: it feeds the device of the runner before it, which comes with the packet */
 	QD_RUNNER_TELL_COUNT,
 };
 
@@ -130,6 +133,8 @@ struct qd_runner_group {
 	enum qd_group_pause pause;
 	bool harmless;	  /* another node may start it */
 	bool abandoned;	  /* and need not wait for its stop */
+	uint64_t token;	  /* of an earlier quorumd's start, */
+	uint64_t epoch;	  /* and of the last lease that it ran by; 0: it was not taken over */
 	uint32_t culprit; /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
 	uint32_t count;	  /* of resources */
 	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
@@ -151,6 +156,7 @@ struct qd_runner_message {
 	struct qd_failure failure;	/* QD_RUNNER_FAILURE; its node is this one */
 	struct qd_runner_checks checks; /* QD_RUNNER_CHECKS; as above */
 	struct qd_standby_told standby; /* QD_RUNNER_STANDBY */
+	struct qd_span watchdog;	/* QD_RUNNER_WATCHDOG: its timeout */
 };
 
 static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner_config *c)
@@ -185,6 +191,7 @@ static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner
 	qd_field_span(f, &c->alerts_timeout);
 	qd_field_span(f, &c->alerts_delay);
 	qd_field_text(f, c->console.configure_password_file, sizeof(c->console.configure_password_file));
+	qd_field_span(f, &c->silence_limit);
 }
 
 static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
@@ -216,6 +223,8 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 	g->pause = (enum qd_group_pause)qd_field_below(f, (uint32_t)g->pause, QD_PAUSE_COUNT);
 	g->harmless = qd_field_below(f, g->harmless ? 1 : 0, 2) != 0;
 	g->abandoned = qd_field_below(f, g->abandoned ? 1 : 0, 2) != 0;
+	qd_field_u64(f, &g->token);
+	qd_field_u64(f, &g->epoch);
 	g->count = qd_field_below(f, g->count, QD_RESOURCES_MAX + 1);
 	qd_field_u32(f, &g->culprit);
 	f->invalid = f->invalid || (g->culprit >= g->count && g->culprit != QD_RESOURCE_ANY);
@@ -234,6 +243,8 @@ static inline void qd_runner_message_fields(struct qd_fields *f, struct qd_runne
 	qd_field_text(f, m->text, sizeof(m->text));
 	if (m->tell == QD_RUNNER_GROUP)
 		qd_runner_group_fields(f, &m->group);
+	if (m->tell == QD_RUNNER_WATCHDOG)
+		qd_field_span(f, &m->watchdog);
 	if (m->tell == QD_RUNNER_FAILURE)
 		qd_field_failure(f, &m->failure);
 	if (m->tell == QD_RUNNER_CHECKS) {

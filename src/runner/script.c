@@ -61,7 +61,12 @@ bool qd_runner_is_alone(struct qd_runner *r)
 		return true;
 	r->claim_fd = qd_claim(r->config.claim, &holder);
 	if (r->claim_fd == -EADDRINUSE) {
-		if (!r->waits)
+		if (!r->waits && r->config.script[0] == '\0')
+			qd_runner_note(r, QD_LEVEL_NOTICE,
+				       "quorum-runner of an earlier start, process %d, still has groups: it "
+				       "hands them over, or stops them",
+				       (int)holder);
+		else if (!r->waits)
 			qd_runner_note(r, QD_LEVEL_WARNING,
 				       "quorum-runner of an earlier start, process %d, still stops %s: it is "
 				       "waited for",

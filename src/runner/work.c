@@ -41,6 +41,11 @@ const char *qd_work_name(const struct qd_work *k)
 	return k->group == NULL ? "an unknown group" : qd_table_text(k->definition->table, k->group->name);
 }
 
+void qd_work_room(const struct qd_work *k, uint32_t resource, char name[QD_ROOM_NAME_MAX])
+{
+	(void)snprintf(name, QD_ROOM_NAME_MAX, "%.70s:%.70s", qd_work_name(k), resource_name(k, resource));
+}
+
 static struct qd_task_place place_of(const struct qd_work *k, uint32_t i)
 {
 	struct qd_task_place p = {
@@ -58,7 +63,7 @@ static struct qd_task_place place_of(const struct qd_work *k, uint32_t i)
 			 .table = k->definition->table,
 			 .resource = resource(k, i)},
 	};
-	(void)snprintf(p.room, sizeof p.room, "%.70s:%.70s", qd_work_name(k), resource_name(k, i));
+	qd_work_room(k, i, p.room);
 	return p;
 }
 
@@ -133,6 +138,7 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 static void settle(struct qd_work *k, struct qd_mono now)
 {
 	bool answered = true;
+	k->saved = false;
 	take_asks(k);
 	while (answered) {
 		answered = false;
@@ -279,6 +285,11 @@ void qd_work_follow_owners(struct qd_work *k, struct qd_mono now)
 		k->was_started = false;
 		k->unasked = true;
 	}
+}
+
+void qd_work_settle(struct qd_work *k, struct qd_mono now)
+{
+	settle(k, now);
 }
 
 void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now)

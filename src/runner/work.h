@@ -54,7 +54,9 @@ struct qd_work {
 	bool armed;   /* started, and not yet proved to be harmless: the lease is about it */
 	bool unasked; /* this node is no owner, and nothing of it can run here: its agents are not called */
 	bool was_started; /* by the note in state_dir, which is read only where this node is no owner */
+	bool saved;	  /* the record has it as it is */
 	uint64_t token;
+	uint64_t epoch;		    /* of the last lease that it ran by */
 	struct qd_work_order order; /* the newest, until it is obeyed */
 	uint64_t due_tasks;	    /* by index: qd_task_turn() has something to do */
 	uint64_t suspects;   /* their processes have changed: looked at when nothing is done for them */
@@ -78,6 +80,8 @@ void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_
 void qd_work_begin(struct qd_work *k, struct qd_mono now);
 /* Begin anew, or let it rest, where this node has become an owner or is none any more. */
 void qd_work_follow_owners(struct qd_work *k, struct qd_mono now);
+/* Its ladder was restored instead: do what that asks. */
+void qd_work_settle(struct qd_work *k, struct qd_mono now);
 /* Leave it alone, or care for it again. */
 void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now);
 
@@ -128,6 +132,7 @@ static inline bool qd_work_has_tried(const struct qd_work *k)
 }
 
 const char *qd_work_name(const struct qd_work *k);
+void qd_work_room(const struct qd_work *k, uint32_t resource, char name[QD_ROOM_NAME_MAX]);
 /* One of its resources lives there. */
 bool qd_work_has_room(const struct qd_work *k, const char *room);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What quorumd and the log are told of one group: its states, and the reason for them. For work.c alone. */
+/* What quorumd and the log are told of one group: its states, and the reason for them. For work.c and works_record.c. */
 #ifndef QD_RUNNER_WORK_REPORT_H
 #define QD_RUNNER_WORK_REPORT_H
 

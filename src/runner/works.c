@@ -374,8 +374,10 @@ void qd_works_begin(struct qd_works *w, const char *name, struct qd_mono now)
 	else if (why[0] != '\0')
 		qd_log_line(QD_LEVEL_NOTICE, "%s: processes are watched one by one", why);
 	(void)qd_outputs_open(&w->place.outputs); /* without it they print to where this process does */
+	if (w->hooks.begin != NULL)
+		w->hooks.begin(w->hooks.context, now);
 	for (uint32_t i = 0; i < w->count; i++)
-		if (w->list[i]->group != NULL)
+		if (w->list[i]->group != NULL && !w->list[i]->begun)
 			qd_work_begin(w->list[i], now);
 	tidy(w);
 }
@@ -434,6 +436,8 @@ void qd_works_turn(struct qd_works *w, struct qd_mono now)
 		if (idle == w->count)
 			return;
 		idle = 0;
+		if (w->hooks.turn != NULL)
+			w->hooks.turn(w->hooks.context, now);
 		starts += qd_work_turn(w->list[w->turn_at], now) ? 1 : 0;
 	}
 }
@@ -554,6 +558,16 @@ void qd_works_told(struct qd_works *w, struct qd_mono now)
 bool qd_works_run(const struct qd_works *w)
 {
 	return armed_count(w) > 0;
+}
+
+bool qd_works_are_wanted(const struct qd_works *w)
+{
+	for (uint32_t i = 0; i < w->count; i++) {
+		const struct qd_work *k = w->list[i];
+		if (k->ladder.wanted && !k->ladder.given_up && !k->adopted)
+			return true;
+	}
+	return false;
 }
 
 bool qd_works_are_over(const struct qd_works *w, bool *good)

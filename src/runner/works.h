@@ -11,7 +11,16 @@ enum {
 	QD_WORKS_MAX = 2 * QD_GROUPS_MAX, /* those of a table, while those of the one before still stop */
 };
 
+/* For whoever keeps a record of them; NULL: nobody. */
+typedef void qd_works_hook_fn(void *context, struct qd_mono now);
+struct qd_works_hooks {
+	qd_works_hook_fn *begin; /* the rooms are open, and no group has begun */
+	qd_works_hook_fn *turn;	 /* something is about to be done for a resource */
+	void *context;
+};
+
 struct qd_works {
+	struct qd_works_hooks hooks;
 	struct qd_work_place place;
 	struct qd_definition *newest; /* NULL: there was no table */
 	uint32_t count;
@@ -82,6 +91,9 @@ void qd_works_told(struct qd_works *w, struct qd_mono now);
 
 /* Something that was started here may run. */
 bool qd_works_run(const struct qd_works *w);
+
+/* One of them runs, or is suspended, under a token, and nobody stops it. */
+bool qd_works_are_wanted(const struct qd_works *w);
 
 /* After qd_works_end(): nothing more can be done. *good: all is proved to be offline. */
 bool qd_works_are_over(const struct qd_works *w, bool *good);

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A line about each group that an earlier quorumd had started, once its fate is decided. */
+#ifndef QD_DAEMON_ADOPTION_LOG_H
+#define QD_DAEMON_ADOPTION_LOG_H
+
+#include "daemon/shell_groups.h"
+
+/* After a step. */
+void qd_adoption_log(struct qd_groups *g, const struct qd_table *table,
+		     const struct qd_shell_groups_config *to);
+
+#endif

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "group/ladder_state.h"
+
+#include "group/ladder_internal.h"
+
+void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out)
+{
+	*out = (struct qd_ladder_state){
+		.wanted = l->wanted,
+		.open = l->open,
+		.early = l->early,
+		.failed = l->given_up,
+		.suspended = l->suspended,
+		.suspended_until = l->suspended_until,
+	};
+	for (uint32_t i = 0; i < l->count; i++) {
+		const struct qd_resource *r = &l->resources[i];
+		const bool rests = r->suspension != QD_SUSPENSION_PARTIAL;
+		out->online |= r->state == QD_RESOURCE_ONLINE && rests ? bit(i) : 0;
+		out->down |= may_run(l, i) ? 0 : bit(i);
+		out->stuck |= r->state == QD_RESOURCE_STUCK ? bit(i) : 0;
+		out->given_up |= r->given_up || (l->given_up && l->culprit == i) ? bit(i) : 0;
+		out->held |= r->suspension != QD_SUSPENSION_NONE ? bit(i) : 0;
+		out->proved |= r->suspension == QD_SUSPENSION_PROVED ? bit(i) : 0;
+	}
+}
+
+static struct qd_resource resource_of(const struct qd_ladder_state *state, uint32_t i, struct qd_mono now)
+{
+	struct qd_resource r = {.given_up = (state->given_up & bit(i)) != 0, .stop_by = QD_NEVER};
+	if ((state->down & bit(i)) != 0 || ((state->online & bit(i)) == 0 && !QD_RULE(ADOPT_UNSETTLED))) {
+		r.state = r.given_up ? QD_RESOURCE_FAILED : QD_RESOURCE_OFFLINE;
+		return r;
+	}
+	r.state = (state->online & bit(i)) != 0 ? QD_RESOURCE_ONLINE : QD_RESOURCE_STOPPING;
+	r.look_at = r.check_at = now;
+	if ((state->stuck & bit(i)) != 0) { /* it is killed again at once */
+		r.state = QD_RESOURCE_STUCK;
+		r.killed = true;
+		r.stop_by = now;
+	}
+	if ((state->held & bit(i)) != 0)
+		r.suspension = (state->proved & bit(i)) != 0 ? QD_SUSPENSION_PROVED : QD_SUSPENSION_PARTIAL;
+	return r;
+}
+
+void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count,
+		       const struct qd_ladder_state *state, bool used, struct qd_mono now)
+{
+	bool rests = true;
+	qd_ladder_rest(l, rules, count);
+	for (uint32_t i = 0; i < count; i++) {
+		l->resources[i] = resource_of(state, i, now);
+		l->culprit = l->resources[i].given_up ? i : l->culprit;
+		rests = rests && (!may_run(l, i) || l->resources[i].state == QD_RESOURCE_ONLINE);
+	}
+	l->rand.state = now.ns ^ state->online;
+	l->wanted = l->ordered = state->wanted && (rests || !state->suspended);
+	l->used = used;
+	l->open = state->open;
+	l->early = state->early;
+	l->given_up = state->failed;
+	l->suspended = state->suspended;
+	l->suspended_until = state->suspended_until;
+	qd_ladder_think(l, now);
+}

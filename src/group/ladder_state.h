@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* As much of a ladder as another process needs to go on with the group. Counts of failures begin anew. Pure. */
+#ifndef QD_GROUP_LADDER_STATE_H
+#define QD_GROUP_LADDER_STATE_H
+
+#include "group/ladder.h"
+
+struct qd_ladder_state {
+	/* resources, a bit each; one that is neither online nor down was on its way */
+	uint64_t online;
+	uint64_t down;
+	uint64_t stuck;
+	uint64_t given_up;
+	uint64_t held;	 /* suspended, or on its way there or back */
+	uint64_t proved; /* those of them that are harmless */
+	bool wanted;
+	bool open;
+	bool early;
+	bool failed; /* the group is given up here */
+	bool suspended;
+	struct qd_mono suspended_until;
+};
+
+void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out);
+/* Instead of qd_ladder_init(). What is online stays so, and is checked at once. What was on its way is stopped, for nobody
+ * learns how its agent ended, and started again if the group is wanted. `used`: qd_ladder_use(). */
+void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count,
+		       const struct qd_ladder_state *state, bool used, struct qd_mono now);
+
+#endif

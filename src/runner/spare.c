@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "runner/spare.h"
+
+#include "drv/program.h"
+#include "group/liveness.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { FD_COUNT = QD_SPARE_FD_END - QD_RUNNER_FD };
+
+/* `fds` become its descriptors from QD_RUNNER_FD on. */
+static int spawn(const int fds[FD_COUNT], pid_t *pid)
+{
+	char program[QD_PROGRAM_BYTES];
+	int above[FD_COUNT]; /* none of these is overwritten by an earlier one */
+	posix_spawn_file_actions_t files;
+	int problem = posix_spawn_file_actions_init(&files);
+	if (problem != 0)
+		return problem;
+	qd_program_find("quorum-spare", program);
+	for (int i = 0; i < FD_COUNT; i++) {
+		above[i] = fcntl(fds[i], F_DUPFD_CLOEXEC, QD_SPARE_FD_END);
+		if (problem == 0)
+			problem = above[i] < 0 ? errno
+					       : posix_spawn_file_actions_adddup2(&files, above[i],
+										  QD_RUNNER_FD + i);
+	}
+	if (problem == 0)
+		problem = posix_spawn_file_actions_addclosefrom_np(&files, QD_SPARE_FD_END);
+	if (problem == 0)
+		problem = posix_spawn(pid, program, &files, NULL, (char *const[]){program, NULL}, environ);
+	(void)posix_spawn_file_actions_destroy(&files); /* it frees, and no more */
+	for (int i = 0; i < FD_COUNT; i++)
+		qd_close(&above[i]);
+	return problem;
+}
+
+int qd_spare_start(struct qd_spare *s, int claim_fd, const struct qd_datagram *first)
+{
+	int heartbeats[2] = {-1, -1};
+	*s = (struct qd_spare){.locker = {-1, -1}};
+	int program = open("/proc/self/exe", O_PATH | O_CLOEXEC);
+	const bool ready = program >= 0 &&
+			   socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, s->locker) == 0 &&
+			   socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, heartbeats) == 0 &&
+			   qd_datagram_send(s->locker[1], first);
+	const int fds[FD_COUNT] = {QD_RUNNER_FD, s->locker[0], claim_fd, heartbeats[0], program};
+	const int problem = ready ? spawn(fds, &s->pid) : errno;
+	s->heartbeat_fd = heartbeats[1];
+	qd_close(&heartbeats[0]);
+	qd_close(&program);
+	if (problem != 0)
+		qd_spare_forget(s);
+	return problem;
+}
+
+int qd_spare_save(const struct qd_spare *s, const struct qd_datagram *packet)
+{
+	/* The new one first: the locker is never empty. Reading nothing of the old one drops it, and its descriptors. */
+	return qd_datagram_send(s->locker[1], packet) && recv(s->locker[0], NULL, 0, MSG_DONTWAIT) == 0
+		       ? 0
+		       : errno;
+}
+
+void qd_spare_heartbeat(struct qd_spare *s, struct qd_span limit, struct qd_mono now)
+{
+	const uint32_t limit_ms = (uint32_t)qd_span_to_ms(limit);
+	if (s->pid == 0 || !qd_mono_reached(now, s->heartbeat_at))
+		return;
+	/* One that does not read has enough of them. */
+	(void)send(s->heartbeat_fd, &limit_ms, sizeof limit_ms, MSG_DONTWAIT | MSG_NOSIGNAL);
+	s->heartbeat_at = qd_mono_add(now, qd_span_div(limit, QD_LIVENESS_HEARTBEATS));
+}
+
+void qd_spare_forget(struct qd_spare *s)
+{
+	qd_close(&s->locker[0]);
+	qd_close(&s->locker[1]);
+	qd_close(&s->heartbeat_fd);
+	s->pid = 0;
+}
+
+void qd_spare_end(struct qd_spare *s)
+{
+	if (s->pid == 0)
+		return;
+	(void)kill(s->pid, SIGKILL);	/* it is our child and not collected: it exists */
+	(void)waitpid(s->pid, NULL, 0); /* it waits for nothing that could hold it */
+	qd_spare_forget(s);
+}
+
+bool qd_spare_load(struct qd_datagram *packet, size_t cap_bytes)
+{
+	bool found = false;
+	struct qd_datagram next = {.data = packet->data};
+	while (qd_datagram_receive(QD_SPARE_LOCKER_FD, &next, cap_bytes, 0) > 0) {
+		if (found)
+			qd_datagram_close(packet);
+		*packet = next;
+		found = true;
+	}
+	(void)close(QD_SPARE_LOCKER_FD); /* nothing was written to any of them */
+	(void)close(QD_SPARE_HEARTBEAT_FD);
+	(void)close(QD_SPARE_PROGRAM_FD);
+	return found && fcntl(QD_SPARE_CLAIM_FD, F_SETFD, FD_CLOEXEC) == 0;
+}

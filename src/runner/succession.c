@@ -1,0 +1,380 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "runner/succession.h"
+
+#include "drv/watchdog.h"
+#include "runner/handover.h"
+#include "runner/log.h"
+#include "runner/works_record.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+	POLL_MS = 20, /* while one runner waits for another */
+	SPARE_AGAIN_MS = 5000,
+	SETTLED_MS = 100, /* a runner that dies sooner has got nothing done, */
+	DEATHS_MAX = 10,  /* and after so many of those the next one would not either */
+	KNOCKS_MAX = 30,  /* three seconds of a runner that knows no adoption */
+};
+
+/* ------------------------------------------------ the record */
+
+/* Without cgroups the next runner would not find the processes; the script of `group` has none. */
+static bool can_be_followed(const struct qd_runner *r)
+{
+	return r->config.silence_limit.ns > 0 && r->works.place.rooms.cgroups.folder[0] != '\0' &&
+	       r->claim_fd >= 0 && r->config.script[0] == '\0' && r->phase == QD_PHASE_IDLE && !r->quitting &&
+	       !r->feeder.resets;
+}
+
+static struct qd_datagram pack(struct qd_succession *s)
+{
+	const struct qd_feeder *f = &s->runner->feeder;
+	struct qd_datagram p = {.data = s->bytes};
+	s->own.watchdog = f->fd >= 0 ? f->timeout : QD_SPAN_ZERO;
+	s->own.has_holder = f->fd >= 0 && f->holder.pid != 0;
+	if (f->fd >= 0)
+		p.fds[p.fd_count++] = f->fd;
+	if (s->own.has_holder)
+		p.fds[p.fd_count++] = f->holder.pipe[1];
+	p.len_bytes = qd_record_encode(&s->own, s->bytes, QD_RECORD_BYTES_MAX);
+	return p;
+}
+
+/* quorumd may be gone by then: so the configuration follows the record, and the table is the last descriptor. */
+static struct qd_datagram pack_for_spare(struct qd_succession *s)
+{
+	const struct qd_order config = {.kind = QD_ORDER_CONFIG, .config = s->runner->config};
+	struct qd_datagram p = pack(s);
+	p.len_bytes += qd_order_encode(&config, s->bytes + p.len_bytes, QD_RUNNER_PACKET_MAX);
+	p.fds[p.fd_count++] = s->table_fd;
+	return p;
+}
+
+static void miss_spare(struct qd_succession *s, const char *why, struct qd_mono now)
+{
+	if (!s->spare_missed)
+		qd_runner_note(s->runner, QD_LEVEL_ERROR,
+			       "quorum-spare: %s: nobody takes over if quorum-runner dies or hangs", why);
+	s->spare_missed = true;
+	s->spare_at = qd_mono_add(now, qd_span_ms(SPARE_AGAIN_MS));
+}
+
+static void save(struct qd_succession *s, struct qd_mono now)
+{
+	struct qd_runner *r = s->runner;
+	const bool changed = qd_works_save(&r->works, s->epoch, &s->own) || s->changed ||
+			     s->own.api_pid != (uint32_t)r->keeper.pid;
+	s->own.api_pid = (uint32_t)r->keeper.pid;
+	s->changed = false;
+	r->adoptable = can_be_followed(r);
+	if (!r->adoptable)
+		qd_spare_end(&s->spare);
+	if (!changed || s->spare.pid == 0)
+		return;
+	const struct qd_datagram p = pack_for_spare(s);
+	const int problem = qd_spare_save(&s->spare, &p);
+	if (problem != 0) {
+		qd_spare_end(&s->spare);
+		miss_spare(s, strerrordesc_np(problem), now);
+	}
+}
+
+static void on_turn(void *context, struct qd_mono now)
+{
+	save(context, now);
+}
+
+/* ------------------------------------------------ going on from one */
+
+static bool is_api(const void *context, pid_t pid)
+{
+	char path[32];
+	char name[16] = "";
+	(void)context;
+	(void)snprintf(path, sizeof path, "/proc/%d/comm", (int)pid);
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	const bool is = fd >= 0 && read(fd, name, sizeof name - 1) > 0 && strcmp(name, "quorum-api\n") == 0;
+	qd_close(&fd);
+	return is;
+}
+
+/* Fed by the lease that came with it, which is known by now. */
+static void take_watchdog(struct qd_succession *s)
+{
+	struct qd_runner *r = s->runner;
+	const struct qd_datagram *p = &s->received;
+	if (s->other.watchdog.ns == 0 || p->fd_count == 0)
+		return;
+	qd_runner_feed(r);
+	if (r->feeder.fd < 0) {
+		qd_feeder_device(&r->feeder, p->fds[0], s->other.watchdog);
+		if (r->queue_count < QD_RUNNER_QUEUE_MAX)
+			r->queue[r->queue_count++] = (struct qd_runner_message){
+				.tell = QD_RUNNER_WATCHDOG, .watchdog = s->other.watchdog};
+	} else if (!qd_feeder_has(&r->feeder, p->fds[0])) { /* the configuration names another one now */
+		qd_watchdog_release(qd_watchdog_of(p->fds[0]), dup(p->fds[0]));
+	}
+	if (s->other.has_holder && p->fd_count > 1)
+		qd_holder_dismiss(p->fds[1]);
+}
+
+/* False: the other one has closed, or has said something that is no record. */
+static bool receive(struct qd_succession *s)
+{
+	if (s->has_other)
+		return true;
+	s->received = (struct qd_datagram){.data = s->bytes};
+	const ssize_t n = qd_datagram_receive(s->peer, &s->received, sizeof s->bytes, 0);
+	s->has_other = n > 0 && qd_record_decode(s->bytes, (size_t)n, &s->other) == (size_t)n;
+	if (n > 0 && !s->has_other)
+		qd_datagram_close(&s->received);
+	return s->has_other || (n < 0 && errno == EAGAIN);
+}
+
+/* This runner is alone now. The one before has answered, if at all, before it ended. */
+static void on_begin(void *context, struct qd_mono now)
+{
+	struct qd_succession *s = context;
+	if (s->peer >= 0)
+		(void)receive(s); /* has_other tells */
+	qd_close(&s->peer);
+	if (!s->has_other)
+		return;
+	s->has_other = false;
+	s->epoch = s->other.epoch;
+	qd_works_restore(&s->runner->works, &s->other, now);
+	take_watchdog(s);
+	qd_datagram_close(&s->received);
+	if (s->other.api_pid != 0) /* it has the ports */
+		qd_process_signal((pid_t)s->other.api_pid, SIGTERM, is_api, NULL);
+}
+
+void qd_succession_init(struct qd_succession *s, struct qd_runner *r, struct qd_mono now)
+{
+	memset(s, 0, sizeof *s);
+	s->runner = r;
+	s->table_fd = s->listener = s->peer = -1;
+	s->begun_at = now;
+	r->works.hooks = (struct qd_works_hooks){.begin = on_begin, .turn = on_turn, .context = s};
+}
+
+bool qd_succession_replace(struct qd_succession *s, struct qd_mono now)
+{
+	struct qd_runner *r = s->runner;
+	struct qd_datagram *p = &s->received;
+	struct qd_order config;
+	p->data = s->bytes;
+	const bool loaded = qd_spare_load(p, sizeof s->bytes) && p->fd_count > 0;
+	const size_t len = loaded ? qd_record_decode(s->bytes, p->len_bytes, &s->other) : 0;
+	if (len == 0 || !qd_order_decode(s->bytes + len, p->len_bytes - len, &config) || !s->other.complete) {
+		qd_log_line(QD_LEVEL_ERROR, "the one before has ended, and cannot be replaced: %s",
+			    len == 0 ? "it has left no record" : "the definition of a group was changing");
+		return false;
+	}
+	int table_fd = p->fds[--p->fd_count];
+	s->has_other = true;
+	s->own.deaths = s->other.deaths + 1;
+	r->claim_fd = QD_SPARE_CLAIM_FD;
+	r->alone = true;
+	qd_succession_order(s, &config, -1, now);
+	qd_runner_note(r, QD_LEVEL_WARNING, "quorum-runner has ended, and is replaced by process %d",
+		       (int)getpid());
+	qd_succession_order(s, &(struct qd_order){.kind = QD_ORDER_TABLE}, table_fd, now);
+	qd_close(&table_fd);
+	return r->works.alone;
+}
+
+/* ------------------------------------------------ quorum-spare */
+
+void qd_succession_order(struct qd_succession *s, const struct qd_order *order, int fd, struct qd_mono now)
+{
+	struct qd_runner *r = s->runner;
+	qd_runner_order(r, order, fd, now);
+	if (order->kind == QD_ORDER_LEASE)
+		s->epoch = order->epoch;
+	if (order->kind == QD_ORDER_TABLE) { /* one that was refused would be by the next runner, too */
+		qd_close(&s->table_fd);
+		s->table_fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	}
+	s->changed = s->changed || order->kind == QD_ORDER_CONFIG || order->kind == QD_ORDER_TABLE ||
+		     order->kind == QD_ORDER_WATCHDOG;
+	save(s, now);
+}
+
+bool qd_succession_exited(struct qd_succession *s, pid_t pid, int status, struct qd_mono now)
+{
+	s->changed = s->changed || pid == s->runner->feeder.holder.pid;
+	if (pid != s->spare.pid)
+		return false;
+	qd_spare_forget(&s->spare);
+	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+		qd_log_line(QD_LEVEL_WARNING, "quorum-spare was killed, and is started again");
+	else
+		miss_spare(s, "it has failed", now);
+	return true;
+}
+
+static struct qd_mono settled_at(const struct qd_succession *s)
+{
+	return s->own.deaths > 0 ? qd_mono_add(s->begun_at, qd_span_ms(SETTLED_MS)) : QD_NEVER;
+}
+
+static bool needs_spare(const struct qd_succession *s)
+{
+	return s->runner->adoptable && s->spare.pid == 0 && s->own.deaths < DEATHS_MAX;
+}
+
+static void look_spare(struct qd_succession *s, struct qd_mono now)
+{
+	if (needs_spare(s) && qd_mono_reached(now, s->spare_at)) {
+		const struct qd_datagram p = pack_for_spare(s);
+		const int problem = qd_spare_start(&s->spare, s->runner->claim_fd, &p);
+		if (problem != 0)
+			miss_spare(s, strerrordesc_np(problem), now);
+	}
+	qd_spare_heartbeat(&s->spare, s->runner->config.silence_limit, now);
+}
+
+/* ------------------------------------------------ from one quorumd to the next */
+
+/* Without groups of its own it asks once, for none: what the one before still runs is stopped. */
+static bool has_to_ask(const struct qd_succession *s)
+{
+	const struct qd_runner *r = s->runner;
+	if (!r->configured || r->alone || r->lost || r->config.claim[0] == '\0')
+		return false;
+	return r->config.silence_limit.ns > 0 ? r->waits : !s->has_asked;
+}
+
+static void ask(struct qd_succession *s, struct qd_mono now)
+{
+	struct qd_runner *r = s->runner;
+	if (s->peer >= 0 && !receive(s))
+		qd_close(&s->peer);
+	if (s->has_other)
+		r->works.ask_at = now; /* the claim is about to be free */
+	if (s->peer >= 0)
+		return;
+	s->has_asked = true;
+	s->peer = qd_handover_connect(r->config.claim);
+	if (s->peer < 0)
+		return;
+	qd_works_request(&r->works, &s->other);
+	const struct qd_datagram p = {.data = s->bytes,
+				      .len_bytes = qd_record_encode(&s->other, s->bytes, sizeof s->bytes)};
+	if (!qd_datagram_send(s->peer, &p))
+		qd_close(&s->peer);
+}
+
+static bool awaits_next(const struct qd_succession *s)
+{
+	return s->runner->lost && !s->runner->works.ending;
+}
+
+static void stop_waiting(struct qd_succession *s, const char *why, struct qd_mono now)
+{
+	if (why != NULL)
+		qd_log_line(QD_LEVEL_WARNING, "%s: the groups are stopped", why);
+	qd_close(&s->listener);
+	qd_close(&s->peer);
+	qd_works_end(&s->runner->works, now);
+}
+
+static bool has_hung_up(int fd)
+{
+	char byte = 0;
+	return recv(fd, &byte, 1, MSG_DONTWAIT | MSG_PEEK) == 0;
+}
+
+static void hear_request(struct qd_succession *s)
+{
+	if (s->peer >= 0 && (!receive(s) || has_hung_up(s->peer))) {
+		qd_close(&s->peer);
+		s->has_other = false;
+	}
+	if (s->peer < 0)
+		s->peer = qd_handover_accept(s->listener);
+	if (s->has_other)
+		s->knocks = 0;
+	if (qd_claim_is_wanted(s->runner->claim_fd))
+		s->knocks++;
+}
+
+/* True: the next runner has the record. */
+static bool answer(struct qd_succession *s, struct qd_mono now)
+{
+	struct qd_runner *r = s->runner;
+	if (s->listener < 0)
+		s->listener = qd_handover_listen(r->config.claim);
+	hear_request(s);
+	if (s->knocks > KNOCKS_MAX)
+		stop_waiting(s, "the next quorum-runner adopts nothing", now);
+	else if (s->has_other && !qd_handover_shares_cgroup(s->peer))
+		stop_waiting(s, "the next quorumd was started in another cgroup", now);
+	if (s->peer < 0 || !s->has_other || !qd_works_answer(&r->works, &s->other, &s->own, now))
+		return false;
+	qd_spare_end(&s->spare);
+	const struct qd_datagram p = pack(s);
+	if (!qd_datagram_send(s->peer, &p)) { /* it has just died; another one may come */
+		s->own.count = 0;
+		s->has_other = false;
+		qd_close(&s->peer);
+		save(s, now);
+		return false;
+	}
+	qd_feeder_leave(&r->feeder);
+	qd_log_line(QD_LEVEL_NOTICE, "the runner of the next quorumd has the groups");
+	return true;
+}
+
+/* ------------------------------------------------ turns */
+
+bool qd_succession_look(struct qd_succession *s, struct qd_mono now)
+{
+	struct qd_runner *r = s->runner;
+	if (qd_mono_reached(now, settled_at(s))) {
+		s->own.deaths = 0;
+		s->changed = true;
+	}
+	save(s, now);
+	if (awaits_next(s) && (!r->adoptable || !qd_works_are_wanted(&r->works)))
+		stop_waiting(s, NULL, now);
+	if (awaits_next(s) && !s->said_lost)
+		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups run on to the end of the lease, "
+					      "for the next one to adopt");
+	s->said_lost = r->lost;
+	if (qd_mono_reached(now, s->poll_at) && (has_to_ask(s) || awaits_next(s))) {
+		s->poll_at = qd_mono_add(now, qd_span_ms(POLL_MS));
+		if (has_to_ask(s))
+			ask(s, now);
+		else if (answer(s, now))
+			return true;
+	}
+	look_spare(s, now);
+	return false;
+}
+
+struct qd_mono qd_succession_deadline(const struct qd_succession *s)
+{
+	struct qd_mono at = settled_at(s);
+	if (has_to_ask(s) || awaits_next(s))
+		at = qd_mono_min(at, s->poll_at);
+	if (needs_spare(s))
+		at = qd_mono_min(at, s->spare_at);
+	return s->spare.pid != 0 ? qd_mono_min(at, s->spare.heartbeat_at) : at;
+}
+
+void qd_succession_end(struct qd_succession *s)
+{
+	qd_spare_end(&s->spare);
+	qd_close(&s->listener);
+	qd_close(&s->peer);
+	qd_close(&s->table_fd);
+}

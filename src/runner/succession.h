@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How groups outlive the runner that started them (docs/GROUPS.md, "Adoption"). It keeps a record of them, which is written
+ * before it acts, and which reaches the next runner in one of two ways: through quorum-spare when this one dies or hangs; or,
+ * when quorumd is gone, on the request of the next quorumd's runner. The lease goes with it, and is not made longer. */
+#ifndef QD_RUNNER_SUCCESSION_H
+#define QD_RUNNER_SUCCESSION_H
+
+#include "runner/record.h"
+#include "runner/runner.h"
+#include "runner/spare.h"
+
+struct qd_succession {
+	struct qd_runner *runner;
+	uint64_t epoch; /* of the newest lease */
+	int table_fd;	/* of the newest table; -1: there was none */
+	struct qd_mono begun_at;
+
+	struct qd_record own;
+	bool changed; /* what lies beside it in the locker */
+	struct qd_spare spare;
+	struct qd_mono spare_at; /* one is started, not before this */
+	bool spare_missed;	 /* that was said */
+
+	struct qd_record other;	     /* the request of the next runner, or the record of the one before */
+	struct qd_datagram received; /* with that record */
+	bool has_other;
+	int listener;
+	int peer;
+	bool has_asked;
+	bool said_lost;
+	uint32_t knocks; /* at the claim, by a runner that requests nothing */
+	struct qd_mono poll_at;
+	uint8_t bytes[QD_RECORD_BYTES_MAX + QD_RUNNER_PACKET_MAX];
+};
+
+/* `r` is borrowed, and was just made. */
+void qd_succession_init(struct qd_succession *s, struct qd_runner *r, struct qd_mono now);
+/* This process was quorum-spare: go on where the runner before has ended. False: it cannot (said). */
+bool qd_succession_replace(struct qd_succession *s, struct qd_mono now);
+
+/* qd_runner_order(), and its record: afterwards the order may be taken from the socket. */
+void qd_succession_order(struct qd_succession *s, const struct qd_order *order, int fd, struct qd_mono now);
+/* A child has ended; true: it was quorum-spare. */
+bool qd_succession_exited(struct qd_succession *s, pid_t pid, int status, struct qd_mono now);
+
+/* After everything that happens, before quorumd is told of it. True: the next runner has the groups, and this process has to
+ * end without another act. */
+bool qd_succession_look(struct qd_succession *s, struct qd_mono now);
+struct qd_mono qd_succession_deadline(const struct qd_succession *s);
+
+/* This process ends in order: nobody takes its place. */
+void qd_succession_end(struct qd_succession *s);
+
+#endif

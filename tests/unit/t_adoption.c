@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Groups that outlive their runner or their quorumd: what the next runner goes on with, and what the next quorumd adopts. */
+#include "views.h"
+
+#include "group/groups_internal.h"
+#include "group/ladder_state.h"
+#include "group/liveness.h"
+#include "ladder_rig.h"
+
+/* ------------------------------------------------ the next runner */
+
+static void replace_runner(void)
+{
+	struct qd_resource_rule rules[RESOURCES];
+	struct qd_ladder_state state;
+	memcpy(rules, w.ladder.rules, sizeof rules);
+	qd_ladder_save(&w.ladder, &state);
+	memset(w.at, 0, sizeof w.at);
+	w.log[0] = '\0';
+	qd_ladder_restore(&w.ladder, rules, RESOURCES, &state, false, w.now);
+	take();
+}
+
+static void online_stays(void)
+{
+	begin_online();
+	replace_runner();
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	all_obey();
+	UNIT_TEXT(w.log, "");
+	unit_case("what has crashed meanwhile is found at once");
+	w.runs[SERVICE] = false;
+	replace_runner();
+	all_obey();
+	pass(1000);
+	UNIT_TEXT(w.log, "stop3 start3");
+}
+
+static void unsettled_is_stopped(void)
+{
+	begin_online();
+	qd_ladder_stop(&w.ladder, w.now);
+	take();
+	replace_runner();
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STOPPING);
+	all_obey();
+	UNIT_OK(!w.runs[SERVICE] && !w.runs[DISK]);
+	unit_case("a start is made anew");
+	qd_ladder_start(&w.ladder, w.now);
+	take();
+	replace_runner();
+	UNIT_TEXT(w.log, "stop0 stop2");
+	all_obey();
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+}
+
+static void begin_suspending(void)
+{
+	begin_online();
+	for (uint32_t i = 0; i < RESOURCES; i++)
+		w.ladder.rules[i].suspend_by = QD_SUSPEND_FREEZE;
+	qd_ladder_suspend(&w.ladder, w.now);
+	take();
+}
+
+static void suspended_stays(void)
+{
+	begin_suspending();
+	all_obey();
+	replace_runner();
+	UNIT_OK(!somebody_works() && qd_ladder_is_harmless(&w.ladder));
+	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	unit_case("half suspended, it is killed");
+	begin_suspending();
+	replace_runner();
+	UNIT_OK(!qd_ladder_is_harmless(&w.ladder) && strstr(w.log, "end3 stop3") != NULL);
+	all_obey();
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+}
+
+static void silence_is_counted_in_waits(void)
+{
+	struct qd_liveness l = {0};
+	for (int i = 0; i < 3 * QD_LIVENESS_WAITS; i++)
+		UNIT_OK(!qd_liveness_waited(&l, i % QD_LIVENESS_WAITS == QD_LIVENESS_WAITS - 1));
+	for (int i = 1; i <= QD_LIVENESS_WAITS; i++)
+		UNIT_EQUAL(qd_liveness_waited(&l, false), i == QD_LIVENESS_WAITS);
+	UNIT_EQUAL(qd_span_to_ms(qd_liveness_limit(qd_span_ms(3000))), 1500);
+	UNIT_EQUAL(qd_span_to_ms(qd_liveness_limit(qd_span_ms(300))), QD_LIVENESS_LEAST_MS);
+	UNIT_EQUAL(qd_span_to_ms(qd_liveness_limit(qd_span_ms(60000))), QD_LIVENESS_MOST_MS);
+}
+
+/* ------------------------------------------------ the next quorumd */
+
+enum { WEB = 1, OTHER = 2, TOKEN = 4097 };
+
+static struct qd_groups groups;
+static struct qd_actions out;
+
+/* Node 2 has a right, and has not heard yet what an earlier start has left. */
+static struct qd_node *restarted(struct vw *v)
+{
+	struct qd_node *n = &v->node[2].core;
+	qd_groups_init(&groups, 2);
+	groups.count = 2;
+	for (uint16_t i = 0; i < 2; i++) {
+		groups.slots[i] = (struct qd_group_slot){.id = i == 0 ? WEB : OTHER,
+							 .known = true,
+							 .wanted = true,
+							 .is = QD_GROUP_IS_STOPPING};
+		groups.order[i] = i;
+	}
+	n->group.state = QD_GROUP_STOPPING;
+	n->group.stopped_by = QD_NEVER;
+	n->told_start = n->rests_until = QD_MONO_ZERO;
+	n->cluster.continuity.breaks = 0;
+	return n;
+}
+
+static uint32_t count(enum qd_action_kind kind)
+{
+	uint32_t found = 0;
+	for (uint32_t i = 0; i < out.count; i++)
+		found += out.list[i].kind == kind ? 1 : 0;
+	return found;
+}
+
+static void report(struct qd_node *n, uint32_t group, enum qd_group_is is, uint64_t epoch)
+{
+	const struct qd_event ev = {
+		.kind = QD_EVENT_GROUP_IS,
+		.now = n->now,
+		.u.group_is = {.group = group, .is = is, .token = TOKEN, .epoch = epoch},
+	};
+	qd_groups_step(&groups, n, &ev, &out);
+}
+
+static void adopted_when_all_else_is_down(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	report(n, WEB, QD_GROUP_IS_ONLINE, n->cluster.kept.installed.epoch);
+	UNIT_OK(groups.slots[0].mine && groups.right.leased && !groups.right.held);
+	UNIT_EQUAL(count(QD_ACTION_LEASE) + count(QD_ACTION_HALT), 0);
+	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
+	UNIT_OK(groups.right.held && groups.slots[0].token == TOKEN);
+	UNIT_EQUAL(count(QD_ACTION_RUN) + count(QD_ACTION_HALT), 0);
+	UNIT_OK(qd_mono_reached(n->now, qd_groups_deadline(&groups, n)));
+	qd_groups_step(&groups, n, &(struct qd_event){.kind = QD_EVENT_TIMEOUT, .now = n->now}, &out);
+	UNIT_EQUAL(count(QD_ACTION_LEASE), 1);
+	vw_free(v);
+}
+
+static void not_adopted_in_doubt(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	const uint64_t epoch = n->cluster.kept.installed.epoch;
+	unit_case("the earlier start has installed another view since its last lease");
+	report(n, WEB, QD_GROUP_IS_ONLINE, epoch - 1);
+	UNIT_OK(!groups.slots[0].mine && count(QD_ACTION_HALT) == 1);
+	unit_case("a view was led without this node");
+	n = restarted(v);
+	n->cluster.continuity.breaks = 1;
+	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
+	report(n, WEB, QD_GROUP_IS_ONLINE, epoch);
+	UNIT_OK(!groups.slots[0].mine && !groups.right.held);
+	UNIT_OK(count(QD_ACTION_HALT) == 1 && count(QD_ACTION_LEASE) == 0);
+	vw_free(v);
+}
+
+static const struct unit_test TESTS[] = {
+	{"what is online stays so under the next runner", online_stays},
+	{"what was starting or stopping is stopped", unsettled_is_stopped},
+	{"what is suspended stays so", suspended_stays},
+	{"a runner hangs after eight silent waits in a row", silence_is_counted_in_waits},
+	{"a group is adopted, and gets the new lease, when all else is down", adopted_when_all_else_is_down},
+	{"a group that another node may have had is stopped by its old lease", not_adopted_in_doubt},
+};
+
+int main(void)
+{
+	return unit_run("t_adoption", TESTS, UNIT_COUNT(TESTS));
+}
