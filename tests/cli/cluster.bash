@@ -53,16 +53,35 @@ ctl() {
 node_stop() {
   local v=NODE_PID_$1
   if [ -n "${!v:-}" ]; then
+    [ "${2:-}" != KILL ] || pgrep -P "${!v}" -x quorum-runner >>"$BATS_TEST_TMPDIR/orphans" || true
     kill "-${2:-TERM}" "${!v}" 2>/dev/null || true
     wait "${!v}" 2>/dev/null || true
     eval "$v="
   fi
 }
 
+# That process and all below it; it is stopped first, so that it starts nothing in their place.
+end_tree() {
+  local child
+  kill -STOP "$1" 2>/dev/null || return 0
+  for child in $(pgrep -P "$1"); do end_tree "$child"; done
+  kill -KILL "$1" 2>/dev/null || true
+}
+
+# The runner of a killed quorumd keeps its groups for the next one. It has a spare for as long as it does.
+end_orphans() {
+  local pid
+  [ -e "$BATS_TEST_TMPDIR/orphans" ] || return 0
+  while read -r pid; do
+    if pgrep -P "$pid" -x quorum-spare >/dev/null; then end_tree "$pid"; fi
+  done <"$BATS_TEST_TMPDIR/orphans"
+}
+
 # quorum-api outlives quorumd; its own socket names it
 cluster_stop() {
   local n pid
   for n in 1 2 3; do node_stop "$n"; done
+  end_orphans
   for n in 1 2 3; do
     pid=$(ss -xlpH src "$BATS_TEST_TMPDIR/n$n/run/api.sock*" 2>/dev/null | sed -n 's/.*pid=\([0-9]*\).*/\1/p' | head -1)
     if [ -n "$pid" ]; then kill -TERM "$pid" 2>/dev/null || true; fi

@@ -102,8 +102,17 @@ fails_with() {
   tgt_wait 30 ctl 1 status
 }
 
-@test "quorum-runner is killed: every node names the mend, and it works" {
-  pkill -KILL -P "$NODE_PID_2" -x quorum-runner
+# So that nobody takes its place.
+kill_runner_and_spare() {
+  local runner spare
+  runner=$(pgrep -P "$1" -x quorum-runner)
+  kill -STOP "$runner"
+  spare=$(pgrep -P "$runner" -x quorum-spare) || true
+  kill -KILL ${spare:+"$spare"} "$runner"
+}
+
+@test "quorum-runner is killed with its spare: every node names the mend, and it works" {
+  kill_runner_and_spare "$NODE_PID_2"
   for n in 1 2; do tgt_wait 30 says $n 'On beta nobody knows what still runs.*restart quorumd there'; done
   node_stop 2
   node_start 2
@@ -170,8 +179,8 @@ fails_with() {
   run -0 disks "wwid: 't10.ACME  DISK  0001'" "wwid: 't10.ACME  DISK  0002'"
 }
 
-@test "quorum-runner is killed where nothing runs: quorumd ends with a failure, for its service manager" {
-  pkill -KILL -P "$NODE_PID_1" -x quorum-runner
+@test "quorum-runner and its spare are killed where nothing runs: quorumd ends with a failure, for its service manager" {
+  kill_runner_and_spare "$NODE_PID_1"
   tgt_wait 30 grep -q 'quorumd ends, to be started again' "$T/n1/log"
   ended=0
   wait "$NODE_PID_1" || ended=$?
@@ -182,15 +191,14 @@ fails_with() {
 
 @test "a start that waits for its key stops what an earlier one has left" {
   key=$(sed -n 's/^key_file: //p' "$T/n2/conf.yaml")
-  runner=$(pgrep -P "$NODE_PID_2" -x quorum-runner)
   kill -STOP "$NODE_PID_2"
-  kill -KILL "$runner"
+  kill_runner_and_spare "$NODE_PID_2"
   node_stop 2 KILL
   [ -e "$T/runs.web.web.beta" ]
   mv "$key" "$key.away"
   node_start 2
   tgt_wait 30 test ! -e "$T/runs.web.web.beta"
-  pkill -KILL -P "$NODE_PID_2" -x quorum-runner # it would join, and never say what runs there
+  kill_runner_and_spare "$NODE_PID_2" # it would join, and never say what runs there
   tgt_wait 30 grep -q 'quorumd ends, to be started again' "$T/n2/log"
   node_stop 2
   node_start 2

@@ -113,6 +113,8 @@ static void fault_group(struct sim *s, struct sim_machine *m, enum sim_fault f)
 		maintain(s);
 	else if (s->o.c.groups && f == SIM_FAULT_MONITOR_FAILS)
 		works_fail(s, m);
+	else if (s->o.c.groups)
+		adoption_runner_lost(s, m);
 	if (r->state != SIM_RUNNER_RUNNING)
 		return;
 	r->state = SIM_RUNNER_BROKEN;

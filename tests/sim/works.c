@@ -135,6 +135,7 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 			       (qd_ladder_is_abandoned(&w->ladder) ? ABANDONED : 0u);
 	w->armed = w->armed && !harmless && !w->ladder.kept;
 	w->overdue = w->overdue && !harmless;
+	adoption_note_epoch(&m->works, w);
 	note_online(s, m, group);
 	if (is == w->told && w->turn == w->told_turn && flags == w->told_flags)
 		return;
@@ -159,6 +160,11 @@ static void settle(struct sim *s, struct sim_machine *m, uint32_t group)
 		agents_ask(s, m, group, &w->ladder.asks[i]);
 	w->ladder.ask_count = 0;
 	report(s, m, group);
+}
+
+void works_settle(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	settle(s, m, group);
 }
 
 /* ------------------------------------------------ the runner */
@@ -200,7 +206,7 @@ static void plan(struct sim *s, struct sim_machine *m)
 		at = next < at ? next : at;
 		w->dog_t = suspension_has_watchdog(s, m) ? host_global(s, m, w->stopped_by) : SIM_NEVER;
 	}
-	w->next_t = host_global(s, m, at);
+	w->next_t = w->replaced_t != 0 ? w->replaced_t : host_global(s, m, at);
 	if (w->next_t < m->halted_until)
 		w->next_t = m->halted_until;
 	if (w->next_t < s->t)
@@ -268,50 +274,72 @@ static void take_lease(struct sim_works *w, struct qd_mono begin_stop, struct qd
 	w->over = w->hurried = false;
 }
 
-static bool is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group)
+bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct qd_table *t = (const struct qd_table *)(const void *)s->room.table[m->works.variant];
 	const struct qd_table_group *g = &qd_table_groups(t)[group];
 	return group < t->group_count && g->kept == m->node_id && g->kept_ends == 0;
 }
 
+void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	const struct sim_groups *c = &s->c.groups;
+	struct sim_work *work = &m->works.list[group];
+	work->turn = work->token = work->harmless_by = work->offered = 0;
+	work->overdue = work->overdue || work->armed; /* it was stuck, and is a leftover now */
+	work->armed = false;
+	work->told = QD_GROUP_IS_COUNT;
+	for (uint32_t k = 0; k < c->parts[group]; k++)
+		work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
+						   .suspended = work->parts[k].suspended,
+						   .stuck = work->parts[k].stuck};
+	const struct qd_mono now = {host_local(s, m)};
+	if (works_is_kept(s, m, group))
+		qd_ladder_adopt(&work->ladder, s->room.rules[group], c->parts[group], qd_rand_u64(&s->rand),
+				now);
+	else if (!blame_asks(s, m, group))
+		qd_ladder_rest(&work->ladder, s->room.rules[group], c->parts[group]);
+	else
+		qd_ladder_init(&work->ladder, s->room.rules[group], c->parts[group], qd_rand_u64(&s->rand),
+			       now);
+	qd_ladder_use(&work->ladder, relations_is_used(s, group));
+	settle(s, m, group);
+}
+
 /* A new process of quorum-runner looks at everything first. */
 static void begin(struct sim *s, struct sim_machine *m)
 {
 	struct sim_works *w = &m->works;
-	const struct sim_groups *c = &s->c.groups;
 	w->on = true;
 	w->alone = false;
 	w->leased = false;
-	for (uint32_t i = 0; i < c->count; i++) {
-		struct sim_work *work = &w->list[i];
-		work->turn = work->token = work->harmless_by = 0;
-		work->overdue = work->overdue || work->armed; /* it was stuck, and is a leftover now */
-		work->armed = false;
-		work->told = QD_GROUP_IS_COUNT;
-		for (uint32_t k = 0; k < c->parts[i]; k++)
-			work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
-							   .suspended = work->parts[k].suspended,
-							   .stuck = work->parts[k].stuck};
-		const struct qd_mono now = {host_local(s, m)};
-		if (is_kept(s, m, i))
-			qd_ladder_adopt(&work->ladder, s->room.rules[i], c->parts[i], qd_rand_u64(&s->rand),
-					now);
-		else if (!blame_asks(s, m, i))
-			qd_ladder_rest(&work->ladder, s->room.rules[i], c->parts[i]);
-		else
-			qd_ladder_init(&work->ladder, s->room.rules[i], c->parts[i], qd_rand_u64(&s->rand),
-				       now);
-		qd_ladder_use(&work->ladder, relations_is_used(s, i));
-		settle(s, m, i);
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		works_begin_group(s, m, i);
+}
+
+/* The runner of the next process gets the groups, or waits until they are stopped. */
+static void relieve(struct sim *s, struct sim_machine *m)
+{
+	struct sim_works *w = &m->works;
+	if (w->replaced_t != 0)
+		return;
+	if (w->awaits && !adoption_is_awaited(s, m)) {
+		w->awaits = false;
+		stop_all(s, m);
 	}
+	if (m->process && w->awaits)
+		adoption_hand_over(s, m);
+	else if (m->process && !works_active(s, m))
+		begin(s, m);
 }
 
 void works_process_starts(struct sim *s, struct sim_machine *m)
 {
 	if (s->c.groups.count == 0)
 		return;
-	if (!m->works.alone || !works_active(s, m))
+	if (m->works.alone)
+		relieve(s, m);
+	else
 		begin(s, m);
 	plan(s, m);
 }
@@ -320,8 +348,9 @@ void works_process_ended(struct sim *s, struct sim_machine *m)
 {
 	if (s->c.groups.count == 0 || !m->works.on)
 		return;
+	m->works.awaits = m->works.awaits || !m->works.alone;
 	m->works.alone = true;
-	stop_all(s, m);
+	relieve(s, m);
 	plan(s, m);
 }
 
@@ -355,8 +384,15 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	struct sim_works *w = &m->works;
 	if (w->alone || !w->on)
 		return; /* the one before is still stopping: the core sees that nothing begins */
+	if (w->replaced_t != 0) {
+		adoption_queue(w, a->kind == QD_ACTION_LEASE ? 0 : group_of(s, a->u.run.group), a);
+		return;
+	}
 	mind_lease(s, m);
 	if (a->kind == QD_ACTION_LEASE) {
+		w->epoch = a->u.group.epoch;
+		for (uint32_t i = 0; i < s->c.groups.count; i++)
+			adoption_note_epoch(w, &w->list[i]);
 		take_lease(w, a->u.group.begin_stop, a->u.group.stopped_by);
 		plan(s, m);
 		return;
@@ -422,6 +458,8 @@ void works_tick(struct sim *s, struct sim_machine *m)
 		host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;
 	}
+	if (w->replaced_t != 0)
+		adoption_replace(s, m);
 	mind_lease(s, m);
 	blame_tick(s, m);
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
@@ -434,14 +472,14 @@ void works_tick(struct sim *s, struct sim_machine *m)
 		suspension_check_harmless(s, m, i);
 		qd_ladder_look(&w->list[i].ladder, (struct qd_mono){now});
 		settle(s, m, i);
-		if (w->alone && qd_ladder_is(&w->list[i].ladder) == QD_GROUP_IS_STUCK &&
+		if (w->alone && !w->awaits && qd_ladder_is(&w->list[i].ladder) == QD_GROUP_IS_STUCK &&
 		    !w->list[i].ladder.hurried) {
 			qd_ladder_hurry(&w->list[i].ladder, (struct qd_mono){now});
 			settle(s, m, i);
 		}
 	}
-	if (w->alone && m->process && !works_active(s, m))
-		begin(s, m); /* the next process' runner has waited for this one */
+	if (w->alone)
+		relieve(s, m);
 	plan(s, m);
 }
 
@@ -465,6 +503,8 @@ void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	const uint32_t flags = e->index >> IS_BITS;
 	const uint32_t group = flags >> FLAG_BITS;
 	ev.u.group_is.group = s->c.groups.ids[group];
+	ev.u.group_is.token = m->works.list[group].token;
+	ev.u.group_is.epoch = m->works.list[group].offered;
 	ev.u.group_is.pause = flags & PAUSE_MASK;
 	ev.u.group_is.harmless = (flags & HARMLESS) != 0;
 	ev.u.group_is.abandoned = (flags & ABANDONED) != 0;
@@ -488,7 +528,8 @@ void works_configure(struct sim *s, struct sim_machine *m)
 		return;
 	wanted_configure(s, m);
 	for (uint32_t i = 0; i < c->count && w->on && !w->alone; i++) {
-		qd_ladder_keep(&w->list[i].ladder, is_kept(s, m, i), (struct qd_mono){host_local(s, m)});
+		qd_ladder_keep(&w->list[i].ladder, works_is_kept(s, m, i),
+			       (struct qd_mono){host_local(s, m)});
 		settle(s, m, i);
 	}
 	if (changes && w->on && !w->alone && c->variant == 1)

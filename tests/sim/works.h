@@ -46,10 +46,13 @@ struct sim_work {
 	enum qd_group_is told; /* QD_GROUP_IS_COUNT: nothing yet */
 	uint32_t told_flags;
 	uint64_t told_turn;
-	bool armed;	      /* started, and not proved to be harmless */
-	bool overdue;	      /* and still so when its lease gave no more time */
-	uint64_t harmless_by; /* local; 0: that is not asked for */
-	uint64_t breaks;      /* of its node's right, at its start */
+	bool armed;		 /* started, and not proved to be harmless */
+	bool overdue;		 /* and still so when its lease gave no more time */
+	uint64_t harmless_by;	 /* local; 0: that is not asked for */
+	uint64_t breaks;	 /* of its node's right, at its start */
+	uint64_t epoch;		 /* of the last lease that it ran by */
+	uint64_t offered;	 /* that, when the runner of an earlier quorumd handed it on */
+	struct qd_action queued; /* the newest order, while there is no runner */
 	struct qd_ladder ladder;
 	struct sim_part parts[SIM_PARTS_MAX];
 };
@@ -63,11 +66,15 @@ struct sim_blame {
 
 /* quorum-runner of one machine. */
 struct sim_works {
-	bool on;	  /* it has looked at its groups */
-	bool alone;	  /* its quorumd is gone: it stops everything, and a later one waits for that */
-	bool over;	  /* the end of that was seen */
-	bool hurried;	  /* since then */
-	bool leased;	  /* a lease was told since it began */
+	bool on;	     /* it has looked at its groups */
+	bool alone;	     /* its quorumd is gone: it stops everything, and a later one waits for that */
+	bool over;	     /* the end of that was seen */
+	bool hurried;	     /* since then */
+	bool leased;	     /* a lease was told since it began */
+	bool awaits;	     /* alone, it keeps its groups for the next one instead */
+	uint64_t epoch;	     /* of the lease */
+	uint64_t replaced_t; /* it is dead or hangs until then; 0: it is not */
+	struct qd_action queued_lease;
 	uint32_t variant; /* of the configuration here */
 	uint32_t version;
 	uint32_t body;	     /* its number */
@@ -140,6 +147,19 @@ struct sim_groups {
 
 struct sim;
 struct sim_machine;
+
+/* --- works.c, for adoption.c */
+void works_settle(struct sim *s, struct sim_machine *m, uint32_t group);
+void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group);
+bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group);
+
+/* --- adoption.c: groups that outlive their runner or their quorumd */
+void adoption_runner_lost(struct sim *s, struct sim_machine *m);
+void adoption_queue(struct sim_works *w, uint32_t group, const struct qd_action *a);
+void adoption_replace(struct sim *s, struct sim_machine *m); /* at replaced_t */
+void adoption_note_epoch(struct sim_works *w, struct sim_work *work);
+bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m);
+void adoption_hand_over(struct sim *s, struct sim_machine *m); /* if that can be now */
 
 /* --- works_table.c */
 void works_set_up(struct sim *s);

@@ -20,7 +20,7 @@ strike() {
     paused) guest_pause "$2" && excuse "$2" ;;
     links) link_cut "$2" 0 && link_cut "$2" 1 ;;
     quorumd) guest_exec "$2" "pkill -KILL -x quorumd" ;;
-    runner) guest_exec "$2" "pkill -KILL -x quorum-runner" ;;
+    runner) guest_exec "$2" "pkill -STOP -x quorum-runner; pkill -KILL -x quorum-spare; pkill -KILL -x quorum-runner" ;;
     both) guest_exec "$2" "pkill -KILL -x 'quorumd|quorum-runner'" ;;
   esac >/dev/null 2>&1
 }
@@ -29,6 +29,7 @@ mend() {
   case $1 in
     frozen) guest_thaw "$2" ;;
     paused) guest_resume "$2" ;;
+    quorumd | both) is_reset "$2" || pg_quorumd_again "$2" ;; # it ends what was suspended
     links) link_join "$2" 0 && link_join "$2" 1 ;;
   esac
 }

@@ -1,0 +1,244 @@
+# SPDX-License-Identifier: Apache-2.0
+"""quorum-runner and quorumd are killed, hang and are restarted, and the services do not notice. ROUNDS in the environment:
+how often in each case."""
+
+import http.client
+import json
+import os
+import signal
+import time
+
+import machine
+import many
+from cases import need
+from many import Plan
+from network_cases import ALL, NetworkCase
+from rig import wait_for
+
+ROUNDS = int(os.environ.get('ROUNDS', '2'))
+GAP_MS = 2000
+
+# It says every 50 ms that it lives, in one log of all machines, and counts aloud: a broken pipe would end it.
+SERVICE = '''import os, sys, time
+log = os.open(sys.argv[1], os.O_WRONLY | os.O_APPEND | os.O_CREAT)
+for count in range(10 ** 9):
+    os.write(log, b'%d %s %d\\n' % (time.time() * 1000, os.environ['QUORUMD_NODE'].encode(), os.getpid()))
+    print('count', count, flush=True)
+    time.sleep(0.05)
+'''
+# Like a container, it is no process of its resource: it cannot be suspended.
+SCRIPT = '''#!/bin/sh
+d=${0%/*}
+[ "$1" = monitor ] || echo "$QUORUMD_NODE $1" >>"$d/calls"
+case $1 in
+start) touch "$d/up.$QUORUMD_NODE" ;;
+stop) rm -f "$d/up.$QUORUMD_NODE" ;;
+monitor) [ -e "$d/up.$QUORUMD_NODE" ] || exit 7 ;;
+esac
+'''
+
+
+def two_groups(folder):
+    owners = {'preferred_owners': ['alpha', 'beta']}
+    return json.dumps({'web': {**owners, 'command': ['/usr/bin/python3', folder + '/counter.py', folder + '/lives']},
+                       'box': {**owners, 'script': folder + '/box.sh', 'looks_alive_interval': '500ms'}})
+
+
+def comm(pid):
+    try:
+        with open('/proc/%d/comm' % pid, encoding='utf-8') as f:
+            return f.read().strip()
+    except OSError:
+        return ''
+
+
+class Adoption(many.Many):
+    """alpha has the groups. Its quorumd is started again on a new machine.py; the earlier ones keep what they have."""
+
+    def __init__(self, plan, watchdog):
+        super().__init__(plan)
+        self.earlier, self.watchdog = [], os.path.join(self.folder, 'watchdog') if watchdog else None
+
+    def build(self):
+        for name, text in (('counter.py', SERVICE), ('box.sh', SCRIPT)):
+            with open(os.path.join(self.folder, name), 'w', encoding='utf-8') as f:
+                f.write(text)
+            os.chmod(f.name, 0o755)
+        super().build()
+        if self.watchdog:
+            with open(self.watchdog, 'wb'):
+                self.nodes[1].create(self.nodes[1].text() + 'watchdog: required\nwatchdog_device: %s\n' % self.watchdog)
+
+    def close(self):
+        for process in self.earlier:
+            process.stdin.close()
+            process.wait()
+        super().close()
+
+    def named(self, name):
+        """alpha's processes of that name."""
+        roots = [*self.earlier, self.nodes[1].process]
+        return [pid for root in roots if root.poll() is None for pid in machine.below(root.pid) if comm(pid) == name]
+
+    def one(self, name, but=None):
+        return wait_for(lambda: (found := self.named(name)) and len(found) == 1 and found[0] != but and found[0],
+                        self.limit(), 'one ' + name)
+
+    def end_quorumd(self, number):
+        pid = self.one('quorumd')
+        os.kill(pid, number)
+        wait_for(lambda: pid not in self.named('quorumd'), self.limit(), 'the end of quorumd')
+
+    def start_again(self):
+        self.earlier.append(self.nodes[1].process)
+        self.nodes[1].start()
+
+    def read(self, name):
+        try:
+            with open(os.path.join(self.folder, name), encoding='utf-8') as f:
+                return [line.split() for line in f if line.endswith('\n')]
+        except FileNotFoundError:
+            return []
+
+    def signs(self):
+        """(ms, node, process) of each sign of life."""
+        return [(int(ms) - self.real - self.began, node, int(pid)) for ms, node, pid in self.read('lives')]
+
+    def wait_life(self, node, since):
+        return wait_for(lambda: next((e for e in self.signs() if e[0] > since and e[1] == node), None), self.limit(),
+                        'web to live on ' + node)
+
+    def online(self, asked, node):
+        try:
+            shown = asked.api('GET', '/v1/groups').get('groups', [])
+        except (OSError, http.client.HTTPException):  # between two of quorum-api
+            return False
+        return shown and all((g['state'], g['node']) == ('online', node) for g in shown)
+
+    def wait_online(self, node='alpha'):
+        wait_for(lambda: self.online(self.nodes[1], node) and self.online(self.nodes[2], node), self.limit(),
+                 'both groups online on ' + node)
+
+    def up(self, only=None):
+        self.start_all()
+        self.wait_view(sorted(self.nodes))
+        self.wait_online()
+        self.settle()
+
+    def undisturbed(self, note):
+        """Nothing was stopped or started again, web never stood still, and all that it has printed is in the log."""
+        self.wait_life('alpha', self.now())
+        lives = self.signs()
+        need(len({e[1:] for e in lives}) == 1, 'web ran as %s' % sorted({e[1:] for e in lives}))
+        need(self.read('calls') == [['alpha', 'start']], 'box was called: %s' % self.read('calls'))
+        gap = max(b[0] - a[0] for a, b in zip(lives, lives[1:]))
+        need(gap < GAP_MS, 'web stood still for %.0f ms' % gap)
+        self.nodes[1].wait_line(r'web/\w+: count %d$' % len(lives), self.limit())
+        missed = set(range(len(lives))) - {int(m.group(1)) for _, m in self.nodes[1].all_lines(r'web/\w+: count (\d+)$')}
+        need(len(missed) <= ROUNDS, 'lines are lost: %s' % sorted(missed))  # a runner may die with one in its hands
+        if self.watchdog:
+            with open(self.watchdog, 'rb') as f:
+                got = f.read()
+            need(got and not got.strip(b'\0'), 'the watchdog got %r' % got.strip(b'\0'))
+        note('%d rounds, longest gap %.0f ms, %d lines lost' % (ROUNDS, gap, len(missed)))
+
+    def judged(self):
+        """A process never lives after a later one has begun."""
+        order, wrong = [], []
+        for at, node, pid in self.signs():
+            if (node, pid) not in order:
+                order.append((node, pid))
+            if (node, pid) != order[-1]:
+                wrong.append('%.0f ms: web lives on %s after it was started on %s' % (at, node, order[-1][0]))
+        return wrong[:10]
+
+
+class AdoptionCase(NetworkCase):
+    watchdog = False
+
+    def open(self, _):
+        return Adoption(self.plan, self.watchdog)
+
+
+def plan_of(nodes=3, model='node_majority', renew_ms=3000):
+    """With the default heartbeat for these times."""
+    return Plan(nodes, model, groups=two_groups, renew_ms=renew_ms, delay_ms=renew_ms * 13 // 60, stamp_ms=10000)
+
+
+def case(sentence, plan, watchdog=False):
+    def add(run):
+        ALL.append(AdoptionCase('adoption: ' + sentence, plan, run))
+        ALL[-1].watchdog = watchdog
+        return run
+    return add
+
+
+def crash_is_noticed(rig):
+    at = rig.now()
+    os.kill(rig.signs()[-1][2], signal.SIGKILL)
+    os.unlink(os.path.join(rig.folder, 'up.alpha'))
+    first = rig.signs()[-1][2]
+    wait_for(lambda: rig.wait_life('alpha', at) and rig.signs()[-1][2] != first and rig.read('calls')[-1:] == [['alpha', 'start']]
+             and len(rig.read('calls')) > 1, rig.limit(), 'both to be started again')
+
+
+@case('the runner is killed, hangs, and loses its spare', plan_of(), watchdog=True)
+def runner_ends(rig, note):
+    rig.up()
+    for number in range(ROUNDS):
+        for how in (signal.SIGKILL, signal.SIGSTOP)[:1 if number % 2 else 2]:
+            spare = rig.one('quorum-spare')
+            os.kill(spare, signal.SIGKILL)
+            spare, at = rig.one('quorum-spare', but=spare), rig.now()
+            os.kill(rig.one('quorum-runner'), how)
+            rig.nodes[1].wait_line('replaced by process %d$' % spare, rig.limit(), at)
+            rig.wait_online()
+    rig.one('quorum-hold')
+    rig.undisturbed(note)
+    crash_is_noticed(rig)
+
+
+def restart(rig, how):
+    at = rig.now()
+    rig.end_quorumd(how)
+    time.sleep(1)  # RestartSec
+    rig.start_again()
+    rig.nodes[1].wait_line(r'(leads|member of) epoch', rig.limit(), at)
+    rig.wait_online()
+    rig.settle()
+    rig.nodes[1].wait_line('group web: adopted here', rig.limit(), at)
+
+
+@case('quorumd is killed, or restarted for an upgrade', plan_of())
+def quorumd_ends(rig, note):
+    rig.up()
+    for number in range(ROUNDS):
+        restart(rig, signal.SIGUSR2 if number % 2 else signal.SIGKILL)
+    rig.undisturbed(note)
+    crash_is_noticed(rig)
+    rig.end_quorumd(signal.SIGTERM)
+    wait_for(lambda: rig.online(rig.nodes[2], 'beta'), rig.limit(), 'both groups to have moved')
+
+
+@case('quorumd is killed on one of two nodes with a disk', plan_of(2, 'node_and_disk'), watchdog=True)
+def one_of_two(rig, note):
+    rig.up()
+    for _ in range(ROUNDS):
+        restart(rig, signal.SIGKILL)
+    rig.undisturbed(note)
+
+
+@case('quorumd and the runner are killed together, and another node takes over', plan_of(renew_ms=1000))
+def both_end(rig, note):
+    rig.up()
+    rig.one('quorum-spare')
+    at, first = rig.now(), rig.signs()[-1][2]
+    machine.signal_all([rig.one('quorumd'), rig.one('quorum-runner')], signal.SIGKILL)
+    taken = rig.wait_life('beta', at)[0]
+    wait_for(lambda: ['beta', 'start'] in rig.read('calls'), rig.limit(), 'box on beta')
+    need(rig.read('calls') == [['alpha', 'start'], ['alpha', 'stop'], ['beta', 'start']], 'box: %s' % rig.read('calls'))
+    need(comm(first), 'web was not suspended, but ended')
+    rig.start_again()
+    wait_for(lambda: first not in rig.named(comm(first)), rig.limit(), 'the end of what was suspended')
+    rig.wait_online('beta')
+    note('suspended after %.0f ms, on beta after %.0f ms' % (max(e[0] for e in rig.signs() if e[2] == first) - at, taken - at))

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Groups that outlive their quorum-runner or their quorumd, as src/runner/succession.h has it. */
+#include "sim/sim.h"
+
+#include "group/ladder_state.h"
+#include "group/liveness.h"
+
+/* Another process goes on with it. Nobody learns how the agents end that were at work. */
+static void restore(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	struct sim_work *work = &m->works.list[group];
+	struct qd_ladder_state state;
+	qd_ladder_save(&work->ladder, &state);
+	for (uint32_t k = 0; k < s->c.groups.parts[group]; k++)
+		work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
+						   .suspended = work->parts[k].suspended,
+						   .stuck = work->parts[k].stuck};
+	m->works.blame.stall = (struct qd_stall){0};
+	m->works.blame.changes++;
+	work->told = QD_GROUP_IS_COUNT;
+	work->harmless_by = 0;
+	qd_ladder_restore(&work->ladder, s->room.rules[group], s->c.groups.parts[group], &state,
+			  relations_is_used(s, group), (struct qd_mono){host_local(s, m)});
+	works_settle(s, m, group);
+}
+
+/* ------------------------------------------------ the runner dies or hangs */
+
+void adoption_runner_lost(struct sim *s, struct sim_machine *m)
+{
+	struct sim_works *w = &m->works;
+	if (!m->powered || !w->on || w->replaced_t != 0)
+		return;
+	const struct qd_span limit = qd_liveness_limit(m->config.times.renew);
+	struct qd_liveness liveness = {0};
+	w->replaced_t = s->t + sim_between(s, 2, 40) * SIM_MS;
+	for (bool hangs = sim_chance(s, 128); hangs; hangs = !qd_liveness_waited(&liveness, false))
+		w->replaced_t += (uint64_t)limit.ns / QD_LIVENESS_WAITS;
+	works_replan(s, m);
+}
+
+void adoption_queue(struct sim_works *w, uint32_t group, const struct qd_action *a)
+{
+	*(a->kind == QD_ACTION_LEASE ? &w->queued_lease : &w->list[group].queued) = *a;
+}
+
+static void deliver(struct sim *s, struct sim_machine *m, struct qd_action *queued)
+{
+	const struct qd_action a = *queued;
+	queued->kind = QD_ACTION_NONE;
+	if (a.kind != QD_ACTION_NONE)
+		works_order(s, m, &a);
+}
+
+void adoption_replace(struct sim *s, struct sim_machine *m)
+{
+	struct sim_works *w = &m->works;
+	w->replaced_t = 0;
+	w->over = w->hurried = false;
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		if (!w->list[i].ladder.kept && !w->list[i].ladder.adopts)
+			restore(s, m, i);
+	deliver(s, m, &w->queued_lease);
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		deliver(s, m, &w->list[i].queued);
+}
+
+/* ------------------------------------------------ quorumd is gone */
+
+void adoption_note_epoch(struct sim_works *w, struct sim_work *work)
+{
+	if (work->ladder.wanted && !work->ladder.suspended)
+		work->epoch = w->epoch;
+}
+
+/* Not what has just come out of maintenance, and has no token yet. */
+static bool has_token(const struct sim_work *work)
+{
+	return work->ladder.wanted && !work->ladder.given_up && !work->ladder.kept &&
+	       (work->armed || work->ladder.suspended);
+}
+
+bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m)
+{
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		if (has_token(&m->works.list[i]))
+			return true;
+	return false;
+}
+
+static bool is_down(const struct sim_work *work)
+{
+	const enum qd_group_is is = qd_ladder_is(&work->ladder);
+	return is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
+}
+
+static bool is_requested(const struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	const struct sim_work *work = &m->works.list[group];
+	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
+	return slot != NULL && slot->known && !works_is_kept(s, m, group) && !work->ladder.kept &&
+	       (has_token(work) || !work->ladder.wanted);
+}
+
+/* What the next runner does not take is stopped first. */
+static bool is_ready(struct sim *s, struct sim_machine *m)
+{
+	bool ready = true;
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		struct sim_work *work = &m->works.list[i];
+		struct qd_ladder_state state;
+		const bool stays = work->ladder.kept || is_down(work) || is_requested(s, m, i);
+		if (!stays) {
+			qd_ladder_stop(&work->ladder, (struct qd_mono){host_local(s, m)});
+			works_settle(s, m, i);
+		}
+		qd_ladder_save(&work->ladder, &state);
+		ready = ready && stays && !(state.wanted && state.held != state.proved);
+	}
+	return ready;
+}
+
+void adoption_hand_over(struct sim *s, struct sim_machine *m)
+{
+	struct sim_works *w = &m->works;
+	if (!is_ready(s, m))
+		return;
+	w->alone = w->awaits = w->over = w->hurried = false;
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		struct sim_work *work = &w->list[i];
+		if (!is_requested(s, m, i)) {
+			works_begin_group(s, m, i);
+			continue;
+		}
+		work->turn = 0;
+		work->offered = work->ladder.wanted ? work->epoch : 0;
+		/* For G17: its lease was not of the last view, which is a reason to stop it. */
+		work->breaks = work->epoch == m->config.cluster.kept.installed.epoch ? 0 : UINT64_MAX;
+		restore(s, m, i);
+	}
+}
