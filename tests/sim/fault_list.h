@@ -68,7 +68,7 @@
 	X(ALL_OFF, 1, "every machine loses power at once")                                                   \
 	X(ONE_BY_ONE, 1, "one machine after the other loses power")                                          \
 	X(STORE_SLOW, 1, "a node's own disk is slow for a while")                                            \
-	X(STORE_STUCK, 1, "a node's own disk does not answer for a while")                                   \
+	X(STORE_STUCK, 1, "a node's own disk hangs, or is read-only for a while")                            \
 	X(STORE_WIPED, 1, "a machine dies and comes back with an empty store")                               \
 	X(STORE_OLD_COPY, 1, "a machine dies and comes back with an older copy of its store")                \
 	X(WITNESS_CRASH, 1, "the witness dies and comes back")                                               \

@@ -33,6 +33,36 @@ void store_add_body(struct sim *s, const struct sim_machine *m, const uint8_t bo
 	s->c.stores[m->index].bodies[n / 64] |= 1ull << n % 64;
 }
 
+/* ---- probes ---- */
+
+enum {
+	PROBE = 100, /* index of SIM_EV_KEPT, beside the results: a second has passed; `gen` counts them */
+	PROBE_S = 5, /* as src/store/monitor.h */
+	HANGS_S = 3,
+};
+
+/* Every other time that a store takes no write, it refuses at once instead of hanging. */
+static bool is_read_only(const struct sim *s, const struct sim_store *st)
+{
+	return st->stuck_until > s->t && st->stuck_until / SIM_MS % 2 != 0;
+}
+
+static void probe(struct sim *s, struct sim_machine *m, uint32_t count)
+{
+	const struct sim_store *st = &s->c.stores[m->index];
+	uint64_t until;
+	sim_push(s, s->t + SIM_S, SIM_EV_KEPT, m->index, PROBE, count + 1);
+	if (!m->process || !host_runs(s, m, &until))
+		return;
+	struct qd_event ev = {.kind = QD_EVENT_CONDITION, .u.condition = m->node.cluster.condition};
+	const bool fails = st->stuck_until > s->t;
+	const bool due = count % (is_read_only(s, st) ? PROBE_S : PROBE_S + HANGS_S) == 0;
+	if (fails == (ev.u.condition.store == QD_STORE_UNWRITABLE) || (fails && !due))
+		return;
+	ev.u.condition.store = fails ? QD_STORE_UNWRITABLE : QD_STORE_OK;
+	host_step(s, m, &ev);
+}
+
 /* ---- life ---- */
 
 void store_init(struct sim *s)
@@ -44,6 +74,7 @@ void store_init(struct sim *s)
 		st->durable.has_vote = true;
 		st->own = true;
 		store_add_body(s, &s->machines[i], s->c.first.body);
+		sim_push(s, s->t + SIM_S, SIM_EV_KEPT, i, PROBE, i);
 	}
 }
 
@@ -98,7 +129,9 @@ void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a,
 	if (st->slow_until > s->t)
 		in_ns += sim_between(s, 100, 6000) * SIM_MS;
 	uint64_t at = s->t + in_ns;
-	if (st->stuck_until > s->t)
+	if (is_read_only(s, st))
+		result = QD_KEEP_FAILED;
+	else if (st->stuck_until > s->t)
 		at = st->stuck_until + in_ns;
 	if (result == QD_KEEP_DURABLE && fault_on(s, SIM_FAULT_KEEP_FAILS) && sim_chance(s, 8)) {
 		fault_count(s, SIM_FAULT_KEEP_FAILS, m->index, kept->promised);
@@ -121,6 +154,10 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 {
 	struct sim_store *st = &s->c.stores[m->index];
 	uint64_t until;
+	if (e->index == PROBE) {
+		probe(s, m, e->gen);
+		return;
+	}
 	if (!m->process || st->life != m->life || (uint32_t)st->turn != e->gen)
 		return;
 	/* The end of an earlier start's write, under the same number, brings no text. */
