@@ -149,6 +149,11 @@ void qd_leave_settle(struct qd_turn *t)
 static void think_stopping(struct qd_turn *t)
 {
 	struct qd_arbiter *a = t->a;
+	/* A group that is stuck may stay so for good. Nothing is released then, but the disk must be to be had again. */
+	if (t->node->cluster.config.has_groups && t->node->group.state == QD_GROUP_UNKNOWN) {
+		qd_leave_retire(t);
+		return;
+	}
 	if (!qd_arb_disk_is_free(t))
 		return;
 	if (!qd_batch_idle(a)) {

@@ -157,11 +157,8 @@ void cluster_handle(struct sim *s, struct sim_machine *m, const struct sim_event
 		flap(s, m, e);
 		return;
 	case SIM_EV_CONDITION:
-		serving_tell(s, m);
-		return;
 	case SIM_EV_SHUT_DOWN:
-		if (!s->healed)
-			fault_machine(s, m, SIM_FAULT_SHUTDOWN);
+		serving_handle(s, m, e);
 		return;
 	case SIM_EV_FORCE:
 		operator_force_now(s, m, e->gen);

@@ -22,7 +22,7 @@ void serving_process_starts(struct sim *s, const struct sim_machine *m)
 		tell_at(s, m->index, s->t);
 }
 
-void serving_tell(struct sim *s, struct sim_machine *m)
+static void tell(struct sim *s, struct sim_machine *m)
 {
 	uint64_t until;
 	if (!m->powered || !m->process)
@@ -33,6 +33,14 @@ void serving_tell(struct sim *s, struct sim_machine *m)
 	}
 	struct qd_event ev = {.kind = QD_EVENT_CONDITION, .u.condition = condition_of(s, m)};
 	host_step(s, m, &ev);
+}
+
+void serving_handle(struct sim *s, struct sim_machine *m, const struct sim_event *e)
+{
+	if (e->kind == SIM_EV_CONDITION)
+		tell(s, m);
+	else if (!s->healed)
+		fault_machine(s, m, SIM_FAULT_SHUTDOWN);
 }
 
 static void unplug(struct sim *s, uint32_t i, uint64_t until)

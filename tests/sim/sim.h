@@ -538,7 +538,7 @@ void cluster_trap_change(struct sim *s, struct sim_machine *m);
 /* --- serving.c */
 void serving_fault(struct sim *s, struct sim_machine *m, enum sim_fault f);
 void serving_process_starts(struct sim *s, const struct sim_machine *m);
-void serving_tell(struct sim *s, struct sim_machine *m);
+void serving_handle(struct sim *s, struct sim_machine *m, const struct sim_event *e);
 
 /* --- heads.c: which configuration was made from which */
 uint64_t heads_id(const struct qd_head *h);
