@@ -140,7 +140,7 @@ class Adoption(many.Many):
             with open(self.watchdog, 'rb') as f:
                 got = f.read()
             need(got and not got.strip(b'\0'), 'the watchdog got %r' % got.strip(b'\0'))
-        note('%d rounds, longest gap %.0f ms, %d lines lost' % (ROUNDS, gap, len(missed)))
+        note('longest gap %.0f ms, %d lines lost' % (gap, len(missed)))
 
     def judged(self):
         """A process never lives after a later one has begun."""
@@ -242,3 +242,44 @@ def both_end(rig, note):
     wait_for(lambda: first not in rig.named(comm(first)), rig.limit(), 'the end of what was suspended')
     rig.wait_online('beta')
     note('suspended after %.0f ms, on beta after %.0f ms' % (max(e[0] for e in rig.signs() if e[2] == first) - at, taken - at))
+
+
+@case('every quorumd is away for longer than the lease: what was suspended resumes', plan_of(renew_ms=1000))
+def all_away(rig, note):
+    rig.up()
+    first = rig.signs()[-1][1:]
+    others = [rig.nodes[2], rig.nodes[3]]
+    rig.end_quorumd(signal.SIGKILL)
+    for node in others:
+        node.power_off()
+    rig.nodes[1].wait_line('web is suspended$', rig.limit())
+    at = rig.now()
+    rig.start_again()
+    rig.nodes[1].wait_line('web is adopted', rig.limit(), at)
+    need(rig.signs()[-1][0] < at, 'web has run without a quorum')
+    for node in others:
+        node.start()
+    need(rig.wait_life('alpha', at)[1:] == first, 'web was started anew')
+    rig.wait_online()
+    note('resumed %.0f ms after the start' % (rig.wait_life('alpha', at)[0] - at))
+
+
+@case('a watchdog that cannot be opened a second time is handed on', plan_of())
+def watchdog_goes_on(rig, note):
+    """A FIFO without a reader refuses to be opened, as a device does that is in use."""
+    alpha, fifo = rig.nodes[1], os.path.join(rig.folder, 'fifo')
+    os.mkfifo(fifo)
+    alpha.create(alpha.text() + 'watchdog: optional\nwatchdog_device: %s\n' % fifo)
+    with open(os.open(fifo, os.O_RDONLY | os.O_NONBLOCK), 'rb', buffering=0):
+        rig.up()
+    at = rig.now()
+    restart(rig, signal.SIGKILL)
+    alpha.wait_line('it resets this machine when it was not fed for 5 s', rig.limit(), at)
+    with open(os.open(fifo, os.O_RDONLY | os.O_NONBLOCK), 'rb', buffering=0) as reader:
+        before = reader.read(4096) or b''
+        got = before + wait_for(lambda: reader.read(4096), rig.limit(), 'the next runner to feed it')
+        need(not got.strip(b'\0'), 'the watchdog got %r' % got.strip(b'\0'))
+        rig.one('quorum-hold')
+        rig.undisturbed(note)
+        rig.end_quorumd(signal.SIGTERM)
+        wait_for(lambda: b'V' in (reader.read(4096) or b''), rig.limit(), 'the watchdog to be let go')
