@@ -7,7 +7,7 @@
 
 #define SIM_FAULTS(X)                                                                                        \
 	X(CRASH, 1, "power loss of a machine, boots again")                                                  \
-	X(KILL, 1, "quorumd dies, the runner stops the group, quorumd starts again")                         \
+	X(KILL, 1, "quorumd dies, the runner stops or keeps what runs, quorumd starts again")                \
 	X(PAUSE, 1, "a machine stands still, its clock runs on")                                             \
 	X(PAUSE_PROCESS, 1, "quorumd stands still, the runner does not")                                     \
 	X(FREEZE, 1, "a machine and its clocks stand still")                                                 \
@@ -29,7 +29,7 @@
 	X(SHUTDOWN, 1, "an operator ends quorumd, it starts again")                                          \
 	X(TIMES, 1, "the three times are loaded again")                                                      \
 	X(MONITOR_FAILS, 1, "the group fails on its own")                                                    \
-	X(RUNNER_LOST, 1, "the runner dies")                                                                 \
+	X(RUNNER_LOST, 1, "the runner dies; one with groups may hang")                                       \
 	X(REORDER, 0, "a command overtakes others of its session")                                           \
 	X(SLOW, 0, "a command is slow")                                                                      \
 	X(LATE, 0, "a command lands seconds later")                                                          \
