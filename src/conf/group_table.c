@@ -13,12 +13,25 @@ static size_t digested_bytes(const struct qd_table_resource *r)
 {
 	static const struct qd_reactions none;
 	if (qd_span_to_ms(r->rule.standby_interval) != qd_group_key(QD_KEY_STANDBY_INTERVAL)->fallback)
-		return sizeof(*r);
+		return offsetof(struct qd_table_resource, rule.on_quorum_loss);
 	const bool plain = r->rule.terminate_timeout.ns == qd_span_ms(QD_KILLING_MS).ns &&
 			   r->rule.output == QD_OUTPUT_ALL &&
 			   memcmp(&r->rule.on_failure, &none, sizeof(none)) == 0;
 	return plain ? offsetof(struct qd_table_resource, rule.terminate_timeout)
 		     : offsetof(struct qd_table_resource, rule.standby_interval);
+}
+
+/* The limits and on_quorum_loss count only where they are set. */
+static void digest_resource(crypto_generichash_state *state, const struct qd_table_resource *r)
+{
+	const unsigned char *bytes = (const unsigned char *)r;
+	const size_t limits = offsetof(struct qd_table_resource, rule.max_tasks);
+	const size_t rest = offsetof(struct qd_table_resource, rule.stop_signal);
+	const uint32_t later[] = {r->rule.max_tasks, r->rule.max_memory_mib, r->rule.on_quorum_loss};
+	(void)crypto_generichash_update(state, bytes, limits); /* cannot fail, nor below */
+	(void)crypto_generichash_update(state, bytes + rest, digested_bytes(r) - rest);
+	if ((later[0] | later[1] | later[2]) != 0)
+		(void)crypto_generichash_update(state, (const unsigned char *)later, sizeof(later));
 }
 
 uint64_t qd_groups_digest(const struct qd_table *t)
@@ -42,8 +55,7 @@ uint64_t qd_groups_digest(const struct qd_table *t)
 		struct qd_table_resource resource;
 		memcpy(&resource, &qd_table_resources(t)[i], sizeof(resource));
 		resource.line = 0;
-		(void)crypto_generichash_update(&state, (const unsigned char *)&resource,
-						digested_bytes(&resource));
+		digest_resource(&state, &resource);
 	}
 	(void)crypto_generichash_update(&state, (const unsigned char *)qd_table_text(t, 0), t->text_bytes);
 	(void)crypto_generichash_final(&state, digest, sizeof(digest));

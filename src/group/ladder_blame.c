@@ -4,6 +4,7 @@
 
 enum {
 	REPEAT_MS = 1000,   /* from a check that the node did not get done to the next one */
+	REPEATS_MAX = 300,  /* in a row: the service itself may be what has used up the node */
 	LIFTS_MAX = 10,	    /* doublings of the pause between two: more than an hour */
 	FORGET_MS = 900000, /* after such a pause: the next cause is a new one */
 };
@@ -17,10 +18,11 @@ enum qd_reaction qd_ladder_reaction(const struct qd_resource_rule *rule, struct 
 
 bool qd_ladder_repeats(struct qd_resource *r, struct qd_mishap mishap, struct qd_mono now)
 {
-	r->repeats = mishap.blameless ? r->repeats + 1 : 0;
-	if (mishap.blameless)
+	const bool repeats = mishap.blameless && r->repeats < REPEATS_MAX;
+	r->repeats = repeats ? r->repeats + 1 : 0;
+	if (repeats)
 		r->check_at = r->look_at = qd_mono_add(now, qd_span_ms(REPEAT_MS));
-	return mishap.blameless;
+	return repeats;
 }
 
 uint32_t qd_ladder_check_now(struct qd_ladder *l, uint64_t resources, uint32_t most, struct qd_mono now)

@@ -141,7 +141,8 @@ static void eat_side(struct sink *s, const struct ex_world *w, const struct ex_s
 	for (uint32_t i = 0; i < g.count; i++) {
 		g.slots[i].turn = g.slots[i].turn != 0;
 		g.slots[i].barred_until.ns = g.slots[i].barred_until.ns != 0;
-		g.slots[i].lead.shuts_down = 0; /* both are for people */
+		g.slots[i].bans.stable_at = QD_MONO_ZERO; /* beyond every search */
+		g.slots[i].lead.shuts_down = 0;		  /* both are for people */
 		g.slots[i].lead.motive = (struct qd_motive){0};
 		if (g.led == 0)
 			memset(&g.slots[i].lead, 0, sizeof(g.slots[i].lead));

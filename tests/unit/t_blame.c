@@ -87,15 +87,15 @@ static void what_hangs_together_is_found_later(void)
 static void a_check_that_cannot_begin_is_repeated(void)
 {
 	begin_checks(1);
-	for (uint32_t i = 0; i < 100; i++) {
+	for (uint32_t i = 0; i <= 300; i++) {
+		UNIT_TEXT(w.log, "");
 		w.now = qd_ladder_deadline(&w.ladder);
 		qd_ladder_look(&w.ladder, w.now);
 		take();
 		w.mishap.blameless = true;
 		answer(DISK, QD_DID_BAD);
 	}
-	UNIT_TEXT(w.log, "");
-	UNIT_EQUAL(w.ladder.resources[DISK].failure_count, 0);
+	UNIT_EQUAL(w.ladder.resources[DISK].failure_count, 1);
 }
 
 /* ------------------------------------------------ what no retry mends, and what a probe sees */
@@ -192,7 +192,7 @@ static const struct unit_test TESTS[] = {
 	{"a node that stalls fails no service", a_stall_fails_no_service},
 	{"what hangs while others answer is found in its time", what_hangs_alone_is_found_in_its_time},
 	{"what hangs together is found after three repeats", what_hangs_together_is_found_later},
-	{"a check that cannot begin is repeated", a_check_that_cannot_begin_is_repeated},
+	{"a check that cannot begin is repeated, 300 times", a_check_that_cannot_begin_is_repeated},
 	{"what is not installed has one attempt", what_is_not_installed_has_one_attempt},
 	{"only a probe that gets better lifts a ban", only_a_probe_that_gets_better_lifts_a_ban},
 	{"a cause that comes back is tried ever later", a_cause_that_comes_back_is_tried_ever_later},

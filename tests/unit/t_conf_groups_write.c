@@ -111,6 +111,10 @@ static void writes_classes_and_seeds(void)
 	unit_case("each of them is a change, and without them the digest is the one that nodes know");
 	take_text(&a, "groups: {a: {script: /a}}\n");
 	UNIT_EQUAL(a.conf.groups_digest, UINT64_C(0xd4fe4f98dbe0abaa));
+	take_text(&b, "groups: {a: {script: /a, max_tasks: 1}}\n");
+	UNIT_OK(a.conf.groups_digest != b.conf.groups_digest);
+	take_text(&b, "groups: {a: {script: /a, on_quorum_loss: stop}}\n");
+	UNIT_OK(a.conf.groups_digest != b.conf.groups_digest);
 	take_text(&b, "groups: {a: {script: /a, random_seed: 1}}\n");
 	UNIT_OK(a.conf.groups_digest != b.conf.groups_digest);
 	take_text(&b, "groups: {a: {script: /a, anti_affinity_class_names: x}}\n");
