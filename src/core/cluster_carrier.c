@@ -36,7 +36,7 @@ static bool bids(const struct qd_cluster *c)
 	const struct qd_head *h = &c->kept.head;
 	const bool serves = (!c->condition.no_carrier || !QD_RULE(CARRIER_BIDS)) &&
 			    !c->condition.bad_config && !qd_change_is_paused(h, c->config.node_id) &&
-			    !c->leaving;
+			    !c->leaving && (c->flags & QD_NEWS_UNWRITABLE) == 0;
 	return serves && c->disk.holder != 0 && !qd_set_has(c->hears, c->disk.holder) && c->kept.has_vote &&
 	       qd_turn_may_propose(c) && qd_head_quorate(h, c->set, QD_EXTRA_DISK & ~qd_voter_other(c));
 }
@@ -74,8 +74,10 @@ struct qd_mono qd_carrier_deadline(const struct qd_cluster *c, const struct qd_t
 static void offer_think(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
-	if (c->carrier.offered.ns != 0 ||
-	    (challengers(c, QD_EXTRA_WITNESS) & c->lead.view.members & ~c->older) == 0)
+	const uint64_t could_serve = c->lead.view.members & ~c->older & ~c->kept.head.votes.paused;
+	/* Getting the lock back takes a new view, which has to be stored. */
+	if (c->carrier.offered.ns != 0 || (c->flags & (QD_NEWS_UNWRITABLE | QD_NEWS_STUCK)) != 0 ||
+	    (challengers(c, QD_EXTRA_WITNESS) & could_serve) == 0)
 		return;
 	c->carrier.offered = t->now;
 	c->back_until = qd_mono_add(t->now, t->times->renew);

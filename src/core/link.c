@@ -443,7 +443,10 @@ uint64_t qd_links_lacking(const struct qd_links *l, enum qd_feature feature)
 uint32_t qd_links_flags(const struct qd_links *l, uint32_t id)
 {
 	uint32_t flags = QD_NEWS_FLAGS_ALL;
-	if ((l->peers[id - 1].features & QD_FEATURE_CONDITION) == 0 && QD_RULE(FLAGS_BY_FEATURE))
+	/* One that is not heard may come back with an earlier release. */
+	const bool knows =
+		(l->peers[id - 1].features & QD_FEATURE_CONDITION) != 0 && qd_set_has(l->heard, id);
+	if (!knows && QD_RULE(FLAGS_BY_FEATURE))
 		flags &= ~(uint32_t)QD_NEWS_OF_CONDITION;
 	return flags;
 }

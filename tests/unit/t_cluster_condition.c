@@ -210,7 +210,44 @@ static void not_for_an_older_release(void)
 	with_each_tiebreaker(older_challenger);
 }
 
+static void holder_cannot_store(struct vw *w, uint32_t holder, uint32_t other)
+{
+	vw_kill(w, other);
+	vw_condition(w, holder, (struct qd_condition){.no_carrier = true, .store = QD_STORE_UNWRITABLE});
+	keeps(w, holder);
+}
+
+static void other_cannot_store(struct vw *w, uint32_t holder, uint32_t other)
+{
+	vw_condition(w, other, (struct qd_condition){.store = QD_STORE_UNWRITABLE});
+	vw_cut(w, 1, 2, true);
+	vw_condition(w, holder, DARK);
+	keeps(w, holder);
+}
+
+static void no_vote_for_a_bad_store(void)
+{
+	with_each_tiebreaker(holder_cannot_store);
+	with_each_tiebreaker(other_cannot_store);
+}
+
+static void back_to_an_older_release(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	vw_condition(w, 2, UNFIT);
+	vw_run(w, 1000);
+	vw_kill(w, 3);
+	vw_run(w, 10000); /* until it is missed, it drops what it cannot read */
+	w->node[3].older = true;
+	vw_start(w, 3);
+	vw_run(w, 30000);
+	UNIT_EQUAL(w->node[2].core.cluster.kept.installed.members, 7);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"the vote is not put at stake where a store cannot be written", no_vote_for_a_bad_store},
+	{"a node that goes back to an earlier release is heard again", back_to_an_older_release},
 	{"a leader that cannot use the configuration hands over to one that can", unfit_leader_hands_over},
 	{"where nobody can, it leads on until one can", nobody_is_fit},
 	{"such a node is not the next leader", unfit_comes_last},
