@@ -18,6 +18,8 @@
 #define SYSTEMD "org.freedesktop.systemd1"
 #define MANAGER "/org/freedesktop/systemd1", SYSTEMD ".Manager"
 
+enum { FREEZING_US = 30000 };
+
 struct job {
 	char *path;
 	char result[32]; /* "": it has not ended */
@@ -113,13 +115,38 @@ static enum qd_helper_status monitor(sd_bus *bus, const char *unit, uint32_t at_
 
 /* ------------------------------------------------ suspension */
 
-/* FreezeUnit or ThawUnit: systemd answers when the kernel has done it. */
-static enum qd_helper_status call_freezer(sd_bus *bus, const char *method, const char *unit)
+/* 1: it is frozen, or on its way there or back; 0: it is not, or this systemd has no freezer; -1 after a message. */
+static int is_frozen(sd_bus *bus, const char *unit)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
-	const int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, method, &error, NULL, "s", unit);
-	const enum qd_helper_status is = status < 0 ? fail(unit, method, &error, status) : QD_HELPER_GOOD;
+	char *state = NULL;
+	const int status = get_text(bus, unit, "FreezerState", &error, &state);
+	int frozen = status >= 0 && strcmp(state, "running") != 0 ? 1 : 0;
+	if (status < 0 && !sd_bus_error_has_name(&error, SD_BUS_ERROR_UNKNOWN_PROPERTY) &&
+	    !sd_bus_error_has_name(&error, SYSTEMD ".NoSuchUnit")) {
+		(void)fail(unit, "whether it is frozen cannot be told", &error, status);
+		frozen = -1;
+	}
 	sd_bus_error_free(&error);
+	free(state);
+	return frozen;
+}
+
+/* systemd answers when all processes have come to rest. One that sleeps in the kernel does not, and freezes before it runs code
+ * of its own: it is enough that the kernel was told. */
+static enum qd_helper_status freeze(sd_bus *bus, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	sd_bus_message *call = NULL;
+	int status = sd_bus_message_new_method_call(bus, &call, SYSTEMD, MANAGER, "FreezeUnit");
+	if (status >= 0)
+		status = sd_bus_message_append(call, "s", unit);
+	if (status >= 0)
+		status = sd_bus_call(bus, call, FREEZING_US, &error, NULL);
+	const bool told = status >= 0 || (status == -ETIMEDOUT && is_frozen(bus, unit) == 1);
+	const enum qd_helper_status is = told ? QD_HELPER_GOOD : fail(unit, "FreezeUnit", &error, status);
+	sd_bus_error_free(&error);
+	sd_bus_message_unref(call);
 	return is;
 }
 
@@ -127,21 +154,27 @@ static enum qd_helper_status suspend(sd_bus *bus, const char *unit)
 {
 	bool clients = false;
 	if (count_processes(bus, unit, &clients) > 0 && !clients)
-		return call_freezer(bus, "FreezeUnit", unit);
+		return freeze(bus, unit);
 	(void)fprintf(stderr, "%s: its work is not done by its own processes\n", unit);
 	return QD_HELPER_FAILED;
 }
 
-/* What is frozen never runs again: a stop job would thaw it. A systemd without a freezer has no such property. */
+static enum qd_helper_status resume(sd_bus *bus, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	const int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "ThawUnit", &error, NULL, "s", unit);
+	const enum qd_helper_status is = status < 0 ? fail(unit, "ThawUnit", &error, status) : QD_HELPER_GOOD;
+	sd_bus_error_free(&error);
+	return is;
+}
+
+/* What is frozen never runs again: a stop job would thaw it. */
 static enum qd_helper_status discard_frozen(sd_bus *bus, const char *unit)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
-	char *state = NULL;
-	const bool frozen =
-		get_text(bus, unit, "FreezerState", NULL, &state) >= 0 && strcmp(state, "running") != 0;
-	free(state);
-	if (!frozen)
-		return QD_HELPER_GOOD;
+	const int frozen = is_frozen(bus, unit);
+	if (frozen != 1)
+		return frozen == 0 ? QD_HELPER_GOOD : QD_HELPER_FAILED;
 	const int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "KillUnit", &error, NULL, "ssi", unit,
 					      "all", SIGKILL);
 	const bool killed = status >= 0 || sd_bus_error_has_name(&error, SYSTEMD ".NoSuchProcess");
@@ -277,7 +310,7 @@ enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, ui
 	else if (strcmp(action, "suspend") == 0)
 		is = suspend(bus, unit);
 	else if (strcmp(action, "resume") == 0)
-		is = call_freezer(bus, "ThawUnit", unit);
+		is = resume(bus, unit);
 	else
 		(void)fprintf(stderr, "%s: there is no action \"%s\"\n", unit, action);
 	sd_bus_flush_close_unref(bus);

@@ -64,7 +64,7 @@ static void begin_stopping(struct qd_ladder *l, uint32_t i)
 	r->verify = false;
 	r->killed = false;
 	r->lingers = false;
-	r->discarded = false;
+	r->discarded = r->unending = false;
 	r->stop_by = QD_NEVER; /* its time begins with the stop, not while others need it */
 	r->next = QD_MONO_ZERO;
 }
@@ -138,6 +138,7 @@ static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const struct qd_resource_rule *rule = &l->rules[i];
+	r->unending = r->killed && r->ended && r->busy == QD_DO_STOP;
 	if (r->killed)
 		r->state = QD_RESOURCE_STUCK; /* tried again and again, with its whole time */
 	const struct qd_span least = r->killed ? rule->stop_timeout : qd_span_ms(QD_KILLING_MS);
@@ -458,7 +459,7 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 	qd_assert(what != QD_DO_NONE);
 	l->ask_count = 0;
 	r->busy = QD_DO_NONE;
-	r->ended = false;
+	r->ended = r->unending = false;
 	if (what == QD_DO_SUSPEND) {
 		qd_suspension_done(l, resource, did == QD_DID_GOOD && !ended);
 	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_RESUME) {

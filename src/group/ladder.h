@@ -151,10 +151,11 @@ struct qd_resource {
 	bool broken;		  /* it has failed: cleaned up first, then started again */
 	bool verify;		  /* STOPPING: the next thing is the proof */
 	bool killed;		  /* STOPPING: its time is over */
-	bool discarded;		  /* STOPPING: it was suspended, and is killed */
-	bool lingers;		  /* STOPPING: its forced stop has a time of its own, which a hurry ends */
-	bool adopts;		  /* STOPPING: the first look at what may run in maintenance: then it stays */
-	bool given_up;		  /* not started again, until the group is started anew, or it is reset */
+	bool unending; /* STUCK: what is under way has not ended with SIGKILL, so processes are left in its room */
+	bool discarded;	  /* STOPPING: it was suspended, and is killed */
+	bool lingers;	  /* STOPPING: its forced stop has a time of its own, which a hurry ends */
+	bool adopts;	  /* STOPPING: the first look at what may run in maintenance: then it stays */
+	bool given_up;	  /* not started again, until the group is started anew, or it is reset */
 	bool waits;	  /* for what no node can change: started again and again, which is no failure */
 	uint32_t slow;	  /* checks in a row that took too long */
 	uint32_t repeats; /* checks in a row that the node did not get done */

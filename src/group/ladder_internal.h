@@ -53,7 +53,8 @@ static inline bool may_start(const struct qd_ladder *l, uint32_t i)
 /* Its processes have had SIGKILL, and are all there is to it: they sleep in the kernel, and run no code of their own again. */
 static inline bool is_dying(const struct qd_ladder *l, uint32_t i)
 {
-	const bool processes = l->rules[i].suspend_by == QD_SUSPEND_FREEZE || !QD_RULE(STUCK_HARMLESS);
+	const bool processes = (l->rules[i].suspend_by == QD_SUSPEND_FREEZE && l->resources[i].unending) ||
+			       !QD_RULE(STUCK_HARMLESS);
 	return l->resources[i].state == QD_RESOURCE_STUCK && processes;
 }
 

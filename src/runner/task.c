@@ -41,6 +41,7 @@ void qd_task_ask(struct qd_task *t, enum qd_resource_do what)
 		t->ran = true;
 	}
 	t->executed = false;
+	t->unawaited = false;
 	t->begun_at = QD_NEVER;
 	t->killed = false;
 	t->left = false;
@@ -319,6 +320,12 @@ static void kill_it(struct qd_task *t, const struct qd_task_place *place, struct
 	if (!all) {
 		if (t->pid > 0)
 			qd_room_kill_one(place->rooms, t->pid);
+		if (t->unawaited && t->phase == QD_TASK_RUNNING)
+			take_words(t, place);
+		if (t->unawaited && (t->phase == QD_TASK_RUNNING || t->phase == QD_TASK_LEAVING)) {
+			t->pid = 0;
+			done(t, QD_DID_BAD);
+		}
 		return;
 	}
 	qd_room_kill(place->rooms, place->room, t->pid);

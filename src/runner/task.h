@@ -31,16 +31,17 @@ struct qd_task {
 	enum qd_task_phase phase;
 	enum qd_resource_do what;
 	enum qd_agent_step step;
-	bool ran;      /* it was started, or seen to run, since it was proved to have stopped */
-	pid_t pid;     /* RUNNING */
-	bool kill;     /* at the next turn */
-	bool kill_all; /* and not only what is under way */
-	bool killed;   /* while this was under way */
-	bool forced;   /* this stop */
-	bool force;    /* the next one: in turns, until it is proved to have stopped */
-	bool left;     /* processes were left, and that is why it failed */
-	bool gone;     /* it is a command, and no process of it is left */
-	bool few;      /* of its processes only `found` are there, and that is why it failed */
+	bool ran;	/* it was started, or seen to run, since it was proved to have stopped */
+	pid_t pid;	/* RUNNING */
+	bool kill;	/* at the next turn */
+	bool kill_all;	/* and not only what is under way */
+	bool unawaited; /* the answer does not wait for the end of what is killed: that may sleep on a disk */
+	bool killed;	/* while this was under way */
+	bool forced;	/* this stop */
+	bool force;	/* the next one: in turns, until it is proved to have stopped */
+	bool left;	/* processes were left, and that is why it failed */
+	bool gone;	/* it is a command, and no process of it is left */
+	bool few;	/* of its processes only `found` are there, and that is why it failed */
 	uint32_t found;
 	struct qd_excess excess;  /* the same of what they use */
 	bool refused;		  /* it could not be executed, or refuses its parameters */

@@ -85,6 +85,8 @@ static void take_asks(struct qd_work *k)
 		struct qd_task *t = &k->tasks[ask->resource];
 		if (ask->what == QD_DO_END)
 			note_forced_stop(k, ask->resource);
+		if (ask->what == QD_DO_CANCEL)
+			t->unawaited = k->ladder.resources[ask->resource].recalled;
 		if (ask->what == QD_DO_START)
 			t->token = k->token;
 		if (ask->what == QD_DO_END || ask->what == QD_DO_CANCEL)

@@ -215,8 +215,9 @@ kill_runner_and_spare() {
   tgt_wait 30 sees 2 2
   tgt_wait 30 field_is 2 .quorum.quorate true
   kill -STOP "$NODE_PID_1"
-  tgt_wait 30 grep -q 'standby -> reset' "$T/n2/log"
+  tgt_wait 30 grep -q 'the lease is over' "$T/n2/log"
   kill -CONT "$NODE_PID_1"
   rm "$T/slow"
-  tgt_wait 30 grep -q 'quorumd ends, to be started again' "$T/n2/log"
+  tgt_wait 30 ctl 1 group move web beta
+  tgt_wait 30 is 1 web 'online on beta'
 }

@@ -64,7 +64,7 @@ class Scenario(Groups):
         if node is None:
             found = self.leader()
             node = found and found[0]
-        groups = node.api('GET', '/v1/groups').get('groups', []) if node else []
+        groups = node.api('GET', '/v1/groups').get('groups', []) if node and node.status() else []  # quorum-api may start late
         return next((g for g in groups if g['name'] == group), {'state': None, 'node': None, 'text': '', 'reason': '', 'why': ''})
 
     def wait_online(self, group, on=None, but=None):

@@ -62,8 +62,9 @@ void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const stru
 	}
 	if (ask->what == QD_DO_END) {
 		kill_part(s, m, group, ask->resource);
-		if (p->busy != QD_DO_NONE)
-			p->done_at = now + sim_between(s, 1, 20) * SIM_MS;
+		if (p->busy != QD_DO_NONE) /* a stop is over when no process is left */
+			p->done_at = p->stuck && p->busy == QD_DO_STOP ? SIM_NEVER
+								       : now + sim_between(s, 1, 20) * SIM_MS;
 		p->fails = true;
 		return;
 	}
@@ -73,6 +74,8 @@ void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const stru
 	if (ask->what == QD_DO_STOP && p->runs)
 		p->done_at =
 			now + suspension_stop_time(s, &s->room.rules[group][ask->resource], p->done_at - now);
+	if (ask->what == QD_DO_STOP && p->stuck)
+		p->done_at = SIM_NEVER;
 	if (ask->what == QD_DO_STOP || ask->what == QD_DO_RESUME) /* what is frozen cannot stop in order */
 		wake(s, m, group, ask->resource);
 	if (ask->what == QD_DO_SUSPEND) {

@@ -153,6 +153,21 @@ static void stuck_and_harmless(void)
 	UNIT_OK(!is_abandoned_with(QD_SUSPEND_NEVER));
 }
 
+/* It was started outside of its room, where SIGKILL does not reach it. */
+static void stuck_and_alive(void)
+{
+	begin_suspendable();
+	call(qd_ladder_stop);
+	for (uint32_t i = 0; i < 200; i++) {
+		if (w.at[SERVICE] != QD_DO_NONE)
+			answer(SERVICE, QD_DID_GOOD);
+		jump(1000);
+	}
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(w.ladder.resources[ADDRESS].busy, QD_DO_NONE);
+	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+}
+
 static void by_type(void)
 {
 	static const struct {
@@ -207,6 +222,7 @@ static const struct unit_test TESTS[] = {
 	{"a suspension ends with a stop after its limit", not_for_ever},
 	{"nobody waits for a stuck stop of which only killed processes and fenced disks are left",
 	 stuck_and_harmless},
+	{"what its check finds running after SIGKILL is not harmless", stuck_and_alive},
 	{"type, needs and on_quorum_loss say how a resource is suspended", by_type},
 };
 
