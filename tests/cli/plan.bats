@@ -185,7 +185,7 @@ END
   kept 3
 }
 
-@test "of two nodes the one dies that holds the disk: what the other one runs stops, too" {
+@test "of two nodes the one dies that holds the disk: what the other one runs stays" {
   tgt_start
   views_conf node_majority alpha beta
   plan_conf "s/node_majority/node_and_disk/; s|^times:|quorum_disk: {paths: [\"$TGT_URL\"]}\\n&|; s/renew: 500ms/renew: 300ms/"
@@ -201,7 +201,7 @@ END
   [[ $PLAN == *"Whether the quorum holds is not known here"*"ask on beta."* ]]
   plan 2 --node-dies alpha
   [ "$PLANNED" = 0 ]
-  [ "$(changes)" = "shop:moves:beta web:restarts:beta" ]
+  [ "$(changes)" = "shop:moves:beta web:stays:beta" ]
 
   run -66 ctl 2 plan --node-dies delta
   run -66 ctl 2 plan --group-fails $'sh\e[2Jop'

@@ -22,11 +22,11 @@ done
 verdict docs-paths "${findings%$'\n'}"
 
 findings=
-targets=" $(sed -n 's/^## \([a-z-]*\):.*/\1/p' Makefile | tr '\n' ' ')"
+targets=" $(sed -n 's/^## \([a-z0-9-]*\):.*/\1/p' Makefile | tr '\n' ' ')"
 for page in "${pages[@]}"; do
   while read -r target; do
     [[ $targets == *" $target "* ]] || findings+="$page: make $target is no target"$'\n'
-  done < <(grep -oE '`make( -[a-zA-Z0-9]+)* [a-z][a-z-]*' "$page" | awk '{ print $NF }' | sort -u)
+  done < <(grep -oE '`make( -[a-zA-Z0-9]+)* [a-z][a-z0-9-]*' "$page" | awk '{ print $NF }' | sort -u)
 done
 verdict docs-targets "${findings%$'\n'}"
 
