@@ -51,10 +51,10 @@ static bool can_tell(const struct qd_work *k)
 
 bool qd_works_save(struct qd_works *w, uint64_t epoch, struct qd_record *record)
 {
-	const uint32_t count = w->count < QD_GROUPS_MAX ? w->count : QD_GROUPS_MAX;
+	bool complete = w->count <= QD_GROUPS_MAX;
+	const uint32_t count = complete ? w->count : QD_GROUPS_MAX;
 	const bool all = epoch != record->epoch || count != record->count;
 	bool changed = all || record->lease.begin_stop.ns != w->lease.begin_stop.ns;
-	bool complete = count == w->count;
 	for (uint32_t i = 0; i < count; i++) {
 		struct qd_work *k = w->list[i];
 		complete = complete && can_tell(k);
