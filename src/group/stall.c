@@ -33,7 +33,7 @@ void qd_stall_drop(struct qd_stall *s, uint64_t who)
 static void answered(struct qd_stall *s, uint64_t who, struct qd_mono begun, struct qd_mono now)
 {
 	/* One that was killed may be reaped only after those that have outlasted the stall. */
-	const struct qd_mono from = qd_mono_max(s->unanswered[1].since, begun);
+	const struct qd_mono from = s->unanswered[1].since;
 	if (s->unanswered[1].who != 0 && qd_mono_reached(now, qd_mono_add(from, qd_span_ms(LEAST_MS)))) {
 		s->from = from;
 		s->until = now;
@@ -54,8 +54,11 @@ static bool excuses(const struct qd_stall *s, struct qd_mono begun, struct qd_sp
 {
 	if (!QD_RULE(GROUP_STALL) || (repeats >= QD_STALL_REPEATS && QD_RULE(GROUP_STALL_ENDS)))
 		return false;
+	/* One that went on hanging long after others had their answers was not held by the node. */
+	const struct qd_mono last_part =
+		qd_mono_add(begun, (struct qd_span){limit.ns - limit.ns / PART_OF_LIMIT});
 	return (s->unanswered[1].who != 0 && has_cost(s->unanswered[1].since, now, begun, limit)) ||
-	       has_cost(s->from, s->until, begun, limit);
+	       (qd_mono_reached(s->until, last_part) && has_cost(s->from, s->until, begun, limit));
 }
 
 bool qd_stall_ended(struct qd_stall *s, uint64_t who, const struct qd_resource *r, struct qd_span limit,
