@@ -158,7 +158,7 @@ static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place 
 	const uint32_t least = kind_of(place)->elsewhere ? 0 : place->call.resource->rule.at_least;
 	t->found = least > 0 ? qd_room_count(place->rooms, place->room) : 0;
 	t->few = t->found < least;
-	if (place->call.online)
+	if (place->call.online && t->what == QD_DO_LOOK)
 		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
 	return t->few || t->excess.key != NULL ? QD_DID_BAD : QD_DID_GOOD;
 }
@@ -299,6 +299,13 @@ static bool begin(struct qd_task *t, const struct qd_task_place *place, struct q
 			t->watch = qd_room_watch(place->rooms, place->room);
 		t->lives = true;
 		done(t, count(t, place));
+		return false;
+	}
+	/* Before the agent, for which it may have left no room. */
+	if (t->what == QD_DO_CHECK && place->call.online)
+		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
+	if (t->excess.key != NULL) {
+		done(t, QD_DID_BAD);
 		return false;
 	}
 	if (kind->stays && t->what != QD_DO_START) {
