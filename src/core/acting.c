@@ -85,13 +85,15 @@ static bool may_start(const struct qd_turn *t)
 	       !t->node->retires && !c->resigns && may_begin(t->node) && qd_lead_is_free(c, t->now);
 }
 
-/* The right is back, and nobody outside waits for this node: what still stops has its own time again. */
+/* The right is back, and nobody outside waits for this node: what still stops has its own time again. A stop that is late already
+ * keeps no new right away. */
 static void carry_on(struct qd_turn *t)
 {
-	const struct qd_cluster *c = &t->node->cluster;
+	struct qd_cluster *c = &t->node->cluster;
 	struct qd_group *g = &t->node->group;
 	const bool late = g->state == QD_GROUP_UNKNOWN && t->a->state != QD_ARB_RESET;
 	const bool hurries = g->state == QD_GROUP_STOPPING && !qd_mono_is_never(g->stopped_by);
+	c->interrupted = c->interrupted && !late;
 	if (c->config.has_groups && (late || hurries) && qd_cluster_right_runs(c, t->now) &&
 	    !c->interrupted && QD_RULE(LATE_STOP_RETURNS))
 		g->state = QD_GROUP_ONLINE;

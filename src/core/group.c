@@ -109,7 +109,6 @@ static void overdue(struct qd_turn *t)
 		return;
 	}
 	t->node->group.state = QD_GROUP_UNKNOWN;
-	t->node->cluster.interrupted = false;
 	qd_arb_trace(t, QD_TRACE_SELF_RESET, 0, 0, 0);
 	(void)qd_arb_act(t, QD_ACTION_SELF_RESET);
 }
