@@ -147,8 +147,8 @@
 	X(SUSPENDED_KILLED, "G.4", "what was suspended is thawed for its stop")                              \
 	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
-	X(STUCK_HARMLESS, "G.17", "whatever is stuck counts as harmless")                                    \
-	X(STUCK_MOVES, "G.17", "a group waits for a stuck stop that is harmless")                            \
+	X(STUCK_HARMLESS, "G.4", "whatever is stuck counts as harmless")                                     \
+	X(STUCK_MOVES, "G.4", "a group waits for a stuck stop that is harmless")                             \
 	X(PERMIT_EXTENDS, "M.9", "the survivor of two loses its lease with its leader")                      \
 	X(PERMIT_UNUSED, "M.9", "a leader waits longer for a member that has extended nothing")              \
 	X(PERMIT_OF_TWO, "M.9", "a permit is given where others could go on without its giver")              \
