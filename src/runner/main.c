@@ -117,7 +117,8 @@ static void settle(struct program *p)
 	qd_feeder_look(&p->runner.feeder, qd_process_now());
 	if (p->runner.works.relieved) /* and its quorumd needs it */
 		qd_feeder_end(&p->runner.feeder);
-	if (qd_runner_is_over(&p->runner, &good) && sent && !must_wait_for_reset(p)) {
+	if (qd_runner_is_over(&p->runner, &good) && sent && !must_wait_for_reset(p) &&
+	    !qd_succession_inherits(&p->succession)) {
 		(void)sd_event_exit(p->event,
 				    good ? EXIT_SUCCESS : EXIT_FAILURE); /* fails only after an exit */
 		return;

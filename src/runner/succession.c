@@ -151,6 +151,10 @@ static void on_begin(void *context, struct qd_mono now)
 	s->epoch = s->other.epoch;
 	qd_works_restore(&s->runner->works, &s->other, now);
 	take_watchdog(s);
+	if (s->runner->works.ending) { /* its quorumd has ended meanwhile */
+		s->runner->works.ending = false;
+		qd_works_end(&s->runner->works, now);
+	}
 	qd_datagram_close(&s->received);
 	if (s->other.api_pid != 0) /* it has the ports */
 		qd_process_signal((pid_t)s->other.api_pid, SIGTERM, is_api, NULL);
@@ -248,7 +252,7 @@ static void look_spare(struct qd_succession *s, struct qd_mono now)
 static bool has_to_ask(const struct qd_succession *s)
 {
 	const struct qd_runner *r = s->runner;
-	if (!r->configured || r->alone || r->lost || r->config.claim[0] == '\0')
+	if (!r->configured || r->alone || r->works.ending || r->config.claim[0] == '\0')
 		return false;
 	return r->config.silence_limit.ns > 0 ? r->waits : !s->has_asked;
 }
@@ -271,6 +275,19 @@ static void ask(struct qd_succession *s, struct qd_mono now)
 				      .len_bytes = qd_record_encode(&s->other, s->bytes, sizeof s->bytes)};
 	if (!qd_datagram_send(s->peer, &p))
 		qd_close(&s->peer);
+}
+
+/* Its quorumd has ended. Either the runner before keeps the groups, or its record is here and they are this one's to stop. */
+static void withdraw(struct qd_succession *s)
+{
+	(void)shutdown(s->peer, SHUT_RD); /* fails only where that one has closed */
+	(void)receive(s);		  /* has_other tells */
+	qd_close(&s->peer);
+}
+
+bool qd_succession_inherits(const struct qd_succession *s)
+{
+	return s->has_other && !s->runner->works.alone && s->runner->works.count > 0;
 }
 
 static bool awaits_next(const struct qd_succession *s)
@@ -344,6 +361,8 @@ bool qd_succession_look(struct qd_succession *s, struct qd_mono now)
 		s->changed = true;
 	}
 	save(s, now);
+	if (r->works.ending && !r->works.alone && s->peer >= 0)
+		withdraw(s);
 	if (awaits_next(s) && (!r->adoptable || !qd_works_are_wanted(&r->works)))
 		stop_waiting(s, NULL, now);
 	if (awaits_next(s) && !s->said_lost)
@@ -366,6 +385,8 @@ struct qd_mono qd_succession_deadline(const struct qd_succession *s)
 	struct qd_mono at = settled_at(s);
 	if (has_to_ask(s) || awaits_next(s))
 		at = qd_mono_min(at, s->poll_at);
+	if (qd_succession_inherits(s))
+		at = qd_mono_min(at, s->runner->works.ask_at);
 	if (needs_spare(s))
 		at = qd_mono_min(at, s->spare_at);
 	return s->spare.pid != 0 ? qd_mono_min(at, s->spare.heartbeat_at) : at;

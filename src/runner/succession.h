@@ -48,6 +48,9 @@ bool qd_succession_exited(struct qd_succession *s, pid_t pid, int status, struct
 bool qd_succession_look(struct qd_succession *s, struct qd_mono now);
 struct qd_mono qd_succession_deadline(const struct qd_succession *s);
 
+/* The runner before has left it groups, which it has not begun to care for yet: it must not end. */
+bool qd_succession_inherits(const struct qd_succession *s);
+
 /* This process ends in order: nobody takes its place. */
 void qd_succession_end(struct qd_succession *s);
 

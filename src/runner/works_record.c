@@ -90,9 +90,13 @@ static void restore_task(struct qd_work *k, uint32_t i, const struct qd_record_g
 	qd_task_init(t);
 	t->token = g->token;
 	t->ran = g->token != 0 && (g->ladder.down >> i & 1) == 0;
+	qd_work_room(k, i, room);
+	/* A start of a disk that is still under way would take it from the next owner, while it counts as harmless. */
+	if (((g->ladder.online | g->ladder.down) >> i & 1) == 0 &&
+	    qd_table_resources(k->definition->table)[k->group->first + i].rule.suspend_by == QD_SUSPEND_FENCE)
+		qd_room_kill(&k->place->rooms, room, 0);
 	if ((g->ladder.online >> i & 1) == 0)
 		return;
-	qd_work_room(k, i, room);
 	t->watch = qd_room_watch(&k->place->rooms, room);
 	t->lives = !qd_room_is_empty(&k->place->rooms, room);
 }
