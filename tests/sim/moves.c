@@ -35,6 +35,9 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
 	    !right->held || right->leaves || right->out)
 		return;
+	/* The runner before has handed it on late, and a view in between may have given it away. */
+	if (m->works.list[group].offered != 0 && m->works.list[group].breaks != right->breaks)
+		return;
 	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id))
 		sim_fail(s, "G6: node %u stops group %" PRIu32 " without a reason", m->node_id, group);
 }
