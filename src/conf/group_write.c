@@ -269,15 +269,29 @@ static bool add_mode(struct qd_yaml *y, const struct qd_table_group *g)
 	return g->farm == 0;
 }
 
+/* A value that is left out where it is empty. True: it is. */
+static bool add_optional(struct qd_yaml *y, const struct place *p, enum qd_group_key key,
+			 void (*add)(struct qd_yaml *, const struct place *, enum qd_group_key))
+{
+	const size_t before = y->at;
+	add(y, p, key);
+	return y->at == before;
+}
+
+static bool add_owners(struct qd_yaml *y, const struct place *p)
+{
+	add_nodes(y, p, QD_KEY_OWNERS);
+	return p->group->owners == qd_set_all();
+}
+
 /* The value of a key but `resources` and `parameters`. True: it need not be written. */
 static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
-	const size_t before = y->at;
 	switch (key) {
 	case QD_KEY_OWNERS:
+		return add_owners(y, p);
 	case QD_KEY_PREFERRED:
-		add_nodes(y, p, key);
-		return key == QD_KEY_OWNERS ? p->group->owners == qd_set_all() : y->at == before;
+		return add_optional(y, p, key, add_nodes);
 	case QD_KEY_MODE:
 		return add_mode(y, p->group);
 	case QD_KEY_RANDOM_SEED:
@@ -292,8 +306,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_APART:
 	case QD_KEY_TOGETHER:
 	case QD_KEY_AFTER:
-		add_relation(y, p, key);
-		return y->at == before;
+		return add_optional(y, p, key, add_relation);
 	case QD_KEY_MAINTENANCE:
 		return add_maintenance(y, p);
 	case QD_KEY_FAILOVER_THRESHOLD:
@@ -312,8 +325,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_TYPE:
 	case QD_KEY_SCRIPT:
 	case QD_KEY_COMMAND:
-		add_agent(y, p, key);
-		return y->at == before;
+		return add_optional(y, p, key, add_agent);
 	case QD_KEY_RESOURCES:
 	case QD_KEY_PARAMETERS:
 		return true;

@@ -51,8 +51,11 @@ void qd_ladder_probed(struct qd_ladder *l, uint32_t objections, struct qd_mono n
 	struct qd_blame *b = &l->blame;
 	if (qd_ladder_is(l) != QD_GROUP_IS_FAILED)
 		return;
-	b->objections = objections > b->objections ? objections : b->objections;
-	if (objections == b->objections || l->wanted || !qd_mono_reached(now, b->lift_at))
+	if (objections >= b->objections) {
+		b->objections = objections;
+		return;
+	}
+	if (l->wanted || !qd_mono_reached(now, b->lift_at))
 		return;
 	if (qd_mono_reached(now, qd_mono_add(b->lift_at, qd_span_ms(FORGET_MS))))
 		b->lifts = 0;

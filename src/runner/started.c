@@ -34,7 +34,8 @@ bool qd_started_is_noted(const struct qd_started *s)
 
 void qd_started_forget(const struct qd_started *s)
 {
+	if (s->state_dir[0] == '\0')
+		return;
 	char path[PATH_MAX];
-	if (s->state_dir[0] != '\0')
-		(void)unlink(path_of(s, s->group, path)); /* one that stays costs a check at the next start */
+	(void)unlink(path_of(s, s->group, path)); /* one that stays costs a check at the next start */
 }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # PostgreSQL on a shared disk.
 # Every node: apt install postgresql resource-agents; systemctl disable --now postgresql; mkdir /srv/payroll; the same number for
-# the user postgres.
+# the user postgres. A second PostgreSQL that may come to run beside this one needs a user of its own.
 # The 15 in the paths is the version of Debian 12; Debian 13 has 17.
 # Once, on one node: mkfs.ext4 -L payroll on the disk, and while it is mounted on /srv/payroll:
 #   install -d -o postgres -g postgres /srv/payroll/main

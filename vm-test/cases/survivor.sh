@@ -32,6 +32,12 @@ all_are_home() {
   done
 }
 
+# As another user: PostgreSQL takes any process of its own user for the one that an old postmaster.pid names.
+install -D /dev/stdin "$VM_RUN/overlay/install/usr/local/bin/orders" <<'END'
+#!/bin/sh
+[ "$(stat -c %U /srv/orders/pg)" = nobody ] || chown -R nobody /srv/orders/pg
+exec setpriv --reuid=nobody --regid=nogroup --clear-groups /usr/lib/postgresql/15/bin/postgres -D /srv/orders/pg -p 5433 -k /tmp
+END
 image_prepare
 mkdir "$VM_RUN/store"
 cp --sparse=always "$IMAGE_DATA" "$VM_RUN/store/lun3"
@@ -42,8 +48,7 @@ pg_begin "  orders:
       files: {type: 'ocf:quorumd:filesystem', needs: disk, parameters: {device: $second, directory: /srv/orders, make_directory: 'true'}}
       address: {type: 'ocf:quorumd:address', parameters: {ip: 10.77.0.101}}
       database:
-        command: /usr/bin/setpriv --reuid=postgres --regid=postgres --init-groups
-          /usr/lib/postgresql/15/bin/postgres -D /srv/orders/pg -p 5433
+        command: /usr/local/bin/orders
         stop_signal: INT
         check_tcp: 127.0.0.1:5433
         needs: files

@@ -7,11 +7,11 @@
 . "$VM_HERE/series.sh"
 pg_model=node_majority pg_nodes+=(node3) pg_boot=(watchdog=softdog)
 
-# ms_between NODE FIRST SECOND: from the last line of its log with one text to the last one with the other
+# ms_between NODE FIRST SECOND: from the last line of its console with one text to the last one with the other
 ms_between() {
   local text times=()
   for text in "$2" "$3"; do
-    times+=("$(date +%s%3N -d "$(guest_exec "$1" "grep -- '$text' /tmp/quorumd.log | tail -n 1" | cut -d' ' -f1)")")
+    times+=("$(grep -a -- "$text" "$VM_RUN/$1.log" | tail -n 1 | grep -aoE '[0-9]{10}\.[0-9]{3}' | head -n 1 | tr -d .)")
   done
   echo $((times[1] - times[0]))
 }
