@@ -80,6 +80,24 @@ static void a_stop_kills_first(void)
 	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
+static void a_stop_lets_it_finish(void)
+{
+	begin_suspendable();
+	call(qd_ladder_suspend);
+	call(qd_ladder_stop);
+	UNIT_TEXT(w.log, "");
+	answer(ADDRESS, QD_DID_GOOD);
+	answer(SERVICE, QD_DID_GOOD);
+	UNIT_TEXT(w.log, "end2 end3 stop3");
+	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
+
+	begin_suspendable();
+	call(qd_ladder_suspend);
+	call(qd_ladder_stop);
+	call(qd_ladder_hurry);
+	UNIT_OK(strstr(w.log, "end3") != NULL);
+}
+
 static void a_check_gives_way(void)
 {
 	begin_suspendable();
@@ -215,6 +233,7 @@ static const struct unit_test TESTS[] = {
 	{"it resumes in the order of its start", resumes_in_order},
 	{"what needs a disk that has another key is killed, not thawed", no_thaw_without_the_disk},
 	{"a stop kills what is suspended, and no resume undoes it", a_stop_kills_first},
+	{"a stop lets a suspension finish, while there is time", a_stop_lets_it_finish},
 	{"a check that is under way gives way, and is no failure", a_check_gives_way},
 	{"one resource that cannot be suspended stops the group; only the disks take their time",
 	 a_script_stops_the_group},

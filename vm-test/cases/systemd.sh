@@ -8,6 +8,8 @@
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=120
 pg_boot=(watchdog=softdog systemd=yes net.ifnames=0 systemd.unit=basic.target systemd.wants=vm-shell.service)
+# An emulated processor needs 5 s to start quorumd again. At the default times the others have gone on by then.
+RENEW=6s heartbeat='heartbeat: {same_subnet_delay: 2s, same_subnet_threshold: 5}'
 units=$VM_RUN/overlay/install/etc/systemd/system
 
 pg_quorumd() { guest_exec "$1" 'systemctl start dbus quorumd' >/dev/null; }
@@ -21,7 +23,8 @@ sed 's|@SBINDIR@|/usr/local/sbin|' "$VM_TREE/tools/dist/quorumd.service.in" >"$u
 printf '%s\n' '[Service]' StandardError=append:/tmp/quorumd.log >"$units/quorumd.service.d/log.conf"
 printf '%s\n' '[Service]' "ExecStart=/bin/sh -c 'trap \"touch /run/signalled; exit\" TERM; sleep infinity & wait'" >"$units/clock.service"
 pg_begin "      clock: {type: 'systemd:clock', needs: address}
-watchdog: required"
+watchdog: required
+$heartbeat"
 server=$(pg_server node1) clock=$(guest_exec node1 "systemctl show --value -p MainPID clock")
 
 series_begin systemd killed gap
@@ -33,7 +36,7 @@ for round in $series; do
     pid=$(guest_exec node1 "pgrep -nx $program")
     guest_exec node1 "kill -KILL $pid"
     need "$program is killed, and comes back" 60 has_returned node1 $program "$pid"
-    wait_until 15 pg_is_over $((begun + 10000)) # the lease that it had
+    wait_until 25 pg_is_over $((begun + 20000)) # the lease that it had
     gap=$(pg_longest_gap "$VM_RUN/rows" "$cut")
     check "it is the same PostgreSQL" test "$(pg_server node1)" = "$server"
     check "and the same process of the unit" unit_has node1 MainPID "$clock"
