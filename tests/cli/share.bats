@@ -35,11 +35,11 @@ nodes:
   alpha: {id: 1, addresses: [10.99.0.1]}
   beta: {id: 2, addresses: [10.99.0.2]}
 heartbeat:
-  same_subnet_delay: 100ms
+  same_subnet_delay: ${SHARE_HEARTBEAT:-100ms}
 witness:
   share: $SHARE
 times:
-  renew: 500ms
+  renew: ${SHARE_RENEW:-500ms}
 state_dir: $BATS_TEST_TMPDIR/n$n/state
 run_dir: $BATS_TEST_TMPDIR/n$n/run
 api:
@@ -130,11 +130,10 @@ in_log() {
   for n in 1 2; do tgt_wait 30 sees $n 2; done
 }
 
-@test "a split: the one that holds the lock goes on, the other one stops and comes back" {
-  both_with_the_lock
-  nsenter --net="$(space 1)" ip link set wire down
+the_holder_goes_on() {
   tgt_wait 30 quorate_is "$OTHER" false
-  sees "$AT" 1
+  quorate_is "$AT" true
+  tgt_wait 30 sees "$AT" 1
   run ctl "$OTHER" why
   [ "$status" -eq 2 ]
   # for longer than any takeover takes: it stays with the holder
@@ -142,6 +141,26 @@ in_log() {
   tgt_wait 10 field_is "$OTHER" .witness.verdict held
   sees "$AT" 1
   quorate_is "$OTHER" false
+}
+
+@test "a split: the one that holds the lock goes on, the other one stops and comes back" {
+  both_with_the_lock
+  nsenter --net="$(space 1)" nft -f - <<'NFT'
+table inet split {
+  chain in { type filter hook input priority 0; iif wire drop; }
+  chain out { type filter hook output priority 0; oif wire drop; }
+}
+NFT
+  the_holder_goes_on
+  nsenter --net="$(space 1)" nft delete table inet split
+  for n in 1 2; do tgt_wait 30 sees $n 2; done
+}
+
+@test "a direct cable is pulled: the other one has no carrier either, and leaves the lock to its holder" {
+  SHARE_HEARTBEAT=400ms SHARE_RENEW=2s both_with_the_lock # the kernel tells of a lost carrier up to a second late
+  nsenter --net="$(space 1)" ip link set wire down
+  the_holder_goes_on
+  run ! grep 'the lease is over' "$BATS_TEST_TMPDIR/n$AT/log"
   nsenter --net="$(space 1)" ip link set wire up
   for n in 1 2; do tgt_wait 30 sees $n 2; done
 }

@@ -284,15 +284,12 @@ class Node:
 
     def power_off(self):
         """SIGKILL to all its processes; (when, how many)."""
-        pids = self.pids()
-        at = self.rig.now()
-        machine.signal_all(pids, signal.SIGKILL)
-        end = self.rig.now() + 20000
-        while self.pids() and self.rig.now() < end:
-            machine.signal_all(self.pids(), signal.SIGKILL)  # forked meanwhile
+        at, count = self.pause()  # else quorum-spare takes the place of a runner that is killed before it
+        machine.signal_all(self.paused, signal.SIGKILL)
         self.paused = []
+        self.process.stdin.close()  # the machine ends what a look at /proc has missed
         self.finish()
-        return at, len(pids)
+        return at, count
 
     def pause(self):
         at = self.rig.now()
