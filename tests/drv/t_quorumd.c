@@ -17,6 +17,7 @@ enum {
 	RENEW_MS = 500, /* the group's stop has 9/10 of it, on a machine that is busy with other things */
 	RSS_MAX_KIB = 12 * 1024,
 #endif
+	RELOADED_RENEW_MS = RENEW_MS * 4 / 5,
 	TAKEOVER_MS = RENEW_MS * 10 / 3,
 	START_MS = 1500, /* script, runner and a noisy machine on top of a bound */
 };
@@ -170,9 +171,9 @@ static void edit(const struct daemon_node *d, const char *sed)
 	CHECK(rig_run(argv) == 0);
 }
 
-static bool renews_every_400(struct daemon_node *d)
+static bool has_reloaded(struct daemon_node *d)
 {
-	return qd_span_to_ms(d->last.times.renew) == 400;
+	return qd_span_to_ms(d->last.times.renew) == RELOADED_RENEW_MS;
 }
 
 static bool until_said(const struct daemon_node *d, const char *text)
@@ -187,9 +188,11 @@ static void a_reload_takes_times_only(void)
 {
 	if (!begin())
 		return;
-	edit(&a, "s/renew: [0-9]*ms/renew: 400ms/");
+	char shorter[64];
+	(void)snprintf(shorter, sizeof shorter, "s/renew: [0-9]*ms/renew: %dms/", RELOADED_RENEW_MS);
+	edit(&a, shorter);
 	(void)kill(a.pid, SIGHUP);
-	CHECK(daemon_until(&a, renews_every_400, RIG_LIMIT_MS));
+	CHECK(daemon_until(&a, has_reloaded, RIG_LIMIT_MS));
 	edit(&a, "s/^cluster: pair/cluster: other/");
 	(void)kill(a.pid, SIGHUP);
 	CHECK(until_said(&a, "restart"));
