@@ -8,7 +8,7 @@ enum { SLOW_STOP_MS = 45000 };
 static void in_every_model(uint32_t nodes, void (*run)(struct vw *w, uint32_t variant), uint32_t variants)
 {
 	for (enum qd_model model = 0; model < QD_MODEL_COUNT; model++)
-		for (uint32_t i = 0; i < 2 * variants; i++) {
+		for (uint32_t i = 0; i < 2 * unit_runs(variants); i++) {
 			unit_case("%u nodes, %s, dynamic %u, variant %u", nodes, qd_model_name(model), i % 2,
 				  i / 2);
 			struct vw *w = vw_settled(nodes, model, i % 2 != 0);
