@@ -134,8 +134,7 @@ the_holder_goes_on() {
   tgt_wait 30 quorate_is "$OTHER" false
   quorate_is "$AT" true
   tgt_wait 30 sees "$AT" 1
-  run ctl "$OTHER" why
-  [ "$status" -eq 2 ]
+  run -2 ctl "$OTHER" why
   # for longer than any takeover takes: it stays with the holder
   tgt_wait 30 field_is "$OTHER" .witness.record.holder "$AT"
   tgt_wait 10 field_is "$OTHER" .witness.verdict held
