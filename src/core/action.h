@@ -85,6 +85,7 @@ struct qd_action {
 			uint64_t token; /* number of the start */
 			bool early;	/* only of what is behind its disks */
 			bool pause;	/* it is only resumed, or suspended */
+			bool evict;	/* HALT: it has lost its disks */
 		} run;
 	} u;
 };

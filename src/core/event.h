@@ -64,14 +64,16 @@ struct qd_event {
 			uint64_t turn; /* of the order that it answers; 0: none */
 		} group;
 		struct {
-			uint32_t group; /* id */
-			uint32_t is;	/* enum qd_group_is */
-			uint32_t pause; /* enum qd_group_pause */
-			bool harmless;	/* another node may start it */
-			bool abandoned; /* and need not wait for its stop */
-			uint64_t turn;	/* the newest order about it that the runner has obeyed; 0: none */
-			uint64_t token; /* of an earlier quorumd's start, */
-			uint64_t epoch; /* and of the last lease that it ran by; 0: it was not taken over */
+			uint32_t group;	 /* id */
+			uint32_t is;	 /* enum qd_group_is */
+			uint32_t pause;	 /* enum qd_group_pause */
+			bool harmless;	 /* another node may start it */
+			bool abandoned;	 /* and need not wait for its stop */
+			bool evicted;	 /* it is on its way down by such an order */
+			uint32_t access; /* enum qd_disk_access */
+			uint64_t turn;	 /* the newest order about it that the runner has obeyed; 0: none */
+			uint64_t token;	 /* of an earlier quorumd's start, */
+			uint64_t epoch;	 /* and of the last lease that it ran by; 0: it was not taken over */
 		} group_is;
 		struct {
 			uint32_t group; /* id */

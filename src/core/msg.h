@@ -161,9 +161,12 @@ struct qd_change {
 struct qd_group_word {
 	uint64_t token; /* number of the decision; SAID: of the newest one that the member has taken */
 	uint32_t group; /* id: qd_group_id() of its name */
-	uint8_t node;	/* PLAN: it belongs there; 0: nowhere. SAID: 0 */
-	uint8_t is;	/* enum qd_group_is, there or at the member's */
-	uint8_t why;	/* enum qd_group_why */
+	union {
+		uint8_t node;	/* PLAN: it belongs there; 0: nowhere */
+		uint8_t access; /* SAID: enum qd_disk_access */
+	};
+	uint8_t is;  /* enum qd_group_is, there or at the member's */
+	uint8_t why; /* enum qd_group_why */
 };
 
 struct qd_words {

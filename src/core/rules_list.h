@@ -148,6 +148,12 @@
 	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
 	X(STUCK_HARMLESS, "G.4", "whatever is stuck counts as harmless")                                     \
+	X(EVICTS, "G.19", "a group stays on a node that has lost its disks")                                 \
+	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \
+	X(EVICT_HARMLESS, "G.19", "an evicted group goes on elsewhere before it is harmless")                \
+	X(PROBE_STEADY, "G.19", "the first answer of a disk counts as steady access")                        \
+	X(PROBE_FRESH, "G.19", "what the prober said last counts for ever")                                  \
+	X(DISKS_EXCUSE, "G.19", "a service is blamed for a check that waits for its disks")                  \
 	X(STUCK_MOVES, "G.4", "a group waits for a stuck stop that is harmless")                             \
 	X(PERMIT_EXTENDS, "M.9", "the survivor of two loses its lease with its leader")                      \
 	X(PERMIT_UNUSED, "M.9", "a leader waits longer for a member that has extended nothing")              \

@@ -181,7 +181,7 @@ static void order(struct qd_shell_groups *g, struct qd_action *a)
 	const bool run = a->kind == QD_ACTION_RUN;
 	const struct qd_order o = {
 		.kind = a->u.run.pause	 ? (run ? QD_ORDER_GROUP_RESUME : QD_ORDER_GROUP_SUSPEND)
-			: !run		 ? QD_ORDER_GROUP_STOP
+			: !run		 ? (a->u.run.evict ? QD_ORDER_GROUP_EVICT : QD_ORDER_GROUP_STOP)
 			: a->u.run.early ? QD_ORDER_GROUP_RECOVER
 					 : QD_ORDER_GROUP_START,
 		.group = a->u.run.group,
@@ -195,7 +195,8 @@ static void order(struct qd_shell_groups *g, struct qd_action *a)
 		say(g, QD_LEVEL_NOTICE, "group %s: %s here, token %" PRIu64, name_of(g, o.group),
 		    a->u.run.early ? "its disks are recovered" : "started", o.epoch);
 	else
-		say(g, QD_LEVEL_NOTICE, "group %s: stopped here", name_of(g, o.group));
+		say(g, QD_LEVEL_NOTICE, "group %s: %s here", name_of(g, o.group),
+		    a->u.run.evict ? "evicted" : "stopped");
 	qd_runner_order(g->config.runner, &o);
 	a->kind = QD_ACTION_NONE;
 }
@@ -298,6 +299,8 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 	ev->u.group_is.pause = (uint32_t)r->pause;
 	ev->u.group_is.harmless = r->harmless;
 	ev->u.group_is.abandoned = r->abandoned;
+	ev->u.group_is.evicted = r->evicted;
+	ev->u.group_is.access = (uint32_t)r->access;
 	ev->u.group_is.turn = m->turn;
 	ev->u.group_is.token = r->token;
 	ev->u.group_is.epoch = r->epoch;

@@ -37,6 +37,28 @@ static bool wwid_of(const char *name, char wwid[QD_DISK_WWID_MAX])
 	return read_line(file, wwid, QD_DISK_WWID_MAX);
 }
 
+bool qd_disk_is_path(const char *name, const char *wwid)
+{
+	char found[QD_DISK_WWID_MAX];
+	return wwid_of(name, found) && strcmp(found, wwid) == 0;
+}
+
+uint64_t qd_disk_completions(const char *name)
+{
+	enum { READS = 0, WRITES = 4 }; /* fields, by the kernel's Documentation/block/stat.rst */
+	char file[QD_DISK_NAME_MAX + 32], text[256];
+	char *at = text;
+	uint64_t sum = 0;
+	(void)snprintf(file, sizeof(file), "/sys/block/%.*s/stat", QD_DISK_NAME_MAX, name);
+	if (!read_line(file, text, sizeof(text)))
+		return 0;
+	for (uint32_t field = 0; field <= WRITES; field++) {
+		const uint64_t value = strtoull(at, &at, 10);
+		sum += field == READS || field == WRITES ? value : 0;
+	}
+	return sum;
+}
+
 bool qd_disk_path_runs(const char *name)
 {
 	char file[QD_DISK_NAME_MAX + 32], state[32];

@@ -29,6 +29,11 @@ void qd_disk_file(const char *name, char file[QD_DISK_NAME_MAX + 8]);
 /* By a file below /dev, or by its wwid as the kernel, udev or multipath write it. False: why. */
 bool qd_disk_find(const char *given, struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
 
+/* That block device is a path to the disk with this wwid. */
+bool qd_disk_is_path(const char *name, const char *wwid);
+/* Reads and writes that it has completed, good or not; 0: that is not known. */
+uint64_t qd_disk_completions(const char *name);
+
 /* The kernel does not know that this path is lost. */
 bool qd_disk_path_runs(const char *name);
 

@@ -3,6 +3,7 @@
  * name fence_quorumd it is the fence agent. */
 #include "disk/agent.h"
 #include "disk/fence.h"
+#include "disk/probe.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -109,6 +110,8 @@ int main(int argc, char **argv)
 	const char *action = argc == 2 ? argv[1] : "";
 	if (strcmp(program_invocation_short_name, "fence_quorumd") == 0)
 		return qd_fence_main(argc, argv);
+	if (argc >= 2 && strcmp(argv[1], "probe") == 0)
+		return qd_probe_main(argc - 2, argv + 2);
 	if (strcmp(action, "meta-data") == 0)
 		return fputs(META_DATA, stdout) >= 0 && fflush(stdout) == 0 ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
 	for (size_t i = 0; i < sizeof(ACTIONS) / sizeof(ACTIONS[0]); i++)
@@ -119,6 +122,7 @@ int main(int argc, char **argv)
 		}
 	const bool asked = strcmp(action, "--help") == 0 || strcmp(action, "usage") == 0;
 	(void)fputs("usage: quorum-disk start | stop | monitor | validate-all | meta-data\n"
+		    "       quorum-disk probe MILLISECONDS DISK...\n"
 		    "The OCF agent ocf:quorumd:disk; quorumd or Pacemaker starts it. See quorum-disk(8).\n",
 		    asked ? stdout : stderr);
 	return asked ? QD_OCF_SUCCESS : QD_OCF_UNIMPLEMENTED;

@@ -163,7 +163,8 @@ struct qd_msg *qd_groups_say(struct qd_groups_turn *t, enum qd_msg_kind kind, ui
 void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
 {
 	struct qd_group_slot *s = qd_groups_find(t->g, ev->u.group_is.group);
-	if (s == NULL || ev->u.group_is.is >= QD_GROUP_IS_COUNT || ev->u.group_is.pause >= QD_PAUSE_COUNT)
+	if (s == NULL || ev->u.group_is.is >= QD_GROUP_IS_COUNT || ev->u.group_is.pause >= QD_PAUSE_COUNT ||
+	    ev->u.group_is.access >= QD_ACCESS_COUNT)
 		return;
 	qd_here_pause(t, s, ev);
 	qd_here_is(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);

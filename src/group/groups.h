@@ -7,6 +7,7 @@
 
 #include "core/node.h"
 #include "core/right.h"
+#include "group/disk_access.h"
 #include "group/motive.h"
 #include "group/table.h"
 
@@ -64,6 +65,8 @@ struct qd_group_lead {
 	uint64_t waits;	   /* it is started in part there, and goes on by a new decision */
 	uint64_t forgiven; /* an operator has reset that; it holds until they are named again */
 	uint64_t rues;	   /* members whose last word was that they gave it up */
+	uint64_t reads;	   /* members whose access to its data disks is steady */
+	uint64_t lost;	   /* and those that have lost them */
 	uint64_t unaware; /* members that have not answered the last decision, which a person has asked for */
 	uint64_t claim;	  /* the highest token under which a member runs it ... */
 	uint32_t claimer; /* ... and which one */
@@ -142,18 +145,21 @@ struct qd_group_slot {
 	uint64_t sure;	/* epoch under which it was told last where the group belongs */
 	/* at this node */
 	enum qd_group_is is;
-	uint64_t token;		   /* of the newest decision that was taken */
-	bool mine;		   /* it named this node */
-	bool early;		   /* for what is behind its disks alone */
-	bool ordered;		   /* the runner was told to run it */
-	uint64_t turn;		   /* of that order */
-	enum qd_group_pause pause; /* by that order, or by the runner's word since */
-	bool harmless;		   /* by the runner's word: another node may start it */
-	bool abandoned;		   /* the same: it is stuck, and nobody has to wait for that */
-	uint64_t breaks;	   /* of the right, when it was named */
-	struct qd_mono halted_at;  /* while it was online, and it is not harmless yet; 0 */
-	struct qd_span stop_took;  /* from there until it was, the last time; for people */
-	bool offered;		   /* an earlier quorumd has started it; for the log, which clears it */
+	uint64_t token;		    /* of the newest decision that was taken */
+	bool mine;		    /* it named this node */
+	bool early;		    /* for what is behind its disks alone */
+	bool ordered;		    /* the runner was told to run it */
+	uint64_t turn;		    /* of that order */
+	enum qd_group_pause pause;  /* by that order, or by the runner's word since */
+	bool harmless;		    /* by the runner's word: another node may start it */
+	bool abandoned;		    /* the same: it is stuck, and nobody has to wait for that */
+	enum qd_disk_access access; /* the same */
+	bool to_evict;		    /* by the leader's last word */
+	bool evicted;		    /* the runner was told so, and has not said otherwise since */
+	uint64_t breaks;	    /* of the right, when it was named */
+	struct qd_mono halted_at;   /* while it was online, and it is not harmless yet; 0 */
+	struct qd_span stop_took;   /* from there until it was, the last time; for people */
+	bool offered;		    /* an earlier quorumd has started it; for the log, which clears it */
 	struct qd_mono barred_until;
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */

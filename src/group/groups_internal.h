@@ -20,6 +20,7 @@ struct qd_groups_turn {
 enum qd_group_news {
 	QD_NEWS_FORGIVEN = QD_WHY_GAVE_UP, /* that member may have it again */
 	QD_NEWS_BY_HAND = QD_WHY_LEAVES,   /* it stays there, whoever has come before */
+	QD_NEWS_EVICTED = QD_WHY_OUT, /* only to a member that has said QD_ACCESS_LOST, and so knows it */
 };
 
 static inline bool qd_group_may_run(enum qd_group_is is)
@@ -101,6 +102,15 @@ void qd_ban_named(struct qd_group_slot *s, uint32_t node);
 void qd_ban_heard(struct qd_group_slot *s, uint64_t token);
 /* That member says that nothing of it has failed there. */
 void qd_ban_lifted(struct qd_group_slot *s, uint32_t node);
+
+/* --- evict.c: nodes that have lost its data disks */
+void qd_evict_said(struct qd_group_lead *l, uint64_t member, enum qd_disk_access access);
+/* Of the nodes that may have it: without those, if one of the others reads the disks. */
+uint64_t qd_evict_filter(const struct qd_group_lead *l, uint64_t may);
+/* The leader: that node is not to try an orderly stop. */
+bool qd_evict_is_decided(const struct qd_group_lead *l, uint32_t node);
+/* A member: its runner has to be told. */
+bool qd_evict_is_due(const struct qd_group_slot *s);
 
 /* --- relate.c: groups among each other */
 /* Each relation is known to both sides, and who goes first. */

@@ -16,6 +16,8 @@ static bool order(struct qd_groups_turn *t, struct qd_group_slot *s, bool run, b
 	a->u.run.token = s->token;
 	a->u.run.early = s->early;
 	a->u.run.pause = pause;
+	a->u.run.evict = !run && !pause && s->to_evict && s->access == QD_ACCESS_LOST;
+	s->evicted = a->u.run.evict;
 	s->harmless = s->harmless && !run;
 	return true;
 }
@@ -49,7 +51,7 @@ static bool pause_is_due(const struct qd_groups *g, const struct qd_group_slot *
 
 bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return (s->ordered != s->mine || pause_is_due(g, s)) && !qd_here_keeps(g, s);
+	return (s->ordered != s->mine || pause_is_due(g, s) || qd_evict_is_due(s)) && !qd_here_keeps(g, s);
 }
 
 static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
@@ -69,7 +71,7 @@ static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 		s->mine = false;
 	if (pause_is_due(t->g, s) && order(t, s, r->held, true))
 		s->pause = r->held ? QD_PAUSE_RESUMES : QD_PAUSE_SUSPENDED;
-	if (s->mine != s->ordered || (s->again && (r->held || !s->mine)))
+	if (s->mine != s->ordered || (s->again && (r->held || !s->mine)) || qd_evict_is_due(s))
 		tell_runner(t, s, s->mine);
 }
 
@@ -115,8 +117,11 @@ void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const stru
 {
 	const enum qd_group_is is = (enum qd_group_is)ev->u.group_is.is;
 	const enum qd_group_pause pause = (enum qd_group_pause)ev->u.group_is.pause;
+	s->told = s->told && s->access == (enum qd_disk_access)ev->u.group_is.access;
+	s->access = (enum qd_disk_access)ev->u.group_is.access;
 	if (ev->u.group_is.turn < s->turn)
 		return;
+	s->evicted = ev->u.group_is.evicted;
 	s->told = s->told && s->pause == pause && s->abandoned == ev->u.group_is.abandoned;
 	s->harmless = ev->u.group_is.harmless;
 	s->abandoned = ev->u.group_is.abandoned;
@@ -161,7 +166,8 @@ static bool is_abandoned(const struct qd_groups *g, const struct qd_group_slot *
 
 struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s)
 {
-	struct qd_group_word word = {.group = s->id, .token = s->token, .is = (uint8_t)s->is};
+	struct qd_group_word word = {
+		.group = s->id, .token = s->token, .is = (uint8_t)s->is, .access = (uint8_t)s->access};
 	const bool keeps = qd_here_keeps(t->g, s);
 	/* What the runner has not heard yet is as good as begun. */
 	if (!keeps && s->mine && !s->ordered)
@@ -196,6 +202,9 @@ static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint
 	const bool of_this_view = s->token > qd_epoch_counter(epoch) << 6;
 	const uint8_t why = s->shown.node == word->node ? s->shown.why : (uint8_t)QD_WHY_NONE;
 	s->shown = *word;
+	s->to_evict = word->why == QD_NEWS_EVICTED && word->token >= s->token;
+	if (word->why == QD_NEWS_EVICTED)
+		s->shown.why = QD_WHY_MOVES;
 	if (word->why != QD_NEWS_FORGIVEN && word->why != QD_NEWS_BY_HAND)
 		return;
 	s->shown.why = why;

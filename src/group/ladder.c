@@ -142,7 +142,8 @@ static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	if (r->killed)
 		r->state = QD_RESOURCE_STUCK; /* tried again and again, with its whole time */
 	const struct qd_span least = r->killed ? rule->stop_timeout : qd_span_ms(QD_KILLING_MS);
-	r->lingers = !l->hurried && rule->terminate_timeout.ns > qd_span_ms(QD_KILLING_MS).ns &&
+	r->lingers = !l->hurried && !l->evicted &&
+		     rule->terminate_timeout.ns > qd_span_ms(QD_KILLING_MS).ns &&
 		     rule->terminate_timeout.ns > least.ns;
 	r->stop_by = qd_mono_add(now, r->lingers ? rule->terminate_timeout : least);
 	r->killed = true;
@@ -161,7 +162,8 @@ static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		qd_ladder_ask(l, i, QD_DO_END, now);
 	}
 	/* The lease does not wait for a forced stop: that is killed like any other, and has a second again. */
-	const bool hurried = l->hurried && !is_fenced(l, i);
+	const bool hurried =
+		l->hurried ? !is_fenced(l, i) : l->evicted && l->rules[i].suspend_by == QD_SUSPEND_FREEZE;
 	if (hurried && r->lingers)
 		r->killed = false;
 	if (hurried && !r->killed)
@@ -201,10 +203,12 @@ static bool think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		break;
 	case QD_RESOURCE_STARTING:
 	case QD_RESOURCE_ONLINE:
-		if (!is_wanted(l, i) && !l->suspended)
+		if (is_wanted(l, i) || l->suspended) {
+			if (r->state == QD_RESOURCE_ONLINE)
+				think_online(l, i, now);
+		} else if (!qd_suspension_evict(l, i, now)) {
 			begin_stopping(l, i);
-		else if (r->state == QD_RESOURCE_ONLINE)
-			think_online(l, i, now);
+		}
 		break;
 	case QD_RESOURCE_STOPPING:
 	case QD_RESOURCE_STUCK:
@@ -246,8 +250,8 @@ void qd_ladder_think(struct qd_ladder *l, struct qd_mono now)
 		wait_for_looks(l, now);
 	while (changed) {
 		changed = false;
-		if (l->hurried && all_are_down(l))
-			l->hurried = false;
+		if ((l->hurried || l->evicted) && all_are_down(l))
+			l->hurried = l->evicted = false;
 		for (uint32_t i = 0; i < l->count; i++)
 			changed = think(l, i, now) || changed;
 	}
@@ -482,7 +486,8 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 		if (did != QD_DID_GOOD || ended)
 			r->check_at = now;
 	} else if (r->state == QD_RESOURCE_ONLINE) {
-		if (!qd_ladder_repeats(r, mishap, now) && !checked(l, resource, did, ended, now))
+		if (!qd_ladder_repeats(r, ended && did == QD_DID_GOOD ? QD_DID_BAD : did, mishap, now) &&
+		    !checked(l, resource, did, ended, now))
 			fail(l, resource, reaction, now);
 	} else if (what == QD_DO_CHECK && r->verify) {
 		proved(l, resource, ended ? QD_DID_BAD : did, now);

@@ -159,7 +159,7 @@ struct qd_resource {
 	bool waits;	  /* for what no node can change: started again and again, which is no failure */
 	uint32_t slow;	  /* checks in a row that took too long */
 	uint32_t repeats; /* checks in a row that the node did not get done */
-	struct qd_mono witnessed; /* busy_by of the last check for which others were checked early */
+	struct qd_mono compared; /* busy_by of the last check for which others were checked early */
 	uint32_t failure_count;
 	struct qd_mono failures[QD_RESTARTS_MAX + 1]; /* the newest last */
 	struct qd_mono busy_by;			      /* what is under way takes too long from here on */
@@ -222,6 +222,7 @@ struct qd_ladder {
 	bool hurried;	/* until all is down, nobody is asked politely, and nothing starts */
 	bool given_up;	/* here: `culprit` failed too often */
 	bool suspended; /* what is online is held harmless: nothing is started, stopped or checked */
+	bool evicted;	/* until all is down: it has lost its disks, and cannot stop in order */
 	struct qd_mono suspended_until;
 	uint32_t culprit;
 	struct qd_blame blame;
@@ -271,6 +272,8 @@ void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now);
 void qd_ladder_suspend(struct qd_ladder *l, struct qd_mono now);
 /* There is a lease again, and nobody else was given the group. One that was stopped meanwhile stays so. */
 void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now);
+/* Its disks are lost, and another node is to have it. What can be suspended is, and is then killed; the rest is stopped. */
+void qd_ladder_evict(struct qd_ladder *l, struct qd_mono now);
 /* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. What is behind a
  * fenced disk keeps its own time. */
 void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now);
@@ -298,7 +301,7 @@ struct qd_mono qd_ladder_deadline(const struct qd_ladder *l);
 enum qd_group_is qd_ladder_is(const struct qd_ladder *l);
 /* Another node may start the group, and that stays so until it is started or resumed here. */
 bool qd_ladder_is_harmless(const struct qd_ladder *l);
-/* It is stuck and harmless, and all was tried that can be: nobody has to wait for it. */
+/* It is harmless, and evicted, or stuck after all was tried that can be: nobody has to wait for it. */
 bool qd_ladder_is_abandoned(const struct qd_ladder *l);
 enum qd_group_pause qd_ladder_pause(const struct qd_ladder *l);
 

@@ -16,9 +16,11 @@ enum qd_reaction qd_ladder_reaction(const struct qd_resource_rule *rule, struct 
 	return moves && mishap.lasting && QD_RULE(GROUP_ONE_ATTEMPT) ? QD_REACT_MOVE : ruled;
 }
 
-bool qd_ladder_repeats(struct qd_resource *r, struct qd_mishap mishap, struct qd_mono now)
+bool qd_ladder_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_mishap mishap,
+		       struct qd_mono now)
 {
-	const bool repeats = mishap.blameless && r->repeats < REPEATS_MAX;
+	const bool unanswered = did == QD_DID_BAD && mishap.starved && QD_RULE(DISKS_EXCUSE);
+	const bool repeats = (mishap.blameless || unanswered) && r->repeats < REPEATS_MAX;
 	r->repeats = repeats ? r->repeats + 1 : 0;
 	if (repeats)
 		r->check_at = r->look_at = qd_mono_add(now, qd_span_ms(REPEAT_MS));

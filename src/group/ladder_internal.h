@@ -25,8 +25,8 @@ static inline bool is_fenced(const struct qd_ladder *l, uint32_t i)
 static inline bool is_wanted(const struct qd_ladder *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
-	if (!l->wanted || l->hurried || l->given_up || r->given_up || r->broken || l->rules[i].off != 0 ||
-	    (l->held & bit(i)) != 0)
+	if (!l->wanted || l->hurried || l->evicted || l->given_up || r->given_up || r->broken ||
+	    l->rules[i].off != 0 || (l->held & bit(i)) != 0)
 		return false;
 	for (uint32_t k = 0; k < l->count; k++)
 		if ((l->rules[i].needs & bit(k)) != 0 && l->resources[k].state != QD_RESOURCE_ONLINE)
@@ -77,13 +77,16 @@ void qd_ladder_think(struct qd_ladder *l, struct qd_mono now);
 /* --- ladder_blame.c */
 enum qd_reaction qd_ladder_reaction(const struct qd_resource_rule *rule, struct qd_mishap mishap);
 /* The answer to a thorough check. True: it says nothing, and another one follows. */
-bool qd_ladder_repeats(struct qd_resource *r, struct qd_mishap mishap, struct qd_mono now);
+bool qd_ladder_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_mishap mishap,
+		       struct qd_mono now);
 /* It is given up for that; QD_CAUSE_MONITOR, too, while it is not. */
 void qd_ladder_blame(struct qd_ladder *l, enum qd_cause cause);
 
 /* --- ladder_suspend.c */
 /* Of a resource that is online. True: nothing else is to be done for it now. */
 bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now);
+/* Of one that is online and not wanted: an eviction suspends it first. True: its check has to give way before that. */
+bool qd_suspension_evict(struct qd_ladder *l, uint32_t i, struct qd_mono now);
 /* The answer to QD_DO_SUSPEND. */
 void qd_suspension_done(struct qd_ladder *l, uint32_t i, bool good);
 

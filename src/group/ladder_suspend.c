@@ -32,15 +32,45 @@ void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now)
 	qd_ladder_think(l, now);
 }
 
-bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+void qd_ladder_evict(struct qd_ladder *l, struct qd_mono now)
+{
+	l->evicted = !l->kept;
+	qd_ladder_stop(l, now);
+}
+
+/* True: a check is under way. */
+static bool recall_check(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool checks = r->busy == QD_DO_LOOK || r->busy == QD_DO_CHECK;
-	const bool held = r->suspension != QD_SUSPENSION_NONE;
-	if (l->suspended && checks && !r->recalled) {
+	if (checks && !r->recalled) {
 		r->recalled = true;
 		qd_ladder_ask(l, i, QD_DO_CANCEL, now);
-	} else if (r->busy == QD_DO_NONE && (l->suspended ? !held : held && needs_serve(l, i))) {
+	}
+	return checks;
+}
+
+bool qd_suspension_evict(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+{
+	struct qd_resource *r = &l->resources[i];
+	const bool able = l->rules[i].suspend_by != QD_SUSPEND_NEVER && !is_fenced(l, i);
+	if (!l->evicted || l->hurried || !able || r->state != QD_RESOURCE_ONLINE ||
+	    r->suspension != QD_SUSPENSION_NONE)
+		return false;
+	if (recall_check(l, i, now))
+		return true;
+	r->suspension = QD_SUSPENSION_PARTIAL;
+	qd_ladder_ask(l, i, QD_DO_SUSPEND, now);
+	return false;
+}
+
+bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+{
+	struct qd_resource *r = &l->resources[i];
+	const bool held = r->suspension != QD_SUSPENSION_NONE;
+	if (l->suspended && recall_check(l, i, now))
+		return true;
+	if (r->busy == QD_DO_NONE && (l->suspended ? !held : held && needs_serve(l, i))) {
 		r->suspension = QD_SUSPENSION_PARTIAL;
 		qd_ladder_ask(l, i, l->suspended ? QD_DO_SUSPEND : QD_DO_RESUME, now);
 	}
@@ -78,6 +108,8 @@ bool qd_ladder_is_harmless(const struct qd_ladder *l)
 bool qd_ladder_is_abandoned(const struct qd_ladder *l)
 {
 	bool stuck = false;
+	if (l->evicted) /* its file systems can write nothing */
+		return qd_ladder_is_harmless(l) || !QD_RULE(EVICT_HARMLESS);
 	for (uint32_t i = 0; i < l->count; i++) {
 		stuck = stuck || l->resources[i].state == QD_RESOURCE_STUCK;
 		if (may_run(l, i) && l->resources[i].state != QD_RESOURCE_STUCK && !is_needed(l, i))

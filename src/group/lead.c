@@ -59,6 +59,7 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	if (s == NULL || word->is >= QD_GROUP_IS_COUNT || word->why >= QD_WHY_COUNT)
 		return;
 	struct qd_group_lead *l = &s->lead;
+	qd_evict_said(l, member, (enum qd_disk_access)word->access);
 	if (word->why == QD_WHY_UNSAID) { /* it is suspended there, and told of when it serves again */
 		l->may_run |= member;
 		return;
@@ -332,7 +333,9 @@ static struct qd_group_word word_for(const struct qd_group_slot *s, uint32_t to)
 	struct qd_group_word word = word_of(s);
 	if (word.why == QD_WHY_EARLY && to == l->node)
 		return word; /* part of the decision */
-	if (qd_set_has(l->unaware, to))
+	if (qd_evict_is_decided(l, to))
+		word.why = QD_NEWS_EVICTED;
+	else if (qd_set_has(l->unaware, to))
 		word.why = QD_NEWS_BY_HAND;
 	else if (qd_set_has(l->rues & l->forgiven, to))
 		word.why = QD_NEWS_FORGIVEN;
@@ -436,6 +439,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 			s->shown.is = s->lead.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
 		const struct qd_group_word word = word_of(s);
 		s->shown = word;
+		s->to_evict = qd_evict_is_decided(&s->lead, g->node_id);
 		qd_here_take(t, s, &word, g->config);
 	}
 	begin_round(t);

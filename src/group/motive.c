@@ -6,7 +6,7 @@
 static struct qd_motive of_its_own(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const struct qd_group_lead *l = &s->lead;
-	if (qd_set_has(l->gave_up, l->node))
+	if (qd_set_has(l->gave_up | l->lost, l->node))
 		return (struct qd_motive){QD_MOTIVE_FAILED, 0};
 	if (qd_set_has(l->shuts_down, l->node))
 		return (struct qd_motive){QD_MOTIVE_SHUTDOWN, 0};

@@ -18,7 +18,7 @@ uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s
 	const uint64_t stays = here & s->owners & ~s->lead.barred;
 	const uint64_t open = ~qd_relate_taken(g, s) & ~barred;
 	const uint64_t may = (candidates(g, s, 0) & open) | (stays & ~barred);
-	return may != 0 ? may : candidates(g, s, qd_ban_last_resort(s)) & open;
+	return may != 0 ? qd_evict_filter(&s->lead, may) : candidates(g, s, qd_ban_last_resort(s)) & open;
 }
 
 static struct qd_unit unit_of(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -128,6 +128,8 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 	if (qd_set_has(may, l->back))
 		return l->back;
 	may = rather_not(may, left);
+	if ((l->may_run & l->lost) != 0 || (left & l->lost) != 0)
+		may = rather_not(may, ~l->reads);
 	if (qd_set_has(l->gave_up, l->from)) /* each owner has its turn before one has a second */
 		may = rather_not(may, s->failovers.lifted);
 	/* Nobody has to make room where that can be avoided. */

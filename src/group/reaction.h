@@ -34,6 +34,7 @@ struct qd_mishap {
 	uint8_t status; /* exit status of the agent or command; 0: none tells anything */
 	bool lasting; /* no retry mends it: what is to be started is not installed, or refuses its parameters */
 	bool blameless; /* of a check: the node did not get it done, which says nothing of the resource */
+	bool starved;	/* of a check: the group's disks do not answer, or did not a moment ago */
 };
 
 /* One of the checks that the configuration adds: what it asks may be outside of the node. */

@@ -79,18 +79,18 @@ static struct qd_mono half_time(const struct qd_ladder *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
 	const bool checks = r->busy == QD_DO_LOOK || r->busy == QD_DO_CHECK;
-	if (!checks || r->state != QD_RESOURCE_ONLINE || r->witnessed.ns == r->busy_by.ns)
+	if (!checks || r->state != QD_RESOURCE_ONLINE || r->compared.ns == r->busy_by.ns)
 		return QD_NEVER;
 	return earlier(r->busy_by, (uint64_t)l->rules[i].check_timeout.ns / 2);
 }
 
-bool qd_stall_calls_witnesses(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now)
+bool qd_stall_calls_others(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now)
 {
 	bool calls = false;
 	for (uint32_t i = 0; i < l->count; i++) {
 		if (!qd_mono_reached(now, half_time(l, i)))
 			continue;
-		l->resources[i].witnessed = l->resources[i].busy_by;
+		l->resources[i].compared = l->resources[i].busy_by;
 		qd_stall_begun(s, qd_stall_who(group, i),
 			       now); /* others may have answered before the stall */
 		calls = true;

@@ -7,8 +7,8 @@
 #include "group/ladder.h"
 
 enum {
-	QD_STALL_REPEATS = 3,	/* of one check in a row; services may hang together, too */
-	QD_STALL_WITNESSES = 2, /* other resources that are checked early when a check is slow */
+	QD_STALL_REPEATS = 3, /* of one check in a row; services may hang together, too */
+	QD_STALL_OTHERS = 2,  /* other resources that are checked early when a check is slow */
 };
 
 struct qd_stall_check {
@@ -35,7 +35,7 @@ bool qd_stall_ended(struct qd_stall *s, uint64_t who, const struct qd_resource *
 void qd_stall_drop(struct qd_stall *s, uint64_t who);
 
 /* True, once for each, when a check of that group is half over: others are to be checked now, and not when they are due. */
-bool qd_stall_calls_witnesses(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now);
+bool qd_stall_calls_others(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now);
 struct qd_mono qd_stall_deadline(const struct qd_ladder *l);
 
 #endif

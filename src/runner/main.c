@@ -38,6 +38,7 @@ struct program {
 	sd_event_source *work;
 	sd_event_source *outputs; /* NULL: there are none yet */
 	sd_event_source *changes; /* the same */
+	sd_event_source *probes;  /* the same */
 	struct qd_runner runner;
 	struct qd_succession succession;
 	int pipe_fd; /* where scripts' output is read */
@@ -87,6 +88,7 @@ static bool send_all(struct program *p)
 
 static int on_outputs(sd_event_source *source, int fd, uint32_t events, void *context);
 static int on_changes(sd_event_source *source, int fd, uint32_t events, void *context);
+static int on_probes(sd_event_source *source, int fd, uint32_t events, void *context);
 
 /* Once there is something to be watched. */
 static void watch(struct program *p, sd_event_source **source, int fd, sd_event_io_handler_t handler)
@@ -131,6 +133,7 @@ static void settle(struct program *p)
 	uint64_t usec = qd_mono_is_never(at) ? UINT64_MAX : at.ns / 1000 + 1;
 	watch(p, &p->outputs, p->runner.works.place.outputs.epoll_fd, on_outputs);
 	watch(p, &p->changes, p->runner.works.place.rooms.changes_fd, on_changes);
+	watch(p, &p->probes, p->runner.prober.ready_fd, on_probes);
 	int status = sd_event_source_set_enabled(p->work, qd_runner_has_work(&p->runner) ? SD_EVENT_ONESHOT
 											 : SD_EVENT_OFF);
 	if (status >= 0)
@@ -282,6 +285,18 @@ static int on_changes(sd_event_source *source, int fd, uint32_t events, void *co
 	return 0;
 }
 
+static int on_probes(sd_event_source *source, int fd, uint32_t events, void *context)
+{
+	struct program *p = context;
+	(void)source;
+	(void)fd;
+	(void)events;
+	qd_runner_look(&p->runner, qd_process_now());
+	qd_prober_read(&p->runner.prober, &p->runner.works, qd_process_now());
+	settle(p);
+	return 0;
+}
+
 /* It stands beside this program, whatever that becomes while it runs. */
 static void find_helper(char *to, size_t cap)
 {
@@ -371,6 +386,7 @@ int main(int argc, char **argv)
 	qd_succession_end(&p.succession);
 	put_line(&p);
 	qd_feeder_end(&p.runner.feeder);
+	qd_prober_close(&p.runner.prober);
 	qd_works_close(&p.runner.works);
 	return status < 0 ? EXIT_FAILURE : status;
 }

@@ -44,6 +44,7 @@ void qd_runner_init(struct qd_runner *r, int output_fd)
 	};
 	qd_works_init(&r->works);
 	qd_standby_init(&r->standby);
+	qd_prober_init(&r->prober);
 	qd_feeder_init(&r->feeder);
 }
 
@@ -68,11 +69,12 @@ static void set_kill_at(struct qd_runner *r, struct qd_mono now)
 	r->kill_at = qd_window_kill_at(&r->lease, stopped_by(r), now);
 }
 
-/* Whose processes are the script's: all but quorum-api, quorum-hold, a scout and those of the table's resources. */
+/* Whose processes are the script's: all but quorum-api, quorum-hold, a scout, the prober and those of the table's resources. */
 static enum qd_process_chosen choose(const void *context, pid_t child, const char *name)
 {
 	const struct qd_runner *r = context;
-	const bool helps = child == r->keeper.pid || child == r->feeder.holder.pid || child == r->standby.pid;
+	const bool helps = child == r->keeper.pid || child == r->feeder.holder.pid ||
+			   child == r->standby.pid || child == r->prober.pid;
 	return helps || qd_works_have(&r->works, child, name) ? QD_PROCESS_SPARED : QD_PROCESS_MEANT;
 }
 
@@ -273,6 +275,7 @@ void qd_runner_look(struct qd_runner *r, struct qd_mono now)
 		begin_works(r, now);
 	look_works(r, now);
 	qd_keeper_look(&r->keeper, now);
+	qd_prober_turn(&r->prober, &r->works, now);
 }
 
 bool qd_runner_has_work(const struct qd_runner *r)
@@ -376,7 +379,8 @@ void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono
 {
 	qd_runner_look(r, now);
 	if (qd_keeper_exited(&r->keeper, pid, status, now) || qd_feeder_exited(&r->feeder, pid, status) ||
-	    qd_standby_exited(&r->standby, &r->works, pid, now))
+	    qd_standby_exited(&r->standby, &r->works, pid, now) ||
+	    qd_prober_exited(&r->prober, pid, status, now))
 		return;
 	if (r->script_pid != 0 && pid == r->script_pid)
 		script_ended(r, status, now);
@@ -474,6 +478,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		keep_output(r, order->config.output);
 		(void)snprintf(r->feeder.trigger, sizeof(r->feeder.trigger), "%s", order->config.reset);
 		qd_keeper_configure(&r->keeper, &order->config, now);
+		qd_prober_configure(&r->prober, &order->config.probe, now);
 		if (!r->configured)
 			r->queue[r->queue_count++] = (struct qd_runner_message){.tell = QD_RUNNER_READY};
 		r->configured = true;
@@ -499,6 +504,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	case QD_ORDER_GROUP_STOP:
 	case QD_ORDER_GROUP_SUSPEND:
 	case QD_ORDER_GROUP_RESUME:
+	case QD_ORDER_GROUP_EVICT:
 		qd_works_order(&r->works, order, now);
 		break;
 	case QD_ORDER_RESOURCE_FAIL:
@@ -557,7 +563,7 @@ void qd_runner_quit(struct qd_runner *r, struct qd_mono now)
 struct qd_mono qd_runner_deadline(const struct qd_runner *r)
 {
 	struct qd_mono at = qd_mono_min(qd_mono_min(r->next, r->keeper.next), qd_works_deadline(&r->works));
-	at = qd_mono_min(at, r->standby.next);
+	at = qd_mono_min(at, qd_mono_min(r->standby.next, r->prober.next));
 	if (may_run(r))
 		at = qd_mono_min(at, r->lease.begin_stop);
 	if (is_stopping(r))

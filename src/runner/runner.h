@@ -7,6 +7,7 @@
 
 #include "runner/feeder.h"
 #include "runner/keeper.h"
+#include "runner/prober.h"
 #include "runner/runner_proto.h"
 #include "runner/standby.h"
 #include "runner/window.h"
@@ -82,6 +83,7 @@ struct qd_runner {
 	struct qd_keeper keeper;
 	struct qd_works works;
 	struct qd_standby_turns standby;
+	struct qd_prober prober;
 	struct qd_feeder feeder;
 
 	uint32_t queue_count;

@@ -14,6 +14,7 @@
 #include "control/checks.h"
 #include "control/failure.h"
 #include "control/standby.h"
+#include "group/disk_access.h"
 #include "group/table.h"
 #include "runner/claim.h"
 
@@ -22,7 +23,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 12,
+	QD_RUNNER_VERSION = 13,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -52,6 +53,7 @@ enum qd_order_kind {
 	QD_ORDER_GROUP_RECOVER, /* QD_ORDER_GROUP_START for what is behind its disks */
 	QD_ORDER_GROUP_SUSPEND, /* `group`, turn: as at the end of the lease */
 	QD_ORDER_GROUP_RESUME,	/* `group`, turn. It waits for a lease, as a start does. */
+	QD_ORDER_GROUP_EVICT,	/* `group`, turn: a stop of what has lost its disks */
 	QD_ORDER_KIND_COUNT,
 };
 
@@ -78,6 +80,7 @@ struct qd_runner_config {
 	struct qd_span monitor_interval;
 	struct qd_span monitor_timeout;
 	struct qd_span silence_limit; /* then it is replaced; ZERO: there are no `groups`, and it never is */
+	struct qd_probe_times probe;  /* of data disks */
 	enum qd_trace_level log_level;
 	char api_program[QD_RUNNER_FILE_MAX]; /* "": no quorum-api is started */
 	char api_socket[QD_RUNNER_FILE_MAX];
@@ -131,8 +134,10 @@ struct qd_runner_group {
 	uint32_t id;
 	enum qd_group_is is;
 	enum qd_group_pause pause;
-	bool harmless;	  /* another node may start it */
-	bool abandoned;	  /* and need not wait for its stop */
+	bool harmless;	/* another node may start it */
+	bool abandoned; /* and need not wait for its stop */
+	bool evicted;	/* it is on its way down by such an order */
+	enum qd_disk_access access;
 	uint64_t token;	  /* of an earlier quorumd's start, */
 	uint64_t epoch;	  /* and of the last lease that it ran by; 0: it was not taken over */
 	uint32_t culprit; /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
@@ -192,6 +197,8 @@ static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner
 	qd_field_span(f, &c->alerts_delay);
 	qd_field_text(f, c->console.configure_password_file, sizeof(c->console.configure_password_file));
 	qd_field_span(f, &c->silence_limit);
+	qd_field_span(f, &c->probe.interval);
+	qd_field_span(f, &c->probe.limit);
 }
 
 static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
@@ -204,7 +211,7 @@ static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
 	qd_field_mono(f, &o->stopped_by);
 	if (o->kind == QD_ORDER_GROUP_START || o->kind == QD_ORDER_GROUP_STOP ||
 	    o->kind == QD_ORDER_GROUP_RECOVER || o->kind == QD_ORDER_GROUP_SUSPEND ||
-	    o->kind == QD_ORDER_GROUP_RESUME)
+	    o->kind == QD_ORDER_GROUP_RESUME || o->kind == QD_ORDER_GROUP_EVICT)
 		qd_field_u32(f, &o->group);
 	if (o->kind == QD_ORDER_RESOURCE_FAIL || o->kind == QD_ORDER_RESOURCE_RESET) {
 		qd_field_u32(f, &o->group);
@@ -223,6 +230,8 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 	g->pause = (enum qd_group_pause)qd_field_below(f, (uint32_t)g->pause, QD_PAUSE_COUNT);
 	g->harmless = qd_field_below(f, g->harmless ? 1 : 0, 2) != 0;
 	g->abandoned = qd_field_below(f, g->abandoned ? 1 : 0, 2) != 0;
+	g->evicted = qd_field_below(f, g->evicted ? 1 : 0, 2) != 0;
+	g->access = (enum qd_disk_access)qd_field_below(f, (uint32_t)g->access, QD_ACCESS_COUNT);
 	qd_field_u64(f, &g->token);
 	qd_field_u64(f, &g->epoch);
 	g->count = qd_field_below(f, g->count, QD_RESOURCES_MAX + 1);

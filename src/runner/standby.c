@@ -23,14 +23,6 @@ void qd_standby_init(struct qd_standby_turns *s)
 	*s = (struct qd_standby_turns){.next = QD_NEVER};
 }
 
-static struct qd_work *find(const struct qd_works *w, uint32_t id)
-{
-	for (uint32_t i = 0; i < w->count; i++)
-		if (w->list[i]->message.group.id == id)
-			return w->list[i];
-	return NULL;
-}
-
 /* ------------------------------------------------ one group */
 
 static bool is_settled(const struct qd_work *k)
@@ -230,7 +222,7 @@ bool qd_standby_exited(struct qd_standby_turns *s, const struct qd_works *w, pid
 {
 	if (s->pid == 0 || pid != s->pid)
 		return false;
-	struct qd_work *k = s->group != 0 ? find(w, s->group) : NULL;
+	struct qd_work *k = s->group != 0 ? qd_works_find(w, s->group) : NULL;
 	const int64_t rest_ms = s->slate->done ? qd_span_to_ms(qd_span_mul(s->slate->cost, REST_FACTOR)) : 0;
 	if (k != NULL && s->slate->done) {
 		answer(k, &s->slate->found);
@@ -264,7 +256,7 @@ const struct qd_runner_message *qd_standby_next(struct qd_standby_turns *s, cons
 
 void qd_standby_told(const struct qd_standby_turns *s, const struct qd_works *w)
 {
-	struct qd_work *k = find(w, s->message.standby.is.group);
+	struct qd_work *k = qd_works_find(w, s->message.standby.is.group);
 	qd_assert(k != NULL);
 	k->standby.told = true;
 }

@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "runner/log.h"
 #include "runner/work_blame.h"
+#include "runner/work_disks.h"
 #include "runner/work_report.h"
 
 #include <stdio.h>
@@ -152,6 +153,7 @@ static void settle(struct qd_work *k, struct qd_mono now)
 		}
 	}
 	k->next = qd_mono_min(qd_ladder_deadline(&k->ladder), qd_stall_deadline(&k->ladder));
+	k->next = qd_mono_min(k->next, qd_disk_watch_deadline(&k->disks));
 	for (uint32_t i = 0; i < k->ladder.count; i++) {
 		k->next = qd_mono_min(k->next, k->tasks[i].look_at);
 		if ((k->suspects & bit(i)) != 0 && k->tasks[i].phase == QD_TASK_IDLE)
@@ -424,6 +426,8 @@ static void obey(struct qd_work *k, bool may_start, struct qd_mono now)
 		qd_work_explain(k, QD_RESOURCE_ANY, "not started: it is not in the configuration");
 	else if (k->order.start)
 		start(k, now);
+	else if (k->begun && k->order.evict)
+		qd_work_evict(k, now);
 	else if (k->begun)
 		qd_ladder_stop(&k->ladder, now);
 	k->order.due = false;
@@ -465,8 +469,9 @@ void qd_work_look(struct qd_work *k, bool may_start, struct qd_mono now)
 		qd_task_look(&k->tasks[i], &place, now);
 	}
 	look_at_suspects(k, now);
-	if (qd_stall_calls_witnesses(&k->place->stall, k->message.group.id, &k->ladder, now))
-		k->place->calls_witnesses = true;
+	qd_work_disks_expire(k, now);
+	if (qd_stall_calls_others(&k->place->stall, k->message.group.id, &k->ladder, now))
+		k->place->calls_others = true;
 	if (k->begun)
 		qd_ladder_look(&k->ladder, now);
 	take_asks(k);

@@ -15,7 +15,7 @@ struct qd_work_place {
 	struct qd_rooms rooms;
 	struct qd_outputs outputs;
 	struct qd_stall stall;
-	bool calls_witnesses; /* a check is half over */
+	bool calls_others; /* a check is half over */
 	char cluster[QD_RUNNER_NAME_MAX];
 	char node[QD_RUNNER_NAME_MAX];
 	char peers[QD_RUNNER_PEERS_MAX];
@@ -26,6 +26,7 @@ struct qd_work_order {
 	bool due;
 	bool start; /* else stop */
 	bool pause; /* these two mean resume and suspend */
+	bool evict; /* of a stop */
 	bool early; /* only what is behind its disks */
 	uint64_t turn;
 	uint64_t token; /* of a start */
@@ -66,6 +67,7 @@ struct qd_work {
 	struct qd_runner_message message;
 	struct qd_failures failures;
 	struct qd_work_standby standby;
+	struct qd_disk_watch disks;
 	struct qd_ladder ladder;
 	struct qd_task tasks[QD_RESOURCES_MAX];
 };
@@ -104,7 +106,7 @@ void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now);
 /* What a standby probe has found: qd_ladder_probed(). */
 void qd_work_probed(struct qd_work *k, uint32_t objections, struct qd_mono now);
 /* Check at most so many of its resources now, of those that execute something for it. How many are. */
-uint32_t qd_work_witness(struct qd_work *k, uint32_t most, struct qd_mono now);
+uint32_t qd_work_check_now(struct qd_work *k, uint32_t most, struct qd_mono now);
 
 void qd_work_stop(struct qd_work *k, struct qd_mono now);
 void qd_work_suspend(struct qd_work *k, struct qd_mono now);

@@ -36,6 +36,7 @@ struct qd_mishap qd_work_mishap(struct qd_work *k, uint32_t i, struct qd_mono no
 	else /* where it ran into its limit, this process itself has stood still */
 		qd_stall_drop(&k->place->stall, who(k, i));
 	mishap.blameless = mishap.blameless || (t->killed && !t->executed) || qd_task_lacks_processes(t);
+	mishap.starved = qd_disk_access_is_troubled(k->disks.access);
 	return mishap;
 }
 
@@ -49,13 +50,14 @@ void qd_work_explain_repeat(struct qd_work *k, uint32_t i)
 	}
 	(void)snprintf(text, sizeof text, "%.63s: its check is repeated: node %.63s %s", resource_name(k, i),
 		       k->place->node,
-		       k->tasks[i].killed ? "stalls, and gets no check done"
-					  : "can start no process: it is out of tasks or memory");
+		       qd_disk_access_is_troubled(k->disks.access) ? "waits for the disks"
+		       : k->tasks[i].killed			   ? "stalls, and gets no check done"
+					    : "can start no process: it is out of tasks or memory");
 	if (strcmp(text, k->message.text) != 0)
 		qd_work_explain(k, i, "%s", text);
 }
 
-uint32_t qd_work_witness(struct qd_work *k, uint32_t most, struct qd_mono now)
+uint32_t qd_work_check_now(struct qd_work *k, uint32_t most, struct qd_mono now)
 {
 	uint64_t executing = 0;
 	for (uint32_t i = 0; i < k->ladder.count; i++)

@@ -113,6 +113,8 @@ static void compare_pause(struct qd_work *k)
 		qd_log_line(QD_LEVEL_NOTICE, "%s %s", qd_work_name(k),
 			    k->ladder.wanted ? "is resumed" : "is not resumed: what is frozen gets SIGKILL");
 	k->due = k->due || pause != g->pause || harmless != g->harmless || abandoned != g->abandoned;
+	k->due = k->due || k->ladder.evicted != g->evicted;
+	g->evicted = k->ladder.evicted;
 	g->abandoned = abandoned;
 	g->pause = pause;
 	g->harmless = harmless;

@@ -38,7 +38,7 @@ void qd_works_close(struct qd_works *w)
 	qd_works_init(w);
 }
 
-static struct qd_work *find(const struct qd_works *w, uint32_t id)
+struct qd_work *qd_works_find(const struct qd_works *w, uint32_t id)
 {
 	for (uint32_t i = 0; i < w->count; i++)
 		if (w->list[i]->message.group.id == id)
@@ -70,7 +70,7 @@ static void adopt(struct qd_works *w, struct qd_mono now)
 	w->incomplete = false;
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(t)[i];
-		if (find(w, g->id) != NULL)
+		if (qd_works_find(w, g->id) != NULL)
 			continue;
 		struct qd_work *k = add(w, g->id);
 		if (k == NULL) {
@@ -189,14 +189,16 @@ bool qd_works_table(struct qd_works *w, int fd, struct qd_mono now, char *why, s
 void qd_works_order(struct qd_works *w, const struct qd_order *o, struct qd_mono now)
 {
 	const struct qd_work_order order = {
-		.start = o->kind != QD_ORDER_GROUP_STOP && o->kind != QD_ORDER_GROUP_SUSPEND,
+		.start = o->kind != QD_ORDER_GROUP_STOP && o->kind != QD_ORDER_GROUP_SUSPEND &&
+			 o->kind != QD_ORDER_GROUP_EVICT,
+		.evict = o->kind == QD_ORDER_GROUP_EVICT,
 		.pause = o->kind == QD_ORDER_GROUP_SUSPEND || o->kind == QD_ORDER_GROUP_RESUME,
 		.early = o->kind == QD_ORDER_GROUP_RECOVER,
 		.turn = o->turn,
 		.token = o->epoch};
 	if (order.start && o->begin_stop.ns != 0)
 		qd_works_lease(w, o->begin_stop, o->stopped_by);
-	struct qd_work *k = find(w, o->group);
+	struct qd_work *k = qd_works_find(w, o->group);
 	if (k == NULL)
 		k = add(w, o->group); /* it is in no table: it says so, and goes */
 	if (k == NULL) {
@@ -210,7 +212,7 @@ void qd_works_order(struct qd_works *w, const struct qd_order *o, struct qd_mono
 
 void qd_works_order_resource(struct qd_works *w, const struct qd_order *o, struct qd_mono now)
 {
-	struct qd_work *k = find(w, o->group);
+	struct qd_work *k = qd_works_find(w, o->group);
 	if (k == NULL || !k->begun) /* there is nothing to fail or to forget */
 		return;
 	if (o->kind == QD_ORDER_RESOURCE_FAIL) {
@@ -399,10 +401,10 @@ void qd_works_look(struct qd_works *w, struct qd_mono now)
 		if (w->ending && k->message.group.is == QD_GROUP_IS_STUCK && !k->ladder.hurried)
 			qd_work_hurry(k, now);
 	}
-	uint32_t witnesses = w->place.calls_witnesses ? QD_STALL_WITNESSES : 0;
-	for (uint32_t i = 0; i < w->count && witnesses > 0; i++)
-		witnesses -= qd_work_witness(w->list[i], witnesses, now);
-	w->place.calls_witnesses = false;
+	uint32_t others = w->place.calls_others ? QD_STALL_OTHERS : 0;
+	for (uint32_t i = 0; i < w->count && others > 0; i++)
+		others -= qd_work_check_now(w->list[i], others, now);
+	w->place.calls_others = false;
 }
 
 struct qd_mono qd_works_deadline(const struct qd_works *w)

@@ -49,6 +49,9 @@ struct qd_works {
 void qd_works_init(struct qd_works *w);
 void qd_works_close(struct qd_works *w);
 
+/* NULL: there is none. */
+struct qd_work *qd_works_find(const struct qd_works *w, uint32_t id);
+
 /* QD_ORDER_TABLE: the sealed memory, which the caller closes. False: it is none, and nothing has changed (why). */
 bool qd_works_table(struct qd_works *w, int fd, struct qd_mono now, char *why, size_t why_cap);
 /* QD_ORDER_GROUP_* */

@@ -115,18 +115,18 @@ void blame_tick(struct sim *s, struct sim_machine *m)
 	struct sim_blame *b = &m->works.blame;
 	const struct qd_mono now = {host_local(s, m)};
 	const bool probes = now.ns >= b->probe_at;
-	uint32_t witnesses = 0;
+	uint32_t others = 0;
 	b->probe_at = probes ? now.ns + PROBE_S * SIM_S : b->probe_at;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct qd_ladder *l = &m->works.list[i].ladder;
-		witnesses = qd_stall_calls_witnesses(&b->stall, i, l, now) ? QD_STALL_WITNESSES : witnesses;
+		others = qd_stall_calls_others(&b->stall, i, l, now) ? QD_STALL_OTHERS : others;
 		if (!probes || !awaits_probe(s, l, i))
 			continue;
 		qd_ladder_probed(l, has_outage(s, i) ? QD_PROBE_REFUSES : 0, now);
 		s->c.groups.reasons[i].reset = s->c.groups.reasons[i].reset || !l->given_up;
 	}
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		witnesses -= qd_ladder_check_now(&m->works.list[i].ladder, UINT64_MAX, witnesses, now);
+		others -= qd_ladder_check_now(&m->works.list[i].ladder, UINT64_MAX, others, now);
 }
 
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m)

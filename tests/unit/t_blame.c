@@ -31,8 +31,8 @@ static int64_t hang(uint32_t resources, int64_t for_ms)
 {
 	for (int64_t ms = 0; ms < for_ms; ms += STEP_MS) {
 		w.now = qd_mono_add(w.now, qd_span_ms(STEP_MS));
-		if (qd_stall_calls_witnesses(&stall, 1, &w.ladder, w.now))
-			(void)qd_ladder_check_now(&w.ladder, ALL, QD_STALL_WITNESSES, w.now);
+		if (qd_stall_calls_others(&stall, 1, &w.ladder, w.now))
+			(void)qd_ladder_check_now(&w.ladder, ALL, QD_STALL_OTHERS, w.now);
 		qd_ladder_look(&w.ladder, w.now);
 		take();
 		for (uint32_t i = 0; i < RESOURCES; i++)

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether this node reaches the data disks of one group, judged from the prober's reports and the time between them
+ * (docs/GROUPS.md, "When the data disks do not answer"). Pure. */
+#ifndef QD_GROUP_DISK_ACCESS_H
+#define QD_GROUP_DISK_ACCESS_H
+
+#include "base/time.h"
+
+#include <stdbool.h>
+
+/* The numbers are in packets. */
+enum qd_disk_access {
+	QD_ACCESS_UNKNOWN = 0, /* it has no disks, they are not probed, or not for long enough */
+	QD_ACCESS_STEADY,      /* they have answered throughout the last `limit` */
+	QD_ACCESS_SHAKY,       /* silent for half of that, now or within the last `limit` */
+	QD_ACCESS_LOST,	       /* one has been silent for all of it */
+	QD_ACCESS_COUNT,
+};
+
+struct qd_probe_times {
+	struct qd_span interval; /* between two reports */
+	struct qd_span limit;	 /* at least four of those */
+};
+
+/* Zeros at first. */
+struct qd_disk_watch {
+	enum qd_disk_access access;
+	struct qd_mono stale_at;    /* without another report nothing is known from then on; 0: nothing is */
+	struct qd_mono answered_at; /* or the reports began then */
+	struct qd_mono steady_at;   /* 0: at the next answer plus `limit` */
+};
+
+/* `answered`: each of the disks has, since the last report. */
+void qd_disk_watch_report(struct qd_disk_watch *w, const struct qd_probe_times *times, bool answered,
+			  struct qd_mono now);
+/* To be called at qd_disk_watch_deadline(), late is legal. */
+void qd_disk_watch_expire(struct qd_disk_watch *w, struct qd_mono now);
+
+static inline struct qd_mono qd_disk_watch_deadline(const struct qd_disk_watch *w)
+{
+	return w->stale_at.ns != 0 ? w->stale_at : QD_NEVER;
+}
+
+/* What hangs or fails now may be waiting for them. */
+static inline bool qd_disk_access_is_troubled(enum qd_disk_access access)
+{
+	return access == QD_ACCESS_SHAKY || access == QD_ACCESS_LOST;
+}
+
+#endif
