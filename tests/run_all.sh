@@ -82,6 +82,7 @@ stage guests-arbiter alone 'make -s vm-test CASE=arbiter'
 stage guests-disk alone 'make -s vm-test CASE=disk'
 stage guests-postgres alone 'make -s vm-test CASE=postgres'
 stage guests-pause alone 'make -s vm-test CASE=pause'
+stage guests-lost-disks alone 'make -s vm-test CASE=lost-disks'
 
 if [ "${1-}" = -l ]; then printf '%s\n' "${names[@]}"; exit 0; fi
 if [ $# = 0 ]; then set -- check; fi

@@ -13,6 +13,7 @@
 # shellcheck disable=SC2034  # for wait_until: a question costs such a guest a good part of a second
 VM_PAUSE=1
 SERVER_PATHS=1
+SERVER_REPLACEMENT_S=10 # the kernel gives a silent path up
 SERVER_LUN=2
 SERVER_DISK=/dev/disk/by-id/wwn-0x600140571756f72${SERVER_LUN}0000000000000000
 
@@ -75,7 +76,7 @@ server_disks() {
   [ "$SERVER_PATHS" = 1 ] || guest_exec "$1" multipathd
   for portal in $TARGET_PORTAL $TARGET_PORTAL_2; do
     node="iscsiadm -m node -T $TARGET_IQN -p $portal"
-    guest_exec "$1" "$node -o new && $node -o update -n node.session.timeo.replacement_timeout -v 10 && $node --login" || return
+    guest_exec "$1" "$node -o new && $node -o update -n node.session.timeo.replacement_timeout -v $SERVER_REPLACEMENT_S && $node --login" || return
     [ "$SERVER_PATHS" != 1 ] || break
   done
   wait_until 90 server_has_disk "$1" && { [ "$SERVER_PATHS" = 1 ] || wait_until 90 server_has_paths "$1" 2; }

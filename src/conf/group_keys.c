@@ -98,7 +98,7 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_IS_ALIVE_INTERVAL] = {"is_alive_interval", QD_VALUE_SPAN, FIELD(is_alive_interval), 0, DAY, MINUTE, NULL, NULL,
 		"Between two thorough checks; 0s: there are none."},
 	[QD_KEY_STANDBY_INTERVAL] = {"standby_interval", QD_VALUE_SPAN, FIELD(standby_interval), 0, DAY, MINUTE, NULL, NULL,
-		"Between two looks, on each owner that does not run the group, at whether it could start there.\nThe shortest one of a group holds for all of it.\n0s: this resource is not looked at."},
+		"Between two looks, on each owner that does not run the group, at whether it could start there.\nThe shortest one of a group holds for all of it.\n0s: this resource is not looked at; a disk is then read on no node, and its loss moves nothing."},
 	[QD_KEY_SLOW_CHECKS] = {"slow_checks", QD_VALUE_NUMBER, FIELD(slow_checks), 0, 100, 0, NULL, NULL,
 		"So many checks in a row may take longer than\n.Ic check_timeout\nbefore that is a failure."},
 	[QD_KEY_AT_LEAST] = {"at_least", QD_VALUE_NUMBER, FIELD(at_least), 0, 10000, 0, NULL, NULL,

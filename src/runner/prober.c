@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/prober.h"
 
+#include "ocf/meta.h"
 #include "runner/log.h"
 #include "runner/process.h"
 #include "runner/work_disks.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -103,7 +103,8 @@ static bool spawn(struct qd_prober *p, const char *const *argv)
 		p->ready_fd = epoll_create1(EPOLL_CLOEXEC);
 	if (p->ready_fd < 0 || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) != 0)
 		return false;
-	const struct qd_process_start how = {.argv = argv, .variables = variables, .output_fd = fds[1]};
+	const struct qd_process_start how = {
+		.argv = argv, .variables = variables, .output_fd = fds[1], .owned = true};
 	const pid_t pid =
 		epoll_ctl(p->ready_fd, EPOLL_CTL_ADD, fds[0], &readable) == 0 ? qd_process_spawn(&how) : -1;
 	const int problem = errno;
@@ -114,17 +115,16 @@ static bool spawn(struct qd_prober *p, const char *const *argv)
 	return pid > 0;
 }
 
-static void start(struct qd_prober *p, const char *helper, struct qd_mono now)
+static void start(struct qd_prober *p, struct qd_mono now)
 {
 	static const char *argv[FIRST_COLUMN + QD_TABLE_RESOURCES_MAX + 1]; /* too large for the stack */
-	static char program[PATH_MAX], interval[24];
+	static char program[QD_OCF_FILE_MAX], interval[24];
 	const uint32_t columns = list_all(p->definition->table, argv + FIRST_COLUMN);
 	end(p);
 	p->next = QD_NEVER;
 	if (columns == 0)
 		return;
-	(void)snprintf(program, sizeof program, "%.*s/quorum-disk", (int)(strrchr(helper, '/') - helper),
-		       helper);
+	qd_ocf_file(QD_DISK_AGENT, program);
 	(void)snprintf(interval, sizeof interval, "%lld", (long long)qd_span_to_ms(p->times.interval));
 	argv[0] = program;
 	argv[1] = "probe";
@@ -160,7 +160,7 @@ void qd_prober_turn(struct qd_prober *p, const struct qd_works *w, struct qd_mon
 			start_anew(p, now);
 	}
 	if (qd_mono_reached(now, p->next))
-		start(p, w->place.helper, now);
+		start(p, now);
 }
 
 bool qd_prober_exited(struct qd_prober *p, pid_t pid, int status, struct qd_mono now)

@@ -5,6 +5,8 @@
 
 #include "runner/work.h"
 
+#define QD_DISK_AGENT "quorumd:disk"
+
 /* The disks that the prober reads for a resource, as its parameter lists them; NULL: none. */
 const char *qd_probed_disks(const struct qd_table *t, const struct qd_table_resource *r);
 

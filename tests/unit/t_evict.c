@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Data disks that do not answer: how access to them is judged, and what an eviction does to a group. */
+#include "unit.h"
+
+#include "group/disk_access.h"
+#include "ladder_rig.h"
+
+/* ------------------------------------------------ access */
+
+static struct qd_disk_watch watch;
+
+/* One report a second at the default times, '+' or '-'; '.': none comes. The access after each, as ?, S, s, L. */
+static const char *judged(const char *reports)
+{
+	static char seen[64];
+	const struct qd_probe_times times = {qd_span_ms(1000), qd_span_ms(6000)};
+	struct qd_mono now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(1000));
+	size_t i = 0;
+	watch = (struct qd_disk_watch){0};
+	for (; reports[i] != '\0'; i++, now = qd_mono_add(now, times.interval)) {
+		if (reports[i] == '.')
+			qd_disk_watch_expire(&watch, now);
+		else
+			qd_disk_watch_report(&watch, &times, reports[i] == '+', now);
+		seen[i] = "?SsL"[watch.access];
+	}
+	seen[i] = '\0';
+	return seen;
+}
+
+static void by_silence(void)
+{
+	UNIT_TEXT(judged("+++++++--+--+-------"), "??????SSSSSSSSSsssLL");
+	UNIT_TEXT(judged("-------"), "???sssL");
+}
+
+static void steady_after_a_whole_limit(void)
+{
+	UNIT_TEXT(judged("-------+++++++"), "???sssLssssssS");
+	UNIT_TEXT(judged("+++++++---+++++++"), "??????SSSsssssssS");
+}
+
+static void without_reports(void)
+{
+	UNIT_TEXT(judged("+++++++...."), "??????SSS??");
+	UNIT_TEXT(judged("+++++++.........-+"), "??????SSS?????????");
+}
+
+/* ------------------------------------------------ the group */
+
+static void begin_on_disks(enum qd_suspend_by service)
+{
+	begin_online();
+	w.ladder.rules[DISK].suspend_by = w.ladder.rules[FILES].suspend_by = QD_SUSPEND_FENCE;
+	w.ladder.rules[ADDRESS].suspend_by = QD_SUSPEND_AGENT;
+	w.ladder.rules[SERVICE].suspend_by = service;
+}
+
+static void evict(void)
+{
+	w.log[0] = '\0';
+	qd_ladder_evict(&w.ladder, w.now);
+	take();
+}
+
+static void jump(int64_t ms)
+{
+	w.now = qd_mono_add(w.now, qd_span_ms(ms));
+	qd_ladder_look(&w.ladder, w.now);
+	take();
+}
+
+static void suspended_then_killed(void)
+{
+	begin_on_disks(QD_SUSPEND_FREEZE);
+	evict();
+	UNIT_TEXT(w.log, "suspend2 suspend3");
+	answer(SERVICE, QD_DID_GOOD);
+	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	answer(ADDRESS, QD_DID_GOOD);
+	UNIT_OK(qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(strstr(w.log, "end3 stop3") != NULL);
+	all_obey();
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_OK(!w.ladder.evicted);
+}
+
+static void hanging_checks_give_way(void)
+{
+	begin_on_disks(QD_SUSPEND_FREEZE);
+	jump(70000);
+	evict();
+	answer(ADDRESS, QD_DID_BAD);
+	answer(SERVICE, QD_DID_BAD);
+	answer(ADDRESS, QD_DID_GOOD);
+	answer(SERVICE, QD_DID_GOOD);
+	UNIT_OK(qd_ladder_is_abandoned(&w.ladder)); /* those of disk and file system still hang */
+	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
+}
+
+static void a_hanging_stop_is_killed(void)
+{
+	begin_on_disks(QD_SUSPEND_FREEZE);
+	qd_ladder_stop(&w.ladder, w.now);
+	take();
+	evict();
+	UNIT_TEXT(w.log, "end3");
+	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	jump(QD_KILLING_MS);
+	obey(ADDRESS);
+	obey(ADDRESS);
+	UNIT_OK(qd_ladder_is_abandoned(&w.ladder));
+}
+
+static void a_script_is_waited_for(void)
+{
+	begin_on_disks(QD_SUSPEND_NEVER);
+	evict();
+	answer(ADDRESS, QD_DID_GOOD);
+	jump(30000);
+	UNIT_OK(strstr(w.log, "stop3") != NULL && strstr(w.log, "end3") == NULL);
+	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	obey(SERVICE);
+	obey(SERVICE);
+	UNIT_OK(qd_ladder_is_abandoned(&w.ladder));
+}
+
+static void checks_are_repeated(void)
+{
+	begin_on_disks(QD_SUSPEND_FREEZE);
+	w.mishap.starved = true;
+	jump(70000);
+	for (uint32_t i = 0; i < RESOURCES; i++)
+		answer(i, QD_DID_BAD);
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	jump(1000);
+	answer(SERVICE, QD_DID_STOPPED);
+	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 1);
+}
+
+static const struct unit_test TESTS[] = {
+	{"access is shaky after half of the limit without an answer, and lost after all of it", by_silence},
+	{"it is steady only a whole limit after the first answer", steady_after_a_whole_limit},
+	{"a prober that says nothing has seen nothing", without_reports},
+	{"an evicted group is suspended, then killed, and nobody waits for its file system",
+	 suspended_then_killed},
+	{"checks that hang on the disks do not hold an eviction up", hanging_checks_give_way},
+	{"a stop that hangs already is killed", a_hanging_stop_is_killed},
+	{"what cannot be suspended has its time to stop, and is waited for", a_script_is_waited_for},
+	{"a check that waits for the disks is repeated; a service that has ended has failed",
+	 checks_are_repeated},
+};
+
+int main(void)
+{
+	return unit_run("t_evict", TESTS, UNIT_COUNT(TESTS));
+}
