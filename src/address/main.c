@@ -4,6 +4,7 @@
 #include "address/announce.h"
 #include "address/netlink.h"
 #include "address/probe.h"
+#include "address/remove.h"
 
 #include <errno.h>
 #include <libmnl/libmnl.h>
@@ -11,11 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum {
-	PLACES_MAX =
-		64, /* so many removals: one address can be on several interfaces, and with several lengths */
-};
 
 enum status {
 	OCF_SUCCESS = 0,
@@ -165,32 +161,9 @@ static enum status refuse_duplicate(const struct agent *a, const struct qd_inter
 	return OCF_SUCCESS;
 }
 
-/* Good only by a list of the kernel that lacks it. Sockets are left alone: their connections go on when it is back. */
 static enum status stop(const struct agent *a)
 {
-	struct qd_ip_place place = {0};
-	char name[IF_NAMESIZE];
-	int error = 0;
-	for (int i = 0; i < PLACES_MAX; i++) {
-		const int unread = qd_netlink_find(a->nl, &a->ip, &place);
-		if (unread != 0)
-			return unreadable("addresses", unread);
-		if (place.index == 0)
-			return OCF_SUCCESS;
-		/* Else the kernel takes the others of its subnet with it. It stays set: other agents may be removing theirs. */
-		error = place.primary && place.prefix_bits < 32
-				? qd_netlink_promote_secondaries(a->nl, place.index)
-				: 0;
-		if (error != 0)
-			(void)printf("promote_secondaries cannot be set: %s\n", strerrordesc_np(-error));
-		error = qd_netlink_remove(a->nl, &a->ip, &place);
-		if (error != 0 && error != -EADDRNOTAVAIL &&
-		    error != -ENODEV) /* those: somebody was quicker */
-			break;
-	}
-	return fail(OCF_ERR_GENERIC, "%s cannot be removed from %s: %s", a->ip.text,
-		    if_indextoname(place.index, name) != NULL ? name : "its interface",
-		    error != 0 ? strerrordesc_np(-error) : "it comes back");
+	return qd_ip_remove(a->nl, &a->ip) ? OCF_SUCCESS : OCF_ERR_GENERIC;
 }
 
 /* `resumes`: the cluster has proved that no other node was given it, and a lost link is for the next monitor to tell. */

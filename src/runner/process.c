@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -90,9 +91,10 @@ static void make_copy(const struct qd_process_start *start)
 		_exit(126);
 }
 
-static _Noreturn void become(const struct qd_process_start *start)
+static _Noreturn void become(const struct qd_process_start *start, pid_t parent)
 {
-	if (start->cgroup_fd > 0 && !enter(start->cgroup_fd))
+	if (start->instead != NULL ? prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent
+				   : start->cgroup_fd > 0 && !enter(start->cgroup_fd))
 		_exit(126);
 	sigset_t none;
 	(void)sigemptyset(&none);
@@ -109,6 +111,8 @@ static _Noreturn void become(const struct qd_process_start *start)
 	    dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0 ||
 	    syscall(SYS_close_range, 3u, ~0u, 0u) != 0)
 		_exit(126);
+	if (start->instead != NULL)
+		_exit(start->instead(start->variables));
 	/* execve() takes the pointers as they are; it changes nothing behind them (POSIX, rationale of exec). */
 	union {
 		/* cppcheck-suppress unusedStructMember */
@@ -136,9 +140,13 @@ static _Noreturn void become(const struct qd_process_start *start)
 
 pid_t qd_process_spawn(const struct qd_process_start *start)
 {
-	pid_t pid = fork();
+	const pid_t parent = getpid();
+	const pid_t pid = fork();
 	if (pid == 0)
-		become(start);
+		become(start, parent);
+	if (pid > 0 && start->urgent) /* as good as the machine lets it */
+		(void)sched_setscheduler(pid, SCHED_RR | SCHED_RESET_ON_FORK,
+					 &(struct sched_param){.sched_priority = 1});
 	return pid;
 }
 

@@ -30,6 +30,10 @@ struct qd_process_start {
 		*copy; /* the file is this one, and made right first; NULL: it is another */
 	const struct qd_started *started; /* noted first; NULL: it starts no group */
 	int cgroup_fd; /* the folder of the cgroup that it enters first of all; 0: it stays in this one's */
+	bool urgent;   /* it has the real-time priority of this process; what it starts has not */
+	/* In place of the file, whose loading may take longer than the work: what gives the exit status. That process enters no cgroup,
+	 * which can take as long, and ends with this one. NULL: the file is executed. */
+	int (*instead)(const char *const *variables);
 };
 
 /* Start it as a service manager would: in a session and a process group of its own, in "/", with nothing else

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/task.h"
 
+#include "address/remove.h"
 #include "base/assert.h"
 #include "drv/line_level.h"
 
@@ -137,13 +138,18 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 		command->arguments[0] = path;
 	}
 	const struct qd_started started = {call->table->state_dir, call->group};
+	/* The group is not harmless before that. Of OCF agents only the address is suspended so. */
+	const bool urgent = t->what == QD_DO_SUSPEND && call->resource->rule.suspend_by == QD_SUSPEND_AGENT;
+	const bool is_address = urgent && call->resource->kind == QD_AGENT_OCF;
 	const struct qd_process_start how = {.started = t->what == QD_DO_START && !checks ? &started : NULL,
 					     .copy = carried ? &copy : NULL,
 					     .argv = command->arguments,
 					     .variables = command->variables,
 					     .output_fd = out,
 					     .owned = is_named && (t->what == QD_DO_START || !t->ran),
-					     .leaves_nothing = checks};
+					     .leaves_nothing = checks,
+					     .urgent = urgent,
+					     .instead = is_address ? qd_ip_suspend : NULL};
 	t->pid = qd_room_spawn(place->rooms, place->room, &how);
 	t->problem = t->pid < 0 ? errno : 0;
 	if (out >= 0)

@@ -137,6 +137,27 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 	take_asks(k);
 }
 
+/* A fork takes its time. So what is frozen comes first, and what is behind a fenced disk last: the group is harmless without that,
+ * and a file system has all that there is to write by then. */
+static void order_suspension(struct qd_work *k)
+{
+	uint64_t agents = 0, fenced = 0;
+	bool freezes = false, unproved = false;
+	for (uint32_t i = 0; i < k->ladder.count; i++) {
+		const struct qd_task *t = &k->tasks[i];
+		const enum qd_suspend_by by = (enum qd_suspend_by)k->ladder.rules[i].suspend_by;
+		if (t->what != QD_DO_SUSPEND || t->phase == QD_TASK_IDLE)
+			continue;
+		const uint64_t asked = t->phase == QD_TASK_ASKED && !t->kill ? bit(i) : 0;
+		agents |= by == QD_SUSPEND_AGENT ? asked : 0;
+		fenced |= by == QD_SUSPEND_FENCE ? asked : 0;
+		freezes = freezes || (by == QD_SUSPEND_FREEZE && asked != 0);
+		unproved = unproved || by != QD_SUSPEND_FENCE;
+	}
+	k->due_tasks |= agents | fenced;
+	k->due_tasks &= ~((freezes ? agents : 0) | (unproved ? fenced : 0));
+}
+
 /* After everything that happens: hand on asks and answers until there are none. */
 static void settle(struct qd_work *k, struct qd_mono now)
 {
@@ -152,6 +173,7 @@ static void settle(struct qd_work *k, struct qd_mono now)
 			answered = true;
 		}
 	}
+	order_suspension(k);
 	k->next = qd_mono_min(qd_ladder_deadline(&k->ladder), qd_stall_deadline(&k->ladder));
 	k->next = qd_mono_min(k->next, qd_disk_watch_deadline(&k->disks));
 	for (uint32_t i = 0; i < k->ladder.count; i++) {

@@ -15,7 +15,8 @@ struct qd_work_place {
 	struct qd_rooms rooms;
 	struct qd_outputs outputs;
 	struct qd_stall stall;
-	bool calls_others; /* a check is half over */
+	bool calls_others;	    /* a check is half over */
+	struct qd_mono lease_ended; /* zero: it has not */
 	char cluster[QD_RUNNER_NAME_MAX];
 	char node[QD_RUNNER_NAME_MAX];
 	char peers[QD_RUNNER_PEERS_MAX];

@@ -98,6 +98,16 @@ void qd_work_explain_stuck(struct qd_work *k, uint32_t i)
 		qd_work_explain(k, i, "%s: not proved to be stopped, monitor: %s", resource_name(k, i), how);
 }
 
+static void say_suspended(const struct qd_work *k)
+{
+	const struct qd_mono ended = k->place->lease_ended;
+	if (ended.ns == 0) /* by an order */
+		qd_log_line(QD_LEVEL_WARNING, "%s is suspended", qd_work_name(k));
+	else
+		qd_log_line(QD_LEVEL_WARNING, "%s is suspended, %lld ms after the end of the lease",
+			    qd_work_name(k), (long long)qd_span_to_ms(qd_mono_sub(qd_process_now(), ended)));
+}
+
 static void compare_pause(struct qd_work *k)
 {
 	struct qd_runner_group *g = &k->message.group;
@@ -108,7 +118,7 @@ static void compare_pause(struct qd_work *k)
 		qd_log_line(QD_LEVEL_WARNING, "%s: what is left of it is harmless: another node may start it",
 			    qd_work_name(k));
 	if (pause == QD_PAUSE_SUSPENDED && harmless && !g->harmless)
-		qd_log_line(QD_LEVEL_WARNING, "%s is suspended", qd_work_name(k));
+		say_suspended(k);
 	if (pause == QD_PAUSE_NONE && g->pause != QD_PAUSE_NONE)
 		qd_log_line(QD_LEVEL_NOTICE, "%s %s", qd_work_name(k),
 			    k->ladder.wanted ? "is resumed" : "is not resumed: what is frozen gets SIGKILL");

@@ -279,6 +279,7 @@ void qd_works_lease(struct qd_works *w, struct qd_mono begin_stop, struct qd_mon
 		return;
 	w->lease = (struct qd_window){.begin_stop = begin_stop, .stopped_by = stopped_by};
 	w->over = false;
+	w->place.lease_ended = QD_MONO_ZERO;
 }
 
 static uint32_t armed_count(const struct qd_works *w)
@@ -297,6 +298,7 @@ static struct qd_mono reset_at(const struct qd_works *w)
 static void lease_ends(struct qd_works *w, struct qd_mono now)
 {
 	w->over = true;
+	w->place.lease_ended = w->lease.begin_stop;
 	w->hurried = false;
 	w->failed = false;
 	const uint32_t armed = armed_count(w);

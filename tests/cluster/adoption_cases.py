@@ -201,7 +201,7 @@ def runner_ends(rig, note):
 def restart(rig, how):
     at = rig.now()
     rig.end_quorumd(how)
-    time.sleep(1)  # RestartSec
+    time.sleep(1)  # a slow machine's restart
     rig.start_again()
     rig.nodes[1].wait_line(r'(leads|member of) epoch', rig.limit(), at)
     rig.wait_online()
@@ -252,7 +252,7 @@ def all_away(rig, note):
     rig.end_quorumd(signal.SIGKILL)
     for node in others:
         node.power_off()
-    rig.nodes[1].wait_line('web is suspended$', rig.limit())
+    rig.nodes[1].wait_line('web is suspended, ', rig.limit())
     at = rig.now()
     rig.start_again()
     rig.nodes[1].wait_line('web is adopted', rig.limit(), at)

@@ -99,6 +99,38 @@ def cut_off(rig, note):
     need(owner(rig).ctl('group', 'move', 'shop', '--to', node.name)[0] == 0, 'the node is of no use afterwards')
 
 
+def watched_agents(folder):
+    """The address agent, and a disk agent that has no disk. Both note what is left of the address when they are to suspend."""
+    agents = folder + '/ocf/resource.d/quorumd'
+    real = os.path.join(TOP, 'build', 'ocf', 'resource.d', 'quorumd')
+    note = '[ $1 != suspend ] || echo ${0##*/} $(ip -o address show to %s | wc -l) >>%s/suspends' % (ADDRESS, folder)
+    disk = ('up=%s/disk.$QUORUMD_NODE\ncase $1 in\nstart) touch $up ;;\nstop) rm -f $up ;;\nmonitor) [ -e $up ] || exit 7 ;;\n'
+            'meta-data) exec %s/disk $1 ;;\nesac' % (folder, real))
+    os.makedirs(agents, exist_ok=True)
+    for name, text in (('address', 'exec %s/address $1' % real), ('disk', disk)):
+        with open(os.path.join(agents, name), 'w', encoding='utf-8') as script:
+            script.write('#!/bin/sh\n%s\n%s\n' % (note, text))
+        os.chmod(script.name, 0o755)
+    os.environ['OCF_ROOT'] = folder + '/ocf'
+    groups = json.loads(shop()(folder))
+    groups['shop']['resources']['disk'] = {'type': 'ocf:quorumd:disk', 'parameters': {'device': folder + '/no-disk'}}
+    return json.dumps(groups)
+
+
+@case('no program is loaded before a group is harmless: the agent of its disk comes last', watched_agents)
+def loads_nothing(rig, _):
+    rig.start_all()
+    node = owner(rig)
+    cut = rig.isolate(node.number)
+    wait_suspended(rig, node, cut)
+    node.wait_line(r'shop is suspended, \d+ ms after the end of the lease$', rig.limit(), cut)
+    path = rig.folder + '/suspends'
+    wait_for(lambda: os.path.exists(path) and os.path.getsize(path), rig.limit(), 'the agent of the disk')
+    with open(path, encoding='utf-8') as notes:
+        calls = notes.read()
+    need(calls == 'disk 0\n', 'agents, and the addresses that they found: %r' % calls)
+
+
 @case('on_quorum_loss: stop gives the service its signal, and SIGKILL before the time is over', shop('stop'))
 def by_signal(rig, _):
     rig.start_all()

@@ -46,7 +46,8 @@ for round in $series; do
   need "$victim is cut off: another node takes over" 120 runs_elsewhere "$victim"
   need "the client goes on" 90 pg_rows_since "$cut"
   check "$victim says that the group is suspended" is_suspended "$victim"
-  ms=$(ms_between "$victim" 'ago: the lease is over' 'payroll is suspended')
+  ms=$(grep -aoP 'payroll is suspended, \K[0-9]+' "$VM_RUN/$victim.log" | tail -n 1)
+  check "it was harmless $ms ms after the end of its lease" test "$ms" -le 100
   link_join "$victim" 0 && link_join "$victim" 1
   need "it comes back and cleans up" 120 pg_is_gone_from "$victim"
   check "no node is reset" nobody_is_reset
