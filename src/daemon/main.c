@@ -6,6 +6,7 @@
 #include "quorumd/errors.h"
 #include "conf/machine_check.h"
 #include "conf/rights.h"
+#include "daemon/pace.h"
 #include "daemon/shell.h"
 #include "daemon/shell_config.h"
 #include "daemon/shell_log.h"
@@ -73,7 +74,7 @@ static void complain(const char *what, const char *consequence)
 	qd_shell_log(QD_LEVEL_WARNING, line);
 }
 
-/* Memory locked as it is and as it will be used, no priority below anybody's batch job. MCL_ONFAULT: what is touched
+/* Memory locked as it is and as it will be used. MCL_ONFAULT: what is touched
  * stays; the parts of libraries that never run are not brought in (they are three quarters of the address space). */
 static void harden(void)
 {
@@ -86,9 +87,17 @@ static void harden(void)
 	(void)mallopt(M_MMAP_MAX, 0);
 	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0)
 		complain("memory is not locked", "under memory pressure a renewal may come late");
+}
+
+/* No priority below anybody's batch job, from the beginning: after a restart the other nodes count the missed heartbeats. */
+static void raise_priority(void)
+{
 	const struct sched_param low = {.sched_priority = sched_get_priority_min(SCHED_RR)};
-	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &low) != 0)
-		complain("no real-time priority", "under load a renewal may come late");
+	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &low) == 0)
+		return;
+	complain("no real-time priority", "under load a renewal may come late");
+	/* The unit's Nice is not for the services. Anybody may ask for this. */
+	(void)sched_setscheduler(0, sched_getscheduler(0) | SCHED_RESET_ON_FORK, &(struct sched_param){0});
 }
 
 /* The arbiter needs a socket and its own files: of root's capabilities it keeps the one for memory that is locked
@@ -105,6 +114,9 @@ static int run(const char *file, bool join_only)
 {
 	char runner[QD_PROGRAM_BYTES], api[QD_PROGRAM_BYTES];
 	struct qd_shell *shell = NULL;
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread so far */
+	qd_pace_start(getenv("RUNTIME_DIRECTORY"));
+	raise_priority();
 	int rc = qd_shell_config_load(file, &conf, &messages);
 	if (rc == -QD_ERR_IO && conf.chap.unread) { /* the shell says so, and waits for it */
 		messages.count = 0;

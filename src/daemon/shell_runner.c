@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -59,6 +60,9 @@ int qd_runner_start(struct qd_runner_link *r, const char *program, char *why, si
 		(void)close(fds[0]);
 		return -QD_ERR_IO;
 	}
+	/* It takes that priority itself once it is loaded, which the start waits for. As good as the machine lets it. */
+	(void)sched_setscheduler(r->pid, SCHED_RR | SCHED_RESET_ON_FORK,
+				 &(struct sched_param){.sched_priority = 1});
 	r->fd = fds[0];
 	return 0;
 }

@@ -47,6 +47,15 @@ END
   printf 'group:\n  name: web\n  script: %s\n  monitor_interval: 100ms\n  stop_timeout: 5s\n' "$script" >>"$conf"
 }
 
+@test "under systemd a quorumd that keeps failing starts once a second" {
+  echo 'no: configuration' >"$conf"
+  local begun=${EPOCHREALTIME/./}
+  for _ in 1 2 3; do
+    RUNTIME_DIRECTORY=$BATS_TEST_TMPDIR run -78 build/quorumd --config "$conf"
+  done
+  ((${EPOCHREALTIME/./} - begun >= 2000000))
+}
+
 @test "a second quorumd of a node that runs says so and touches nothing" {
   group
   views_start 1

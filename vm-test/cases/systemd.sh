@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# under systemd, with a watchdog: quorumd and its runner are killed, ROUNDS times (1) each; a unit is suspended, resumed and killed
+# under systemd, with a watchdog: quorumd and its runner are killed, ROUNDS times (1) each; an upgrade; a unit is suspended, resumed and killed
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck source=vm-test/postgres.sh
 . "$VM_HERE/postgres.sh"
@@ -8,13 +8,36 @@
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=120
 pg_boot=(watchdog=softdog systemd=yes net.ifnames=0 systemd.unit=basic.target systemd.wants=vm-shell.service)
-# An emulated processor needs 5 s to start quorumd again. At the default times the others have gone on by then.
-RENEW=6s heartbeat='heartbeat: {same_subnet_delay: 2s, same_subnet_threshold: 5}'
 units=$VM_RUN/overlay/install/etc/systemd/system
 
 pg_quorumd() { guest_exec "$1" 'systemctl start dbus quorumd' >/dev/null; }
 unit_has() { [ "$(guest_exec "$1" "systemctl show --value -p $2 clock")" = "$3" ]; }
-has_returned() { guest_exec "$1" "pgrep -x $2 | grep -vx $3" >/dev/null && pg_is_healthy "$1" && pg_runs_on "$1"; }
+adoptions() { grep -ac 'payroll is adopted' "$VM_RUN/node1.log"; }
+is_adopted() { [ "$(adoptions)" -gt "$1" ]; }
+
+# survive TEXT COMMAND: on node1, where it ends quorumd or its runner. Sets $gap.
+survive() {
+  local before begun cut=$EPOCHREALTIME
+  before=$(adoptions)
+  need "$1" 0 guest_exec node1 "$2"
+  begun=$(now_ms)
+  VM_PAUSE=0.1 need "the next runner has the group" 30 is_adopted "$before"
+  VM_PAUSE=0.1 wait_until 15 pg_is_over $((begun + 9000)) # the lease that it had, and the watchdog's time
+  pg_all_are_back
+  gap=$(pg_longest_gap "$VM_RUN/rows" "$cut")
+  check "the group is on node1" test "$pg_owner" = node1
+  check "it is the same PostgreSQL" test "$(pg_server node1)" = "$server"
+  check "and the same process of the unit" unit_has node1 MainPID "$clock"
+  check "the client has waited for $gap s at most" pg_at_most "$gap" 2
+}
+
+# As dpkg does it: new files are renamed over those in use, between the package's scripts.
+# shellcheck disable=SC2016  # the guest's shell expands it
+upgrade='sh /root/quorumd.prerm upgrade &&
+  (for f in /usr/local/sbin/quorumd /usr/local/libexec/quorumd/* /usr/lib/ocf/resource.d/quorumd/* /etc/systemd/system/quorumd.service; do
+    cp -p $f $f.dpkg-new && mv $f.dpkg-new $f || exit; done) && sh /root/quorumd.postinst configure'
+runs_old_programs() { guest_exec node1 "ls -l /proc/[0-9]*/exe 2>/dev/null | grep 'quorumd.*(deleted)'"; }
+runs_new_programs() { pg_is_up node1 && ! runs_old_programs; }
 
 image_prepare
 servers_with_systemd
@@ -22,28 +45,29 @@ mkdir -p "$units/quorumd.service.d"
 sed 's|@SBINDIR@|/usr/local/sbin|' "$VM_TREE/tools/dist/quorumd.service.in" >"$units/quorumd.service"
 printf '%s\n' '[Service]' StandardError=append:/tmp/quorumd.log >"$units/quorumd.service.d/log.conf"
 printf '%s\n' '[Service]' "ExecStart=/bin/sh -c 'trap \"touch /run/signalled; exit\" TERM; sleep infinity & wait'" >"$units/clock.service"
+install -D -t "$VM_RUN/overlay/install/root" "$VM_TREE"/debian/quorumd.{prerm,postinst}
 pg_begin "      clock: {type: 'systemd:clock', needs: address}
-watchdog: required
-$heartbeat"
+watchdog: required"
 server=$(pg_server node1) clock=$(guest_exec node1 "systemctl show --value -p MainPID clock")
 
+check "the service has not inherited quorumd's priority" guest_exec node1 "ps -o cls=,ni= -p $server | grep -x ' *TS  *0'"
+pg_all_are_back
 series_begin systemd killed gap
 for round in $series; do
   series_has_time || break
   for program in quorumd quorum-runner; do
-    pg_all_are_back
-    cut=$EPOCHREALTIME begun=$(now_ms)
-    pid=$(guest_exec node1 "pgrep -nx $program")
-    guest_exec node1 "kill -KILL $pid"
-    need "$program is killed, and comes back" 60 has_returned node1 $program "$pid"
-    wait_until 25 pg_is_over $((begun + 20000)) # the lease that it had
-    gap=$(pg_longest_gap "$VM_RUN/rows" "$cut")
-    check "it is the same PostgreSQL" test "$(pg_server node1)" = "$server"
-    check "and the same process of the unit" unit_has node1 MainPID "$clock"
-    check "the client has waited for $gap s at most" pg_at_most "$gap" 2
+    survive "$program is killed" "kill -KILL \$(pgrep -ox $program)"
     series_row "$round" $program "$gap"
   done
 done
+
+installed=$EPOCHREALTIME
+need "the package's files are replaced" 0 guest_exec node1 "${upgrade//$'\n'/}"
+check "the old programs run on" runs_old_programs
+survive "quorumd is told to make way for the new one" "systemctl kill --kill-who=main --signal=USR2 quorumd"
+check "no old program runs any more" runs_new_programs
+gap=$(pg_longest_gap "$VM_RUN/rows" "$installed")
+check "in the whole upgrade the client has waited for $gap s at most" pg_at_most "$gap" 2
 
 guest_pause target
 links_apart on "${pg_nodes[@]}"
