@@ -44,6 +44,7 @@ stage sim-share pool "tests/run_sim.sh share $((seeds / 100))"
 stage sim-farm pool "tests/run_sim.sh farm $(((seeds + 999) / 1000))"
 stage sim-death pool "tests/run_sim.sh death $((seeds / 10))"
 stage sim-shutdown pool "tests/run_sim.sh shutdown $((seeds / 20))"
+stage sim-lost-disks pool "tests/run_sim.sh lost $((seeds / 20))"
 stage sim-permits pool "tests/run_sim.sh permits $((seeds / 50))"
 stage sim-groups pool "tests/run_sim.sh groups $((seeds / 100))"
 stage conform-model pool 'CONFORM=build/gcc/conform tests/conform/run model'

@@ -132,9 +132,10 @@ farm) exec build/mutants/sim --mode cluster --groups --farm --seeds 1.."$count" 
 groups) exec build/mutants/sim --mode cluster --groups --relations --seeds 1.."$count" --keep-going --coverage ;;
 death) exec build/mutants/sim --one-death --seeds 1.."$count" --keep-going ;;
 shutdown) exec build/mutants/sim --one-shutdown --seeds 1.."$count" --keep-going ;;
+lost) exec build/mutants/sim --lost-disks --seeds 1.."$count" --keep-going ;;
 permits) exec build/mutants/sim --permits --seeds 1.."$count" --keep-going ;;
 mutants | shrink | digest) ;;
-*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|farm|death|shutdown|permits|digest|mutants|shrink [N]" >&2; exit 64 ;;
+*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|farm|death|shutdown|lost|permits|digest|mutants|shrink [N]" >&2; exit 64 ;;
 esac
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

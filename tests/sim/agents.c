@@ -135,6 +135,7 @@ void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 	struct qd_mishap mishap = {.cause = starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
 				   .status = fatal ? SIM_FATAL_STATUS : 0};
 	blame_answer(s, m, group, part, &mishap);
+	mishap.starved = qd_disk_access_is_troubled(data_paths_access(s, m, group));
 	p->busy = QD_DO_NONE;
 	p->done_at = SIM_NEVER;
 	qd_ladder_done(&w->ladder, part, did, mishap, (struct qd_mono){host_local(s, m)});

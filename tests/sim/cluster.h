@@ -28,14 +28,15 @@ struct sim_cluster_options {
 	bool on;
 	bool has_disk;
 	bool has_witness;
-	bool share;	       /* it is a directory on one */
-	bool groups;	       /* of all nodes, in place of the one */
-	uint32_t group_count;  /* 0: by seed */
-	bool farm;	       /* the first ones are its instances, one for each node */
-	bool relations;	       /* and they depend on each other */
-	bool one_shutdown;     /* with one_death: in order */
-	bool one_death;	       /* nothing goes wrong but that, at healing */
-	bool permits;	       /* faults come in bursts, too */
+	bool share;	      /* it is a directory on one */
+	bool groups;	      /* of all nodes, in place of the one */
+	uint32_t group_count; /* 0: by seed */
+	bool farm;	      /* the first ones are its instances, one for each node */
+	bool relations;	      /* and they depend on each other */
+	bool one_shutdown;    /* with one_death: in order */
+	bool lost_disks; /* with one_death: of its paths to the data disks instead, or the array pauses */
+	bool one_death;	 /* nothing goes wrong but that, at healing */
+	bool permits;	 /* faults come in bursts, too */
 	struct qd_votes votes; /* of the first configuration */
 	uint32_t nets;
 	uint32_t delay_ms[SIM_NETS_MAX];

@@ -17,7 +17,7 @@ struct sim_event {
 	uint32_t sequence;
 	uint8_t kind;
 	uint8_t machine;
-	uint16_t index;
+	uint32_t index;
 	uint32_t gen;
 };
 

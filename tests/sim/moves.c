@@ -38,7 +38,8 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 	/* The runner before has handed it on late, and a view in between may have given it away. */
 	if (m->works.list[group].offered != 0 && m->works.list[group].breaks != right->breaks)
 		return;
-	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id))
+	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id) &&
+	    !data_paths_were_lost(s, m, group))
 		sim_fail(s, "G6: node %u stops group %" PRIu32 " without a reason", m->node_id, group);
 }
 

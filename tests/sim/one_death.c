@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* --one-death: a calm cluster with groups, at the default times, in which one node loses power (docs/SIMULATOR.md).
  * D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead node's groups begin elsewhere
- * within T. --one-shutdown: the same where it is shut down in order, in every model. */
+ * within T. --one-shutdown: the same where it is shut down in order, in every model. --lost-disks: where it loses its
+ * paths to the data disks instead, or the array pauses for all and no group may be touched. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -14,6 +15,8 @@ enum {
 	SETTLED_S = 45,	       /* all have joined, and dynamic votes have followed */
 	DEATH_WINDOW_S = 12,
 	AFTERMATH_S = 40,
+	PAUSE_MIN_S = 5,
+	PAUSE_MAX_S = 25,
 	EVENTS_LATER_MAX = 64,
 };
 
@@ -44,6 +47,7 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.has_disk = qd_votes_extra(&o->c.votes) == QD_EXTRA_DISK;
 	o->c.has_witness = qd_votes_extra(&o->c.votes) == QD_EXTRA_WITNESS;
 	o->c.one_shutdown = request->one_shutdown;
+	o->c.lost_disks = request->lost_disks;
 	for (uint32_t i = 0; i < o->nodes; i++) {
 		o->c.votes.weight[i] = 1;
 		o->ppm[i] = (int32_t)qd_rand_below(r, 1999) - 999;
@@ -71,6 +75,21 @@ static struct sim_machine *choose_victim(struct sim *s)
 	return &s->machines[leader != 0 && sim_chance(s, 160) ? leader - 1 : any];
 }
 
+static void lose_disks(struct sim *s, struct sim_machine *victim)
+{
+	struct sim_death *d = &s->c.facts.death;
+	const bool pause = s->o.seed % 2 == 1;
+	for (uint32_t g = 0; g < s->c.groups.count; g++) {
+		const bool stays = pause || !data_paths_has_disk(s, g) || !d->orphaned[g];
+		d->untouched[g] = stays;
+		d->orphaned[g] = !stays && s->c.groups.suspends[g];
+	}
+	if (pause)
+		data_paths_pause(s, sim_between(s, PAUSE_MIN_S, PAUSE_MAX_S) * SIM_S);
+	else
+		data_paths_cut(s, victim, AFTERMATH_S * SIM_S);
+}
+
 static void cut_power(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
@@ -85,8 +104,10 @@ static void cut_power(struct sim *s)
 		d->orphaned[g] = c->machine[g] == victim->index && c->owners[g] != qd_set_of(victim->node_id);
 		d->untouched[g] = c->machine[g] != victim->index;
 	}
-	victim->dead = true;
-	if (s->o.c.one_shutdown)
+	victim->dead = !s->o.c.lost_disks;
+	if (s->o.c.lost_disks)
+		lose_disks(s, victim);
+	else if (s->o.c.one_shutdown)
 		fault_machine(s, victim, SIM_FAULT_SHUTDOWN);
 	else
 		host_crash(s, victim, SIM_S);
@@ -96,7 +117,7 @@ static void check_leases(struct sim *s)
 {
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *m = &s->machines[i];
-		if (i == s->c.facts.death.machine)
+		if (m->dead)
 			continue;
 		if (!m->process || !m->groups.right.held || host_local(s, m) >= m->works.begin_stop)
 			sim_fail(s,
@@ -112,7 +133,8 @@ static bool has_begun(struct sim *s, uint32_t group)
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		struct sim_machine *m = &s->machines[i];
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
-		if (m->process && slot != NULL && slot->ordered && !slot->early && works_run(s, m, group))
+		if (i != s->c.facts.death.machine && m->process && slot != NULL && slot->ordered &&
+		    !slot->early && works_run(s, m, group))
 			return true;
 	}
 	return false;

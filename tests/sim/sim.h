@@ -76,8 +76,9 @@ struct sim_request {
 	bool relations; /* of the first groups, among each other */
 	bool every_step;
 	bool one_shutdown; /* the same, and that node is shut down in order */
-	bool one_death;	   /* a calm cluster with groups, in which one node loses power */
-	bool permits;	   /* two voters and a tiebreaker, with groups; faults in bursts */
+	bool lost_disks;
+	bool one_death; /* a calm cluster with groups, in which one node loses power */
+	bool permits;	/* two voters and a tiebreaker, with groups; faults in bursts */
 };
 
 enum sim_event_kind {
@@ -587,7 +588,7 @@ static inline void sim_push(struct sim *s, uint64_t t, enum sim_event_kind kind,
 	sim_heap_push(&s->heap, (struct sim_event){.t = t,
 						   .kind = (uint8_t)kind,
 						   .machine = (uint8_t)machine,
-						   .index = (uint16_t)index,
+						   .index = index,
 						   .gen = gen});
 }
 

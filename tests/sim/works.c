@@ -8,10 +8,13 @@
 enum {
 	KILLING_PART = 3, /* of the time to stop is left when everything is killed */
 	IS_BITS = 4,	  /* of an event's `index`: the state; then these flags; the group above them */
-	FLAG_BITS = 4,
+	FLAG_BITS = 7,
 	PAUSE_MASK = 3,
 	HARMLESS = 4,
 	ABANDONED = 8,
+	EVICTED = 16,
+	ACCESS_SHIFT = 5,
+	ACCESS_MASK = 3,
 	TURN_BITS = 20, /* of an event's `gen`: the turn; the life of the process above it */
 };
 
@@ -132,7 +135,9 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 	const enum qd_group_is is = qd_ladder_is(&w->ladder);
 	const bool harmless = qd_ladder_is_harmless(&w->ladder);
 	const uint32_t flags = (uint32_t)qd_ladder_pause(&w->ladder) | (harmless ? HARMLESS : 0u) |
-			       (qd_ladder_is_abandoned(&w->ladder) ? ABANDONED : 0u);
+			       (qd_ladder_is_abandoned(&w->ladder) ? ABANDONED : 0u) |
+			       (w->ladder.evicted ? EVICTED : 0u) |
+			       (uint32_t)data_paths_access(s, m, group) << ACCESS_SHIFT;
 	w->armed = w->armed && !harmless && !w->ladder.kept;
 	w->overdue = w->overdue && !harmless;
 	adoption_note_epoch(&m->works, w);
@@ -156,8 +161,10 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 static void settle(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
-	for (uint32_t i = 0; i < w->ladder.ask_count; i++)
+	for (uint32_t i = 0; i < w->ladder.ask_count; i++) {
 		agents_ask(s, m, group, &w->ladder.asks[i]);
+		data_paths_delay(s, m, group, w->ladder.asks[i].resource);
+	}
 	w->ladder.ask_count = 0;
 	report(s, m, group);
 }
@@ -200,7 +207,9 @@ static void plan(struct sim *s, struct sim_machine *m)
 				at = w->list[i].parts[k].done_at;
 	}
 	const uint64_t blame_at = blame_deadline(s, m);
+	const uint64_t probe_at = data_paths_deadline(s, m);
 	at = blame_at < at ? blame_at : at;
+	at = probe_at < at ? probe_at : at;
 	if (is_armed(s, m)) {
 		const uint64_t next = !w->over ? w->begin_stop : !w->hurried ? kill_at(w) : SIM_NEVER;
 		at = next < at ? next : at;
@@ -429,7 +438,7 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		moves_check_stop(s, m, group);
 		suspension_check_halt(s, m, group);
 		work->harmless_by = 0;
-		qd_ladder_stop(&work->ladder, now);
+		(a->u.run.evict ? qd_ladder_evict : qd_ladder_stop)(&work->ladder, now);
 	}
 	settle(s, m, group);
 	plan(s, m);
@@ -462,6 +471,7 @@ void works_tick(struct sim *s, struct sim_machine *m)
 		adoption_replace(s, m);
 	mind_lease(s, m);
 	blame_tick(s, m);
+	data_paths_tick(s, m);
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++) {
 			if (w->list[i].parts[k].busy == QD_DO_NONE || w->list[i].parts[k].done_at > now)
@@ -508,6 +518,8 @@ void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	ev.u.group_is.pause = flags & PAUSE_MASK;
 	ev.u.group_is.harmless = (flags & HARMLESS) != 0;
 	ev.u.group_is.abandoned = (flags & ABANDONED) != 0;
+	ev.u.group_is.evicted = (flags & EVICTED) != 0;
+	ev.u.group_is.access = flags >> ACCESS_SHIFT & ACCESS_MASK;
 	ev.u.group_is.is = e->index & ((1u << IS_BITS) - 1);
 	ev.u.group_is.turn = e->gen & ((1u << TURN_BITS) - 1);
 	const struct qd_group_slot *slot = qd_groups_find(&m->groups, ev.u.group_is.group);

@@ -64,6 +64,14 @@ struct sim_blame {
 	uint32_t changes; /* of what can be checked */
 };
 
+struct sim_data_paths {
+	struct qd_disk_watch watch; /* of all groups with disks */
+	uint64_t report_at;	    /* local */
+	bool answers;		    /* to the read that is under way */
+	uint64_t silent_until_t;
+	uint64_t lost_t; /* they were judged so last; 0: never */
+};
+
 /* quorum-runner of one machine. */
 struct sim_works {
 	bool on;	     /* it has looked at its groups */
@@ -84,6 +92,7 @@ struct sim_works {
 	uint64_t next_t; /* true time of the next tick */
 	uint64_t dog_t;	 /* true time at which the watchdog resets the machine */
 	struct sim_blame blame;
+	struct sim_data_paths paths;
 	struct sim_work *list; /* by group */
 };
 
@@ -203,6 +212,16 @@ void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t
 bool blame_asks(const struct sim *s, const struct sim_machine *m, uint32_t group); /* its runner does */
 void blame_tick(struct sim *s, struct sim_machine *m);
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* local */
+
+/* --- data_paths.c: data disks that do not answer */
+bool data_paths_has_disk(const struct sim *s, uint32_t group);
+void data_paths_cut(struct sim *s, struct sim_machine *m, uint64_t span_ns);
+void data_paths_pause(struct sim *s, uint64_t span_ns);
+void data_paths_tick(struct sim *s, struct sim_machine *m);
+uint64_t data_paths_deadline(const struct sim *s, const struct sim_machine *m); /* local */
+enum qd_disk_access data_paths_access(const struct sim *s, const struct sim_machine *m, uint32_t group);
+void data_paths_delay(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part); /* after an ask */
+bool data_paths_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- moves.c: why groups move */
 void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */

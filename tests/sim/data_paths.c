@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The way to the data disks, and the prober on it: one machine loses all paths, the array pauses for all, a prober stands
+ * still. Whatever needs a silent disk hangs until that answers, and SIGKILL does not end the wait. */
+#include "sim/sim.h"
+
+enum {
+	SILENCE_MAX_S = 30,
+	LOGIN_MAX_MS = 5000, /* after a pause, each machine in its own time */
+	HEARSAY_S = 30,	     /* so long a leader may go by what a node has said of its disks */
+};
+
+bool data_paths_has_disk(const struct sim *s, uint32_t group)
+{
+	return s->room.rules[group][0].suspend_by == QD_SUSPEND_FENCE;
+}
+
+/* Other seeds are spared its rounds. */
+static bool is_probed(const struct sim *s)
+{
+	return s->o.c.lost_disks || sim_faults_has(&s->o.faults, SIM_FAULT_DATA_PATHS_CUT) ||
+	       sim_faults_has(&s->o.faults, SIM_FAULT_ARRAY_PAUSE);
+}
+
+void data_paths_cut(struct sim *s, struct sim_machine *m, uint64_t span_ns)
+{
+	struct sim_data_paths *d = &m->works.paths;
+	d->silent_until_t = s->t + span_ns > d->silent_until_t ? s->t + span_ns : d->silent_until_t;
+	s->c.groups.slow_t = d->silent_until_t > s->c.groups.slow_t ? d->silent_until_t : s->c.groups.slow_t;
+}
+
+void data_paths_pause(struct sim *s, uint64_t span_ns)
+{
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		data_paths_cut(s, &s->machines[i], span_ns + sim_below(s, LOGIN_MAX_MS) * SIM_MS);
+}
+
+static bool strikes(struct sim *s, const struct sim_machine *m, enum sim_fault f)
+{
+	if (!fault_on(s, f) || !sim_chance(s, 1))
+		return false;
+	fault_count(s, f, m->index, 0);
+	return true;
+}
+
+void data_paths_tick(struct sim *s, struct sim_machine *m)
+{
+	struct sim_data_paths *d = &m->works.paths;
+	const struct qd_probe_times times = {m->node.config.times.look, m->node.config.times.begin_stop};
+	const struct qd_mono now = {host_local(s, m)};
+	qd_disk_watch_expire(&d->watch, now);
+	if (!is_probed(s) || now.ns < d->report_at)
+		return;
+	d->report_at = now.ns + (uint64_t)times.interval.ns;
+	qd_disk_watch_report(&d->watch, &times, d->answers, now);
+	d->answers = s->t >= d->silent_until_t;	      /* the read that it sends now */
+	m->works.blame.changes += d->answers ? 0 : 1; /* what hangs on a disk tells nothing of its machine */
+	d->lost_t = d->watch.access == QD_ACCESS_LOST ? s->t : d->lost_t;
+	if (strikes(s, m, SIM_FAULT_DATA_PATHS_CUT))
+		data_paths_cut(s, m, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
+	if (m->index == 0 && strikes(s, m, SIM_FAULT_ARRAY_PAUSE))
+		data_paths_pause(s, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
+	if (strikes(s, m, SIM_FAULT_PROBER_STALLS))
+		d->report_at += sim_between(s, 1, SILENCE_MAX_S) * SIM_S;
+}
+
+uint64_t data_paths_deadline(const struct sim *s, const struct sim_machine *m)
+{
+	const struct sim_data_paths *d = &m->works.paths;
+	const uint64_t stale_at = qd_disk_watch_deadline(&d->watch).ns;
+	return !is_probed(s) ? SIM_NEVER : d->report_at < stale_at ? d->report_at : stale_at;
+}
+
+enum qd_disk_access data_paths_access(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	return data_paths_has_disk(s, group) ? m->works.paths.watch.access : QD_ACCESS_UNKNOWN;
+}
+
+void data_paths_delay(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	struct sim_work *w = &m->works.list[group];
+	struct sim_part *p = &w->parts[part];
+	const uint64_t until_t = m->works.paths.silent_until_t;
+	const enum qd_suspend_by by = s->room.rules[group][part].suspend_by;
+	const bool freezes = (p->busy == QD_DO_SUSPEND || p->busy == QD_DO_RESUME) && by == QD_SUSPEND_FREEZE;
+	if (s->t >= until_t || !data_paths_has_disk(s, group) || by == QD_SUSPEND_AGENT || freezes ||
+	    p->busy == QD_DO_NONE || w->ladder.resources[part].recalled)
+		return;
+	const uint64_t at = host_local(s, m) + (until_t - s->t);
+	p->done_at = at > p->done_at ? at : p->done_at;
+	p->innocent = false;
+	m->works.blame.changes++;
+}
+
+bool data_paths_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const uint64_t lost_t = m->works.paths.lost_t;
+	return data_paths_has_disk(s, group) && lost_t != 0 && s->t < lost_t + HEARSAY_S * SIM_S;
+}
