@@ -146,7 +146,6 @@ LIBS_daemon := -lsystemd -lsodium
 LIBS_runner := -lsystemd
 LIBS_agent := -lsystemd
 LIBS_address := -lmnl
-LIBS_check := -lcurl
 LIBS_disk := -lsgutils2 -lblkid -laio
 LIBS_api := -lmicrohttpd -ljansson -lsystemd -lsodium
 LIBS_libquorumd := -ljansson

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-check: whether a resource answers. Started by quorum-runner, which ends it when it takes too long. */
+#include "check/http.h"
 #include "check/ping.h"
-
-#include <curl/curl.h>
 
 #include <errno.h>
 #include <netdb.h>
@@ -73,42 +72,6 @@ static bool accepts(const char *target, char why[WHY_BYTES])
 	return answers(host, port + 1, try_one, why);
 }
 
-/* ------------------------------------------------ a page */
-
-static size_t ignore(const char *data, size_t size, size_t count, void *context)
-{
-	(void)data;
-	(void)context;
-	return size * count;
-}
-
-static bool is_served(const char *url, char why[WHY_BYTES])
-{
-	long status = 0;
-	CURL *c = curl_easy_init();
-	if (c == NULL)
-		return false;
-	CURLcode rc = curl_easy_setopt(c, CURLOPT_URL, url);
-	if (rc == CURLE_OK)
-		rc = curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, ignore);
-	if (rc == CURLE_OK)
-		rc = curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)ANSWER_MS);
-	if (rc == CURLE_OK)
-		rc = curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
-	if (rc == CURLE_OK)
-		rc = curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "http,https");
-	if (rc == CURLE_OK)
-		rc = curl_easy_perform(c);
-	if (rc == CURLE_OK)
-		rc = curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &status);
-	if (rc == CURLE_OK)
-		(void)snprintf(why, WHY_BYTES, "HTTP status %ld", status);
-	else
-		(void)snprintf(why, WHY_BYTES, "%s", curl_easy_strerror(rc));
-	curl_easy_cleanup(c);
-	return rc == CURLE_OK && status >= 200 && status < 400;
-}
-
 /* ------------------------------------------------ a file */
 
 static bool is_fresh(const char *file, long long age_ms, char why[WHY_BYTES])
@@ -136,7 +99,7 @@ static bool passes(const char *test, long long age_ms, char why[WHY_BYTES])
 	if (strncmp(test, "tcp=", 4) == 0)
 		return accepts(what, why);
 	if (strncmp(test, "http=", 5) == 0)
-		return is_served(what, why);
+		return qd_http_is_served(what, ANSWER_MS, why, WHY_BYTES);
 	if (strncmp(test, "ping=", 5) == 0)
 		return answers(what, NULL, qd_ping, why);
 	return strncmp(test, "file=", 5) == 0 && is_fresh(what, age_ms, why);
