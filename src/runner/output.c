@@ -74,6 +74,18 @@ bool qd_outputs_open(struct qd_outputs *o)
 	return o->epoll_fd >= 0;
 }
 
+void qd_outputs_keep(struct qd_outputs *o, const char *folder)
+{
+	const bool kept = folder[0] != '\0' && qd_spool_make(folder);
+	const bool said = o->unkept;
+	o->unkept = folder[0] != '\0' && !kept;
+	if (o->unkept && !said)
+		qd_log_line(QD_LEVEL_NOTICE, "what resources print is in the journal alone: %s: %s", folder,
+			    errno == ENOTSUP ? "run_dir is on no memory file system"
+					     : strerrordesc_np(errno));
+	(void)snprintf(o->folder, sizeof(o->folder), "%s", kept ? folder : "");
+}
+
 void qd_outputs_close(struct qd_outputs *o)
 {
 	struct qd_output *next = NULL;

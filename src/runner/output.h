@@ -15,10 +15,13 @@ struct qd_outputs {
 	int epoll_fd; /* readable: qd_outputs_read() has something to do; -1: there are none */
 	struct qd_output *first;
 	char folder[256]; /* where it is kept, drv/spool.h; "": nowhere */
+	bool unkept;	  /* that folder cannot be made, which was said */
 };
 
 /* False (errno): they print to where this process does. */
 bool qd_outputs_open(struct qd_outputs *o);
+/* Keep it in that folder from now on; "": nowhere. */
+void qd_outputs_keep(struct qd_outputs *o, const char *folder);
 /* What was printed and not read is lost. */
 void qd_outputs_close(struct qd_outputs *o);
 

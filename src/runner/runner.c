@@ -3,11 +3,9 @@
 
 #include "base/assert.h"
 #include "runner/claim.h"
-#include "drv/spool.h"
 #include "runner/log.h"
 #include "runner/process.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -451,19 +449,6 @@ static void take_table(struct qd_runner *r, int fd, struct qd_mono now)
 			       "the groups stay as they were: the new table is refused, %s", why);
 }
 
-static void keep_output(struct qd_runner *r, const char *folder)
-{
-	char *to = r->works.place.outputs.folder;
-	const bool kept = folder[0] != '\0' && qd_spool_make(folder);
-	const bool said = r->unkept;
-	r->unkept = folder[0] != '\0' && !kept;
-	if (r->unkept && !said)
-		qd_log_line(QD_LEVEL_NOTICE, "what resources print is in the journal alone: %s: %s", folder,
-			    errno == ENOTSUP ? "run_dir is on no memory file system"
-					     : strerrordesc_np(errno));
-	(void)snprintf(to, sizeof(r->works.place.outputs.folder), "%s", kept ? folder : "");
-}
-
 void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, struct qd_mono now)
 {
 	qd_runner_look(r, now);
@@ -475,7 +460,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		memcpy(r->works.place.node, order->config.node, sizeof(r->works.place.node));
 		memcpy(r->works.place.peers, order->config.peers, sizeof(r->works.place.peers));
 		qd_log_set_level(order->config.log_level);
-		keep_output(r, order->config.output);
+		qd_outputs_keep(&r->works.place.outputs, order->config.output);
 		(void)snprintf(r->feeder.trigger, sizeof(r->feeder.trigger), "%s", order->config.reset);
 		qd_keeper_configure(&r->keeper, &order->config, now);
 		qd_prober_configure(&r->prober, &order->config.probe, now);

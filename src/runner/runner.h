@@ -62,7 +62,6 @@ struct qd_runner {
 	bool verified;	/* IDLE: this process has seen the group stopped */
 	bool lost;	/* quorumd is gone */
 	bool adoptable; /* then the groups are kept for the next one: succession.h */
-	bool unkept;	/* what resources print; that was said */
 	bool quitting;	/* by order or by signal */
 	uint64_t epoch;
 	uint64_t start_turn;
