@@ -90,11 +90,12 @@ bool qd_carrier_offers(const struct qd_cluster *c)
 	return offered.ns != 0 && qd_cluster_leads(c) && qd_mono_reached(offered, c->lead.since);
 }
 
-void qd_carrier_locked(struct qd_cluster_turn *t, struct qd_mono lapses)
+void qd_carrier_locked(struct qd_cluster_turn *t, uint32_t from, struct qd_mono lapses)
 {
 	struct qd_cluster *c = t->c;
-	if (!qd_carrier_is_cut(c) || c->carrier.offered.ns != 0 || c->state != QD_CLUSTER_GETTING_EXTRA ||
-	    qd_mono_reached(t->now, lapses) || !QD_RULE(CARRIER_BIDS))
+	const bool unfit = c->condition.bad_config && !qd_set_has(c->hears, from);
+	if (!(qd_carrier_is_cut(c) || unfit) || c->carrier.offered.ns != 0 ||
+	    c->state != QD_CLUSTER_GETTING_EXTRA || qd_mono_reached(t->now, lapses) || !QD_RULE(CARRIER_BIDS))
 		return;
 	c->carrier.declines = true;
 	c->back_until = lapses;

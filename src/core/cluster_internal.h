@@ -267,7 +267,7 @@ bool qd_carrier_is_cut(const struct qd_cluster *c);
 /* It renews the witness's lock once more, yields it, and asks for it again with its next view. */
 bool qd_carrier_offers(const struct qd_cluster *c);
 /* The lock has come from another node, whose last renewal keeps it until `lapses` unless it was yielded. */
-void qd_carrier_locked(struct qd_cluster_turn *t, struct qd_mono lapses);
+void qd_carrier_locked(struct qd_cluster_turn *t, uint32_t from, struct qd_mono lapses);
 
 /* --- cluster_config.c: changes of the head, force, leaving ------------------------------------------------------ */
 /* The node is configured, by the votes or by the old ones while they count. */

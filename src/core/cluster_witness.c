@@ -225,7 +225,7 @@ static void locked(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
 		qd_cluster_gave(c, a->last, qd_mono_add(renewed, t->times->wait));
 	heed_newer(t, a); /* a witness of an earlier version grants it all the same */
 	if (!held && a->last != 0 && a->last != c->config.node_id)
-		qd_carrier_locked(t, qd_mono_add(renewed, lock_lasts(t->times)));
+		qd_carrier_locked(t, a->last, qd_mono_add(renewed, lock_lasts(t->times)));
 }
 
 /* A member looks whether its witness is the leader's. Nothing is decided by it but that. */

@@ -115,7 +115,7 @@
 	  "no carrier here, and node {a} has one: stop, and release the disk for it")                        \
 	X(PROBE, DEBUG, "no carrier here: ask node {a} through the disk whether it has one")                 \
 	X(OFFER_WITNESS, WARNING, "no carrier here: for {a:ms} ms a node that has one may take the witness") \
-	X(DECLINE_WITNESS, NOTICE, "no carrier here either: the witness goes back to its holder")            \
+	X(DECLINE_WITNESS, NOTICE, "this node could not serve either: the witness goes back to its holder")  \
 	X(LEASE_EXTENDED, WARNING, "node {a} is silent, also at the {b:extra}: this node extends its lease") \
 	X(PERMIT_USED, NOTICE, "node {a} may have extended its lease: it is waited for {b:ms} ms more")      \
 	X(PREVENTED, NOTICE,                                                                                 \

@@ -231,6 +231,19 @@ static void no_vote_for_a_bad_store(void)
 	with_each_tiebreaker(other_cannot_store);
 }
 
+static void other_is_unfit(struct vw *w, uint32_t holder, uint32_t other)
+{
+	vw_condition(w, other, UNFIT);
+	vw_cut(w, 1, 2, true);
+	vw_condition(w, holder, DARK);
+	keeps(w, holder);
+}
+
+static void no_vote_for_the_unfit(void)
+{
+	with_each_tiebreaker(other_is_unfit);
+}
+
 static void back_to_an_older_release(void)
 {
 	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
@@ -247,6 +260,8 @@ static void back_to_an_older_release(void)
 
 static const struct unit_test TESTS[] = {
 	{"the vote is not put at stake where a store cannot be written", no_vote_for_a_bad_store},
+	{"a holder without carrier keeps the vote from a node that cannot use the configuration",
+	 no_vote_for_the_unfit},
 	{"a node that goes back to an earlier release is heard again", back_to_an_older_release},
 	{"a leader that cannot use the configuration hands over to one that can", unfit_leader_hands_over},
 	{"where nobody can, it leads on until one can", nobody_is_fit},
