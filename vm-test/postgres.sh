@@ -44,7 +44,7 @@ groups:
       address: {type: "ocf:quorumd:address", parameters: {ip: $pg_address}}
       database:
         command: /usr/bin/setpriv --reuid=postgres --regid=postgres --init-groups
-          /usr/lib/postgresql/15/bin/postgres -D /srv/payroll/pg -c authentication_timeout=5s
+          /usr/lib/postgresql/15/bin/postgres -D /srv/payroll/pg
         stop_signal: INT
         check_tcp: 127.0.0.1:5432
         needs: files # it listens on all addresses, and recovers while this one is set

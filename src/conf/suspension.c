@@ -60,5 +60,6 @@ void qd_suspension_choose(struct qd_table_resource *resources, uint32_t count, c
 		struct qd_table_resource *r = &resources[i];
 		const bool mounts = is_one_of(r, text, FILE_SYSTEMS) && (r->rule.needs & devices) != 0;
 		r->rule.suspend_by = choose(r, text, mounts || (devices >> i & 1) != 0);
+		r->rule.stops_last = is_one_of(r, text, ADDRESSES) && r->rule.needs == 0;
 	}
 }

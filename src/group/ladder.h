@@ -83,6 +83,8 @@ struct qd_resource_rule {
 	struct qd_span standby_interval; /* of the looks where it does not run; 0: none */
 	enum qd_on_quorum_loss on_quorum_loss;
 	enum qd_suspend_by suspend_by; /* follows from that, its type and what it needs */
+	uint32_t
+		stops_last; /* 1: an address that needs nothing: services say goodbye to their clients through it */
 };
 
 /*

@@ -58,13 +58,21 @@ static inline bool is_dying(const struct qd_ladder *l, uint32_t i)
 	return l->resources[i].state == QD_RESOURCE_STUCK && processes;
 }
 
+/* `k` may still talk to its clients through the address `i`. Where time is short, nobody minds them. */
+static inline bool talks_through(const struct qd_ladder *l, uint32_t k, uint32_t i)
+{
+	const bool in_order = !l->hurried && !l->evicted && l->resources[i].suspension == QD_SUSPENSION_NONE;
+	return in_order && l->rules[i].stops_last != 0 && l->rules[k].stops_last == 0 && !is_fenced(l, k) &&
+	       l->resources[k].state == QD_RESOURCE_STOPPING;
+}
+
 /* Somebody still uses it. One that is dying, or stuck when time runs out, does not keep the others from being stopped. */
 static inline bool is_needed(const struct qd_ladder *l, uint32_t i)
 {
 	for (uint32_t k = 0; k < l->count; k++) {
 		const bool stuck =
 			is_dying(l, k) || (l->resources[k].state == QD_RESOURCE_STUCK && l->hurried);
-		if ((l->rules[k].needs & bit(i)) != 0 && may_run(l, k) && !stuck)
+		if (((l->rules[k].needs & bit(i)) != 0 && may_run(l, k) && !stuck) || talks_through(l, k, i))
 			return true;
 	}
 	return false;

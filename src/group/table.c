@@ -57,7 +57,8 @@ static bool rule_is_good(const struct qd_resource_rule *r, uint32_t count)
 	       r->restart_threshold <= QD_RESTARTS_MAX && r->off <= 1 && r->behind <= 1 &&
 	       (uint32_t)r->restart_action < QD_RESTART_ACTION_COUNT && r->terminate_timeout.ns >= 0 &&
 	       qd_reactions_are_good(&r->on_failure) && (uint32_t)r->output < QD_OUTPUT_COUNT &&
-	       (uint32_t)r->on_quorum_loss < QD_ON_LOSS_COUNT && (uint32_t)r->suspend_by < QD_SUSPEND_COUNT;
+	       (uint32_t)r->on_quorum_loss < QD_ON_LOSS_COUNT && (uint32_t)r->suspend_by < QD_SUSPEND_COUNT &&
+	       (r->stops_last == 0 || r->needs == 0);
 }
 
 /* "a=b", NUL, "c=d", NUL, NUL: its end is inside the text. */

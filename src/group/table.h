@@ -19,7 +19,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 10,
+	QD_TABLE_VERSION = 11,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,

@@ -29,6 +29,7 @@ void suspension_draw(struct sim *s, uint32_t group)
 			rules[i].suspend_by = QD_SUSPEND_FENCE;
 		else if (!sim_chance(s, 64))
 			rules[i].suspend_by = sim_chance(s, 64) ? QD_SUSPEND_AGENT : QD_SUSPEND_FREEZE;
+		rules[i].stops_last = rules[i].suspend_by == QD_SUSPEND_AGENT && rules[i].needs == 0;
 		c->suspends[group] = c->suspends[group] && rules[i].suspend_by != QD_SUSPEND_NEVER;
 	}
 	if (sim_chance(s, 64))

@@ -98,6 +98,24 @@ static void a_stop_lets_it_finish(void)
 	UNIT_OK(strstr(w.log, "end3") != NULL);
 }
 
+static void the_address_stops_last(void)
+{
+	for (int hurries = 0; hurries < 2; hurries++) {
+		begin_suspendable();
+		w.ladder.rules[SERVICE].needs = 1u << FILES;
+		w.ladder.rules[ADDRESS].stops_last = 1;
+		call(qd_ladder_stop);
+		UNIT_TEXT(w.log, "stop3");
+		if (hurries) {
+			call(qd_ladder_hurry);
+		} else {
+			obey(SERVICE);
+			obey(SERVICE);
+		}
+		UNIT_OK(strstr(w.log, "stop2") != NULL);
+	}
+}
+
 static void a_check_gives_way(void)
 {
 	begin_suspendable();
@@ -234,6 +252,8 @@ static const struct unit_test TESTS[] = {
 	{"what needs a disk that has another key is killed, not thawed", no_thaw_without_the_disk},
 	{"a stop kills what is suspended, and no resume undoes it", a_stop_kills_first},
 	{"a stop lets a suspension finish, while there is time", a_stop_lets_it_finish},
+	{"an address stops after the services that stop with it, while there is time",
+	 the_address_stops_last},
 	{"a check that is under way gives way, and is no failure", a_check_gives_way},
 	{"one resource that cannot be suspended stops the group; only the disks take their time",
 	 a_script_stops_the_group},
