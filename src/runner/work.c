@@ -275,7 +275,9 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 		qd_task_init(&k->tasks[i]);
 	}
 	const uint64_t seed = now.ns ^ (uint64_t)k->message.group.id << 32;
-	k->adopted = qd_table_keeps(k->definition->table, k->group);
+	const bool kept = qd_table_keeps(k->definition->table, k->group);
+	k->adopted = kept || k->was_kept;
+	k->was_kept = false;
 	k->unasked = !asks(k, false) && !asks(k, has_started(k));
 	if (k->adopted)
 		qd_ladder_adopt(&k->ladder, rules, k->group->count, seed, now);
@@ -286,6 +288,7 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 	qd_ladder_use(&k->ladder, qd_table_is_used(k->definition->table, k->group));
 	k->begun = true;
 	settle(k, now);
+	qd_work_keep(k, kept, now);
 }
 
 /* Between two attempts to stop it: its agents have been asked, and none is under way. */

@@ -49,12 +49,13 @@ struct qd_work {
 	struct qd_definition *definition;   /* that it works with; NULL: nothing is known of it */
 	const struct qd_table_group *group; /* in that */
 	bool begun;			    /* the ladder has it */
-	bool changes; /* its definition is not the newest one's: what that changes stops, then it gets it */
-	bool trusts;  /* it was reset while stuck: the newest texts of its scripts may stop it */
-	bool gone;    /* in no table any more, and offline: forgotten when that was told */
-	bool adopted; /* it was left alone until now: whichever start is ordered next is its own */
-	bool armed;   /* started, and not yet proved to be harmless: the lease is about it */
-	bool unasked; /* this node is no owner, and nothing of it can run here: its agents are not called */
+	bool changes;  /* its definition is not the newest one's: what that changes stops, then it gets it */
+	bool trusts;   /* it was reset while stuck: the newest texts of its scripts may stop it */
+	bool gone;     /* in no table any more, and offline: forgotten when that was told */
+	bool was_kept; /* by an earlier table, and it has not begun yet */
+	bool adopted;  /* it was left alone until now: whichever start is ordered next is its own */
+	bool armed;    /* started, and not yet proved to be harmless: the lease is about it */
+	bool unasked;  /* this node is no owner, and nothing of it can run here: its agents are not called */
 	bool was_started; /* by the note in state_dir, which is read only where this node is no owner */
 	bool saved;	  /* the record has it as it is */
 	uint64_t token;

@@ -127,7 +127,9 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 	const struct qd_table_group *g = qd_table_find(t, k->message.group.id);
 	const bool same = g != NULL && k->group != NULL &&
 			  qd_table_same_group(k->definition->table, k->group, t, g, false);
-	k->due = true;
+	k->due = k->due ||
+		 k->begun; /* else it would be told as offline, while an earlier runner may have it */
+	k->was_kept = same && !k->begun && (k->was_kept || qd_table_keeps(k->definition->table, k->group));
 	k->gone = false;
 	k->changes = !same;
 	k->trusts = false;

@@ -82,7 +82,31 @@ static void ends_maintenance_early(void)
 	}
 }
 
+static void ends_maintenance_before_the_handover(void)
+{
+	begin();
+	works.alone = false;
+	add_group("web", "");
+	table.node = table.groups[0].kept = 3;
+	put("web.disk.up", "of an earlier time");
+	put("web.server.up", "of an earlier time");
+	send_table();
+	table.groups[0].kept_ends = 1;
+	send_table();
+	turn_once();
+	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
+	works.alone = true;
+	qd_work_begin(works.list[0], rig_now());
+	becomes("web", QD_GROUP_IS_ONLINE, 0);
+	UNIT_OK(!works.list[0]->ladder.kept);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
+	UNIT_TEXT(deeds(), "");
+	end();
+}
+
 static const struct unit_test TESTS[] = {
+	{"a table that comes while an earlier runner has the groups calls none offline, and stops none",
+	 ends_maintenance_before_the_handover},
 	{"in maintenance a group runs on without quorumd, for a while", keeps_in_maintenance},
 	{"the next process finds what is in maintenance, and takes it over", finds_maintenance},
 	{"maintenance that ends before everything was looked at stops nothing", ends_maintenance_early},
