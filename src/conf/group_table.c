@@ -6,6 +6,7 @@
 #include "ocf/meta.h"
 
 #include <sodium.h>
+#include <stdio.h>
 #include <string.h>
 
 /* Nodes compare it: one without the later keys has the same with a build that does not know them. */
@@ -61,6 +62,14 @@ uint64_t qd_groups_digest(const struct qd_table *t)
 	(void)crypto_generichash_final(&state, digest, sizeof(digest));
 	memcpy(&first, digest, sizeof(first));
 	return first;
+}
+
+void qd_conf_groups_sign(struct qd_table *table, const struct qd_conf *conf)
+{
+	table->config = conf->groups_digest;
+	table->node = (uint16_t)conf->node_id;
+	table->kept_min = (uint16_t)(qd_span_to_ms(conf->maintenance_limit) / 60000);
+	(void)snprintf(table->state_dir, sizeof table->state_dir, "%s", conf->state_dir);
 }
 
 const struct qd_table_group *qd_conf_groups_forget(struct qd_table *groups, uint32_t node_id)

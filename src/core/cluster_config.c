@@ -38,10 +38,24 @@ bool qd_change_is_open(const struct qd_cluster *c)
 	return qd_cluster_leads(c) && c->lead.change_open;
 }
 
+/* Members whose votes count, by their last answers. */
+static uint64_t who_votes(const struct qd_cluster *c)
+{
+	uint64_t voting = 0;
+	for (uint32_t id = qd_set_next(c->lead.view.members, 0); id != 0;
+	     id = qd_set_next(c->lead.view.members, id))
+		if (id == c->config.node_id ? c->kept.has_vote : c->members[id - 1].has_vote)
+			voting |= qd_set_of(id);
+	return voting;
+}
+
+/* A member without a vote gets one, and a strange disk or witness is adopted, only by a view that is quorate without them. */
 static bool could_go_on(const struct qd_cluster *c, const struct qd_votes *votes)
 {
 	const uint32_t extras = qd_extra_held(c) | qd_extra_gettable(c);
-	return qd_votes_quorate(votes, c->lead.view.members, extras);
+	if (!QD_RULE(CHANGE_VOTERS))
+		return qd_votes_quorate(votes, c->lead.view.members, extras);
+	return qd_votes_quorate(votes, who_votes(c), extras & ~qd_voter_strange(c));
 }
 
 enum qd_reply qd_change_request(struct qd_cluster_turn *t, struct qd_tag from, const struct qd_votes *votes,
@@ -205,17 +219,6 @@ static uint32_t any_heir(const struct qd_cluster *c)
 }
 
 /* ------------------------------------------------ dynamic votes */
-
-/* Members whose votes count, by their last answers. */
-static uint64_t who_votes(const struct qd_cluster *c)
-{
-	uint64_t voting = 0;
-	for (uint32_t id = qd_set_next(c->lead.view.members, 0); id != 0;
-	     id = qd_set_next(c->lead.view.members, id))
-		if (id == c->config.node_id ? c->kept.has_vote : c->members[id - 1].has_vote)
-			voting |= qd_set_of(id);
-	return voting;
-}
 
 static uint64_t who_stays(const struct qd_cluster *c)
 {

@@ -18,6 +18,7 @@ struct qd_right {
 	bool ends;	 /* that lease is about to: nothing is started on it */
 	bool held;	 /* something may run here */
 	bool leads;	 /* and this node says what runs where */
+	bool agreed; /* leads, and no change of the configuration is under way: no later view has an older one */
 	bool leaves;
 	bool adopting;		/* what an earlier quorumd has left is neither stopped nor adopted yet */
 	bool out;		/* nobody knows what runs here: nothing starts */

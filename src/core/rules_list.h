@@ -92,6 +92,7 @@
 	X(STUCK_AT_ONCE, "M.3", "a new view waits for a store that is known to hang")                        \
 	X(VOTES_SPARE_STORE, "M.3", "dynamic votes push out a member that cannot store them")                \
 	X(DOOMED_SET, "M.3", "a set whose votes do not count proposes views for ever")                       \
+	X(CHANGE_VOTERS, "M.7", "an operator's change counts on votes that are not given yet")               \
 	X(DOOMED_CHANGE, "M.7", "dynamic votes begin a change that the old majority cannot let be done")     \
 	X(IDLE_HOLDER, "M.6", "a node that may not propose keeps the disk from the others")                  \
 	X(LOCK_LASTS, "M.6", "the witness grants its lock before the holder's right is over")                \
@@ -144,8 +145,10 @@
 	X(GROUP_SUSPENDS, "G.4", "a group that could be suspended is stopped when the lease ends")           \
 	X(SUSPEND_ALL, "G.4", "a group is suspended although one of its resources cannot be")                \
 	X(SUSPEND_PROVED, "G.4", "a suspension that has failed counts")                                      \
+	X(SUSPEND_FINISHES, "G.4", "a stop calls off a suspension that is under way")                        \
 	X(SUSPENDED_KILLED, "G.4", "what was suspended is thawed for its stop")                              \
 	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \
+	X(RESUME_WAITS, "G.4", "what was down in a suspended group starts the moment that it resumes")       \
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
 	X(STUCK_HARMLESS, "G.4", "whatever is stuck counts as harmless")                                     \
 	X(EVICTS, "G.19", "a group stays on a node that has lost its disks")                                 \
@@ -177,6 +180,7 @@
 	X(GROUP_SAID, "G.2", "a leader plans before every member has said what it runs")                     \
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not heard that it was named")            \
 	X(GROUP_OUTSIDE, "G.3", "a group starts while a node outside of the view may still run it")          \
+	X(KEPT_AGREED, "G.7", "maintenance takes effect before its configuration is agreed")                 \
 	X(GROUP_KEPT, "G.7", "a group starts elsewhere that is in maintenance on a node that is not here")   \
 	X(GROUP_LOOKED, "G.3", "who still looks for a group in maintenance proves that it is not outside")   \
 	X(GROUP_ENDED, "G.7", "what has ended in maintenance starts again by its old number")                \

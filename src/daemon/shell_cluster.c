@@ -91,7 +91,7 @@ void qd_shell_stop_leftovers(struct qd_shell *s)
 			     messages.count > 0 ? messages.text[0] : "no memory for the groups");
 		return;
 	}
-	qd_shell_groups_sign(table, &s->conf);
+	qd_conf_groups_sign(table, &s->conf);
 	qd_runner_table(&s->runner, table);
 	free(table);
 }
@@ -268,7 +268,7 @@ static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fr
 	tell_metrics(s);
 	qd_shell_tell_times(s);
 	if (groups && *table != NULL) {
-		qd_shell_groups_apply(s->groups, *table);
+		qd_shell_groups_offer(s->groups, *table);
 		*table = NULL;
 	}
 }

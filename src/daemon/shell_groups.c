@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell_groups.h"
 
+#include "conf/groups.h"
 #include "daemon/adoption_log.h"
 #include "daemon/diary.h"
 #include "daemon/stopwatch.h"
@@ -33,7 +34,8 @@ struct told {
 struct qd_shell_groups {
 	struct qd_shell_groups_config config;
 	struct qd_groups groups;
-	struct qd_table *table;		 /* NULL: there are none */
+	struct qd_table *table; /* NULL: there are none */
+	struct qd_table *held;	/* a newer one that begins a maintenance, until it is agreed; or NULL */
 	struct told told[QD_GROUPS_MAX]; /* of the slot with the same index */
 	struct qd_history history;
 	struct qd_stopwatch stopwatch;
@@ -111,15 +113,8 @@ void qd_shell_groups_close(struct qd_shell_groups *g)
 		return;
 	qd_diary_close(g->diary);
 	free(g->table);
+	free(g->held);
 	free(g);
-}
-
-void qd_shell_groups_sign(struct qd_table *table, const struct qd_conf *conf)
-{
-	table->config = conf->groups_digest;
-	table->node = (uint16_t)conf->node_id;
-	table->kept_min = (uint16_t)(qd_span_to_ms(conf->maintenance_limit) / 60000);
-	(void)snprintf(table->state_dir, sizeof table->state_dir, "%s", conf->state_dir);
 }
 
 bool qd_shell_groups_keep(const struct qd_shell_groups *g)
@@ -153,7 +148,7 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 {
 	free(g->table);
 	g->table = table;
-	qd_shell_groups_sign(table, g->config.conf);
+	qd_conf_groups_sign(table, g->config.conf);
 	qd_history_configure(&g->history, table->config);
 	if (table->group_count > 0)
 		qd_node_has_groups(g->config.node);
@@ -165,6 +160,14 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 		    "groups: no room for all while those that were removed still run here: apply it again");
 	if (!g->config.node->retires)
 		qd_runner_table(g->config.runner, table);
+}
+
+void qd_shell_groups_offer(struct qd_shell_groups *g, struct qd_table *table)
+{
+	free(g->held);
+	g->held = qd_groups_begins_maintenance(&g->groups, table) ? table : NULL;
+	if (g->held == NULL)
+		qd_shell_groups_apply(g, table);
 }
 
 struct qd_objection qd_shell_groups_object(struct qd_shell_groups *g, const struct qd_table *fresh,
@@ -377,7 +380,7 @@ static void look_around(struct qd_shell_groups *g)
 void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd_event *ev,
 			  struct qd_actions *out)
 {
-	g->groups.stale = stale;
+	g->groups.stale = stale || g->held != NULL;
 	if (g->groups.right.leads)
 		look_around(g);
 	const bool retired = g->config.node->retires;
@@ -391,6 +394,10 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 	say_moves(g, ev->now);
 	note_trouble(g);
 	qd_diary_think(g->diary, ev->now);
+	if (g->held != NULL && !stale && qd_groups_is_agreed(&g->groups, g->config.conf->groups_digest)) {
+		qd_shell_groups_apply(g, g->held);
+		g->held = NULL;
+	}
 }
 
 struct qd_mono qd_shell_groups_deadline(const struct qd_shell_groups *g)

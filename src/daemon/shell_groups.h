@@ -24,9 +24,6 @@ struct qd_shell_groups_config {
 int qd_shell_groups_open(const struct qd_shell_groups_config *config, struct qd_shell_groups **out);
 void qd_shell_groups_close(struct qd_shell_groups *g); /* takes NULL */
 
-/* What a table needs of this node before a runner gets it. */
-void qd_shell_groups_sign(struct qd_table *table, const struct qd_conf *conf);
-
 /* One of them is in maintenance on this node. */
 bool qd_shell_groups_keep(const struct qd_shell_groups *g);
 
@@ -34,8 +31,10 @@ bool qd_shell_groups_keep(const struct qd_shell_groups *g);
  * stays, for its end would let the others start what still runs here. */
 struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono since, struct qd_mono now);
 
-/* The groups of a configuration that came into force; it is taken over (malloc'ed). */
+/* The groups that quorumd starts with; the table is taken over (malloc'ed). */
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table);
+/* The same of a configuration that came into force since. One that begins a maintenance waits until it is agreed. */
+void qd_shell_groups_offer(struct qd_shell_groups *g, struct qd_table *table);
 
 /* qd_groups_object() */
 struct qd_objection qd_shell_groups_object(struct qd_shell_groups *g, const struct qd_table *fresh,

@@ -53,3 +53,21 @@ struct qd_objection qd_groups_object(struct qd_groups *g, const struct qd_table 
 	}
 	return (struct qd_objection){QD_OBJECTION_NONE, NULL};
 }
+
+bool qd_groups_begins_maintenance(const struct qd_groups *g, const struct qd_table *table)
+{
+	for (uint32_t i = 0; i < table->group_count; i++) {
+		const struct qd_table_group *next = &qd_table_groups(table)[i];
+		const uint32_t at = qd_groups_index(g, next->id);
+		const bool was = at < g->count && g->slots[at].kept == next->kept && !g->slots[at].kept_ends;
+		if (next->kept != 0 && next->kept_ends == 0 && !was)
+			return QD_RULE(KEPT_AGREED);
+	}
+	return false;
+}
+
+/* A member knows it by the leader's plan, since the leader waits, too. */
+bool qd_groups_is_agreed(const struct qd_groups *g, uint64_t config)
+{
+	return g->right.leads ? g->right.agreed : g->planned == config;
+}

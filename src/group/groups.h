@@ -171,6 +171,7 @@ struct qd_group_slot {
 struct qd_groups {
 	uint32_t node_id;
 	uint64_t config;  /* of the table */
+	uint64_t planned; /* of the leader's table, if a plan has come in this step; else 0 */
 	uint64_t drained; /* nodes whose groups go elsewhere while they are paused */
 	uint32_t hour;	  /* of the day, as this machine's clock shows it */
 	bool stale;	  /* a newer configuration is in force than the one that these groups are of */
@@ -204,6 +205,12 @@ void qd_groups_init(struct qd_groups *g, uint32_t node_id);
 /* These are the groups from now on. Those that go are stopped first; while they do, there may be no room for all new ones:
  * false, then try again. The next step looks at them. */
 bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table);
+
+/* Such a table is not configured before qd_groups_is_agreed() says so of its `config`; until then the groups are stale. What is
+ * in maintenance needs no lease, and a view that has never heard of that would start it again. */
+bool qd_groups_begins_maintenance(const struct qd_groups *g, const struct qd_table *table);
+/* After a step, of the table of the newest configuration here. */
+bool qd_groups_is_agreed(const struct qd_groups *g, uint64_t config);
 
 enum qd_objection_kind {
 	QD_OBJECTION_NONE = 0,

@@ -221,6 +221,7 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 	const struct qd_words *plan = &m->u.words;
 	if (m->from != g->right.leader || plan->epoch != g->right.epoch)
 		return;
+	g->planned = plan->config;
 	struct qd_msg *answer = qd_groups_say(t, QD_MSG_SAID, m->from);
 	for (uint32_t i = 0; i < plan->count && i < QD_WORDS_MAX; i++) {
 		const struct qd_group_word *word = &plan->list[i];

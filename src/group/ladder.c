@@ -154,7 +154,7 @@ static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	/* It is harmless sooner by that than by a stop, which has to wait for what needs it. */
-	if (r->busy == QD_DO_SUSPEND && !l->hurried)
+	if (r->busy == QD_DO_SUSPEND && !l->hurried && QD_RULE(SUSPEND_FINISHES))
 		return;
 	/* A thaw would let it act beside the next owner. */
 	if (r->suspension != QD_SUSPENSION_NONE && !r->discarded && QD_RULE(SUSPENDED_KILLED)) {

@@ -415,6 +415,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 	}
 	if (g->spread != g->config) {
 		g->spread = g->config;
+		g->round_at = t->now; /* members may wait for it: qd_groups_is_agreed() */
 		g->spread_by = qd_mono_add(t->now, qd_span_ms(SPREAD_MS));
 		for (uint32_t i = 0; i < g->count; i++) /* they may have had this one first */
 			g->slots[i].lead.barred &= ~g->slots[i].lead.other;

@@ -42,6 +42,7 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
 	struct qd_groups_turn t = {.g = g, .now = ev->now, .look = n->config.times.look, .out = out};
+	g->planned = 0;
 	if (!g->stepped) {
 		g->stepped = true;
 		g->first_epoch = n->cluster.kept.installed.epoch;

@@ -300,7 +300,41 @@ static void votes_go_after_a_beat(void)
 	vw_free(w);
 }
 
+static bool is_refused(struct vw *w, const struct qd_votes *votes)
+{
+	const struct qd_tag from = w->node[1].core.cluster.kept.head.tag;
+	w->node[1].replied = false;
+	vw_event(w, 1,
+		 &(struct qd_event){.kind = QD_EVENT_CHANGE, .u.change = {.from = from, .votes = votes}});
+	return w->node[1].replied && w->node[1].reply == QD_REPLY_WOULD_LOSE;
+}
+
+/* Without a quorum nobody could give them that vote any more. */
+static void no_change_counts_on_a_coming_vote(void)
+{
+	struct vw *w = settled();
+	struct qd_cluster *c = &w->node[1].core.cluster;
+	struct qd_votes votes = c->kept.head.votes;
+	votes.dynamic = false;
+	votes.weight[1] = 3;
+	unit_case("of a member whose store is new");
+	c->members[1].has_vote = false;
+	UNIT_OK(is_refused(w, &votes));
+	c->members[1].has_vote = true;
+	unit_case("of a witness that is not adopted yet");
+	votes.nodes = 7;
+	votes.weight[1] = votes.weight[2] = 1;
+	qd_tenant_init(&w->tenant, &(struct qd_witness_record){.confirmed = false}, w->now);
+	UNIT_OK(vw_until(w, is_confirmed, 20000));
+	vw_run(w, 1000);
+	UNIT_OK(is_refused(w, &votes));
+	UNIT_OK(vw_until(w, is_counted, 60000));
+	UNIT_OK(!is_refused(w, &votes));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a change that needs a vote which is not given yet is refused", no_change_counts_on_a_coming_vote},
 	{"before its leader can adopt another one, a member's store knows",
 	 a_member_knows_before_the_adoption},
 	{"votes go to the disk when its beat covers the right that runs", votes_go_after_a_beat},

@@ -339,7 +339,39 @@ static void a_drain_waits_for_a_whole_instance(void)
 	UNIT_EQUAL(g.slots[1].lead.node, 3);
 }
 
+static void maintenance_waits_until_it_is_agreed(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	static struct {
+		struct qd_table head;
+		struct qd_table_group group;
+	} next = {.head = {.group_count = 1, .config = 3}, .group = {.id = GROUP, .kept = BEST}};
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	UNIT_OK(qd_groups_begins_maintenance(&g, &next.head));
+	UNIT_OK(!qd_groups_is_agreed(&g, 3));
+	g.right.agreed = true;
+	UNIT_OK(qd_groups_is_agreed(&g, 3));
+	unit_case("a member waits for a plan by that table");
+	g.right = (struct qd_right){.epoch = g.right.epoch, .members = 7, .leader = 3, .held = true};
+	struct qd_msg plan = {.from = 3, .u.words = {.epoch = g.right.epoch, .config = 2}};
+	qd_here_plan(&t, &plan);
+	UNIT_OK(!qd_groups_is_agreed(&g, 3));
+	plan.u.words.config = 3;
+	qd_here_plan(&t, &plan);
+	UNIT_OK(qd_groups_is_agreed(&g, 3));
+	unit_case("one that goes on or ends does not wait; one that begins again does");
+	g.slots[0].kept = BEST;
+	UNIT_OK(!qd_groups_begins_maintenance(&g, &next.head));
+	g.slots[0].kept_ends = true;
+	UNIT_OK(qd_groups_begins_maintenance(&g, &next.head));
+	next.group.kept_ends = 1;
+	UNIT_OK(!qd_groups_begins_maintenance(&g, &next.head));
+}
+
 static const struct unit_test TESTS[] = {
+	{"maintenance takes effect only when it is agreed", maintenance_waits_until_it_is_agreed},
 	{"a stop for the sake of another group names it", names_the_group_that_it_stops_for},
 	{"a recovery goes on after the wait, unless the group is in maintenance elsewhere",
 	 recovery_gives_way_to_maintenance},

@@ -59,6 +59,22 @@ static void resumes_in_order(void)
 	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
+static void a_restart_waits_after_a_resume(void)
+{
+	begin_suspendable();
+	qd_ladder_ended(&w.ladder, SERVICE, w.now);
+	take();
+	all_obey();
+	call(qd_ladder_suspend);
+	all_obey();
+	jump(60000);
+	call(qd_ladder_resume);
+	all_obey();
+	UNIT_OK(!w.runs[SERVICE]);
+	pass(QD_WAIT_MS + 100);
+	UNIT_OK(w.runs[SERVICE]);
+}
+
 static void no_thaw_without_the_disk(void)
 {
 	begin_suspended();
@@ -249,6 +265,7 @@ static void by_type(void)
 static const struct unit_test TESTS[] = {
 	{"a group is harmless when all that no disk fences is proved to be suspended", harmless_by_proof},
 	{"it resumes in the order of its start", resumes_in_order},
+	{"what was down does not start the moment that its group resumes", a_restart_waits_after_a_resume},
 	{"what needs a disk that has another key is killed, not thawed", no_thaw_without_the_disk},
 	{"a stop kills what is suspended, and no resume undoes it", a_stop_kills_first},
 	{"a stop lets a suspension finish, while there is time", a_stop_lets_it_finish},

@@ -98,6 +98,19 @@ static int begin(const struct qd_groups_ask *a, const char **name, json_t **all)
 	return status;
 }
 
+/* The node that is asked takes a maintenance only once it is agreed: until then it shows the groups as they were. */
+static bool shows_maintenance(const json_t *groups, const char *name)
+{
+	const uint32_t node = qd_edit_node(&edit, name);
+	for (uint32_t i = 0; edit.changed != NULL && i < edit.changed->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(edit.changed)[i];
+		const json_t *shown = qd_groups_look(groups, qd_table_text(edit.changed, g->name));
+		if (g->kept == node && strcmp(qd_status_text(shown, "maintenance"), name) != 0)
+			return false;
+	}
+	return true;
+}
+
 /* All groups that are in maintenance there are left alone, or none of them is, as the leader has heard. */
 static bool is_done(const json_t *groups, const char *name, bool alone)
 {
@@ -108,7 +121,7 @@ static bool is_done(const json_t *groups, const char *name, bool alone)
 		    !(alone ? json_is_true(is) : json_is_false(is)))
 			return false;
 	}
-	return true;
+	return !alone || shows_maintenance(groups, name);
 }
 
 /* Only then may its quorumd end, or may the others forget that it was so. */
