@@ -115,7 +115,7 @@ static bool is_ready(struct sim *s, struct sim_machine *m)
 			works_settle(s, m, i);
 		}
 		qd_ladder_save(&work->ladder, &state);
-		ready = ready && stays && !(state.wanted && state.held != state.proved);
+		ready = ready && (stays || is_down(work)) && !(state.wanted && state.held != state.proved);
 	}
 	return ready;
 }
@@ -131,6 +131,11 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m)
 		if (!is_requested(s, m, i)) {
 			works_begin_group(s, m, i);
 			continue;
+		}
+		struct sim_start *start = &s->c.groups.start[i];
+		if (work->ladder.wanted && start->machine == m->index) { /* it is this quorumd's now */
+			start->incarnation = m->config.incarnation;
+			start->life = m->life;
 		}
 		work->turn = 0;
 		work->offered = work->ladder.wanted ? work->epoch : 0;

@@ -122,6 +122,16 @@ static void flap(struct sim *s, const struct sim_machine *m, const struct sim_ev
 	sim_push(s, until, SIM_EV_FLAP, e->machine, e->index, e->gen - 1);
 }
 
+static void on_groups(struct sim *s, struct sim_machine *m, const struct sim_event *e)
+{
+	if (e->kind == SIM_EV_GROUP_IS)
+		works_said(s, m, e);
+	else if (e->kind == SIM_EV_GROUPS)
+		texts_read(s, m);
+	else
+		maintain_look(s);
+}
+
 void cluster_handle(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 {
 	switch ((int)e->kind) {
@@ -145,7 +155,9 @@ void cluster_handle(struct sim *s, struct sim_machine *m, const struct sim_event
 			witness_start(s);
 		return;
 	case SIM_EV_GROUP_IS:
-		works_said(s, m, e);
+	case SIM_EV_GROUPS:
+	case SIM_EV_MAINTAIN:
+		on_groups(s, m, e);
 		return;
 	case SIM_EV_SHARE:
 		share_handle(s, m, e);
@@ -188,7 +200,6 @@ void cluster_handle(struct sim *s, struct sim_machine *m, const struct sim_event
 	case SIM_EV_HEAL:
 	case SIM_EV_SLOT:
 	case SIM_EV_DISK:
-	case SIM_EV_GROUPS:
 	case SIM_EV_KIND_COUNT:
 		break; /* of machines and the disk: run.c */
 	}

@@ -107,11 +107,7 @@ static void operator_asks(struct sim *s, struct sim_machine *m, enum sim_fault f
 static void fault_group(struct sim *s, struct sim_machine *m, enum sim_fault f)
 {
 	struct sim_runner *r = &m->runner;
-	if (s->o.c.groups && f == SIM_FAULT_MONITOR_FAILS && sim_chance(s, 32))
-		works_change(s);
-	else if (s->o.c.groups && f == SIM_FAULT_MONITOR_FAILS && sim_chance(s, 128))
-		maintain(s);
-	else if (s->o.c.groups && f == SIM_FAULT_MONITOR_FAILS)
+	if (s->o.c.groups && f == SIM_FAULT_MONITOR_FAILS)
 		works_fail(s, m);
 	else if (s->o.c.groups)
 		adoption_runner_lost(s, m);

@@ -221,6 +221,8 @@ static void step(struct sim *s, struct sim_machine *m, struct qd_event *ev)
 	uint32_t life = m->life;
 	for (uint32_t i = 0; i < s->out.count && life == m->life; i++)
 		act(s, m, &s->out.list[i]);
+	if (s->o.c.groups && life == m->life)
+		texts_stepped(s, m);
 }
 
 void host_step(struct sim *s, struct sim_machine *m, struct qd_event *ev)
@@ -266,7 +268,7 @@ void host_start_process(struct sim *s, struct sim_machine *m)
 	if (s->o.c.groups) {
 		qd_node_has_groups(&m->node);
 		qd_groups_init(&m->groups, m->node_id);
-		wanted_configure(s, m);
+		texts_process_starts(s, m);
 		works_process_starts(s, m);
 	}
 	m->timer_t = s->t;

@@ -81,6 +81,12 @@ static void print_operator(const struct sim_log *l)
 	if (l->code == 0)
 		printf("operator: %s, nodes %" PRIx64 ", dynamic %" PRIu64,
 		       qd_model_name((enum qd_model)l->a), l->b, l->c);
+	else if (l->code == 4)
+		printf("  text %" PRIu64 ": group %" PRIu64 "%s%s, maintenance %s%" PRIu64, l->a, l->b,
+		       (l->c & 1) != 0 ? " removed" : "", (l->c & 2) != 0 ? " stopped" : "",
+		       (l->c & 4) != 0 ? "ending " : "", l->c >> 3);
+	else if (l->code == 5)
+		printf("has the groups of text %" PRIu64, l->a);
 	else if (l->code == 3)
 		printf("operator is told: %s", qd_reply_name((enum qd_reply)l->a));
 	else

@@ -1,93 +1,113 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An operator puts a group into maintenance where it runs, and takes it out again, as quorumctl does: what runs goes on
- * while quorumd is restarted, or gone. */
+/* An operator puts what runs on a node into maintenance, and takes it out again, as tools/quorumctl/maintenance.c does: by changes
+ * of the configuration, asked for at any node, and by what that node shows. */
 #include "sim/sim.h"
 
-static uint8_t *field(struct sim *s, uint32_t variant, uint32_t group, bool ends)
+#include <string.h>
+
+enum { AGAIN_MS = 500 }; /* between two looks of one who waits */
+
+enum step { STEP_ON, STEP_ENDING, STEP_OFF };
+
+bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32_t node)
 {
-	struct qd_table *t = (struct qd_table *)(void *)s->room.table[variant];
-	struct qd_table_group *g = &((struct qd_table_group *)(void *)(t + 1))[group];
-	return ends ? &g->kept_ends : &g->kept;
+	return memchr(text->kept, (int)node, s->c.groups.count) != NULL;
 }
 
-uint32_t maintained_on(const struct sim *s, uint32_t group)
-{
-	const struct qd_table *t = (const struct qd_table *)(const void *)s->room.table[0];
-	return qd_table_groups(t)[group].kept;
-}
-
-static void set(struct sim *s, uint32_t group, uint32_t node, bool ends)
-{
-	const uint32_t count = s->c.groups.count;
-	s->cover->maintained[node == 0] += ends ? 0 : 1;
-	s->c.groups.reasons[group].changed = true;
-	if (group < SIM_RELATED_MAX)
-		s->c.groups.relations.kept_t[group] = s->t;
-	for (uint32_t v = 0; v < 2; v++) {
-		if (group >= count - v)
-			continue;
-		*field(s, v, group, false) = (uint8_t)node;
-		*field(s, v, group, true) = ends;
-	}
-	works_spread(s);
-}
-
-static struct sim_machine *machine_of(struct sim *s, uint32_t node)
-{
-	for (uint32_t i = 0; i < s->o.machines; i++)
-		if (s->machines[i].node_id == node && i < s->o.nodes)
-			return &s->machines[i];
-	return NULL;
-}
-
-/* The leader has heard that the node cares for the group again: it says another reason, or none. */
-static bool cares_again(const struct sim *s, uint32_t group, uint32_t node)
-{
-	for (uint32_t i = 0; i < s->o.machines; i++) {
-		const struct sim_machine *m = &s->machines[i];
-		const struct qd_groups *g = &m->groups;
-		if (!m->process || !g->right.leads || g->led != g->right.epoch ||
-		    m->works.version != s->c.groups.version || !qd_set_has(g->right.members, node))
-			continue;
-		for (uint32_t k = 0; k < g->count; k++)
-			if (g->slots[k].id == s->c.groups.ids[group])
-				return qd_set_has(g->slots[k].lead.said, node) &&
-				       !qd_set_has(g->slots[k].lead.keeps, node);
-	}
-	return false;
-}
-
-/* The next thing that the operator does about this group. */
-static void attend(struct sim *s, uint32_t group)
-{
-	struct sim_groups *c = &s->c.groups;
-	const uint32_t node = maintained_on(s, group);
-	struct sim_machine *m = node != 0 ? machine_of(s, node) : NULL;
-	if (node == 0) {
-		const uint32_t at = c->machine[group];
-		if (!s->healed && c->online_t[group] != SIM_NEVER && at < s->o.nodes &&
-		    s->machines[at].process)
-			set(s, group, s->machines[at].node_id, false);
-		return;
-	}
-	qd_assert(m != NULL);
-	const bool ends = *field(s, 0, group, true) != 0;
-	if (m->dead && !m->powered)
-		set(s, group, 0, false); /* a person says that it is off */
-	else if (!ends && m->process && !m->dead)
-		set(s, group, node, true);
-	else if (ends && cares_again(s, group, node))
-		set(s, group, 0, false);
-}
-
-void maintain(struct sim *s)
-{
-	attend(s, (uint32_t)sim_below(s, s->c.groups.count));
-}
-
-void maintain_end(struct sim *s)
+static bool has_begun_to_end(const struct sim *s, const struct sim_text *text, uint32_t node)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		if (maintained_on(s, i) != 0)
-			attend(s, i);
+		if (text->kept[i] == node && text->kept_ends[i] == 0)
+			return false;
+	return true;
+}
+
+/* The leader's last word about it, as that node shows it; NULL: there is none. */
+static const struct qd_group_word *shown_at(const struct sim *s, struct sim_machine *at, uint32_t group)
+{
+	const struct qd_group_slot *slot = qd_groups_find(&at->groups, s->c.groups.ids[group]);
+	const bool told = slot != NULL && slot->known && slot->shown.group != 0 &&
+			  (at->groups.right.leader != 0 || at->groups.right.held);
+	return told && slot->shown.why != QD_WHY_UNSAID ? &slot->shown : NULL;
+}
+
+static bool is_about(const struct sim *s, struct sim_machine *at, uint32_t group, uint32_t node,
+		     enum step step)
+{
+	const struct sim_text *text = texts_in_force(s, at);
+	const struct qd_group_word *word = shown_at(s, at, group);
+	if (step != STEP_ON)
+		return text->kept[group] == node;
+	return word != NULL && word->node == node && texts_has_group(s, text, group);
+}
+
+static void change(struct sim *s, struct sim_machine *at, uint32_t node, enum step step)
+{
+	struct sim_groups *c = &s->c.groups;
+	struct sim_text text = *texts_in_force(s, at);
+	for (uint32_t i = 0; i < c->count; i++) {
+		if (!is_about(s, at, i, node, step))
+			continue;
+		text.kept[i] = step == STEP_OFF ? 0 : (uint8_t)node;
+		text.kept_ends[i] = step == STEP_ENDING;
+	}
+	if (memcmp(&text, texts_in_force(s, at), sizeof(text)) == 0 || !operator_submit(s, at, &text))
+		return;
+	s->cover->maintained[step == STEP_OFF] += step != STEP_ENDING ? 1 : 0;
+	for (uint32_t i = 0; i < c->count; i++)
+		c->reasons[i].maintained = c->reasons[i].maintained || text.kept[i] != 0;
+}
+
+/* None of its groups is shown as left alone any more. */
+static bool cares_again(const struct sim *s, struct sim_machine *at, uint32_t node)
+{
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		const struct qd_group_word *word = shown_at(s, at, i);
+		if (texts_applied(s, at)->kept[i] == node && (word == NULL || word->why == QD_WHY_KEPT))
+			return false;
+	}
+	return true;
+}
+
+/* The next step of `maintenance off`; with --is-off where the machine is. */
+static void end(struct sim *s, struct sim_machine *at, uint32_t node)
+{
+	const bool ends = has_begun_to_end(s, texts_in_force(s, at), node);
+	if (!s->machines[node - 1].powered || (ends && cares_again(s, at, node)))
+		change(s, at, node, STEP_OFF);
+	else if (!ends)
+		change(s, at, node, STEP_ENDING);
+}
+
+static void begin_or_end(struct sim *s, struct sim_machine *at)
+{
+	const uint32_t node = (uint32_t)sim_below(s, s->o.nodes) + 1;
+	if (maintain_keeps_any(s, texts_in_force(s, at), node) && sim_chance(s, 224))
+		end(s, at, node);
+	else if (sim_chance(s, 128))
+		change(s, at, node, STEP_ON);
+}
+
+/* In half of the seeds in which texts change. */
+void maintain_set_up(struct sim *s)
+{
+	if (fault_on(s, SIM_FAULT_CHANGE_TEXT) && sim_chance(s, 128))
+		sim_push(s, AGAIN_MS * SIM_MS, SIM_EV_MAINTAIN, 0, 0, 0);
+}
+
+void maintain_look(struct sim *s)
+{
+	struct sim_machine *at = &s->machines[sim_below(s, s->o.machines)];
+	sim_push(s, s->t + AGAIN_MS * SIM_MS, SIM_EV_MAINTAIN, 0, 0, 0);
+	for (uint32_t node = 1; node <= s->o.nodes && at->process; node++) {
+		const struct sim_text *text = texts_in_force(s, at);
+		if (maintain_keeps_any(s, text, node) && (s->healed || has_begun_to_end(s, text, node)))
+			end(s, at, node);
+	}
+	if (s->healed || !at->process || !sim_chance(s, 16))
+		return;
+	if (sim_chance(s, 32))
+		texts_add_or_remove(s, at);
+	else
+		begin_or_end(s, at);
 }

@@ -17,14 +17,14 @@ void moves_order(struct sim *s, struct qd_event *ev)
 	v->moved = v->moved || !ev->u.group_order.reset;
 }
 
-/* It was never removed or in maintenance, and depends on no other one. */
+/* It was never removed, and depends on no other one. */
 static bool is_plain(const struct sim *s, uint32_t group)
 {
 	const struct sim_relations *r = &s->c.groups.relations;
 	const bool related =
 		group < SIM_RELATED_MAX && (r->apart[group] != 0 || r->after[group] != 0 ||
 					    (r->together >> group & 1) != 0 || relations_is_used(s, group));
-	return !related && !s->c.groups.reasons[group].changed && !s->c.groups.clock_stood;
+	return !related && !s->c.groups.reasons[group].removed && !s->c.groups.clock_stood;
 }
 
 void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group)
@@ -34,9 +34,6 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 	const struct qd_right *right = &m->groups.right;
 	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
 	    !right->held || right->leaves || right->out)
-		return;
-	/* The runner before has handed it on late, and a view in between may have given it away. */
-	if (m->works.list[group].offered != 0 && m->works.list[group].breaks != right->breaks)
 		return;
 	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id) &&
 	    !data_paths_were_lost(s, m, group))
@@ -56,6 +53,9 @@ void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t grou
 	const struct sim_moves *v = &s->c.groups.reasons[group];
 	if (v->failed_t <= last->t || s->t - v->failed_t >= (SIM_FAILED_MIN_S - 1) * SIM_S || v->reset ||
 	    !is_plain(s, group))
+		return;
+	/* The decision that numbers what is in maintenance may be taken only after that has failed. */
+	if (m->works.list[group].kept_t > last->t)
 		return;
 	if (last->machine == m->index && last->life == m->life)
 		sim_fail(s, "G7: node %u starts group %" PRIu32 ", which it has just given up", m->node_id,

@@ -3,6 +3,8 @@
  * keep their part of the contract: who forces has turned the others off, and starts them with prevent quorum. */
 #include "sim/sim.h"
 
+enum { LAST_BODIES = 50 };
+
 bool operator_may_ask(struct sim *s, struct sim_machine *m, bool change)
 {
 	struct sim_seen *seen = &s->c.seen[m->index];
@@ -80,27 +82,82 @@ void operator_change(struct sim *s, struct sim_machine *m, enum sim_fault f)
 	operator_change_at(s, m, f);
 }
 
-void operator_change_at(struct sim *s, struct sim_machine *m, enum sim_fault f)
+/* True: it has begun that change. */
+static bool ask(struct sim *s, struct sim_machine *m, struct qd_tag from, const struct qd_votes *votes,
+		const struct sim_text *text)
 {
 	struct sim_cluster_facts *facts = &s->c.facts;
-	if (facts->bodies >= SIM_BODIES_MAX || !operator_may_ask(s, m, true))
-		return;
-	const struct qd_head *head = &m->node.cluster.kept.head;
-	struct qd_votes votes = head->votes;
-	draw_votes(s, &votes, f);
-	struct qd_event ev = {.kind = QD_EVENT_CHANGE};
-	ev.u.change.from = head->tag;
-	if (f == SIM_FAULT_CHANGE_STALE)
-		ev.u.change.from.version -= ev.u.change.from.version > 1 ? 1 : 0;
-	ev.u.change.votes = &votes;
-	wanted_ask(s, store_body_number(head->body), facts->bodies, f == SIM_FAULT_CHANGE_TEXT);
-	store_body_of(facts->bodies++, ev.u.change.body);
+	struct qd_event ev = {.kind = QD_EVENT_CHANGE, .u.change = {.from = from, .votes = votes}};
+	const uint32_t number = facts->bodies++;
+	s->room.texts[number] = *text;
+	store_body_of(number, ev.u.change.body);
 	store_add_body(s, m, ev.u.change.body);
-	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 0, (uint64_t)votes.model, votes.nodes, votes.dynamic);
+	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 0, (uint64_t)votes->model, votes->nodes, votes->dynamic);
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		const bool lacks = !texts_has_group(s, text, i);
+		if (lacks || text->off == i + 1 || text->kept[i] != 0)
+			sim_log_add(s, SIM_LOG_OPERATOR, m->index, 4, number, i,
+				    (uint64_t)text->kept[i] << 3 | (uint64_t)text->kept_ends[i] << 2 |
+					    (uint64_t)(text->off == i + 1) << 1 | lacks);
+	}
 	host_step(s, m, &ev);
 	const struct qd_cluster *c = &m->node.cluster;
 	if (m->process && c->lead.change_operator && qd_tag_compare(c->want.head.tag, c->kept.head.tag) > 0)
 		cluster_trap_change(s, m);
+	return store_body_number(c->want.head.body) == number;
+}
+
+/* Those that end maintenance after healing need numbers, too. */
+static bool has_numbers(const struct sim *s)
+{
+	return s->c.facts.bodies + (s->o.c.groups && !s->healed ? LAST_BODIES : 0) < SIM_BODIES_MAX;
+}
+
+/* quorumctl removes no node that has groups in maintenance. */
+static bool drops_a_keeper(const struct sim *s, const struct sim_text *text, const struct qd_votes *votes)
+{
+	for (uint32_t id = 1; id <= s->o.nodes; id++)
+		if (!qd_set_has(votes->nodes, id) && maintain_keeps_any(s, text, id))
+			return true;
+	return false;
+}
+
+void operator_change_at(struct sim *s, struct sim_machine *m, enum sim_fault f)
+{
+	if (!has_numbers(s) || !operator_may_ask(s, m, true))
+		return;
+	const struct qd_head *head = &m->node.cluster.kept.head;
+	struct sim_text text = s->room.texts[store_body_number(head->body)];
+	struct qd_votes votes = head->votes;
+	struct qd_tag from = head->tag;
+	draw_votes(s, &votes, f);
+	if (f == SIM_FAULT_CHANGE_STALE)
+		from.version -= from.version > 1 ? 1 : 0;
+	if (f == SIM_FAULT_CHANGE_TEXT && s->o.c.groups)
+		wanted_draw(s, &text);
+	if (s->o.c.groups && (drops_a_keeper(s, &text, &votes) || texts_are_refused(s, m, &text)))
+		s->c.seen[m->index].asked--;
+	else
+		(void)ask(s, m, from, &votes, &text);
+}
+
+/* A node that does not lead hands the text on, with the version that it was made from. */
+bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text)
+{
+	const uint32_t leader = at->groups.right.leader;
+	const struct qd_head head = at->node.cluster.kept.head;
+	uint64_t until;
+	if (!has_numbers(s) || !at->process || !host_runs(s, at, &until) ||
+	    (leader != at->node_id && !store_reaches(s, at, leader)))
+		return false;
+	struct sim_machine *m = &s->machines[leader - 1];
+	if (drops_a_keeper(s, text, &head.votes) || texts_are_refused(s, m, text) ||
+	    !operator_may_ask(s, m, true))
+		return false;
+	if (ask(s, m, head.tag, &head.votes, text))
+		return true;
+	store_drop_body(s, m, --s->c.facts.bodies); /* nobody knows of it: its number is free again */
+	return false;
 }
 
 /* ---- force and prevent ---- */

@@ -14,12 +14,6 @@ static uint32_t related_count(const struct sim *s)
 	return s->c.groups.count < SIM_RELATED_MAX ? s->c.groups.count : SIM_RELATED_MAX;
 }
 
-/* Without one that was removed. */
-static uint32_t related_now(const struct sim *s)
-{
-	return related_count(s) - (s->c.groups.count <= SIM_RELATED_MAX ? s->c.groups.variant : 0);
-}
-
 void relations_draw(struct sim *s)
 {
 	static const uint16_t priorities[4] = {1000, QD_PRIORITY_MEDIUM, QD_PRIORITY_MEDIUM, 3000};
@@ -92,12 +86,11 @@ bool relations_is_used(const struct sim *s, uint32_t group)
 
 /* ------------------------------------------------ G11, G12 and G13 */
 
-/* A group that was removed is related to none; one in maintenance goes on whatever happens. */
+/* By that machine's table. A group that was removed is related to none; one in maintenance goes on whatever happens. */
 static bool counts(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	const uint32_t last = s->c.groups.count - 1;
-	return (group != last || (s->c.groups.variant == 0 && m->works.variant == 0)) &&
-	       !m->works.list[group].ladder.kept && maintained_on(s, group) == 0;
+	const struct sim_text *text = texts_applied(s, m);
+	return texts_has_group(s, text, group) && text->kept[group] == 0;
 }
 
 void relations_note(struct sim *s, uint32_t group)
@@ -116,7 +109,7 @@ static bool was_online(struct sim *s, uint32_t group)
 
 static bool runs_on(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	return works_run(s, m, group) && counts(s, m, group) && !check_clock_lied(s, m);
+	return works_run(s, m, group) && !check_clock_lied(s, m);
 }
 
 static void check_together(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t mate)
@@ -144,25 +137,28 @@ static void check_used(struct sim *s, const struct sim_machine *m, uint32_t grou
 void relations_check(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_relations *r = &s->c.groups.relations;
+	const struct sim_work *works = m->works.list;
 	if (!r->on || group >= SIM_RELATED_MAX || !counts(s, m, group))
 		return;
 	/* What was missing of it in maintenance starts when that ends; the others have gone on without it. */
-	const bool resumes = r->kept_t[group] != 0 && s->t - r->kept_t[group] < RESUME_S * SIM_S;
+	const bool resumes = works[group].kept_t != 0 && s->t - works[group].kept_t < RESUME_S * SIM_S;
 	for (uint32_t i = 0; i < related_count(s) && !s->failed; i++) {
-		/* A start that was decided while that one was in maintenance is still under way. */
-		if (r->kept_t[i] != 0 && s->c.groups.start[group].t <= r->kept_t[i] + PLAN_S * SIM_S &&
-		    s->t - r->kept_t[i] < LATE_S * SIM_S)
+		const uint64_t ignored_t =
+			works[i].kept_t > works[i].removed_t ? works[i].kept_t : works[i].removed_t;
+		/* Or a start that was decided while that one did not count is still under way. */
+		if (!counts(s, m, i) ||
+		    (ignored_t != 0 && s->c.groups.start[group].t <= ignored_t + PLAN_S * SIM_S &&
+		     s->t - ignored_t < LATE_S * SIM_S))
 			continue;
 		if (is_together(s, group, i) && !resumes)
 			check_together(s, m, group, i);
-		if ((r->apart[group] >> i & 1) != 0 && works_run(s, m, i) && counts(s, m, i))
+		if ((r->apart[group] >> i & 1) != 0 && works_run(s, m, i))
 			sim_fail(s,
 				 "G11: group %" PRIu32 " starts beside group %" PRIu32 " on machine %" PRIu32,
 				 group, i, m->index);
 		else if ((r->after[i] >> group & 1) != 0 && !resumes)
 			check_used(s, m, group, i);
-		else if ((r->after[group] >> i & 1) != 0 && counts(s, m, i) && !was_online(s, i) &&
-			 !check_clock_lied(s, m))
+		else if ((r->after[group] >> i & 1) != 0 && !was_online(s, i) && !check_clock_lied(s, m))
 			sim_fail(s,
 				 "G12: group %" PRIu32 " starts on machine %" PRIu32
 				 " without group %" PRIu32,
@@ -185,6 +181,23 @@ static const struct sim_machine *leader(const struct sim *s)
 			return m;
 	}
 	return NULL;
+}
+
+/* The leader's text: at the end that is the one in force. */
+static const struct sim_text *last_text(const struct sim *s)
+{
+	return texts_in_force(s, leader(s));
+}
+
+static uint32_t maintained_on(const struct sim *s, uint32_t group)
+{
+	return last_text(s)->kept[group];
+}
+
+/* Without one that was removed. */
+static uint32_t related_now(const struct sim *s)
+{
+	return related_count(s) - (texts_has_group(s, last_text(s), related_count(s) - 1) ? 0 : 1);
 }
 
 /* A process of it hangs in the kernel of a machine that is well, and is not harmless: only a person ends that. */
@@ -244,7 +257,7 @@ static uint64_t who_stays(const struct sim *s, const struct sim_machine *leads)
 static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads, uint32_t group)
 {
 	const struct qd_right *right = &leads->groups.right;
-	const bool wanted = s->c.groups.off[leads->works.body] != group + 1;
+	const bool wanted = last_text(s)->off != group + 1;
 	uint64_t stuck = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++)
 		stuck |= suspension_is_stuck(s, &s->machines[i], group, false)
@@ -339,11 +352,11 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 {
 	const struct sim_groups *c = &s->c.groups;
 	const struct sim_machine *m = leader(s);
-	const uint32_t count = c->count - c->variant;
 	if (m == NULL) {
 		sim_fail(s, "G5: %" PRIu64 " s after healing nobody leads", (s->t - s->o.heal_ns) / SIM_S);
 		return;
 	}
+	const uint32_t count = c->count - (last_text(s)->lacks_last ? 1 : 0);
 	check_farm_end(s, m, count);
 	for (uint32_t i = 0; i < count && !s->failed; i++) {
 		const uint64_t since = c->online_t[i];

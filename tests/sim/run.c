@@ -151,15 +151,6 @@ static void on_resume(struct sim *s, struct sim_machine *m, const struct sim_eve
 		host_resume(s, m);
 }
 
-/* Its groups are configured anew, as soon as it runs. */
-static void on_groups(struct sim *s, struct sim_machine *m, const struct sim_event *e)
-{
-	if (host_runs(s, m, &(uint64_t){0}))
-		works_configure(s, m);
-	else
-		sim_push(s, s->t + 100 * SIM_MS, SIM_EV_GROUPS, e->machine, 0, 0);
-}
-
 static void on_wire(struct sim *s, const struct sim_event *e)
 {
 	if (e->kind == SIM_EV_ARRIVE)
@@ -238,13 +229,12 @@ static void handle(struct sim *s, const struct sim_event *e)
 	case SIM_EV_CRASH:
 	case SIM_EV_SHARE:
 	case SIM_EV_SHARE_WAKE:
+	case SIM_EV_MAINTAIN:
 		cluster_handle(s, m, e);
 		return;
 	case SIM_EV_GROUPS:
-		on_groups(s, m, e);
-		return;
 	case SIM_EV_GROUP_IS:
-		if (deliverable(s, m, e, e->gen >> 20))
+		if (deliverable(s, m, e, e->kind == SIM_EV_GROUPS ? e->gen : e->gen >> 20))
 			cluster_handle(s, m, e);
 		return;
 	case SIM_EV_NONE:

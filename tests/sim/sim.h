@@ -114,7 +114,8 @@ enum sim_event_kind {
 	SIM_EV_SHARE,	   /* operation `index` on the share goes on */
 	SIM_EV_SHARE_WAKE, /* the thread of process `gen` has something to do */
 	SIM_EV_GROUP_IS,   /* the runner says what group `index` is, after turn `gen` */
-	SIM_EV_GROUPS,	   /* the machine learns of other groups */
+	SIM_EV_GROUPS,	   /* a text has been read; `gen`: the life of the process */
+	SIM_EV_MAINTAIN,   /* an operator looks at what is in maintenance */
 	SIM_EV_KIND_COUNT,
 };
 
@@ -232,6 +233,7 @@ struct sim_machine {
 	uint64_t left[SIM_LEFT_MAX];
 	uint64_t left_incarnation; /* of its own, when it struck */
 	uint64_t timer_late_until;
+	struct sim_reader reader;
 	bool prevent;	       /* its operator starts it with prevent quorum */
 	bool dead;	       /* it stays dead after healing */
 	uint32_t queued_count; /* packets that wait for its process */
@@ -289,7 +291,10 @@ struct sim_facts {
 struct sim_groups_room {
 	struct sim_work works[SIM_MACHINES_MAX][SIM_GROUPS_MAX];
 	struct qd_resource_rule rules[SIM_GROUPS_MAX][SIM_PARTS_MAX];
-	_Alignas(8) uint8_t table[2][SIM_TABLE_BYTES]; /* struct qd_table of either variant */
+	_Alignas(8)
+		uint8_t table[2][SIM_TABLE_BYTES]; /* struct qd_table of all groups, and without the last */
+	_Alignas(8) uint8_t made[2][SIM_TABLE_BYTES]; /* of a text */
+	struct sim_text texts[SIM_BODIES_MAX];
 };
 
 struct sim {
@@ -389,13 +394,9 @@ void works_power_off(struct sim *s, struct sim_machine *m);
 void works_replan(struct sim *s, struct sim_machine *m); /* its clock or its pauses changed */
 void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a);
 void works_tick(struct sim *s, struct sim_machine *m);
-void works_configure(struct sim *s, struct sim_machine *m);
 void works_fail(struct sim *s, struct sim_machine *m); /* some service dies */
 void works_step(struct sim *s, struct sim_machine *m,
 		const struct qd_event *ev); /* of the node and its groups */
-void maintain(struct sim *s);	  /* maintain.c: a group goes into maintenance, or a step further out of it */
-void maintain_end(struct sim *s); /* after healing: all of them, out of it */
-uint32_t maintained_on(const struct sim *s, uint32_t group); /* node; 0: none */
 void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e);
 bool works_are_over(const struct sim *s, const struct sim_machine *m);		  /* and that was said */
 bool works_run(const struct sim *s, const struct sim_machine *m, uint32_t group); /* some of it */
@@ -481,6 +482,8 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 void store_process_ended(struct sim *s, struct sim_machine *m);
 void store_lose(struct sim *s, struct sim_machine *m, bool wiped); /* else: an older copy comes back */
 void store_backup(struct sim *s);
+bool store_reaches(const struct sim *s, const struct sim_machine *m, uint32_t node); /* by TCP */
+void store_drop_body(struct sim *s, const struct sim_machine *m, uint32_t number);
 void store_add_body(struct sim *s, const struct sim_machine *m, const uint8_t body[QD_DIGEST_BYTES]);
 void store_body_of(uint32_t number, uint8_t body[QD_DIGEST_BYTES]);
 uint32_t store_body_number(const uint8_t body[QD_DIGEST_BYTES]);

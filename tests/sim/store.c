@@ -33,6 +33,11 @@ void store_add_body(struct sim *s, const struct sim_machine *m, const uint8_t bo
 	s->c.stores[m->index].bodies[n / 64] |= 1ull << n % 64;
 }
 
+void store_drop_body(struct sim *s, const struct sim_machine *m, uint32_t number)
+{
+	s->c.stores[m->index].bodies[number / 64] &= ~(1ull << number % 64);
+}
+
 /* ---- probes ---- */
 
 enum {
@@ -78,15 +83,13 @@ void store_init(struct sim *s)
 	}
 }
 
-/* Another node's copy of the text is read over the network. */
-static bool can_fetch(const struct sim *s, const struct sim_machine *m, uint32_t from,
-		      const uint8_t body[QD_DIGEST_BYTES])
+bool store_reaches(const struct sim *s, const struct sim_machine *m, uint32_t node)
 {
 	uint64_t until;
-	if (from == 0 || from > s->o.nodes || from == m->node_id)
+	if (node == 0 || node > s->o.nodes || node == m->node_id)
 		return false;
-	const struct sim_machine *o = &s->machines[from - 1];
-	if (!o->powered || !o->process || !host_runs(s, o, &until) || !store_has_body(s, o, body))
+	const struct sim_machine *o = &s->machines[node - 1];
+	if (!o->powered || !o->process || !host_runs(s, o, &until))
 		return false;
 	for (uint32_t i = 0; i < s->o.c.nets; i++)
 		if (s->c.net.cut_until[m->index][o->index][i] <= s->t &&
@@ -95,11 +98,16 @@ static bool can_fetch(const struct sim *s, const struct sim_machine *m, uint32_t
 	return false;
 }
 
+/* Another node's copy of the text is read over the network. */
+static bool can_fetch(const struct sim *s, const struct sim_machine *m, uint32_t from,
+		      const uint8_t body[QD_DIGEST_BYTES])
+{
+	return store_reaches(s, m, from) && store_has_body(s, &s->machines[from - 1], body);
+}
+
 static void land(struct sim *s, struct sim_machine *m)
 {
 	struct sim_store *st = &s->c.stores[m->index];
-	if (s->o.c.groups && memcmp(st->next.head.body, st->durable.head.body, QD_DIGEST_BYTES) != 0)
-		sim_push(s, s->t + sim_between(s, 1, 800) * SIM_MS, SIM_EV_GROUPS, m->index, 0, 0);
 	st->durable = st->next;
 	st->own = st->own || st->next.has_vote;
 	check_cluster_kept(s, m);
@@ -173,6 +181,8 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 		return;
 	}
 	sim_log_add(s, SIM_LOG_STORE, m->index, 1, e->index, st->turn, 0);
+	if (s->o.c.groups && e->index == QD_KEEP_DURABLE)
+		texts_durable(s, m, store_body_number(st->durable.head.body));
 	struct qd_event ev = {.kind = QD_EVENT_KEPT,
 			      .u.kept = {.turn = st->turn, .result = (enum qd_keep_result)e->index}};
 	host_step(s, m, &ev);

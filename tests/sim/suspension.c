@@ -118,7 +118,7 @@ void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t 
 	const struct qd_right *right = &m->groups.right;
 	const struct sim_work *work = &m->works.list[group];
 	const bool alone = !right->held && !right->leaves && !right->out && right->breaks == work->breaks;
-	if (alone && s->c.groups.suspends[group] && !s->c.groups.reasons[group].changed &&
+	if (alone && s->c.groups.suspends[group] && texts_has_group(s, texts_applied(s, m), group) &&
 	    qd_ladder_is(&work->ladder) == QD_GROUP_IS_ONLINE && m->node.cluster.state == QD_CLUSTER_JOINING)
 		sim_fail(s, "G17: node %u stops group %" PRIu32 ", which it could suspend", m->node_id,
 			 group);

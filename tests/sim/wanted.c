@@ -4,21 +4,19 @@
 #include "sim/sim.h"
 
 #include <inttypes.h>
-#include <string.h>
 
-void wanted_ask(struct sim *s, uint32_t from, uint32_t body, bool about_groups)
+void wanted_draw(struct sim *s, struct sim_text *text)
 {
 	struct sim_groups *c = &s->c.groups;
-	c->off[body] = c->off[from];
-	if (c->count == 0 || !about_groups)
+	const uint32_t group = text->off != 0 ? text->off - 1u : (uint32_t)sim_below(s, c->count);
+	if (text->kept[group] != 0) /* quorumctl refuses that */
 		return;
-	const uint32_t group = (uint32_t)sim_below(s, c->count);
 	c->reasons[group].moved = true;
-	c->off[body] = c->off[from] == 0 ? (uint8_t)(group + 1) : 0;
+	text->off = text->off == 0 ? (uint8_t)(group + 1) : 0;
 	for (uint32_t i = 0; i < c->count; i++) {
-		if (c->off[body] == i + 1)
+		if (text->off == i + 1)
 			continue;
-		c->started_by[i] = body;
+		c->started_by[i] = s->c.facts.bodies;
 		c->stopped[i] = false;
 	}
 }
@@ -30,29 +28,6 @@ void wanted_force(struct sim *s)
 		s->c.groups.started_by[i] = s->c.facts.bodies - 1;
 		s->c.groups.stopped[i] = false;
 	}
-}
-
-bool wanted_behind(const struct sim *s, const struct sim_machine *m)
-{
-	return m->node.cluster.condition.bad_config ||
-	       m->works.body != store_body_number(s->c.stores[m->index].durable.head.body);
-}
-
-void wanted_configure(struct sim *s, struct sim_machine *m)
-{
-	struct sim_groups *c = &s->c.groups;
-	_Alignas(8) uint8_t copy[SIM_TABLE_BYTES];
-	struct qd_table *t = (struct qd_table *)(void *)copy;
-	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
-	m->works.variant = c->variant;
-	m->works.version = c->version;
-	m->works.body = store_body_number(s->c.stores[m->index].durable.head.body);
-	const struct qd_table *now = (const struct qd_table *)(const void *)s->room.table[c->variant];
-	memcpy(copy, now, now->bytes);
-	t->config += 2ull * c->off[m->works.body];
-	for (uint32_t i = 0; i < t->group_count; i++)
-		groups[i].wanted = c->off[m->works.body] != i + 1;
-	(void)qd_groups_configure(&m->groups, t);
 }
 
 /* ------------------------------------------------ G9 */
@@ -68,12 +43,13 @@ void wanted_check_start(struct sim *s, const struct sim_machine *m, uint32_t gro
 void wanted_check_said(struct sim *s, struct sim_machine *m)
 {
 	struct sim_groups *c = &s->c.groups;
-	const uint32_t body = m->works.body;
-	if (!m->groups.right.leads || body != c->agreed || c->off[body] == 0 || check_clock_lied(s, m))
+	const uint32_t body = m->reader.applied;
+	const uint32_t off = texts_applied(s, m)->off;
+	if (!m->groups.right.leads || body != c->agreed || off == 0 || check_clock_lied(s, m))
 		return;
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, c->ids[i]);
-		if (slot == NULL || slot->shown.why != QD_WHY_NOT_WANTED || c->off[body] != i + 1 ||
+		if (slot == NULL || slot->shown.why != QD_WHY_NOT_WANTED || off != i + 1 ||
 		    body <= c->started_by[i] || c->stopped[i])
 			continue;
 		c->stopped[i] = true;

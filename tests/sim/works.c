@@ -112,7 +112,7 @@ static void check_start(struct sim *s, const struct sim_machine *m, uint32_t gro
 	 * group came out of maintenance between two leases. */
 	const bool in_place = token == c->token[group] && start.machine == last->machine &&
 			      start.incarnation == last->incarnation &&
-			      (start.life != last->life || c->reasons[group].changed);
+			      (start.life != last->life || c->reasons[group].maintained);
 	if (!in_place)
 		moves_check_start(s, m, group);
 	c->start[group] = start;
@@ -285,9 +285,8 @@ static void take_lease(struct sim_works *w, struct qd_mono begin_stop, struct qd
 
 bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	const struct qd_table *t = (const struct qd_table *)(const void *)s->room.table[m->works.variant];
-	const struct qd_table_group *g = &qd_table_groups(t)[group];
-	return group < t->group_count && g->kept == m->node_id && g->kept_ends == 0;
+	const struct sim_text *text = texts_applied(s, m);
+	return text->kept[group] == m->node_id && text->kept_ends[group] == 0;
 }
 
 void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
@@ -495,11 +494,7 @@ void works_tick(struct sim *s, struct sim_machine *m)
 
 void works_step(struct sim *s, struct sim_machine *m, const struct qd_event *ev)
 {
-	if (s->healed && s->t >= s->c.groups.maintain_t) {
-		s->c.groups.maintain_t = s->t + 300 * SIM_MS;
-		maintain_end(s);
-	}
-	m->groups.stale = m->works.version != s->c.groups.version || wanted_behind(s, m);
+	m->groups.stale = texts_are_stale(m);
 	m->groups.drained = s->c.groups.drains ? qd_set_all() : 0;
 	m->groups.hour = (uint32_t)(s->t / (30 * SIM_S) % 24);
 	qd_groups_step(&m->groups, &m->node, ev, &s->out);
@@ -529,27 +524,23 @@ void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	host_step(s, m, &ev);
 }
 
-/* It has another configuration. */
-void works_configure(struct sim *s, struct sim_machine *m)
+/* Its runner gets another table. */
+void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text *old)
 {
 	struct sim_works *w = &m->works;
-	const struct sim_groups *c = &s->c.groups;
-	const uint32_t last = c->count - 1;
-	const bool changes = w->variant != c->variant;
-	if (!m->process || (w->version == c->version && !wanted_behind(s, m)))
+	const struct qd_mono now = {host_local(s, m)};
+	if (!w->on || w->alone)
 		return;
-	wanted_configure(s, m);
-	for (uint32_t i = 0; i < c->count && w->on && !w->alone; i++) {
-		qd_ladder_keep(&w->list[i].ladder, works_is_kept(s, m, i),
-			       (struct qd_mono){host_local(s, m)});
+	if (w->replaced_t == 0)
+		mind_lease(s, m);
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		qd_ladder_keep(&w->list[i].ladder, works_is_kept(s, m, i), now);
+		settle(s, m, i);
+		if (!texts_has_group(s, texts_applied(s, m), i))
+			qd_ladder_stop(&w->list[i].ladder, now);
+		else if (!texts_has_group(s, old, i))
+			w->list[i].told = QD_GROUP_IS_COUNT; /* said anew */
 		settle(s, m, i);
 	}
-	if (changes && w->on && !w->alone && c->variant == 1)
-		qd_ladder_stop(&w->list[last].ladder, (struct qd_mono){host_local(s, m)});
-	else if (changes && w->on && !w->alone)
-		w->list[last].told = QD_GROUP_IS_COUNT; /* said anew */
-	settle(s, m, last);
 	plan(s, m);
-	struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
-	host_step(s, m, &ev);
 }

@@ -51,6 +51,8 @@ struct sim_work {
 	uint64_t harmless_by;	 /* local; 0: that is not asked for */
 	uint64_t breaks;	 /* of its node's right, at its start */
 	uint64_t epoch;		 /* of the last lease that it ran by */
+	uint64_t kept_t;	 /* it was in maintenance last, by this machine's table; 0: never */
+	uint64_t removed_t;	 /* that did not have it; the same */
 	uint64_t offered;	 /* that, when the runner of an earlier quorumd handed it on */
 	struct qd_action queued; /* the newest order, while there is no runner */
 	struct qd_ladder ladder;
@@ -83,9 +85,6 @@ struct sim_works {
 	uint64_t epoch;	     /* of the lease */
 	uint64_t replaced_t; /* it is dead or hangs until then; 0: it is not */
 	struct qd_action queued_lease;
-	uint32_t variant; /* of the configuration here */
-	uint32_t version;
-	uint32_t body;	     /* its number */
 	uint64_t said_t;     /* its last report comes then: none overtakes another */
 	uint64_t begin_stop; /* local */
 	uint64_t stopped_by;
@@ -96,6 +95,23 @@ struct sim_works {
 	struct sim_work *list; /* by group */
 };
 
+/* What a configuration says of groups, beyond what all of a run say. */
+struct sim_text {
+	bool lacks_last;		   /* it has all groups but the last one */
+	uint8_t off;			   /* the group that a person has stopped, and 1 */
+	uint8_t kept[SIM_GROUPS_MAX];	   /* as in the table */
+	uint8_t kept_ends[SIM_GROUPS_MAX]; /* the same */
+};
+
+/* Texts on one node, by number. */
+struct sim_reader {
+	uint32_t in_force; /* quorumd knows it to be in its store */
+	uint32_t reads;	   /* while it is busy */
+	uint32_t applied;  /* its table is of this one */
+	uint32_t held;	   /* it begins a maintenance, and waits until it is agreed */
+	bool busy, holds;
+};
+
 /* By group, a bit for each other one. */
 struct sim_relations {
 	bool on;
@@ -104,7 +120,6 @@ struct sim_relations {
 	uint8_t together;		    /* these are */
 	uint8_t after[SIM_RELATED_MAX];	    /* lower ones alone */
 	uint64_t online_t[SIM_RELATED_MAX]; /* it was online last; 0: never */
-	uint64_t kept_t[SIM_RELATED_MAX];   /* it was in maintenance last */
 };
 
 /* The last order to start a group. */
@@ -116,12 +131,12 @@ struct sim_start {
 /* What has happened to a group in this run that may move it. */
 struct sim_moves {
 	bool moved, reset; /* by hand; a stop by hand is a move */
-	bool changed;	   /* removed, or in maintenance */
+	bool removed, maintained;
 	uint64_t failed_t; /* the node that started it last gave it up */
 	int64_t failover_threshold;
 };
 
-/* The configuration, the same on all machines. */
+/* What all configurations of a run have in common. */
 struct sim_groups {
 	uint32_t count;	    /* 0: there are none */
 	uint32_t instances; /* the first so many are a farm: group 0 on node 1, and so on */
@@ -137,17 +152,13 @@ struct sim_groups {
 	uint64_t owners[SIM_GROUPS_MAX];
 	uint32_t failback[SIM_GROUPS_MAX]; /* as in the table */
 	struct sim_relations relations;
-	bool drains;	     /* a paused node's groups go elsewhere */
-	uint32_t variant;    /* in force: all groups, or all but the last one */
-	uint32_t version;    /* of it */
-	uint64_t maintain_t; /* after healing the operator ends what he began */
+	bool drains; /* a paused node's groups go elsewhere */
 	/* what the invariants remember */
-	uint64_t token[SIM_GROUPS_MAX];	   /* the highest that was started */
-	uint64_t online_t[SIM_GROUPS_MAX]; /* online without a break since then; SIM_NEVER: it is not */
-	uint32_t machine[SIM_GROUPS_MAX];  /* where */
-	uint64_t failed_t[SIM_GROUPS_MAX]; /* when a node gave it up last */
-	uint8_t off[SIM_BODIES_MAX];	   /* the group that a person has stopped, and 1, by configuration */
-	uint32_t agreed;		   /* the last configuration that a person was told is in force */
+	uint64_t token[SIM_GROUPS_MAX];	     /* the highest that was started */
+	uint64_t online_t[SIM_GROUPS_MAX];   /* online without a break since then; SIM_NEVER: it is not */
+	uint32_t machine[SIM_GROUPS_MAX];    /* where */
+	uint64_t failed_t[SIM_GROUPS_MAX];   /* when a node gave it up last */
+	uint32_t agreed;		     /* the last configuration that a person was told is in force */
 	uint32_t started_by[SIM_GROUPS_MAX]; /* the last in which a person wanted it to run */
 	bool stopped[SIM_GROUPS_MAX];	     /* a leader has said so since */
 	uint64_t starts;
@@ -157,7 +168,8 @@ struct sim_groups {
 struct sim;
 struct sim_machine;
 
-/* --- works.c, for adoption.c */
+/* --- works.c, for adoption.c and texts.c */
+void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text *old);
 void works_settle(struct sim *s, struct sim_machine *m, uint32_t group);
 void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group);
 bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group);
@@ -172,8 +184,28 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m); /* if that can be
 
 /* --- works_table.c */
 void works_set_up(struct sim *s);
-void works_change(struct sim *s);
-void works_spread(struct sim *s); /* a configuration that has changed */
+
+/* --- texts.c: how a configuration becomes a node's table */
+const struct sim_text *texts_in_force(const struct sim *s, const struct sim_machine *m);
+const struct sim_text *texts_applied(const struct sim *s, const struct sim_machine *m);
+bool texts_has_group(const struct sim *s, const struct sim_text *text, uint32_t group);
+void texts_process_starts(struct sim *s, struct sim_machine *m);
+void texts_durable(struct sim *s, struct sim_machine *m, uint32_t body); /* before the core hears of it */
+void texts_read(struct sim *s, struct sim_machine *m);			 /* SIM_EV_GROUPS */
+void texts_stepped(struct sim *s, struct sim_machine *m);
+bool texts_are_stale(const struct sim_machine *m);
+bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh);
+void texts_add_or_remove(struct sim *s, struct sim_machine *m); /* an operator there, the last group */
+
+/* --- operator.c */
+/* Other groups, asked for there. False: no leader has begun that change. */
+bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text);
+
+/* --- maintain.c */
+void maintain_set_up(struct sim *s);
+void maintain_look(struct sim *s); /* SIM_EV_MAINTAIN */
+bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32_t node);
+
 /* --- relations.c: groups among each other */
 void relations_draw(struct sim *s);
 void relations_fill(const struct sim *s, struct qd_table_group *groups, uint32_t count);
@@ -231,11 +263,8 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- wanted.c: groups that a person stops and starts */
-/* `body` is asked for in place of `from`. */
-void wanted_ask(struct sim *s, uint32_t from, uint32_t body, bool about_groups);
+void wanted_draw(struct sim *s, struct sim_text *text); /* of the next configuration */
 void wanted_force(struct sim *s);
-bool wanted_behind(const struct sim *s, const struct sim_machine *m); /* it still reads the newest one */
-void wanted_configure(struct sim *s, struct sim_machine *m);
 void wanted_check_start(struct sim *s, const struct sim_machine *m, uint32_t group);
 void wanted_check_said(struct sim *s, struct sim_machine *m);
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which groups the simulated machines have: drawn by seed, made into the table that quorumd makes, and changed while they
- * run. */
+/* Which groups the simulated machines have: drawn by seed, made into the table that quorumd makes. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -102,7 +101,7 @@ static void make_table(struct sim *s, uint32_t variant)
 	struct sim_groups *c = &s->c.groups;
 	struct qd_table *t = (struct qd_table *)(void *)s->room.table[variant];
 	const uint32_t count = c->count - variant;
-	*t = (struct qd_table){.version = QD_TABLE_VERSION, .group_count = count, .config = 7 + variant};
+	*t = (struct qd_table){.version = QD_TABLE_VERSION, .group_count = count};
 	for (uint32_t i = 0; i < count; i++)
 		t->resource_count += c->parts[i];
 	t->text_bytes = write_names(text, names, c->count);
@@ -139,6 +138,7 @@ void works_set_up(struct sim *s)
 {
 	struct sim_groups *c = &s->c.groups;
 	memset(c, 0, sizeof(*c));
+	s->room.texts[0] = (struct sim_text){0};
 	if (!s->o.c.groups)
 		return;
 	s->cover->has_groups = true;
@@ -171,24 +171,5 @@ void works_set_up(struct sim *s)
 	relations_draw(s);
 	make_table(s, 0);
 	make_table(s, 1);
-}
-
-/* ------------------------------------------------ another configuration */
-
-/* Every machine learns of it in its own time; the last group comes, or goes. */
-void works_change(struct sim *s)
-{
-	struct sim_groups *c = &s->c.groups;
-	if (c->count < 2)
-		return;
-	c->variant = 1 - c->variant;
-	c->reasons[c->count - 1].changed = true;
-	works_spread(s);
-}
-
-void works_spread(struct sim *s)
-{
-	s->c.groups.version++;
-	for (uint32_t i = 0; i < s->o.machines; i++)
-		sim_push(s, s->t + sim_between(s, 1, 800) * SIM_MS, SIM_EV_GROUPS, i, 0, 0);
+	maintain_set_up(s);
 }

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the text of a configuration says of groups, and how it takes effect on a node, as in src/daemon/shell_cluster.c: the one
+ * in the node's own store is read, which takes its time, and then applied. No other way leads to a node's table. */
+#include "sim/sim.h"
+
+#include "base/crc32c.h"
+
+#include <string.h>
+
+enum { READ_MAX_MS = 800, UNUSABLE_AGAIN_MS = 1000 };
+
+const struct sim_text *texts_in_force(const struct sim *s, const struct sim_machine *m)
+{
+	return &s->room.texts[m->reader.in_force];
+}
+
+const struct sim_text *texts_applied(const struct sim *s, const struct sim_machine *m)
+{
+	return &s->room.texts[m->reader.applied];
+}
+
+bool texts_has_group(const struct sim *s, const struct sim_text *text, uint32_t group)
+{
+	return !text->lacks_last || group + 1 != s->c.groups.count;
+}
+
+/* As qd_groups_digest(): the same groups have the same one, in whichever configuration. */
+static uint64_t digest_of(const struct sim_text *text)
+{
+	return (uint64_t)qd_crc32c(0, text, sizeof(*text)) + 1;
+}
+
+/* Valid until the next one in that place. */
+static const struct qd_table *table_of(struct sim *s, const struct sim_text *text, uint32_t place)
+{
+	const struct qd_table *base = (const struct qd_table *)(const void *)s->room.table[text->lacks_last];
+	struct qd_table *t = memcpy(s->room.made[place], base, base->bytes);
+	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
+	t->config = digest_of(text);
+	for (uint32_t i = 0; i < t->group_count; i++) {
+		groups[i].wanted = text->off != i + 1;
+		groups[i].kept = text->kept[i];
+		groups[i].kept_ends = text->kept_ends[i];
+	}
+	return t;
+}
+
+/* ------------------------------------------------ on a node */
+
+static void look_in(struct sim *s, const struct sim_machine *m, uint64_t ms)
+{
+	sim_push(s, s->t + ms * SIM_MS, SIM_EV_GROUPS, m->index, 0, m->life);
+}
+
+static void begin_reading(struct sim *s, struct sim_machine *m)
+{
+	m->reader.busy = true;
+	m->reader.reads = m->reader.in_force;
+	look_in(s, m, sim_between(s, 1, sim_chance(s, 128) ? 20 : READ_MAX_MS));
+}
+
+static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
+{
+	const struct sim_text *text = &s->room.texts[body];
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		if (texts_applied(s, m)->kept[i] != 0)
+			m->works.list[i].kept_t = s->t;
+		if (!texts_has_group(s, texts_applied(s, m), i))
+			m->works.list[i].removed_t = s->t;
+	}
+	m->reader.applied = body;
+	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 5, body, 0, 0);
+	const bool all = qd_groups_configure(&m->groups, table_of(s, text, 0));
+	qd_assert(all);
+}
+
+/* It is read once more, as if it had just come. */
+void texts_process_starts(struct sim *s, struct sim_machine *m)
+{
+	m->reader.in_force = store_body_number(s->c.stores[m->index].durable.head.body);
+	m->reader.holds = false;
+	configure(s, m, m->reader.in_force);
+	begin_reading(s, m);
+}
+
+void texts_durable(struct sim *s, struct sim_machine *m, uint32_t body)
+{
+	const bool is_new = body != m->reader.in_force;
+	m->reader.in_force = body;
+	if (is_new && !m->reader.busy)
+		begin_reading(s, m);
+}
+
+static bool has_newer(const struct sim_machine *m)
+{
+	return m->reader.busy || m->node.cluster.condition.bad_config;
+}
+
+bool texts_are_stale(const struct sim_machine *m)
+{
+	return has_newer(m) || m->reader.holds;
+}
+
+static void apply(struct sim *s, struct sim_machine *m, uint32_t body)
+{
+	const struct sim_text *old = texts_applied(s, m);
+	m->reader.holds = false;
+	configure(s, m, body);
+	works_configure(s, m, old);
+}
+
+/* As qd_shell_groups_offer(). */
+static void offer(struct sim *s, struct sim_machine *m, uint32_t body)
+{
+	struct sim_reader *r = &m->reader;
+	uint32_t *last = r->holds ? &r->held : &r->applied;
+	const struct sim_text *text = &s->room.texts[body];
+	if (memcmp(&s->room.texts[*last], text, sizeof(*text)) == 0) {
+		*last = body;
+	} else if (qd_groups_begins_maintenance(&m->groups, table_of(s, text, 0))) {
+		r->holds = true;
+		r->held = body;
+	} else {
+		apply(s, m, body);
+	}
+}
+
+void texts_stepped(struct sim *s, struct sim_machine *m)
+{
+	const struct sim_reader *r = &m->reader;
+	if (r->holds && !has_newer(m) && qd_groups_is_agreed(&m->groups, digest_of(&s->room.texts[r->held])))
+		apply(s, m, r->held);
+}
+
+void texts_read(struct sim *s, struct sim_machine *m)
+{
+	struct sim_reader *r = &m->reader;
+	if (m->node.cluster.condition.bad_config) { /* it goes on with what it had */
+		r->reads = r->in_force;
+		look_in(s, m, UNUSABLE_AGAIN_MS);
+		return;
+	}
+	offer(s, m, r->reads);
+	r->busy = false;
+	if (r->reads != r->in_force)
+		begin_reading(s, m);
+	host_step(s, m, &(struct qd_event){.kind = QD_EVENT_TIMEOUT});
+}
+
+/* ------------------------------------------------ changes */
+
+/* As qd_shell_refuse_groups(). */
+bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh)
+{
+	if (m->node.cluster.state != QD_CLUSTER_LEADING)
+		return false; /* the core refuses */
+	if (m->reader.busy && !m->node.cluster.condition.bad_config)
+		return true;
+	const struct qd_objection o =
+		qd_groups_object(&m->groups, table_of(s, texts_applied(s, m), 0), table_of(s, fresh, 1),
+				 (struct qd_mono){host_local(s, m)});
+	return o.kind != QD_OBJECTION_NONE;
+}
+
+void texts_add_or_remove(struct sim *s, struct sim_machine *m)
+{
+	const uint32_t last = s->c.groups.count - 1;
+	struct sim_text text = *texts_in_force(s, m);
+	if (last == 0 || text.kept[last] != 0) /* quorumctl refuses that */
+		return;
+	text.lacks_last = !text.lacks_last;
+	if (operator_submit(s, m, &text))
+		s->c.groups.reasons[last].removed = true;
+}
