@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-VERSION = 12
+VERSION = 13
 CONFIG, START, STOP, LEASE, QUIT = range(1, 6)
 STARTED, START_FAILED, STOPPED, STOP_FAILED, MONITOR_FAILED = range(5)
 NEVER = 2**64 - 1
@@ -61,7 +61,7 @@ class Runner:
         body += b''.join(struct.pack('<q', int(s * 1e9)) for s in spans)
         body += struct.pack('<I', 1) + text('') + text('') + text('') + struct.pack('<I', 0) + text('') + text('') + text(claim) + text('') + text('')
         body += struct.pack('<I', 0) + text('') + struct.pack('<II', 0, 0) + text('') * 5 + struct.pack('<qq', 0, 0) + text('')
-        self.order(CONFIG, body=body + struct.pack('<q', 0))
+        self.order(CONFIG, body=body + struct.pack('<qqq', 0, 0, 0))
         assert self.message()[0] == 1, 'ready'
 
     def order(self, kind, epoch=0, turn=0, begin=NEVER, by=NEVER, body=b''):

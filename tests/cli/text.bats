@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
 # Names, reasons and what scripts print are text wherever they are read: no control reaches a terminal, and a line stays one.
+export LC_ALL=C.UTF-8 # without it, as on a bare machine, bash leaves $'\u202e' as it is
 bats_require_minimum_version 1.5.0
 
 setup() {

@@ -7,16 +7,14 @@
 
 /* ------------------------------------------------ access */
 
-static struct qd_disk_watch watch;
-
 /* One report a second at the default times, '+' or '-'; '.': none comes. The access after each, as ?, S, s, L. */
-static const char *judged(const char *reports)
+static void judged(const char *reports, const char *expected)
 {
-	static char seen[64];
+	char seen[64];
 	const struct qd_probe_times times = {qd_span_ms(1000), qd_span_ms(6000)};
 	struct qd_mono now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(1000));
 	size_t i = 0;
-	watch = (struct qd_disk_watch){0};
+	struct qd_disk_watch watch = {0};
 	for (; reports[i] != '\0'; i++, now = qd_mono_add(now, times.interval)) {
 		if (reports[i] == '.')
 			qd_disk_watch_expire(&watch, now);
@@ -25,25 +23,25 @@ static const char *judged(const char *reports)
 		seen[i] = "?SsL"[watch.access];
 	}
 	seen[i] = '\0';
-	return seen;
+	UNIT_TEXT(seen, expected);
 }
 
 static void by_silence(void)
 {
-	UNIT_TEXT(judged("+++++++--+--+-------"), "??????SSSSSSSSSsssLL");
-	UNIT_TEXT(judged("-------"), "???sssL");
+	judged("+++++++--+--+-------", "??????SSSSSSSSSsssLL");
+	judged("-------", "???sssL");
 }
 
 static void steady_after_a_whole_limit(void)
 {
-	UNIT_TEXT(judged("-------+++++++"), "???sssLssssssS");
-	UNIT_TEXT(judged("+++++++---+++++++"), "??????SSSsssssssS");
+	judged("-------+++++++", "???sssLssssssS");
+	judged("+++++++---+++++++", "??????SSSsssssssS");
 }
 
 static void without_reports(void)
 {
-	UNIT_TEXT(judged("+++++++...."), "??????SSS??");
-	UNIT_TEXT(judged("+++++++.........-+"), "??????SSS?????????");
+	judged("+++++++....", "??????SSS??");
+	judged("+++++++.........-+", "??????SSS?????????");
 }
 
 /* ------------------------------------------------ the group */
