@@ -137,7 +137,7 @@ void qd_cluster_restarted(struct qd_cluster_turn *t, uint32_t id, uint64_t incar
 {
 	struct qd_cluster *c = t->c;
 	/* What an earlier process started may still run until this one says otherwise, under a view. */
-	c->members[id - 1] = (struct qd_member){.incarnation = incarnation, .runs = true};
+	c->members[id - 1] = (struct qd_member){.incarnation = incarnation, .restarts = true, .runs = true};
 	c->lead.promised_by &= ~qd_set_of(id);
 	c->lead.installed_by &= ~qd_set_of(id);
 	c->hears &= ~qd_set_of(id);
@@ -156,6 +156,7 @@ bool qd_cluster_heard(struct qd_cluster_turn *t, uint32_t id, bool heard, uint64
 		qd_cluster_trace(t, heard ? QD_TRACE_HEARD : QD_TRACE_NOT_HEARD, id, incarnation, 0);
 	m->heard = heard;
 	if (heard) {
+		m->restarts = false;
 		qd_continuity_heard(t);
 		c->hears |= qd_set_of(id);
 		c->news_due |= qd_set_of(id);

@@ -80,7 +80,8 @@ struct qd_member {
 	bool heard;
 	uint64_t incarnation; /* of the session that is heard, or was last heard */
 	bool news_known;
-	bool left; /* it has ended its part */
+	bool left;     /* it has ended its part */
+	bool restarts; /* a new start of it has answered, and is not heard yet */
 	struct qd_news news;
 	struct qd_mono answer_at
 		[QD_ROUNDS_KEPT]; /* as leader: when its answer to round n came, [n % QD_ROUNDS_KEPT] */

@@ -61,3 +61,15 @@ void qd_continuity_think(struct qd_cluster_turn *t)
 		c->joining_since = qd_mono_min(c->joining_since, t->now);
 	c->continuity.gathers = c->continuity.gathers && !c->right.held;
 }
+
+/* The members hear a restarted node one after the other, and may make a view without it meanwhile. */
+bool qd_continuity_awaits(const struct qd_cluster *c, struct qd_mono now)
+{
+	const uint64_t outside = c->kept.head.votes.nodes & ~c->lead.view.members;
+	for (uint32_t id = qd_set_next(outside, 0); id != 0; id = qd_set_next(outside, id)) {
+		const struct qd_member *m = &c->members[id - 1];
+		if ((m->heard || m->restarts) && qd_mono_before(now, c->until[id - 1]))
+			return true;
+	}
+	return false;
+}

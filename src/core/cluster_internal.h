@@ -298,5 +298,7 @@ void qd_continuity_lead(struct qd_cluster_turn *t);
 void qd_continuity_before(struct qd_cluster_turn *t);
 void qd_continuity_heard(struct qd_cluster_turn *t);
 void qd_continuity_think(struct qd_cluster_turn *t);
+/* Of a leader: a node outside its view lives, and something may still run there. */
+bool qd_continuity_awaits(const struct qd_cluster *c, struct qd_mono now);
 
 #endif

@@ -20,6 +20,7 @@ void qd_right_of_views(const struct qd_cluster *c, struct qd_mono now, bool stop
 		.held = qd_cluster_right_runs(c, now) && !stops && !c->interrupted,
 		.leads = qd_lead_owns_any(c, now),
 		.agreed = qd_lead_owns_any(c, now) && !c->lead.change_open,
+		.awaits = qd_lead_owns_any(c, now) && qd_continuity_awaits(c, now),
 		.leaves = c->leaving,
 		.free_at = qd_lead_owns_any(c, now) ? c->lead.free_at : QD_NEVER,
 	};

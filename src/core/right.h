@@ -19,6 +19,7 @@ struct qd_right {
 	bool held;	 /* something may run here */
 	bool leads;	 /* and this node says what runs where */
 	bool agreed; /* leads, and no change of the configuration is under way: no later view has an older one */
+	bool awaits; /* leads, and a node outside that may still run something is about to come back */
 	bool leaves;
 	bool adopting;		/* what an earlier quorumd has left is neither stopped nor adopted yet */
 	bool out;		/* nobody knows what runs here: nothing starts */

@@ -202,6 +202,7 @@
 	X(GROUP_STALL_ENDS, "G.13", "checks that hang together are repeated for ever")                       \
 	X(GROUP_RESTS, "G.11", "groups move again and again for one that never starts")                      \
 	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \
+	X(GROUP_AWAITS, "G.15", "a disk is taken early from a node that is coming back")                     \
 	X(GROUP_OPENS, "G.15", "a group that recovers goes on while a member still stops it")                \
 	X(GROUP_TWIN, "G.16", "a group's disk is taken with a key that another machine has")                 \
 	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \

@@ -174,8 +174,9 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 	/* By the former configuration a group might start that a person has stopped since. */
 	if (g->stale && QD_RULE(GROUP_BEHIND))
 		return QD_WHY_BEHIND;
+	const bool recovers = s->recovers && !(g->right.awaits && QD_RULE(GROUP_AWAITS));
 	/* Whoever stops a group by hand relies on it, too. */
-	if (may_run_outside(t, &s->lead) && !(s->recovers && s->lead.target != 0 && s->kept == 0))
+	if (may_run_outside(t, &s->lead) && !(recovers && s->lead.target != 0 && s->kept == 0))
 		return QD_WHY_OUTSIDE;
 	if (!s->known || !s->wanted) {
 		s->lead.left = s->lead.from = s->lead.back = 0; /* it begins anew */

@@ -13,7 +13,7 @@ import many
 from cases import need
 from many import Plan
 from network_cases import ALL, NetworkCase
-from rig import wait_for
+from rig import TOP, wait_for
 
 ROUNDS = int(os.environ.get('ROUNDS', '2'))
 GAP_MS = 2000
@@ -57,6 +57,7 @@ class Adoption(many.Many):
 
     def __init__(self, plan, watchdog):
         super().__init__(plan)
+        self.restarted = 1  # another one than alpha, where the case says so
         self.earlier, self.watchdog = [], os.path.join(self.folder, 'watchdog') if watchdog else None
 
     def build(self):
@@ -76,8 +77,8 @@ class Adoption(many.Many):
         super().close()
 
     def named(self, name):
-        """alpha's processes of that name."""
-        roots = [*self.earlier, self.nodes[1].process]
+        """That node's processes of that name."""
+        roots = [*self.earlier, self.nodes[self.restarted].process]
         return [pid for root in roots if root.poll() is None for pid in machine.below(root.pid) if comm(pid) == name]
 
     def one(self, name, but=None):
@@ -90,8 +91,8 @@ class Adoption(many.Many):
         wait_for(lambda: pid not in self.named('quorumd'), self.limit(), 'the end of quorumd')
 
     def start_again(self):
-        self.earlier.append(self.nodes[1].process)
-        self.nodes[1].start()
+        self.earlier.append(self.nodes[self.restarted].process)
+        self.nodes[self.restarted].start()
 
     def read(self, name):
         try:
@@ -160,9 +161,9 @@ class AdoptionCase(NetworkCase):
         return Adoption(self.plan, self.watchdog)
 
 
-def plan_of(nodes=3, model='node_majority', renew_ms=3000):
+def plan_of(nodes=3, model='node_majority', renew_ms=3000, groups=two_groups):
     """With the default heartbeat for these times."""
-    return Plan(nodes, model, groups=two_groups, renew_ms=renew_ms, delay_ms=renew_ms * 13 // 60, stamp_ms=10000)
+    return Plan(nodes, model, groups=groups, renew_ms=renew_ms, delay_ms=renew_ms * 13 // 60, stamp_ms=10000)
 
 
 def case(sentence, plan, watchdog=False):
@@ -226,6 +227,34 @@ def one_of_two(rig, note):
     for _ in range(ROUNDS):
         restart(rig, signal.SIGKILL)
     rig.undisturbed(note)
+
+
+def behind_disk(folder):
+    """On gamma, which does not lead. box.sh stands in for the agent of the disk."""
+    agents = folder + '/ocf/resource.d/quorumd'
+    os.makedirs(agents, exist_ok=True)
+    with open(agents + '/disk', 'w', encoding='utf-8') as agent:
+        agent.write('#!/bin/sh\n[ $1 != meta-data ] || exec %s/build/quorum-disk $1\nexec %s/box.sh $1\n' % (TOP, folder))
+    os.chmod(agent.name, 0o755)
+    os.environ['OCF_ROOT'] = folder + '/ocf'
+    return json.dumps({'web': {'preferred_owners': ['gamma'], 'resources': {
+        'disk': {'type': 'ocf:quorumd:disk', 'recover': 'behind_disk', 'parameters': {'device': folder + '/no-disk'}},
+        'server': {'command': ['/usr/bin/python3', folder + '/counter.py', folder + '/lives'], 'needs': 'disk'}}}})
+
+
+@case('the others hear a restarted member one after the other, and none takes its disk', plan_of(groups=behind_disk))
+def member_returns(rig, _):
+    rig.restarted = 3
+    rig.start_all()
+    rig.wait_view(sorted(rig.nodes))
+    for _ in range(2 * ROUNDS):
+        rig.wait_online('gamma')
+        rig.settle()
+        at = rig.now()
+        rig.end_quorumd(signal.SIGKILL)
+        rig.start_again()
+        rig.nodes[3].wait_line('group web: (not )?adopted', rig.limit(), at)
+        need([c for c in rig.read('calls') if c[-1] == 'start'] == [['gamma', 'start']], 'the disk: %s' % rig.read('calls'))
 
 
 @case('quorumd and the runner are killed together, and another node takes over', plan_of(renew_ms=1000))

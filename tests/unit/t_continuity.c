@@ -2,6 +2,7 @@
 /* Whether what a node runs may go on, or resume, after it has been away. */
 #include "unit.h"
 
+#include "core/right.h"
 #include "views.h"
 
 static bool all_have_a_right(const struct vw *w)
@@ -80,11 +81,45 @@ static void the_first_wait_for_the_last(void)
 	UNIT_OK(third_is_left_out_after(4000));
 }
 
+static bool awaits(const struct vw *w)
+{
+	struct qd_right right;
+	qd_right_get(&w->node[1].core, &right);
+	return right.awaits;
+}
+
+static void a_restarted_node_is_awaited(void)
+{
+	struct vw *w = three_with_groups();
+	uint32_t left_out = 0;
+	for (int64_t phase_ms = 0; phase_ms < 650; phase_ms += 50) {
+		vw_run(w, 10000 + phase_ms);
+		vw_kill(w, 3);
+		vw_start(w, 3);
+		qd_node_has_groups(&w->node[3].core);
+		for (int ms = 0; ms < 2000; ms++) {
+			vw_run(w, 1);
+			const bool without = third_is_left_out(w) && vw_leader(w) == 1 &&
+					     qd_cluster_leads(&w->node[1].core.cluster);
+			left_out += without ? 1 : 0;
+			UNIT_OK(!without || awaits(w));
+		}
+		UNIT_OK(all_have_a_right(w) && !awaits(w));
+	}
+	UNIT_OK(left_out > 0);
+	unit_case("a dead one only until the leader has missed it, too");
+	vw_kill(w, 3);
+	vw_run(w, 4000);
+	UNIT_OK(third_is_left_out(w) && !awaits(w));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
 	{"a view that has taken nothing over does not count for who comes back", back_in_time},
 	{"one that has waited for the dead, or has taken a disk, does", back_too_late},
 	{"after a loss of quorum the first nodes wait a moment for the others, and no longer",
 	 the_first_wait_for_the_last},
+	{"a view that is made while a restarted node joins awaits it", a_restarted_node_is_awaited},
 };
 
 int main(void)

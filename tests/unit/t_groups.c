@@ -263,6 +263,23 @@ static void what_was_declined_stays_so(void)
 	UNIT_OK(g.slots[0].ordered);
 }
 
+static void recovery_waits_for_who_comes_back(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	begin_leading(&t);
+	s->recovers = true;
+	g.right.free_at = qd_mono_add(t.now, qd_span_ms(4000));
+	g.right.awaits = true;
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	UNIT_EQUAL(s->shown.why, QD_WHY_OUTSIDE);
+	g.right.awaits = false;
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	UNIT_EQUAL(s->shown.why, QD_WHY_EARLY);
+}
+
 static void recovery_gives_way_to_maintenance(void)
 {
 	static struct qd_groups g;
@@ -375,6 +392,7 @@ static const struct unit_test TESTS[] = {
 	{"a stop for the sake of another group names it", names_the_group_that_it_stops_for},
 	{"a recovery goes on after the wait, unless the group is in maintenance elsewhere",
 	 recovery_gives_way_to_maintenance},
+	{"no disk is taken early while a node is coming back", recovery_waits_for_who_comes_back},
 	{"a start of a group that was not known yet is not taken later", what_was_declined_stays_so},
 	{"a member starts nothing that a person has stopped", what_is_stopped_by_hand_is_not_taken},
 	{"in a new view a member says once, unasked, what it runs", a_member_speaks_first},
