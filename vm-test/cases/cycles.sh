@@ -58,12 +58,13 @@ for round in $series; do
   fault=${FAULT:-${faults[lot % ${#faults[@]}]}} victim=$pg_owner cut=$EPOCHREALTIME begun=$(now_ms)
   strike "$fault" "$victim"
   need "$fault, $victim: another node takes over" 120 runs_elsewhere "$victim"
-  wait_until 30 is_over $((begun + 20000))
+  # At once, while its session with the target lives, or when its kernel has given that up.
+  ((lot / 7 % 2 == 0)) || wait_until 30 is_over $((begun + 20000))
   mend "$fault" "$victim"
   need "the client goes on" 90 pg_rows_since "$EPOCHREALTIME"
   need "$victim has stopped everything, or is reset" 90 has_settled "$victim"
   back=itself
-  if is_reset "$victim"; then back=reset; else pg_quorumd_again "$victim"; fi
+  if is_reset "$victim"; then back=reset; fi
   # A fenced node's kernel has given its journal up, as it must: that is not held against it when it owns again.
   [ $back = reset ] || guest_exec "$victim" "dmesg -C" >/dev/null
   rm -f "$VM_RUN/asleep.${victim#node}"

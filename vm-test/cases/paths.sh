@@ -53,8 +53,6 @@ need "it has stopped everything" 60 pg_is_gone_from node1
 check "it cannot write" guest_exec node1 "! dd if=/dev/zero of=$SERVER_DISK bs=1M seek=512 count=1 oflag=direct"
 wait_until 15 pg_said node1 "is not the one"
 check "it takes the quorum disk for no other one" [ $? != 0 ]
-# Its stop hung in the kernel for too long. A machine with a watchdog would have been reset.
-pg_quorumd_again node1
 need "it gets the database again" 180 moves_to node1
 check "with a new map" pg_said node1 "removed and found again"
 need "the client goes on" 60 pg_rows_since "$EPOCHREALTIME"
@@ -65,7 +63,6 @@ has_changed_path() { [ "$(status node2 '.paths | map([.state, .logins > 1]) | to
 portal 0 node2 del
 need "node2 has its paths" 120 server_has_paths node2 2
 pg_end
-# Its stop would hang in the kernel when the lease ends, and ask for a reset.
 check "the database is stopped" guest_exec node1 "quorumctl group stop payroll"
 guest_exec node2 "$second --logout" >/dev/null
 pg_quorumd_again node2

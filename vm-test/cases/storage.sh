@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# a group on two data disks, with a watchdog: its node loses both paths, and is reset in time
+# a group on two data disks, with a watchdog: its node loses both paths, and the other one takes both disks
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck source=vm-test/postgres.sh
 . "$VM_HERE/postgres.sh"
@@ -7,10 +7,8 @@ second=${SERVER_DISK/f722/f723}
 # shellcheck disable=SC2034  # for pg_begin
 SERVER_PATHS=2 pg_model=disk_only pg_quorum_disk="device: ${SERVER_DISK/f722/f720}" pg_disks=$SERVER_DISK,$second
 pg_boot=(watchdog=softdog)
-noise_ms=500 # an emulated machine on a busy one
 
 has_paths() { server_has_paths "$1" 2 && server_has_paths "$1" 2 "$second"; }
-is_reset() { ! guest_alive "$1"; }
 keys() { guest_exec "$1" "sg_turs $2; sg_persist --in --read-keys $2" | grep -o '^ *0x[0-9a-f]*' | sort -u | xargs; }
 has_one_key() { [[ $(keys "$1" "$SERVER_DISK") =~ ^0x[0-9a-f]+$ ]] && [ "$(keys "$1" "$second")" = "${BASH_REMATCH[0]}" ]; }
 # Beside the file systems.
@@ -35,20 +33,14 @@ check "both have one key" has_one_key node1
 check "node2 can write to neither" is_fenced node2
 check "node1 writes to the second one" guest_exec node1 "echo first >/srv/letters/one && sync /srv/letters/one /srv/letters"
 before=$(keys node1 "$second")
-# From the last good round until all has stopped, or the machine is reset.
-stopped_ms=$(guest_exec node1 "quorumctl status --json | cat" | gojq .times.stopped_ms)
 
 note "node1 loses both paths"
-(cd "$VM_RUN" && exec python3 "$VM_HERE/guest.py" ended node1.qmp) >"$VM_RUN/ended" &
-wait_until 10 test -s "$VM_RUN/ended" || die "QEMU does not answer"
 guest_exec target "ip route add blackhole 10.77.0.1/32; ip route add blackhole 10.77.1.1/32"
-cut=$EPOCHREALTIME cut_ms=$(now_ms)
-wait_until 30 is_reset node1 || die "node1 is not reset: $(tail -n 20 "$VM_RUN/node1.log")"
-guest_forget node1
-took_ms=$(($(tail -n 1 "$VM_RUN/ended") - cut_ms))
-check "its stop hangs, and it is reset: after $took_ms ms, at most $stopped_ms" [ $took_ms -le $((stopped_ms + noise_ms)) ]
+cut=$EPOCHREALTIME
 need "node2 takes over, and the client goes on" 120 pg_rows_since "$cut"
 need "the group is online" 60 pg_runs_on node2
+need "node1 has cleaned up" 90 pg_is_gone_from node1
+check "it was not reset" pg_is_up node1
 pg_phases node2 "$cut"
 note "${PG_PHASES[*]}: $(pg_phase_times node2 "$cut" | xargs)"
 check "both data disks have one key" has_one_key node2
