@@ -65,6 +65,10 @@ void qd_ladder_probed(struct qd_ladder *l, uint32_t objections, struct qd_mono n
 	b->lifts += b->lifts < LIFTS_MAX ? 1 : 0;
 	qd_ladder_blame(l, QD_CAUSE_MONITOR);
 	l->given_up = false;
-	for (uint32_t i = 0; i < l->count; i++)
-		l->resources[i] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
+	for (uint32_t i = 0; i < l->count; i++) {
+		struct qd_resource *r = &l->resources[i];
+		const struct qd_mono next =
+			r->waits ? r->next : QD_MONO_ZERO; /* no probe sees what it waits for */
+		*r = (struct qd_resource){.state = QD_RESOURCE_OFFLINE, .next = next};
+	}
 }

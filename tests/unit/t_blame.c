@@ -137,7 +137,11 @@ static void what_is_not_installed_has_one_attempt(void)
 	begin_offline();
 	UNIT_EQUAL(starts_until_given_up(lasting), 1);
 	UNIT_OK(!is_lifted_by(QD_PROBE_REFUSES));
+	struct qd_resource *other = &w.ladder.resources[SERVICE];
+	other->waits = true;
+	other->next = qd_mono_add(w.now, qd_span_ms(QD_WAIT_MS));
 	UNIT_OK(is_lifted_by(0));
+	UNIT_OK(qd_mono_before(w.now, other->next)); /* what waits for something else still does */
 	unit_case("a rule goes first");
 	w.ladder.rules[DISK].on_failure.by_cause[QD_CAUSE_START] = QD_REACT_RESTART;
 	UNIT_EQUAL(starts_until_given_up(lasting), 3);
