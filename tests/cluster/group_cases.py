@@ -331,16 +331,3 @@ def maintained(rig, note):
         os.kill(pids['web.server'], 9)
         wait_for(lambda: rig.said('start', at, 'web'), rig.limit(), 'another start')
         need(rig.wait_where('web') == 'alpha', 'web has moved after one crash')
-
-
-@case('maintenance that is asked for at a leader which was just cut off does not take effect', Plan(3, groups=two_groups))
-def maintenance_unagreed(rig, _):
-    up(rig)
-    rig.settle()
-    leader = rig.leader()[0]
-    need(leader.ctl('group', 'move', 'web', '--to', leader.name)[0] == 0, 'web does not go to the leader')
-    rig.isolate(leader.number)
-    done = leader.ctl('maintenance', 'on')
-    need(done[0] != 0, 'maintenance on without the others: %s' % (done,))
-    rig.wait_where('web', but=leader.name)
-    need(not leader.find_line('web is in maintenance'), 'it was left alone')

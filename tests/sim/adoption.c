@@ -5,6 +5,8 @@
 #include "group/ladder_state.h"
 #include "group/liveness.h"
 
+#include <inttypes.h>
+
 /* Another process goes on with it. Nobody learns how the agents end that were at work. */
 static void restore(struct sim *s, struct sim_machine *m, uint32_t group)
 {
@@ -44,7 +46,7 @@ void adoption_queue(struct sim_works *w, uint32_t group, const struct qd_action 
 	*(a->kind == QD_ACTION_LEASE ? &w->queued_lease : &w->list[group].queued) = *a;
 }
 
-static void deliver(struct sim *s, struct sim_machine *m, struct qd_action *queued)
+void adoption_deliver(struct sim *s, struct sim_machine *m, struct qd_action *queued)
 {
 	const struct qd_action a = *queued;
 	queued->kind = QD_ACTION_NONE;
@@ -60,9 +62,9 @@ void adoption_replace(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
 		if (!w->list[i].ladder.kept && !w->list[i].ladder.adopts)
 			restore(s, m, i);
-	deliver(s, m, &w->queued_lease);
+	adoption_deliver(s, m, &w->queued_lease);
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		deliver(s, m, &w->list[i].queued);
+		adoption_deliver(s, m, &w->list[i].queued);
 }
 
 /* ------------------------------------------------ quorumd is gone */
@@ -138,9 +140,35 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m)
 			start->life = m->life;
 		}
 		work->turn = 0;
+		work->inherited = true;
 		work->offered = work->ladder.wanted ? work->epoch : 0;
-		/* For G17: its lease was not of the last view, which is a reason to stop it. */
-		work->breaks = work->epoch == m->config.cluster.kept.installed.epoch ? 0 : UINT64_MAX;
+		/* It is being stopped, or its lease was not of the last view: it cannot go on. */
+		work->breaks = work->offered == m->config.cluster.kept.installed.epoch ? 0 : UINT64_MAX;
 		restore(s, m, i);
 	}
+}
+
+/* G19: what was handed on and cannot go on ends by the lease that it had. Others count on that one alone. */
+void adoption_check_lease(struct sim *s, struct sim_machine *m)
+{
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		struct sim_work *work = &m->works.list[i];
+		if (work->inherited && work->armed && work->breaks != m->groups.right.breaks &&
+		    qd_ladder_is(&work->ladder) != QD_GROUP_IS_STUCK)
+			sim_fail(s,
+				 "G19: node %u gives a new lease to group %" PRIu32
+				 ", which it has not adopted",
+				 m->node_id, i);
+		work->inherited = false;
+	}
+}
+
+/* The next quorumd cannot know whether that view was a break. */
+void adoption_trap(struct sim *s, struct sim_machine *m)
+{
+	if (!fault_on(s, SIM_FAULT_DIES_ANSWERING) || !adoption_is_awaited(s, m) || !sim_chance(s, 16))
+		return;
+	fault_count(s, SIM_FAULT_DIES_ANSWERING, m->index, 0);
+	host_end_process(s, m);
+	sim_push(s, s->t + sim_between(s, 5, 300) * SIM_MS, SIM_EV_PROCESS, m->index, 0, m->life);
 }

@@ -323,9 +323,8 @@ static bool giver_lied(const struct sim *s, const struct sim_machine *m)
 /* A node that restarts waits for what it renewed by its own times, and a right of longer ones may outlast that. In a
  * cluster all have the same, and a leader uses longer ones only when all have them; here each has its own. */
 static bool outlasts_restart(const struct sim *s, const struct sim_machine *leader,
-			     const struct sim_machine *m)
+			     const struct sim_machine *m, const struct qd_lease *r)
 {
-	const struct qd_lease *r = &m->node.cluster.right;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *x = &s->machines[i];
 		const bool shorter = (uint64_t)x->node.config.times.wait.ns < r->stopped_by.ns - r->start.ns;
@@ -338,13 +337,18 @@ static bool outlasts_restart(const struct sim *s, const struct sim_machine *lead
 
 static void check_pair(struct sim *s, const struct sim_machine *leader, const struct sim_machine *m)
 {
-	if (m == leader || in_view(leader, m) || !right_open(s, m) || !acts_free(s, leader) ||
-	    check_clock_lied(s, m) || check_clock_lied(s, leader) || giver_lied(s, m))
+	if (m == leader || in_view(leader, m) || !acts_free(s, leader))
+		return;
+	const struct qd_lease *left = &m->works.right; /* its runner keeps that of an earlier quorumd */
+	if (!right_open(s, m) && host_local(s, m) < left->stopped_by.ns &&
+	    outlasts_restart(s, leader, m, left))
+		s->machines[m->index].runner.overlap_ok_until = host_global(s, m, left->stopped_by.ns);
+	if (!right_open(s, m) || check_clock_lied(s, m) || check_clock_lied(s, leader) || giver_lied(s, m))
 		return;
 	/* Of a later view one may have a right, but it waits in turn. */
 	if (m->node.cluster.right_epoch > s->c.seen[leader->index].free_epoch && !acts_free(s, m))
 		return;
-	if (outlasts_restart(s, leader, m)) {
+	if (outlasts_restart(s, leader, m, &m->node.cluster.right)) {
 		s->cover->excluded++; /* and so is what runs by that right */
 		s->machines[m->index].runner.overlap_ok_until =
 			host_global(s, m, m->node.cluster.right.stopped_by.ns);
@@ -526,8 +530,8 @@ void check_cluster_step(struct sim *s, struct sim_machine *m, const struct qd_ev
 		note_head(s, m, ev);
 	if (c->state != seen->state || leads(c))
 		check_state(s, m);
-	if (c->right.held != seen->right_held || (c->right.held && (c->right.start.ns != seen->right_start ||
-								    c->right_epoch != seen->right_epoch)))
+	if (c->right.held != seen->right_held || c->right.start.ns != seen->right_start ||
+	    (c->right.held && c->right_epoch != seen->right_epoch))
 		check_right(s, m);
 	const bool free = leads(c) && c->right_epoch == c->lead.view.epoch && c->right.held &&
 			  ev->now.ns < c->right.begin_stop.ns && ev->now.ns >= c->lead.free_at.ns;

@@ -35,6 +35,9 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
 	    !right->held || right->leaves || right->out)
 		return;
+	/* Its lease had ended, and the others went on without this node; a runner that was away hears of it only now. */
+	if (m->works.list[group].ladder.suspended && m->works.list[group].breaks != right->breaks)
+		return;
 	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id) &&
 	    !data_paths_were_lost(s, m, group))
 		sim_fail(s, "G6: node %u stops group %" PRIu32 " without a reason", m->node_id, group);

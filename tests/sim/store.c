@@ -173,8 +173,13 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 		return;
 	if (st->writing) {
 		st->writing = false;
+		const bool installs = st->next.installed.epoch != st->durable.installed.epoch;
 		if (e->index == QD_KEEP_DURABLE)
 			land(s, m);
+		if (e->index == QD_KEEP_DURABLE && installs && s->o.c.groups)
+			adoption_trap(s, m);
+		if (!m->process)
+			return;
 	}
 	if (!host_runs(s, m, &until)) {
 		sim_push(s, until, SIM_EV_KEPT, e->machine, e->index, e->gen);

@@ -339,6 +339,8 @@ static void relieve(struct sim *s, struct sim_machine *m)
 		adoption_hand_over(s, m);
 	else if (m->process && !works_active(s, m))
 		begin(s, m);
+	for (uint32_t i = 0; i < s->c.groups.count && !w->alone; i++)
+		adoption_deliver(s, m, &w->list[i].held);
 }
 
 void works_process_starts(struct sim *s, struct sim_machine *m)
@@ -358,6 +360,10 @@ void works_process_ended(struct sim *s, struct sim_machine *m)
 		return;
 	m->works.awaits = m->works.awaits || !m->works.alone;
 	m->works.alone = true;
+	if (m->node.cluster.right.held)
+		m->works.right = m->node.cluster.right;
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		m->works.list[i].held.kind = QD_ACTION_NONE;
 	relieve(s, m);
 	plan(s, m);
 }
@@ -390,8 +396,10 @@ static uint32_t group_of(const struct sim *s, uint32_t id)
 void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 {
 	struct sim_works *w = &m->works;
+	if (w->alone && a->kind != QD_ACTION_LEASE)
+		w->list[group_of(s, a->u.run.group)].held = *a;
 	if (w->alone || !w->on)
-		return; /* the one before is still stopping: the core sees that nothing begins */
+		return; /* the one before is still stopping */
 	if (w->replaced_t != 0) {
 		adoption_queue(w, a->kind == QD_ACTION_LEASE ? 0 : group_of(s, a->u.run.group), a);
 		return;
@@ -399,6 +407,7 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	mind_lease(s, m);
 	if (a->kind == QD_ACTION_LEASE) {
 		w->epoch = a->u.group.epoch;
+		adoption_check_lease(s, m);
 		for (uint32_t i = 0; i < s->c.groups.count; i++)
 			adoption_note_epoch(w, &w->list[i]);
 		take_lease(w, a->u.group.begin_stop, a->u.group.stopped_by);

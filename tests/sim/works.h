@@ -54,6 +54,8 @@ struct sim_work {
 	uint64_t kept_t;	 /* it was in maintenance last, by this machine's table; 0: never */
 	uint64_t removed_t;	 /* that did not have it; the same */
 	uint64_t offered;	 /* that, when the runner of an earlier quorumd handed it on */
+	bool inherited;		 /* handed on, and no lease has come since */
+	struct qd_action held;	 /* the newest order, while the runner of an earlier quorumd has the groups */
 	struct qd_action queued; /* the newest order, while there is no runner */
 	struct qd_ladder ladder;
 	struct sim_part parts[SIM_PARTS_MAX];
@@ -76,14 +78,15 @@ struct sim_data_paths {
 
 /* quorum-runner of one machine. */
 struct sim_works {
-	bool on;	     /* it has looked at its groups */
-	bool alone;	     /* its quorumd is gone: it stops everything, and a later one waits for that */
-	bool over;	     /* the end of that was seen */
-	bool hurried;	     /* since then */
-	bool leased;	     /* a lease was told since it began */
-	bool awaits;	     /* alone, it keeps its groups for the next one instead */
-	uint64_t epoch;	     /* of the lease */
-	uint64_t replaced_t; /* it is dead or hangs until then; 0: it is not */
+	bool on;	       /* it has looked at its groups */
+	bool alone;	       /* its quorumd is gone: it stops everything, and a later one waits for that */
+	bool over;	       /* the end of that was seen */
+	bool hurried;	       /* since then */
+	bool leased;	       /* a lease was told since it began */
+	bool awaits;	       /* alone, it keeps its groups for the next one instead */
+	uint64_t epoch;	       /* of the lease */
+	uint64_t replaced_t;   /* it is dead or hangs until then; 0: it is not */
+	struct qd_lease right; /* of its quorumd, when that ended */
 	struct qd_action queued_lease;
 	uint64_t said_t;     /* its last report comes then: none overtakes another */
 	uint64_t begin_stop; /* local */
@@ -177,8 +180,12 @@ bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t gr
 /* --- adoption.c: groups that outlive their runner or their quorumd */
 void adoption_runner_lost(struct sim *s, struct sim_machine *m);
 void adoption_queue(struct sim_works *w, uint32_t group, const struct qd_action *a);
+void adoption_deliver(struct sim *s, struct sim_machine *m, struct qd_action *queued);
 void adoption_replace(struct sim *s, struct sim_machine *m); /* at replaced_t */
 void adoption_note_epoch(struct sim_works *w, struct sim_work *work);
+void adoption_check_lease(struct sim *s, struct sim_machine *m); /* a later one comes */
+void adoption_trap(struct sim *s,
+		   struct sim_machine *m); /* a view is in its store, and it does not know that yet */
 bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m);
 void adoption_hand_over(struct sim *s, struct sim_machine *m); /* if that can be now */
 
