@@ -12,6 +12,7 @@ units=$VM_RUN/overlay/install/etc/systemd/system
 
 pg_quorumd() { guest_exec "$1" 'systemctl start dbus quorumd' >/dev/null; }
 unit_has() { [ "$(guest_exec "$1" "systemctl show --value -p $2 clock")" = "$3" ]; }
+leads() { guest_exec node1 "quorumctl owner | cat" | grep -qw "$1"; }
 adoptions() { grep -ac 'payroll is adopted' "$VM_RUN/node1.log"; }
 is_adopted() { [ "$(adoptions)" -gt "$1" ]; }
 
@@ -51,13 +52,16 @@ watchdog: required"
 server=$(pg_server node1) clock=$(guest_exec node1 "systemctl show --value -p MainPID clock")
 
 check "the service has not inherited quorumd's priority" guest_exec node1 "ps -o cls=,ni= -p $server | grep -x ' *TS  *0'"
-pg_all_are_back
-series_begin systemd killed gap
+series_begin systemd killed leader gap
 for round in $series; do
   series_has_time || break
+  leader=node$((2 - round % 2))
+  leads $leader || need "the lead is handed over" 0 guest_exec node1 "quorumctl handover $leader"
+  need "$leader leads" 30 leads $leader
+  pg_all_are_back
   for program in quorumd quorum-runner; do
     survive "$program is killed" "kill -KILL \$(pgrep -ox $program)"
-    series_row "$round" $program "$gap"
+    series_row "$round" $program $leader "$gap"
   done
 done
 
