@@ -52,6 +52,7 @@ for round in $series; do
   need "it comes back and cleans up" 120 pg_is_gone_from "$victim"
   check "no node is reset" nobody_is_reset
   series_row "$round" "$victim" "$ms" "$pg_owner" "$(pg_gap_since "$cut")"
+  pg_quorumd_again "$victim" # from its fourth fall on it would stay out, for up to 10 minutes
 done
 pg_all_are_back
 pg_end
