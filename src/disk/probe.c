@@ -231,6 +231,12 @@ static bool drop_capabilities(void)
 	return syscall(SYS_capset, &header, none) == 0;
 }
 
+static int refuse(int problem)
+{
+	qd_own_say("probe: %s%s", strerrordesc_np(problem), problem == EAGAIN ? ": raise fs.aio-max-nr" : "");
+	return QD_OCF_GENERIC;
+}
+
 int qd_probe_main(int argc, char **argv)
 {
 	static struct prober p; /* reads may be under way until the process ends */
@@ -246,13 +252,12 @@ int qd_probe_main(int argc, char **argv)
 	for (int i = 1; i < argc && good; i++)
 		good = add_column(&p, argv[i]);
 	p.line = good ? malloc(p.columns + 1) : NULL;
-	const uint32_t reads =
-		p.count < READS_MAX / QD_DISK_FOUND_MAX ? p.count * QD_DISK_FOUND_MAX : READS_MAX;
-	const int status = p.line != NULL ? io_setup((int)reads, &p.context) : -errno;
-	if (status == 0)
-		run(&p);
-	else
-		qd_own_say("probe: %s%s", strerrordesc_np(-status),
-			   status == -EAGAIN ? ": raise fs.aio-max-nr" : "");
+	if (p.line == NULL)
+		return refuse(errno);
+	const uint32_t paths = p.count * QD_DISK_FOUND_MAX;
+	const int status = io_setup(paths < READS_MAX ? (int)paths : READS_MAX, &p.context);
+	if (status != 0)
+		return refuse(-status);
+	run(&p);
 	return QD_OCF_GENERIC;
 }

@@ -88,3 +88,13 @@ agent() {
     [[ $output == 'naa.6001405ffffffff0 is not here'* ]]
   done
 }
+
+@test "disk agent: probe says of what is not here that it is silent, and ends with its reader" {
+  run -0 bash -c 'build/quorum-disk probe 10 naa.6001405ffffffff0 /dev/null,/dev/zero | head -n 2'
+  [ "$output" = $'--\n--' ]
+  for words in "" 1000 "0 /dev/null" "1s /dev/null"; do
+    # shellcheck disable=SC2086  # words
+    run -2 build/quorum-disk probe $words
+    [[ $output == "probe: expected milliseconds from 1 to 60000"* ]]
+  done
+}
