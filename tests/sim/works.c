@@ -363,7 +363,7 @@ void works_process_ended(struct sim *s, struct sim_machine *m)
 	if (m->node.cluster.right.held)
 		m->works.right = m->node.cluster.right;
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		m->works.list[i].held.kind = QD_ACTION_NONE;
+		m->works.list[i].held.kind = m->works.list[i].queued.kind = QD_ACTION_NONE;
 	relieve(s, m);
 	plan(s, m);
 }
