@@ -31,6 +31,10 @@ bool qd_adoption_is_due(const struct qd_groups *g)
 	bool any = false;
 	if (!g->right.adopting || !g->right.leased)
 		return false;
+	/* After a late stop the node is of use again before all that was left has ended: what it starts needs its leases. */
+	for (uint32_t i = 0; i < g->count && g->right.held; i++)
+		if (g->slots[i].mine && g->slots[i].turn != 0)
+			return true;
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
 		const bool goes_on = qd_adoption_is_pending(g, s) && s->breaks == g->right.breaks;

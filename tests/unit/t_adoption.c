@@ -169,7 +169,23 @@ static void not_adopted_in_doubt(void)
 	vw_free(v);
 }
 
+static void a_new_start_gets_its_leases(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	report(n, OTHER, QD_GROUP_IS_STOPPING, 0);
+	UNIT_OK(n->adopting);
+	n->group.state = QD_GROUP_ONLINE; /* as after a stop that was late */
+	groups.slots[0].mine = groups.slots[0].ordered = true;
+	groups.slots[0].turn = ++groups.turn;
+	for (int steps = 0; steps < 2; steps++)
+		qd_groups_step(&groups, n, &(struct qd_event){.kind = QD_EVENT_TIMEOUT, .now = n->now}, &out);
+	UNIT_EQUAL(count(QD_ACTION_LEASE), 1);
+	vw_free(v);
+}
+
 static const struct unit_test TESTS[] = {
+	{"what is started beside a leftover that is late gets its leases", a_new_start_gets_its_leases},
 	{"what is online stays so under the next runner", online_stays},
 	{"what was starting or stopping is stopped", unsettled_is_stopped},
 	{"what is suspended stays so", suspended_stays},
