@@ -307,6 +307,7 @@ void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const str
 	l->used = old->used;
 	l->open = old->open;
 	l->early = old->early;
+	l->unconfirmed = old->unconfirmed;
 	for (uint32_t i = 0; i < count; i++)
 		if (from[i] < old->count)
 			l->resources[i] = old->resources[from[i]];
@@ -330,8 +331,17 @@ void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now)
 	if (kept && qd_ladder_pause(l) != QD_PAUSE_NONE) /* nobody would resume it */
 		qd_ladder_stop(l, now);
 	l->kept = kept;
+	l->unconfirmed = !kept && QD_RULE(KEPT_CONFIRMED);
+	l->open = l->open && kept; /* others have taken it for online */
 	for (uint32_t i = 0; i < l->count; i++)
 		l->resources[i].check_at = now;
+	qd_ladder_think(l, now);
+}
+
+void qd_ladder_confirm(struct qd_ladder *l, struct qd_mono now)
+{
+	l->ask_count = 0;
+	l->unconfirmed = false;
 	qd_ladder_think(l, now);
 }
 
@@ -357,6 +367,7 @@ static void start(struct qd_ladder *l, bool early, struct qd_mono now)
 	l->wanted = true;
 	l->suspended = false;
 	l->ordered = true;
+	l->unconfirmed = false;
 	l->given_up = false;
 	qd_ladder_blame(l, QD_CAUSE_MONITOR);
 	qd_ladder_think(l, now);

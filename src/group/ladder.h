@@ -214,17 +214,18 @@ struct qd_ladder {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	struct qd_resource resources[QD_RESOURCES_MAX];
 	bool wanted;
-	bool kept;	/* in maintenance: nothing is done for it */
-	bool adopts;	/* not all of it was looked at yet, and what runs shall stay */
-	bool ordered;	/* a start was */
-	bool used;	/* other groups run only while it is online: once it was, each start is asked for */
-	bool open;	/* that is granted, until it is online again */
-	bool early;	/* only what is behind a disk starts */
-	uint64_t held;	/* resources that stay down until there are others, qd_ladder_renew() */
-	bool hurried;	/* until all is down, nobody is asked politely, and nothing starts */
-	bool given_up;	/* here: `culprit` failed too often */
-	bool suspended; /* what is online is held harmless: nothing is started, stopped or checked */
-	bool evicted;	/* until all is down: it has lost its disks, and cannot stop in order */
+	bool kept;	  /* in maintenance: nothing is done for it */
+	bool adopts;	  /* not all of it was looked at yet, and what runs shall stay */
+	bool unconfirmed; /* maintenance has ended, and no order has said since that the group belongs here */
+	bool ordered;	  /* a start was */
+	bool used;	  /* other groups run only while it is online: once it was, each start is asked for */
+	bool open;	  /* that is granted, until it is online again */
+	bool early;	  /* only what is behind a disk starts */
+	uint64_t held;	  /* resources that stay down until there are others, qd_ladder_renew() */
+	bool hurried;	  /* until all is down, nobody is asked politely, and nothing starts */
+	bool given_up;	  /* here: `culprit` failed too often */
+	bool suspended;	  /* what is online is held harmless: nothing is started, stopped or checked */
+	bool evicted;	  /* until all is down: it has lost its disks, and cannot stop in order */
 	struct qd_mono suspended_until;
 	uint32_t culprit;
 	struct qd_blame blame;
@@ -249,8 +250,11 @@ static inline void qd_ladder_rest(struct qd_ladder *l, const struct qd_resource_
 /* As qd_ladder_init(), for one in maintenance: what runs is left alone. */
 void qd_ladder_adopt(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
 		     struct qd_mono now);
-/* Leave it alone from now on, or care for it again: then everything that runs is checked first. */
+/* Leave it alone from now on, or care for it again: then everything that runs is checked first, and nothing starts before
+ * qd_ladder_confirm() or a start. Another node may have the group by then. */
 void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now);
+/* What runs of it goes on under a token. Where others use the group, what is missing still waits for a start. */
+void qd_ladder_confirm(struct qd_ladder *l, struct qd_mono now);
 
 /* Other resources are to come: these of the present ones stop for that, with what needs them. The rest goes on. */
 void qd_ladder_hold(struct qd_ladder *l, uint64_t resources, struct qd_mono now);

@@ -47,7 +47,7 @@ static inline bool needs_serve(const struct qd_ladder *l, uint32_t i)
 static inline bool may_start(const struct qd_ladder *l, uint32_t i)
 {
 	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
-	return !too_early && (l->open || !l->used) && is_wanted(l, i) && needs_serve(l, i);
+	return !too_early && !l->unconfirmed && (l->open || !l->used) && is_wanted(l, i) && needs_serve(l, i);
 }
 
 /* Its processes have had SIGKILL, and are all there is to it: they sleep in the kernel, and run no code of their own again. */

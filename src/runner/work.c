@@ -413,8 +413,10 @@ static void start(struct qd_work *k, struct qd_mono now)
 		k->tasks[i].token = k->tasks[i].token != 0 ? k->tasks[i].token : k->token;
 	k->adopted = k->unasked = false;
 	k->armed = true;
-	if (k->ladder.wanted && !k->ladder.given_up && !k->ladder.early && k->order.token == k->token)
+	if (k->ladder.wanted && !k->ladder.given_up && !k->ladder.early && k->order.token == k->token) {
+		qd_ladder_confirm(&k->ladder, now);
 		return;
+	}
 	const bool goes_on = qd_group_awaits_order(qd_ladder_is(&k->ladder));
 	if (k->order.token != k->token &&
 	    !goes_on) { /* what was started with another one is not this start's */

@@ -440,6 +440,9 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		work->token = a->u.run.token;
 		if (a->u.run.early)
 			qd_ladder_recover(&work->ladder, now);
+		else if (work->ladder.unconfirmed && work->ladder.wanted && !work->ladder.given_up &&
+			 !work->ladder.early)
+			qd_ladder_confirm(&work->ladder, now);
 		else
 			qd_ladder_start(&work->ladder, now);
 	} else {

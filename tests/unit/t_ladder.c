@@ -41,7 +41,11 @@ static void left_alone(void)
 	qd_ladder_keep(&w.ladder, false, w.now);
 	take();
 	all_obey();
-	pass(1000);
+	pass(60000);
+	UNIT_TEXT(w.log, "stop3 stop1"); /* another node may have it by now */
+	qd_ladder_confirm(&w.ladder, w.now);
+	take();
+	all_obey();
 	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 }
