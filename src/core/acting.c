@@ -86,13 +86,14 @@ static bool may_start(const struct qd_turn *t)
 }
 
 /* The right is back, and nobody outside waits for this node: what still stops has its own time again. A stop that is late already
- * keeps no new right away. */
+ * keeps no new right away. What an earlier quorumd has left keeps the time that it had. */
 static void carry_on(struct qd_turn *t)
 {
 	struct qd_cluster *c = &t->node->cluster;
 	struct qd_group *g = &t->node->group;
 	const bool late = g->state == QD_GROUP_UNKNOWN && t->a->state != QD_ARB_RESET;
-	const bool hurries = g->state == QD_GROUP_STOPPING && !qd_mono_is_never(g->stopped_by);
+	const bool hurries = g->state == QD_GROUP_STOPPING && !qd_mono_is_never(g->stopped_by) &&
+			     !(t->node->adopting && QD_RULE(ADOPT_DEADLINE));
 	c->interrupted = c->interrupted && !late;
 	if (c->config.has_groups && (late || hurries) && qd_cluster_right_runs(c, t->now) &&
 	    !c->interrupted && QD_RULE(LATE_STOP_RETURNS))
