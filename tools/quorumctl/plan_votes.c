@@ -38,6 +38,9 @@ static bool change_votes(struct qd_case *c)
 	leader.state = QD_CLUSTER_LEADING;
 	leader.right = (struct qd_lease){.held = true, .begin_stop = QD_NEVER, .stopped_by = QD_NEVER};
 	leader.lead.view.members = f->members;
+	leader.kept.has_vote = qd_set_has(f->voters, f->leader);
+	for (uint32_t id = qd_set_next(f->voters, 0); id != 0; id = qd_set_next(f->voters, id))
+		leader.members[id - 1].has_vote = true;
 	leader.kept.head.votes = leader.want.head.votes = f->votes;
 	qd_conf_votes(c->conf, &c->votes);
 	if (qd_change_request(&turn, leader.kept.head.tag, &c->votes, body) != QD_REPLY_DONE)
