@@ -26,7 +26,8 @@ static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool 
 {
 	if (!order(t, s, run, false))
 		return;
-	s->halted_at = !run && s->is == QD_GROUP_IS_ONLINE ? t->now : QD_MONO_ZERO;
+	if (run || s->is == QD_GROUP_IS_ONLINE)
+		s->halted_at = run ? QD_MONO_ZERO : t->now;
 	s->pause = QD_PAUSE_NONE;
 	s->ordered = run;
 	s->again = false;
@@ -150,6 +151,8 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 	} else if (!qd_group_may_run(is) && qd_here_keeps(t->g, s) && QD_RULE(GROUP_ENDED)) {
 		s->mine = false; /* the leader hears that it has ended here, and may start it elsewhere */
 	}
+	if (s->is == QD_GROUP_IS_ONLINE && is == QD_GROUP_IS_STOPPING)
+		s->halted_at = t->now; /* the runner has seen the end of the lease first */
 	if (s->is == QD_GROUP_IS_FAILED && is == QD_GROUP_IS_OFFLINE)
 		s->barred_until = QD_MONO_ZERO; /* its cause is gone: qd_ladder_probed() */
 	s->told = s->told && s->is == is;

@@ -159,6 +159,7 @@ def late_stop(rig, _):
     cut = rig.cut_all_lans()
     node.wait_line(many.OVERDUE, rig.limit(), cut)
     rig.mend_all()
+    wait_for(lambda: rig.now() > cut + rig.times.takeover, rig.limit(), 'the time in which others wait')
     os.unlink(hold)
     need(owner(rig).ctl('group', 'move', 'shop', '--to', node.name)[0] == 0, 'the node is out of service')
     for words in (['status'], ['plan'], ['validate', 'cluster', '--config', node.folder + '/quorumd.yaml']):
