@@ -27,7 +27,7 @@ void qd_prober_init(struct qd_prober *p)
 }
 
 /* It may sleep in the kernel for minutes yet, and is not waited for. */
-static void end(struct qd_prober *p)
+static void stop_prober(struct qd_prober *p)
 {
 	if (p->pid > 0)
 		(void)kill(p->pid, SIGKILL); /* it is our child and not collected: it exists */
@@ -41,7 +41,7 @@ static void end(struct qd_prober *p)
 
 void qd_prober_close(struct qd_prober *p)
 {
-	end(p);
+	stop_prober(p);
 	if (p->ready_fd >= 0)
 		(void)close(p->ready_fd);
 	qd_definition_drop(p->definition);
@@ -85,7 +85,7 @@ static bool has_same_disks(const struct qd_table *a, const struct qd_table *b)
 
 static void start_later(struct qd_prober *p, const char *why, struct qd_mono now)
 {
-	end(p);
+	stop_prober(p);
 	qd_log_line(QD_LEVEL_WARNING, "data disks are not probed for %lld s: quorum-disk probe: %s",
 		    (long long)qd_span_to_ms(p->pause) / 1000, why);
 	p->next = qd_mono_add(now, p->pause);
@@ -120,7 +120,7 @@ static void start(struct qd_prober *p, struct qd_mono now)
 	static const char *argv[FIRST_COLUMN + QD_TABLE_RESOURCES_MAX + 1]; /* too large for the stack */
 	static char program[QD_OCF_FILE_MAX], interval[24];
 	const uint32_t columns = list_all(p->definition->table, argv + FIRST_COLUMN);
-	end(p);
+	stop_prober(p);
 	p->next = QD_NEVER;
 	if (columns == 0)
 		return;
@@ -136,7 +136,7 @@ static void start(struct qd_prober *p, struct qd_mono now)
 
 static void start_anew(struct qd_prober *p, struct qd_mono now)
 {
-	end(p);
+	stop_prober(p);
 	p->next = p->definition != NULL ? now : QD_NEVER;
 	p->pause = qd_span_ms(PAUSE_FIRST_MS);
 }

@@ -5,6 +5,7 @@ how often in each case."""
 import http.client
 import json
 import os
+import select
 import signal
 import time
 
@@ -86,9 +87,13 @@ class Adoption(many.Many):
                         self.limit(), 'one ' + name)
 
     def end_quorumd(self, number):
-        pid = self.one('quorumd')
-        os.kill(pid, number)
-        wait_for(lambda: pid not in self.named('quorumd'), self.limit(), 'the end of quorumd')
+        """Returns when its last thread has ended, as systemd waits: the first one is a zombie before that."""
+        process = os.pidfd_open(self.one('quorumd'))
+        try:
+            signal.pidfd_send_signal(process, number)
+            need(select.select([process], [], [], self.limit() / 1000)[0], 'quorumd does not end')
+        finally:
+            os.close(process)
 
     def start_again(self):
         self.earlier.append(self.nodes[self.restarted].process)
