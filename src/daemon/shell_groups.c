@@ -165,8 +165,10 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 void qd_shell_groups_offer(struct qd_shell_groups *g, struct qd_table *table)
 {
 	free(g->held);
-	g->held = qd_groups_begins_maintenance(&g->groups, table) ? table : NULL;
-	if (g->held == NULL)
+	g->held = NULL;
+	if (qd_groups_begins_maintenance(&g->groups, table))
+		g->held = table;
+	else
 		qd_shell_groups_apply(g, table);
 }
 
