@@ -165,10 +165,9 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 void qd_shell_groups_offer(struct qd_shell_groups *g, struct qd_table *table)
 {
 	free(g->held);
-	g->held = NULL;
-	if (qd_groups_begins_maintenance(&g->groups, table))
-		g->held = table;
-	else
+	const bool waits = qd_groups_begins_maintenance(&g->groups, table);
+	g->held = waits ? table : NULL;
+	if (!waits)
 		qd_shell_groups_apply(g, table);
 }
 
