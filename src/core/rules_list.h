@@ -181,6 +181,8 @@
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not heard that it was named")            \
 	X(GROUP_OUTSIDE, "G.3", "a group starts while a node outside of the view may still run it")          \
 	X(KEPT_AGREED, "G.7", "maintenance takes effect before its configuration is agreed")                 \
+	X(KEPT_LEFTOVER, "G.7", "a maintenance ends while its group stops without a lease")                  \
+	X(KEPT_SHOWN, "G.7", "a maintenance is not shown while another node looks at its group")             \
 	X(KEPT_CONFIRMED, "G.7", "what is missing of a group starts the moment that its maintenance ends")   \
 	X(GROUP_KEPT, "G.7", "a group starts elsewhere that is in maintenance on a node that is not here")   \
 	X(GROUP_LOOKED, "G.3", "who still looks for a group in maintenance proves that it is not outside")   \

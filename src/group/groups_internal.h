@@ -132,7 +132,9 @@ uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slo
 /* Where one is, or a more important one goes, that has a class of it, or of those that it is together with. */
 uint64_t qd_relate_alike(const struct qd_groups *g, const struct qd_group_slot *s);
 
-/* In maintenance on a node that runs it, or is not here to say that it does not: it goes on, whatever happens to others. */
+/* In maintenance on a node that runs it, or is not here to say that it does not. */
+bool qd_relate_may_be_kept(const struct qd_groups *g, const struct qd_group_slot *s);
+/* And no other member may run it: it goes on, whatever happens to others. */
 bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s);
 /* All that it runs after is online, and stays so. */
 bool qd_relate_is_based(const struct qd_groups *g, const struct qd_group_slot *s);

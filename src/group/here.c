@@ -43,6 +43,13 @@ bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s)
 	return s->known && s->kept == g->node_id && (!s->kept_ends || s->waits);
 }
 
+/* An earlier quorumd has left it at the end of its maintenance. No lease counts for its stop, so that end has to wait. */
+static bool is_left_from_maintenance(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return s->known && s->kept == g->node_id && s->turn == 0 && !s->ordered && qd_group_may_run(s->is) &&
+	       QD_RULE(KEPT_LEFTOVER);
+}
+
 /* It is suspended for as long as the right is away. */
 static bool pause_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 {
@@ -58,8 +65,10 @@ bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 {
 	const struct qd_right *r = &t->g->right;
+	/* A stop that an earlier runner has begun gets no order, and so no lease. */
+	const bool stops = s->is == QD_GROUP_IS_STOPPING && QD_RULE(KEPT_LEFTOVER);
 	s->waits = s->waits && s->kept_ends && qd_group_may_run(s->is) &&
-		   !(r->held && r->epoch != 0 && s->sure == r->epoch);
+		   (stops || !(r->held && r->epoch != 0 && s->sure == r->epoch));
 	if (qd_here_keeps(t->g, s)) {
 		s->breaks = r->breaks; /* nobody else is given it */
 		return;
@@ -182,7 +191,7 @@ struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct q
 	const bool abandoned = is_abandoned(t->g, s);
 	if (abandoned)
 		word.is = QD_GROUP_IS_OFFLINE;
-	if (keeps)
+	if (keeps || is_left_from_maintenance(t->g, s))
 		word.why = QD_WHY_KEPT;
 	else if (t->g->right.leaves)
 		word.why = QD_WHY_LEAVES;

@@ -391,6 +391,17 @@ static void say_plan(struct qd_groups_turn *t)
 
 /* ------------------------------------------------ turns */
 
+/* A maintenance is ended by what is shown. A member that has only begun to look at the group must not hide it. */
+static enum qd_group_why shown_why(const struct qd_groups *g, const struct qd_group_slot *s,
+				   enum qd_group_why why)
+{
+	const struct qd_group_lead *l = &s->lead;
+	if (l->node != 0 && l->early)
+		return QD_WHY_EARLY; /* part of the decision */
+	const bool kept = (l->node == 0 || l->node == s->kept) && qd_relate_may_be_kept(g, s);
+	return kept && why != QD_WHY_UNSAID && QD_RULE(KEPT_SHOWN) ? QD_WHY_KEPT : why;
+}
+
 static void begin_leading(struct qd_groups_turn *t)
 {
 	struct qd_groups *g = t->g;
@@ -433,10 +444,8 @@ void qd_plan_think(struct qd_groups_turn *t)
 	}
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[g->order[i]];
-		s->shown.why = (uint8_t)think(t, s);
+		s->shown.why = (uint8_t)shown_why(g, s, think(t, s));
 		s->shown.node = (uint8_t)s->lead.node;
-		if (s->lead.node != 0 && s->lead.early)
-			s->shown.why = QD_WHY_EARLY; /* part of the decision */
 		if (s->lead.node == 0)
 			s->shown.is = s->lead.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
 		const struct qd_group_word word = word_of(s);

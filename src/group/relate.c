@@ -121,13 +121,18 @@ bool qd_relate_said(const struct qd_groups *g, const struct qd_group_slot *s)
 	return true;
 }
 
-bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_relate_may_be_kept(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const struct qd_group_lead *l = &s->lead;
-	if (!s->known || s->kept == 0 || (l->may_run & ~qd_set_of(s->kept)) != 0 || !QD_RULE(GROUP_KEPT))
+	if (!s->known || s->kept == 0 || !QD_RULE(GROUP_KEPT))
 		return false;
 	return !qd_set_has(g->right.members, s->kept) ||
 	       (qd_set_has(l->may_run, s->kept) && qd_set_has(l->keeps, s->kept));
+}
+
+bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return qd_relate_may_be_kept(g, s) && (s->lead.may_run & ~qd_set_of(s->kept)) == 0;
 }
 
 uint32_t qd_relate_missing_base(const struct qd_groups *g, const struct qd_group_slot *s)
