@@ -387,7 +387,48 @@ static void maintenance_waits_until_it_is_agreed(void)
 	UNIT_OK(!qd_groups_begins_maintenance(&g, &next.head));
 }
 
+static void maintenance_outlasts_a_stop_without_lease(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	for (int waits = 0; waits <= 1; waits++) {
+		unit_case(waits ? "it ends after quorumd has started" : "quorumd starts while it ends");
+		begin_leading(&t);
+		s->kept = 1;
+		s->kept_ends = true;
+		s->waits = s->again = waits;
+		qd_here_is(&t, s, QD_GROUP_IS_STOPPING, 0);
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+		UNIT_EQUAL(s->shown.why, QD_WHY_KEPT);
+		UNIT_OK(!s->ordered);
+		qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, 0);
+		qd_here_obey(&t);
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+		UNIT_EQUAL(s->shown.why, QD_WHY_NONE);
+	}
+}
+
+static void maintenance_is_shown_while_others_look(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	begin_leading(&t);
+	s->kept = 4; /* outside */
+	s->kept_ends = true;
+	say(&t, BEST, QD_GROUP_IS_STOPPING, QD_WHY_NONE);
+	UNIT_EQUAL(s->shown.why, QD_WHY_KEPT);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a maintenance does not end during a stop that has no lease",
+	 maintenance_outlasts_a_stop_without_lease},
+	{"a node that only looks at a group does not hide its maintenance",
+	 maintenance_is_shown_while_others_look},
 	{"maintenance takes effect only when it is agreed", maintenance_waits_until_it_is_agreed},
 	{"a stop for the sake of another group names it", names_the_group_that_it_stops_for},
 	{"a recovery goes on after the wait, unless the group is in maintenance elsewhere",
