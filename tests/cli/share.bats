@@ -130,9 +130,9 @@ in_log() {
   for n in 1 2; do tgt_wait 30 sees $n 2; done
 }
 
+# Both notice a cut at the same moment, and status says "not quorate" until the holder has its own view. Its lease goes on.
 the_holder_goes_on() {
   tgt_wait 30 quorate_is "$OTHER" false
-  quorate_is "$AT" true
   tgt_wait 30 sees "$AT" 1
   run -2 ctl "$OTHER" why
   # for longer than any takeover takes: it stays with the holder
@@ -140,10 +140,12 @@ the_holder_goes_on() {
   tgt_wait 10 field_is "$OTHER" .witness.verdict held
   sees "$AT" 1
   quorate_is "$OTHER" false
+  tgt_wait 30 in_log "$OTHER" 'the lease is over'
+  run ! in_log "$AT" 'the lease is over'
 }
 
 @test "a split: the one that holds the lock goes on, the other one stops and comes back" {
-  both_with_the_lock
+  SHARE_HEARTBEAT=400ms SHARE_RENEW=2s both_with_the_lock
   nsenter --net="$(space 1)" nft -f - <<'NFT'
 table inet split {
   chain in { type filter hook input priority 0; iif wire drop; }
@@ -159,7 +161,6 @@ NFT
   SHARE_HEARTBEAT=400ms SHARE_RENEW=2s both_with_the_lock # the kernel tells of a lost carrier up to a second late
   nsenter --net="$(space 1)" ip link set wire down
   the_holder_goes_on
-  run ! grep 'the lease is over' "$BATS_TEST_TMPDIR/n$AT/log"
   nsenter --net="$(space 1)" ip link set wire up
   for n in 1 2; do tgt_wait 30 sees $n 2; done
 }
