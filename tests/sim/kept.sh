@@ -67,16 +67,15 @@ faults()
     END { for (i = 1; i <= k; i++) printf "  %-20s %14d  %s\n", name[i], n[name[i]], what[name[i]] }' "$@"
 }
 
-pids=()
+running=0
 for ((from = 1; from <= seeds; from += chunk)); do
   run_chunk "$from" &
-  pids+=($!)
-  if [ ${#pids[@]} -ge "$jobs" ]; then
-    wait "${pids[0]}"
-    pids=("${pids[@]:1}")
+  if ((++running >= jobs)); then
+    wait -n
+    running=$((running - 1))
   fi
 done
-for pid in "${pids[@]}"; do wait "$pid"; done
+for (( ; running > 0; running--)); do wait -n; done
 
 files=()
 for ((from = 1; from <= seeds; from += chunk)); do files+=("$dir/$from"); done
