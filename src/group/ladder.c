@@ -20,6 +20,8 @@ void qd_ladder_ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, st
 	qd_assert(l->ask_count < QD_LADDER_ASKS_MAX);
 	l->asks[l->ask_count++] = (struct qd_resource_ask){.resource = i, .what = what};
 	if (what == QD_DO_END || what == QD_DO_CANCEL) {
+		if (r->busy == QD_DO_STOP && !r->ended)
+			r->busy_by = qd_mono_add(now, qd_span_ms(QD_KILLING_MS));
 		r->ended = r->busy != QD_DO_NONE;
 		return;
 	}
@@ -170,6 +172,8 @@ static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		r->stop_by = now;
 	if (qd_mono_reached(now, r->stop_by))
 		out_of_time(l, i, now);
+	if (awaits_kill(r) && qd_mono_reached(now, r->busy_by))
+		r->unending = true;
 	if (r->busy != QD_DO_NONE) {
 		const bool of_stopping = r->busy == QD_DO_STOP || (r->busy == QD_DO_CHECK && r->verify);
 		if (!of_stopping && !r->ended)

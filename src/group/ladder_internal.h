@@ -58,6 +58,12 @@ static inline bool is_dying(const struct qd_ladder *l, uint32_t i)
 	return l->resources[i].state == QD_RESOURCE_STUCK && processes;
 }
 
+/* It is stuck, and its stop has had SIGKILL once more: `busy_by` shows whether that ends anything. */
+static inline bool awaits_kill(const struct qd_resource *r)
+{
+	return r->state == QD_RESOURCE_STUCK && r->busy == QD_DO_STOP && r->ended && !r->unending;
+}
+
 /* `k` may still talk to its clients through the address `i`. Where time is short, nobody minds them. */
 static inline bool talks_through(const struct qd_ladder *l, uint32_t k, uint32_t i)
 {

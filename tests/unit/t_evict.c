@@ -110,6 +110,25 @@ static void a_hanging_stop_is_killed(void)
 	UNIT_OK(qd_ladder_is_abandoned(&w.ladder));
 }
 
+/* The first SIGKILL has met a check, so it has not shown that processes are left. */
+static void a_later_kill_is_judged_in_a_second(void)
+{
+	begin_on_disks(QD_SUSPEND_FREEZE);
+	jump(70000);
+	qd_ladder_hurry(&w.ladder, w.now);
+	take();
+	answer(SERVICE, QD_DID_BAD);
+	answer(ADDRESS, QD_DID_BAD);
+	UNIT_EQUAL(w.at[SERVICE], QD_DO_STOP);
+	jump(QD_KILLING_MS);
+	UNIT_EQUAL(w.ladder.resources[SERVICE].state, QD_RESOURCE_STUCK);
+	UNIT_OK(!w.ladder.resources[SERVICE].unending);
+	UNIT_OK(qd_mono_reached(qd_mono_add(w.now, qd_span_ms(QD_KILLING_MS)),
+				qd_ladder_deadline(&w.ladder)));
+	jump(QD_KILLING_MS);
+	UNIT_OK(w.ladder.resources[SERVICE].unending);
+}
+
 static void a_script_is_waited_for(void)
 {
 	begin_on_disks(QD_SUSPEND_NEVER);
@@ -137,6 +156,7 @@ static void checks_are_repeated(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"what outlives a later SIGKILL is known a second after it", a_later_kill_is_judged_in_a_second},
 	{"access is shaky after half of the limit without an answer, and lost after all of it", by_silence},
 	{"it is steady only a whole limit after the first answer", steady_after_a_whole_limit},
 	{"a prober that says nothing has seen nothing", without_reports},
