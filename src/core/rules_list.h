@@ -183,6 +183,7 @@
 	X(KEPT_AGREED, "G.7", "maintenance takes effect before its configuration is agreed")                 \
 	X(KEPT_LEFTOVER, "G.7", "a maintenance ends while its group stops without a lease")                  \
 	X(KEPT_SHOWN, "G.7", "a maintenance is not shown while another node looks at its group")             \
+	X(KEPT_CURRENT, "G.7", "a maintenance ends by a word from before it began to end")                   \
 	X(KEPT_CONFIRMED, "G.7", "what is missing of a group starts the moment that its maintenance ends")   \
 	X(GROUP_KEPT, "G.7", "a group starts elsewhere that is in maintenance on a node that is not here")   \
 	X(GROUP_LOOKED, "G.3", "who still looks for a group in maintenance proves that it is not outside")   \

@@ -432,9 +432,7 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 	const struct told *t = &g->told[at];
 	to->node = s->shown.node;
 	to->is = s->shown.is < QD_GROUP_IS_COUNT ? (enum qd_group_is)s->shown.is : QD_GROUP_IS_OFFLINE;
-	to->why = s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
-	if (s->shown.group == 0) /* no leader has told of it yet */
-		to->why = QD_WHY_UNSAID;
+	to->why = qd_groups_shown_why(&g->groups, s);
 	to->token = s->mine ? s->token : s->shown.token; /* a new leader has not heard of it yet */
 	to->here = s->is;
 	to->stop_took = s->stop_took;

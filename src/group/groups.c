@@ -29,6 +29,15 @@ const char *qd_group_why_text(enum qd_group_why why)
 	return texts[why];
 }
 
+enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	const bool outdated = s->kept != 0 && s->shown.why != QD_WHY_KEPT &&
+			      (g->stale || (s->kept_ends && !s->current)) && QD_RULE(KEPT_CURRENT);
+	if (s->shown.group == 0 || outdated)
+		return QD_WHY_UNSAID;
+	return s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
+}
+
 /* ------------------------------------------------ which groups there are */
 
 void qd_groups_init(struct qd_groups *g, uint32_t node_id)
@@ -128,6 +137,9 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 			qd_here_keeps(g, s) && (groups[i].kept != g->node_id || groups[i].kept_ends != 0);
 		s->again = s->again || ends;
 		s->waits = s->waits || ends;
+		s->current = s->current && s->kept_ends && s->kept == groups[i].kept;
+		if (!s->kept_ends && groups[i].kept_ends != 0 && QD_RULE(KEPT_CURRENT))
+			s->lead.keeps |= qd_set_of(groups[i].kept); /* until it answers by this table */
 		s->kept = groups[i].kept;
 		s->kept_ends = groups[i].kept_ends != 0;
 		memcpy(s->preferred, groups[i].preferred, sizeof(s->preferred));
@@ -171,6 +183,18 @@ void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
 	qd_adoption_offered(t->g, s, ev);
 }
 
+/* A member with another table may still begin the maintenance that ends by this one. */
+static struct qd_group_word word_by_table(struct qd_groups *g, const struct qd_msg *m, uint32_t i)
+{
+	struct qd_group_word word = m->u.words.list[i];
+	const struct qd_group_slot *s = qd_groups_find(g, word.group);
+	if (s != NULL && s->kept == m->from && s->kept_ends && m->u.words.config != g->config &&
+	    word.why != QD_WHY_UNSAID && qd_group_may_run((enum qd_group_is)word.is) &&
+	    qd_set_has(s->lead.keeps | ~s->lead.said, m->from) && QD_RULE(KEPT_CURRENT))
+		word.why = QD_WHY_KEPT;
+	return word;
+}
+
 void qd_groups_hear(struct qd_groups_turn *t, const struct qd_event *ev, bool good)
 {
 	struct qd_groups *g = t->g;
@@ -182,8 +206,10 @@ void qd_groups_hear(struct qd_groups_turn *t, const struct qd_event *ev, bool go
 			qd_here_plan(t, m);
 		for (uint32_t i = 0; m->kind == QD_MSG_SAID && g->right.leads && g->led == m->u.words.epoch &&
 				     i < m->u.words.count;
-		     i++)
-			qd_plan_said(t, m->from, &m->u.words.list[i]);
+		     i++) {
+			const struct qd_group_word word = word_by_table(g, m, i);
+			qd_plan_said(t, m->from, &word);
+		}
 	}
 }
 

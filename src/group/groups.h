@@ -163,6 +163,7 @@ struct qd_group_slot {
 	struct qd_mono barred_until;
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */
+	bool current;		    /* its reason is by the table that this node has */
 	struct qd_group_lead lead;
 	struct qd_failovers failovers;
 	struct qd_bans bans;
@@ -244,6 +245,10 @@ struct qd_holdup qd_groups_holdup(const struct qd_groups *g, const struct qd_tab
 struct qd_group_slot *qd_groups_find(struct qd_groups *g, uint32_t id);
 /* In slots, until the next qd_groups_configure(); count: there is none. */
 uint32_t qd_groups_index(const struct qd_groups *g, uint32_t id);
+
+/* The leader's reason, as this node shows it. The second step of `maintenance off` relies on it: a reason from before the first
+ * one is QD_WHY_UNSAID. */
+enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd_group_slot *s);
 
 const char *qd_group_why_text(enum qd_group_why why);
 

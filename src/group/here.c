@@ -208,12 +208,14 @@ struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct q
 }
 
 /* A word that was overtaken is no news: since then the group may have failed here again, or a node may have come. */
-static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint64_t epoch)
+static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint64_t epoch, bool same_table)
 {
 	/* Before its first decision a leader's word has no number, or that of an earlier start. */
 	const bool of_this_view = s->token > qd_epoch_counter(epoch) << 6;
 	const uint8_t why = s->shown.node == word->node ? s->shown.why : (uint8_t)QD_WHY_NONE;
 	s->shown = *word;
+	s->current = same_table && word->why != QD_NEWS_EVICTED && word->why != QD_NEWS_FORGIVEN &&
+		     word->why != QD_NEWS_BY_HAND;
 	s->to_evict = word->why == QD_NEWS_EVICTED && word->token >= s->token;
 	if (word->why == QD_NEWS_EVICTED)
 		s->shown.why = QD_WHY_MOVES;
@@ -240,7 +242,7 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 		struct qd_group_slot *s = qd_groups_find(g, word->group);
 		struct qd_group_word said = {.group = word->group, .token = word->token, .why = QD_WHY_OTHER};
 		if (s != NULL) {
-			hear(s, word, plan->epoch);
+			hear(s, word, plan->epoch, plan->config == g->config);
 			qd_here_take(t, s, word, plan->config);
 			said = qd_here_word(t, s);
 			const bool last_resort = said.why == QD_WHY_GAVE_UP && word->node == g->node_id &&

@@ -450,6 +450,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 			s->shown.is = s->lead.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
 		const struct qd_group_word word = word_of(s);
 		s->shown = word;
+		s->current = true;
 		s->to_evict = qd_evict_is_decided(&s->lead, g->node_id);
 		qd_here_take(t, s, &word, g->config);
 	}

@@ -26,9 +26,9 @@ static bool has_begun_to_end(const struct sim *s, const struct sim_text *text, u
 static const struct qd_group_word *shown_at(const struct sim *s, struct sim_machine *at, uint32_t group)
 {
 	const struct qd_group_slot *slot = qd_groups_find(&at->groups, s->c.groups.ids[group]);
-	const bool told = slot != NULL && slot->known && slot->shown.group != 0 &&
-			  (at->groups.right.leader != 0 || at->groups.right.held);
-	return told && slot->shown.why != QD_WHY_UNSAID ? &slot->shown : NULL;
+	const bool told =
+		slot != NULL && slot->known && (at->groups.right.leader != 0 || at->groups.right.held);
+	return told && qd_groups_shown_why(&at->groups, slot) != QD_WHY_UNSAID ? &slot->shown : NULL;
 }
 
 static bool is_about(const struct sim *s, struct sim_machine *at, uint32_t group, uint32_t node,
@@ -63,7 +63,8 @@ static bool cares_again(const struct sim *s, struct sim_machine *at, uint32_t no
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const struct qd_group_word *word = shown_at(s, at, i);
-		if (texts_applied(s, at)->kept[i] == node && (word == NULL || word->why == QD_WHY_KEPT))
+		const bool shown = texts_applied(s, at)->kept[i] == node;
+		if (shown ? word == NULL || word->why == QD_WHY_KEPT : texts_in_force(s, at)->kept[i] == node)
 			return false;
 	}
 	return true;

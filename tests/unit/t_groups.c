@@ -424,7 +424,68 @@ static void maintenance_is_shown_while_others_look(void)
 	UNIT_EQUAL(s->shown.why, QD_WHY_KEPT);
 }
 
+static void hear_plan(struct qd_groups_turn *t, uint64_t config, enum qd_group_why why)
+{
+	const struct qd_msg plan = {
+		.from = 3,
+		.u.words = {.epoch = t->g->right.epoch,
+			    .config = config,
+			    .count = 1,
+			    .list = {{.group = GROUP, .node = BEST, .why = (uint8_t)why}}}};
+	t->out->count = t->out->send_count = 0;
+	qd_here_plan(t, &plan);
+}
+
+static void hear_online(struct qd_groups_turn *t, uint64_t config)
+{
+	const struct qd_msg said = {.kind = QD_MSG_SAID,
+				    .from = BEST,
+				    .u.words = {.epoch = t->g->led,
+						.config = config,
+						.count = 1,
+						.list = {{.group = GROUP,
+							  .is = QD_GROUP_IS_ONLINE,
+							  .token = t->g->slots[0].lead.decided}}}};
+	t->out->count = t->out->send_count = 0;
+	qd_groups_think(t, &(struct qd_event){.kind = QD_EVENT_MESSAGE, .u.message.message = &said}, true);
+}
+
+static void maintenance_ends_by_current_words(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	static const struct {
+		struct qd_table head;
+		struct qd_table_group group;
+	} ending = {.head = {.group_count = 1, .config = 3},
+		    .group = {.id = GROUP, .wanted = 1, .owners = 7, .kept = BEST, .kept_ends = 1}};
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	const struct qd_group_slot *s = &g.slots[0];
+	unit_case("the leader waits for an answer by the table that ends it");
+	begin_leading(&t);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	hear_online(&t, 2);
+	UNIT_OK(qd_groups_configure(&g, &ending.head));
+	hear_online(&t, 2);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_KEPT);
+	hear_online(&t, 3);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_NONE);
+	unit_case("a member shows only a plan by that table, and only while it is the newest");
+	begin_leading(&t);
+	g.right = (struct qd_right){.epoch = g.right.epoch, .members = 7, .leader = 3};
+	hear_plan(&t, 2, QD_WHY_NONE);
+	UNIT_OK(qd_groups_configure(&g, &ending.head));
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
+	hear_plan(&t, 2, QD_WHY_NONE);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
+	hear_plan(&t, 3, QD_WHY_NONE);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_NONE);
+	g.stale = true;
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a maintenance ends only by words that know of its end", maintenance_ends_by_current_words},
 	{"a maintenance does not end during a stop that has no lease",
 	 maintenance_outlasts_a_stop_without_lease},
 	{"a node that only looks at a group does not hide its maintenance",

@@ -98,7 +98,7 @@ static int begin(const struct qd_groups_ask *a, const char **name, json_t **all)
 	return status;
 }
 
-/* The node that is asked takes a maintenance only once it is agreed: until then it shows the groups as they were. */
+/* The node that is asked takes a maintenance only once it is agreed and read: until then it shows the groups as they were. */
 static bool shows_maintenance(const json_t *groups, const char *name)
 {
 	const uint32_t node = qd_edit_node(&edit, name);
@@ -121,7 +121,7 @@ static bool is_done(const json_t *groups, const char *name, bool alone)
 		    !(alone ? json_is_true(is) : json_is_false(is)))
 			return false;
 	}
-	return !alone || shows_maintenance(groups, name);
+	return shows_maintenance(groups, name);
 }
 
 /* Only then may its quorumd end, or may the others forget that it was so. */
@@ -195,9 +195,9 @@ static int run_off(int argc, char **argv)
 		status = begin(&a, &name, &all);
 	if (status == 0 && !is_off) {
 		status = change(NULL, name, STEP_ENDING, &count);
-		qd_edit_close(&edit);
 		if (status == 0)
 			status = wait_for_node(&a, name, false);
+		qd_edit_close(&edit);
 	}
 	if (status == 0)
 		status = change(NULL, name, STEP_OFF, &count);
