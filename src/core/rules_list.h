@@ -148,7 +148,7 @@
 	X(SUSPEND_FINISHES, "G.4", "a stop calls off a suspension that is under way")                        \
 	X(SUSPENDED_KILLED, "G.4", "what was suspended is thawed for its stop")                              \
 	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \
-	X(RESUME_WAITS, "G.4", "what was down in a suspended group starts the moment that it resumes")       \
+	X(RESUME_WAITS, "G.4", "a group that has resumed restarts a resource without its `after`")           \
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
 	X(STUCK_HARMLESS, "G.4", "whatever is stuck counts as harmless")                                     \
 	X(EVICTS, "G.19", "a group stays on a node that has lost its disks")                                 \

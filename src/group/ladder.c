@@ -308,7 +308,8 @@ void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const str
 	fill(l, rules, count);
 	l->rand = old->rand;
 	l->wanted = old->wanted;
-	l->used = old->used;
+	l->ties = old->ties;
+	l->resumed = old->resumed;
 	l->open = old->open;
 	l->early = old->early;
 	l->unconfirmed = old->unconfirmed;
@@ -349,9 +350,9 @@ void qd_ladder_confirm(struct qd_ladder *l, struct qd_mono now)
 	qd_ladder_think(l, now);
 }
 
-void qd_ladder_use(struct qd_ladder *l, bool used)
+void qd_ladder_tie(struct qd_ladder *l, struct qd_ties ties)
 {
-	l->used = used;
+	l->ties = ties;
 }
 
 static void start(struct qd_ladder *l, bool early, struct qd_mono now)
@@ -360,6 +361,7 @@ static void start(struct qd_ladder *l, bool early, struct qd_mono now)
 	l->early = early;
 	l->ask_count = 0;
 	l->open = true;
+	l->resumed = false;
 	for (uint32_t i = 0; i < l->count && !goes_on; i++) {
 		struct qd_resource *r = &l->resources[i];
 		if (r->given_up || (l->given_up && l->culprit == i))

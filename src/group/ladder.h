@@ -209,6 +209,12 @@ struct qd_blame {
 	struct qd_mono lift_at; /* the next one not before this */
 };
 
+/* Its place in the order of groups. */
+struct qd_ties {
+	bool used;  /* others run only while it is online: once it was, each start is asked for */
+	bool after; /* it runs only while others are: after a suspension its next start is asked for */
+};
+
 struct qd_ladder {
 	uint32_t count;
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
@@ -218,14 +224,15 @@ struct qd_ladder {
 	bool adopts;	  /* not all of it was looked at yet, and what runs shall stay */
 	bool unconfirmed; /* maintenance has ended, and no order has said since that the group belongs here */
 	bool ordered;	  /* a start was */
-	bool used;	  /* other groups run only while it is online: once it was, each start is asked for */
-	bool open;	  /* that is granted, until it is online again */
-	bool early;	  /* only what is behind a disk starts */
-	uint64_t held;	  /* resources that stay down until there are others, qd_ladder_renew() */
-	bool hurried;	  /* until all is down, nobody is asked politely, and nothing starts */
-	bool given_up;	  /* here: `culprit` failed too often */
-	bool suspended;	  /* what is online is held harmless: nothing is started, stopped or checked */
-	bool evicted;	  /* until all is down: it has lost its disks, and cannot stop in order */
+	struct qd_ties ties;
+	bool resumed;	/* since the last order to start: what it runs after may have ended meanwhile */
+	bool open;	/* a start that has to be asked for is granted, until it is online again */
+	bool early;	/* only what is behind a disk starts */
+	uint64_t held;	/* resources that stay down until there are others, qd_ladder_renew() */
+	bool hurried;	/* until all is down, nobody is asked politely, and nothing starts */
+	bool given_up;	/* here: `culprit` failed too often */
+	bool suspended; /* what is online is held harmless: nothing is started, stopped or checked */
+	bool evicted;	/* until all is down: it has lost its disks, and cannot stop in order */
 	struct qd_mono suspended_until;
 	uint32_t culprit;
 	struct qd_blame blame;
@@ -264,8 +271,7 @@ bool qd_ladder_has_room(const struct qd_ladder *l); /* they are down */
 void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const struct qd_resource_rule *rules,
 		     const uint32_t *from, uint32_t count, struct qd_mono now);
 
-/* Other groups run only while it is online, or none does. */
-void qd_ladder_use(struct qd_ladder *l, bool used);
+void qd_ladder_tie(struct qd_ladder *l, struct qd_ties ties);
 
 /* Bring it online; one that is WAITING goes on. Failures that led to its being given up are forgotten; others count on. */
 void qd_ladder_start(struct qd_ladder *l, struct qd_mono now);

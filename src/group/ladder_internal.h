@@ -43,11 +43,16 @@ static inline bool needs_serve(const struct qd_ladder *l, uint32_t i)
 	return !l->suspended;
 }
 
-/* Those that use the group have to stop first. */
+/* Those that use the group have to stop first, and those that it runs after have to be online: the leader knows. */
+static inline bool needs_order(const struct qd_ladder *l)
+{
+	return !l->open && (l->ties.used || (l->ties.after && l->resumed));
+}
+
 static inline bool may_start(const struct qd_ladder *l, uint32_t i)
 {
 	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
-	return !too_early && !l->unconfirmed && (l->open || !l->used) && is_wanted(l, i) && needs_serve(l, i);
+	return !too_early && !l->unconfirmed && !needs_order(l) && is_wanted(l, i) && needs_serve(l, i);
 }
 
 /* Its processes have had SIGKILL, and are all there is to it: they sleep in the kernel, and run no code of their own again. */

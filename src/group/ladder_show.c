@@ -77,7 +77,7 @@ enum qd_group_is qd_ladder_is(const struct qd_ladder *l)
 		return QD_GROUP_IS_RECOVERING;
 	if (in[QD_RESOURCE_ONLINE] == l->count)
 		return QD_GROUP_IS_ONLINE;
-	const enum qd_group_is starts = l->used && !l->open ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
+	const enum qd_group_is starts = needs_order(l) ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
 	if (l->held != 0)
 		return starts;
 	const uint64_t off = switched_off(l);

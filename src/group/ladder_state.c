@@ -45,7 +45,7 @@ static struct qd_resource resource_of(const struct qd_ladder_state *state, uint3
 }
 
 void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count,
-		       const struct qd_ladder_state *state, bool used, struct qd_mono now)
+		       const struct qd_ladder_state *state, struct qd_ties ties, struct qd_mono now)
 {
 	bool rests = true;
 	qd_ladder_rest(l, rules, count);
@@ -56,7 +56,8 @@ void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules
 	}
 	l->rand.state = now.ns ^ state->online;
 	l->wanted = l->ordered = state->wanted && (rests || !state->suspended);
-	l->used = used;
+	l->ties = ties;
+	l->resumed = true; /* it may have been */
 	l->open = state->open;
 	l->early = state->early;
 	l->given_up = state->failed;

@@ -23,8 +23,8 @@ struct qd_ladder_state {
 
 void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out);
 /* Instead of qd_ladder_init(). What is online stays so, and is checked at once. What was on its way is stopped, for nobody
- * learns how its agent ended, and started again if the group is wanted. `used`: qd_ladder_use(). */
+ * learns how its agent ended, and started again if the group is wanted. */
 void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count,
-		       const struct qd_ladder_state *state, bool used, struct qd_mono now);
+		       const struct qd_ladder_state *state, struct qd_ties ties, struct qd_mono now);
 
 #endif

@@ -28,11 +28,9 @@ void qd_ladder_suspend(struct qd_ladder *l, struct qd_mono now)
 void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	/* What the group runs after may have ended meanwhile: the leader gets time to say so before anything starts. */
-	for (uint32_t i = 0; l->suspended && i < l->count && QD_RULE(RESUME_WAITS); i++) {
-		struct qd_resource *r = &l->resources[i];
-		if (r->state == QD_RESOURCE_OFFLINE)
-			r->next = qd_mono_max(r->next, qd_mono_add(now, qd_span_ms(QD_WAIT_MS)));
+	if (l->suspended && l->ties.after && QD_RULE(RESUME_WAITS)) {
+		l->resumed = true;
+		l->open = false;
 	}
 	l->suspended = false;
 	qd_ladder_think(l, now);

@@ -227,7 +227,7 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	const bool used = qd_relate_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;
 	if (based && next == l->node) {
-		const bool due = qd_set_has(l->waits, l->node) && (!l->early || may_open(t, l));
+		const bool due = said && qd_set_has(l->waits, l->node) && (!l->early || may_open(t, l));
 		if (due && (used || !decide(t, s, l->node)))
 			*why = QD_WHY_USED;
 		else if (qd_unit_is_kept_away(t->g, s))

@@ -38,6 +38,14 @@ bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g)
 	return false;
 }
 
+struct qd_ties qd_table_ties(const struct qd_table *t, const struct qd_table_group *g)
+{
+	struct qd_ties ties = {.used = qd_table_is_used(t, g)};
+	for (uint32_t i = 0; i < t->group_count; i++)
+		ties.after = ties.after || qd_groups_set_has(&g->after, i);
+	return ties;
+}
+
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
 						       const struct qd_table_group *g)
 {

@@ -173,6 +173,7 @@ uint32_t qd_group_id(const char *name);
 
 /* Others run only while it is online. */
 bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g);
+struct qd_ties qd_table_ties(const struct qd_table *t, const struct qd_table_group *g);
 
 /* Something of it is behind a disk. */
 bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g);

@@ -264,7 +264,7 @@ void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_
 	k->was_started = !k->unasked && !asks(k, false) && qd_started_is_noted(&note);
 	for (uint32_t i = 0; i < k->ladder.count; i++)
 		k->ladder.rules[i] = resource(k, i)->rule;
-	qd_ladder_use(&k->ladder, qd_table_is_used(d->table, group));
+	qd_ladder_tie(&k->ladder, qd_table_ties(d->table, group));
 }
 
 void qd_work_begin(struct qd_work *k, struct qd_mono now)
@@ -285,7 +285,7 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 		qd_ladder_rest(&k->ladder, rules, k->group->count);
 	else
 		qd_ladder_init(&k->ladder, rules, k->group->count, seed, now);
-	qd_ladder_use(&k->ladder, qd_table_is_used(k->definition->table, k->group));
+	qd_ladder_tie(&k->ladder, qd_table_ties(k->definition->table, k->group));
 	k->begun = true;
 	settle(k, now);
 	qd_work_keep(k, kept, now);
@@ -384,7 +384,7 @@ bool qd_work_renew(struct qd_work *k, struct qd_definition *d, const struct qd_t
 	k->group = group;
 	k->changes = false;
 	take_over(k, old, now);
-	qd_ladder_use(&k->ladder, qd_table_is_used(d->table, group));
+	qd_ladder_tie(&k->ladder, qd_table_ties(d->table, group));
 	for (uint32_t i = 0; i < old->ladder.count; i++) {
 		const struct qd_task_place place = place_of(old, i);
 		if (!qd_work_has_room(k, place.room))

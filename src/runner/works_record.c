@@ -110,7 +110,7 @@ static void restore_ladder(struct qd_work *k, const struct qd_record_group *g, s
 		restore_task(k, i, g);
 	}
 	qd_ladder_restore(&k->ladder, rules, k->group->count, &g->ladder,
-			  qd_table_is_used(k->definition->table, k->group), now);
+			  qd_table_ties(k->definition->table, k->group), now);
 	k->begun = true;
 	k->adopted = g->adopted;
 	k->epoch = g->epoch;

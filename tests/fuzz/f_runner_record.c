@@ -15,7 +15,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	qd_assert(qd_record_encode(&record, again, sizeof again) == taken && memcmp(again, data, taken) == 0);
 	for (uint32_t i = 0; i < record.count; i++) {
-		qd_ladder_restore(&ladder, rules, 3, &record.groups[i].ladder, false, (struct qd_mono){1});
+		qd_ladder_restore(&ladder, rules, 3, &record.groups[i].ladder, (struct qd_ties){0},
+				  (struct qd_mono){1});
 		qd_assert(qd_ladder_is(&ladder) < QD_GROUP_IS_COUNT);
 	}
 	return 0;

@@ -22,7 +22,7 @@ static void restore(struct sim *s, struct sim_machine *m, uint32_t group)
 	work->told = QD_GROUP_IS_COUNT;
 	work->harmless_by = 0;
 	qd_ladder_restore(&work->ladder, s->room.rules[group], s->c.groups.parts[group], &state,
-			  relations_is_used(s, group), (struct qd_mono){host_local(s, m)});
+			  relations_ties(s, group), (struct qd_mono){host_local(s, m)});
 	works_settle(s, m, group);
 }
 

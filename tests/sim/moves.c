@@ -23,7 +23,7 @@ static bool is_plain(const struct sim *s, uint32_t group)
 	const struct sim_relations *r = &s->c.groups.relations;
 	const bool related =
 		group < SIM_RELATED_MAX && (r->apart[group] != 0 || r->after[group] != 0 ||
-					    (r->together >> group & 1) != 0 || relations_is_used(s, group));
+					    (r->together >> group & 1) != 0 || relations_ties(s, group).used);
 	return !related && !s->c.groups.reasons[group].removed && !s->c.groups.clock_stood;
 }
 

@@ -76,12 +76,13 @@ void relations_fill(const struct sim *s, struct qd_table_group *groups, uint32_t
 		fill_wishes(s, groups, count);
 }
 
-bool relations_is_used(const struct sim *s, uint32_t group)
+struct qd_ties relations_ties(const struct sim *s, uint32_t group)
 {
+	const struct sim_relations *r = &s->c.groups.relations;
+	struct qd_ties ties = {.after = group < related_count(s) && r->after[group] != 0};
 	for (uint32_t i = group + 1; i < related_count(s); i++)
-		if ((s->c.groups.relations.after[i] >> group & 1) != 0)
-			return true;
-	return false;
+		ties.used = ties.used || (r->after[i] >> group & 1) != 0;
+	return ties;
 }
 
 /* ------------------------------------------------ G11, G12 and G13 */

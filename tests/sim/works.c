@@ -310,7 +310,7 @@ void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	else
 		qd_ladder_init(&work->ladder, s->room.rules[group], c->parts[group], qd_rand_u64(&s->rand),
 			       now);
-	qd_ladder_use(&work->ladder, relations_is_used(s, group));
+	qd_ladder_tie(&work->ladder, relations_ties(s, group));
 	settle(s, m, group);
 }
 

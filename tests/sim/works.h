@@ -217,7 +217,7 @@ bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32
 void relations_draw(struct sim *s);
 void relations_fill(const struct sim *s, struct qd_table_group *groups, uint32_t count);
 void relations_note(struct sim *s, uint32_t group); /* it may be online no more */
-bool relations_is_used(const struct sim *s, uint32_t group);
+struct qd_ties relations_ties(const struct sim *s, uint32_t group);
 void relations_check(struct sim *s, const struct sim_machine *m,
 		     uint32_t group); /* some of it starts there */
 

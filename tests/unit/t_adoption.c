@@ -17,7 +17,7 @@ static void replace_runner(void)
 	qd_ladder_save(&w.ladder, &state);
 	memset(w.at, 0, sizeof w.at);
 	w.log[0] = '\0';
-	qd_ladder_restore(&w.ladder, rules, RESOURCES, &state, false, w.now);
+	qd_ladder_restore(&w.ladder, rules, RESOURCES, &state, (struct qd_ties){0}, w.now);
 	take();
 }
 

@@ -438,7 +438,7 @@ static void only_what_changes_stops(void)
 static void what_others_run_after_asks_first(void)
 {
 	begin_online();
-	qd_ladder_use(&w.ladder, true);
+	qd_ladder_tie(&w.ladder, (struct qd_ties){.used = true});
 	qd_ladder_ended(&w.ladder, FILES, w.now);
 	take();
 	pass(100000);

@@ -61,18 +61,23 @@ static void resumes_in_order(void)
 
 static void a_restart_waits_after_a_resume(void)
 {
-	begin_suspendable();
-	qd_ladder_ended(&w.ladder, SERVICE, w.now);
-	take();
-	all_obey();
-	call(qd_ladder_suspend);
-	all_obey();
-	jump(60000);
-	call(qd_ladder_resume);
-	all_obey();
-	UNIT_OK(!w.runs[SERVICE]);
-	pass(QD_WAIT_MS + 100);
-	UNIT_OK(w.runs[SERVICE]);
+	for (int after = 0; after <= 1; after++) {
+		begin_suspendable();
+		qd_ladder_tie(&w.ladder, (struct qd_ties){.after = after});
+		qd_ladder_ended(&w.ladder, SERVICE, w.now);
+		take();
+		all_obey();
+		call(qd_ladder_suspend);
+		all_obey();
+		call(qd_ladder_resume);
+		all_obey();
+		pass(60000);
+		UNIT_EQUAL(qd_ladder_is(&w.ladder), after ? QD_GROUP_IS_WAITING : QD_GROUP_IS_ONLINE);
+		UNIT_EQUAL(w.runs[SERVICE], !after);
+		call(qd_ladder_start);
+		all_obey();
+		UNIT_OK(w.runs[SERVICE]);
+	}
 }
 
 static void no_thaw_without_the_disk(void)
@@ -265,7 +270,8 @@ static void by_type(void)
 static const struct unit_test TESTS[] = {
 	{"a group is harmless when all that no disk fences is proved to be suspended", harmless_by_proof},
 	{"it resumes in the order of its start", resumes_in_order},
-	{"what was down does not start the moment that its group resumes", a_restart_waits_after_a_resume},
+	{"a group that runs after another one, and has resumed, starts nothing unasked",
+	 a_restart_waits_after_a_resume},
 	{"what needs a disk that has another key is killed, not thawed", no_thaw_without_the_disk},
 	{"a stop kills what is suspended, and no resume undoes it", a_stop_kills_first},
 	{"a stop lets a suspension finish, while there is time", a_stop_lets_it_finish},
