@@ -484,7 +484,34 @@ static void maintenance_ends_by_current_words(void)
 	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
 }
 
+/* Status warns by this time that a group could run twice. */
+static void a_stop_is_timed_whoever_begins_it(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .look = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	for (int runner_first = 0; runner_first <= 1; runner_first++) {
+		struct qd_event said = {.u.group_is = {.group = GROUP, .is = QD_GROUP_IS_STOPPING}};
+		qd_groups_init(&g, 1);
+		g.count = 1;
+		*s = (struct qd_group_slot){
+			.id = GROUP, .known = true, .mine = true, .ordered = true, .is = QD_GROUP_IS_ONLINE};
+		t.now.ns = 1000;
+		if (runner_first)
+			qd_groups_report(&t, &said);
+		qd_here_obey(&t);
+		t.now = qd_mono_add(t.now, qd_span_ms(5000));
+		said.u.group_is.is = QD_GROUP_IS_OFFLINE;
+		said.u.group_is.harmless = true;
+		said.u.group_is.turn = s->turn;
+		qd_groups_report(&t, &said);
+		UNIT_EQUAL(qd_span_to_ms(s->stop_took), 5000);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a stop is timed, whether quorumd or its runner begins it", a_stop_is_timed_whoever_begins_it},
 	{"a maintenance ends only by words that know of its end", maintenance_ends_by_current_words},
 	{"a maintenance does not end during a stop that has no lease",
 	 maintenance_outlasts_a_stop_without_lease},

@@ -18,6 +18,8 @@ ms_between() {
 nobody_is_reset() { pg_is_up node1 && pg_is_up node2 && pg_is_up node3; }
 is_suspended() { guest_exec "$1" "quorumctl group list | cat" | grep -q '^payroll  *suspended'; }
 runs_elsewhere() { pg_find_owner "$1" && [ "$pg_owner" != "$1" ]; }
+# Four guests share this machine's processors, and the others are busiest just when the lease ends. A node has one of its own.
+set_nice() { ps -L -o tid= -p "${guest_pid[$1]}" | xargs renice --priority "$2" -p >/dev/null; }
 
 pg_begin "watchdog: required"
 for seconds in ${AWAY:-8}; do
@@ -42,9 +44,11 @@ for round in $series; do
   pg_all_are_back
   victim=$pg_owner cut=$EPOCHREALTIME
   pg_shell_in "$victim" /srv/payroll
+  set_nice "$victim" -20
   link_cut "$victim" 0 && link_cut "$victim" 1
   need "$victim is cut off: another node takes over" 120 runs_elsewhere "$victim"
   need "the client goes on" 90 pg_rows_since "$cut"
+  set_nice "$victim" 0
   check "$victim says that the group is suspended" is_suspended "$victim"
   ms=$(grep -aoP 'payroll is suspended, \K[0-9]+' "$VM_RUN/$victim.log" | tail -n 1)
   check "it was harmless $ms ms after the end of its lease" test "$ms" -le 100
