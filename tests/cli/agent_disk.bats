@@ -98,3 +98,26 @@ agent() {
     [[ $output == "probe: expected milliseconds from 1 to 60000"* ]]
   done
 }
+
+# probe_busy STATE STEP: what the prober says of a disk that gives it no answer, and whose count of reads grows by STEP
+probe_busy() {
+  local disk=$BATS_TEST_TMPDIR/block/sdnone reads=1 answer
+  mkdir -p "$disk/device"
+  echo naa.6001405ffffffff0 >"$disk/device/wwid"
+  echo "$1" >"$disk/device/state"
+  echo "$reads 0 0 0 0" >"$disk/stat"
+  # shellcheck disable=SC2016 # the inner shell expands it
+  unshare --mount sh -c 'mount --bind "$0" /sys/block && exec build/quorum-disk probe 50 naa.6001405ffffffff0' "${disk%/*}" |
+    for _ in {1..10}; do
+      read -r answer
+      printf %s "$answer"
+      echo "$((reads += $2)) 0 0 0 0" >"$disk/next" && mv "$disk/next" "$disk/stat"
+    done
+}
+
+@test "disk agent: probe takes a disk that completes the reads of others for slow, not for silent" {
+  [ "$(id -u)" = 0 ] || skip "a mount needs root"
+  [[ $(probe_busy running 1) == -*+* ]]
+  [ "$(probe_busy running 0)" = ---------- ]
+  [ "$(probe_busy transport-offline 1)" = ---------- ]
+}
