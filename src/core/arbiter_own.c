@@ -208,7 +208,7 @@ static void slots_done(struct qd_turn *t, const struct qd_batch *b)
 	}
 	/* A write that failed may have landed: what the slots hold is read again first. */
 	a->own.slots_known = false;
-	a->own.next_extra = qd_mono_add(t->now, qd_span_ms(QD_CHECK_PACE_MS));
+	a->own.next_slots = qd_mono_add(t->now, qd_span_ms(QD_CHECK_PACE_MS));
 }
 
 void qd_own_done(struct qd_turn *t, const struct qd_batch *b)
@@ -295,7 +295,7 @@ static void mind_the_gate(struct qd_turn *t)
 static bool mind_the_slots(struct qd_turn *t, uint32_t path)
 {
 	struct qd_arbiter *a = t->a;
-	if (!t->config->has_cluster)
+	if (!t->config->has_cluster || !qd_mono_reached(t->now, a->own.next_slots))
 		return false;
 	if (!a->own.slots_known) {
 		qd_batch_begin(t, QD_STEP_READ_SLOTS, path, qd_arb_patience(t, path));
@@ -370,11 +370,12 @@ void qd_own_think(struct qd_turn *t)
 		qd_batch_round(t, QD_STEP_ROUND, path, a->paths[path].key);
 		return;
 	}
-	if (qd_mono_reached(t->now, a->own.next_extra) && qd_arb_times_think(t))
+	const bool extras = qd_mono_reached(t->now, a->own.next_extra);
+	if ((extras && qd_arb_times_think(t)) || qd_handover_think(t) || a->state != QD_ARB_OWNER)
 		return;
-	if (qd_handover_think(t) || a->state != QD_ARB_OWNER || !qd_mono_reached(t->now, a->own.next_extra))
+	if ((extras && qd_place_think(t, path)) || mind_the_slots(t, path) || !extras)
 		return;
-	if (qd_place_think(t, path) || mind_the_slots(t, path) || scrub_next(t) || register_still_keys(t))
+	if (scrub_next(t) || register_still_keys(t))
 		return;
 	if (a->own.scrub && a->own.handover == QD_HANDOVER_NONE) {
 		qd_batch_begin(t, QD_STEP_SCRUB_KEYS, path, qd_arb_patience(t, path));
@@ -398,5 +399,7 @@ struct qd_mono qd_own_deadline(const struct qd_node *n)
 		return qd_mono_min(d, a->own.next_check);
 	if (qd_mono_before(n->now, a->own.next_extra))
 		d = qd_mono_min(d, a->own.next_extra);
+	if (qd_mono_before(n->now, a->own.next_slots))
+		d = qd_mono_min(d, a->own.next_slots);
 	return qd_mono_min(qd_mono_min(d, next_round(n)), qd_handover_deadline(a));
 }

@@ -126,8 +126,9 @@ struct qd_owning {
 	uint32_t bad_rounds;	  /* in a row */
 	bool passed_on;		  /* the last one went down with its path, and is not counted yet */
 	uint32_t refused; /* REGISTERs naming the present holder that conflicted: this nexus is another one */
-	uint32_t generation;	     /* as of the last answer */
-	struct qd_mono next_extra;   /* scrubbing and still keys that failed are tried again from here on */
+	uint32_t generation;	   /* as of the last answer */
+	struct qd_mono next_slots; /* a view waits for the slots, so they wait for nothing of the following */
+	struct qd_mono next_extra; /* scrubbing and still keys that failed are tried again from here on */
 	enum qd_step after_register; /* REREGISTER goes on with REPREEMPT or RERESERVE */
 	struct qd_key preempt;	     /* key that REPREEMPT names */
 	bool lost;		     /* another node holds: nothing to release */
