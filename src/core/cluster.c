@@ -465,6 +465,17 @@ static void prevention_think(struct qd_cluster_turn *t)
 	qd_cluster_trace(t, QD_TRACE_PREVENTED, c->kept.installed.epoch, 0, 0);
 }
 
+/* A proposer that comes to need the tiebreaker asks in this very step: with its peer dead, the next one may be R away. */
+static void regroup(struct qd_cluster_turn *t)
+{
+	const bool waited = t->c->state == QD_CLUSTER_GETTING_EXTRA;
+	qd_regroup_think(t);
+	if (waited || t->c->state != QD_CLUSTER_GETTING_EXTRA || !QD_RULE(TIEBREAKER_AT_ONCE))
+		return;
+	qd_survivor_think(t);
+	qd_extra_think(t);
+}
+
 void qd_cluster_think(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
@@ -480,7 +491,7 @@ void qd_cluster_think(struct qd_cluster_turn *t)
 		qd_carrier_think(t);
 		qd_resign_think(t);
 		qd_extra_think(t);
-		qd_regroup_think(t);
+		regroup(t);
 		if (qd_cluster_leads(c))
 			qd_lead_think(t);
 		qd_member_think(t);

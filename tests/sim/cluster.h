@@ -178,6 +178,7 @@ struct sim_death {
 	uint32_t events_left;
 	uint32_t machine;
 	bool of_leader;
+	bool handed_over;
 	bool untouched[SIM_GROUPS_MAX]; /* it ran elsewhere */
 	bool orphaned[SIM_GROUPS_MAX];	/* it ran there, has other owners, and has not begun on one yet */
 };

@@ -12,6 +12,7 @@ enum {
 	HEARTBEAT_MS = 650, /* what a configuration without `heartbeat` gets at these times */
 	HEARTBEAT_THRESHOLD = 5,
 	LATENCY_MAX_US = 2000, /* one way: one site */
+	HAND_OVER_S = 28,      /* a disk or witness has been adopted */
 	SETTLED_S = 45,	       /* all have joined, and dynamic votes have followed */
 	DEATH_WINDOW_S = 12,
 	AFTERMATH_S = 40,
@@ -65,6 +66,17 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.share = o->c.relations = o->c.farm = false;
 	o->heal_ns = SETTLED_S * SIM_S + qd_rand_below(r, DEATH_WINDOW_S * SIM_S);
 	o->end_ns = o->heal_ns + AFTERMATH_S * SIM_S;
+}
+
+/* Else the lowest id would always lead, which also begins every exchange of heartbeats. */
+static void hand_over(struct sim *s)
+{
+	const uint32_t leader = s->machines[0].groups.right.leader;
+	const uint32_t heir = 1 + (uint32_t)sim_below(s, s->o.nodes);
+	s->c.facts.death.handed_over = true;
+	if (leader != 0 && leader != heir && operator_may_ask(s, &s->machines[leader - 1], false))
+		host_step(s, &s->machines[leader - 1],
+			  &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = heir});
 }
 
 /* Mostly the leader: the others' leases come from it. */
@@ -160,6 +172,11 @@ void one_death_step(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
 	const struct sim_groups *c = &s->c.groups;
+	if (!s->healed) {
+		if (!d->handed_over && s->t >= HAND_OVER_S * SIM_S)
+			hand_over(s);
+		return;
+	}
 	if (d->t == 0) {
 		/* Counted in events, a death falls between two messages as often as between two rounds. */
 		if (d->events_left == 0)

@@ -348,7 +348,7 @@ static void run(struct sim *s, const struct sim_options *o)
 		}
 		if (o->c.permits)
 			permits_step(s);
-		if (s->healed && o->c.one_death)
+		if (o->c.one_death)
 			one_death_step(s);
 		else if (s->healed)
 			check_heal(s);

@@ -347,7 +347,7 @@ uint64_t cluster_detection_ns(const struct sim_options *o);
 
 /* --- one_death.c */
 void one_death_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request);
-void one_death_step(struct sim *s); /* after every event, from healing on */
+void one_death_step(struct sim *s); /* after every event */
 
 /* --- permits.c */
 void permits_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request);

@@ -94,6 +94,28 @@ static void outlives_its_leader(void)
 	}
 }
 
+static bool second_proposes(const struct vw *w)
+{
+	return w->node[2].core.cluster.state != QD_CLUSTER_LEADING;
+}
+
+/* Node 2 only answers heartbeats: once node 1 is dead, nothing but its renewals makes it think. */
+static void holder_asks_at_once(void)
+{
+	for (uint32_t i = 0; i < 2 * 6; i++) {
+		unit_case("%s, %u ms", qd_model_name(MODELS[i % 2]), i / 2 * 503);
+		struct vw *w = pair(MODELS[i % 2]);
+		vw_event(w, 1, &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = 2});
+		vw_run(w, 30000 + (int64_t)(i / 2) * 503);
+		UNIT_EQUAL(vw_leader(w), 2);
+		vw_kill(w, 1);
+		UNIT_OK(vw_until(w, second_proposes, T_MS));
+		vw_run(w, 100);
+		UNIT_OK(!second_proposes(w) && !w->node[2].lapsed);
+		vw_free(w);
+	}
+}
+
 static void living_leader_is_not_delayed(void)
 {
 	for (uint32_t i = 0; i < 2 * 6; i++) {
@@ -362,6 +384,7 @@ static void status_promises_no_more(void)
 
 static const struct unit_test TESTS[] = {
 	{"the member outlives its leader, at any moment", outlives_its_leader},
+	{"a holder whose member has died makes its view at once", holder_asks_at_once},
 	{"a leader that lives is not delayed", living_leader_is_not_delayed},
 	{"a leader that stood still waits for the extended lease", stalled_leader_waits},
 	{"so does its next start", restarted_leader_waits},
