@@ -12,8 +12,10 @@ enum {
 	HEARTBEAT_MS = 650, /* what a configuration without `heartbeat` gets at these times */
 	HEARTBEAT_THRESHOLD = 5,
 	LATENCY_MAX_US = 2000, /* one way: one site */
-	HAND_OVER_S = 28,      /* a disk or witness has been adopted */
-	SETTLED_S = 45,	       /* all have joined, and dynamic votes have followed */
+	AWAY_MAX_S = 15,
+	RESTART_MS = 100,
+	HISTORY_S = 28, /* a disk or witness has been adopted */
+	SETTLED_S = 75, /* all have joined, and dynamic votes have followed */
 	DEATH_WINDOW_S = 12,
 	AFTERMATH_S = 40,
 	PAUSE_MIN_S = 5,
@@ -49,6 +51,7 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.has_witness = qd_votes_extra(&o->c.votes) == QD_EXTRA_WITNESS;
 	o->c.one_shutdown = request->one_shutdown;
 	o->c.lost_disks = request->lost_disks;
+	o->c.returns = qd_rand_below(r, 2) == 0;
 	for (uint32_t i = 0; i < o->nodes; i++) {
 		o->c.votes.weight[i] = 1;
 		o->ppm[i] = (int32_t)qd_rand_below(r, 1999) - 999;
@@ -68,15 +71,22 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->end_ns = o->heal_ns + AFTERMATH_S * SIM_S;
 }
 
-/* Else the lowest id would always lead, which also begins every exchange of heartbeats. */
-static void hand_over(struct sim *s)
+/* Else the lowest id would always lead, which also begins every exchange of heartbeats, and no disk would have old keys. */
+static void make_history(struct sim *s)
 {
+	struct sim_machine *any = &s->machines[sim_below(s, s->o.machines)];
 	const uint32_t leader = s->machines[0].groups.right.leader;
-	const uint32_t heir = 1 + (uint32_t)sim_below(s, s->o.nodes);
-	s->c.facts.death.handed_over = true;
-	if (leader != 0 && leader != heir && operator_may_ask(s, &s->machines[leader - 1], false))
+	s->c.facts.death.has_history = true;
+	if (s->o.c.returns && sim_chance(s, 128)) {
+		host_crash(s, any, sim_between(s, 1, AWAY_MAX_S) * SIM_S);
+	} else if (s->o.c.returns) {
+		host_end_process(s, any);
+		sim_push(s, s->t + RESTART_MS * SIM_MS, SIM_EV_PROCESS, any->index, 0, any->life);
+	} else if (leader != 0 && leader != any->node_id &&
+		   operator_may_ask(s, &s->machines[leader - 1], false)) {
 		host_step(s, &s->machines[leader - 1],
-			  &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = heir});
+			  &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = any->node_id});
+	}
 }
 
 /* Mostly the leader: the others' leases come from it. */
@@ -173,8 +183,8 @@ void one_death_step(struct sim *s)
 	struct sim_death *d = &s->c.facts.death;
 	const struct sim_groups *c = &s->c.groups;
 	if (!s->healed) {
-		if (!d->handed_over && s->t >= HAND_OVER_S * SIM_S)
-			hand_over(s);
+		if (!d->has_history && s->t >= HISTORY_S * SIM_S)
+			make_history(s);
 		return;
 	}
 	if (d->t == 0) {

@@ -161,7 +161,9 @@ void works_set_up(struct sim *s)
 		c->reasons[i].failover_threshold =
 			sim_chance(s, 64) ? (int64_t)sim_below(s, 2) : QD_FAILOVERS_BY_NODES;
 		const uint32_t when = (uint32_t)sim_below(s, 3);
-		c->failback[i] = when == 0 || i < c->instances ? 0 : when == 1 ? QD_ALL_HOURS : 0xfff;
+		/* A failback that is still to come would not be the death's doing. */
+		const bool stays = when == 0 || i < c->instances || s->o.c.returns;
+		c->failback[i] = stays ? 0 : when == 1 ? QD_ALL_HOURS : 0xfff;
 	}
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		s->machines[i].works.list = s->room.works[i];
