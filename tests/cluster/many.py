@@ -537,9 +537,11 @@ class Many(cluster.Rig):
         return self.fault('all networks are cut')
 
     def mend_all(self):
+        """Returns when it began: the nodes may have met again before the last link is back."""
+        at = self.now()
         self.networks.mend_all()
         if self.plan.share:
             for node in self.nodes.values():
                 if node.present():
                     node.find_share()
-        return self.fault('all is mended')
+        return self.fault('all is mended', at)
