@@ -8,6 +8,7 @@
 #                  farm N      the same, with a farm beside other groups
 #                  death N     N calm clusters with groups, in which one node dies
 #                  shutdown N  the same in every model, and it is shut down in order
+#                  restart N   the same, and only its quorumd is restarted
 #                  permits N   N schedules of two voters and a tiebreaker, with faults in bursts
 #                  digest N    N schedules before one disk, and a tenth of N of whole clusters, end in the same digests
 #                              built by gcc, by clang and with rules that can be switched off, and when run again; the
@@ -132,10 +133,11 @@ farm) exec build/mutants/sim --mode cluster --groups --farm --seeds 1.."$count" 
 groups) exec build/mutants/sim --mode cluster --groups --relations --seeds 1.."$count" --keep-going --coverage ;;
 death) exec build/mutants/sim --one-death --seeds 1.."$count" --keep-going ;;
 shutdown) exec build/mutants/sim --one-shutdown --seeds 1.."$count" --keep-going ;;
+restart) exec build/mutants/sim --one-restart --seeds 1.."$count" --keep-going ;;
 lost) exec build/mutants/sim --lost-disks --seeds 1.."$count" --keep-going ;;
 permits) exec build/mutants/sim --permits --seeds 1.."$count" --keep-going ;;
 mutants | shrink | digest) ;;
-*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|farm|death|shutdown|lost|permits|digest|mutants|shrink [N]" >&2; exit 64 ;;
+*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|farm|death|shutdown|restart|lost|permits|digest|mutants|shrink [N]" >&2; exit 64 ;;
 esac
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

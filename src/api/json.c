@@ -183,6 +183,7 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 	}
 	degraded = qd_json_warn_cluster(s, warnings) || degraded;
 	degraded = qd_json_warn_groups(g, warnings) || degraded;
+	degraded = qd_json_warn_maintenance(s, g, warnings) || degraded;
 	qd_json_warn_slow_stop(s, g, warnings);
 	degraded = qd_json_warn_standby(s, g, warnings) || degraded;
 	if (a->capabilities_known && !a->aptpl)

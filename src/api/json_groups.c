@@ -310,6 +310,24 @@ void qd_json_warn_slow_stop(const struct qd_control_snapshot *s, const struct qd
 	}
 }
 
+bool qd_json_warn_maintenance(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			      json_t *warnings)
+{
+	uint64_t nodes = 0;
+	for (uint32_t i = 0; i < count_of(g); i++)
+		nodes |= group_of(g, i)->kept_ends != 0 ? qd_set_of(group_of(g, i)->kept) : 0;
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
+		char text[QD_WHY_TEXT_MAX];
+		const char *name = qd_json_node_name(s, id);
+		(void)snprintf(text, sizeof(text),
+			       "The maintenance on %s has not ended: while that node is away, no other one "
+			       "starts its groups. Run \"quorumctl maintenance off %s\" again.",
+			       name, name);
+		qd_json_warn_about(warnings, "maintenance", text, "%s", name);
+	}
+	return nodes != 0;
+}
+
 bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings)
 {
 	enum { NAMED = 5 };

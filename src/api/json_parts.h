@@ -52,6 +52,9 @@ const char *qd_json_level(enum qd_trace_level level);
 /* json_groups.c: name, state, node, whether it is wanted and as it is wanted, of each. */
 json_t *qd_json_groups_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
 bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings);
+/* One that is between the two steps of its end. True: there is one. */
+bool qd_json_warn_maintenance(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			      json_t *warnings);
 void qd_json_warn_slow_stop(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			    json_t *warnings);
 

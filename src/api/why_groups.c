@@ -262,7 +262,7 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 		    a->name, where);
 		return;
 	case QD_GROUP_IS_WAITING:
-		say(a, "Group %s starts again on %s, when those that run after it have stopped.", a->name,
+		say(a, "Group %s starts again on %s, when the order among the groups allows it.", a->name,
 		    where);
 		return;
 	case QD_GROUP_IS_STARTING:

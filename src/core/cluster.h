@@ -210,7 +210,9 @@ struct qd_continuity {
 	uint64_t
 		quiet_after; /* all views after this one up to that were its own, and took nothing over ... */
 	bool took_over;	     /* ... unless the last one has */
-	bool gathers;	     /* it has waited for the others, as it heard the first one again */
+	bool gathers;	     /* it waits only for the members of its last view */
+	uint64_t grace_view; /* a member of this view has restarted ... */
+	struct qd_mono grace_end; /* ... and until then no view is proposed that leaves one of them out */
 };
 
 /* For people: why there is no view, or no right. */

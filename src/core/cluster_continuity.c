@@ -3,6 +3,8 @@
  * it to another node (docs/MEMBERSHIP.md section 4). */
 #include "core/cluster_internal.h"
 
+enum { GRACE_PART = 4 }; /* of R/3: all hear a restarted member that begins the exchanges */
+
 /* If another view was led since the last one of this node, its leader may have waited for just this node and start any moment:
  * the new right does not carry on what runs. */
 void qd_continuity_install(struct qd_cluster_turn *t, uint64_t before)
@@ -60,6 +62,25 @@ void qd_continuity_think(struct qd_cluster_turn *t)
 	if (c->continuity.gathers && qd_set_contains(c->set, members))
 		c->joining_since = qd_mono_min(c->joining_since, t->now);
 	c->continuity.gathers = c->continuity.gathers && !c->right.held;
+}
+
+/* Not for one that was missed already, and once in a view: the others' leases may be running out. */
+void qd_continuity_restarted(struct qd_cluster_turn *t, uint32_t id)
+{
+	struct qd_cluster *c = t->c;
+	const struct qd_view *v = &c->kept.installed;
+	if (!c->config.has_groups || !qd_set_has(v->members & c->set, id) ||
+	    c->continuity.grace_view == v->epoch || !QD_RULE(RESTART_GRACE))
+		return;
+	c->continuity.grace_view = v->epoch;
+	c->continuity.grace_end = qd_mono_add(t->now, qd_span_div(t->times->look, GRACE_PART));
+}
+
+/* Until all hear it, the best set may lack it, or a member that has not heard it yet. A view of that set is a break for who
+ * was left out as soon as one node has installed it. */
+struct qd_mono qd_continuity_grace_end(const struct qd_cluster *c)
+{
+	return qd_set_contains(c->set, c->kept.installed.members) ? QD_MONO_ZERO : c->continuity.grace_end;
 }
 
 /* The members hear a restarted node one after the other, and may make a view without it meanwhile. */

@@ -300,5 +300,8 @@ void qd_continuity_heard(struct qd_cluster_turn *t);
 void qd_continuity_think(struct qd_cluster_turn *t);
 /* Of a leader: a node outside its view lives, and something may still run there. */
 bool qd_continuity_awaits(const struct qd_cluster *c, struct qd_mono now);
+void qd_continuity_restarted(struct qd_cluster_turn *t, uint32_t id);
+/* No view of the present set is proposed before then. */
+struct qd_mono qd_continuity_grace_end(const struct qd_cluster *c);
 
 #endif

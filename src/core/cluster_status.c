@@ -53,6 +53,11 @@ static uint32_t survivor(const struct qd_node *n, uint64_t astray)
 	const struct qd_span lasts = qd_span_mul(n->config.times.stopped, QD_PERMIT_WAITS);
 	if (id == 0 || qd_set_has(astray, id) || c->config.detection.ns > lasts.ns)
 		return 0;
+	/* The member may have restarted for this view, or the witness since: it has to see a renewal first. */
+	const struct qd_mono begun = qd_mono_max(c->view_since, c->survivor.witness_overdue);
+	const struct qd_span seen = qd_span_add(n->config.times.renew, n->config.times.look);
+	if (id != c->config.node_id && qd_mono_before(n->now, qd_mono_add(begun, seen)))
+		return 0;
 	return id == c->config.node_id || (n->links.peers[id - 1].features & QD_FEATURE_PERMITS) != 0 ? id
 												      : 0;
 }

@@ -353,5 +353,6 @@ struct qd_mono qd_turn_at(const struct qd_cluster *c)
 	const struct qd_mono at = qd_mono_add(c->due_since, qd_span_mul(c->config.detection, place));
 	const struct qd_mono short_until = c->set == c->short_set ? c->short_until : QD_MONO_ZERO;
 	const struct qd_mono paced = qd_mono_max(c->lead.resend_at, c->back_until);
-	return qd_mono_max(qd_mono_max(at, short_until), qd_mono_max(paced, c->first_look));
+	const struct qd_mono waited = qd_mono_max(c->first_look, qd_continuity_grace_end(c));
+	return qd_mono_max(qd_mono_max(at, short_until), qd_mono_max(paced, waited));
 }

@@ -205,6 +205,12 @@ void qd_node_takes_over(struct qd_node *n)
 	n->cluster.continuity.took_over = true;
 }
 
+void qd_node_hurries(struct qd_node *n)
+{
+	n->cluster.continuity.gathers = n->cluster.continuity.gathers || QD_RULE(ADOPT_NO_WAIT);
+	n->rests_until = QD_MONO_ZERO;
+}
+
 void qd_node_adopt(struct qd_node *n)
 {
 	if (n->group.state == QD_GROUP_UNKNOWN)

@@ -96,6 +96,8 @@ void qd_node_runs(struct qd_node *n, bool runs);
 void qd_node_takes_over(struct qd_node *n);
 /* All that an earlier start has left goes on by the right of this one. The next step tells the runner its lease. */
 void qd_node_adopt(struct qd_node *n);
+/* What an earlier start has left still has a lease: the join wait ends as soon as the members of the last view are heard. */
+void qd_node_hurries(struct qd_node *n);
 
 /* The next one that this node leads has a new epoch, and is due. */
 void qd_node_next_view(struct qd_node *n);

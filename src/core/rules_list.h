@@ -215,6 +215,9 @@
 	X(ADOPT_EPOCH, "G.18", "a group is adopted that ran by a lease of another view than the last one")   \
 	X(ADOPT_OLD_LEASE, "G.18", "what an earlier quorumd has left gets the lease of the new one unasked") \
 	X(ADOPT_DEADLINE, "G.18", "what is not adopted gets more time to stop by a new lease")               \
+	X(RESTART_GRACE, "G.18", "a view leaves somebody out the moment that a member restarts")             \
+	X(ADOPT_NO_WAIT, "G.18", "the last node sits out its join wait while the old lease ends")            \
+	X(ADOPT_STOPS, "G.18", "a stop that is under way keeps the other groups from being adopted")         \
 	X(ADOPT_LAST, "G.18", "groups are adopted while others that were left still have to stop")           \
 	X(ADOPT_UNSETTLED, "G.18",                                                                           \
 	  "a start or stop that was under way when the runner died counts as stopped")                       \

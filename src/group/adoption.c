@@ -6,10 +6,15 @@
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)
 {
 	const uint64_t token = ev->u.group_is.token;
-	if (ev->u.group_is.epoch == 0 || s->turn != 0 || s->ordered || !qd_group_is_active(s->is))
+	if (ev->u.group_is.epoch == 0 || s->turn != 0 || s->ordered)
 		return;
 	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. */
 	const bool continues = ev->u.group_is.epoch == g->first_epoch || !QD_RULE(ADOPT_EPOCH);
+	/* Its stop becomes this quorumd's, by an order, and keeps its own time. */
+	s->covered = s->is == QD_GROUP_IS_STOPPING && continues && g->right.adopting && QD_RULE(ADOPT_STOPS);
+	s->again = s->again || s->covered;
+	if (!qd_group_is_active(s->is))
+		return;
 	s->ordered = s->offered = true;
 	s->mine = continues && token >= s->token;
 	s->told = false;
@@ -26,21 +31,30 @@ bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slo
 	return g->right.adopting && s->mine && s->turn == 0;
 }
 
+static bool goes_on(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	const bool stops = s->covered && qd_group_may_run(s->is) && g->right.breaks == 0;
+	return stops || (qd_adoption_is_pending(g, s) && s->breaks == g->right.breaks);
+}
+
+bool qd_adoption_waits(const struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count && g->right.adopting; i++)
+		if (goes_on(g, &g->slots[i]))
+			return true;
+	return false;
+}
+
 bool qd_adoption_is_due(const struct qd_groups *g)
 {
-	bool any = false;
 	if (!g->right.adopting || !g->right.leased)
 		return false;
 	/* After a late stop the node is of use again before all that was left has ended: what it starts needs its leases. */
 	for (uint32_t i = 0; i < g->count && g->right.held; i++)
 		if (g->slots[i].mine && g->slots[i].turn != 0)
 			return true;
-	for (uint32_t i = 0; i < g->count; i++) {
-		const struct qd_group_slot *s = &g->slots[i];
-		const bool goes_on = qd_adoption_is_pending(g, s) && s->breaks == g->right.breaks;
-		if (!goes_on && qd_here_is_running(g, s) && QD_RULE(ADOPT_LAST))
+	for (uint32_t i = 0; i < g->count; i++)
+		if (!goes_on(g, &g->slots[i]) && qd_here_is_running(g, &g->slots[i]) && QD_RULE(ADOPT_LAST))
 			return false;
-		any = any || goes_on;
-	}
-	return any;
+	return qd_adoption_waits(g);
 }

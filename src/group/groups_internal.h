@@ -68,6 +68,8 @@ bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s);
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev);
 /* It may go on, and gets no order until this start has a right. */
 bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s);
+/* Something needs the next lease of this start. */
+bool qd_adoption_waits(const struct qd_groups *g);
 /* It has one, and nothing else is left. */
 bool qd_adoption_is_due(const struct qd_groups *g);
 

@@ -61,6 +61,8 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	/* That all has stopped comes before the deadline for that. */
 	if (ev->kind == QD_EVENT_GROUP_IS)
 		qd_groups_report(&t, ev);
+	if (ev->kind == QD_EVENT_GROUP_IS && qd_adoption_waits(g))
+		qd_node_hurries(n);
 	qd_node_runs(n, qd_here_runs(g));
 	qd_node_step(n, ev, out);
 	take_stop(out);

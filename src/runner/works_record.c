@@ -24,7 +24,7 @@ static bool save_one(struct qd_work *k, uint64_t epoch, struct qd_record_group *
 {
 	struct qd_record_group g;
 	memset(&g, 0, sizeof g);
-	if (k->ladder.wanted && !k->ladder.suspended)
+	if (!k->ladder.suspended)
 		k->epoch = epoch;
 	g.id = k->message.group.id;
 	g.token = k->token;
@@ -115,7 +115,8 @@ static void restore_ladder(struct qd_work *k, const struct qd_record_group *g, s
 	k->adopted = g->adopted;
 	k->epoch = g->epoch;
 	told->is = qd_ladder_is(&k->ladder);
-	if (k->ladder.wanted && g->turn == 0 && !g->adopted) { /* an earlier quorumd has started it */
+	const bool goes_on = k->ladder.wanted || told->is == QD_GROUP_IS_STOPPING;
+	if (goes_on && g->turn == 0 && !g->adopted) { /* an earlier quorumd has started it */
 		told->token = g->token;
 		told->epoch = g->epoch;
 	}

@@ -234,6 +234,43 @@ def one_of_two(rig, note):
     rig.undisturbed(note)
 
 
+@case('quorumd is restarted on the last node of two', plan_of(2, 'node_and_witness'))
+def last_of_two(rig, note):
+    rig.up()
+    at, _ = rig.nodes[2].power_off()
+    rig.nodes[1].wait_line(r'leads epoch \d+, nodes \{1\}', rig.limit(), at)
+    at = rig.now()
+    rig.end_quorumd(signal.SIGUSR2)
+    rig.start_again()
+    rig.nodes[1].wait_line('group web: adopted here', rig.limit(), at)
+    rig.wait_life('alpha', at + rig.times.takeover)
+    rig.undisturbed(note)
+
+
+def with_slow_stop(folder):
+    """The stop of `slow` ends when the file `done` is there."""
+    wait = 'trap "until [ -e %s/done ]; do sleep 0.1; done; exit" TERM; while :; do sleep 0.1; done' % folder
+    slow = {'preferred_owners': ['alpha'], 'command': ['/bin/sh', '-c', wait], 'stop_timeout': '2m'}
+    return json.dumps({**json.loads(two_groups(folder)), 'slow': slow})
+
+
+@case('quorumd is restarted during a slow stop, which disturbs no other group', plan_of(groups=with_slow_stop))
+def during_a_stop(rig, note):
+    alpha = rig.nodes[1]
+    rig.up()
+    at = rig.now()
+    status, words = alpha.ctl('group', 'stop', 'slow', '--no-wait')
+    need(status == 0, words)
+    alpha.wait_line('slow is offline pending', rig.limit(), at)
+    rig.end_quorumd(signal.SIGUSR2)
+    rig.start_again()
+    rig.wait_life('alpha', rig.now() + rig.times.takeover)
+    need(alpha.find_line('slow is offline$|the lease is over', at) is None, 'its stop was cut short')
+    with open(os.path.join(rig.folder, 'done'), 'wb'):
+        alpha.wait_line('slow is offline$', rig.limit(), at)
+    rig.undisturbed(note)
+
+
 def behind_disk(folder):
     """On gamma, which does not lead. box.sh stands in for the agent of the disk."""
     agents = folder + '/ocf/resource.d/quorumd'

@@ -46,8 +46,12 @@ def at_home(rig):
     return holder
 
 
+def survivor_of(node):
+    return (((node.status() or {}).get('quorum') or {}).get('extra') or {}).get('survivor')
+
+
 def has_permit(node):
-    survivor = (((node.status() or {}).get('quorum') or {}).get('extra') or {}).get('survivor')
+    survivor = survivor_of(node)
     return survivor is not None and survivor['id'] == node.number
 
 
@@ -79,7 +83,8 @@ def power_cuts(rig, note):
     for of_holder in [True] * ROUNDS + [False] * ((ROUNDS + 1) // 2):
         holder = at_home(rig)
         member = rig.nodes[others(rig, holder)[0]]
-        wait_for(lambda m=member: has_permit(m), rig.limit(), 'a permit')
+        wait_for(lambda h=holder: survivor_of(h) is not None, rig.limit(), 'a permit')
+        need(has_permit(member), 'the holder promises what its member cannot do yet')
         check_promise(holder, member)
         victim, survivor = (holder, member) if of_holder else (member, holder)
         since = rig.now()

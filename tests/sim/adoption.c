@@ -71,7 +71,7 @@ void adoption_replace(struct sim *s, struct sim_machine *m)
 
 void adoption_note_epoch(struct sim_works *w, struct sim_work *work)
 {
-	if (work->ladder.wanted && !work->ladder.suspended)
+	if (!work->ladder.suspended)
 		work->epoch = w->epoch;
 }
 
@@ -141,8 +141,9 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m)
 		}
 		work->turn = 0;
 		work->inherited = true;
-		work->offered = work->ladder.wanted ? work->epoch : 0;
-		/* It is being stopped, or its lease was not of the last view: it cannot go on. */
+		const bool stops = qd_ladder_is(&work->ladder) == QD_GROUP_IS_STOPPING;
+		work->offered = work->ladder.wanted || stops ? work->epoch : 0;
+		/* Its lease was not of the last view: it cannot go on. */
 		work->breaks = work->offered == m->config.cluster.kept.installed.epoch ? 0 : UINT64_MAX;
 		restore(s, m, i);
 	}

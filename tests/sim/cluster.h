@@ -34,6 +34,7 @@ struct sim_cluster_options {
 	bool farm;	      /* the first ones are its instances, one for each node */
 	bool relations;	      /* and they depend on each other */
 	bool one_shutdown;    /* with one_death: in order */
+	bool one_restart;     /* with one_death: of quorumd alone */
 	bool returns;	      /* before that death a node is away and comes back */
 	bool lost_disks; /* with one_death: of its paths to the data disks instead, or the array pauses */
 	bool one_death;	 /* nothing goes wrong but that, at healing */
@@ -179,7 +180,7 @@ struct sim_death {
 	uint32_t events_left;
 	uint32_t machine;
 	bool of_leader;
-	bool has_history;
+	bool has_history, has_moved;
 	bool untouched[SIM_GROUPS_MAX]; /* it ran elsewhere */
 	bool orphaned[SIM_GROUPS_MAX];	/* it ran there, has other owners, and has not begun on one yet */
 };

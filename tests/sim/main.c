@@ -41,7 +41,8 @@ static void usage(void)
 {
 	fprintf(stderr, "usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
 			"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] "
-			"[--relations | --farm | --one-death | --one-shutdown | --lost-disks | --permits]\n"
+			"[--relations | --farm | --one-death | --one-shutdown | --one-restart | --lost-disks "
+			"| --permits]\n"
 			"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
 			"           [--coverage] [--digest] [--bench]\n"
 			"       sim --hunt [--mode MODE] [--mutant NAME] [--limit SEEDS] | --list-mutants\n");
@@ -133,6 +134,7 @@ static bool flag(const char *name, struct args *a)
 		{"--farm", &a->request.farm},
 		{"--permits", &a->request.permits},
 		{"--one-shutdown", &a->request.one_shutdown},
+		{"--one-restart", &a->request.one_restart},
 		{"--lost-disks", &a->request.lost_disks},
 		{"--one-death", &a->request.one_death},
 		{"--relations", &a->request.relations},
@@ -178,7 +180,8 @@ static void parse(int argc, char **argv, struct args *a)
 	}
 	if (!a->mode_given && a->mutant != QD_RULE_COUNT)
 		a->request.cluster = is_of_views(a->mutant);
-	a->request.one_death = a->request.one_death || a->request.one_shutdown || a->request.lost_disks;
+	a->request.one_death = a->request.one_death || a->request.one_shutdown || a->request.one_restart ||
+			       a->request.lost_disks;
 	a->request.cluster = a->request.cluster || a->request.one_death || a->request.permits;
 	const uint32_t nodes_max = a->request.cluster ? SIM_NODES_MAX : SIM_DISK_MACHINES_MAX;
 	if (a->request.nodes == 1 || a->request.nodes > nodes_max)
@@ -226,9 +229,10 @@ static void print_command(uint64_t seed, const struct sim_request *request, uint
 	if (request->farm)
 		printf(" --farm");
 	if (request->one_death)
-		printf(request->one_shutdown ? " --one-shutdown"
-		       : request->lost_disks ? " --lost-disks"
-					     : " --one-death");
+		printf(request->one_shutdown  ? " --one-shutdown"
+		       : request->one_restart ? " --one-restart"
+		       : request->lost_disks  ? " --lost-disks"
+					      : " --one-death");
 	if (request->permits)
 		printf(" --permits");
 	if (request->relations)

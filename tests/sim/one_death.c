@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* --one-death: a calm cluster with groups, at the default times, in which one node loses power (docs/SIMULATOR.md).
  * D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead node's groups begin elsewhere
- * within T. --one-shutdown: the same where it is shut down in order, in every model. --lost-disks: where it loses its
+ * within T. --one-shutdown: the same where it is shut down in order, in every model. --one-restart: where only its quorumd is, and no group may be touched.
+ * --lost-disks: where it loses its
  * paths to the data disks instead, or the array pauses for all and no group may be touched. */
 #include "sim/sim.h"
 
@@ -51,6 +52,9 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.has_witness = qd_votes_extra(&o->c.votes) == QD_EXTRA_WITNESS;
 	o->c.one_shutdown = request->one_shutdown;
 	o->c.lost_disks = request->lost_disks;
+	o->c.one_restart = request->one_restart;
+	/* Else the last node needs the disk, which its next start has only after C. */
+	o->c.votes.dynamic = o->c.votes.dynamic || (o->c.one_restart && o->c.has_disk);
 	o->c.returns = qd_rand_below(r, 2) == 0;
 	for (uint32_t i = 0; i < o->nodes; i++) {
 		o->c.votes.weight[i] = 1;
@@ -71,17 +75,25 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->end_ns = o->heal_ns + AFTERMATH_S * SIM_S;
 }
 
+static void restart(struct sim *s, struct sim_machine *m)
+{
+	host_end_process(s, m);
+	sim_push(s, s->t + RESTART_MS * SIM_MS, SIM_EV_PROCESS, m->index, 0, m->life);
+}
+
 /* Else the lowest id would always lead, which also begins every exchange of heartbeats, and no disk would have old keys. */
 static void make_history(struct sim *s)
 {
 	struct sim_machine *any = &s->machines[sim_below(s, s->o.machines)];
 	const uint32_t leader = s->machines[0].groups.right.leader;
 	s->c.facts.death.has_history = true;
-	if (s->o.c.returns && sim_chance(s, 128)) {
+	if (s->o.c.one_restart && sim_chance(s, 96)) {
+		any->dead = true;
+		host_crash(s, any, SIM_S);
+	} else if (s->o.c.returns && sim_chance(s, 128)) {
 		host_crash(s, any, sim_between(s, 1, AWAY_MAX_S) * SIM_S);
 	} else if (s->o.c.returns) {
-		host_end_process(s, any);
-		sim_push(s, s->t + RESTART_MS * SIM_MS, SIM_EV_PROCESS, any->index, 0, any->life);
+		restart(s, any);
 	} else if (leader != 0 && leader != any->node_id &&
 		   operator_may_ask(s, &s->machines[leader - 1], false)) {
 		host_step(s, &s->machines[leader - 1],
@@ -112,6 +124,31 @@ static void lose_disks(struct sim *s, struct sim_machine *victim)
 		data_paths_cut(s, victim, AFTERMATH_S * SIM_S);
 }
 
+/* Of any node that lives, perhaps while it stops a group that an operator has moved. */
+static void restart_one(struct sim *s)
+{
+	struct sim_death *d = &s->c.facts.death;
+	const struct sim_groups *c = &s->c.groups;
+	struct sim_machine *m = &s->machines[sim_below(s, s->o.machines)];
+	if (m->dead)
+		m = &s->machines[(m->index + 1) % s->o.machines];
+	if (!d->has_moved && m->groups.right.leader != 0) {
+		struct qd_event ev = {0};
+		struct sim_machine *leader = &s->machines[m->groups.right.leader - 1];
+		d->has_moved = true;
+		if (sim_chance(s, 64) || !operator_may_ask(s, leader, false))
+			return;
+		moves_order(s, &ev);
+		host_step(s, leader, &ev);
+		return;
+	}
+	d->t = s->t;
+	d->machine = m->index;
+	for (uint32_t g = 0; g < c->count; g++)
+		d->untouched[g] = c->online_t[g] != SIM_NEVER && !c->reasons[g].moved;
+	restart(s, m);
+}
+
 static void cut_power(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
@@ -139,7 +176,7 @@ static void check_leases(struct sim *s)
 {
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *m = &s->machines[i];
-		if (m->dead)
+		if (m->dead || (s->o.c.one_restart && i == s->c.facts.death.machine))
 			continue;
 		if (!m->process || !m->groups.right.held || host_local(s, m) >= m->works.begin_stop)
 			sim_fail(s,
@@ -193,7 +230,7 @@ void one_death_step(struct sim *s)
 			d->events_left =
 				sim_chance(s, 128) ? 1 : 1 + (uint32_t)sim_below(s, EVENTS_LATER_MAX);
 		if (--d->events_left == 0)
-			cut_power(s);
+			(s->o.c.one_restart ? restart_one : cut_power)(s);
 		return;
 	}
 	check_leases(s);

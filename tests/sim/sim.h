@@ -75,7 +75,8 @@ struct sim_request {
 	bool farm;	/* the first groups are the instances of one */
 	bool relations; /* of the first groups, among each other */
 	bool every_step;
-	bool one_shutdown; /* the same, and that node is shut down in order */
+	bool one_shutdown,
+		one_restart; /* the same, and that node is shut down in order; only its quorumd ends */
 	bool lost_disks;
 	bool one_death; /* a calm cluster with groups, in which one node loses power */
 	bool permits;	/* two voters and a tiebreaker, with groups; faults in bursts */

@@ -39,7 +39,7 @@ void suspension_draw(struct sim *s, uint32_t group)
 
 uint64_t suspension_stop_time(struct sim *s, const struct qd_resource_rule *rule, uint64_t usual_ns)
 {
-	if (qd_span_to_ms(rule->stop_timeout) < SLOW_STOP_MAX_S * 1000 || s->healed)
+	if (qd_span_to_ms(rule->stop_timeout) < SLOW_STOP_MAX_S * 1000 || (s->healed && !s->o.c.one_restart))
 		return usual_ns;
 	s->c.groups.slow_t = s->t + (uint64_t)rule->stop_timeout.ns; /* it may hang */
 	return sim_between(s, 1, sim_chance(s, 192) ? 8 : SLOW_STOP_MAX_S) * SIM_S;
