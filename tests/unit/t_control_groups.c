@@ -414,7 +414,24 @@ static void what_is_not_known(void)
 	}
 }
 
+static void warns_of_half_an_end(void)
+{
+	struct qd_table_group *web = (struct qd_table_group *)(void *)(table + 1) + SHOWN_WEB;
+	for (uint8_t ends = 0; ends <= 1; ends++) {
+		web->kept = 2;
+		web->kept_ends = ends;
+		fill();
+		json_t *status = parsed(qd_json_status(snapshot, g));
+		char *warnings = json_dumps(json_object_get(status, "warnings"), 0);
+		UNIT_EQUAL(strstr(warnings, "quorumctl maintenance off beta") != NULL, ends);
+		free(warnings);
+		json_decref(status);
+	}
+	web->kept = web->kept_ends = 0;
+}
+
 static const struct unit_test TESTS[] = {
+	{"status warns of a maintenance whose end has only begun", warns_of_half_an_end},
 	{"what may still run is neither offline nor out of maintenance", what_is_not_known},
 	{"a block is taken only when all in it may be used", whole_or_not},
 	{"time that passes is no news, everything else is", what_is_news},
