@@ -218,6 +218,7 @@
 	X(RESTART_GRACE, "G.18", "a view leaves somebody out the moment that a member restarts")             \
 	X(ADOPT_NO_WAIT, "G.18", "the last node sits out its join wait while the old lease ends")            \
 	X(ADOPT_STOPS, "G.18", "a stop that is under way keeps the other groups from being adopted")         \
+	X(ADOPT_ENDS, "G.18", "a slow or stuck leftover keeps its node from starting any group")             \
 	X(ADOPT_LAST, "G.18", "groups are adopted while others that were left still have to stop")           \
 	X(ADOPT_UNSETTLED, "G.18",                                                                           \
 	  "a start or stop that was under way when the runner died counts as stopped")                       \

@@ -45,10 +45,13 @@ bool qd_adoption_waits(const struct qd_groups *g)
 	return false;
 }
 
-bool qd_adoption_is_due(const struct qd_groups *g)
+bool qd_adoption_is_due(const struct qd_groups *g, struct qd_mono now)
 {
 	if (!g->right.adopting || !g->right.leased)
 		return false;
+	/* What is left by then is late or never had a lease. It keeps only its own group from starting. */
+	if (qd_mono_reached(now, g->old_lease_end) && QD_RULE(ADOPT_ENDS))
+		return true;
 	/* After a late stop the node is of use again before all that was left has ended: what it starts needs its leases. */
 	for (uint32_t i = 0; i < g->count && g->right.held; i++)
 		if (g->slots[i].mine && g->slots[i].turn != 0)

@@ -8,6 +8,8 @@ void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
 	struct qd_bans *b = &s->bans;
 	const uint32_t node = s->shown.node;
 	const enum qd_group_is is = (enum qd_group_is)s->shown.is;
+	if (node != 0 && s->shown.token < s->token)
+		return; /* a later decision has overtaken that word */
 	/* All have had their turn, also those that this node has not seen. */
 	if (qd_group_is_given_up((enum qd_group_why)s->shown.why))
 		*b = (struct qd_bans){0};

@@ -183,7 +183,8 @@ struct qd_groups {
 	uint64_t turn;	      /* of the last order to the runner */
 	bool looked;	      /* nothing of an earlier start runs: the runner has looked at every group */
 	uint64_t first_epoch; /* of the view that this node had installed when it began */
-	bool stepped;	      /* that is known */
+	struct qd_mono old_lease_end; /* W from then: no lease of an earlier start lasts longer */
+	bool stepped;		      /* that is known */
 	uint64_t newest; /* decision about any group that was taken: one that comes anew takes no older one */
 	struct qd_right right;	  /* as it was looked at last */
 	uint64_t led;		  /* epoch of everything in `lead`; 0: this node does not lead */

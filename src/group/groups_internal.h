@@ -70,8 +70,8 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Something needs the next lease of this start. */
 bool qd_adoption_waits(const struct qd_groups *g);
-/* It has one, and nothing else is left. */
-bool qd_adoption_is_due(const struct qd_groups *g);
+/* It has one, and nothing else is left that an old lease counts for. */
+bool qd_adoption_is_due(const struct qd_groups *g, struct qd_mono now);
 
 /* --- place.c: where a group goes */
 /* Where it may be, whatever those do that it is together with: also where it is, if it may stay. */

@@ -312,7 +312,7 @@ bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s
 	if ((s->harmless && !g->right.leased) || is_abandoned(g, s))
 		return false; /* with a lease its stop is waited for: a file system has its data to write */
 	/* One that is stuck keeps no other group from starting here. */
-	const bool leftover = s->is == QD_GROUP_IS_STUCK ? g->right.leaves : !g->looked;
+	const bool leftover = g->right.leaves || (s->is != QD_GROUP_IS_STUCK && !g->looked);
 	return s->mine || (qd_group_may_run(s->is) && (s->turn != 0 || leftover));
 }
 

@@ -24,6 +24,8 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 	struct qd_mono at = g->right.leads ? g->round_at : QD_NEVER;
 	if (g->plan_due != 0)
 		return QD_MONO_ZERO;
+	if (g->right.adopting && qd_mono_before(now, g->old_lease_end))
+		at = qd_mono_min(at, g->old_lease_end);
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
 		const bool heard = s->told || g->right.leader == 0 || g->right.leader == g->node_id;
@@ -46,6 +48,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	if (!g->stepped) {
 		g->stepped = true;
 		g->first_epoch = n->cluster.kept.installed.epoch;
+		g->old_lease_end = qd_mono_add(t.now, n->config.times.wait);
 		n->adopting = n->cluster.config.has_groups;
 	}
 	if (!n->cluster.config.has_groups) {
@@ -67,7 +70,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	qd_node_step(n, ev, out);
 	take_stop(out);
 	qd_right_get(n, &g->right);
-	const bool adopts = qd_adoption_is_due(g);
+	const bool adopts = qd_adoption_is_due(g, t.now);
 	if (adopts) {
 		g->looked = true;
 		qd_node_adopt(n);

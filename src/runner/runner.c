@@ -519,7 +519,7 @@ void qd_runner_lost(struct qd_runner *r, struct qd_mono now)
 	if (r->lost)
 		return;
 	r->lost = true;
-	if (r->adoptable && qd_works_are_wanted(&r->works))
+	if (r->adoptable && qd_works_await_adoption(&r->works))
 		return;
 	qd_works_end(&r->works, now);
 	if (may_run(r) || is_stopping(r))

@@ -335,6 +335,8 @@ static bool answer(struct qd_succession *s, struct qd_mono now)
 		stop_waiting(s, "the next quorum-runner adopts nothing", now);
 	else if (s->has_other && !qd_handover_shares_cgroup(s->peer))
 		stop_waiting(s, "the next quorumd was started in another cgroup", now);
+	else if (s->has_other && qd_works_are_blocked(&r->works, &s->other))
+		stop_waiting(s, "a group that the next quorumd does not take is stuck", now);
 	if (s->peer < 0 || !s->has_other || !qd_works_answer(&r->works, &s->other, &s->own, now))
 		return false;
 	qd_spare_end(&s->spare);
@@ -363,7 +365,7 @@ bool qd_succession_look(struct qd_succession *s, struct qd_mono now)
 	save(s, now);
 	if (r->works.ending && !r->works.alone && s->peer >= 0)
 		withdraw(s);
-	if (awaits_next(s) && (!r->adoptable || !qd_works_are_wanted(&r->works)))
+	if (awaits_next(s) && (!r->adoptable || !qd_works_await_adoption(&r->works)))
 		stop_waiting(s, NULL, now);
 	if (awaits_next(s) && !s->said_lost)
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups run on to the end of the lease, "

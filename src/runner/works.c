@@ -566,11 +566,12 @@ bool qd_works_run(const struct qd_works *w)
 	return armed_count(w) > 0;
 }
 
-bool qd_works_are_wanted(const struct qd_works *w)
+bool qd_works_await_adoption(const struct qd_works *w)
 {
 	for (uint32_t i = 0; i < w->count; i++) {
 		const struct qd_work *k = w->list[i];
-		if (k->ladder.wanted && !k->ladder.given_up && !k->adopted)
+		const bool stops = k->begun && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STOPPING;
+		if ((stops || (k->ladder.wanted && !k->ladder.given_up)) && !k->adopted)
 			return true;
 	}
 	return false;

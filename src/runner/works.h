@@ -95,8 +95,8 @@ void qd_works_told(struct qd_works *w, struct qd_mono now);
 /* Something that was started here may run. */
 bool qd_works_run(const struct qd_works *w);
 
-/* One of them runs, or is suspended, under a token, and nobody stops it. */
-bool qd_works_are_wanted(const struct qd_works *w);
+/* One of them runs or is suspended under a token, or is on its way down. */
+bool qd_works_await_adoption(const struct qd_works *w);
 
 /* After qd_works_end(): nothing more can be done. *good: all is proved to be offline. */
 bool qd_works_are_over(const struct qd_works *w, bool *good);

@@ -186,6 +186,18 @@ static uint64_t requested(const struct qd_work *k, const struct qd_record *reque
 	return same ? g->digest : 0;
 }
 
+bool qd_works_are_blocked(const struct qd_works *w, const struct qd_record *request)
+{
+	for (uint32_t i = 0; i < w->count; i++) {
+		const struct qd_work *k = w->list[i];
+		const bool stuck =
+			k->begun && !k->ladder.kept && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK;
+		if (stuck && (k->changes || requested(k, request) == 0))
+			return true;
+	}
+	return false;
+}
+
 /* It would not be taken over, but killed. */
 static bool is_in_between(const struct qd_work *k)
 {

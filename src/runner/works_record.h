@@ -13,6 +13,8 @@ void qd_works_restore(struct qd_works *w, const struct qd_record *record, struct
 
 /* What the runner of the next quorumd can take over: ids and digests. */
 void qd_works_request(const struct qd_works *w, struct qd_record *request);
+/* One that it cannot is stuck: there would never be an answer. */
+bool qd_works_are_blocked(const struct qd_works *w, const struct qd_record *request);
 /* Stop what it cannot. True: that is done, and `record`, which was up to date, has become the answer. */
 bool qd_works_answer(struct qd_works *w, const struct qd_record *request, struct qd_record *record,
 		     struct qd_mono now);

@@ -85,7 +85,8 @@ static bool has_token(const struct sim_work *work)
 bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		if (has_token(&m->works.list[i]))
+		if (has_token(&m->works.list[i]) ||
+		    qd_ladder_is(&m->works.list[i].ladder) == QD_GROUP_IS_STOPPING)
 			return true;
 	return false;
 }
@@ -102,6 +103,16 @@ static bool is_requested(const struct sim *s, struct sim_machine *m, uint32_t gr
 	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
 	return slot != NULL && slot->known && !works_is_kept(s, m, group) && !work->ladder.kept &&
 	       (has_token(work) || !work->ladder.wanted);
+}
+
+bool adoption_is_blocked(const struct sim *s, struct sim_machine *m)
+{
+	for (uint32_t i = 0; i < s->c.groups.count && m->process; i++) {
+		const struct qd_ladder *l = &m->works.list[i].ladder;
+		if (qd_ladder_is(l) == QD_GROUP_IS_STUCK && !l->kept && !is_requested(s, m, i))
+			return true;
+	}
+	return false;
 }
 
 /* What the next runner does not take is stopped first. */
@@ -155,7 +166,8 @@ void adoption_check_lease(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_work *work = &m->works.list[i];
 		if (work->inherited && work->armed && work->breaks != m->groups.right.breaks &&
-		    qd_ladder_is(&work->ladder) != QD_GROUP_IS_STUCK)
+		    qd_ladder_is(&work->ladder) != QD_GROUP_IS_STUCK &&
+		    host_local(s, m) < m->works.stopped_by)
 			sim_fail(s,
 				 "G19: node %u gives a new lease to group %" PRIu32
 				 ", which it has not adopted",

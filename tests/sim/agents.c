@@ -10,7 +10,7 @@ void agents_set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint3
 	if (p->runs == now_runs)
 		return;
 	p->runs = now_runs;
-	p->suspended = false;
+	p->suspended = p->remnant = false;
 	if (now_runs) {
 		if (part == 0)
 			m->works.list[group].fence = m->works.list[group].token;

@@ -218,6 +218,8 @@ static void step(struct sim *s, struct sim_machine *m, struct qd_event *ev)
 	host_note_traces(s, m);
 	if (s->o.c.on)
 		check_cluster_step(s, m, ev);
+	if (s->o.c.groups)
+		wanted_check_said(s, m);
 	uint32_t life = m->life;
 	for (uint32_t i = 0; i < s->out.count && life == m->life; i++)
 		act(s, m, &s->out.list[i]);

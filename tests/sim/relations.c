@@ -113,10 +113,16 @@ static bool runs_on(struct sim *s, const struct sim_machine *m, uint32_t group)
 	return works_run(s, m, group) && !check_clock_lied(s, m);
 }
 
+/* A node that is cut off may still start what the others have removed. */
+static bool meets(struct sim *s, const struct sim_machine *other, uint32_t related, uint32_t group)
+{
+	return runs_on(s, other, related) && texts_has_group(s, texts_applied(s, other), group);
+}
+
 static void check_together(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t mate)
 {
 	for (uint32_t i = 0; i < s->o.machines && !s->failed; i++)
-		if (i != m->index && runs_on(s, &s->machines[i], mate) && !check_clock_lied(s, m))
+		if (i != m->index && meets(s, &s->machines[i], mate, group) && !check_clock_lied(s, m))
 			sim_fail(s,
 				 "G13: group %" PRIu32 " starts on machine %" PRIu32 " while group %" PRIu32
 				 " is on machine %" PRIu32,
@@ -127,7 +133,7 @@ static void check_used(struct sim *s, const struct sim_machine *m, uint32_t grou
 {
 	for (uint32_t i = 0; i < s->o.machines && !s->failed; i++) {
 		const struct sim_machine *other = &s->machines[i];
-		if (runs_on(s, other, user) && !check_clock_lied(s, m))
+		if (meets(s, other, user, group) && !check_clock_lied(s, m))
 			sim_fail(s,
 				 "G12: group %" PRIu32 " starts on machine %" PRIu32 " while group %" PRIu32
 				 ", which runs after it, runs on machine %" PRIu32,
@@ -348,13 +354,49 @@ static void check_farm_end(struct sim *s, const struct sim_machine *leads, uint3
 			 qd_set_first(online & leads->groups.right.paused));
 }
 
+/* It may move in any hour, and make room by that. */
+static bool has_failback(const struct sim *s, uint32_t group)
+{
+	for (uint32_t i = 0; i < related_now(s); i++)
+		if ((kin_of(s, group) >> i & 1) != 0 && s->c.groups.failback[i] != 0)
+			return true;
+	return s->c.groups.failback[group] != 0;
+}
+
+/* One command ends it for all groups of that node, and waits for a stop that may be that of their copy there. */
+static bool maintenance_is_stuck(const struct sim *s, uint32_t node)
+{
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		for (uint32_t k = 0; k < s->o.machines && maintained_on(s, i) == node; k++)
+			if (suspension_is_stuck(s, &s->machines[k], i, false))
+				return true;
+	return false;
+}
+
+/* Every configured node shuts down beside a stuck group, which it does until a person helps. */
+static bool all_leave(const struct sim *s)
+{
+	for (uint32_t k = 0; k < s->o.machines; k++) {
+		const struct sim_machine *m = &s->machines[k];
+		bool stuck = false;
+		for (uint32_t i = 0; i < s->c.groups.count; i++)
+			stuck = stuck || suspension_is_stuck(s, m, i, false);
+		if (m->powered && qd_set_has(m->groups.right.nodes, m->node_id) &&
+		    !(stuck && m->groups.right.leaves))
+			return false;
+	}
+	return true;
+}
+
 /* G5 and G8. */
 void works_check_end(struct sim *s, uint64_t bound_ns)
 {
 	const struct sim_groups *c = &s->c.groups;
 	const struct sim_machine *m = leader(s);
 	if (m == NULL) {
-		sim_fail(s, "G5: %" PRIu64 " s after healing nobody leads", (s->t - s->o.heal_ns) / SIM_S);
+		if (!all_leave(s))
+			sim_fail(s, "G5: %" PRIu64 " s after healing nobody leads",
+				 (s->t - s->o.heal_ns) / SIM_S);
 		return;
 	}
 	const uint32_t count = c->count - (last_text(s)->lacks_last ? 1 : 0);
@@ -362,7 +404,8 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 	for (uint32_t i = 0; i < count && !s->failed; i++) {
 		const uint64_t since = c->online_t[i];
 		const uint64_t may = owners_here(s, m, i);
-		if (qd_set_has(who_stays(s, m), maintained_on(s, i)) && !is_stuck(s, i))
+		if (qd_set_has(who_stays(s, m), maintained_on(s, i)) &&
+		    !maintenance_is_stuck(s, maintained_on(s, i)))
 			sim_fail(s, "G10: group %" PRIu32 " stays in maintenance", i);
 		else if (is_excused(s, m, i) || due_since(s, i, bound_ns) > s->t ||
 			 (since == SIM_NEVER && (has_no_room(s, i, may) || has_no_base(s, i))))
@@ -370,7 +413,7 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 		else if (since != SIM_NEVER && c->drains && is_paused(s, &m->groups.right, c->machine[i]) &&
 			 !has_no_room(s, i, may))
 			sim_fail(s, "G8: group %" PRIu32 " is still on a node that is drained", i);
-		else if (since == SIM_NEVER || (since > due_since(s, i, bound_ns) && c->failback[i] == 0))
+		else if (since == SIM_NEVER || (since > due_since(s, i, bound_ns) && !has_failback(s, i)))
 			sim_fail(s,
 				 "G5: group %" PRIu32 " is not online for good %" PRIu64
 				 " s after healing: %s",

@@ -53,7 +53,8 @@ bool suspension_acts(const struct sim *s, const struct sim_machine *m, uint32_t 
 	if (s->room.rules[group][part].suspend_by != QD_SUSPEND_FENCE)
 		return p->runs && !p->suspended;
 	const struct qd_ladder *l = &m->works.list[group].ladder;
-	return p->runs && (p->busy == QD_DO_START || (l->wanted && !l->given_up && !l->suspended));
+	const bool rests = p->remnant && (l->kept || l->unconfirmed); /* a maintenance wakes nothing up */
+	return p->runs && (p->busy == QD_DO_START || (l->wanted && !l->given_up && !l->suspended && !rests));
 }
 
 /* Nothing ends it there, which docs/FAULTS.md says. */

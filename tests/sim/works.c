@@ -299,6 +299,7 @@ void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	work->told = QD_GROUP_IS_COUNT;
 	for (uint32_t k = 0; k < c->parts[group]; k++)
 		work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
+						   .remnant = work->parts[k].remnant || !work->ladder.wanted,
 						   .suspended = work->parts[k].suspended,
 						   .stuck = work->parts[k].stuck};
 	const struct qd_mono now = {host_local(s, m)};
@@ -331,7 +332,7 @@ static void relieve(struct sim *s, struct sim_machine *m)
 	struct sim_works *w = &m->works;
 	if (w->replaced_t != 0)
 		return;
-	if (w->awaits && !adoption_is_awaited(s, m)) {
+	if (w->awaits && (!adoption_is_awaited(s, m) || adoption_is_blocked(s, m))) {
 		w->awaits = false;
 		stop_all(s, m);
 	}
@@ -511,7 +512,6 @@ void works_step(struct sim *s, struct sim_machine *m, const struct qd_event *ev)
 	m->groups.hour = (uint32_t)(s->t / (30 * SIM_S) % 24);
 	qd_groups_step(&m->groups, &m->node, ev, &s->out);
 	s->c.groups.drained |= m->groups.drained & m->groups.right.paused;
-	wanted_check_said(s, m);
 }
 
 void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)

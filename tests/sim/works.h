@@ -35,6 +35,7 @@ struct sim_part {
 	bool innocent;	   /* the machine stalled when it began, and there were others to tell that by */
 	uint32_t changes;  /* of sim_blame then */
 	bool runs;
+	bool remnant;	/* of a group that an earlier runner was stopping */
 	bool suspended; /* frozen, or taken away; or it hangs in the kernel with SIGKILL pending */
 	bool stuck;	/* its process hangs in the kernel: only the machine's end ends it */
 };
@@ -187,7 +188,8 @@ void adoption_check_lease(struct sim *s, struct sim_machine *m); /* a later one 
 void adoption_trap(struct sim *s,
 		   struct sim_machine *m); /* a view is in its store, and it does not know that yet */
 bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m);
-void adoption_hand_over(struct sim *s, struct sim_machine *m); /* if that can be now */
+bool adoption_is_blocked(const struct sim *s, struct sim_machine *m); /* by a stuck group that is not taken */
+void adoption_hand_over(struct sim *s, struct sim_machine *m);	      /* if that can be now */
 
 /* --- works_table.c */
 void works_set_up(struct sim *s);

@@ -169,6 +169,20 @@ static void not_adopted_in_doubt(void)
 	vw_free(v);
 }
 
+static void leftovers_hold_up_for_w(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	report(n, WEB, QD_GROUP_IS_OFFLINE, 0);
+	report(n, OTHER, QD_GROUP_IS_STOPPING, 0);
+	UNIT_OK(groups.right.leased && !groups.right.held);
+	UNIT_EQUAL(qd_mono_sub(groups.old_lease_end, n->now).ns, n->config.times.wait.ns);
+	groups.old_lease_end = n->now;
+	report(n, OTHER, QD_GROUP_IS_STOPPING, 0);
+	UNIT_OK(groups.right.held);
+	vw_free(v);
+}
+
 static void a_new_start_gets_its_leases(void)
 {
 	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
@@ -185,6 +199,7 @@ static void a_new_start_gets_its_leases(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"what is left holds up the other groups until its lease is surely over", leftovers_hold_up_for_w},
 	{"what is started beside a leftover that is late gets its leases", a_new_start_gets_its_leases},
 	{"what is online stays so under the next runner", online_stays},
 	{"what was starting or stopping is stopped", unsettled_is_stopped},
