@@ -113,10 +113,10 @@ static bool runs_on(struct sim *s, const struct sim_machine *m, uint32_t group)
 	return works_run(s, m, group) && !check_clock_lied(s, m);
 }
 
-/* A node that is cut off may still start what the others have removed. */
+/* A node that is cut off may still start what the others have removed, or put into maintenance. */
 static bool meets(struct sim *s, const struct sim_machine *other, uint32_t related, uint32_t group)
 {
-	return runs_on(s, other, related) && texts_has_group(s, texts_applied(s, other), group);
+	return runs_on(s, other, related) && counts(s, other, group);
 }
 
 static void check_together(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t mate)
