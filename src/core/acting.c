@@ -59,6 +59,14 @@ static struct qd_mono stop_deadline(const struct qd_turn *t)
 	return qd_mono_before(t->now, l->stopped_by) ? l->stopped_by : qd_mono_add(t->now, window);
 }
 
+/* Another one leads, or this one goes: it stops in its own time, inside its right. */
+static bool stops_in_order(const struct qd_node *n)
+{
+	const struct qd_cluster *c = &n->cluster;
+	const bool lost = (c->state == QD_CLUSTER_MEMBER || c->handing) && !c->config.has_groups;
+	return lost || c->leaving || c->resigns || c->interrupted || n->retires;
+}
+
 static void must_stop(struct qd_turn *t)
 {
 	const struct qd_cluster *c = &t->node->cluster;
@@ -69,10 +77,8 @@ static void must_stop(struct qd_turn *t)
 		qd_group_stop(t, stop_deadline(t));
 		return;
 	}
-	/* Another one leads, or this one goes: it stops in its own time, inside its right. */
 	const bool active = g->state == QD_GROUP_STARTING || g->state == QD_GROUP_ONLINE;
-	const bool lost = (c->state == QD_CLUSTER_MEMBER || c->handing) && !c->config.has_groups;
-	if (active && (lost || c->leaving || c->resigns || c->interrupted || t->node->retires))
+	if (active && stops_in_order(t->node))
 		qd_group_stop(t, t->config->stop_limit.ns > 0 ? qd_mono_add(t->now, t->config->stop_limit)
 							      : QD_NEVER);
 }
@@ -94,8 +100,11 @@ static void carry_on(struct qd_turn *t)
 	const bool late = g->state == QD_GROUP_UNKNOWN && t->a->state != QD_ARB_RESET;
 	const bool hurries = g->state == QD_GROUP_STOPPING && !qd_mono_is_never(g->stopped_by) &&
 			     !(t->node->adopting && QD_RULE(ADOPT_DEADLINE));
+	/* A group that is stuck would keep it stopping for ever. */
+	const bool needless = g->state == QD_GROUP_STOPPING && !t->node->leftovers && !t->node->adopting &&
+			      !stops_in_order(t->node);
 	c->interrupted = c->interrupted && !late;
-	if (c->config.has_groups && (late || hurries) && qd_cluster_right_runs(c, t->now) &&
+	if (c->config.has_groups && (late || hurries || needless) && qd_cluster_right_runs(c, t->now) &&
 	    !c->interrupted && QD_RULE(LATE_STOP_RETURNS))
 		g->state = QD_GROUP_ONLINE;
 }

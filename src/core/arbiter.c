@@ -130,7 +130,9 @@ bool qd_arb_disk_is_free(const struct qd_turn *t)
 	if (!t->config->has_cluster)
 		return !t->config->has_group || qd_group_is_stopped(&t->node->group) ||
 		       !QD_RULE(RELEASE_AFTER_STOP);
-	const bool runs = !qd_group_is_stopped(&t->node->group);
+	/* Nobody waits any more for a group whose stop is late. It keeps the disk from no other node. */
+	const bool late = t->node->cluster.config.has_groups && t->node->group.state == QD_GROUP_UNKNOWN;
+	const bool runs = !qd_group_is_stopped(&t->node->group) && !late;
 	return qd_extra_disk_is_free(&t->node->cluster, t->now, t->times, runs);
 }
 

@@ -6,8 +6,10 @@
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)
 {
 	const uint64_t token = ev->u.group_is.token;
+	s->reported = true;
 	if (ev->u.group_is.epoch == 0 || s->turn != 0 || s->ordered)
 		return;
+	s->inherited = true;
 	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. */
 	const bool continues = ev->u.group_is.epoch == g->first_epoch || !QD_RULE(ADOPT_EPOCH);
 	/* Its stop becomes this quorumd's, by an order, and keeps its own time. */
@@ -45,12 +47,24 @@ bool qd_adoption_waits(const struct qd_groups *g)
 	return false;
 }
 
+/* The runner ends what an old lease counts for, also where the machine has slept through that one. */
+static bool old_lease_counts(const struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count; i++) {
+		const struct qd_group_slot *s = &g->slots[i];
+		const bool acts = qd_group_may_run(s->is) && !s->harmless && s->is != QD_GROUP_IS_STUCK;
+		if (!s->reported || (s->inherited && acts && !goes_on(g, s)))
+			return true;
+	}
+	return false;
+}
+
 bool qd_adoption_is_due(const struct qd_groups *g, struct qd_mono now)
 {
 	if (!g->right.adopting || !g->right.leased)
 		return false;
 	/* What is left by then is late or never had a lease. It keeps only its own group from starting. */
-	if (qd_mono_reached(now, g->old_lease_end) && QD_RULE(ADOPT_ENDS))
+	if (qd_mono_reached(now, g->old_lease_end) && !old_lease_counts(g) && QD_RULE(ADOPT_ENDS))
 		return true;
 	/* After a late stop the node is of use again before all that was left has ended: what it starts needs its leases. */
 	for (uint32_t i = 0; i < g->count && g->right.held; i++)

@@ -159,6 +159,8 @@ struct qd_group_slot {
 	uint64_t breaks;	    /* of the right, when it was named */
 	struct qd_mono halted_at;   /* while it was online, and it is not harmless yet; 0 */
 	struct qd_span stop_took;   /* from there until it was, the last time; for people */
+	bool reported;		    /* the runner has said how it is */
+	bool inherited;		    /* with a lease that an earlier quorumd has given */
 	bool covered;		    /* it has left it stopping, under a lease that nobody has seen end */
 	bool offered;		    /* an earlier quorumd has started it; for the log, which clears it */
 	struct qd_mono barred_until;

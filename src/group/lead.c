@@ -248,6 +248,8 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	if (!decide(t, s, 0))
 		return true;
 	l->motive = motive;
+	if (motive.kind == QD_MOTIVE_FAILBACK)
+		s->came = 0; /* once: its stop may change what it could go back beside */
 	if (motive.kind == QD_MOTIVE_TOGETHER)
 		qd_unit_leaves(t->g, s);
 	if (next == l->named_node)

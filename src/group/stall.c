@@ -14,20 +14,27 @@ static struct qd_mono earlier(struct qd_mono at, uint64_t by_ns)
 	return (struct qd_mono){at.ns > by_ns ? at.ns - by_ns : 0};
 }
 
+/* Where it stands, or the first free place; QD_STALL_WATCHED: neither. */
+static uint32_t place_of(const struct qd_stall *s, uint64_t who)
+{
+	uint32_t i = 0;
+	while (i < QD_STALL_WATCHED && s->unanswered[i].who != 0 && s->unanswered[i].who != who)
+		i++;
+	return i;
+}
+
 void qd_stall_begun(struct qd_stall *s, uint64_t who, struct qd_mono now)
 {
-	struct qd_stall_check *c = &s->unanswered[s->unanswered[0].who == 0 ? 0 : 1];
-	if (c->who == 0 && s->unanswered[0].who != who)
-		*c = (struct qd_stall_check){.who = who, .since = now};
+	const uint32_t i = place_of(s, who);
+	if (i < QD_STALL_WATCHED && s->unanswered[i].who == 0)
+		s->unanswered[i] = (struct qd_stall_check){.who = who, .since = now};
 }
 
 void qd_stall_drop(struct qd_stall *s, uint64_t who)
 {
-	const bool first = s->unanswered[0].who == who;
-	if (first)
-		s->unanswered[0] = s->unanswered[1];
-	if (first || s->unanswered[1].who == who)
-		s->unanswered[1].who = 0;
+	for (uint32_t i = place_of(s, who); i < QD_STALL_WATCHED; i++)
+		s->unanswered[i] =
+			i + 1 < QD_STALL_WATCHED ? s->unanswered[i + 1] : (struct qd_stall_check){0};
 }
 
 static void answered(struct qd_stall *s, uint64_t who, struct qd_mono begun, struct qd_mono now)

@@ -9,6 +9,7 @@
 enum {
 	QD_STALL_REPEATS = 3, /* of one check in a row; services may hang together, too */
 	QD_STALL_OTHERS = 2,  /* other resources that are checked early when a check is slow */
+	QD_STALL_WATCHED = 8, /* two tell a stall; the others stand in for those that end without an answer */
 };
 
 struct qd_stall_check {
@@ -17,8 +18,8 @@ struct qd_stall_check {
 };
 
 struct qd_stall {
-	struct qd_stall_check unanswered[2]; /* the oldest ones that no answer has overtaken */
-	struct qd_mono from, until;	     /* the last stall that is over */
+	struct qd_stall_check unanswered[QD_STALL_WATCHED]; /* the oldest ones that no answer has overtaken */
+	struct qd_mono from, until;			    /* the last stall that is over */
 };
 
 static inline uint64_t qd_stall_who(uint32_t group, uint32_t resource)

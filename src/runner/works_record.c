@@ -115,7 +115,9 @@ static void restore_ladder(struct qd_work *k, const struct qd_record_group *g, s
 	k->adopted = g->adopted;
 	k->epoch = g->epoch;
 	told->is = qd_ladder_is(&k->ladder);
-	const bool goes_on = k->ladder.wanted || told->is == QD_GROUP_IS_STOPPING;
+	const bool stops =
+		told->is == QD_GROUP_IS_STOPPING && (g->armed || qd_ladder_is_harmless(&k->ladder));
+	const bool goes_on = k->ladder.wanted || stops;
 	if (goes_on && g->turn == 0 && !g->adopted) { /* an earlier quorumd has started it */
 		told->token = g->token;
 		told->epoch = g->epoch;

@@ -152,7 +152,8 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m)
 		}
 		work->turn = 0;
 		work->inherited = true;
-		const bool stops = qd_ladder_is(&work->ladder) == QD_GROUP_IS_STOPPING;
+		const bool stops = qd_ladder_is(&work->ladder) == QD_GROUP_IS_STOPPING &&
+				   (work->armed || qd_ladder_is_harmless(&work->ladder));
 		work->offered = work->ladder.wanted || stops ? work->epoch : 0;
 		/* Its lease was not of the last view: it cannot go on. */
 		work->breaks = work->offered == m->config.cluster.kept.installed.epoch ? 0 : UINT64_MAX;
@@ -166,8 +167,7 @@ void adoption_check_lease(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_work *work = &m->works.list[i];
 		if (work->inherited && work->armed && work->breaks != m->groups.right.breaks &&
-		    qd_ladder_is(&work->ladder) != QD_GROUP_IS_STUCK &&
-		    host_local(s, m) < m->works.stopped_by)
+		    qd_ladder_is(&work->ladder) != QD_GROUP_IS_STUCK)
 			sim_fail(s,
 				 "G19: node %u gives a new lease to group %" PRIu32
 				 ", which it has not adopted",

@@ -76,6 +76,11 @@ void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const stru
 			now + suspension_stop_time(s, &s->room.rules[group][ask->resource], p->done_at - now);
 	if (ask->what == QD_DO_STOP && p->stuck)
 		p->done_at = SIM_NEVER;
+	/* The runner of a later quorumd gives it its whole time again. */
+	const uint64_t late_t = s->t + (uint64_t)s->room.rules[group][ask->resource].stop_timeout.ns;
+	if (ask->what == QD_DO_STOP && p->stuck &&
+	    !m->works.list[group].ladder.resources[ask->resource].killed && late_t > s->c.groups.slow_t)
+		s->c.groups.slow_t = late_t;
 	if (ask->what == QD_DO_STOP || ask->what == QD_DO_RESUME) /* what is frozen cannot stop in order */
 		wake(s, m, group, ask->resource);
 	if (ask->what == QD_DO_SUSPEND) {

@@ -30,7 +30,8 @@ static bool has_company(const struct sim *s, const struct sim_machine *m, const 
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const struct qd_ladder *l = &m->works.list[i].ladder;
-		for (uint32_t k = 0; k < l->count && !l->kept && !l->suspended; k++)
+		const bool silent = data_paths_has_disk(s, i) && s->t < m->works.paths.silent_until_t;
+		for (uint32_t k = 0; k < l->count && !l->kept && !l->suspended && !silent; k++)
 			if (&l->resources[k] != self && l->resources[k].state == QD_RESOURCE_ONLINE &&
 			    l->resources[k].repeats == 0)
 				return true;

@@ -201,6 +201,8 @@ static void check_age(struct sim *s, struct sim_machine *striker, uint64_t since
 {
 	uint64_t age = s->t - since_t;
 	uint64_t least = (uint64_t)striker->node.config.times.challenge.ns;
+	if (striker->struck_by_ns != 0 && striker->struck_by_ns < least)
+		least = striker->struck_by_ns; /* it may land after the times have become longer */
 	if (age + age / 250 >= least || check_clock_lied(s, striker))
 		return;
 	const struct qd_owner_record *newest = sim_disk_peek_record(&s->disk, 1);

@@ -87,6 +87,8 @@ bool cluster_act(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		return true;
 	case QD_ACTION_RUN:
 	case QD_ACTION_HALT:
+		if (a->kind == QD_ACTION_HALT && !a->u.run.pause) /* the runner may hear of it much later */
+			suspension_check_halt(s, m, works_group_of(s, a->u.run.group));
 		works_order(s, m, a);
 		return true;
 	case QD_ACTION_LEASE:

@@ -194,6 +194,8 @@ void host_note_traces(struct sim *s, const struct sim_machine *m)
 		if (t->code == QD_TRACE_CLUSTER && t->a < QD_CLUSTER_STATE_COUNT &&
 		    t->b < QD_CLUSTER_STATE_COUNT)
 			s->cover->states[t->a][t->b]++;
+		if (t->code == QD_TRACE_STRIKE)
+			s->machines[m->index].struck_by_ns = (uint64_t)m->node.config.times.challenge.ns;
 		if (t->code == QD_TRACE_TAKE_CHANGED && s->healed)
 			s->facts.heal_retries++;
 		sim_log_add(s, SIM_LOG_TRACE, m->index, (uint32_t)t->code, t->a, t->b, t->c);

@@ -184,7 +184,8 @@ static const struct sim_machine *leader(const struct sim *s)
 	/* Until its first round in a new view it goes on by the right of the one before. */
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *m = &s->machines[i];
-		if (m->process && m->groups.right.held && m->groups.right.leader == m->node_id)
+		const bool proposes = qd_epoch_node(m->node.cluster.want.promised) == m->node_id;
+		if (m->process && m->groups.right.held && proposes)
 			return m;
 	}
 	return NULL;

@@ -228,9 +228,9 @@ struct sim_machine {
 	bool has_owned;
 	bool mine; /* announced ownership to its clients */
 	uint64_t mine_epoch;
-	uint64_t struck_t;    /* for the traps */
-	uint64_t struck_at_t; /* its last strike at another node */
-	uint32_t left_count;  /* other keys of the node it struck last */
+	uint64_t struck_t;		    /* for the traps */
+	uint64_t struck_at_t, struck_by_ns; /* its last strike at another node; C as it sent one last */
+	uint32_t left_count;		    /* other keys of the node it struck last */
 	uint64_t left[SIM_LEFT_MAX];
 	uint64_t left_incarnation; /* of its own, when it struck */
 	uint64_t timer_late_until;

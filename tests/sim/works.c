@@ -386,7 +386,7 @@ void works_replan(struct sim *s, struct sim_machine *m)
 		plan(s, m);
 }
 
-static uint32_t group_of(const struct sim *s, uint32_t id)
+uint32_t works_group_of(const struct sim *s, uint32_t id)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
 		if (s->c.groups.ids[i] == id)
@@ -398,11 +398,11 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 {
 	struct sim_works *w = &m->works;
 	if (w->alone && a->kind != QD_ACTION_LEASE)
-		w->list[group_of(s, a->u.run.group)].held = *a;
+		w->list[works_group_of(s, a->u.run.group)].held = *a;
 	if (w->alone || !w->on)
 		return; /* the one before is still stopping */
 	if (w->replaced_t != 0) {
-		adoption_queue(w, a->kind == QD_ACTION_LEASE ? 0 : group_of(s, a->u.run.group), a);
+		adoption_queue(w, a->kind == QD_ACTION_LEASE ? 0 : works_group_of(s, a->u.run.group), a);
 		return;
 	}
 	mind_lease(s, m);
@@ -415,7 +415,7 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		plan(s, m);
 		return;
 	}
-	const uint32_t group = group_of(s, a->u.run.group);
+	const uint32_t group = works_group_of(s, a->u.run.group);
 	struct sim_work *work = &w->list[group];
 	const struct qd_mono now = {host_local(s, m)};
 	work->turn = a->u.run.turn;
@@ -448,7 +448,6 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 			qd_ladder_start(&work->ladder, now);
 	} else {
 		moves_check_stop(s, m, group);
-		suspension_check_halt(s, m, group);
 		work->harmless_by = 0;
 		(a->u.run.evict ? qd_ladder_evict : qd_ladder_stop)(&work->ladder, now);
 	}

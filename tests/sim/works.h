@@ -176,6 +176,7 @@ struct sim_machine;
 void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text *old);
 void works_settle(struct sim *s, struct sim_machine *m, uint32_t group);
 void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group);
+uint32_t works_group_of(const struct sim *s, uint32_t id);
 bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- adoption.c: groups that outlive their runner or their quorumd */
