@@ -262,11 +262,12 @@ static uint32_t healthy_extras(const struct qd_cluster *c)
 	       (witness ? QD_EXTRA_WITNESS : 0u);
 }
 
-/* The old votes' majority is here, too, without which no change is ever done. A member that has just started again is not,
+/* The majorities of the old and of the new votes are here, without which no change is ever done. A member that has just started again is not,
  * nor one that is not heard: a change that waits for it would need this leader for good, even where enough others come back. */
-static bool can_be_done(const struct qd_cluster *c)
+static bool can_be_done(const struct qd_cluster *c, const struct qd_votes *next)
 {
-	return qd_head_quorate(&c->kept.head, who_votes(c) & c->hears, qd_extra_held(c)) ||
+	return (qd_head_quorate(&c->kept.head, who_votes(c) & c->hears, qd_extra_held(c)) &&
+		qd_votes_quorate(next, who_stays(c) & c->hears, qd_extra_held(c))) ||
 	       !QD_RULE(DOOMED_CHANGE);
 }
 
@@ -291,7 +292,8 @@ static void dynamic_think(struct qd_cluster_turn *t)
 	c->lead.stable_since = t->now; /* looked at; again after another T */
 	c->lead.leaving_look = qd_mono_add(t->now, qd_span_ms(QD_LEAVING_LOOK_MS));
 	if (qd_votes_equal(&next, &c->kept.head.votes) ||
-	    !qd_votes_quorate(&next, who_stays(c), qd_extra_held(c)) || !can_be_done(c) || has_unwritable(c))
+	    !qd_votes_quorate(&next, who_stays(c), qd_extra_held(c)) || !can_be_done(c, &next) ||
+	    has_unwritable(c))
 		return;
 	qd_change_begin(t, &next, NULL);
 }

@@ -169,7 +169,25 @@ static void the_leader_dies_meanwhile(void)
 	vw_free(w);
 }
 
+static void no_vote_for_the_dead(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_NODE_MAJORITY, true);
+	vw_run(w, 30000);
+	const uint32_t voter = qd_votes_of(&w->node[1].core.cluster.kept.head.votes, 1) != 0 ? 1 : 2;
+	if (vw_leader(w) != voter)
+		vw_event(w, 3 - voter, &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = voter});
+	vw_run(w, 30000);
+	vw_kill(w, 3 - voter);
+	vw_shut_down(w, voter);
+	vw_run(w, 30000);
+	vw_start(w, voter);
+	vw_run(w, 30000);
+	UNIT_EQUAL(vw_leader(w), voter);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a leader that leaves gives its vote to no node that it does not hear", no_vote_for_the_dead},
 	{"a reboot of any node disturbs no group of another one, in every model", reboots_disturb_nobody},
 	{"nor does a hand-over of leadership", a_handover_disturbs_nobody},
 	{"a disk that was released for an heir that dies is waited for by the others", the_heir_dies},
