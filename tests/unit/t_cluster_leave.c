@@ -178,6 +178,9 @@ static void no_vote_for_the_dead(void)
 		vw_event(w, 3 - voter, &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = voter});
 	vw_run(w, 30000);
 	vw_kill(w, 3 - voter);
+	/* No view without the dead node is made, as while the sets of others do not agree. */
+	w->node[voter].core.cluster.back_until = qd_mono_add(w->now, qd_span_ms(30000));
+	vw_run(w, 7000);
 	vw_shut_down(w, voter);
 	vw_run(w, 30000);
 	vw_start(w, voter);
