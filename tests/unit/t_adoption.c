@@ -51,6 +51,7 @@ static void unsettled_is_stopped(void)
 	replace_runner();
 	UNIT_TEXT(w.log, "stop0 stop2");
 	all_obey();
+	pass(1);
 	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
@@ -198,7 +199,37 @@ static void a_new_start_gets_its_leases(void)
 	vw_free(v);
 }
 
+static void a_stop_without_reason_ends(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	report(n, WEB, QD_GROUP_IS_OFFLINE, 0);
+	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
+	groups.slots[0].is = QD_GROUP_IS_STUCK;
+	groups.slots[0].turn = 1;
+	n->group.state = QD_GROUP_STOPPING;
+	n->rests_until = QD_MONO_ZERO;
+	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
+	UNIT_OK(groups.right.held);
+	vw_free(v);
+}
+
+static void nothing_starts_before_the_lease_is_seen(void)
+{
+	begin_online();
+	qd_ladder_ended(&w.ladder, SERVICE, w.now);
+	take();
+	all_obey();
+	replace_runner();
+	UNIT_EQUAL(w.at[SERVICE], QD_DO_NONE);
+	all_obey();
+	pass(1);
+	UNIT_OK(w.runs[SERVICE]);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a stuck group keeps no node stopping that has no reason to", a_stop_without_reason_ends},
+	{"a runner that takes over starts nothing in that step", nothing_starts_before_the_lease_is_seen},
 	{"what is left holds up the other groups until its lease is surely over", leftovers_hold_up_for_w},
 	{"what is started beside a leftover that is late gets its leases", a_new_start_gets_its_leases},
 	{"what is online stays so under the next runner", online_stays},

@@ -303,7 +303,34 @@ static void any_relations_come_to_rest(void)
 	}
 }
 
+static void a_late_plan_lifts_no_ban(void)
+{
+	struct qd_group_slot s = {.token = 3, .shown = {.token = 1, .node = A, .is = QD_GROUP_IS_STARTING}};
+	qd_ban_track(&s, w.now);
+	qd_ban_ended(&s);
+	UNIT_EQUAL(s.bans.stale, 0);
+}
+
+/* The node that it prefers will not have it once it has stopped. */
+static void a_failback_is_tried_once(void)
+{
+	describe(1);
+	w.table.groups[0].failback = QD_ALL_HOURS;
+	configure(qd_set_of(B));
+	UNIT_EQUAL(node_of(0), B);
+	view(up_to(B));
+	for (uint32_t i = 0; i < ROUNDS && w.at[B][0].mine; i++)
+		(void)one_round();
+	UNIT_OK(!w.at[B][0].mine);
+	w.g.slots[0].owners = qd_set_of(B);
+	UNIT_EQUAL(node_of(0), B);
+	w.g.slots[0].owners = up_to(B);
+	UNIT_EQUAL(node_of(0), B);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a plan that was overtaken lifts no ban", a_late_plan_lifts_no_ban},
+	{"a failback that ends where it began is not repeated", a_failback_is_tried_once},
 	{"when no other node is left, one that gave the group up is tried", a_banned_node_is_the_last_resort},
 	{"a banned node is tried once", it_is_tried_once},
 	{"what has just failed everywhere stays down", what_has_just_failed_everywhere_stays_down},

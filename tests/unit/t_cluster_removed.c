@@ -92,7 +92,21 @@ static void replaced_boots_first(void)
 	boots_first(QD_MODEL_NODE_AND_DISK, 5, 3);
 }
 
+static void removed_with_a_late_stop(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_DISK_ONLY, true);
+	struct qd_node *n = &w->node[1].core;
+	UNIT_EQUAL(vw_leader(w), 1);
+	configure(w, 2);
+	UNIT_OK(vw_until(w, change_is_done, 1000));
+	vw_cut(w, 1, 2, true);
+	n->group.state = QD_GROUP_UNKNOWN;
+	qd_lease_end(&n->cluster.right);
+	others_lead_soon(w, 1);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a removed holder whose stop is late gives the disk up", removed_with_a_late_stop},
 	{"a removed leader releases the disk when a member restarts at that moment",
 	 removed_and_a_member_restarts},
 	{"and when a node that is configured does not hear it", removed_and_unheard_by_one},
