@@ -131,9 +131,11 @@ bool qd_arb_disk_is_free(const struct qd_turn *t)
 		return !t->config->has_group || qd_group_is_stopped(&t->node->group) ||
 		       !QD_RULE(RELEASE_AFTER_STOP);
 	/* Nobody waits any more for a group whose stop is late. It keeps the disk from no other node. */
-	const bool late = t->node->cluster.config.has_groups && t->node->group.state == QD_GROUP_UNKNOWN;
+	const struct qd_cluster *c = &t->node->cluster;
+	const bool late = c->config.has_groups && t->node->group.state == QD_GROUP_UNKNOWN &&
+			  qd_mono_reached(t->now, c->until[c->config.node_id - 1]);
 	const bool runs = !qd_group_is_stopped(&t->node->group) && !late;
-	return qd_extra_disk_is_free(&t->node->cluster, t->now, t->times, runs);
+	return qd_extra_disk_is_free(c, t->now, t->times, runs);
 }
 
 void qd_arb_reply(struct qd_turn *t, enum qd_reply reply)

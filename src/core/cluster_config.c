@@ -262,8 +262,8 @@ static uint32_t healthy_extras(const struct qd_cluster *c)
 	       (witness ? QD_EXTRA_WITNESS : 0u);
 }
 
-/* The majorities of the old and of the new votes are here, without which no change is ever done. A member that has just started again is not,
- * nor one that is not heard: a change that waits for it would need this leader for good, even where enough others come back. */
+/* The majorities of the old and of the new votes are here, without which no change is ever done. A member that has just
+ * started again is not, nor one that is not heard: a change that waits for it would need it, or this leader, for good. */
 static bool can_be_done(const struct qd_cluster *c, const struct qd_votes *next)
 {
 	return (qd_head_quorate(&c->kept.head, who_votes(c) & c->hears, qd_extra_held(c)) &&

@@ -52,7 +52,7 @@ static bool old_lease_counts(const struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
-		const bool acts = qd_group_may_run(s->is) && !s->harmless && s->is != QD_GROUP_IS_STUCK;
+		const bool acts = qd_here_is_running(g, s) && !s->harmless && s->is != QD_GROUP_IS_STUCK;
 		if (!s->reported || (s->inherited && acts && !goes_on(g, s)))
 			return true;
 	}

@@ -19,7 +19,7 @@ void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
 		b->online = false;
 	if (node == 0)
 		return;
-	if (qd_group_is_active(is))
+	if (qd_group_is_active(is) && s->shown.why != QD_WHY_KEPT) /* that may be only a look at it */
 		b->last = node;
 	if (is == QD_GROUP_IS_ONLINE && !b->online) {
 		b->online = true;

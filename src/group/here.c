@@ -309,7 +309,7 @@ bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s
 {
 	/* Others know it by the configuration. But an earlier runner may be stopping it, under an old lease. */
 	if (qd_here_keeps(g, s))
-		return !g->looked && s->is == QD_GROUP_IS_STOPPING;
+		return !g->looked && s->is == QD_GROUP_IS_STOPPING && (!s->reported || s->kept_ends);
 	if ((s->harmless && !g->right.leased) || is_abandoned(g, s))
 		return false; /* with a lease its stop is waited for: a file system has its data to write */
 	/* One that is stuck keeps no other group from starting here. */

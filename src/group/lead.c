@@ -294,9 +294,10 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 		return QD_WHY_UNSAID;
 	if (qd_relate_is_left_alone(t->g, s)) {
 		/* Its number is known to nobody any more: it gets another one, and runs on. That is a start where
-		 * it turns out not to run, and so it waits for who is outside like any other. */
+		 * it turns out not to run, and so it waits for who is outside like any other. One that
+		 * stops there gets none. */
 		const bool outside = !qd_mono_reached(t->now, t->g->right.free_at) && QD_RULE(GROUP_LOOKED);
-		if (l->node == 0 && qd_set_has(t->g->right.members, s->kept) && !outside)
+		if (l->node == 0 && qd_set_has(t->g->right.members & ~l->barred, s->kept) && !outside)
 			(void)decide(t, s, s->kept);
 		return QD_WHY_KEPT;
 	}

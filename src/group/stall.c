@@ -42,7 +42,9 @@ static void answered(struct qd_stall *s, uint64_t who, struct qd_mono begun, str
 	/* One that was killed may be reaped only after those that have outlasted the stall. */
 	const struct qd_mono from = s->unanswered[1].since;
 	if (s->unanswered[1].who != 0 && qd_mono_reached(now, qd_mono_add(from, qd_span_ms(LEAST_MS)))) {
-		s->from = from;
+		/* The answers to one stall come one after the other; the first has seen most of it. */
+		const bool same = qd_mono_before(now, qd_mono_add(s->until, qd_span_ms(LEAST_MS)));
+		s->from = same ? qd_mono_min(s->from, from) : from;
 		s->until = now;
 	}
 	qd_stall_drop(s, who);
