@@ -416,8 +416,7 @@ static const char *propose(struct ex_world *w, const struct ex_limits *l, struct
 	if (!n->c.handing) /* to another one, which it asks to propose */
 		n->c.heir = a.a;
 	n->c.lead.resend_at = QD_MONO_ZERO;
-	n->c.back_until = QD_MONO_ZERO;
-	n->c.continuity.grace_end = QD_MONO_ZERO;
+	n->c.back_until = n->c.continuity.grace_end = QD_MONO_ZERO;
 	n->c.short_until = QD_MONO_ZERO;
 	n->c.due_since = QD_NEVER;
 	struct qd_cluster_turn t = begin(w, l, n, set, true);

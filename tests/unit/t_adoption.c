@@ -227,7 +227,18 @@ static void nothing_starts_before_the_lease_is_seen(void)
 	UNIT_OK(w.runs[SERVICE]);
 }
 
+static void leftovers_keep_their_deadline(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	n->group.stopped_by = qd_mono_add(n->now, qd_span_ms(2000));
+	report(n, WEB, QD_GROUP_IS_STOPPING, n->cluster.kept.installed.epoch - 1);
+	UNIT_OK(groups.right.leased && !groups.right.held);
+	vw_free(v);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a new right gives a leftover no more time", leftovers_keep_their_deadline},
 	{"a stuck group keeps no node stopping that has no reason to", a_stop_without_reason_ends},
 	{"a runner that takes over starts nothing in that step", nothing_starts_before_the_lease_is_seen},
 	{"what is left holds up the other groups until its lease is surely over", leftovers_hold_up_for_w},
