@@ -20,7 +20,8 @@ strike() {
     paused) guest_pause "$2" && excuse "$2" ;;
     links) link_cut "$2" 0 && link_cut "$2" 1 ;;
     quorumd) guest_exec "$2" "pkill -KILL -x quorumd" ;;
-    runner) guest_exec "$2" "pkill -STOP -x quorum-runner; pkill -KILL -x quorum-spare; pkill -KILL -x quorum-runner" ;;
+    # With its spare, which would take its place; stopped first, so that neither sees the other end.
+    runner) guest_exec "$2" "set -- \$(pgrep -x 'quorum-spare|quorum-runner'); kill -STOP \$@; kill -KILL \$@" ;;
     both) guest_exec "$2" "pkill -KILL -x 'quorumd|quorum-runner'" ;;
   esac >/dev/null 2>&1
 }
