@@ -5,7 +5,7 @@
 # the files with a main() become programs and the others an archive that tests and sister programs link:
 #   src/base src/codec src/core src/group   pure code
 #   src/drv                       the drivers
-#   src/daemon src/runner src/agent src/address src/check src/disk src/path src/hold src/spare src/api tools/quorumctl witness   a program each
+#   src/daemon src/runner src/agent src/address src/filesystem src/check src/disk src/path src/hold src/spare src/api tools/quorumctl witness   a program each
 #   src/console                   the console's page, which src/api/page.c puts into quorum-api as it is
 #   src/libquorumd                the client library
 #   agents                        OCF resource agents; build/ocf is an OCF_ROOT with them and those of this machine
@@ -131,7 +131,7 @@ DEFS_SHELL := -D_GNU_SOURCE= -DQD_VERSION='"$(VERSION)"' -DQD_SYSCONFDIR='"/etc/
 
 # pkg-config is asked once, and only when something is about to be compiled: on a bare machine it is
 # installed by `deps` first.
-PKGS := libiscsi libsodium libsystemd yaml-0.1 expat jansson libmicrohttpd libcurl libmnl
+PKGS := libiscsi libsodium libsystemd yaml-0.1 expat jansson libmicrohttpd libcurl libmnl mount
 PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell pkg-config --cflags $(PKGS)))$(PKG_CFLAGS)
 # The cross compiler reads this machine's headers of the libraries, but after those of its own C library.
 pkg_cflags = $(if $(filter arm64,$1),$(patsubst -I%,-idirafter %,$(PKG_CFLAGS)),$(PKG_CFLAGS))
@@ -146,6 +146,7 @@ LIBS_daemon := -lsystemd -lsodium
 LIBS_runner := -lsystemd
 LIBS_agent := -lsystemd
 LIBS_address := -lmnl
+LIBS_filesystem := -lmount -lblkid -lsystemd
 LIBS_disk := -lsgutils2 -lblkid -laio
 LIBS_api := -lmicrohttpd -ljansson -lsystemd -lsodium
 LIBS_libquorumd := -ljansson
@@ -160,7 +161,7 @@ MAINS := $(shell grep -lE '^int (main|LLVMFuzzerTestOneInput)\b' /dev/null \
 	src/*/*.c tools/*/*.c tests/*/*.c witness/*.c 2>/dev/null)
 mains = $(filter $1/%,$(MAINS))
 helpers = $(filter-out $(MAINS),$(wildcard $1/*.c))
-ARCHIVES := base codec core group drv ocf conf control store daemon runner agent address check disk api libquorumd quorumctl witness sim conform
+ARCHIVES := base codec core group drv ocf conf control store daemon runner agent address filesystem check disk api libquorumd quorumctl witness sim conform
 DIR_base := src/base
 DIR_codec := src/codec
 DIR_core := src/core
@@ -174,6 +175,7 @@ DIR_daemon := src/daemon
 DIR_runner := src/runner
 DIR_agent := src/agent
 DIR_address := src/address
+DIR_filesystem := src/filesystem
 DIR_check := src/check
 DIR_disk := src/disk
 DIR_api := src/api
@@ -193,11 +195,12 @@ SIM := $(if $(call mains,tests/sim),sim)
 
 # name:folder of the programs, and those of them that are there
 PROGRAM_DIRS := quorumd:src/daemon quorum-runner:src/runner quorum-agent:src/agent quorum-check:src/check quorum-disk:src/disk \
-	quorum-address:src/address quorum-path:src/path quorum-hold:src/hold quorum-spare:src/spare quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
+	quorum-address:src/address quorum-filesystem:src/filesystem \
+	quorum-path:src/path quorum-hold:src/hold quorum-spare:src/spare quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
 PROGRAMS := $(foreach p,$(PROGRAM_DIRS),$(if $(call mains,$(lastword $(subst :, ,$p))),$(firstword $(subst :, ,$p))))
 AGENTS := $(notdir $(wildcard agents/*))
 # ocf:quorumd:NAME is the program quorum-NAME.
-C_AGENTS := address disk
+C_AGENTS := address disk filesystem
 SO := $(if $(filter libquorumd,$(ARCHIVE_NAMES)),libquorumd.so.0)
 # tests/conform/tgt.c -> conform-tgt
 extra_name = $(subst -main,,$(notdir $(patsubst %/,%,$(dir $1)))-$(basename $(notdir $1)))
@@ -399,7 +402,7 @@ EXPLORED := $(filter-out %/cluster_status.c,$(wildcard src/core/cluster*.c)) $(a
 archives = $(foreach a,$(filter $2,$(ARCHIVE_NAMES)),$B/$1/lib/$a.a)
 # Everything links what its folder includes, and what that includes in turn: work in progress
 # in one place does not stop the tests of another.
-USES := $(shell grep -oE '^\#include "(base|codec|core|group|drv|ocf|conf|control|store|daemon|quorumd|runner|address|disk|api|libquorumd|tools/quorumctl|witness|tests/sim|sim|conform)/[a-z_]+' \
+USES := $(shell grep -oE '^\#include "(base|codec|core|group|drv|ocf|conf|control|store|daemon|quorumd|runner|address|filesystem|disk|api|libquorumd|tools/quorumctl|witness|tests/sim|sim|conform)/[a-z_]+' \
 	/dev/null src/*/*.[ch] tools/*/*.[ch] tests/*/*.[ch] witness/*.[ch] 2>/dev/null | \
 	sed 's|\#include "||; s|quorumd/quorumd$$|libquorumd/|; /quorumd\/errors$$/d; s|/[a-z_]*$$||; s|:tools/|:|; s|:tests/|:|' | sort -u)
 used = $(sort $(foreach f,$1,$(patsubst $f:%,%,$(filter $f:%,$(USES)))))

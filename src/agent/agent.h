@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorum-agent: a short-lived helper that quorum-runner and OCF agents start for one action of one resource, where more than an
+/* quorum-agent: a short-lived helper that quorum-runner starts for one action of one resource, where more than an
  * executable is needed for it. It may block: whoever started it ends it. */
 #ifndef QD_AGENT_AGENT_H
 #define QD_AGENT_AGENT_H
@@ -15,9 +15,6 @@ enum qd_helper_status {
 
 /* systemd start|stop|kill|monitor UNIT: over the system bus. With fewer processes than at_least it has failed. */
 enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, uint32_t at_least);
-
-/* flush DEVICE: all that was written is on it, and nobody on this machine has it mounted or uses it otherwise. */
-enum qd_helper_status qd_helper_flush(const char *device);
 
 /* drop_in.c. 1: it is new, and systemd has to read it; 0: it was there; or a negative errno. */
 int qd_helper_drop_in(const char *unit);

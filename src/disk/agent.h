@@ -5,19 +5,9 @@
 
 #include "disk/find.h"
 #include "disk/take.h"
+#include "ocf/action.h"
 
 enum { QD_DISKS_MAX = 16 }; /* of one resource */
-
-/* Exit statuses (OCF resource agent API 1.1). */
-enum qd_ocf_status {
-	QD_OCF_SUCCESS = 0,
-	QD_OCF_GENERIC = 1,
-	QD_OCF_ARGS = 2,
-	QD_OCF_UNIMPLEMENTED = 3,
-	QD_OCF_INSTALLED = 5,
-	QD_OCF_CONFIGURED = 6,
-	QD_OCF_NOT_RUNNING = 7,
-};
 
 struct qd_disks {
 	uint32_t count;

@@ -1,21 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An OCF resource agent, called as its standard (OCF resource agent API 1.1) says. */
+#include "ocf/action.h"
 #include "ocf/meta.h"
 #include "runner/agent.h"
 
 #include <inttypes.h>
 #include <string.h>
-
-/* Its exit statuses. */
-enum {
-	SUCCESS = 0,
-	ERR_ARGS = 2,
-	ERR_INSTALLED = 5,
-	ERR_CONFIGURED = 6,
-	NOT_RUNNING = 7,
-	RUNNING_PROMOTED = 8,
-	FAILED_PROMOTED = 9,
-};
 
 /* What concerns this call, by the names that Pacemaker gave them. */
 static bool add_call(const struct qd_agent_call *call, struct qd_command *to)
@@ -32,7 +22,8 @@ static bool add_call(const struct qd_agent_call *call, struct qd_command *to)
 	return qd_command_format(to, "OCF_RESKEY_CRM_meta_name=%s", qd_agent_word(call->what)) &&
 	       qd_command_format(to, "OCF_RESKEY_CRM_meta_interval=%" PRId64, qd_span_to_ms(interval)) &&
 	       qd_command_format(to, "OCF_RESKEY_CRM_meta_timeout=%" PRId64, qd_span_to_ms(limit)) &&
-	       qd_command_format(to, "OCF_CHECK_LEVEL=%" PRIu32, thorough ? r->check_depth : 0);
+	       qd_command_format(to, "OCF_CHECK_LEVEL=%" PRIu32, thorough ? r->check_depth : 0) &&
+	       (!thorough || qd_command_set(to, "QUORUMD_THOROUGH=1"));
 }
 
 static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
@@ -59,21 +50,16 @@ static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_sta
 	const bool checks = call->what == QD_DO_LOOK || call->what == QD_DO_CHECK;
 	if (call->what == QD_DO_START)
 		return qd_start_says(exit_status);
-	switch (exit_status) {
-	case SUCCESS:
-	case RUNNING_PROMOTED:
-		return exit_status == SUCCESS || checks ? QD_DID_GOOD : QD_DID_BAD;
-	case NOT_RUNNING:
-		return checks ? QD_DID_STOPPED : QD_DID_BAD;
-	case FAILED_PROMOTED:
-	default:
-		return QD_DID_BAD;
-	}
+	if (checks && exit_status == QD_OCF_NOT_RUNNING)
+		return QD_DID_STOPPED;
+	const bool runs = exit_status == QD_OCF_RUNNING_PROMOTED || exit_status == QD_OCF_DEGRADED;
+	return exit_status == QD_OCF_SUCCESS || (checks && runs) ? QD_DID_GOOD : QD_DID_BAD;
 }
 
 static bool refuses(int exit_status)
 {
-	return exit_status == ERR_ARGS || exit_status == ERR_INSTALLED || exit_status == ERR_CONFIGURED;
+	return exit_status == QD_OCF_ARGS || exit_status == QD_OCF_INSTALLED ||
+	       exit_status == QD_OCF_CONFIGURED;
 }
 
 const struct qd_agent_kind qd_agent_ocf = {.prepare = prepare, .judge = judge, .refuses = refuses};

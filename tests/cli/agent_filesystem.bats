@@ -31,7 +31,7 @@ inside() {
 teardown() {
   [ -n "${DISK:-}" ] || return 0
   kill -KILL "${USERS[@]}" "$SPACE" 2>/dev/null || true # and with them go their mounts
-  losetup -d "$DISK"
+  losetup -d ${OTHER:+"$OTHER"} "$DISK"
 }
 
 # agent ACTION NAME=VALUE...: a later one counts
@@ -91,21 +91,126 @@ refused() {
   lives "${USERS[2]}"
 }
 
-@test "who has left it since it was found is not ended" {
+@test "who has left it when it was asked to is not killed" {
   agent start
-  user "$AT" bash -c 'trap "cd /" USR1; while :; do sleep 0.05; done'
-  mkdir "$T/bin"
-  # It finds the process, which leaves at once.
-  cat >"$T/bin/fuser" <<SH
-#!/bin/sh
-echo ${USERS[0]}
-kill -USR1 ${USERS[0]}
-until [ "\$(readlink /proc/${USERS[0]}/cwd)" = / ]; do sleep 0.05; done
-umount "$AT"
-SH
-  chmod 755 "$T/bin/fuser"
-  PATH=$T/bin:$PATH agent stop
+  user "$AT" bash -c 'trap "cd /" TERM; : >asked; while :; do read -rt 0.05 <> <(:); done'
+  user "$AT" sh -c 'trap "" TERM; : >deaf; exec sleep 1000'
+  tgt_wait 5 inside test -e "$AT/asked" -a -e "$AT/deaf"
+  agent stop CRM_meta_timeout=2000
   lives "${USERS[0]}"
+  run ! lives "${USERS[1]}"
+}
+
+@test "a stop frees it from mounts on its folders, and leaves what they show alone" {
+  mkdir "$T/shared"
+  inside sh -ec 'mount -t tmpfs none "$1"; mount --make-shared "$1"; mkdir "$1/in"; mount -t tmpfs none "$1/in"' sh "$T/shared"
+  agent start
+  inside sh -ec 'mkdir "$1/a" "$1/b"; mount -t tmpfs none "$1/a"; mount --rbind "$2" "$1/b"; mount -t tmpfs none "$1"' sh "$AT" "$T/shared"
+  user "$T/shared/in" sleep 1000
+  run -1 agent monitor
+  agent stop
+  run -7 agent monitor
+  run ! inside mountpoint -q "$AT"
+  inside mountpoint -q "$T/shared/in"
+  lives "${USERS[0]}"
+}
+
+@test "a stop frees it from copies in other namespaces, and from bound sockets" {
+  agent start
+  user "$T" unshare --mount sh -c ': >idle; exec sleep 1000'
+  user "$T" unshare --mount sh -c "exec sleep 1000 4>$AT/open 5>busy"
+  user "$T" unshare --net python3 -c 'import socket, sys, time
+s = socket.socket(socket.AF_UNIX)
+s.bind(sys.argv[1])
+open("bound", "w")
+time.sleep(1000)' "$AT/socket"
+  tgt_wait 10 test -e "$T/idle" -a -e "$T/busy" -a -e "$T/bound"
+  agent stop
+  run -7 agent monitor
+  lives "${USERS[0]}"
+  run ! lives "${USERS[1]}"
+  run ! lives "${USERS[2]}"
+}
+
+@test "the users of one that was shut down are found" {
+  mkfs.xfs -q -f "$DISK"
+  agent start
+  user "$AT" sleep 1000
+  inside xfs_io -x -c shutdown "$AT"
+  run -1 agent monitor
+  agent stop
+  run ! lives "${USERS[0]}"
+}
+
+@test "what a stop cannot end is named" {
+  agent start
+  inside truncate -s 1M "$AT/image"
+  OTHER=$(inside losetup --find --show "$AT/image")
+  run -1 agent stop CRM_meta_timeout=400
+  [[ $output == *"ocf-exit-reason:$DISK is still in use: a file on it is $OTHER: see losetup" ]]
+}
+
+@test "what is mounted is known without its name" {
+  for lazily in false true; do
+    ln -s "$DISK" "$T/name"
+    agent start "device=$T/name"
+    rm "$T/name"
+    agent monitor "device=$T/name"
+    user "$AT" sleep 1000
+    if $lazily; then
+      inside umount --lazy "$AT"
+      run -1 agent monitor "device=$T/name"
+    fi
+    agent stop "device=$T/name"
+    run ! lives "${USERS[-1]}"
+    run -7 agent monitor
+  done
+  inside mount "$DISK" "$AT"
+  run -1 agent monitor "device=$T/name"
+  [[ $output == *"$T/name is not here, and may be $DISK, which is mounted: umount $AT" ]]
+}
+
+@test "a snapshot that takes its name is neither mounted nor unmounted" {
+  e2label "$DISK" "of-${DISK##*/}"
+  cp --sparse=always "$T/file" "$T/copy"
+  OTHER=$(losetup --find --show "$T/copy")
+  mkdir "$T/backup"
+  ln -s "$OTHER" "$T/name"
+  refused "LABEL=of-${DISK##*/} is on /dev/loop" "device=LABEL=of-${DISK##*/}"
+  inside mount "$OTHER" "$T/backup"
+  for device in "LABEL=of-${DISK##*/}" "$T/name"; do
+    inside mount "$DISK" "$AT"
+    agent monitor "device=$device"
+    agent stop "device=$device"
+    run ! inside mountpoint -q "$AT"
+    inside mountpoint -q "$T/backup"
+  done
+}
+
+@test "one that refuses writes has failed, and is degraded until it is repaired" {
+  agent start options=errors=remount-ro
+  QUORUMD_THOROUGH=1 agent monitor
+  [ "$(inside ls -A "$AT")" = lost+found ]
+  echo drill >"/sys/fs/ext4/${DISK##*/}/trigger_fs_error"
+  QUORUMD_THOROUGH=1 run -1 agent monitor
+  agent stop
+  agent start
+  QUORUMD_GROUP=payroll run -190 agent monitor
+  [[ $output == *"$DISK is marked with errors; to repair it: quorumctl group stop payroll && e2fsck -f $DISK" ]]
+  agent stop
+  e2fsck -fy "$DISK" || [ $? = 1 ]
+  agent start
+  agent monitor
+}
+
+@test "one that is full, or frozen for a snapshot, has not failed" {
+  agent start
+  run ! inside fallocate -l 1G "$AT/all"
+  QUORUMD_THOROUGH=1 agent monitor
+  inside fsfreeze --freeze "$AT"
+  QUORUMD_THOROUGH=1 run agent monitor
+  inside fsfreeze --unfreeze "$AT"
+  [ "$status" = 0 ]
 }
 
 @test "after a crash the journal is replayed, by the mount alone" {

@@ -22,6 +22,7 @@ want=("$p/share/doc/quorumd/LICENSE")
 [ ! -f src/hold/main.c ] || want+=("$p/libexec/quorumd/quorum-hold")
 [ ! -f src/disk/main.c ] || want+=(usr/lib/ocf/resource.d/quorumd/disk "$p/sbin/fence_quorumd")
 [ ! -f src/address/main.c ] || want+=(usr/lib/ocf/resource.d/quorumd/address)
+[ ! -f src/filesystem/main.c ] || want+=(usr/lib/ocf/resource.d/quorumd/filesystem)
 [ ! -f src/api/main.c ] || want+=("$p/libexec/quorumd/quorum-api")
 [ ! -f tools/quorumctl/main.c ] || want+=("$p/bin/quorumctl" "$p/share/bash-completion/completions/quorumctl" "$p/share/zsh/site-functions/_quorumctl")
 [ -z "$(files 'src/libquorumd/*.c')" ] ||
