@@ -119,13 +119,35 @@ static void detach(void)
 			(void)close(fd); /* this process has written nothing */
 }
 
+static bool has_neighbours(const struct qd_interface *on)
+{
+	return on->hardware.len_bytes == ETH_ALEN && (on->flags & (IFF_NOARP | IFF_LOOPBACK)) == 0;
+}
+
+static int open_socket(const struct qd_ip *ip)
+{
+	return ip->family == AF_INET ? socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0)
+				     : socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMPV6);
+}
+
+int qd_announce_once(const struct qd_ip *ip, const struct qd_interface *on)
+{
+	if (!has_neighbours(on))
+		return 0;
+	const int fd = open_socket(ip);
+	if (fd < 0)
+		return -errno;
+	const int error = send_once(fd, ip, on);
+	(void)close(fd); /* what was sent is on its way */
+	return error;
+}
+
 int qd_announce(const struct qd_ip *ip, const struct qd_interface *on)
 {
-	if (on->hardware.len_bytes != ETH_ALEN || (on->flags & (IFF_NOARP | IFF_LOOPBACK)) != 0)
+	if (!has_neighbours(on))
 		return 0;
 	/* The child shares it, too, because the last close of a packet socket takes the kernel 10 ms or more. */
-	const int fd = ip->family == AF_INET ? socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0)
-					     : socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMPV6);
+	const int fd = open_socket(ip);
 	if (fd < 0)
 		return -errno;
 	int error = send_once(fd, ip, on);

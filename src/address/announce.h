@@ -10,4 +10,7 @@
  * removed. 0, or a negative errno. */
 int qd_announce(const struct qd_ip *ip, const struct qd_interface *on);
 
+/* Once, and no more. */
+int qd_announce_once(const struct qd_ip *ip, const struct qd_interface *on);
+
 #endif

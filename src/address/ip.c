@@ -52,6 +52,12 @@ bool qd_ip_parse(const char *text, struct qd_ip *ip)
 	return text[len] == '\0' || parse_length(text + len + 1, ip);
 }
 
+bool qd_ip_is_link_local(const struct qd_ip *ip)
+{
+	static const uint8_t FOUR[] = {169, 254, 0}, SIX[] = {0xfe, 0x80};
+	return ip->family == AF_INET ? qd_ip_is_within(ip, FOUR, 16) : qd_ip_is_within(ip, SIX, 10);
+}
+
 bool qd_ip_is_within(const struct qd_ip *ip, const uint8_t *subnet, uint32_t prefix_bits)
 {
 	const uint32_t whole = prefix_bits / 8;

@@ -5,23 +5,12 @@
 #include "address/netlink.h"
 #include "address/probe.h"
 #include "address/remove.h"
+#include "ocf/action.h"
 
 #include <errno.h>
 #include <libmnl/libmnl.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-
-enum status {
-	OCF_SUCCESS = 0,
-	OCF_ERR_GENERIC = 1,
-	OCF_ERR_UNIMPLEMENTED = 3,
-	OCF_ERR_INSTALLED = 5,
-	OCF_ERR_CONFIGURED = 6,
-	OCF_NOT_RUNNING = 7,
-	OCF_NOT_NOW = 160, /* quorumd's own: no other node could start it either */
-};
 
 struct agent {
 	struct mnl_socket *nl;
@@ -38,7 +27,8 @@ static const char META_DATA[] =
 	"<longdesc lang=\"en\">\n"
 	"An IPv4 or IPv6 address. Before it is set, the network is asked whether another machine "
 	"has it; then the start waits until that is over, unless it is a node that hangs. Its new "
-	"place is announced five times in four seconds. It has failed when it is gone, and when its"
+	"place is announced five times in four seconds, and at each check. "
+	"It has failed when it is gone, and when its"
 	" interface has no link. Connections that this machine makes do not begin from it.\n"
 	"</longdesc>\n"
 	"<shortdesc lang=\"en\">An IP address that clients find on one node at a time</shortdesc>\n"
@@ -50,8 +40,8 @@ static const char META_DATA[] =
 	"<content type=\"string\"/>\n"
 	"</parameter>\n"
 	"<parameter name=\"interface\" unique=\"0\" required=\"0\">\n"
-	"<longdesc lang=\"en\">The interface that gets it. Without one, that which is in the subnet "
-	"of the address.</longdesc>\n"
+	"<longdesc lang=\"en\">The interface that gets it. Without one, that by which the kernel "
+	"reaches the subnet of the address.</longdesc>\n"
 	"<shortdesc lang=\"en\">Interface</shortdesc>\n"
 	"<content type=\"string\"/>\n"
 	"</parameter>\n"
@@ -71,73 +61,60 @@ static const char META_DATA[] =
 	"</actions>\n"
 	"</resource-agent>\n";
 
-static const char *variable(const char *name)
+static enum qd_ocf_status unreadable(const char *what, int error)
 {
-	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and nobody sets variables */
-	const char *value = getenv(name);
-	return value != NULL ? value : "";
+	return qd_ocf_fail(QD_OCF_GENERIC, "the %s of this machine cannot be read: %s", what,
+			   strerrordesc_np(-error));
 }
 
-/* A cluster shows the reason. */
-__attribute__((format(printf, 2, 3))) static enum status fail(enum status status, const char *format, ...)
-{
-	va_list arguments;
-	va_start(arguments, format);
-	(void)fputs("ocf-exit-reason:", stderr); /* without it, the status still tells */
-	(void)vfprintf(stderr, format, arguments);
-	(void)fputc('\n', stderr);
-	va_end(arguments);
-	return status;
-}
-
-static enum status unreadable(const char *what, int error)
-{
-	return fail(OCF_ERR_GENERIC, "the %s of this machine cannot be read: %s", what,
-		    strerrordesc_np(-error));
-}
-
-/* The interface that has it. OCF_NOT_RUNNING: none. */
-static enum status locate(const struct agent *a, struct qd_interface *on)
+/* The interface that has it. QD_OCF_NOT_RUNNING: none. */
+static enum qd_ocf_status locate(const struct agent *a, struct qd_interface *on)
 {
 	struct qd_ip_place place;
 	int error = qd_netlink_find(a->nl, &a->ip, &place);
 	*on = (struct qd_interface){0};
 	if (error == 0 && place.index == 0)
-		return OCF_NOT_RUNNING;
+		return QD_OCF_NOT_RUNNING;
 	if (error == 0)
 		error = qd_netlink_interface(a->nl, place.index, on);
-	return error == 0 ? OCF_SUCCESS : unreadable("addresses", error);
+	return error == 0 ? QD_OCF_SUCCESS : unreadable("addresses", error);
 }
 
 static bool is_allowed(const struct agent *a, const struct qd_interface *on)
 {
-	return a->interface[0] == '\0' || if_nametoindex(a->interface) == on->index;
+	return a->interface[0] == '\0' || qd_netlink_index(a->nl, a->interface) == on->index;
 }
 
 /* The interface that is to get it. */
-static enum status choose(const struct agent *a, bool needs_link, struct qd_interface *to)
+static enum qd_ocf_status choose(const struct agent *a, bool needs_link, struct qd_interface *to)
 {
 	const bool named = a->interface[0] != '\0';
-	uint32_t index = named ? if_nametoindex(a->interface) : 0;
-	int error = named ? 0 : qd_netlink_subnet(a->nl, &a->ip, &index);
+	uint32_t index = named ? qd_netlink_index(a->nl, a->interface) : 0;
+	bool several = false;
+	int error = named ? 0 : qd_netlink_subnet(a->nl, &a->ip, &index, &several);
 	*to = (struct qd_interface){0};
 	if (error != 0)
 		return unreadable("routes", error);
 	if (index == 0 && !named)
-		return fail(
-			OCF_ERR_INSTALLED,
+		return qd_ocf_fail(
+			QD_OCF_INSTALLED,
 			"no interface of this machine is in the subnet of %s: name one with \"interface\"",
+			a->ip.text);
+	if (several && qd_ip_is_link_local(&a->ip))
+		return qd_ocf_fail(
+			QD_OCF_INSTALLED,
+			"%s is link-local, and could be on several links: name one with \"interface\"",
 			a->ip.text);
 	error = index != 0 ? qd_netlink_interface(a->nl, index, to) : 0;
 	if (error != 0)
 		return unreadable("interfaces", error);
 	if (index == 0 || (needs_link && !to->has_link))
-		return fail(OCF_ERR_GENERIC, "%s has no link, so nobody would reach %s",
-			    named ? a->interface : to->name, a->ip.text);
-	return OCF_SUCCESS;
+		return qd_ocf_fail(QD_OCF_GENERIC, "%s has no link, so nobody would reach %s",
+				   named ? a->interface : to->name, a->ip.text);
+	return QD_OCF_SUCCESS;
 }
 
-static enum status refuse_duplicate(const struct agent *a, const struct qd_interface *to)
+static enum qd_ocf_status refuse_duplicate(const struct agent *a, const struct qd_interface *to)
 {
 	struct qd_hardware owner;
 	char text[3 * QD_HARDWARE_MAX + 1] = "";
@@ -146,95 +123,106 @@ static enum status refuse_duplicate(const struct agent *a, const struct qd_inter
 			     to->name, a->ip.text);
 	const int error = qd_probe_owner(a->nl, &a->ip, to->index, &owner);
 	if (error != 0)
-		return fail(OCF_ERR_GENERIC, "%s cannot be asked whether another machine has %s: %s",
-			    to->name, a->ip.text, strerrordesc_np(-error));
+		return qd_ocf_fail(QD_OCF_GENERIC, "%s cannot be asked whether another machine has %s: %s",
+				   to->name, a->ip.text, strerrordesc_np(-error));
 	if (owner.len_bytes == 0)
-		return OCF_SUCCESS;
+		return QD_OCF_SUCCESS;
 	for (size_t i = 0; i < owner.len_bytes; i++)
 		(void)snprintf(text + 3 * i, sizeof(text) - 3 * i, ":%02x", (unsigned)owner.bytes[i]);
 	/* No node may run this group now, or it would not be started here: one that answers hangs, and its kernel goes on. */
-	if (!qd_probe_is_peer(a->nl, variable("QUORUMD_PEERS"), to->index, &owner))
-		return fail(OCF_NOT_NOW, "another machine has %s: hardware address %s, on %s", a->ip.text,
-			    text + 1, to->name);
+	if (!qd_probe_is_peer(a->nl, qd_ocf_variable("QUORUMD_PEERS"), to->index, &owner))
+		return qd_ocf_fail(QD_OCF_NOT_NOW, "another machine has %s: hardware address %s, on %s",
+				   a->ip.text, text + 1, to->name);
 	(void)printf("a node that hangs still answers for %s, with hardware address %s: reset it\n",
 		     a->ip.text, text + 1);
-	return OCF_SUCCESS;
+	return QD_OCF_SUCCESS;
 }
 
-static enum status stop(const struct agent *a)
+static enum qd_ocf_status stop(const struct agent *a)
 {
-	return qd_ip_remove(a->nl, &a->ip) ? OCF_SUCCESS : OCF_ERR_GENERIC;
+	return qd_ip_remove(a->nl, &a->ip) ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
 }
 
 /* `resumes`: the cluster has proved that no other node was given it, and a lost link is for the next monitor to tell. */
-static enum status set(const struct agent *a, bool resumes)
+static enum qd_ocf_status set(const struct agent *a, bool resumes)
 {
 	struct qd_interface on;
-	enum status status = locate(a, &on);
-	if (status == OCF_SUCCESS && (!is_allowed(a, &on) || (!resumes && !on.has_link)))
-		status = stop(a) == OCF_SUCCESS ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
-	if (status == OCF_NOT_RUNNING) {
+	enum qd_ocf_status status = locate(a, &on);
+	if (status == QD_OCF_SUCCESS && (!is_allowed(a, &on) || (!resumes && !on.has_link)))
+		status = stop(a) == QD_OCF_SUCCESS ? QD_OCF_NOT_RUNNING : QD_OCF_GENERIC;
+	if (status == QD_OCF_NOT_RUNNING) {
 		status = choose(a, !resumes, &on);
-		if (status == OCF_SUCCESS && !resumes && strcmp(variable("OCF_RESKEY_probe"), "false") != 0)
+		if (status == QD_OCF_SUCCESS && !resumes &&
+		    strcmp(qd_ocf_variable("OCF_RESKEY_probe"), "false") != 0)
 			status = refuse_duplicate(a, &on);
-		const int error = status == OCF_SUCCESS ? qd_netlink_add(a->nl, &a->ip, on.index) : 0;
+		const int error = status == QD_OCF_SUCCESS ? qd_netlink_add(a->nl, &a->ip, on.index) : 0;
 		if (error != 0)
-			return fail(OCF_ERR_GENERIC, "%s/%d cannot be set on %s: %s", a->ip.text,
-				    a->ip.prefix_bits, on.name, strerrordesc_np(-error));
+			return qd_ocf_fail(QD_OCF_GENERIC, "%s/%d cannot be set on %s: %s", a->ip.text,
+					   a->ip.prefix_bits, on.name, strerrordesc_np(-error));
 	}
-	const int error = status == OCF_SUCCESS ? qd_announce(&a->ip, &on) : 0;
+	const int error = status == QD_OCF_SUCCESS ? qd_announce(&a->ip, &on) : 0;
 	if (error != 0)
 		(void)printf("%s cannot be announced: %s\n", a->ip.text, strerrordesc_np(-error));
 	return status;
 }
 
-static enum status start(const struct agent *a)
+static enum qd_ocf_status start(const struct agent *a)
 {
 	return set(a, false);
 }
 
-static enum status resume(const struct agent *a)
+static enum qd_ocf_status resume(const struct agent *a)
 {
 	return set(a, true);
 }
 
-static enum status monitor(const struct agent *a)
+static enum qd_ocf_status monitor(const struct agent *a)
 {
 	struct qd_interface on;
-	const enum status status = locate(a, &on);
-	if (status == OCF_SUCCESS && !is_allowed(a, &on))
-		return fail(OCF_ERR_GENERIC, "%s is on %s, not on %s", a->ip.text, on.name, a->interface);
-	if (status == OCF_SUCCESS && !on.has_link)
-		return fail(OCF_ERR_GENERIC, "%s has no link, so nobody reaches %s", on.name, a->ip.text);
+	const enum qd_ocf_status status = locate(a, &on);
+	if (status == QD_OCF_SUCCESS && !is_allowed(a, &on))
+		return qd_ocf_fail(QD_OCF_GENERIC, "%s is on %s, not on %s", a->ip.text, on.name,
+				   a->interface);
+	if (status == QD_OCF_SUCCESS && !on.has_link)
+		return qd_ocf_fail(QD_OCF_GENERIC, "%s has no link, so nobody reaches %s", on.name,
+				   a->ip.text);
+	/* Nothing tells that another machine has claimed it for a while. A probe has no interval: there it may be left over. */
+	const char *interval = qd_ocf_variable("OCF_RESKEY_CRM_meta_interval");
+	const int error = status == QD_OCF_SUCCESS && interval[strspn(interval, "0")] != '\0'
+				  ? qd_announce_once(&a->ip, &on)
+				  : 0;
+	if (error != 0)
+		(void)printf("%s cannot be announced: %s\n", a->ip.text, strerrordesc_np(-error));
 	return status;
 }
 
-static enum status validate(const struct agent *a)
+static enum qd_ocf_status validate(const struct agent *a)
 {
 	struct qd_interface to;
-	return variable("QUORUMD_STANDBY")[0] != '\0' ? choose(a, true, &to) : OCF_SUCCESS;
+	return qd_ocf_variable("QUORUMD_STANDBY")[0] != '\0' ? choose(a, true, &to) : QD_OCF_SUCCESS;
 }
 
 static const struct {
 	const char *name;
-	enum status (*run)(const struct agent *a);
+	enum qd_ocf_status (*run)(const struct agent *a);
 } ACTIONS[] = {
 	{"start", start},   {"stop", stop},	  {"suspend", stop},
 	{"resume", resume}, {"monitor", monitor}, {"validate-all", validate},
 };
 
-static enum status run(enum status (*action)(const struct agent *a))
+static enum qd_ocf_status run(enum qd_ocf_status (*action)(const struct agent *a))
 {
-	const char *ip = variable("OCF_RESKEY_ip");
-	struct agent a = {.interface = variable("OCF_RESKEY_interface")};
+	const char *ip = qd_ocf_variable("OCF_RESKEY_ip");
+	struct agent a = {.interface = qd_ocf_variable("OCF_RESKEY_interface")};
 	if (ip[0] == '\0')
-		return fail(OCF_ERR_CONFIGURED, "parameter \"ip\" is missing: the address");
+		return qd_ocf_fail(QD_OCF_CONFIGURED, "parameter \"ip\" is missing: the address");
 	if (!qd_ip_parse(ip, &a.ip))
-		return fail(OCF_ERR_CONFIGURED, "ip: \"%s\" is no IP address", ip);
+		return qd_ocf_fail(QD_OCF_CONFIGURED, "ip: \"%s\" is no IP address", ip);
 	a.nl = qd_netlink_open(0);
 	if (a.nl == NULL)
 		return unreadable("addresses", -errno);
-	const enum status status = action(&a);
+	qd_netlink_confine(a.nl, &a.ip, a.interface);
+	const enum qd_ocf_status status = action(&a);
 	(void)mnl_socket_close(a.nl); /* every request has its answer */
 	return status;
 }
@@ -244,11 +232,11 @@ int main(int argc, char **argv)
 	const char *action = argc >= 2 ? argv[1] : "";
 	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* the reason of a failure has to be the last line */
 	if (strcmp(action, "meta-data") == 0)
-		return fputs(META_DATA, stdout) >= 0 && fflush(stdout) == 0 ? OCF_SUCCESS : OCF_ERR_GENERIC;
+		return fputs(META_DATA, stdout) >= 0 && fflush(stdout) == 0 ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
 	for (size_t i = 0; i < sizeof(ACTIONS) / sizeof(ACTIONS[0]); i++)
 		if (strcmp(action, ACTIONS[i].name) == 0)
 			return (int)run(ACTIONS[i].run);
 	(void)fprintf(stderr, "usage: %s start|stop|suspend|resume|monitor|validate-all|meta-data\n",
 		      program_invocation_name);
-	return OCF_ERR_UNIMPLEMENTED;
+	return QD_OCF_UNIMPLEMENTED;
 }

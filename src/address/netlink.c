@@ -11,7 +11,7 @@
 #include <string.h>
 
 enum {
-	REQUEST_BYTES = 256,  /* the longest has 76 */
+	REQUEST_BYTES = 256,  /* the longest has 164 */
 	ANSWER_BYTES = 32768, /* the most that the kernel puts into one datagram of a list */
 	LISTS_MAX = 1000, /* so often a list is read again: each address of a node may be changing at once */
 };
@@ -106,7 +106,8 @@ static bool is_about(const struct nlmsghdr *m, const struct qd_ip *ip)
 	const struct nlattr *a = attribute(m, sizeof(*head), IFA_LOCAL);
 	if (a == NULL) /* with both, this is the peer's */
 		a = attribute(m, sizeof(*head), IFA_ADDRESS);
-	return head->ifa_family == ip->family && a != NULL && mnl_attr_get_payload_len(a) == qd_ip_size(ip) &&
+	return head->ifa_family == ip->family && (ip->link == 0 || ip->link == head->ifa_index) &&
+	       a != NULL && mnl_attr_get_payload_len(a) == qd_ip_size(ip) &&
 	       memcmp(mnl_attr_get_payload(a), ip->bytes, qd_ip_size(ip)) == 0;
 }
 
@@ -198,6 +199,7 @@ static void on_interface(const struct nlmsghdr *m, void *context)
 	struct qd_interface *to = context;
 	const struct ifinfomsg *head = mnl_nlmsg_get_payload(m);
 	const struct nlattr *name = attribute(m, sizeof(*head), IFLA_IFNAME);
+	to->index = (uint32_t)head->ifi_index;
 	to->flags = head->ifi_flags;
 	to->has_link = (head->ifi_flags & IFF_LOWER_UP) != 0;
 	if (name != NULL && mnl_attr_validate(name, MNL_TYPE_NUL_STRING) == 0)
@@ -211,6 +213,28 @@ int qd_netlink_interface(struct mnl_socket *nl, uint32_t index, struct qd_interf
 	const struct ifinfomsg head = {.ifi_index = (int)index};
 	*interface = (struct qd_interface){.index = index};
 	return exchange(nl, begin(&r, RTM_GETLINK, NLM_F_ACK, &head, sizeof(head)), on_interface, interface);
+}
+
+uint32_t qd_netlink_index(struct mnl_socket *nl, const char *name)
+{
+	struct request r;
+	struct qd_interface found = {0};
+	const struct ifinfomsg head = {0};
+	if (strlen(name) < IF_NAMESIZE)
+		return if_nametoindex(name);
+	if (strlen(name) >= ALTIFNAMSIZ)
+		return 0;
+	struct nlmsghdr *m = begin(&r, RTM_GETLINK, NLM_F_ACK, &head, sizeof(head));
+	mnl_attr_put_strz(m, IFLA_ALT_IFNAME, name);
+	return exchange(nl, m, on_interface, &found) == 0 ? found.index : 0;
+}
+
+void qd_netlink_confine(struct mnl_socket *nl, struct qd_ip *ip, const char *interface)
+{
+	if (interface[0] == '\0' || !qd_ip_is_link_local(ip))
+		return;
+	const uint32_t index = qd_netlink_index(nl, interface);
+	ip->link = index != 0 ? index : UINT32_MAX;
 }
 
 int qd_netlink_promote_secondaries(struct mnl_socket *nl, uint32_t index)
@@ -233,23 +257,19 @@ int qd_netlink_promote_secondaries(struct mnl_socket *nl, uint32_t index)
 struct subnet {
 	const struct qd_ip *ip;
 	uint32_t index;
+	uint32_t metric;
 	uint8_t prefix_bits;
+	bool several;
 };
 
-/* Between interfaces of one subnet the name decides: the order of the routes may change between a start and a resume. */
-static bool is_named_later(uint32_t index, uint32_t than)
-{
-	char name[IF_NAMESIZE], other[IF_NAMESIZE];
-	return if_indextoname(index, name) != NULL && if_indextoname(than, other) != NULL &&
-	       strcmp(name, other) > 0;
-}
-
+/* Of equal routes the kernel takes the one that it lists first. */
 static void on_route(const struct nlmsghdr *m, void *context)
 {
 	struct subnet *best = context;
 	const struct rtmsg *head = mnl_nlmsg_get_payload(m);
 	if (head->rtm_family != best->ip->family || head->rtm_table != RT_TABLE_MAIN ||
-	    head->rtm_type != RTN_UNICAST || head->rtm_dst_len >= 8 * qd_ip_size(best->ip))
+	    head->rtm_type != RTN_UNICAST || (head->rtm_flags & RTNH_F_DEAD) != 0 ||
+	    head->rtm_dst_len >= 8 * qd_ip_size(best->ip))
 		return;
 	const struct nlattr *to = attribute(m, sizeof(*head), RTA_DST); /* the default route has none */
 	const struct nlattr *by = attribute(m, sizeof(*head), RTA_OIF);
@@ -258,15 +278,21 @@ static void on_route(const struct nlmsghdr *m, void *context)
 	    mnl_attr_get_payload_len(to) != qd_ip_size(best->ip) ||
 	    !qd_ip_is_within(best->ip, mnl_attr_get_payload(to), head->rtm_dst_len))
 		return;
+	const struct nlattr *priority = attribute(m, sizeof(*head), RTA_PRIORITY);
 	const uint32_t index = mnl_attr_get_u32(by);
-	if (head->rtm_dst_len > best->prefix_bits ||
-	    (head->rtm_dst_len == best->prefix_bits && is_named_later(index, best->index))) {
+	const uint32_t metric = priority != NULL ? mnl_attr_get_u32(priority) : 0;
+	const bool same = best->index != 0 && head->rtm_dst_len == best->prefix_bits;
+	if (!same && head->rtm_dst_len <= best->prefix_bits)
+		return;
+	best->several = same && (best->several || index != best->index);
+	if (!same || metric < best->metric) {
 		best->index = index;
+		best->metric = metric;
 		best->prefix_bits = head->rtm_dst_len;
 	}
 }
 
-int qd_netlink_subnet(struct mnl_socket *nl, const struct qd_ip *ip, uint32_t *index)
+int qd_netlink_subnet(struct mnl_socket *nl, const struct qd_ip *ip, uint32_t *index, bool *several)
 {
 	struct request r;
 	struct subnet best = {.ip = ip};
@@ -276,6 +302,7 @@ int qd_netlink_subnet(struct mnl_socket *nl, const struct qd_ip *ip, uint32_t *i
 	for (int i = 0; i < LISTS_MAX && error == -EAGAIN; i++)
 		error = exchange(nl, m, on_route, &best);
 	*index = best.index;
+	*several = best.several;
 	return error;
 }
 

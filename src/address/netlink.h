@@ -47,11 +47,16 @@ bool qd_netlink_heard_removal(struct mnl_socket *events, const struct qd_ip *ip)
 /* Whether the interface has an IPv6 link-local address that may be used. */
 int qd_netlink_has_link_local(struct mnl_socket *nl, uint32_t index, bool *has);
 
+/* Of the interface that has this name, or has it as an alternative one; 0: none. */
+uint32_t qd_netlink_index(struct mnl_socket *nl, const char *name);
+/* A link-local address is on that interface or nowhere; "": on any. */
+void qd_netlink_confine(struct mnl_socket *nl, struct qd_ip *ip, const char *interface);
 int qd_netlink_interface(struct mnl_socket *nl, uint32_t index, struct qd_interface *interface);
 /* Sets net.ipv4.conf.INTERFACE.promote_secondaries. */
 int qd_netlink_promote_secondaries(struct mnl_socket *nl, uint32_t index);
-/* The interface of the smallest subnet that it is in, and that no router is needed for; 0: none. */
-int qd_netlink_subnet(struct mnl_socket *nl, const struct qd_ip *ip, uint32_t *index);
+/* The interface by which the kernel reaches the smallest subnet that it is in, of those that need no router; 0: none. *several:
+ * another interface is in that subnet, too. */
+int qd_netlink_subnet(struct mnl_socket *nl, const struct qd_ip *ip, uint32_t *index, bool *several);
 
 /* Has the kernel ask the network for its hardware address (ARP or NDP), unless it knows it or is asking already. */
 int qd_netlink_neighbour_ask(struct mnl_socket *nl, const struct qd_ip *ip, uint32_t index);

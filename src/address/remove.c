@@ -50,17 +50,24 @@ bool qd_ip_remove(struct mnl_socket *nl, const struct qd_ip *ip)
 	return false;
 }
 
-int qd_ip_suspend(const char *const *variables)
+/* `name` ends with '='. "": it is not set. */
+static const char *value_of(const char *const *variables, const char *name)
 {
-	static const char name[] = "OCF_RESKEY_ip=";
-	struct qd_ip ip;
 	while (*variables != NULL && strncmp(*variables, name, strlen(name)) != 0)
 		variables++;
-	if (*variables == NULL || !qd_ip_parse(*variables + strlen(name), &ip)) {
+	return *variables != NULL ? *variables + strlen(name) : "";
+}
+
+int qd_ip_suspend(const char *const *variables)
+{
+	struct qd_ip ip;
+	if (!qd_ip_parse(value_of(variables, "OCF_RESKEY_ip="), &ip)) {
 		(void)dprintf(STDERR_FILENO, "ocf-exit-reason:parameter \"ip\" is no IP address\n");
 		return EXIT_FAILURE;
 	}
 	struct mnl_socket *nl = qd_netlink_open(0);
+	if (nl != NULL)
+		qd_netlink_confine(nl, &ip, value_of(variables, "OCF_RESKEY_interface="));
 	const bool removed = nl != NULL ? qd_ip_remove(nl, &ip) : unreadable(-errno);
 	if (nl != NULL)
 		(void)mnl_socket_close(nl); /* every request has its answer */

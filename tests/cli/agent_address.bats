@@ -193,6 +193,45 @@ YAML
   agent 1 monitor ip=10.9.0.193 interface=clients
 }
 
+@test "of two interfaces in its subnet it takes the kernel's, and knows it by any name" {
+  in_space 1 ip link add spare type veth peer name other
+  in_space 1 ip link property add dev spare altname an-alternative-name-of-it
+  in_space 1 ip link set other up
+  in_space 1 ip link set spare up
+  in_space 1 ip address add 10.9.0.11/24 dev spare metric 600
+  agent 1 start ip=10.9.0.7
+  agent 1 monitor ip=10.9.0.7 interface=clients
+  agent 1 start ip=10.9.0.8 interface=an-alternative-name-of-it
+  agent 1 monitor ip=10.9.0.8 interface=spare
+  in_space 1 ip route replace 10.9.0.0/24 dev spare
+  agent 1 start ip=10.9.0.9
+  agent 1 monitor ip=10.9.0.9 interface=an-alternative-name-of-it
+}
+
+@test "a link-local address belongs to its link" {
+  in_space 1 ip link add spare type veth peer name other
+  in_space 1 ip link set other up
+  in_space 1 ip link set spare up
+  in_space 1 ip address add fe80::7/64 dev spare nodad
+  run -5 agent 1 start ip=fe80::8
+  [[ $output == *'fe80::8 is link-local, and could be on several links: name one with "interface"' ]]
+  run -7 agent 1 monitor ip=fe80::7 interface=clients
+  agent 1 start ip=fe80::7/64 interface=clients probe=false
+  agent 1 stop ip=fe80::7/64 interface=clients
+  [ "$(in_space 1 ip -o address show to fe80::7 | awk '{ print $2 }')" = spare ]
+}
+
+@test "clients that another machine has misled learn of it again at the next check" {
+  for IP in 10.9.0.7 fd09::7; do
+    in_space 1 ip address add "$IP" dev clients nodad 2>/dev/null
+    in_space 3 ip neighbour replace "$IP" dev clients lladdr 02:00:00:00:00:01 nud stale
+    agent 1 monitor "ip=$IP" CRM_meta_interval=0
+    run ! knows 1
+    agent 1 monitor "ip=$IP" CRM_meta_interval=5000
+    tgt_wait 5 knows 1
+  done
+}
+
 @test "the first address of a subnet goes without the others" {
   in_space 1 sh -c 'for of in all clients; do echo 0 >/proc/sys/net/ipv4/conf/$of/promote_secondaries; done'
   for action in suspend stop; do
