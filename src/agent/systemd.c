@@ -1,22 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A unit of systemd, over D-Bus: its jobs are waited for, and no word of its manager proves a stop while a process is left. */
-#include "agent/agent.h"
+/* A unit of systemd with its family, over D-Bus: jobs are waited for, and no word of its manager proves a stop while a process is left. */
+#include "agent/family.h"
 
-#include "drv/client_program.h"
-
-#include <systemd/sd-bus.h>
 #include <systemd/sd-daemon.h>
 
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define SYSTEMD "org.freedesktop.systemd1"
-#define MANAGER "/org/freedesktop/systemd1", SYSTEMD ".Manager"
 
 enum { FREEZING_US = 30000 };
 
@@ -25,92 +18,76 @@ struct job {
 	char result[32]; /* "": it has not ended */
 };
 
-static enum qd_helper_status fail(const char *unit, const char *what, const sd_bus_error *error, int status)
+/* ------------------------------------------------ how it is */
+
+static bool is_down(const char *state)
 {
-	(void)fprintf(stderr, "%s: %s: %s\n", unit, what,
-		      error->message != NULL ? error->message : strerrordesc_np(-status));
+	return strcmp(state, "inactive") == 0 || strcmp(state, "failed") == 0;
+}
+
+static bool is_up(const char *state)
+{
+	return strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0;
+}
+
+static enum qd_helper_status complain(const struct qd_family *f, const struct qd_relative *r,
+				      const char *state)
+{
+	if (r->role == QD_UNIT_NAMED)
+		(void)fprintf(stderr, "%s: it is %s\n", r->name, state);
+	else
+		(void)fprintf(stderr, "%s: %s, %s, is %s\n", f->units[0].name, r->name,
+			      r->role == QD_UNIT_TRIGGER ? "which starts it" : "a part of it", state);
 	return QD_HELPER_FAILED;
 }
 
-/* ------------------------------------------------ how it is */
-
-/* How many processes it has; -1 after a message: nobody knows. *clients: one of them has its work done elsewhere. */
-static int count_processes(sd_bus *bus, const char *unit, bool *clients)
+static enum qd_helper_status prove_stopped(const struct qd_family *f)
 {
-	sd_bus_error error = SD_BUS_ERROR_NULL;
-	sd_bus_message *reply = NULL;
-	int count = 0;
-	int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "GetUnitProcesses", &error, &reply, "s", unit);
-	if (sd_bus_error_has_name(&error, SYSTEMD ".NoSuchUnit")) { /* those with processes stay loaded */
-		sd_bus_error_free(&error);
-		return 0;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
+		char state[QD_UNIT_WORD_MAX];
+		bool clients = false;
+		if (!qd_unit_word(f->bus, r->name, "ActiveState", state))
+			return QD_HELPER_FAILED;
+		if (!is_down(state))
+			return complain(f, r, state);
+		const int count = qd_unit_processes(f->bus, r->name, &clients);
+		if (count > 0)
+			(void)fprintf(stderr, "%s: it is %s, but processes of it are left: %d\n", r->name,
+				      state, count);
+		if (count != 0)
+			return QD_HELPER_FAILED;
 	}
-	if (status >= 0)
-		status = sd_bus_message_enter_container(reply, 'a', "(sus)");
-	const char *cgroup = NULL;
-	const char *command = NULL;
-	uint32_t pid = 0;
-	while (status >= 0 && (status = sd_bus_message_read(reply, "(sus)", &cgroup, &pid, &command)) > 0) {
-		*clients = *clients || qd_program_is_client(command);
-		count++;
-	}
-	if (status < 0) {
-		(void)fail(unit, "its processes cannot be told", &error, status);
-		count = -1;
-	}
-	sd_bus_error_free(&error);
-	sd_bus_message_unref(reply);
-	return count;
+	return QD_HELPER_NOT_RUNNING;
 }
 
-/* A property of the unit, to be freed; or a negative errno. */
-static int get_text(sd_bus *bus, const char *unit, const char *property, sd_bus_error *error, char **text)
+static enum qd_helper_status prove_running(const struct qd_family *f, uint32_t at_least)
 {
-	sd_bus_message *reply = NULL;
-	const char *path = NULL;
-	int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "LoadUnit", error, &reply, "s", unit);
-	if (status >= 0)
-		status = sd_bus_message_read(reply, "o", &path);
-	if (status >= 0)
-		status = sd_bus_get_property_string(bus, SYSTEMD, path, SYSTEMD ".Unit", property, error,
-						    text);
-	sd_bus_message_unref(reply);
-	return status;
+	uint32_t found = 0;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
+		char state[QD_UNIT_WORD_MAX] = "active";
+		bool clients = false;
+		if (r->role == QD_UNIT_SERVER && !qd_unit_word(f->bus, r->name, "ActiveState", state))
+			return QD_HELPER_FAILED;
+		if (!is_up(state) && (strcmp(state, "failed") == 0 || !qd_unit_may_rest(f->bus, r->name)))
+			return complain(f, r, state);
+		const int count = at_least > 0 ? qd_unit_processes(f->bus, r->name, &clients) : 0;
+		if (count < 0)
+			return QD_HELPER_FAILED;
+		found += (uint32_t)count;
+	}
+	if (found >= at_least)
+		return QD_HELPER_GOOD;
+	(void)fprintf(stderr, "%s: processes: %" PRIu32 ", fewer than at_least: %" PRIu32 "\n",
+		      f->units[0].name, found, at_least);
+	return QD_HELPER_FAILED;
 }
 
-/* "active", ...; NULL after a message. To be freed. */
-static char *state_of(sd_bus *bus, const char *unit)
+static enum qd_helper_status monitor(const struct qd_family *f, uint32_t at_least)
 {
-	sd_bus_error error = SD_BUS_ERROR_NULL;
-	char *state = NULL;
-	const int status = get_text(bus, unit, "ActiveState", &error, &state);
-	if (status < 0)
-		(void)fail(unit, "its state cannot be told", &error, status);
-	sd_bus_error_free(&error);
-	return status < 0 ? NULL : state;
-}
-
-static enum qd_helper_status monitor(sd_bus *bus, const char *unit, uint32_t at_least)
-{
-	enum qd_helper_status is = QD_HELPER_FAILED;
-	char *state = state_of(bus, unit);
-	const bool down = state != NULL && (strcmp(state, "inactive") == 0 || strcmp(state, "failed") == 0);
-	const bool up = state != NULL && (strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0);
-	bool clients = false;
-	const int count = down || (up && at_least > 0) ? count_processes(bus, unit, &clients) : 0;
-	if (down && count == 0)
-		is = QD_HELPER_NOT_RUNNING;
-	else if (down && count > 0)
-		(void)fprintf(stderr, "%s: it is %s, but processes of it are left: %d\n", unit, state, count);
-	else if (up && count >= 0 && (uint32_t)count < at_least)
-		(void)fprintf(stderr, "%s: processes: %d, fewer than at_least: %" PRIu32 "\n", unit, count,
-			      at_least);
-	else if (up && count >= 0)
-		is = QD_HELPER_GOOD;
-	else if (state != NULL && !down && !up)
-		(void)fprintf(stderr, "%s: it is %s\n", unit, state);
-	free(state);
-	return is;
+	char state[QD_UNIT_WORD_MAX];
+	if (!qd_unit_word(f->bus, f->units[0].name, "ActiveState", state))
+		return QD_HELPER_FAILED;
+	return is_up(state) ? prove_running(f, at_least) : prove_stopped(f);
 }
 
 /* ------------------------------------------------ suspension */
@@ -118,18 +95,10 @@ static enum qd_helper_status monitor(sd_bus *bus, const char *unit, uint32_t at_
 /* 1: it is frozen, or on its way there or back; 0: it is not, or this systemd has no freezer; -1 after a message. */
 static int is_frozen(sd_bus *bus, const char *unit)
 {
-	sd_bus_error error = SD_BUS_ERROR_NULL;
-	char *state = NULL;
-	const int status = get_text(bus, unit, "FreezerState", &error, &state);
-	int frozen = status >= 0 && strcmp(state, "running") != 0 ? 1 : 0;
-	if (status < 0 && !sd_bus_error_has_name(&error, SD_BUS_ERROR_UNKNOWN_PROPERTY) &&
-	    !sd_bus_error_has_name(&error, SYSTEMD ".NoSuchUnit")) {
-		(void)fail(unit, "whether it is frozen cannot be told", &error, status);
-		frozen = -1;
-	}
-	sd_bus_error_free(&error);
-	free(state);
-	return frozen;
+	char state[QD_UNIT_WORD_MAX];
+	if (!qd_unit_word(bus, unit, "FreezerState", state))
+		return -1;
+	return state[0] != '\0' && strcmp(state, "running") != 0 ? 1 : 0;
 }
 
 /* systemd answers when all processes have come to rest. One that sleeps in the kernel does not, and freezes before it runs code
@@ -138,34 +107,58 @@ static enum qd_helper_status freeze(sd_bus *bus, const char *unit)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
 	sd_bus_message *call = NULL;
-	int status = sd_bus_message_new_method_call(bus, &call, SYSTEMD, MANAGER, "FreezeUnit");
+	int status = sd_bus_message_new_method_call(bus, &call, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "FreezeUnit");
 	if (status >= 0)
 		status = sd_bus_message_append(call, "s", unit);
 	if (status >= 0)
 		status = sd_bus_call(bus, call, FREEZING_US, &error, NULL);
 	const bool told = status >= 0 || (status == -ETIMEDOUT && is_frozen(bus, unit) == 1);
-	const enum qd_helper_status is = told ? QD_HELPER_GOOD : fail(unit, "FreezeUnit", &error, status);
+	const enum qd_helper_status is =
+		told ? QD_HELPER_GOOD : qd_unit_fail(unit, "FreezeUnit", &error, status);
 	sd_bus_error_free(&error);
 	sd_bus_message_unref(call);
 	return is;
 }
 
-static enum qd_helper_status suspend(sd_bus *bus, const char *unit)
+/* What is active without a process may have its work done by the kernel, as an NFS server has. */
+static enum qd_helper_status suspend(const struct qd_family *f)
 {
-	bool clients = false;
-	if (count_processes(bus, unit, &clients) > 0 && !clients)
-		return freeze(bus, unit);
-	(void)fprintf(stderr, "%s: its work is not done by its own processes\n", unit);
+	bool frozen = false, clients = false;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && !clients; r++) {
+		char state[QD_UNIT_WORD_MAX];
+		if (r->is_wrapper || !qd_unit_has_suffix(r->name, ".service"))
+			continue;
+		const int count = qd_unit_processes(f->bus, r->name, &clients);
+		if (count > 0 && !clients && freeze(f->bus, r->name) != QD_HELPER_GOOD)
+			return QD_HELPER_FAILED;
+		frozen = frozen || count > 0;
+		clients = clients || count < 0 ||
+			  (count == 0 &&
+			   !(qd_unit_word(f->bus, r->name, "ActiveState", state) && is_down(state)));
+	}
+	if (frozen && !clients)
+		return QD_HELPER_GOOD;
+	(void)fprintf(stderr, "%s: its work is not done by its own processes\n", f->units[0].name);
 	return QD_HELPER_FAILED;
 }
 
-static enum qd_helper_status resume(sd_bus *bus, const char *unit)
+static enum qd_helper_status thaw(sd_bus *bus, const char *unit)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
-	const int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "ThawUnit", &error, NULL, "s", unit);
-	const enum qd_helper_status is = status < 0 ? fail(unit, "ThawUnit", &error, status) : QD_HELPER_GOOD;
+	const int status =
+		sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "ThawUnit", &error, NULL, "s", unit);
+	const enum qd_helper_status is =
+		status < 0 ? qd_unit_fail(unit, "ThawUnit", &error, status) : QD_HELPER_GOOD;
 	sd_bus_error_free(&error);
 	return is;
+}
+
+static enum qd_helper_status resume(const struct qd_family *f)
+{
+	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++)
+		if (is_frozen(f->bus, r->name) != 0 && thaw(f->bus, r->name) != QD_HELPER_GOOD)
+			return QD_HELPER_FAILED;
+	return QD_HELPER_GOOD;
 }
 
 /* What is frozen never runs again: a stop job would thaw it. */
@@ -175,13 +168,15 @@ static enum qd_helper_status discard_frozen(sd_bus *bus, const char *unit)
 	const int frozen = is_frozen(bus, unit);
 	if (frozen != 1)
 		return frozen == 0 ? QD_HELPER_GOOD : QD_HELPER_FAILED;
-	const int status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "KillUnit", &error, NULL, "ssi", unit,
-					      "all", SIGKILL);
-	const bool killed = status >= 0 || sd_bus_error_has_name(&error, SYSTEMD ".NoSuchProcess");
-	const enum qd_helper_status is = killed ? QD_HELPER_GOOD : fail(unit, "KillUnit", &error, status);
+	const int status = sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "KillUnit", &error, NULL,
+					      "ssi", unit, "all", SIGKILL);
+	const bool killed = status >= 0 || sd_bus_error_has_name(&error, QD_SYSTEMD ".NoSuchProcess");
+	const enum qd_helper_status is =
+		killed ? QD_HELPER_GOOD : qd_unit_fail(unit, "KillUnit", &error, status);
 	sd_bus_error_free(&error);
 	if (killed) /* fails where the unit has ended with its processes */
-		(void)sd_bus_call_method(bus, SYSTEMD, MANAGER, "ThawUnit", NULL, NULL, "s", unit);
+		(void)sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "ThawUnit", NULL, NULL, "s",
+					 unit);
 	return is;
 }
 
@@ -211,45 +206,55 @@ static bool is_init(void)
 /* While quorumd.service stops, the unit's own stop would wait for it, by the drop-in. */
 static const char *mode_of(sd_bus *bus, const char *method)
 {
-	char *state = is_init() && strcmp(method, "StopUnit") == 0 ? state_of(bus, "quorumd.service") : NULL;
-	const bool ends = state != NULL && strcmp(state, "deactivating") == 0;
-	free(state);
+	char state[QD_UNIT_WORD_MAX];
+	const bool ends = is_init() && strcmp(method, "StopUnit") == 0 &&
+			  qd_unit_word(bus, "quorumd.service", "ActiveState", state) &&
+			  strcmp(state, "deactivating") == 0;
 	return ends ? "ignore-dependencies" : "replace";
 }
 
-static void claim(sd_bus *bus, const char *unit)
+static void claim(const struct qd_family *f)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
-	int status = is_init() ? qd_helper_drop_in(unit) : 0;
+	int status = 0;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && status >= 0 && is_init();
+	     r++) {
+		const int written = r->role <= QD_UNIT_SERVER ? qd_helper_drop_in(r->name) : 0;
+		status = written != 0 ? written : status;
+	}
 	if (status > 0)
-		status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "Reload", &error, NULL, "");
+		status = sd_bus_call_method(f->bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "Reload", &error, NULL,
+					    "");
 	if (status < 0)
-		(void)fail(unit, "no drop-in, so systemd may restart or stop it by itself", &error, status);
+		(void)qd_unit_fail(f->units[0].name,
+				   "no drop-in, so systemd may restart or stop it by itself", &error, status);
 	sd_bus_error_free(&error);
 }
 
-/* StartUnit or StopUnit; with `kill`, whatever it still runs is killed on the way. */
-static enum qd_helper_status run_job(sd_bus *bus, const char *method, const char *unit, bool kill)
+/* StartUnit or StopUnit; with `kill`, whatever the family still runs is killed on the way. */
+static enum qd_helper_status run_job(const struct qd_family *f, const char *method, const char *unit,
+				     bool kill)
 {
+	sd_bus *bus = f->bus;
 	struct job job = {0};
 	sd_bus_error error = SD_BUS_ERROR_NULL;
 	sd_bus_message *reply = NULL;
 	const char *path = NULL;
-	/* Signals of jobs are sent only while somebody has subscribed. */
-	int status = sd_bus_match_signal(bus, NULL, SYSTEMD, MANAGER, "JobRemoved", on_removed, &job);
+	sd_bus_slot *slot = NULL;
+	int status = sd_bus_match_signal(bus, &slot, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "JobRemoved", on_removed,
+					 &job);
 	if (status >= 0)
-		status = sd_bus_call_method(bus, SYSTEMD, MANAGER, "Subscribe", &error, NULL, "");
-	if (status >= 0)
-		status = sd_bus_call_method(bus, SYSTEMD, MANAGER, method, &error, &reply, "ss", unit,
-					    mode_of(bus, method));
-	const bool is_unknown = sd_bus_error_has_name(&error, SYSTEMD ".NoSuchUnit");
+		status = sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, method, &error, &reply, "ss",
+					    unit, mode_of(bus, method));
+	const bool is_unknown = sd_bus_error_has_name(&error, QD_SYSTEMD ".NoSuchUnit");
 	if (status >= 0)
 		status = sd_bus_message_read(reply, "o", &path);
 	if (status >= 0 && (job.path = strdup(path)) == NULL)
 		status = -ENOMEM;
-	if (status >= 0 && kill) /* fails when nothing is left to be killed */
-		(void)sd_bus_call_method(bus, SYSTEMD, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all",
-					 SIGKILL);
+	for (uint32_t i = 0; status >= 0 && kill && i < f->count;
+	     i++) /* fails when nothing is left to be killed */
+		(void)sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "KillUnit", NULL, NULL, "ssi",
+					 f->units[i].name, "all", SIGKILL);
 	while (status >= 0 && job.result[0] == '\0') {
 		status = sd_bus_process(bus, NULL);
 		if (status == 0)
@@ -257,7 +262,7 @@ static enum qd_helper_status run_job(sd_bus *bus, const char *method, const char
 	}
 	enum qd_helper_status is = QD_HELPER_GOOD;
 	if (status < 0 && !(is_unknown && strcmp(method, "StopUnit") == 0))
-		is = fail(unit, method, &error, status);
+		is = qd_unit_fail(unit, method, &error, status);
 	else if (status >= 0 && strcmp(job.result, "done") != 0) {
 		(void)fprintf(stderr, "%s: %s: the job ended as \"%s\"; see: systemctl status %s\n", unit,
 			      method, job.result, unit);
@@ -265,54 +270,109 @@ static enum qd_helper_status run_job(sd_bus *bus, const char *method, const char
 	}
 	sd_bus_error_free(&error);
 	sd_bus_message_unref(reply);
+	sd_bus_slot_unref(slot);
 	free(job.path);
 	return is;
 }
 
-/* Started is what runs then: a unit that does something and ends is none that can be kept. */
-static enum qd_helper_status start(sd_bus *bus, const char *unit)
+/* Signals of jobs are sent only while somebody has subscribed. */
+static enum qd_helper_status subscribe(const struct qd_family *f)
 {
-	enum qd_helper_status is = run_job(bus, "StartUnit", unit, false);
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	const int status =
+		sd_bus_call_method(f->bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "Subscribe", &error, NULL, "");
+	const enum qd_helper_status is =
+		status < 0 ? qd_unit_fail(f->units[0].name, "Subscribe", &error, status) : QD_HELPER_GOOD;
+	sd_bus_error_free(&error);
+	return is;
+}
+
+/* A wrapper is as good as the units that it both starts and stops. */
+static enum qd_helper_status refuse_wrapper(const struct qd_family *f)
+{
+	const char *unit = f->units[0].name;
+	bool serves = !f->units[0].is_wrapper;
+	for (uint32_t i = 0; i < f->count; i++)
+		serves = serves || f->units[i].role == QD_UNIT_SERVER;
+	if (f->stray[0] != '\0')
+		(void)fprintf(
+			stderr,
+			"%s: it starts %s, and would not stop it: name that unit, or give it PartOf=%s\n",
+			unit, f->stray, unit);
+	else if (!serves)
+		(void)fprintf(
+			stderr,
+			"%s: it runs nothing, and starts no unit that is part of it: name the server's own "
+			"unit, such as postgresql@15-main\n",
+			unit);
+	return f->stray[0] == '\0' && serves ? QD_HELPER_GOOD : QD_HELPER_FAILED;
+}
+
+/* Started is what runs then: a unit that does something and ends is none that can be kept. A wrapper's job need not wait for
+ * those of its servers. */
+static enum qd_helper_status start(const struct qd_family *f)
+{
+	enum qd_helper_status is = refuse_wrapper(f) == QD_HELPER_GOOD ? subscribe(f) : QD_HELPER_FAILED;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && is == QD_HELPER_GOOD; r++)
+		if (r->role == QD_UNIT_NAMED ||
+		    (r->role == QD_UNIT_SERVER && !qd_unit_may_rest(f->bus, r->name)))
+			is = run_job(f, "StartUnit", r->name, false);
 	if (is == QD_HELPER_GOOD)
-		is = monitor(bus, unit, 0);
+		is = monitor(f, 0);
 	if (is == QD_HELPER_NOT_RUNNING)
 		(void)fprintf(stderr,
 			      "%s: it was started and has ended; a unit that only does something once needs "
 			      "RemainAfterExit=yes\n",
-			      unit);
+			      f->units[0].name);
 	return is;
 }
 
-static enum qd_helper_status stop(sd_bus *bus, const char *unit, bool kill)
+/* First what could start the others again. The job of a unit need not wait for those of its parts. */
+static enum qd_helper_status stop(const struct qd_family *f, bool kill)
 {
-	return discard_frozen(bus, unit) == QD_HELPER_GOOD ? run_job(bus, "StopUnit", unit, kill)
-							   : QD_HELPER_FAILED;
+	enum qd_helper_status is = subscribe(f);
+	for (uint32_t i = 0; i < f->count && is == QD_HELPER_GOOD; i++)
+		is = discard_frozen(f->bus, f->units[i].name);
+	for (uint32_t i = 0; i < f->count && is == QD_HELPER_GOOD; i++)
+		if (f->units[i].role == QD_UNIT_TRIGGER)
+			is = run_job(f, "StopUnit", f->units[i].name, kill);
+	for (uint32_t i = 0; i < f->count && is == QD_HELPER_GOOD; i++)
+		if (f->units[i].role != QD_UNIT_TRIGGER)
+			is = run_job(f, "StopUnit", f->units[i].name, kill);
+	return is;
+}
+
+static enum qd_helper_status act(const struct qd_family *f, const char *action, uint32_t at_least)
+{
+	claim(f);
+	if (strcmp(action, "monitor") == 0)
+		return monitor(f, at_least);
+	if (strcmp(action, "start") == 0)
+		return start(f);
+	if (strcmp(action, "stop") == 0 || strcmp(action, "kill") == 0)
+		return stop(f, strcmp(action, "kill") == 0);
+	if (strcmp(action, "suspend") == 0)
+		return suspend(f);
+	if (strcmp(action, "resume") == 0)
+		return resume(f);
+	(void)fprintf(stderr, "%s: there is no action \"%s\"\n", f->units[0].name, action);
+	return QD_HELPER_FAILED;
 }
 
 enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, uint32_t at_least)
 {
+	struct qd_family family;
 	sd_bus *bus = NULL;
 	enum qd_helper_status is = QD_HELPER_FAILED;
 	const int status = sd_bus_open_system(&bus);
 	if (status < 0) {
 		const sd_bus_error none = SD_BUS_ERROR_NULL;
-		is = fail(unit, "systemd cannot be asked over the system bus", &none, status);
+		is = qd_unit_fail(unit, "systemd cannot be asked over the system bus", &none, status);
 		/* Where systemd does not run it runs nothing. */
 		return sd_booted() == 0 && strcmp(action, "start") != 0 ? QD_HELPER_NOT_RUNNING : is;
 	}
-	claim(bus, unit);
-	if (strcmp(action, "monitor") == 0)
-		is = monitor(bus, unit, at_least);
-	else if (strcmp(action, "start") == 0)
-		is = start(bus, unit);
-	else if (strcmp(action, "stop") == 0 || strcmp(action, "kill") == 0)
-		is = stop(bus, unit, strcmp(action, "kill") == 0);
-	else if (strcmp(action, "suspend") == 0)
-		is = suspend(bus, unit);
-	else if (strcmp(action, "resume") == 0)
-		is = resume(bus, unit);
-	else
-		(void)fprintf(stderr, "%s: there is no action \"%s\"\n", unit, action);
+	if (qd_family_find(bus, unit, &family))
+		is = act(&family, action, at_least);
 	sd_bus_flush_close_unref(bus);
 	return is;
 }
