@@ -210,6 +210,7 @@
 	X(GROUP_AWAITS, "G.15", "a disk is taken early from a node that is coming back")                     \
 	X(GROUP_OPENS, "G.15", "a group that recovers goes on while a member still stops it")                \
 	X(GROUP_TWIN, "G.16", "a group's disk is taken with a key that another machine has")                 \
+	X(GROUP_PATHS_AGREE, "G.16", "a disk is taken though its paths keep reservations apart")             \
 	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \
 	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
 	X(ADOPT_EPOCH, "G.18", "a group is adopted that ran by a lease of another view than the last one")   \

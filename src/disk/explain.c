@@ -86,6 +86,12 @@ void qd_disk_explain(const struct qd_disk_found *found, const struct qd_disk_tak
 			"Give each a LUN of its own; \"sg_persist --read-full-status %s\" shows who it is",
 			found->given, t->judged.key.value, file);
 		return;
+	case QD_DISK_END_SPLIT:
+		(void)snprintf(why, QD_DISK_WHY_MAX,
+			       "%s: the path %s does not show the reservation that another path has made, so "
+			       "nobody could be fenced on it: its gateways have to share their reservations",
+			       found->given, file);
+		return;
 	case QD_DISK_END_OURS:
 		break;
 	}

@@ -197,6 +197,26 @@ static bool clear(struct take *t, bool may_reserve)
 	return false;
 }
 
+/* Path 0 has shown the reservation. Only a later start changes its holder, and never back: so if that path shows the same one after
+ * another path has not, the two lead to gateways that each keep reservations for themselves. */
+static bool paths_agree(struct take *t)
+{
+	const struct qd_key holder = t->sight.held.holder;
+	for (uint32_t path = 1; path < t->lun->path_count && QD_RULE(GROUP_PATHS_AGREE); path++) {
+		if (!see(t, path))
+			return false;
+		if (t->sight.held.held && qd_key_equal(t->sight.held.holder, holder))
+			continue;
+		if (!see(t, 0))
+			return false;
+		const bool stays = t->sight.held.held && qd_key_equal(t->sight.held.holder, holder);
+		t->taken.end = stays ? QD_DISK_END_SPLIT : QD_DISK_END_RESTLESS;
+		t->taken.path = path;
+		return false;
+	}
+	return true;
+}
+
 static struct qd_disk_taken ours(struct take *t)
 {
 	t->taken.end = QD_DISK_END_OURS;
@@ -243,7 +263,7 @@ static struct qd_disk_taken take(const struct qd_disk_lun *lun, struct qd_key ow
 		return t.taken;
 	/* Of two that have both found it free, at least the later one sees both. */
 	if (enroll(&t) && clear(&t, true) &&
-	    (proved || !QD_RULE(GROUP_TWINS_RACE) || has_no_twin(&t, lun->path_count)))
+	    (proved || !QD_RULE(GROUP_TWINS_RACE) || has_no_twin(&t, lun->path_count)) && paths_agree(&t))
 		return ours(&t);
 	withdraw(&t);
 	return t.taken;
@@ -342,7 +362,7 @@ struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key o
 	if (!look(&t) || (t.sight.held.held && !is_shared(&t)))
 		return t.taken;
 	t.own = own;
-	if (enroll(&t) && share_without(&t, 0, (struct qd_key){0}))
+	if (enroll(&t) && share_without(&t, 0, (struct qd_key){0}) && paths_agree(&t))
 		return ours(&t);
 	withdraw(&t);
 	return t.taken;

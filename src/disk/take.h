@@ -25,7 +25,8 @@ enum qd_disk_end {
 	QD_DISK_END_JUDGED,   /* `judged` forbids it */
 	QD_DISK_END_LACKS,    /* it does not know `doing` */
 	QD_DISK_END_RESTLESS, /* it was never twice the same */
-	QD_DISK_END_TWIN, /* another machine has our very key, `judged.key`: neither could fence the other */
+	QD_DISK_END_TWIN,  /* another machine has our very key, `judged.key`: neither could fence the other */
+	QD_DISK_END_SPLIT, /* `path` has reservations of its own: nobody would be fenced on it */
 };
 
 struct qd_disk_taken {

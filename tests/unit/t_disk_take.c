@@ -16,6 +16,7 @@ enum {
 /* One machine's way to the disk, and what happens there before its n-th command to change something. */
 struct machine {
 	struct sim_disk *disk;
+	struct sim_disk *gateway; /* what its second path leads to; NULL: the same */
 	uint32_t nexus;
 	uint32_t told_count;
 	uint32_t surprise_at; /* 0: never */
@@ -23,6 +24,11 @@ struct machine {
 };
 
 static struct sim_disk disk;
+
+static struct sim_disk *behind(const struct machine *m, uint32_t path)
+{
+	return path > 0 && m->gateway != NULL ? m->gateway : m->disk;
+}
 
 static enum qd_outcome in(void *context, uint32_t path, enum qd_pr_in action, uint8_t *data,
 			  uint16_t cap_bytes, size_t *len_bytes)
@@ -35,14 +41,14 @@ static enum qd_outcome in(void *context, uint32_t path, enum qd_pr_in action, ui
 	struct qd_pr_capabilities c;
 	enum qd_outcome outcome = QD_OUTCOME_UNSUPPORTED;
 	if (action == QD_PR_READ_KEYS) {
-		outcome = sim_disk_read_keys(m->disk, nexus, keys, SIM_REGS_MAX, &k);
+		outcome = sim_disk_read_keys(behind(m, path), nexus, keys, SIM_REGS_MAX, &k);
 		*len_bytes = qd_pr_keys_encode(k.generation, keys, k.count, data, cap_bytes);
 	} else if (action == QD_PR_READ_RESERVATION) {
-		outcome = sim_disk_read_reservation(m->disk, nexus, &r);
+		outcome = sim_disk_read_reservation(behind(m, path), nexus, &r);
 		if (outcome == QD_OUTCOME_GOOD)
 			*len_bytes = qd_pr_reservation_encode(&r, data, cap_bytes);
 	} else if (action == QD_PR_REPORT_CAPABILITIES) {
-		outcome = sim_disk_report_capabilities(m->disk, nexus, &c);
+		outcome = sim_disk_report_capabilities(behind(m, path), nexus, &c);
 		if (outcome == QD_OUTCOME_GOOD)
 			*len_bytes = qd_pr_capabilities_encode(&c, data, cap_bytes);
 	}
@@ -54,7 +60,7 @@ static enum qd_outcome out(void *context, uint32_t path, const struct qd_pr_out_
 	struct machine *m = context;
 	if (++m->told_count == m->surprise_at)
 		m->surprise(m->disk);
-	return sim_disk_pr_out(m->disk, m->nexus + path, args);
+	return sim_disk_pr_out(behind(m, path), m->nexus + path, args);
 }
 
 static struct qd_disk_lun lun_of(struct machine *m)
@@ -444,6 +450,21 @@ static void records_are_read(void)
 	}
 }
 
+static void refuses_gateways_that_share_nothing(void)
+{
+	static struct sim_disk gateway;
+	struct machine m = {.disk = &disk, .gateway = &gateway, .nexus = NEW};
+	const struct qd_disk_lun lun = lun_of(&m);
+	for (int shared = 0; shared < 2; shared++) {
+		begin();
+		gateway = disk;
+		const struct qd_disk_taken taken =
+			(shared ? qd_disk_join : qd_disk_take)(&lun, key_of("payroll", 64));
+		UNIT_EQUAL(taken.end, QD_DISK_END_SPLIT);
+		UNIT_EQUAL(taken.path, 1);
+	}
+}
+
 static const struct unit_test TESTS[] = {
 	{"a token that does not fit makes no key", keys_hold_tag_and_token},
 	{"a disk that nobody has is reserved, and only its owner writes", takes_an_unused_disk},
@@ -454,6 +475,7 @@ static const struct unit_test TESTS[] = {
 	{"of two starts with one key that race, at most one has the disk", twins_never_both_have_it},
 	{"who has had the disk takes it again beside the keys of its old sessions",
 	 an_old_session_is_no_twin},
+	{"paths that do not share their reservations are refused", refuses_gateways_that_share_nothing},
 	{"a command that a unit attention has cost is sent again", repeats_after_a_unit_attention},
 	{"the key of an earlier start that comes back is removed", removes_an_earlier_key_that_comes_back},
 	{"another cluster's disk is refused, and nothing changes on it", refuses_another_cluster},
