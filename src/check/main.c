@@ -105,6 +105,16 @@ static bool passes(const char *test, long long age_ms, char why[WHY_BYTES])
 	return strncmp(test, "file=", 5) == 0 && is_fresh(what, age_ms, why);
 }
 
+/* An argument lacks the password of its URL. */
+static const char *whole(char **argv, int i)
+{
+	char name[32];
+	(void)snprintf(name, sizeof name, "QUORUMD_CHECK_%d", i);
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and nobody sets variables */
+	const char *test = getenv(name);
+	return test != NULL ? test : argv[i];
+}
+
 int main(int argc, char **argv)
 {
 	char why[WHY_BYTES] = "it is no check of this version";
@@ -116,7 +126,7 @@ int main(int argc, char **argv)
 	const long long age_ms = strtoll(argv[2], NULL, 10);
 	for (int i = 3; i < argc; i++) {
 		bool told = false;
-		while (!passes(argv[i], age_ms, why)) {
+		while (!passes(whole(argv, i), age_ms, why)) {
 			if (!told)
 				(void)fprintf(stderr, "check_%s: %s%s\n", argv[i], why,
 					      waits ? "; it is waited for" : "");

@@ -38,7 +38,7 @@ struct qd_agent_call {
 enum {
 	QD_COMMAND_ARGUMENTS_MAX = 64,
 	QD_COMMAND_VARIABLES_MAX = 1024, /* more are no environment of a program any more */
-	QD_COMMAND_TEXT_BYTES = 2560,	 /* besides the parameters that are written anew */
+	QD_COMMAND_TEXT_BYTES = 8192,	 /* besides the parameters that are written anew */
 };
 
 /* What is executed. Texts that are not in the table live in `text`. */

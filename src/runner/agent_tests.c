@@ -33,6 +33,17 @@ bool qd_tests_are_awaited(const struct qd_resource_rule *rule)
 	return false;
 }
 
+/* Everybody sees arguments, and the log repeats them: a URL that has user and password goes in the environment. */
+static bool add_test(struct qd_command *to, uint32_t argument, const char *test)
+{
+	const char *user = cause_of(test, QD_CAUSE_START) == QD_CAUSE_HTTP ? strstr(test, "://") : NULL;
+	const char *host = user != NULL ? strrchr(user, '@') : NULL;
+	to->arguments[argument] =
+		host == NULL ? test : qd_command_text(to, "%.*s://***%s", (int)(user - test), test, host);
+	return to->arguments[argument] != NULL &&
+	       (host == NULL || qd_command_format(to, "QUORUMD_CHECK_%" PRIu32 "=%s", argument, test));
+}
+
 bool qd_tests_prepare_sort(const struct qd_agent_call *call, enum qd_cause sort, struct qd_command *to)
 {
 	const char *slash = strrchr(call->helper, '/');
@@ -49,9 +60,8 @@ bool qd_tests_prepare_sort(const struct qd_agent_call *call, enum qd_cause sort,
 		if ((call->step == QD_CALL_AWAITED && reaction != QD_REACT_WAIT) ||
 		    (sort != QD_CAUSE_COUNT && cause != sort))
 			continue;
-		if (count == QD_COMMAND_ARGUMENTS_MAX)
+		if (count == QD_COMMAND_ARGUMENTS_MAX || !add_test(to, count++, t))
 			return false;
-		to->arguments[count++] = t;
 	}
 	to->arguments[count] = NULL;
 	return to->arguments[0] != NULL && to->arguments[2] != NULL && qd_command_usual(to, call, "");

@@ -103,13 +103,16 @@ static void gives_up_what_ends_meanwhile(void)
 /* A web server for one status, until it is killed. */
 static _Noreturn void serve(int fd, const char *status)
 {
-	char text[1024];
+	char text[1024] = "";
 	for (;;) {
 		const int with = accept(fd, NULL, NULL);
 		if (with < 0 || read(with, text, sizeof text) < 0)
 			_exit(EXIT_FAILURE);
+		const bool known = memmem(text, sizeof text, "Basic bW9uaXRvcjpTZXNhbWU=", 26) != NULL;
 		(void)dprintf(with, "HTTP/1.0 %s\r\nContent-Length: 0\r\n\r\n",
-			      is_there("page.fails") ? "503 No" : status);
+			      !known		       ? "401 Who"
+			      : is_there("page.fails") ? "503 No"
+						       : status);
 		(void)close(with);
 	}
 }
@@ -125,7 +128,8 @@ static void asks_for_a_page(void)
 {
 	uint16_t port = 0;
 	const int fd = listen_here(&port);
-	(void)snprintf(tests_text, sizeof tests_text, "http=http://127.0.0.1:%u/health", (unsigned)port);
+	(void)snprintf(tests_text, sizeof tests_text, "http=http://monitor:Sesame@127.0.0.1:%u/health",
+		       (unsigned)port);
 	(void)begin_test(tests_text);
 	server = fork();
 	if (server == 0)
@@ -136,6 +140,7 @@ static void asks_for_a_page(void)
 	becomes("web", QD_GROUP_IS_ONLINE, start);
 	put("page.fails", "");
 	becomes("web", QD_GROUP_IS_FAILED, start);
+	UNIT_OK(strstr(of("web")->text, "check_http=http://***@127.0.0.1:") != NULL);
 	end();
 	at_end = NULL;
 }
@@ -144,7 +149,7 @@ static const struct unit_test TESTS[] = {
 	{"who accepts no connection has failed", asks_for_a_connection},
 	{"a resource is online when its file is fresh", waits_for_a_file},
 	{"a command that ends while it is waited for has failed", gives_up_what_ends_meanwhile},
-	{"a page has a status from 200 to 399", asks_for_a_page},
+	{"a page has a status from 200 to 399, and its password is not told", asks_for_a_page},
 };
 
 int main(void)
