@@ -5,7 +5,7 @@
 # the files with a main() become programs and the others an archive that tests and sister programs link:
 #   src/base src/codec src/core src/group   pure code
 #   src/drv                       the drivers
-#   src/daemon src/runner src/agent src/address src/filesystem src/check src/disk src/path src/hold src/spare src/api tools/quorumctl witness   a program each
+#   src/daemon src/runner src/agent src/address src/filesystem src/check src/disk src/path src/hold src/guard src/spare src/api tools/quorumctl witness   a program each
 #   src/console                   the console's page, which src/api/page.c puts into quorum-api as it is
 #   src/libquorumd                the client library
 #   agents                        OCF resource agents; build/ocf is an OCF_ROOT with them and those of this machine
@@ -196,7 +196,7 @@ SIM := $(if $(call mains,tests/sim),sim)
 # name:folder of the programs, and those of them that are there
 PROGRAM_DIRS := quorumd:src/daemon quorum-runner:src/runner quorum-agent:src/agent quorum-check:src/check quorum-disk:src/disk \
 	quorum-address:src/address quorum-filesystem:src/filesystem \
-	quorum-path:src/path quorum-hold:src/hold quorum-spare:src/spare quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
+	quorum-path:src/path quorum-hold:src/hold quorum-guard:src/guard quorum-spare:src/spare quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
 PROGRAMS := $(foreach p,$(PROGRAM_DIRS),$(if $(call mains,$(lastword $(subst :, ,$p))),$(firstword $(subst :, ,$p))))
 AGENTS := $(notdir $(wildcard agents/*))
 # ocf:quorumd:NAME is the program quorum-NAME.
@@ -243,7 +243,7 @@ check-all: deps
 	+@tests/run_all.sh check rest
 
 ## demo: three nodes run two servers: crashes, deaths, cut networks, and what a client misses (RENEW=3s, or 300ms)
-demo: deps-demo $(addprefix $B/demo/,quorumd quorum-runner quorum-spare quorum-api quorumctl demo-service)
+demo: deps-demo $(addprefix $B/demo/,quorumd quorum-runner quorum-spare quorum-guard quorum-api quorumctl demo-service)
 	@QD_BUILD=$B/demo RENEW="$(or $(RENEW),3s)" tools/demo/run
 
 ## sim: the simulator (SEEDS=n, SEED=n for one with its trace, SIMFLAGS=)
@@ -355,7 +355,7 @@ install: shipped
 	put 755 '$(BINDIR)' $(addprefix $B/$V/,$(filter quorumctl,$(PROGRAMS))); \
 	install -D -m 644 tools/dist/quorumctl.bash "$$D$(PREFIX)/share/bash-completion/completions/quorumctl"; \
 	put 644 '$(PREFIX)/share/zsh/site-functions' tools/dist/_quorumctl; \
-	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-hold quorum-spare quorum-api,$(PROGRAMS))); \
+	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-hold quorum-guard quorum-spare quorum-api,$(PROGRAMS))); \
 	$(foreach a,$(AGENTS),fill agents/$a '$(OCFDIR)/resource.d/quorumd' $a; \
 	  chmod 755 "$$D$(OCFDIR)/resource.d/quorumd/$a";) \
 	$(foreach a,$(C_AGENTS),install -D -m 755 $B/$V/quorum-$a "$$D$(OCFDIR)/resource.d/quorumd/$a";) \

@@ -170,6 +170,22 @@ static bool warn_paths(const struct qd_control_snapshot *s, json_t *warnings)
 	return degraded;
 }
 
+static bool warn_degraded(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			  json_t *warnings)
+{
+	char text[QD_WHY_TEXT_MAX];
+	bool any = false;
+	for (uint32_t i = 0; g != NULL && i < g->count; i++) {
+		const struct qd_table *t = qd_control_groups_table(g);
+		if (!qd_why_group_is_degraded(g, i) || !qd_why_group(s, g, i, text, sizeof(text)))
+			continue;
+		qd_json_warn_about(warnings, "resource-degraded", text, "%s",
+				   qd_table_text(t, qd_table_groups(t)[i].name));
+		any = true;
+	}
+	return any;
+}
+
 static bool warn_all(const struct qd_control_snapshot *s, const struct qd_control_groups *g, json_t *warnings)
 {
 	char stranger[QD_WHY_TEXT_MAX];
@@ -183,6 +199,7 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 	}
 	degraded = qd_json_warn_cluster(s, warnings) || degraded;
 	degraded = qd_json_warn_groups(g, warnings) || degraded;
+	degraded = warn_degraded(s, g, warnings) || degraded;
 	degraded = qd_json_warn_maintenance(s, g, warnings) || degraded;
 	qd_json_warn_slow_stop(s, g, warnings);
 	degraded = qd_json_warn_standby(s, g, warnings) || degraded;

@@ -316,6 +316,16 @@ static void say_stopped(const struct about *a)
 	}
 }
 
+bool qd_why_group_is_degraded(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_control_group *state = &g->list[i];
+	const char *culprit = qd_why_group_culprit(g, i);
+	return qd_control_group_state(g, i) == QD_GROUP_IS_ONLINE &&
+	       state->told_by == qd_control_group_node(g, i) &&
+	       strncmp(state->reason, culprit, strlen(culprit)) == 0 &&
+	       strncmp(state->reason + strlen(culprit), QD_GROUP_DEGRADED, strlen(QD_GROUP_DEGRADED)) == 0;
+}
+
 bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
 		  char *to, size_t cap_bytes)
 {
@@ -343,6 +353,8 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 		say(&a, "Group %s does not run here: there is no quorum.", a.name);
 	else if (!good && !say_without_node(&a))
 		say_nowhere(&a);
+	else if (qd_why_group_is_degraded(g, i))
+		say(&a, "Group %s runs, but %s.", a.name, a.state->reason);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
 		say_stopped(&a);
 	return to[0] != '\0';

@@ -3,6 +3,7 @@
 
 #include "conf/groups.h"
 #include "conf/tree.h"
+#include "drv/launch.h"
 #include "ocf/meta.h"
 #include "quorumd/errors.h"
 
@@ -49,6 +50,19 @@ static bool look_at_file(struct qd_conf_tree *tree, const struct qd_table *group
 	return true;
 }
 
+/* It may be on the owners alone, too. */
+static void look_at_user(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
+{
+	const struct qd_table_resource *r = &qd_table_resources(groups)[i];
+	char path[QD_GROUP_PATH_MAX];
+	char why[QD_LAUNCH_WHY_MAX];
+	if (qd_launch_knows_user(qd_table_text(groups, r->launch), why))
+		return;
+	qd_conf_groups_path(groups, i, path);
+	qd_conf_tree_warning(tree, (struct qd_conf_mark){.line = r->line, .column = 1, .file = tree->file},
+			     "%s: %s", path, why);
+}
+
 int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct qd_conf_messages *messages)
 {
 	struct qd_conf_tree tree = {.file = name, .messages = messages};
@@ -63,6 +77,7 @@ int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct
 		const char *agent = qd_table_text(groups, all[i].agent);
 		if (!look_at_file(&tree, groups, i))
 			result = -QD_ERR_CONFIG;
+		look_at_user(&tree, groups, i);
 		/* Nothing of a configuration that is only being checked is executed. */
 		if (all[i].kind != QD_AGENT_OCF || all[i].script != 0)
 			continue;

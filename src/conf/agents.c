@@ -213,9 +213,9 @@ static void refuse_others(struct qd_group_read *r, const struct qd_group_map *m,
 			qd_group_refuse(r, m, types[i].key, m->keys[types[i].key],
 					"is of `type: %s`, and this one is %s; remove one of both",
 					types[i].word, types[type].word);
-	if (types[type].kind != QD_AGENT_PROCESS && m->keys[QD_KEY_STOP_SIGNAL] != NULL)
-		qd_group_refuse(r, m, QD_KEY_STOP_SIGNAL, m->keys[QD_KEY_STOP_SIGNAL],
-				"is of `type: process` alone; remove it");
+	for (enum qd_group_key k = QD_KEY_USER; k <= QD_KEY_STOP_SIGNAL; k++)
+		if (types[type].kind != QD_AGENT_PROCESS && m->keys[k] != NULL)
+			qd_group_refuse(r, m, k, m->keys[k], "is of `type: process` alone; remove it");
 	for (enum qd_group_key k = QD_KEY_MAX_TASKS; k <= QD_KEY_MAX_MEMORY; k++)
 		if (types[type].kind == QD_AGENT_SYSTEMD && m->keys[k] != NULL)
 			qd_group_refuse(r, m, k, m->keys[k],

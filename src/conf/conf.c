@@ -248,8 +248,10 @@ static int take_groups(struct qd_conf_tree *tree, yaml_document_t *document)
 	tree->conf->scripts_digest = table != NULL ? qd_scripts_digest(table) : 0;
 	tree->groups = NULL;
 	tree->scripts = NULL;
-	if (table != NULL && tree->messages->count == 0) /* a network that was refused is not there */
+	if (table != NULL && tree->messages->count == 0) { /* a network that was refused is not there */
 		qd_conf_service_addresses_check(tree, table);
+		qd_conf_hazards_check(tree, table);
+	}
 	free(table);
 	return status;
 }

@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "conf/schema.h"
+#include "drv/launch.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -72,7 +73,22 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"An executable that is called with\n.Cm start , stop\nor\n.Cm monitor ,\nor with the words of\n.Cm hooks ;\nsee\n.Xr quorumd 8 ."},
 	[QD_KEY_COMMAND] = {"command", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"an absolute path or a name of `scripts`, and its arguments, in one line or as a list of words", NULL,
-		"A program that is kept running, without a shell.\nOne that ends has failed, unless it leaves processes behind."},
+		"A program that is kept running, without a shell.\nOne that ends has failed, unless it leaves processes behind.\nOne that is ended by a signal has failed, whoever outlives it."},
+	[QD_KEY_USER] = {"user", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"the name or the number of a user", "root",
+		"The\n.Ic command\nruns as this user, with its groups, and with\n.Ev HOME , USER , LOGNAME\nand\n.Ev SHELL\nset.\nNo PAM session is opened."},
+	[QD_KEY_GROUP] = {"group", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"the name or the number of a group of users", "that of `user`",
+		"The primary group of the\n.Ic command ."},
+	[QD_KEY_DIRECTORY] = {"directory", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"an absolute path of at most 255 bytes", "/",
+		"The working directory of the\n.Ic command ."},
+	[QD_KEY_ENVIRONMENT] = {"environment", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"a map of at most 64 names to single values", "none",
+		"Variables of the\n.Ic command .\nThey replace\n.Ic parameters\nof the same name, and may set\n.Ev PATH\nand\n.Ev LANG ."},
+	[QD_KEY_LIMITS] = {"limits", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"a map of limits, such as nofile, to numbers or unlimited", "those of quorumd",
+		"Soft and hard limits of the\n.Ic command ,\nwith the names and units of\n.Xr prlimit 1 :\n" QD_LAUNCH_LIMIT_NAMES "."},
 	[QD_KEY_STOP_SIGNAL] = {"stop_signal", QD_VALUE_SIGNAL, FIELD(stop_signal), 1, SIGSYS, SIGTERM, "the name of a signal, such as INT", "TERM",
 		"What all processes of a\n.Ic command\nget first.\nAfter\n.Ic stop_timeout\nSIGKILL follows."},
 	[QD_KEY_PARAMETERS] = {"parameters", QD_VALUE_OTHER, 0, 0, 0, 0,

@@ -83,6 +83,14 @@ uint32_t qd_group_text(struct qd_group_read *r, const char *from, size_t len_byt
 /* What runs a resource: its kind, `agent` and `words`. */
 void qd_agent_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to);
 
+/* Why no variable of the environment can have this name, or NULL. */
+const char *qd_group_variable_fault(const char *name);
+/* It has no control character but line ends and tabs. */
+bool qd_group_is_text(const char *text);
+
+/* `user` and the other keys of a command, when its kind is known. */
+void qd_launch_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to);
+
 /* `on_failure`, when its kind is known. */
 void qd_reactions_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to);
 

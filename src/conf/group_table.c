@@ -22,7 +22,7 @@ static size_t digested_bytes(const struct qd_table_resource *r)
 		     : offsetof(struct qd_table_resource, rule.standby_interval);
 }
 
-/* The limits and on_quorum_loss count only where they are set. */
+/* The limits, on_quorum_loss and `launch` count only where they are set. */
 static void digest_resource(crypto_generichash_state *state, const struct qd_table_resource *r)
 {
 	const unsigned char *bytes = (const unsigned char *)r;
@@ -33,6 +33,8 @@ static void digest_resource(crypto_generichash_state *state, const struct qd_tab
 	(void)crypto_generichash_update(state, bytes + rest, digested_bytes(r) - rest);
 	if ((later[0] | later[1] | later[2]) != 0)
 		(void)crypto_generichash_update(state, (const unsigned char *)later, sizeof(later));
+	if (r->launch != 0)
+		(void)crypto_generichash_update(state, (const unsigned char *)&r->launch, sizeof(r->launch));
 }
 
 uint64_t qd_groups_digest(const struct qd_table *t)

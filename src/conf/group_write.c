@@ -284,7 +284,7 @@ static bool add_owners(struct qd_yaml *y, const struct place *p)
 	return p->group->owners == qd_set_all();
 }
 
-/* The value of a key but `resources` and `parameters`. True: it need not be written. */
+/* The value of a key but `resources` and the settings of write_settings(). True: it need not be written. */
 static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
 	switch (key) {
@@ -327,6 +327,11 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_COMMAND:
 		return add_optional(y, p, key, add_agent);
 	case QD_KEY_RESOURCES:
+	case QD_KEY_USER:
+	case QD_KEY_GROUP:
+	case QD_KEY_DIRECTORY:
+	case QD_KEY_ENVIRONMENT:
+	case QD_KEY_LIMITS:
 	case QD_KEY_PARAMETERS:
 		return true;
 	case QD_KEY_RESOURCE_WANTED:
@@ -360,6 +365,27 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 
 /* ------------------------------------------------ writing */
 
+/* A key whose value stands in a list of "name=value": it is one of them, or a map of those that begin with it. */
+static void write_settings(struct qd_yaml *y, const struct place *p, enum qd_group_key key, int indent)
+{
+	const char *word = qd_group_key(key)->key;
+	const bool all = key == QD_KEY_PARAMETERS;
+	bool begun = false;
+	for (const char *t = text_at(p, all ? p->resource->parameters : p->resource->launch); *t != '\0';
+	     t += strlen(t) + 1) {
+		if (!all && strncmp(t, word, strlen(word)) != 0)
+			continue;
+		const bool in_map = all || t[strlen(word)] == '.';
+		const char *name = all || !in_map ? t : t + strlen(word) + 1;
+		if (in_map && !begun)
+			qd_yaml_add(y, "%*s%s:\n", indent, "", word);
+		begun = true;
+		qd_yaml_add(y, "%*s%.*s: ", indent + (in_map ? 2 : 0), "", (int)strcspn(name, "="), name);
+		qd_yaml_quoted(y, name + strcspn(name, "=") + 1);
+		qd_yaml_add(y, "\n");
+	}
+}
+
 static void write_keys(struct qd_yaml *y, const struct place *p, enum qd_group_key from, enum qd_group_key to,
 		       int indent)
 {
@@ -370,15 +396,8 @@ static void write_keys(struct qd_yaml *y, const struct place *p, enum qd_group_k
 			*y = before;
 		else
 			qd_yaml_add(y, "\n");
-		if (k != QD_KEY_PARAMETERS || p->resource->parameters == 0)
-			continue;
-		qd_yaml_add(y, "%*sparameters:\n", indent, "");
-		for (const char *t = text_at(p, p->resource->parameters); *t != '\0'; t += strlen(t) + 1) {
-			const size_t name = strcspn(t, "=");
-			qd_yaml_add(y, "%*s  %.*s: ", indent, "", (int)name, t);
-			qd_yaml_quoted(y, t + name + 1);
-			qd_yaml_add(y, "\n");
-		}
+		if ((k >= QD_KEY_USER && k <= QD_KEY_LIMITS) || k == QD_KEY_PARAMETERS)
+			write_settings(y, p, k, indent);
 	}
 }
 
@@ -440,32 +459,25 @@ static void compare_keys(struct comparison *c, const struct place *a, const stru
 	}
 }
 
-/* The value of a parameter, by its name up to '='; NULL: it is not there. */
-static const char *find_parameter(const struct place *p, const char *name)
+/* The value in a list of "name=value", by the name up to '='; NULL: it is not there. */
+static const char *find_setting(const char *list, const char *name)
 {
 	const size_t len = strcspn(name, "=") + 1;
-	if (p->group == NULL)
-		return NULL;
-	for (const char *t = text_at(p, p->resource->parameters); *t != '\0'; t += strlen(t) + 1)
+	for (const char *t = list; *t != '\0'; t += strlen(t) + 1)
 		if (strncmp(t, name, len) == 0)
 			return t + len;
 	return NULL;
 }
 
-static void compare_parameters(struct comparison *c, const struct place *a, const struct place *b)
+static void compare_settings(struct comparison *c, const char *old, const char *fresh)
 {
-	const size_t len = strlen(c->path);
-	(void)snprintf(c->path + len, sizeof(c->path) - len, ".parameters");
-	for (const char *t = a->group != NULL ? text_at(a, a->resource->parameters) : ""; *t != '\0';
-	     t += strlen(t) + 1) {
-		const char *fresh = find_parameter(b, t);
-		differ(c, t, strcspn(t, "="), t + strcspn(t, "=") + 1, fresh != NULL ? fresh : "");
+	for (const char *t = old; *t != '\0'; t += strlen(t) + 1) {
+		const char *value = find_setting(fresh, t);
+		differ(c, t, strcspn(t, "="), t + strcspn(t, "=") + 1, value != NULL ? value : "");
 	}
-	for (const char *t = b->group != NULL ? text_at(b, b->resource->parameters) : ""; *t != '\0';
-	     t += strlen(t) + 1)
-		if (find_parameter(a, t) == NULL)
+	for (const char *t = fresh; *t != '\0'; t += strlen(t) + 1)
+		if (find_setting(old, t) == NULL)
 			differ(c, t, strcspn(t, "="), "", t + strcspn(t, "=") + 1);
-	c->path[len] = '\0';
 }
 
 static uint32_t group_count(const struct place *p)
@@ -502,7 +514,11 @@ static void compare_resource(struct comparison *c, const char *name, const struc
 	if ((a->group != NULL && !is_single(a)) || (b->group != NULL && !is_single(b)))
 		(void)snprintf(c->path + len, sizeof(c->path) - len, ".resources.%s", name);
 	compare_keys(c, a, b, QD_KEY_TYPE, QD_KEY_COUNT - 1);
-	compare_parameters(c, a, b);
+	compare_settings(c, a->group != NULL ? text_at(a, a->resource->launch) : "",
+			 b->group != NULL ? text_at(b, b->resource->launch) : "");
+	(void)snprintf(c->path + strlen(c->path), sizeof(c->path) - strlen(c->path), ".parameters");
+	compare_settings(c, a->group != NULL ? text_at(a, a->resource->parameters) : "",
+			 b->group != NULL ? text_at(b, b->resource->parameters) : "");
 	c->path[len] = '\0';
 }
 

@@ -22,16 +22,21 @@ static bool is_variable(const char *name)
 	return n > 0 && n < QD_CONF_NAME_MAX;
 }
 
-/* Why a parameter cannot have this name, or NULL. */
-static const char *unusable(const char *name)
+const char *qd_group_variable_fault(const char *name)
 {
 	if (name == NULL || !is_variable(name))
 		return "expected a name of 1 to 63 letters, digits and '_' that begins with no digit";
-	if (strcmp(name, "PATH") == 0 || strcmp(name, "LANG") == 0)
-		return "quorumd sets this variable itself; choose another name";
 	if (strncmp(name, "QUORUMD_", 8) == 0)
 		return "names that begin with QUORUMD_ are quorumd's own; choose another one";
 	return NULL;
+}
+
+/* Why a parameter cannot have this name, or NULL. */
+static const char *unusable(const char *name)
+{
+	if (name != NULL && (strcmp(name, "PATH") == 0 || strcmp(name, "LANG") == 0))
+		return "quorumd sets this variable itself; choose another name";
+	return qd_group_variable_fault(name);
 }
 
 /* Whether a parameter before offset `end` has the name. */
@@ -44,7 +49,7 @@ static bool is_there(const struct qd_group_read *r, uint32_t from, size_t end, c
 	return false;
 }
 
-static bool is_text(const char *text)
+bool qd_group_is_text(const char *text)
 {
 	for (const char *p = text; *p != '\0'; p++)
 		if (((unsigned char)*p < 0x20 && *p != '\n' && *p != '\t') || *p == 0x7f)
@@ -68,7 +73,8 @@ static void read_parameter(struct qd_group_read *r, const struct qd_group_map *m
 		qd_group_refuse(r, m, QD_KEY_PARAMETERS, key, "%s: %s", found, why);
 		return;
 	}
-	const size_t len = text != NULL && is_text(text) ? strlen(name) + 1 + strlen(text) : SIZE_MAX;
+	const size_t len =
+		text != NULL && qd_group_is_text(text) ? strlen(name) + 1 + strlen(text) : SIZE_MAX;
 	if (len > QD_PARAMETER_MAX) {
 		qd_conf_tree_found(value, found);
 		if (value->type == YAML_SCALAR_NODE) /* it may be a password */
@@ -134,7 +140,7 @@ static bool is_page(const char *text)
 
 static bool is_test(enum qd_group_key key, const char *text)
 {
-	if (strlen(text) >= QD_CONF_FILE_MAX || !is_text(text))
+	if (strlen(text) >= QD_CONF_FILE_MAX || !qd_group_is_text(text))
 		return false;
 	return key == QD_KEY_CHECK_TCP	  ? is_port_of_host(text)
 	       : key == QD_KEY_CHECK_HTTP ? is_page(text)
@@ -182,6 +188,7 @@ void qd_resource_read(struct qd_group_read *r, const struct qd_group_map *m, con
 	if (m->map->type != YAML_MAPPING_NODE)
 		return; /* that was said; others may need it */
 	qd_agent_read(r, m, to);
+	qd_launch_read(r, m, to);
 	read_parameters(r, m, to);
 	read_tests(r, m, to);
 	qd_reactions_read(r, m, to);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/rights.h"
 
+#include "drv/launch.h"
 #include "drv/owned_file.h"
 #include "conf/groups.h"
 #include "conf/tree.h"
@@ -30,6 +31,7 @@ int qd_conf_check_scripts(const char *name, const struct qd_table *groups, struc
 	const char *key = NULL;
 	for (uint32_t i = 0; i < groups->resource_count; i++) {
 		if (!qd_conf_groups_file(groups, i, file, &key) ||
+		    qd_launch_is_unprivileged(qd_table_text(groups, qd_table_resources(groups)[i].launch)) ||
 		    qd_owned_file_check(file, why, sizeof(why)))
 			continue;
 		good = false;

@@ -71,6 +71,9 @@ struct qd_table;
 /* And against those of services (service_address.c). */
 void qd_conf_service_addresses_check(struct qd_conf_tree *tree, const struct qd_table *groups);
 
+/* Warnings of what could run twice, though the cluster says that it does not (hazards.c). */
+void qd_conf_hazards_check(struct qd_conf_tree *tree, const struct qd_table *groups);
+
 /* The value of `groups`, or NULL, and tree->scripts made into a table (groups.c). conf: who is a node. 0 and *out, which the caller frees;
  * -QD_ERR_CONFIG after a message; or -QD_ERR_NOMEM. */
 int qd_groups_read(struct qd_conf_tree *tree, const struct qd_conf *conf, yaml_document_t *document,

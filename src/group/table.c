@@ -46,6 +46,18 @@ struct qd_ties qd_table_ties(const struct qd_table *t, const struct qd_table_gro
 	return ties;
 }
 
+uint64_t qd_table_needs(const struct qd_table *t, const struct qd_table_group *g, uint32_t i)
+{
+	const struct qd_table_resource *all = &qd_table_resources(t)[g->first];
+	uint64_t needs = all[i].rule.needs;
+	for (uint64_t before = 0; needs != before;) {
+		before = needs;
+		for (uint32_t k = 0; k < g->count; k++)
+			needs |= (before >> k & 1) != 0 ? all[k].rule.needs : 0;
+	}
+	return needs;
+}
+
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
 						       const struct qd_table_group *g)
 {
@@ -153,6 +165,7 @@ bool qd_table_check(const struct qd_table *t, size_t len_bytes)
 			    r->kind >= QD_AGENT_COUNT ||
 			    !parameters_end(text, r->parameters, t->text_bytes) ||
 			    !parameters_end(text, r->words, t->text_bytes) ||
+			    !parameters_end(text, r->launch, t->text_bytes) ||
 			    !parameters_end(text, r->tests, t->text_bytes) ||
 			    !rule_is_good(&r->rule, g->count))
 				return false;

@@ -19,7 +19,7 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 11,
+	QD_TABLE_VERSION = 12,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
@@ -64,6 +64,7 @@ struct qd_table_resource {
 	uint32_t tests;	 /* that it has to pass besides: "tcp=", "http=", "file=", "ping=", the same way */
 	uint32_t script; /* the id of one of the table's scripts, which is run for `agent`; 0: none is */
 	struct qd_resource_rule rule;
+	uint32_t launch; /* of a command: "user=...", "limits.nofile=...", as `parameters` */
 };
 
 struct qd_table_group {
@@ -175,6 +176,9 @@ uint32_t qd_group_id(const char *name);
 bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g);
 struct qd_ties qd_table_ties(const struct qd_table *t, const struct qd_table_group *g);
 
+/* All that its resource `i` needs, also through others. */
+uint64_t qd_table_needs(const struct qd_table *t, const struct qd_table_group *g, uint32_t i);
+
 /* Something of it is behind a disk. */
 bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g);
 
@@ -188,9 +192,12 @@ struct qd_span qd_table_stop_span(const struct qd_table *t, const struct qd_grou
 /* NULL: there is none. */
 const struct qd_table_group *qd_table_find(const struct qd_table *t, uint32_t id);
 
-/* --- table_same.c. Times and other numbers make no difference. */
+/* --- table_same.c. Checks, times and other numbers make no difference, nor does the order of parameters. One that is
+ * empty is as none. */
 bool qd_table_same_text(const struct qd_table *a, uint32_t in_a, const struct qd_table *b, uint32_t in_b);
-/* Their agents get the same words and parameters. */
+/* Of "name=value". */
+bool qd_table_setting_is_empty(const char *setting);
+/* Their agents get the same words and parameters, and are launched in the same way. */
 bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource *x, const struct qd_table *b,
 			const struct qd_table_resource *y);
 /* The same resources in the same order; `any_script`: whichever files and texts their scripts are. */

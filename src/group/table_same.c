@@ -20,11 +20,44 @@ static bool same_texts(const struct qd_table *a, uint32_t in_a, const struct qd_
 	return false;
 }
 
+/* Of a list of "name=value". */
+static uint32_t next_setting(const struct qd_table *t, uint32_t at)
+{
+	while (*qd_table_text(t, at) != '\0')
+		at++;
+	return at + 1;
+}
+
+bool qd_table_setting_is_empty(const char *setting)
+{
+	while (*setting != '\0' && *setting != '=')
+		setting++;
+	return *setting == '\0' || setting[1] == '\0';
+}
+
+static bool has_settings(const struct qd_table *a, uint32_t in_a, const struct qd_table *b, uint32_t in_b)
+{
+	for (; *qd_table_text(b, in_b) != '\0'; in_b = next_setting(b, in_b)) {
+		uint32_t at = in_a;
+		while (*qd_table_text(a, at) != '\0' && !qd_table_same_text(a, at, b, in_b))
+			at = next_setting(a, at);
+		if (*qd_table_text(a, at) == '\0' && !qd_table_setting_is_empty(qd_table_text(b, in_b)))
+			return false;
+	}
+	return true;
+}
+
+static bool same_settings(const struct qd_table *a, uint32_t in_a, const struct qd_table *b, uint32_t in_b)
+{
+	return same_texts(a, in_a, b, in_b) ||
+	       (has_settings(a, in_a, b, in_b) && has_settings(b, in_b, a, in_a));
+}
+
 bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource *x, const struct qd_table *b,
 			const struct qd_table_resource *y)
 {
 	return x->kind == y->kind && same_texts(a, x->words, b, y->words) &&
-	       same_texts(a, x->parameters, b, y->parameters);
+	       same_settings(a, x->parameters, b, y->parameters) && same_settings(a, x->launch, b, y->launch);
 }
 
 static bool same_resource(const struct qd_table *a, const struct qd_table_resource *x,
@@ -34,7 +67,7 @@ static bool same_resource(const struct qd_table *a, const struct qd_table_resour
 	return qd_table_same_text(a, x->name, b, y->name) &&
 	       ((script && any_script) || qd_table_same_text(a, x->agent, b, y->agent)) &&
 	       (any_script || qd_table_same_text(a, x->script, b, y->script)) &&
-	       same_texts(a, x->tests, b, y->tests) && qd_table_same_call(a, x, b, y);
+	       qd_table_same_call(a, x, b, y);
 }
 
 bool qd_table_same_group(const struct qd_table *a, const struct qd_table_group *of_a,

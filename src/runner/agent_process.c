@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A command that is kept running. */
+#include "drv/launch.h"
 #include "runner/agent.h"
 
 #include <string.h>
@@ -15,7 +16,12 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 		to->arguments[count++] = w + 1;
 	}
 	to->arguments[count] = NULL;
-	return qd_command_usual(to, call, "");
+	bool good = qd_command_usual(to, call, "");
+	const size_t len = strlen(QD_LAUNCH_ENVIRONMENT);
+	for (const char *s = qd_table_text(call->table, call->resource->launch); *s != '\0';
+	     s += strlen(s) + 1)
+		good = good && (strncmp(s, QD_LAUNCH_ENVIRONMENT, len) != 0 || qd_command_set(to, s + len));
+	return good;
 }
 
 /* One that ends well may have left a daemon, which is looked for. */

@@ -7,7 +7,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -135,8 +134,7 @@ void qd_cgroups_close(struct qd_cgroups *c)
 	c->folder[0] = '\0';
 }
 
-/* In this one; "": in any of them. */
-static bool lives_in(const struct qd_cgroups *c, const char *cgroup, pid_t pid)
+bool qd_cgroup_has(const struct qd_cgroups *c, const char *cgroup, pid_t pid)
 {
 	char name[32];
 	char text[FILE_BYTES];
@@ -150,12 +148,13 @@ static bool lives_in(const struct qd_cgroups *c, const char *cgroup, pid_t pid)
 	const size_t len = strlen(cgroup);
 	at = at == NULL ? NULL : at + strlen(folder);
 	return at != NULL && at[0] == '/' &&
-	       (len == 0 || (strncmp(at + 1, cgroup, len) == 0 && at[len + 1] == '\0'));
+	       (len == 0 ||
+		(strncmp(at + 1, cgroup, len) == 0 && (at[len + 1] == '\0' || at[len + 1] == '/')));
 }
 
 bool qd_cgroups_have(const struct qd_cgroups *c, pid_t pid)
 {
-	return lives_in(c, "", pid);
+	return qd_cgroup_has(c, "", pid);
 }
 
 static void path_to(const struct qd_cgroups *c, const char *name, const char *file,
@@ -191,19 +190,6 @@ bool qd_cgroup_is_empty(const struct qd_cgroups *c, const char *name)
 	return errno == ENOENT;
 }
 
-struct member {
-	const struct qd_cgroups *cgroups;
-	const char *cgroup;
-	int signal;
-	uint32_t count;
-};
-
-static bool is_member(const void *context, pid_t pid)
-{
-	const struct member *m = context;
-	return lives_in(m->cgroups, m->cgroup, pid);
-}
-
 void qd_cgroup_each(const struct qd_cgroups *c, const char *name, qd_process_fn *fn, void *context)
 {
 	char path[QD_CGROUP_PATH_MAX];
@@ -216,40 +202,14 @@ void qd_cgroup_each(const struct qd_cgroups *c, const char *name, qd_process_fn 
 		(void)fclose(procs); /* read-only: nothing can be lost */
 }
 
-static void signal_member(void *context, pid_t pid)
-{
-	struct member *m = context;
-	m->count++;
-	if (m->signal != 0)
-		qd_process_signal(pid, m->signal, is_member, m);
-}
-
-/* Signal 0 is none. */
-static uint32_t signal_members(const struct qd_cgroups *c, const char *name, int signal)
-{
-	struct member member = {.cgroups = c, .cgroup = name, .signal = signal};
-	qd_cgroup_each(c, name, signal_member, &member);
-	return member.count;
-}
-
-uint32_t qd_cgroup_count(const struct qd_cgroups *c, const char *name)
-{
-	return signal_members(c, name, 0);
-}
-
-void qd_cgroup_signal(const struct qd_cgroups *c, const char *name, int signal)
-{
-	(void)signal_members(c, name, signal);
-}
-
-static bool write_digit(const struct qd_cgroups *c, const char *name, const char *file, char digit)
+static bool write_text(const struct qd_cgroups *c, const char *name, const char *file, const char *text)
 {
 	char path[QD_CGROUP_PATH_MAX];
 	path_to(c, name, file, path);
 	const int fd = open(path, O_WRONLY | O_CLOEXEC);
 	if (fd < 0)
 		return false;
-	const bool written = write(fd, &digit, 1) == 1;
+	const bool written = write(fd, text, strlen(text)) > 0;
 	(void)close(fd); /* the kernel has acted on the write */
 	return written;
 }
@@ -262,9 +222,16 @@ static bool has_line(const struct qd_cgroups *c, const char *name, const char *f
 	return read_file(path, text, sizeof text) && strstr(text, line) != NULL;
 }
 
+void qd_cgroup_take(const struct qd_cgroups *c, const char *name, pid_t pid)
+{
+	char text[16];
+	(void)snprintf(text, sizeof text, "%d", (int)pid);
+	(void)write_text(c, name, "/cgroup.procs", text); /* qd_cgroup_has() tells */
+}
+
 bool qd_cgroup_freeze(const struct qd_cgroups *c, const char *name, bool frozen)
 {
-	return write_digit(c, name, "/cgroup.freeze", frozen ? '1' : '0');
+	return write_text(c, name, "/cgroup.freeze", frozen ? "1" : "0");
 }
 
 bool qd_cgroup_is_freezing(const struct qd_cgroups *c, const char *name)
@@ -279,8 +246,8 @@ bool qd_cgroup_is_frozen(const struct qd_cgroups *c, const char *name)
 
 void qd_cgroup_kill(const struct qd_cgroups *c, const char *name)
 {
-	if (!c->has_kill || !write_digit(c, name, "/cgroup.kill", '1'))
-		(void)signal_members(c, name, SIGKILL);
+	if (c->has_kill)
+		(void)write_text(c, name, "/cgroup.kill", "1"); /* qd_cgroup_is_empty() tells */
 }
 
 void qd_cgroup_remove(const struct qd_cgroups *c, const char *name)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Cgroups (v2) below this process's own, one for the processes of each resource: whoever is in one stays there, with all
- * that it starts, whatever becomes of its parents. So they are told from all others, ended as a whole, and known to be gone.
- * No controller is used. */
+ * that it starts, whatever becomes of its parents, unless root moves it. So they are told from all others, ended as a whole, and
+ * known to be gone. No controller is used. */
 #ifndef QD_RUNNER_CGROUP_H
 #define QD_RUNNER_CGROUP_H
 
@@ -42,19 +42,19 @@ int qd_cgroup_make(const struct qd_cgroups *c, const char *name);
 bool qd_cgroup_is_empty(const struct qd_cgroups *c, const char *name);
 /* The file that tells so, and changes with it. */
 void qd_cgroup_events(const struct qd_cgroups *c, const char *name, char path[QD_CGROUP_PATH_MAX]);
-/* How many live in it. */
-uint32_t qd_cgroup_count(const struct qd_cgroups *c, const char *name);
-/* `fn` for each of them. */
+/* It lives in it, or in one below it; "": in any of them. */
+bool qd_cgroup_has(const struct qd_cgroups *c, const char *cgroup, pid_t pid);
+/* Move it there. */
+void qd_cgroup_take(const struct qd_cgroups *c, const char *name, pid_t pid);
+/* `fn` for each that lives in it. */
 void qd_cgroup_each(const struct qd_cgroups *c, const char *name, qd_process_fn *fn, void *context);
-/* A signal to each, once. */
-void qd_cgroup_signal(const struct qd_cgroups *c, const char *name, int signal);
 /* None of them runs code of its own until it is thawed; or that thaw. False: the kernel has refused it. */
 bool qd_cgroup_freeze(const struct qd_cgroups *c, const char *name, bool frozen);
 /* That was asked for. */
 bool qd_cgroup_is_freezing(const struct qd_cgroups *c, const char *name);
 /* All have come to rest. One that sleeps in the kernel does when it wakes. */
 bool qd_cgroup_is_frozen(const struct qd_cgroups *c, const char *name);
-/* SIGKILL to all that are in it. */
+/* SIGKILL to all that are in it, at once. Without `has_kill` it does nothing. */
 void qd_cgroup_kill(const struct qd_cgroups *c, const char *name);
 /* Fails while somebody lives in it. */
 void qd_cgroup_remove(const struct qd_cgroups *c, const char *name);

@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "drv/launch.h"
 #include "drv/owned_file.h"
 
 #include <dirent.h>
@@ -14,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -27,6 +29,7 @@ enum {
 	STAT_BYTES = 512,  /* of /proc/N/stat; what is needed is in the first 300 */
 	KILL_PAUSE_MS = 2, /* between two rounds of killing: exits need a moment */
 	NAME_BYTES = 16,   /* as much of it as the kernel keeps */
+	LENT_PATH_BYTES = 32,
 	VERDICT_UNKNOWN = -1,
 	ASIDE_NICE = 10, /* a tenth of a busy processor: it gives way, and does not starve */
 };
@@ -74,7 +77,7 @@ static void give_up_oom_protection(void)
 
 /* Before anything else, so that whoever ends all that is there ends this one, too. CLONE_INTO_CGROUP would be one step, but
  * there are kernels (6.18) that kill whatever is born so in a cgroup that was ever killed. */
-static bool enter(int cgroup_fd)
+bool qd_process_enter(int cgroup_fd)
 {
 	const int procs = openat(cgroup_fd, "cgroup.procs", O_WRONLY | O_CLOEXEC);
 	return procs >= 0 && write(procs, "0", 1) == 1 && close(procs) == 0;
@@ -91,10 +94,72 @@ static void make_copy(const struct qd_process_start *start)
 		_exit(126);
 }
 
+static bool has_variable(const char *const *variables, const char *variable)
+{
+	while (*variables != NULL && strncmp(*variables, variable, strcspn(variable, "=") + 1) != 0)
+		variables++;
+	return *variables != NULL;
+}
+
+/* With those of `login` that it lacks. NULL: there is no memory. */
+static const char **join_variables(const char *const *variables, char *login[QD_LAUNCH_LOGIN_VARIABLES])
+{
+	size_t count = 0;
+	while (variables[count] != NULL)
+		count++;
+	const char **all = (const char **)calloc(count + QD_LAUNCH_LOGIN_VARIABLES + 1, sizeof *all);
+	if (all == NULL)
+		return NULL;
+	memcpy((void *)all, (const void *)variables, count * sizeof *all);
+	for (size_t i = 0; i < QD_LAUNCH_LOGIN_VARIABLES; i++)
+		if (login[i] != NULL && !has_variable(variables, login[i]))
+			all[count++] = login[i];
+	return all;
+}
+
+/* No other user can enter state_dir: it gets the script in memory, by a descriptor that stays open. */
+static bool lend_copy(const struct qd_script_copy *copy, char path[LENT_PATH_BYTES])
+{
+	const int fd = memfd_create("script", 0);
+	const size_t len = strlen(copy->text);
+	(void)snprintf(path, LENT_PATH_BYTES, "/proc/self/fd/%d", fd);
+	return fd >= 0 && write(fd, copy->text, len) == (ssize_t)len && fchmod(fd, 0555) == 0;
+}
+
+/* Returns only to say why it is not. */
+static void execute(const struct qd_process_start *start, char why[QD_SCRIPT_COPY_WHY_MAX])
+{
+	char lent[LENT_PATH_BYTES];
+	char *login[QD_LAUNCH_LOGIN_VARIABLES] = {0};
+	const char *settings = start->launch != NULL ? start->launch : "";
+	const bool unprivileged = qd_launch_is_unprivileged(settings);
+	const char *file =
+		start->copy != NULL && unprivileged && lend_copy(start->copy, lent) ? lent : start->argv[0];
+	if (!qd_launch_enter(settings, login, why) ||
+	    (start->owned && (!unprivileged || geteuid() == 0) &&
+	     !qd_owned_file_check(start->argv[0], why, QD_SCRIPT_COPY_WHY_MAX)))
+		return;
+	const char **joined = login[0] != NULL ? join_variables(start->variables, login) : NULL;
+	/* execve() takes the pointers as they are; it changes nothing behind them (POSIX, rationale of exec). */
+	union {
+		/* cppcheck-suppress unusedStructMember */
+		const char *const *given;
+		char *const *wanted;
+	} argv = {.given = start->argv}, variables = {.given = login[0] != NULL ? joined : start->variables};
+	if (variables.given != NULL)
+		(void)execve(file, argv.wanted, variables.wanted);
+	const int problem = errno;
+	const bool is_there = problem == ENOENT && access(file, F_OK) == 0;
+	(void)snprintf(why, QD_SCRIPT_COPY_WHY_MAX, "%s: %s", start->argv[0],
+		       is_there ? "its first line names no program that is here, or ends with CR LF"
+				: strerrordesc_np(problem));
+	free((void *)joined);
+}
+
 static _Noreturn void become(const struct qd_process_start *start, pid_t parent)
 {
 	if (start->instead != NULL ? prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent
-				   : start->cgroup_fd > 0 && !enter(start->cgroup_fd))
+				   : start->cgroup_fd > 0 && !qd_process_enter(start->cgroup_fd))
 		_exit(126);
 	sigset_t none;
 	(void)sigemptyset(&none);
@@ -113,12 +178,6 @@ static _Noreturn void become(const struct qd_process_start *start, pid_t parent)
 		_exit(126);
 	if (start->instead != NULL)
 		_exit(start->instead(start->variables));
-	/* execve() takes the pointers as they are; it changes nothing behind them (POSIX, rationale of exec). */
-	union {
-		/* cppcheck-suppress unusedStructMember */
-		const char *const *given;
-		char *const *wanted;
-	} argv = {.given = start->argv}, variables = {.given = start->variables};
 	char why[QD_SCRIPT_COPY_WHY_MAX]; /* looked at here, where a file system that hangs holds up nobody else */
 	/* A full disk keeps no service down. */
 	if (start->started != NULL && !qd_started_note(start->started))
@@ -126,14 +185,7 @@ static _Noreturn void become(const struct qd_process_start *start, pid_t parent)
 			      start->started->state_dir, strerrordesc_np(errno));
 	if (start->copy != NULL)
 		make_copy(start);
-	if (!start->owned || qd_owned_file_check(start->argv[0], why, sizeof why)) {
-		(void)execve(start->argv[0], argv.wanted, variables.wanted);
-		const int problem = errno;
-		const bool is_there = problem == ENOENT && access(start->argv[0], F_OK) == 0;
-		(void)snprintf(why, sizeof why, "%s: %s", start->argv[0],
-			       is_there ? "its first line names no program that is here, or ends with CR LF"
-					: strerrordesc_np(problem));
-	}
+	execute(start, why);
 	(void)dprintf(STDERR_FILENO, QD_NOT_EXECUTED "%s\n", why);
 	_exit(127);
 }
@@ -311,6 +363,13 @@ static bool is_entry(const void *context, pid_t pid)
 	struct entry now;
 	char name[NAME_BYTES];
 	return read_stat(pid, &now, name) && now.start == e->start;
+}
+
+bool qd_process_is_child(pid_t pid, pid_t parent)
+{
+	struct entry e;
+	char name[NAME_BYTES];
+	return read_stat(pid, &e, name) && e.parent == parent && !e.zombie;
 }
 
 static void signal_meant(int signal)

@@ -19,6 +19,9 @@ struct qd_mono qd_process_now(void);
 /* Become the subreaper: who loses its parent below us becomes our child. False: the kernel cannot. */
 bool qd_process_adopt(void);
 
+/* Enter the cgroup whose folder this is. */
+bool qd_process_enter(int cgroup_fd);
+
 struct qd_process_start {
 	const char *const *argv;      /* NULL-terminated; argv[0] is the file */
 	const char *const *variables; /* NULL-terminated "NAME=value"; nothing else is in the environment */
@@ -30,7 +33,9 @@ struct qd_process_start {
 		*copy; /* the file is this one, and made right first; NULL: it is another */
 	const struct qd_started *started; /* noted first; NULL: it starts no group */
 	int cgroup_fd; /* the folder of the cgroup that it enters first of all; 0: it stays in this one's */
-	bool urgent;   /* it has the real-time priority of this process; what it starts has not */
+	const char *launch; /* its user, directory and limits: the settings of drv/launch.h; NULL: none */
+	bool guarded;	    /* in a room: its descendants are followed out of the cgroup */
+	bool urgent;	    /* it has the real-time priority of this process; what it starts has not */
 	/* In place of the file, whose loading may take longer than the work: what gives the exit status. That process enters no cgroup,
 	 * which can take as long, and ends with this one. NULL: the file is executed. */
 	int (*instead)(const char *const *variables);
@@ -72,6 +77,9 @@ void qd_process_signal_all(const struct qd_process_choice *of, int signal);
 /* A signal to `pid`, if it is still who was meant: the id may have gone to somebody else since it was read. */
 typedef bool qd_process_is_fn(const void *context, pid_t pid);
 void qd_process_signal(pid_t pid, int signal, qd_process_is_fn *is_it, const void *context);
+
+/* It is, and has not ended. */
+bool qd_process_is_child(pid_t pid, pid_t parent);
 
 /* SIGKILL to the session that `leader` was started in by qd_process_spawn(). */
 void qd_process_kill_group(pid_t leader);

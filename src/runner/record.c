@@ -92,6 +92,15 @@ static uint64_t add_list(uint64_t sum, const char *texts)
 	return add_text(sum, "");
 }
 
+/* In whatever order. */
+static uint64_t add_settings(uint64_t sum, const char *texts)
+{
+	uint64_t all = sum;
+	for (; *texts != '\0'; texts += strlen(texts) + 1)
+		all += qd_table_setting_is_empty(texts) ? 0 : add_text(sum, texts);
+	return add_text(all, "");
+}
+
 uint64_t qd_record_digest(const struct qd_table *t, const struct qd_table_group *g)
 {
 	uint64_t sum = add_text(UINT64_C(0xcbf29ce484222325), qd_table_text(t, g->name));
@@ -102,8 +111,8 @@ uint64_t qd_record_digest(const struct qd_table *t, const struct qd_table_group 
 		sum = add_text(sum, qd_table_text(t, r->agent));
 		sum = add_text(sum, qd_table_text(t, r->script));
 		sum = add_list(sum, qd_table_text(t, r->words));
-		sum = add_list(sum, qd_table_text(t, r->parameters));
-		sum = add_list(sum, qd_table_text(t, r->tests));
+		sum = add_settings(sum, qd_table_text(t, r->parameters));
+		sum = add_settings(sum, qd_table_text(t, r->launch));
 	}
 	return sum;
 }

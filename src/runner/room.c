@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/room.h"
 
+#include "runner/descendants.h"
+#include "runner/guard.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -8,22 +11,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/inotify.h>
-#include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum {
-	GUARD_NAME_BYTES = 16, /* as much as the kernel keeps of a process's name */
-	GUARD_GOES = 77,       /* its exit status */
-};
-
 #define GUARD_NAME "qd" /* and a number that tells rooms apart */
-
-struct report {
-	pid_t guard;
-	int status;
-};
 
 void qd_rooms_init(struct qd_rooms *r)
 {
@@ -33,14 +24,13 @@ void qd_rooms_init(struct qd_rooms *r)
 bool qd_rooms_open(struct qd_rooms *r, const char *name, char *why, size_t why_cap)
 {
 	qd_rooms_init(r);
-	if (qd_cgroups_open(&r->cgroups, name, why, why_cap)) {
-		r->changes_fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-		return true; /* without it checks find out */
+	if (pipe2(r->reports, O_CLOEXEC | O_NONBLOCK) != 0) {
+		(void)snprintf(why, why_cap, "pipe: %s", strerrordesc_np(errno));
+		return false;
 	}
-	if (pipe2(r->reports, O_CLOEXEC | O_NONBLOCK) == 0)
-		return true;
-	(void)snprintf(why, why_cap, "pipe: %s", strerrordesc_np(errno));
-	return false;
+	if (qd_cgroups_open(&r->cgroups, name, why, why_cap))
+		r->changes_fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC); /* without it checks find out */
+	return true;
 }
 
 void qd_rooms_close(struct qd_rooms *r)
@@ -54,66 +44,44 @@ void qd_rooms_close(struct qd_rooms *r)
 	qd_rooms_init(r);
 }
 
+static bool has_cgroups(const struct qd_rooms *r)
+{
+	return r->cgroups.folder[0] != '\0';
+}
+
+/* And nothing else. */
 static bool has_guards(const struct qd_rooms *r)
 {
-	return r->reports[0] >= 0;
+	return r->reports[0] >= 0 && !has_cgroups(r);
 }
 
 static bool is_open(const struct qd_rooms *r)
 {
-	return has_guards(r) || r->cgroups.folder[0] != '\0';
+	return r->reports[0] >= 0;
 }
 
 /* FNV-1a: 52 bits are enough for thousands of names, and fit. */
-static void guard_name(const char *room, char name[GUARD_NAME_BYTES])
+static void guard_name(const char *room, char name[QD_GUARD_NAME_BYTES])
 {
 	uint64_t sum = UINT64_C(0xcbf29ce484222325);
 	for (const char *c = room; *c != '\0'; c++)
 		sum = (sum ^ (uint8_t)*c) * UINT64_C(0x100000001b3);
-	(void)snprintf(name, GUARD_NAME_BYTES, GUARD_NAME "%013" PRIx64, sum >> 12);
+	(void)snprintf(name, QD_GUARD_NAME_BYTES, GUARD_NAME "%013" PRIx64, sum >> 12);
 }
 
 bool qd_rooms_have(const struct qd_rooms *r, pid_t child, const char *process_name)
 {
 	return has_guards(r) ? strncmp(process_name, GUARD_NAME, strlen(GUARD_NAME)) == 0 &&
-				       strlen(process_name) == GUARD_NAME_BYTES - 1
+				       strlen(process_name) == QD_GUARD_NAME_BYTES - 1
 			     : qd_cgroups_have(&r->cgroups, child);
 }
 
 /* ------------------------------------------------ guards */
 
-/* Whoever loses its parent below a guard becomes the guard's child. It ends with the last of them. */
-static _Noreturn void guard(const struct qd_rooms *r, const char *room, const struct qd_process_start *start)
-{
-	char name[GUARD_NAME_BYTES];
-	const int reports = r->reports[1];
-	sigset_t all;
-	guard_name(room, name);
-	(void)sigfillset(&all);
-	(void)sigprocmask(SIG_SETMASK, &all, NULL); /* cannot fail with these arguments */
-	if (prctl(PR_SET_NAME, name) != 0 || !qd_process_adopt() || setsid() < 0)
-		_exit(126);
-	const pid_t child = qd_process_spawn(start);
-	/* What is printed goes on to be the processes' own, and the pipe ends with them. */
-	(void)dup2(reports, STDIN_FILENO);
-	(void)syscall(SYS_close_range, 1u, ~0u, 0u);
-	struct report report = {.guard = getpid(), .status = 126 << 8};
-	for (pid_t ended = child < 0 ? child : wait(&report.status);; ended = wait(&report.status)) {
-		if (ended == child) {
-			if (start->leaves_nothing)
-				qd_process_kill_group(child);
-			(void)!write(STDIN_FILENO, &report, sizeof report); /* there is room for thousands */
-			(void)kill(getppid(), SIGCHLD);
-		}
-		if (ended < 0)
-			_exit(GUARD_GOES);
-	}
-}
-
 pid_t qd_rooms_collect(const struct qd_rooms *r, int *status)
 {
-	struct report report;
-	if (!has_guards(r) || read(r->reports[0], &report, sizeof report) != (ssize_t)sizeof report)
+	struct qd_guard_report report;
+	if (!is_open(r) || read(r->reports[0], &report, sizeof report) != (ssize_t)sizeof report)
 		return 0;
 	*status = report.status;
 	return report.guard;
@@ -121,7 +89,7 @@ pid_t qd_rooms_collect(const struct qd_rooms *r, int *status)
 
 bool qd_rooms_overrule(const struct qd_rooms *r, int status)
 {
-	return has_guards(r) && WIFEXITED(status) && WEXITSTATUS(status) == GUARD_GOES;
+	return has_guards(r) && WIFEXITED(status) && WEXITSTATUS(status) == QD_GUARD_GOES;
 }
 
 static enum qd_process_chosen choose(const void *context, pid_t child, const char *name)
@@ -134,21 +102,19 @@ static enum qd_process_chosen choose(const void *context, pid_t child, const cha
 
 pid_t qd_room_spawn(const struct qd_rooms *r, const char *room, const struct qd_process_start *start)
 {
+	char name[QD_GUARD_NAME_BYTES];
 	struct qd_process_start here = *start;
 	if (!is_open(r)) {
 		errno = ENOTSUP;
 		return -1;
 	}
-	if (has_guards(r)) {
-		const pid_t pid = fork();
-		if (pid == 0)
-			guard(r, room, start);
-		return pid;
-	}
+	guard_name(room, name);
+	if (has_guards(r))
+		return qd_guard_spawn(name, r->reports[1], start);
 	here.cgroup_fd = qd_cgroup_make(&r->cgroups, room);
 	if (here.cgroup_fd < 0)
 		return -1;
-	const pid_t pid = qd_process_spawn(&here);
+	const pid_t pid = here.guarded ? qd_guard_spawn(NULL, r->reports[1], &here) : qd_process_spawn(&here);
 	const int problem = errno;
 	(void)close(here.cgroup_fd); /* nothing is written to it */
 	errno = problem;
@@ -174,51 +140,65 @@ int qd_rooms_changed(const struct qd_rooms *r)
 
 bool qd_room_is_empty(const struct qd_rooms *r, const char *room)
 {
-	char name[GUARD_NAME_BYTES];
+	char name[QD_GUARD_NAME_BYTES];
 	if (!has_guards(r))
 		return !is_open(r) || qd_cgroup_is_empty(&r->cgroups, room);
 	guard_name(room, name);
 	return qd_process_count(&(struct qd_process_choice){.choose = choose, .context = name}) == 0;
 }
 
+static void count_one(void *context, pid_t pid)
+{
+	(void)pid;
+	++*(uint32_t *)context;
+}
+
 uint32_t qd_room_count(const struct qd_rooms *r, const char *room)
 {
-	char name[GUARD_NAME_BYTES];
-	if (!has_guards(r))
-		return is_open(r) ? qd_cgroup_count(&r->cgroups, room) : 0;
-	guard_name(room, name);
-	const int count = qd_process_count(&(struct qd_process_choice){.choose = choose, .context = name});
-	return count < 0 ? 0 : (uint32_t)count;
+	uint32_t count = 0;
+	qd_room_each(r, room, count_one, &count);
+	return count;
+}
+
+static void ask_guard(void *context, pid_t pid)
+{
+	int *signal = context;
+	if (*signal < 0 && !qd_guard_is(pid, signal))
+		*signal = -1;
+}
+
+int qd_room_crash(const struct qd_rooms *r, const char *room)
+{
+	int signal = -1;
+	if (has_cgroups(r))
+		qd_cgroup_each(&r->cgroups, room, ask_guard, &signal);
+	return signal > 0 ? signal : 0;
 }
 
 void qd_room_each(const struct qd_rooms *r, const char *room, qd_process_fn *fn, void *context)
 {
-	char name[GUARD_NAME_BYTES];
+	char name[QD_GUARD_NAME_BYTES];
 	guard_name(room, name);
 	if (has_guards(r))
 		qd_process_each(&(struct qd_process_choice){.choose = choose, .context = name}, fn, context);
 	else if (is_open(r))
-		qd_cgroup_each(&r->cgroups, room, fn, context);
+		qd_descendants_each(&r->cgroups, room, fn, context);
 }
 
 void qd_room_signal(const struct qd_rooms *r, const char *room, int signal)
 {
-	char name[GUARD_NAME_BYTES];
+	char name[QD_GUARD_NAME_BYTES];
 	guard_name(room, name);
 	if (has_guards(r))
 		qd_process_signal_all(&(struct qd_process_choice){.choose = choose, .context = name}, signal);
 	else if (is_open(r))
-		qd_cgroup_signal(&r->cgroups, room, signal);
-}
-
-static bool has_cgroups(const struct qd_rooms *r)
-{
-	return is_open(r) && !has_guards(r);
+		qd_descendants_signal(&r->cgroups, room, signal);
 }
 
 bool qd_room_freeze(const struct qd_rooms *r, const char *room, bool frozen)
 {
-	return has_cgroups(r) && qd_cgroup_freeze(&r->cgroups, room, frozen);
+	return has_cgroups(r) && qd_cgroup_freeze(&r->cgroups, room, frozen) &&
+	       (!frozen || qd_descendants_gather(&r->cgroups, room));
 }
 
 bool qd_room_is_freezing(const struct qd_rooms *r, const char *room)
@@ -233,16 +213,19 @@ bool qd_room_is_frozen(const struct qd_rooms *r, const char *room)
 
 void qd_room_kill(const struct qd_rooms *r, const char *room, pid_t pid)
 {
-	char name[GUARD_NAME_BYTES];
+	char name[QD_GUARD_NAME_BYTES];
 	if (has_guards(r)) { /* who kills a guard sets free what is below it */
 		guard_name(room, name);
 		(void)qd_process_kill_all(&(struct qd_process_choice){.choose = choose, .context = name},
 					  QD_MONO_ZERO);
 		return;
 	}
-	if (pid > 0)
+	/* A guard goes with the cgroup, which then has to keep all until they have ended. */
+	const bool gathered = !has_cgroups(r) || qd_descendants_gather(&r->cgroups, room);
+	qd_room_signal(r, room, SIGKILL);
+	if (pid > 0 && gathered)
 		(void)kill(pid, SIGKILL); /* it is our child and not collected: it exists */
-	if (is_open(r))
+	if (has_cgroups(r) && gathered)
 		qd_cgroup_kill(&r->cgroups, room);
 	(void)qd_room_freeze(r, room, false); /* with SIGKILL pending nobody runs code of its own again */
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where the processes of one resource live, whatever they start and however they get away from their parents: told from all
- * others, known to be gone, ended as a whole, and without harm to any other room. A room is a cgroup; where there is no
- * cgroup v2, it is the tree of processes below a guard, which each process that is started in it gets as its parent. */
+ * others, known to be gone, ended as a whole, and without harm to any other room. A room is a cgroup, with all descendants of
+ * its members; a guard keeps those of a command. Where there is no cgroup v2, each process that is started in it gets a guard, and
+ * the room is what is below them. */
 #ifndef QD_RUNNER_ROOM_H
 #define QD_RUNNER_ROOM_H
 
@@ -17,13 +18,13 @@ enum {
 
 struct qd_rooms {
 	struct qd_cgroups cgroups;
-	int reports[2]; /* a pipe from the guards; -1: there are none */
+	int reports[2]; /* a pipe from the guards; -1: nothing is open */
 	int changes_fd; /* readable: qd_rooms_changed() has something to tell; -1: it never has */
 };
 
 void qd_rooms_init(struct qd_rooms *r);
 /* `name` tells this node's rooms from those of others on the machine. In cgroups, what an earlier process left is found
- * again. True with a sentence in why[why_cap]: there are guards, and why. False: nothing can be started. */
+ * again. True with a sentence in why[why_cap]: there are no cgroups, and why. False: nothing can be started. */
 bool qd_rooms_open(struct qd_rooms *r, const char *name, char *why, size_t why_cap);
 void qd_rooms_close(struct qd_rooms *r);
 
@@ -48,6 +49,8 @@ int qd_rooms_changed(const struct qd_rooms *r);
 bool qd_room_is_empty(const struct qd_rooms *r, const char *room);
 /* How many do. */
 uint32_t qd_room_count(const struct qd_rooms *r, const char *room);
+/* The signal that has ended the process that a guard in its cgroup has started; 0: none. */
+int qd_room_crash(const struct qd_rooms *r, const char *room);
 /* `fn` for each of them. */
 void qd_room_each(const struct qd_rooms *r, const char *room, qd_process_fn *fn, void *context);
 /* A signal to each of them, once. */
@@ -59,7 +62,7 @@ bool qd_room_is_frozen(const struct qd_rooms *r, const char *room);
 /* SIGKILL to all that live in it, and to `pid`, which may still be on its way in; 0: nobody. To be said again until the
  * room is empty. One that was frozen can be used again. */
 void qd_room_kill(const struct qd_rooms *r, const char *room, pid_t pid);
-/* SIGKILL to one that qd_room_spawn() started and that has not ended, and to its process group. */
+/* SIGKILL to one that qd_room_spawn() started, not `guarded`, and that has not ended, and to its process group. */
 void qd_room_kill_one(const struct qd_rooms *r, pid_t pid);
 /* One that `leaves_nothing` has ended. */
 void qd_room_tidy(const struct qd_rooms *r, pid_t pid);

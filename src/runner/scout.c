@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/scout.h"
 
+#include "drv/launch.h"
 #include "drv/owned_file.h"
 #include "drv/systemd_unit.h"
 #include "ocf/meta.h"
@@ -35,18 +36,6 @@ struct look {
 static bool is_agent(const struct qd_table *t, const struct qd_table_resource *r, const char *agent)
 {
 	return r->kind == QD_AGENT_OCF && strcmp(qd_table_text(t, r->agent), agent) == 0;
-}
-
-/* All that it needs, also through others. */
-static uint64_t all_needs(const struct qd_table_resource *all, uint32_t count, uint32_t i)
-{
-	uint64_t needs = all[i].rule.needs;
-	for (uint64_t before = 0; needs != before;) {
-		before = needs;
-		for (uint32_t k = 0; k < count; k++)
-			needs |= (before >> k & 1) != 0 ? all[k].rule.needs : 0;
-	}
-	return needs;
 }
 
 static bool brings_nothing(const struct qd_table *t, const struct qd_table_resource *r)
@@ -149,7 +138,9 @@ static enum qd_could look_at_file(struct look *l, const char *file)
 	const enum qd_could could = look_at_program(l, "", file);
 	if (could != QD_COULD_YES)
 		return could;
-	return qd_owned_file_check(file, l->why, sizeof(l->why)) ? look_into(l, file) : QD_COULD_NOT;
+	const bool trusted = qd_launch_is_unprivileged(qd_table_text(l->table, l->resource->launch)) ||
+			     qd_owned_file_check(file, l->why, sizeof(l->why));
+	return trusted ? look_into(l, file) : QD_COULD_NOT;
 }
 
 /* ------------------------------------------------ agents */
@@ -184,8 +175,13 @@ static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand 
 	const struct qd_table_resource *r = l->resource;
 	const char *id = qd_table_text(l->table, r->script);
 	char own[QD_SCRIPT_COPY_PATH_MAX];
+	char why[QD_LAUNCH_WHY_MAX];
 	const char *file = own;
 	_Static_assert((int)QD_OCF_FILE_MAX <= (int)QD_SCRIPT_COPY_PATH_MAX, "it is either");
+	if (!qd_launch_knows_user(qd_table_text(l->table, r->launch), why)) {
+		(void)snprintf(l->why, sizeof(l->why), "%.*s", QD_STANDBY_TEXT_MAX - 1, why);
+		return QD_COULD_NOT;
+	}
 	if (r->script != 0) {
 		const struct qd_script_copy copy = {l->table->state_dir, id, qd_script_text(id)};
 		if (qd_script_copy_look(&copy) != QD_SCRIPT_COPY_RIGHT)
@@ -220,7 +216,7 @@ static bool prepare(struct look *l, const struct qd_table_group *g, uint32_t i)
 {
 	static const struct qd_groups_set none;
 	const struct qd_table_resource *all = &qd_table_resources(l->table)[g->first];
-	const uint64_t needs = all_needs(all, g->count, i);
+	const uint64_t needs = qd_table_needs(l->table, g, i);
 	bool starts = all[i].rule.off == 0;
 	l->resource = &all[i];
 	l->depends = memcmp(&g->after, &none, sizeof(none)) != 0;

@@ -6,7 +6,6 @@
 #include "drv/line_level.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -96,6 +95,12 @@ static bool is_tested(const struct qd_task *t)
 	return t->step == QD_CALL_TESTS || t->step == QD_CALL_AWAITED;
 }
 
+/* A command that is being started: it is one when it stays. */
+static bool may_stay(const struct qd_task *t, const struct qd_task_place *place)
+{
+	return t->what == QD_DO_START && t->step == QD_CALL_MAIN && kind_of(place)->stays;
+}
+
 static void leave(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
 {
 	const bool stops = t->what == QD_DO_STOP;
@@ -141,15 +146,19 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 	/* The group is not harmless before that. Of OCF agents only the address is suspended so. */
 	const bool urgent = t->what == QD_DO_SUSPEND && call->resource->rule.suspend_by == QD_SUSPEND_AGENT;
 	const bool is_address = urgent && call->resource->kind == QD_AGENT_OCF;
-	const struct qd_process_start how = {.started = t->what == QD_DO_START && !checks ? &started : NULL,
-					     .copy = carried ? &copy : NULL,
-					     .argv = command->arguments,
-					     .variables = command->variables,
-					     .output_fd = out,
-					     .owned = is_named && (t->what == QD_DO_START || !t->ran),
-					     .leaves_nothing = checks,
-					     .urgent = urgent,
-					     .instead = is_address ? qd_ip_suspend : NULL};
+	const bool stays = may_stay(t, place);
+	const struct qd_process_start how = {
+		.started = t->what == QD_DO_START && !checks ? &started : NULL,
+		.copy = carried ? &copy : NULL,
+		.argv = command->arguments,
+		.variables = command->variables,
+		.output_fd = out,
+		.owned = is_named && (t->what == QD_DO_START || !t->ran),
+		.leaves_nothing = checks,
+		.launch = stays ? qd_table_text(call->table, call->resource->launch) : NULL,
+		.guarded = stays,
+		.urgent = urgent,
+		.instead = is_address ? qd_ip_suspend : NULL};
 	t->pid = qd_room_spawn(place->rooms, place->room, &how);
 	t->problem = t->pid < 0 ? errno : 0;
 	if (out >= 0)
@@ -158,9 +167,21 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 		take_words(t, place);
 }
 
+/* It is a command, and its first process was ended by a signal. */
+static bool has_crashed(const struct qd_task *t)
+{
+	return t->fate != -1 && WIFSIGNALED(t->fate);
+}
+
 /* It runs: whether it has as many processes as it should, and they use no more than they may. */
 static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place *place)
 {
+	const bool adopted = t->starter == 0 && t->fate == -1 && kind_of(place)->stays;
+	const int signal = adopted ? qd_room_crash(place->rooms, place->room) : 0;
+	t->fate = signal != 0 ? W_EXITCODE(0, signal) : t->fate;
+	t->gone = place->call.online && has_crashed(t);
+	if (t->gone)
+		return QD_DID_BAD;
 	const uint32_t least = kind_of(place)->elsewhere ? 0 : place->call.resource->rule.at_least;
 	t->found = least > 0 ? qd_room_count(place->rooms, place->room) : 0;
 	t->few = t->found < least;
@@ -172,12 +193,6 @@ static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place 
 static const struct qd_agent_kind *performer(const struct qd_task *t, const struct qd_task_place *place)
 {
 	return is_tested(t) ? &qd_agent_tests : kind_of(place);
-}
-
-/* A command that is being started: it is one when it stays. */
-static bool may_stay(const struct qd_task *t, const struct qd_task_place *place)
-{
-	return t->what == QD_DO_START && t->step == QD_CALL_MAIN && kind_of(place)->stays;
 }
 
 /* True: a process was started. */
@@ -327,7 +342,7 @@ static bool begin(struct qd_task *t, const struct qd_task_place *place, struct q
 
 static void kill_it(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
 {
-	const bool all = t->kill_all;
+	const bool all = t->kill_all || (t->pid > 0 && may_stay(t, place));
 	t->kill = false;
 	t->kill_all = false;
 	if (!all) {
@@ -416,6 +431,8 @@ void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int st
 
 void qd_task_lost(struct qd_task *t, int status)
 {
+	if (!t->unreaped)
+		return; /* its guard has told already */
 	t->fate = status;
 	t->unreaped = false;
 	/* It will never answer. One that ended well may have left a daemon. */
@@ -469,7 +486,7 @@ void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct q
 
 bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place)
 {
-	if (!t->lives || !qd_room_is_empty(place->rooms, place->room))
+	if (!t->lives || (!has_crashed(t) && !qd_room_is_empty(place->rooms, place->room)))
 		return false;
 	t->lives = false;
 	return true;
@@ -517,59 +534,4 @@ struct qd_mishap qd_task_mishap(const struct qd_task *t)
 				  .status = tells ? (uint8_t)WEXITSTATUS(status) : 0,
 				  .lasting = t->what == QD_DO_START &&
 					     (t->refused || is_unexecuted(t, WEXITSTATUS(status)))};
-}
-
-bool qd_task_lacks_processes(const struct qd_task *t)
-{
-	static const char *const words[] = {"Cannot fork", /* dash; then bash */
-					    "fork: Resource temporarily unavailable",
-					    "fork: retry: Resource temporarily unavailable",
-					    "fork: Cannot allocate memory"};
-	bool lacks = t->problem == EAGAIN || t->problem == ENOMEM;
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-		lacks = lacks || strstr(t->words, words[i]) != NULL;
-	return lacks && t->did == QD_DID_BAD;
-}
-
-static void describe_end(int status, bool of_command, char *to, size_t cap_bytes)
-{
-	const char *it = of_command ? "it has ended, " : "";
-	if (WIFEXITED(status))
-		(void)snprintf(to, cap_bytes, "%sexit status %d", it, WEXITSTATUS(status));
-	else
-		(void)snprintf(to, cap_bytes, "%sended by signal %d", of_command ? "it was " : "",
-			       WTERMSIG(status));
-}
-
-static void describe_answer(const struct qd_task *t, char *to, size_t cap_bytes)
-{
-	describe_end(t->status, false, to, cap_bytes);
-	const size_t len = strlen(to);
-	if (t->words[0] != '\0')
-		(void)snprintf(to + len, cap_bytes - len, ": %s", t->words);
-}
-
-void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes)
-{
-	if (t->problem == ENOSYS)
-		(void)snprintf(to, cap_bytes, "this release has no agent for it");
-	else if (t->problem != 0)
-		(void)snprintf(to, cap_bytes, "cannot begin: %s", strerrordesc_np(t->problem));
-	else if (t->few)
-		(void)snprintf(to, cap_bytes, "processes: %" PRIu32 ", fewer than at_least", t->found);
-	else if (t->excess.key != NULL)
-		(void)snprintf(to, cap_bytes, "it uses %" PRIu64 ", more than %s", t->excess.found,
-			       t->excess.key);
-	else if (t->gone && t->fate == -1 && t->what != QD_DO_START)
-		(void)snprintf(to, cap_bytes, "no process of it is left");
-	else if (t->step == QD_CALL_AWAITED)
-		(void)snprintf(to, cap_bytes, "%s", t->words);
-	else if (t->step == QD_CALL_TESTS && !t->gone)
-		(void)snprintf(to, cap_bytes, "it runs and does not answer: %s", t->words);
-	else if (t->left)
-		(void)snprintf(to, cap_bytes, "it says that nothing runs, but processes are left");
-	else if (t->gone && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) != 0)
-		describe_end(t->fate != -1 ? t->fate : t->status, true, to, cap_bytes);
-	else
-		describe_answer(t, to, cap_bytes);
 }

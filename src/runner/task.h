@@ -40,7 +40,7 @@ struct qd_task {
 	bool forced;	/* this stop */
 	bool force;	/* the next one: in turns, until it is proved to have stopped */
 	bool left;	/* processes were left, and that is why it failed */
-	bool gone;	/* it is a command, and no process of it is left */
+	bool gone;	/* it is a command, and has crashed, or no process of it is left */
 	bool few;	/* of its processes only `found` are there, and that is why it failed */
 	uint32_t found;
 	struct qd_excess excess;  /* the same of what they use */
@@ -92,7 +92,7 @@ void qd_task_lost(struct qd_task *t, int status);
 /* To be called at look_at. */
 void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now);
 
-/* It had processes, and they are gone: somebody should ask whether it still does what it should. Once. */
+/* It had processes, and they are gone, or the first one has crashed: somebody should ask whether it still does what it should. Once. */
 bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place);
 
 /* DONE, of a resource that is online: `checks` counts it. False: it was a quick check that executed nothing. */

@@ -201,14 +201,19 @@ bool qd_work_exited(struct qd_work *k, pid_t pid, int status, struct qd_mono now
 {
 	for (uint32_t i = 0; i < k->ladder.count; i++) {
 		if (k->tasks[i].pid != pid) {
-			if (k->tasks[i].starter == pid)
+			if (k->tasks[i].starter == pid) {
 				qd_task_lost(&k->tasks[i], status);
+				qd_work_changed(k, -1, pid, now);
+			}
 			if (qd_task_is_due(&k->tasks[i]))
 				k->due_tasks |= bit(i);
 			continue;
 		}
 		const struct qd_task_place place = place_of(k, i);
+		const bool is_agent = k->tasks[i].step == QD_CALL_MAIN;
 		qd_task_exited(&k->tasks[i], &place, status, now);
+		if (is_agent)
+			qd_work_hear_agent(k, i, status);
 		settle(k, now);
 		return true;
 	}

@@ -67,6 +67,8 @@ struct qd_work {
 	struct qd_mono next; /* qd_work_look() is due */
 	bool due;	     /* `message` is to be sent */
 	struct qd_runner_message message;
+	uint32_t unstopped;		    /* the id of the resource whose last stop has failed; 0: none */
+	char stop_words[QD_TASK_WORDS_MAX]; /* the reason that it gave */
 	struct qd_failures failures;
 	struct qd_work_standby standby;
 	struct qd_disk_watch disks;

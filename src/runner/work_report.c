@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/work_report.h"
 
+#include "control/groups.h"
+#include "ocf/action.h"
 #include "runner/log.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 
 void qd_work_explain(struct qd_work *k, uint32_t culprit, const char *format, ...)
 {
@@ -90,12 +93,47 @@ void qd_work_explain_stuck(struct qd_work *k, uint32_t i)
 	const struct qd_task *t = &k->tasks[i];
 	char how[QD_RUNNER_TEXT_MAX];
 	qd_task_describe(t, how, sizeof how);
-	if (t->phase == QD_TASK_RUNNING || t->phase == QD_TASK_LEAVING)
+	if (k->unstopped == resource_id(k, i))
+		qd_work_explain(k, i, "%s: not proved to be stopped, stop: %s", resource_name(k, i),
+				k->stop_words);
+	else if (t->phase == QD_TASK_RUNNING || t->phase == QD_TASK_LEAVING)
 		qd_work_explain(k, i, "%s: " UNENDED, resource_name(k, i));
 	else if (t->did == QD_DID_GOOD)
 		qd_work_explain(k, i, "%s: was stopped, and monitor says that it runs", resource_name(k, i));
 	else
 		qd_work_explain(k, i, "%s: not proved to be stopped, monitor: %s", resource_name(k, i), how);
+}
+
+/* Of several resources that are degraded, the first one is told. */
+static void hear_check(struct qd_work *k, uint32_t i, bool degraded)
+{
+	char text[QD_RUNNER_TEXT_MAX];
+	const bool told = strstr(k->message.text, QD_GROUP_DEGRADED) != NULL;
+	if (told && k->message.group.culprit != i)
+		return;
+	(void)snprintf(text, sizeof text, "%.63s" QD_GROUP_DEGRADED "%.170s", resource_name(k, i),
+		       k->tasks[i].words);
+	if (degraded && strcmp(text, k->message.text) != 0)
+		qd_work_explain(k, i, "%s", text);
+	else if (!degraded && told)
+		qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
+}
+
+void qd_work_hear_agent(struct qd_work *k, uint32_t i, int status)
+{
+	const struct qd_task *t = &k->tasks[i];
+	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK;
+	if (!WIFEXITED(status))
+		return;
+	if (checks && resource(k, i)->kind == QD_AGENT_OCF &&
+	    k->ladder.resources[i].state == QD_RESOURCE_ONLINE)
+		hear_check(k, i, WEXITSTATUS(status) == QD_OCF_DEGRADED);
+	if (t->what == QD_DO_STOP && status != 0 && t->words[0] != '\0') {
+		k->unstopped = resource_id(k, i);
+		memcpy(k->stop_words, t->words, sizeof k->stop_words);
+	} else if (!checks && k->unstopped == resource_id(k, i)) {
+		k->unstopped = 0;
+	}
 }
 
 static void say_suspended(const struct qd_work *k)

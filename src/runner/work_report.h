@@ -35,6 +35,8 @@ void qd_work_explain_wait(struct qd_work *k, uint32_t i);
 void qd_work_explain_slowness(struct qd_work *k, uint32_t i);
 void qd_work_explain_suspension(struct qd_work *k, uint32_t i);
 void qd_work_explain_stuck(struct qd_work *k, uint32_t i);
+/* Its agent has ended: why a stop has failed is kept, and that it is degraded is told. */
+void qd_work_hear_agent(struct qd_work *k, uint32_t i, int status);
 
 void qd_work_compare(struct qd_work *k);
 

@@ -138,3 +138,54 @@ YAML
     build/quorum-check now 0 ping=10.9.0.2"
   [ "$output" = 'check_ping=10.9.0.2: Network is unreachable' ]
 }
+
+@test "status names a resource that is degraded, and what keeps a stop from being done" {
+  cat >"$T/groups" <<YAML
+scripts:
+  files: |
+    #!/bin/sh
+    cd $T
+    case \$1 in
+    start) : >"up.\$QUORUMD_NODE" ;;
+    stop) [ ! -e busy ] || { echo 'ocf-exit-reason:process 7 uses it' && exit 1; }; rm -f "up.\$QUORUMD_NODE" ;;
+    monitor) [ -e "up.\$QUORUMD_NODE" ] || exit 7
+      [ ! -e errors ] || [ -z "\$QUORUMD_THOROUGH" ] || { echo 'ocf-exit-reason:it has errors' && exit 190; } ;;
+    esac
+groups:
+  data: {type: "ocf:scripts:files", owners: alpha, looks_alive_interval: 0s, is_alive_interval: 100ms, stop_timeout: 500ms}
+YAML
+  tells() { ctl "$1" "$2" | tr -s ' \n' ' ' | grep -F -- "$3"; }
+  is_well() { ! tells 1 status 'is degraded'; }
+  groups_start 1 2
+  tgt_wait 30 is 2 data 'online on alpha'
+  touch "$T/errors"
+  tgt_wait 10 tells 2 status 'Group data runs, but data is degraded: it has errors.'
+  [ "$(grep -c 'is degraded' "$T/n1/log")" = 1 ]
+  shows data/data '.failures == []'
+  rm "$T/errors"
+  tgt_wait 10 is_well
+  touch "$T/busy"
+  run ! ctl 1 group stop data
+  tgt_wait 10 tells 2 why 'data: not proved to be stopped, stop: process 7 uses it'
+  rm "$T/busy"
+  tgt_wait 10 is 1 data offline
+}
+
+@test "a command has its user, directory, environment and limits" {
+  [ "$(id -u)" = 0 ] || skip "only root can change its user"
+  cat >"$T/groups" <<YAML
+scripts:
+  tell: |
+    #!/bin/sh
+    echo "it is \$(id -un):\$(id -gn) \$USER in \$PWD with \$(ulimit -n) \$PATH \$HOME" >/dev/stdout
+    exec sleep 1000
+groups:
+  web: {command: tell, owners: alpha, user: nobody, group: daemon, directory: /usr, limits: {nofile: 77},
+        environment: {PATH: "/usr/bin:/bin", HOME: /srv}}
+  none: {command: /bin/sleep 1000, user: no-such-user, wanted: offline}
+YAML
+  groups_start 1 2
+  tgt_wait 30 grep -F 'it is nobody:daemon nobody in /usr with 77 /usr/bin:/bin /srv' "$T/n1/log"
+  run ! ctl 1 group start none
+  [[ $output == *'this node has no user no-such-user'* ]]
+}

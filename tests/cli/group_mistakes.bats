@@ -152,7 +152,7 @@ kill_runner_and_spare() {
 }
 
 @test "a check that is never passed is named" {
-  fails_with "script: $T/agent, check_file: $T/beat, start_timeout: 2s" "took longer than 2 s: check_file=$T/beat"
+  fails_with "script: $T/agent, parameters: {again: yes}, check_file: $T/beat, start_timeout: 2s" "took longer than 2 s: check_file=$T/beat"
 }
 
 @test "only a disk, and what needs nothing else, recovers during the wait" {

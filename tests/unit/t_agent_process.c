@@ -127,6 +127,68 @@ static void has_too_few_processes(void)
 	end();
 }
 
+static void has_crashed_beside_its_child(void)
+{
+	begin();
+	(void)add("sleep 1000 & echo $! >>$1/children; echo 1 >>$1/starts; echo $$ >$1/pid; exec sleep 1000");
+	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "its first lines");
+	UNIT_EQUAL(kill((pid_t)strtol(text_of("pid"), NULL, 10), SIGKILL), 0);
+	until(is_second, NULL, "another start");
+	UNIT_TEXT(of("web")->text, "server: monitor: it was ended by signal 9");
+	UNIT_OK(!is_alive("children"));
+	end();
+}
+
+/* As pam_systemd does it, and its parent ends. */
+static void add_one_that_leaves(const char *trap)
+{
+	char shell[200], procs[QD_CGROUP_PATH_MAX];
+	const char *folder = works.place.rooms.cgroups.folder;
+	(void)snprintf(procs, sizeof procs, "%.*s/cgroup.procs", (int)(strrchr(folder, '/') - folder),
+		       folder);
+	put("procs", procs);
+	(void)snprintf(shell, sizeof shell,
+		       "sh -c 'trap \"%s\" TERM; echo $$ >$(cat $0/procs); echo $$ >$0/pid; "
+		       "while :; do sleep 0.05; done' $1 &",
+		       trap);
+	add(shell)->rule.at_least = 1;
+	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "a process in another cgroup");
+}
+
+static bool is_frozen(const void *room)
+{
+	return qd_room_is_frozen(&works.place.rooms, room);
+}
+
+static void is_followed_out_of_its_cgroup(void)
+{
+	begin();
+	if (works.place.rooms.cgroups.folder[0] == '\0') { /* then nothing can leave one */
+		end();
+		return;
+	}
+	add_one_that_leaves("echo >$0/asked");
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
+	until(has_written, "asked", "SIGTERM");
+	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_STOPPING);
+	time_passes(GROUP_TABLE_TIMEOUT_MS);
+	becomes("web", QD_GROUP_IS_OFFLINE, stop);
+	UNIT_OK(!is_alive("pid"));
+	end();
+
+	begin();
+	add_one_that_leaves("exit");
+	const pid_t pid = (pid_t)strtol(text_of("pid"), NULL, 10);
+	UNIT_OK(!qd_cgroups_have(&works.place.rooms.cgroups, pid));
+	UNIT_OK(qd_room_freeze(&works.place.rooms, "web:server", true));
+	until(is_frozen, "web:server", "a frozen cgroup");
+	UNIT_OK(qd_cgroups_have(&works.place.rooms.cgroups, pid));
+	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
+	end();
+}
+
 static void again_elsewhere(void)
 {
 	for (rooms = OLD_CGROUPS; rooms <= GUARDS; rooms++) {
@@ -137,6 +199,8 @@ static void again_elsewhere(void)
 		may_leave_a_daemon();
 		is_killed_when_it_does_not_stop();
 		has_too_few_processes();
+		has_crashed_beside_its_child();
+		is_followed_out_of_its_cgroup();
 	}
 	rooms = CGROUPS;
 }
@@ -148,6 +212,8 @@ static const struct unit_test TESTS[] = {
 	{"one that ends and leaves a daemon behind runs", may_leave_a_daemon},
 	{"what its signal does not stop is killed", is_killed_when_it_does_not_stop},
 	{"fewer processes than at_least are a failure", has_too_few_processes},
+	{"one that is killed has crashed, though its child lives", has_crashed_beside_its_child},
+	{"a descendant that leaves the cgroup is stopped, killed and frozen", is_followed_out_of_its_cgroup},
 	{"all that on an older kernel, and without cgroups", again_elsewhere},
 };
 
