@@ -53,8 +53,10 @@ static uint32_t survivor(const struct qd_node *n, uint64_t astray)
 	const struct qd_span lasts = qd_span_mul(n->config.times.stopped, QD_PERMIT_WAITS);
 	if (id == 0 || qd_set_has(astray, id) || c->config.detection.ns > lasts.ns)
 		return 0;
-	/* The member may have restarted for this view, or the witness since: it has to see a renewal first. */
-	const struct qd_mono begun = qd_mono_max(c->view_since, c->survivor.witness_overdue);
+	/* The member may have restarted for this view, or the tiebreaker was taken or restarted since: it has to
+	 * see a renewal first. */
+	const struct qd_mono taken = qd_mono_max(c->disk.evidence.disturbed, c->survivor.witness_overdue);
+	const struct qd_mono begun = qd_mono_max(c->view_since, taken);
 	const struct qd_span seen = qd_span_add(n->config.times.renew, n->config.times.look);
 	if (id != c->config.node_id && qd_mono_before(n->now, qd_mono_add(begun, seen)))
 		return 0;

@@ -382,6 +382,27 @@ static void status_promises_no_more(void)
 	vw_free(w);
 }
 
+/* Both nodes have quorum without the disk, so it is taken long after the view has begun. */
+static void promises_nothing_as_it_takes_the_disk(void)
+{
+	for (int late_ms = 0; late_ms < 1000; late_ms += 250) {
+		struct vw *w = pair(QD_MODEL_NODE_AND_DISK);
+		unit_case("the member starts %d ms later", late_ms);
+		vw_kill(w, 1);
+		vw_kill(w, 2);
+		vw_start(w, 1);
+		vw_run(w, late_ms);
+		vw_start(w, 2);
+		bool kept = true;
+		for (int ms = 0; ms < 40000; ms += 50) {
+			vw_run(w, 50);
+			kept = kept && (shown_survivor(w, 1) == 0 || shown_survivor(w, 2) == 2);
+		}
+		UNIT_OK(kept && shown_survivor(w, 1) == 2);
+		vw_free(w);
+	}
+}
+
 static const struct unit_test TESTS[] = {
 	{"the member outlives its leader, at any moment", outlives_its_leader},
 	{"a holder whose member has died makes its view at once", holder_asks_at_once},
@@ -404,6 +425,7 @@ static const struct unit_test TESTS[] = {
 	 only_where_every_quorum_needs_the_giver},
 	{"it travels as what released nodes ignore", travels_as_what_released_nodes_ignore},
 	{"the status names no survivor that could not use its permit", status_promises_no_more},
+	{"nor one that has not seen its leader on the disk yet", promises_nothing_as_it_takes_the_disk},
 };
 
 int main(void)
