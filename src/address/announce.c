@@ -9,6 +9,7 @@
 #include <netinet/if_ether.h>
 #include <netpacket/packet.h>
 #include <poll.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
@@ -45,6 +46,19 @@ static int send_arp(int fd, const struct qd_ip *ip, const struct qd_interface *o
 	return 0;
 }
 
+/* Neighbours drop their routes through an address that is advertised without the router flag (RFC 4861, 7.2.5). */
+static bool forwards(const struct qd_interface *on)
+{
+	char path[64], value = '0';
+	(void)snprintf(path, sizeof path, "/proc/sys/net/ipv6/conf/%s/forwarding", on->name);
+	const int fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd >= 0) {
+		(void)!read(fd, &value, 1); /* else it does not */
+		(void)close(fd);	    /* it was only read */
+	}
+	return value != '0';
+}
+
 static int send_advertisement(int fd, const struct qd_ip *ip, const struct qd_interface *on)
 {
 	struct {
@@ -56,7 +70,7 @@ static int send_advertisement(int fd, const struct qd_ip *ip, const struct qd_in
 	struct sockaddr_in6 from = {.sin6_family = AF_INET6, .sin6_scope_id = on->index};
 	struct sockaddr_in6 to = from;
 	const int hops = HOPS, no = 0;
-	a.head.nd_na_flags_reserved = ND_NA_FLAG_OVERRIDE;
+	a.head.nd_na_flags_reserved = ND_NA_FLAG_OVERRIDE | (forwards(on) ? ND_NA_FLAG_ROUTER : 0);
 	memcpy(&a.head.nd_na_target, ip->bytes, sizeof(a.head.nd_na_target));
 	memcpy(a.hardware, on->hardware.bytes, sizeof(a.hardware));
 	from.sin6_addr = a.head.nd_na_target;

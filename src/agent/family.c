@@ -57,8 +57,9 @@ static bool is_stray(const struct qd_family *f, const char *unit)
 /* One that a wrapper starts. */
 static bool take_started(struct qd_family *f, const struct qd_relative *wrapper, const char *unit)
 {
-	const bool service = qd_unit_has_suffix(unit, ".service");
-	const bool bound = find(f, unit) == NULL && service &&
+	const bool works = qd_unit_has_suffix(unit, ".service") || qd_unit_has_suffix(unit, ".mount") ||
+			   qd_unit_is_trigger(unit);
+	const bool bound = find(f, unit) == NULL && works &&
 			   (has_listed(f, wrapper->name, "BoundBy", unit) ||
 			    has_listed(f, wrapper->name, "RequiredBy", unit));
 	if (bound && !add(f, unit, QD_UNIT_PART))
@@ -66,7 +67,7 @@ static bool take_started(struct qd_family *f, const struct qd_relative *wrapper,
 	struct qd_relative *part = find(f, unit);
 	if (part != NULL && part->role == QD_UNIT_PART)
 		part->role = QD_UNIT_SERVER;
-	if (part == NULL && service && is_stray(f, unit))
+	if (part == NULL && works && is_stray(f, unit))
 		(void)snprintf(f->stray, sizeof f->stray, "%s", unit);
 	return true;
 }

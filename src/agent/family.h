@@ -6,7 +6,7 @@
 #include "agent/unit.h"
 
 enum {
-	QD_FAMILY_MAX = 128,
+	QD_FAMILY_MAX = 4096,	/* a socket may have a service for each connection */
 	QD_UNIT_NAME_MAX = 256, /* as systemd has it */
 };
 
@@ -27,7 +27,7 @@ struct qd_family {
 	sd_bus *bus;
 	uint32_t count;
 	struct qd_relative units[QD_FAMILY_MAX]; /* the named one first */
-	/* A service that a wrapper starts, and its stop leaves running; "": none. What runs before a start is the machine's own. */
+	/* A unit that a wrapper starts, and its stop leaves running; "": none. What runs before a start is the machine's own. */
 	char stray[QD_UNIT_NAME_MAX];
 };
 

@@ -63,6 +63,7 @@ static enum qd_helper_status prove_stopped(const struct qd_family *f)
 static enum qd_helper_status prove_running(const struct qd_family *f, uint32_t at_least)
 {
 	uint32_t found = 0;
+	bool serves = !f->units[0].is_wrapper;
 	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
 		char state[QD_UNIT_WORD_MAX] = "active";
 		bool clients = false;
@@ -70,11 +71,14 @@ static enum qd_helper_status prove_running(const struct qd_family *f, uint32_t a
 			return QD_HELPER_FAILED;
 		if (!is_up(state) && (strcmp(state, "failed") == 0 || !qd_unit_may_rest(f->bus, r->name)))
 			return complain(f, r, state);
+		serves = serves || (r->role == QD_UNIT_SERVER && !r->is_wrapper && is_up(state));
 		const int count = at_least > 0 ? qd_unit_processes(f->bus, r->name, &clients) : 0;
 		if (count < 0)
 			return QD_HELPER_FAILED;
 		found += (uint32_t)count;
 	}
+	if (!serves)
+		return complain(f, f->units, "active, and none of its parts is");
 	if (found >= at_least)
 		return QD_HELPER_GOOD;
 	(void)fprintf(stderr, "%s: processes: %" PRIu32 ", fewer than at_least: %" PRIu32 "\n",
@@ -120,26 +124,51 @@ static enum qd_helper_status freeze(sd_bus *bus, const char *unit)
 	return is;
 }
 
-/* What is active without a process may have its work done by the kernel, as an NFS server has. */
+/* Only services that run, and so are frozen. */
+static bool starts_nothing_new(sd_bus *bus, const char *trigger)
+{
+	char **units = NULL;
+	char state[QD_UNIT_WORD_MAX];
+	bool calm = !qd_unit_accepts(bus, trigger) && qd_unit_list(bus, trigger, "Triggers", &units);
+	for (size_t i = 0; calm && units != NULL && units[i] != NULL; i++)
+		calm = qd_unit_word(bus, units[i], "ActiveState", state) && is_up(state);
+	qd_unit_list_free(units);
+	return calm;
+}
+
+/* How many processes it has; -1: freezing them is not enough. What is active without any may have its work done by the kernel,
+ * as an NFS server has. */
+static int freezable(sd_bus *bus, const struct qd_relative *r)
+{
+	char state[QD_UNIT_WORD_MAX];
+	bool clients = false;
+	const bool service = !r->is_wrapper && qd_unit_has_suffix(r->name, ".service");
+	const int count = service ? qd_unit_processes(bus, r->name, &clients) : 0;
+	if (count != 0 || r->is_wrapper)
+		return clients ? -1 : count;
+	if (qd_unit_word(bus, r->name, "ActiveState", state) && is_down(state))
+		return 0;
+	return qd_unit_is_trigger(r->name) && starts_nothing_new(bus, r->name) ? 0 : -1;
+}
+
+/* All or none: what is frozen gets SIGKILL in place of its stop. */
 static enum qd_helper_status suspend(const struct qd_family *f)
 {
-	bool frozen = false, clients = false;
-	for (const struct qd_relative *r = f->units; r < f->units + f->count && !clients; r++) {
-		char state[QD_UNIT_WORD_MAX];
-		if (r->is_wrapper || !qd_unit_has_suffix(r->name, ".service"))
-			continue;
-		const int count = qd_unit_processes(f->bus, r->name, &clients);
-		if (count > 0 && !clients && freeze(f->bus, r->name) != QD_HELPER_GOOD)
-			return QD_HELPER_FAILED;
-		frozen = frozen || count > 0;
-		clients = clients || count < 0 ||
-			  (count == 0 &&
-			   !(qd_unit_word(f->bus, r->name, "ActiveState", state) && is_down(state)));
+	int counts[QD_FAMILY_MAX] = {0};
+	bool any = false, all = true;
+	for (uint32_t i = 0; i < f->count && all; i++) {
+		counts[i] = freezable(f->bus, &f->units[i]);
+		any = any || counts[i] > 0;
+		all = counts[i] >= 0;
 	}
-	if (frozen && !clients)
-		return QD_HELPER_GOOD;
-	(void)fprintf(stderr, "%s: its work is not done by its own processes\n", f->units[0].name);
-	return QD_HELPER_FAILED;
+	if (!any || !all) {
+		(void)fprintf(stderr, "%s: its work is not done by its own processes\n", f->units[0].name);
+		return QD_HELPER_FAILED;
+	}
+	for (uint32_t i = 0; i < f->count; i++)
+		if (counts[i] > 0 && freeze(f->bus, f->units[i].name) != QD_HELPER_GOOD)
+			return QD_HELPER_FAILED;
+	return QD_HELPER_GOOD;
 }
 
 static enum qd_helper_status thaw(sd_bus *bus, const char *unit)
@@ -246,7 +275,11 @@ static enum qd_helper_status run_job(const struct qd_family *f, const char *meth
 	if (status >= 0)
 		status = sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, method, &error, &reply, "ss",
 					    unit, mode_of(bus, method));
-	const bool is_unknown = sd_bus_error_has_name(&error, QD_SYSTEMD ".NoSuchUnit");
+	/* A part that takes no job of its own follows the named unit; the check after it tells. */
+	const bool is_needless =
+		(sd_bus_error_has_name(&error, QD_SYSTEMD ".NoSuchUnit") &&
+		 strcmp(method, "StopUnit") == 0) ||
+		(sd_bus_error_has_name(&error, QD_SYSTEMD ".OnlyByDependency") && unit != f->units[0].name);
 	if (status >= 0)
 		status = sd_bus_message_read(reply, "o", &path);
 	if (status >= 0 && (job.path = strdup(path)) == NULL)
@@ -261,7 +294,7 @@ static enum qd_helper_status run_job(const struct qd_family *f, const char *meth
 			status = sd_bus_wait(bus, UINT64_MAX);
 	}
 	enum qd_helper_status is = QD_HELPER_GOOD;
-	if (status < 0 && !(is_unknown && strcmp(method, "StopUnit") == 0))
+	if (status < 0 && !is_needless)
 		is = qd_unit_fail(unit, method, &error, status);
 	else if (status >= 0 && strcmp(job.result, "done") != 0) {
 		(void)fprintf(stderr, "%s: %s: the job ended as \"%s\"; see: systemctl status %s\n", unit,
@@ -308,17 +341,32 @@ static enum qd_helper_status refuse_wrapper(const struct qd_family *f)
 	return f->stray[0] == '\0' && serves ? QD_HELPER_GOOD : QD_HELPER_FAILED;
 }
 
+/* A service may get its listener from such a one, without requiring it; a stop has stopped it. */
+static bool is_enabled_socket(sd_bus *bus, const struct qd_relative *r)
+{
+	char state[QD_UNIT_WORD_MAX];
+	return r->role == QD_UNIT_TRIGGER && qd_unit_has_suffix(r->name, ".socket") &&
+	       qd_unit_word(bus, r->name, "UnitFileState", state) && strcmp(state, "enabled") == 0;
+}
+
 /* Started is what runs then: a unit that does something and ends is none that can be kept. A wrapper's job need not wait for
  * those of its servers. */
 static enum qd_helper_status start(const struct qd_family *f)
 {
 	enum qd_helper_status is = refuse_wrapper(f) == QD_HELPER_GOOD ? subscribe(f) : QD_HELPER_FAILED;
 	for (const struct qd_relative *r = f->units; r < f->units + f->count && is == QD_HELPER_GOOD; r++)
+		if (is_enabled_socket(f->bus, r))
+			is = run_job(f, "StartUnit", r->name, false);
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && is == QD_HELPER_GOOD; r++)
 		if (r->role == QD_UNIT_NAMED ||
 		    (r->role == QD_UNIT_SERVER && !qd_unit_may_rest(f->bus, r->name)))
 			is = run_job(f, "StartUnit", r->name, false);
 	if (is == QD_HELPER_GOOD)
 		is = monitor(f, 0);
+	/* systemd goes on calling a unit frozen that was killed so, and its next stop would be a kill. */
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && is == QD_HELPER_GOOD; r++)
+		if (r->role <= QD_UNIT_SERVER && is_frozen(f->bus, r->name) == 1)
+			(void)thaw(f->bus, r->name); /* it runs all the same */
 	if (is == QD_HELPER_NOT_RUNNING)
 		(void)fprintf(stderr,
 			      "%s: it was started and has ended; a unit that only does something once needs "
@@ -361,7 +409,7 @@ static enum qd_helper_status act(const struct qd_family *f, const char *action, 
 
 enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, uint32_t at_least)
 {
-	struct qd_family family;
+	static struct qd_family family; /* too large for the stack */
 	sd_bus *bus = NULL;
 	enum qd_helper_status is = QD_HELPER_FAILED;
 	const int status = sd_bus_open_system(&bus);

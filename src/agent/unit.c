@@ -109,19 +109,32 @@ bool qd_unit_has_suffix(const char *unit, const char *suffix)
 	return dot != NULL && strcmp(dot, suffix) == 0;
 }
 
+bool qd_unit_is_trigger(const char *unit)
+{
+	return qd_unit_has_suffix(unit, ".socket") || qd_unit_has_suffix(unit, ".timer") ||
+	       qd_unit_has_suffix(unit, ".path");
+}
+
 /* All commands of that property are known to do nothing. */
 static bool does_nothing(sd_bus *bus, const char *unit, const char *property)
 {
 	sd_bus_message *reply = NULL;
+	static const char *const IDLE[] = {"true", NULL};
 	const char *file = NULL;
 	bool idle = get(bus, unit, SERVICE, property, "a(" COMMAND ")", &reply) > 0 &&
 		    sd_bus_message_enter_container(reply, 'a', "(" COMMAND ")") > 0;
 	while (idle && sd_bus_message_enter_container(reply, 'r', COMMAND) > 0)
-		idle = sd_bus_message_read(reply, "s", &file) > 0 && strcmp(basename(file), "true") == 0 &&
+		idle = sd_bus_message_read(reply, "s", &file) > 0 && qd_program_is_one_of(file, IDLE) &&
 		       sd_bus_message_skip(reply, &COMMAND[1]) >= 0 &&
 		       sd_bus_message_exit_container(reply) >= 0;
 	sd_bus_message_unref(reply);
 	return idle;
+}
+
+static bool is_loaded(sd_bus *bus, const char *unit)
+{
+	char word[QD_UNIT_WORD_MAX];
+	return !qd_unit_word(bus, unit, "LoadState", word) || strcmp(word, "loaded") == 0;
 }
 
 bool qd_unit_is_wrapper(sd_bus *bus, const char *unit)
@@ -131,28 +144,42 @@ bool qd_unit_is_wrapper(sd_bus *bus, const char *unit)
 	bool idle = qd_unit_has_suffix(unit, ".service");
 	for (size_t i = 0; idle && i < sizeof COMMANDS / sizeof *COMMANDS; i++)
 		idle = does_nothing(bus, unit, COMMANDS[i]);
-	return idle || qd_unit_has_suffix(unit, ".target");
+	return (idle || qd_unit_has_suffix(unit, ".target")) && is_loaded(bus, unit);
+}
+
+/* `otherwise`: nobody knows. */
+static bool get_flag(sd_bus *bus, const char *unit, const char *interface, const char *property,
+		     bool otherwise)
+{
+	sd_bus_message *reply = NULL;
+	int flag = otherwise;
+	if (get(bus, unit, interface, property, "b", &reply) > 0)
+		(void)sd_bus_message_read(reply, "b", &flag); /* its type was checked */
+	sd_bus_message_unref(reply);
+	return flag != 0;
+}
+
+bool qd_unit_accepts(sd_bus *bus, const char *unit)
+{
+	return qd_unit_has_suffix(unit, ".socket") &&
+	       get_flag(bus, unit, QD_SYSTEMD ".Socket", "Accept", true);
 }
 
 static bool was_kept_out(sd_bus *bus, const char *unit)
 {
-	sd_bus_message *when = NULL, *result = NULL;
+	sd_bus_message *when = NULL;
 	uint64_t checked_us = 0;
-	int held = 1;
-	const bool known = get(bus, unit, UNIT, "ConditionTimestamp", "t", &when) > 0 &&
-			   sd_bus_message_read(when, "t", &checked_us) > 0 &&
-			   get(bus, unit, UNIT, "ConditionResult", "b", &result) > 0 &&
-			   sd_bus_message_read(result, "b", &held) > 0;
+	if (get(bus, unit, UNIT, "ConditionTimestamp", "t", &when) > 0)
+		(void)sd_bus_message_read(when, "t", &checked_us); /* its type was checked */
 	sd_bus_message_unref(when);
-	sd_bus_message_unref(result);
-	return known && checked_us != 0 && held == 0;
+	return checked_us != 0 && !get_flag(bus, unit, UNIT, "ConditionResult", true);
 }
 
 bool qd_unit_may_rest(sd_bus *bus, const char *unit)
 {
-	char word[QD_UNIT_WORD_MAX];
-	return (qd_unit_word(bus, unit, "LoadState", word) && strcmp(word, "loaded") != 0) ||
-	       (qd_unit_has_suffix(unit, ".service") && get_word(bus, unit, SERVICE, "Type", word) &&
-		strcmp(word, "oneshot") == 0) ||
-	       was_kept_out(bus, unit);
+	char type[QD_UNIT_WORD_MAX];
+	const bool runs_once = qd_unit_has_suffix(unit, ".service") &&
+			       get_word(bus, unit, SERVICE, "Type", type) && strcmp(type, "oneshot") == 0 &&
+			       !get_flag(bus, unit, SERVICE, "RemainAfterExit", true);
+	return runs_once || !is_loaded(bus, unit) || was_kept_out(bus, unit);
 }

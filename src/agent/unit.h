@@ -29,6 +29,10 @@ int qd_unit_processes(sd_bus *bus, const char *unit, bool *clients);
 bool qd_unit_has_suffix(const char *unit, const char *suffix);
 /* It only holds other units: a target, or a service whose commands are /bin/true, as Debian's postgresql.service. */
 bool qd_unit_is_wrapper(sd_bus *bus, const char *unit);
+/* A socket that starts a service for each connection. */
+bool qd_unit_accepts(sd_bus *bus, const char *unit);
+/* A socket, timer or path. */
+bool qd_unit_is_trigger(const char *unit);
 /* Nothing is wrong when it is inactive after a start: it is masked, runs once, or a condition has kept it out. */
 bool qd_unit_may_rest(sd_bus *bus, const char *unit);
 

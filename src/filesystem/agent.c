@@ -77,6 +77,13 @@ static enum qd_ocf_status locate(const struct qd_filesystem *f, struct place *p)
 	if (p->device == root.device)
 		return qd_ocf_fail(QD_OCF_CONFIGURED, "device: %s is this machine's root file system",
 				   p->path);
+	/* It may be the shared one all the same, so this is no refusal, which would count as stopped. */
+	if (p->rival == 0 && !is_mounted(p) && !qd_record_exists(p->device) &&
+	    qd_mounts_is_machines(p->device, f->directory))
+		return qd_ocf_fail(
+			QD_OCF_GENERIC,
+			"%s is mounted by /etc/fstab, and is left alone: correct that line, or `device`",
+			p->path);
 	return QD_OCF_SUCCESS;
 }
 
@@ -121,10 +128,10 @@ static enum qd_ocf_status check_mounted(const struct qd_filesystem *f, const str
 				   f->directory, strerrordesc_np(problem));
 	if (remember(f, p) != QD_OCF_SUCCESS)
 		return QD_OCF_DEGRADED;
-	if (qd_health_has_errors(p->device))
-		return qd_ocf_fail(QD_OCF_DEGRADED, "%s is marked with errors; to repair it: %s", p->path,
-				   repair(f, p, "ext4", line));
-	return QD_OCF_SUCCESS;
+	if (!qd_health_has_errors(p->device))
+		return QD_OCF_SUCCESS;
+	return qd_ocf_fail(QD_OCF_DEGRADED, "%s is marked with errors; to repair it: %s", p->path,
+			   repair(f, p, "ext4", line));
 }
 
 /* Of two disks with one name, the one in use may well be a snapshot that is being read. */
@@ -200,14 +207,13 @@ static enum qd_ocf_status mount_it(const struct qd_filesystem *f, const struct p
 
 static enum qd_ocf_status prepare(const struct qd_filesystem *f, const struct place *p)
 {
-	char other[PATH_MAX];
 	if (p->device == 0)
 		return qd_ocf_fail(QD_OCF_INSTALLED, "%s is not here", f->device);
 	if (p->rival != 0)
 		return qd_ocf_fail(QD_OCF_INSTALLED,
 				   "%s is on %s and on %s: remove the copy, or name the disk by its path in "
 				   "/dev/disk/by-id",
-				   f->device, qd_device_path(p->rival, other), p->path);
+				   f->device, qd_device_path(p->rival, (char[PATH_MAX]){0}), p->path);
 	if (p->shown.device != 0)
 		return qd_ocf_fail(QD_OCF_GENERIC, "something else is mounted on %s: findmnt %s",
 				   f->directory, f->directory);

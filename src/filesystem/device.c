@@ -154,9 +154,9 @@ struct qd_device_match qd_device_find(const char *name)
 
 bool qd_device_answers_to(dev_t device, const char *name)
 {
-	char uuid[QD_DEVICE_VALUE_MAX];
 	struct tag tag = {0};
 	if (name[0] == '/') {
+		char uuid[QD_DEVICE_VALUE_MAX];
 		const dev_t named = number_at(name);
 		return named == device ||
 		       (named != 0 && qd_device_probe(named, "UUID", uuid) && has_tag(device, "UUID", uuid));

@@ -108,6 +108,21 @@ bool qd_mounts_at_boot(const char *directory)
 	return mounts;
 }
 
+bool qd_mounts_is_machines(dev_t device, const char *directory)
+{
+	struct libmnt_table *table = read_table(AT_FDCWD, "/proc/self/mountinfo");
+	struct libmnt_iter *each = mnt_new_iter(MNT_ITER_FORWARD);
+	struct libmnt_fs *fs = NULL;
+	bool is = false;
+	while (table != NULL && each != NULL && !is && mnt_table_next_fs(table, each, &fs) == 0)
+		is = has_device(fs, device) && strcmp(mnt_fs_get_root(fs), "/") == 0 &&
+		     strcmp(mnt_fs_get_target(fs), directory) != 0 &&
+		     qd_mounts_at_boot(mnt_fs_get_target(fs));
+	mnt_free_iter(each);
+	mnt_unref_table(table);
+	return is;
+}
+
 dev_t qd_mounts_device_of(int fd, pid_t pid)
 {
 	char path[PATH_BYTES];
@@ -266,14 +281,13 @@ static bool is_new(struct spaces *s, const char *path)
 /* False: a copy is left there. The child executes and loads nothing: the files that it sees are somebody else's. */
 static bool clear_other(struct spaces *s, const char *path)
 {
-	char why[QD_MOUNTS_WHY_MAX];
 	int status = 0;
 	const int space = is_new(s, path) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
 	if (space < 0)
 		return true;
 	const pid_t child = fork();
 	if (child == 0)
-		_exit(clear(s->device, space, why) ? EXIT_SUCCESS : EXIT_FAILURE);
+		_exit(clear(s->device, space, (char[QD_MOUNTS_WHY_MAX]){0}) ? EXIT_SUCCESS : EXIT_FAILURE);
 	(void)close(space); /* nothing was written */
 	return child > 0 && waitpid(child, &status, 0) == child && status == 0;
 }
@@ -293,7 +307,7 @@ static bool clear_those_of_processes(struct spaces *s, char why[QD_MOUNTS_WHY_MA
 		(void)snprintf(path, sizeof path, "%s/comm", all.gl_pathv[i]);
 		(void)qd_sysfs_read(path, name, sizeof name); /* the number is enough */
 		(void)snprintf(why, QD_MOUNTS_WHY_MAX, "it is mounted for process %s, %s",
-			       basename(all.gl_pathv[i]), name);
+			       qd_sysfs_last_name(all.gl_pathv[i]), name);
 	}
 	globfree(&all);
 	return cleared;

@@ -19,6 +19,8 @@ struct qd_mount {
 bool qd_mounts_at(const char *directory, struct qd_mount *mount);
 /* /etc/fstab mounts something there when the machine starts. */
 bool qd_mounts_at_boot(const char *directory);
+/* The device is mounted whole on another directory than this one, and /etc/fstab says so: it is the machine's own. */
+bool qd_mounts_is_machines(dev_t device, const char *directory);
 /* The device of an open file, by the table of process `pid`; 0: that has not its mount. A file system that was shut down answers
  * no stat(). */
 dev_t qd_mounts_device_of(int fd, pid_t pid);

@@ -54,7 +54,7 @@ bool qd_record_write(dev_t device, const char *name, const char *directory)
 static dev_t number_of(const char *path)
 {
 	char *rest = NULL;
-	const unsigned long high = strtoul(basename(path), &rest, 10);
+	const unsigned long high = strtoul(qd_sysfs_last_name(path), &rest, 10);
 	return *rest == ':' ? makedev((unsigned)high, (unsigned)strtoul(rest + 1, NULL, 10)) : 0;
 }
 

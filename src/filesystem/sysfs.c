@@ -10,6 +10,12 @@
 
 enum { PATH_BYTES = 128 };
 
+const char *qd_sysfs_last_name(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	return slash != NULL ? slash + 1 : path;
+}
+
 bool qd_sysfs_read(const char *path, char *line, size_t cap_bytes)
 {
 	const int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -42,7 +48,7 @@ bool qd_sysfs_name(dev_t device, char name[NAME_MAX + 1])
 	(void)snprintf(path, sizeof path, "/sys/dev/block/%u:%u", major(device), minor(device));
 	const ssize_t len = readlink(path, target, sizeof target - 1);
 	target[len > 0 ? len : 0] = '\0';
-	(void)snprintf(name, NAME_MAX + 1, "%.*s", NAME_MAX, basename(target));
+	(void)snprintf(name, NAME_MAX + 1, "%.*s", NAME_MAX, qd_sysfs_last_name(target));
 	return len > 0;
 }
 
@@ -53,7 +59,7 @@ static bool find_holder(dev_t device, bool of_disk, char name[NAME_MAX + 1])
 	path_of(device, of_disk, "holders/*", pattern);
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
 	const bool held = glob(pattern, 0, NULL, &found) == 0;
-	(void)snprintf(name, NAME_MAX + 1, "%s", held ? basename(found.gl_pathv[0]) : "");
+	(void)snprintf(name, NAME_MAX + 1, "%s", held ? qd_sysfs_last_name(found.gl_pathv[0]) : "");
 	globfree(&found);
 	return held;
 }

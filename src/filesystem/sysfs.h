@@ -8,6 +8,8 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+/* Of a path. */
+const char *qd_sysfs_last_name(const char *path);
 /* The first line of a small file. False, and "": it cannot be read. */
 bool qd_sysfs_read(const char *path, char *line, size_t cap_bytes);
 /* The same of an attribute of the device; `of_disk`: for a partition, of the disk that it is on. */

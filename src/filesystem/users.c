@@ -56,7 +56,8 @@ static bool is_bound_there(const struct process *p, const char *link)
 	if (getxattr(link, "system.sockprotoname", protocol, sizeof protocol - 1) < 0 ||
 	    strncmp(protocol, "UNIX", strlen("UNIX")) != 0)
 		return false;
-	const int copy = (int)syscall(SYS_pidfd_getfd, p->pidfd, (int)strtol(basename(link), NULL, 10), 0u);
+	const int copy =
+		(int)syscall(SYS_pidfd_getfd, p->pidfd, (int)strtol(qd_sysfs_last_name(link), NULL, 10), 0u);
 	const int file = copy < 0 ? -1 : ioctl(copy, SIOCUNIXFILE);
 	(void)snprintf(path, sizeof path, "/proc/self/fd/%d", file);
 	const bool there = file >= 0 && leads_there(p, path, &is_socket);
@@ -104,12 +105,13 @@ static bool has_mapping(const struct process *p)
 
 static bool signal_user(struct process *p, int signal, char who[QD_MOUNTS_WHY_MAX])
 {
-	char path[PATH_BYTES], name[PATH_BYTES];
+	char name[PATH_BYTES];
 	p->pidfd = (int)syscall(SYS_pidfd_open, p->pid, 0u);
 	if (p->pidfd < 0)
 		return false; /* it has ended */
 	const bool uses = has_file(p) || has_mapping(p);
 	if (uses) {
+		char path[PATH_BYTES];
 		(void)snprintf(path, sizeof path, "/proc/%d/comm", (int)p->pid);
 		(void)qd_sysfs_read(path, name, sizeof name); /* the number is enough */
 		(void)snprintf(who, QD_MOUNTS_WHY_MAX, "process %d, %s, uses it", (int)p->pid, name);
@@ -128,7 +130,7 @@ bool qd_users_signal(dev_t device, int signal, char who[QD_MOUNTS_WHY_MAX])
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
 	const bool any = glob("/proc/[0-9]*", GLOB_NOSORT, NULL, &all) == 0;
 	for (size_t i = 0; any && i < all.gl_pathc; i++) {
-		struct process p = {.pid = (pid_t)strtol(basename(all.gl_pathv[i]), NULL, 10),
+		struct process p = {.pid = (pid_t)strtol(qd_sysfs_last_name(all.gl_pathv[i]), NULL, 10),
 				    .device = device};
 		found = (p.pid != getpid() && signal_user(&p, signal, who)) || found;
 	}

@@ -222,6 +222,7 @@ YAML
 }
 
 @test "clients that another machine has misled learn of it again at the next check" {
+  in_space 1 sh -c 'echo 1 >/proc/sys/net/ipv6/conf/clients/forwarding'
   for IP in 10.9.0.7 fd09::7; do
     in_space 1 ip address add "$IP" dev clients nodad 2>/dev/null
     in_space 3 ip neighbour replace "$IP" dev clients lladdr 02:00:00:00:00:01 nud stale
@@ -230,6 +231,7 @@ YAML
     agent 1 monitor "ip=$IP" CRM_meta_interval=5000
     tgt_wait 5 knows 1
   done
+  in_space 3 ip neighbour show to fd09::7 | grep -w router
 }
 
 @test "the first address of a subnet goes without the others" {

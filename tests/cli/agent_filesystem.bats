@@ -256,6 +256,17 @@ damage() {
   [ "$status" = 7 ]
 }
 
+@test "one that /etc/fstab mounts elsewhere is left alone" {
+  mkdir "$T/var"
+  echo "$DISK $T/var ext4 defaults" >"$T/fstab"
+  inside mount "$DISK" "$T/var"
+  for action in monitor stop; do
+    LIBMOUNT_FSTAB=$T/fstab run -1 agent $action
+    [[ $output == *"$DISK is mounted by /etc/fstab, and is left alone"* ]]
+  done
+  inside mountpoint -q "$T/var"
+}
+
 @test "a directory whose name the kernel escapes; read-only there is a failure" {
   local odd=$T/$'a b\tc\\040'
   agent start "directory=$odd" make_directory=true

@@ -16,12 +16,19 @@ setup() {
   unit db.service 'Wants=db@main.service' '[Service]' Type=oneshot ExecStart=/bin/true RemainAfterExit=on
   unit db@.service 'PartOf=db.service' '[Service]' 'ExecStart=/bin/sleep 1000' 'ExecStop=/bin/sleep 0.5'
   unit idle.service '[Service]' Type=oneshot ExecStart=/bin/true RemainAfterExit=on
-  unit web.socket '[Socket]' 'ListenStream=%t/web'
+  unit web.socket '[Socket]' 'ListenStream=%t/web' '[Install]' WantedBy=sockets.target
   unit web.service '[Service]' 'ExecStart=/bin/sleep 1000'
   unit loose.target 'Wants=web.service'
   unit whole.target 'Wants=bound.service never.service'
   unit bound.service 'BindsTo=whole.target' '[Service]' 'ExecStart=/bin/sleep 1000'
   unit never.service 'PartOf=whole.target' 'ConditionPathExists=/none' '[Service]' 'ExecStart=/bin/sleep 1000'
+  unit compose.service '[Service]' Type=oneshot ExecStart=/bin/echo RemainAfterExit=on
+  unit mixed.target 'Wants=compose.service'
+  unit empty.target 'Wants=kept-out.service'
+  unit kept-out.service 'PartOf=empty.target' 'ConditionPathExists=/none' '[Service]' 'ExecStart=/bin/sleep 1000'
+  unit jobs.service 'Wants=jobs-run.timer' '[Service]' 'ExecStart=/bin/sleep 1000'
+  unit jobs-run.timer 'PartOf=jobs.service' 'RefuseManualStop=yes' '[Timer]' OnActiveSec=1h
+  unit jobs-run.service '[Service]' Type=oneshot ExecStart=/bin/echo
   export XDG_RUNTIME_DIR=$T XDG_CONFIG_HOME=$T DBUS_SYSTEM_BUS_ADDRESS=unix:path=$T/bus
   (echo $BASHPID >"$CGROUP/cgroup.procs" && HOME=$T exec unshare --mount --cgroup sh -ec '
     mount -t cgroup2 none /sys/fs/cgroup; mount -t tmpfs none /run; mkdir -p /run/systemd/system
@@ -79,12 +86,37 @@ says() {
   run -7 agent monitor db.service
 }
 
+@test "a unit that was killed while it was frozen gets its stop the next time" {
+  agent start web.service
+  agent suspend web.service
+  systemctl --user kill --signal=KILL web.service
+  tgt_wait 10 says 7 monitor web.service
+  agent start web.service
+  [ "$(property web.service FreezerState)" = running ]
+  agent stop web.service
+  [ "$(property web.service Result)" = success ]
+}
+
+@test "nothing is frozen while a timer could start more" {
+  agent start jobs.service
+  run -1 agent suspend jobs.service
+  [ "$(property jobs.service FreezerState)" = running ]
+  agent stop jobs.service
+  tgt_wait 10 says 7 monitor jobs.service
+}
+
 @test "a wrapper that starts nothing, or would not stop it, is refused" {
   run -1 agent start idle.service
   [[ $output == "idle.service: it runs nothing, "*"name the server's own unit"* ]]
   run -1 agent start loose.target
   [[ $output == *'it starts web.service, and would not stop it: name that unit, or give it PartOf=loose.target' ]]
   [ "$(property web.service ActiveState)" = inactive ]
+  run -1 agent start mixed.target
+  [[ $output == *'it starts compose.service, and would not stop it'* ]]
+  run -1 agent start empty.target
+  [ "$output" = 'empty.target: it is active, and none of its parts is' ]
+  run -1 agent start misspelt.service
+  [[ $output == *'not found'* ]]
   agent start whole.target
   agent monitor whole.target
   agent stop whole.target
@@ -102,4 +134,11 @@ says() {
   systemctl --user start web.service
   agent stop web.socket
   [ "$(property web.service ActiveState)" = inactive ]
+
+  systemctl --user enable web.socket
+  systemctl --user daemon-reload
+  agent start web.service
+  [ "$(property web.socket ActiveState)" = active ]
+  agent suspend web.service
+  agent stop web.service
 }
