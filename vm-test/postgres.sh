@@ -17,6 +17,7 @@ pg_address=10.77.0.100
 pg_model=node_and_disk
 pg_nodes=(node1 node2)
 pg_boot=() # options of the guests
+pg_at_boot= # a command for each node, before its quorumd starts
 pg_owner=node1
 pg_disks=$SERVER_DISK # of the resource "disk"
 pg_quorum_disk="paths: ['iscsi://10.77.0.10/$TARGET_IQN/0'], initiator: 'iqn.2026-01.test:quorumd'"
@@ -97,6 +98,7 @@ pg_join() {
     guest_exec node1 "quorumctl disk format --config /etc/quorumd/quorumd.yaml" >/dev/null || die "no quorum disk"
   guest_exec "$1" "quorumctl cluster create /etc/quorumd/quorumd.yaml" >/dev/null || die "no store on $1"
   [ ${#pg_boot[@]} = 0 ] || pg_log_outside "$1"
+  [ -z "$pg_at_boot" ] || guest_exec "$1" "$pg_at_boot" >/dev/null
   pg_quorumd "$1"
 }
 

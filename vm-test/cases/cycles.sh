@@ -6,6 +6,7 @@
 # shellcheck source=vm-test/series.sh
 . "$VM_HERE/series.sh"
 pg_model=node_majority pg_nodes+=(node3) pg_boot=(watchdog=softdog)
+pg_at_boot='(/usr/local/bin/stamp --writers </dev/null >/run/stamp.log 2>&1 &)'
 faults=(power frozen paused links quorumd runner both)
 
 is_over() { [ "$(now_ms)" -gt "$1" ]; }
