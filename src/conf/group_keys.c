@@ -87,7 +87,7 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"a map of at most 64 names to single values", "none",
 		"Variables of the\n.Ic command .\nThey replace\n.Ic parameters\nof the same name, and may set\n.Ev PATH\nand\n.Ev LANG ."},
 	[QD_KEY_LIMITS] = {"limits", QD_VALUE_OTHER, 0, 0, 0, 0,
-		"a map of limits, such as nofile, to numbers or unlimited", "those of quorumd",
+		"a map of limits, such as nofile, to numbers or unlimited", "those of quorumd; with `user`, rtprio 0 and memlock 8 MiB",
 		"Soft and hard limits of the\n.Ic command ,\nwith the names and units of\n.Xr prlimit 1 :\n" QD_LAUNCH_LIMIT_NAMES "."},
 	[QD_KEY_STOP_SIGNAL] = {"stop_signal", QD_VALUE_SIGNAL, FIELD(stop_signal), 1, SIGSYS, SIGTERM, "the name of a signal, such as INT", "TERM",
 		"What all processes of a\n.Ic command\nget first.\nAfter\n.Ic stop_timeout\nSIGKILL follows."},

@@ -284,10 +284,15 @@ static bool add_owners(struct qd_yaml *y, const struct place *p)
 	return p->group->owners == qd_set_all();
 }
 
+static bool is_setting(enum qd_group_key key)
+{
+	return (key >= QD_KEY_USER && key <= QD_KEY_LIMITS) || key == QD_KEY_PARAMETERS;
+}
+
 /* The value of a key but `resources` and the settings of write_settings(). True: it need not be written. */
 static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
-	switch (key) {
+	switch ((int)key) {
 	case QD_KEY_OWNERS:
 		return add_owners(y, p);
 	case QD_KEY_PREFERRED:
@@ -326,41 +331,13 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_SCRIPT:
 	case QD_KEY_COMMAND:
 		return add_optional(y, p, key, add_agent);
-	case QD_KEY_RESOURCES:
-	case QD_KEY_USER:
-	case QD_KEY_GROUP:
-	case QD_KEY_DIRECTORY:
-	case QD_KEY_ENVIRONMENT:
-	case QD_KEY_LIMITS:
-	case QD_KEY_PARAMETERS:
-		return true;
-	case QD_KEY_RESOURCE_WANTED:
-	case QD_KEY_STOP_SIGNAL:
-	case QD_KEY_START_TIMEOUT:
-	case QD_KEY_STOP_TIMEOUT:
-	case QD_KEY_TERMINATE_TIMEOUT:
-	case QD_KEY_OUTPUT:
-	case QD_KEY_CHECK_TIMEOUT:
-	case QD_KEY_LOOKS_ALIVE_INTERVAL:
-	case QD_KEY_IS_ALIVE_INTERVAL:
-	case QD_KEY_STANDBY_INTERVAL:
-	case QD_KEY_SLOW_CHECKS:
-	case QD_KEY_AT_LEAST:
-	case QD_KEY_MAX_TASKS:
-	case QD_KEY_MAX_MEMORY:
-	case QD_KEY_CHECK_DEPTH:
-	case QD_KEY_CHECK_FILE_AGE:
-	case QD_KEY_RECOVER:
-	case QD_KEY_ON_QUORUM_LOSS:
-	case QD_KEY_RESTART_ACTION:
-	case QD_KEY_RESTART_THRESHOLD:
-	case QD_KEY_RESTART_PERIOD:
-	case QD_KEY_RESTART_DELAY:
-		return add_usual(y, key, qd_group_key_get(key, &p->resource->rule));
-	case QD_KEY_COUNT:
+	default:
 		break;
 	}
-	QD_UNREACHABLE("key of a group");
+	if (key == QD_KEY_RESOURCES || is_setting(key))
+		return true;
+	qd_assert(key >= QD_KEY_TYPE && qd_group_key(key)->value != QD_VALUE_OTHER);
+	return add_usual(y, key, qd_group_key_get(key, &p->resource->rule));
 }
 
 /* ------------------------------------------------ writing */
@@ -396,7 +373,7 @@ static void write_keys(struct qd_yaml *y, const struct place *p, enum qd_group_k
 			*y = before;
 		else
 			qd_yaml_add(y, "\n");
-		if ((k >= QD_KEY_USER && k <= QD_KEY_LIMITS) || k == QD_KEY_PARAMETERS)
+		if (is_setting(k))
 			write_settings(y, p, k, indent);
 	}
 }

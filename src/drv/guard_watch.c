@@ -39,11 +39,11 @@ static _Noreturn void end_as(int status)
 
 _Noreturn void qd_guard_watch(pid_t child, bool in_cgroup, bool leaves_nothing)
 {
-	char name[QD_GUARD_NAME_BYTES];
 	const struct qd_guard_report report = {.guard = getpid(), .status = wait_for(child)};
 	if (leaves_nothing && child > 1)
 		(void)kill(-child, SIGKILL); /* fails when all of it is gone */
 	if (in_cgroup && WIFSIGNALED(report.status)) {
+		char name[QD_GUARD_NAME_BYTES];
 		(void)snprintf(name, sizeof name, QD_GUARD_PROGRAM "-%d", WTERMSIG(report.status) % 100);
 		(void)prctl(PR_SET_NAME, name); /* cannot fail with these arguments */
 	}

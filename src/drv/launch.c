@@ -10,7 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { ENTRY_BYTES = 1 << 20 }; /* of a user or a group, with all its members */
+enum {
+	ENTRY_BYTES = 1 << 20,	/* of a user or a group, with all its members */
+	LOCKED_BYTES = 8 << 20, /* the kernel's default */
+};
 
 /* As limits.conf(5) and prlimit(1) call them. */
 static const struct {
@@ -81,6 +84,26 @@ bool qd_launch_limit_value(const char *text, rlim_t *value)
 	return good;
 }
 
+/* Linux allows no more open files than this, not even "unlimited". */
+static rlim_t most_files(void)
+{
+	char text[32] = "";
+	FILE *file = fopen("/proc/sys/fs/nr_open", "re");
+	if (file == NULL)
+		return RLIM_INFINITY;
+	const bool known = fgets(text, sizeof text, file) != NULL;
+	(void)fclose(file); /* it was only read */
+	return known ? strtoull(text, NULL, 10) : RLIM_INFINITY;
+}
+
+/* What the unit grants quorumd is not for another user: a higher priority would starve the renewals. */
+static void lower_limit(__rlimit_resource_t resource, rlim_t most)
+{
+	struct rlimit limit = {0};
+	if (getrlimit(resource, &limit) == 0 && limit.rlim_max > most)
+		(void)setrlimit(resource, &(struct rlimit){most, most}); /* a lower one is never refused */
+}
+
 static bool set_limits(const char *settings, char why[QD_LAUNCH_WHY_MAX])
 {
 	const size_t len = strlen(QD_LAUNCH_LIMITS);
@@ -90,6 +113,8 @@ static bool set_limits(const char *settings, char why[QD_LAUNCH_WHY_MAX])
 			continue;
 		const char *value = strchr(s, '=');
 		const bool known = value != NULL && qd_launch_limit_value(value + 1, &limit.rlim_cur);
+		if (qd_launch_limit(s + len) == RLIMIT_NOFILE && limit.rlim_cur == RLIM_INFINITY)
+			limit.rlim_cur = most_files();
 		limit.rlim_max = limit.rlim_cur;
 		errno = EINVAL;
 		if (!known || setrlimit((__rlimit_resource_t)qd_launch_limit(s + len), &limit) != 0) {
@@ -97,6 +122,12 @@ static bool set_limits(const char *settings, char why[QD_LAUNCH_WHY_MAX])
 			return false;
 		}
 	}
+	if (qd_launch_is_unprivileged(settings) &&
+	    qd_launch_value(settings, QD_LAUNCH_LIMITS "rtprio") == NULL)
+		lower_limit(RLIMIT_RTPRIO, 0);
+	if (qd_launch_is_unprivileged(settings) &&
+	    qd_launch_value(settings, QD_LAUNCH_LIMITS "memlock") == NULL)
+		lower_limit(RLIMIT_MEMLOCK, LOCKED_BYTES);
 	return true;
 }
 
@@ -104,12 +135,13 @@ static bool set_limits(const char *settings, char why[QD_LAUNCH_WHY_MAX])
 
 static bool find_user(const char *name, struct identity *to)
 {
-	struct passwd *found = NULL;
+	struct passwd user = {0}, *found = NULL;
 	uint64_t id = 0;
-	if (getpwnam_r(name, &to->user, to->texts, ENTRY_BYTES, &found) == 0 && found == NULL &&
+	if (getpwnam_r(name, &user, to->texts, ENTRY_BYTES, &found) == 0 && found == NULL &&
 	    is_number(name, UINT32_MAX - 1, &id))
-		(void)getpwuid_r((uid_t)id, &to->user, to->texts, ENTRY_BYTES, &found); /* `found` tells */
-	to->group = to->user.pw_gid;
+		(void)getpwuid_r((uid_t)id, &user, to->texts, ENTRY_BYTES, &found); /* `found` tells */
+	to->user = user;
+	to->group = user.pw_gid;
 	return found != NULL;
 }
 

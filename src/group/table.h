@@ -200,6 +200,8 @@ bool qd_table_setting_is_empty(const char *setting);
 /* Their agents get the same words and parameters, and are launched in the same way. */
 bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource *x, const struct qd_table *b,
 			const struct qd_table_resource *y);
+bool qd_table_same_checks(const struct qd_table *a, const struct qd_table_resource *x,
+			  const struct qd_table *b, const struct qd_table_resource *y);
 /* The same resources in the same order; `any_script`: whichever files and texts their scripts are. */
 bool qd_table_same_group(const struct qd_table *a, const struct qd_table_group *of_a,
 			 const struct qd_table *b, const struct qd_table_group *of_b, bool any_script);

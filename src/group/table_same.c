@@ -60,6 +60,12 @@ bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource
 	       same_settings(a, x->parameters, b, y->parameters) && same_settings(a, x->launch, b, y->launch);
 }
 
+bool qd_table_same_checks(const struct qd_table *a, const struct qd_table_resource *x,
+			  const struct qd_table *b, const struct qd_table_resource *y)
+{
+	return same_texts(a, x->tests, b, y->tests);
+}
+
 static bool same_resource(const struct qd_table *a, const struct qd_table_resource *x,
 			  const struct qd_table *b, const struct qd_table_resource *y, bool any_script)
 {

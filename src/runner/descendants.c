@@ -4,8 +4,10 @@
 #include "runner/guard.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 enum { ROUNDS_MAX = 8 }; /* of gathering: who is outside may fork meanwhile */
 
@@ -19,7 +21,7 @@ struct family {
 	size_t count;
 	size_t room;
 	size_t members; /* these come first, by id */
-	bool partial;	/* there was no memory */
+	bool partial;	/* some may be missing */
 };
 
 static int by_id(const void *a, const void *b)
@@ -46,8 +48,14 @@ static void add_member(void *context, pid_t pid)
 	add(context, (struct relative){.pid = pid});
 }
 
+/* That is why a file of a process could not be opened. */
+static bool has_ended(void)
+{
+	return errno == ENOENT || errno == ESRCH;
+}
+
 /* The kernel lists them by the thread that has started them (proc(5)). */
-static void each_child_of_thread(pid_t pid, const char *thread, qd_process_fn *fn, void *context)
+static bool each_child_of_thread(pid_t pid, const char *thread, qd_process_fn *fn, void *context)
 {
 	char path[64];
 	char *word = NULL;
@@ -55,25 +63,28 @@ static void each_child_of_thread(pid_t pid, const char *thread, qd_process_fn *f
 	(void)snprintf(path, sizeof path, "/proc/%d/task/%.16s/children", (int)pid, thread);
 	FILE *children = fopen(path, "re");
 	if (children == NULL)
-		return; /* it has ended */
+		return has_ended();
 	while (getdelim(&word, &cap, ' ', children) > 0)
 		fn(context, (pid_t)strtol(word, NULL, 10));
 	free(word);
 	(void)fclose(children); /* read-only: nothing can be lost */
+	return true;
 }
 
-static void each_child(pid_t pid, qd_process_fn *fn, void *context)
+/* False: some may be missing. */
+static bool each_child(pid_t pid, qd_process_fn *fn, void *context)
 {
 	char path[32];
 	(void)snprintf(path, sizeof path, "/proc/%d/task", (int)pid);
 	DIR *threads = opendir(path);
+	bool all = true;
 	if (threads == NULL)
-		return; /* it has ended */
+		return has_ended();
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and this stream is nobody else's */
 	for (const struct dirent *d = readdir(threads); d != NULL; d = readdir(threads))
-		if (d->d_name[0] != '.')
-			each_child_of_thread(pid, d->d_name, fn, context);
+		all = (d->d_name[0] == '.' || each_child_of_thread(pid, d->d_name, fn, context)) && all;
 	(void)closedir(threads); /* read-only: nothing can be lost */
+	return all;
 }
 
 struct step {
@@ -93,13 +104,16 @@ static void add_child(void *context, pid_t pid)
 /* Its list is to be freed. */
 static struct family find(const struct qd_cgroups *c, const char *cgroup)
 {
-	struct family f = {0};
+	struct family f = {.partial = access("/proc/thread-self/children", R_OK) !=
+				      0}; /* CONFIG_PROC_CHILDREN */
 	qd_cgroup_each(c, cgroup, add_member, &f);
 	f.members = f.count;
 	if (f.count > 0)
 		qsort(f.list, f.count, sizeof *f.list, by_id);
 	for (size_t i = 0; i < f.count; i++)
-		each_child(f.list[i].pid, add_child, &(struct step){.family = &f, .parent = f.list[i].pid});
+		if (!each_child(f.list[i].pid, add_child,
+				&(struct step){.family = &f, .parent = f.list[i].pid}))
+			f.partial = true;
 	return f;
 }
 

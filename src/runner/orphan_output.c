@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/orphan_output.h"
 
+#include "runner/descendants.h"
 #include "runner/log.h"
 
 #include <dirent.h>
@@ -78,7 +79,7 @@ void qd_orphan_output_find(struct qd_outputs *o, const struct qd_cgroups *cgroup
 {
 	struct search s = {.outputs = o, .source = source};
 	if (cgroups->folder[0] != '\0')
-		qd_cgroup_each(cgroups, cgroup, search_process, &s);
+		qd_descendants_each(cgroups, cgroup, search_process, &s);
 	if (s.refused && s.count == 0)
 		qd_log_line(QD_LEVEL_ERROR,
 			    "%s/%s: what it prints cannot be read without CAP_SYS_PTRACE, and it waits when "

@@ -161,6 +161,8 @@ static _Noreturn void become(const struct qd_process_start *start, pid_t parent)
 	if (start->instead != NULL ? prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent
 				   : start->cgroup_fd > 0 && !qd_process_enter(start->cgroup_fd))
 		_exit(126);
+	if (start->guarded) /* by its parent's name it would be taken for a guard, and get no signal */
+		(void)prctl(PR_SET_NAME, "quorum-launch");
 	sigset_t none;
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL); /* cannot fail with these arguments */
@@ -237,6 +239,9 @@ static bool parse_stat(const char *text, struct entry *e, char name[NAME_BYTES])
 	for (int field = 4; field < 22 && end != NULL && *end == ' '; field++) {
 		p = end + 1;
 		e->start = strtoull(p, &end, 10);
+		if (field + 1 == 20 &&
+		    e->start > 1) /* num_threads: the first one has ended, and others run */
+			e->zombie = false;
 	}
 	return end != NULL && end != p;
 }

@@ -67,3 +67,13 @@ uint32_t qd_work_check_now(struct qd_work *k, uint32_t most, struct qd_mono now)
 	k->next = count > 0 ? now : k->next;
 	return count;
 }
+
+void qd_work_recheck(struct qd_work *k, const struct qd_table *t, const struct qd_table_group *group,
+		     struct qd_mono now)
+{
+	const struct qd_table_resource *fresh = &qd_table_resources(t)[group->first];
+	for (uint32_t i = 0; k->begun && !k->ladder.given_up && i < k->ladder.count; i++)
+		if (k->ladder.resources[i].state == QD_RESOURCE_FAILED &&
+		    !qd_table_same_checks(k->definition->table, resource(k, i), t, &fresh[i]))
+			qd_work_reset(k, resource_id(k, i), now);
+}

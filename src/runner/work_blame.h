@@ -12,4 +12,8 @@ struct qd_mishap qd_work_mishap(struct qd_work *k, uint32_t i, struct qd_mono no
 /* A check is repeated, or has been answered after that. */
 void qd_work_explain_repeat(struct qd_work *k, uint32_t i);
 
+/* `group` is the same, but for its checks perhaps. A resource that stays failed here is tried again if it gets other ones. */
+void qd_work_recheck(struct qd_work *k, const struct qd_table *t, const struct qd_table_group *group,
+		     struct qd_mono now);
+
 #endif

@@ -104,12 +104,14 @@ void qd_work_explain_stuck(struct qd_work *k, uint32_t i)
 		qd_work_explain(k, i, "%s: not proved to be stopped, monitor: %s", resource_name(k, i), how);
 }
 
-/* Of several resources that are degraded, the first one is told. */
+/* Of several resources that are degraded, the first one is told; and one that does not run goes before them. */
 static void hear_check(struct qd_work *k, uint32_t i, bool degraded)
 {
 	char text[QD_RUNNER_TEXT_MAX];
 	const bool told = strstr(k->message.text, QD_GROUP_DEGRADED) != NULL;
-	if (told && k->message.group.culprit != i)
+	const uint32_t other = k->message.group.culprit;
+	if (other != i && other < k->ladder.count &&
+	    (told || k->ladder.resources[other].state != QD_RESOURCE_ONLINE))
 		return;
 	(void)snprintf(text, sizeof text, "%.63s" QD_GROUP_DEGRADED "%.170s", resource_name(k, i),
 		       k->tasks[i].words);

@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "core/lease.h"
 #include "runner/log.h"
+#include "runner/work_blame.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -136,8 +137,10 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 	k->standby.current = false;
 	k->standby.same = k->standby.same && same;
 	qd_work_keep(k, g != NULL && qd_table_keeps(t, g), now);
-	if (same)
+	if (same) {
+		qd_work_recheck(k, t, g, now);
 		qd_work_define(k, w->newest, g);
+	}
 	/* Of what is the same nothing has to make room: that ends what an earlier table has begun. */
 	const bool goes_on = g != NULL && k->group != NULL && qd_work_make_room(k, t, g, now);
 	if (!same && !goes_on)

@@ -155,6 +155,15 @@ kill_runner_and_spare() {
   fails_with "script: $T/agent, parameters: {again: yes}, check_file: $T/beat, start_timeout: 2s" "took longer than 2 s: check_file=$T/beat"
 }
 
+@test "a resource that a wrong check keeps down starts when that is corrected" {
+  local keys='parameters: {again: yes}, restart_action: none, start_timeout: 1s'
+  touch "$T/beat"
+  apply "/^  web/s|script: |$keys, check_file: $T/mistyped, &|"
+  tgt_wait 30 says 1 'stays on beta, and does not run'
+  apply "/^  web/s|script: |$keys, check_file: $T/beat, &|"
+  tgt_wait 30 is 1 web 'online on beta'
+}
+
 @test "only a disk, and what needs nothing else, recovers during the wait" {
   run -78 apply 's/stop_timeout: 1s/recover: behind_disk/'
   [[ $output == *'groups.web.recover: expected a resource that needs an ocf:quorumd:disk'* ]]

@@ -145,7 +145,7 @@ static void refuses_what_is_not_understood(void)
 		{"groups: {a: {colour: red}}\n",
 		 "unknown key \"colour\"; expected one of owners, mode, preferred_owners"},
 		{"groups: {a: {resources: {b: {colour: red}}}}\n",
-		 "\"colour\"; expected one of type, script, command, user, stop"},
+		 "\"colour\"; expected one of type, script, command, user, group"},
 		{"groups: {a: {[b]: red}}\n", "groups.a: expected a key that is a plain word"},
 		{"groups: {a: {script: /a, wanted: up}}\n",
 		 "f:8:34: groups.a.wanted: expected online or offline, found \"up\""},
