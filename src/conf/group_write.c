@@ -331,8 +331,6 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_SCRIPT:
 	case QD_KEY_COMMAND:
 		return add_optional(y, p, key, add_agent);
-	default:
-		break;
 	}
 	if (key == QD_KEY_RESOURCES || is_setting(key))
 		return true;

@@ -42,6 +42,25 @@ void qd_ladder_evict(struct qd_ladder *l, struct qd_mono now)
 	qd_ladder_stop(l, now);
 }
 
+void qd_ladder_defer_checks(struct qd_ladder *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
+			    struct qd_mono now)
+{
+	enum {
+		LAST_PART = 6
+	}; /* of the time to stop, which is about R: a lease that is renewed never gets so short */
+	if (qd_mono_is_never(stopped_by) || !qd_mono_before(begin_stop, stopped_by) ||
+	    qd_mono_reached(now, begin_stop) ||
+	    qd_mono_sub(begin_stop, now).ns > qd_mono_sub(stopped_by, begin_stop).ns / LAST_PART)
+		return;
+	for (uint32_t i = 0; i < l->count; i++) {
+		struct qd_resource *r = &l->resources[i];
+		if (r->state != QD_RESOURCE_ONLINE)
+			continue;
+		r->look_at = qd_mono_max(r->look_at, begin_stop);
+		r->check_at = qd_mono_max(r->check_at, begin_stop);
+	}
+}
+
 /* True: a check is under way. */
 static bool recall_check(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 {

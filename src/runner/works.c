@@ -400,6 +400,7 @@ void qd_works_look(struct qd_works *w, struct qd_mono now)
 	for (uint32_t i = 0; i < w->count; i++) {
 		struct qd_work *k = w->list[i];
 		qd_work_follow_owners(k, now);
+		qd_ladder_defer_checks(&k->ladder, w->lease.begin_stop, w->lease.stopped_by, now);
 		if (k->order.due || qd_mono_reached(now, k->next))
 			qd_work_look(k, may, now);
 		if (k->changes && !k->gone)

@@ -46,6 +46,26 @@ static void harmless_by_proof(void)
 	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_SUSPENDED);
 }
 
+/* Whether the check that is due now begins, with so much of the lease left. */
+static bool checks_with(int64_t left_ms)
+{
+	const struct qd_mono end = qd_mono_add(w.now, qd_span_ms(left_ms));
+	w.ladder.resources[ADDRESS].check_at = w.now;
+	qd_ladder_defer_checks(&w.ladder, end, qd_mono_add(end, qd_span_ms(3000)), w.now);
+	jump(0);
+	return w.ladder.resources[ADDRESS].busy == QD_DO_CHECK;
+}
+
+static void no_check_at_the_last_moment(void)
+{
+	begin_suspendable();
+	UNIT_OK(checks_with(501));
+	begin_suspendable();
+	UNIT_OK(!checks_with(500));
+	jump(500); /* it was renewed after all */
+	UNIT_EQUAL(w.ladder.resources[ADDRESS].busy, QD_DO_CHECK);
+}
+
 static void resumes_in_order(void)
 {
 	begin_suspended();
@@ -268,6 +288,7 @@ static void by_type(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"no check begins in the last moments of a lease", no_check_at_the_last_moment},
 	{"a group is harmless when all that no disk fences is proved to be suspended", harmless_by_proof},
 	{"it resumes in the order of its start", resumes_in_order},
 	{"a group that runs after another one, and has resumed, starts nothing unasked",
