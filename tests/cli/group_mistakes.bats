@@ -106,7 +106,8 @@ fails_with() {
 kill_runner_and_spare() {
   local runner spare
   runner=$(pgrep -P "$1" -x quorum-runner)
-  kill -STOP "$runner"
+  spare=$(pgrep -P "$runner" -x quorum-spare) || true
+  kill -STOP ${spare:+"$spare"} "$runner" # a spare that runs replaces a stopped runner within 0.5 s
   spare=$(pgrep -P "$runner" -x quorum-spare) || true
   kill -KILL ${spare:+"$spare"} "$runner"
 }
