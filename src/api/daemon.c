@@ -16,8 +16,8 @@
 enum {
 	AGAIN_US = 200000, /* between two attempts to connect */
 	ANSWERS_A_TURN = 16,
-	REQUEST_BYTES = 256, /* they are below 150 */
-	SUBSCRIPTION_ID = 1, /* requests follow from 2 on */
+	REQUEST_BYTES = 2048, /* they are below 1200 */
+	SUBSCRIPTION_ID = 1,  /* requests follow from 2 on */
 };
 
 struct qd_daemon {

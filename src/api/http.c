@@ -260,6 +260,16 @@ static uint64_t limit_of(enum qd_exchange_kind kind)
 	return QD_EXCHANGE_ASK_US;
 }
 
+/* An order that is refused here goes into the audit log, too. */
+static enum MHD_Result refuse(struct qd_http *h, struct qd_exchange *x, unsigned int status, const char *code,
+			      const char *text)
+{
+	struct qd_control_request record;
+	if (qd_request_refusal(x, h->seen.any ? &h->seen.snapshot : NULL, text, &record))
+		(void)qd_daemon_ask(h->daemon, &record, -1); /* it has no answer */
+	return qd_exchange_refuse(x, status, code, text);
+}
+
 /* A question to quorumd, now or when it is its turn; the answer ends the exchange. */
 static enum MHD_Result ask(struct qd_http *h, struct qd_exchange *x)
 {
@@ -267,7 +277,7 @@ static enum MHD_Result ask(struct qd_http *h, struct qd_exchange *x)
 	struct qd_request_problem problem;
 	uint64_t now = 0;
 	if (!qd_request_read(x, h->seen.any ? &h->seen.snapshot : NULL, &request, &problem))
-		return qd_exchange_refuse(x, problem.status, problem.code, problem.text);
+		return refuse(h, x, problem.status, problem.code, problem.text);
 	const int clock = sd_event_now(h->event, CLOCK_MONOTONIC, &now);
 	if (!qd_reads_has(x->kind))
 		x->id = qd_daemon_ask(h->daemon, &request.control, request.fd);
@@ -323,8 +333,8 @@ static enum MHD_Result begin_stream(struct qd_http *h, struct qd_exchange *x)
 static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const char *url)
 {
 	if (is_roots(x->kind) && h->whom != QD_HTTP_FOR_ROOT)
-		return qd_exchange_refuse(
-			x, MHD_HTTP_FORBIDDEN, "forbidden",
+		return refuse(
+			h, x, MHD_HTTP_FORBIDDEN, "forbidden",
 			"only root may change the configuration, steer groups or force the quorum: ask as "
 			"root (sudo); quorumctl(8) says who may do what");
 	switch (x->kind) {

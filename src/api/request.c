@@ -2,11 +2,14 @@
 #include "api/request.h"
 
 #include "base/assert.h"
+#include "control/order_text.h"
+#include "control/peer.h"
 #include "control/text.h"
 
 #include <jansson.h>
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -203,8 +206,8 @@ static bool read_force(const struct qd_exchange *x, struct qd_request *out,
 	return true;
 }
 
-bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
-		     struct qd_request *out, struct qd_request_problem *problem)
+static bool read_request(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+			 struct qd_request *out, struct qd_request_problem *problem)
 {
 	static const enum qd_control_ask asks[QD_EXCHANGE_COUNT] = {
 		[QD_EXCHANGE_LOG] = QD_ASK_LOG,
@@ -262,4 +265,46 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 		break;
 	}
 	QD_UNREACHABLE("an exchange that asks nothing");
+}
+
+void qd_request_author(const struct qd_exchange *x, struct qd_author *out)
+{
+	const union MHD_ConnectionInfo *from =
+		MHD_get_connection_info(x->connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
+	const union MHD_ConnectionInfo *socket =
+		MHD_get_connection_info(x->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+	qd_assert(from != NULL && socket != NULL);
+	if (from->client_addr->sa_family == AF_UNIX)
+		qd_peer_author(socket->connect_fd, out);
+	else
+		qd_peer_console(from->client_addr, out);
+}
+
+bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+		     struct qd_request *out, struct qd_request_problem *problem)
+{
+	char order[QD_AUDIT_ORDER_MAX];
+	if (!read_request(x, snapshot, out, problem))
+		return false;
+	if (qd_order_text(&out->control, snapshot, order))
+		qd_request_author(x, &out->control.author);
+	return true;
+}
+
+bool qd_request_refusal(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+			const char *why, struct qd_control_request *out)
+{
+	struct qd_request asked;
+	struct qd_request_problem problem;
+	*out = (struct qd_control_request){.ask = QD_ASK_RECORD, .outcome.reply = QD_REPLY_FAILED};
+	if (snapshot == NULL)
+		return false;
+	(void)read_request(x, snapshot, &asked, &problem); /* as far as it can be read */
+	if (asked.fd >= 0)
+		(void)close(asked.fd); /* nobody wants it */
+	if (!qd_order_text(&asked.control, snapshot, out->order))
+		return false;
+	qd_request_author(x, &out->author);
+	(void)snprintf(out->outcome.why, sizeof(out->outcome.why), "%s", why);
+	return true;
 }

@@ -22,4 +22,11 @@ struct qd_request_problem {
 bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
 		     struct qd_request *out, struct qd_request_problem *problem);
 
+/* Who is at the other end of its connection. */
+void qd_request_author(const struct qd_exchange *x, struct qd_author *out);
+
+/* It is refused here, and quorumd is to record that. False: it is no order, and *out is of no use. */
+bool qd_request_refusal(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+			const char *why, struct qd_control_request *out);
+
 #endif

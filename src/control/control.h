@@ -13,6 +13,7 @@
 #include "drv/packet.h"
 #include "store/bodies.h"
 #include "conf/conf.h"
+#include "control/audit.h"
 #include "control/groups.h"
 #include "control/spread.h"
 #include "control/witness.h"
@@ -21,7 +22,7 @@
 #include <stdint.h>
 
 enum {
-	QD_CONTROL_VERSION = 13, /* of the messages; another one is refused */
+	QD_CONTROL_VERSION = 14, /* of the messages; another one is refused */
 	QD_CONTROL_PACKET_MAX =
 		65536, /* a snapshot of 16 nodes on 2 links is about 6 KiB, of 64 on 8 links 46 KiB, 64
 					* log lines 18 KiB */
@@ -54,7 +55,13 @@ enum qd_control_ask {
 	QD_ASK_RESOURCE_ORDER, /* `resource` of `group` is to fail now, or its failures are forgotten */
 	QD_ASK_OUTPUT,	       /* what `resource` of `group` printed on any node; "": all of the group */
 	QD_ASK_GROUPS_HERE,    /* as QD_ASK_GROUPS, and no other node is asked for what failed there */
+	QD_ASK_RECORD, /* `order` has ended in quorum-api with `outcome`: for the audit log; not answered */
 	QD_ASK_COUNT,
+};
+
+struct qd_control_reply {
+	enum qd_reply reply;
+	char why[QD_CONTROL_WHY_MAX]; /* "": the reply says it all */
 };
 
 struct qd_control_request {
@@ -68,6 +75,10 @@ struct qd_control_request {
 	char group[QD_CONF_NAME_MAX];
 	char resource[QD_CONF_NAME_MAX];
 	bool reset;
+	/* Of orders, for the audit log. */
+	struct qd_author author;	/* unknown: the client itself */
+	char order[QD_AUDIT_ORDER_MAX]; /* "group stop web"; "": the rest of the request says it */
+	struct qd_control_reply outcome;
 };
 
 struct qd_control_line {
@@ -205,15 +216,10 @@ enum qd_control_tell {
 	QD_TELL_REPLY,	 /* to what an operator asked for; DONE, or not and why */
 	QD_TELL_REFUSED, /* the request was not understood */
 	QD_TELL_CONFIG,	 /* with the text as a sealed memfd */
-	QD_TELL_HISTORY,
-	QD_TELL_GROUPS, /* with a struct qd_control_groups as a sealed memfd, where there are any */
+	QD_TELL_HISTORY, /* with the audit log as a sealed memfd */
+	QD_TELL_GROUPS,	 /* with a struct qd_control_groups as a sealed memfd, where there are any */
 	QD_TELL_OUTPUT, /* with lines "NODE-ID UNIX-MS RESOURCE TEXT" as a sealed memfd, where there are any */
 	QD_TELL_COUNT,
-};
-
-struct qd_control_reply {
-	enum qd_reply reply;
-	char why[QD_CONTROL_WHY_MAX]; /* "": the reply says it all */
 };
 
 /* A body: the text is beside it. */
@@ -286,6 +292,11 @@ struct qd_control_calls {
 	size_t (*groups)(void *context, void *to, size_t cap_bytes);
 	/* Somebody asks for them. True: the answer waits for qd_control_server_groups(). NULL: it never does. */
 	bool (*look)(void *context);
+	/* An order of a client has begun, or has its outcome; one that is refused at once is told once. *e is borrowed during
+	 * the call, which gives it its serial and its node the first time. NULL: nobody is told. */
+	void (*record)(void *context, struct qd_audit_entry *e);
+	/* The audit log as qd_audit_encode() has it. A qd_control_write_fn, or NULL. */
+	size_t (*audit)(void *context, void *to, size_t cap_bytes);
 	void *context;
 };
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What operators ask for over the control socket: one at a time, handed to the shell, and its answer to who asked. */
 #include "conf/body.h"
+#include "control/order_text.h"
+#include "control/peer.h"
 #include "control/state.h"
 
 #include <stdarg.h>
@@ -23,6 +25,30 @@ static void send_reply(struct qd_control_server *s, struct qd_control_client *c,
 	qd_control_send(s, c, -1);
 }
 
+/* Only root's word is taken for it that root has ordered. False: it is no order, or nobody records it. */
+static bool make_entry(const struct qd_control_server *s, const struct qd_control_client *c,
+		       const struct qd_control_request *r, struct qd_audit_entry *e)
+{
+	struct timespec wall = {0};
+	*e = (struct qd_audit_entry){.author = r->author};
+	if (s->calls.record == NULL || !qd_order_text(r, &s->snapshot, e->order))
+		return false;
+	(void)clock_gettime(CLOCK_REALTIME, &wall); /* cannot fail for this clock; only for people anyway */
+	e->unix_ms = (uint64_t)wall.tv_sec * 1000 + (uint64_t)wall.tv_nsec / 1000000;
+	const bool names_root = r->author.via == QD_AUTHOR_SOCKET && r->author.user.uid == 0;
+	if (r->author.via == QD_AUTHOR_UNKNOWN || (names_root && !c->is_root))
+		qd_peer_uid(c->fd, &e->author);
+	return true;
+}
+
+static void record_outcome(const struct qd_control_server *s, struct qd_audit_entry *e,
+			   const struct qd_control_reply *r)
+{
+	const bool done = r->reply == QD_REPLY_DONE;
+	qd_audit_end(e, done, done || r->why[0] != '\0' ? r->why : qd_reply_name(r->reply));
+	s->calls.record(s->calls.context, e);
+}
+
 /* The operation is over; who asked, or NULL. */
 static struct qd_control_client *close_operation(struct qd_control_server *s, uint64_t *id)
 {
@@ -40,6 +66,8 @@ static void answer(struct qd_control_server *s, const struct qd_control_reply *r
 	void *const context = s->operation.context;
 	if (s->operation.ask == QD_ASK_NONE)
 		return;
+	if (s->operation.is_order)
+		record_outcome(s, &s->operation.entry, reply);
 	struct qd_control_client *c = close_operation(s, &id);
 	if (fn != NULL)
 		fn(context, reply);
@@ -47,9 +75,9 @@ static void answer(struct qd_control_server *s, const struct qd_control_reply *r
 		send_reply(s, c, id, reply);
 }
 
-static void begin_change(struct qd_control_server *s, const struct qd_control_request *r, int fd)
+static void begin_change(struct qd_control_server *s, const struct qd_control_request *r)
 {
-	if (fd >= 0 && qd_control_text_map(fd, QD_BODY_BYTES_MAX, &s->operation.text))
+	if (s->operation.text.text != NULL)
 		s->calls.change(s->calls.context, r->from, s->operation.text.text,
 				s->operation.text.len_bytes);
 	else
@@ -85,13 +113,14 @@ static bool can_do(const struct qd_control_calls *c, enum qd_control_ask ask)
 	case QD_ASK_LOG:
 	case QD_ASK_GROUPS:
 	case QD_ASK_GROUPS_HERE:
+	case QD_ASK_RECORD:
 	case QD_ASK_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("not an operator's request");
 }
 
-static void begin(struct qd_control_server *s, const struct qd_control_request *r, int fd)
+static void begin(struct qd_control_server *s, const struct qd_control_request *r)
 {
 	const struct qd_control_calls *c = &s->calls;
 	switch (r->ask) {
@@ -99,7 +128,7 @@ static void begin(struct qd_control_server *s, const struct qd_control_request *
 		c->handover(c->context, r->to);
 		return;
 	case QD_ASK_CHANGE:
-		begin_change(s, r, fd);
+		begin_change(s, r);
 		return;
 	case QD_ASK_FORCE:
 		c->force(c->context, r->since);
@@ -128,6 +157,7 @@ static void begin(struct qd_control_server *s, const struct qd_control_request *
 	case QD_ASK_LOG:
 	case QD_ASK_GROUPS:
 	case QD_ASK_GROUPS_HERE:
+	case QD_ASK_RECORD:
 	case QD_ASK_COUNT:
 		break;
 	}
@@ -140,36 +170,51 @@ static bool is_roots(enum qd_control_ask ask)
 	       ask == QD_ASK_RESOURCE_ORDER || ask == QD_ASK_OUTPUT;
 }
 
+/* False: *reply says why not. */
+static bool may_begin(const struct qd_control_server *s, const struct qd_control_client *c,
+		      enum qd_control_ask ask, struct qd_control_reply *reply)
+{
+	*reply = (struct qd_control_reply){.reply = QD_REPLY_BUSY};
+	if (is_roots(ask) && !c->is_root) {
+		reply->reply = QD_REPLY_FAILED;
+		(void)snprintf(reply->why, sizeof(reply->why), "%s", ONLY_ROOT);
+	} else if (s->operation.ask != QD_ASK_NONE) {
+		(void)snprintf(reply->why, sizeof(reply->why),
+			       "another operator's request is under way: ask again when it is done");
+	} else if (s->snapshot.awaits[0] != '\0') {
+		(void)snprintf(reply->why, sizeof(reply->why), "this node has not started yet: %.*s",
+			       (int)sizeof(reply->why) / 2, s->snapshot.awaits);
+	} else if (!can_do(&s->calls, ask)) {
+		reply->reply = QD_REPLY_FAILED;
+		(void)snprintf(reply->why, sizeof(reply->why), "%s", NO_CLUSTER);
+	}
+	return reply->why[0] == '\0';
+}
+
 void qd_control_operation(struct qd_control_server *s, struct qd_control_client *c,
 			  const struct qd_control_request *r, int fd)
 {
-	struct qd_control_reply reply = {.reply = QD_REPLY_BUSY};
-	if (is_roots(r->ask) && !c->is_root) {
-		reply.reply = QD_REPLY_FAILED;
-		(void)snprintf(reply.why, sizeof(reply.why), "%s", ONLY_ROOT);
-		send_reply(s, c, r->id, &reply);
+	struct qd_control_operation *o = &s->operation;
+	struct qd_control_reply reply = r->outcome;
+	struct qd_audit_entry entry;
+	const bool is_order = make_entry(s, c, r, &entry);
+	if (r->ask == QD_ASK_RECORD || !may_begin(s, c, r->ask, &reply)) {
+		if (is_order)
+			record_outcome(s, &entry, &reply);
+		if (r->ask != QD_ASK_RECORD)
+			send_reply(s, c, r->id, &reply);
 		return;
 	}
-	if (s->operation.ask != QD_ASK_NONE) {
-		(void)snprintf(reply.why, sizeof(reply.why),
-			       "another operator's request is under way: ask again when it is done");
-		send_reply(s, c, r->id, &reply);
-		return;
+	*o = (struct qd_control_operation){
+		.ask = r->ask, .client = c, .id = r->id, .is_order = is_order, .entry = entry};
+	if (r->ask == QD_ASK_CHANGE && fd >= 0 && qd_control_text_map(fd, QD_BODY_BYTES_MAX, &o->text)) {
+		o->entry.is_change = true;
+		o->entry.from = r->from;
+		qd_body_digest(o->text.text, o->text.len_bytes, o->entry.digest);
 	}
-	if (s->snapshot.awaits[0] != '\0') {
-		(void)snprintf(reply.why, sizeof(reply.why), "this node has not started yet: %.*s",
-			       (int)sizeof(reply.why) / 2, s->snapshot.awaits);
-		send_reply(s, c, r->id, &reply);
-		return;
-	}
-	if (!can_do(&s->calls, r->ask)) {
-		reply.reply = QD_REPLY_FAILED;
-		(void)snprintf(reply.why, sizeof(reply.why), "%s", NO_CLUSTER);
-		send_reply(s, c, r->id, &reply);
-		return;
-	}
-	s->operation = (struct qd_control_operation){.ask = r->ask, .client = c, .id = r->id};
-	begin(s, r, fd);
+	if (is_order)
+		s->calls.record(s->calls.context, &o->entry);
+	begin(s, r);
 }
 
 bool qd_control_server_take(struct qd_control_server *s, enum qd_control_ask ask, qd_control_reply_fn *reply,
@@ -248,6 +293,12 @@ void qd_control_server_history(struct qd_control_server *s, const struct qd_body
 	s->answer.id = id;
 	s->answer.u.history.count = count;
 	memcpy(s->answer.u.history.list, list, count * sizeof(*list));
-	if (c != NULL)
-		qd_control_send(s, c, -1);
+	if (c == NULL)
+		return;
+	size_t len = 0;
+	const int fd =
+		s->calls.audit != NULL ? qd_control_text_write(s->calls.audit, s->calls.context, &len) : -1;
+	qd_control_send(s, c, fd);
+	if (fd >= 0)
+		(void)close(fd); /* the client has its own */
 }

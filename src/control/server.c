@@ -140,6 +140,7 @@ static void take_request(struct qd_control_server *s, struct qd_control_client *
 	case QD_ASK_GROUP_ORDER:
 	case QD_ASK_RESOURCE_ORDER:
 	case QD_ASK_OUTPUT:
+	case QD_ASK_RECORD:
 		qd_control_operation(s, c, r, fd);
 		return;
 	case QD_ASK_NONE:

@@ -25,6 +25,8 @@ struct qd_control_operation {
 	qd_control_reply_fn *reply; /* NULL: the client's. Else it is another node's operator's. */
 	void *context;
 	struct qd_control_text text; /* of QD_ASK_CHANGE */
+	bool is_order;		     /* of a client: `entry` waits for its outcome */
+	struct qd_audit_entry entry;
 };
 
 struct qd_control_server {

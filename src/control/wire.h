@@ -18,6 +18,12 @@ static inline void qd_wire_tag(struct qd_fields *f, struct qd_tag *t)
 	qd_field_u64(f, &t->version);
 }
 
+static inline void qd_wire_reply(struct qd_fields *f, struct qd_control_reply *r)
+{
+	r->reply = (enum qd_reply)qd_field_below(f, (uint32_t)r->reply, QD_REPLY_COUNT);
+	qd_field_text(f, r->why, sizeof(r->why));
+}
+
 static inline void qd_wire_request(struct qd_fields *f, struct qd_control_request *r)
 {
 	qd_wire_version(f);
@@ -31,6 +37,9 @@ static inline void qd_wire_request(struct qd_fields *f, struct qd_control_reques
 	qd_field_text(f, r->group, sizeof(r->group));
 	qd_field_text(f, r->resource, sizeof(r->resource));
 	qd_field_bool(f, &r->reset);
+	qd_field_author(f, &r->author);
+	qd_field_text(f, r->order, sizeof(r->order));
+	qd_wire_reply(f, &r->outcome);
 }
 
 static inline void qd_wire_line(struct qd_fields *f, struct qd_control_line *l)
@@ -376,12 +385,6 @@ static inline void qd_wire_snapshot(struct qd_fields *f, struct qd_control_snaps
 	qd_field_text(f, s->arbitration.reason, sizeof(s->arbitration.reason));
 	qd_wire_reset(f, &s->reset);
 	qd_wire_snapshot_cluster(f, s);
-}
-
-static inline void qd_wire_reply(struct qd_fields *f, struct qd_control_reply *r)
-{
-	r->reply = (enum qd_reply)qd_field_below(f, (uint32_t)r->reply, QD_REPLY_COUNT);
-	qd_field_text(f, r->why, sizeof(r->why));
 }
 
 static inline void qd_wire_config(struct qd_fields *f, struct qd_control_config *c)

@@ -20,7 +20,8 @@ def control(path: str, spoken: str, what: str) -> str:
     text = os.memfd_create('text', os.MFD_ALLOW_SEALING)
     os.write(text, b'cluster: stolen\n')
     fcntl.fcntl(text, fcntl.F_ADD_SEALS, fcntl.F_SEAL_SHRINK | fcntl.F_SEAL_GROW | fcntl.F_SEAL_WRITE)
-    request = struct.pack('<HIQQIIQQ', int(spoken), CHANGE if what == 'change' else FORCE, 77, 0, 0, 0, 0, 0) + bytes(37)
+    request = struct.pack('<HIQQIIQQ', int(spoken), CHANGE if what == 'change' else FORCE, 77, 0, 0, 0, 0, 0)
+    request += bytes(37 + 27)  # no names, author or outcome
     with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as s:
         s.connect(path)
         socket.send_fds(s, [request], [text])
