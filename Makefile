@@ -5,6 +5,7 @@
 # the files with a main() become programs and the others an archive that tests and sister programs link:
 #   src/base src/codec src/core src/group   pure code
 #   src/drv                       the drivers
+#   src/order                     the orders, for quorum-api and quorumctl
 #   src/daemon src/runner src/agent src/address src/filesystem src/check src/disk src/path src/hold src/guard src/spare src/api tools/quorumctl witness   a program each
 #   src/console                   the console's page, which src/api/page.c puts into quorum-api as it is
 #   src/libquorumd                the client library
@@ -140,6 +141,7 @@ pkg_cflags = $(if $(filter arm64,$1),$(patsubst -I%,-idirafter %,$(PKG_CFLAGS)),
 LIBS_drv := -liscsi -lsodium -lsystemd
 LIBS_ocf := -lexpat
 LIBS_conf := -lsodium -lyaml
+LIBS_order := -ljansson
 LIBS_control := -lsystemd
 LIBS_store := -lsodium
 LIBS_daemon := -lsystemd -lsodium
@@ -161,7 +163,7 @@ MAINS := $(shell grep -lE '^int (main|LLVMFuzzerTestOneInput)\b' /dev/null \
 	src/*/*.c tools/*/*.c tests/*/*.c witness/*.c 2>/dev/null)
 mains = $(filter $1/%,$(MAINS))
 helpers = $(filter-out $(MAINS),$(wildcard $1/*.c))
-ARCHIVES := base codec core group drv ocf conf control store daemon runner agent address filesystem check disk api libquorumd quorumctl witness sim conform
+ARCHIVES := base codec core group drv ocf conf order control store daemon runner agent address filesystem check disk api libquorumd quorumctl witness sim conform
 DIR_base := src/base
 DIR_codec := src/codec
 DIR_core := src/core
@@ -169,6 +171,7 @@ DIR_group := src/group
 DIR_drv := src/drv
 DIR_ocf := src/ocf
 DIR_conf := src/conf
+DIR_order := src/order
 DIR_control := src/control
 DIR_store := src/store
 DIR_daemon := src/daemon
@@ -402,7 +405,7 @@ EXPLORED := $(filter-out %/cluster_status.c,$(wildcard src/core/cluster*.c)) $(a
 archives = $(foreach a,$(filter $2,$(ARCHIVE_NAMES)),$B/$1/lib/$a.a)
 # Everything links what its folder includes, and what that includes in turn: work in progress
 # in one place does not stop the tests of another.
-USES := $(shell grep -oE '^\#include "(base|codec|core|group|drv|ocf|conf|control|store|daemon|quorumd|runner|address|filesystem|disk|api|libquorumd|tools/quorumctl|witness|tests/sim|sim|conform)/[a-z_]+' \
+USES := $(shell grep -oE '^\#include "(base|codec|core|group|drv|ocf|conf|order|control|store|daemon|quorumd|runner|address|filesystem|disk|api|libquorumd|tools/quorumctl|witness|tests/sim|sim|conform)/[a-z_]+' \
 	/dev/null src/*/*.[ch] tools/*/*.[ch] tests/*/*.[ch] witness/*.[ch] 2>/dev/null | \
 	sed 's|\#include "||; s|quorumd/quorumd$$|libquorumd/|; /quorumd\/errors$$/d; s|/[a-z_]*$$||; s|:tools/|:|; s|:tests/|:|' | sort -u)
 used = $(sort $(foreach f,$1,$(patsubst $f:%,%,$(filter $f:%,$(USES)))))
