@@ -42,7 +42,8 @@ static enum qd_outcome in(void *context, uint32_t path, enum qd_pr_in action, ui
 	enum qd_outcome outcome = QD_OUTCOME_UNSUPPORTED;
 	if (action == QD_PR_READ_KEYS) {
 		outcome = sim_disk_read_keys(behind(m, path), nexus, keys, SIM_REGS_MAX, &k);
-		*len_bytes = qd_pr_keys_encode(k.generation, keys, k.count, data, cap_bytes);
+		if (outcome == QD_OUTCOME_GOOD)
+			*len_bytes = qd_pr_keys_encode(k.generation, keys, k.count, data, cap_bytes);
 	} else if (action == QD_PR_READ_RESERVATION) {
 		outcome = sim_disk_read_reservation(behind(m, path), nexus, &r);
 		if (outcome == QD_OUTCOME_GOOD)
