@@ -286,7 +286,9 @@ void qd_ladder_suspend(struct qd_ladder *l, struct qd_mono now);
 void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now);
 /* Its disks are lost, and another node is to have it. What can be suspended is, and is then killed; the rest is stopped. */
 void qd_ladder_evict(struct qd_ladder *l, struct qd_mono now);
-/* No check begins in the last moments of this lease: while its process enters a cgroup, the kernel lets nobody freeze or fork. */
+/* The last moments of this lease begin then; QD_NEVER: it has none. A lease that is renewed never gets so short. */
+struct qd_mono qd_ladder_quiet_at(struct qd_mono begin_stop, struct qd_mono stopped_by);
+/* No check begins in them: while its process enters a cgroup, the kernel lets nobody freeze or fork. */
 void qd_ladder_defer_checks(struct qd_ladder *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
 			    struct qd_mono now);
 /* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. What is behind a

@@ -42,15 +42,20 @@ void qd_ladder_evict(struct qd_ladder *l, struct qd_mono now)
 	qd_ladder_stop(l, now);
 }
 
+struct qd_mono qd_ladder_quiet_at(struct qd_mono begin_stop, struct qd_mono stopped_by)
+{
+	enum { LAST_PART = 6 }; /* of the time to stop, which is about R */
+	if (qd_mono_is_never(stopped_by) || !qd_mono_before(begin_stop, stopped_by))
+		return QD_NEVER;
+	const uint64_t quiet_ns = (uint64_t)qd_mono_sub(stopped_by, begin_stop).ns / LAST_PART;
+	return (struct qd_mono){begin_stop.ns > quiet_ns ? begin_stop.ns - quiet_ns : 0};
+}
+
 void qd_ladder_defer_checks(struct qd_ladder *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
 			    struct qd_mono now)
 {
-	enum {
-		LAST_PART = 6
-	}; /* of the time to stop, which is about R: a lease that is renewed never gets so short */
-	if (qd_mono_is_never(stopped_by) || !qd_mono_before(begin_stop, stopped_by) ||
-	    qd_mono_reached(now, begin_stop) ||
-	    qd_mono_sub(begin_stop, now).ns > qd_mono_sub(stopped_by, begin_stop).ns / LAST_PART)
+	if (qd_mono_reached(now, begin_stop) ||
+	    !qd_mono_reached(now, qd_ladder_quiet_at(begin_stop, stopped_by)))
 		return;
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct qd_resource *r = &l->resources[i];

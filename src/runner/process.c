@@ -156,10 +156,19 @@ static void execute(const struct qd_process_start *start, char why[QD_SCRIPT_COP
 	free((void *)joined);
 }
 
-static _Noreturn void become(const struct qd_process_start *start, pid_t parent)
+/* No program inherits anything from it, and a suspension waits for it: it sets up no more than it needs. */
+static _Noreturn void run_instead(const struct qd_process_start *start, pid_t parent)
 {
-	if (start->instead != NULL ? prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent
-				   : start->cgroup_fd > 0 && !qd_process_enter(start->cgroup_fd))
+	const int out = start->output_fd >= 0 ? start->output_fd : STDERR_FILENO;
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent || dup2(out, STDOUT_FILENO) < 0 ||
+	    dup2(out, STDERR_FILENO) < 0 || syscall(SYS_close_range, 3u, ~0u, 0u) != 0)
+		_exit(126);
+	_exit(start->instead(start->variables));
+}
+
+static _Noreturn void become(const struct qd_process_start *start)
+{
+	if (start->cgroup_fd > 0 && !qd_process_enter(start->cgroup_fd))
 		_exit(126);
 	if (start->guarded) /* by its parent's name it would be taken for a guard, and get no signal */
 		(void)prctl(PR_SET_NAME, "quorum-launch");
@@ -178,8 +187,6 @@ static _Noreturn void become(const struct qd_process_start *start, pid_t parent)
 	    dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0 ||
 	    syscall(SYS_close_range, 3u, ~0u, 0u) != 0)
 		_exit(126);
-	if (start->instead != NULL)
-		_exit(start->instead(start->variables));
 	char why[QD_SCRIPT_COPY_WHY_MAX]; /* looked at here, where a file system that hangs holds up nobody else */
 	/* A full disk keeps no service down. */
 	if (start->started != NULL && !qd_started_note(start->started))
@@ -196,8 +203,10 @@ pid_t qd_process_spawn(const struct qd_process_start *start)
 {
 	const pid_t parent = getpid();
 	const pid_t pid = fork();
+	if (pid == 0 && start->instead != NULL)
+		run_instead(start, parent);
 	if (pid == 0)
-		become(start, parent);
+		become(start);
 	if (pid > 0 && start->urgent) /* as good as the machine lets it */
 		(void)sched_setscheduler(pid, SCHED_RR | SCHED_RESET_ON_FORK,
 					 &(struct sched_param){.sched_priority = 1});

@@ -195,6 +195,12 @@ void qd_room_signal(const struct qd_rooms *r, const char *room, int signal)
 		qd_descendants_signal(&r->cgroups, room, signal);
 }
 
+void qd_room_gather(const struct qd_rooms *r, const char *room)
+{
+	if (has_cgroups(r))
+		(void)qd_descendants_gather(&r->cgroups, room); /* whoever relies on it gathers again */
+}
+
 bool qd_room_freeze(const struct qd_rooms *r, const char *room, bool frozen)
 {
 	return has_cgroups(r) && qd_cgroup_freeze(&r->cgroups, room, frozen) &&

@@ -55,6 +55,8 @@ int qd_room_crash(const struct qd_rooms *r, const char *room);
 void qd_room_each(const struct qd_rooms *r, const char *room, qd_process_fn *fn, void *context);
 /* A signal to each of them, once. */
 void qd_room_signal(const struct qd_rooms *r, const char *room, int signal);
+/* Descendants that have left its cgroup are moved back, as far as that can be done. */
+void qd_room_gather(const struct qd_rooms *r, const char *room);
 /* As qd_cgroup_freeze() and its two questions. Without cgroups nothing is ever frozen. */
 bool qd_room_freeze(const struct qd_rooms *r, const char *room, bool frozen);
 bool qd_room_is_freezing(const struct qd_rooms *r, const char *room);

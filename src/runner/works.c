@@ -2,9 +2,9 @@
 #include "runner/works.h"
 
 #include "base/assert.h"
-#include "core/lease.h"
 #include "runner/log.h"
 #include "runner/work_blame.h"
+#include "runner/works_lease.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -275,95 +275,6 @@ void qd_works_end(struct qd_works *w, struct qd_mono now)
 	}
 }
 
-/* ------------------------------------------------ the lease */
-
-void qd_works_lease(struct qd_works *w, struct qd_mono begin_stop, struct qd_mono stopped_by)
-{
-	/* An older one changes nothing. What has begun to stop goes on stopping, with the time that the newer gives. */
-	if (!qd_mono_is_never(w->lease.begin_stop) && !qd_mono_before(w->lease.begin_stop, begin_stop))
-		return;
-	w->lease = (struct qd_window){.begin_stop = begin_stop, .stopped_by = stopped_by};
-	w->over = false;
-	w->place.lease_ended = QD_MONO_ZERO;
-}
-
-static uint32_t armed_count(const struct qd_works *w)
-{
-	uint32_t count = 0;
-	for (uint32_t i = 0; i < w->count; i++)
-		count += w->list[i]->armed ? 1 : 0;
-	return count;
-}
-
-static struct qd_mono reset_at(const struct qd_works *w)
-{
-	return qd_lease_reset_at(w->lease.begin_stop, w->lease.stopped_by);
-}
-
-static void lease_ends(struct qd_works *w, struct qd_mono now)
-{
-	w->over = true;
-	w->place.lease_ended = w->lease.begin_stop;
-	w->hurried = false;
-	w->failed = false;
-	const uint32_t armed = armed_count(w);
-	if (armed > 0) {
-		qd_window_after_sleep(&w->lease, now);
-		qd_log_line(QD_LEVEL_WARNING,
-			    "the lease is over and no newer one came: %u groups are suspended or stopped, "
-			    "%lld ms left",
-			    armed,
-			    qd_mono_reached(now, w->lease.stopped_by)
-				    ? 0LL
-				    : (long long)qd_span_to_ms(qd_mono_sub(w->lease.stopped_by, now)));
-	}
-	w->kill_at = qd_window_kill_at(&w->lease, reset_at(w), now);
-	for (uint32_t i = 0; i < w->count; i++)
-		qd_work_suspend(w->list[i], now);
-}
-
-/* "web, mail and 3 more are not proved ..." */
-static void lease_failed(struct qd_works *w)
-{
-	char *text = w->failure.text;
-	const size_t cap = sizeof w->failure.text;
-	size_t len = 0;
-	for (uint32_t i = 0; i < w->count; i++)
-		if (w->list[i]->armed && len < cap / 2)
-			len += (size_t)snprintf(text + len, cap - len, "%s%s", len > 0 ? ", " : "",
-						qd_work_name(w->list[i]));
-	(void)snprintf(text + len, cap - len, ": %u groups are not proved to be stopped in time",
-		       armed_count(w));
-	w->failed = true;
-	w->failed_due = true;
-	qd_log_line(QD_LEVEL_ERROR, "%s", text);
-}
-
-static void look_lease(struct qd_works *w, struct qd_mono now)
-{
-	if (!w->over && qd_mono_reached(now, w->lease.begin_stop))
-		lease_ends(w, now);
-	if (!w->over || armed_count(w) == 0)
-		return;
-	if (!w->hurried && qd_mono_reached(now, w->kill_at)) {
-		w->hurried = true;
-		for (uint32_t i = 0; i < w->count; i++)
-			if (w->list[i]->armed)
-				qd_work_hurry(w->list[i], now);
-	}
-	if (!w->failed && qd_mono_reached(now, reset_at(w)))
-		lease_failed(w);
-}
-
-static struct qd_mono lease_deadline(const struct qd_works *w)
-{
-	if (armed_count(w) == 0)
-		return QD_NEVER;
-	if (!w->over)
-		return w->lease.begin_stop;
-	return qd_mono_min(w->hurried ? QD_NEVER : w->kill_at, w->failed ? QD_NEVER : reset_at(w));
-}
-
 /* ------------------------------------------------ time */
 
 bool qd_works_wait(struct qd_works *w, struct qd_mono now)
@@ -393,7 +304,7 @@ void qd_works_begin(struct qd_works *w, const char *name, struct qd_mono now)
 
 void qd_works_look(struct qd_works *w, struct qd_mono now)
 {
-	look_lease(w, now);
+	qd_works_lease_look(w, now);
 	if (qd_works_keep(w) && qd_mono_reached(now, w->kept_until))
 		end_maintenance(w, "maintenance_limit is over, and quorumd has not come back", now);
 	const bool may = may_start(w, now);
@@ -417,7 +328,7 @@ void qd_works_look(struct qd_works *w, struct qd_mono now)
 
 struct qd_mono qd_works_deadline(const struct qd_works *w)
 {
-	struct qd_mono at = lease_deadline(w);
+	struct qd_mono at = qd_works_lease_deadline(w);
 	if ((!w->alone && w->count > 0 && !w->ending) || qd_works_keep(w))
 		at = qd_mono_min(at, w->ask_at);
 	for (uint32_t i = 0; i < w->count; i++)
@@ -563,11 +474,6 @@ void qd_works_told(struct qd_works *w, struct qd_mono now)
 	qd_work_free(k);
 	if (w->incomplete)
 		adopt(w, now);
-}
-
-bool qd_works_run(const struct qd_works *w)
-{
-	return armed_count(w) > 0;
 }
 
 bool qd_works_await_adoption(const struct qd_works *w)

@@ -33,8 +33,9 @@ struct qd_works {
 	uint32_t told_at; /* and to be told of */
 
 	struct qd_window lease;
-	bool over;    /* its end was seen */
-	bool hurried; /* since then */
+	bool gathered; /* for a freeze, shortly before its end */
+	bool over;     /* its end was seen */
+	bool hurried;  /* since then */
 	struct qd_mono kill_at;
 	bool failed; /* something was not stopped in time: `failure` says what */
 	bool failed_due;

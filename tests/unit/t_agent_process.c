@@ -152,7 +152,9 @@ static void add_one_that_leaves(const char *trap)
 		       "sh -c 'trap \"%s\" TERM; echo $$ >$(cat $0/procs); echo $$ >$0/pid; "
 		       "while :; do sleep 0.05; done' $1 &",
 		       trap);
-	add(shell)->rule.at_least = 1;
+	struct qd_table_resource *r = add(shell);
+	r->rule.at_least = 1;
+	r->rule.suspend_by = QD_SUSPEND_FREEZE;
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	until(has_written, "pid", "a process in another cgroup");
 }
@@ -189,6 +191,33 @@ static void is_followed_out_of_its_cgroup(void)
 	end();
 }
 
+static bool is_back(const void *pid)
+{
+	return qd_cgroups_have(&works.place.rooms.cgroups, *(const pid_t *)pid);
+}
+
+static void is_moved_back_before_the_lease_ends(void)
+{
+	begin();
+	if (works.place.rooms.cgroups.folder[0] == '\0') {
+		end();
+		return;
+	}
+	add_one_that_leaves("exit");
+	const pid_t pid = (pid_t)strtol(text_of("pid"), NULL, 10);
+	const struct qd_mono ends = qd_mono_add(works.lease.begin_stop, qd_span_ms(1));
+	qd_works_lease(&works, ends, qd_mono_add(ends, qd_span_ms(3000)));
+	stands_at = qd_mono_add(ends, qd_span_ms(-501));
+	turn_once();
+	UNIT_OK(!is_back(&pid));
+	UNIT_OK(qd_mono_reached(qd_mono_add(ends, qd_span_ms(-500)), qd_works_deadline(&works)));
+	stands_at = qd_mono_add(ends, qd_span_ms(-500));
+	turn_once();
+	UNIT_OK(is_back(&pid));
+	UNIT_OK(!qd_room_is_freezing(&works.place.rooms, "web:server"));
+	end();
+}
+
 static void again_elsewhere(void)
 {
 	for (rooms = OLD_CGROUPS; rooms <= GUARDS; rooms++) {
@@ -214,6 +243,7 @@ static const struct unit_test TESTS[] = {
 	{"fewer processes than at_least are a failure", has_too_few_processes},
 	{"one that is killed has crashed, though its child lives", has_crashed_beside_its_child},
 	{"a descendant that leaves the cgroup is stopped, killed and frozen", is_followed_out_of_its_cgroup},
+	{"it is moved back shortly before the lease ends", is_moved_back_before_the_lease_ends},
 	{"all that on an older kernel, and without cgroups", again_elsewhere},
 };
 
