@@ -253,7 +253,9 @@ void qd_exchange_answer(struct qd_exchange *x, const struct qd_control_answer *a
 		answer_config(x, &answer->u.config, text);
 		return;
 	case QD_TELL_HISTORY:
-		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_history(&answer->u.history));
+		qd_exchange_finish(x, MHD_HTTP_OK,
+				   qd_json_history(&answer->u.history, text != NULL ? text->text : NULL,
+						   text != NULL ? text->len_bytes : 0));
 		return;
 	case QD_TELL_OUTPUT:
 		qd_exchange_finish(x, MHD_HTTP_OK,

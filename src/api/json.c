@@ -186,6 +186,15 @@ static bool warn_degraded(const struct qd_control_snapshot *s, const struct qd_c
 	return any;
 }
 
+static void warn_exposed(const struct qd_control_snapshot *s, json_t *warnings)
+{
+	char text[QD_CONTROL_WHY_MAX + 64];
+	if (s->exposed[0] == '\0')
+		return;
+	(void)snprintf(text, sizeof(text), "Others may write to state_dir: %s", s->exposed);
+	qd_json_warn(warnings, "state-dir", text);
+}
+
 static bool warn_all(const struct qd_control_snapshot *s, const struct qd_control_groups *g, json_t *warnings)
 {
 	char stranger[QD_WHY_TEXT_MAX];
@@ -235,6 +244,7 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 		qd_why_reset(s, awaits, sizeof(awaits));
 		qd_json_warn(warnings, "no-watchdog", awaits);
 	}
+	warn_exposed(s, warnings);
 	if (qd_why_margin(s, awaits, sizeof(awaits)))
 		qd_json_warn(warnings, "margin", awaits);
 	const char *group = qd_why_one_group(s);
@@ -451,19 +461,6 @@ char *qd_json_config(const struct qd_control_config *config, const char *text, s
 	return qd_json_dump(json_pack("{s:o,s:b,s:o,s:o}", "configuration", qd_json_tag(config->tag),
 				      "in_force", config->in_force, "digest", qd_json_digest(config->digest),
 				      "text", json_stringn(text, len_bytes)));
-}
-
-char *qd_json_history(const struct qd_control_history *history)
-{
-	json_t *list = json_array();
-	for (uint32_t i = 0; i < history->count; i++) {
-		const struct qd_body_entry *e = &history->list[i];
-		(void)json_array_append_new(list,
-					    json_pack("{s:o,s:I,s:o}", "configuration", qd_json_tag(e->tag),
-						      "unix_s", (json_int_t)e->unix_s, "digest",
-						      qd_json_digest(e->digest))); /* as warn() */
-	}
-	return qd_json_dump(json_pack("{s:o}", "history", list));
 }
 
 const char *qd_json_level(enum qd_trace_level level)

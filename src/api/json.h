@@ -18,7 +18,8 @@ char *qd_json_arrivals(const struct qd_control_snapshot *s, const struct qd_cont
 /* NULL also when there is none of that name. */
 char *qd_json_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, const char *name);
 char *qd_json_config(const struct qd_control_config *config, const char *text, size_t len_bytes);
-char *qd_json_history(const struct qd_control_history *history);
+/* `audit`: what came beside it; NULL: nothing. */
+char *qd_json_history(const struct qd_control_history *history, const char *audit, size_t len_bytes);
 char *qd_json_lines(const struct qd_control_lines *lines);
 char *qd_json_reply(const struct qd_control_reply *reply);
 

@@ -282,6 +282,7 @@ static int look_at_agents(const struct qd_machine_look *l)
 static void look_at_rights(const struct qd_machine_look *l)
 {
 	static struct qd_conf_messages messages;
+	char why[QD_CONF_MESSAGE_BYTES];
 	messages = (struct qd_conf_messages){0};
 	(void)qd_conf_check_rights(l->file, l->conf, &messages); /* what it finds is printed */
 	const uint32_t own = messages.count;
@@ -290,6 +291,8 @@ static void look_at_rights(const struct qd_machine_look *l)
 	for (uint32_t i = 0; i < messages.count && i < QD_CONF_MESSAGES_MAX; i++)
 		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "%s does not start with it: %s",
 		     i < own ? "quorumd" : "its group", messages.text[i]);
+	if (!qd_owned_folder_check(l->conf->state_dir, why, sizeof(why)))
+		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "state_dir (%s): %s", l->conf->state_dir, why);
 }
 
 /* The same: the cluster runs without its console. */

@@ -58,8 +58,8 @@ struct qd_audit_entry {
 	uint64_t unix_ms;
 	struct qd_author author;
 	char order[QD_AUDIT_ORDER_MAX];
-	bool is_change; /* of configuration `from` into the text with that digest */
-	struct qd_tag from;
+	bool is_change;	    /* into the text with `digest` */
+	struct qd_tag from; /* the configuration that it was given under */
 	uint8_t digest[QD_DIGEST_BYTES];
 	enum qd_audit_outcome outcome;
 	char why[QD_AUDIT_WHY_MAX];

@@ -184,6 +184,7 @@ struct qd_control_snapshot {
 	uint64_t log_next; /* number of the next log line */
 	struct qd_control_arbitration arbitration;
 	struct qd_control_reset reset;
+	char exposed[QD_CONTROL_WHY_MAX]; /* what others may write of state_dir; "": nothing */
 
 	/* With networks between the nodes. The rest is zeros without. */
 	bool has_cluster;
@@ -248,7 +249,7 @@ struct qd_control_answer {
 	} u;
 };
 
-/* Fill everything but sequence, mine, epoch, log_next, arbitration, reset, networks, packets, replayed, witness, awaits, store_why, probe_*, spread and unapplied from the
+/* Fill everything but sequence, mine, epoch, log_next, arbitration, reset, exposed, networks, packets, replayed, witness, awaits, store_why, probe_*, spread and unapplied from the
  * configuration and the node's state. Keeps `proofs`. */
 void qd_control_snapshot_fill(const struct qd_conf *conf, const struct qd_node *node, struct qd_mono now,
 			      struct qd_control_snapshot *out);

@@ -322,6 +322,7 @@ static inline void qd_wire_spread(struct qd_fields *f, struct qd_control_spread 
 static inline void qd_wire_snapshot_cluster(struct qd_fields *f, struct qd_control_snapshot *s)
 {
 	qd_field_text(f, s->awaits, sizeof(s->awaits));
+	qd_field_text(f, s->exposed, sizeof(s->exposed));
 	qd_field_bool(f, &s->has_cluster);
 	if (!s->has_cluster)
 		return;

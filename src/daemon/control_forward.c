@@ -56,7 +56,7 @@ static bool read_words(const uint8_t from[QD_TRANSFER_WORDS], struct words *w)
 	return !f.invalid && !f.r.failed &&
 	       (w->ask == QD_ASK_CHANGE || w->ask == QD_ASK_HANDOVER || w->ask == QD_ASK_GROUP ||
 		w->ask == QD_ASK_GROUP_ORDER || w->ask == QD_LOOK_WORD || w->ask == QD_RESOURCE_WORD ||
-		w->ask == QD_REPORT_WORD || w->ask == QD_OUTPUT_WORD);
+		w->ask == QD_REPORT_WORD || w->ask == QD_OUTPUT_WORD || w->ask == QD_AUDIT_WORD);
 }
 
 void qd_forward_word(uint32_t word, uint8_t to[QD_TRANSFER_WORDS])
@@ -280,17 +280,20 @@ static void begin(struct qd_forward *f, const struct qd_transfer_asked *asked)
 					 "other transfers are under way: ask again");
 }
 
-static void answer_document(const struct qd_forward *f, uint64_t number, const struct words *w)
+static void answer_document(const struct qd_forward *f, const struct qd_transfer_asked *asked,
+			    const struct words *w)
 {
 	uint8_t digest[QD_DIGEST_BYTES];
 	uint8_t bytes[QD_TRANSFER_ANSWER_MAX];
 	struct qd_fields fields = qd_fields_writing(bytes, sizeof(bytes));
 	if (w->ask == QD_REPORT_WORD)
 		f->config.report(f->config.context, w->to, digest);
+	else if (w->ask == QD_AUDIT_WORD)
+		qd_audit_sync_asked(f->config.audit, asked->from, asked->question->digest, digest);
 	else
 		f->config.output(f->config.context, w->group, w->to, digest);
 	walk_report(&fields, digest);
-	qd_transfer_answer(f->config.transfer, number, bytes, qd_fields_written(&fields));
+	qd_transfer_answer(f->config.transfer, asked->number, bytes, qd_fields_written(&fields));
 }
 
 static void on_asked(void *context, const struct qd_transfer_asked *asked)
@@ -304,8 +307,8 @@ static void on_asked(void *context, const struct qd_transfer_asked *asked)
 	} else if (words.ask == QD_LOOK_WORD) {
 		qd_look_asked(f->config.look, asked);
 		return;
-	} else if (words.ask == QD_REPORT_WORD || words.ask == QD_OUTPUT_WORD) {
-		answer_document(f, asked->number, &words);
+	} else if (words.ask == QD_REPORT_WORD || words.ask == QD_OUTPUT_WORD || words.ask == QD_AUDIT_WORD) {
+		answer_document(f, asked, &words);
 		return;
 	} else if (words.ask == QD_RESOURCE_WORD) {
 		f->config.resource_order(f->config.context, words.group, words.to, words.reset, &reply);

@@ -6,6 +6,7 @@
 #define QD_DAEMON_CONTROL_FORWARD_H
 
 #include "drv/transfer.h"
+#include "daemon/audit_sync.h"
 #include "daemon/control_look.h"
 #include "daemon/control_operator.h"
 
@@ -17,6 +18,7 @@ struct qd_forward_config {
 	struct qd_transfer *transfer;
 	struct qd_operator *operator;
 	struct qd_look *look;
+	struct qd_audit_sync *audit;
 	/* Of this node; answered at the control server. */
 	void (*handover)(void *context, uint32_t to);
 	void (*group)(void *context);

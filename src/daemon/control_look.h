@@ -33,6 +33,7 @@ enum qd_forward_word {
 	QD_RESOURCE_WORD,  /* an order about one resource there */
 	QD_REPORT_WORD,	   /* by which digest can what that node knows of its groups be fetched? */
 	QD_OUTPUT_WORD,	   /* the same of what a resource there, or all of a group, printed */
+	QD_AUDIT_WORD,	   /* the asker's audit log has this digest: which has that node's? */
 	QD_FORWARD_WORDS_END,
 };
 

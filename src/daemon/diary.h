@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This node's arrivals in state_dir/starts (docs/KEPT.md), so that `quorumctl history` outlives quorumd. For people: no decision
- * reads it, and none waits for it. A thread of its own writes it: in that of the node's store it would hold up promises. */
+/* This node's arrivals in state_dir/starts (docs/KEPT.md), so that `quorumctl history` outlives quorumd.
+ * daemon/file_writer.h writes it. */
 #ifndef QD_DAEMON_DIARY_H
 #define QD_DAEMON_DIARY_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell.h"
 
+#include "drv/owned_file.h"
 #include "quorumd/errors.h"
 #include "daemon/shell_log.h"
 #include "daemon/shell_state.h"
@@ -199,6 +200,7 @@ static void serve(struct qd_shell *s)
 	if (s->net != NULL) { /* after the answers: an operator's request may have waited for one */
 		qd_look_think(s->look, s->now);
 		qd_operator_think(s->operator, s->now);
+		qd_audit_sync_think(s->audit, s->now);
 		qd_shell_complain(s);
 	}
 	if (stepped)
@@ -210,7 +212,7 @@ static struct qd_mono cluster_deadline(const struct qd_shell *s)
 {
 	const struct qd_mono at =
 		qd_mono_min(qd_control_networks_deadline(s->networks), qd_operator_deadline(s->operator));
-	return qd_mono_min(at, qd_shell_rounds_deadline(s));
+	return qd_mono_min(at, qd_mono_min(qd_shell_rounds_deadline(s), qd_audit_sync_deadline(s->audit)));
 }
 
 /* A node that can start nothing must not pass for one that stands by. Where something that it has started may run, the core
@@ -355,6 +357,7 @@ static void close_node(struct qd_shell *s)
 	qd_shell_net_close(s->net);
 	qd_control_networks_close(s->networks);
 	qd_forward_close(s->forward);
+	qd_audit_sync_detach(s->audit);
 	qd_shell_config_close(s->config);
 	qd_operator_close(s->operator);
 	qd_look_close(s->look);
@@ -417,6 +420,7 @@ static int open_node_in_time(struct qd_shell *s)
 
 static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 {
+	char exposed[QD_CONTROL_WHY_MAX];
 	const int claimed = claim_node(s);
 	if (claimed != 0)
 		return claimed;
@@ -442,6 +446,8 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 	rc = open_node_in_time(s);
 	if (rc != 0 || s->off)
 		return rc;
+	(void)qd_owned_folder_check(s->conf.state_dir, exposed, sizeof exposed); /* the text says it */
+	qd_shell_show_exposed(s, exposed);
 	qd_shell_show(s);
 	qd_shell_say(s, QD_LEVEL_NOTICE,
 		     "quorumd %s: cluster %s, node %u, incarnation %llu, renew %lld ms, %u path%s",
@@ -495,6 +501,7 @@ void qd_shell_close(struct qd_shell *s)
 	qd_signal_remove(&s->restart);
 	if (s->control != NULL)
 		qd_control_server_close(s->control);
+	qd_audit_sync_close(s->audit);
 	qd_recorder_close(s->recorder);
 	qd_loop_close(&s->loop);
 	explicit_bzero(&s->conf.chap, sizeof s->conf.chap);

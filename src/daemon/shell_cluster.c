@@ -282,7 +282,10 @@ bool qd_shell_is_stale(const struct qd_shell *s)
 static void probe_store(struct qd_shell *s)
 {
 	struct qd_store_monitor *m = qd_shell_config_monitor(s->config);
-	if (!qd_store_monitor_think(m, s->now))
+	const bool changed = qd_store_monitor_think(m, s->now);
+	if (m->has_probed)
+		qd_shell_show_exposed(s, m->exposed);
+	if (!changed)
 		return;
 	if (m->health == QD_STORE_OK)
 		qd_shell_say(s, QD_LEVEL_NOTICE, "%s: the store passes its probe again", m->state_dir);

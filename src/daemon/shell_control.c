@@ -45,6 +45,29 @@ static void on_history(void *context)
 	qd_operator_history(s->operator);
 }
 
+static void on_record(void *context, struct qd_audit_entry *e)
+{
+	const struct qd_shell *s = context;
+	qd_audit_sync_record(s->audit, e);
+}
+
+static size_t on_audit(void *context, void *to, size_t cap_bytes)
+{
+	const struct qd_shell *s = context;
+	return qd_audit_sync_write(s->audit, to, cap_bytes);
+}
+
+static void on_change_refused(void *context)
+{
+	const struct qd_shell *s = context;
+	qd_store_monitor_sweep(qd_shell_config_monitor(s->config));
+}
+
+static void on_say(void *context, enum qd_trace_level level, const char *text)
+{
+	qd_shell_say(context, level, "%s", text);
+}
+
 static void on_post(void *context, const struct qd_event *ev)
 {
 	qd_shell_post(context, ev);
@@ -85,6 +108,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 	qd_shell_open_orders(s);
 	qd_shell_open_output(s);
 	rc = rc == 0 ? qd_shell_open_reports(s) : rc;
+	rc = rc == 0 ? qd_audit_sync_attach(s->audit, qd_shell_config_transfer(s->config)) : rc;
 	const struct qd_forward_config forward = {
 		.conf = &s->conf,
 		.node = &s->node,
@@ -92,6 +116,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.transfer = qd_shell_config_transfer(s->config),
 		.operator= s->operator,
 		.look = s->look,
+		.audit = s->audit,
 		.handover = on_handover,
 		.group = qd_shell_ask_group,
 		.group_order = qd_shell_order_group,
@@ -117,7 +142,16 @@ int qd_shell_open_control(struct qd_shell *s)
 	struct qd_control_calls calls = {.handover = on_handover,
 					 .group = qd_shell_ask_group,
 					 .groups = qd_shell_write_groups,
+					 .record = on_record,
+					 .audit = on_audit,
 					 .context = s};
+	const struct qd_audit_sync_config audit = {.conf = &s->conf,
+						   .node = &s->node,
+						   .say = on_say,
+						   .change_refused = on_change_refused,
+						   .context = s};
+	if (qd_audit_sync_open(&audit, &s->audit) != 0)
+		return -QD_ERR_NOMEM;
 	if (s->conf.has_cluster) {
 		calls.change = on_change;
 		calls.force = on_force;

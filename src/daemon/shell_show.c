@@ -52,6 +52,15 @@ static void tell_links(struct qd_shell *s)
 	}
 }
 
+void qd_shell_show_exposed(struct qd_shell *s, const char *why)
+{
+	if (strncmp(s->exposed, why, sizeof s->exposed - 1) == 0)
+		return;
+	(void)snprintf(s->exposed, sizeof s->exposed, "%s", why); /* a cut reason is one still */
+	if (why[0] != '\0')
+		qd_shell_say(s, QD_LEVEL_WARNING, "state_dir: %s", why);
+}
+
 void qd_shell_show(struct qd_shell *s)
 {
 	qd_control_snapshot_fill(&s->conf, &s->node, s->now, &s->snapshot);
@@ -60,6 +69,7 @@ void qd_shell_show(struct qd_shell *s)
 	s->snapshot.mine = s->mine;
 	s->snapshot.epoch = s->epoch;
 	memcpy(s->snapshot.awaits, s->awaits, sizeof s->snapshot.awaits);
+	memcpy(s->snapshot.exposed, s->exposed, sizeof s->snapshot.exposed);
 	qd_shell_watchdog_show(s, &s->snapshot.reset);
 	if (s->config != NULL) {
 		(void)snprintf(s->snapshot.store_why, sizeof s->snapshot.store_why, "%s",

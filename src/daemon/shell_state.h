@@ -81,6 +81,8 @@ struct qd_shell {
 	struct qd_conf conf;
 	struct qd_sole sole;
 	char awaits[QD_CONTROL_WHY_MAX]; /* what the start lacks, as it was said; "": nothing */
+	char exposed
+		[QD_CONTROL_WHY_MAX]; /* what others may write of state_dir, as it was said; "": nothing */
 	struct qd_loop loop;
 	struct qd_node node;
 	struct qd_actions out;
@@ -111,6 +113,7 @@ struct qd_shell {
 	struct qd_runner_link runner;
 	struct qd_control_server *control;
 	struct qd_io control_io;
+	struct qd_audit_sync *audit;
 	struct qd_signal term, interrupt, hangup, user, restart;
 	struct qd_recorder *recorder;
 	struct qd_stamper stamper;
@@ -158,6 +161,8 @@ void qd_shell_actions(struct qd_shell *s);
 
 /* shell_show.c: everything that clients may ask for, as it is now */
 void qd_shell_show(struct qd_shell *s);
+/* What qd_owned_folder_check() has found of state_dir: said once, and shown. */
+void qd_shell_show_exposed(struct qd_shell *s, const char *why);
 /* After steps: subscribers are told what they wait for. */
 void qd_shell_show_changes(struct qd_shell *s);
 

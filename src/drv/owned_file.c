@@ -2,13 +2,17 @@
 #include "drv/owned_file.h"
 
 #include <errno.h>
+#include <fts.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { LINKS_MAX = 40 }; /* as the kernel has it */
+enum {
+	LINKS_MAX = 40,	    /* as the kernel has it */
+	ENTRIES_MAX = 8192, /* of a folder: it is looked at again and again, and may be a wrong one */
+};
 
 struct way {
 	char done[2 * PATH_MAX]; /* has been looked at: one name more than what the kernel took */
@@ -30,7 +34,8 @@ static bool is_shared(const struct stat *st)
 	return (st->st_mode & (S_IWGRP | S_IWOTH)) != 0;
 }
 
-static bool is_owned(const struct way *w, const struct stat *st)
+/* `in_passing`: only one name in it matters, which the sticky bit protects. */
+static bool is_owned(const struct way *w, const struct stat *st, bool in_passing)
 {
 	if (st->st_uid != 0 && st->st_uid != geteuid()) {
 		(void)snprintf(w->why, w->why_bytes,
@@ -38,7 +43,8 @@ static bool is_owned(const struct way *w, const struct stat *st)
 			       w->done, (unsigned int)st->st_uid, w->done);
 		return false;
 	}
-	if (S_ISLNK(st->st_mode) || !is_shared(st) || (S_ISDIR(st->st_mode) && (st->st_mode & S_ISVTX) != 0))
+	const bool sticky = in_passing && S_ISDIR(st->st_mode) && (st->st_mode & S_ISVTX) != 0;
+	if (S_ISLNK(st->st_mode) || !is_shared(st) || sticky)
 		return true;
 	(void)snprintf(w->why, w->why_bytes,
 		       "%s has mode %04o, so that others could have quorumd run anything: chmod go-w %s",
@@ -107,7 +113,7 @@ static bool look(struct way *w)
 		struct stat st;
 		if (lstat(w->done[0] != '\0' ? w->done : "/", &st) != 0)
 			return errno == ENOENT ? is_roots_to_make(w) : complain(w, errno);
-		if (!is_owned(w, &st) || (S_ISLNK(st.st_mode) && !follow(w)))
+		if (!is_owned(w, &st, true) || (S_ISLNK(st.st_mode) && !follow(w)))
 			return false;
 	}
 	return true;
@@ -124,4 +130,35 @@ bool qd_owned_file_check(const char *file, char *why, size_t why_bytes)
 	if (n < 0 || (size_t)n >= sizeof(w.todo))
 		return complain(&w, ENAMETOOLONG);
 	return look(&w);
+}
+
+static bool is_owned_entry(const FTSENT *e, char *why, size_t why_bytes)
+{
+	struct way w = {.why = why, .why_bytes = why_bytes};
+	if (e->fts_info == FTS_SL)
+		return qd_owned_file_check(e->fts_path, why, why_bytes);
+	if (e->fts_info != FTS_D && e->fts_info != FTS_F)
+		return true;
+	(void)snprintf(w.done, sizeof(w.done), "%s", e->fts_path);
+	return is_owned(&w, e->fts_statp, false);
+}
+
+bool qd_owned_folder_check(const char *folder, char *why, size_t why_bytes)
+{
+	char root[PATH_MAX];
+	char *const roots[] = {root, NULL};
+	if (!qd_owned_file_check(folder, why, why_bytes))
+		return false;
+	(void)snprintf(root, sizeof(root), "%s", folder);
+	FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+	bool good = true;
+	for (int i = 0; walk != NULL && good && i < ENTRIES_MAX; i++) {
+		const FTSENT *e = fts_read(walk);
+		if (e == NULL)
+			break;
+		good = is_owned_entry(e, why, why_bytes);
+	}
+	if (walk != NULL)
+		(void)fts_close(walk); /* was only read */
+	return good;
 }

@@ -11,4 +11,7 @@
  * others may write, and the mend). */
 bool qd_owned_file_check(const char *file, char *why, size_t why_bytes);
 
+/* The same of a folder and of all that is in it. What cannot be listed is passed over. */
+bool qd_owned_folder_check(const char *folder, char *why, size_t why_bytes);
+
 #endif

@@ -27,12 +27,13 @@ enum {
 	QD_TRANSFER_PORT = 3343,
 	QD_TRANSFER_BODY_MAX = 1 << 20,
 	QD_TRANSFER_BODIES =
-		6, /* served at the same time: the present configuration, the coming one, room; and */
+		7, /* served at the same time: the present configuration, the coming one, room; and */
 	QD_TRANSFER_REPORT = 4, /* in this slot what this node tells people elsewhere, */
-	QD_TRANSFER_OUTPUT = 5, /* and in this one what its resources printed */
+	QD_TRANSFER_OUTPUT = 5, /* in this one what its resources printed, */
+	QD_TRANSFER_AUDIT = 6,	/* and in this one who has ordered what */
 	QD_TRANSFER_SERVES =
 		16, /* connections of askers at the same time: the largest cluster of the reference */
-	QD_TRANSFER_FETCHES = 3, /* at the same time: texts, an order, a look at other nodes */
+	QD_TRANSFER_FETCHES = 4, /* at the same time: texts, an order, a look at other nodes, the audit log */
 	QD_TRANSFER_KEYS = 2,	 /* valid at the same time: while the cluster's key is being changed */
 	QD_TRANSFER_KEY_BYTES = 32,
 	QD_TRANSFER_PHASE_MS = 2000,	 /* for each step up to the reply */

@@ -241,6 +241,7 @@ void qd_bodies_sweep(struct qd_bodies *b, const uint8_t kept[QD_DIGEST_BYTES])
 	DIR *dir = opendir(b->dir);
 	if (dir == NULL)
 		return; /* nothing is lost: what is left over only takes room */
+	b->has_new = false;
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): of a stream that nobody else has */
 	for (struct dirent *d = readdir(dir); d != NULL; d = readdir(dir)) {
 		uint8_t digest[QD_DIGEST_BYTES];
@@ -333,6 +334,8 @@ int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uin
 	if (qd_bodies_check(b, digest, why) == 0)
 		return 0;
 	file_name(b, digest, "", name);
+	b->has_new = true;
+	b->probe_count = 0;
 	return replace_file(b, name, text, len_bytes, why);
 }
 

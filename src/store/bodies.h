@@ -28,6 +28,8 @@ struct qd_bodies {
 	uint32_t count;
 	struct qd_body_entry history[QD_BODIES_HISTORY]; /* oldest first */
 	uint32_t damaged;				 /* lines of the history that could not be read */
+	bool has_new;					 /* a body was written since the last sweep, */
+	uint32_t probe_count;				 /* so many probes ago */
 	uint8_t chunk[QD_BODIES_CHUNK_BYTES];
 };
 
@@ -59,8 +61,7 @@ int qd_bodies_read(struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES], c
  * place of the oldest, whose body goes when no other entry names it. 0, or -QD_ERR_IO and why. */
 int qd_bodies_note(struct qd_bodies *b, const struct qd_body_entry *entry, char *why);
 
-/* Remove what nobody names: neither the history nor `kept` (NULL: none). For the start: what was never taken into force
- * is left behind until then. */
+/* Remove what nobody names: neither the history nor `kept` (NULL: none). */
 void qd_bodies_sweep(struct qd_bodies *b, const uint8_t kept[QD_DIGEST_BYTES]);
 
 #endif

@@ -538,11 +538,12 @@ const struct qd_body_result *qd_kept_body_done(struct qd_kept_store *s)
 	return &s->result;
 }
 
-void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_bytes)
+void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_bytes, bool sweeps)
 {
 	qd_assert(atomic_load(&s->probe_state) == JOB_NONE);
 	s->probe.text = text;
 	s->probe.text_bytes = text_bytes;
+	s->probe.sweeps = sweeps;
 	atomic_store(&s->probe_state, JOB_GIVEN);
 	wake_thread(s);
 }

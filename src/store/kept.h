@@ -117,7 +117,7 @@ const struct qd_body_result *qd_kept_body_done(struct qd_kept_store *s);
 /* ---- probes (store/probe.h): one at a time, after all other jobs */
 
 /* `text` is borrowed until it is done, or NULL. */
-void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_bytes);
+void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_bytes, bool sweeps);
 /* The result, valid until the next probe; NULL: none is done. */
 const struct qd_store_probe *qd_kept_probe_done(struct qd_kept_store *s);
 

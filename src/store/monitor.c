@@ -28,6 +28,11 @@ void qd_store_monitor_stage(struct qd_store_monitor *m, const char *text, size_t
 		memcpy(m->waiting, text, len_bytes);
 }
 
+void qd_store_monitor_sweep(struct qd_store_monitor *m)
+{
+	m->sweeps = true;
+}
+
 static bool set_health(struct qd_store_monitor *m, enum qd_store_health health, const char *why)
 {
 	const bool changed = m->health != health || strcmp(m->why, why) != 0;
@@ -43,6 +48,8 @@ static bool take_result(struct qd_store_monitor *m, const struct qd_store_probe 
 	m->given = NULL;
 	m->open = false;
 	m->overdue = false;
+	m->has_probed = true;
+	(void)snprintf(m->exposed, sizeof m->exposed, "%s", p->exposed);
 	if (staged) { /* that one text fits, or does not, says little of the next: a probe follows */
 		m->at = now;
 		if (m->staging == QD_STAGING_BUSY && m->waiting == NULL)
@@ -77,7 +84,8 @@ bool qd_store_monitor_think(struct qd_store_monitor *m, struct qd_mono now)
 	m->at = qd_mono_add(now, m->limit);
 	m->given = m->waiting;
 	m->waiting = NULL;
-	qd_kept_probe_async(m->store, m->given, m->waiting_bytes);
+	qd_kept_probe_async(m->store, m->given, m->waiting_bytes, m->sweeps);
+	m->sweeps = false;
 	return changed;
 }
 
@@ -85,7 +93,7 @@ struct qd_mono qd_store_monitor_deadline(const struct qd_store_monitor *m)
 {
 	if (m->overdue)
 		return QD_NEVER;
-	return !m->open && m->waiting != NULL ? QD_MONO_ZERO : m->at;
+	return !m->open && (m->waiting != NULL || m->sweeps) ? QD_MONO_ZERO : m->at;
 }
 
 void qd_store_monitor_close(struct qd_store_monitor *m, bool has_ended)

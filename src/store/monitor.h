@@ -24,12 +24,15 @@ struct qd_store_monitor {
 	const char *state_dir;	     /* borrowed */
 	struct qd_span limit;	     /* a probe that takes longer counts as failed until it ends */
 	enum qd_store_health health;
-	char why[QD_KEPT_WHY_MAX]; /* "" with QD_STORE_OK */
+	char why[QD_KEPT_WHY_MAX];     /* "" with QD_STORE_OK */
+	char exposed[QD_KEPT_WHY_MAX]; /* as the last probe has it */
 	enum qd_staging staging;
 	char staging_why[QD_KEPT_WHY_MAX];
+	bool has_probed;
 	bool overdue; /* the store does not answer */
 	/* private */
 	bool open;
+	bool sweeps;	   /* the next probe does, and is due */
 	struct qd_mono at; /* open: it is overdue then; else the next one is due */
 	char *given;	   /* owned: the text that the open probe has */
 	char *waiting;	   /* owned: the text for the next one */
@@ -42,6 +45,9 @@ struct qd_mono qd_store_monitor_deadline(const struct qd_store_monitor *m);
 
 /* Make `text` (copied) durable without the reserve, and try a promise. `staging` says how the newest such call stands. */
 void qd_store_monitor_stage(struct qd_store_monitor *m, const char *text, size_t len_bytes);
+
+/* A change was refused: its text is removed. */
+void qd_store_monitor_sweep(struct qd_store_monitor *m);
 
 /* After qd_kept_close(), with what that returned. */
 void qd_store_monitor_close(struct qd_store_monitor *m, bool has_ended);

@@ -2,6 +2,7 @@
 #include "store/probe.h"
 
 #include "conf/body.h"
+#include "drv/owned_file.h"
 #include "store/reserve.h"
 
 #include <errno.h>
@@ -11,7 +12,11 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { GROWTH_BYTES = 64 * 1024 }; /* the reserve holds twice the present text, and this */
+enum {
+	GROWTH_BYTES = 64 * 1024, /* the reserve holds twice the present text, and this */
+	SPARED_MAX =
+		4, /* probes that a text may wait for its change: then nobody has said that it was refused */
+};
 
 /* 0 or an errno. Without a name where that can be, so that no backup sees a file come and go. */
 static int try_room(const char *dir, size_t len_bytes)
@@ -47,15 +52,25 @@ static bool has_room(struct qd_store_probe *p, const struct qd_kept_slots *slots
 	return problem == 0;
 }
 
+/* Only when both slots are known to name the same body: a write that failed may have left another one's name there. A text that is
+ * removed too early costs a write: the one that comes into force is stored again, from memory. */
+static void sweep(const struct qd_store_probe *p, const struct qd_kept_slots *slots, struct qd_bodies *bodies)
+{
+	if (bodies->has_new && (p->sweeps || ++bodies->probe_count > SPARED_MAX))
+		qd_bodies_sweep(bodies, slots->last.head.body);
+}
+
 void qd_store_probe_run(struct qd_store_probe *p, struct qd_kept_slots *slots, struct qd_bodies *bodies)
 {
 	uint8_t digest[QD_DIGEST_BYTES];
+	(void)qd_owned_folder_check(slots->dir, p->exposed, sizeof p->exposed); /* the text says it */
 	if (qd_kept_slots_try(slots, p->why) != 0) {
 		/* A file system that writes nothing in place gets the reserve for a promise. */
 		p->health = slots->no_room && qd_reserve_is_there(slots->dir) ? QD_STORE_FULL
 									      : QD_STORE_UNWRITABLE;
 		return;
 	}
+	sweep(p, slots, bodies);
 	const bool good = p->text != NULL
 				  ? qd_bodies_write(bodies, p->text, p->text_bytes, digest, p->why) == 0
 				  : has_room(p, slots, bodies);

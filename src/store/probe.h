@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds out by trying whether the node's store would take the next promise and the next configuration (docs/KEPT.md).
- * Changes nothing that is kept. Blocks as files do: for the store's thread. */
+ * Changes nothing that is kept; removes texts that never came into force. Blocks as files do: for the store's thread. */
 #ifndef QD_STORE_PROBE_H
 #define QD_STORE_PROBE_H
 
@@ -11,11 +11,13 @@
 struct qd_store_probe {
 	const char *text; /* borrowed: a configuration to be stored; NULL: only the room for one is tried */
 	size_t text_bytes;
+	bool sweeps; /* no change waits for a text that was stored for it */
 	enum qd_store_health health;
-	char why[QD_BODIES_WHY_MAX]; /* "" with QD_STORE_OK */
+	char why[QD_BODIES_WHY_MAX];	 /* "" with QD_STORE_OK */
+	char exposed[QD_BODIES_WHY_MAX]; /* what others may write of state_dir; "": nothing */
 };
 
-/* Sets `health` and `why`. Fills the reserve, and never uses it. */
+/* Sets `health`, `why` and `exposed`. Fills the reserve, and never uses it. */
 void qd_store_probe_run(struct qd_store_probe *p, struct qd_kept_slots *slots, struct qd_bodies *bodies);
 
 #endif

@@ -178,19 +178,48 @@ static int run_apply(int argc, char **argv)
 	return status;
 }
 
+enum { TIME_BYTES = 32 };
+
+static void format_time(json_int_t unix_s, char to[TIME_BYTES])
+{
+	const time_t when = (time_t)unix_s;
+	struct tm local = {0};
+	if (localtime_r(&when, &local) == NULL || strftime(to, TIME_BYTES, "%F %T", &local) == 0)
+		(void)snprintf(to, TIME_BYTES, "?");
+}
+
+static const char *member_text(const json_t *object, const char *key)
+{
+	const char *text = json_string_value(json_object_get(object, key));
+	return text != NULL ? text : "";
+}
+
+static void print_order(const json_t *order)
+{
+	const char *reason = member_text(order, "reason");
+	char when[TIME_BYTES];
+	format_time(json_integer_value(json_object_get(order, "unix_ms")) / 1000, when);
+	qd_say(stdout, "        %s  %s on %s: %s: %s%s%s", when, member_text(order, "by"),
+	       member_text(order, "node"), member_text(order, "order"), member_text(order, "outcome"),
+	       reason[0] != '\0' ? ": " : "", reason);
+}
+
+/* Newest first: the orders that were given under it, then itself. */
 static void print_entry(const json_t *entry)
 {
 	const json_t *tag = json_object_get(entry, "configuration");
-	const char *digest = json_string_value(json_object_get(entry, "digest"));
-	const time_t when = (time_t)json_integer_value(json_object_get(entry, "unix_s"));
-	struct tm local = {0};
-	char text[32] = "?";
-	if (localtime_r(&when, &local) != NULL)
-		(void)strftime(text, sizeof(text), "%F %T", &local);
-	(void)printf("%6lld  %s  epoch %lld, digest %.16s\n",
-		     (long long)json_integer_value(json_object_get(tag, "version")), text,
-		     (long long)json_integer_value(json_object_get(tag, "epoch")),
-		     digest != NULL ? digest : "?");
+	const json_t *orders = json_object_get(entry, "orders");
+	const json_t *made = json_object_get(entry, "order");
+	const bool known = json_is_object(made);
+	char when[TIME_BYTES];
+	for (size_t i = json_array_size(orders); i > 0; i--)
+		print_order(json_array_get(orders, i - 1));
+	format_time(json_integer_value(json_object_get(entry, "unix_s")), when);
+	qd_say(stdout, "%6lld  %s  epoch %lld, digest %.16s%s%s%s%s%s%s",
+	       (long long)json_integer_value(json_object_get(tag, "version")), when,
+	       (long long)json_integer_value(json_object_get(tag, "epoch")), member_text(entry, "digest"),
+	       known ? "  " : "", member_text(made, "by"), known ? " on " : "", member_text(made, "node"),
+	       known ? ": " : "", member_text(made, "order"));
 }
 
 static int run_history(int argc, char **argv)
@@ -278,7 +307,8 @@ static const struct qd_ctl_command commands[] = {
 	 "asks.\nDone means: durable on every member, and the disk or witness knows it. May be asked on any "
 	 "member.\n\n" FROM_HELP APPLY_HELP},
 	{"history", run_history, "[--json] [--socket PATH]",
-	 "List the configurations that were in force here, newest first.\n\n"
+	 "List the configurations that were in force here, and who has ordered what on any node,\nnewest "
+	 "first.\n\n"
 	 "  --json         as JSON, oldest first\n" QD_CTL_SOCKET_HELP},
 	{"rollback", run_rollback, "VERSION [--yes] [--json] [--socket PATH]",
 	 "Apply an earlier configuration again: it becomes the newest one.\n\n" APPLY_HELP},

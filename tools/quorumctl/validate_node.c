@@ -24,7 +24,7 @@ static const struct {
 } parts[QD_MACHINE_PART_COUNT] = {
 	[QD_MACHINE_NODE] = {"this node",
 			     "give this machine the addresses of its node, or correct node and nodes"},
-	[QD_MACHINE_RIGHTS] = {"rights", "let root alone write to the file and the folders above it"},
+	[QD_MACHINE_RIGHTS] = {"rights", "let root alone write to it, and to the folders above it"},
 	[QD_MACHINE_AGENTS] = {"agents", "install it on every node that may run it, or correct the resource"},
 	[QD_MACHINE_KEY] = {"key", "every node needs the same file, with mode 0600; quorumctl cluster invite "
 				   "makes and spreads it"},
@@ -231,7 +231,7 @@ void qd_validate_config(struct qd_validate *v)
 	}
 	if (qd_validate_machine(v, QD_MACHINE_RIGHTS))
 		qd_findings_add(f, QD_FINDING_PASSED, "rights",
-				"nobody else can change the file, or a script that is here");
+				"nobody else can change the file, state_dir, or a script that is here");
 	if ((c->has_group || c->has_groups) && qd_validate_machine(v, QD_MACHINE_AGENTS))
 		qd_findings_add(f, QD_FINDING_PASSED, "agents",
 				"every file that a resource names can be run here, and no agent's meta-data "
