@@ -150,6 +150,9 @@ static void pass_on(struct qd_forward *f, const struct qd_control_reply *r)
 	f->out = (struct qd_way){0};
 	if (r->why[0] == '\0')
 		qd_control_server_reply(f->config.control, r->reply);
+	else if (r->reply == QD_REPLY_NOWHERE ||
+		 r->reply == QD_REPLY_NO_SUCH_NODE) /* about others than itself */
+		qd_control_server_refuse(f->config.control, r->reply, "%s", r->why);
 	else
 		qd_control_server_refuse(f->config.control, r->reply, "node %s, which leads: %s",
 					 name_of(f, peer), r->why);

@@ -101,6 +101,8 @@ static void step(struct qd_shell *s, struct qd_event *ev)
 		qd_replays_note(&s->replays, &s->node.links, ev->u.message.message, ev->u.message.link,
 				dropped_as_old(s, ev) > dropped);
 	qd_shell_traces(s);
+	if (ev->kind == QD_EVENT_GROUP_ORDER)
+		qd_shell_explain_order(s, ev);
 	qd_shell_actions(s);
 }
 

@@ -501,10 +501,9 @@ struct qd_history *qd_shell_groups_history(struct qd_shell_groups *g)
 	return &g->history;
 }
 
-bool qd_shell_groups_is_banned(const struct qd_shell_groups *g, uint32_t id)
+const struct qd_groups *qd_shell_groups_core(const struct qd_shell_groups *g)
 {
-	const uint32_t at = qd_groups_index(&g->groups, id);
-	return at < g->groups.count && g->groups.slots[at].barred_until.ns != 0;
+	return &g->groups;
 }
 
 uint32_t qd_shell_groups_node(const struct qd_shell_groups *g, uint32_t id)

@@ -60,8 +60,8 @@ struct qd_history *qd_shell_groups_history(struct qd_shell_groups *g);
 /* What clients may see: the bytes that are needed; with room for them, they are written. */
 size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now, void *to, size_t cap_bytes);
 
-/* This node gave the group up, and its retry_period is not over. */
-bool qd_shell_groups_is_banned(const struct qd_shell_groups *g, uint32_t id);
+/* What the rules know; borrowed. */
+const struct qd_groups *qd_shell_groups_core(const struct qd_shell_groups *g);
 /* The node that the group belongs to, or runs on; 0: none. */
 uint32_t qd_shell_groups_node(const struct qd_shell_groups *g, uint32_t id);
 

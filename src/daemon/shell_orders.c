@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What clients ask about groups. */
+#include "daemon/move_refusal.h"
 #include "daemon/shell_state.h"
 
 #include <string.h>
@@ -36,6 +37,24 @@ void qd_shell_order_group(void *context, uint32_t group, bool reset, uint32_t to
 	ev.u.group_order.reset = reset;
 	ev.u.group_order.to = to;
 	qd_shell_post(s, &ev);
+}
+
+void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev)
+{
+	char why[QD_CONTROL_WHY_MAX];
+	for (uint32_t i = 0; s->groups != NULL && i < s->out.count; i++) {
+		const struct qd_action *a = &s->out.list[i];
+		if (a->kind != QD_ACTION_REPLY ||
+		    (a->u.reply != QD_REPLY_NOWHERE && a->u.reply != QD_REPLY_NO_SUCH_NODE))
+			continue;
+		const struct qd_move_refusal refusal = {.groups = qd_shell_groups_core(s->groups),
+							.table = qd_shell_groups_table(s->groups),
+							.conf = &s->conf,
+							.group = ev->u.group_order.group,
+							.to = ev->u.group_order.to};
+		qd_move_refusal_text(&refusal, why, sizeof(why));
+		qd_control_server_refuse(s->control, a->u.reply, "%s", why);
+	}
 }
 
 bool qd_shell_refuse_groups(void *context, const struct qd_table *fresh)

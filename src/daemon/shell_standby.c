@@ -52,6 +52,13 @@ void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_told *tol
 	say(s, t, told, &before);
 }
 
+/* This node gave the group up, and its retry_period is not over. */
+static bool is_banned(const struct qd_groups *g, uint32_t id)
+{
+	const uint32_t at = qd_groups_index(g, id);
+	return at < g->count && g->slots[at].barred_until.ns != 0;
+}
+
 /* Without its runner nobody looks. */
 static void own_now(const struct qd_shell *s, struct qd_standbys *to)
 {
@@ -61,7 +68,7 @@ static void own_now(const struct qd_shell *s, struct qd_standbys *to)
 	to->config = t != NULL ? t->config : 0;
 	to->count = s->runner_lost ? 0 : to->count;
 	for (uint32_t i = 0; t != NULL && i < to->count; i++)
-		if (qd_shell_groups_is_banned(s->groups, to->list[i].is.group))
+		if (is_banned(qd_shell_groups_core(s->groups), to->list[i].is.group))
 			qd_standbys_ban(to, i);
 }
 

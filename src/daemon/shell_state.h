@@ -176,6 +176,8 @@ bool qd_shell_refuse_groups(void *shell, const struct qd_table *fresh);
 void qd_shell_order_named(void *shell, const char *group, bool reset, uint32_t to);
 /* `group` is its id: that is what nodes call it among themselves. */
 void qd_shell_order_group(void *shell, uint32_t group, bool reset, uint32_t to);
+/* After the step of a QD_EVENT_GROUP_ORDER: a refusal is answered with its reason, and its bare reply finds nobody waiting. */
+void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev);
 void qd_shell_open_orders(struct qd_shell *s);
 void qd_shell_order_resource_named(void *shell, const char *group, const char *resource, bool reset);
 void qd_shell_order_resource(void *shell, uint32_t group, uint32_t resource, bool reset,
