@@ -13,13 +13,13 @@ static const struct {
 	unsigned int takes;
 } VERBS[QD_ERRAND_COUNT] = {
 	[QD_ERRAND_NONE] = {"", {NULL}, 0},
-	[QD_ERRAND_GROUP_START] = {"group-start", {"group", "start"}, NAME},
-	[QD_ERRAND_GROUP_STOP] = {"group-stop", {"group", "stop"}, NAME},
-	[QD_ERRAND_GROUP_MOVE] = {"group-move", {"group", "move"}, NAME | TO},
-	[QD_ERRAND_GROUP_RESET] = {"group-reset", {"group", "reset"}, NAME},
-	[QD_ERRAND_NODE_PAUSE] = {"node-pause", {"node", "pause"}, NAME},
-	[QD_ERRAND_NODE_DRAIN] = {"node-drain", {"node", "pause", "--drain"}, NAME},
-	[QD_ERRAND_NODE_RESUME] = {"node-resume", {"node", "resume"}, NAME},
+	[QD_ERRAND_GROUP_START] = {"group-start", {NULL}, NAME},
+	[QD_ERRAND_GROUP_STOP] = {"group-stop", {NULL}, NAME},
+	[QD_ERRAND_GROUP_MOVE] = {"group-move", {NULL}, NAME | TO},
+	[QD_ERRAND_GROUP_RESET] = {"group-reset", {NULL}, NAME},
+	[QD_ERRAND_NODE_PAUSE] = {"node-pause", {NULL}, NAME},
+	[QD_ERRAND_NODE_DRAIN] = {"node-drain", {NULL}, NAME},
+	[QD_ERRAND_NODE_RESUME] = {"node-resume", {NULL}, NAME},
 	[QD_ERRAND_CONFIG_SHOW] = {"config-show", {"config", "show", "--json"}, PASSWORD},
 	/* Those that change nothing, too: they run the agents that the text names, to ask for their parameters. */
 	[QD_ERRAND_CONFIG_CHECK] = {"config-check", {"config", "check"}, PASSWORD | TEXT},
@@ -58,7 +58,6 @@ bool qd_errand_has_text(enum qd_errand_verb verb)
 	return takes(verb, TEXT);
 }
 
-/* No name begins with a dash, so none is taken for an option. */
 static bool is_name(const char *text)
 {
 	return qd_value_is_name(text, QD_CONF_NAME_MAX - 1);
@@ -67,7 +66,9 @@ static bool is_name(const char *text)
 static bool is_valid(const struct qd_errand *c)
 {
 	const bool is_digest = strspn(c->from, "0123456789abcdef") == QD_ERRAND_DIGEST_TEXT - 1;
-	return c->verb != QD_ERRAND_NONE && (takes(c->verb, NAME) ? is_name(c->name) : c->name[0] == '\0') &&
+	const bool is_address = c->address[strspn(c->address, "0123456789abcdef.:")] == '\0';
+	return c->verb != QD_ERRAND_NONE && is_address &&
+	       (takes(c->verb, NAME) ? is_name(c->name) : c->name[0] == '\0') &&
 	       (c->to[0] == '\0' || (takes(c->verb, TO) && is_name(c->to))) &&
 	       (takes(c->verb, FROM) ? is_digest : c->from[0] == '\0') &&
 	       takes(c->verb, PASSWORD) == (c->password[0] != '\0');
@@ -105,13 +106,11 @@ const char *qd_errand_read(enum qd_errand_verb verb, const json_t *body, struct 
 size_t qd_errand_words(const struct qd_errand *c, const char *out[QD_ERRAND_WORDS_MAX])
 {
 	size_t count = 0;
-	qd_assert(is_valid(c));
+	qd_assert(is_valid(c) && qd_errand_configures(c->verb));
 	for (; count < FIXED_MAX && VERBS[c->verb].words[count] != NULL; count++)
 		out[count] = VERBS[c->verb].words[count];
-	if (takes(c->verb, NAME | TEXT))
-		out[count++] = takes(c->verb, NAME) ? c->name : "/dev/stdin";
-	if (c->to[0] != '\0')
-		out[count++] = c->to;
+	if (takes(c->verb, TEXT))
+		out[count++] = "/dev/stdin";
 	if (c->from[0] != '\0') {
 		out[count++] = "--from";
 		out[count++] = c->from;
@@ -130,6 +129,7 @@ static void walk(struct qd_fields *f, struct qd_errand *c)
 	qd_field_text(f, c->to, sizeof(c->to));
 	qd_field_text(f, c->from, sizeof(c->from));
 	qd_field_text(f, c->password, sizeof(c->password));
+	qd_field_text(f, c->address, sizeof(c->address));
 }
 
 size_t qd_errand_encode(const struct qd_errand *c, uint8_t to[QD_ERRAND_PACKET_MAX])

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An errand is one of the few commands of quorumctl that the console may have root run. The process without rights sends its number
+/* An errand is one of the few commands that the console may have root carry out. The process without rights sends its number
  * and a few names, never a command line; root's process believes none of it before qd_errand_decode(). Pure. */
 #ifndef QD_API_ERRAND_H
 #define QD_API_ERRAND_H
 
 #include "conf/conf.h"
+#include "control/audit.h"
 #include "drv/console_files.h"
 
 #include <jansson.h>
@@ -42,6 +43,7 @@ struct qd_errand {
 	char to[QD_CONF_NAME_MAX];	  /* a node; "": any other */
 	char from[QD_ERRAND_DIGEST_TEXT]; /* of the configuration that the text was made from */
 	char password[QD_CONSOLE_PASSWORD_MAX + 1];
+	char address[QD_AUTHOR_ADDRESS_MAX]; /* of the browser, for the audit log */
 };
 
 enum qd_errand_outcome {
@@ -57,7 +59,7 @@ enum qd_errand_outcome {
 struct qd_errand_result {
 	uint64_t id;
 	enum qd_errand_outcome outcome;
-	uint32_t status; /* of quorumctl's exit */
+	uint32_t status; /* as quorumctl would exit */
 	char why[QD_CONSOLE_WHY_MAX];
 };
 
@@ -72,7 +74,7 @@ bool qd_errand_has_text(enum qd_errand_verb verb);
 /* From the body of a request. NULL, or what was expected (static). */
 const char *qd_errand_read(enum qd_errand_verb verb, const json_t *body, struct qd_errand *out);
 
-/* The arguments of quorumctl, then NULL; they point into `c`. The text is its standard input. How many. */
+/* Of one that configures: the arguments of quorumctl, then NULL; they point into `c`. The text is its standard input. How many. */
 size_t qd_errand_words(const struct qd_errand *c, const char *out[QD_ERRAND_WORDS_MAX]);
 
 /* Encoders return the length. False: no encoder writes that of what qd_errand_read() takes. */

@@ -2,6 +2,7 @@
 #include "api/errand_ask.h"
 
 #include "api/json_parts.h"
+#include "api/request.h"
 
 #include <sodium.h>
 
@@ -28,6 +29,9 @@ bool qd_errand_ask(int fd, struct qd_exchange *x, enum qd_errand_verb verb, stru
 {
 	json_t *body = json_loadb(x->upload, x->upload_len, 0, NULL);
 	const char *expected = qd_errand_read(verb, body, sent);
+	struct qd_author author;
+	qd_request_author(x, &author);
+	memcpy(sent->address, author.address, strcspn(author.address, "%")); /* without its interface */
 	/* No result for the process before this one is taken for its own, and no answer of quorumd. */
 	randombytes_buf(&sent->id, sizeof(sent->id));
 	sent->id |= UINT64_C(1) << 63;

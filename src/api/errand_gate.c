@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/errand_gate.h"
 
+#include "api/errand_order.h"
 #include "api/errand_run.h"
+#include "api/jobs.h"
 #include "api/sessions.h"
 #include "conf/body.h"
 #include "control/text.h"
@@ -21,11 +23,12 @@
 enum { RUNS_MAX = 8 }; /* a drain that takes long does not keep out the resume that ends it */
 
 struct run {
-	struct qd_errand_gate *gate;
-	sd_event_source *child; /* NULL: the place is free */
+	struct qd_errand_gate *gate; /* NULL: the place is free */
+	sd_event_source *child;	     /* NULL: it is an order */
 	struct qd_errand_run process;
 	uint64_t id;
 	enum qd_errand_verb verb;
+	struct qd_author author;
 };
 
 struct qd_errand_gate {
@@ -92,21 +95,69 @@ static bool is_text(int fd)
 	return good;
 }
 
+static struct qd_author author_of(const struct qd_errand *c)
+{
+	struct qd_author author = {.via = QD_AUTHOR_CONSOLE};
+	memcpy(author.address, c->address, sizeof(author.address));
+	return author;
+}
+
+/* `output` is closed. */
+static void finish(struct run *r, const struct qd_errand_result *result, int output)
+{
+	if (result->outcome == QD_ERRAND_RAN)
+		qd_api_log(LOG_NOTICE, "console: %s has ended with status %u", qd_errand_name(r->verb),
+			   result->status);
+	else
+		qd_api_log(LOG_WARNING, "console: %s: %s", qd_errand_name(r->verb), result->why);
+	reply(r->gate, result, output);
+	if (output >= 0)
+		(void)close(output); /* the other end has its own */
+	r->gate = NULL;
+}
+
 static int on_child(sd_event_source *source, const siginfo_t *info, void *context)
 {
 	struct run *r = context;
 	struct qd_errand_result result = {.id = r->id};
 	const int output = qd_errand_run_end(&r->process, info, &result);
-	if (result.outcome == QD_ERRAND_RAN)
-		qd_api_log(LOG_NOTICE, "console: %s has ended with status %u", qd_errand_name(r->verb),
-			   result.status);
-	else
-		qd_api_log(LOG_WARNING, "console: %s: %s", qd_errand_name(r->verb), result.why);
-	reply(r->gate, &result, output);
-	if (output >= 0)
-		(void)close(output); /* the other end has its own */
+	/* quorumd has seen only root's quorumctl. */
+	if (r->verb == QD_ERRAND_CONFIG_APPLY)
+		qd_http_record(r->gate->config.http, &r->author, "config apply",
+			       result.outcome == QD_ERRAND_RAN && result.status == 0
+				       ? NULL
+				       : "quorumctl has not applied it");
+	finish(r, &result, output);
 	r->child = sd_event_source_unref(source);
 	return 0;
+}
+
+static void on_order_ended(void *context, uint64_t id, const struct qd_job *job)
+{
+	const struct qd_errand_result result = {.id = id,
+						.outcome = QD_ERRAND_RAN,
+						.status =
+							(uint32_t)qd_result_codes(job->result)->exit_status};
+	finish(context, &result, qd_errand_order_lines(job));
+}
+
+/* False: errno. */
+static bool start(struct qd_errand_gate *g, struct run *r, const struct qd_errand *c, int text)
+{
+	if (!qd_errand_configures(c->verb))
+		return qd_jobs_start(qd_http_jobs(g->config.http),
+				     &(struct qd_jobs_order){.verb = qd_errand_order_verb(c),
+							     .name = c->name,
+							     .body = qd_errand_order_body(c),
+							     .author = r->author,
+							     .ended = on_order_ended,
+							     .context = r,
+							     .id = c->id});
+	if (!qd_errand_run_begin(&r->process, c, text, g->config.socket))
+		return false;
+	if (sd_event_add_child(g->event, &r->child, r->process.pid, WEXITED, on_child, r) < 0)
+		(void)sd_event_exit(g->event, EXIT_FAILURE); /* quorum-runner starts a new one */
+	return true;
 }
 
 static bool begin(struct qd_errand_gate *g, const struct qd_errand *c, int text,
@@ -115,19 +166,28 @@ static bool begin(struct qd_errand_gate *g, const struct qd_errand *c, int text,
 	struct run *r = g->runs;
 	if (qd_errand_has_text(c->verb) ? !is_text(text) : text >= 0)
 		return refuse(result, QD_ERRAND_FAILED, "expected a configuration of less than 1 MiB");
-	while (r < g->runs + RUNS_MAX && r->child != NULL)
+	while (r < g->runs + RUNS_MAX && r->gate != NULL)
 		r++;
 	if (r == g->runs + RUNS_MAX)
 		return refuse(result, QD_ERRAND_BUSY,
 			      "8 commands are under way: ask again when one has ended");
-	*r = (struct run){.gate = g, .id = c->id, .verb = c->verb};
-	if (!qd_errand_run_begin(&r->process, c, text, g->config.socket))
+	*r = (struct run){.id = c->id, .verb = c->verb, .author = author_of(c)};
+	if (!start(g, r, c, text))
 		return refuse(result, QD_ERRAND_FAILED, strerrordesc_np(errno));
-	if (sd_event_add_child(g->event, &r->child, r->process.pid, WEXITED, on_child, r) < 0)
-		(void)sd_event_exit(g->event, EXIT_FAILURE); /* quorum-runner starts a new one */
+	r->gate = g;
 	qd_api_log(LOG_NOTICE, "console: root runs %s%s%s%s%s", qd_errand_name(c->verb),
 		   c->name[0] != '\0' ? " " : "", c->name, c->to[0] != '\0' ? " to " : "", c->to);
 	return true;
+}
+
+static void record_refusal(const struct qd_errand_gate *g, const struct qd_errand *c, const char *why)
+{
+	const struct qd_author author = author_of(c);
+	char words[QD_AUDIT_ORDER_MAX];
+	(void)snprintf(words, sizeof(words), "%s%s%s", qd_errand_name(c->verb), c->name[0] != '\0' ? " " : "",
+		       c->name);
+	words[strcspn(words, "-")] = ' ';
+	qd_http_record(g->config.http, &author, words, why);
 }
 
 static int on_packet(sd_event_source *source, int fd, uint32_t events, void *context)
@@ -144,6 +204,7 @@ static int on_packet(sd_event_source *source, int fd, uint32_t events, void *con
 		if (!is_allowed(g, &c, &result) || !begin(g, &c, text, &result)) {
 			qd_api_log(LOG_WARNING, "console: root refuses %s: %s", qd_errand_name(c.verb),
 				   result.why);
+			record_refusal(g, &c, result.why);
 			reply(g, &result, -1);
 		}
 	} else if (len >= 0) {

@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Root's end of the console's commands. It takes the process without rights for a stranger: the switches and the second
- * password are judged here, and that process never reads the password's file. What passes is run by quorumctl, with all its
- * guards. It reads no HTTP and no JSON. */
+ * password are judged here, and that process never reads the password's file. What steers is carried out as the order
+ * of a route is; the editor's commands run agents, and so are left to quorumctl. It reads no HTTP and no JSON from there. */
 #ifndef QD_API_ERRAND_GATE_H
 #define QD_API_ERRAND_GATE_H
 
+#include "api/http.h"
 #include "drv/console_files.h"
 
 #include <systemd/sd-event.h>
 
 /* The texts are borrowed while the gate is open. */
 struct qd_errand_gate_config {
-	const char *socket; /* quorum-api's, for quorumctl */
+	const char *socket;   /* quorum-api's, for quorumctl */
+	struct qd_http *http; /* root's; it is closed after the gate */
 	bool actions;
 	struct qd_console_names names; /* without `configure_password` nothing is configured */
 };

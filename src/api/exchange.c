@@ -11,7 +11,7 @@
 
 enum { STREAM_BLOCK_BYTES = 16384 };
 
-/* A star stands for the name of a group. */
+/* A star stands for a name. */
 static bool is_path(const char *url, const char *pattern, char name[QD_CONF_NAME_MAX])
 {
 	const size_t before = strcspn(pattern, "*");
@@ -65,6 +65,20 @@ static void find_kind(struct qd_exchange *x, const char *url, const char *method
 			return;
 		}
 	}
+	for (uint32_t i = 0; i < QD_VERB_COUNT; i++) {
+		const char *route = qd_verb_route((enum qd_verb)i);
+		if (route == NULL || !is_path(url, route, x->group))
+			continue;
+		x->kind = QD_EXCHANGE_ORDER;
+		x->verb = (enum qd_verb)i;
+		x->expects = strcmp(method, "POST") != 0 ? "POST" : NULL;
+	}
+}
+
+json_t *qd_exchange_arguments(const struct qd_exchange *x)
+{
+	return x->upload_len > 0 ? json_loadb(x->upload, x->upload_len, JSON_REJECT_DUPLICATES, NULL)
+				 : json_object();
 }
 
 struct qd_exchange *qd_exchange_new(struct MHD_Connection *connection, const char *url, const char *method)
@@ -116,7 +130,7 @@ void qd_exchange_upload(struct qd_exchange *x, const char *data, size_t len)
 
 static void suspend(struct qd_exchange *x)
 {
-	if (x->suspended)
+	if (x->suspended || x->connection == NULL)
 		return;
 	x->suspended = true;
 	MHD_suspend_connection(x->connection);

@@ -6,6 +6,7 @@
 
 #include "control/control.h"
 #include "control/text.h"
+#include "order/verbs.h"
 
 #include <microhttpd.h>
 
@@ -43,6 +44,7 @@ enum qd_exchange_kind {
 	QD_EXCHANGE_ARRIVALS,
 	QD_EXCHANGE_READY,
 	QD_EXCHANGE_METRICS,
+	QD_EXCHANGE_ORDER,  /* one of order/verbs.h */
 	QD_EXCHANGE_ERRAND, /* only the console makes one */
 	QD_EXCHANGE_COUNT,
 };
@@ -54,10 +56,22 @@ struct qd_seen {
 	struct qd_control_groups *groups; /* owned; NULL: there are none */
 };
 
+struct qd_exchange;
+
+/* Of a request that a job makes. All is borrowed. */
+struct qd_exchange_inner {
+	void (*ended)(const struct qd_exchange *x);
+	void *context;
+	const struct qd_author *author;
+	const char *words; /* of the order, for the audit log; "": those of the request */
+};
+
 struct qd_exchange {
-	struct MHD_Connection *connection; /* borrowed */
+	struct MHD_Connection *connection; /* borrowed; NULL: a job asks */
+	struct qd_exchange_inner inner;
+	enum qd_verb verb; /* ORDER */
 	enum qd_exchange_kind kind;
-	char group[QD_CONF_NAME_MAX]; /* that the path names */
+	char group[QD_CONF_NAME_MAX]; /* or node, or network, that the path names */
 	const char *
 		expects; /* static: the method that it should have been, where there is the path; NULL: it is right */
 	bool suspended;
@@ -97,6 +111,16 @@ static inline bool qd_exchange_is_probe(enum qd_exchange_kind kind)
 {
 	return kind == QD_EXCHANGE_READY || kind == QD_EXCHANGE_METRICS;
 }
+
+/* Only root may ask for it. */
+bool qd_exchange_is_roots(enum qd_exchange_kind kind);
+
+/* How long its answer is waited for, and the answer when that is over. */
+uint64_t qd_exchange_limit_us(enum qd_exchange_kind kind);
+void qd_exchange_give_up(struct qd_exchange *x);
+
+/* The arguments of an order: a new reference; NULL: it is no JSON. */
+json_t *qd_exchange_arguments(const struct qd_exchange *x);
 
 /* NULL: out of memory. */
 struct qd_exchange *qd_exchange_new(struct MHD_Connection *connection, const char *url, const char *method);

@@ -5,7 +5,8 @@
 #include "api/console.h"
 #include "api/daemon.h"
 #include "api/exchange.h"
-#include "api/json.h"
+#include "api/jobs.h"
+#include "api/json_parts.h"
 #include "api/reads.h"
 #include "api/request.h"
 #include "base/assert.h"
@@ -54,6 +55,8 @@ struct qd_http {
 	struct qd_stream stream;
 	uint64_t kept_alive_at;
 	struct qd_exchange *first;
+	struct qd_jobs jobs;
+	uint64_t order_count;
 	uint32_t crowd_max;
 	uint32_t crowd_count;
 	int crowd[PORT_CROWD]; /* microhttpd's descriptors, the oldest first */
@@ -65,6 +68,22 @@ static bool is_tcp(const struct qd_http *h)
 	return h->whom == QD_HTTP_FOR_NETWORK || h->whom == QD_HTTP_FOR_BROWSERS;
 }
 
+/* Of the requests of jobs those that have their answer; or all, without a word. */
+static void reap(struct qd_http *h, bool all)
+{
+	for (struct qd_exchange **at = &h->first; *at != NULL;) {
+		struct qd_exchange *x = *at;
+		if (x->connection != NULL || !(x->done || all)) {
+			at = &x->next;
+			continue;
+		}
+		*at = x->next;
+		if (!all)
+			x->inner.ended(x);
+		qd_exchange_free(x);
+	}
+}
+
 /* Let microhttpd do what it can, and note when it wants to be called without input. */
 static void pump(struct qd_http *h)
 {
@@ -74,6 +93,7 @@ static void pump(struct qd_http *h)
 	(void)sd_event_now(h->event, CLOCK_MONOTONIC, &now); /* fails only without a clock */
 	qd_reads_ask(&h->reads, h->daemon, h->first, &h->seen);
 	const uint64_t probes_us = qd_reads_ask_probes(&h->reads, h->daemon, h->first, &h->seen, now);
+	reap(h, false);
 	uint64_t in_us = MHD_get_timeout(h->mhd, &ms) == MHD_YES ? ms * 1000 : UINT64_MAX;
 	if (probes_us != 0 && probes_us < in_us)
 		in_us = probes_us;
@@ -99,26 +119,6 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 	(void)usec;
 	pump(context);
 	return 0;
-}
-
-static bool is_roots(enum qd_exchange_kind kind)
-{
-	return kind == QD_EXCHANGE_CHANGE || kind == QD_EXCHANGE_FORCE || kind == QD_EXCHANGE_GROUPS_MOVE ||
-	       kind == QD_EXCHANGE_GROUPS_RESET || kind == QD_EXCHANGE_GROUPS_FAIL ||
-	       kind == QD_EXCHANGE_GROUPS_OUTPUT;
-}
-
-/* What an operator has asked for goes on in quorumd: only the answer was not waited for. */
-static void give_up(struct qd_exchange *x)
-{
-	if (x->kind == QD_EXCHANGE_HANDOVER || x->kind == QD_EXCHANGE_ERRAND || is_roots(x->kind))
-		qd_exchange_fail(
-			x, MHD_HTTP_GATEWAY_TIMEOUT, "timeout",
-			"not done in time, and not given up: quorumctl status shows what comes of it, "
-			"quorumctl why what it waits for");
-	else
-		qd_exchange_fail(x, MHD_HTTP_SERVICE_UNAVAILABLE, "timeout",
-				 "quorumd does not answer in time");
 }
 
 static void ask_again(struct qd_exchange *x, uint64_t usec)
@@ -148,7 +148,7 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *context)
 		if (x->asks_again)
 			ask_again(x, usec);
 		if (x->waits && usec >= x->deadline_us)
-			give_up(x);
+			qd_exchange_give_up(x);
 	}
 	if (usec - h->groups_asked_at >= GROUPS_US && count_streams(h) > 0) {
 		h->groups_asked_at = usec;
@@ -227,84 +227,98 @@ static void on_lost(void *context)
 		pump(h);
 }
 
-static uint64_t limit_of(enum qd_exchange_kind kind)
+void qd_http_record(struct qd_http *h, const struct qd_author *author, const char *words, const char *refusal)
 {
-	switch (kind) {
-	case QD_EXCHANGE_HANDOVER:
-	case QD_EXCHANGE_ERRAND:
-		return QD_EXCHANGE_HANDOVER_US;
-	case QD_EXCHANGE_CHANGE:
-	case QD_EXCHANGE_FORCE:
-	case QD_EXCHANGE_CONFIG: /* from the node's disk, which may be slow */
-	case QD_EXCHANGE_HISTORY:
-	case QD_EXCHANGE_GROUP:
-	case QD_EXCHANGE_GROUPS_MOVE:
-	case QD_EXCHANGE_GROUPS_RESET:
-	case QD_EXCHANGE_GROUPS_FAIL:
-	case QD_EXCHANGE_GROUPS_OUTPUT:
-		return QD_EXCHANGE_CHANGE_US;
-	case QD_EXCHANGE_NONE:
-	case QD_EXCHANGE_STATUS:
-	case QD_EXCHANGE_EVENTS:
-	case QD_EXCHANGE_LOG:
-	case QD_EXCHANGE_HEALTH:
-	case QD_EXCHANGE_WHY:
-	case QD_EXCHANGE_GROUPS:
-	case QD_EXCHANGE_GROUPS_ONE:
-	case QD_EXCHANGE_ARRIVALS:
-	case QD_EXCHANGE_READY:
-	case QD_EXCHANGE_METRICS:
-	case QD_EXCHANGE_COUNT:
-		break;
-	}
-	return QD_EXCHANGE_ASK_US;
+	struct qd_control_request r = {.ask = QD_ASK_RECORD,
+				       .author = *author,
+				       .outcome.reply = refusal != NULL ? QD_REPLY_FAILED : QD_REPLY_DONE};
+	(void)snprintf(r.order, sizeof(r.order), "%s", words);
+	(void)snprintf(r.outcome.why, sizeof(r.outcome.why), "%s", refusal != NULL ? refusal : "");
+	(void)qd_daemon_ask(h->daemon, &r, -1); /* it has no answer */
 }
 
 /* An order that is refused here goes into the audit log, too. */
-static enum MHD_Result refuse(struct qd_http *h, struct qd_exchange *x, unsigned int status, const char *code,
-			      const char *text)
+static void refuse(struct qd_http *h, struct qd_exchange *x, unsigned int status, const char *code,
+		   const char *text)
 {
-	struct qd_control_request record;
-	if (qd_request_refusal(x, h->seen.any ? &h->seen.snapshot : NULL, text, &record))
-		(void)qd_daemon_ask(h->daemon, &record, -1); /* it has no answer */
-	return qd_exchange_refuse(x, status, code, text);
+	char words[QD_AUDIT_ORDER_MAX];
+	struct qd_author author;
+	if (x->connection != NULL && qd_request_words(x, h->seen.any ? &h->seen.snapshot : NULL, words)) {
+		qd_request_author(x, &author);
+		qd_http_record(h, &author, words, text);
+	}
+	qd_exchange_fail(x, status, code, text);
+}
+
+/* Until it has its answer, or its time is over. */
+static void await(const struct qd_http *h, struct qd_exchange *x, uint64_t wait_us)
+{
+	uint64_t now = 0;
+	(void)sd_event_now(h->event, CLOCK_MONOTONIC, &now); /* fails only without a clock */
+	x->deadline_us = now + qd_exchange_limit_us(x->kind);
+	x->wait_us = wait_us > 0 ? now + wait_us : 0;
+	qd_exchange_wait(x);
 }
 
 /* A question to quorumd, now or when it is its turn; the answer ends the exchange. */
-static enum MHD_Result ask(struct qd_http *h, struct qd_exchange *x)
+static void ask(struct qd_http *h, struct qd_exchange *x)
 {
 	struct qd_request request;
 	struct qd_request_problem problem;
-	uint64_t now = 0;
-	if (!qd_request_read(x, h->seen.any ? &h->seen.snapshot : NULL, &request, &problem))
-		return refuse(h, x, problem.status, problem.code, problem.text);
-	const int clock = sd_event_now(h->event, CLOCK_MONOTONIC, &now);
+	if (!qd_request_read(x, h->seen.any ? &h->seen.snapshot : NULL, &request, &problem)) {
+		refuse(h, x, problem.status, problem.code, problem.text);
+		return;
+	}
 	if (!qd_reads_has(x->kind))
 		x->id = qd_daemon_ask(h->daemon, &request.control, request.fd);
 	if (request.fd >= 0)
 		(void)close(request.fd); /* quorumd has its own */
-	if (clock < 0)
-		return MHD_NO;
-	x->deadline_us = now + limit_of(x->kind);
-	x->wait_us = request.wait_us > 0 ? now + request.wait_us : 0;
 	x->again = request.control;
 	if (x->id == 0 && !qd_reads_has(x->kind))
-		return qd_exchange_refuse(x, MHD_HTTP_SERVICE_UNAVAILABLE, "unreachable",
-					  "quorumd cannot be reached: is it running?");
-	qd_exchange_wait(x);
-	return MHD_YES;
+		qd_exchange_fail(x, MHD_HTTP_SERVICE_UNAVAILABLE, "unreachable",
+				 "quorumd cannot be reached: is it running?");
+	else
+		await(h, x, request.wait_us);
 }
 
-static enum MHD_Result command(struct qd_http *h, struct qd_exchange *x, const char *url)
+void qd_http_ask(struct qd_http *h, struct qd_exchange *x)
 {
-	uint64_t now = 0;
-	if (sd_event_now(h->event, CLOCK_MONOTONIC, &now) < 0)
-		return MHD_NO;
-	if (!qd_console_errand(h->console, x, url))
-		return qd_exchange_respond(x);
-	x->deadline_us = now + limit_of(x->kind);
-	qd_exchange_wait(x);
-	return MHD_YES;
+	x->next = h->first;
+	h->first = x;
+	ask(h, x);
+	pump(h);
+}
+
+struct qd_jobs *qd_http_jobs(struct qd_http *h)
+{
+	qd_assert(h->whom == QD_HTTP_FOR_ROOT);
+	return &h->jobs;
+}
+
+static void on_order_ended(void *context, uint64_t id, const struct qd_job *job)
+{
+	struct qd_http *h = context;
+	for (struct qd_exchange *x = h->first; x != NULL; x = x->next)
+		if (x->kind == QD_EXCHANGE_ORDER && x->waits && x->id == id)
+			qd_exchange_finish(x, qd_result_codes(job->result)->http,
+					   qd_json_dump(json_incref(job->answer)));
+	pump(h);
+}
+
+static void order(struct qd_http *h, struct qd_exchange *x)
+{
+	x->id = UINT64_C(1) << 63 | ++h->order_count; /* no answer of quorumd is taken for its own */
+	struct qd_jobs_order o = {.verb = x->verb,
+				  .name = x->group,
+				  .body = qd_exchange_arguments(x),
+				  .ended = on_order_ended,
+				  .context = h,
+				  .id = x->id};
+	qd_request_author(x, &o.author);
+	if (qd_jobs_start(qd_http_jobs(h), &o))
+		await(h, x, 0);
+	else
+		qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "memory", "no memory for the order");
 }
 
 static int on_result(sd_event_source *source, int fd, uint32_t events, void *context)
@@ -332,46 +346,25 @@ static enum MHD_Result begin_stream(struct qd_http *h, struct qd_exchange *x)
 
 static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const char *url)
 {
-	if (is_roots(x->kind) && h->whom != QD_HTTP_FOR_ROOT)
-		return refuse(
-			h, x, MHD_HTTP_FORBIDDEN, "forbidden",
-			"only root may change the configuration, steer groups or force the quorum: ask as "
-			"root (sudo); quorumctl(8) says who may do what");
-	switch (x->kind) {
-	case QD_EXCHANGE_STATUS:
-	case QD_EXCHANGE_HEALTH:
-	case QD_EXCHANGE_LOG:
-	case QD_EXCHANGE_HANDOVER:
-	case QD_EXCHANGE_WHY:
-	case QD_EXCHANGE_CONFIG:
-	case QD_EXCHANGE_HISTORY:
-	case QD_EXCHANGE_GROUP:
-	case QD_EXCHANGE_GROUPS:
-	case QD_EXCHANGE_GROUPS_ONE:
-	case QD_EXCHANGE_ARRIVALS:
-	case QD_EXCHANGE_GROUPS_MOVE:
-	case QD_EXCHANGE_GROUPS_RESET:
-	case QD_EXCHANGE_GROUPS_FAIL:
-	case QD_EXCHANGE_GROUPS_OUTPUT:
-	case QD_EXCHANGE_CHANGE:
-	case QD_EXCHANGE_FORCE:
-	case QD_EXCHANGE_READY:
-	case QD_EXCHANGE_METRICS:
-		return ask(h, x);
-	case QD_EXCHANGE_EVENTS:
-		return begin_stream(h, x);
-	case QD_EXCHANGE_ERRAND:
-		return command(h, x, url);
-	case QD_EXCHANGE_NONE:
-		return qd_exchange_refuse(
+	if (qd_exchange_is_roots(x->kind) && h->whom != QD_HTTP_FOR_ROOT)
+		refuse(h, x, MHD_HTTP_FORBIDDEN, "forbidden",
+		       "only root may change the configuration, steer groups or force the quorum: ask as "
+		       "root (sudo); quorumctl(8) says who may do what");
+	else if (x->kind == QD_EXCHANGE_NONE)
+		qd_exchange_fail(
 			x, MHD_HTTP_NOT_FOUND, "not-found",
 			"expected /v1/status, /v1/why, /v1/events, /v1/log, /v1/config, "
 			"/v1/config/history, /v1/group, /v1/groups, /v1/history, /v1/handover, "
-			"/v1/quorum/force, /health, /ready/GROUP or /metrics");
-	case QD_EXCHANGE_COUNT:
-		break;
-	}
-	QD_UNREACHABLE("kind of exchange");
+			"/v1/quorum/force, /health, /ready/GROUP, /metrics, or an order of quorumd(8)");
+	else if (x->kind == QD_EXCHANGE_EVENTS)
+		return begin_stream(h, x);
+	else if (x->kind == QD_EXCHANGE_ORDER)
+		order(h, x);
+	else if (x->kind != QD_EXCHANGE_ERRAND)
+		ask(h, x);
+	else if (qd_console_errand(h->console, x, url))
+		await(h, x, 0);
+	return x->done ? qd_exchange_respond(x) : MHD_YES;
 }
 
 /* microhttpd calls this with the headers, with each piece of the body, at its end, and after every resume. */
@@ -387,7 +380,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
 		x = qd_exchange_new(connection, url, method);
 		if (x == NULL)
 			return MHD_NO;
-		x->takes_text = x->kind == QD_EXCHANGE_CHANGE && !is_tcp(h);
+		x->takes_text = (x->kind == QD_EXCHANGE_CHANGE || x->kind == QD_EXCHANGE_ORDER) && !is_tcp(h);
 		if (h->console != NULL)
 			qd_console_narrow(h->console, x, url, method);
 		x->next = h->first;
@@ -539,6 +532,7 @@ static int open_for(sd_event *event, const char *control, enum qd_http_for whom,
 	h->event = event;
 	h->whom = whom;
 	h->console = console;
+	h->jobs = (struct qd_jobs){.event = event, .http = h};
 	int status = open_mhd(h);
 	if (status == 0 && (sd_event_add_time(event, &h->timer, CLOCK_MONOTONIC, 0, 1000, on_timer, h) < 0 ||
 			    sd_event_add_time(event, &h->tick, CLOCK_MONOTONIC, 0, 1000, on_tick, h) < 0))
@@ -571,7 +565,9 @@ void qd_http_close(struct qd_http *h)
 {
 	if (h == NULL)
 		return;
+	reap(h, true);
 	qd_daemon_close(h->daemon);
+	qd_jobs_abandon(&h->jobs);
 	for (struct qd_exchange *x = h->first; x != NULL; x = x->next)
 		qd_exchange_abandon(x); /* microhttpd must not be stopped with suspended connections */
 	h->io = sd_event_source_disable_unref(h->io);

@@ -10,7 +10,10 @@
 #include <sys/socket.h>
 
 struct qd_http; /* opaque */
+struct qd_author;
 struct qd_console;
+struct qd_exchange;
+struct qd_jobs;
 
 /* Whose connections it gets. */
 enum qd_http_for {
@@ -30,5 +33,15 @@ void qd_http_close(struct qd_http *h);
 /* Serve a connection, which is taken over. */
 void qd_http_take(struct qd_http *h, int fd);
 void qd_http_take_from(struct qd_http *h, int fd, const struct sockaddr *from, socklen_t len);
+
+/* Its orders; only of QD_HTTP_FOR_ROOT. */
+struct qd_jobs *qd_http_jobs(struct qd_http *h);
+
+/* A request without a connection, which is taken over: x->inner.ended() has its answer. */
+void qd_http_ask(struct qd_http *h, struct qd_exchange *x);
+
+/* For the audit log: an order has ended without quorumd. `refusal` NULL: it is done. */
+void qd_http_record(struct qd_http *h, const struct qd_author *author, const char *words,
+		    const char *refusal);
 
 #endif

@@ -290,11 +290,11 @@ static bool takes_commands(const struct options *o)
 }
 
 /* NULL: the console only shows, if there is one. */
-static struct qd_errand_gate *open_gate(const struct program *p)
+static struct qd_errand_gate *open_gate(const struct program *p, struct qd_http *http)
 {
 	const struct options *o = &p->options;
 	const struct qd_errand_gate_config config = {
-		.socket = o->socket, .actions = o->console_actions, .names = o->console_names};
+		.socket = o->socket, .http = http, .actions = o->console_actions, .names = o->console_names};
 	if (!takes_commands(o))
 		return NULL;
 	struct qd_errand_gate *gate = qd_errand_gate_open(p->event, &config);
@@ -367,7 +367,7 @@ static int run(struct program *p, char *const *child)
 		need(sd_event_add_time_relative(p->event, NULL, CLOCK_MONOTONIC, REPLACED_LOOK_US, 100000,
 						on_look, p),
 		     "timer");
-		gate = open_gate(p);
+		gate = open_gate(p, http);
 		if (qd_door_open(p->event, fd, gate != NULL ? qd_errand_gate_fd(gate) : -1, child, http,
 				 &door) != 0)
 			fatal("connections", errno);

@@ -39,7 +39,8 @@ static bool read_number(const char *text, uint64_t *out)
 
 static const char *argument(const struct qd_exchange *x, const char *name)
 {
-	return MHD_lookup_connection_value(x->connection, MHD_GET_ARGUMENT_KIND, name);
+	return x->connection != NULL ? MHD_lookup_connection_value(x->connection, MHD_GET_ARGUMENT_KIND, name)
+				     : NULL;
 }
 
 /* ------------------------------------------------ arguments */
@@ -161,7 +162,7 @@ static bool read_resource(const struct qd_exchange *x, struct qd_request *out,
 			  "expected {\"resource\": NAME} with a resource of the group");
 }
 
-/* {"from": {"epoch": E, "version": V}, "text": YAML} */
+/* {"from": {"epoch": E, "version": V}, "text": YAML}, and "is_off": ID where a person says that of a node in maintenance */
 static bool read_change(const struct qd_exchange *x, struct qd_request *out,
 			struct qd_request_problem *problem)
 {
@@ -170,12 +171,16 @@ static bool read_change(const struct qd_exchange *x, struct qd_request *out,
 	const json_t *epoch = json_object_get(from, "epoch");
 	const json_t *version = json_object_get(from, "version");
 	const json_t *text = json_object_get(body, "text");
-	const bool good = json_is_integer(epoch) && json_is_integer(version) &&
+	const json_t *off = json_object_get(body, "is_off");
+	const json_int_t off_id = json_integer_value(off);
+	const bool good = (off == NULL || (off_id >= QD_NODE_ID_MIN && off_id <= QD_NODE_ID_MAX)) &&
+			  json_is_integer(epoch) && json_is_integer(version) &&
 			  json_integer_value(epoch) >= 0 && json_integer_value(version) >= 0 &&
 			  json_string_length(text) > 0;
 	if (good) {
 		out->control.from = (struct qd_tag){.epoch = (uint64_t)json_integer_value(epoch),
 						    .version = (uint64_t)json_integer_value(version)};
+		out->control.to = (uint32_t)off_id;
 		out->fd = qd_control_text_make(json_string_value(text), json_string_length(text));
 	}
 	json_decref(body);
@@ -260,6 +265,7 @@ static bool read_request(const struct qd_exchange *x, const struct qd_control_sn
 		return read_force(x, out, problem);
 	case QD_EXCHANGE_NONE:
 	case QD_EXCHANGE_EVENTS:
+	case QD_EXCHANGE_ORDER:
 	case QD_EXCHANGE_ERRAND:
 	case QD_EXCHANGE_COUNT:
 		break;
@@ -286,25 +292,32 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 	char order[QD_AUDIT_ORDER_MAX];
 	if (!read_request(x, snapshot, out, problem))
 		return false;
-	if (qd_order_text(&out->control, snapshot, order))
+	if (!qd_order_text(&out->control, snapshot, order))
+		return true;
+	if (x->connection != NULL) {
 		qd_request_author(x, &out->control.author);
+	} else {
+		out->control.author = *x->inner.author;
+		(void)snprintf(out->control.order, sizeof(out->control.order), "%s", x->inner.words);
+	}
 	return true;
 }
 
-bool qd_request_refusal(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
-			const char *why, struct qd_control_request *out)
+bool qd_request_words(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+		      char to[QD_AUDIT_ORDER_MAX])
 {
 	struct qd_request asked;
 	struct qd_request_problem problem;
-	*out = (struct qd_control_request){.ask = QD_ASK_RECORD, .outcome.reply = QD_REPLY_FAILED};
 	if (snapshot == NULL)
 		return false;
+	if (x->kind == QD_EXCHANGE_ORDER) {
+		json_t *body = qd_exchange_arguments(x);
+		qd_verb_text(x->verb, x->group, body, to, QD_AUDIT_ORDER_MAX);
+		json_decref(body);
+		return true;
+	}
 	(void)read_request(x, snapshot, &asked, &problem); /* as far as it can be read */
 	if (asked.fd >= 0)
 		(void)close(asked.fd); /* nobody wants it */
-	if (!qd_order_text(&asked.control, snapshot, out->order))
-		return false;
-	qd_request_author(x, &out->author);
-	(void)snprintf(out->outcome.why, sizeof(out->outcome.why), "%s", why);
-	return true;
+	return qd_order_text(&asked.control, snapshot, to);
 }

@@ -25,8 +25,8 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 /* Who is at the other end of its connection. */
 void qd_request_author(const struct qd_exchange *x, struct qd_author *out);
 
-/* It is refused here, and quorumd is to record that. False: it is no order, and *out is of no use. */
-bool qd_request_refusal(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
-			const char *why, struct qd_control_request *out);
+/* Its words for the audit log, also where it cannot be read whole. False: it is no order. */
+bool qd_request_words(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+		      char to[QD_AUDIT_ORDER_MAX]);
 
 #endif

@@ -74,26 +74,6 @@ void qd_conf_groups_sign(struct qd_table *table, const struct qd_conf *conf)
 	(void)snprintf(table->state_dir, sizeof table->state_dir, "%s", conf->state_dir);
 }
 
-const struct qd_table_group *qd_conf_groups_forget(struct qd_table *groups, uint32_t node_id)
-{
-	struct qd_table_group *all = (struct qd_table_group *)(void *)(groups + 1);
-	for (uint32_t i = 0; i < groups->group_count; i++) {
-		struct qd_table_group *g = &all[i];
-		uint32_t count = 0;
-		if (g->owners == qd_set_of(node_id))
-			return g;
-		if (g->owners != qd_set_all())
-			g->owners &= ~qd_set_of(node_id);
-		for (uint32_t k = 0; k < QD_OWNERS_MAX; k++)
-			if (g->preferred[k] != node_id)
-				g->preferred[count++] = g->preferred[k];
-		while (count < QD_OWNERS_MAX)
-			g->preferred[count++] = 0;
-		g->failback = g->preferred[0] != 0 ? g->failback : 0; /* there is nowhere to go back to */
-	}
-	return NULL;
-}
-
 void qd_conf_groups_path(const struct qd_table *groups, uint32_t i, char to[QD_GROUP_PATH_MAX])
 {
 	const struct qd_table_group *g = qd_table_groups(groups);

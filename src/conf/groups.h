@@ -33,7 +33,4 @@ bool qd_conf_groups_file(const struct qd_table *groups, uint32_t i, char file[QD
 /* What a table needs of this node before a runner gets it. */
 void qd_conf_groups_sign(struct qd_table *table, const struct qd_conf *conf);
 
-/* A node goes: it is no owner any more, where owners are named. NULL; or the first group that would have none. */
-const struct qd_table_group *qd_conf_groups_forget(struct qd_table *groups, uint32_t node_id);
-
 #endif

@@ -94,7 +94,7 @@ edited() {
   [ "$(runs db)" = db.gamma ]
 
   ctl 3 group stop db
-  run -0 edited '/^  db:/s/$/\n    mode: farm/; /preferred_owners/d'
+  run -0 edited '/^  db:/s/preferred_owners: [^]]*]/mode: farm/'
   run -0 ctl 3 group start db
   [ "$(runs db)" = "db.alpha db.beta db.gamma" ]
 }

@@ -43,7 +43,7 @@ says() {
     run -1 apply "$change"
     [[ $output == *'web is in maintenance on beta: "quorumctl maintenance off beta" first'* ]]
   done
-  { sed '/^  web:/,/script:/s/script: .*/script: other/' "$T/during" && printf '%s\n' 'scripts: {other: "#!/bin/sh\n"}'; } >"$T/other"
+  { sed '/^  web:/s/script: [^,]*/script: other/' "$T/during" && printf '%s\n' 'scripts: {other: "#!/bin/sh\n"}'; } >"$T/other"
   run -0 posted 2 "$T/other"
   [[ $output == *'web is in maintenance on beta'*' 409' ]]
   run -1 ctl 1 group stop web

@@ -128,9 +128,8 @@ YAML
   [[ $output == *'groups.web.resources.address.parameters.ip: none -> 10.0.0.7'* ]]
   # as it was written, comments included
   ctl 2 config show | cmp - "$T/body"
-  # written anew
   run -0 ctl 2 node pause gamma
-  run ! grep -q 'the shop' <(ctl 3 config show)
+  ctl 3 config show | grep 'the shop'
   run -1 ctl 3 config diff "$T/body" --json
   [ "$(gojq -c 'map(.key)' <<<"$output")" = '["nodes.gamma"]' ]
   ctl 3 config show --for beta --config "$T/n3/conf.yaml" >"$T/beta.yaml"

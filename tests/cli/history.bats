@@ -117,9 +117,9 @@ YAML
 
   change 's/ owners: .alpha, beta, gamma./ owners: [alpha, gamma]/; s/.beta, gamma, alpha./[alpha, gamma]/'
   came alpha 'the configuration took beta from its owners'
-  change 's/^\( *\)priority: high/&\n\1apart: web/'
+  change 's/priority: high/&, apart: web/'
   came gamma 'made room for db'
-  change '/apart:/d'
+  change 's/, apart: web//'
   node_stop 3
   came alpha 'gamma shut down'
 }

@@ -56,6 +56,9 @@ post() {
   tgt_wait 10 others_see
   [ "$(post $other /v1/config "$(cat "$BATS_TEST_TMPDIR/change")")" = 403 ]
   [ "$(post $other /v1/quorum/force '{"confirm": "the others are off"}')" = 403 ]
+  routes=$(grep -o '"/v1/[^"]*"' src/order/verbs.c | tr -d '"' | sed 's/\*/alpha/')
+  [ "$(wc -l <<<"$routes")" -ge 15 ]
+  for route in $routes; do [ "$(post $other "$route" '{"dry_run": true}')" = 403 ]; done
   cp "$CTL" "$RUN/quorumctl"
   run as $other "$RUN/quorumctl" quorum set --weight alpha=2 --yes
   echo "$output"

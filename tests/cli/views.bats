@@ -207,9 +207,6 @@ health_is() {
   ctl "$at" quorum set --dynamic off --yes
   { ctl "$at" config show | sed "s|^nodes:|&\n  x3: {id: 3, addresses: [127.0.0.13, 127.0.1.13]}\n  x4: {id: 4, addresses: [127.0.0.14, 127.0.1.14]}\n  x5: {id: 5, addresses: [127.0.0.15, 127.0.1.15]}|"; } \
     >"$BATS_TEST_TMPDIR/many" || true
-  if ! grep -q x5 "$BATS_TEST_TMPDIR/many"; then # written anew: nodes stand in one line
-    ctl "$at" config show | sed 's|^\(nodes: *{\)|\1x3: {id: 3, addresses: ["127.0.0.13", "127.0.1.13"]}, x4: {id: 4, addresses: ["127.0.0.14", "127.0.1.14"]}, x5: {id: 5, addresses: ["127.0.0.15", "127.0.1.15"]}, |' >"$BATS_TEST_TMPDIR/many"
-  fi
   grep -q x5 "$BATS_TEST_TMPDIR/many"
   run ctl "$at" config apply "$BATS_TEST_TMPDIR/many" --yes
   echo "$output"

@@ -67,11 +67,10 @@ static void command(const uint8_t *data, size_t size)
 	if (!qd_errand_decode(data, size, &c))
 		return;
 	qd_assert(qd_errand_encode(&c, again) == size && memcmp(again, data, size) == 0);
-	const size_t count = qd_errand_words(&c, words);
+	const size_t count = qd_errand_configures(c.verb) ? qd_errand_words(&c, words) : 0;
 	for (size_t i = 0; i < count; i++) {
 		qd_assert(words[i] != c.password);
-		QD_ERGO(words[i] == c.name || words[i] == c.to || words[i] == c.from,
-			words[i][0] != '-' && strchr(words[i], '/') == NULL);
+		QD_ERGO(words[i] == c.from, words[i][0] != '-' && strchr(words[i], '/') == NULL);
 	}
 }
 

@@ -292,19 +292,6 @@ static void are_compared_key_by_key(void)
 	       "groups.w.resources.c.script:  -> \"/c\"\n");
 }
 
-static void forget_a_node(void)
-{
-	take_text(&a, "groups: {a: {script: /a}, b: {script: /b, owners: [1, 2], preferred_owners: [2, 1]}, "
-		      "c: {script: /c, owners: [5]}}\n");
-	const struct qd_table_group *g = qd_table_groups(a.groups);
-	UNIT_OK(qd_conf_groups_forget(a.groups, 2) == NULL);
-	UNIT_EQUAL(g[0].owners, UINT64_MAX);
-	UNIT_EQUAL(g[1].owners, 1);
-	UNIT_EQUAL(g[1].preferred[0], 1);
-	UNIT_EQUAL(g[1].preferred[1], 0);
-	UNIT_OK(qd_conf_groups_forget(a.groups, 5) == &g[2]); /* nobody would be left */
-}
-
 static void run_scripts_that_only_root_writes(void)
 {
 	char path[QD_GROUP_PATH_MAX];
@@ -410,7 +397,6 @@ static const struct unit_test TESTS[] = {
 	{"groups are in the file of another node", are_in_the_file_of_another_node},
 	{"the start has the groups of what it begins with", are_those_of_the_start},
 	{"groups are compared key by key", are_compared_key_by_key},
-	{"a node that goes is forgotten", forget_a_node},
 	{"a script that others may write is refused", run_scripts_that_only_root_writes},
 	{"groups of any shape go round", go_round},
 };

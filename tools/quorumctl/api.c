@@ -139,9 +139,9 @@ static int ask(const char *socket, const char *path, const char *body, json_t **
 	return status;
 }
 
-int qd_api_ask_file(const char *socket, const char *path, json_t **out, long *http)
+int qd_api_ask_verbatim(const char *socket, const char *path, const char *body, json_t **out, long *http)
 {
-	return ask(socket, path, NULL, out, http);
+	return ask(socket, path, body, out, http);
 }
 
 int qd_api_ask(const char *socket, const char *path, const char *body, json_t **out, long *http)

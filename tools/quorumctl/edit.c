@@ -3,13 +3,14 @@
 
 #include "api.h"
 #include "conf/agent_check.h"
-#include "conf/group_write.h"
 #include "conf/groups.h"
 #include "conf/rights.h"
 #include "conf/scripts.h"
 #include "ctl.h"
 #include "document.h"
 #include "drv/say.h"
+#include "effects.h"
+#include "order/job.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -65,7 +66,7 @@ int qd_edit_open(struct qd_edit *e, const char *digest)
 	long http = 0;
 	(void)snprintf(path, sizeof(path), "/v1/config%s%s", digest != NULL ? "?digest=" : "",
 		       digest != NULL ? digest : "");
-	if (qd_api_ask_file(e->socket, path, &e->document, &http) != 0)
+	if (qd_api_ask_verbatim(e->socket, path, NULL, &e->document, &http) != 0)
 		return QD_CTL_UNREACHABLE;
 	return http == 200 ? take_document(e) : complain_reply(e->command, e->document, http);
 }
@@ -250,7 +251,7 @@ static void print_nothing(void *context, const char *key, const char *old, const
 	(void)context, (void)key, (void)old, (void)fresh;
 }
 
-static void print_difference(void *context, const char *key, const char *old, const char *fresh)
+void qd_edit_print_difference(void *context, const char *key, const char *old, const char *fresh)
 {
 	json_t *list = context;
 	if (list != NULL)
@@ -281,7 +282,7 @@ static void print_restarts(const struct qd_table *old, const struct qd_table *fr
 		(void)putchar('\n');
 }
 
-uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes)
+static uint32_t print_all(struct qd_edit *e, const char *text, size_t len_bytes, bool with_effects)
 {
 	const struct qd_conf_text body = {
 		.name = "the new configuration", .text = text, .len_bytes = len_bytes};
@@ -291,13 +292,21 @@ uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes)
 	const struct qd_conf_full old = {&e->conf, e->groups};
 	const struct qd_conf_full fresh = {&e->fresh, groups};
 	const uint32_t count =
-		qd_conf_body_compare(&old, &fresh, e->quiet ? print_nothing : print_difference, list);
-	if (groups != NULL && !e->json && !e->quiet)
+		qd_conf_body_compare(&old, &fresh, e->quiet ? print_nothing : qd_edit_print_difference, list);
+	const bool in_words = groups != NULL && count > 0 && !e->json && !e->quiet;
+	if (in_words && with_effects)
+		qd_effects_print(e, groups);
+	else if (in_words)
 		print_restarts(e->groups, groups);
 	free(groups);
 	if (e->json)
 		(void)qd_document_print(list, true); /* a list that is missing has been said */
 	return count;
+}
+
+uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes)
+{
+	return print_all(e, text, len_bytes, false);
 }
 
 /* ------------------------------------------------ sending */
@@ -374,7 +383,7 @@ static void say_restart(const struct qd_edit *e)
 				      changes.list[i].key);
 }
 
-static int report(const struct qd_edit *e, const json_t *answer, long http)
+int qd_edit_report(const struct qd_edit *e, const json_t *answer, long http)
 {
 	static const struct {
 		const char *reply;
@@ -388,7 +397,7 @@ static int report(const struct qd_edit *e, const json_t *answer, long http)
 	const char *reply = json_string_value(json_object_get(answer, "reply"));
 	if (json_is_true(json_object_get(answer, "done"))) {
 		if (!e->json && !e->quiet)
-			(void)puts("done: it is durable on every member");
+			(void)puts(QD_CHANGE_DONE);
 		(void)fflush(stdout);
 		say_restart(e);
 		return 0;
@@ -455,7 +464,8 @@ static bool only_tag_moved(struct qd_edit *e, const json_t *answer)
 	    (strcmp(reply, "stale") != 0 && strcmp(reply, "busy") != 0 && strcmp(reply, "no-view") != 0))
 		return false;
 	(void)poll(NULL, 0, STALE_AGAIN_MS); /* a pause; a signal may end it early */
-	const bool same = qd_api_ask_file(e->socket, "/v1/config", &now, &http) == 0 && http == 200 &&
+	const bool same = qd_api_ask_verbatim(e->socket, "/v1/config", NULL, &now, &http) == 0 &&
+			  http == 200 &&
 			  json_equal(json_object_get(now, "text"), json_object_get(e->document, "text")) != 0;
 	if (same)
 		e->tag = tag_of(now);
@@ -463,61 +473,57 @@ static bool only_tag_moved(struct qd_edit *e, const json_t *answer)
 	return same;
 }
 
-int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes)
+int qd_edit_propose(struct qd_edit *e, const char *text, size_t len_bytes, bool *goes_on)
 {
-	if (!e->maintains && !qd_edit_is_safe(e, text, len_bytes))
+	*goes_on = false;
+	if (!qd_edit_is_safe(e, text, len_bytes))
 		return QD_CTL_DEGRADED;
-	if (qd_edit_print(e, text, len_bytes) == 0 && len_bytes == e->text.len_bytes &&
+	if (print_all(e, text, len_bytes, true) == 0 && len_bytes == e->text.len_bytes &&
 	    memcmp(text, e->text.text, len_bytes) == 0) {
 		if (!e->json && !e->quiet)
 			(void)puts("nothing differs: nothing is changed");
 		return 0;
 	}
-	if (!confirmed(e))
-		return QD_CTL_USAGE;
+	*goes_on = confirmed(e);
+	return *goes_on ? 0 : QD_CTL_USAGE;
+}
+
+/* A file that was saved during a maintenance would begin it again, and nobody would wait until the node has taken it. */
+static bool has_stray_maintenance(struct qd_edit *e, const char *text, size_t len_bytes)
+{
+	const struct qd_conf_text body = {"the new configuration", text, len_bytes};
+	struct qd_table *fresh = NULL;
+	bool found = false;
+	(void)qd_conf_groups(&body, &e->fresh, &fresh,
+			     &e->messages); /* a mistake is said with the differences */
+	for (uint32_t i = 0; fresh != NULL && !found && i < fresh->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(fresh)[i];
+		const struct qd_table_group *old = qd_table_find(e->groups, g->id);
+		found = g->kept != 0 && (old == NULL || old->kept == 0);
+		if (found)
+			qd_ctl_complain("%s: groups.%s.maintenance: remove this key; \"quorumctl maintenance "
+					"on\" sets it",
+					e->command, qd_table_key(fresh, g));
+	}
+	free(fresh);
+	return found;
+}
+
+int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes)
+{
 	json_t *answer = NULL;
 	long http = 0;
-	int status = send_text(e, text, len_bytes, &answer, &http);
+	bool goes_on = false;
+	if (has_stray_maintenance(e, text, len_bytes))
+		return QD_CTL_DEGRADED;
+	int status = qd_edit_propose(e, text, len_bytes, &goes_on);
+	if (!goes_on)
+		return status;
+	status = send_text(e, text, len_bytes, &answer, &http);
 	for (int tries = 0; status == 0 && tries < STALE_TRIES && only_tag_moved(e, answer); tries++)
 		status = send_text(e, text, len_bytes, &answer, &http);
 	if (status == 0)
-		status = report(e, answer, http);
+		status = qd_edit_report(e, answer, http);
 	json_decref(answer);
-	return status;
-}
-
-void qd_edit_write_rest(const struct qd_edit *e, struct qd_yaml *y)
-{
-	static struct qd_conf rest;
-	const struct qd_conf_full full = {&rest, e->groups};
-	rest = e->conf;
-	rest.given &=
-		~(UINT64_C(1) << qd_conf_tree_index("groups") | UINT64_C(1) << qd_conf_tree_index("scripts"));
-	*y = (struct qd_yaml){.to = malloc(QD_BODY_BYTES_MAX), .cap_bytes = QD_BODY_BYTES_MAX};
-	y->at = y->to != NULL ? qd_conf_body_write(&full, y->to, y->cap_bytes) : 0;
-	y->full = y->at == 0;
-	if (e->conf.has_groups)
-		qd_groups_write(y, &full);
-}
-
-int qd_edit_apply_written(struct qd_edit *e, const char *text, size_t len_bytes)
-{
-	if (len_bytes == 0) {
-		qd_ctl_complain("%s: the configuration does not fit on a quorum disk", e->command);
-		return qd_ctl_exit_status(QD_ERR_CONFIG);
-	}
-	const struct qd_conf_text body = {
-		.name = "the new configuration", .text = text, .len_bytes = len_bytes};
-	const int status = complain_all(qd_conf_parse_body(&body, &e->fresh, &e->messages), &e->messages);
-	return status != 0 ? status : qd_edit_apply(e, text, len_bytes);
-}
-
-int qd_edit_apply_fresh(struct qd_edit *e)
-{
-	char *text = malloc(QD_BODY_BYTES_MAX);
-	const struct qd_conf_full fresh = {&e->fresh, e->changed != NULL ? e->changed : e->groups};
-	const size_t len = text != NULL ? qd_conf_body_write(&fresh, text, QD_BODY_BYTES_MAX) : 0;
-	const int status = qd_edit_apply_written(e, text, len);
-	free(text);
 	return status;
 }

@@ -5,24 +5,22 @@
 #define QD_QUORUMCTL_EDIT_H
 
 #include "conf/body.h"
-#include "conf/yaml_write.h"
 
 #include <jansson.h>
 
 struct qd_edit {
 	const char *command; /* for messages */
 	const char *socket;
-	bool yes;	/* do not ask */
-	bool json;	/* the differences, and what came of it */
-	bool quiet;	/* only what went wrong is said */
-	bool maintains; /* it may begin and end maintenance */
+	bool yes;   /* do not ask */
+	bool json;  /* the differences, and what came of it */
+	bool quiet; /* only what went wrong is said */
 	struct qd_tag tag;
 	json_t *document; /* of /v1/config: owns the text */
 	struct qd_conf_text text;
 	struct qd_conf conf;	  /* of it */
 	struct qd_table *groups;  /* of it */
 	struct qd_conf fresh;	  /* the new one */
-	struct qd_table *changed; /* its groups, where they were changed by hand; qd_edit_close() frees it */
+	struct qd_table *changed; /* its groups, where the caller has read them; qd_edit_close() frees it */
 	struct qd_conf_messages messages;
 };
 
@@ -46,17 +44,17 @@ uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes);
 /* edit_guard.c: false after a message where that text would run a service twice. */
 bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes);
 
-/* Show, ask, send. The text is a body, and e->fresh is what it says. The exit status. */
+/* A qd_conf_difference_fn: appends to the JSON list `context`, or prints a line where that is NULL. */
+void qd_edit_print_difference(void *context, const char *key, const char *old, const char *fresh);
+
+/* Show what differs and what would come of it, and ask. The text is a body, and e->fresh is what it says. The exit status, unless it *goes_on. */
+int qd_edit_propose(struct qd_edit *e, const char *text, size_t len_bytes, bool *goes_on);
+
+/* Say what came of that change. The exit status. */
+int qd_edit_report(const struct qd_edit *e, const json_t *answer, long http);
+
+/* Show, ask, send, report. */
 int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes);
-
-/* Begin a new text: the configuration in force without its scripts, and with its groups last. The caller frees y->to. */
-void qd_edit_write_rest(const struct qd_edit *e, struct qd_yaml *y);
-
-/* qd_edit_apply() of a text that was just made, which is checked first. A length of 0: it did not fit. */
-int qd_edit_apply_written(struct qd_edit *e, const char *text, size_t len_bytes);
-
-/* The same of e->fresh, which was changed by hand: written anew and checked first. */
-int qd_edit_apply_fresh(struct qd_edit *e);
 
 /* qd_api_ask() of an order for the leader; again for a second while there is none, as between two views. */
 int qd_edit_ask_leader(const struct qd_edit *e, const char *path, const char *body, json_t **answer,

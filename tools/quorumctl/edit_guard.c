@@ -97,11 +97,11 @@ static bool is_stopped(const struct qd_edit *e, const char *group, const char *r
 	json_t *all = NULL;
 	if (qd_groups_get(&ask, &all) != 0)
 		return false;
-	const json_t *g = qd_groups_look(json_object_get(all, "groups"), group);
+	const json_t *g = qd_shown_find(json_object_get(all, "groups"), group);
 	const bool told = strcmp(qd_status_text(g, "told_by"), qd_status_text(g, "node")) == 0;
 	const bool stopped =
 		!json_is_true(json_object_get(g, "pending")) &&
-		(is_off(g) || (told && is_off(qd_groups_look(json_object_get(g, "resources"), resource))));
+		(is_off(g) || (told && is_off(qd_shown_find(json_object_get(g, "resources"), resource))));
 	json_decref(all);
 	return stopped;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api.h"
 #include "ctl.h"
-#include "edit.h"
 #include "groups.h"
+#include "order.h"
 #include "status.h"
 
 #include <stdio.h>
@@ -48,7 +48,7 @@ static int look_all(const struct qd_groups_ask *a, const char *name, json_t **na
 {
 	json_t *all = NULL;
 	int status = qd_groups_get(a, &all);
-	*named = qd_groups_named(json_object_get(all, "groups"), name);
+	*named = qd_shown_named(json_object_get(all, "groups"), name);
 	if (status == 0 && json_array_size(*named) == 0) {
 		(void)qd_groups_need(a, json_object_get(all, "groups"), "group", name);
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
@@ -57,28 +57,22 @@ static int look_all(const struct qd_groups_ask *a, const char *name, json_t **na
 	return status;
 }
 
-/* The first of those. */
-static int look(const struct qd_groups_ask *a, const char *name, json_t **group)
-{
-	json_t *named = NULL;
-	const int status = look_all(a, name, &named);
-	*group = json_incref(json_array_get(named, 0));
-	json_decref(named);
-	return status;
-}
-
-int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char *verb, const char *body,
-		    bool *refused)
+int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char *verb, json_t *body)
 {
 	char path[2 * QD_CONF_NAME_MAX];
+	char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL;
 	json_t *answer = NULL;
 	long http = 0;
 	int status = QD_CTL_DEGRADED;
-	*refused = false;
+	json_decref(body);
+	if (text == NULL)
+		return qd_ctl_exit_status(QD_ERR_NOMEM);
 	edit.command = a->command;
 	edit.socket = a->socket;
 	(void)snprintf(path, sizeof(path), "/v1/groups/%s/%s", name, verb);
-	if (qd_edit_ask_leader(&edit, path, body, &answer, &http) != 0)
+	const int rc = qd_edit_ask_leader(&edit, path, text, &answer, &http);
+	free(text);
+	if (rc != 0)
 		return QD_CTL_UNREACHABLE;
 	const char *reply = json_string_value(json_object_get(answer, "reply"));
 	if (reply == NULL) {
@@ -89,135 +83,61 @@ int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char 
 		qd_edit_complain_no_view(&edit);
 		status = QD_CTL_NO_OWNER;
 	} else {
-		*refused = strcmp(reply, "nowhere") == 0 || strcmp(reply, "no-such-node") == 0;
-		if (!*refused)
-			qd_ctl_complain("%s: %s", edit.command, qd_status_text(answer, "text"));
+		qd_ctl_complain("%s: %s", edit.command, qd_status_text(answer, "text"));
 	}
 	json_decref(answer);
 	return status;
 }
 
-/* What comes of it: waited for, unless it is not to be. */
-static int follow(const struct qd_groups_ask *a, const struct qd_groups_goal *goal, json_t **group)
+/* What comes of an order that was taken: waited for, unless it is not to be. `named` is from before it. */
+static int follow(const struct qd_groups_ask *a, enum qd_verb verb, const char *name, json_t *named,
+		  const char *to)
 {
+	const bool farm = qd_groups_is_farm(named, name);
+	json_t *shown = NULL;
+	int status = 0;
 	if (!a->no_wait)
-		return qd_groups_wait(a, goal, group);
-	if (!a->json)
-		(void)printf("%s: asked for; \"quorumctl group show %s\" says what comes of it\n", goal->name,
-			     goal->name);
-	return a->json ? look(a, goal->name, group) : 0;
-}
-
-static int finish(const struct qd_groups_ask *a, int status, json_t *group)
-{
-	if (a->json && group != NULL)
-		qd_api_dump(group);
-	json_decref(group);
-	qd_edit_close(&edit);
+		status = qd_groups_wait(
+			a,
+			&(struct qd_watch){
+				.verb = verb, .name = name, .to = to, .before = json_incref(named)},
+			farm ? NULL : &shown);
+	else if (!a->json)
+		(void)printf("%s: asked for; \"quorumctl group show %s\" says what comes of it\n", name,
+			     name);
+	if (a->json && (a->no_wait || farm) && status != QD_CTL_UNREACHABLE) {
+		const int showing = qd_groups_show_one(a, name, farm, &shown);
+		status = status != 0 ? status : showing;
+	}
+	if (a->json && shown != NULL)
+		qd_api_dump(shown);
+	json_decref(shown);
 	return status;
-}
-
-static bool has_failed(const json_t *group)
-{
-	return strcmp(qd_status_text(group, "state"), "failed") == 0;
 }
 
 /* ------------------------------------------------ start, stop */
 
-static struct qd_table_group *find_changed(struct qd_table *t, const char *name)
-{
-	for (uint32_t i = 0; i < t->group_count; i++) {
-		if (strcmp(qd_table_key(t, &qd_table_groups(t)[i]), name) == 0)
-			return (struct qd_table_group *)(void *)(t + 1) + i;
-	}
-	return NULL;
-}
-
-/* There is none: which one was meant? */
-static int complain_unknown(const struct qd_groups_ask *a, const struct qd_table *t, const char *name)
-{
-	const struct qd_table_group *instance = qd_table_find(t, qd_group_id(name));
-	if (instance != NULL && strcmp(qd_table_text(t, instance->name), name) == 0)
-		return qd_farm_refuse_instance(a, name);
-	json_t *list = json_array();
-	for (uint32_t i = 0; i < t->group_count; i++)
-		(void)json_array_append_new(
-			list, json_pack("{s:s}", "name",
-					qd_table_key(t, &qd_table_groups(t)[i]))); /* one less to be meant */
-	(void)qd_groups_need(a, list, "group", name);
-	json_decref(list);
-	return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-}
-
-int qd_groups_edit(const struct qd_groups_ask *a, struct qd_edit *e, const char *name,
-		   struct qd_table_group **group)
-{
-	int status = need_name(a, name);
-	if (status == 0)
-		status = qd_edit_open(e, NULL);
-	if (status != 0)
-		return status;
-	e->changed = malloc(e->groups->bytes);
-	if (e->changed == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOMEM);
-	memcpy(e->changed, e->groups, e->groups->bytes);
-	*group = find_changed(e->changed, name);
-	return *group != NULL ? 0 : complain_unknown(a, e->groups, name);
-}
-
-/* Of one group, or of each instance, up to the first that it does not work for. As qd_groups_order(). */
-static int reset_all(const struct qd_groups_ask *a, const json_t *named, bool *refused)
-{
-	int status = 0;
-	for (size_t i = 0; status == 0 && i < json_array_size(named); i++)
-		status = qd_groups_order(a, qd_status_text(json_array_get(named, i), "name"), "reset", "{}",
-					 refused);
-	return status;
-}
-
-/* It is a key of the configuration, so that it outlives every restart. */
-static int set_wanted(const struct qd_groups_ask *a, const char *name, const json_t *named, bool online)
-{
-	struct qd_table_group *group = NULL;
-	const int status = qd_groups_edit(a, &edit, name, &group);
-	bool refused = false;
-	if (status != 0 || group == NULL)
-		return status;
-	/* Who asks for a start wants it tried, also where it failed before. */
-	const int forgotten = online ? reset_all(a, named, &refused) : 0;
-	if (forgotten != 0 && !refused)
-		return forgotten;
-	if ((group->wanted != 0) == online)
-		return 0;
-	group->wanted = online ? 1 : 0;
-	edit.fresh = edit.conf;
-	return qd_edit_apply_fresh(&edit);
-}
-
 int qd_groups_want(const struct qd_groups_ask *a, const char *name, bool online)
 {
+	const enum qd_verb verb = online ? QD_VERB_GROUP_START : QD_VERB_GROUP_STOP;
 	json_t *all = NULL;
-	json_t *group = NULL;
 	int status = qd_groups_get(a, &all);
-	if (status != 0)
-		return status;
+	json_t *named = qd_shown_named(json_object_get(all, "groups"), name);
+	json_decref(all);
 	edit.command = a->command;
 	edit.socket = a->socket;
-	edit.yes = true; /* the other one takes it back */
 	edit.quiet = a->json;
-	json_t *named = qd_groups_named(json_object_get(all, "groups"), name);
-	const json_t *before = json_array_get(named, 0);
-	const struct qd_groups_goal goal = {
-		.name = name,
-		.wanted = online ? "online" : "offline",
-		.token = online && has_failed(before) ? qd_status_number(before, "token") : -1};
-	json_decref(all);
-	status = set_wanted(a, name, named, online);
+	/* In maintenance it has to pass qd_edit_is_safe(). */
+	for (size_t i = 0; i < json_array_size(named); i++)
+		edit.yes = edit.yes || qd_text_at(json_array_get(named, i), "maintenance")[0] != '\0';
 	if (status == 0)
-		status = qd_groups_is_farm(named, name) ? qd_farm_wait(a, named, goal.wanted, &group)
-							: follow(a, &goal, &group);
+		status = (edit.yes ? qd_ctl_order_confirmed(&edit, verb, name, json_object())
+				   : qd_ctl_order(&edit, verb, name, json_object()));
+	qd_edit_close(&edit);
+	if (status == 0)
+		status = follow(a, verb, name, named, NULL);
 	json_decref(named);
-	return finish(a, status, group);
+	return status;
 }
 
 static int run_wanted(int argc, char **argv, bool online)
@@ -240,122 +160,6 @@ static int run_stop(int argc, char **argv)
 
 /* ------------------------------------------------ move */
 
-struct move {
-	const char *name;
-	const char *to; /* NULL: any other node */
-	const char *from;
-	const json_t *group;
-	const json_t *nodes;
-};
-
-static bool is_in(const json_t *names, const char *name)
-{
-	for (size_t i = 0; i < json_array_size(names); i++)
-		if (strcmp(json_string_value(json_array_get(names, i)), name) == 0)
-			return true;
-	return false;
-}
-
-/* What keeps a node from taking it; the words follow its name. */
-static const char *hindrance(const struct move *m, const json_t *node)
-{
-	if (!is_in(json_object_get(m->group, "owners"), qd_status_text(node, "name")))
-		return "is none of its owners";
-	if (strcmp(qd_status_text(node, "state"), "up") != 0)
-		return "is not up";
-	if (json_is_true(json_object_get(node, "paused")))
-		return "is paused";
-	if (json_array_size(json_object_get(m->group, "apart")) > 0)
-		return "runs a group that must not run beside it, gave it up, or has not the newest "
-		       "configuration";
-	return "gave it up (\"quorumctl group reset\" lets it try again), or has not the newest "
-	       "configuration";
-}
-
-/* Nobody, or not that one, may have it: why. */
-static void complain_refused(const struct move *m)
-{
-	char text[2048] = "";
-	const char *kept = json_string_value(json_object_get(m->group, "maintenance"));
-	if (kept != NULL) {
-		qd_ctl_complain(
-			"group move: %s is in maintenance on %s: \"quorumctl maintenance off %s\" first",
-			m->name, kept, kept);
-		return;
-	}
-	if (m->from == NULL) {
-		qd_ctl_complain("group move: %s runs nowhere. %s", m->name, qd_status_text(m->group, "text"));
-		return;
-	}
-	for (size_t i = 0; i < json_array_size(m->nodes); i++) {
-		const json_t *node = json_array_get(m->nodes, i);
-		const char *name = qd_status_text(node, "name");
-		const size_t at = strlen(text);
-		if (strcmp(name, m->to != NULL ? m->to : name) == 0 && strcmp(name, m->from) != 0)
-			(void)snprintf(text + at, sizeof(text) - at, "%s%s %s", at > 0 ? "; " : "", name,
-				       hindrance(m, node));
-	}
-	qd_ctl_complain("group move: %s stays on %s: %s", m->name, m->from,
-			text[0] != '\0' ? text : "there is no other node");
-}
-
-static bool has_failure(const json_t *group, const json_t *failure)
-{
-	const json_t *list = json_object_get(group, "failures");
-	for (size_t i = 0; i < json_array_size(list); i++)
-		if (json_equal(json_array_get(list, i), failure))
-			return true;
-	return false;
-}
-
-/* The newest failure since the order, where it was to go, as the end of a sentence; "": none is known. */
-static void say_failure(const struct move *m, const json_t *group, char *to, size_t cap_bytes)
-{
-	const json_t *list = json_object_get(group, "failures");
-	to[0] = '\0';
-	for (size_t i = 0; i < json_array_size(list) && to[0] == '\0'; i++) {
-		const json_t *f = json_array_get(list, i);
-		const char *node = qd_status_text(f, "node");
-		const bool there = m->to != NULL ? strcmp(node, m->to) == 0 : strcmp(node, m->from) != 0;
-		if (there && qd_status_number(f, "count") > 0 && !has_failure(m->group, f))
-			(void)snprintf(to, cap_bytes, ": %s failed on %s: %s", qd_status_text(f, "resource"),
-				       node, qd_status_text(f, "text"));
-	}
-}
-
-/* It runs somewhere: there, where it was to go? */
-static int judge(const struct move *m, const json_t *group)
-{
-	const char *node = qd_status_text(group, "node");
-	char why[1024];
-	say_failure(m, group, why, sizeof(why));
-	if (m->to != NULL && strcmp(node, m->to) != 0)
-		qd_ctl_complain("group move: it did not start on %s, and runs on %s%s", m->to, node, why);
-	else if (m->to == NULL && strcmp(node, m->from) == 0)
-		qd_ctl_complain("group move: it started on no other node, and runs on %s again%s", node, why);
-	else
-		return 0;
-	return QD_CTL_DEGRADED;
-}
-
-static int move(const struct qd_groups_ask *a, const struct move *m, json_t **group)
-{
-	const struct qd_groups_goal goal = {.name = m->name, .token = qd_status_number(m->group, "token")};
-	bool refused = false;
-	json_t *request = json_pack("{s:s?}", "to", m->to);
-	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
-	json_decref(request);
-	if (body == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOMEM);
-	int status = qd_groups_order(a, m->name, "move", body, &refused);
-	free(body);
-	if (refused)
-		complain_refused(m);
-	if (status == 0)
-		status = follow(a, &goal, group);
-	return status == 0 && !a->no_wait ? judge(m, *group) : status;
-}
-
 /* The node by its name or its id. */
 static const json_t *find_node(const struct qd_groups_ask *a, const json_t *nodes, const char *text)
 {
@@ -369,26 +173,30 @@ static const json_t *find_node(const struct qd_groups_ask *a, const json_t *node
 	return qd_groups_need(a, nodes, "node", text);
 }
 
-static int find_and_move(const struct qd_groups_ask *a, struct move *m, const json_t *before, json_t **group)
+/* `to` NULL: to any other node. */
+static int move(const struct qd_groups_ask *a, const char *name, json_t *named, const char *to)
 {
+	const json_t *before = json_array_get(named, 0);
 	json_t *s = NULL;
 	long http = 0;
+	if (qd_shown_farm(before) != NULL) {
+		qd_ctl_complain("group move: " QD_FARM_STAYS_FORMAT, qd_shown_farm(before));
+		return QD_CTL_DEGRADED;
+	}
 	if (qd_api_ask(a->socket, "/v1/status", NULL, &s, &http) != 0)
 		return QD_CTL_UNREACHABLE;
+	const json_t *node = to != NULL ? find_node(a, json_object_get(s, "nodes"), to) : NULL;
+	const char *target = json_string_value(json_object_get(node, "name"));
 	int status = 0;
-	m->group = before;
-	m->from = json_string_value(json_object_get(before, "node"));
-	m->nodes = json_object_get(s, "nodes");
-	const json_t *node = m->to != NULL ? find_node(a, m->nodes, m->to) : NULL;
-	if (m->to != NULL && node == NULL) {
+	if (to != NULL && node == NULL) {
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	} else if (node != NULL && m->from != NULL && strcmp(m->from, qd_status_text(node, "name")) == 0) {
-		if (!a->json)
-			(void)printf("%s: on %s already\n", m->name, m->from);
-		*group = json_deep_copy(before);
+	} else if (target == NULL || strcmp(qd_text_at(before, "node"), target) != 0) {
+		status = qd_groups_order(a, name, "move", json_pack("{s:s?}", "to", target));
+		status = status != 0 ? status : follow(a, QD_VERB_GROUP_MOVE, name, named, target);
+	} else if (a->json) {
+		qd_api_dump(before);
 	} else {
-		m->to = node != NULL ? qd_status_text(node, "name") : NULL;
-		status = move(a, m, group);
+		(void)printf("%s: on %s already\n", name, target);
 	}
 	json_decref(s);
 	return status;
@@ -397,37 +205,27 @@ static int find_and_move(const struct qd_groups_ask *a, struct move *m, const js
 static int run_move(int argc, char **argv)
 {
 	struct qd_groups_ask a = {.command = "group move"};
-	struct move m = {0};
-	json_t *before = NULL;
-	json_t *group = NULL;
-	const struct qd_ctl_option options[] = {{NULL, NULL, &m.name},	      {NULL, NULL, &m.to},
-						{"--to", NULL, &m.to},	      {"--json", &a.json, NULL},
+	const char *name = NULL, *to = NULL;
+	json_t *named = NULL;
+	const struct qd_ctl_option options[] = {{NULL, NULL, &name},	      {NULL, NULL, &to},
+						{"--to", NULL, &to},	      {"--json", &a.json, NULL},
 						{"--wait", &a.wait, NULL},    {"--no-wait", &a.no_wait, NULL},
 						{"--socket", NULL, &a.socket}};
 	int status = qd_ctl_options(argc, argv, options, COUNT(options));
 	if (status == 0)
-		status = need_name(&a, m.name);
+		status = need_name(&a, name);
 	json_t *only = status == 0 ? qd_groups_only(&a) : NULL;
 	const bool hands_over =
-		only != NULL && m.name != NULL && strcmp(qd_status_text(only, "name"), m.name) == 0;
+		only != NULL && name != NULL && strcmp(qd_status_text(only, "name"), name) == 0;
 	json_decref(only);
 	if (hands_over)
-		return qd_ctl_hand_over(a.socket, m.to);
+		return qd_ctl_hand_over(a.socket, to);
 	if (status == 0)
-		status = look(&a, m.name, &before);
-	if (qd_groups_farm(before) != NULL) {
-		qd_ctl_complain("group move: %s is a farm: it runs on each of its owners, so there is "
-				"nowhere to move it to. "
-				"To take a node out: \"quorumctl node pause NODE --drain\"",
-				qd_groups_farm(before));
-		status = QD_CTL_DEGRADED;
-	}
-	edit.command = a.command;
-	edit.socket = a.socket;
+		status = look_all(&a, name, &named);
 	if (status == 0)
-		status = find_and_move(&a, &m, before, &group);
-	json_decref(before);
-	return finish(&a, status, group);
+		status = move(&a, name, named, to);
+	json_decref(named);
+	return status;
 }
 
 /* ------------------------------------------------ reset */
@@ -437,25 +235,16 @@ static int run_reset(int argc, char **argv)
 	struct qd_groups_ask a = {.command = "group reset"};
 	const char *name = NULL;
 	json_t *named = NULL;
-	json_t *group = NULL;
-	bool refused = false;
 	int status = read_options(argc, argv, &a, &name);
 	if (status == 0)
 		status = look_all(&a, name, &named);
-	const json_t *before = json_array_get(named, 0);
-	edit.command = a.command;
-	edit.socket = a.socket;
-	const struct qd_groups_goal goal = {
-		.name = name, .token = has_failed(before) ? qd_status_number(before, "token") : -1};
+	for (size_t i = 0; status == 0 && i < json_array_size(named); i++)
+		status = qd_groups_order(&a, qd_status_text(json_array_get(named, i), "name"), "reset",
+					 json_object());
 	if (status == 0)
-		status = reset_all(&a, named, &refused);
-	if (refused)
-		qd_ctl_complain("group reset: the leader has another configuration just now: ask again");
-	if (status == 0)
-		status = qd_groups_is_farm(named, name) ? qd_farm_wait(&a, named, NULL, &group)
-							: follow(&a, &goal, &group);
+		status = follow(&a, QD_VERB_GROUP_RESET, name, named, NULL);
 	json_decref(named);
-	return finish(&a, status, group);
+	return status;
 }
 
 #define WAIT_HELP                                                                                            \

@@ -2,13 +2,13 @@
 /* quorumctl group add: the usual group, a service with its address and its disk, from a few answers. */
 #include "api.h"
 #include "conf/groups.h"
-#include "conf/scripts.h"
+#include "conf/group_keys.h"
 #include "conf/service_address.h"
 #include "conf/value.h"
 #include "ctl.h"
 #include "document.h"
-#include "edit.h"
 #include "groups.h"
+#include "order.h"
 #include "question.h"
 #include "script_file.h"
 #include "status.h"
@@ -157,61 +157,57 @@ static int gather(void)
 	return QD_CTL_USAGE;
 }
 
-/* ------------------------------------------------ the text */
+/* ------------------------------------------------ the order */
 
-/* Nothing without a value. */
-static void write_value(struct qd_yaml *y, const char *before, const char *value, const char *after)
+static json_t *service_of(const char *script)
 {
-	if (value == NULL)
-		return;
-	qd_yaml_add(y, "%s", before);
-	qd_yaml_quoted(y, value);
-	qd_yaml_add(y, "%s", after);
+	const char *storage = answer(DIRECTORY) != NULL ? "files" : answer(DISK) != NULL ? "disk" : NULL;
+	char unit[QD_QUESTION_BYTES];
+	(void)snprintf(unit, sizeof(unit), "systemd:%s", answer(UNIT) != NULL ? answer(UNIT) : "");
+	return json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:[s*,s*]}", "type", answer(UNIT) != NULL ? unit : NULL,
+			 "command", answer(PROGRAM), "script", script, "at_least", answer(AT_LEAST),
+			 "check_tcp", answer(TCP), "needs", storage,
+			 answer(ADDRESS) != NULL ? "address" : NULL);
 }
 
-static void write_service(struct qd_yaml *y, const char *script)
+static bool is_utf8(void)
 {
-	const char *storage = answer(DIRECTORY) != NULL ? "files" : answer(DISK) != NULL ? "disk" : "";
-	const char *address = answer(ADDRESS) != NULL ? "address" : "";
-	qd_yaml_add(y, "      service:\n");
-	if (answer(UNIT) != NULL) {
-		char unit[QD_QUESTION_BYTES];
-		(void)snprintf(unit, sizeof(unit), "systemd:%s", answer(UNIT));
-		write_value(y, "        type: ", unit, "\n");
+	bool good = true;
+	for (size_t i = 0; good && i < QUESTIONS; i++) {
+		json_t *text = json_string(i != SCRIPT && answer(i) != NULL ? answer(i) : "");
+		good = text != NULL;
+		json_decref(text);
 	}
-	write_value(y, "        command: ", answer(PROGRAM), "\n");
-	write_value(y, "        script: ", script, "\n");
-	write_value(y, "        at_least: ", answer(AT_LEAST), "\n");
-	write_value(y, "        check_tcp: ", answer(TCP), "\n");
-	qd_yaml_add(y, "        needs: [%s%s%s]\n", storage,
-		    storage[0] != '\0' && address[0] != '\0' ? ", " : "", address);
+	return good;
 }
 
-/* `script` NULL: it has none. */
-static void write_group(struct qd_yaml *y, const char *script)
+/* `script` NULL: it has none. NULL: an answer is no UTF-8. */
+static json_t *body_of(const char *script, const char *text)
 {
-	qd_yaml_add(y, "%s  %s:\n    resources:\n", edit.conf.has_groups ? "" : "groups:\n", answer(NAME));
-	write_value(y, "      disk: {type: \"ocf:quorumd:disk\", parameters: {device: ", answer(DISK),
-		    "}}\n");
-	if (answer(DIRECTORY) != NULL) {
-		write_value(
-			y,
-			"      files: {type: \"ocf:quorumd:filesystem\", needs: disk, parameters: {device: ",
-			answer(DISK), "");
-		write_value(y, ", directory: ", answer(DIRECTORY), "}}\n");
-	}
-	write_value(y, "      address: {type: \"ocf:quorumd:address\", parameters: {ip: ", answer(ADDRESS),
-		    "}}\n");
+	json_t *all = json_object();
+	int rc = is_utf8() ? 0 : -1;
+	if (answer(DISK) != NULL)
+		rc |= json_object_set_new(all, "disk",
+					  json_pack("{s:s,s:{s:s}}", "type", "ocf:quorumd:disk", "parameters",
+						    "device", answer(DISK)));
+	if (answer(DIRECTORY) != NULL)
+		rc |= json_object_set_new(all, "files",
+					  json_pack("{s:s,s:s,s:{s:s,s:s}}", "type", "ocf:quorumd:filesystem",
+						    "needs", "disk", "parameters", "device", answer(DISK),
+						    "directory", answer(DIRECTORY)));
+	if (answer(ADDRESS) != NULL)
+		rc |= json_object_set_new(all, "address",
+					  json_pack("{s:s,s:{s:s}}", "type", "ocf:quorumd:address",
+						    "parameters", "ip", answer(ADDRESS)));
 	if (service_count() > 0)
-		write_service(y, script);
-}
-
-static bool is_taken(void)
-{
-	for (uint32_t i = 0; i < edit.groups->group_count; i++)
-		if (strcmp(qd_table_key(edit.groups, &qd_table_groups(edit.groups)[i]), answer(NAME)) == 0)
-			return true;
-	return false;
+		rc |= json_object_set_new(all, "service", service_of(script));
+	json_t *body = json_pack("{s:{s:o}}", "group", "resources", all);
+	if (script != NULL)
+		rc |= json_object_set_new(body, "scripts", json_pack("{s:s}", script, text));
+	if (rc == 0)
+		return body;
+	json_decref(body);
+	return NULL;
 }
 
 /* `by`: the resource that has it. */
@@ -226,43 +222,14 @@ static bool is_address_taken(char by[QD_GROUP_PATH_MAX])
 	return i < edit.groups->resource_count;
 }
 
-/* It adds, and changes nothing that is there. */
-static int check_new(const char *script, const char *text)
+static int add(const char *script, const char *text)
 {
-	const uint32_t at = script != NULL ? qd_scripts_find(edit.groups, script) : 0;
 	char by[QD_GROUP_PATH_MAX];
-	if (is_taken())
-		qd_ctl_complain(COMMAND ": there is a group %s already: quorumctl config apply changes it",
-				answer(NAME));
-	else if (is_address_taken(by))
-		qd_ctl_complain(COMMAND ": %s has %s already: give this group an address of its own", by,
-				answer(ADDRESS));
-	else if (at != 0 && strcmp(qd_script_text(qd_table_text(edit.groups, at)), text) != 0)
-		qd_ctl_complain(COMMAND
-				": the cluster has another script %s: rename the file, or replace that "
-				"one by quorumctl script push",
-				script);
-	else
-		return 0;
+	if (qd_table_find(edit.groups, qd_group_id(answer(NAME))) != NULL || !is_address_taken(by))
+		return qd_ctl_order_confirmed(&edit, QD_VERB_GROUP_ADD, answer(NAME), body_of(script, text));
+	qd_ctl_complain(COMMAND ": %s has %s already: give this group an address of its own", by,
+			answer(ADDRESS));
 	return qd_ctl_exit_status(QD_ERR_REFUSED);
-}
-
-static int apply(const char *script, const char *text)
-{
-	struct qd_yaml y;
-	qd_edit_write_rest(&edit, &y);
-	write_group(&y, script);
-	qd_scripts_write(&y, edit.groups);
-	if (script != NULL && qd_scripts_find(edit.groups, script) == 0) {
-		qd_yaml_add(&y, "%s", edit.groups->scripts == 0 ? "scripts:\n" : "");
-		qd_scripts_write_one(&y, script, text);
-	}
-	const struct qd_conf_text body = {"the new configuration", y.to, y.full ? 0 : y.at};
-	int status = y.full ? 0 : qd_edit_check_body(&body, &edit.fresh, &edit.messages);
-	if (status == 0)
-		status = qd_edit_apply_written(&edit, body.text, body.len_bytes);
-	free(y.to);
-	return status;
 }
 
 /* ------------------------------------------------ what has come of it */
@@ -288,7 +255,7 @@ static json_t *ask_nodes(void)
 
 static int follow(const struct qd_groups_ask *a)
 {
-	const struct qd_groups_goal goal = {.name = answer(NAME), .wanted = "online", .token = -1};
+	struct qd_watch watch = {.verb = QD_VERB_GROUP_ADD, .name = answer(NAME)};
 	json_t *group = NULL;
 	json_t *nodes = ask_nodes();
 	if (nodes == NULL)
@@ -299,7 +266,7 @@ static int follow(const struct qd_groups_ask *a)
 				     ? "has it"
 				     : "is away, and gets it when it comes back");
 	(void)fflush(stdout); /* main() looks whether it was written */
-	const int status = a->no_wait ? 0 : qd_groups_wait(a, &goal, &group);
+	const int status = a->no_wait ? 0 : qd_groups_wait(a, &watch, &group);
 	const int printed =
 		a->json ? qd_document_print(json_pack("{s:O,s:O?}", "nodes", nodes, "group", group), true)
 			: 0;
@@ -332,9 +299,7 @@ int qd_groups_add_run(int argc, char **argv)
 	if (status == 0)
 		status = qd_edit_open(&edit, NULL);
 	if (status == 0)
-		status = check_new(script, text);
-	if (status == 0)
-		status = apply(script, text);
+		status = add(script, text);
 	if (status == 0)
 		status = follow(&a);
 	free(text);

@@ -2,16 +2,10 @@
 /* quorumctl group owners: two keys of one group in the configuration, shown or changed. */
 #include "api.h"
 #include "ctl.h"
-#include "edit.h"
 #include "groups.h"
+#include "order.h"
 
 #include <string.h>
-
-struct ids {
-	uint8_t list[QD_NODES_MAX + 1]; /* 0 ends them */
-	uint32_t count;
-	uint64_t set;
-};
 
 /* The word for no list at all, unless a node has that name. */
 static bool is_word(const struct qd_edit *e, const char *text, const char *word)
@@ -19,72 +13,23 @@ static bool is_word(const struct qd_edit *e, const char *text, const char *word)
 	return strcmp(text, word) == 0 && qd_conf_node_find(&e->conf, text) == 0;
 }
 
-/* NODE,NODE,... The exit status, after a message. */
-static int read_ids(const struct qd_edit *e, const char *text, struct ids *out)
+/* NODE,NODE,... as a list, or null for `word`. NULL: it is no text. */
+static json_t *list_of(const struct qd_edit *e, const char *text, const char *word)
 {
-	for (const char *at = text; at != NULL; at = strchr(at, ',') != NULL ? strchr(at, ',') + 1 : NULL) {
-		char name[2 * QD_CONF_NAME_MAX]; /* what is cut is no name */
-		(void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(at, ","), at);
-		const uint32_t id = qd_edit_node(e, name);
-		if (id == 0)
-			return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-		if (qd_set_has(out->set, id)) {
-			qd_ctl_complain("%s: expected each node once, found %s twice", e->command,
-					e->conf.nodes[id].name);
-			return QD_CTL_USAGE;
-		}
-		out->set |= qd_set_of(id);
-		out->list[out->count++] = (uint8_t)id;
-	}
-	return 0;
-}
-
-static int check(const struct qd_edit *e, const struct qd_table_group *g)
-{
-	const char *name = qd_table_key(e->changed, g);
-	if (g->farm != 0 && g->preferred[0] != 0) {
-		qd_ctl_complain("%s: %s is a farm, which prefers no node: --possible says where it runs",
-				e->command, name);
-		return qd_ctl_exit_status(QD_ERR_CONFIG);
-	}
-	if (g->failback != 0 && g->preferred[0] == 0) {
-		qd_ctl_complain(
-			"%s: %s has failback, and would have nobody to go back to: remove that key first",
-			e->command, name);
-		return qd_ctl_exit_status(QD_ERR_CONFIG);
-	}
-	for (uint32_t i = 0; i < QD_OWNERS_MAX && g->preferred[i] != 0; i++) {
-		if (qd_set_has(g->owners, g->preferred[i]))
-			continue;
-		qd_ctl_complain("%s: %s would be preferred, and is none of the possible owners of %s: give "
-				"both lists",
-				e->command, e->conf.nodes[g->preferred[i]].name, name);
-		return qd_ctl_exit_status(QD_ERR_CONFIG);
-	}
-	return 0;
+	return is_word(e, text, word) ? json_null() : qd_ctl_split(text);
 }
 
 /* NULL: that list stays. */
-static int change(struct qd_edit *e, struct qd_table_group *g, const char *preferred, const char *possible)
+static int change(struct qd_edit *e, const char *name, const char *preferred, const char *possible)
 {
-	struct ids first = {0}, all = {0};
-	int status = preferred == NULL || is_word(e, preferred, "none") ? 0 : read_ids(e, preferred, &first);
-	if (status == 0 && possible != NULL && !is_word(e, possible, "all"))
-		status = read_ids(e, possible, &all);
-	if (status != 0)
-		return status;
-	if (first.count > QD_OWNERS_MAX) {
-		qd_ctl_complain("%s: expected at most %d preferred owners, found %u", e->command,
-				QD_OWNERS_MAX, first.count);
-		return QD_CTL_USAGE;
+	json_t *body = json_object();
+	if ((preferred != NULL &&
+	     json_object_set_new(body, "preferred_owners", list_of(e, preferred, "none")) != 0) ||
+	    (possible != NULL && json_object_set_new(body, "owners", list_of(e, possible, "all")) != 0)) {
+		json_decref(body);
+		body = NULL;
 	}
-	if (preferred != NULL)
-		memcpy(g->preferred, first.list, sizeof(g->preferred));
-	if (possible != NULL)
-		g->owners = all.set != 0 ? all.set : qd_set_all();
-	status = check(e, g);
-	e->fresh = e->conf;
-	return status != 0 ? status : qd_edit_apply_fresh(e);
+	return qd_ctl_order_confirmed(e, QD_VERB_GROUP_OWNERS, name, body);
 }
 
 static void print_list(const char *word, const json_t *names)
@@ -114,6 +59,18 @@ static void show(const struct qd_edit *e, const struct qd_table_group *g)
 	json_decref(both);
 }
 
+static int find_and_show(const struct qd_edit *e, const char *name)
+{
+	char why[QD_VERB_WHY_MAX];
+	const struct qd_table_group *group = NULL;
+	const enum qd_result result = qd_shown_entry(&e->conf, e->groups, name, &group, why);
+	if (result == QD_RESULT_DONE)
+		show(e, group);
+	else
+		qd_ctl_complain("%s: %s", e->command, why);
+	return qd_result_codes(result)->exit_status;
+}
+
 int qd_groups_owners_run(int argc, char **argv)
 {
 	static struct qd_edit edit = {.command = "group owners"}; /* too large for the stack */
@@ -121,16 +78,19 @@ int qd_groups_owners_run(int argc, char **argv)
 	const struct qd_ctl_option options[] = {
 		{NULL, NULL, &name},	    {NULL, NULL, &preferred},	  {"--possible", NULL, &possible},
 		{"--yes", &edit.yes, NULL}, {"--json", &edit.json, NULL}, {"--socket", NULL, &edit.socket}};
-	struct qd_table_group *group = NULL;
 	int status = qd_ctl_options(argc, argv, options, sizeof(options) / sizeof(options[0]));
-	const struct qd_groups_ask a = {.command = edit.command, .socket = edit.socket};
+	if (status == 0 && name == NULL) {
+		qd_ctl_complain(
+			"group owners: expected the name of a group: quorumctl group list shows them");
+		status = QD_CTL_USAGE;
+	}
 	if (status == 0)
-		status = qd_groups_edit(&a, &edit, name, &group);
+		status = qd_edit_open(&edit, NULL);
 	edit.yes = edit.yes || possible == NULL; /* only an owner that goes stops a group */
 	if (status == 0 && preferred == NULL && possible == NULL)
-		show(&edit, group);
+		status = find_and_show(&edit, name);
 	else if (status == 0)
-		status = change(&edit, group, preferred, possible);
+		status = change(&edit, name, preferred, possible);
 	qd_edit_close(&edit);
 	return status;
 }

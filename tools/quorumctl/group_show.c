@@ -40,7 +40,7 @@ int qd_groups_list_run(int argc, char **argv)
 	json_t *list = json_object_get(all, "groups");
 	if (status == 0 && json_array_size(list) == 0)
 		(void)json_array_append_new(list, qd_groups_only(&a)); /* NULL is not appended */
-	json_t *shown = name != NULL ? qd_groups_named(list, name) : json_incref(list);
+	json_t *shown = name != NULL ? qd_shown_named(list, name) : json_incref(list);
 	if (status == 0 && name != NULL && json_array_size(shown) == 0 &&
 	    qd_groups_need(&a, list, "group", name) == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
@@ -156,7 +156,7 @@ static void print_farm(const json_t *farm)
 static int show_farm(const struct qd_groups_ask *a, const char *name)
 {
 	json_t *farm = NULL;
-	const int status = qd_farm_get(a, name, &farm);
+	const int status = qd_groups_show_one(a, name, true, &farm);
 	if (status == 0 && a->json)
 		qd_api_dump(farm);
 	else if (status == 0)
@@ -171,7 +171,7 @@ int qd_groups_show(const struct qd_groups_ask *a, const char *name)
 	int status = qd_groups_get(a, &all);
 	if (status != 0)
 		return status;
-	json_t *named = qd_groups_named(json_object_get(all, "groups"), name);
+	json_t *named = qd_shown_named(json_object_get(all, "groups"), name);
 	if (qd_groups_is_farm(named, name))
 		status = show_farm(a, name);
 	else if (qd_groups_need(a, json_object_get(all, "groups"), "group", name) == NULL)

@@ -2,20 +2,15 @@
 #include "groups.h"
 
 #include "api.h"
-#include "conf/value.h"
 #include "ctl.h"
+#include "drv/say.h"
 #include "status.h"
 
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
-enum {
-	AGAIN_MS = 200,
-	HEARD_TRIES = 50, /* ten seconds: an order that changes something is seen sooner */
-	TRIES = 300,	  /* a minute in which nothing starts or stops */
-	TOLD_MAX = 640,
-};
+enum { TOLD_MAX = 640 };
 
 int qd_groups_get(const struct qd_groups_ask *a, json_t **out)
 {
@@ -49,71 +44,36 @@ json_t *qd_groups_only(const struct qd_groups_ask *a)
 	return only;
 }
 
-const json_t *qd_groups_look(const json_t *list, const char *name)
-{
-	for (size_t i = 0; i < json_array_size(list); i++)
-		if (strcmp(qd_status_text(json_array_get(list, i), "name"), name) == 0)
-			return json_array_get(list, i);
-	return NULL;
-}
-
-json_t *qd_groups_named(const json_t *list, const char *name)
-{
-	json_t *found = json_array();
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		json_t *g = json_array_get(list, i);
-		const char *farm = qd_groups_farm(g);
-		if (strcmp(qd_status_text(g, "name"), name) == 0 || (farm != NULL && strcmp(farm, name) == 0))
-			(void)json_array_append(found, g); /* a missing one is seen */
-	}
-	return found;
-}
-
-const char *qd_groups_farm(const json_t *group)
-{
-	return json_string_value(json_object_get(group, "farm"));
-}
-
 bool qd_groups_is_farm(const json_t *named, const char *name)
 {
-	const char *farm = qd_groups_farm(json_array_get(named, 0));
+	const char *farm = qd_shown_farm(json_array_get(named, 0));
 	return farm != NULL && strcmp(farm, name) == 0;
 }
 
 const json_t *qd_groups_need(const struct qd_groups_ask *a, const json_t *list, const char *what,
 			     const char *name)
 {
-	const json_t *found = qd_groups_look(list, name);
-	const char *meant = NULL;
-	size_t least = SIZE_MAX;
+	const json_t *found = qd_shown_find(list, name);
+	struct qd_guess guess = {.given = name};
+	char why[QD_VERB_WHY_MAX];
 	if (found != NULL)
 		return found;
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		const char *own = qd_status_text(json_array_get(list, i), "name");
-		const char *farm = qd_groups_farm(json_array_get(list, i));
+		const char *farm = qd_shown_farm(json_array_get(list, i));
 		if (farm != NULL && strcmp(farm, name) == 0) {
 			qd_ctl_complain("%s: %s is a farm: name one of its instances, such as %s", a->command,
 					name, own);
 			return NULL;
 		}
-		const char *other = farm != NULL && strchr(name, '@') == NULL ? farm : own;
-		const size_t edits = qd_value_distance(name, other);
-		if (2 * edits <= strlen(other) && edits < least) {
-			least = edits;
-			meant = other;
-		}
+		qd_guess_try(&guess, farm != NULL && strchr(name, '@') == NULL ? farm : own);
 	}
 	json_t *only = json_array_size(list) == 0 ? qd_groups_only(a) : NULL;
+	qd_guess_refuse(&guess, what, why);
 	if (only != NULL)
-		qd_ctl_complain("%s: the key `group` allows only list and move; write it as groups: {%s: "
-				"{script: ...}}",
-				a->command, qd_status_text(only, "name"));
-	else if (meant != NULL)
-		qd_ctl_complain("%s: there is no %s \"%s\"; did you mean \"%s\"?", a->command, what, name,
-				meant);
+		qd_ctl_complain("%s: " QD_ONE_GROUP_FORMAT, a->command, qd_status_text(only, "name"));
 	else
-		qd_ctl_complain("%s: there is no %s \"%s\": quorumctl %s list shows %s", a->command, what,
-				name, what, json_array_size(list) > 0 ? "them" : "that there is none");
+		qd_ctl_complain("%s: %s", a->command, why);
 	json_decref(only);
 	return NULL;
 }
@@ -125,7 +85,7 @@ static void list_places(const json_t *groups, const char *name, char *to, size_t
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *group = json_array_get(groups, i);
 		const size_t at = strlen(to);
-		if (qd_groups_look(json_object_get(group, "resources"), name) != NULL)
+		if (qd_shown_find(json_object_get(group, "resources"), name) != NULL)
 			(void)snprintf(to + at, cap_bytes - at, "%s%s/%s", at > 0 ? ", " : "",
 				       qd_status_text(group, "name"), name); /* cut with very many */
 	}
@@ -139,7 +99,7 @@ static const json_t *find_anywhere(const struct qd_groups_ask *a, const json_t *
 	size_t count = 0;
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		json_t *resources = json_object_get(json_array_get(groups, i), "resources");
-		const json_t *r = qd_groups_look(resources, name);
+		const json_t *r = qd_shown_find(resources, name);
 		(void)json_array_extend(all, resources); /* less to be meant */
 		if (r == NULL)
 			continue;
@@ -181,84 +141,50 @@ void qd_groups_print_state(const json_t *group, FILE *to)
 
 /* ------------------------------------------------ waiting */
 
-/* The group is there, and what it says is newer than the order. */
-static bool has_heard(const struct qd_groups_goal *goal, const json_t *group)
+int qd_groups_show_one(const struct qd_groups_ask *a, const char *name, bool farm, json_t **out)
 {
-	return (goal->wanted == NULL || strcmp(qd_status_text(group, "wanted"), goal->wanted) == 0) &&
-	       (goal->token < 0 || qd_status_number(group, "token") != goal->token);
-}
-
-/* Once for each thing that is under way. */
-static void tell(const struct qd_groups_goal *goal, const json_t *group, char told[TOLD_MAX])
-{
-	const char *why = qd_status_text(group, "why");
-	const char *node = json_string_value(json_object_get(group, "node"));
-	char text[TOLD_MAX];
-	(void)snprintf(text, sizeof(text), "%s%s%s%s%s", qd_status_text(group, "state"),
-		       node != NULL ? " on " : "", node != NULL ? node : "", why[0] != '\0' ? ": " : "", why);
-	if (strcmp(text, told) == 0)
-		return;
-	memcpy(told, text, sizeof(text));
-	(void)fprintf(stderr, "%s: %s\n", goal->name, text);
-}
-
-static int report(const struct qd_groups_ask *a, const struct qd_groups_goal *goal, const json_t *group)
-{
-	if (!json_is_true(json_object_get(group, "good"))) {
-		qd_ctl_complain("%s: %s", a->command, qd_status_text(group, "text"));
-		return QD_CTL_DEGRADED;
-	}
-	if (json_is_true(json_object_get(group, "pending"))) {
-		qd_ctl_complain("%s: %s is not known to have stopped everywhere: %s", a->command, goal->name,
-				qd_status_text(group, "why"));
-		return QD_CTL_DEGRADED;
-	}
-	if (a->json)
-		return 0;
-	(void)printf("%s: ", goal->name);
-	qd_groups_print_state(group, stdout);
-	if (strcmp(qd_status_text(group, "state"), "offline") == 0 &&
-	    strcmp(qd_status_text(group, "wanted"), "online") == 0)
-		(void)printf(": %s", qd_status_text(group, "why")); /* an instance without its node */
-	(void)printf("\n");
-	return 0;
-}
-
-int qd_groups_await(const struct qd_groups_ask *a, const struct qd_groups_goal *goal, json_t **out)
-{
-	char told[TOLD_MAX] = "";
-	int unheard = 0;
+	char path[2 * QD_CONF_NAME_MAX];
+	json_t *all = NULL;
+	long http = 0;
 	*out = NULL;
-	for (int tries = 0; tries < TRIES; tries++) {
-		json_t *all = NULL;
-		json_decref(*out);
-		*out = NULL;
-		const int status = qd_groups_get(a, &all);
-		if (status != 0)
-			return status;
-		const json_t *list = json_object_get(all, "groups");
-		const json_t *group = qd_groups_look(list, goal->name);
-		const bool heard = (group != NULL && has_heard(goal, group)) || ++unheard > HEARD_TRIES;
-		if (group == NULL && heard) /* it was removed meanwhile */
-			(void)qd_groups_need(a, list, "group", goal->name);
-		*out = json_deep_copy(group);
-		json_decref(all);
-		if (*out == NULL && heard)
-			return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-		const bool pending = json_is_true(json_object_get(*out, "pending"));
-		if (heard && !pending)
-			break;
-		if (heard && pending)
-			tell(goal, *out, told);
-		if (strstr(qd_status_text(*out, "state"), "pending") != NULL)
-			tries = 0;	       /* for as long as it is allowed to */
-		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
-	}
-	return 0;
+	(void)snprintf(path, sizeof(path), "/v1/groups%s%s", farm ? "/" : "", farm ? name : "");
+	if (qd_api_ask(a->socket, path, NULL, &all, &http) != 0)
+		return QD_CTL_UNREACHABLE;
+	const int status = http == 200 ? 0 : qd_api_complain(all, http);
+	if (status == 0)
+		*out = json_deep_copy(farm ? all : qd_shown_find(json_object_get(all, "groups"), name));
+	json_decref(all);
+	return status;
 }
 
-int qd_groups_wait(const struct qd_groups_ask *a, const struct qd_groups_goal *goal, json_t **out)
+static void print_lines(FILE *to, const json_t *lines)
 {
-	const int status = qd_groups_await(a, goal, out);
-	return status != 0 ? status : report(a, goal, *out);
+	for (size_t i = 0; i < json_array_size(lines); i++)
+		qd_say(to, "%s", json_string_value(json_array_get(lines, i)));
+}
+
+int qd_groups_wait(const struct qd_groups_ask *a, struct qd_watch *w, json_t **out)
+{
+	json_t *all = NULL;
+	int status = 0;
+	for (bool ended = false; status == 0 && !ended;) {
+		(void)poll(NULL, 0,
+			   all != NULL ? QD_WATCH_AGAIN_MS : 0); /* a pause; a signal may end it early */
+		json_decref(all);
+		status = qd_groups_get(a, &all);
+		ended = status == 0 && qd_watch_take(w, json_object_get(all, "groups"));
+		if (status == 0 && !(a->json && w->verb == QD_VERB_NODE_PAUSE))
+			print_lines(stderr, w->news);
+	}
+	if (!a->json)
+		print_lines(stdout, w->lines);
+	(void)fflush(stdout); /* main() looks whether it was written */
+	for (size_t i = 0; i < json_array_size(w->complaints); i++)
+		qd_ctl_complain("%s: %s", a->command, json_string_value(json_array_get(w->complaints, i)));
+	if (out != NULL)
+		*out = json_deep_copy(qd_shown_find(json_object_get(all, "groups"), w->name));
+	status = status != 0 ? status : qd_result_codes(w->result)->exit_status;
+	json_decref(all);
+	qd_watch_free(w);
+	return status;
 }

@@ -83,7 +83,7 @@ static int check_group(const struct qd_groups_ask *a, const char *name)
 {
 	json_t *all = NULL;
 	int status = qd_groups_get(a, &all);
-	json_t *named = qd_groups_named(json_object_get(all, "groups"), name);
+	json_t *named = qd_shown_named(json_object_get(all, "groups"), name);
 	if (status == 0 && json_array_size(named) == 0 &&
 	    qd_groups_need(a, json_object_get(all, "groups"), "group", name) == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);

@@ -234,7 +234,7 @@ static int run_list(int argc, char **argv)
 #define EDIT_HELP                                                                                            \
 	"  --yes          do not ask\n"                                                                      \
 	"  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP                                      \
-	"\nThe configuration is written anew, without its comments. Exit status: as quorumctl config "       \
+	"\nExit status: as quorumctl config "                                                                \
 	"apply;\n"                                                                                           \
 	"66 no such network.\n"
 

@@ -2,8 +2,8 @@
 /* quorumctl network set and forget: one entry of `networks`, changed in the running cluster. */
 #include "conf/networks.h"
 #include "conf/value.h"
-#include "edit.h"
 #include "network.h"
+#include "order.h"
 
 #include <string.h>
 
@@ -59,32 +59,39 @@ static int take_subnets(struct qd_conf_network *n)
 	return status;
 }
 
-static int set(const char *name, const char *const *words)
+/* A word that put() has taken. */
+static int put_argument(json_t *body, const char *word)
 {
-	struct qd_conf_networks *all = &edit.fresh.networks;
-	const struct qd_conf_network *known = qd_conf_network_named(&edit.conf, name);
-	if (known == NULL && all->count == QD_CONF_NETWORKS_MAX) {
-		qd_ctl_complain("network set: there are %d already: quorumctl network forget makes room",
-				QD_CONF_NETWORKS_MAX);
-		return qd_ctl_exit_status(QD_ERR_REFUSED);
-	}
-	struct qd_conf_network *n =
-		&all->list[known != NULL ? known - edit.conf.networks.list : all->count++];
-	memcpy(n->name, name, strlen(name) + 1);
-	for (; *words != NULL; words++)
-		(void)put(n, *words); /* they were tried */
-	const int status = n->subnet_count == 0 ? take_subnets(n) : 0;
+	const size_t len = strcspn(word, "=");
+	const char *value = word + len + 1;
+	return json_object_setn_new(body, word, len,
+				    *value == '\0'		 ? json_null()
+				    : strchr(value, ',') != NULL ? qd_ctl_split(value)
+								 : json_string(value));
+}
+
+/* `n` is what the words say. */
+static int set(struct qd_conf_network *n, const char *const *words)
+{
+	const bool needs_subnets = n->subnet_count == 0 && qd_conf_network_named(&edit.conf, n->name) == NULL;
+	const int status = needs_subnets ? take_subnets(n) : 0;
 	if (status != 0)
 		return status;
-	if (n->subnet_count == 0) {
-		qd_ctl_complain(
-			"network set: there is no network \"%s\": quorumctl network list shows them; a "
-			"new one needs subnet=",
-			name);
-		return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+	char found[sizeof("subnet=") + QD_CONF_NETWORK_LIST_MAX * (size_t)QD_SUBNET_TEXT_MAX] = "subnet=";
+	for (uint32_t i = 0; needs_subnets && i < n->subnet_count; i++) {
+		char text[QD_SUBNET_TEXT_MAX];
+		qd_conf_subnet_format(&n->subnets[i], text);
+		(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s%s", i > 0 ? "," : "",
+			       text);
 	}
-	qd_conf_give(&edit.fresh, "networks");
-	return qd_edit_apply_fresh(&edit);
+	json_t *body = json_object();
+	int rc = needs_subnets && n->subnet_count > 0 ? put_argument(body, found) : 0;
+	for (; rc == 0 && *words != NULL; words++)
+		rc = put_argument(body, *words);
+	if (rc == 0)
+		return qd_ctl_order_confirmed(&edit, QD_VERB_NETWORK_SET, n->name, body);
+	json_decref(body);
+	return qd_ctl_exit_status(QD_ERR_NOMEM);
 }
 
 int qd_ctl_network_set_run(int argc, char **argv)
@@ -109,25 +116,11 @@ int qd_ctl_network_set_run(int argc, char **argv)
 			return QD_CTL_USAGE;
 	edit.command = "network set";
 	status = qd_edit_open(&edit, NULL);
-	edit.fresh = edit.conf;
+	memcpy(trial.name, plain[0], strlen(plain[0]) + 1);
 	if (status == 0)
-		status = set(plain[0], plain + 1);
+		status = set(&trial, plain + 1);
 	qd_edit_close(&edit);
 	return status;
-}
-
-static int forget(const char *name)
-{
-	const struct qd_conf_networks *old = &edit.conf.networks;
-	struct qd_conf_networks *all = &edit.fresh.networks;
-	*all = (struct qd_conf_networks){0};
-	for (uint32_t i = 0; i < old->count; i++)
-		if (strcmp(old->list[i].name, name) != 0)
-			all->list[all->count++] = old->list[i];
-	if (all->count < old->count)
-		return qd_edit_apply_fresh(&edit);
-	qd_ctl_complain("network forget: `networks` has no \"%s\": quorumctl config show prints it", name);
-	return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 }
 
 int qd_ctl_network_forget_run(int argc, char **argv)
@@ -145,10 +138,7 @@ int qd_ctl_network_forget_run(int argc, char **argv)
 		return QD_CTL_USAGE;
 	}
 	edit.command = "network forget";
-	status = qd_edit_open(&edit, NULL);
-	edit.fresh = edit.conf;
-	if (status == 0)
-		status = forget(name);
+	status = qd_ctl_order_confirmed(&edit, QD_VERB_NETWORK_FORGET, name, json_object());
 	qd_edit_close(&edit);
 	return status;
 }

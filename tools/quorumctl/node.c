@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api.h"
 #include "ctl.h"
-#include "edit.h"
 #include "lookup.h"
-#include "conf/groups.h"
+#include "order.h"
 #include "conf/value.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -51,44 +48,22 @@ static int run_list(int argc, char **argv)
 
 enum { ADD_PLACES = 2 + QD_LINKS_MAX };
 
-static int take_addresses(struct qd_conf_node *node, const char *const *texts)
+static int take_addresses(json_t *list, const char *const *texts)
 {
-	for (; node->address_count < QD_LINKS_MAX && texts[node->address_count] != NULL;
-	     node->address_count++) {
-		const char *text = texts[node->address_count];
-		if (qd_lookup_address("node add", text, &node->addresses[node->address_count]) != 0)
+	for (; *texts != NULL; texts++) {
+		struct qd_address address;
+		char text[QD_ADDRESS_TEXT_MAX];
+		if (qd_lookup_address("node add", *texts, &address) != 0)
 			return QD_CTL_USAGE;
+		qd_address_format(&address, text, sizeof(text));
+		if (json_array_append_new(list, json_string(text)) != 0)
+			return qd_ctl_exit_status(QD_ERR_NOMEM);
 	}
 	return 0;
 }
 
-/* What the schema cannot see, because it would not be there any more. */
-static int refuse_add(const char *name, uint64_t id, uint32_t address_count)
-{
-	if (edit.conf.nodes[id].name[0] != '\0') {
-		qd_ctl_complain(
-			"node add: id %u is that of node %s: take another one; an id is never used again "
-			"for another machine",
-			(unsigned)id, edit.conf.nodes[id].name);
-		return QD_CTL_USAGE;
-	}
-	for (uint32_t other = QD_NODE_ID_MIN; other <= QD_NODE_ID_MAX; other++) {
-		if (strcmp(edit.conf.nodes[other].name, name) == 0) {
-			qd_ctl_complain("node add: there is a node %s already, with id %u", name, other);
-			return QD_CTL_USAGE;
-		}
-	}
-	if (address_count == edit.conf.network_count)
-		return 0;
-	qd_ctl_complain(
-		"node add: expected %u addresses, one on each network as the other nodes have, found %u",
-		edit.conf.network_count, address_count);
-	return QD_CTL_USAGE;
-}
-
 static int add(const char *name, const char *id_text, const char *const *addresses, const char *weight_text)
 {
-	struct qd_conf_node node = {.weight = 1};
 	uint64_t id = 0;
 	uint64_t weight = 1;
 	if (name == NULL || id_text == NULL || !qd_value_decimal(id_text, QD_NODE_ID_MAX, &id) ||
@@ -101,25 +76,20 @@ static int add(const char *name, const char *id_text, const char *const *address
 				weight_text);
 		return QD_CTL_USAGE;
 	}
-	if (!qd_value_is_name(name, sizeof(node.name) - 1)) {
+	if (!qd_value_is_name(name, QD_CONF_NAME_MAX - 1)) {
 		qd_ctl_complain(
 			"node add: expected a name of 1 to 63 letters, digits, '.', '_' or '-', found \"%s\"",
 			name);
 		return QD_CTL_USAGE;
 	}
-	int status = take_addresses(&node, addresses);
+	json_t *list = json_array();
+	int status = take_addresses(list, addresses);
 	if (status == 0)
-		status = qd_edit_open(&edit, NULL);
-	if (status == 0)
-		status = refuse_add(name, id, node.address_count);
-	if (status != 0)
-		return status;
-	(void)snprintf(node.name, sizeof(node.name), "%s", name);
-	node.weight = (uint32_t)weight;
-	edit.fresh = edit.conf;
-	edit.fresh.nodes[id] = node;
-	edit.fresh.members |= qd_set_of((uint32_t)id);
-	return qd_edit_apply_fresh(&edit);
+		status = qd_ctl_order_confirmed(&edit, QD_VERB_NODE_ADD, name,
+						json_pack("{s:I,s:O,s:I}", "id", (json_int_t)id, "addresses",
+							  list, "weight", (json_int_t)weight));
+	json_decref(list);
+	return status;
 }
 
 static int run_add(int argc, char **argv)
@@ -140,58 +110,6 @@ static int run_add(int argc, char **argv)
 	return status;
 }
 
-/* The configuration in force, and the node of it. The exit status. */
-static int open_for(const char *name, uint32_t *id)
-{
-	const int status = qd_edit_open(&edit, NULL);
-	if (status != 0)
-		return status;
-	*id = qd_edit_node(&edit, name);
-	return *id != 0 ? 0 : qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-}
-
-/* Nobody chooses it for a group any more. The exit status. */
-static int forget_owner(uint32_t id)
-{
-	edit.changed = malloc(edit.groups->bytes);
-	if (edit.changed == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOMEM);
-	memcpy(edit.changed, edit.groups, edit.groups->bytes);
-	for (uint32_t i = 0; i < edit.groups->group_count; i++)
-		if (qd_table_groups(edit.groups)[i].kept == id) {
-			qd_ctl_complain("node remove: it has groups in maintenance: \"quorumctl maintenance "
-					"off %s\" first",
-					edit.conf.nodes[id].name);
-			return qd_ctl_exit_status(QD_ERR_REFUSED);
-		}
-	const struct qd_table_group *group = qd_conf_groups_forget(edit.changed, id);
-	if (group == NULL)
-		return 0;
-	qd_ctl_complain("node remove: groups.%s.owners names no other node: give it another owner first",
-			qd_table_key(edit.changed, group));
-	return qd_ctl_exit_status(QD_ERR_REFUSED);
-}
-
-static int remove_node(const char *name)
-{
-	uint32_t id = 0;
-	const int status = open_for(name, &id);
-	if (status != 0)
-		return status;
-	edit.fresh = edit.conf;
-	edit.fresh.nodes[id] = (struct qd_conf_node){0};
-	edit.fresh.members &= ~qd_set_of(id);
-	if (edit.fresh.low == id) {
-		qd_ctl_complain(
-			"node remove: quorum.lower_priority_node names node %s: \"quorumctl quorum set "
-			"--lower-priority none\" first",
-			name);
-		return qd_ctl_exit_status(QD_ERR_REFUSED);
-	}
-	const int owner = forget_owner(id);
-	return owner == 0 ? qd_edit_apply_fresh(&edit) : owner;
-}
-
 static int run_remove(int argc, char **argv)
 {
 	const char *name = NULL;
@@ -206,7 +124,7 @@ static int run_remove(int argc, char **argv)
 		status = QD_CTL_USAGE;
 	}
 	if (status == 0)
-		status = remove_node(name);
+		status = qd_ctl_order_confirmed(&edit, QD_VERB_NODE_REMOVE, name, json_object());
 	if (status == 0 && !edit.json)
 		(void)printf("%s still has the cluster's key%s, and could decrypt and send with it. Unless "
 			     "its files are "
@@ -223,7 +141,7 @@ static int run_remove(int argc, char **argv)
 #define EDIT_HELP                                                                                            \
 	"  --yes          do not ask\n"                                                                      \
 	"  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP                                      \
-	"\nThe configuration is written anew, without its comments. Exit status: as quorumctl config "       \
+	"\nExit status: as quorumctl config "                                                                \
 	"apply.\n"
 
 static const struct qd_ctl_command commands[] = {
@@ -245,12 +163,11 @@ static const struct qd_ctl_command commands[] = {
 	 "it is\nresumed. What runs there goes on.\n\n"
 	 "  --drain        have what runs there go to members that are not paused, and wait for it\n"
 	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP
-	 "\nThe configuration is written anew, without its comments. Exit status: as quorumctl config apply; "
+	 "\nExit status: as quorumctl config apply; "
 	 "1 it is\npaused, but not all that runs there could go elsewhere.\n"},
 	{"resume", qd_ctl_resume_run, "NODE [--json] [--socket PATH]",
 	 "End a pause.\n\n"
-	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP
-	 "\nThe configuration is written anew, without its comments. Exit status: as quorumctl config "
+	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP "\nExit status: as quorumctl config "
 	 "apply.\n"},
 };
 

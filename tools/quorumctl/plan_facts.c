@@ -233,7 +233,7 @@ static bool take(struct qd_facts *f, const struct documents *d)
 		return false;
 	for (uint32_t i = 0; i < table->group_count; i++) {
 		const json_t *shown =
-			qd_groups_look(list, qd_table_text(table, qd_table_groups(table)[i].name));
+			qd_shown_find(list, qd_table_text(table, qd_table_groups(table)[i].name));
 		if (shown == NULL)
 			return false;
 		take_group(f, d, i, shown);

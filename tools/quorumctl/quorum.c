@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api.h"
 #include "ctl.h"
-#include "edit.h"
+#include "order.h"
 #include "conf/schema.h"
 #include "conf/value.h"
 
@@ -97,57 +97,38 @@ struct wanted {
 	const char *weights[QD_NODES_MAX];
 };
 
-static int set_model(const char *text)
+/* Here and below: the exit status. `value` is taken over. */
+static int put(json_t *map, const char *key, json_t *value)
 {
-	for (uint32_t m = 0; m < QD_MODEL_COUNT; m++) {
-		if (strcmp(qd_model_name((enum qd_model)m), text) != 0)
-			continue;
-		edit.fresh.model = (enum qd_model)m;
-		qd_conf_give(&edit.fresh, "quorum.model");
+	if (json_object_set_new(map, key, value) == 0)
 		return 0;
-	}
+	qd_ctl_complain("quorum set: expected UTF-8 text in every argument");
+	return QD_CTL_USAGE;
+}
+
+static int put_model(json_t *body, const char *text)
+{
+	for (uint32_t m = 0; m < QD_MODEL_COUNT; m++)
+		if (strcmp(qd_model_name((enum qd_model)m), text) == 0)
+			return put(body, "model", json_string(text));
 	qd_ctl_complain("quorum set: --model: expected node_majority, node_and_disk, node_and_witness or "
 			"disk_only, found \"%s\"",
 			text);
 	return QD_CTL_USAGE;
 }
 
-static int set_dynamic(const char *text)
+static int put_dynamic(json_t *body, const char *text)
 {
+	bool dynamic = false;
 	bool loose = false; /* it is written as on or off */
-	if (!qd_value_switch(text, &edit.fresh.dynamic, &loose)) {
-		qd_ctl_complain("quorum set: --dynamic: expected on or off, found \"%s\"", text);
-		return QD_CTL_USAGE;
-	}
-	qd_conf_give(&edit.fresh, "quorum.dynamic");
-	return 0;
-}
-
-/* What is not given is not written. */
-static void take_back(const char *key)
-{
-	size_t count = 0;
-	const struct qd_conf_key *schema = qd_conf_schema(&count);
-	for (size_t i = 0; i < count; i++) {
-		if (strcmp(schema[i].key, key) == 0)
-			edit.fresh.given &= ~(UINT64_C(1) << i);
-	}
-}
-
-static int set_low(const char *text)
-{
-	if (strcmp(text, "none") == 0) {
-		edit.fresh.low = 0;
-		take_back("quorum.lower_priority_node");
-		return 0;
-	}
-	edit.fresh.low = qd_edit_node(&edit, text);
-	qd_conf_give(&edit.fresh, "quorum.lower_priority_node");
-	return edit.fresh.low != 0 ? 0 : qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+	if (qd_value_switch(text, &dynamic, &loose))
+		return put(body, "dynamic", json_boolean(dynamic));
+	qd_ctl_complain("quorum set: --dynamic: expected on or off, found \"%s\"", text);
+	return QD_CTL_USAGE;
 }
 
 /* NODE=N */
-static int set_weight(const char *text)
+static int put_weight(json_t *weights, const char *text)
 {
 	char name[QD_CONF_NAME_MAX];
 	const char *equals = strchr(text, '=');
@@ -159,29 +140,24 @@ static int set_weight(const char *text)
 		return QD_CTL_USAGE;
 	}
 	(void)snprintf(name, sizeof(name), "%.*s", (int)(equals - text), text);
-	const uint32_t id = qd_edit_node(&edit, name);
-	if (id == 0)
-		return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	edit.fresh.nodes[id].weight = (uint32_t)weight;
-	qd_conf_give(&edit.fresh, "nodes");
-	return 0;
+	return put(weights, name, json_integer((json_int_t)weight));
 }
 
 static int set(const struct wanted *w)
 {
-	int status = qd_edit_open(&edit, NULL);
-	if (status != 0)
-		return status;
-	edit.fresh = edit.conf;
-	if (w->model != NULL)
-		status = set_model(w->model);
+	json_t *body = json_pack("{s:{}}", "weights");
+	int status = w->model != NULL ? put_model(body, w->model) : 0;
 	if (status == 0 && w->dynamic != NULL)
-		status = set_dynamic(w->dynamic);
+		status = put_dynamic(body, w->dynamic);
 	if (status == 0 && w->low != NULL)
-		status = set_low(w->low);
+		status = put(body, "lower_priority_node",
+			     strcmp(w->low, "none") == 0 ? json_null() : json_string(w->low));
 	for (size_t i = 0; status == 0 && i < COUNT(w->weights) && w->weights[i] != NULL; i++)
-		status = set_weight(w->weights[i]);
-	return status == 0 ? qd_edit_apply_fresh(&edit) : status;
+		status = put_weight(json_object_get(body, "weights"), w->weights[i]);
+	if (status == 0)
+		status = qd_ctl_order_confirmed(&edit, QD_VERB_QUORUM_SET, "", json_incref(body));
+	json_decref(body);
+	return status;
 }
 
 static int run_set(int argc, char **argv)
@@ -281,8 +257,7 @@ static const struct qd_ctl_command commands[] = {
 	 "  --lower-priority NODE   loses its vote where halves would tie; none: the highest id\n"
 	 "  --weight NODE=N      its votes, 0 to 15; may be given several times\n"
 	 "  --yes          do not ask\n"
-	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP
-	 "\nThe configuration is written anew, without its comments. Exit status: as quorumctl config "
+	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP "\nExit status: as quorumctl config "
 	 "apply.\n"},
 	{"force", run_force, "--yes-the-others-are-off [--socket PATH]",
 	 "Let this node go on alone when the majority is lost for good. Without the option it says what must "

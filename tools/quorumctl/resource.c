@@ -73,7 +73,7 @@ static int run_list(int argc, char **argv)
 		return status;
 	const json_t *groups = json_object_get(all, "groups");
 	json_t *named =
-		name != NULL ? qd_groups_named(groups, name) : json_copy(json_object_get(all, "groups"));
+		name != NULL ? qd_shown_named(groups, name) : json_copy(json_object_get(all, "groups"));
 	const bool known = name == NULL || json_array_size(named) > 0 ||
 			   qd_groups_need(&a, groups, "group", name) != NULL;
 	json_t *list = known ? resources_of(named, NULL) : NULL;
@@ -109,7 +109,7 @@ static int show(const struct qd_groups_ask *a, const json_t *all, const char *na
 	if (found == NULL)
 		return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	json_t *list = resources_of(json_object_get(all, "groups"), group);
-	const json_t *r = qd_groups_look(list, qd_status_text(found, "name"));
+	const json_t *r = qd_shown_find(list, qd_status_text(found, "name"));
 	if (a->json) {
 		qd_api_dump(r);
 	} else {

@@ -2,13 +2,12 @@
 #include "resource_order.h"
 
 #include "api.h"
-#include "edit.h"
 #include "groups.h"
+#include "order.h"
 #include "status.h"
 
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -28,78 +27,6 @@ struct goal {
 	char resource[QD_CONF_NAME_MAX];
 	bool online;
 };
-
-/* ------------------------------------------------ the configuration */
-
-static const char *text_of(uint32_t offset)
-{
-	return qd_table_text(edit.changed, offset);
-}
-
-/* The resource in the new configuration, with its group; NULL: it was removed meanwhile. */
-static struct qd_table_resource *find_changed(const struct goal *g, struct qd_table_group **group)
-{
-	struct qd_table *t = edit.changed;
-	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
-	struct qd_table_resource *resources = (struct qd_table_resource *)(void *)(groups + t->group_count);
-	for (uint32_t i = 0; i < t->group_count; i++) {
-		*group = &groups[i];
-		for (uint32_t k = 0; strcmp(text_of(groups[i].name), g->group) == 0 && k < groups[i].count;
-		     k++)
-			if (strcmp(text_of(resources[groups[i].first + k].name), g->resource) == 0)
-				return &resources[groups[i].first + k];
-	}
-	return NULL;
-}
-
-/* What it needs, directly or not, and a person has stopped; NULL: nothing. */
-static const struct qd_table_resource *find_missing(const struct qd_table_group *group,
-						    const struct qd_table_resource *r)
-{
-	const struct qd_table_resource *all = &qd_table_resources(edit.changed)[group->first];
-	uint64_t needs = r->rule.needs;
-	uint64_t seen = 0;
-	while ((needs & ~seen) != 0) {
-		const uint32_t i = (uint32_t)__builtin_ctzll(needs & ~seen);
-		if (all[i].rule.off != 0)
-			return &all[i];
-		seen |= UINT64_C(1) << i;
-		needs |= all[i].rule.needs;
-	}
-	return NULL;
-}
-
-/* It is a key of the configuration, so that it outlives every restart, and every move of the group. */
-static int set_wanted(const struct goal *g)
-{
-	struct qd_table_group *group = NULL;
-	const int status = qd_edit_open(&edit, NULL);
-	if (status != 0)
-		return status;
-	edit.changed = malloc(edit.groups->bytes);
-	if (edit.changed == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOMEM);
-	memcpy(edit.changed, edit.groups, edit.groups->bytes);
-	struct qd_table_resource *r = find_changed(g, &group);
-	if (r == NULL) {
-		qd_ctl_complain("%s: %s/%s was removed meanwhile", edit.command, g->group, g->resource);
-		return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	}
-	const struct qd_table_resource *missing = g->online ? find_missing(group, r) : NULL;
-	if (missing != NULL) {
-		qd_ctl_complain(
-			"%s: %s needs %s, which is stopped by hand: \"quorumctl resource start %s/%s\" "
-			"first",
-			edit.command, g->resource, text_of(missing->name), qd_table_key(edit.changed, group),
-			text_of(missing->name));
-		return QD_CTL_DEGRADED;
-	}
-	if ((r->rule.off == 0) == g->online)
-		return 0;
-	r->rule.off = g->online ? 0 : 1;
-	edit.fresh = edit.conf;
-	return qd_edit_apply_fresh(&edit);
-}
 
 /* ------------------------------------------------ waiting */
 
@@ -178,8 +105,8 @@ static int follow(const struct qd_groups_ask *a, const struct goal *g, json_t **
 		int status = qd_groups_get(a, &all);
 		if (status != 0)
 			return status;
-		const json_t *group = qd_groups_look(json_object_get(all, "groups"), g->group);
-		const json_t *r = qd_groups_look(json_object_get(group, "resources"), g->resource);
+		const json_t *group = qd_shown_find(json_object_get(all, "groups"), g->group);
+		const json_t *r = qd_shown_find(json_object_get(group, "resources"), g->resource);
 		const bool pending = strstr(qd_status_text(r, "state"), "pending") != NULL;
 		const enum progress p = a->no_wait ? ELSEWHERE : look(g, group, r);
 		if (p == UNDER_WAY && tries < TRIES) {
@@ -255,15 +182,7 @@ static int find(const struct qd_groups_ask *a, const char *name, struct goal *g,
 /* POST /v1/groups/GROUP/VERB about one resource. The exit status after a message. */
 static int order(const struct qd_groups_ask *a, const struct goal *g, const char *verb)
 {
-	bool refused = false;
-	json_t *request = json_pack("{s:s}", "resource", g->resource);
-	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
-	json_decref(request);
-	if (body == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOMEM);
-	const int status = qd_groups_order(a, g->group, verb, body, &refused);
-	free(body);
-	return status;
+	return qd_groups_order(a, g->group, verb, json_pack("{s:s}", "resource", g->resource));
 }
 
 /* The resource in each group that an order is about: one, or the instances of a farm, which share its key `wanted`. */
@@ -280,7 +199,7 @@ static int find_all(const struct qd_groups_ask *a, const char *name, struct goal
 	const char *slash = strchr(name, '/');
 	int status = qd_groups_get(a, &all);
 	(void)snprintf(g->key, sizeof(g->key), "%.*s", (int)strcspn(name, "/"), name);
-	json_t *named = qd_groups_named(json_object_get(all, "groups"), g->key);
+	json_t *named = qd_shown_named(json_object_get(all, "groups"), g->key);
 	const bool farm = slash != NULL && qd_groups_is_farm(named, g->key);
 	while (status == 0 && farm && g->count < json_array_size(named) && g->count < QD_NODES_MAX) {
 		char one[4 * QD_CONF_NAME_MAX]; /* what is cut is no name */
@@ -294,7 +213,7 @@ static int find_all(const struct qd_groups_ask *a, const char *name, struct goal
 		return status;
 	status = find(a, name, &g->list[g->count++], &g->found);
 	memcpy(g->key, g->list[0].group, sizeof(g->key));
-	return status == 0 && strchr(g->key, '@') != NULL ? qd_farm_refuse_instance(a, g->key) : status;
+	return status;
 }
 
 /* With --json the resource; of a farm the whole farm. */
@@ -311,7 +230,7 @@ static int follow_all(const struct qd_groups_ask *a, const struct goals *g)
 	if (a->json && strcmp(g->key, g->list[0].group) != 0) {
 		json_decref(shown);
 		shown = NULL;
-		const int status = qd_farm_get(a, g->key, &shown);
+		const int status = qd_groups_show_one(a, g->key, true, &shown);
 		worst = worst != 0 ? worst : status;
 	}
 	if (a->json && shown != NULL)
@@ -334,18 +253,13 @@ static int run_wanted(int argc, char **argv, bool online)
 		return qd_groups_want(&a, goals.key, online);
 	edit.command = a.command;
 	edit.socket = a.socket;
-	edit.yes = true; /* the other one takes it back */
 	edit.quiet = a.json;
-	for (size_t i = 0; i < goals.count; i++) {
+	for (size_t i = 0; i < goals.count; i++)
 		goals.list[i].online = online;
-		/* Who asks for a start wants it tried, also where it failed before. */
-		status = status == 0 && online ? order(&a, &goals.list[i], "reset") : status;
-	}
-	if (status == 0)
-		status = set_wanted(&goals.list[0]);
+	status = qd_ctl_order(&edit, online ? QD_VERB_GROUP_START : QD_VERB_GROUP_STOP, goals.key,
+			      json_pack("{s:s}", "resource", goals.list[0].resource));
 	if (status == 0)
 		status = follow_all(&a, &goals);
-	qd_edit_close(&edit);
 	return status;
 }
 
@@ -370,7 +284,7 @@ static int notice(const struct qd_groups_ask *a, const struct goal *g, json_int_
 		const int status = qd_groups_get(a, &all);
 		if (status != 0)
 			return status;
-		const json_t *group = qd_groups_look(json_object_get(all, "groups"), g->group);
+		const json_t *group = qd_shown_find(json_object_get(all, "groups"), g->group);
 		seen = json_is_true(json_object_get(group, "pending")) ||
 		       !json_is_true(json_object_get(group, "good")) ||
 		       qd_status_number(group, "token") != token;
@@ -385,7 +299,6 @@ int qd_ctl_resource_fail(int argc, char **argv)
 {
 	struct qd_groups_ask a = {.command = "resource fail"};
 	struct goal goal = {.online = true};
-	const struct qd_groups_goal settled = {.name = goal.group, .token = -1};
 	const char *name = NULL;
 	json_t *group = NULL;
 	struct found found = {0};
@@ -402,7 +315,7 @@ int qd_ctl_resource_fail(int argc, char **argv)
 	}
 	status = notice(&a, &goal, found.token);
 	if (status == 0)
-		status = qd_groups_wait(&a, &settled, &group);
+		status = qd_groups_wait(&a, &(struct qd_watch){.name = goal.group}, &group);
 	if (a.json && group != NULL)
 		qd_api_dump(group);
 	json_decref(group);
@@ -413,9 +326,9 @@ static int dump_now(const struct qd_groups_ask *a, const struct goal *g)
 {
 	json_t *all = NULL;
 	const int status = qd_groups_get(a, &all);
-	const json_t *group = qd_groups_look(json_object_get(all, "groups"), g->group);
+	const json_t *group = qd_shown_find(json_object_get(all, "groups"), g->group);
 	if (status == 0)
-		qd_api_dump(qd_groups_look(json_object_get(group, "resources"), g->resource));
+		qd_api_dump(qd_shown_find(json_object_get(group, "resources"), g->resource));
 	json_decref(all);
 	return status;
 }

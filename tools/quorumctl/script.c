@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl script: the key `scripts` of the configuration, from files and to them. */
-#include "conf/groups.h"
 #include "conf/scripts.h"
 #include "ctl.h"
 #include "document.h"
-#include "edit.h"
+#include "order.h"
 #include "script_file.h"
 
 #include <stdlib.h>
@@ -18,7 +17,7 @@ static struct qd_edit edit;
 struct named {
 	const char *words[QD_SCRIPTS_MAX + 1];
 	const char *names[QD_SCRIPTS_MAX];
-	char *texts[QD_SCRIPTS_MAX]; /* NULL: it is removed */
+	char *texts[QD_SCRIPTS_MAX];
 	size_t count;
 };
 
@@ -131,48 +130,17 @@ static size_t index_of(const struct named *n, const char *name)
 	return i;
 }
 
-/* Each keeps its place, and new ones come last. */
-static void write_scripts(struct qd_yaml *y, const struct named *n)
+static int push(const struct named *n)
 {
-	const size_t before = y->at;
-	qd_yaml_add(y, "scripts:\n");
-	const size_t first = y->at;
-	const char *id = qd_table_text(edit.groups, edit.groups->scripts);
-	for (; *id != '\0'; id = qd_script_next(id)) {
-		const size_t i = index_of(n, qd_script_name(id));
-		const char *text = i < n->count ? n->texts[i] : qd_script_text(id);
-		if (text != NULL)
-			qd_scripts_write_one(y, qd_script_name(id), text);
+	json_t *scripts = json_object();
+	for (size_t i = 0; scripts != NULL && i < n->count; i++) {
+		if (json_object_set_new(scripts, n->names[i], json_string(n->texts[i])) == 0)
+			continue;
+		qd_ctl_complain("script push: %s: expected UTF-8 text; convert it", n->words[i]);
+		json_decref(scripts);
+		return qd_ctl_exit_status(QD_ERR_CONFIG);
 	}
-	for (size_t i = 0; i < n->count; i++)
-		if (n->texts[i] != NULL && qd_scripts_find(edit.groups, n->names[i]) == 0)
-			qd_scripts_write_one(y, n->names[i], n->texts[i]);
-	y->at = y->at == first ? before : y->at;
-}
-
-static bool changes(const struct named *n)
-{
-	for (size_t i = 0; i < n->count; i++) {
-		const uint32_t at = qd_scripts_find(edit.groups, n->names[i]);
-		if (at == 0 || n->texts[i] == NULL ||
-		    strcmp(qd_script_text(qd_table_text(edit.groups, at)), n->texts[i]) != 0)
-			return true;
-	}
-	return false;
-}
-
-static int apply(const struct named *n)
-{
-	if (!changes(n)) { /* and it keeps its comments */
-		edit.fresh = edit.conf;
-		return qd_edit_apply(&edit, edit.text.text, edit.text.len_bytes);
-	}
-	struct qd_yaml y;
-	qd_edit_write_rest(&edit, &y);
-	write_scripts(&y, n);
-	const int status = qd_edit_apply_written(&edit, y.to, y.full ? 0 : y.at);
-	free(y.to);
-	return status;
+	return qd_ctl_order_confirmed(&edit, QD_VERB_SCRIPT_PUSH, "", json_pack("{s:o}", "scripts", scripts));
 }
 
 static int read_options(int argc, char **argv, struct named *n, const char *what)
@@ -212,29 +180,11 @@ static int run_push(int argc, char **argv)
 	while (status == 0 && n.words[n.count] != NULL)
 		status = add_file(&n, n.words[n.count]);
 	if (status == 0)
-		status = qd_edit_open(&edit, NULL);
-	if (status == 0)
-		status = apply(&n);
+		status = push(&n);
 	for (size_t i = 0; i < n.count; i++)
 		free(n.texts[i]);
 	qd_edit_close(&edit);
 	return status;
-}
-
-static int check_unused(const char *name)
-{
-	const char *id = need(name);
-	if (id == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	for (uint32_t i = 0; i < edit.groups->resource_count; i++) {
-		char path[QD_GROUP_PATH_MAX];
-		if (qd_table_text(edit.groups, qd_table_resources(edit.groups)[i].script) != id)
-			continue;
-		qd_conf_groups_path(edit.groups, i, path);
-		qd_ctl_complain("script remove: %s uses %s: change that first", path, name);
-		return qd_ctl_exit_status(QD_ERR_REFUSED);
-	}
-	return 0;
 }
 
 static int run_remove(int argc, char **argv)
@@ -242,14 +192,14 @@ static int run_remove(int argc, char **argv)
 	static struct named n;
 	edit.command = "script remove";
 	int status = read_options(argc, argv, &n, "the name of a script");
+	json_t *names = json_array();
+	for (size_t i = 0; status == 0 && n.words[i] != NULL; i++)
+		if (json_array_append_new(names, qd_document_text(n.words[i])) != 0)
+			status = qd_ctl_exit_status(QD_ERR_NOMEM);
 	if (status == 0)
-		status = qd_edit_open(&edit, NULL);
-	for (; status == 0 && n.words[n.count] != NULL; n.count++) {
-		n.names[n.count] = n.words[n.count];
-		status = check_unused(n.names[n.count]);
-	}
-	if (status == 0)
-		status = apply(&n);
+		status = qd_ctl_order_confirmed(&edit, QD_VERB_SCRIPT_REMOVE, "",
+						json_pack("{s:O}", "names", names));
+	json_decref(names);
 	qd_edit_close(&edit);
 	return status;
 }

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The orders that root's process is carrying out, for a route or for the console. What a job (order/job.h) asks for is asked as
+ * a request without a connection, in the name of who gave the order. It does not decide who may. */
+#ifndef QD_API_JOBS_H
+#define QD_API_JOBS_H
+
+#include "api/http.h"
+#include "control/audit.h"
+#include "order/job.h"
+
+/* The job is borrowed during the call. */
+typedef void qd_jobs_ended_fn(void *context, uint64_t id, const struct qd_job *job);
+
+struct qd_jobs_order {
+	enum qd_verb verb;
+	const char *name;
+	json_t *body; /* taken over */
+	struct qd_author author;
+	qd_jobs_ended_fn *ended; /* called once, never from within _start() */
+	void *context;
+	uint64_t id;
+};
+
+struct qd_jobs {
+	sd_event *event; /* both borrowed */
+	struct qd_http *http;
+	struct qd_jobs_entry *first;
+};
+
+/* False: memory is short. */
+bool qd_jobs_start(struct qd_jobs *jobs, const struct qd_jobs_order *order);
+
+/* None of them goes on, or is told to have ended. */
+void qd_jobs_abandon(struct qd_jobs *jobs);
+
+#endif

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The text that an order makes of the configuration in force. It asks nobody, and does not judge whether the change is safe
+ * now: the leader does. */
+#ifndef QD_ORDER_DRAFT_H
+#define QD_ORDER_DRAFT_H
+
+#include "conf/body.h"
+#include "order/splice.h"
+#include "order/verbs.h"
+
+/* Too large for a stack. */
+struct qd_draft {
+	/* Set by the caller, borrowed, and passed by qd_verb_check(). */
+	enum qd_verb verb;
+	const char *name;
+	json_t *body;
+	const json_t *shown; /* maintenance on: the list of /v1/groups */
+	bool ending;	     /* maintenance off: its first step */
+	bool at_once;	     /* it has only the second */
+
+	struct qd_conf conf; /* in force */
+	struct qd_table *groups;
+	struct qd_splice splice; /* the new text */
+	bool changed;
+	struct qd_conf fresh; /* of it, where it has changed */
+	struct qd_table *fresh_groups;
+	json_t *differences; /* {"key", "old", "new"} each */
+
+	uint32_t node;			    /* that it is about */
+	const struct qd_table_group *group; /* in `groups`; of a farm the first instance */
+	const char *resource;		    /* NULL: the whole group */
+	uint32_t count;			    /* groups whose maintenance changes */
+
+	enum qd_result result;
+	char why[QD_VERB_WHY_MAX];
+	struct qd_conf_messages messages; /* with QD_RESULT_INVALID */
+};
+
+/* The fields behind the caller's are zero. False: `result` and `why`. The caller calls _free() in any case. */
+bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes);
+void qd_draft_free(struct qd_draft *d); /* takes NULL; frees *d, too */
+
+/* --- for src/order/draft*.c; each returns false after a refusal */
+__attribute__((format(printf, 3, 4))) bool qd_draft_refuse(struct qd_draft *d, enum qd_result result,
+							   const char *format, ...);
+/* `value` is borrowed; NULL and null remove the key. */
+bool qd_draft_set(struct qd_draft *d, const char *const *path, json_t *value);
+bool qd_draft_set_text(struct qd_draft *d, const char *const *path, const char *text);
+/* Back to what the key is when absent: it goes if an order has added it, else it says `usual`. */
+bool qd_draft_unset(struct qd_draft *d, const char *const *path, const char *usual);
+/* A list of one stays a single value where one stood; an empty list removes the key. */
+bool qd_draft_set_list(struct qd_draft *d, const char *const *path, json_t *list);
+/* By name or id; 0 after a refusal. */
+uint32_t qd_draft_node(struct qd_draft *d, const char *name);
+
+/* draft_groups.c */
+bool qd_draft_wanted(struct qd_draft *d);
+bool qd_draft_owners(struct qd_draft *d);
+bool qd_draft_group_add(struct qd_draft *d);
+bool qd_draft_maintenance(struct qd_draft *d);
+bool qd_draft_forget_owner(struct qd_draft *d); /* d->node goes */
+bool qd_draft_script_push(struct qd_draft *d);
+bool qd_draft_script_remove(struct qd_draft *d);
+
+/* draft_cluster.c */
+bool qd_draft_pause(struct qd_draft *d);
+bool qd_draft_node_add(struct qd_draft *d);
+bool qd_draft_node_remove(struct qd_draft *d);
+bool qd_draft_quorum(struct qd_draft *d);
+bool qd_draft_network_set(struct qd_draft *d);
+bool qd_draft_network_forget(struct qd_draft *d);
+
+#endif

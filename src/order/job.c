@@ -1,0 +1,517 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "order/job.h"
+
+#include "base/assert.h"
+#include "base/text.h"
+#include "order/shown.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	AGAIN_MS = 100,
+	BUSY_TRIES = 10, /* in 5 s, ever more slowly: each is a line of the audit log */
+	STALE_TRIES = 50,
+	HANDOVER_TRIES = 50,
+	LEADERLESS_TRIES = 10, /* a second, as between two views */
+	MAINTENANCE_TRIES =
+		150, /* half a minute until the node has the configuration and cares for its groups */
+};
+
+static bool has(const struct qd_job *j, const char *key)
+{
+	return json_is_true(json_object_get(j->body, key));
+}
+
+static bool is_maintenance(const struct qd_job *j)
+{
+	return j->verb == QD_VERB_MAINTENANCE_ON || j->verb == QD_VERB_MAINTENANCE_OFF;
+}
+
+static bool is_at_once(const struct qd_job *j)
+{
+	return has(j, "is_off") || has(j, "dry_run");
+}
+
+/* The one that the draft is about. */
+static const char *node_of(const struct qd_job *j)
+{
+	return j->draft->conf.nodes[j->draft->node].name;
+}
+
+/* ------------------------------------------------ the end */
+
+static json_t *clean(const char *text)
+{
+	char fit[2 * QD_VERB_WHY_MAX];
+	(void)qd_text_copy(text, strlen(text), fit, sizeof(fit));
+	return json_string(fit);
+}
+
+static json_t *messages_of(const struct qd_draft *d)
+{
+	json_t *list = json_array();
+	for (uint32_t i = 0; i < d->messages.count && i < QD_CONF_MESSAGES_MAX; i++)
+		(void)json_array_append_new(list, clean(d->messages.text[i])); /* a missing one is seen */
+	return list;
+}
+
+/* `reasons` is taken over: the first is its text. */
+static void end_with(struct qd_job *j, enum qd_result result, json_t *reasons)
+{
+	const struct qd_draft *d = j->draft;
+	const bool dry = has(j, "dry_run");
+	const bool shows = d != NULL && d->result == QD_RESULT_DONE && (dry || j->changed);
+	const char *text = json_string_value(json_array_get(reasons, 0));
+	j->stage = QD_JOB_ENDED;
+	j->result = result;
+	j->is_on_record = j->is_on_record || dry;
+	j->answer = json_pack("{s:s,s:s,s:b,s:b,s:o,s:O,s:o,s:o*}", "reply", qd_result_codes(result)->name,
+			      "text", text != NULL ? text : qd_result_codes(result)->name, "done",
+			      result == QD_RESULT_DONE, "changed", j->changed, "differences",
+			      shows ? json_incref(d->differences) : json_array(), "lines", j->lines,
+			      "reasons", reasons, "draft",
+			      dry && shows ? json_pack("{s:s,s:s}", "from", qd_text_at(j->config, "digest"),
+						       "text", d->splice.text)
+					   : NULL);
+}
+
+__attribute__((format(printf, 3, 4))) static void fail(struct qd_job *j, enum qd_result result,
+						       const char *format, ...)
+{
+	char why[QD_VERB_WHY_MAX];
+	va_list args;
+	va_start(args, format);
+	(void)vsnprintf(why, sizeof(why), format, args); /* a cut one is still one */
+	va_end(args);
+	end_with(j, result, json_pack("[o]", clean(why)));
+}
+
+/* `line` is taken over; NULL: there is nothing to say. */
+static void succeed(struct qd_job *j, json_t *line)
+{
+	(void)json_array_append_new(j->lines, line); /* a missing one is seen */
+	end_with(j, QD_RESULT_DONE, json_array());
+}
+
+/* ------------------------------------------------ requests */
+
+static void get(struct qd_job *j, enum qd_job_stage stage, const char *path)
+{
+	j->waits = stage == j->stage || stage == QD_JOB_LEADER || stage == QD_JOB_HANDOVER ? j->waits : 0;
+	j->stage = stage;
+	(void)snprintf(j->path, sizeof(j->path), "%s", path);
+	json_decref(j->request);
+	j->request = NULL;
+}
+
+/* `request` is taken over. */
+static void post(struct qd_job *j, enum qd_job_stage stage, const char *path, json_t *request)
+{
+	get(j, stage, path);
+	j->request = request;
+	if (request == NULL)
+		fail(j, QD_RESULT_FAILED, "out of memory");
+}
+
+static void post_group(struct qd_job *j, enum qd_job_stage stage, const char *group, json_t *request)
+{
+	char path[QD_VERB_PATH_MAX];
+	(void)snprintf(path, sizeof(path), "/v1/groups/%s/%s", group,
+		       stage == QD_JOB_MOVE ? "move" : "reset");
+	post(j, stage, path, request);
+}
+
+static void start_over(struct qd_job *j)
+{
+	if (is_maintenance(j) || (has(j, "wait") && j->groups == NULL))
+		get(j, QD_JOB_SURVEY, "/v1/groups");
+	else
+		get(j, QD_JOB_DRAFT, "/v1/config");
+}
+
+/* quorumd has not done it. Where that may pass, the same request is made again. */
+static void take_refusal(struct qd_job *j, const json_t *document)
+{
+	const enum qd_result result = qd_result_find(qd_text_at(document, "reply"));
+	j->delay_ms = result == QD_RESULT_BUSY ? (j->tries + 1) * AGAIN_MS : AGAIN_MS;
+	if (result == QD_RESULT_NO_VIEW && ++j->leaderless > LEADERLESS_TRIES)
+		get(j, QD_JOB_NO_VIEW, "/v1/status");
+	else if (result == QD_RESULT_STALE && ++j->overtaken <= STALE_TRIES)
+		start_over(j);
+	else if (result == QD_RESULT_STALE)
+		fail(j, result, "other changes have come first each time: ask again");
+	else if (result != QD_RESULT_NO_VIEW && (result != QD_RESULT_BUSY || ++j->tries > BUSY_TRIES))
+		fail(j, result == QD_RESULT_INVALID ? QD_RESULT_FAILED : result, "%s",
+		     qd_text_at(document, "text"));
+}
+
+static void take_no_view(struct qd_job *j, json_t *status)
+{
+	fail(j, QD_RESULT_NO_VIEW, "%s",
+	     json_is_true(json_object_get(json_object_get(status, "quorum"), "quorate"))
+		     ? "the view is just changing: ask again"
+		     : "there is no quorum, so nothing can be changed: quorumctl why says what is missing");
+}
+
+/* ------------------------------------------------ what comes of it */
+
+static void watch(struct qd_job *j, const char *name)
+{
+	if (!has(j, "wait") || (j->draft != NULL && j->draft->resource != NULL)) {
+		succeed(j, NULL);
+		return;
+	}
+	j->watch = (struct qd_watch){.verb = j->verb,
+				     .name = name,
+				     .to = json_string_value(json_object_get(j->body, "to")),
+				     .before = qd_shown_named(json_object_get(j->groups, "groups"), name)};
+	get(j, QD_JOB_WATCH, "/v1/groups");
+}
+
+static void take_watch(struct qd_job *j, json_t *document)
+{
+	j->delay_ms = QD_WATCH_AGAIN_MS;
+	if (!qd_watch_take(&j->watch, json_object_get(document, "groups")))
+		return;
+	(void)json_array_extend(j->lines, j->watch.lines); /* missing ones are seen */
+	end_with(j, j->watch.result, json_incref(j->watch.complaints));
+}
+
+/* Without groups only the leader runs things. When it has handed over, everything of it has stopped. */
+static void take_leader(struct qd_job *j, json_t *status)
+{
+	const json_t *leader = json_object_get(json_object_get(status, "view"), "leader");
+	if (json_integer_value(json_object_get(leader, "id")) == (json_int_t)j->draft->node)
+		post(j, QD_JOB_HANDOVER, "/v1/handover", json_pack("{s:n}", "to"));
+	else
+		succeed(j, json_string("drained: nothing of the group runs there"));
+}
+
+static void take_handover(struct qd_job *j, json_t *document)
+{
+	const char *reply = qd_text_at(document, "reply");
+	const bool passes = strcmp(reply, "busy") == 0 || strcmp(reply, "not-owner") == 0;
+	if (strcmp(reply, "done") == 0) {
+		succeed(j, json_string("drained: nothing of the group runs there"));
+	} else if (passes &&
+		   ++j->waits <
+			   HANDOVER_TRIES) { /* while a change of votes is under way no leader hands over */
+		get(j, QD_JOB_LEADER, "/v1/status");
+		j->delay_ms = QD_WATCH_AGAIN_MS;
+	} else {
+		fail(j, QD_RESULT_FAILED, "it is paused, but not drained: %s",
+		     passes ? "another change or hand-over is under way: ask again"
+		     : strcmp(reply, "no-such-node") == 0
+			     ? "no other member may take over what it runs; what runs there goes on"
+			     : qd_text_at(document, "text"));
+	}
+}
+
+/* ------------------------------------------------ maintenance */
+
+/* There is a leader, and it has not heard yet what runs where. */
+static bool is_early(const json_t *document)
+{
+	const json_t *groups = json_object_get(document, "groups");
+	for (size_t i = 0; i < json_array_size(groups); i++)
+		if (json_is_null(json_object_get(json_array_get(groups, i), "left_alone")))
+			return json_is_string(json_object_get(document, "leader"));
+	return false;
+}
+
+/* All groups that are in maintenance there are left alone, or none of them is, as the leader has heard. The node that is asked
+ * takes a maintenance only once it is agreed and read: until then it shows the groups as they were. */
+static bool has_taken(const struct qd_job *j, const json_t *groups)
+{
+	const struct qd_table *t = j->draft->changed ? j->draft->fresh_groups : j->draft->groups;
+	for (size_t i = 0; i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		const json_t *alone = json_object_get(g, "left_alone"); /* null: not all have said it yet */
+		if (strcmp(qd_text_at(g, "maintenance"), node_of(j)) == 0 &&
+		    !(j->ending ? json_is_false(alone) : json_is_true(alone)))
+			return false;
+	}
+	for (uint32_t i = 0; i < t->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(t)[i];
+		const json_t *shown = qd_shown_find(groups, qd_table_text(t, g->name));
+		if (g->kept == j->draft->node && strcmp(qd_text_at(shown, "maintenance"), node_of(j)) != 0)
+			return false;
+	}
+	return true;
+}
+
+static json_t *say_maintenance(const struct qd_job *j)
+{
+	const uint32_t count = j->draft->count;
+	const char *are = count == 1 ? " is" : "s are";
+	if (j->verb == QD_VERB_MAINTENANCE_OFF)
+		return count == 0 ? json_sprintf("nothing is in maintenance on %s", node_of(j))
+				  : json_sprintf("%u group%s cared for again", count, are);
+	if (count == 0)
+		return json_sprintf("nothing runs on %s that is not in maintenance already", node_of(j));
+	return json_sprintf(
+		"%u group%s left alone on %s: quorumd may be restarted there. \"quorumctl maintenance "
+		"off %s\" ends it",
+		count, are, node_of(j), node_of(j));
+}
+
+/* Only when the node has taken it may its quorumd end, or may the others forget that it was so. */
+static void take_maintenance(struct qd_job *j, json_t *document)
+{
+	if (!has_taken(j, json_object_get(document, "groups"))) {
+		j->delay_ms = QD_WATCH_AGAIN_MS;
+		if (++j->waits < MAINTENANCE_TRIES)
+			return;
+		j->is_on_record = false;
+		fail(j, QD_RESULT_FAILED, "%s has not answered yet%s", node_of(j),
+		     j->ending ? " that it cares for its groups again, and no other node starts them. Start "
+				 "quorumd "
+				 "there, and say it again; where that machine is switched off, add --is-off"
+			       : ": do not end quorumd there before \"quorumctl group list\" says that its "
+				 "groups "
+				 "are in maintenance");
+	} else if (j->ending) {
+		j->ending = false;
+		j->tries = 0;
+		get(j, QD_JOB_DRAFT, "/v1/config");
+	} else {
+		succeed(j, say_maintenance(j));
+	}
+}
+
+/* ------------------------------------------------ the change */
+
+/* The configuration says what was ordered. */
+static void follow(struct qd_job *j)
+{
+	const bool pauses = j->verb == QD_VERB_NODE_PAUSE;
+	if ((pauses || j->verb == QD_VERB_NODE_RESUME) && !j->changed)
+		(void)json_array_append_new(j->lines,
+					    json_sprintf("node %s is %s already", node_of(j),
+							 pauses ? "paused" : "not paused")); /* seen */
+	if (j->verb == QD_VERB_MAINTENANCE_ON || j->ending)
+		get(j, QD_JOB_MAINTENANCE, "/v1/groups");
+	else if (j->verb == QD_VERB_MAINTENANCE_OFF)
+		succeed(j, say_maintenance(j));
+	else if (has(j, "drain") && !j->draft->conf.has_groups)
+		get(j, QD_JOB_LEADER, "/v1/status");
+	else if (!pauses || has(j, "drain"))
+		watch(j, pauses ? node_of(j) : j->name);
+	else
+		succeed(j, NULL);
+}
+
+static void take_change(struct qd_job *j, json_t *document)
+{
+	if (!json_is_true(json_object_get(document, "done"))) {
+		take_refusal(j, document);
+		return;
+	}
+	j->changed = true;
+	follow(j);
+}
+
+/* The next reset, or what follows the last. */
+static void proceed(struct qd_job *j)
+{
+	const struct qd_draft *d = j->draft;
+	if (json_array_size(j->resets) > 0)
+		post_group(j, QD_JOB_RESET, json_string_value(json_array_get(j->resets, 0)),
+			   json_pack("{s:s*}", "resource", d != NULL ? d->resource : NULL));
+	else if (d == NULL)
+		watch(j, j->name);
+	else if (d->changed)
+		post(j, QD_JOB_CHANGE, "/v1/config",
+		     json_pack("{s:O,s:o*,s:s}", "from", json_object_get(j->config, "configuration"),
+			       "is_off", has(j, "is_off") ? json_integer(d->node) : NULL, "text",
+			       d->splice.text));
+	else
+		follow(j);
+}
+
+static void take_reset(struct qd_job *j, json_t *document)
+{
+	const char *reply = qd_text_at(document, "reply");
+	/* A node that does not know the group yet has nothing to forget. */
+	const bool unknown =
+		j->draft != NULL && (strcmp(reply, "nowhere") == 0 || strcmp(reply, "invalid") == 0);
+	if (!json_is_true(json_object_get(document, "done")) && !unknown) {
+		take_refusal(j, document);
+		return;
+	}
+	(void)json_array_remove(j->resets, 0); /* it is there */
+	proceed(j);
+}
+
+/* Who asks for a start wants it tried, also where it failed before. */
+static json_t *instances_of(const struct qd_draft *d)
+{
+	json_t *names = json_array();
+	for (uint32_t i = 0; i < d->groups->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(d->groups)[i];
+		if (strcmp(qd_table_key(d->groups, g), d->name) == 0)
+			(void)json_array_append_new(
+				names, json_string(qd_table_text(d->groups, g->name))); /* seen */
+	}
+	return names;
+}
+
+static bool make_draft(struct qd_job *j)
+{
+	const json_t *text = json_object_get(j->config, "text");
+	qd_draft_free(j->draft);
+	struct qd_draft *d = j->draft = calloc(1, sizeof(*d));
+	if (d == NULL) {
+		fail(j, QD_RESULT_FAILED, "out of memory");
+		return false;
+	}
+	d->verb = j->verb;
+	d->name = j->name;
+	d->body = j->body;
+	d->shown = json_object_get(j->groups, "groups");
+	d->ending = j->ending;
+	d->at_once = is_at_once(j);
+	if (qd_draft_make(d, qd_text_at(j->config, "text"), json_string_length(text)))
+		return true;
+	j->is_on_record = false;
+	if (d->messages.count > 0)
+		end_with(j, d->result, messages_of(d));
+	else
+		fail(j, d->result, "%s", d->why);
+	return false;
+}
+
+static void take_config(struct qd_job *j, json_t *document)
+{
+	const json_t *from = j->changed ? NULL : json_object_get(j->body, "from");
+	if (json_object_get(document, "reply") != NULL) {
+		take_refusal(j, document);
+		return;
+	}
+	if (from != NULL && json_equal(from, json_object_get(document, "digest")) == 0) {
+		fail(j, QD_RESULT_STALE,
+		     "the configuration was changed meanwhile: look at it and do it again");
+		return;
+	}
+	json_decref(j->config);
+	j->config = json_incref(document);
+	if (!make_draft(j))
+		return;
+	if (j->verb == QD_VERB_GROUP_START && j->resets == NULL)
+		j->resets = instances_of(j->draft);
+	if (has(j, "dry_run"))
+		succeed(j, NULL);
+	else
+		proceed(j);
+}
+
+/* ------------------------------------------------ move, reset */
+
+static void take_move(struct qd_job *j, json_t *document)
+{
+	if (json_is_true(json_object_get(document, "done")))
+		watch(j, j->name);
+	else
+		take_refusal(j, document);
+}
+
+static void steer(struct qd_job *j, const json_t *named)
+{
+	const json_t *first = json_array_get(named, 0);
+	json_t *to = json_object_get(j->body, "to");
+	if (first == NULL) {
+		fail(j, QD_RESULT_NOT_FOUND, "there is no group \"%s\": quorumctl group list shows them",
+		     j->name);
+	} else if (j->verb == QD_VERB_GROUP_RESET) {
+		j->resets = json_array();
+		for (size_t i = 0; i < json_array_size(named); i++)
+			(void)json_array_append(j->resets,
+						json_object_get(json_array_get(named, i), "name")); /* seen */
+		proceed(j);
+	} else if (qd_shown_farm(first) != NULL) {
+		fail(j, QD_RESULT_FAILED, QD_FARM_STAYS_FORMAT, qd_shown_farm(first));
+	} else if (json_is_string(to) && json_equal(to, json_object_get(first, "node")) != 0) {
+		succeed(j, json_sprintf("%s: on %s already", j->name, json_string_value(to)));
+	} else {
+		post_group(j, QD_JOB_MOVE, j->name, json_pack("{s:O?}", "to", to));
+	}
+}
+
+/* ------------------------------------------------ the whole */
+
+static void take_survey(struct qd_job *j, json_t *document)
+{
+	if (is_maintenance(j) && is_early(document)) {
+		j->delay_ms = QD_WATCH_AGAIN_MS;
+		if (++j->waits >= MAINTENANCE_TRIES)
+			fail(j, QD_RESULT_FAILED,
+			     "not every node has said yet what it runs: see quorumctl why");
+		return;
+	}
+	json_decref(j->groups);
+	j->groups = json_incref(document);
+	if (qd_verb_route(j->verb) != NULL) {
+		get(j, QD_JOB_DRAFT, "/v1/config");
+		return;
+	}
+	json_t *named = qd_shown_named(json_object_get(document, "groups"), j->name);
+	steer(j, named);
+	json_decref(named);
+}
+
+void qd_job_begin(struct qd_job *j, enum qd_verb verb, const char *name, json_t *body)
+{
+	char why[QD_VERB_WHY_MAX];
+	*j = (struct qd_job){.verb = verb, .body = body, .lines = json_array()};
+	const enum qd_result result = qd_verb_check(verb, name, body, why);
+	(void)snprintf(j->name, sizeof(j->name), "%s", name);
+	j->ending = verb == QD_VERB_MAINTENANCE_OFF && !is_at_once(j);
+	if (result != QD_RESULT_DONE)
+		fail(j, result, "%s", why);
+	else if (qd_verb_route(verb) == NULL)
+		get(j, QD_JOB_SURVEY, "/v1/groups");
+	else
+		start_over(j);
+}
+
+void qd_job_take(struct qd_job *j, json_t *document)
+{
+	static void (*const takes[QD_JOB_STAGE_COUNT])(struct qd_job *, json_t *) = {
+		[QD_JOB_SURVEY] = take_survey, [QD_JOB_DRAFT] = take_config,
+		[QD_JOB_RESET] = take_reset,   [QD_JOB_MOVE] = take_move,
+		[QD_JOB_CHANGE] = take_change, [QD_JOB_MAINTENANCE] = take_maintenance,
+		[QD_JOB_LEADER] = take_leader, [QD_JOB_HANDOVER] = take_handover,
+		[QD_JOB_WATCH] = take_watch,   [QD_JOB_NO_VIEW] = take_no_view,
+	};
+	const json_t *error = json_object_get(document, "error");
+	const char *code = qd_text_at(error, "code");
+	qd_assert(j->stage != QD_JOB_ENDED);
+	j->delay_ms = 0;
+	if (j->request != NULL && j->stage != QD_JOB_RESET)
+		j->is_on_record = true;
+	if (document == NULL)
+		fail(j, QD_RESULT_FAILED, "out of memory");
+	else if (error == NULL)
+		takes[j->stage](j, document);
+	else if (strcmp(code, "timeout") == 0 && j->request == NULL)
+		fail(j, QD_RESULT_UNREACHABLE, "%s", qd_text_at(error, "text"));
+	else
+		fail(j, strcmp(code, "no-such-node") == 0 ? QD_RESULT_NOT_FOUND : qd_result_find(code), "%s",
+		     qd_text_at(error, "text"));
+}
+
+void qd_job_free(struct qd_job *j)
+{
+	json_decref(j->request);
+	json_decref(j->answer);
+	json_decref(j->body);
+	json_decref(j->groups);
+	json_decref(j->config);
+	json_decref(j->resets);
+	json_decref(j->lines);
+	qd_draft_free(j->draft);
+	qd_watch_free(&j->watch);
+	*j = (struct qd_job){0};
+}

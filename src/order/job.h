@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One order from its beginning to its answer. It does no input or output: it says which request of the API it needs next, and is
+ * given the document that answers it. It needs only routes that every release has.
+ *
+ *   SURVEY -> DRAFT -> RESET -> CHANGE -> MAINTENANCE -> ENDED     each may be left out; a change that another one has
+ *      |        ^---------------'  |  '-> HANDOVER ----> ENDED     overtaken begins again, and maintenance off has two
+ *      '-> RESET or MOVE ----------+----> WATCH -------> ENDED
+ */
+#ifndef QD_ORDER_JOB_H
+#define QD_ORDER_JOB_H
+
+#include "order/draft.h"
+#include "order/watch.h"
+
+#define QD_CHANGE_DONE "done: it is durable on every member"
+
+enum qd_job_stage {
+	QD_JOB_ENDED = 0,
+	QD_JOB_SURVEY, /* what runs where */
+	QD_JOB_DRAFT,
+	QD_JOB_RESET,
+	QD_JOB_MOVE,
+	QD_JOB_CHANGE,
+	QD_JOB_MAINTENANCE, /* until the node has taken it */
+	QD_JOB_LEADER,	    /* whether the node that is drained leads */
+	QD_JOB_HANDOVER,
+	QD_JOB_WATCH,
+	QD_JOB_NO_VIEW, /* why there is no leader */
+	QD_JOB_STAGE_COUNT,
+};
+
+/* It is not moved between _begin() and _free(). */
+struct qd_job {
+	enum qd_job_stage stage;
+	/* Unless it has ended: the request that is to be made after `delay_ms`. */
+	char path[QD_VERB_PATH_MAX];
+	json_t *request; /* NULL: GET */
+	uint32_t delay_ms;
+	/* Once it has. */
+	enum qd_result result;
+	json_t *answer;	   /* as quorumd(8) has it; NULL: memory is short */
+	bool is_on_record; /* quorumd has seen how it ended, or it was a dry run */
+
+	enum qd_verb verb;
+	char name[QD_CONF_NAME_MAX];
+	json_t *body;
+	json_t *groups; /* /v1/groups before the order */
+	json_t *config; /* /v1/config that the draft is made of */
+	struct qd_draft *draft;
+	json_t *resets; /* groups whose failures are still to be forgotten */
+	json_t *lines;
+	struct qd_watch watch;
+	bool changed;
+	bool ending;	/* maintenance off: its first step */
+	uint32_t tries; /* that found quorumd busy */
+	uint32_t overtaken;
+	uint32_t waits; /* in this stage */
+	uint32_t leaderless;
+};
+
+/* `body` is taken over; it may be anything. `name` is "" where the route has none. */
+void qd_job_begin(struct qd_job *j, enum qd_verb verb, const char *name, json_t *body);
+
+/* The answer to its request, borrowed: also an error of the API. */
+void qd_job_take(struct qd_job *j, json_t *document);
+
+void qd_job_free(struct qd_job *j);
+
+#endif

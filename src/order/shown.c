@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "order/shown.h"
+
+#include "conf/value.h"
+
+#include <string.h>
+
+const json_t *qd_shown_find(const json_t *list, const char *name)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (strcmp(qd_text_at(json_array_get(list, i), "name"), name) == 0)
+			return json_array_get(list, i);
+	return NULL;
+}
+
+json_t *qd_shown_named(const json_t *list, const char *name)
+{
+	json_t *found = json_array();
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		json_t *g = json_array_get(list, i);
+		const char *farm = qd_shown_farm(g);
+		if (strcmp(qd_text_at(g, "name"), name) == 0 || (farm != NULL && strcmp(farm, name) == 0))
+			(void)json_array_append(found, g); /* a missing one is seen */
+	}
+	return found;
+}
+
+const char *qd_shown_farm(const json_t *group)
+{
+	return json_string_value(json_object_get(group, "farm"));
+}
+
+static void refuse_instance(const char *instance, char why[QD_VERB_WHY_MAX])
+{
+	const int len = (int)strcspn(instance, "@");
+	(void)snprintf(
+		why, QD_VERB_WHY_MAX,
+		"%s is an instance, and this holds for its whole farm: name %.*s. To take one node out: "
+		"\"quorumctl node pause %s --drain\", or \"quorumctl group owners %.*s --possible NODE,...\"",
+		instance, len, instance, instance + len + 1, len, instance);
+}
+
+enum qd_result qd_shown_entry(const struct qd_conf *conf, const struct qd_table *t, const char *name,
+			      const struct qd_table_group **out, char why[QD_VERB_WHY_MAX])
+{
+	struct qd_guess guess = {.given = name};
+	for (uint32_t i = 0; i < t->group_count; i++) {
+		*out = &qd_table_groups(t)[i];
+		if (strcmp(qd_table_key(t, *out), name) == 0)
+			return QD_RESULT_DONE;
+		if (strcmp(qd_table_text(t, (*out)->name), name) == 0) {
+			refuse_instance(name, why);
+			return QD_RESULT_FAILED;
+		}
+		qd_guess_try(&guess, qd_table_key(t, *out));
+	}
+	if (conf->has_group && !conf->has_groups)
+		(void)snprintf(why, QD_VERB_WHY_MAX, QD_ONE_GROUP_FORMAT, conf->group_name);
+	else
+		qd_guess_refuse(&guess, "group", why);
+	return QD_RESULT_NOT_FOUND;
+}
+
+void qd_guess_try(struct qd_guess *g, const char *name)
+{
+	const size_t edits = qd_value_distance(g->given, name);
+	g->tried++;
+	if (2 * edits <= strlen(name) && (g->meant == NULL || edits < g->edits)) {
+		g->meant = name;
+		g->edits = edits;
+	}
+}
+
+void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VERB_WHY_MAX])
+{
+	if (g->meant != NULL)
+		(void)snprintf(why, QD_VERB_WHY_MAX, "there is no %s \"%.200s\"; did you mean \"%s\"?", what,
+			       g->given, g->meant);
+	else
+		(void)snprintf(why, QD_VERB_WHY_MAX, "there is no %s \"%.200s\": quorumctl %s list shows %s",
+			       what, g->given, what, g->tried > 0 ? "them" : "that there is none");
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Groups by name, as /v1/groups or a table has them, and the words for a name that is none. */
+#ifndef QD_ORDER_SHOWN_H
+#define QD_ORDER_SHOWN_H
+
+#include "group/table.h"
+#include "order/verbs.h"
+
+#define QD_ONE_GROUP_FORMAT                                                                                  \
+	"the key `group` allows only list and move; write it as groups: {%s: {script: ...}}"
+#define QD_FARM_STAYS_FORMAT                                                                                 \
+	"%s is a farm: it runs on each of its owners, so there is nowhere to move it to. To take a node "    \
+	"out: "                                                                                              \
+	"\"quorumctl node pause NODE --drain\""
+
+/* The one of that name in a list of things that have names, borrowed; NULL. */
+const json_t *qd_shown_find(const json_t *list, const char *name);
+
+/* What a name means in a list of groups: that group, or the instances of that farm. A new list, empty where it means none. */
+json_t *qd_shown_named(const json_t *list, const char *name);
+
+/* The name of the farm that it is an instance of; NULL: of none. */
+const char *qd_shown_farm(const json_t *group);
+
+/* What a name means under the key `groups`: a group, or the first instance of a farm. QD_RESULT_DONE, or `why`. */
+enum qd_result qd_shown_entry(const struct qd_conf *conf, const struct qd_table *t, const char *name,
+			      const struct qd_table_group **out, char why[QD_VERB_WHY_MAX]);
+
+/* Which name was meant. Texts are borrowed. */
+struct qd_guess {
+	const char *given;
+	const char *meant; /* NULL: none comes near */
+	size_t edits;
+	size_t tried;
+};
+
+void qd_guess_try(struct qd_guess *g, const char *name);
+/* `what` is "group", "resource" or "node". */
+void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VERB_WHY_MAX]);
+
+#endif

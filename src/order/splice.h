@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One key of a YAML text is set or removed, and every other byte stays. The result is parsed again, and taken only if it
+ * means what the text meant with that one difference. It knows no key of the configuration.
+ *
+ * What is shared through an anchor is taken apart first. An alias becomes a copy on its line; an anchor that others use goes
+ * to the first of them. The one that differs then has the anchor &copy-of-NAME-N, by which it is put together with NAME again
+ * once both are the same. */
+#ifndef QD_ORDER_SPLICE_H
+#define QD_ORDER_SPLICE_H
+
+#include "order/outline.h"
+
+enum { QD_SPLICE_PATH_MAX = 8 };
+
+/* Keys from the top, then NULL. */
+#define QD_PATH(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+struct qd_splice {
+	char *text; /* owned; ends with a NUL */
+	struct qd_outline outline;
+	bool too_long; /* that is why the last call has failed */
+};
+
+/* `text` is copied; it is a valid configuration, so that its aliases multiply nothing without bounds. False: memory is short.
+ * The caller calls _close() in any case. */
+bool qd_splice_open(struct qd_splice *s, const char *text, size_t len_bytes);
+void qd_splice_close(struct qd_splice *s);
+
+/* Borrowed until the next change; NULL: there is none. */
+json_t *qd_splice_get(const struct qd_splice *s, const char *const *path);
+
+/* Maps on the way are made. `value` is borrowed; NULL removes the key, and the maps that would be empty without it. False: it
+ * cannot be done, and the text is of no more use. */
+bool qd_splice_set(struct qd_splice *s, const char *const *path, json_t *value);
+
+/* The key stands where qd_splice_set() would have added it, but for key `ignored`, and has no comment. */
+bool qd_splice_looks_added(const struct qd_splice *s, const char *const *path, const char *ignored);
+
+#endif

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "order/watch.h"
+
+#include "order/shown.h"
+
+#include <string.h>
+
+enum {
+	HEARD_TRIES = 50,  /* ten seconds: an order that changes something is seen sooner */
+	GROUP_RESTS = 300, /* a minute in which nothing starts or stops */
+	DRAIN_RESTS = 50,
+};
+
+/* Here and below: a line that is missing for want of memory is seen to be missing. */
+static void add(json_t *lines, json_t *line)
+{
+	(void)json_array_append_new(lines, line);
+}
+
+static bool says(const json_t *group, const char *key, const char *text)
+{
+	return strcmp(qd_text_at(group, key), text) == 0;
+}
+
+static bool is(const json_t *group, const char *key)
+{
+	return json_is_true(json_object_get(group, key));
+}
+
+/* Once for each thing that is under way. False: it is no news. */
+static bool tell(struct qd_watch *w, const char *name, json_t *line)
+{
+	const bool news = json_equal(json_object_get(w->told, name), line) == 0;
+	if (news)
+		add(w->news, json_incref(line));
+	(void)json_object_set_new(w->told, name, line); /* else it is told again */
+	return news;
+}
+
+/* "web: online on beta", and `why` behind it unless that is "". */
+static json_t *state_of(const json_t *group, const char *why)
+{
+	const char *node = qd_text_at(group, "node");
+	return json_sprintf("%s: %s%s%s%s%s", qd_text_at(group, "name"), qd_text_at(group, "state"),
+			    node[0] != '\0' ? " on " : "", node, why[0] != '\0' ? ": " : "", why);
+}
+
+/* ------------------------------------------------ groups */
+
+/* What it says is newer than the order. */
+static bool has_heard(const struct qd_watch *w, const json_t *group)
+{
+	const json_t *before = qd_shown_find(w->before, qd_text_at(group, "name"));
+	const bool starts = w->verb == QD_VERB_GROUP_START || w->verb == QD_VERB_GROUP_ADD;
+	if (w->verb == QD_VERB_GROUP_STOP)
+		return says(group, "wanted", "offline");
+	if (starts && !says(group, "wanted", "online"))
+		return false;
+	const bool is_decided_again = w->verb == QD_VERB_GROUP_MOVE || says(before, "state", "failed");
+	return !is_decided_again ||
+	       json_equal(json_object_get(group, "token"), json_object_get(before, "token")) == 0;
+}
+
+/* The newest failure since the order, where it was to go; NULL: none is known. */
+static const json_t *failure_there(const struct qd_watch *w, const json_t *before, const json_t *group)
+{
+	const json_t *list = json_object_get(group, "failures");
+	const json_t *known = json_object_get(before, "failures");
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *f = json_array_get(list, i);
+		bool counts = (w->to != NULL ? says(f, "node", w->to)
+					     : !says(f, "node", qd_text_at(before, "node"))) &&
+			      json_integer_value(json_object_get(f, "count")) > 0;
+		for (size_t k = 0; counts && k < json_array_size(known); k++)
+			counts = json_equal(json_array_get(known, k), f) == 0;
+		if (counts)
+			return f;
+	}
+	return NULL;
+}
+
+/* It runs somewhere: there, where it was to go? */
+static void check_move(struct qd_watch *w, const json_t *group)
+{
+	const json_t *before = json_array_get(w->before, 0);
+	const json_t *f = failure_there(w, before, group);
+	const char *node = qd_text_at(group, "node");
+	char why[QD_VERB_WHY_MAX] = "";
+	if (f != NULL)
+		(void)snprintf(why, sizeof(why), ": %s failed on %s: %s", qd_text_at(f, "resource"),
+			       qd_text_at(f, "node"), qd_text_at(f, "text"));
+	if (w->to != NULL && strcmp(node, w->to) != 0)
+		add(w->complaints,
+		    json_sprintf("it did not start on %s, and runs on %s%s", w->to, node, why));
+	else if (w->to == NULL && says(before, "node", node))
+		add(w->complaints,
+		    json_sprintf("it started on no other node, and runs on %s again%s", node, why));
+}
+
+static void report(struct qd_watch *w, const json_t *group)
+{
+	if (!is(group, "good")) {
+		add(w->complaints, json_string(qd_text_at(group, "text")));
+		return;
+	}
+	if (is(group, "pending")) {
+		add(w->complaints, json_sprintf("%s is not known to have stopped everywhere: %s",
+						qd_text_at(group, "name"), qd_text_at(group, "why")));
+		return;
+	}
+	const bool lacks_node = says(group, "state", "offline") && says(group, "wanted", "online");
+	add(w->lines, state_of(group, lacks_node ? qd_text_at(group, "why") : ""));
+	if (w->verb == QD_VERB_GROUP_MOVE)
+		check_move(w, group);
+}
+
+/* Whether an instance without its node is a trouble depends on the others: none is reported before all are at rest. */
+static bool take_groups(struct qd_watch *w, const json_t *named)
+{
+	const bool patient = ++w->unheard <= HEARD_TRIES;
+	bool rests = json_array_size(named) > 0 || !patient;
+	for (size_t i = 0; i < json_array_size(named); i++) {
+		const json_t *g = json_array_get(named, i);
+		const bool heard = !patient || has_heard(w, g);
+		rests = rests && heard && !is(g, "pending");
+		if (heard && is(g, "pending"))
+			(void)tell(w, qd_text_at(g, "name"), state_of(g, qd_text_at(g, "why")));
+		if (strstr(qd_text_at(g, "state"), "pending") != NULL)
+			w->rests = 0; /* for as long as it is allowed to */
+	}
+	if (!rests && ++w->rests < GROUP_RESTS)
+		return false;
+	for (size_t i = 0; i < json_array_size(named); i++)
+		report(w, json_array_get(named, i));
+	w->result = json_array_size(w->complaints) == 0 ? QD_RESULT_DONE : QD_RESULT_FAILED;
+	if (json_array_size(named) == 0) {
+		add(w->complaints, json_sprintf("%s was removed meanwhile", w->name));
+		w->result = QD_RESULT_NOT_FOUND;
+	}
+	return true;
+}
+
+/* ------------------------------------------------ a drain */
+
+static const char *why_left(const json_t *group)
+{
+	return json_is_string(json_object_get(group, "maintenance"))
+		       ? "it is in maintenance, until \"quorumctl maintenance off\""
+	       : qd_shown_farm(group) != NULL ? "no other instance of its farm is online"
+					      : "no other node may have it now";
+}
+
+/* Until nothing is left, or what is left has stayed for a while. */
+static bool take_drain(struct qd_watch *w, const json_t *groups)
+{
+	size_t left = 0;
+	bool moves = false;
+	for (size_t i = 0; i < json_array_size(groups); i++) {
+		moves = moves || is(json_array_get(groups, i), "pending");
+		left += says(json_array_get(groups, i), "node", w->name) ? 1 : 0;
+	}
+	if (tell(w, w->name, json_sprintf("%zu group%s on %s", left, left == 1 ? "" : "s", w->name)) || moves)
+		w->rests = 0;
+	if ((left > 0 || moves) && ++w->rests < DRAIN_RESTS)
+		return false;
+	for (size_t i = 0; i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		if (says(g, "node", w->name))
+			add(w->complaints, json_sprintf("%s still runs on %s: %s", qd_text_at(g, "name"),
+							w->name, why_left(g)));
+	}
+	if (left > 0)
+		add(w->complaints,
+		    json_sprintf("%s is paused; what is left there goes on, and leaves as soon as "
+				 "another node may have it",
+				 w->name));
+	else
+		add(w->lines, json_sprintf("drained: no group runs on %s", w->name));
+	w->result = left == 0 ? QD_RESULT_DONE : QD_RESULT_FAILED;
+	return true;
+}
+
+bool qd_watch_take(struct qd_watch *w, const json_t *groups)
+{
+	if (w->told == NULL) {
+		w->told = json_object();
+		w->news = json_array();
+		w->lines = json_array();
+		w->complaints = json_array();
+	}
+	(void)json_array_clear(w->news); /* fails only where there is none */
+	if (w->verb == QD_VERB_NODE_PAUSE)
+		return take_drain(w, groups);
+	json_t *named = qd_shown_named(groups, w->name);
+	const bool ended = take_groups(w, named);
+	json_decref(named);
+	return ended;
+}
+
+void qd_watch_free(struct qd_watch *w)
+{
+	json_decref(w->before);
+	json_decref(w->news);
+	json_decref(w->lines);
+	json_decref(w->complaints);
+	json_decref(w->told);
+	*w = (struct qd_watch){0};
+}

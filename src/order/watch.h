@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What comes of an order: it is given /v1/groups again and again, until that is at rest or will not come to rest by itself. It
+ * asks nobody and prints nothing. */
+#ifndef QD_ORDER_WATCH_H
+#define QD_ORDER_WATCH_H
+
+#include "order/verbs.h"
+
+enum { QD_WATCH_AGAIN_MS = 200 }; /* between two documents */
+
+struct qd_watch {
+	/* Set by the caller; texts are borrowed. */
+	enum qd_verb verb; /* QD_VERB_NONE: only until the group is at rest; QD_VERB_NODE_PAUSE: a drain */
+	const char *name;  /* of a group, a farm, or the node that is drained */
+	const char *to;	   /* of a move; NULL: any other node */
+	json_t *before;	   /* qd_shown_named() before the order, or NULL; owned */
+
+	json_t *news;	    /* lines about what has begun since the document before */
+	json_t *lines;	    /* at the end: what is as it should be, */
+	json_t *complaints; /* and what is not */
+	enum qd_result result;
+
+	json_t *told; /* name: the last news of it */
+	uint32_t rests;
+	uint32_t unheard;
+};
+
+/* `groups` is the list in that document. True: it has ended. */
+bool qd_watch_take(struct qd_watch *w, const json_t *groups);
+void qd_watch_free(struct qd_watch *w);
+
+#endif

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Input: a byte for each of four orders, then a body. Each order that is valid can be written into it, changes the one key that it
+ * is about, and its reverse brings the meaning back. With '!' first: a verb, and the JSON of its arguments. */
+#include "fuzz.h"
+
+#include "conf/groups.h"
+#include "order/draft.h"
+
+#include <stdlib.h>
+
+enum { ORDERS = 4, KINDS = 6, KEY_BYTES = 4 * QD_CONF_NAME_MAX };
+
+static const char USUAL[] =
+	"cluster: d\nnodes:\n  a: {id: 1, addresses: [10.0.0.1]}\n  b: {id: 2, addresses: [10.0.0.2]}\n"
+	"networks:\n  a: {subnet: 10.0.0.0/8}\ngroups:\n  a: &a\n    owners:\n    - a\n    - b\n"
+	"    script: /a\n  b: *a\nscripts:\n  a: |\n    #!/bin/sh";
+
+struct order {
+	enum qd_verb verb, reverse; /* QD_VERB_NONE: it has none */
+	char name[QD_CONF_NAME_MAX];
+	char key[KEY_BYTES]; /* with which every difference begins */
+	json_t *body;
+	json_t *shown;
+};
+
+/* NULL: it is refused, and not for the way in which the text is written. */
+static struct qd_draft *make(const struct order *o, enum qd_verb verb, const char *text, size_t len_bytes)
+{
+	struct qd_draft *d = calloc(1, sizeof(*d));
+	qd_assert(d != NULL);
+	d->verb = verb;
+	d->name = o->name;
+	d->body = o->body;
+	d->shown = o->shown;
+	d->at_once = true;
+	if (qd_draft_make(d, text, len_bytes))
+		return d;
+	/* Keys behind a "?" are the one form that may be refused. */
+	qd_assert(d->result != QD_RESULT_FAILED || strstr(d->why, "cannot be changed alone") == NULL ||
+		  memchr(text, '?', len_bytes) != NULL);
+	qd_draft_free(d);
+	return NULL;
+}
+
+static struct order choose(uint8_t byte, const struct qd_conf *conf, const struct qd_table *t)
+{
+	const uint32_t which = byte / KINDS;
+	const struct qd_table_group *g = &qd_table_groups(t)[which % t->group_count];
+	const struct qd_table_resource *r =
+		&qd_table_resources(t)[g->first + which / t->group_count % g->count];
+	const struct qd_conf_node *n =
+		&conf->nodes[which % 2 == 0 ? qd_set_first(conf->members) : qd_set_last(conf->members)];
+	const char *group = qd_table_key(t, g);
+	const bool runs =
+		byte % KINDS == 1 && (g->count > 1 || r->rule.off != 0) ? r->rule.off == 0 : g->wanted != 0;
+	struct order o = {.verb = runs ? QD_VERB_GROUP_STOP : QD_VERB_GROUP_START,
+			  .reverse = runs ? QD_VERB_GROUP_START : QD_VERB_GROUP_STOP,
+			  .body = json_object()};
+	(void)snprintf(o.name, sizeof(o.name), "%s", byte % KINDS < 3 ? group : n->name);
+	(void)snprintf(o.key, sizeof(o.key), "groups.%s.", group);
+	if (byte % KINDS == 1) {
+		(void)json_object_set_new(o.body, "resource", json_string(qd_table_text(t, r->name)));
+		o.reverse = g->count > 1 ? o.reverse : QD_VERB_NONE;
+	} else if (byte % KINDS == 2) {
+		(void)json_object_set_new(o.body, "owners", json_pack("[s]", n->name));
+		o.verb = QD_VERB_GROUP_OWNERS;
+		o.reverse = QD_VERB_NONE;
+	} else if (byte % KINDS == 3) {
+		(void)snprintf(o.key, sizeof(o.key), "nodes.%s", n->name);
+		o.verb = n->paused ? QD_VERB_NODE_RESUME : QD_VERB_NODE_PAUSE;
+		o.reverse = n->paused ? QD_VERB_NONE : QD_VERB_NODE_RESUME;
+	} else if (byte % KINDS == 4) {
+		o.shown = json_pack("[{s:s,s:s}]", "name", qd_table_text(t, g->name), "node", n->name);
+		o.verb = QD_VERB_MAINTENANCE_ON;
+		o.reverse = QD_VERB_NONE;
+	} else if (byte % KINDS == 5) {
+		o.key[0] = '\0';
+		o.verb = which % 4 < 2 ? QD_VERB_MAINTENANCE_OFF : QD_VERB_NODE_REMOVE;
+		o.reverse = QD_VERB_NONE;
+	}
+	return o;
+}
+
+static void check(const struct order *o, const struct qd_draft *d)
+{
+	for (size_t i = 0; i < json_array_size(d->differences); i++)
+		qd_assert(strncmp(qd_text_at(json_array_get(d->differences, i), "key"), o->key,
+				  strlen(o->key)) == 0);
+	if (o->reverse == QD_VERB_NONE)
+		return;
+	qd_assert(json_array_size(d->differences) == 1);
+	struct qd_draft *back = make(o, o->reverse, d->splice.text, d->splice.outline.len_bytes);
+	QD_ERGO(back != NULL, back->changed && back->fresh.groups_digest == d->conf.groups_digest &&
+				      back->fresh.scripts_digest == d->conf.scripts_digest);
+	qd_draft_free(back);
+}
+
+static void orders(const uint8_t *bytes, const char *text, size_t len_bytes)
+{
+	static struct qd_conf conf;
+	static struct qd_conf_messages messages;
+	struct qd_table *groups = NULL;
+	struct qd_draft *last = NULL;
+	const struct qd_conf_text first = {"f", text, len_bytes};
+	if (qd_conf_parse_body(&first, &conf, &messages) != 0 || !conf.has_cluster || !conf.has_groups)
+		return;
+	qd_assert(qd_conf_groups(&first, &conf, &groups, &messages) == 0);
+	for (size_t i = 0; i < ORDERS; i++) {
+		const struct order o = last != NULL ? choose(bytes[i], &last->fresh, last->fresh_groups)
+						    : choose(bytes[i], &conf, groups);
+		struct qd_draft *d =
+			last != NULL ? make(&o, o.verb, last->splice.text, last->splice.outline.len_bytes)
+				     : make(&o, o.verb, text, len_bytes);
+		if (d != NULL && d->changed) {
+			check(&o, d);
+			qd_draft_free(last);
+			last = d;
+		} else {
+			qd_draft_free(d);
+		}
+		json_decref(o.body);
+		json_decref(o.shown);
+	}
+	qd_draft_free(last);
+	free(groups);
+}
+
+static void arguments(enum qd_verb verb, const char *text, size_t len_bytes)
+{
+	char why[QD_VERB_WHY_MAX];
+	struct order o = {.body = json_loadb(text, len_bytes, 0, NULL)};
+	o.name[0] = verb == QD_VERB_GROUP_ADD || verb == QD_VERB_NODE_ADD ? 'c' : 'a';
+	qd_verb_text(verb, o.name, o.body, why, sizeof(why));
+	if (qd_verb_route(verb) != NULL && qd_verb_check(verb, o.name, o.body, why) == QD_RESULT_DONE)
+		qd_draft_free(make(&o, verb, USUAL, strlen(USUAL)));
+	json_decref(o.body);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	if (size > 2 && data[0] == '!')
+		arguments((enum qd_verb)(data[1] % QD_VERB_COUNT), (const char *)data + 2, size - 2);
+	else if (size > ORDERS)
+		orders(data, (const char *)data + ORDERS, size - ORDERS);
+	return 0;
+}
