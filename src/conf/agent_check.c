@@ -4,6 +4,7 @@
 #include "conf/groups.h"
 #include "conf/tree.h"
 #include "drv/launch.h"
+#include "drv/secret_file.h"
 #include "ocf/meta.h"
 #include "quorumd/errors.h"
 
@@ -63,6 +64,25 @@ static void look_at_user(struct qd_conf_tree *tree, const struct qd_table *group
 			     "%s: %s", path, why);
 }
 
+/* The files of values, as a start would read them. `key`: what messages put before their names. */
+static void check_value_files(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i,
+			      uint32_t settings, const char *key)
+{
+	const struct qd_conf_mark at = {
+		.line = qd_table_resources(groups)[i].line, .column = 1, .file = tree->file};
+	char path[QD_GROUP_PATH_MAX];
+	char value[QD_SECRET_VALUE_MAX];
+	char why[QD_CONF_MESSAGE_BYTES];
+	for (const char *s = qd_table_text(groups, settings); *s != '\0'; s += strlen(s) + 1) {
+		const char *file = qd_table_setting_file(s);
+		if (file == NULL || qd_secret_file_read(file, value, sizeof value, why, sizeof why) == 0)
+			continue;
+		qd_conf_groups_path(groups, i, path);
+		qd_conf_tree_warning(tree, at, "%s.%s%.*s: %s", path, key, (int)strcspn(s, "="), s, why);
+	}
+	explicit_bzero(value, sizeof value);
+}
+
 int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct qd_conf_messages *messages)
 {
 	struct qd_conf_tree tree = {.file = name, .messages = messages};
@@ -78,6 +98,8 @@ int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct
 		if (!look_at_file(&tree, groups, i))
 			result = -QD_ERR_CONFIG;
 		look_at_user(&tree, groups, i);
+		check_value_files(&tree, groups, i, all[i].parameters, "parameters.");
+		check_value_files(&tree, groups, i, all[i].launch, "");
 		/* Nothing of a configuration that is only being checked is executed. */
 		if (all[i].kind != QD_AGENT_OCF || all[i].script != 0)
 			continue;

@@ -85,6 +85,11 @@ void qd_agent_read(struct qd_group_read *r, const struct qd_group_map *m, struct
 
 /* Why no variable of the environment can have this name, or NULL. */
 const char *qd_group_variable_fault(const char *name);
+/* Room for what stands in the table for a value that comes from a file. */
+enum { QD_GROUP_FILE_VALUE_MAX = QD_CONF_FILE_MAX + 1 };
+/* Of `{file: PATH}`: that, in `to`. NULL: it is something else. */
+const char *qd_group_file_value(const struct qd_group_read *r, const yaml_node_t *value,
+				char to[QD_GROUP_FILE_VALUE_MAX]);
 /* It has no control character but line ends and tabs. */
 bool qd_group_is_text(const char *text);
 

@@ -356,8 +356,10 @@ static void write_settings(struct qd_yaml *y, const struct place *p, enum qd_gro
 			qd_yaml_add(y, "%*s%s:\n", indent, "", word);
 		begun = true;
 		qd_yaml_add(y, "%*s%.*s: ", indent + (in_map ? 2 : 0), "", (int)strcspn(name, "="), name);
-		qd_yaml_quoted(y, name + strcspn(name, "=") + 1);
-		qd_yaml_add(y, "\n");
+		const char *file = qd_table_setting_file(name);
+		qd_yaml_add(y, "%s", file != NULL ? "{file: " : "");
+		qd_yaml_quoted(y, file != NULL ? file : name + strcspn(name, "=") + 1);
+		qd_yaml_add(y, "%s\n", file != NULL ? "}" : "");
 	}
 }
 
@@ -407,13 +409,24 @@ struct comparison {
 	char path[KEY_MAX];
 };
 
+enum { SHOWN_BYTES = QD_CONF_FILE_MAX + 16 };
+
+static const char *shown(const char *value, char to[SHOWN_BYTES])
+{
+	if (value[0] != QD_SETTING_FILE_MARK[0])
+		return value;
+	(void)snprintf(to, SHOWN_BYTES, "{file: %s}", value + 1);
+	return to;
+}
+
 static void differ(struct comparison *c, const char *key, size_t key_len, const char *old, const char *fresh)
 {
 	char whole[KEY_MAX + QD_CONF_NAME_MAX];
+	char files[2][SHOWN_BYTES];
 	if (strcmp(old, fresh) == 0)
 		return;
 	(void)snprintf(whole, sizeof(whole), "%s.%.*s", c->path, (int)key_len, key);
-	c->fn(c->context, whole, old, fresh);
+	c->fn(c->context, whole, shown(old, files[0]), shown(fresh, files[1]));
 	c->count++;
 }
 

@@ -37,7 +37,7 @@ static void read_scalar(struct qd_group_read *r, const struct qd_group_map *m, e
 }
 
 /* What is wrong with an entry of the map, or NULL. No value is quoted: it may be a password. */
-static const char *fault_of(enum qd_group_key key, const char *name, const char *value)
+static const char *fault_of(enum qd_group_key key, const char *name, const char *value, bool from_file)
 {
 	rlim_t limit = 0;
 	if (key == QD_KEY_LIMITS && (name == NULL || strchr(name, '=') != NULL || qd_launch_limit(name) < 0))
@@ -49,10 +49,11 @@ static const char *fault_of(enum qd_group_key key, const char *name, const char 
 			       : "expected a whole number without a unit, or unlimited";
 	if (qd_group_variable_fault(name) != NULL)
 		return qd_group_variable_fault(name);
-	return value != NULL && qd_group_is_text(value) &&
+	return value != NULL && (from_file || qd_group_is_text(value)) &&
 			       strlen(name) + 1 + strlen(value) <= QD_PARAMETER_MAX
 		       ? NULL
-		       : "expected a single value without control characters, as long as a parameter at most";
+		       : "expected a single value without control characters, as long as a parameter at "
+			 "most, or {file: PATH}";
 }
 
 static bool is_repeated(const struct qd_group_read *r, const yaml_node_pair_t *first,
@@ -78,8 +79,11 @@ static void read_map(struct qd_group_read *r, const struct qd_group_map *m, enum
 		char found[QD_CONF_FOUND_MAX];
 		const yaml_node_t *at = yaml_document_get_node(r->document, p->key);
 		const char *name = qd_conf_tree_scalar(at);
-		const char *value = qd_conf_tree_scalar(yaml_document_get_node(r->document, p->value));
-		const char *fault = fault_of(key, name, value);
+		char file[QD_GROUP_FILE_VALUE_MAX];
+		const yaml_node_t *node = yaml_document_get_node(r->document, p->value);
+		const bool from_file = qd_group_file_value(r, node, file) != NULL;
+		const char *value = from_file ? file : qd_conf_tree_scalar(node);
+		const char *fault = fault_of(key, name, value, from_file);
 		if (fault == NULL && is_repeated(r, map->data.mapping.pairs.start, p, name))
 			fault = "this name stands there already; remove one";
 		qd_conf_tree_found(at, found);

@@ -57,24 +57,54 @@ bool qd_group_is_text(const char *text)
 	return true;
 }
 
-static void read_parameter(struct qd_group_read *r, const struct qd_group_map *m, const yaml_node_pair_t *p,
-			   uint32_t first)
+const char *qd_group_file_value(const struct qd_group_read *r, const yaml_node_t *value,
+				char to[QD_GROUP_FILE_VALUE_MAX])
 {
+	if (qd_group_map_size(value) != 1)
+		return NULL;
+	const yaml_node_pair_t *p = value->data.mapping.pairs.start;
+	const char *key = qd_conf_tree_scalar(yaml_document_get_node(r->document, p->key));
+	const char *file = qd_conf_tree_scalar(yaml_document_get_node(r->document, p->value));
+	if (key == NULL || strcmp(key, "file") != 0 || file == NULL ||
+	    !qd_value_is_file(file, QD_CONF_FILE_MAX - 1))
+		return NULL;
+	(void)snprintf(to, QD_GROUP_FILE_VALUE_MAX, QD_SETTING_FILE_MARK "%s", file);
+	return to;
+}
+
+/* The checks of a configuration read its parameters: that no address or disk is named twice, for one. */
+static bool needs_plain_values(const struct qd_group_read *r, const struct qd_table_resource *of)
+{
+	const char *agent = of->kind == QD_AGENT_OCF && !r->no_memory ? r->text + of->agent : "";
+	return strcmp(agent, "quorumd:address") == 0 || strcmp(agent, "quorumd:disk") == 0 ||
+	       strcmp(agent, "quorumd:filesystem") == 0;
+}
+
+static void read_parameter(struct qd_group_read *r, const struct qd_group_map *m, const yaml_node_pair_t *p,
+			   const struct qd_table_resource *of, uint32_t first)
+{
+	char file[QD_GROUP_FILE_VALUE_MAX];
 	const yaml_node_t *key = yaml_document_get_node(r->document, p->key);
 	const yaml_node_t *value = yaml_document_get_node(r->document, p->value);
 	const char *name = qd_conf_tree_scalar(key);
-	const char *text = qd_conf_tree_scalar(value);
+	const bool from_file = qd_group_file_value(r, value, file) != NULL;
+	const char *text = from_file ? file : qd_conf_tree_scalar(value);
 	const char *why = unusable(name);
 	char found[QD_CONF_FOUND_MAX];
 	if (why == NULL && is_there(r, first, r->text_bytes, name))
 		why = "this name stands there already; remove one";
+	if (why == NULL && from_file && needs_plain_values(r, of))
+		why = "this agent takes no value from a file; write it here";
+	if (why == NULL && !from_file && qd_group_map_size(value) > 0)
+		why = "expected a single value, or {file: PATH} with an absolute path, found another map";
 	if (why != NULL) {
 		qd_conf_tree_found(key, found);
 		qd_group_refuse(r, m, QD_KEY_PARAMETERS, key, "%s: %s", found, why);
 		return;
 	}
-	const size_t len =
-		text != NULL && qd_group_is_text(text) ? strlen(name) + 1 + strlen(text) : SIZE_MAX;
+	const size_t len = text != NULL && (from_file || qd_group_is_text(text))
+				   ? strlen(name) + 1 + strlen(text)
+				   : SIZE_MAX;
 	if (len > QD_PARAMETER_MAX) {
 		qd_conf_tree_found(value, found);
 		if (value->type == YAML_SCALAR_NODE) /* it may be a password */
@@ -105,7 +135,7 @@ static void read_parameters(struct qd_group_read *r, const struct qd_group_map *
 		return;
 	const uint32_t first = (uint32_t)r->text_bytes;
 	for (const yaml_node_pair_t *p = start; p < map->data.mapping.pairs.top; p++)
-		read_parameter(r, m, p, first);
+		read_parameter(r, m, p, to, first);
 	(void)qd_group_text(r, "", 0);
 	to->parameters = first;
 }

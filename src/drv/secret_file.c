@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -54,4 +55,37 @@ int qd_secret_file_open(const char *file, char *why, size_t why_bytes)
 		return fd;
 	(void)close(fd); /* read-only: nothing can be lost */
 	return status;
+}
+
+static const char mark[] = {'\xef', '\xbb', '\xbf'};
+
+int qd_secret_file_read(const char *file, char *to, size_t cap_bytes, char *why, size_t why_bytes)
+{
+	/* With what Windows writes around it: a byte-order mark, and CR LF. */
+	char text[sizeof(mark) + QD_SECRET_VALUE_MAX + 3] = {0};
+	to[0] = '\0';
+	const int fd = qd_secret_file_open(file, why, why_bytes);
+	if (fd < 0)
+		return fd;
+	const ssize_t n = read(fd, text, sizeof(text) - 1);
+	if (n < 0)
+		(void)snprintf(why, why_bytes, "%s: %s", file, strerrordesc_np(errno));
+	(void)close(fd); /* read-only: nothing can be lost */
+	if (n < 0)
+		return -QD_ERR_IO;
+	const char *from = memcmp(text, mark, sizeof(mark)) == 0 ? text + sizeof(mark) : text;
+	size_t len = (size_t)n - (size_t)(from - text);
+	if (len > 0 && from[len - 1] == '\n')
+		len--;
+	if (len > 0 && from[len - 1] == '\r')
+		len--;
+	const bool good = len > 0 && len < cap_bytes && strnlen(from, len) == len;
+	if (good)
+		(void)snprintf(to, cap_bytes, "%.*s", (int)len, from);
+	else
+		(void)snprintf(why, why_bytes,
+			       "%s does not hold a secret: expected one line of 1 to %zu bytes", file,
+			       cap_bytes - 1);
+	explicit_bzero(text, sizeof(text));
+	return good ? 0 : -QD_ERR_CONFIG;
 }

@@ -197,6 +197,14 @@ const struct qd_table_group *qd_table_find(const struct qd_table *t, uint32_t id
 bool qd_table_same_text(const struct qd_table *a, uint32_t in_a, const struct qd_table *b, uint32_t in_b);
 /* Of "name=value". */
 bool qd_table_setting_is_empty(const char *setting);
+/* Of "name=value" whose value is in a file of each node: that file; else NULL. No text of a configuration has this mark. */
+#define QD_SETTING_FILE_MARK "\001"
+static inline const char *qd_table_setting_file(const char *setting)
+{
+	while (*setting != '\0' && *setting != '=')
+		setting++;
+	return *setting != '\0' && setting[1] == QD_SETTING_FILE_MARK[0] ? setting + 2 : NULL;
+}
 /* Their agents get the same words and parameters, and are launched in the same way. */
 bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource *x, const struct qd_table *b,
 			const struct qd_table_resource *y);

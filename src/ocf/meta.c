@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ocf/meta.h"
 
+#include "group/table.h"
 #include <expat.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -239,7 +240,8 @@ bool qd_ocf_refuses(const struct qd_ocf *o, const char *parameters, char *name, 
 		}
 		for (const char *g = parameters; *g != '\0' && strcmp(p->type, "integer") == 0;
 		     g += strlen(g) + 1) {
-			if (strncmp(g, p->name, len) != 0 || g[len] != '=' || is_number(g + len + 1))
+			if (strncmp(g, p->name, len) != 0 || g[len] != '=' || is_number(g + len + 1) ||
+			    qd_table_setting_file(g) != NULL)
 				continue;
 			(void)snprintf(name, name_cap, "%s", p->name);
 			(void)snprintf(why, QD_OCF_WHY_MAX, "expected a whole number");

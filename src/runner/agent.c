@@ -2,6 +2,7 @@
 #include "runner/agent.h"
 
 #include "base/assert.h"
+#include "runner/secrets.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -47,7 +48,7 @@ bool qd_command_set(struct qd_command *c, const char *variable)
 	uint32_t i = 0;
 	while (i < c->variable_count && strncmp(c->variables[i], variable, name) != 0)
 		i++;
-	if (i == QD_COMMAND_VARIABLES_MAX)
+	if (i == QD_COMMAND_VARIABLES_MAX || (qd_table_setting_file(variable) != NULL && !qd_secrets_open()))
 		return false;
 	c->variables[i] = variable;
 	if (i == c->variable_count)

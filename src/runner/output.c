@@ -4,6 +4,7 @@
 #include "drv/line_level.h"
 #include "drv/spool.h"
 #include "runner/log.h"
+#include "runner/secrets.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -36,6 +37,7 @@ struct qd_output {
 	uint64_t line_count;
 	time_t burst; /* which BURST_S these are of; a brief one counts all */
 	size_t line_len;
+	bool goes_on; /* the line before was cut */
 	char name[NAME_BYTES];
 	char line[LINE_BYTES];
 };
@@ -194,7 +196,11 @@ static void put_line(struct qd_output *out, struct kept *k)
 	if (out->line_len == 0)
 		return;
 	const char *text = NULL;
+	const bool cut = out->line_len == sizeof out->line - 1;
 	out->line[out->line_len] = '\0';
+	qd_secrets_hide(out->line, cut || out->goes_on);
+	out->line_len = strlen(out->line);
+	out->goes_on = cut;
 	const enum qd_trace_level level = qd_line_level(out->line, &text);
 	if (level < out->least) {
 		out->line_len = 0;
@@ -270,7 +276,10 @@ void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to
 	if (out->line_len > 0)
 		out->line[out->line_len] = '\0';
 	const char *text = NULL;
-	(void)qd_line_level(out->line, &text); /* a reason has none */
+	char line[LINE_BYTES];
+	memcpy(line, out->line, sizeof line);
+	qd_secrets_hide(line, out->line_len > 0);
+	(void)qd_line_level(line, &text); /* a reason has none */
 	(void)snprintf(to, cap_bytes, "%s", text);
 	out->asked = true;
 	if (out->fd < 0)

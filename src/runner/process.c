@@ -5,6 +5,7 @@
 #include "base/bytes.h"
 #include "drv/launch.h"
 #include "drv/owned_file.h"
+#include "runner/secrets.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -135,17 +136,19 @@ static void execute(const struct qd_process_start *start, char why[QD_SCRIPT_COP
 	const bool unprivileged = qd_launch_is_unprivileged(settings);
 	const char *file =
 		start->copy != NULL && unprivileged && lend_copy(start->copy, lent) ? lent : start->argv[0];
-	if (!qd_launch_enter(settings, login, why) ||
+	_Static_assert((int)QD_SECRETS_WHY_MAX <= (int)QD_SCRIPT_COPY_WHY_MAX, "room for its reason");
+	const char *const *own = qd_secrets_resolve(start->variables, start->started != NULL, why);
+	if (own == NULL || !qd_launch_enter(settings, login, why) ||
 	    (start->owned && (!unprivileged || geteuid() == 0) &&
 	     !qd_owned_file_check(start->argv[0], why, QD_SCRIPT_COPY_WHY_MAX)))
 		return;
-	const char **joined = login[0] != NULL ? join_variables(start->variables, login) : NULL;
+	const char **joined = login[0] != NULL ? join_variables(own, login) : NULL;
 	/* execve() takes the pointers as they are; it changes nothing behind them (POSIX, rationale of exec). */
 	union {
 		/* cppcheck-suppress unusedStructMember */
 		const char *const *given;
 		char *const *wanted;
-	} argv = {.given = start->argv}, variables = {.given = login[0] != NULL ? joined : start->variables};
+	} argv = {.given = start->argv}, variables = {.given = login[0] != NULL ? joined : own};
 	if (variables.given != NULL)
 		(void)execve(file, argv.wanted, variables.wanted);
 	const int problem = errno;

@@ -3,6 +3,7 @@
 
 #include "drv/launch.h"
 #include "drv/owned_file.h"
+#include "drv/secret_file.h"
 #include "drv/systemd_unit.h"
 #include "ocf/meta.h"
 #include "runner/process.h"
@@ -143,6 +144,24 @@ static enum qd_could look_at_file(struct look *l, const char *file)
 	return trusted ? look_into(l, file) : QD_COULD_NOT;
 }
 
+/* The files that values of these settings come from. */
+static enum qd_could probe_value_files(struct look *l, uint32_t settings)
+{
+	char value[QD_SECRET_VALUE_MAX];
+	char why[QD_STANDBY_TEXT_MAX * 2 / 3]; /* a name comes before it */
+	enum qd_could could = QD_COULD_YES;
+	for (const char *s = qd_table_text(l->table, settings); *s != '\0' && could != QD_COULD_NOT;
+	     s += strlen(s) + 1) {
+		const char *file = qd_table_setting_file(s);
+		if (file == NULL || qd_secret_file_read(file, value, sizeof(value), why, sizeof(why)) == 0)
+			continue;
+		(void)snprintf(l->why, sizeof(l->why), "%.*s: %s", (int)strcspn(s, "="), s, why);
+		could = access(file, F_OK) != 0 && may_come(l, file) ? QD_COULD_PERHAPS : QD_COULD_NOT;
+	}
+	explicit_bzero(value, sizeof(value));
+	return could;
+}
+
 /* ------------------------------------------------ agents */
 
 /* An agent refuses as well when its data is on a disk that is not mounted here. Only a missing program is told from that: by the
@@ -182,6 +201,10 @@ static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand 
 		(void)snprintf(l->why, sizeof(l->why), "%.*s", QD_STANDBY_TEXT_MAX - 1, why);
 		return QD_COULD_NOT;
 	}
+	enum qd_could could = probe_value_files(l, r->parameters);
+	could = could == QD_COULD_YES ? probe_value_files(l, r->launch) : could;
+	if (could != QD_COULD_YES)
+		return could;
 	if (r->script != 0) {
 		const struct qd_script_copy copy = {l->table->state_dir, id, qd_script_text(id)};
 		if (qd_script_copy_look(&copy) != QD_SCRIPT_COPY_RIGHT)
@@ -192,7 +215,7 @@ static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand 
 	} else {
 		file = qd_table_text(l->table, r->agent);
 	}
-	const enum qd_could could = look_at_file(l, file);
+	could = look_at_file(l, file);
 	if (could != QD_COULD_YES || r->kind != QD_AGENT_OCF)
 		return could;
 	struct qd_agent_call call = e->call;

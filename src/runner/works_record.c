@@ -3,6 +3,7 @@
 
 #include "runner/log.h"
 #include "runner/orphan_output.h"
+#include "runner/secrets.h"
 #include "runner/work_report.h"
 
 #include <inttypes.h>
@@ -79,6 +80,8 @@ static void find_output(struct qd_work *k, uint32_t i)
 		.resource = resource_name(k, i),
 		.kept = resource(k, i)->rule.output,
 	};
+	qd_secrets_recall(qd_table_text(k->definition->table, resource(k, i)->parameters));
+	qd_secrets_recall(qd_table_text(k->definition->table, resource(k, i)->launch));
 	qd_work_room(k, i, room);
 	qd_orphan_output_find(&k->place->outputs, &k->place->rooms.cgroups, room, &source);
 }
