@@ -15,7 +15,8 @@ static json_t *user_of(const struct qd_user *u, bool is_known)
 			: json_null();
 }
 
-static json_t *order_of(const struct qd_audit_entry *e)
+/* `in_force`: the history shows that it was done, whether its answer has come here or not. */
+static json_t *order_of(const struct qd_audit_entry *e, bool in_force)
 {
 	char by[QD_AUTHOR_TEXT_MAX];
 	if (e == NULL)
@@ -26,7 +27,8 @@ static json_t *order_of(const struct qd_audit_entry *e)
 			 qd_json_integer(e->unix_ms), "node", qd_json_text(e->node), "by", qd_json_text(by),
 			 "user", user_of(&a->user, a->via == QD_AUTHOR_SOCKET), "login",
 			 user_of(&a->login, a->has_login), "console", text_or_null(a->address), "outcome",
-			 qd_audit_outcome_name(e->outcome), "reason", text_or_null(e->why));
+			 qd_audit_outcome_name(in_force ? QD_AUDIT_DONE : e->outcome), "reason",
+			 text_or_null(e->why));
 }
 
 /* The newest configuration that came before the order; else the oldest. A node that was away has it under a later tag. */
@@ -50,15 +52,16 @@ static json_t *list_of(const struct qd_control_history *history, const struct qd
 		if (made[i] != NULL)
 			is_listed[made[i] - log->list] = true;
 		(void)json_array_append_new(
-			list, json_pack("{s:o,s:I,s:o,s:o,s:[]}", "configuration", qd_json_tag(e->tag),
-					"unix_s", (json_int_t)e->unix_s, "digest", qd_json_digest(e->digest),
-					"order", order_of(made[i]), "orders")); /* a missing one is seen */
+			list,
+			json_pack("{s:o,s:I,s:o,s:o,s:[]}", "configuration", qd_json_tag(e->tag), "unix_s",
+				  (json_int_t)e->unix_s, "digest", qd_json_digest(e->digest), "order",
+				  order_of(made[i], true), "orders")); /* a missing one is seen */
 	}
 	for (uint32_t k = 0; k < log->count && history->count > 0; k++) {
 		if (is_listed[k])
 			continue;
 		const json_t *entry = json_array_get(list, place_of(history, made, &log->list[k]));
-		(void)json_array_append_new(json_object_get(entry, "orders"), order_of(&log->list[k]));
+		(void)json_array_append_new(json_object_get(entry, "orders"), order_of(&log->list[k], false));
 	}
 	return list;
 }

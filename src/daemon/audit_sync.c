@@ -39,7 +39,7 @@ struct qd_audit_sync {
 	uint64_t to_tell;
 	uint64_t to_fetch;
 	uint8_t digests[QD_NODES_MAX + 1][QD_DIGEST_BYTES]; /* of `to_fetch` */
-	uint64_t silent;				    /* to be told at `again` */
+	uint64_t later;					    /* to be told at `again` */
 	struct qd_mono again;
 };
 
@@ -58,6 +58,13 @@ static void announce(const struct qd_audit_sync *a, const struct qd_audit_entry 
 		a->config.change_refused(a->config.context);
 }
 
+static void tell_later(struct qd_audit_sync *a, uint64_t nodes)
+{
+	if (a->later == 0)
+		a->again = qd_mono_add(qd_clock_now(), qd_span_ms(AGAIN_MS));
+	a->later |= nodes;
+}
+
 void qd_audit_sync_record(struct qd_audit_sync *a, struct qd_audit_entry *e)
 {
 	const struct qd_conf *conf = a->config.conf;
@@ -72,7 +79,11 @@ void qd_audit_sync_record(struct qd_audit_sync *a, struct qd_audit_entry *e)
 		e->from = a->config.node->cluster.kept.head.tag;
 	announce(a, e);
 	a->changes += qd_audit_put(&a->log, e);
-	a->to_tell = qd_set_all();
+	/* The others have the order, and see that its text is in force: no connection is made while they apply it. */
+	if (e->is_change && e->outcome == QD_AUDIT_DONE)
+		tell_later(a, qd_set_all());
+	else
+		a->to_tell = qd_set_all();
 }
 
 static void encode(struct qd_audit_sync *a)
@@ -148,9 +159,7 @@ static bool on_answered(void *context, uint32_t from, const uint8_t *body, size_
 	uint8_t digest[QD_DIGEST_BYTES];
 	(void)next;
 	if (body == NULL) {
-		if (a->silent == 0)
-			a->again = qd_mono_add(qd_clock_now(), qd_span_ms(AGAIN_MS));
-		a->silent |= qd_set_of(from);
+		tell_later(a, qd_set_of(from));
 	} else if (a->fetching) {
 		(void)qd_audit_merge(&a->log, body, len_bytes, on_news, a);
 	} else if (qd_forward_report_decode(body, len_bytes, digest)) {
@@ -187,9 +196,9 @@ void qd_audit_sync_think(struct qd_audit_sync *a, struct qd_mono now)
 	const uint64_t heard = a->config.node->cluster.hears & conf->members & ~qd_set_of(conf->node_id);
 	qd_file_writer_think(a->file, now);
 	qd_round_think(&a->round, now);
-	if (a->silent != 0 && qd_mono_reached(now, a->again)) {
-		a->to_tell |= a->silent;
-		a->silent = 0;
+	if (a->later != 0 && qd_mono_reached(now, a->again)) {
+		a->to_tell |= a->later;
+		a->later = 0;
 	}
 	a->to_tell = (a->to_tell | ~a->heard) & heard;
 	a->to_fetch &= heard;
@@ -203,7 +212,7 @@ struct qd_mono qd_audit_sync_deadline(const struct qd_audit_sync *a)
 	if (!a->round.open && (a->to_fetch | a->to_tell) != 0)
 		return QD_MONO_ZERO;
 	return qd_mono_min(qd_mono_min(qd_round_deadline(&a->round), qd_file_writer_deadline(a->file)),
-			   a->silent != 0 ? a->again : QD_NEVER);
+			   a->later != 0 ? a->again : QD_NEVER);
 }
 
 /* ------------------------------------------------ opening and closing */
