@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Changes of the configuration's head, dynamic votes, forced quorum, leaving (docs/MEMBERSHIP.md sections 7 and 8). */
 #include "core/cluster_internal.h"
+#include "core/force.h"
 #include "core/node.h"
 
 enum {
@@ -358,7 +359,7 @@ enum qd_reply qd_force_request(struct qd_cluster_turn *t, const struct qd_event 
 	c->force_alive = who_lives(t, ev);
 	if (c->force_alive != 0 && QD_RULE(FORCE_ALIVE))
 		return QD_REPLY_ALIVE;
-	c->max_counter = qd_cluster_round(c, c->max_counter + QD_FORCE_COUNTERS);
+	c->max_counter = qd_cluster_round(c, qd_force_counter(c, ev->u.force.unix_s));
 	const uint64_t epoch = qd_epoch_make(c->max_counter, c->config.node_id);
 	struct qd_lead *l = &c->lead;
 	const uint64_t round = l->round;

@@ -121,6 +121,9 @@
 	X(CHANGE_ANSWERED, "M.7", "nobody answers for a change that a new view overtook")                    \
 	X(FORCE_FAILED, "M.7", "a forced quorum is called failed while its write is on its way")             \
 	X(FORCE_ALIVE, "M.7", "a quorum is forced although another node is seen to live")                    \
+	X(FORCE_CLOCK, "M.7", "two forces from one backup give the same epoch")                              \
+	X(FORCE_DISK, "M.7", "a force stays below the epochs that the quorum disk shows")                    \
+	X(FORCE_IN_STEP, "M.7", "each force puts the epoch months ahead of the clock")                       \
 	X(WORK_INTERRUPTED, "M.5", "a new right carries on work although another view was led in between")   \
 	X(LEFT_EPOCH, "M.8", "a late RIGHT_ENDED clears what is known of a later start")                     \
 	X(HEIR_KNOWS, "M.8", "disk and witness are given to the heir before it has all promises")            \
@@ -211,6 +214,8 @@
 	X(GROUP_OPENS, "G.15", "a group that recovers goes on while a member still stops it")                \
 	X(GROUP_TWIN, "G.16", "a group's disk is taken with a key that another machine has")                 \
 	X(GROUP_PATHS_AGREE, "G.16", "a disk is taken though its paths keep reservations apart")             \
+	X(GROUP_ABOVE_ALL, "G.16", "a group that is given a disk counts on below its last owner's token")    \
+	X(GROUP_NEW_DISK, "G.16", "a group that runs takes a new disk under its old token")                  \
 	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \
 	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
 	X(ADOPT_EPOCH, "G.18", "a group is adopted that ran by a lease of another view than the last one")   \

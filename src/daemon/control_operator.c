@@ -35,7 +35,7 @@ struct qd_operator {
 	uint64_t change_epoch; /* of the view that it was begun in */
 	bool overtaken;	       /* a new view came in between: what is in force is looked at until */
 	struct qd_mono overtaken_until;
-	/* a quorum to be forced, once the witness has said who holds it, or has had its time to */
+	/* a quorum to be forced, once the witness has said who holds it and the disk was read, or they have had their time */
 	bool forcing;
 	uint64_t force_unix_s;
 	struct qd_mono force_since;
@@ -279,9 +279,11 @@ void qd_operator_force(struct qd_operator *o, uint64_t unix_s)
 static void think_force(struct qd_operator *o, struct qd_mono now)
 {
 	struct qd_event ev = {.kind = QD_EVENT_FORCE, .u.force = {.unix_s = o->force_unix_s}};
-	if (!qd_shell_witness_holder(o->config.witness, o->force_since, now, &ev.u.force.holder,
-				     &ev.u.force.renewed) &&
-	    qd_mono_before(now, qd_operator_deadline(o)))
+	const struct qd_cluster *c = &o->config.node->cluster;
+	const bool witness_known = qd_shell_witness_holder(o->config.witness, o->force_since, now,
+							   &ev.u.force.holder, &ev.u.force.renewed);
+	const bool disk_known = !c->config.has_disk || c->disk.looked;
+	if (!(witness_known && disk_known) && qd_mono_before(now, qd_operator_deadline(o)))
 		return;
 	o->forcing = false;
 	o->config.post(o->config.context, &ev);

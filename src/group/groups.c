@@ -117,6 +117,8 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 			continue;
 		}
 		s->known = true;
+		if (QD_RULE(GROUP_ABOVE_ALL)) /* it may have a disk now that carries another group's token */
+			s->lead.count = g->top;
 		s->wanted = groups[i].wanted != 0;
 		s->suspends = qd_table_unsuspendable(table, &groups[i]) == NULL;
 		s->recovers = qd_table_recovers(table, &groups[i]);

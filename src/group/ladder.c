@@ -312,11 +312,17 @@ void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const str
 	l->resumed = old->resumed;
 	l->open = old->open;
 	l->early = old->early;
+	l->needs_token = old->needs_token;
 	l->unconfirmed = old->unconfirmed;
 	for (uint32_t i = 0; i < count; i++)
 		if (from[i] < old->count)
 			l->resources[i] = old->resources[from[i]];
 	qd_ladder_think(l, now);
+}
+
+void qd_ladder_gain_disk(struct qd_ladder *l)
+{
+	l->needs_token = QD_RULE(GROUP_NEW_DISK);
 }
 
 void qd_ladder_adopt(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
@@ -361,6 +367,7 @@ static void start(struct qd_ladder *l, bool early, struct qd_mono now)
 	l->early = early;
 	l->ask_count = 0;
 	l->open = true;
+	l->needs_token = false;
 	l->resumed = false;
 	for (uint32_t i = 0; i < l->count && !goes_on; i++) {
 		struct qd_resource *r = &l->resources[i];

@@ -225,14 +225,15 @@ struct qd_ladder {
 	bool unconfirmed; /* maintenance has ended, and no order has said since that the group belongs here */
 	bool ordered;	  /* a start was */
 	struct qd_ties ties;
-	bool resumed;	/* since the last order to start: what it runs after may have ended meanwhile */
-	bool open;	/* a start that has to be asked for is granted, until it is online again */
-	bool early;	/* only what is behind a disk starts */
-	uint64_t held;	/* resources that stay down until there are others, qd_ladder_renew() */
-	bool hurried;	/* until all is down, nobody is asked politely, and nothing starts */
-	bool given_up;	/* here: `culprit` failed too often */
-	bool suspended; /* what is online is held harmless: nothing is started, stopped or checked */
-	bool evicted;	/* until all is down: it has lost its disks, and cannot stop in order */
+	bool resumed;	  /* since the last order to start: what it runs after may have ended meanwhile */
+	bool open;	  /* a start that has to be asked for is granted, until it is online again */
+	bool needs_token; /* it has gained a disk since its last order to start */
+	bool early;	  /* only what is behind a disk starts */
+	uint64_t held;	  /* resources that stay down until there are others, qd_ladder_renew() */
+	bool hurried;	  /* until all is down, nobody is asked politely, and nothing starts */
+	bool given_up;	  /* here: `culprit` failed too often */
+	bool suspended;	  /* what is online is held harmless: nothing is started, stopped or checked */
+	bool evicted;	  /* until all is down: it has lost its disks, and cannot stop in order */
 	struct qd_mono suspended_until;
 	uint32_t culprit;
 	struct qd_blame blame;
@@ -270,6 +271,9 @@ bool qd_ladder_has_room(const struct qd_ladder *l); /* they are down */
  * says; QD_RESOURCES_MAX: it is new, and may run until a check has said otherwise. */
 void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const struct qd_resource_rule *rules,
 		     const uint32_t *from, uint32_t count, struct qd_mono now);
+
+/* After qd_ladder_renew(): a new one is a disk, which may carry a later token of another group. It is WAITING for a start. */
+void qd_ladder_gain_disk(struct qd_ladder *l);
 
 void qd_ladder_tie(struct qd_ladder *l, struct qd_ties ties);
 

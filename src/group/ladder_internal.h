@@ -46,7 +46,7 @@ static inline bool needs_serve(const struct qd_ladder *l, uint32_t i)
 /* Those that use the group have to stop first, and those that it runs after have to be online: the leader knows. */
 static inline bool needs_order(const struct qd_ladder *l)
 {
-	return !l->open && (l->ties.used || (l->ties.after && l->resumed));
+	return l->needs_token || (!l->open && (l->ties.used || (l->ties.after && l->resumed)));
 }
 
 static inline bool may_start(const struct qd_ladder *l, uint32_t i)

@@ -210,6 +210,9 @@ bool qd_table_same_call(const struct qd_table *a, const struct qd_table_resource
 			const struct qd_table_resource *y);
 bool qd_table_same_checks(const struct qd_table *a, const struct qd_table_resource *x,
 			  const struct qd_table *b, const struct qd_table_resource *y);
+/* The group has an ocf:quorumd:disk in `b` that it has not in `a`. */
+bool qd_table_gains_disk(const struct qd_table *a, const struct qd_table_group *of_a,
+			 const struct qd_table *b, const struct qd_table_group *of_b);
 /* The same resources in the same order; `any_script`: whichever files and texts their scripts are. */
 bool qd_table_same_group(const struct qd_table *a, const struct qd_table_group *of_a,
 			 const struct qd_table *b, const struct qd_table_group *of_b, bool any_script);

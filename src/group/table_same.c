@@ -96,3 +96,22 @@ uint32_t qd_table_find_same(const struct qd_table *in, const struct qd_table_gro
 			return i;
 	return QD_RESOURCES_MAX;
 }
+
+static bool is_disk(const struct qd_table *t, const struct qd_table_resource *r)
+{
+	const char *agent = qd_table_text(t, r->agent), *disk = "quorumd:disk";
+	for (; *agent == *disk && *disk != '\0'; agent++)
+		disk++;
+	return r->kind == QD_AGENT_OCF && *agent == *disk;
+}
+
+bool qd_table_gains_disk(const struct qd_table *a, const struct qd_table_group *of_a,
+			 const struct qd_table *b, const struct qd_table_group *of_b)
+{
+	for (uint32_t i = 0; i < of_b->count; i++) {
+		const struct qd_table_resource *r = &qd_table_resources(b)[of_b->first + i];
+		if (is_disk(b, r) && qd_table_find_same(a, of_a, b, r) == QD_RESOURCES_MAX)
+			return true;
+	}
+	return false;
+}

@@ -372,6 +372,8 @@ static void take_over(struct qd_work *k, const struct qd_work *old, struct qd_mo
 		k->suspects |= (old->suspects >> from[i] & 1) << i;
 	}
 	qd_ladder_renew(&k->ladder, &old->ladder, rules, from, k->group->count, now);
+	if (qd_table_gains_disk(old->definition->table, old->group, k->definition->table, k->group))
+		qd_ladder_gain_disk(&k->ladder);
 }
 
 bool qd_work_renew(struct qd_work *k, struct qd_definition *d, const struct qd_table_group *group,

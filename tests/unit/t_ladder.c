@@ -435,6 +435,27 @@ static void only_what_changes_stops(void)
 	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
+static void a_new_disk_waits_for_a_token(void)
+{
+	static struct qd_ladder old;
+	static const uint32_t from[RESOURCES] = {QD_RESOURCES_MAX, FILES, ADDRESS, SERVICE};
+	begin_online();
+	qd_ladder_hold(&w.ladder, 1u << DISK, w.now);
+	take();
+	all_obey();
+	old = w.ladder;
+	qd_ladder_renew(&w.ladder, &old, old.rules, from, RESOURCES, w.now);
+	qd_ladder_gain_disk(&w.ladder);
+	take();
+	pass(100000);
+	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_WAITING);
+	UNIT_TEXT(w.log, "stop3 stop1 stop0");
+	qd_ladder_start(&w.ladder, w.now);
+	take();
+	all_obey();
+	UNIT_TEXT(w.log, "stop3 stop1 stop0 start0 start1 start3");
+}
+
 static void what_others_run_after_asks_first(void)
 {
 	begin_online();
@@ -451,6 +472,7 @@ static void what_others_run_after_asks_first(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a disk that is new to a group waits for a new token", a_new_disk_waits_for_a_token},
 	{"in maintenance it is left alone, and then repaired", left_alone},
 	{"after the start of the process each resource is looked at", looks_first},
 	{"what runs then is stopped, in order", leftovers_are_stopped},

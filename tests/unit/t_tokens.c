@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tokens never go back: not by a force from a backup, nor for a disk that goes to another group. */
+#include "unit.h"
+
+#include "core/cluster_internal.h"
+#include "core/force.h"
+#include "group/groups_internal.h"
+#include "unit/group_table.h"
+
+#define NOW_S UINT64_C(1800000000)
+
+static struct qd_cluster backup, line;
+
+static void begin(bool has_disk)
+{
+	memset(&backup, 0, sizeof backup);
+	backup.config.has_disk = has_disk;
+	backup.max_counter = 640;
+	line = backup;
+}
+
+/* It is forced, and makes a hundred views. */
+static uint64_t force(struct qd_cluster *c, uint64_t unix_s)
+{
+	const uint64_t counter = qd_force_counter(c, unix_s);
+	UNIT_OK(counter > c->max_counter);
+	c->max_counter = counter + UINT64_C(100) * QD_VIEW_COUNTERS;
+	c->kept.head.forced_by = 1;
+	c->kept.head.forced_unix_s = unix_s;
+	return counter;
+}
+
+static void restore_and_force(uint64_t unix_s)
+{
+	const uint64_t reached = line.max_counter;
+	line = backup;
+	UNIT_OK(force(&line, unix_s) > reached);
+}
+
+static void one_backup_twice(void)
+{
+	for (int has_disk = 0; has_disk <= 1; has_disk++) {
+		begin(has_disk != 0);
+		restore_and_force(NOW_S);
+		restore_and_force(NOW_S + 1);
+		unit_case("a backup from after a force");
+		backup = line;
+		restore_and_force(NOW_S + 2);
+		restore_and_force(NOW_S + 3);
+	}
+}
+
+static void a_backup_from_before_several_forces(void)
+{
+	begin(false);
+	for (uint64_t i = 0; i < 5; i++)
+		(void)force(&line, NOW_S + i);
+	restore_and_force(NOW_S + 5);
+	unit_case("with a disk, which remembers them");
+	begin(true);
+	for (uint64_t i = 0; i < 5; i++)
+		(void)force(&line, NOW_S + i);
+	backup.disk.looked = true;
+	backup.disk.owners = line.max_counter / QD_OWNER_COUNTERS;
+	restore_and_force(NOW_S + 5);
+}
+
+static void a_wrong_clock_loses_nothing_that_the_store_knows(void)
+{
+	static const uint64_t clocks[] = {0, NOW_S - 1, NOW_S, UINT64_C(1) << 40, UINT64_MAX};
+	for (size_t i = 0; i < UNIT_COUNT(clocks); i++) {
+		begin(false);
+		(void)force(&line, NOW_S);
+		const uint64_t reached = line.max_counter;
+		UNIT_OK(force(&line, clocks[i]) >= reached + QD_FORCE_COUNTERS);
+		UNIT_OK(force(&line, NOW_S + 9) < UINT64_C(1) << 47); /* a token is 64 times that */
+	}
+}
+
+static uint64_t start_token(struct qd_groups_turn *t, struct qd_group_slot *s)
+{
+	for (int step = 0; step < 2; step++) {
+		t->out->count = t->out->send_count = 0;
+		qd_here_is(t, s, QD_GROUP_IS_OFFLINE, s->turn);
+		qd_plan_think(t);
+	}
+	return s->token;
+}
+
+static void after_a_change_every_group_is_above_all(void)
+{
+	static struct group_table table;
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	group_table_begin(&table);
+	group_table_group(&table, "old")->wanted = 1;
+	(void)group_table_script(&table, "disk", "/bin/true", "");
+	(void)group_table_group(&table, "new");
+	(void)group_table_script(&table, "server", "/bin/true", "");
+	qd_groups_init(&g, 1);
+	g.right = (struct qd_right){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
+				    .members = 1,
+				    .nodes = 1,
+				    .leader = 1,
+				    .held = true,
+				    .leads = true};
+	uint64_t tokens[2] = {0};
+	for (uint32_t i = 0; i < 2; i++) {
+		struct qd_table *made = group_table_make(&table);
+		UNIT_OK(qd_groups_configure(&g, made));
+		free(made);
+		for (uint32_t starts = i == 0 ? 5 : 1; starts > 0; starts--)
+			tokens[i] = start_token(&t, qd_groups_find(&g, table.groups[i].id));
+		table.groups[0].wanted = 0;
+		table.groups[1].wanted = 1;
+	}
+	UNIT_OK(tokens[0] % QD_VIEW_COUNTERS >= 5);
+	UNIT_OK(tokens[1] > tokens[0]);
+}
+
+static const struct unit_test TESTS[] = {
+	{"one backup is restored and forced twice", one_backup_twice},
+	{"a backup from before several forces", a_backup_from_before_several_forces},
+	{"a wrong clock loses nothing that the store knows",
+	 a_wrong_clock_loses_nothing_that_the_store_knows},
+	{"after a change of the configuration each group's next token is above those of all",
+	 after_a_change_every_group_is_above_all},
+};
+
+int main(void)
+{
+	return unit_run("t_tokens", TESTS, UNIT_COUNT(TESTS));
+}
