@@ -230,6 +230,23 @@ static bool is_concerned(const struct qd_draft *d, const struct qd_table_group *
 	       (g->kept != d->node || g->kept_ends != 0);
 }
 
+/* It may be about hundreds of groups, and quorum-api answers nobody meanwhile. */
+static bool set_ahead(struct qd_draft *d, const char *text)
+{
+	json_t *names = json_array();
+	json_t *value = text != NULL ? json_string(text) : NULL;
+	for (uint32_t i = 0; i < d->groups->group_count; i++)
+		if (group_at(d, i)->farm == 0 && is_concerned(d, group_at(d, i)))
+			(void)json_array_append_new(
+				names, json_string(key_of(d, group_at(d, i)))); /* else it is set later */
+	const bool good = json_array_size(names) < 2 ||
+			  ((value != NULL) == (text != NULL) &&
+			   qd_splice_set_ahead(&d->splice, "groups", names, "maintenance", value));
+	json_decref(names);
+	json_decref(value);
+	return good || qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
+}
+
 bool qd_draft_maintenance(struct qd_draft *d)
 {
 	char text[QD_CONF_NAME_MAX + 8];
@@ -237,6 +254,7 @@ bool qd_draft_maintenance(struct qd_draft *d)
 	bool good = d->node != 0;
 	(void)snprintf(text, sizeof(text), "%s%s", d->ending ? "ending " : "", d->conf.nodes[d->node].name);
 	const char *value = d->verb == QD_VERB_MAINTENANCE_ON || d->ending ? text : NULL;
+	good = good && set_ahead(d, value);
 	for (uint32_t i = 0; good && i < d->groups->group_count; i++) {
 		const struct qd_table_group *g = group_at(d, i);
 		const char *const *path = QD_PATH("groups", key_of(d, g), "maintenance");

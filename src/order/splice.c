@@ -240,3 +240,40 @@ bool qd_splice_set(struct qd_splice *s, const char *const *path, json_t *value)
 	json_decref(read);
 	return good;
 }
+
+/* The key of entry `name` into the patch, and into `entries`, which is what the map will mean. False: memory is short. */
+static bool patch_entry(struct qd_patch *p, const struct qd_splice *s, const char *const path[3],
+			json_t *value, json_t *entries)
+{
+	size_t found = 0;
+	const uint32_t node = follow(&s->outline, path, 3, &found);
+	if (found < (value != NULL ? 2 : 3) || s->outline.nodes[node].start < p->at ||
+	    find_shared(&s->outline, path, 3, value == NULL) != 0)
+		return true;
+	if (found < 3)
+		qd_patch_add(p, node, path[2], value);
+	else if (value != NULL)
+		qd_patch_change(p, node, value);
+	else
+		qd_patch_remove(p, node);
+	return json_object_set_new(entries, path[1], changed(s, path, 2, 3, value)) == 0;
+}
+
+bool qd_splice_set_ahead(struct qd_splice *s, const char *map, const json_t *names, const char *key,
+			 json_t *value)
+{
+	json_t *entries = json_copy(value_at(s, &map, 1));
+	json_t *expected = entries != NULL ? changed(s, &map, 0, 1, entries) : NULL;
+	struct qd_patch p;
+	bool good = expected != NULL && qd_patch_begin(&p, s);
+	if (good) {
+		for (size_t i = 0; good && i < json_array_size(names); i++)
+			good = patch_entry(&p, s,
+					   QD_PATH(map, json_string_value(json_array_get(names, i)), key),
+					   value, entries);
+		good = !qd_patch_end(&p, s, good ? expected : NULL) || qd_splice_reshare(s);
+	}
+	json_decref(entries);
+	json_decref(expected);
+	return good;
+}

@@ -33,6 +33,11 @@ json_t *qd_splice_get(const struct qd_splice *s, const char *const *path);
  * cannot be done, and the text is of no more use. */
 bool qd_splice_set(struct qd_splice *s, const char *const *path, json_t *value);
 
+/* Parsing once instead of once for each: qd_splice_set() of map.NAME.key for those of `names`, in the order of the text, that
+ * share nothing; or for none of them. The caller still sets each. `value` is a string, or NULL. False: as above. */
+bool qd_splice_set_ahead(struct qd_splice *s, const char *map, const json_t *names, const char *key,
+			 json_t *value);
+
 /* The key stands where qd_splice_set() would have added it, but for key `ignored`, and has no comment. */
 bool qd_splice_looks_added(const struct qd_splice *s, const char *const *path, const char *ignored);
 

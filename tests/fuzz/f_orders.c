@@ -70,7 +70,13 @@ static struct order choose(uint8_t byte, const struct qd_conf *conf, const struc
 		o.verb = n->paused ? QD_VERB_NODE_RESUME : QD_VERB_NODE_PAUSE;
 		o.reverse = n->paused ? QD_VERB_NONE : QD_VERB_NODE_RESUME;
 	} else if (byte % KINDS == 4) {
-		o.shown = json_pack("[{s:s,s:s}]", "name", qd_table_text(t, g->name), "node", n->name);
+		o.shown = json_array();
+		for (uint32_t i = which % t->group_count; i < t->group_count; i++)
+			(void)json_array_append_new(o.shown,
+						    json_pack("{s:s,s:s}", "name",
+							      qd_table_text(t, qd_table_groups(t)[i].name),
+							      "node", n->name));
+		(void)snprintf(o.key, sizeof(o.key), "groups.");
 		o.verb = QD_VERB_MAINTENANCE_ON;
 		o.reverse = QD_VERB_NONE;
 	} else if (byte % KINDS == 5) {

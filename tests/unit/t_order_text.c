@@ -254,6 +254,23 @@ static void change_one_of_those_that_share(void)
 	changes(TYPED, list, UNIT_COUNT(list));
 }
 
+static void maintain_several(void)
+{
+	static const char shown[] =
+		"[{\"name\": \"web\", \"node\": \"beta\"}, {\"name\": \"db\", \"node\": \"beta\"}, "
+		"{\"name\": \"news\", \"node\": \"beta\"}, {\"name\": \"mail\", \"node\": \"alpha\"}]";
+	static char text[TEXT_BYTES], expected[TEXT_BYTES];
+	memcpy(text, TYPED, sizeof(TYPED));
+	memcpy(expected, TYPED, sizeof(TYPED));
+	replace(expected, "# needs: ip\n", "# needs: ip\n        maintenance: beta\n");
+	replace(expected, "/db\n", "/db\n        maintenance: beta\n");
+	replace(expected, "*mail", "&copy-of-mail-1 {script: /mail, maintenance: beta}");
+	done(text, (struct step){QD_VERB_MAINTENANCE_ON, "beta", NULL}, shown);
+	UNIT_TEXT(text, expected);
+	done(text, (struct step){QD_VERB_MAINTENANCE_OFF, "beta", NULL}, NULL);
+	UNIT_TEXT(text, TYPED);
+}
+
 static void write_json(void)
 {
 	static const char typed[] = "{\n"
@@ -389,6 +406,7 @@ static const struct unit_test TESTS[] = {
 	{"owners, nodes, votes, networks, scripts and new groups change their own lines", configure},
 	{"a node that goes is no owner any more", remove_a_node},
 	{"of those that share an anchor only the one changes", change_one_of_those_that_share},
+	{"maintenance changes a line of each group on the node", maintain_several},
 	{"JSON stays JSON", write_json},
 	{"a text without a last line break keeps its meaning", keep_the_end},
 	{"many aliases come together again", stop_and_start_many_aliases},
