@@ -477,7 +477,9 @@ static enum qd_reply move(struct qd_groups_turn *t, struct qd_group_slot *s, uin
 		s = qd_groups_find(t->g, qd_unit_of(t->g, s).first->id);
 	struct qd_group_lead *l = &s->lead;
 	const uint64_t others = qd_place_others(t->g, s);
-	if (l->node == 0 || others == 0 || qd_relate_is_left_alone(t->g, s))
+	/* Once stopped, it would start nowhere while a copy from before cannot be stopped. */
+	const bool blocked = l->node != 0 && (l->stuck & ~qd_set_of(l->node)) != 0;
+	if (l->node == 0 || others == 0 || blocked || qd_relate_is_left_alone(t->g, s))
 		return QD_REPLY_NOWHERE;
 	if (to != 0 && to != l->node && !qd_set_has(others, to))
 		return QD_REPLY_NO_SUCH_NODE;

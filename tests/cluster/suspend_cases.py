@@ -161,7 +161,7 @@ def late_stop(rig, _):
     rig.mend_all()
     wait_for(lambda: rig.now() > cut + rig.times.takeover, rig.limit(), 'the time in which others wait')
     os.unlink(hold)
-    status, said = owner(rig).ctl('group', 'move', 'shop', '--to', node.name)[:2]
-    need(status == 0, 'the group cannot be moved to it: %s' % said)
+    # Where the others had a view first, they run it already, and the stop here ends only with its next attempt.
+    wait_for(lambda: owner(rig).ctl('group', 'move', 'shop', '--to', node.name)[0] == 0, rig.limit(), 'a move to that node')
     for words in (['status'], ['plan'], ['validate', 'cluster', '--config', node.folder + '/quorumd.yaml']):
         need('shop could run twice' in ' '.join(node.ctl(*words)[1].split()), '%s does not say it' % words[0])
