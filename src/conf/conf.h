@@ -327,6 +327,8 @@ void qd_conf_diff(const struct qd_conf *old, const struct qd_conf *new_conf, str
 
 /* Copy into *to what may change live, and leave the rest of *to alone. */
 void qd_conf_apply_live(struct qd_conf *to, const struct qd_conf *from);
+/* The same without the keys of one machine. */
+void qd_conf_copy_shared(struct qd_conf *to, const struct qd_conf *from);
 
 /* A key of the cluster in it that the released programs before this one do not know; "": none. */
 const char *qd_conf_newer_key(const struct qd_conf *conf);

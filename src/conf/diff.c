@@ -112,24 +112,36 @@ void qd_conf_diff(const struct qd_conf *old, const struct qd_conf *new_conf, str
 	}
 }
 
-void qd_conf_apply_live(struct qd_conf *to, const struct qd_conf *from)
+static void copy_key(struct qd_conf *to, const struct qd_conf *from, const struct qd_conf_key *key, size_t i)
+{
+	memcpy((char *)to + key->offset, (const char *)from + key->offset, key->size_bytes);
+	to->given = (to->given & ~(UINT64_C(1) << i)) | (from->given & UINT64_C(1) << i);
+	if (key->type == QD_CONF_TYPE_NODES) {
+		to->members = from->members;
+		to->network_count = from->network_count;
+	}
+	if (key->type == QD_CONF_TYPE_WITNESS)
+		to->witness_count = from->witness_count;
+	if (key->type == QD_CONF_TYPE_GROUPS)
+		to->has_groups = from->has_groups;
+}
+
+static void copy_keys(struct qd_conf *to, const struct qd_conf *from, bool local)
 {
 	size_t count = 0;
 	const struct qd_conf_key *schema = qd_conf_schema(&count);
-	for (size_t i = 0; i < count; i++) {
-		const struct qd_conf_key *key = &schema[i];
-		if (!is_live(key, to, from))
-			continue;
-		memcpy((char *)to + key->offset, (const char *)from + key->offset, key->size_bytes);
-		to->given = (to->given & ~(UINT64_C(1) << i)) | (from->given & UINT64_C(1) << i);
-		if (key->type == QD_CONF_TYPE_NODES) {
-			to->members = from->members;
-			to->network_count = from->network_count;
-		}
-		if (key->type == QD_CONF_TYPE_WITNESS)
-			to->witness_count = from->witness_count;
-		if (key->type == QD_CONF_TYPE_GROUPS)
-			to->has_groups = from->has_groups;
-	}
+	for (size_t i = 0; i < count; i++)
+		if (is_live(&schema[i], to, from) && (local || (schema[i].flags & QD_CONF_LOCAL) == 0))
+			copy_key(to, from, &schema[i], i);
 	to->times = from->times; /* with all that follows from the three */
+}
+
+void qd_conf_apply_live(struct qd_conf *to, const struct qd_conf *from)
+{
+	copy_keys(to, from, true);
+}
+
+void qd_conf_copy_shared(struct qd_conf *to, const struct qd_conf *from)
+{
+	copy_keys(to, from, false);
 }

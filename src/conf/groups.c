@@ -456,6 +456,7 @@ static struct qd_table *put_together(const struct qd_group_read *r)
 	}
 	memcpy(to, r->text, r->text_bytes);
 	qd_assert(qd_table_check(t, bytes));
+	qd_conf_groups_claim(t);
 	return t;
 }
 

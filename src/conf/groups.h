@@ -30,6 +30,11 @@ void qd_conf_groups_path(const struct qd_table *groups, uint32_t i, char to[QD_G
 bool qd_conf_groups_file(const struct qd_table *groups, uint32_t i, char file[QD_CONF_FILE_MAX],
 			 const char **key);
 
+/* Fills the `claims` of its resources. */
+void qd_conf_groups_claim(struct qd_table *table);
+/* The `device` of a file system is no share, folder or memory. */
+bool qd_conf_is_block_device(const char *device);
+
 /* What a table needs of this node before a runner gets it. */
 void qd_conf_groups_sign(struct qd_table *table, const struct qd_conf *conf);
 

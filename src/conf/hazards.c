@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Resources that are valid, and yet can be on two nodes without the cluster knowing: storage that nothing fences, and commands
- * whose work no stop can be proved of. */
+/* Resources that are valid, and yet can be on two nodes without the cluster knowing: storage that nothing fences, commands
+ * whose work no stop can be proved of, and one thing in two groups. */
 #include "conf/groups.h"
+#include "conf/objection.h"
 #include "conf/service_address.h"
 #include "conf/tree.h"
 #include "drv/client_program.h"
@@ -45,9 +46,7 @@ static bool begins(const char *text, const char *prefix)
 static bool may_be_shared(const struct qd_table *t, uint32_t i)
 {
 	const char *device = qd_conf_parameter(t, i, "device");
-	return device == NULL || (begins(device, "/dev/") && !begins(device, "/dev/drbd")) ||
-	       begins(device, "UUID=") || begins(device, "LABEL=") || begins(device, "-U") ||
-	       begins(device, "-L");
+	return device == NULL || (qd_conf_is_block_device(device) && !begins(device, "/dev/drbd"));
 }
 
 /* Only the lowest of a stack is named. */
@@ -101,8 +100,22 @@ static void check_command(struct qd_conf_tree *tree, const struct qd_table *t, u
 	}
 }
 
+/* The leader refuses a change that brings this about. A configuration that has it already must stay open to orders. */
+static void check_shared(struct qd_conf_tree *tree, const struct qd_table *t)
+{
+	char text[QD_OBJECTION_TEXT_MAX];
+	const struct qd_objection o = qd_change_shared(NULL, t);
+	if (o.kind == QD_OBJECTION_NONE)
+		return;
+	qd_objection_text(&o, tree->conf, text);
+	qd_conf_tree_warning(
+		tree, (struct qd_conf_mark){qd_table_find(t, qd_group_id(o.group))->line, 1, tree->file},
+		"%s", text);
+}
+
 void qd_conf_hazards_check(struct qd_conf_tree *tree, const struct qd_table *groups)
 {
+	check_shared(tree, groups);
 	for (const struct qd_table_group *g = qd_table_groups(groups);
 	     g < qd_table_groups(groups) + groups->group_count; g++) {
 		const bool moves = qd_set_count(qd_table_owners(g) & tree->conf->members) > 1;

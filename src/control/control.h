@@ -45,12 +45,12 @@ enum qd_control_ask {
 	QD_ASK_SUBSCRIBE, /* a snapshot now and at every change */
 	QD_ASK_LOG,	  /* the lines from `since` on, at most QD_CONTROL_LOG_BATCH */
 	QD_ASK_HANDOVER,  /* to node `to`, 0: any; answered when it is decided */
-	QD_ASK_CHANGE, /* a new configuration made from the one with tag `from`; its text comes as a sealed memfd */
-	QD_ASK_FORCE,	/* the quorum of this node alone */
-	QD_ASK_CONFIG,	/* the text of body `digest`, zeros: the one in force; it comes as a sealed memfd */
-	QD_ASK_HISTORY, /* which bodies were in force */
-	QD_ASK_GROUP,	/* does the group run, where it should? */
-	QD_ASK_GROUPS,	/* all groups of the key `groups` */
+	QD_ASK_CHANGE, /* a new configuration made from the one with tag `from`; its text comes as a sealed memfd. `to`: a node whose machine is switched off, or 0 */
+	QD_ASK_FORCE,  /* the quorum of this node alone */
+	QD_ASK_CONFIG, /* the text of body `digest`, zeros: the one in force; it comes as a sealed memfd */
+	QD_ASK_HISTORY,	    /* which bodies were in force */
+	QD_ASK_GROUP,	    /* does the group run, where it should? */
+	QD_ASK_GROUPS,	    /* all groups of the key `groups` */
 	QD_ASK_GROUP_ORDER, /* `group` is to move to node `to`, 0: any other; or its failures are forgotten */
 	QD_ASK_RESOURCE_ORDER, /* `resource` of `group` is to fail now, or its failures are forgotten */
 	QD_ASK_OUTPUT,	       /* what `resource` of `group` printed on any node; "": all of the group */
@@ -279,8 +279,8 @@ struct qd_control_server;
  * the server refuses it, for this node has no networks. */
 struct qd_control_calls {
 	void (*handover)(void *context, uint32_t to);
-	/* `text` is borrowed until the answer; at most QD_BODY_BYTES_MAX, not looked into here. */
-	void (*change)(void *context, struct qd_tag from, const char *text, size_t len_bytes);
+	/* `text` is borrowed until the answer; at most QD_BODY_BYTES_MAX, not looked into here. `off`: the `to` of the request. */
+	void (*change)(void *context, struct qd_tag from, uint32_t off, const char *text, size_t len_bytes);
 	void (*force)(void *context, uint64_t unix_s);
 	/* `digest` is borrowed during the call; zeros: the body in force. */
 	void (*get_config)(void *context, const uint8_t digest[QD_DIGEST_BYTES]);

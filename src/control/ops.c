@@ -78,7 +78,7 @@ static void answer(struct qd_control_server *s, const struct qd_control_reply *r
 static void begin_change(struct qd_control_server *s, const struct qd_control_request *r)
 {
 	if (s->operation.text.text != NULL)
-		s->calls.change(s->calls.context, r->from, s->operation.text.text,
+		s->calls.change(s->calls.context, r->from, r->to, s->operation.text.text,
 				s->operation.text.len_bytes);
 	else
 		qd_control_server_refuse(s, QD_REPLY_INVALID,

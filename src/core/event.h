@@ -74,6 +74,8 @@ struct qd_event {
 			uint64_t turn;	 /* the newest order about it that the runner has obeyed; 0: none */
 			uint64_t token;	 /* of an earlier quorumd's start, */
 			uint64_t epoch;	 /* and of the last lease that it ran by; 0: it was not taken over */
+			uint64_t definition; /* `config` of the table by which the runner handles it */
+			uint64_t down;	     /* resources of which nothing runs, a bit each */
 		} group_is;
 		struct {
 			uint32_t group; /* id */

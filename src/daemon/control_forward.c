@@ -204,9 +204,10 @@ static bool ask_leader(struct qd_forward *f, const struct words *words, const ui
 	return true;
 }
 
-bool qd_forward_change(struct qd_forward *f, struct qd_tag from, const uint8_t digest[QD_DIGEST_BYTES])
+bool qd_forward_change(struct qd_forward *f, struct qd_tag from, uint32_t off,
+		       const uint8_t digest[QD_DIGEST_BYTES])
 {
-	return ask_leader(f, &(struct words){.ask = QD_ASK_CHANGE, .from = from}, digest);
+	return ask_leader(f, &(struct words){.ask = QD_ASK_CHANGE, .from = from, .to = off}, digest);
 }
 
 bool qd_forward_handover(struct qd_forward *f, uint32_t to)
@@ -251,7 +252,7 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 		return;
 	f->text.fetch = 0;
 	if (done->result == QD_TRANSFER_OK && done->len_bytes > 0 && done->len_bytes <= QD_BODY_BYTES_MAX) {
-		qd_operator_change(f->config.operator, f->words.from, (const char *)done->body,
+		qd_operator_change(f->config.operator, f->words.from, f->words.to, (const char *)done->body,
 				   done->len_bytes);
 		return;
 	}

@@ -41,7 +41,8 @@ void qd_forward_close(struct qd_forward *f); /* before the transfer; takes NULL 
 
 /* The control server's request is another node's to do: it is sent there, and answered. False: it is this node's, or
  * nobody leads. The text with that digest is one that the transfer serves. */
-bool qd_forward_change(struct qd_forward *f, struct qd_tag from, const uint8_t digest[QD_DIGEST_BYTES]);
+bool qd_forward_change(struct qd_forward *f, struct qd_tag from, uint32_t off,
+		       const uint8_t digest[QD_DIGEST_BYTES]);
 bool qd_forward_handover(struct qd_forward *f, uint32_t to);
 bool qd_forward_group(struct qd_forward *f);
 bool qd_forward_group_order(struct qd_forward *f, uint32_t group, bool reset, uint32_t to);

@@ -20,7 +20,8 @@ struct qd_look {
 	/* the leader's end */
 	bool open;
 	bool done;
-	uint64_t left; /* who is still to be asked */
+	uint64_t unheard; /* members that are not asked */
+	uint64_t left;	  /* who is still to be asked */
 	char newer[QD_CONF_KEY_MAX];
 	char unasked[QD_CONTROL_SPREAD_WHY_MAX]; /* why the last change got no further than this */
 	struct qd_mono unasked_at;
@@ -132,11 +133,17 @@ void qd_look_begin(struct qd_look *l, const uint8_t digest[QD_DIGEST_BYTES], con
 	l->left = leads ? c->lead.view.members & c->hears & l->config.conf->members &
 				  ~qd_set_of(c->config.node_id)
 			: 0;
+	l->unheard = leads ? c->lead.view.members & ~l->left & ~qd_set_of(c->config.node_id) : 0;
 	(void)snprintf(l->newer, sizeof(l->newer), "%s", newer);
 	l->out = (struct qd_way){.question = {.request = true}};
 	memcpy(l->out.question.digest, digest, QD_DIGEST_BYTES);
 	qd_forward_word(QD_LOOK_WORD, l->out.question.words);
 	ask_next(l);
+}
+
+uint64_t qd_look_unheard(const struct qd_look *l)
+{
+	return l->unheard;
 }
 
 const char *qd_look_unasked(const struct qd_look *l, struct qd_mono now)
@@ -218,19 +225,31 @@ static void answer_stored(struct qd_look *l)
 		answer(l, QD_REPLY_INVALID, why);
 }
 
+static void answer_judged(struct qd_look *l, const struct qd_judged *r)
+{
+	static const struct qd_table no_groups = {.version = QD_TABLE_VERSION};
+	/* Who is removed by it need not be able to use it. */
+	const bool removed = r->status != -QD_ERR_TIMEOUT && r->conf.members != 0 &&
+			     !qd_set_has(r->conf.members, l->config.conf->node_id);
+	struct qd_control_reply reply;
+	if (!removed && r->status != 0) {
+		answer(l, QD_REPLY_INVALID, r->messages.text[0]);
+		return;
+	}
+	const struct qd_proposal p = {.fresh = removed ? &no_groups : r->groups, .nodes = r->conf.members};
+	l->config.judge_change(l->config.context, &p, false, &reply);
+	if (reply.reply == QD_REPLY_DONE && !removed)
+		l->storing = true;
+	else /* not FAILED, as above */
+		answer(l, reply.reply == QD_REPLY_FAILED ? QD_REPLY_INVALID : reply.reply, reply.why);
+}
+
 void qd_look_think(struct qd_look *l, struct qd_mono now)
 {
 	struct qd_judged *r = qd_judge_done(l->config.judge, QD_JUDGE_LOOK, now);
 	if (r != NULL) {
-		/* Who is removed by it need not be able to use it. */
-		const uint64_t members = r->conf.members;
-		const bool removed = members != 0 && !qd_set_has(members, l->config.conf->node_id);
-		const bool awaited = l->number != 0 && l->judging;
-		if (awaited && (removed || r->status != 0))
-			answer(l, removed ? QD_REPLY_DONE : QD_REPLY_INVALID,
-			       removed ? "" : r->messages.text[0]);
-		else if (awaited)
-			l->storing = true;
+		if (l->number != 0 && l->judging)
+			answer_judged(l, r);
 		explicit_bzero(&r->conf.chap, sizeof(r->conf.chap));
 	}
 	if (l->storing && l->config.store->staging != QD_STAGING_BUSY)

@@ -10,7 +10,12 @@
 #include "drv/transfer.h"
 #include "control/control.h"
 #include "daemon/judge.h"
+#include "group/change.h"
 #include "store/monitor.h"
+
+/* Whether the change may follow what runs: by this node's word, and with `leads` by the leader's. `old` is not set. */
+typedef void qd_judge_change_fn(void *context, const struct qd_proposal *p, bool leads,
+				struct qd_control_reply *reply);
 
 /* All borrowed for as long as it is open. */
 struct qd_look_config {
@@ -19,6 +24,8 @@ struct qd_look_config {
 	struct qd_transfer *transfer;
 	struct qd_judge *judge;
 	struct qd_store_monitor *store;
+	qd_judge_change_fn *judge_change;
+	void *context;
 };
 
 struct qd_look;
@@ -49,5 +56,8 @@ void qd_look_asked(struct qd_look *l, const struct qd_transfer_asked *asked);
 
 /* Every turn. */
 void qd_look_think(struct qd_look *l, struct qd_mono now);
+
+/* Members that the last qd_look_begin() has left out, because they were not heard. */
+uint64_t qd_look_unheard(const struct qd_look *l);
 
 #endif

@@ -23,7 +23,7 @@ struct qd_operator {
 	bool judging; /* the new text is read */
 	bool looking; /* members look at it */
 	char newer[QD_CONF_KEY_MAX];
-	const struct qd_table *groups; /* of the new text; the judge's */
+	struct qd_proposal proposal; /* its table is the judge's */
 	/* the history as it was read last, after so many writes to the store */
 	bool has_history;
 	uint64_t history_writes;
@@ -129,12 +129,14 @@ static bool is_good(struct qd_operator *o, const struct qd_judged *r)
 	return r->status == 0 && fresh->has_cluster;
 }
 
-void qd_operator_change(struct qd_operator *o, struct qd_tag from, const char *text, size_t len_bytes)
+void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off, const char *text,
+			size_t len_bytes)
 {
 	qd_assert(len_bytes > 0 && len_bytes <= QD_BODY_BYTES_MAX);
 	memcpy(o->text, text, len_bytes);
 	o->len_bytes = len_bytes;
 	o->from = from;
+	o->proposal = (struct qd_proposal){.off = off};
 	const struct qd_conf_text body = {
 		.name = "new configuration", .text = o->text, .len_bytes = len_bytes};
 	o->judging = qd_judge_ask(o->config.judge, QD_JUDGE_CHANGE, &body, o->config.conf->node_id,
@@ -161,13 +163,26 @@ static bool may_store(struct qd_operator *o)
 	return !m->overdue;
 }
 
+/* Who does not lead hands it on, or the core refuses. `last`: else what ends by itself is no reason yet. */
+static bool may_follow(struct qd_operator *o, bool last)
+{
+	struct qd_control_reply r = {.reply = QD_REPLY_DONE};
+	if (o->config.node->cluster.state == QD_CLUSTER_LEADING)
+		o->config.judge_change(o->config.context, &o->proposal, true, &r);
+	if (r.reply == QD_REPLY_DONE || (r.reply == QD_REPLY_BUSY && !last))
+		return true;
+	qd_control_server_refuse(o->config.control, r.reply, "%s", r.why);
+	return false;
+}
+
 static void judged(struct qd_operator *o, struct qd_judged *r)
 {
 	struct qd_body_job job = {.kind = QD_BODY_JOB_PUT, .text = o->text, .text_bytes = o->len_bytes};
 	o->judging = false;
-	if (is_good(o, r) && keeps_witness(o, &r->conf) && may_store(o)) {
+	o->proposal.fresh = r->groups;
+	o->proposal.nodes = r->conf.members;
+	if (is_good(o, r) && keeps_witness(o, &r->conf) && may_follow(o, false) && may_store(o)) {
 		qd_conf_votes(&r->conf, &o->votes);
-		o->groups = r->groups;
 		(void)snprintf(o->newer, sizeof(o->newer), "%s", qd_conf_newer_key(&r->conf));
 		begin(o, &job);
 	}
@@ -182,7 +197,7 @@ static void put_done(struct qd_operator *o, const struct qd_body_result *r)
 					 "other configurations are on their way: ask again");
 		return;
 	}
-	if (o->config.forward(o->config.context, o->from, r->digest))
+	if (o->config.forward(o->config.context, o->from, o->proposal.off, r->digest))
 		return;
 	memcpy(o->change, r->digest, sizeof(o->change));
 	o->looking = true;
@@ -198,9 +213,8 @@ static void looked(struct qd_operator *o, const struct qd_control_reply *r)
 		qd_control_server_refuse(o->config.control, r->reply, "%s", r->why);
 		return;
 	}
-	/* Last of all, for what runs may have changed while the members looked. Who does not lead, the core refuses. */
-	if (o->config.node->cluster.state == QD_CLUSTER_LEADING &&
-	    o->config.refuses(o->config.context, o->groups))
+	o->proposal.unasked = qd_look_unheard(o->config.look);
+	if (!may_follow(o, true)) /* what runs may have changed while the members looked */
 		return;
 	ev.u.change.from = o->from;
 	ev.u.change.votes = &o->votes;

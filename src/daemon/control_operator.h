@@ -24,9 +24,9 @@ struct qd_operator_config {
 	struct qd_kept_store *store;   /* nobody else has body jobs there */
 	struct qd_shell_config *texts; /* at hand, to be served to others and written to the quorum disk */
 	/* To the leader, when that is another node: false: it is this one's to do. The text is one of `texts`. */
-	bool (*forward)(void *context, struct qd_tag from, const uint8_t digest[QD_DIGEST_BYTES]);
-	/* True: these groups cannot follow the present ones now, and who asked was told why. */
-	bool (*refuses)(void *context, const struct qd_table *groups);
+	bool (*forward)(void *context, struct qd_tag from, uint32_t off,
+			const uint8_t digest[QD_DIGEST_BYTES]);
+	qd_judge_change_fn *judge_change;
 	void (*post)(void *context, const struct qd_event *ev); /* to the core; what it points to stays */
 	void *context;
 };
@@ -40,7 +40,8 @@ int qd_operator_open(const struct qd_operator_config *config, struct qd_operator
 void qd_operator_close(struct qd_operator *o);
 
 /* The calls of struct qd_control_calls. */
-void qd_operator_change(struct qd_operator *o, struct qd_tag from, const char *text, size_t len_bytes);
+void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off, const char *text,
+			size_t len_bytes);
 void qd_operator_force(struct qd_operator *o, uint64_t unix_s);
 void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGEST_BYTES]);
 void qd_operator_history(struct qd_operator *o);

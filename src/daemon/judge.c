@@ -71,6 +71,17 @@ static void check_watchdog(struct qd_judged *r)
 	refuse(r, -QD_ERR_CONFIG, why);
 }
 
+/* Of a body that does not go with this machine. NULL: it cannot be read at all. */
+static struct qd_table *groups_alone(const struct qd_conf_text *body)
+{
+	struct qd_table *groups = NULL;
+	struct qd_judged *r = calloc(1, sizeof *r);
+	if (r != NULL && qd_conf_parse_body(body, &r->conf, &r->messages) == 0)
+		(void)qd_conf_groups(body, &r->conf, &groups, &r->messages); /* `groups` tells */
+	free(r);
+	return groups;
+}
+
 static void judge(struct qd_judge *j, enum qd_judge_place which)
 {
 	struct place *p = &j->place[which];
@@ -88,8 +99,10 @@ static void judge(struct qd_judge *j, enum qd_judge_place which)
 		r->status = qd_conf_check_rights(j->file, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_KEPT)
 		check_watchdog(r);
-	if (r->status == 0 && (which == QD_JUDGE_KEPT || which == QD_JUDGE_CHANGE))
+	if (r->status == 0 && which != QD_JUDGE_RELOAD)
 		r->status = qd_conf_groups(&body, &r->conf, &r->groups, &r->messages);
+	else if (which == QD_JUDGE_KEPT)
+		r->groups = groups_alone(&body);
 	if (r->status != 0 && r->messages.count == 0)
 		refuse(r, r->status, "no memory to read a configuration");
 }

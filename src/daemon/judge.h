@@ -44,8 +44,8 @@ struct qd_judged {
 	int status; /* as qd_conf_load(); -QD_ERR_TIMEOUT: it took too long */
 	struct qd_conf conf;
 	struct qd_conf_messages messages; /* there is one with every status but 0 */
-	struct qd_table
-		*groups; /* of KEPT and CHANGE, else NULL; who keeps it sets it to NULL, and frees it */
+	/* Not of RELOAD; of KEPT perhaps with another status, too. Who keeps it sets it to NULL, and frees it. */
+	struct qd_table *groups;
 };
 struct qd_judged *qd_judge_done(struct qd_judge *j, enum qd_judge_place place, struct qd_mono now);
 struct qd_mono qd_judge_deadline(const struct qd_judge *j);

@@ -112,6 +112,11 @@ void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_
 		    r->conf->nodes[s->kept].name, r->conf->nodes[s->kept].name);
 	} else if (s->lead.node == 0) {
 		say(&w, "%s runs nowhere: %s", name, qd_group_why_text((enum qd_group_why)s->shown.why));
+	} else if ((s->lead.stuck & ~qd_set_of(s->lead.node)) != 0) {
+		say(&w,
+		    "%s stays on %s: it could start nowhere while an earlier copy cannot be stopped on %s",
+		    name, r->conf->nodes[s->lead.node].name,
+		    r->conf->nodes[qd_set_first(s->lead.stuck & ~qd_set_of(s->lead.node))].name);
 	} else {
 		say(&w, "%s stays on %s: %s", name, r->conf->nodes[s->lead.node].name,
 		    nodes != 0				  ? ""

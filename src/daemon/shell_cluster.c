@@ -302,10 +302,13 @@ void qd_shell_apply(struct qd_shell *s)
 	struct qd_judged *r = qd_judge_done(s->judge, QD_JUDGE_KEPT, s->now);
 	if (r != NULL) {
 		qd_conf_body_name(s->applying, name);
-		if (r->status == 0)
+		qd_shell_groups_unusable(s->groups, r->status != 0 ? r->groups : NULL);
+		if (r->status == 0) {
 			apply(s, name, &r->conf, &r->groups);
-		else
+		} else {
+			r->groups = NULL;
 			refuse_kept(s, name, &r->messages);
+		}
 		tell_condition(s);
 		explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
 	}

@@ -287,6 +287,11 @@ bool qd_shell_config_is_new(const struct qd_shell_config *c)
 	return c->changed;
 }
 
+void qd_shell_config_read_again(struct qd_shell_config *c)
+{
+	c->changed = true;
+}
+
 bool qd_shell_config_changed(struct qd_shell_config *c, struct qd_tag *tag, struct qd_conf_text *text)
 {
 	const struct text *t = c->changed ? find(c, c->durable.head.body) : NULL;

@@ -50,6 +50,8 @@ uint64_t qd_shell_config_writes(const struct qd_shell_config *c);
 
 /* qd_shell_config_changed() has something to say. */
 bool qd_shell_config_is_new(const struct qd_shell_config *c);
+/* It has, as if the one in force had just come. */
+void qd_shell_config_read_again(struct qd_shell_config *c);
 /* The kept configuration changed since the last call: *text is the cluster's part of it, in force from now on. */
 bool qd_shell_config_changed(struct qd_shell_config *c, struct qd_tag *tag, struct qd_conf_text *text);
 

@@ -21,10 +21,10 @@ static void on_handover(void *context, uint32_t to)
 	qd_shell_post(s, &ev);
 }
 
-static void on_change(void *context, struct qd_tag from, const char *text, size_t len_bytes)
+static void on_change(void *context, struct qd_tag from, uint32_t off, const char *text, size_t len_bytes)
 {
 	struct qd_shell *s = context;
-	qd_operator_change(s->operator, from, text, len_bytes);
+	qd_operator_change(s->operator, from, off, text, len_bytes);
 }
 
 static void on_force(void *context, uint64_t unix_s)
@@ -73,10 +73,10 @@ static void on_post(void *context, const struct qd_event *ev)
 	qd_shell_post(context, ev);
 }
 
-static bool on_forward(void *context, struct qd_tag from, const uint8_t digest[QD_DIGEST_BYTES])
+static bool on_forward(void *context, struct qd_tag from, uint32_t off, const uint8_t digest[QD_DIGEST_BYTES])
 {
 	const struct qd_shell *s = context;
-	return qd_forward_change(s->forward, from, digest);
+	return qd_forward_change(s->forward, from, off, digest);
 }
 
 int qd_shell_open_operator(struct qd_shell *s)
@@ -87,6 +87,8 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.transfer = qd_shell_config_transfer(s->config),
 		.judge = s->judge,
 		.store = qd_shell_config_monitor(s->config),
+		.judge_change = qd_shell_judge_change,
+		.context = s,
 	};
 	if (qd_look_open(&look, &s->look) != 0)
 		return -QD_ERR_NOMEM;
@@ -100,7 +102,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.store = qd_shell_config_store(s->config),
 		.texts = s->config,
 		.forward = on_forward,
-		.refuses = qd_shell_refuse_groups,
+		.judge_change = qd_shell_judge_change,
 		.post = on_post,
 		.context = s,
 	};

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/shell_groups.h"
+#include "daemon/shell_groups_state.h"
 
 #include "conf/groups.h"
 #include "daemon/adoption_log.h"
-#include "daemon/diary.h"
-#include "daemon/stopwatch.h"
 #include "quorumd/errors.h"
 
 #include <inttypes.h>
@@ -13,35 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-
-/* What the runner said of a group last, and what was said of it to people. */
-struct told {
-	uint32_t id;
-	char name[QD_CONF_NAME_MAX]; /* also when the configuration has it no more */
-	uint32_t culprit;
-	uint8_t resources[QD_RESOURCES_MAX];
-	char reason[QD_GROUP_REASON_MAX];
-	uint8_t node;
-	uint8_t why;
-	uint8_t is; /* there, as the leader said it */
-	bool seen;
-	int64_t seen_ms; /* that it is so; 0: it was when this process began */
-	uint8_t here;	 /* enum qd_group_is */
-	int64_t here_ms;
-	struct qd_lap lap;
-};
-
-struct qd_shell_groups {
-	struct qd_shell_groups_config config;
-	struct qd_groups groups;
-	struct qd_table *table; /* NULL: there are none */
-	struct qd_table *held;	/* a newer one that begins a maintenance, until it is agreed; or NULL */
-	struct told told[QD_GROUPS_MAX]; /* of the slot with the same index */
-	struct qd_history history;
-	struct qd_stopwatch stopwatch;
-	bool said_holdup;
-	struct qd_diary *diary;
-};
 
 __attribute__((format(printf, 3, 4))) static void say(struct qd_shell_groups *g, enum qd_trace_level level,
 						      const char *format, ...)
@@ -62,7 +31,7 @@ static const char *name_of(const struct qd_shell_groups *g, uint32_t id)
 	return group != NULL ? qd_table_text(g->table, group->name) : "that was removed";
 }
 
-static struct told *told_of(struct qd_shell_groups *g, uint32_t id)
+static struct qd_group_told *told_of(struct qd_shell_groups *g, uint32_t id)
 {
 	const uint32_t at = qd_groups_index(&g->groups, id);
 	return at < g->groups.count ? &g->told[at] : NULL;
@@ -76,12 +45,12 @@ static void follow_slots(struct qd_shell_groups *g, uint32_t before)
 		if (qd_groups_find(&g->groups, g->told[i].id) != NULL)
 			g->told[kept++] = g->told[i];
 	for (uint32_t i = g->groups.count; i-- > 0;) {
-		struct told *t = &g->told[i];
+		struct qd_group_told *t = &g->told[i];
 		const uint32_t id = g->groups.slots[i].id;
 		if (kept > 0 && g->told[kept - 1].id == id) {
 			*t = g->told[--kept];
 		} else {
-			*t = (struct told){.id = id, .culprit = UINT32_MAX};
+			*t = (struct qd_group_told){.id = id, .culprit = UINT32_MAX};
 			(void)snprintf(t->name, sizeof t->name, "%s", name_of(g, id));
 		}
 	}
@@ -114,6 +83,8 @@ void qd_shell_groups_close(struct qd_shell_groups *g)
 	qd_diary_close(g->diary);
 	free(g->table);
 	free(g->held);
+	free(g->unusable);
+	qd_definitions_close(&g->earlier);
 	free(g);
 }
 
@@ -146,7 +117,7 @@ struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono 
 
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 {
-	free(g->table);
+	qd_definitions_add(&g->earlier, &g->groups, g->table);
 	g->table = table;
 	qd_conf_groups_sign(table, g->config.conf);
 	qd_history_configure(&g->history, table->config);
@@ -160,22 +131,6 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 		    "groups: no room for all while those that were removed still run here: apply it again");
 	if (!g->config.node->retires)
 		qd_runner_table(g->config.runner, table);
-}
-
-void qd_shell_groups_offer(struct qd_shell_groups *g, struct qd_table *table)
-{
-	free(g->held);
-	const bool waits = qd_groups_begins_maintenance(&g->groups, table);
-	g->held = waits ? table : NULL;
-	if (!waits)
-		qd_shell_groups_apply(g, table);
-}
-
-struct qd_objection qd_shell_groups_object(struct qd_shell_groups *g, const struct qd_table *fresh,
-					   struct qd_mono now)
-{
-	return g->table != NULL ? qd_groups_object(&g->groups, g->table, fresh, now)
-				: (struct qd_objection){QD_OBJECTION_NONE, NULL};
 }
 
 /* ------------------------------------------------ the runner */
@@ -233,7 +188,7 @@ static uint32_t first_check(const struct qd_shell_groups *g, const struct qd_tab
 void qd_shell_groups_checked(struct qd_shell_groups *g, const struct qd_runner_checks *checks)
 {
 	uint32_t at = 0;
-	const struct told *t = told_of(g, checks->group);
+	const struct qd_group_told *t = told_of(g, checks->group);
 	if (t == NULL || is_down((enum qd_group_is)t->here) ||
 	    !qd_shell_groups_has(g, checks->group, checks->resource, &at))
 		return;
@@ -269,7 +224,8 @@ static void time_resources(struct qd_shell_groups *g, struct qd_lap *lap, const 
 }
 
 /* The runner's last words begin with the name of the resource that they are about. */
-static void note_failure(struct qd_shell_groups *g, const struct told *t, const struct qd_runner_message *m)
+static void note_failure(struct qd_shell_groups *g, const struct qd_group_told *t,
+			 const struct qd_runner_message *m)
 {
 	const struct qd_runner_group *r = &m->group;
 	const char *colon = strstr(m->text, ": ");
@@ -285,7 +241,7 @@ static void note_failure(struct qd_shell_groups *g, const struct told *t, const 
 bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_message *m, struct qd_event *ev)
 {
 	const struct qd_runner_group *r = &m->group;
-	struct told *t = told_of(g, r->id);
+	struct qd_group_told *t = told_of(g, r->id);
 	if (t != NULL) {
 		t->here_ms = t->here_ms == 0 || t->here != (uint8_t)r->is ? unix_ms() : t->here_ms;
 		t->here = (uint8_t)r->is;
@@ -308,6 +264,10 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 	ev->u.group_is.turn = m->turn;
 	ev->u.group_is.token = r->token;
 	ev->u.group_is.epoch = r->epoch;
+	ev->u.group_is.definition = r->definition;
+	ev->u.group_is.down = 0;
+	for (uint32_t i = 0; i < r->count; i++)
+		ev->u.group_is.down |= (uint64_t)(r->states[i] == QD_RESOURCE_OFFLINE) << i;
 	return t != NULL;
 }
 
@@ -321,7 +281,7 @@ static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
 	qd_stopwatch_nodes(&g->stopwatch, &g->config.node->links, &g->groups.right, now);
 	for (uint32_t i = 0; i < g->groups.count; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
-		struct told *t = &g->told[i];
+		struct qd_group_told *t = &g->told[i];
 		const uint8_t why = s->shown.node != 0 ? 0 : s->shown.why;
 		qd_stopwatch_group(&g->stopwatch, &t->lap, &g->groups, s, instant);
 		/* Its node is gone: that is known before the first decision of the view. */
@@ -357,7 +317,7 @@ static void note_trouble(struct qd_shell_groups *g)
 			       "restart quorumd there, or reset that machine");
 	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
-		const struct told *t = &g->told[i];
+		const struct qd_group_told *t = &g->told[i];
 		if (s->is == QD_GROUP_IS_STUCK)
 			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s",
 				       t->name, s->known ? "" : ", which was removed,", t->reason);
@@ -429,7 +389,7 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 	if (at == g->groups.count)
 		return;
 	const struct qd_group_slot *s = &g->groups.slots[at];
-	const struct told *t = &g->told[at];
+	const struct qd_group_told *t = &g->told[at];
 	to->node = s->shown.node;
 	to->is = s->shown.is < QD_GROUP_IS_COUNT ? (enum qd_group_is)s->shown.is : QD_GROUP_IS_OFFLINE;
 	to->why = qd_groups_shown_why(&g->groups, s);

@@ -7,6 +7,7 @@
 
 #include "control/groups.h"
 #include "daemon/shell_runner.h"
+#include "group/change.h"
 
 typedef void qd_groups_say_fn(void *context, enum qd_trace_level level, const char *text);
 
@@ -36,9 +37,12 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table);
 /* The same of a configuration that came into force since. One that begins a maintenance waits until it is agreed. */
 void qd_shell_groups_offer(struct qd_shell_groups *g, struct qd_table *table);
 
-/* qd_groups_object() */
-struct qd_objection qd_shell_groups_object(struct qd_shell_groups *g, const struct qd_table *fresh,
-					   struct qd_mono now);
+/* The same of one that this node cannot use: changes are judged by it. NULL: it can use the one in force, or read none of it. */
+void qd_shell_groups_unusable(struct qd_shell_groups *g, struct qd_table *table);
+
+/* This node's word on a change, and with `leads` the leader's; `old` is filled in here. Its texts last until the next table. */
+struct qd_objection qd_shell_groups_judge(const struct qd_shell_groups *g, struct qd_proposal p, bool leads,
+					  struct qd_mono now);
 
 /* A step of the node with its groups; what the runner is to do is done. `stale`: a newer configuration is in force. */
 void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd_event *ev,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What clients ask about groups. */
+#include "conf/objection.h"
 #include "daemon/move_refusal.h"
 #include "daemon/shell_state.h"
 
@@ -57,33 +58,23 @@ void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev)
 	}
 }
 
-bool qd_shell_refuse_groups(void *context, const struct qd_table *fresh)
+void qd_shell_judge_change(void *context, const struct qd_proposal *p, bool leads,
+			   struct qd_control_reply *reply)
 {
-	struct qd_shell *s = context;
+	const struct qd_shell *s = context;
+	char text[QD_OBJECTION_TEXT_MAX];
+	*reply = (struct qd_control_reply){.reply = QD_REPLY_BUSY,
+					   .why = "the one before is still being read: ask again"};
 	/* Not for one that this node cannot use: the next one is its mend. */
-	if (qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->judge, QD_JUDGE_KEPT)) {
-		qd_control_server_refuse(s->control, QD_REPLY_BUSY,
-					 "the one before is still being read: ask again");
-		return true;
-	}
-	const struct qd_table *old = qd_shell_groups_table(s->groups);
-	const struct qd_objection o = qd_shell_groups_object(s->groups, fresh, s->now);
-	if (o.kind == QD_OBJECTION_MODE) {
-		const char *key = qd_table_key(old, o.group);
-		qd_control_server_refuse(s->control, QD_REPLY_FAILED,
-					 "groups.%s.mode changes, and it could start before it has stopped "
-					 "everywhere: \"quorumctl group stop %s\" first",
-					 key, key);
-	} else if (o.kind == QD_OBJECTION_SCRIPT) {
-		const uint32_t id =
-			o.group->kept != 0 ? o.group->kept : qd_table_find(fresh, o.group->id)->kept;
-		qd_control_server_refuse(s->control, QD_REPLY_FAILED,
-					 "%s is in maintenance on %s, and a script of it changes: "
-					 "\"quorumctl maintenance off %s\" first",
-					 qd_table_text(old, o.group->name), s->conf.nodes[id].name,
-					 s->conf.nodes[id].name);
-	}
-	return o.kind != QD_OBJECTION_NONE;
+	if (leads && (qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->judge, QD_JUDGE_KEPT)))
+		return;
+	const struct qd_objection o = qd_shell_groups_judge(s->groups, *p, leads, s->now);
+	qd_objection_text(&o, &s->conf, text);
+	(void)snprintf(reply->why, sizeof reply->why, "%s", text);
+	reply->reply = o.kind == QD_OBJECTION_NONE     ? QD_REPLY_DONE
+		       : o.transient		       ? QD_REPLY_BUSY
+		       : o.kind == QD_OBJECTION_SHARED ? QD_REPLY_INVALID
+						       : QD_REPLY_FAILED;
 }
 
 /* ------------------------------------------------ about single resources */

@@ -55,6 +55,8 @@ static void on_hangup(void *context, int number)
 	s->now = qd_clock_now();
 	(void)sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%llu", (unsigned long long)(s->now.ns / 1000));
 	qd_shell_rekey(s);
+	if (s->config != NULL && s->unapplied[0] != '\0') /* what was wrong with this machine may be mended */
+		qd_shell_config_read_again(s->config);
 	if (!qd_judge_ask(s->judge, QD_JUDGE_RELOAD, NULL, s->conf.node_id, s->now))
 		qd_shell_say(s, QD_LEVEL_WARNING, "reload: one is under way: ask again when it is done");
 }
@@ -70,6 +72,9 @@ void qd_shell_reload(struct qd_shell *s)
 			qd_shell_say(s, QD_LEVEL_ERROR, "reload: %s", r->messages.text[i]);
 		qd_shell_say(s, QD_LEVEL_ERROR, "reload: nothing is changed");
 	} else {
+		/* The cluster's keys come from the store alone: a reload may have read them before or after a change. */
+		if (s->config != NULL)
+			qd_conf_copy_shared(&r->conf, &s->conf);
 		qd_conf_diff(&s->conf, &r->conf, &changes);
 		say_changes(s, &changes);
 		qd_conf_apply_live(&s->conf, &r->conf);

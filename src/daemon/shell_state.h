@@ -171,8 +171,7 @@ size_t qd_shell_write_groups(void *shell, void *to, size_t cap_bytes);
 void qd_shell_ask_group(void *shell);
 /* True: that is the name of a farm, and the client is told to name an instance. */
 bool qd_shell_refuse_farm(struct qd_shell *s, const char *name);
-/* The `refuses` of struct qd_operator_config. */
-bool qd_shell_refuse_groups(void *shell, const struct qd_table *fresh);
+qd_judge_change_fn qd_shell_judge_change;
 void qd_shell_order_named(void *shell, const char *group, bool reset, uint32_t to);
 /* `group` is its id: that is what nodes call it among themselves. */
 void qd_shell_order_group(void *shell, uint32_t group, bool reset, uint32_t to);

@@ -1,25 +1,78 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Valid tables that would run a service twice, or leave it to a script that does not know it, because of what runs now. */
+#include "group/change.h"
+
+#include "group/claims.h"
 #include "group/groups_internal.h"
 
-/* A quorumd that starts during the maintenance has only the newest texts, which did not start what runs. */
-static bool keeps_scripts(const struct qd_table *old, const struct qd_table_group *g,
-			  const struct qd_table *fresh)
+static const struct qd_objection NONE = {.kind = QD_OBJECTION_NONE};
+
+static struct qd_objection about(enum qd_objection_kind kind, const struct qd_table *t,
+				 const struct qd_table_group *group, uint32_t node)
 {
-	const struct qd_table_group *next = qd_table_find(fresh, g->id);
-	if (next == NULL || (g->kept == 0 && next->kept == 0))
-		return true;
-	for (uint32_t i = 0; i < g->count; i++) {
-		const struct qd_table_resource *x = &qd_table_resources(old)[g->first + i];
-		for (uint32_t k = 0; k < next->count; k++) {
-			const struct qd_table_resource *y = &qd_table_resources(fresh)[next->first + k];
-			if (qd_table_same_text(old, x->name, fresh, y->name) &&
-			    !qd_table_same_text(old, x->script, fresh, y->script))
-				return false;
-		}
-	}
-	return true;
+	return (struct qd_objection){.kind = kind,
+				     .group = qd_table_text(t, group->name),
+				     .key = qd_table_key(t, group),
+				     .node = node};
 }
+
+static const struct qd_group_slot *slot_of(const struct qd_groups *g, uint32_t id)
+{
+	const uint32_t at = qd_groups_index(g, id);
+	return at < g->count ? &g->slots[at] : NULL;
+}
+
+/* ------------------------------------------------ maintenance */
+
+/* Its node has said, by the configuration of the first step, that it runs it by a lease again or not at all. */
+static bool is_taken_back(const struct qd_groups *g, const struct qd_table_group *group)
+{
+	const struct qd_group_slot *s = slot_of(g, group->id);
+	if (s == NULL || group->kept_ends == 0 || !qd_plan_is_current(g))
+		return false;
+	const enum qd_group_why why = qd_groups_shown_why(g, s);
+	return why != QD_WHY_KEPT && why != QD_WHY_UNSAID;
+}
+
+/* That key is all that keeps others from starting what runs on without quorumd. And a quorumd that starts during the maintenance
+ * has only the newest definition, which must be the one that started what runs. */
+static struct qd_objection judge_maintenance(const struct qd_groups *g, const struct qd_proposal *c,
+					     const struct qd_table_group *group)
+{
+	const struct qd_table_group *next = qd_table_find(c->fresh, group->id);
+	const uint32_t node = group->kept != 0 || next == NULL ? group->kept : next->kept;
+	struct qd_objection o = about(QD_OBJECTION_MAINTENANCE, c->old, group, node);
+	if (node == 0)
+		return NONE;
+	if (next == NULL || next->wanted != group->wanted)
+		return o;
+	if (!qd_table_same_group(c->old, group, c->fresh, next, false) && QD_RULE(CHANGE_UNCHANGED))
+		return o;
+	if (group->kept == 0 || next->kept == node || is_taken_back(g, group) || !QD_RULE(CHANGE_TAKEN_BACK))
+		return NONE;
+	if (c->off != node) {
+		o.transient = group->kept_ends != 0 && qd_set_has(g->right.members, node);
+		return o;
+	}
+	o.kind = QD_OBJECTION_NOT_OFF;
+	o.transient = true; /* the view may not have missed it yet */
+	return qd_set_has(g->right.members, node) && QD_RULE(CHANGE_IS_OFF) ? o : NONE;
+}
+
+/* Of `fresh`. Elsewhere it would run without a failover, and nobody would know why. */
+static struct qd_objection judge_beginning(const struct qd_groups *g, const struct qd_proposal *c,
+					   const struct qd_table_group *group)
+{
+	const struct qd_table_group *before = qd_table_find(c->old, group->id);
+	const struct qd_group_slot *s = slot_of(g, group->id);
+	if (group->kept == 0 || (before != NULL && before->kept == group->kept) ||
+	    (before != NULL && s != NULL && s->lead.node == group->kept))
+		return NONE;
+	struct qd_objection o = about(QD_OBJECTION_ELSEWHERE, c->fresh, group, group->kept);
+	o.transient = s != NULL && s->shown.why == QD_WHY_UNSAID;
+	return o;
+}
+
+/* ------------------------------------------------ what goes to another group */
 
 static uint32_t key_of(const struct qd_table_group *g)
 {
@@ -39,20 +92,171 @@ static bool keeps_mode(const struct qd_table *old, const struct qd_table_group *
 	return true;
 }
 
-struct qd_objection qd_groups_object(struct qd_groups *g, const struct qd_table *old,
-				     const struct qd_table *fresh, struct qd_mono now)
+/* Of resource `i` of a group of table `by`. */
+static struct qd_objection find_successor(const struct qd_proposal *c, const struct qd_table *by,
+					  const struct qd_table_group *group, uint32_t i)
 {
-	const struct qd_groups_turn t = {.g = g, .now = now};
-	for (uint32_t i = 0; i < old->group_count; i++) {
-		const struct qd_table_group *group = &qd_table_groups(old)[i];
-		const struct qd_group_slot *s = qd_groups_find(g, group->id);
-		if (!keeps_scripts(old, group, fresh))
-			return (struct qd_objection){QD_OBJECTION_SCRIPT, group};
-		if (!keeps_mode(old, group, fresh) && (s == NULL || !qd_plan_has_stopped(&t, s)))
-			return (struct qd_objection){QD_OBJECTION_MODE, group};
-	}
-	return (struct qd_objection){QD_OBJECTION_NONE, NULL};
+	const struct qd_defined d = {by, group, &qd_table_resources(by)[group->first + i]};
+	const struct qd_table_group *successor = qd_claims_successor(&d, c->old, c->fresh);
+	if (successor == NULL)
+		return NONE;
+	struct qd_objection o = about(QD_OBJECTION_SUCCESSOR, by, group, 0);
+	o.resource = qd_table_text(by, d.resource->name);
+	o.other = qd_table_text(c->fresh, successor->name);
+	o.stays = qd_table_find(c->fresh, group->id) != NULL;
+	return o;
 }
+
+/* Whether a resource that a person has stopped is down, its own node knows. */
+static struct qd_objection judge_successors(const struct qd_groups *g, const struct qd_proposal *c,
+					    const struct qd_table_group *group, struct qd_mono now)
+{
+	const struct qd_group_slot *s = slot_of(g, group->id);
+	if (s != NULL && qd_plan_has_stopped(g, s, now))
+		return NONE;
+	const bool known = s != NULL && qd_plan_knows(g, s, now);
+	struct qd_objection o =
+		keeps_mode(c->old, group, c->fresh) ? NONE : about(QD_OBJECTION_MODE, c->old, group, 0);
+	bool off = false;
+	for (uint32_t i = 0; i < group->count && o.kind == QD_OBJECTION_NONE && QD_RULE(CHANGE_SUCCESSOR);
+	     i++) {
+		off = qd_table_resources(c->old)[group->first + i].rule.off != 0;
+		o = off && known ? NONE : find_successor(c, c->old, group, i);
+	}
+	o.transient = off || group->wanted == 0;
+	return o;
+}
+
+/* A group that runs starts a new resource at once, and that may be what a node still stops of another group. */
+static struct qd_objection judge_gains(const struct qd_proposal *c, uint32_t node)
+{
+	for (uint32_t i = 0; i < c->fresh->group_count; i++) {
+		const struct qd_table_group *group = &qd_table_groups(c->fresh)[i];
+		const struct qd_table_resource *r = qd_claims_gained(c->old, c->fresh, group);
+		if (r == NULL)
+			continue;
+		struct qd_objection o = about(QD_OBJECTION_UNKNOWN, c->fresh, group, node);
+		o.resource = qd_table_text(c->fresh, r->name);
+		o.transient = true;
+		return o;
+	}
+	return NONE;
+}
+
+struct qd_objection qd_change_shared(const struct qd_table *old, const struct qd_table *fresh)
+{
+	for (uint32_t i = 0; i < fresh->group_count && QD_RULE(CHANGE_SHARED); i++) {
+		const struct qd_table_group *group = &qd_table_groups(fresh)[i];
+		for (uint32_t k = 0; k < group->count; k++) {
+			const struct qd_table_resource *r = &qd_table_resources(fresh)[group->first + k];
+			const struct qd_table_group *rival = qd_claims_rival(old, fresh, group, r);
+			if (rival == NULL)
+				continue;
+			struct qd_objection o = about(QD_OBJECTION_SHARED, fresh, group, 0);
+			o.resource = qd_table_text(fresh, r->name);
+			o.other = qd_table_key(fresh, rival);
+			return o;
+		}
+	}
+	return NONE;
+}
+
+/* ------------------------------------------------ a node that goes */
+
+/* It would lose its lease at once, and nobody would wait for a stop there that takes longer. */
+static struct qd_objection judge_nodes(const struct qd_groups *g, const struct qd_proposal *c,
+				       const struct qd_table_group *group)
+{
+	const struct qd_group_slot *s = slot_of(g, group->id);
+	const uint64_t removed = g->right.members & g->right.nodes & ~c->nodes;
+	const uint64_t busy = s != NULL ? removed & (s->lead.may_run | ~s->lead.said) : 0;
+	if (busy == 0 || !QD_RULE(CHANGE_NODE))
+		return NONE;
+	struct qd_objection o = about(QD_OBJECTION_NODE, c->old, group, qd_set_first(busy));
+	o.stuck = qd_set_has(s->lead.stuck, o.node);
+	o.transient = o.node != s->lead.node && !o.stuck;
+	return o;
+}
+
+/* ------------------------------------------------ the leader */
+
+struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_proposal *c,
+				    struct qd_mono now)
+{
+	struct qd_objection o = qd_change_shared(c->old, c->fresh);
+	for (uint32_t i = 0; i < c->old->group_count && o.kind == QD_OBJECTION_NONE; i++) {
+		const struct qd_table_group *group = &qd_table_groups(c->old)[i];
+		o = judge_maintenance(g, c, group);
+		o = o.kind != QD_OBJECTION_NONE ? o : judge_nodes(g, c, group);
+		o = o.kind != QD_OBJECTION_NONE ? o : judge_successors(g, c, group, now);
+	}
+	for (uint32_t i = 0; i < c->fresh->group_count && o.kind == QD_OBJECTION_NONE; i++)
+		o = judge_beginning(g, c, &qd_table_groups(c->fresh)[i]);
+	const bool outside = c->unasked != 0 || !qd_mono_reached(now, g->right.free_at);
+	return o.kind == QD_OBJECTION_NONE && outside && QD_RULE(CHANGE_OUTSIDE) ? judge_gains(c, 0) : o;
+}
+
+/* ------------------------------------------------ each node */
+
+/* Until the runner has told of it, the newest table counts. */
+static bool is_handled_by(const struct qd_groups *g, const struct qd_group_slot *s, const struct qd_table *by)
+{
+	const bool harmless = s->abandoned && s->harmless;
+	return (s->definition != 0 ? s->definition : g->config) == by->config && qd_group_may_run(s->is) &&
+	       !harmless;
+}
+
+bool qd_change_needs(const struct qd_groups *g, const struct qd_table *by)
+{
+	for (uint32_t i = 0; i < g->count; i++)
+		if (is_handled_by(g, &g->slots[i], by))
+			return true;
+	return false;
+}
+
+static struct qd_objection judge_running(const struct qd_groups *g, const struct qd_proposal *c,
+					 const struct qd_table *by, const struct qd_table_group *group,
+					 const struct qd_group_slot *s)
+{
+	const struct qd_table_group *next = qd_table_find(c->fresh, group->id);
+	struct qd_objection o = NONE;
+	if (qd_set_has(g->right.nodes & ~c->nodes, g->node_id) && QD_RULE(CHANGE_NODE))
+		o = about(QD_OBJECTION_NODE, by, group, g->node_id);
+	else if (next != NULL && next->kept == g->node_id && s->kept != g->node_id &&
+		 !qd_table_same_group(by, group, c->fresh, next, false) && QD_RULE(CHANGE_UNCHANGED))
+		o = about(QD_OBJECTION_OUTDATED, by, group, g->node_id);
+	for (uint32_t i = 0; i < group->count && o.kind == QD_OBJECTION_NONE && QD_RULE(CHANGE_LEFTOVER); i++)
+		if ((s->down >> i & 1) == 0 || qd_table_resources(by)[group->first + i].rule.off == 0)
+			o = find_successor(c, by, group, i);
+	o.node = g->node_id;
+	o.stuck = s->is == QD_GROUP_IS_STUCK;
+	o.transient = !o.stuck;
+	return o;
+}
+
+/* The runner of an earlier quorumd is still at work, with definitions that this one does not have. */
+static bool waits_for_runner(const struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count && !g->looked; i++)
+		if (!g->slots[i].reported)
+			return QD_RULE(CHANGE_RESTARTED);
+	return false;
+}
+
+struct qd_objection qd_change_judge_here(const struct qd_groups *g, const struct qd_proposal *c,
+					 const struct qd_table *by)
+{
+	struct qd_objection o = waits_for_runner(g) ? judge_gains(c, g->node_id) : NONE;
+	for (uint32_t i = 0; i < by->group_count && o.kind == QD_OBJECTION_NONE; i++) {
+		const struct qd_table_group *group = &qd_table_groups(by)[i];
+		const struct qd_group_slot *s = slot_of(g, group->id);
+		if (s != NULL && is_handled_by(g, s, by))
+			o = judge_running(g, c, by, group, s);
+	}
+	return o;
+}
+
+/* ------------------------------------------------ a maintenance that begins */
 
 bool qd_groups_begins_maintenance(const struct qd_groups *g, const struct qd_table *table)
 {

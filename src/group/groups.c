@@ -180,6 +180,8 @@ void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
 	if (s == NULL || ev->u.group_is.is >= QD_GROUP_IS_COUNT || ev->u.group_is.pause >= QD_PAUSE_COUNT ||
 	    ev->u.group_is.access >= QD_ACCESS_COUNT)
 		return;
+	s->definition = ev->u.group_is.definition;
+	s->down = ev->u.group_is.down;
 	qd_here_pause(t, s, ev);
 	qd_here_is(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
 	qd_adoption_offered(t->g, s, ev);

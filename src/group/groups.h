@@ -145,11 +145,13 @@ struct qd_group_slot {
 	uint64_t sure;	/* epoch under which it was told last where the group belongs */
 	/* at this node */
 	enum qd_group_is is;
-	uint64_t token;		    /* of the newest decision that was taken */
-	bool mine;		    /* it named this node */
-	bool early;		    /* for what is behind its disks alone */
-	bool ordered;		    /* the runner was told to run it */
-	uint64_t turn;		    /* of that order */
+	uint64_t definition; /* `config` of the table by which the runner handles it; 0: it has not said so */
+	uint64_t down;	     /* resources of that definition that it has said are not running, a bit each */
+	uint64_t token;	     /* of the newest decision that was taken */
+	bool mine;	     /* it named this node */
+	bool early;	     /* for what is behind its disks alone */
+	bool ordered;	     /* the runner was told to run it */
+	uint64_t turn;	     /* of that order */
 	enum qd_group_pause pause;  /* by that order, or by the runner's word since */
 	bool harmless;		    /* by the runner's word: another node may start it */
 	bool abandoned;		    /* the same: it is stuck, and nobody has to wait for that */
@@ -166,6 +168,7 @@ struct qd_group_slot {
 	struct qd_mono barred_until;
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */
+	uint32_t move_to;	    /* by that word it stops to go to this node, as a person wants; 0 */
 	bool current;		    /* its reason is by the table that this node has */
 	struct qd_group_lead lead;
 	struct qd_failovers failovers;
@@ -210,28 +213,6 @@ void qd_groups_init(struct qd_groups *g, uint32_t node_id);
 /* These are the groups from now on. Those that go are stopped first; while they do, there may be no room for all new ones:
  * false, then try again. The next step looks at them. */
 bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table);
-
-/* Such a table is not configured before qd_groups_is_agreed() says so of its `config`; until then the groups are stale. What is
- * in maintenance needs no lease, and a view that has never heard of that would start it again. */
-bool qd_groups_begins_maintenance(const struct qd_groups *g, const struct qd_table *table);
-/* After a step, of the table of the newest configuration here. */
-bool qd_groups_is_agreed(const struct qd_groups *g, uint64_t config);
-
-enum qd_objection_kind {
-	QD_OBJECTION_NONE = 0,
-	QD_OBJECTION_SCRIPT, /* one of its scripts gets another text while it is in maintenance */
-	QD_OBJECTION_MODE,   /* it becomes a farm, or ends to be one, and may still run */
-	QD_OBJECTION_COUNT,
-};
-
-struct qd_objection {
-	enum qd_objection_kind kind;
-	const struct qd_table_group *group; /* of `old` */
-};
-
-/* The leader's word on whether `fresh` may follow `old`, which its groups are of. Changes nothing. */
-struct qd_objection qd_groups_object(struct qd_groups *g, const struct qd_table *old,
-				     const struct qd_table *fresh, struct qd_mono now);
 
 /* A step of the node, and what follows from it for its groups. Nothing comes of it before qd_node_has_groups(). */
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev,

@@ -105,6 +105,12 @@ void qd_ban_heard(struct qd_group_slot *s, uint64_t token);
 /* That member says that nothing of it has failed there. */
 void qd_ban_lifted(struct qd_group_slot *s, uint32_t node);
 
+/* --- move.c: the node that a person has named for a group outlasts the view, and its leader */
+/* Into a word that names no node. */
+void qd_move_tell(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_word *word);
+/* Out of any word of the leader, which is left as it was without. */
+void qd_move_hear(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_word *word);
+
 /* --- evict.c: nodes that have lost its data disks */
 void qd_evict_said(struct qd_group_lead *l, uint64_t member, enum qd_disk_access access);
 /* Of the nodes that may have it: without those, if one of the others reads the disks. */
@@ -179,7 +185,11 @@ struct qd_motive qd_motive_of(const struct qd_groups *g, const struct qd_group_s
 void qd_plan_think(struct qd_groups_turn *t);
 void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_word *word);
 void qd_plan_order(struct qd_groups_turn *t, const struct qd_event *ev);
+/* This node leads, and by the configuration in force. */
+bool qd_plan_is_current(const struct qd_groups *g);
+/* And it knows of every node that may run something of it. */
+bool qd_plan_knows(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
 /* Proved: it runs nowhere, and starts nowhere. */
-bool qd_plan_has_stopped(const struct qd_groups_turn *t, const struct qd_group_slot *s);
+bool qd_plan_has_stopped(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
 
 #endif

@@ -238,10 +238,12 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 	g->planned = plan->config;
 	struct qd_msg *answer = qd_groups_say(t, QD_MSG_SAID, m->from);
 	for (uint32_t i = 0; i < plan->count && i < QD_WORDS_MAX; i++) {
-		const struct qd_group_word *word = &plan->list[i];
+		struct qd_group_word copy = plan->list[i];
+		const struct qd_group_word *word = &copy;
 		struct qd_group_slot *s = qd_groups_find(g, word->group);
 		struct qd_group_word said = {.group = word->group, .token = word->token, .why = QD_WHY_OTHER};
 		if (s != NULL) {
+			qd_move_hear(g, s, &copy);
 			hear(s, word, plan->epoch, plan->config == g->config);
 			qd_here_take(t, s, word, plan->config);
 			said = qd_here_word(t, s);

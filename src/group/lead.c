@@ -120,15 +120,15 @@ static bool runs_by_right(const struct qd_group_lead *l, uint32_t node)
 	return !qd_set_has(l->keeps, node) || !QD_RULE(GROUP_LOOKED);
 }
 
-static bool may_run_outside(const struct qd_groups_turn *t, const struct qd_group_lead *l)
+static bool may_run_outside(const struct qd_groups *g, const struct qd_group_lead *l, struct qd_mono now)
 {
-	return !l->inside && !qd_mono_reached(t->now, t->g->right.free_at) && QD_RULE(GROUP_OUTSIDE);
+	return !l->inside && !qd_mono_reached(now, g->right.free_at) && QD_RULE(GROUP_OUTSIDE);
 }
 
 /* Who ran it may have come back into the view, and still stop it. */
 static bool may_open(const struct qd_groups_turn *t, const struct qd_group_lead *l)
 {
-	return !may_run_outside(t, l) && !(t->g->stale && QD_RULE(GROUP_BEHIND)) &&
+	return !may_run_outside(t->g, l, t->now) && !(t->g->stale && QD_RULE(GROUP_BEHIND)) &&
 	       ((l->may_run & ~qd_set_of(l->node)) == 0 || !QD_RULE(GROUP_OPENS));
 }
 
@@ -139,7 +139,7 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 	const uint64_t token = next_token(t, l);
 	if (token == 0)
 		return false;
-	l->early = node != 0 && l->may_run == 0 && may_run_outside(t, l);
+	l->early = node != 0 && l->may_run == 0 && may_run_outside(t->g, l, t->now);
 	l->node = node;
 	l->decided = token;
 	if (node != 0) {
@@ -176,10 +176,10 @@ static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s
 		return QD_WHY_BEHIND;
 	const bool recovers = s->recovers && !(g->right.awaits && QD_RULE(GROUP_AWAITS));
 	/* Whoever stops a group by hand relies on it, too. */
-	if (may_run_outside(t, &s->lead) && !(recovers && s->lead.target != 0 && s->kept == 0))
+	if (may_run_outside(g, &s->lead, t->now) && !(recovers && s->lead.target != 0 && s->kept == 0))
 		return QD_WHY_OUTSIDE;
 	if (!s->known || !s->wanted) {
-		s->lead.left = s->lead.from = s->lead.back = 0; /* it begins anew */
+		s->lead.left = s->lead.from = s->lead.back = s->lead.moving = 0; /* it begins anew */
 		return QD_WHY_NOT_WANTED;
 	}
 	if (!qd_relate_said(g, s))
@@ -273,6 +273,7 @@ static void adopt(const struct qd_groups *g, struct qd_group_slot *s)
 	l->node = l->named_node = l->claimer;
 	l->decided = l->named = l->claim;
 	l->heard = true;
+	l->moving = 0; /* what this node knew of a move may be from long ago */
 	if (qd_set_has(l->waits, l->node))
 		s->shown.is = l->early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_WAITING;
 	l->inside = runs_by_right(l, l->claimer) && !l->early;
@@ -331,10 +332,11 @@ static struct qd_group_word word_of(const struct qd_group_slot *s)
 	};
 }
 
-static struct qd_group_word word_for(const struct qd_group_slot *s, uint32_t to)
+static struct qd_group_word word_for(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t to)
 {
 	const struct qd_group_lead *l = &s->lead;
 	struct qd_group_word word = word_of(s);
+	qd_move_tell(g, s, &word);
 	if (word.why == QD_WHY_EARLY && to == l->node)
 		return word; /* part of the decision */
 	if (qd_evict_is_decided(l, to))
@@ -355,7 +357,7 @@ static bool say_part(struct qd_groups_turn *t, uint32_t to)
 		return false;
 	struct qd_words *words = &m->u.words;
 	for (uint32_t i = g->plan_at; i < g->count && words->count < QD_WORDS_MAX; i++)
-		words->list[words->count++] = word_for(&g->slots[g->order[i]], to);
+		words->list[words->count++] = word_for(g, &g->slots[g->order[i]], to);
 	return true;
 }
 
@@ -414,7 +416,8 @@ static void begin_leading(struct qd_groups_turn *t)
 	g->round_at = t->now;
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[i];
-		s->lead = (struct qd_group_lead){.from = s->shown.node};
+		s->lead = (struct qd_group_lead){.from = s->shown.node,
+						 .moving = QD_RULE(GROUP_MOVE_LASTS) ? s->move_to : 0};
 		s->told = false;
 	}
 }
@@ -449,6 +452,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 		struct qd_group_slot *s = &g->slots[g->order[i]];
 		s->shown.why = (uint8_t)shown_why(g, s, think(t, s));
 		s->shown.node = (uint8_t)s->lead.node;
+		s->move_to = s->lead.moving != QD_ANYWHERE ? s->lead.moving : 0;
 		if (s->lead.node == 0)
 			s->shown.is = s->lead.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
 		const struct qd_group_word word = word_of(s);
@@ -463,12 +467,20 @@ void qd_plan_think(struct qd_groups_turn *t)
 
 /* ------------------------------------------------ operators */
 
-bool qd_plan_has_stopped(const struct qd_groups_turn *t, const struct qd_group_slot *s)
+bool qd_plan_is_current(const struct qd_groups *g)
 {
-	const struct qd_groups *g = t->g;
-	const struct qd_group_lead *l = &s->lead;
-	const bool knows = g->right.leads && g->led == g->right.epoch && !g->stale && is_said(g, l);
-	return knows && !s->wanted && s->kept == 0 && l->may_run == 0 && !may_run_outside(t, l);
+	return g->right.leads && g->led == g->right.epoch && !g->stale;
+}
+
+bool qd_plan_knows(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
+{
+	return qd_plan_is_current(g) && is_said(g, &s->lead) && s->kept == 0 &&
+	       !may_run_outside(g, &s->lead, now);
+}
+
+bool qd_plan_has_stopped(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
+{
+	return qd_plan_knows(g, s, now) && !s->wanted && s->lead.may_run == 0;
 }
 
 static enum qd_reply move(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t to)

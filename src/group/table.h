@@ -19,13 +19,15 @@
 enum {
 	QD_TABLE_RESOURCES_MAX = 4096, /* of all groups */
 	QD_TABLE_TEXT_MAX = 1 << 20,   /* as the text that it comes from */
-	QD_TABLE_VERSION = 12,
+	QD_TABLE_VERSION = 13,
 	QD_FAILOVERS_BY_NODES = -1, /* one less than there are nodes */
 	QD_OWNERS_MAX = 16,	    /* in order of preference */
 	QD_ALL_HOURS = (1 << 24) - 1,
 	QD_PRIORITY_MEDIUM = 2000, /* of a group; the higher, the more important */
 	QD_SCRIPT_SUM_DIGITS = 64, /* SHA-256 */
 	QD_TABLE_FOLDER_MAX = 256,
+	QD_CLAIMS_MAX = 2,    /* of a resource */
+	QD_CLAIM_NETWORK = 1, /* bit of a claim: it counts between nodes, not only on one */
 };
 
 /* Groups by their place in the table, a bit each. */
@@ -65,6 +67,8 @@ struct qd_table_resource {
 	uint32_t script; /* the id of one of the table's scripts, which is run for `agent`; 0: none is */
 	struct qd_resource_rule rule;
 	uint32_t launch; /* of a command: "user=...", "limits.nofile=...", as `parameters` */
+	uint32_t unused;
+	uint64_t claims[QD_CLAIMS_MAX]; /* hashes of its address, unit, mount point, device; 0: none */
 };
 
 struct qd_table_group {

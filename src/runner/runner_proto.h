@@ -23,7 +23,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 13,
+	QD_RUNNER_VERSION = 14,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -138,10 +138,11 @@ struct qd_runner_group {
 	bool abandoned; /* and need not wait for its stop */
 	bool evicted;	/* it is on its way down by such an order */
 	enum qd_disk_access access;
-	uint64_t token;	  /* of an earlier quorumd's start, */
-	uint64_t epoch;	  /* and of the last lease that it ran by; 0: it was not taken over */
-	uint32_t culprit; /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
-	uint32_t count;	  /* of resources */
+	uint64_t token;	     /* of an earlier quorumd's start, */
+	uint64_t epoch;	     /* and of the last lease that it ran by; 0: it was not taken over */
+	uint64_t definition; /* `config` of the table that it is handled by */
+	uint32_t culprit;    /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
+	uint32_t count;	     /* of resources */
 	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
 };
 
@@ -234,6 +235,7 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 	g->access = (enum qd_disk_access)qd_field_below(f, (uint32_t)g->access, QD_ACCESS_COUNT);
 	qd_field_u64(f, &g->token);
 	qd_field_u64(f, &g->epoch);
+	qd_field_u64(f, &g->definition);
 	g->count = qd_field_below(f, g->count, QD_RESOURCES_MAX + 1);
 	qd_field_u32(f, &g->culprit);
 	f->invalid = f->invalid || (g->culprit >= g->count && g->culprit != QD_RESOURCE_ANY);

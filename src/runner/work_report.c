@@ -192,7 +192,9 @@ void qd_work_compare(struct qd_work *k)
 		if (changed && state == QD_RESOURCE_STUCK)
 			qd_work_explain_stuck(k, i);
 	}
-	k->due = k->due || count != g->count || is != g->is;
+	const uint64_t definition = k->group == NULL ? 0 : k->definition->table->config;
+	k->due = k->due || count != g->count || is != g->is || definition != g->definition;
+	g->definition = definition;
 	if (is != g->is && k->begun)
 		qd_log_line(QD_LEVEL_NOTICE, "%s is %s", qd_work_name(k), qd_group_is_name(is));
 	g->count = count;

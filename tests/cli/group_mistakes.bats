@@ -46,6 +46,9 @@ says() {
   { sed '/^  web:/s/script: [^,]*/script: other/' "$T/during" && printf '%s\n' 'scripts: {other: "#!/bin/sh\n"}'; } >"$T/other"
   run -0 posted 2 "$T/other"
   [[ $output == *'web is in maintenance on beta'*' 409' ]]
+  run -0 posted 1 "$T/body"
+  [[ $output == *'web is in maintenance on beta'*' 409' ]]
+  run -1 apply 's/stop_timeout: 1s/&, maintenance: beta, parameters: {version: 2}/'
   run -1 ctl 1 group stop web
   ctl 1 group start db
   ctl 1 maintenance off beta
@@ -134,6 +137,42 @@ kill_runner_and_spare() {
   ctl 2 resource stop shop/b
   tgt_wait 30 apply "$apart"
   tgt_wait 30 is 1 b 'online on alpha'
+}
+
+@test "a group that was removed and does not stop gets no successor, and its node stays" {
+  sed -i 's/^stop) .*/stop) exit 1 ;;/' "$T/agent"
+  apply '/^  web/d'
+  tgt_wait 30 says 1 'which was removed, cannot be stopped'
+  sed 's/^  web:/  shop:/' "$T/body" >"$T/renamed"
+  run -0 posted 1 "$T/renamed"
+  [[ $output == *'web/web goes to group shop, and has not stopped yet on beta'* ]]
+  run ! ctl 1 node remove beta --yes
+  [[ $output == *'web cannot be stopped on beta'* ]]
+  rm "$T"/runs.*
+  tgt_wait 30 ctl 1 config apply "$T/renamed" --yes
+  tgt_wait 30 is 1 shop 'online on beta'
+}
+
+@test "an address, a unit or a mount point in two groups is refused, however it is written" {
+  twice() { apply "s|^  db:.*|  db: {wanted: offline, $1}\n  copy: {wanted: offline, $2}|"; }
+  address="type: 'ocf:quorumd:address', parameters" files="type: 'ocf:quorumd:filesystem', parameters"
+  run -78 twice "$address: {ip: 'fd00::7'}, owners: alpha" "$address: {ip: 'fd00:0::0007/64'}, owners: beta"
+  [[ $output == *'group copy: resource copy has the address, unit, mount point or device of group db'* ]]
+  run -78 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=b, directory: /srv//a/}"
+  run -78 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=a, directory: /srv/b}"
+  run -78 twice "type: 'systemd:cron'" "type: 'systemd:cron.service'"
+  [[ $output == *'of group db'* ]]
+  run -0 twice "$files: {device: LABEL=a, directory: /srv/a}, owners: alpha" "$files: {device: LABEL=b, directory: /srv/a}, owners: beta"
+}
+
+@test "an order is carried out that comes between reloads" {
+  for verb in stop start stop start; do
+    while kill -HUP "$NODE_PID_2"; do read -rt 0.004 <> <(:) || true; done 3>&- &
+    run ctl 1 group $verb web
+    kill $!
+    [ "$status" = 0 ]
+  done
+  is 2 web 'online on beta'
 }
 
 @test "the last group is removed, and another one comes" {

@@ -43,8 +43,9 @@ static void on_handover(void *context, uint32_t to)
 	called.handovers++;
 }
 
-static void on_change(void *context, struct qd_tag from, const char *bytes, size_t len_bytes)
+static void on_change(void *context, struct qd_tag from, uint32_t off, const char *bytes, size_t len_bytes)
 {
+	(void)off;
 	(void)context;
 	called.changes++;
 	called.from = from;

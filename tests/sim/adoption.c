@@ -111,6 +111,9 @@ bool adoption_is_blocked(const struct sim *s, struct sim_machine *m)
 		const struct qd_ladder *l = &m->works.list[i].ladder;
 		if (qd_ladder_is(l) == QD_GROUP_IS_STUCK && !l->kept && !is_requested(s, m, i))
 			return true;
+		if (definitions_differ(s, m, i) && !l->kept && qd_ladder_is(l) != QD_GROUP_IS_OFFLINE &&
+		    qd_ladder_is(l) != QD_GROUP_IS_FAILED)
+			return true;
 	}
 	return false;
 }

@@ -118,6 +118,15 @@ void cover_print(const struct sim_cover *c, uint64_t seeds, bool with_views)
 	if (c->maintained[0] > 0)
 		printf("%" PRIu64 " times a group went into maintenance, %" PRIu64 " times out of it\n",
 		       c->maintained[0], c->maintained[1]);
+	const uint64_t *o = c->objections;
+	if (o[QD_OBJECTION_NONE] > 0)
+		printf("changes refused: %" PRIu64 " for maintenance, %" PRIu64
+		       " for a resource that may still run, %" PRIu64 " for one in two groups, %" PRIu64
+		       " for a node that may run something\n",
+		       o[QD_OBJECTION_MAINTENANCE] + o[QD_OBJECTION_ELSEWHERE] + o[QD_OBJECTION_OUTDATED] +
+			       o[QD_OBJECTION_NOT_OFF],
+		       o[QD_OBJECTION_SUCCESSOR] + o[QD_OBJECTION_UNKNOWN], o[QD_OBJECTION_SHARED],
+		       o[QD_OBJECTION_NODE]);
 }
 
 void cover_print_takeovers(const struct sim_cover *c)

@@ -41,7 +41,7 @@ static bool is_about(const struct sim *s, struct sim_machine *at, uint32_t group
 	return word != NULL && word->node == node && texts_has_group(s, text, group);
 }
 
-static void change(struct sim *s, struct sim_machine *at, uint32_t node, enum step step)
+static void change(struct sim *s, struct sim_machine *at, uint32_t node, enum step step, bool is_off)
 {
 	struct sim_groups *c = &s->c.groups;
 	struct sim_text text = *texts_in_force(s, at);
@@ -51,7 +51,8 @@ static void change(struct sim *s, struct sim_machine *at, uint32_t node, enum st
 		text.kept[i] = step == STEP_OFF ? 0 : (uint8_t)node;
 		text.kept_ends[i] = step == STEP_ENDING;
 	}
-	if (memcmp(&text, texts_in_force(s, at), sizeof(text)) == 0 || !operator_submit(s, at, &text))
+	if (memcmp(&text, texts_in_force(s, at), sizeof(text)) == 0 ||
+	    !operator_submit(s, at, &text, is_off ? node : 0))
 		return;
 	s->cover->maintained[step == STEP_OFF] += step != STEP_ENDING ? 1 : 0;
 	for (uint32_t i = 0; i < c->count; i++)
@@ -75,18 +76,45 @@ static void end(struct sim *s, struct sim_machine *at, uint32_t node)
 {
 	const bool ends = has_begun_to_end(s, texts_in_force(s, at), node);
 	if (!s->machines[node - 1].powered || (ends && cares_again(s, at, node)))
-		change(s, at, node, STEP_OFF);
+		change(s, at, node, STEP_OFF, !s->machines[node - 1].powered);
 	else if (!ends)
-		change(s, at, node, STEP_ENDING);
+		change(s, at, node, STEP_ENDING, false);
+}
+
+/* The last step without the wait for it, or with --is-off of a node that the leader knows to live. */
+static void end_rashly(struct sim *s, struct sim_machine *at, uint32_t node)
+{
+	const bool seen = at->groups.right.leads && qd_set_has(at->groups.right.members, node);
+	change(s, at, node, STEP_OFF, seen && sim_chance(s, 128));
+}
+
+/* A file from earlier is applied again. What a person has stopped since stays so. */
+static void apply_earlier(struct sim *s, struct sim_machine *at)
+{
+	struct sim_groups *c = &s->c.groups;
+	const struct sim_text now = *texts_in_force(s, at);
+	struct sim_text text = s->room.texts[sim_below(s, s->c.facts.bodies)];
+	text.off = now.off;
+	if (!operator_submit(s, at, &text, 0))
+		return;
+	for (uint32_t i = 0; i < c->count; i++) {
+		struct sim_moves *v = &c->reasons[i];
+		v->maintained = v->maintained || text.kept[i] != 0;
+		v->removed = v->removed || !texts_has_group(s, &text, i);
+		v->moved = v->moved || definitions_has(&text, i) != definitions_has(&now, i);
+	}
 }
 
 static void begin_or_end(struct sim *s, struct sim_machine *at)
 {
 	const uint32_t node = (uint32_t)sim_below(s, s->o.nodes) + 1;
-	if (maintain_keeps_any(s, texts_in_force(s, at), node) && sim_chance(s, 224))
+	const bool keeps = maintain_keeps_any(s, texts_in_force(s, at), node);
+	if (keeps && sim_chance(s, 64))
+		end_rashly(s, at, node);
+	else if (keeps && sim_chance(s, 224))
 		end(s, at, node);
 	else if (sim_chance(s, 128))
-		change(s, at, node, STEP_ON);
+		change(s, at, node, STEP_ON, false);
 }
 
 /* In half of the seeds in which texts change. */
@@ -105,10 +133,16 @@ void maintain_look(struct sim *s)
 		if (maintain_keeps_any(s, text, node) && (s->healed || has_begun_to_end(s, text, node)))
 			end(s, at, node);
 	}
-	if (s->healed || !at->process || !sim_chance(s, 16))
+	if (s->healed || !at->process)
+		return;
+	if (s->o.seed % 2 == 0 && sim_chance(s, 48))
+		definitions_give(s, at);
+	if (!sim_chance(s, 16))
 		return;
 	if (sim_chance(s, 32))
 		texts_add_or_remove(s, at);
+	else if (sim_chance(s, 32))
+		apply_earlier(s, at);
 	else
 		begin_or_end(s, at);
 }

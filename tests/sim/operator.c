@@ -113,7 +113,7 @@ static bool has_numbers(const struct sim *s)
 	return s->c.facts.bodies + (s->o.c.groups && !s->healed ? LAST_BODIES : 0) < SIM_BODIES_MAX;
 }
 
-/* quorumctl removes no node that has groups in maintenance. */
+/* Such a text is not valid: its key `maintenance` names no node. */
 static bool drops_a_keeper(const struct sim *s, const struct sim_text *text, const struct qd_votes *votes)
 {
 	for (uint32_t id = 1; id <= s->o.nodes; id++)
@@ -135,14 +135,15 @@ void operator_change_at(struct sim *s, struct sim_machine *m, enum sim_fault f)
 		from.version -= from.version > 1 ? 1 : 0;
 	if (f == SIM_FAULT_CHANGE_TEXT && s->o.c.groups)
 		wanted_draw(s, &text);
-	if (s->o.c.groups && (drops_a_keeper(s, &text, &votes) || texts_are_refused(s, m, &text)))
+	if (s->o.c.groups && (drops_a_keeper(s, &text, &votes) ||
+			      texts_are_refused(s, m, &text, (struct qd_proposal){.nodes = votes.nodes})))
 		s->c.seen[m->index].asked--;
 	else
 		(void)ask(s, m, from, &votes, &text);
 }
 
 /* A node that does not lead hands the text on, with the version that it was made from. */
-bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text)
+bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, uint32_t off)
 {
 	const uint32_t leader = at->groups.right.leader;
 	const struct qd_head head = at->node.cluster.kept.head;
@@ -151,7 +152,8 @@ bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_tex
 	    (leader != at->node_id && !store_reaches(s, at, leader)))
 		return false;
 	struct sim_machine *m = &s->machines[leader - 1];
-	if (drops_a_keeper(s, text, &head.votes) || texts_are_refused(s, m, text) ||
+	if (drops_a_keeper(s, text, &head.votes) ||
+	    texts_are_refused(s, m, text, (struct qd_proposal){.nodes = head.votes.nodes, .off = off}) ||
 	    !operator_may_ask(s, m, true))
 		return false;
 	if (ask(s, m, head.tag, &head.votes, text))

@@ -294,7 +294,7 @@ struct sim_groups_room {
 	struct qd_resource_rule rules[SIM_GROUPS_MAX][SIM_PARTS_MAX];
 	_Alignas(8)
 		uint8_t table[2][SIM_TABLE_BYTES]; /* struct qd_table of all groups, and without the last */
-	_Alignas(8) uint8_t made[2][SIM_TABLE_BYTES]; /* of a text */
+	_Alignas(8) uint8_t made[3][SIM_TABLE_BYTES]; /* of a text */
 	struct sim_text texts[SIM_BODIES_MAX];
 };
 

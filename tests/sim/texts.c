@@ -25,7 +25,7 @@ bool texts_has_group(const struct sim *s, const struct sim_text *text, uint32_t 
 }
 
 /* As qd_groups_digest(): the same groups have the same one, in whichever configuration. */
-static uint64_t digest_of(const struct sim_text *text)
+uint64_t texts_digest(const struct sim_text *text)
 {
 	return (uint64_t)qd_crc32c(0, text, sizeof(*text)) + 1;
 }
@@ -36,11 +36,16 @@ static const struct qd_table *table_of(struct sim *s, const struct sim_text *tex
 	const struct qd_table *base = (const struct qd_table *)(const void *)s->room.table[text->lacks_last];
 	struct qd_table *t = memcpy(s->room.made[place], base, base->bytes);
 	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
-	t->config = digest_of(text);
+	struct qd_table_resource *resources = (void *)(groups + t->group_count);
+	t->config = texts_digest(text);
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		groups[i].wanted = text->off != i + 1;
 		groups[i].kept = text->kept[i];
 		groups[i].kept_ends = text->kept_ends[i];
+		if (definitions_has(text, i)) {
+			resources[groups[i].first].agent = 1;
+			resources[groups[i].first].claims[0] = QD_CLAIM_NETWORK;
+		}
 	}
 	return t;
 }
@@ -69,6 +74,7 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 			m->works.list[i].removed_t = s->t;
 	}
 	m->reader.applied = body;
+	m->reader.used[body] = true;
 	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 5, body, 0, 0);
 	const bool all = qd_groups_configure(&m->groups, table_of(s, text, 0));
 	qd_assert(all);
@@ -79,6 +85,7 @@ void texts_process_starts(struct sim *s, struct sim_machine *m)
 {
 	m->reader.in_force = store_body_number(s->c.stores[m->index].durable.head.body);
 	m->reader.holds = false;
+	memset(m->reader.used, 0, sizeof(m->reader.used));
 	configure(s, m, m->reader.in_force);
 	begin_reading(s, m);
 }
@@ -128,7 +135,8 @@ static void offer(struct sim *s, struct sim_machine *m, uint32_t body)
 void texts_stepped(struct sim *s, struct sim_machine *m)
 {
 	const struct sim_reader *r = &m->reader;
-	if (r->holds && !has_newer(m) && qd_groups_is_agreed(&m->groups, digest_of(&s->room.texts[r->held])))
+	if (r->holds && !has_newer(m) &&
+	    qd_groups_is_agreed(&m->groups, texts_digest(&s->room.texts[r->held])))
 		apply(s, m, r->held);
 }
 
@@ -149,26 +157,53 @@ void texts_read(struct sim *s, struct sim_machine *m)
 
 /* ------------------------------------------------ changes */
 
-/* As qd_shell_refuse_groups(). */
-bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh)
+/* As qd_shell_groups_judge(). */
+static bool objects(struct sim *s, const struct sim_machine *m, struct qd_proposal p, bool leads)
 {
-	if (m->node.cluster.state != QD_CLUSTER_LEADING)
-		return false; /* the core refuses */
-	if (m->reader.busy && !m->node.cluster.condition.bad_config)
-		return true;
-	const struct qd_objection o =
-		qd_groups_object(&m->groups, table_of(s, texts_applied(s, m), 0), table_of(s, fresh, 1),
-				 (struct qd_mono){host_local(s, m)});
+	const struct sim_reader *r = &m->reader;
+	const uint32_t old = m->node.cluster.condition.bad_config ? r->in_force
+			     : r->holds				  ? r->held
+								  : r->applied;
+	p.old = table_of(s, &s->room.texts[old], 0);
+	struct qd_objection o = {.kind = QD_OBJECTION_NONE};
+	if (leads)
+		o = qd_change_judge(&m->groups, &p, (struct qd_mono){host_local(s, m)});
+	for (uint32_t body = 0; body < s->c.facts.bodies && o.kind == QD_OBJECTION_NONE; body++)
+		if (r->used[body])
+			o = qd_change_judge_here(&m->groups, &p, table_of(s, &s->room.texts[body], 2));
+	s->cover->objections[o.kind]++;
 	return o.kind != QD_OBJECTION_NONE;
+}
+
+/* As src/daemon/control_operator.c and control_look.c. */
+bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh,
+		       struct qd_proposal p)
+{
+	const struct qd_cluster *c = &m->node.cluster;
+	if (c->state != QD_CLUSTER_LEADING)
+		return false; /* the core refuses */
+	if (m->reader.busy && !c->condition.bad_config)
+		return true;
+	const uint64_t others = c->lead.view.members & ~qd_set_of(m->node_id);
+	p.fresh = table_of(s, fresh, 1);
+	p.unasked = others & ~c->hears;
+	for (uint32_t id = qd_set_first(others & c->hears); id != 0;
+	     id = qd_set_next(others & c->hears, id)) {
+		const struct sim_machine *member = &s->machines[id - 1];
+		if (!member->process || objects(s, member, p, false))
+			return true;
+	}
+	return objects(s, m, p, true);
 }
 
 void texts_add_or_remove(struct sim *s, struct sim_machine *m)
 {
 	const uint32_t last = s->c.groups.count - 1;
 	struct sim_text text = *texts_in_force(s, m);
-	if (last == 0 || text.kept[last] != 0) /* quorumctl refuses that */
+	if (last == 0)
 		return;
+	text.kept[last] = text.kept_ends[last] = 0;
 	text.lacks_last = !text.lacks_last;
-	if (operator_submit(s, m, &text))
+	if (operator_submit(s, m, &text, 0))
 		s->c.groups.reasons[last].removed = true;
 }

@@ -9,8 +9,6 @@ void wanted_draw(struct sim *s, struct sim_text *text)
 {
 	struct sim_groups *c = &s->c.groups;
 	const uint32_t group = text->off != 0 ? text->off - 1u : (uint32_t)sim_below(s, c->count);
-	if (text->kept[group] != 0) /* quorumctl refuses that */
-		return;
 	c->reasons[group].moved = true;
 	text->off = text->off == 0 ? (uint8_t)(group + 1) : 0;
 	for (uint32_t i = 0; i < c->count; i++) {

@@ -67,6 +67,7 @@ static bool has_fenced(const struct sim *s, const struct sim_machine *m, const s
 /* G1: never on two machines. */
 void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
+	definitions_check(s, m, group);
 	for (uint32_t i = 0; i < s->o.machines && !s->failed && !suspension_excuses(s, m, group); i++) {
 		const struct sim_machine *other = &s->machines[i];
 		if (other == m || !works_run(s, other, group) || has_fenced(s, m, other, group) ||
@@ -141,9 +142,12 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 	w->armed = w->armed && !harmless && !w->ladder.kept;
 	w->overdue = w->overdue && !harmless;
 	adoption_note_epoch(&m->works, w);
+	definitions_follow(s, m, group);
 	note_online(s, m, group);
-	if (is == w->told && w->turn == w->told_turn && flags == w->told_flags)
+	if (is == w->told && w->turn == w->told_turn && flags == w->told_flags &&
+	    w->definition == w->told_definition)
 		return;
+	w->told_definition = w->definition;
 	w->told_flags = flags;
 	w->told = is;
 	w->told_turn = w->turn;
@@ -296,6 +300,7 @@ void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	work->turn = work->token = work->harmless_by = work->offered = 0;
 	work->overdue = work->overdue || work->armed; /* it was stuck, and is a leftover now */
 	work->armed = false;
+	work->definition = texts_digest(texts_applied(s, m));
 	work->told = QD_GROUP_IS_COUNT;
 	for (uint32_t k = 0; k < c->parts[group]; k++)
 		work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
@@ -446,6 +451,8 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 			qd_ladder_confirm(&work->ladder, now);
 		else
 			qd_ladder_start(&work->ladder, now);
+		if (definitions_differ(s, m, group))
+			qd_ladder_stop(&work->ladder, now);
 	} else {
 		moves_check_stop(s, m, group);
 		work->harmless_by = 0;
@@ -521,6 +528,7 @@ void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	ev.u.group_is.group = s->c.groups.ids[group];
 	ev.u.group_is.token = m->works.list[group].token;
 	ev.u.group_is.epoch = m->works.list[group].offered;
+	ev.u.group_is.definition = m->works.list[group].told_definition;
 	ev.u.group_is.pause = flags & PAUSE_MASK;
 	ev.u.group_is.harmless = (flags & HARMLESS) != 0;
 	ev.u.group_is.abandoned = (flags & ABANDONED) != 0;
@@ -547,7 +555,7 @@ void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		qd_ladder_keep(&w->list[i].ladder, works_is_kept(s, m, i), now);
 		settle(s, m, i);
-		if (!texts_has_group(s, texts_applied(s, m), i))
+		if (!texts_has_group(s, texts_applied(s, m), i) || definitions_differ(s, m, i))
 			qd_ladder_stop(&w->list[i].ladder, now);
 		else if (!texts_has_group(s, old, i))
 			w->list[i].told = QD_GROUP_IS_COUNT; /* said anew */

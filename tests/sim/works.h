@@ -4,7 +4,7 @@
 #ifndef QD_SIM_WORKS_H
 #define QD_SIM_WORKS_H
 
-#include "group/groups.h"
+#include "group/change.h"
 #include "group/stall.h"
 
 enum {
@@ -46,17 +46,19 @@ struct sim_work {
 	uint64_t fence;	       /* the token with which its first resource was started */
 	enum qd_group_is told; /* QD_GROUP_IS_COUNT: nothing yet */
 	uint32_t told_flags;
-	uint64_t told_turn;
-	bool armed;		 /* started, and not proved to be harmless */
-	bool overdue;		 /* and still so when its lease gave no more time */
-	uint64_t harmless_by;	 /* local; 0: that is not asked for */
-	uint64_t breaks;	 /* of its node's right, at its start */
-	uint64_t epoch;		 /* of the last lease that it ran by */
-	uint64_t kept_t;	 /* it was in maintenance last, by this machine's table; 0: never */
-	uint64_t removed_t;	 /* that did not have it; the same */
-	uint64_t offered;	 /* that, when the runner of an earlier quorumd handed it on */
-	bool inherited;		 /* handed on, and no lease has come since */
-	struct qd_action held;	 /* the newest order, while the runner of an earlier quorumd has the groups */
+	uint64_t told_turn, told_definition;
+	uint64_t definition;   /* digest of the text that the runner handles it by */
+	bool shared;	       /* by that its first resource is the one that texts give from group to group */
+	bool armed;	       /* started, and not proved to be harmless */
+	bool overdue;	       /* and still so when its lease gave no more time */
+	uint64_t harmless_by;  /* local; 0: that is not asked for */
+	uint64_t breaks;       /* of its node's right, at its start */
+	uint64_t epoch;	       /* of the last lease that it ran by */
+	uint64_t kept_t;       /* it was in maintenance last, by this machine's table; 0: never */
+	uint64_t removed_t;    /* that did not have it; the same */
+	uint64_t offered;      /* that, when the runner of an earlier quorumd handed it on */
+	bool inherited;	       /* handed on, and no lease has come since */
+	struct qd_action held; /* the newest order, while the runner of an earlier quorumd has the groups */
 	struct qd_action queued; /* the newest order, while there is no runner */
 	struct qd_ladder ladder;
 	struct sim_part parts[SIM_PARTS_MAX];
@@ -103,6 +105,7 @@ struct sim_works {
 struct sim_text {
 	bool lacks_last;		   /* it has all groups but the last one */
 	uint8_t off;			   /* the group that a person has stopped, and 1 */
+	uint8_t holders[2];		   /* groups, and 1, whose first resource is one and the same thing */
 	uint8_t kept[SIM_GROUPS_MAX];	   /* as in the table */
 	uint8_t kept_ends[SIM_GROUPS_MAX]; /* the same */
 };
@@ -114,6 +117,7 @@ struct sim_reader {
 	uint32_t applied;  /* its table is of this one */
 	uint32_t held;	   /* it begins a maintenance, and waits until it is agreed */
 	bool busy, holds;
+	bool used[SIM_BODIES_MAX]; /* this process has applied them */
 };
 
 /* By group, a bit for each other one. */
@@ -204,12 +208,23 @@ void texts_durable(struct sim *s, struct sim_machine *m, uint32_t body); /* befo
 void texts_read(struct sim *s, struct sim_machine *m);			 /* SIM_EV_GROUPS */
 void texts_stepped(struct sim *s, struct sim_machine *m);
 bool texts_are_stale(const struct sim_machine *m);
-bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh);
+uint64_t texts_digest(const struct sim_text *text);
+/* By that leader and its members; `old` and `fresh` of the proposal are set here. */
+bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh,
+		       struct qd_proposal p);
 void texts_add_or_remove(struct sim *s, struct sim_machine *m); /* an operator there, the last group */
 
+/* --- definitions.c: a resource that goes from group to group */
+bool definitions_has(const struct sim_text *text, uint32_t group);
+void definitions_give(struct sim *s, struct sim_machine *m); /* an operator there */
+/* Its runner takes the newest definition if it can; else the group is stopped for that. */
+void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group);
+bool definitions_differ(const struct sim *s, const struct sim_machine *m, uint32_t group);
+void definitions_check(struct sim *s, const struct sim_machine *m, uint32_t group); /* G20 */
+
 /* --- operator.c */
-/* Other groups, asked for there. False: no leader has begun that change. */
-bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text);
+/* Other groups, asked for there. `off`: as in struct qd_proposal. False: no leader has begun that change. */
+bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, uint32_t off);
 
 /* --- maintain.c */
 void maintain_set_up(struct sim *s);

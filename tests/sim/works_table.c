@@ -58,7 +58,7 @@ static void put_behind(struct sim *s, uint32_t group)
 	}
 }
 
-/* Before the groups' names: that of nothing, and that of every resource and agent. */
+/* Before the groups' names: that of nothing, and that of every resource. An agent has the name of its group. */
 static const char first_text[] = "\0service";
 enum { TEXT_MAX = sizeof(first_text) + SIM_GROUPS_MAX * sizeof("g199") };
 
@@ -127,7 +127,7 @@ static void make_table(struct sim *s, uint32_t variant)
 		set_group(s, &groups[i], i);
 		for (uint32_t k = 0; k < c->parts[i]; k++)
 			resources[first + k] = (struct qd_table_resource){
-				.name = 1, .agent = 1, .rule = s->room.rules[i][k]};
+				.name = 1, .agent = names[i], .rule = s->room.rules[i][k]};
 		first += c->parts[i];
 	}
 	relations_fill(s, groups, count);

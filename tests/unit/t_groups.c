@@ -2,6 +2,7 @@
 /* What a node's groups do between its steps. What runs where is searched by the simulator (--groups). */
 #include "views.h"
 
+#include "group/change.h"
 #include "group/groups_internal.h"
 
 /* With many members a plan takes more packets than one step has. Who leads no more before it is all said has nothing due:
@@ -510,7 +511,64 @@ static void a_stop_is_timed_whoever_begins_it(void)
 	}
 }
 
+/* It ran on node 3, which led, and was sent to node 1 when that died; it would prefer node 2. */
+static void a_move_outlasts_its_source(void)
+{
+	static struct qd_groups g, source;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .out = &out};
+	for (uint32_t runs = 0; runs < 2; runs++) {
+		unit_case("runs %u", runs);
+		qd_groups_init(&g, 1);
+		g.count = 1;
+		g.slots[0] = (struct qd_group_slot){
+			.id = GROUP, .known = true, .wanted = true, .owners = 7, .preferred = {BEST}};
+		g.right = (struct qd_right){
+			.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 3), .members = 7, .leader = 3, .held = true};
+		source = g;
+		source.slots[0].move_to = 1;
+		struct qd_msg m = {.from = 3, .u.words = {.epoch = g.right.epoch, .count = 1}};
+		m.u.words.list[0] = (struct qd_group_word){.group = GROUP, .why = QD_WHY_MOVES, .token = 9};
+		qd_move_tell(&source, &source.slots[0], &m.u.words.list[0]);
+		qd_here_plan(&t, &m);
+		UNIT_EQUAL(g.slots[0].shown.is, QD_GROUP_IS_OFFLINE);
+		g.right = (struct qd_right){.epoch = qd_epoch_make(UINT64_C(2) * QD_VIEW_COUNTERS, 1),
+					    .members = 3,
+					    .leader = 1,
+					    .held = true,
+					    .leads = true};
+		qd_plan_think(&t);
+		/* What runs by then was placed by a later leader, and stays. */
+		const struct qd_group_word word = {.group = GROUP,
+						   .is = runs != 0 ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE,
+						   .token = 10};
+		qd_plan_said(&t, BEST, &word);
+		qd_plan_think(&t);
+		UNIT_EQUAL(g.slots[0].lead.node, runs != 0 ? BEST : 1);
+		UNIT_EQUAL(g.slots[0].move_to, 0);
+		out.count = out.send_count = 0;
+	}
+}
+
+static void no_move_beside_a_stuck_copy(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .out = &out};
+	const struct qd_event ev = {.kind = QD_EVENT_GROUP_ORDER, .u.group_order = {.group = GROUP, .to = 1}};
+	begin_leading(&t);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
+	for (uint32_t stuck = 2; stuck-- > 0;) {
+		say(&t, 3, stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+		qd_plan_order(&t, &ev);
+		UNIT_EQUAL(out.list[out.count - 1].u.reply, stuck != 0 ? QD_REPLY_NOWHERE : QD_REPLY_DONE);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"the target of a move outlasts its source and its leader", a_move_outlasts_its_source},
+	{"what runs is not moved while an earlier copy is stuck", no_move_beside_a_stuck_copy},
 	{"a stop is timed, whether quorumd or its runner begins it", a_stop_is_timed_whoever_begins_it},
 	{"a maintenance ends only by words that know of its end", maintenance_ends_by_current_words},
 	{"a maintenance does not end during a stop that has no lease",

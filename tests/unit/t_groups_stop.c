@@ -1,30 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What has to wait for a stop: a new table, and the end of quorumd. */
+/* What the end of quorumd has to wait for. */
 #include "unit.h"
 
 #include "group/groups.h"
 #include "group_table.h"
 
 static struct qd_groups groups;
-
-/* Group web, or its one instance. */
-static struct qd_table *web(bool farm, uint8_t kept, bool carried)
-{
-	static struct group_table t;
-	group_table_begin(&t);
-	struct qd_table_group *g = group_table_group(&t, farm ? "web@alpha" : "web");
-	g->farm = farm ? group_table_text(&t, "web") : 0;
-	g->instance = farm ? 1 : 0;
-	g->kept = kept;
-	(void)group_table_script(&t, "server", "/a", "");
-	struct qd_table *made = group_table_make(&t);
-	if (!carried)
-		return made;
-	/* Only its id is looked at. */
-	struct qd_table_resource *r = (void *)((struct qd_table_group *)(void *)(made + 1) + 1);
-	r->script = r->agent;
-	return made;
-}
 
 /* Node 1 leads 1 and 2, and both have said that nothing of it runs. */
 static struct qd_group_slot *lead(const struct qd_table *t)
@@ -35,45 +16,6 @@ static struct qd_group_slot *lead(const struct qd_table *t)
 	groups.right.epoch = groups.led = 7;
 	groups.right.members = groups.slots[0].lead.said = qd_set_of(1) | qd_set_of(2);
 	return &groups.slots[0];
-}
-
-static enum qd_objection_kind object(const struct qd_table *old, const struct qd_table *fresh)
-{
-	return qd_groups_object(&groups, old, fresh, (struct qd_mono){1000}).kind;
-}
-
-static void mode_changes_only_when_stopped(void)
-{
-	for (uint32_t farm = 0; farm < 2; farm++) {
-		struct qd_table *old = web(farm != 0, 0, false), *fresh = web(farm == 0, 0, false);
-		for (uint32_t doubt = 0; doubt <= 7; doubt++) {
-			struct qd_group_slot *s = lead(old);
-			s->wanted = doubt == 1;
-			s->lead.may_run = doubt == 2 ? qd_set_of(2) : 0;
-			s->lead.said &= doubt == 3 ? qd_set_of(1) : qd_set_all();
-			s->kept = doubt == 4 ? 3 : 0;
-			groups.right.free_at.ns = doubt == 5 ? 2000 : 0;
-			groups.stale = doubt == 6;
-			groups.led -= doubt == 7 ? 1 : 0;
-			unit_case("farm %u, doubt %u", farm, doubt);
-			UNIT_EQUAL(object(old, fresh), doubt == 0 ? QD_OBJECTION_NONE : QD_OBJECTION_MODE);
-			UNIT_EQUAL(object(old, old), QD_OBJECTION_NONE);
-		}
-		free(old);
-		free(fresh);
-	}
-}
-
-static void scripts_stay_in_maintenance(void)
-{
-	for (uint8_t kept = 0; kept < 4; kept++) { /* before, after, both */
-		struct qd_table *old = web(false, kept & 1, false), *fresh = web(false, kept >> 1, true);
-		(void)lead(old);
-		UNIT_EQUAL(object(old, fresh), kept == 0 ? QD_OBJECTION_NONE : QD_OBJECTION_SCRIPT);
-		UNIT_EQUAL(object(old, old), QD_OBJECTION_NONE);
-		free(old);
-		free(fresh);
-	}
 }
 
 /* The name of who holds the node up, and for how many stops of a resource. */
@@ -122,8 +64,6 @@ static void a_shutdown_waits_for_what_is_here(void)
 }
 
 static const struct unit_test TESTS[] = {
-	{"a mode changes only where the group is proved to be stopped", mode_changes_only_when_stopped},
-	{"no script changes as maintenance begins, lasts or ends", scripts_stay_in_maintenance},
 	{"a shutdown waits for the times of what is here, and of what runs after that",
 	 a_shutdown_waits_for_what_is_here},
 };

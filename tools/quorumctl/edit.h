@@ -41,9 +41,6 @@ int qd_edit_check_body(const struct qd_conf_text *text, struct qd_conf *conf,
 /* Print how e->fresh, which is what the text says, differs. How many keys do. */
 uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes);
 
-/* edit_guard.c: false after a message where that text would run a service twice. */
-bool qd_edit_is_safe(struct qd_edit *e, const char *text, size_t len_bytes);
-
 /* A qd_conf_difference_fn: appends to the JSON list `context`, or prints a line where that is NULL. */
 void qd_edit_print_difference(void *context, const char *key, const char *old, const char *fresh);
 

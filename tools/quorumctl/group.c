@@ -127,12 +127,8 @@ int qd_groups_want(const struct qd_groups_ask *a, const char *name, bool online)
 	edit.command = a->command;
 	edit.socket = a->socket;
 	edit.quiet = a->json;
-	/* In maintenance it has to pass qd_edit_is_safe(). */
-	for (size_t i = 0; i < json_array_size(named); i++)
-		edit.yes = edit.yes || qd_text_at(json_array_get(named, i), "maintenance")[0] != '\0';
 	if (status == 0)
-		status = (edit.yes ? qd_ctl_order_confirmed(&edit, verb, name, json_object())
-				   : qd_ctl_order(&edit, verb, name, json_object()));
+		status = qd_ctl_order(&edit, verb, name, json_object());
 	qd_edit_close(&edit);
 	if (status == 0)
 		status = follow(a, verb, name, named, NULL);

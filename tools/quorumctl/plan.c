@@ -4,6 +4,7 @@
 
 #include "api.h"
 #include "conf/groups.h"
+#include "conf/objection.h"
 #include "document.h"
 #include "status.h"
 
@@ -29,19 +30,24 @@ static void begin(enum qd_case_kind kind, const char *subject)
 			       .table = facts.config.groups};
 }
 
-static int finish(json_t *plans, const char *refusal)
+static int finish(json_t *plans)
 {
+	const char *refusal = NULL;
 	qd_case_count(&one);
-	if (one.kind == QD_CASE_CONFIG && one.quorum == QD_CASE_NO && refusal == NULL)
+	if (one.kind == QD_CASE_CONFIG && one.quorum == QD_CASE_NO)
 		refusal = "it would lose the quorum; start more nodes first, or make smaller steps";
 	const uint32_t refusing = qd_set_first(facts.refusing & one.conf->members);
-	char text[QD_CONF_NAME_MAX + 64];
+	char text[QD_OBJECTION_TEXT_MAX];
 	if (one.kind == QD_CASE_CONFIG && refusing != 0 && refusal == NULL) {
 		(void)snprintf(text, sizeof(text), "node %s cannot store it", one.conf->nodes[refusing].name);
 		refusal = text;
 	}
-	if ((refusal != NULL || qd_case_rehearse(&one)) &&
-	    json_array_append_new(plans, qd_case_document(&one, refusal)) == 0)
+	const bool done = refusal != NULL || qd_case_rehearse(&one);
+	if (one.objection.kind != QD_OBJECTION_NONE) {
+		qd_objection_text(&one.objection, &facts.config.conf, text);
+		refusal = text;
+	}
+	if (done && json_array_append_new(plans, qd_case_document(&one, refusal)) == 0)
 		return 0;
 	qd_ctl_complain("out of memory");
 	return qd_ctl_exit_status(QD_ERR_NOMEM);
@@ -56,7 +62,7 @@ static int plan_deaths(json_t *plans, const char *name)
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0 && status == 0; id = qd_set_next(nodes, id)) {
 		begin(QD_CASE_NODE_DIES, facts.config.conf.nodes[id].name);
 		one.node = id;
-		status = finish(plans, NULL);
+		status = finish(plans);
 	}
 	return status;
 }
@@ -82,7 +88,7 @@ static int plan_failure(json_t *plans, const char *name)
 	begin(QD_CASE_GROUP_FAILS, name);
 	one.group = (uint32_t)(group - qd_table_groups(table));
 	if (qd_set_has(facts.members, facts.groups[one.group].node))
-		return finish(plans, NULL);
+		return finish(plans);
 	qd_ctl_complain(
 		"plan: group %s runs nowhere, so it cannot fail: \"quorumctl group show %s\" says why", name,
 		name);
@@ -93,7 +99,6 @@ static int plan_failure(json_t *plans, const char *name)
 static int plan_config(json_t *plans, const struct qd_conf_text *body)
 {
 	struct qd_edit *e = &facts.config;
-	char refusal[QD_CTL_COMPLAINT_BYTES];
 	const int rc = qd_conf_groups(body, &e->fresh, &e->changed, &e->messages);
 	if (rc != 0) {
 		qd_conf_messages_print(&e->messages, stderr);
@@ -106,14 +111,10 @@ static int plan_config(json_t *plans, const struct qd_conf_text *body)
 			body->name, e->conf.cluster);
 		return qd_ctl_exit_status(QD_ERR_CONFIG);
 	}
-	qd_ctl_keep_complaint(refusal);
-	const bool safe = qd_edit_is_safe(e, body->text, body->len_bytes);
-	qd_ctl_keep_complaint(NULL);
-	const char *after_command = strstr(refusal, ": ");
 	begin(QD_CASE_CONFIG, body->name);
 	one.conf = &e->fresh;
 	one.table = e->changed;
-	return finish(plans, safe ? NULL : after_command != NULL ? after_command + 2 : refusal);
+	return finish(plans);
 }
 
 /* ------------------------------------------------ printing */

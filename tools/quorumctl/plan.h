@@ -4,7 +4,7 @@
 #ifndef QD_QUORUMCTL_PLAN_H
 #define QD_QUORUMCTL_PLAN_H
 
-#include "group/groups.h"
+#include "group/change.h"
 #include "plan_facts.h"
 
 enum {
@@ -76,9 +76,10 @@ struct qd_case {
 	bool may_lapse;	  /* or perhaps, before the death of the leader is noticed */
 
 	/* qd_case_rehearse() */
-	bool unlike;	/* the rules do not leave the groups where they are now */
-	bool endless;	/* they did not come to rest */
-	uint32_t count; /* of groups: first those of the table in force, in its order */
+	bool unlike;		       /* the rules do not leave the groups where they are now */
+	struct qd_objection objection; /* of the leader, to a configuration */
+	bool endless;		       /* they did not come to rest */
+	uint32_t count;		       /* of groups: first those of the table in force, in its order */
 	const struct qd_groups
 		*rules; /* relations afterwards, known to both sides; until the next rehearsal */
 	struct qd_case_group groups[QD_CASE_GROUPS_MAX];

@@ -424,6 +424,11 @@ bool qd_case_rehearse(struct qd_case *c)
 		set.nodes[id] = room++;
 	list_groups(c);
 	c->unlike = !set_stage(&set, &rules);
+	if (c->kind == QD_CASE_CONFIG) {
+		const struct qd_proposal p = {
+			.old = c->facts->config.groups, .fresh = c->table, .nodes = c->conf->members};
+		c->objection = qd_change_judge(&set.nodes[set.leader]->groups, &p, qd_stage_time(set.round));
+	}
 	rehearse(c, &set, room, 0);
 	for (uint32_t doubt = 0; doubt < QD_DOUBT_COUNT && !c->endless; doubt++)
 		if (has(doubts, (enum qd_doubt)doubt))

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a resource holds while it runs, as far as its agent is known here: an address, a unit, a mount point and its device. */
+#include "conf/groups.h"
+#include "conf/service_address.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+/* Never 0. */
+static uint64_t claim_of(const char *kind, const char *name, bool network)
+{
+	unsigned char digest[crypto_generichash_BYTES_MIN];
+	char text[QD_CONF_FILE_MAX + 16];
+	uint64_t claim = 0;
+	(void)snprintf(text, sizeof text, "%s %s", kind,
+		       name); /* longer names differ earlier, or are refused */
+	(void)crypto_generichash(digest, sizeof digest, (const unsigned char *)text, strlen(text), NULL, 0);
+	memcpy(&claim, digest, sizeof claim);
+	return claim << 2 | 2 | (network ? QD_CLAIM_NETWORK : 0);
+}
+
+/* With an interface of its own, a link-local address is another one; on the loopback interface it is of one node. */
+static uint64_t claim_address(const struct qd_table *t, uint32_t i, const struct qd_address *a)
+{
+	char text[QD_ADDRESS_TEXT_MAX], name[QD_ADDRESS_TEXT_MAX + QD_CONF_NAME_MAX];
+	const char *named = qd_conf_service_interface(t, i);
+	const char *interface = named != NULL ? named : "";
+	qd_address_format(a, text, sizeof text);
+	const bool link_local = strncmp(text, "fe80:", 5) == 0 || strncmp(text, "169.254.", 8) == 0;
+	const bool loopback = strncmp(text, "127.", 4) == 0 || strcmp(interface, "lo") == 0;
+	(void)snprintf(name, sizeof name, "%s%%%.32s", text, link_local ? interface : "");
+	return claim_of("address", name, !loopback);
+}
+
+static uint64_t claim_unit(const char *unit)
+{
+	char name[QD_CONF_FILE_MAX];
+	const char *dot = strrchr(unit, '.');
+	const size_t len = dot != NULL && strcmp(dot, ".service") == 0 ? (size_t)(dot - unit) : strlen(unit);
+	(void)snprintf(name, sizeof name, "%.*s", (int)len, unit);
+	return claim_of("unit", name, false);
+}
+
+/* Slashes that are doubled or at the end make no other path. */
+static uint64_t claim_path(const char *kind, const char *path)
+{
+	char name[QD_CONF_FILE_MAX];
+	size_t len = 0;
+	for (const char *c = path; *c != '\0' && len + 1 < sizeof name; c++)
+		if (*c != '/' || (c[1] != '/' && c[1] != '\0'))
+			name[len++] = *c;
+	name[len] = '\0';
+	return claim_of(kind, name, false);
+}
+
+static bool mounts(const struct qd_table *t, const struct qd_table_resource *r)
+{
+	const char *agent = qd_table_text(t, r->agent);
+	return r->kind == QD_AGENT_OCF &&
+	       (strcmp(agent, "quorumd:filesystem") == 0 || strcmp(agent, "heartbeat:Filesystem") == 0);
+}
+
+void qd_conf_groups_claim(struct qd_table *t)
+{
+	struct qd_table_resource *all = (void *)((struct qd_table_group *)(void *)(t + 1) + t->group_count);
+	for (uint32_t i = 0; i < t->resource_count; i++) {
+		struct qd_table_resource *r = &all[i];
+		const char *directory = mounts(t, r) ? qd_conf_parameter(t, i, "directory") : NULL;
+		const char *device = directory != NULL ? qd_conf_parameter(t, i, "device") : NULL;
+		struct qd_address a;
+		if (qd_conf_service_address(t, i, &a))
+			r->claims[0] = claim_address(t, i, &a);
+		else if (r->kind == QD_AGENT_SYSTEMD)
+			r->claims[0] = claim_unit(qd_table_text(t, r->agent));
+		else if (directory != NULL)
+			r->claims[0] = claim_path("directory", directory);
+		if (device != NULL && qd_conf_is_block_device(device))
+			r->claims[1] = claim_path("device", device);
+	}
+}
+
+bool qd_conf_is_block_device(const char *device)
+{
+	static const char *const PREFIXES[] = {"/dev/", "UUID=", "LABEL=", "-U", "-L"};
+	for (size_t i = 0; i < sizeof PREFIXES / sizeof *PREFIXES; i++)
+		if (strncmp(device, PREFIXES[i], strlen(PREFIXES[i])) == 0)
+			return true;
+	return false;
+}

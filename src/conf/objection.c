@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/objection.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+__attribute__((format(printf, 2, 3))) static void say(char to[QD_OBJECTION_TEXT_MAX], const char *format, ...)
+{
+	va_list args;
+	va_start(args, format);
+	(void)vsnprintf(to, QD_OBJECTION_TEXT_MAX, format, args); /* only with the longest names is it cut */
+	va_end(args);
+}
+
+static void say_successor(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
+{
+	if (o->transient || o->stuck)
+		say(to, "%s/%s goes to group %s, and has not stopped yet%s%s: %s", o->group, o->resource,
+		    o->other, o->node != 0 ? " on " : "", node,
+		    o->stuck ? "end by hand what is left of it there" : "ask again when it has");
+	else
+		say(to,
+		    "%s/%s goes to group %s, and could start there before it has stopped: "
+		    "\"quorumctl %s stop %s%s%s\" first",
+		    o->group, o->resource, o->other, o->stays ? "resource" : "group", o->key,
+		    o->stays ? "/" : "", o->stays ? o->resource : "");
+}
+
+void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
+		       char to[QD_OBJECTION_TEXT_MAX])
+{
+	const char *node = conf->nodes[o->node].name;
+	to[0] = '\0';
+	switch (o->kind) {
+	case QD_OBJECTION_MAINTENANCE:
+		say(to, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", o->group, node,
+		    node);
+		return;
+	case QD_OBJECTION_ELSEWHERE:
+		say(to,
+		    "groups.%s.maintenance: %s does not run on that node: remove this key; \"quorumctl "
+		    "maintenance on\" sets it",
+		    o->key, o->group);
+		return;
+	case QD_OBJECTION_OUTDATED:
+		say(to,
+		    "%s still runs by an earlier definition on %s: begin the maintenance when it has "
+		    "restarted",
+		    o->group, node);
+		return;
+	case QD_OBJECTION_NOT_OFF:
+		say(to, "%s is not off: it is a member, and may run %s; leave out --is-off", node, o->group);
+		return;
+	case QD_OBJECTION_MODE:
+		say(to,
+		    "groups.%s.mode changes, and it could start before it has stopped everywhere: "
+		    "\"quorumctl group stop %s\" first",
+		    o->key, o->key);
+		return;
+	case QD_OBJECTION_SUCCESSOR:
+		say_successor(o, o->node != 0 ? node : "", to);
+		return;
+	case QD_OBJECTION_UNKNOWN:
+		say(to,
+		    "%s/%s is new or changed, and %s cannot say yet what it still stops: ask again in some "
+		    "seconds",
+		    o->group, o->resource, o->node != 0 ? node : "a node that has just left");
+		return;
+	case QD_OBJECTION_NODE:
+		if (o->stuck)
+			say(to,
+			    "%s cannot be stopped on %s: end by hand what is left of it there, or switch "
+			    "that machine off",
+			    o->group, node);
+		else
+			say(to, "%s runs %s: \"quorumctl node pause %s --drain\" first", node, o->group,
+			    node);
+		return;
+	case QD_OBJECTION_SHARED:
+		say(to,
+		    "group %s: resource %s has the address, unit, mount point or device of group %s, and "
+		    "each would take it from the other: give it its own, or put both into one group",
+		    o->key, o->resource, o->other);
+		return;
+	case QD_OBJECTION_NONE:
+	case QD_OBJECTION_COUNT:
+		return;
+	}
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Earlier tables of groups, for as long as the runner may still stop something by one: a change must not give that to another
+ * group. Decides nothing. */
+#ifndef QD_DAEMON_DEFINITIONS_H
+#define QD_DAEMON_DEFINITIONS_H
+
+#include "group/change.h"
+
+struct qd_definitions {
+	uint32_t count;
+	struct qd_table *list[QD_GROUPS_MAX +
+			      1]; /* one for each group, and the last, of which a report may be on its way */
+};
+
+/* `replaced` is taken over, and may be NULL; those before it that nothing needs are freed. */
+void qd_definitions_add(struct qd_definitions *d, const struct qd_groups *g, struct qd_table *replaced);
+void qd_definitions_close(struct qd_definitions *d);
+
+/* qd_change_judge_here() by each of them. */
+struct qd_objection qd_definitions_judge(const struct qd_definitions *d, const struct qd_groups *g,
+					 const struct qd_proposal *c);
+
+#endif

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* No group waits for the resources of another one. So two groups must not have one thing: neither at once, nor one after the other
+ * while it still runs. Pure. */
+#ifndef QD_GROUP_CLAIMS_H
+#define QD_GROUP_CLAIMS_H
+
+#include "group/table.h"
+
+/* A group before `g` in `fresh` that has a claim of its resource `r`, unless both had it in `old`, which may be NULL. */
+const struct qd_table_group *qd_claims_rival(const struct qd_table *old, const struct qd_table *fresh,
+					     const struct qd_table_group *g,
+					     const struct qd_table_resource *r);
+
+/* A resource as one table defines it. */
+struct qd_defined {
+	const struct qd_table *table;
+	const struct qd_table_group *group;
+	const struct qd_table_resource *resource;
+};
+
+/* Its group does not have it in `fresh`, and this other one has its like, which it lacks in `old`. NULL: there is none. */
+const struct qd_table_group *qd_claims_successor(const struct qd_defined *d, const struct qd_table *old,
+						 const struct qd_table *fresh);
+
+/* The first resource of `g` of `fresh` that the same group lacks in `old`. NULL: there is none, or the group is new. */
+const struct qd_table_resource *qd_claims_gained(const struct qd_table *old, const struct qd_table *fresh,
+						 const struct qd_table_group *g);
+
+#endif

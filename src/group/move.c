@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* While a group that a person moves belongs to no node, the leader's word has the target in place of the state "offline": as
+ * its place among the members, in values that every release takes for that state. */
+#include "group/groups_internal.h"
+
+enum { FIRST_TARGET = 16 };
+
+_Static_assert((int)QD_GROUP_IS_COUNT <= (int)FIRST_TARGET, "no state is a target");
+
+void qd_move_tell(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_word *word)
+{
+	if (word->node != 0 || word->is != QD_GROUP_IS_OFFLINE || s->move_to == 0 ||
+	    !qd_set_has(g->right.members, s->move_to))
+		return;
+	const uint32_t value = FIRST_TARGET + qd_set_count(g->right.members & (qd_set_of(s->move_to) - 1));
+	if (value < QD_WORD_VALUES)
+		word->is = (uint8_t)value;
+}
+
+void qd_move_hear(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_word *word)
+{
+	if (word->node != 0 || word->is < FIRST_TARGET) {
+		s->move_to = word->is == QD_GROUP_IS_STUCK ? s->move_to : 0;
+		return;
+	}
+	s->move_to = qd_set_first(g->right.members);
+	for (uint32_t i = FIRST_TARGET; i < word->is && s->move_to != 0; i++)
+		s->move_to = qd_set_next(g->right.members, s->move_to);
+	word->is = QD_GROUP_IS_OFFLINE;
+}

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which changes of the configuration the leader and its members refuse, by what runs. */
+#include "unit.h"
+
+#include "group/change.h"
+#include "group_table.h"
+
+enum { ADDRESS = 4 | QD_CLAIM_NETWORK, UNIT = 8, NOW = 1000 };
+
+/* A group of one script. */
+struct wish {
+	const char *name; /* NULL: there is none */
+	const char *script;
+	uint64_t claim, owners;
+	uint8_t kept, ends;
+	bool stopped, off, farm;
+};
+
+static struct qd_groups groups;
+static struct qd_proposal proposal;
+static struct qd_table *made[64];
+static uint32_t made_count;
+
+static void add(struct group_table *t, struct wish w)
+{
+	if (w.name == NULL)
+		return;
+	struct qd_table_group *g = group_table_group(t, w.farm ? "web@alpha" : w.name);
+	g->farm = w.farm ? group_table_text(t, w.name) : 0;
+	g->instance = w.farm ? 1 : 0;
+	g->owners = w.owners != 0 ? w.owners : g->owners;
+	g->wanted = !w.stopped;
+	g->kept = w.kept;
+	g->kept_ends = w.ends;
+	struct qd_table_resource *r =
+		group_table_script(t, "server", w.script != NULL ? w.script : w.name, "");
+	r->claims[0] = w.claim;
+	r->rule.off = w.off;
+}
+
+static const struct qd_table *two(struct wish a, struct wish b)
+{
+	static struct group_table t;
+	group_table_begin(&t);
+	add(&t, a);
+	add(&t, b);
+	struct qd_table **place = &made[made_count++ % UNIT_COUNT(made)];
+	free(*place);
+	*place = group_table_make(&t);
+	(*place)->config = made_count;
+	return *place;
+}
+
+#define WISH(...) ((struct wish){__VA_ARGS__})
+#define ONE(...) two(WISH(__VA_ARGS__), WISH(0))
+#define WEB(...) ONE(.name = "web", __VA_ARGS__)
+
+/* Node 1 leads 1 and 2, and both have said that nothing runs. The slot of the first group. */
+static struct qd_group_slot *lead(const struct qd_table *t)
+{
+	qd_groups_init(&groups, 1);
+	UNIT_OK(qd_groups_configure(&groups, t));
+	groups.right = (struct qd_right){.leads = true, .epoch = 7, .members = 3, .nodes = 7};
+	groups.led = 7;
+	groups.looked = true;
+	for (struct qd_group_slot *s = groups.slots; s < groups.slots + groups.count; s++) {
+		s->lead = (struct qd_group_lead){.said = 3};
+		s->shown.group = s->id;
+		s->current = s->reported = true;
+		s->is = QD_GROUP_IS_OFFLINE;
+		s->definition = t->config;
+	}
+	proposal = (struct qd_proposal){.old = t, .nodes = 7};
+	return qd_groups_find(&groups, qd_table_groups(t)->id);
+}
+
+static enum qd_objection_kind leader(const struct qd_table *fresh)
+{
+	proposal.fresh = fresh;
+	return qd_change_judge(&groups, &proposal, (struct qd_mono){NOW}).kind;
+}
+
+static enum qd_objection_kind member(const struct qd_table *by, const struct qd_table *fresh)
+{
+	proposal.fresh = fresh;
+	return qd_change_judge_here(&groups, &proposal, by).kind;
+}
+
+static void a_maintenance_ends_when_it_is_taken_back(void)
+{
+	const struct qd_table *plain = WEB();
+	(void)lead(WEB(.kept = 2));
+	UNIT_EQUAL(leader(plain), QD_OBJECTION_MAINTENANCE);
+	UNIT_EQUAL(leader(WEB(.kept = 1)), QD_OBJECTION_MAINTENANCE);
+	UNIT_EQUAL(leader(WEB(.kept = 2, .ends = 1)), QD_OBJECTION_NONE);
+	for (uint32_t doubt = 0; doubt <= 4; doubt++) {
+		struct qd_group_slot *s = lead(WEB(.kept = 2, .ends = 1));
+		s->shown.why = doubt == 1 ? QD_WHY_KEPT : doubt == 2 ? QD_WHY_UNSAID : QD_WHY_NONE;
+		s->current = doubt != 3;
+		groups.stale = doubt == 4;
+		unit_case("doubt %u", doubt);
+		UNIT_EQUAL(leader(plain), doubt == 0 ? QD_OBJECTION_NONE : QD_OBJECTION_MAINTENANCE);
+	}
+}
+
+static void or_when_its_machine_is_off(void)
+{
+	const struct qd_table *plain = WEB();
+	(void)lead(WEB(.kept = 3));
+	proposal.off = 2;
+	UNIT_EQUAL(leader(plain), QD_OBJECTION_MAINTENANCE);
+	proposal.off = 3;
+	UNIT_EQUAL(leader(plain), QD_OBJECTION_NONE);
+	groups.right.members = 7;
+	UNIT_EQUAL(leader(plain), QD_OBJECTION_NOT_OFF);
+}
+
+static void nothing_changes_in_maintenance(void)
+{
+	for (uint8_t kept = 0; kept < 4; kept++) { /* before, after, both */
+		const uint8_t after = kept >> 1;
+		lead(WEB(.kept = kept & 1, .ends = kept == 1))->lead.node = 1;
+		const enum qd_objection_kind refusal =
+			kept == 0 ? QD_OBJECTION_NONE : QD_OBJECTION_MAINTENANCE;
+		unit_case("kept %u", kept);
+		UNIT_EQUAL(leader(WEB(.kept = after)), QD_OBJECTION_NONE);
+		UNIT_EQUAL(leader(WEB(.kept = after, .script = "/other")), refusal);
+		UNIT_EQUAL(leader(WEB(.kept = after, .stopped = true)), refusal);
+	}
+	UNIT_EQUAL(leader(ONE(.name = "db")), QD_OBJECTION_MAINTENANCE);
+}
+
+static void it_begins_where_the_newest_definition_runs(void)
+{
+	const struct qd_table *first = WEB(.script = "/first");
+	struct qd_group_slot *s = lead(WEB());
+	s->lead.node = 1;
+	s->is = QD_GROUP_IS_ONLINE;
+	UNIT_EQUAL(leader(WEB(.kept = 2)), QD_OBJECTION_ELSEWHERE);
+	UNIT_EQUAL(member(proposal.old, WEB(.kept = 1)), QD_OBJECTION_NONE);
+	s->definition = first->config;
+	UNIT_EQUAL(member(first, WEB(.kept = 1)), QD_OBJECTION_OUTDATED);
+}
+
+/* Only without any doubt is it proved to be stopped. */
+static void waits_for_a_stop(const struct qd_table *old, const struct qd_table *fresh,
+			     enum qd_objection_kind refusal)
+{
+	for (uint32_t doubt = 0; doubt <= 7; doubt++) {
+		struct qd_group_slot *s = lead(old);
+		s->wanted = doubt == 1;
+		s->lead.may_run = doubt == 2 ? qd_set_of(2) : 0;
+		s->lead.said &= doubt == 3 ? qd_set_of(1) : qd_set_all();
+		s->kept = doubt == 4 ? 3 : 0;
+		groups.right.free_at.ns = doubt == 5 ? 2 * NOW : 0;
+		groups.stale = doubt == 6;
+		groups.led -= doubt == 7 ? 1 : 0;
+		unit_case("refusal %d, doubt %u", (int)refusal, doubt);
+		UNIT_EQUAL(leader(fresh), doubt == 0 ? QD_OBJECTION_NONE : refusal);
+		UNIT_EQUAL(leader(old), QD_OBJECTION_NONE);
+	}
+}
+
+static void a_group_becomes_another_one_when_stopped(void)
+{
+	waits_for_a_stop(WEB(), WEB(.farm = true), QD_OBJECTION_MODE);
+	waits_for_a_stop(WEB(.farm = true), WEB(), QD_OBJECTION_MODE);
+	waits_for_a_stop(WEB(), ONE(.name = "shop", .script = "web"), QD_OBJECTION_SUCCESSOR);
+	waits_for_a_stop(WEB(.claim = ADDRESS), ONE(.name = "shop", .claim = ADDRESS),
+			 QD_OBJECTION_SUCCESSOR);
+	(void)lead(WEB());
+	UNIT_EQUAL(leader(ONE(.name = "shop")), QD_OBJECTION_NONE);
+}
+
+static void a_member_knows_what_it_still_stops(void)
+{
+	const struct qd_table *first = WEB(), *renamed = ONE(.name = "shop", .script = "web");
+	struct qd_group_slot *s = lead(first);
+	s->is = QD_GROUP_IS_STOPPING;
+	proposal.old = ONE(.name = "db");
+	UNIT_OK(qd_groups_configure(&groups, proposal.old));
+	s = qd_groups_find(&groups, qd_group_id("web"));
+	UNIT_OK(qd_change_needs(&groups, first));
+	UNIT_EQUAL(member(first, renamed), QD_OBJECTION_SUCCESSOR);
+	UNIT_EQUAL(member(first, ONE(.name = "shop")), QD_OBJECTION_NONE);
+	s->is = QD_GROUP_IS_OFFLINE;
+	UNIT_OK(!qd_change_needs(&groups, first));
+	UNIT_EQUAL(member(first, renamed), QD_OBJECTION_NONE);
+
+	s = lead(WEB(.off = true)); /* the group runs on */
+	s->lead.may_run = 1;
+	s->is = QD_GROUP_IS_ONLINE;
+	UNIT_EQUAL(leader(renamed), QD_OBJECTION_NONE);
+	UNIT_EQUAL(member(proposal.old, renamed), QD_OBJECTION_SUCCESSOR);
+	s->down = 1;
+	UNIT_EQUAL(member(proposal.old, renamed), QD_OBJECTION_NONE);
+}
+
+static void nothing_is_gained_while_a_node_cannot_tell(void)
+{
+	const struct qd_table *gains = WEB(.script = "/other"),
+			      *more = two(WISH(.name = "web"), WISH(.name = "db"));
+	for (uint32_t doubt = 0; doubt <= 3; doubt++) {
+		lead(WEB())->reported = doubt != 3;
+		groups.looked = doubt != 3;
+		groups.right.free_at.ns = doubt == 1 ? 2 * NOW : 0;
+		proposal.unasked = doubt == 2 ? 2 : 0;
+		unit_case("doubt %u", doubt);
+		UNIT_EQUAL(leader(gains),
+			   doubt == 1 || doubt == 2 ? QD_OBJECTION_UNKNOWN : QD_OBJECTION_NONE);
+		UNIT_EQUAL(member(proposal.old, gains),
+			   doubt == 3 ? QD_OBJECTION_UNKNOWN : QD_OBJECTION_NONE);
+		UNIT_EQUAL(leader(more), QD_OBJECTION_NONE);
+		UNIT_EQUAL(member(proposal.old, more), QD_OBJECTION_NONE);
+	}
+}
+
+static const struct qd_table *both(uint64_t claim, uint64_t owners)
+{
+	return two(WISH(.name = "web", .claim = claim, .owners = 1),
+		   WISH(.name = "shop", .claim = claim, .owners = owners));
+}
+
+static void one_thing_is_in_one_group(void)
+{
+	(void)lead(WEB());
+	UNIT_EQUAL(leader(both(ADDRESS, 2)), QD_OBJECTION_SHARED);
+	UNIT_EQUAL(leader(both(UNIT, 3)), QD_OBJECTION_SHARED);
+	UNIT_EQUAL(leader(both(UNIT, 2)), QD_OBJECTION_NONE);
+	(void)lead(both(UNIT, 2));
+	UNIT_EQUAL(leader(both(UNIT, 3)), QD_OBJECTION_SHARED);
+	(void)lead(both(ADDRESS, 2)); /* an earlier release has let it pass */
+	UNIT_EQUAL(leader(both(ADDRESS, 3)), QD_OBJECTION_NONE);
+}
+
+static void a_member_goes_when_nothing_runs_there(void)
+{
+	struct qd_group_slot *s = lead(WEB());
+	proposal.nodes = 1;
+	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NONE);
+	s->lead.may_run = s->lead.stuck = 2;
+	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
+	s->lead = (struct qd_group_lead){.said = 1};
+	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
+	proposal.nodes = 2; /* and by its own word, which also counts for groups that were removed */
+	UNIT_EQUAL(member(proposal.old, ONE(0)), QD_OBJECTION_NONE);
+	s->is = QD_GROUP_IS_STUCK;
+	UNIT_EQUAL(member(proposal.old, ONE(0)), QD_OBJECTION_NODE);
+}
+
+static const struct unit_test TESTS[] = {
+	{"a maintenance ends when its node has taken the group back",
+	 a_maintenance_ends_when_it_is_taken_back},
+	{"or when that node is no member, and said to be off", or_when_its_machine_is_off},
+	{"no group changes as maintenance begins, lasts or ends", nothing_changes_in_maintenance},
+	{"it begins where the group runs by its newest definition",
+	 it_begins_where_the_newest_definition_runs},
+	{"a group gets another mode or name only when it has stopped",
+	 a_group_becomes_another_one_when_stopped},
+	{"a member refuses to give away what it still stops", a_member_knows_what_it_still_stops},
+	{"no group gains a resource while a node cannot tell what it stops",
+	 nothing_is_gained_while_a_node_cannot_tell},
+	{"an address, unit or mount point is in one group", one_thing_is_in_one_group},
+	{"a member is removed only when nothing may run there", a_member_goes_when_nothing_runs_there},
+};
+
+int main(void)
+{
+	const int status = unit_run("t_groups_change", TESTS, UNIT_COUNT(TESTS));
+	for (uint32_t i = 0; i < UNIT_COUNT(made); i++)
+		free(made[i]);
+	return status;
+}
