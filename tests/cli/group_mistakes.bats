@@ -156,11 +156,11 @@ kill_runner_and_spare() {
 @test "an address, a unit or a mount point in two groups is refused, however it is written" {
   twice() { apply "s|^  db:.*|  db: {wanted: offline, $1}\n  copy: {wanted: offline, $2}|"; }
   address="type: 'ocf:quorumd:address', parameters" files="type: 'ocf:quorumd:filesystem', parameters"
-  run -78 twice "$address: {ip: 'fd00::7'}, owners: alpha" "$address: {ip: 'fd00:0::0007/64'}, owners: beta"
+  run -1 twice "$address: {ip: 'fd00::7'}, owners: alpha" "$address: {ip: 'fd00:0::0007/64'}, owners: beta"
   [[ $output == *'group copy: resource copy has the address, unit, mount point or device of group db'* ]]
-  run -78 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=b, directory: /srv//a/}"
-  run -78 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=a, directory: /srv/b}"
-  run -78 twice "type: 'systemd:cron'" "type: 'systemd:cron.service'"
+  run -1 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=b, directory: /srv//a/}"
+  run -1 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=a, directory: /srv/b}"
+  run -1 twice "type: 'systemd:cron'" "type: 'systemd:cron.service'"
   [[ $output == *'of group db'* ]]
   run -0 twice "$files: {device: LABEL=a, directory: /srv/a}, owners: alpha" "$files: {device: LABEL=b, directory: /srv/a}, owners: beta"
 }

@@ -483,6 +483,7 @@ int qd_edit_propose(struct qd_edit *e, const char *text, size_t len_bytes, bool 
 			(void)puts("nothing differs: nothing is changed");
 		return 0;
 	}
+	(void)fflush(stdout); /* before a refusal, also in a pipe */
 	*goes_on = confirmed(e);
 	return *goes_on ? 0 : QD_CTL_USAGE;
 }

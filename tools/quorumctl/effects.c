@@ -3,6 +3,7 @@
  * does for quorum-runner. */
 #include "effects.h"
 
+#include "conf/objection.h"
 #include "ctl.h"
 #include "drv/say.h"
 #include "order/shown.h"
@@ -150,9 +151,9 @@ static uint32_t print_groups(const struct qd_table *old, const struct qd_table *
 	return count;
 }
 
-/* NULL: `why`. */
+/* NULL: `why`. `refusal`: the one that is to be expected of the leader. */
 static json_t *make_plan(const struct qd_edit *e, const struct qd_table *groups,
-			 char why[QD_CTL_COMPLAINT_BYTES])
+			 char why[QD_CTL_COMPLAINT_BYTES], char refusal[QD_OBJECTION_TEXT_MAX])
 {
 	static struct qd_facts facts; /* both are too large for the stack */
 	static struct qd_case one;
@@ -173,6 +174,7 @@ static json_t *make_plan(const struct qd_edit *e, const struct qd_table *groups,
 			qd_ctl_complain("it would lose the quorum");
 		else if (qd_case_rehearse(&one))
 			plan = qd_case_document(&one, NULL);
+		qd_objection_text(&one.objection, &e->conf, refusal);
 	}
 	qd_ctl_keep_complaint(NULL);
 	qd_facts_close(&facts);
@@ -181,10 +183,15 @@ static json_t *make_plan(const struct qd_edit *e, const struct qd_table *groups,
 
 void qd_effects_print(const struct qd_edit *e, const struct qd_table *groups)
 {
-	char why[QD_CTL_COMPLAINT_BYTES];
+	char why[QD_CTL_COMPLAINT_BYTES], refusal[QD_OBJECTION_TEXT_MAX] = "";
 	if (e->groups->group_count == 0 && groups->group_count == 0)
 		return;
-	json_t *plan = make_plan(e, groups, why);
+	json_t *plan = make_plan(e, groups, why, refusal);
+	if (refusal[0] != '\0') {
+		qd_say(stdout, "The leader will refuse it: %s.", refusal);
+		json_decref(plan);
+		return;
+	}
 	const json_t *doubts = json_object_get(plan, "doubts");
 	(void)puts("With it:");
 	if (print_groups(e->groups, groups, plan) == 0 && plan != NULL)
