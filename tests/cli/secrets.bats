@@ -21,7 +21,7 @@ teardown() {
 }
 
 checked() {
-  printf 'cluster: demo\nnodes: {alpha: {id: 1, addresses: [127.0.0.11]}}\ngroups: {db: %s}\n' "$1" >"$T/draft"
+  { cat "$T/n1/conf.yaml" && echo "groups: {db: $1}"; } >"$T/draft"
   "$CTL" config check "$T/draft"
 }
 

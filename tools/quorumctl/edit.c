@@ -159,11 +159,13 @@ int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_mes
 	rc = qd_conf_parse(file, bytes, whole.len_bytes, &other, messages);
 	if (rc == 0)
 		rc = ask_agents(&whole, &other, messages);
+	/* The split begins its messages anew, and the warnings so far are still to be printed. */
+	struct qd_conf_messages *last = rc == 0 ? &ignored : messages;
 	if (rc == 0)
-		rc = qd_conf_body_split(&whole, &body, messages);
+		rc = qd_conf_body_split(&whole, &body, last);
 	free(bytes);
 	if (rc != 0)
-		return complain_all(rc, messages);
+		return complain_all(rc, last);
 	*text = body.text;
 	*len_bytes = body.len_bytes;
 	const struct qd_conf_text part = {.name = file, .text = body.text, .len_bytes = body.len_bytes};
