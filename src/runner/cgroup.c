@@ -7,6 +7,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -82,6 +83,35 @@ static bool find_own(struct qd_cgroups *c)
 	return found;
 }
 
+static bool is_populated(const char *folder)
+{
+	char path[QD_CGROUP_PATH_MAX];
+	char text[EVENTS_BYTES];
+	(void)snprintf(path, sizeof path, "%s/cgroup.events", folder);
+	return read_file(path, text, sizeof text) && strstr(text, "populated 1\n") != NULL;
+}
+
+/* An earlier quorumd may have been started from another cgroup, as by hand in a shell, and have left processes below that. A
+ * folder of another user does not count: users make cgroups of any name in their sessions. */
+static void find_earlier(struct qd_cgroups *c, const char *name)
+{
+	char mount[QD_CGROUP_FOLDER_MAX];
+	(void)snprintf(mount, sizeof mount, "%.*s", (int)c->mount_bytes, c->folder);
+	FTS *tree =
+		fts_open((char *[]){mount, NULL}, FTS_PHYSICAL | FTS_NOCHDIR | FTS_NOSTAT | FTS_XDEV, NULL);
+	for (const FTSENT *e = tree != NULL ? fts_read(tree) : NULL; e != NULL; e = fts_read(tree)) {
+		struct stat st;
+		if (e->fts_info == FTS_D && strcmp(e->fts_name, name) == 0 &&
+		    e->fts_pathlen < sizeof c->folder && stat(e->fts_path, &st) == 0 &&
+		    st.st_uid == geteuid() && is_populated(e->fts_path)) {
+			memcpy(c->folder, e->fts_path, e->fts_pathlen + 1u);
+			break;
+		}
+	}
+	if (tree != NULL)
+		(void)fts_close(tree); /* read-only: nothing can be lost */
+}
+
 bool qd_cgroups_open(struct qd_cgroups *c, const char *name, char *why, size_t why_cap)
 {
 	char path[QD_CGROUP_PATH_MAX];
@@ -94,6 +124,8 @@ bool qd_cgroups_open(struct qd_cgroups *c, const char *name, char *why, size_t w
 		c->folder[0] = '\0';
 		return false;
 	}
+	if (!is_populated(c->folder))
+		find_earlier(c, name);
 	const bool made = mkdir(c->folder, 0755) == 0 || errno == EEXIST;
 	const int problem = errno;
 	(void)snprintf(path, sizeof path, "%s/cgroup.type", c->folder);

@@ -24,7 +24,8 @@ struct qd_cgroups {
 	bool has_kill;			   /* cgroup.kill, Linux 5.14 */
 };
 
-/* The folder `name` below this process's own cgroup; what an earlier process left there is found again. False, and a
+/* The folder `name` below this process's own cgroup; or below another one, where an earlier process has left
+ * processes in it. False, and a
  * sentence in why[why_cap]: this machine has no cgroup v2 that can be used. */
 bool qd_cgroups_open(struct qd_cgroups *c, const char *name, char *why, size_t why_cap);
 /* Those that are there, of whatever time; `fn` may remove it. */

@@ -195,6 +195,17 @@ void qd_room_signal(const struct qd_rooms *r, const char *room, int signal)
 		qd_descendants_signal(&r->cgroups, room, signal);
 }
 
+bool qd_room_take(const struct qd_rooms *r, const char *room, pid_t pid)
+{
+	const int fd = has_cgroups(r) ? qd_cgroup_make(&r->cgroups, room) : -1;
+	if (fd < 0)
+		return false;
+	(void)close(fd); /* nothing is written to it */
+	qd_cgroup_take(&r->cgroups, room, pid);
+	qd_room_gather(r, room);
+	return qd_cgroup_has(&r->cgroups, room, pid);
+}
+
 void qd_room_gather(const struct qd_rooms *r, const char *room)
 {
 	if (has_cgroups(r))

@@ -16,6 +16,8 @@ enum {
 	QD_ROOM_NAME_MAX = QD_CGROUP_NAME_MAX,
 };
 
+#define QD_ROOMS_PREFIX "quorumd-" /* of the name of a runner's rooms */
+
 struct qd_rooms {
 	struct qd_cgroups cgroups;
 	int reports[2]; /* a pipe from the guards; -1: nothing is open */
@@ -55,6 +57,8 @@ int qd_room_crash(const struct qd_rooms *r, const char *room);
 void qd_room_each(const struct qd_rooms *r, const char *room, qd_process_fn *fn, void *context);
 /* A signal to each of them, once. */
 void qd_room_signal(const struct qd_rooms *r, const char *room, int signal);
+/* A process from outside is moved into it, with its descendants. False: it is not; without cgroups none is. */
+bool qd_room_take(const struct qd_rooms *r, const char *room, pid_t pid);
 /* Descendants that have left its cgroup are moved back, as far as that can be done. */
 void qd_room_gather(const struct qd_rooms *r, const char *room);
 /* As qd_cgroup_freeze() and its two questions. Without cgroups nothing is ever frozen. */

@@ -227,7 +227,7 @@ static void begin_works(struct qd_runner *r, struct qd_mono now)
 {
 	char name[64];
 	const uint32_t tag = r->config.claim[0] != '\0' ? qd_group_id(r->config.claim) : (uint32_t)getpid();
-	(void)snprintf(name, sizeof(name), "quorumd-%08" PRIx32, tag);
+	(void)snprintf(name, sizeof(name), QD_ROOMS_PREFIX "%08" PRIx32, tag);
 	qd_works_begin(&r->works, name, now);
 }
 

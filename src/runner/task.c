@@ -4,6 +4,8 @@
 #include "address/remove.h"
 #include "base/assert.h"
 #include "drv/line_level.h"
+#include "runner/log.h"
+#include "runner/manual_start.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -248,10 +250,30 @@ static void go_on(struct qd_task *t, const struct qd_task_place *place, enum qd_
 	(void)run_step(t, place, now); /* it is running, or done */
 }
 
+static void adopt_manual_start(struct qd_task *t, const struct qd_task_place *place)
+{
+	const bool empty = t->unwatched && qd_room_is_empty(place->rooms, place->room);
+	const pid_t pid = empty ? qd_manual_start_adopt(place->rooms, place->room, place->call.table,
+							place->call.resource)
+				: 0;
+	t->unwatched = false;
+	if (pid == 0)
+		return;
+	qd_log_line(QD_LEVEL_NOTICE,
+		    "%s: process %d was started by hand during the maintenance: it is adopted", place->room,
+		    (int)pid);
+	t->starter = 0;
+	t->fate = -1;
+	t->unreaped = false;
+	t->watch = qd_room_watch(place->rooms, place->room);
+	t->lives = true;
+}
+
 /* A command is its processes. */
 static void ask_processes(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
 {
 	const int signal = (int)place->call.resource->rule.stop_signal;
+	adopt_manual_start(t, place);
 	t->gone = qd_room_is_empty(place->rooms, place->room);
 	if (t->what == QD_DO_CHECK && t->gone && t->unreaped && place->call.online) {
 		t->did = QD_DID_STOPPED; /* a room is empty a moment before the exit status is there */

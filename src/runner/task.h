@@ -51,10 +51,11 @@ struct qd_task {
 	struct qd_output *output; /* RUNNING: of that process */
 	char words[QD_TASK_WORDS_MAX]; /* the last that was printed */
 	uint64_t token;		       /* of the last start */
-	pid_t starter; /* the process of that, which may be the guard of what it left behind */
-	bool unreaped; /* it is a command, and nobody has told yet how that process ended */
-	int watch;     /* number of its room; -1: nobody tells of changes */
-	bool lives;    /* while nothing was done for it, there were processes */
+	pid_t starter;	/* the process of that, which may be the guard of what it left behind */
+	bool unreaped;	/* it is a command, and nobody has told yet how that process ended */
+	int watch;	/* number of its room; -1: nobody tells of changes */
+	bool unwatched; /* it was in maintenance since its last check */
+	bool lives;	/* while nothing was done for it, there were processes */
 	enum qd_resource_did did;
 	struct qd_mono look_at; /* QD_NEVER: not by the clock */
 	struct qd_mono leave_by;

@@ -275,13 +275,14 @@ void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_
 void qd_work_begin(struct qd_work *k, struct qd_mono now)
 {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
-	for (uint32_t i = 0; i < k->group->count; i++) {
-		rules[i] = resource(k, i)->rule;
-		qd_task_init(&k->tasks[i]);
-	}
 	const uint64_t seed = now.ns ^ (uint64_t)k->message.group.id << 32;
 	const bool kept = qd_table_keeps(k->definition->table, k->group);
 	k->adopted = kept || k->was_kept;
+	for (uint32_t i = 0; i < k->group->count; i++) {
+		rules[i] = resource(k, i)->rule;
+		qd_task_init(&k->tasks[i]);
+		k->tasks[i].unwatched = k->adopted;
+	}
 	k->was_kept = false;
 	k->unasked = !asks(k, false) && !asks(k, has_started(k));
 	if (k->adopted)
@@ -334,6 +335,8 @@ void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now)
 		    kept ? "in maintenance: it is left alone" : "cared for again");
 	k->armed = false; /* the next start is */
 	k->adopted = true;
+	for (uint32_t i = 0; i < k->ladder.count; i++)
+		k->tasks[i].unwatched = true;
 	qd_ladder_keep(&k->ladder, kept, now);
 	settle(k, now);
 }
@@ -512,39 +515,6 @@ void qd_work_look(struct qd_work *k, bool may_start, struct qd_mono now)
 	if (k->order.due)
 		obey(k, may_start, now);
 	settle(k, now);
-}
-
-static bool is_resource(const struct qd_work *k, uint32_t i, uint32_t id)
-{
-	return id == 0 || resource_id(k, i) == id;
-}
-
-void qd_work_fail(struct qd_work *k, uint32_t resource, struct qd_mono now)
-{
-	for (uint32_t i = 0; i < k->ladder.count; i++) {
-		if (!is_resource(k, i, resource) || k->ladder.kept ||
-		    k->ladder.resources[i].state != QD_RESOURCE_ONLINE)
-			continue;
-		qd_ladder_fail(&k->ladder, i, now);
-		qd_work_explain(k, i, "%s: failed by hand", resource_name(k, i));
-		qd_failures_add(&k->failures, resource_id(k, i), "failed by hand");
-		settle(k, now);
-	}
-}
-
-void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now)
-{
-	qd_failures_forget(&k->failures, resource);
-	for (uint32_t i = 0; i < k->ladder.count; i++) {
-		if (!is_resource(k, i, resource))
-			continue;
-		if (k->message.group.culprit == i)
-			qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
-		qd_task_forget_times(&k->tasks[i]);
-		k->timed |= bit(i);
-		qd_ladder_reset(&k->ladder, i, now);
-		settle(k, now);
-	}
 }
 
 void qd_work_probed(struct qd_work *k, uint32_t objections, struct qd_mono now)

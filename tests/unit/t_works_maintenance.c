@@ -104,7 +104,99 @@ static void ends_maintenance_before_the_handover(void)
 	end();
 }
 
+/* Outside of every room, as from a shell. */
+static pid_t start_by_hand(const char *seconds)
+{
+	int started[2];
+	char byte = 0;
+	UNIT_EQUAL(pipe2(started, O_CLOEXEC), 0);
+	const pid_t pid = fork();
+	if (pid == 0) {
+		(void)execlp("sleep", "sleep", seconds, (char *)NULL);
+		_exit(127);
+	}
+	UNIT_EQUAL(close(started[1]), 0);
+	UNIT_EQUAL(read(started[0], &byte, 1), 0);
+	UNIT_EQUAL(close(started[0]), 0);
+	return pid;
+}
+
+static bool has_command_line(const void *pid)
+{
+	char name[32], byte = 0;
+	(void)snprintf(name, sizeof name, "/proc/%d/cmdline", (int)*(const pid_t *)pid);
+	const int fd = open(name, O_RDONLY | O_CLOEXEC);
+	const bool has = read(fd, &byte, 1) == 1;
+	return close(fd) == 0 && has;
+}
+
+static bool server_is(const void *running)
+{
+	return qd_room_is_empty(&works.place.rooms, "web:server") != *(const bool *)running &&
+	       of("web")->group.is == QD_GROUP_IS_ONLINE;
+}
+
+/* The command ends during the maintenance, and a person starts it again, or something else. */
+static void restart_in_maintenance(bool same)
+{
+	char seconds[32];
+	(void)snprintf(seconds, sizeof seconds, "1000.%d", (int)getpid());
+	begin();
+	if (works.place.rooms.cgroups.folder[0] == '\0') { /* then nothing can be adopted */
+		end();
+		return;
+	}
+	(void)group_table_group(&table, "web");
+	(void)group_table_command(&table, "server", (const char *const[]){"/bin/sleep", seconds, NULL});
+	send_table();
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	table.node = table.groups[0].kept = 3;
+	send_table();
+	qd_room_signal(&works.place.rooms, "web:server", SIGKILL);
+	until(server_is, &(bool){false}, "the end of the command");
+	const pid_t pid = start_by_hand(same ? seconds : "1000");
+	until(has_command_line, &pid, "its command line");
+	table.groups[0].kept = 0;
+	send_table();
+	(void)order(QD_ORDER_GROUP_START, "web", 78);
+	until(server_is, &(bool){true}, "a process of the command");
+	UNIT_EQUAL(qd_cgroups_have(&works.place.rooms.cgroups, pid), same);
+	UNIT_EQUAL(works.list[0]->ladder.resources[0].failure_count, same ? 0 : 1);
+	UNIT_OK(same || kill(pid, SIGKILL) == 0);
+	end(); /* waits for the end of the adopted one */
+}
+
+static void adopts_a_start_by_hand(void)
+{
+	restart_in_maintenance(true);
+	restart_in_maintenance(false);
+}
+
+static void finds_rooms_below_another_cgroup(void)
+{
+	struct qd_cgroups first, next;
+	char why[QD_CGROUP_PATH_MAX], name[32];
+	begin();
+	first = works.place.rooms.cgroups;
+	(void)snprintf(name, sizeof name, "earlier-%d", (int)getpid());
+	if (first.folder[0] != '\0') {
+		const pid_t pid = start_by_hand("1000");
+		UNIT_OK(qd_room_take(&works.place.rooms, name, pid));
+		UNIT_OK(qd_cgroups_open(&next, name, why, sizeof why));
+		UNIT_OK(strncmp(next.folder, first.folder, strlen(first.folder)) == 0);
+		UNIT_OK(kill(pid, SIGKILL) == 0 && waitpid(pid, NULL, 0) == pid);
+		UNIT_OK(qd_cgroups_open(&next, name, why, sizeof why));
+		UNIT_OK(strncmp(next.folder, first.folder, strlen(first.folder)) != 0);
+		qd_cgroups_close(&next);
+	}
+	end();
+}
+
 static const struct unit_test TESTS[] = {
+	{"a command that has ended is started again, one that was started by hand is adopted",
+	 adopts_a_start_by_hand},
+	{"processes are found that a runner in another cgroup has left", finds_rooms_below_another_cgroup},
 	{"a table that comes while an earlier runner has the groups calls none offline, and stops none",
 	 ends_maintenance_before_the_handover},
 	{"in maintenance a group runs on without quorumd, for a while", keeps_in_maintenance},
