@@ -169,6 +169,8 @@ guest_tsc() {
     awk '/^cpu MHz/ { printf " tsc_early_khz=%d", $4 * 1000; exit }' /proc/cpuinfo
 }
 
+GUEST_CODE_MIB=128 # for translated code
+
 # guest_start NAME ROLE [option=value ...]; QEMU arguments of a case go into the array GUEST_QEMU
 guest_start() {
   local name=$1 role=$2 number append net=() disks bridge
@@ -190,7 +192,7 @@ guest_start() {
   cd "$VM_RUN" || die "no $VM_RUN"
   # No function here: $! must be QEMU itself (nsenter and setpriv become it).
   nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL qemu-system-x86_64 \
-    -accel tcg,tb-size=128 -machine q35 -cpu max -smp 1 -m 384 -nodefaults -no-user-config -display none \
+    -accel tcg,tb-size="$GUEST_CODE_MIB" -machine q35 -cpu max -smp 1 -m 384 -nodefaults -no-user-config -display none \
     -no-reboot -kernel "$VM_KERNEL" -initrd initrd -append "$append" \
     -serial "file:$name.log" -serial "unix:$name.shell,server=on,wait=off" -qmp "unix:$name.qmp,server=on,wait=off" \
     "${net[@]}" "${disks[@]}" "${GUEST_QEMU[@]}" </dev/null >"$name.out" 2>&1 &
@@ -212,6 +214,14 @@ guest_exec() {
   local name=$1
   shift
   (cd "$VM_RUN" && python3 "$VM_HERE/guest.py" shell "$name.shell" "${GUEST_EXEC_SECONDS:-20}" "$*")
+}
+
+# QEMU keeps the code that it has translated, 5 to 8 MiB more each second, and discards all of it when its buffer is full. For a
+# second the guest then needs three times as long for what it does first. guest_has_code_room NAME MIB: that is still so far away.
+guest_has_code_room() {
+  local used
+  used=$(guest_qmp "$1" human-monitor-command '{"command-line": "info jit"}' | grep -oP 'gen code size +\K[0-9]+')
+  [ -n "$used" ] && ((used / 1048576 + $2 <= GUEST_CODE_MIB))
 }
 
 guest_qmp() { (cd "$VM_RUN" && python3 "$VM_HERE/guest.py" qmp "$1.qmp" "$2" "${3:-{\}}"); }

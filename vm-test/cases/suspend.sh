@@ -5,7 +5,7 @@
 . "$VM_HERE/postgres.sh"
 # shellcheck source=vm-test/series.sh
 . "$VM_HERE/series.sh"
-pg_model=node_majority pg_nodes+=(node3) pg_boot=(watchdog=softdog)
+pg_model=node_majority pg_nodes+=(node3) pg_boot=(watchdog=softdog) GUEST_CODE_MIB=1024
 
 # ms_between NODE FIRST SECOND: from the last line of its console with one text to the last one with the other
 ms_between() {
@@ -42,8 +42,10 @@ series_begin suspend cut-off harmless-ms to client
 for round in $series; do
   series_has_time || break
   pg_all_are_back
-  victim=$pg_owner cut=$EPOCHREALTIME
+  victim=$pg_owner
   pg_shell_in "$victim" /srv/payroll
+  need "its emulator will keep its code until the lease ends" 120 guest_has_code_room "$victim" 100
+  cut=$EPOCHREALTIME
   set_nice "$victim" -20
   link_cut "$victim" 0 && link_cut "$victim" 1
   need "$victim is cut off: another node takes over" 120 runs_elsewhere "$victim"
