@@ -98,7 +98,7 @@ CC_clang := $(CLANG)
 FLAGS_clang = $(CFLAGS) $(WARN) $(call hard,clang)
 LINK_clang := $(LINK_HARD)
 CC_arm64 := aarch64-linux-gnu-gcc
-FLAGS_arm64 = -O2 $(WARN) $(WARN_GCC) $(call hard,arm64)
+FLAGS_arm64 = -O1 $(WARN) $(WARN_GCC) $(call hard,arm64)
 CC_plain := gcc
 # -g1 has the lines that valgrind and the sanitizers print, and compiles faster.
 FLAGS_plain := -O2 -g1 $(WARN) $(WARN_GCC)
@@ -114,12 +114,12 @@ CC_asan := gcc
 FLAGS_asan := -O1 -g1 $(WARN_SAN) $(SAN)
 LINK_asan := -pie $(SAN)
 CC_mutants := gcc
-FLAGS_mutants := -O2 -g $(WARN) $(WARN_GCC) -DQD_MUTANTS
+FLAGS_mutants := -O2 -g1 $(WARN) $(WARN_GCC) -DQD_MUTANTS
 LINK_mutants := -pie
 # Whole nodes are copied and hashed: arrays by node are as short as can be. Indices that come out of sets are below
 # QD_NODES_MAX by what a set is, which gcc cannot know.
 CC_explore := gcc
-FLAGS_explore := -O2 -g $(WARN) $(WARN_GCC) -Wno-array-bounds -Wno-stringop-overflow -DQD_MUTANTS -DQD_NODES_MAX=3 -DQD_WORDS_MAX=1 -DQD_GROUPS_MAX=2
+FLAGS_explore := -O2 -g1 $(WARN) $(WARN_GCC) -Wno-array-bounds -Wno-stringop-overflow -DQD_MUTANTS -DQD_NODES_MAX=3 -DQD_WORDS_MAX=1 -DQD_GROUPS_MAX=2
 LINK_explore := -pie
 CC_fuzz := $(CLANG)
 FLAGS_fuzz := -O1 -g1 $(WARN) $(SAN) -fsanitize=fuzzer-no-link

@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.." || exit 1
 # Stages start makes of their own; they shall not ask this one's caller for job slots.
 unset MAKEFLAGS MFLAGS MAKELEVEL GNUMAKEFLAGS
 # The tools of packages.txt, not a version manager's wrappers, which take ten times as long to start.
-export CI=1 PATH=/usr/sbin:/usr/bin:$PATH
+export CI=1 PATH=/usr/sbin:/usr/bin:$PATH GUEST_CODE_MIB=512
 sockets=$(mktemp -d)
 dir=build/check
 mkdir -p $dir
@@ -56,7 +56,7 @@ stage unit waits 'JOBS=2 make -s unit-gcc'
 stage conform-tgt waits 'CONFORM=build/gcc/conform tests/conform/run tgt'
 
 part=rest
-stage build-clang build 'make -k programs-clang tests-clang'
+stage build-clang build 'make -k programs-clang'
 stage build-plain build 'make -k programs-plain tests-plain'
 stage build-asan build 'make -k programs-asan tests-asan'
 stage build-fuzz build 'make -k fuzz-build all'
@@ -71,7 +71,6 @@ stage sim-digest pool "tests/run_sim.sh digest $((seeds / 10))"
 stage fuzz pool "make -s fuzz FUZZ_SECONDS=$fuzz_seconds"
 stage unit-valgrind waits "UNIT_QUICK=1 RANDOM_RUNS=20 WRAP='$valgrind' make -s unit-plain"
 stage unit-asan waits 'make -s unit-asan'
-stage unit-clang waits 'make -s unit-clang'
 # Under valgrind, beside others, an owner can't keep its short times: t_pair and t_quorumd are left to the other two. Valgrind
 # would not see the daemons that the latter starts.
 stage drv-valgrind waits "WITHOUT='t_pair t_quorumd' WRAP='$valgrind' make -s drv-plain"

@@ -169,7 +169,7 @@ guest_tsc() {
     awk '/^cpu MHz/ { printf " tsc_early_khz=%d", $4 * 1000; exit }' /proc/cpuinfo
 }
 
-GUEST_CODE_MIB=128 # for translated code
+GUEST_CODE_MIB=${GUEST_CODE_MIB:-128} # for translated code; with more a guest is faster
 
 # guest_start NAME ROLE [option=value ...]; QEMU arguments of a case go into the array GUEST_QEMU
 guest_start() {

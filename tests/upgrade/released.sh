@@ -17,7 +17,7 @@ if [ ! -e "$tree/Makefile" ]; then
   git archive "$released" | tar x -C "$tree.new"
   mv "$tree.new" "$tree"
 fi
-# Its own makefile, warnings and packages; only what runs.
-CI='' make -C "$tree" build/gcc/{quorumd,quorum-runner,quorum-api,quorumctl,quorum-witnessd} >"$tree.log" 2>&1 ||
+# Its own makefile, warnings and packages; only what runs, compiled quickly.
+CI='' make -C "$tree" CFLAGS=-O1 build/gcc/{quorumd,quorum-runner,quorum-api,quorumctl,quorum-witnessd} >"$tree.log" 2>&1 ||
   { tail -n 20 "$tree.log" >&2; echo "the released programs cannot be built: $tree.log" >&2; exit 1; }
 echo "$PWD/$tree/build/gcc"
