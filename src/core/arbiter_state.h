@@ -92,7 +92,7 @@ struct qd_taking {
 	bool by_reserve; /* RESERVE of an unreserved disk; else PREEMPT of `target` */
 	bool released;	 /* the newest record says "released": nobody has to be waited for */
 	uint64_t released_epoch;
-	uint32_t recorded;    /* by RESERVE: the node of the newest record */
+	uint32_t recorded;    /* the node of the newest record */
 	struct qd_key target; /* the key that is C old */
 	uint32_t path;
 	uint32_t generation;	  /* by RESERVE: what PRGENERATION must still be */

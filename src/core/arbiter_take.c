@@ -271,6 +271,14 @@ static void last_round(struct qd_turn *t)
 	qd_batch_round(t, QD_STEP_LAST_ROUND, k->path, t->a->paths[k->path].key);
 }
 
+/* A target that has forgotten its last seconds shows an earlier key than that of the recorded owner, whose rights still run. */
+static uint32_t owner_before(const struct qd_taking *k)
+{
+	if (k->by_reserve)
+		return k->recorded;
+	return k->recorded == qd_key_node(k->target) || !QD_RULE(EXTRA_RECORDED) ? qd_key_node(k->target) : 0;
+}
+
 static void announce(struct qd_turn *t, struct qd_mono round_start)
 {
 	struct qd_arbiter *a = t->a;
@@ -280,7 +288,7 @@ static void announce(struct qd_turn *t, struct qd_mono round_start)
 		.path = k->path,
 		.start_at = k->start_at,
 		.earlier_end = k->released ? QD_MONO_ZERO : k->start_at,
-		.struck_node = k->by_reserve ? a->taking.recorded : qd_key_node(k->target),
+		.struck_node = owner_before(k),
 		.generation = a->sight.generation,
 		.scrub = true, /* once at the beginning: what others left registered */
 	};

@@ -229,6 +229,7 @@ static void plan_strike(struct qd_turn *t, bool released)
 		.path = a->look_path,
 		.start_at = !released && QD_RULE(START_WAIT) ? qd_mono_add(s->since, qd_arb_wait(t->node))
 							     : t->now,
+		.recorded = t->a->newest.state == QD_RECORD_NONE ? 0 : t->a->newest.node_id,
 		.struck_at = QD_NEVER,
 	};
 	if (released)

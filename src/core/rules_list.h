@@ -76,6 +76,7 @@
 	X(GAVE_ECHO, "M.5", "a leader does not count the rights that it gave")                               \
 	X(GAVE_START, "M.5", "a restarted node claims to have renewed nobody's right")                       \
 	X(AGES_TRAVEL, "M.5", "ages are not handed on")                                                      \
+	X(EXTRA_RECORDED, "M.5", "the key that a target shows after a roll-back counts as its last owner")   \
 	X(EXTRA_AGES, "M.5", "what the disk or witness knew of others is forgotten when it does not count")  \
 	X(WAIT_FOR_DEAD, "M.5", "unfenced work starts without waiting for those outside the view")           \
 	X(RELEASE_UNCOUNTED, "M.6", "the disk is released while a right counts on it")                       \
