@@ -43,7 +43,7 @@ static uint64_t claim_unit(const char *unit)
 }
 
 /* Slashes that are doubled or at the end make no other path. */
-static uint64_t claim_path(const char *kind, const char *path)
+static uint64_t claim_path(const char *kind, const char *path, bool network)
 {
 	char name[QD_CONF_FILE_MAX];
 	size_t len = 0;
@@ -51,7 +51,14 @@ static uint64_t claim_path(const char *kind, const char *path)
 		if (*c != '/' || (c[1] != '/' && c[1] != '\0'))
 			name[len++] = *c;
 	name[len] = '\0';
-	return claim_of(kind, name, false);
+	return claim_of(kind, name, network);
+}
+
+/* Other names may be those of a disk of each machine. */
+static bool is_unique(const char *device)
+{
+	return strncmp(device, "UUID=", 5) == 0 || strncmp(device, "-U", 2) == 0 ||
+	       strstr(device, "/dev/disk/by-id/") == device || strstr(device, "/dev/disk/by-uuid/") == device;
 }
 
 static bool mounts(const struct qd_table *t, const struct qd_table_resource *r)
@@ -74,9 +81,9 @@ void qd_conf_groups_claim(struct qd_table *t)
 		else if (r->kind == QD_AGENT_SYSTEMD)
 			r->claims[0] = claim_unit(qd_table_text(t, r->agent));
 		else if (directory != NULL)
-			r->claims[0] = claim_path("directory", directory);
+			r->claims[0] = claim_path("directory", directory, false);
 		if (device != NULL && qd_conf_is_block_device(device))
-			r->claims[1] = claim_path("device", device);
+			r->claims[1] = claim_path("device", device, is_unique(device));
 	}
 }
 

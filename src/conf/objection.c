@@ -12,6 +12,19 @@ __attribute__((format(printf, 2, 3))) static void say(char to[QD_OBJECTION_TEXT_
 	va_end(args);
 }
 
+static void say_maintenance(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
+{
+	if (o->away)
+		say(to,
+		    "%s is in maintenance on %s, which is not here: start quorumd there; or switch that "
+		    "machine off, and type "
+		    "\"quorumctl maintenance off %s --is-off\" on the node that leads",
+		    o->group, node, node);
+	else
+		say(to, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", o->group, node,
+		    node);
+}
+
 static void say_successor(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
 {
 	if (o->transient || o->stuck)
@@ -33,8 +46,7 @@ void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
 	to[0] = '\0';
 	switch (o->kind) {
 	case QD_OBJECTION_MAINTENANCE:
-		say(to, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", o->group, node,
-		    node);
+		say_maintenance(o, node, to);
 		return;
 	case QD_OBJECTION_ELSEWHERE:
 		say(to,

@@ -72,7 +72,8 @@ enum qd_feature {
 	QD_FEATURE_CONDITION =
 		1u << 0, /* QD_NEWS_OF_CONDITION; it minds its carrier at the disk and the witness */
 	QD_FEATURE_PERMITS = 1u << 1, /* it uses them (core/survivor.h); the others ignore them */
-	QD_FEATURES = (1u << 2) - 1,  /* of this program */
+	QD_FEATURE_JUDGES = 1u << 2,  /* as leader it judges changes by what runs (group/change.h) */
+	QD_FEATURES = (1u << 3) - 1,  /* of this program */
 };
 
 /* What a node says of itself, always its present state. */

@@ -163,11 +163,21 @@ static bool may_store(struct qd_operator *o)
 	return !m->overdue;
 }
 
-/* Who does not lead hands it on, or the core refuses. `last`: else what ends by itself is no reason yet. */
+/* The leader; and a member in place of one whose release leaves that to its quorumctl. */
+static bool judges(const struct qd_node *n)
+{
+	const struct qd_cluster *c = &n->cluster;
+	return c->state == QD_CLUSTER_LEADING ||
+	       (c->state == QD_CLUSTER_MEMBER && c->kept.installed.epoch != 0 &&
+		qd_set_has(qd_links_lacking(&n->links, QD_FEATURE_JUDGES),
+			   qd_epoch_node(c->kept.installed.epoch)));
+}
+
+/* Other nodes hand it on, or the core refuses. `last`: else what ends by itself is no reason yet. */
 static bool may_follow(struct qd_operator *o, bool last)
 {
 	struct qd_control_reply r = {.reply = QD_REPLY_DONE};
-	if (o->config.node->cluster.state == QD_CLUSTER_LEADING)
+	if (judges(o->config.node))
 		o->config.judge_change(o->config.context, &o->proposal, true, &r);
 	if (r.reply == QD_REPLY_DONE || (r.reply == QD_REPLY_BUSY && !last))
 		return true;
@@ -181,7 +191,8 @@ static void judged(struct qd_operator *o, struct qd_judged *r)
 	o->judging = false;
 	o->proposal.fresh = r->groups;
 	o->proposal.nodes = r->conf.members;
-	if (is_good(o, r) && keeps_witness(o, &r->conf) && may_follow(o, false) && may_store(o)) {
+	if (is_good(o, r) && keeps_witness(o, &r->conf) &&
+	    may_follow(o, o->config.node->cluster.state != QD_CLUSTER_LEADING) && may_store(o)) {
 		qd_conf_votes(&r->conf, &o->votes);
 		(void)snprintf(o->newer, sizeof(o->newer), "%s", qd_conf_newer_key(&r->conf));
 		begin(o, &job);

@@ -21,13 +21,40 @@ static const struct qd_group_slot *slot_of(const struct qd_groups *g, uint32_t i
 	return at < g->count ? &g->slots[at] : NULL;
 }
 
+/* What the judge knows of a group. */
+struct knowledge {
+	bool complete; /* it knows of every node that may run something of it */
+	uint32_t node; /* it belongs there */
+	uint64_t may_run, stuck;
+};
+
+/* A member has only the leader's last word. */
+static struct knowledge know(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
+{
+	if (s == NULL)
+		return (struct knowledge){0};
+	if (g->right.leads)
+		return (struct knowledge){qd_plan_knows(g, s, now), s->lead.node,
+					  s->lead.may_run | (g->right.members & ~s->lead.said),
+					  s->lead.stuck};
+	const enum qd_group_why why = qd_groups_shown_why(g, s);
+	const bool unknown = why == QD_WHY_UNSAID || why == QD_WHY_MOVES;
+	const uint32_t node = s->shown.node;
+	return (struct knowledge){.complete = !unknown && why != QD_WHY_OUTSIDE && s->kept == 0 &&
+					      s->current && !g->stale,
+				  .node = node,
+				  .may_run = unknown	 ? g->right.members
+					     : node != 0 ? qd_set_of(node)
+							 : 0};
+}
+
 /* ------------------------------------------------ maintenance */
 
 /* Its node has said, by the configuration of the first step, that it runs it by a lease again or not at all. */
 static bool is_taken_back(const struct qd_groups *g, const struct qd_table_group *group)
 {
 	const struct qd_group_slot *s = slot_of(g, group->id);
-	if (s == NULL || group->kept_ends == 0 || !qd_plan_is_current(g))
+	if (s == NULL || group->kept_ends == 0 || g->stale || (g->right.leads && !qd_plan_is_current(g)))
 		return false;
 	const enum qd_group_why why = qd_groups_shown_why(g, s);
 	return why != QD_WHY_KEPT && why != QD_WHY_UNSAID;
@@ -50,7 +77,8 @@ static struct qd_objection judge_maintenance(const struct qd_groups *g, const st
 	if (group->kept == 0 || next->kept == node || is_taken_back(g, group) || !QD_RULE(CHANGE_TAKEN_BACK))
 		return NONE;
 	if (c->off != node) {
-		o.transient = group->kept_ends != 0 && qd_set_has(g->right.members, node);
+		o.away = !qd_set_has(g->right.members, node);
+		o.transient = group->kept_ends != 0 && !o.away;
 		return o;
 	}
 	o.kind = QD_OBJECTION_NOT_OFF;
@@ -60,12 +88,12 @@ static struct qd_objection judge_maintenance(const struct qd_groups *g, const st
 
 /* Of `fresh`. Elsewhere it would run without a failover, and nobody would know why. */
 static struct qd_objection judge_beginning(const struct qd_groups *g, const struct qd_proposal *c,
-					   const struct qd_table_group *group)
+					   const struct qd_table_group *group, struct qd_mono now)
 {
 	const struct qd_table_group *before = qd_table_find(c->old, group->id);
 	const struct qd_group_slot *s = slot_of(g, group->id);
 	if (group->kept == 0 || (before != NULL && before->kept == group->kept) ||
-	    (before != NULL && s != NULL && s->lead.node == group->kept))
+	    (before != NULL && know(g, s, now).node == group->kept))
 		return NONE;
 	struct qd_objection o = about(QD_OBJECTION_ELSEWHERE, c->fresh, group, group->kept);
 	o.transient = s != NULL && s->shown.why == QD_WHY_UNSAID;
@@ -112,16 +140,16 @@ static struct qd_objection judge_successors(const struct qd_groups *g, const str
 					    const struct qd_table_group *group, struct qd_mono now)
 {
 	const struct qd_group_slot *s = slot_of(g, group->id);
-	if (s != NULL && qd_plan_has_stopped(g, s, now))
+	const struct knowledge k = know(g, s, now);
+	if (s != NULL && k.complete && !s->wanted && k.may_run == 0)
 		return NONE;
-	const bool known = s != NULL && qd_plan_knows(g, s, now);
 	struct qd_objection o =
 		keeps_mode(c->old, group, c->fresh) ? NONE : about(QD_OBJECTION_MODE, c->old, group, 0);
 	bool off = false;
 	for (uint32_t i = 0; i < group->count && o.kind == QD_OBJECTION_NONE && QD_RULE(CHANGE_SUCCESSOR);
 	     i++) {
 		off = qd_table_resources(c->old)[group->first + i].rule.off != 0;
-		o = off && known ? NONE : find_successor(c, c->old, group, i);
+		o = off && k.complete ? NONE : find_successor(c, c->old, group, i);
 	}
 	o.transient = off || group->wanted == 0;
 	return o;
@@ -165,16 +193,15 @@ struct qd_objection qd_change_shared(const struct qd_table *old, const struct qd
 
 /* It would lose its lease at once, and nobody would wait for a stop there that takes longer. */
 static struct qd_objection judge_nodes(const struct qd_groups *g, const struct qd_proposal *c,
-				       const struct qd_table_group *group)
+				       const struct qd_table_group *group, struct qd_mono now)
 {
-	const struct qd_group_slot *s = slot_of(g, group->id);
-	const uint64_t removed = g->right.members & g->right.nodes & ~c->nodes;
-	const uint64_t busy = s != NULL ? removed & (s->lead.may_run | ~s->lead.said) : 0;
+	const struct knowledge k = know(g, slot_of(g, group->id), now);
+	const uint64_t busy = g->right.members & g->right.nodes & ~c->nodes & k.may_run;
 	if (busy == 0 || !QD_RULE(CHANGE_NODE))
 		return NONE;
 	struct qd_objection o = about(QD_OBJECTION_NODE, c->old, group, qd_set_first(busy));
-	o.stuck = qd_set_has(s->lead.stuck, o.node);
-	o.transient = o.node != s->lead.node && !o.stuck;
+	o.stuck = qd_set_has(k.stuck, o.node);
+	o.transient = o.node != k.node && !o.stuck;
 	return o;
 }
 
@@ -187,12 +214,12 @@ struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_p
 	for (uint32_t i = 0; i < c->old->group_count && o.kind == QD_OBJECTION_NONE; i++) {
 		const struct qd_table_group *group = &qd_table_groups(c->old)[i];
 		o = judge_maintenance(g, c, group);
-		o = o.kind != QD_OBJECTION_NONE ? o : judge_nodes(g, c, group);
+		o = o.kind != QD_OBJECTION_NONE ? o : judge_nodes(g, c, group, now);
 		o = o.kind != QD_OBJECTION_NONE ? o : judge_successors(g, c, group, now);
 	}
 	for (uint32_t i = 0; i < c->fresh->group_count && o.kind == QD_OBJECTION_NONE; i++)
-		o = judge_beginning(g, c, &qd_table_groups(c->fresh)[i]);
-	const bool outside = c->unasked != 0 || !qd_mono_reached(now, g->right.free_at);
+		o = judge_beginning(g, c, &qd_table_groups(c->fresh)[i], now);
+	const bool outside = c->unasked != 0 || (g->right.leads && !qd_mono_reached(now, g->right.free_at));
 	return o.kind == QD_OBJECTION_NONE && outside && QD_RULE(CHANGE_OUTSIDE) ? judge_gains(c, 0) : o;
 }
 

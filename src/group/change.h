@@ -33,6 +33,7 @@ struct qd_objection {
 	enum qd_objection_kind kind;
 	bool transient;	      /* it ends without anybody doing anything */
 	bool stuck;	      /* `group` cannot be stopped on `node` */
+	bool away;	      /* `node` is no member */
 	bool stays;	      /* the new configuration has `group` */
 	const char *group;    /* its name */
 	const char *key;      /* what the configuration calls it */
@@ -41,7 +42,7 @@ struct qd_objection {
 	uint32_t node;
 };
 
-/* The leader's word. */
+/* The leader's word; or that of a member in place of a leader whose release does not judge. */
 struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_proposal *c,
 				    struct qd_mono now);
 

@@ -189,7 +189,5 @@ void qd_plan_order(struct qd_groups_turn *t, const struct qd_event *ev);
 bool qd_plan_is_current(const struct qd_groups *g);
 /* And it knows of every node that may run something of it. */
 bool qd_plan_knows(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
-/* Proved: it runs nowhere, and starts nowhere. */
-bool qd_plan_has_stopped(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
 
 #endif

@@ -478,11 +478,6 @@ bool qd_plan_knows(const struct qd_groups *g, const struct qd_group_slot *s, str
 	       !may_run_outside(g, &s->lead, now);
 }
 
-bool qd_plan_has_stopped(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
-{
-	return qd_plan_knows(g, s, now) && !s->wanted && s->lead.may_run == 0;
-}
-
 static enum qd_reply move(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t to)
 {
 	if (s->related && qd_unit_of(t->g, s).may != 0) /* the others follow */

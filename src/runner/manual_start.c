@@ -10,7 +10,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { TEXT_BYTES = 4096 }; /* a longer command line is not recognised */
+enum {
+	TEXT_BYTES = 4096, /* a longer command line is not recognised */
+	NAME_BYTES = 16,   /* of a process */
+};
 
 /* With two NULs behind it. */
 static bool read_of(int process, const char *name, char text[TEXT_BYTES])
@@ -37,7 +40,7 @@ static const char *next_word(const char *word)
 static bool is_call(const char *line, const struct qd_table *table, const struct qd_table_resource *r)
 {
 	const char *word = qd_table_text(table, r->words);
-	if (strcmp(last_part(line), last_part(qd_table_text(table, r->agent))) != 0)
+	if (*line == '\0' || strcmp(last_part(line), last_part(qd_table_text(table, r->agent))) != 0)
 		return false;
 	for (line = next_word(line); *word != '\0' && *line != '\0' && strcmp(line, word + 1) == 0;
 	     line = next_word(line))
@@ -65,27 +68,60 @@ static uid_t user_of(const struct qd_table *table, const struct qd_table_resourc
 	return found != NULL ? found->pw_uid : 0;
 }
 
-/* A script's command line begins with its interpreter. The line is read last, for that waits for the process's memory. */
-static bool is_copy(int process, uid_t user, const struct qd_table *table, const struct qd_table_resource *r)
+/* What a command looks like from outside. */
+struct likeness {
+	const struct qd_table *table;
+	const struct qd_table_resource *resource;
+	uid_t user;
+	char interpreter[NAME_BYTES]; /* of a script, as the kernel cuts it; "": it is none */
+};
+
+/* By "#!/bin/sh -e" or "#!/usr/bin/env -S python3 -u". */
+static void find_interpreter(const char *file, char name[NAME_BYTES])
+{
+	char line[TEXT_BYTES], *rest = NULL;
+	name[0] = '\0';
+	if (!read_of(AT_FDCWD, file, line) || strncmp(line, "#!", 2) != 0)
+		return;
+	line[strcspn(line, "\n")] = '\0';
+	const char *word = strtok_r(line + 2, " \t", &rest);
+	while (word != NULL && (strcmp(last_part(word), "env") == 0 || word[0] == '-'))
+		word = strtok_r(NULL, " \t", &rest);
+	(void)snprintf(name, NAME_BYTES, "%.15s", word != NULL ? last_part(word) : "");
+}
+
+static bool has_name(const char *comm, const char *name)
+{
+	const size_t len = strcspn(comm, "\n");
+	return len > 0 && len == strnlen(name, NAME_BYTES - 1) && strncmp(comm, name, len) == 0;
+}
+
+/* The command line is read last, for that waits for the process's memory. */
+static bool is_copy(int process, const struct likeness *l)
 {
 	char text[TEXT_BYTES];
 	struct stat owner, net, own_net;
-	if (fstat(process, &owner) != 0 || (owner.st_uid != user && owner.st_uid != geteuid()) ||
+	if (fstat(process, &owner) != 0 || (owner.st_uid != l->user && owner.st_uid != geteuid()) ||
 	    !read_of(process, "comm", text) ||
-	    strncmp(text, last_part(qd_table_text(table, r->agent)), strcspn(text, "\n")) != 0)
+	    !(has_name(text, last_part(qd_table_text(l->table, l->resource->agent))) ||
+	      has_name(text, l->interpreter)))
 		return false;
 	if (fstatat(process, "ns/net", &net, 0) != 0 || stat("/proc/self/ns/net", &own_net) != 0 ||
 	    net.st_ino != own_net.st_ino || !read_of(process, "cgroup", text) ||
-	    strstr(text, "/" QD_ROOMS_PREFIX) != NULL)
+	    strstr(text, "/" QD_ROOMS_PREFIX) != NULL || !read_of(process, "cmdline", text))
 		return false;
-	return read_of(process, "cmdline", text) &&
-	       (is_call(text, table, r) || is_call(next_word(text), table, r));
+	const char *line = text;
+	if (l->interpreter[0] != '\0') /* it comes first, with its options */
+		for (line = next_word(line); line[0] == '-'; line = next_word(line))
+			;
+	return is_call(line, l->table, l->resource);
 }
 
 pid_t qd_manual_start_adopt(const struct qd_rooms *rooms, const char *room, const struct qd_table *table,
 			    const struct qd_table_resource *r)
 {
-	const uid_t user = user_of(table, r);
+	struct likeness l = {.table = table, .resource = r, .user = user_of(table, r)};
+	find_interpreter(qd_table_text(table, r->agent), l.interpreter);
 	pid_t adopted = 0;
 	DIR *all = opendir("/proc");
 	if (all == NULL)
@@ -97,7 +133,7 @@ pid_t qd_manual_start_adopt(const struct qd_rooms *rooms, const char *room, cons
 			pid > 0 ? openat(dirfd(all), d->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 		if (process < 0)
 			continue;
-		if (is_copy(process, user, table, r) && qd_room_take(rooms, room, pid) && adopted == 0)
+		if (is_copy(process, &l) && qd_room_take(rooms, room, pid) && adopted == 0)
 			adopted = pid;
 		(void)close(process); /* read-only: nothing can be lost */
 	}

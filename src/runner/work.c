@@ -281,7 +281,8 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 	for (uint32_t i = 0; i < k->group->count; i++) {
 		rules[i] = resource(k, i)->rule;
 		qd_task_init(&k->tasks[i]);
-		k->tasks[i].unwatched = k->adopted;
+		k->tasks[i].unwatched = k->tasks[i].ran =
+			k->adopted; /* an agent that cannot be called proves no stop */
 	}
 	k->was_kept = false;
 	k->unasked = !asks(k, false) && !asks(k, has_started(k));

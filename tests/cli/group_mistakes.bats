@@ -160,6 +160,7 @@ kill_runner_and_spare() {
   [[ $output == *'group copy: resource copy has the address, unit, mount point or device of group db'* ]]
   run -1 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=b, directory: /srv//a/}"
   run -1 twice "$files: {device: LABEL=a, directory: /srv/a}" "$files: {device: LABEL=a, directory: /srv/b}"
+  run -1 twice "$files: {device: UUID=1, directory: /srv/a}, owners: alpha" "$files: {device: UUID=1, directory: /srv/b}, owners: beta"
   run -1 twice "type: 'systemd:cron'" "type: 'systemd:cron.service'"
   [[ $output == *'of group db'* ]]
   run -0 twice "$files: {device: LABEL=a, directory: /srv/a}, owners: alpha" "$files: {device: LABEL=b, directory: /srv/a}, owners: beta"

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-VERSION = 13
+VERSION = 14
 CONFIG, START, STOP, LEASE, QUIT = range(1, 6)
 STARTED, START_FAILED, STOPPED, STOP_FAILED, MONITOR_FAILED = range(5)
 NEVER = 2**64 - 1

@@ -158,7 +158,7 @@ static void shows(void)
 	says("{\"name\":\"db\",\"state\":\"offline\",\"node\":null");
 	UNIT_EQUAL(asks("GET", "/v1/groups/dc", ""), 404);
 	says("\"code\":\"no-such-group\",\"text\":\"the configuration has no group \\\"dc\\\"\"");
-	static const char *const none[] = {"/v1/groups/", "/v1/groups/web/", "/v1/groups/web/start",
+	static const char *const none[] = {"/v1/groups/", "/v1/groups/web/", "/v1/groups/web/begin",
 					   "/v1/groupss", "/v1/groups//move"};
 	for (size_t i = 0; i < UNIT_COUNT(none); i++) {
 		unit_case("%s", none[i]);

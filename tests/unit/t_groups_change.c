@@ -248,7 +248,31 @@ static void a_member_goes_when_nothing_runs_there(void)
 	UNIT_EQUAL(member(proposal.old, ONE(0)), QD_OBJECTION_NODE);
 }
 
+static void a_member_judges_for_an_older_leader(void)
+{
+	const struct qd_table *renamed = ONE(.name = "shop", .script = "web");
+	struct qd_group_slot *s = lead(WEB(.kept = 2));
+	groups.right.leads = false;
+	s->shown.why = QD_WHY_KEPT;
+	UNIT_EQUAL(leader(WEB()), QD_OBJECTION_MAINTENANCE);
+	s = lead(WEB(.kept = 2, .ends = 1));
+	groups.right.leads = false;
+	s->shown.node = 2;
+	UNIT_EQUAL(leader(WEB()), QD_OBJECTION_NONE);
+	s = lead(WEB(.stopped = true));
+	groups.right = (struct qd_right){.members = 3, .nodes = 7, .free_at = QD_NEVER};
+	s->shown.why = QD_WHY_MOVES;
+	UNIT_EQUAL(leader(renamed), QD_OBJECTION_SUCCESSOR);
+	s->shown.why = QD_WHY_NOT_WANTED;
+	UNIT_EQUAL(leader(renamed), QD_OBJECTION_NONE);
+	UNIT_EQUAL(leader(WEB(.stopped = true, .script = "/other")), QD_OBJECTION_NONE);
+	s->shown = (struct qd_group_word){.group = s->id, .node = 2};
+	proposal.nodes = 5;
+	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a member judges by the last words of a leader that does not", a_member_judges_for_an_older_leader},
 	{"a maintenance ends when its node has taken the group back",
 	 a_maintenance_ends_when_it_is_taken_back},
 	{"or when that node is no member, and said to be off", or_when_its_machine_is_off},

@@ -105,14 +105,14 @@ static void ends_maintenance_before_the_handover(void)
 }
 
 /* Outside of every room, as from a shell. */
-static pid_t start_by_hand(const char *seconds)
+static pid_t start_by_hand(const char *program, const char *seconds)
 {
 	int started[2];
 	char byte = 0;
 	UNIT_EQUAL(pipe2(started, O_CLOEXEC), 0);
 	const pid_t pid = fork();
 	if (pid == 0) {
-		(void)execlp("sleep", "sleep", seconds, (char *)NULL);
+		(void)execlp(program, program, seconds, (char *)NULL);
 		_exit(127);
 	}
 	UNIT_EQUAL(close(started[1]), 0);
@@ -130,6 +130,11 @@ static bool has_command_line(const void *pid)
 	return close(fd) == 0 && has;
 }
 
+static bool exists(const void *name)
+{
+	return is_there(name);
+}
+
 static bool server_is(const void *running)
 {
 	return qd_room_is_empty(&works.place.rooms, "web:server") != *(const bool *)running &&
@@ -137,17 +142,23 @@ static bool server_is(const void *running)
 }
 
 /* The command ends during the maintenance, and a person starts it again, or something else. */
-static void restart_in_maintenance(bool same)
+static void restart_in_maintenance(const char *first_line, bool same)
 {
-	char seconds[32];
+	char seconds[32], program[256] = "/bin/sleep", text[128];
 	(void)snprintf(seconds, sizeof seconds, "1000.%d", (int)getpid());
 	begin();
 	if (works.place.rooms.cgroups.folder[0] == '\0') { /* then nothing can be adopted */
 		end();
 		return;
 	}
+	if (first_line != NULL) {
+		(void)snprintf(text, sizeof text, "%s\necho >\"$0.up\"\nsleep \"$1\"\nexit\n", first_line);
+		put("a-server-script-with-a-long-name", text);
+		(void)snprintf(program, sizeof program, "%s", path("a-server-script-with-a-long-name"));
+		UNIT_EQUAL(chmod(program, 0755), 0);
+	}
 	(void)group_table_group(&table, "web");
-	(void)group_table_command(&table, "server", (const char *const[]){"/bin/sleep", seconds, NULL});
+	(void)group_table_command(&table, "server", (const char *const[]){program, seconds, NULL});
 	send_table();
 	becomes("web", QD_GROUP_IS_OFFLINE, 0);
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
@@ -155,8 +166,11 @@ static void restart_in_maintenance(bool same)
 	send_table();
 	qd_room_signal(&works.place.rooms, "web:server", SIGKILL);
 	until(server_is, &(bool){false}, "the end of the command");
-	const pid_t pid = start_by_hand(same ? seconds : "1000");
+	(void)unlink(path("a-server-script-with-a-long-name.up")); /* if it is one */
+	const pid_t pid = start_by_hand(program, same ? seconds : "1000");
 	until(has_command_line, &pid, "its command line");
+	if (first_line != NULL)
+		until(exists, "a-server-script-with-a-long-name.up", "its first command");
 	table.groups[0].kept = 0;
 	send_table();
 	(void)order(QD_ORDER_GROUP_START, "web", 78);
@@ -167,10 +181,32 @@ static void restart_in_maintenance(bool same)
 	end(); /* waits for the end of the adopted one */
 }
 
+static bool first_is_checked(const void *context)
+{
+	(void)context;
+	return works.list[0]->tasks[0].refused && works.list[0]->tasks[0].phase == QD_TASK_IDLE &&
+	       !works.list[0]->due;
+}
+
 static void adopts_a_start_by_hand(void)
 {
-	restart_in_maintenance(true);
-	restart_in_maintenance(false);
+	restart_in_maintenance(NULL, true);
+	restart_in_maintenance(NULL, false);
+	restart_in_maintenance("#!/bin/sh -e", true);
+	restart_in_maintenance("#!/usr/bin/env sh", true);
+}
+
+static void an_agent_that_is_gone_proves_no_stop(void)
+{
+	begin();
+	(void)group_table_group(&table, "web");
+	(void)group_table_script(&table, "server", "/no/such/agent", "");
+	table.node = table.groups[0].kept = 3;
+	send_table();
+	until(first_is_checked, NULL, "its check");
+	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE && of("web")->group.is != QD_GROUP_IS_FAILED);
+	qd_works_close(&works);
+	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 
 static void finds_rooms_below_another_cgroup(void)
@@ -181,7 +217,7 @@ static void finds_rooms_below_another_cgroup(void)
 	first = works.place.rooms.cgroups;
 	(void)snprintf(name, sizeof name, "earlier-%d", (int)getpid());
 	if (first.folder[0] != '\0') {
-		const pid_t pid = start_by_hand("1000");
+		const pid_t pid = start_by_hand("sleep", "1000");
 		UNIT_OK(qd_room_take(&works.place.rooms, name, pid));
 		UNIT_OK(qd_cgroups_open(&next, name, why, sizeof why));
 		UNIT_OK(strncmp(next.folder, first.folder, strlen(first.folder)) == 0);
@@ -196,6 +232,7 @@ static void finds_rooms_below_another_cgroup(void)
 static const struct unit_test TESTS[] = {
 	{"a command that has ended is started again, one that was started by hand is adopted",
 	 adopts_a_start_by_hand},
+	{"an agent that cannot be called proves no stop", an_agent_that_is_gone_proves_no_stop},
 	{"processes are found that a runner in another cgroup has left", finds_rooms_below_another_cgroup},
 	{"a table that comes while an earlier runner has the groups calls none offline, and stops none",
 	 ends_maintenance_before_the_handover},
