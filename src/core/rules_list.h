@@ -186,15 +186,15 @@
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not heard that it was named")            \
 	X(GROUP_OUTSIDE, "G.3", "a group starts while a node outside of the view may still run it")          \
 	X(KEPT_AGREED, "G.7", "maintenance takes effect before its configuration is agreed")                 \
-	X(CHANGE_TAKEN_BACK, "G.C1", "a maintenance ends before its node has taken the group back")          \
-	X(CHANGE_IS_OFF, "G.C1", "a member of the view is believed to be switched off")                      \
-	X(CHANGE_UNCHANGED, "G.C2", "a group gets another definition during its maintenance")                \
-	X(CHANGE_SUCCESSOR, "G.C3", "a resource goes to another group before it was stopped")                \
-	X(CHANGE_LEFTOVER, "G.C3", "a resource goes to another group while a member still stops it")         \
-	X(CHANGE_OUTSIDE, "G.C3", "a group gains a resource while a node outside may stop it")               \
-	X(CHANGE_RESTARTED, "G.C3", "a group gains a resource while an earlier runner may stop it")          \
-	X(CHANGE_SHARED, "G.C4", "two groups get one address, unit or mount point")                          \
-	X(CHANGE_NODE, "G.C5", "a node is removed while something may run there")                            \
+	X(CHANGE_TAKEN_BACK, "G.21", "a maintenance ends before its node has taken the group back")          \
+	X(CHANGE_IS_OFF, "G.21", "a member of the view is believed to be switched off")                      \
+	X(CHANGE_UNCHANGED, "G.22", "a group gets another definition during its maintenance")                \
+	X(CHANGE_SUCCESSOR, "G.23", "a resource goes to another group before it was stopped")                \
+	X(CHANGE_LEFTOVER, "G.23", "a resource goes to another group while a member still stops it")         \
+	X(CHANGE_OUTSIDE, "G.23", "a group gains a resource while a node outside may stop it")               \
+	X(CHANGE_RESTARTED, "G.23", "a group gains a resource while an earlier runner may stop it")          \
+	X(CHANGE_SHARED, "G.24", "two groups get one address, unit or mount point")                          \
+	X(CHANGE_NODE, "G.25", "a node is removed while something may run there")                            \
 	X(GROUP_MOVE_LASTS, "G.20", "a new view forgets where a person has sent a group")                    \
 	X(KEPT_LEFTOVER, "G.7", "a maintenance ends while its group stops without a lease")                  \
 	X(KEPT_SHOWN, "G.7", "a maintenance is not shown while another node looks at its group")             \

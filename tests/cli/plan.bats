@@ -188,7 +188,8 @@ END
 @test "of two nodes the one dies that holds the disk: what the other one runs stays" {
   tgt_start
   views_conf node_majority alpha beta
-  plan_conf "s/node_majority/node_and_disk/; s|^times:|quorum_disk: {paths: [\"$TGT_URL\"]}\\n&|; s/renew: 500ms/renew: 300ms/"
+  # The survivor has 0.4 R to extend its lease (docs/TIMING.md), and that takes several commands to the disk.
+  plan_conf "s/node_majority/node_and_disk/; s|^times:|quorum_disk: {paths: [\"$TGT_URL\"]}\\n&|; s/renew: 500ms/renew: 1500ms/"
   "$CTL" disk format --config "$T/n1/conf.yaml"
   plan_groups <<'END'
 shop preferred_owners: alpha
@@ -196,6 +197,7 @@ web preferred_owners: beta
 END
   groups_start 1 2 >/dev/null
   tgt_wait 30 field_is 2 '[.quorum.extra.holder.id, .paths[0].state, .groups[].state] | join(" ")' '1 ready online online'
+  tgt_wait 30 field_is 2 .quorum.extra.survivor.id 2
   plan 1 --node-dies alpha
   [ "$PLANNED" = 1 ]
   [[ $PLAN == *"Whether the quorum holds is not known here"*"ask on beta."* ]]

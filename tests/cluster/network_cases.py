@@ -188,9 +188,12 @@ def missed(rig, note):
     note('four missed (%d packets lost): up' % lost)
     since = rig.now()
     lost = lose_exchanges(rig, 5)
-    for node, peer in ((alpha, beta), (beta, alpha)):
-        node.wait_line('node %d is not heard' % peer.number, rig.limit(), since)
+    alpha.wait_line('node 2 is not heard', rig.limit(), since)
     note('five missed (%d packets lost): down' % lost)
+    # The node that answers counts the fifth at the very moment at which the sixth arrives, so either may come first.
+    since = rig.now()
+    lose_exchanges(rig, 6)
+    beta.wait_line('node 1 is not heard', rig.limit(), since)
 
 
 # ------------------------------------------------ outcomes of the reference
