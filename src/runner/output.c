@@ -198,7 +198,7 @@ static void put_line(struct qd_output *out, struct kept *k)
 	const char *text = NULL;
 	const bool cut = out->line_len == sizeof out->line - 1;
 	out->line[out->line_len] = '\0';
-	qd_secrets_hide(out->line, cut || out->goes_on);
+	qd_secrets_mask(out->line, cut || out->goes_on);
 	out->line_len = strlen(out->line);
 	out->goes_on = cut;
 	const enum qd_trace_level level = qd_line_level(out->line, &text);
@@ -278,7 +278,7 @@ void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to
 	const char *text = NULL;
 	char line[LINE_BYTES];
 	memcpy(line, out->line, sizeof line);
-	qd_secrets_hide(line, out->line_len > 0);
+	qd_secrets_mask(line, out->line_len > 0);
 	(void)qd_line_level(line, &text); /* a reason has none */
 	(void)snprintf(to, cap_bytes, "%s", text);
 	out->asked = true;

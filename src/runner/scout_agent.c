@@ -38,7 +38,7 @@ struct run {
 static void end_line(struct run *r)
 {
 	r->line[r->line_len] = '\0';
-	qd_secrets_hide(r->line, r->line_len == sizeof(r->line) - 1);
+	qd_secrets_mask(r->line, r->line_len == sizeof(r->line) - 1);
 	const bool is_reason = strncmp(r->line, QD_OCF_REASON, strlen(QD_OCF_REASON)) == 0;
 	if (r->line_len > 0 && (is_reason || !r->has_reason))
 		(void)snprintf(r->words, sizeof(r->words), "%.*s", WORDS_BYTES - 1,

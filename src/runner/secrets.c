@@ -185,7 +185,7 @@ static void hide_piece(char *line, bool cut, const char *piece, size_t piece_byt
 		hide_ends(line, piece, piece_bytes);
 }
 
-void qd_secrets_hide(char *line, bool cut)
+void qd_secrets_mask(char *line, bool cut)
 {
 	for (unsigned int i = known_count(); i > 0; i--) {
 		const char *piece = known->list[i - 1].value;

@@ -25,6 +25,6 @@ void qd_secrets_recall(const char *settings);
 
 /* Puts "***" for each line of a value in `line`, which does not grow. With `cut` it is a piece of a longer one, and either end of
  * it may be a part of a value. */
-void qd_secrets_hide(char *line, bool cut);
+void qd_secrets_mask(char *line, bool cut);
 
 #endif
