@@ -95,7 +95,8 @@ CC_gcc := $(GCC)
 FLAGS_gcc = $(CFLAGS) $(WARN) $(WARN_GCC) $(call hard,gcc)
 LINK_gcc := $(LINK_HARD)
 CC_clang := $(CLANG)
-FLAGS_clang = $(CFLAGS) $(WARN) $(call hard,clang)
+# As the second compiler it only has to accept the sources, and to give the simulator the same digests.
+FLAGS_clang = $(if $(filter clang,$V),$(CFLAGS),-O1) $(WARN) $(call hard,clang)
 LINK_clang := $(LINK_HARD)
 CC_arm64 := aarch64-linux-gnu-gcc
 FLAGS_arm64 = -O1 $(WARN) $(WARN_GCC) $(call hard,arm64)

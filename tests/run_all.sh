@@ -18,7 +18,7 @@ dir=build/check
 mkdir -p $dir
 limit=${STAGE_LIMIT:-1500}
 seeds=${SEEDS:-5000}
-fuzz_seconds=${FUZZ_SECONDS:-2}
+fuzz_seconds=${FUZZ_SECONDS:-1}
 names=() parts=() kinds=() commands=()
 
 # stage NAME build|pool|waits|alone COMMAND, of the part that $part says
@@ -61,7 +61,7 @@ stage build-plain build 'make -k programs-plain tests-plain'
 stage build-asan build 'make -k programs-asan tests-asan'
 stage build-fuzz build 'make -k fuzz-build all'
 stage arm64 pool 'make -k -j1 arm64'
-stage packages pool 'make -s deb && tests/packages.sh'
+stage packages pool 'env -u CFLAGS make -s deb && tests/packages.sh'
 stage explore-deep pool 'make -s explore'
 stage model pool 'make -s model'
 stage clang-tidy pool 'JOBS=1 tests/lint/run.sh clang_tidy'
@@ -70,7 +70,7 @@ stage sim-large pool 'build/plain/sim --mode cluster --nodes 8 --group-count 200
 stage sim-digest pool "tests/run_sim.sh digest $((seeds / 10))"
 stage fuzz pool "make -s fuzz FUZZ_SECONDS=$fuzz_seconds"
 stage unit-valgrind waits "UNIT_QUICK=1 RANDOM_RUNS=20 WRAP='$valgrind' make -s unit-plain"
-stage unit-asan waits 'make -s unit-asan'
+stage unit-asan waits 'UNIT_QUICK=1 RANDOM_RUNS=100 make -s unit-asan'
 # Under valgrind, beside others, an owner can't keep its short times: t_pair and t_quorumd are left to the other two. Valgrind
 # would not see the daemons that the latter starts.
 stage drv-valgrind waits "WITHOUT='t_pair t_quorumd' WRAP='$valgrind' make -s drv-plain"

@@ -140,7 +140,7 @@ static inline bool unit_aborts(void (*run)(void))
 	       WTERMSIG(status) == SIGABRT;
 }
 
-/* How often: `usual`, or a twentieth of it where UNIT_QUICK is set: valgrind takes fifty times as long, and looks for reads of
+/* How often: `usual`, or a twentieth of it where UNIT_QUICK is set, as under the sanitizers. Valgrind takes fifty times as long, and looks for reads of
  * what was never written, not for rare cases. */
 static inline uint32_t unit_runs(uint32_t usual)
 {
