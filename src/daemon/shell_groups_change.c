@@ -22,11 +22,8 @@ void qd_shell_groups_unusable(struct qd_shell_groups *g, struct qd_table *table)
 struct qd_objection qd_shell_groups_judge(const struct qd_shell_groups *g, struct qd_proposal p, bool leads,
 					  struct qd_mono now)
 {
-	static const struct {
-		struct qd_table head;
-		char text[8];
-	} none = {.head = {.version = QD_TABLE_VERSION, .text_bytes = 1}};
-	const struct qd_table *applied = g->table != NULL ? g->table : &none.head;
+	static const struct qd_table none = {.version = QD_TABLE_VERSION};
+	const struct qd_table *applied = g->table != NULL ? g->table : &none;
 	struct qd_objection o = {.kind = QD_OBJECTION_NONE};
 	p.old = g->unusable != NULL ? g->unusable : g->held != NULL ? g->held : applied;
 	if (leads)

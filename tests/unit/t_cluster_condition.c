@@ -85,6 +85,8 @@ static void beside_an_older_release(void)
 static void with_each_tiebreaker(void (*run)(struct vw *w, uint32_t holder, uint32_t other))
 {
 	for (uint32_t i = 0; i < 8 * UNIT_COUNT(WITH_TIEBREAKER); i++) {
+		if (i % 8 > unit_runs(7))
+			continue;
 		unit_case("%s, variant %u", qd_model_name(WITH_TIEBREAKER[i / 8]), i % 8);
 		struct vw *w = vw_settled(2, WITH_TIEBREAKER[i / 8], i % 2 == 0);
 		vw_run(w, i % 8 * 370);

@@ -321,7 +321,7 @@ static void stop_and_start_many_aliases(void)
 	struct qd_yaml y = {.to = typed, .cap_bytes = sizeof(typed)};
 	qd_yaml_add(&y,
 		    HEAD "groups:\n  g0: &g\n    resources:\n      r0: &r {script: /r, parameters: {p: v");
-	for (int i = 1; i < 32; i++)
+	for (int i = 1; i < (int)unit_runs(32); i++)
 		qd_yaml_add(&y, ", p%d: v", i);
 	qd_yaml_add(&y, "}}\n");
 	for (int i = 1; i < 8; i++)

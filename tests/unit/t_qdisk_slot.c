@@ -512,7 +512,7 @@ static void torn_at_every_byte(void)
 		for (size_t i = 0; i < UNIT_COUNT(BEFORE); i++) {
 			const size_t end = (size_t)6 * SECTOR_BYTES[size];
 			const size_t step = SECTOR_BYTES[size] == SMALL ? 1 : 13; /* most of it is zeros */
-			for (size_t at = 0; at <= end; at += step)
+			for (size_t at = 0; at <= end; at += step * (19 / unit_runs(19)))
 				if (!torn_case(SECTOR_BYTES[size], BEFORE[i], 6 + at % 2, at))
 					return;
 		}

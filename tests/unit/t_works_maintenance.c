@@ -135,9 +135,18 @@ static bool exists(const void *name)
 	return is_there(name);
 }
 
-static bool server_is(const void *running)
+/* Again and again: it may be just starting a process. */
+static bool server_is_killed(const void *context)
 {
-	return qd_room_is_empty(&works.place.rooms, "web:server") != *(const bool *)running &&
+	(void)context;
+	qd_room_signal(&works.place.rooms, "web:server", SIGKILL);
+	return qd_room_is_empty(&works.place.rooms, "web:server");
+}
+
+static bool server_runs(const void *context)
+{
+	(void)context;
+	return !qd_room_is_empty(&works.place.rooms, "web:server") &&
 	       of("web")->group.is == QD_GROUP_IS_ONLINE;
 }
 
@@ -164,8 +173,7 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
 	table.node = table.groups[0].kept = 3;
 	send_table();
-	qd_room_signal(&works.place.rooms, "web:server", SIGKILL);
-	until(server_is, &(bool){false}, "the end of the command");
+	until(server_is_killed, NULL, "the end of the command");
 	(void)unlink(path("a-server-script-with-a-long-name.up")); /* if it is one */
 	const pid_t pid = start_by_hand(program, same ? seconds : "1000");
 	until(has_command_line, &pid, "its command line");
@@ -174,7 +182,7 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	table.groups[0].kept = 0;
 	send_table();
 	(void)order(QD_ORDER_GROUP_START, "web", 78);
-	until(server_is, &(bool){true}, "a process of the command");
+	until(server_runs, NULL, "a process of the command");
 	UNIT_EQUAL(qd_cgroups_have(&works.place.rooms.cgroups, pid), same);
 	UNIT_EQUAL(works.list[0]->ladder.resources[0].failure_count, same ? 0 : 1);
 	UNIT_OK(same || kill(pid, SIGKILL) == 0);
@@ -184,8 +192,8 @@ static void restart_in_maintenance(const char *first_line, bool same)
 static bool first_is_checked(const void *context)
 {
 	(void)context;
-	return works.list[0]->tasks[0].refused && works.list[0]->tasks[0].phase == QD_TASK_IDLE &&
-	       !works.list[0]->due;
+	const enum qd_resource_did did = works.list[0]->tasks[0].did;
+	return did == QD_DID_BAD || did == QD_DID_STOPPED;
 }
 
 static void adopts_a_start_by_hand(void)
@@ -204,6 +212,7 @@ static void an_agent_that_is_gone_proves_no_stop(void)
 	table.node = table.groups[0].kept = 3;
 	send_table();
 	until(first_is_checked, NULL, "its check");
+	UNIT_EQUAL(works.list[0]->tasks[0].did, QD_DID_BAD);
 	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE && of("web")->group.is != QD_GROUP_IS_FAILED);
 	qd_works_close(&works);
 	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
