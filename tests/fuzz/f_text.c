@@ -67,7 +67,9 @@ static void request(enum qd_exchange_kind kind, const uint8_t *data, size_t size
 {
 	static struct qd_control_snapshot snapshot = {.node_id = 1};
 	char *text = text_of(data, size);
-	struct qd_exchange x = {.kind = kind, .upload = text, .upload_len = size};
+	static const struct qd_author author;
+	struct qd_exchange x = {
+		.kind = kind, .upload = text, .upload_len = size, .inner = {.author = &author, .words = ""}};
 	struct qd_request r;
 	struct qd_request_problem problem = {0};
 	memcpy(snapshot.node_names[2], "beta", sizeof "beta");
