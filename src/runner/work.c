@@ -346,8 +346,11 @@ bool qd_work_make_room(struct qd_work *k, const struct qd_table *t, const struct
 		       struct qd_mono now)
 {
 	uint64_t changed = 0;
-	if (!k->begun || !k->ladder.wanted || k->ladder.given_up)
+	if (!k->begun || !k->ladder.wanted || k->ladder.given_up) {
+		k->ladder.held =
+			0; /* all of it stops; this table may take back what an earlier one has changed */
 		return false;
+	}
 	for (uint32_t i = 0; i < k->ladder.count; i++)
 		if (qd_table_find_same(t, group, k->definition->table, resource(k, i)) == QD_RESOURCES_MAX)
 			changed |= bit(i);

@@ -218,6 +218,27 @@ static void is_moved_back_before_the_lease_ends(void)
 	end();
 }
 
+static void starts_after_a_change_that_was_taken_back(void)
+{
+	begin();
+	struct qd_table_resource *r =
+		add("trap 'echo >$1/asked' TERM; echo $$ >$1/pid; until [ -e $1/ends ]; do sleep 0.05; done");
+	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "its first line");
+	const uint32_t agent = r->agent;
+	r->agent = group_table_text(&table, "/bin/bash");
+	send_table();
+	until(has_written, "asked", "SIGTERM");
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 0);
+	r->agent = agent;
+	send_table();
+	put("ends", "");
+	becomes("web", QD_GROUP_IS_OFFLINE, stop);
+	UNIT_EQUAL(unlink(path("ends")), 0);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
+	end();
+}
+
 static void again_elsewhere(void)
 {
 	for (rooms = OLD_CGROUPS; rooms <= GUARDS; rooms++) {
@@ -244,6 +265,8 @@ static const struct unit_test TESTS[] = {
 	{"one that is killed has crashed, though its child lives", has_crashed_beside_its_child},
 	{"a descendant that leaves the cgroup is stopped, killed and frozen", is_followed_out_of_its_cgroup},
 	{"it is moved back shortly before the lease ends", is_moved_back_before_the_lease_ends},
+	{"a change is taken back while the group stops: it can be started again",
+	 starts_after_a_change_that_was_taken_back},
 	{"all that on an older kernel, and without cgroups", again_elsewhere},
 };
 
