@@ -9,7 +9,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,6 +40,7 @@ struct program {
 	sd_event_source *probes;  /* the same */
 	struct qd_runner runner;
 	struct qd_succession succession;
+	bool urgent;
 	int pipe_fd; /* where scripts' output is read */
 	char line[OUTPUT_LINE_BYTES];
 	size_t line_len;
@@ -106,6 +106,15 @@ static bool must_wait_for_reset(const struct program *p)
 	return qd_feeder_can_reset(&p->runner.feeder) && qd_runner_runs(&p->runner);
 }
 
+/* Not for good: on a single processor a busy runner would keep quorumd from renewing the lease. */
+static void adjust_priority(struct program *p)
+{
+	const bool urgent = qd_works_are_urgent(&p->runner.works);
+	if (urgent != p->urgent) /* refused where get_attention() was */
+		(void)qd_process_prioritize(0, urgent ? QD_PRIORITY_URGENT : QD_PRIORITY_USUAL);
+	p->urgent = urgent;
+}
+
 /* After everything that happens: send, end, or set the timer for the next deadline. */
 static void settle(struct program *p)
 {
@@ -142,6 +151,7 @@ static void settle(struct program *p)
 		status = sd_event_source_set_enabled(p->timer,
 						     qd_mono_is_never(at) ? SD_EVENT_OFF : SD_EVENT_ONESHOT);
 	qd_assert(status >= 0);
+	adjust_priority(p);
 }
 
 static int on_timer(sd_event_source *source, uint64_t usec, void *context)
@@ -336,9 +346,7 @@ static void add_sources(struct program *p)
 /* Best effort: without these rights the deadline is held as well as the machine's load lets it. */
 static void get_attention(void)
 {
-	struct sched_param least = {.sched_priority = 1};
-	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &least) != 0 ||
-	    mlockall(MCL_CURRENT | MCL_FUTURE) != 0)
+	if (!qd_process_prioritize(0, QD_PRIORITY_USUAL) || mlockall(MCL_CURRENT | MCL_FUTURE) != 0)
 		qd_log_line(QD_LEVEL_DEBUG, "no real-time priority or locked memory: %s",
 			    strerrordesc_np(errno));
 }

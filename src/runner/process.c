@@ -66,6 +66,12 @@ bool qd_process_adopt(void)
 	return prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0;
 }
 
+bool qd_process_prioritize(pid_t pid, enum qd_process_priority priority)
+{
+	return sched_setscheduler(pid, SCHED_RR | SCHED_RESET_ON_FORK,
+				  &(struct sched_param){.sched_priority = (int)priority}) == 0;
+}
+
 /* Whoever the OOM killer may not touch, it makes all others pay for: that is for a lease's keepers. */
 static void give_up_oom_protection(void)
 {
@@ -211,8 +217,7 @@ pid_t qd_process_spawn(const struct qd_process_start *start)
 	if (pid == 0)
 		become(start);
 	if (pid > 0 && start->urgent) /* as good as the machine lets it */
-		(void)sched_setscheduler(pid, SCHED_RR | SCHED_RESET_ON_FORK,
-					 &(struct sched_param){.sched_priority = 1});
+		(void)qd_process_prioritize(pid, QD_PRIORITY_URGENT);
 	return pid;
 }
 

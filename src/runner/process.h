@@ -22,6 +22,15 @@ bool qd_process_adopt(void);
 /* Enter the cgroup whose folder this is. */
 bool qd_process_enter(int cgroup_fd);
 
+/* Real-time priorities. Equals take turns of 100 ms on a processor. */
+enum qd_process_priority {
+	QD_PRIORITY_USUAL = 1,	/* as quorumd */
+	QD_PRIORITY_URGENT = 2, /* a suspension does not wait for quorumd; quorum-spare has 3 */
+};
+
+/* `pid` 0: this process. What it starts does not inherit it. False: the machine does not allow it (errno). */
+bool qd_process_prioritize(pid_t pid, enum qd_process_priority priority);
+
 struct qd_process_start {
 	const char *const *argv;      /* NULL-terminated; argv[0] is the file */
 	const char *const *variables; /* NULL-terminated "NAME=value"; nothing else is in the environment */
@@ -35,7 +44,7 @@ struct qd_process_start {
 	int cgroup_fd; /* the folder of the cgroup that it enters first of all; 0: it stays in this one's */
 	const char *launch; /* its user, directory and limits: the settings of drv/launch.h; NULL: none */
 	bool guarded;	    /* in a room: its descendants are followed out of the cgroup */
-	bool urgent;	    /* it has the real-time priority of this process; what it starts has not */
+	bool urgent;	    /* it has QD_PRIORITY_URGENT */
 	/* In place of the file, whose loading may take longer than the work: what gives the exit status. That process enters no cgroup,
 	 * which can take as long, and ends with this one. NULL: the file is executed. */
 	int (*instead)(const char *const *variables);

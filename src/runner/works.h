@@ -95,6 +95,8 @@ void qd_works_told(struct qd_works *w, struct qd_mono now);
 
 /* Something that was started here may run. */
 bool qd_works_run(const struct qd_works *w);
+/* It may, and the lease is over or in its last R/6. */
+bool qd_works_are_urgent(const struct qd_works *w);
 
 /* One of them runs or is suspended under a token, or is on its way down. */
 bool qd_works_await_adoption(const struct qd_works *w);

@@ -121,3 +121,8 @@ bool qd_works_run(const struct qd_works *w)
 {
 	return armed_count(w) > 0;
 }
+
+bool qd_works_are_urgent(const struct qd_works *w)
+{
+	return (w->gathered || w->over) && armed_count(w) > 0;
+}

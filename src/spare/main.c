@@ -62,9 +62,9 @@ int main(int argc, char **argv)
 	}
 	(void)sigfillset(&all);
 	(void)pthread_sigmask(SIG_BLOCK, &all, NULL); /* cannot fail with these arguments */
-	/* Best effort, as with the runner. */
+	/* Above the runner, which may hang in a loop. Best effort, as there. */
 	(void)sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK,
-				 &(struct sched_param){.sched_priority = 2});
+				 &(struct sched_param){.sched_priority = 3});
 	(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
 	if (!await_end(&limit_ms)) {
 		say("<3>quorum-spare: quorum-runner hangs: SIGKILL\n");

@@ -115,10 +115,13 @@ static void lease_ends(void)
 	const uint64_t mail = order(QD_ORDER_GROUP_START, "mail", 78);
 	becomes("web", QD_GROUP_IS_ONLINE, web);
 	becomes("mail", QD_GROUP_IS_ONLINE, mail);
+	UNIT_OK(!qd_works_are_urgent(&works));
 	works.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
+	qd_works_look(&works, rig_now());
+	UNIT_OK(qd_works_are_urgent(&works));
 	becomes("web", QD_GROUP_IS_OFFLINE, web);
 	becomes("mail", QD_GROUP_IS_OFFLINE, mail);
-	UNIT_OK(!stop_failed);
+	UNIT_OK(!stop_failed && !qd_works_are_urgent(&works));
 	/* A start waits for the next one, or is called off. */
 	(void)order(QD_ORDER_GROUP_START, "mail", 80);
 	const uint64_t start = order(QD_ORDER_GROUP_START, "web", 79);
