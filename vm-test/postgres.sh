@@ -4,6 +4,7 @@
 # Sourced by cases.
 #
 #   pg_begin MORE                 boot everything, with more in the configuration; it runs on node1, and the client writes
+#   pg_under_systemd              before that: the nodes have systemd and a watchdog, and quorumd is a unit
 #   pg_find_owner [NODE]          $pg_owner is where the group is online, as another node than that one says
 #   pg_all_are_back               boot those that are off, and wait until the cluster is healthy
 #   pg_phases NODE SINCE          print what happened there when; pg_phase_times: the same as the numbers of PG_PHASES
@@ -18,9 +19,13 @@ pg_model=node_and_disk
 pg_nodes=(node1 node2)
 pg_boot=() # options of the guests
 pg_at_boot= # a command for each node, before its quorumd starts
+pg_start_quorumd='quorumd >>/tmp/quorumd.log 2>&1 &'
 pg_owner=node1
 pg_disks=$SERVER_DISK # of the resource "disk"
 pg_quorum_disk="paths: ['iscsi://10.77.0.10/$TARGET_IQN/0'], initiator: 'iqn.2026-01.test:quorumd'"
+pg_database='command: /usr/bin/setpriv --reuid=postgres --regid=postgres --init-groups
+          /usr/lib/postgresql/15/bin/postgres -D /srv/payroll/pg
+        stop_signal: INT'
 
 pg_configuration() { # MORE
   cat <<END
@@ -44,9 +49,7 @@ groups:
         recover: behind_disk
       address: {type: "ocf:quorumd:address", parameters: {ip: $pg_address}}
       database:
-        command: /usr/bin/setpriv --reuid=postgres --regid=postgres --init-groups
-          /usr/lib/postgresql/15/bin/postgres -D /srv/payroll/pg
-        stop_signal: INT
+        $pg_database
         check_tcp: 127.0.0.1:5432
         needs: files # it listens on all addresses, and recovers while this one is set
 $1
@@ -109,7 +112,20 @@ pg_log_outside() {
     (tail -f /tmp/quorumd.log | while read -r line; do echo "${EPOCHREALTIME%???} $line"; done >/dev/console &)' >/dev/null
 }
 
-pg_quorumd() { guest_exec "$1" 'quorumd >>/tmp/quorumd.log 2>&1 &' >/dev/null; }
+pg_under_systemd() {
+  local units=$VM_RUN/overlay/install/etc/systemd/system
+  pg_boot=(watchdog=softdog systemd=yes net.ifnames=0 systemd.unit=basic.target systemd.wants=vm-shell.service)
+  pg_start_quorumd='systemctl start dbus quorumd'
+  # shellcheck disable=SC2034  # for guest_exec
+  GUEST_EXEC_SECONDS=120
+  image_prepare
+  servers_with_systemd
+  mkdir -p "$units/quorumd.service.d"
+  sed 's|@SBINDIR@|/usr/local/sbin|' "$VM_TREE/tools/dist/quorumd.service.in" >"$units/quorumd.service"
+  printf '%s\n' '[Service]' StandardError=append:/tmp/quorumd.log >"$units/quorumd.service.d/log.conf"
+}
+
+pg_quorumd() { guest_exec "$1" "$pg_start_quorumd" >/dev/null; }
 pg_quorumd_again() { guest_exec "$1" "pkill -x quorumd; pidwait -x quorumd" >/dev/null; pg_quorumd "$1"; }
 
 pg_is_up() { [ -n "${guest_pid[$1]:-}" ] && guest_alive "$1"; }

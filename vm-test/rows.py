@@ -60,4 +60,5 @@ def main(address, file, port="5432"):
     print("%d rows acknowledged, %d of them missing" % (number, len(missing)))
 
 
-main(*sys.argv[1:])
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -23,7 +23,7 @@ servers_install() {
   make -s -C "$VM_TREE" install DESTDIR="$to" >"$VM_RUN/build.log" 2>&1 ||
     die "cannot install: $(tail -n 5 "$VM_RUN/build.log")"
   rm -rf "$to"/usr/local/{share,include,lib}
-  find "$to" -type f -size +100k -exec strip {} +
+  find "$to" -type f -executable -size +100k -exec strip {} +
   install -D "$VM_HERE/multipath.conf" "$to/etc/multipath.conf"
   cp "$VM_HERE/vm-init" "$VM_RUN/overlay/"
 }

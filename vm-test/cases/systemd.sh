@@ -5,12 +5,8 @@
 . "$VM_HERE/postgres.sh"
 # shellcheck source=vm-test/series.sh
 . "$VM_HERE/series.sh"
-# shellcheck disable=SC2034  # for guest_exec
-GUEST_EXEC_SECONDS=120
-pg_boot=(watchdog=softdog systemd=yes net.ifnames=0 systemd.unit=basic.target systemd.wants=vm-shell.service)
 units=$VM_RUN/overlay/install/etc/systemd/system
 
-pg_quorumd() { guest_exec "$1" 'systemctl start dbus quorumd' >/dev/null; }
 unit_has() { [ "$(guest_exec "$1" "systemctl show --value -p $2 clock")" = "$3" ]; }
 leads() { guest_exec node1 "quorumctl owner | cat" | grep -qw "$1"; }
 adoptions() { grep -ac 'payroll is adopted' "$VM_RUN/node1.log"; }
@@ -40,11 +36,7 @@ upgrade='sh /root/quorumd.prerm upgrade &&
 runs_old_programs() { guest_exec node1 "ls -l /proc/[0-9]*/exe 2>/dev/null | grep 'quorumd.*(deleted)'"; }
 runs_new_programs() { pg_is_up node1 && ! runs_old_programs; }
 
-image_prepare
-servers_with_systemd
-mkdir -p "$units/quorumd.service.d"
-sed 's|@SBINDIR@|/usr/local/sbin|' "$VM_TREE/tools/dist/quorumd.service.in" >"$units/quorumd.service"
-printf '%s\n' '[Service]' StandardError=append:/tmp/quorumd.log >"$units/quorumd.service.d/log.conf"
+pg_under_systemd
 printf '%s\n' '[Service]' "ExecStart=/bin/sh -c 'trap \"touch /run/signalled; exit\" TERM; sleep infinity & wait'" >"$units/clock.service"
 install -D -t "$VM_RUN/overlay/install/root" "$VM_TREE"/debian/quorumd.{prerm,postinst}
 pg_begin "      clock: {type: 'systemd:clock', needs: address}
