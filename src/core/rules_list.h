@@ -229,6 +229,13 @@
 	X(GROUP_NEW_DISK, "G.16", "a group that runs takes a new disk under its old token")                  \
 	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \
 	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
+	X(GROUP_UNCHECKED, "G.14", "what an earlier runner started is stopped if it cannot be checked")      \
+	X(GROUP_CRASH, "G.13", "a command whose first process was killed is online while a child lives")     \
+	X(KEPT_BY_HAND, "G.7", "a command is started beside the copy that a person started in maintenance")  \
+	X(KEPT_CGROUP, "G.7", "what a quorumd in another cgroup has left is taken for stopped")              \
+	X(CHANGE_OLDER_LEADER, "G.21", "nobody judges a change while an earlier release leads")              \
+	X(PATHS_SHARE, "4.9", "the quorum disk is used though its paths keep reservations apart")            \
+	X(PATHS_BEFORE_TAKE, "4.9", "a takeover is announced before the paths were compared")                \
 	X(ADOPT_EPOCH, "G.18", "a group is adopted that ran by a lease of another view than the last one")   \
 	X(ADOPT_OLD_LEASE, "G.18", "what an earlier quorumd has left gets the lease of the new one unasked") \
 	X(ADOPT_DEADLINE, "G.18", "what is not adopted gets more time to stop by a new lease")               \

@@ -163,21 +163,11 @@ static bool may_store(struct qd_operator *o)
 	return !m->overdue;
 }
 
-/* The leader; and a member in place of one whose release leaves that to its quorumctl. */
-static bool judges(const struct qd_node *n)
-{
-	const struct qd_cluster *c = &n->cluster;
-	return c->state == QD_CLUSTER_LEADING ||
-	       (c->state == QD_CLUSTER_MEMBER && c->kept.installed.epoch != 0 &&
-		qd_set_has(qd_links_lacking(&n->links, QD_FEATURE_JUDGES),
-			   qd_epoch_node(c->kept.installed.epoch)));
-}
-
 /* Other nodes hand it on, or the core refuses. `last`: else what ends by itself is no reason yet. */
 static bool may_follow(struct qd_operator *o, bool last)
 {
 	struct qd_control_reply r = {.reply = QD_REPLY_DONE};
-	if (judges(o->config.node))
+	if (qd_change_is_judged_by(o->config.node))
 		o->config.judge_change(o->config.context, &o->proposal, true, &r);
 	if (r.reply == QD_REPLY_DONE || (r.reply == QD_REPLY_BUSY && !last))
 		return true;

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell_runner.h"
 
+#include "codec/uuid.h"
 #include "group/liveness.h"
 #include "quorumd/errors.h"
 #include "runner/datagram.h"
+#include "store/identity.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -212,6 +214,16 @@ void qd_runner_output(const struct qd_conf *conf, char folder[QD_RUNNER_FILE_MAX
 		       conf->run_dir); /* its sockets are shorter */
 }
 
+/* run_dir may outlast a boot. Without the boot's id quorumd does not start. */
+static void name_running(const struct qd_conf *conf, char folder[QD_RUNNER_FILE_MAX])
+{
+	uint8_t machine_id[QD_QDISK_ID_BYTES], boot_id[QD_QDISK_ID_BYTES] = {0};
+	char boot[QD_UUID_TEXT], why[QD_RUNNER_TEXT_MAX];
+	(void)qd_identity_read(conf, machine_id, boot_id, why, sizeof why);
+	qd_uuid_text(boot_id, boot);
+	(void)snprintf(folder, QD_RUNNER_FILE_MAX, "%.200s/running.%s", conf->run_dir, boot);
+}
+
 static void copy_console(const struct qd_conf_console *from, struct qd_runner_console *to)
 {
 	to->port = from->port;
@@ -255,6 +267,7 @@ void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, c
 	(void)snprintf(c->control_socket, sizeof c->control_socket, "%s", conf->control_socket);
 	if (conf->has_cluster)
 		qd_runner_output(conf, c->output);
+	name_running(conf, c->running);
 	memcpy(c->claim, r->claim, sizeof c->claim);
 	(void)snprintf(c->reset, sizeof c->reset, "%s", r->reset != NULL ? r->reset : "");
 	qd_runner_order(r, &order);

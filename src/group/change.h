@@ -42,7 +42,9 @@ struct qd_objection {
 	uint32_t node;
 };
 
-/* The leader's word; or that of a member in place of a leader whose release does not judge. */
+/* The leader; and a member in place of one whose release leaves that to its quorumctl. */
+bool qd_change_is_judged_by(const struct qd_node *n);
+/* That node's word. */
 struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_proposal *c,
 				    struct qd_mono now);
 

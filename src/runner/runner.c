@@ -459,6 +459,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		memcpy(r->works.place.cluster, order->config.cluster, sizeof(r->works.place.cluster));
 		memcpy(r->works.place.node, order->config.node, sizeof(r->works.place.node));
 		memcpy(r->works.place.peers, order->config.peers, sizeof(r->works.place.peers));
+		memcpy(r->works.place.running, order->config.running, sizeof(r->works.place.running));
 		qd_log_set_level(order->config.log_level);
 		qd_outputs_keep(&r->works.place.outputs, order->config.output);
 		(void)snprintf(r->feeder.trigger, sizeof(r->feeder.trigger), "%s", order->config.reset);

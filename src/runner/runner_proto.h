@@ -23,7 +23,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 14,
+	QD_RUNNER_VERSION = 15,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -93,8 +93,9 @@ struct qd_runner_config {
 	struct qd_span alerts_timeout;
 	struct qd_span alerts_delay;
 	char control_socket[QD_RUNNER_FILE_MAX];
-	char output[QD_RUNNER_FILE_MAX]; /* folder for what resources print */
-	char claim[QD_CLAIM_NAME_MAX];	 /* name of this node's runner; "": nothing is claimed */
+	char output[QD_RUNNER_FILE_MAX];  /* folder for what resources print */
+	char running[QD_RUNNER_FILE_MAX]; /* folder of runner/work_running.h */
+	char claim[QD_CLAIM_NAME_MAX];	  /* name of this node's runner; "": nothing is claimed */
 	char reset
 		[QD_RUNNER_FILE_MAX]; /* where the kernel is asked for it; "": this machine is never reset */
 };
@@ -182,6 +183,7 @@ static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner
 	qd_field_u32(f, &c->api_mode);
 	qd_field_text(f, c->control_socket, sizeof(c->control_socket));
 	qd_field_text(f, c->output, sizeof(c->output));
+	qd_field_text(f, c->running, sizeof(c->running));
 	qd_field_text(f, c->claim, sizeof(c->claim));
 	qd_field_text(f, c->reset, sizeof(c->reset));
 	qd_field_text(f, c->peers, sizeof(c->peers));

@@ -3,6 +3,7 @@
 
 #include "address/remove.h"
 #include "base/assert.h"
+#include "core/rules.h"
 #include "drv/line_level.h"
 #include "runner/log.h"
 #include "runner/manual_start.h"
@@ -27,6 +28,11 @@ enum {
 void qd_task_init(struct qd_task *t)
 {
 	*t = (struct qd_task){.look_at = QD_NEVER, .leave_by = QD_NEVER, .watch = -1, .fate = -1};
+}
+
+bool qd_task_may_run(const struct qd_task *t)
+{
+	return t->ran || (t->inherited && QD_RULE(GROUP_UNCHECKED));
 }
 
 void qd_task_ask(struct qd_task *t, enum qd_resource_do what)
@@ -172,7 +178,7 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 /* It is a command, and its first process was ended by a signal. */
 static bool has_crashed(const struct qd_task *t)
 {
-	return t->fate != -1 && WIFSIGNALED(t->fate);
+	return t->fate != -1 && WIFSIGNALED(t->fate) && QD_RULE(GROUP_CRASH);
 }
 
 /* It runs: whether it has as many processes as it should, and they use no more than they may. */
@@ -234,6 +240,7 @@ static void go_on(struct qd_task *t, const struct qd_task_place *place, enum qd_
 			done(t, QD_DID_BAD);
 		return;
 	}
+	t->inherited = t->inherited && (did != QD_DID_STOPPED || place->call.online);
 	const bool opens = t->step == QD_CALL_OPEN && did == QD_DID_GOOD;
 	const bool closes = t->step == QD_CALL_MAIN && did == QD_DID_STOPPED && t->ran &&
 			    !place->call.online && kind_of(place)->has_hooks;
@@ -252,7 +259,8 @@ static void go_on(struct qd_task *t, const struct qd_task_place *place, enum qd_
 
 static void adopt_manual_start(struct qd_task *t, const struct qd_task_place *place)
 {
-	const bool empty = t->unwatched && qd_room_is_empty(place->rooms, place->room);
+	const bool empty =
+		t->unwatched && qd_room_is_empty(place->rooms, place->room) && QD_RULE(KEPT_BY_HAND);
 	const pid_t pid = empty ? qd_manual_start_adopt(place->rooms, place->room, place->call.table,
 							place->call.resource)
 				: 0;
@@ -323,13 +331,21 @@ static bool suspend_or_resume(struct qd_task *t, const struct qd_task_place *pla
 	return false;
 }
 
+/* What cannot be executed here, or refuses its parameters, has started nothing; and what was not started does not run. Else a
+ * mistyped name would leave a resource that nobody can ever prove to be stopped. */
+static enum qd_resource_did judge_refusal(struct qd_task *t)
+{
+	t->ran = t->ran && t->what != QD_DO_START;
+	return t->what == QD_DO_CHECK && !qd_task_may_run(t) ? QD_DID_STOPPED : QD_DID_BAD;
+}
+
 static bool begin(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
 {
 	const struct qd_agent_kind *kind = kind_of(place);
 	t->begun_at = now;
-	if (kind == NULL) { /* nobody can have started it here */
+	if (kind == NULL) {
 		t->problem = ENOSYS;
-		done(t, t->what == QD_DO_CHECK ? QD_DID_STOPPED : QD_DID_BAD);
+		done(t, judge_refusal(t));
 		return false;
 	}
 	if (t->what == QD_DO_SUSPEND || t->what == QD_DO_RESUME)
@@ -411,8 +427,6 @@ static bool is_unexecuted(const struct qd_task *t, int exit_status)
 	return exit_status == 127 && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) == 0;
 }
 
-/* What cannot be executed here, or refuses its parameters, has started nothing; and what was not started does not run. Else a
- * mistyped name would leave a resource that nobody can ever prove to be stopped. */
 static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place *place, int exit_status)
 {
 	const struct qd_agent_kind *kind = performer(t, place);
@@ -421,8 +435,7 @@ static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place 
 	if (!refuses || is_tested(t) || kind->elsewhere)
 		return kind->judge(&place->call, exit_status);
 	t->refused = true;
-	t->ran = t->ran && t->what != QD_DO_START;
-	return t->what == QD_DO_CHECK && !t->ran ? QD_DID_STOPPED : QD_DID_BAD;
+	return judge_refusal(t);
 }
 
 void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int status, struct qd_mono now)

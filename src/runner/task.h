@@ -32,6 +32,8 @@ struct qd_task {
 	enum qd_resource_do what;
 	enum qd_agent_step step;
 	bool ran;	/* it was started, or seen to run, since it was proved to have stopped */
+	bool inherited; /* the same, by the note of an earlier runner */
+	bool noted;	/* runner/work_running.h has one of the two */
 	pid_t pid;	/* RUNNING */
 	bool kill;	/* at the next turn */
 	bool kill_all;	/* and not only what is under way */
@@ -75,6 +77,9 @@ struct qd_task_place {
 };
 
 void qd_task_init(struct qd_task *t);
+
+/* Then a check that cannot be carried out proves no stop. */
+bool qd_task_may_run(const struct qd_task *t);
 
 /* Nothing else is under way. */
 void qd_task_ask(struct qd_task *t, enum qd_resource_do what);

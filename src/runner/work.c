@@ -6,6 +6,7 @@
 #include "runner/work_blame.h"
 #include "runner/work_disks.h"
 #include "runner/work_report.h"
+#include "runner/work_running.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -177,6 +178,7 @@ static void settle(struct qd_work *k, struct qd_mono now)
 	k->next = qd_mono_min(qd_ladder_deadline(&k->ladder), qd_stall_deadline(&k->ladder));
 	k->next = qd_mono_min(k->next, qd_disk_watch_deadline(&k->disks));
 	for (uint32_t i = 0; i < k->ladder.count; i++) {
+		qd_work_note_running(k, i);
 		k->next = qd_mono_min(k->next, k->tasks[i].look_at);
 		if ((k->suspects & bit(i)) != 0 && k->tasks[i].phase == QD_TASK_IDLE)
 			k->next = now;
@@ -251,7 +253,7 @@ static bool has_started(const struct qd_work *k)
 	bool found = k->was_started;
 	for (uint32_t i = 0; i < k->group->count && !found; i++) {
 		const struct qd_task_place place = place_of(k, i);
-		found = k->tasks[i].ran || !qd_room_is_empty(place.rooms, place.room);
+		found = qd_task_may_run(&k->tasks[i]) || !qd_room_is_empty(place.rooms, place.room);
 	}
 	return found;
 }
@@ -280,7 +282,7 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 	k->adopted = kept || k->was_kept;
 	for (uint32_t i = 0; i < k->group->count; i++) {
 		rules[i] = resource(k, i)->rule;
-		qd_task_init(&k->tasks[i]);
+		qd_work_init_task(k, i);
 		k->tasks[i].unwatched = k->tasks[i].ran =
 			k->adopted; /* an agent that cannot be called proves no stop */
 	}
@@ -371,7 +373,7 @@ static void take_over(struct qd_work *k, const struct qd_work *old, struct qd_mo
 		from[i] = qd_table_find_same(old->definition->table, old->group, k->definition->table,
 					     resource(k, i));
 		if (from[i] == QD_RESOURCES_MAX) {
-			qd_task_init(&k->tasks[i]);
+			qd_work_init_task(k, i);
 			continue;
 		}
 		k->tasks[i] = old->tasks[from[i]];

@@ -20,7 +20,8 @@ struct qd_work_place {
 	char cluster[QD_RUNNER_NAME_MAX];
 	char node[QD_RUNNER_NAME_MAX];
 	char peers[QD_RUNNER_PEERS_MAX];
-	char helper[512]; /* the program quorum-agent */
+	char helper[512];		  /* the program quorum-agent */
+	char running[QD_RUNNER_FILE_MAX]; /* the folder of runner/work_running.h; "": there is none */
 };
 
 struct qd_work_order {

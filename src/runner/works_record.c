@@ -5,6 +5,7 @@
 #include "runner/orphan_output.h"
 #include "runner/secrets.h"
 #include "runner/work_report.h"
+#include "runner/work_running.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -90,7 +91,7 @@ static void restore_task(struct qd_work *k, uint32_t i, const struct qd_record_g
 {
 	char room[QD_ROOM_NAME_MAX];
 	struct qd_task *t = &k->tasks[i];
-	qd_task_init(t);
+	qd_work_init_task(k, i);
 	t->token = g->token;
 	t->ran = g->token != 0 && (g->ladder.down >> i & 1) == 0;
 	qd_work_room(k, i, room);

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-VERSION = 14
+VERSION = 15
 CONFIG, START, STOP, LEASE, QUIT = range(1, 6)
 STARTED, START_FAILED, STOPPED, STOP_FAILED, MONITOR_FAILED = range(5)
 NEVER = 2**64 - 1
@@ -59,7 +59,7 @@ class Runner:
         spans = [start_timeout, stop_timeout, interval, 5.0]
         body = text('payroll') + text('node-a') + text('web') + text(self.script)
         body += b''.join(struct.pack('<q', int(s * 1e9)) for s in spans)
-        body += struct.pack('<I', 1) + text('') + text('') + text('') + struct.pack('<I', 0) + text('') + text('') + text(claim) + text('') + text('')
+        body += struct.pack('<I', 1) + text('') + text('') + text('') + struct.pack('<I', 0) + text('') * 3 + text(claim) + text('') + text('')
         body += struct.pack('<I', 0) + text('') + struct.pack('<II', 0, 0) + text('') * 5 + struct.pack('<qq', 0, 0) + text('')
         self.order(CONFIG, body=body + struct.pack('<qqq', 0, 0, 0))
         assert self.message()[0] == 1, 'ready'

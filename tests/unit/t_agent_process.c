@@ -127,6 +127,13 @@ static void has_too_few_processes(void)
 	end();
 }
 
+static bool end_is_judged(const void *context)
+{
+	const struct qd_work *k = works.list[0];
+	return is_second(context) ||
+	       (k->tasks[0].fate != -1 && k->suspects == 0 && k->tasks[0].phase == QD_TASK_IDLE);
+}
+
 static void has_crashed_beside_its_child(void)
 {
 	begin();
@@ -134,7 +141,9 @@ static void has_crashed_beside_its_child(void)
 	becomes("web", QD_GROUP_IS_ONLINE, go());
 	until(has_written, "pid", "its first lines");
 	UNIT_EQUAL(kill((pid_t)strtol(text_of("pid"), NULL, 10), SIGKILL), 0);
-	until(is_second, NULL, "another start");
+	until(end_is_judged, NULL, "its exit status");
+	if (UNIT_OK(of("web")->text[0] != '\0'))
+		until(is_second, NULL, "another start");
 	UNIT_TEXT(of("web")->text, "server: monitor: it was ended by signal 9");
 	UNIT_OK(!is_alive("children"));
 	end();

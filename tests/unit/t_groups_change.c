@@ -271,7 +271,23 @@ static void a_member_judges_for_an_older_leader(void)
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
 }
 
+static void who_judges(void)
+{
+	static struct qd_node n = {.links = {.config.peers = 6, .peers = {[1].session = 1, [2].session = 1}}};
+	n.cluster.kept.installed.epoch = qd_epoch_make(64, 2);
+	for (uint32_t state = 0; state < QD_CLUSTER_STATE_COUNT; state++) {
+		unit_case("state %u", state);
+		n.cluster.state = (enum qd_cluster_state)state;
+		n.links.peers[1].features = QD_FEATURE_JUDGES;
+		UNIT_EQUAL(qd_change_is_judged_by(&n), state == QD_CLUSTER_LEADING);
+		n.links.peers[1].features = 0;
+		UNIT_EQUAL(qd_change_is_judged_by(&n),
+			   state == QD_CLUSTER_LEADING || state == QD_CLUSTER_MEMBER);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"the leader judges, and a member only where the leader is of an earlier release", who_judges},
 	{"a member judges by the last words of a leader that does not", a_member_judges_for_an_older_leader},
 	{"a maintenance ends when its node has taken the group back",
 	 a_maintenance_ends_when_it_is_taken_back},

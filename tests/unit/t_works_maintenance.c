@@ -112,6 +112,7 @@ static pid_t start_by_hand(const char *program, const char *seconds)
 	UNIT_EQUAL(pipe2(started, O_CLOEXEC), 0);
 	const pid_t pid = fork();
 	if (pid == 0) {
+		(void)setpgid(0, 0);
 		(void)execlp(program, program, seconds, (char *)NULL);
 		_exit(127);
 	}
@@ -183,9 +184,10 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	send_table();
 	(void)order(QD_ORDER_GROUP_START, "web", 78);
 	until(server_runs, NULL, "a process of the command");
-	UNIT_EQUAL(qd_cgroups_have(&works.place.rooms.cgroups, pid), same);
+	const bool adopted = qd_cgroups_have(&works.place.rooms.cgroups, pid);
+	UNIT_EQUAL(adopted, same);
 	UNIT_EQUAL(works.list[0]->ladder.resources[0].failure_count, same ? 0 : 1);
-	UNIT_OK(same || kill(pid, SIGKILL) == 0);
+	UNIT_OK(adopted || kill(-pid, SIGKILL) == 0);
 	end(); /* waits for the end of the adopted one */
 }
 

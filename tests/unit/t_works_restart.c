@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a runner concludes from a check that cannot be carried out, when an earlier one has ended without handing over. */
+#include "unit.h"
+
+#include "unit/works_rig.h"
+
+static void use_boot(const char *name)
+{
+	(void)snprintf(works.place.running, sizeof works.place.running, "%s/%s", dir, name);
+}
+
+static bool has_no_call(const void *context)
+{
+	(void)context;
+	return works.list[0]->tasks[0].phase == QD_TASK_IDLE;
+}
+
+static void restart(const char *boot)
+{
+	until(has_no_call, NULL, "the end of the last call");
+	qd_works_close(&works);
+	use_boot(boot);
+	qd_works_begin(&works, strrchr(dir, '/') + 1, rig_now());
+	told_count = 0;
+	lease(LIMIT_MS, 2 * LIMIT_MS);
+	send_table();
+}
+
+static void start_with(const char *parameter)
+{
+	use_boot("first");
+	(void)group_table_group(&table, "web");
+	(void)group_table_script(&table, "server", script, parameter);
+	send_table();
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+}
+
+static void move(const char *from, const char *to)
+{
+	char old[sizeof path_text];
+	(void)snprintf(old, sizeof old, "%s", path(from));
+	UNIT_EQUAL(rename(old, path(to)), 0);
+}
+
+static bool is_checked(const void *context)
+{
+	(void)context;
+	const enum qd_resource_did did = works.list[0]->tasks[0].did;
+	return did == QD_DID_BAD || did == QD_DID_STOPPED;
+}
+
+static bool is_offline_in_time(const void *context)
+{
+	(void)context;
+	time_passes(100);
+	return of("web")->group.is == QD_GROUP_IS_OFFLINE;
+}
+
+/* However often it restarts, until the file is back. */
+static void needs_for_its_stop(const char *file)
+{
+	move(file, "aside");
+	for (int i = 0; i < 2; i++) {
+		restart("first");
+		until(is_checked, NULL, "its check");
+		UNIT_EQUAL(works.list[0]->tasks[0].did, QD_DID_BAD);
+		UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
+	}
+	move("aside", file);
+	until(is_offline_in_time, NULL, "its stop");
+	UNIT_OK(!is_there("web.server.up"));
+	end();
+}
+
+static void without_its_agent(void)
+{
+	begin();
+	start_with("");
+	needs_for_its_stop("script");
+}
+
+static void is_offline_without_its_agent(const char *boot)
+{
+	move("script", "aside");
+	restart(boot);
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+}
+
+static void after_its_stop(void)
+{
+	begin();
+	start_with("");
+	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
+	is_offline_without_its_agent("first");
+	end();
+}
+
+static void after_a_boot(void)
+{
+	begin();
+	start_with("");
+	is_offline_without_its_agent("second");
+	becomes("web", QD_GROUP_IS_FAILED, order(QD_ORDER_GROUP_START, "web", 78));
+	restart("second"); /* a start that was not executed has started nothing */
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	end();
+}
+
+static const struct unit_test TESTS[] = {
+	{"what was started is not proved to be stopped while its agent is missing", without_its_agent},
+	{"what was proved to be stopped needs no agent", after_its_stop},
+	{"nor does what was not started since the boot", after_a_boot},
+};
+
+int main(void)
+{
+	return unit_run("t_works_restart", TESTS, UNIT_COUNT(TESTS));
+}
