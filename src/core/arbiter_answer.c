@@ -31,6 +31,10 @@ static void finish(struct qd_turn *t)
 	qd_batch_learn(t);
 	const struct qd_batch b = a->batch;
 	a->batch = (struct qd_batch){.step = QD_STEP_IDLE};
+	if (b.step == QD_STEP_COMPARE) {
+		qd_compare_done(t, &b);
+		return;
+	}
 	judge_path(t, &b);
 
 	switch (a->state) {

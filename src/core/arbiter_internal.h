@@ -93,6 +93,15 @@ bool qd_path_ready(const struct qd_arbiter *a, uint32_t path);
 /* `preferred` if it is ready, else the first ready one, a path with a known key before others; path_count: none. */
 uint32_t qd_path_pick(const struct qd_node *n, uint32_t preferred);
 
+/* --- arbiter_compare.c -------------------------------------------------------------------------------------- */
+/* `used`: the path in use, which is ready. True: a batch has begun. */
+bool qd_compare_think(struct qd_turn *t, uint32_t used);
+bool qd_compare_is_due(const struct qd_turn *t, uint32_t used);
+void qd_compare_done(struct qd_turn *t, const struct qd_batch *b);
+/* That path has a new session. */
+void qd_compare_forget(struct qd_arbiter *a, uint32_t path);
+bool qd_compare_refuses(const struct qd_arbiter *a, uint32_t path);
+
 /* --- arbiter_disk.c ----------------------------------------------------------------------------------------- */
 /* The driver's verdict on a disk, its superblock (NULL: none could be read) and its LUN: may this node use it? */
 enum qd_disk_verdict qd_disk_judge(struct qd_turn *t, enum qd_disk_verdict found,

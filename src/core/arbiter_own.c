@@ -375,7 +375,7 @@ void qd_own_think(struct qd_turn *t)
 		return;
 	if ((extras && qd_place_think(t, path)) || mind_the_slots(t, path) || !extras)
 		return;
-	if (scrub_next(t) || register_still_keys(t))
+	if (scrub_next(t) || qd_compare_think(t, path) || register_still_keys(t))
 		return;
 	if (a->own.scrub && a->own.handover == QD_HANDOVER_NONE) {
 		qd_batch_begin(t, QD_STEP_SCRUB_KEYS, path, qd_arb_patience(t, path));

@@ -133,14 +133,16 @@ static void ready(struct qd_turn *t, uint32_t path)
 	p->state = QD_PATH_READY;
 	p->unit_attentions = 0;
 	p->last_error = QD_OUTCOME_GOOD;
+	qd_compare_forget(t->a, path);
 	qd_arb_trace(t, QD_TRACE_PATH_READY, path, 0, 0);
 }
 
 static void judge_disk(struct qd_turn *t, uint32_t path, const struct qd_answer *answer)
 {
 	struct qd_path *p = &t->a->paths[path];
-	const enum qd_disk_verdict disk =
-		qd_disk_judge(t, answer->u.disk, answer->u.superblock, answer->u.lun);
+	enum qd_disk_verdict disk = qd_disk_judge(t, answer->u.disk, answer->u.superblock, answer->u.lun);
+	if (disk == QD_DISK_OK && qd_compare_refuses(t->a, path))
+		disk = QD_DISK_SPLIT;
 	p->disk = disk;
 	if (disk == QD_DISK_OK) {
 		if (t->a->caps_known)

@@ -5,6 +5,7 @@
 
 #include "core/action.h"
 #include "core/arbiter.h"
+#include "core/path_pair.h"
 #include "core/times.h"
 
 enum {
@@ -56,6 +57,8 @@ enum qd_step {
 	QD_STEP_PLACE, /* READ records, then WRITE that of a node whose place another start has */
 	/* standby, with views */
 	QD_STEP_NOTE, /* REGISTER AND IGNORE: this node is about to extend its lease */
+	/* standby, taking, owner */
+	QD_STEP_COMPARE, /* READ RESERVATION on one of two paths */
 	QD_STEP_COUNT,
 };
 
@@ -100,8 +103,21 @@ struct qd_taking {
 	struct qd_mono struck_at; /* QD_NEVER: nothing sent yet that could take */
 	bool exposed;		  /* something was sent that may have taken the disk */
 	bool rechecked;		  /* by RESERVE: nothing changed between the last look and the RESERVE */
+	bool compares;		  /* it holds, and goes on when the paths have been compared */
 	uint32_t retries;
 	uint64_t epoch;
+};
+
+/* Sets have a bit for each path. */
+struct qd_comparing {
+	uint32_t shared;    /* their present sessions have shown one reservation */
+	uint32_t undecided; /* nothing could be told of them: not before `again_at` */
+	uint32_t split;	    /* they have shown another one than the path in use; until this process ends */
+	uint32_t paths[2];  /* that one, and the one that is compared with it */
+	struct qd_path_pair pair;
+	uint32_t attentions;
+	struct qd_mono next_at;
+	struct qd_mono again_at;
 };
 
 enum qd_handover_phase {
@@ -170,6 +186,7 @@ struct qd_arbiter {
 	uint64_t next_op;
 	struct qd_op_slot ops[QD_OPS_MAX];
 	struct qd_path paths[QD_PATHS_MAX];
+	struct qd_comparing comparing;
 	bool caps_known;
 	bool aptpl;
 	bool no_abort; /* PREEMPT AND ABORT was refused by the target */

@@ -193,10 +193,13 @@ static void clean(struct qd_turn *t)
 	}
 	const bool all = a->keys_count < QD_KEYS_KEPT || !QD_RULE(PREEMPT_OTHER_KEYS) ||
 			 a->taking.retries++ >= QD_RETRIES_MAX;
-	if (all)
-		read_records(t);
-	else
+	if (!all) {
 		ask_holder(t); /* the list was full: there may be more */
+		return;
+	}
+	a->taking.compares = true;
+	a->comparing.undecided = 0; /* now there is a reservation to be seen */
+	a->comparing.next_at = t->now;
 }
 
 static void holder_known(struct qd_turn *t, const struct qd_batch *b)
@@ -396,7 +399,17 @@ void qd_take_done(struct qd_turn *t, const struct qd_batch *b)
 
 void qd_take_think(struct qd_turn *t)
 {
-	(void)expired(t, t->a->batch.step);
+	struct qd_taking *k = &t->a->taking;
+	if (expired(t, t->a->batch.step) || !k->compares || !qd_batch_idle(t->a))
+		return;
+	if (!qd_path_ready(t->a, k->path)) {
+		give_up(t, QD_STEP_COMPARE, QD_OUTCOME_UNKNOWN);
+	} else if (qd_compare_is_due(t, k->path) && QD_RULE(PATHS_BEFORE_TAKE)) {
+		(void)qd_compare_think(t, k->path); /* or after its pause */
+	} else {
+		k->compares = false;
+		read_records(t);
+	}
 }
 
 struct qd_mono qd_take_deadline(const struct qd_node *n)

@@ -512,6 +512,8 @@ void qd_watch_think(struct qd_turn *t)
 		qd_batch_begin(t, QD_STEP_UNREGISTER, a->look_path, qd_arb_patience(t, a->look_path));
 		qd_batch_out(t, &(struct qd_pr_out_args){.action = QD_PR_REGISTER,
 							 .key = a->paths[a->look_path].key});
+	} else if (!a->heir_mode) {
+		(void)qd_compare_think(t, a->look_path);
 	}
 }
 

@@ -53,6 +53,7 @@ enum qd_disk_verdict {
 	QD_DISK_UNRELATED,     /* this cluster's, but it does not stand for the one that this node knows */
 	QD_DISK_OLDER,	       /* an older copy of the one that this node knows */
 	QD_DISK_COPY,	       /* it was formatted, or known before, on another LUN */
+	QD_DISK_SPLIT,	       /* it is the one, but its paths do not share their reservations */
 	QD_DISK_VERDICT_COUNT,
 };
 

@@ -65,7 +65,9 @@ static const char *disk_text(uint64_t verdict)
 		"the move to this disk is not complete",
 		"it does not follow the disk that this node knows",
 		"an older copy of the disk that this node knows",
-		"a copy of the quorum disk, on another LUN"};
+		"a copy of the quorum disk, on another LUN",
+		"it shares no reservations with another path (two gateways; let them share, or give only "
+		"paths to one, and restart quorumd)"};
 	qd_assert(verdict < QD_DISK_VERDICT_COUNT);
 	return names[verdict];
 }
@@ -78,7 +80,8 @@ static const char *step_text(uint64_t step)
 		"last-round",	  "back-out",	"round",       "check",		"reregister",
 		"repreempt",	  "rereserve",	"scrub-keys",  "scrub",		"still-key",
 		"offer-keys",	  "offer",	"heir-keys",   "withdraw",	"tell-times",
-		"release-record", "read-slots", "write-slots", "place",		"note"};
+		"release-record", "read-slots", "write-slots", "place",		"note",
+		"compare"};
 	qd_assert(step < QD_STEP_COUNT);
 	return names[step];
 }

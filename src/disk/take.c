@@ -2,6 +2,7 @@
 #include "disk/take.h"
 
 #include "base/assert.h"
+#include "core/path_pair.h"
 #include "core/rules.h"
 
 enum {
@@ -197,23 +198,29 @@ static bool clear(struct take *t, bool may_reserve)
 	return false;
 }
 
-/* Path 0 has shown the reservation. Only a later start changes its holder, and never back: so if that path shows the same one after
- * another path has not, the two lead to gateways that each keep reservations for themselves. */
+/* Path 0 has shown the reservation, and `path` has to show the same. Only a later start changes its holder. */
+static bool path_agrees(struct take *t, uint32_t path, struct qd_key holder)
+{
+	struct qd_path_pair pair = {0};
+	enum qd_pair_verdict verdict = qd_pair_add(&pair, &t->sight.held);
+	for (uint32_t i = 0; i < ROUNDS_MAX && verdict == QD_PAIR_OPEN; i++) {
+		if (!see(t, qd_pair_turn(&pair) == 0 ? 0 : path))
+			return false;
+		verdict = qd_pair_add(&pair, &t->sight.held);
+	}
+	if (verdict == QD_PAIR_SHARED && qd_key_equal(t->sight.held.holder, holder))
+		return true;
+	t->taken.end = verdict == QD_PAIR_SPLIT ? QD_DISK_END_SPLIT : QD_DISK_END_RESTLESS;
+	t->taken.path = path;
+	return false;
+}
+
 static bool paths_agree(struct take *t)
 {
 	const struct qd_key holder = t->sight.held.holder;
-	for (uint32_t path = 1; path < t->lun->path_count && QD_RULE(GROUP_PATHS_AGREE); path++) {
-		if (!see(t, path))
+	for (uint32_t path = 1; path < t->lun->path_count && QD_RULE(GROUP_PATHS_AGREE); path++)
+		if (!path_agrees(t, path, holder))
 			return false;
-		if (t->sight.held.held && qd_key_equal(t->sight.held.holder, holder))
-			continue;
-		if (!see(t, 0))
-			return false;
-		const bool stays = t->sight.held.held && qd_key_equal(t->sight.held.holder, holder);
-		t->taken.end = stays ? QD_DISK_END_SPLIT : QD_DISK_END_RESTLESS;
-		t->taken.path = path;
-		return false;
-	}
 	return true;
 }
 

@@ -48,6 +48,8 @@ struct fx_target {
 	bool forgets_nexus; /* a new session is a new I_T nexus, as with tgt; its first command gets a unit attention */
 	struct fx_reservations pr;
 	struct fx_reservations saved;
+	uint32_t gateway_paths;		/* a bit for each path that leads to a second gateway, */
+	struct fx_reservations gateway; /* which keeps its own */
 	struct qd_superblock superblock;
 	char lun[QD_QDISK_LUN_BYTES];
 	struct qd_owner_record records[FX_RECORDS_MAX];

@@ -155,8 +155,7 @@ static void read_reservation(const struct fx_target *g, struct qd_answer *answer
 	};
 }
 
-/* Carry the operation out and turn the item into its answer. */
-void fx_target_execute(struct fx *fx, struct fx_item *item)
+static void execute(struct fx *fx, struct fx_item *item)
 {
 	struct fx_target *g = &fx->target;
 	struct qd_answer *answer = &item->event.u.answer;
@@ -197,6 +196,25 @@ void fx_target_execute(struct fx *fx, struct fx_item *item)
 		FX_NEVER("an operation of no kind");
 		break;
 	}
+}
+
+static void swap_gateways(struct fx_target *g)
+{
+	static struct fx_reservations first;
+	first = g->pr;
+	g->pr = g->gateway;
+	g->gateway = first;
+}
+
+/* Carry the operation out and turn the item into its answer. */
+void fx_target_execute(struct fx *fx, struct fx_item *item)
+{
+	const bool second = (fx->target.gateway_paths >> item->path & 1) != 0;
+	if (second)
+		swap_gateways(&fx->target);
+	execute(fx, item);
+	if (second)
+		swap_gateways(&fx->target);
 }
 
 /* ------------------------------------------------ what others do to it */

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether two paths to one disk share their reservations, from READ RESERVATION on each in turn. Two gateways that each keep their
+ * own fence nobody. For the quorum disk and for data disks. Pure. */
+#ifndef QD_CORE_PATH_PAIR_H
+#define QD_CORE_PATH_PAIR_H
+
+#include "codec/pr.h"
+
+enum {
+	/* Three times the second path, each between two reads of the first. A RESERVE that is taken back fits between two reads and
+	 * leaves no trace, not even in PRGENERATION; it does not do so thrice under one key. */
+	QD_PAIR_READS = 7,
+};
+
+enum qd_pair_verdict {
+	QD_PAIR_OPEN = 0,   /* read again */
+	QD_PAIR_SHARED,	    /* both show one holder */
+	QD_PAIR_UNRESERVED, /* neither shows any: that tells nothing */
+	QD_PAIR_SPLIT,	    /* they differ, and neither has changed meanwhile */
+};
+
+/* Zeros at first, and after a read that has failed. */
+struct qd_path_pair {
+	uint32_t read_count; /* since one of them changed */
+	struct qd_pr_reservation seen[2];
+};
+
+/* Which of the two is to be read next: 0 or 1. */
+static inline uint32_t qd_pair_turn(const struct qd_path_pair *p)
+{
+	return p->read_count % 2;
+}
+
+/* What that one has answered. */
+enum qd_pair_verdict qd_pair_add(struct qd_path_pair *p, const struct qd_pr_reservation *r);
+
+#endif
