@@ -284,6 +284,22 @@ static bool add_owners(struct qd_yaml *y, const struct place *p)
 	return p->group->owners == qd_set_all();
 }
 
+/* The keys that say whether and where a group runs. */
+static bool add_placing(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
+{
+	if (key == QD_KEY_OWNERS)
+		return add_owners(y, p);
+	if (key == QD_KEY_PREFERRED)
+		return add_optional(y, p, key, add_nodes);
+	if (key == QD_KEY_MODE)
+		return add_mode(y, p->group);
+	if (key == QD_KEY_WANTED)
+		return add_wanted(y, p->group);
+	if (key == QD_KEY_FAILBACK)
+		return add_hours(y, p->group->failback);
+	return p->group->random_seed == 0 || add_usual(y, key, p->group->random_seed);
+}
+
 static bool is_setting(enum qd_group_key key)
 {
 	return (key >= QD_KEY_USER && key <= QD_KEY_LIMITS) || key == QD_KEY_PARAMETERS;
@@ -292,19 +308,14 @@ static bool is_setting(enum qd_group_key key)
 /* The value of a key but `resources` and the settings of write_settings(). True: it need not be written. */
 static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_key key)
 {
-	switch ((int)key) {
+	switch (key) {
 	case QD_KEY_OWNERS:
-		return add_owners(y, p);
 	case QD_KEY_PREFERRED:
-		return add_optional(y, p, key, add_nodes);
 	case QD_KEY_MODE:
-		return add_mode(y, p->group);
 	case QD_KEY_RANDOM_SEED:
-		return p->group->random_seed == 0 || add_usual(y, key, p->group->random_seed);
-	case QD_KEY_WANTED:
-		return add_wanted(y, p->group);
 	case QD_KEY_FAILBACK:
-		return add_hours(y, p->group->failback);
+	case QD_KEY_WANTED:
+		return add_placing(y, p, key);
 	case QD_KEY_PRIORITY:
 		return add_priority(y, p->group->priority);
 	case QD_KEY_CLASSES:
@@ -331,11 +342,41 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	case QD_KEY_SCRIPT:
 	case QD_KEY_COMMAND:
 		return add_optional(y, p, key, add_agent);
-	}
-	if (key == QD_KEY_RESOURCES || is_setting(key))
+	case QD_KEY_RESOURCES:
+	case QD_KEY_USER:
+	case QD_KEY_GROUP:
+	case QD_KEY_DIRECTORY:
+	case QD_KEY_ENVIRONMENT:
+	case QD_KEY_LIMITS:
+	case QD_KEY_PARAMETERS:
 		return true;
-	qd_assert(key >= QD_KEY_TYPE && qd_group_key(key)->value != QD_VALUE_OTHER);
-	return add_usual(y, key, qd_group_key_get(key, &p->resource->rule));
+	case QD_KEY_RESOURCE_WANTED:
+	case QD_KEY_STOP_SIGNAL:
+	case QD_KEY_START_TIMEOUT:
+	case QD_KEY_STOP_TIMEOUT:
+	case QD_KEY_TERMINATE_TIMEOUT:
+	case QD_KEY_OUTPUT:
+	case QD_KEY_CHECK_TIMEOUT:
+	case QD_KEY_LOOKS_ALIVE_INTERVAL:
+	case QD_KEY_IS_ALIVE_INTERVAL:
+	case QD_KEY_STANDBY_INTERVAL:
+	case QD_KEY_SLOW_CHECKS:
+	case QD_KEY_AT_LEAST:
+	case QD_KEY_MAX_TASKS:
+	case QD_KEY_MAX_MEMORY:
+	case QD_KEY_CHECK_DEPTH:
+	case QD_KEY_CHECK_FILE_AGE:
+	case QD_KEY_RECOVER:
+	case QD_KEY_ON_QUORUM_LOSS:
+	case QD_KEY_RESTART_ACTION:
+	case QD_KEY_RESTART_THRESHOLD:
+	case QD_KEY_RESTART_PERIOD:
+	case QD_KEY_RESTART_DELAY:
+		return add_usual(y, key, qd_group_key_get(key, &p->resource->rule));
+	case QD_KEY_COUNT:
+		break;
+	}
+	QD_UNREACHABLE("key of a group");
 }
 
 /* ------------------------------------------------ writing */
