@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+static const char PASSING[] = "maintenance"; /* the key that comes and goes while a group is stopped */
+
 bool qd_draft_refuse(struct qd_draft *d, enum qd_result result, const char *format, ...)
 {
 	va_list args;
@@ -31,11 +33,10 @@ uint32_t qd_draft_node(struct qd_draft *d, const char *name)
 
 /* ------------------------------------------------ keys */
 
-bool qd_draft_set(struct qd_draft *d, const char *const *path, json_t *value)
+/* The splice has failed there. */
+static bool refuse_key(struct qd_draft *d, const char *const *path)
 {
 	char key[QD_CONF_MESSAGE_BYTES] = "";
-	if (qd_splice_set(&d->splice, path, json_is_null(value) ? NULL : value))
-		return true;
 	for (size_t i = 0; path[i] != NULL; i++)
 		(void)snprintf(key + strlen(key), sizeof(key) - strlen(key), "%s%s", i > 0 ? "." : "",
 			       path[i]);
@@ -50,6 +51,11 @@ bool qd_draft_set(struct qd_draft *d, const char *const *path, json_t *value)
 		key);
 }
 
+bool qd_draft_set(struct qd_draft *d, const char *const *path, json_t *value)
+{
+	return qd_splice_set(&d->splice, path, json_is_null(value) ? NULL : value) || refuse_key(d, path);
+}
+
 bool qd_draft_set_text(struct qd_draft *d, const char *const *path, const char *text)
 {
 	json_t *value = json_string(text);
@@ -59,18 +65,36 @@ bool qd_draft_set_text(struct qd_draft *d, const char *const *path, const char *
 	return good;
 }
 
-bool qd_draft_unset(struct qd_draft *d, const char *const *path, const char *usual)
+bool qd_draft_leave_usual(struct qd_draft *d, const char *const *path, const char *text, const char *usual)
 {
-	if (qd_splice_looks_added(&d->splice, path, "maintenance"))
-		return qd_draft_set(d, path, NULL);
-	return qd_draft_set_text(d, path, usual);
+	return qd_splice_leave_usual(&d->splice, path, text, usual, PASSING) || refuse_key(d, path);
+}
+
+bool qd_draft_restore_usual(struct qd_draft *d, const char *const *path, const char *usual)
+{
+	return qd_splice_restore_usual(&d->splice, path, usual, PASSING) || refuse_key(d, path);
+}
+
+json_t *qd_draft_as_list(const struct qd_draft *d, const char *const *path, json_t *list)
+{
+	if (json_array_size(list) == 1 && json_is_string(qd_splice_get(&d->splice, path)))
+		return json_array_get(list, 0);
+	return json_array_size(list) > 0 ? list : json_null();
 }
 
 bool qd_draft_set_list(struct qd_draft *d, const char *const *path, json_t *list)
 {
-	if (json_array_size(list) == 1 && json_is_string(qd_splice_get(&d->splice, path)))
-		return qd_draft_set(d, path, json_array_get(list, 0));
-	return qd_draft_set(d, path, json_array_size(list) > 0 ? list : NULL);
+	return qd_draft_set(d, path, qd_draft_as_list(d, path, list));
+}
+
+bool qd_draft_set_groups(struct qd_draft *d, const char *key, json_t *values)
+{
+	bool good =
+		qd_splice_set_ahead(&d->splice, "groups", key, values) || refuse_key(d, QD_PATH("groups"));
+	for (void *i = json_object_iter(values); good && i != NULL; i = json_object_iter_next(values, i))
+		good = qd_draft_set(d, QD_PATH("groups", json_object_iter_key(i), key),
+				    json_object_iter_value(i));
+	return good;
 }
 
 /* ------------------------------------------------ the whole */

@@ -46,10 +46,14 @@ __attribute__((format(printf, 3, 4))) bool qd_draft_refuse(struct qd_draft *d, e
 /* `value` is borrowed; NULL and null remove the key. */
 bool qd_draft_set(struct qd_draft *d, const char *const *path, json_t *value);
 bool qd_draft_set_text(struct qd_draft *d, const char *const *path, const char *text);
-/* Back to what the key is when absent: it goes if an order has added it, else it says `usual`. */
-bool qd_draft_unset(struct qd_draft *d, const char *const *path, const char *usual);
-/* A list of one stays a single value where one stood; an empty list removes the key. */
+/* Away from what the key means when it is absent, and back: it goes if an order has added it, else it says `usual`. */
+bool qd_draft_leave_usual(struct qd_draft *d, const char *const *path, const char *text, const char *usual);
+bool qd_draft_restore_usual(struct qd_draft *d, const char *const *path, const char *usual);
+/* What is set for a list, borrowed: one entry stays a single value where one stood; none removes the key. */
+json_t *qd_draft_as_list(const struct qd_draft *d, const char *const *path, json_t *list);
 bool qd_draft_set_list(struct qd_draft *d, const char *const *path, json_t *list);
+/* That key of many groups: `values` has a text, a list of texts or null for each, by its name. */
+bool qd_draft_set_groups(struct qd_draft *d, const char *key, json_t *values);
 /* By name or id; 0 after a refusal. */
 uint32_t qd_draft_node(struct qd_draft *d, const char *name);
 

@@ -17,8 +17,10 @@ bool qd_draft_pause(struct qd_draft *d)
 	/* Without groups a hand-over drains it. */
 	const bool drains = json_is_true(json_object_get(d->body, "drain")) && d->conf.has_groups;
 	if (d->verb == QD_VERB_NODE_RESUME)
-		return !n->paused || qd_draft_unset(d, path, "off");
-	return (n->paused && (n->drained || !drains)) || qd_draft_set_text(d, path, drains ? "drain" : "on");
+		return !n->paused || qd_draft_restore_usual(d, path, "off");
+	if (!n->paused)
+		return qd_draft_leave_usual(d, path, drains ? "drain" : "on", "off");
+	return n->drained || !drains || qd_draft_set_text(d, path, "drain");
 }
 
 bool qd_draft_node_add(struct qd_draft *d)
@@ -66,6 +68,18 @@ bool qd_draft_node_remove(struct qd_draft *d)
 
 /* ------------------------------------------------ quorum */
 
+static bool set_weight(struct qd_draft *d, const struct qd_conf_node *n, json_int_t weight)
+{
+	const char *const *path = QD_PATH("nodes", n->name, "weight");
+	char text[sizeof("-9223372036854775808")];
+	(void)snprintf(text, sizeof(text), "%lld", (long long)weight);
+	if (weight == (json_int_t)n->weight)
+		return true;
+	if (weight == 1)
+		return qd_draft_restore_usual(d, path, text);
+	return n->weight == 1 ? qd_draft_leave_usual(d, path, text, "1") : qd_draft_set_text(d, path, text);
+}
+
 static bool set_weights(struct qd_draft *d, json_t *weights)
 {
 	uint64_t seen = 0;
@@ -73,16 +87,13 @@ static bool set_weights(struct qd_draft *d, json_t *weights)
 		json_t *weight = json_object_iter_value(i);
 		const uint32_t id = qd_draft_node(d, json_object_iter_key(i));
 		const struct qd_conf_node *n = &d->conf.nodes[id];
-		const char *const *path = QD_PATH("nodes", n->name, "weight");
 		if (id == 0)
 			return false;
 		if (!json_is_integer(weight) || qd_set_has(seen, id))
 			return qd_draft_refuse(d, QD_RESULT_USAGE,
 					       "weights.%s: expected one number from 0 to 15", n->name);
 		seen |= qd_set_of(id);
-		if (json_integer_value(weight) != (json_int_t)n->weight &&
-		    !(json_integer_value(weight) == 1 ? qd_draft_unset(d, path, "1")
-						      : qd_draft_set(d, path, weight)))
+		if (!set_weight(d, n, json_integer_value(weight)))
 			return false;
 	}
 	return true;

@@ -44,7 +44,8 @@ static bool set_wanted(struct qd_draft *d, const char *const *path, bool is_onli
 {
 	if (is_online == (d->verb == QD_VERB_GROUP_START))
 		return true;
-	return is_online ? qd_draft_set_text(d, path, "offline") : qd_draft_unset(d, path, "online");
+	return is_online ? qd_draft_leave_usual(d, path, "offline", "online")
+			 : qd_draft_restore_usual(d, path, "online");
 }
 
 static bool set_resource(struct qd_draft *d, uint32_t i)
@@ -170,8 +171,10 @@ static json_t *list_at(const struct qd_draft *d, const char *const *path)
 				    : json_array();
 }
 
-/* The list at a key without d->node, whose name may follow a word; then with `added`, unless that is NULL. */
-static bool replace_node(struct qd_draft *d, const char *const *path, const char *added)
+/* Into `values`: the list at a group's key without d->node, whose name may follow a word; then with `added`, unless that is
+ * NULL. False: memory is short. */
+static bool replace_node(const struct qd_draft *d, const char *const path[3], const char *added,
+			 json_t *values)
 {
 	json_t *list = list_at(d, path);
 	size_t i = 0;
@@ -184,12 +187,41 @@ static bool replace_node(struct qd_draft *d, const char *const *path, const char
 	const bool there = json_array_remove(list, i) == 0;
 	bool good =
 		list != NULL && (added == NULL || json_array_insert_new(list, i, json_string(added)) == 0);
-	if (!good)
-		(void)qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
-	else if (there || added != NULL)
-		good = qd_draft_set_list(d, path, list);
+	if (good && (there || added != NULL))
+		good = json_object_set(values, path[1], qd_draft_as_list(d, path, list)) == 0;
 	json_decref(list);
 	return good;
+}
+
+/* `values` is taken over; `whole`: memory was enough for it. */
+static bool set_groups(struct qd_draft *d, const char *key, json_t *values, bool whole)
+{
+	const bool good = whole ? qd_draft_set_groups(d, key, values)
+				: qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
+	json_decref(values);
+	return good;
+}
+
+static bool forget_in(struct qd_draft *d, const char *key)
+{
+	json_t *values = json_object();
+	bool whole = true;
+	for (uint32_t i = 0; whole && i < d->groups->group_count; i = next_entry(d, i))
+		whole = replace_node(d, QD_PATH("groups", key_of(d, group_at(d, i)), key), NULL, values);
+	return set_groups(d, key, values, whole);
+}
+
+/* Where there is nowhere to go back to. */
+static bool forget_failback(struct qd_draft *d)
+{
+	json_t *values = json_object();
+	bool whole = true;
+	for (uint32_t i = 0; whole && i < d->groups->group_count; i++) {
+		const struct qd_table_group *g = group_at(d, i);
+		if (g->failback != 0 && g->preferred[0] == d->node && g->preferred[1] == 0)
+			whole = json_object_set(values, key_of(d, g), json_null()) == 0;
+	}
+	return set_groups(d, "failback", values, whole);
 }
 
 bool qd_draft_forget_owner(struct qd_draft *d)
@@ -200,22 +232,13 @@ bool qd_draft_forget_owner(struct qd_draft *d)
 				d, QD_RESULT_REFUSED,
 				"it has groups in maintenance: \"quorumctl maintenance off %s\" first",
 				d->conf.nodes[d->node].name);
-	for (uint32_t i = 0; i < d->groups->group_count; i = next_entry(d, i)) {
-		const struct qd_table_group *g = group_at(d, i);
-		const char *key = key_of(d, g);
-		if (g->owners == qd_set_of(d->node))
+	for (uint32_t i = 0; i < d->groups->group_count; i = next_entry(d, i))
+		if (group_at(d, i)->owners == qd_set_of(d->node))
 			return qd_draft_refuse(
 				d, QD_RESULT_REFUSED,
-				"groups.%s.owners names no other node: give it another owner first", key);
-		if (!replace_node(d, QD_PATH("groups", key, "owners"), NULL) ||
-		    !replace_node(d, QD_PATH("groups", key, "preferred_owners"), NULL))
-			return false;
-		/* There is nowhere to go back to. */
-		if (g->failback != 0 && g->preferred[0] == d->node && g->preferred[1] == 0 &&
-		    !qd_draft_set(d, QD_PATH("groups", key, "failback"), NULL))
-			return false;
-	}
-	return true;
+				"groups.%s.owners names no other node: give it another owner first",
+				key_of(d, group_at(d, i)));
+	return forget_in(d, "owners") && forget_in(d, "preferred_owners") && forget_failback(d);
 }
 
 /* ------------------------------------------------ maintenance */
@@ -230,42 +253,28 @@ static bool is_concerned(const struct qd_draft *d, const struct qd_table_group *
 	       (g->kept != d->node || g->kept_ends != 0);
 }
 
-/* It may be about hundreds of groups, and quorum-api answers nobody meanwhile. */
-static bool set_ahead(struct qd_draft *d, const char *text)
-{
-	json_t *names = json_array();
-	json_t *value = text != NULL ? json_string(text) : NULL;
-	for (uint32_t i = 0; i < d->groups->group_count; i++)
-		if (group_at(d, i)->farm == 0 && is_concerned(d, group_at(d, i)))
-			(void)json_array_append_new(
-				names, json_string(key_of(d, group_at(d, i)))); /* else it is set later */
-	const bool good = json_array_size(names) < 2 ||
-			  ((value != NULL) == (text != NULL) &&
-			   qd_splice_set_ahead(&d->splice, "groups", names, "maintenance", value));
-	json_decref(names);
-	json_decref(value);
-	return good || qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
-}
-
 bool qd_draft_maintenance(struct qd_draft *d)
 {
 	char text[QD_CONF_NAME_MAX + 8];
 	d->node = qd_draft_node(d, d->name);
-	bool good = d->node != 0;
+	if (d->node == 0)
+		return false;
 	(void)snprintf(text, sizeof(text), "%s%s", d->ending ? "ending " : "", d->conf.nodes[d->node].name);
 	const char *value = d->verb == QD_VERB_MAINTENANCE_ON || d->ending ? text : NULL;
-	good = good && set_ahead(d, value);
-	for (uint32_t i = 0; good && i < d->groups->group_count; i++) {
+	json_t *values = json_object();
+	bool whole = true;
+	for (uint32_t i = 0; whole && i < d->groups->group_count; i++) {
 		const struct qd_table_group *g = group_at(d, i);
-		const char *const *path = QD_PATH("groups", key_of(d, g), "maintenance");
 		if (!is_concerned(d, g))
 			continue;
 		d->count++;
-		good = g->farm != 0    ? replace_node(d, path, value)
-		       : value != NULL ? qd_draft_set_text(d, path, value)
-				       : qd_draft_set(d, path, NULL);
+		whole = g->farm != 0
+				? replace_node(d, QD_PATH("groups", key_of(d, g), "maintenance"), value,
+					       values)
+				: json_object_set_new(values, key_of(d, g),
+						      value != NULL ? json_string(value) : json_null()) == 0;
 	}
-	return good;
+	return set_groups(d, "maintenance", values, whole);
 }
 
 /* ------------------------------------------------ scripts, and new groups */

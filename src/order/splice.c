@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "base/assert.h"
 #include "conf/body.h"
-#include "conf/yaml_load.h"
 #include "order/splice_parts.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-/* Each takes an alias off the path, or an anchor out of what is replaced; a copy can bring the anchors within it back once. */
-enum { UNSHARES_MAX = QD_SPLICE_PATH_MAX + 4 * QD_YAML_ANCHORS_MAX };
 
 /* ------------------------------------------------ patches */
 
@@ -24,13 +20,23 @@ bool qd_patch_begin(struct qd_patch *p, const struct qd_splice *s)
 	return true;
 }
 
+/* As the line of `at` ends, or the one above where that is the last. */
+static const char *line_break_at(const struct qd_outline *o, size_t at)
+{
+	size_t end = qd_outline_line_end(o, at);
+	if (end == o->len_bytes && qd_outline_line_start(o, end) > 0)
+		end = qd_outline_line_end(o, qd_outline_line_start(o, end) - 1);
+	if (end == o->len_bytes)
+		return "\n";
+	if (o->text[end] == '\r')
+		return qd_outline_break(o, end) == 2 ? "\r\n" : "\r";
+	return end > 0 && o->text[end - 1] == '\r' ? "\r\n" : "\n";
+}
+
 void qd_patch_replace(struct qd_patch *p, size_t from, size_t to)
 {
 	const struct qd_outline *o = p->o;
-	const size_t first_break = qd_outline_line_end(o, 0);
-	const char *line_break = first_break == o->len_bytes || o->text[first_break] != '\r' ? "\n"
-				 : qd_outline_break(o, first_break) == 2		     ? "\r\n"
-											     : "\r";
+	const char *line_break = memchr(p->fresh.to, '\n', p->fresh.at) != NULL ? line_break_at(o, from) : "";
 	qd_assert(p->at <= from && from <= to && to <= o->len_bytes);
 	qd_yaml_add(&p->out, "%.*s", (int)(from - p->at), o->text + p->at);
 	for (size_t at = 0; at < p->fresh.at;) {
@@ -98,28 +104,6 @@ static json_t *value_at(const struct qd_splice *s, const char *const *path, size
 json_t *qd_splice_get(const struct qd_splice *s, const char *const *path)
 {
 	return value_at(s, path, length_of(path));
-}
-
-bool qd_splice_looks_added(const struct qd_splice *s, const char *const *path, const char *ignored)
-{
-	const struct qd_outline *o = &s->outline;
-	uint32_t map = 0, node = QD_OUTLINE_ROOT;
-	for (; *path != NULL && node != 0; path++) {
-		map = o->nodes[node].kind == QD_OUTLINE_ALIAS ? o->nodes[node].target : node;
-		node = qd_outline_find(o, map, *path);
-	}
-	const struct qd_outline_node *n = &o->nodes[node];
-	if (node == 0 || n->kind != QD_OUTLINE_SCALAR || n->start != n->content)
-		return false;
-	size_t after = qd_outline_skip_blanks(o, n->end);
-	after = qd_outline_skip_blanks(o, s->text[after] == ',' ? after + 1 : after);
-	const uint32_t other = qd_outline_find(o, map, ignored);
-	const uint32_t before = o->nodes[n->previous].previous, behind = o->nodes[n->next].next;
-	if (s->text[after] == '#')
-		return false;
-	if (qd_splice_adds_first(o, map))
-		return before == 0 || (before == other && o->nodes[o->nodes[other].previous].previous == 0);
-	return behind == 0 || (behind == other && o->nodes[other].next == 0);
 }
 
 /* ------------------------------------------------ changing */
@@ -219,7 +203,11 @@ static bool set(struct qd_splice *s, const char *const *path, size_t len, json_t
 		const uint32_t shared = find_shared(&s->outline, path, len, value == NULL);
 		if (shared == 0)
 			break;
-		good = i < UNSHARES_MAX && qd_splice_unshare(s, shared);
+		bool *apart = calloc(s->outline.count, sizeof(*apart));
+		if (apart != NULL)
+			apart[shared] = true;
+		good = apart != NULL && i < QD_UNSHARES_MAX && qd_splice_unshare(s, apart);
+		free(apart);
 	}
 	good = good && patch(s, path, len, value, expected) && qd_splice_reshare(s);
 	json_decref(expected);
@@ -238,42 +226,5 @@ bool qd_splice_set(struct qd_splice *s, const char *const *path, json_t *value)
 	json_t *read = as_read(s, value);
 	const bool good = read != NULL && (json_equal(old, read) != 0 || set(s, path, len, read));
 	json_decref(read);
-	return good;
-}
-
-/* The key of entry `name` into the patch, and into `entries`, which is what the map will mean. False: memory is short. */
-static bool patch_entry(struct qd_patch *p, const struct qd_splice *s, const char *const path[3],
-			json_t *value, json_t *entries)
-{
-	size_t found = 0;
-	const uint32_t node = follow(&s->outline, path, 3, &found);
-	if (found < (value != NULL ? 2 : 3) || s->outline.nodes[node].start < p->at ||
-	    find_shared(&s->outline, path, 3, value == NULL) != 0)
-		return true;
-	if (found < 3)
-		qd_patch_add(p, node, path[2], value);
-	else if (value != NULL)
-		qd_patch_change(p, node, value);
-	else
-		qd_patch_remove(p, node);
-	return json_object_set_new(entries, path[1], changed(s, path, 2, 3, value)) == 0;
-}
-
-bool qd_splice_set_ahead(struct qd_splice *s, const char *map, const json_t *names, const char *key,
-			 json_t *value)
-{
-	json_t *entries = json_copy(value_at(s, &map, 1));
-	json_t *expected = entries != NULL ? changed(s, &map, 0, 1, entries) : NULL;
-	struct qd_patch p;
-	bool good = expected != NULL && qd_patch_begin(&p, s);
-	if (good) {
-		for (size_t i = 0; good && i < json_array_size(names); i++)
-			good = patch_entry(&p, s,
-					   QD_PATH(map, json_string_value(json_array_get(names, i)), key),
-					   value, entries);
-		good = !qd_patch_end(&p, s, good ? expected : NULL) || qd_splice_reshare(s);
-	}
-	json_decref(entries);
-	json_decref(expected);
 	return good;
 }

@@ -33,12 +33,17 @@ json_t *qd_splice_get(const struct qd_splice *s, const char *const *path);
  * cannot be done, and the text is of no more use. */
 bool qd_splice_set(struct qd_splice *s, const char *const *path, json_t *value);
 
-/* Parsing once instead of once for each: qd_splice_set() of map.NAME.key for those of `names`, in the order of the text, that
- * share nothing; or for none of them. The caller still sets each. `value` is a string, or NULL. False: as above. */
-bool qd_splice_set_ahead(struct qd_splice *s, const char *map, const json_t *names, const char *key,
-			 json_t *value);
+/* qd_splice_set() of map.NAME.key for each NAME in `values`, with a few passes over the text instead of some for each. A value
+ * is a text, a list of texts, or null, which removes. What it cannot do so it leaves: the caller still sets each. False: as
+ * above. */
+bool qd_splice_set_ahead(struct qd_splice *s, const char *map, const char *key, const json_t *values);
 
-/* The key stands where qd_splice_set() would have added it, but for key `ignored`, and has no comment. */
-bool qd_splice_looks_added(const struct qd_splice *s, const char *const *path, const char *ignored);
+/* A key that means `usual` when it is absent goes from that to `text`, and back: it is added and removed, unless it was typed.
+ * One that is typed just as it would be added is marked meanwhile: by the comment "# was USUAL", between braces by one more
+ * blank behind its colon. Key `ignored` comes and goes beside it. False: as above. */
+bool qd_splice_leave_usual(struct qd_splice *s, const char *const *path, const char *text, const char *usual,
+			   const char *ignored);
+bool qd_splice_restore_usual(struct qd_splice *s, const char *const *path, const char *usual,
+			     const char *ignored);
 
 #endif

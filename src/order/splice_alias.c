@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an anchor shares is taken apart for a change, and put together when it is the same again. */
-#include "conf/yaml_load.h"
 #include "order/splice_parts.h"
 
 #include <stdlib.h>
@@ -10,53 +9,74 @@
 
 enum { MARK_BYTES = 128 };
 
-/* An anchor that is free, for a copy of `origin`. False: there are as many as a configuration may have, or the name is too long;
- * that copy stays one. */
-static bool make_mark(const struct qd_outline *o, const struct qd_outline_node *origin, char to[MARK_BYTES])
+/* "&" and an anchor that is free, for a copy of `origin`; it is `taken` then. False: there are as many as a configuration may
+ * have, or the name is too long; that copy stays one. */
+static bool add_mark(struct qd_patch *p, const struct qd_outline_node *origin, json_t *taken)
 {
-	for (int n = 1; json_object_size(o->anchors) < QD_YAML_ANCHORS_MAX; n++) {
-		if (snprintf(to, MARK_BYTES, COPY "%.*s-%d", (int)origin->anchor_len,
-			     o->text + origin->anchor, n) >= MARK_BYTES)
+	char mark[MARK_BYTES];
+	for (int n = 1; json_object_size(taken) < QD_YAML_ANCHORS_MAX; n++) {
+		if (snprintf(mark, sizeof(mark), COPY "%.*s-%d", (int)origin->anchor_len,
+			     p->o->text + origin->anchor, n) >= MARK_BYTES)
 			return false;
-		if (json_object_get(o->anchors, to) == NULL)
-			return true;
+		if (json_object_get(taken, mark) != NULL)
+			continue;
+		if (json_object_set(taken, mark, json_null()) != 0)
+			return false;
+		qd_yaml_add(&p->fresh, "&%s", mark);
+		return true;
 	}
 	return false;
 }
 
-/* The node that it is marked as a copy of; NULL: of none. */
-static const struct qd_outline_node *origin_of(const struct qd_outline *o, const struct qd_outline_node *n)
+uint32_t qd_splice_origin(const struct qd_outline *o, uint32_t node)
 {
+	const struct qd_outline_node *n = &o->nodes[node];
 	const size_t skip = strlen(COPY);
 	if (n->anchor_len <= skip || memcmp(o->text + n->anchor, COPY, skip) != 0)
-		return NULL;
+		return 0;
 	const char *name = o->text + n->anchor + skip;
 	const char *dash = memrchr(name, '-', n->anchor_len - skip);
-	const json_t *number =
-		dash != NULL ? json_object_getn(o->anchors, name, (size_t)(dash - name)) : NULL;
-	return number != NULL ? &o->nodes[json_integer_value(number)] : NULL;
+	return dash != NULL ? (uint32_t)json_integer_value(
+				      json_object_getn(o->anchors, name, (size_t)(dash - name)))
+			    : 0;
 }
 
-bool qd_splice_unshare(struct qd_splice *s, uint32_t node)
+/* `homeless`: the anchors that have left their nodes, and go to the next alias that is not taken apart. */
+static void take_apart(struct qd_patch *p, const bool *apart, bool *homeless, json_t *taken)
+{
+	const struct qd_outline *o = p->o;
+	for (uint32_t i = QD_OUTLINE_ROOT; i < o->count; i++) {
+		const struct qd_outline_node *n = &o->nodes[i], *origin = &o->nodes[n->target];
+		if (n->kind != QD_OUTLINE_ALIAS && apart[i]) {
+			homeless[i] = true;
+			(void)add_mark(p, n, taken); /* else it has no anchor */
+			qd_patch_replace(p, n->anchor - 1, n->anchor + n->anchor_len);
+		}
+		if (n->kind != QD_OUTLINE_ALIAS || !(apart[i] || homeless[n->target]))
+			continue;
+		if (!apart[i]) {
+			homeless[n->target] = false;
+			qd_yaml_add(&p->fresh, "&%.*s ", (int)origin->anchor_len, o->text + origin->anchor);
+		} else if (add_mark(p, origin, taken)) {
+			qd_yaml_add(&p->fresh, " ");
+		}
+		qd_render_value(&p->fresh, origin->shape, &(struct qd_style){.aliases = o});
+		qd_patch_replace(p, n->start, n->end);
+	}
+}
+
+bool qd_splice_unshare(struct qd_splice *s, const bool *apart)
 {
 	const struct qd_outline *o = &s->outline;
-	const bool is_alias = o->nodes[node].kind == QD_OUTLINE_ALIAS;
-	const struct qd_outline_node *origin = &o->nodes[is_alias ? o->nodes[node].target : node];
-	const struct qd_outline_node *alias = &o->nodes[is_alias ? node : origin->user];
-	char mark[MARK_BYTES];
-	const bool marked = make_mark(o, origin, mark);
+	bool *homeless = calloc(o->count, sizeof(*homeless));
+	json_t *taken = json_copy(o->anchors);
 	struct qd_patch p;
-	if (!qd_patch_begin(&p, s))
-		return false;
-	if (marked)
-		qd_yaml_add(&p.fresh, is_alias ? "&%s " : "&%s", mark);
-	if (!is_alias) {
-		qd_patch_replace(&p, origin->anchor - 1, origin->anchor + origin->anchor_len);
-		qd_yaml_add(&p.fresh, "&%.*s ", (int)origin->anchor_len, o->text + origin->anchor);
-	}
-	qd_render_value(&p.fresh, origin->shape, &(struct qd_style){.aliases = o});
-	qd_patch_replace(&p, alias->start, alias->end);
-	return qd_patch_end(&p, s, o->nodes[QD_OUTLINE_ROOT].value);
+	const bool begun = homeless != NULL && taken != NULL && qd_patch_begin(&p, s);
+	if (begun)
+		take_apart(&p, apart, homeless, taken);
+	free(homeless);
+	json_decref(taken);
+	return begun && qd_patch_end(&p, s, o->nodes[QD_OUTLINE_ROOT].value);
 }
 
 /* An alias in its place loses no comment and no anchor. */
@@ -80,36 +100,61 @@ static bool is_same(const json_t *a, const json_t *b)
 	return same;
 }
 
-/* The first of both gets the anchor, and the other one becomes its alias. */
-static bool join(struct qd_splice *s, const struct qd_outline_node *copy,
-		 const struct qd_outline_node *origin)
+/* Of a node that is put together with others. */
+struct join {
+	uint32_t origin; /* whose anchor they all get */
+	uint32_t first;	 /* of an origin: the one of them that is written out */
+};
+
+/* False: there are none. A copy of a copy waits for the next time. */
+static bool find_joins(const struct qd_outline *o, struct join *joins)
+{
+	bool any = false;
+	for (uint32_t i = QD_OUTLINE_ROOT; i < o->count; i++) {
+		const uint32_t origin = o->nodes[i].user == 0 ? qd_splice_origin(o, i) : 0;
+		struct join *all = &joins[origin];
+		const bool leads = i < origin && all->first == 0;
+		if (origin == 0 || joins[i].origin != 0 || (all->origin != 0 && all->origin != origin) ||
+		    !is_same(o->nodes[i].value, o->nodes[origin].value) ||
+		    !is_bare(o, &o->nodes[leads ? origin : i]))
+			continue;
+		if (all->first == 0)
+			*all = (struct join){.origin = origin, .first = leads ? i : origin};
+		joins[i].origin = origin;
+		any = true;
+	}
+	return any;
+}
+
+/* The first of those that are the same gets the anchor, and the others become its aliases. */
+static bool join(struct qd_splice *s, const struct join *joins)
 {
 	const struct qd_outline *o = &s->outline;
-	const struct qd_outline_node *second = copy < origin ? origin : copy;
 	struct qd_patch p;
 	if (!qd_patch_begin(&p, s))
 		return false;
-	if (copy < origin) {
-		qd_yaml_add(&p.fresh, "%.*s", (int)origin->anchor_len, o->text + origin->anchor);
-		qd_patch_replace(&p, copy->anchor, copy->anchor + copy->anchor_len);
+	for (uint32_t i = QD_OUTLINE_ROOT; i < o->count; i++) {
+		const struct qd_outline_node *n = &o->nodes[i], *origin = &o->nodes[joins[i].origin];
+		const bool first = joins[joins[i].origin].first == i;
+		if (joins[i].origin == 0)
+			continue;
+		qd_yaml_add(&p.fresh, "%s%.*s", first ? "" : "*", (int)origin->anchor_len,
+			    o->text + origin->anchor);
+		qd_patch_replace(&p, first ? n->anchor : n->start,
+				 first ? n->anchor + n->anchor_len : n->end);
 	}
-	qd_yaml_add(&p.fresh, "*%.*s", (int)origin->anchor_len, o->text + origin->anchor);
-	qd_patch_replace(&p, second->start, second->end);
 	return qd_patch_end(&p, s, o->nodes[QD_OUTLINE_ROOT].value);
 }
 
 bool qd_splice_reshare(struct qd_splice *s)
 {
-	const struct qd_outline *o = &s->outline;
-	for (uint32_t i = QD_OUTLINE_ROOT; i < o->count; i++) {
-		const struct qd_outline_node *copy = &o->nodes[i];
-		const struct qd_outline_node *origin = copy->user == 0 ? origin_of(o, copy) : NULL;
-		if (origin == NULL || !is_same(copy->value, origin->value) ||
-		    !is_bare(o, copy < origin ? origin : copy))
-			continue;
-		if (!join(s, copy, origin))
-			return false;
-		i = QD_OUTLINE_ROOT; /* with one anchor less; what it is in may be bare now */
+	bool good = true;
+	/* Each time with fewer anchors; what they were in may be bare then. */
+	for (bool more = true; good && more;) {
+		struct join *joins = calloc(s->outline.count, sizeof(*joins));
+		more = joins != NULL && find_joins(&s->outline, joins);
+		good = joins != NULL && (!more || join(s, joins));
+		free(joins);
 	}
-	return true;
+	return good;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Input: a byte for each of four orders, then a body. Each order that is valid can be written into it, changes the one key that it
- * is about, and its reverse brings the meaning back. With '!' first: a verb, and the JSON of its arguments. */
+ * is about and no byte of another line, and its reverse brings the text back. With '!' first: a verb, and the JSON of its
+ * arguments. */
 #include "fuzz.h"
 
 #include "conf/groups.h"
@@ -78,7 +79,9 @@ static struct order choose(uint8_t byte, const struct qd_conf *conf, const struc
 							      "node", n->name));
 		(void)snprintf(o.key, sizeof(o.key), "groups.");
 		o.verb = QD_VERB_MAINTENANCE_ON;
-		o.reverse = QD_VERB_NONE;
+		o.reverse = QD_VERB_MAINTENANCE_OFF;
+		for (uint32_t i = 0; i < t->group_count; i++)
+			o.reverse = qd_table_groups(t)[i].kept == 0 ? o.reverse : QD_VERB_NONE;
 	} else if (byte % KINDS == 5) {
 		o.key[0] = '\0';
 		o.verb = which % 4 < 2 ? QD_VERB_MAINTENANCE_OFF : QD_VERB_NODE_REMOVE;
@@ -87,18 +90,129 @@ static struct order choose(uint8_t byte, const struct qd_conf *conf, const struc
 	return o;
 }
 
-static void check(const struct order *o, const struct qd_draft *d)
+/* ------------------------------------------------ bytes */
+
+static void concern_lines(const struct qd_outline *o, size_t from, size_t to, bool *concerned)
 {
+	const bool is_last = qd_outline_line_end(o, to) == o->len_bytes;
+	from = qd_outline_line_start(o, from);
+	if (is_last && from > 0) /* it has no line break of its own */
+		from = qd_outline_line_end(o, qd_outline_line_start(o, from - 1));
+	memset(concerned + from, true, qd_outline_next_line(o, to) - from);
+}
+
+/* The lines of a pair, and the commas around it. */
+static void concern_pair(const struct qd_outline *o, const struct qd_outline_node *n, bool *concerned)
+{
+	const struct qd_outline_node *key = &o->nodes[n->previous];
+	concern_lines(o, key->start, n->end, concerned);
+	if (!o->nodes[n->parent].flow)
+		return;
+	const size_t before = key->previous != 0 ? o->nodes[key->previous].end : key->start;
+	const size_t behind = qd_outline_skip_comments(o, n->end);
+	if (memchr(o->text + before, '#', key->start - before) == NULL)
+		memset(concerned + before, true, key->start - before);
+	if (o->text[behind] == ',')
+		concern_lines(o, behind, behind, concerned);
+}
+
+static bool has_anchor(const struct qd_outline *o, const struct qd_outline_node *n,
+		       const struct qd_outline_node *m, const char *text)
+{
+	return m->anchor_len == n->anchor_len &&
+	       memcmp(o->text + n->anchor, text + m->anchor, n->anchor_len) == 0;
+}
+
+/* The bytes of `o` that may be missing in `other`: of keys that mean something else there, and of anchors and aliases that are
+ * taken apart or put together. */
+static void find_concerned(const struct qd_outline *o, const struct qd_outline *other, bool *concerned)
+{
+	uint32_t *twins = calloc(o->count, sizeof(*twins));
+	qd_assert(twins != NULL);
+	twins[QD_OUTLINE_ROOT] = QD_OUTLINE_ROOT;
+	for (uint32_t i = QD_OUTLINE_ROOT + 1; i < o->count; i++) {
+		const struct qd_outline_node *n = &o->nodes[i], *before = &o->nodes[n->previous];
+		if (before->is_key)
+			twins[i] = qd_outline_find(other, twins[n->parent], json_string_value(before->value));
+		else
+			twins[i] = n->previous != 0 ? other->nodes[twins[n->previous]].next
+						    : other->nodes[twins[n->parent]].first;
+		const struct qd_outline_node *twin = &other->nodes[twins[i]];
+		const bool maps = n->kind == QD_OUTLINE_MAP && twin->kind == QD_OUTLINE_MAP;
+		if (before->is_key && !maps && json_equal(n->value, twin->value) == 0)
+			concern_pair(o, n, concerned);
+		else if (twins[i] != 0 && (n->kind == QD_OUTLINE_ALIAS) != (twin->kind == QD_OUTLINE_ALIAS))
+			concern_lines(o, n->start, n->end, concerned);
+		else if (n->anchor_len > 0 && !has_anchor(o, n, twin, other->text))
+			concern_lines(o, n->anchor, n->anchor, concerned);
+	}
+	free(twins);
+}
+
+/* Every other byte is in `other`, in the same order. */
+static void check_bytes(const struct qd_outline *o, const struct qd_outline *other)
+{
+	bool *concerned = calloc(o->len_bytes, sizeof(*concerned));
+	size_t at = 0;
+	qd_assert(concerned != NULL);
+	find_concerned(o, other, concerned);
+	for (size_t i = 0; i < o->len_bytes; i++) {
+		const char *found = memchr(other->text + at, o->text[i], other->len_bytes - at);
+		qd_assert(concerned[i] || found != NULL);
+		at = concerned[i] ? at : (size_t)(found - other->text) + 1;
+	}
+	free(concerned);
+}
+
+/* Of a key that a start removes, the place behind `maintenance` and a line break of its own are not kept. */
+static bool is_regular(const struct qd_outline *o)
+{
+	const size_t first = qd_outline_line_end(o, 0);
+	for (size_t at = first; at < o->len_bytes; at = qd_outline_line_end(o, qd_outline_next_line(o, at)))
+		if (o->text[at] != o->text[first] || qd_outline_break(o, at) != qd_outline_break(o, first))
+			return false;
+	return strstr(o->text, "maintenance") == NULL;
+}
+
+/* Not where the old value was spelled in a way of its own, marks were there before, a block is in the way of a new line, or a
+ * key comes first in an original and last in its copy. */
+static bool comes_back_whole(enum qd_verb verb, const struct qd_outline *o, const struct qd_conf *conf)
+{
+	const uint32_t scripts = qd_outline_find(o, QD_OUTLINE_ROOT, "scripts");
+	size_t shared_until = 0;
+	for (uint32_t i = QD_OUTLINE_ROOT; i < o->count; i++) {
+		const struct qd_outline_node *n = &o->nodes[i];
+		const bool adds_first = n->kind == QD_OUTLINE_MAP && n->flow &&
+					qd_outline_begins_line(o, o->nodes[n->first].start);
+		shared_until = n->user != 0 && n->behind > shared_until ? n->behind : shared_until;
+		if ((n->quote == '|' && n->parent != scripts) || (adds_first && i < shared_until))
+			return false;
+	}
+	return !conf->loose && strpbrk(o->text, "\\?") == NULL && strstr(o->text, "# was ") == NULL &&
+	       strstr(o->text, "&copy-of-") == NULL && (verb != QD_VERB_GROUP_START || is_regular(o));
+}
+
+/* ------------------------------------------------ the whole */
+
+static void check(const struct order *o, const struct qd_draft *d, const char *text, size_t len_bytes)
+{
+	struct qd_splice old;
 	for (size_t i = 0; i < json_array_size(d->differences); i++)
 		qd_assert(strncmp(qd_text_at(json_array_get(d->differences, i), "key"), o->key,
 				  strlen(o->key)) == 0);
-	if (o->reverse == QD_VERB_NONE)
-		return;
-	qd_assert(json_array_size(d->differences) == 1);
-	struct qd_draft *back = make(o, o->reverse, d->splice.text, d->splice.outline.len_bytes);
-	QD_ERGO(back != NULL, back->changed && back->fresh.groups_digest == d->conf.groups_digest &&
-				      back->fresh.scripts_digest == d->conf.scripts_digest);
-	qd_draft_free(back);
+	qd_assert(qd_splice_open(&old, text, len_bytes));
+	check_bytes(&old.outline, &d->splice.outline);
+	check_bytes(&d->splice.outline, &old.outline);
+	if (o->reverse != QD_VERB_NONE) {
+		qd_assert(json_array_size(d->differences) == 1 || o->verb == QD_VERB_MAINTENANCE_ON);
+		struct qd_draft *back = make(o, o->reverse, d->splice.text, d->splice.outline.len_bytes);
+		QD_ERGO(back != NULL, back->changed && back->fresh.groups_digest == d->conf.groups_digest &&
+					      back->fresh.scripts_digest == d->conf.scripts_digest);
+		QD_ERGO(back != NULL && comes_back_whole(o->verb, &old.outline, &d->conf),
+			strcmp(back->splice.text, old.text) == 0);
+		qd_draft_free(back);
+	}
+	qd_splice_close(&old);
 }
 
 static void orders(const uint8_t *bytes, const char *text, size_t len_bytes)
@@ -114,11 +228,11 @@ static void orders(const uint8_t *bytes, const char *text, size_t len_bytes)
 	for (size_t i = 0; i < ORDERS; i++) {
 		const struct order o = last != NULL ? choose(bytes[i], &last->fresh, last->fresh_groups)
 						    : choose(bytes[i], &conf, groups);
-		struct qd_draft *d =
-			last != NULL ? make(&o, o.verb, last->splice.text, last->splice.outline.len_bytes)
-				     : make(&o, o.verb, text, len_bytes);
+		struct qd_draft *d = make(&o, o.verb, text, len_bytes);
 		if (d != NULL && d->changed) {
-			check(&o, d);
+			check(&o, d, text, len_bytes);
+			text = d->splice.text;
+			len_bytes = d->splice.outline.len_bytes;
 			qd_draft_free(last);
 			last = d;
 		} else {

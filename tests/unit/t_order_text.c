@@ -311,6 +311,170 @@ static void keep_the_end(void)
 	changes(HEAD "scripts:\n  a: |\n    #!/bin/a", block, 1);
 }
 
+/* Also where it stands just as an order would have added it. */
+static void keep_what_was_typed(void)
+{
+	static const char typed[] =
+		"cluster: demo\nnodes:\n"
+		"  a: {id: 1, addresses: [10.0.0.1], paused: off}\n"
+		"  c: {id: 3, addresses: [10.0.0.3], weight:  1}\n"
+		"groups:\n"
+		"  web:\n    script: /web\n    wanted: online\n"
+		"  db:\n    script: /db\n    wanted: 'online'\n"
+		"  old:\n    script: /old\n    # until May\n    wanted: offline\n"
+		"  half: {\"script\": /half, wanted: 'online'}\n"
+		"  json: {\n    \"wanted\": \"online\",\n    \"script\": \"/json\"\n  }\n";
+	static const struct change list[] = {
+		{STOP("web", NULL), "wanted: online", "wanted: offline  # was online", NULL},
+		{STOP("db", NULL), "'online'", "'offline'", NULL},
+		{STOP("half", NULL), "'online'}", "'offline'}", NULL},
+		{STOP("json", NULL), "\"online\"", " \"offline\"", NULL},
+		{{QD_VERB_GROUP_START, "old", NULL},
+		 {QD_VERB_GROUP_STOP, "old", NULL},
+		 "offline",
+		 "online",
+		 NULL},
+		{PAUSE("a", "{\"drain\": true}"), "paused: off", "paused:  drain", NULL},
+		{{QD_VERB_QUORUM_SET, "", "{\"weights\": {\"c\": 2}}"},
+		 {QD_VERB_QUORUM_SET, "", "{\"weights\": {\"c\": 1}}"},
+		 "weight:  1",
+		 "weight:   2",
+		 NULL},
+	};
+	changes(typed, list, UNIT_COUNT(list));
+}
+
+static void keep_what_was_typed_and_is_shared(void)
+{
+	static const char typed[] =
+		HEAD "groups:\n  a: &g\n    script: /a\n    wanted: online\n  b: *g\n  c: *g\n";
+	static const char *const turns[] = {"abc", "acb", "bac", "bca", "cab", "cba"};
+	static char text[TEXT_BYTES];
+	for (size_t i = 0; i < UNIT_COUNT(turns) * UNIT_COUNT(turns); i++) {
+		const char *stops = turns[i / UNIT_COUNT(turns)], *starts = turns[i % UNIT_COUNT(turns)];
+		unit_case("stop %s, start %s", stops, starts);
+		memcpy(text, typed, sizeof(typed));
+		for (size_t k = 0; k < 3; k++)
+			done(text, (struct step){QD_VERB_GROUP_STOP, (char[]){stops[k], 0}, NULL}, NULL);
+		for (size_t k = 0; k < 3; k++)
+			done(text, (struct step){QD_VERB_GROUP_START, (char[]){starts[k], 0}, NULL}, NULL);
+		UNIT_TEXT(text, typed);
+	}
+}
+
+#define THREE HEAD "  a: {id: 1, addresses: [10.0.0.1]}\n  c: {id: 3, addresses: [10.0.0.3]}\n"
+#define OWNERS(name, list) {QD_VERB_GROUP_OWNERS, name, "{\"owners\": [" list "]}"}
+#define NO_REVERSE {QD_VERB_NONE, "", NULL}
+
+static void keep_the_comments_around(void)
+{
+	static const char typed[] = THREE "quorum:\n"
+					  "  # model: disk\n"
+					  "  lower_priority_node: a\n"
+					  "groups:\n"
+					  "  web:\n"
+					  "    script: /web\n"
+					  "    owners: [a,  # fast\n"
+					  "             beta,  # slow\n"
+					  "             c]  # on loan\n"
+					  "  db: {script: /db, owners: [\n"
+					  "      \"a\",\n"
+					  "      \"c\"\n"
+					  "    ]}\n"
+					  "  mail: {script: /mail, owners: [ a,c ]}\n"
+					  "  news: {owners: [a]\n    # theirs\n    , script: /news}\n"
+					  "scripts:\n"
+					  "  s: |  # by Ann\n"
+					  "    #!/bin/a\n";
+	static const struct change list[] = {
+		{{QD_VERB_QUORUM_SET, "", "{\"lower_priority_node\": null}"},
+		 NO_REVERSE,
+		 "quorum:\n  # model: disk\n  lower_priority_node: a\n",
+		 "  # model: disk\n",
+		 NULL},
+		{OWNERS("web", "\"a\", \"c\""), NO_REVERSE, "             beta,  # slow\n", "", NULL},
+		{OWNERS("web", "\"a\", \"beta\""), NO_REVERSE, ",  # slow\n             c]",
+		 "  # slow\n             ]", NULL},
+		{OWNERS("db", "\"a\", \"beta\", \"c\""), OWNERS("db", "\"a\", \"c\""), "\"a\",\n",
+		 "\"a\",\n      \"beta\",\n", NULL},
+		{OWNERS("db", "\"a\""), OWNERS("db", "\"a\", \"c\""), ",\n      \"c\"", "", NULL},
+		{{QD_VERB_GROUP_OWNERS, "news", "{\"owners\": null}"},
+		 NO_REVERSE,
+		 "owners: [a]\n    # theirs\n    ,",
+		 "\n    # theirs\n    ",
+		 NULL},
+		{OWNERS("mail", "\"a\", \"beta\""), OWNERS("mail", "\"a\", \"c\""), "a,c", "a,beta", NULL},
+		{{QD_VERB_SCRIPT_PUSH, "", "{\"scripts\": {\"s\": \"#!/bin/b\\n\"}}"},
+		 {QD_VERB_SCRIPT_PUSH, "", "{\"scripts\": {\"s\": \"#!/bin/a\\n\"}}"},
+		 "/bin/a",
+		 "/bin/b",
+		 NULL},
+	};
+	changes(typed, list, UNIT_COUNT(list));
+}
+
+/* As after a part was pasted from another system. */
+static void keep_mixed_line_breaks(void)
+{
+	static const char typed[] = HEAD "groups:\r\n  web:\r\n    script: /web\r\n";
+	static char text[TEXT_BYTES];
+	memcpy(text, typed, sizeof(typed));
+	done(text, (struct step){QD_VERB_GROUP_STOP, "web", NULL}, NULL);
+	UNIT_TEXT(text, HEAD "groups:\r\n  web:\r\n    script: /web\r\n    wanted: offline\r\n");
+	done(text, (struct step){QD_VERB_GROUP_START, "web", NULL}, NULL);
+	UNIT_TEXT(text, typed);
+}
+
+static size_t allocations;
+
+static void *count_allocation(size_t bytes)
+{
+	allocations++;
+	return malloc(bytes);
+}
+
+/* Jansson's allocations for a maintenance of each `step`th group, its end, and the removal of a node. */
+static size_t work_for(const char *first, const char *others, int groups, int step)
+{
+	static char typed[TEXT_BYTES], text[TEXT_BYTES], shown[TEXT_BYTES];
+	struct qd_yaml y = {.to = typed, .cap_bytes = sizeof(typed)};
+	struct qd_yaml list = {.to = shown, .cap_bytes = sizeof(shown)};
+	qd_yaml_add(&y, THREE "groups:\n");
+	for (int i = 0; i < groups; i++)
+		qd_yaml_add(&y, "  g%d: %s\n", i, i == 0 ? first : others);
+	for (int i = 0; i < groups; i += step)
+		qd_yaml_add(&list, "%c{\"name\": \"g%d%s\", \"node\": \"beta\"}", i == 0 ? '[' : ',', i,
+			    strstr(first, "farm") != NULL ? "@beta" : "");
+	qd_yaml_add(&list, "]");
+	memcpy(text, typed, sizeof(text));
+	allocations = 0;
+	json_set_alloc_funcs(count_allocation, free);
+	done(text, (struct step){QD_VERB_MAINTENANCE_ON, "beta", NULL}, shown);
+	UNIT_OK(strstr(text, "maintenance") != NULL);
+	done(text, (struct step){QD_VERB_MAINTENANCE_OFF, "beta", NULL}, NULL);
+	UNIT_TEXT(text, typed);
+	done(text, (struct step){QD_VERB_NODE_REMOVE, "c", NULL}, NULL);
+	json_set_alloc_funcs(malloc, free);
+	return allocations;
+}
+
+/* quorum-api answers nobody meanwhile. */
+static void work_in_proportion(void)
+{
+	static const char *const kinds[][2] = {
+		{"&g {script: /g, owners: [beta, c]}", "*g"},
+		{"{script: /g, owners: &o [beta, c]}", "{script: /g, owners: *o}"},
+		{"{mode: farm, script: /g, owners: [beta, c]}",
+		 "{mode: farm, script: /g, owners: [beta, c]}"},
+	};
+	for (size_t i = 0; i < 2 * UNIT_COUNT(kinds); i++) {
+		const char *const *kind = kinds[i / 2];
+		const int step = 1 + (int)(i % 2);
+		unit_case("%s, each %d", kind[0], step);
+		UNIT_OK(work_for(kind[0], kind[1], 48, step) <= 4 * work_for(kind[0], kind[1], 12, step));
+	}
+}
+
 /* In any order, and although it would not fit if it were written out. */
 static void stop_and_start_many_aliases(void)
 {
@@ -409,6 +573,11 @@ static const struct unit_test TESTS[] = {
 	{"maintenance changes a line of each group on the node", maintain_several},
 	{"JSON stays JSON", write_json},
 	{"a text without a last line break keeps its meaning", keep_the_end},
+	{"a key that was typed stays", keep_what_was_typed},
+	{"a key that was typed stays in all that share it", keep_what_was_typed_and_is_shared},
+	{"comments in a list, above a last key and beside a script stay", keep_the_comments_around},
+	{"a new line ends as the one before it", keep_mixed_line_breaks},
+	{"the work grows as the number of groups, not as its square", work_in_proportion},
 	{"many aliases come together again", stop_and_start_many_aliases},
 };
 
