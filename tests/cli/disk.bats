@@ -234,6 +234,31 @@ refused() {
   [[ $(gojq -r .reservation.holder <<<"$output") == "0x1122334455667788"* ]]
 }
 
+@test "disk check and validate: two gateways are named; two portals of one target, and a dead one, are not" {
+  tgt_start
+  tgt_gateway
+  "$CTL" disk format "$TGT_URL" --cluster demo
+  conf=$BATS_TEST_TMPDIR/conf.yaml
+  # with URL CHECK VALIDATE: what the two say with that second path
+  with() {
+    printf 'cluster: demo\nnode: a\nnodes: {a: 1, b: 2}\nquorum_disk: {paths: ["%s", "%s"]}\n' "$TGT_URL" "$1" >"$conf"
+    run -1 --separate-stderr "$CTL" disk check --config "$conf" --json
+    [[ $(gojq -r .paths <<<"$output") == "$2"* ]]
+    missing=$(gojq -r '.missing_protections[]' <<<"$output")
+    run --separate-stderr "$CTL" validate storage --config "$conf" --json
+    [ "$(gojq -r '.. | objects | select(.thing? == "paths of the quorum disk") | .verdict' <<<"$output")" = "$3" ]
+  }
+  split="$TGT_URL and $TGT_GATEWAY do not share their reservations"
+  with "$TGT_GATEWAY" "$split" "not looked at"
+  [[ $missing == *"give every node only paths to the same one"* ]]
+  with "${TGT_URL/127.0.0.1/localhost}" "all show the same" "not looked at"
+  python3 tests/cli/reserve.py "$TGT_URL" 1122334455667788
+  with "$TGT_GATEWAY" "$split" failed
+  with "${TGT_URL/127.0.0.1/localhost}" "all show the same" passed
+  with "${TGT_URL%1}7" "not compared: ${TGT_URL%1}7 does not answer" "not looked at"
+  [[ $missing != *gateways* ]]
+}
+
 @test "disk check: the power-loss test where the target has no APTPL" {
   tgt_start
   "$CTL" disk format "$TGT_URL" --cluster demo

@@ -42,6 +42,14 @@ tgt_start() {
   TGT_URL=iscsi://127.0.0.1:$TGT_PORT/$TGT_IQN/1
 }
 
+# A second gateway: another target on the same image, with reservations of its own. Sets $TGT_GATEWAY.
+tgt_gateway() {
+  tgt_admin --lld iscsi --op new --mode target --tid 2 -T "$TGT_IQN.b"
+  tgt_admin --lld iscsi --op new --mode logicalunit --tid 2 --lun 1 -b "$TGT_IMAGE"
+  tgt_admin --lld iscsi --op bind --mode target --tid 2 -I ALL
+  TGT_GATEWAY=iscsi://127.0.0.1:$TGT_PORT/$TGT_IQN.b/1
+}
+
 tgt_lun() {
   tgt_admin --lld iscsi --op update --mode logicalunit --tid 1 --lun 1 --params "$1"
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Two nodes that see each other on the quorum disk only, and do not see the same one: docs/PROTOCOL.md case 17."""
 
+import contextlib
 import os
 import shutil
 import subprocess
@@ -84,6 +85,30 @@ def copied_disk(rig, note):
     beta.terminate()
     shutil.copyfile(rig.target.file(), rig.target.file('other'))
     note(refuses(rig, alpha, beta, 'so it is a copy'))
+
+
+@case('without networks: a second gateway that comes later is refused, and who has seen both takes nothing')
+def second_gateway(rig, note):
+    with contextlib.closing(cluster.Target(rig.target.folder, disks=())) as gateway:
+        gateway.disks, gateway.control = ('disk',), str(int(gateway.control) + 1)  # the same file, as it is
+        for node in rig.nodes.values():
+            node.configure(more=[gateway.url()])
+        alpha, beta = both_up(rig)
+        gateway.start()
+        refuse_gateway(rig, alpha, beta, note)
+
+
+def refuse_gateway(rig, alpha, beta, note):
+    note(wait_for(lambda: warning(alpha, 'Path 1 to the quorum disk shares no reservations with path 0'), limit(rig), 'alpha: a warning'))
+    wait_for(lambda: warning(beta, 'Path 0 to the quorum disk shares no'), limit(rig), 'beta: a warning')
+    code, said = quorumctl('validate', 'storage', '--config', os.path.join(alpha.folder, 'quorumd.yaml'))
+    need(code == 2 and 'shares no reservations' in said, 'validate: %d, %s' % (code, said))
+    wait_rounds(rig, alpha, ROUNDS)
+    need(not rig.journal('run', node=beta) and len(rig.journal('run')) == 1, 'the service was disturbed')
+    alpha.terminate()
+    alpha.start()
+    wait_for(lambda: warning(alpha, 'Path 0 to the quorum disk shares no'), limit(rig), 'alpha: a refusal at its start')
+    need(len(rig.journal('run')) == 1, 'the service was started behind two gateways')
 
 
 @case('without networks: the quorum disk moves, and who still has the old one takes nothing')

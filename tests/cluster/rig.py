@@ -229,13 +229,13 @@ class Node:
         shutil.copy(program('demo-service'), os.path.join(self.folder, 'service'))
         self.configure()
 
-    def configure(self, url=None, header_digest='crc32c'):
+    def configure(self, url=None, header_digest='crc32c', more=()):
         renew, f = self.rig.times.renew, self.folder
         nodes = ', '.join('%s: %d' % (n, i) for i, n in NAMES.items())
         stamp = ', stamp_interval: %dms' % self.rig.stamp_ms if self.rig.stamp_ms else ''
         text = '\n'.join((
             'cluster: ' + CLUSTER, 'node: ' + self.name, 'nodes: {%s}' % nodes,
-            'quorum_disk:', '  paths: ["%s"]' % (url or self.rig.target.url()),
+            'quorum_disk:', '  paths: %s' % json.dumps([url or self.rig.target.url(), *more]),
             '  initiator: iqn.2026-11.test.quorumd', '  header_digest: ' + header_digest,
             'times: {renew: %dms}' % renew,
             'group: {name: service, script: %s/service, monitor_interval: %dms}' % (f, max(500, renew)),

@@ -135,7 +135,7 @@ typedef void qd_disk_finding(void *context, const char *name, const char *text, 
 int qd_disk_trial(const struct qd_disk *d, const char *second, qd_disk_finding *report, void *context);
 
 /* What `disk check` finds by reading alone, as its document; the caller calls json_decref(). Its exit status. */
-int qd_disk_look(const struct qd_disk *d, json_t **out);
+int qd_disk_examine(const struct qd_disk *d, json_t **out);
 
 /* The two steps of the power-loss test (protocol case 15). The exit status. */
 int qd_disk_power_before(struct qd_disk *d);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "disk.h"
+#include "disk_paths.h"
 #include "document.h"
 
 #include <inttypes.h>
@@ -210,6 +210,18 @@ static void try_preempt(const struct qd_disk *d, struct qd_disk_tool *b, struct 
 	}
 }
 
+/* Best while somebody holds the disk. */
+static void check_paths(const struct qd_disk *d, struct report *r)
+{
+	struct qd_disk_paths paths;
+	qd_disk_paths_compare(d, &paths);
+	if (paths.verdict == QD_PAIR_SPLIT)
+		miss(r, "paths", paths.text,
+		     "Two nodes could own the disk, so none takes it: " QD_DISK_SPLIT_MEND ".");
+	else if (paths.count > 1)
+		say(r, "paths", paths.text);
+}
+
 /* May the trial begin: a quorum disk of ours, nobody's, with no key of anybody. */
 static const char *why_not(const struct qd_disk *d)
 {
@@ -251,6 +263,7 @@ static int try_reservations(const struct qd_disk *d, struct report *r)
 		say(r, "preempt_and_abort", why);
 		say(r, "fencing",
 		    "NOT PROVED by this check: --scratch proves it, on an empty LUN of the same target");
+		check_paths(d, r);
 		return 0;
 	}
 	struct qd_disk_tool *b = qd_disk_open_second(d, ".b");
@@ -258,6 +271,7 @@ static int try_reservations(const struct qd_disk *d, struct report *r)
 		return qd_ctl_exit_status(QD_ERR_UNREACHABLE);
 	try_aptpl(d, r);
 	try_preempt(d, b, r);
+	check_paths(d, r);
 	/* CLEAR removes the reservation and every registration, of which there are only ours. */
 	enum qd_outcome outcome = qd_disk_pr(d->tool, QD_PR_CLEAR, key_a, 0, false);
 	qd_disk_tool_close(b);
@@ -293,7 +307,7 @@ static int check(const struct qd_disk *d, bool scratch, const char *second, stru
 	return r->complete ? 0 : 1;
 }
 
-int qd_disk_look(const struct qd_disk *d, json_t **out)
+int qd_disk_examine(const struct qd_disk *d, json_t **out)
 {
 	struct report r = {
 		.document = json_object(), .missing = json_array(), .complete = true, .reads_only = true};

@@ -4,7 +4,7 @@
 
 #include "api.h"
 #include "conf/groups.h"
-#include "disk.h"
+#include "disk_paths.h"
 #include "status.h"
 
 #include <inttypes.h>
@@ -268,6 +268,12 @@ static void look_at_paths_in_use(struct qd_validate *v)
 	const json_t *warnings = json_object_get(v->status, "warnings");
 	for (size_t i = 0; i < json_array_size(warnings); i++) {
 		const char *code = qd_status_text(json_array_get(warnings, i), "code");
+		if (strcmp(code, "wrong-disk") == 0) {
+			qd_findings_add(f, QD_FINDING_FAILED, "quorum disk", "%s",
+					qd_status_text(json_array_get(warnings, i), "text"));
+			qd_findings_mend(f, "do as it says; quorumctl disk check --config %s shows more",
+					 v->options.file);
+		}
 		if (strcmp(code, "no-aptpl") != 0 && strcmp(code, "no-abort") != 0)
 			continue;
 		qd_findings_add(f, QD_FINDING_WARNING, "quorum disk", "%s",
@@ -321,6 +327,24 @@ static void judge_disk(struct qd_validate *v, const char *url, const json_t *see
 	}
 }
 
+static void judge_paths(struct qd_validate *v, const struct qd_disk_paths *paths)
+{
+	const bool split = paths->verdict == QD_PAIR_SPLIT, shared = paths->verdict == QD_PAIR_SHARED;
+	qd_findings_add(&v->findings,
+			split	 ? QD_FINDING_FAILED
+			: shared ? QD_FINDING_PASSED
+				 : QD_FINDING_UNSEEN,
+			"paths of the quorum disk", "%s", paths->text);
+	if (split)
+		qd_findings_mend(&v->findings, QD_DISK_SPLIT_MEND);
+	else if (!shared)
+		qd_findings_mend(&v->findings,
+				 "quorumd compares them before it owns the disk; now: quorumctl disk check "
+				 "--config %s",
+				 v->options.file);
+}
+
+/* The first one that leads to the quorum disk is compared with the others. */
 static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUID_TEXT])
 {
 	static struct qd_disk d;
@@ -328,6 +352,7 @@ static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUI
 	const char *url = v->conf.paths[path].url;
 	char why[QD_CTL_COMPLAINT_BYTES];
 	json_t *seen = NULL;
+	struct qd_disk_paths paths = {0};
 	if (v->conf.device[0] != '\0' && access(v->conf.control_socket, F_OK) == 0) {
 		qd_findings_add(&v->findings, QD_FINDING_UNSEEN, url,
 				"quorumd may be using it, and does not answer");
@@ -338,12 +363,16 @@ static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUI
 	int status = qd_disk_open("validate", &options, &d);
 	const bool opened = status == 0;
 	if (opened) {
-		status = qd_disk_look(&d, &seen);
+		status = qd_disk_examine(&d, &seen);
+		if (first[0] == '\0')
+			qd_disk_paths_compare(&d, &paths);
 		qd_disk_close(&d);
 	}
 	qd_ctl_keep_complaint(NULL);
 	if (opened && status <= 1) {
 		judge_disk(v, url, seen, first);
+		if (first[0] != '\0' && paths.count > 1)
+			judge_paths(v, &paths);
 	} else {
 		const char *after = strstr(why, url); /* "validate: URL: why" */
 		after = after != NULL ? after + strlen(url) : why;
