@@ -2,11 +2,13 @@
 """quorum-runner and quorumd are killed, hang and are restarted, and the services do not notice. ROUNDS in the environment:
 how often in each case."""
 
+import contextlib
 import http.client
 import json
 import os
 import select
 import signal
+import subprocess
 import time
 
 import machine
@@ -269,6 +271,88 @@ def during_a_stop(rig, note):
     with open(os.path.join(rig.folder, 'done'), 'wb'):
         alpha.wait_line('slow is offline$', rig.limit(), at)
     rig.undisturbed(note)
+
+
+def by_hand(rig):
+    """The command of web, as from a shell on alpha."""
+    command = json.loads(two_groups(rig.folder))['web']['command']
+    return subprocess.Popen([*rig.nodes[1].space.within(), *command], stdout=subprocess.DEVNULL, env={**os.environ, 'QUORUMD_NODE': 'alpha'})
+
+
+def order(node, *words):
+    status, said = node.ctl(*words)
+    need(status == 0, said)
+
+
+def cgroup_of(pid):
+    """Its folder; None without cgroup v2."""
+    with open('/proc/mounts', encoding='utf-8') as mounts, open('/proc/%d/cgroup' % pid, encoding='utf-8') as own:
+        mount = next((line.split()[1] for line in mounts if line.split()[2] == 'cgroup2'), None)
+        return mount and mount + next(line[3:].strip() for line in own if line.startswith('0::'))
+
+
+@case('in maintenance a command is restarted by hand, and quorumd from another cgroup', plan_of(renew_ms=1000))
+def in_maintenance(rig, _):
+    alpha, beta = rig.nodes[1], rig.nodes[2]
+    rig.up()
+    order(beta, 'maintenance', 'on', 'alpha')
+    first = rig.signs()[-1][2]
+    os.kill(first, signal.SIGTERM)
+    wait_for(lambda: not comm(first), rig.limit(), 'the end of web')
+    with contextlib.ExitStack() as undo:
+        manual = undo.enter_context(by_hand(rig))
+        undo.callback(manual.kill)
+
+        def runs_alone():
+            rig.wait_online()
+            rig.settle()
+            rig.wait_life('alpha', rig.now())
+            need({e[2] for e in rig.signs()} == {first, manual.pid} and manual.poll() is None, 'web was started again')
+            need(rig.read('calls') == [['alpha', 'start']], 'box was called: %s' % rig.read('calls'))
+
+        wait_for(lambda: rig.signs()[-1][2] == manual.pid, rig.limit(), 'web to run by hand')
+        order(beta, 'maintenance', 'off', 'alpha')
+        alpha.wait_line('process %d was started by hand' % manual.pid, rig.limit())
+        runs_alone()
+
+        order(beta, 'maintenance', 'on', 'alpha')
+        rig.end_quorumd(signal.SIGTERM)
+        rig.wait_view([2, 3])
+        shell = os.path.join(cgroup_of(os.getpid()), 'shell-%d' % os.getpid())
+        os.mkdir(shell)
+        undo.callback(os.rmdir, shell)
+        usual = alpha.command()
+        alpha.command = lambda: ['sh', '-c', 'echo 0 >"$0/cgroup.procs" && exec "$@"', shell, *usual]
+        rig.start_again()
+        undo.callback(alpha.close)
+        rig.wait_view([1, 2, 3])
+        need(cgroup_of(rig.one('quorumd')) == shell, 'quorumd is in the same cgroup')
+        order(beta, 'maintenance', 'off', 'alpha')
+        runs_alone()
+        order(beta, 'group', 'move', 'web', 'beta')
+        need(manual.poll() == -signal.SIGTERM, 'what was adopted outlives the move')
+
+
+def with_secret(folder):
+    with open(os.open(folder + '/secret', os.O_WRONLY | os.O_CREAT, 0o600), 'w', encoding='utf-8') as f:
+        f.write('a password\n')
+    return json.dumps({'box': {'preferred_owners': ['alpha', 'beta'], 'script': folder + '/box.sh', 'stop_timeout': '1s',
+                               'parameters': {'PASSWORD': {'file': folder + '/secret'}}}})
+
+
+@case('all of quorumd is killed, and the next one cannot read a secret: the stop is not proved', plan_of(groups=with_secret))
+def secret_is_gone(rig, _):
+    alpha, beta = rig.nodes[1], rig.nodes[2]
+    secret = os.path.join(rig.folder, 'secret')
+    rig.up()
+    at, _ = alpha.power_off()  # but its boot goes on, and so does box
+    os.rename(secret, secret + '.aside')
+    alpha.start()
+    alpha.wait_line('box: not proved to be stopped.*PASSWORD', rig.limit(), at)
+    wait_for(lambda: 'On alpha group box cannot be stopped' in beta.ctl('status')[1], rig.limit(), 'status to say so')
+    os.rename(secret + '.aside', secret)
+    wait_for(lambda: len(rig.read('calls')) >= 3, rig.limit(), 'another start')
+    need(rig.read('calls')[1] == ['alpha', 'stop'], 'box: %s' % rig.read('calls'))
 
 
 def behind_disk(folder):
