@@ -78,6 +78,9 @@ void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
 		    "seconds",
 		    o->group, o->resource, o->node != 0 ? node : "a node that has just left");
 		return;
+	case QD_OBJECTION_BEHIND:
+		say(to, "the one before is still being read: ask again");
+		return;
 	case QD_OBJECTION_NODE:
 		if (o->stuck)
 			say(to,

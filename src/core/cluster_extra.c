@@ -144,7 +144,11 @@ bool qd_extra_is_uncounted(const struct qd_cluster *c, uint32_t extra, struct qd
 bool qd_extra_disk_is_free(const struct qd_cluster *c, struct qd_mono now, const struct qd_times *times,
 			   bool runs)
 {
-	return qd_extra_is_uncounted(c, QD_EXTRA_DISK, now, times, runs);
+	/* Without any lease since this start, what runs is an earlier one's, whose lease is over. It may be stuck for good. */
+	const bool left_over = c->config.has_groups && c->right.start.ns == 0 &&
+			       qd_mono_reached(now, qd_mono_add(c->started, times->wait)) &&
+			       QD_RULE(LEFTOVER_YIELDS);
+	return qd_extra_is_uncounted(c, QD_EXTRA_DISK, now, times, runs && !left_over);
 }
 
 /* Does the disk count, and could this node's set be quorate with it? If not, somebody else must be able to have it. */

@@ -84,6 +84,7 @@
 	X(DISK_ROUND, "M.6", "the disk votes for a proposal by a round from before its epoch was chosen")    \
 	X(PROMISED_WAITS, "M.3", "a promise to a node that was removed holds up every other proposal")       \
 	X(RESET_JOINS, "M.4", "a node that waits for its reset leads, and proves no quorum")                 \
+	X(LEFTOVER_YIELDS, "M.4", "a leftover that is stuck keeps the quorum disk from the others")          \
 	X(LEFTOVER_PROVES, "M.4", "a leftover that is stuck keeps its node from proving quorum")             \
 	X(PROMISE_FREED, "M.3", "a promise to a node that cannot be quorate holds up one that can")          \
 	X(KEEP_GIVES_UP, "M.3", "a store waits for ever for a text whose leader is gone")                    \
@@ -193,6 +194,9 @@
 	X(CHANGE_LEFTOVER, "G.23", "a resource goes to another group while a member still stops it")         \
 	X(CHANGE_OUTSIDE, "G.23", "a group gains a resource while a node outside may stop it")               \
 	X(CHANGE_RESTARTED, "G.23", "a group gains a resource while an earlier runner may stop it")          \
+	X(CHANGE_NEW_GROUP, "G.23", "a group is added while a node may stop it under its former name")       \
+	X(CHANGE_BEHIND, "G.23", "a node judges a change before it has applied the one before")              \
+	X(CHANGE_EMPTY, "G.23", "a node that restarts without groups says that a new one is offline")        \
 	X(CHANGE_SHARED, "G.24", "two groups get one address, unit or mount point")                          \
 	X(CHANGE_NODE, "G.25", "a node is removed while something may run there")                            \
 	X(GROUP_MOVE_LASTS, "G.20", "a new view forgets where a person has sent a group")                    \

@@ -26,6 +26,7 @@ struct qd_objection qd_shell_groups_judge(const struct qd_shell_groups *g, struc
 	const struct qd_table *applied = g->table != NULL ? g->table : &none;
 	struct qd_objection o = {.kind = QD_OBJECTION_NONE};
 	p.old = g->unusable != NULL ? g->unusable : g->held != NULL ? g->held : applied;
+	p.behind = p.behind || p.old == g->held;
 	if (leads)
 		o = qd_change_judge(&g->groups, &p, now);
 	if (o.kind == QD_OBJECTION_NONE)

@@ -63,12 +63,11 @@ void qd_shell_judge_change(void *context, const struct qd_proposal *p, bool lead
 {
 	const struct qd_shell *s = context;
 	char text[QD_OBJECTION_TEXT_MAX];
-	*reply = (struct qd_control_reply){.reply = QD_REPLY_BUSY,
-					   .why = "the one before is still being read: ask again"};
+	struct qd_proposal proposal = *p;
 	/* Not for one that this node cannot use: the next one is its mend. */
-	if (leads && (qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->judge, QD_JUDGE_KEPT)))
-		return;
-	const struct qd_objection o = qd_shell_groups_judge(s->groups, *p, leads, s->now);
+	proposal.behind = qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->judge, QD_JUDGE_KEPT);
+	const struct qd_objection o = qd_shell_groups_judge(s->groups, proposal, leads, s->now);
+	*reply = (struct qd_control_reply){0};
 	qd_objection_text(&o, &s->conf, text);
 	(void)snprintf(reply->why, sizeof reply->why, "%s", text);
 	reply->reply = o.kind == QD_OBJECTION_NONE     ? QD_REPLY_DONE

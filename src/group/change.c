@@ -48,6 +48,13 @@ static struct knowledge know(const struct qd_groups *g, const struct qd_group_sl
 							 : 0};
 }
 
+/* What it runs may still gain resources by a table that it has not seen, and that the change takes for gone. */
+static struct qd_objection judge_table(const struct qd_groups *g, const struct qd_proposal *c)
+{
+	const struct qd_objection o = {.kind = QD_OBJECTION_BEHIND, .transient = true, .node = g->node_id};
+	return c->behind && QD_RULE(CHANGE_BEHIND) ? o : NONE;
+}
+
 /* ------------------------------------------------ maintenance */
 
 /* Its node has said, by the configuration of the first step, that it runs it by a lease again or not at all. */
@@ -155,7 +162,8 @@ static struct qd_objection judge_successors(const struct qd_groups *g, const str
 	return o;
 }
 
-/* A group that runs starts a new resource at once, and that may be what a node still stops of another group. */
+/* A new resource may be what a node still stops of another group. A group that runs starts it at once, and a new one as soon as
+ * that node is a member again. */
 static struct qd_objection judge_gains(const struct qd_proposal *c, uint32_t node)
 {
 	for (uint32_t i = 0; i < c->fresh->group_count; i++) {
@@ -219,7 +227,8 @@ bool qd_change_is_judged_by(const struct qd_node *n)
 struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_proposal *c,
 				    struct qd_mono now)
 {
-	struct qd_objection o = qd_change_shared(c->old, c->fresh);
+	struct qd_objection o = judge_table(g, c);
+	o = o.kind != QD_OBJECTION_NONE ? o : qd_change_shared(c->old, c->fresh);
 	for (uint32_t i = 0; i < c->old->group_count && o.kind == QD_OBJECTION_NONE; i++) {
 		const struct qd_table_group *group = &qd_table_groups(c->old)[i];
 		o = judge_maintenance(g, c, group);
@@ -282,7 +291,9 @@ static bool waits_for_runner(const struct qd_groups *g)
 struct qd_objection qd_change_judge_here(const struct qd_groups *g, const struct qd_proposal *c,
 					 const struct qd_table *by)
 {
-	struct qd_objection o = waits_for_runner(g) ? judge_gains(c, g->node_id) : NONE;
+	struct qd_objection o = judge_table(g, c);
+	if (o.kind == QD_OBJECTION_NONE && waits_for_runner(g))
+		o = judge_gains(c, g->node_id);
 	for (uint32_t i = 0; i < by->group_count && o.kind == QD_OBJECTION_NONE; i++) {
 		const struct qd_table_group *group = &qd_table_groups(by)[i];
 		const struct qd_group_slot *s = slot_of(g, group->id);

@@ -12,6 +12,7 @@ struct qd_proposal {
 	uint64_t nodes;	  /* of the new configuration */
 	uint32_t off;	  /* the node whose machine a person says is switched off; 0: none */
 	uint64_t unasked; /* members that the leader could not ask for their word */
+	bool behind;	  /* the judge is about to apply a newer table than `old` */
 };
 
 enum qd_objection_kind {
@@ -25,6 +26,7 @@ enum qd_objection_kind {
 	QD_OBJECTION_UNKNOWN, /* it gains `resource`, and `node`, or one outside, cannot say what it still stops */
 	QD_OBJECTION_NODE,   /* `node` is removed, and may still run it */
 	QD_OBJECTION_SHARED, /* `resource` of it claims what group `other` does */
+	QD_OBJECTION_BEHIND, /* `node` cannot tell yet what it will run by the configuration in force */
 	QD_OBJECTION_COUNT,
 };
 

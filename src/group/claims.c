@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "group/claims.h"
 
+#include "core/rules.h"
+
 static const struct qd_table_resource *resource_of(const struct qd_table *t, const struct qd_table_group *g,
 						   uint32_t i)
 {
@@ -110,7 +112,7 @@ const struct qd_table_resource *qd_claims_gained(const struct qd_table *old, con
 						 const struct qd_table_group *g)
 {
 	const struct qd_table_group *before = qd_table_find(old, g->id);
-	for (uint32_t i = 0; before != NULL && i < g->count; i++)
+	for (uint32_t i = 0; (before != NULL || QD_RULE(CHANGE_NEW_GROUP)) && i < g->count; i++)
 		if (!has(old, before, fresh, resource_of(fresh, g, i)))
 			return resource_of(fresh, g, i);
 	return NULL;

@@ -22,7 +22,7 @@ struct qd_defined {
 const struct qd_table_group *qd_claims_successor(const struct qd_defined *d, const struct qd_table *old,
 						 const struct qd_table *fresh);
 
-/* The first resource of `g` of `fresh` that the same group lacks in `old`. NULL: there is none, or the group is new. */
+/* The first resource of `g` of `fresh` that `old` does not have in the same group. NULL: there is none. */
 const struct qd_table_resource *qd_claims_gained(const struct qd_table *old, const struct qd_table *fresh,
 						 const struct qd_table_group *g);
 

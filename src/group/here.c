@@ -228,6 +228,14 @@ static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint
 		s->came = 0;
 }
 
+/* Without a group it has heard nothing of the runner of an earlier quorumd, which may still stop the last one. */
+static bool may_have_leftovers(const struct qd_groups_turn *t)
+{
+	const struct qd_groups *g = t->g;
+	return g->count == 0 && !g->looked && qd_mono_before(t->now, g->old_lease_end) &&
+	       QD_RULE(CHANGE_EMPTY);
+}
+
 /* Every word is answered, also about what this node does not know: it runs nothing of that. */
 void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 {
@@ -252,9 +260,11 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 			if (plan->config != g->config && (said.why == QD_WHY_NONE || last_resort))
 				said.why = QD_WHY_OTHER;
 			s->told = answer != NULL;
-		} else if (word->node == g->node_id && word->token > g->newest) {
-			g->newest =
-				word->token; /* it is declined, also if it comes again after the group has */
+		} else {
+			said.is = may_have_leftovers(t) ? QD_GROUP_IS_STOPPING : QD_GROUP_IS_OFFLINE;
+			/* It is declined, also if it comes again after the group has. */
+			if (word->node == g->node_id && word->token > g->newest)
+				g->newest = word->token;
 		}
 		if (answer != NULL)
 			answer->u.words.list[answer->u.words.count++] = said;

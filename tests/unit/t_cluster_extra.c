@@ -86,6 +86,15 @@ static void given_when_it_knows(void)
 	UNIT_OK(disk_is_free(w, false));
 	c->until[2] = qd_mono_add(w->now, qd_span_ms(1)); /* of a node that it heard of from who led before */
 	UNIT_OK(!disk_is_free(w, false));
+	/* Nor does a stuck group of an earlier start keep it. */
+	c->config.has_groups = true;
+	w->now = c->until[2];
+	UNIT_OK(!disk_is_free(w, true)); /* it may run by a lease of this start */
+	c->right = (struct qd_lease){0};
+	c->started = w->now;
+	UNIT_OK(!disk_is_free(w, true)); /* or by the last one of the start before */
+	w->now = qd_mono_add(w->now, w->times.wait);
+	UNIT_OK(disk_is_free(w, true));
 	vw_free(w);
 }
 

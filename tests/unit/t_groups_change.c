@@ -3,6 +3,7 @@
 #include "unit.h"
 
 #include "group/change.h"
+#include "group/groups_internal.h"
 #include "group_table.h"
 
 enum { ADDRESS = 4 | QD_CLAIM_NETWORK, UNIT = 8, NOW = 1000 };
@@ -210,9 +211,14 @@ static void nothing_is_gained_while_a_node_cannot_tell(void)
 			   doubt == 1 || doubt == 2 ? QD_OBJECTION_UNKNOWN : QD_OBJECTION_NONE);
 		UNIT_EQUAL(member(proposal.old, gains),
 			   doubt == 3 ? QD_OBJECTION_UNKNOWN : QD_OBJECTION_NONE);
-		UNIT_EQUAL(leader(more), QD_OBJECTION_NONE);
-		UNIT_EQUAL(member(proposal.old, more), QD_OBJECTION_NONE);
+		UNIT_EQUAL(leader(more), leader(gains));
+		UNIT_EQUAL(member(proposal.old, more), member(proposal.old, gains));
+		UNIT_EQUAL(leader(WEB(.stopped = true)), QD_OBJECTION_NONE);
 	}
+	(void)lead(WEB());
+	proposal.behind = true;
+	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_BEHIND);
+	UNIT_EQUAL(member(proposal.old, proposal.old), QD_OBJECTION_BEHIND);
 }
 
 static const struct qd_table *both(uint64_t claim, uint64_t owners)
@@ -286,7 +292,26 @@ static void who_judges(void)
 	}
 }
 
+/* The last group was removed, and may come back under another name. */
+static void a_start_without_groups_knows_nothing(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	static const struct qd_msg plan = {.from = 1, .u.words = {.count = 1, .list = {{.group = 5}}}};
+	struct qd_groups_turn t = {.g = &g, .now = {1000}, .out = &out};
+	qd_groups_init(&g, 2);
+	g.right = (struct qd_right){.members = 3, .leader = 1, .held = true};
+	g.old_lease_end.ns = 2000;
+	qd_here_plan(&t, &plan);
+	UNIT_EQUAL(out.sends[0].u.words.list[0].is, QD_GROUP_IS_STOPPING);
+	t.now = g.old_lease_end;
+	qd_here_plan(&t, &plan);
+	UNIT_EQUAL(out.sends[1].u.words.list[0].is, QD_GROUP_IS_OFFLINE);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node that starts without groups calls a new one offline only when the old lease is over",
+	 a_start_without_groups_knows_nothing},
 	{"the leader judges, and a member only where the leader is of an earlier release", who_judges},
 	{"a member judges by the last words of a leader that does not", a_member_judges_for_an_older_leader},
 	{"a maintenance ends when its node has taken the group back",
