@@ -21,6 +21,9 @@ static void restore(struct sim *s, struct sim_machine *m, uint32_t group)
 	m->works.blame.changes++;
 	work->told = QD_GROUP_IS_COUNT;
 	work->harmless_by = 0;
+	if (work->token_is_old)
+		definitions_excuse(s, group, work->token);
+	work->token_is_old = false;
 	qd_ladder_restore(&work->ladder, s->room.rules[group], s->c.groups.parts[group], &state,
 			  relations_ties(s, group), (struct qd_mono){host_local(s, m)});
 	works_settle(s, m, group);
@@ -28,11 +31,26 @@ static void restore(struct sim *s, struct sim_machine *m, uint32_t group)
 
 /* ------------------------------------------------ the runner dies or hangs */
 
+/* What it has started runs on until the machine is reset: by quorumd or the watchdog, else by a person. */
+static void lose_spare_too(struct sim *s, struct sim_machine *m)
+{
+	const bool resets = suspension_has_watchdog(s, m);
+	m->works.gone = true;
+	m->works.replaced_t =
+		resets ? s->t + sim_between(s, 1, 6000) * SIM_MS : fault_end(s, fault_duration(s));
+	works_replan(s, m);
+	runner_report(s, m, QD_REPORT_RUNNER_LOST, 0);
+}
+
 void adoption_runner_lost(struct sim *s, struct sim_machine *m)
 {
 	struct sim_works *w = &m->works;
 	if (!m->powered || !w->on || w->replaced_t != 0)
 		return;
+	if (m->process && sim_chance(s, 32)) {
+		lose_spare_too(s, m);
+		return;
+	}
 	const struct qd_span limit = qd_liveness_limit(m->config.times.renew);
 	struct qd_liveness liveness = {0};
 	w->replaced_t = s->t + sim_between(s, 2, 40) * SIM_MS;
@@ -182,9 +200,6 @@ void adoption_check_lease(struct sim *s, struct sim_machine *m)
 /* The next quorumd cannot know whether that view was a break. */
 void adoption_trap(struct sim *s, struct sim_machine *m)
 {
-	if (!fault_on(s, SIM_FAULT_DIES_ANSWERING) || !adoption_is_awaited(s, m) || !sim_chance(s, 16))
-		return;
-	fault_count(s, SIM_FAULT_DIES_ANSWERING, m->index, 0);
-	host_end_process(s, m);
-	sim_push(s, s->t + sim_between(s, 5, 300) * SIM_MS, SIM_EV_PROCESS, m->index, 0, m->life);
+	if (adoption_is_awaited(s, m) && sim_chance(s, 16))
+		cluster_trap_restart(s, m);
 }

@@ -95,8 +95,11 @@ void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const stru
 		if (now < p->again_at)
 			sim_fail(s, "G11: machine %u starts group %" PRIu32 " again too soon", m->index,
 				 group);
-		agents_set_runs(s, m, group, ask->resource, true); /* some of it, from its first moment on */
-		if (fault_on(s, SIM_FAULT_START_WAITS) && sim_chance(s, 64)) {
+		p->fails = ask->resource == 0 && !definitions_take_disk(s, m, group);
+		if (!p->fails)
+			agents_set_runs(s, m, group, ask->resource,
+					true); /* some of it, from its first moment on */
+		if (!p->fails && fault_on(s, SIM_FAULT_START_WAITS) && sim_chance(s, 64)) {
 			fault_count(s, SIM_FAULT_START_WAITS, m->index, group);
 			p->waits = true;
 		} else if (fault_on(s, SIM_FAULT_START_FAILS) && sim_chance(s, 24)) {

@@ -244,6 +244,7 @@ void check_cluster_kept(struct sim *s, struct sim_machine *m)
 		f->forced = true;
 		f->force_asked = false;
 		f->forced_id = heads_id(&k->head);
+		f->forced_epoch = k->head.tag.epoch;
 		set_done(s, &k->head);
 	}
 }

@@ -201,10 +201,12 @@ struct sim_cluster_facts {
 	uint64_t done_id; /* newest change that was told to be done */
 	uint64_t done_epoch;
 	uint64_t done_t;
-	bool force_asked; /* an operator waits for it */
-	bool force_told;  /* its event was delivered */
-	bool forced;	  /* somewhere a forced configuration is durable */
-	uint32_t force_machine;
+	bool force_asked;			  /* an operator waits for it */
+	bool force_told;			  /* its event was delivered */
+	bool forced;				  /* somewhere a forced configuration is durable */
+	bool restored;				  /* all stores were: their backups stay as they are */
+	uint32_t force_machine, force_generation; /* and that of its store */
+	uint64_t forced_epoch;
 	uint64_t forced_id;    /* its head */
 	uint64_t force_unix_s; /* when it was told last: which of a node's it is */
 	uint64_t scar;	       /* two machines that never hear each other again, bits by index */

@@ -230,6 +230,8 @@ static uint32_t weight_of(const struct sim *s, enum sim_fault f)
 		return s->o.c.has_witness ? 4 : 0;
 	if (is_net(f) || f == SIM_FAULT_NO_CARRIER)
 		return 12;
+	if (f == SIM_FAULT_FORCE && operator_restores(s))
+		return 12;
 	if (f == SIM_FAULT_FORCE || f == SIM_FAULT_ALL_OFF || f == SIM_FAULT_STORE_WIPED ||
 	    f == SIM_FAULT_STORE_OLD_COPY || f == SIM_FAULT_ONE_BY_ONE)
 		return 1;
@@ -335,6 +337,23 @@ void cluster_trap(struct sim *s, struct sim_machine *m, enum qd_msg_kind said)
 	} else {
 		host_crash(s, m, sim_between(s, 1, 30) * SIM_S);
 	}
+}
+
+void cluster_trap_cut(struct sim *s, struct sim_machine *m)
+{
+	if (!fault_on(s, SIM_FAULT_NET_ISOLATE))
+		return;
+	fault_count(s, SIM_FAULT_NET_ISOLATE, m->index, 0);
+	isolate(s, m->index, fault_end(s, fault_duration(s)));
+}
+
+void cluster_trap_restart(struct sim *s, struct sim_machine *m)
+{
+	if (!fault_on(s, SIM_FAULT_DIES_ANSWERING))
+		return;
+	fault_count(s, SIM_FAULT_DIES_ANSWERING, m->index, 0);
+	host_end_process(s, m);
+	sim_push(s, s->t + sim_between(s, 5, 300) * SIM_MS, SIM_EV_PROCESS, m->index, 0, m->life);
 }
 
 /* It has the change alone, and, by a rule that counts the new votes alone, perhaps a quorum. */

@@ -130,6 +130,8 @@ static void on_groups(struct sim *s, struct sim_machine *m, const struct sim_eve
 		works_said(s, m, e);
 	else if (e->kind == SIM_EV_GROUPS)
 		texts_read(s, m);
+	else if (e->index != 0)
+		edits_ask_again(s);
 	else
 		maintain_look(s);
 }

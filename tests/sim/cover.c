@@ -127,6 +127,10 @@ void cover_print(const struct sim_cover *c, uint64_t seeds, bool with_views)
 			       o[QD_OBJECTION_NOT_OFF],
 		       o[QD_OBJECTION_SUCCESSOR] + o[QD_OBJECTION_UNKNOWN], o[QD_OBJECTION_SHARED],
 		       o[QD_OBJECTION_NODE]);
+	if (c->has_groups)
+		printf("%" PRIu64 " groups renamed, %" PRIu64 " disks taken from another group, %" PRIu64
+		       " moves that outlived their source, %" PRIu64 " clusters restored and forced\n",
+		       c->renamed, c->disks_handed_on, c->moves_orphaned, c->restores);
 }
 
 void cover_print_takeovers(const struct sim_cover *c)
@@ -188,6 +192,30 @@ static uint32_t missed(bool print, const char *what, const char *name)
 	return 1;
 }
 
+static uint32_t missing_of_changes(const struct sim_cover *c, bool print)
+{
+	static const char *const objections[QD_OBJECTION_COUNT] = {"nothing",
+								   "maintenance",
+								   "maintenance elsewhere",
+								   "an outdated definition",
+								   "a node that is not off",
+								   "mode",
+								   "a successor",
+								   "what is not known",
+								   "a node",
+								   "a shared claim",
+								   "a table that is behind"};
+	uint32_t n = 0;
+	for (enum qd_objection_kind k = 0; k < QD_OBJECTION_COUNT; k++) /* no group becomes a farm here */
+		n += c->objections[k] > 0 || k == QD_OBJECTION_MODE
+			     ? 0
+			     : missed(print, "objected to", objections[k]);
+	n += c->renamed > 0 ? 0 : missed(print, "done", "a new name for a group");
+	n += c->disks_handed_on > 0 ? 0 : missed(print, "done", "a disk for another group");
+	n += c->moves_orphaned > 0 ? 0 : missed(print, "done", "a move whose source dies");
+	return n + (c->restores > 0 ? 0 : missed(print, "done", "a force after a restore"));
+}
+
 static uint32_t missing_of_views(const struct sim_cover *c, bool print)
 {
 	uint32_t n = 0;
@@ -210,7 +238,7 @@ static uint32_t missing_of_views(const struct sim_cover *c, bool print)
 		n += c->waits[w] > 0 ? 0 : missed(print, "waited", qd_cluster_wait_text(w));
 	for (enum qd_model m = 0; m < QD_MODEL_COUNT; m++)
 		n += c->models[m] > 0 ? 0 : missed(print, "begun as", qd_model_name(m));
-	return n;
+	return n + (c->has_groups ? missing_of_changes(c, print) : 0);
 }
 
 /* What the witness never says here: a leader's tags only rise, a holder that lost its lock asks for it under a new epoch,

@@ -31,7 +31,8 @@ struct sim_cover {
 	uint64_t groups_started;
 	uint64_t heal_max_ns; /* longest from healing to a running group */
 	uint64_t heal_waived;
-	uint64_t maintained[2];			 /* groups put into maintenance, and taken out of it */
+	uint64_t maintained[2]; /* groups put into maintenance, and taken out of it */
+	uint64_t renamed, disks_handed_on, moves_orphaned, restores;
 	uint64_t objections[QD_OBJECTION_COUNT]; /* words of nodes about changes, by kind */
 	/* where there are views */
 	uint64_t states[QD_CLUSTER_STATE_COUNT][QD_CLUSTER_STATE_COUNT];

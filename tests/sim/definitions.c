@@ -1,64 +1,97 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One resource, such as an address, that an operator gives to a group, takes from it, or gives to a second one, whenever it
- * pleases. A group that gains it starts it in place; one that loses it is stopped, by the definition that it was started with. */
+/* An address and a data disk that go from group to group, as the runner follows that; and G20 to G22 of docs/SIMULATOR.md. Each
+ * is the first resource of the group that has it. A group that gains one starts it in place; one that loses it is stopped, by the
+ * definition that it was started with. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
 
-bool definitions_has(const struct sim_text *text, uint32_t group)
+enum sim_thing definitions_thing(const struct sim *s, uint32_t group)
 {
-	return text->holders[0] == group + 1 || text->holders[1] == group + 1;
+	return data_paths_has_disk(s, group) ? SIM_THING_DISK : SIM_THING_ADDRESS;
 }
 
-void definitions_give(struct sim *s, struct sim_machine *m)
+bool definitions_has(const struct sim *s, const struct sim_text *text, uint32_t group)
 {
-	struct sim_groups *c = &s->c.groups;
-	const struct sim_text now = *texts_in_force(s, m);
-	struct sim_text text = now;
-	const uint32_t group = (uint32_t)sim_below(s, c->count);
-	const struct qd_resource_rule *rule = &s->room.rules[group][0];
-	if (group < c->instances || rule->behind != 0 || rule->suspend_by == QD_SUSPEND_FENCE)
-		return; /* a disk has tokens for that */
-	const bool takes = (now.holders[0] | now.holders[1]) != 0 && sim_chance(s, 128);
-	text.holders[1] = !takes && sim_chance(s, 32) ? now.holders[0] : 0;
-	text.holders[0] = takes ? 0 : (uint8_t)(group + 1);
-	if (!operator_submit(s, m, &text, 0))
-		return;
-	for (uint32_t i = 0; i < c->count; i++)
-		c->reasons[i].moved =
-			c->reasons[i].moved || definitions_has(&text, i) != definitions_has(&now, i);
-}
-
-static bool is_wanted(const struct sim *s, const struct sim_machine *m, uint32_t group)
-{
-	const struct sim_text *text = texts_applied(s, m);
-	return definitions_has(text, group) && texts_has_group(s, text, group);
+	const uint8_t *holders = text->holders[definitions_thing(s, group)];
+	return (holders[0] == group + 1 || holders[1] == group + 1) && texts_has_group(s, text, group);
 }
 
 bool definitions_differ(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	return m->works.list[group].shared && !is_wanted(s, m, group);
+	return m->works.list[group].shared && !definitions_has(s, texts_applied(s, m), group);
+}
+
+/* ------------------------------------------------ the runner */
+
+/* As qd_work_make_room() and qd_work_renew(): its own disk is stopped for that one. False: not yet. */
+static bool exchange_disk(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	struct sim_work *w = &m->works.list[group];
+	struct qd_ladder *l = &w->ladder;
+	const struct qd_mono now = {host_local(s, m)};
+	if (!l->wanted || l->given_up || l->kept || l->adopts)
+		return false;
+	if (l->held == 0) {
+		qd_ladder_hold(l, 1, now);
+		works_take_asks(s, m, group);
+	}
+	if (l->suspended || !qd_ladder_has_room(l) || w->parts[0].busy != QD_DO_NONE)
+		return false;
+	const struct qd_ladder old = *l;
+	uint32_t from[SIM_PARTS_MAX] = {QD_RESOURCES_MAX};
+	for (uint32_t i = 1; i < old.count; i++)
+		from[i] = i;
+	w->parts[0].again_at = 0;
+	w->token_is_old = true;
+	qd_ladder_renew(l, &old, s->room.rules[group], from, old.count, now);
+	qd_ladder_gain_disk(l);
+	return true;
 }
 
 void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
-	const enum qd_group_is is = qd_ladder_is(&w->ladder);
-	const bool down = is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
+	const struct sim_text *text = texts_applied(s, m);
+	const bool has = definitions_has(s, text, group);
 	if (m->works.alone || m->works.replaced_t != 0)
 		return;
-	if (!down && (definitions_differ(s, m, group) || !texts_has_group(s, texts_applied(s, m), group)))
+	if (w->ladder.held != 0 && (!has || !w->ladder.wanted || w->ladder.given_up)) {
+		qd_ladder_hold(&w->ladder, 0, (struct qd_mono){host_local(s, m)});
+		works_take_asks(s, m, group);
+	}
+	if (has == w->shared && w->definition == texts_applied_digest(m))
 		return;
-	w->definition = texts_digest(texts_applied(s, m));
+	const enum qd_group_is is = qd_ladder_is(&w->ladder);
+	const bool down = is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
+	const bool gains = has && !w->shared;
+	if (!down && ((w->shared && !has) || !texts_has_group(s, text, group)))
+		return;
+	if (!down && gains && definitions_thing(s, group) == SIM_THING_DISK && !exchange_disk(s, m, group))
+		return;
+	w->definition = texts_applied_digest(m);
 	/* Only what is to run starts it. */
 	const bool starts =
 		w->ladder.wanted && !w->ladder.kept && !w->ladder.suspended && !w->ladder.given_up;
-	const bool shared = is_wanted(s, m, group) && (w->shared || starts || down);
-	const bool gains = shared && !w->shared;
-	w->shared = shared;
+	w->shared = has && (w->shared || starts || down);
+	works_take_asks(s, m, group);
 	if (gains)
 		definitions_check(s, m, group);
 }
+
+/* G22: a runner that finds a group in maintenance has only the newest definition. */
+void definitions_begin(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	struct sim_work *w = &m->works.list[group];
+	const bool kept = works_is_kept(s, m, group);
+	if (kept && definitions_differ(s, m, group) && suspension_acts(s, m, group, 0) && !w->parts[0].stuck)
+		sim_fail(s, "G22: machine %u forgets a resource that group %" PRIu32 " runs in maintenance",
+			 m->index, group);
+	w->definition = texts_applied_digest(m);
+	w->token_is_old = false;
+}
+
+/* ------------------------------------------------ G20 */
 
 static bool runs(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
@@ -66,15 +99,61 @@ static bool runs(const struct sim *s, const struct sim_machine *m, uint32_t grou
 	       !suspension_excuses(s, m, group) && !check_clock_lied(s, m);
 }
 
+/* It recovers the disk, which it has taken from a node outside. */
+static bool has_fenced(const struct sim_work *w, const struct sim_work *old)
+{
+	return w->ladder.early && w->fence > old->fence;
+}
+
 void definitions_check(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	if (!runs(s, m, group))
 		return;
+	const enum sim_thing thing = definitions_thing(s, group);
+	const struct sim_work *w = &m->works.list[group];
 	for (uint32_t i = 0; i < s->o.machines; i++)
-		for (uint32_t other = 0; other < s->c.groups.count && !s->failed; other++)
-			if (other != group && runs(s, &s->machines[i], other))
-				sim_fail(s,
-					 "G20: one resource runs in group %" PRIu32 " on machine %" PRIu32
-					 " and in group %" PRIu32 " on machine %u",
-					 other, i, group, m->index);
+		for (uint32_t k = 0; k < s->c.groups.count && !s->failed; k++) {
+			const struct sim_work *other = &s->machines[i].works.list[k];
+			if (k == group || definitions_thing(s, k) != thing || !runs(s, &s->machines[i], k))
+				continue;
+			if (thing == SIM_THING_DISK && i != m->index &&
+			    (has_fenced(w, other) || has_fenced(other, w)))
+				continue;
+			sim_fail(s,
+				 "G20: one %s is in use by group %" PRIu32 " on machine %" PRIu32
+				 " and by group %" PRIu32 " on machine %u",
+				 thing == SIM_THING_DISK ? "disk" : "address", k, i, group, m->index);
+		}
+}
+
+/* ------------------------------------------------ G21 */
+
+void definitions_excuse(struct sim *s, uint32_t group, uint64_t token)
+{
+	uint64_t *before = &s->c.groups.disk.decided_before[group];
+	*before = token > *before ? token : *before;
+}
+
+bool definitions_take_disk(struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	struct sim_shared_disk *d = &s->c.groups.disk;
+	const struct sim_work *w = &m->works.list[group];
+	if (!w->shared || definitions_thing(s, group) != SIM_THING_DISK)
+		return true;
+	if (w->token > d->token) {
+		s->cover->disks_handed_on += d->token != 0 && d->group != group;
+		d->token = w->token;
+		d->group = group;
+		d->epoch = m->node.cluster.right_epoch;
+	}
+	if (d->group == group)
+		return true;
+	const bool fenced = m->node.cluster.right_epoch < d->epoch || !m->process || m->works.alone;
+	const bool overtaken = !w->token_is_old && w->token <= d->decided_before[group];
+	if (!fenced && !overtaken && !s->c.groups.clock_stood)
+		sim_fail(s,
+			 "G21: group %" PRIu32 " comes with token %" PRIu64 " to a disk that has %" PRIu64
+			 " of group %" PRIu32,
+			 group, w->token, d->token, d->group);
+	return false;
 }

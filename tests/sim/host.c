@@ -148,12 +148,12 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 			check_owner(s, m, a->u.owner.mine, a->u.owner.epoch);
 		return;
 	case QD_ACTION_SELF_RESET:
-		if (s->o.c.groups && works_are_over(s, m))
+		if (s->o.c.groups && !m->works.gone && works_are_over(s, m))
 			sim_fail(s,
 				 "contract: node %u resets its machine, where every group is known to be "
 				 "offline",
 				 m->node_id);
-		if (!s->o.c.groups || suspension_has_watchdog(s, m))
+		if (!s->o.c.groups || (suspension_has_watchdog(s, m) && !m->works.gone))
 			host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;
 	case QD_ACTION_REPLY:
@@ -220,8 +220,10 @@ static void step(struct sim *s, struct sim_machine *m, struct qd_event *ev)
 	host_note_traces(s, m);
 	if (s->o.c.on)
 		check_cluster_step(s, m, ev);
-	if (s->o.c.groups)
+	if (s->o.c.groups) {
 		wanted_check_said(s, m);
+		moves_check_target(s, m);
+	}
 	uint32_t life = m->life;
 	for (uint32_t i = 0; i < s->out.count && life == m->life; i++)
 		act(s, m, &s->out.list[i]);

@@ -85,6 +85,9 @@ static void print_operator(const struct sim_log *l)
 		printf("  text %" PRIu64 ": group %" PRIu64 "%s%s, maintenance %s%" PRIu64, l->a, l->b,
 		       (l->c & 1) != 0 ? " removed" : "", (l->c & 2) != 0 ? " stopped" : "",
 		       (l->c & 4) != 0 ? "ending " : "", l->c >> 3);
+	else if (l->code == 6)
+		printf("  text %" PRIu64 ": group %" PRIu64 " has the %s", l->a, l->b,
+		       l->c == SIM_THING_DISK ? "disk" : "address");
 	else if (l->code == 5)
 		printf("has the groups of text %" PRIu64, l->a);
 	else if (l->code == 3)

@@ -85,31 +85,25 @@ static void end(struct sim *s, struct sim_machine *at, uint32_t node)
 static void end_rashly(struct sim *s, struct sim_machine *at, uint32_t node)
 {
 	const bool seen = at->groups.right.leads && qd_set_has(at->groups.right.members, node);
-	change(s, at, node, STEP_OFF, seen && sim_chance(s, 128));
+	const uint32_t bodies = s->c.facts.bodies;
+	change(s, at, node, STEP_OFF, seen && sim_chance(s, 192));
+	if (s->c.facts.bodies != bodies && sim_chance(s, 192))
+		cluster_trap_cut(s, &s->machines[node - 1]); /* before it has heard of that */
 }
 
 /* A file from earlier is applied again. What a person has stopped since stays so. */
 static void apply_earlier(struct sim *s, struct sim_machine *at)
 {
-	struct sim_groups *c = &s->c.groups;
-	const struct sim_text now = *texts_in_force(s, at);
 	struct sim_text text = s->room.texts[sim_below(s, s->c.facts.bodies)];
-	text.off = now.off;
-	if (!operator_submit(s, at, &text, 0))
-		return;
-	for (uint32_t i = 0; i < c->count; i++) {
-		struct sim_moves *v = &c->reasons[i];
-		v->maintained = v->maintained || text.kept[i] != 0;
-		v->removed = v->removed || !texts_has_group(s, &text, i);
-		v->moved = v->moved || definitions_has(&text, i) != definitions_has(&now, i);
-	}
+	text.off = texts_in_force(s, at)->off;
+	(void)edits_submit(s, at, &text);
 }
 
 static void begin_or_end(struct sim *s, struct sim_machine *at)
 {
 	const uint32_t node = (uint32_t)sim_below(s, s->o.nodes) + 1;
 	const bool keeps = maintain_keeps_any(s, texts_in_force(s, at), node);
-	if (keeps && sim_chance(s, 64))
+	if (keeps && sim_chance(s, qd_set_has(at->groups.right.members, node) ? 64 : 192))
 		end_rashly(s, at, node);
 	else if (keeps && sim_chance(s, 224))
 		end(s, at, node);
@@ -117,10 +111,10 @@ static void begin_or_end(struct sim *s, struct sim_machine *at)
 		change(s, at, node, STEP_ON, false);
 }
 
-/* In half of the seeds in which texts change. */
+/* In more than half of the seeds in which texts change. */
 void maintain_set_up(struct sim *s)
 {
-	if (fault_on(s, SIM_FAULT_CHANGE_TEXT) && sim_chance(s, 128))
+	if (fault_on(s, SIM_FAULT_CHANGE_TEXT) && (s->c.groups.twins || sim_chance(s, 128)))
 		sim_push(s, AGAIN_MS * SIM_MS, SIM_EV_MAINTAIN, 0, 0, 0);
 }
 
@@ -133,15 +127,15 @@ void maintain_look(struct sim *s)
 		if (maintain_keeps_any(s, text, node) && (s->healed || has_begun_to_end(s, text, node)))
 			end(s, at, node);
 	}
-	if (s->healed || !at->process)
+	if (s->healed || !at->process || moves_is_watched(s))
 		return;
-	if (s->o.seed % 2 == 0 && sim_chance(s, 48))
-		definitions_give(s, at);
-	if (!sim_chance(s, 16))
+	if (s->o.seed % 2 == 1 && at->groups.right.leads && fault_on(s, SIM_FAULT_CRASH) && sim_chance(s, 32))
+		moves_by_hand(s, at);
+	if (at->process)
+		edits_look(s, at);
+	if (!at->process || !sim_chance(s, 16))
 		return;
 	if (sim_chance(s, 32))
-		texts_add_or_remove(s, at);
-	else if (sim_chance(s, 32))
 		apply_earlier(s, at);
 	else
 		begin_or_end(s, at);

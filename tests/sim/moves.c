@@ -5,33 +5,127 @@
 
 #include <inttypes.h>
 
-void moves_order(struct sim *s, struct qd_event *ev)
+enum { DIES_WITHIN_MS = 60, WATCHED_S = 20 };
+
+static void fill_order(struct sim *s, struct qd_event *ev, uint32_t group, bool reset, uint32_t to)
 {
-	const uint32_t group = (uint32_t)sim_below(s, s->c.groups.count);
 	struct sim_moves *v = &s->c.groups.reasons[group];
 	ev->kind = QD_EVENT_GROUP_ORDER;
 	ev->u.group_order.group = s->c.groups.ids[group];
-	ev->u.group_order.reset = sim_chance(s, 64);
-	ev->u.group_order.to = (uint32_t)sim_below(s, s->o.nodes + 1);
-	v->reset = v->reset || ev->u.group_order.reset;
-	v->moved = v->moved || !ev->u.group_order.reset;
+	ev->u.group_order.reset = reset;
+	ev->u.group_order.to = to;
+	v->reset = v->reset || reset;
+	v->moved = v->moved || !reset;
+	s->c.groups.sent = (struct sim_sent){0};
+}
+
+void moves_order(struct sim *s, struct qd_event *ev)
+{
+	const uint32_t group = (uint32_t)sim_below(s, s->c.groups.count);
+	const bool reset = sim_chance(s, 64);
+	fill_order(s, ev, group, reset, (uint32_t)sim_below(s, s->o.nodes + 1));
+}
+
+void moves_by_hand(struct sim *s, struct sim_machine *at)
+{
+	struct qd_event ev = {0};
+	if (!operator_may_ask(s, at, false))
+		return;
+	const uint32_t group = (uint32_t)sim_below(s, s->c.groups.count);
+	const struct qd_group_slot *slot = qd_groups_find(&at->groups, s->c.groups.ids[group]);
+	const uint32_t from = slot != NULL ? slot->shown.node : 0;
+	fill_order(s, &ev, group, false, (from + (uint32_t)sim_below(s, s->o.nodes - 1)) % s->o.nodes + 1);
+	host_step(s, at, &ev);
+}
+
+static bool is_related(const struct sim *s, uint32_t group)
+{
+	const struct sim_relations *r = &s->c.groups.relations;
+	return group < SIM_RELATED_MAX && (r->apart[group] != 0 || r->after[group] != 0 ||
+					   (r->together >> group & 1) != 0 || relations_ties(s, group).used);
 }
 
 /* It was never removed, and depends on no other one. */
 static bool is_plain(const struct sim *s, uint32_t group)
 {
-	const struct sim_relations *r = &s->c.groups.relations;
-	const bool related =
-		group < SIM_RELATED_MAX && (r->apart[group] != 0 || r->after[group] != 0 ||
-					    (r->together >> group & 1) != 0 || relations_ties(s, group).used);
-	return !related && !s->c.groups.reasons[group].removed && !s->c.groups.clock_stood;
+	return !is_related(s, group) && !s->c.groups.reasons[group].removed && !s->c.groups.clock_stood;
 }
+
+/* ------------------------------------------------ G24 */
+
+/* The node that stops a group for a move dies of it. */
+static void trap(struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	struct sim_groups *c = &s->c.groups;
+	const uint32_t leader = m->groups.right.leader;
+	if (leader == 0 || moves_is_watched(s) || is_related(s, group) || !fault_on(s, SIM_FAULT_CRASH))
+		return;
+	const struct qd_group_slot *slot = qd_groups_find(&s->machines[leader - 1].groups, c->ids[group]);
+	if (slot == NULL || slot->move_to == 0 || slot->lead.node != 0 || !sim_chance(s, 192))
+		return;
+	c->sent = (struct sim_sent){.group = group,
+				    .to = slot->move_to,
+				    .source = m->index,
+				    .token = slot->lead.decided,
+				    .t = s->t};
+	fault_count(s, SIM_FAULT_CRASH, m->index, 0);
+	sim_push(s, s->t + sim_between(s, 1, DIES_WITHIN_MS) * SIM_MS, SIM_EV_CRASH, m->index, 0, 0);
+}
+
+bool moves_is_watched(const struct sim *s)
+{
+	return s->c.groups.sent.to != 0 && s->t < s->c.groups.sent.t + WATCHED_S * SIM_S;
+}
+
+void moves_note_death(struct sim *s, const struct sim_machine *m)
+{
+	struct sim_sent *sent = &s->c.groups.sent;
+	if (sent->to == 0 || sent->due || sent->source != m->index)
+		return;
+	for (uint32_t i = 0; i < s->o.machines && sent->to != 0; i++) {
+		struct sim_machine *other = &s->machines[i];
+		const struct qd_group_slot *slot =
+			qd_groups_find(&other->groups, s->c.groups.ids[sent->group]);
+		const bool heard = other->process && slot != NULL && slot->shown.token == sent->token &&
+				   slot->shown.is == QD_GROUP_IS_OFFLINE &&
+				   other->groups.right.epoch == m->groups.right.epoch &&
+				   qd_set_has(other->groups.right.members, sent->to);
+		sent->to = other == m || heard ? sent->to : 0;
+	}
+	sent->due = sent->to != 0;
+	sent->views = s->cover->views;
+	sent->bodies = s->c.facts.bodies;
+}
+
+/* The first decision of the next view names the target, if that can have it. */
+void moves_check_target(struct sim *s, struct sim_machine *m)
+{
+	const struct sim_sent sent = s->c.groups.sent;
+	const struct qd_right *right = &m->groups.right;
+	if (!sent.due || !right->leads)
+		return;
+	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[sent.group]);
+	if (slot != NULL && slot->lead.node == 0)
+		return;
+	s->c.groups.sent = (struct sim_sent){0};
+	if (slot == NULL || s->cover->views > sent.views + 1 || m->down_t >= sent.t ||
+	    s->c.facts.bodies != sent.bodies || slot->lead.claimer != 0 || slot->kept != 0 || !slot->wanted ||
+	    !qd_set_has(right->members & ~right->paused & ~slot->lead.barred & ~slot->lead.lost, sent.to))
+		return;
+	s->cover->moves_orphaned++;
+	if (slot->lead.node != sent.to)
+		sim_fail(s, "G24: group %" PRIu32 " was sent to node %" PRIu32 ", and goes to node %" PRIu32,
+			 sent.group, sent.to, slot->lead.node);
+}
+
+/* ------------------------------------------------ G6 and G7 */
 
 void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_groups *c = &s->c.groups;
 	const struct sim_moves *v = &c->reasons[group];
 	const struct qd_right *right = &m->groups.right;
+	trap(s, m, group);
 	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
 	    !right->held || right->leaves || right->out)
 		return;

@@ -32,6 +32,15 @@ static void draw_model(struct sim *s, struct qd_votes *v)
 		v->model = QD_MODEL_NODE_MAJORITY;
 }
 
+static void drop_node(struct qd_votes *v, uint32_t id)
+{
+	v->nodes &= ~qd_set_of(id);
+	v->out &= ~qd_set_of(id);
+	v->weight[id - 1] = 0;
+	v->low = v->low == id ? 0 : v->low;
+	v->paused &= ~qd_set_of(id);
+}
+
 static void draw_votes(struct sim *s, struct qd_votes *v, enum sim_fault f)
 {
 	const uint32_t id = (uint32_t)sim_below(s, s->o.nodes) + 1;
@@ -52,11 +61,7 @@ static void draw_votes(struct sim *s, struct qd_votes *v, enum sim_fault f)
 		return;
 	case SIM_FAULT_CHANGE_NODES:
 		if (qd_set_has(v->nodes, id) && qd_set_count(v->nodes) > 1) {
-			v->nodes &= ~qd_set_of(id);
-			v->out &= ~qd_set_of(id);
-			v->weight[id - 1] = 0;
-			v->low = v->low == id ? 0 : v->low;
-			v->paused &= ~qd_set_of(id);
+			drop_node(v, id);
 		} else if (!qd_set_has(v->nodes, id)) {
 			v->nodes |= qd_set_of(id);
 			v->weight[id - 1] = 1;
@@ -95,6 +100,8 @@ static bool ask(struct sim *s, struct sim_machine *m, struct qd_tag from, const 
 	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 0, (uint64_t)votes->model, votes->nodes, votes->dynamic);
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const bool lacks = !texts_has_group(s, text, i);
+		if (definitions_has(s, text, i))
+			sim_log_add(s, SIM_LOG_OPERATOR, m->index, 6, number, i, definitions_thing(s, i));
 		if (lacks || text->off == i + 1 || text->kept[i] != 0)
 			sim_log_add(s, SIM_LOG_OPERATOR, m->index, 4, number, i,
 				    (uint64_t)text->kept[i] << 3 | (uint64_t)text->kept_ends[i] << 2 |
@@ -143,23 +150,39 @@ void operator_change_at(struct sim *s, struct sim_machine *m, enum sim_fault f)
 }
 
 /* A node that does not lead hands the text on, with the version that it was made from. */
-bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, uint32_t off)
+static bool submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, struct qd_votes votes,
+		   uint32_t off)
 {
 	const uint32_t leader = at->groups.right.leader;
-	const struct qd_head head = at->node.cluster.kept.head;
+	const struct qd_tag from = at->node.cluster.kept.head.tag;
 	uint64_t until;
 	if (!has_numbers(s) || !at->process || !host_runs(s, at, &until) ||
 	    (leader != at->node_id && !store_reaches(s, at, leader)))
 		return false;
 	struct sim_machine *m = &s->machines[leader - 1];
-	if (drops_a_keeper(s, text, &head.votes) ||
-	    texts_are_refused(s, m, text, (struct qd_proposal){.nodes = head.votes.nodes, .off = off}) ||
+	if (drops_a_keeper(s, text, &votes) ||
+	    texts_are_refused(s, m, text, (struct qd_proposal){.nodes = votes.nodes, .off = off}) ||
 	    !operator_may_ask(s, m, true))
 		return false;
-	if (ask(s, m, head.tag, &head.votes, text))
+	if (ask(s, m, from, &votes, text))
 		return true;
 	store_drop_body(s, m, --s->c.facts.bodies); /* nobody knows of it: its number is free again */
 	return false;
+}
+
+bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, uint32_t off)
+{
+	return submit(s, at, text, at->node.cluster.kept.head.votes, off);
+}
+
+bool operator_remove(struct sim *s, struct sim_machine *at, uint32_t node)
+{
+	struct qd_votes votes = at->node.cluster.kept.head.votes;
+	const struct sim_text text = *texts_in_force(s, at);
+	if (!qd_set_has(votes.nodes, node) || qd_set_count(votes.nodes) == 1)
+		return true;
+	drop_node(&votes, node);
+	return submit(s, at, &text, votes, 0);
 }
 
 /* ---- force and prevent ---- */
@@ -191,12 +214,41 @@ static bool misses_a_force(const struct sim *s, const struct sim_machine *m)
 	return newest > own + half;
 }
 
+bool operator_restores(const struct sim *s)
+{
+	return s->o.c.groups && s->o.seed % 7 == 3;
+}
+
+/* Every node gets its backup, the same one each time. Only clocks, the disk and the witness know what has happened since. */
+static void restore_all(struct sim *s, struct sim_machine *m)
+{
+	host_crash(s, m, SIM_S);
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		store_lose(s, &s->machines[i], false);
+	s->c.facts.restored = true;
+	s->c.facts.forced = false;
+}
+
+/* Its store alone tells a machine that the disk it sees is not the quorum disk. And that has to show the last force (QUORUM.md,
+ * Tokens after a backup). */
+static bool may_restore(const struct sim *s, const struct sim_machine *m)
+{
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		if (s->machines[i].elsewhere)
+			return false;
+	const bool shown =
+		!s->o.c.has_disk || sim_disk_peek_slot(&s->disk)->tag.epoch >= s->c.facts.forced_epoch;
+	return operator_restores(s) && s->c.stores[m->index].has_old && shown;
+}
+
 void operator_force(struct sim *s)
 {
 	struct sim_cluster_facts *f = &s->c.facts;
 	struct sim_machine *m = &s->machines[sim_below(s, s->o.machines)];
 	const struct sim_store *st = &s->c.stores[m->index];
-	if (f->force_asked || f->force_told || !st->own || operator_prevents(s, m) || misses_a_force(s, m))
+	const bool restores = may_restore(s, m);
+	if (f->force_asked || f->force_told ||
+	    (!restores && (!st->own || operator_prevents(s, m) || misses_a_force(s, m))))
 		return;
 	f->force_asked = true;
 	f->force_machine = m->index;
@@ -212,6 +264,9 @@ void operator_force(struct sim *s)
 			sim_push(s, s->t + back_ns, SIM_EV_BOOT, i, 0, o->boots);
 		}
 	}
+	if (restores)
+		restore_all(s, m);
+	f->force_generation = st->generation;
 	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 1, 0, 0, 0);
 	sim_push(s, s->t + sim_between(s, 1, 3000) * SIM_MS, SIM_EV_FORCE, m->index, 0, 0);
 }
@@ -221,7 +276,9 @@ void operator_force_now(struct sim *s, struct sim_machine *m, uint32_t tries)
 	struct sim_cluster_facts *f = &s->c.facts;
 	if (!f->force_asked || f->force_machine != m->index)
 		return;
-	if (!operator_may_ask(s, m, false)) {
+	const bool blind = s->o.c.has_disk && !s->c.stores[m->index].own && operator_restores(s) &&
+			   !m->node.cluster.disk.looked;
+	if (blind || !operator_may_ask(s, m, false)) {
 		if (tries < 60 && !s->healed)
 			sim_push(s, s->t + SIM_S, SIM_EV_FORCE, m->index, 0, tries + 1);
 		else
@@ -229,14 +286,15 @@ void operator_force_now(struct sim *s, struct sim_machine *m, uint32_t tries)
 		return;
 	}
 	/* Its store may have been lost meanwhile: nobody forces what knows nothing (QUORUM.md, Force quorum, step 2). */
-	if (!s->c.stores[m->index].own) {
+	if (s->c.stores[m->index].generation != f->force_generation) {
 		s->c.seen[m->index].asked--;
 		f->force_asked = false;
 		return;
 	}
 	f->force_told = true;
+	s->cover->restores += !s->c.stores[m->index].own;
 	wanted_force(s);
-	f->force_unix_s = 1700000000 + s->t / SIM_S;
+	f->force_unix_s = (operator_restores(s) ? 1800000000 : 1700000000) + s->t / SIM_S;
 	struct qd_event ev = {.kind = QD_EVENT_FORCE, .u.force = {.unix_s = f->force_unix_s}};
 	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 2, 0, 0, 0);
 	host_step(s, m, &ev);

@@ -11,7 +11,8 @@ enum { LATE_S = 40, RESUME_S = 10, PLAN_S = 2 };
 
 static uint32_t related_count(const struct sim *s)
 {
-	return s->c.groups.count < SIM_RELATED_MAX ? s->c.groups.count : SIM_RELATED_MAX;
+	const uint32_t count = s->c.groups.count - (s->c.groups.twins ? 2 : 0);
+	return count < SIM_RELATED_MAX ? count : SIM_RELATED_MAX;
 }
 
 void relations_draw(struct sim *s)
@@ -73,7 +74,7 @@ void relations_fill(const struct sim *s, struct qd_table_group *groups, uint32_t
 				qd_groups_set_add(&groups[i].together, k);
 	}
 	if (r->on)
-		fill_wishes(s, groups, count);
+		fill_wishes(s, groups, s->c.groups.twins ? s->c.groups.count - 2 : count);
 }
 
 struct qd_ties relations_ties(const struct sim *s, uint32_t group)
@@ -205,7 +206,8 @@ static uint32_t maintained_on(const struct sim *s, uint32_t group)
 /* Without one that was removed. */
 static uint32_t related_now(const struct sim *s)
 {
-	return related_count(s) - (texts_has_group(s, last_text(s), related_count(s) - 1) ? 0 : 1);
+	const uint32_t count = related_count(s);
+	return count == 0 || texts_has_group(s, last_text(s), count - 1) ? count : count - 1;
 }
 
 /* A process of it hangs in the kernel of a machine that is well, and is not harmless: only a person ends that. */
@@ -342,11 +344,11 @@ static const char *said_why(const struct sim_machine *leads, uint32_t id)
 }
 
 /* G8 of a farm: no instance is on a drained node while one has been online elsewhere for long. */
-static void check_farm_end(struct sim *s, const struct sim_machine *leads, uint32_t count)
+static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 {
 	const struct sim_groups *c = &s->c.groups;
 	uint64_t online = 0;
-	for (uint32_t i = 0; i < c->instances && i < count && c->drains; i++)
+	for (uint32_t i = 0; i < c->instances && texts_has_group(s, last_text(s), i) && c->drains; i++)
 		if (c->online_t[i] != SIM_NEVER && c->online_t[i] + LATE_S * SIM_S < s->t &&
 		    maintained_on(s, i) == 0)
 			online |= qd_set_of(i + 1) & who_stays(s, leads);
@@ -400,9 +402,10 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 				 (s->t - s->o.heal_ns) / SIM_S);
 		return;
 	}
-	const uint32_t count = c->count - (last_text(s)->lacks_last ? 1 : 0);
-	check_farm_end(s, m, count);
-	for (uint32_t i = 0; i < count && !s->failed; i++) {
+	check_farm_end(s, m);
+	for (uint32_t i = 0; i < c->count && !s->failed; i++) {
+		if (!texts_has_group(s, last_text(s), i))
+			continue;
 		const uint64_t since = c->online_t[i];
 		const uint64_t may = owners_here(s, m, i);
 		if (qd_set_has(who_stays(s, m), maintained_on(s, i)) &&

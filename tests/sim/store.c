@@ -234,7 +234,7 @@ void store_lose(struct sim *s, struct sim_machine *m, bool wiped)
 
 void store_backup(struct sim *s)
 {
-	for (uint32_t i = 0; i < s->o.machines; i++) {
+	for (uint32_t i = 0; i < s->o.machines && !s->c.facts.restored; i++) {
 		struct sim_store *st = &s->c.stores[i];
 		if (!sim_chance(s, 32))
 			continue;

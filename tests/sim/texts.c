@@ -21,19 +21,34 @@ const struct sim_text *texts_applied(const struct sim *s, const struct sim_machi
 
 bool texts_has_group(const struct sim *s, const struct sim_text *text, uint32_t group)
 {
-	return !text->lacks_last || group + 1 != s->c.groups.count;
+	const uint32_t from_end = s->c.groups.count - 1 - group;
+	return from_end > 1 || (text->lacks >> from_end & 1) == 0;
 }
 
 /* As qd_groups_digest(): the same groups have the same one, in whichever configuration. */
-uint64_t texts_digest(const struct sim_text *text)
+static uint32_t texts_digest(const struct sim_text *text)
 {
-	return (uint64_t)qd_crc32c(0, text, sizeof(*text)) + 1;
+	return qd_crc32c(0, text, sizeof(*text)) | 1;
+}
+
+uint64_t texts_applied_digest(const struct sim_machine *m)
+{
+	return m->reader.used[m->reader.applied];
+}
+
+/* The last one takes its place, and no relation names either. */
+static void drop_first_twin(const struct sim *s, struct qd_table *t)
+{
+	struct qd_table_group *twin = (struct qd_table_group *)(void *)(t + 1) + s->c.groups.count - 2;
+	t->group_count--;
+	t->bytes -= (uint32_t)sizeof(*twin);
+	memmove(twin, twin + 1, t->bytes - (size_t)((char *)twin - (char *)t));
 }
 
 /* Valid until the next one in that place. */
 static const struct qd_table *table_of(struct sim *s, const struct sim_text *text, uint32_t place)
 {
-	const struct qd_table *base = (const struct qd_table *)(const void *)s->room.table[text->lacks_last];
+	const struct qd_table *base = (const struct qd_table *)(const void *)s->room.table[text->lacks & 1];
 	struct qd_table *t = memcpy(s->room.made[place], base, base->bytes);
 	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
 	struct qd_table_resource *resources = (void *)(groups + t->group_count);
@@ -42,11 +57,14 @@ static const struct qd_table *table_of(struct sim *s, const struct sim_text *tex
 		groups[i].wanted = text->off != i + 1;
 		groups[i].kept = text->kept[i];
 		groups[i].kept_ends = text->kept_ends[i];
-		if (definitions_has(text, i)) {
-			resources[groups[i].first].agent = 1;
-			resources[groups[i].first].claims[0] = QD_CLAIM_NETWORK;
+		if (definitions_has(s, text, i)) {
+			const uint32_t thing = definitions_thing(s, i);
+			resources[groups[i].first].agent = 1 + thing;
+			resources[groups[i].first].claims[0] = thing << 1 | QD_CLAIM_NETWORK;
 		}
 	}
+	if ((text->lacks & 2) != 0)
+		drop_first_twin(s, t);
 	return t;
 }
 
@@ -72,9 +90,13 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 			m->works.list[i].kept_t = s->t;
 		if (!texts_has_group(s, texts_applied(s, m), i))
 			m->works.list[i].removed_t = s->t;
+		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[i]);
+		if (slot != NULL && !definitions_has(s, texts_applied(s, m), i))
+			definitions_excuse(s, i, slot->lead.decided);
 	}
 	m->reader.applied = body;
-	m->reader.used[body] = true;
+	m->reader.used[body] = texts_digest(text);
+	edits_nudge(s);
 	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 5, body, 0, 0);
 	const bool all = qd_groups_configure(&m->groups, table_of(s, text, 0));
 	qd_assert(all);
@@ -123,6 +145,7 @@ static void offer(struct sim *s, struct sim_machine *m, uint32_t body)
 	uint32_t *last = r->holds ? &r->held : &r->applied;
 	const struct sim_text *text = &s->room.texts[body];
 	if (memcmp(&s->room.texts[*last], text, sizeof(*text)) == 0) {
+		r->used[body] = r->used[*last];
 		*last = body;
 	} else if (qd_groups_begins_maintenance(&m->groups, table_of(s, text, 0))) {
 		r->holds = true;
@@ -157,6 +180,12 @@ void texts_read(struct sim *s, struct sim_machine *m)
 
 /* ------------------------------------------------ changes */
 
+static bool is_needed(const struct sim_machine *m, uint64_t digest)
+{
+	const struct qd_table by = {.config = digest};
+	return digest != texts_applied_digest(m) && qd_change_needs(&m->groups, &by);
+}
+
 /* As qd_shell_groups_judge(). */
 static bool objects(struct sim *s, const struct sim_machine *m, struct qd_proposal p, bool leads)
 {
@@ -164,12 +193,13 @@ static bool objects(struct sim *s, const struct sim_machine *m, struct qd_propos
 	const uint32_t old = m->node.cluster.condition.bad_config ? r->in_force
 			     : r->holds				  ? r->held
 								  : r->applied;
+	p.behind = (r->busy || r->holds) && !m->node.cluster.condition.bad_config;
 	p.old = table_of(s, &s->room.texts[old], 0);
 	struct qd_objection o = {.kind = QD_OBJECTION_NONE};
 	if (leads)
 		o = qd_change_judge(&m->groups, &p, (struct qd_mono){host_local(s, m)});
 	for (uint32_t body = 0; body < s->c.facts.bodies && o.kind == QD_OBJECTION_NONE; body++)
-		if (r->used[body])
+		if (body == r->applied || (r->used[body] != 0 && is_needed(m, r->used[body])))
 			o = qd_change_judge_here(&m->groups, &p, table_of(s, &s->room.texts[body], 2));
 	s->cover->objections[o.kind]++;
 	return o.kind != QD_OBJECTION_NONE;
@@ -182,8 +212,6 @@ bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_te
 	const struct qd_cluster *c = &m->node.cluster;
 	if (c->state != QD_CLUSTER_LEADING)
 		return false; /* the core refuses */
-	if (m->reader.busy && !c->condition.bad_config)
-		return true;
 	const uint64_t others = c->lead.view.members & ~qd_set_of(m->node_id);
 	p.fresh = table_of(s, fresh, 1);
 	p.unasked = others & ~c->hears;
@@ -193,17 +221,8 @@ bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_te
 		if (!member->process || objects(s, member, p, false))
 			return true;
 	}
-	return objects(s, m, p, true);
-}
-
-void texts_add_or_remove(struct sim *s, struct sim_machine *m)
-{
-	const uint32_t last = s->c.groups.count - 1;
-	struct sim_text text = *texts_in_force(s, m);
-	if (last == 0)
-		return;
-	text.kept[last] = text.kept_ends[last] = 0;
-	text.lacks_last = !text.lacks_last;
-	if (operator_submit(s, m, &text, 0))
-		s->c.groups.reasons[last].removed = true;
+	if (objects(s, m, p, true))
+		return true;
+	edits_check_removal(s, m, p.nodes);
+	return false;
 }

@@ -142,13 +142,14 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 	w->armed = w->armed && !harmless && !w->ladder.kept;
 	w->overdue = w->overdue && !harmless;
 	adoption_note_epoch(&m->works, w);
-	definitions_follow(s, m, group);
 	note_online(s, m, group);
 	if (is == w->told && w->turn == w->told_turn && flags == w->told_flags &&
 	    w->definition == w->told_definition)
 		return;
 	w->told_definition = w->definition;
 	w->told_flags = flags;
+	if (is == QD_GROUP_IS_OFFLINE && w->told != is)
+		edits_nudge(s);
 	w->told = is;
 	w->told_turn = w->turn;
 	sim_log_add(s, SIM_LOG_WORK, m->index, group, (uint64_t)is, w->token, w->turn);
@@ -162,7 +163,7 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 }
 
 /* What the ladder asks is begun; some answers come at once. */
-static void settle(struct sim *s, struct sim_machine *m, uint32_t group)
+void works_take_asks(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
 	for (uint32_t i = 0; i < w->ladder.ask_count; i++) {
@@ -170,6 +171,12 @@ static void settle(struct sim *s, struct sim_machine *m, uint32_t group)
 		data_paths_delay(s, m, group, w->ladder.asks[i].resource);
 	}
 	w->ladder.ask_count = 0;
+}
+
+static void settle(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	works_take_asks(s, m, group);
+	definitions_follow(s, m, group);
 	report(s, m, group);
 }
 
@@ -300,7 +307,7 @@ void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	work->turn = work->token = work->harmless_by = work->offered = 0;
 	work->overdue = work->overdue || work->armed; /* it was stuck, and is a leftover now */
 	work->armed = false;
-	work->definition = texts_digest(texts_applied(s, m));
+	definitions_begin(s, m, group);
 	work->told = QD_GROUP_IS_COUNT;
 	for (uint32_t k = 0; k < c->parts[group]; k++)
 		work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
@@ -378,6 +385,7 @@ void works_power_off(struct sim *s, struct sim_machine *m)
 {
 	if (s->c.groups.count == 0)
 		return;
+	moves_note_death(s, m);
 	m->works = (struct sim_works){.next_t = SIM_NEVER, .list = m->works.list};
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		m->works.list[i] = (struct sim_work){0};
@@ -443,6 +451,7 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 			check_start(s, m, group, a->u.run.token);
 		if (a->u.run.early) /* who is outside may still start it, all but its disk */
 			s->c.groups.token[group] = highest;
+		work->token_is_old = work->token_is_old && work->token == a->u.run.token;
 		work->token = a->u.run.token;
 		if (a->u.run.early)
 			qd_ladder_recover(&work->ladder, now);
@@ -481,7 +490,7 @@ void works_tick(struct sim *s, struct sim_machine *m)
 {
 	struct sim_works *w = &m->works;
 	const uint64_t now = host_local(s, m);
-	if (w->dog_t <= s->t) {
+	if (w->dog_t <= s->t || (w->gone && w->replaced_t <= s->t)) {
 		host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;
 	}

@@ -49,6 +49,7 @@ struct sim_work {
 	uint64_t told_turn, told_definition;
 	uint64_t definition;   /* digest of the text that the runner handles it by */
 	bool shared;	       /* by that its first resource is the one that texts give from group to group */
+	bool token_is_old;     /* it has gained the disk since its last order to start */
 	bool armed;	       /* started, and not proved to be harmless */
 	bool overdue;	       /* and still so when its lease gave no more time */
 	uint64_t harmless_by;  /* local; 0: that is not asked for */
@@ -87,6 +88,7 @@ struct sim_works {
 	bool hurried;	       /* since then */
 	bool leased;	       /* a lease was told since it began */
 	bool awaits;	       /* alone, it keeps its groups for the next one instead */
+	bool gone;	       /* with its spare: the machine is reset at replaced_t */
 	uint64_t epoch;	       /* of the lease */
 	uint64_t replaced_t;   /* it is dead or hangs until then; 0: it is not */
 	struct qd_lease right; /* of its quorumd, when that ended */
@@ -101,13 +103,16 @@ struct sim_works {
 	struct sim_work *list; /* by group */
 };
 
+/* What goes from group to group. */
+enum sim_thing { SIM_THING_ADDRESS, SIM_THING_DISK, SIM_THING_COUNT };
+
 /* What a configuration says of groups, beyond what all of a run say. */
 struct sim_text {
-	bool lacks_last;		   /* it has all groups but the last one */
-	uint8_t off;			   /* the group that a person has stopped, and 1 */
-	uint8_t holders[2];		   /* groups, and 1, whose first resource is one and the same thing */
-	uint8_t kept[SIM_GROUPS_MAX];	   /* as in the table */
-	uint8_t kept_ends[SIM_GROUPS_MAX]; /* the same */
+	uint8_t lacks;			     /* 1: the last group; 2: the one before it */
+	uint8_t off;			     /* the group that a person has stopped, and 1 */
+	uint8_t holders[SIM_THING_COUNT][2]; /* groups, and 1, whose first resource is that */
+	uint8_t kept[SIM_GROUPS_MAX];	     /* as in the table */
+	uint8_t kept_ends[SIM_GROUPS_MAX];   /* the same */
 };
 
 /* Texts on one node, by number. */
@@ -117,7 +122,7 @@ struct sim_reader {
 	uint32_t applied;  /* its table is of this one */
 	uint32_t held;	   /* it begins a maintenance, and waits until it is agreed */
 	bool busy, holds;
-	bool used[SIM_BODIES_MAX]; /* this process has applied them */
+	uint32_t used[SIM_BODIES_MAX]; /* digests of those that this process has applied; else 0 */
 };
 
 /* By group, a bit for each other one. */
@@ -144,10 +149,50 @@ struct sim_moves {
 	int64_t failover_threshold;
 };
 
+/* A move whose source has died, after all others had heard of the stop. */
+struct sim_sent {
+	uint32_t group, to; /* to 0: there is none */
+	bool due;	    /* else the source lives yet */
+	uint32_t source;    /* its machine */
+	uint64_t token, t;  /* of the decision to stop it */
+	uint64_t views;	    /* that were led before the death */
+	uint32_t bodies;
+};
+
+/* SIM_THING_DISK. */
+struct sim_shared_disk {
+	uint64_t token, epoch; /* of its last start */
+	uint32_t group;
+	uint64_t decided_before
+		[SIM_GROUPS_MAX]; /* starts up to this token may be refused (docs/GROUPS.md, rule 16) */
+};
+
+enum sim_edit {
+	SIM_EDIT_NONE,
+	SIM_EDIT_TAKE,	 /* the group's thing from whoever has it */
+	SIM_EDIT_GIVE,	 /* to the group alone */
+	SIM_EDIT_SHARE,	 /* to the group as well */
+	SIM_EDIT_REMOVE, /* the group */
+	SIM_EDIT_ADD,
+	SIM_EDIT_RENAME, /* the group takes the place of its twin */
+	SIM_EDIT_NODE,	 /* the node is removed */
+};
+
+/* What an operator asks for until it is taken. */
+struct sim_wish {
+	enum sim_edit what, then;
+	uint32_t which, then_which;
+	uint64_t until_t;
+};
+
 /* What all configurations of a run have in common. */
 struct sim_groups {
 	uint32_t count;	    /* 0: there are none */
 	uint32_t instances; /* the first so many are a farm: group 0 on node 1, and so on */
+	bool twins;	    /* the last two are one service under two names, and related to no group */
+	struct sim_wish wish;
+	struct sim_sent sent;
+	struct sim_shared_disk disk;
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
 	struct sim_moves reasons[SIM_GROUPS_MAX];
@@ -179,6 +224,7 @@ struct sim_machine;
 /* --- works.c, for adoption.c and texts.c */
 void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text *old);
 void works_settle(struct sim *s, struct sim_machine *m, uint32_t group);
+void works_take_asks(struct sim *s, struct sim_machine *m, uint32_t group);
 void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group);
 uint32_t works_group_of(const struct sim *s, uint32_t id);
 bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group);
@@ -208,23 +254,41 @@ void texts_durable(struct sim *s, struct sim_machine *m, uint32_t body); /* befo
 void texts_read(struct sim *s, struct sim_machine *m);			 /* SIM_EV_GROUPS */
 void texts_stepped(struct sim *s, struct sim_machine *m);
 bool texts_are_stale(const struct sim_machine *m);
-uint64_t texts_digest(const struct sim_text *text);
+uint64_t texts_applied_digest(const struct sim_machine *m);
 /* By that leader and its members; `old` and `fresh` of the proposal are set here. */
 bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh,
 		       struct qd_proposal p);
-void texts_add_or_remove(struct sim *s, struct sim_machine *m); /* an operator there, the last group */
 
 /* --- definitions.c: a resource that goes from group to group */
-bool definitions_has(const struct sim_text *text, uint32_t group);
-void definitions_give(struct sim *s, struct sim_machine *m); /* an operator there */
+enum sim_thing definitions_thing(const struct sim *s, uint32_t group); /* which it may be given */
+bool definitions_has(const struct sim *s, const struct sim_text *text, uint32_t group);
+void definitions_begin(struct sim *s, struct sim_machine *m,
+		       uint32_t group); /* a runner has no earlier one */
 /* Its runner takes the newest definition if it can; else the group is stopped for that. */
 void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group);
 bool definitions_differ(const struct sim *s, const struct sim_machine *m, uint32_t group);
 void definitions_check(struct sim *s, const struct sim_machine *m, uint32_t group); /* G20 */
+/* Its first resource starts. False: that is the disk, which refuses the token. */
+bool definitions_take_disk(struct sim *s, const struct sim_machine *m, uint32_t group);
+void definitions_excuse(struct sim *s, uint32_t group, uint64_t token);
+
+/* --- edits.c: an operator who changes groups and removes nodes */
+bool edits_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text);
+void edits_look(struct sim *s, struct sim_machine *at);
+void edits_nudge(struct sim *s); /* the answer may be another one now */
+void edits_ask_again(struct sim *s);
+void edits_check_removal(struct sim *s, const struct sim_machine *leader,
+			 uint64_t nodes); /* it lets these stay */
+
+/* --- cluster_fault.c: at a chosen moment, in seeds that have such faults */
+void cluster_trap_cut(struct sim *s, struct sim_machine *m);
+void cluster_trap_restart(struct sim *s, struct sim_machine *m);
 
 /* --- operator.c */
 /* Other groups, asked for there. `off`: as in struct qd_proposal. False: no leader has begun that change. */
 bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, uint32_t off);
+bool operator_remove(struct sim *s, struct sim_machine *at, uint32_t node);
+bool operator_restores(const struct sim *s); /* in this seed: all stores, before it forces */
 
 /* --- maintain.c */
 void maintain_set_up(struct sim *s);
@@ -285,6 +349,10 @@ void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */
 void moves_note_failed(struct sim *s, const struct sim_machine *m,
 		       uint32_t group); /* its quorumd is told so */
 void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group);
+void moves_by_hand(struct sim *s, struct sim_machine *at); /* of some group, to some other node */
+bool moves_is_watched(const struct sim *s);		   /* the operator waits to see where it goes */
+void moves_note_death(struct sim *s, const struct sim_machine *m);
+void moves_check_target(struct sim *s, struct sim_machine *m); /* after a step */
 void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- wanted.c: groups that a person stops and starts */

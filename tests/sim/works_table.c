@@ -134,6 +134,19 @@ static void make_table(struct sim *s, uint32_t variant)
 	qd_assert(qd_table_check(t, t->bytes));
 }
 
+/* The first text has the service under its first name. */
+static void make_twins(struct sim *s)
+{
+	struct sim_groups *c = &s->c.groups;
+	const uint32_t last = c->count - 1;
+	c->parts[last] = c->parts[last - 1];
+	c->suspends[last] = c->suspends[last - 1];
+	c->reasons[last].removed = true;
+	memcpy(s->room.rules[last], s->room.rules[last - 1], sizeof(s->room.rules[last]));
+	s->room.texts[0].lacks = 1;
+	s->room.texts[0].holders[definitions_thing(s, last)][0] = (uint8_t)last;
+}
+
 void works_set_up(struct sim *s)
 {
 	struct sim_groups *c = &s->c.groups;
@@ -147,6 +160,8 @@ void works_set_up(struct sim *s)
 	c->count = few ? 1 + (uint32_t)sim_below(s, most) : s->o.c.group_count;
 	c->instances = s->o.c.farm ? s->o.nodes : 0;
 	c->count += few ? c->instances : 0;
+	c->twins = few && s->o.seed % 10 < 2 && fault_on(s, SIM_FAULT_CHANGE_TEXT);
+	c->count += c->twins ? 1 : 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		c->parts[i] = few ? 1 + (uint32_t)sim_below(s, SIM_FEW_PARTS)
 				  : (SIM_ALL_PARTS + i) / SIM_GROUPS_MAX;
@@ -165,6 +180,8 @@ void works_set_up(struct sim *s)
 		const bool stays = when == 0 || i < c->instances || s->o.c.returns;
 		c->failback[i] = stays ? 0 : when == 1 ? QD_ALL_HOURS : 0xfff;
 	}
+	if (c->twins)
+		make_twins(s);
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		s->machines[i].works.list = s->room.works[i];
 		memset(s->room.works[i], 0, c->count * sizeof(s->room.works[i][0]));
