@@ -22,7 +22,7 @@ struct qd_guard_report {
 	int status; /* of its process, as waitpid() has it */
 };
 
-/* `in_cgroup`: it reports only when others outlive its process, and ends as that has ended. `leaves_nothing`: the process's group is
+/* `in_cgroup`: it reports only when others outlive its process, once more if a signal ends the daemon that it has left, and ends as the last report says. `leaves_nothing`: the process's group is
  * killed when it ends. */
 _Noreturn void qd_guard_watch(pid_t child, bool in_cgroup, bool leaves_nothing);
 

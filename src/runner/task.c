@@ -175,18 +175,24 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 		take_words(t, place);
 }
 
-/* It is a command, and its first process was ended by a signal. */
+/* It is a command, and its main process was ended by a signal. */
 static bool has_crashed(const struct qd_task *t)
 {
 	return t->fate != -1 && WIFSIGNALED(t->fate) && QD_RULE(GROUP_CRASH);
 }
 
+/* Its guard's name tells of a crash also to a later runner, and after the first process has left a daemon. */
+static void ask_guard(struct qd_task *t, const struct qd_task_place *place)
+{
+	const bool unknown = !t->unreaped && (t->fate == -1 || t->fate == 0) && kind_of(place)->stays;
+	const int signal = unknown ? qd_room_crash(place->rooms, place->room) : 0;
+	t->fate = signal != 0 ? W_EXITCODE(0, signal) : t->fate;
+}
+
 /* It runs: whether it has as many processes as it should, and they use no more than they may. */
 static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place *place)
 {
-	const bool adopted = t->starter == 0 && t->fate == -1 && kind_of(place)->stays;
-	const int signal = adopted ? qd_room_crash(place->rooms, place->room) : 0;
-	t->fate = signal != 0 ? W_EXITCODE(0, signal) : t->fate;
+	ask_guard(t, place);
 	t->gone = place->call.online && has_crashed(t);
 	if (t->gone)
 		return QD_DID_BAD;
@@ -521,6 +527,7 @@ void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct q
 
 bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place)
 {
+	ask_guard(t, place);
 	if (!t->lives || (!has_crashed(t) && !qd_room_is_empty(place->rooms, place->room)))
 		return false;
 	t->lives = false;

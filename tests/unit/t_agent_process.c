@@ -149,6 +149,24 @@ static void has_crashed_beside_its_child(void)
 	end();
 }
 
+static void its_daemon_has_crashed(void)
+{
+	begin();
+	if (works.place.rooms.cgroups.folder[0] == '\0') { /* then the first process alone counts */
+		end();
+		return;
+	}
+	(void)add("echo 1 >>$1/starts; (sh -c 'sleep 1000 & echo $! >>$1/children; echo $$ >$1/pid; exec "
+		  "sleep 1000' - $1 &)");
+	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "its first lines");
+	UNIT_EQUAL(kill((pid_t)strtol(text_of("pid"), NULL, 10), SIGKILL), 0);
+	until(is_second, NULL, "another start");
+	UNIT_TEXT(of("web")->text, "server: monitor: it was ended by signal 9");
+	UNIT_OK(!is_alive("children"));
+	end();
+}
+
 /* As pam_systemd does it, and its parent ends. */
 static void add_one_that_leaves(const char *trap)
 {
@@ -272,6 +290,7 @@ static const struct unit_test TESTS[] = {
 	{"what its signal does not stop is killed", is_killed_when_it_does_not_stop},
 	{"fewer processes than at_least are a failure", has_too_few_processes},
 	{"one that is killed has crashed, though its child lives", has_crashed_beside_its_child},
+	{"and so has one whose daemon is killed", its_daemon_has_crashed},
 	{"a descendant that leaves the cgroup is stopped, killed and frozen", is_followed_out_of_its_cgroup},
 	{"it is moved back shortly before the lease ends", is_moved_back_before_the_lease_ends},
 	{"a change is taken back while the group stops: it can be started again",
