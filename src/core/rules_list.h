@@ -203,6 +203,8 @@
 	X(KEPT_LEFTOVER, "G.7", "a maintenance ends while its group stops without a lease")                  \
 	X(KEPT_SHOWN, "G.7", "a maintenance is not shown while another node looks at its group")             \
 	X(KEPT_CURRENT, "G.7", "a maintenance ends by a word from before it began to end")                   \
+	X(KEPT_STOPPED, "G.7", "a group that is found stopped in maintenance may start elsewhere")           \
+	X(KEPT_LOOKS_AGAIN, "G.7", "what a person has started in maintenance is started once more")          \
 	X(KEPT_CONFIRMED, "G.7", "what is missing of a group starts the moment that its maintenance ends")   \
 	X(GROUP_KEPT, "G.7", "a group starts elsewhere that is in maintenance on a node that is not here")   \
 	X(GROUP_LOOKED, "G.3", "who still looks for a group in maintenance proves that it is not outside")   \
@@ -217,6 +219,7 @@
 	X(GROUP_FAILOVERS, "G.13", "a group fails over more often than failover_threshold")                  \
 	X(GROUP_LAST_RESORT, "G.13", "a group stays down beside a node that gave it up earlier")             \
 	X(GROUP_ONE_TRY, "G.13", "a banned node is tried again and again")                                   \
+	X(GROUP_REDEFINED, "G.13", "a group stays failed when its definition is corrected")                  \
 	X(GROUP_CAUSE_GONE, "G.13", "a group stays failed when the cause of its failures is gone")           \
 	X(GROUP_ONE_ATTEMPT, "G.13", "what is not installed is started again in place")                      \
 	X(GROUP_NO_OWNER, "G.12", "a node is asked about a group that it never ran and does not own")        \

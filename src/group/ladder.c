@@ -334,6 +334,18 @@ void qd_ladder_adopt(struct qd_ladder *l, const struct qd_resource_rule *rules, 
 		l->resources[i].adopts = true;
 }
 
+/* A person may have started what was down. */
+static void adopt_again(struct qd_ladder *l, struct qd_mono now)
+{
+	for (uint32_t i = 0; i < l->count && l->wanted && !l->given_up; i++) {
+		if (may_run(l, i))
+			continue;
+		begin_stopping(l, i);
+		l->adopts = l->resources[i].adopts = l->resources[i].verify = true;
+		qd_ladder_ask(l, i, QD_DO_CHECK, now);
+	}
+}
+
 void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now)
 {
 	l->ask_count = 0;
@@ -346,6 +358,8 @@ void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now)
 	l->open = l->open && kept; /* others have taken it for online */
 	for (uint32_t i = 0; i < l->count; i++)
 		l->resources[i].check_at = now;
+	if (!kept && QD_RULE(KEPT_LOOKS_AGAIN))
+		adopt_again(l, now);
 	qd_ladder_think(l, now);
 }
 
@@ -465,7 +479,7 @@ static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, st
 	r->next = qd_mono_is_never(r->stop_by) ? now : qd_mono_add(now, qd_span_ms(pause_ms));
 }
 
-/* Once everything was looked at: what was off, and not in maintenance, stays off until a start is ordered. */
+/* Once everything was looked at: what was off stays off until a start is ordered. In maintenance nobody may rely on that. */
 static void settle_adoption(struct qd_ladder *l)
 {
 	bool runs = false;
@@ -474,6 +488,8 @@ static void settle_adoption(struct qd_ladder *l)
 			return;
 		runs = runs || may_run(l, i);
 	}
+	if (l->kept && !runs && QD_RULE(KEPT_STOPPED))
+		return;
 	l->wanted = l->wanted && (runs || !l->adopts || l->ordered);
 	l->adopts = false;
 }

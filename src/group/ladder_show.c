@@ -73,6 +73,8 @@ enum qd_group_is qd_ladder_is(const struct qd_ladder *l)
 			return QD_GROUP_IS_STOPPING;
 		return l->given_up ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
 	}
+	if (l->kept && l->adopts && down == l->count)
+		return QD_GROUP_IS_STOPPING; /* it does not run, and a person may start it at any time */
 	if (l->early)
 		return QD_GROUP_IS_RECOVERING;
 	if (in[QD_RESOURCE_ONLINE] == l->count)

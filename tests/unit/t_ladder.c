@@ -50,6 +50,30 @@ static void left_alone(void)
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 }
 
+/* quorumd starts in a maintenance, and finds only the address, or nothing. Then a person starts the rest. */
+static void started_by_hand_later(void)
+{
+	for (int address = 0; address <= 1; address++) {
+		const struct qd_resource_rule rules[RESOURCES] = {rule(0), rule(0), rule(0), rule(0)};
+		memset(&w, 0, sizeof(w));
+		w.runs[ADDRESS] = address != 0;
+		qd_ladder_adopt(&w.ladder, rules, RESOURCES, 1, w.now);
+		take();
+		all_obey();
+		UNIT_EQUAL(qd_ladder_is(&w.ladder),
+			   address != 0 ? QD_GROUP_IS_STARTING : QD_GROUP_IS_STOPPING);
+		w.runs[DISK] = w.runs[ADDRESS] = w.runs[SERVICE] = true;
+		qd_ladder_keep(&w.ladder, false, w.now);
+		take();
+		all_obey();
+		qd_ladder_confirm(&w.ladder, w.now);
+		take();
+		all_obey();
+		UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+		UNIT_TEXT(w.log, "start1");
+	}
+}
+
 static void starts_in_order(void)
 {
 	begin();
@@ -474,6 +498,7 @@ static void what_others_run_after_asks_first(void)
 static const struct unit_test TESTS[] = {
 	{"a disk that is new to a group waits for a new token", a_new_disk_waits_for_a_token},
 	{"in maintenance it is left alone, and then repaired", left_alone},
+	{"what is found stopped in maintenance is looked for again at its end", started_by_hand_later},
 	{"after the start of the process each resource is looked at", looks_first},
 	{"what runs then is stopped, in order", leftovers_are_stopped},
 	{"resources start when what they need is online, others side by side", starts_in_order},

@@ -48,10 +48,11 @@ static void finds_maintenance(void)
 	put("web.server.up", "of an earlier time");
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, 0);
-	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
-	table.groups[0].kept = 0;
+	becomes("mail", QD_GROUP_IS_STOPPING, 0);
+	table.groups[0].kept = table.groups[1].kept = 0;
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
+	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
 	UNIT_TEXT(deeds(), "");
 	until(server_is_checked, NULL, "the check at the end of maintenance");
 	UNIT_EQUAL(unlink(path("web.server.up")), 0);
