@@ -74,3 +74,14 @@ void qd_ban_lifted(struct qd_group_slot *s, uint32_t node)
 	if (s->lead.may_run == 0 && QD_RULE(GROUP_CAUSE_GONE))
 		*f = (struct qd_failovers){0};
 }
+
+void qd_ban_redefined(struct qd_group_slot *s, uint64_t digest)
+{
+	/* One that has a node keeps its bans: the change shall not move it. */
+	if (digest != s->digest && s->shown.node == 0 && QD_RULE(GROUP_REDEFINED)) {
+		s->barred_until = QD_MONO_ZERO;
+		s->failovers = (struct qd_failovers){0};
+		s->lead.pull = QD_PULL_NONE;
+	}
+	s->digest = digest;
+}

@@ -117,6 +117,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 			continue;
 		}
 		s->known = true;
+		qd_ban_redefined(s, qd_table_start_digest(table, &groups[i]));
 		if (QD_RULE(GROUP_ABOVE_ALL)) /* it may have a disk now that carries another group's token */
 			s->lead.count = g->top;
 		s->wanted = groups[i].wanted != 0;

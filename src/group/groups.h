@@ -126,6 +126,7 @@ struct qd_group_slot {
 	struct qd_span failed_for;
 	struct qd_span failover_period;
 	int64_t failover_threshold;
+	uint64_t digest;   /* qd_table_start_digest() */
 	uint32_t failback; /* hours of the day, a bit each, in which it goes back to a better owner */
 	uint32_t number;   /* its place in the table, by which others name it; QD_GROUPS_MAX: it has none */
 	uint32_t priority;

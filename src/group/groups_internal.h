@@ -104,6 +104,8 @@ void qd_ban_named(struct qd_group_slot *s, uint32_t node);
 void qd_ban_heard(struct qd_group_slot *s, uint64_t token);
 /* That member says that nothing of it has failed there. */
 void qd_ban_lifted(struct qd_group_slot *s, uint32_t node);
+/* A table has come. What failed everywhere by another definition is tried again. */
+void qd_ban_redefined(struct qd_group_slot *s, uint64_t digest);
 
 /* --- move.c: the node that a person has named for a group outlasts the view, and its leader */
 /* Into a word that names no node. */

@@ -224,4 +224,10 @@ bool qd_table_same_group(const struct qd_table *a, const struct qd_table_group *
 uint32_t qd_table_find_same(const struct qd_table *in, const struct qd_table_group *group,
 			    const struct qd_table *of, const struct qd_table_resource *resource);
 
+/* --- table_digest.c */
+/* The same for groups that qd_table_same_group() finds the same. Runners of later releases read it: it never changes. */
+uint64_t qd_table_digest(const struct qd_table *t, const struct qd_table_group *g);
+/* With the checks and limits that a start can fail by. */
+uint64_t qd_table_start_digest(const struct qd_table *t, const struct qd_table_group *g);
+
 #endif

@@ -26,7 +26,7 @@ enum qd_record_order {
 
 struct qd_record_group {
 	uint32_t id;
-	uint64_t digest; /* qd_record_digest(); 0 where both runners have the same table */
+	uint64_t digest; /* qd_table_digest(); 0 where both runners have the same table */
 	uint64_t token;
 	uint64_t epoch; /* of the last lease that it ran by */
 	uint64_t turn;	/* of the last order that was obeyed; 0: the present quorumd has given none */
@@ -57,8 +57,5 @@ size_t qd_record_decode(const uint8_t *data, size_t len_bytes, struct qd_record 
 
 /* NULL: it has none. */
 const struct qd_record_group *qd_record_find(const struct qd_record *record, uint32_t id);
-
-/* Of what qd_table_same_group() compares, whatever the layout of a table is. */
-uint64_t qd_record_digest(const struct qd_table *t, const struct qd_table_group *g);
 
 #endif

@@ -150,7 +150,7 @@ static void restore_one(struct qd_work *k, const struct qd_record_group *g, stru
 	if (qd_table_keeps(t, k->group))
 		return;
 	k->armed = g->armed;
-	if (g->digest == 0 || g->digest == qd_record_digest(t, k->group))
+	if (g->digest == 0 || g->digest == qd_table_digest(t, k->group))
 		restore_ladder(k, g, now);
 }
 
@@ -179,7 +179,7 @@ void qd_works_request(const struct qd_works *w, struct qd_record *request)
 		const struct qd_table_group *g = &qd_table_groups(t)[i];
 		if (!qd_table_keeps(t, g))
 			request->groups[request->count++] =
-				(struct qd_record_group){.id = g->id, .digest = qd_record_digest(t, g)};
+				(struct qd_record_group){.id = g->id, .digest = qd_table_digest(t, g)};
 	}
 }
 
@@ -188,7 +188,7 @@ static uint64_t requested(const struct qd_work *k, const struct qd_record *reque
 {
 	const struct qd_record_group *g = qd_record_find(request, k->message.group.id);
 	const bool same = g != NULL && k->group != NULL && !k->adopted &&
-			  g->digest == qd_record_digest(k->definition->table, k->group);
+			  g->digest == qd_table_digest(k->definition->table, k->group);
 	return same ? g->digest : 0;
 }
 

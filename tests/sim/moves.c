@@ -144,6 +144,17 @@ void moves_note_failed(struct sim *s, const struct sim_machine *m, uint32_t grou
 		s->c.groups.reasons[group].failed_t = s->t;
 }
 
+/* It may be a correction. */
+void moves_note_table(struct sim *s, struct sim_machine *m, const struct qd_table *table)
+{
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[i]);
+		const struct qd_table_group *g = qd_table_find(table, s->c.groups.ids[i]);
+		if (slot != NULL && g != NULL && slot->digest != qd_table_start_digest(table, g))
+			s->c.groups.reasons[i].reset = true;
+	}
+}
+
 void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_start *last = &s->c.groups.start[group];

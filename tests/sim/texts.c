@@ -98,7 +98,9 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 	m->reader.used[body] = texts_digest(text);
 	edits_nudge(s);
 	sim_log_add(s, SIM_LOG_OPERATOR, m->index, 5, body, 0, 0);
-	const bool all = qd_groups_configure(&m->groups, table_of(s, text, 0));
+	const struct qd_table *table = table_of(s, text, 0);
+	moves_note_table(s, m, table);
+	const bool all = qd_groups_configure(&m->groups, table);
 	qd_assert(all);
 }
 

@@ -348,6 +348,7 @@ bool data_paths_were_lost(const struct sim *s, const struct sim_machine *m, uint
 void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */
 void moves_note_failed(struct sim *s, const struct sim_machine *m,
 		       uint32_t group); /* its quorumd is told so */
+void moves_note_table(struct sim *s, struct sim_machine *m, const struct qd_table *table);
 void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group);
 void moves_by_hand(struct sim *s, struct sim_machine *at); /* of some group, to some other node */
 bool moves_is_watched(const struct sim *s);		   /* the operator waits to see where it goes */

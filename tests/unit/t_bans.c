@@ -241,6 +241,33 @@ static void a_member_lifts_its_ban(void)
 	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_NONE);
 }
 
+static void a_correction_ends_the_bans(void)
+{
+	static struct {
+		struct qd_table head;
+		struct qd_table_group group;
+		struct qd_table_resource resource;
+		char text[8];
+	} t = {{.group_count = 1, .resource_count = 1}, {.id = 1, .count = 1}, .text = "\0a\0b"};
+	const struct qd_mono later = qd_mono_add(w.now, qd_span_ms(HOUR_MS));
+	struct qd_group_slot *s = &w.g.slots[0];
+	qd_groups_init(&w.g, A);
+	UNIT_OK(qd_groups_configure(&w.g, &t.head));
+	for (uint32_t step = 0; step < 4; step++) {
+		unit_case("step %" PRIu32, step);
+		s->barred_until = later;
+		s->failovers.held = true;
+		s->shown.node = step == 3 ? B : 0;
+		t.group.priority++;
+		t.resource.agent = step == 0 ? 0 : step == 3 ? 3 : 1;
+		t.resource.rule.start_timeout.ns += step == 2 ? 1 : 0;
+		UNIT_OK(qd_groups_configure(&w.g, &t.head));
+		const bool lasts = step == 0 || step == 3;
+		UNIT_EQUAL(s->barred_until.ns, lasts ? later.ns : 0);
+		UNIT_EQUAL(s->failovers.held, lasts);
+	}
+}
+
 /* ------------------------------------------------ relations */
 
 /* The relations that seed 26986 of the simulator once drew. */
@@ -336,6 +363,7 @@ static const struct unit_test TESTS[] = {
 	{"what has just failed everywhere stays down", what_has_just_failed_everywhere_stays_down},
 	{"a failed group goes on when a node says that the cause is gone", it_goes_on_when_the_cause_is_gone},
 	{"a member lifts its ban when its runner says so", a_member_lifts_its_ban},
+	{"another definition ends the bans of a group that is nowhere", a_correction_ends_the_bans},
 	{"groups move once for one that two nodes have no room for", a_unit_moves_once_for_what_has_no_room},
 	{"any relations come to rest on any nodes", any_relations_come_to_rest},
 };
