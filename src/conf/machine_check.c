@@ -2,6 +2,7 @@
 #include "conf/machine_check.h"
 
 #include "conf/agent_check.h"
+#include "conf/endpoints.h"
 #include "drv/console_files.h"
 #include "drv/keyfile.h"
 #include "drv/owned_file.h"
@@ -50,24 +51,9 @@ static void print(void *context, enum qd_machine_part part, enum qd_machine_leve
 
 /* ------------------------------------------------ which machine this is */
 
-/* Whether an interface has the address; of 127.0.0.0/8 each one is here. */
 static bool is_here(const struct ifaddrs *list, const struct qd_address *a)
 {
-	if (a->family == AF_INET && qd_address_is_loopback(a))
-		return true;
-	for (const struct ifaddrs *i = list; i != NULL; i = i->ifa_next) {
-		struct sockaddr_storage sock = {0};
-		uint16_t port = 0;
-		if (i->ifa_addr == NULL || i->ifa_addr->sa_family != a->family)
-			continue;
-		memcpy(&sock, i->ifa_addr,
-		       a->family == AF_INET6 ? sizeof(struct sockaddr_in6) : sizeof(struct sockaddr_in));
-		const struct qd_address has = qd_address_from_sock(&sock, &port);
-		if (qd_address_same_prefix(&has, a, qd_address_bits(a)) &&
-		    (a->scope[0] == '\0' || strcmp(a->scope, i->ifa_name) == 0))
-			return true;
-	}
-	return false;
+	return qd_endpoints_presence(list, a) != QD_ADDRESS_ABSENT;
 }
 
 /* The first address of another node than `own` that is here, and nowhere else; NULL: none is. */

@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "conf/body.h"
+#include "conf/endpoints.h"
 #include "conf/groups.h"
 #include "conf/rights.h"
 #include "drv/program.h"
@@ -33,6 +34,7 @@ struct place {
 	bool given_up; /* the loop was told that it took too long */
 	struct qd_mono until;
 	uint32_t node_id;
+	struct qd_endpoints_known known;
 	char name[QD_CONF_FILE_MAX];
 	char *text; /* QD_BODY_BYTES_MAX */
 	size_t len_bytes;
@@ -47,6 +49,7 @@ struct qd_judge {
 	bool running;
 	_Atomic bool stop;
 	pthread_t thread;
+	struct qd_endpoints_known known; /* the loop's */
 	struct place place[QD_JUDGE_COUNT];
 };
 
@@ -99,6 +102,8 @@ static void judge(struct qd_judge *j, enum qd_judge_place which)
 		r->status = qd_conf_check_rights(j->file, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_KEPT)
 		check_watchdog(r);
+	if (r->status == 0 && (which == QD_JUDGE_CHANGE || which == QD_JUDGE_LOOK))
+		r->status = qd_endpoints_check(p->name, &r->conf, &p->known, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_RELOAD)
 		r->status = qd_conf_groups(&body, &r->conf, &r->groups, &r->messages);
 	else if (which == QD_JUDGE_KEPT)
@@ -216,6 +221,12 @@ void qd_judge_drain(struct qd_judge *j)
 	(void)!read(j->done, &count, sizeof(count)); /* nothing there: the places say what is done */
 }
 
+void qd_judge_set_endpoints(struct qd_judge *j, const struct qd_conf *running, const struct qd_conf *agreed)
+{
+	j->known = (struct qd_endpoints_known){.bound = qd_endpoints_of(running),
+					       .agreed = qd_endpoints_of(agreed)};
+}
+
 bool qd_judge_is_free(const struct qd_judge *j, enum qd_judge_place place)
 {
 	return atomic_load(&j->place[place].state) == FREE;
@@ -231,6 +242,7 @@ bool qd_judge_ask(struct qd_judge *j, enum qd_judge_place place, const struct qd
 	p->given_up = false;
 	p->until = qd_mono_add(now, qd_span_ms(QD_JUDGE_MS));
 	p->node_id = node_id;
+	p->known = j->known;
 	p->len_bytes = 0;
 	(void)snprintf(p->name, sizeof(p->name), "%s", body != NULL ? body->name : j->file);
 	if (body != NULL) {

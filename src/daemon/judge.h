@@ -32,6 +32,9 @@ void qd_judge_close(
 int qd_judge_fd(const struct qd_judge *j);
 void qd_judge_drain(struct qd_judge *j);
 
+/* A change is refused for an address or a port of this node that neither of the two has, and that cannot be bound. */
+void qd_judge_set_endpoints(struct qd_judge *j, const struct qd_conf *running, const struct qd_conf *agreed);
+
 bool qd_judge_is_free(const struct qd_judge *j, enum qd_judge_place place);
 
 /* `body` is copied; NULL with RELOAD. node_id: of this node. False: the place is taken. */

@@ -305,6 +305,7 @@ void qd_shell_apply(struct qd_shell *s)
 		qd_shell_groups_unusable(s->groups, r->status != 0 ? r->groups : NULL);
 		if (r->status == 0) {
 			apply(s, name, &r->conf, &r->groups);
+			qd_judge_set_endpoints(s->judge, &s->conf, &r->conf);
 		} else {
 			r->groups = NULL;
 			refuse_kept(s, name, &r->messages);

@@ -90,6 +90,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.judge_change = qd_shell_judge_change,
 		.context = s,
 	};
+	qd_judge_set_endpoints(s->judge, &s->conf, &s->conf);
 	if (qd_look_open(&look, &s->look) != 0)
 		return -QD_ERR_NOMEM;
 	const struct qd_operator_config config = {

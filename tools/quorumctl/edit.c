@@ -383,6 +383,9 @@ static void say_restart(const struct qd_edit *e)
 				      "%s: used from each node's next start on: restart quorumd on one node "
 				      "after the other\n",
 				      changes.list[i].key);
+	if (e->conf.heartbeat_port != e->fresh.heartbeat_port)
+		(void)fputs("nodes with different ports do not hear each other: restart all of them now\n",
+			    stderr);
 }
 
 int qd_edit_report(const struct qd_edit *e, const json_t *answer, long http)
