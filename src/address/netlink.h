@@ -4,7 +4,7 @@
 #ifndef QD_ADDRESS_NETLINK_H
 #define QD_ADDRESS_NETLINK_H
 
-#include "address/ip.h"
+#include "ocf/ip.h"
 
 #include <net/if.h>
 

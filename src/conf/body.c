@@ -267,7 +267,7 @@ struct workplace {
 static bool says_the_same(struct workplace *w, size_t wanted, const struct qd_conf_body *body)
 {
 	const struct qd_conf_text text = {.name = "body", .text = body->text, .len_bytes = body->len_bytes};
-	if (qd_conf_parse_body(&text, &w->again, &w->ignored) != 0)
+	if (qd_conf_parse_agreed(&text, &w->again, &w->ignored) != 0)
 		return false;
 	/* Of groups and scripts the digest is enough. */
 	const struct qd_conf_full again = {&w->again, w->groups};
@@ -287,7 +287,7 @@ static int refuse(struct qd_conf_messages *messages, const char *file, const cha
 static int split(struct workplace *w, const struct qd_conf_text *whole, struct qd_conf_body *out,
 		 struct qd_conf_messages *messages)
 {
-	int status = qd_conf_parse(whole->name, whole->text, whole->len_bytes, &w->whole, messages);
+	int status = qd_conf_parse_installed(whole, &w->whole, messages);
 	if (status != 0)
 		return status;
 	status = qd_conf_groups(whole, &w->whole, &w->groups, messages);

@@ -25,7 +25,7 @@ struct qd_conf_body {
 };
 
 /* The body of a whole configuration. 0, -QD_ERR_NOMEM, or -QD_ERR_CONFIG and the messages: it is not valid, or its body
- * is too long. */
+ * is too long. Every start splits the machine's file, so what earlier versions let pass is only a warning here. */
 int qd_conf_body_split(const struct qd_conf_text *whole, struct qd_conf_body *out,
 		       struct qd_conf_messages *messages);
 

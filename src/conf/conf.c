@@ -355,13 +355,25 @@ int qd_conf_parse_body(const struct qd_conf_text *body, struct qd_conf *out,
 	return parse_part(body, QD_CONF_BODY, out, messages);
 }
 
-int qd_conf_parse_agreed(const struct qd_conf_text *body, struct qd_conf *out,
-			 struct qd_conf_messages *messages)
+static int parse_stored(const struct qd_conf_text *text, enum qd_conf_part part, struct qd_conf *out,
+			struct qd_conf_messages *messages)
 {
 	struct qd_conf_tree tree = begin(out, messages);
 	tree.agreed = true;
-	const int status = take_text(&tree, body->name, QD_CONF_BODY, body);
+	const int status = take_text(&tree, text->name, part, text);
 	return status == 0 ? finish(&tree) : status;
+}
+
+int qd_conf_parse_agreed(const struct qd_conf_text *body, struct qd_conf *out,
+			 struct qd_conf_messages *messages)
+{
+	return parse_stored(body, QD_CONF_BODY, out, messages);
+}
+
+int qd_conf_parse_installed(const struct qd_conf_text *whole, struct qd_conf *out,
+			    struct qd_conf_messages *messages)
+{
+	return parse_stored(whole, QD_CONF_WHOLE, out, messages);
 }
 
 int qd_conf_parse_merged(const struct qd_conf_text *own, const struct qd_conf_text *body, struct qd_conf *out,

@@ -261,6 +261,10 @@ int qd_conf_parse_body(const struct qd_conf_text *body, struct qd_conf *out,
 int qd_conf_parse_agreed(const struct qd_conf_text *body, struct qd_conf *out,
 			 struct qd_conf_messages *messages);
 
+/* As qd_conf_parse(), for a machine's file that an earlier version may have passed: see qd_conf_load_agreed(). */
+int qd_conf_parse_installed(const struct qd_conf_text *whole, struct qd_conf *out,
+			    struct qd_conf_messages *messages);
+
 /* A machine's own keys alone: *out has neither nodes nor times. The cluster's keys are passed over. */
 int qd_conf_parse_own(const struct qd_conf_text *own, struct qd_conf *out, struct qd_conf_messages *messages);
 

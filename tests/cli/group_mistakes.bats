@@ -271,3 +271,29 @@ kill_runner_and_spare() {
   tgt_wait 30 ctl 1 group move web beta
   tgt_wait 30 is 1 web 'online on beta'
 }
+
+@test "warnings of what a service lacks come before the question, also of a rollback" {
+  sed "/^  db/s|script: [^,]*|command: [$T/none], user: nobody-at-all, environment: {KEY: {file: $T/key.none}}|" "$T/body" >"$T/typos"
+  warned() {
+    [[ $output == *"$T/none cannot be run here"*'has no user nobody-at-all'*"$T/key.none"*'With it:'*'without --yes'* ]]
+  }
+  run -64 ctl 1 config apply "$T/typos" </dev/null
+  warned
+  ctl 1 config apply "$T/typos" --yes
+  version=$(ctl 1 config show --json | gojq .configuration.version)
+  apply ''
+  run -64 ctl 1 config rollback "$version" </dev/null
+  warned
+}
+
+@test "a service address that is none is refused; in a node's own file it keeps no member from starting" {
+  typo="/^  db/s|script: [^,]*|type: 'ocf:quorumd:address', parameters: {ip: 10.1.0.300}|"
+  run -78 apply "$typo"
+  [[ $output == *'groups.db.parameters.ip: expected an IP address'*'found "10.1.0.300"'* ]]
+  run -0 posted 1 "$T/other"
+  [[ $output == *'found \"10.1.0.300\"'* ]]
+  node_stop 1
+  sed "$typo" "$T/groups" >>"$T/n1/conf.yaml"
+  node_start 1
+  tgt_wait 30 sees 1 2
+}

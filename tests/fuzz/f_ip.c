@@ -2,7 +2,7 @@
 /* Input: the parameter `ip` of ocf:quorumd:address. What was accepted is printed and read again as the same. */
 #include "fuzz.h"
 
-#include "address/ip.h"
+#include "ocf/ip.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -97,6 +97,20 @@ static void a_node_keeps_its_address(void)
 	UNIT_OK(strstr(messages.warning[0], "is the address of node a") != NULL);
 }
 
+static void a_service_address_is_one(void)
+{
+	static const char yaml[] =
+		"cluster: demo\nnodes: {a: {id: 1, addresses: [10.1.0.1]}}\n" SERVICE("10.1.0.300");
+	const struct qd_conf_text body = {"f", yaml, sizeof(yaml) - 1};
+	refuses(ONE SERVICE("10.1.0.300"), "f:5:1: groups.web.parameters.ip: expected an IP address");
+	refuses(ONE SERVICE("10.1.0.30/33"), "found \"10.1.0.30/33\"");
+	refuses(ONE SERVICE("fd00:::7"), "found \"fd00:::7\"");
+	refuses(ONE SERVICE("www.example.com"), "found \"www.example.com\"");
+	UNIT_EQUAL(parse(ONE SERVICE("10.1.0.30/255.255.255.0"), &conf), 0);
+	UNIT_EQUAL(qd_conf_parse_agreed(&body, &conf, &messages), 0);
+	UNIT_OK(strstr(messages.warning[0], "expected an IP address") != NULL);
+}
+
 static void is_written_as_it_was_read(void)
 {
 	static struct qd_conf_changes changes;
@@ -160,6 +174,7 @@ static const struct unit_test TESTS[] = {
 	{"an IPv6 address without quotes is named as that", says_where_quotes_are_missing},
 	{"roles say where nodes and services may have addresses", roles_bind_addresses},
 	{"no service gets the address of a node", a_node_keeps_its_address},
+	{"a service address that is none is refused, unless it is in force", a_service_address_is_one},
 	{"it is written as it was read, and is a newer key", is_written_as_it_was_read},
 	{"metrics order the networks of the worked example", metrics_order_the_worked_example},
 };

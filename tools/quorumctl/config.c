@@ -252,10 +252,11 @@ static int roll_back(const char *version)
 		status = qd_edit_open(&earlier, digest);
 	if (status == 0)
 		status = qd_edit_open(&edit, NULL);
-	if (status == 0) {
-		edit.fresh = earlier.conf;
+	earlier.text.name = "the earlier configuration";
+	if (status == 0)
+		status = qd_edit_check_body(&earlier.text, &edit.fresh, &edit.messages);
+	if (status == 0)
 		status = qd_edit_apply(&edit, earlier.text.text, earlier.text.len_bytes);
-	}
 	qd_edit_close(&earlier);
 	qd_edit_close(&edit);
 	json_decref(history);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An IPv4 or IPv6 address with its prefix length, as the parameter `ip` and the kernel have it. */
-#ifndef QD_ADDRESS_IP_H
-#define QD_ADDRESS_IP_H
+#ifndef QD_OCF_IP_H
+#define QD_OCF_IP_H
 
 #include <netinet/in.h>
 #include <stdbool.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "address/ip.h"
+#include "ocf/ip.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>
