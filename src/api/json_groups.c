@@ -214,6 +214,18 @@ static json_t *short_of(const struct qd_control_snapshot *s, const struct qd_con
 		text_or_null(twice));
 }
 
+/* It belongs to no node, and has not ended on this one; 0: on none that has said so. */
+static uint32_t stops_on(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_control_group *state = &g->list[i];
+	const bool is_here = state->here != QD_GROUP_IS_OFFLINE && state->here != QD_GROUP_IS_FAILED;
+	const enum qd_group_is is = qd_control_group_state(g, i);
+	const bool ends = is == QD_GROUP_IS_STOPPING || is == QD_GROUP_IS_STUCK;
+	return qd_control_group_node(g, i) == 0 && ends && (is_here || state->told_by != g->node_id)
+		       ? state->told_by
+		       : 0;
+}
+
 static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)
 {
 	const struct qd_table_group *t = group_of(g, i);
@@ -222,9 +234,9 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 	(void)qd_why_group(s, g, i, text, sizeof(text)); /* "": there is nothing to say */
 	json_t *group = short_of(s, g, i);
 	json_t *rest = json_pack(
-		"{s:b,s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o}", "ready",
-		qd_metrics_is_ready(s, g, text_of(g, t->name)), "pending", qd_why_group_is_pending(g, i),
-		"maintenance", name_or_null(s, t->kept), "left_alone",
+		"{s:b,s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o,s:o}",
+		"ready", qd_metrics_is_ready(s, g, text_of(g, t->name)), "pending",
+		qd_why_group_is_pending(g, i), "maintenance", name_or_null(s, t->kept), "left_alone",
 		state->why == QD_WHY_UNSAID ? json_null() : json_boolean(state->why == QD_WHY_KEPT), "text",
 		qd_json_text(text), "owners", owners_of(s, t), "preferred_owners", preferred_of(s, t),
 		"random_seed", t->random_seed != 0 ? json_integer(t->random_seed) : json_null(), "priority",
@@ -234,7 +246,8 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 		state->suspended != 0 ? "suspended" : qd_group_is_name(state->here), "held_ms",
 		json_integer(qd_span_to_ms(state->held_for)), "culprit",
 		text_or_null(qd_why_group_culprit(g, i)), "reason", text_or_null(state->reason), "told_by",
-		name_or_null(s, state->told_by), "resources", resources_of(s, g, i));
+		name_or_null(s, state->told_by), "stops_on", name_or_null(s, stops_on(g, i)), "resources",
+		resources_of(s, g, i));
 	if (group == NULL || rest == NULL || json_object_update(group, rest) != 0) {
 		json_decref(group);
 		group = NULL;
@@ -342,9 +355,10 @@ bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings)
 			(void)snprintf(names + at, sizeof(names) - at, "%s%s", at > 0 ? ", " : "",
 				       text_of(g, group_of(g, i)->name));
 	}
-	const bool trouble = g != NULL && g->trouble[0] != '\0';
-	if (trouble)
-		qd_json_warn(warnings, "stuck", g->trouble);
+	const bool passes = g != NULL && strstr(g->trouble, QD_GROUP_STILL_STOPS) != NULL;
+	const bool trouble = g != NULL && g->trouble[0] != '\0' && !passes;
+	if (trouble || passes)
+		qd_json_warn(warnings, passes ? "removed" : "stuck", g->trouble);
 	if (bad == 0)
 		return trouble;
 	(void)snprintf(text, sizeof(text),

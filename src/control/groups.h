@@ -13,6 +13,8 @@ enum {
 
 /* In a `reason`, behind the resource's name: it runs, and its agent says that it needs attention. */
 #define QD_GROUP_DEGRADED " is degraded: "
+/* The end of a `trouble` that passes by itself. */
+#define QD_GROUP_STILL_STOPS ", which was removed, has not stopped yet"
 
 /* One group, in the order of the table. */
 struct qd_control_group {
@@ -24,7 +26,7 @@ struct qd_control_group {
 	int64_t since_unix_ms; /* that it is so, for people only; 0: nobody here knows */
 	enum qd_group_is here; /* on this node */
 	uint32_t
-		told_by; /* node that the resources, `culprit` and `reason` are about: where the group is, or this one */
+		told_by; /* node that the resources, `culprit` and `reason` are about: where the group is or still stops, or this one */
 	struct qd_span stop_took; /* the last time on this node, until it was harmless */
 	struct qd_span held_for;  /* this node gave it up, and is not chosen for so long */
 	uint32_t culprit;	  /* resource that `reason` is about; UINT32_MAX: none in particular */
@@ -48,7 +50,7 @@ struct qd_control_groups {
 	uint32_t standby_count; /* nodes that have said which groups they could start */
 	char trouble
 		[2 *
-		 QD_GROUP_REASON_MAX]; /* a sentence: what only a person can end, on which node; "": nothing */
+		 QD_GROUP_REASON_MAX]; /* a sentence: what only a person can end, or else QD_GROUP_STILL_STOPS, on which node; "": nothing */
 	struct qd_control_group list[];
 };
 

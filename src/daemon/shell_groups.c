@@ -306,7 +306,7 @@ static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
 	}
 }
 
-/* What only a person can end here. The other nodes see no more of it than that a group does not come. */
+/* What only a person can end here, or no list of groups shows. The other nodes see no more of it than that a group does not come. */
 static void note_trouble(struct qd_shell_groups *g)
 {
 	char *text = g->history.trouble[g->groups.node_id];
@@ -322,6 +322,10 @@ static void note_trouble(struct qd_shell_groups *g)
 			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s",
 				       t->name, s->known ? "" : ", which was removed,", t->reason);
 	}
+	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++)
+		if (!g->groups.slots[i].known && !is_down(g->groups.slots[i].is))
+			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s" QD_GROUP_STILL_STOPS,
+				       g->told[i].name);
 }
 
 /* What the leader goes by besides: who is drained, and the hour of the day. */
@@ -413,11 +417,24 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 		show_suspended(g, s, to);
 }
 
+/* The leader names no node for a group that stops where it was: that node's own report does. 0: none has. */
+static uint32_t stops_on(const struct qd_shell_groups *g, const struct qd_control_group *shown)
+{
+	const uint64_t others = g->groups.right.members & ~qd_set_of(g->groups.node_id);
+	if ((shown->why != QD_WHY_MOVES && shown->is != QD_GROUP_IS_STUCK) || !is_down(shown->here))
+		return 0;
+	uint32_t id = qd_set_first(others);
+	while (id != 0 && qd_history_find(&g->history, shown->id, id) == NULL)
+		id = qd_set_next(others, id);
+	return id;
+}
+
 /* It is on another node, which has told how it is there. With another configuration it speaks of other resources. */
 static void show_there(const struct qd_shell_groups *g, uint32_t count, struct qd_control_group *to)
 {
+	const uint32_t node = to->node != 0 ? to->node : stops_on(g, to);
 	const struct qd_group_there *t =
-		to->node != g->groups.node_id ? qd_history_find(&g->history, to->id, to->node) : NULL;
+		node != g->groups.node_id ? qd_history_find(&g->history, to->id, node) : NULL;
 	if (t == NULL || t->count != count)
 		return;
 	to->since_unix_ms = t->is == to->is ? t->since_unix_ms : to->since_unix_ms;
@@ -512,6 +529,22 @@ bool qd_shell_groups_resource(struct qd_shell_groups *g, uint32_t group, uint32_
 	return true;
 }
 
+/* The first that needs a person; else the first that passes. */
+static void show_trouble(const struct qd_shell_groups *g, struct qd_control_groups *shown)
+{
+	const uint64_t here = g->groups.right.members | qd_set_of(g->groups.node_id);
+	for (uint32_t id = qd_set_next(here, 0); id != 0; id = qd_set_next(here, id)) {
+		const char *text = g->history.trouble[id];
+		const bool passes = strstr(text, QD_GROUP_STILL_STOPS) != NULL;
+		if (text[0] == '\0' || (passes && shown->trouble[0] != '\0'))
+			continue;
+		(void)snprintf(shown->trouble, sizeof shown->trouble, "On %s %s.",
+			       g->config.conf->nodes[id].name, text);
+		if (!passes)
+			return;
+	}
+}
+
 size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now, void *to, size_t cap_bytes)
 {
 	struct qd_control_groups *shown = to;
@@ -537,12 +570,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		.arrival_count = g->history.arrival_count,
 		.check_count = check_count,
 	};
-	const uint64_t here = g->groups.right.members | qd_set_of(g->groups.node_id);
-	for (uint32_t id = qd_set_next(here, 0); id != 0 && shown->trouble[0] == '\0';
-	     id = qd_set_next(here, id))
-		if (g->history.trouble[id][0] != '\0')
-			(void)snprintf(shown->trouble, sizeof shown->trouble, "On %s %s.",
-				       g->config.conf->nodes[id].name, g->history.trouble[id]);
+	show_trouble(g, shown);
 	for (uint32_t i = 0; i < g->table->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(g->table)[i];
 		show_one(g, now, group->id, &shown->list[i]);

@@ -77,9 +77,10 @@ static void on_ended(void *context)
 	qd_control_server_groups(s->control);
 }
 
+/* Or had: the last one that was removed may still stop somewhere. */
 static bool has_groups(const struct qd_shell *s)
 {
-	return s->groups != NULL && s->conf.has_groups;
+	return s->groups != NULL && (s->conf.has_groups || qd_shell_groups_table(s->groups) != NULL);
 }
 
 bool qd_shell_look_at_groups(void *context)

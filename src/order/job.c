@@ -242,6 +242,19 @@ static bool has_taken(const struct qd_job *j, const json_t *groups)
 	return true;
 }
 
+/* A group in this state that has not ended on the node, and belongs to none: it cannot be left alone. NULL: there is none. */
+static const char *leftover(const struct qd_job *j, const char *state)
+{
+	const json_t *groups = json_object_get(j->groups, "groups");
+	for (size_t i = 0; j->verb == QD_VERB_MAINTENANCE_ON && i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		if (strcmp(qd_text_at(g, "stops_on"), node_of(j)) == 0 &&
+		    strcmp(qd_text_at(g, "state"), state) == 0)
+			return qd_text_at(g, "name");
+	}
+	return NULL;
+}
+
 static json_t *say_maintenance(const struct qd_job *j)
 {
 	const uint32_t count = j->draft->count;
@@ -250,7 +263,8 @@ static json_t *say_maintenance(const struct qd_job *j)
 		return count == 0 ? json_sprintf("nothing is in maintenance on %s", node_of(j))
 				  : json_sprintf("%u group%s cared for again", count, are);
 	if (count == 0)
-		return json_sprintf("nothing runs on %s that is not in maintenance already", node_of(j));
+		return json_sprintf("nothing %sruns on %s that is not in maintenance already",
+				    leftover(j, "stuck") != NULL ? "else " : "", node_of(j));
 	return json_sprintf(
 		"%u group%s left alone on %s: quorumd may be restarted there. \"quorumctl maintenance "
 		"off %s\" ends it",
@@ -277,6 +291,11 @@ static void take_maintenance(struct qd_job *j, json_t *document)
 		j->tries = 0;
 		get(j, QD_JOB_DRAFT, "/v1/config");
 	} else {
+		const char *stuck = leftover(j, "stuck");
+		if (stuck != NULL)
+			(void)json_array_append_new(
+				j->lines, json_sprintf("%s cannot be stopped on %s, and is not left alone",
+						       stuck, node_of(j))); /* seen */
 		succeed(j, say_maintenance(j));
 	}
 }
@@ -399,6 +418,13 @@ static void take_config(struct qd_job *j, json_t *document)
 	j->config = json_incref(document);
 	if (!make_draft(j))
 		return;
+	const char *stopping = leftover(j, "offline pending");
+	if (stopping != NULL) {
+		fail(j, QD_RESULT_BUSY,
+		     "%s still stops on %s, and cannot be left alone: ask again when it has stopped",
+		     stopping, node_of(j));
+		return;
+	}
 	if (j->verb == QD_VERB_GROUP_START && j->resets == NULL)
 		j->resets = instances_of(j->draft);
 	if (has(j, "dry_run"))

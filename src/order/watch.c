@@ -97,8 +97,24 @@ static void check_move(struct qd_watch *w, const json_t *group)
 		    json_sprintf("it started on no other node, and runs on %s again%s", node, why));
 }
 
+/* The configuration says the opposite of the order. A new group may be meant to stay offline. */
+static bool is_contrary(const struct qd_watch *w, const json_t *group)
+{
+	const bool runs = w->verb == QD_VERB_GROUP_START || w->verb == QD_VERB_GROUP_MOVE ||
+			  (w->verb == QD_VERB_GROUP_ADD && w->agreed);
+	return w->verb == QD_VERB_GROUP_STOP ? says(group, "wanted", "online")
+					     : runs && says(group, "wanted", "offline");
+}
+
 static void report(struct qd_watch *w, const json_t *group)
 {
+	if (is_contrary(w, group)) {
+		add(w->complaints, json_sprintf("%sanother order came in between: %s is wanted %s now; "
+						"\"quorumctl config history\" says by whom",
+						w->agreed ? "" : "this node has not applied it, or ",
+						qd_text_at(group, "name"), qd_text_at(group, "wanted")));
+		return;
+	}
 	if (!is(group, "good")) {
 		add(w->complaints, json_string(qd_text_at(group, "text")));
 		return;
@@ -122,8 +138,11 @@ static bool take_groups(struct qd_watch *w, const json_t *named)
 	for (size_t i = 0; i < json_array_size(named); i++) {
 		const json_t *g = json_array_get(named, i);
 		const bool heard = !patient || has_heard(w, g);
-		rests = rests && heard && !is(g, "pending");
-		if (heard && is(g, "pending"))
+		const bool overtaken = w->agreed && is_contrary(w, g);
+		w->agreed =
+			w->agreed || says(g, "wanted", w->verb == QD_VERB_GROUP_STOP ? "offline" : "online");
+		rests = rests && (overtaken || (heard && !is(g, "pending")));
+		if (heard && !overtaken && is(g, "pending"))
 			(void)tell(w, qd_text_at(g, "name"), state_of(g, qd_text_at(g, "why")));
 		if (strstr(qd_text_at(g, "state"), "pending") != NULL)
 			w->rests = 0; /* for as long as it is allowed to */

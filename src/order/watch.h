@@ -23,6 +23,7 @@ struct qd_watch {
 	json_t *told; /* name: the last news of it */
 	uint32_t rests;
 	uint32_t unheard;
+	bool agreed; /* a document has shown the group wanted as the order wants it */
 };
 
 /* `groups` is the list in that document. True: it has ended. */
