@@ -78,7 +78,7 @@ fails_with() {
   fails_with "script: $T/plain" 'Permission denied'
   fails_with "type: hooks, script: $T/crlf" 'CR LF'
   fails_with "command: $T/nothing" 'No such file'
-  fails_with 'type: "ocf:quorumd:address", parameters: {ip: banana}' 'no IP address'
+  fails_with "type: 'ocf:quorumd:filesystem', parameters: {device: $T/none, directory: banana}" 'found "banana"'
   run -78 apply '/^  web/s|script: [^,]*|type: "ocf:heartbeat:Dumy"|'
   [[ $output == *'groups.web.type: there is no agent ocf:heartbeat:Dumy'* ]]
 }
