@@ -56,7 +56,7 @@ static bool could_go_on(const struct qd_cluster *c, const struct qd_votes *votes
 	const uint32_t extras = qd_extra_held(c) | qd_extra_gettable(c);
 	if (!QD_RULE(CHANGE_VOTERS))
 		return qd_votes_quorate(votes, c->lead.view.members, extras);
-	return qd_votes_quorate(votes, who_votes(c), extras & ~qd_voter_strange(c));
+	return qd_votes_quorate(votes, who_votes(c), extras & ~qd_voter_strange(c) & ~qd_extra_doubted(c));
 }
 
 enum qd_reply qd_change_request(struct qd_cluster_turn *t, struct qd_tag from, const struct qd_votes *votes,

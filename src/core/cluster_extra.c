@@ -70,6 +70,11 @@ struct qd_tag qd_extra_tag(const struct qd_cluster *c)
 	return tag;
 }
 
+uint32_t qd_extra_doubted(const struct qd_cluster *c)
+{
+	return qd_head_extras(&c->kept.head) & ~qd_extra_held(c) & QD_EXTRA_WITNESS;
+}
+
 uint32_t qd_extra_gettable(const struct qd_cluster *c)
 {
 	uint32_t mask = 0;

@@ -160,6 +160,8 @@ uint32_t qd_extra_held(const struct qd_cluster *c);
 uint32_t qd_extra_tagged(const struct qd_cluster *c, const struct qd_head *head);
 uint32_t qd_extra_counted(const struct qd_cluster *c);
 uint32_t qd_extra_gettable(const struct qd_cluster *c);
+/* Of a leader: the witness, if it is asked for its lock and has not granted it. It may have to be confirmed first. */
+uint32_t qd_extra_doubted(const struct qd_cluster *c);
 /* The lowest counter of a view that the disk may vote for under this ownership; 0: it is not held. */
 uint64_t qd_extra_least_counter(const struct qd_cluster *c);
 /* This proposal is below that. */

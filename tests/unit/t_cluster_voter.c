@@ -321,9 +321,13 @@ static void no_change_counts_on_a_coming_vote(void)
 	c->members[1].has_vote = false;
 	UNIT_OK(is_refused(w, &votes));
 	c->members[1].has_vote = true;
-	unit_case("of a witness that is not adopted yet");
+	unit_case("of a witness that has not granted its lock");
 	votes.nodes = 7;
 	votes.weight[1] = votes.weight[2] = 1;
+	c->witness.released = true;
+	UNIT_OK(is_refused(w, &votes));
+	c->witness.released = false;
+	unit_case("of a witness that is not adopted yet");
 	qd_tenant_init(&w->tenant, &(struct qd_witness_record){.confirmed = false}, w->now);
 	UNIT_OK(vw_until(w, is_confirmed, 20000));
 	vw_run(w, 1000);
