@@ -17,14 +17,20 @@ void qd_move_tell(const struct qd_groups *g, const struct qd_group_slot *s, stru
 		word->is = (uint8_t)value;
 }
 
+static uint32_t target_of(const struct qd_groups *g, const struct qd_group_word *word)
+{
+	uint32_t to = qd_set_first(g->right.members);
+	for (uint32_t i = FIRST_TARGET; i < word->is && to != 0; i++)
+		to = qd_set_next(g->right.members, to);
+	return to;
+}
+
 void qd_move_hear(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_word *word)
 {
-	if (word->node != 0 || word->is < FIRST_TARGET) {
-		s->move_to = word->is == QD_GROUP_IS_STUCK ? s->move_to : 0;
-		return;
-	}
-	s->move_to = qd_set_first(g->right.members);
-	for (uint32_t i = FIRST_TARGET; i < word->is && s->move_to != 0; i++)
-		s->move_to = qd_set_next(g->right.members, s->move_to);
-	word->is = QD_GROUP_IS_OFFLINE;
+	const bool has_target = word->node == 0 && word->is >= FIRST_TARGET;
+	const bool overtaken = word->token < s->token && s->token > qd_epoch_counter(g->right.epoch) << 6;
+	if (!overtaken && word->is != QD_GROUP_IS_STUCK)
+		s->move_to = has_target ? target_of(g, word) : 0;
+	if (has_target)
+		word->is = QD_GROUP_IS_OFFLINE;
 }

@@ -309,7 +309,26 @@ static void a_start_without_groups_knows_nothing(void)
 	UNIT_EQUAL(out.sends[1].u.words.list[0].is, QD_GROUP_IS_OFFLINE);
 }
 
+static void an_overtaken_word_ends_no_move(void)
+{
+	struct qd_group_slot *s = lead(WEB());
+	struct qd_group_word stop = {.token = 4098};
+	struct qd_group_word before = {.token = 4097, .node = 1, .is = QD_GROUP_IS_ONLINE};
+	groups.right.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
+	s->move_to = 2;
+	qd_move_tell(&groups, s, &stop);
+	s->move_to = 0;
+	qd_move_hear(&groups, s, &stop);
+	s->token = stop.token;
+	qd_move_hear(&groups, s, &before);
+	UNIT_EQUAL(s->move_to, 2);
+	groups.right.epoch = qd_epoch_make(2 * QD_VIEW_COUNTERS, 1); /* its leader has found it running */
+	qd_move_hear(&groups, s, &before);
+	UNIT_EQUAL(s->move_to, 0);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a word that was overtaken does not take the target from a move", an_overtaken_word_ends_no_move},
 	{"a node that starts without groups calls a new one offline only when the old lease is over",
 	 a_start_without_groups_knows_nothing},
 	{"the leader judges, and a member only where the leader is of an earlier release", who_judges},
