@@ -77,6 +77,7 @@ groups:
     type: process
     command: [/bin/true, -p, s3cr-arg, s3cr-bare]
     check_http: http://127.0.0.1/s3cr?sig=s3cr-http
+    environment: {SENTRY: s3cr-innocent, DSN: "user=s3cr", HOME: /var/lib/worker}
   other: {wanted: offline, type: process, command: /bin/true s3cr-word}
 YAML
   rm -r "$T/n1/state"/*
@@ -95,7 +96,8 @@ YAML
     and (.groups | tostring | contains("it failed with (hidden)"))
     and ([.file, .configuration.text] | all(contains(["keycloak.parameters.port: 5432", "key_file: /etc/payroll.key",
       "ip: 10.0.0.7/24", "fstype: ext4", "device: /dev/disk/by-id/wwn-0x6001", "hook: https://chat.example:8443/(hidden)",
-      "source: iscsi://(hidden)", "db_password: (hidden)", "worker.command: /bin/true"])))'
+      "source: iscsi://(hidden)", "db_password: (hidden)", "worker.command: /bin/true",
+      "environment.HOME: /var/lib/worker"])))'
 
   node_stop 1
   run -1 "$CTL" snapshot "$T/stopped" --config "$conf"

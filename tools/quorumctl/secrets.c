@@ -373,6 +373,13 @@ static void add_line(struct walk *w, const struct level *l, const yaml_node_t *s
 	free(line);
 }
 
+/* The key of a resource; a group may have that name, too. */
+static bool is_environment(const char *path)
+{
+	const char *key = strrchr(path, '.');
+	return strncmp(path, "groups.", 7) == 0 && key != path + 6 && strcmp(key, ".environment") == 0;
+}
+
 /* The next entry of a level, as a level of its own, with its path in w->path. Without a node: there is none. */
 static struct level descend(struct walk *w, struct level *l)
 {
@@ -395,7 +402,8 @@ static struct level descend(struct walk *w, struct level *l)
 		/* A node or a group may be called keycloak. */
 		below.secret = strcmp(w->path, "nodes") != 0 &&
 			       has_any(below.name, strlen(below.name), SUSPECT, false);
-		below.parameter = l->parameter || strcmp(l->name, "parameters") == 0;
+		below.parameter =
+			l->parameter || strcmp(l->name, "parameters") == 0 || is_environment(w->path);
 		below.before = NULL;
 		(void)snprintf(w->path + l->path_len, sizeof(w->path) - l->path_len, "%s%s",
 			       l->path_len > 0 ? "." : "", below.name);
