@@ -7,7 +7,7 @@
 #include "control/control.h"
 
 enum {
-	QD_WHY_SENTENCES = 30, /* as many as there are kinds; what is said of 64 nodes is said in one */
+	QD_WHY_SENTENCES = 31, /* as many as there are kinds; what is said of 64 nodes is said in one */
 	QD_WHY_TEXT_MAX = 640, /* with 64 names it is cut */
 };
 

@@ -3,14 +3,6 @@
 
 #include <stdio.h>
 
-uint64_t qd_why_standby_nodes(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
-			      uint32_t i)
-{
-	const uint32_t has = qd_control_group_node(g, i);
-	return qd_table_owners(&qd_table_groups(qd_control_groups_table(g))[i]) & s->members &
-	       ~(has != 0 ? qd_set_of(has) : 0);
-}
-
 /* NULL: it has said nothing. */
 static const struct qd_standbys *said_by(const struct qd_control_groups *g, uint32_t node)
 {
@@ -18,6 +10,22 @@ static const struct qd_standbys *said_by(const struct qd_control_groups *g, uint
 		if (qd_control_groups_standbys(g)[i].node == node)
 			return &qd_control_groups_standbys(g)[i];
 	return NULL;
+}
+
+uint64_t qd_why_standby_nodes(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			      uint32_t i)
+{
+	const struct qd_table_group *group = &qd_table_groups(qd_control_groups_table(g))[i];
+	const uint32_t has = qd_control_group_node(g, i);
+	const uint64_t paused = s->views.head.votes.paused;
+	uint64_t nodes = qd_table_owners(group) & s->members & ~(has != 0 ? qd_set_of(has) : 0);
+	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id)) {
+		const struct qd_standbys *all = said_by(g, id);
+		const struct qd_standby_entry *e = all != NULL ? qd_standbys_find(all, group->id) : NULL;
+		if (e == NULL || e->is.could != QD_COULD_NOT)
+			nodes &= ~qd_set_of(id);
+	}
+	return nodes;
 }
 
 struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const struct qd_control_groups *g,

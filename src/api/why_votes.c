@@ -513,8 +513,24 @@ static bool say_gains(const struct qd_control_snapshot *s, uint64_t missing, str
 	return true;
 }
 
+/* Of 127.0.0.0/8 an interface has one address, and the machine all. */
+static void say_addresses(const struct qd_control_snapshot *s, struct qd_why *w)
+{
+	for (uint32_t i = 0; i < s->network_count; i++) {
+		const struct qd_control_network *n = &s->networks[i];
+		if (!n->used || n->name[0] != '\0' || strncmp(n->address, "127.", 4) == 0)
+			continue;
+		qd_why_say(w,
+			   "This node's address %s is on no interface here. If the configuration is wrong: "
+			   "\"Change an address\" in OPERATIONS.md.",
+			   n->address);
+		return;
+	}
+}
+
 void qd_why_would_gain(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
 {
+	say_addresses(s, w);
 	if (say_gains(s, missing, w))
 		say_force(s, w);
 }

@@ -344,6 +344,7 @@ void qd_shell_tell_stray(struct qd_shell *s)
 	qd_shell_say(s, QD_LEVEL_WARNING,
 		     "packets of node %u come from %s, not its address: another machine has its id and key "
 		     "(give it its own), "
-		     "or recorded packets are sent again; %llu so far, without effect",
+		     "a change of its address has not reached both, or recorded packets are sent again; %llu "
+		     "so far, without effect",
 		     stray.node, from, (unsigned long long)stray.count);
 }

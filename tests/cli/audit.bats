@@ -103,3 +103,16 @@ has_no_warning() { field_is 1 '[.warnings[] | select(.code == "state-dir")] | le
   chmod 0600 "$state/kept.0"
   tgt_wait 20 has_no_warning
 }
+
+@test "a refusal that was asked again at once is marked" {
+  load groups
+  groups_agent
+  echo "groups: {web: {script: $T/agent, wanted: offline}}" >"$T/groups"
+  groups_start 1 2 3
+  ctl 1 config show --json | gojq -c '{from: .configuration, text: (.text + "# more\n")}' >"$T/change"
+  gojq -c '.from.version -= 1' "$T/change" >"$T/stale"
+  url=(--unix-socket "$RUN/api.sock" http://x/v1/config)
+  curl -s -d "@$T/stale" "${url[@]}" --next -s -d "@$T/change" "${url[@]}" --next -s -d "@$T/stale" "${url[@]}"
+  run -0 ctl 1 config history
+  [[ $output == *'config apply: refused: made from'*'config apply: refused, and asked again: made from'* ]]
+}

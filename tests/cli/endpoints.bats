@@ -106,3 +106,9 @@ signal.pause()" 3>&- &
   ctl 1 node pause beta
   ctl 1 config rollback 1 --yes # to the port that they have bound themselves
 }
+
+@test "a node that is cut off names the address that it does not have" {
+  for n in 1 2; do on $n ip addr del 10.1.0.$n/24 dev e0; done
+  named() { { ctl 1 why; ctl 2 why; } | grep "This node's address 10.1.0.[12] is on no interface here"; }
+  tgt_wait 30 named
+}

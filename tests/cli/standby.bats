@@ -80,3 +80,16 @@ YAML
   node_stop 3
   tgt_wait 30 field_is 1 '.groups[0].standby | [.yes, .unknown] | tojson' '[["beta"],["gamma"]]'
 }
+
+@test "a paused node is not said to take over" {
+  views_conf node_majority alpha beta gamma
+  echo "groups: {web: {script: $T/agent, preferred_owners: alpha}}" >"$T/groups"
+  groups_start 1 2 3
+  tgt_wait 30 field_is 1 '.groups[0].standby.yes | join(" ")' 'beta gamma'
+  ctl 1 node pause beta
+  tgt_wait 10 field_is 1 '[.health, .groups[0].standby[][]] | join(" ")' 'healthy gamma'
+  ctl 1 status | grep -x '  standby  paused: beta; could take over: gamma'
+  metric 1 'quorumd_standby_groups{peer="beta",answer="yes"} 0'
+  ctl 1 node resume beta
+  tgt_wait 10 field_is 1 '.groups[0].standby.yes | join(" ")' 'beta gamma'
+}

@@ -199,8 +199,9 @@ static void print_order(const json_t *order)
 	const char *reason = member_text(order, "reason");
 	char when[TIME_BYTES];
 	format_time(json_integer_value(json_object_get(order, "unix_ms")) / 1000, when);
-	qd_say(stdout, "        %s  %s on %s: %s: %s%s%s", when, member_text(order, "by"),
+	qd_say(stdout, "        %s  %s on %s: %s: %s%s%s%s", when, member_text(order, "by"),
 	       member_text(order, "node"), member_text(order, "order"), member_text(order, "outcome"),
+	       json_is_true(json_object_get(order, "asked_again")) ? ", and asked again" : "",
 	       reason[0] != '\0' ? ": " : "", reason);
 }
 

@@ -13,12 +13,13 @@ static const struct {
 	enum qd_ctl_colour colour;
 } answers[] = {
 	{"no", "could not take over", QD_CTL_RED},
+	{"paused", "paused", QD_CTL_YELLOW}, /* no answer of a group: see worst_of() */
 	{"unknown", "not known", QD_CTL_YELLOW},
 	{"perhaps", "could, as far as can be told", QD_CTL_PLAIN},
 	{"yes", "could take over", QD_CTL_GREEN},
 };
 
-enum { ANSWER_COUNT = sizeof(answers) / sizeof(answers[0]) };
+enum { PAUSED = 1, ANSWER_COUNT = sizeof(answers) / sizeof(answers[0]) };
 
 const json_t *qd_status_standby(const json_t *group, const char *answer, const char *node)
 {
@@ -33,9 +34,9 @@ const json_t *qd_status_standby(const json_t *group, const char *answer, const c
 }
 
 /* Of all groups that are wanted; ANSWER_COUNT: it stands by for none. */
-static size_t worst_of(const json_t *groups, const char *node)
+static size_t worst_of(const json_t *groups, const char *node, bool paused)
 {
-	size_t worst = ANSWER_COUNT;
+	size_t worst = paused && json_array_size(groups) > 0 ? PAUSED : ANSWER_COUNT;
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
 		for (size_t k = 0; k < worst && strcmp(qd_status_text(g, "wanted"), "online") == 0; k++)
@@ -53,7 +54,8 @@ void qd_status_print_standby(const json_t *s)
 		lists[k] = json_array();
 	for (size_t i = 0; i < json_array_size(nodes); i++) {
 		json_t *node = json_array_get(nodes, i);
-		const size_t worst = worst_of(json_object_get(s, "groups"), qd_status_text(node, "name"));
+		const size_t worst = worst_of(json_object_get(s, "groups"), qd_status_text(node, "name"),
+					      json_is_true(json_object_get(node, "paused")));
 		(void)json_array_append(lists[worst], node); /* without memory it is missing */
 	}
 	for (size_t k = 0; k < ANSWER_COUNT; k++) {
