@@ -37,7 +37,7 @@ enum qd_address_presence qd_endpoints_presence(const struct ifaddrs *list, const
 	return found;
 }
 
-static bool has(const struct qd_endpoints *e, const struct qd_address *a)
+static bool includes(const struct qd_endpoints *e, const struct qd_address *a)
 {
 	for (uint32_t k = 0; k < e->count; k++)
 		if (qd_address_equal(&e->addresses[k], a))
@@ -80,8 +80,8 @@ static struct qd_conf_mark node_mark(const struct look *l)
 static bool can_bind(struct look *l, const struct qd_address *a, uint16_t port, bool is_new)
 {
 	char text[QD_ADDRESS_TEXT_MAX];
-	if ((port == l->known->bound.port && has(&l->known->bound, a)) ||
-	    (port == l->known->agreed.port && has(&l->known->agreed, a)))
+	if ((port == l->known->bound.port && includes(&l->known->bound, a)) ||
+	    (port == l->known->agreed.port && includes(&l->known->agreed, a)))
 		return true;
 	const int udp = try_bind(a, port, SOCK_DGRAM, is_new);
 	const int problem = udp != 0 ? udp : try_bind(a, port, SOCK_STREAM, is_new);
@@ -134,7 +134,7 @@ int qd_endpoints_check(const char *name, const struct qd_conf *fresh, const stru
 			 .known = known};
 	for (uint32_t k = 0; k < e.count; k++) {
 		const struct qd_address *a = &e.addresses[k];
-		const bool is_new = !has(&known->bound, a) && !has(&known->agreed, a);
+		const bool is_new = !includes(&known->bound, a) && !includes(&known->agreed, a);
 		/* A new address is used at once, with the port of now; a new port from the next start on. */
 		if (is_new && !(is_up(&l, a) && can_bind(&l, a, known->bound.port, true)))
 			return -QD_ERR_CONFIG;

@@ -83,7 +83,7 @@ signal.pause()" 3>&- &
   for n in 1 2; do
     on $n ip addr add 10.1.0.$n$n/24 dev e0
     run -0 apply 1 "s/10.1.0.$n]/10.1.0.$n$n]/"
-    listens() { on $n ss -lunH | grep -q "10.1.0.$n$n:"; }
+    listens() { on "$n" ss -lunH | grep -q "10.1.0.$n$n:"; }
     tgt_wait 10 listens
     tgt_wait 10 apply 2 "1i# $n has moved" # it takes both votes
   done
