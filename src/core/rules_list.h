@@ -237,6 +237,7 @@
 	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \
 	X(GROUP_PROVED, "G.14", "an agent is believed that says its stop went well")                         \
 	X(GROUP_UNCHECKED, "G.14", "what an earlier runner started is stopped if it cannot be checked")      \
+	X(GROUP_AS_STARTED, "G.14", "after a restart a group is asked by a newer definition than its own")   \
 	X(GROUP_CRASH, "G.13", "a command whose first process was killed is online while a child lives")     \
 	X(KEPT_BY_HAND, "G.7", "a command is started beside the copy that a person started in maintenance")  \
 	X(KEPT_CGROUP, "G.7", "what a quorumd in another cgroup has left is taken for stopped")              \

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-enum { QD_DATAGRAM_FDS_MAX = 3 }; /* the table, the watchdog, the pipe to quorum-hold */
+enum { QD_DATAGRAM_FDS_MAX = 4 }; /* the watchdog, the pipe to quorum-hold, the secrets, the table */
 
 struct qd_datagram {
 	uint8_t *data; /* borrowed */

@@ -3,6 +3,7 @@
 
 #include "conf/conf.h"
 #include "group/table.h"
+#include "runner/datagram.h"
 
 #include <fcntl.h>
 #include <linux/openat2.h>
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -18,6 +20,7 @@
 #define OCF_PREFIX "OCF_RESKEY_"
 
 enum {
+	VERSION = 1,	   /* of struct secrets, which runners of different releases exchange */
 	SECRETS_MAX = 256, /* then the oldest is forgotten; 1.1 MiB, locked, and only where there are any */
 	LEAST_BYTES = 4,   /* a shorter one is in every text, and could be read from the gaps */
 };
@@ -33,22 +36,36 @@ struct secret {
 
 /* Several processes add to it at the same time. An old value stays: what was started with it may still print it. */
 struct secrets {
+	uint32_t version;
 	atomic_uint added_count;
 	struct secret list[SECRETS_MAX];
 };
 
 static struct secrets *known;
+static int known_fd = -1;
 
 bool qd_secrets_open(void)
 {
 	if (known != NULL)
 		return true;
-	void *at = mmap(NULL, sizeof *known, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (at == MAP_FAILED)
+	int fd = memfd_create("secrets", MFD_CLOEXEC);
+	void *at = fd >= 0 && ftruncate(fd, sizeof *known) == 0
+			   ? mmap(NULL, sizeof *known, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0)
+			   : MAP_FAILED;
+	if (at == MAP_FAILED) {
+		qd_close(&fd);
 		return false;
+	}
 	(void)madvise(at, sizeof *known, MADV_DONTDUMP); /* as good as the kernel can */
 	known = at;
+	known->version = VERSION;
+	known_fd = fd;
 	return true;
+}
+
+int qd_secrets_fd(void)
+{
+	return known_fd;
 }
 
 static unsigned int known_count(void)
@@ -80,6 +97,23 @@ static void add(const char *file, const char *value)
 	(void)snprintf(s->file, sizeof s->file, "%s", file);
 	(void)snprintf(s->value, sizeof s->value, "%s", value);
 	atomic_store(&s->is_whole, true);
+}
+
+void qd_secrets_inherit(int fd)
+{
+	struct stat st;
+	if (fstat(fd, &st) != 0 || st.st_size != (off_t)sizeof *known || !qd_secrets_open())
+		return;
+	struct secrets *earlier = mmap(NULL, sizeof *known, PROT_READ, MAP_SHARED, fd, 0);
+	if (earlier == MAP_FAILED)
+		return;
+	const unsigned int added = earlier->version == VERSION ? atomic_load(&earlier->added_count) : 0;
+	for (unsigned int age = added < SECRETS_MAX ? added : SECRETS_MAX; age > 0; age--) {
+		struct secret *s = &earlier->list[(added - age) % SECRETS_MAX];
+		if (atomic_load(&s->is_whole))
+			add(s->file, s->value);
+	}
+	(void)munmap(earlier, sizeof *known); /* it is one mapping, whole */
 }
 
 /* ------------------------------------------------ agents */

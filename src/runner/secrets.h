@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Values of parameters that come from files. The child that is about to execute an agent reads them, where a file system that
  * hangs holds up nobody else, and leaves them in memory that it shares with the runner until then. The runner hides them in what
- * resources print; a later child falls back on them when the file is gone. None is written to a file. */
+ * resources print; a later child falls back on them when the file is gone. The next runner gets that memory. None is written
+ * to a file. */
 #ifndef QD_RUNNER_SECRETS_H
 #define QD_RUNNER_SECRETS_H
 
@@ -14,6 +15,11 @@ enum { QD_SECRETS_WHY_MAX = 768 };
 
 /* Before the fork of a child whose variables name files, as often as one likes. False: there is no memory. */
 bool qd_secrets_open(void);
+
+/* That memory, for the next runner; borrowed. -1: there is none. */
+int qd_secrets_fd(void);
+/* Take the values of an earlier runner. Memory of another layout is left alone. */
+void qd_secrets_inherit(int fd);
 
 /* In that child: the variables with the values of their files. `fresh`: no earlier value stands in for a file that cannot be
  * read. NULL, and why, which names parameter and file. What is returned is not freed: execve() or _exit() follows. */

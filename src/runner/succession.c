@@ -4,6 +4,7 @@
 #include "drv/watchdog.h"
 #include "runner/handover.h"
 #include "runner/log.h"
+#include "runner/secrets.h"
 #include "runner/works_record.h"
 
 #include <errno.h>
@@ -43,6 +44,8 @@ static struct qd_datagram pack(struct qd_succession *s)
 		p.fds[p.fd_count++] = f->fd;
 	if (s->own.has_holder)
 		p.fds[p.fd_count++] = f->holder.pipe[1];
+	if (qd_secrets_fd() >= 0)
+		p.fds[p.fd_count++] = qd_secrets_fd();
 	p.len_bytes = qd_record_encode(&s->own, s->bytes, QD_RECORD_BYTES_MAX);
 	return p;
 }
@@ -125,6 +128,14 @@ static void take_watchdog(struct qd_succession *s)
 		qd_holder_dismiss(p->fds[1]);
 }
 
+/* They follow the watchdog's descriptors, unless it has none or is of an earlier release. */
+static void take_secrets(const struct qd_succession *s)
+{
+	const uint32_t at = (s->other.watchdog.ns != 0 ? 1u : 0u) + (s->other.has_holder ? 1u : 0u);
+	if (at < s->received.fd_count)
+		qd_secrets_inherit(s->received.fds[at]);
+}
+
 /* False: the other one has closed, or has said something that is no record. */
 static bool receive(struct qd_succession *s)
 {
@@ -149,6 +160,7 @@ static void on_begin(void *context, struct qd_mono now)
 		return;
 	s->has_other = false;
 	s->epoch = s->other.epoch;
+	take_secrets(s);
 	qd_works_restore(&s->runner->works, &s->other, now);
 	take_watchdog(s);
 	if (s->runner->works.ending) { /* its quorumd has ended meanwhile */

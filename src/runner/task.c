@@ -436,8 +436,8 @@ static bool is_unexecuted(const struct qd_task *t, int exit_status)
 static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place *place, int exit_status)
 {
 	const struct qd_agent_kind *kind = performer(t, place);
-	const bool refuses =
-		is_unexecuted(t, exit_status) || (kind->refuses != NULL && kind->refuses(exit_status));
+	t->unexecuted = !is_tested(t) && is_unexecuted(t, exit_status);
+	const bool refuses = t->unexecuted || (kind->refuses != NULL && kind->refuses(exit_status));
 	if (!refuses || is_tested(t) || kind->elsewhere)
 		return kind->judge(&place->call, exit_status);
 	t->refused = true;
@@ -464,7 +464,9 @@ void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int st
 		t->ran = true;
 		t->did = count(t, place);
 	}
-	if (t->what == QD_DO_STOP || t->did == QD_DID_STOPPED)
+	/* What has not been told to stop keeps its time for that: the agent may come back. */
+	const bool untold = t->refused && t->unexecuted && qd_task_may_run(t);
+	if ((t->what == QD_DO_STOP && !untold) || t->did == QD_DID_STOPPED)
 		leave(t, place, now);
 	else
 		go_on(t, place, t->did, now);

@@ -46,6 +46,7 @@ struct qd_task {
 	bool few;	/* of its processes only `found` are there, and that is why it failed */
 	uint32_t found;
 	struct qd_excess excess;  /* the same of what they use */
+	bool unexecuted;	  /* the last call of its agent */
 	bool refused;		  /* it could not be executed, or refuses its parameters */
 	int status;		  /* as waitpid() has it */
 	int fate;		  /* the same of the process that a command became; -1: it has not ended */

@@ -174,11 +174,11 @@ static void settle(struct qd_work *k, struct qd_mono now)
 			answered = true;
 		}
 	}
+	qd_work_note_running(k);
 	order_suspension(k);
 	k->next = qd_mono_min(qd_ladder_deadline(&k->ladder), qd_stall_deadline(&k->ladder));
 	k->next = qd_mono_min(k->next, qd_disk_watch_deadline(&k->disks));
 	for (uint32_t i = 0; i < k->ladder.count; i++) {
-		qd_work_note_running(k, i);
 		k->next = qd_mono_min(k->next, k->tasks[i].look_at);
 		if ((k->suspects & bit(i)) != 0 && k->tasks[i].phase == QD_TASK_IDLE)
 			k->next = now;

@@ -22,6 +22,7 @@ struct qd_work_place {
 	char peers[QD_RUNNER_PEERS_MAX];
 	char helper[512];		  /* the program quorum-agent */
 	char running[QD_RUNNER_FILE_MAX]; /* the folder of runner/work_running.h; "": there is none */
+	uint64_t written;		  /* serial of the definition that was written there last */
 };
 
 struct qd_work_order {
@@ -59,6 +60,8 @@ struct qd_work {
 	bool unasked;  /* this node is no owner, and nothing of it can run here: its agents are not called */
 	bool was_started; /* by the note in state_dir, which is read only where this node is no owner */
 	bool saved;	  /* the record has it as it is */
+	bool has_noted;	  /* then the folder of runner/work_running.h has */
+	uint64_t noted;	  /* the definition of this serial; 0: none */
 	uint64_t token;
 	uint64_t epoch;		    /* of the last lease that it ran by */
 	struct qd_work_order order; /* the newest, until it is obeyed */

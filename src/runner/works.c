@@ -2,8 +2,10 @@
 #include "runner/works.h"
 
 #include "base/assert.h"
+#include "core/rules.h"
 #include "runner/log.h"
 #include "runner/work_blame.h"
+#include "runner/work_running.h"
 #include "runner/works_lease.h"
 
 #include <stdio.h>
@@ -84,14 +86,41 @@ static void adopt(struct qd_works *w, struct qd_mono now)
 	}
 }
 
+static bool is_unexecuted(const struct qd_work *k, uint32_t agent)
+{
+	const struct qd_table *t = k->definition->table;
+	bool found = false;
+	for (uint32_t i = 0; i < k->ladder.count && !found; i++)
+		found = k->tasks[i].unexecuted &&
+			qd_table_same_text(t, agent, t, qd_table_resources(t)[k->group->first + i].agent);
+	return found;
+}
+
+/* Every script that has another path now cannot be executed by its old one: waiting for that stop leads nowhere. */
+static bool was_moved(const struct qd_work *k, const struct qd_table *fresh, const struct qd_table_group *g)
+{
+	const struct qd_table *old = k->definition->table;
+	bool any = false;
+	for (uint32_t i = 0; i < g->count; i++) {
+		const uint32_t agent = qd_table_resources(old)[k->group->first + i].agent;
+		if (qd_table_same_text(old, agent, fresh, qd_table_resources(fresh)[g->first + i].agent))
+			continue;
+		if (!is_unexecuted(k, agent))
+			return false;
+		any = true;
+	}
+	return any;
+}
+
 /* A script that was corrected stops what the old one cannot. Another text of a script may be about another thing, and would call
  * it stopped: a person has to say so. */
 static bool is_corrected(const struct qd_works *w, const struct qd_work *k, const struct qd_table_group *g)
 {
-	if (g == NULL || !k->begun || qd_ladder_is(&k->ladder) != QD_GROUP_IS_STUCK)
+	if (g == NULL || !k->begun)
 		return false;
 	const struct qd_table *old = k->definition->table, *fresh = w->newest->table;
-	bool good = qd_table_same_group(old, k->group, fresh, g, true);
+	bool good = qd_table_same_group(old, k->group, fresh, g, true) &&
+		    (qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK || was_moved(k, fresh, g));
 	for (uint32_t i = 0; good && !k->trusts && i < g->count; i++)
 		good = qd_table_same_text(old, qd_table_resources(old)[k->group->first + i].script, fresh,
 					  qd_table_resources(fresh)[g->first + i].script);
@@ -151,6 +180,49 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 		k->timed |= k->tasks[i].checks.count > 0 ? UINT64_C(1) << i : 0;
 }
 
+struct heir {
+	struct qd_works *works;
+	struct qd_mono now;
+};
+
+static void inherit_one(void *context, const char *group, const char *file)
+{
+	char why[QD_RUNNER_TEXT_MAX];
+	const struct heir *h = context;
+	struct qd_works *w = h->works;
+	const struct qd_table *t = w->newest->table;
+	const uint32_t id = qd_group_id(group);
+	const struct qd_table_group *g = qd_table_find(t, id);
+	struct qd_work *k = qd_works_find(w, id);
+	if ((k != NULL && k->begun) || (g != NULL && qd_table_keeps(t, g)))
+		return;
+	struct qd_definition *d = qd_definition_read(file, why, sizeof why);
+	const struct qd_table_group *old = d != NULL ? qd_table_find(d->table, id) : NULL;
+	if (d == NULL)
+		qd_log_line(QD_LEVEL_ERROR, "%s may still run here by another definition: %s: %s", group,
+			    file, why);
+	const bool differs = old != NULL && (g == NULL || !qd_table_same_group(d->table, old, t, g, false));
+	k = differs && k == NULL ? add(w, id) : k;
+	if (differs && k != NULL) {
+		qd_log_line(QD_LEVEL_WARNING,
+			    "%s was started by an earlier definition, and is stopped by that", group);
+		qd_work_define(k, d, old);
+		qd_work_begin(k, h->now);
+		renew(w, k, h->now);
+		qd_work_stop(k, h->now);
+	}
+	qd_definition_drop(d);
+}
+
+/* Before any group begins that no record has restored: the newest definition would not find what another one has started. */
+static void inherit(struct qd_works *w, struct qd_mono now)
+{
+	if (w->has_inherited || !w->alone || w->newest == NULL || !QD_RULE(GROUP_AS_STARTED))
+		return;
+	w->has_inherited = true;
+	qd_work_each_noted(&w->place, inherit_one, &(struct heir){w, now});
+}
+
 static void tidy_one(void *context, const char *room)
 {
 	const struct qd_works *w = context;
@@ -166,7 +238,7 @@ static void tidy_one(void *context, const char *room)
 	qd_room_remove(&w->place.rooms, room);
 }
 
-/* Of an earlier runner that was killed there is no definition any more to stop its groups with. */
+/* What an earlier runner has left without a definition cannot be stopped in order. */
 static void tidy(struct qd_works *w)
 {
 	if (w->tidy || !w->alone || w->newest == NULL)
@@ -184,6 +256,7 @@ bool qd_works_table(struct qd_works *w, int fd, struct qd_mono now, char *why, s
 	w->newest = d;
 	for (uint32_t i = 0; i < w->count; i++)
 		renew(w, w->list[i], now);
+	inherit(w, now);
 	adopt(w, now);
 	tidy(w);
 	return true;
@@ -296,6 +369,7 @@ void qd_works_begin(struct qd_works *w, const char *name, struct qd_mono now)
 	(void)qd_outputs_open(&w->place.outputs); /* without it they print to where this process does */
 	if (w->hooks.begin != NULL)
 		w->hooks.begin(w->hooks.context, now);
+	inherit(w, now);
 	for (uint32_t i = 0; i < w->count; i++)
 		if (w->list[i]->group != NULL && !w->list[i]->begun)
 			qd_work_begin(w->list[i], now);

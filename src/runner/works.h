@@ -25,9 +25,10 @@ struct qd_works {
 	struct qd_definition *newest; /* NULL: there was no table */
 	uint32_t count;
 	struct qd_work *list[QD_WORKS_MAX];
-	bool incomplete; /* a group of the newest table found no room yet */
-	bool tidy;	 /* nothing is left here of groups that an earlier process had */
-	bool alone;	 /* nobody else starts and stops for this node: they have begun */
+	bool incomplete;    /* a group of the newest table found no room yet */
+	bool has_inherited; /* the definitions that an earlier process has left */
+	bool tidy;	    /* nothing is left here of groups that an earlier process had */
+	bool alone;	    /* nobody else starts and stops for this node: they have begun */
 	struct qd_mono ask_at;
 	uint32_t turn_at; /* whose turn it is to begin something, */
 	uint32_t told_at; /* and to be told of */

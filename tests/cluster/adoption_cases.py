@@ -276,7 +276,8 @@ def during_a_stop(rig, note):
 def by_hand(rig):
     """The command of web, as from a shell on alpha."""
     command = json.loads(two_groups(rig.folder))['web']['command']
-    return subprocess.Popen([*rig.nodes[1].space.within(), *command], stdout=subprocess.DEVNULL, env={**os.environ, 'QUORUMD_NODE': 'alpha'})
+    return subprocess.Popen([*rig.nodes[1].space.within(), *command], stdout=subprocess.DEVNULL,
+                            env={**os.environ, 'QUORUMD_NODE': 'alpha'})
 
 
 def order(node, *words):
@@ -338,6 +339,22 @@ def with_secret(folder):
         f.write('a password\n')
     return json.dumps({'box': {'preferred_owners': ['alpha', 'beta'], 'script': folder + '/box.sh', 'stop_timeout': '1s',
                                'parameters': {'PASSWORD': {'file': folder + '/secret'}}}})
+
+
+@case('the next runner has the secrets, though their files are gone', plan_of(groups=with_secret))
+def secret_is_handed_on(rig, _):
+    alpha = rig.nodes[1]
+    rig.up()
+    os.unlink(os.path.join(rig.folder, 'secret'))
+    spare, at = rig.one('quorum-spare'), rig.now()
+    os.kill(rig.one('quorum-runner'), signal.SIGKILL)
+    alpha.wait_line('replaced by process %d$' % spare, rig.limit(), at)
+    rig.one('quorum-spare', but=spare)
+    rig.end_quorumd(signal.SIGUSR2)
+    rig.start_again()
+    alpha.wait_line('group box: adopted here|not executed', rig.limit(), at)
+    order(alpha, 'group', 'stop', 'box')
+    need(not alpha.find_line('not executed') and rig.read('calls')[-1] == ['alpha', 'stop'], 'box: %s' % rig.read('calls'))
 
 
 @case('all of quorumd is killed, and the next one cannot read a secret: the stop is not proved', plan_of(groups=with_secret))

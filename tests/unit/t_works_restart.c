@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a runner concludes from a check that cannot be carried out, when an earlier one has ended without handing over. */
+/* How a stop is proved when an earlier runner has ended without handing over, or an agent is gone. */
 #include "unit.h"
 
 #include "unit/works_rig.h"
@@ -107,7 +107,63 @@ static void after_a_boot(void)
 	end();
 }
 
+/* The next runner is never told of the first script. */
+static void stops_by_its_first_definition(const char *group)
+{
+	char other[sizeof path_text];
+	begin();
+	start_with("");
+	put("other", "#!/bin/sh\nexit 7\n");
+	(void)snprintf(other, sizeof other, "%s", path("other"));
+	UNIT_EQUAL(chmod(other, 0755), 0);
+	group_table_begin(&table);
+	(void)group_table_group(&table, group);
+	(void)group_table_script(&table, "server", other, "COLOUR=blue");
+	put("web.server.stop.fails", "");
+	restart("first");
+	until(is_checked, NULL, "its check");
+	restart("first");
+	UNIT_EQUAL(unlink(path("web.server.stop.fails")), 0);
+	if (UNIT_OK(qd_works_find(&works, qd_group_id("web")) != NULL))
+		until(is_offline_in_time, NULL, "its stop");
+	UNIT_OK(!is_there("web.server.up"));
+	UNIT_OK(!is_there("first/web.table") && !is_there("first/web:server"));
+	end();
+}
+
+static void after_a_change(void)
+{
+	stops_by_its_first_definition("web");
+	stops_by_its_first_definition("mail");
+}
+
+static bool has_restarted(const void *context)
+{
+	(void)context;
+	return is_there("web.server.lived") && is_there("web.server.up") &&
+	       of("web")->group.is == QD_GROUP_IS_ONLINE;
+}
+
+/* Within its stop_timeout, and its process is not killed before its stop. */
+static void a_script_that_was_moved(void)
+{
+	char moved[sizeof path_text];
+	begin();
+	put("web.server.forks", "");
+	start_with("");
+	move("script", "moved");
+	(void)snprintf(moved, sizeof moved, "%s", path("moved"));
+	group_table_begin(&table);
+	(void)group_table_group(&table, "web");
+	(void)group_table_script(&table, "server", moved, "");
+	send_table();
+	until(has_restarted, NULL, "a stop and a start by the new path");
+	end();
+}
+
 static const struct unit_test TESTS[] = {
+	{"a group that was changed or removed meanwhile is stopped as it was started", after_a_change},
+	{"a script that was moved is stopped by its new path at once", a_script_that_was_moved},
 	{"what was started is not proved to be stopped while its agent is missing", without_its_agent},
 	{"what was proved to be stopped needs no agent", after_its_stop},
 	{"nor does what was not started since the boot", after_a_boot},
