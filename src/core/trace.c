@@ -66,8 +66,8 @@ static const char *disk_text(uint64_t verdict)
 		"it does not follow the disk that this node knows",
 		"an older copy of the disk that this node knows",
 		"a copy of the quorum disk, on another LUN",
-		"it shares no reservations with another path (two gateways; let them share, or give only "
-		"paths to one, and restart quorumd)"};
+		("it shares no reservations with another path (two gateways; let them share, or give only "
+		 "paths to one, and restart quorumd)")};
 	qd_assert(verdict < QD_DISK_VERDICT_COUNT);
 	return names[verdict];
 }

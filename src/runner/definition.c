@@ -18,7 +18,7 @@ enum { SEALS = F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL };
 
 struct qd_definition *qd_definition_take(int fd, char *why, size_t why_cap)
 {
-	static uint64_t serial;
+	static uint64_t taken_count;
 	struct stat st = {0};
 	const int seals = fcntl(fd, F_GET_SEALS);
 	if (seals < 0 || (seals & SEALS) != SEALS || fstat(fd, &st) != 0 || st.st_size <= 0) {
@@ -33,7 +33,8 @@ struct qd_definition *qd_definition_take(int fd, char *why, size_t why_cap)
 		free(d);
 		return NULL;
 	}
-	*d = (struct qd_definition){.table = memory, .memory = memory, .serial = ++serial, .user_count = 1};
+	*d = (struct qd_definition){
+		.table = memory, .memory = memory, .serial = ++taken_count, .user_count = 1};
 	if (qd_table_check(d->table, len))
 		return d;
 	(void)snprintf(why, why_cap, "it is no table of this version");
