@@ -81,6 +81,9 @@ void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
 	case QD_OBJECTION_BEHIND:
 		say(to, "the one before is still being read: ask again");
 		return;
+	case QD_OBJECTION_UNHEARD:
+		say(to, "%s is a member and is not heard just now: ask again in some seconds", node);
+		return;
 	case QD_OBJECTION_NODE:
 		if (o->stuck)
 			say(to,

@@ -213,6 +213,14 @@ static struct qd_objection judge_nodes(const struct qd_groups *g, const struct q
 	return o;
 }
 
+/* Only it knows of groups that were removed. It is heard again soon, or no member any more. */
+static struct qd_objection judge_unheard(const struct qd_groups *g, const struct qd_proposal *c)
+{
+	const uint32_t node = qd_set_first(c->unasked & g->right.nodes & ~c->nodes);
+	const struct qd_objection o = {.kind = QD_OBJECTION_UNHEARD, .transient = true, .node = node};
+	return node != 0 && QD_RULE(CHANGE_NODE) ? o : NONE;
+}
+
 /* ------------------------------------------------ the leader */
 
 bool qd_change_is_judged_by(const struct qd_node *n)
@@ -237,6 +245,7 @@ struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_p
 	}
 	for (uint32_t i = 0; i < c->fresh->group_count && o.kind == QD_OBJECTION_NONE; i++)
 		o = judge_beginning(g, c, &qd_table_groups(c->fresh)[i], now);
+	o = o.kind != QD_OBJECTION_NONE ? o : judge_unheard(g, c);
 	const bool outside = c->unasked != 0 || (g->right.leads && !qd_mono_reached(now, g->right.free_at));
 	return o.kind == QD_OBJECTION_NONE && outside && QD_RULE(CHANGE_OUTSIDE) ? judge_gains(c, 0) : o;
 }

@@ -24,9 +24,10 @@ enum qd_objection_kind {
 	QD_OBJECTION_MODE,	  /* it becomes a farm, or ends to be one, and may still run */
 	QD_OBJECTION_SUCCESSOR,	  /* `resource` of it goes to group `other`, and may still run */
 	QD_OBJECTION_UNKNOWN, /* it gains `resource`, and `node`, or one outside, cannot say what it still stops */
-	QD_OBJECTION_NODE,   /* `node` is removed, and may still run it */
-	QD_OBJECTION_SHARED, /* `resource` of it claims what group `other` does */
-	QD_OBJECTION_BEHIND, /* `node` cannot tell yet what it will run by the configuration in force */
+	QD_OBJECTION_NODE,    /* `node` is removed, and may still run it */
+	QD_OBJECTION_SHARED,  /* `resource` of it claims what group `other` does */
+	QD_OBJECTION_BEHIND,  /* `node` cannot tell yet what it will run by the configuration in force */
+	QD_OBJECTION_UNHEARD, /* `node` is removed, and could not be asked what it runs */
 	QD_OBJECTION_COUNT,
 };
 

@@ -204,7 +204,8 @@ static uint32_t missing_of_changes(const struct sim_cover *c, bool print)
 								   "what is not known",
 								   "a node",
 								   "a shared claim",
-								   "a table that is behind"};
+								   "a table that is behind",
+								   "a node that is not heard"};
 	uint32_t n = 0;
 	for (enum qd_objection_kind k = 0; k < QD_OBJECTION_COUNT; k++) /* no group becomes a farm here */
 		n += c->objections[k] > 0 || k == QD_OBJECTION_MODE

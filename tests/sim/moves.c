@@ -90,7 +90,8 @@ void moves_note_death(struct sim *s, const struct sim_machine *m)
 				   slot->shown.is == QD_GROUP_IS_OFFLINE &&
 				   other->groups.right.epoch == m->groups.right.epoch &&
 				   qd_set_has(other->groups.right.members, sent->to);
-		sent->to = other == m || heard ? sent->to : 0;
+		sent->to = (other == m ? slot != NULL && slot->shown.token == sent->token : heard) ? sent->to
+												   : 0;
 	}
 	sent->due = sent->to != 0;
 	sent->views = s->cover->views;

@@ -244,6 +244,8 @@ static void a_member_goes_when_nothing_runs_there(void)
 	struct qd_group_slot *s = lead(WEB());
 	proposal.nodes = 1;
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NONE);
+	proposal.unasked = 2;
+	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_UNHEARD);
 	s->lead.may_run = s->lead.stuck = 2;
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
 	s->lead = (struct qd_group_lead){.said = 1};
