@@ -5,27 +5,26 @@
 #include "conf/value.h"
 #include "control/fields.h"
 
-enum { NAME = 1, TO = 2, FROM = 4, PASSWORD = 8, TEXT = 16, FIXED_MAX = 3 };
+enum { NAME = 1, TO = 2, FROM = 4, PASSWORD = 8, TEXT = 16 };
 
 static const struct {
 	const char *name;
-	const char *words[FIXED_MAX];
 	unsigned int takes;
 } VERBS[QD_ERRAND_COUNT] = {
-	[QD_ERRAND_NONE] = {"", {NULL}, 0},
-	[QD_ERRAND_GROUP_START] = {"group-start", {NULL}, NAME},
-	[QD_ERRAND_GROUP_STOP] = {"group-stop", {NULL}, NAME},
-	[QD_ERRAND_GROUP_MOVE] = {"group-move", {NULL}, NAME | TO},
-	[QD_ERRAND_GROUP_RESET] = {"group-reset", {NULL}, NAME},
-	[QD_ERRAND_NODE_PAUSE] = {"node-pause", {NULL}, NAME},
-	[QD_ERRAND_NODE_DRAIN] = {"node-drain", {NULL}, NAME},
-	[QD_ERRAND_NODE_RESUME] = {"node-resume", {NULL}, NAME},
-	[QD_ERRAND_CONFIG_SHOW] = {"config-show", {"config", "show", "--json"}, PASSWORD},
+	[QD_ERRAND_NONE] = {"", 0},
+	[QD_ERRAND_GROUP_START] = {"group-start", NAME},
+	[QD_ERRAND_GROUP_STOP] = {"group-stop", NAME},
+	[QD_ERRAND_GROUP_MOVE] = {"group-move", NAME | TO},
+	[QD_ERRAND_GROUP_RESET] = {"group-reset", NAME},
+	[QD_ERRAND_NODE_PAUSE] = {"node-pause", NAME},
+	[QD_ERRAND_NODE_DRAIN] = {"node-drain", NAME},
+	[QD_ERRAND_NODE_RESUME] = {"node-resume", NAME},
+	[QD_ERRAND_CONFIG_SHOW] = {"config-show", PASSWORD},
 	/* Those that change nothing, too: they run the agents that the text names, to ask for their parameters. */
-	[QD_ERRAND_CONFIG_CHECK] = {"config-check", {"config", "check"}, PASSWORD | TEXT},
-	[QD_ERRAND_CONFIG_DIFF] = {"config-diff", {"config", "diff"}, PASSWORD | TEXT | FROM},
-	[QD_ERRAND_CONFIG_PLAN] = {"config-plan", {"plan", "--config"}, PASSWORD | TEXT},
-	[QD_ERRAND_CONFIG_APPLY] = {"config-apply", {"config", "apply", "--yes"}, PASSWORD | TEXT | FROM},
+	[QD_ERRAND_CONFIG_CHECK] = {"config-check", PASSWORD | TEXT},
+	[QD_ERRAND_CONFIG_DIFF] = {"config-diff", PASSWORD | TEXT | FROM},
+	[QD_ERRAND_CONFIG_PLAN] = {"config-plan", PASSWORD | TEXT},
+	[QD_ERRAND_CONFIG_APPLY] = {"config-apply", PASSWORD | TEXT | FROM},
 };
 
 static bool takes(enum qd_errand_verb verb, unsigned int what)
@@ -101,22 +100,6 @@ const char *qd_errand_read(enum qd_errand_verb verb, const json_t *body, struct 
 		return "expected {\"password\": TEXT, \"text\": YAML, \"from\": DIGEST}";
 	return takes(verb, TEXT) ? "expected {\"password\": TEXT, \"text\": YAML}"
 				 : "expected {\"password\": TEXT}";
-}
-
-size_t qd_errand_words(const struct qd_errand *c, const char *out[QD_ERRAND_WORDS_MAX])
-{
-	size_t count = 0;
-	qd_assert(is_valid(c) && qd_errand_configures(c->verb));
-	for (; count < FIXED_MAX && VERBS[c->verb].words[count] != NULL; count++)
-		out[count] = VERBS[c->verb].words[count];
-	if (takes(c->verb, TEXT))
-		out[count++] = "/dev/stdin";
-	if (c->from[0] != '\0') {
-		out[count++] = "--from";
-		out[count++] = c->from;
-	}
-	out[count] = NULL;
-	return count;
 }
 
 /* ------------------------------------------------ packets; both ends are the same program */

@@ -12,7 +12,6 @@
 
 enum {
 	QD_ERRAND_PACKET_MAX = 1024,
-	QD_ERRAND_WORDS_MAX = 10,
 	QD_ERRAND_DIGEST_TEXT = 65,
 	QD_ERRAND_OUTPUT_MAX = 8 << 20, /* a configuration of 1 MiB as JSON writes it */
 	QD_ERRAND_LIMIT_S = 1800,	/* as long as quorumctl waits for an answer */
@@ -73,9 +72,6 @@ bool qd_errand_has_text(enum qd_errand_verb verb);
 
 /* From the body of a request. NULL, or what was expected (static). */
 const char *qd_errand_read(enum qd_errand_verb verb, const json_t *body, struct qd_errand *out);
-
-/* Of one that configures: the arguments of quorumctl, then NULL; they point into `c`. The text is its standard input. How many. */
-size_t qd_errand_words(const struct qd_errand *c, const char *out[QD_ERRAND_WORDS_MAX]);
 
 /* Encoders return the length. False: no encoder writes that of what qd_errand_read() takes. */
 size_t qd_errand_encode(const struct qd_errand *c, uint8_t to[QD_ERRAND_PACKET_MAX]);

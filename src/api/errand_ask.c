@@ -78,7 +78,7 @@ static void answer(struct qd_exchange *x, const struct qd_errand_result *result,
 				 result->why);
 	} else if (fd >= 0 && !qd_control_text_map(fd, QD_ERRAND_OUTPUT_MAX, &output)) {
 		qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "too-large",
-				 "quorumctl has run, and printed more than 8 MiB");
+				 "it has run, and its answer has more than 8 MiB");
 	} else {
 		const bool json = x->answers_json && result->status == 0;
 		qd_exchange_finish(

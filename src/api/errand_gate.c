@@ -3,6 +3,7 @@
 
 #include "api/errand_order.h"
 #include "api/errand_run.h"
+#include "api/exchange.h"
 #include "api/jobs.h"
 #include "api/sessions.h"
 #include "conf/body.h"
@@ -24,10 +25,9 @@ enum { RUNS_MAX = 8 }; /* a drain that takes long does not keep out the resume t
 
 struct run {
 	struct qd_errand_gate *gate; /* NULL: the place is free */
-	sd_event_source *child;	     /* NULL: it is an order */
+	sd_event_source *child;	     /* NULL: it has none, or none any more */
 	struct qd_errand_run process;
-	uint64_t id;
-	enum qd_errand_verb verb;
+	struct qd_errand errand; /* without its password */
 	struct qd_author author;
 };
 
@@ -106,54 +106,93 @@ static struct qd_author author_of(const struct qd_errand *c)
 static void finish(struct run *r, const struct qd_errand_result *result, int output)
 {
 	if (result->outcome == QD_ERRAND_RAN)
-		qd_api_log(LOG_NOTICE, "console: %s has ended with status %u", qd_errand_name(r->verb),
+		qd_api_log(LOG_NOTICE, "console: %s has ended with status %u", qd_errand_name(r->errand.verb),
 			   result->status);
 	else
-		qd_api_log(LOG_WARNING, "console: %s: %s", qd_errand_name(r->verb), result->why);
+		qd_api_log(LOG_WARNING, "console: %s: %s", qd_errand_name(r->errand.verb), result->why);
 	reply(r->gate, result, output);
 	if (output >= 0)
 		(void)close(output); /* the other end has its own */
 	r->gate = NULL;
 }
 
-static int on_child(sd_event_source *source, const siginfo_t *info, void *context)
-{
-	struct run *r = context;
-	struct qd_errand_result result = {.id = r->id};
-	const int output = qd_errand_run_end(&r->process, info, &result);
-	/* quorumd has seen only root's quorumctl. */
-	if (r->verb == QD_ERRAND_CONFIG_APPLY)
-		qd_http_record(r->gate->config.http, &r->author, "config apply",
-			       result.outcome == QD_ERRAND_RAN && result.status == 0
-				       ? NULL
-				       : "quorumctl has not applied it");
-	finish(r, &result, output);
-	r->child = sd_event_source_unref(source);
-	return 0;
-}
-
 static void on_order_ended(void *context, uint64_t id, const struct qd_job *job)
 {
-	const struct qd_errand_result result = {.id = id,
-						.outcome = QD_ERRAND_RAN,
-						.status =
-							(uint32_t)qd_result_codes(job->result)->exit_status};
+	const struct qd_errand_result result = {
+		.id = id, .outcome = QD_ERRAND_RAN, .status = qd_errand_order_status(job)};
 	finish(context, &result, qd_errand_order_lines(job));
 }
 
 /* False: errno. */
-static bool start(struct qd_errand_gate *g, struct run *r, const struct qd_errand *c, int text)
+static bool start_order(struct run *r, int text)
 {
-	if (!qd_errand_configures(c->verb))
-		return qd_jobs_start(qd_http_jobs(g->config.http),
-				     &(struct qd_jobs_order){.verb = qd_errand_order_verb(c),
-							     .name = c->name,
-							     .body = qd_errand_order_body(c),
-							     .author = r->author,
-							     .ended = on_order_ended,
-							     .context = r,
-							     .id = c->id});
-	if (!qd_errand_run_begin(&r->process, c, text, g->config.socket))
+	const struct qd_errand *c = &r->errand;
+	return qd_jobs_start(qd_http_jobs(r->gate->config.http),
+			     &(struct qd_jobs_order){.verb = qd_errand_order_verb(c),
+						     .name = c->name,
+						     .body = qd_errand_order_body(c, text),
+						     .author = r->author,
+						     .ended = on_order_ended,
+						     .context = r,
+						     .id = c->id});
+}
+
+static int on_child(sd_event_source *source, const siginfo_t *info, void *context)
+{
+	struct run *r = context;
+	struct qd_errand_result result = {.id = r->errand.id};
+	const int output = qd_errand_run_end(&r->process, info, &result);
+	r->child = sd_event_source_unref(source);
+	if (result.outcome == QD_ERRAND_RAN && result.status == 0 &&
+	    qd_errand_order_verb(&r->errand) != QD_VERB_NONE) {
+		if (!start_order(r, output)) {
+			(void)refuse(&result, QD_ERRAND_FAILED, "out of memory");
+			finish(r, &result, -1);
+		}
+		if (output >= 0)
+			(void)close(output); /* the order has a copy */
+		return 0;
+	}
+	if (r->errand.verb == QD_ERRAND_CONFIG_APPLY)
+		qd_http_record(r->gate->config.http, &r->author, "config apply",
+			       "the text has not passed its check");
+	finish(r, &result, output);
+	return 0;
+}
+
+static void on_shown(const struct qd_exchange *x)
+{
+	struct run *r = x->inner.context;
+	json_t *document = x->body != NULL ? json_loads(x->body, 0, NULL) : NULL;
+	const json_t *error = json_object_get(document, "error");
+	const bool good = document != NULL && x->status == MHD_HTTP_OK;
+	const char *text = good ? x->body : qd_text_at(error != NULL ? error : document, "text");
+	const enum qd_result how = good					       ? QD_RESULT_DONE
+				   : x->status == MHD_HTTP_SERVICE_UNAVAILABLE ? QD_RESULT_UNREACHABLE
+									       : QD_RESULT_FAILED;
+	const struct qd_errand_result result = {.id = r->errand.id,
+						.outcome = QD_ERRAND_RAN,
+						.status = (uint32_t)qd_result_codes(how)->exit_status};
+	finish(r, &result, text[0] != '\0' ? qd_control_text_make(text, strlen(text)) : -1);
+	json_decref(document);
+}
+
+/* False: errno. It may have ended when this returns. */
+static bool start(struct run *r, int text)
+{
+	const struct qd_errand_gate *g = r->gate;
+	if (!qd_errand_configures(r->errand.verb))
+		return start_order(r, -1);
+	if (r->errand.verb == QD_ERRAND_CONFIG_SHOW) {
+		struct qd_exchange *x = qd_exchange_new(NULL, "/v1/config", "GET");
+		if (x == NULL)
+			return false;
+		x->inner = (struct qd_exchange_inner){
+			.ended = on_shown, .context = r, .author = &r->author, .words = ""};
+		qd_http_ask(g->config.http, x);
+		return true;
+	}
+	if (!qd_errand_run_begin(&r->process, &r->errand, text, g->config.socket))
 		return false;
 	if (sd_event_add_child(g->event, &r->child, r->process.pid, WEXITED, on_child, r) < 0)
 		(void)sd_event_exit(g->event, EXIT_FAILURE); /* quorum-runner starts a new one */
@@ -171,13 +210,14 @@ static bool begin(struct qd_errand_gate *g, const struct qd_errand *c, int text,
 	if (r == g->runs + RUNS_MAX)
 		return refuse(result, QD_ERRAND_BUSY,
 			      "8 commands are under way: ask again when one has ended");
-	*r = (struct run){.id = c->id, .verb = c->verb, .author = author_of(c)};
-	if (!start(g, r, c, text))
-		return refuse(result, QD_ERRAND_FAILED, strerrordesc_np(errno));
-	r->gate = g;
+	*r = (struct run){.gate = g, .errand = *c, .author = author_of(c)};
+	sodium_memzero(r->errand.password, sizeof(r->errand.password));
 	qd_api_log(LOG_NOTICE, "console: root runs %s%s%s%s%s", qd_errand_name(c->verb),
 		   c->name[0] != '\0' ? " " : "", c->name, c->to[0] != '\0' ? " to " : "", c->to);
-	return true;
+	if (start(r, text))
+		return true;
+	r->gate = NULL;
+	return refuse(result, QD_ERRAND_FAILED, strerrordesc_np(errno));
 }
 
 static void record_refusal(const struct qd_errand_gate *g, const struct qd_errand *c, const char *why)
@@ -217,7 +257,7 @@ static int on_packet(sd_event_source *source, int fd, uint32_t events, void *con
 	sodium_memzero(packet, sizeof(packet));
 	sodium_memzero(&c, sizeof(c));
 	if (text >= 0)
-		(void)close(text); /* quorumctl has its own */
+		(void)close(text); /* the child has its own */
 	return 0;
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Root's end of the console's commands. It takes the process without rights for a stranger: the switches and the second
- * password are judged here, and that process never reads the password's file. What steers is carried out as the order
- * of a route is; the editor's commands run agents, and so are left to quorumctl. It reads no HTTP and no JSON from there. */
+ * password are judged here, and that process never reads the password's file. What steers or applies is carried out as
+ * the order of a route is; a text is first checked by a child, for that runs agents. It reads no HTTP and no JSON from there. */
 #ifndef QD_API_ERRAND_GATE_H
 #define QD_API_ERRAND_GATE_H
 
@@ -12,7 +12,7 @@
 
 /* The texts are borrowed while the gate is open. */
 struct qd_errand_gate_config {
-	const char *socket;   /* quorum-api's, for quorumctl */
+	const char *socket;   /* quorum-api's, for the plan */
 	struct qd_http *http; /* root's; it is closed after the gate */
 	bool actions;
 	struct qd_console_names names; /* without `configure_password` nothing is configured */

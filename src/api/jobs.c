@@ -43,10 +43,10 @@ static void arm(struct qd_jobs_entry *e, uint32_t delay_ms)
 }
 
 /* From reading the configuration to its change one job goes at a time: else all but one would be overtaken, again and again. One
- * that has waited long goes on, and hears from quorumd what is in the way. */
+ * that has waited long goes on, and hears from quorumd what is in the way. A whole text is not made anew, and keeps nobody waiting. */
 static bool has_turn(struct qd_jobs_entry *e)
 {
-	if (e->job.stage != QD_JOB_DRAFT || e->edits)
+	if (e->job.stage != QD_JOB_DRAFT || e->edits || e->job.verb == QD_VERB_CONFIG_APPLY)
 		return true;
 	for (const struct qd_jobs_entry *other = e->jobs->first; other != NULL; other = other->next)
 		if (other->edits && ++e->waits <= TURN_TRIES)

@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "conf/groups.h"
+#include "order/apply.h"
 #include "quorumd/errors.h"
 
 #include <stdarg.h>
@@ -99,6 +100,16 @@ bool qd_draft_set_groups(struct qd_draft *d, const char *key, json_t *values)
 
 /* ------------------------------------------------ the whole */
 
+/* Nothing is spliced, so it needs no outline. */
+static bool take_text(struct qd_draft *d)
+{
+	d->splice.text = strdup(qd_text_at(d->body, "text"));
+	if (d->splice.text == NULL)
+		return qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
+	d->splice.outline.len_bytes = strlen(d->splice.text);
+	return true;
+}
+
 static bool edit(struct qd_draft *d)
 {
 	static bool (*const edits[QD_VERB_COUNT])(struct qd_draft *) = {
@@ -117,6 +128,7 @@ static bool edit(struct qd_draft *d)
 		[QD_VERB_NETWORK_FORGET] = qd_draft_network_forget,
 		[QD_VERB_SCRIPT_PUSH] = qd_draft_script_push,
 		[QD_VERB_SCRIPT_REMOVE] = qd_draft_script_remove,
+		[QD_VERB_CONFIG_APPLY] = take_text,
 	};
 	qd_assert((unsigned int)d->verb < QD_VERB_COUNT && edits[d->verb] != NULL);
 	return edits[d->verb](d);
@@ -139,21 +151,34 @@ static void note_difference(void *context, const char *key, const char *old, con
 						       fresh)); /* one that is missing is seen */
 }
 
+/* A whole text may be an earlier one, which the cluster had agreed on: the members judge it. */
+static bool read_fresh(struct qd_draft *d, const struct qd_conf_text *fresh)
+{
+	const bool whole = d->verb == QD_VERB_CONFIG_APPLY;
+	const int rc = whole ? qd_conf_parse_agreed(fresh, &d->fresh, &d->messages)
+			     : qd_conf_parse_body(fresh, &d->fresh, &d->messages);
+	if (!take_groups(d, rc, fresh, &d->fresh, &d->fresh_groups))
+		return false;
+	d->result = QD_RESULT_FAILED;
+	return !whole || json_is_true(json_object_get(d->body, "dry_run")) ||
+	       !qd_apply_begins_maintenance(d->groups, d->fresh_groups, d->why);
+}
+
 bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes)
 {
 	const struct qd_conf_text old = {"the configuration in force", text, len_bytes};
+	const bool whole = d->verb == QD_VERB_CONFIG_APPLY;
 	d->differences = json_array();
 	if (!take_groups(d, qd_conf_parse_agreed(&old, &d->conf, &d->messages), &old, &d->conf, &d->groups))
 		return false;
-	if (!qd_splice_open(&d->splice, text, len_bytes))
+	if (!whole && !qd_splice_open(&d->splice, text, len_bytes))
 		return qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
 	if (!edit(d))
 		return false;
 	const struct qd_conf_text fresh = {"the new configuration", d->splice.text,
 					   d->splice.outline.len_bytes};
 	d->changed = fresh.len_bytes != len_bytes || memcmp(fresh.text, text, len_bytes) != 0;
-	if (d->changed && !take_groups(d, qd_conf_parse_body(&fresh, &d->fresh, &d->messages), &fresh,
-				       &d->fresh, &d->fresh_groups))
+	if (d->changed && !read_fresh(d, &fresh))
 		return false;
 	if (d->changed)
 		(void)qd_conf_body_compare(&(struct qd_conf_full){&d->conf, d->groups},

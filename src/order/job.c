@@ -11,7 +11,8 @@
 
 enum {
 	AGAIN_MS = 100,
-	BUSY_TRIES = 10, /* in 5 s, ever more slowly: each is a line of the audit log */
+	BUSY_TRIES = 10,  /* in 5 s, ever more slowly: each is a line of the audit log */
+	APPLY_TRIES = 15, /* 12 s: a changed resource waits for the lease of a node that has left */
 	STALE_TRIES = 50,
 	HANDOVER_TRIES = 50,
 	LEADERLESS_TRIES = 10, /* a second, as between two views */
@@ -135,6 +136,7 @@ static void start_over(struct qd_job *j)
 static void take_refusal(struct qd_job *j, const json_t *document)
 {
 	const enum qd_result result = qd_result_find(qd_text_at(document, "reply"));
+	const bool whole = j->verb == QD_VERB_CONFIG_APPLY;
 	j->delay_ms = result == QD_RESULT_BUSY ? (j->tries + 1) * AGAIN_MS : AGAIN_MS;
 	if (result == QD_RESULT_NO_VIEW && ++j->leaderless > LEADERLESS_TRIES)
 		get(j, QD_JOB_NO_VIEW, "/v1/status");
@@ -142,7 +144,8 @@ static void take_refusal(struct qd_job *j, const json_t *document)
 		start_over(j);
 	else if (result == QD_RESULT_STALE)
 		fail(j, result, "other changes have come first each time: ask again");
-	else if (result != QD_RESULT_NO_VIEW && (result != QD_RESULT_BUSY || ++j->tries > BUSY_TRIES))
+	else if (result != QD_RESULT_NO_VIEW &&
+		 (result != QD_RESULT_BUSY || ++j->tries > (whole ? APPLY_TRIES : BUSY_TRIES)))
 		fail(j, result == QD_RESULT_INVALID ? QD_RESULT_FAILED : result, "%s",
 		     qd_text_at(document, "text"));
 }

@@ -60,6 +60,7 @@ static const struct {
 	[QD_VERB_NETWORK_FORGET] = {"network forget", "/v1/networks/*/forget", {{NULL, 0}}},
 	[QD_VERB_SCRIPT_PUSH] = {"script push", "/v1/scripts/push", {{"scripts", MAP | REQUIRED}}},
 	[QD_VERB_SCRIPT_REMOVE] = {"script remove", "/v1/scripts/remove", {{"names", LIST | REQUIRED}}},
+	[QD_VERB_CONFIG_APPLY] = {"config apply", "/v1/config/apply", {{"text", TEXT | REQUIRED}}},
 };
 
 static const struct qd_result_codes RESULTS[QD_RESULT_COUNT] = {

@@ -120,13 +120,21 @@ sign_in() {
   echo "groups: {web: {script: $T/agent}} # $(printf %0600d 0)" >>"$T/text"
   ends config-check 0 '{password: $second, $text}'
   ends config-diff 1 '{password: $second, $text, $from}'
-  grep groups.web "$T/answer"
+  run -1 ctl 1 config diff "$T/text"
+  [ "$(gojq -r '.lines[]' "$T/answer")" = "$output" ]
   ends config-plan 0 '{password: $second, $text}'
   answers /commands/config-apply 401 --data-binary "@$T/request"
   commands config-apply 400 '{password: $second, $text}'
   SECOND=$PASSWORD commands config-apply 403 '{password: $second, $text, $from}'
   run -1 grep web <(ctl 1 config show)
-  ends config-apply 0 '{password: $second, $text, $from}'
+  ends config-apply 78 '{password: $second, text: ($text + "scripts: 1\n"), $from}'
+  grep '/dev/stdin:[0-9]' "$T/answer"
+  ends config-apply 1 '{password: $second, text: ($text | sub("{script"; "{maintenance: alpha, script")), $from}'
+  grep 'groups.web.maintenance: remove this key' "$T/answer"
+  ends config-apply 0 '{password: $second, text: ("\ufeff" + $text), $from}'
+  ctl 1 config show | cmp - "$T/text"
+  # The change is the console's own, not that of a quorumctl of root.
+  ctl 1 config history | grep 'digest .*console.* on alpha: config apply$'
   tgt_wait 30 is 1 web 'online on alpha'
   # The same copy would undo the stop.
   ctl 1 group stop web

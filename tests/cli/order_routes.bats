@@ -63,6 +63,9 @@ is_as_typed() {
   [ "$(order 1 groups/db/start '{"wait": true}')" = '200 done' ]
   is_as_typed
   [ "$(order 1 groups/db/stop '{"from": "another"}')" = '409 stale' ]
+  [ "$(order 1 config/apply '{"text": "cluster: [", "dry_run": true}')" = '422 invalid' ]
+  [ "$(order 1 config/apply "$(gojq -Rsc '{text: ., from: "another"}' "$T/body")")" = '409 stale' ]
+  [ "$(order 1 config/apply "$(gojq -Rsc '{text: .}' "$T/body")") $(gojq .changed "$T/answer")" = '200 done false' ]
   [ "$(order 1 groups/bd/stop)" = '404 not-found' ]
   [ "$(order 1 groups/db/stop '{')" = '400 usage' ]
   [ "$(order 1 quorum/set '{"weights": {"alpha": 16}}')" = '422 invalid' ]

@@ -59,19 +59,12 @@ static void report(const uint8_t *data, size_t size)
 		  memcmp(again, data, size) == 0);
 }
 
-/* What the console has chosen is never an option of quorumctl, nor a path. */
 static void command(const uint8_t *data, size_t size)
 {
 	struct qd_errand c;
-	const char *words[QD_ERRAND_WORDS_MAX];
 	if (!qd_errand_decode(data, size, &c))
 		return;
 	qd_assert(qd_errand_encode(&c, again) == size && memcmp(again, data, size) == 0);
-	const size_t count = qd_errand_configures(c.verb) ? qd_errand_words(&c, words) : 0;
-	for (size_t i = 0; i < count; i++) {
-		qd_assert(words[i] != c.password);
-		QD_ERGO(words[i] == c.from, words[i][0] != '-' && strchr(words[i], '/') == NULL);
-	}
 }
 
 static void result(const uint8_t *data, size_t size)

@@ -2,14 +2,14 @@
 #include "edit.h"
 
 #include "api.h"
-#include "conf/agent_check.h"
+#include "conf/given.h"
 #include "conf/groups.h"
-#include "conf/rights.h"
-#include "conf/scripts.h"
 #include "ctl.h"
 #include "document.h"
 #include "drv/say.h"
 #include "effects.h"
+#include "order.h"
+#include "order/apply.h"
 #include "order/job.h"
 
 #include <errno.h>
@@ -88,45 +88,10 @@ static int complain_all(int rc, const struct qd_conf_messages *messages)
 	return qd_ctl_exit_status(rc);
 }
 
-/* Whether a text that is no valid body is meant as a whole configuration: it says which node the machine is. */
-static bool is_whole(const struct qd_conf_text *text, struct qd_conf *conf, struct qd_conf_messages *messages)
-{
-	return qd_conf_parse_own(text, conf, messages) == 0;
-}
-
-/* As every member reads it. `bytes` is what `text` points to, and longer than any body. */
-static int write_anew(struct qd_conf_text *text, const struct qd_conf *conf, char *bytes,
-		      struct qd_conf_messages *messages)
-{
-	struct qd_table *groups = NULL;
-	const int rc = qd_conf_groups(text, conf, &groups, messages);
-	const struct qd_conf_full full = {conf, groups};
-	if (rc == 0)
-		text->len_bytes = qd_conf_body_write(&full, bytes, QD_BODY_BYTES_MAX);
-	free(groups);
-	return rc;
-}
-
-/* What is installed here: whose it is, and what agents say of their parameters. Others than root may not see it all. */
-static int ask_agents(const struct qd_conf_text *text, const struct qd_conf *conf,
-		      struct qd_conf_messages *messages)
-{
-	struct qd_table *groups = NULL;
-	int rc = qd_conf_groups(text, conf, &groups, messages);
-	if (rc == 0 && geteuid() == 0)
-		rc = qd_conf_check_scripts(text->name, groups, messages);
-	if (rc == 0)
-		rc = qd_conf_check_agents(text->name, groups, messages);
-	free(groups);
-	return rc;
-}
-
 int qd_edit_check_body(const struct qd_conf_text *text, struct qd_conf *conf,
 		       struct qd_conf_messages *messages)
 {
-	int rc = qd_conf_parse_body(text, conf, messages);
-	if (rc == 0)
-		rc = ask_agents(text, conf, messages);
+	const int rc = qd_conf_given_check(text, conf, messages);
 	qd_conf_messages_print(messages, stderr);
 	return qd_ctl_exit_status(rc);
 }
@@ -134,43 +99,13 @@ int qd_edit_check_body(const struct qd_conf_text *text, struct qd_conf *conf,
 int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_messages *messages, char **text,
 		      size_t *len_bytes)
 {
-	struct qd_conf_text whole = {.name = file};
-	static struct qd_conf other;
-	static struct qd_conf_messages ignored;
-	struct qd_conf_body body = {0};
-	char *bytes = NULL;
 	*text = NULL;
-	const int problem = qd_conf_read_file(file, &bytes, &whole.len_bytes);
+	const int problem = qd_conf_read_file(file, text, len_bytes);
 	if (problem != 0) {
 		qd_ctl_complain("%s: %s", file, qd_conf_read_why(problem));
 		return qd_ctl_exit_status(QD_ERR_IO);
 	}
-	whole.text = bytes;
-	int rc = qd_conf_parse_body(&whole, conf, messages);
-	if (rc == 0 || !is_whole(&whole, &other, &ignored)) {
-		if (rc == 0)
-			rc = ask_agents(&whole, conf, messages);
-		if (rc == 0 && conf->loose)
-			rc = write_anew(&whole, conf, bytes, messages);
-		*text = bytes;
-		*len_bytes = whole.len_bytes;
-		return complain_all(rc, messages);
-	}
-	rc = qd_conf_parse(file, bytes, whole.len_bytes, &other, messages);
-	if (rc == 0)
-		rc = ask_agents(&whole, &other, messages);
-	/* The split begins its messages anew, and the warnings so far are still to be printed. */
-	struct qd_conf_messages *last = rc == 0 ? &ignored : messages;
-	if (rc == 0)
-		rc = qd_conf_body_split(&whole, &body, last);
-	free(bytes);
-	if (rc != 0)
-		return complain_all(rc, last);
-	*text = body.text;
-	*len_bytes = body.len_bytes;
-	const struct qd_conf_text part = {.name = file, .text = body.text, .len_bytes = body.len_bytes};
-	/* What it warns of was said of the whole file already, with its lines. */
-	return complain_all(qd_conf_parse_body(&part, conf, &ignored), &ignored);
+	return complain_all(qd_conf_given_take(file, text, len_bytes, conf, messages), messages);
 }
 
 uint32_t qd_edit_node(const struct qd_edit *e, const char *text)
@@ -263,27 +198,6 @@ void qd_edit_print_difference(void *context, const char *key, const char *old, c
 		print_change(key, old[0] != '\0' ? old : "none", fresh[0] != '\0' ? fresh : "none");
 }
 
-/* The differences do not name the resources whose script gets another text. */
-static void print_restarts(const struct qd_table *old, const struct qd_table *fresh)
-{
-	uint32_t count = 0;
-	for (uint32_t i = 0; i < old->group_count; i++) {
-		const struct qd_table_group *g = &qd_table_groups(old)[i];
-		for (uint32_t k = 0; k < g->count && qd_table_find(fresh, g->id) != NULL; k++) {
-			const struct qd_table_resource *r = &qd_table_resources(old)[g->first + k];
-			const char *id = qd_table_text(old, r->script);
-			const uint32_t now = r->script != 0 ? qd_scripts_find(fresh, qd_script_name(id)) : 0;
-			if (now != 0 && !qd_table_same_text(old, r->script, fresh, now))
-				(void)printf("%s %s/%s",
-					     count++ == 0 ? "  restarted for that, with what needs them:"
-							  : ",",
-					     qd_table_text(old, g->name), qd_table_text(old, r->name));
-		}
-	}
-	if (count > 0)
-		(void)putchar('\n');
-}
-
 static uint32_t print_all(struct qd_edit *e, const char *text, size_t len_bytes, bool with_effects)
 {
 	const struct qd_conf_text body = {
@@ -299,7 +213,7 @@ static uint32_t print_all(struct qd_edit *e, const char *text, size_t len_bytes,
 	if (in_words && with_effects)
 		qd_effects_print(e, groups);
 	else if (in_words)
-		print_restarts(e->groups, groups);
+		qd_apply_print_restarts(stdout, e->groups, groups);
 	free(groups);
 	if (e->json)
 		(void)qd_document_print(list, true); /* a list that is missing has been said */
@@ -371,56 +285,18 @@ static void complain_would_lose(const struct qd_edit *e)
 			qd_votes_extra(&votes) != 0 ? ", and its disk or witness cannot be had now" : "");
 }
 
-/* What the daemons have read, and use only when they start. */
-static void say_restart(const struct qd_edit *e)
+int qd_edit_report(const struct qd_edit *e, const json_t *answer)
 {
-	static struct qd_conf_changes changes;
-	qd_conf_diff(&e->conf, &e->fresh, &changes);
-	for (uint32_t i = 0; i < changes.count; i++)
-		if (!changes.list[i].live &&
-		    !(e->fresh.has_groups && strncmp(changes.list[i].key, "group.", 6) == 0))
-			(void)fprintf(stderr,
-				      "%s: used from each node's next start on: restart quorumd on one node "
-				      "after the other\n",
-				      changes.list[i].key);
-	if (e->conf.heartbeat_port != e->fresh.heartbeat_port)
-		(void)fputs("nodes with different ports do not hear each other: restart all of them now\n",
-			    stderr);
-}
-
-int qd_edit_report(const struct qd_edit *e, const json_t *answer, long http)
-{
-	static const struct {
-		const char *reply;
-		int error;
-	} table[] = {
-		{"no-view", QD_ERR_NO_QUORUM},
-		{"would-lose", QD_ERR_REFUSED},
-		{"stale", QD_ERR_STALE},
-		{"invalid", QD_ERR_CONFIG},
-	};
-	const char *reply = json_string_value(json_object_get(answer, "reply"));
-	if (json_is_true(json_object_get(answer, "done"))) {
-		if (!e->json && !e->quiet)
-			(void)puts(QD_CHANGE_DONE);
-		(void)fflush(stdout);
-		say_restart(e);
-		return 0;
-	}
-	if (reply != NULL && strcmp(reply, "no-view") == 0)
-		qd_edit_complain_no_view(e);
-	else if (reply != NULL && strcmp(reply, "would-lose") == 0)
+	const enum qd_result result = qd_result_find(qd_text_at(answer, "reply"));
+	if (result == QD_RESULT_WOULD_LOSE) {
 		complain_would_lose(e);
-	else if (reply != NULL && strcmp(reply, "stale") == 0)
-		qd_ctl_complain("%s: the configuration was changed meanwhile: look at it and do it again",
-				e->command);
-	else
-		return complain_reply(e->command, answer, http);
-	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
-		if (strcmp(reply, table[i].reply) == 0)
-			return qd_ctl_exit_status(table[i].error);
+		return qd_result_codes(result)->exit_status;
 	}
-	return QD_CTL_DEGRADED;
+	if (!e->json && !e->quiet)
+		(void)puts(QD_CHANGE_DONE);
+	(void)fflush(stdout);
+	qd_apply_print_later(stderr, &e->conf, &e->fresh);
+	return 0;
 }
 
 static bool confirmed(const struct qd_edit *e)
@@ -440,52 +316,13 @@ static bool confirmed(const struct qd_edit *e)
 	return false;
 }
 
-/* *answer is replaced. */
-static int send_text(const struct qd_edit *e, const char *text, size_t len_bytes, json_t **answer, long *http)
-{
-	json_t *request = json_pack("{s:{s:I,s:I},s:o}", "from", "epoch", (json_int_t)e->tag.epoch, "version",
-				    (json_int_t)e->tag.version, "text", json_stringn(text, len_bytes));
-	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
-	json_decref(request);
-	json_decref(*answer);
-	*answer = NULL;
-	if (body == NULL) {
-		qd_ctl_complain("%s: the configuration is no UTF-8 text", e->command);
-		return qd_ctl_exit_status(QD_ERR_CONFIG);
-	}
-	const int rc = qd_api_ask(e->socket, "/v1/config", body, answer, http);
-	free(body);
-	return rc != 0 ? QD_CTL_UNREACHABLE : 0;
-}
-
-/* A new view, and votes that follow the members, keep the leader away or busy for a moment and give the same text another
- * tag: e->tag is that one then. It stays busy for longer where it waits for a stop, or for the lease of a node that has left. */
-static bool only_tag_moved(struct qd_edit *e, const json_t *answer, int tries)
-{
-	const char *reply = json_string_value(json_object_get(answer, "reply"));
-	json_t *now = NULL;
-	long http = 0;
-	if (reply == NULL ||
-	    (strcmp(reply, "stale") != 0 && strcmp(reply, "busy") != 0 && strcmp(reply, "no-view") != 0))
-		return false;
-	const int doublings = strcmp(reply, "busy") != 0 ? 0 : tries < 4 ? tries : 4; /* 11 s in all */
-	(void)poll(NULL, 0, STALE_AGAIN_MS << doublings); /* a pause; a signal may end it early */
-	const bool same = qd_api_ask_verbatim(e->socket, "/v1/config", NULL, &now, &http) == 0 &&
-			  http == 200 &&
-			  json_equal(json_object_get(now, "text"), json_object_get(e->document, "text")) != 0;
-	if (same)
-		e->tag = tag_of(now);
-	json_decref(now);
-	return same;
-}
-
 int qd_edit_propose(struct qd_edit *e, const char *text, size_t len_bytes, bool *goes_on)
 {
 	*goes_on = false;
 	if (print_all(e, text, len_bytes, true) == 0 && len_bytes == e->text.len_bytes &&
 	    memcmp(text, e->text.text, len_bytes) == 0) {
 		if (!e->json && !e->quiet)
-			(void)puts("nothing differs: nothing is changed");
+			(void)puts(QD_APPLY_SAME);
 		return 0;
 	}
 	(void)fflush(stdout); /* before a refusal, also in a pipe */
@@ -493,42 +330,30 @@ int qd_edit_propose(struct qd_edit *e, const char *text, size_t len_bytes, bool 
 	return *goes_on ? 0 : QD_CTL_USAGE;
 }
 
-/* A file that was saved during a maintenance would begin it again, and nobody would wait until the node has taken it. */
-static bool has_stray_maintenance(struct qd_edit *e, const char *text, size_t len_bytes)
+/* Before anybody is asked; the order would be refused. */
+static bool begins_maintenance(struct qd_edit *e, const char *text, size_t len_bytes)
 {
-	const struct qd_conf_text body = {"the new configuration", text, len_bytes};
+	char why[QD_VERB_WHY_MAX];
 	struct qd_table *fresh = NULL;
-	bool found = false;
-	(void)qd_conf_groups(&body, &e->fresh, &fresh,
-			     &e->messages); /* a mistake is said with the differences */
-	for (uint32_t i = 0; fresh != NULL && !found && i < fresh->group_count; i++) {
-		const struct qd_table_group *g = &qd_table_groups(fresh)[i];
-		const struct qd_table_group *old = qd_table_find(e->groups, g->id);
-		found = g->kept != 0 && (old == NULL || old->kept == 0);
-		if (found)
-			qd_ctl_complain("%s: groups.%s.maintenance: remove this key; \"quorumctl maintenance "
-					"on\" sets it",
-					e->command, qd_table_key(fresh, g));
-	}
+	(void)qd_conf_groups(&(struct qd_conf_text){"the new configuration", text, len_bytes}, &e->fresh,
+			     &fresh, &e->messages); /* a mistake is said with the differences */
+	const bool begins = fresh != NULL && qd_apply_begins_maintenance(e->groups, fresh, why);
+	if (begins)
+		qd_ctl_complain("%s: %s", e->command, why);
 	free(fresh);
-	return found;
+	return begins;
 }
 
 int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes)
 {
-	json_t *answer = NULL;
-	long http = 0;
 	bool goes_on = false;
-	if (has_stray_maintenance(e, text, len_bytes))
-		return QD_CTL_DEGRADED;
-	int status = qd_edit_propose(e, text, len_bytes, &goes_on);
+	int status = begins_maintenance(e, text, len_bytes) ? QD_CTL_DEGRADED
+							    : qd_edit_propose(e, text, len_bytes, &goes_on);
 	if (!goes_on)
 		return status;
-	status = send_text(e, text, len_bytes, &answer, &http);
-	for (int tries = 0; status == 0 && tries < STALE_TRIES && only_tag_moved(e, answer, tries); tries++)
-		status = send_text(e, text, len_bytes, &answer, &http);
-	if (status == 0)
-		status = qd_edit_report(e, answer, http);
-	json_decref(answer);
+	json_t *body = json_pack("{s:s%,s:O}", "text", text, len_bytes, "from",
+				 json_object_get(e->document, "digest"));
+	status = qd_ctl_order_send(e, QD_VERB_CONFIG_APPLY, "", body);
+	json_decref(body);
 	return status;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Changing the one configuration: what the subcommands config, node and quorum share. The one in force is read, a new
- * one is compared with it, shown, confirmed, and sent with the tag that it was made from. */
+ * one is compared with it, shown, confirmed, and ordered with the digest that it was made from. */
 #ifndef QD_QUORUMCTL_EDIT_H
 #define QD_QUORUMCTL_EDIT_H
 
@@ -47,10 +47,10 @@ void qd_edit_print_difference(void *context, const char *key, const char *old, c
 /* Show what differs and what would come of it, and ask. The text is a body, and e->fresh is what it says. The exit status, unless it *goes_on. */
 int qd_edit_propose(struct qd_edit *e, const char *text, size_t len_bytes, bool *goes_on);
 
-/* Say what came of that change. The exit status. */
-int qd_edit_report(const struct qd_edit *e, const json_t *answer, long http);
+/* Say what came of that change, which is done or would lose the quorum. The exit status. */
+int qd_edit_report(const struct qd_edit *e, const json_t *answer);
 
-/* Show, ask, send, report. */
+/* Show, ask, order, report. */
 int qd_edit_apply(struct qd_edit *e, const char *text, size_t len_bytes);
 
 /* qd_api_ask() of an order for the leader; again for a second while there is none, as between two views. */

@@ -151,9 +151,21 @@ static int propose(struct qd_edit *e, enum qd_verb verb, const char *name, json_
 	return status;
 }
 
-int qd_ctl_order_confirmed(struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body)
+int qd_ctl_order_send(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body)
 {
 	json_t *answer = NULL;
+	int status = send_order(e, verb, name, body, &answer);
+	const enum qd_result result = result_of(answer);
+	if (status == 0)
+		status = result == QD_RESULT_DONE || result == QD_RESULT_WOULD_LOSE
+				 ? qd_edit_report(e, answer)
+				 : print_reasons(e, answer);
+	json_decref(answer);
+	return status;
+}
+
+int qd_ctl_order_confirmed(struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body)
+{
 	bool goes_on = false;
 	int status = e->document == NULL ? qd_edit_open(e, NULL) : 0;
 	if (status == 0 && body != NULL &&
@@ -162,14 +174,7 @@ int qd_ctl_order_confirmed(struct qd_edit *e, enum qd_verb verb, const char *nam
 	if (status == 0)
 		status = propose(e, verb, name, body, &goes_on);
 	if (goes_on)
-		status = send_order(e, verb, name, body, &answer);
-	if (goes_on && status == 0) {
-		const enum qd_result result = result_of(answer);
-		status = result == QD_RESULT_DONE || result == QD_RESULT_WOULD_LOSE
-				 ? qd_edit_report(e, answer, qd_result_codes(result)->http)
-				 : print_reasons(e, answer);
-	}
-	json_decref(answer);
+		status = qd_ctl_order_send(e, verb, name, body);
 	json_decref(body);
 	return status;
 }

@@ -14,6 +14,9 @@ int qd_ctl_order(const struct qd_edit *e, enum qd_verb verb, const char *name, j
 /* What it would change is shown, and confirmed first. Opens `e` unless it is open; the caller closes it. */
 int qd_ctl_order_confirmed(struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body);
 
+/* One that has been confirmed; e->fresh is what it makes. Here `body` is borrowed. */
+int qd_ctl_order_send(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body);
+
 /* "a,b" as a new list; NULL: it is no UTF-8. */
 json_t *qd_ctl_split(const char *text);
 

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A whole new text in place of the one in force: what it may not bring, and what its differences do not say. */
+#ifndef QD_ORDER_APPLY_H
+#define QD_ORDER_APPLY_H
+
+#include "group/table.h"
+#include "order/verbs.h"
+
+#include <stdio.h>
+
+#define QD_APPLY_SAME "nothing differs: nothing is changed"
+
+/* A file that was saved during a maintenance would begin it again, and nobody would wait until the node has taken it. True:
+ * `why` names the key. */
+bool qd_apply_begins_maintenance(const struct qd_table *old, const struct qd_table *fresh,
+				 char why[QD_VERB_WHY_MAX]);
+
+/* The resources whose script gets another text, in one line; nothing where there are none. */
+void qd_apply_print_restarts(FILE *to, const struct qd_table *old, const struct qd_table *fresh);
+
+/* What the daemons have read, and use only when they start: a line for each. */
+void qd_apply_print_later(FILE *to, const struct qd_conf *old, const struct qd_conf *fresh);
+
+#endif
