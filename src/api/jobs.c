@@ -12,6 +12,7 @@ struct qd_jobs_entry {
 	struct qd_jobs *jobs;
 	struct qd_jobs_order order;
 	char words[QD_AUDIT_ORDER_MAX];
+	char reset_words[QD_AUDIT_ORDER_MAX]; /* a start forgets failures first, which nobody has typed */
 	struct qd_job job;
 	sd_event_source *timer; /* its next request, or its end, is due */
 	bool edits;		/* it has the turn */
@@ -70,6 +71,16 @@ static void on_answer(const struct qd_exchange *x)
 	take(x->inner.context, x->body != NULL ? json_loads(x->body, 0, NULL) : NULL);
 }
 
+/* What the audit log calls its next request; "": what that is by itself. */
+static const char *words_of(struct qd_jobs_entry *e)
+{
+	if (e->job.stage != QD_JOB_RESET || e->job.verb != QD_VERB_GROUP_START)
+		return e->job.stage == QD_JOB_CHANGE ? e->words : "";
+	(void)snprintf(e->reset_words, sizeof(e->reset_words), "%.*s (its reset)",
+		       (int)(sizeof(e->words) - sizeof(" (its reset)")), e->words);
+	return e->reset_words;
+}
+
 static void ask(struct qd_jobs_entry *e)
 {
 	const struct qd_job *j = &e->job;
@@ -82,10 +93,8 @@ static void ask(struct qd_jobs_entry *e)
 		return;
 	}
 	x->upload_len = x->upload != NULL ? strlen(x->upload) : 0;
-	x->inner = (struct qd_exchange_inner){.ended = on_answer,
-					      .context = e,
-					      .author = &e->order.author,
-					      .words = j->stage == QD_JOB_CHANGE ? e->words : ""};
+	x->inner = (struct qd_exchange_inner){
+		.ended = on_answer, .context = e, .author = &e->order.author, .words = words_of(e)};
 	qd_http_ask(e->jobs->http, x);
 }
 

@@ -104,7 +104,7 @@ has_no_warning() { field_is 1 '[.warnings[] | select(.code == "state-dir")] | le
   tgt_wait 20 has_no_warning
 }
 
-@test "a refusal that was asked again at once is marked" {
+@test "a refusal that was asked again at once is marked, and the reset of a start names that start" {
   load groups
   groups_agent
   echo "groups: {web: {script: $T/agent, wanted: offline}}" >"$T/groups"
@@ -113,6 +113,8 @@ has_no_warning() { field_is 1 '[.warnings[] | select(.code == "state-dir")] | le
   gojq -c '.from.version -= 1' "$T/change" >"$T/stale"
   url=(--unix-socket "$RUN/api.sock" http://x/v1/config)
   curl -s -d "@$T/stale" "${url[@]}" --next -s -d "@$T/change" "${url[@]}" --next -s -d "@$T/stale" "${url[@]}"
+  ctl 1 group start web
   run -0 ctl 1 config history
+  [[ $output == *'on alpha: group start web (its reset): done'* ]]
   [[ $output == *'config apply: refused: made from'*'config apply: refused, and asked again: made from'* ]]
 }
