@@ -30,18 +30,20 @@ static const char *rest_of(enum qd_disk_verdict verdict)
 }
 
 /* An owner keeps the paths that show its reservation; any other node refuses all. */
-static void why_split(const struct qd_arbiter_status *a, uint32_t path, char *to, size_t cap_bytes)
+static void why_split(const struct qd_arbiter_status *a, uint32_t path, const char *id, char *to,
+		      size_t cap_bytes)
 {
 	char other[32] = "one of the others";
 	if (a->state == QD_ARB_OWNER || a->path_count == 2)
 		(void)snprintf(other, sizeof other, "path %" PRIu32,
 			       a->path_count == 2 ? 1 - path : a->beating_path);
-	(void)snprintf(to, cap_bytes,
-		       "Path %" PRIu32
-		       " to the quorum disk shares no reservations with %s, so two nodes could own it: "
-		       "let the gateways share them, or give every node only paths to the same one; then "
-		       "restart quorumd.",
-		       path, other);
+	(void)snprintf(
+		to, cap_bytes,
+		"Path %" PRIu32
+		" leads to quorum disk %s and shares no reservations with %s, so two nodes could own it: "
+		"let the gateways share them, or give every node only paths to the same one; then restart "
+		"quorumd.",
+		path, id, other);
 }
 
 void qd_why_disk(const struct qd_control_snapshot *s, uint32_t path, char *to, size_t cap_bytes)
@@ -62,7 +64,7 @@ void qd_why_disk(const struct qd_control_snapshot *s, uint32_t path, char *to, s
 			       " leads to a quorum disk of a newer format: use that version of quorumd.",
 			       path);
 	} else if (verdict == QD_DISK_SPLIT) {
-		why_split(a, path, to, cap_bytes);
+		why_split(a, path, id, to, cap_bytes);
 	} else if (verdict == QD_DISK_MOVED) {
 		qd_uuid_text(a->disk_successor, other);
 		(void)snprintf(to, cap_bytes,

@@ -99,15 +99,15 @@ def second_gateway(rig, note):
 
 
 def refuse_gateway(rig, alpha, beta, note):
-    note(wait_for(lambda: warning(alpha, 'Path 1 to the quorum disk shares no reservations with path 0'), limit(rig), 'alpha: a warning'))
-    wait_for(lambda: warning(beta, 'Path 0 to the quorum disk shares no'), limit(rig), 'beta: a warning')
+    note(wait_for(lambda: warning(alpha, 'shares no reservations with path 0'), limit(rig), 'alpha: a warning'))
+    wait_for(lambda: warning(beta, 'shares no reservations with path 1'), limit(rig), 'beta: a warning')
     code, said = quorumctl('validate', 'storage', '--config', os.path.join(alpha.folder, 'quorumd.yaml'))
     need(code == 2 and 'shares no reservations' in said, 'validate: %d, %s' % (code, said))
     wait_rounds(rig, alpha, ROUNDS)
     need(not rig.journal('run', node=beta) and len(rig.journal('run')) == 1, 'the service was disturbed')
     alpha.terminate()
     alpha.start()
-    wait_for(lambda: warning(alpha, 'Path 0 to the quorum disk shares no'), limit(rig), 'alpha: a refusal at its start')
+    wait_for(lambda: warning(alpha, 'shares no reservations with path 1'), limit(rig), 'alpha: a refusal at its start')
     need(len(rig.journal('run')) == 1, 'the service was started behind two gateways')
 
 
