@@ -93,7 +93,9 @@ is_as_typed() {
   OLDER=$!
   tgt_wait 10 test -S "$T/older.sock"
   printf '#!/bin/sh\n# %0600d\n' 0 >"$T/long"
-  for words in "script push $T/long --yes" 'script remove long --yes' 'node resume beta' 'node resume alpha' \
+  ctl 1 config show | tee "$T/now" | cat - "$T/long" >"$T/longer"
+  for words in "config apply $T/longer --yes" "config apply $T/now --yes" \
+    "script push $T/long --yes" 'script remove long --yes' 'node resume beta' 'node resume alpha' \
     'group start web' 'group start mail' 'maintenance on' 'maintenance off'; do
     # shellcheck disable=SC2086 # words
     "$CTL" $words --socket "$T/older.sock"
