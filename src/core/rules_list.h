@@ -196,7 +196,7 @@
 	X(CHANGE_RESTARTED, "G.23", "a group gains a resource while an earlier runner may stop it")          \
 	X(CHANGE_NEW_GROUP, "G.23", "a group is added while a node may stop it under its former name")       \
 	X(CHANGE_BEHIND, "G.23", "a node judges a change before it has applied the one before")              \
-	X(CHANGE_EMPTY, "G.23", "a node that restarts without groups says that a new one is offline")        \
+	X(CHANGE_EMPTY, "G.23", "a node that restarts calls a group offline that its table lacks")           \
 	X(CHANGE_SHARED, "G.24", "two groups get one address, unit or mount point")                          \
 	X(CHANGE_NODE, "G.25", "a node is removed while something may run there")                            \
 	X(GROUP_MOVE_LASTS, "G.20", "a new view forgets where a person has sent a group")                    \

@@ -228,12 +228,15 @@ static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint
 		s->came = 0;
 }
 
-/* Without a group it has heard nothing of the runner of an earlier quorumd, which may still stop the last one. */
+/* The runner of an earlier quorumd may still stop a group that this one's table lacks. Without any group it hears nothing of that
+ * runner, and has only the end of its lease to go by. */
 static bool may_have_leftovers(const struct qd_groups_turn *t)
 {
 	const struct qd_groups *g = t->g;
-	return g->count == 0 && !g->looked && qd_mono_before(t->now, g->old_lease_end) &&
-	       QD_RULE(CHANGE_EMPTY);
+	bool unknown = g->count == 0 && qd_mono_before(t->now, g->old_lease_end);
+	for (uint32_t i = 0; i < g->count; i++)
+		unknown = unknown || !g->slots[i].reported;
+	return unknown && !g->looked && QD_RULE(CHANGE_EMPTY);
 }
 
 /* Every word is answered, also about what this node does not know: it runs nothing of that. */

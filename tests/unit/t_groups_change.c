@@ -309,6 +309,12 @@ static void a_start_without_groups_knows_nothing(void)
 	t.now = g.old_lease_end;
 	qd_here_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[1].u.words.list[0].is, QD_GROUP_IS_OFFLINE);
+	UNIT_OK(qd_groups_configure(&g, WEB())); /* with another group: until the runner has told of that */
+	qd_here_plan(&t, &plan);
+	UNIT_EQUAL(out.sends[2].u.words.list[0].is, QD_GROUP_IS_STOPPING);
+	g.slots[0].reported = true;
+	qd_here_plan(&t, &plan);
+	UNIT_EQUAL(out.sends[3].u.words.list[0].is, QD_GROUP_IS_OFFLINE);
 }
 
 static void an_overtaken_word_ends_no_move(void)
