@@ -78,6 +78,12 @@ void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
 		    "seconds",
 		    o->group, o->resource, o->node != 0 ? node : "a node that has just left");
 		return;
+	case QD_OBJECTION_LEFTOVER:
+		say(to,
+		    "%s still stops a group that was changed or removed before its quorumd started: its log "
+		    "names it. If that is stuck, end it by hand",
+		    node);
+		return;
 	case QD_OBJECTION_BEHIND:
 		say(to, "the one before is still being read: ask again");
 		return;

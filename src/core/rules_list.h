@@ -193,6 +193,7 @@
 	X(CHANGE_SUCCESSOR, "G.23", "a resource goes to another group before it was stopped")                \
 	X(CHANGE_LEFTOVER, "G.23", "a resource goes to another group while a member still stops it")         \
 	X(CHANGE_OUTSIDE, "G.23", "a group gains a resource while a node outside may stop it")               \
+	X(CHANGE_INHERITED, "G.23", "a restart of quorumd lets another group have what is stuck")            \
 	X(CHANGE_RESTARTED, "G.23", "a group gains a resource while an earlier runner may stop it")          \
 	X(CHANGE_NEW_GROUP, "G.23", "a group is added while a node may stop it under its former name")       \
 	X(CHANGE_BEHIND, "G.23", "a node judges a change before it has applied the one before")              \

@@ -268,6 +268,7 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 	ev->u.group_is.down = 0;
 	for (uint32_t i = 0; i < r->count; i++)
 		ev->u.group_is.down |= (uint64_t)(r->states[i] == QD_RESOURCE_OFFLINE) << i;
+	qd_change_note_leftover(&g->groups, ev);
 	return t != NULL;
 }
 
@@ -322,6 +323,11 @@ static void note_trouble(struct qd_shell_groups *g)
 			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s",
 				       t->name, s->known ? "" : ", which was removed,", t->reason);
 	}
+	for (uint32_t i = 0; i < g->groups.leftover_count && text[0] == '\0'; i++)
+		if (qd_groups_find(&g->groups, g->groups.leftovers[i]) == NULL)
+			(void)snprintf(text, QD_HISTORY_REASON_MAX,
+				       "a group that was removed before quorumd started has not stopped: its "
+				       "log names it");
 	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++)
 		if (!g->groups.slots[i].known && !is_down(g->groups.slots[i].is))
 			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s" QD_GROUP_STILL_STOPS,

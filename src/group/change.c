@@ -164,12 +164,12 @@ static struct qd_objection judge_successors(const struct qd_groups *g, const str
 
 /* A new resource may be what a node still stops of another group. A group that runs starts it at once, and a new one as soon as
  * that node is a member again. */
-static struct qd_objection judge_gains(const struct qd_proposal *c, uint32_t node)
+static struct qd_objection judge_gains_beside(const struct qd_proposal *c, uint32_t node, uint32_t spared_id)
 {
 	for (uint32_t i = 0; i < c->fresh->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(c->fresh)[i];
 		const struct qd_table_resource *r = qd_claims_gained(c->old, c->fresh, group);
-		if (r == NULL)
+		if (r == NULL || group->id == spared_id)
 			continue;
 		struct qd_objection o = about(QD_OBJECTION_UNKNOWN, c->fresh, group, node);
 		o.resource = qd_table_text(c->fresh, r->name);
@@ -177,6 +177,11 @@ static struct qd_objection judge_gains(const struct qd_proposal *c, uint32_t nod
 		return o;
 	}
 	return NONE;
+}
+
+static struct qd_objection judge_gains(const struct qd_proposal *c, uint32_t node)
+{
+	return judge_gains_beside(c, node, 0);
 }
 
 struct qd_objection qd_change_shared(const struct qd_table *old, const struct qd_table *fresh)
@@ -297,12 +302,46 @@ static bool waits_for_runner(const struct qd_groups *g)
 	return false;
 }
 
+void qd_change_note_leftover(struct qd_groups *g, const struct qd_event *ev)
+{
+	const uint32_t id = ev->u.group_is.group;
+	const struct qd_group_slot *s = slot_of(g, id);
+	uint32_t at = 0;
+	while (at < g->leftover_count && g->leftovers[at] != id)
+		at++;
+	const bool was = at < g->leftover_count;
+	const bool earlier = ev->u.group_is.definition != 0 && ev->u.group_is.definition != g->config;
+	const bool is = (s == NULL || (earlier && (was || !s->reported))) &&
+			qd_group_may_run((enum qd_group_is)ev->u.group_is.is) &&
+			!(ev->u.group_is.abandoned && ev->u.group_is.harmless);
+	if (was && !is)
+		g->leftovers[at] = g->leftovers[--g->leftover_count];
+	else if (is && !was && at < QD_GROUPS_MAX)
+		g->leftovers[g->leftover_count++] = id;
+}
+
+/* Any resource may be that one. Its own group starts nothing before it has stopped, and may bring the mend. */
+static struct qd_objection judge_leftovers(const struct qd_groups *g, const struct qd_proposal *c)
+{
+	if (g->leftover_count == 0 || !QD_RULE(CHANGE_INHERITED))
+		return NONE;
+	struct qd_objection o =
+		judge_gains_beside(c, g->node_id, g->leftover_count == 1 ? g->leftovers[0] : 0);
+	if (o.kind == QD_OBJECTION_NONE && qd_set_has(c->nodes, g->node_id))
+		return NONE;
+	o.kind = QD_OBJECTION_LEFTOVER;
+	o.node = g->node_id;
+	o.transient = true; /* as far as can be told */
+	return o;
+}
+
 struct qd_objection qd_change_judge_here(const struct qd_groups *g, const struct qd_proposal *c,
 					 const struct qd_table *by)
 {
 	struct qd_objection o = judge_table(g, c);
 	if (o.kind == QD_OBJECTION_NONE && waits_for_runner(g))
 		o = judge_gains(c, g->node_id);
+	o = o.kind != QD_OBJECTION_NONE ? o : judge_leftovers(g, c);
 	for (uint32_t i = 0; i < by->group_count && o.kind == QD_OBJECTION_NONE; i++) {
 		const struct qd_table_group *group = &qd_table_groups(by)[i];
 		const struct qd_group_slot *s = slot_of(g, group->id);

@@ -28,6 +28,7 @@ enum qd_objection_kind {
 	QD_OBJECTION_SHARED,  /* `resource` of it claims what group `other` does */
 	QD_OBJECTION_BEHIND,  /* `node` cannot tell yet what it will run by the configuration in force */
 	QD_OBJECTION_UNHEARD, /* `node` is removed, and could not be asked what it runs */
+	QD_OBJECTION_LEFTOVER, /* it gains `resource`, or `node` is removed, where something unknown still stops */
 	QD_OBJECTION_COUNT,
 };
 
@@ -44,6 +45,9 @@ struct qd_objection {
 	const char *other;
 	uint32_t node;
 };
+
+/* A report of the runner, before a step takes it: it may be about a definition that no table of this start has. */
+void qd_change_note_leftover(struct qd_groups *g, const struct qd_event *ev);
 
 /* The leader; and a member in place of one whose release leaves that to its quorumctl. */
 bool qd_change_is_judged_by(const struct qd_node *n);

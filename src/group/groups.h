@@ -203,6 +203,9 @@ struct qd_groups {
 	uint32_t plan_at;	  /* ... which is said from this group on ... */
 	uint64_t plan_left;	  /* ... to these */
 	struct qd_mono round_at;
+	/* Ids of groups that stop here by a definition from before this start, which only the runner has. */
+	uint32_t leftover_count;
+	uint32_t leftovers[QD_GROUPS_MAX];
 	struct qd_mono next;			   /* something is due */
 	uint16_t order[QD_GROUPS_MAX];		   /* slots, the most important first */
 	struct qd_group_slot slots[QD_GROUPS_MAX]; /* by id */

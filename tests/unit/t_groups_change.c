@@ -335,7 +335,33 @@ static void an_overtaken_word_ends_no_move(void)
 	UNIT_EQUAL(s->move_to, 0);
 }
 
+/* Changed or removed, and stuck; then quorumd has restarted. */
+static void what_an_earlier_start_left_holds_changes_up(void)
+{
+	for (int removed = 0; removed <= 1; removed++) {
+		const struct qd_table *now = removed ? ONE(.name = "mail") : WEB(.script = "new");
+		const struct wish stays =
+			removed ? WISH(.name = "mail") : WISH(.name = "web", .script = "new");
+		struct qd_event ev = {.u.group_is = {.group = qd_group_id("web"),
+						     .is = QD_GROUP_IS_STUCK,
+						     .definition = 999}};
+		lead(now)->reported = false;
+		qd_change_note_leftover(&groups, &ev);
+		groups.slots[0].reported = true;
+		qd_change_note_leftover(&groups, &ev);
+		UNIT_EQUAL(member(now, two(stays, WISH(.name = "shop"))), QD_OBJECTION_LEFTOVER);
+		UNIT_EQUAL(member(now, removed ? two(stays, WISH(.name = "web")) : WEB()), QD_OBJECTION_NONE);
+		proposal.nodes = 6;
+		UNIT_EQUAL(member(now, now), QD_OBJECTION_LEFTOVER);
+		ev.u.group_is.is = QD_GROUP_IS_OFFLINE;
+		qd_change_note_leftover(&groups, &ev);
+		UNIT_EQUAL(member(now, two(stays, WISH(.name = "shop"))), QD_OBJECTION_NONE);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"what an earlier start has left stuck holds changes up",
+	 what_an_earlier_start_left_holds_changes_up},
 	{"a word that was overtaken does not take the target from a move", an_overtaken_word_ends_no_move},
 	{"a node that starts without groups calls a new one offline only when the old lease is over",
 	 a_start_without_groups_knows_nothing},
