@@ -401,7 +401,7 @@ objects = $(patsubst %.c,$B/$1/%.o,$2)
 # What the explorer takes of the core; core/candidate is its own.
 EXPLORED := $(filter-out %/cluster_status.c,$(wildcard src/core/cluster*.c)) $(addsuffix .c,$(addprefix src/core/,\
 	votes force lease times msg witness_msg names trace right)) src/codec/sense.c src/base/crc32c.c witness/core.c \
-	$(filter-out %/step.c src/group/ladder%,$(wildcard src/group/*.c))
+	$(filter-out %/step.c %/change.c src/group/ladder%,$(wildcard src/group/*.c))
 # $(call archives,variant,names): those of the names that exist
 archives = $(foreach a,$(filter $2,$(ARCHIVE_NAMES)),$B/$1/lib/$a.a)
 # Everything links what its folder includes, and what that includes in turn: work in progress

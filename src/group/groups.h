@@ -170,6 +170,7 @@ struct qd_group_slot {
 	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_word shown; /* the leader's last word about it, for people */
 	uint32_t move_to;	    /* by that word it stops to go to this node, as a person wants; 0 */
+	uint64_t move_token;	    /* of the word that has said so */
 	bool current;		    /* its reason is by the table that this node has */
 	struct qd_group_lead lead;
 	struct qd_failovers failovers;

@@ -470,6 +470,7 @@ static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, st
 	}
 	if (adopts) {
 		r->state = QD_RESOURCE_ONLINE;
+		r->waits = false;
 		r->check_at = r->look_at = now;
 		return;
 	}

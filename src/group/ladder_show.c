@@ -39,10 +39,10 @@ static struct qd_mono due(const struct qd_ladder *l, uint32_t i)
 	const struct qd_resource *r = &l->resources[i];
 	const bool stopping = r->state == QD_RESOURCE_STOPPING || r->state == QD_RESOURCE_STUCK;
 	struct qd_mono at = l->suspended ? l->suspended_until : stopping ? r->stop_by : QD_NEVER;
+	if (l->adopts) /* also a stop that is overdue waits for the looks at the others */
+		return r->busy != QD_DO_NONE && !r->ended ? r->busy_by : QD_NEVER;
 	if (r->busy != QD_DO_NONE)
 		return r->ended && !awaits_kill(r) ? at : qd_mono_min(at, r->busy_by);
-	if (l->adopts)
-		return QD_NEVER; /* it waits for the looks at the others */
 	if (l->suspended || (r->state == QD_RESOURCE_ONLINE && r->suspension != QD_SUSPENSION_NONE))
 		return at;
 	if (r->state == QD_RESOURCE_ONLINE)

@@ -28,9 +28,11 @@ static uint32_t target_of(const struct qd_groups *g, const struct qd_group_word 
 void qd_move_hear(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_word *word)
 {
 	const bool has_target = word->node == 0 && word->is >= FIRST_TARGET;
-	const bool overtaken = word->token < s->token && s->token > qd_epoch_counter(g->right.epoch) << 6;
-	if (!overtaken && word->is != QD_GROUP_IS_STUCK)
+	const bool of_this_view = s->move_token > qd_epoch_counter(g->right.epoch) << 6;
+	if ((word->token >= s->move_token || !of_this_view) && word->is != QD_GROUP_IS_STUCK) {
 		s->move_to = has_target ? target_of(g, word) : 0;
+		s->move_token = word->token;
+	}
 	if (has_target)
 		word->is = QD_GROUP_IS_OFFLINE;
 }

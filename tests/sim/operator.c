@@ -277,7 +277,7 @@ void operator_force_now(struct sim *s, struct sim_machine *m, uint32_t tries)
 	if (!f->force_asked || f->force_machine != m->index)
 		return;
 	const bool blind = s->o.c.has_disk && !s->c.stores[m->index].own && operator_restores(s) &&
-			   !m->node.cluster.disk.looked;
+			   (!m->node.cluster.disk.looked || m->elsewhere);
 	if (blind || !operator_may_ask(s, m, false)) {
 		if (tries < 60 && !s->healed)
 			sim_push(s, s->t + SIM_S, SIM_EV_FORCE, m->index, 0, tries + 1);

@@ -317,6 +317,17 @@ static void goes_back_to_a_sleeper(void)
 	UNIT_EQUAL(fx_target_holder(fx), 2);
 }
 
+/* Another one may have owned meanwhile, on a disk that has forgotten it. */
+static void no_release_after_the_lease(void)
+{
+	struct fx *fx = fx_owned(&ONE);
+	fx_pause(fx, 1);
+	UNIT_OK(fx_run(fx, 7000));
+	fx_resume(fx, 1);
+	UNIT_OK(fx_until(fx, 1, QD_ARB_RETIRING, 3000));
+	UNIT_EQUAL(fx->target.records[0].state, QD_RECORD_TAKEN);
+}
+
 static void unit_attention_is_looked_into(void)
 {
 	static const enum qd_outcome all[] = {QD_OUTCOME_UA_RESET, QD_OUTCOME_UA_RES_PREEMPTED,
@@ -503,6 +514,7 @@ static void beats_run_out(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"an owner whose lease is over writes no release", no_release_after_the_lease},
 	{"storage that is silent ends ownership at C - slack", storage_silent},
 	{"a reservation that a member took, and recorded, is lost", preempted_by_a_member},
 	{"a reservation that a stranger took is lost, not struck back", preempted_by_a_stranger},

@@ -326,8 +326,8 @@ static void an_overtaken_word_ends_no_move(void)
 	s->move_to = 2;
 	qd_move_tell(&groups, s, &stop);
 	s->move_to = 0;
+	s->token = 4099; /* a group that was added begins with the newest of any */
 	qd_move_hear(&groups, s, &stop);
-	s->token = stop.token;
 	qd_move_hear(&groups, s, &before);
 	UNIT_EQUAL(s->move_to, 2);
 	groups.right.epoch = qd_epoch_make(2 * QD_VIEW_COUNTERS, 1); /* its leader has found it running */

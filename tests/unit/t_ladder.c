@@ -74,6 +74,22 @@ static void started_by_hand_later(void)
 	}
 }
 
+/* The service has failed, and its stop hangs through a maintenance. The address is down, and looked at again after that. */
+static void no_deadline_stays_behind(void)
+{
+	begin();
+	all_obey();
+	qd_ladder_start(&w.ladder, w.now);
+	take();
+	all_obey();
+	qd_ladder_ended(&w.ladder, SERVICE, w.now);
+	qd_ladder_keep(&w.ladder, true, w.now);
+	w.ladder.resources[ADDRESS] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
+	w.now = qd_mono_add(w.now, qd_span_ms(600000));
+	qd_ladder_keep(&w.ladder, false, w.now);
+	UNIT_OK(w.ladder.adopts && qd_mono_before(w.now, qd_ladder_deadline(&w.ladder)));
+}
+
 static void starts_in_order(void)
 {
 	begin();
@@ -496,6 +512,8 @@ static void what_others_run_after_asks_first(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a stop that is overdue after a maintenance does not make the runner spin",
+	 no_deadline_stays_behind},
 	{"a disk that is new to a group waits for a new token", a_new_disk_waits_for_a_token},
 	{"in maintenance it is left alone, and then repaired", left_alone},
 	{"what is found stopped in maintenance is looked for again at its end", started_by_hand_later},
