@@ -39,6 +39,20 @@ static void say_successor(const struct qd_objection *o, const char *node, char t
 		    o->stays ? "/" : "", o->stays ? o->resource : "");
 }
 
+static void say_unknown(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
+{
+	if (o->stuck)
+		say(to,
+		    "%s still stops a group that was changed or removed before its quorumd started: its log "
+		    "names it. If that is stuck, end it by hand",
+		    node);
+	else
+		say(to,
+		    "%s/%s is new or changed, and %s cannot say yet what it still stops: ask again in some "
+		    "seconds",
+		    o->group, o->resource, o->node != 0 ? node : "a node that has just left");
+}
+
 void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
 		       char to[QD_OBJECTION_TEXT_MAX])
 {
@@ -73,16 +87,7 @@ void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
 		say_successor(o, o->node != 0 ? node : "", to);
 		return;
 	case QD_OBJECTION_UNKNOWN:
-		say(to,
-		    "%s/%s is new or changed, and %s cannot say yet what it still stops: ask again in some "
-		    "seconds",
-		    o->group, o->resource, o->node != 0 ? node : "a node that has just left");
-		return;
-	case QD_OBJECTION_LEFTOVER:
-		say(to,
-		    "%s still stops a group that was changed or removed before its quorumd started: its log "
-		    "names it. If that is stuck, end it by hand",
-		    node);
+		say_unknown(o, node, to);
 		return;
 	case QD_OBJECTION_BEHIND:
 		say(to, "the one before is still being read: ask again");

@@ -329,7 +329,8 @@ static struct qd_objection judge_leftovers(const struct qd_groups *g, const stru
 		judge_gains_beside(c, g->node_id, g->leftover_count == 1 ? g->leftovers[0] : 0);
 	if (o.kind == QD_OBJECTION_NONE && qd_set_has(c->nodes, g->node_id))
 		return NONE;
-	o.kind = QD_OBJECTION_LEFTOVER;
+	o.kind = QD_OBJECTION_UNKNOWN;
+	o.stuck = true;
 	o.node = g->node_id;
 	o.transient = true; /* as far as can be told */
 	return o;

@@ -28,15 +28,14 @@ enum qd_objection_kind {
 	QD_OBJECTION_SHARED,  /* `resource` of it claims what group `other` does */
 	QD_OBJECTION_BEHIND,  /* `node` cannot tell yet what it will run by the configuration in force */
 	QD_OBJECTION_UNHEARD, /* `node` is removed, and could not be asked what it runs */
-	QD_OBJECTION_LEFTOVER, /* it gains `resource`, or `node` is removed, where something unknown still stops */
 	QD_OBJECTION_COUNT,
 };
 
 /* The texts are those of the tables that were judged. */
 struct qd_objection {
 	enum qd_objection_kind kind;
-	bool transient;	      /* it ends without anybody doing anything */
-	bool stuck;	      /* `group` cannot be stopped on `node` */
+	bool transient; /* it ends without anybody doing anything */
+	bool stuck; /* `group` cannot be stopped on `node`; of an unknown one: something there has not stopped */
 	bool away;	      /* `node` is no member */
 	bool stays;	      /* the new configuration has `group` */
 	const char *group;    /* its name */

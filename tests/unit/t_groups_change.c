@@ -349,10 +349,10 @@ static void what_an_earlier_start_left_holds_changes_up(void)
 		qd_change_note_leftover(&groups, &ev);
 		groups.slots[0].reported = true;
 		qd_change_note_leftover(&groups, &ev);
-		UNIT_EQUAL(member(now, two(stays, WISH(.name = "shop"))), QD_OBJECTION_LEFTOVER);
+		UNIT_EQUAL(member(now, two(stays, WISH(.name = "shop"))), QD_OBJECTION_UNKNOWN);
 		UNIT_EQUAL(member(now, removed ? two(stays, WISH(.name = "web")) : WEB()), QD_OBJECTION_NONE);
 		proposal.nodes = 6;
-		UNIT_EQUAL(member(now, now), QD_OBJECTION_LEFTOVER);
+		UNIT_EQUAL(member(now, now), QD_OBJECTION_UNKNOWN);
 		ev.u.group_is.is = QD_GROUP_IS_OFFLINE;
 		qd_change_note_leftover(&groups, &ev);
 		UNIT_EQUAL(member(now, two(stays, WISH(.name = "shop"))), QD_OBJECTION_NONE);
