@@ -328,6 +328,25 @@ static void no_release_after_the_lease(void)
 	UNIT_EQUAL(fx->target.records[0].state, QD_RECORD_TAKEN);
 }
 
+/* The target has gone back to the key of node 1; node 3 has owned since. */
+static void the_record_names_the_last_owner(void)
+{
+	struct fx *fx = fx_owned(&(struct fx_options){.nodes_count = 3});
+	fx_kill(fx, 1);
+	fx_kill(fx, 3);
+	fx->target.records[2] = (struct qd_owner_record){
+		.sequence = 1, .epoch = 130, .incarnation = 1, .node_id = 3, .state = QD_RECORD_TAKEN};
+	UNIT_OK(fx_until(fx, 2, QD_ARB_OWNER, 20000));
+	UNIT_EQUAL(fx_core(fx, 2)->arbiter.own.struck_node, 0);
+}
+
+static void the_first_lease_counts_from_the_round(void)
+{
+	struct fx *fx = fx_new(&ONE);
+	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, 20000));
+	UNIT_OK(qd_mono_before(fx_core(fx, 1)->lease.start, fx_core(fx, 1)->now));
+}
+
 static void unit_attention_is_looked_into(void)
 {
 	static const enum qd_outcome all[] = {QD_OUTCOME_UA_RESET, QD_OUTCOME_UA_RES_PREEMPTED,
@@ -514,6 +533,8 @@ static void beats_run_out(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a key that is not the recorded owner's names no last owner", the_record_names_the_last_owner},
+	{"a new owner's lease counts from before its announcement", the_first_lease_counts_from_the_round},
 	{"an owner whose lease is over writes no release", no_release_after_the_lease},
 	{"storage that is silent ends ownership at C - slack", storage_silent},
 	{"a reservation that a member took, and recorded, is lost", preempted_by_a_member},
