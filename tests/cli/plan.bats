@@ -22,10 +22,10 @@ changes() {
   planned '.groups[] | .name + ":" + .change + (if .to then ":" + .to else "" end)'
 }
 
-# Nodes that miss each other in time for their rights, and whose votes stay what they are.
+# Nodes whose votes stay what they are. After a miss they have a second for the next view, which writes to a busy disk.
 three_nodes() {
   views_conf node_majority alpha beta gamma
-  plan_conf 's/^  model: .*/&\n  dynamic: false/; s/renew: 500ms/renew: 600ms/'
+  plan_conf 's/^  model: .*/&\n  dynamic: false/; s/renew: 500ms/renew: 1500ms/'
   groups_start 1 2 3 >/dev/null
 }
 
