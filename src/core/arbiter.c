@@ -263,6 +263,8 @@ struct qd_mono qd_arb_deadline(const struct qd_node *n)
 		d = qd_mono_min(d, a->batch.deadline);
 	if (qd_mono_before(n->now, a->comparing.next_at))
 		d = qd_mono_min(d, a->comparing.next_at);
+	if (a->comparing.undecided != 0 && qd_mono_before(n->now, a->comparing.again_at))
+		d = qd_mono_min(d, a->comparing.again_at);
 	switch (a->state) {
 	case QD_ARB_STANDBY:
 		return qd_mono_min(d, qd_watch_deadline(n));
