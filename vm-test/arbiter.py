@@ -197,9 +197,8 @@ def open_at(path, out, offset, count):
 
 class LioNode(cluster.Node):
     def configure(self, url=None, header_digest='crc32c'):
-        """Each of the rig's portals is a path; the configuration's list is made of one text."""
-        urls = '", "'.join(self.rig.target.url(p) for p in range(self.rig.paths))
-        super().configure(url or urls, header_digest)
+        """Each of the rig's portals is a path."""
+        super().configure(url, header_digest, [self.rig.target.url(p) for p in range(1, self.rig.paths)])
 
 
 class LioRig(cluster.Rig):
