@@ -292,6 +292,12 @@ def cgroup_of(pid):
         return mount and mount + next(line[3:].strip() for line in own if line.startswith('0::'))
 
 
+def remove_cgroup(top):
+    """With those below it: a runner that is killed leaves its own."""
+    for folder, _, _ in os.walk(top, topdown=False):
+        os.rmdir(folder)
+
+
 @case('in maintenance a command is restarted by hand, and quorumd from another cgroup', plan_of(renew_ms=1000))
 def in_maintenance(rig, _):
     alpha, beta = rig.nodes[1], rig.nodes[2]
@@ -321,7 +327,7 @@ def in_maintenance(rig, _):
         rig.wait_view([2, 3])
         shell = os.path.join(cgroup_of(os.getpid()), 'shell-%d' % os.getpid())
         os.mkdir(shell)
-        undo.callback(os.rmdir, shell)
+        undo.callback(remove_cgroup, shell)
         usual = alpha.command()
         alpha.command = lambda: ['sh', '-c', 'echo 0 >"$0/cgroup.procs" && exec "$@"', shell, *usual]
         rig.start_again()
