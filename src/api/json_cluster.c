@@ -292,7 +292,7 @@ static bool warn_quorum(const struct qd_control_snapshot *s, json_t *warnings)
 static bool warn_votes(const struct qd_control_snapshot *s, json_t *warnings)
 {
 	char text[QD_WHY_TEXT_MAX];
-	if (!qd_why_votes_lag(s, text, sizeof(text)))
+	if (!qd_why_votes_lag(s, text, sizeof(text)) && !qd_why_voter_unused(s, text, sizeof(text)))
 		return false;
 	qd_json_warn(warnings, "votes", text);
 	return true;

@@ -31,6 +31,8 @@ bool qd_why_short(const struct qd_control_snapshot *s, char *to, size_t cap_byte
 
 /* These members survive the failure of any one, but only once the votes have followed them: whose not yet, as a text. */
 bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_bytes);
+/* The others need the disk or witness to outlive their leader, and cannot count it before that has held it: as a text. */
+bool qd_why_voter_unused(const struct qd_control_snapshot *s, char *to, size_t cap_bytes);
 
 /* The start still waits for something: what, as a sentence. */
 bool qd_why_awaits(const struct qd_control_snapshot *s, char *text, size_t text_bytes);

@@ -170,6 +170,21 @@ bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_
 	return true;
 }
 
+bool qd_why_voter_unused(const struct qd_control_snapshot *s, char *to, size_t cap_bytes)
+{
+	const struct qd_cluster_status *v = &s->views;
+	const uint32_t extra = qd_head_extras(&v->head);
+	const uint64_t voters = v->members & ~without_store(s);
+	if (!v->quorate || !v->voter_unused || extra == 0 ||
+	    qd_head_quorate(&v->head, voters & ~qd_set_of(v->leader), 0))
+		return false;
+	(void)snprintf(to, cap_bytes,
+		       "The %s has not voted yet: the quorum is lost when node %s fails. This ends when that "
+		       "node holds it, about %.0f s after its start.",
+		       extra_name(extra), qd_why_name(s, v->leader), seconds(s->times.takeover));
+	return true;
+}
+
 void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;

@@ -176,7 +176,8 @@ static bool views_differ(const struct qd_cluster_status *a, const struct qd_clus
 	       a->votes_present != b->votes_present || a->votes_needed != b->votes_needed ||
 	       a->votes_total != b->votes_total || a->quorate != b->quorate ||
 	       a->extra_holder != b->extra_holder || a->leaving != b->leaving || a->falls != b->falls ||
-	       a->other_voter != b->other_voter || a->others != b->others || a->survivor != b->survivor;
+	       a->other_voter != b->other_voter || a->voter_unused != b->voter_unused ||
+	       a->others != b->others || a->survivor != b->survivor;
 }
 
 static bool clusters_differ(const struct qd_control_snapshot *x, const struct qd_control_snapshot *y)

@@ -223,6 +223,7 @@ static inline void qd_wire_cluster(struct qd_fields *f, struct qd_cluster_status
 								     QD_WITNESS_VERDICT_COUNT);
 	qd_wire_tag(f, &c->witness_tag);
 	qd_field_bool(f, &c->other_voter);
+	qd_field_bool(f, &c->voter_unused);
 	qd_field_u64(f, &c->others);
 	c->survivor = qd_field_below(f, c->survivor, QD_NODE_ID_MAX + 1);
 	qd_field_bool(f, &c->leaving);

@@ -370,6 +370,7 @@ struct qd_cluster_status {
 	enum qd_witness_verdict witness_verdict; /* of its last answer */
 	struct qd_tag witness_tag;
 	bool other_voter; /* the disk or witness that this node reaches is not the one that votes: it has no vote here */
+	bool voter_unused; /* the disk or witness has not voted yet: only this view's leader could go on with it */
 	uint64_t others;   /* as leader: members of which that is known */
 	uint32_t survivor; /* whose lease outlasts the leader by a permit, as those two know; 0: nobody's */
 	bool leaving;

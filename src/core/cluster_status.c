@@ -17,6 +17,15 @@ static uint32_t extra_holder(const struct qd_node *n)
 	return (extras & QD_EXTRA_DISK) != 0 ? c->disk.holder : c->witness.holder;
 }
 
+/* A member keeps that it has voted only some time after its leader has said so. */
+static bool voter_is_unused(const struct qd_cluster *c, uint32_t leader)
+{
+	if (leader == 0 || c->want.voter_epoch != QD_VOTER_SOME)
+		return false;
+	const struct qd_member *m = &c->members[leader - 1];
+	return leader == c->config.node_id || !m->news_known || (m->news.flags & QD_NEWS_HOLDS) == 0;
+}
+
 static void show_nodes(const struct qd_cluster *c, struct qd_cluster_status *out)
 {
 	for (uint32_t id = 1; id <= QD_NODES_MAX; id++) {
@@ -89,6 +98,7 @@ void qd_cluster_status_get(const struct qd_node *n, struct qd_cluster_status *ou
 	out->witness_verdict = c->witness.verdict;
 	out->witness_tag = c->witness.tag;
 	out->other_voter = c->kept.other_voter || qd_voter_strange(c) != 0;
+	out->voter_unused = voter_is_unused(c, out->leader);
 	for (uint32_t id = qd_set_next(out->members, 0); id != 0 && qd_cluster_leads(c);
 	     id = qd_set_next(out->members, id))
 		out->others |= qd_mono_before(n->now, c->members[id - 1].other_until) ? qd_set_of(id) : 0;

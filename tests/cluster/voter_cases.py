@@ -88,6 +88,16 @@ def copied(rig, note):
         twin.close()
 
 
+@case('a new pair is healthy only when its disk has voted: then the leader may die', Plan(2, 'node_and_disk'))
+def new_pair(rig, _):
+    rig.start_all()
+    wait_for(lambda: all((n.status() or {}).get('health') == 'healthy' for n in rig.nodes.values()), rig.limit(),
+             'both nodes to say that all is well')
+    leader = rig.leader()[0]
+    leader.power_off()
+    rig.wait_view([3 - leader.number])
+
+
 def apply(rig, node, text):
     path = rig.folder + '/new.yaml'
     with open(path, 'w', encoding='utf-8') as out:

@@ -467,6 +467,12 @@ static void not_healthy_before_the_votes(void)
 	UNIT_EQUAL(status_of(&snapshot), 1);
 	head->has_old = false;
 	UNIT_EQUAL(status_of(&snapshot), 0);
+	snapshot.views.voter_unused = true;
+	UNIT_EQUAL(status_of(&snapshot), 1);
+	UNIT_OK(qd_why_voter_unused(&snapshot, text, sizeof(text)));
+	UNIT_TEXT(text, "The quorum disk has not voted yet: the quorum is lost when node alpha fails. This "
+			"ends when that node holds it, about 10 s after its start.");
+	snapshot.views.voter_unused = false;
 	snapshot.views.news_flags[1] = QD_NEWS_NO_VOTE;
 	UNIT_EQUAL(status_of(&snapshot), 1);
 	/* No later vote makes two nodes alone survive either failure, and the fourth of four is not needed. */
