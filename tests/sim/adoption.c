@@ -59,9 +59,15 @@ void adoption_runner_lost(struct sim *s, struct sim_machine *m)
 	works_replan(s, m);
 }
 
-void adoption_queue(struct sim_works *w, uint32_t group, const struct qd_action *a)
+void adoption_queue(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 {
-	*(a->kind == QD_ACTION_LEASE ? &w->queued_lease : &w->list[group].queued) = *a;
+	if (a->kind == QD_ACTION_LEASE) {
+		m->works.queued_lease = *a;
+		return;
+	}
+	const uint32_t group = works_group_of(s, a->u.run.group);
+	m->works.list[group].queued = *a;
+	moves_note_queued(s, m, group, a);
 }
 
 void adoption_deliver(struct sim *s, struct sim_machine *m, struct qd_action *queued)

@@ -79,6 +79,14 @@ void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 		definitions_check(s, m, group);
 }
 
+/* As obey() of src/runner/work.c: a start waits for the newest definition. */
+void definitions_resume_starts(struct sim *s, struct sim_machine *m)
+{
+	for (uint32_t i = 0; i < s->c.groups.count && m->works.replaced_t == 0; i++)
+		if (m->works.list[i].waiting.kind != QD_ACTION_NONE && !definitions_differ(s, m, i))
+			adoption_deliver(s, m, &m->works.list[i].waiting);
+}
+
 /* G22: a runner that finds a group in maintenance has only the newest definition. */
 void definitions_begin(struct sim *s, struct sim_machine *m, uint32_t group)
 {

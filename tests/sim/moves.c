@@ -121,6 +121,22 @@ void moves_check_target(struct sim *s, struct sim_machine *m)
 
 /* ------------------------------------------------ G6 and G7 */
 
+static bool has_to_stop(const struct qd_right *right)
+{
+	return !right->held || right->leaves || right->out;
+}
+
+/* An order is judged by what its node knew when it gave it. For the leader a start has been tried, also if no runner hears of it. */
+void moves_note_queued(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_action *a)
+{
+	if (has_to_stop(&m->groups.right))
+		m->works.list[group].forced_turn = a->u.run.turn;
+	if (a->kind == QD_ACTION_RUN && !a->u.run.pause && s->c.groups.start[group].machine != m->index) {
+		moves_check_start(s, m, group);
+		s->c.groups.reasons[group].failed_t = 0;
+	}
+}
+
 void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_groups *c = &s->c.groups;
@@ -128,7 +144,7 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 	const struct qd_right *right = &m->groups.right;
 	trap(s, m, group);
 	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
-	    !right->held || right->leaves || right->out)
+	    has_to_stop(right) || m->works.list[group].forced_turn == m->works.list[group].turn)
 		return;
 	/* Its lease had ended, and the others went on without this node; a runner that was away hears of it only now. */
 	if (m->works.list[group].ladder.suspended && m->works.list[group].breaks != right->breaks)

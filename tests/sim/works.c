@@ -64,6 +64,14 @@ static bool has_fenced(const struct sim *s, const struct sim_machine *m, const s
 	return w->fence > old->works.list[group].fence;
 }
 
+/* Its own clock has stood, or that of the leader that gave it. */
+static bool lease_may_be_wrong(const struct sim *s, const struct sim_machine *m)
+{
+	const uint64_t epoch = m->works.epoch;
+	return check_clock_lied(s, m) ||
+	       (epoch != 0 && s->machines[qd_epoch_node(epoch) - 1].lied_until > s->t);
+}
+
 /* G1: never on two machines. */
 void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
@@ -73,7 +81,7 @@ void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
 		if (other == m || !works_run(s, other, group) || has_fenced(s, m, other, group) ||
 		    has_fenced(s, other, m, group))
 			continue;
-		if (check_clock_lied(s, other) || check_clock_lied(s, m))
+		if (lease_may_be_wrong(s, other) || lease_may_be_wrong(s, m))
 			s->cover->overlaps_excluded++;
 		else
 			sim_fail(s,
@@ -304,7 +312,7 @@ void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	const struct sim_groups *c = &s->c.groups;
 	struct sim_work *work = &m->works.list[group];
-	work->turn = work->token = work->harmless_by = work->offered = 0;
+	work->turn = work->forced_turn = work->token = work->harmless_by = work->offered = 0;
 	work->overdue = work->overdue || work->armed; /* it was stuck, and is a leftover now */
 	work->armed = false;
 	definitions_begin(s, m, group);
@@ -376,7 +384,8 @@ void works_process_ended(struct sim *s, struct sim_machine *m)
 	if (m->node.cluster.right.held)
 		m->works.right = m->node.cluster.right;
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		m->works.list[i].held.kind = m->works.list[i].queued.kind = QD_ACTION_NONE;
+		m->works.list[i].held.kind = m->works.list[i].queued.kind = m->works.list[i].waiting.kind =
+			QD_ACTION_NONE;
 	relieve(s, m);
 	plan(s, m);
 }
@@ -415,7 +424,7 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	if (w->alone || !w->on)
 		return; /* the one before is still stopping */
 	if (w->replaced_t != 0) {
-		adoption_queue(w, a->kind == QD_ACTION_LEASE ? 0 : works_group_of(s, a->u.run.group), a);
+		adoption_queue(s, m, a);
 		return;
 	}
 	mind_lease(s, m);
@@ -431,6 +440,12 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	const uint32_t group = works_group_of(s, a->u.run.group);
 	struct sim_work *work = &w->list[group];
 	const struct qd_mono now = {host_local(s, m)};
+	work->waiting.kind = QD_ACTION_NONE;
+	if (a->kind == QD_ACTION_RUN && !a->u.run.pause && definitions_differ(s, m, group)) {
+		work->waiting = *a;
+		plan(s, m);
+		return;
+	}
 	work->turn = a->u.run.turn;
 	if (a->kind == QD_ACTION_RUN) { /* quorum-runner would wait for a lease: nothing runs without one */
 		take_lease(w, m->node.cluster.right.begin_stop, m->node.cluster.right.stopped_by);
@@ -460,8 +475,6 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 			qd_ladder_confirm(&work->ladder, now);
 		else
 			qd_ladder_start(&work->ladder, now);
-		if (definitions_differ(s, m, group))
-			qd_ladder_stop(&work->ladder, now);
 	} else {
 		moves_check_stop(s, m, group);
 		work->harmless_by = 0;
@@ -517,6 +530,7 @@ void works_tick(struct sim *s, struct sim_machine *m)
 	}
 	if (w->alone)
 		relieve(s, m);
+	definitions_resume_starts(s, m);
 	plan(s, m);
 }
 
@@ -570,5 +584,6 @@ void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text
 			w->list[i].told = QD_GROUP_IS_COUNT; /* said anew */
 		settle(s, m, i);
 	}
+	definitions_resume_starts(s, m);
 	plan(s, m);
 }

@@ -60,7 +60,9 @@ struct sim_work {
 	uint64_t offered;      /* that, when the runner of an earlier quorumd handed it on */
 	bool inherited;	       /* handed on, and no lease has come since */
 	struct qd_action held; /* the newest order, while the runner of an earlier quorumd has the groups */
-	struct qd_action queued; /* the newest order, while there is no runner */
+	struct qd_action queued;  /* the newest order, while there is no runner */
+	struct qd_action waiting; /* an order to start, until it has stopped by its former definition */
+	uint64_t forced_turn; /* of the last order that was queued while its node had to stop everything */
 	struct qd_ladder ladder;
 	struct sim_part parts[SIM_PARTS_MAX];
 };
@@ -231,7 +233,7 @@ bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t gr
 
 /* --- adoption.c: groups that outlive their runner or their quorumd */
 void adoption_runner_lost(struct sim *s, struct sim_machine *m);
-void adoption_queue(struct sim_works *w, uint32_t group, const struct qd_action *a);
+void adoption_queue(struct sim *s, struct sim_machine *m, const struct qd_action *a);
 void adoption_deliver(struct sim *s, struct sim_machine *m, struct qd_action *queued);
 void adoption_replace(struct sim *s, struct sim_machine *m); /* at replaced_t */
 void adoption_note_epoch(struct sim_works *w, struct sim_work *work);
@@ -262,6 +264,7 @@ bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_te
 /* --- definitions.c: a resource that goes from group to group */
 enum sim_thing definitions_thing(const struct sim *s, uint32_t group); /* which it may be given */
 bool definitions_has(const struct sim *s, const struct sim_text *text, uint32_t group);
+void definitions_resume_starts(struct sim *s, struct sim_machine *m);
 void definitions_begin(struct sim *s, struct sim_machine *m,
 		       uint32_t group); /* a runner has no earlier one */
 /* Its runner takes the newest definition if it can; else the group is stopped for that. */
@@ -349,6 +352,7 @@ void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */
 void moves_note_failed(struct sim *s, const struct sim_machine *m,
 		       uint32_t group); /* its quorumd is told so */
 void moves_note_table(struct sim *s, struct sim_machine *m, const struct qd_table *table);
+void moves_note_queued(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_action *a);
 void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group);
 void moves_by_hand(struct sim *s, struct sim_machine *at); /* of some group, to some other node */
 bool moves_is_watched(const struct sim *s);		   /* the operator waits to see where it goes */
