@@ -190,6 +190,7 @@
 	X(CHANGE_TAKEN_BACK, "G.21", "a maintenance ends before its node has taken the group back")          \
 	X(CHANGE_IS_OFF, "G.21", "a member of the view is believed to be switched off")                      \
 	X(CHANGE_UNCHANGED, "G.22", "a group gets another definition during its maintenance")                \
+	X(CHANGE_KEEPER_HEARD, "G.22", "a maintenance begins on a node that was not asked what it runs")     \
 	X(CHANGE_SUCCESSOR, "G.23", "a resource goes to another group before it was stopped")                \
 	X(CHANGE_LEFTOVER, "G.23", "a resource goes to another group while a member still stops it")         \
 	X(CHANGE_OUTSIDE, "G.23", "a group gains a resource while a node outside may stop it")               \
@@ -198,10 +199,12 @@
 	X(CHANGE_NEW_GROUP, "G.23", "a group is added while a node may stop it under its former name")       \
 	X(CHANGE_BEHIND, "G.23", "a node judges a change before it has applied the one before")              \
 	X(CHANGE_EMPTY, "G.23", "a node that restarts calls a group offline that its table lacks")           \
+	X(LEAVES_EMPTY, "G.23", "a node without groups leaves as if no earlier runner were at work")         \
 	X(CHANGE_SHARED, "G.24", "two groups get one address, unit or mount point")                          \
 	X(CHANGE_NODE, "G.25", "a node is removed while something may run there")                            \
 	X(GROUP_MOVE_LASTS, "G.20", "a new view forgets where a person has sent a group")                    \
 	X(KEPT_LEFTOVER, "G.7", "a maintenance ends while its group stops without a lease")                  \
+	X(KEPT_RUNNER, "G.7", "a maintenance ends before the runner has taken the group back")               \
 	X(KEPT_SHOWN, "G.7", "a maintenance is not shown while another node looks at its group")             \
 	X(KEPT_CURRENT, "G.7", "a maintenance ends by a word from before it began to end")                   \
 	X(KEPT_STOPPED, "G.7", "a group that is found stopped in maintenance may start elsewhere")           \

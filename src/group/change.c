@@ -99,8 +99,13 @@ static struct qd_objection judge_beginning(const struct qd_groups *g, const stru
 {
 	const struct qd_table_group *before = qd_table_find(c->old, group->id);
 	const struct qd_group_slot *s = slot_of(g, group->id);
-	if (group->kept == 0 || (before != NULL && before->kept == group->kept) ||
-	    (before != NULL && know(g, s, now).node == group->kept))
+	if (group->kept == 0 || (before != NULL && before->kept == group->kept))
+		return NONE;
+	/* Only that node knows by which definition it runs there. */
+	if (qd_set_has(c->unasked, group->kept) && QD_RULE(CHANGE_KEEPER_HEARD))
+		return (struct qd_objection){
+			.kind = QD_OBJECTION_UNHEARD, .transient = true, .node = group->kept};
+	if (before != NULL && know(g, s, now).node == group->kept)
 		return NONE;
 	struct qd_objection o = about(QD_OBJECTION_ELSEWHERE, c->fresh, group, group->kept);
 	o.transient = s != NULL && s->shown.why == QD_WHY_UNSAID;

@@ -27,7 +27,7 @@ enum qd_objection_kind {
 	QD_OBJECTION_NODE,    /* `node` is removed, and may still run it */
 	QD_OBJECTION_SHARED,  /* `resource` of it claims what group `other` does */
 	QD_OBJECTION_BEHIND,  /* `node` cannot tell yet what it will run by the configuration in force */
-	QD_OBJECTION_UNHEARD, /* `node` is removed, and could not be asked what it runs */
+	QD_OBJECTION_UNHEARD, /* `node` is removed or begins a maintenance, and could not be asked */
 	QD_OBJECTION_COUNT,
 };
 

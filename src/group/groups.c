@@ -140,6 +140,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 			qd_here_keeps(g, s) && (groups[i].kept != g->node_id || groups[i].kept_ends != 0);
 		s->again = s->again || ends;
 		s->waits = s->waits || ends;
+		s->returns = (s->returns || ends) && groups[i].kept == g->node_id;
 		s->current = s->current && s->kept_ends && s->kept == groups[i].kept;
 		if (!s->kept_ends && groups[i].kept_ends != 0 && QD_RULE(KEPT_CURRENT))
 			s->lead.keeps |= qd_set_of(groups[i].kept); /* until it answers by this table */

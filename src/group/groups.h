@@ -143,6 +143,7 @@ struct qd_group_slot {
 	bool kept_ends; /* that node takes it over again; the others wait until it has */
 	bool again;	/* the runner is told anew whether it runs: it was left alone until now */
 	bool waits;	/* that node is this one, and does not know yet by which right it runs */
+	bool returns;	/* the same, and its runner has not answered the order that takes it back */
 	uint64_t sure;	/* epoch under which it was told last where the group belongs */
 	/* at this node */
 	enum qd_group_is is;

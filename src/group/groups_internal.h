@@ -59,6 +59,7 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s);
 struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s);
 bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s);
+bool qd_here_may_have_leftovers(const struct qd_groups_turn *t);
 bool qd_here_runs(const struct qd_groups *g); /* any of them */
 /* In maintenance here: it runs by no right, and no order is given about it. */
 bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s);

@@ -50,6 +50,12 @@ static bool is_left_from_maintenance(const struct qd_groups *g, const struct qd_
 	       QD_RULE(KEPT_LEFTOVER);
 }
 
+/* A runner that is gone or hangs has not put it under a lease again. */
+static bool awaits_runner(const struct qd_group_slot *s)
+{
+	return s->returns && qd_group_may_run(s->is) && QD_RULE(KEPT_RUNNER);
+}
+
 /* It is suspended for as long as the right is away. */
 static bool pause_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 {
@@ -164,7 +170,9 @@ void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group
 		s->halted_at = t->now; /* the runner has seen the end of the lease first */
 	if (s->is == QD_GROUP_IS_FAILED && is == QD_GROUP_IS_OFFLINE)
 		s->barred_until = QD_MONO_ZERO; /* its cause is gone: qd_ladder_probed() */
-	s->told = s->told && s->is == is;
+	const bool returned = s->returns && !s->again;
+	s->returns = s->returns && !returned;
+	s->told = s->told && s->is == is && !returned;
 	s->is = is;
 	t->g->looked = t->g->looked || !qd_here_runs(t->g);
 }
@@ -191,7 +199,7 @@ struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct q
 	const bool abandoned = is_abandoned(t->g, s);
 	if (abandoned)
 		word.is = QD_GROUP_IS_OFFLINE;
-	if (keeps || is_left_from_maintenance(t->g, s))
+	if (keeps || is_left_from_maintenance(t->g, s) || awaits_runner(s))
 		word.why = QD_WHY_KEPT;
 	else if (t->g->right.leaves)
 		word.why = QD_WHY_LEAVES;
@@ -230,7 +238,7 @@ static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint
 
 /* The runner of an earlier quorumd may still stop a group that this one's table lacks. Without any group it hears nothing of that
  * runner, and has only the end of its lease to go by. */
-static bool may_have_leftovers(const struct qd_groups_turn *t)
+bool qd_here_may_have_leftovers(const struct qd_groups_turn *t)
 {
 	const struct qd_groups *g = t->g;
 	bool unknown = g->count == 0 && qd_mono_before(t->now, g->old_lease_end);
@@ -264,7 +272,7 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 				said.why = QD_WHY_OTHER;
 			s->told = answer != NULL;
 		} else {
-			said.is = may_have_leftovers(t) ? QD_GROUP_IS_STOPPING : QD_GROUP_IS_OFFLINE;
+			said.is = qd_here_may_have_leftovers(t) ? QD_GROUP_IS_STOPPING : QD_GROUP_IS_OFFLINE;
 			/* It is declined, also if it comes again after the group has. */
 			if (word->node == g->node_id && word->token > g->newest)
 				g->newest = word->token;

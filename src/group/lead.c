@@ -228,9 +228,12 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	*why = QD_WHY_NONE;
 	if (based && next == l->node) {
 		const bool due = said && qd_set_has(l->waits, l->node) && (!l->early || may_open(t, l));
-		if (due && (used || !decide(t, s, l->node)))
+		/* A maintenance may have left them on two nodes. */
+		const bool divided =
+			due && qd_unit_is_divided(t->g, s, l->node, t->now) && QD_RULE(GROUP_TOGETHER);
+		if (due && !divided && (used || !decide(t, s, l->node)))
 			*why = QD_WHY_USED;
-		else if (qd_unit_is_kept_away(t->g, s))
+		else if (divided || qd_unit_is_kept_away(t->g, s))
 			*why = QD_WHY_TOGETHER;
 		return true;
 	}

@@ -10,6 +10,16 @@ static void take_stop(struct qd_actions *out)
 			out->list[i].kind = QD_ACTION_NONE;
 }
 
+/* RIGHT_ENDED says that everything here has stopped. Without it the others wait W. */
+static void withhold_right_ended(struct qd_actions *out)
+{
+	for (uint32_t i = 0; i < out->count; i++) {
+		struct qd_action *a = &out->list[i];
+		if (a->kind == QD_ACTION_SEND && out->sends[a->u.send.index].kind == QD_MSG_RIGHT_ENDED)
+			a->kind = QD_ACTION_NONE;
+	}
+}
+
 /* This node leads, and has disks taken before the time of those outside is over. */
 static bool is_recovering(const struct qd_groups *g)
 {
@@ -69,6 +79,8 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	qd_node_runs(n, qd_here_runs(g));
 	qd_node_step(n, ev, out);
 	take_stop(out);
+	if (g->count == 0 && qd_here_may_have_leftovers(&t) && QD_RULE(LEAVES_EMPTY))
+		withhold_right_ended(out);
 	qd_right_get(n, &g->right);
 	const bool adopts = qd_adoption_is_due(g, t.now);
 	if (adopts) {

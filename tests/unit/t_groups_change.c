@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which changes of the configuration the leader and its members refuse, by what runs. */
-#include "unit.h"
+#include "views.h"
 
 #include "group/change.h"
 #include "group/groups_internal.h"
@@ -141,6 +141,52 @@ static void it_begins_where_the_newest_definition_runs(void)
 	UNIT_EQUAL(member(proposal.old, WEB(.kept = 1)), QD_OBJECTION_NONE);
 	s->definition = first->config;
 	UNIT_EQUAL(member(first, WEB(.kept = 1)), QD_OBJECTION_OUTDATED);
+	unit_case("which only that node can tell");
+	s->lead.node = 2;
+	UNIT_EQUAL(leader(WEB(.kept = 2)), QD_OBJECTION_NONE);
+	proposal.unasked = 2;
+	UNIT_EQUAL(leader(WEB(.kept = 2)), QD_OBJECTION_UNHEARD);
+}
+
+static void only_the_runner_takes_it_back(void)
+{
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &groups, .now = {NOW}, .out = &out};
+	struct qd_group_slot *s = lead(WEB(.kept = 1));
+	groups.right.held = s->mine = true;
+	s->is = QD_GROUP_IS_ONLINE;
+	s->sure = groups.right.epoch;
+	UNIT_OK(qd_groups_configure(&groups, WEB(.kept = 1, .ends = 1)));
+	qd_here_obey(&t);
+	UNIT_EQUAL(out.list[0].kind, QD_ACTION_RUN);
+	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_KEPT);
+	qd_here_is(&t, s, QD_GROUP_IS_ONLINE, s->turn - 1);
+	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_KEPT);
+	qd_here_is(&t, s, QD_GROUP_IS_ONLINE, s->turn);
+	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_NONE);
+}
+
+/* One of two that are together waits for an order on node 1. A maintenance has left the other on node 2, where it stops. */
+static void what_is_divided_starts_nothing(void)
+{
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &groups, .now = {NOW}, .out = &out};
+	(void)lead(two(WISH(.name = "web"), WISH(.name = "db", .stopped = true)));
+	struct qd_group_slot *web = qd_groups_find(&groups, qd_group_id("web"));
+	struct qd_group_slot *db = qd_groups_find(&groups, qd_group_id("db"));
+	groups.led = groups.right.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
+	qd_groups_set_add(&web->together, db->number);
+	qd_relate_configure(&groups);
+	web->is = QD_GROUP_IS_WAITING;
+	web->mine = web->ordered = true;
+	web->token = 1;
+	db->lead.may_run = qd_set_of(2);
+	qd_plan_think(&t);
+	UNIT_EQUAL(web->lead.decided, 1);
+	UNIT_EQUAL(web->shown.why, QD_WHY_TOGETHER);
+	db->lead.may_run = 0;
+	qd_plan_think(&t);
+	UNIT_OK(web->lead.decided > 1 && web->lead.node == 1);
 }
 
 /* Only without any doubt is it proved to be stopped. */
@@ -317,6 +363,33 @@ static void a_start_without_groups_knows_nothing(void)
 	UNIT_EQUAL(out.sends[3].u.words.list[0].is, QD_GROUP_IS_OFFLINE);
 }
 
+/* How often node 2, which has no groups, says RIGHT_ENDED as it shuts down. */
+static uint32_t right_ended_by(struct vw *w, struct qd_mono old_lease_end)
+{
+	static struct qd_actions out;
+	struct qd_node *n = &w->node[2].core;
+	struct qd_event ev = {.kind = QD_EVENT_SHUTDOWN, .now = w->now};
+	uint32_t said = 0;
+	qd_groups_init(&groups, 2);
+	groups.stepped = true;
+	groups.old_lease_end = old_lease_end;
+	while (n->cluster.state != QD_CLUSTER_LEFT) {
+		qd_groups_step(&groups, n, &ev, &out);
+		for (uint32_t i = 0; i < out.count; i++)
+			said += out.list[i].kind == QD_ACTION_SEND &&
+				out.sends[out.list[i].u.send.index].kind == QD_MSG_RIGHT_ENDED;
+		ev = (struct qd_event){.kind = QD_EVENT_TIMEOUT, .now = qd_mono_add(ev.now, qd_span_ms(100))};
+	}
+	vw_free(w);
+	return said;
+}
+
+static void nor_does_it_leave_as_stopped(void)
+{
+	UNIT_EQUAL(right_ended_by(vw_settled(3, QD_MODEL_NODE_MAJORITY, false), QD_NEVER), 0);
+	UNIT_EQUAL(right_ended_by(vw_settled(3, QD_MODEL_NODE_MAJORITY, false), QD_MONO_ZERO), 2);
+}
+
 static void an_overtaken_word_ends_no_move(void)
 {
 	struct qd_group_slot *s = lead(WEB());
@@ -365,11 +438,16 @@ static const struct unit_test TESTS[] = {
 	{"a word that was overtaken does not take the target from a move", an_overtaken_word_ends_no_move},
 	{"a node that starts without groups calls a new one offline only when the old lease is over",
 	 a_start_without_groups_knows_nothing},
+	{"nor does it say before that everything has stopped, as it leaves", nor_does_it_leave_as_stopped},
 	{"the leader judges, and a member only where the leader is of an earlier release", who_judges},
 	{"a member judges by the last words of a leader that does not", a_member_judges_for_an_older_leader},
 	{"a maintenance ends when its node has taken the group back",
 	 a_maintenance_ends_when_it_is_taken_back},
-	{"or when that node is no member, and said to be off", or_when_its_machine_is_off},
+	{"which it has only when its runner has answered", only_the_runner_takes_it_back},
+	{"groups that it has left on two nodes start nothing more until they are together",
+	 what_is_divided_starts_nothing},
+	{"a maintenance also ends when its node is no member, and said to be off",
+	 or_when_its_machine_is_off},
 	{"no group changes as maintenance begins, lasts or ends", nothing_changes_in_maintenance},
 	{"it begins where the group runs by its newest definition",
 	 it_begins_where_the_newest_definition_runs},
