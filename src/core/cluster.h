@@ -68,8 +68,8 @@ enum {
 	QD_HOLD_MAX_S = 600,
 };
 
-/* How far force raises the counter besides its clock (core/force.h): above what 2^16 owners of the disk that this node never
- * heard of can have led to (QD_OWNER_COUNTERS each, section 6). The counter has 58 bits. */
+/* The step by which a forced counter leads its clock (core/force.c). Half of it is above what 2^15 owners of the disk that this
+ * node never heard of can have led to (QD_OWNER_COUNTERS each, section 6). The counter has 58 bits. */
 #define QD_FORCE_COUNTERS (UINT64_C(1) << 40)
 
 /* With groups the counters of views are multiples of this: those in between number the decisions about groups. */

@@ -125,6 +125,8 @@
 	X(FORCE_ALIVE, "M.7", "a quorum is forced although another node is seen to live")                    \
 	X(FORCE_CLOCK, "M.7", "two forces from one backup give the same epoch")                              \
 	X(FORCE_DISK, "M.7", "a force stays below the epochs that the quorum disk shows")                    \
+	X(FORCE_BY_TAG, "M.7", "a promise to a later force counts as a lead over the clock")                 \
+	X(FORCE_WHOLE_STEPS, "M.7", "a force from a newer backup leads the clock by more")                   \
 	X(FORCE_IN_STEP, "M.7", "each force puts the epoch months ahead of the clock")                       \
 	X(WORK_INTERRUPTED, "M.5", "a new right carries on work although another view was led in between")   \
 	X(LEFT_EPOCH, "M.8", "a late RIGHT_ENDED clears what is known of a later start")                     \

@@ -8,6 +8,9 @@
 #include "unit/group_table.h"
 
 #define NOW_S UINT64_C(1800000000)
+#define YEAR_S UINT64_C(31536000)
+#define SECOND UINT64_C(65536)
+#define AT_NOW (QD_FORCE_COUNTERS + UINT64_C(100000000) * SECOND) /* the counter of the clock at NOW_S */
 
 static struct qd_cluster backup, line;
 
@@ -25,6 +28,7 @@ static uint64_t force(struct qd_cluster *c, uint64_t unix_s)
 	const uint64_t counter = qd_force_counter(c, unix_s);
 	UNIT_OK(counter > c->max_counter);
 	c->max_counter = counter + UINT64_C(100) * QD_VIEW_COUNTERS;
+	c->kept.head.tag.epoch = qd_epoch_make(c->max_counter, 1);
 	c->kept.head.forced_by = 1;
 	c->kept.head.forced_unix_s = unix_s;
 	return counter;
@@ -77,6 +81,69 @@ static void a_wrong_clock_loses_nothing_that_the_store_knows(void)
 	}
 }
 
+static void a_backup_with_only_the_promise_of_a_force(void)
+{
+	begin(false);
+	line.max_counter = AT_NOW + QD_VIEW_COUNTERS;
+	UNIT_EQUAL(force(&line, NOW_S + 30), AT_NOW + 30 * SECOND);
+	restore_and_force(NOW_S + 31);
+	unit_case("and the configuration of a force a year before");
+	begin(false);
+	(void)force(&line, NOW_S - YEAR_S);
+	line.max_counter = AT_NOW + QD_VIEW_COUNTERS;
+	UNIT_EQUAL(force(&line, NOW_S + 30), AT_NOW + 30 * SECOND);
+	restore_and_force(NOW_S + 31);
+}
+
+static void five_more_owners(struct qd_cluster *c)
+{
+	c->disk.looked = true;
+	c->disk.owners = c->max_counter / QD_OWNER_COUNTERS + 5;
+	c->max_counter = c->disk.owners * QD_OWNER_COUNTERS;
+	c->kept.head.tag.epoch = qd_epoch_make(c->max_counter, 1);
+}
+
+/* In none of these is the disk taken after the last force. */
+static void a_backup_from_before_some_owners_of_the_disk(void)
+{
+	begin(true);
+	five_more_owners(&line);
+	backup.disk = line.disk;
+	UNIT_EQUAL(force(&line, NOW_S), AT_NOW);
+	restore_and_force(NOW_S + 1);
+	unit_case("a backup from after a force");
+	backup = line;
+	five_more_owners(&line);
+	backup.disk = line.disk;
+	UNIT_EQUAL(force(&line, NOW_S + 2), AT_NOW + 2 * SECOND + QD_FORCE_COUNTERS);
+	restore_and_force(NOW_S + 3);
+	unit_case("the disk cannot be read");
+	backup.disk.looked = false;
+	restore_and_force(NOW_S + 4);
+}
+
+static void one_backup_twice_below_the_disk(void)
+{
+	begin(true);
+	(void)force(&line, NOW_S);
+	five_more_owners(&line);
+	backup.disk = line.disk;
+	restore_and_force(NOW_S + 1);
+	restore_and_force(NOW_S + 2);
+	UNIT_EQUAL(qd_force_counter(&backup, NOW_S + 3), AT_NOW + 3 * SECOND + QD_FORCE_COUNTERS);
+}
+
+static void no_clock_takes_tokens_beyond_json(void)
+{
+	for (uint64_t years = 0; years < 300; years++) {
+		begin(years % 2 == 0);
+		(void)force(&line, NOW_S + years * YEAR_S);
+		(void)force(&line, NOW_S);
+		(void)force(&line, NOW_S + years * YEAR_S);
+		UNIT_OK(qd_epoch_make(line.max_counter, 1) < UINT64_C(1) << 53);
+	}
+}
+
 static uint64_t start_token(struct qd_groups_turn *t, struct qd_group_slot *s)
 {
 	for (int step = 0; step < 2; step++) {
@@ -124,6 +191,10 @@ static const struct unit_test TESTS[] = {
 	{"a backup from before several forces", a_backup_from_before_several_forces},
 	{"a wrong clock loses nothing that the store knows",
 	 a_wrong_clock_loses_nothing_that_the_store_knows},
+	{"a backup with only the promise of a force", a_backup_with_only_the_promise_of_a_force},
+	{"a backup from before some owners of the disk", a_backup_from_before_some_owners_of_the_disk},
+	{"one backup twice, below what the disk shows", one_backup_twice_below_the_disk},
+	{"no clock takes tokens beyond 2^53", no_clock_takes_tokens_beyond_json},
 	{"after a change of the configuration each group's next token is above those of all",
 	 after_a_change_every_group_is_above_all},
 };
