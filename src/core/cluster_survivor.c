@@ -164,7 +164,9 @@ bool qd_survivor_revoke(struct qd_cluster_turn *t)
 	if (covered && QD_RULE(PERMIT_REVOKED))
 		return false;
 	const struct qd_mono suspect = disk ? c->disk.evidence.disturbed : c->survivor.witness_overdue;
-	const struct qd_mono until = qd_mono_add(qd_mono_min(t->now, g->expires), g->wait);
+	/* A permit expires by its holder's clock, which may have stood still. */
+	const struct qd_mono last_use = QD_RULE(PERMIT_OUTLIVES) ? t->now : qd_mono_min(t->now, g->expires);
+	const struct qd_mono until = qd_mono_add(last_use, g->wait);
 	const bool used = qd_mono_reached(suspect, g->heard) || !QD_RULE(PERMIT_UNUSED);
 	if (used && qd_mono_before(t->now, until) && QD_RULE(PERMIT_WAIT)) {
 		qd_cluster_gave(c, g->to, until);

@@ -172,6 +172,7 @@
 	X(PERMIT_PATHS, "M.9", "a key that a permit covers holds again when a path fails")                   \
 	X(PERMIT_WAIT, "M.9", "a lease that may have been extended is not waited for")                       \
 	X(TIEBREAKER_AT_ONCE, "M.9", "a holder asks its tiebreaker only at the next renewal")                \
+	X(PERMIT_OUTLIVES, "M.9", "a leader counts on its member's clock to end a permit")                   \
 	X(PERMIT_RESTART, "M.9", "a leader that restarts forgets the permits that it gave")                  \
 	X(PERMIT_LAST_USE, "M.9", "a view with a restarted member forgets the lease that it had extended")   \
 	X(PERMIT_AGES, "M.9", "a third node that proposes is not told of permits")                           \

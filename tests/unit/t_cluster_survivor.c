@@ -403,6 +403,25 @@ static void promises_nothing_as_it_takes_the_disk(void)
 	}
 }
 
+/* A member whose clock has stood takes its permit for younger than it is. */
+static void frozen_member_is_waited_for(void)
+{
+	for (uint32_t i = 0; i < 2; i++) {
+		struct vw *w = pair(MODELS[i]);
+		vw_cut(w, 1, 2, true);
+		cluster(w, 2)->back_until = qd_mono_add(w->now, qd_span_ms(60000));
+		vw_kill(w, 1);
+		vw_start(w, 1);
+		cluster(w, 1)->back_until = qd_mono_add(w->now, qd_span_ms((int64_t)3 * W_MS));
+		vw_run(w, 100);
+		struct qd_permit_held *held = &cluster(w, 2)->survivor.held;
+		held->since = qd_mono_add(held->since, qd_span_ms((int64_t)3 * W_MS));
+		first_waits_for_second(w);
+		UNIT_OK(has_extended(w));
+		vw_free(w);
+	}
+}
+
 static const struct unit_test TESTS[] = {
 	{"the member outlives its leader, at any moment", outlives_its_leader},
 	{"a holder whose member has died makes its view at once", holder_asks_at_once},
@@ -426,6 +445,7 @@ static const struct unit_test TESTS[] = {
 	{"it travels as what released nodes ignore", travels_as_what_released_nodes_ignore},
 	{"the status names no survivor that could not use its permit", status_promises_no_more},
 	{"nor one that has not seen its leader on the disk yet", promises_nothing_as_it_takes_the_disk},
+	{"a permit that outlives its time is waited for, too", frozen_member_is_waited_for},
 };
 
 int main(void)
