@@ -91,13 +91,19 @@ bool qd_leave_is_general(const struct qd_cluster *c)
 	return who_says(c, QD_NEWS_LEAVING | QD_NEWS_RUNS, QD_NEWS_LEAVING) == others(c);
 }
 
+/* Somebody who does not leave will propose. One without a vote leaves that to a node that has one. */
+static bool another_proposes(const struct qd_cluster *c)
+{
+	const uint32_t unable = QD_NEWS_JOIN_ONLY | (c->kept.has_vote ? (uint32_t)QD_NEWS_NO_VOTE : 0u);
+	return (who_says(c, QD_NEWS_LEAVING | unable, 0) & c->kept.head.votes.nodes) != 0;
+}
+
 bool qd_leave_may_propose(const struct qd_cluster *c, uint32_t id)
 {
 	if (id == c->config.node_id && takes_over(c))
 		return true;
 	const bool runs = (c->flags & QD_NEWS_RUNS) != 0 || who_runs(c) != 0;
-	return c->config.has_groups && runs && (c->flags & QD_NEWS_LEAVING) != 0 &&
-	       who_says(c, QD_NEWS_LEAVING, 0) == 0;
+	return c->config.has_groups && runs && (c->flags & QD_NEWS_LEAVING) != 0 && !another_proposes(c);
 }
 
 bool qd_leave_serves(const struct qd_cluster *c)

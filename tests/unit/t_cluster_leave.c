@@ -189,6 +189,30 @@ static void no_vote_for_the_dead(void)
 	vw_free(w);
 }
 
+/* Node 1 has lost its view and cannot end. Node 2 comes back, but may only join, or has no vote. */
+static void the_others_cannot_propose(void)
+{
+	for (uint32_t i = 0; i < 2; i++) {
+		unit_case("%s", i == 0 ? "prevent quorum" : "no vote");
+		struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, false);
+		vw_serve(w, 1);
+		w->node[1].sticks = true;
+		vw_kill(w, 2);
+		vw_cut(w, 0, 1, true);
+		vw_run(w, 30000);
+		vw_shut_down(w, 1);
+		w->node[2].prevent = i == 0;
+		w->node[2].disk.has_vote = i == 0;
+		vw_start(w, 2);
+		vw_run(w, 30000);
+		vw_cut(w, 0, 1, false);
+		vw_run(w, 30000);
+		UNIT_OK(!w->node[1].off && vw_leader(w) != 0);
+		UNIT_OK(qd_cluster_right_runs(&w->node[2].core.cluster, w->now));
+		vw_free(w);
+	}
+}
+
 static const struct unit_test TESTS[] = {
 	{"a leader that leaves gives its vote to no node that it does not hear", no_vote_for_the_dead},
 	{"a reboot of any node disturbs no group of another one, in every model", reboots_disturb_nobody},
@@ -197,6 +221,7 @@ static const struct unit_test TESTS[] = {
 	{"when all shut down, votes stay until the last stop is done", votes_stay_for_the_last_stop},
 	{"the last node renews the witness while it stops", the_last_one_keeps_its_witness},
 	{"where all leave and the leader dies, one of them leads", the_leader_dies_meanwhile},
+	{"a node that cannot end leads where those who stay cannot propose", the_others_cannot_propose},
 };
 
 int main(void)
