@@ -22,6 +22,7 @@ struct qd_turn {
 	struct qd_mono now;
 	struct qd_actions *out;
 	bool late;	       /* this step ran late */
+	bool idle;	       /* the event is a timeout: no other one waits */
 	bool told;	       /* the event, or the links, told something that the thinking looks at */
 	uint32_t packet_count; /* actions that are packets of the links' own */
 };

@@ -204,9 +204,10 @@ void qd_group_think(struct qd_turn *t)
 	else if (g->state == QD_GROUP_STOPPING && qd_mono_reached(t->now, g->stopped_by)) {
 		/* After a pause the reports of many groups come one after the other; the runner holds the deadline itself. */
 		const struct qd_mono punctual = qd_mono_add(g->stopped_by, qd_span_div(t->times->look, 8));
-		if (t->node->cluster.config.has_groups && (t->late || qd_mono_reached(t->now, punctual)))
+		const bool has_groups = t->node->cluster.config.has_groups;
+		if (has_groups && (t->late || qd_mono_reached(t->now, punctual)))
 			g->stopped_by = qd_mono_add(t->now, t->times->look);
-		else
+		else if (!has_groups || t->idle) /* a pause may also end right at the deadline */
 			overdue(t);
 	}
 	g->moves = g->state == QD_GROUP_FAILED && (g->moves || qd_mono_reached(t->now, g->offer_at));

@@ -416,6 +416,7 @@ void qd_node_step(struct qd_node *n, const struct qd_event *ev, struct qd_action
 	struct qd_link_sends sends;
 	sends.count = 0;
 	t.now = ev->now;
+	t.idle = ev->kind == QD_EVENT_TIMEOUT;
 	t.told = ev->kind != QD_EVENT_TIMEOUT && ev->kind != QD_EVENT_GROUP_IS;
 	n->for_groups = false;
 

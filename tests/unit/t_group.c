@@ -246,6 +246,21 @@ static void start_takes_too_long(void)
 	UNIT_OK(s->node->group.failed);
 }
 
+/* quorumd wakes right at the deadline, and the runner's reports wait behind another event. */
+static void reports_come_first(void)
+{
+	struct stage *s = stage(&OPTIONS);
+	s->node->cluster.config.has_groups = true;
+	qd_group_stop(&s->turn, in_ms(s, 1000));
+	s->turn.now = in_ms(s, 1001);
+	qd_group_think(&s->turn);
+	UNIT_EQUAL(count_of(s, QD_ACTION_SELF_RESET), 0);
+	UNIT_OK(qd_mono_reached(s->turn.now, qd_group_deadline(&s->node->group)));
+	s->turn.idle = true;
+	qd_group_think(&s->turn);
+	UNIT_EQUAL(count_of(s, QD_ACTION_SELF_RESET), 1);
+}
+
 static const struct unit_test TESTS[] = {
 	{"a start of what runs is a programmer's error", bad_start},
 	{"reports on other orders than the present one are dropped", other_turns},
@@ -259,6 +274,7 @@ static const struct unit_test TESTS[] = {
 	{"a stop that is not done at its instant asks for the self-reset", stop_limit},
 	{"a failed monitor stops the group", monitor_fails},
 	{"a start that takes too long is stopped", start_takes_too_long},
+	{"with groups, events that wait are taken before the self-reset", reports_come_first},
 };
 
 int main(void)
