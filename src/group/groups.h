@@ -154,6 +154,7 @@ struct qd_group_slot {
 	bool early;	     /* for what is behind its disks alone */
 	bool ordered;	     /* the runner was told to run it */
 	uint64_t turn;	     /* of that order */
+	uint64_t run_turn;   /* of the last order to run or resume; 0: none */
 	enum qd_group_pause pause;  /* by that order, or by the runner's word since */
 	bool harmless;		    /* by the runner's word: another node may start it */
 	bool abandoned;		    /* the same: it is stuck, and nobody has to wait for that */

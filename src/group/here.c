@@ -11,6 +11,7 @@ static bool order(struct qd_groups_turn *t, struct qd_group_slot *s, bool run, b
 	struct qd_action *a = &out->list[out->count++];
 	a->kind = run ? QD_ACTION_RUN : QD_ACTION_HALT;
 	s->turn = ++t->g->turn;
+	s->run_turn = run ? s->turn : s->run_turn;
 	a->u.run.group = s->id;
 	a->u.run.turn = s->turn;
 	a->u.run.token = s->token;
@@ -152,9 +153,15 @@ void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const stru
 	}
 }
 
+/* Its last start is over, and no order since can undo that: the runner need not answer those first. */
+static bool has_ended(const struct qd_group_slot *s, enum qd_group_is is, uint64_t turn)
+{
+	return s->run_turn != 0 && turn >= s->run_turn && s->kept == 0 && !qd_group_may_run(is);
+}
+
 void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_is is, uint64_t turn)
 {
-	if (turn < s->turn)
+	if (turn < s->turn && !has_ended(s, is, turn))
 		return; /* said before the last order */
 	if (s->ordered && is == QD_GROUP_IS_FAILED) {
 		s->mine = false;

@@ -2,7 +2,7 @@
 /* What the end of quorumd has to wait for. */
 #include "unit.h"
 
-#include "group/groups.h"
+#include "group/groups_internal.h"
 #include "group_table.h"
 
 static struct qd_groups groups;
@@ -63,9 +63,35 @@ static void a_shutdown_waits_for_what_is_here(void)
 	free(table);
 }
 
+/* quorumd wakes after its lease and orders the stop, before it reads that the runner has done so by itself. */
+static void an_end_overtaken_by_a_stop_counts(void)
+{
+	static struct qd_actions out;
+	struct qd_groups_turn t = {.g = &groups, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &groups.slots[0];
+	qd_groups_init(&groups, 1);
+	groups.count = 1;
+	groups.turn = 6;
+	groups.right = (struct qd_right){.leader = 1, .held = true, .leased = true};
+	*s = (struct qd_group_slot){.id = 1, .known = true, .mine = true};
+	qd_here_obey(&t);
+	const uint64_t started = s->turn;
+	groups.right = (struct qd_right){0};
+	qd_here_obey(&t);
+	UNIT_OK(!s->ordered && s->turn > started);
+	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, started - 1);
+	UNIT_OK(qd_here_runs(&groups));
+	qd_here_is(&t, s, QD_GROUP_IS_ONLINE, started);
+	UNIT_EQUAL(s->is, QD_GROUP_IS_STOPPING);
+	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, started);
+	UNIT_OK(!qd_here_runs(&groups));
+}
+
 static const struct unit_test TESTS[] = {
 	{"a shutdown waits for the times of what is here, and of what runs after that",
 	 a_shutdown_waits_for_what_is_here},
+	{"the end of the last start counts, though a stop was ordered since",
+	 an_end_overtaken_by_a_stop_counts},
 };
 
 int main(void)
