@@ -99,6 +99,13 @@ void qd_launch_read(struct qd_group_read *r, const struct qd_group_map *m, struc
 /* `on_failure`, when its kind is known. */
 void qd_reactions_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to);
 
+/* The value of the key `scripts`, or NULL, into the table on its way; before its groups. */
+void qd_scripts_read(struct qd_group_read *r, const yaml_node_t *scripts);
+
+/* A resource names a script at `at`: its offset for `script`; 0 after a message. */
+uint32_t qd_scripts_use(struct qd_group_read *r, const struct qd_group_map *m, enum qd_group_key key,
+			const yaml_node_t *at, const char *name);
+
 /* The next resource of the table. */
 void qd_resource_read(struct qd_group_read *r, const struct qd_group_map *m, const char *name, uint32_t line);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/scripts.h"
 
+#include "conf/group_read.h"
 #include "conf/value.h"
 
 #include <sodium.h>

@@ -5,7 +5,7 @@
 #define QD_CONF_SCRIPTS_H
 
 #include "conf/body.h"
-#include "conf/group_read.h"
+#include "conf/groups.h"
 #include "conf/yaml_write.h"
 
 enum {
@@ -21,13 +21,6 @@ bool qd_scripts_is_name(const char *name);
 
 /* NULL, or "expected ..., found ..." (a static text, which quotes nothing of the script). */
 const char *qd_scripts_refuse(const char *text);
-
-/* The value of the key, or NULL, into the table on its way; before its groups. */
-void qd_scripts_read(struct qd_group_read *r, const yaml_node_t *scripts);
-
-/* A resource names one at `at`: its offset for `script`; 0 after a message. */
-uint32_t qd_scripts_use(struct qd_group_read *r, const struct qd_group_map *m, enum qd_group_key key,
-			const yaml_node_t *at, const char *name);
 
 /* Its offset; 0: there is none. `t` may be NULL. */
 uint32_t qd_scripts_find(const struct qd_table *t, const char *name);

@@ -5,8 +5,8 @@
 #include "conf/start.h"
 #include "core/cluster.h"
 #include "quorumd/errors.h"
+#include "store/bootstrap.h"
 #include "store/kept_trouble.h"
-#include "store/identity.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -376,65 +376,6 @@ int qd_shell_config_load(const char *file, struct qd_conf *conf, struct qd_conf_
 	return rc == 0 ? qd_conf_check_rights(file, conf, messages) : rc;
 }
 
-/* The body of the machine's own file: what a new store begins with. */
-static int first_body(const char *file, struct qd_conf_body *body, char *why)
-{
-	static struct qd_conf_messages messages;
-	struct qd_conf_text whole = {.name = file};
-	char *text = NULL;
-	if (qd_conf_read_file(file, &text, &whole.len_bytes) != 0) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: it cannot be read again", file);
-		return -QD_ERR_IO;
-	}
-	whole.text = text;
-	const int rc = qd_conf_body_split(&whole, body, &messages);
-	free(text);
-	if (rc != 0)
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s", messages.count > 0 ? messages.text[0] : file);
-	return rc;
-}
-
-static int fill_options(const char *file, const struct qd_conf *conf, struct qd_kept_options *o,
-			struct qd_head *head, struct qd_conf_body *body, char *why)
-{
-	uint8_t boot[QD_QDISK_ID_BYTES];
-	struct qd_keyfile keys;
-	*o = (struct qd_kept_options){.state_dir = conf->state_dir, .node_id = conf->node_id};
-	int rc = qd_identity_read(conf, o->machine_id, boot, why, QD_KEPT_WHY_MAX);
-	if (rc == 0)
-		rc = qd_keyfile_read(conf->key_file, &keys, why);
-	if (rc != 0)
-		return rc;
-	memcpy(o->cluster_id, keys.cluster, sizeof o->cluster_id);
-	qd_keyfile_wipe(&keys);
-	rc = first_body(file, body, why);
-	if (rc != 0)
-		return rc;
-	memset(head, 0, sizeof *head);
-	head->tag.version = 1;
-	qd_conf_votes(conf, &head->votes);
-	qd_body_digest(body->text, body->len_bytes, head->body);
-	o->first = head;
-	o->first_body = body->text;
-	o->first_body_bytes = body->len_bytes;
-	return 0;
-}
-
-int qd_shell_config_create(const char *file, const struct qd_conf *conf, uint64_t views, char *why)
-{
-	struct qd_kept_options options;
-	struct qd_head head;
-	struct qd_conf_body body = {0};
-	int rc = fill_options(file, conf, &options, &head, &body, why);
-	/* The same on every node, whoever creates it. */
-	if (views != 0)
-		head.tag.epoch = qd_epoch_make(views, QD_NODE_ID_MIN);
-	if (rc == 0)
-		rc = qd_kept_create(&options, why);
-	free(body.text);
-	return rc;
-}
-
 static int set_keys(struct qd_shell_config *c, const struct qd_conf *conf, char *why)
 {
 	struct qd_keyfile keys;
@@ -513,7 +454,7 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 		rc = c->texts[i].bytes == NULL ? -QD_ERR_NOMEM : rc;
 	}
 	if (rc == 0)
-		rc = fill_options(file, conf, &options, &head, &body, why);
+		rc = qd_bootstrap_options(file, conf, &options, &head, &body, why);
 	if (rc == 0)
 		rc = qd_kept_open(&options, &c->store, &c->durable, &found, why);
 	free(body.text);

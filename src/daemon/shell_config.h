@@ -18,10 +18,6 @@ struct qd_shell_config;
  * anything is. As qd_conf_load(). */
 int qd_shell_config_load(const char *file, struct qd_conf *conf, struct qd_conf_messages *messages);
 
-/* `cluster create`: the first store of this node, with a vote. Its views have counters above `views`. 0, or an error and
- * why[QD_KEPT_WHY_MAX]. */
-int qd_shell_config_create(const char *file, const struct qd_conf *conf, uint64_t views, char *why);
-
 /* Open the store and the transfer. *kept is what the core begins with; a sentence for the log, or "", in
  * why[QD_KEPT_WHY_MAX], also with 0. */
 int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd_conf *conf,

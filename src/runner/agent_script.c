@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A file of the administrator's that takes start, stop and monitor. */
 #include "runner/agent.h"
-#include "runner/runner.h"
 
+#include <stdio.h>
 #include <string.h>
+
+enum { OCF_LOOK_BYTES = 65536 }; /* agents name it in their first lines */
 
 static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 {
@@ -13,13 +15,25 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 	return qd_command_usual(to, call, "");
 }
 
+/* It is an OCF resource agent, or calls one: those need OCF_ROOT, which the runner does not set. */
+static bool is_ocf(const char *file)
+{
+	char text[OCF_LOOK_BYTES];
+	FILE *f = fopen(file, "re");
+	if (f == NULL)
+		return true; /* it has gone: what it said proves nothing */
+	const size_t len = fread(text, 1, sizeof(text), f);
+	(void)fclose(f);
+	return memmem(text, len, "OCF_", 4) != NULL;
+}
+
 enum qd_resource_did qd_script_says(const char *file, int exit_status)
 {
 	switch (exit_status) {
 	case 0:
 		return QD_DID_GOOD;
 	case 1: /* test, pgrep, kill -0; of an OCF resource agent any error */
-		return qd_script_is_ocf(file) ? QD_DID_BAD : QD_DID_STOPPED;
+		return is_ocf(file) ? QD_DID_BAD : QD_DID_STOPPED;
 	case 3: /* LSB init scripts: program is not running */
 	case 7: /* OCF resource agents: not running */
 		return QD_DID_STOPPED;

@@ -131,7 +131,4 @@ bool qd_runner_script(struct qd_runner *r, enum qd_script_action action, struct 
 void qd_runner_limit(struct qd_runner *r, const struct qd_runner_config *config);
 const char *qd_script_action_name(enum qd_script_action action);
 
-/* It is an OCF resource agent, or calls one: those need OCF_ROOT, which the runner does not set. */
-bool qd_script_is_ocf(const char *file);
-
 #endif

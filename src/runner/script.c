@@ -10,8 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { OCF_LOOK_BYTES = 65536 }; /* agents name it in their first lines */
-
 const char *qd_script_action_name(enum qd_script_action action)
 {
 	switch (action) {
@@ -79,17 +77,6 @@ bool qd_runner_is_alone(struct qd_runner *r)
 			       strerrordesc_np(-r->claim_fd));
 	r->alone = true;
 	return true;
-}
-
-bool qd_script_is_ocf(const char *file)
-{
-	char text[OCF_LOOK_BYTES];
-	FILE *f = fopen(file, "re");
-	if (f == NULL)
-		return true; /* it has gone: what it said proves nothing */
-	const size_t len = fread(text, 1, sizeof(text), f);
-	(void)fclose(f);
-	return memmem(text, len, "OCF_", 4) != NULL;
 }
 
 bool qd_runner_script(struct qd_runner *r, enum qd_script_action action, struct qd_mono now)

@@ -4,7 +4,7 @@
 #include "first_store.h"
 #include "joining.h"
 #include "launch.h"
-#include "daemon/shell_config.h"
+#include "store/bootstrap.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,7 +55,7 @@ static int create(const char *file)
 		free(text);
 		return 0;
 	}
-	rc = qd_shell_config_create(file, &conf, views, why);
+	rc = qd_bootstrap_create(file, &conf, views, why);
 	if (rc == 0)
 		print_created(file, &conf, text, len);
 	else

@@ -2,7 +2,7 @@
 #include "founding.h"
 
 #include "ctl.h"
-#include "daemon/shell_config.h"
+#include "store/bootstrap.h"
 #include "drv/say.h"
 #include "first_store.h"
 #include "launch.h"
@@ -85,7 +85,7 @@ static int found(const struct qd_founding *f, const struct qd_node_file *own, bo
 	json_decref(report);
 	if (status == 0 && !has_store) {
 		char why[QD_KEPT_WHY_MAX] = "out of memory";
-		status = qd_ctl_exit_status(qd_shell_config_create(own->file, conf, views, why));
+		status = qd_ctl_exit_status(qd_bootstrap_create(own->file, conf, views, why));
 		if (status != 0)
 			qd_ctl_complain(COMMAND ": %s", why);
 	}

@@ -3,7 +3,7 @@
 
 #include "channel.h"
 #include "conf/value.h"
-#include "daemon/shell_config.h"
+#include "store/bootstrap.h"
 #include "document.h"
 #include "drv/say.h"
 #include "first_store.h"
@@ -239,7 +239,7 @@ static int make_store(struct join *j)
 		return qd_ctl_exit_status(rc);
 	}
 	j->vote = !qd_first_store_disk(COMMAND, j->file, &conf, &views, &holder);
-	rc = j->vote ? qd_shell_config_create(j->file, &conf, views, why) : 0;
+	rc = j->vote ? qd_bootstrap_create(j->file, &conf, views, why) : 0;
 	explicit_bzero(&conf.chap, sizeof(conf.chap));
 	if (rc != 0)
 		qd_ctl_complain(COMMAND ": %s; mend that, and invite this node again", why);

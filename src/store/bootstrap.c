@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/bootstrap.h"
+
+#include "drv/keyfile.h"
+#include "quorumd/errors.h"
+#include "store/identity.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The body of the machine's own file: what a new store begins with. */
+static int first_body(const char *file, struct qd_conf_body *body, char *why)
+{
+	static struct qd_conf_messages messages;
+	struct qd_conf_text whole = {.name = file};
+	char *text = NULL;
+	if (qd_conf_read_file(file, &text, &whole.len_bytes) != 0) {
+		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: it cannot be read again", file);
+		return -QD_ERR_IO;
+	}
+	whole.text = text;
+	const int rc = qd_conf_body_split(&whole, body, &messages);
+	free(text);
+	if (rc != 0)
+		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s", messages.count > 0 ? messages.text[0] : file);
+	return rc;
+}
+
+int qd_bootstrap_options(const char *file, const struct qd_conf *conf, struct qd_kept_options *o,
+			 struct qd_head *head, struct qd_conf_body *body, char *why)
+{
+	uint8_t boot[QD_QDISK_ID_BYTES];
+	struct qd_keyfile keys;
+	*o = (struct qd_kept_options){.state_dir = conf->state_dir, .node_id = conf->node_id};
+	int rc = qd_identity_read(conf, o->machine_id, boot, why, QD_KEPT_WHY_MAX);
+	if (rc == 0)
+		rc = qd_keyfile_read(conf->key_file, &keys, why);
+	if (rc != 0)
+		return rc;
+	memcpy(o->cluster_id, keys.cluster, sizeof o->cluster_id);
+	qd_keyfile_wipe(&keys);
+	rc = first_body(file, body, why);
+	if (rc != 0)
+		return rc;
+	memset(head, 0, sizeof *head);
+	head->tag.version = 1;
+	qd_conf_votes(conf, &head->votes);
+	qd_body_digest(body->text, body->len_bytes, head->body);
+	o->first = head;
+	o->first_body = body->text;
+	o->first_body_bytes = body->len_bytes;
+	return 0;
+}
+
+int qd_bootstrap_create(const char *file, const struct qd_conf *conf, uint64_t views, char *why)
+{
+	struct qd_kept_options options;
+	struct qd_head head;
+	struct qd_conf_body body = {0};
+	int rc = qd_bootstrap_options(file, conf, &options, &head, &body, why);
+	/* The same on every node, whoever creates it. */
+	if (views != 0)
+		head.tag.epoch = qd_epoch_make(views, QD_NODE_ID_MIN);
+	if (rc == 0)
+		rc = qd_kept_create(&options, why);
+	free(body.text);
+	return rc;
+}
