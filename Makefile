@@ -1,15 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # quorumd: the one makefile. `make help` lists the targets.
 #
-# Objects live in build/<variant>/<path of the source>.o. A file is picked up by its place alone. In every folder
-# the files with a main() become programs and the others an archive that tests and sister programs link:
-#   src/base src/codec src/core src/group   pure code
-#   src/drv                       the drivers
-#   src/order                     the orders, for quorum-api and quorumctl
-#   src/daemon src/runner src/agent src/address src/filesystem src/check src/disk src/path src/hold src/guard src/spare src/api tools/quorumctl witness   a program each
-#   src/console                   the console's page, which src/api/page.c puts into quorum-api as it is
-#   src/libquorumd                the client library
-#   agents                        OCF resource agents; build/ocf is an OCF_ROOT with them and those of this machine
+# Objects live in build/<variant>/<path of the source>.o. A file is picked up by its place alone: a module is a folder with
+# all below it (docs/DESIGN.md), and an archive of its files without a main(). The table of modules says what links with what.
 #   tests/unit tests/drv tests/bench   a program for each main(); the folder's other files go into all of them
 #   tests/sim                     build/sim
 #   tests/conform, tools/demo     main.c is build/gcc/conform, build/gcc/demo; another main() build/gcc/<folder>-<file>
@@ -138,74 +131,73 @@ PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell pkg-config --cflags $(PKGS)))$(PKG_CF
 # The cross compiler reads this machine's headers of the libraries, but after those of its own C library.
 pkg_cflags = $(if $(filter arm64,$1),$(patsubst -I%,-idirafter %,$(PKG_CFLAGS)),$(PKG_CFLAGS))
 
-# Libraries by archive; a program gets those of all it links, and keeps what it uses (--as-needed).
-LIBS_drv := -liscsi -lsodium -lsystemd
-LIBS_ocf := -lexpat
-LIBS_conf := -lsodium -lyaml
-LIBS_order := -ljansson
-LIBS_control := -lsystemd
-LIBS_store := -lsodium
-LIBS_daemon := -lsystemd -lsodium
-LIBS_runner := -lsystemd
-LIBS_agent := -lsystemd
-LIBS_address := -lmnl
-LIBS_filesystem := -lmount -lblkid -lsystemd
-LIBS_disk := -lsgutils2 -lblkid -laio
-LIBS_api := -lmicrohttpd -ljansson -lsystemd -lsodium
-LIBS_libquorumd := -ljansson
-LIBS_quorumctl := -lcurl -ljansson
-LIBS_witness := -lsodium -lsystemd
+# ---------------------------------------------------------------- modules
+
+# $(call module,name,modules above in this table that it uses,libraries). The name is its folder as an #include names it.
+# It may include, and is linked with, these modules and all that they use; tests/lint/layers.sh checks the includes.
+module = $(eval MODULES += $1)$(eval LIBS_$1 := $3)$(eval USES_$1 := $(sort $2 $(foreach u,$2,$(USES_$u))))
+MODULES :=
+$(call module,base)
+$(call module,codec,base)
+$(call module,core,codec)
+$(call module,group,core)
+$(call module,os,core,-lsystemd)
+$(call module,net,os,-lsodium)
+$(call module,scsi,net,-liscsi)
+$(call module,share,os,-lsodium)
+$(call module,ocf,group os,-lexpat)
+$(call module,conf,net ocf share,-lyaml)
+$(call module,order,conf,-ljansson)
+$(call module,store,conf)
+$(call module,control,store)
+$(call module,agents/address,ocf,-lmnl)
+$(call module,agents/disk,ocf scsi,-lsgutils2 -lblkid -laio)
+$(call module,agents/filesystem,ocf,-lmount -lblkid)
+$(call module,helpers/agent,os)
+$(call module,helpers/check,base)
+$(call module,helpers/guard,os)
+$(call module,helpers/path,agents/disk)
+$(call module,runner,control agents/address helpers/agent)
+$(call module,helpers/hold,runner)
+$(call module,helpers/spare,runner)
+$(call module,daemon,control scsi)
+$(call module,api,order runner,-lmicrohttpd)
+$(call module,libquorumd,base,-ljansson)
+$(call module,tools/quorumctl,control order agents/disk,-lcurl)
+$(call module,witness,net)
+$(call module,sim,group share witness)
+$(call module,conform,scsi sim)
+PURE_FILES := src/base/% src/codec/% src/core/% src/group/%
 LIBS_tests := -liscsi -lcunit -ljansson -lcurl -lpthread
+
+# program:module
+PROGRAM_MODULES := quorumd:daemon quorum-runner:runner quorum-api:api quorumctl:tools/quorumctl quorum-witnessd:witness \
+	$(foreach h,agent check guard hold path spare,quorum-$h:helpers/$h) $(foreach a,address disk filesystem,quorum-$a:agents/$a)
+# ocf:quorumd:NAME is the script src/agents/NAME, or the program quorum-NAME. build/ocf is an OCF_ROOT with them.
+AGENTS := dns
+C_AGENTS := address disk filesystem
 
 # ---------------------------------------------------------------- sources
 
+C_FILES := $(sort $(shell find src tools witness tests -name '*.[ch]'))
+SOURCES := $(filter %.c,$(C_FILES))
+SHIPPED_SOURCES := $(filter src/% tools/quorumctl/% witness/%,$(SOURCES))
 # The files that are programs of their own.
-MAINS := $(shell grep -lE '^int (main|LLVMFuzzerTestOneInput)\b' /dev/null \
-	src/*/*.c tools/*/*.c tests/*/*.c witness/*.c 2>/dev/null)
+MAINS := $(shell grep -lE '^int (main|LLVMFuzzerTestOneInput)\b' $(SOURCES))
+word1 = $(firstword $(subst :, ,$1))
+word2 = $(lastword $(subst :, ,$1))
+folder = $(firstword $(wildcard src/$1 $1 tests/$1))
+sources = $(filter $1/%,$(SOURCES))
 mains = $(filter $1/%,$(MAINS))
-helpers = $(filter-out $(MAINS),$(wildcard $1/*.c))
-ARCHIVES := base codec core group drv ocf conf order control store daemon runner agent address filesystem check disk api libquorumd quorumctl witness sim conform
-DIR_base := src/base
-DIR_codec := src/codec
-DIR_core := src/core
-DIR_group := src/group
-DIR_drv := src/drv
-DIR_ocf := src/ocf
-DIR_conf := src/conf
-DIR_order := src/order
-DIR_control := src/control
-DIR_store := src/store
-DIR_daemon := src/daemon
-DIR_runner := src/runner
-DIR_agent := src/agent
-DIR_address := src/address
-DIR_filesystem := src/filesystem
-DIR_check := src/check
-DIR_disk := src/disk
-DIR_api := src/api
-DIR_libquorumd := src/libquorumd
-DIR_quorumctl := tools/quorumctl
-DIR_witness := witness
-DIR_sim := tests/sim
-DIR_conform := tests/conform
-PURE_DIRS := src/base src/codec src/core src/group
+helpers = $(filter-out $(MAINS),$(call sources,$1))
 
-ARCHIVE_NAMES := $(foreach a,$(ARCHIVES),$(if $(call helpers,$(DIR_$a)),$a))
+ARCHIVE_NAMES := $(foreach m,$(MODULES),$(if $(call helpers,$(call folder,$m)),$m))
 UNIT := $(patsubst %.c,%,$(call mains,tests/unit))
 DRV := $(patsubst %.c,%,$(call mains,tests/drv))
 FUZZ := $(patsubst %.c,%,$(call mains,tests/fuzz))
 BENCH := $(patsubst %.c,%,$(call mains,tests/bench))
-SIM := $(if $(call mains,tests/sim),sim)
-
-# name:folder of the programs, and those of them that are there
-PROGRAM_DIRS := quorumd:src/daemon quorum-runner:src/runner quorum-agent:src/agent quorum-check:src/check quorum-disk:src/disk \
-	quorum-address:src/address quorum-filesystem:src/filesystem \
-	quorum-path:src/path quorum-hold:src/hold quorum-guard:src/guard quorum-spare:src/spare quorum-api:src/api quorumctl:tools/quorumctl quorum-witnessd:witness
-PROGRAMS := $(foreach p,$(PROGRAM_DIRS),$(if $(call mains,$(lastword $(subst :, ,$p))),$(firstword $(subst :, ,$p))))
-AGENTS := $(notdir $(wildcard agents/*))
-# ocf:quorumd:NAME is the program quorum-NAME.
-C_AGENTS := address disk filesystem
-SO := $(if $(filter libquorumd,$(ARCHIVE_NAMES)),libquorumd.so.0)
+PROGRAMS := $(foreach p,$(PROGRAM_MODULES),$(call word1,$p))
+SO := libquorumd.so.0
 # tests/conform/tgt.c -> conform-tgt
 extra_name = $(subst -main,,$(notdir $(patsubst %/,%,$(dir $1)))-$(basename $(notdir $1)))
 EXTRA_SRC := $(call mains,tests/conform) $(call mains,tools/demo)
@@ -214,17 +206,17 @@ EXTRA := $(foreach f,$(EXTRA_SRC),$(call extra_name,$f))
 # ---------------------------------------------------------------- entry targets
 
 .PHONY: all programs check check-all demo sim bench asan tidy model fuzz vm-test install shipped deb help
-.PHONY: explore unit drv cli cluster console templates upgrade conform lint fuzz-build analyze arm64 format clean deps FORCE
+.PHONY: explore unit drv cli cluster console templates upgrade conform lint fuzz-build analyze arm64 format clean deps modules FORCE
 
-LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) $(if $(SIM),sim sim-mutants))
+LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) sim sim-mutants)
 
 ## all: the programs, the client library and the simulator, in build/
-all: programs $(if $(SIM),$B/sim) $(addsuffix .a,$(addprefix $B/$V/lib/,$(ARCHIVE_NAMES)))
+all: programs $B/sim $(addsuffix .a,$(addprefix $B/$V/lib/,$(ARCHIVE_NAMES)))
 
 # What tests with real daemons need.
-programs: $(patsubst %,$B/ocf/resource.d/quorumd/%,$(AGENTS) $(C_AGENTS)) $(addprefix $B/,$(PROGRAMS) $(SO)) $(addprefix $B/$V/,$(EXTRA)) $(if $(SO),$B/libquorumd.a)
+programs: $(patsubst %,$B/ocf/resource.d/quorumd/%,$(AGENTS) $(C_AGENTS)) $(addprefix $B/,$(PROGRAMS) $(SO)) $(addprefix $B/$V/,$(EXTRA)) $B/libquorumd.a
 
-$B/ocf/resource.d/quorumd/%: agents/%
+$(addprefix $B/ocf/resource.d/quorumd/,$(AGENTS)): $B/ocf/resource.d/quorumd/%: src/agents/%
 	@mkdir -p $(@D); ln -sfn /usr/lib/ocf/lib $B/ocf/lib; ln -sfn /usr/lib/ocf/resource.d/heartbeat $(@D)/../heartbeat
 	@sed 's|@LIBEXECDIR@|$(CURDIR)/$B/$V|' $< >$@; chmod 755 $@
 
@@ -275,7 +267,7 @@ $(foreach v,$(VARIANTS),drv-$v): drv-%:
 	@QD_BUILD=$B/$* $(DRV_RUN) $(addprefix $B/$*/,$(DRV))
 $(foreach v,$(VARIANTS),$(eval unit-$v: $(addprefix $B/$v/,$(UNIT))))
 $(foreach v,$(VARIANTS),$(eval drv-$v: deps-test $(addprefix $B/$v/,$(DRV) $(PROGRAMS))))
-$(foreach v,$(VARIANTS),$(eval programs-$v: $(addprefix $B/$v/,$(PROGRAMS) $(SO) $(EXTRA) $(SIM)) \
+$(foreach v,$(VARIANTS),$(eval programs-$v: $(addprefix $B/$v/,$(PROGRAMS) $(SO) $(EXTRA) sim) \
 	$(addsuffix .a,$(addprefix $B/$v/lib/,$(ARCHIVE_NAMES)))))
 $(foreach v,$(VARIANTS),$(eval tests-$v: $(addprefix $B/$v/,$(UNIT) $(DRV))))
 
@@ -309,11 +301,11 @@ format: deps-test
 
 ## analyze: gcc -fanalyzer over src
 analyze: deps-build
-	@for f in $(wildcard src/*/*.c tools/*/*.c); do echo "$$f"; \
+	@for f in $(SHIPPED_SOURCES); do echo "$$f"; \
 	  $(GCC) -std=c11 -O2 $(INCLUDES) $(DEFS_SHELL) -fanalyzer -c -o /dev/null "$$f" || exit 1; done
 
 ## arm64: compile everything that is installed for arm64; nothing is linked or run
-arm64: $(patsubst %.c,$B/arm64/%.o,$(wildcard src/*/*.c tools/quorumctl/*.c witness/*.c))
+arm64: $(patsubst %.c,$B/arm64/%.o,$(SHIPPED_SOURCES))
 $B/arm64/.flags: | deps-arm64
 
 ## model: the model checker
@@ -340,7 +332,7 @@ vm-test: programs deps-test deps-vm
 	@vm-test/run $(CASE)
 
 # What `install` puts there, built.
-shipped: $(addprefix $B/$V/,$(PROGRAMS) $(SO)) $(if $(SO),$B/$V/libquorumd.a)
+shipped: $(addprefix $B/$V/,$(PROGRAMS) $(SO)) $B/$V/libquorumd.a
 
 ## deb: the Debian packages, in build/deb
 deb: deps-build deps-deb
@@ -360,7 +352,7 @@ install: shipped
 	install -D -m 644 tools/dist/quorumctl.bash "$$D$(PREFIX)/share/bash-completion/completions/quorumctl"; \
 	put 644 '$(PREFIX)/share/zsh/site-functions' tools/dist/_quorumctl; \
 	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-hold quorum-guard quorum-spare quorum-api,$(PROGRAMS))); \
-	$(foreach a,$(AGENTS),fill agents/$a '$(OCFDIR)/resource.d/quorumd' $a; \
+	$(foreach a,$(AGENTS),fill src/agents/$a '$(OCFDIR)/resource.d/quorumd' $a; \
 	  chmod 755 "$$D$(OCFDIR)/resource.d/quorumd/$a";) \
 	$(foreach a,$(C_AGENTS),install -D -m 755 $B/$V/quorum-$a "$$D$(OCFDIR)/resource.d/quorumd/$a";) \
 	ln -sfnr "$$D$(OCFDIR)/resource.d/quorumd/disk" "$$D$(SBINDIR)/fence_quorumd"; \
@@ -390,6 +382,10 @@ deps: $(DEPS)
 $(DEPS) deps-templates: deps-%:
 	@tools/deps.sh $*
 
+# For the lint of includes: each module with all that it uses.
+modules:
+	@printf '%s\n' $(foreach m,$(MODULES),'$m $(USES_$m)')
+
 ## clean: remove build/
 clean:
 	rm -rf $B
@@ -399,22 +395,18 @@ clean:
 # $(call objects,variant,sources)
 objects = $(patsubst %.c,$B/$1/%.o,$2)
 # What the explorer takes of the core; core/candidate is its own.
-EXPLORED := $(filter-out %/cluster_status.c,$(wildcard src/core/cluster*.c)) $(addsuffix .c,$(addprefix src/core/,\
-	votes force lease times msg witness_msg names trace right)) src/codec/sense.c src/base/crc32c.c witness/core.c \
-	$(filter-out %/step.c %/change.c src/group/ladder%,$(wildcard src/group/*.c))
-# $(call archives,variant,names): those of the names that exist
+EXPLORED := $(call sources,src/core/membership) $(patsubst %,src/%.c,base/crc32c codec/msg codec/sense codec/votes \
+	codec/witness_msg core/lease core/times core/node/names core/node/right core/node/trace) witness/core.c \
+	$(filter-out %/step.c %/change.c src/group/ladder%,$(call sources,src/group))
+# $(call archives,variant,modules)
 archives = $(foreach a,$(filter $2,$(ARCHIVE_NAMES)),$B/$1/lib/$a.a)
-# Everything links what its folder includes, and what that includes in turn: work in progress
-# in one place does not stop the tests of another.
-USES := $(shell grep -oE '^\#include "(base|codec|core|group|drv|ocf|conf|order|control|store|daemon|quorumd|runner|address|filesystem|disk|api|libquorumd|tools/quorumctl|witness|tests/sim|sim|conform)/[a-z_]+' \
-	/dev/null src/*/*.[ch] tools/*/*.[ch] tests/*/*.[ch] witness/*.[ch] 2>/dev/null | \
-	sed 's|\#include "||; s|quorumd/quorumd$$|libquorumd/|; /quorumd\/errors$$/d; s|/[a-z_]*$$||; s|:tools/|:|; s|:tests/|:|' | sort -u)
-used = $(sort $(foreach f,$1,$(patsubst $f:%,%,$(filter $f:%,$(USES)))))
-$(foreach a,$(ARCHIVES),$(eval DIRECT_$a := $(call used,$(wildcard $(DIR_$a)/*.[ch]))))
-wider = $(sort $1 $(foreach u,$1,$(DIRECT_$u)))
-# $(call uses,files): the archives
-uses = $(sort base $(call wider,$(call wider,$(call wider,$(call used,$1)))))
 libs = $(foreach a,$1,$(LIBS_$a))
+# A test links the modules that it includes, so that no other one has to be built for it.
+INCLUDED := $(shell grep -oE '^\#include "($(subst $() ,|,$(MODULES))|quorumd/quorumd)\b' $(filter tests/% tools/demo/%,$(C_FILES)) | \
+	sed 's|\#include "||; s|quorumd/quorumd$$|libquorumd|' | sort -u)
+included = $(sort $(foreach f,$1,$(patsubst $f:%,%,$(filter $f:%,$(INCLUDED)))))
+# $(call uses,files of a test): the modules
+uses = $(sort base $(foreach m,$(call included,$1),$m $(USES_$m)))
 
 # $(call program,variant,name,sources,archives,extra libraries,extra link flags)
 define program
@@ -438,10 +430,10 @@ $B/$1/.flags: FORCE | deps-build
 	  [ "$$$$(cat $$@ 2>/dev/null)" = "$$$$flags" ] || echo "$$$$flags" >$$@
 
 $(addprefix $B/$1/,$(DEFS_OBJECTS)): $B/.defs
-$B/$1/src/api/page.o: $(wildcard src/console/*)
+$B/$1/src/api/console/page.o: $(wildcard src/api/console/web/*)
 $B/$1/%.o: %.c $B/$1/.flags | deps-build
 	@mkdir -p $$(@D)
-	$$(QUIET_CC)$(CC_$1) -std=c11 $$(INCLUDES) $$(if $$(filter $(PURE_DIRS),$$(patsubst %/,%,$$(dir $$<))),,$$(DEFS_SHELL) $$(call pkg_cflags,$1)) \
+	$$(QUIET_CC)$(CC_$1) -std=c11 $$(INCLUDES) $$(if $$(filter $(PURE_FILES),$$<),,$$(DEFS_SHELL) $$(call pkg_cflags,$1)) \
 	  $$(FLAGS_$1) $(WERROR_$1) $$(PIC) $(CPPFLAGS) -MMD -MP -c -o $$@ $$< 2>$$@.warned; \
 	  rc=$$$$?; if [ -s $$@.warned ]; then cat $$@.warned >&2; else rm -f $$@.warned; fi; exit $$$$rc
 
@@ -454,13 +446,12 @@ $B/$1/tests/%.o: PIC := -fPIE
 $B/$1/witness/%.o: PIC := -fPIE
 
 $(foreach a,$(ARCHIVE_NAMES),
-$B/$1/lib/$a.a: $(call objects,$1,$(call helpers,$(DIR_$a)))
+$B/$1/lib/$a.a: $(call objects,$1,$(call helpers,$(call folder,$a)))
 	@mkdir -p $$(@D); rm -f $$@
-	$$(QUIET_AR)ar rcs $$@ $$^
+	$$(QUIET_AR)ar qcs $$@ $$^
 )
-$(foreach p,$(PROGRAM_DIRS) sim:tests/sim,\
-  $(call program,$1,$(call word1,$p),$(wildcard $(call word2,$p)/*.c),\
-  $(filter-out $(OWN_$(call word2,$p)),$(USES_$(call word2,$p))),$(call libs,$(OWN_$(call word2,$p)))))
+$(foreach p,$(PROGRAM_MODULES) sim:sim,$(foreach m,$(call word2,$p),\
+  $(call program,$1,$(call word1,$p),$(call sources,$(call folder,$m)),$(USES_$m),$(LIBS_$m))))
 $(foreach f,$(EXTRA_SRC),$(call program,$1,$(call extra_name,$f),$f,$(USES_$f)))
 $B/$1/libquorumd.so.0: $(call objects,$1,$(wildcard src/libquorumd/*.c)) $(call archives,$1,base)
 	$$(QUIET_LD)$(CC_$1) $(filter-out -pie,$(LINK_$1)) -shared -Wl,-soname,libquorumd.so.0 \
@@ -475,25 +466,15 @@ $(foreach d,unit drv bench,$(foreach t,$(basename $(call mains,tests/$d)),\
 endef
 
 # Only what names the folders is compiled again when they change; a header that does makes that everything.
-DEFS_FILES := $(shell grep -lE '\bQD_(VERSION|SYSCONFDIR|RUNDIR|LIBEXECDIR|BINDIR)\b' /dev/null \
-	src/*/*.[ch] tools/*/*.[ch] tests/*/*.[ch] witness/*.[ch] 2>/dev/null)
-DEFS_OBJECTS := $(patsubst %.c,%.o,$(if $(filter %.h,$(DEFS_FILES)),$(filter-out $(addsuffix /%,$(PURE_DIRS)),\
-	$(wildcard src/*/*.c tools/*/*.c tests/*/*.c witness/*.c)),$(DEFS_FILES)))
+DEFS_FILES := $(shell grep -lE '\bQD_(VERSION|SYSCONFDIR|RUNDIR|LIBEXECDIR|BINDIR)\b' $(C_FILES))
+DEFS_OBJECTS := $(patsubst %.c,%.o,$(if $(filter %.h,$(DEFS_FILES)),$(filter-out $(PURE_FILES),$(SOURCES)),$(DEFS_FILES)))
 $B/.defs: FORCE
 	@mkdir -p $(@D); defs=$(call quote,$(DEFS_SHELL)); [ "$$(cat $@ 2>/dev/null)" = "$$defs" ] || echo "$$defs" >$@
 
-# What each program uses, worked out once for all variants; a folder's own archive is in its objects already.
-word1 = $(firstword $(subst :, ,$1))
-word2 = $(lastword $(subst :, ,$1))
-$(foreach a,$(ARCHIVES),$(eval OWN_$(DIR_$a) := $a))
-$(foreach p,$(PROGRAM_DIRS) sim:tests/sim,$(eval USES_$(call word2,$p) := $(sort $(OWN_$(call word2,$p)) \
-	$(call uses,$(wildcard $(call word2,$p)/*.[ch])))))
+# What each test uses, worked out once for all variants.
 $(foreach d,unit drv bench fuzz,$(foreach t,$(call mains,tests/$d),\
 	$(eval USES_$(t:.c=) := $(call uses,$t $(call helpers,tests/$d) $(wildcard tests/$d/*.h)))))
 $(foreach f,$(EXTRA_SRC),$(eval USES_$f := $(sort $(if $(filter tests/conform/%,$f),conform) $(call uses,$(wildcard $(dir $f)*.[ch])))))
-# The driver tests test the drivers, and the conformance runner speaks iSCSI, whatever they include.
-$(foreach t,$(DRV),$(eval USES_$t := $(sort drv $(USES_$t))))
-LIBS_conform := -liscsi
 
 # Where warnings are errors, what was compiled with warnings before is compiled again; nothing else is.
 ifneq ($(WERROR),)

@@ -2,7 +2,7 @@
 #include "witness/box.h"
 
 #include "base/bytes.h"
-#include "drv/packet.h"
+#include "net/packet.h"
 
 #include <errno.h>
 #include <sodium.h>

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opening requests and sealing answers for one of many clusters: as src/drv/packet does, but with keys derived for each
+/* Opening requests and sealing answers for one of many clusters: as src/net/packet does, but with keys derived for each
  * packet, so that a cluster costs its key and no table of derived ones. */
 #ifndef QD_WITNESS_BOX_H
 #define QD_WITNESS_BOX_H
 
 #include "codec/wire.h"
-#include "drv/keyfile.h"
+#include "net/keyfile.h"
 
 enum {
 	QD_BOX_REQUEST_BYTES = QD_WIRE_ENVELOPE_BYTES + QD_WIRE_WITNESS_REQUEST_BYTES + QD_WIRE_MAC_BYTES,

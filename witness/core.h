@@ -6,7 +6,7 @@
 #define QD_WITNESS_CORE_H
 
 #include "base/time.h"
-#include "core/witness_msg.h"
+#include "codec/witness_msg.h"
 
 enum {
 	QD_TENANT_RECENT =

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "witness/identity.h"
 
-#include "drv/file_origin.h"
+#include "os/file_origin.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #ifndef QD_WITNESS_KEYS_H
 #define QD_WITNESS_KEYS_H
 
-#include "drv/keyfile.h"
+#include "net/keyfile.h"
 #include "witness/tenants.h"
 
 #include <pthread.h>

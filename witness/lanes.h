@@ -5,8 +5,8 @@
 #ifndef QD_WITNESS_LANES_H
 #define QD_WITNESS_LANES_H
 
-#include "drv/address.h"
-#include "drv/loop.h"
+#include "net/address.h"
+#include "os/loop.h"
 #include "witness/box.h"
 
 enum {

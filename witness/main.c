@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-witnessd: options, rights; then the server. */
-#include "drv/say.h"
+#include "os/say.h"
 #include "quorumd/errors.h"
 #include "witness/log.h"
 #include "witness/server.h"

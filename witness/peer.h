@@ -5,7 +5,7 @@
 #define QD_WITNESS_PEER_H
 
 #include "base/time.h"
-#include "core/witness_msg.h"
+#include "codec/witness_msg.h"
 
 enum {
 	QD_WITNESS_PEER_QUIET_S = 12, /* a node that lives asks each 10 s at least */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "witness/scribe.h"
 
-#include "drv/loop.h"
+#include "os/loop.h"
 #include "witness/log.h"
 
 #include <errno.h>

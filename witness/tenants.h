@@ -4,7 +4,7 @@
 #ifndef QD_WITNESS_TENANTS_H
 #define QD_WITNESS_TENANTS_H
 
-#include "drv/keyfile.h"
+#include "net/keyfile.h"
 #include "witness/core.h"
 #include "witness/peer.h"
 #include "witness/grants.h"

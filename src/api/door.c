@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/door.h"
 
-#include "api/log.h"
+#include "api/http/log.h"
 #include "control/text.h"
 #include "quorumd/errors.h"
 #include "control/peer.h"

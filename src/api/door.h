@@ -5,7 +5,7 @@
 #ifndef QD_API_DOOR_H
 #define QD_API_DOOR_H
 
-#include "api/http.h"
+#include "api/server.h"
 
 struct qd_door; /* opaque */
 

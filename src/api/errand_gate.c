@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/errand_gate.h"
 
-#include "api/errand_order.h"
-#include "api/errand_run.h"
-#include "api/exchange.h"
+#include "api/console/errand_order.h"
+#include "api/console/errand_run.h"
+#include "api/http/exchange.h"
 #include "api/jobs.h"
-#include "api/sessions.h"
+#include "api/console/sessions.h"
 #include "conf/body.h"
 #include "control/text.h"
-#include "drv/loop.h"
-#include "api/log.h"
+#include "os/loop.h"
+#include "api/http/log.h"
 
 #include <sodium.h>
 

@@ -5,8 +5,8 @@
 #ifndef QD_API_ERRAND_GATE_H
 #define QD_API_ERRAND_GATE_H
 
-#include "api/http.h"
-#include "drv/console_files.h"
+#include "api/server.h"
+#include "conf/check/console_files.h"
 
 #include <systemd/sd-event.h>
 

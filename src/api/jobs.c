@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/jobs.h"
 
-#include "api/exchange.h"
+#include "api/http/exchange.h"
 
 #include <stdlib.h>
 #include <string.h>

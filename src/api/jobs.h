@@ -4,7 +4,7 @@
 #ifndef QD_API_JOBS_H
 #define QD_API_JOBS_H
 
-#include "api/http.h"
+#include "api/server.h"
 #include "control/audit.h"
 #include "order/job.h"
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-api: options, the listening socket, the user, the loop. */
-#include "api/alerts.h"
+#include "api/alerts/alerts.h"
 #include "api/errand_gate.h"
-#include "api/console.h"
+#include "api/console/console.h"
 #include "api/door.h"
-#include "api/log.h"
+#include "api/http/log.h"
 #include "api/port.h"
-#include "drv/log_sink.h"
+#include "os/log_sink.h"
 
 #include <systemd/sd-event.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/port.h"
 
-#include "api/log.h"
+#include "api/http/log.h"
 
 #include <errno.h>
 #include <netinet/in.h>

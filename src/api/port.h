@@ -4,8 +4,8 @@
 #ifndef QD_API_PORT_H
 #define QD_API_PORT_H
 
-#include "api/http.h"
-#include "drv/address.h"
+#include "api/server.h"
+#include "net/address.h"
 
 struct qd_port {
 	const char *key;	   /* static: its name in the configuration */

@@ -5,7 +5,7 @@
 #define QD_CODEC_KEPT_H
 
 #include "codec/qdisk_slot.h"
-#include "core/head.h"
+#include "codec/head.h"
 
 enum {
 	QD_KEPT_FORMAT = 2, /* 1 has nothing of the disk or witness; written where there is nothing */

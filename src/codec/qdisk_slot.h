@@ -5,7 +5,7 @@
 #define QD_CODEC_QDISK_SLOT_H
 
 #include "codec/qdisk.h"
-#include "core/head.h"
+#include "codec/head.h"
 
 enum {
 	QD_QDISK_HEAD_BYTES = 256, /* what a body begins with */

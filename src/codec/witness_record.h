@@ -5,7 +5,7 @@
 #ifndef QD_CODEC_WITNESS_RECORD_H
 #define QD_CODEC_WITNESS_RECORD_H
 
-#include "core/witness_msg.h"
+#include "codec/witness_msg.h"
 
 #include <stddef.h>
 

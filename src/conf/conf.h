@@ -8,7 +8,7 @@
 #include "core/op.h"
 #include "core/times.h"
 #include "core/trace.h"
-#include "drv/address.h"
+#include "net/address.h"
 
 #include <stdbool.h>
 #include <stddef.h>

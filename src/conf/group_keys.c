@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "conf/schema.h"
-#include "drv/launch.h"
+#include "os/launch.h"
 
 #include <inttypes.h>
 #include <signal.h>

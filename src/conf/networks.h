@@ -6,7 +6,7 @@
 
 #include "conf/body.h"
 #include "conf/yaml_write.h"
-#include "drv/networks.h"
+#include "net/networks.h"
 
 enum { QD_SUBNET_TEXT_MAX = QD_ADDRESS_TEXT_MAX + 12 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The key `scripts`: texts by name, which the cluster's configuration carries in the table of its groups. Read, written anew and
- * compared. Their files are those of drv/script_copy.h. */
+ * compared. Their files are those of os/script_copy.h. */
 #ifndef QD_CONF_SCRIPTS_H
 #define QD_CONF_SCRIPTS_H
 

@@ -4,7 +4,7 @@
 #define QD_CONF_SERVICE_ADDRESS_H
 
 #include "conf/conf.h"
-#include "drv/address.h"
+#include "net/address.h"
 #include "group/table.h"
 
 /* A parameter of resource `i` of the table. NULL: it has none of that name. Borrowed. */

@@ -6,7 +6,7 @@
 
 #include "conf/conf.h"
 #include "control/fields.h"
-#include "core/head.h"
+#include "codec/head.h"
 #include "store/bodies.h"
 
 enum {

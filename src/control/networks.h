@@ -4,7 +4,7 @@
 #ifndef QD_CONTROL_NETWORKS_H
 #define QD_CONTROL_NETWORKS_H
 
-#include "drv/networks.h"
+#include "net/networks.h"
 #include "conf/conf.h"
 
 struct qd_control_networks;
@@ -21,7 +21,7 @@ void qd_control_networks_close(struct qd_control_networks *n); /* takes NULL */
 struct qd_mono qd_control_networks_deadline(const struct qd_control_networks *n);
 void qd_control_networks_think(struct qd_control_networks *n, struct qd_mono now);
 
-/* As drv/networks.h has it: for qd_networks_find(), qd_networks_same_subnet(). Borrowed; empty until the first reading. */
+/* As net/networks.h has it: for qd_networks_find(), qd_networks_same_subnet(). Borrowed; empty until the first reading. */
 const struct qd_networks *qd_control_networks_list(const struct qd_control_networks *n);
 
 /* What is configured: of which family, and whether loopback counts because this node's own addresses are there. */

@@ -4,8 +4,8 @@
 #ifndef QD_CONTROL_WITNESS_H
 #define QD_CONTROL_WITNESS_H
 
-#include "core/witness_msg.h"
-#include "drv/share_lock.h"
+#include "codec/witness_msg.h"
+#include "share/lock.h"
 #include "conf/conf.h"
 
 enum qd_control_witness_kind {

@@ -4,10 +4,10 @@
 #define QD_CORE_ACTION_H
 
 #include "base/time.h"
-#include "core/msg.h"
+#include "codec/msg.h"
 #include "core/op.h"
 #include "core/trace.h"
-#include "core/witness_msg.h"
+#include "codec/witness_msg.h"
 
 enum qd_action_kind {
 	QD_ACTION_NONE = 0,

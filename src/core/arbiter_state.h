@@ -226,7 +226,7 @@ struct qd_arbiter {
 	bool stored;
 	struct qd_mono store_retry;
 	uint64_t next_incarnation;
-	/* which disk it is (arbiter_disk.c) */
+	/* which disk it is (arbiter/disk.c) */
 	uint8_t seen_uuid[QD_QDISK_UUID_BYTES]; /* of the last superblock, used or not */
 	uint8_t seen_successor[QD_QDISK_UUID_BYTES];
 	uint8_t disk_uuid[QD_QDISK_UUID_BYTES]; /* of the one that this process uses; zeros: none yet */

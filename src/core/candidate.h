@@ -4,7 +4,7 @@
 #ifndef QD_CORE_CANDIDATE_H
 #define QD_CORE_CANDIDATE_H
 
-#include "core/votes.h"
+#include "codec/votes.h"
 
 /* Who says to hear whom. Only what both ends say counts. */
 struct qd_hearing {

@@ -9,9 +9,9 @@
 #include "core/candidate.h"
 #include "core/event.h"
 #include "core/lease.h"
-#include "core/msg.h"
+#include "codec/msg.h"
 #include "core/survivor.h"
-#include "core/witness_msg.h"
+#include "codec/witness_msg.h"
 
 /*
  *              promises another          INSTALL            lost: right over, or heard no more
@@ -68,7 +68,7 @@ enum {
 	QD_HOLD_MAX_S = 600,
 };
 
-/* The step by which a forced counter leads its clock (core/force.c). Half of it is above what 2^15 owners of the disk that this
+/* The step by which a forced counter leads its clock (core/membership/force.c). Half of it is above what 2^15 owners of the disk that this
  * node never heard of can have led to (QD_OWNER_COUNTERS each, section 6). The counter has 58 bits. */
 #define QD_FORCE_COUNTERS (UINT64_C(1) << 40)
 
@@ -125,7 +125,7 @@ struct qd_lead {
 	struct qd_mono change_resend_at;
 };
 
-/* The extra voter as the arbiter (disk) shows it; set by core/node.c before every turn. */
+/* The extra voter as the arbiter (disk) shows it; set by core/node/node.c before every turn. */
 struct qd_disk_voter {
 	bool held;		    /* this node owns the disk, and its lease runs */
 	uint64_t epoch;		    /* of this ownership, above that of every earlier one */
@@ -154,7 +154,7 @@ struct qd_probe {
 	struct qd_mono since;
 };
 
-/* Since this node has no carrier and hears nobody (cluster_carrier.c). */
+/* Since this node has no carrier and hears nobody (membership/carrier.c). */
 struct qd_carrier {
 	struct qd_probe probe;	/* the last one */
 	uint32_t successor;	/* it has answered, and gets the disk; 0: nobody */
@@ -300,7 +300,7 @@ struct qd_cluster {
 	struct qd_condition condition;
 	struct qd_carrier carrier;
 	uint64_t
-		older; /* nodes that are known to lack QD_FEATURE_CONDITION; set by core/node.c before every turn */
+		older; /* nodes that are known to lack QD_FEATURE_CONDITION; set by core/node/node.c before every turn */
 
 	/* the right to act: leader's or member's */
 	struct qd_lease right;

@@ -4,12 +4,12 @@
 #define QD_CORE_EVENT_H
 
 #include "base/time.h"
-#include "core/head.h"
+#include "codec/head.h"
 #include "core/link.h"
 #include "core/op.h"
 #include "core/store_health.h"
 #include "core/times.h"
-#include "core/witness_msg.h"
+#include "codec/witness_msg.h"
 
 enum qd_event_kind {
 	QD_EVENT_TIMEOUT = 0, /* qd_node_deadline() has come (late is legal) */

@@ -7,7 +7,7 @@
 
 #include "base/rand.h"
 #include "base/time.h"
-#include "core/msg.h"
+#include "codec/msg.h"
 
 enum {
 	QD_LINK_DELAY_MIN_MS = 50, /* tests; the reference's range is 250..4000 */

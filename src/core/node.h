@@ -109,7 +109,7 @@ void qd_node_address(struct qd_node *n, struct qd_actions *out);
 /* Instant by which a QD_EVENT_TIMEOUT must be delivered, QD_NEVER if none. Late delivery is legal and tested. */
 struct qd_mono qd_node_deadline(const struct qd_node *n);
 
-/* The invariants of one node, asserted after every step (src/core/invariant.c). */
+/* The invariants of one node, asserted after every step (src/core/node/invariant.c). */
 void qd_node_check(const struct qd_node *n);
 
 #endif

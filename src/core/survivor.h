@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 #include "codec/key.h"
-#include "core/msg.h"
+#include "codec/msg.h"
 
 enum {
 	QD_PERMIT_BEATS = 8, /* a permit covers so many keys ahead: no renewal in between makes it void */

@@ -5,7 +5,7 @@
 #ifndef QD_CORE_WITNESS_CALLER_H
 #define QD_CORE_WITNESS_CALLER_H
 
-#include "core/witness_msg.h"
+#include "codec/witness_msg.h"
 
 struct qd_witness_caller {
 	uint64_t own;	      /* incarnation of this start, as the node's questions say it */

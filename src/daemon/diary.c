@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/diary.h"
 
-#include "daemon/file_writer.h"
+#include "store/file_writer.h"
 #include "quorumd/errors.h"
 
 #include <stdlib.h>

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumd: options, configuration, memory and priority; then the shell. */
-#include "drv/program.h"
-#include "drv/say.h"
+#include "os/program.h"
+#include "os/say.h"
 #include "conf/conf.h"
 #include "quorumd/errors.h"
-#include "conf/machine_check.h"
-#include "conf/rights.h"
+#include "conf/check/machine.h"
+#include "conf/check/rights.h"
 #include "daemon/pace.h"
 #include "daemon/shell.h"
-#include "daemon/shell_config.h"
+#include "daemon/peers/shell_config.h"
 #include "daemon/shell_log.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/shell.h"
 
-#include "drv/owned_file.h"
+#include "os/owned_file.h"
 #include "quorumd/errors.h"
 #include "daemon/shell_log.h"
 #include "daemon/shell_state.h"

@@ -5,7 +5,7 @@
 #include "conf/body.h"
 #include "conf/groups.h"
 #include "conf/networks.h"
-#include "conf/start.h"
+#include "store/start.h"
 #include "quorumd/errors.h"
 #include "daemon/shell_state.h"
 

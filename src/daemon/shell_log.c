@@ -2,7 +2,7 @@
 #include "daemon/shell_log.h"
 
 #include "base/text.h"
-#include "drv/log_sink.h"
+#include "os/log_sink.h"
 
 #include <stdbool.h>
 #include <stdio.h>

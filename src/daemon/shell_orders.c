@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What clients ask about groups. */
 #include "conf/objection.h"
-#include "daemon/move_refusal.h"
+#include "daemon/orders/move_refusal.h"
 #include "daemon/shell_state.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What resources printed, of all nodes: each has it in its run_dir, where quorum-runner puts it. */
 #include "daemon/shell_state.h"
-#include "drv/spool.h"
+#include "os/spool.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "codec/uuid.h"
 #include "group/liveness.h"
 #include "quorumd/errors.h"
-#include "runner/datagram.h"
+#include "os/datagram.h"
 #include "store/identity.h"
 
 #include <errno.h>

@@ -4,9 +4,9 @@
 #ifndef QD_DAEMON_SHELL_RUNNER_H
 #define QD_DAEMON_SHELL_RUNNER_H
 
-#include "drv/loop.h"
+#include "os/loop.h"
 #include "conf/conf.h"
-#include "runner/runner_proto.h"
+#include "control/runner_proto.h"
 
 #include <stdbool.h>
 #include <sys/types.h>
@@ -38,7 +38,7 @@ int qd_runner_start(struct qd_runner_link *r, const char *program, char *why, si
 /* Listen to it, once there is a loop. 0 or a negative errno. */
 int qd_runner_watch(struct qd_runner_link *r, struct qd_loop *loop);
 
-/* Where it keeps what resources print: drv/spool.h, by "GROUP:RESOURCE". */
+/* Where it keeps what resources print: os/spool.h, by "GROUP:RESOURCE". */
 void qd_runner_output(const struct qd_conf *conf, char folder[QD_RUNNER_FILE_MAX]);
 
 /* The configuration as the runner needs it; api_program may be "". */

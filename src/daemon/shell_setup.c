@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "quorumd/errors.h"
-#include "disk/find.h"
+#include "scsi/find.h"
 #include "store/known_disk.h"
 #include "store/identity.h"
 #include "daemon/shell_state.h"

@@ -4,7 +4,7 @@
 #define QD_DAEMON_SOLE_H
 
 #include "conf/conf.h"
-#include "runner/claim.h"
+#include "os/claim.h"
 
 enum {
 	QD_SOLE_WHY_MAX = QD_CONF_FILE_MAX + 256,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ocf/action.h"
 
-#include "drv/line_level.h"
+#include "os/line_level.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs an agent for its metadata. */
-#include "drv/loop.h"
-#include "drv/owned_file.h"
+#include "os/loop.h"
+#include "os/owned_file.h"
 #include "ocf/meta.h"
 
 #include <errno.h>

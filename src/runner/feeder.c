@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/feeder.h"
 
-#include "drv/watchdog.h"
-#include "runner/log.h"
-#include "runner/process.h"
+#include "os/watchdog.h"
+#include "runner/process/log.h"
+#include "runner/process/process.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/handover.h"
 
-#include "runner/claim.h"
-#include "runner/datagram.h"
+#include "os/claim.h"
+#include "os/datagram.h"
 
 #include <stddef.h>
 #include <stdio.h>

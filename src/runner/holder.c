@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/holder.h"
 
-#include "drv/program.h"
+#include "os/program.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/keeper.h"
 
-#include "runner/log.h"
-#include "runner/process.h"
+#include "runner/process/log.h"
+#include "runner/process/process.h"
 
 #include <errno.h>
 #include <signal.h>

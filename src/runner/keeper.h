@@ -4,7 +4,7 @@
 #ifndef QD_RUNNER_KEEPER_H
 #define QD_RUNNER_KEEPER_H
 
-#include "runner/runner_proto.h"
+#include "control/runner_proto.h"
 
 #include <sys/types.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-runner: the loop around runner.c. Started by quorumd only. */
 #include "base/assert.h"
-#include "runner/log.h"
-#include "runner/process.h"
+#include "runner/process/log.h"
+#include "runner/process/process.h"
 #include "runner/succession.h"
 
 #include <systemd/sd-event.h>

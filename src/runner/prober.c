@@ -2,9 +2,9 @@
 #include "runner/prober.h"
 
 #include "ocf/meta.h"
-#include "runner/log.h"
-#include "runner/process.h"
-#include "runner/work_disks.h"
+#include "runner/process/log.h"
+#include "runner/process/process.h"
+#include "runner/groups/work_disks.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -2,9 +2,9 @@
 #include "runner/runner.h"
 
 #include "base/assert.h"
-#include "runner/claim.h"
-#include "runner/log.h"
-#include "runner/process.h"
+#include "os/claim.h"
+#include "runner/process/log.h"
+#include "runner/process/process.h"
 
 #include <inttypes.h>
 #include <stdio.h>

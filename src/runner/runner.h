@@ -8,10 +8,10 @@
 #include "runner/feeder.h"
 #include "runner/keeper.h"
 #include "runner/prober.h"
-#include "runner/runner_proto.h"
+#include "control/runner_proto.h"
 #include "runner/standby.h"
-#include "runner/window.h"
-#include "runner/works.h"
+#include "runner/groups/window.h"
+#include "runner/groups/works.h"
 
 #include <sys/types.h>
 

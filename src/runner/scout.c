@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/scout.h"
 
-#include "drv/launch.h"
-#include "drv/owned_file.h"
-#include "drv/secret_file.h"
-#include "drv/systemd_unit.h"
+#include "os/launch.h"
+#include "os/owned_file.h"
+#include "os/secret_file.h"
+#include "os/systemd_unit.h"
 #include "ocf/meta.h"
-#include "runner/process.h"
+#include "runner/process/process.h"
 #include "runner/scout_agent.h"
 
 #include <dirent.h>

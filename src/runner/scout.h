@@ -5,7 +5,7 @@
 #define QD_RUNNER_SCOUT_H
 
 #include "control/standby.h"
-#include "runner/agent.h"
+#include "runner/resource/agent.h"
 
 #include <stdatomic.h>
 #include <sys/types.h>

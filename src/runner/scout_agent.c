@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/scout_agent.h"
 
-#include "drv/line_level.h"
-#include "runner/process.h"
-#include "runner/secrets.h"
+#include "os/line_level.h"
+#include "runner/process/process.h"
+#include "runner/process/secrets.h"
 
 #include <errno.h>
 #include <fcntl.h>

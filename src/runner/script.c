@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "base/assert.h"
-#include "runner/log.h"
-#include "runner/process.h"
+#include "runner/process/log.h"
+#include "runner/process/process.h"
 #include "runner/runner.h"
 
 #include <errno.h>

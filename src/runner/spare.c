@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/spare.h"
 
-#include "drv/program.h"
+#include "os/program.h"
 #include "group/liveness.h"
 
 #include <errno.h>

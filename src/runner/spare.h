@@ -5,8 +5,8 @@
 #ifndef QD_RUNNER_SPARE_H
 #define QD_RUNNER_SPARE_H
 
-#include "runner/datagram.h"
-#include "runner/runner_proto.h"
+#include "os/datagram.h"
+#include "control/runner_proto.h"
 
 #include <sys/types.h>
 

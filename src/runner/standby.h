@@ -5,7 +5,7 @@
 #define QD_RUNNER_STANDBY_H
 
 #include "runner/scout.h"
-#include "runner/works.h"
+#include "runner/groups/works.h"
 
 struct qd_standby_turns {
 	struct qd_scout_slate *slate; /* NULL: there was no scout yet */

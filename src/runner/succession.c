@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/succession.h"
 
-#include "drv/watchdog.h"
+#include "os/watchdog.h"
 #include "runner/handover.h"
-#include "runner/log.h"
-#include "runner/secrets.h"
-#include "runner/works_record.h"
+#include "runner/process/log.h"
+#include "runner/process/secrets.h"
+#include "runner/groups/works_record.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 #ifndef QD_RUNNER_SUCCESSION_H
 #define QD_RUNNER_SUCCESSION_H
 
-#include "runner/record.h"
+#include "runner/groups/record.h"
 #include "runner/runner.h"
 #include "runner/spare.h"
 

@@ -5,7 +5,7 @@
 #ifndef QD_STORE_BODIES_H
 #define QD_STORE_BODIES_H
 
-#include "core/head.h"
+#include "codec/head.h"
 
 #include <stddef.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/bootstrap.h"
 
-#include "drv/keyfile.h"
+#include "net/keyfile.h"
 #include "quorumd/errors.h"
 #include "store/identity.h"
 

@@ -2,7 +2,7 @@
 #include "store/kept_slots.h"
 
 #include "base/assert.h"
-#include "drv/file_origin.h"
+#include "os/file_origin.h"
 #include "quorumd/errors.h"
 #include "store/reserve.h"
 

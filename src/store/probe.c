@@ -2,7 +2,7 @@
 #include "store/probe.h"
 
 #include "conf/body.h"
-#include "drv/owned_file.h"
+#include "os/owned_file.h"
 #include "store/reserve.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
 /* What a packet costs: encoding and sealing, then opening and decoding, against libsodium alone, which encrypts and
  * decrypts as many bytes. Both in one process, in turn; the best of many batches, in CPU time. `packets [BATCHES]`; exit
  * status 1 when the stated bound did not hold. */
-#include "drv/packet.h"
+#include "net/packet.h"
 #include "unit/wire_messages.h"
 
 #include <sodium.h>

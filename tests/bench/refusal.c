@@ -3,7 +3,7 @@
  * can forge must be), Poly1305 alone, CRC32C. All in one process, in turn; the best of many batches, in CPU time. `refusal
  * [BATCHES]`; exit status 1 when a refusal cost more than its checksum. */
 #include "base/crc32c.h"
-#include "drv/packet.h"
+#include "net/packet.h"
 #include "unit/wire_messages.h"
 #include "witness/box.h"
 

@@ -7,8 +7,8 @@
  *
  * run: confirms and locks every cluster, then renews each every RENEW_MS for SECONDS. With flood the time has two halves;
  * in the second one cluster sends as fast as it can, from another thread. Prints lines "name value...". */
-#include "drv/loop.h"
-#include "drv/packet.h"
+#include "os/loop.h"
+#include "net/packet.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -29,7 +29,7 @@ sign_in() {
   sign_in
   [ "$(gojq -r .cluster "$T/answer")" = demo ]
   grep -qi '^cache-control: no-store' "$T/headers"
-  for file in src/console/*; do
+  for file in src/api/console/web/*; do
     name=${file##*/}
     answers "/${name#index.html}" 200
     cmp "$file" "$T/answer"

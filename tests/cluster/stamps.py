@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The stamps of the writer on the data area (src/drv/stamp.h), read from the file behind the disk."""
+"""The stamps of the writer on the data area (src/scsi/stamp.h), read from the file behind the disk."""
 
 import struct
 

@@ -3,8 +3,8 @@
 #ifndef QD_TESTS_DRV_BENCH_H
 #define QD_TESTS_DRV_BENCH_H
 
-#include "drv/loop.h"
-#include "drv/paths.h"
+#include "os/loop.h"
+#include "scsi/paths.h"
 #include "drv/rig.h"
 
 enum {

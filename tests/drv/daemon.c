@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "drv/daemon.h"
 
-#include "drv/loop.h"
+#include "os/loop.h"
 #include "control/wire.h"
 
 #include <errno.h>

@@ -4,7 +4,7 @@
 #ifndef QD_TESTS_DRV_NETNS_H
 #define QD_TESTS_DRV_NETNS_H
 
-#include "drv/loop.h"
+#include "os/loop.h"
 #include "drv/rig.h"
 
 struct netns {

@@ -3,7 +3,7 @@
 #ifndef QD_TESTS_DRV_NETPAIR_H
 #define QD_TESTS_DRV_NETPAIR_H
 
-#include "drv/net_udp.h"
+#include "net/udp.h"
 #include "drv/netns.h"
 
 enum {

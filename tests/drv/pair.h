@@ -5,9 +5,9 @@
 #define QD_TESTS_DRV_PAIR_H
 
 #include "core/node.h"
-#include "drv/loop.h"
-#include "drv/paths.h"
-#include "drv/stamper.h"
+#include "os/loop.h"
+#include "scsi/paths.h"
+#include "scsi/stamper.h"
 
 enum {
 	PAIR_QUEUE = 8,

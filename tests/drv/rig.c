@@ -2,8 +2,8 @@
 #include "drv/rig.h"
 
 #include "codec/qdisk.h"
-#include "drv/disk_iscsi.h"
-#include "drv/loop.h"
+#include "scsi/disk_iscsi.h"
+#include "os/loop.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -5,8 +5,8 @@
 #define QD_TESTS_DRV_RIG_H
 
 #include "base/time.h"
-#include "drv/disk_tool.h"
-#include "drv/iscsi_target.h"
+#include "scsi/disk_tool.h"
+#include "scsi/iscsi_target.h"
 
 #include <stdbool.h>
 #include <stdint.h>

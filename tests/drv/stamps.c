@@ -2,7 +2,7 @@
 #include "drv/stamps.h"
 
 #include "codec/qdisk.h"
-#include "drv/stamp.h"
+#include "scsi/stamp.h"
 
 #include <errno.h>
 #include <fcntl.h>

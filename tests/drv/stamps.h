@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The offline judge of a data area full of stamps (src/drv/stamp.h says what a sound one looks like). */
+/* The offline judge of a data area full of stamps (src/scsi/stamp.h says what a sound one looks like). */
 #ifndef QD_TESTS_DRV_STAMPS_H
 #define QD_TESTS_DRV_STAMPS_H
 

@@ -3,7 +3,7 @@
 #include "unit/unit.h"
 
 #include "drv/daemon.h"
-#include "runner/works.h"
+#include "runner/groups/works.h"
 #include "unit/works_rig.h"
 
 #include <netinet/in.h>

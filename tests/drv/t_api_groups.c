@@ -2,7 +2,7 @@
 /* Groups over HTTP: quorum-api's part and quorumd's end of the control socket in one thread, between them a made-up node. */
 #include "unit/shown_groups.h"
 
-#include "api/http.h"
+#include "api/server.h"
 
 #include <errno.h>
 #include <sys/socket.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The synchronous tool, and with it the session and the command builders, against a real tgt. */
-#include "drv/disk_iscsi.h"
-#include "drv/disk_tool.h"
-#include "drv/loop.h"
+#include "scsi/disk_iscsi.h"
+#include "scsi/disk_tool.h"
+#include "os/loop.h"
 #include "drv/rig.h"
 #include "quorumd/errors.h"
 

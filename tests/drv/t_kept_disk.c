@@ -2,7 +2,7 @@
 /* What a node keeps, on a disk that is full, fails or hangs; and the bodies of the configuration beside it. */
 #include "drv/kepts.h"
 
-#include "conf/start.h"
+#include "store/start.h"
 #include "quorumd/errors.h"
 #include "store/monitor.h"
 #include "store/reserve.h"

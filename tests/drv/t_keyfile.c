@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The cluster's key file, in a folder of its own. */
-#include "drv/keyfile.h"
+#include "net/keyfile.h"
 #include "quorumd/errors.h"
 #include "unit/unit.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The event loop without a target: descriptors, signals, what a passed deadline may not overtake. */
-#include "drv/loop.h"
+#include "os/loop.h"
 #include "drv/rig.h"
 
 #include <signal.h>

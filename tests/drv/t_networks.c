@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Addresses and the numbering of networks by tables; the kernel's list of interfaces in a network namespace. */
-#include "drv/networks.h"
+#include "net/networks.h"
 #include "drv/netns.h"
 #include "drv/rig.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who could change what runs as root: files, folders and links in a folder of its own. */
-#include "drv/owned_file.h"
+#include "os/owned_file.h"
 #include "unit/unit.h"
 
 #include <errno.h>

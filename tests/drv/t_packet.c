@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sealing and opening. No socket and no target: packets go from one struct to the other. */
-#include "drv/packet.h"
+#include "net/packet.h"
 #include "quorumd/errors.h"
 #include "unit/unit.h"
 #include "unit/wire_messages.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Every operation of the core on a real tgt, as the drivers answer it. */
 #include "drv/bench.h"
-#include "drv/disk_tool.h"
+#include "scsi/disk_tool.h"
 
 #include <fcntl.h>
 #include <string.h>

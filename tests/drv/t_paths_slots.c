@@ -3,7 +3,7 @@
 #include "base/crc32c.h"
 #include "codec/qdisk_fields.h"
 #include "drv/bench.h"
-#include "drv/paths_ops.h"
+#include "scsi/paths_ops.h"
 #include "drv/proxy.h"
 
 #include <fcntl.h>

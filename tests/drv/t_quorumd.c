@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Two real daemons on a real target: who owns, who takes over, what is refused, what it costs. */
 #include "drv/daemon.h"
-#include "drv/loop.h"
+#include "os/loop.h"
 #include "drv/stamps.h"
 
 #include <signal.h>

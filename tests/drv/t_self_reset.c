@@ -2,7 +2,7 @@
 /* What quorumd and quorum-runner do to the watchdog, and when they reset the machine. A file stands for the watchdog and
  * for the kernel: it shows a NUL whenever it was fed, a V when it was let go, and a b for the reset. */
 #include "drv/daemon.h"
-#include "drv/loop.h"
+#include "os/loop.h"
 
 #include <signal.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 /* Whether a directory can serve as a witness, by how it is mounted and by what it is. */
 #include "unit/unit.h"
 
-#include "drv/share_files.h"
+#include "share/files.h"
 
 static void mounts(void)
 {

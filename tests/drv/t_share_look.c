@@ -2,7 +2,7 @@
 /* Looking at the witness in a directory, as every member does all the time: what it says, and what it costs. */
 #include "unit/unit.h"
 
-#include "drv/share_lock.h"
+#include "share/lock.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
  * taken by the other, nor before its rights are over. */
 #include "unit/unit.h"
 
-#include "drv/share_lock.h"
+#include "share/lock.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -2,7 +2,7 @@
 /* Serving over real connections: askers that are wrong, slow, too many or have no key, then good ones. The other end is
  * played by hand, with the driver's own encoding, where it has to misbehave. */
 #include "drv/rig.h"
-#include "drv/transfer_wire.h"
+#include "net/transfer_wire.h"
 #include "drv/transferrig.h"
 
 #include <string.h>

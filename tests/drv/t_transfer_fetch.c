@@ -2,7 +2,7 @@
 /* Fetching from servers that are wrong, slow, have no key or lie, and over networks that fail. The server is played by
  * hand, with the driver's own encoding. */
 #include "drv/rig.h"
-#include "drv/transfer_wire.h"
+#include "net/transfer_wire.h"
 #include "drv/transferrig.h"
 
 #include <errno.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The bytes of a transfer are where drv/transfer_fields.h, and with it docs/WIRE.md, says, and its keys are derived as it
+/* The bytes of a transfer are where net/transfer_fields.h, and with it docs/WIRE.md, says, and its keys are derived as it
  * says there: done anew here with nothing but libsodium. */
 #include "drv/rig.h"
-#include "drv/transfer_wire.h"
+#include "net/transfer_wire.h"
 
 #include <string.h>
 

@@ -3,8 +3,8 @@
  * changes nothing, and what was answered survives a kill. */
 #include "unit/unit.h"
 
-#include "drv/loop.h"
-#include "drv/packet.h"
+#include "os/loop.h"
+#include "net/packet.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -3,7 +3,7 @@
  * that hang. */
 #include "unit/unit.h"
 
-#include "drv/witness_share.h"
+#include "share/witness.h"
 
 #include <dirent.h>
 #include <errno.h>

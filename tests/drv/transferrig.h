@@ -5,7 +5,7 @@
 #define QD_TESTS_DRV_TRANSFERRIG_H
 
 #include "drv/netns.h"
-#include "drv/transfer.h"
+#include "net/transfer.h"
 
 enum {
 	TR_A = 1, /* ids */

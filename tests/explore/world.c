@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an action does to the world: as src/core/node.c and the shell around it would. */
+/* What an action does to the world: as src/core/node/node.c and the shell around it would. */
 #include "explore/world.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #ifndef QD_EXPLORE_WORLD_H
 #define QD_EXPLORE_WORLD_H
 
-#include "core/cluster_internal.h"
+#include "core/membership/internal.h"
 #include "core/node.h"
 #include "group/groups_internal.h"
 #include "witness/core.h"

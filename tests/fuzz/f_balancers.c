@@ -2,7 +2,7 @@
 /* Input: keepalived.conf, and the same as /proc/net/ip_vs. What is found is an address, on a line that the text has. */
 #include "fuzz.h"
 
-#include "tools/quorumctl/balancers.h"
+#include "tools/quorumctl/validate/balancers.h"
 
 static void on_address(void *context, const struct qd_address *a, bool moves, size_t line)
 {

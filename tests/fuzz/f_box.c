@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Input: how to make a packet of the rest, then that: an envelope and a request, sealed with the right key (FUZZ_SEALED), or
  * the packet as it is. The witness's way of opening, with a key derived for each packet, says the same as that of
- * drv/packet, with its table. Keys as in f_packet. */
+ * net/packet, with its table. Keys as in f_packet. */
 #include "fuzz.h"
 #include "fuzz_packet.h"
 
-#include "drv/packet.h"
+#include "net/packet.h"
 #include "witness/box.h"
 
 #include <sodium.h>

@@ -3,9 +3,9 @@
  * is written again as the same bytes. */
 #include "fuzz.h"
 
-#include "api/errand.h"
+#include "api/console/errand.h"
 #include "control/wire.h"
-#include "runner/runner_proto.h"
+#include "control/runner_proto.h"
 
 enum {
 	FUZZ_REQUEST = 0,

@@ -4,7 +4,7 @@
 #include "fuzz.h"
 
 #include "base/bytes.h"
-#include "disk/judge.h"
+#include "agents/disk/judge.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -3,8 +3,8 @@
  * disks than there is room for. */
 #include "fuzz.h"
 
-#include "disk/agent.h"
-#include "disk/fence.h"
+#include "agents/disk/agent.h"
+#include "agents/disk/fence.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

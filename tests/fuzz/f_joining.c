@@ -3,9 +3,9 @@
  * written and read again as the same; a parcel has no file that others may write; without the token nothing is answered. */
 #include "fuzz.h"
 
-#include "drv/loop.h"
-#include "tools/quorumctl/channel.h"
-#include "tools/quorumctl/parcel.h"
+#include "os/loop.h"
+#include "tools/quorumctl/setup/channel.h"
+#include "tools/quorumctl/setup/parcel.h"
 
 #include <sodium.h>
 

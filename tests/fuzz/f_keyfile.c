@@ -3,7 +3,7 @@
  * and shows nothing of what may be a key. */
 #include "fuzz.h"
 
-#include "drv/keyfile.h"
+#include "net/keyfile.h"
 
 enum { SECRET = 24 }; /* hexadecimal digits in a row that no message may have */
 

@@ -2,7 +2,7 @@
 /* Input: a line that a script has printed. Nothing but a mark such as "<3>" is taken off it. */
 #include "fuzz.h"
 
-#include "drv/line_level.h"
+#include "os/line_level.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,7 @@
 #include "fuzz.h"
 #include "fuzz_packet.h"
 
-#include "drv/packet.h"
+#include "net/packet.h"
 
 #include <sodium.h>
 

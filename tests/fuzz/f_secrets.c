@@ -4,7 +4,7 @@
 #include "fuzz.h"
 
 #include "tools/quorumctl/document.h"
-#include "tools/quorumctl/secrets.h"
+#include "tools/quorumctl/cmd/secrets.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  * granted by an unconfirmed directory, and a right goes to nobody but the asker. */
 #include "fuzz.h"
 
-#include "drv/share_lock.h"
+#include "share/lock.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 /* Input: a sector of the data area, see fuzz_sector(). What was accepted is written again as the same stamp. */
 #include "fuzz.h"
 
-#include "drv/stamp.h"
+#include "scsi/stamp.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

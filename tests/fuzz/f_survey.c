@@ -4,8 +4,8 @@
  * what opens is sealed and opened again as the same. */
 #include "fuzz.h"
 
-#include "drv/meeting_wire.h"
-#include "tools/quorumctl/network_propose.h"
+#include "net/meeting_wire.h"
+#include "tools/quorumctl/network/propose.h"
 
 #include <sodium.h>
 

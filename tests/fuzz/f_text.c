@@ -3,10 +3,10 @@
  * stream, the body of a request to quorum-api, or nobody: it is made fit for a terminal. */
 #include "fuzz.h"
 
-#include "api/request.h"
+#include "api/http/request.h"
 #include "base/text.h"
-#include "drv/address.h"
-#include "drv/share_files.h"
+#include "net/address.h"
+#include "share/files.h"
 #include "libquorumd/ownership.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
  * out nothing but its body; a fetch ends well with nothing but what it asked for. */
 #include "fuzz.h"
 
-#include "drv/transfer_state.h"
+#include "net/transfer_state.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

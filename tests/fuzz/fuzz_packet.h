@@ -3,7 +3,7 @@
 #ifndef QD_TESTS_FUZZ_PACKET_H
 #define QD_TESTS_FUZZ_PACKET_H
 
-#include "drv/packet.h"
+#include "net/packet.h"
 
 enum {
 	FUZZ_KEY_NUMBER = 7,

@@ -15,17 +15,6 @@ PURE_HEADERS = set('stdbool.h stddef.h stdint.h stdalign.h stdnoreturn.h limits.
 PURE_LIBC = re.compile(r'(?<![\w.>])(mem(?:chr|rchr|ccpy|pcpy|mem)|str(?:n?cpy|n?cat|n?cmp|n?len|n?dup|r?chr|str|'
                        r'spn|cspn|pbrk|tok|to\w+|error)|v?s?n?printf|malloc|calloc|realloc|free|abort|exit|'
                        r'qsort|bsearch|ffs|abs|labs)\s*\(')
-# Who may include whom: the folder of the file, the folders it may name.
-LAYERS = {
-    'src/base/': ('base',),
-    'src/codec/': ('base', 'codec'),
-    'src/core/': ('base', 'codec', 'core'),
-    'src/drv/': ('base', 'codec', 'core', 'drv'),
-    'src/libquorumd/': ('base', 'libquorumd'),
-}
-# What is said and kept is a part of the core's language; codec makes bytes of it and calls nothing there (pure.sh).
-WORDS = {'src/codec/': ('core/head.h', 'core/msg.h', 'core/witness_msg.h')}
-FOLDERS = {'base', 'codec', 'core', 'drv', 'conf', 'control', 'store', 'daemon', 'runner', 'api', 'libquorumd', 'witness', 'tools', 'sim', 'tests'}
 OLD_CODE = re.compile(r'^\s*(?:[\w\[\]>.*-]+\s*[-+|&]?=[^=].*;|\w+\([^;]*\);|(?:if|for|while|switch)\s*\(.*[;{]|'
                       r'return\b[^;]*;|[{}])\s*$')
 
@@ -56,13 +45,6 @@ def includes(path, text):
         line, kind, name = line_of(text, match.start()), match.group(1), match.group(2)
         if path.startswith(PURE) and path not in IMPURE and kind == '<' and name not in PURE_HEADERS:
             yield line, 'pure code does not include <%s>' % name
-        for folder, allowed in LAYERS.items():
-            first = name.split('/')[0]
-            if path.startswith(folder) and kind == '"' and first in FOLDERS and first not in allowed and \
-                    name not in WORDS.get(folder, ()):
-                yield line, '%s does not include upward: %s' % (folder, name)
-            if path.startswith(folder) and kind == '"' and re.match(r'quorumd/(?!quorumd\.h|errors\.h)', name):
-                yield line, '%s does not include the daemon: %s' % (folder, name)
 
 
 def declarations(code):

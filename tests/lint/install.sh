@@ -3,34 +3,20 @@
 # `make install` into an empty folder: what it puts where, that a program builds against it through pkg-config and
 # runs, that the unit and the man pages are well-formed.
 . "$(dirname "$0")/lib.sh"
-if [ -z "$(files 'src/libquorumd/*.c')" ] && [ ! -f src/daemon/main.c ]; then exit 0; fi
 dest=$(mktemp -d)
 trap 'rm -rf "$dest"' EXIT
 # The prefix is the built one: another would compile again, beside tests that run at the same time.
 if ! out=$(make -s install DESTDIR="$dest" 2>&1); then fail install "$out"; exit 1; fi
 
 p=usr/local
-want=("$p/share/doc/quorumd/LICENSE")
-[ ! -f src/daemon/main.c ] ||
-  want+=("$p/sbin/quorumd" "$p/lib/systemd/system/quorumd.service" "$p/lib/sysusers.d/quorumd.conf")
-[ ! -f witness/main.c ] ||
-  want+=("$p/sbin/quorum-witnessd" "$p/lib/systemd/system/quorum-witnessd.service" "$p/lib/sysusers.d/quorum-witnessd.conf")
-[ ! -f src/runner/main.c ] || want+=("$p/libexec/quorumd/quorum-runner")
-[ ! -f src/agent/main.c ] || want+=("$p/libexec/quorumd/quorum-agent")
-[ ! -f src/check/main.c ] || want+=("$p/libexec/quorumd/quorum-check")
-[ ! -f src/spare/main.c ] || want+=("$p/libexec/quorumd/quorum-spare")
-[ ! -f src/guard/main.c ] || want+=("$p/libexec/quorumd/quorum-guard")
-[ ! -f src/hold/main.c ] || want+=("$p/libexec/quorumd/quorum-hold")
-[ ! -f src/disk/main.c ] || want+=(usr/lib/ocf/resource.d/quorumd/disk "$p/sbin/fence_quorumd")
-[ ! -f src/address/main.c ] || want+=(usr/lib/ocf/resource.d/quorumd/address)
-[ ! -f src/filesystem/main.c ] || want+=(usr/lib/ocf/resource.d/quorumd/filesystem)
-[ ! -f src/api/main.c ] || want+=("$p/libexec/quorumd/quorum-api")
-[ ! -f tools/quorumctl/main.c ] || want+=("$p/bin/quorumctl" "$p/share/bash-completion/completions/quorumctl" "$p/share/zsh/site-functions/_quorumctl")
-[ -z "$(files 'src/libquorumd/*.c')" ] ||
-  want+=("$p/lib/libquorumd.so.0" "$p/lib/libquorumd.so" "$p/lib/libquorumd.a" "$p/lib/pkgconfig/quorumd.pc")
+want=("$p/share/doc/quorumd/LICENSE" "$p"/sbin/{quorumd,quorum-witnessd,fence_quorumd} "$p/bin/quorumctl"
+  "$p"/lib/systemd/system/{quorumd,quorum-witnessd}.service "$p"/lib/sysusers.d/{quorumd,quorum-witnessd}.conf
+  "$p"/libexec/quorumd/quorum-{runner,api,agent,check,guard,hold,path,spare}
+  usr/lib/ocf/resource.d/quorumd/{address,disk,dns,filesystem}
+  "$p/share/bash-completion/completions/quorumctl" "$p/share/zsh/site-functions/_quorumctl"
+  "$p"/lib/libquorumd.{so.0,so,a} "$p/lib/pkgconfig/quorumd.pc")
 for file in $(files 'include/quorumd/*.h'); do want+=("$p/$file"); done
 for page in $(files 'docs/*.[13578]'); do want+=("$p/share/man/man${page##*.}/${page##*/}"); done
-for file in $(files 'agents/*'); do want+=("usr/lib/ocf/resource.d/quorumd/${file##*/}"); done
 for file in $(files 'tools/templates/*'); do want+=("$p/share/quorumd/templates/${file##*/}"); done
 findings=
 for file in "${want[@]}"; do [ -e "$dest/$file" ] || findings+="$file is missing"$'\n'; done

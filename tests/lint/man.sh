@@ -6,7 +6,7 @@ mapfile -t pages < <(files 'docs/*.[13578]')
 for page in "${pages[@]}"; do
   verdict "man-$(basename "$page")" "$(mandoc -T lint -W warning "$page" 2>&1)"
 done
-for program in src/daemon:quorumd.8 tools/quorumctl:quorumctl.8 witness:quorum-witnessd.8 src/disk:quorum-disk.8 src/daemon:quorumd.yaml.5; do
+for program in src/daemon:quorumd.8 tools/quorumctl:quorumctl.8 witness:quorum-witnessd.8 src/agents/disk:quorum-disk.8 src/daemon:quorumd.yaml.5; do
   folder=${program%:*} page=${program#*:}
   if [ ! -f "$folder/main.c" ]; then continue; fi
   if [ -f "docs/$page" ] || [ -f "docs/${page%.*}.1" ]; then ok "man-page-of-$folder"; else

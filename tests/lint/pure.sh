@@ -7,8 +7,8 @@
 have=" memcpy memmove memset memcmp qd_assert_failed "
 for layer in base codec core group; do
   objects=()
-  for source in "src/$layer"/*.c; do
-    [ -f "$source" ] && [ "$source" != src/base/assert_abort.c ] && objects+=("build/plain/${source%.c}.o")
+  for source in $(files "src/$layer/*.c"); do
+    [ "$source" != src/base/assert_abort.c ] && objects+=("build/plain/${source%.c}.o")
   done
   if [ ${#objects[@]} = 0 ]; then continue; fi
   if ! built=$(make -s "${objects[@]}" 2>&1); then fail "pure-$layer" "$built"; continue; fi

@@ -286,7 +286,7 @@ void check_end(struct sim *s)
 	const struct sim_facts *f = &s->facts;
 	uint64_t again = (uint64_t)s->o.times_later.wait.ns + 2 * (uint64_t)s->o.times_later.look.ns;
 	uint64_t bound = sim_heal_bound_ns(&s->o) + f->heal_retries * again;
-	/* A group that kept failing has rested, a quarter of what it would the next time (core/group.c). */
+	/* A group that kept failing has rested, a quarter of what it would the next time (core/node/group.c). */
 	for (uint32_t i = 0; i < s->o.machines; i++)
 		bound += s->machines[i].node.group.rest_ms / 4 * SIM_MS;
 	if (s->o.heal_ns + bound > s->o.end_ns) {

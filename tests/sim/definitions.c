@@ -79,7 +79,7 @@ void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 		definitions_check(s, m, group);
 }
 
-/* As obey() of src/runner/work.c: a start waits for the newest definition. */
+/* As obey() of src/runner/groups/work.c: a start waits for the newest definition. */
 void definitions_resume_starts(struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count && m->works.replaced_t == 0; i++)

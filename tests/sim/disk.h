@@ -9,7 +9,7 @@
 #include "codec/pr.h"
 #include "codec/qdisk.h"
 #include "codec/sense.h"
-#include "core/head.h"
+#include "codec/head.h"
 #include "core/op.h"
 
 #include <stdbool.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An operator puts what runs on a node into maintenance, and takes it out again, as tools/quorumctl/maintenance.c does: by changes
+/* An operator puts what runs on a node into maintenance, and takes it out again, as tools/quorumctl/cmd/maintenance.c does: by changes
  * of the configuration, asked for at any node, and by what that node shows. */
 #include "sim/sim.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A witness on a share: drv/share_lock.c as it is, on files that take their time, hang, fail, and are written by who is
+/* A witness on a share: share/lock.c as it is, on files that take their time, hang, fail, and are written by who is
  * dead by then. */
 #include "sim/sim.h"
 

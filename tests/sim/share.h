@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The witness as a directory on a share: its files, what is under way to it, and each node's thread that waits for it. The
- * rules are the real ones (drv/share_lock.c). Part of sim/sim.h. */
+ * rules are the real ones (share/lock.c). Part of sim/sim.h. */
 #ifndef QD_SIM_SHARE_H
 #define QD_SIM_SHARE_H
 
-#include "drv/share_lock.h"
+#include "share/lock.h"
 
 enum {
 	SIM_SHARE_FILES = 160, /* more cannot be made: it is full */
 	SIM_SHARE_STEPS = 128, /* operations and looks at the clock in one request */
 	SIM_SHARE_NAMES = 512, /* that one request lists */
 	SIM_SHARE_IOS = 64,
-	SIM_SHARE_QUEUE = 4, /* as drv/witness_share has it, and so is the next one */
+	SIM_SHARE_QUEUE = 4, /* as share/witness has it, and so is the next one */
 	SIM_SHARE_OLD_MS = 3000,
 	SIM_SHARE_THREADS = 16, /* as many as nodes */
 };

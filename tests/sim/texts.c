@@ -207,7 +207,7 @@ static bool objects(struct sim *s, const struct sim_machine *m, struct qd_propos
 	return o.kind != QD_OBJECTION_NONE;
 }
 
-/* As src/daemon/control_operator.c and control_look.c. */
+/* As src/daemon/orders/operator.c and orders/look.c. */
 bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh,
 		       struct qd_proposal p)
 {

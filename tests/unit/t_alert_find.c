@@ -2,7 +2,7 @@
 /* Which changes are worth an alert, where that is a matter of moments that no running cluster can be held in. */
 #include "unit/shown_groups.h"
 
-#include "api/alert_find.h"
+#include "api/alerts/find.h"
 
 enum { DELAY_S = 10 };
 

@@ -3,7 +3,7 @@
  * (docs/PROTOCOL.md section 3, cases 1, 3, 4, 6, 7, 9, 15). */
 #include "fixture.h"
 
-#include "core/arbiter_internal.h"
+#include "core/arbiter/internal.h"
 
 static const struct fx_options ONE = {.nodes_count = 1};
 static const struct fx_options TWO = {.nodes_count = 2};

@@ -2,7 +2,7 @@
 /* The survivor of two keeps its lease (docs/MEMBERSHIP.md section 9). Node 1 leads; the last node holds its permit. */
 #include "views.h"
 
-#include "core/arbiter_internal.h"
+#include "core/arbiter/internal.h"
 
 enum { W_MS = 9000, T_MS = 10000 };
 

@@ -4,8 +4,8 @@
 
 #include "conf/body.h"
 #include "conf/groups.h"
-#include "conf/rights.h"
-#include "conf/start.h"
+#include "conf/check/rights.h"
+#include "store/start.h"
 #include "quorumd/errors.h"
 
 #include <sys/stat.h>

@@ -3,7 +3,7 @@
 #include "unit.h"
 
 #include "conf/scripts.h"
-#include "drv/script_copy.h"
+#include "os/script_copy.h"
 #include "quorumd/errors.h"
 
 #include <fcntl.h>

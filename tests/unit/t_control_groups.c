@@ -2,8 +2,8 @@
 /* Groups as clients see them: the block that quorumd hands out, and the documents and sentences made of it. */
 #include "unit.h"
 
-#include "api/json.h"
-#include "api/why.h"
+#include "api/render/json.h"
+#include "api/render/why.h"
 #include "shown_groups.h"
 
 #include <jansson.h>

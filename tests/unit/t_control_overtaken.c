@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "unit.h"
 
-#include "daemon/control_overtaken.h"
+#include "daemon/orders/overtaken.h"
 
 #include <string.h>
 

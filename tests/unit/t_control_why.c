@@ -2,8 +2,8 @@
 #include "unit.h"
 #include "why_case.h"
 
-#include "api/json.h"
-#include "api/why.h"
+#include "api/render/json.h"
+#include "api/render/why.h"
 #include "tools/quorumctl/ctl.h"
 
 #include <string.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "unit.h"
 
-#include "api/json.h"
-#include "api/why.h"
+#include "api/render/json.h"
+#include "api/render/why.h"
 #include "store/kept_trouble.h"
 
 #include <inttypes.h>

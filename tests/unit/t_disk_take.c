@@ -2,8 +2,8 @@
 /* Starts that take a data disk from each other, on the simulator's model of a target. */
 #include "unit.h"
 
-#include "disk/record.h"
-#include "disk/take.h"
+#include "agents/disk/record.h"
+#include "agents/disk/take.h"
 #include "sim/disk.h"
 
 enum {

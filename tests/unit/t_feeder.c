@@ -4,7 +4,7 @@
 #include "unit.h"
 
 #include "runner/feeder.h"
-#include "runner/process.h"
+#include "runner/process/process.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -4,7 +4,7 @@
 #include "unit.h"
 
 #include "codec/wire.h"
-#include "runner/runner_proto.h"
+#include "control/runner_proto.h"
 
 #include <dirent.h>
 

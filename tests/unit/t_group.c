@@ -2,7 +2,7 @@
 /* The group by itself: orders, the reports that answer them, limits. What it does to ownership is in t_arbiter_*.c. */
 #include "fixture.h"
 
-#include "core/arbiter_internal.h"
+#include "core/arbiter/internal.h"
 
 /* A node that owns, and a turn in which the group may be called. */
 struct stage {

@@ -2,7 +2,7 @@
 /* The quorum disk that a node without networks keeps in mind, and what is said of another one. */
 #include "unit.h"
 
-#include "api/why.h"
+#include "api/render/why.h"
 #include "store/known_disk.h"
 
 static const struct qd_known_disk KNOWN = {

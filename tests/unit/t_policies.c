@@ -5,7 +5,7 @@
 #include "conf/groups.h"
 #include "doc_tables.h"
 #include "group/groups_internal.h"
-#include "tools/quorumctl/plan_stage.h"
+#include "tools/quorumctl/plan/stage.h"
 
 enum {
 	ALPHA = 1,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "unit.h"
 
-#include "daemon/control_round.h"
+#include "daemon/peers/round.h"
 
 struct seen {
 	uint32_t answered_count;

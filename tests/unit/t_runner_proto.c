@@ -2,7 +2,7 @@
 /* The packets between quorumd and quorum-runner change only together with their number. */
 #include "unit.h"
 
-#include "runner/runner_proto.h"
+#include "control/runner_proto.h"
 
 /* Of each kind, all fields empty. Who changes these raises QD_RUNNER_VERSION, here and in tests/cli/runner.py. */
 enum { VERSION = 15 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "unit.h"
 
-#include "api/sessions.h"
+#include "api/console/sessions.h"
 
 #include <sodium.h>
 

@@ -2,7 +2,7 @@
 /* Lines that are kept in a folder, the newest of each source. */
 #include "unit.h"
 
-#include "drv/spool.h"
+#include "os/spool.h"
 
 #include <errno.h>
 #include <sys/stat.h>

@@ -2,8 +2,8 @@
 /* What nodes say of the groups that they could start: on its way, and in the documents. */
 #include "unit.h"
 
-#include "api/json.h"
-#include "api/metrics.h"
+#include "api/render/json.h"
+#include "api/render/metrics.h"
 #include "shown_groups.h"
 
 #include <jansson.h>

@@ -2,7 +2,7 @@
 /* One group at the end of its lease: what is suspended, resumed or killed, and when it counts as harmless. */
 #include "unit.h"
 
-#include "conf/suspension.h"
+#include "conf/groups/suspension.h"
 #include "ladder_rig.h"
 
 static void begin_suspendable(void)

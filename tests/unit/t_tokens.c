@@ -2,8 +2,8 @@
 /* Tokens never go back: not by a force from a backup, nor for a disk that goes to another group. */
 #include "unit.h"
 
-#include "core/cluster_internal.h"
-#include "core/force.h"
+#include "core/membership/internal.h"
+#include "core/membership/force.h"
 #include "group/groups_internal.h"
 #include "unit/group_table.h"
 

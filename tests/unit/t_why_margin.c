@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "unit.h"
 
-#include "api/why.h"
+#include "api/render/why.h"
 
 #include <string.h>
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* docs/WIRE.md and the code say the same. The tables of the document are read, those of the code come from
- * src/codec/wire_fields.h, from which the codec itself is made, and from src/drv/transfer_fields.h. */
+ * src/codec/wire_fields.h, from which the codec itself is made, and from src/net/transfer_fields.h. */
 #include "unit.h"
 
 #include "codec/wire.h"
 #include "codec/wire_fields.h"
 #include "doc_tables.h"
-#include "drv/transfer.h"
-#include "drv/transfer_fields.h"
+#include "net/transfer.h"
+#include "net/transfer_fields.h"
 
 #define ENVELOPE(kind, name, offset, size) {"envelope", #name, offset, size},
 #define HEADER(kind, name, offset, size) {"header", #name, offset, size},

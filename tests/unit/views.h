@@ -7,7 +7,7 @@
 
 #include "unit.h"
 
-#include "core/cluster_internal.h"
+#include "core/membership/internal.h"
 #include "core/node.h"
 #include "witness/core.h"
 

@@ -5,7 +5,7 @@
 
 #include "unit.h"
 
-#include "core/votes.h"
+#include "codec/votes.h"
 
 enum {
 	ANY = QD_EXTRA_DISK | QD_EXTRA_WITNESS,

@@ -6,8 +6,8 @@
 
 #include "unit.h"
 
-#include "runner/log.h"
-#include "runner/works.h"
+#include "runner/process/log.h"
+#include "runner/groups/works.h"
 #include "unit/group_table.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ctl.h"
 
-#include "drv/say.h"
+#include "os/say.h"
 #include "conf/value.h"
 
 #include <stdarg.h>

@@ -2,11 +2,11 @@
 #include "edit.h"
 
 #include "api.h"
-#include "conf/given.h"
+#include "conf/check/given.h"
 #include "conf/groups.h"
 #include "ctl.h"
 #include "document.h"
-#include "drv/say.h"
+#include "os/say.h"
 #include "effects.h"
 #include "order.h"
 #include "order/apply.h"

@@ -3,7 +3,7 @@
 
 #include "api.h"
 #include "ctl.h"
-#include "drv/say.h"
+#include "os/say.h"
 #include "status.h"
 
 #include <poll.h>

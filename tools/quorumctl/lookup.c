@@ -3,7 +3,7 @@
 
 #include "conf/value.h"
 #include "ctl.h"
-#include "drv/say.h"
+#include "os/say.h"
 
 #include <netdb.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #ifndef QD_QUORUMCTL_LOOKUP_H
 #define QD_QUORUMCTL_LOOKUP_H
 
-#include "drv/address.h"
+#include "net/address.h"
 
 /* An address as it is, or the only one of a host name, which is then said on standard error and is never loopback. 0, or
  * QD_CTL_USAGE after a message that begins with `command`. */

@@ -4,7 +4,7 @@
 #include "api.h"
 #include "ctl.h"
 #include "document.h"
-#include "drv/say.h"
+#include "os/say.h"
 #include "order/job.h"
 
 #include <poll.h>

@@ -4,7 +4,7 @@
 #include "conf/conf.h"
 #include "conf/value.h"
 #include "ctl.h"
-#include "drv/say.h"
+#include "os/say.h"
 
 #include <string.h>
 #include <unistd.h>

@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agents/disk/fence.h"
+
+#include "agents/disk/agent.h"
+#include "agents/disk/own.h"
+
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { GOOD = 0, FAILED = 1, IS_OFF = 2 }; /* exit statuses of fence agents */
+
+#define PARAMETER(name, required, option, text)                                                              \
+	"<parameter name=\"" name "\" unique=\"0\" required=\"" required "\">\n<getopt mixed=\"" option      \
+	"\"/>\n<content type=\"string\"/>\n<shortdesc lang=\"en\">" text "</shortdesc>\n</parameter>\n"
+
+/* clang-format off */
+static const char META_DATA[] =
+	"<?xml version=\"1.0\"?>\n"
+	"<resource-agent name=\"fence_quorumd\" shortdesc=\"Fences nodes from shared SCSI disks\">\n"
+	"<longdesc>Takes a node's key from shared disks by PREEMPT AND ABORT, and lets a node in again only when it "
+	"holds no old data of them. Needs meta provides=unfencing. See fence_quorumd(8).</longdesc>\n"
+	"<parameters>\n"
+	PARAMETER("action", "1", "-o, --action=[action]", "What to do")
+	PARAMETER("plug", "0", "-n, --plug=[node]", "The node that it is about")
+	PARAMETER("devices", "1", "-d, --devices=[disks]", "Whole disks by their names in /dev/disk/by-id, with commas")
+	PARAMETER("cluster", "1", "-c, --cluster=[name]", "The cluster's name, which tells its keys from others")
+	"</parameters>\n"
+	"<actions>\n"
+	"<action name=\"on\" on_target=\"1\" automatic=\"1\"/>\n"
+	"<action name=\"off\"/>\n"
+	"<action name=\"status\"/>\n"
+	"<action name=\"monitor\"/>\n"
+	"<action name=\"metadata\"/>\n"
+	"<action name=\"validate-all\"/>\n"
+	"</actions>\n"
+	"</resource-agent>\n";
+/* clang-format on */
+
+static const char USAGE[] =
+	"usage: fence_quorumd -o ACTION -c CLUSTER -d DISK[,DISK ...] [-n NODE]\n"
+	"Without options they are read from standard input, NAME=VALUE a line. See fence_quorumd(8).\n"
+	"  -o, --action   on: this machine is NODE, and may write; off: NODE may not; status: may it?\n"
+	"                 monitor, validate-all: can the disks fence? metadata\n"
+	"  -c, --cluster  the cluster's name\n"
+	"  -d, --devices  whole disks, by their names in /dev/disk/by-id or their world wide names\n"
+	"  -n, --plug     the node\n"
+	"Exit status: 0 done, 1 failed, 2 of status: the node is fenced.\n";
+
+struct fence {
+	struct qd_disks disks;
+	const char *node;
+	struct qd_key key; /* of that node */
+};
+
+/* ------------------------------------------------ one disk */
+
+static int let_in(const struct fence *f, const char *given)
+{
+	struct qd_own d;
+	struct qd_key highest = {0};
+	if (!qd_own_open(given, &d))
+		return FAILED;
+	const bool has_key = d.record.kept == QD_DISK_KEPT_TAKEN;
+	const bool is_other = has_key && !qd_key_equal(d.record.key, f->key);
+	const bool is_in =
+		has_key && !is_other && qd_own_step(&d, qd_disk_shares, f->key).end == QD_DISK_END_OURS;
+	qd_disk_scsi_close(&d.scsi);
+	if (is_other)
+		qd_own_say("%s: this machine has it under the key 0x%" PRIx64
+			   ", which is not that of %s: \"on\" is for "
+			   "the node itself. After a change of names start the machine again",
+			   given, d.record.key.value, f->node);
+	if (is_in || is_other)
+		return is_in ? GOOD : FAILED;
+	return qd_own_may_take(given, qd_disk_key_last(f->key), &highest) &&
+			       qd_own_take(given, qd_disk_join, f->key)
+		       ? GOOD
+		       : FAILED;
+}
+
+static bool expel(const struct fence *f, struct qd_own *d)
+{
+	struct qd_disk_taken t;
+	if (d->record.kept != QD_DISK_KEPT_TAKEN ||
+	    qd_disk_key_tag(d->record.key) != qd_disk_key_tag(f->key)) {
+		qd_own_say("%s: this machine has no key on it, and can fence nobody: the action \"on\" comes "
+			   "first "
+			   "(meta provides=unfencing)",
+			   d->found.given);
+		return false;
+	}
+	if (qd_key_equal(d->record.key, f->key)) {
+		qd_own_say("%s is this machine: another node has to fence it", f->node);
+		return false;
+	}
+	do {
+		t = qd_disk_expel(&d->scsi.lun, d->record.key, f->key);
+	} while (qd_own_goes_on(d, &t));
+	if (t.end == QD_DISK_END_OURS)
+		qd_own_say("%s: %s cannot write to it (key 0x%" PRIx64 ", %s)", d->found.given, f->node,
+			   f->key.value, t.preempted_count > 0 ? "removed" : "was not there");
+	return qd_own_is_ours(d, &t);
+}
+
+static int shut_out(const struct fence *f, const char *given)
+{
+	struct qd_own d;
+	if (!qd_own_open(given, &d))
+		return FAILED;
+	const bool good = expel(f, &d);
+	qd_disk_scsi_close(&d.scsi);
+	return good ? GOOD : FAILED;
+}
+
+static int ask(const struct fence *f, const char *given)
+{
+	struct qd_own d;
+	if (!qd_own_open(given, &d))
+		return FAILED;
+	const struct qd_disk_taken t = qd_own_step(&d, qd_disk_lets_in, f->key);
+	const bool off = t.end == QD_DISK_END_JUDGED && t.judged.what == QD_DISK_ABSENT;
+	const int status = off ? IS_OFF : qd_own_is_ours(&d, &t) ? GOOD : FAILED;
+	qd_disk_scsi_close(&d.scsi);
+	return status;
+}
+
+static int look(const struct fence *f, const char *given)
+{
+	struct qd_own d;
+	if (!qd_own_open(given, &d))
+		return FAILED;
+	const struct qd_disk_taken t = qd_own_step(&d, qd_disk_look, qd_disk_key_last(f->key));
+	const bool good = qd_own_is_ours(&d, &t);
+	qd_disk_scsi_close(&d.scsi);
+	return good ? GOOD : FAILED;
+}
+
+static const struct action {
+	const char *name;
+	int (*run)(const struct fence *f, const char *given);
+	bool has_node;
+} ACTIONS[] = {
+	{"on", let_in, true},	  {"off", shut_out, true},	 {"status", ask, true},
+	{"monitor", look, false}, {"validate-all", look, false},
+};
+
+/* ------------------------------------------------ all of them */
+
+/* A disk that fails keeps no other one from being fenced. A node is off when it can write to none. */
+static int run_all(const struct action *a, const struct fence *f)
+{
+	uint32_t counts[IS_OFF + 1] = {0};
+	for (uint32_t i = 0; i < f->disks.count; i++)
+		counts[a->run(f, f->disks.given[i])]++;
+	const int status = counts[FAILED] > 0 ? FAILED : counts[GOOD] > 0 ? GOOD : IS_OFF;
+	if (a->run == ask && status != FAILED)
+		(void)printf("Status: %s\n", status == GOOD ? "ON" : "OFF");
+	return status;
+}
+
+static int run(const struct qd_fence_call *call)
+{
+	static struct fence f;
+	const struct action *a = NULL;
+	if (strcmp(call->action, "metadata") == 0)
+		return fputs(META_DATA, stdout) >= 0 && fflush(stdout) == 0 ? GOOD : FAILED;
+	for (size_t i = 0; i < sizeof(ACTIONS) / sizeof(ACTIONS[0]); i++)
+		a = strcmp(call->action, ACTIONS[i].name) == 0 ? &ACTIONS[i] : a;
+	if (a == NULL)
+		qd_own_say(
+			"action: expected on, off, status, monitor, validate-all or metadata, found \"%s\"",
+			call->action);
+	else if (!qd_disks_split(call->devices, &f.disks))
+		qd_own_say("devices: expected the names of 1 to %d disks, with commas between them",
+			   QD_DISKS_MAX);
+	else if (call->cluster[0] == '\0')
+		qd_own_say("cluster: expected the cluster's name, the same on every node");
+	else if (a->has_node && call->plug[0] == '\0')
+		qd_own_say("plug: expected the name of the node that \"%s\" is about", a->name);
+	else {
+		f.node = call->plug;
+		f.key = qd_disk_node_key(call->cluster, call->plug);
+		return run_all(a, &f);
+	}
+	return FAILED;
+}
+
+static bool take_line(struct qd_fence_call *call, const char *line)
+{
+	const bool good = strlen(line) < QD_FENCE_LINE_BYTES - 1 && qd_fence_call_line(call, line);
+	if (!good)
+		qd_own_say("%.40s...: that is too long", line);
+	return good;
+}
+
+int qd_fence_main(int argc, char **argv)
+{
+	static const struct option options[] = {
+		{"action", required_argument, NULL, 'o'},  {"plug", required_argument, NULL, 'n'},
+		{"devices", required_argument, NULL, 'd'}, {"cluster", required_argument, NULL, 'c'},
+		{"help", no_argument, NULL, 'h'},	   {NULL, 0, NULL, 0},
+	};
+	static struct qd_fence_call call;
+	char line[QD_FENCE_LINE_BYTES];
+	int letter = 0;
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
+	while ((letter = getopt_long(argc, argv, "o:n:d:c:h", options, NULL)) != -1) {
+		const struct option *o = options;
+		while (o->name != NULL && o->val != letter)
+			o++;
+		if (o->name == NULL || letter == 'h') {
+			(void)fputs(USAGE, letter == 'h' ? stdout : stderr);
+			return letter == 'h' ? GOOD : FAILED;
+		}
+		(void)snprintf(line, sizeof(line), "%s=%s", o->name, optarg); /* one that is cut is refused */
+		if (!take_line(&call, line))
+			return FAILED;
+	}
+	if (optind < argc) {
+		qd_own_say("%s: expected an option; see --help", argv[optind]);
+		return FAILED;
+	}
+	while (argc == 1 && fgets(line, sizeof(line), stdin) != NULL)
+		if (!take_line(&call, line))
+			return FAILED;
+	return run(&call);
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* fence_quorumd, the fence agent for Pacemaker: every node that may write has a key of its own on the disks, and who is fenced
+ * loses it. */
+#ifndef QD_AGENTS_DISK_FENCE_H
+#define QD_AGENTS_DISK_FENCE_H
+
+#include <stdbool.h>
+
+enum { QD_FENCE_LINE_BYTES = 4400 }; /* QD_DISKS_MAX names */
+
+/* What it is called for; "": not given. */
+struct qd_fence_call {
+	char action[32];
+	char plug[256]; /* the node that it is about */
+	char cluster[256];
+	char devices[QD_FENCE_LINE_BYTES];
+};
+
+/* fence_call.c: one line of standard input, NAME=VALUE. Comments, and what Pacemaker adds of its own, are passed over. False: its
+ * value is too long. Pure. */
+bool qd_fence_call_line(struct qd_fence_call *call, const char *line);
+
+/* The exit status. */
+int qd_fence_main(int argc, char **argv);
+
+#endif

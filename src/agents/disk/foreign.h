@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Disks that no group may have, although nothing here uses them now. */
+#ifndef QD_AGENTS_DISK_FOREIGN_H
+#define QD_AGENTS_DISK_FOREIGN_H
+
+#include "scsi/find.h"
+
+/* The disk, or a partition of it, is this machine's own by /etc/fstab, or holds what several machines use at once: a reservation
+ * would lock them out. True: why. */
+bool qd_disk_is_foreign(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
+
+#endif

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What this machine remembers, until it is started again, of each data disk that it has had: under which key, and whether it may
+ * still hold old pages of it. Written when the disk has been taken, before anything may use it. */
+#ifndef QD_AGENTS_DISK_RECORD_H
+#define QD_AGENTS_DISK_RECORD_H
+
+#include "codec/key.h"
+#include "scsi/find.h"
+
+enum qd_disk_kept {
+	QD_DISK_KEPT_NONE = 0,
+	QD_DISK_KEPT_TAKEN, /* a start has it */
+	QD_DISK_KEPT_LEFT,  /* stopped, but the disk had been lost: nobody knows what the kernel holds */
+	QD_DISK_KEPT_CLEAN, /* stopped, and nothing of it is left */
+};
+
+struct qd_disk_record {
+	enum qd_disk_kept kept;
+	struct qd_key key;
+	char given[QD_DISK_WWID_MAX]; /* how the configuration named it */
+};
+
+/* Pure. False: it is no record. */
+bool qd_disk_record_decode(const char *text, struct qd_disk_record *record);
+
+/* By its wwid. False: there is one that cannot be read. */
+bool qd_disk_record_read(const char *wwid, struct qd_disk_record *record);
+/* Is a disk that is not here any more, by the name that the configuration has for it, still taken? Under *key. */
+bool qd_disk_record_find(const char *given, struct qd_key *key);
+/* Such a one is `kept` from now on. False: errno. */
+bool qd_disk_record_leave(const char *given, enum qd_disk_kept kept);
+/* False: errno. */
+bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *record);
+
+#endif

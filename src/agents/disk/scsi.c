@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agents/disk/scsi.h"
+
+#include "base/assert.h"
+
+#include <scsi/sg_pt.h>
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	ANSWER_S = 5, /* the agent itself is ended after its group's start_timeout or check_timeout */
+};
+
+void qd_disk_scsi_ask(int fd, const struct qd_kernel_ask *ask, uint8_t *data, int limit_s,
+		      struct qd_kernel_answer *a)
+{
+	struct sg_pt_base *p = construct_scsi_pt_obj();
+	*a = (struct qd_kernel_answer){0};
+	if (p == NULL) {
+		(void)snprintf(a->trouble, sizeof(a->trouble), "out of memory");
+		return;
+	}
+	set_scsi_pt_cdb(p, ask->cdb, (int)ask->cdb_len);
+	set_scsi_pt_sense(p, a->sense, sizeof(a->sense));
+	if (ask->in_bytes > 0)
+		set_scsi_pt_data_in(p, data, (int)ask->in_bytes);
+	else if (ask->out_bytes > 0)
+		set_scsi_pt_data_out(p, data, (int)ask->out_bytes);
+	/* That it returns 0 says only that the command was sent. */
+	const int sent = do_scsi_pt(p, fd, limit_s, 0);
+	const uint32_t missing = (uint32_t)get_scsi_pt_resid(p);
+	const uint32_t sense_bytes = (uint32_t)get_scsi_pt_sense_len(p);
+	a->status = (uint8_t)get_scsi_pt_status_response(p);
+	a->sense_bytes = sense_bytes <= sizeof(a->sense) ? sense_bytes : 0;
+	a->received_bytes = missing <= ask->in_bytes ? ask->in_bytes - missing : 0;
+	if (get_scsi_pt_os_err(p) != 0)
+		(void)snprintf(a->trouble, sizeof(a->trouble), "%s", strerrordesc_np(get_scsi_pt_os_err(p)));
+	else if (sent != 0 || (a->status == QD_SCSI_GOOD &&
+			       get_scsi_pt_result_category(p) == SCSI_PT_RESULT_TRANSPORT_ERR))
+		(void)snprintf(a->trouble, sizeof(a->trouble), "the kernel does not reach the target");
+	destruct_scsi_pt_obj(p);
+}
+
+static enum qd_outcome run(int fd, const struct qd_kernel_ask *ask, uint8_t *data, size_t *len_bytes)
+{
+	struct qd_kernel_answer a;
+	qd_disk_scsi_ask(fd, ask, data, ANSWER_S, &a);
+	*len_bytes = a.received_bytes;
+	return a.trouble[0] != '\0'
+		       ? QD_OUTCOME_UNKNOWN
+		       : qd_outcome_of(ask->cdb[0], a.status, qd_sense_decode(a.sense, a.sense_bytes));
+}
+
+static enum qd_outcome pr_in(void *context, uint32_t path, enum qd_pr_in action, uint8_t *data,
+			     uint16_t cap_bytes, size_t *len_bytes)
+{
+	const struct qd_disk_scsi *s = context;
+	struct qd_kernel_ask ask = {.cdb_len = QD_PR_CDB_LEN, .in_bytes = cap_bytes};
+	qd_pr_in_encode(action, cap_bytes, ask.cdb);
+	return run(s->fds[path], &ask, data, len_bytes);
+}
+
+static enum qd_outcome pr_out(void *context, uint32_t path, const struct qd_pr_out_args *args)
+{
+	const struct qd_disk_scsi *s = context;
+	struct qd_kernel_ask ask = {.cdb_len = QD_PR_CDB_LEN, .out_bytes = QD_PR_OUT_LIST_LEN};
+	uint8_t list[QD_PR_OUT_LIST_LEN];
+	size_t none = 0;
+	qd_pr_out_encode(args, ask.cdb, list);
+	return run(s->fds[path], &ask, list, &none);
+}
+
+int qd_disk_scsi_open(struct qd_disk_scsi *s, const struct qd_disk_found *found)
+{
+	qd_assert(found->path_count <= QD_DISK_PATHS_MAX);
+	*s = (struct qd_disk_scsi){
+		.lun = {.path_count = found->path_count, .context = s, .in = pr_in, .out = pr_out}};
+	for (uint32_t i = 0; i < found->path_count; i++) {
+		char file[QD_DISK_NAME_MAX + 8];
+		qd_disk_file(found->paths[i], file);
+		/* For reading only: a descriptor for writing makes udev look at the disk again when it is closed, and a mount
+		 * at that moment fails. */
+		s->fds[i] = open(file, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+		if (s->fds[i] >= 0)
+			continue;
+		const int problem = errno;
+		s->lun.path_count = i;
+		qd_disk_scsi_close(s);
+		errno = problem;
+		return (int)i;
+	}
+	return -1;
+}
+
+void qd_disk_scsi_close(struct qd_disk_scsi *s)
+{
+	for (uint32_t i = 0; i < s->lun.path_count; i++)
+		(void)close(s->fds[i]); /* nothing was written */
+	s->lun.path_count = 0;
+}
+
+void qd_disk_scsi_drop(struct qd_disk_scsi *s, uint32_t path)
+{
+	qd_assert(path < s->lun.path_count);
+	(void)close(s->fds[path]); /* nothing was written */
+	s->fds[path] = s->fds[--s->lun.path_count];
+}

@@ -1,0 +1,418 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agents/disk/take.h"
+
+#include "base/assert.h"
+#include "core/path_pair.h"
+#include "core/rules.h"
+
+enum {
+	ATTEMPTS_MAX = 16, /* for one command: a unit attention each from as many events */
+	/* Looks until nobody else is left: one for each key, and some for others who come and go. */
+	ROUNDS_MAX = QD_PR_KEYS_MAX + 64,
+	KEYS_BYTES = 8 + 8 * QD_PR_KEYS_MAX,
+};
+
+static const char CAPABILITIES[] = "REPORT CAPABILITIES";
+static const char APTPL[] = "reservations that outlast a power cut of the target (APTPL)";
+static const char TYPE[] = "reservations of the type Write Exclusive - Registrants Only";
+static const char PREEMPTION[] = "PREEMPT AND ABORT";
+
+/* What is under way, and what it has come to. */
+struct take {
+	const struct qd_disk_lun *lun;
+	struct qd_key own;
+	struct qd_disk_taken taken;
+	struct qd_key keys[QD_PR_KEYS_MAX];
+	struct qd_disk_sight sight;
+};
+
+/* False, and why. */
+static bool failed(struct take *t, const char *doing, uint32_t path, enum qd_outcome outcome)
+{
+	t->taken.end = outcome == QD_OUTCOME_UNSUPPORTED ? QD_DISK_END_LACKS : QD_DISK_END_FAILED;
+	t->taken.doing = doing;
+	t->taken.path = path;
+	t->taken.outcome = outcome;
+	return false;
+}
+
+static bool forbidden(struct take *t, struct qd_disk_judged judged)
+{
+	t->taken.end = QD_DISK_END_JUDGED;
+	t->taken.judged = judged;
+	return false;
+}
+
+/* A command that was not executed is sent again: the kernel does not do that for these. */
+static bool again(enum qd_outcome outcome, uint32_t attempt)
+{
+	return attempt < ATTEMPTS_MAX &&
+	       (qd_outcome_is_unit_attention(outcome) || outcome == QD_OUTCOME_BUSY);
+}
+
+static enum qd_outcome ask(const struct take *t, uint32_t path, enum qd_pr_in action, uint8_t *data,
+			   uint16_t cap_bytes, size_t *len_bytes)
+{
+	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
+	uint32_t attempt = 0;
+	do {
+		outcome = t->lun->in(t->lun->context, path, action, data, cap_bytes, len_bytes);
+	} while (again(outcome, ++attempt));
+	return outcome;
+}
+
+static enum qd_outcome tell(const struct take *t, uint32_t path, enum qd_pr_out action, struct qd_key key,
+			    struct qd_key sa_key)
+{
+	const struct qd_pr_out_args args = {.action = action,
+					    .type = QD_PR_TYPE_WRITE_EXCLUSIVE_RO,
+					    .key = key,
+					    .sa_key = sa_key,
+					    .aptpl = true};
+	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
+	uint32_t attempt = 0;
+	do {
+		outcome = t->lun->out(t->lun->context, path, &args);
+	} while (again(outcome, ++attempt));
+	return outcome;
+}
+
+/* Keys and reservation as they were at one moment. */
+static bool see(struct take *t, uint32_t path)
+{
+	uint8_t data[KEYS_BYTES];
+	struct qd_pr_keys k = {0};
+	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
+		size_t len = 0;
+		enum qd_outcome outcome = ask(t, path, QD_PR_READ_KEYS, data, sizeof(data), &len);
+		if (outcome != QD_OUTCOME_GOOD)
+			return failed(t, "READ KEYS", path, outcome);
+		if (!qd_pr_keys_decode(data, len, t->keys, QD_PR_KEYS_MAX, &k) || k.count != k.total_count)
+			return failed(t, "READ KEYS", path, QD_OUTCOME_GARBAGE);
+		outcome = ask(t, path, QD_PR_READ_RESERVATION, data, sizeof(data), &len);
+		if (outcome != QD_OUTCOME_GOOD)
+			return failed(t, "READ RESERVATION", path, outcome);
+		if (!qd_pr_reservation_decode(data, len, &t->sight.held))
+			return failed(t, "READ RESERVATION", path, QD_OUTCOME_GARBAGE);
+		t->sight.keys = t->keys;
+		t->sight.key_count = k.count;
+		if (k.generation == t->sight.held.generation)
+			return true;
+	}
+	t->taken.end = QD_DISK_END_RESTLESS;
+	return false;
+}
+
+static bool is_listed(const struct take *t, struct qd_key key)
+{
+	for (uint32_t i = 0; i < t->sight.key_count; i++)
+		if (qd_key_equal(t->keys[i], key))
+			return true;
+	return false;
+}
+
+/* What a group relies on, as far as the target says it. */
+static bool has_all(struct take *t, uint32_t path)
+{
+	uint8_t data[8];
+	struct qd_pr_capabilities c;
+	size_t len = 0;
+	enum qd_outcome outcome = ask(t, path, QD_PR_REPORT_CAPABILITIES, data, sizeof(data), &len);
+	if (outcome != QD_OUTCOME_GOOD)
+		return failed(t, CAPABILITIES, path, outcome);
+	if (!qd_pr_capabilities_decode(data, len, &c))
+		return failed(t, CAPABILITIES, path, QD_OUTCOME_GARBAGE);
+	if (!c.ptpl_capable)
+		return failed(t, APTPL, path, QD_OUTCOME_UNSUPPORTED);
+	if (c.type_mask_valid && (c.type_bits >> QD_PR_TYPE_WRITE_EXCLUSIVE_RO & 1) == 0)
+		return failed(t, TYPE, path, QD_OUTCOME_UNSUPPORTED);
+	return true;
+}
+
+static bool look(struct take *t)
+{
+	qd_assert(t->lun->path_count > 0 && t->lun->path_count <= QD_DISK_PATHS_MAX);
+	for (uint32_t path = 0; path < t->lun->path_count; path++) {
+		if (!has_all(t, path) || !see(t, path))
+			return false;
+		const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
+		if (j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE || j.what == QD_DISK_TYPE)
+			return forbidden(t, j);
+		for (uint32_t i = 0; i < t->sight.key_count; i++)
+			if (t->keys[i].value > t->taken.highest.value)
+				t->taken.highest = t->keys[i];
+	}
+	return true;
+}
+
+/* A later start has come meanwhile: it may not have seen our key. Only the holder's key stays, since the reservation would go
+ * with it; the later start preempts that one. */
+static void withdraw(struct take *t)
+{
+	const struct qd_key none = {0};
+	const struct qd_disk_taken why = t->taken;
+	/* Looked at anew: a reservation that this machine had follows the key that it has just registered. */
+	if (see(t, 0) && !qd_key_equal(t->sight.held.holder, t->own))
+		for (uint32_t path = 0; path < t->lun->path_count; path++)
+			(void)tell(t, path, QD_PR_REGISTER, t->own, none); /* else that start removes it */
+	t->taken = why;
+}
+
+static bool enroll(struct take *t)
+{
+	const struct qd_key none = {0};
+	for (uint32_t path = 0; path < t->lun->path_count; path++) {
+		const enum qd_outcome outcome = tell(t, path, QD_PR_REGISTER_AND_IGNORE, none, t->own);
+		if (outcome != QD_OUTCOME_GOOD)
+			return failed(t, "REGISTER", path, outcome);
+	}
+	/* Nobody has token 0. A target that can preempt says that there is no such key; one that cannot would show it only
+	 * when a dead node's disk has to be taken. */
+	const struct qd_key nobody = {(uint64_t)qd_disk_key_tag(t->own) << QD_DISK_TOKEN_BITS};
+	const enum qd_outcome outcome = tell(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, nobody);
+	return outcome != QD_OUTCOME_UNSUPPORTED || failed(t, PREEMPTION, 0, outcome);
+}
+
+/* Until nobody else is there. What a command came to is seen at the next look. */
+static bool clear(struct take *t, bool may_reserve)
+{
+	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
+		if (!see(t, 0))
+			return false;
+		const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
+		if (j.what == QD_DISK_OURS)
+			return true;
+		const bool reserves = j.what == QD_DISK_FREE && may_reserve;
+		if (!reserves && j.what != QD_DISK_LOWER)
+			return forbidden(t, j);
+		const char *doing = reserves ? "RESERVE" : PREEMPTION;
+		const enum qd_outcome outcome =
+			reserves ? tell(t, 0, QD_PR_RESERVE, t->own, (struct qd_key){0})
+				 : tell(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, j.key);
+		if (outcome != QD_OUTCOME_GOOD && outcome != QD_OUTCOME_CONFLICT)
+			return failed(t, doing, 0, outcome);
+		if (!reserves && outcome == QD_OUTCOME_GOOD)
+			t->taken.preempted_count++;
+	}
+	t->taken.end = QD_DISK_END_RESTLESS;
+	return false;
+}
+
+/* Path 0 has shown the reservation, and `path` has to show the same. Only a later start changes its holder. */
+static bool path_agrees(struct take *t, uint32_t path, struct qd_key holder)
+{
+	struct qd_path_pair pair = {0};
+	enum qd_pair_verdict verdict = qd_pair_add(&pair, &t->sight.held);
+	for (uint32_t i = 0; i < ROUNDS_MAX && verdict == QD_PAIR_OPEN; i++) {
+		if (!see(t, qd_pair_turn(&pair) == 0 ? 0 : path))
+			return false;
+		verdict = qd_pair_add(&pair, &t->sight.held);
+	}
+	if (verdict == QD_PAIR_SHARED && qd_key_equal(t->sight.held.holder, holder))
+		return true;
+	t->taken.end = verdict == QD_PAIR_SPLIT ? QD_DISK_END_SPLIT : QD_DISK_END_RESTLESS;
+	t->taken.path = path;
+	return false;
+}
+
+static bool paths_agree(struct take *t)
+{
+	const struct qd_key holder = t->sight.held.holder;
+	for (uint32_t path = 1; path < t->lun->path_count && QD_RULE(GROUP_PATHS_AGREE); path++)
+		if (!path_agrees(t, path, holder))
+			return false;
+	return true;
+}
+
+static struct qd_disk_taken ours(struct take *t)
+{
+	t->taken.end = QD_DISK_END_OURS;
+	return t->taken;
+}
+
+struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	struct take t = {.lun = lun, .own = own};
+	return look(&t) ? ours(&t) : t.taken;
+}
+
+/* Tokens count by group and cluster. So two groups that name one disk in two ways may have the same key, and so may two clusters
+ * of one name. False: it was seen more often than `most`, which this machine accounts for. */
+static bool has_no_twin(struct take *t, uint32_t most)
+{
+	uint32_t count = 0;
+	for (uint32_t i = 0; i < t->sight.key_count; i++)
+		count += qd_key_equal(t->keys[i], t->own) ? 1 : 0;
+	if (count <= most)
+		return true;
+	t->taken.end = QD_DISK_END_TWIN;
+	t->taken.judged.key = t->own;
+	return false;
+}
+
+/* Before anything is registered: a key that is there already is ours only if one of our paths has it. */
+static bool is_first(struct take *t)
+{
+	if (!is_listed(t, t->own))
+		return true;
+	for (uint32_t path = 0; path < t->lun->path_count; path++) {
+		const enum qd_outcome outcome = tell(t, path, QD_PR_REGISTER, t->own, t->own);
+		if (outcome != QD_OUTCOME_CONFLICT)
+			return outcome == QD_OUTCOME_GOOD || failed(t, "REGISTER", path, outcome);
+	}
+	return !QD_RULE(GROUP_TWIN) || has_no_twin(t, 0);
+}
+
+static struct qd_disk_taken take(const struct qd_disk_lun *lun, struct qd_key own, bool proved)
+{
+	struct take t = {.lun = lun, .own = own};
+	if (!look(&t) || !(proved || is_first(&t)))
+		return t.taken;
+	/* Of two that have both found it free, at least the later one sees both. */
+	if (enroll(&t) && clear(&t, true) &&
+	    (proved || !QD_RULE(GROUP_TWINS_RACE) || has_no_twin(&t, lun->path_count)) && paths_agree(&t))
+		return ours(&t);
+	withdraw(&t);
+	return t.taken;
+}
+
+struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	return take(lun, own, false);
+}
+
+struct qd_disk_taken qd_disk_take_again(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	return take(lun, own, true);
+}
+
+/* Our key to our key: that changes nothing, and conflicts where it is not. The first path that does not have it. */
+static uint32_t enrolled(const struct take *t, enum qd_outcome *outcome)
+{
+	uint32_t path = 0;
+	qd_assert(t->lun->path_count > 0 && t->lun->path_count <= QD_DISK_PATHS_MAX);
+	do {
+		*outcome = tell(t, path, QD_PR_REGISTER, t->own, t->own);
+	} while (*outcome == QD_OUTCOME_GOOD && ++path < t->lun->path_count);
+	return path;
+}
+
+bool qd_disk_has(const struct qd_disk_lun *lun, struct qd_key key)
+{
+	const struct take t = {.lun = lun, .own = key};
+	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
+	return enrolled(&t, &outcome) == lun->path_count;
+}
+
+struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	struct take t = {.lun = lun, .own = own};
+	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
+	const uint32_t path = enrolled(&t, &outcome);
+	if (path == lun->path_count)
+		return clear(&t, false) ? ours(&t) : t.taken;
+	t.taken.path = path;
+	if (outcome != QD_OUTCOME_CONFLICT) {
+		(void)failed(&t, "REGISTER", path, outcome);
+	} else if (see(&t, path)) {
+		const struct qd_disk_judged j = qd_disk_judge_keys(&t.sight, own);
+		const bool tells = j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE;
+		(void)forbidden(&t, tells ? j : (struct qd_disk_judged){QD_DISK_ABSENT, own});
+	}
+	return t.taken;
+}
+
+/* ------------------------------------------------ a disk that is shared */
+
+/* Under another type the nodes that are registered could not write, or one holder could not be told from another. */
+static bool is_shared(struct take *t)
+{
+	return t->sight.held.type == QD_PR_TYPE_WRITE_EXCLUSIVE_RO ||
+	       forbidden(t, (struct qd_disk_judged){QD_DISK_TYPE, t->sight.held.holder});
+}
+
+/* Any node may be behind a key that is not of this cluster. */
+static bool knows_all(struct take *t)
+{
+	const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
+	return j.what != QD_DISK_STRANGE || forbidden(t, j);
+}
+
+/* Reserved first: without a reservation a key that is removed fences nobody. `other` may be none. */
+static bool share_without(struct take *t, uint32_t path, struct qd_key other)
+{
+	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
+		if (!see(t, path))
+			return false;
+		const bool reserves = !t->sight.held.held;
+		if (!is_listed(t, t->own))
+			return forbidden(t, (struct qd_disk_judged){QD_DISK_ABSENT, t->own});
+		if (!reserves && !is_shared(t))
+			return false;
+		if (!reserves && (qd_key_is_none(other) || !is_listed(t, other)))
+			return true;
+		const enum qd_outcome outcome =
+			reserves ? tell(t, path, QD_PR_RESERVE, t->own, (struct qd_key){0})
+				 : tell(t, path, QD_PR_PREEMPT_AND_ABORT, t->own, other);
+		if (outcome != QD_OUTCOME_GOOD && outcome != QD_OUTCOME_CONFLICT)
+			return failed(t, reserves ? "RESERVE" : PREEMPTION, path, outcome);
+		if (!reserves && outcome == QD_OUTCOME_GOOD)
+			t->taken.preempted_count++;
+	}
+	t->taken.end = QD_DISK_END_RESTLESS;
+	return false;
+}
+
+struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	struct take t = {.lun = lun, .own = qd_disk_key_last(own)};
+	if (!look(&t) || (t.sight.held.held && !is_shared(&t)))
+		return t.taken;
+	t.own = own;
+	if (enroll(&t) && share_without(&t, 0, (struct qd_key){0}) && paths_agree(&t))
+		return ours(&t);
+	withdraw(&t);
+	return t.taken;
+}
+
+struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key own)
+{
+	struct take t = {.lun = lun, .own = own};
+	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
+	const uint32_t path = enrolled(&t, &outcome);
+	if (path == lun->path_count)
+		return share_without(&t, 0, (struct qd_key){0}) ? ours(&t) : t.taken;
+	(void)failed(&t, "REGISTER", path, outcome);
+	if (outcome == QD_OUTCOME_CONFLICT)
+		(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, own});
+	return t.taken;
+}
+
+struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key own, struct qd_key other)
+{
+	struct take t = {.lun = lun, .own = own};
+	qd_assert(!qd_key_is_none(other) && !qd_key_equal(own, other));
+	/* A path that came later has no key, and can preempt none. */
+	for (uint32_t path = 0; path < lun->path_count; path++) {
+		const enum qd_outcome outcome = tell(&t, path, QD_PR_REGISTER, own, own);
+		if (outcome == QD_OUTCOME_GOOD)
+			return share_without(&t, path, other) && knows_all(&t) ? ours(&t) : t.taken;
+		if (outcome != QD_OUTCOME_CONFLICT) {
+			(void)failed(&t, "REGISTER", path, outcome);
+			return t.taken;
+		}
+	}
+	(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, own});
+	return t.taken;
+}
+
+struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_key key)
+{
+	struct take t = {.lun = lun, .own = key};
+	if (!see(&t, 0) || !knows_all(&t))
+		return t.taken;
+	if (!t.sight.held.held || is_listed(&t, key))
+		return ours(&t);
+	(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, key});
+	return t.taken;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How a start takes a data disk, and how it sees later that it still has it: commands on all paths until the disk shows what
+ * is wanted, or what forbids it. Whatever happens in between (a unit attention, another starter), the next look decides. */
+#ifndef QD_AGENTS_DISK_TAKE_H
+#define QD_AGENTS_DISK_TAKE_H
+
+#include "codec/sense.h"
+#include "agents/disk/judge.h"
+
+enum { QD_DISK_PATHS_MAX = 64 };
+
+/* One disk and the way to it. */
+struct qd_disk_lun {
+	uint32_t path_count;
+	void *context;
+	/* One command on one path. `in` sets *len_bytes to what came. */
+	enum qd_outcome (*in)(void *context, uint32_t path, enum qd_pr_in action, uint8_t *data,
+			      uint16_t cap_bytes, size_t *len_bytes);
+	enum qd_outcome (*out)(void *context, uint32_t path, const struct qd_pr_out_args *args);
+};
+
+enum qd_disk_end {
+	QD_DISK_END_FAILED = 0, /* `doing` ended with `outcome` on `path` */
+	QD_DISK_END_OURS,
+	QD_DISK_END_JUDGED,   /* `judged` forbids it */
+	QD_DISK_END_LACKS,    /* it does not know `doing` */
+	QD_DISK_END_RESTLESS, /* it was never twice the same */
+	QD_DISK_END_TWIN,  /* another machine has our very key, `judged.key`: neither could fence the other */
+	QD_DISK_END_SPLIT, /* `path` has reservations of its own: nobody would be fenced on it */
+};
+
+struct qd_disk_taken {
+	enum qd_disk_end end;
+	struct qd_disk_judged judged;
+	const char *doing; /* a constant text */
+	enum qd_outcome outcome;
+	uint32_t path;
+	uint32_t preempted_count; /* keys of earlier starts that were removed */
+	struct qd_key highest;	  /* that qd_disk_look() has seen */
+};
+
+typedef struct qd_disk_taken qd_disk_step(const struct qd_disk_lun *lun, struct qd_key own);
+
+/* Ask every path; touch nothing. QD_DISK_END_OURS: nothing forbids to take it. */
+struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key own);
+/* Is this key registered on every path? */
+bool qd_disk_has(const struct qd_disk_lun *lun, struct qd_key key);
+/* Take it from whoever had it before. Of two machines with the same key at most one succeeds; the other one's key may stay. */
+struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key own);
+/* The same where that has succeeded with this key before: sessions that have ended since have left it on the disk, too. */
+struct qd_disk_taken qd_disk_take_again(const struct qd_disk_lun *lun, struct qd_key own);
+/* Is it still ours, on every path? Keys of earlier starts are removed; our own is never registered anew. */
+struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key own);
+
+/* A disk that the nodes of a cluster share, each with its own key (agents/disk/fence.h). */
+
+/* Register beside the others, and reserve it if nobody has. */
+struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own);
+/* Is it still as that has left it, on every path? */
+struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key own);
+/* Until the disk is reserved and `other` is not on it. Who has lost its own key removes none. This and the next
+ * end with QD_DISK_STRANGE where there is a key that any node may have. */
+struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key own, struct qd_key other);
+/* QD_DISK_END_OURS: who has that key may write; QD_DISK_ABSENT: the disk keeps it out. Touches nothing. */
+struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_key key);
+
+#endif

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* quorum-filesystem, the OCF agent ocf:quorumd:filesystem (API 1.1), for quorumd and for Pacemaker: a file system on a disk that
+ * one node uses at a time. Its parameters come as OCF gives them, in the environment. */
+#include "agents/filesystem/agent.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	THOROUGH_LEVEL = 10, /* of OCF_CHECK_LEVEL */
+	LINKS_MAX = 40,	     /* in one path, as the kernel has it */
+};
+
+/* Without suspend and resume: OCF's schema has no such actions, and its tester refuses an agent that lists them. */
+static const char META_DATA[] =
+	"<?xml version=\"1.0\"?>\n"
+	"<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\">\n"
+	"<resource-agent name=\"filesystem\" version=\"1.0\">\n"
+	"<version>1.1</version>\n"
+	"<longdesc lang=\"en\">\n"
+	"Mounts a file system, which replays its journal after a crash. It never repairs one: when "
+	"a mount fails, the reason names the command. A stop ends the processes that use it, first "
+	"politely, detaches what is mounted on it and its copies in other mount namespaces, and "
+	"proves that nobody on this machine has the disk open any more. For ext4, XFS and others "
+	"that one machine uses at a time; not for NFS and other network file systems, nor for "
+	"Btrfs.\n"
+	"</longdesc>\n"
+	"<shortdesc lang=\"en\">A file system that is mounted on one node at a time</shortdesc>\n"
+	"<parameters>\n"
+	"<parameter name=\"device\" unique=\"1\" required=\"1\">\n"
+	"<longdesc lang=\"en\">The disk, by its path, as UUID=... or as LABEL=...</longdesc>\n"
+	"<shortdesc lang=\"en\">Disk</shortdesc>\n"
+	"<content type=\"string\"/>\n"
+	"</parameter>\n"
+	"<parameter name=\"directory\" unique=\"1\" required=\"1\">\n"
+	"<longdesc lang=\"en\">Where it is mounted.</longdesc>\n"
+	"<shortdesc lang=\"en\">Directory</shortdesc>\n"
+	"<content type=\"string\"/>\n"
+	"</parameter>\n"
+	"<parameter name=\"type\" unique=\"0\" required=\"0\">\n"
+	"<longdesc lang=\"en\">Such as ext4 or xfs. Without one, that which is on the "
+	"disk.</longdesc>\n"
+	"<shortdesc lang=\"en\">Type of the file system</shortdesc>\n"
+	"<content type=\"string\"/>\n"
+	"</parameter>\n"
+	"<parameter name=\"options\" unique=\"0\" required=\"0\">\n"
+	"<longdesc lang=\"en\">Options for mount(8), with commas between them.</longdesc>\n"
+	"<shortdesc lang=\"en\">Mount options</shortdesc>\n"
+	"<content type=\"string\"/>\n"
+	"</parameter>\n"
+	"<parameter name=\"make_directory\" unique=\"0\" required=\"0\">\n"
+	"<longdesc lang=\"en\">Make the directory where it is missing.</longdesc>\n"
+	"<shortdesc lang=\"en\">Make the directory</shortdesc>\n"
+	"<content type=\"boolean\" default=\"false\"/>\n"
+	"</parameter>\n"
+	"</parameters>\n"
+	"<actions>\n"
+	"<action name=\"start\" timeout=\"60s\"/>\n"
+	"<action name=\"stop\" timeout=\"60s\"/>\n"
+	"<action name=\"monitor\" timeout=\"30s\" interval=\"5s\" depth=\"0\"/>\n"
+	"<action name=\"monitor\" timeout=\"30s\" interval=\"60s\" depth=\"10\"/>\n"
+	"<action name=\"validate-all\" timeout=\"20s\"/>\n"
+	"<action name=\"meta-data\" timeout=\"5s\"/>\n"
+	"</actions>\n"
+	"</resource-agent>\n";
+
+static enum qd_ocf_status resume(const struct qd_filesystem *f)
+{
+	(void)f;
+	return QD_OCF_SUCCESS;
+}
+
+static const struct {
+	const char *name;
+	enum qd_ocf_status (*run)(const struct qd_filesystem *f);
+} ACTIONS[] = {
+	{"start", qd_filesystem_start},
+	{"stop", qd_filesystem_stop},
+	{"monitor", qd_filesystem_monitor},
+	{"suspend", qd_filesystem_suspend},
+	{"resume", resume},
+	{"validate-all", qd_filesystem_validate},
+};
+
+/* Follows one name from the folder `path`. True: it is a link, whose text is in `target`. */
+static bool step(char path[PATH_MAX], const char *name, size_t len, char target[PATH_MAX])
+{
+	const size_t end = strlen(path);
+	if (len == 2 && strncmp(name, "..", len) == 0 && end > 0)
+		*strrchr(path, '/') = '\0';
+	if (len <= 2 && strncmp(name, "..", len) == 0)
+		return false;
+	(void)snprintf(path + end, PATH_MAX - end, "/%.*s", (int)len, name);
+	const ssize_t target_len = readlink(path, target, PATH_MAX - 1);
+	if (target_len <= 0)
+		return false;
+	target[target_len] = '\0';
+	path[target[0] == '/' ? 0 : end] = '\0';
+	return true;
+}
+
+/* As realpath(), which fails where the directory is still to be made, or its file system has been shut down. "" is the root. */
+static bool resolve(const char *given, char path[PATH_MAX])
+{
+	char rest[PATH_MAX], target[PATH_MAX], joined[2 * PATH_MAX];
+	int links = 0;
+	bool fits = snprintf(rest, sizeof rest, "%s", given) < PATH_MAX;
+	path[0] = '\0';
+	for (const char *name = rest; fits && *name != '\0';) {
+		const size_t len = strcspn(name, "/");
+		const bool is_link = step(path, name, len, target);
+		name += len + strspn(name + len, "/");
+		if (!is_link)
+			continue;
+		const int joined_len = snprintf(joined, sizeof joined, "%s/%s", target, name);
+		fits = ++links <= LINKS_MAX && joined_len < PATH_MAX;
+		name = fits ? memcpy(rest, joined, (size_t)joined_len + 1) : "";
+	}
+	return fits && strlen(path) < PATH_MAX - 1;
+}
+
+static bool has_value(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0 && text[strlen(prefix)] != '\0';
+}
+
+static enum qd_ocf_status run(enum qd_ocf_status (*action)(const struct qd_filesystem *f))
+{
+	char directory[PATH_MAX];
+	const char *given = qd_ocf_variable("OCF_RESKEY_directory");
+	const struct qd_filesystem f = {
+		.device = qd_ocf_variable("OCF_RESKEY_device"),
+		.directory = directory,
+		.type = qd_ocf_variable("OCF_RESKEY_type"),
+		.options = qd_ocf_variable("OCF_RESKEY_options"),
+		.group = qd_ocf_variable("QUORUMD_GROUP"),
+		.limit_ms = strtol(qd_ocf_variable("OCF_RESKEY_CRM_meta_timeout"), NULL, 10),
+		.make_directory = strcmp(qd_ocf_variable("OCF_RESKEY_make_directory"), "true") == 0,
+		.thorough = qd_ocf_variable("QUORUMD_THOROUGH")[0] != '\0' ||
+			    strtol(qd_ocf_variable("OCF_CHECK_LEVEL"), NULL, 10) >= THOROUGH_LEVEL,
+		.standby = qd_ocf_variable("QUORUMD_STANDBY")[0] != '\0',
+	};
+	if (!has_value(f.device, "/") && !has_value(f.device, "UUID=") && !has_value(f.device, "LABEL="))
+		return qd_ocf_fail(QD_OCF_CONFIGURED,
+				   "device: expected /dev/..., UUID=... or LABEL=..., found \"%s\"",
+				   f.device);
+	if (given[0] != '/' || !resolve(given, directory))
+		return qd_ocf_fail(QD_OCF_CONFIGURED, "directory: expected the path of one, found \"%s\"",
+				   given);
+	if (directory[0] == '\0')
+		return qd_ocf_fail(QD_OCF_CONFIGURED, "directory: / is in use");
+	if (chdir("/") != 0) /* the caller may stand in the file system */
+		return qd_ocf_fail(QD_OCF_GENERIC, "/: %s", strerrordesc_np(errno));
+	return action(&f);
+}
+
+int main(int argc, char **argv)
+{
+	const char *action = argc >= 2 ? argv[1] : "";
+	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* a stop may be killed */
+	if (strcmp(action, "meta-data") == 0)
+		return fputs(META_DATA, stdout) >= 0 && fflush(stdout) == 0 ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
+	for (size_t i = 0; i < sizeof ACTIONS / sizeof *ACTIONS; i++)
+		if (strcmp(action, ACTIONS[i].name) == 0)
+			return (int)run(ACTIONS[i].run);
+	(void)fprintf(stderr, "usage: %s start|stop|monitor|suspend|resume|validate-all|meta-data\n",
+		      program_invocation_name);
+	return QD_OCF_UNIMPLEMENTED;
+}

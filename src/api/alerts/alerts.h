@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* alerts.script, in root's process of quorum-api: asks quorumd like any client, and runs the script for what is new, one alert
+ * after the other. Nothing here waits. */
+#ifndef QD_API_ALERTS_ALERTS_H
+#define QD_API_ALERTS_ALERTS_H
+
+#include "conf/conf.h"
+
+#include <systemd/sd-event.h>
+
+struct qd_alerts; /* opaque */
+
+/* NULL: no script is configured, or the log says why none is run. SIGCHLD and SIGTERM must be blocked. */
+struct qd_alerts *qd_alerts_open(sd_event *event, const char *control_socket,
+				 const struct qd_conf_alerts *conf);
+void qd_alerts_close(struct qd_alerts *a);
+
+#endif

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The console's end of its commands, in the process without rights: from a request to a packet for root's process, and from
+ * the result to the answer. Whether a command is allowed is decided there. */
+#ifndef QD_API_CONSOLE_ERRAND_ASK_H
+#define QD_API_CONSOLE_ERRAND_ASK_H
+
+#include "api/console/errand.h"
+#include "api/http/exchange.h"
+
+/* Sends it over `fd`. True: the exchange waits for the result, and *sent is the command without its password. False: it has its
+ * answer. libsodium must have been started. */
+bool qd_errand_ask(int fd, struct qd_exchange *x, enum qd_errand_verb verb, struct qd_errand *sent);
+
+/* `fd` is readable: a result ends the exchange in the list that waits for it. False: root's process has gone. */
+bool qd_errand_hear(int fd, struct qd_exchange *first);
+
+#endif

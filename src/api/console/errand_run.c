@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "api/console/errand_run.h"
+
+#include "conf/check/given.h"
+#include "os/program.h"
+#include "quorumd/errors.h"
+#include "runner/process/process.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+enum {
+	KILLING_MS = 1000,
+	UNFINISHED = 125, /* and above: no exit status of the child's own */
+};
+
+static const char INPUT[] = "/dev/stdin"; /* as the page finds it in messages */
+
+static enum qd_process_chosen everybody(const void *context, pid_t child, const char *name)
+{
+	(void)context;
+	(void)child;
+	(void)name;
+	return QD_PROCESS_MEANT;
+}
+
+static int await(pid_t pid)
+{
+	const struct qd_mono until = qd_mono_add(qd_process_now(), qd_span_ms(QD_ERRAND_LIMIT_S * 1000L));
+	sigset_t mask;
+	int status = 0;
+	(void)sigemptyset(&mask);
+	(void)sigaddset(&mask, SIGCHLD);
+	(void)sigaddset(&mask, SIGTERM);
+	while (waitpid(pid, &status, WNOHANG) != pid) {
+		if (qd_mono_reached(qd_process_now(), until) ||
+		    sigtimedwait(&mask, NULL, &(struct timespec){.tv_sec = 1}) == SIGTERM)
+			return UNFINISHED;
+	}
+	return WIFEXITED(status) ? WEXITSTATUS(status) : UNFINISHED;
+}
+
+/* In the child, whose exit status it gives. */
+static int check(bool prints_body)
+{
+	static struct qd_conf conf;
+	static struct qd_conf_messages messages;
+	char *text = NULL;
+	size_t len = 0;
+	if (qd_conf_read_file(INPUT, &text, &len) != 0)
+		return UNFINISHED;
+	const int rc = qd_conf_given_take(INPUT, &text, &len, &conf, &messages);
+	if (rc != 0 || !prints_body)
+		qd_conf_messages_print(&messages, stdout);
+	if (rc == 0 && prints_body)
+		(void)fwrite(text, 1, len, stdout); /* looked at below */
+	else if (rc == 0)
+		(void)printf("%s: valid\n", INPUT);
+	free(text);
+	if (fflush(stdout) != 0 || ferror(stdout) != 0 || rc == -QD_ERR_NOMEM)
+		return UNFINISHED;
+	return rc != 0 ? EX_CONFIG : 0;
+}
+
+static pid_t begin_check(bool prints_body, int text, int output)
+{
+	if (dup2(text, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0)
+		return -1;
+	const pid_t pid = qd_process_fork_aside("quorum-api-ask");
+	if (pid == 0)
+		_exit(check(prints_body));
+	return pid;
+}
+
+/* The rehearsal is quorumctl's alone. It is no order, and changes nothing. */
+static pid_t begin_plan(int text, int output, const char *socket)
+{
+	static const char *const variables[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", NULL};
+	char program[QD_PROGRAM_BYTES];
+	const char *argv[] = {program, "plan", "--config", INPUT, "--socket", socket, NULL};
+	qd_program_find("quorumctl", program);
+	if (access(program, X_OK) != 0)
+		(void)snprintf(program, sizeof(program), "%s/quorumctl", QD_BINDIR);
+	return qd_process_spawn(&(struct qd_process_start){
+		.argv = argv, .variables = variables, .output_fd = output, .input_fd = text});
+}
+
+static int watch(const struct qd_errand *c, int text, int output, const char *socket)
+{
+	const pid_t pid = !qd_process_adopt() ? -1
+			  : c->verb == QD_ERRAND_CONFIG_PLAN
+				  ? begin_plan(text, output, socket)
+				  : begin_check(c->verb != QD_ERRAND_CONFIG_CHECK, text, output);
+	/* The connections of quorum-api end when that closes them. */
+	(void)close_range(STDERR_FILENO + 1, ~0u, 0);
+	const int status = pid > 0 ? await(pid) : UNFINISHED;
+	/* What was left would fall to quorum-runner, which takes it for a part of a resource. */
+	(void)qd_process_kill_all(&(struct qd_process_choice){.choose = everybody},
+				  qd_mono_add(qd_process_now(), qd_span_ms(KILLING_MS)));
+	while (waitpid(-1, NULL, WNOHANG) > 0)
+		;
+	return status;
+}
+
+bool qd_errand_run_begin(struct qd_errand_run *r, const struct qd_errand *c, int text, const char *socket)
+{
+	const pid_t parent = getpid();
+	r->output = memfd_create("errand-output", MFD_CLOEXEC | MFD_ALLOW_SEALING);
+	r->pid = r->output >= 0 ? fork() : -1;
+	if (r->pid == 0)
+		_exit(prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent
+			      ? watch(c, text, r->output, socket)
+			      : UNFINISHED);
+	const int problem = errno;
+	if (r->pid < 0 && r->output >= 0)
+		(void)close(r->output); /* nothing is in it */
+	errno = problem;
+	return r->pid > 0;
+}
+
+int qd_errand_run_end(struct qd_errand_run *r, const siginfo_t *info, struct qd_errand_result *result)
+{
+	const bool ran = info->si_code == CLD_EXITED && info->si_status < UNFINISHED;
+	result->outcome = ran ? QD_ERRAND_RAN : QD_ERRAND_FAILED;
+	result->status = ran ? (uint32_t)info->si_status : 0;
+	if (info->si_code == CLD_EXITED && info->si_status > UNFINISHED)
+		(void)snprintf(result->why, sizeof(result->why),
+			       "%s/quorumctl cannot be executed: install it with quorumd", QD_BINDIR);
+	else if (!ran)
+		(void)snprintf(result->why, sizeof(result->why),
+			       "the text was not checked to its end; nothing is changed");
+	if (ran && lseek(r->output, 0, SEEK_END) > 0 &&
+	    fcntl(r->output, F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE) == 0)
+		return r->output;
+	(void)close(r->output); /* nothing in it is wanted */
+	return -1;
+}
+
+void qd_errand_run_abandon(struct qd_errand_run *r)
+{
+	(void)kill(r->pid, SIGTERM);	/* it is our child and not collected: it exists */
+	(void)waitpid(r->pid, NULL, 0); /* its status would change nothing */
+	(void)close(r->output);
+}

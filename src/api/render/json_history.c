@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The starts of groups on all nodes, each with its phases, as a document. */
+#include "api/render/json.h"
+#include "api/render/json_parts.h"
+#include "base/assert.h"
+
+#include <stdio.h>
+
+enum { TEXT_BYTES = QD_CONF_NAME_MAX + 64 };
+
+/* A phase is told with the name of the node that the group came from between its two texts, or by the first alone. */
+static const struct {
+	const char *name;
+	const char *before;
+	const char *after;
+} PHASES[QD_ARRIVAL_PHASE_COUNT] = {
+	[QD_ARRIVAL_HEARD] = {"heard", "", " is heard for the last time"},
+	[QD_ARRIVAL_MISSED] = {"missed", "", " is missed"},
+	[QD_ARRIVAL_QUORUM] = {"quorum", "quorum without ", ""},
+	[QD_ARRIVAL_LEAVES] = {"leaves", "it leaves ", ""},
+	[QD_ARRIVAL_RECOVERS] = {"recovers", "what is behind its disks may start", NULL},
+	[QD_ARRIVAL_STARTS] = {"starts", "nothing of it runs elsewhere: all may start", NULL},
+	[QD_ARRIVAL_ONLINE] = {"online", "online", NULL},
+	[QD_ARRIVAL_ENDS] = {"ends", "stopped again before it was online", NULL},
+};
+
+static const char *const CAUSES[QD_ARRIVAL_CAUSE_COUNT] = {"first", "stopped", "lost"};
+
+static const char *const MOTIVES[QD_MOTIVE_COUNT] = {
+	[QD_MOTIVE_FAILED] = "failed", [QD_MOTIVE_BY_HAND] = "by-hand",	  [QD_MOTIVE_FAILBACK] = "failback",
+	[QD_MOTIVE_DRAIN] = "drain",   [QD_MOTIVE_SHUTDOWN] = "shutdown", [QD_MOTIVE_OWNERS] = "owners",
+	[QD_MOTIVE_ROOM] = "room",     [QD_MOTIVE_TOGETHER] = "together", [QD_MOTIVE_AFTER] = "after",
+};
+
+/* Here and below: it may have been removed since. */
+static const char *group_name(const struct qd_table *t, uint32_t id)
+{
+	const struct qd_table_group *group = qd_table_find(t, id);
+	return group != NULL ? qd_table_text(t, group->name) : "another group";
+}
+
+static const char *resource_name(const struct qd_table *t, const struct qd_table_group *group, uint32_t id)
+{
+	for (uint32_t k = 0; group != NULL && k < group->count; k++) {
+		const char *name = qd_table_text(t, qd_table_resources(t)[group->first + k].name);
+		if (qd_group_id(name) == id)
+			return name;
+	}
+	return NULL;
+}
+
+static void say_motive(const struct qd_table *t, const struct qd_arrival *a, const char *from, char *to)
+{
+	const size_t cap = QD_JSON_REASON_BYTES;
+	const char *other = group_name(t, a->reason.motive.other);
+	const char *resource = resource_name(t, qd_table_find(t, a->group), a->reason.motive.other);
+	switch (a->reason.motive.kind) {
+	case QD_MOTIVE_UNKNOWN:
+		(void)snprintf(to, cap, "%s has stopped it", from);
+		return;
+	case QD_MOTIVE_FAILED:
+		(void)snprintf(to, cap, "%s failed on %s%s%s", resource != NULL ? resource : "it", from,
+			       a->reason.text[0] != '\0' ? ": " : "", a->reason.text);
+		return;
+	case QD_MOTIVE_BY_HAND:
+		(void)snprintf(to, cap, "moved by hand");
+		return;
+	case QD_MOTIVE_FAILBACK:
+		(void)snprintf(to, cap, "went back to its preferred owner");
+		return;
+	case QD_MOTIVE_DRAIN:
+		(void)snprintf(to, cap, "%s was drained", from);
+		return;
+	case QD_MOTIVE_SHUTDOWN:
+		(void)snprintf(to, cap, "%s shut down", from);
+		return;
+	case QD_MOTIVE_OWNERS:
+		(void)snprintf(to, cap, "the configuration took %s from its owners", from);
+		return;
+	case QD_MOTIVE_ROOM:
+		(void)snprintf(to, cap, "made room for %s", other);
+		return;
+	case QD_MOTIVE_TOGETHER:
+		(void)snprintf(to, cap, "has to be together with %s", other);
+		return;
+	case QD_MOTIVE_AFTER:
+		(void)snprintf(to, cap, "had to stop with %s, which it runs after", other);
+		return;
+	case QD_MOTIVE_COUNT:
+		break;
+	}
+	QD_UNREACHABLE("motive of an arrival");
+}
+
+void qd_json_reason(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+		    const struct qd_arrival *a, char to[QD_JSON_REASON_BYTES])
+{
+	if (a->cause == QD_ARRIVAL_FIRST || a->from == 0)
+		(void)snprintf(to, QD_JSON_REASON_BYTES, "it ran nowhere");
+	else if (a->cause == QD_ARRIVAL_LOST)
+		(void)snprintf(to, QD_JSON_REASON_BYTES, "%s was lost", qd_json_node_name(s, a->from));
+	else
+		say_motive(qd_control_groups_table(g), a, qd_json_node_name(s, a->from), to);
+}
+
+static json_t *ms_or_null(uint32_t ms)
+{
+	return ms != QD_ARRIVAL_NOT ? qd_json_integer(ms) : json_null();
+}
+
+/* Here and below: what cannot be appended for want of memory is seen to be missing. */
+static json_t *phases_of(const struct qd_arrival *a, const char *from)
+{
+	json_t *list = json_array();
+	for (uint32_t i = 0; i < QD_ARRIVAL_PHASE_COUNT; i++) {
+		char text[TEXT_BYTES];
+		const char *after = PHASES[i].after;
+		if (a->phases_ms[i] == QD_ARRIVAL_NOT)
+			continue;
+		(void)snprintf(text, sizeof(text), "%s%s%s", PHASES[i].before, after != NULL ? from : "",
+			       after != NULL ? after : "");
+		(void)json_array_append_new(list, json_pack("{s:s,s:o,s:o}", "name", PHASES[i].name, "ms",
+							    ms_or_null(a->phases_ms[i]), "text",
+							    qd_json_text(text)));
+	}
+	return list;
+}
+
+/* Those that the group still has. */
+static json_t *resources_of(const struct qd_arrival *a, const struct qd_table *t,
+			    const struct qd_table_group *group)
+{
+	json_t *list = json_array();
+	for (uint32_t i = 0; i < a->count; i++) {
+		const char *name = resource_name(t, group, a->resources[i].id);
+		if (name != NULL)
+			(void)json_array_append_new(
+				list, json_pack("{s:o,s:o,s:o}", "name", qd_json_text(name), "begun_ms",
+						ms_or_null(a->resources[i].begun_ms), "online_ms",
+						ms_or_null(a->resources[i].online_ms)));
+	}
+	return list;
+}
+
+char *qd_json_arrivals(const struct qd_control_snapshot *s, const struct qd_control_groups *g)
+{
+	json_t *list = json_array();
+	for (uint32_t i = 0; g != NULL && i < g->arrival_count; i++) {
+		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
+		const struct qd_table *t = qd_control_groups_table(g);
+		const struct qd_table_group *group = qd_table_find(t, a->group);
+		const char *from = a->from != 0 ? qd_json_node_name(s, a->from) : NULL;
+		if (group == NULL)
+			continue;
+		char reason[QD_JSON_REASON_BYTES];
+		qd_json_reason(s, g, a, reason);
+		(void)json_array_append_new(list, json_pack("{s:I,s:o,s:s,s:s?,s:s,s:s?,s:o,s:o,s:o}",
+							    "unix_ms", (json_int_t)a->unix_ms, "group",
+							    qd_json_text(qd_table_text(t, group->name)),
+							    "node", qd_json_node_name(s, a->node), "from",
+							    from, "cause", CAUSES[a->cause], "motive",
+							    MOTIVES[a->reason.motive.kind], "reason",
+							    qd_json_text(reason), "phases",
+							    phases_of(a, from != NULL ? from : ""),
+							    "resources", resources_of(a, t, group)));
+	}
+	return qd_json_dump(
+		json_pack("{s:s,s:o}", "answers", qd_json_node_name(s, s->node_id), "history", list));
+}

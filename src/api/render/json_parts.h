@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Private to src/api/render/json*.c: parts of the documents. Each returns a new reference, or NULL: out of memory. */
+#ifndef QD_API_RENDER_JSON_PARTS_H
+#define QD_API_RENDER_JSON_PARTS_H
+
+#include "api/render/json.h"
+
+#include <jansson.h>
+
+/* The document as a text; takes it over. */
+char *qd_json_dump(json_t *document);
+
+json_t *qd_json_integer(uint64_t v);
+
+/* Words that others may have had a hand in: messages with names, paths, errors. By qd_text_copy(), so that it is UTF-8. */
+json_t *qd_json_text(const char *text);
+json_t *qd_json_bytes(const char *text, size_t len);
+json_t *qd_json_tag(struct qd_tag tag);
+json_t *qd_json_digest(const uint8_t digest[QD_DIGEST_BYTES]);
+
+/* {"id": ..., "name": ...}; null for 0. */
+json_t *qd_json_node(const struct qd_control_snapshot *s, uint32_t id);
+const char *qd_json_node_name(const struct qd_control_snapshot *s, uint32_t id);
+
+/* Milliseconds from a to b; null when either is unknown. */
+json_t *qd_json_between(struct qd_mono a, struct qd_mono b);
+
+/* A histogram of the arbiter's buckets: [{"below_us": ..., "count": ...}], without the empty ones. */
+json_t *qd_json_histogram(const uint64_t *buckets, size_t count);
+
+void qd_json_warn(json_t *warnings, const char *code, const char *text);
+
+/* A kind of which there can be several: `format` says which one this is. */
+__attribute__((format(printf, 4, 5))) void qd_json_warn_about(json_t *warnings, const char *code,
+							      const char *text, const char *format, ...);
+
+/* json_cluster.c: what there is with networks. */
+json_t *qd_json_quorum(const struct qd_control_snapshot *s);
+json_t *qd_json_view(const struct qd_control_snapshot *s);
+json_t *qd_json_networks(const struct qd_control_snapshot *s);
+json_t *qd_json_packets(const struct qd_control_snapshot *s);
+
+/* Adds weight, vote, state, incarnation, tag and links to the document of a node. */
+int qd_json_node_details(const struct qd_control_snapshot *s, uint32_t id, json_t *node);
+
+/* What somebody should look at. True: the cluster is degraded by it. */
+bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings);
+
+/* "warning" */
+const char *qd_json_level(enum qd_trace_level level);
+
+/* json_groups.c: name, state, node, whether it is wanted and as it is wanted, of each. */
+json_t *qd_json_groups_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
+bool qd_json_warn_groups(const struct qd_control_groups *g, json_t *warnings);
+/* One that is between the two steps of its end. True: there is one. */
+bool qd_json_warn_maintenance(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			      json_t *warnings);
+void qd_json_warn_slow_stop(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			    json_t *warnings);
+
+/* json_standby.c: of group i, the nodes by what they say; warnings, as above; sentences for "why". */
+json_t *qd_json_standby(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i);
+bool qd_json_warn_standby(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			  json_t *warnings);
+void qd_json_why_standby(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			 json_t *list);
+
+/* json_history.c: why the group came there, as a sentence without its full stop. */
+enum { QD_JSON_REASON_BYTES = 2 * QD_CONF_NAME_MAX + QD_REASON_TEXT_MAX + 64 };
+void qd_json_reason(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+		    const struct qd_arrival *a, char to[QD_JSON_REASON_BYTES]);
+
+/* json_witness.c */
+json_t *qd_json_witness(const struct qd_control_snapshot *s);
+bool qd_json_warn_witness(const struct qd_control_snapshot *s, json_t *warnings);
+
+#endif

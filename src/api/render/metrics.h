@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What this node knows, in Prometheus' text format; the names are in docs/MONITORING.md. */
+#ifndef QD_API_RENDER_METRICS_H
+#define QD_API_RENDER_METRICS_H
+
+#include "control/control.h"
+
+/* `g`: NULL, there are no groups. The caller frees it with free(); NULL: out of memory. */
+char *qd_metrics(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
+
+/* A load balancer may send clients of that group to this node. */
+bool qd_metrics_is_ready(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			 const char *group);
+
+#endif

@@ -1,0 +1,361 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Why a group does not run as it should, and what to do. */
+#include "api/render/why.h"
+
+#include "base/assert.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+/* What is said of one group. */
+struct about {
+	const struct qd_control_snapshot *s;
+	const struct qd_control_groups *groups;
+	const struct qd_control_group *state;
+	const struct qd_table_group *group;
+	const char *name;
+	char *to;
+	size_t cap_bytes;
+};
+
+__attribute__((format(printf, 2, 3))) static void say(const struct about *a, const char *format, ...)
+{
+	const size_t at = strlen(a->to);
+	va_list args;
+	va_start(args, format);
+	(void)vsnprintf(a->to + at, a->cap_bytes - at, format, args); /* cut with very many names */
+	va_end(args);
+}
+
+/* An instance whose node is away or paused, of a farm that is online elsewhere: nothing is wrong with the farm. */
+static bool is_spared(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_table_group *all = qd_table_groups(qd_control_groups_table(g));
+	if (all[i].farm == 0 || g->list[i].why != QD_WHY_NOBODY ||
+	    qd_control_group_state(g, i) != QD_GROUP_IS_OFFLINE)
+		return false;
+	for (uint32_t k = 0; k < g->count; k++)
+		if (all[k].farm == all[i].farm && qd_control_group_state(g, k) == QD_GROUP_IS_ONLINE)
+			return true;
+	return false;
+}
+
+bool qd_why_group_is_good(const struct qd_control_groups *g, uint32_t i)
+{
+	const enum qd_group_is is = qd_control_group_state(g, i);
+	const bool wanted = qd_table_groups(qd_control_groups_table(g))[i].wanted != 0;
+	return wanted ? is == QD_GROUP_IS_ONLINE || is_spared(g, i) : is != QD_GROUP_IS_STUCK;
+}
+
+bool qd_why_group_is_pending(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_control_group *state = &g->list[i];
+	const bool wanted = qd_table_groups(qd_control_groups_table(g))[i].wanted != 0;
+	switch (qd_control_group_state(g, i)) {
+	case QD_GROUP_IS_STARTING:
+	case QD_GROUP_IS_WAITING:
+	case QD_GROUP_IS_RECOVERING:
+	case QD_GROUP_IS_STOPPING:
+		return true;
+	case QD_GROUP_IS_ONLINE:
+	case QD_GROUP_IS_PARTIAL:
+		return (!wanted && state->why != QD_WHY_KEPT) || state->why == QD_WHY_ROOM ||
+		       state->why == QD_WHY_USED;
+	case QD_GROUP_IS_OFFLINE:
+		/* What is not wanted may run still: the leader says when it knows. */
+		return state->why != (wanted ? QD_WHY_NOBODY : QD_WHY_NOT_WANTED) &&
+		       state->why != QD_WHY_KEPT && !qd_why_waits_in_vain(g, i);
+	case QD_GROUP_IS_FAILED:
+		return wanted && !qd_group_is_given_up(state->why);
+	case QD_GROUP_IS_STUCK:
+		return false;
+	case QD_GROUP_IS_COUNT:
+		break;
+	}
+	QD_UNREACHABLE("state of a group");
+}
+
+const char *qd_why_group_culprit(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_table *t = qd_control_groups_table(g);
+	const uint32_t culprit = g->list[i].culprit;
+	if (culprit == UINT32_MAX)
+		return "";
+	return qd_table_text(t, qd_table_resources(t)[qd_table_groups(t)[i].first + culprit].name);
+}
+
+/* What the runner of `node` said last; 0: of whichever is known. It begins with the resource. */
+static void say_reason(const struct about *a, uint32_t node)
+{
+	const char *culprit = qd_why_group_culprit(a->groups, (uint32_t)(a->state - a->groups->list));
+	const char *reason = a->state->reason;
+	const bool named = strncmp(reason, culprit, strlen(culprit)) == 0;
+	if (node != 0 && node != a->state->told_by)
+		say(a, "; \"quorumctl group show %s\" there says more", a->name);
+	else if (culprit[0] != '\0' || reason[0] != '\0')
+		say(a, "; %s%s%s", named ? "" : culprit, named || reason[0] == '\0' ? "" : ": ", reason);
+}
+
+static const struct qd_failure *newest_failure(const struct about *a, uint32_t node)
+{
+	const struct qd_failure *found = NULL;
+	for (uint32_t i = 0; i < a->groups->failure_count; i++) {
+		const struct qd_failure *f = &qd_control_groups_failures(a->groups)[i];
+		if (f->group == a->group->id && f->node == node && f->count > 0 &&
+		    (found == NULL || f->unix_ms > found->unix_ms))
+			found = f;
+	}
+	return found;
+}
+
+static const char *name_of(const struct about *a, const struct qd_failure *f)
+{
+	const struct qd_table *t = qd_control_groups_table(a->groups);
+	const struct qd_table_resource *all = &qd_table_resources(t)[a->group->first];
+	for (uint32_t i = 0; i < a->group->count; i++)
+		if (qd_group_id(qd_table_text(t, all[i].name)) == f->resource)
+			return qd_table_text(t, all[i].name);
+	return "a resource that was removed";
+}
+
+/* The last words of each node where it failed. */
+static void say_failures(const struct about *a)
+{
+	enum { SAID_MAX = 3, WORDS_MAX = 80 }; /* the status has all */
+	uint32_t count = 0;
+	for (uint32_t id = qd_set_next(a->s->members, 0); id != 0; id = qd_set_next(a->s->members, id)) {
+		const struct qd_failure *f = newest_failure(a, id);
+		if (f != NULL && count++ < SAID_MAX)
+			say(a, "; on %s %s: %.*s%s", qd_why_name(a->s, id), name_of(a, f), WORDS_MAX, f->text,
+			    strlen(f->text) > WORDS_MAX ? "..." : "");
+	}
+	if (count == 0)
+		say_reason(a, 0);
+}
+
+/* Each of those that might run it, with what keeps it. */
+static void say_nobody(const struct about *a)
+{
+	const struct qd_cluster_status *v = &a->s->views;
+	const uint64_t owners = a->group->owners & a->s->members;
+	const uint64_t away = owners & ~v->members;
+	const uint64_t paused = owners & v->members & v->head.votes.paused;
+	const uint64_t rest = owners & v->members & ~v->head.votes.paused;
+	char names[QD_WHY_TEXT_MAX / 4];
+	say(a, "Group %s runs nowhere: no node that may run it is here. ", a->name);
+	if (away != 0) {
+		qd_why_names(a->s, away, names, sizeof(names));
+		say(a, "Start quorumd on %s; or ", names);
+	}
+	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id))
+		say(a, "end a pause: \"quorumctl node resume %s\"; or ", qd_why_name(a->s, id));
+	if (rest != 0) {
+		qd_why_names(a->s, rest, names, sizeof(names));
+		say(a, "wait until %s %s the present configuration; or ", names,
+		    qd_set_count(rest) == 1 ? "has" : "have");
+	}
+	say(a, "name another node in groups.%s.owners.", a->name);
+}
+
+/* The same of an instance. False: its node is not what keeps it. */
+static bool say_without_node(const struct about *a)
+{
+	const struct qd_cluster_status *v = &a->s->views;
+	const uint32_t id = a->group->instance;
+	const bool away = !qd_set_has(v->members, id);
+	if (id == 0 || (a->state->why != QD_WHY_NOBODY && (a->state->why != QD_WHY_OUTSIDE || !away)))
+		return false;
+	const char *node = qd_why_name(a->s, id);
+	if (away)
+		say(a, "Group %s waits for its node: start quorumd on %s.", a->name, node);
+	else if (qd_set_has(v->head.votes.paused, id))
+		say(a, "Group %s waits for its node, which is paused: \"quorumctl node resume %s\".", a->name,
+		    node);
+	else
+		say(a,
+		    "Group %s waits for its node, which starts nothing now: \"quorumctl status\" on %s says "
+		    "why.",
+		    a->name, node);
+	return true;
+}
+
+static void say_nowhere(const struct about *a)
+{
+	char why[QD_WHY_TEXT_MAX / 2];
+	switch (a->state->why) {
+	case QD_WHY_FAILED:
+	case QD_WHY_HELD:
+		say(a, "Group %s failed %s", a->name,
+		    a->state->why == QD_WHY_HELD ? "more often than failover_threshold allows"
+		    : a->group->farm != 0	 ? "on its node"
+						 : "on every node that may run it");
+		say_failures(a);
+		say(a, ". Mend the cause, then \"quorumctl group reset %s\".", a->name);
+		return;
+	case QD_WHY_NOBODY:
+		say_nobody(a);
+		return;
+	case QD_WHY_EARLY:
+	case QD_WHY_OUTSIDE:
+		say(a, "Group %s waits: %s. It starts by itself as soon as that one must have stopped.",
+		    a->name, qd_group_why_text(a->state->why));
+		return;
+	case QD_WHY_KEPT:
+		say(a,
+		    "Group %s is in maintenance on %s, which is not here: it may run there, and starts "
+		    "nowhere else. "
+		    "Start quorumd on it; if that machine is off, \"quorumctl maintenance off %s --is-off\".",
+		    a->name, qd_why_name(a->s, a->group->kept), qd_why_name(a->s, a->group->kept));
+		return;
+	case QD_WHY_BEHIND:
+		say(a, "Group %s waits: %s. If that lasts, \"quorumctl status\" on %s says why.", a->name,
+		    qd_group_why_text(a->state->why), qd_why_name(a->s, a->groups->leader));
+		return;
+	case QD_WHY_TOGETHER:
+	case QD_WHY_APART:
+		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
+		say(a,
+		    "Group %s runs nowhere: %s, and there is no other node for it. It starts by itself when "
+		    "there is one.",
+		    a->name, why);
+		return;
+	case QD_WHY_AFTER:
+		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
+		say(a, "Group %s %s, and then starts by itself.", a->name, why);
+		return;
+	case QD_WHY_ROOM:
+	case QD_WHY_USED:
+		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
+		say(a, "Group %s waits: %s. Then it starts by itself.", a->name, why);
+		return;
+	case QD_WHY_UNSAID:
+	case QD_WHY_MOVES:
+		say(a, "Group %s waits: %s. Then it starts by itself.", a->name,
+		    qd_group_why_text(a->state->why));
+		return;
+	case QD_WHY_NONE:
+	case QD_WHY_NOT_WANTED:
+	case QD_WHY_GAVE_UP:
+	case QD_WHY_LEAVES:
+	case QD_WHY_OTHER:
+	case QD_WHY_OUT:
+		say(a, "Group %s waits for the leader to say where it belongs.", a->name);
+		return;
+	case QD_WHY_COUNT:
+		break;
+	}
+	QD_UNREACHABLE("reason of a group");
+}
+
+static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
+{
+	const bool here = a->state->here == QD_GROUP_IS_STUCK;
+	const char *where = node != 0 ? qd_why_name(a->s, node)
+			    : here    ? "this node"
+				      : "the node where it ran";
+	switch (is) {
+	case QD_GROUP_IS_RECOVERING:
+		say(a,
+		    "Group %s recovers its disks on %s. The rest starts when it has surely stopped "
+		    "elsewhere.",
+		    a->name, where);
+		return;
+	case QD_GROUP_IS_WAITING:
+		say(a, "Group %s starts again on %s, when the order among the groups allows it.", a->name,
+		    where);
+		return;
+	case QD_GROUP_IS_STARTING:
+	case QD_GROUP_IS_OFFLINE:
+		say(a, "Group %s starts on %s", a->name, where);
+		if (node == a->state->told_by && a->state->reason[0] != '\0')
+			say_reason(a, node); /* it is started again, or waits for something */
+		say(a, ".");
+		return;
+	case QD_GROUP_IS_PARTIAL:
+		if (a->group->count == 1)
+			say(a, "Group %s stays on %s, and does not run", a->name, where);
+		else
+			say(a, "Group %s runs on %s, but not all of it", a->name, where);
+		say_reason(a, node);
+		say(a, ". Mend the cause, then \"quorumctl group reset %s\".", a->name);
+		return;
+	case QD_GROUP_IS_STOPPING:
+		say(a, "Group %s stops on %s.", a->name, where);
+		return;
+	case QD_GROUP_IS_FAILED:
+		say(a, "Group %s failed on %s", a->name, where);
+		say_reason(a, node);
+		say(a, ". Another node is looked for.");
+		return;
+	case QD_GROUP_IS_STUCK:
+		say(a, "Group %s cannot be stopped on %s, and so starts nowhere else", a->name, where);
+		if (node != 0 || here)
+			say_reason(a, node);
+		else
+			say(a, "; \"quorumctl status\" names it");
+		say(a, ". It is tried again every second: end by hand what is left of it.");
+		return;
+	case QD_GROUP_IS_ONLINE:
+	case QD_GROUP_IS_COUNT:
+		break;
+	}
+	QD_UNREACHABLE("a group that runs as it should");
+}
+
+/* Resources that a person has stopped. */
+static void say_stopped(const struct about *a)
+{
+	const struct qd_table *t = qd_control_groups_table(a->groups);
+	for (uint32_t k = 0; k < a->group->count; k++) {
+		const struct qd_table_resource *r = &qd_table_resources(t)[a->group->first + k];
+		const char *name = qd_table_text(t, r->name);
+		if (r->rule.off != 0)
+			say(a, "%s%s is stopped by hand: \"quorumctl resource start %s/%s\" starts it.",
+			    a->to[0] != '\0' ? " " : "", name, qd_table_key(t, a->group), name);
+	}
+}
+
+bool qd_why_group_is_degraded(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_control_group *state = &g->list[i];
+	const char *culprit = qd_why_group_culprit(g, i);
+	return qd_control_group_state(g, i) == QD_GROUP_IS_ONLINE &&
+	       state->told_by == qd_control_group_node(g, i) &&
+	       strncmp(state->reason, culprit, strlen(culprit)) == 0 &&
+	       strncmp(state->reason + strlen(culprit), QD_GROUP_DEGRADED, strlen(QD_GROUP_DEGRADED)) == 0;
+}
+
+bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
+		  char *to, size_t cap_bytes)
+{
+	const struct qd_table *t = qd_control_groups_table(g);
+	const struct qd_table_group *group = &qd_table_groups(t)[i];
+	const struct about a = {.s = s,
+				.groups = g,
+				.state = &g->list[i],
+				.group = group,
+				.name = qd_table_text(t, group->name),
+				.to = to,
+				.cap_bytes = cap_bytes};
+	const uint32_t node = qd_control_group_node(g, i);
+	const enum qd_group_is is = qd_control_group_state(g, i);
+	to[0] = '\0';
+	const bool good = qd_why_group_is_good(g, i);
+	if (a.state->suspended != 0)
+		say(&a,
+		    "Group %s is suspended here, for want of quorum. It resumes with it, unless another node "
+		    "was given the group meanwhile.",
+		    a.name);
+	else if (!good && (node != 0 || is == QD_GROUP_IS_STUCK))
+		say_state(&a, is, node);
+	else if (!good && !s->views.quorate)
+		say(&a, "Group %s does not run here: there is no quorum.", a.name);
+	else if (!good && !say_without_node(&a))
+		say_nowhere(&a);
+	else if (qd_why_group_is_degraded(g, i))
+		say(&a, "Group %s runs, but %s.", a.name, a.state->reason);
+	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
+		say_stopped(&a);
+	return to[0] != '\0';
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Groups that keep each other from running: which ones. */
+#include "api/render/why.h"
+
+#include <stdio.h>
+#include <string.h>
+
+bool qd_why_is_apart(const struct qd_table *t, uint32_t a, uint32_t b)
+{
+	const struct qd_table_group *groups = qd_table_groups(t);
+	return qd_groups_set_has(&groups[a].apart, b) || qd_groups_set_has(&groups[b].apart, a);
+}
+
+bool qd_why_is_after(const struct qd_table *t, uint32_t a, uint32_t b)
+{
+	return qd_groups_set_has(&qd_table_groups(t)[a].after, b);
+}
+
+/* Whoever is together with one of them is together with all. */
+struct qd_groups_set qd_why_together_with(const struct qd_table *t, uint32_t a)
+{
+	const struct qd_table_group *groups = qd_table_groups(t);
+	struct qd_groups_set all = {{0}};
+	uint32_t found[QD_GROUPS_MAX] = {a};
+	uint32_t count = 1;
+	for (uint32_t n = 0; n < count; n++)
+		for (uint32_t k = 0; k < t->group_count; k++) {
+			if (k == a || qd_groups_set_has(&all, k) ||
+			    (!qd_groups_set_has(&groups[found[n]].together, k) &&
+			     !qd_groups_set_has(&groups[k].together, found[n])))
+				continue;
+			qd_groups_set_add(&all, k);
+			found[count++] = k;
+		}
+	return all;
+}
+
+bool qd_why_is_together(const struct qd_table *t, uint32_t a, uint32_t b)
+{
+	const struct qd_groups_set all = qd_why_together_with(t, a);
+	return qd_groups_set_has(&all, b);
+}
+
+static bool is_online(const struct qd_control_groups *g, uint32_t i)
+{
+	const enum qd_group_is is = qd_control_group_state(g, i);
+	return is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL;
+}
+
+static bool is_somewhere(const struct qd_control_groups *g, uint32_t i)
+{
+	return qd_control_group_node(g, i) != 0 || qd_control_group_state(g, i) == QD_GROUP_IS_STUCK;
+}
+
+/* One that is stuck may be on any. */
+static bool is_on_one_of(const struct qd_control_groups *g, uint32_t i, uint64_t nodes)
+{
+	const uint32_t node = qd_control_group_node(g, i);
+	return node != 0 ? qd_set_has(nodes, node) : is_somewhere(g, i);
+}
+
+/* Group k keeps group i from running. */
+static bool is_in_the_way(const struct qd_control_groups *g, uint32_t i, uint32_t k)
+{
+	const struct qd_table *t = qd_control_groups_table(g);
+	switch (g->list[i].why) {
+	case QD_WHY_APART:
+	case QD_WHY_ROOM:
+		return qd_why_is_apart(t, i, k) &&
+		       is_on_one_of(g, k, qd_table_owners(&qd_table_groups(t)[i]));
+	case QD_WHY_TOGETHER:
+		return k != i && qd_why_is_together(t, i, k) && is_somewhere(g, k);
+	case QD_WHY_AFTER:
+		return qd_why_is_after(t, i, k) && !is_online(g, k);
+	case QD_WHY_USED:
+		return qd_why_is_after(t, k, i) && is_somewhere(g, k);
+	case QD_WHY_NONE:
+	case QD_WHY_GAVE_UP:
+	case QD_WHY_LEAVES:
+	case QD_WHY_OTHER:
+	case QD_WHY_OUT:
+	case QD_WHY_KEPT:
+	case QD_WHY_UNSAID:
+	case QD_WHY_BEHIND:
+	case QD_WHY_EARLY:
+	case QD_WHY_OUTSIDE:
+	case QD_WHY_NOT_WANTED:
+	case QD_WHY_NOBODY:
+	case QD_WHY_FAILED:
+	case QD_WHY_HELD:
+	case QD_WHY_MOVES:
+	case QD_WHY_COUNT:
+		break;
+	}
+	return false;
+}
+
+bool qd_why_waits_in_vain(const struct qd_control_groups *g, uint32_t i)
+{
+	for (uint32_t k = 0; k < g->count && g->list[i].why == QD_WHY_AFTER; k++)
+		if (is_in_the_way(g, i, k) && qd_control_group_node(g, k) == 0)
+			return true;
+	return g->list[i].why == QD_WHY_APART || g->list[i].why == QD_WHY_TOGETHER;
+}
+
+/* It runs, and not on a node where one of those has failed that it is together with. False: nobody knows which. */
+static bool name_culprit(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
+			 char *to, size_t cap_bytes)
+{
+	const struct qd_table *t = qd_control_groups_table(g);
+	const struct qd_failure *failures = qd_control_groups_failures(g);
+	for (uint32_t n = 0; n < g->failure_count; n++)
+		for (uint32_t k = 0; k < g->count; k++) {
+			if (g->list[k].id != failures[n].group || failures[n].node == g->list[i].node ||
+			    failures[n].count == 0 || (k != i && !qd_why_is_together(t, i, k)))
+				continue;
+			(void)snprintf(to, cap_bytes, "%s keeps it away from %s",
+				       qd_table_text(t, qd_table_groups(t)[k].name),
+				       qd_why_name(s, failures[n].node));
+			return true;
+		}
+	return false;
+}
+
+void qd_why_group_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
+			char *to, size_t cap_bytes)
+{
+	const enum qd_group_why why = g->list[i].why;
+	const struct qd_table *t = qd_control_groups_table(g);
+	char names[QD_WHY_TEXT_MAX / 4] = "";
+	for (uint32_t k = 0; k < g->count; k++) {
+		const size_t at = strlen(names);
+		if (is_in_the_way(g, i, k)) /* with very many it is cut */
+			(void)snprintf(names + at, sizeof(names) - at, "%s%s", at > 0 ? ", " : "",
+				       qd_table_text(t, qd_table_groups(t)[k].name));
+	}
+	if (why == QD_WHY_TOGETHER && g->list[i].node != 0) {
+		if (!name_culprit(s, g, i, to, cap_bytes))
+			(void)snprintf(to, cap_bytes, "one that it is together with failed elsewhere");
+		return;
+	}
+	const uint32_t node = qd_table_groups(t)[i].instance;
+	if (why == QD_WHY_NOBODY && node != 0)
+		(void)snprintf(to, cap_bytes, "%s %s", qd_why_name(s, node),
+			       !qd_set_has(s->views.members, node)	      ? "is not here"
+			       : qd_set_has(s->views.head.votes.paused, node) ? "is paused"
+									      : "starts nothing now");
+	else if (names[0] == '\0')
+		(void)snprintf(to, cap_bytes, "%s", qd_group_why_text(why));
+	else if (why == QD_WHY_TOGETHER)
+		(void)snprintf(to, cap_bytes, "it can't be where %s is", names);
+	else if (why == QD_WHY_APART || why == QD_WHY_AFTER)
+		(void)snprintf(to, cap_bytes, "%s %s", why == QD_WHY_APART ? "not beside" : "waits for",
+			       names);
+	else
+		(void)snprintf(to, cap_bytes, "first of all %s has to stop", names);
+}

@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What nodes say to each other, as structs. codec/wire makes bytes of them, docs/MEMBERSHIP.md says what they mean, and
+ * docs/WIRE.md how they look. Instants never travel, only ages. Pure. */
+#ifndef QD_CODEC_MSG_H
+#define QD_CODEC_MSG_H
+
+#include "codec/head.h"
+
+#include <stddef.h>
+#include <string.h>
+
+enum {
+	QD_LINKS_MAX = 8,    /* networks between two nodes, all in use at once */
+	QD_WORD_VALUES = 32, /* of `is` and `why` of a word about a group */
+};
+
+/* Words about groups in one message. The explorer, which has none and keeps messages by the million, is built with fewer. */
+#ifndef QD_WORDS_MAX
+#define QD_WORDS_MAX 64
+#endif
+
+enum qd_msg_kind {
+	QD_MSG_NONE = 0,
+	/* the exchange, on every link (section 2) */
+	QD_MSG_HELLO,	 /* 1: the lower id begins; `exchange.number` drawn by it */
+	QD_MSG_HELLO_OK, /* 2: echoes it and adds a number of its own */
+	QD_MSG_BACK,	 /* 3: echoes that one */
+	QD_MSG_BACK_OK,	 /* 4: both know that both know */
+	QD_MSG_NEWS,	 /* changed between two exchanges: no proof of life */
+	/* views (section 3) */
+	QD_MSG_PREPARE,
+	QD_MSG_PROMISE,
+	QD_MSG_INSTALL,
+	QD_MSG_INSTALLED,
+	/* proof of quorum (section 4) */
+	QD_MSG_PROOF,
+	QD_MSG_ANSWER,
+	QD_MSG_PROVED,
+	/* configuration (section 7); a taken CHANGE is told by ANSWER */
+	QD_MSG_CHANGE,
+	/* coming and going */
+	QD_MSG_RIGHT_ENDED,
+	QD_MSG_LEAD, /* the leader asks its heir to propose the next view */
+	/* groups (docs/GROUPS.md): never sent to a node that does not have `groups` in its configuration */
+	QD_MSG_PLAN, /* the leader says what runs where */
+	QD_MSG_SAID, /* a member says what of that is true at its end */
+	QD_MSG_KIND_COUNT,
+};
+
+enum qd_news_flag {
+	QD_NEWS_NO_VOTE = 1u << 0,
+	QD_NEWS_STUCK = 1u << 1,     /* its store cannot be written, or does not answer */
+	QD_NEWS_HELD = 1u << 2,	     /* keeps itself out after falling out too often */
+	QD_NEWS_JOINING = 1u << 3,   /* in its join wait: proposes nothing unless everybody is there */
+	QD_NEWS_JOIN_ONLY = 1u << 4, /* prevent quorum; it was removed; it waits for its reset */
+	QD_NEWS_LEAVING = 1u << 5,
+	QD_NEWS_HOLDS = 1u << 6, /* has the disk or the witness */
+	QD_NEWS_RUNS = 1u << 7,	 /* something of the group may run there */
+	/* It proposes the epoch that it promised, has the promises of all, and needs the disk or the witness now. */
+	QD_NEWS_GATHERED = 1u << 8,
+	QD_NEWS_UNFIT = 1u << 9, /* it cannot use the configuration in force; with QD_FEATURE_CONDITION */
+	/* By the last probe of its store; they decide nothing about the view that it is in. With QD_FEATURE_CONDITION. */
+	QD_NEWS_UNWRITABLE = 1u << 10, /* it could keep no promise */
+	QD_NEWS_FULL = 1u << 11,       /* it could keep a promise, but takes no new configuration */
+	QD_NEWS_OF_CONDITION = QD_NEWS_UNFIT | QD_NEWS_UNWRITABLE | QD_NEWS_FULL,
+	QD_NEWS_FLAGS_ALL = (1u << 12) - 1,
+};
+
+/* What a program knows beyond format 1 as it was first released. A decoder refuses a packet with anything that it does not
+ * know, so such things go only to a node that has named the feature. Unknown features are ignored. */
+enum qd_feature {
+	QD_FEATURE_CONDITION =
+		1u << 0, /* QD_NEWS_OF_CONDITION; it minds its carrier at the disk and the witness */
+	QD_FEATURE_PERMITS = 1u << 1, /* it uses them (core/survivor.h); the others ignore them */
+	QD_FEATURE_JUDGES = 1u << 2,  /* as leader it judges changes by what runs (group/change.h) */
+	QD_FEATURES = (1u << 3) - 1,  /* of this program */
+};
+
+/* What a node says of itself, always its present state. */
+struct qd_news {
+	uint64_t installed; /* epoch */
+	uint64_t leading;   /* epoch that it leads with a right; 0 */
+	uint64_t promised;
+	struct qd_tag tag;
+	uint32_t flags; /* enum qd_news_flag */
+	uint64_t
+		voters; /* who has a vote by its configuration; the newest one heard of orders candidate sets */
+	uint64_t set;	/* its candidate set */
+	uint64_t hears;			    /* heard in both directions, itself included */
+	uint64_t incarnation[QD_NODES_MAX]; /* [id - 1] of `hears`; else 0 */
+};
+
+/* For every node in `known`: how long, from the sending, something that no disk fences may still run there because of a
+ * right that somebody renewed. Counted from the receipt it only gets longer. */
+struct qd_ages {
+	uint64_t known;
+	uint64_t left_ns[QD_NODES_MAX]; /* [id - 1] */
+};
+
+enum qd_refusal {
+	QD_REFUSAL_NONE = 0,	/* promised, or installed */
+	QD_REFUSAL_PROMISED,	/* `promised` is as high or higher, or went to somebody else */
+	QD_REFUSAL_SET,		/* M is not this node's candidate set */
+	QD_REFUSAL_INCARNATION, /* M names another incarnation of it */
+	QD_REFUSAL_TAG,		/* the configuration is older than the own */
+	QD_REFUSAL_STUCK,	/* it cannot keep anything durably now */
+	QD_REFUSAL_COUNT,
+};
+
+struct qd_promise {
+	uint64_t epoch;
+	enum qd_refusal refusal;
+	uint64_t promised; /* its own, also with a refusal */
+	bool has_vote;
+	bool runs;
+	uint64_t installed;  /* epoch of its last view */
+	struct qd_head head; /* with QD_REFUSAL_NONE */
+	struct qd_ages ages;
+};
+
+struct qd_install {
+	struct qd_view view;
+	uint64_t
+		before; /* the newest epoch that a promiser, or the extra voter, had: what runs by a right of an older one
+			  * does not go on with a right of this one */
+	struct qd_head head;
+	struct qd_ages ages;
+};
+
+struct qd_installed {
+	uint64_t epoch;
+	enum qd_refusal refusal;
+	uint64_t promised;
+	bool has_vote;
+};
+
+struct qd_answer_proof {
+	uint64_t epoch;
+	uint64_t round; /* the newest one received */
+	struct qd_tag tag;
+	bool has_vote;
+	bool runs;
+};
+
+struct qd_proved {
+	uint64_t epoch;
+	uint64_t round;	 /* the newest one of this member that the leader has an answer to */
+	uint64_t age_ns; /* of the start of the leader's right, at sending */
+	uint64_t
+		begin_stop_ns; /* after that start, by the leader's times: a member acts no longer than that */
+	uint64_t stopped_ns;
+	bool take_vote; /* the view is quorate without this member: it may have a vote from now on */
+};
+
+struct qd_change {
+	uint64_t epoch; /* of the leader's view */
+	struct qd_head head;
+	struct qd_ages ages;
+};
+
+/* One group, in PLAN by its leader, in SAID by a member. */
+struct qd_group_word {
+	uint64_t token; /* number of the decision; SAID: of the newest one that the member has taken */
+	uint32_t group; /* id: qd_group_id() of its name */
+	union {
+		uint8_t node;	/* PLAN: it belongs there; 0: nowhere */
+		uint8_t access; /* SAID: enum qd_disk_access */
+	};
+	uint8_t is;  /* enum qd_group_is, there or at the member's */
+	uint8_t why; /* enum qd_group_why */
+};
+
+struct qd_words {
+	uint64_t epoch;	 /* of the leader's view */
+	uint64_t config; /* of the groups that the sender knows: the first bytes of their digest */
+	uint32_t count;	 /* 1..QD_WORDS_MAX */
+	struct qd_group_word list[QD_WORDS_MAX];
+};
+
+struct qd_msg {
+	enum qd_msg_kind kind;
+	uint32_t from;
+	uint32_t to;
+	uint64_t from_session;
+	uint64_t to_session; /* 0: not known yet, HELLO only */
+	uint64_t from_incarnation;
+	uint64_t sequence; /* grows with every packet of this session to this node, on whatever link */
+	struct {
+		/* HELLO, HELLO_OK: drawn now; BACK: 1 while its sender's link is down; BACK_OK: its features */
+		uint64_t number;
+		/* HELLO_OK, BACK, BACK_OK: the other end's, BACK_OK echoes HELLO's again; HELLO: its features */
+		uint64_t echo;
+	} exchange;
+	struct qd_news news; /* in the exchange and in NEWS */
+	union {
+		struct qd_view prepare;
+		struct qd_promise promise;
+		struct qd_install install;
+		struct qd_installed installed;
+		struct {
+			uint64_t epoch;
+			uint64_t round;
+			uint64_t
+				wait_ns; /* W by the leader's times: how long its right may last for the others */
+		} proof;
+		struct qd_answer_proof answer;
+		struct qd_proved proved;
+		struct qd_change change;
+		struct {
+			uint64_t
+				epoch; /* the highest that the sender promised: its rights are of no later one */
+			struct qd_ages
+				ages; /* what only this node knows: whose rights it renewed as leader */
+		} ended;
+		uint64_t epoch;	       /* LEAD: of the view */
+		struct qd_words words; /* PLAN, SAID */
+	} u;
+};
+
+/* All that `from` says. Behind the last node that it hears *to stays as it is: nobody looks there. */
+static inline void qd_news_copy(struct qd_news *to, const struct qd_news *from)
+{
+	memcpy(to, from, offsetof(struct qd_news, incarnation));
+	for (uint32_t i = 0; i < qd_set_last(from->hears & qd_set_all()); i++)
+		to->incarnation[i] = from->incarnation[i];
+}
+
+const char *qd_msg_kind_name(enum qd_msg_kind kind);
+const char *qd_refusal_name(enum qd_refusal refusal);
+
+#endif

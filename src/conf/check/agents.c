@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/check/agents.h"
+
+#include "conf/groups.h"
+#include "conf/tree.h"
+#include "os/launch.h"
+#include "os/secret_file.h"
+#include "ocf/meta.h"
+#include "quorumd/errors.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+/* NULL: it is not here, or does not say. */
+static struct qd_ocf *ask(const char *agent)
+{
+	char file[QD_OCF_FILE_MAX];
+	char why[QD_OCF_WHY_MAX];
+	qd_ocf_file(agent, file);
+	return access(file, X_OK) == 0 ? qd_ocf_ask(agent, why) : NULL;
+}
+
+/* Each file once. It may be on the owners alone, or on a shared disk; but a provider has the same agents everywhere. */
+static bool look_at_file(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
+{
+	const struct qd_table_resource *all = qd_table_resources(groups);
+	const struct qd_conf_mark at = {.line = all[i].line, .column = 1, .file = tree->file};
+	const char *agent = qd_table_text(groups, all[i].agent);
+	char path[QD_GROUP_PATH_MAX];
+	char file[QD_CONF_FILE_MAX];
+	const char *key = NULL;
+	uint32_t first = 0;
+	while (all[first].kind != all[i].kind || strcmp(qd_table_text(groups, all[first].agent), agent) != 0)
+		first++;
+	if (first < i || !qd_conf_groups_file(groups, i, file, &key) || access(file, X_OK) == 0)
+		return true;
+	const int problem = errno;
+	char provider[QD_CONF_FILE_MAX];
+	const char *slash = strrchr(file, '/');
+	(void)snprintf(provider, sizeof provider, "%.*s", slash != NULL ? (int)(slash - file) : 0, file);
+	qd_conf_groups_path(groups, i, path);
+	if (all[i].kind == QD_AGENT_OCF && problem == ENOENT && access(provider, F_OK) == 0) {
+		qd_conf_tree_message(tree, at,
+				     "%s.type: there is no agent ocf:%s; quorumctl type list shows them",
+				     path, agent);
+		return false;
+	}
+	qd_conf_tree_warning(tree, at, "%s.%s: %s cannot be run here: %s", path, key, file,
+			     strerrordesc_np(problem));
+	return true;
+}
+
+/* It may be on the owners alone, too. */
+static void look_at_user(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
+{
+	const struct qd_table_resource *r = &qd_table_resources(groups)[i];
+	char path[QD_GROUP_PATH_MAX];
+	char why[QD_LAUNCH_WHY_MAX];
+	if (qd_launch_knows_user(qd_table_text(groups, r->launch), why))
+		return;
+	qd_conf_groups_path(groups, i, path);
+	qd_conf_tree_warning(tree, (struct qd_conf_mark){.line = r->line, .column = 1, .file = tree->file},
+			     "%s: %s", path, why);
+}
+
+/* The files of values, as a start would read them. `key`: what messages put before their names. */
+static void check_value_files(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i,
+			      uint32_t settings, const char *key)
+{
+	const struct qd_conf_mark at = {
+		.line = qd_table_resources(groups)[i].line, .column = 1, .file = tree->file};
+	char path[QD_GROUP_PATH_MAX];
+	char value[QD_SECRET_VALUE_MAX];
+	char why[QD_CONF_MESSAGE_BYTES];
+	for (const char *s = qd_table_text(groups, settings); *s != '\0'; s += strlen(s) + 1) {
+		const char *file = qd_table_setting_file(s);
+		if (file == NULL || qd_secret_file_read(file, value, sizeof value, why, sizeof why) == 0)
+			continue;
+		qd_conf_groups_path(groups, i, path);
+		qd_conf_tree_warning(tree, at, "%s.%s%.*s: %s", path, key, (int)strcspn(s, "="), s, why);
+	}
+	explicit_bzero(value, sizeof value);
+}
+
+int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct qd_conf_messages *messages)
+{
+	struct qd_conf_tree tree = {.file = name, .messages = messages};
+	const struct qd_table_resource *all = qd_table_resources(groups);
+	int result = 0;
+	const char *asked = "";
+	struct qd_ocf *says = NULL;
+	for (uint32_t i = 0; i < groups->resource_count; i++) {
+		char path[QD_GROUP_PATH_MAX];
+		char parameter[QD_CONF_NAME_MAX];
+		char why[QD_OCF_WHY_MAX];
+		const char *agent = qd_table_text(groups, all[i].agent);
+		if (!look_at_file(&tree, groups, i))
+			result = -QD_ERR_CONFIG;
+		look_at_user(&tree, groups, i);
+		check_value_files(&tree, groups, i, all[i].parameters, "parameters.");
+		check_value_files(&tree, groups, i, all[i].launch, "");
+		/* Nothing of a configuration that is only being checked is executed. */
+		if (all[i].kind != QD_AGENT_OCF || all[i].script != 0)
+			continue;
+		if (strcmp(agent, asked) != 0) { /* mostly those of one kind stand together */
+			qd_ocf_free(says);
+			says = ask(agent);
+			asked = agent;
+		}
+		if (says == NULL || !qd_ocf_refuses(says, qd_table_text(groups, all[i].parameters), parameter,
+						    sizeof(parameter), why))
+			continue;
+		result = -QD_ERR_CONFIG;
+		qd_conf_groups_path(groups, i, path);
+		qd_conf_tree_message(
+			&tree, (struct qd_conf_mark){.line = all[i].line, .column = 1, .file = name},
+			"%s.parameters%s%s: %s", path, parameter[0] != '\0' ? "." : "", parameter, why);
+	}
+	qd_ocf_free(says);
+	return result;
+}

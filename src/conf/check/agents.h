@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Groups against what their agents say of themselves. It executes OCF agents for that: not for a daemon that runs. */
+#ifndef QD_CONF_CHECK_AGENTS_H
+#define QD_CONF_CHECK_AGENTS_H
+
+#include "conf/conf.h"
+#include "group/table.h"
+
+/* Parameters that an OCF agent does not have, or needs and does not get. What cannot be run here gets a warning. `name` is
+ * what messages call the configuration. 0, or -QD_ERR_CONFIG and a message for each resource. */
+int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct qd_conf_messages *messages);
+
+#endif

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/check/given.h"
+
+#include "conf/check/agents.h"
+#include "conf/body.h"
+#include "conf/groups.h"
+#include "conf/check/rights.h"
+#include "quorumd/errors.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+/* Too large for a stack. */
+struct spare {
+	struct qd_conf conf;
+	struct qd_conf_messages messages;
+};
+
+/* As every member reads it. `bytes` is what `text` points to, and longer than any body. */
+static int write_anew(struct qd_conf_text *text, const struct qd_conf *conf, char *bytes,
+		      struct qd_conf_messages *messages)
+{
+	struct qd_table *groups = NULL;
+	const int rc = qd_conf_groups(text, conf, &groups, messages);
+	const struct qd_conf_full full = {conf, groups};
+	if (rc == 0)
+		text->len_bytes = qd_conf_body_write(&full, bytes, QD_BODY_BYTES_MAX);
+	free(groups);
+	return rc;
+}
+
+/* What is installed here: whose it is, and what agents say of their parameters. Others than root may not see it all. */
+static int ask_agents(const struct qd_conf_text *text, const struct qd_conf *conf,
+		      struct qd_conf_messages *messages)
+{
+	struct qd_table *groups = NULL;
+	int rc = qd_conf_groups(text, conf, &groups, messages);
+	if (rc == 0 && geteuid() == 0)
+		rc = qd_conf_check_scripts(text->name, groups, messages);
+	if (rc == 0)
+		rc = qd_conf_check_agents(text->name, groups, messages);
+	free(groups);
+	return rc;
+}
+
+int qd_conf_given_check(const struct qd_conf_text *body, struct qd_conf *conf,
+			struct qd_conf_messages *messages)
+{
+	const int rc = qd_conf_parse_body(body, conf, messages);
+	return rc != 0 ? rc : ask_agents(body, conf, messages);
+}
+
+/* The warnings are those of the whole file, with its lines. */
+static int split(const struct qd_conf_text *whole, struct qd_conf_body *body, struct qd_conf *conf,
+		 struct qd_conf_messages *messages, struct spare *spare)
+{
+	int rc = qd_conf_parse(whole->name, whole->text, whole->len_bytes, &spare->conf, messages);
+	if (rc == 0)
+		rc = ask_agents(whole, &spare->conf, messages);
+	if (rc != 0)
+		return rc;
+	rc = qd_conf_body_split(whole, body, &spare->messages);
+	if (rc == 0)
+		rc = qd_conf_parse_body(&(struct qd_conf_text){whole->name, body->text, body->len_bytes},
+					conf, &spare->messages);
+	if (rc != 0)
+		*messages = spare->messages;
+	return rc;
+}
+
+int qd_conf_given_take(const char *name, char **text, size_t *len_bytes, struct qd_conf *conf,
+		       struct qd_conf_messages *messages)
+{
+	struct qd_conf_text given = {name, *text, *len_bytes};
+	struct qd_conf_body body = {0};
+	struct spare *spare = calloc(1, sizeof(*spare));
+	if (spare == NULL)
+		return -QD_ERR_NOMEM;
+	int rc = qd_conf_parse_body(&given, conf, messages);
+	if (rc == 0) {
+		rc = ask_agents(&given, conf, messages);
+		if (rc == 0 && conf->loose)
+			rc = write_anew(&given, conf, *text, messages);
+		*len_bytes = given.len_bytes;
+	} else if (qd_conf_parse_own(&given, &spare->conf, &spare->messages) == 0) {
+		/* It says which node the machine is, so it is meant as a whole one. */
+		rc = split(&given, &body, conf, messages, spare);
+		free(*text);
+		*text = body.text;
+		*len_bytes = body.len_bytes;
+	}
+	free(spare);
+	return rc;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A text that somebody gives as the next configuration. It executes OCF agents to check it: not for a daemon's own loop. */
+#ifndef QD_CONF_CHECK_GIVEN_H
+#define QD_CONF_CHECK_GIVEN_H
+
+#include "conf/conf.h"
+
+/* A body, against its schema and what is installed here. 0, -QD_ERR_NOMEM, or -QD_ERR_CONFIG and the messages. */
+int qd_conf_given_check(const struct qd_conf_text *body, struct qd_conf *conf,
+			struct qd_conf_messages *messages);
+
+/* *text, of qd_conf_read_file(), is a whole configuration or a body. It is checked, and becomes the cluster's part of it; the
+ * caller frees it in any case. Returns as above. */
+int qd_conf_given_take(const char *name, char **text, size_t *len_bytes, struct qd_conf *conf,
+		       struct qd_conf_messages *messages);
+
+#endif

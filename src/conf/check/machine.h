@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A configuration against the machine that it is read on: what would stop quorumd here, or make it somebody else. What can
+ * still come (an address, a mount, a key that is copied later) is a warning. Reads and asks, changes nothing. */
+#ifndef QD_CONF_CHECK_MACHINE_H
+#define QD_CONF_CHECK_MACHINE_H
+
+#include "conf/conf.h"
+#include "group/table.h"
+
+enum qd_machine_part {
+	QD_MACHINE_NODE = 0, /* whether it is this machine, and has its addresses */
+	QD_MACHINE_RIGHTS,   /* of the file and the scripts */
+	QD_MACHINE_AGENTS,   /* and scripts: whether they can be run */
+	QD_MACHINE_KEY,
+	QD_MACHINE_SHARE, /* with QD_MACHINE_KEY only */
+	QD_MACHINE_PORTALS,
+	QD_MACHINE_WATCHDOG,
+	QD_MACHINE_PART_COUNT,
+};
+
+enum qd_machine_level {
+	QD_MACHINE_FACT = 0,
+	QD_MACHINE_UNSEEN, /* it could not be looked at */
+	QD_MACHINE_WARNING,
+	QD_MACHINE_ERROR,
+	QD_MACHINE_LEVEL_COUNT,
+};
+
+/* One finding; the text is borrowed until return, and not cleaned. */
+typedef void qd_machine_finding_fn(void *context, enum qd_machine_part part, enum qd_machine_level level,
+				   const char *text);
+
+/* Everything is borrowed. */
+struct qd_machine_look {
+	const char *file;
+	const struct qd_conf *conf;
+	const struct qd_table *groups; /* NULL: none are looked at */
+	uint32_t parts;		       /* a bit for each that is looked at */
+	qd_machine_finding_fn *found;
+	void *context;
+};
+
+/* Look, and print nothing. 0 or a negative qd_error. */
+int qd_machine_look(const struct qd_machine_look *look);
+
+/* For the start: whether `node` can be this machine. 0, or -QD_ERR_CONFIG after a line on stderr: another node's address is
+ * here, and none of its own. */
+int qd_machine_check_node(const char *file, const struct qd_conf *conf);
+
+/* For quorumd --check: everything, a line on stderr for each finding. `online`: try the quorum disk's portals, too, for at
+ * most 3 s each. 0 or a negative qd_error. */
+int qd_machine_check(const char *file, const struct qd_conf *conf, bool online);
+
+#endif

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Who stands in a node's place, with views (PROTOCOL.md case 5). A new machine may have the id of a broken one; that one may
+ * still live somewhere, with its vote, and see the disk. So the owner tells the disk first that its starts are over. */
+#include "core/arbiter/internal.h"
+
+enum {
+	QD_PLACE_PACE_MS = 100, /* after a record that could not be read or written */
+};
+
+static bool is_told(const struct qd_arbiter *a, const struct qd_place *p)
+{
+	return p->node == 0 || (a->own.place.node == p->node && a->own.place.over >= p->over);
+}
+
+/* The node itself writes later ones: sequence and epoch go on. */
+static struct qd_owner_record over(const struct qd_turn *t, const struct qd_place *p)
+{
+	struct qd_owner_record r = t->a->placed;
+	if (r.state == QD_RECORD_NONE) {
+		r.state = QD_RECORD_RELEASED;
+		r.epoch = qd_epoch_make(0, p->node);
+		r.renew_ns = (uint64_t)t->times->renew.ns;
+		r.challenge_ns = (uint64_t)t->times->challenge.ns;
+		r.wait_ns = (uint64_t)t->times->wait.ns;
+	}
+	r.sequence++;
+	r.incarnation = p->over;
+	r.heir = 0;
+	return r;
+}
+
+bool qd_place_think(struct qd_turn *t, uint32_t path)
+{
+	struct qd_arbiter *a = t->a;
+	const struct qd_place *p = &t->node->gate.place;
+	if (is_told(a, p))
+		return false;
+	if (a->placed.node_id == p->node && a->placed.state != QD_RECORD_NONE &&
+	    a->placed.incarnation >= p->over) {
+		a->own.place = *p;
+		return false;
+	}
+	qd_batch_begin(t, QD_STEP_PLACE, path, qd_arb_patience(t, path));
+	if (a->placed.node_id != p->node) {
+		qd_batch_ask(t, QD_ROLE_RECORDS);
+		return true;
+	}
+	const struct qd_owner_record r = over(t, p);
+	qd_batch_write_place(t, &r);
+	return true;
+}
+
+void qd_place_done(struct qd_turn *t, const struct qd_batch *b)
+{
+	struct qd_arbiter *a = t->a;
+	if (!qd_batch_all_good(b)) {
+		a->placed.node_id = 0; /* it may have landed: read again */
+		a->own.next_extra = qd_mono_add(t->now, qd_span_ms(QD_PLACE_PACE_MS));
+		return;
+	}
+	if (!b->asked[QD_ROLE_WRITE])
+		return;
+	a->placed = b->record;
+	a->own.place = (struct qd_place){b->record.node_id, b->record.incarnation};
+	qd_arb_trace(t, QD_TRACE_PLACE_OVER, b->record.node_id, b->record.incarnation, 0);
+}
+
+/* A store that had its vote before, and a record of a later start that was none of its machine's. */
+bool qd_place_is_lost(const struct qd_turn *t)
+{
+	const struct qd_cluster *c = &t->node->cluster;
+	const struct qd_owner_record *m = &t->a->mine;
+	return t->config->has_cluster && c->kept.has_vote && !c->vote_is_new && m->state != QD_RECORD_NONE &&
+	       m->incarnation > t->a->incarnation && QD_RULE(LATER_MACHINE);
+}

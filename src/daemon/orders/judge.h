@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Configurations are read in a thread of their own: however long one takes, no renewal waits for it. Each user has a place,
+ * for one text at a time. It decides what is valid on this machine, as the start does, and changes nothing. All calls from
+ * the loop's thread; everything is allocated by qd_judge_open(). */
+#ifndef QD_DAEMON_ORDERS_JUDGE_H
+#define QD_DAEMON_ORDERS_JUDGE_H
+
+#include "base/time.h"
+#include "conf/conf.h"
+#include "group/table.h"
+
+enum qd_judge_place {
+	QD_JUDGE_RELOAD = 0, /* what a start would begin with now: no text */
+	QD_JUDGE_KEPT,	     /* came into force */
+	QD_JUDGE_CHANGE,     /* an operator wants it */
+	QD_JUDGE_LOOK,	     /* the leader asks whether this machine could take it */
+	QD_JUDGE_COUNT,
+};
+
+enum {
+	QD_JUDGE_MS = 10000
+}; /* then it is refused; what is in the limits of a configuration takes a hundredth of it */
+
+struct qd_judge;
+
+/* file: the machine's own; borrowed. 0, -QD_ERR_NOMEM or -QD_ERR_IO. */
+int qd_judge_open(const char *file, struct qd_judge **out);
+void qd_judge_close(
+	struct qd_judge *j); /* takes NULL; a thread that is at work is left behind: the process ends */
+
+/* Readable when one of the places may have something to say: _drain(), then ask them all. */
+int qd_judge_fd(const struct qd_judge *j);
+void qd_judge_drain(struct qd_judge *j);
+
+/* A change is refused for an address or a port of this node that neither of the two has, and that cannot be bound. */
+void qd_judge_set_endpoints(struct qd_judge *j, const struct qd_conf *running, const struct qd_conf *agreed);
+
+bool qd_judge_is_free(const struct qd_judge *j, enum qd_judge_place place);
+
+/* `body` is copied; NULL with RELOAD. node_id: of this node. False: the place is taken. */
+bool qd_judge_ask(struct qd_judge *j, enum qd_judge_place place, const struct qd_conf_text *body,
+		  uint32_t node_id, struct qd_mono now);
+
+/* What came of it: borrowed until the next question at that place; `conf` is not to be used with another status than 0. NULL:
+ * nothing yet. */
+struct qd_judged {
+	int status; /* as qd_conf_load(); -QD_ERR_TIMEOUT: it took too long */
+	struct qd_conf conf;
+	struct qd_conf_messages messages; /* there is one with every status but 0 */
+	/* Not of RELOAD; of KEPT perhaps with another status, too. Who keeps it sets it to NULL, and frees it. */
+	struct qd_table *groups;
+};
+struct qd_judged *qd_judge_done(struct qd_judge *j, enum qd_judge_place place, struct qd_mono now);
+struct qd_mono qd_judge_deadline(const struct qd_judge *j);
+
+#endif

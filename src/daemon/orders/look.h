@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Before a configuration is changed, each member looks whether it could use the new one: with its own file, its own program
+ * and its own script; and it stores the text. Else it would keep what it cannot start with, or fail to keep it.
+ * The leader asks one after the other; this is both ends.
+ * Decides nothing about the cluster; allocates when it is opened. */
+#ifndef QD_DAEMON_ORDERS_LOOK_H
+#define QD_DAEMON_ORDERS_LOOK_H
+
+#include "core/node.h"
+#include "net/transfer.h"
+#include "control/control.h"
+#include "daemon/orders/judge.h"
+#include "group/change.h"
+#include "store/monitor.h"
+
+/* Whether the change may follow what runs: by this node's word, and with `leads` by the leader's. `old` is not set. */
+typedef void qd_judge_change_fn(void *context, const struct qd_proposal *p, bool leads,
+				struct qd_control_reply *reply);
+
+/* All borrowed for as long as it is open. */
+struct qd_look_config {
+	const struct qd_conf *conf; /* names and addresses; may change between calls */
+	const struct qd_node *node;
+	struct qd_transfer *transfer;
+	struct qd_judge *judge;
+	struct qd_store_monitor *store;
+	qd_judge_change_fn *judge_change;
+	void *context;
+};
+
+struct qd_look;
+
+int qd_look_open(const struct qd_look_config *config, struct qd_look **out); /* 0 or -QD_ERR_NOMEM */
+void qd_look_close(struct qd_look *l);					     /* takes NULL */
+
+/* Questions that stand where a request's kind does, beyond those that released programs know: these answer that their
+ * version is another one. */
+enum qd_forward_word {
+	QD_LOOK_WORD = 64, /* the leader's: could this node use that configuration? */
+	QD_RESOURCE_WORD,  /* an order about one resource there */
+	QD_REPORT_WORD,	   /* by which digest can what that node knows of its groups be fetched? */
+	QD_OUTPUT_WORD,	   /* the same of what a resource there, or all of a group, printed */
+	QD_AUDIT_WORD,	   /* the asker's audit log has this digest: which has that node's? */
+	QD_FORWARD_WORDS_END,
+};
+
+/* The leader's end. `newer`: a key of the new text that released programs do not know; "": none. The transfer serves the text.
+ * _done(): false: not yet; else *reply says whether all can use it, or which cannot and why. */
+void qd_look_begin(struct qd_look *l, const uint8_t digest[QD_DIGEST_BYTES], const char *newer);
+/* Which member could not be asked about the last change, and why; "": all could, or that was long ago. */
+const char *qd_look_unasked(const struct qd_look *l, struct qd_mono now);
+bool qd_look_done(struct qd_look *l, struct qd_control_reply *reply);
+
+/* The member's end: a question came. */
+void qd_look_asked(struct qd_look *l, const struct qd_transfer_asked *asked);
+
+/* Every turn. */
+void qd_look_think(struct qd_look *l, struct qd_mono now);
+
+/* Members that the last qd_look_begin() has left out, because they were not heard. */
+uint64_t qd_look_unheard(const struct qd_look *l);
+
+#endif

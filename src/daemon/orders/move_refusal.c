@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "daemon/orders/move_refusal.h"
+
+#include "group/groups_internal.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+struct words {
+	const struct qd_move_refusal *r;
+	char *text;
+	size_t cap_bytes;
+};
+
+__attribute__((format(printf, 2, 3))) static void say(struct words *w, const char *format, ...)
+{
+	const size_t at = strlen(w->text);
+	va_list args;
+	va_start(args, format);
+	(void)vsnprintf(w->text + at, w->cap_bytes - at, format, args); /* cut with very many nodes */
+	va_end(args);
+}
+
+static const char *name_of(const struct words *w, uint32_t id)
+{
+	const struct qd_table_group *g = w->r->table != NULL ? qd_table_find(w->r->table, id) : NULL;
+	return g != NULL ? qd_table_text(w->r->table, g->name) : "a group that was removed";
+}
+
+/* One that it must not run beside, and that keeps it from that node; 0: none does. */
+static uint32_t rival_on(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node)
+{
+	for (uint32_t i = 0; qd_set_has(qd_relate_taken(g, s), node) && i < g->count; i++) {
+		const struct qd_group_slot *other = &g->slots[i];
+		if (other->known && qd_groups_set_has(&s->apart, other->number) &&
+		    (other->lead.node == node || qd_set_has(other->lead.stuck, node)))
+			return other->id;
+	}
+	return qd_relate_rival(g, s, node);
+}
+
+/* Why qd_place_alone() leaves the node out; the words follow its name. `whose` is "it", or the name of the group. */
+static void say_alone(struct words *w, const struct qd_group_slot *s, uint32_t node, const char *whose)
+{
+	const struct qd_groups *g = w->r->groups;
+	const uint32_t rival = rival_on(g, s, node);
+	if (!qd_set_has(s->owners, node) && whose != NULL)
+		say(w, "is no owner of %s", whose);
+	else if (!qd_set_has(s->owners, node))
+		say(w, "is none of its owners");
+	else if (!qd_set_has(g->right.members, node))
+		say(w, "is not up");
+	else if (qd_set_has(g->right.paused, node))
+		say(w, "is paused");
+	else if (s->failovers.held)
+		say(w, "may not have %s beyond failover_threshold (\"quorumctl group reset %s\" counts anew)",
+		    whose != NULL ? whose : "it", name_of(w, s->id));
+	else if (qd_set_has(s->lead.gave_up, node))
+		say(w, "gave %s up (\"quorumctl group reset %s\" lets it try again)",
+		    whose != NULL ? whose : "it", name_of(w, s->id));
+	else if (qd_set_has(s->lead.shuts_down, node))
+		say(w, "is shutting down");
+	else if (qd_set_has(s->lead.other, node))
+		say(w, "has not the newest configuration");
+	else if (qd_set_has(s->lead.keeps, node))
+		say(w, "has %s in maintenance", whose != NULL ? whose : "it");
+	else if (qd_set_has(s->lead.barred, node))
+		say(w, "has no lease for it yet");
+	else if (rival != 0)
+		say(w, "has %s, which must not run beside %s", name_of(w, rival),
+		    whose != NULL ? whose : "it");
+	else
+		say(w, "has lost the disks of %s", whose != NULL ? whose : "it");
+}
+
+static void say_node(struct words *w, const struct qd_group_slot *s, uint32_t node)
+{
+	const struct qd_groups *g = w->r->groups;
+	say(w, "%s ", w->r->conf->nodes[node].name);
+	if (!qd_set_has(qd_place_alone(g, s), node)) {
+		say_alone(w, s, node, NULL);
+		return;
+	}
+	for (uint32_t i = 0; i < g->count; i++) {
+		const struct qd_group_slot *mate = &g->slots[i];
+		if (mate == s || !qd_unit_has(s, mate) || !mate->wanted ||
+		    qd_set_has(qd_place_alone(g, mate), node))
+			continue;
+		say_alone(w, mate, node, name_of(w, mate->id));
+		say(w, ", and that one is together with it");
+		return;
+	}
+	say(w, "would part it from the groups that it is together with");
+}
+
+void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_bytes)
+{
+	struct words w = {r, to, cap_bytes};
+	const struct qd_groups *g = r->groups;
+	const uint32_t at = qd_groups_index(g, r->group);
+	to[0] = '\0';
+	if (at >= g->count) {
+		say(&w, "the leader has another configuration just now: ask again");
+		return;
+	}
+	const struct qd_group_slot *s = &g->slots[at];
+	const char *name = name_of(&w, s->id);
+	const uint64_t others = r->conf->members & ~(s->lead.node != 0 ? qd_set_of(s->lead.node) : 0);
+	const uint64_t nodes = r->to != 0 ? qd_set_of(r->to) & others : others;
+	if (qd_relate_is_left_alone(g, s)) {
+		say(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", name,
+		    r->conf->nodes[s->kept].name, r->conf->nodes[s->kept].name);
+	} else if (s->lead.node == 0) {
+		say(&w, "%s runs nowhere: %s", name, qd_group_why_text((enum qd_group_why)s->shown.why));
+	} else if ((s->lead.stuck & ~qd_set_of(s->lead.node)) != 0) {
+		say(&w,
+		    "%s stays on %s: it could start nowhere while an earlier copy cannot be stopped on %s",
+		    name, r->conf->nodes[s->lead.node].name,
+		    r->conf->nodes[qd_set_first(s->lead.stuck & ~qd_set_of(s->lead.node))].name);
+	} else {
+		say(&w, "%s stays on %s: %s", name, r->conf->nodes[s->lead.node].name,
+		    nodes != 0				  ? ""
+		    : r->to != 0 && r->to != s->lead.node ? "there is no such node"
+							  : "there is no other node");
+		for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
+			say(&w, "%s", id != qd_set_first(nodes) ? "; " : "");
+			say_node(&w, s, id);
+		}
+	}
+}

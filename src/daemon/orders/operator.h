@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What operators ask of the one configuration, carried out: a new text is checked, made durable on this node and handed to
+ * the core; earlier texts and the history are read from the store. Every request is answered at the control server, or by the
+ * core. Decides nothing. One request at a time, as the control server has it; everything is allocated by qd_operator_open(). */
+#ifndef QD_DAEMON_ORDERS_OPERATOR_H
+#define QD_DAEMON_ORDERS_OPERATOR_H
+
+#include "core/event.h"
+#include "control/control.h"
+#include "daemon/orders/look.h"
+#include "daemon/orders/judge.h"
+#include "daemon/peers/shell_config.h"
+#include "store/kept.h"
+#include "daemon/peers/shell_witness.h"
+
+/* All borrowed for the life of the operator. */
+struct qd_operator_config {
+	struct qd_judge *judge;	    /* a new text must go with this machine's own keys */
+	struct qd_look *look;	    /* and with those of the members */
+	const struct qd_conf *conf; /* the present one */
+	const struct qd_node *node;
+	struct qd_control_server *control;
+	struct qd_shell_witness *witness;
+	struct qd_kept_store *store;   /* nobody else has body jobs there */
+	struct qd_shell_config *texts; /* at hand, to be served to others and written to the quorum disk */
+	/* To the leader, when that is another node: false: it is this one's to do. The text is one of `texts`. */
+	bool (*forward)(void *context, struct qd_tag from, uint32_t off,
+			const uint8_t digest[QD_DIGEST_BYTES]);
+	qd_judge_change_fn *judge_change;
+	void (*post)(void *context, const struct qd_event *ev); /* to the core; what it points to stays */
+	void *context;
+};
+
+struct qd_operator;
+
+/* 0 or -QD_ERR_NOMEM. */
+int qd_operator_open(const struct qd_operator_config *config, struct qd_operator **out);
+
+/* After qd_kept_close(), whose thread may use its memory. Takes NULL. */
+void qd_operator_close(struct qd_operator *o);
+
+/* The calls of struct qd_control_calls. */
+void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off, const char *text,
+			size_t len_bytes);
+void qd_operator_force(struct qd_operator *o, uint64_t unix_s);
+void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGEST_BYTES]);
+void qd_operator_history(struct qd_operator *o);
+
+/* The core's reply to an operator. True: it is answered here: with more words than the core has, or, to a change that a new
+ * view overtook, as soon as a view shows what is in force, or later with the reason why that is not known. */
+bool qd_operator_replied(struct qd_operator *o, enum qd_reply reply, struct qd_mono now);
+
+/* Every turn, or when qd_kept_fd() was readable, and at _deadline() at the latest: whether the store is done with a job, and
+ * what became of a change that was overtaken. */
+void qd_operator_think(struct qd_operator *o, struct qd_mono now);
+struct qd_mono qd_operator_deadline(const struct qd_operator *o);
+
+#endif

@@ -1,0 +1,426 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A unit of systemd with its family, over D-Bus: jobs are waited for, and no word of its manager proves a stop while a process is left. */
+#include "helpers/agent/family.h"
+
+#include <systemd/sd-daemon.h>
+
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { FREEZING_US = 30000 };
+
+struct job {
+	char *path;
+	char result[32]; /* "": it has not ended */
+};
+
+/* ------------------------------------------------ how it is */
+
+static bool is_down(const char *state)
+{
+	return strcmp(state, "inactive") == 0 || strcmp(state, "failed") == 0;
+}
+
+static bool is_up(const char *state)
+{
+	return strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0;
+}
+
+static enum qd_helper_status complain(const struct qd_family *f, const struct qd_relative *r,
+				      const char *state)
+{
+	if (r->role == QD_UNIT_NAMED)
+		(void)fprintf(stderr, "%s: it is %s\n", r->name, state);
+	else
+		(void)fprintf(stderr, "%s: %s, %s, is %s\n", f->units[0].name, r->name,
+			      r->role == QD_UNIT_TRIGGER ? "which starts it" : "a part of it", state);
+	return QD_HELPER_FAILED;
+}
+
+static enum qd_helper_status prove_stopped(const struct qd_family *f)
+{
+	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
+		char state[QD_UNIT_WORD_MAX];
+		bool clients = false;
+		if (!qd_unit_word(f->bus, r->name, "ActiveState", state))
+			return QD_HELPER_FAILED;
+		if (!is_down(state))
+			return complain(f, r, state);
+		const int count = qd_unit_processes(f->bus, r->name, &clients);
+		if (count > 0)
+			(void)fprintf(stderr, "%s: it is %s, but processes of it are left: %d\n", r->name,
+				      state, count);
+		if (count != 0)
+			return QD_HELPER_FAILED;
+	}
+	return QD_HELPER_NOT_RUNNING;
+}
+
+static enum qd_helper_status prove_running(const struct qd_family *f, uint32_t at_least)
+{
+	uint32_t found = 0;
+	bool serves = !f->units[0].is_wrapper;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
+		char state[QD_UNIT_WORD_MAX] = "active";
+		bool clients = false;
+		if (r->role == QD_UNIT_SERVER && !qd_unit_word(f->bus, r->name, "ActiveState", state))
+			return QD_HELPER_FAILED;
+		if (!is_up(state) && (strcmp(state, "failed") == 0 || !qd_unit_may_rest(f->bus, r->name)))
+			return complain(f, r, state);
+		serves = serves || (r->role == QD_UNIT_SERVER && !r->is_wrapper && is_up(state));
+		const int count = at_least > 0 ? qd_unit_processes(f->bus, r->name, &clients) : 0;
+		if (count < 0)
+			return QD_HELPER_FAILED;
+		found += (uint32_t)count;
+	}
+	if (!serves)
+		return complain(f, f->units, "active, and none of its parts is");
+	if (found >= at_least)
+		return QD_HELPER_GOOD;
+	(void)fprintf(stderr, "%s: processes: %" PRIu32 ", fewer than at_least: %" PRIu32 "\n",
+		      f->units[0].name, found, at_least);
+	return QD_HELPER_FAILED;
+}
+
+static enum qd_helper_status monitor(const struct qd_family *f, uint32_t at_least)
+{
+	char state[QD_UNIT_WORD_MAX];
+	if (!qd_unit_word(f->bus, f->units[0].name, "ActiveState", state))
+		return QD_HELPER_FAILED;
+	return is_up(state) ? prove_running(f, at_least) : prove_stopped(f);
+}
+
+/* ------------------------------------------------ suspension */
+
+/* 1: it is frozen, or on its way there or back; 0: it is not, or this systemd has no freezer; -1 after a message. */
+static int is_frozen(sd_bus *bus, const char *unit)
+{
+	char state[QD_UNIT_WORD_MAX];
+	if (!qd_unit_word(bus, unit, "FreezerState", state))
+		return -1;
+	return state[0] != '\0' && strcmp(state, "running") != 0 ? 1 : 0;
+}
+
+/* systemd answers when all processes have come to rest. One that sleeps in the kernel does not, and freezes before it runs code
+ * of its own: it is enough that the kernel was told. */
+static enum qd_helper_status freeze(sd_bus *bus, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	sd_bus_message *call = NULL;
+	int status = sd_bus_message_new_method_call(bus, &call, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "FreezeUnit");
+	if (status >= 0)
+		status = sd_bus_message_append(call, "s", unit);
+	if (status >= 0)
+		status = sd_bus_call(bus, call, FREEZING_US, &error, NULL);
+	const bool told = status >= 0 || (status == -ETIMEDOUT && is_frozen(bus, unit) == 1);
+	const enum qd_helper_status is =
+		told ? QD_HELPER_GOOD : qd_unit_fail(unit, "FreezeUnit", &error, status);
+	sd_bus_error_free(&error);
+	sd_bus_message_unref(call);
+	return is;
+}
+
+/* Only services that run, and so are frozen. */
+static bool starts_nothing_new(sd_bus *bus, const char *trigger)
+{
+	char **units = NULL;
+	char state[QD_UNIT_WORD_MAX];
+	bool calm = !qd_unit_accepts(bus, trigger) && qd_unit_list(bus, trigger, "Triggers", &units);
+	for (size_t i = 0; calm && units != NULL && units[i] != NULL; i++)
+		calm = qd_unit_word(bus, units[i], "ActiveState", state) && is_up(state);
+	qd_unit_list_free(units);
+	return calm;
+}
+
+/* How many processes it has; -1: freezing them is not enough. What is active without any may have its work done by the kernel,
+ * as an NFS server has. */
+static int freezable(sd_bus *bus, const struct qd_relative *r)
+{
+	char state[QD_UNIT_WORD_MAX];
+	bool clients = false;
+	const bool service = !r->is_wrapper && qd_unit_has_suffix(r->name, ".service");
+	const int count = service ? qd_unit_processes(bus, r->name, &clients) : 0;
+	if (count != 0 || r->is_wrapper)
+		return clients ? -1 : count;
+	if (qd_unit_word(bus, r->name, "ActiveState", state) && is_down(state))
+		return 0;
+	return qd_unit_is_trigger(r->name) && starts_nothing_new(bus, r->name) ? 0 : -1;
+}
+
+/* All or none: what is frozen gets SIGKILL in place of its stop. */
+static enum qd_helper_status suspend(const struct qd_family *f)
+{
+	int counts[QD_FAMILY_MAX] = {0};
+	bool any = false, all = true;
+	for (uint32_t i = 0; i < f->count && all; i++) {
+		counts[i] = freezable(f->bus, &f->units[i]);
+		any = any || counts[i] > 0;
+		all = counts[i] >= 0;
+	}
+	if (!any || !all) {
+		(void)fprintf(stderr, "%s: its work is not done by its own processes\n", f->units[0].name);
+		return QD_HELPER_FAILED;
+	}
+	for (uint32_t i = 0; i < f->count; i++)
+		if (counts[i] > 0 && freeze(f->bus, f->units[i].name) != QD_HELPER_GOOD)
+			return QD_HELPER_FAILED;
+	return QD_HELPER_GOOD;
+}
+
+static enum qd_helper_status thaw(sd_bus *bus, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	const int status =
+		sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "ThawUnit", &error, NULL, "s", unit);
+	const enum qd_helper_status is =
+		status < 0 ? qd_unit_fail(unit, "ThawUnit", &error, status) : QD_HELPER_GOOD;
+	sd_bus_error_free(&error);
+	return is;
+}
+
+static enum qd_helper_status resume(const struct qd_family *f)
+{
+	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++)
+		if (is_frozen(f->bus, r->name) != 0 && thaw(f->bus, r->name) != QD_HELPER_GOOD)
+			return QD_HELPER_FAILED;
+	return QD_HELPER_GOOD;
+}
+
+/* What is frozen never runs again: a stop job would thaw it. */
+static enum qd_helper_status discard_frozen(sd_bus *bus, const char *unit)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	const int frozen = is_frozen(bus, unit);
+	if (frozen != 1)
+		return frozen == 0 ? QD_HELPER_GOOD : QD_HELPER_FAILED;
+	const int status = sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "KillUnit", &error, NULL,
+					      "ssi", unit, "all", SIGKILL);
+	const bool killed = status >= 0 || sd_bus_error_has_name(&error, QD_SYSTEMD ".NoSuchProcess");
+	const enum qd_helper_status is =
+		killed ? QD_HELPER_GOOD : qd_unit_fail(unit, "KillUnit", &error, status);
+	sd_bus_error_free(&error);
+	if (killed) /* fails where the unit has ended with its processes */
+		(void)sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "ThawUnit", NULL, NULL, "s",
+					 unit);
+	return is;
+}
+
+/* ------------------------------------------------ jobs */
+
+static int on_removed(sd_bus_message *m, void *context, sd_bus_error *error)
+{
+	struct job *job = context;
+	const char *path = NULL;
+	const char *unit = NULL;
+	const char *result = NULL;
+	uint32_t id = 0;
+	(void)error;
+	if (sd_bus_message_read(m, "uoss", &id, &path, &unit, &result) >= 0 && job->path != NULL &&
+	    strcmp(path, job->path) == 0)
+		(void)snprintf(job->result, sizeof(job->result), "%s", result);
+	return 0;
+}
+
+/* The bus is that of this machine's own systemd. */
+static bool is_init(void)
+{
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
+	return sd_booted() > 0 && getenv("DBUS_SYSTEM_BUS_ADDRESS") == NULL;
+}
+
+/* While quorumd.service stops, the unit's own stop would wait for it, by the drop-in. */
+static const char *mode_of(sd_bus *bus, const char *method)
+{
+	char state[QD_UNIT_WORD_MAX];
+	const bool ends = is_init() && strcmp(method, "StopUnit") == 0 &&
+			  qd_unit_word(bus, "quorumd.service", "ActiveState", state) &&
+			  strcmp(state, "deactivating") == 0;
+	return ends ? "ignore-dependencies" : "replace";
+}
+
+static void claim(const struct qd_family *f)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	int status = 0;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && status >= 0 && is_init();
+	     r++) {
+		const int written = r->role <= QD_UNIT_SERVER ? qd_helper_drop_in(r->name) : 0;
+		status = written != 0 ? written : status;
+	}
+	if (status > 0)
+		status = sd_bus_call_method(f->bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "Reload", &error, NULL,
+					    "");
+	if (status < 0)
+		(void)qd_unit_fail(f->units[0].name,
+				   "no drop-in, so systemd may restart or stop it by itself", &error, status);
+	sd_bus_error_free(&error);
+}
+
+/* StartUnit or StopUnit; with `kill`, whatever the family still runs is killed on the way. */
+static enum qd_helper_status run_job(const struct qd_family *f, const char *method, const char *unit,
+				     bool kill)
+{
+	sd_bus *bus = f->bus;
+	struct job job = {0};
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	sd_bus_message *reply = NULL;
+	const char *path = NULL;
+	sd_bus_slot *slot = NULL;
+	int status = sd_bus_match_signal(bus, &slot, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "JobRemoved", on_removed,
+					 &job);
+	if (status >= 0)
+		status = sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, method, &error, &reply, "ss",
+					    unit, mode_of(bus, method));
+	/* A part that takes no job of its own follows the named unit; the check after it tells. */
+	const bool is_needless =
+		(sd_bus_error_has_name(&error, QD_SYSTEMD ".NoSuchUnit") &&
+		 strcmp(method, "StopUnit") == 0) ||
+		(sd_bus_error_has_name(&error, QD_SYSTEMD ".OnlyByDependency") && unit != f->units[0].name);
+	if (status >= 0)
+		status = sd_bus_message_read(reply, "o", &path);
+	if (status >= 0 && (job.path = strdup(path)) == NULL)
+		status = -ENOMEM;
+	for (uint32_t i = 0; status >= 0 && kill && i < f->count;
+	     i++) /* fails when nothing is left to be killed */
+		(void)sd_bus_call_method(bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "KillUnit", NULL, NULL, "ssi",
+					 f->units[i].name, "all", SIGKILL);
+	while (status >= 0 && job.result[0] == '\0') {
+		status = sd_bus_process(bus, NULL);
+		if (status == 0)
+			status = sd_bus_wait(bus, UINT64_MAX);
+	}
+	enum qd_helper_status is = QD_HELPER_GOOD;
+	if (status < 0 && !is_needless)
+		is = qd_unit_fail(unit, method, &error, status);
+	else if (status >= 0 && strcmp(job.result, "done") != 0) {
+		(void)fprintf(stderr, "%s: %s: the job ended as \"%s\"; see: systemctl status %s\n", unit,
+			      method, job.result, unit);
+		is = QD_HELPER_FAILED;
+	}
+	sd_bus_error_free(&error);
+	sd_bus_message_unref(reply);
+	sd_bus_slot_unref(slot);
+	free(job.path);
+	return is;
+}
+
+/* Signals of jobs are sent only while somebody has subscribed. */
+static enum qd_helper_status subscribe(const struct qd_family *f)
+{
+	sd_bus_error error = SD_BUS_ERROR_NULL;
+	const int status =
+		sd_bus_call_method(f->bus, QD_SYSTEMD, QD_SYSTEMD_MANAGER, "Subscribe", &error, NULL, "");
+	const enum qd_helper_status is =
+		status < 0 ? qd_unit_fail(f->units[0].name, "Subscribe", &error, status) : QD_HELPER_GOOD;
+	sd_bus_error_free(&error);
+	return is;
+}
+
+/* A wrapper is as good as the units that it both starts and stops. */
+static enum qd_helper_status refuse_wrapper(const struct qd_family *f)
+{
+	const char *unit = f->units[0].name;
+	bool serves = !f->units[0].is_wrapper;
+	for (uint32_t i = 0; i < f->count; i++)
+		serves = serves || f->units[i].role == QD_UNIT_SERVER;
+	if (f->stray[0] != '\0')
+		(void)fprintf(
+			stderr,
+			"%s: it starts %s, and would not stop it: name that unit, or give it PartOf=%s\n",
+			unit, f->stray, unit);
+	else if (!serves)
+		(void)fprintf(
+			stderr,
+			"%s: it runs nothing, and starts no unit that is part of it: name the server's own "
+			"unit, such as postgresql@15-main\n",
+			unit);
+	return f->stray[0] == '\0' && serves ? QD_HELPER_GOOD : QD_HELPER_FAILED;
+}
+
+/* A service may get its listener from such a one, without requiring it; a stop has stopped it. */
+static bool is_enabled_socket(sd_bus *bus, const struct qd_relative *r)
+{
+	char state[QD_UNIT_WORD_MAX];
+	return r->role == QD_UNIT_TRIGGER && qd_unit_has_suffix(r->name, ".socket") &&
+	       qd_unit_word(bus, r->name, "UnitFileState", state) && strcmp(state, "enabled") == 0;
+}
+
+/* Started is what runs then: a unit that does something and ends is none that can be kept. A wrapper's job need not wait for
+ * those of its servers. */
+static enum qd_helper_status start(const struct qd_family *f)
+{
+	enum qd_helper_status is = refuse_wrapper(f) == QD_HELPER_GOOD ? subscribe(f) : QD_HELPER_FAILED;
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && is == QD_HELPER_GOOD; r++)
+		if (is_enabled_socket(f->bus, r))
+			is = run_job(f, "StartUnit", r->name, false);
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && is == QD_HELPER_GOOD; r++)
+		if (r->role == QD_UNIT_NAMED ||
+		    (r->role == QD_UNIT_SERVER && !qd_unit_may_rest(f->bus, r->name)))
+			is = run_job(f, "StartUnit", r->name, false);
+	if (is == QD_HELPER_GOOD)
+		is = monitor(f, 0);
+	/* systemd goes on calling a unit frozen that was killed so, and its next stop would be a kill. */
+	for (const struct qd_relative *r = f->units; r < f->units + f->count && is == QD_HELPER_GOOD; r++)
+		if (r->role <= QD_UNIT_SERVER && is_frozen(f->bus, r->name) == 1)
+			(void)thaw(f->bus, r->name); /* it runs all the same */
+	if (is == QD_HELPER_NOT_RUNNING)
+		(void)fprintf(stderr,
+			      "%s: it was started and has ended; a unit that only does something once needs "
+			      "RemainAfterExit=yes\n",
+			      f->units[0].name);
+	return is;
+}
+
+/* First what could start the others again. The job of a unit need not wait for those of its parts. */
+static enum qd_helper_status stop(const struct qd_family *f, bool kill)
+{
+	enum qd_helper_status is = subscribe(f);
+	for (uint32_t i = 0; i < f->count && is == QD_HELPER_GOOD; i++)
+		is = discard_frozen(f->bus, f->units[i].name);
+	for (uint32_t i = 0; i < f->count && is == QD_HELPER_GOOD; i++)
+		if (f->units[i].role == QD_UNIT_TRIGGER)
+			is = run_job(f, "StopUnit", f->units[i].name, kill);
+	for (uint32_t i = 0; i < f->count && is == QD_HELPER_GOOD; i++)
+		if (f->units[i].role != QD_UNIT_TRIGGER)
+			is = run_job(f, "StopUnit", f->units[i].name, kill);
+	return is;
+}
+
+static enum qd_helper_status act(const struct qd_family *f, const char *action, uint32_t at_least)
+{
+	claim(f);
+	if (strcmp(action, "monitor") == 0)
+		return monitor(f, at_least);
+	if (strcmp(action, "start") == 0)
+		return start(f);
+	if (strcmp(action, "stop") == 0 || strcmp(action, "kill") == 0)
+		return stop(f, strcmp(action, "kill") == 0);
+	if (strcmp(action, "suspend") == 0)
+		return suspend(f);
+	if (strcmp(action, "resume") == 0)
+		return resume(f);
+	(void)fprintf(stderr, "%s: there is no action \"%s\"\n", f->units[0].name, action);
+	return QD_HELPER_FAILED;
+}
+
+enum qd_helper_status qd_helper_systemd(const char *action, const char *unit, uint32_t at_least)
+{
+	static struct qd_family family; /* too large for the stack */
+	sd_bus *bus = NULL;
+	enum qd_helper_status is = QD_HELPER_FAILED;
+	const int status = sd_bus_open_system(&bus);
+	if (status < 0) {
+		const sd_bus_error none = SD_BUS_ERROR_NULL;
+		is = qd_unit_fail(unit, "systemd cannot be asked over the system bus", &none, status);
+		/* Where systemd does not run it runs nothing. */
+		return sd_booted() == 0 && strcmp(action, "start") != 0 ? QD_HELPER_NOT_RUNNING : is;
+	}
+	if (qd_family_find(bus, unit, &family))
+		is = act(&family, action, at_least);
+	sd_bus_flush_close_unref(bus);
+	return is;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What systemd says of one unit, over D-Bus. What fails is said on standard error. */
+#ifndef QD_HELPERS_AGENT_UNIT_H
+#define QD_HELPERS_AGENT_UNIT_H
+
+#include "helpers/agent/agent.h"
+
+#include <systemd/sd-bus.h>
+
+#include <stdbool.h>
+
+#define QD_SYSTEMD "org.freedesktop.systemd1"
+#define QD_SYSTEMD_MANAGER "/org/freedesktop/systemd1", QD_SYSTEMD ".Manager"
+
+enum { QD_UNIT_WORD_MAX = 32 }; /* of a state or a type */
+
+/* Says that `what` has failed, by `error` or else by the negative errno, and returns QD_HELPER_FAILED. */
+enum qd_helper_status qd_unit_fail(const char *unit, const char *what, const sd_bus_error *error, int status);
+
+/* A property such as ActiveState; "": this systemd has no such one. False: nobody knows. */
+bool qd_unit_word(sd_bus *bus, const char *unit, const char *property, char word[QD_UNIT_WORD_MAX]);
+/* The same of a list of units such as ConsistsOf, which ends with NULL and may be NULL; for qd_unit_list_free(). */
+bool qd_unit_list(sd_bus *bus, const char *unit, const char *property, char ***units);
+void qd_unit_list_free(char **units);
+
+/* How many processes it has; -1: nobody knows. *clients: one of them has its work done elsewhere. */
+int qd_unit_processes(sd_bus *bus, const char *unit, bool *clients);
+
+bool qd_unit_has_suffix(const char *unit, const char *suffix);
+/* It only holds other units: a target, or a service whose commands are /bin/true, as Debian's postgresql.service. */
+bool qd_unit_is_wrapper(sd_bus *bus, const char *unit);
+/* A socket that starts a service for each connection. */
+bool qd_unit_accepts(sd_bus *bus, const char *unit);
+/* A socket, timer or path. */
+bool qd_unit_is_trigger(const char *unit);
+/* Nothing is wrong when it is inactive after a start: it is masked, runs once, or a condition has kept it out. */
+bool qd_unit_may_rest(sd_bus *bus, const char *unit);
+
+#endif

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_http: whether a page is served. */
+#ifndef QD_HELPERS_CHECK_HTTP_H
+#define QD_HELPERS_CHECK_HTTP_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* With a status from 200 to 399. `why` gets the status, or why there is none. */
+bool qd_http_is_served(const char *url, int limit_ms, char *why, size_t why_cap);
+
+#endif

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The datagrams of quorumctl's meetings, each as long as the daemon's longest: QD_MEETING_MAGIC, a nonce, and sealed: eight
+ * numbers, the facts, zeros. quorumd takes no part in them, but it answers a knock. */
+#ifndef QD_NET_MEETING_WIRE_H
+#define QD_NET_MEETING_WIRE_H
+
+#include "codec/head.h"
+#include "net/keyfile.h"
+#include "net/udp.h"
+
+/* Also the context of their keys. */
+#define QD_MEETING_MAGIC "qdmeet01"
+
+enum {
+	QD_MEETING_KEY_BYTES = 32,
+	QD_MEETING_WORD_BYTES = 72, /* a field of uname(2) has 65 */
+};
+
+/* Derived from those of the key file. Who holds them wipes them. */
+struct qd_meeting_keys {
+	uint32_t count;
+	uint32_t send;
+	uint8_t key[QD_KEYFILE_SLOTS][QD_MEETING_KEY_BYTES];
+};
+
+/* What a node says of itself. */
+struct qd_meeting_facts {
+	char version[QD_MEETING_WORD_BYTES];
+	char kernel[QD_MEETING_WORD_BYTES];
+	char architecture[QD_MEETING_WORD_BYTES];
+	uint8_t configuration[QD_DIGEST_BYTES];
+};
+
+enum qd_meeting_kind {
+	QD_MEETING_GREETING = 0,
+	QD_MEETING_PROBE,
+	QD_MEETING_ANSWER,
+	QD_MEETING_DONE,
+	QD_MEETING_KNOCK,
+};
+
+/* An answer repeats session, number and sent_ns of its probe or knock. */
+struct qd_meeting_message {
+	uint64_t kind, from, to, network, session, number, sent_ns, unix_ms;
+	struct qd_meeting_facts facts;
+};
+
+enum qd_meeting_opened {
+	QD_MEETING_FOREIGN = 0, /* none of a meeting, or its numbers are impossible */
+	QD_MEETING_OTHER_KEY,
+	QD_MEETING_OPENED,
+};
+
+void qd_meeting_seal(const struct qd_meeting_message *m, const uint8_t key[QD_MEETING_KEY_BYTES],
+		     uint8_t packet[QD_NET_WHOLE_MAX]);
+
+/* Of an opened one, `from` and `to` are ids of nodes, `network` is a link, unix_ms is not negative as a signed number, and the
+ * words of the facts end. */
+enum qd_meeting_opened qd_meeting_open(const uint8_t *packet, size_t len_bytes,
+				       const uint8_t key[QD_MEETING_KEY_BYTES], struct qd_meeting_message *m);
+
+void qd_meeting_derive(struct qd_meeting_keys *to, const struct qd_keyfile *keys);
+
+/* qd_meeting_open() with whichever key fits. */
+enum qd_meeting_opened qd_meeting_open_any(const struct qd_net_received *in,
+					   const struct qd_meeting_keys *keys, struct qd_meeting_message *m);
+
+/* True: that opened message is a knock at node `self`, and its answer is queued: one datagram of its size, to the configured
+ * address of its sender. Nothing is remembered, so a replay does no more than that. */
+bool qd_meeting_answer_knock(const struct qd_meeting_message *m, uint32_t link, uint32_t self,
+			     const struct qd_meeting_keys *keys, struct qd_net *net);
+
+#endif

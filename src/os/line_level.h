@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How serious a line is that a script has printed, by the marks that scripts use already. */
+#ifndef QD_OS_LINE_LEVEL_H
+#define QD_OS_LINE_LEVEL_H
+
+#include "core/trace.h"
+
+#define QD_OCF_REASON "ocf-exit-reason:" /* ocf_exit_reason and Pacemaker have it before the text */
+
+/* "<3>" of sd-daemon(3), or "ERROR: " as ocf_log has it, also behind its date; without a mark QD_LEVEL_NOTICE. *text is the
+ * line without "<3>". */
+enum qd_trace_level qd_line_level(const char *line, const char **text);
+
+#endif

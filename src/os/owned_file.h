@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether a file can be changed, replaced or made by nobody but root and the user that runs this: for what is run as root,
+ * and for what names it. */
+#ifndef QD_OS_OWNED_FILE_H
+#define QD_OS_OWNED_FILE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Looks at every folder and link on the way. A file that is not there is judged by who could make it. False: why (names what
+ * others may write, and the mend). */
+bool qd_owned_file_check(const char *file, char *why, size_t why_bytes);
+
+/* The same of a folder and of all that is in it. What cannot be listed is passed over. */
+bool qd_owned_folder_check(const char *folder, char *why, size_t why_bytes);
+
+#endif

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lines for people at a terminal. Names, paths and messages of others stay text in them (base/text.h). What cannot be
+ * written is lost: the stream remembers it. */
+#ifndef QD_OS_SAY_H
+#define QD_OS_SAY_H
+
+#include <stdarg.h>
+#include <stdio.h>
+
+/* One line: the formatted text and a line break. */
+__attribute__((format(printf, 2, 3))) void qd_say(FILE *to, const char *format, ...);
+__attribute__((format(printf, 2, 0))) void qd_say_args(FILE *to, const char *format, va_list args);
+
+/* A part of a line. */
+void qd_say_text(FILE *to, const char *text, size_t len_bytes);
+
+#endif

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The failures of one group's resources since they were forgotten last, and what quorumd has not been told of them. */
+#ifndef QD_RUNNER_GROUPS_FAILURES_H
+#define QD_RUNNER_GROUPS_FAILURES_H
+
+#include "control/failure.h"
+
+#include <stdbool.h>
+
+struct qd_failure_entry;
+
+struct qd_failures {
+	uint32_t group;
+	struct qd_failure_entry *first;
+};
+
+/* It failed now; `text` says how. Without memory nothing is counted. */
+void qd_failures_add(struct qd_failures *l, uint32_t resource, const char *text);
+/* Checks in a row that took too long; 0: none does any more. */
+void qd_failures_slow(struct qd_failures *l, uint32_t resource, uint32_t slow);
+/* 0: of all resources. */
+void qd_failures_forget(struct qd_failures *l, uint32_t resource);
+
+/* What quorumd has to be told next; NULL: nothing. It stays so until _told(). */
+const struct qd_failure *qd_failures_next(const struct qd_failures *l);
+void qd_failures_told(struct qd_failures *l);
+
+void qd_failures_free(struct qd_failures *l);
+
+#endif

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What one quorum-runner tells the next: the lease, and of each group its token and what runs of it. Runners of different
+ * releases exchange it in an upgrade, so every release has to read and write the version of the one before. Pure. */
+#ifndef QD_RUNNER_GROUPS_RECORD_H
+#define QD_RUNNER_GROUPS_RECORD_H
+
+#include "group/ladder_state.h"
+#include "group/table.h"
+#include "runner/groups/window.h"
+
+enum {
+	QD_RECORD_VERSION = 1,
+	QD_RECORD_BYTES_MAX = 64 + QD_GROUPS_MAX * 128,
+};
+
+/* The newest order, if it was not obeyed yet. */
+enum qd_record_order {
+	QD_RECORD_NO_ORDER = 0,
+	QD_RECORD_STOP,
+	QD_RECORD_START,
+	QD_RECORD_RECOVER,
+	QD_RECORD_SUSPEND,
+	QD_RECORD_RESUME,
+	QD_RECORD_ORDER_COUNT,
+};
+
+struct qd_record_group {
+	uint32_t id;
+	uint64_t digest; /* qd_table_digest(); 0 where both runners have the same table */
+	uint64_t token;
+	uint64_t epoch; /* of the last lease that it ran by */
+	uint64_t turn;	/* of the last order that was obeyed; 0: the present quorumd has given none */
+	bool armed;	/* these two as in struct qd_work */
+	bool adopted;
+	struct qd_ladder_state ladder;
+	enum qd_record_order order;
+	uint64_t order_turn;
+	uint64_t order_token;
+};
+
+struct qd_record {
+	struct qd_window lease;
+	uint64_t epoch;		 /* of that */
+	struct qd_span watchdog; /* its timeout; the device is the first descriptor. ZERO: there is none */
+	bool has_holder;	 /* the pipe to its quorum-hold is the second one */
+	bool complete;	  /* false: something goes on that this does not tell, and nobody can take it over */
+	uint32_t api_pid; /* 0: none */
+	uint32_t deaths;  /* of runners in a row that got nothing done */
+	uint32_t count;
+	struct qd_record_group groups[QD_GROUPS_MAX];
+};
+
+/* The length; 0: cap_bytes is too small, which QD_RECORD_BYTES_MAX never is. `record` is not changed. */
+size_t qd_record_encode(struct qd_record *record, uint8_t *to, size_t cap_bytes);
+/* The bytes that it took; 0: they begin with no record of a known version. */
+size_t qd_record_decode(const uint8_t *data, size_t len_bytes, struct qd_record *out);
+
+/* NULL: it has none. */
+const struct qd_record_group *qd_record_find(const struct qd_record *record, uint32_t id);
+
+#endif

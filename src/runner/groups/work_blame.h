@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What this machine knows of whose fault a failure is, for src/group to decide by. Part of work.c. */
+#ifndef QD_RUNNER_GROUPS_WORK_BLAME_H
+#define QD_RUNNER_GROUPS_WORK_BLAME_H
+
+#include "runner/groups/work.h"
+
+/* After qd_task_turn(). */
+void qd_work_note_check(struct qd_work *k, uint32_t i, struct qd_mono now);
+/* Its task has answered, and the ladder does not know yet. */
+struct qd_mishap qd_work_mishap(struct qd_work *k, uint32_t i, struct qd_mono now);
+/* A check is repeated, or has been answered after that. */
+void qd_work_explain_repeat(struct qd_work *k, uint32_t i);
+
+/* `group` is the same, but for its checks perhaps. A resource that stays failed here is tried again if it gets other ones. */
+void qd_work_recheck(struct qd_work *k, const struct qd_table *t, const struct qd_table_group *group,
+		     struct qd_mono now);
+
+#endif

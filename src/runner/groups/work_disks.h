@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What one group makes of the prober's reports: its ladder, quorumd and the log are told when access to its disks changes. */
+#ifndef QD_RUNNER_GROUPS_WORK_DISKS_H
+#define QD_RUNNER_GROUPS_WORK_DISKS_H
+
+#include "runner/groups/work.h"
+
+#define QD_DISK_AGENT "quorumd:disk"
+
+/* The disks that the prober reads for a resource, as its parameter lists them; NULL: none. */
+const char *qd_probed_disks(const struct qd_table *t, const struct qd_table_resource *r);
+
+void qd_work_disks_report(struct qd_work *k, const struct qd_probe_times *times, bool answered,
+			  struct qd_mono now);
+/* At qd_disk_watch_deadline(). */
+void qd_work_disks_expire(struct qd_work *k, struct qd_mono now);
+/* The leader's order: qd_ladder_evict(). */
+void qd_work_evict(struct qd_work *k, struct qd_mono now);
+
+#endif

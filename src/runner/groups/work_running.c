@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "runner/groups/work_running.h"
+
+#include "runner/process/log.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define SUFFIX ".table"
+
+enum { NOTE_BYTES = QD_RUNNER_FILE_MAX + NAME_MAX + sizeof SUFFIX };
+
+static const char *path_of(const struct qd_work_place *place, const char *name, const char *suffix,
+			   char path[NOTE_BYTES])
+{
+	(void)snprintf(path, NOTE_BYTES, "%s/%.255s%.6s", place->running, name, suffix);
+	return path;
+}
+
+static const char *note_of(const struct qd_work *k, uint32_t resource, char path[NOTE_BYTES])
+{
+	char room[QD_ROOM_NAME_MAX];
+	qd_work_room(k, resource, room);
+	return path_of(k->place, room, "", path);
+}
+
+void qd_work_init_task(struct qd_work *k, uint32_t resource)
+{
+	char path[NOTE_BYTES];
+	struct qd_task *t = &k->tasks[resource];
+	qd_task_init(t);
+	t->inherited = k->place->running[0] != '\0' &&
+		       (access(note_of(k, resource, path), F_OK) == 0 || errno != ENOENT);
+	t->noted = t->inherited;
+}
+
+static bool make_folder(const struct qd_work_place *place)
+{
+	return mkdir(place->running, 0700) == 0 || errno == EEXIST;
+}
+
+static bool remove_file(const char *path)
+{
+	return unlink(path) == 0 || errno == ENOENT;
+}
+
+/* A table is written once, and its groups are further names of that file. */
+static bool keep_definition(const struct qd_work *k, const char *path)
+{
+	char shared[NOTE_BYTES], fresh[NOTE_BYTES];
+	struct qd_work_place *place = k->place;
+	(void)path_of(place, "table", "", shared);
+	(void)path_of(place, "new", "", fresh);
+	if (place->written != k->definition->serial) {
+		place->written = 0;
+		if (!make_folder(place) || !remove_file(shared) ||
+		    !qd_definition_write(k->definition, shared))
+			return false;
+		place->written = k->definition->serial;
+	}
+	return remove_file(fresh) && link(shared, fresh) == 0 && rename(fresh, path) == 0;
+}
+
+/* A full run_dir keeps no service down. */
+static void complain(const struct qd_work *k, const char *path)
+{
+	qd_log_line(QD_LEVEL_WARNING, "%s: what runs of it cannot be noted: %s: %s", qd_work_name(k), path,
+		    strerrordesc_np(errno));
+}
+
+static void note_definition(struct qd_work *k)
+{
+	char path[NOTE_BYTES];
+	uint64_t serial = 0;
+	for (uint32_t i = 0; i < k->ladder.count; i++)
+		serial = qd_task_may_run(&k->tasks[i]) ? k->definition->serial : serial;
+	if (k->has_noted && k->noted == serial)
+		return;
+	k->has_noted = true;
+	k->noted = serial;
+	(void)path_of(k->place, qd_work_name(k), SUFFIX, path);
+	if (serial != 0 ? !keep_definition(k, path) : !remove_file(path))
+		complain(k, path);
+}
+
+void qd_work_note_running(struct qd_work *k)
+{
+	char path[NOTE_BYTES];
+	if (!k->begun || k->place->running[0] == '\0')
+		return;
+	note_definition(k);
+	for (uint32_t i = 0; i < k->ladder.count; i++) {
+		struct qd_task *t = &k->tasks[i];
+		if (t->noted == qd_task_may_run(t))
+			continue;
+		t->noted = !t->noted;
+		(void)note_of(k, i, path);
+		if (t->noted ? mknod(path, S_IFREG | 0600, 0) != 0 && errno != EEXIST : !remove_file(path))
+			complain(k, path);
+	}
+}
+
+void qd_work_each_noted(const struct qd_work_place *place, qd_work_noted_fn *fn, void *context)
+{
+	DIR *folder = opendir(place->running);
+	if (folder == NULL)
+		return;
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and this stream is nobody else's */
+	for (const struct dirent *e = readdir(folder); e != NULL; e = readdir(folder)) {
+		char path[NOTE_BYTES], group[NAME_MAX + 1];
+		const char *suffix = strrchr(e->d_name, '.');
+		if (suffix == NULL || strcmp(suffix, SUFFIX) != 0 || strchr(e->d_name, ':') != NULL)
+			continue;
+		(void)snprintf(group, sizeof group, "%.*s", (int)(suffix - e->d_name), e->d_name);
+		fn(context, group, path_of(place, e->d_name, "", path));
+	}
+	(void)closedir(folder); /* read-only: nothing can be lost */
+}

@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "runner/groups/works_record.h"
+
+#include "runner/process/log.h"
+#include "runner/process/orphan_output.h"
+#include "runner/process/secrets.h"
+#include "runner/groups/work_report.h"
+#include "runner/groups/work_running.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* ------------------------------------------------ saving */
+
+static enum qd_record_order order_of(const struct qd_work_order *o)
+{
+	if (!o->due)
+		return QD_RECORD_NO_ORDER;
+	if (o->pause)
+		return o->start ? QD_RECORD_RESUME : QD_RECORD_SUSPEND;
+	return !o->start ? QD_RECORD_STOP : o->early ? QD_RECORD_RECOVER : QD_RECORD_START;
+}
+
+/* True: `to` has changed. */
+static bool save_one(struct qd_work *k, uint64_t epoch, struct qd_record_group *to)
+{
+	struct qd_record_group g;
+	memset(&g, 0, sizeof g);
+	if (!k->ladder.suspended)
+		k->epoch = epoch;
+	g.id = k->message.group.id;
+	g.token = k->token;
+	g.epoch = k->epoch;
+	g.turn = k->message.turn;
+	g.armed = k->armed;
+	g.adopted = k->adopted;
+	qd_ladder_save(&k->ladder, &g.ladder);
+	g.order = order_of(&k->order);
+	g.order_turn = k->order.turn;
+	g.order_token = k->order.token;
+	/* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): other padding costs one saving too many */
+	const bool changed = memcmp(&g, to, sizeof g) != 0;
+	memcpy(to, &g, sizeof g);
+	k->saved = true;
+	return changed;
+}
+
+/* A record has no room for the definition that a group is stopped with, nor for looks at what was in maintenance. */
+static bool can_tell(const struct qd_work *k)
+{
+	return k->group != NULL && k->begun && !k->changes && (k->ladder.kept || !k->ladder.adopts);
+}
+
+bool qd_works_save(struct qd_works *w, uint64_t epoch, struct qd_record *record)
+{
+	bool complete = w->count <= QD_GROUPS_MAX;
+	const uint32_t count = complete ? w->count : QD_GROUPS_MAX;
+	const bool all = epoch != record->epoch || count != record->count;
+	bool changed = all || record->lease.begin_stop.ns != w->lease.begin_stop.ns;
+	for (uint32_t i = 0; i < count; i++) {
+		struct qd_work *k = w->list[i];
+		complete = complete && can_tell(k);
+		if (all || !k->saved || record->groups[i].id != k->message.group.id)
+			changed = save_one(k, epoch, &record->groups[i]) || changed;
+	}
+	changed = changed || complete != record->complete;
+	record->complete = complete;
+	record->count = count;
+	record->lease = w->lease;
+	record->epoch = epoch;
+	return changed;
+}
+
+/* ------------------------------------------------ restoring */
+
+static void find_output(struct qd_work *k, uint32_t i)
+{
+	char room[QD_ROOM_NAME_MAX];
+	const struct qd_output_source source = {
+		.group = qd_work_name(k),
+		.resource = resource_name(k, i),
+		.kept = resource(k, i)->rule.output,
+	};
+	qd_secrets_recall(qd_table_text(k->definition->table, resource(k, i)->parameters));
+	qd_secrets_recall(qd_table_text(k->definition->table, resource(k, i)->launch));
+	qd_work_room(k, i, room);
+	qd_orphan_output_find(&k->place->outputs, &k->place->rooms.cgroups, room, &source);
+}
+
+static void restore_task(struct qd_work *k, uint32_t i, const struct qd_record_group *g)
+{
+	char room[QD_ROOM_NAME_MAX];
+	struct qd_task *t = &k->tasks[i];
+	qd_work_init_task(k, i);
+	t->token = g->token;
+	t->ran = g->token != 0 && (g->ladder.down >> i & 1) == 0;
+	qd_work_room(k, i, room);
+	/* A start of a disk that is still under way would take it from the next owner, while it counts as harmless. */
+	if (((g->ladder.online | g->ladder.down) >> i & 1) == 0 &&
+	    qd_table_resources(k->definition->table)[k->group->first + i].rule.suspend_by == QD_SUSPEND_FENCE)
+		qd_room_kill(&k->place->rooms, room, 0);
+	if ((g->ladder.online >> i & 1) == 0)
+		return;
+	t->watch = qd_room_watch(&k->place->rooms, room);
+	t->lives = !qd_room_is_empty(&k->place->rooms, room);
+}
+
+static void restore_ladder(struct qd_work *k, const struct qd_record_group *g, struct qd_mono now)
+{
+	struct qd_resource_rule rules[QD_RESOURCES_MAX];
+	struct qd_runner_group *told = &k->message.group;
+	for (uint32_t i = 0; i < k->group->count; i++) {
+		rules[i] = resource(k, i)->rule;
+		restore_task(k, i, g);
+	}
+	qd_ladder_restore(&k->ladder, rules, k->group->count, &g->ladder,
+			  qd_table_ties(k->definition->table, k->group), now);
+	k->begun = true;
+	k->adopted = g->adopted;
+	k->epoch = g->epoch;
+	told->is = qd_ladder_is(&k->ladder);
+	const bool stops =
+		told->is == QD_GROUP_IS_STOPPING && (g->armed || qd_ladder_is_harmless(&k->ladder));
+	const bool goes_on = k->ladder.wanted || stops;
+	if (goes_on && g->turn == 0 && !g->adopted) { /* an earlier quorumd has started it */
+		told->token = g->token;
+		told->epoch = g->epoch;
+	}
+	if (k->ladder.wanted)
+		qd_log_line(QD_LEVEL_NOTICE, "%s is adopted, token %" PRIu64, qd_work_name(k), g->token);
+	qd_work_settle(k, now);
+}
+
+static void restore_one(struct qd_work *k, const struct qd_record_group *g, struct qd_mono now)
+{
+	const struct qd_table *t = k->definition->table;
+	const struct qd_work_order order = {
+		.due = true,
+		.start = g->order != QD_RECORD_STOP && g->order != QD_RECORD_SUSPEND,
+		.pause = g->order == QD_RECORD_SUSPEND || g->order == QD_RECORD_RESUME,
+		.early = g->order == QD_RECORD_RECOVER,
+		.turn = g->order_turn,
+		.token = g->order_token,
+	};
+	if (g->order != QD_RECORD_NO_ORDER)
+		k->order = order;
+	k->message.turn = g->turn;
+	k->token = g->token;
+	k->due = true;
+	if (qd_table_keeps(t, k->group))
+		return;
+	k->armed = g->armed;
+	if (g->digest == 0 || g->digest == qd_table_digest(t, k->group))
+		restore_ladder(k, g, now);
+}
+
+void qd_works_restore(struct qd_works *w, const struct qd_record *record, struct qd_mono now)
+{
+	w->lease = record->lease;
+	w->over = false;
+	for (uint32_t i = 0; i < w->count; i++) {
+		struct qd_work *k = w->list[i];
+		const struct qd_record_group *g = qd_record_find(record, k->message.group.id);
+		for (uint32_t at = 0; k->group != NULL && at < k->group->count; at++)
+			if (g == NULL || (g->ladder.down >> at & 1) == 0)
+				find_output(k, at);
+		if (k->group != NULL && g != NULL)
+			restore_one(k, g, now);
+	}
+}
+
+/* ------------------------------------------------ for the runner of the next quorumd */
+
+void qd_works_request(const struct qd_works *w, struct qd_record *request)
+{
+	const struct qd_table *t = w->newest != NULL ? w->newest->table : NULL;
+	memset(request, 0, sizeof *request);
+	for (uint32_t i = 0; t != NULL && i < t->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(t)[i];
+		if (!qd_table_keeps(t, g))
+			request->groups[request->count++] =
+				(struct qd_record_group){.id = g->id, .digest = qd_table_digest(t, g)};
+	}
+}
+
+/* Its digest; 0: the next runner does not take it as it is. */
+static uint64_t requested(const struct qd_work *k, const struct qd_record *request)
+{
+	const struct qd_record_group *g = qd_record_find(request, k->message.group.id);
+	const bool same = g != NULL && k->group != NULL && !k->adopted &&
+			  g->digest == qd_table_digest(k->definition->table, k->group);
+	return same ? g->digest : 0;
+}
+
+bool qd_works_are_blocked(const struct qd_works *w, const struct qd_record *request)
+{
+	for (uint32_t i = 0; i < w->count; i++) {
+		const struct qd_work *k = w->list[i];
+		const bool stuck =
+			k->begun && !k->ladder.kept && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK;
+		if (stuck && (k->changes || requested(k, request) == 0))
+			return true;
+	}
+	return false;
+}
+
+/* It would not be taken over, but killed. */
+static bool is_in_between(const struct qd_work *k)
+{
+	struct qd_ladder_state state;
+	qd_ladder_save(&k->ladder, &state);
+	return state.wanted && state.held != state.proved;
+}
+
+bool qd_works_answer(struct qd_works *w, const struct qd_record *request, struct qd_record *record,
+		     struct qd_mono now)
+{
+	bool ready = record->complete;
+	for (uint32_t i = 0; i < w->count; i++) {
+		struct qd_work *k = w->list[i];
+		const bool stays = k->ladder.kept || qd_work_is_down(k) || requested(k, request) != 0;
+		if (!stays && k->ladder.wanted) {
+			qd_log_line(QD_LEVEL_WARNING,
+				    "%s: the next quorumd defines it otherwise: it is stopped",
+				    qd_work_name(k));
+			qd_work_stop(k, now);
+		}
+		ready = ready && stays && !is_in_between(k);
+	}
+	if (!ready)
+		return false;
+	record->count = 0;
+	for (uint32_t i = 0; i < w->count; i++) {
+		struct qd_record_group g = record->groups[i];
+		g.digest = requested(w->list[i], request);
+		g.turn = 0;
+		g.order = QD_RECORD_NO_ORDER; /* a stop never waits */
+		if (g.digest != 0)
+			record->groups[record->count++] = g;
+	}
+	return true;
+}

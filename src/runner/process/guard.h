@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A guard: the parent and subreaper of a resource's processes. Whoever loses its parent below it becomes its child, so all that was
+ * started stays below it, in whatever cgroup; and it ends with the last of them. */
+#ifndef QD_RUNNER_PROCESS_GUARD_H
+#define QD_RUNNER_PROCESS_GUARD_H
+
+#include "os/guard_watch.h"
+#include "runner/process/process.h"
+
+/* Where there are no cgroups its `name` tells rooms apart; it writes a report to the pipe `reports`, and sends SIGCHLD. With
+ * `start->cgroup_fd`, `name` is NULL: it lives in that cgroup, which is not empty before it has gone, ends as its process has
+ * ended, and reports only when others outlive that. Its id, or -1 (errno). */
+pid_t qd_guard_spawn(const char *name, int reports, const struct qd_process_start *start);
+
+/* Whether this member of a cgroup is a guard. *signal: that which has ended its process, or 0; so a later runner learns of it. */
+bool qd_guard_is(pid_t pid, int *signal);
+
+#endif

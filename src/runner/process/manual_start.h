@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A command that a person has started by hand during a maintenance is in no cgroup of ours. Unnoticed, it would be started a second
+ * time, and would run on when its group moves. */
+#ifndef QD_RUNNER_PROCESS_MANUAL_START_H
+#define QD_RUNNER_PROCESS_MANUAL_START_H
+
+#include "group/table.h"
+#include "runner/process/room.h"
+
+/* Moves into the room the processes that have the program's name and the arguments of `r`, with their descendants. They must be of
+ * root or of its `user`, in this network namespace, and in no room of any runner. The id of one of them; 0: there is none. */
+pid_t qd_manual_start_adopt(const struct qd_rooms *rooms, const char *room, const struct qd_table *table,
+			    const struct qd_table_resource *r);
+
+#endif

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the processes of resources print: lines in the log, each with its resource before it, and in a file of each resource,
+ * but for what checks print. */
+#ifndef QD_RUNNER_PROCESS_OUTPUT_H
+#define QD_RUNNER_PROCESS_OUTPUT_H
+
+#include "group/ladder.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct qd_output;
+
+struct qd_outputs {
+	int epoll_fd; /* readable: qd_outputs_read() has something to do; -1: there are none */
+	struct qd_output *first;
+	char folder[256]; /* where it is kept, os/spool.h; "": nowhere */
+	bool unkept;	  /* that folder cannot be made, which was said */
+};
+
+/* False (errno): they print to where this process does. */
+bool qd_outputs_open(struct qd_outputs *o);
+/* Keep it in that folder from now on; "": nowhere. */
+void qd_outputs_keep(struct qd_outputs *o, const char *folder);
+/* What was printed and not read is lost. */
+void qd_outputs_close(struct qd_outputs *o);
+
+struct qd_output_source {
+	const char *group;
+	const char *resource;
+	bool brief; /* the log has the first lines and the last one */
+	enum qd_output_kept kept;
+};
+
+/* Where a process is to print to, until the last one that has it ends; the caller closes it. -1: there is none. *made is what
+ * qd_output_words() takes; NULL: nothing. */
+int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made);
+/* The reading end of one that an earlier runner made. It is taken, also when this fails: false. */
+bool qd_output_adopt(struct qd_outputs *o, const struct qd_output_source *source, int reader);
+/* The last line that was printed until now, kept or not, "" for none. To be called once for each that was made; NULL is legal. */
+void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes);
+
+/* Some of what there is: it never takes long. */
+void qd_outputs_read(struct qd_outputs *o);
+
+#endif

@@ -1,0 +1,581 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "runner/resource/task.h"
+
+#include "agents/address/remove.h"
+#include "base/assert.h"
+#include "core/rules.h"
+#include "os/line_level.h"
+#include "runner/process/log.h"
+#include "runner/process/manual_start.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+	LEFTOVER_MS = 2000, /* what a stop left behind has this long to end by itself */
+	CHECK_LEFT_MS = 50, /* as long as the processes of a check itself may take to go */
+	STAYS_MS = 200,	    /* a command that ends sooner was not started */
+	FREEZING_MS =
+		30, /* who is not frozen by then sleeps in the kernel, and freezes before it runs code of its own */
+	LOOK_FIRST_MS = 1, /* then ever slower */
+	LOOK_LAST_MS = 100,
+};
+
+void qd_task_init(struct qd_task *t)
+{
+	*t = (struct qd_task){.look_at = QD_NEVER, .leave_by = QD_NEVER, .watch = -1, .fate = -1};
+}
+
+bool qd_task_may_run(const struct qd_task *t)
+{
+	return t->ran || (t->inherited && QD_RULE(GROUP_UNCHECKED));
+}
+
+void qd_task_ask(struct qd_task *t, enum qd_resource_do what)
+{
+	qd_assert(t->phase == QD_TASK_IDLE && what != QD_DO_NONE && what != QD_DO_END);
+	t->phase = QD_TASK_ASKED;
+	t->what = what;
+	t->step = QD_CALL_MAIN;
+	if (what == QD_DO_STOP) {
+		t->forced = t->force;
+		t->force = !t->force;
+	} else if (what == QD_DO_START) {
+		t->force = false;
+		t->ran = true;
+	}
+	t->executed = false;
+	t->unawaited = false;
+	t->begun_at = QD_NEVER;
+	t->killed = false;
+	t->left = false;
+	t->gone = false;
+	t->few = false;
+	t->excess.key = NULL;
+	t->refused = false;
+	t->status = 0;
+	t->problem = 0;
+	t->words[0] = '\0';
+}
+
+static void done(struct qd_task *t, enum qd_resource_did did)
+{
+	t->phase = QD_TASK_DONE;
+	t->did = did;
+	t->look_at = QD_NEVER;
+}
+
+void qd_task_end(struct qd_task *t, bool all)
+{
+	t->kill = true;
+	t->kill_all = t->kill_all || all;
+	t->force = t->force || all;
+	t->killed = t->phase != QD_TASK_IDLE;
+	if (t->phase == QD_TASK_ASKED || t->phase == QD_TASK_FREEZING)
+		done(t, QD_DID_BAD);
+}
+
+bool qd_task_is_due(const struct qd_task *t)
+{
+	return t->kill || t->phase == QD_TASK_ASKED;
+}
+
+static void look_again(struct qd_task *t, struct qd_mono now)
+{
+	t->look_at = qd_mono_add(now, t->pause);
+	t->pause = qd_span_mul(t->pause, 2);
+	if (t->pause.ns > qd_span_ms(LOOK_LAST_MS).ns)
+		t->pause = qd_span_ms(LOOK_LAST_MS);
+}
+
+static const struct qd_agent_kind *kind_of(const struct qd_task_place *place)
+{
+	return qd_agent_kind((enum qd_agent)place->call.resource->kind);
+}
+
+/* quorum-check does this step. */
+static bool is_tested(const struct qd_task *t)
+{
+	return t->step == QD_CALL_TESTS || t->step == QD_CALL_AWAITED;
+}
+
+/* A command that is being started: it is one when it stays. */
+static bool may_stay(const struct qd_task *t, const struct qd_task_place *place)
+{
+	return t->what == QD_DO_START && t->step == QD_CALL_MAIN && kind_of(place)->stays;
+}
+
+static void leave(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	const bool stops = t->what == QD_DO_STOP;
+	t->phase = QD_TASK_LEAVING;
+	t->leave_by = t->killed ? now : qd_mono_add(now, qd_span_ms(stops ? LEFTOVER_MS : CHECK_LEFT_MS));
+	if (stops && kind_of(place)->stays && !t->killed)
+		t->leave_by = QD_NEVER; /* they are the resource, and have all the time that it has */
+	t->look_at = now;
+	t->pause = qd_span_ms(LOOK_FIRST_MS);
+	qd_task_look(t, place, now);
+}
+
+/* What its process said last: agents end with the reason of a failure. */
+static void take_words(struct qd_task *t, const struct qd_task_place *place)
+{
+	const size_t len = strlen(QD_OCF_REASON);
+	qd_output_words(place->outputs, t->output, t->words, sizeof t->words);
+	t->output = NULL;
+	if (strncmp(t->words, QD_OCF_REASON, len) == 0)
+		memmove(t->words, t->words + len, strlen(t->words + len) + 1);
+}
+
+static void spawn(struct qd_task *t, const struct qd_task_place *place, struct qd_command *command)
+{
+	const struct qd_agent_call *call = &place->call;
+	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || is_tested(t);
+	const struct qd_output_source source = {.group = call->group,
+						.resource = qd_table_text(call->table, call->resource->name),
+						.brief = checks,
+						.kept = call->resource->rule.output};
+	const int out = qd_output_make(place->outputs, &source, &t->output);
+	/* By the configuration. What runs is checked and stopped, whatever has become of its file's mode. */
+	const bool is_named = !is_tested(t) && call->resource->kind != QD_AGENT_SYSTEMD;
+	const bool carried = is_named && call->resource->script != 0;
+	const char *id = qd_table_text(call->table, call->resource->script);
+	const struct qd_script_copy copy = {call->table->state_dir, id, carried ? qd_script_text(id) : ""};
+	static char path[QD_SCRIPT_COPY_PATH_MAX]; /* as long as the command */
+	if (carried) {
+		qd_script_copy_path(&copy, path);
+		command->arguments[0] = path;
+	}
+	const struct qd_started started = {call->table->state_dir, call->group};
+	/* The group is not harmless before that. Of OCF agents only the address is suspended so. */
+	const bool urgent = t->what == QD_DO_SUSPEND && call->resource->rule.suspend_by == QD_SUSPEND_AGENT;
+	const bool is_address = urgent && call->resource->kind == QD_AGENT_OCF;
+	const bool stays = may_stay(t, place);
+	const struct qd_process_start how = {
+		.started = t->what == QD_DO_START && !checks ? &started : NULL,
+		.copy = carried ? &copy : NULL,
+		.argv = command->arguments,
+		.variables = command->variables,
+		.output_fd = out,
+		.owned = is_named && (t->what == QD_DO_START || !t->ran),
+		.leaves_nothing = checks,
+		.launch = stays ? qd_table_text(call->table, call->resource->launch) : NULL,
+		.guarded = stays,
+		.urgent = urgent,
+		.instead = is_address ? qd_ip_suspend : NULL};
+	t->pid = qd_room_spawn(place->rooms, place->room, &how);
+	t->problem = t->pid < 0 ? errno : 0;
+	if (out >= 0)
+		(void)close(out); /* the process has it */
+	if (t->pid < 0)
+		take_words(t, place);
+}
+
+/* It is a command, and its main process was ended by a signal. */
+static bool has_crashed(const struct qd_task *t)
+{
+	return t->fate != -1 && WIFSIGNALED(t->fate) && QD_RULE(GROUP_CRASH);
+}
+
+/* Its guard's name tells of a crash also to a later runner, and after the first process has left a daemon. */
+static void ask_guard(struct qd_task *t, const struct qd_task_place *place)
+{
+	const bool unknown = !t->unreaped && (t->fate == -1 || t->fate == 0) && kind_of(place)->stays;
+	const int signal = unknown ? qd_room_crash(place->rooms, place->room) : 0;
+	t->fate = signal != 0 ? W_EXITCODE(0, signal) : t->fate;
+}
+
+/* It runs: whether it has as many processes as it should, and they use no more than they may. */
+static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place *place)
+{
+	ask_guard(t, place);
+	t->gone = place->call.online && has_crashed(t);
+	if (t->gone)
+		return QD_DID_BAD;
+	const uint32_t least = kind_of(place)->elsewhere ? 0 : place->call.resource->rule.at_least;
+	t->found = least > 0 ? qd_room_count(place->rooms, place->room) : 0;
+	t->few = t->found < least;
+	if (place->call.online && t->what == QD_DO_LOOK)
+		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
+	return t->few || t->excess.key != NULL ? QD_DID_BAD : QD_DID_GOOD;
+}
+
+static const struct qd_agent_kind *performer(const struct qd_task *t, const struct qd_task_place *place)
+{
+	return is_tested(t) ? &qd_agent_tests : kind_of(place);
+}
+
+/* True: a process was started. */
+static bool run_step(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	static struct qd_command command; /* one at a time; too large for the stack of a locked process */
+	struct qd_agent_call call = place->call;
+	call.step = t->step;
+	const bool prepared =
+		qd_command_begin(&command, &call) && performer(t, place)->prepare(&call, &command);
+	t->problem = prepared ? 0 : E2BIG;
+	if (prepared)
+		spawn(t, place, &command);
+	qd_command_end(&command);
+	if (!prepared || t->pid < 0) {
+		t->pid = 0;
+		done(t, QD_DID_BAD);
+		return false;
+	}
+	t->phase = QD_TASK_RUNNING;
+	t->executed = true;
+	t->look_at = may_stay(t, place) ? qd_mono_add(now, qd_span_ms(STAYS_MS)) : QD_NEVER;
+	t->pause = qd_span_ms(LOOK_FIRST_MS);
+	return true;
+}
+
+/* A step is over: the next one, or the answer. */
+static void go_on(struct qd_task *t, const struct qd_task_place *place, enum qd_resource_did did,
+		  struct qd_mono now)
+{
+	if (t->step == QD_CALL_AWAITED) {
+		t->ran = did == QD_DID_GOOD && !t->killed; /* else nothing of it was started */
+		t->step = !t->ran ? QD_CALL_AWAITED : kind_of(place)->has_hooks ? QD_CALL_OPEN : QD_CALL_MAIN;
+		if (t->ran)
+			(void)run_step(t, place, now); /* it is running, or done */
+		else
+			done(t, QD_DID_BAD);
+		return;
+	}
+	t->inherited = t->inherited && (did != QD_DID_STOPPED || place->call.online);
+	const bool opens = t->step == QD_CALL_OPEN && did == QD_DID_GOOD;
+	const bool closes = t->step == QD_CALL_MAIN && did == QD_DID_STOPPED && t->ran &&
+			    !place->call.online && kind_of(place)->has_hooks;
+	const bool asks = place->call.resource->tests != 0 &&
+			  (t->what == QD_DO_START || (t->what == QD_DO_CHECK && place->call.online));
+	const bool tests = t->step == QD_CALL_MAIN && did == QD_DID_GOOD && asks;
+	if (t->killed || (!opens && !closes && !tests)) {
+		t->ran = t->ran && (did != QD_DID_STOPPED || place->call.online);
+		done(t, did);
+		return;
+	}
+	t->step = opens ? QD_CALL_MAIN : tests ? QD_CALL_TESTS : QD_CALL_CLOSE;
+	t->ran = !closes;	       /* a close that fails is not tried again: it has stopped */
+	(void)run_step(t, place, now); /* it is running, or done */
+}
+
+static void adopt_manual_start(struct qd_task *t, const struct qd_task_place *place)
+{
+	const bool empty =
+		t->unwatched && qd_room_is_empty(place->rooms, place->room) && QD_RULE(KEPT_BY_HAND);
+	const pid_t pid = empty ? qd_manual_start_adopt(place->rooms, place->room, place->call.table,
+							place->call.resource)
+				: 0;
+	t->unwatched = false;
+	if (pid == 0)
+		return;
+	qd_log_line(QD_LEVEL_NOTICE,
+		    "%s: process %d was started by hand during the maintenance: it is adopted", place->room,
+		    (int)pid);
+	t->starter = 0;
+	t->fate = -1;
+	t->unreaped = false;
+	t->watch = qd_room_watch(place->rooms, place->room);
+	t->lives = true;
+}
+
+/* A command is its processes. */
+static void ask_processes(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	const int signal = (int)place->call.resource->rule.stop_signal;
+	adopt_manual_start(t, place);
+	t->gone = qd_room_is_empty(place->rooms, place->room);
+	if (t->what == QD_DO_CHECK && t->gone && t->unreaped && place->call.online) {
+		t->did = QD_DID_STOPPED; /* a room is empty a moment before the exit status is there */
+		leave(t, place, now);
+		return;
+	}
+	if (t->what != QD_DO_STOP) {
+		go_on(t, place, t->gone ? QD_DID_STOPPED : count(t, place), now);
+		return;
+	}
+	if (!t->gone)
+		qd_room_signal(place->rooms, place->room, signal != 0 ? signal : SIGTERM);
+	t->did = QD_DID_GOOD;
+	leave(t, place, now);
+}
+
+/* Where no process is to be found, freezing proves nothing. */
+static void freeze(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	t->gone = qd_room_is_empty(place->rooms, place->room);
+	if (t->gone || !qd_room_freeze(place->rooms, place->room, true)) {
+		t->problem = t->gone ? 0 : ENOTSUP;
+		done(t, QD_DID_BAD);
+		return;
+	}
+	t->phase = QD_TASK_FREEZING;
+	t->leave_by = qd_mono_add(now, qd_span_ms(FREEZING_MS));
+	t->pause = qd_span_ms(LOOK_FIRST_MS);
+	look_again(t, now);
+}
+
+/* Only quorumd's own agents know these two actions. True: a process was started. */
+static bool suspend_or_resume(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	const struct qd_table_resource *r = place->call.resource;
+	const char *agent = qd_table_text(place->call.table, r->agent);
+	const bool own = r->kind == QD_AGENT_SYSTEMD ||
+			 (r->kind == QD_AGENT_OCF && strncmp(agent, "quorumd:", strlen("quorumd:")) == 0);
+	if (t->what == QD_DO_SUSPEND && r->rule.suspend_by == QD_SUSPEND_FREEZE)
+		freeze(t, place, now);
+	else if (t->what == QD_DO_RESUME && qd_room_is_freezing(place->rooms, place->room))
+		done(t, qd_room_freeze(place->rooms, place->room, false) ? QD_DID_GOOD : QD_DID_BAD);
+	else if (own)
+		return run_step(t, place, now);
+	else
+		done(t, QD_DID_GOOD);
+	return false;
+}
+
+/* What cannot be executed here, or refuses its parameters, has started nothing; and what was not started does not run. Else a
+ * mistyped name would leave a resource that nobody can ever prove to be stopped. */
+static enum qd_resource_did judge_refusal(struct qd_task *t)
+{
+	t->ran = t->ran && t->what != QD_DO_START;
+	return t->what == QD_DO_CHECK && !qd_task_may_run(t) ? QD_DID_STOPPED : QD_DID_BAD;
+}
+
+static bool begin(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	const struct qd_agent_kind *kind = kind_of(place);
+	t->begun_at = now;
+	if (kind == NULL) {
+		t->problem = ENOSYS;
+		done(t, judge_refusal(t));
+		return false;
+	}
+	if (t->what == QD_DO_SUSPEND || t->what == QD_DO_RESUME)
+		return suspend_or_resume(t, place, now);
+	if (qd_room_is_freezing(place->rooms,
+				place->room)) /* by an earlier process, or the freeze was called off */
+		qd_room_kill(place->rooms, place->room, 0);
+	if (t->what == QD_DO_LOOK && !kind->has_hooks && !qd_room_is_empty(place->rooms, place->room)) {
+		if (!t->lives) /* an earlier process has started it */
+			t->watch = qd_room_watch(place->rooms, place->room);
+		t->lives = true;
+		done(t, count(t, place));
+		return false;
+	}
+	/* Before the agent, for which it may have left no room. */
+	if (t->what == QD_DO_CHECK && place->call.online)
+		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
+	if (t->excess.key != NULL) {
+		done(t, QD_DID_BAD);
+		return false;
+	}
+	if (kind->stays && t->what != QD_DO_START) {
+		ask_processes(t, place, now);
+		return false;
+	}
+	if (t->what == QD_DO_START && qd_tests_are_awaited(&place->call.resource->rule))
+		t->step = QD_CALL_AWAITED;
+	else if (t->what == QD_DO_START && kind->has_hooks)
+		t->step = QD_CALL_OPEN;
+	return run_step(t, place, now);
+}
+
+static void kill_it(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	const bool all = t->kill_all || (t->pid > 0 && may_stay(t, place));
+	t->kill = false;
+	t->kill_all = false;
+	if (!all) {
+		if (t->pid > 0)
+			qd_room_kill_one(place->rooms, t->pid);
+		if (t->unawaited && t->phase == QD_TASK_RUNNING)
+			take_words(t, place);
+		if (t->unawaited && (t->phase == QD_TASK_RUNNING || t->phase == QD_TASK_LEAVING)) {
+			t->pid = 0;
+			done(t, QD_DID_BAD);
+		}
+		return;
+	}
+	qd_room_kill(place->rooms, place->room, t->pid);
+	if (t->phase != QD_TASK_RUNNING && t->phase != QD_TASK_LEAVING)
+		return;
+	/* Somebody may have come in meanwhile. */
+	t->leave_by = now;
+	t->pause = qd_span_ms(LOOK_FIRST_MS);
+	look_again(t, now);
+}
+
+bool qd_task_turn(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	if (t->kill)
+		kill_it(t, place, now);
+	return t->phase == QD_TASK_ASKED && begin(t, place, now);
+}
+
+/* From now on its processes are watched. */
+static void let_go(struct qd_task *t, const struct qd_task_place *place)
+{
+	t->starter = t->pid;
+	t->pid = 0;
+	t->fate = -1;
+	t->unreaped = false;
+	t->watch = qd_room_watch(place->rooms, place->room);
+	t->lives = !qd_room_is_empty(place->rooms, place->room);
+	t->gone = !t->lives && kind_of(place)->stays;
+}
+
+static bool is_unexecuted(const struct qd_task *t, int exit_status)
+{
+	return exit_status == 127 && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) == 0;
+}
+
+static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place *place, int exit_status)
+{
+	const struct qd_agent_kind *kind = performer(t, place);
+	t->unexecuted = !is_tested(t) && is_unexecuted(t, exit_status);
+	const bool refuses = t->unexecuted || (kind->refuses != NULL && kind->refuses(exit_status));
+	if (!refuses || is_tested(t) || kind->elsewhere)
+		return kind->judge(&place->call, exit_status);
+	t->refused = true;
+	return judge_refusal(t);
+}
+
+void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int status, struct qd_mono now)
+{
+	qd_assert(t->phase == QD_TASK_RUNNING);
+	take_words(t, place);
+	if (t->what == QD_DO_START && t->step == QD_CALL_MAIN)
+		let_go(t, place);
+	else if (t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || is_tested(t))
+		qd_room_tidy(place->rooms, t->pid); /* what a check leaves is no part of the resource */
+	t->pid = 0;
+	t->status = status;
+	if (t->step == QD_CALL_CLOSE)
+		t->did = QD_DID_STOPPED; /* that was proved before it */
+	else
+		t->did = WIFEXITED(status) && !t->gone ? judge(t, place, WEXITSTATUS(status)) : QD_DID_BAD;
+	if (t->did == QD_DID_STOPPED)
+		t->words[0] = '\0'; /* that says all */
+	if (t->what == QD_DO_CHECK && t->did == QD_DID_GOOD && t->step == QD_CALL_MAIN) {
+		t->ran = true;
+		t->did = count(t, place);
+	}
+	/* What has not been told to stop keeps its time for that: the agent may come back. */
+	const bool untold = t->refused && t->unexecuted && qd_task_may_run(t);
+	if ((t->what == QD_DO_STOP && !untold) || t->did == QD_DID_STOPPED)
+		leave(t, place, now);
+	else
+		go_on(t, place, t->did, now);
+}
+
+void qd_task_lost(struct qd_task *t, int status)
+{
+	if (!t->unreaped)
+		return; /* its guard has told already */
+	t->fate = status;
+	t->unreaped = false;
+	/* It will never answer. One that ended well may have left a daemon. */
+	if (t->phase == QD_TASK_RUNNING && t->what == QD_DO_START && t->step == QD_CALL_TESTS &&
+	    status != 0) {
+		t->kill = true;
+		t->kill_all = true;
+		t->gone = true;
+	}
+}
+
+void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+{
+	if (!qd_mono_reached(now, t->look_at))
+		return;
+	if (t->phase == QD_TASK_FREEZING) {
+		if (qd_room_is_frozen(place->rooms, place->room) || qd_mono_reached(now, t->leave_by))
+			done(t, QD_DID_GOOD);
+		else
+			look_again(t, now);
+		return;
+	}
+	if (t->phase == QD_TASK_RUNNING && !t->killed && may_stay(t, place)) {
+		/* It has not ended, and so it is still on its way in. */
+		if (qd_room_is_empty(place->rooms, place->room)) {
+			look_again(t, now);
+			return;
+		}
+		take_words(t, place);
+		let_go(t, place);
+		t->unreaped = true;
+		go_on(t, place, t->lives ? QD_DID_GOOD : QD_DID_BAD, now);
+		return;
+	}
+	if (t->phase == QD_TASK_LEAVING && qd_room_is_empty(place->rooms, place->room)) {
+		if (t->what == QD_DO_CHECK && t->unreaped && !qd_mono_reached(now, t->leave_by))
+			look_again(t, now);
+		else
+			go_on(t, place, t->did, now);
+		return;
+	}
+	if (t->phase == QD_TASK_LEAVING && t->what != QD_DO_STOP && qd_mono_reached(now, t->leave_by)) {
+		t->left = true;
+		done(t, QD_DID_BAD);
+		return;
+	}
+	if (qd_mono_reached(now, t->leave_by))
+		qd_room_kill(place->rooms, place->room, t->pid);
+	look_again(t, now);
+}
+
+bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place)
+{
+	ask_guard(t, place);
+	if (!t->lives || (!has_crashed(t) && !qd_room_is_empty(place->rooms, place->room)))
+		return false;
+	t->lives = false;
+	return true;
+}
+
+bool qd_task_time(struct qd_task *t, struct qd_mono now)
+{
+	struct qd_check_times *c = &t->checks;
+	if (!qd_mono_reached(now, t->begun_at) ||
+	    (t->what != QD_DO_CHECK && (t->what != QD_DO_LOOK || !t->executed)))
+		return false;
+	const uint64_t us = (uint64_t)qd_mono_sub(now, t->begun_at).ns / 1000;
+	if (c->count == UINT32_MAX)
+		qd_task_forget_times(t);
+	c->last_us = us < UINT32_MAX ? (uint32_t)us : UINT32_MAX;
+	c->longest_us = c->last_us > c->longest_us ? c->last_us : c->longest_us;
+	t->checks_sum_us += c->last_us;
+	c->mean_us = (uint32_t)(t->checks_sum_us / ++c->count);
+	return true;
+}
+
+void qd_task_forget_times(struct qd_task *t)
+{
+	t->checks = (struct qd_check_times){0};
+	t->checks_sum_us = 0;
+}
+
+enum qd_resource_did qd_task_take(struct qd_task *t)
+{
+	qd_assert(t->phase == QD_TASK_DONE);
+	t->phase = QD_TASK_IDLE;
+	t->force = t->force && t->did != QD_DID_STOPPED;
+	return t->did;
+}
+
+struct qd_mishap qd_task_mishap(const struct qd_task *t)
+{
+	const enum qd_cause cause = t->what == QD_DO_START ? QD_CAUSE_START : QD_CAUSE_MONITOR;
+	if (is_tested(t) && !t->gone)
+		return (struct qd_mishap){.cause = qd_tests_cause(t->words, cause)};
+	/* Of a command that ended at once, `fate` is forgotten with its start. */
+	const int status = t->gone && t->fate != -1 ? t->fate : t->status;
+	const bool tells = WIFEXITED(status) && !t->killed;
+	return (struct qd_mishap){.cause = cause,
+				  .status = tells ? (uint8_t)WEXITSTATUS(status) : 0,
+				  .lasting = t->what == QD_DO_START &&
+					     (t->refused || is_unexecuted(t, WEXITSTATUS(status)))};
+}

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What is done for one resource: one action of its agent at a time, and an eye on all processes that it left behind. It
+ * knows no order, no lease and no time limit: others say what, and when it has taken too long. */
+#ifndef QD_RUNNER_RESOURCE_TASK_H
+#define QD_RUNNER_RESOURCE_TASK_H
+
+#include "control/checks.h"
+#include "runner/resource/agent.h"
+#include "runner/process/output.h"
+#include "runner/process/room.h"
+#include "runner/process/usage.h"
+
+/*
+ *   IDLE --ask--> ASKED --turn--> RUNNING --exited--> LEAVING --> DONE --take--> IDLE
+ *                   |                 |  (a start, a check that says "runs")   ^
+ *                   +-----------------+----------------------------------------+
+ */
+enum qd_task_phase {
+	QD_TASK_IDLE = 0,
+	QD_TASK_ASKED,
+	QD_TASK_RUNNING,
+	QD_TASK_LEAVING,  /* it has ended, and what it left behind is waited for */
+	QD_TASK_FREEZING, /* its processes come to rest */
+	QD_TASK_DONE,
+	QD_TASK_PHASE_COUNT,
+};
+
+enum { QD_TASK_WORDS_MAX = 200 };
+
+struct qd_task {
+	enum qd_task_phase phase;
+	enum qd_resource_do what;
+	enum qd_agent_step step;
+	bool ran;	/* it was started, or seen to run, since it was proved to have stopped */
+	bool inherited; /* the same, by the note of an earlier runner */
+	bool noted;	/* runner/groups/work_running.h has one of the two */
+	pid_t pid;	/* RUNNING */
+	bool kill;	/* at the next turn */
+	bool kill_all;	/* and not only what is under way */
+	bool unawaited; /* the answer does not wait for the end of what is killed: that may sleep on a disk */
+	bool killed;	/* while this was under way */
+	bool forced;	/* this stop */
+	bool force;	/* the next one: in turns, until it is proved to have stopped */
+	bool left;	/* processes were left, and that is why it failed */
+	bool gone;	/* it is a command, and has crashed, or no process of it is left */
+	bool few;	/* of its processes only `found` are there, and that is why it failed */
+	uint32_t found;
+	struct qd_excess excess;  /* the same of what they use */
+	bool unexecuted;	  /* the last call of its agent */
+	bool refused;		  /* it could not be executed, or refuses its parameters */
+	int status;		  /* as waitpid() has it */
+	int fate;		  /* the same of the process that a command became; -1: it has not ended */
+	int problem;		  /* errno: it could not even begin */
+	struct qd_output *output; /* RUNNING: of that process */
+	char words[QD_TASK_WORDS_MAX]; /* the last that was printed */
+	uint64_t token;		       /* of the last start */
+	pid_t starter;	/* the process of that, which may be the guard of what it left behind */
+	bool unreaped;	/* it is a command, and nobody has told yet how that process ended */
+	int watch;	/* number of its room; -1: nobody tells of changes */
+	bool unwatched; /* it was in maintenance since its last check */
+	bool lives;	/* while nothing was done for it, there were processes */
+	enum qd_resource_did did;
+	struct qd_mono look_at; /* QD_NEVER: not by the clock */
+	struct qd_mono leave_by;
+	struct qd_span pause; /* between two looks */
+	bool executed;	      /* a process was started for this */
+	struct qd_mono begun_at;
+	uint64_t checks_sum_us;
+	struct qd_check_times checks;
+};
+
+/* Where it is done. */
+struct qd_task_place {
+	const struct qd_rooms *rooms;
+	struct qd_outputs *outputs;
+	struct qd_agent_call call;
+	char room[QD_ROOM_NAME_MAX];
+};
+
+void qd_task_init(struct qd_task *t);
+
+/* Then a check that cannot be carried out proves no stop. */
+bool qd_task_may_run(const struct qd_task *t);
+
+/* Nothing else is under way. */
+void qd_task_ask(struct qd_task *t, enum qd_resource_do what);
+/* Kill what is under way, which is its answer; with `all`, whatever runs of the resource, too. */
+void qd_task_end(struct qd_task *t, bool all);
+
+/* Whether qd_task_turn() has something to do. */
+bool qd_task_is_due(const struct qd_task *t);
+/* Do it: kill, or begin. True: a process was started. */
+bool qd_task_turn(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now);
+
+/* Its process has ended. */
+void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int status, struct qd_mono now);
+/* The process of the last start has ended meanwhile: what is said of the resource says how. */
+void qd_task_lost(struct qd_task *t, int status);
+/* To be called at look_at. */
+void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now);
+
+/* It had processes, and they are gone, or the first one has crashed: somebody should ask whether it still does what it should. Once. */
+bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place);
+
+/* DONE, of a resource that is online: `checks` counts it. False: it was a quick check that executed nothing. */
+bool qd_task_time(struct qd_task *t, struct qd_mono now);
+void qd_task_forget_times(struct qd_task *t);
+
+/* DONE: the answer, and IDLE again. */
+enum qd_resource_did qd_task_take(struct qd_task *t);
+
+/* How the last thing went: "exit status 3: no such disk", with the last words of what was executed. */
+void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes);
+/* The same for the rules of `on_failure`. */
+struct qd_mishap qd_task_mishap(const struct qd_task *t);
+/* It failed because no process could be started, by this one or by a shell script. */
+bool qd_task_lacks_processes(const struct qd_task *t);
+
+#endif

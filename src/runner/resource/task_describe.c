@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How the last thing that a task did has gone, in words. */
+#include "runner/resource/task.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+
+bool qd_task_lacks_processes(const struct qd_task *t)
+{
+	static const char *const words[] = {"Cannot fork", /* dash; then bash */
+					    "fork: Resource temporarily unavailable",
+					    "fork: retry: Resource temporarily unavailable",
+					    "fork: Cannot allocate memory"};
+	bool lacks = t->problem == EAGAIN || t->problem == ENOMEM;
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		lacks = lacks || strstr(t->words, words[i]) != NULL;
+	return lacks && t->did == QD_DID_BAD;
+}
+
+static void describe_end(int status, bool of_command, char *to, size_t cap_bytes)
+{
+	const char *it = of_command ? "it has ended, " : "";
+	if (WIFEXITED(status))
+		(void)snprintf(to, cap_bytes, "%sexit status %d", it, WEXITSTATUS(status));
+	else
+		(void)snprintf(to, cap_bytes, "%sended by signal %d", of_command ? "it was " : "",
+			       WTERMSIG(status));
+}
+
+static void describe_answer(const struct qd_task *t, char *to, size_t cap_bytes)
+{
+	describe_end(t->status, false, to, cap_bytes);
+	const size_t len = strlen(to);
+	if (t->words[0] != '\0')
+		(void)snprintf(to + len, cap_bytes - len, ": %s", t->words);
+}
+
+void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes)
+{
+	if (t->problem == ENOSYS)
+		(void)snprintf(to, cap_bytes, "this release has no agent for it");
+	else if (t->problem != 0)
+		(void)snprintf(to, cap_bytes, "cannot begin: %s", strerrordesc_np(t->problem));
+	else if (t->few)
+		(void)snprintf(to, cap_bytes, "processes: %" PRIu32 ", fewer than at_least", t->found);
+	else if (t->excess.key != NULL)
+		(void)snprintf(to, cap_bytes, "it uses %" PRIu64 ", more than %s", t->excess.found,
+			       t->excess.key);
+	else if (t->gone && t->fate == -1 && t->what != QD_DO_START)
+		(void)snprintf(to, cap_bytes, "no process of it is left");
+	else if (t->step == QD_CALL_AWAITED)
+		(void)snprintf(to, cap_bytes, "%s", t->words);
+	else if (t->step == QD_CALL_TESTS && !t->gone)
+		(void)snprintf(to, cap_bytes, "it runs and does not answer: %s", t->words);
+	else if (t->left)
+		(void)snprintf(to, cap_bytes, "it says that nothing runs, but processes are left");
+	else if (t->gone && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) != 0)
+		describe_end(t->fate != -1 ? t->fate : t->status, true, to, cap_bytes);
+	else
+		describe_answer(t, to, cap_bytes);
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A session whose disk is the kernel's: SAS, Fibre Channel, open-iscsi. A process of its own, quorum-path, waits for the kernel
+ * and has the right to send reservations. It gets one command at a time, so a session that was closed opens again only when
+ * the kernel has answered the last one: that stands in for the log-in of PROTOCOL.md cases 2 and 14. */
+#ifndef QD_SCSI_KERNEL_PATH_H
+#define QD_SCSI_KERNEL_PATH_H
+
+#include "scsi/iscsi_session.h"
+
+/* From now on the session goes to its target's `device`; `alone`: by a path that no other such session has. This starts the
+ * process; if that fails, every qd_session_open() says so. False: no memory. */
+bool qd_kernel_path_begin(struct qd_session *s, bool alone);
+void qd_kernel_path_end(struct qd_session *s); /* harmless for any other session */
+
+/* For qd_session_open(), _send() and _close(). */
+bool qd_kernel_path_open(struct qd_kernel_path *k);
+bool qd_kernel_path_send(struct qd_kernel_path *k, struct qd_scsi_command *c);
+void qd_kernel_path_close(struct qd_kernel_path *k);
+
+#endif

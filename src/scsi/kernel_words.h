@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What scsi/kernel_path.c and its `quorum-path` say to each other, one packet each way in turn. Data is in memory that both have. */
+#ifndef QD_SCSI_KERNEL_WORDS_H
+#define QD_SCSI_KERNEL_WORDS_H
+
+#include <stdint.h>
+
+enum {
+	QD_KERNEL_SOCKET_FD = 0,
+	QD_KERNEL_DATA_FD = 1,
+	QD_KERNEL_DATA_BYTES = 1 << 20,
+};
+
+struct qd_kernel_ask {
+	uint8_t cdb[16];
+	uint32_t cdb_len; /* 0: open the device */
+	uint32_t in_bytes;
+	uint32_t out_bytes;
+};
+
+struct qd_kernel_answer {
+	uint8_t status;
+	uint8_t sense[63];
+	uint32_t sense_bytes;
+	uint32_t received_bytes;
+	char trouble[256]; /* "": the target has answered */
+};
+
+#endif

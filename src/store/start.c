@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/start.h"
+
+#include "conf/tree.h"
+#include "quorumd/errors.h"
+#include "store/kept.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void say(struct qd_conf_messages *messages, const char *file, const char *what)
+{
+	struct qd_conf_tree tree = {.file = file, .messages = messages};
+	qd_conf_tree_message(&tree, (struct qd_conf_mark){0}, "%s", what);
+}
+
+/* What the store names, and what was in force before. */
+struct kept {
+	struct qd_bodies bodies;
+	struct qd_head head;
+	uint32_t node_id;
+};
+
+/* The body of a store that has promised something. 0 with origin->kept or without; or an error and a message. */
+static int read_kept(const char *state_dir, struct kept *k, struct qd_conf_origin *origin, char *why)
+{
+	int rc = qd_kept_peek_used(state_dir, &k->head, &k->node_id, why);
+	if (rc == -QD_ERR_NOT_FOUND)
+		return 0;
+	origin->body.text = rc == 0 ? malloc(QD_BODY_BYTES_MAX) : NULL;
+	if (rc == 0 && origin->body.text == NULL) {
+		(void)snprintf(why, QD_KEPT_WHY_MAX, "out of memory");
+		rc = -QD_ERR_NOMEM;
+	}
+	if (rc == 0)
+		rc = qd_bodies_open(&k->bodies, state_dir, why);
+	if (rc == 0)
+		rc = qd_bodies_read(&k->bodies, k->head.body, origin->body.text, QD_BODY_BYTES_MAX,
+				    &origin->body.len_bytes, why);
+	origin->kept = rc == 0;
+	origin->tag = k->head.tag;
+	origin->body.verbatim = true;
+	return rc;
+}
+
+static int load_body(const char *file, const struct kept *k, const struct qd_conf_origin *origin,
+		     struct qd_conf *out, struct qd_conf_messages *messages)
+{
+	char name[QD_BODY_NAME_MAX];
+	qd_conf_body_name(origin->tag, name);
+	const struct qd_conf_text body = {name, origin->body.text, origin->body.len_bytes};
+	return qd_conf_load_agreed(file, &body, k->node_id, out, messages);
+}
+
+/* The cluster agreed on something that this machine cannot use: it has an older program, or its own file does not go with it.
+ * As a running node does, it goes on with the newest that it can use; who votes is in the head. */
+static int load_earlier(const char *file, struct kept *k, struct qd_conf_origin *origin, struct qd_conf *out,
+			struct qd_conf_messages *messages)
+{
+	struct qd_conf_messages *again = calloc(1, sizeof *again);
+	char why[QD_KEPT_WHY_MAX];
+	int rc = -QD_ERR_CONFIG;
+	for (uint32_t i = k->bodies.count; i > 0 && rc != 0 && !out->chap.unread && again != NULL; i--) {
+		const struct qd_body_entry *e = &k->bodies.history[i - 1];
+		if (memcmp(e->digest, k->head.body, sizeof e->digest) == 0 ||
+		    qd_bodies_read(&k->bodies, e->digest, origin->body.text, QD_BODY_BYTES_MAX,
+				   &origin->body.len_bytes, why) != 0)
+			continue;
+		origin->tag = e->tag;
+		rc = load_body(file, k, origin, out, again);
+	}
+	if (rc == 0) { /* what is wrong with the newest is a warning now */
+		struct qd_conf_tree tree = {.file = file, .messages = again};
+		qd_conf_tree_warning(
+			&tree, (struct qd_conf_mark){0},
+			"the cluster's configuration cannot be used here, and the one before it is: %s",
+			messages->text[0]);
+		*messages = *again;
+	}
+	free(again);
+	return rc;
+}
+
+static int load_kept(const char *file, struct kept *k, struct qd_conf *out, struct qd_conf_origin *origin,
+		     struct qd_conf_messages *messages)
+{
+	char why[QD_KEPT_WHY_MAX];
+	int rc = read_kept(out->state_dir, k, origin, why);
+	if (rc != 0) {
+		say(messages, file, why);
+		return rc;
+	}
+	if (!origin->kept)
+		return 0;
+	rc = load_body(file, k, origin, out, messages);
+	return rc == -QD_ERR_CONFIG ? load_earlier(file, k, origin, out, messages) : rc;
+}
+
+static int load(const char *file, const struct qd_conf_text *own, struct qd_conf *out,
+		struct qd_conf_origin *origin, struct qd_conf_messages *messages)
+{
+	int rc = qd_conf_parse_own(own, out, messages);
+	if (rc != 0)
+		return rc;
+	struct kept *k = calloc(1, sizeof *k);
+	rc = k != NULL ? load_kept(file, k, out, origin, messages) : -QD_ERR_NOMEM;
+	free(k);
+	if (rc != 0 || origin->kept)
+		return rc;
+	rc = qd_conf_load(file, out, messages);
+	if (rc != 0 || !out->has_cluster)
+		return rc;
+	struct qd_conf_messages *again = calloc(1, sizeof *again); /* keeps the warnings of above */
+	rc = again != NULL ? qd_conf_body_split(own, &origin->body, again) : -QD_ERR_NOMEM;
+	if (rc != 0 && again != NULL)
+		*messages = *again;
+	free(again);
+	return rc;
+}
+
+int qd_conf_start(const char *file, struct qd_conf *out, struct qd_conf_origin *origin,
+		  struct qd_conf_messages *messages)
+{
+	struct qd_conf_text own = {.name = file};
+	char *text = NULL;
+	*origin = (struct qd_conf_origin){0};
+	int problem = qd_conf_read_file(file, &text, &own.len_bytes);
+	if (problem != 0) {
+		*messages = (struct qd_conf_messages){0};
+		return qd_conf_load(file, out, messages); /* it says what the problem is */
+	}
+	own.text = text;
+	int rc = load(file, &own, out, origin, messages);
+	free(text);
+	if (rc != 0) {
+		free(origin->body.text);
+		*origin = (struct qd_conf_origin){0};
+	}
+	return rc;
+}
+
+int qd_conf_start_groups(const struct qd_conf_origin *origin, const struct qd_conf *conf,
+			 struct qd_table **out, struct qd_conf_messages *messages)
+{
+	char name[QD_BODY_NAME_MAX];
+	qd_conf_body_name(origin->tag, name);
+	const struct qd_conf_text body = {name, origin->body.text, origin->body.len_bytes};
+	return qd_conf_groups(&body, conf, out, messages);
+}

@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/quorumctl/api.h"
+#include "tools/quorumctl/ctl.h"
+#include "tools/quorumctl/status.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* A number is an id, anything else a name. */
+static json_t *heir_of(const char *text)
+{
+	char *end = NULL;
+	if (text == NULL)
+		return json_null();
+	long id = strtol(text, &end, 10);
+	return *text >= '0' && *text <= '9' && *end == '\0' ? json_integer(id) : json_string(text);
+}
+
+enum {
+	AGAIN_MS = 200,
+	BUSY_TRIES = 10,
+	TRIES = 300, /* a minute in which nobody runs it, and nobody is about to */
+};
+
+/* Whoever owns now, and what the group does there. */
+struct found {
+	json_t *status;
+	json_t *group;
+};
+
+static int look(const char *socket, struct found *f)
+{
+	long http = 0;
+	json_decref(f->status);
+	json_decref(f->group);
+	*f = (struct found){0};
+	if (qd_api_ask(socket, "/v1/status", NULL, &f->status, &http) != 0 ||
+	    qd_api_ask(socket, "/v1/group", NULL, &f->group, &http) != 0)
+		return QD_CTL_UNREACHABLE;
+	return 0;
+}
+
+static json_int_t owner_of(const struct found *f)
+{
+	return qd_status_number(json_object_get(f->status, "owner"), "id");
+}
+
+/* Whether there is an end to tell; *status: the exit status. */
+static bool tell(const struct found *f, json_int_t from, bool moved, int *status)
+{
+	const char *owner = qd_status_text(json_object_get(f->status, "owner"), "name");
+	const char *reply = qd_status_text(f->group, "reply");
+	const char *text = qd_status_text(f->group, "text");
+	const bool has_group = json_is_object(json_object_get(f->status, "group"));
+	const bool done = json_is_true(json_object_get(f->group, "done"));
+	const bool views = json_is_object(json_object_get(f->status, "view"));
+	*status = 0;
+	if (!moved || (owner_of(f) == from && !done))
+		return false;
+	if (owner_of(f) == from) {
+		qd_ctl_complain("no other node has started it: it runs on %s again", owner);
+		*status = QD_CTL_DEGRADED;
+	} else if (done || (!views && !has_group)) {
+		(void)printf("handed over: %s %s\n", owner, has_group ? "runs it" : "owns");
+	} else if (strcmp(reply, "heir-silent") == 0) {
+		qd_ctl_complain("%s has taken over, but it does not run there: %s", owner, text);
+		*status = QD_CTL_DEGRADED;
+	} else if (!views || strcmp(reply, "failed") == 0) {
+		/* Without networks, or with an older quorumd there, its group cannot be asked for. */
+		(void)printf("%s has taken over: quorumctl status there says whether the group runs\n",
+			     owner);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+/* Released is not handed over: that is when it runs elsewhere. */
+static int wait_for_heir(const char *socket, json_int_t from)
+{
+	struct found f = {0};
+	bool moved = false;
+	bool ended = false;
+	int status = 0;
+	for (int tries = 0; !ended && status == 0 && tries < TRIES; tries++) {
+		status = look(socket, &f);
+		moved = moved || (owner_of(&f) != 0 && owner_of(&f) != from);
+		if (status == 0 && owner_of(&f) != 0)
+			ended = tell(&f, from, moved, &status);
+		if (strcmp(qd_status_text(f.group, "reply"), "busy") == 0)
+			tries = 0; /* it starts, for as long as it is allowed to */
+		if (!ended && status == 0)
+			(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
+	}
+	json_decref(f.status);
+	json_decref(f.group);
+	if (ended || status != 0)
+		return status;
+	qd_ctl_complain("it is stopped and released here, and no other node runs it: quorumctl why says what "
+			"is missing");
+	return QD_CTL_NO_OWNER;
+}
+
+static int report(const json_t *answer, long http, const char *socket, json_int_t from)
+{
+	static const struct {
+		const char *reply;
+		int status;
+		const char *text;
+	} table[] = {
+		{"not-owner", QD_CTL_NO_OWNER,
+		 "this node does not own: ask the node that \"quorumctl owner\" names"},
+		{"no-such-node", 66,
+		 "there is no such other node in the configuration, or it owns already, is paused or is not "
+		 "here"},
+		{"heir-silent", 1, "the heir did not come forward in time: this node still owns"},
+		{"busy", 1,
+		 "a hand-over or a stop is under way already, or a change of the votes: ask again"},
+		{"failed", 1, "ownership was lost, or a command failed, on the way: see quorumctl log"},
+	};
+	const char *reply = json_string_value(json_object_get(answer, "reply"));
+	if (reply == NULL)
+		return qd_api_complain(answer, http);
+	if (json_is_true(json_object_get(answer, "done")))
+		return wait_for_heir(socket, from);
+	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
+		if (strcmp(reply, table[i].reply) == 0) {
+			qd_ctl_complain("%s", table[i].text);
+			return table[i].status;
+		}
+	}
+	qd_ctl_complain("quorumd answers: %s", reply);
+	return 1;
+}
+
+/* For a moment after a node has come or gone the leader changes the votes, and refuses. */
+static int ask(const char *socket, const char *body, json_int_t from, json_t **answer, long *http)
+{
+	struct found f = {0};
+	int status = 0;
+	for (int tries = 0; tries < BUSY_TRIES; tries++) {
+		json_decref(*answer);
+		*answer = NULL;
+		status = qd_api_ask(socket, "/v1/handover", body, answer, http) != 0 ? QD_CTL_UNREACHABLE : 0;
+		if (status != 0 || strcmp(qd_status_text(*answer, "reply"), "busy") != 0)
+			break;
+		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
+		if (look(socket, &f) != 0 || owner_of(&f) != from ||
+		    !json_is_object(json_object_get(f.status, "view")))
+			break;
+	}
+	json_decref(f.status);
+	json_decref(f.group);
+	return status;
+}
+
+int qd_ctl_hand_over(const char *socket, const char *node)
+{
+	json_t *request = json_pack("{s:o}", "to", heir_of(node));
+	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
+	json_decref(request);
+	if (body == NULL) {
+		qd_ctl_complain("the name of the node is no UTF-8 text");
+		return QD_CTL_USAGE;
+	}
+	json_t *answer = NULL;
+	long http = 0;
+	struct found before = {0};
+	int status = look(socket, &before);
+	if (status == 0)
+		status = ask(socket, body, owner_of(&before), &answer, &http);
+	if (status == 0)
+		status = report(answer, http, socket, owner_of(&before));
+	json_decref(before.status);
+	json_decref(before.group);
+	free(body);
+	json_decref(answer);
+	return status;
+}
+
+int qd_ctl_handover_run(int argc, char **argv)
+{
+	const char *node = NULL;
+	const char *socket = NULL;
+	const struct qd_ctl_option options[] = {{NULL, NULL, &node}, {"--socket", NULL, &socket}};
+	const int status = qd_ctl_options(argc, argv, options, sizeof(options) / sizeof(options[0]));
+	return status != 0 ? status : qd_ctl_hand_over(socket, node);
+}

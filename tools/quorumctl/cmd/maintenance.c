@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What runs on a node goes on while quorumd is restarted there: the configuration says so, so that nobody starts it
+ * elsewhere. It ends in two steps: first the node takes its groups over again, then the others forget that it was so. */
+#include "tools/quorumctl/ctl.h"
+#include "tools/quorumctl/groups.h"
+#include "tools/quorumctl/order.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+static struct qd_edit edit = {.quiet = true};
+
+/* `name` NULL: the node that is asked. */
+static int order(enum qd_verb verb, const char *name, bool is_off)
+{
+	const struct qd_groups_ask a = {.command = qd_verb_words(verb), .socket = edit.socket};
+	json_t *all = NULL;
+	int status = name == NULL ? qd_groups_get(&a, &all) : 0;
+	edit.command = a.command;
+	if (status == 0)
+		status = qd_ctl_order(&edit, verb, name != NULL ? name : qd_text_at(all, "answers"),
+				      is_off ? json_pack("{s:b}", "is_off", true) : json_object());
+	json_decref(all);
+	return status;
+}
+
+static int run_on(int argc, char **argv)
+{
+	const char *name = NULL;
+	const struct qd_ctl_option options[] = {
+		{NULL, NULL, &name}, {"--json", &edit.json, NULL}, {"--socket", NULL, &edit.socket}};
+	const int status = qd_ctl_options(argc, argv, options, COUNT(options));
+	return status != 0 ? status : order(QD_VERB_MAINTENANCE_ON, name, false);
+}
+
+static int run_off(int argc, char **argv)
+{
+	const char *name = NULL;
+	bool is_off = false;
+	const struct qd_ctl_option options[] = {{NULL, NULL, &name},
+						{"--is-off", &is_off, NULL},
+						{"--json", &edit.json, NULL},
+						{"--socket", NULL, &edit.socket}};
+	const int status = qd_ctl_options(argc, argv, options, COUNT(options));
+	return status != 0 ? status : order(QD_VERB_MAINTENANCE_OFF, name, is_off);
+}
+
+static const struct qd_ctl_command commands[] = {
+	{"on", run_on, "[NODE] [--json] [--socket PATH]",
+	 "Leave alone what runs on a node, this one if none is named: it runs on while quorumd is restarted "
+	 "or upgraded "
+	 "there, is not checked, and starts nowhere else, even if the node dies. Where quorumd is away for "
+	 "longer than "
+	 "maintenance_limit, it is stopped.\n\n"
+	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP},
+	{"off", run_off, "[NODE] [--is-off] [--json] [--socket PATH]",
+	 "Care for it again: it is checked, and stays as it is if it is well.\n\n"
+	 "  --is-off       the node will not come back, and its machine is switched off: others take its "
+	 "groups. If "
+	 "it still runs them, they run twice\n"
+	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP},
+};
+
+int qd_ctl_maintenance_run(int argc, char **argv)
+{
+	return qd_ctl_dispatch("quorumctl maintenance", commands, COUNT(commands), argc, argv);
+}

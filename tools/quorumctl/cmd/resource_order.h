@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Orders about single resources, for the table of `quorumctl resource`. */
+#ifndef QD_QUORUMCTL_CMD_RESOURCE_ORDER_H
+#define QD_QUORUMCTL_CMD_RESOURCE_ORDER_H
+
+#include "tools/quorumctl/ctl.h"
+
+qd_ctl_run qd_ctl_resource_start;
+qd_ctl_run qd_ctl_resource_stop;
+qd_ctl_run qd_ctl_resource_fail;
+qd_ctl_run qd_ctl_resource_reset;
+
+#endif

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether all paths to a quorum disk show one reservation: those of its configuration, or the kernel's to a device. Reads only. */
+#ifndef QD_QUORUMCTL_DISK_PATHS_H
+#define QD_QUORUMCTL_DISK_PATHS_H
+
+#include "core/path_pair.h"
+#include "tools/quorumctl/disk/disk.h"
+
+#define QD_DISK_SPLIT_MEND                                                                                   \
+	"let the gateways share their reservations, or give every node only paths to the same one"
+
+struct qd_disk_paths {
+	uint32_t count; /* with those that do not answer */
+	enum qd_pair_verdict
+		verdict; /* QD_PAIR_SHARED: of all of them; QD_PAIR_OPEN: one could not be compared */
+	char text[2 * sizeof(((struct qd_conf_path *)NULL)->url) + 80];
+};
+
+void qd_disk_paths_compare(const struct qd_disk *d, struct qd_disk_paths *out);
+
+#endif

@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* disk check --scratch: does the target fence? A loser and a winner, each an initiator of its own, go through a takeover on an
+ * empty LUN; what counts is what the disk holds afterwards, not what the target answers. */
+#include "tools/quorumctl/disk/loser.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum {
+	/* no node has id 0 */
+	KEY_LOSER = 0x105e600,
+	KEY_WINNER = 0x77e5600,
+};
+
+enum who { NOBODY = 0, LOSER, WINNER };
+
+struct trial {
+	struct qd_loser *loser;
+	struct qd_disk_tool *winner;
+	enum qd_pr_type type;
+	uint8_t mark[QD_QDISK_SECTOR_MAX]; /* what the loser writes last */
+	char found[QD_DISK_TOOL_WHY_MAX + 64];
+};
+
+/* With the last words of `by`. */
+static bool found(struct trial *t, const char *what, enum who by)
+{
+	(void)snprintf(t->found, sizeof(t->found), "%s%s%s", what, by != NOBODY ? ": " : "",
+		       by == LOSER    ? t->loser->why
+		       : by == WINNER ? qd_disk_tool_why(t->winner)
+				      : "");
+	return false;
+}
+
+static bool tell(struct trial *t, enum who by, enum qd_pr_out action, const char *refused)
+{
+	const uint64_t own = by == LOSER ? KEY_LOSER : KEY_WINNER;
+	const bool registers = action == QD_PR_REGISTER_AND_IGNORE;
+	const bool strikes = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
+	const struct qd_pr_out_args args = {.action = action,
+					    .type = t->type,
+					    .key = {registers ? 0 : own},
+					    .sa_key = {registers ? own
+						       : strikes ? KEY_LOSER
+								 : 0}};
+	const enum qd_outcome outcome =
+		by == LOSER ? qd_loser_pr(t->loser, &args) : qd_disk_tool_pr_out(t->winner, &args);
+	return outcome == QD_OUTCOME_GOOD || found(t, refused, by);
+}
+
+static enum qd_outcome renew(struct trial *t)
+{
+	const struct qd_pr_out_args args = {
+		.action = QD_PR_REGISTER, .type = t->type, .key = {KEY_LOSER}, .sa_key = {KEY_LOSER + 1}};
+	return qd_loser_pr(t->loser, &args);
+}
+
+static bool is_held_by(struct trial *t, uint64_t key)
+{
+	struct qd_pr_reservation r;
+	if (qd_disk_tool_read_reservation(t->winner, &r) != QD_OUTCOME_GOOD)
+		return found(t, "READ RESERVATION", WINNER);
+	return (r.held && r.holder.value == key && r.type == t->type) ||
+	       found(t, "answers GOOD, and the reservation is another one", NOBODY);
+}
+
+static bool has_not_landed(struct trial *t, const char *otherwise)
+{
+	uint8_t sector[QD_QDISK_SECTOR_MAX];
+	if (qd_disk_tool_read(t->winner, QD_TRIAL_LBA, 1, sector) != QD_OUTCOME_GOOD)
+		return found(t, "reading", WINNER);
+	return sector[0] != t->mark[0] || found(t, otherwise, NOBODY);
+}
+
+/* The loser holds the disk, and has written to it. */
+static bool loser_owns(struct trial *t)
+{
+	return tell(t, LOSER, QD_PR_REGISTER_AND_IGNORE, "REGISTER is refused") &&
+	       tell(t, LOSER, QD_PR_RESERVE, "RESERVE is refused") && is_held_by(t, KEY_LOSER) &&
+	       (qd_loser_write(t->loser, 0, false) == QD_OUTCOME_GOOD ||
+		found(t, "the holder cannot write", LOSER)) &&
+	       tell(t, WINNER, QD_PR_REGISTER_AND_IGNORE, "a second REGISTER is refused");
+}
+
+static bool preempts(struct trial *t)
+{
+	return tell(t, WINNER, QD_PR_PREEMPT, "PREEMPT is refused") && is_held_by(t, KEY_WINNER);
+}
+
+static bool is_refused(struct trial *t)
+{
+	const enum qd_outcome outcome = qd_loser_write(t->loser, t->mark[0], false);
+	return has_not_landed(t, "a fenced initiator can write") &&
+	       (outcome == QD_OUTCOME_CONFLICT || found(t, "no conflict for a fenced write", LOSER));
+}
+
+/* ------------------------------------------------ each from where the loser owns */
+
+static bool fences(struct trial *t)
+{
+	return preempts(t) && is_refused(t);
+}
+
+static bool fences_write_same(struct trial *t)
+{
+	if (!fences(t))
+		return false;
+	if (qd_loser_write(t->loser, t->mark[0], true) == QD_OUTCOME_UNKNOWN)
+		return found(t, "WRITE SAME", LOSER);
+	return has_not_landed(t, "a fenced initiator can write with WRITE SAME");
+}
+
+/* Nobody takes the unit attention before the key is used. */
+static bool tells_the_loser(struct trial *t)
+{
+	(void)qd_loser_unit_attention(t->loser); /* those of before */
+	if (!preempts(t))
+		return false;
+	if (renew(t) != QD_OUTCOME_CONFLICT)
+		return found(t, "a key that was preempted is renewed", LOSER);
+	return qd_loser_unit_attention(t->loser) != QD_OUTCOME_UNKNOWN ||
+	       found(t, "the loser gets none", NOBODY);
+}
+
+static bool spares_a_renewed_key(struct trial *t)
+{
+	if (renew(t) != QD_OUTCOME_GOOD)
+		return found(t, "the holder cannot change its key", LOSER);
+	(void)qd_disk_pr(t->winner, QD_PR_PREEMPT, KEY_WINNER, KEY_LOSER, false); /* who holds then tells */
+	return is_held_by(t, KEY_LOSER + 1);
+}
+
+static bool aborts(struct trial *t)
+{
+	/* Whether it fences at all is still seen. */
+	if (t->loser->tool == NULL)
+		return tell(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused") && is_held_by(t, KEY_WINNER) &&
+		       is_refused(t) &&
+		       found(t,
+			     "fences; not proved that it aborts: only an iSCSI URL without --second can hold "
+			     "a write open",
+			     NOBODY);
+	if (!qd_disk_tool_hold_write(t->loser->tool, QD_TRIAL_LBA, t->mark))
+		return found(t, "not proved: no write could be held open", NOBODY);
+	const bool struck = tell(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused");
+	(void)qd_disk_tool_finish(t->loser->tool); /* an aborted write need not be answered */
+	return struck && is_held_by(t, KEY_WINNER) && has_not_landed(t, "answers GOOD and aborts nothing");
+}
+
+static bool takes_aptpl(struct trial *t)
+{
+	return qd_disk_pr(t->winner, QD_PR_REGISTER, KEY_WINNER, KEY_WINNER, true) == QD_OUTCOME_GOOD ||
+	       found(t, "refused", NOBODY);
+}
+
+static const struct step {
+	const char *name;
+	bool (*run)(struct trial *t);
+	enum qd_pr_type type;
+	const char *good;
+	const char *cost;
+} STEPS[] = {
+	{"write_exclusive", fences, QD_PR_TYPE_WRITE_EXCLUSIVE, "PREEMPT fences",
+	 "It cannot be a quorum disk."},
+	{"registrants_only", fences, QD_PR_TYPE_WRITE_EXCLUSIVE_RO, "PREEMPT fences",
+	 "It cannot be a data disk."},
+	{"renewed_key", spares_a_renewed_key, QD_PR_TYPE_WRITE_EXCLUSIVE, "is not preempted by its old value",
+	 "An owner that lives could lose the disk: it cannot be a quorum disk."},
+	{"write_same", fences_write_same, QD_PR_TYPE_WRITE_EXCLUSIVE_RO, "is fenced",
+	 "A fenced node can still zero blocks, as file systems do: it cannot be a data disk."},
+	{"unit_attention", tells_the_loser, QD_PR_TYPE_WRITE_EXCLUSIVE,
+	 "waits for the loser, whose key is dead", "A loser may not learn what has happened."},
+	{"preempt_and_abort", aborts, QD_PR_TYPE_WRITE_EXCLUSIVE_RO,
+	 "a write that was held open does not land",
+	 "Writes that a loser has under way may land after those of the winner: never use recover: "
+	 "behind_disk."},
+	{"aptpl", takes_aptpl, QD_PR_TYPE_WRITE_EXCLUSIVE_RO,
+	 "accepted; whether it holds is seen by --before-power-cut and --after-power-cut",
+	 "After a loss of power the target lets everybody write: it cannot be a data disk."},
+};
+
+static int clean_up(const struct qd_disk *d)
+{
+	static const uint8_t zeros[QD_QDISK_SECTOR_MAX];
+	enum qd_outcome outcome = qd_disk_pr(d->tool, QD_PR_REGISTER_AND_IGNORE, 0, KEY_WINNER, false);
+	if (outcome == QD_OUTCOME_GOOD)
+		outcome = qd_disk_pr(d->tool, QD_PR_CLEAR, KEY_WINNER, 0, false);
+	if (outcome == QD_OUTCOME_GOOD)
+		outcome = qd_disk_tool_write(d->tool, QD_TRIAL_LBA, 1, zeros);
+	return outcome == QD_OUTCOME_GOOD ? 0 : qd_disk_failed(d, "cleaning up after the trial", outcome);
+}
+
+int qd_disk_is_scratch(const struct qd_disk *d)
+{
+	struct qd_disk_content content;
+	struct qd_pr_keys keys;
+	struct qd_key list[QD_PR_KEYS_MAX];
+	int status = qd_disk_read_keys(d, list, &keys);
+	if (status == 0)
+		status = qd_disk_content_read(d, &content);
+	if (status != 0 || (content.empty && keys.total_count == 0))
+		return status;
+	return qd_disk_refuse(d, QD_ERR_IN_USE,
+			      "--scratch needs an empty LUN without keys, and this one has %s; make a new "
+			      "one on the same target",
+			      content.empty  ? "keys"
+			      : content.ours ? "a quorum disk"
+					     : content.what);
+}
+
+int qd_disk_trial(const struct qd_disk *d, const char *second, qd_disk_finding *report, void *context)
+{
+	struct qd_loser loser = {0};
+	int status = qd_disk_is_scratch(d);
+	for (size_t i = 0; status == 0 && i < sizeof(STEPS) / sizeof(STEPS[0]); i++) {
+		const struct step *s = &STEPS[i];
+		struct trial t = {.type = s->type, .winner = d->tool, .loser = &loser};
+		/* A session may not outlive what a step does to it; another machine's kernel looks after its own. */
+		if (second == NULL || i == 0) {
+			qd_loser_close(&loser);
+			status = qd_loser_open(d, second, &loser);
+		}
+		if (status != 0)
+			break;
+		memset(t.mark, 'a' + (int)i, sizeof(t.mark));
+		const bool good = loser_owns(&t) && s->run(&t);
+		if (!loser.broken)
+			report(context, s->name, good ? s->good : t.found, good ? NULL : s->cost);
+		status = clean_up(d);
+		if (status == 0 && loser.broken)
+			status = qd_disk_refuse(d, QD_ERR_UNREACHABLE,
+						"--second: the other machine answers no more");
+	}
+	qd_loser_close(&loser);
+	return status;
+}

@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/quorumctl/plan/stage.h"
+
+#include "codec/qdisk.h"
+#include "group/groups_internal.h"
+
+enum {
+	ROUND_US = 100,	   /* so that all rounds together are shorter than any time of a configuration */
+	ROUNDS_MAX = 8000, /* 256 groups, one after the other, each stopped and started at the slowest */
+	QUIET_ROUNDS = 3,  /* a word goes to a member, its answer comes back, and is thought about */
+};
+
+struct qd_mono qd_stage_time(uint32_t round)
+{
+	return qd_mono_add(QD_MONO_ZERO, qd_span_us((int64_t)round * ROUND_US));
+}
+
+uint32_t qd_stage_delay(struct qd_stage *s)
+{
+	return (uint32_t)qd_rand_below(&s->rand, s->slowest + 1);
+}
+
+static struct qd_groups_turn turn_of(struct qd_stage *s, uint32_t node, struct qd_actions *out)
+{
+	out->count = out->send_count = 0;
+	return (struct qd_groups_turn){
+		.g = &s->nodes[node]->groups, .now = qd_stage_time(s->round), .out = out};
+}
+
+void qd_stage_view(struct qd_stage *s, uint32_t leader, const struct qd_votes *votes)
+{
+	s->leader = leader;
+	s->views++;
+	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
+		s->nodes[id]->groups.right = (struct qd_right){
+			.epoch = leader != 0 ? qd_epoch_make(s->views * QD_VIEW_COUNTERS, leader) : 0,
+			.members = leader != 0 ? s->alive : 0,
+			.nodes = votes->nodes,
+			.paused = votes->paused,
+			.leader = leader,
+			.held = leader != 0,
+			.leads = id == leader,
+			.free_at = id == leader ? qd_stage_time(s->free_at) : QD_NEVER,
+		};
+}
+
+/* ------------------------------------------------ runners */
+
+static void report(struct qd_stage *s, uint32_t node, uint32_t i)
+{
+	const struct qd_stage_work *w = &s->nodes[node]->works[i];
+	struct qd_groups_turn t = {.g = &s->nodes[node]->groups, .now = qd_stage_time(s->round)};
+	const struct qd_event ev = {
+		.kind = QD_EVENT_GROUP_IS,
+		.u.group_is = {.group = s->c->groups[i].id, .is = (uint32_t)w->is, .turn = w->turn},
+	};
+	qd_groups_report(&t, &ev);
+}
+
+void qd_stage_tell(struct qd_stage *s, uint32_t node, uint32_t i, enum qd_group_is is, enum qd_group_is next)
+{
+	struct qd_stage_work *w = &s->nodes[node]->works[i];
+	w->stopped = w->stopped || (is == QD_GROUP_IS_STOPPING && qd_group_is_active(w->is));
+	w->is = is;
+	w->next = next;
+	w->due = next != is ? s->round + 1 + qd_stage_delay(s) : 0;
+	report(s, node, i);
+}
+
+static void obey(struct qd_stage *s, uint32_t node, const struct qd_action *a)
+{
+	uint32_t i = 0;
+	while (i < s->c->count && s->c->groups[i].id != a->u.run.group)
+		i++;
+	qd_assert(i < s->c->count);
+	struct qd_stage_work *w = &s->nodes[node]->works[i];
+	const enum qd_group_is up = a->u.run.early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_ONLINE;
+	const enum qd_group_is down =
+		w->next == QD_GROUP_IS_FAILED ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
+	w->turn = a->u.run.turn;
+	if (a->kind == QD_ACTION_RUN)
+		qd_stage_tell(s, node, i, w->is == up ? up : QD_GROUP_IS_STARTING, up);
+	else
+		qd_stage_tell(s, node, i, qd_group_may_run(w->is) ? QD_GROUP_IS_STOPPING : down, down);
+}
+
+/* True: something is under way, or was until now. */
+static bool work(struct qd_stage *s, uint32_t node)
+{
+	bool busy = false;
+	for (uint32_t i = 0; i < s->c->count; i++) {
+		const struct qd_stage_work *w = &s->nodes[node]->works[i];
+		busy = busy || w->due != 0;
+		if (w->due != 0 && w->due <= s->round)
+			qd_stage_tell(s, node, i, w->next, w->next);
+	}
+	return busy;
+}
+
+/* ------------------------------------------------ steps and messages */
+
+static void carry_out(struct qd_stage *s, uint32_t node, const struct qd_actions *out)
+{
+	for (uint32_t i = 0; i < out->count; i++)
+		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
+			obey(s, node, &out->list[i]);
+}
+
+static void hear(struct qd_stage *s, uint32_t from, struct qd_msg *m, struct qd_actions *out)
+{
+	struct qd_groups_turn t = turn_of(s, m->to, out);
+	const struct qd_event ev = {.kind = QD_EVENT_MESSAGE, .u.message.message = m};
+	m->from = from;
+	qd_groups_hear(&t, &ev, true);
+	carry_out(s, m->to, out);
+}
+
+static void step(struct qd_stage *s, uint32_t node)
+{
+	static struct qd_actions said, answered, unanswered; /* too large for the stack */
+	const struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
+	struct qd_groups_turn t = turn_of(s, node, &said);
+	qd_groups_think(&t, &ev, true);
+	carry_out(s, node, &said);
+	for (uint32_t i = 0; i < said.send_count; i++) {
+		hear(s, node, &said.sends[i], &answered);
+		for (uint32_t k = 0; k < answered.send_count; k++)
+			hear(s, said.sends[i].to, &answered.sends[k], &unanswered);
+	}
+}
+
+/* Changes with whatever the leader decides or waits for. */
+static uint64_t mind_of(const struct qd_stage *s)
+{
+	const struct qd_groups *g = s->leader != 0 ? &s->nodes[s->leader]->groups : NULL;
+	uint64_t sum = 0;
+	for (uint32_t i = 0; g != NULL && i < g->count; i++) {
+		const struct qd_group_slot *slot = &g->slots[i];
+		const uint64_t parts[] = {slot->shown.token, slot->shown.why,	 slot->shown.is,
+					  slot->lead.target, slot->lead.may_run, slot->lead.said,
+					  slot->lead.lone,   slot->lead.blocked, slot->lead.barred};
+		for (size_t k = 0; k < sizeof(parts) / sizeof(parts[0]); k++)
+			sum = (sum ^ parts[k]) * UINT64_C(0x100000001b3); /* FNV's prime */
+	}
+	return sum;
+}
+
+bool qd_stage_round(struct qd_stage *s)
+{
+	const uint64_t before = mind_of(s);
+	bool busy = false;
+	s->round++;
+	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id)) {
+		busy = work(s, id) || busy;
+		if (id != s->leader)
+			step(s, id);
+	}
+	if (s->leader == 0)
+		return busy;
+	struct qd_groups *g = &s->nodes[s->leader]->groups;
+	g->round_at = QD_MONO_ZERO;
+	step(s, s->leader);
+	/* One step has no room for all that is to be said; no new round begins before it is. */
+	for (uint32_t i = 0; g->plan_due != 0 && i < QD_NODES_MAX; i++) {
+		g->round_at = QD_NEVER;
+		step(s, s->leader);
+	}
+	return busy || mind_of(s) != before;
+}
+
+bool qd_stage_settle(struct qd_stage *s)
+{
+	uint32_t quiet = 0;
+	while (s->round < ROUNDS_MAX) {
+		quiet = qd_stage_round(s) ? 0 : quiet + 1;
+		if (quiet < QUIET_ROUNDS)
+			continue;
+		if (s->round > s->free_at)
+			return s->leader == 0 || !s->nodes[s->leader]->groups.used_up;
+		s->round = s->free_at; /* nothing happens until then */
+		quiet = 0;
+	}
+	return false;
+}

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/quorumctl/ctl.h"
+#include "tools/quorumctl/edit.h"
+#include "tools/quorumctl/setup/first_store.h"
+#include "tools/quorumctl/setup/joining.h"
+#include "tools/quorumctl/setup/launch.h"
+#include "store/bootstrap.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Nodes that were given different texts would disagree for ever: the digest is to be compared. */
+static void print_created(const char *file, const struct qd_conf *conf, const char *text, size_t len_bytes)
+{
+	uint8_t digest[QD_DIGEST_BYTES];
+	qd_body_digest(text, len_bytes, digest);
+	(void)printf("%s: node %s of cluster %s has a store with a vote in %s\nconfiguration ", file,
+		     conf->nodes[conf->node_id].name, conf->cluster, conf->state_dir);
+	for (size_t i = 0; i < sizeof(digest); i++)
+		(void)printf("%02x", digest[i]);
+	(void)printf(": must be the same on every node\n");
+}
+
+static int create(const char *file)
+{
+	uint64_t views = 0;
+	uint32_t holder = 0;
+	static struct qd_conf conf;
+	static struct qd_conf body;
+	static struct qd_conf_messages messages;
+	char why[QD_KEPT_WHY_MAX] = "";
+	char *text = NULL;
+	size_t len = 0;
+	int rc = qd_conf_load(file, &conf, &messages);
+	if (rc != 0) {
+		qd_conf_messages_print(&messages, stderr);
+		return qd_ctl_exit_status(rc);
+	}
+	if (!conf.has_cluster) {
+		qd_ctl_complain(
+			"cluster create: %s: the nodes have no addresses, so there are no votes to give: the "
+			"quorum disk alone decides, and quorumctl disk format is all it needs",
+			file);
+		return qd_ctl_exit_status(QD_ERR_CONFIG);
+	}
+	const int status = qd_edit_read_file(file, &body, &messages, &text, &len);
+	if (status != 0)
+		return status;
+	if (qd_first_store_disk("cluster create", file, &conf, &views, &holder)) {
+		(void)printf("%s: node %u renews the quorum disk: this cluster runs. Start quorumd here: the "
+			     "others take it in, and then it has its vote\n",
+			     file, holder);
+		free(text);
+		return 0;
+	}
+	rc = qd_bootstrap_create(file, &conf, views, why);
+	if (rc == 0)
+		print_created(file, &conf, text, len);
+	else
+		qd_ctl_complain("cluster create: %s", why[0] != '\0' ? why : "out of memory");
+	free(text);
+	return qd_ctl_exit_status(rc);
+}
+
+static int run_create(int argc, char **argv)
+{
+	const char *file = QD_SYSCONFDIR "/quorumd.yaml";
+	const char *given = NULL;
+	const struct qd_ctl_option options[] = {{NULL, NULL, &given}, {"--config", NULL, &given}};
+	const int status = qd_ctl_options(argc, argv, options, COUNT(options));
+	return status != 0 ? status : create(given != NULL ? given : file);
+}
+
+static const struct qd_ctl_command commands[] = {
+	{"init", qd_ctl_init_run,
+	 "[CLUSTER] [NAME=ADDRESS ...] [--node NAME] [--address ADDRESS] [--quorum-disk URL | --witness "
+	 "HOST] "
+	 "[--watchdog MODE] [--config FILE] [--json]",
+	 "Write the configuration of a new cluster: on its first machine, before quorumctl cluster invite.\n"
+	 "Without nodes it asks, at a terminal. A host name in place of an ADDRESS is looked up once.\n\n"
+	 "  NAME=ADDRESS   each other node; with several networks NAME=ADDRESS,ADDRESS\n"
+	 "  --node NAME    this one (default: the host name)\n"
+	 "  --address ADDRESS  its addresses (default: those that lead to the first other node)\n"
+	 "  --quorum-disk URL  iscsi://host/target/lun, or a name in /dev/disk/by-id\n"
+	 "  --witness HOST where quorum-witnessd runs\n"
+	 "  --watchdog MODE    required, optional or none (default): whether a machine may be reset\n"
+	 "  --config FILE  where to write it (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --json         the file and its text as JSON\n"
+	 "\nExit status: 0 written, 74 it cannot be written, 77 the file is there already, 78 it is not "
+	 "valid.\n"},
+	{"create", run_create, "[FILE]",
+	 "Make this node one of a new cluster: writes the store that its promises are kept in, with a vote. "
+	 "Run it\n"
+	 "once on every node of the new cluster, with the same configuration and key file, before quorumd "
+	 "is\n"
+	 "started; never on a node that comes to a cluster that exists, or comes back to one: that one gets "
+	 "its\n"
+	 "vote when the others have taken it in. Where the quorum disk was used before, epochs go on from "
+	 "there.\n\n"
+	 "  FILE           configuration (default /etc/quorumd/quorumd.yaml)\n"
+	 "\nExit status: 0, 74 it cannot be written, 77 there is a store already, 78 the configuration is "
+	 "not valid.\n"},
+	{"invite", qd_ctl_invite_run,
+	 "[NODE ... | --add NAME ID ADDRESS ... [--yes]] [--new] [--expires D] [--address ADDRESS] [--port "
+	 "N] "
+	 "[--no-scripts] [--anyway] [--no-start] [--config FILE] [--json] [--socket PATH]",
+	 "Let other machines join: prints the line to run there, and waits until they have.\n"
+	 "Whoever has the line can get the cluster's key until it ends. Where the file's key_file is not\n"
+	 "there yet, the cluster is new: key and first store are made, and quorumd is started.\n\n"
+	 "  NODE           who may join, once each (default: every other node that does not run)\n"
+	 "  --add          add a node to the running cluster first, as quorumctl node add does\n"
+	 "  --yes          do not ask before that\n"
+	 "  --new          the key is there, but this cluster has never run: those who join get votes\n"
+	 "  --expires D    how long to wait (default 15m)\n"
+	 "  --address ADDRESS  where to listen (default: this node's on the first network)\n"
+	 "  --port N       which TCP port (default: heartbeat.port + 1)\n"
+	 "  --no-scripts   send configuration and secrets only\n" QD_LAUNCH_HELP
+	 "  --config FILE  this machine's file (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --json         the line, and whom it is for, as one line of JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0 all have joined, 1 one has not finished or quorumd did not start, 2 this machine "
+	 "is\n"
+	 "not ready, 66 nobody to invite, 75 expired, 77 refused, 78 the configuration is not valid.\n"},
+	{"join", qd_ctl_join_run,
+	 "[ADDRESS PORT [TOKEN]] [--node NODE] [--anyway] [--no-start] [--config FILE] [--json]",
+	 "Make this machine a node by an invitation: takes configuration, key, secrets and scripts, checks\n"
+	 "the machine and starts quorumd. It writes all or nothing, and replaces no file.\n"
+	 "Without TOKEN that is read from standard input; without all three, the whole line.\n\n"
+	 "  --node NODE    which one this is (default: the one whose address it has)\n" QD_LAUNCH_HELP
+	 "  --config FILE  where to write it (default /etc/quorumd/quorumd.yaml)\n"
+	 "  --json         files, checksums, vote and the check of the machine as JSON\n"
+	 "\nExit status: 0 joined, 1 joined but quorumd did not start, 2 this machine is not ready, 3 no\n"
+	 "invitation is open there, 74 it cannot be written, 75 or 76 the exchange broke off, 77 refused.\n"},
+};
+
+int qd_ctl_cluster_run(int argc, char **argv)
+{
+	return qd_ctl_dispatch("quorumctl cluster", commands, COUNT(commands), argc, argv);
+}

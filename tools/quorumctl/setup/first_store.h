@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What `cluster create`, `invite` and `join` look at before a store with a vote is made (docs/MEMBERSHIP.md, section 1): the
+ * state folder and the quorum disk. Changes neither. */
+#ifndef QD_QUORUMCTL_SETUP_FIRST_STORE_H
+#define QD_QUORUMCTL_SETUP_FIRST_STORE_H
+
+#include "conf/conf.h"
+
+enum qd_first_store {
+	QD_FIRST_STORE_OTHER = 0, /* used, without a vote, damaged, not readable, or no store at all */
+	QD_FIRST_STORE_NONE,	  /* no folder, or an empty one */
+	QD_FIRST_STORE_CREATED,	  /* with a vote, and nothing was promised yet */
+	QD_FIRST_STORE_COUNT,
+};
+
+enum qd_first_store qd_first_store_find(const char *state_dir);
+
+/* A quorum disk that was used before knows a newer configuration than a new store does, and later epochs. *views: what they
+ * begin above. True: node *holder renews it, so there is no new cluster to make. What is not known is said, and false. */
+bool qd_first_store_disk(const char *command, const char *file, const struct qd_conf *conf, uint64_t *views,
+			 uint32_t *holder);
+
+#endif

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/quorumctl/setup/founding.h"
+
+#include "tools/quorumctl/ctl.h"
+#include "net/keyfile.h"
+#include "store/bootstrap.h"
+#include "os/say.h"
+#include "tools/quorumctl/setup/first_store.h"
+#include "tools/quorumctl/setup/launch.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define COMMAND "cluster invite"
+
+enum { SIGN_BYTES = 2 * QD_CONF_NAME_MAX };
+
+/* What shows that the cluster exists; "": nothing. */
+static void find_sign(const struct qd_founding *f, const struct qd_node_file *own, uint64_t *views,
+		      char sign[SIGN_BYTES])
+{
+	const struct qd_conf *conf = &own->conf;
+	const uint32_t other = qd_set_next(f->running & ~qd_set_of(conf->node_id), 0);
+	sign[0] = '\0';
+	if (own->origin.kept) {
+		(void)snprintf(sign, SIGN_BYTES, "this node has been a member");
+	} else if (other != 0) {
+		(void)snprintf(sign, SIGN_BYTES, "quorumd runs on %s", conf->nodes[other].name);
+	} else if (f->running == 0) { /* a disk that this node's daemon uses is left alone */
+		uint32_t holder = 0;
+		if (qd_first_store_disk(COMMAND, own->file, conf, views, &holder))
+			(void)snprintf(sign, SIGN_BYTES, "node %u renews the quorum disk", holder);
+	}
+}
+
+static int go_on(const struct qd_founding *f, const struct qd_node_file *own, bool has_key, const char *sign)
+{
+	if (f->said_new) {
+		qd_ctl_complain(COMMAND
+				": --new: this cluster exists, for %s: leave --new out, and those who "
+				"come get their votes from the others",
+				sign);
+		return qd_ctl_exit_status(QD_ERR_REFUSED);
+	}
+	if (!has_key) {
+		qd_ctl_complain(COMMAND ": %s is missing, and this cluster exists, for %s: invite on a node "
+					"that has the key",
+				own->conf.key_file, sign);
+		return qd_ctl_exit_status(QD_ERR_REFUSED);
+	}
+	if (!own->origin.kept)
+		qd_say(stderr,
+		       "warning: %s, and this node has never been a member: who joins has no vote until a "
+		       "quorate view takes it in. Where too few have joined a new cluster for that: cluster "
+		       "join --no-start, then cluster create there",
+		       sign);
+	return 0;
+}
+
+static int make_key(const char *file)
+{
+	struct qd_keyfile keys;
+	char why[QD_KEYFILE_WHY_MAX] = "no random numbers: libsodium does not start";
+	int rc = qd_keyfile_make(&keys);
+	if (rc == 0)
+		rc = qd_keyfile_create(file, &keys, why);
+	qd_keyfile_wipe(&keys);
+	if (rc != 0)
+		qd_ctl_complain(COMMAND ": %s", why);
+	return qd_ctl_exit_status(rc);
+}
+
+static int found(const struct qd_founding *f, const struct qd_node_file *own, bool has_key, bool has_store,
+		 uint64_t views)
+{
+	const struct qd_conf *conf = &own->conf;
+	json_t *report = NULL;
+	int status = has_key ? 0 : make_key(conf->key_file);
+	if (status != 0)
+		return status;
+	/* One that runs alone has no quorum, which is no fault of its machine. */
+	if (f->running == 0)
+		status = qd_launch_check(COMMAND, own->file, f->anyway, &report);
+	json_decref(report);
+	if (status == 0 && !has_store) {
+		char why[QD_KEPT_WHY_MAX] = "out of memory";
+		status = qd_ctl_exit_status(qd_bootstrap_create(own->file, conf, views, why));
+		if (status != 0)
+			qd_ctl_complain(COMMAND ": %s", why);
+	}
+	if (status != 0 && !has_key)
+		(void)unlink(conf->key_file); /* else the next try asks for --new */
+	if (status != 0)
+		return status;
+	qd_say(stderr, "cluster %s is new: %s has a store with a vote%s%s", conf->cluster,
+	       conf->nodes[conf->node_id].name,
+	       has_key ? "" : ", and the key is made: ", has_key ? "" : conf->key_file);
+	if (!has_key && conf->witness_count > 0)
+		qd_say(stderr, "the witness needs that file, too: quorum-witnessd(8)");
+	return 0;
+}
+
+int qd_founding_begin(struct qd_founding *f, const struct qd_node_file *own)
+{
+	const struct qd_conf *conf = &own->conf;
+	char sign[SIGN_BYTES];
+	struct stat st;
+	uint64_t views = 0;
+	const bool has_key = lstat(conf->key_file, &st) == 0 || errno != ENOENT;
+	find_sign(f, own, &views, sign);
+	if (sign[0] != '\0')
+		return go_on(f, own, has_key, sign);
+	const enum qd_first_store store = qd_first_store_find(conf->state_dir);
+	if (store == QD_FIRST_STORE_OTHER || (store == QD_FIRST_STORE_CREATED && !has_key)) {
+		qd_ctl_complain(COMMAND ": %s is not empty, and is no store that a cluster can begin with: "
+					"invite on a member; or, if this cluster has never run, stop quorumd "
+					"and empty it",
+				conf->state_dir);
+		return qd_ctl_exit_status(QD_ERR_REFUSED);
+	}
+	if (has_key && !f->said_new) {
+		qd_ctl_complain(COMMAND ": %s was there before, and no other node answers: it cannot be told "
+					"whether cluster %s is new. If it has never run, add --new; else "
+					"invite on a member",
+				conf->key_file, conf->cluster);
+		return qd_ctl_exit_status(QD_ERR_REFUSED);
+	}
+	const int status = found(f, own, has_key, store == QD_FIRST_STORE_CREATED, views);
+	f->founds = status == 0;
+	return status;
+}
+
+bool qd_founding_gives_vote(const struct qd_founding *f, const struct qd_conf *conf)
+{
+	return f->founds && qd_first_store_find(conf->state_dir) == QD_FIRST_STORE_CREATED;
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether an invitation begins a new cluster, which is the only case in which it gives votes. A machine that was wiped looks
+ * like one that is new, so an empty state folder proves nothing. Proof is a key that is made now: it names the cluster, and
+ * nobody can have promised anything under it. With a key that was there, the administrator has to say so, as by
+ * `cluster create`; and whatever shows that the cluster exists overrules both. */
+#ifndef QD_QUORUMCTL_SETUP_FOUNDING_H
+#define QD_QUORUMCTL_SETUP_FOUNDING_H
+
+#include "tools/quorumctl/setup/node_file.h"
+
+struct qd_founding {
+	/* Set by the caller. */
+	bool said_new;
+	bool anyway;
+	uint64_t running; /* nodes at whose port somebody listens, this one too */
+
+	bool founds;
+};
+
+/* Decide; of a new cluster check the machine, and make key and store where they are missing. 0, or the exit status after a
+ * message, and then nothing was made. */
+int qd_founding_begin(struct qd_founding *f, const struct qd_node_file *own);
+
+/* Whether a node that joins now gets its vote at once. Not after this one has promised anything: a view can be quorate without
+ * the late one then, and takes it in. */
+bool qd_founding_gives_vote(const struct qd_founding *f, const struct qd_conf *conf);
+
+#endif

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/quorumctl/setup/launch.h"
+
+#include "os/say.h"
+#include "tools/quorumctl/status.h"
+#include "tools/quorumctl/validate/validate.h"
+
+#include <systemd/sd-daemon.h>
+
+#include <spawn.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define START "systemctl enable --now quorumd"
+
+static void print_open(const json_t *list)
+{
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *f = json_array_get(list, i);
+		const char *verdict = qd_status_text(f, "verdict");
+		if (strcmp(verdict, "warning") != 0 && strcmp(verdict, "failed") != 0)
+			continue;
+		qd_say(stderr, "%s: %s: %s", verdict, qd_status_text(f, "thing"), qd_status_text(f, "text"));
+		qd_say(stderr, "  -> %s", qd_status_text(f, "mend"));
+	}
+}
+
+int qd_launch_check(const char *command, const char *file, bool anyway, json_t **report)
+{
+	/* Without a meeting, what needs other nodes is "not looked at". */
+	const struct qd_validate_options options = {.file = file, .categories = UINT32_MAX};
+	const int status = qd_validate_report(&options, report);
+	const json_t *categories = json_object_get(*report, "categories");
+	for (size_t i = 0; i < json_array_size(categories); i++)
+		print_open(json_object_get(json_array_get(categories, i), "findings"));
+	if (status == qd_ctl_exit_status(QD_ERR_NOMEM)) {
+		qd_ctl_complain("%s: out of memory", command);
+		return status;
+	}
+	if (status != QD_LAUNCH_FAILED || anyway)
+		return 0;
+	qd_ctl_complain("%s: this machine is not ready: mend what failed, or add --anyway", command);
+	return QD_LAUNCH_FAILED;
+}
+
+/* Standard output is for programs. */
+static bool run_systemctl(void)
+{
+	char words[][16] = {"systemctl", "enable", "--now", "quorumd"};
+	char *const argv[] = {words[0], words[1], words[2], words[3], NULL};
+	posix_spawn_file_actions_t actions;
+	pid_t pid = 0;
+	int status = -1;
+	if (posix_spawn_file_actions_init(&actions) != 0)
+		return false;
+	const bool begun = posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO) == 0 &&
+			   posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ) == 0;
+	(void)posix_spawn_file_actions_destroy(&actions); /* it was made */
+	return begun && waitpid(pid, &status, 0) == pid && status == 0;
+}
+
+enum qd_launch qd_launch_service(const char *command, const char *file, bool wanted)
+{
+	const bool unit = sd_booted() > 0 && strcmp(file, QD_VALIDATE_FILE) == 0;
+	if (!unit) {
+		qd_say(stderr, "start it here: quorumd --config %s", file);
+		return QD_LAUNCH_LEFT;
+	}
+	if (!wanted) {
+		qd_say(stderr, "start it here: " START);
+		return QD_LAUNCH_LEFT;
+	}
+	if (!run_systemctl()) {
+		qd_ctl_complain("%s: everything is in place, but \"" START
+				"\" has failed: see journalctl -u quorumd, and type it again",
+				command);
+		return QD_LAUNCH_BROKEN;
+	}
+	qd_say(stderr, "quorumd is started here: quorumctl status --watch shows the nodes come");
+	return QD_LAUNCH_STARTED;
+}

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The validation of one machine and what it sees of the others: for `validate` and `snapshot`, and what its categories
+ * share. It changes nothing, on no machine and on no disk. */
+#ifndef QD_QUORUMCTL_VALIDATE_VALIDATE_H
+#define QD_QUORUMCTL_VALIDATE_VALIDATE_H
+
+#include "conf/check/machine.h"
+#include "store/start.h"
+#include "tools/quorumctl/ctl.h"
+#include "net/networks.h"
+#include "tools/quorumctl/validate/findings.h"
+#include "tools/quorumctl/network/iscsi_ways.h"
+#include "tools/quorumctl/validate/meeting.h"
+
+#define QD_VALIDATE_FILE QD_SYSCONFDIR "/quorumd.yaml"
+
+enum { QD_VALIDATE_THING_BYTES = 2 * QD_CONF_NAME_MAX + 32 };
+
+struct qd_validate_options {
+	const char *file;
+	const char *socket;  /* NULL: $QUORUMD_SOCKET, or the configuration's */
+	uint32_t categories; /* a bit each, in the order of the report */
+	struct qd_span meet; /* 0: no meeting */
+	bool draft;	     /* the cluster's keys are the file's, whatever the store has */
+	bool discreet;	     /* of a file that is not valid nothing is quoted */
+};
+
+struct qd_validate {
+	struct qd_validate_options options; /* with the socket that is asked */
+	struct qd_findings findings;
+	int loaded; /* 0, or the negative qd_error of the configuration; then only the messages are known of it */
+	struct qd_conf conf;
+	struct qd_conf_origin origin;
+	struct qd_conf_messages messages;
+	struct qd_table *groups; /* NULL: none */
+	uint64_t others;	 /* nodes with addresses */
+	json_t *machine;
+	json_t *status; /* of this node's quorumd; NULL: none answers, and why: */
+	char no_status[QD_CTL_COMPLAINT_BYTES];
+	int listed; /* 0, or the negative errno of the next two */
+	struct qd_interfaces interfaces;
+	struct qd_networks networks;
+	struct qd_iscsi_ways iscsi;
+	bool met;
+	char no_meeting[QD_CTL_COMPLAINT_BYTES]; /* one was asked for, and could not be */
+	struct qd_meeting_facts facts;
+	struct qd_meeting meeting;
+};
+
+/* The report, which the caller releases, and the exit status of `validate`. */
+int qd_validate_report(const struct qd_validate_options *options, json_t **out);
+
+/* Whom to ask: `given`, else $QUORUMD_SOCKET, else the socket that the file names, kept in `room`. NULL: the usual one. */
+const char *qd_validate_socket(const char *given, const char *file, char room[QD_CONF_FILE_MAX]);
+
+/* The categories. */
+typedef void qd_validate_fn(struct qd_validate *v);
+qd_validate_fn qd_validate_inventory;
+qd_validate_fn qd_validate_config;
+qd_validate_fn qd_validate_networks;
+qd_validate_fn qd_validate_routes;
+qd_validate_fn qd_validate_addresses;
+qd_validate_fn qd_validate_subnets;
+qd_validate_fn qd_validate_communication;
+qd_validate_fn qd_validate_storage;
+qd_validate_fn qd_validate_cluster;
+
+/* Parts of them. */
+qd_validate_fn qd_validate_uses;
+qd_validate_fn qd_validate_balancers;
+qd_validate_fn qd_validate_paths;
+
+/* Add what `quorumd --check` finds of that part. True: nothing that needs a mend. */
+bool qd_validate_machine(struct qd_validate *v, enum qd_machine_part part);
+
+/* "beta on network 0", with the number that status and network list show. */
+void qd_validate_link_name(const char *node, uint32_t network, char to[QD_VALIDATE_THING_BYTES]);
+
+/* A part of config: units of systemd. */
+void qd_validate_units(struct qd_validate *v);
+
+#endif

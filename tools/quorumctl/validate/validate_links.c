@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The category "communication": every link from this node, by quorumd's own heartbeats or by a meeting. */
+#include "tools/quorumctl/validate/validate.h"
+
+#include "net/udp.h"
+#include "tools/quorumctl/network/network.h"
+#include "tools/quorumctl/status.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { LOSS_PERMILLE = 10 }; /* of all heartbeats since the later start of the two daemons */
+
+/* A link that carries something. */
+struct measure {
+	const char *thing;
+	const char *what; /* was sent */
+	int64_t sent;
+	int64_t lost;
+	int64_t rtt_us;
+	int64_t rtt_worst_us;
+	int64_t delay_ms;
+	int connected;
+};
+
+static void judge(struct qd_validate *v, const struct measure *m)
+{
+	struct qd_findings *f = &v->findings;
+	const bool lossy = m->lost * 1000 > m->sent * LOSS_PERMILLE;
+	const bool slow = m->rtt_us * 2 > m->delay_ms * 1000;
+	qd_findings_add(f, lossy || slow ? QD_FINDING_WARNING : QD_FINDING_PASSED, m->thing,
+			"UDP: %" PRId64 " of %" PRId64 " %s lost, round trip %.1f ms (worst %.1f ms)%s",
+			m->lost, m->sent, m->what, (double)m->rtt_us / 1000, (double)m->rtt_worst_us / 1000,
+			m->connected == 0 ? "; TCP connects" : "");
+	if (slow)
+		qd_findings_mend(
+			f,
+			"that is more than half of the %" PRId64
+			" ms between heartbeats: raise the heartbeat's delay, or find what holds packets up",
+			m->delay_ms);
+	else if (lossy)
+		qd_findings_mend(
+			f, "look for errors and drops along the way (ip -s link)%s",
+			v->status != NULL ? "; all counts since quorumd was last started here or there" : "");
+	if (m->connected == 0)
+		return;
+	qd_findings_add(f, QD_FINDING_FAILED, m->thing, "TCP: %s; configurations and orders travel by it",
+			strerrordesc_np(m->connected));
+	qd_findings_mend(f, "let TCP port %" PRIu32 " pass between the nodes", v->conf.heartbeat_port);
+}
+
+static void mend_silence(struct qd_validate *v, const char *first)
+{
+	qd_findings_mend(&v->findings,
+			 "%slet UDP port %" PRIu32
+			 " pass both ways; look at cable, VLAN and the address there",
+			 first, v->conf.heartbeat_port);
+}
+
+/* ------------------------------------------------ while quorumd runs */
+
+static bool is_up(const json_t *link)
+{
+	return json_is_true(json_object_get(link, "up"));
+}
+
+/* Of status; NULL: quorumd does not know it. */
+static const json_t *link_of(const struct qd_validate *v, uint32_t id, uint32_t network)
+{
+	const json_t *nodes = json_object_get(v->status, "nodes");
+	for (size_t i = 0; i < json_array_size(nodes); i++) {
+		const json_t *links = json_object_get(json_array_get(nodes, i), "links");
+		for (size_t k = 0;
+		     k < json_array_size(links) && qd_status_number(json_array_get(nodes, i), "id") == id;
+		     k++)
+			if (qd_status_number(json_array_get(links, k), "network") == network)
+				return json_array_get(links, k);
+	}
+	return NULL;
+}
+
+static void judge_heartbeats(struct qd_validate *v, uint32_t id, uint32_t network)
+{
+	const json_t *l = link_of(v, id, network);
+	char thing[QD_VALIDATE_THING_BYTES];
+	qd_validate_link_name(v->conf.nodes[id].name, network, thing);
+	if (l == NULL || v->options.draft) {
+		qd_findings_add(&v->findings, QD_FINDING_UNSEEN, thing,
+				"quorumd has the port, and does not run with this configuration");
+		qd_findings_mend(&v->findings,
+				 "run it again when the configuration is in force, without --draft");
+		return;
+	}
+	if (!is_up(l)) {
+		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing, "quorumd does not hear it");
+		mend_silence(v, "start quorumd there; or ");
+		return;
+	}
+	const struct measure m = {
+		.thing = thing,
+		.what = "heartbeats",
+		.sent = qd_status_number(l, "exchanges") + qd_status_number(l, "lost"),
+		.lost = qd_status_number(l, "lost"),
+		.rtt_us = qd_status_number(l, "rtt_smooth_us"),
+		.rtt_worst_us = qd_status_number(l, "rtt_worst_us"),
+		.delay_ms = qd_status_number(l, "delay_ms"),
+		.connected = v->meeting.peers[id].links[network].connected,
+	};
+	judge(v, &m);
+}
+
+static void look_at_heartbeats(struct qd_validate *v)
+{
+	uint64_t heard = 0;
+	for (uint32_t id = qd_set_next(v->others, 0); id != 0 && !v->options.draft;
+	     id = qd_set_next(v->others, id))
+		for (uint32_t k = 0; k < v->conf.network_count; k++)
+			heard |= is_up(link_of(v, id, k)) ? qd_set_of(id) : 0;
+	qd_meeting_connect(&v->conf, heard, &v->meeting);
+	for (uint32_t id = qd_set_next(v->others, 0); id != 0; id = qd_set_next(v->others, id))
+		for (uint32_t k = 0; k < v->conf.network_count; k++)
+			judge_heartbeats(v, id, k);
+}
+
+/* ------------------------------------------------ before */
+
+static void judge_probes(struct qd_validate *v, uint32_t id, uint32_t network)
+{
+	const struct qd_meeting_link *l = &v->meeting.peers[id].links[network];
+	const int64_t answers = __builtin_popcount(l->answered);
+	const bool near = qd_conf_is_near(&v->conf, id, network, qd_ctl_same_subnet, &v->networks);
+	char thing[QD_VALIDATE_THING_BYTES];
+	qd_validate_link_name(v->conf.nodes[id].name, network, thing);
+	if (answers == 0) {
+		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing,
+				"UDP: none of %d probes of %d bytes was answered%s", QD_MEETING_PROBES,
+				QD_NET_WHOLE_MAX,
+				l->heard ? ", and its own arrive here: the way there is closed" : "");
+		mend_silence(v, "");
+		return;
+	}
+	const struct measure m = {
+		.thing = thing,
+		.what = "probes",
+		.sent = QD_MEETING_PROBES,
+		.lost = QD_MEETING_PROBES - answers,
+		.rtt_us = l->rtt_sum.ns / answers / 1000,
+		.rtt_worst_us = l->rtt_worst.ns / 1000,
+		.delay_ms = qd_span_to_ms(near ? v->conf.same_subnet_delay : v->conf.cross_subnet_delay),
+		.connected = l->connected,
+	};
+	judge(v, &m);
+}
+
+static void judge_guest(struct qd_validate *v, uint32_t id)
+{
+	struct qd_findings *f = &v->findings;
+	const struct qd_meeting_peer *peer = &v->meeting.peers[id];
+	const char *name = v->conf.nodes[id].name;
+	if (peer->other_key && !peer->answered) {
+		qd_findings_add(f, QD_FINDING_FAILED, name, "its probes are sealed with another key");
+		qd_findings_mend(f, "run quorumctl keygen once, and copy %s to every node", v->conf.key_file);
+	} else if (!peer->heard) {
+		qd_findings_add(f, QD_FINDING_FAILED, name, "nothing came from it on any network in %.1f s",
+				(double)v->options.meet.ns / 1e9);
+		mend_silence(
+			v, "run quorumctl validate --meet there at the same time, with quorumd stopped; or ");
+	} else {
+		for (uint32_t k = 0; k < v->conf.network_count; k++)
+			judge_probes(v, id, k);
+	}
+}
+
+/* ------------------------------------------------ the witness */
+
+static void look_at_witness(struct qd_validate *v)
+{
+	struct qd_findings *f = &v->findings;
+	const json_t *witness = json_object_get(v->status, "witness");
+	if (!qd_conf_has_witness(&v->conf))
+		return;
+	if (json_is_object(witness) && !v->options.draft) {
+		const bool answers = json_is_true(json_object_get(witness, "reachable"));
+		qd_findings_add(f, answers ? QD_FINDING_PASSED : QD_FINDING_FAILED, "witness",
+				"it %s this node's quorumd", answers ? "answers" : "does not answer");
+		if (!answers)
+			qd_findings_mend(
+				f, "start it, or open the way to it; quorumctl witness status says more");
+	} else if (v->conf.witness_share[0] == '\0') {
+		qd_findings_add(f, QD_FINDING_UNSEEN, "witness", "only quorumd asks it");
+		qd_findings_mend(f, "when quorumd runs: quorumctl witness status");
+	} else if (qd_validate_machine(v, QD_MACHINE_SHARE)) {
+		qd_findings_add(f, QD_FINDING_PASSED, "witness", "%s can serve", v->conf.witness_share);
+	}
+}
+
+void qd_validate_communication(struct qd_validate *v)
+{
+	struct qd_findings *f = &v->findings;
+	if (v->others == 0) {
+		qd_findings_add(f, QD_FINDING_NOTE, "nodes", "there is no other one");
+	} else if (v->status != NULL) {
+		look_at_heartbeats(v);
+	} else if (v->met) {
+		for (uint32_t id = qd_set_next(v->others, 0); id != 0; id = qd_set_next(v->others, id))
+			judge_guest(v, id);
+	} else if (v->no_meeting[0] != '\0') {
+		qd_findings_add(f, QD_FINDING_UNSEEN, "links", "%s", v->no_meeting);
+		qd_findings_mend(f, "a meeting needs the key file and the free port; if quorumd has that, "
+				    "name its socket with --socket");
+	} else {
+		qd_findings_add(f, QD_FINDING_UNSEEN, "links",
+				"quorumd does not answer here, and no probe was sent");
+		qd_findings_mend(f, "run quorumctl validate --meet 1m on all nodes within that minute");
+	}
+	if (qd_set_count(v->others) > 1)
+		qd_findings_add(f, QD_FINDING_NOTE, "other nodes",
+				"the links between them are in their own reports");
+	look_at_witness(v);
+}
