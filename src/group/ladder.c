@@ -356,8 +356,14 @@ void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now)
 	l->kept = kept;
 	l->unconfirmed = !kept && QD_RULE(KEPT_CONFIRMED);
 	l->open = l->open && kept; /* others have taken it for online */
-	for (uint32_t i = 0; i < l->count; i++)
-		l->resources[i].check_at = now;
+	for (uint32_t i = 0; i < l->count; i++) {
+		struct qd_resource *r = &l->resources[i];
+		r->check_at = now;
+		/* Its time ran out during the maintenance, when no other check could show a stall. */
+		if (!kept && r->state == QD_RESOURCE_ONLINE && r->busy == QD_DO_CHECK &&
+		    qd_mono_reached(now, r->busy_by))
+			r->recalled = true;
+	}
 	if (!kept && QD_RULE(KEPT_LOOKS_AGAIN))
 		adopt_again(l, now);
 	qd_ladder_think(l, now);

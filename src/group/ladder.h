@@ -147,7 +147,7 @@ enum qd_suspension {
 struct qd_resource {
 	enum qd_resource_state state;
 	enum qd_suspension suspension;
-	bool recalled;		  /* the check under way gave way to a suspension: its answer says nothing */
+	bool recalled; /* the check under way gave way to a suspension or maintenance: its answer says nothing */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that was killed */
 	bool broken;		  /* it has failed: cleaned up first, then started again */

@@ -7,7 +7,7 @@ void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out)
 {
 	*out = (struct qd_ladder_state){
 		.wanted = l->wanted,
-		.open = l->open,
+		.open = l->open && !l->needs_token,
 		.early = l->early,
 		.failed = l->given_up,
 		.suspended = l->suspended,
@@ -23,6 +23,13 @@ void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out)
 		out->held |= r->suspension != QD_SUSPENSION_NONE ? bit(i) : 0;
 		out->proved |= r->suspension == QD_SUSPENSION_PROVED ? bit(i) : 0;
 	}
+}
+
+bool qd_ladder_is_settled(const struct qd_ladder *l)
+{
+	struct qd_ladder_state state;
+	qd_ladder_save(l, &state);
+	return l->kept || !state.wanted || state.held == state.proved; /* nothing changes in maintenance */
 }
 
 static struct qd_resource resource_of(const struct qd_ladder_state *state, uint32_t i, struct qd_mono now)

@@ -22,6 +22,8 @@ struct qd_ladder_state {
 };
 
 void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out);
+/* False: it is half suspended, so the next runner would kill it, and that ends by itself. */
+bool qd_ladder_is_settled(const struct qd_ladder *l);
 /* Instead of qd_ladder_init(). What is online stays so, and is checked at once. What was on its way is stopped, for nobody
  * learns how its agent ended, and started again if the group is wanted. */
 void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count,

@@ -148,14 +148,12 @@ static bool is_ready(struct sim *s, struct sim_machine *m)
 	bool ready = true;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_work *work = &m->works.list[i];
-		struct qd_ladder_state state;
 		const bool stays = work->ladder.kept || is_down(work) || is_requested(s, m, i);
 		if (!stays) {
 			qd_ladder_stop(&work->ladder, (struct qd_mono){host_local(s, m)});
 			works_settle(s, m, i);
 		}
-		qd_ladder_save(&work->ladder, &state);
-		ready = ready && (stays || is_down(work)) && !(state.wanted && state.held != state.proved);
+		ready = ready && (stays || is_down(work)) && qd_ladder_is_settled(&work->ladder);
 	}
 	return ready;
 }

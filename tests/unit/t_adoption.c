@@ -64,6 +64,41 @@ static void begin_suspending(void)
 	take();
 }
 
+static void maintenance_holds_up_no_hand_over(void)
+{
+	begin_online();
+	w.ladder.resources[SERVICE].state = QD_RESOURCE_STOPPING; /* it has failed to resume */
+	w.ladder.resources[SERVICE].suspension = QD_SUSPENSION_PARTIAL;
+	UNIT_OK(!qd_ladder_is_settled(&w.ladder));
+	qd_ladder_keep(&w.ladder, true, w.now);
+	UNIT_OK(qd_ladder_is_settled(&w.ladder));
+}
+
+static void the_wait_for_an_order_stays(void)
+{
+	struct qd_ladder_state state;
+	begin_online();
+	w.ladder.open = true;
+	qd_ladder_gain_disk(&w.ladder);
+	qd_ladder_save(&w.ladder, &state);
+	UNIT_OK(!state.open);
+}
+
+static void a_limit_that_passed_in_maintenance_is_no_failure(void)
+{
+	begin_online();
+	const struct qd_resource *r = &w.ladder.resources[SERVICE];
+	w.ladder.resources[SERVICE].check_at = w.now;
+	qd_ladder_look(&w.ladder, w.now);
+	UNIT_EQUAL(r->busy, QD_DO_CHECK);
+	qd_ladder_keep(&w.ladder, true, w.now);
+	const struct qd_mono late = r->busy_by;
+	qd_ladder_keep(&w.ladder, false, late);
+	qd_ladder_done(&w.ladder, SERVICE, QD_DID_BAD, (struct qd_mishap){.cause = QD_CAUSE_MONITOR}, late);
+	UNIT_EQUAL(r->state, QD_RESOURCE_ONLINE);
+	UNIT_EQUAL(r->busy, QD_DO_CHECK);
+}
+
 static void suspended_stays(void)
 {
 	begin_suspending();
@@ -245,6 +280,11 @@ static const struct unit_test TESTS[] = {
 	{"what is started beside a leftover that is late gets its leases", a_new_start_gets_its_leases},
 	{"what is online stays so under the next runner", online_stays},
 	{"what was starting or stopping is stopped", unsettled_is_stopped},
+	{"a group in maintenance holds up no hand-over", maintenance_holds_up_no_hand_over},
+	{"a related group that waits for an order still does under the next runner",
+	 the_wait_for_an_order_stays},
+	{"a check whose limit has passed in maintenance is repeated",
+	 a_limit_that_passed_in_maintenance_is_no_failure},
 	{"what is suspended stays so", suspended_stays},
 	{"a runner hangs after eight silent waits in a row", silence_is_counted_in_waits},
 	{"a group is adopted, and gets the new lease, when all else is down", adopted_when_all_else_is_down},

@@ -204,14 +204,6 @@ bool qd_works_are_blocked(const struct qd_works *w, const struct qd_record *requ
 	return false;
 }
 
-/* It would not be taken over, but killed. */
-static bool is_in_between(const struct qd_work *k)
-{
-	struct qd_ladder_state state;
-	qd_ladder_save(&k->ladder, &state);
-	return state.wanted && state.held != state.proved;
-}
-
 bool qd_works_answer(struct qd_works *w, const struct qd_record *request, struct qd_record *record,
 		     struct qd_mono now)
 {
@@ -225,7 +217,7 @@ bool qd_works_answer(struct qd_works *w, const struct qd_record *request, struct
 				    qd_work_name(k));
 			qd_work_stop(k, now);
 		}
-		ready = ready && stays && !is_in_between(k);
+		ready = ready && stays && qd_ladder_is_settled(&k->ladder);
 	}
 	if (!ready)
 		return false;
