@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # Bring the table of docs/MUTANTS.md up to date: a change of the core changes what a seed means. A seed that still finds its
-# rule out stays, for the others and for new rules the lowest one is hunted. Rows that name another program stay as they are.
+# rule out stays, for the others and for new rules the lowest one is hunted. Rows that name another program or a range stay as they are.
 # usage: tests/sim/mutants_page.sh [LIMIT]   seeds tried per rule (100000), build/sim-mutants must be built
 set -eu
 limit=${1-100000} page=docs/MUTANTS.md sim=build/sim-mutants missed=0
@@ -13,6 +13,7 @@ while read -r name _; do
   row=$(grep -F "| $name |" $page || true)
   how=$(cut -d'|' -f4 <<<"$row" | tr -d '`' | xargs)
   case $how in
+  *--seeds*) printf '%s\n' "$row" && continue ;;
   "$sim "*) command=${how% --seed *} seed=${how##* } ;;
   *build/*) printf '%s\n' "$row" && continue ;;
   *) command="$sim --mutant $name" seed=${how:-1} ;;
