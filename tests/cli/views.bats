@@ -238,6 +238,9 @@ health_is() {
   tgt_wait 30 health_is "$at" healthy
   run ctl "$at" why
   [[ $output == *"It survives the failure of any one node, and that of the witness."* ]]
+  # Dynamic votes would take the witness's vote after T, and with it what is looked for below.
+  ctl "$at" quorum set --dynamic off --yes
+  tgt_wait 30 health_is "$at" healthy
   kill -TERM "$BG_PID"
   wait "$BG_PID" || true
   BG_PID=
