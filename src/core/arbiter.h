@@ -128,7 +128,7 @@ struct qd_arbiter_stats {
 	uint64_t worst_round_ns;
 };
 
-#include "core/arbiter_state.h" /* struct qd_arbiter: private to src/core/arbiter*.c and to tests */
+#include "core/arbiter_state.h" /* struct qd_arbiter: private to src/core/arbiter and to tests */
 
 /* What is reported to people and clients. A copy; valid for ever. */
 struct qd_arbiter_status {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to tools/quorumctl/status*.c: parts of the status for people. */
+/* Parts of the status for people. */
 #ifndef QD_QUORUMCTL_STATUS_H
 #define QD_QUORUMCTL_STATUS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to tools/quorumctl/plan*.c: one thing that may happen, and what would come of it. No rule is in these files:
+/* Private to tools/quorumctl/plan: one thing that may happen, and what would come of it. No rule is in these files:
  * plan_votes asks src/core, plan_stage runs src/group, plan_words puts what those did into sentences. */
 #ifndef QD_QUORUMCTL_PLAN_PLAN_H
 #define QD_QUORUMCTL_PLAN_PLAN_H
