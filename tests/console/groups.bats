@@ -37,7 +37,8 @@ YAML
   groups_start 1 2 3 >"$T/applied" 2>&1
   cp "$T/body" "$T/many"
   echo "  pool: {mode: farm, wanted: offline, script: $T/agent}" >>"$T/many"
-  for n in {1..194}; do echo "  spare$n: {wanted: offline, resources: {part$n: {script: $T/agent}}}"; done >>"$T/many"
+  # Every possible owner asks each new group's agent, and these nodes share one kernel: one node does, as on a real machine.
+  for n in {1..194}; do echo "  spare$n: {owners: alpha, wanted: offline, resources: {part$n: {script: $T/agent}}}"; done >>"$T/many"
   tgt_wait 30 answers / 200
   visit groups
 }

@@ -48,7 +48,7 @@ class Page:
         try:
             return WebDriverWait(self.driver, LIMIT_S, 0.1).until(lambda _: condition())
         except TimeoutException:
-            raise AssertionError(f'waited in vain for {what}\n{self.text(selector)}\n{self.complaints()}') from None
+            raise AssertionError(f"waited in vain for {what}\n{self.text(selector) or self.text('body')}\n{self.complaints()}") from None
 
     def shows(self, selector, pattern):
         return self.until(f'"{pattern}" in {selector}', lambda: re.search(pattern, self.text(selector)), selector)

@@ -129,7 +129,35 @@ static void tells_of_slow_checks(void)
 	end();
 }
 
+/* As mkdir() does in a cgroup, while a process that gets no processor has the kernel's lock. */
+static void block(void *calls, struct qd_mono now)
+{
+	(void)now;
+	++*(uint32_t *)calls;
+	(void)poll(NULL, 0, QD_WORKS_TURN_MS);
+}
+
+static void a_blocked_call_ends_the_turn(void)
+{
+	uint32_t calls = 0;
+	begin();
+	(void)group_table_group(&table, "web");
+	(void)group_table_script(&table, "server", script, "");
+	(void)group_table_group(&table, "mail");
+	(void)group_table_script(&table, "server", script, "");
+	send_table();
+	works.hooks = (struct qd_works_hooks){.turn = block, .context = &calls};
+	qd_works_turn(&works, rig_now());
+	UNIT_EQUAL(calls, 1);
+	UNIT_OK(qd_works_is_due(&works));
+	works.hooks.turn = NULL;
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
+	end();
+}
+
 static const struct unit_test TESTS[] = {
+	{"a call that the kernel has blocked ends the turn", a_blocked_call_ends_the_turn},
 	{"failures are counted, with the last words, until a person forgets them", counts_failures},
 	{"checks that only are slow are told while they are", tells_of_slow_checks},
 	{"one that is stopped by hand stops with what needs it, and starts again", stops_one_by_hand},

@@ -420,6 +420,8 @@ bool qd_works_is_due(const struct qd_works *w)
 
 void qd_works_turn(struct qd_works *w, struct qd_mono now)
 {
+	/* Forks and cgroups wait for locks that any starved process may hold: several such waits in a row look like a hang. */
+	const struct qd_mono end = qd_mono_add(qd_process_now(), qd_span_ms(QD_WORKS_TURN_MS));
 	uint32_t starts = 0;
 	uint32_t idle = 0;
 	for (uint32_t tasks = 0; tasks < TASKS_A_TURN && starts < STARTS_A_TURN && idle < w->count; tasks++) {
@@ -434,6 +436,8 @@ void qd_works_turn(struct qd_works *w, struct qd_mono now)
 		if (w->hooks.turn != NULL)
 			w->hooks.turn(w->hooks.context, now);
 		starts += qd_work_turn(w->list[w->turn_at], now) ? 1 : 0;
+		if (qd_mono_reached(qd_process_now(), end))
+			return;
 	}
 }
 

@@ -9,6 +9,7 @@
 
 enum {
 	QD_WORKS_MAX = 2 * QD_GROUPS_MAX, /* those of a table, while those of the one before still stop */
+	QD_WORKS_TURN_MS = 20,		  /* qd_works_turn() begins nothing after so long */
 };
 
 /* For whoever keeps a record of them; NULL: nobody. */
