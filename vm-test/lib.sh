@@ -52,12 +52,15 @@ summary() {
 now_ms() { local now=${EPOCHREALTIME/[.,]/}; echo $((now / 1000)); }
 seconds_since() { local ms=$(($(now_ms) - $1)); printf '%d.%02d' $((ms / 1000)) $((ms % 1000 / 10)); }
 
+# The guests' clocks follow this one, which nobody sets.
+uptime_ms() { local up; read -r up _ </proc/uptime; echo $((10#${up/./}0)); }
+
 # wait_until SECONDS COMMAND...: poll until it succeeds or the deadline has passed
 wait_until() {
-  local deadline=$(($(now_ms) + $1 * 1000))
+  local deadline=$(($(uptime_ms) + $1 * 1000))
   shift
   until "$@"; do
-    [ "$(now_ms)" -lt "$deadline" ] || return 1
+    [ "$(uptime_ms)" -lt "$deadline" ] || return 1
     sleep "${VM_PAUSE:-0.05}"
   done
 }
@@ -247,6 +250,7 @@ guest_down() {
 guest_pause() { guest_qmp "$1" stop >/dev/null; }
 guest_resume() { guest_qmp "$1" cont >/dev/null; }
 guest_freeze() { kill -STOP "${guest_pid[$1]}"; }
+guest_is_frozen() { [[ $(ps -o state= -p "${guest_pid[$1]}") == T ]]; }
 guest_thaw() { kill -CONT "${guest_pid[$1]}"; }
 
 # --- the conformance program, as the tool that speaks to the target ---------------------------------------------------

@@ -167,9 +167,10 @@ need() {
   wait_until "$2" "${@:3}" && pass "$text" && return
   # shellcheck disable=SC2154  # lib.sh sets it
   for name in "${!guest_pid[@]}"; do
-    [ "$name" = target ] || guest_exec "$name" "tail -n 40 /tmp/quorumd.log" | sed "s/^/# $name: /"
+    if [ "$name" = target ] || guest_is_frozen "$name"; then continue; fi
+    guest_exec "$name" "tail -n 40 /tmp/quorumd.log; date -u +'its clock: %T'; quorumctl why | cat" | sed "s/^/# $name: /"
   done
-  die "not in $2 s: $text"
+  die "not in $2 s, by $(date -u +%T): $text"
 }
 
 # The longest time without a row since then: a stop in order lets the client write on at first.
