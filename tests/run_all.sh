@@ -34,7 +34,7 @@ part=check
 stage build-gcc build 'make -k programs tests-gcc'
 # One simulator, of the build that can switch rules off; sim-digest proves that the others do the same.
 # shellcheck disable=SC2016 # the stage's own shell expands it
-stage build-mutants build 'make -k build/sim-mutants build/explore/explore $(grep -oE "build/mutants/tests/unit/[a-z_]+" docs/MUTANTS.md | sort -u)'
+stage build-mutants build 'make -k build/sim-mutants build/explore/explore $(grep -oE "build/mutants/tests/unit/[a-z_]+" tests/data/mutants.tsv | sort -u)'
 stage explore pool 'MOST=250000 make -s explore'
 stage lint pool 'JOBS=1 tests/lint/run.sh layers format man tidy size spdx paths docs'
 stage sim-mutants pool 'tests/run_sim.sh mutants'

@@ -3,12 +3,11 @@
 # The explorer's part of make check; last line as in the other stages.
 #   tests/run_explore.sh          short searches with every rule on, and the rules whose loss is found at once
 #   MOST=n tests/run_explore.sh   without the searches of more states than that
-#   FULL=1 tests/run_explore.sh   the kept searches and every mutant of docs/EXPLORER.md (an hour, 6 GB)
-# Both are read from the tables of docs/EXPLORER.md: | * `OPTIONS` | STATES ... and | * RULE | `OPTIONS` | STEPS ...; what is
-# marked with - instead runs with FULL=1 only.
+#   FULL=1 tests/run_explore.sh   every search and every mutant (an hour, 6 GB)
+# Both are read from tests/data; rows of the set `full` run with FULL=1 only.
 set -u
 explore=${EXPLORE:-build/explore/explore}
-page=docs/EXPLORER.md
+searches=tests/data/explore-searches.tsv mutants=tests/data/explore-mutants.tsv
 passed=0 failed=0
 
 fail()
@@ -17,7 +16,7 @@ fail()
   failed=$((failed + 1))
 }
 
-# search OPTIONS...: no violation, and the sum that the page says
+# search OPTIONS...: no violation, and the number of states that the table has
 search()
 {
   local said=$1 found
@@ -32,7 +31,7 @@ search()
   passed=$((passed + 1))
   found=${found#*: no violation, }
   if [ "${found%% *}" != "$said" ]; then
-    printf '   %s says %s states: write down the new number\n' "$page" "$said"
+    printf '   %s says %s states: write down the new number\n' "$searches" "$said"
   fi
 }
 
@@ -46,7 +45,7 @@ mutant()
     printf 'ok without %s, %s steps: %s\n' "$rule" "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
     passed=$((passed + 1))
     if [ "${BASH_REMATCH[1]}" != "$steps" ]; then
-      printf '   %s says %s steps: write down the new number\n' "$page" "$steps"
+      printf '   %s says %s steps: write down the new number\n' "$mutants" "$steps"
     fi
   else
     fail "without $rule nothing is found: $found"
@@ -58,24 +57,22 @@ if [ ! -x "$explore" ]; then
   exit 1
 fi
 
-while IFS='|' read -r _ first second third _; do
-  read -r mark options <<<"${first//\`/}"
-  if [ "$mark" = '*' ] || { [ -n "${FULL-}" ] && [ "$mark" = '-' ]; }; then
-    read -r states _ <<<"$second"
-    read -ra words <<<"$options"
-    search "${states//,/}" "${words[@]}"
-  fi
-done < <(sed -n '/^| search/,/^$/p' "$page")
+# rows FILE: those that this run takes, without their first column
+rows()
+{
+  awk -F '\t' -v full="${FULL-}" '$1 == "short" || ($1 == "full" && full != "")' "$1" | cut -f 2-
+}
 
-while IFS='|' read -r _ first second third _; do
-  read -r mark rule <<<"$first"
-  if [ "$mark" = '*' ] || { [ -n "${FULL-}" ] && [ "$mark" = '-' ]; }; then
-    read -ra words <<<"${second//\`/}"
-    read -r steps _ <<<"$third"
-    mutant "$rule" "$steps" "${words[@]}"
-  fi
-done < <(sed -n '/^| without/,/^$/p' "$page")
+while IFS=$'\t' read -r options states _; do
+  read -ra words <<<"$options"
+  search "$states" "${words[@]}"
+done < <(rows $searches)
 
-[ $((passed + failed)) -gt 0 ] || fail "$page names no search"
+while IFS=$'\t' read -r rule options steps _; do
+  read -ra words <<<"$options"
+  mutant "$rule" "$steps" "${words[@]}"
+done < <(rows $mutants)
+
+[ $((passed + failed)) -gt 0 ] || fail "$searches and $mutants name no search"
 echo "explore: $passed passed, $failed failed, 0 skipped"
 [ $failed = 0 ]

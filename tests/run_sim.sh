@@ -13,8 +13,8 @@
 #                  digest N    N schedules before one disk, and a tenth of N of whole clusters, end in the same digests
 #                              built by gcc, by clang and with rules that can be switched off, and when run again; the
 #                              clusters also with --every-step
-#                  mutants     every rule switched off in turn is found out: by the seed that docs/MUTANTS.md names
-#                              (table rows | NAME | clause | seed | ...), which passes with the rule on, or by the
+#                  mutants     every rule switched off in turn is found out: by its seed in
+#                              tests/data/mutants.tsv, which passes with the rule on, or by the
 #                              command that stands there instead, which passes without QD_MUTANT=NAME, or
 #                              --mutant NAME; a rule without a row by one of the first HUNT (5000) seeds; and a seed
 #                              is shrunk
@@ -22,6 +22,7 @@
 set -u
 mode=$1
 count=${2-}
+table=tests/data/mutants.tsv
 passed=0 failed=0 skipped=0
 
 digest()
@@ -62,9 +63,10 @@ by_command()
   fi
 }
 
-seed_of()
+# found_by NAME: its seed or command; nothing if it has no row
+found_by()
 {
-  sed -nE "s/^\\| *\`?$1\`? *\\|[^|]*\\| *\`?([0-9]+)\`? *\\|.*/\\1/p" docs/MUTANTS.md 2>/dev/null
+  awk -F '\t' -v name="$1" '$1 == name { print $3 }' $table
 }
 
 # Before one disk and in a cluster: the command that is printed fails by the same invariant with less in it, and passes
@@ -73,7 +75,7 @@ shrink()
 {
   local sim=build/mutants/sim name seed command rule
   for name in STRIKE_AGE WAIT_FOR_DEAD; do
-    seed=$(seed_of $name)
+    seed=$(found_by $name)
     $sim --mutant $name --seed "$seed" --shrink >"$out/shrink" 2>&1
     rule=$(sed -nE "1s/^seed $seed: ([^:]*):.*/\1/p" "$out/shrink")
     command=$(sed -n 's/^shrunk: //p' "$out/shrink")
@@ -93,19 +95,18 @@ shrink()
 
 mutants()
 {
-  local sim=build/mutants/sim name seed command
+  local sim=build/mutants/sim name seed
   if [ ! -x $sim ]; then fail "$sim is not built"; return; fi
   while read -r name _; do
-    seed=$(seed_of "$name")
-    command=$(sed -nE "s/^\\| *$name *\\|[^|]*\\| *\`([^\`]*build[^\`]*)\` *\\|.*/\\1/p" docs/MUTANTS.md 2>/dev/null)
-    if [ -n "$command" ]; then
-      by_command "$name" "$command"
+    seed=$(found_by "$name")
+    if [[ $seed == *build/* ]]; then
+      by_command "$name" "$seed"
     elif [ -z "$seed" ]; then
       if $sim --hunt --mutant "$name" --limit "${HUNT:-5000}" >"$out/hunt"; then
         echo "ok $name: $(cut -f3 "$out/hunt")"
         passed=$((passed + 1))
       else
-        fail "$name is not found out by ${HUNT:-5000} seeds and docs/MUTANTS.md names none"
+        fail "$name is not found out by ${HUNT:-5000} seeds and $table names none"
       fi
     elif $sim --seed "$seed" --mutant "$name" >"$out/with" 2>&1; then
       fail "$name is not found out by its seed $seed"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* docs/CONFORMANCE.md: every step at which a kind of disk differs from the reference, with the reason. */
+/* tests/data/conformance.md: every step at which a kind of disk differs from the reference, with the reason. */
 #ifndef CONFORM_TABLE_H
 #define CONFORM_TABLE_H
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # A kept run: SEEDS schedules of ten simulated minutes, in a hundred chunks, JOBS (2) at a time. Chunks that passed are kept in DIR
 # (build/kept): a run that was ended, or whose failures were mended, goes on with the others. Commands, results, the revision
-# of every chunk and fault coverage go to docs/runs/.
+# of every chunk and fault coverage go to tests/data/runs/.
 # usage: [SEEDS=n] [JOBS=n] [DIR=path] tests/sim/kept.sh disk|cluster|groups
 set -eu
 kind=${1-} jobs=${JOBS-2} top=${DIR-build/kept}
@@ -14,9 +14,9 @@ groups) seeds=200000 nodes=(3 2 3 2 2 3 2 3 2 4) what='of two to four nodes with
 *) sed -n 's/^# usage/usage/p' "$0" >&2; exit 64 ;;
 esac
 chunk=$((seeds / 100)) seeds=${SEEDS-$seeds} dir=$top/$kind
-page=docs/runs/$kind-$seeds.txt
+page=tests/data/runs/$kind-$seeds.txt
 sources=(src/{base,codec,core,group} witness/{core,peer}.c 'tests/sim/*.[ch]')
-mkdir -p "$dir" docs/runs
+mkdir -p "$dir" tests/data/runs
 
 # The simulator for this processor, with no room for ids that it never uses, and compiled by what a short run of it shows:
 # nearly twice as fast as build/sim, with the same digests.
