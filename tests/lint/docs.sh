@@ -37,8 +37,8 @@ while read -r page lists; do
   verdict "docs-format-$(basename "$page")" \
     "$(PYTHONDONTWRITEBYTECODE=1 python3 tests/lint/formats.py "${fields[@]}" "$page" 2>&1)"
 done <<'END'
-docs/ONDISK.md src/codec/qdisk_fields.h
-docs/WIRE.md src/codec/wire_fields.h src/net/transfer_fields.h
-docs/WITNESS.md src/codec/witness_record_fields.h
+docs/internals/formats/quorum-disk.md src/codec/qdisk_fields.h
+docs/internals/formats/network.md src/codec/wire_fields.h src/net/transfer_fields.h
+docs/internals/formats/witness.md src/codec/witness_record_fields.h
 END
 exit "$lint_failed"

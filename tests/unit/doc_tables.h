@@ -30,11 +30,11 @@ static inline FILE *doc_open(const char *name)
 	char path[DOC_LINE_BYTES];
 	const char *end = strstr(__FILE__, "tests/unit/");
 	int root_len = end == NULL ? 0 : (int)(end - __FILE__);
-	(void)snprintf(path, sizeof(path), "%.*sdocs/%s", root_len, __FILE__, name);
+	(void)snprintf(path, sizeof(path), "%.*sdocs/internals/formats/%s", root_len, __FILE__, name);
 	FILE *f = fopen(path, "r");
 	if (f != NULL)
 		return f;
-	(void)snprintf(path, sizeof(path), "docs/%s", name);
+	(void)snprintf(path, sizeof(path), "docs/internals/formats/%s", name);
 	return fopen(path, "r");
 }
 

@@ -21,12 +21,12 @@ static const struct doc_field CODE[] = {QD_QDISK_COMMON_FIELDS(COMMON) QD_QDISK_
 
 static void code_is_documented(void)
 {
-	doc_holds("ONDISK.md", CODE, UNIT_COUNT(CODE));
+	doc_holds("quorum-disk.md", CODE, UNIT_COUNT(CODE));
 }
 
 static void document_is_coded(void)
 {
-	doc_is_held("ONDISK.md", CODE, UNIT_COUNT(CODE));
+	doc_is_held("quorum-disk.md", CODE, UNIT_COUNT(CODE));
 }
 
 static void no_overlap(void)
@@ -57,7 +57,7 @@ static void no_overlap(void)
 
 static bool document_holds(const char *row)
 {
-	return doc_has_line("ONDISK.md", row);
+	return doc_has_line("quorum-disk.md", row);
 }
 
 static void layout_is_documented(void)

@@ -77,12 +77,12 @@ static const char *const KINDS[QD_MSG_KIND_COUNT] = {
 
 static void code_is_documented(void)
 {
-	doc_holds("WIRE.md", CODE, UNIT_COUNT(CODE));
+	doc_holds("network.md", CODE, UNIT_COUNT(CODE));
 }
 
 static void document_is_coded(void)
 {
-	doc_is_held("WIRE.md", CODE, UNIT_COUNT(CODE));
+	doc_is_held("network.md", CODE, UNIT_COUNT(CODE));
 }
 
 /* Fields stand in the order of their bytes, each where the one before it ends. */
@@ -101,12 +101,12 @@ static void kinds_and_version(void)
 	for (unsigned kind = QD_MSG_HELLO; kind < QD_MSG_KIND_COUNT; kind++) {
 		(void)snprintf(row, sizeof(row), "| %u | %s |", kind, KINDS[kind]);
 		unit_case("%s", row);
-		UNIT_OK(doc_has_line("WIRE.md", row));
+		UNIT_OK(doc_has_line("network.md", row));
 	}
 	(void)snprintf(row, sizeof(row), "| 0 | 1 | `kind` | see below | 1..%d |", QD_MSG_KIND_COUNT - 1);
-	UNIT_OK(doc_has_line("WIRE.md", row));
+	UNIT_OK(doc_has_line("network.md", row));
 	(void)snprintf(row, sizeof(row), "Format version %d.", QD_WIRE_VERSION);
-	UNIT_OK(doc_has_line("WIRE.md", row));
+	UNIT_OK(doc_has_line("network.md", row));
 }
 
 /* Every value of an enum is named in the row of its field. */
@@ -140,7 +140,7 @@ static void values(void)
 		char row[DOC_LINE_BYTES];
 		(void)snprintf(row, sizeof(row), "%s%d |", ROWS[i].row, ROWS[i].count - 1);
 		unit_case("%s", row);
-		UNIT_OK(doc_has_line("WIRE.md", row));
+		UNIT_OK(doc_has_line("network.md", row));
 	}
 }
 
@@ -151,17 +151,17 @@ static void lengths(void)
 	const int around = QD_WIRE_ENVELOPE_BYTES + QD_WIRE_MAC_BYTES;
 	(void)snprintf(row, sizeof(row), "| around a message: envelope and authentication code | %d |",
 		       around);
-	UNIT_OK(doc_has_line("WIRE.md", row));
+	UNIT_OK(doc_has_line("network.md", row));
 	(void)snprintf(row, sizeof(row),
 		       "| the longest: INSTALL of n nodes during a change of votes | %d + %d + %d n: %d for "
 		       "16 nodes, "
 		       "%d,%03d for 64 |",
 		       around, QD_WIRE_MSG_MAX_OF(0), QD_WIRE_MSG_MAX_OF(1) - QD_WIRE_MSG_MAX_OF(0),
 		       QD_WIRE_PACKET_MAX_OF(16), QD_WIRE_PACKET_MAX / 1000, QD_WIRE_PACKET_MAX % 1000);
-	UNIT_OK(doc_has_line("WIRE.md", row));
+	UNIT_OK(doc_has_line("network.md", row));
 	(void)snprintf(row, sizeof(row), "| witness request, answer | %d, %d |",
 		       around + QD_WIRE_WITNESS_REQUEST_BYTES, around + QD_WIRE_WITNESS_ANSWER_BYTES);
-	UNIT_OK(doc_has_line("WIRE.md", row));
+	UNIT_OK(doc_has_line("network.md", row));
 	struct qd_msg m = {.kind = QD_MSG_HELLO, .from = 1, .to = 2, .from_session = 1};
 	uint8_t bytes[QD_WIRE_MSG_MAX];
 	int none = (int)qd_wire_msg_encode(&m, bytes);
@@ -172,7 +172,7 @@ static void lengths(void)
 		       "nodes, %d for "
 		       "16 |",
 		       around, none, (two - none) / 2, around + two, around + none + 8 * (two - none));
-	UNIT_OK(doc_has_line("WIRE.md", row));
+	UNIT_OK(doc_has_line("network.md", row));
 }
 
 static void transfer_limits(void)
@@ -194,7 +194,7 @@ static void transfer_limits(void)
 	for (size_t i = 0; i < UNIT_COUNT(ROWS); i++) {
 		(void)snprintf(row, sizeof(row), "%s%u |", ROWS[i].beginning, ROWS[i].number);
 		unit_case("%s", row);
-		UNIT_OK(doc_has_line("WIRE.md", row));
+		UNIT_OK(doc_has_line("network.md", row));
 	}
 }
 
