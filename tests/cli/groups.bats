@@ -151,7 +151,7 @@ YAML
 @test "the examples of the docs are configurations that can be used" {
   file
   awk -v dir="$BATS_TEST_TMPDIR" '/^```yaml/ { n++; next } /^```/ { inside = 0 } n && !/^```/ && !done[n] { print >(dir "/example" n) }
-    /^```$/ { done[n] = 1 }' docs/GROUPS.md
+    /^```$/ { done[n] = 1 }' docs/how-to/add-a-service.md
   for example in "$BATS_TEST_TMPDIR"/example*; do
     { sed '/^groups:/,$d' "$FILE"; cat "$example"; } >"$BATS_TEST_TMPDIR/whole.yaml"
     run build/quorumd --check "$BATS_TEST_TMPDIR/whole.yaml"

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The agents that quorumd brings, with services that people have: an address that clients reach over a network of their own,
-a file system on a disk that all nodes see. The database's group is the one that docs/GROUPS.md shows."""
+a file system on a disk that all nodes see. The database's group is that of tests/data/payroll.yaml."""
 
 import glob
 import json
@@ -131,9 +131,9 @@ def hangs(rig, note):
 # ------------------------------------------------ a database and a web server
 
 def documented(folder):
-    """The group of docs/GROUPS.md, without the disk's own agent: that needs a kernel with SCSI."""
-    with open(os.path.join(TOP, 'docs/GROUPS.md'), encoding='utf-8') as page:
-        text = re.search(r'```yaml\ngroups:\n(  payroll:\n    preferred.*?)```', page.read(), re.DOTALL).group(1)
+    """The group of tests/data/payroll.yaml, without the disk's own agent: that needs a kernel with SCSI."""
+    with open(os.path.join(TOP, 'tests/data/payroll.yaml'), encoding='utf-8') as file:
+        text = file.read().partition('\ngroups:\n')[2]
     text = re.sub(r'^ *disk: .*\n', '', text, flags=re.MULTILINE).replace('needs: disk, ', '').replace(DOCUMENTED, POSTGRES)
     text = text.replace('LABEL=payroll', folder + '/disk').replace('/srv/payroll', folder + '/data').replace('10.0.0.7', '10.2.0.77')
     web = {'preferred_owners': ['alpha'], 'resources': {
