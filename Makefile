@@ -2,7 +2,8 @@
 # quorumd: the one makefile. `make help` lists the targets.
 #
 # Objects live in build/<variant>/<path of the source>.o. A file is picked up by its place alone: a module is a folder with
-# all below it (docs/DESIGN.md), and an archive of its files without a main(). The table of modules says what links with what.
+# all below it (docs/internals/architecture.md), and an archive of its files without a main(). The table of modules says
+# what links with what.
 #   tests/unit tests/drv tests/bench   a program for each main(); the folder's other files go into all of them
 #   tests/sim                     build/sim
 #   tests/conform, tools/demo     main.c is build/gcc/conform, build/gcc/demo; another main() build/gcc/<folder>-<file>

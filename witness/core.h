@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One tenant of the witness: the lock of one cluster, its epoch, its holder and the tag of its configuration. Requests
  * in, answers and records out; who may ask, and how a record becomes durable, is others' business (peer.h, store.h).
- * The rules are those of docs/MEMBERSHIP.md section 6. Pure: linked into the simulator as it is. */
+ * The rules are those of docs/internals/membership.md section 6. Pure: linked into the simulator as it is. */
 #ifndef QD_WITNESS_CORE_H
 #define QD_WITNESS_CORE_H
 

@@ -10,7 +10,7 @@
 enum {
 	PACKET_ROOM = 2048, /* whatever is longer is cut, and then has a wrong length */
 	CONTROL_ROOM = 64,
-	CLUSTER_AT = 9, /* in the envelope: docs/WIRE.md */
+	CLUSTER_AT = 9, /* in the envelope: docs/internals/formats/network.md */
 };
 
 _Static_assert((QD_LANES & (QD_LANES - 1)) == 0, "the lane is a few bits of the cluster id");

@@ -11,7 +11,7 @@
 
 enum {
 	QD_SCRIBE_REWRITE_S =
-		600, /* after grants the file is written anew so often: see docs/WITNESS.md, restored stores */
+		600, /* after grants the file is written anew so often (formats/witness.md, "Restored stores") */
 	QD_SCRIBE_PROBE_S = 10, /* the store is tried so often: as often as a node asks */
 	QD_SCRIBE_HANGS_S = 3,	/* a write that takes longer counts as failed until it ends */
 };

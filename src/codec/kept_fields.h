@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where each field of a kept slot lies: the one list from which the codec in kept.c and the tests are made, and that
- * docs/KEPT.md shows. Not for callers of the codec; they use kept.h.
+ * docs/internals/formats/state-store.md shows. Not for callers of the codec; they use kept.h.
  *
  * X(kind, field, offset, size): kind U16, U32, U64 are little-endian numbers, RAW bytes as they are. Bytes that no field
  * names are zero. */

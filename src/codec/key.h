@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The reservation key that beats (docs/PROTOCOL.md section 3):
+/* The reservation key that beats (docs/internals/arbitration.md section 3):
  * cluster tag (16 bits) | node id (8) | incarnation (16) | beat (24). Never zero. Pure. */
 #ifndef QD_CODEC_KEY_H
 #define QD_CODEC_KEY_H

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What nodes say to each other, as structs. codec/wire makes bytes of them, docs/MEMBERSHIP.md says what they mean, and
- * docs/WIRE.md how they look. Instants never travel, only ages. Pure. */
+/* What nodes say to each other, as structs. codec/wire makes bytes of them, docs/internals/membership.md says what they
+ * mean, and docs/internals/formats/network.md how they look. Instants never travel, only ages. Pure. */
 #ifndef QD_CODEC_MSG_H
 #define QD_CODEC_MSG_H
 
@@ -41,7 +41,8 @@ enum qd_msg_kind {
 	/* coming and going */
 	QD_MSG_RIGHT_ENDED,
 	QD_MSG_LEAD, /* the leader asks its heir to propose the next view */
-	/* groups (docs/GROUPS.md): never sent to a node that does not have `groups` in its configuration */
+	/* groups (docs/internals/scheduler.md): never sent to a node that does not have `groups` in its
+	 * configuration */
 	QD_MSG_PLAN, /* the leader says what runs where */
 	QD_MSG_SAID, /* a member says what of that is true at its end */
 	QD_MSG_KIND_COUNT,

@@ -47,7 +47,7 @@ enum {
 	QD_PR_OUT_LIST_LEN = 24,	     /* basic parameter list (SPC-4 6.16.3) */
 	QD_PR_KEYS_MAX = 512,		     /* keys we ever look at: 64 nodes of 8 paths */
 	QD_PR_KEYS_FIRST_BYTES = 8 + 8 * 64, /* first buffer; a truncated answer is asked again larger */
-	QD_PR_FULL_STATUS_BYTES = 65535, /* LIO answers a short buffer with length 0 (PROTOCOL.md case 16);
+	QD_PR_FULL_STATUS_BYTES = 65535, /* LIO answers a short buffer with length 0 (arbitration.md case 16);
 					      * the allocation length field has 16 bits */
 	QD_PR_TRANSPORT_NAME_MAX = 224,	 /* iSCSI name 223 bytes + NUL (RFC 7143 4.2.7.2) */
 };

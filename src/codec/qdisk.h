@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The quorum disk's own format (docs/ONDISK.md): superblock, two owner-record sectors a node, two
- * configuration slots, and the data area behind them. Bytes to structs and back; reads and writes nothing.
+/* The quorum disk's own format (docs/internals/formats/quorum-disk.md): superblock, two owner-record sectors a node,
+ * two configuration slots, and the data area behind them. Bytes to structs and back; reads and writes nothing.
  * Little-endian, every sector with its own CRC-32C. Pure.
  *
  * Layout in sectors of sector_bytes (512 or 4096):
@@ -66,7 +66,7 @@ struct qd_superblock {
 	char cluster[QD_QDISK_NAME_BYTES];	/* NUL-terminated */
 	uint64_t data_lba;			/* first sector of the data area */
 	uint64_t formatted_unix_s;		/* for people only */
-	/* Where one disk takes the place of another (docs/PROTOCOL.md case 17). */
+	/* Where one disk takes the place of another (docs/internals/arbitration.md case 17). */
 	uint8_t follows[QD_QDISK_FOLLOWS_MAX]
 		       [QD_QDISK_UUID_BYTES]; /* the disks that it stands for, newest first; then zeros */
 	uint8_t successor

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where each field of the quorum disk's sectors lies: the one list from which the codec in qdisk.c, the tests and
- * the check of docs/ONDISK.md are made. Not for callers of the codec; they use qdisk.h.
+ * the check of docs/internals/formats/quorum-disk.md are made. Not for callers of the codec; they use qdisk.h.
  *
  * X(kind, field, offset, size): kind U16, U32, U64 are little-endian numbers, STATE an enum qd_record_state in 16
  * bits, RAW bytes as they are, TEXT a NUL-terminated string with zeros behind it; BOOL 0 or 1, MODEL an enum qd_model

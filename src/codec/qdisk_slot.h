@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A configuration slot of the quorum disk as a whole (docs/ONDISK.md): header sector, head, text. Bytes to structs and
- * back, and which of two slots counts; the header sector alone is in qdisk.h. Reads and writes nothing. Pure. */
+/* A configuration slot of the quorum disk as a whole (docs/internals/formats/quorum-disk.md): header sector, head,
+ * text. Bytes to structs and back, and which of two slots counts; the header sector alone is in qdisk.h. Reads and
+ * writes nothing. Pure. */
 #ifndef QD_CODEC_QDISK_SLOT_H
 #define QD_CODEC_QDISK_SLOT_H
 

@@ -34,7 +34,7 @@ struct rule {
 /* The first rule that fits decides. What none names is QD_OUTCOME_ERROR: nothing proved either way. */
 static const struct rule RULES[] = {
 	/* POWER ON, RESET, OR BUS DEVICE RESET OCCURRED and its kin, I_T NEXUS LOSS (29h/07h) among them: the nexus
-	 * and perhaps every registration is gone (PROTOCOL.md cases 3 and 6). */
+	 * and perhaps every registration is gone (arbitration.md cases 3 and 6). */
 	{KEY_UNIT_ATTENTION, 0x29, ANY, QD_OUTCOME_UA_RESET},
 	{KEY_UNIT_ATTENTION, 0x2a, 0x03, QD_OUTCOME_UA_RES_PREEMPTED},
 	{KEY_UNIT_ATTENTION, 0x2a, 0x04, QD_OUTCOME_UA_RES_RELEASED},

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Bytes on the network (docs/WIRE.md): what nodes and the witness say, and the envelope around it, from structs to bytes
- * and back. Encrypts nothing and sends nothing; src/net/packet does the former. Little-endian, field by field; of arrays
- * by node only the entries of the nodes in the set that goes before them. Decoding is strict: one struct has one
- * encoding, and bytes that are no encoding are refused. Pure. */
+/* Bytes on the network (docs/internals/formats/network.md): what nodes and the witness say, and the envelope around it,
+ * from structs to bytes and back. Encrypts nothing and sends nothing; src/net/packet does the former. Little-endian,
+ * field by field; of arrays by node only the entries of the nodes in the set that goes before them. Decoding is strict:
+ * one struct has one encoding, and bytes that are no encoding are refused. Pure. */
 #ifndef QD_CODEC_WIRE_H
 #define QD_CODEC_WIRE_H
 

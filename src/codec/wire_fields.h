@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where each field of a packet lies: the one list from which the codec in wire.c, the tests and the check of docs/WIRE.md
- * are made. Not for callers of the codec; they use wire.h.
+/* Where each field of a packet lies: the one list from which the codec in wire.c, the tests and the check of
+ * docs/internals/formats/network.md are made. Not for callers of the codec; they use wire.h.
  *
  * X(kind, field, offset, size): offsets run from the first byte of the part, and no byte of a part is unnamed. Kinds: U16,
  * U32, U64 little-endian numbers; BOOL 0 or 1; ID a node or 0; PARTY the
  * same, judged apart; SET a node set in 64 bits, none above QD_NODES_MAX; NEWS
  * flags of enum qd_news_flag; RAW bytes as they are; TAG a part of that name; the others an enum of core in 8 bits. What
- * follows a part's fields (entries for the nodes of a set, further parts) is in docs/WIRE.md. */
+ * follows a part's fields (entries for the nodes of a set, further parts) is in docs/internals/formats/network.md. */
 #ifndef QD_CODEC_WIRE_FIELDS_H
 #define QD_CODEC_WIRE_FIELDS_H
 

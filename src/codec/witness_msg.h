@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a node and the witness say to each other (docs/MEMBERSHIP.md section 6, docs/WITNESS.md). The same record is what
- * a witness keeps, on the daemon's disk or in a directory on a share. Pure. */
+/* What a node and the witness say to each other (docs/internals/membership.md section 6,
+ * docs/internals/formats/witness.md). The same record is what a witness keeps, on the daemon's disk or in a directory
+ * on a share. Pure. */
 #ifndef QD_CODEC_WITNESS_MSG_H
 #define QD_CODEC_WITNESS_MSG_H
 

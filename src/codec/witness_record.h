@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a witness keeps, as bytes (docs/WITNESS.md): a sector of 512 bytes for a cluster's grant, in the daemon's store or
- * as a file of its own on a share, and one that says whose store it is. Little-endian, each with its own CRC-32C. Reads
- * and writes nothing. Pure. */
+/* What a witness keeps, as bytes (docs/internals/formats/witness.md): a sector of 512 bytes for a cluster's grant, in
+ * the daemon's store or as a file of its own on a share, and one that says whose store it is. Little-endian, each with
+ * its own CRC-32C. Reads and writes nothing. Pure. */
 #ifndef QD_CODEC_WITNESS_RECORD_H
 #define QD_CODEC_WITNESS_RECORD_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where each field of a witness's sectors lies: the one list from which the codec in witness_record.c, the tests and the
- * check of docs/WITNESS.md are made. Not for callers of the codec; they use witness_record.h.
+ * check of docs/internals/formats/witness.md are made. Not for callers of the codec; they use witness_record.h.
  *
  * X(kind, field, offset, size): U16, U32, U64 are little-endian numbers, RAW bytes as they are. Bytes that no field names
  * are zero. */

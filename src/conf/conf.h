@@ -280,7 +280,7 @@ size_t qd_conf_decode(const unsigned char *bytes, size_t len_bytes, char *to);
 /* Print the messages that were kept, and how many were not, and the warnings, one a line. */
 void qd_conf_messages_print(const struct qd_conf_messages *messages, FILE *to);
 
-/* The initiator name of a path of this node: "<initiator>:<node>.<path>" (PROTOCOL.md case 4). False: too long
+/* The initiator name of a path of this node: "<initiator>:<node>.<path>" (arbitration.md case 4). False: too long
  * (then qd_conf_parse() has refused it already). */
 bool qd_conf_initiator(const struct qd_conf *conf, uint32_t path, char to[QD_CONF_IQN_MAX]);
 

@@ -72,7 +72,8 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 /* What another node reports, in place of all that it said before. False: it is none, and nothing changes. */
 bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes);
 
-/* The arrivals of `node` as state_dir/starts has them (docs/KEPT.md), in the form of a report's. The length. */
+/* The arrivals of `node` as state_dir/starts has them (docs/internals/formats/state-store.md), in the form of a
+ * report's. The length. */
 size_t qd_starts_write(const struct qd_history *h, uint32_t node, uint8_t to[QD_STARTS_BYTES_MAX]);
 /* False: damaged, or of another format or node, and nothing changes. */
 bool qd_starts_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who owns the quorum disk: watches it, challenges, takes it over, defends it, gives it up. Everything is decided
- * here, nothing is sent. docs/PROTOCOL.md sections 3 and 4 are its contract. Pure. */
+ * here, nothing is sent. docs/internals/arbitration.md sections 3 and 4 are its contract. Pure. */
 #ifndef QD_CORE_ARBITER_H
 #define QD_CORE_ARBITER_H
 

@@ -15,7 +15,7 @@ enum {
 	QD_RETRIES_MAX = 8,	 /* unit attentions in a row before a sequence is given up */
 	QD_RECORDS_LEAST = 16,	 /* node ids whose records are read where nodes may be added */
 	QD_JITTER_DOUBLINGS = 3, /* of the range of the jitter before an unreserved disk is taken */
-	QD_HEIR_LOOK_MS = 20,	 /* how often an heir looks (PROTOCOL.md case 11) */
+	QD_HEIR_LOOK_MS = 20,	 /* how often an heir looks (arbitration.md case 11) */
 	QD_CLOSE_LOOKS = 10,	 /* so many looks in R/3 while a beat is due */
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Views, leadership and the right to act (docs/MEMBERSHIP.md sections 1, 3 to 8): promises and installs on both sides,
- * proof rounds, ages, the extra voter, the configuration's head. Everything is decided here, nothing is sent: messages
- * leave without their envelope (core/link completes it). Pure. */
+/* Views, leadership and the right to act (docs/internals/membership.md sections 1, 3 to 8): promises and installs on
+ * both sides, proof rounds, ages, the extra voter, the configuration's head. Everything is decided here, nothing is
+ * sent: messages leave without their envelope (core/link completes it). Pure. */
 #ifndef QD_CORE_CLUSTER_H
 #define QD_CORE_CLUSTER_H
 
@@ -52,7 +52,8 @@ struct qd_cluster_config {
 	bool join_only;		  /* prevent quorum */
 	bool has_witness;	  /* it can be asked */
 	bool has_disk;		  /* paths are configured */
-	bool has_groups; /* what runs where is planned by group (docs/GROUPS.md): leading and running are two things */
+	/* what runs where is planned by group (docs/internals/scheduler.md): leading and running are two things */
+	bool has_groups;
 	uint64_t seed;
 	struct qd_kept
 		kept; /* as read from the node's own disk; a new store: a head from the configuration file with
@@ -189,7 +190,7 @@ struct qd_witness_voter {
 	struct qd_mono shown_at; /* when that was asked last */
 };
 
-/* Is the disk, or the witness, that this node reaches the one that votes? (docs/MEMBERSHIP.md section 6) */
+/* Is the disk, or the witness, that this node reaches the one that votes? (docs/internals/membership.md section 6) */
 struct qd_voter_watch {
 	bool first; /* nobody but this start has led since one is wanted, and it has found none yet */
 	struct qd_mono missed; /* the leader holds one, and not this, since then; QD_NEVER */

@@ -29,7 +29,8 @@ struct qd_node_config {
 	struct qd_span stop_limit;  /* of a planned stop; after it the machine is reset */
 	uint64_t seed;		    /* for jitter only */
 	bool has_group;		    /* false: arbitrate only */
-	/* With networks between the nodes: views decide (docs/MEMBERSHIP.md). Without: the quorum disk alone does. */
+	/* With networks between the nodes: views decide (docs/internals/membership.md). Without: the quorum disk alone
+	 * does. */
 	bool has_cluster;
 	struct qd_links_config links;
 	struct qd_cluster_config cluster;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The safety rules of docs/PROTOCOL.md sections 3 and 4 by name. In the released build every QD_RULE() is true and
- * vanishes. In the build with mutants each can be switched off, and the simulator must then find a violation
- * (docs/MUTANTS.md names the seed). */
+/* The safety rules of docs/internals/arbitration.md sections 3 and 4 by name. In the released build every QD_RULE() is
+ * true and vanishes. In the build with mutants each can be switched off, and the simulator must then find a violation
+ * (tests/data/mutants.tsv names the seed). */
 #ifndef QD_CORE_RULES_H
 #define QD_CORE_RULES_H
 

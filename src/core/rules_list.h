@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* X(name, clause of docs/PROTOCOL.md or, after M., of docs/MEMBERSHIP.md, what goes wrong without it) */
+/* X(name, clause of docs/internals/arbitration.md or, after M., of docs/internals/membership.md, what goes wrong
+ * without it) */
 #ifndef QD_CORE_RULES_LIST_H
 #define QD_CORE_RULES_LIST_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the last probe of a node's own store found (docs/KEPT.md). Pure. */
+/* What the last probe of a node's own store found (docs/internals/formats/state-store.md). Pure. */
 #ifndef QD_CORE_STORE_HEALTH_H
 #define QD_CORE_STORE_HEALTH_H
 

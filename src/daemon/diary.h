@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This node's arrivals in state_dir/starts (docs/KEPT.md), so that `quorumctl history` outlives quorumd.
- * store/file_writer.h writes it. */
+/* This node's arrivals in state_dir/starts (docs/internals/formats/state-store.md), so that `quorumctl history`
+ * outlives quorumd. store/file_writer.h writes it. */
 #ifndef QD_DAEMON_DIARY_H
 #define QD_DAEMON_DIARY_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an earlier quorumd has started here, and its runner has handed on, goes on under its token if no other node can have
- * been given it since (docs/GROUPS.md, "Adoption"). Until then it has the old lease and no other. */
+ * been given it since (docs/internals/scheduler.md, "Adoption"). Until then it has the old lease and no other. */
 #include "group/groups_internal.h"
 
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)

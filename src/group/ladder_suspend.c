@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A group whose lease is over: its resources are made harmless side by side, and resumed in the order in which they start
- * (docs/GROUPS.md, "When the lease ends"). */
+ * (docs/internals/scheduler.md, "When the lease ends"). */
 #include "group/ladder_internal.h"
 
 /* A start or a stop that is under way has effects which nobody can hold back. */

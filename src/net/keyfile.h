@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The cluster's key file (docs/WIRE.md): which cluster this is, and one or two keys, so that a key can be changed while
- * the cluster runs. A text file, the same on every node and on the witness. Not for a real-time path: it reads and writes
- * files. Nothing here prints a key or says a part of one. */
+/* The cluster's key file (docs/internals/formats/network.md): which cluster this is, and one or two keys, so that a key
+ * can be changed while the cluster runs. A text file, the same on every node and on the witness. Not for a real-time
+ * path: it reads and writes files. Nothing here prints a key or says a part of one. */
 #ifndef QD_NET_KEYFILE_H
 #define QD_NET_KEYFILE_H
 

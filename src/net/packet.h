@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Packets: what is said, sealed with the cluster's key, and opened again (docs/WIRE.md). XChaCha20-Poly1305 with a key for
- * every direction between two parties. It says who has sealed a packet; that it is new, and meant for this start of the
- * process, is said by the sessions and sequences in it (core/link). Sends nothing, allocates nothing, logs nothing. */
+/* Packets: what is said, sealed with the cluster's key, and opened again (docs/internals/formats/network.md).
+ * XChaCha20-Poly1305 with a key for every direction between two parties. It says who has sealed a packet; that it is
+ * new, and meant for this start of the process, is said by the sessions and sequences in it (core/link). Sends nothing,
+ * allocates nothing, logs nothing. */
 #ifndef QD_NET_PACKET_H
 #define QD_NET_PACKET_H
 

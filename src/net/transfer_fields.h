@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where each field of a transfer's messages lies: the one list from which their lengths in transfer_wire.h, the tests and
- * the check of docs/WIRE.md are made. Not for callers of the driver.
+ * the check of docs/internals/formats/network.md are made. Not for callers of the driver.
  *
  * X(kind, field, offset, size): no byte is unnamed. Kinds: U8, U32 big-endian numbers; RAW bytes as they are; HEADER what
- * a stream of libsodium begins with; SEALED the sealed form of what docs/WIRE.md says. */
+ * a stream of libsodium begins with; SEALED the sealed form of what docs/internals/formats/network.md says. */
 #ifndef QD_NET_TRANSFER_FIELDS_H
 #define QD_NET_TRANSFER_FIELDS_H
 

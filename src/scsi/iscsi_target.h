@@ -29,7 +29,7 @@ struct qd_iscsi_target {
 	uint16_t port;		      /* 0: QD_ISCSI_PORT_DEFAULT */
 	char target[QD_ISCSI_NAME_MAX];
 	uint32_t lun;
-	char initiator[QD_ISCSI_NAME_MAX]; /* this path's own name (PROTOCOL.md case 4) */
+	char initiator[QD_ISCSI_NAME_MAX]; /* this path's own name (arbitration.md case 4) */
 	uint32_t isid;			   /* fixed for each path, e.g. node id * 256 + path; 24 bits count */
 	/* CHAP; empty user: none. Mutual: the target proves itself with target_user and target_secret. */
 	char user[QD_ISCSI_SECRET_MAX];

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The witness's lock in a directory on a share, from one node's side: the same requests and answers as the daemon's, made
- * of files (docs/WITNESS.md). Blocks as the share does; share/witness keeps that away from the node. */
+ * of files (docs/internals/formats/witness.md). Blocks as the share does; share/witness keeps that away from the
+ * node. */
 #ifndef QD_SHARE_LOCK_H
 #define QD_SHARE_LOCK_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the node keeps durably for its views (struct qd_kept, docs/KEPT.md), on its own disk beside the incarnation, and
- * the bodies of the configuration: read at the start, written by a thread of its own, so that a slow disk holds up no
- * heartbeat and no renewal. One job at a time; everything is allocated by qd_kept_open(). */
+/* What the node keeps durably for its views (struct qd_kept, docs/internals/formats/state-store.md), on its own disk
+ * beside the incarnation, and the bodies of the configuration: read at the start, written by a thread of its own, so
+ * that a slow disk holds up no heartbeat and no renewal. One job at a time; everything is allocated by
+ * qd_kept_open(). */
 #ifndef QD_STORE_KEPT_H
 #define QD_STORE_KEPT_H
 

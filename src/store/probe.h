@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out by trying whether the node's store would take the next promise and the next configuration (docs/KEPT.md).
- * Changes nothing that is kept; removes texts that never came into force. Blocks as files do: for the store's thread. */
+/* Finds out by trying whether the node's store would take the next promise and the next configuration
+ * (docs/internals/formats/state-store.md). Changes nothing that is kept; removes texts that never came into force.
+ * Blocks as files do: for the store's thread. */
 #ifndef QD_STORE_PROBE_H
 #define QD_STORE_PROBE_H
 

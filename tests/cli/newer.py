@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""newer.py IMAGE: make both superblocks those of format 3, with right checksums (docs/ONDISK.md)."""
+"""newer.py IMAGE: make both superblocks those of format 3, with right checksums (formats/quorum-disk.md)."""
 import struct
 import sys
 

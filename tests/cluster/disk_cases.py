@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Two nodes that see each other on the quorum disk only, and do not see the same one: docs/PROTOCOL.md case 17."""
+"""Two nodes that see each other on the quorum disk only, and do not see the same one: arbitration.md case 17."""
 
 import contextlib
 import os

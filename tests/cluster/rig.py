@@ -514,7 +514,7 @@ class Rig:
 
     @staticmethod
     def record(session, node):
-        """(state, epoch) of a node's owner record, docs/ONDISK.md."""
+        """(state, epoch) of a node's owner record, docs/internals/formats/quorum-disk.md."""
         data = session.read(8 + 2 * (node.number - 1), 2)
         found = []
         for sector in (data[:512], data[512:]):

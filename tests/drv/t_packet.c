@@ -15,8 +15,8 @@ enum {
 
 static const uint64_t THREE = 0x13; /* nodes 1, 2 and 5 */
 
-/* Sealed by a second implementation, from docs/WIRE.md alone: cluster c0 c1 .., key 7 with the bytes 01 02 .., nonce
- * e0 e1 ..; the PROVED, the request and the answer of tests/unit/t_wire_bytes.c. */
+/* Sealed by a second implementation, from docs/internals/formats/network.md alone: cluster c0 c1 .., key 7 with the
+ * bytes 01 02 .., nonce e0 e1 ..; the PROVED, the request and the answer of tests/unit/t_wire_bytes.c. */
 static const char *const SEALED[QD_WIRE_TRAFFIC_COUNT] = {
 	[QD_WIRE_NODE] = "010000010507000000c0c1c2c3c4c5c6c7c8c9cacbcccdcecfe0e1e2e3e4e5e6"
 			 "e7e8e9eaebecedeeeff0f1f2f3f4f5f6f78c1b5e4f7b01af329fce33fc0c440c"
@@ -339,7 +339,8 @@ static void golden(void)
 	}
 }
 
-/* A packet with any contents, by the recipe of docs/WIRE.md, as only a member with a mistake could make it. */
+/* A packet with any contents, by the recipe of docs/internals/formats/network.md, as only a member with a mistake could
+ * make it. */
 static size_t seal_by_hand(struct qd_wire_envelope e, const uint8_t *text, size_t text_len, uint8_t *packet)
 {
 	struct qd_keyfile k = keys(0xc0, KEY_NUMBER);

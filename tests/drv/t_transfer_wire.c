@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The bytes of a transfer are where net/transfer_fields.h, and with it docs/WIRE.md, says, and its keys are derived as it
- * says there: done anew here with nothing but libsodium. */
+/* The bytes of a transfer are where net/transfer_fields.h, and with it docs/internals/formats/network.md, says, and its
+ * keys are derived as it says there: done anew here with nothing but libsodium. */
 #include "drv/rig.h"
 #include "net/transfer_wire.h"
 
@@ -59,7 +59,7 @@ static void a_hello_is_as_the_list_says(void)
 	CHECK(memcmp(&first, &expected, sizeof first) == 0);
 }
 
-/* The keys of the two directions, as docs/WIRE.md derives them. */
+/* The keys of the two directions, as docs/internals/formats/network.md derives them. */
 static void derive(const uint8_t *hello, const uint8_t *random, uint8_t asker[QD_TRANSFER_KEY_BYTES],
 		   uint8_t server[QD_TRANSFER_KEY_BYTES])
 {

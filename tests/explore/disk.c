@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The quorum disk, ideal: what docs/PROTOCOL.md promises, and nothing that it does not. One holder; its lease counts from
- * its last renewal; it is struck C after that; who strikes knows when that was. */
+/* The quorum disk, ideal: what docs/internals/arbitration.md promises, and nothing that it does not. One holder; its
+ * lease counts from its last renewal; it is struck C after that; who strikes knows when that was. */
 #include "explore/world.h"
 
 static bool leases(const struct ex_world *w, const struct ex_node *n)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The explorer: breadth-first search over everything that can happen to a small cluster, on the real core
- * (docs/EXPLORER.md). What random walks miss in hundreds of millions of steps lies a dozen well-chosen steps away from
- * the beginning. */
+ * (docs/internals/testing.md). What random walks miss in hundreds of millions of steps lies a dozen well-chosen steps
+ * away from the beginning. */
 #include "explore/search.h"
 
 #include <inttypes.h>

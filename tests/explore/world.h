@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The world that the explorer searches (docs/EXPLORER.md): two or three nodes' real cluster core, their stores, the real
- * witness, an ideal quorum disk, the packets under way. What happens next is one of a list of actions; the explorer tries
- * every one. Time comes in ticks of R: small enough for every rule (W is three or four), large enough for a search to get
- * somewhere. */
+/* The world that the explorer searches (docs/internals/testing.md): two or three nodes' real cluster core, their
+ * stores, the real witness, an ideal quorum disk, the packets under way. What happens next is one of a list of actions;
+ * the explorer tries every one. Time comes in ticks of R: small enough for every rule (W is three or four), large
+ * enough for a search to get somewhere. */
 #ifndef QD_EXPLORE_WORLD_H
 #define QD_EXPLORE_WORLD_H
 

@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# The tree keeps its shape (docs/DESIGN.md): a module includes only what the Makefile's table allows, no folder includes one that
-# includes it, no folder of sources has more than 40 files, and the top level has no new folders.
+# The tree keeps its shape (docs/internals/architecture.md): a module includes only what the Makefile's table allows, no
+# folder includes one that includes it, no folder of sources has more than 40 files, and the top level has no new
+# folders.
 . "$(dirname "$0")/lib.sh"
 mapfile -t sources < <(files 'src/*.[ch]' 'tools/quorumctl/*.[ch]' 'witness/*.[ch]')
 

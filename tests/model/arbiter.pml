@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * The arbitration protocol (keys that beat, strike, takeover, release) of three nodes on one shared disk, with commands
- * that execute late and a target that restarts once.  docs/MODEL.md says what is abstracted and why that is sound.
+ * that execute late and a target that restarts once.  docs/internals/testing.md says what is abstracted and why that is
+ * sound.
  *
  * Three ideas keep the search small enough to be exhaustive:
  *

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The survivor of two keeps its lease (docs/MEMBERSHIP.md section 9): a leader, a member and their tiebreaker, which is a
- * disk, or with -DWITNESS the witness daemon. Every message, command and answer may be late by any time, or lost; so a
- * dead or stalled node is among the behaviours. Asked: does the leader, alone, start what the member may still run?
- * That two nodes never hold the tiebreaker at once is arbiter.pml's and regroup.pml's to show: here the leader has it.
+ * The survivor of two keeps its lease (docs/internals/membership.md section 9): a leader, a member and their
+ * tiebreaker, which is a disk, or with -DWITNESS the witness daemon. Every message, command and answer may be late by
+ * any time, or lost; so a dead or stalled node is among the behaviours. Asked: does the leader, alone, start what the
+ * member may still run? That two nodes never hold the tiebreaker at once is arbiter.pml's and regroup.pml's to show:
+ * here the leader has it.
  * -DPERMIT_NAME takes that rule away.
  *
  * Times are what is left of them, or ages, in ticks.

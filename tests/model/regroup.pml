@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Views by promises, leadership, proofs of quorum, ages, the witness and changes of votes: docs/MEMBERSHIP.md sections 1
- * and 3 to 7, of two or three nodes.  docs/MODEL.md says what is abstracted and why that is sound.
+ * Views by promises, leadership, proofs of quorum, ages, the witness and changes of votes: docs/internals/membership.md
+ * sections 1 and 3 to 7, of two or three nodes.  docs/internals/testing.md says what is abstracted and why that is
+ * sound.
  *
  * Four ideas keep the search small:
  *
@@ -56,7 +57,7 @@
 #define WEIGHTS 1, 1, 1, 1      /* of nodes 0, 1, 2 and the witness */
 #endif
 
-/* The rules, those of docs/MEMBERSHIP.md and those that the search has added */
+/* The rules, those of docs/internals/membership.md and those that the search has added */
 #define PROMISE_DURABLE    1
 #define NO_VOTE_WHEN_NEW   2
 #define ALL_PROMISE        3

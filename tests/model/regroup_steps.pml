@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Part of regroup.pml: when each step may be taken (can_...) and what it does, section by section of docs/MEMBERSHIP.md.
+ * Part of regroup.pml: when each step may be taken (can_...) and what it does, section by section of
+ * docs/internals/membership.md.
  */
 
 /* What only a rule taken away needs: the record before the present one, and answers that are under way */

@@ -212,7 +212,8 @@ arbiter() {
         if [[ ${FULL:-0} == 1 ]]; then
                 holds two-restarts '-DRESTARTS=2' 12000 26
                 holds four-epochs '-DEPOCHS=4' 12000 26
-                # Rules whose loss the other rules make good here: not shown to be needed, and docs/MODEL.md says so.
+                # Rules whose loss the other rules make good here: not shown to be needed, and docs/internals/testing.md
+                # says so.
                 holds masked-reserve-after-stop '-DRERESERVE_AFTER_STOP -DRESTARTS=2 -DEPOCHS=2' 12000 24
                 holds masked-round-without-records '-DROUND_WITHOUT_RECORDS -DRESTARTS=2 -DEPOCHS=2' 12000 24
         fi

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One disk, or witness, for all (docs/MEMBERSHIP.md section 6): two nodes, and two voters that no name tells apart.
+/* One disk, or witness, for all (docs/internals/membership.md section 6): two nodes, and two voters that no name tells
+ * apart.
  * Together the nodes are quorate; alone each needs a voter. They are never both alone and quorate.
- * -DNAME takes that rule away. What is abstracted: docs/MODEL.md. */
+ * -DNAME takes that rule away. What is abstracted: docs/internals/testing.md. */
 
 #ifndef EPOCHS
 #define EPOCHS 6

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The invariants of docs/PROTOCOL.md section 5 that one disk can show, looked at after every step. The exclusions
- * are listed, each with its reason, in docs/SIMULATOR.md. */
+/* The invariants of docs/internals/arbitration.md section 5 that one disk can show, looked at after every step. The
+ * exclusions are listed, each with its reason, in docs/internals/testing.md. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
 
-/* Its clock stands, or stood not long ago: nothing on the machine can know (PROTOCOL.md case 12). */
+/* Its clock stands, or stood not long ago: nothing on the machine can know (arbitration.md case 12). */
 bool check_clock_lied(const struct sim *s, const struct sim_machine *m)
 {
 	return m->frozen || m->runner.overlap_ok_until > s->t;
@@ -280,7 +280,7 @@ void check_heal(struct sim *s)
 void check_end(struct sim *s)
 {
 	if (sim_faults_has(&s->o.faults, SIM_FAULT_COPIED_ID)) {
-		s->cover->heal_waived++; /* nobody may be left that is not refused (PROTOCOL.md case 5) */
+		s->cover->heal_waived++; /* nobody may be left that is not refused (arbitration.md case 5) */
 		return;
 	}
 	const struct sim_facts *f = &s->facts;

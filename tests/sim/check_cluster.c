@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The invariants of docs/PROTOCOL.md section 5 where views decide. They look at what is durable, what is said, and what a
- * node takes for true, all measured in true time. docs/SIMULATOR.md lists what is let pass, and why. */
+/* The invariants of docs/internals/arbitration.md section 5 where views decide. They look at what is durable, what is
+ * said, and what a node takes for true, all measured in true time. docs/internals/testing.md lists what is let pass,
+ * and why. */
 #include "sim/sim.h"
 
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the witness, or a share, may grant and say: docs/PROTOCOL.md section 5, I2 and I3. What it has on its own disk counts,
- * not what it says of it. */
+/* What the witness, or a share, may grant and say: docs/internals/arbitration.md section 5, I2 and I3. What it has on
+ * its own disk counts, not what it says of it. */
 #include "sim/sim.h"
 
 #include <inttypes.h>

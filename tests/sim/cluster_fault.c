@@ -377,7 +377,8 @@ static bool takes_voter(uint64_t voter_epoch, uint64_t epoch)
 	return voter_epoch <= epoch;
 }
 
-/* Whether those who live can be quorate by what they have kept (docs/SIMULATOR.md says what this leaves out). */
+/* Whether those who live can be quorate by what they have kept (docs/internals/testing.md says what this leaves
+ * out). */
 static bool can_be_quorate(struct sim *s, uint64_t dead, const struct qd_head **newest_out)
 {
 	const struct qd_head *newest = NULL;

@@ -71,7 +71,7 @@ uint64_t cluster_detection_ns(const struct sim_options *o)
 	return most;
 }
 
-/* docs/SIMULATOR.md, "the bound of I6 where views decide". */
+/* docs/internals/testing.md, "The bound of I6". */
 uint64_t cluster_heal_bound_ns(const struct sim_options *o)
 {
 	const struct qd_times *t = sim_faults_has(&o->faults, SIM_FAULT_TIMES) ? &o->times_later : &o->times;

@@ -25,7 +25,7 @@ struct sim_cover {
 	uint64_t steps;
 	uint64_t commands;
 	uint64_t landed;
-	uint64_t excluded; /* landings that an exclusion of docs/SIMULATOR.md let pass */
+	uint64_t excluded; /* landings that an exclusion of docs/internals/testing.md let pass */
 	uint64_t overlaps_excluded;
 	uint64_t announced;
 	uint64_t groups_started;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An address and a data disk that go from group to group, as the runner follows that; and G20 to G22 of docs/SIMULATOR.md. Each
- * is the first resource of the group that has it. A group that gains one starts it in place; one that loses it is stopped, by the
- * definition that it was started with. */
+/* An address and a data disk that go from group to group, as the runner follows that; and G20 to G22 of
+ * docs/internals/testing.md. Each is the first resource of the group that has it. A group that gains one starts it in
+ * place; one that loses it is stopped, by the definition that it was started with. */
 #include "sim/sim.h"
 
 #include <inttypes.h>

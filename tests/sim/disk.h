@@ -27,7 +27,7 @@ enum {
 	SIM_NO_REG = -1,
 };
 
-/* How a target behaves where targets differ (docs/PROTOCOL.md section 7). */
+/* How a target behaves where targets differ (tests/data/conformance.md). */
 struct sim_flavour {
 	const char *name;
 	bool keep_registration; /* a nexus that logs in again is still registered (LIO, SPC-4 5.13.6); otherwise its
@@ -177,7 +177,7 @@ void sim_disk_lun_reset(struct sim_disk *d);
 enum sim_restart {
 	SIM_RESTART_KEEP = 0,	    /* APTPL state returns if APTPL is active, otherwise nothing does */
 	SIM_RESTART_LOSE,	    /* nothing returns although APTPL is active */
-	SIM_RESTART_BEFORE_PREEMPT, /* the state before the last PREEMPT returns (PROTOCOL.md case 15) */
+	SIM_RESTART_BEFORE_PREEMPT, /* the state before the last PREEMPT returns (arbitration.md case 15) */
 	SIM_RESTART_SECONDS_AGO,    /* the state of back_ns ago returns */
 	SIM_RESTART_COUNT,
 };

@@ -98,7 +98,7 @@ static void group_count(const char *text, struct args *a)
 	a->request.group_count = (uint32_t)count;
 }
 
-/* The rules of MEMBERSHIP.md can only be broken where views decide. */
+/* The rules of membership.md can only be broken where views decide. */
 static bool is_of_views(uint32_t rule)
 {
 	return mutants_clause(rule)[0] == 'M' || mutants_clause(rule)[0] == 'G';

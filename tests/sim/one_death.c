@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* --one-death: a calm cluster with groups, at the default times, in which one node loses power (docs/SIMULATOR.md).
- * D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead node's groups begin elsewhere
- * within T. --one-shutdown: the same where it is shut down in order, in every model. --one-restart: where only its quorumd is, and no group may be touched.
+/* --one-death: a calm cluster with groups, at the default times, in which one node loses power
+ * (docs/internals/testing.md). D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead
+ * node's groups begin elsewhere within T. --one-shutdown: the same where it is shut down in order, in every model.
+ * --one-restart: where only its quorumd is, and no group may be touched.
  * --lost-disks: where it loses its
  * paths to the data disks instead, or the array pauses for all and no group may be touched. */
 #include "sim/sim.h"

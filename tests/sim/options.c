@@ -111,7 +111,7 @@ static void draw_size(struct sim_options *o, struct qd_rand *r, const struct sim
 	o->machines = o->nodes;
 }
 
-/* How long the rules may keep a healed cluster from running its group: docs/SIMULATOR.md, "the bound". */
+/* How long the rules may keep a healed cluster from running its group: docs/internals/testing.md, "The bound of I6". */
 uint64_t sim_heal_bound_ns(const struct sim_options *o)
 {
 	const struct qd_times *t = sim_faults_has(&o->faults, SIM_FAULT_TIMES) ? &o->times_later : &o->times;

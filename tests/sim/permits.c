@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* --permits: two voters and a tiebreaker, with groups (docs/SIMULATOR.md). A permit can only do harm while its giver lives,
- * is cut off from the member, and has stood still at the tiebreaker for a while. Faults drawn one by one seldom meet so:
- * here they come in bursts, on top of the others. */
+/* --permits: two voters and a tiebreaker, with groups (docs/internals/testing.md). A permit can only do harm while its
+ * giver lives, is cut off from the member, and has stood still at the tiebreaker for a while. Faults drawn one by one
+ * seldom meet so: here they come in bursts, on top of the others. */
 #include "core/membership/internal.h"
 #include "sim/sim.h"
 

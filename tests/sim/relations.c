@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What groups are to each other, and what must hold of it (docs/GROUPS.md); and what must hold of all groups when the faults
- * are over. */
+/* What groups are to each other, and what must hold of it (docs/internals/scheduler.md); and what must hold of all
+ * groups when the faults are over. */
 #include "sim/sim.h"
 
 #include <inttypes.h>

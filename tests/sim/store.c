@@ -203,7 +203,7 @@ void store_process_ended(struct sim *s, struct sim_machine *m)
 		land(s, m);
 }
 
-/* Both are noticed: the store is not provably its own (MEMBERSHIP.md section 1). */
+/* Both are noticed: the store is not provably its own (membership.md section 1). */
 void store_lose(struct sim *s, struct sim_machine *m, bool wiped)
 {
 	struct sim_store *st = &s->c.stores[m->index];

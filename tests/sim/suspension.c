@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Machines as they are installed, and what the end of a lease does to their groups: which machine has a watchdog, which service
- * is slow to stop, what of a group others can notice; and G15 to G17 of docs/SIMULATOR.md. */
+ * is slow to stop, what of a group others can notice; and G15 to G17 of docs/internals/testing.md. */
 #include "sim/sim.h"
 
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Groups that a person stops and starts: what every configuration says of that, and what must hold from the moment that a
- * leader says a group is stopped (docs/GROUPS.md, rule 7). */
+ * leader says a group is stopped (docs/internals/scheduler.md, rule 8). */
 #include "sim/sim.h"
 
 #include <inttypes.h>

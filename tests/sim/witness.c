@@ -253,7 +253,7 @@ void witness_crash(struct sim *s, uint64_t back_in_ns)
 	sim_push(s, s->t + back_in_ns, SIM_EV_WITNESS_UP, 0, 0, w->life);
 }
 
-/* Both are noticed (MEMBERSHIP.md section 6). */
+/* Both are noticed (membership.md section 6). */
 void witness_lose(struct sim *s, bool wiped)
 {
 	struct sim_witness *w = &s->c.witness;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups at work on a machine, as quorum-runner has them; and what must hold of the groups of all machines (docs/GROUPS.md). */
+/* Groups at work on a machine, as quorum-runner has them; and what must hold of the groups of all machines
+ * (docs/internals/scheduler.md). */
 #include "sim/sim.h"
 
 #include <inttypes.h>

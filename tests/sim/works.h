@@ -166,7 +166,7 @@ struct sim_shared_disk {
 	uint64_t token, epoch; /* of its last start */
 	uint32_t group;
 	uint64_t decided_before
-		[SIM_GROUPS_MAX]; /* starts up to this token may be refused (docs/GROUPS.md, rule 16) */
+		[SIM_GROUPS_MAX]; /* starts up to this token may be refused (docs/internals/scheduler.md, rule 16) */
 };
 
 enum sim_edit {

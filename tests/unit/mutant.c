@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* In the build with mutants every unit test can be run without one of the safety rules: QD_MUTANT=NAME build/mutants/...
- * docs/MUTANTS.md names the tests that must go red then. */
+ * tests/data/mutants.tsv names the tests that must go red then. */
 #include "core/rules.h"
 
 #ifdef QD_MUTANTS

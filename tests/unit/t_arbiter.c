@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* STANDBY and TAKING: who may take the disk, when, and when it may start what no disk fences (docs/PROTOCOL.md sections
- * 2 and 3, cases 3, 5, 7, 15). Renew is 3 s, challenge 7 s, wait 9 s. */
+/* STANDBY and TAKING: who may take the disk, when, and when it may start what no disk fences
+ * (docs/internals/arbitration.md sections 2 and 3, cases 3, 5, 7, 15). Renew is 3 s, challenge 7 s, wait 9 s. */
 #include "fixture.h"
 
 static const struct fx_options ONE = {.nodes_count = 1};

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Paths to the quorum disk that do not share their reservations are refused, and no others (docs/PROTOCOL.md case 9). */
+/* Paths to the quorum disk that do not share their reservations are refused, and no others
+ * (docs/internals/arbitration.md case 9). */
 #include "fixture.h"
 
 enum { LONG_MS = 40000 };

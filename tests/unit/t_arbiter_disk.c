@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which quorum disk a node uses: the one that it knows, or one that stands for it (docs/PROTOCOL.md case 17). */
+/* Which quorum disk a node uses: the one that it knows, or one that stands for it (docs/internals/arbitration.md
+ * case 17). */
 #include "fixture.h"
 
 enum {

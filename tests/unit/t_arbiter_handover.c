@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The planned hand-over (docs/PROTOCOL.md case 11), well and interrupted at each step, and the shutdown in every
- * state: nothing is released before everything is stopped, and a stop that fails ends in the self-reset. */
+/* The planned hand-over (docs/internals/arbitration.md case 11), well and interrupted at each step, and the shutdown in
+ * every state: nothing is released before everything is stopped, and a stop that fails ends in the self-reset. */
 #include "fixture.h"
 
 static const struct fx_options ONE = {.nodes_count = 1};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* OWNER: rounds, what is done after one that was not good, several paths, scrubbing, and when ownership is lost
- * (docs/PROTOCOL.md section 3, cases 1, 3, 4, 6, 7, 9, 15). */
+ * (docs/internals/arbitration.md section 3, cases 1, 3, 4, 6, 7, 9, 15). */
 #include "fixture.h"
 
 #include "core/arbiter/internal.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Changes of votes and times while nodes come and go (docs/MEMBERSHIP.md sections 7 and 8). */
+/* Changes of votes and times while nodes come and go (docs/internals/membership.md sections 7 and 8). */
 #include "views.h"
 
 static bool somebody_owns(const struct vw *w)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a node remembers of others' rights, message by message (docs/MEMBERSHIP.md sections 5, 7 and 8): rules that only
- * a chain of a dozen rare events shows in a whole cluster (docs/MODEL.md has both chains). */
+/* What a node remembers of others' rights, message by message (docs/internals/membership.md sections 5, 7 and 8): rules
+ * that only a chain of a dozen rare events shows in a whole cluster (tests/data/model-mutants.tsv has both chains). */
 #include "views.h"
 
 static bool somebody_owns(const struct vw *w)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who leads, or holds the deciding vote, should be able to serve: it has a carrier, and can use the configuration
- * (docs/MEMBERSHIP.md sections 3, 6 and 8). */
+ * (docs/internals/membership.md sections 3, 6 and 8). */
 #include "views.h"
 
 static const struct qd_condition WELL = {0}, UNFIT = {.bad_config = true}, DARK = {.no_carrier = true};

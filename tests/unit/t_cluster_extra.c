@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When disk and witness are given to who leads next, and when the disk's vote counts for a proposal (docs/MEMBERSHIP.md
- * sections 6 and 8): what whole clusters show once in hundreds of schedules. */
+/* When disk and witness are given to who leads next, and when the disk's vote counts for a proposal
+ * (docs/internals/membership.md sections 6 and 8): what whole clusters show once in hundreds of schedules. */
 #include "views.h"
 
 static bool somebody_owns(const struct vw *w)

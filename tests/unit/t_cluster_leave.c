@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who leaves gives its vote away and disturbs nobody (docs/MEMBERSHIP.md section 8). */
+/* Who leaves gives its vote away and disturbs nobody (docs/internals/membership.md section 8). */
 #include "views.h"
 
 enum { SLOW_STOP_MS = 45000 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A node that was removed keeps the disk from nobody (docs/MEMBERSHIP.md sections 6 and 8). */
+/* A node that was removed keeps the disk from nobody (docs/internals/membership.md sections 6 and 8). */
 #include "views.h"
 
 static void configure(struct vw *w, uint64_t nodes)

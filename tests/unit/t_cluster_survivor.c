@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The survivor of two keeps its lease (docs/MEMBERSHIP.md section 9). Node 1 leads; the last node holds its permit. */
+/* The survivor of two keeps its lease (docs/internals/membership.md section 9). Node 1 leads; the last node holds its
+ * permit. */
 #include "views.h"
 
 #include "core/arbiter/internal.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which disk, or witness, votes (docs/MEMBERSHIP.md section 6): what a copy that follows the first one byte for byte, or a
- * twin at the same address, shows to a node. */
+/* Which disk, or witness, votes (docs/internals/membership.md section 6): what a copy that follows the first one byte
+ * for byte, or a twin at the same address, shows to a node. */
 #include "views.h"
 
 static bool somebody_owns(const struct vw *w)

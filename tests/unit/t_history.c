@@ -171,7 +171,7 @@ static void the_longest_report_fits(void)
 	UNIT_OK(qd_starts_read(&b, 1, report, qd_starts_write(&a, 1, report)));
 }
 
-/* The bytes are those of docs/KEPT.md: a later release has to read them. */
+/* The bytes are those of docs/internals/formats/state-store.md: a later release has to read them. */
 static void the_file_has_the_starts_of_its_node(void)
 {
 	static const uint8_t file[] =

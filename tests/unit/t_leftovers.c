@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Without networks: what an earlier start left running is stopped before anything is taken (docs/PROTOCOL.md case 18). */
+/* Without networks: what an earlier start left running is stopped before anything is taken
+ * (docs/internals/arbitration.md case 18). */
 #include "fixture.h"
 
 enum {

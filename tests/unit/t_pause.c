@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Paused nodes (docs/MEMBERSHIP.md section 8): they vote, lead where nobody else can, and start nothing. */
+/* Paused nodes (docs/internals/membership.md section 8): they vote, lead where nobody else can, and start nothing. */
 #include "views.h"
 
 static bool somebody_runs(const struct vw *w)

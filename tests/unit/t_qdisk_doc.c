@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* docs/ONDISK.md and the codec say the same. The tables of the document are read, those of the code come from
- * src/codec/qdisk_fields.h, from which the codec itself is made. */
+/* docs/internals/formats/quorum-disk.md and the codec say the same. The tables of the document are read, those of the
+ * code come from src/codec/qdisk_fields.h, from which the codec itself is made. */
 #include "unit.h"
 
 #include "codec/qdisk.h"

@@ -30,8 +30,8 @@ static void differ(void)
 	}
 }
 
-/* Section 1 to 4, or a case of section 4, of docs/PROTOCOL.md; after "M." section 1 to 8 of docs/MEMBERSHIP.md; after
- * "G." a rule of docs/GROUPS.md. */
+/* Section 1 to 4, or a case of section 4, of docs/internals/arbitration.md; after "M." section 1 to 8 of
+ * docs/internals/membership.md; after "G." a rule of docs/internals/scheduler.md. */
 static void name_a_clause(void)
 {
 	for (size_t i = 0; i < UNIT_COUNT(RULES); i++) {

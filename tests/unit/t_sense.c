@@ -121,7 +121,7 @@ static void statuses(void)
 	}
 }
 
-/* PROTOCOL.md section 7 and what the targets answered to a probe. */
+/* tests/data/conformance.md and what the targets answered to a probe. */
 static void measured(void)
 {
 	static const struct {

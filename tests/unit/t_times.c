@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The three times: what follows from them, and each inequality of docs/PROTOCOL.md section 2 refused with its numbers. */
+/* The three times: what follows from them, and each inequality of docs/internals/arbitration.md section 2 refused with
+ * its numbers. */
 #include "unit.h"
 
 #include "core/times.h"

@@ -208,7 +208,7 @@ struct change {
 	bool taken;
 };
 
-/* Messages of THREE; offsets are those of docs/WIRE.md. */
+/* Messages of THREE; offsets are those of docs/internals/formats/network.md. */
 static struct qd_msg plain_message(enum qd_msg_kind kind)
 {
 	struct qd_msg m = {.kind = kind, .from = 1, .to = 2, .from_session = 1, .to_session = 1};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* docs/WIRE.md and the code say the same. The tables of the document are read, those of the code come from
- * src/codec/wire_fields.h, from which the codec itself is made, and from src/net/transfer_fields.h. */
+/* docs/internals/formats/network.md and the code say the same. The tables of the document are read, those of the code
+ * come from src/codec/wire_fields.h, from which the codec itself is made, and from src/net/transfer_fields.h. */
 #include "unit.h"
 
 #include "codec/wire.h"

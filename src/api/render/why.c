@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { PROOFS_A_RENEW = 3 }; /* MEMBERSHIP.md section 4: a round every R/3 */
+enum { PROOFS_A_RENEW = 3 }; /* membership.md section 4: a round every R/3 */
 
 /* ------------------------------------------------ words */
 

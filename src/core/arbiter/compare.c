@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Do the paths share their reservations? Each new session is compared once with the path in use (PROTOCOL.md case 9). Only proof
- * refuses a path: one that is down, silent or fails is not judged. */
+/* Do the paths share their reservations? Each new session is compared once with the path in use (arbitration.md
+ * case 9). Only proof refuses a path: one that is down, silent or fails is not judged. */
 #include "core/arbiter/internal.h"
 
 enum {

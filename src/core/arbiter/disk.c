@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which quorum disk this is. Where the disk alone decides, two of them make two owners; so a node uses the one that it
- * knows, or one that stands for it, and no other (PROTOCOL.md case 17). With views the members agree on their disk. */
+ * knows, or one that stands for it, and no other (arbitration.md case 17). With views the members agree on their
+ * disk. */
 #include "core/arbiter/internal.h"
 
 /* Two names that storage has for a LUN; without one of them nothing is known. */

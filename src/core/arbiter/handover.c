@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* OWNER with a planned hand-over under way (PROTOCOL.md case 11): name the heir in the record, wait for its fresh key,
- * only then stop the group, and release when the stop is verified. Rounds go on meanwhile. */
+/* OWNER with a planned hand-over under way (arbitration.md case 11): name the heir in the record, wait for its fresh
+ * key, only then stop the group, and release when the stop is verified. Rounds go on meanwhile. */
 #include "core/arbiter/internal.h"
 
 /* The next member after `after` that is not this node; 0: none left. */

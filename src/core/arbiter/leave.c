@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The way out of ownership: STOPPING (no beat), RELEASING, RETIRING (new incarnation, new sessions). PROTOCOL.md
+/* The way out of ownership: STOPPING (no beat), RELEASING, RETIRING (new incarnation, new sessions). arbitration.md
  * section 4, cases 2, 11 and 14. */
 #include "core/arbiter/internal.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* OWNER: a round every R on a fixed grid, and between rounds whatever else is due. PROTOCOL.md section 3. */
+/* OWNER: a round every R on a fixed grid, and between rounds whatever else is due. arbitration.md section 3. */
 #include "core/arbiter/internal.h"
 
 enum {

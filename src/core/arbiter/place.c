@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who stands in a node's place, with views (PROTOCOL.md case 5). A new machine may have the id of a broken one; that one may
- * still live somewhere, with its vote, and see the disk. So the owner tells the disk first that its starts are over. */
+/* Who stands in a node's place, with views (arbitration.md case 5). A new machine may have the id of a broken one; that
+ * one may still live somewhere, with its vote, and see the disk. So the owner tells the disk first that its starts are
+ * over. */
 #include "core/arbiter/internal.h"
 
 enum {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* OWNER after anything that a good round does not explain: ask who holds, which keys are listed and what the records
- * say, and only then act (PROTOCOL.md section 4, cases 1, 3, 4, 7, 9, 15). */
+ * say, and only then act (arbitration.md section 4, cases 1, 3, 4, 7, 9, 15). */
 #include "core/arbiter/internal.h"
 
 /* What may be done without waiting for C or W is bound to the running lease. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* TAKING: register, strike (or reserve), verify, preempt the other keys, read all records, write the own
- * one, one full round, announce. Each step after the last (PROTOCOL.md section 3). */
+ * one, one full round, announce. Each step after the last (arbitration.md section 3). */
 #include "core/arbiter/internal.h"
 
 /* At once again, as a rule: what was seen has changed. What keeps failing is paced. */

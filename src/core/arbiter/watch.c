@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* STANDBY: look at the disk, judge how old is what is seen, decide to take. PROTOCOL.md sections 2 and 3. */
+/* STANDBY: look at the disk, judge how old is what is seen, decide to take. arbitration.md sections 2 and 3. */
 #include "core/arbiter/internal.h"
 
 /* Own-node keys that change while this process sends none: a machine with our node id beats. As many as paths may

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A holder of the disk or witness that has no carrier on any network of the cluster lets a challenger win that has one, and
  * keeps the vote where there is none: at the end of a direct cable whose peer has lost power it is the one that serves
- * (docs/MEMBERSHIP.md section 6). No network is left between them, so they settle it at the disk, or at the witness. */
+ * (docs/internals/membership.md section 6). No network is left between them, so they settle it at the disk, or at the
+ * witness. */
 #include "core/membership/internal.h"
 #include "core/node.h"
 

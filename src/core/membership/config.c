@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Changes of the configuration's head, dynamic votes, forced quorum, leaving (docs/MEMBERSHIP.md sections 7 and 8). */
+/* Changes of the configuration's head, dynamic votes, forced quorum, leaving (docs/internals/membership.md sections 7
+ * and 8). */
 #include "core/membership/internal.h"
 #include "core/membership/force.h"
 #include "core/node.h"

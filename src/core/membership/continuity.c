@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Whether what a node ran under its last view may go on, or resume, under the next one: only if no view in between can have given
- * it to another node (docs/MEMBERSHIP.md section 4). */
+ * it to another node (docs/internals/membership.md section 4). */
 #include "core/membership/internal.h"
 
 enum { GRACE_PART = 4 }; /* of R/3: all hear a restarted member that begins the exchanges */

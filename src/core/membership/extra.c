@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The extra voter: what the quorum disk, as the arbiter shows it, and the witness are good for (docs/MEMBERSHIP.md section 6). Only who leads, or is about to, holds it. */
+/* The extra voter: what the quorum disk, as the arbiter shows it, and the witness are good for
+ * (docs/internals/membership.md section 6). Only who leads, or is about to, holds it. */
 #include "core/membership/internal.h"
 #include "core/node.h"
 

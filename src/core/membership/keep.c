@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The own store: what a node promised and installed is durable before it is told (docs/MEMBERSHIP.md section 1). */
+/* The own store: what a node promised and installed is durable before it is told (docs/internals/membership.md
+ * section 1). */
 #include "core/membership/internal.h"
 
 enum {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Leading a view: proof rounds, the right that they give, what the members are told of it, and from when on what no
- * disk fences may start (docs/MEMBERSHIP.md sections 4 and 5). */
+ * disk fences may start (docs/internals/membership.md sections 4 and 5). */
 #include "core/membership/internal.h"
 
 static struct qd_mono round_start(const struct qd_lead *l, uint64_t round)

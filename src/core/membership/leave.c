@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a node owes the others before it goes: its vote, the disk or witness, and leadership stay as long as somebody's lease
- * depends on them, and are kept from nobody afterwards (docs/MEMBERSHIP.md section 8). */
+ * depends on them, and are kept from nobody afterwards (docs/internals/membership.md section 8). */
 #include "core/membership/internal.h"
 
 static uint64_t others(const struct qd_cluster *c)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Following a leader: answers to its proof rounds, the member's own right, changes of the configuration taken
- * (docs/MEMBERSHIP.md sections 4 and 7). */
+ * (docs/internals/membership.md sections 4 and 7). */
 #include "core/membership/internal.h"
 
 static bool from_leader(const struct qd_cluster *c, const struct qd_msg *m, uint64_t epoch)

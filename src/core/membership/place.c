@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who was here before, by the quorum disk: machines whose place another one has, and clusters whose disk a new one uses
- * (docs/MEMBERSHIP.md section 6, docs/PROTOCOL.md case 5). */
+ * (docs/internals/membership.md section 6, docs/internals/arbitration.md case 5). */
 #include "core/membership/internal.h"
 #include "core/node.h"
 

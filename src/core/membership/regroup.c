@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Making views: when a change is due, whose turn it is, promises and installs on both sides (docs/MEMBERSHIP.md
- * section 3). */
+/* Making views: when a change is due, whose turn it is, promises and installs on both sides
+ * (docs/internals/membership.md section 3). */
 #include "core/membership/internal.h"
 
 enum {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The survivor of two keeps its lease: permits, their use and their revocation (docs/MEMBERSHIP.md section 9). */
+/* The survivor of two keeps its lease: permits, their use and their revocation (docs/internals/membership.md
+ * section 9). */
 #include "core/membership/internal.h"
 #include "core/node.h"
 

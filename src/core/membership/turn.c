@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who could make a view together, when a change of the view is due, and whose turn it is to propose one
- * (docs/MEMBERSHIP.md sections 2 and 3). */
+ * (docs/internals/membership.md sections 2 and 3). */
 #include "core/membership/internal.h"
 
 /* ------------------------------------------------ candidate set */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One disk, or one witness, for all: a node counts the vote only of the one that its leaders held. Names prove nothing:
  * storage can show every node a disk of its own at one address, and copies have one identity. What proves it is what its
- * holder leaves there: the tag of every view, and its live key or lock (docs/MEMBERSHIP.md section 6). */
+ * holder leaves there: the tag of every view, and its live key or lock (docs/internals/membership.md section 6). */
 #include "core/membership/internal.h"
 
 static bool has_others(const struct qd_cluster *c, const struct qd_view *v)

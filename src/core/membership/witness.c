@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The witness, asked: what for, when, and what its answers mean (docs/MEMBERSHIP.md section 6). */
+/* The witness, asked: what for, when, and what its answers mean (docs/internals/membership.md section 6). */
 #include "core/membership/internal.h"
 
 enum {

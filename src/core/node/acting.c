@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* With views: what may run here, and what is announced. The group runs on the leader, inside its right, once nobody else
- * can run it any more (docs/MEMBERSHIP.md section 5). */
+ * can run it any more (docs/internals/membership.md section 5). */
 #include "core/arbiter/internal.h"
 
 static bool owns(const struct qd_node *n)

@@ -35,7 +35,7 @@ static inline struct qd_mono qd_window_kill_at(const struct qd_window *lease, st
 
 /* This machine slept through its whole time to stop: it has as much again, counted from its waking, because a stop that
  * is tried is better than a reset that a watchdog would have made long ago. Until it is done only the disk protects
- * (docs/PROTOCOL.md case 12). The core reckons the same way. */
+ * (docs/internals/arbitration.md case 12). The core reckons the same way. */
 static inline void qd_window_after_sleep(struct qd_window *lease, struct qd_mono now)
 {
 	if (qd_mono_before(now, lease->stopped_by) || !qd_mono_before(lease->begin_stop, lease->stopped_by))

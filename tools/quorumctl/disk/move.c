@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Another LUN takes the place of the quorum disk, where the disk alone decides (docs/PROTOCOL.md case 17): the old one is
- * taken from whoever has it, and says who follows it. Ended at any point, at most one of the two can be used, and the same
- * command goes on from there. */
+/* Another LUN takes the place of the quorum disk, where the disk alone decides (docs/internals/arbitration.md case 17):
+ * the old one is taken from whoever has it, and says who follows it. Ended at any point, at most one of the two can be
+ * used, and the same command goes on from there. */
 #include "tools/quorumctl/disk/disk.h"
 
 #include "codec/uuid.h"

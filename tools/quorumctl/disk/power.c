@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The power-loss test of the target (docs/PROTOCOL.md case 15): a key preempts another, the target loses its power at
- * once, and when it is back it either still knows, has forgotten everything, or has gone back in time. */
+/* The power-loss test of the target (docs/internals/arbitration.md case 15): a key preempts another, the target loses
+ * its power at once, and when it is back it either still knows, has forgotten everything, or has gone back in time. */
 #include "tools/quorumctl/disk/disk.h"
 
 #include <stdio.h>

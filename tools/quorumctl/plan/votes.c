@@ -67,8 +67,8 @@ void qd_case_count(struct qd_case *c)
 		c->quorum = c->needs_extra ? gets_extra(c) : QD_CASE_YES;
 	const bool counted = c->needs_extra ? gets_extra(c) != QD_CASE_NO : keeps_extra(c);
 	c->votes_present = qd_votes_sum(&c->votes, voters, counted ? extra : 0);
-	/* Nobody gets it before the rights that count on it are over (docs/MEMBERSHIP.md section 6), but for a
-	 * permit (section 9). */
+	/* Nobody gets it before the rights that count on it are over (docs/internals/membership.md section 6), but for
+	 * a permit (section 9). */
 	const bool extends = f->survivor != 0 && c->members == qd_set_of(f->survivor);
 	c->lapses = c->kind == QD_CASE_NODE_DIES && c->quorum != QD_CASE_NO && c->needs_extra &&
 		    !keeps_extra(c) && !extends;
