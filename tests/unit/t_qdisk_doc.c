@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* docs/ONDISK.md and the codec say the same. The tables of the document are read, those of the code come from
- * src/codec/qdisk_fields.h, from which the codec itself is made. */
+/* docs/internals/formats/quorum-disk.md and the codec say the same. The tables of the document are read, those of the
+ * code come from src/codec/qdisk_fields.h, from which the codec itself is made. */
 #include "unit.h"
 
 #include "codec/qdisk.h"
@@ -21,12 +21,12 @@ static const struct doc_field CODE[] = {QD_QDISK_COMMON_FIELDS(COMMON) QD_QDISK_
 
 static void code_is_documented(void)
 {
-	doc_holds("ONDISK.md", CODE, UNIT_COUNT(CODE));
+	doc_holds("quorum-disk.md", CODE, UNIT_COUNT(CODE));
 }
 
 static void document_is_coded(void)
 {
-	doc_is_held("ONDISK.md", CODE, UNIT_COUNT(CODE));
+	doc_is_held("quorum-disk.md", CODE, UNIT_COUNT(CODE));
 }
 
 static void no_overlap(void)
@@ -57,7 +57,7 @@ static void no_overlap(void)
 
 static bool document_holds(const char *row)
 {
-	return doc_has_line("ONDISK.md", row);
+	return doc_has_line("quorum-disk.md", row);
 }
 
 static void layout_is_documented(void)
