@@ -364,11 +364,14 @@ install: shipped
 	  fill tools/dist/quorumd.sysusers '$(PREFIX)/lib/sysusers.d' quorumd.conf;) \
 	$(if $(filter quorum-witnessd,$(PROGRAMS)),fill tools/dist/quorum-witnessd.service.in '$(UNITDIR)' quorum-witnessd.service; \
 	  fill tools/dist/quorum-witnessd.sysusers '$(PREFIX)/lib/sysusers.d' quorum-witnessd.conf;) \
-	$(foreach n,1 3 5 7 8,put 644 '$(MANDIR)/man$n' $(wildcard docs/*.$n);) \
+	$(foreach n,1 3 5 7 8,put 644 '$(MANDIR)/man$n' $(wildcard docs/man/*.$n);) \
 	put 644 '$(PREFIX)/share/quorumd/templates' $(wildcard tools/templates/*.yaml); \
 	put 755 '$(PREFIX)/share/quorumd/templates' tools/templates/thin-script; \
-	put 644 '$(DOCDIR)' LICENSE $(wildcard README.md docs/*.md docs/*.png); \
-	put 644 '$(DOCDIR)/examples' $(wildcard docs/*.yaml docs/*.json docs/examples/* tools/dist/*.example)
+	put 644 '$(DOCDIR)' LICENSE $(wildcard README.md CHANGELOG.md); \
+	put 644 '$(DOCDIR)/docs' $(wildcard docs/README.md); \
+	$(foreach d,tutorials how-to reference explanation images,put 644 '$(DOCDIR)/docs/$d' $(wildcard docs/$d/*);) \
+	put 644 '$(DOCDIR)/examples' $(wildcard docs/examples/*); \
+	mkdir -p "$$D$(DOCDIR)/docs"; ln -sfn ../examples "$$D$(DOCDIR)/docs/examples"
 
 ## help: this list
 help:

@@ -42,6 +42,11 @@ try "quorumctl runs" says 'there is no quorumd\|not running\|cannot be reached' 
 try "quorum-witnessd runs" says 'quorum-witnessd' quorum-witnessd --help
 try "the users are there" inside id quorumd quorum-witness
 try "the agents are there" is_there /usr/lib/ocf/resource.d/quorumd/{address,disk,dns,filesystem}
+doc=/usr/share/doc/quorumd
+try "the manual is there" is_there $doc/{README,CHANGELOG}.md $doc/docs/{README,tutorials/first-cluster}.md \
+  $doc/docs/{how-to/troubleshooting,reference/http-api,explanation/failover}.md $doc/docs/reference/openapi.yaml
+try "the examples are there" is_there $doc/{,docs/}examples/{example.yaml,alerts.yaml,grafana.json,cloud-address}
+try "the internals are left out" is_gone $doc/docs/internals
 mkdir -p "$root/etc/quorumd" "$root/var/lib/quorumd"
 echo 'cluster: demo' >"$root/etc/quorumd/quorumd.yaml"
 try "install again" inside sh -c 'apt-get install -y --reinstall /deb/*.deb'

@@ -337,7 +337,7 @@ void qd_conf_copy_shared(struct qd_conf *to, const struct qd_conf *from);
 /* A key of the cluster in it that the released programs before this one do not know; "": none. */
 const char *qd_conf_newer_key(const struct qd_conf *conf);
 
-/* The schema as the man page's mdoc list (quorumd --schema; docs/quorumd.yaml.5 holds the same text). */
+/* The schema as the man page's mdoc list (quorumd --schema; docs/man/quorumd.yaml.5 holds the same text). */
 void qd_conf_schema_print(FILE *to);
 
 /* Parse one iSCSI URL. 0, or -QD_ERR_INVALID with *why set to what is wrong and the mend (a static text). */

@@ -193,7 +193,7 @@ for client in [socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NO
 
 @test "libquorumd: the example of the manual compiles and follows the owner" {
   one_node
-  cc -std=c11 -Wall -Wextra -Werror -Iinclude -o "$BATS_TEST_TMPDIR/example" docs/example.c -Lbuild -lquorumd \
+  cc -std=c11 -Wall -Wextra -Werror -Iinclude -o "$BATS_TEST_TMPDIR/example" docs/examples/example.c -Lbuild -lquorumd \
     -Wl,-rpath,"$PWD/build"
   "$BATS_TEST_TMPDIR/example" "$SOCK" >"$BATS_TEST_TMPDIR/out" 3>&- &
   BG_PID=$!

@@ -41,7 +41,7 @@ refused() {
 }
 
 @test "the examples pass, and nothing in them needs a warning" {
-  for example in docs/example*.yaml; do
+  for example in docs/examples/example*.yaml; do
     run build/quorumd --check "$example"
     echo "$output"
     [ "$status" -eq 0 ]
@@ -288,7 +288,7 @@ on() {
 }
 
 @test "the manual's list of keys is the schema" {
-  diff <(sed -n '/^\.\\" schema begin/,/^\.\\" schema end/p' docs/quorumd.yaml.5 | sed '1d;$d') <(build/quorumd --schema)
+  diff <(sed -n '/^\.\\" schema begin/,/^\.\\" schema end/p' docs/man/quorumd.yaml.5 | sed '1d;$d') <(build/quorumd --schema)
 }
 
 @test "quorumctl times prints the whole time line" {

@@ -70,7 +70,7 @@ measures() {
   tgt_wait 30 measures 1 'healthy 1'
   # The manual and the rules know the same metrics.
   while read -r name; do grep -F "\`$name\`" docs/MONITORING.md; done < <(sed -n 's/^# TYPE quorumd_\([a-z_]*\).*/\1/p' "$T/answer")
-  while read -r name; do grep "^# TYPE $name " "$T/answer"; done < <(grep -o 'quorumd_[a-z_]*' docs/alerts.yaml)
+  while read -r name; do grep "^# TYPE $name " "$T/answer"; done < <(grep -o 'quorumd_[a-z_]*' docs/examples/alerts.yaml)
 
   ctl 1 resource stop web/server
   tgt_wait 30 answers 3 /ready/web 404
@@ -84,7 +84,7 @@ measures() {
 
 @test "libquorumd and /health: to lead is not to run a group" {
   echo "  all: {mode: farm, owners: [alpha, beta], script: $T/agent}" >>"$T/groups"
-  cc -std=c11 -Wall -Wextra -Werror -Iinclude -o "$T/example" docs/example-group.c -Lbuild -lquorumd -Wl,-rpath,"$PWD/build"
+  cc -std=c11 -Wall -Wextra -Werror -Iinclude -o "$T/example" docs/examples/example-group.c -Lbuild -lquorumd -Wl,-rpath,"$PWD/build"
   asks() { "$T/example" "$2" "$RUN/$1/api.sock"; }
   groups_start 1 2 3
   tgt_wait 30 asks 2 web

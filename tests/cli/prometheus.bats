@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# /metrics and docs/alerts.yaml, as Prometheus' own promtool judges them. No Prometheus runs.
+# /metrics and docs/examples/alerts.yaml, as Prometheus' own promtool judges them. No Prometheus runs.
 bats_require_minimum_version 1.5.0
 
 setup() {
@@ -16,11 +16,11 @@ teardown() {
 }
 
 @test "promtool: the rules are valid, and each alert fires when it should, and not before" {
-  promtool check rules --lint-fatal docs/alerts.yaml
+  promtool check rules --lint-fatal docs/examples/alerts.yaml
   promtool test rules tests/cli/prometheus.yaml
   while read -r name; do
     grep -A 1 "alertname: $name$" tests/cli/prometheus.yaml | grep exp_alerts:$
-  done < <(sed -n 's/.*- alert: //p' docs/alerts.yaml)
+  done < <(sed -n 's/.*- alert: //p' docs/examples/alerts.yaml)
 }
 
 @test "promtool: the metrics of a node follow the conventions" {
@@ -35,6 +35,6 @@ teardown() {
   while read -r name; do grep "^${name}[ {]" "$T/metrics"; done < <(grep -o 'quorumd_[a-z_]*' tests/cli/prometheus.yaml | sort -u)
   # The dashboard's queries find something in them, on the node that leads.
   sed 's/^quorumd_leader .*/quorumd_leader 1/' "$T/metrics" >"$T/leads"
-  python3 tests/cli/grafana.py docs/grafana.json "$T/leads" >"$T/dashboard.yaml"
+  python3 tests/cli/grafana.py docs/examples/grafana.json "$T/leads" >"$T/dashboard.yaml"
   promtool test rules "$T/dashboard.yaml"
 }

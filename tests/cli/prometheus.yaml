@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # For `promtool test rules`: all is well for two minutes, then it is not. Without exp_alerts, none may fire.
-rule_files: [../../docs/alerts.yaml]
+rule_files: [../../docs/examples/alerts.yaml]
 evaluation_interval: 30s
 tests:
   - interval: 1m

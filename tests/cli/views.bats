@@ -337,7 +337,7 @@ health_is() {
     [ -z "$stderr" ]
     # each is in the manual
     # shellcheck disable=SC2086
-    [[ $args != *" "* ]] || grep -q "$(echo $args | cut -d' ' -f2)" docs/quorumctl.8
+    [[ $args != *" "* ]] || grep -q "$(echo $args | cut -d' ' -f2)" docs/man/quorumctl.8
   done
 }
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# docs/grafana.json fits Grafana's own schema, which is a set of TypeScript types. It fetches them and the compiler with npm, and
+# docs/examples/grafana.json fits Grafana's own schema, which is a set of TypeScript types. It fetches them and the compiler with npm, and
 # so runs only when it is named: tests/lint/run.sh grafana
 . "$(dirname "$0")/lib.sh"
 dir=build/grafana
@@ -17,9 +17,9 @@ import type {Options as timeseries} from '$raw/composable/timeseries/panelcfg/x/
 import type {Options as statetimeline} from '$raw/composable/statetimeline/panelcfg/x/types.gen';
 // As JSON has it: the values of enumerations. Grafana fills in the options that a panel does not give.
 type Plain<T> = T extends string ? \`\${T}\` : T extends object ? {[K in keyof T]: Plain<T[K]>} : T;
-const dashboard: Plain<Dashboard> = $(<docs/grafana.json);
+const dashboard: Plain<Dashboard> = $(<docs/examples/grafana.json);
 TS
-  jq -r '.panels[] | "const panel\(.id): Partial<Plain<\(.type | sub("-"; ""))>> = \(.options);"' docs/grafana.json
+  jq -r '.panels[] | "const panel\(.id): Partial<Plain<\(.type | sub("-"; ""))>> = \(.options);"' docs/examples/grafana.json
 } >$dir/dashboard.ts
 verdict grafana "$($dir/node_modules/.bin/tsc --noEmit --strict --skipLibCheck --target es2020 --moduleResolution node $dir/dashboard.ts 2>&1)"
 exit "$lint_failed"

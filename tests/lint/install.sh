@@ -16,10 +16,20 @@ want=("$p/share/doc/quorumd/LICENSE" "$p"/sbin/{quorumd,quorum-witnessd,fence_qu
   "$p/share/bash-completion/completions/quorumctl" "$p/share/zsh/site-functions/_quorumctl"
   "$p"/lib/libquorumd.{so.0,so,a} "$p/lib/pkgconfig/quorumd.pc")
 for file in $(files 'include/quorumd/*.h'); do want+=("$p/$file"); done
-for page in $(files 'docs/*.[13578]'); do want+=("$p/share/man/man${page##*.}/${page##*/}"); done
+for page in $(files 'docs/man/*.[13578]'); do want+=("$p/share/man/man${page##*.}/${page##*/}"); done
 for file in $(files 'tools/templates/*'); do want+=("$p/share/quorumd/templates/${file##*/}"); done
+doc=$p/share/doc/quorumd
+want+=("$doc"/{README,CHANGELOG,docs/README}.md "$doc"/docs/tutorials/{first-cluster,postgresql}.md
+  "$doc"/docs/how-to/{choose-a-quorum,witness,shared-disks,watchdog,networks,add-a-service,placement,nodes}.md
+  "$doc"/docs/how-to/{change-the-configuration,maintenance-and-upgrade,recover-without-quorum}.md
+  "$doc"/docs/how-to/{monitoring,console,troubleshooting}.md
+  "$doc"/docs/reference/{http-api,agents,metrics,limits,glossary,other-clusters}.md "$doc/docs/reference/openapi.yaml"
+  "$doc"/docs/explanation/{failover,quorum,groups,fencing-and-timing,failure-modes,security,performance}.md)
+for file in $(files docs/{tutorials,how-to,reference,explanation,images,examples}); do want+=("$doc/$file"); done
+for file in $(files docs/examples); do want+=("$doc/examples/${file##*/}"); done
 findings=
 for file in "${want[@]}"; do [ -e "$dest/$file" ] || findings+="$file is missing"$'\n'; done
+[ ! -e "$dest/$doc/docs/internals" ] || findings+="$doc/docs/internals is installed"$'\n'
 findings+=$(find "$dest" -type f -perm /022 -printf '%P can be written by others\n')
 findings+=$(grep -rlF "$PWD" "$dest/$p/lib/pkgconfig" "$dest/$p/lib/systemd" 2>/dev/null)
 verdict install-files "${findings%$'\n'}"
