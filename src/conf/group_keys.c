@@ -22,61 +22,79 @@ enum {
 /* clang-format off */
 static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_OWNERS] = {"owners", QD_VALUE_OTHER, 0, 0, 0, 0,
-		"a list of names or ids of `nodes`", "all nodes, also those that are added later",
-		"Nodes that may run the group."},
+		"a list of names or ids of `nodes`", "all nodes, including those added later",
+		"The possible owners: the nodes that may run the group."},
 	[QD_KEY_MODE] = {"mode", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"failover or farm", "failover",
-		".Cm failover :\nthe group runs on one node.\n.Cm farm :\nit runs on all of its owners at once, as one instance each, named GROUP@NODE.\nA farm has no disk, no floating address, and no key that chooses a node."},
+		".Cm failover :\nthe group runs on one node at a time.\n.Cm farm :\n"
+		"one instance, named GROUP@NODE, runs on each possible owner.\n.Xr quorumd-groups 7\n"
+		"lists the resources and settings that a farm cannot have."},
 	[QD_KEY_PREFERRED] = {"preferred_owners", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 16 names or ids of `owners`", "none",
-		"Those of them that are chosen before others, the best first."},
+		"The possible owners that are chosen first, in order of preference."},
 	[QD_KEY_RANDOM_SEED] = {"random_seed", QD_VALUE_NUMBER, 0, 1, UINT32_MAX, 0, NULL, "none",
-		"Where no preferred owner may have the group, its node is drawn by lot; without this key it is the one with the fewest groups.\nThe same seed, name of the group and nodes give the same draw."},
+		"If no preferred owner is available, choose the node at random instead of the one with the fewest groups.\n"
+		"The same seed, group name and nodes give the same choice."},
 	[QD_KEY_WANTED] = {"wanted", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"online or offline", "online",
-		"offline: the group is stopped, and stays so after a restart of the cluster."},
+		".Cm offline\nstops the group and keeps it stopped, also after a restart of the cluster.\nSet by\n"
+		".Ql quorumctl group stop ."},
 	[QD_KEY_FAILBACK] = {"failback", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"never, immediately, or hours of the day as in 22-6", "never",
-		"When the group goes back to a preferred owner that has returned.\n.Li 22-6 :\nfrom 22:00 until 6:00 by the clock of the node that leads."},
+		"When the group moves back to a preferred owner that has returned or has been resumed.\n.Li 22-6\n"
+		"means from 22:00 to 6:00 by the leader's clock."},
 	[QD_KEY_PRIORITY] = {"priority", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"high, medium, low, or a number from 1 to 9999", "medium",
-		"How important the group is where there is no room for all: the higher number goes first.\nA node begins its starts in this order, without waiting for one to end.\n.Cm high\nis 3000,\n.Cm medium\n2000,\n.Cm low\n1000."},
+		"Which group wins when constraints leave no node for all: the higher number.\n"
+		"A node also begins its starts in this order, without waiting for one to finish.\n.Cm high\n"
+		"is 3000,\n.Cm medium\n2000 and\n.Cm low\n1000."},
 	[QD_KEY_CLASSES] = {"anti_affinity_class_names", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 names of 1 to 63 letters, digits, '.', '_' or '-'", "none",
-		"The group goes to an owner that runs no other group of one of these classes, before any preferred owner that does.\nWhere all do, it runs beside one.\nNothing is stopped for it."},
+		"The group prefers a node that runs no other group of these classes, even over a preferred owner.\n"
+		"If there is no such node, it shares one.\nNo group is stopped for this setting."},
 	[QD_KEY_APART] = {"apart", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of names of other groups", "none",
-		"Never on one node with these.\nWhere only one of them has room, the one of higher\n.Ic priority\nruns."},
+		"Groups that never run on the same node as this one.\n"
+		"It is enough that one of the two names the other.\n"
+		"If there is a node for only one of them, the one with the higher\n.Ic priority\nruns."},
 	[QD_KEY_TOGETHER] = {"together", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of names of other groups", "none",
-		"All of these and this one run on one node: where one of them cannot run, they go to another one.\nThe most important one's\n.Ic preferred_owners\nand\n.Ic failback\nhold for all."},
+		"Groups that always run on the same node as this one.\nIf one of them cannot run there, all move.\n"
+		"The\n.Ic preferred_owners , random_seed\nand\n.Ic failback\n"
+		"of the group with the highest priority apply to all, as do the anti-affinity classes of each."},
 	[QD_KEY_AFTER] = {"after", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of names of other groups", "none",
-		"Runs only while all of these are online, on whatever nodes.\nBefore anything of them starts again, or is stopped, this group stops."},
+		"Groups that must be online, on any node, for this one to run.\n"
+		"This group is stopped before any of them is stopped or restarted."},
 	[QD_KEY_MAINTENANCE] = {"maintenance", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a name or an id of `nodes`, or ending and that; of a farm a list of these", "none",
-		"The group runs on that node and is left alone: it goes on without\n.Nm quorumd ,\nand starts nowhere else.\n.Ql quorumctl maintenance\nsets it."},
-	[QD_KEY_FAILOVER_THRESHOLD] = {"failover_threshold", QD_VALUE_NUMBER, 0, 0, 1000, QD_FAILOVERS_BY_NODES, NULL, "one less than there are nodes",
-		"So many times within\n.Ic failover_period\nthe group goes to another node because it was given up.\nThe next time it stays failed for\n.Ic retry_period .\nThe death of a node does not count."},
+		"The node on which the group is in maintenance: it keeps running there without\n.Nm quorumd\n"
+		"and starts nowhere else.\nSet by\n.Ql quorumctl maintenance ."},
+	[QD_KEY_FAILOVER_THRESHOLD] = {"failover_threshold", QD_VALUE_NUMBER, 0, 0, 1000, QD_FAILOVERS_BY_NODES, NULL, "the number of nodes minus one",
+		"How many times within\n.Ic failover_period\nthe group may move to another node because it failed.\n"
+		"After the next failure it stays failed for\n.Ic retry_period .\nThe loss of a node does not count."},
 	[QD_KEY_FAILOVER_PERIOD] = {"failover_period", QD_VALUE_SPAN, 0, SECOND, INT64_C(30) * DAY, INT64_C(6) * HOUR, NULL, NULL,
-		"So long after the first failover they are counted anew."},
+		"The count of failovers is reset this long after the first one."},
 	[QD_KEY_RETRY_PERIOD] = {"retry_period", QD_VALUE_SPAN, 0, SECOND, INT64_C(30) * DAY, HOUR, NULL, NULL,
-		"A node that gave the group up, because a resource failed too often, is chosen again after this.\nSooner when its standby probe finds that the cause is gone, or when the node that had the group since is lost and no other one is left."},
+		"How long the group is banned from a node on which it failed.\n.Xr quorumd-groups 7\n"
+		"says when a ban ends earlier."},
 	[QD_KEY_RESOURCES] = {"resources", QD_VALUE_OTHER, 0, 0, 0, 0,
-		"a map of 1 to 64 names to maps of the keys below", "one, of the group's name: its keys stand in the group",
-		"What is started and stopped together, on one node."},
+		"a map of 1 to 64 names to maps of the keys below", "one resource with the group's name, whose settings are written in the group",
+		"The resources that are started and stopped together on one node."},
 	[QD_KEY_TYPE] = {"type", QD_VALUE_OTHER, 0, 0, 0, 0,
-		"script, hooks, hooks:NAME, process, systemd:UNIT or ocf:PROVIDER:AGENT", "process where there is a command, else script",
-		"What starts, stops and checks the resource."},
+		"script, hooks, hooks:NAME, process, systemd:UNIT or ocf:PROVIDER:AGENT", "process if command is set, otherwise script",
+		"What starts, stops and checks the resource; see\n.Xr quorumd-groups 7 ."},
 	[QD_KEY_SCRIPT] = {"script", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"an absolute path of at most 255 bytes, or a name of `scripts`", NULL,
-		"An executable that is called with\n.Cm start , stop\nor\n.Cm monitor ,\nor with the words of\n.Cm hooks ;\nsee\n.Xr quorumd 8 ."},
+		"The executable of a resource of type\n.Cm script\nor\n.Cm hooks ."},
 	[QD_KEY_COMMAND] = {"command", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"an absolute path or a name of `scripts`, and its arguments, in one line or as a list of words", NULL,
-		"A program that is kept running, without a shell.\nOne that ends has failed, unless it leaves processes behind.\nOne that is ended by a signal has failed, whoever outlives it."},
+		"A program that is kept running; no shell is involved.\n"
+		"The resource fails when its last process ends, or when a signal ends its main process."},
 	[QD_KEY_USER] = {"user", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"the name or the number of a user", "root",
-		"The\n.Ic command\nruns as this user, with its groups, and with\n.Ev HOME , USER , LOGNAME\nand\n.Ev SHELL\nset.\nNo PAM session is opened."},
+		"The user that runs the\n.Ic command ,\nwith that user's groups and with\n.Ev HOME , USER , LOGNAME\n"
+		"and\n.Ev SHELL\nset.\nNo PAM session is opened."},
 	[QD_KEY_GROUP] = {"group", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"the name or the number of a group of users", "that of `user`",
 		"The primary group of the\n.Ic command ."},
@@ -85,75 +103,108 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"The working directory of the\n.Ic command ."},
 	[QD_KEY_ENVIRONMENT] = {"environment", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a map of at most 64 names to single values", "none",
-		"Variables of the\n.Ic command .\nThey replace\n.Ic parameters\nof the same name, and may set\n.Ev PATH\nand\n.Ev LANG .\nA value may come from a file, as with\n.Ic parameters ."},
+		"Environment variables of the\n.Ic command .\nThey override\n.Ic parameters\n"
+		"of the same name, and may set\n.Ev PATH\nand\n.Ev LANG .\nA value may come from a file, as in\n"
+		".Ic parameters ."},
 	[QD_KEY_LIMITS] = {"limits", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a map of limits, such as nofile, to numbers or unlimited", "those of quorumd; with `user`, rtprio 0 and memlock 8 MiB",
 		"Soft and hard limits of the\n.Ic command ,\nwith the names and units of\n.Xr prlimit 1 :\n" QD_LAUNCH_LIMIT_NAMES "."},
 	[QD_KEY_STOP_SIGNAL] = {"stop_signal", QD_VALUE_SIGNAL, FIELD(stop_signal), 1, SIGSYS, SIGTERM, "the name of a signal, such as INT", "TERM",
-		"What all processes of a\n.Ic command\nget first.\nAfter\n.Ic stop_timeout\nSIGKILL follows."},
+		"The signal that stops all processes of a\n.Ic command .\nSIGKILL follows after\n.Ic stop_timeout ."},
 	[QD_KEY_PARAMETERS] = {"parameters", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a map of at most 64 names to single values", "none",
-		"Variables of the environment, with the text that is written here; the parameters of an OCF agent.\nA secret is written\n.Li {file: PATH}\nand comes from a file of each node, which belongs to root and has mode 0600 or 0400.\nIt is read for every call; its text, of at most 4096 bytes without the last line end, is hidden in what resources print."},
+		"The parameters of an OCF agent; other types receive them as environment variables, exactly as written.\n"
+		"Write a secret as\n.Li {file: PATH} ;\nsee\n.Xr quorumd-groups 7 ."},
 	[QD_KEY_NEEDS] = {"needs", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of names of resources of the same group", "none",
-		"Resources that are started before this one, and stopped after it."},
+		"Resources that start before this one and stop after it."},
 	[QD_KEY_RECOVER] = {"recover", QD_VALUE_BEHIND, FIELD(behind), 0, 1, 0, "after_wait or behind_disk", "after_wait",
-		"behind_disk: when a node is lost it starts at once, while it may still run there.\nOnly for a disk whose target passes\n.Ql quorumctl disk check --scratch ,\nand for what nothing but such disks can notice: a volume group, a file system."},
+		".Cm behind_disk :\n"
+		"after the loss of a node, start this resource as soon as there is quorum, while it may still be running on the lost node.\n"
+		"Use it only for a disk whose target passes\n.Ql quorumctl disk check --scratch ,\n"
+		"and for resources that affect nothing but such disks, such as a volume group or a file system.\n"
+		"Do not use it for a database: two copies could ship logs or run jobs."},
 	[QD_KEY_RESOURCE_WANTED] = {"wanted", QD_VALUE_OFF, FIELD(off), 0, 1, 0, "online or offline", "online",
-		"In\n.Ic resources\nalone.\noffline: this resource stays down, and with it what needs it, while the rest of the group runs.\n.Ql quorumctl resource stop\nsets it."},
+		"Only below\n.Ic resources .\n.Cm offline\n"
+		"keeps this resource and those that need it stopped, while the rest of the group runs.\nSet by\n"
+		".Ql quorumctl resource stop ."},
 	[QD_KEY_START_TIMEOUT] = {"start_timeout", QD_VALUE_SPAN, FIELD(start_timeout), LIMIT_MIN, DAY, INT64_C(3) * MINUTE, NULL, NULL,
 		"A start that takes longer has failed."},
 	[QD_KEY_STOP_TIMEOUT] = {"stop_timeout", QD_VALUE_SPAN, FIELD(stop_timeout), LIMIT_MIN, DAY, INT64_C(3) * MINUTE, NULL, NULL,
-		"A stop that takes longer is ended by SIGKILL.\nA stop because the right to run ends has only the time that is left of it."},
+		"A stop that takes longer is ended with SIGKILL.\n"
+		"A stop at the end of a lease has only the time that the lease leaves."},
 	[QD_KEY_TERMINATE_TIMEOUT] = {"terminate_timeout", QD_VALUE_SPAN, FIELD(terminate_timeout), QD_KILLING_MS, DAY, QD_KILLING_MS, NULL, NULL,
-		"After that SIGKILL the stop is asked for again, of\n.Cm hooks\nas\n.Cm terminate .\nWhat is not proved to be stopped within this time is stuck.\nThe end of the right to run does not wait for it."},
+		"After that SIGKILL the stop is repeated;\n.Cm hooks\nare called with\n.Cm terminate .\n"
+		"A resource that is not proved stopped within this time is stuck.\n"
+		"The end of a lease does not wait for it."},
 	[QD_KEY_CHECK_TIMEOUT] = {"check_timeout", QD_VALUE_SPAN, FIELD(check_timeout), LIMIT_MIN, DAY, INT64_C(30) * SECOND, NULL, NULL,
-		"A check that takes longer has failed.\nWhile no other check of the node gets an answer either, it is repeated three times first."},
+		"A check that takes longer has failed.\n"
+		"If no other check on the node answers either, the check is first repeated up to three times."},
 	[QD_KEY_LOOKS_ALIVE_INTERVAL] = {"looks_alive_interval", QD_VALUE_SPAN, FIELD(looks_alive_interval), 0, DAY, INT64_C(5) * SECOND, NULL, NULL,
-		"Between two quick checks; 0s: there are none."},
+		"The interval between quick checks; 0s disables them."},
 	[QD_KEY_IS_ALIVE_INTERVAL] = {"is_alive_interval", QD_VALUE_SPAN, FIELD(is_alive_interval), 0, DAY, MINUTE, NULL, NULL,
-		"Between two thorough checks; 0s: there are none."},
+		"The interval between thorough checks; 0s disables them."},
 	[QD_KEY_STANDBY_INTERVAL] = {"standby_interval", QD_VALUE_SPAN, FIELD(standby_interval), 0, DAY, MINUTE, NULL, NULL,
-		"Between two looks, on each owner that does not run the group, at whether it could start there.\nThe shortest one of a group holds for all of it.\n0s: this resource is not looked at; a disk is then read on no node, and its loss moves nothing."},
+		"The interval of the standby probe, with which each possible owner that does not run the group tests whether it could.\n"
+		"The shortest interval in a group applies to the whole group.\n"
+		"0s excludes this resource; a disk is then probed on no node, and its loss does not move the group."},
 	[QD_KEY_SLOW_CHECKS] = {"slow_checks", QD_VALUE_NUMBER, FIELD(slow_checks), 0, 100, 0, NULL, NULL,
-		"So many checks in a row may take longer than\n.Ic check_timeout\nbefore that is a failure."},
+		"How many consecutive checks may exceed\n.Ic check_timeout\nbefore the resource fails."},
 	[QD_KEY_AT_LEAST] = {"at_least", QD_VALUE_NUMBER, FIELD(at_least), 0, 10000, 0, NULL, NULL,
-		"With fewer processes than this the resource has failed."},
+		"The resource fails if it has fewer processes."},
 	[QD_KEY_MAX_TASKS] = {"max_tasks", QD_VALUE_NUMBER, FIELD(max_tasks), 0, 1 << 22, 0, NULL, NULL,
-		"With more threads than this in all its processes the resource has failed; 0: with no number.\nThey are counted at each check.\nA unit has\n.Ic TasksMax\nfor that."},
+		"The resource fails if its processes have more threads in total; 0 means no limit.\n"
+		"Threads are counted at each check; the kernel does not enforce the limit.\nFor a unit, use\n"
+		".Ic TasksMax\nof systemd."},
 	[QD_KEY_MAX_MEMORY] = {"max_memory_mib", QD_VALUE_NUMBER, FIELD(max_memory_mib), 0, 1 << 30, 0, NULL, NULL,
-		"The same of their private memory, resident or swapped out, in MiB.\nFiles and shared memory do not count.\nA unit has\n.Ic MemoryMax\nfor that."},
+		"The same for private memory, resident or swapped out, in MiB.\n"
+		"Files and shared memory do not count.\nFor a unit, use\n.Ic MemoryMax\nof systemd."},
 	[QD_KEY_CHECK_DEPTH] = {"check_depth", QD_VALUE_NUMBER, FIELD(check_depth), 0, 100, 0, NULL, NULL,
-		"Of thorough checks of an OCF agent\n.Pq Ev OCF_CHECK_LEVEL :\nwhich ones it has says\n.Ql quorumctl type show ."},
+		"The\n.Ev OCF_CHECK_LEVEL\nof an OCF agent's thorough checks.\n.Ql quorumctl type show\n"
+		"lists the levels of an agent."},
 	[QD_KEY_CHECK_TCP] = {"check_tcp", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 ADDRESS:PORT", "none",
-		"Somebody has to accept connections there: before the resource is online, and at thorough checks."},
+		"Addresses that must accept a TCP connection.\n"
+		"This and the next three checks must pass before the resource is online, and at every thorough check."},
 	[QD_KEY_CHECK_HTTP] = {"check_http", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 URLs of http or https", "none",
-		"The same of a page: its status is from 200 to 399."},
+		"URLs that must answer with a status from 200 to 399.\n"
+		"A user and password in a URL appear in no process list, status or log."},
 	[QD_KEY_CHECK_PING] = {"check_ping", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 addresses or names of hosts", "none",
-		"The same of a host: it answers one of ten ICMP echo requests in 5 seconds."},
+		"Hosts that must answer one of ten ICMP echo requests within 5 seconds."},
 	[QD_KEY_CHECK_FILE] = {"check_file", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 absolute paths", "none",
-		"The same of a file that the resource writes again and again:\nit is not older than\n.Ic check_file_age ."},
+		"Files that the resource writes regularly.\nThey must not be older than\n.Ic check_file_age ."},
 	[QD_KEY_CHECK_FILE_AGE] = {"check_file_age", QD_VALUE_SPAN, FIELD(check_file_age), SECOND, DAY, MINUTE, NULL, NULL,
-		"How old that file may be."},
+		"The greatest age of a\n.Ic check_file ."},
 	[QD_KEY_RESTART_ACTION] = {"restart_action", QD_VALUE_ACTION, FIELD(restart_action), 0, QD_RESTART_ACTION_COUNT - 1, QD_RESTART_AND_MOVE, "none, restart or move", "move",
-		"What follows a failure.\n.Cm none :\nthe resource stays down, and with it what needs it.\n.Cm restart :\nit is started again, and stays down beyond\n.Ic restart_threshold .\n.Cm move :\nit is started again, and beyond that the whole group goes to another node."},
+		"The response to a failure.\n.Cm none :\nthe resource and those that need it stay stopped.\n"
+		".Cm restart :\nthe resource is restarted in place up to\n.Ic restart_threshold\n"
+		"times, and then stays stopped.\n.Cm move :\n"
+		"it is restarted in the same way, and then the whole group moves to another node."},
 	[QD_KEY_RESTART_THRESHOLD] = {"restart_threshold", QD_VALUE_NUMBER, FIELD(restart_threshold), 0, QD_RESTARTS_MAX, 3, NULL, NULL,
-		"So many failures within\n.Ic restart_period\nlead to a start on the same node."},
+		"How many failures within\n.Ic restart_period\nlead to a restart on the same node."},
 	[QD_KEY_RESTART_PERIOD] = {"restart_period", QD_VALUE_SPAN, FIELD(restart_period), SECOND, INT64_C(30) * DAY, INT64_C(15) * MINUTE, NULL, NULL,
-		"Failures that are longer ago do not count."},
+		"Older failures do not count."},
 	[QD_KEY_RESTART_DELAY] = {"restart_delay", QD_VALUE_SPAN, FIELD(restart_delay), 0, HOUR, 500, NULL, NULL,
-		"Before a resource that failed is started again."},
+		"The wait before a failed resource is restarted."},
 	[QD_KEY_ON_FAILURE] = {"on_failure", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a map of what fails to restart, move, wait or stop", "none",
-		"What follows when\n.Cm start , monitor ,\nor one of the resource's\n.Ic check_tcp , check_http , check_ping , check_file\nfails, or when a start, a thorough check or a\n.Ic command\nends with an exit status that is named here, 5 at most; the rule of a status goes first.\n.Cm restart :\nas without a rule.\n.Cm move :\nthe group is given up on this node at once.\n.Cm stop :\nthe resource stays failed, and with it what needs it.\n.Cm wait :\nit is stopped and tried again every 5 seconds, which is no failure; a check with this rule is asked before each start, too."},
+		"Rules that override the restart policy for particular failures; see\n.Xr quorumd-groups 7 .\n"
+		"A rule names\n.Cm start , monitor ,\n.Ic check_tcp , check_http , check_ping , check_file ,\n"
+		"or an exit status from 1 to 255 other than 160.\n"
+		"At most five rules may name an exit status, and none for a systemd unit."},
 	[QD_KEY_ON_QUORUM_LOSS] = {"on_quorum_loss", QD_VALUE_LOSS, FIELD(on_quorum_loss), 0, QD_ON_LOSS_COUNT - 1, QD_ON_LOSS_AUTO, "auto, suspend or stop", "auto",
-		"What happens when the node's lease ends.\nA group is suspended if all its resources can be, and stopped otherwise.\n.Cm auto :\ncommands, services of systemd, addresses, disks and the file systems and volumes on them can be.\n.Cm suspend :\nthe processes of this script or agent are all there is to it, so freezing them is enough.\n.Cm stop :\nit gets its stop, and has to end in the time that the lease leaves.\nWhat is suspended resumes, or gets SIGKILL; see\n.Xr quorumd-groups 7 ."},
+		"What happens to the resource when the node's lease ends; see\n.Xr quorumd-groups 7 .\n"
+		"A group is suspended if all its resources can be, and stopped otherwise.\n.Cm auto :\n"
+		"commands, systemd services, addresses, disks, and file systems and volumes on those disks can be suspended.\n"
+		".Cm suspend :\nfreezing the processes of this script or agent is enough to make it harmless.\n"
+		".Cm stop :\nthe resource is stopped, and must finish in the time that the lease leaves."},
 	[QD_KEY_OUTPUT] = {"output", QD_VALUE_OUTPUT, FIELD(output), 0, QD_OUTPUT_COUNT - 1, QD_OUTPUT_ALL, "all, warnings or none", "all",
-		"Which of the lines that the resource prints go to the log; what runs already goes on as it began.\nThe last line before a failure is shown as its reason all the same."},
+		"Which lines of the resource's output are logged;\n.Cm warnings\nincludes errors.\n"
+		"A change does not affect processes that are already running.\n"
+		"The last line before a failure is always shown as the reason."},
 };
 /* clang-format on */
 

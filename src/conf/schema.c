@@ -27,150 +27,193 @@ enum {
 /* clang-format off */
 static const struct qd_conf_key schema[] = {
 	{"cluster", QD_CONF_TYPE_NAME, FIELD(cluster), 0, 0, NULL, REQUIRED, NULL,
-	 "Name of the cluster.\nIt is written on the quorum disk when that is formatted; a disk of another cluster is refused."},
+	 "The name of the cluster.\n"
+	 "Formatting writes it to the quorum disk, and a node refuses a disk with another name."},
 	{"node", QD_CONF_TYPE_NODE, FIELD(node_id), 0, 0, NULL, REQUIRED | LOCAL, NULL,
-	 "This node: a name of\n.Ic nodes ,\nor its id."},
+	 "The node that this machine is."},
 	{"nodes", QD_CONF_TYPE_NODES, FIELD(nodes), 1, 64, NULL, REQUIRED | LIVE_IN_CLUSTER, NULL,
-	 "The nodes of the cluster, this one included: a map of name to id, or of name to a map of\n.Ic id , addresses , weight , site\nand\n.Ic paused .\n"
-	 "An id is never used again for another machine.\n"
-	 ".Ic addresses\nis a list of 1 to 8 addresses, the first on the first network, the second on the second and so on: all IPv6 or all IPv4, as many on every node, and given for every node or for none.\n"
-	 "Without them there is no cluster: the quorum disk alone decides.\n"
-	 ".Ic weight\nis the node's votes, 0 to 15, 1 unless given.\n"
-	 ".Ic site\nis a name; between nodes of different sites the times of\n.Ic heartbeat.cross_subnet_delay\ncount.\n"
-	 ".Ic paused\non: the node is a member and votes, but starts nothing new;\ndrain: its groups go to other nodes, too;\n.Ql quorumctl node pause\nand\n.Ql node resume\nset it."},
-	{"networks", QD_CONF_TYPE_NETWORKS, FIELD(networks), 1, QD_CONF_NETWORKS_MAX, NULL, LIVE | NEWER, "none: all is as each machine finds it",
-	 "Names, roles and metrics of subnets: a map of name to a map of\n.Ic subnet , role , metric\nand\n.Ic carries ;\nsee\n.Pa NETWORKS.md .\n"
-	 "It makes no link and takes none away: heartbeats go to all addresses of\n.Ic nodes .\n"
-	 ".Ic subnet\nis required: one like 10.1.0.0/24, or a list of up to 4.\n"
-	 ".Ic role\nis cluster (the nodes' addresses may lie there), client (service addresses may), both, storage or none.\n"
-	 "Once a network is for clients, every service address must lie in such a one.\n"
-	 ".Ic metric ,\n1 to 65535: transfers over TCP and\n.Ql quorumctl network pick\ntake the lowest first.\n"
-	 ".Ic carries\nnames up to 4 heavy uses, such as backup, for\n.Ql quorumctl validate ."},
+	 "All nodes of the cluster, including this one.\n"
+	 "Up to 16 nodes are supported; more are accepted with a warning.\n"
+	 "Each name maps to an id, or to a map of these settings:\n.Bl -tag -width addresses\n.It Ic id\n"
+	 "Required.\nGive an additional node an id that no node has had.\n"
+	 "A machine that replaces a broken one may take over its name and id; two running machines must never share an id.\n"
+	 ".It Ic addresses\n1 to 8 addresses, one for each network, in the same order on every node.\n"
+	 "They are all IPv6 or all IPv4.\n"
+	 "Either every node has the same number of addresses, or no node has any.\n"
+	 "Without addresses the nodes do not talk to each other, and the quorum disk alone decides.\n"
+	 ".It Ic weight\nThe node's votes, from 0 to 15; 1 by default.\n.It Ic site\nA name.\n"
+	 "Links between different sites use the cross-subnet heartbeat settings.\n.It Ic paused\n.Cm on :\n"
+	 "the node stays a voting member but starts no groups.\n.Cm drain :\n"
+	 "its groups also move to other nodes.\nSet by\n.Ql quorumctl node pause\nand removed by\n"
+	 ".Ql quorumctl node resume .\n.El"},
+	{"networks", QD_CONF_TYPE_NETWORKS, FIELD(networks), 1, QD_CONF_NETWORKS_MAX, NULL, LIVE | NEWER, "none; each node derives roles and metrics from its interfaces",
+	 "Names, roles and metrics of subnets.\n"
+	 "This setting neither adds nor removes a link: heartbeats use all addresses in\n.Ic nodes .\n"
+	 "Each name maps to these settings:\n.Bl -tag -width addresses\n.It Ic subnet\n"
+	 "Required: a subnet such as 10.1.0.0/24, or a list of up to 4.\n.It Ic role\n.Cm cluster\n"
+	 "(for the nodes' addresses),\n.Cm client\n(for service addresses),\n.Cm both , storage\nor\n"
+	 ".Cm none .\nOnce any network is for clients, every service address must be in such a network.\n"
+	 ".It Ic metric\n1 to 65535.\nTCP transfers and\n.Ql quorumctl network pick\nprefer the lowest.\n"
+	 ".It Ic carries\nUp to 4 names of heavy uses, such as backup, for\n.Ql quorumctl validate .\n.El"},
 	{"key_file", QD_CONF_TYPE_FILE, FIELD(key_file), 0, 0, NULL, LOCAL, "none",
-	 "File with the cluster's key, made by\n.Ql quorumctl keygen .\nThe same on every node; under the rules of\n.Ic quorum_disk.chap.secret_file .\nNeeded where nodes have addresses."},
+	 "The file with the cluster key, made by\n.Ql quorumctl keygen .\n"
+	 "It is a secret file, with the same content on every node.\nRequired if the nodes have addresses."},
 	{"heartbeat.port", QD_CONF_TYPE_NUMBER, FIELD(heartbeat_port), 1, 65535, "3343", 0, NULL,
-	 "UDP and TCP port of every node."},
+	 "The UDP and TCP port of every node."},
 	{"heartbeat.same_subnet_delay", QD_CONF_TYPE_SPAN, FIELD(same_subnet_delay), QD_LINK_DELAY_MIN_MS, 2000, "1s", LIVE, NULL,
-	 "Between two exchanges with a node in the same subnet.\nWith\n.Ic groups\nand no threshold given, the default is shortened until a dead leader is noticed before the other nodes must stop theirs: to 650ms with the default times, and never below 250ms."},
+	 "The interval between heartbeats to a node in the same subnet.\nIf\n.Ic groups\n"
+	 "is set and the threshold is not, the default is shortened, so that members notice a dead leader before their leases end.\n"
+	 "It is then 650ms with the default\n.Ic times ,\nand never less than 250ms."},
 	{"heartbeat.same_subnet_threshold", QD_CONF_TYPE_NUMBER, FIELD(same_subnet_threshold), QD_LINK_THRESHOLD_MIN, QD_LINK_THRESHOLD_MAX, "5", LIVE, NULL,
-	 "So many exchanges missed in a row: that link is down."},
+	 "The number of consecutive missed heartbeats after which a link is down."},
 	{"heartbeat.cross_subnet_delay", QD_CONF_TYPE_SPAN, FIELD(cross_subnet_delay), QD_LINK_DELAY_MIN_MS, QD_LINK_DELAY_MAX_MS, "1s", LIVE, NULL,
-	 "The same for a node behind a router, or of another site."},
+	 "The interval between heartbeats to a node behind a router or at another site.\nWith\n.Ic groups\n"
+	 "its default is shortened in the same way."},
 	{"heartbeat.cross_subnet_threshold", QD_CONF_TYPE_NUMBER, FIELD(cross_subnet_threshold), QD_LINK_THRESHOLD_MIN, QD_LINK_THRESHOLD_MAX, "5", LIVE, NULL,
-	 "The same for a node behind a router, or of another site."},
+	 "The threshold for a node behind a router or at another site."},
 	{"quorum.model", QD_CONF_TYPE_MODEL, FIELD(model), 0, 0, NULL, LIVE,
 	 "node_and_disk with a quorum disk, node_and_witness with a witness, else node_majority; disk_only where nodes have no addresses",
-	 "Whose votes are counted.\nWith both a quorum disk and a witness it must be given.\nOther models than\n.Cm disk_only\nneed nodes with addresses."},
+	 "Which votes count; see\n.Sx Quorum .\nRequired if both a quorum disk and a witness are configured.\n"
+	 "All models except\n.Cm disk_only\nneed nodes with addresses."},
 	{"quorum.dynamic", QD_CONF_TYPE_SWITCH, FIELD(dynamic), 0, 0, "on", LIVE, NULL,
-	 "Whether votes follow the members: who is down has none, and an even number makes the disk or the witness vote, an odd one not."},
+	 "Whether votes follow the membership.\n"
+	 "A node that is down loses its vote, and the tiebreaker votes only while the number of node votes is even."},
 	{"quorum.lower_priority_node", QD_CONF_TYPE_NODE, FIELD(low), 0, 0, NULL, LIVE, "the highest id",
-	 "Node that loses its vote where the rest would fall into two halves."},
+	 "The node that loses its vote when the members could otherwise split into equal halves.\n"
+	 "It has no effect while\n.Ic quorum.dynamic\nis off."},
 	{"witness.addresses", QD_CONF_TYPE_WITNESS, FIELD(witness), 1, QD_CONF_WITNESS_MAX, NULL, LIVE, "none",
-	 "The witness,\n.Xr quorum-witnessd 8 :\nits addresses, tried one after the other.\nThe port is 3343 unless given."},
+	 "The addresses of one\n.Xr quorum-witnessd 8 ,\ntried in turn.\nThe default port is 3343."},
 	{"witness.share", QD_CONF_TYPE_FILE, FIELD(witness_share), 0, 0, NULL, LIVE, "none",
-	 "Directory on a mounted share that serves as the witness, instead of\n.Ic witness.addresses .\nEvery node mounts it at the same place, without a cache of attributes.\n"
-	 "What is written goes to a directory in it whose name is the cluster's id;\nit is made by hand, once."},
+	 "A directory on a mounted file share that serves as the witness, instead of\n"
+	 ".Ic witness.addresses .\nEvery node must mount it at the same path, without attribute caching.\n"
+	 "The cluster writes to a subdirectory named after the cluster's id, which you create once by hand."},
 	{"quorum_disk.paths", QD_CONF_TYPE_URLS, FIELD(paths), 1, QD_PATHS_MAX, NULL, 0,
-	 "none; needed where the model counts the disk",
-	 "Portals to the one quorum disk, each as\n.Sm off\n.Li iscsi:// Ar host No \\&: Ar port No / Ar target-iqn No / Ar lun .\n.Sm on\n"
-	 "IPv6 addresses stand in brackets.\nThe port is 3260 unless given."},
+	 "none; this or device is required if the model counts the disk",
+	 "The iSCSI portals of the quorum disk, each as\n.Sm off\n"
+	 ".Li iscsi:// Ar host No \\&: Ar port No / Ar target-iqn No / Ar lun .\n.Sm on\n"
+	 "Write IPv6 addresses in brackets.\nThe default port is 3260."},
 	{"quorum_disk.device", QD_CONF_TYPE_FILE, FIELD(device), 0, 0, NULL, NEWER, "none",
-	 "The quorum disk as a SCSI disk of the kernel's, by its name in\n.Pa /dev/disk/by-id ,\ninstead of\n.Ic paths :\nfor SAS, Fibre Channel and open-iscsi.\n"
-	 "As many paths are used side by side as the kernel has at the start, up to 8.\nOne that comes later takes the place of one that is down."},
-	{"quorum_disk.id", QD_CONF_TYPE_HEX, FIELD(disk_id), 1, 0, NULL, NEWER, "none: whichever disk of the cluster is there",
-	 "Which disk is meant: the id that\n.Ql quorumctl disk format\nprinted.\nAnother disk is refused.\n"
-	 "Give it where the nodes have no addresses: at their very first start nothing else tells them that they see two disks."},
+	 "The quorum disk as a SCSI device in\n.Pa /dev/disk/by-id ,\ninstead of\n.Ic paths :\n"
+	 "for SAS, Fibre Channel and open-iscsi.\n"
+	 "The node uses as many paths as the kernel has at startup, up to 8.\n"
+	 "A path that appears later replaces one that is down."},
+	{"quorum_disk.id", QD_CONF_TYPE_HEX, FIELD(disk_id), 1, 0, NULL, NEWER, "none; any disk of this cluster is accepted",
+	 "The id that\n.Ql quorumctl disk format\nprinted.\nA disk with another id is refused.\n"
+	 "Set it if the nodes have no addresses: at their first start they have no other way to notice that they see different disks."},
 	{"quorum_disk.initiator", QD_CONF_TYPE_IQN, FIELD(initiator), 0, 0, NULL, LOCAL,
-	 "iqn.2026-11.org.quorumd: and the cluster's name",
-	 "Base of the initiator names.\nEach path logs in under its own:\n"
-	 "the base, a colon, the node's id, a dot and the path's number from 0."},
+	 "iqn.2026-11.org.quorumd:CLUSTER",
+	 "The base of the iSCSI initiator names.\n"
+	 "Each path logs in as BASE:ID.PATH, with the node's id and the path's number counted from 0."},
 	{"quorum_disk.chap.user", QD_CONF_TYPE_TEXT, FIELD(chap.user), 0, 0, NULL, LOCAL, "no CHAP",
-	 "Name that this node proves to the target."},
+	 "The CHAP name with which this node authenticates to the target."},
 	{"quorum_disk.chap.secret_file", QD_CONF_TYPE_FILE, FIELD(chap.secret_file), 0, 0, NULL, LOCAL, "none",
-	 "File with the secret of\n.Ic user .\nOwned by root or by the user that runs\n.Nm quorumd ,\nmode 0600 or 0400; refused otherwise."},
+	 "The secret file for\n.Ic user ."},
 	{"quorum_disk.chap.mutual_user", QD_CONF_TYPE_TEXT, FIELD(chap.mutual_user), 0, 0, NULL, LOCAL, "none",
-	 "Name that the target proves to this node."},
+	 "The CHAP name with which the target authenticates to this node."},
 	{"quorum_disk.chap.mutual_secret_file", QD_CONF_TYPE_FILE, FIELD(chap.mutual_secret_file), 0, 0, NULL, LOCAL,
-	 "none", "File with the secret of\n.Ic mutual_user ,\nunder the same rules."},
+	 "none",
+	 "The secret file for\n.Ic mutual_user ."},
 	{"quorum_disk.header_digest", QD_CONF_TYPE_DIGEST, FIELD(header_digest), 0, 0, "crc32c", 0, NULL,
-	 "Checksum over the headers of the iSCSI session."},
+	 "The iSCSI header checksum."},
 	{"quorum_disk.data_digest", QD_CONF_TYPE_DIGEST, FIELD(data_digest), 0, 0, "none", 0, NULL,
-	 "Checksum over its data.\nlibiscsi 1.19 has none: with\n.Cm crc32c\nno session is set up.\nEvery sector of the quorum disk carries a checksum of its own."},
+	 "The iSCSI data checksum.\nlibiscsi 1.19 does not support it and sets up no session with\n"
+	 ".Cm crc32c .\nEvery sector of the quorum disk has its own checksum in any case."},
 	{"times.renew", QD_CONF_TYPE_SPAN, FIELD(times.renew), QD_RENEW_MIN_MS, QD_RENEW_MAX_MS, "3s", LIVE, NULL,
-	 "The defender starts a round this often."},
+	 "The interval at which the disk holder renews its reservation.\n"
+	 "The length of leases and the other times derive from it; see\n.Sx Times ."},
 	{"times.challenge", QD_CONF_TYPE_SPAN, FIELD(times.challenge), QD_RENEW_MIN_MS, QD_TAKEOVER_MAX_MS, NULL, LIVE,
-	 "7/3 of renew", "A challenger strikes when it has seen the defender's key unchanged for this long."},
+	 "7/3 of renew",
+	 "How long another node must observe the disk holder's reservation key unchanged before it preempts that key."},
 	{"times.takeover", QD_CONF_TYPE_SPAN, FIELD(times.takeover), QD_RENEW_MIN_MS, QD_TAKEOVER_MAX_MS, NULL, LIVE,
 	 "10/3 of renew",
-	 "From the owner's loss of power to the start of the first resource that no disk fences, at most.\n"
-	 "A set of times that is not safe is refused with the inequality that it breaks; see\n.Ql quorumctl times ."},
+	 "The longest time from the owner's loss of power to the start of the first resource that no disk fences."},
 	{"group.name", QD_CONF_TYPE_NAME, FIELD(group_name), 0, 0, "group", 0, NULL,
-	 "Name of the group,\n.Ev QUORUMD_GROUP\nof the script."},
-	{"group.script", QD_CONF_TYPE_FILE, FIELD(group_script), 0, 0, NULL, 0, "none: arbitrate only",
-	 "The group's one resource: an executable that is called with\n.Cm start , stop\nor\n.Cm monitor ;\nsee\n.Xr quorumd 8 ."},
+	 "The name of the single group; the script receives it as\n.Ev QUORUMD_GROUP .\n.Ic group\n"
+	 "is the older form of\n.Ic groups ;\nsee\n.Xr quorumd-groups 7 ."},
+	{"group.script", QD_CONF_TYPE_FILE, FIELD(group_script), 0, 0, NULL, 0, "none; the nodes only arbitrate",
+	 "The group's only resource: an executable that is called with\n.Cm start , stop\nor\n.Cm monitor ."},
 	{"group.start_timeout", QD_CONF_TYPE_SPAN, FIELD(start_timeout), SCRIPT_TIMEOUT_MIN_MS, SCRIPT_TIMEOUT_MAX_MS, "1m",
-	 LIVE, NULL, "A start that takes longer has failed."},
+	 LIVE, NULL,
+	 "A start that takes longer has failed."},
 	{"group.stop_timeout", QD_CONF_TYPE_SPAN, FIELD(stop_timeout), SCRIPT_TIMEOUT_MIN_MS, SCRIPT_TIMEOUT_MAX_MS, "1m",
-	 LIVE, NULL, "A planned stop that takes longer is ended by SIGKILL.\nA stop because the lease ends has only the time that the lease leaves."},
+	 LIVE, NULL,
+	 "A planned stop that takes longer is ended with SIGKILL.\n"
+	 "A stop at the end of a lease has only the time that the lease leaves."},
 	{"group.monitor_interval", QD_CONF_TYPE_SPAN, FIELD(monitor_interval), SCRIPT_TIMEOUT_MIN_MS, SCRIPT_TIMEOUT_MAX_MS,
-	 "10s", LIVE, NULL, "Between the end of one monitor call and the next."},
+	 "10s", LIVE, NULL,
+	 "The time from the end of one monitor call to the next call."},
 	{"group.monitor_timeout", QD_CONF_TYPE_SPAN, FIELD(monitor_timeout), SCRIPT_TIMEOUT_MIN_MS, SCRIPT_TIMEOUT_MAX_MS,
-	 "30s", LIVE, NULL, "A monitor call that takes longer has failed."},
+	 "30s", LIVE, NULL,
+	 "A monitor call that takes longer has failed."},
 	{"groups", QD_CONF_TYPE_GROUPS, FIELD(groups_digest), 0, 0, NULL, LIVE | NEWER, "none",
-	 "What the cluster runs: groups by name, each on one node at a time, or on none.\n"
-	 "They are instead of\n.Ic group ,\nand need nodes with addresses."},
+	 "The services of the cluster, by name; see\n.Xr quorumd-groups 7 .\n"
+	 "It needs nodes with addresses and cannot be combined with\n.Ic group .\n"
+	 "A farm counts once for each possible owner towards the limit of 256 groups.\n"
+	 "All groups together may have 4096 resources."},
 	{"maintenance_limit", QD_CONF_TYPE_SPAN, FIELD(maintenance_limit), 60000, 30LL * 24 * 3600000, "1h", LIVE | NEWER, NULL,
-	 "Groups in maintenance are stopped when\n.Nm quorumd\nhas been gone for so long."},
+	 "Groups in maintenance are stopped when\n.Nm quorumd\nhas been absent from their node for this long."},
 	{"scripts", QD_CONF_TYPE_SCRIPTS, FIELD(scripts_digest), 0, 0, NULL, LIVE | NEWER, "none",
-	 "Scripts and agents that every node gets with the configuration, 512 KiB in all: each as\n.Ql NAME: |\nwith its lines below, the first of which begins with #!.\n"
-	 "A resource of\n.Ic groups\nnames one in\n.Ic script\nor\n.Ic command ,\nor as\n.Ql type: ocf:scripts:NAME .\n"
-	 "When its text changes, that resource is stopped with the old text and started with the new one.\n"
-	 "Whoever may read the configuration can read them.\n.Ql quorumctl script push\ntakes them from files."},
+	 "Scripts and agents that every node receives with the cluster configuration, at most 512 KiB in total.\n"
+	 "Write each as\n.Ql NAME: |\nfollowed by its lines; the first line begins with #!.\nA resource in\n"
+	 ".Ic groups\nnames one in\n.Ic script\nor\n.Ic command ,\nor as\n.Ql type: ocf:scripts:NAME .\n"
+	 "When a script changes, its resources are stopped with the old text and started with the new one.\n"
+	 "Anyone who may read the configuration can read the scripts.\n.Ql quorumctl script push\n"
+	 "loads them from files."},
 	{"watchdog", QD_CONF_TYPE_WATCHDOG, FIELD(watchdog), 0, 0, "none", LOCAL, NULL,
-	 "Whether this machine is reset when what ran here is not proved to be stopped in time; see\n.Xr quorumd 8 .\n"
-	 ".Cm required :\nby its watchdog; without one\n.Nm quorumd\nwaits, and starts nothing.\n"
-	 ".Cm optional :\nby its watchdog, and where it has none, by the kernel.\n"
-	 ".Cm none :\nit is never reset, and the log says so.\nNo machine is reset that was not told to be: so this is the default, and an upgrade changes nothing."},
+	 "Whether this machine is reset when it cannot prove in time that its resources have stopped; see\n"
+	 ".Xr quorumd 8 .\n.Cm required :\nthe watchdog resets it; without a watchdog,\n.Nm quorumd\n"
+	 "waits and starts nothing.\n.Cm optional :\n"
+	 "the watchdog resets it, or the kernel if there is no watchdog.\n.Cm none :\n"
+	 "the machine is never reset, and the log says so.\n"
+	 "This is the default so that no installation or upgrade enables resets without your consent."},
 	{"watchdog_device", QD_CONF_TYPE_FILE, FIELD(watchdog_device), 0, 0, "/dev/watchdog", LOCAL, NULL,
-	 "The watchdog.\nWith\n.Ic test.machine_id\nno device is ever opened: it is a file that shows what one would have got."},
+	 "The watchdog device.\nWith\n.Ic test.machine_id\n"
+	 "no device is opened: this is then a file that records what a device would have received."},
 	{"state_dir", QD_CONF_TYPE_FILE, FIELD(state_dir), 0, 0, "/var/lib/quorumd", LOCAL, NULL,
-	 "Where the incarnation, what this node promised, and the cluster's configuration are kept.\nIt must survive a restart of the machine."},
+	 "The state store: the directory with this node's persistent state and its copy of the cluster configuration.\n"
+	 "It must survive a reboot."},
 	{"run_dir", QD_CONF_TYPE_FILE, FIELD(run_dir), 0, 0, QD_RUNDIR, LOCAL, NULL,
-	 "Where the sockets are."},
+	 "The directory for sockets, the output of resources, and the record of which resources may be running.\n"
+	 "It must outlast a stop of\n.Nm quorumd\nand should be on a memory file system."},
 	{"api.socket", QD_CONF_TYPE_FILE, FIELD(api_socket), 0, 0, NULL, LOCAL, "api.sock in run_dir",
-	 "Unix socket of\n.Nm quorum-api ."},
+	 "The Unix socket of the HTTP API."},
 	{"api.user", QD_CONF_TYPE_NAME, FIELD(api_user), 0, 0, "quorumd", LOCAL, NULL,
-	 "User that\n.Nm quorum-api\nbecomes when it is started by root and the user exists."},
+	 "The user of the unprivileged\n.Nm quorum-api\n"
+	 "process, if that is started by root and the user exists."},
 	{"api.mode", QD_CONF_TYPE_MODE, FIELD(api_mode), 0, 0777, "0660", LOCAL, NULL,
-	 "Permission bits of the socket, octal.\nWho may write to it may ask for a hand-over."},
+	 "The permissions of the socket.\nAnyone who may write to it may request a hand-over."},
 	{"api.port", QD_CONF_TYPE_NUMBER, FIELD(api_port), 1024, 65535, NULL, LOCAL, "none",
-	 "A TCP port for load balancers and Prometheus, without TLS or passwords:\n.Li /ready/ Ns Ar group\nand\n.Li /metrics ,\nand nothing else."},
+	 "A TCP port for load balancers and Prometheus, without TLS or authentication.\n"
+	 "It serves only the readiness of groups and the metrics."},
 	{"api.address", QD_CONF_TYPE_TEXT, FIELD(api_address), 0, 0, NULL, LOCAL, "all",
-	 "The IPv4 or IPv6 address of this machine at which that port is open."},
+	 "The local IPv4 or IPv6 address on which\n.Ic api.port\nlistens."},
 	{"alerts.script", QD_CONF_TYPE_FILE, FIELD(alerts.script), 0, 0, NULL, LOCAL, "none",
-	 "An executable that is run as root when a warning of\n.Ql quorumctl status\nbegins or ends, quorum is lost or regained, or a group fails or moves; see\n.Xr quorumd 8 ."},
+	 "An executable that runs as root when a warning of\n.Ql quorumctl status\n"
+	 "begins or ends, quorum is lost or regained, or a group fails or moves; see\n.Xr quorumd 8 ."},
 	{"alerts.timeout", QD_CONF_TYPE_SPAN, FIELD(alerts.timeout), SCRIPT_TIMEOUT_MIN_MS, SCRIPT_TIMEOUT_MAX_MS, "30s", LOCAL, NULL,
-	 "A run that takes longer is killed, with all that it has started."},
+	 "An alert script that runs longer is killed, with all processes that it started."},
 	{"alerts.delay", QD_CONF_TYPE_SPAN, FIELD(alerts.delay), 0, SCRIPT_TIMEOUT_MAX_MS, "10s", LOCAL, NULL,
-	 "A warning is told when it has stood for so long, and its end when it has been gone for so long."},
-	{"console.port", QD_CONF_TYPE_NUMBER, FIELD(console.port), 1024, 65535, NULL, LOCAL, "none: there is no console",
-	 "The TCP port of the console for browsers, HTTPS only; see\n.Pa CONSOLE.md .\nNeeds the three files below."},
+	 "How long a warning must be present, or absent, before its beginning or end is reported."},
+	{"console.port", QD_CONF_TYPE_NUMBER, FIELD(console.port), 1024, 65535, NULL, LOCAL, "none; the console is off",
+	 "The HTTPS port of the web console.\nIt requires\n.Ic certificate_file , key_file\nand\n"
+	 ".Ic password_file ."},
 	{"console.address", QD_CONF_TYPE_TEXT, FIELD(console.address), 0, 0, NULL, LOCAL, "all",
-	 "The IPv4 or IPv6 address of this machine at which that port is open."},
+	 "The local IPv4 or IPv6 address on which\n.Ic console.port\nlistens."},
 	{"console.certificate_file", QD_CONF_TYPE_FILE, FIELD(console.certificate_file), 0, 0, NULL, LOCAL, "none",
-	 "The console's certificate, and after it those that vouch for it, as PEM."},
+	 "The console's certificate followed by its chain, in PEM format."},
 	{"console.key_file", QD_CONF_TYPE_FILE, FIELD(console.key_file), 0, 0, NULL, LOCAL, "none",
-	 "Its private key, as PEM without a passphrase; under the rules of\n.Ic quorum_disk.chap.secret_file ."},
+	 "The secret file with the certificate's private key, in PEM format without a passphrase."},
 	{"console.password_file", QD_CONF_TYPE_FILE, FIELD(console.password_file), 0, 0, NULL, LOCAL, "none",
-	 "The console's password, one line of 16 to 128 bytes; under the same rules."},
+	 "The secret file with the console's password: one line of 16 to 128 bytes."},
 	{"console.actions", QD_CONF_TYPE_SWITCH, FIELD(console.actions), 0, 0, "off", LOCAL, NULL,
-	 "Whether who has signed in may start, stop, move and reset groups, pause and resume nodes, and hand over."},
-	{"console.configure_password_file", QD_CONF_TYPE_FILE, FIELD(console.configure_password_file), 0, 0, NULL, LOCAL, "none: the console does not show or change the configuration",
-	 "A second password, other than the first and under the same rules.\nWho has signed in and knows it may see, check and apply the configuration, and so run any command as root on every node."},
+	 "Whether a signed-in user may start, stop, move and reset groups, pause and resume nodes, and request a hand-over."},
+	{"console.configure_password_file", QD_CONF_TYPE_FILE, FIELD(console.configure_password_file), 0, 0, NULL, LOCAL, "none; the console does not show or change the configuration",
+	 "The secret file with a second password, which must differ from the first and follows the same rules.\n"
+	 "A signed-in user who knows it may view, check and apply the cluster configuration, and can therefore run any command as root on every node."},
 	{"log.level", QD_CONF_TYPE_LEVEL, FIELD(log_level), 0, 0, "notice", LIVE | LOCAL, NULL,
-	 "Least level that is written to the log."},
+	 "The lowest level that is logged."},
 	{"test.machine_id", QD_CONF_TYPE_HEX, FIELD(test_machine_id), 0, 0, NULL, LOCAL, "/etc/machine-id",
-	 "For tests only: several nodes on one machine.\nNeeds\n.Ic test.boot_id\ntoo."},
+	 "For tests only: runs several nodes on one machine.\nRequires\n.Ic test.boot_id ."},
 	{"test.boot_id", QD_CONF_TYPE_HEX, FIELD(test_boot_id), 0, 0, NULL, LOCAL, "the kernel's",
 	 "For tests only."},
 	{"test.stamp_interval", QD_CONF_TYPE_SPAN, FIELD(stamp_interval), 1, 60000, NULL, LOCAL, "none",
@@ -288,11 +331,11 @@ static void print_wrapped(const char *text, FILE *to)
 static const char *effect_text(uint32_t flags)
 {
 	if ((flags & QD_CONF_LIVE) != 0)
-		return (flags & QD_CONF_LOCAL) != 0 ? "Of this machine alone.\nA reload changes it."
-						    : "A reload changes it.";
+		return (flags & QD_CONF_LOCAL) != 0 ? "Node setting; takes effect at a reload."
+						    : "Takes effect when applied.";
 	if ((flags & QD_CONF_LIVE_IN_CLUSTER) != 0)
-		return "Takes effect when it is applied; where nodes have no addresses, at a restart.";
-	return (flags & QD_CONF_LOCAL) != 0 ? "Of this machine alone.\nTakes effect at a restart."
+		return "Takes effect when applied; for nodes without addresses, at a restart.";
+	return (flags & QD_CONF_LOCAL) != 0 ? "Node setting; takes effect at a restart."
 					    : "Takes effect at a restart.";
 }
 
@@ -329,19 +372,19 @@ static void print_group_key(enum qd_group_key key, FILE *to)
 	(void)snprintf(line, sizeof(line), "Value: %s.", expected);
 	print_wrapped(line, to);
 	(void)snprintf(line, sizeof(line), "Default: %s.", rule->absent != NULL ? rule->absent : fallback);
-	print_wrapped(key == QD_KEY_SCRIPT || key == QD_KEY_COMMAND ? "Required, of its type." : line, to);
+	print_wrapped(key == QD_KEY_SCRIPT || key == QD_KEY_COMMAND ? "Required for its type." : line, to);
 }
 
 /* The keys of one group, then those of one resource. */
 static void print_groups(FILE *to)
 {
-	(void)fputs(".Pp\nKeys of a group (a single entry of a list may stand there alone):\n.Bl -tag -width "
-		    "Ds\n",
+	(void)fputs(".Pp\nSettings of a group (a list of one entry needs no brackets):\n"
+		    ".Bl -tag -width Ds\n",
 		    to);
 	for (enum qd_group_key k = QD_KEY_OWNERS; k < QD_KEY_COUNT; k++) {
 		if (k == QD_KEY_TYPE)
-			(void)fputs(".El\n.Pp\nKeys of a resource, and of a group that is one resource:\n.Bl "
-				    "-tag -width Ds\n",
+			(void)fputs(".El\n.Pp\nSettings of a resource, or of a group with only one:\n"
+				    ".Bl -tag -width Ds\n",
 				    to);
 		print_group_key(k, to);
 	}
