@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-# Three nodes on two networks, with a quorum disk and a witness to change to. The same file on every node but for `node`,
-# and whatever else is of one machine (key_file, state_dir, log, ...). All keys: quorumd.yaml(5).
+# Three nodes on two networks. The quorum disk is the tiebreaker; the witness is ready to replace it.
+# Only the node settings (node, key_file, state_dir, log, ...) may differ between the nodes' files.
+# All settings: quorumd.yaml(5).
 cluster: demo
 node: alpha
 key_file: /etc/quorumd/cluster.key
 nodes:
-  # the first address on the first network, the second on the second
+  # One address for each network, in the same order on every node.
   alpha:
     id: 1
     addresses: [fd00:1::11, fd00:2::11]
@@ -20,7 +21,7 @@ quorum:
 heartbeat:
   same_subnet_delay: 500ms
 quorum_disk:
-  # id: what `quorumctl disk format` printed; then no other disk is taken for this one
+  # Add `id`, as printed by `quorumctl disk format`, to refuse any other disk.
   paths:
     - iscsi://[fd00:1::1]:3260/iqn.2003-01.org.example:disk/0
     - iscsi://[fd00:2::1]:3260/iqn.2003-01.org.example:disk/0
@@ -28,7 +29,15 @@ witness:
   addresses: ["[fd00:3::1]:3343"]
 times:
   renew: 3s
-group:
-  name: web
-  script: /etc/quorumd/web
-  stop_timeout: 30s
+groups:
+  web:
+    preferred_owners: [alpha, beta]
+    failback: 22-6
+    resources:
+      address: {type: "ocf:quorumd:address", parameters: {ip: "fd00:1::100"}}
+      # Only the cluster may start the unit: run `systemctl disable nginx` on every node.
+      server: {type: "systemd:nginx.service", needs: address}
+  reports:
+    type: systemd:reports.service
+    apart: web
+    priority: low

@@ -41,6 +41,7 @@ refused() {
 }
 
 @test "the examples pass, and nothing in them needs a warning" {
+  export OCF_ROOT=$PWD/build/ocf
   for example in docs/examples/example*.yaml; do
     run build/quorumd --check "$example"
     echo "$output"
