@@ -355,7 +355,7 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const cha
 			x, MHD_HTTP_NOT_FOUND, "not-found",
 			"expected /v1/status, /v1/why, /v1/events, /v1/log, /v1/config, "
 			"/v1/config/history, /v1/group, /v1/groups, /v1/history, /v1/handover, "
-			"/v1/quorum/force, /health, /ready/GROUP, /metrics, or an order of quorumd(8)");
+			"/v1/quorum/force, /health, /ready/GROUP, /metrics, or an order of http-api.md");
 	else if (x->kind == QD_EXCHANGE_EVENTS)
 		return begin_stream(h, x);
 	else if (x->kind == QD_EXCHANGE_ORDER)

@@ -20,11 +20,11 @@ static const struct {
 	const char *text;
 } own[] = {
 	{"script", "an executable of yours that takes start, stop and monitor",
-	 "script: /path/to/it\nIts parameters are variables of its environment; see quorumd(8)."},
+	 "script: /path/to/it\nIts parameters are variables of its environment; see quorumd-groups(7)."},
 	{"hooks", "an executable of yours that takes seven words, from open to close",
 	 "script: /path/to/it\nIt is called with open, online, looks-alive, is-alive, offline, terminate and "
 	 "close; see "
-	 "quorumd(8)."},
+	 "quorumd-groups(7)."},
 	{"process", "a program that is kept running",
 	 "command: /path/to/program --with arguments\nstop_signal: TERM\nat_least: 1\nIts parameters are "
 	 "variables "
