@@ -279,7 +279,7 @@ cli: programs deps-test
 cluster: programs deps-test
 	@QD_BUILD=$B/$V tests/cluster/run
 
-## console: the console in a headless browser, while a node dies (SCREENSHOTS=docs writes its pictures)
+## console: the console in a headless browser, while a node dies (SCREENSHOTS=docs/images writes its pictures)
 console: programs deps-test deps-console
 	@SCREENSHOTS='$(SCREENSHOTS)' JOBS=2 tests/run_bats.sh tests/console
 

@@ -164,7 +164,7 @@ propose() {
   [[ $output == *'beta: {id: 2, addresses: ["10.1.0.2", "10.2.0.2"]}'* ]]
   on 2 ip addr add fd00:2::2/64 dev e1 nodad
   propose -0
-  [ "$output" = "$(sed -n '/^# Without 172/,/^  e2:/p' docs/NETWORKS.md)" ]
+  [ "$output" = "$(sed -n '/^# Without 172/,/^  e2:/p' docs/how-to/networks.md)" ]
   configure <<<"$output"
   on 2 quorumd --check
   echo '[{"address": "10.1.0.2", "prefix_bits": 99}]' >"$T/list2"

@@ -15,5 +15,5 @@ bats_require_minimum_version 1.5.0
   } >"$file"
   grep -x '  shop:' "$file"
   OCF_ROOT=$PWD/build/ocf build/quorumctl config check "$file"
-  for template in tools/templates/*; do grep -F "| \`${template##*/}\` |" docs/GROUPS.md; done
+  for template in tools/templates/*; do grep -F "| \`${template##*/}\` |" docs/how-to/add-a-service.md; done
 }

@@ -210,10 +210,10 @@ static void play_page(uint32_t leader, uint32_t slowest)
 	uint32_t templates = 0, tables = 0;
 	size_t len = 0;
 	bool inside = false;
-	FILE *page = doc_open("PLACEMENT.md");
+	FILE *page = doc_open("how-to/placement.md");
 	qd_assert(page != NULL);
 	for (uint32_t number = 1; fgets(line, sizeof(line), page) != NULL; number++) {
-		unit_case("docs/PLACEMENT.md:%u, node %u leads", number, leader);
+		unit_case("docs/how-to/placement.md:%u, node %u leads", number, leader);
 		if (strcmp(line, "## Farms\n") == 0) /* no template follows */
 			break;
 		if (strcmp(line, "```yaml\n") == 0) {

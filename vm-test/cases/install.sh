@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The blocks of docs/INSTALL.md on four machines with systemd; then an upgrade, a shutdown, a removal and a purge. Needs `make deb`
+# The blocks of docs/tutorials/postgresql.md on four machines with systemd; then an upgrade, a shutdown, a removal and a purge. Needs `make deb`
 # SPDX-License-Identifier: Apache-2.0
 # A block's first line says where it is typed: "# on NAME ...", and perhaps ", once NAME is off".
 # shellcheck source=vm-test/server.sh
@@ -75,7 +75,7 @@ install -D -t "$home" "$VM_TREE"/build/deb/quorumd_*.deb || die "run make deb fi
 # The guests reach no mirror: what the page takes from Debian is in their image.
 install -D -m 644 /dev/null "$VM_RUN/overlay/install/etc/apt/sources.list.d/0000debian.sources"
 blocks=$(awk -v to="$home/block." '/^```/ { on = $0 == "```sh"; n += on; next }
-  on { print >(to n) } END { print n }' "$VM_TREE/docs/INSTALL.md")
+  on { print >(to n) } END { print n }' "$VM_TREE/docs/tutorials/postgresql.md")
 for name in target "${nodes[@]}"; do server_start "$name" systemd=yes net.ifnames=0; done
 for name in target "${nodes[@]}"; do guest_ready "$name" 400; done
 

@@ -537,7 +537,7 @@ static void say_addresses(const struct qd_control_snapshot *s, struct qd_why *w)
 			continue;
 		qd_why_say(w,
 			   "This node's address %s is on no interface here. If the configuration is wrong: "
-			   "\"Change an address\" in OPERATIONS.md.",
+			   "\"Change an address\" in how-to/networks.md.",
 			   n->address);
 		return;
 	}

@@ -51,7 +51,7 @@ static void on_machine(void *context, enum qd_machine_part part, enum qd_machine
 	if (level != QD_MACHINE_FACT)
 		qd_findings_mend(
 			&v->findings, "%s",
-			console ? "each node has its own files for the console: CONSOLE.md makes them"
+			console ? "each node has its own files for the console: how-to/console.md makes them"
 				: parts[part].mend);
 }
 
