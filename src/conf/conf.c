@@ -304,7 +304,8 @@ static void check_ports(struct qd_conf_tree *tree)
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
 		if (files[i][1][0] == '\0')
 			qd_conf_tree_message(
-				tree, mark, "console.port: needs console.%s; how-to/console.md shows how to make it",
+				tree, mark,
+				"console.port: needs console.%s; how-to/console.md shows how to make it",
 				files[i][0]);
 	if (c->port == conf->api_port)
 		qd_conf_tree_message(tree, mark, "console.port: that is api.port already; take another one");

@@ -210,7 +210,7 @@ static void play_page(uint32_t leader, uint32_t slowest)
 	uint32_t templates = 0, tables = 0;
 	size_t len = 0;
 	bool inside = false;
-	FILE *page = doc_open("how-to/placement.md");
+	FILE *page = fopen("docs/how-to/placement.md", "r");
 	qd_assert(page != NULL);
 	for (uint32_t number = 1; fgets(line, sizeof(line), page) != NULL; number++) {
 		unit_case("docs/how-to/placement.md:%u, node %u leads", number, leader);
