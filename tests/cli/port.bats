@@ -69,7 +69,7 @@ measures() {
   measures 1 'resource_failures_total{group="web",resource="server"} 0'
   tgt_wait 30 measures 1 'healthy 1'
   # The manual and the rules know the same metrics.
-  while read -r name; do grep -F "\`$name\`" docs/MONITORING.md; done < <(sed -n 's/^# TYPE quorumd_\([a-z_]*\).*/\1/p' "$T/answer")
+  while read -r name; do grep -F "\`$name\`" docs/reference/metrics.md; done < <(sed -n 's/^# TYPE quorumd_\([a-z_]*\).*/\1/p' "$T/answer")
   while read -r name; do grep "^# TYPE $name " "$T/answer"; done < <(grep -o 'quorumd_[a-z_]*' docs/alerts.yaml)
 
   ctl 1 resource stop web/server
