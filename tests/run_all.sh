@@ -36,7 +36,7 @@ stage build-gcc build 'make -k programs tests-gcc'
 # shellcheck disable=SC2016 # the stage's own shell expands it
 stage build-mutants build 'make -k build/sim-mutants build/explore/explore $(grep -oE "build/mutants/tests/unit/[a-z_]+" docs/MUTANTS.md | sort -u)'
 stage explore pool 'MOST=250000 make -s explore'
-stage lint pool 'JOBS=1 tests/lint/run.sh layers format man tidy size spdx paths docs'
+stage lint pool 'JOBS=1 tests/lint/run.sh layers format man tidy size spdx paths docs openapi'
 stage sim-mutants pool 'tests/run_sim.sh mutants'
 stage sim pool "tests/run_sim.sh seeds $seeds"
 stage sim-cluster pool "tests/run_sim.sh cluster $((seeds / 33))"
