@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Whose votes make a quorum: the four models, weights, dynamic votes. Arithmetic only; who is there, and who holds the
- * disk or the witness, is asked for by others. docs/QUORUM.md. Pure. */
+ * disk or the witness, is asked for by others. docs/explanation/quorum.md. Pure. */
 #ifndef QD_CODEC_VOTES_H
 #define QD_CODEC_VOTES_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How long a defender may act on its last good round (docs/TIMING.md): from the sending of that round's REGISTER,
+/* How long a defender may act on its last good round (docs/explanation/fencing-and-timing.md): from the sending of that round's REGISTER,
  * stopping begins C - slack later and is complete W - drift later. Reading alone renews nothing. Pure. */
 #ifndef QD_CORE_LEASE_H
 #define QD_CORE_LEASE_H

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The three times of the arbitration and what follows from them (docs/PROTOCOL.md section 2, proved as a
- * time line in docs/TIMING.md). One place computes and checks them; nobody else does arithmetic on them. Pure. */
+ * time line in docs/explanation/fencing-and-timing.md). One place computes and checks them; nobody else does arithmetic on them. Pure. */
 #ifndef QD_CORE_TIMES_H
 #define QD_CORE_TIMES_H
 

@@ -188,7 +188,7 @@ END
 @test "of two nodes the one dies that holds the disk: what the other one runs stays" {
   tgt_start
   views_conf node_majority alpha beta
-  # The survivor has 0.4 R to extend its lease (docs/TIMING.md), and that takes several commands to the disk.
+  # The survivor has 0.4 R to extend its lease (docs/explanation/fencing-and-timing.md), and that takes several commands to the disk.
   plan_conf "s/node_majority/node_and_disk/; s|^times:|quorum_disk: {paths: [\"$TGT_URL\"]}\\n&|; s/renew: 500ms/renew: 1500ms/"
   "$CTL" disk format --config "$T/n1/conf.yaml"
   plan_groups <<'END'

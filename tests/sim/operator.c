@@ -201,7 +201,7 @@ bool operator_waits(const struct sim *s, const struct sim_machine *m)
 }
 
 /* Somewhere is a configuration from after a forced quorum that this machine knows nothing of. Forced here, too, the
- * two lines could not tell which of them is to go on (QUORUM.md, Force quorum, step 2). */
+ * two lines could not tell which of them is to go on (docs/how-to/recover-without-quorum.md). */
 static bool misses_a_force(const struct sim *s, const struct sim_machine *m)
 {
 	const uint64_t half = (uint64_t)1 << 39; /* of what a force raises the counter by */
@@ -229,7 +229,7 @@ static void restore_all(struct sim *s, struct sim_machine *m)
 	s->c.facts.forced = false;
 }
 
-/* Its store alone tells a machine that the disk it sees is not the quorum disk. And that has to show the last force (QUORUM.md,
+/* Its store alone tells a machine that the disk it sees is not the quorum disk. And that has to show the last force (docs/explanation/quorum.md,
  * Tokens after a backup). */
 static bool may_restore(const struct sim *s, const struct sim_machine *m)
 {
@@ -285,7 +285,7 @@ void operator_force_now(struct sim *s, struct sim_machine *m, uint32_t tries)
 			f->force_asked = false;
 		return;
 	}
-	/* Its store may have been lost meanwhile: nobody forces what knows nothing (QUORUM.md, Force quorum, step 2). */
+	/* Its store may have been lost meanwhile: nobody forces what knows nothing (docs/how-to/recover-without-quorum.md). */
 	if (s->c.stores[m->index].generation != f->force_generation) {
 		s->c.seen[m->index].asked--;
 		f->force_asked = false;

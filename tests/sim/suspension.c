@@ -57,7 +57,7 @@ bool suspension_acts(const struct sim *s, const struct sim_machine *m, uint32_t 
 	return p->runs && (p->busy == QD_DO_START || (l->wanted && !l->given_up && !l->suspended && !rests));
 }
 
-/* Nothing ends it there, which docs/FAULTS.md says. */
+/* Nothing ends it there, which docs/explanation/failure-modes.md says. */
 bool suspension_excuses(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_works *w = &m->works;

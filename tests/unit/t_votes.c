@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The arithmetic of docs/QUORUM.md: V, need and models as data, sums and quorate sides by random
+/* The arithmetic of docs/explanation/quorum.md: V, need and models as data, sums and quorate sides by random
  * search. Dynamic votes: t_votes_dynamic.c. */
 #include "unit.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Dynamic votes and what they survive: the tables of docs/QUORUM.md as data, and what must hold of every rule by random
+/* Dynamic votes and what they survive: the tables of docs/explanation/quorum.md as data, and what must hold of every rule by random
  * search. */
 #include "unit.h"
 
@@ -116,7 +116,7 @@ static void last_man(void)
 	}
 }
 
-/* The example of docs/QUORUM.md, line by line: the members, and the votes when they have been stable. */
+/* The example of docs/explanation/quorum.md, line by line: the members, and the votes when they have been stable. */
 static void example(void)
 {
 	static const struct {

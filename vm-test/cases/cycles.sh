@@ -10,7 +10,7 @@ pg_at_boot='(/usr/local/bin/stamp --writers </dev/null >/run/stamp.log 2>&1 &)'
 faults=(power frozen paused links quorumd runner both)
 
 is_over() { [ "$(now_ms)" -gt "$1" ]; }
-# Where the machine's clock has gone on, or may not have, it runs for a moment before it knows: FAULTS.md.
+# Where the machine's clock has gone on, or may not have, it runs for a moment before it knows: docs/explanation/failure-modes.md.
 excuse() { touch "$VM_RUN/asleep.${1#node}"; }
 
 # strike FAULT NODE; mend FAULT NODE

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The counter of a forced view: above all that this node may not know of, for counters make the fencing tokens
- * (docs/QUORUM.md, "Force quorum"). */
+ * (docs/explanation/quorum.md, "Forced quorum"). */
 #ifndef QD_CORE_MEMBERSHIP_FORCE_H
 #define QD_CORE_MEMBERSHIP_FORCE_H
 
