@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the core wants done, in order. Drivers carry actions out; they decide nothing. Pure. */
+/* The output of a step of the core: an ordered list of actions. Drivers execute them and make no decisions. Pure. */
 #ifndef QD_CORE_ACTION_H
 #define QD_CORE_ACTION_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The arbiter's memory. Included by core/arbiter.h; only src/core/arbiter and tests look inside. Pure. */
+/* The arbiter's state. Included by core/arbiter.h; only src/core/arbiter and tests access its fields. Pure. */
 #ifndef QD_CORE_ARBITER_STATE_H
 #define QD_CORE_ARBITER_STATE_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Views, leadership and the right to act (docs/MEMBERSHIP.md sections 1, 3 to 8): promises and installs on both sides,
- * proof rounds, ages, the extra voter, the configuration's head. Everything is decided here, nothing is sent: messages
- * leave without their envelope (core/link completes it). Pure. */
+/* The membership state machine: views, leadership and leases (docs/MEMBERSHIP.md sections 1, 3 to 8). It covers both
+ * sides of promises and installs, proof rounds, ages, the tiebreaker and the configuration header. It makes every
+ * decision and sends nothing: its messages leave without an envelope, which core/link adds. Pure. */
 #ifndef QD_CORE_CLUSTER_H
 #define QD_CORE_CLUSTER_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Everything that can happen to a node, as the core sees it. Pure. */
+/* The input of a step of the core: every event that can happen to a node. Pure. */
 #ifndef QD_CORE_EVENT_H
 #define QD_CORE_EVENT_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one group of `group.script`: it starts when its node owns and the wait has passed, stops when told or when
- * ownership is lost, and answers whether everything of it is proved to be stopped. After a failure it is started again,
- * and after too many, ownership goes to the next node. Pure. */
+/* The state machine of the single group that `group.script` configures. It starts the group once this node is the owner
+ * and the wait has passed, stops it on request or when ownership is lost, and reports whether all of it is proved to be
+ * stopped. A failed group is restarted; after too many failures, ownership moves to the next node. Pure. */
 #ifndef QD_CORE_GROUP_H
 #define QD_CORE_GROUP_H
 

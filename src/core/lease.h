@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How long a defender may act on its last good round (docs/TIMING.md): from the sending of that round's REGISTER,
- * stopping begins C - slack later and is complete W - drift later. Reading alone renews nothing. Pure. */
+/* The disk holder's lease: how long it may act after its last successful renewal (docs/TIMING.md). Counted from the
+ * sending of that renewal's REGISTER, stopping begins after C - slack and is complete after W - drift. A read alone
+ * does not renew the lease. Pure. */
 #ifndef QD_CORE_LEASE_H
 #define QD_CORE_LEASE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One node: the composition of arbiter, lease and group behind two calls. The same objects run in the daemon, the
- * simulator and the replayer. No clock, no descriptor, no allocation, no pointer inside. Pure. */
+/* The core of one node: arbiter, lease and group, combined behind two calls. The same object code runs in the daemon,
+ * the simulator and the replayer. It has no clock, descriptor or allocation, and its state holds no pointer. Pure. */
 #ifndef QD_CORE_NODE_H
 #define QD_CORE_NODE_H
 

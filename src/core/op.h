@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Operations: what the core asks a driver to do on one path to the quorum disk. Each has an id and a deadline that
- * the core owns. A driver answers every operation once: with QD_EVENT_DONE, or, for all that are under way on a
- * path, with QD_EVENT_SESSION_LOST. It never repeats one by itself. Pure. */
+/* The operations that the core asks a driver to perform on one path to the quorum disk. The core owns the id and the
+ * deadline of each. A driver answers every operation once: with QD_EVENT_DONE, or with one QD_EVENT_SESSION_LOST for
+ * all that are in flight on a path. A driver never retries an operation on its own. Pure. */
 #ifndef QD_CORE_OP_H
 #define QD_CORE_OP_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether two paths to one disk share their reservations, from READ RESERVATION on each in turn. Two gateways that each keep their
- * own fence nobody. For the quorum disk and for data disks. Pure. */
+/* Tests whether two paths to one disk share their reservations, by READ RESERVATION on each in turn. Two gateways that
+ * keep separate reservations provide no fencing. Used for the quorum disk and for data disks. Pure. */
 #ifndef QD_CORE_PATH_PAIR_H
 #define QD_CORE_PATH_PAIR_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* May this node act, until when, and for whom may it have to wait? The one thing that groups look at: not at views, votes
- * or disks behind it. A copy. Pure. */
+/* A snapshot of this node's lease: whether it may act, until when, and which nodes it may have to wait for. The group
+ * code reads only this, never the views, votes or disks behind it. Pure. */
 #ifndef QD_CORE_RIGHT_H
 #define QD_CORE_RIGHT_H
 

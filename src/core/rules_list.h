@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* X(name, clause of docs/PROTOCOL.md or, after M., of docs/MEMBERSHIP.md, what goes wrong without it) */
+/* The list of safety rules: X(name, clause, what goes wrong without the rule). A clause is one of docs/PROTOCOL.md or,
+ * with the prefix M., of docs/MEMBERSHIP.md. */
 #ifndef QD_CORE_RULES_LIST_H
 #define QD_CORE_RULES_LIST_H
 

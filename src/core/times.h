@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The three times of the arbitration and what follows from them (docs/PROTOCOL.md section 2, proved as a
- * time line in docs/TIMING.md). One place computes and checks them; nobody else does arithmetic on them. Pure. */
+/* The three configured times of the arbitration, and the times derived from them (docs/PROTOCOL.md section 2;
+ * docs/TIMING.md proves them on a time line). Only this module computes and checks them. Pure. */
 #ifndef QD_CORE_TIMES_H
 #define QD_CORE_TIMES_H
 

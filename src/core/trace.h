@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One line for each transition and each decision, with its why. The numbers are recorded in the step; the text is
- * made here, is stable, and is what golden traces, `quorumctl log` and the simulator show. Pure. */
+/* The core's trace: one line for each state transition and each decision, with its reason. A step records only numbers,
+ * and this module formats them. The text is stable; golden traces, `quorumctl log` and the simulator show it. Pure. */
 #ifndef QD_CORE_TRACE_H
 #define QD_CORE_TRACE_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* X(name, level, text). Placeholders: {a} decimal, {a:x} key in hexadecimal, {a:ms} nanoseconds as milliseconds,
- * {a:outcome}, {a:state}, {a:step}, {a:reply}, {a:report}, {a:hold}, {a:disk}, {a:group}, {a:cluster},
- * {a:wait}, {a:refusal}, {a:ask}, {a:verdict}, {a:set} node ids. Texts are stable. */
+/* The list of trace lines: X(name, level, text). The texts are stable. Placeholders: {a} decimal, {a:x} reservation key
+ * in hexadecimal, {a:ms} nanoseconds as milliseconds, {a:set} node ids, {a:outcome}, {a:state}, {a:step}, {a:reply},
+ * {a:report}, {a:hold}, {a:disk}, {a:group}, {a:cluster}, {a:wait}, {a:refusal}, {a:ask}, {a:verdict}. */
 #ifndef QD_CORE_TRACE_LIST_H
 #define QD_CORE_TRACE_LIST_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* As which start of its node a process asks the witness. A node whose store was restored from a backup, or was made while
- * the clock was wrong, begins below what it was; the witness answers only the latest start that it knows, so the number is
- * raised there, as it is at the disk. What it is called elsewhere stays. Pure. */
+/* Tracks the incarnation that this process presents to the witness. If a node's state store was restored from a backup,
+ * or created while the clock was wrong, the node starts below its previous incarnation. The witness answers only the
+ * latest incarnation that it knows, so the number is raised for the witness, as it is for the quorum disk. The
+ * incarnation that is used elsewhere does not change. Pure. */
 #ifndef QD_CORE_WITNESS_CALLER_H
 #define QD_CORE_WITNESS_CALLER_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of the arbiter share. Not for anybody else. Pure.
+/* Declarations private to the files of the arbiter. Pure.
  *
- * The arbiter keeps one batch of pipelined commands under way at a time (path set-up apart). Whenever none is,
- * the state's *_think() looks at the whole state and the time and starts what is due; when a batch is complete, the
- * state's *_done() judges it. So there is no half-remembered intention: what is due follows from the state. */
+ * The arbiter has one batch of pipelined commands in flight at a time, apart from path set-up. When none is in flight,
+ * the current state's *_think() examines the whole state and the time, and starts what is due. When a batch completes,
+ * the state's *_done() evaluates it. No pending intentions are stored: what is due follows from the state. */
 #ifndef QD_CORE_ARBITER_INTERNAL_H
 #define QD_CORE_ARBITER_INTERNAL_H
 

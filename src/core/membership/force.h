@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The counter of a forced view: above all that this node may not know of, for counters make the fencing tokens
- * (docs/QUORUM.md, "Force quorum"). */
+/* Chooses the epoch counter for a forced quorum. Fencing tokens are derived from counters, so it must exceed all
+ * earlier ones, including those that this node may not know of (docs/QUORUM.md, "Force quorum"). */
 #ifndef QD_CORE_MEMBERSHIP_FORCE_H
 #define QD_CORE_MEMBERSHIP_FORCE_H
 

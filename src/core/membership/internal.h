@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of the cluster share. Not for anybody else but the explorer. Pure.
+/* Declarations private to the files of the membership state machine, and to the explorer. Pure.
  *
- * As in the arbiter there are no remembered intentions: whenever something happened, qd_cluster_think() looks at the
- * whole state and the time and does what is due. What must be durable first is said when `kept` shows it. */
+ * As in the arbiter, no pending intentions are stored: after every event, qd_cluster_think() examines the whole state
+ * and the time, and does what is due. A message that depends on durable state is sent only once `kept` shows that
+ * state. */
 #ifndef QD_CORE_MEMBERSHIP_INTERNAL_H
 #define QD_CORE_MEMBERSHIP_INTERNAL_H
 
