@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What nodes agree on: the tag and the head of the one configuration, views, and what a node keeps durably. Only the
- * head means something to the core; the body behind it (names, addresses, groups) is text that the shell carries. Pure. */
+/* What nodes agree on: the tag and the header of the cluster configuration, views, and a node's persistent state. The
+ * core interprets only the header; the configuration itself (names, addresses, groups) is text that the daemon carries.
+ * Pure. */
 #ifndef QD_CODEC_HEAD_H
 #define QD_CODEC_HEAD_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where each field of a kept slot lies: the one list from which the codec in kept.c and the tests are made, and that
- * docs/KEPT.md shows. Not for callers of the codec; they use kept.h.
+/* The field layout of a slot of persistent state. The codec in kept.c and the tests are generated from this list, and
+ * docs/KEPT.md shows it. Callers of the codec use kept.h instead.
  *
- * X(kind, field, offset, size): kind U16, U32, U64 are little-endian numbers, RAW bytes as they are. Bytes that no field
- * names are zero. */
+ * X(kind, field, offset, size): U16, U32 and U64 are little-endian numbers; RAW is unconverted bytes. Bytes outside of
+ * all fields are zero. */
 #ifndef QD_CODEC_KEPT_FIELDS_H
 #define QD_CODEC_KEPT_FIELDS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The reservation key that beats (docs/PROTOCOL.md section 3):
- * cluster tag (16 bits) | node id (8) | incarnation (16) | beat (24). Never zero. Pure. */
+/* The reservation key, which changes with every renewal and is never zero (docs/PROTOCOL.md section 3). Pure.
+ *
+ * cluster tag (16 bits) | node id (8) | incarnation (16) | renewal counter (24) */
 #ifndef QD_CODEC_KEY_H
 #define QD_CODEC_KEY_H
 

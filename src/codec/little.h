@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One number of a format of ours: little-endian, so many bytes wide (1..8), at a place that has room for it. Pure. */
+/* Reads and writes one little-endian number of 1 to 8 bytes. The caller guarantees that the buffer has room. Pure. */
 #ifndef QD_CODEC_LITTLE_H
 #define QD_CODEC_LITTLE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What nodes say to each other, as structs. codec/wire makes bytes of them, docs/MEMBERSHIP.md says what they mean, and
- * docs/WIRE.md how they look. Instants never travel, only ages. Pure. */
+/* The messages between nodes, as structs. codec/wire encodes them; docs/MEMBERSHIP.md gives their meaning and
+ * docs/WIRE.md their format. Messages carry ages, never points in time. Pure. */
 #ifndef QD_CODEC_MSG_H
 #define QD_CODEC_MSG_H
 

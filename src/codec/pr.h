@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Persistent reservations on the wire (SPC-4 6.15 PERSISTENT RESERVE IN, 6.16 PERSISTENT RESERVE OUT):
- * CDBs, parameter lists and parameter data, both ways. Sends nothing. Pure. */
+/* Encodes and decodes SCSI persistent reservation commands (SPC-4 6.15 PERSISTENT RESERVE IN, 6.16 PERSISTENT RESERVE
+ * OUT): CDBs, parameter lists and parameter data. No I/O. Pure. */
 #ifndef QD_CODEC_PR_H
 #define QD_CODEC_PR_H
 

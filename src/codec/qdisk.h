@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The quorum disk's own format (docs/ONDISK.md): superblock, two owner-record sectors a node, two
- * configuration slots, and the data area behind them. Bytes to structs and back; reads and writes nothing.
- * Little-endian, every sector with its own CRC-32C. Pure.
+/* Encodes and decodes the format of the quorum disk (docs/ONDISK.md): the superblock, two owner-record sectors per
+ * node, two configuration slots, and the data area after them. Little-endian; every sector has its own CRC-32C. No I/O.
+ * Pure.
  *
  * Layout in sectors of sector_bytes (512 or 4096):
  *   0                superblock

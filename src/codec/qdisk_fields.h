@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where each field of the quorum disk's sectors lies: the one list from which the codec in qdisk.c, the tests and
- * the check of docs/ONDISK.md are made. Not for callers of the codec; they use qdisk.h.
+/* The field layout of the quorum disk's sectors. The codec in qdisk.c, the tests and the check of docs/ONDISK.md are
+ * generated from this list. Callers of the codec use qdisk.h instead.
  *
- * X(kind, field, offset, size): kind U16, U32, U64 are little-endian numbers, STATE an enum qd_record_state in 16
- * bits, RAW bytes as they are, TEXT a NUL-terminated string with zeros behind it; BOOL 0 or 1, MODEL an enum qd_model
- * in 8 bits, VOTES a part of that name. Bytes that no field names are zero. */
+ * X(kind, field, offset, size): U16, U32 and U64 are little-endian numbers; STATE is an enum qd_record_state in 16
+ * bits; RAW is unconverted bytes; TEXT is a NUL-terminated string padded with zeros; BOOL is 0 or 1; MODEL is an enum
+ * qd_model in 8 bits; VOTES is the part of that name. Bytes outside of all fields are zero. */
 #ifndef QD_CODEC_QDISK_FIELDS_H
 #define QD_CODEC_QDISK_FIELDS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A configuration slot of the quorum disk as a whole (docs/ONDISK.md): header sector, head, text. Bytes to structs and
- * back, and which of two slots counts; the header sector alone is in qdisk.h. Reads and writes nothing. Pure. */
+/* Encodes and decodes a whole configuration slot of the quorum disk (docs/ONDISK.md): header sector, configuration
+ * header and text. It also selects the current one of the two slots. The header sector alone is in qdisk.h. No I/O.
+ * Pure. */
 #ifndef QD_CODEC_QDISK_SLOT_H
 #define QD_CODEC_QDISK_SLOT_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How a SCSI command ended, as one enumeration: SCSI status and sense data (SPC-4 4.5, SAM-5 5.3) reduced
- * by a table of sense key / ASC / ASCQ to what the arbitration distinguishes. Pure. */
+/* Classifies the result of a SCSI command. A table of sense key / ASC / ASCQ reduces status and sense data (SPC-4 4.5,
+ * SAM-5 5.3) to one enumeration of the outcomes that the arbitration distinguishes. Pure. */
 #ifndef QD_CODEC_SENSE_H
 #define QD_CODEC_SENSE_H
 

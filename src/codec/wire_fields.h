@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where each field of a packet lies: the one list from which the codec in wire.c, the tests and the check of docs/WIRE.md
- * are made. Not for callers of the codec; they use wire.h.
+/* The field layout of a packet. The codec in wire.c, the tests and the check of docs/WIRE.md are generated from this
+ * list. Callers of the codec use wire.h instead.
  *
- * X(kind, field, offset, size): offsets run from the first byte of the part, and no byte of a part is unnamed. Kinds: U16,
- * U32, U64 little-endian numbers; BOOL 0 or 1; ID a node or 0; PARTY the
- * same, judged apart; SET a node set in 64 bits, none above QD_NODES_MAX; NEWS
- * flags of enum qd_news_flag; RAW bytes as they are; TAG a part of that name; the others an enum of core in 8 bits. What
- * follows a part's fields (entries for the nodes of a set, further parts) is in docs/WIRE.md. */
+ * X(kind, field, offset, size): offsets count from the first byte of the part, and every byte of a part belongs to a
+ * field. U16, U32 and U64 are little-endian numbers; BOOL is 0 or 1; ID is a node id or 0; PARTY is the same, but
+ * validated separately; SET is a node set in 64 bits, with no node above QD_NODES_MAX; NEWS is flags of enum
+ * qd_news_flag; RAW is unconverted bytes; TAG is the part of that name; every other kind is an enum of the core in 8
+ * bits. docs/WIRE.md describes what follows the fields of a part (entries for the nodes of a set, further parts). */
 #ifndef QD_CODEC_WIRE_FIELDS_H
 #define QD_CODEC_WIRE_FIELDS_H
 

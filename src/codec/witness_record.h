@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a witness keeps, as bytes (docs/WITNESS.md): a sector of 512 bytes for a cluster's grant, in the daemon's store or
- * as a file of its own on a share, and one that says whose store it is. Little-endian, each with its own CRC-32C. Reads
- * and writes nothing. Pure. */
+/* Encodes and decodes the persistent state of a witness (docs/WITNESS.md). One sector of 512 bytes holds a cluster's
+ * grant, in the witness daemon's store or as a separate file on a share; another sector identifies the store.
+ * Little-endian; every sector has its own CRC-32C. No I/O. Pure. */
 #ifndef QD_CODEC_WITNESS_RECORD_H
 #define QD_CODEC_WITNESS_RECORD_H
 

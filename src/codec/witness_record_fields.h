@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where each field of a witness's sectors lies: the one list from which the codec in witness_record.c, the tests and the
- * check of docs/WITNESS.md are made. Not for callers of the codec; they use witness_record.h.
+/* The field layout of a witness's sectors. The codec in witness_record.c, the tests and the check of docs/WITNESS.md
+ * are generated from this list. Callers of the codec use witness_record.h instead.
  *
- * X(kind, field, offset, size): U16, U32, U64 are little-endian numbers, RAW bytes as they are. Bytes that no field names
- * are zero. */
+ * X(kind, field, offset, size): U16, U32 and U64 are little-endian numbers; RAW is unconverted bytes. Bytes outside of
+ * all fields are zero. */
 #ifndef QD_CODEC_WITNESS_RECORD_FIELDS_H
 #define QD_CODEC_WITNESS_RECORD_FIELDS_H
 
