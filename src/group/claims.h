@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* No group waits for the resources of another one. So two groups must not have one thing: neither at once, nor one after the other
- * while it still runs. Pure. */
+/* Detects conflicting claims of groups. No group waits for the resources of another, so two groups must not claim the
+ * same object: neither at the same time, nor in succession while it is still running. Pure. */
 #ifndef QD_GROUP_CLAIMS_H
 #define QD_GROUP_CLAIMS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether this node reaches the data disks of one group, judged from the prober's reports and the time between them
+/* Classifies this node's access to the data disks of one group, from the prober's reports and the time between them
  * (docs/GROUPS.md, "When the data disks do not answer"). Pure. */
 #ifndef QD_GROUP_DISK_ACCESS_H
 #define QD_GROUP_DISK_ACCESS_H

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the two sides of groups.h share. Not for anybody else. Pure. */
+/* Declarations private to the two sides of the scheduler (groups.h): leader and member. Pure. */
 #ifndef QD_GROUP_GROUPS_INTERNAL_H
 #define QD_GROUP_GROUPS_INTERNAL_H
 

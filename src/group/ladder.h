@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One group at work on this node: in which order its resources start and stop, when they are checked, what is started
- * again in place, and when the group is given up here. It knows no node, no lease and no process: quorum-runner and the
- * simulator do what it asks and tell it what came of it. Pure. */
+/* The lifecycle of one group on this node: the order in which its resources start and stop, when they are checked,
+ * which are restarted in place, and when the group has failed on this node. It knows nothing of nodes, leases or
+ * processes: quorum-runner and the simulator execute its requests and report the results. Pure. */
 #ifndef QD_GROUP_LADDER_H
 #define QD_GROUP_LADDER_H
 

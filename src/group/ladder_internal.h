@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Between ladder.c, ladder_show.c and ladder_suspend.c: what follows for one resource from the states of all. */
+/* Declarations private to the files of the lifecycle (ladder.c, ladder_show.c, ladder_suspend.c): what the states of
+ * all resources imply for one of them. */
 #ifndef QD_GROUP_LADDER_INTERNAL_H
 #define QD_GROUP_LADDER_INTERNAL_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* As much of a ladder as another process needs to go on with the group. Counts of failures begin anew. Pure. */
+/* The part of a group's lifecycle state that another process needs to adopt the group. Failure counts restart at zero.
+ * Pure. */
 #ifndef QD_GROUP_LADDER_STATE_H
 #define QD_GROUP_LADDER_STATE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When quorum-runner counts as hung. Its watcher counts its own waits that ended without a heartbeat, not the time since the
- * last one: a pause of the whole machine, however long, is one wait. Pure. */
+/* Decides when quorum-runner counts as hung. Its watcher counts its own waits that ended without a heartbeat, not the
+ * time since the last heartbeat, so a pause of the whole machine counts as one wait, however long it is. Pure. */
 #ifndef QD_GROUP_LIVENESS_H
 #define QD_GROUP_LIVENESS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why a group left a node that stayed in the view. For people: nothing is decided by it. Pure. */
+/* The reason why a group left a node that remained a member. Informational: no decision depends on it. Pure. */
 #ifndef QD_GROUP_MOTIVE_H
 #define QD_GROUP_MOTIVE_H
 

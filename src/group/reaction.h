@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules of `on_failure`: what follows when a resource fails in a certain way. The ladder carries it out. Pure. */
+/* The rules of `on_failure`: the reaction to each kind of failure of a resource. The lifecycle applies it. Pure. */
 #ifndef QD_GROUP_REACTION_H
 #define QD_GROUP_REACTION_H
 

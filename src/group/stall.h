@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells a node that stalls from a service that hangs, by the checks of all groups that execute something: while several are
- * unanswered and none that began later gets its answer, it is the node. Zeros at first. Pure. */
+/* Distinguishes a stalled node from a hung service, using the checks of all groups that execute something. The node is
+ * stalled while several checks are unanswered and no check that began later is answered. Zero-initialized. Pure. */
 #ifndef QD_GROUP_STALL_H
 #define QD_GROUP_STALL_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which groups there are, of which resources, and every number and parameter of those: one block of memory without a
- * pointer. quorumd makes it from the configuration, quorum-runner gets the same bytes, and both read only what
- * qd_table_check() has found whole. Pure. */
+/* The group table: all groups and their resources, with every number and parameter, in one block of memory without
+ * pointers. quorumd builds it from the cluster configuration, and quorum-runner receives the same bytes. Both read only
+ * a table that qd_table_check() has validated. Pure. */
 #ifndef QD_GROUP_TABLE_H
 #define QD_GROUP_TABLE_H
 
