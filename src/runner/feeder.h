@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Feeds this machine's watchdog while all that was started here is proved to be stopped, or has a right that lasts long
- * enough; and asks the kernel for the reset where the watchdog has not done it.
+/* The watchdog keepalive. It feeds this machine's watchdog while everything that was started here is proved to be
+ * stopped or has a lease that lasts long enough. If the watchdog fails to reset the machine, it asks the kernel to.
  *
- * A thread feeds, and does nothing else: neither a slow driver nor a busy runner is in the other's way. If the runner
- * hangs it takes no newer lease, and the machine is reset when the last one ends. */
+ * A dedicated thread feeds the watchdog, so a slow driver and a busy runner do not delay each other. A runner that
+ * hangs accepts no newer lease, and the machine is reset when the last lease ends. */
 #ifndef QD_RUNNER_FEEDER_H
 #define QD_RUNNER_FEEDER_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The socket between a runner whose quorumd is gone and the runner of the next quorumd. The later one sends one packet, its
- * request; the earlier one answers with one, and ends. Each listens only to root and to its own user. Nothing here blocks. */
+/* The socket between a runner whose quorumd has ended and the runner of the next quorumd. The new runner sends its
+ * request in one packet; the old runner answers in one packet and exits. Each accepts only root and its own user as the
+ * peer. Never blocks. */
 #ifndef QD_RUNNER_HANDOVER_H
 #define QD_RUNNER_HANDOVER_H
 

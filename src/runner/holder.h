@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The runner's end of quorum-hold, which has the watchdog open beside quorumd and this process. It gets the reading end of a
- * pipe: a byte lies in it while something runs here. When this process is gone and the byte is there, the watchdog stays open,
- * unfed, until it resets the machine; without the byte it is let go. The next runner gets the writing end, and dismisses it
- * when it has one of its own. */
+/* The runner's interface to quorum-hold, which keeps the watchdog open in addition to quorumd and the runner.
+ * quorum-hold gets the read end of a pipe, which contains one byte while anything runs on this node. If the runner ends
+ * while the byte is there, the watchdog stays open and unfed until it resets the machine; without the byte, the
+ * watchdog is released. The next runner receives the write end, and dismisses the old quorum-hold once it has its
+ * own. */
 #ifndef QD_RUNNER_HOLDER_H
 #define QD_RUNNER_HOLDER_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps quorum-api running: starts it, and starts it again, ever slower, when it ends. It is no part of the group: it
- * outlives a lost quorumd and is ended only by an orderly quit. */
+/* The API supervisor: starts quorum-api, and restarts it with an increasing delay when it exits. quorum-api belongs to
+ * no group: it outlives a lost quorumd, and only an orderly shutdown ends it. */
 #ifndef QD_RUNNER_KEEPER_H
 #define QD_RUNNER_KEEPER_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps `quorum-disk probe` running for the data disks of all groups that this node may run, and hands its reports to those
- * groups. It is a process of its own because a read of a lost disk cannot be cancelled. */
+/* Keeps `quorum-disk probe` running for the data disks of all groups that this node may run, and passes its reports to
+ * those groups. The prober is a separate process because a read from a lost disk cannot be cancelled. */
 #ifndef QD_RUNNER_PROBER_H
 #define QD_RUNNER_PROBER_H
 

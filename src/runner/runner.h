@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one group of a script at work, what the script is called with and when, beside the groups of a table (works.h), and
- * the lease's deadline, which this process holds by itself. It reads no clock and no descriptor: main.c gives it the time,
- * orders and exits. It starts and ends processes, and leaves its reports in a queue. */
+/* The runner's main state. It supervises the single group of a script (when the script is called, and with what)
+ * alongside the groups of a table (works.h), and enforces the lease's deadline independently of quorumd. It reads no
+ * clock and no descriptor: main.c passes in the time, orders and child exits. It starts and ends processes, and queues
+ * its reports. */
 #ifndef QD_RUNNER_RUNNER_H
 #define QD_RUNNER_RUNNER_H
 

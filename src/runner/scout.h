@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One look at one group that does not run here: are its files and units there, and do its agents agree? It is a process of its
- * own, so whatever hangs or floods holds up nothing but that. It starts and changes nothing. */
+/* The standby probe of one group that does not run on this node: checks that its files and units exist, and that its
+ * agents accept it. The probe is a separate process, so a hang or a flood of output delays nothing else. It starts no
+ * resource and changes nothing. */
 #ifndef QD_RUNNER_SCOUT_H
 #define QD_RUNNER_SCOUT_H
 

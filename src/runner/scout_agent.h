@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A scout asks an OCF agent for validate-all, or quorum-check, and waits. */
+/* Runs an OCF agent's validate-all action, or quorum-check, for a standby probe, and waits for the result. */
 #ifndef QD_RUNNER_SCOUT_AGENT_H
 #define QD_RUNNER_SCOUT_AGENT_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The runner's end of quorum-spare, the child that takes its place when it dies or hangs. What the next runner needs lies in
- * a socket that nobody reads until then, the locker: one packet with descriptors, replaced as a whole. So it is never half
- * written, waits for no disk, and cannot outlive a boot. */
+/* The runner's interface to quorum-spare, the child that replaces the runner when it dies or hangs. The state for the
+ * next runner waits in a socket that is not read until then (the locker), as one packet with descriptors that is
+ * replaced as a whole. The state is therefore never half written, never waits for a disk, and cannot survive a
+ * reboot. */
 #ifndef QD_RUNNER_SPARE_H
 #define QD_RUNNER_SPARE_H
 

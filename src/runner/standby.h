@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether this node could start a group now, asked again and again: whose turn it is for a scout, and what quorumd has to be told.
- * One scout is out at a time, and no start or stop ever waits for it. */
+/* Schedules the standby probes, which repeatedly test whether this node could start a group, and reports their results
+ * to quorumd. One probe runs at a time, and no start or stop ever waits for it. */
 #ifndef QD_RUNNER_STANDBY_H
 #define QD_RUNNER_STANDBY_H
 

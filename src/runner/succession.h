@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How groups outlive the runner that started them (docs/GROUPS.md, "Adoption"). It keeps a record of them, which is written
- * before it acts, and which reaches the next runner in one of two ways: through quorum-spare when this one dies or hangs; or,
- * when quorumd is gone, on the request of the next quorumd's runner. The lease goes with it, and is not made longer. */
+/* Lets groups outlive the runner that started them (docs/GROUPS.md, "Adoption"). The runner writes a record of its
+ * groups before it acts. The record reaches the next runner through quorum-spare if this runner dies or hangs, or on
+ * the request of the next quorumd's runner if quorumd has ended. The lease is passed on with it, and is not
+ * extended. */
 #ifndef QD_RUNNER_SUCCESSION_H
 #define QD_RUNNER_SUCCESSION_H
 

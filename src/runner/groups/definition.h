@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A table of groups as quorumd sent it, for as long as somebody works with it: a group is stopped with the definition that it
- * was started with. */
+/* A reference-counted group table, as received from quorumd. It lives while it is in use, because a group is stopped
+ * with the definition that it was started with. */
 #ifndef QD_RUNNER_GROUPS_DEFINITION_H
 #define QD_RUNNER_GROUPS_DEFINITION_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The failures of one group's resources since they were forgotten last, and what quorumd has not been told of them. */
+/* The failures of one group's resources since they were last cleared, and which of them are not yet reported to
+ * quorumd. */
 #ifndef QD_RUNNER_GROUPS_FAILURES_H
 #define QD_RUNNER_GROUPS_FAILURES_H
 

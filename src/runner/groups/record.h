@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What one quorum-runner tells the next: the lease, and of each group its token and what runs of it. Runners of different
- * releases exchange it in an upgrade, so every release has to read and write the version of the one before. Pure. */
+/* The record that one quorum-runner passes to the next: the lease and, for each group, its fencing token and what runs
+ * of it. Runners of different releases exchange it during an upgrade, so every release must read and write the previous
+ * release's version. Pure. */
 #ifndef QD_RUNNER_GROUPS_RECORD_H
 #define QD_RUNNER_GROUPS_RECORD_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The time that a lease leaves for stopping: from begin_stop to stopped_by. Pure. */
+/* The stop window: the time that a lease leaves for stopping, from begin_stop to stopped_by. Pure. */
 #ifndef QD_RUNNER_GROUPS_WINDOW_H
 #define QD_RUNNER_GROUPS_WINDOW_H
 

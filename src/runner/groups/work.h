@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One group at work on this machine: its ladder decides, its resources' tasks do it, orders are obeyed as soon as that can
- * be, and what quorumd has to know of it is kept until it is sent. The lease is its caller's. */
+/* A group instance: one group on this machine. Its lifecycle decides, and the operations of its resources execute.
+ * Orders are applied as soon as possible, and reports for quorumd are held until they are sent. The caller manages the
+ * lease. */
 #ifndef QD_RUNNER_GROUPS_WORK_H
 #define QD_RUNNER_GROUPS_WORK_H
 

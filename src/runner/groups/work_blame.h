@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What this machine knows of whose fault a failure is, for src/group to decide by. Part of work.c. */
+/* Collects what this machine knows about the cause of a failure, for src/group to decide on. Part of work.c. */
 #ifndef QD_RUNNER_GROUPS_WORK_BLAME_H
 #define QD_RUNNER_GROUPS_WORK_BLAME_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What one group makes of the prober's reports: its ladder, quorumd and the log are told when access to its disks changes. */
+/* Applies the prober's reports to one group instance. When access to the group's disks changes, it notifies the
+ * lifecycle and quorumd, and logs the change. */
 #ifndef QD_RUNNER_GROUPS_WORK_DISKS_H
 #define QD_RUNNER_GROUPS_WORK_DISKS_H
 

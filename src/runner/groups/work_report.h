@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What quorumd and the log are told of one group: its states, and the reason for them. For work.c and works_record.c. */
+/* Reports the states of a group instance, and the reason for them, to quorumd and the log. Used by work.c and
+ * works_record.c. */
 #ifndef QD_RUNNER_GROUPS_WORK_REPORT_H
 #define QD_RUNNER_GROUPS_WORK_REPORT_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What may run on this machine, for a runner that gets no record. In a folder of this boot below run_dir, from before a start until
- * its stop is proved: GROUP:RESOURCE, an empty file, where a check that cannot be carried out proves nothing; and GROUP.table, the
- * definition that the group has to be stopped with. */
+/* Marker files for what may be running on this machine, for a runner that receives no record. They are in a per-boot
+ * folder below run_dir, from before a start until the stop is proved. GROUP:RESOURCE is an empty file; while it exists,
+ * a check that cannot be executed does not prove that the resource has stopped. GROUP.table is the definition that the
+ * group must be stopped with. */
 #ifndef QD_RUNNER_GROUPS_WORK_RUNNING_H
 #define QD_RUNNER_GROUPS_WORK_RUNNING_H
 

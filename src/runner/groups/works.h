@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All groups of the table: who has which definition, whose turn it is to begin something, and the lease, whose end suspends
- * or stops them all. Orders and reports are runner_proto.h's. */
+/* The supervisor of all groups in the table. It tracks which definition each group instance uses, which instance may
+ * begin an operation next, and the lease, whose end suspends or stops them all. Its orders and reports are defined in
+ * runner_proto.h. */
 #ifndef QD_RUNNER_GROUPS_WORKS_H
 #define QD_RUNNER_GROUPS_WORKS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the end of the lease does to the groups of a runner: they are suspended or stopped, then killed, then reported. */
+/* Enforces the end of the lease on a runner's groups: they are suspended or stopped, then killed, then reported. */
 #ifndef QD_RUNNER_GROUPS_WORKS_LEASE_H
 #define QD_RUNNER_GROUPS_WORKS_LEASE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The groups of a runner into a record, and out of one. */
+/* Saves a runner's groups to a record, and restores them from one. */
 #ifndef QD_RUNNER_GROUPS_WORKS_RECORD_H
 #define QD_RUNNER_GROUPS_WORKS_RECORD_H
 

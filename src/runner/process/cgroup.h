@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Cgroups (v2) below this process's own, one for the processes of each resource: whoever is in one stays there, with all
- * that it starts, whatever becomes of its parents, unless root moves it. So they are told from all others, ended as a whole, and
- * known to be gone. No controller is used. */
+/* One cgroup (v2) for the processes of each resource, below this process's own cgroup. A process and all that it starts
+ * stay in their cgroup whatever happens to their parents, unless root moves them. The runner can therefore identify
+ * them, kill them together, and prove that they have ended. No controller is used. */
 #ifndef QD_RUNNER_PROCESS_CGROUP_H
 #define QD_RUNNER_PROCESS_CGROUP_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The members of a cgroup with all their descendants, also those that were moved out of it, as pam_systemd does for su(1). */
+/* Finds the members of a cgroup and all their descendants, including those that were moved out of it, as pam_systemd
+ * does for su(1). */
 #ifndef QD_RUNNER_PROCESS_DESCENDANTS_H
 #define QD_RUNNER_PROCESS_DESCENDANTS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A guard: the parent and subreaper of a resource's processes. Whoever loses its parent below it becomes its child, so all that was
- * started stays below it, in whatever cgroup; and it ends with the last of them. */
+/* A guard process: the parent and subreaper of a resource's processes. Orphans below it become its children, so
+ * everything that was started stays below it, in any cgroup. It exits when the last of them has ended. */
 #ifndef QD_RUNNER_PROCESS_GUARD_H
 #define QD_RUNNER_PROCESS_GUARD_H
 

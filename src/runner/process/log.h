@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lines to standard error, with the level as journald understands it. It never blocks: a line that cannot be taken
- * at once is dropped and counted, because the lease's deadline does not wait for a log. */
+/* The runner's log: writes lines to standard error, with the level in journald's format. It never blocks, because the
+ * lease's deadline cannot wait for a log: a line that cannot be written at once is dropped and counted. */
 #ifndef QD_RUNNER_PROCESS_LOG_H
 #define QD_RUNNER_PROCESS_LOG_H
 

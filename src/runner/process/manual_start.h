@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A command that a person has started by hand during a maintenance is in no cgroup of ours. Unnoticed, it would be started a second
- * time, and would run on when its group moves. */
+/* Adopts a command that an administrator started manually during maintenance, and that is therefore in none of the
+ * runner's cgroups. Otherwise it would be started a second time, and would keep running when its group moves. */
 #ifndef QD_RUNNER_PROCESS_MANUAL_START_H
 #define QD_RUNNER_PROCESS_MANUAL_START_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The pipes that the processes of a resource print to, after the runner that read them has gone. They have them open for
- * reading, too: so they get no SIGPIPE, lose nothing that fits a pipe, and these are told from pipes of their own. */
+/* Recovers the output pipes of a resource's processes after the runner that read them has ended. The processes also
+ * hold these pipes open for reading. They therefore get no SIGPIPE and lose no output that fits in a pipe, and these
+ * pipes can be distinguished from their own. */
 #ifndef QD_RUNNER_PROCESS_ORPHAN_OUTPUT_H
 #define QD_RUNNER_PROCESS_ORPHAN_OUTPUT_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the processes of resources print: lines in the log, each with its resource before it, and in a file of each resource,
- * but for what checks print. */
+/* Captures the output of resources. Each line goes to the log, prefixed with its resource, and to a file per resource;
+ * the output of checks is left out of the file. */
 #ifndef QD_RUNNER_PROCESS_OUTPUT_H
 #define QD_RUNNER_PROCESS_OUTPUT_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The processes below this one: started in a session of their own with a clean environment, found again wherever they
- * went (this process is their subreaper), and ended as a whole. It knows no group and no lease. */
+/* Manages the processes below this one. It starts each in its own session with a clean environment, finds them wherever
+ * they move (this process is their subreaper), and ends them together. It knows nothing of groups or leases. */
 #ifndef QD_RUNNER_PROCESS_PROCESS_H
 #define QD_RUNNER_PROCESS_PROCESS_H
 

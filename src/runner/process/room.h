@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where the processes of one resource live, whatever they start and however they get away from their parents: told from all
- * others, known to be gone, ended as a whole, and without harm to any other room. A room is a cgroup, with all descendants of
- * its members; a guard keeps those of a command. Where there is no cgroup v2, each process that is started in it gets a guard, and
- * the room is what is below them. */
+/* A scope: contains the processes of one resource, whatever they start and however they detach from their parents. They
+ * can be identified, proved to have ended, and killed together without affecting another scope. A scope is a cgroup
+ * plus all descendants of its members; a guard process retains the descendants of a command. Without cgroup v2, each
+ * process started in a scope gets a guard, and the scope is everything below those guards. */
 #ifndef QD_RUNNER_PROCESS_ROOM_H
 #define QD_RUNNER_PROCESS_ROOM_H
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Values of parameters that come from files. The child that is about to execute an agent reads them, where a file system that
- * hangs holds up nobody else, and leaves them in memory that it shares with the runner until then. The runner hides them in what
- * resources print; a later child falls back on them when the file is gone. The next runner gets that memory. None is written
- * to a file. */
+/* Parameter values that are read from files. The child that is about to execute an agent reads them, so that a hung
+ * file system delays nothing else, and stores them in memory that it shares with the runner until the exec. The runner
+ * masks them in the output of resources, and a later child falls back on them if the file is gone. The next runner
+ * inherits that memory. No value is ever written to a file. */
 #ifndef QD_RUNNER_PROCESS_SECRETS_H
 #define QD_RUNNER_PROCESS_SECRETS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which groups this node has ever started: an empty file for each in state_dir. A node that is no owner any more has to prove that
- * these have stopped, also after a restart; about all others it is not asked. */
+/* Records which groups this node has ever started, as one empty file each in state_dir. A node that is no longer a
+ * possible owner must prove that these groups have stopped, even after a restart; no proof is needed for other
+ * groups. */
 #ifndef QD_RUNNER_PROCESS_STARTED_H
 #define QD_RUNNER_PROCESS_STARTED_H
 

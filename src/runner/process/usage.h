@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the processes of one resource use, against max_tasks and max_memory_mib. It is counted in /proc, since the unit's control
- * group holds processes of its own and so can give no controller to those below it. */
+/* Measures the usage of one resource's processes against max_tasks and max_memory_mib. It counts in /proc, because the
+ * unit's cgroup contains processes itself and therefore cannot enable a controller for its children. */
 #ifndef QD_RUNNER_PROCESS_USAGE_H
 #define QD_RUNNER_PROCESS_USAGE_H
 

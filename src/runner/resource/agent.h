@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How each kind of resource is started, stopped and looked at: what is executed for it, and what its exit status says. An
- * agent starts nothing itself and keeps nothing. */
+/* Defines how each type of resource is started, stopped and checked: which command is executed, and what its exit
+ * status means. This layer is stateless and starts no process itself. */
 #ifndef QD_RUNNER_RESOURCE_AGENT_H
 #define QD_RUNNER_RESOURCE_AGENT_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is done for one resource: one action of its agent at a time, and an eye on all processes that it left behind. It
- * knows no order, no lease and no time limit: others say what, and when it has taken too long. */
+/* Runs the operations of one resource, one agent action at a time, and tracks all processes that they leave behind. It
+ * knows nothing of orders, leases or time limits: the caller says what to run, and when it has timed out. */
 #ifndef QD_RUNNER_RESOURCE_TASK_H
 #define QD_RUNNER_RESOURCE_TASK_H
 
