@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A line about each group that an earlier quorumd had started, once its fate is decided. */
+/* Logs one line for each group that a previous quorumd started, once it is decided whether the group is adopted. */
 #ifndef QD_DAEMON_ADOPTION_LOG_H
 #define QD_DAEMON_ADOPTION_LOG_H
 

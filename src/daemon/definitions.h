@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Earlier tables of groups, for as long as the runner may still stop something by one: a change must not give that to another
- * group. Decides nothing. */
+/* Retains previous group tables while the runner may still stop a resource by one of them, so that a configuration
+ * change cannot give that resource to another group. Makes no decisions. */
 #ifndef QD_DAEMON_DEFINITIONS_H
 #define QD_DAEMON_DEFINITIONS_H
 

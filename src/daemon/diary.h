@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This node's arrivals in state_dir/starts (docs/KEPT.md), so that `quorumctl history` outlives quorumd.
- * store/file_writer.h writes it. */
+/* The failover log: stores this node's records of group starts in state_dir/starts (docs/KEPT.md), so that `quorumctl
+ * history` survives a restart of quorumd. store/file_writer.h writes the file. */
 #ifndef QD_DAEMON_DIARY_H
 #define QD_DAEMON_DIARY_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* systemd starts quorumd again at once, so that it is back before the other nodes miss it. One that keeps failing must not spin,
- * and systemd before 254 has one RestartSec for both cases. */
+/* Limits the restart rate of quorumd. systemd restarts quorumd immediately, so that it is back before the other nodes
+ * miss it. A quorumd that keeps failing must not spin, and systemd before 254 has a single RestartSec for both
+ * cases. */
 #ifndef QD_DAEMON_PACE_H
 #define QD_DAEMON_PACE_H
 

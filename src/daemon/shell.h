@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The daemon around the core: one loop, one queue of events, one clock reading a turn; carries out what the core
- * orders and decides nothing. Everything is allocated by qd_shell_open(). */
+/* The daemon around the core: one event loop, one event queue, and one clock reading per iteration. It executes the
+ * core's actions and makes no decisions. qd_shell_open() allocates everything. */
 #ifndef QD_DAEMON_SHELL_H
 #define QD_DAEMON_SHELL_H
 

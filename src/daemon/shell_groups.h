@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups in the shell: the core's half that decides what runs where, the table of the configuration, orders to the runner
- * and its reports. There is one as soon as there are networks; without groups in the configuration it only answers other
- * nodes that it knows none. */
+/* Connects the scheduler to the daemon: holds the scheduler and the configuration's group table, sends orders to the
+ * runner and receives its reports. It exists whenever networks are configured; if no groups are configured, it only
+ * tells other nodes that it knows none. */
 #ifndef QD_DAEMON_SHELL_GROUPS_H
 #define QD_DAEMON_SHELL_GROUPS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the parts of shell_groups.h share. Not for anybody else. */
+/* State private to the files that implement shell_groups.h. */
 #ifndef QD_DAEMON_SHELL_GROUPS_STATE_H
 #define QD_DAEMON_SHELL_GROUPS_STATE_H
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lines to standard error, with the level as journald understands it when it is the reader. Never blocks: a line that
- * cannot be taken at once is dropped and counted, because a renewal does not wait for a log.
- * error: somebody must act; warning: a protection is missing or used up; notice: a state change; debug: recorder only
- * unless asked for. */
+/* The daemon's log: writes lines to standard error, with the level in journald's format if journald is the reader. It
+ * never blocks, because a renewal cannot wait for a log: a line that cannot be written at once is dropped and counted.
+ *
+ * Levels: error, someone must act; warning, a protection is missing or exhausted; notice, a state change; debug, only
+ * for the flight recorder unless requested. */
 #ifndef QD_DAEMON_SHELL_LOG_H
 #define QD_DAEMON_SHELL_LOG_H
 

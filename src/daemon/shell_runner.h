@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorumd's end of the pipe to quorum-runner: starts the process (before memory is locked and real-time priority
- * taken), sends orders, receives reports. Never blocks after the start. */
+/* The daemon's connection to quorum-runner: starts the process, sends orders and receives reports. The runner is
+ * started before quorumd locks its memory and takes real-time priority. Never blocks after the start. */
 #ifndef QD_DAEMON_SHELL_RUNNER_H
 #define QD_DAEMON_SHELL_RUNNER_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to src/daemon/shell*.c. */
+/* The daemon's state. Private to src/daemon/shell*.c. */
 #ifndef QD_DAEMON_SHELL_STATE_H
 #define QD_DAEMON_SHELL_STATE_H
 

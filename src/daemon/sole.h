@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One quorumd for a node on its machine: a second one would have the node's id and keys, and stop what the first one runs. */
+/* The instance lock: allows only one quorumd per node on a machine. A second one would use the node's id and keys, and
+ * stop what the first one runs. */
 #ifndef QD_DAEMON_SOLE_H
 #define QD_DAEMON_SOLE_H
 

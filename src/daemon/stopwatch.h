@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Times the way of groups to this node, and notes why they leave one (control/arrival.h), by looking at the core after each of its steps. Pure. */
+/* The failover timer: measures each phase of a group's move to this node, and records why a group leaves a node
+ * (control/arrival.h). It inspects the core after each step. Pure. */
 #ifndef QD_DAEMON_STOPWATCH_H
 #define QD_DAEMON_STOPWATCH_H
 

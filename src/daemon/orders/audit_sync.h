@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This node's audit log (control/audit.h): its lines in the log, its file state_dir/orders, and its exchange with other nodes.
- * After an order here, and when a node is heard anew, the two tell each other the digests of their logs; each fetches one that
- * it does not have. Decides nothing, and nothing waits for it; allocates when it is opened. */
+/* Maintains this node's audit log (control/audit.h): logs its entries, stores it in state_dir/orders, and synchronizes
+ * it with other nodes. After a local order, and when a node is heard again, two nodes exchange the digests of their
+ * logs, and each fetches a log that it does not have. Makes no decisions, and nothing waits for it. Allocates when it
+ * is opened. */
 #ifndef QD_DAEMON_ORDERS_AUDIT_SYNC_H
 #define QD_DAEMON_ORDERS_AUDIT_SYNC_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Only the leader of the view changes the configuration, hands over and moves groups. What an operator asks for on another member goes to
- * it over the transfer's connections, and its answer comes back; a new configuration's text is fetched by the leader from
- * who asks. One request each way at a time: as the control server has it. Decides nothing; allocates when it is opened. */
+/* Forwards administrators' requests to the leader, which alone changes the configuration, hands over and moves groups.
+ * A request made on another member goes to the leader over the transfer connections, and the reply comes back; the
+ * leader fetches the text of a new configuration from the requesting node. Handles one request at a time in each
+ * direction, like the control server. Makes no decisions. Allocates when it is opened. */
 #ifndef QD_DAEMON_ORDERS_FORWARD_H
 #define QD_DAEMON_ORDERS_FORWARD_H
 

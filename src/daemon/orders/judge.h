@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Configurations are read in a thread of their own: however long one takes, no renewal waits for it. Each user has a place,
- * for one text at a time. It decides what is valid on this machine, as the start does, and changes nothing. All calls from
- * the loop's thread; everything is allocated by qd_judge_open(). */
+/* Parses and validates configurations in a separate thread, so that no renewal waits for one, however long it takes.
+ * Each client has a slot for one text at a time. It applies the same checks for this machine as startup does, and
+ * changes nothing. All calls come from the event loop's thread; qd_judge_open() allocates everything. */
 #ifndef QD_DAEMON_ORDERS_JUDGE_H
 #define QD_DAEMON_ORDERS_JUDGE_H
 

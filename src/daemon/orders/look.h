@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Before a configuration is changed, each member looks whether it could use the new one: with its own file, its own program
- * and its own script; and it stores the text. Else it would keep what it cannot start with, or fail to keep it.
- * The leader asks one after the other; this is both ends.
- * Decides nothing about the cluster; allocates when it is opened. */
+/* The check before a configuration change. Each member tests whether it could use the new configuration with its own
+ * file, program and script, and stores the text. Without this, a member could store a configuration that it cannot
+ * start with, or fail to store it. The leader asks the members in turn; this module implements both ends. Makes no
+ * decisions about the cluster. Allocates when it is opened. */
 #ifndef QD_DAEMON_ORDERS_LOOK_H
 #define QD_DAEMON_ORDERS_LOOK_H
 

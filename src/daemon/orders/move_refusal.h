@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why the leader has not taken an order about a group, in words. It decides nothing: it reads what the rules have read. */
+/* Explains in words why the leader refused an order about a group. Makes no decisions: it reads the same state as the
+ * scheduler's rules. */
 #ifndef QD_DAEMON_ORDERS_MOVE_REFUSAL_H
 #define QD_DAEMON_ORDERS_MOVE_REFUSAL_H
 

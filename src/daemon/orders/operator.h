@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What operators ask of the one configuration, carried out: a new text is checked, made durable on this node and handed to
- * the core; earlier texts and the history are read from the store. Every request is answered at the control server, or by the
- * core. Decides nothing. One request at a time, as the control server has it; everything is allocated by qd_operator_open(). */
+/* Executes administrators' requests about the cluster configuration. A new text is validated, made durable on this node
+ * and passed to the core; previous texts and the history are read from the state store. Every request is answered at
+ * the control server, or by the core. Makes no decisions. Handles one request at a time, like the control server;
+ * qd_operator_open() allocates everything. */
 #ifndef QD_DAEMON_ORDERS_OPERATOR_H
 #define QD_DAEMON_ORDERS_OPERATOR_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A change that a new view overtook: the core cannot tell whether it is in force, and the next view that is proved here
- * shows it. Looks at the core's state, decides nothing there. */
+/* Resolves a configuration change that a new view overtook. The core cannot tell whether the change took effect; the
+ * next view that is proved on this node shows it. Only reads the core's state. */
 #ifndef QD_DAEMON_ORDERS_OVERTAKEN_H
 #define QD_DAEMON_ORDERS_OVERTAKEN_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How many packets of each node were replayed: authentic, dropped by the core as old, and not merely the other copies of a
- * message that came on several networks. For status; decides nothing. Pure. */
+/* Counts the replayed packets of each node: those that are authentic, were dropped by the core as old, and are not
+ * merely duplicates of a message that arrived on several networks. Used only for status. Pure. */
 #ifndef QD_DAEMON_PEERS_REPLAYS_H
 #define QD_DAEMON_PEERS_REPLAYS_H
 

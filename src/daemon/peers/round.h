@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The same question to several nodes, one after the other, over the transfer's connections: to those that are heard. Who
- * does not answer in time, or is heard no more, is passed over. Decides nothing, allocates nothing. */
+/* Sends the same request to several nodes in turn over the transfer connections. Only nodes that are heard are asked; a
+ * node that does not answer in time, or is no longer heard, is skipped. Makes no decisions and does not allocate. */
 #ifndef QD_DAEMON_PEERS_ROUND_H
 #define QD_DAEMON_PEERS_ROUND_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one configuration in the daemon: what is kept durably for the views, the texts that heads name, where they come from
- * (this node's store, another node, the quorum disk, an operator) and to whom they are served. Decides nothing. */
+/* The daemon's handling of the cluster configuration: the persistent membership state, and the texts that configuration
+ * headers refer to. It obtains the texts (from the state store, another node, the quorum disk or an administrator) and
+ * serves them. Makes no decisions. */
 #ifndef QD_DAEMON_PEERS_SHELL_CONFIG_H
 #define QD_DAEMON_PEERS_SHELL_CONFIG_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The shell's networks: packets of the core to other nodes and to the witness, and theirs to the core. Sealed and opened
- * on the way; what does not open is counted and changes nothing. Decides nothing. */
+/* The daemon's network I/O: carries packets between the core and other nodes or the witness. It encrypts and decrypts
+ * them; a packet that fails to decrypt is counted and has no other effect. Makes no decisions. */
 #ifndef QD_DAEMON_PEERS_SHELL_NET_H
 #define QD_DAEMON_PEERS_SHELL_NET_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The shell's way to the witness: its addresses, or a directory on a share. The core's questions go out and the answers to
- * them come back, under numbers of this module's own, so that it can ask in between what the witness has: a node that does
- * not lead would else not know whether it could. Decides nothing. */
+/* The daemon's client for the witness, at its addresses or in a directory on a share. It carries the core's requests
+ * and their answers under its own request numbers, so that it can also poll the witness's state in between; otherwise a
+ * node that is not the leader would not know whether it could lead. Makes no decisions. */
 #ifndef QD_DAEMON_PEERS_SHELL_WITNESS_H
 #define QD_DAEMON_PEERS_SHELL_WITNESS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A question to another node over the transfer's connections: over one network after the other, until one takes it. */
+/* Sends a request to another node over the transfer connections, trying each network in turn until one accepts it. */
 #ifndef QD_DAEMON_PEERS_WAY_H
 #define QD_DAEMON_PEERS_WAY_H
 
