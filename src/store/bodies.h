@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Bodies of the configuration in state_dir/config, named by their digest, and the history of those that were in force
- * here (docs/KEPT.md). What is written is durable when the call returns; what is read is what was written. Blocks as files
- * do; allocates nothing. One user at a time. */
+/* Stores cluster configurations in state_dir/config, named by their digest, with the history of those that were in
+ * force on this node (docs/KEPT.md). A write is durable when the call returns; a read returns exactly what was written.
+ * Blocks on file I/O; does not allocate. One caller at a time. */
 #ifndef QD_STORE_BODIES_H
 #define QD_STORE_BODIES_H
 

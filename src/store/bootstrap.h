@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a node's first persistent state is made of: its identity, and the cluster configuration in its own file. */
+/* Builds a node's first persistent state from its identity and the cluster configuration in its own file. */
 #ifndef QD_STORE_BOOTSTRAP_H
 #define QD_STORE_BOOTSTRAP_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A file of state_dir that is for people: no decision reads it, and none waits for it. It is replaced whole, by a thread of its
- * own: in that of the node's store it would hold up promises. */
+/* Writes an informational file in state_dir: no decision reads it or waits for it. A dedicated thread replaces the
+ * whole file, because in the state store's thread the write would delay promises. */
 #ifndef QD_STORE_FILE_WRITER_H
 #define QD_STORE_FILE_WRITER_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who this machine is: machine-id and boot-id, read once at start. */
+/* The identity of this machine: machine-id and boot-id, read once at startup. */
 #ifndef QD_STORE_IDENTITY_H
 #define QD_STORE_IDENTITY_H
 

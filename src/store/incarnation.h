@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The incarnation on the node's own disk: two copies with a checksum in state_dir, bound to machine and node id. What
- * was returned or written here is never handed out again. Blocks as files do. */
+/* Stores the node's incarnation in state_dir: two copies with a checksum, bound to the machine and the node id. An
+ * incarnation that was returned or written is never issued again. Blocks on file I/O. */
 #ifndef QD_STORE_INCARNATION_H
 #define QD_STORE_INCARNATION_H
 

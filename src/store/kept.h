@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the node keeps durably for its views (struct qd_kept, docs/KEPT.md), on its own disk beside the incarnation, and
- * the bodies of the configuration: read at the start, written by a thread of its own, so that a slow disk holds up no
- * heartbeat and no renewal. One job at a time; everything is allocated by qd_kept_open(). */
+/* The state store: holds the node's persistent membership state (struct qd_kept, docs/KEPT.md) and the cluster
+ * configurations, on the local disk beside the incarnation. It is read at startup and written by a dedicated thread, so
+ * that a slow disk delays no heartbeat and no renewal. One job at a time; qd_kept_open() allocates everything. */
 #ifndef QD_STORE_KEPT_H
 #define QD_STORE_KEPT_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The two files kept.0 and kept.1 of state_dir: opened once, read, written in place in turn. Blocks as files do. */
+/* The two files of persistent state, kept.0 and kept.1 in state_dir. They are opened once, read, and then overwritten
+ * in place alternately. Blocks on file I/O. */
 #ifndef QD_STORE_KEPT_SLOTS_H
 #define QD_STORE_KEPT_SLOTS_H
 

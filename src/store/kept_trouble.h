@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is wrong with the node's own store, and what of it is news: a store that stays full fails again each second. Pure. */
+/* Tracks failures of the state store and reports only changes, because a store that stays full fails again every
+ * second. Pure. */
 #ifndef QD_STORE_KEPT_TROUBLE_H
 #define QD_STORE_KEPT_TROUBLE_H
 

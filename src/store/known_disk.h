@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which quorum disk this node uses and the highest epoch that it saw there, durable in state_dir: where the disk alone
- * decides, a node that restarts must know it again (docs/PROTOCOL.md case 17). Blocks as files do. */
+/* Stores durably in state_dir which quorum disk this node uses, and the highest epoch that it saw there. Where the
+ * quorum disk alone decides, a node needs both after a restart (docs/PROTOCOL.md case 17). Blocks on file I/O. */
 #ifndef QD_STORE_KNOWN_DISK_H
 #define QD_STORE_KNOWN_DISK_H
 

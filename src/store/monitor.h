@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The loop's side of the probes of the node's store: when the next one is due, what the last one found, and that one does
- * not end. A configuration that is not proposed yet is stored by a probe, too. Never blocks, and decides nothing. */
+/* The event loop's side of the state store probes: schedules the next probe, holds the last result, and detects a probe
+ * that hangs. A probe also stores a configuration that is not yet proposed. Never blocks, and makes no decisions. */
 #ifndef QD_STORE_MONITOR_H
 #define QD_STORE_MONITOR_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out by trying whether the node's store would take the next promise and the next configuration (docs/KEPT.md).
- * Changes nothing that is kept; removes texts that never came into force. Blocks as files do: for the store's thread. */
+/* Tests by writing whether the state store could accept the next promise and the next configuration (docs/KEPT.md). It
+ * changes no persistent state, but removes texts that never came into force. Blocks on file I/O, so it runs in the
+ * store's thread. */
 #ifndef QD_STORE_PROBE_H
 #define QD_STORE_PROBE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The file state_dir/reserve: blocks and an inode that are set aside while there is room, for what the cluster has
- * decided already when there is none. Its contents mean nothing. Blocks as files do. */
+/* The file state_dir/reserve: blocks and an inode that are set aside while there is space, so that what the cluster has
+ * already decided can be stored on a full file system. Its contents have no meaning. Blocks on file I/O. */
 #ifndef QD_STORE_RESERVE_H
 #define QD_STORE_RESERVE_H
 

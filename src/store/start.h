@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The configuration that a machine begins with: its own keys from its file, the cluster's from the store, once there is
- * something in it that counts. Reads files and allocates: for the start, for a reload, and for tools. */
+/* Loads the configuration that a node starts with: the node settings from its file, and the cluster configuration from
+ * the state store, once the store holds one that applies. Reads files and allocates; for startup, reloads and tools. */
 #ifndef QD_STORE_START_H
 #define QD_STORE_START_H
 
