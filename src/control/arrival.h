@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One start of a group on a node, and how long each step to it took: measured by the node where it happened, on its own clock,
- * shown to people by `quorumctl history`. Nothing is decided by it. */
+/* A record of the failover log: one start of a group on a node, and the duration of each phase that led to it. That
+ * node measures it on its own clock, and `quorumctl history` shows it. No decision depends on it. */
 #ifndef QD_CONTROL_ARRIVAL_H
 #define QD_CONTROL_ARRIVAL_H
 

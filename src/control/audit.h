@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The audit log: who ordered what, where and when, and what came of it. Each node has the newest orders of all nodes; two logs
- * that have merged each other are equal. For people: no decision reads it. The bytes are in docs/KEPT.md. Pure. */
+/* The audit log: who gave which order, where and when, and with what result. Each node holds the newest orders of all
+ * nodes; two logs are equal after each has merged the other. Informational: no decision reads it. docs/KEPT.md gives
+ * the format. Pure. */
 #ifndef QD_CONTROL_AUDIT_H
 #define QD_CONTROL_AUDIT_H
 

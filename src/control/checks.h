@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How long the checks of a resource take while it is online: timed by quorum-runner, kept by quorumd, shown to people. Nothing is
- * decided by it. */
+/* The durations of a resource's checks while it is online. quorum-runner measures them, and quorumd holds them for
+ * display. No decision depends on them. */
 #ifndef QD_CONTROL_CHECKS_H
 #define QD_CONTROL_CHECKS_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What quorumd and quorum-api say to each other over a unix socket of type SOCK_SEQPACKET, one message a packet, and
- * quorumd's end of it: clients, the ring of log lines, the snapshot. It decides nothing. The encoding is in
- * control/wire.h. */
+/* The control protocol between quorumd and quorum-api, over a unix socket of type SOCK_SEQPACKET with one message per
+ * packet, and quorumd's server for it: clients, the ring buffer of log lines, and the status snapshot. Makes no
+ * decisions. The encoding is in control/wire.h. */
 #ifndef QD_CONTROL_CONTROL_H
 #define QD_CONTROL_CONTROL_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How often a resource failed on one node, when last, and with which words: counted by quorum-runner where it happened, kept by
- * quorumd, shown to people. Nothing is decided by it. */
+/* The failure count of a resource on one node, with the time and message of the last failure. quorum-runner counts on
+ * that node, and quorumd holds the count for display. No decision depends on it. */
 #ifndef QD_CONTROL_FAILURE_H
 #define QD_CONTROL_FAILURE_H
 

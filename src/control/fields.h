@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One description of a message for both directions: the same walk over its fields writes them or reads them, so the
- * two cannot differ. Little-endian; texts are a length and their bytes. A walk that ran over its end, or met a value
- * that cannot be, stays failed. Pure. */
+/* Serializes a message from one description for both directions: the same walk over its fields either writes or reads
+ * them, so encoder and decoder cannot differ. Little-endian; a string is a length followed by its bytes. A walk that
+ * overruns its buffer or meets an invalid value stays failed. Pure. */
 #ifndef QD_CONTROL_FIELDS_H
 #define QD_CONTROL_FIELDS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What every group is, as this node knows it, for clients: one block of memory, whole in a sealed memfd. */
+/* The status of every group as this node knows it, for clients: one block of memory, passed whole in a sealed memfd. */
 #ifndef QD_CONTROL_GROUPS_H
 #define QD_CONTROL_GROUPS_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What people ask after a bad night, of all nodes: since when a group is what it is, how it came there, and which resource
- * failed where, how often, when last. Each node keeps its own and what others told it when somebody looked; reports are how they tell it. Nothing
- * is decided by it. */
+/* The history of groups across all nodes, for diagnosis after an incident: since when a group has been in its state,
+ * how it reached its node, and which resource failed where, how often and when last. Each node holds its own data, and
+ * what other nodes sent in their reports when a client last asked. No decision depends on it. */
 #ifndef QD_CONTROL_HISTORY_H
 #define QD_CONTROL_HISTORY_H
 

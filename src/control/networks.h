@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This machine's networks as they are now, for the status: name, role and metric of those that the configuration uses.
- * Watches the kernel's interfaces; decides nothing. */
+/* This machine's current networks, for the status: name, role and metric of those that the configuration uses. Watches
+ * the kernel's interfaces; makes no decisions. */
 #ifndef QD_CONTROL_NETWORKS_H
 #define QD_CONTROL_NETWORKS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which requests are orders, and their words for the audit log. Pure. */
+/* Identifies the requests that are orders, and formats them for the audit log. Pure. */
 #ifndef QD_CONTROL_ORDER_TEXT_H
 #define QD_CONTROL_ORDER_TEXT_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who is at the other end of a unix socket, as the kernel says. */
+/* Identifies the peer of a unix socket from the credentials that the kernel reports. */
 #ifndef QD_CONTROL_PEER_H
 #define QD_CONTROL_PEER_H
 

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What quorumd and quorum-runner say to each other over a socketpair of type SOCK_SEQPACKET, one message a packet.
- * quorumd starts `quorum-runner` with its end as descriptor QD_RUNNER_FD and nothing else open but 0, 1 and 2; the
- * first message is QD_ORDER_CONFIG. End of file at the runner: it keeps the groups for the next one (succession.h) or stops
- * them, then exits. A runner that is replaced leaves the socket to its successor; end of file at quorumd:
- * QD_REPORT_RUNNER_LOST. A runner that outlives its quorumd hears no other one, so two versions meet only
- * where the programs were not installed together. Pure. */
+/* The protocol between quorumd and quorum-runner, over a socketpair of type SOCK_SEQPACKET with one message per packet.
+ * Pure.
+ *
+ * quorumd starts `quorum-runner` with its end as descriptor QD_RUNNER_FD and nothing else open but 0, 1 and 2. The
+ * first message is QD_ORDER_CONFIG. On end of file, the runner either holds the groups for the next runner
+ * (succession.h) or stops them, and then exits. A runner that is replaced passes the socket to its replacement. End of
+ * file at quorumd becomes QD_REPORT_RUNNER_LOST. A runner that outlives its quorumd talks to no other quorumd, so two
+ * protocol versions meet only if the programs were not installed together. */
 #ifndef QD_CONTROL_RUNNER_PROTO_H
 #define QD_CONTROL_RUNNER_PROTO_H
 

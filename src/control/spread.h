@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How far the configuration in force has come, for people. Part of control/control.h. */
+/* How far the current cluster configuration has propagated to the nodes, for display. Part of control/control.h. */
 #ifndef QD_CONTROL_SPREAD_H
 #define QD_CONTROL_SPREAD_H
 

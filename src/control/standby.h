@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether one node could start one group now: found by quorum-runner, which looks, kept by quorumd, shown to people. Placement
- * does not go by it. */
+/* The result of a standby probe: whether one node could start one group now. quorum-runner probes, and quorumd holds
+ * the result for display. Placement does not use it. */
 #ifndef QD_CONTROL_STANDBY_H
 #define QD_CONTROL_STANDBY_H
 

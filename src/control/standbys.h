@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All that one node says about the groups it could start: as quorumd keeps it, as it travels before a report, and as clients get it.
- * Pure. */
+/* All standby probe results of one node, in the form in which quorumd stores them, sends them ahead of a report, and
+ * gives them to clients. Pure. */
 #ifndef QD_CONTROL_STANDBYS_H
 #define QD_CONTROL_STANDBYS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to src/control/server.c and control_ops.c. */
+/* The control server's state. Private to src/control/server.c and src/control/ops.c. */
 #ifndef QD_CONTROL_STATE_H
 #define QD_CONTROL_STATE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who holds or wants the witness or the quorum disk with this cluster's key and is not of this cluster: said by quorumd in its log, and
- * by quorum-api to whoever asks. */
+/* Detects a node outside this cluster that holds or requests the witness or the quorum disk with this cluster's key.
+ * quorumd logs it, and quorum-api reports it to clients. */
 #ifndef QD_CONTROL_STRANGER_H
 #define QD_CONTROL_STRANGER_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Texts that are too long for a packet of the control socket: a sealed memfd that goes beside it. Sealed, so that whoever
- * maps it need not trust its maker: it neither changes nor shrinks any more. */
+/* Passes a text that is too long for a packet of the control socket, as a sealed memfd alongside the packet. A sealed
+ * memfd can neither change nor shrink, so the receiver need not trust the sender to map it. */
 #ifndef QD_CONTROL_TEXT_H
 #define QD_CONTROL_TEXT_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Requests and answers of control/control.h to packets and back, for both ends. Each packet begins with
- * QD_CONTROL_VERSION; what no encoder of this version writes is refused. Pure. */
+/* Encodes and decodes the requests and answers of control/control.h, for both ends. Each packet begins with
+ * QD_CONTROL_VERSION; anything that an encoder of this version would not write is rejected. Pure. */
 #ifndef QD_CONTROL_WIRE_H
 #define QD_CONTROL_WIRE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What people and clients may see of the witness: which one, whether it answers this node, what it said last. Part of
- * control/control.h. */
+/* The status of the witness, for clients: which witness is used, whether it answers this node, and its last answer.
+ * Part of control/control.h. */
 #ifndef QD_CONTROL_WITNESS_H
 #define QD_CONTROL_WITNESS_H
 
