@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The body: the keys of a configuration that are the same on every machine of the cluster, as the text that nodes keep,
- * hand to each other and write on the quorum disk. Cut out of a machine's file, written anew, and compared key by key.
- * Not for a real-time path: it allocates. */
+/* The cluster configuration: the settings that are the same on every node, as the text that nodes store, exchange and
+ * write to the quorum disk. This module extracts it from a node's file, regenerates it, and compares it setting by
+ * setting. It allocates, so it is not for a real-time path. */
 #ifndef QD_CONF_BODY_H
 #define QD_CONF_BODY_H
 

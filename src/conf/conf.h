@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The configuration of one node: YAML text and a schema table in, one plain struct out. It decides what is valid and
- * says what is not with file, line, column, key, what was expected and what was found; it changes nothing. */
+/* Loads the configuration of one node: turns YAML text into one plain struct, driven by a schema table. It validates
+ * the text, and reports each error with file, line, column, setting, what was expected and what was found. Changes
+ * nothing. */
 #ifndef QD_CONF_CONF_H
 #define QD_CONF_CONF_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of the keys of one group and of one resource: what a value must be, where its number goes, what it is when
- * absent, and its text in the manual. Reading, writing, comparing and the manual are driven by it. */
+/* The table of the settings of a group and of a resource: for each, the valid values, where its number is stored, its
+ * default, and its text in the manual. The table drives reading, writing, comparison and the manual. */
 #ifndef QD_CONF_GROUP_KEYS_H
 #define QD_CONF_GROUP_KEYS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups as text, for body.h: written anew, and compared key by key. */
+/* Writes groups as YAML and compares them setting by setting, for body.h. */
 #ifndef QD_CONF_GROUP_WRITE_H
 #define QD_CONF_GROUP_WRITE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The key `groups`: what may run where, of which resources, made into the one block that quorumd and quorum-runner work
- * with. Not for a real-time path: it allocates. */
+/* Parses the setting `groups` (the groups, their resources, and where they may run) into the group table that quorumd
+ * and quorum-runner use. It allocates, so it is not for a real-time path. */
 #ifndef QD_CONF_GROUPS_H
 #define QD_CONF_GROUPS_H
 

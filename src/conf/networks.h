@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The key `networks`: names, roles and metrics that an administrator gives to subnets. It makes no link: heartbeats go
- * where the nodes have addresses, all at once. */
+/* The setting `networks`: the names, roles and metrics that an administrator assigns to subnets. It creates no links:
+ * heartbeats use all networks on which the nodes have addresses, at the same time. */
 #ifndef QD_CONF_NETWORKS_H
 #define QD_CONF_NETWORKS_H
 

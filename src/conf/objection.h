@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why a change is refused and what to do about it, as a sentence. */
+/* Formats the reason why a configuration change is refused, and the fix, as a sentence. */
 #ifndef QD_CONF_OBJECTION_H
 #define QD_CONF_OBJECTION_H
 

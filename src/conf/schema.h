@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of all configuration keys: what a value must be, where it goes, what it is when absent, whether a reload
- * may change it, and its text in the manual. The loader, the comparison and the man page are driven by it. */
+/* The table of all settings: for each, the valid values, where it is stored, its default, whether a reload may change
+ * it, and its text in the manual. The table drives the loader, the comparison and the man page. */
 #ifndef QD_CONF_SCHEMA_H
 #define QD_CONF_SCHEMA_H
 

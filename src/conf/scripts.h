@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The key `scripts`: texts by name, which the cluster's configuration carries in the table of its groups. Read, written anew and
- * compared. Their files are those of os/script_copy.h. */
+/* Reads, writes and compares the setting `scripts`: named script texts that the cluster configuration carries in its
+ * group table. os/script_copy.h manages their files. */
 #ifndef QD_CONF_SCRIPTS_H
 #define QD_CONF_SCRIPTS_H
 

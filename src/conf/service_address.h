@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The addresses that resources take from node to node, as far as their agents are known here. */
+/* Finds the service addresses that resources move between nodes, for the agents that this code knows. */
 #ifndef QD_CONF_SERVICE_ADDRESS_H
 #define QD_CONF_SERVICE_ADDRESS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The YAML document walked along the schema: every key is known, unique and of its type, or a message says where it
- * is not. What needs several keys at once is checked in conf.c. */
+/* Walks the YAML document along the schema. Every key must be known, unique and of the right type; otherwise a message
+ * gives its position. Checks that involve several settings are in conf.c. */
 #ifndef QD_CONF_TREE_H
 #define QD_CONF_TREE_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Texts of single values to numbers and names. No marks, no messages: the caller knows where and what was expected. */
+/* Parses single values into numbers and names. It produces no positions or messages: the caller knows where the value
+ * stands and what was expected. */
 #ifndef QD_CONF_VALUE_H
 #define QD_CONF_VALUE_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One text to one YAML document. Every text of a configuration comes through here: a file, a body from another node,
- * what was stored. What is too much is refused before anything is built of it, so the time grows with the length alone;
- * what is no YAML is refused in words that need no YAML. */
+/* Parses one text into one YAML document. Every configuration text passes through here, whether from a file, another
+ * node or the state store. Input that exceeds the limits is rejected before anything is built from it, so the time
+ * depends only on the length. Syntax errors are reported in words that need no knowledge of YAML. */
 #ifndef QD_CONF_YAML_LOAD_H
 #define QD_CONF_YAML_LOAD_H
 

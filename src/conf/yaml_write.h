@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* YAML into a buffer of the caller's. */
+/* Writes YAML into a buffer that the caller provides. */
 #ifndef QD_CONF_YAML_WRITE_H
 #define QD_CONF_YAML_WRITE_H
 

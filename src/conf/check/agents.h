@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups against what their agents say of themselves. It executes OCF agents for that: not for a daemon that runs. */
+/* Validates groups against the metadata of their agents. It executes OCF agents, so it is not for a running daemon. */
 #ifndef QD_CONF_CHECK_AGENTS_H
 #define QD_CONF_CHECK_AGENTS_H
 

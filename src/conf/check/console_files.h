@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The files of the console, read and judged as far as that goes without TLS: for quorum-api, and for who checks a machine. */
+/* Reads the console's files, and validates them as far as is possible without TLS. Used by quorum-api and by the checks
+ * of a machine. */
 #ifndef QD_CONF_CHECK_CONSOLE_FILES_H
 #define QD_CONF_CHECK_CONSOLE_FILES_H
 

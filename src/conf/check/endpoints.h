@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a node listens for the others, and whether this machine could listen where a new configuration says. The daemon binds
- * addresses that are not there yet, so nothing else would notice a mistyped one. Blocks on the kernel: not for the loop. */
+/* The addresses and port on which a node listens for other nodes, and a check that this machine could listen where a
+ * new configuration says. The daemon binds addresses that do not exist yet, so nothing else would detect a mistyped
+ * one. Blocks on the kernel: not for the event loop. */
 #ifndef QD_CONF_CHECK_ENDPOINTS_H
 #define QD_CONF_CHECK_ENDPOINTS_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A text that somebody gives as the next configuration. It executes OCF agents to check it: not for a daemon's own loop. */
+/* Validates a text that is submitted as the next configuration. It executes OCF agents, so it is not for a daemon's
+ * event loop. */
 #ifndef QD_CONF_CHECK_GIVEN_H
 #define QD_CONF_CHECK_GIVEN_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A configuration against the machine that it is read on: what would stop quorumd here, or make it somebody else. What can
- * still come (an address, a mount, a key that is copied later) is a warning. Reads and asks, changes nothing. */
+/* Validates a configuration against the local machine: finds what would prevent quorumd from running here, or give it
+ * another node's identity. Something that may still appear (an address, a mount, a cluster key that is copied later) is
+ * only a warning. Changes nothing. */
 #ifndef QD_CONF_CHECK_MACHINE_H
 #define QD_CONF_CHECK_MACHINE_H
 

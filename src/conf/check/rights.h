@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What runs as root is named by files that only root may write: the configuration, the group's script, and that for alerts. */
+/* Checks that only root can write the files that determine what runs as root: the configuration, the group's script and
+ * the alert script. */
 #ifndef QD_CONF_CHECK_RIGHTS_H
 #define QD_CONF_CHECK_RIGHTS_H
 

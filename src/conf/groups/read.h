@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Between groups.c, which reads groups and puts the table together, and resources.c, which reads one resource. */
+/* Declarations private to the files that parse groups and their resources, and assemble the group table. */
 #ifndef QD_CONF_GROUPS_READ_H
 #define QD_CONF_GROUPS_READ_H
 

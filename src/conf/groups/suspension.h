@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How each resource is made harmless when its node's lease ends: by its type, by what it needs, and by `on_quorum_loss`. */
+/* Chooses how each resource is made harmless when its node's lease ends, from its type, its dependencies and
+ * `on_quorum_loss`. */
 #ifndef QD_CONF_GROUPS_SUSPENSION_H
 #define QD_CONF_GROUPS_SUSPENSION_H
 
