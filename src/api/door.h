@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one socket of quorum-api has two processes behind it: root's connections are served by this one, as root, and
- * everybody else's by its child, which has no rights. So whatever becomes of the child, it does not answer root, and has
- * no more of root's orders than api/errand_gate.h lets through. It reads nothing that comes over a connection. */
+/* The listener on the single socket of quorum-api, which two processes serve. This process serves root's connections,
+ * as root; its unprivileged child serves all others. Whatever happens to the child, it never answers root, and can give
+ * only those of root's orders that api/errand_gate.h allows. The listener reads no data from a connection. */
 #ifndef QD_API_DOOR_H
 #define QD_API_DOOR_H
 

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Root's end of the console's commands. It takes the process without rights for a stranger: the switches and the second
- * password are judged here, and that process never reads the password's file. What steers or applies is carried out as
- * the order of a route is; a text is first checked by a child, for that runs agents. It reads no HTTP and no JSON from there. */
+/* The root process's side of the console's privileged commands. It does not trust the unprivileged process: the
+ * console's switches and the second password are checked here, and that process never reads the file of that password.
+ * A command that controls the cluster or applies a configuration is executed like the order of an API route. A child
+ * first checks a configuration text, because the check runs agents. No HTTP or JSON from the unprivileged process is
+ * parsed here. */
 #ifndef QD_API_ERRAND_GATE_H
 #define QD_API_ERRAND_GATE_H
 

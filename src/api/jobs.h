@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The orders that root's process is carrying out, for a route or for the console. What a job (order/job.h) asks for is asked as
- * a request without a connection, in the name of who gave the order. It does not decide who may. */
+/* The orders that the root process is executing, for an API route or for the console. Each request that a job
+ * (order/job.h) needs is made internally, without a connection, in the name of the order's author. Authorization is not
+ * checked here. */
 #ifndef QD_API_JOBS_H
 #define QD_API_JOBS_H
 

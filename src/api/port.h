@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The TCP port of api.port or console.port, in the process without rights: it listens as soon as it can, and hands its connections to an HTTP side
- * of their own, so that they take no room from the unix socket's. */
+/* The TCP listener for api.port or console.port, in the unprivileged process. It listens as soon as it can, and passes
+ * its connections to a separate HTTP server, so that they do not use up the capacity of the unix socket's server. */
 #ifndef QD_API_PORT_H
 #define QD_API_PORT_H
 

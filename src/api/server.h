@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The HTTP side of quorum-api: the paths of api/http/exchange.c over the connections that it is given, answered with what the
- * daemon connection brings. One thread, its sd-event loop. */
+/* The HTTP server of quorum-api: serves the routes of api/http/exchange.c on the connections that it is given, with
+ * data from its connection to quorumd. Single-threaded, on an sd-event loop. */
 #ifndef QD_API_SERVER_H
 #define QD_API_SERVER_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* alerts.script, in root's process of quorum-api: asks quorumd like any client, and runs the script for what is new, one alert
- * after the other. Nothing here waits. */
+/* Implements alerts.script in the root process of quorum-api: queries quorumd like any client, and runs the script for
+ * each new alert, one at a time. Never blocks. */
 #ifndef QD_API_ALERTS_ALERTS_H
 #define QD_API_ALERTS_ALERTS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is worth an alert: the difference between what quorumd says now and what was told before. It asks nothing and runs
- * nothing. Of groups a node tells what happens at its own end, so that a cluster tells it once. */
+/* Derives alerts from the difference between quorumd's current status and what was already reported. It sends no
+ * request and runs nothing. A node reports only the group events that happen on itself, so that the cluster reports
+ * each event once. */
 #ifndef QD_API_ALERTS_FIND_H
 #define QD_API_ALERTS_FIND_H
 

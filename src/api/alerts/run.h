@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One run of alerts.script, watched by a process of its own: what the script or its file system does holds up nobody else. */
+/* One run of alerts.script, supervised by a separate process, so that neither the script nor its file system can delay
+ * anything else. */
 #ifndef QD_API_ALERTS_RUN_H
 #define QD_API_ALERTS_RUN_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a request at console.port may have: the page for anybody, a few paths of the API for who has signed in. A session is a
- * token in a header and never a cookie, so that no browser sends it for another site. It asks quorumd nothing. */
+/* Access control for console.port: anyone may fetch the page, and signed-in users may call a few API routes. A session
+ * is a token in a header, never a cookie, so that no browser sends it on behalf of another site. Sends no request to
+ * quorumd. */
 #ifndef QD_API_CONSOLE_CONSOLE_H
 #define QD_API_CONSOLE_CONSOLE_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An errand is one of the few commands that the console may have root carry out. The process without rights sends its number
- * and a few names, never a command line; root's process believes none of it before qd_errand_decode(). Pure. */
+/* The privileged commands: the few commands that the console may have the root process execute. The unprivileged
+ * process sends a command number and a few names, never a command line. The root process trusts none of it until
+ * qd_errand_decode() has validated it. Pure. */
 #ifndef QD_API_CONSOLE_ERRAND_H
 #define QD_API_CONSOLE_ERRAND_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The console's end of its commands, in the process without rights: from a request to a packet for root's process, and from
- * the result to the answer. Whether a command is allowed is decided there. */
+/* The console's side of privileged commands, in the unprivileged process: turns a request into a packet for the root
+ * process, and the result into the response. The root process decides whether a command is allowed. */
 #ifndef QD_API_CONSOLE_ERRAND_ASK_H
 #define QD_API_CONSOLE_ERRAND_ASK_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The console's commands as orders; and their answers as the lines that the console shows. */
+/* Translates the console's privileged commands into orders, and their results into the lines that the console shows. */
 #ifndef QD_API_CONSOLE_ERRAND_ORDER_H
 #define QD_API_CONSOLE_ERRAND_ORDER_H
 

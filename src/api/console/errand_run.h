@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The part of a command with a text that runs the agents which that names, in a child: the check, or the plan. It is below a
- * process that ends all that is left of it: after its end, after QD_ERRAND_LIMIT_S, and with quorum-api. It changes nothing.
- * Where an order is to follow, a check that passes prints the cluster's part of the text, and nothing else. */
+/* Runs the check or the plan for a privileged command that carries a configuration text. Both execute the agents that
+ * the text names, so they run in a child. A supervising process kills all that remains of that child when it exits,
+ * after QD_ERRAND_LIMIT_S, and when quorum-api ends. It changes nothing. If an order is to follow, a successful check
+ * prints the text's cluster configuration and nothing else. */
 #ifndef QD_API_CONSOLE_ERRAND_RUN_H
 #define QD_API_CONSOLE_ERRAND_RUN_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The files of web/, as they are, inside the program: page and API are always of one version, and no request ever
- * names a file of the machine. */
+/* The files of web/, embedded unchanged in the program. The page and the API therefore always have the same version,
+ * and no request ever names a file on the machine. */
 #ifndef QD_API_CONSOLE_PAGE_H
 #define QD_API_CONSOLE_PAGE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who has signed in to the console, and who has guessed too often. It knows no HTTP and reads no clock; of password and tokens
- * it keeps digests only. libsodium must have been started. */
+/* The console's sessions, and the rate limit on wrong passwords. It knows no HTTP and reads no clock, and stores only
+ * digests of the password and the tokens. libsodium must be initialized first. */
 #ifndef QD_API_CONSOLE_SESSIONS_H
 #define QD_API_CONSOLE_SESSIONS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorum-api's side of the control socket: connects, connects again for ever, subscribes, asks, and hands on what
- * quorumd says. It knows no HTTP. One thread, its sd-event loop. */
+/* quorum-api's client for the control socket: connects, reconnects indefinitely, subscribes, sends requests, and passes
+ * on quorumd's answers. It knows no HTTP. Single-threaded, on an sd-event loop. */
 #ifndef QD_API_HTTP_DAEMON_H
 #define QD_API_HTTP_DAEMON_H
 

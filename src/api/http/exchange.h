@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One HTTP request and its answer: it may wait, suspended, for quorumd, or go on for ever as a stream of lines. It
- * asks nothing by itself. */
+/* One HTTP request and its response. It may be suspended while it waits for quorumd, or continue indefinitely as a
+ * stream of lines. It sends no request to quorumd itself. */
 #ifndef QD_API_HTTP_EXCHANGE_H
 #define QD_API_HTTP_EXCHANGE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorum-api's lines on standard error. Never blocks: a line for which there is no room is dropped and counted. */
+/* quorum-api's log, on standard error. Never blocks: a line that cannot be written at once is dropped and counted. */
 #ifndef QD_API_HTTP_LOG_H
 #define QD_API_HTTP_LOG_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Requests that only read wait in a line, and those that want the same share one question to quorumd and one document. So
- * however many ask, quorumd has few questions to answer, and no answer is older than its request. */
+/* Queues read-only requests, so that those that want the same data share one request to quorumd and one document.
+ * quorumd's load stays low however many clients ask, and no response is older than its request. */
 #ifndef QD_API_HTTP_READS_H
 #define QD_API_HTTP_READS_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From an HTTP request's arguments and body to what quorumd is asked. It asks nothing by itself. */
+/* Translates the arguments and body of an HTTP request into a control request for quorumd. It does not send that
+ * request. */
 #ifndef QD_API_HTTP_REQUEST_H
 #define QD_API_HTTP_REQUEST_H
 

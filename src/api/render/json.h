@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorumd's structs as JSON documents; the fields are in quorumd(8). Pure but for the allocation in jansson. */
+/* Renders quorumd's structs as JSON documents; quorumd(8) describes the fields. Pure, except that jansson allocates. */
 #ifndef QD_API_RENDER_JSON_H
 #define QD_API_RENDER_JSON_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to src/api/render/json*.c: parts of the documents. Each returns a new reference, or NULL: out of memory. */
+/* Parts of the JSON documents, private to src/api/render/json*.c. Each function returns a new reference, or NULL if out
+ * of memory. */
 #ifndef QD_API_RENDER_JSON_PARTS_H
 #define QD_API_RENDER_JSON_PARTS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What this node knows, in Prometheus' text format; the names are in docs/MONITORING.md. */
+/* Renders this node's status in the Prometheus text format; docs/MONITORING.md lists the metrics. */
 #ifndef QD_API_RENDER_METRICS_H
 #define QD_API_RENDER_METRICS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why the cluster is quorate or not as this node sees it, and what would change it, in sentences. From a snapshot to text:
- * asks nothing, decides nothing, allocates nothing. */
+/* Explains in sentences why the cluster does or does not have quorum as this node sees it, and what would change that.
+ * It only turns a snapshot into text: no requests, no decisions, no allocation. */
 #ifndef QD_API_RENDER_WHY_H
 #define QD_API_RENDER_WHY_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether a node could take a group over, as it has said it, and the same in sentences. Asks nothing, decides nothing. */
+/* Whether a node could take over a group, according to its standby probe, as data and as sentences. Sends no requests
+ * and makes no decisions. */
 #ifndef QD_API_RENDER_WHY_STANDBY_H
 #define QD_API_RENDER_WHY_STANDBY_H
 

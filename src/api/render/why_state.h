@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to src/api/render/why*.c. */
+/* Declarations private to src/api/render/why*.c. */
 #ifndef QD_API_RENDER_WHY_STATE_H
 #define QD_API_RENDER_WHY_STATE_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the probes of the nodes' stores have found, as this node has heard, and what follows from it. Part of api/render/why.h. */
+/* Explains the health of the nodes' state stores, as reported to this node, and its consequences. Part of
+ * api/render/why.h. */
 #ifndef QD_API_RENDER_WHY_STORE_H
 #define QD_API_RENDER_WHY_STORE_H
 

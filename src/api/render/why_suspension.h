@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the end of this node's lease does to a group, in words. */
+/* Explains what happens to a group when this node's lease ends. */
 #ifndef QD_API_RENDER_WHY_SUSPENSION_H
 #define QD_API_RENDER_WHY_SUSPENSION_H
 
