@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A whole new text in place of the one in force: what it may not bring, and what its differences do not say. */
+/* Support for replacing the whole cluster configuration: what the new text must not introduce, and the effects that its
+ * differences alone do not show. */
 #ifndef QD_ORDER_APPLY_H
 #define QD_ORDER_APPLY_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The text that an order makes of the configuration in force. It asks nobody, and does not judge whether the change is safe
- * now: the leader does. */
+/* Builds the new configuration text that an order makes from the current one. It sends no requests, and leaves it to
+ * the leader to decide whether the change is safe now. */
 #ifndef QD_ORDER_DRAFT_H
 #define QD_ORDER_DRAFT_H
 

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One order from its beginning to its answer. It does no input or output: it says which request of the API it needs next, and is
- * given the document that answers it. It needs only routes that every release has.
+/* The state machine of one order, from start to result. It does no I/O: it names the next API request that it needs,
+ * and is given the response document. It uses only routes that every release has.
  *
- *   SURVEY -> DRAFT -> RESET -> CHANGE -> MAINTENANCE -> ENDED     each may be left out; a change that another one has
- *      |        ^---------------'  |  '-> HANDOVER ----> ENDED     overtaken begins again, and maintenance off has two
+ *   SURVEY -> DRAFT -> RESET -> CHANGE -> MAINTENANCE -> ENDED
+ *      |        ^---------------'  |  '-> HANDOVER ----> ENDED
  *      '-> RESET or MOVE ----------+----> WATCH -------> ENDED
- */
+ *
+ * Each stage may be skipped. A change that another change has overtaken starts again, and `maintenance off` makes two
+ * changes. */
 #ifndef QD_ORDER_JOB_H
 #define QD_ORDER_JOB_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where each value of a YAML text stands, in bytes, and what it means. It knows no key of the configuration. */
+/* An outline of a YAML text: the byte position and the meaning of each value. It knows nothing of the configuration's
+ * settings. */
 #ifndef QD_ORDER_OUTLINE_H
 #define QD_ORDER_OUTLINE_H
 

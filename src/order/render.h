@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A value as YAML, in the style of the text that it goes into. Lines end with a line feed; the last one does not end. */
+/* Renders a value as YAML, in the style of the text that it is inserted into. Every line but the last ends with a line
+ * feed. */
 #ifndef QD_ORDER_RENDER_H
 #define QD_ORDER_RENDER_H
 

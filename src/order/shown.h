@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups by name, as /v1/groups or a table has them, and the words for a name that is none. */
+/* Looks up groups by name, in /v1/groups or in a group table, and formats the message for an unknown name. */
 #ifndef QD_ORDER_SHOWN_H
 #define QD_ORDER_SHOWN_H
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One key of a YAML text is set or removed, and every other byte stays. The result is parsed again, and taken only if it
- * means what the text meant with that one difference. It knows no key of the configuration.
+/* Sets or removes one key of a YAML text, and preserves every other byte. The result is parsed again, and accepted only
+ * if that key is the one difference in meaning. It knows nothing of the configuration's settings.
  *
- * What is shared through an anchor is taken apart first. An alias becomes a copy on its line; an anchor that others use goes
- * to the first of them. The one that differs then has the anchor &copy-of-NAME-N, by which it is put together with NAME again
- * once both are the same. */
+ * A value that is shared through an anchor is unshared first: an alias becomes a copy on its line, and an anchor that
+ * others use moves to the first of them. The value that differs gets the anchor &copy-of-NAME-N, by which it is merged
+ * with NAME again once both are equal. */
 #ifndef QD_ORDER_SPLICE_H
 #define QD_ORDER_SPLICE_H
 

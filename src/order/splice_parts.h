@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to src/order/splice*.c. */
+/* Declarations private to src/order/splice*.c. */
 #ifndef QD_ORDER_SPLICE_PARTS_H
 #define QD_ORDER_SPLICE_PARTS_H
 

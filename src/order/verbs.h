@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which orders there are: their words, routes and arguments, and how they can end. */
+/* The table of orders: their names, routes, arguments and possible results. */
 #ifndef QD_ORDER_VERBS_H
 #define QD_ORDER_VERBS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What comes of an order: it is given /v1/groups again and again, until that is at rest or will not come to rest by itself. It
- * asks nobody and prints nothing. */
+/* Follows the outcome of an order. The caller passes in /v1/groups repeatedly, until the groups have settled or will
+ * not settle on their own. Sends no requests and prints nothing. */
 #ifndef QD_ORDER_WATCH_H
 #define QD_ORDER_WATCH_H
 
