@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opening requests and sealing answers for one of many clusters: as src/net/packet does, but with keys derived for each
- * packet, so that a cluster costs its key and no table of derived ones. */
+/* Opens requests and seals answers for any of the witness's clusters. It works like src/net/packet, but derives the
+ * keys for each packet, so that a cluster needs memory only for its cluster key, not for a table of derived keys. */
 #ifndef QD_WITNESS_BOX_H
 #define QD_WITNESS_BOX_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One tenant of the witness: the lock of one cluster, its epoch, its holder and the tag of its configuration. Requests
- * in, answers and records out; who may ask, and how a record becomes durable, is others' business (peer.h, store.h).
- * The rules are those of docs/MEMBERSHIP.md section 6. Pure: linked into the simulator as it is. */
+/* The state machine for one tenant of the witness: one cluster's lock, with its epoch, its holder and its configuration
+ * tag. It takes requests, and produces answers and records. Other modules decide who may ask (peer.h) and make records
+ * durable (grants.h). The rules are those of docs/MEMBERSHIP.md section 6. Pure: the simulator links it unchanged. */
 #ifndef QD_WITNESS_CORE_H
 #define QD_WITNESS_CORE_H
 

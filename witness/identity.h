@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What tells a store from a copy of it: machine, file system, inodes and births. Asks the kernel, keeps nothing. */
+/* The identity that distinguishes a lock store from a copy of it: machine, file system, inodes and birth times. Read
+ * from the kernel; stateless. */
 #ifndef QD_WITNESS_IDENTITY_H
 #define QD_WITNESS_IDENTITY_H
 

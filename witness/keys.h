@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The directory of key files, one per cluster, read as a whole, in a thread of its own when the witness serves already.
- * Blocks as files do, and allocates: it is no part of serving. */
+/* Loads the whole directory of key files, one per cluster; a separate thread does so once the witness is serving. It
+ * blocks on file I/O and allocates, so it is not part of the serving path. */
 #ifndef QD_WITNESS_KEYS_H
 #define QD_WITNESS_KEYS_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The witness's sockets. Every address is served by many of them, and the kernel puts each packet by its cluster id into
- * one (SO_ATTACH_REUSEPORT_CBPF): a cluster that floods fills its own lane, and the others are read in turn. Looks into
- * no payload itself. */
+/* The witness's sockets, in shards. Many sockets serve each address, and the kernel assigns each packet to one by its
+ * cluster id (SO_ATTACH_REUSEPORT_CBPF). A cluster that floods fills only its own shard, and the others are still read
+ * in turn. This module does not inspect payloads. */
 #ifndef QD_WITNESS_LANES_H
 #define QD_WITNESS_LANES_H
 

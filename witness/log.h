@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lines for people on stderr, with the level in front where systemd reads it. error: somebody must act; warning: somebody
- * should know; notice: the state changed. */
+/* The witness's log, on stderr, with a level prefix if systemd is the reader. Levels: error, someone must act; warning,
+ * someone should know; notice, a state change. */
 #ifndef QD_WITNESS_LOG_H
 #define QD_WITNESS_LOG_H
 

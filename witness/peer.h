@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who asks the witness as a node: which of its requests are new, which start of it is the latest, and whether there are two
- * machines with its id. Pure: the simulator has it, too. */
+/* Tracks one node that sends requests to the witness: which of its requests are new, which incarnation is its latest,
+ * and whether two machines use its id. Pure: the simulator links it too. */
 #ifndef QD_WITNESS_PEER_H
 #define QD_WITNESS_PEER_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that makes grants durable, so that no renewal waits behind a disk: what comes in while it writes is written
- * together next, with one sync. Decides nothing. */
+/* The writer thread, which makes grants durable so that no renewal waits for a disk. Grants that arrive during a write
+ * go into the next write together, with one sync. Makes no decisions. */
 #ifndef QD_WITNESS_SCRIBE_H
 #define QD_WITNESS_SCRIBE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The witness's daemon put together: packets in, locks decided, grants made durable by the scribe, packets out. One
- * thread serves; nothing that can block is in it. */
+/* The witness daemon as a whole: receives packets, decides on locks, has the writer thread make grants durable, and
+ * sends answers. One thread serves, and it does nothing that can block. */
 #ifndef QD_WITNESS_SERVER_H
 #define QD_WITNESS_SERVER_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the running witness shows: a unix socket that answers "text" or "json" with one document, written piece by piece
- * between packets. And the asking side of it. */
+/* The status socket of the running witness, and its client. The unix socket answers "text" or "json" with one document,
+ * which is written in pieces between packets. */
 #ifndef QD_WITNESS_STATUS_H
 #define QD_WITNESS_STATUS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Every cluster that this witness serves: its key, its lock, how much it may ask, and what each of its nodes said last,
- * so that nothing counts twice. Memory is reserved once for as many as there may be and used as they come. */
+/* The clusters that this witness serves: for each, its cluster key, its lock, its rate limit, and the last request of
+ * each node, so that no request counts twice. Memory is reserved once for the maximum number of clusters, and used as
+ * they are added. */
 #ifndef QD_WITNESS_TENANTS_H
 #define QD_WITNESS_TENANTS_H
 
