@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Orders about single resources, for the table of `quorumctl resource`. */
+/* The subcommands of `quorumctl resource` that give orders for a single resource. */
 #ifndef QD_QUORUMCTL_CMD_RESOURCE_ORDER_H
 #define QD_QUORUMCTL_CMD_RESOURCE_ORDER_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A file that is to become one of the configuration's `scripts`. */
+/* Reads a file that is to be added to the configuration's `scripts`. */
 #ifndef QD_QUORUMCTL_CMD_SCRIPT_FILE_H
 #define QD_QUORUMCTL_CMD_SCRIPT_FILE_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps secrets out of a snapshot, in two steps: they are learnt from configurations and the files that these name, then hidden
- * in every text, as is whatever has the form of one. The rules are those of quorumctl(8), under `snapshot`. */
+/* Redacts secrets from a snapshot, in two steps. It first collects them from configurations and the files that these
+ * name, and then masks them in every text, along with anything that has the form of a secret. quorumctl(8) gives the
+ * rules under `snapshot`. */
 #ifndef QD_QUORUMCTL_CMD_SECRETS_H
 #define QD_QUORUMCTL_CMD_SECRETS_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the disk subcommands share: the LUN behind a URL, opened; what lies on it; how keys are shown. */
+/* Code shared by the disk subcommands: opening the LUN that a URL names, reading what is on it, and formatting
+ * reservation keys. */
 #ifndef QD_QUORUMCTL_DISK_DISK_H
 #define QD_QUORUMCTL_DISK_DISK_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The initiator that loses in the trials of `disk check --scratch`: a second iSCSI session of this process, or `quorumctl disk
- * second` on another machine, which is told over a command's standard input and output. */
+/* The initiator that loses the reservation in the tests of `disk check --scratch`. It is either a second iSCSI session
+ * of this process, or `quorumctl disk second` on another machine, controlled through a command's standard input and
+ * output. */
 #ifndef QD_QUORUMCTL_DISK_LOSER_H
 #define QD_QUORUMCTL_DISK_LOSER_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether all paths to a quorum disk show one reservation: those of its configuration, or the kernel's to a device. Reads only. */
+/* Checks that all paths to a quorum disk show the same reservation: the configured paths, or the kernel's paths to a
+ * device. Read-only. */
 #ifndef QD_QUORUMCTL_DISK_PATHS_H
 #define QD_QUORUMCTL_DISK_PATHS_H
 

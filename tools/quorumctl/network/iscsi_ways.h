@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Over which interfaces this machine speaks iSCSI: the routes to the portals of the quorum disk and of the kernel's
- * sessions. Sends nothing to a target; may ask the name service. Blocks. */
+/* Finds the interfaces that carry this machine's iSCSI traffic, from the routes to the portals of the quorum disk and
+ * of the kernel's sessions. It sends nothing to a target, but may resolve names. Blocks. */
 #ifndef QD_QUORUMCTL_NETWORK_ISCSI_WAYS_H
 #define QD_QUORUMCTL_NETWORK_ISCSI_WAYS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This machine's interfaces, for the subcommands that show or judge them. */
+/* Reads this machine's interfaces, for the subcommands that show or validate them. */
 #ifndef QD_QUORUMCTL_NETWORK_NETWORK_H
 #define QD_QUORUMCTL_NETWORK_NETWORK_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The keys `nodes` and `networks`, from what `network list --json` printed on each machine. Reads no file, prints nothing. */
+/* Proposes the settings `nodes` and `networks` from the output of `network list --json` on each machine. Reads no file
+ * and prints nothing. */
 #ifndef QD_QUORUMCTL_NETWORK_PROPOSE_H
 #define QD_QUORUMCTL_NETWORK_PROPOSE_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which way the kernel would send a packet, and its default routes (rtnetlink). Sends nothing to a network. Blocks. */
+/* Queries the kernel (rtnetlink) for the route that a packet would take, and for the default routes. Sends nothing to a
+ * network. Blocks. */
 #ifndef QD_QUORUMCTL_NETWORK_ROUTES_H
 #define QD_QUORUMCTL_NETWORK_ROUTES_H
 

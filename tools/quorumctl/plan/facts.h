@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a plan begins with: the cluster as one node's quorum-api shows it, and what that node cannot know. Only reads. */
+/* The input of a plan: the state of the cluster as one node's quorum-api shows it, and what that node cannot know.
+ * Read-only. */
 #ifndef QD_QUORUMCTL_PLAN_FACTS_H
 #define QD_QUORUMCTL_PLAN_FACTS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to tools/quorumctl/plan: one thing that may happen, and what would come of it. No rule is in these files:
- * plan_votes asks src/core, plan_stage runs src/group, plan_words puts what those did into sentences. */
+/* Private to tools/quorumctl/plan: one scenario and its predicted outcome. These files contain no cluster rules of
+ * their own: they call src/core for votes, run the scheduler of src/group on a model, and describe the results in
+ * sentences. */
 #ifndef QD_QUORUMCTL_PLAN_PLAN_H
 #define QD_QUORUMCTL_PLAN_PLAN_H
 

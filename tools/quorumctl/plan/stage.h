@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A cluster in memory. Each node is the struct qd_groups that quorumd has, stepped by the same functions; messages arrive at
- * once, and in place of quorum-runner every start and stop succeeds after some rounds. It knows no view and no vote. */
+/* An in-memory model of the cluster. Each node is the same struct qd_groups as in quorumd, stepped by the same
+ * functions. Messages arrive immediately, and in place of quorum-runner, every start and stop succeeds after some
+ * rounds. Membership and votes are not modelled. */
 #ifndef QD_QUORUMCTL_PLAN_STAGE_H
 #define QD_QUORUMCTL_PLAN_STAGE_H
 

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* JSON documents between two who know an invitation's token, over a stream socket that does not block. No daemon speaks it.
+/* An encrypted channel for JSON documents between two parties that know an invitation's token, over a non-blocking
+ * stream socket. No daemon uses this protocol.
  *
- *   guest -> host   MAGIC, a fresh public key, and the MAC of both by the token; a wrong one gets no byte
+ *   guest -> host   MAGIC, a fresh public key, and the MAC of both by the token; a wrong MAC gets no reply
  *   host -> guest   a fresh public key
  *   both ways       four bytes of length, and a document sealed by ChaCha20-Poly1305 with its number as the nonce
  *
- * Each way's key is the token's MAC of what crypto_kx makes of the fresh keys: who learns the token afterwards cannot open
- * a recorded exchange. A greeting may be a replay; only a document that opens proves who is there.
+ * The key for each direction is the token's MAC of what crypto_kx derives from the fresh keys, so learning the token
+ * later does not decrypt a recorded exchange. A greeting may be a replay; only a document that decrypts authenticates
+ * the peer.
  *
- * Functions block, and return 0 or an errno: ETIMEDOUT, ECONNRESET (the other end has gone), EBADMSG (not its bytes), EINTR. */
+ * The functions block, and return 0 or an errno: ETIMEDOUT, ECONNRESET (the peer has gone), EBADMSG (the bytes are not
+ * the peer's), EINTR. */
 #ifndef QD_QUORUMCTL_SETUP_CHANNEL_H
 #define QD_QUORUMCTL_SETUP_CHANNEL_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The port of an invitation. Callers wait side by side until their greeting is whole, so that nobody without the token can
- * hold up somebody with it. */
+/* The listener of an invitation. Connections wait concurrently until their greeting is complete, so that a client
+ * without the token cannot delay one that has it. */
 #ifndef QD_QUORUMCTL_SETUP_DOOR_H
 #define QD_QUORUMCTL_SETUP_DOOR_H
 

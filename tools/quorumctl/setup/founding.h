@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether an invitation begins a new cluster, which is the only case in which it gives votes. A machine that was wiped looks
- * like one that is new, so an empty state folder proves nothing. Proof is a key that is made now: it names the cluster, and
- * nobody can have promised anything under it. With a key that was there, the administrator has to say so, as by
- * `cluster create`; and whatever shows that the cluster exists overrules both. */
+/* Decides whether an invitation bootstraps a new cluster, the only case in which it grants votes. A wiped machine looks
+ * like a new one, so an empty state folder proves nothing. A newly generated cluster key is proof: it identifies the
+ * cluster, and no node can have promised anything under it. With an existing cluster key, the administrator must
+ * declare the cluster new, as with `cluster create`. Any evidence that the cluster exists overrides both. */
 #ifndef QD_QUORUMCTL_SETUP_FOUNDING_H
 #define QD_QUORUMCTL_SETUP_FOUNDING_H
 

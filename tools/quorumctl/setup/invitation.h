@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The line that `cluster invite` prints and `cluster join` takes: where the inviting node listens, and the token. Touches
- * nothing outside. */
+/* Formats and parses the line that `cluster invite` prints and `cluster join` takes: where the inviting node listens,
+ * and the token. No I/O. */
 #ifndef QD_QUORUMCTL_SETUP_INVITATION_H
 #define QD_QUORUMCTL_SETUP_INVITATION_H
 

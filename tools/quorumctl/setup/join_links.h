@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What `cluster join` finds of the ways to the other nodes, in words. Blocks for 2 s at most, and prints nothing. */
+/* Tests the links to the other nodes for `cluster join`, and describes the results. Blocks for at most 2 s, and prints
+ * nothing. */
 #ifndef QD_QUORUMCTL_SETUP_JOIN_LINKS_H
 #define QD_QUORUMCTL_SETUP_JOIN_LINKS_H
 

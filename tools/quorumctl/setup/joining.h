@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `cluster invite` and `cluster join`, and what they say to each other over a channel:
+/* The commands `cluster invite` and `cluster join`, and their protocol over a channel:
  *
  *   join                                         invite
- *   {node, addresses}                     ->     which open place that is
+ *   {node, addresses}                     ->     finds the open place of that node
  *                                         <-     {version, node, unix_ms, files, knock: true}, or {refused}
- *   places the files, checks the machine
- *   {knock: true}                         ->     stands in for its quorumd, if that does not run, until the next word
+ *   installs the files, checks the machine
+ *   {knock: true}                         ->     stands in for its quorumd, if not running, until the next message
  *                                         <-     {knock: true}
- *   knocks at all nodes (meeting.h)
- *   {take: true}                          ->     the place is taken, whatever follows: it gives one vote at most
+ *   probes all nodes (meeting.h)
+ *   {take: true}                          ->     takes the place, whatever follows: a place gives at most one vote
  *                                         <-     {vote}
- *   makes its store
+ *   creates its state store
  *   {done: true}                          ->
  *
- * Who hangs up before `take` has removed what it wrote, and leaves the place open. */
+ * A node that disconnects before `take` has removed the files that it wrote, and its place stays open. */
 #ifndef QD_QUORUMCTL_SETUP_JOINING_H
 #define QD_QUORUMCTL_SETUP_JOINING_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A node's first start, for `cluster invite` and `join`: the check of its machine, and the service. */
+/* A node's first start, for `cluster invite` and `join`: validates the machine and starts the service. */
 #ifndef QD_QUORUMCTL_SETUP_LAUNCH_H
 #define QD_QUORUMCTL_SETUP_LAUNCH_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This node as it would start now, and the whole file of another node made from that. Writes nothing, prints nothing. */
+/* Loads this node's configuration as a start would, and derives another node's complete file from it. Writes and prints
+ * nothing. */
 #ifndef QD_QUORUMCTL_SETUP_NODE_FILE_H
 #define QD_QUORUMCTL_SETUP_NODE_FILE_H
 

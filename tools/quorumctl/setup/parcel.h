@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a joining machine is given: its configuration, and the secrets and scripts that this names. Read from the files of the
- * inviting node, made JSON, and read from that. Writes nothing, prints nothing. */
+/* The join bundle: the configuration of a joining machine, and the secrets and scripts that it names. It is collected
+ * from the inviting node's files, encoded as JSON, and decoded again. Writes and prints nothing. */
 #ifndef QD_QUORUMCTL_SETUP_PARCEL_H
 #define QD_QUORUMCTL_SETUP_PARCEL_H
 

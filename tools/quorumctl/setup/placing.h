@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A parcel's files on this machine, all or none. Nothing that is there is ever replaced. Each file appears whole and durable,
- * the configuration last: after a crash the same parcel can be placed again. */
+/* Installs the files of a join bundle on this machine, all or none. An existing file is never replaced. Each file
+ * appears atomically and durably, the configuration last, so the same bundle can be installed again after a crash. */
 #ifndef QD_QUORUMCTL_SETUP_PLACING_H
 #define QD_QUORUMCTL_SETUP_PLACING_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The addresses in the texts of IPVS and keepalived. From a text to calls; opens nothing. */
+/* Parses the addresses in the texts of IPVS and keepalived, and reports them through callbacks. Opens no file. */
 #ifndef QD_QUORUMCTL_VALIDATE_BALANCERS_H
 #define QD_QUORUMCTL_VALIDATE_BALANCERS_H
 

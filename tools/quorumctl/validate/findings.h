@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The report of `validate`: findings by category, what they sum up to, and the same as text. Looks at nothing. */
+/* The report of `validate`: findings by category, the overall verdict, and both as text. Performs no checks itself. */
 #ifndef QD_QUORUMCTL_VALIDATE_FINDINGS_H
 #define QD_QUORUMCTL_VALIDATE_FINDINGS_H
 

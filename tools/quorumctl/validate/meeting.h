@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The test of the networks where quorumd does not run yet: the quorumctl of every node takes its place at the cluster's
- * port, and they send each other probes that are sealed with a key derived from the cluster's. Of these a daemon answers knocks alone. Blocks.
+/* The link test, for nodes on which quorumd does not run yet. On every node, quorumctl listens on the cluster's port in
+ * its place, and they exchange probes that are sealed with a key derived from the cluster key. A running daemon answers
+ * only the one-sided probes ("knocks"). Blocks.
  *
  *   until a node is heard       a greeting on every network, ten times a second
- *   then                        QD_MEETING_PROBES numbered probes on each; more, uncounted, until answers show that those are over
- *   then                        greetings that say so, until it has said the same or is silent
+ *   then                        QD_MEETING_PROBES numbered probes on each; further, uncounted ones until
+ *                               answers show that the numbered ones are over
+ *   then                        greetings that announce the end, until the node does the same or is silent
  */
 #ifndef QD_QUORUMCTL_VALIDATE_MEETING_H
 #define QD_QUORUMCTL_VALIDATE_MEETING_H

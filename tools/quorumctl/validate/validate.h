@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The validation of one machine and what it sees of the others: for `validate` and `snapshot`, and what its categories
- * share. It changes nothing, on no machine and on no disk. */
+/* Validates one machine and what it sees of the other nodes, for `validate` and `snapshot`, and declares what the
+ * categories of checks share. Changes nothing on any machine or disk. */
 #ifndef QD_QUORUMCTL_VALIDATE_VALIDATE_H
 #define QD_QUORUMCTL_VALIDATE_VALIDATE_H
 
