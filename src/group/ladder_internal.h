@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Declarations private to the files of the lifecycle (ladder.c, ladder_show.c, ladder_suspend.c): what the states of
- * all resources imply for one of them. */
+/* Declarations private to the files of the lifecycle: what the states of all resources imply for one of them. */
 #ifndef QD_GROUP_LADDER_INTERNAL_H
 #define QD_GROUP_LADDER_INTERNAL_H
 
