@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who had an address of this machine in mind at another place learns of the new one: gratuitous ARP (RFC 5227, 3), and
- * unsolicited neighbour advertisements (RFC 4861, 7.2.6). */
+/* Announces that an address has moved to this machine, so that neighbours update their caches: gratuitous ARP (RFC
+ * 5227, 3) and unsolicited neighbour advertisements (RFC 4861, 7.2.6). */
 #ifndef QD_AGENTS_ADDRESS_ANNOUNCE_H
 #define QD_AGENTS_ADDRESS_ANNOUNCE_H
 

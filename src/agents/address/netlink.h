@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The kernel's addresses, links, routes and neighbours, over rtnetlink. Decides nothing. What returns an int returns 0 or a
- * negative errno. */
+/* Access to the kernel's addresses, links, routes and neighbours over rtnetlink. Makes no decisions. Functions that
+ * return an int return 0 or a negative errno. */
 #ifndef QD_AGENTS_ADDRESS_NETLINK_H
 #define QD_AGENTS_ADDRESS_NETLINK_H
 

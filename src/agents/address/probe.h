@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether another machine has an address, and which. The kernel asks the network, by ARP or NDP. */
+/* Finds out whether another machine has an address, and which machine. The kernel queries the network by ARP or NDP. */
 #ifndef QD_AGENTS_ADDRESS_PROBE_H
 #define QD_AGENTS_ADDRESS_PROBE_H
 

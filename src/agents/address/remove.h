@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Taking an address off this machine: the agent's stop, and quorum-runner's suspension. */
+/* Removes an address from this machine, for the agent's stop action and for suspension by quorum-runner. */
 #ifndef QD_AGENTS_ADDRESS_REMOVE_H
 #define QD_AGENTS_ADDRESS_REMOVE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The actions of the OCF agent ocf:quorumd:disk, for all disks of one resource. What goes wrong is said on stderr. */
+/* The actions of the OCF agent ocf:quorumd:disk, for all disks of one resource. Errors are reported on stderr. */
 #ifndef QD_AGENTS_DISK_AGENT_H
 #define QD_AGENTS_DISK_AGENT_H
 

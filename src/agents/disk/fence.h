@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* fence_quorumd, the fence agent for Pacemaker: every node that may write has a key of its own on the disks, and who is fenced
- * loses it. */
+/* fence_quorumd, the fence agent for Pacemaker. Every node that may write has its own reservation key on the disks, and
+ * fencing a node removes its key. */
 #ifndef QD_AGENTS_DISK_FENCE_H
 #define QD_AGENTS_DISK_FENCE_H
 

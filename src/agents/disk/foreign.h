@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Disks that no group may have, although nothing here uses them now. */
+/* Detects disks that no group may use, even though nothing on this machine is using them. */
 #ifndef QD_AGENTS_DISK_FOREIGN_H
 #define QD_AGENTS_DISK_FOREIGN_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the keys and the reservation of a data disk say about one start that wants it or has it, and what is to be done next.
- * Whose key it is stands in the key: 8 bits of the cluster's tag, 56 bits of the start's token. Pure. */
+/* Classifies the reservation keys and the reservation of a data disk for one start that wants or holds the disk, and
+ * chooses the next step. A key identifies its user: 8 bits of the cluster tag, 56 bits of the start's fencing token.
+ * Pure. */
 #ifndef QD_AGENTS_DISK_JUDGE_H
 #define QD_AGENTS_DISK_JUDGE_H
 

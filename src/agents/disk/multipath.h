@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What multipathd is asked about a disk that has a `map`. False: why. */
+/* Requests to multipathd about a disk that has a `map`. On failure, the functions return false and set `why`. */
 #ifndef QD_AGENTS_DISK_MULTIPATH_H
 #define QD_AGENTS_DISK_MULTIPATH_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One data disk as this machine has it: its paths, what is remembered of it, and the steps of take.h carried out on them. For the
- * resource agent and the fence agent. What goes wrong is said on stderr. */
+/* One data disk on this machine: its paths, its record, and the execution of the steps of take.h on those paths. Used
+ * by the resource agent and the fence agent. Errors are reported on stderr. */
 #ifndef QD_AGENTS_DISK_OWN_H
 #define QD_AGENTS_DISK_OWN_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `quorum-disk probe`: reads one block of each data disk, round after round, and prints which have answered. It waits for no
- * read, and judges nothing: src/group/disk_access.h does, in quorum-runner. */
+/* `quorum-disk probe`: repeatedly reads one block of each data disk, and prints which disks have answered. It never
+ * waits for a read, and does not classify the results: src/group/disk_access.h does, in quorum-runner. */
 #ifndef QD_AGENTS_DISK_PROBE_H
 #define QD_AGENTS_DISK_PROBE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What this machine remembers, until it is started again, of each data disk that it has had: under which key, and whether it may
- * still hold old pages of it. Written when the disk has been taken, before anything may use it. */
+/* This machine's record of each data disk that it has held, valid until a reboot: the reservation key, and whether
+ * stale pages of the disk may still be cached. It is written after the disk is taken, before anything may use it. */
 #ifndef QD_AGENTS_DISK_RECORD_H
 #define QD_AGENTS_DISK_RECORD_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Commands through the kernel's own sessions, by libsgutils2: a reservation counts for the session that it was made on, so only
- * these fence what the kernel writes. */
+/* Sends SCSI commands through the kernel's own sessions, using libsgutils2. A reservation applies to the session that
+ * it was made on, so only these commands can fence the kernel's writes. */
 #ifndef QD_AGENTS_DISK_SCSI_H
 #define QD_AGENTS_DISK_SCSI_H
 

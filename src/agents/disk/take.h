@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How a start takes a data disk, and how it sees later that it still has it: commands on all paths until the disk shows what
- * is wanted, or what forbids it. Whatever happens in between (a unit attention, another starter), the next look decides. */
+/* Takes a data disk for a start, and later verifies that the start still holds it. It sends commands on all paths until
+ * the disk shows the wanted state, or a state that forbids it. Whatever happens in between (a unit attention, a
+ * competing start), the next read of the disk's state decides. */
 #ifndef QD_AGENTS_DISK_TAKE_H
 #define QD_AGENTS_DISK_TAKE_H
 

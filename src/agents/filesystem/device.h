@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The block device below a file system: found by its name, read by libblkid, and proved to be free. From there on it is known by
- * its number, because a name can vanish or go to a snapshot. 0 is the number of none. */
+/* The block device under a file system: finds it by name, probes it with libblkid, and proves that it is unused. Once
+ * found, it is identified by its device number, because a name can vanish or move to a snapshot. The number 0 means no
+ * device. */
 #ifndef QD_AGENTS_FILESYSTEM_DEVICE_H
 #define QD_AGENTS_FILESYSTEM_DEVICE_H
 

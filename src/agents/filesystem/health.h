@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether a mounted file system still does its work. */
+/* Health checks of a mounted file system. */
 #ifndef QD_AGENTS_FILESYSTEM_HEALTH_H
 #define QD_AGENTS_FILESYSTEM_HEALTH_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is mounted, by libmount: in this process's mount namespace, and the copies in all others. */
+/* Reads and changes mounts with libmount: those in this process's mount namespace, and their copies in all other
+ * namespaces. */
 #ifndef QD_AGENTS_FILESYSTEM_MOUNTS_H
 #define QD_AGENTS_FILESYSTEM_MOUNTS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which device a resource has mounted, whatever becomes of its name: a link in /run/quorum-filesystem that is called MAJOR:MINOR,
- * and whose text is "DISKSEQ DEVICE DIRECTORY". The kernel's sequence number tells it from a later disk with the same number. */
+/* Records which device a resource has mounted, whatever happens to the device's name. The record is a link in
+ * /run/quorum-filesystem named MAJOR:MINOR, with the text "DISKSEQ DEVICE DIRECTORY". The kernel's sequence number
+ * distinguishes the disk from a later one with the same device number. */
 #ifndef QD_AGENTS_FILESYSTEM_RECORD_H
 #define QD_AGENTS_FILESYSTEM_RECORD_H
 

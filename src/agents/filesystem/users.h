@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who keeps a file system busy: processes, which can be ended, and parts of the kernel, which can only be named. */
+/* Finds what keeps a file system busy: processes, which can be killed, and users in the kernel, which can only be
+ * reported. */
 #ifndef QD_AGENTS_FILESYSTEM_USERS_H
 #define QD_AGENTS_FILESYSTEM_USERS_H
 
