@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Assertions that stay in release builds. A failed one is a programmer's error: the process ends
- * (and with it, in quorumd, the right to act), it never goes on with a state that cannot be. */
+/* Assertions that remain in release builds. A failed assertion is a programming error: the process ends (and with it,
+ * in quorumd, the lease) instead of continuing in an impossible state. */
 #ifndef QD_BASE_ASSERT_H
 #define QD_BASE_ASSERT_H
 

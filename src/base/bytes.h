@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Bounds-checked reading and writing of byte strings, big-endian as SCSI has it and little-endian for our
- * own disk format. A cursor that ran over its end stays failed and yields zeros, so that a parser checks
- * once, at its end. Pure. */
+/* Bounds-checked reading and writing of byte strings: big-endian for SCSI, little-endian for quorumd's own disk format.
+ * A cursor that overruns its buffer stays failed and yields zeros, so a parser needs to check only once, at the end.
+ * Pure. */
 #ifndef QD_BASE_BYTES_H
 #define QD_BASE_BYTES_H
 

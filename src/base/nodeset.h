@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets of nodes: bit id-1 of 64 bits. Node ids run from 1. Pure. */
+/* Sets of nodes as 64-bit masks. Node ids start at 1, and node id is bit id-1. Pure. */
 #ifndef QD_BASE_NODESET_H
 #define QD_BASE_NODESET_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A small deterministic generator (SplitMix64, Steele, Lea and Flood 2014) whose state lives where it is
- * used. Not for secrets. Pure. */
+/* A small deterministic random number generator (SplitMix64, Steele, Lea and Flood 2014) whose state the caller holds.
+ * Not for secrets. Pure. */
 #ifndef QD_BASE_RAND_H
 #define QD_BASE_RAND_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Text of files, users and other machines on its way to a terminal, a log or a page. What would steer the reader's terminal,
- * turn its line around or tear it in two is written out: \x1b, \n, \u009b, \u202e, and \xff for a byte that is no UTF-8.
- * Everything else stays as it is, backslashes too: a text that is clean does not change. Pure. */
+/* Escapes text from files, users and other machines before it reaches a terminal, a log or a page. Characters that
+ * would control a terminal, reverse the text direction or break the line are escaped: \x1b, \n, \u009b, \u202e, and
+ * \xff for a byte that is not valid UTF-8. Everything else is unchanged, including backslashes, so clean text stays the
+ * same. Pure. */
 #ifndef QD_BASE_TEXT_H
 #define QD_BASE_TEXT_H
 
