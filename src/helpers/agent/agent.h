@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorum-agent: a short-lived helper that quorum-runner starts for one action of one resource, where more than an
- * executable is needed for it. It may block: whoever started it ends it. */
+/* quorum-agent: a short-lived helper that quorum-runner starts for one action of one resource, when the action needs
+ * more than running an executable. It may block: the process that started it ends it. */
 #ifndef QD_HELPERS_AGENT_AGENT_H
 #define QD_HELPERS_AGENT_AGENT_H
 

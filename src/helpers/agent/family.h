@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The units that one resource stands for: the one that is named, its parts, and what would start one of them again. */
+/* Finds the systemd units that make up one resource: the named unit, its parts, and the units that would start one of
+ * them again. */
 #ifndef QD_HELPERS_AGENT_FAMILY_H
 #define QD_HELPERS_AGENT_FAMILY_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What systemd says of one unit, over D-Bus. What fails is said on standard error. */
+/* Queries systemd about one unit, over D-Bus. Errors are reported on standard error. */
 #ifndef QD_HELPERS_AGENT_UNIT_H
 #define QD_HELPERS_AGENT_UNIT_H
 

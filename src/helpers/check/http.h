@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* check_http: whether a page is served. */
+/* Implements check_http: tests whether a page is served. */
 #ifndef QD_HELPERS_CHECK_HTTP_H
 #define QD_HELPERS_CHECK_HTTP_H
 
