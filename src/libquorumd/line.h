@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One request to quorum-api's socket, and the bytes of its answer as they come. Nothing here blocks. */
+/* Sends one request to quorum-api's socket, and buffers the response as it arrives. Never blocks. */
 #ifndef QD_LIBQUORUMD_LINE_H
 #define QD_LIBQUORUMD_LINE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What quorum-api says, as the structs of quorumd.h. */
+/* Parses quorum-api's responses into the structs of quorumd.h. */
 #ifndef QD_LIBQUORUMD_OWNERSHIP_H
 #define QD_LIBQUORUMD_OWNERSHIP_H
 
