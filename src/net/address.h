@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* IP addresses without a port, in one form for both families: reading, writing, comparing, prefixes. No name is ever
- * looked up. Touches nothing outside, but for qd_address_to_sock(), which asks for an interface's index. */
+/* IP addresses without a port, in one representation for both families: parsing, formatting, comparison and prefixes.
+ * It never resolves a name. No I/O, except that qd_address_to_sock() looks up an interface's index. */
 #ifndef QD_NET_ADDRESS_H
 #define QD_NET_ADDRESS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A host by name or address, for who connects to it: every address that it has, IPv4 and IPv6, one after the other, and
- * asked for again when none serves. The name service is asked by a thread of its own: only qd_host_wait() blocks. */
+/* Resolves a host name or address for a client that connects to it. It offers each of the host's IPv4 and IPv6
+ * addresses in turn, and resolves the name again when none works. A separate thread queries the name service, so only
+ * qd_host_wait() blocks. */
 #ifndef QD_NET_HOST_H
 #define QD_NET_HOST_H
 

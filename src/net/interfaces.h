@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* This machine's network interfaces with their addresses and default gateways, read from the kernel and kept up to date
- * (rtnetlink). Changes nothing and says nothing about what they are good for: net/networks.h does. */
+ * (rtnetlink). It changes nothing, and assigns no roles: net/networks.h does. */
 #ifndef QD_NET_INTERFACES_H
 #define QD_NET_INTERFACES_H
 

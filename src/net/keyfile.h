@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The cluster's key file (docs/WIRE.md): which cluster this is, and one or two keys, so that a key can be changed while
- * the cluster runs. A text file, the same on every node and on the witness. Not for a real-time path: it reads and writes
- * files. Nothing here prints a key or says a part of one. */
+/* The cluster key file (docs/WIRE.md): the cluster's id and one or two keys, so that the cluster key can be rotated
+ * while the cluster runs. It is a text file, identical on every node and on the witness. This module reads and writes
+ * files, so it is not for a real-time path. It never prints a key or reveals part of one. */
 #ifndef QD_NET_KEYFILE_H
 #define QD_NET_KEYFILE_H
 

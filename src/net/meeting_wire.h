@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The datagrams of quorumctl's meetings, each as long as the daemon's longest: QD_MEETING_MAGIC, a nonce, and sealed: eight
- * numbers, the facts, zeros. quorumd takes no part in them, but it answers a knock. */
+/* The datagrams of quorumctl's link test, each as long as the daemon's longest packet: QD_MEETING_MAGIC, a nonce, and a
+ * sealed part with eight numbers, the node's facts and zero padding. quorumd takes no part in a link test, but answers
+ * a one-sided probe (a "knock"). */
 #ifndef QD_NET_MEETING_WIRE_H
 #define QD_NET_MEETING_WIRE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What networks a machine's interfaces are in, with the roles and metrics that they have until conf/networks.h says others.
- * Which of them a cluster uses is said by its nodes' addresses. From a list to a list; asks and changes nothing. */
+/* Derives a machine's networks from its interfaces, with default roles and metrics that conf/networks.h may override.
+ * The nodes' addresses determine which of them a cluster uses. It only turns one list into another: no I/O. */
 #ifndef QD_NET_NETWORKS_H
 #define QD_NET_NETWORKS_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Packets: what is said, sealed with the cluster's key, and opened again (docs/WIRE.md). XChaCha20-Poly1305 with a key for
- * every direction between two parties. It says who has sealed a packet; that it is new, and meant for this start of the
- * process, is said by the sessions and sequences in it (core/link). Sends nothing, allocates nothing, logs nothing. */
+/* Seals messages into packets with the cluster key, and opens them again (docs/WIRE.md). It uses XChaCha20-Poly1305,
+ * with a separate key for each direction between two parties. It authenticates the sender; the sessions and sequence
+ * numbers in a packet (core/link) show that it is fresh and meant for this run of the process. It does not send,
+ * allocate or log. */
 #ifndef QD_NET_PACKET_H
 #define QD_NET_PACKET_H
 

@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Bodies that are larger than a packet go from node to node over TCP: a node serves some, named by their digest, and
- * fetches others from a peer that it names. Both ends prove that they have the key; what came is checked against its
- * digest before it is handed on. In the same way a node is asked for something that it has to do first: the words of the
- * request are its user's, and so is the answer. Never blocks, logs nothing, allocates nothing after it was opened.
+/* Transfers data that is larger than a packet between nodes, over TCP. A node serves payloads, named by their digest,
+ * and fetches others from a given peer. Both ends prove that they have the cluster key, and received data is verified
+ * against its digest before it is passed on. The same protocol carries requests that a node must act on before it
+ * answers; the caller defines the contents of request and answer. Never blocks, does not log, and does not allocate
+ * after it is opened.
  *
- *   asker                                       server
+ *   client                                      server
  *   hello: from, to, key's number, random  ->
  *                                          <-  welcome: random, stream header, sealed proof
  *   stream header, sealed question         ->
- *                                          <-  sealed status and length; of a request, when it is answered
+ *                                          <-  sealed status and length; for a request, once it is answered
  *                                          <-  sealed chunks of QD_TRANSFER_CHUNK bytes, the last one shorter
  *
- * The two stream keys (crypto_secretstream_xchacha20poly1305) are a keyed BLAKE2b of the hello and the server's random, so
- * a recorded asker gets nothing: the random is new. Every length is known before a byte of it is read, and one that is too
- * large ends the connection. One body a connection. What an attacker without the key can do is to hold a connection until
- * the time for its phase is over; when all are taken, the oldest that has proved nothing makes room. */
+ * The two stream keys (crypto_secretstream_xchacha20poly1305) are a keyed BLAKE2b of the hello and the server's random
+ * value. That value is fresh, so replaying a recorded client gains nothing. Every length is known before the first of
+ * its bytes is read, and one that is too large ends the connection. A connection carries one payload. An attacker
+ * without the key can only hold a connection until its phase times out; when all connections are in use, the oldest
+ * unauthenticated one is dropped. */
 #ifndef QD_NET_TRANSFER_H
 #define QD_NET_TRANSFER_H
 

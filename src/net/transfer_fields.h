@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where each field of a transfer's messages lies: the one list from which their lengths in transfer_wire.h, the tests and
- * the check of docs/WIRE.md are made. Not for callers of the driver.
+/* The field layout of a transfer's messages. Their lengths in transfer_wire.h, the tests and the check of docs/WIRE.md
+ * are generated from this list. Not for callers of the driver.
  *
- * X(kind, field, offset, size): no byte is unnamed. Kinds: U8, U32 big-endian numbers; RAW bytes as they are; HEADER what
- * a stream of libsodium begins with; SEALED the sealed form of what docs/WIRE.md says. */
+ * X(kind, field, offset, size): every byte belongs to a field. U8 and U32 are big-endian numbers; RAW is unconverted
+ * bytes; HEADER is the header of a libsodium stream; SEALED is the sealed form of the contents that docs/WIRE.md
+ * gives. */
 #ifndef QD_NET_TRANSFER_FIELDS_H
 #define QD_NET_TRANSFER_FIELDS_H
 

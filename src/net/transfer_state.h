@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of the transfer share: its connections of both kinds. Not for anybody else. */
+/* State private to the files of the transfer: its serving and fetching connections. */
 #ifndef QD_NET_TRANSFER_STATE_H
 #define QD_NET_TRANSFER_STATE_H
 

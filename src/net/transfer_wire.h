@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The bytes of a transfer (docs/WIRE.md), and its keys: net/transfer.h says in which order they travel. All numbers
- * big-endian. Touches no socket. */
+/* The encoding of a transfer's messages (docs/WIRE.md), and its keys. net/transfer.h gives the order of the messages.
+ * All numbers are big-endian. No I/O. */
 #ifndef QD_NET_TRANSFER_WIRE_H
 #define QD_NET_TRANSFER_WIRE_H
 

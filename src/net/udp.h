@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Datagrams between nodes over up to QD_LINKS_MAX networks at once: a socket for each local address, sending and
- * receiving in batches. Looks into no payload and decides nothing.
+/* Datagrams between nodes, over up to QD_LINKS_MAX networks at once: one socket for each local address, with sending
+ * and receiving in batches. It does not inspect payloads and makes no decisions.
  *
- * - A datagram is handed on whatever address it came from: it is the reader who authenticates it, and an address
- *   proves nothing. Datagrams leave for configured addresses only, never for one that somebody wrote from.
- * - An address need not be there: its socket is bound all the same (IP_FREEBIND), and works once it comes. What keeps a
- *   socket from being opened (the port is taken, the interface of an fe80:: address is missing) is tried again at every
- *   qd_net_look_again() and each second.
- * - No datagram is dropped for its size where that can be helped: a link that passes small ones and swallows large ones
- *   would be up for the heartbeat and dead for the views. Up to QD_NET_WHOLE_MAX bytes travel whole over any IPv6 path.
- *   What is larger is cut: over IPv4 by whoever must ("don't fragment" is not set, and path MTU messages, which nobody
- *   authenticates, are not believed); over IPv6 by the sender, to 1280 bytes. Only IPv6 datagrams that are larger than
- *   that and fit the own interface (1233..1452 bytes on Ethernet) still need a router's word, for Linux sends them whole.
- * - Traffic class CS6 (network control). */
+ * - A datagram is delivered whatever its source address: an address proves nothing, and the reader authenticates the
+ *   datagram. Datagrams are sent only to configured addresses, never to the source address of a received one.
+ * - A local address need not exist yet: its socket is bound anyway (IP_FREEBIND), and works once the address appears.
+ *   If a socket cannot be opened (the port is in use, the interface of an fe80:: address is missing), it is retried at
+ *   every qd_net_look_again() and every second.
+ * - Where possible, no datagram is dropped for its size: a link that passes small datagrams and drops large ones would
+ *   be up for the heartbeat and dead for the membership protocol. Up to QD_NET_WHOLE_MAX bytes cross any IPv6 path
+ *   unfragmented. Larger datagrams are fragmented: over IPv4 by any hop that must ("don't fragment" is not set, and
+ *   path MTU messages are ignored because they are unauthenticated); over IPv6 by the sender, to 1280 bytes. Only IPv6
+ *   datagrams that are larger than that and fit the local interface (1233..1452 bytes on Ethernet) still depend on a
+ *   router's message, because Linux sends them whole.
+ * - The traffic class is CS6 (network control). */
 #ifndef QD_NET_UDP_H
 #define QD_NET_UDP_H
 
