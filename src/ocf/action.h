@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the OCF agents that are written in C share: exit statuses, parameters, and the reason of a failure. */
+/* Code shared by the OCF agents that are written in C: exit statuses, parameters, and reporting the reason for a
+ * failure. */
 #ifndef QD_OCF_ACTION_H
 #define QD_OCF_ACTION_H
 

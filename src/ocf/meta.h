@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an OCF resource agent says about itself: its parameters and actions, for the check of a configuration and for people.
- * Not for a process that holds a deadline: agents are executed for it. */
+/* The metadata of an OCF resource agent: its parameters and actions, for validating a configuration and for display. It
+ * executes agents, so it is not for a process that must meet a deadline. */
 #ifndef QD_OCF_META_H
 #define QD_OCF_META_H
 
