@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Block commands of an iSCSI session (SBC-3, SPC-4): capacity, sectors, cache, identity, and what a superblock says
- * about its disk. Fills a command before it is sent, reads its data after it was answered. Sends nothing itself. */
+/* Block commands for an iSCSI session (SBC-3, SPC-4): capacity, sectors, cache and identity, and the classification of
+ * a disk by its superblock. It builds a command before it is sent, and parses the data of the answer. Sends nothing
+ * itself. */
 #ifndef QD_SCSI_DISK_ISCSI_H
 #define QD_SCSI_DISK_ISCSI_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One LUN, synchronously: for quorumctl's disk subcommands and for tests. Every call runs a private loop until its
- * answer or its deadline; nothing is repeated by itself. Not for the daemon. Prints nothing.
- * The cluster tag of a new superblock is qd_cluster_tag() of scsi/disk_iscsi.h. */
+/* Synchronous access to one LUN, for quorumctl's disk subcommands and for tests; not for the daemon. Every call runs a
+ * private event loop until its answer or its deadline. Nothing is retried automatically, and nothing is printed. The
+ * cluster tag of a new superblock is qd_cluster_tag() of scsi/disk_iscsi.h. */
 #ifndef QD_SCSI_DISK_TOOL_H
 #define QD_SCSI_DISK_TOOL_H
 

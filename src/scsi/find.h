@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A data disk as this machine's kernel has it: which of its block devices are paths to it, who uses it, and how it gets rid of
- * everything that it still holds of the disk. */
+/* A data disk as this machine's kernel sees it: which block devices are paths to it, what uses it, and how to make the
+ * kernel discard everything that it still caches of the disk. */
 #ifndef QD_SCSI_FIND_H
 #define QD_SCSI_FIND_H
 

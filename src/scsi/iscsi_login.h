@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A look at a log-in answer before libiscsi sees it: libiscsi 1.19 follows a null pointer when a target answers a
- * log-in with another PDU, loops for ever on a segment length of 0, goes on without the digest that was demanded and
- * can be led past mutual CHAP. Pure. */
+/* Validates a login response before libiscsi sees it. libiscsi 1.19 dereferences a null pointer when a target answers a
+ * login with another PDU, loops forever on a segment length of 0, continues without a required digest, and can be made
+ * to skip mutual CHAP. Pure. */
 #ifndef QD_SCSI_ISCSI_LOGIN_H
 #define QD_SCSI_ISCSI_LOGIN_H
 

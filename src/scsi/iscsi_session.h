@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One iSCSI session of one connection to one LUN: connect, log in, send SCSI commands, tear down. It never connects
- * again by itself, repeats nothing and knows no deadlines: whoever uses it decides. Errors end the session, never the
- * process. Not thread-safe; belongs to one loop. */
+/* One iSCSI session with one connection to one LUN: connect, log in, send SCSI commands, tear down. It never reconnects
+ * or retries on its own, and has no deadlines: the caller decides. An error ends the session, never the process. Not
+ * thread-safe; it belongs to one event loop. */
 #ifndef QD_SCSI_ISCSI_SESSION_H
 #define QD_SCSI_ISCSI_SESSION_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a session needs to know to reach one LUN over one path: portal, names, credentials, digests. Sessions only ever see
- * numeric addresses. */
+/* The parameters that a session needs to reach one LUN over one path: portal, names, credentials and digests. Sessions
+ * see only numeric addresses. */
 #ifndef QD_SCSI_ISCSI_TARGET_H
 #define QD_SCSI_ISCSI_TARGET_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A session whose disk is the kernel's: SAS, Fibre Channel, open-iscsi. A process of its own, quorum-path, waits for the kernel
- * and has the right to send reservations. It gets one command at a time, so a session that was closed opens again only when
- * the kernel has answered the last one: that stands in for the log-in of PROTOCOL.md cases 2 and 14. */
+/* A session to a disk that the kernel attaches: SAS, Fibre Channel or open-iscsi. A separate process, quorum-path,
+ * waits for the kernel and has the privilege to send reservation commands. It gets one command at a time, so a closed
+ * session reopens only after the kernel has answered the last command. That takes the place of the login in PROTOCOL.md
+ * cases 2 and 14. */
 #ifndef QD_SCSI_KERNEL_PATH_H
 #define QD_SCSI_KERNEL_PATH_H
 

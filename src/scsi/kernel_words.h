@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What scsi/kernel_path.c and its `quorum-path` say to each other, one packet each way in turn. Data is in memory that both have. */
+/* The protocol between scsi/kernel_path.c and its `quorum-path`: one packet in each direction, alternately. Data is
+ * passed in shared memory. */
 #ifndef QD_SCSI_KERNEL_WORDS_H
 #define QD_SCSI_KERNEL_WORDS_H
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The core's operations carried out on the paths to the quorum disk: one session and a few preallocated operation
- * slots a path. Every operation is answered once, by qd_paths_next(); after a session is gone its operations are not
- * answered, one QD_EVENT_SESSION_LOST is. Repeats nothing that may have been executed, knows no deadlines, allocates
- * nothing after qd_paths_open() (libiscsi does, for its PDUs). Belongs to one loop. */
+/* Executes the core's operations on the paths to the quorum disk, with one session and a few preallocated operation
+ * slots per path. qd_paths_next() answers every operation once; when a session is lost, one QD_EVENT_SESSION_LOST
+ * replaces the answers to its operations. It never retries a command that may have been executed, has no deadlines, and
+ * does not allocate after qd_paths_open() (libiscsi does, for its PDUs). It belongs to one event loop. */
 #ifndef QD_SCSI_PATHS_H
 #define QD_SCSI_PATHS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to src/scsi/paths*.c: the slot of one operation and how it goes on from command to command. */
+/* Private to src/scsi/paths*.c: the slot of one operation, and how it advances from command to command. */
 #ifndef QD_SCSI_PATHS_OPS_H
 #define QD_SCSI_PATHS_OPS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private to src/scsi/paths*.c: the two operations on the disk's configuration slots, command by command. Both need whole
- * slots in memory: there is one pair of buffers, and one operation at a time has it. */
+/* Private to src/scsi/paths*.c: the two operations on the disk's configuration slots, command by command. Both need
+ * whole slots in memory; there is one pair of buffers, which one operation uses at a time. */
 #ifndef QD_SCSI_PATHS_SLOTS_H
 #define QD_SCSI_PATHS_SLOTS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Persistent reservations as commands of an iSCSI session: fills a command before it is sent, reads its data after it
- * was answered. Data buffers are the caller's. Sends nothing itself. */
+/* Persistent reservation commands for an iSCSI session: builds a command before it is sent, and parses the data of the
+ * answer. The caller owns the data buffers. Sends nothing itself. */
 #ifndef QD_SCSI_PR_ISCSI_H
 #define QD_SCSI_PR_ISCSI_H
 

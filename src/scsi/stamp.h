@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A stamp: one sector of the data area that says which epoch wrote it, for tests of the fence. Pure.
+/* A stamp: one sector of the data area that records which epoch wrote it, for tests of fencing. Pure.
  *
- * The area is a log of slots, one sector each, without wrapping. The owner of an epoch looks for the first slot
- * without a stamp, goes on from there with sequence 0, 1, 2 ... and takes the next slot only when a write was GOOD. So
- * a sound log holds, from slot 0 on without a gap, runs of rising epochs, each run with sequence 0, 1, 2 ...
- * An owner of an earlier epoch that still gets a write through goes on at its own next slot, which is where the later
- * epoch began: it overwrites a stamp of the later epoch, whose run then lacks that sequence. Whatever such a writer
- * does is seen offline: a lower epoch after a higher one, or a run that does not begin with 0 or has a gap. */
+ * The area is a log of slots, one sector each, that does not wrap. The disk holder of an epoch finds the first slot
+ * without a stamp, continues from there with sequence 0, 1, 2 ..., and advances to the next slot only after a write was
+ * GOOD. A sound log therefore holds runs of rising epochs from slot 0 on without a gap, each run with sequence 0, 1, 2
+ * ...
+ *
+ * If the holder of an earlier epoch still gets a write through, it writes to its own next slot, which is where the
+ * later epoch began. It overwrites a stamp of the later epoch, whose run then lacks that sequence number. Every such
+ * write is detectable offline: a lower epoch after a higher one, or a run that does not begin with 0 or has a gap. */
 #ifndef QD_SCSI_STAMP_H
 #define QD_SCSI_STAMP_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For tests only: a writer on the data area of the quorum disk, through the node's own nexus. It begins with an epoch
- * and writes a stamp every interval until the core ends that epoch. On purpose it does not look at the lease: a node
- * that was paused and wakes really tries to write, and the target has to refuse. */
+/* For tests only: a writer to the data area of the quorum disk, through the node's own nexus. It starts with an epoch,
+ * and writes a stamp every interval until the core ends that epoch. It deliberately ignores the lease: a node that
+ * resumes after a pause really tries to write, and the target must refuse. */
 #ifndef QD_SCSI_STAMPER_H
 #define QD_SCSI_STAMPER_H
 
