@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looking once at a cluster's directory on a share, for people who check a configuration: a share that hangs is waited for
- * some seconds only. */
+/* A one-time check of a cluster's directory on a share, for validating a configuration. It waits only a few seconds for
+ * a share that hangs. */
 #ifndef QD_SHARE_CHECK_H
 #define QD_SHARE_CHECK_H
 

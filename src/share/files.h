@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The few things that a witness on a share needs of a directory, as a table, so that tests put a directory that hangs or
- * fails in its place. Each may block for as long as the share does. */
+/* The directory operations that a witness on a share needs, as a table of functions, so that tests can substitute a
+ * directory that hangs or fails. Each may block for as long as the share does. */
 #ifndef QD_SHARE_FILES_H
 #define QD_SHARE_FILES_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The witness's lock in a directory on a share, from one node's side: the same requests and answers as the daemon's, made
- * of files (docs/WITNESS.md). Blocks as the share does; share/witness keeps that away from the node. */
+/* One node's side of the witness lock in a directory on a share: the same requests and answers as the witness daemon's,
+ * implemented with files (docs/WITNESS.md). It blocks when the share does; share/witness isolates the node from
+ * that. */
 #ifndef QD_SHARE_LOCK_H
 #define QD_SHARE_LOCK_H
 

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The names of the files on a witness's share. Numbers are hexadecimal and of full width, so that a sorted listing shows the
- * newest one last.
- *   store-INODE-BIRTH     a quorate leader has confirmed this very directory; holds the least epoch that is granted
+/* The names of the files on a witness's share. Numbers are hexadecimal and of fixed width, so that a sorted listing
+ * shows the newest last.
+ *
+ *   store-INODE-BIRTH     a quorate leader has confirmed this directory; holds the lowest epoch that is granted
  *   grant-EPOCH           never overwritten
  *   free-EPOCH            the lock of that epoch is free
- *   tag-EPOCH-VERSION     of the configuration, with its digest
+ *   tag-EPOCH-VERSION     the tag of the configuration, with its digest
  *   beat-NODE             rewritten by its node with every renewal
- *   new-NODE              of this node, until it is linked to its lasting name */
+ *   new-NODE              that node's temporary file, until it is linked to its final name
+ */
 #ifndef QD_SHARE_NAMES_H
 #define QD_SHARE_NAMES_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The witness in a directory on a mounted share, for a node: requests in, answers out, nothing ever waits. A thread of its
- * own does what may hang; while it hangs nothing is answered, and more than a few requests are not taken. The thread never
- * touches anything of its caller's. */
+/* A node's non-blocking client for a witness in a directory on a mounted share. A dedicated thread does everything that
+ * may hang. While it hangs, nothing is answered, and only a few requests are queued. The thread never touches the
+ * caller's data. */
 #ifndef QD_SHARE_WITNESS_H
 #define QD_SHARE_WITNESS_H
 
