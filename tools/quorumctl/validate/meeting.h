@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The link test, for nodes on which quorumd does not run yet. On every node, quorumctl listens on the cluster's port in
- * its place, and they exchange probes that are sealed with a key derived from the cluster key. A running daemon answers
+/* The link test, for nodes on which quorumd does not run yet. A quorumctl on every node listens on the cluster's port,
+ * and these processes exchange probes that are sealed with a key derived from the cluster key. A running daemon answers
  * only the one-sided probes ("knocks"). Blocks.
  *
  *   until a node is heard       a greeting on every network, ten times a second
