@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state machine for one tenant of the witness: one cluster's lock, with its epoch, its holder and its configuration
  * tag. It takes requests, and produces answers and records. Other modules decide who may ask (peer.h) and make records
- * durable (grants.h). The rules are those of docs/MEMBERSHIP.md section 6. Pure: the simulator links it unchanged. */
+ * durable (grants.h). The rules are those of docs/internals/membership.md section 6. Pure: the simulator links it
+ * unchanged. */
 #ifndef QD_WITNESS_CORE_H
 #define QD_WITNESS_CORE_H
 

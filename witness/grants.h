@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The witness's lock store: the grant of each cluster, in one file of fixed slots with two copies per slot, written
- * alternately (docs/WITNESS.md). It detects whether the file is the one that this witness wrote on this machine, or a
- * copy. Blocks on file I/O. One thread at a time, except for qd_grants_find() and qd_grants_add(). */
+ * alternately (docs/internals/formats/witness.md). It detects whether the file is the one that this witness wrote on
+ * this machine, or a copy. Blocks on file I/O. One thread at a time, except for qd_grants_find() and
+ * qd_grants_add(). */
 #ifndef QD_WITNESS_GRANTS_H
 #define QD_WITNESS_GRANTS_H
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Alerting rules for Prometheus, whose job for the nodes' api.port is called quorumd. See MONITORING.md.
+# Alerting rules for Prometheus, whose job for the nodes' api.port is called quorumd. See how-to/monitoring.md.
 groups:
   - name: quorumd
     rules:

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and decodes a node's persistent state (docs/KEPT.md): a slot of 1024 bytes with its own checksum, bound to
- * the machine and the file that it was written for. No I/O. Pure. */
+/* Encodes and decodes a node's persistent state (docs/internals/formats/state-store.md): a slot of 1024 bytes with its
+ * own checksum, bound to the machine and the file that it was written for. No I/O. Pure. */
 #ifndef QD_CODEC_KEPT_H
 #define QD_CODEC_KEPT_H
 

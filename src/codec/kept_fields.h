@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The field layout of a slot of persistent state. The codec in kept.c and the tests are generated from this list, and
- * docs/KEPT.md shows it. Callers of the codec use kept.h instead.
+ * docs/internals/formats/state-store.md shows it. Callers of the codec use kept.h instead.
  *
  * X(kind, field, offset, size): U16, U32 and U64 are little-endian numbers; RAW is unconverted bytes. Bytes outside of
  * all fields are zero. */

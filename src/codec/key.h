@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The reservation key, which changes with every renewal and is never zero (docs/PROTOCOL.md section 3). Pure.
+/* The reservation key, which changes with every renewal and is never zero (docs/internals/arbitration.md section 3).
+ * Pure.
  *
  * cluster tag (16 bits) | node id (8) | incarnation (16) | renewal counter (24) */
 #ifndef QD_CODEC_KEY_H

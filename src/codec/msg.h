@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The messages between nodes, as structs. codec/wire encodes them; docs/MEMBERSHIP.md gives their meaning and
- * docs/WIRE.md their format. Messages carry ages, never points in time. Pure. */
+/* The messages between nodes, as structs. codec/wire encodes them; docs/internals/membership.md gives their meaning and
+ * docs/internals/formats/network.md their format. Messages carry ages, never points in time. Pure. */
 #ifndef QD_CODEC_MSG_H
 #define QD_CODEC_MSG_H
 

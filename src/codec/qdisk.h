@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and decodes the format of the quorum disk (docs/ONDISK.md): the superblock, two owner-record sectors per
- * node, two configuration slots, and the data area after them. Little-endian; every sector has its own CRC-32C. No I/O.
- * Pure.
+/* Encodes and decodes the format of the quorum disk (docs/internals/formats/quorum-disk.md): the superblock, two
+ * owner-record sectors per node, two configuration slots, and the data area after them. Little-endian; every sector has
+ * its own CRC-32C. No I/O. Pure.
  *
  * Layout in sectors of sector_bytes (512 or 4096):
  *   0                superblock

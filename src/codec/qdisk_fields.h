@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The field layout of the quorum disk's sectors. The codec in qdisk.c, the tests and the check of docs/ONDISK.md are
- * generated from this list. Callers of the codec use qdisk.h instead.
+/* The field layout of the quorum disk's sectors. The codec in qdisk.c, the tests and the check of
+ * docs/internals/formats/quorum-disk.md are generated from this list. Callers of the codec use qdisk.h instead.
  *
  * X(kind, field, offset, size): U16, U32 and U64 are little-endian numbers; STATE is an enum qd_record_state in 16
  * bits; RAW is unconverted bytes; TEXT is a NUL-terminated string padded with zeros; BOOL is 0 or 1; MODEL is an enum

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and decodes a whole configuration slot of the quorum disk (docs/ONDISK.md): header sector, configuration
- * header and text. It also selects the current one of the two slots. The header sector alone is in qdisk.h. No I/O.
- * Pure. */
+/* Encodes and decodes a whole configuration slot of the quorum disk (docs/internals/formats/quorum-disk.md): header
+ * sector, configuration header and text. It also selects the current one of the two slots. The header sector alone is
+ * in qdisk.h. No I/O. Pure. */
 #ifndef QD_CODEC_QDISK_SLOT_H
 #define QD_CODEC_QDISK_SLOT_H
 

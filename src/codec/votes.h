@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Quorum arithmetic: the four quorum models, weights and dynamic votes (docs/QUORUM.md). Callers determine which nodes
- * are present, and which node holds the quorum disk or the witness. Pure. */
+/* Quorum arithmetic: the four quorum models, weights and dynamic votes (docs/explanation/quorum.md). Callers determine
+ * which nodes are present, and which node holds the quorum disk or the witness. Pure. */
 #ifndef QD_CODEC_VOTES_H
 #define QD_CODEC_VOTES_H
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and decodes the network format (docs/WIRE.md): the messages of nodes and the witness, and their envelope. It
- * neither sends nor encrypts; src/net/packet encrypts. Fields are little-endian and encoded one by one. An array
- * indexed by node holds only the entries of the node set that precedes it. Decoding is strict: each struct has exactly
- * one encoding, and all other bytes are rejected. Pure. */
+/* Encodes and decodes the network format (docs/internals/formats/network.md): the messages of nodes and the witness,
+ * and their envelope. It neither sends nor encrypts; src/net/packet encrypts. Fields are little-endian and encoded one
+ * by one. An array indexed by node holds only the entries of the node set that precedes it. Decoding is strict: each
+ * struct has exactly one encoding, and all other bytes are rejected. Pure. */
 #ifndef QD_CODEC_WIRE_H
 #define QD_CODEC_WIRE_H
 

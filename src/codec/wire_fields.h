@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The field layout of a packet. The codec in wire.c, the tests and the check of docs/WIRE.md are generated from this
- * list. Callers of the codec use wire.h instead.
+/* The field layout of a packet. The codec in wire.c, the tests and the check of docs/internals/formats/network.md are
+ * generated from this list. Callers of the codec use wire.h instead.
  *
  * X(kind, field, offset, size): offsets count from the first byte of the part, and every byte of a part belongs to a
  * field. U16, U32 and U64 are little-endian numbers; BOOL is 0 or 1; ID is a node id or 0; PARTY is the same, but
  * validated separately; SET is a node set in 64 bits, with no node above QD_NODES_MAX; NEWS is flags of enum
  * qd_news_flag; RAW is unconverted bytes; TAG is the part of that name; every other kind is an enum of the core in 8
- * bits. docs/WIRE.md describes what follows the fields of a part (entries for the nodes of a set, further parts). */
+ * bits. docs/internals/formats/network.md describes what follows the fields of a part (entries for the nodes of a set,
+ * further parts). */
 #ifndef QD_CODEC_WIRE_FIELDS_H
 #define QD_CODEC_WIRE_FIELDS_H
 

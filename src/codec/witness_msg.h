@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The messages between a node and the witness (docs/MEMBERSHIP.md section 6, docs/WITNESS.md), and the record that a
- * witness stores. The record is the same on the witness daemon's disk and in a directory on a share. Pure. */
+/* The messages between a node and the witness (docs/internals/membership.md section 6,
+ * docs/internals/formats/witness.md), and the record that a witness stores. The record is the same on the witness
+ * daemon's disk and in a directory on a share. Pure. */
 #ifndef QD_CODEC_WITNESS_MSG_H
 #define QD_CODEC_WITNESS_MSG_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and decodes the persistent state of a witness (docs/WITNESS.md). One sector of 512 bytes holds a cluster's
- * grant, in the witness daemon's store or as a separate file on a share; another sector identifies the store.
- * Little-endian; every sector has its own CRC-32C. No I/O. Pure. */
+/* Encodes and decodes the persistent state of a witness (docs/internals/formats/witness.md). One sector of 512 bytes
+ * holds a cluster's grant, in the witness daemon's store or as a separate file on a share; another sector identifies
+ * the store. Little-endian; every sector has its own CRC-32C. No I/O. Pure. */
 #ifndef QD_CODEC_WITNESS_RECORD_H
 #define QD_CODEC_WITNESS_RECORD_H
 

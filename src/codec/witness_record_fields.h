@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The field layout of a witness's sectors. The codec in witness_record.c, the tests and the check of docs/WITNESS.md
- * are generated from this list. Callers of the codec use witness_record.h instead.
+/* The field layout of a witness's sectors. The codec in witness_record.c, the tests and the check of
+ * docs/internals/formats/witness.md are generated from this list. Callers of the codec use witness_record.h instead.
  *
  * X(kind, field, offset, size): U16, U32 and U64 are little-endian numbers; RAW is unconverted bytes. Bytes outside of
  * all fields are zero. */

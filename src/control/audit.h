@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The audit log: who gave which order, where and when, and with what result. Each node holds the newest orders of all
- * nodes; two logs are equal after each has merged the other. Informational: no decision reads it. docs/KEPT.md gives
- * the format. Pure. */
+ * nodes; two logs are equal after each has merged the other. Informational: no decision reads it.
+ * docs/internals/formats/state-store.md gives the format. Pure. */
 #ifndef QD_CONTROL_AUDIT_H
 #define QD_CONTROL_AUDIT_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The arbiter: the state machine that decides which node holds the quorum disk. It watches the disk, challenges the
  * holder, takes the disk over, defends it and releases it. It makes every decision and sends nothing. Its contract is
- * docs/PROTOCOL.md sections 3 and 4. Pure. */
+ * docs/internals/arbitration.md sections 3 and 4. Pure. */
 #ifndef QD_CORE_ARBITER_H
 #define QD_CORE_ARBITER_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the candidate membership: the best set of nodes that all hear one another. The same bitmaps give the same
- * result on every node (docs/MEMBERSHIP.md section 3). Pure. */
+ * result on every node (docs/internals/membership.md section 3). Pure. */
 #ifndef QD_CORE_CANDIDATE_H
 #define QD_CORE_CANDIDATE_H
 

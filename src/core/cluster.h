@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The membership state machine: views, leadership and leases (docs/MEMBERSHIP.md sections 1, 3 to 8). It covers both
- * sides of promises and installs, proof rounds, ages, the tiebreaker and the configuration header. It makes every
- * decision and sends nothing: its messages leave without an envelope, which core/link adds. Pure. */
+/* The membership state machine: views, leadership and leases (docs/internals/membership.md sections 1, 3 to 8). It
+ * covers both sides of promises and installs, proof rounds, ages, the tiebreaker and the configuration header. It makes
+ * every decision and sends nothing: its messages leave without an envelope, which core/link adds. Pure. */
 #ifndef QD_CORE_CLUSTER_H
 #define QD_CORE_CLUSTER_H
 

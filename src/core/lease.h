@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The disk holder's lease: how long it may act after its last successful renewal (docs/TIMING.md). Counted from the
- * sending of that renewal's REGISTER, stopping begins after C - slack and is complete after W - drift. A read alone
- * does not renew the lease. Pure. */
+/* The disk holder's lease: how long it may act after its last successful renewal
+ * (docs/explanation/fencing-and-timing.md). Counted from the sending of that renewal's REGISTER, stopping begins after
+ * C - slack and is complete after W - drift. A read alone does not renew the lease. Pure. */
 #ifndef QD_CORE_LEASE_H
 #define QD_CORE_LEASE_H
 

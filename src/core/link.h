@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Heartbeats between nodes: the four-message exchange on every link to every node, with sessions, sequence numbers, and
- * loss and round-trip counters (docs/MEMBERSHIP.md section 2). It reports which nodes are heard and passes on new
- * messages. It does not decide the membership. Pure. */
+ * loss and round-trip counters (docs/internals/membership.md section 2). It reports which nodes are heard and passes on
+ * new messages. It does not decide the membership. Pure. */
 #ifndef QD_CORE_LINK_H
 #define QD_CORE_LINK_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Names for the safety rules of docs/PROTOCOL.md sections 3 and 4. In the release build every QD_RULE() is true and is
- * compiled away. In the mutant build each rule can be switched off, and the simulator must then find a violation
- * (docs/MUTANTS.md names the seed). */
+/* Names for the safety rules of docs/internals/arbitration.md sections 3 and 4. In the release build every QD_RULE() is
+ * true and is compiled away. In the mutant build each rule can be switched off, and the simulator must then find a
+ * violation (tests/data/mutants.tsv names the seed). */
 #ifndef QD_CORE_RULES_H
 #define QD_CORE_RULES_H
 

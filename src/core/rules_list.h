@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The list of safety rules: X(name, clause, what goes wrong without the rule). A clause is one of docs/PROTOCOL.md or,
- * with the prefix M., of docs/MEMBERSHIP.md. */
+/* The list of safety rules: X(name, clause, what goes wrong without the rule). A clause is one of
+ * docs/internals/arbitration.md or, with the prefix M., of docs/internals/membership.md. */
 #ifndef QD_CORE_RULES_LIST_H
 #define QD_CORE_RULES_LIST_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The health of a node's state store, as found by the last probe (docs/KEPT.md). Pure. */
+/* The health of a node's state store, as found by the last probe (docs/internals/formats/state-store.md). Pure. */
 #ifndef QD_CORE_STORE_HEALTH_H
 #define QD_CORE_STORE_HEALTH_H
 

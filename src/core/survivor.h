@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets the survivor of two nodes keep its lease (docs/MEMBERSHIP.md section 9). A leader that needs the tiebreaker to
- * continue without a member gives that member a permit: while the tiebreaker shows that the leader makes no progress,
- * the member may extend its own lease. Before the leader continues without the member, it revokes the permit at the
- * tiebreaker, and learns there whether the permit may have been used. Part of core/cluster.h. Pure. */
+/* Lets the survivor of two nodes keep its lease (docs/internals/membership.md section 9). A leader that needs the
+ * tiebreaker to continue without a member gives that member a permit: while the tiebreaker shows that the leader makes
+ * no progress, the member may extend its own lease. Before the leader continues without the member, it revokes the
+ * permit at the tiebreaker, and learns there whether the permit may have been used. Part of core/cluster.h. Pure. */
 #ifndef QD_CORE_SURVIVOR_H
 #define QD_CORE_SURVIVOR_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The three configured times of the arbitration, and the times derived from them (docs/PROTOCOL.md section 2;
- * docs/TIMING.md proves them on a time line). Only this module computes and checks them. Pure. */
+/* The three configured times of the arbitration, and the times derived from them (docs/internals/arbitration.md
+ * section 2; docs/explanation/fencing-and-timing.md proves them on a time line). Only this module computes and checks
+ * them. Pure. */
 #ifndef QD_CORE_TIMES_H
 #define QD_CORE_TIMES_H
 

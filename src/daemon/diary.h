@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The failover log: stores this node's records of group starts in state_dir/starts (docs/KEPT.md), so that `quorumctl
- * history` survives a restart of quorumd. store/file_writer.h writes the file. */
+/* The failover log: stores this node's records of group starts in state_dir/starts
+ * (docs/internals/formats/state-store.md), so that `quorumctl history` survives a restart of quorumd.
+ * store/file_writer.h writes the file. */
 #ifndef QD_DAEMON_DIARY_H
 #define QD_DAEMON_DIARY_H
 

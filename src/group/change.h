@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Validates a change of the cluster configuration against what currently runs (docs/GROUPS.md, "Changes"); the new
- * configuration is already valid in itself. The leader checks it against the members' reports, and each node against
- * the definitions that it still runs resources with. No side effects. Pure. */
+/* Validates a change of the cluster configuration against what currently runs (docs/internals/scheduler.md, "Changes");
+ * the new configuration is already valid in itself. The leader checks it against the members' reports, and each node
+ * against the definitions that it still runs resources with. No side effects. Pure. */
 #ifndef QD_GROUP_CHANGE_H
 #define QD_GROUP_CHANGE_H
 

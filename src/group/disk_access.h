@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Classifies this node's access to the data disks of one group, from the prober's reports and the time between them
- * (docs/GROUPS.md, "When the data disks do not answer"). Pure. */
+ * (docs/internals/scheduler.md, "Lost data disks"). Pure. */
 #ifndef QD_GROUP_DISK_ACCESS_H
 #define QD_GROUP_DISK_ACCESS_H
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The scheduler: decides which group runs on which node (docs/GROUPS.md). The leader decides for every group; members
- * report their local state, and have their runner start and stop groups. Both sides repeat their messages until they
- * agree, so a lost message needs no rollback and a new leader needs no history. The scheduler knows a group by its id,
- * and sees membership and votes only through `struct qd_right`. Pure. */
+/* The scheduler: decides which group runs on which node (docs/internals/scheduler.md). The leader decides for every
+ * group; members report their local state, and have their runner start and stop groups. Both sides repeat their
+ * messages until they agree, so a lost message needs no rollback and a new leader needs no history. The scheduler knows
+ * a group by its id, and sees membership and votes only through `struct qd_right`. Pure. */
 #ifndef QD_GROUP_GROUPS_H
 #define QD_GROUP_GROUPS_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The cluster key file (docs/WIRE.md): the cluster's id and one or two keys, so that the cluster key can be rotated
- * while the cluster runs. It is a text file, identical on every node and on the witness. This module reads and writes
- * files, so it is not for a real-time path. It never prints a key or reveals part of one. */
+/* The cluster key file (docs/internals/formats/network.md): the cluster's id and one or two keys, so that the cluster
+ * key can be rotated while the cluster runs. It is a text file, identical on every node and on the witness. This module
+ * reads and writes files, so it is not for a real-time path. It never prints a key or reveals part of one. */
 #ifndef QD_NET_KEYFILE_H
 #define QD_NET_KEYFILE_H
 

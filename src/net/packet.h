@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Seals messages into packets with the cluster key, and opens them again (docs/WIRE.md). It uses XChaCha20-Poly1305,
- * with a separate key for each direction between two parties. It authenticates the sender; the sessions and sequence
- * numbers in a packet (core/link) show that it is fresh and meant for this run of the process. It does not send,
- * allocate or log. */
+/* Seals messages into packets with the cluster key, and opens them again (docs/internals/formats/network.md). It uses
+ * XChaCha20-Poly1305, with a separate key for each direction between two parties. It authenticates the sender; the
+ * sessions and sequence numbers in a packet (core/link) show that it is fresh and meant for this run of the process. It
+ * does not send, allocate or log. */
 #ifndef QD_NET_PACKET_H
 #define QD_NET_PACKET_H
 

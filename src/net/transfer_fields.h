@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The field layout of a transfer's messages. Their lengths in transfer_wire.h, the tests and the check of docs/WIRE.md
- * are generated from this list. Not for callers of the driver.
+/* The field layout of a transfer's messages. Their lengths in transfer_wire.h, the tests and the check of
+ * docs/internals/formats/network.md are generated from this list. Not for callers of the driver.
  *
  * X(kind, field, offset, size): every byte belongs to a field. U8 and U32 are big-endian numbers; RAW is unconverted
- * bytes; HEADER is the header of a libsodium stream; SEALED is the sealed form of the contents that docs/WIRE.md
- * gives. */
+ * bytes; HEADER is the header of a libsodium stream; SEALED is the sealed form of the contents that
+ * docs/internals/formats/network.md gives. */
 #ifndef QD_NET_TRANSFER_FIELDS_H
 #define QD_NET_TRANSFER_FIELDS_H
 

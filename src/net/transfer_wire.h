@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The encoding of a transfer's messages (docs/WIRE.md), and its keys. net/transfer.h gives the order of the messages.
- * All numbers are big-endian. No I/O. */
+/* The encoding of a transfer's messages (docs/internals/formats/network.md), and its keys. net/transfer.h gives the
+ * order of the messages. All numbers are big-endian. No I/O. */
 #ifndef QD_NET_TRANSFER_WIRE_H
 #define QD_NET_TRANSFER_WIRE_H
 

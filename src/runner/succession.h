@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets groups outlive the runner that started them (docs/GROUPS.md, "Adoption"). The runner writes a record of its
- * groups before it acts. The record reaches the next runner through quorum-spare if this runner dies or hangs, or on
- * the request of the next quorumd's runner if quorumd has ended. The lease is passed on with it, and is not
- * extended. */
+/* Lets groups outlive the runner that started them (docs/internals/scheduler.md, "Adoption"). The runner writes a
+ * record of its groups before it acts. The record reaches the next runner through quorum-spare if this runner dies or
+ * hangs, or on the request of the next quorumd's runner if quorumd has ended. The lease is passed on with it, and is
+ * not extended. */
 #ifndef QD_RUNNER_SUCCESSION_H
 #define QD_RUNNER_SUCCESSION_H
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A session to a disk that the kernel attaches: SAS, Fibre Channel or open-iscsi. A separate process, quorum-path,
  * waits for the kernel and has the privilege to send reservation commands. It gets one command at a time, so a closed
- * session reopens only after the kernel has answered the last command. That takes the place of the login in PROTOCOL.md
- * cases 2 and 14. */
+ * session reopens only after the kernel has answered the last command. That takes the place of the login in
+ * arbitration.md cases 2 and 14. */
 #ifndef QD_SCSI_KERNEL_PATH_H
 #define QD_SCSI_KERNEL_PATH_H
 

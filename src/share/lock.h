@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One node's side of the witness lock in a directory on a share: the same requests and answers as the witness daemon's,
- * implemented with files (docs/WITNESS.md). It blocks when the share does; share/witness isolates the node from
- * that. */
+ * implemented with files (docs/internals/formats/witness.md). It blocks when the share does; share/witness isolates the
+ * node from that. */
 #ifndef QD_SHARE_LOCK_H
 #define QD_SHARE_LOCK_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stores cluster configurations in state_dir/config, named by their digest, with the history of those that were in
- * force on this node (docs/KEPT.md). A write is durable when the call returns; a read returns exactly what was written.
- * Blocks on file I/O; does not allocate. One caller at a time. */
+ * force on this node (docs/internals/formats/state-store.md). A write is durable when the call returns; a read returns
+ * exactly what was written. Blocks on file I/O; does not allocate. One caller at a time. */
 #ifndef QD_STORE_BODIES_H
 #define QD_STORE_BODIES_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state store: holds the node's persistent membership state (struct qd_kept, docs/KEPT.md) and the cluster
- * configurations, on the local disk beside the incarnation. It is read at startup and written by a dedicated thread, so
- * that a slow disk delays no heartbeat and no renewal. One job at a time; qd_kept_open() allocates everything. */
+/* The state store: holds the node's persistent membership state (struct qd_kept, docs/internals/formats/state-store.md)
+ * and the cluster configurations, on the local disk beside the incarnation. It is read at startup and written by a
+ * dedicated thread, so that a slow disk delays no heartbeat and no renewal. One job at a time; qd_kept_open() allocates
+ * everything. */
 #ifndef QD_STORE_KEPT_H
 #define QD_STORE_KEPT_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stores durably in state_dir which quorum disk this node uses, and the highest epoch that it saw there. Where the
- * quorum disk alone decides, a node needs both after a restart (docs/PROTOCOL.md case 17). Blocks on file I/O. */
+ * quorum disk alone decides, a node needs both after a restart (docs/internals/arbitration.md case 17). Blocks on file
+ * I/O. */
 #ifndef QD_STORE_KNOWN_DISK_H
 #define QD_STORE_KNOWN_DISK_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tests by writing whether the state store could accept the next promise and the next configuration (docs/KEPT.md). It
- * changes no persistent state, but removes texts that never came into force. Blocks on file I/O, so it runs in the
- * store's thread. */
+/* Tests by writing whether the state store could accept the next promise and the next configuration
+ * (docs/internals/formats/state-store.md). It changes no persistent state, but removes texts that never came into
+ * force. Blocks on file I/O, so it runs in the store's thread. */
 #ifndef QD_STORE_PROBE_H
 #define QD_STORE_PROBE_H
 

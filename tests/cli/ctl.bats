@@ -90,7 +90,7 @@ zsh_offers() {
 }
 
 @test "the documents name no command and no option that quorumctl does not have" {
-  grep -ohE 'quorumctl [a-z][^`;|)"#]*' README.md docs/*.md docs/*/*.md | sort -u >"$BATS_TEST_TMPDIR/named"
+  grep -ohE 'quorumctl [a-z][^`;|)"#]*' README.md docs/README.md docs/*/*.md | sort -u >"$BATS_TEST_TMPDIR/named"
   [ "$(wc -l <"$BATS_TEST_TMPDIR/named")" -ge 30 ]
   while read -r _ top word rest; do
     commands | grep -qx "$top" || continue # prose

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Renders this node's status in the Prometheus text format; docs/MONITORING.md lists the metrics. */
+/* Renders this node's status in the Prometheus text format; docs/reference/metrics.md lists the metrics. */
 #ifndef QD_API_RENDER_METRICS_H
 #define QD_API_RENDER_METRICS_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the epoch counter for a forced quorum. Fencing tokens are derived from counters, so it must exceed all
- * earlier ones, including those that this node may not know of (docs/QUORUM.md, "Force quorum"). */
+ * earlier ones, including those that this node may not know of (docs/how-to/recover-without-quorum.md). */
 #ifndef QD_CORE_MEMBERSHIP_FORCE_H
 #define QD_CORE_MEMBERSHIP_FORCE_H
 

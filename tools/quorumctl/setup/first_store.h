@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The checks that `cluster create`, `invite` and `join` make before they create a state store with a vote
- * (docs/MEMBERSHIP.md, section 1). They inspect the state folder and the quorum disk, and change neither. */
+ * (docs/internals/membership.md, section 1). They inspect the state folder and the quorum disk, and change neither. */
 #ifndef QD_QUORUMCTL_SETUP_FIRST_STORE_H
 #define QD_QUORUMCTL_SETUP_FIRST_STORE_H
 
