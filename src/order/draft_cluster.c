@@ -33,8 +33,7 @@ bool qd_draft_node_add(struct qd_draft *d)
 	if (d->conf.nodes[id].name[0] != '\0')
 		return qd_draft_refuse(
 			d, QD_RESULT_USAGE,
-			"id %lld is that of node %s: take another one; an id is never used again for "
-			"another machine",
+			"id %lld is that of node %s: an additional node needs an id of its own",
 			(long long)id, d->conf.nodes[id].name);
 	if (qd_splice_get(&d->splice, QD_PATH("nodes", d->name)) != NULL)
 		return qd_draft_refuse(d, QD_RESULT_USAGE, "there is a node %s already, with id %u", d->name,

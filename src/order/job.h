@@ -40,7 +40,7 @@ struct qd_job {
 	uint32_t delay_ms;
 	/* Once it has. */
 	enum qd_result result;
-	json_t *answer;	   /* as quorumd(8) has it; NULL: memory is short */
+	json_t *answer;	   /* as openapi.yaml has it; NULL: memory is short */
 	bool is_on_record; /* quorumd has seen how it ended, or it was a dry run */
 
 	enum qd_verb verb;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Renders quorumd's structs as JSON documents; quorumd(8) describes the fields. Pure, except that jansson allocates. */
+/* Renders quorumd's structs as JSON documents; openapi.yaml has the fields. Pure, except that jansson allocates. */
 #ifndef QD_API_RENDER_JSON_H
 #define QD_API_RENDER_JSON_H
 
