@@ -74,6 +74,41 @@ zsh_offers() {
   done < <(all_commands | grep ' ')
 }
 
+@test "an option takes its value after a space or after =, before or after plain arguments" {
+  run -0 quorumctl times --renew 2s
+  expected=$output
+  run -0 quorumctl times --renew=2s
+  [ "$output" = "$expected" ]
+  run -0 quorumctl times --renew=1s --renew 2s
+  [ "$output" = "$expected" ]
+  socket=$BATS_TEST_TMPDIR/a=b
+  for words in "--socket=$socket web" "web --socket=$socket" "web --json --socket $socket"; do
+    # shellcheck disable=SC2086 # several words
+    POSIXLY_CORRECT=1 run -3 quorumctl group show $words
+    [[ $output == *"$socket"* ]]
+  done
+  run -78 quorumctl times --renew=2s --challenge=1s
+  run -64 quorumctl times --renew --challenge
+  [[ $output == *'--renew'*'"--challenge"'* ]]
+}
+
+@test "an option that is abbreviated, unknown or incomplete is refused by name" {
+  for word in --js --sock --sock=x --jsonx --=x -j -json - -- plain; do
+    run -64 ctl 1 status "$word"
+    [ "$output" = "quorumctl: status: unexpected argument \"$word\"; see --help" ]
+  done
+  run -64 ctl 1 status --json --socket
+  [ "$output" = 'quorumctl: status: --socket needs a value; see --help' ]
+  run -64 ctl 1 node remove beta --yes=no
+  [ "$output" = 'quorumctl: remove: --yes takes no value; see --help' ]
+  for words in '--node-dies=a --node-dies=b' '--node-dies=a --group-fails=b' '--config a --config b'; do
+    # shellcheck disable=SC2086 # several words
+    run -64 ctl 1 plan $words
+    [[ $output == *'one thing at a time'* ]]
+  done
+  run -3 quorumctl plan --node-dies=a --json --socket="$BATS_TEST_TMPDIR/none"
+}
+
 @test "completion in bash and zsh offers every command, and every option of each" {
   for shell in bash zsh; do
     [ "$(${shell}_offers quorumctl '')" = "$(commands)" ]

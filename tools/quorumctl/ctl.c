@@ -4,6 +4,7 @@
 #include "os/say.h"
 #include "conf/value.h"
 
+#include <getopt.h>
 #include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -115,15 +116,17 @@ int qd_ctl_dispatch(const char *program, const struct qd_ctl_command *table, siz
 	return refuse_word(program, table, count, argv[1]);
 }
 
-/* The first free place of this name; when all are taken, the last one. */
+/* The first free entry for an argument; of an option whose entries are all taken, the last one. The name must be given in
+ * full: an abbreviation, which getopt_long() accepts, would break a script when a later release adds an option. */
 static const struct qd_ctl_option *find(const char *text, const struct qd_ctl_option *options, size_t count)
 {
 	const struct qd_ctl_option *last = NULL;
+	const size_t len = strcspn(text, "=");
 	for (size_t i = 0; i < count; i++) {
 		const struct qd_ctl_option *o = &options[i];
 		if (text[0] != '-' && o->name == NULL && *o->value == NULL)
 			return o;
-		if (text[0] != '-' || o->name == NULL || strcmp(o->name, text) != 0)
+		if (o->name == NULL || strlen(o->name) != len || strncmp(o->name, text, len) != 0)
 			continue;
 		last = o;
 		if (o->flag != NULL || *o->value == NULL)
@@ -132,26 +135,55 @@ static const struct qd_ctl_option *find(const char *text, const struct qd_ctl_op
 	return last;
 }
 
-int qd_ctl_options(int argc, char **argv, const struct qd_ctl_option *options, size_t count)
+/* `names` has room for `count` entries and is zeroed. */
+static void fill_long_options(const struct qd_ctl_option *options, size_t count, struct option *names)
 {
-	for (int i = 1; i < argc; i++) {
+	for (size_t i = 0; i < count; i++) {
+		const struct qd_ctl_option *o = &options[i];
+		if (o->name != NULL)
+			*names++ =
+				(struct option){.name = o->name + strlen("--"),
+						.has_arg = o->flag != NULL ? no_argument : required_argument};
+	}
+}
+
+static int parse_options(int argc, char **argv, const struct qd_ctl_option *options, size_t count,
+			 const struct option *names)
+{
+	optind = 0; /* a command may run another one: getopt_long() starts afresh */
+	for (int i = 1; i < argc; i = optind) {
 		const struct qd_ctl_option *o = find(argv[i], options, count);
 		if (o == NULL) {
 			qd_ctl_complain("%s: unexpected argument \"%s\"; see --help", argv[0], argv[i]);
 			return QD_CTL_USAGE;
 		}
-		if (o->flag != NULL) {
-			*o->flag = true;
-		} else if (o->name == NULL) {
-			*o->value = argv[i];
-		} else if (i + 1 < argc) {
-			*o->value = argv[++i];
-		} else {
-			qd_ctl_complain("%s: %s needs a value; see --help", argv[0], argv[i]);
+		/* '-': arguments come in their order, whatever POSIXLY_CORRECT says. ':': the messages are ours. */
+		/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
+		const int result = getopt_long(argc, argv, "-:", names, NULL);
+		if (result == ':' || result == '?') {
+			qd_ctl_complain("%s: %s %s; see --help", argv[0], o->name,
+					result == ':' ? "needs a value" : "takes no value");
 			return QD_CTL_USAGE;
 		}
+		if (o->flag != NULL)
+			*o->flag = true;
+		else
+			*o->value = optarg;
 	}
 	return 0;
+}
+
+int qd_ctl_options(int argc, char **argv, const struct qd_ctl_option *options, size_t count)
+{
+	struct option *names = calloc(count + 1, sizeof(*names));
+	if (names == NULL) {
+		qd_ctl_complain("%s: out of memory", argv[0]);
+		return qd_ctl_exit_status(QD_ERR_NOMEM);
+	}
+	fill_long_options(options, count, names);
+	const int status = parse_options(argc, argv, options, count, names);
+	free(names);
+	return status;
 }
 
 void qd_ctl_keep_complaint(char to[QD_CTL_COMPLAINT_BYTES])

@@ -79,7 +79,8 @@ struct qd_ctl_option {
 	const char **value;
 };
 
-/* Take argv apart along the table. 0, or QD_CTL_USAGE after a message. */
+/* Parse argv by the table: "--name VALUE" or "--name=VALUE", before, between or after the plain arguments. Values point
+ * into argv. 0, or the exit status after a message. */
 int qd_ctl_options(int argc, char **argv, const struct qd_ctl_option *options, size_t count);
 
 /* "quorumctl: " and the text to standard error. */

@@ -198,19 +198,22 @@ static int print(json_t *plans, bool json)
 int qd_ctl_plan_run(int argc, char **argv)
 {
 	bool json = false;
-	const char *node = NULL, *group = NULL;
+	const char *node = NULL, *group = NULL, *repeated = NULL;
 	struct qd_conf_text body = {0};
 	char *text = NULL;
 	const struct qd_ctl_option options[] = {{"--node-dies", NULL, &node},
 						{"--group-fails", NULL, &group},
 						{"--config", NULL, &body.name},
+						{"--node-dies", NULL, &repeated},
+						{"--group-fails", NULL, &repeated},
+						{"--config", NULL, &repeated},
 						{"--json", &json, NULL},
 						{"--socket", NULL, &facts.config.socket}};
 	int status = qd_ctl_options(argc, argv, options, sizeof(options) / sizeof(options[0]));
 	if (status != 0)
 		return status;
 	/* Also of one that is given twice: the plan would be of the last alone. */
-	if (argc - 1 - (json ? 1 : 0) - (facts.config.socket != NULL ? 2 : 0) > 2) {
+	if (repeated != NULL || (node != NULL) + (group != NULL) + (body.name != NULL) > 1) {
 		qd_ctl_complain(
 			"plan: one thing at a time: give --node-dies, --group-fails or --config, once");
 		return QD_CTL_USAGE;
