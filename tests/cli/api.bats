@@ -73,8 +73,10 @@ SH
   [ "$(gojq '.lease.stopped_in_ms > 0' <<<"$output")" = true ]
   run ctl 1 status
   [ "$status" -eq 0 ]
-  [[ $output == *"owner    alpha (1), epoch"*", this node"* ]]
-  [[ $output != *$'\033'* ]]
+  [[ $output == *"group    web: online on alpha"*"owner    alpha, this node"* ]]
+  [[ $output != *$'\033'* && $output != *lease* ]]
+  run ctl 1 status --verbose
+  [[ $output == *"epoch    $(cat "$BATS_TEST_TMPDIR/token")"*"lease    on the disk"*"reserved by alpha with key"* ]]
   run ctl 1 version
   [[ $output == *"quorumd 0."* ]]
 }

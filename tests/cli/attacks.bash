@@ -128,9 +128,9 @@ replays_change_nothing() {
       [ "$(counted "$1" replayed)" -ge "$((replayed + 100))" ]
     done
   done
-  run ctl "$1" status
+  run ctl "$1" status --verbose
   echo "$output"
-  [[ $output =~ node\ $dead\ .*,\ [0-9]+\ packets\ replayed ]]
+  [[ $output =~ \(id\ $dead\):\ .*,\ [0-9]+\ packets\ replayed ]]
   [[ $output =~ refused.*\ replayed\ [0-9]+ ]]
 }
 

@@ -40,6 +40,8 @@ runs_on() {
   rm "$T"/runs.*
   tgt_wait 60 runs_on gamma
   tgt_wait 30 is 2 web 'online on gamma'
+  tgt_wait 30 eval "ctl 3 status | grep -x '  group    web: online on gamma'"
+  tgt_wait 30 eval "ctl 2 status | grep '^  group    web: owned by gamma'"
   touch "$T"/fails.web.gamma
   rm "$T"/runs.*
   tgt_wait 60 has_failed 1 8

@@ -55,7 +55,7 @@ load attacks
   tgt_wait 10 all_counted
   [ "$(field 1 .view.epoch)" = "$before" ]
   [ $(($(log_lines 1) - logged)) -le 10 ]
-  run ctl 1 status
+  run ctl 1 status --verbose
   [[ $output =~ refused.*cluster\ [0-9]+ ]]
 }
 

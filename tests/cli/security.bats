@@ -44,7 +44,7 @@ load attacks
     node_start 1
     tgt_wait 30 counted_at_least 2 "$1" 30
     tgt_wait 30 counted_at_least 3 "$1" 30
-    run ctl 2 status
+    run ctl 2 status --verbose
     echo "$output"
     [[ $output =~ refused.*"$1"\ [0-9]+ ]]
     sees 2 2
@@ -80,7 +80,7 @@ load attacks
   logged=$(log_lines 2)
   node_start 1
   for n in 2 3; do tgt_wait 30 counted_at_least $n id 30; done
-  run ctl 2 status
+  run ctl 2 status --verbose
   [[ $output =~ refused.*id\ [0-9]+ ]]
   sees 2 2
   sees 3 2

@@ -57,7 +57,7 @@ subnets_are() {
   inside 16 build/quorumd --config "$conf" >"$BATS_TEST_TMPDIR/n1/log" 2>&1 3>&- &
   NS_PID=$!
   tgt_wait 20 subnets_are '[["beta","same",100],["gamma","cross",900]]'
-  run ctl 1 status
+  run ctl 1 status --verbose
   [[ $output == *"network 0 (d0) "*", same subnet, loss "* ]]
   nsenter -t "$NS_PID" -n sh -c 'ip addr del 10.1.0.1/16 dev d0 && ip addr add 10.1.0.1/17 dev d0'
   tgt_wait 20 subnets_are '[["beta","cross",900],["gamma","cross",900]]'

@@ -50,6 +50,12 @@ health_is() {
   run ctl 1 status
   [[ $output == *"quorum   yes, node_majority: 1 of 1 votes, 1 needed, dynamic votes on"* ]]
   [[ $output != *$'\033'* ]]
+  [ "${lines[0]}" = "Cluster demo, seen from node alpha" ]
+  [[ ${lines[1]} == "  health   healthy"* ]]
+  run ! grep -E 'lease|epoch|incarnation|standby|stop' <<<"$output"
+  run -0 ctl 1 status --verbose
+  [[ $output == "Cluster demo"*"incarnation "*"epoch "*"lease renewed by the quorum"*"node     alpha (id 1): up"* ]]
+  [[ $output != *standby* ]]
   run ctl 1 why
   [ "$status" -eq 0 ]
   [ "${lines[0]}" = "Quorate: this node alone has 1 of 1 votes; 1 is needed." ]
@@ -71,7 +77,7 @@ health_is() {
   tgt_wait 30 sees "$LEADER" 2
   run ctl "$LEADER" status
   [ "$status" -eq 1 ]
-  [[ $output == *"is down: it is not heard on any of 2 networks."* ]]
+  [[ $output == *"is down: it is not heard on any of 2 networks."*"action   Attend to each warning"*"nodes "*"down: "* ]]
   tgt_wait 20 in_file '"event":"NOT_HEARD"' "$BATS_TEST_TMPDIR/events"
   last=$((6 - LEADER - other))
   # at once, before the votes have followed: the last two must not be left with one vote each

@@ -6,9 +6,10 @@
 #include <string.h>
 
 static const struct qd_ctl_command commands[] = {
-	{"status", qd_ctl_status_run, "[--json] [--watch] [--socket PATH]",
-	 "Show how the cluster is: quorum and view, who owns, the margin, the group, nodes with their "
-	 "links,\nthe disk and what is missing.\n\n"
+	{"status", qd_ctl_status_run, "[--verbose] [--json] [--watch] [--socket PATH]",
+	 "Show whether the cluster is healthy: which group runs where, what needs attention, the nodes\n"
+	 "and the quorum.\n\n"
+	 "  --verbose      also leases, epochs, incarnations, links, the quorum disk and the watchdog\n"
 	 "  --json         as JSON\n"
 	 "  --watch        go on: again at every change\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 healthy, 1 degraded, 2 no quorum or no owner, 3 the daemon cannot be "

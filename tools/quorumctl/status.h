@@ -13,8 +13,13 @@ double qd_status_seconds(const json_t *v, const char *key);
 /* An instant by the local clock, to standard output. */
 void qd_status_print_time(json_int_t unix_s);
 
-/* With networks between the nodes: quorum, view, witness; nodes with their links; networks and packets. */
+/* All that `quorumctl status` prints without --verbose. */
+void qd_status_print_summary(const json_t *s);
+
+/* With networks between the nodes: quorum and tiebreaker; membership and configuration; nodes with their links; networks
+ * and packets. */
 void qd_status_print_quorum(const json_t *s);
+void qd_status_print_membership(const json_t *s);
 void qd_status_print_nodes(const json_t *s);
 void qd_status_print_networks(const json_t *s);
 

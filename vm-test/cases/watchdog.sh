@@ -157,7 +157,7 @@ here node2 quorumd --config "$dog_here/quorumd.yaml"
 need "no service" 60 runs_anywhere
 service_to node1
 check "the watchdog is fed" node_said 'it resets this machine when it was not fed for 5 s'
-check "status says so" in_guest_says /opt/quorumctl status --socket /node/run/api.sock \
+check "status says so" in_guest_says /opt/quorumctl status --verbose --socket /node/run/api.sock \
   'reset    by /dev/watchdog, 5 s after it was fed last'
 service_to node2
 kill_there TERM quorumd

@@ -25,50 +25,32 @@ double qd_status_seconds(const json_t *v, const char *key)
 
 static void print_head(const json_t *s)
 {
-	static const enum qd_ctl_colour colours[] = {QD_CTL_GREEN, QD_CTL_YELLOW, QD_CTL_RED, QD_CTL_RED};
 	const json_t *node = json_object_get(s, "node");
 	const json_t *owner = json_object_get(s, "owner");
-	(void)printf("%sCluster %s%s, node %s (%lld), quorumd %s\n", qd_ctl_colour(QD_CTL_BOLD),
-		     qd_status_text(s, "cluster"), qd_ctl_colour(QD_CTL_PLAIN), qd_status_text(node, "name"),
-		     (long long)qd_status_number(node, "id"), qd_status_text(s, "version"));
-	(void)printf("  health   %s%s%s\n",
-		     qd_ctl_colour(colours[qd_ctl_health_status(qd_status_text(s, "health"))]),
-		     qd_status_text(s, "health"), qd_ctl_colour(QD_CTL_PLAIN));
-	if (!json_is_object(owner)) {
-		(void)printf("  owner    nobody\n");
-		return;
-	}
-	(void)printf("  owner    %s (%lld)", qd_status_text(owner, "name"),
-		     (long long)qd_status_number(owner, "id"));
+	(void)printf("\n%sDetails%s of node %s (id %lld), quorumd %s, incarnation %lld\n",
+		     qd_ctl_colour(QD_CTL_BOLD), qd_ctl_colour(QD_CTL_PLAIN), qd_status_text(node, "name"),
+		     (long long)qd_status_number(node, "id"), qd_status_text(s, "version"),
+		     (long long)qd_status_number(s, "incarnation"));
 	if (json_is_integer(json_object_get(owner, "epoch")))
-		(void)printf(", epoch %lld", (long long)qd_status_number(owner, "epoch"));
-	(void)printf("%s\n", json_is_true(json_object_get(s, "mine")) ? ", this node" : "");
+		(void)printf("  epoch    %lld\n", (long long)qd_status_number(owner, "epoch"));
 }
 
+/* This node's part in the arbitration for the quorum disk. */
 static void print_self(const json_t *s)
 {
-	const json_t *group = json_object_get(s, "group");
 	const json_t *lease = json_object_get(s, "lease");
 	const json_t *hold = json_object_get(s, "hold");
-	(void)printf("  state    %s, incarnation %lld\n", qd_status_text(s, "state"),
-		     (long long)qd_status_number(s, "incarnation"));
-	/* Without a quorum disk in a cluster nothing is held back by it. */
-	if (strcmp(qd_status_text(hold, "reason"), "none") != 0 &&
-	    json_array_size(json_object_get(s, "paths")) > 0)
+	if (json_array_size(json_object_get(s, "paths")) == 0)
+		return; /* there is none */
+	(void)printf("  arbiter  state towards the quorum disk: %s\n", qd_status_text(s, "state"));
+	if (strcmp(qd_status_text(hold, "reason"), "none") != 0)
 		(void)printf("           %s\n", qd_status_text(hold, "text"));
-	if (json_is_object(group))
-		(void)printf("  group    %s: %s%s\n", qd_status_text(group, "name"),
-			     qd_status_text(group, "state"),
-			     json_is_true(json_object_get(group, "failed")) &&
-					     strcmp(qd_status_text(group, "state"), "failed") != 0
-				     ? ", failed"
-				     : "");
 	if (json_is_object(lease))
-		(void)printf("  lease    last good round %.1f s ago; without another one the stop begins in "
-			     "%.1f s and "
-			     "is over in %.1f s\n",
-			     qd_status_seconds(lease, "age_ms"), qd_status_seconds(lease, "begin_stop_in_ms"),
-			     qd_status_seconds(lease, "stopped_in_ms"));
+		(void)printf(
+			"  lease    on the disk, renewed %.1f s ago; without a renewal it ends in %.1f s, "
+			"and a stop must be over in %.1f s\n",
+			qd_status_seconds(lease, "age_ms"), qd_status_seconds(lease, "begin_stop_in_ms"),
+			qd_status_seconds(lease, "stopped_in_ms"));
 }
 
 static void print_nodes(const json_t *s)
@@ -78,13 +60,21 @@ static void print_nodes(const json_t *s)
 		return;
 	}
 	const json_t *list = json_object_get(s, "nodes");
-	(void)printf("  nodes   ");
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		const json_t *n = json_array_get(list, i);
-		(void)printf(" %s (%lld)%s", qd_status_text(n, "name"), (long long)qd_status_number(n, "id"),
-			     json_is_true(json_object_get(n, "owner")) ? "*" : "");
+		(void)printf("  node     %s (id %lld)\n", qd_status_text(n, "name"),
+			     (long long)qd_status_number(n, "id"));
 	}
-	(void)printf("\n");
+}
+
+static const char *node_name(const json_t *s, json_int_t id)
+{
+	const json_t *list = json_object_get(s, "nodes");
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		if (qd_status_number(json_array_get(list, i), "id") == id)
+			return qd_status_text(json_array_get(list, i), "name");
+	}
+	return "an unknown node";
 }
 
 static void print_disk(const json_t *s)
@@ -96,9 +86,9 @@ static void print_disk(const json_t *s)
 	if (!json_is_true(json_object_get(disk, "known")))
 		(void)printf("  disk     not seen yet\n");
 	else if (json_is_true(json_object_get(disk, "reserved")))
-		(void)printf("  disk     reserved by key %s (node %lld), %s, unchanged for %.1f s\n",
-			     qd_status_text(disk, "holder_key"),
-			     (long long)qd_status_number(disk, "holder_node"), qd_status_text(disk, "type"),
+		(void)printf("  disk     reserved by %s with key %s, %s, unchanged for %.1f s\n",
+			     node_name(s, qd_status_number(disk, "holder_node")),
+			     qd_status_text(disk, "holder_key"), qd_status_text(disk, "type"),
 			     qd_status_seconds(disk, "seen_ms"));
 	else
 		(void)printf("  disk     unreserved for %.1f s\n", qd_status_seconds(disk, "seen_ms"));
@@ -110,7 +100,7 @@ static void print_disk(const json_t *s)
 		(void)printf("  path %zu   %s%s%s%s, %lld logins, %lld losses\n", i,
 			     qd_ctl_colour(ready ? QD_CTL_GREEN : QD_CTL_RED), qd_status_text(p, "state"),
 			     qd_ctl_colour(QD_CTL_PLAIN),
-			     json_is_true(json_object_get(p, "beating")) ? ", beats" : "",
+			     json_is_true(json_object_get(p, "beating")) ? ", carries the renewals" : "",
 			     (long long)qd_status_number(p, "logins"),
 			     (long long)qd_status_number(p, "losses"));
 	}
@@ -138,7 +128,7 @@ static void print_reset(const json_t *s)
 		(void)printf("  reset    by %s, %.0f s after it was fed last\n",
 			     qd_status_text(reset, "device"), qd_status_seconds(reset, "timeout_ms"));
 	else if (strcmp(by, "kernel") == 0)
-		(void)printf("  reset    by the kernel, for there is no watchdog\n");
+		(void)printf("  reset    by the kernel, because there is no watchdog\n");
 	else if (strcmp(by, "test") == 0)
 		(void)printf("  reset    never: this is a test\n");
 	else
@@ -146,28 +136,26 @@ static void print_reset(const json_t *s)
 			     json_is_string(json_object_get(reset, "why")) ? "" : " (watchdog: none)");
 }
 
-static void print_status(const json_t *s)
+static void print_status(const json_t *s, bool verbose)
 {
-	const json_t *warnings = json_object_get(s, "warnings");
+	qd_status_print_summary(s);
+	if (!verbose)
+		return;
 	print_head(s);
-	qd_status_print_quorum(s);
-	print_self(s);
-	qd_status_print_groups(s);
-	qd_status_print_standby(s);
+	qd_status_print_membership(s);
 	qd_status_print_margin(s);
 	qd_status_print_arbitration(s);
 	print_nodes(s);
 	qd_status_print_networks(s);
+	print_self(s);
 	print_disk(s);
 	print_protections(s);
 	print_reset(s);
-	for (size_t i = 0; i < json_array_size(warnings); i++)
-		(void)printf("  %swarning%s  %s\n", qd_ctl_colour(QD_CTL_YELLOW), qd_ctl_colour(QD_CTL_PLAIN),
-			     qd_status_text(json_array_get(warnings, i), "text"));
 }
 
 struct watch {
 	bool json;
+	bool verbose;
 };
 
 static bool on_line(void *context, const json_t *s)
@@ -182,7 +170,7 @@ static bool on_line(void *context, const json_t *s)
 	} else {
 		if (isatty(STDOUT_FILENO) == 1)
 			(void)fputs("\033[H\033[2J", stdout);
-		print_status(s);
+		print_status(s, w->verbose);
 	}
 	return fflush(stdout) == 0;
 }
@@ -190,15 +178,18 @@ static bool on_line(void *context, const json_t *s)
 int qd_ctl_status_run(int argc, char **argv)
 {
 	bool json = false;
+	bool verbose = false;
 	bool watch = false;
 	const char *socket = NULL;
-	const struct qd_ctl_option options[] = {
-		{"--json", &json, NULL}, {"--watch", &watch, NULL}, {"--socket", NULL, &socket}};
+	const struct qd_ctl_option options[] = {{"--json", &json, NULL},
+						{"--verbose", &verbose, NULL},
+						{"--watch", &watch, NULL},
+						{"--socket", NULL, &socket}};
 	int status = qd_ctl_options(argc, argv, options, sizeof(options) / sizeof(options[0]));
 	if (status != 0)
 		return status;
 	if (watch) {
-		struct watch w = {.json = json};
+		struct watch w = {.json = json, .verbose = verbose};
 		return qd_ctl_exit_status(qd_api_stream(socket, "/v1/events", on_line, &w));
 	}
 	json_t *s = NULL;
@@ -213,7 +204,7 @@ int qd_ctl_status_run(int argc, char **argv)
 	else
 		status = qd_ctl_health_status(qd_status_text(s, "health"));
 	if (http == 200 && !json)
-		print_status(s);
+		print_status(s, verbose);
 	json_decref(s);
 	return status;
 }

@@ -35,19 +35,12 @@ void qd_status_print_time(json_int_t unix_s)
 static void print_extra(const json_t *s)
 {
 	const json_t *extra = json_object_get(json_object_get(s, "quorum"), "extra");
-	const json_t *witness = json_object_get(s, "witness");
 	const json_t *holder = json_object_get(extra, "holder");
 	if (json_is_object(extra))
-		(void)printf("  %-8s vote %lld, held by %s\n",
+		(void)printf("  %-8s tiebreaker with %lld vote%s, held by %s\n",
 			     strcmp(qd_status_text(extra, "kind"), "disk") == 0 ? "disk" : "witness",
-			     number(extra, "vote"),
-			     json_is_object(holder) ? qd_status_text(holder, "name")
-						    : "nobody that is known");
-	if (json_is_object(witness) && json_is_true(json_object_get(witness, "answers")))
-		(void)printf("  witness  last said: %s; it knows configuration %lld.%lld\n",
-			     qd_status_text(witness, "verdict"),
-			     number(json_object_get(witness, "configuration"), "epoch"),
-			     number(json_object_get(witness, "configuration"), "version"));
+			     number(extra, "vote"), number(extra, "vote") == 1 ? "" : "s",
+			     json_is_object(holder) ? qd_status_text(holder, "name") : "no known node");
 }
 
 static void print_forced(const json_t *forced)
@@ -64,9 +57,6 @@ static void print_forced(const json_t *forced)
 void qd_status_print_quorum(const json_t *s)
 {
 	const json_t *q = json_object_get(s, "quorum");
-	const json_t *v = json_object_get(s, "view");
-	const json_t *leader = json_object_get(v, "leader");
-	const json_t *tag = json_object_get(v, "configuration");
 	if (!json_is_object(q))
 		return;
 	const bool quorate = json_is_true(json_object_get(q, "quorate"));
@@ -77,14 +67,26 @@ void qd_status_print_quorum(const json_t *s)
 		     json_is_true(json_object_get(q, "dynamic")) ? "on" : "off",
 		     json_is_true(json_object_get(q, "changing")) ? ", being changed" : "");
 	print_extra(s);
-	(void)printf("  view     %s", qd_status_text(v, "state"));
-	if (json_is_object(leader))
-		(void)printf(", epoch %lld, led by %s", number(v, "epoch"), qd_status_text(leader, "name"));
-	else
+	print_forced(json_object_get(q, "forced"));
+}
+
+void qd_status_print_membership(const json_t *s)
+{
+	const json_t *v = json_object_get(s, "view");
+	const json_t *tag = json_object_get(v, "configuration");
+	const json_t *witness = json_object_get(s, "witness");
+	if (!json_is_object(v))
+		return;
+	(void)printf("  state    %s", qd_status_text(v, "state"));
+	if (!json_is_object(json_object_get(v, "leader")))
 		(void)printf(": %s", qd_status_text(v, "wait"));
 	(void)printf("\n  config   %lld.%lld, digest %.16s\n", number(tag, "epoch"), number(tag, "version"),
 		     qd_status_text(v, "body"));
-	print_forced(json_object_get(q, "forced"));
+	if (json_is_true(json_object_get(witness, "answers")))
+		(void)printf("  witness  last answer: %s; it knows configuration %lld.%lld\n",
+			     qd_status_text(witness, "verdict"),
+			     number(json_object_get(witness, "configuration"), "epoch"),
+			     number(json_object_get(witness, "configuration"), "version"));
 }
 
 static void print_link(const json_t *l)
@@ -115,14 +117,15 @@ void qd_status_print_nodes(const json_t *s)
 		const char *state = qd_status_text(n, "state");
 		const bool up = strcmp(state, "up") == 0;
 		(void)printf(
-			"  node %-3lld %s: %s%s%s%s, weight %lld, vote %lld, incarnation %lld, configuration "
+			"  node     %s (id %lld): %s%s%s%s, weight %lld, vote %lld, incarnation %lld, "
+			"configuration "
 			"%lld.%lld%s%s",
-			number(n, "id"), qd_status_text(n, "name"),
+			qd_status_text(n, "name"), number(n, "id"),
 			qd_ctl_colour(up ? QD_CTL_GREEN : QD_CTL_RED), state, qd_ctl_colour(QD_CTL_PLAIN),
 			json_is_true(json_object_get(n, "paused")) ? ", paused" : "", number(n, "weight"),
 			number(n, "vote"), number(n, "incarnation"), number(tag, "epoch"),
 			number(tag, "version"), json_is_true(json_object_get(n, "self")) ? ", this node" : "",
-			json_is_true(json_object_get(n, "owner")) ? ", leads" : "");
+			json_is_true(json_object_get(n, "owner")) ? ", leader" : "");
 		if (number(n, "replayed") > 0)
 			(void)printf(", %lld packet%s replayed", number(n, "replayed"),
 				     number(n, "replayed") == 1 ? "" : "s");
@@ -220,14 +223,15 @@ void qd_status_print_groups(const json_t *s)
 		qd_status_print_failures(json_object_get(g, "failures"), "           ", FAILURES_MAX);
 	}
 	if (hidden > 0)
-		(void)printf("  groups   %zu of %zu are as they are wanted\n", hidden, count);
+		(void)printf("  groups   %zu of %zu are in their wanted state: quorumctl group list\n",
+			     hidden, count);
 }
 
 static void print_histogram(const json_t *list)
 {
 	if (json_array_size(list) == 0)
 		return;
-	(void)printf("           took ");
+	(void)printf("           renewals took ");
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		const json_t *b = json_array_get(list, i);
 		if (json_is_integer(json_object_get(b, "below_us")))
@@ -245,10 +249,11 @@ void qd_status_print_margin(const json_t *s)
 	const bool quorum = strcmp(qd_status_text(m, "by"), "quorum") == 0;
 	if (!json_is_integer(json_object_get(m, "age_ms")))
 		return;
-	(void)printf(
-		"  margin   last %s %.1f s ago, %lld more may be missed, then (in %.1f s) the stop begins\n",
-		quorum ? "proof of quorum" : "good round", qd_status_seconds(m, "age_ms"),
-		number(m, "rounds_left"), qd_status_seconds(m, "begin_stop_in_ms"));
+	(void)printf("  margin   lease renewed by the %s %.1f s ago; %lld more renewal%s may be missed; "
+		     "without any, "
+		     "groups begin to stop in %.1f s\n",
+		     quorum ? "quorum" : "disk", qd_status_seconds(m, "age_ms"), number(m, "rounds_left"),
+		     number(m, "rounds_left") == 1 ? "" : "s", qd_status_seconds(m, "begin_stop_in_ms"));
 	print_histogram(json_object_get(m, "histogram"));
 }
 
