@@ -286,6 +286,20 @@ kill_runner_and_spare() {
   warned
 }
 
+@test "a change shows only the warnings that it adds; config check shows all" {
+  run -0 apply "/^  db/s|script: [^,]*|command: [$T/none]|"
+  [[ $output == *"$T/none cannot be run here"* && $output != *'only one may die'* ]]
+  # the lines move, too
+  { echo '# a comment' && ctl 1 config show | sed 's/stop_timeout: 1s/stop_timeout: 900ms/'; } >"$T/next"
+  run -0 ctl 1 config apply "$T/next" --yes
+  [[ $output == *stop_timeout* && $output != *warning:* ]]
+  run -64 ctl 1 group add mail --command "$T/neither" </dev/null
+  [ "$(grep -c '^warning:' <<<"$output")" = 1 ]
+  [[ $output == *"$T/neither cannot be run here"* ]]
+  run -0 ctl 1 config check "$T/next"
+  [[ $output == *'only one may die'*"$T/none cannot be run here"* ]]
+}
+
 @test "a service address that is none is refused; in a node's own file it keeps no member from starting" {
   typo="/^  db/s|script: [^,]*|type: 'ocf:quorumd:address', parameters: {ip: 10.1.0.300}|"
   run -78 apply "$typo"

@@ -88,12 +88,39 @@ static int complain_all(int rc, const struct qd_conf_messages *messages)
 	return qd_ctl_exit_status(rc);
 }
 
-int qd_edit_check_body(const struct qd_conf_text *text, struct qd_conf *conf,
-		       struct qd_conf_messages *messages)
+/* A warning begins with its file and line, which do not count. The name of the text in force contains no ": ". */
+static bool has_warning(const struct qd_conf_messages *in_force, const char *warning)
 {
-	const int rc = qd_conf_given_check(text, conf, messages);
-	qd_conf_messages_print(messages, stderr);
-	return qd_ctl_exit_status(rc);
+	const size_t len = strlen(warning);
+	for (uint32_t i = 0; i < in_force->warning_count; i++) {
+		const char *text = strstr(in_force->warning[i], ": ");
+		if (text != NULL && strlen(text) <= len && strcmp(warning + len - strlen(text), text) == 0)
+			return true;
+	}
+	return false;
+}
+
+void qd_edit_print_new_warnings(const struct qd_edit *e, const struct qd_conf_messages *messages)
+{
+	static struct qd_conf conf;
+	static struct qd_conf_messages in_force;
+	in_force.warning_count = 0;
+	/* A full list may lack a new warning: all of it is printed, with its last line, which says so. */
+	if (e->text.text != NULL && messages->warning_count > 0 &&
+	    messages->warning_count < QD_CONF_WARNINGS_MAX)
+		(void)qd_conf_given_check(&e->text, &conf, &in_force); /* if it fails, fewer are left out */
+	for (uint32_t i = 0; i < messages->warning_count; i++) {
+		if (!has_warning(&in_force, messages->warning[i]))
+			(void)fprintf(stderr, "warning: %s\n", messages->warning[i]);
+	}
+}
+
+int qd_edit_check_body(struct qd_edit *e, const struct qd_conf_text *text)
+{
+	const int rc = qd_conf_given_check(text, &e->fresh, &e->messages);
+	if (rc == 0)
+		qd_edit_print_new_warnings(e, &e->messages);
+	return complain_all(rc, &e->messages);
 }
 
 int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_messages *messages, char **text,

@@ -152,6 +152,7 @@ static int run_diff(int argc, char **argv)
 
 static int run_apply(int argc, char **argv)
 {
+	static struct qd_conf_messages messages; /* of the file */
 	const char *file = NULL;
 	char *text = NULL;
 	size_t len = 0;
@@ -166,10 +167,10 @@ static int run_apply(int argc, char **argv)
 	if (status == 0)
 		status = need_file(edit.command, file);
 	if (status == 0)
-		status = qd_edit_read_file(file, &edit.fresh, &edit.messages, &text, &len);
+		status = qd_edit_read_file(file, &edit.fresh, &messages, &text, &len);
 	if (status == 0) {
-		qd_conf_messages_print(&edit.messages, stderr); /* warnings */
 		status = open_from(from);
+		qd_edit_print_new_warnings(&edit, &messages);
 	}
 	if (status == 0)
 		status = qd_edit_apply(&edit, text, len);
@@ -255,7 +256,7 @@ static int roll_back(const char *version)
 		status = qd_edit_open(&edit, NULL);
 	earlier.text.name = "the earlier configuration";
 	if (status == 0)
-		status = qd_edit_check_body(&earlier.text, &edit.fresh, &edit.messages);
+		status = qd_edit_check_body(&edit, &earlier.text);
 	if (status == 0)
 		status = qd_edit_apply(&edit, earlier.text.text, earlier.text.len_bytes);
 	qd_edit_close(&earlier);
@@ -307,7 +308,8 @@ static const struct qd_ctl_command commands[] = {
 	{"apply", run_apply, "FILE [--from DIGEST] [--yes] [--json] [--socket PATH]",
 	 "Make the cluster's part of FILE the configuration of the whole cluster. Shows the differences and "
 	 "asks.\nDone means: durable on every member, and the disk or witness knows it. May be asked on any "
-	 "member.\n\n" FROM_HELP APPLY_HELP},
+	 "member.\nOnly warnings that the change adds are shown; config check shows all.\n\n" FROM_HELP
+		 APPLY_HELP},
 	{"history", run_history, "[--json] [--socket PATH]",
 	 "List the configurations that were in force here, and who has ordered what on any node,\nnewest "
 	 "first.\n\n"

@@ -61,9 +61,10 @@ static int run_test(int argc, char **argv)
 	if (status != 0)
 		return status;
 	status = qd_conf_load(file != NULL ? file : QD_SYSCONFDIR "/quorumd.yaml", &conf, &messages);
-	qd_conf_messages_print(&messages, stderr);
-	if (status != 0)
+	if (status != 0) {
+		qd_conf_messages_print(&messages, stderr);
 		return qd_ctl_exit_status(status);
+	}
 	if (access(conf.control_socket, F_OK) == 0) {
 		qd_ctl_complain(
 			"watchdog test: quorumd runs here, or has left %s: \"systemctl stop quorumd\" first",
