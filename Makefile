@@ -126,7 +126,7 @@ DEFS_SHELL := -D_GNU_SOURCE= -DQD_VERSION='"$(VERSION)"' -DQD_SYSCONFDIR='"/etc/
 
 # pkg-config is asked once, and only when something is about to be compiled: on a bare machine it is
 # installed by `deps` first.
-PKGS := libiscsi libsodium libsystemd yaml-0.1 expat jansson libmicrohttpd libcurl libmnl mount
+PKGS := libiscsi libsodium libsystemd yaml-0.1 expat jansson libmicrohttpd libcurl libmnl mount smartcols
 PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell pkg-config --cflags $(PKGS)))$(PKG_CFLAGS)
 # The cross compiler reads this machine's headers of the libraries, but after those of its own C library.
 pkg_cflags = $(if $(filter arm64,$1),$(patsubst -I%,-idirafter %,$(PKG_CFLAGS)),$(PKG_CFLAGS))
@@ -163,7 +163,7 @@ $(call module,helpers/spare,runner)
 $(call module,daemon,control scsi)
 $(call module,api,order runner,-lmicrohttpd)
 $(call module,libquorumd,base,-ljansson)
-$(call module,tools/quorumctl,control order agents/disk,-lcurl)
+$(call module,tools/quorumctl,control order agents/disk,-lcurl -lsmartcols)
 $(call module,witness,net)
 $(call module,sim,group share witness)
 $(call module,conform,scsi sim)

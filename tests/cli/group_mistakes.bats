@@ -300,6 +300,18 @@ kill_runner_and_spare() {
   [[ $output == *'only one may die'*"$T/none cannot be run here"* ]]
 }
 
+@test "lists stay aligned and whole with a long name, however narrow the terminal" {
+  long=$(printf 'n%.0s' {1..60})
+  apply "s/^  db:/  $long:/"
+  tgt_wait 30 is 1 "$long" offline
+  for what in group resource; do
+    COLUMNS=20 run -0 ctl 1 "$what" list
+    [[ $output == *"$long"* && $output != *$'\033'* ]]
+    first=${lines[0]%% o[nf]*} second=${lines[1]%% o[nf]*}
+    [[ ${#lines[@]} = 2 && ${#first} = "${#second}" ]]
+  done
+}
+
 @test "a service address that is none is refused; in a node's own file it keeps no member from starting" {
   typo="/^  db/s|script: [^,]*|type: 'ocf:quorumd:address', parameters: {ip: 10.1.0.300}|"
   run -78 apply "$typo"

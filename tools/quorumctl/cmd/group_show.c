@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl group list and group show. */
 #include "tools/quorumctl/api.h"
+#include "tools/quorumctl/columns.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/groups.h"
 #include "quorumd/errors.h"
@@ -17,14 +18,23 @@ static void print_names(const json_t *list)
 		(void)printf("%s%s", i > 0 ? ", " : "", json_string_value(json_array_get(list, i)));
 }
 
-static void print_group(const json_t *g)
+static void print_group(struct qd_columns *c, const json_t *g)
 {
-	const char *node = json_string_value(json_object_get(g, "node"));
-	const char *why = qd_status_text(g, "why");
 	const bool good = json_is_true(json_object_get(g, "good"));
-	(void)printf("%-20s %s%-15s%s %-12s%s\n", qd_status_text(g, "name"),
-		     qd_ctl_colour(good ? QD_CTL_GREEN : QD_CTL_RED), qd_status_text(g, "state"),
-		     qd_ctl_colour(QD_CTL_PLAIN), node != NULL ? node : "-", why);
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", qd_status_text(g, "name"));
+	qd_columns_add(c, good ? QD_CTL_GREEN : QD_CTL_RED, "%s", qd_status_text(g, "state"));
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", qd_status_text(g, "node"));
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", qd_status_text(g, "why"));
+}
+
+static int print_groups(const json_t *list)
+{
+	static const unsigned widths[] = {20, 15, 11, 0};
+	struct qd_columns columns;
+	qd_columns_init(&columns, widths, COUNT(widths));
+	for (size_t i = 0; i < json_array_size(list); i++)
+		print_group(&columns, json_array_get(list, i));
+	return qd_columns_print(&columns);
 }
 
 int qd_groups_list_run(int argc, char **argv)
@@ -46,8 +56,8 @@ int qd_groups_list_run(int argc, char **argv)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	if (status == 0 && a.json)
 		qd_api_dump(shown);
-	for (size_t i = 0; !a.json && i < json_array_size(shown); i++)
-		print_group(json_array_get(shown, i));
+	else if (status == 0)
+		status = print_groups(shown);
 	json_decref(shown);
 	json_decref(all);
 	return status;
@@ -55,16 +65,22 @@ int qd_groups_list_run(int argc, char **argv)
 
 static void print_resources(const json_t *g, const char *indent)
 {
+	static const unsigned widths[] = {0, 20, 15, 0};
 	const json_t *list = json_object_get(g, "resources");
+	struct qd_columns columns;
+	qd_columns_init(&columns, widths, COUNT(widths));
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		const json_t *r = json_array_get(list, i);
 		const json_t *needs = json_object_get(r, "needs");
-		(void)printf("%sresource %-20s %-15s %s%s", indent, qd_status_text(r, "name"),
-			     qd_status_text(r, "state"), qd_status_text(r, "type"),
-			     json_array_size(needs) > 0 ? ", needs " : "");
-		print_names(needs);
-		(void)printf("\n");
+		qd_columns_add(&columns, QD_CTL_PLAIN, "%sresource", indent);
+		qd_columns_add(&columns, QD_CTL_PLAIN, "%s", qd_status_text(r, "name"));
+		qd_columns_add(&columns, QD_CTL_PLAIN, "%s", qd_status_text(r, "state"));
+		qd_columns_add(&columns, QD_CTL_PLAIN, "%s", qd_status_text(r, "type"));
+		for (size_t k = 0; k < json_array_size(needs); k++)
+			qd_columns_append(&columns, k == 0 ? ", needs " : ", ",
+					  json_string_value(json_array_get(needs, k)));
 	}
+	(void)qd_columns_print(&columns); /* it has complained, and the rest is still of use */
 }
 
 /* With what the node says where it is, and what went wrong on any. */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/api.h"
+#include "tools/quorumctl/columns.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/lookup.h"
 #include "tools/quorumctl/order.h"
+#include "tools/quorumctl/status.h"
 #include "conf/value.h"
 
 #include <stdio.h>
@@ -13,23 +15,32 @@ static struct qd_edit edit;
 
 /* ------------------------------------------------ list */
 
-static void print_node(const json_t *n)
+static void print_node(struct qd_columns *c, const json_t *n)
 {
-	const char *state = json_string_value(json_object_get(n, "state"));
-	const char *name = json_string_value(json_object_get(n, "name"));
-	(void)printf("%3lld  %-20s %-8s", (long long)json_integer_value(json_object_get(n, "id")),
-		     name != NULL ? name : "?", state != NULL ? state : "-");
-	if (state != NULL)
-		(void)printf(" weight %lld, vote %lld",
-			     (long long)json_integer_value(json_object_get(n, "weight")),
-			     (long long)json_integer_value(json_object_get(n, "vote")));
-	(void)printf("%s%s%s\n", json_is_true(json_object_get(n, "paused")) ? ", paused" : "",
-		     json_is_true(json_object_get(n, "owner")) ? ", leads" : "",
-		     json_is_true(json_object_get(n, "self")) ? ", this node" : "");
+	qd_columns_add(c, QD_CTL_PLAIN, "%3lld ", (long long)qd_status_number(n, "id"));
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", qd_status_text(n, "name"));
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", qd_status_text(n, "state"));
+	const bool has_votes = json_is_string(json_object_get(n, "state"));
+	const char *const marks[][2] = {{"paused", "paused"}, {"owner", "leads"}, {"self", "this node"}};
+	if (has_votes)
+		qd_columns_add(c, QD_CTL_PLAIN, "weight %lld, vote %lld",
+			       (long long)qd_status_number(n, "weight"),
+			       (long long)qd_status_number(n, "vote"));
+	else
+		qd_columns_add(c, QD_CTL_PLAIN, "%s", "");
+	const char *separator = has_votes ? ", " : "";
+	for (size_t i = 0; i < COUNT(marks); i++) {
+		if (!json_is_true(json_object_get(n, marks[i][0])))
+			continue;
+		qd_columns_append(c, separator, marks[i][1]);
+		separator = ", ";
+	}
 }
 
 static int run_list(int argc, char **argv)
 {
+	static const unsigned widths[] = {4, 20, 8, 0};
+	struct qd_columns columns;
 	bool json = false;
 	json_t *s = NULL;
 	const int status = qd_api_show(argc, argv, "/v1/status", &json, &s);
@@ -38,10 +49,11 @@ static int run_list(int argc, char **argv)
 	const json_t *list = json_object_get(s, "nodes");
 	if (json)
 		qd_api_dump(list);
+	qd_columns_init(&columns, widths, COUNT(widths));
 	for (size_t i = 0; !json && i < json_array_size(list); i++)
-		print_node(json_array_get(list, i));
+		print_node(&columns, json_array_get(list, i));
 	json_decref(s);
-	return 0;
+	return qd_columns_print(&columns);
 }
 
 /* ------------------------------------------------ add, remove */

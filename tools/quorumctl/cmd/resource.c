@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/api.h"
+#include "tools/quorumctl/columns.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/groups.h"
 #include "tools/quorumctl/cmd/resource_order.h"
@@ -11,22 +12,33 @@
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-static void print_needs(const json_t *r)
+static const unsigned widths[] = {28, 15, 0};
+
+static void print_needs(struct qd_columns *c, const json_t *r)
 {
 	const json_t *needs = json_object_get(r, "needs");
 	for (size_t i = 0; i < json_array_size(needs); i++)
-		(void)printf("%s%s", i == 0 ? ", needs " : ", ", json_string_value(json_array_get(needs, i)));
+		qd_columns_append(c, i == 0 ? ", needs " : ", ", json_string_value(json_array_get(needs, i)));
 }
 
-static void print_resource(const json_t *r)
+static void print_resource(struct qd_columns *c, const json_t *r)
 {
 	const char *reason = json_string_value(json_object_get(r, "reason"));
-	char name[160];
-	(void)snprintf(name, sizeof(name), "%s/%s", qd_status_text(r, "group"), qd_status_text(r, "name"));
-	(void)printf("%-28s %-15s %s %s", name, qd_status_text(r, "state"), qd_status_text(r, "type"),
-		     qd_status_text(r, "agent"));
-	print_needs(r);
-	(void)printf("%s%s\n", reason != NULL ? ": " : "", reason != NULL ? reason : "");
+	qd_columns_add(c, QD_CTL_PLAIN, "%s/%s", qd_status_text(r, "group"), qd_status_text(r, "name"));
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", qd_status_text(r, "state"));
+	qd_columns_add(c, QD_CTL_PLAIN, "%s %s", qd_status_text(r, "type"), qd_status_text(r, "agent"));
+	print_needs(c, r);
+	if (reason != NULL)
+		qd_columns_append(c, ": ", reason);
+}
+
+static int print_resources(const json_t *list)
+{
+	struct qd_columns columns;
+	qd_columns_init(&columns, widths, COUNT(widths));
+	for (size_t i = 0; i < json_array_size(list); i++)
+		print_resource(&columns, json_array_get(list, i));
+	return qd_columns_print(&columns);
 }
 
 /* Those of one group, or of all: each with its group's name. */
@@ -81,8 +93,8 @@ static int run_list(int argc, char **argv)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	else if (a.json)
 		qd_api_dump(list);
-	for (size_t i = 0; !a.json && i < json_array_size(list); i++)
-		print_resource(json_array_get(list, i));
+	else
+		status = print_resources(list);
 	if (!a.json && json_array_size(list) > 0)
 		print_where(named, NULL);
 	json_decref(named);
@@ -110,16 +122,20 @@ static int show(const struct qd_groups_ask *a, const json_t *all, const char *na
 		return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	json_t *list = resources_of(json_object_get(all, "groups"), group);
 	const json_t *r = qd_shown_find(list, qd_status_text(found, "name"));
+	int status = 0;
 	if (a->json) {
 		qd_api_dump(r);
 	} else {
-		print_resource(r);
+		struct qd_columns columns;
+		qd_columns_init(&columns, widths, COUNT(widths));
+		print_resource(&columns, r);
+		status = qd_columns_print(&columns);
 		print_checks(json_object_get(r, "checks"));
 		qd_status_print_failures(json_object_get(r, "failures"), "  ", SIZE_MAX);
 		print_where(json_object_get(all, "groups"), group);
 	}
 	json_decref(list);
-	return 0;
+	return status;
 }
 
 static int run_show(int argc, char **argv)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl script: the key `scripts` of the configuration, from files and to them. */
 #include "conf/scripts.h"
+#include "tools/quorumctl/columns.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/document.h"
 #include "tools/quorumctl/order.h"
@@ -71,16 +72,26 @@ static json_t *list_all(void)
 	return list;
 }
 
-static void print_one(const json_t *one)
+static void print_one(struct qd_columns *c, const json_t *one)
 {
 	const json_t *users = json_object_get(one, "used_by");
-	(void)printf("%-20s %.16s %7lld bytes %s", json_string_value(json_object_get(one, "name")),
-		     json_string_value(json_object_get(one, "sha256")),
-		     (long long)json_integer_value(json_object_get(one, "bytes")),
-		     json_array_size(users) == 0 ? " not used" : "");
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", json_string_value(json_object_get(one, "name")));
+	qd_columns_add(c, QD_CTL_PLAIN, "%.16s %7lld bytes ",
+		       json_string_value(json_object_get(one, "sha256")),
+		       (long long)json_integer_value(json_object_get(one, "bytes")));
+	qd_columns_add(c, QD_CTL_PLAIN, "%s", json_array_size(users) == 0 ? "not used" : "");
 	for (size_t i = 0; i < json_array_size(users); i++)
-		(void)printf(" %s", json_string_value(json_array_get(users, i)));
-	(void)putchar('\n');
+		qd_columns_append(c, i > 0 ? " " : "", json_string_value(json_array_get(users, i)));
+}
+
+static int print_all(const json_t *list)
+{
+	static const unsigned widths[] = {20, 0, 0};
+	struct qd_columns columns;
+	qd_columns_init(&columns, widths, COUNT(widths));
+	for (size_t i = 0; i < json_array_size(list); i++)
+		print_one(&columns, json_array_get(list, i));
+	return qd_columns_print(&columns);
 }
 
 static int run_list(int argc, char **argv)
@@ -94,8 +105,8 @@ static int run_list(int argc, char **argv)
 	json_t *list = status == 0 ? list_all() : NULL;
 	if (status == 0 && (edit.json || list == NULL))
 		status = qd_document_print(json_incref(list), true);
-	for (size_t i = 0; !edit.json && i < json_array_size(list); i++)
-		print_one(json_array_get(list, i));
+	else if (status == 0)
+		status = print_all(list);
 	json_decref(list);
 	qd_edit_close(&edit);
 	return status;
