@@ -32,7 +32,7 @@ static const struct qd_ctl_command commands[] = {
 	 "74 FILE cannot be read, 75 a change is under way, 77 the group does not run, 78 FILE is not "
 	 "valid.\n"},
 	{"owner", qd_ctl_owner_run, "[--wait] [--socket PATH]",
-	 "Print the name of the node that owns.\n\n"
+	 "Print the name of the leader, or of the owner of `group`.\n\n"
 	 "  --wait         until there is one\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 there is one, 2 there is none, 3 the daemon cannot be reached.\n"},
 	{"handover", qd_ctl_handover_run, "[NODE] [--socket PATH]",
@@ -62,7 +62,7 @@ static const struct qd_ctl_command commands[] = {
 	 "\nExit status: 0, or 78 when the set is refused.\n"},
 	{"log", qd_ctl_log_run,
 	 "[--since N] [--group GROUP] [--resource RESOURCE] [--follow] [--json] [--socket PATH]",
-	 "Print the decisions of quorumd, each with its why; or what resources printed.\n\n"
+	 "Print the decisions of quorumd, with their reasons; or what resources printed.\n\n"
 	 "  --since N      from line number N on\n"
 	 "  --group GROUP  only what is about this group, with what its resources printed on any node\n"
 	 "  --resource RESOURCE\n"
@@ -87,7 +87,7 @@ static const struct qd_ctl_command commands[] = {
 	{"config", qd_ctl_config_run, "show|check|diff|apply|history|rollback [OPTION ...]",
 	 "Show, check, compare, change or take back the configuration"},
 	{"maintenance", qd_ctl_maintenance_run, "on|off [OPTION ...]",
-	 "Let groups run on while quorumd is restarted or upgraded"},
+	 "Leave a node's groups running, unmanaged"},
 	{"node", qd_ctl_node_run, "list|add|remove|pause|resume [OPTION ...]",
 	 "List, add, remove, pause or resume nodes"},
 	{"group", qd_ctl_group_run, "list|show|add|start|stop|move|reset|owners [OPTION ...]",
@@ -107,7 +107,7 @@ static const struct qd_ctl_command commands[] = {
 	 "Make a new cluster, or bring machines into one"},
 	{"validate", qd_ctl_validate_run,
 	 "[CATEGORY ...] [--config FILE] [--draft] [--meet D] [--json] [--socket PATH]",
-	 "Check this machine and its ways to the others: before the cluster exists, or while it runs.\n"
+	 "Check this machine and its links to the others: before the cluster exists, or while it runs.\n"
 	 "Nothing is changed. Each finding names the thing and the mend; run it on every node.\n\n"
 	 "  CATEGORY       inventory, config, networks, routes, addresses, subnets, communication, storage,\n"
 	 "                 cluster (default: all)\n"

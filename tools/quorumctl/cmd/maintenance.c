@@ -53,7 +53,7 @@ static const struct qd_ctl_command commands[] = {
 	 "maintenance_limit, it is stopped.\n\n"
 	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP},
 	{"off", run_off, "[NODE] [--is-off] [--json] [--socket PATH]",
-	 "Care for it again: it is checked, and stays as it is if it is well.\n\n"
+	 "End maintenance: all resources are checked, and the healthy ones run on.\n\n"
 	 "  --is-off       the node will not come back, and its machine is switched off: others take its "
 	 "groups. If "
 	 "it still runs them, they run twice\n"
