@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A name that one process of this machine has at a time: who claims it has it until its process ends, however it ends.
- * Nothing is left on a disk, and programs that are started do not inherit it. */
+/* An instance lock: a name that only one process on this machine can hold at a time. The lock ends with its
+ * process, however that ends. It leaves nothing on disk, and programs that the holder starts do not inherit
+ * it. */
 #ifndef QD_OS_CLAIM_H
 #define QD_OS_CLAIM_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Programs that are known by their names to have their work done by other processes. A `command` is a path or a name, perhaps with
- * arguments behind it. */
+/* Recognizes, by name, client programs that hand their work to another process. A `command` is a path or a
+ * name, optionally followed by arguments. */
 #ifndef QD_OS_CLIENT_PROGRAM_H
 #define QD_OS_CLIENT_PROGRAM_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One packet over a unix socket, with the descriptors that travel beside it. Nothing here blocks. */
+/* Sends and receives one packet on a Unix socket, together with file descriptors. No call blocks. */
 #ifndef QD_OS_DATAGRAM_H
 #define QD_OS_DATAGRAM_H
 

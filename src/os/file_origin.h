@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which file this is, and on which file system: by what a copy, or a file that was restored, does not have in common with it.
- * Touches nothing but the descriptor. */
+/* Identifies a file and its file system by properties that a copy or a restored backup does not share. It
+ * only queries the descriptor that it is given. */
 #ifndef QD_OS_FILE_ORIGIN_H
 #define QD_OS_FILE_ORIGIN_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a guard (runner/process/guard.h) does once it has started its process: it waits for that, tells how it has ended, and waits for all
- * orphans. Its standard input is the pipe for its report, and all signals are blocked. */
+/* The main loop of a guard (runner/process/guard.h) after it has started its child: wait for the child,
+ * report how it ended, then wait for all orphans. Standard input is the pipe for the report, and all signals
+ * are blocked. */
 #ifndef QD_OS_GUARD_WATCH_H
 #define QD_OS_GUARD_WATCH_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How a command is launched: its user, group, directory, environment and limits. `settings` is the list that the table has of
- * them: "user=postgres", "environment.TZ=UTC", "limits.nofile=65536", each with its NUL; "" ends them. */
+/* The user, group, working directory, environment and limits with which a command runs. `settings` lists them
+ * as the group table does: "user=postgres", "environment.TZ=UTC", "limits.nofile=65536". Each entry ends with
+ * a NUL, and an empty entry ends the list. */
 #ifndef QD_OS_LAUNCH_H
 #define QD_OS_LAUNCH_H
 

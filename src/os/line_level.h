@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How serious a line is that a script has printed, by the marks that scripts use already. */
+/* Finds the log level of a line that a script printed, from the prefixes that systemd and OCF agents use. */
 #ifndef QD_OS_LINE_LEVEL_H
 #define QD_OS_LINE_LEVEL_H
 

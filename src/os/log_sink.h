@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Standard error of the daemons, which share it and must not wait for its reader. It formats nothing. */
+/* Writes finished lines to standard error without blocking. The daemons share that descriptor and must not
+ * wait for its reader. Formatting is the job of os/logger.h. */
 #ifndef QD_OS_LOG_SINK_H
 #define QD_OS_LOG_SINK_H
 

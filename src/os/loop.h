@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The event loop: epoll with a deadline on CLOCK_BOOTTIME, one system call a turn when nothing is there to be read.
- * Callers run turns themselves, so that everything that a turn brought is handled together, after one reading of the
- * clock. Decides nothing. */
+/* The event loop: epoll with a deadline on CLOCK_BOOTTIME, and one system call per iteration when there is
+ * nothing to read. The caller runs each iteration itself, so that all its events are handled together after a
+ * single reading of the clock. */
 #ifndef QD_OS_LOOP_H
 #define QD_OS_LOOP_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether a file can be changed, replaced or made by nobody but root and the user that runs this: for what is run as root,
- * and for what names it. */
+/* Checks that only root and the current user can change, replace or create a file. It protects programs that
+ * run as root, and the files that name them. */
 #ifndef QD_OS_OWNED_FILE_H
 #define QD_OS_OWNED_FILE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What our programs do at their start. */
+/* Finds and starts the helper programs of quorumd, and drops the capabilities of a thread. */
 #ifndef QD_OS_PROGRAM_H
 #define QD_OS_PROGRAM_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The flight recorder: the last traces of the core, every level, in memory, written out as text on request. Allocates
- * once, at start; records without a system call. */
+/* The flight recorder: a ring in memory with the latest trace records of the core, at every level, printed as
+ * text on request. It allocates once, at start, and records without a system call. */
 #ifndef QD_OS_RECORDER_H
 #define QD_OS_RECORDER_H
 

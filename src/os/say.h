@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lines for people at a terminal. Names, paths and messages of others stay text in them (base/text.h). What cannot be
- * written is lost: the stream remembers it. */
+/* Prints lines for a person at a terminal. Control characters in names, paths and foreign messages are
+ * escaped (base/text.h). A write error is not returned: the caller checks the stream. Daemons log with
+ * os/logger.h. */
 #ifndef QD_OS_SAY_H
 #define QD_OS_SAY_H
 

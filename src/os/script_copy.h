@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The file of a script that the configuration carries: STATE_DIR/scripts/SHA256/NAME. It is only a copy: compared with the text
- * before each call, and made anew where it is missing or differs. Waits for the disk, so only for a process that may. */
+/* The local file of a script that is stored in the cluster configuration: STATE_DIR/scripts/SHA256/NAME. The
+ * file is compared with the configuration before each call, and rewritten if it is missing or differs. These
+ * calls wait for the disk: use them only in a process that may block. */
 #ifndef QD_OS_SCRIPT_COPY_H
 #define QD_OS_SCRIPT_COPY_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opening a file that holds a secret: nobody else may read or write it. */
+/* Opens and reads a file that holds a secret. A file that other users can read or write is refused. */
 #ifndef QD_OS_SECRET_FILE_H
 #define QD_OS_SECRET_FILE_H
 

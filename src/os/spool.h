@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The newest lines of many sources, each in files of its own in one folder, which outlives the process that writes. Only on a
- * memory file system: elsewhere a write may take long, and who writes here has deadlines. */
+/* Keeps the latest output lines of many sources in one directory, in separate files that outlive the writing
+ * process. It works only on a memory file system, because the writer has deadlines and a disk can block. */
 #ifndef QD_OS_SPOOL_H
 #define QD_OS_SPOOL_H
 

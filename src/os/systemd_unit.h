@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What systemd says of a unit that is not to be touched: asked over the system bus, and waited for. */
+/* Queries the state of a systemd unit over the system bus and waits for the answer. It does not change the
+ * unit. */
 #ifndef QD_OS_SYSTEMD_UNIT_H
 #define QD_OS_SYSTEMD_UNIT_H
 

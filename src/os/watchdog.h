@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The two ways to reset this machine from within: its watchdog device, which does it when nobody feeds it any more, and
- * the kernel's reset on request. Who may feed it, and when, is decided elsewhere. Each call may block for as long as the
- * device's driver does. */
+/* The two ways in which this machine resets itself: the watchdog device, which fires when its keepalives
+ * stop, and an immediate reset by the kernel. The caller decides when to send a keepalive. Each call can
+ * block for as long as the device driver does. */
 #ifndef QD_OS_WATCHDOG_H
 #define QD_OS_WATCHDOG_H
 
