@@ -10,21 +10,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What the words of a request say; its digest is that of the new configuration. */
-struct words {
-	uint32_t ask; /* enum qd_control_ask, or one of enum qd_forward_word */
-	uint32_t to;  /* a node; of QD_RESOURCE_WORD the resource's id; of QD_REPORT_WORD its parts */
-	struct qd_tag from;
-	uint32_t group; /* id */
-	bool reset;
-};
-
 struct qd_forward {
 	struct qd_forward_config config;
 	struct qd_way out; /* the request of an operator of this node, to the leader */
 	/* of another node's operator, here */
 	uint64_t number; /* of the connection that waits; 0: none */
-	struct words words;
+	struct qd_forward_request words;
 	struct qd_way text; /* the new configuration, from who asks */
 };
 
@@ -38,42 +29,52 @@ static void version(struct qd_fields *f)
 	f->invalid = f->invalid || qd_field_number(f, FORWARD_VERSION, 2) != FORWARD_VERSION;
 }
 
-static void walk_words(struct qd_fields *f, struct words *w)
+static void walk_words(struct qd_fields *f, struct qd_forward_request *w)
 {
 	version(f);
-	w->ask = qd_field_below(f, w->ask, QD_FORWARD_WORDS_END);
+	qd_field_u32(f, &w->ask);
 	qd_field_u32(f, &w->to);
 	qd_wire_tag(f, &w->from);
 	qd_field_u32(f, &w->group); /* zeros from an earlier release, which does not look for them either */
 	qd_field_bool(f, &w->reset);
 }
 
-static bool read_words(const uint8_t from[QD_TRANSFER_WORDS], struct words *w)
+/* What the leader's control server is busy with during that request. QD_ASK_NONE: it is not for the leader. */
+static enum qd_control_ask control_ask_of(uint32_t word)
+{
+	return word == QD_HANDOVER_WORD	     ? QD_ASK_HANDOVER
+	       : word == QD_CHANGE_WORD	     ? QD_ASK_CHANGE
+	       : word == QD_GROUP_WORD	     ? QD_ASK_GROUP
+	       : word == QD_GROUP_ORDER_WORD ? QD_ASK_GROUP_ORDER
+					     : QD_ASK_NONE;
+}
+
+bool qd_forward_request_decode(const uint8_t from[QD_TRANSFER_WORDS], struct qd_forward_request *w)
 {
 	struct qd_fields f = qd_fields_reading(from, QD_TRANSFER_WORDS);
-	*w = (struct words){0};
+	*w = (struct qd_forward_request){0};
 	walk_words(&f, w);
 	return !f.invalid && !f.r.failed &&
-	       (w->ask == QD_ASK_CHANGE || w->ask == QD_ASK_HANDOVER || w->ask == QD_ASK_GROUP ||
-		w->ask == QD_ASK_GROUP_ORDER || w->ask == QD_LOOK_WORD || w->ask == QD_RESOURCE_WORD ||
-		w->ask == QD_REPORT_WORD || w->ask == QD_OUTPUT_WORD || w->ask == QD_AUDIT_WORD);
+	       (control_ask_of(w->ask) != QD_ASK_NONE || (w->ask >= QD_LOOK_WORD && w->ask <= QD_AUDIT_WORD));
+}
+
+void qd_forward_request_encode(struct qd_forward_request request, uint8_t to[QD_TRANSFER_WORDS])
+{
+	struct qd_fields f = qd_fields_writing(to, QD_TRANSFER_WORDS);
+	walk_words(&f, &request);
+	qd_assert(qd_fields_written(&f) > 0);
 }
 
 void qd_forward_word(uint32_t word, uint8_t to[QD_TRANSFER_WORDS])
 {
-	struct words w = {.ask = word};
-	struct qd_fields f = qd_fields_writing(to, QD_TRANSFER_WORDS);
-	walk_words(&f, &w);
-	qd_assert(qd_fields_written(&f) > 0);
+	qd_forward_request_encode((struct qd_forward_request){.ask = word}, to);
 }
 
 void qd_forward_resource(enum qd_forward_word word, uint32_t group, uint32_t resource, bool reset,
 			 struct qd_transfer_question *out)
 {
-	struct words w = {.ask = word, .to = resource, .group = group, .reset = reset};
-	struct qd_fields f = qd_fields_writing(out->words, QD_TRANSFER_WORDS);
-	walk_words(&f, &w);
-	qd_assert(qd_fields_written(&f) > 0);
+	const struct qd_forward_request w = {.ask = word, .to = resource, .group = group, .reset = reset};
+	qd_forward_request_encode(w, out->words);
 	out->request = true;
 }
 
@@ -186,17 +187,14 @@ static uint32_t leader_elsewhere(const struct qd_forward *f)
 	return c->state == QD_CLUSTER_MEMBER && v->epoch != 0 ? qd_epoch_node(v->epoch) : 0;
 }
 
-static bool ask_leader(struct qd_forward *f, const struct words *words, const uint8_t *digest)
+static bool ask_leader(struct qd_forward *f, const struct qd_forward_request *words, const uint8_t *digest)
 {
-	struct words copy = *words;
 	const uint32_t leader = leader_elsewhere(f);
 	/* What another node asked for is answered here, whatever this node has become. */
 	if (leader == 0 || f->number != 0)
 		return false;
 	f->out = (struct qd_way){.peer = leader, .question = {.request = true}};
-	struct qd_fields fields = qd_fields_writing(f->out.question.words, QD_TRANSFER_WORDS);
-	walk_words(&fields, &copy);
-	qd_assert(qd_fields_written(&fields) > 0);
+	qd_forward_request_encode(*words, f->out.question.words);
 	if (digest != NULL)
 		memcpy(f->out.question.digest, digest, QD_DIGEST_BYTES);
 	if (!go(f, &f->out, on_answer))
@@ -207,24 +205,26 @@ static bool ask_leader(struct qd_forward *f, const struct words *words, const ui
 bool qd_forward_change(struct qd_forward *f, struct qd_tag from, uint32_t off,
 		       const uint8_t digest[QD_DIGEST_BYTES])
 {
-	return ask_leader(f, &(struct words){.ask = QD_ASK_CHANGE, .from = from, .to = off}, digest);
+	return ask_leader(f, &(struct qd_forward_request){.ask = QD_CHANGE_WORD, .from = from, .to = off},
+			  digest);
 }
 
 bool qd_forward_handover(struct qd_forward *f, uint32_t to)
 {
-	return ask_leader(f, &(struct words){.ask = QD_ASK_HANDOVER, .to = to}, NULL);
+	return ask_leader(f, &(struct qd_forward_request){.ask = QD_HANDOVER_WORD, .to = to}, NULL);
 }
 
 bool qd_forward_group(struct qd_forward *f)
 {
-	return ask_leader(f, &(struct words){.ask = QD_ASK_GROUP}, NULL);
+	return ask_leader(f, &(struct qd_forward_request){.ask = QD_GROUP_WORD}, NULL);
 }
 
 bool qd_forward_group_order(struct qd_forward *f, uint32_t group, bool reset, uint32_t to)
 {
-	return ask_leader(
-		f, &(struct words){.ask = QD_ASK_GROUP_ORDER, .group = group, .reset = reset, .to = to},
-		NULL);
+	return ask_leader(f,
+			  &(struct qd_forward_request){
+				  .ask = QD_GROUP_ORDER_WORD, .group = group, .reset = reset, .to = to},
+			  NULL);
 }
 
 /* ------------------------------------------------ another node's operator */
@@ -265,15 +265,15 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 
 static void begin(struct qd_forward *f, const struct qd_transfer_asked *asked)
 {
-	if (f->words.ask == QD_ASK_HANDOVER) {
+	if (f->words.ask == QD_HANDOVER_WORD) {
 		f->config.handover(f->config.context, f->words.to);
 		return;
 	}
-	if (f->words.ask == QD_ASK_GROUP) {
+	if (f->words.ask == QD_GROUP_WORD) {
 		f->config.group(f->config.context);
 		return;
 	}
-	if (f->words.ask == QD_ASK_GROUP_ORDER) {
+	if (f->words.ask == QD_GROUP_ORDER_WORD) {
 		f->config.group_order(f->config.context, f->words.group, f->words.reset, f->words.to);
 		return;
 	}
@@ -285,7 +285,7 @@ static void begin(struct qd_forward *f, const struct qd_transfer_asked *asked)
 }
 
 static void answer_document(const struct qd_forward *f, const struct qd_transfer_asked *asked,
-			    const struct words *w)
+			    const struct qd_forward_request *w)
 {
 	uint8_t digest[QD_DIGEST_BYTES];
 	uint8_t bytes[QD_TRANSFER_ANSWER_MAX];
@@ -304,8 +304,8 @@ static void on_asked(void *context, const struct qd_transfer_asked *asked)
 {
 	struct qd_forward *f = context;
 	struct qd_control_reply reply = {.reply = QD_REPLY_FAILED};
-	struct words words;
-	if (!read_words(asked->question->words, &words)) {
+	struct qd_forward_request words;
+	if (!qd_forward_request_decode(asked->question->words, &words)) {
 		(void)snprintf(reply.why, sizeof(reply.why),
 			       "the two nodes have different versions of quorumd");
 	} else if (words.ask == QD_LOOK_WORD) {
@@ -318,7 +318,7 @@ static void on_asked(void *context, const struct qd_transfer_asked *asked)
 		f->config.resource_order(f->config.context, words.group, words.to, words.reset, &reply);
 	} else if (f->config.node->cluster.state != QD_CLUSTER_LEADING) {
 		reply.reply = QD_REPLY_NO_VIEW;
-	} else if (!qd_control_server_take(f->config.control, (enum qd_control_ask)words.ask, on_reply, f)) {
+	} else if (!qd_control_server_take(f->config.control, control_ask_of(words.ask), on_reply, f)) {
 		reply.reply = QD_REPLY_BUSY;
 		(void)snprintf(reply.why, sizeof(reply.why),
 			       "another operator's request is under way: ask again when it is done");

@@ -10,6 +10,28 @@
 #include "daemon/orders/look.h"
 #include "daemon/orders/operator.h"
 
+/* The kinds of request between nodes. The numbers are on the wire and released: never change or reuse one. A node
+ * that does not know a number answers that the versions differ. */
+enum qd_forward_word {
+	QD_HANDOVER_WORD = 4,
+	QD_CHANGE_WORD = 5, /* the request's digest is that of the new configuration */
+	QD_GROUP_WORD = 9,
+	QD_GROUP_ORDER_WORD = 11,
+	QD_LOOK_WORD = 64,     /* from the leader: could this node use that configuration? */
+	QD_RESOURCE_WORD = 65, /* an order about one resource there */
+	QD_REPORT_WORD = 66,   /* by which digest can what that node knows of its groups be fetched? */
+	QD_OUTPUT_WORD = 67,   /* the same of what a resource there, or all of a group, printed */
+	QD_AUDIT_WORD = 68,    /* the asker's audit log has this digest: which has that node's? */
+};
+
+struct qd_forward_request {
+	uint32_t ask; /* enum qd_forward_word */
+	uint32_t to;  /* a node; of QD_RESOURCE_WORD the resource's id; of QD_REPORT_WORD its parts */
+	struct qd_tag from;
+	uint32_t group; /* id */
+	bool reset;
+};
+
 /* All borrowed for as long as it is open. */
 struct qd_forward_config {
 	const struct qd_conf *conf; /* names and addresses; may change between calls */
@@ -57,7 +79,9 @@ void qd_forward_resource(enum qd_forward_word word, uint32_t group, uint32_t res
 /* The words of a request that has nothing but its kind. */
 void qd_forward_word(uint32_t word, uint8_t to[QD_TRANSFER_WORDS]);
 
-/* For the answer's text: what is read there is checked. Exposed for tests. */
+/* The bytes of requests and answers. A decoder returns false for what is malformed or unknown. */
+void qd_forward_request_encode(struct qd_forward_request request, uint8_t to[QD_TRANSFER_WORDS]);
+bool qd_forward_request_decode(const uint8_t from[QD_TRANSFER_WORDS], struct qd_forward_request *w);
 size_t qd_forward_reply_encode(const struct qd_control_reply *reply, uint8_t to[QD_TRANSFER_ANSWER_MAX]);
 bool qd_forward_report_decode(const uint8_t *data, size_t len_bytes, uint8_t digest[QD_DIGEST_BYTES]);
 bool qd_forward_reply_decode(const uint8_t *data, size_t len_bytes, struct qd_control_reply *out);

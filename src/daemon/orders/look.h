@@ -33,17 +33,6 @@ struct qd_look;
 int qd_look_open(const struct qd_look_config *config, struct qd_look **out); /* 0 or -QD_ERR_NOMEM */
 void qd_look_close(struct qd_look *l);					     /* takes NULL */
 
-/* Questions that stand where a request's kind does, beyond those that released programs know: these answer that their
- * version is another one. */
-enum qd_forward_word {
-	QD_LOOK_WORD = 64, /* the leader's: could this node use that configuration? */
-	QD_RESOURCE_WORD,  /* an order about one resource there */
-	QD_REPORT_WORD,	   /* by which digest can what that node knows of its groups be fetched? */
-	QD_OUTPUT_WORD,	   /* the same of what a resource there, or all of a group, printed */
-	QD_AUDIT_WORD,	   /* the asker's audit log has this digest: which has that node's? */
-	QD_FORWARD_WORDS_END,
-};
-
 /* The leader's end. `newer`: a key of the new text that released programs do not know; "": none. The transfer serves the text.
  * _done(): false: not yet; else *reply says whether all can use it, or which cannot and why. */
 void qd_look_begin(struct qd_look *l, const uint8_t digest[QD_DIGEST_BYTES], const char *newer);

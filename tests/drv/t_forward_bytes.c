@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The bytes of requests between nodes and of their answers. Released programs send and expect exactly these. */
+#include "unit/unit.h"
+
+#include "daemon/orders/forward.h"
+
+static const struct {
+	enum qd_forward_word word;
+	uint8_t number;
+} KINDS[] = {
+	{QD_HANDOVER_WORD, 4},	   {QD_CHANGE_WORD, 5},	 {QD_GROUP_WORD, 9},
+	{QD_GROUP_ORDER_WORD, 11}, {QD_LOOK_WORD, 64},	 {QD_RESOURCE_WORD, 65},
+	{QD_REPORT_WORD, 66},	   {QD_OUTPUT_WORD, 67}, {QD_AUDIT_WORD, 68},
+};
+
+static void unknown_requests(void)
+{
+	struct qd_forward_request r;
+	for (unsigned number = 0; number <= UINT8_MAX; number++) {
+		const uint8_t bytes[QD_TRANSFER_WORDS] = {5, 0, (uint8_t)number};
+		bool known = false;
+		for (size_t i = 0; i < UNIT_COUNT(KINDS); i++)
+			known = known || KINDS[i].number == number;
+		unit_case("number %u", number);
+		UNIT_EQUAL(qd_forward_request_decode(bytes, &r), known);
+	}
+	UNIT_OK(!qd_forward_request_decode((const uint8_t[QD_TRANSFER_WORDS]){5, 0, 4, 1}, &r));
+	UNIT_OK(!qd_forward_request_decode((const uint8_t[QD_TRANSFER_WORDS]){6, 0, 4}, &r));
+}
+
+static void requests(void)
+{
+	for (size_t i = 0; i < UNIT_COUNT(KINDS); i++) {
+		const struct qd_forward_request request = {.ask = KINDS[i].word,
+							   .to = 0x1112,
+							   .from = {.epoch = 0x2122, .version = 0x3132},
+							   .group = 0x4142,
+							   .reset = true};
+		const uint8_t expected[QD_TRANSFER_WORDS] = {
+			[0] = 5, [2] = KINDS[i].number, [6] = 0x12, 0x11,    [10] = 0x22, 0x21, [18] = 0x32,
+			0x31,	 [26] = 0x42,		0x41,	    [30] = 1};
+		uint8_t bytes[QD_TRANSFER_WORDS] = {0};
+		uint8_t again[QD_TRANSFER_WORDS] = {0};
+		struct qd_forward_request read;
+		unit_case("number %u", (unsigned)KINDS[i].number);
+		qd_forward_request_encode(request, bytes);
+		UNIT_BYTES(bytes, expected, sizeof expected);
+		UNIT_OK(qd_forward_request_decode(expected, &read));
+		qd_forward_request_encode(read, again);
+		UNIT_BYTES(again, expected, sizeof expected);
+	}
+}
+
+static void answers(void)
+{
+	/* The index is the number on the wire. */
+	static const enum qd_reply replies[] = {
+		QD_REPLY_DONE,	QD_REPLY_NOT_OWNER, QD_REPLY_NO_SUCH_NODE, QD_REPLY_HEIR_SILENT,
+		QD_REPLY_BUSY,	QD_REPLY_FAILED,    QD_REPLY_NO_VIEW,	   QD_REPLY_WOULD_LOSE,
+		QD_REPLY_STALE, QD_REPLY_INVALID,   QD_REPLY_ALIVE,	   QD_REPLY_NOWHERE};
+	UNIT_EQUAL(UNIT_COUNT(replies), QD_REPLY_COUNT);
+	for (size_t i = 0; i < UNIT_COUNT(replies); i++) {
+		const uint8_t expected[] = {5, 0, (uint8_t)i, 0, 0, 0, 2, 0, 'n', 'o'};
+		uint8_t bytes[QD_TRANSFER_ANSWER_MAX];
+		struct qd_control_reply reply = {.reply = replies[i], .why = "no"};
+		unit_case("number %zu", i);
+		UNIT_EQUAL(qd_forward_reply_encode(&reply, bytes), sizeof expected);
+		UNIT_BYTES(bytes, expected, sizeof expected);
+		UNIT_OK(qd_forward_reply_decode(expected, sizeof expected, &reply));
+		UNIT_EQUAL(reply.reply, replies[i]);
+	}
+}
+
+static const struct unit_test TESTS[] = {
+	{"a request of an unknown kind or version is refused", unknown_requests},
+	{"each kind of request has its released number and layout", requests},
+	{"each answer has its released number and layout", answers},
+};
+
+int main(void)
+{
+	return unit_run("t_forward_bytes", TESTS, UNIT_COUNT(TESTS));
+}
