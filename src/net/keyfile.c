@@ -2,6 +2,7 @@
 #include "net/keyfile.h"
 
 #include "base/assert.h"
+#include "os/posix/atomic_file.h"
 #include "os/secret_file.h"
 #include "quorumd/errors.h"
 
@@ -18,7 +19,6 @@ enum {
 	WORDS_MAX = 4, /* of a line */
 	NUMBER_DIGITS_MAX = 9,
 	FOUND_MAX = 96,
-	PATH_BYTES_MAX = 4096,
 };
 
 static const char HEAD[] =
@@ -309,73 +309,46 @@ static int failed(const char *file, const char *what, char why[QD_KEYFILE_WHY_MA
 	return -QD_ERR_IO;
 }
 
-/* The name in a folder is durable when the folder is. */
-static int sync_folder(const char *file)
-{
-	char folder[PATH_BYTES_MAX] = ".";
-	const char *slash = strrchr(file, '/');
-	size_t len = slash == NULL ? 1 : (size_t)(slash - file) + 1;
-	if (slash != NULL)
-		memcpy(folder, file, len);
-	folder[len] = '\0';
-	int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0)
-		return -1;
-	int status = fsync(fd);
-	(void)close(fd); /* read-only: nothing can be lost */
-	return status;
-}
-
-/* A new file with the keys in it, on the disk; `owner`: whose it is to be, or NULL. */
-static int write_new(const char *file, const struct qd_keyfile *k, const struct stat *owner,
-		     char why[QD_KEYFILE_WHY_MAX])
+/* `old`: the file that is replaced, whose owner the new one gets; NULL: there must be none. */
+static int store(const char *file, const struct qd_keyfile *k, const struct stat *old,
+		 char why[QD_KEYFILE_WHY_MAX])
 {
 	char text[QD_KEYFILE_BYTES_MAX];
-	if (strlen(file) >= PATH_BYTES_MAX) {
-		errno = ENAMETOOLONG;
-		return failed(file, "it cannot be created", why);
-	}
-	int fd = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0 && errno == EEXIST) {
+	const char *suffix = old != NULL ? ".new" : ""; /* of the file that is written */
+	const struct qd_atomic_file f = {.data = text,
+					 .len_bytes = qd_keyfile_print(k, text),
+					 .mode = 0600,
+					 .owner = old,
+					 .exclusive = true};
+	enum qd_atomic_step step =
+		old != NULL ? qd_atomic_replace(file, &f) : qd_atomic_write(AT_FDCWD, file, &f);
+	if (old == NULL && step == QD_ATOMIC_DONE)
+		step = qd_atomic_sync_parent(file);
+	sodium_memzero(text, sizeof(text));
+	if (step == QD_ATOMIC_OPEN && errno == EEXIST) {
 		(void)snprintf(
-			why, QD_KEYFILE_WHY_MAX, "%s is there already; %s", file,
-			owner == NULL
-				? "keys are not overwritten: change them with --add, or name another file"
-				: "another keygen is at work, or was interrupted: then remove it");
+			why, QD_KEYFILE_WHY_MAX, "%s%s is there already; %s", file, suffix,
+			old == NULL ? "keys are not overwritten: change them with --add, or name another file"
+				    : "another keygen is at work, or was interrupted: then remove it");
 		return -QD_ERR_IO;
 	}
-	if (fd < 0)
-		return failed(file, "it cannot be created", why);
-	size_t len = qd_keyfile_print(k, text);
-	errno = EIO; /* of a write that was cut short */
-	/* The umask may have taken a right away that the owner needs. */
-	bool good = fchmod(fd, 0600) == 0 &&
-		    (owner == NULL || fchown(fd, owner->st_uid, owner->st_gid) == 0) &&
-		    write(fd, text, len) == (ssize_t)len && fsync(fd) == 0;
-	sodium_memzero(text, sizeof(text));
-	int problem = errno;
-	if (close(fd) != 0 && good) {
-		good = false;
-		problem = errno;
+	if (step == QD_ATOMIC_OPEN || step == QD_ATOMIC_WRITE) {
+		(void)snprintf(why, QD_KEYFILE_WHY_MAX, "%s%s: it cannot be %s: %s", file, suffix,
+			       step == QD_ATOMIC_OPEN ? "created" : "written", strerrordesc_np(errno));
+		return -QD_ERR_IO;
 	}
-	if (good)
-		return 0;
-	(void)unlink(file); /* it was ours, and is of no use */
-	errno = problem;
-	return failed(file, "it cannot be written", why);
+	if (step == QD_ATOMIC_RENAME)
+		return failed(file, "it cannot be replaced", why);
+	return step == QD_ATOMIC_DONE ? 0 : failed(file, "its folder cannot be synchronised", why);
 }
 
 int qd_keyfile_create(const char *file, const struct qd_keyfile *k, char why[QD_KEYFILE_WHY_MAX])
 {
-	int status = write_new(file, k, NULL, why);
-	if (status == 0 && sync_folder(file) != 0)
-		status = failed(file, "its folder cannot be synchronised", why);
-	return status;
+	return store(file, k, NULL, why);
 }
 
 int qd_keyfile_replace(const char *file, const struct qd_keyfile *k, char why[QD_KEYFILE_WHY_MAX])
 {
-	char next[PATH_BYTES_MAX];
 	struct stat st;
 	if (lstat(file, &st) != 0)
 		return failed(file, "it cannot be looked at", why);
@@ -384,18 +357,5 @@ int qd_keyfile_replace(const char *file, const struct qd_keyfile *k, char why[QD
 			       "%s is not a regular file: name the file itself, not a link to it", file);
 		return -QD_ERR_IO;
 	}
-	int len = snprintf(next, sizeof(next), "%s.new", file);
-	if (len < 0 || (size_t)len >= sizeof(next)) {
-		errno = ENAMETOOLONG;
-		return failed(file, "it cannot be replaced", why);
-	}
-	int status = write_new(next, k, &st, why);
-	if (status != 0)
-		return status;
-	if (rename(next, file) != 0) {
-		status = failed(file, "it cannot be replaced", why);
-		(void)unlink(next); /* the old file is still the one */
-		return status;
-	}
-	return sync_folder(file) == 0 ? 0 : failed(file, "its folder cannot be synchronised", why);
+	return store(file, k, &st, why);
 }

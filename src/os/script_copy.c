@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/script_copy.h"
 
+#include "os/posix/atomic_file.h"
 #include "os/owned_file.h"
 
 #include <dirent.h>
@@ -127,14 +128,9 @@ static void tidy(int all)
 static bool write_fresh(int all, const char *text)
 {
 	(void)unlinkat(all, FRESH, 0); /* of one that was killed; mostly there is none */
-	const int fd = openat(all, FRESH, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, MODE_COPY);
-	if (fd < 0)
-		return false;
-	const bool good = dprintf(fd, "%s", text) >= 0 && fchmod(fd, MODE_COPY) == 0 && fsync(fd) == 0;
-	const int problem = errno;
-	(void)close(fd); /* fsync() has said it all */
-	errno = problem;
-	return good;
+	const struct qd_atomic_file f = {
+		.data = text, .len_bytes = strlen(text), .mode = MODE_COPY, .exclusive = true};
+	return qd_atomic_write(all, FRESH, &f) == QD_ATOMIC_DONE;
 }
 
 /* With the lock. False: errno. */

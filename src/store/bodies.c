@@ -3,6 +3,7 @@
 
 #include "base/crc32c.h"
 #include "conf/body.h"
+#include "os/posix/atomic_file.h"
 #include "quorumd/errors.h"
 #include "store/reserve.h"
 
@@ -25,12 +26,19 @@ enum {
 
 _Static_assert((int)HISTORY_BYTES_MAX <= (int)QD_BODIES_CHUNK_BYTES, "the history fits the chunk");
 
+/* Ends a message about errno. */
+static int advise(char *why)
+{
+	const size_t len = strlen(why);
+	if (errno == ENOSPC || errno == EDQUOT || errno == EFBIG)
+		(void)snprintf(why + len, QD_BODIES_WHY_MAX - len, "; make room on that file system");
+	return -QD_ERR_IO;
+}
+
 static int complain(char *why, const char *what, const char *file)
 {
-	const char *mend =
-		errno == ENOSPC || errno == EDQUOT || errno == EFBIG ? "; make room on that file system" : "";
-	(void)snprintf(why, QD_BODIES_WHY_MAX, "%s: %s: %s%s", file, what, strerrordesc_np(errno), mend);
-	return -QD_ERR_IO;
+	(void)snprintf(why, QD_BODIES_WHY_MAX, "%s: %s: %s", file, what, strerrordesc_np(errno));
+	return advise(why);
 }
 
 static void hex_of(const uint8_t digest[QD_DIGEST_BYTES], char hex[HEX_BYTES])
@@ -54,46 +62,19 @@ void qd_body_digest(const char *text, size_t len_bytes, uint8_t digest[QD_DIGEST
 
 /* ------------------------------------------------ files */
 
-static int write_whole(int fd, const char *data, size_t len_bytes)
+static int outcome(enum qd_atomic_step step, const char *name, char *why)
 {
-	for (size_t at = 0; at < len_bytes;) {
-		ssize_t n = write(fd, data + at, len_bytes - at);
-		if (n < 0 && errno != EINTR)
-			return -1;
-		at += n > 0 ? (size_t)n : 0;
-	}
-	return 0;
+	if (step == QD_ATOMIC_DONE)
+		return 0;
+	qd_atomic_explain(step, name, why, QD_BODIES_WHY_MAX);
+	return advise(why);
 }
 
-static int sync_dir(const char *dir, char *why)
+/* The blocks of a NAME.new that is there are written in place: qd_bodies_keep() relies on it. */
+static int replace_file(const char *name, const char *data, size_t len_bytes, char *why)
 {
-	int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0)
-		return complain(why, "cannot be opened", dir);
-	int rc = fsync(fd) == 0 ? 0 : complain(why, "fsync", dir);
-	(void)close(fd); /* read-only: nothing can be lost */
-	return rc;
-}
-
-/* A file as a whole, or not at all. The blocks of a NAME.new that is there are written in place. */
-static int replace_file(const struct qd_bodies *b, const char *name, const char *data, size_t len_bytes,
-			char *why)
-{
-	char temporary[FILE_MAX + 8];
-	(void)snprintf(temporary, sizeof temporary, "%s.new", name);
-	int fd = open(temporary, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0)
-		return complain(why, "cannot be written", temporary);
-	bool ok = write_whole(fd, data, len_bytes) == 0 && ftruncate(fd, (off_t)len_bytes) == 0 &&
-		  fsync(fd) == 0;
-	int rc = ok ? 0 : complain(why, "cannot be written", temporary);
-	if (close(fd) != 0 && ok)
-		rc = complain(why, "cannot be written", temporary);
-	if (rc == 0 && rename(temporary, name) != 0)
-		rc = complain(why, "cannot be renamed", temporary);
-	if (rc != 0)
-		(void)unlink(temporary); /* half a file only takes room */
-	return rc == 0 ? sync_dir(b->dir, why) : rc;
+	const struct qd_atomic_file file = {.data = data, .len_bytes = len_bytes};
+	return outcome(qd_atomic_replace(name, &file), name, why);
 }
 
 /* ------------------------------------------------ history */
@@ -179,7 +160,7 @@ int qd_bodies_open(struct qd_bodies *b, const char *state_dir, char *why)
 	}
 	if (mkdir(b->dir, 0700) != 0 && errno != EEXIST)
 		return complain(why, "cannot be made", b->dir);
-	int rc = sync_dir(state_dir, why);
+	int rc = outcome(qd_atomic_sync_parent(b->dir), b->dir, why);
 	return rc == 0 ? read_history(b, why) : rc;
 }
 
@@ -202,7 +183,7 @@ static int write_history(struct qd_bodies *b, char *why)
 		memcpy(b->chunk + len, line, n);
 		len += n;
 	}
-	return replace_file(b, name, (const char *)b->chunk, len, why);
+	return replace_file(name, (const char *)b->chunk, len, why);
 }
 
 int qd_bodies_note(struct qd_bodies *b, const struct qd_body_entry *entry, char *why)
@@ -336,7 +317,7 @@ int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uin
 	file_name(b, digest, "", name);
 	b->has_new = true;
 	b->probe_count = 0;
-	return replace_file(b, name, text, len_bytes, why);
+	return replace_file(name, text, len_bytes, why);
 }
 
 int qd_bodies_keep(struct qd_bodies *b, const char *state_dir, const char *text, size_t len_bytes, char *why)

@@ -3,8 +3,8 @@
 
 #include "base/crc32c.h"
 #include "codec/key.h"
+#include "os/posix/atomic_file.h"
 #include "quorumd/errors.h"
-#include "store/reserve.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -72,37 +72,18 @@ static void read_copy(const struct qd_store *s, int number, struct copy *out)
 	out->valid = qd_crc32c(0, text, (size_t)(crc_text - text)) == crc;
 }
 
-static int sync_dir(const char *dir, char *why)
-{
-	int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0)
-		return complain(why, -QD_ERR_IO, "cannot be opened", dir);
-	int rc = fsync(fd);
-	(void)close(fd);
-	return rc == 0 ? 0 : complain(why, -QD_ERR_IO, "fsync", dir);
-}
-
 /* With `spare` the file before stays as FILE.new, and is written in place the next time: that needs no room. */
 static int replace(const char *dir, const char *file, const char *text, size_t len, bool spare, char *why)
 {
-	char name[FILE_MAX], temporary[FILE_MAX];
+	char name[FILE_MAX];
 	(void)snprintf(name, sizeof name, "%s/%s", dir, file);
-	(void)snprintf(temporary, sizeof temporary, "%s/%s.new", dir, file);
-	int fd = open(temporary, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0)
-		return complain(why, -QD_ERR_IO, "cannot be written", temporary);
-	bool ok = write(fd, text, len) == (ssize_t)len && ftruncate(fd, (off_t)len) == 0 && fsync(fd) == 0;
-	int rc = ok ? 0 : complain(why, -QD_ERR_IO, "cannot be written", temporary);
-	if (close(fd) != 0 && ok)
-		rc = complain(why, -QD_ERR_IO, "cannot be written", temporary);
-	if (rc != 0)
-		return rc;
-	const bool exchanged = spare && renameat2(AT_FDCWD, temporary, AT_FDCWD, name, RENAME_EXCHANGE) == 0;
-	if (!exchanged && rename(temporary, name) != 0)
-		return complain(why, -QD_ERR_IO, "cannot be renamed", temporary);
-	if (spare && !exchanged)
-		(void)qd_reserve_file(temporary, len); /* without it the next write needs room, and says so */
-	return sync_dir(dir, why);
+	const struct qd_atomic_file f = {
+		.data = text, .len_bytes = len, .keeps_failed = true, .keeps_spare = spare};
+	const enum qd_atomic_step step = qd_atomic_replace(name, &f);
+	if (step == QD_ATOMIC_DONE)
+		return 0;
+	qd_atomic_explain(step, name, why, QD_STORE_WHY_MAX);
+	return -QD_ERR_IO;
 }
 
 int qd_store_put(const char *dir, const char *file, const char *text, size_t len, char *why)

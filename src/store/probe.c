@@ -2,6 +2,7 @@
 #include "store/probe.h"
 
 #include "conf/body.h"
+#include "os/posix/atomic_file.h"
 #include "os/owned_file.h"
 #include "store/reserve.h"
 

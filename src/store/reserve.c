@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/reserve.h"
 
-#include <errno.h>
-#include <fcntl.h>
+#include "os/posix/atomic_file.h"
+
 #include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -12,18 +12,6 @@ static const char *path_of(const char *state_dir, char to[PATH_MAX])
 {
 	(void)snprintf(to, PATH_MAX, "%s/reserve", state_dir); /* a state_dir is far shorter */
 	return to;
-}
-
-int qd_reserve_file(const char *path, size_t len_bytes)
-{
-	struct stat st;
-	const int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600);
-	if (fd < 0)
-		return errno;
-	const bool enough = fstat(fd, &st) == 0 && (size_t)st.st_size >= len_bytes;
-	const int problem = enough ? 0 : posix_fallocate(fd, 0, (off_t)len_bytes);
-	(void)close(fd); /* it holds nothing that could be lost */
-	return problem;
 }
 
 int qd_reserve_fill(const char *state_dir, size_t len_bytes)

@@ -7,10 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Make the file `path` at least so long, with all its blocks. 0 or an errno. */
-int qd_reserve_file(const char *path, size_t len_bytes);
-
-/* The same for the reserve. */
+/* Make the reserve at least so long, with all its blocks. 0 or an errno. */
 int qd_reserve_fill(const char *state_dir, size_t len_bytes);
 bool qd_reserve_is_there(const char *state_dir);
 

@@ -2,6 +2,7 @@
 #include "agents/disk/record.h"
 
 #include "base/assert.h"
+#include "os/posix/atomic_file.h"
 
 #include <ctype.h>
 #include <dirent.h>
@@ -109,16 +110,13 @@ bool qd_disk_record_leave(const char *given, enum qd_disk_kept kept)
 bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *r)
 {
 	char file[PATH_MAX];
-	char fresh[PATH_MAX + 8];
 	char text[RECORD_BYTES];
 	file_of(wwid, file);
 	qd_assert(r->kept != QD_DISK_KEPT_NONE);
 	if (mkdir(FOLDER, 0700) != 0 && errno != EEXIST)
 		return false;
-	(void)snprintf(fresh, sizeof(fresh), "%s.new", file);
 	const int len = snprintf(text, sizeof(text), "%016" PRIx64 " %s %s\n", r->key.value, WORDS[r->kept],
 				 r->given);
-	const int fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	const bool good = fd >= 0 && write(fd, text, (size_t)len) == len;
-	return (fd < 0 || close(fd) == 0) && good && rename(fresh, file) == 0;
+	const struct qd_atomic_file f = {.data = text, .len_bytes = (size_t)len, .transient = true};
+	return qd_atomic_replace(file, &f) == QD_ATOMIC_DONE;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/setup/placing.h"
 
+#include "os/posix/atomic_file.h"
 #include "tools/quorumctl/ctl.h"
 #include "os/owned_file.h"
 
@@ -64,21 +65,10 @@ static void folder_of(const char *path, char to[PATH_BYTES])
 	(void)snprintf(to, PATH_BYTES, "%.*s", slash == path ? 1 : (int)(slash - path), path);
 }
 
-static int sync_folder_of(const char *path)
-{
-	char folder[PATH_BYTES];
-	folder_of(path, folder);
-	const int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	const int problem = fd >= 0 && fsync(fd) == 0 ? 0 : errno;
-	if (fd >= 0)
-		(void)close(fd); /* only read */
-	return problem;
-}
-
 static int note_made(struct qd_placing *p, const char *path)
 {
 	if (json_array_append_new(p->made, json_string_nocheck(path)) == 0)
-		return sync_folder_of(path);
+		return qd_atomic_sync_parent(path) == QD_ATOMIC_DONE ? 0 : errno;
 	(void)remove(path); /* the error is another one */
 	return ENOMEM;
 }
