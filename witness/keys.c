@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "witness/keys.h"
 
+#include "os/posix/thread.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
@@ -111,7 +113,7 @@ int qd_keys_begin(const char *dir, int event_fd, struct qd_keys_reading *r)
 {
 	qd_assert(!r->running);
 	*r = (struct qd_keys_reading){.dir = dir, .event_fd = event_fd};
-	const int rc = pthread_create(&r->thread, NULL, run, r);
+	const int rc = qd_thread_start(&r->thread, "qd-keys", 0, run, r);
 	r->running = rc == 0;
 	return -rc;
 }

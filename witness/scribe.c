@@ -2,6 +2,7 @@
 #include "witness/scribe.h"
 
 #include "os/loop.h"
+#include "os/posix/thread.h"
 #include "witness/log.h"
 
 #include <errno.h>
@@ -137,7 +138,7 @@ int qd_scribe_start(struct qd_scribe *s, struct qd_grants *grants, uint32_t cap)
 	    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC) != 0 ||
 	    pthread_cond_init(&s->wake, &attributes) != 0 || pthread_mutex_init(&s->mutex, NULL) != 0)
 		return -ENOMEM;
-	const int rc = pthread_create(&s->thread, NULL, run, s);
+	const int rc = qd_thread_start(&s->thread, "qd-store", 0, run, s);
 	s->running = rc == 0;
 	return -rc;
 }

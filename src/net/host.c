@@ -3,12 +3,11 @@
 
 #include "base/assert.h"
 #include "os/loop.h"
+#include "os/posix/thread.h"
 
 #include <errno.h>
 #include <netdb.h>
-#include <pthread.h>
 #include <semaphore.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -57,25 +56,6 @@ static void *run(void *context)
 	return NULL;
 }
 
-static bool start_thread(struct qd_host_question *q)
-{
-	pthread_attr_t attributes;
-	pthread_t thread;
-	sigset_t all, before;
-	(void)sigfillset(&all);
-	if (pthread_attr_init(&attributes) != 0)
-		return false;
-	bool good = pthread_attr_setstacksize(&attributes, STACK_BYTES) == 0 &&
-		    pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED) == 0 &&
-		    pthread_sigmask(SIG_SETMASK, &all, &before) == 0; /* signals are the loop's */
-	if (good) {
-		good = pthread_create(&thread, &attributes, run, q) == 0;
-		(void)pthread_sigmask(SIG_SETMASK, &before, NULL); /* what was valid before is */
-	}
-	(void)pthread_attr_destroy(&attributes); /* nothing hangs on it */
-	return good;
-}
-
 static void ask(struct qd_host *h)
 {
 	const struct qd_mono now = qd_clock_now();
@@ -91,7 +71,7 @@ static void ask(struct qd_host *h)
 	memcpy(q->name, h->name, sizeof q->name);
 	(void)sem_init(&q->answered, 0, 0); /* cannot fail for 0 */
 	atomic_init(&q->holders, 2);
-	if (!start_thread(q)) {
+	if (qd_thread_start(NULL, "qd-resolve", STACK_BYTES, run, q) != 0) {
 		atomic_store(&q->holders, 1);
 		let_go(q);
 		h->problem = EAI_MEMORY;

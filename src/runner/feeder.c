@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/feeder.h"
 
+#include "os/posix/thread.h"
 #include "os/watchdog.h"
 #include "runner/process/log.h"
 #include "runner/process/process.h"
@@ -77,14 +78,8 @@ static void *feed(void *context)
 
 static bool begin(struct qd_feeder *f)
 {
-	pthread_attr_t small;
-	if (pthread_attr_init(&small) != 0)
-		return false;
 	f->end_fd = eventfd(0, EFD_CLOEXEC);
-	const bool begun = f->end_fd >= 0 && pthread_attr_setstacksize(&small, STACK_BYTES) == 0 &&
-			   pthread_create(&f->thread, &small, feed, f) == 0;
-	(void)pthread_attr_destroy(&small); /* it has nothing */
-	return begun;
+	return f->end_fd >= 0 && qd_thread_start(&f->thread, "qd-watchdog", STACK_BYTES, feed, f) == 0;
 }
 
 /* ------------------------------------------------ the runner's side */

@@ -3,10 +3,10 @@
 
 #include "os/loop.h"
 #include "os/program.h"
+#include "os/posix/thread.h"
 
 #include <errno.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -23,7 +23,6 @@ struct waiting {
 };
 
 struct qd_witness_share {
-	pthread_t thread;
 	pthread_mutex_t mutex;
 	pthread_cond_t wake;
 	int event_fd;
@@ -120,27 +119,6 @@ static void *run(void *context)
 	return NULL;
 }
 
-/* Detached, with every signal blocked: the loop's signals are the loop's. */
-static int start(struct qd_witness_share *s)
-{
-	pthread_attr_t attributes;
-	sigset_t all, old;
-	int rc = pthread_attr_init(&attributes);
-	if (rc != 0)
-		return rc;
-	rc = pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-	if (rc == 0)
-		rc = pthread_attr_setstacksize(&attributes, STACK_BYTES);
-	if (rc == 0 && (sigfillset(&all) != 0 || pthread_sigmask(SIG_SETMASK, &all, &old) != 0))
-		rc = EINVAL;
-	if (rc == 0) {
-		rc = pthread_create(&s->thread, &attributes, run, s);
-		(void)pthread_sigmask(SIG_SETMASK, &old, NULL); /* it was good before */
-	}
-	(void)pthread_attr_destroy(&attributes);
-	return rc;
-}
-
 /* ------------------------------------------------ the owner */
 
 /* The thread has no real-time priority: while it holds the mutex it gets that of who waits for it. */
@@ -164,7 +142,7 @@ struct qd_witness_share *qd_witness_share_open(const struct qd_share_files *file
 	s->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	const bool good = s->event_fd >= 0 && qd_share_lock_init(&s->lock, files, root, cluster, node) == 0 &&
 			  make_mutex(&s->mutex) == 0 && pthread_cond_init(&s->wake, NULL) == 0 &&
-			  start(s) == 0;
+			  qd_thread_start(NULL, "qd-share", STACK_BYTES, run, s) == 0;
 	if (good)
 		return s;
 	if (s->event_fd >= 0)

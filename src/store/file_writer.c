@@ -2,6 +2,7 @@
 #include "store/file_writer.h"
 
 #include "os/program.h"
+#include "os/posix/thread.h"
 #include "quorumd/errors.h"
 #include "store/incarnation.h"
 
@@ -9,7 +10,6 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <semaphore.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -61,25 +61,6 @@ static void *run(void *context)
 	}
 }
 
-static int start_thread(struct qd_file_writer *d)
-{
-	pthread_attr_t attributes;
-	sigset_t all, before;
-	(void)sigfillset(&all);
-	int rc = pthread_attr_init(&attributes);
-	if (rc != 0)
-		return rc;
-	rc = pthread_attr_setstacksize(&attributes, STACK_BYTES);
-	if (rc == 0) /* signals are the loop's */
-		rc = pthread_sigmask(SIG_SETMASK, &all, &before);
-	if (rc == 0) {
-		rc = pthread_create(&d->thread, &attributes, run, d);
-		(void)pthread_sigmask(SIG_SETMASK, &before, NULL); /* what was valid before is */
-	}
-	(void)pthread_attr_destroy(&attributes); /* nothing hangs on it */
-	return rc;
-}
-
 /* ------------------------------------------------ the loop's side */
 
 /* NULL, or what is wrong with it. */
@@ -117,7 +98,8 @@ int qd_file_writer_open(const struct qd_file_writer_config *config, struct qd_fi
 		config->say(config->context, QD_LEVEL_WARNING, line);
 	}
 	d->written = *config->changes;
-	if (sem_init(&d->given, 0, 0) != 0 || sem_init(&d->done, 0, 0) != 0 || start_thread(d) != 0) {
+	if (sem_init(&d->given, 0, 0) != 0 || sem_init(&d->done, 0, 0) != 0 ||
+	    qd_thread_start(&d->thread, "qd-file-writer", STACK_BYTES, run, d) != 0) {
 		free(d);
 		return -QD_ERR_NOMEM;
 	}

@@ -2,6 +2,7 @@
 #include "store/kept.h"
 
 #include "base/assert.h"
+#include "os/posix/thread.h"
 #include "quorumd/errors.h"
 #include "store/kept_slots.h"
 
@@ -9,7 +10,6 @@
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -208,20 +208,7 @@ static void *run(void *context)
 
 static int start_thread(struct qd_kept_store *s, char *why)
 {
-	pthread_attr_t attributes;
-	sigset_t all, before;
-	(void)sigfillset(&all);
-	int rc = pthread_attr_init(&attributes);
-	if (rc == 0)
-		rc = pthread_attr_setstacksize(&attributes, STACK_BYTES);
-	/* Signals are the loop's. */
-	if (rc == 0)
-		rc = pthread_sigmask(SIG_SETMASK, &all, &before);
-	if (rc == 0) {
-		rc = pthread_create(&s->thread, &attributes, run, s);
-		(void)pthread_sigmask(SIG_SETMASK, &before, NULL); /* what was valid before is */
-	}
-	(void)pthread_attr_destroy(&attributes); /* nothing hangs on it */
+	const int rc = qd_thread_start(&s->thread, "qd-store", STACK_BYTES, run, s);
 	s->running = rc == 0;
 	if (rc == 0)
 		return 0;

@@ -7,13 +7,13 @@
 #include "conf/groups.h"
 #include "conf/check/rights.h"
 #include "os/program.h"
+#include "os/posix/thread.h"
 #include "os/watchdog.h"
 #include "quorumd/errors.h"
 #include "daemon/peers/shell_config.h"
 
 #include <errno.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -134,26 +134,6 @@ static void *run(void *context)
 
 /* ------------------------------------------------ the loop's side */
 
-static int start_thread(struct qd_judge *j)
-{
-	pthread_attr_t attributes;
-	sigset_t all, before;
-	(void)sigfillset(&all);
-	int rc = pthread_attr_init(&attributes);
-	if (rc == 0)
-		rc = pthread_attr_setstacksize(&attributes, STACK_BYTES);
-	/* Signals are the loop's. */
-	if (rc == 0)
-		rc = pthread_sigmask(SIG_SETMASK, &all, &before);
-	if (rc == 0) {
-		rc = pthread_create(&j->thread, &attributes, run, j);
-		(void)pthread_sigmask(SIG_SETMASK, &before, NULL); /* what was valid before is */
-	}
-	(void)pthread_attr_destroy(&attributes); /* nothing hangs on it */
-	j->running = rc == 0;
-	return rc == 0 ? 0 : -QD_ERR_NOMEM;
-}
-
 int qd_judge_open(const char *file, struct qd_judge **out)
 {
 	struct qd_judge *j = calloc(1, sizeof(*j));
@@ -168,7 +148,8 @@ int qd_judge_open(const char *file, struct qd_judge **out)
 		j->place[i].text = malloc(QD_BODY_BYTES_MAX);
 		good = good && j->place[i].text != NULL;
 	}
-	return good ? start_thread(j) : -QD_ERR_NOMEM;
+	j->running = good && qd_thread_start(&j->thread, "qd-validate", STACK_BYTES, run, j) == 0;
+	return j->running ? 0 : -QD_ERR_NOMEM;
 }
 
 static void wake_thread(struct qd_judge *j)
