@@ -3,6 +3,7 @@
 
 #include "api/http/log.h"
 #include "control/text.h"
+#include "os/posix/spawn.h"
 #include "quorumd/errors.h"
 #include "control/peer.h"
 
@@ -36,21 +37,6 @@ struct qd_door {
 
 /* ------------------------------------------------ the child */
 
-static _Noreturn void become_child(char *const *argv, int fd, int errands_fd)
-{
-	sigset_t none;
-	(void)sigemptyset(&none);
-	(void)sigprocmask(SIG_SETMASK, &none, NULL); /* cannot fail with these arguments */
-	/* First out of the way: each may have the number that the other is to get. */
-	const int door = fcntl(fd, F_DUPFD, QD_DOOR_ERRANDS_FD + 1);
-	const int commands = errands_fd >= 0 ? fcntl(errands_fd, F_DUPFD, QD_DOOR_ERRANDS_FD + 1) : -1;
-	const unsigned int last = errands_fd >= 0 ? QD_DOOR_ERRANDS_FD : QD_DOOR_FD;
-	if (dup2(door, QD_DOOR_FD) >= 0 && (errands_fd < 0 || dup2(commands, QD_DOOR_ERRANDS_FD) >= 0) &&
-	    close_range(last + 1, ~0u, 0) == 0)
-		(void)execv("/proc/self/exe", argv);
-	_exit(EXIT_FAILURE);
-}
-
 static void lose_child(struct qd_door *d)
 {
 	if (d->child_fd < 0)
@@ -62,6 +48,14 @@ static void lose_child(struct qd_door *d)
 	d->child_fd = -1;
 }
 
+static int start_later(struct qd_door *d)
+{
+	qd_api_log(LOG_WARNING, "the process for everybody but root has ended: it is started again");
+	if (sd_event_source_set_time_relative(d->timer, AGAIN_US) < 0)
+		return -EIO;
+	return sd_event_source_set_enabled(d->timer, SD_EVENT_ONESHOT);
+}
+
 static int on_child_gone(sd_event_source *source, int fd, uint32_t events, void *context)
 {
 	struct qd_door *d = context;
@@ -69,10 +63,7 @@ static int on_child_gone(sd_event_source *source, int fd, uint32_t events, void 
 	(void)fd;
 	(void)events;
 	lose_child(d);
-	qd_api_log(LOG_WARNING, "the process for everybody but root has ended: it is started again");
-	if (sd_event_source_set_time_relative(d->timer, AGAIN_US) < 0)
-		return -EIO;
-	return sd_event_source_set_enabled(d->timer, SD_EVENT_ONESHOT);
+	return start_later(d);
 }
 
 static int start_child(struct qd_door *d)
@@ -80,11 +71,17 @@ static int start_child(struct qd_door *d)
 	int fds[2];
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, fds) != 0)
 		return -errno;
-	d->pid = fork();
-	if (d->pid == 0)
-		become_child(d->child, fds[1], d->errands_fd);
+	const struct qd_spawn how = {
+		.file = "/proc/self/exe",
+		.argv = (const char *const *)d->child,
+		.fds = {QD_SPAWN_KEEP, QD_SPAWN_KEEP,
+			QD_SPAWN_KEEP, [QD_DOOR_FD] = fds[1], [QD_DOOR_ERRANDS_FD] = d->errands_fd},
+		.fds_count = (d->errands_fd >= 0 ? QD_DOOR_ERRANDS_FD : QD_DOOR_FD) + 1,
+		.closes_others = true,
+		.unblocks_signals = true};
+	const int problem = qd_spawn(&how, &d->pid);
 	(void)close(fds[1]); /* the child's */
-	if (d->pid < 0) {
+	if (problem != 0) {
 		(void)close(fds[0]); /* of no use */
 		return -EAGAIN;
 	}
@@ -96,7 +93,8 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 {
 	(void)source;
 	(void)usec;
-	return start_child(context);
+	const int rc = start_child(context);
+	return rc == -EAGAIN ? start_later(context) : rc;
 }
 
 /* ------------------------------------------------ connections */

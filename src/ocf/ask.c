@@ -2,13 +2,13 @@
 /* Runs an agent for its metadata. */
 #include "os/loop.h"
 #include "os/owned_file.h"
+#include "os/posix/spawn.h"
 #include "ocf/meta.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,36 +25,22 @@ static int spawn(const char *file, const char *agent, int out, pid_t *pid)
 {
 	char root[QD_OCF_FILE_MAX + 16];
 	char type[QD_OCF_FILE_MAX + 32];
-	char program[QD_OCF_FILE_MAX];
-	char action[] = "meta-data";
-	char path[] = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-	char lang[] = "LANG=C";
-	char major[] = "OCF_RA_VERSION_MAJOR=1";
-	char instance[] = "OCF_RESOURCE_INSTANCE=metadata";
-	(void)snprintf(program, sizeof(program), "%s", file);
 	(void)snprintf(root, sizeof(root), "OCF_ROOT=%.*s", (int)(strstr(file, "/resource.d/") - file), file);
 	(void)snprintf(type, sizeof(type), "OCF_RESOURCE_TYPE=%s", strchr(agent, ':') + 1);
-	char *const argv[] = {program, action, NULL};
-	char *const variables[] = {path, lang, root, major, instance, type, NULL};
-	posix_spawn_file_actions_t files;
-	posix_spawnattr_t how;
-	int problem = posix_spawn_file_actions_init(&files);
-	if (problem != 0)
-		return problem;
-	problem = posix_spawnattr_init(&how);
-	if (problem == 0)
-		problem = posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDWR, 0);
-	if (problem == 0)
-		problem = posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
-	if (problem == 0)
-		problem = posix_spawn_file_actions_adddup2(&files, STDIN_FILENO, STDERR_FILENO);
-	if (problem == 0)
-		problem = posix_spawnattr_setflags(&how, POSIX_SPAWN_SETPGROUP);
-	if (problem == 0)
-		problem = posix_spawn(pid, program, &files, &how, argv, variables);
-	(void)posix_spawnattr_destroy(&how); /* never fails here */
-	(void)posix_spawn_file_actions_destroy(&files);
-	return problem;
+	const char *const argv[] = {file, "meta-data", NULL};
+	const char *const variables[] = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+					 "LANG=C",
+					 root,
+					 "OCF_RA_VERSION_MAJOR=1",
+					 "OCF_RESOURCE_INSTANCE=metadata",
+					 type,
+					 NULL};
+	const struct qd_spawn how = {.argv = argv,
+				     .variables = variables,
+				     .fds = {QD_SPAWN_NULL, out, QD_SPAWN_NULL},
+				     .fds_count = 3,
+				     .group = QD_SPAWN_OWN_GROUP};
+	return qd_spawn(&how, pid);
 }
 
 /* Until its end, or the time is over. The number of bytes. */

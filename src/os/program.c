@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/program.h"
 
-#include <errno.h>
+#include "os/posix/spawn.h"
+
 #include <linux/capability.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -29,22 +29,16 @@ void qd_program_find(const char *name, char to[QD_PROGRAM_BYTES])
 int qd_program_start(const char *name, char *const *words, const int fds[2], pid_t *pid)
 {
 	char program[QD_PROGRAM_BYTES];
-	char *argv[QD_PROGRAM_WORDS_MAX + 2] = {program};
-	posix_spawn_file_actions_t files;
-	posix_spawnattr_t how;
+	const char *argv[QD_PROGRAM_WORDS_MAX + 2] = {program};
 	qd_program_find(name, program);
 	for (size_t i = 0; i < QD_PROGRAM_WORDS_MAX && words[i] != NULL; i++)
 		argv[i + 1] = words[i];
-	if (posix_spawnattr_init(&how) != 0 || posix_spawn_file_actions_init(&files) != 0)
-		return ENOMEM;
-	const bool ready = posix_spawnattr_setflags(&how, POSIX_SPAWN_SETSID) == 0 &&
-			   posix_spawn_file_actions_adddup2(&files, fds[0], 0) == 0 &&
-			   posix_spawn_file_actions_adddup2(&files, fds[1], 1) == 0 &&
-			   posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1) == 0;
-	const int problem = ready ? posix_spawn(pid, program, &files, &how, argv, environ) : ENOMEM;
-	(void)posix_spawn_file_actions_destroy(&files); /* these free, and no more */
-	(void)posix_spawnattr_destroy(&how);
-	return problem;
+	const struct qd_spawn how = {.argv = argv,
+				     .fds = {fds[0], fds[1]},
+				     .fds_count = 2,
+				     .closes_others = true,
+				     .group = QD_SPAWN_OWN_SESSION};
+	return qd_spawn(&how, pid);
 }
 
 bool qd_program_keep_rights(uint32_t keep)

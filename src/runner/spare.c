@@ -2,43 +2,30 @@
 #include "runner/spare.h"
 
 #include "os/program.h"
+#include "os/posix/spawn.h"
 #include "group/liveness.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 enum { FD_COUNT = QD_SPARE_FD_END - QD_RUNNER_FD };
 
+_Static_assert((int)QD_SPARE_FD_END <= (int)QD_SPAWN_FDS_MAX, "room for its descriptors");
+
 /* `fds` become its descriptors from QD_RUNNER_FD on. */
 static int spawn(const int fds[FD_COUNT], pid_t *pid)
 {
 	char program[QD_PROGRAM_BYTES];
-	int above[FD_COUNT]; /* none of these is overwritten by an earlier one */
-	posix_spawn_file_actions_t files;
-	int problem = posix_spawn_file_actions_init(&files);
-	if (problem != 0)
-		return problem;
+	const char *const argv[] = {program, NULL};
+	struct qd_spawn how = {.argv = argv, .fds_count = QD_SPARE_FD_END, .closes_others = true};
 	qd_program_find("quorum-spare", program);
-	for (int i = 0; i < FD_COUNT; i++) {
-		above[i] = fcntl(fds[i], F_DUPFD_CLOEXEC, QD_SPARE_FD_END);
-		if (problem == 0)
-			problem = above[i] < 0 ? errno
-					       : posix_spawn_file_actions_adddup2(&files, above[i],
-										  QD_RUNNER_FD + i);
-	}
-	if (problem == 0)
-		problem = posix_spawn_file_actions_addclosefrom_np(&files, QD_SPARE_FD_END);
-	if (problem == 0)
-		problem = posix_spawn(pid, program, &files, NULL, (char *const[]){program, NULL}, environ);
-	(void)posix_spawn_file_actions_destroy(&files); /* it frees, and no more */
-	for (int i = 0; i < FD_COUNT; i++)
-		qd_close(&above[i]);
-	return problem;
+	for (int i = 0; i < QD_SPARE_FD_END; i++)
+		how.fds[i] = i < QD_RUNNER_FD ? QD_SPAWN_KEEP : fds[i - QD_RUNNER_FD];
+	return qd_spawn(&how, pid);
 }
 
 int qd_spare_start(struct qd_spare *s, int claim_fd, const struct qd_datagram *first)

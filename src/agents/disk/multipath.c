@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agents/disk/multipath.h"
 
+#include "os/posix/spawn.h"
+
 #include <inttypes.h>
-#include <spawn.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,20 +14,13 @@
 
 enum { LINE_BYTES = QD_DISK_WWID_MAX + 64, ANSWER_BYTES = 1 << 16 };
 
-static bool run(char *option, int out_fd)
+static bool run(const char *option, int out_fd)
 {
-	char program[] = "multipathd";
-	char *const argv[] = {program, option, NULL};
-	posix_spawn_file_actions_t files;
+	const char *const argv[] = {"multipathd", option, NULL};
+	const struct qd_spawn how = {.argv = argv, .fds = {QD_SPAWN_KEEP, out_fd}, .fds_count = 2};
 	pid_t pid = 0;
 	int status = 1;
-	if (posix_spawn_file_actions_init(&files) != 0)
-		return false;
-	const bool ran = posix_spawn_file_actions_adddup2(&files, out_fd, STDOUT_FILENO) == 0 &&
-			 posix_spawnp(&pid, program, &files, NULL, argv, environ) == 0 &&
-			 waitpid(pid, &status, 0) == pid;
-	(void)posix_spawn_file_actions_destroy(&files); /* frees, and no more */
-	return ran && status == 0;
+	return qd_spawn(&how, &pid) == 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
 __attribute__((format(printf, 3, 4))) static bool ask(char answer[ANSWER_BYTES], char why[QD_DISK_WHY_MAX],

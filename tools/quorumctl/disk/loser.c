@@ -3,13 +3,13 @@
  * {"outcome", "why"}; outcomes go by their names. */
 #include "tools/quorumctl/disk/loser.h"
 
+#include "os/posix/spawn.h"
 #include "tools/quorumctl/document.h"
 
 #include <jansson.h>
 
 #include <errno.h>
 #include <signal.h>
-#include <spawn.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -111,25 +111,19 @@ static int start(const char *command, struct qd_loser *l)
 {
 	const struct sigaction ignore = {.sa_handler = SIG_IGN};
 	const struct timeval limit = {.tv_sec = SILENT_S};
-	char shell[] = "/bin/sh", option[] = "-c", text[LINE_BYTES];
-	char *const argv[] = {shell, option, text, NULL};
-	posix_spawn_file_actions_t files;
+	const char *const argv[] = {"/bin/sh", "-c", command, NULL};
 	int ends[2];
-	if (snprintf(text, sizeof(text), "%s", command) >= (int)sizeof(text))
+	if (strlen(command) >= LINE_BYTES)
 		return E2BIG;
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
 		return errno;
 	l->link = fdopen(ends[0], "r");
-	const bool ready =
-		l->link != NULL && setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) == 0 &&
-		sigaction(SIGPIPE, &ignore, NULL) == 0 && posix_spawn_file_actions_init(&files) == 0;
-	int problem = ENOMEM;
-	if (ready && posix_spawn_file_actions_adddup2(&files, ends[1], STDIN_FILENO) == 0 &&
-	    posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO) == 0)
-		problem = posix_spawn(&l->pid, shell, &files, NULL, argv, environ);
-	if (ready)
-		(void)posix_spawn_file_actions_destroy(&files); /* frees, and no more */
-	(void)close(ends[1]);					/* the command has it */
+	const bool ready = l->link != NULL &&
+			   setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) == 0 &&
+			   sigaction(SIGPIPE, &ignore, NULL) == 0;
+	const struct qd_spawn how = {.argv = argv, .fds = {ends[1], ends[1]}, .fds_count = 2};
+	const int problem = ready ? qd_spawn(&how, &l->pid) : ENOMEM;
+	(void)close(ends[1]); /* the command has it */
 	return problem;
 }
 

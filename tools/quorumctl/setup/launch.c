@@ -2,12 +2,12 @@
 #include "tools/quorumctl/setup/launch.h"
 
 #include "os/say.h"
+#include "os/posix/spawn.h"
 #include "tools/quorumctl/status.h"
 #include "tools/quorumctl/validate/validate.h"
 
 #include <systemd/sd-daemon.h>
 
-#include <spawn.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -47,17 +47,11 @@ int qd_launch_check(const char *command, const char *file, bool anyway, json_t *
 /* Standard output is for programs. */
 static bool run_systemctl(void)
 {
-	char words[][16] = {"systemctl", "enable", "--now", "quorumd"};
-	char *const argv[] = {words[0], words[1], words[2], words[3], NULL};
-	posix_spawn_file_actions_t actions;
+	const char *const argv[] = {"systemctl", "enable", "--now", "quorumd", NULL};
+	const struct qd_spawn how = {.argv = argv, .fds = {QD_SPAWN_KEEP, STDERR_FILENO}, .fds_count = 2};
 	pid_t pid = 0;
 	int status = -1;
-	if (posix_spawn_file_actions_init(&actions) != 0)
-		return false;
-	const bool begun = posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO) == 0 &&
-			   posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ) == 0;
-	(void)posix_spawn_file_actions_destroy(&actions); /* it was made */
-	return begun && waitpid(pid, &status, 0) == pid && status == 0;
+	return qd_spawn(&how, &pid) == 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
 enum qd_launch qd_launch_service(const char *command, const char *file, bool wanted)

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/posix/spawn.h"
+
+#include "base/assert.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <spawn.h>
+#include <unistd.h>
+
+/* *copy: a descriptor for the caller to close afterwards, if one is made. */
+static int hand_over(posix_spawn_file_actions_t *files, const struct qd_spawn *s, int number, int *copy)
+{
+	const int fd = s->fds[number];
+	if (fd == QD_SPAWN_KEEP)
+		return 0;
+	if (fd == QD_SPAWN_NULL)
+		return posix_spawn_file_actions_addopen(files, number, "/dev/null", O_RDWR, 0);
+	if (fd >= number)
+		return posix_spawn_file_actions_adddup2(files, fd, number);
+	*copy = fcntl(fd, F_DUPFD_CLOEXEC, s->fds_count); /* by its turn the child has replaced `fd` */
+	return *copy < 0 ? errno : posix_spawn_file_actions_adddup2(files, *copy, number);
+}
+
+static int execute(const struct qd_spawn *s, const posix_spawn_file_actions_t *files, pid_t *pid)
+{
+	/* posix_spawnp() changes nothing behind these pointers (POSIX, rationale of exec). */
+	union {
+		/* cppcheck-suppress unusedStructMember */
+		const char *const *given;
+		char *const *wanted;
+	} argv = {.given = s->argv}, variables = {.given = s->variables};
+	const int flags = (s->group == QD_SPAWN_OWN_GROUP ? POSIX_SPAWN_SETPGROUP : 0) |
+			  (s->group == QD_SPAWN_OWN_SESSION ? POSIX_SPAWN_SETSID : 0) |
+			  (s->unblocks_signals ? POSIX_SPAWN_SETSIGMASK : 0);
+	posix_spawnattr_t how;
+	sigset_t none;
+	(void)sigemptyset(&none);
+	if (posix_spawnattr_init(&how) != 0)
+		return ENOMEM;
+	int problem = EINVAL;
+	if (posix_spawnattr_setflags(&how, (short)flags) == 0 && posix_spawnattr_setsigmask(&how, &none) == 0)
+		problem = posix_spawnp(pid, s->file != NULL ? s->file : s->argv[0], files, &how, argv.wanted,
+				       s->variables != NULL ? variables.wanted : environ);
+	(void)posix_spawnattr_destroy(&how); /* it only frees */
+	return problem;
+}
+
+int qd_spawn(const struct qd_spawn *s, pid_t *pid)
+{
+	int copies[QD_SPAWN_FDS_MAX] = {0};
+	posix_spawn_file_actions_t files;
+	qd_assert(s->fds_count <= QD_SPAWN_FDS_MAX);
+	int problem = posix_spawn_file_actions_init(&files);
+	if (problem != 0)
+		return problem;
+	for (int i = 0; i < s->fds_count && problem == 0; i++)
+		problem = hand_over(&files, s, i, &copies[i]);
+	if (problem == 0 && s->closes_others)
+		problem = posix_spawn_file_actions_addclosefrom_np(
+			&files, s->fds_count > STDERR_FILENO ? s->fds_count : STDERR_FILENO + 1);
+	if (problem == 0)
+		problem = execute(s, &files, pid);
+	(void)posix_spawn_file_actions_destroy(&files); /* it only frees */
+	for (int i = 0; i < s->fds_count; i++)
+		if (copies[i] > 0)
+			(void)close(copies[i]); /* nothing was written to it */
+	return problem;
+}
