@@ -135,6 +135,7 @@ static bool execute(const struct qd_command *command, bool owned, struct qd_span
 	else if (r.signals >= 0 && pipe2(fds, O_CLOEXEC) == 0 && fcntl(fds[0], F_SETFL, O_NONBLOCK) == 0)
 		r.pid = qd_process_spawn(&(struct qd_process_start){.argv = command->arguments,
 								    .variables = command->variables,
+								    .prepare = qd_process_prepare_agent,
 								    .output_fd = fds[1],
 								    .owned = owned});
 	(void)snprintf(why, QD_STANDBY_TEXT_MAX, "validate-all cannot begin: %s", strerrordesc_np(errno));

@@ -2,7 +2,7 @@
 #include "api/alerts/run.h"
 
 #include "api/http/log.h"
-#include "runner/process/process.h"
+#include "os/process.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,7 +18,6 @@
 enum {
 	VALUE_BYTES = 4096, /* a warning of 640 bytes fits, each of them written out */
 	WORDS_BYTES = 200,  /* of the script's last line, for the log */
-	KILLING_MS = 1000,
 };
 
 static const char *const NAMES[] = {"ALERT", "CLUSTER", "NODE",	    "TIME", "TEXT",   "WARNING",
@@ -114,14 +113,6 @@ static const char *await(struct run *r, struct qd_span timeout)
 	}
 }
 
-static enum qd_process_chosen everybody(const void *context, pid_t child, const char *name)
-{
-	(void)context;
-	(void)child;
-	(void)name;
-	return QD_PROCESS_MEANT;
-}
-
 static void watch(const struct qd_conf_alerts *conf, const json_t *alert)
 {
 	struct run r = {0};
@@ -129,8 +120,7 @@ static void watch(const struct qd_conf_alerts *conf, const json_t *alert)
 	const char *trouble =
 		start(&r, conf->script, alert) ? await(&r, conf->timeout) : strerrordesc_np(errno);
 	if (trouble != NULL) {
-		(void)qd_process_kill_all(&(struct qd_process_choice){.choose = everybody},
-					  qd_mono_add(qd_process_now(), qd_span_ms(KILLING_MS)));
+		qd_process_kill_below();
 		(void)collect(&r); /* about what outlives SIGKILL nothing more can be done */
 	} else if (r.status != 0) {
 		(void)snprintf(exited, sizeof(exited), "%s %d",

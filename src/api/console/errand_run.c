@@ -2,9 +2,9 @@
 #include "api/console/errand_run.h"
 
 #include "conf/check/given.h"
+#include "os/process.h"
 #include "os/program.h"
 #include "quorumd/errors.h"
-#include "runner/process/process.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,19 +17,10 @@
 #include <unistd.h>
 
 enum {
-	KILLING_MS = 1000,
 	UNFINISHED = 125, /* and above: no exit status of the child's own */
 };
 
 static const char INPUT[] = "/dev/stdin"; /* as the page finds it in messages */
-
-static enum qd_process_chosen everybody(const void *context, pid_t child, const char *name)
-{
-	(void)context;
-	(void)child;
-	(void)name;
-	return QD_PROCESS_MEANT;
-}
 
 static int await(pid_t pid)
 {
@@ -102,8 +93,7 @@ static int watch(const struct qd_errand *c, int text, int output, const char *so
 	(void)close_range(STDERR_FILENO + 1, ~0u, 0);
 	const int status = pid > 0 ? await(pid) : UNFINISHED;
 	/* What was left would fall to quorum-runner, which takes it for a part of a resource. */
-	(void)qd_process_kill_all(&(struct qd_process_choice){.choose = everybody},
-				  qd_mono_add(qd_process_now(), qd_span_ms(KILLING_MS)));
+	qd_process_kill_below();
 	while (waitpid(-1, NULL, WNOHANG) > 0)
 		;
 	return status;

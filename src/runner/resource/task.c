@@ -156,7 +156,8 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 	const bool is_address = urgent && call->resource->kind == QD_AGENT_OCF;
 	const bool stays = may_stay(t, place);
 	const struct qd_process_start how = {
-		.started = t->what == QD_DO_START && !checks ? &started : NULL,
+		.prepare = qd_process_prepare_agent,
+		.context = t->what == QD_DO_START && !checks ? &started : NULL,
 		.copy = carried ? &copy : NULL,
 		.argv = command->arguments,
 		.variables = command->variables,
