@@ -3,10 +3,11 @@
 #include "base/bytes.h"
 
 #include <errno.h>
+#include <libmnl/libmnl.h>
 #include <linux/if_addr.h>
 #include <linux/if_link.h>
-#include <linux/netlink.h>
 #include <linux/rtnetlink.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,7 +18,7 @@ enum {
 	PIECES_A_TURN = 64,	  /* of a dump or of notifications */
 	APART_MS = 100,		  /* between two readings */
 	RETRY_MS = 1000,
-	TYPE_MASK = 0x3fff, /* without NLA_F_NESTED and NLA_F_NET_BYTEORDER */
+	TYPES = IFLA_LINKINFO + 1, /* of attributes: that is the highest one that is read */
 };
 
 /* What is being read; each follows when the one before is done. */
@@ -45,46 +46,42 @@ struct qd_interfaces_watch {
 	struct qd_interfaces_counters counters;
 	struct qd_interfaces list;
 	struct qd_interfaces next; /* being read */
-	uint8_t buffer[BUFFER_BYTES];
+	_Alignas(struct nlmsghdr) uint8_t buffer[BUFFER_BYTES];
 };
 
-struct attribute {
-	uint32_t type;
-	const uint8_t *data;
-	size_t len_bytes;
+/* The last attribute of each type; NULL: there is none. */
+struct attributes {
+	const struct nlattr *of[TYPES];
 };
 
 /* ------------------------------------------------ pieces of a message */
 
-/* The next attribute of r. False: none, or it does not fit, which ends the message. */
-static bool next_attribute(struct qd_reader *r, struct attribute *out)
+static int note_attribute(const struct nlattr *a, void *context)
 {
-	struct rtattr header;
-	qd_read_copy(r, (uint8_t *)&header, sizeof header);
-	if (r->failed || header.rta_len < sizeof header)
-		return false;
-	*out = (struct attribute){.type = header.rta_type & TYPE_MASK,
-				  .len_bytes = header.rta_len - sizeof header};
-	out->data = qd_read_span(r, out->len_bytes);
-	const size_t padding = RTA_ALIGN(header.rta_len) - header.rta_len;
-	if (qd_reader_left(r) >= padding)
-		(void)qd_read_span(r, padding);
-	return out->data != NULL;
+	struct attributes *all = context;
+	if (mnl_attr_get_type(a) < TYPES)
+		all->of[mnl_attr_get_type(a)] = a;
+	return MNL_CB_OK;
 }
 
-static uint32_t number_of(const struct attribute *a)
+/* The message's fixed part, and its attributes. NULL: it is too short. */
+static const void *parse(const struct nlmsghdr *message, unsigned fixed_bytes, struct attributes *out)
 {
-	uint32_t n = 0;
-	if (a->len_bytes >= sizeof n)
-		memcpy(&n, a->data, sizeof n);
-	return n;
+	*out = (struct attributes){0};
+	if (mnl_nlmsg_get_payload_len(message) < fixed_bytes)
+		return NULL;
+	(void)mnl_attr_parse(message, fixed_bytes, note_attribute, out); /* which never fails */
+	return mnl_nlmsg_get_payload(message);
 }
 
-static bool text_is(const struct attribute *a, const char *text)
+static uint32_t number_of(const struct nlattr *a, uint32_t otherwise)
 {
-	const size_t len = strlen(text);
-	return a->len_bytes >= len && memcmp(a->data, text, len) == 0 &&
-	       (a->len_bytes == len || a->data[len] == '\0');
+	return a != NULL && mnl_attr_validate(a, MNL_TYPE_U32) == 0 ? mnl_attr_get_u32(a) : otherwise;
+}
+
+static const char *text_of(const struct nlattr *a)
+{
+	return a != NULL && mnl_attr_validate(a, MNL_TYPE_NUL_STRING) == 0 ? mnl_attr_get_str(a) : "";
 }
 
 static struct qd_interface *find(struct qd_interfaces *list, uint32_t index)
@@ -97,7 +94,7 @@ static struct qd_interface *find(struct qd_interfaces *list, uint32_t index)
 
 /* ------------------------------------------------ links, addresses, routes */
 
-static enum qd_interface_kind kind_of(const struct attribute *info)
+static enum qd_interface_kind kind_of(const struct nlattr *info)
 {
 	static const struct {
 		const char *text;
@@ -106,13 +103,12 @@ static enum qd_interface_kind kind_of(const struct attribute *info)
 		     {"bond", QD_INTERFACE_BOND},
 		     {"team", QD_INTERFACE_TEAM},
 		     {"bridge", QD_INTERFACE_BRIDGE}};
-	struct qd_reader r = qd_reader_make(info->data, info->len_bytes);
-	struct attribute a;
-	while (next_attribute(&r, &a)) {
-		for (size_t i = 0; a.type == IFLA_INFO_KIND && i < sizeof names / sizeof names[0]; i++)
-			if (text_is(&a, names[i].text))
-				return names[i].kind;
-	}
+	struct attributes a = {0};
+	if (info != NULL)
+		(void)mnl_attr_parse_nested(info, note_attribute, &a); /* which never fails */
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+		if (strcmp(text_of(a.of[IFLA_INFO_KIND]), names[i].text) == 0)
+			return names[i].kind;
 	return QD_INTERFACE_PLAIN;
 }
 
@@ -130,55 +126,37 @@ static struct qd_interface *insert(struct qd_interfaces *list, uint32_t index)
 	return &list->list[at];
 }
 
-static void take_link(struct qd_interfaces *list, struct qd_reader *r)
+static void take_link(struct qd_interfaces *list, const struct nlmsghdr *message)
 {
-	struct ifinfomsg m;
-	struct attribute a;
-	qd_read_copy(r, (uint8_t *)&m, sizeof m);
-	if (r->failed || find(list, (uint32_t)m.ifi_index) != NULL)
+	struct attributes a;
+	const struct ifinfomsg *m = parse(message, sizeof *m, &a);
+	if (m == NULL || find(list, (uint32_t)m->ifi_index) != NULL)
 		return;
-	struct qd_interface *i = insert(list, (uint32_t)m.ifi_index);
+	struct qd_interface *i = insert(list, (uint32_t)m->ifi_index);
 	if (i == NULL)
 		return;
-	i->up = (m.ifi_flags & IFF_UP) != 0;
-	i->running = i->up && (m.ifi_flags & IFF_RUNNING) != 0;
-	while (next_attribute(r, &a)) {
-		if (a.type == IFLA_IFNAME && a.len_bytes <= sizeof i->name)
-			memcpy(i->name, a.data, a.len_bytes);
-		else if (a.type == IFLA_MTU)
-			i->mtu = number_of(&a);
-		else if (a.type == IFLA_LINK)
-			i->parent = number_of(&a);
-		else if (a.type == IFLA_MASTER)
-			i->master = number_of(&a);
-		else if (a.type == IFLA_LINKINFO)
-			i->kind = kind_of(&a);
-	}
-	i->name[sizeof i->name - 1] = '\0';
-	if ((m.ifi_flags & IFF_LOOPBACK) != 0)
-		i->kind = QD_INTERFACE_LOOPBACK;
-	if (i->kind != QD_INTERFACE_VLAN) /* a veth has its other end there, a tunnel its device */
-		i->parent = 0;
+	i->up = (m->ifi_flags & IFF_UP) != 0;
+	i->running = i->up && (m->ifi_flags & IFF_RUNNING) != 0;
+	(void)snprintf(i->name, sizeof i->name, "%s", text_of(a.of[IFLA_IFNAME])); /* the kernel's limit */
+	i->mtu = number_of(a.of[IFLA_MTU], 0);
+	i->master = number_of(a.of[IFLA_MASTER], 0);
+	i->kind = (m->ifi_flags & IFF_LOOPBACK) != 0 ? QD_INTERFACE_LOOPBACK : kind_of(a.of[IFLA_LINKINFO]);
+	if (i->kind == QD_INTERFACE_VLAN) /* a veth has its other end there, a tunnel its device */
+		i->parent = number_of(a.of[IFLA_LINK], 0);
 }
 
-static void take_address(struct qd_interfaces *list, struct qd_reader *r)
+static void take_address(struct qd_interfaces *list, const struct nlmsghdr *message)
 {
-	struct ifaddrmsg m;
-	struct attribute a, local = {0}, other = {0};
-	qd_read_copy(r, (uint8_t *)&m, sizeof m);
-	uint32_t flags = m.ifa_flags;
-	while (next_attribute(r, &a)) {
-		if (a.type == IFA_LOCAL)
-			local = a;
-		else if (a.type == IFA_ADDRESS)
-			other = a;
-		else if (a.type == IFA_FLAGS)
-			flags = number_of(&a);
-	}
-	struct qd_interface *i = find(list, m.ifa_index);
-	const size_t want = m.ifa_family == AF_INET ? 4 : m.ifa_family == AF_INET6 ? 16 : 0;
-	const struct attribute *own = local.data != NULL ? &local : &other;
-	if (i == NULL || want == 0 || own->data == NULL || own->len_bytes != want)
+	struct attributes a;
+	const struct ifaddrmsg *m = parse(message, sizeof *m, &a);
+	if (m == NULL)
+		return;
+	const uint32_t flags = number_of(a.of[IFA_FLAGS], m->ifa_flags);
+	const struct nlattr *other = a.of[IFA_ADDRESS];
+	const struct nlattr *own = a.of[IFA_LOCAL] != NULL ? a.of[IFA_LOCAL] : other;
+	struct qd_interface *i = find(list, m->ifa_index);
+	const size_t want = m->ifa_family == AF_INET ? 4 : m->ifa_family == AF_INET6 ? 16 : 0;
+	if (i == NULL || want == 0 || own == NULL || mnl_attr_get_payload_len(own) != want)
 		return;
 	if (i->address_count == QD_INTERFACE_ADDRESSES_MAX) {
 		list->left_out++;
@@ -186,15 +164,15 @@ static void take_address(struct qd_interfaces *list, struct qd_reader *r)
 	}
 	struct qd_interface_address *to = &i->addresses[i->address_count++];
 	*to = (struct qd_interface_address){
-		.address = {.family = m.ifa_family},
-		.prefix_bits = m.ifa_prefixlen,
+		.address = {.family = m->ifa_family},
+		.prefix_bits = m->ifa_prefixlen,
 		.usable = (flags & (IFA_F_TENTATIVE | IFA_F_DADFAILED)) == 0,
 		.secondary = (flags & IFA_F_SECONDARY) != 0, /* the same bit as IFA_F_TEMPORARY */
-		.peer = local.data != NULL && other.data != NULL && other.len_bytes == want &&
-			memcmp(local.data, other.data, want) != 0,
+		.peer = other != NULL && mnl_attr_get_payload_len(other) == want &&
+			memcmp(mnl_attr_get_payload(own), mnl_attr_get_payload(other), want) != 0,
 	};
-	memcpy(to->address.bytes, own->data, want);
-	if (m.ifa_family == AF_INET6 && qd_address_is_link_local(&to->address))
+	memcpy(to->address.bytes, mnl_attr_get_payload(own), want);
+	if (m->ifa_family == AF_INET6 && qd_address_is_link_local(&to->address))
 		memcpy(to->address.scope, i->name, sizeof to->address.scope);
 }
 
@@ -205,9 +183,9 @@ static void set_gateway(struct qd_interfaces *list, uint32_t index)
 		i->gateway = true;
 }
 
-static void take_next_hops(struct qd_interfaces *list, const struct attribute *hops)
+static void take_next_hops(struct qd_interfaces *list, const struct nlattr *hops)
 {
-	struct qd_reader r = qd_reader_make(hops->data, hops->len_bytes);
+	struct qd_reader r = qd_reader_make(mnl_attr_get_payload(hops), mnl_attr_get_payload_len(hops));
 	struct rtnexthop hop;
 	for (;;) {
 		qd_read_copy(&r, (uint8_t *)&hop, sizeof hop);
@@ -218,36 +196,23 @@ static void take_next_hops(struct qd_interfaces *list, const struct attribute *h
 	}
 }
 
-/* A default route of the main table? Then *hops and *out are what it names, if anything. */
-static bool read_default(struct qd_reader *r, uint32_t *out, struct attribute *hops)
+/* Whether it is a default route of the main table. */
+static bool read_default(const struct nlmsghdr *message, struct attributes *a)
 {
-	struct rtmsg m;
-	struct attribute a;
-	*out = 0;
-	*hops = (struct attribute){0};
-	qd_read_copy(r, (uint8_t *)&m, sizeof m);
-	uint32_t table = m.rtm_table;
-	while (next_attribute(r, &a)) {
-		if (a.type == RTA_OIF)
-			*out = number_of(&a);
-		else if (a.type == RTA_TABLE)
-			table = number_of(&a);
-		else if (a.type == RTA_MULTIPATH)
-			*hops = a;
-	}
-	return m.rtm_dst_len == 0 && m.rtm_type == RTN_UNICAST && table == RT_TABLE_MAIN &&
-	       (m.rtm_flags & RTM_F_CLONED) == 0;
+	const struct rtmsg *m = parse(message, sizeof *m, a);
+	return m != NULL && m->rtm_dst_len == 0 && m->rtm_type == RTN_UNICAST &&
+	       number_of(a->of[RTA_TABLE], m->rtm_table) == RT_TABLE_MAIN &&
+	       (m->rtm_flags & RTM_F_CLONED) == 0;
 }
 
-static void take_route(struct qd_interfaces *list, struct qd_reader *r)
+static void take_route(struct qd_interfaces *list, const struct nlmsghdr *message)
 {
-	struct attribute hops;
-	uint32_t out = 0;
-	if (!read_default(r, &out, &hops))
+	struct attributes a;
+	if (!read_default(message, &a))
 		return;
-	set_gateway(list, out);
-	if (hops.data != NULL)
-		take_next_hops(list, &hops);
+	set_gateway(list, number_of(a.of[RTA_OIF], 0));
+	if (a.of[RTA_MULTIPATH] != NULL)
+		take_next_hops(list, a.of[RTA_MULTIPATH]);
 }
 
 /* ------------------------------------------------ one reading */
@@ -291,32 +256,22 @@ static void request(struct qd_interfaces_watch *w, enum step step)
 	static const struct {
 		uint16_t type;
 		uint8_t family;
+		uint8_t fixed_bytes;
 	} asked[STEP_COUNT] = {
-		[STEP_LINKS] = {RTM_GETLINK, AF_UNSPEC},
-		[STEP_ADDRESSES] = {RTM_GETADDR, AF_UNSPEC},
-		[STEP_ROUTES_V4] = {RTM_GETROUTE, AF_INET},
-		[STEP_ROUTES_V6] = {RTM_GETROUTE, AF_INET6},
+		[STEP_LINKS] = {RTM_GETLINK, AF_UNSPEC, sizeof(struct ifinfomsg)},
+		[STEP_ADDRESSES] = {RTM_GETADDR, AF_UNSPEC, sizeof(struct ifaddrmsg)},
+		[STEP_ROUTES_V4] = {RTM_GETROUTE, AF_INET, sizeof(struct rtmsg)},
+		[STEP_ROUTES_V6] = {RTM_GETROUTE, AF_INET6, sizeof(struct rtmsg)},
 	};
-	struct {
-		struct nlmsghdr header;
-		union {
-			struct ifinfomsg link;
-			struct ifaddrmsg address;
-			struct rtmsg route;
-		} body;
-	} m = {.header = {.nlmsg_type = asked[step].type,
-			  .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP,
-			  .nlmsg_seq = ++w->sequence}};
-	if (asked[step].type == RTM_GETLINK) {
-		m.header.nlmsg_len = NLMSG_LENGTH(sizeof m.body.link);
-	} else if (asked[step].type == RTM_GETADDR) {
-		m.header.nlmsg_len = NLMSG_LENGTH(sizeof m.body.address);
-	} else {
-		m.header.nlmsg_len = NLMSG_LENGTH(sizeof m.body.route);
-		m.body.route = (struct rtmsg){.rtm_family = asked[step].family};
-	}
+	_Alignas(struct nlmsghdr) uint8_t bytes[NLMSG_SPACE(sizeof(struct ifinfomsg))]; /* the longest */
+	struct nlmsghdr *m = mnl_nlmsg_put_header(bytes);
+	struct rtgenmsg *fixed = mnl_nlmsg_put_extra_header(m, asked[step].fixed_bytes); /* each begins so */
+	fixed->rtgen_family = asked[step].family;
+	m->nlmsg_type = asked[step].type;
+	m->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	m->nlmsg_seq = ++w->sequence;
 	w->step = step;
-	if (send(w->fd, &m, m.header.nlmsg_len, 0) < 0)
+	if (send(w->fd, m, m->nlmsg_len, 0) < 0)
 		fail(w, errno);
 }
 
@@ -375,37 +330,36 @@ static void note_change(struct qd_interfaces_watch *w)
 }
 
 /* Something changed, by whomever. */
-static void on_notification(struct qd_interfaces_watch *w, uint16_t type, struct qd_reader *r)
+static void on_notification(struct qd_interfaces_watch *w, const struct nlmsghdr *message)
 {
-	struct attribute hops;
-	uint32_t out = 0;
+	struct attributes a;
+	const uint16_t type = message->nlmsg_type;
 	const bool route = type == RTM_NEWROUTE || type == RTM_DELROUTE;
 	if (type == RTM_NEWLINK || type == RTM_DELLINK || type == RTM_NEWADDR || type == RTM_DELADDR ||
-	    (route && read_default(r, &out, &hops))) /* a router's daemon changes thousands of others */
+	    (route && read_default(message, &a))) /* a router's daemon changes thousands of others */
 		note_change(w);
 }
 
 /* A piece of the answer to the request under way. */
-static void on_answer(struct qd_interfaces_watch *w, const struct nlmsghdr *header, struct qd_reader *r)
+static void on_answer(struct qd_interfaces_watch *w, const struct nlmsghdr *message)
 {
-	int32_t error = 0;
-	w->stale = w->stale || (header->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
-	switch (header->nlmsg_type) {
+	const int *error = mnl_nlmsg_get_payload(message);
+	w->stale = w->stale || (message->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
+	switch (message->nlmsg_type) {
 	case NLMSG_DONE:
 		next_step(w);
 		break;
 	case NLMSG_ERROR:
-		qd_read_copy(r, (uint8_t *)&error, sizeof error);
-		fail(w, error < 0 ? -error : EPROTO);
+		fail(w, mnl_nlmsg_get_payload_len(message) >= sizeof *error && *error < 0 ? -*error : EPROTO);
 		break;
 	case RTM_NEWLINK:
-		take_link(&w->next, r);
+		take_link(&w->next, message);
 		break;
 	case RTM_NEWADDR:
-		take_address(&w->next, r);
+		take_address(&w->next, message);
 		break;
 	case RTM_NEWROUTE:
-		take_route(&w->next, r);
+		take_route(&w->next, message);
 		break;
 	default: /* not a kind that was asked for */
 		break;
@@ -414,24 +368,13 @@ static void on_answer(struct qd_interfaces_watch *w, const struct nlmsghdr *head
 
 static void take_messages(struct qd_interfaces_watch *w, size_t len_bytes)
 {
-	struct qd_reader all = qd_reader_make(w->buffer, len_bytes);
-	struct nlmsghdr header;
-	while (qd_reader_left(&all) >= sizeof header) {
-		qd_read_copy(&all, (uint8_t *)&header, sizeof header);
-		if (header.nlmsg_len < sizeof header)
-			return;
-		const size_t body_len = header.nlmsg_len - sizeof header;
-		const uint8_t *body = qd_read_span(&all, body_len);
-		if (body == NULL)
-			return;
-		const size_t padding = NLMSG_ALIGN(header.nlmsg_len) - header.nlmsg_len;
-		if (qd_reader_left(&all) >= padding)
-			(void)qd_read_span(&all, padding);
-		struct qd_reader r = qd_reader_make(body, body_len);
-		if (header.nlmsg_pid != w->port) /* a notification names who made the change */
-			on_notification(w, header.nlmsg_type, &r);
-		else if (header.nlmsg_seq == w->sequence && w->step != STEP_IDLE)
-			on_answer(w, &header, &r);
+	int left = (int)len_bytes;
+	for (const struct nlmsghdr *m = (const void *)w->buffer; mnl_nlmsg_ok(m, left);
+	     m = mnl_nlmsg_next(m, &left)) {
+		if (m->nlmsg_pid != w->port) /* a notification names who made the change */
+			on_notification(w, m);
+		else if (m->nlmsg_seq == w->sequence && w->step != STEP_IDLE)
+			on_answer(w, m);
 	}
 }
 
