@@ -11,12 +11,11 @@ static const struct qd_ctl_command commands[] = {
 	 "and the quorum.\n\n"
 	 "  --verbose      also leases, epochs, incarnations, links, the quorum disk and the watchdog\n"
 	 "  --json         as JSON\n"
-	 "  --watch        go on: again at every change\n" QD_CTL_SOCKET_HELP
+	 "  --watch        print again at every change\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 healthy, 1 degraded, 2 no quorum or no owner, 3 the daemon cannot be "
 	 "reached.\n"},
 	{"why", qd_ctl_why_run, "[--json] [--socket PATH]",
-	 "Say in sentences why the cluster may go on, or not: as this node sees it, with what would change "
-	 "it.\n\n"
+	 "Explain the state of the quorum as this node sees it, and what to do.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 quorate, 2 not, 3 the daemon cannot be reached.\n"},
 	{"plan", qd_ctl_plan_run,
@@ -38,7 +37,7 @@ static const struct qd_ctl_command commands[] = {
 	{"handover", qd_ctl_handover_run, "[NODE] [--socket PATH]",
 	 "Let another node take over: stops the group where it runs, and NODE (a name or an id;\ndefault: "
 	 "any other) starts it.\n"
-	 "Without networks ask on the node that owns. Ends when it runs there.\n\n" QD_CTL_SOCKET_HELP
+	 "Without networks, run it on the disk holder. Ends when it runs there.\n\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 done, 1 it did not work, 2 this node does not own, 3 the daemon cannot be "
 	 "reached,\n"
 	 "66 there is no such node.\n"},
@@ -67,25 +66,25 @@ static const struct qd_ctl_command commands[] = {
 	 "  --group GROUP  only what is about this group, with what its resources printed on any node\n"
 	 "  --resource RESOURCE\n"
 	 "                 what this one printed: GROUP/RESOURCE, or its name alone where only one has it\n"
-	 "  --follow       go on\n"
+	 "  --follow       keep printing new lines\n"
 	 "  --json         one JSON document a line\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0, 3 the daemon cannot be reached, 66 no such group or resource, 77 only for "
 	 "root.\n"},
 	{"events", qd_ctl_events_run, "[--group GROUP] [--follow] [--json] [--since N] [--socket PATH]",
 	 "Print what happened: the log without its debug lines.\n\n"
 	 "  --group GROUP  only what is about this group\n"
-	 "  --follow       go on\n"
+	 "  --follow       keep printing new lines\n"
 	 "  --json         one JSON document a line: number, unix_ms, level, event, text\n"
 	 "  --since N      from line number N on\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0, 3 the daemon cannot be reached, 66 no such group.\n"},
 	{"history", qd_ctl_history_run, "[--group GROUP] [--json] [--socket PATH]",
-	 "Show when groups came to which node, and where the time went: detection, quorum, the wait,\n"
+	 "Show failovers and other starts, with their reasons and timelines: detection, quorum, the wait,\n"
 	 "each resource. The oldest comes first.\n\n"
 	 "  --group GROUP  only this one\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0, 3 the daemon cannot be reached, 66 no such group.\n"},
 	{"config", qd_ctl_config_run, "show|check|diff|apply|history|rollback [OPTION ...]",
-	 "Show, check, compare, change or take back the configuration"},
+	 "Show, check, compare, apply or roll back the configuration"},
 	{"maintenance", qd_ctl_maintenance_run, "on|off [OPTION ...]",
 	 "Leave a node's groups running, unmanaged"},
 	{"node", qd_ctl_node_run, "list|add|remove|pause|resume [OPTION ...]",
@@ -108,7 +107,7 @@ static const struct qd_ctl_command commands[] = {
 	{"validate", qd_ctl_validate_run,
 	 "[CATEGORY ...] [--config FILE] [--draft] [--meet D] [--json] [--socket PATH]",
 	 "Check this machine and its links to the others: before the cluster exists, or while it runs.\n"
-	 "Nothing is changed. Each finding names the thing and the mend; run it on every node.\n\n"
+	 "Nothing is changed. Each finding names the problem and the fix; run it on every node.\n\n"
 	 "  CATEGORY       inventory, config, networks, routes, addresses, subnets, communication, storage,\n"
 	 "                 cluster (default: all)\n"
 	 "  --config FILE  this machine's file (default /etc/quorumd/quorumd.yaml)\n"
