@@ -82,7 +82,7 @@ SH
   has_store 1
   [ ! -e "$T/m1/run/systemctl" ]
   run -0 on 2 "${LINE[@]}"
-  [[ $output == *"/etc/c.crt"*"-> each node has its own files"*"this is node beta of cluster demo: it has a store with a vote"*"quorumd is started here"* ]]
+  [[ $output == *"/etc/c.crt"*"-> each node has its own files"*"this is node beta of cluster demo: it is a voting node"*"quorumd is started here"* ]]
   run -0 --separate-stderr on 3 quorumctl cluster join --json <<<"${LINE[*]}"
   # shellcheck disable=SC2154 # set by run
   [[ $stderr == *"start it here: quorumd --config /etc/quorumd/quorumd.yaml"* ]]
@@ -107,7 +107,7 @@ SH
   run -66 on 1 quorumctl cluster invite
   invite 2 --add delta 4 10.1.0.4 --yes
   run -0 on 4 quorumctl cluster join "${LINE[@]:3:2}" <<<"${LINE[5]}"
-  [[ $output == *"node delta of cluster demo: it gets its vote when the others have taken it in"* ]]
+  [[ $output == *"node delta of cluster demo: it gets its vote when the other nodes admit it"* ]]
   invitation_ends 0
   run ! has_store 4
   [ "$(grep -c 'address: "10.1.0.4"' "$T/m4/etc/quorumd/quorumd.yaml")" = 2 ]

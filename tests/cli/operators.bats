@@ -84,7 +84,7 @@ runs_on() {
   run ctl $B why
   echo "$output"
   [ "$status" -eq 2 ]
-  [[ $output == *"own store cannot be written"*"/n$B/state/config"*"Not a directory"* ]]
+  [[ $output == *"state store cannot be written"*"/n$B/state/config"*"Not a directory"* ]]
   rm "$BATS_TEST_TMPDIR/n$B/state/config"
   mv "$BATS_TEST_TMPDIR/away" "$BATS_TEST_TMPDIR/n$B/state/config"
   tgt_wait 20 sees $B 3

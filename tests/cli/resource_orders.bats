@@ -143,7 +143,7 @@ teardown() {
     tgt_wait 30 is $n web failed
     run -0 ctl $n why
     echo "$output"
-    [[ $output == *'failed on every node that may run it; on alpha '*'; on beta '*'Mend the cause'* ]]
+    [[ $output == *'failed on every node that may run it; on alpha '*'; on beta '*'Fix the cause'* ]]
   done
   rm "$T"/fails.*
   run -0 ctl 3 group reset web

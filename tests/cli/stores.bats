@@ -71,7 +71,7 @@ all_run() { [ "$(ctl "$1" group list --json | gojq '[.[] | select(.state == "onl
     [[ $output == *store*'cannot be written'* ]]
   done
   ctl "$M" why | grep -F 'Operation not permitted'
-  ctl "$N" why | grep -F "The store of node ${NAMES[M]} cannot be written"
+  ctl "$N" why | grep -F "The state store of node ${NAMES[M]} cannot be written"
   run -2 ctl "$N" plan --node-dies "${NAMES[L]}"
   [[ $output == *'The quorum is lost'*"The store of ${NAMES[M]} cannot be written"* ]]
   run -0 ctl "$N" plan --node-dies "${NAMES[M]}"

@@ -37,8 +37,8 @@ def signs_in(page):
 
 
 def beats(page):
-    first = int(page.shows('#beat', r'until the stop.*Beat (\d+)')[1])
-    page.shows('#beat', rf'Beat (?!{first} )\d+')
+    first = int(page.shows('#beat', r'until the stop.*Renewal (\d+)')[1])
+    page.shows('#beat', rf'Renewal (?!{first} )\d+')
 
 
 def is_healthy(page):
@@ -217,7 +217,7 @@ def loses_its_node(page):
         send('API_PID', signal.SIGCONT)
     page.shows('#health', 'no quorum')
     page.shows('#votes', '1 of 3 votes are here, 2 are needed: no quorum')
-    page.shows('#beat', 'No beat')
+    page.shows('#beat', 'No lease')
     page.shows(row('groups', 'database'), 'unknown')
     page.until('the notice to go', lambda: page.text('#lost') == '')
     send('NODE_PID_1', signal.SIGKILL)

@@ -128,14 +128,14 @@ static const struct group_case {
 	 .stays = true,
 	 .state = "partial online",
 	 .sentence = "Group web runs on beta, but not all of it; \"quorumctl group show web\" there says "
-		     "more. Mend the cause, then \"quorumctl group reset web\".",
+		     "more. Fix the cause, then \"quorumctl group reset web\".",
 	 .node = 2,
 	 .is = QD_GROUP_IS_PARTIAL},
 	{.about = "partial, here",
 	 .stays = true,
 	 .state = "partial online",
-	 .sentence = "Group web runs on alpha, but not all of it; server: exit status 3. Mend the "
-		     "cause, then \"quorumctl group reset web\".",
+	 .sentence = "Group web runs on alpha, but not all of it; server: exit status 3. Fix the cause, then "
+		     "\"quorumctl group reset web\".",
 	 .node = 1,
 	 .is = QD_GROUP_IS_PARTIAL,
 	 .here = QD_GROUP_IS_PARTIAL,
@@ -172,8 +172,8 @@ static const struct group_case {
 	{.about = "failed everywhere",
 	 .stays = true,
 	 .state = "failed",
-	 .sentence = "Group web failed on every node that may run it; server: exit status 1. Mend the "
-		     "cause, then \"quorumctl group reset web\".",
+	 .sentence = "Group web failed on every node that may run it; server: exit status 1. Fix the cause, "
+		     "then \"quorumctl group reset web\".",
 	 .why = QD_WHY_FAILED,
 	 .here = QD_GROUP_IS_FAILED,
 	 .reason = "exit status 1",
@@ -267,7 +267,7 @@ static void says_that_nothing_runs(void)
 	g->list[SHOWN_DB].node = 1;
 	g->list[SHOWN_DB].is = g->list[SHOWN_DB].here = QD_GROUP_IS_PARTIAL;
 	UNIT_OK(qd_why_group(snapshot, g, SHOWN_DB, text, sizeof(text)));
-	UNIT_TEXT(text, "Group db stays on alpha, and does not run. Mend the cause, then \"quorumctl group "
+	UNIT_TEXT(text, "Group db stays on alpha, and does not run. Fix the cause, then \"quorumctl group "
 			"reset db\".");
 }
 
@@ -300,7 +300,7 @@ static void says_who_failed_where(void)
 	UNIT_OK(qd_why_group(snapshot, g, SHOWN_WEB, text, sizeof(text)));
 	UNIT_TEXT(text,
 		  "Group web failed on every node that may run it; on alpha server: start: exit status 5: no "
-		  "space; on beta address: monitor: exit status 7. Mend the cause, then \"quorumctl group "
+		  "space; on beta address: monitor: exit status 7. Fix the cause, then \"quorumctl group "
 		  "reset web\".");
 }
 

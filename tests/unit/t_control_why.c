@@ -10,7 +10,7 @@
 
 #define LEADS                                                                                                \
 	"This node leads, under epoch 64.",                                                                  \
-		"The last proof of quorum began 1.0 s ago. Without another one, what runs here begins to "   \
+		"The last lease renewal began 1.0 s ago. Without another one, what runs here begins to "     \
 		"stop in 5.0 s."
 #define TOO_FEW                                                                                              \
 	"Too few votes are left to give those back. If no other node of the cluster is at work anywhere: "   \
@@ -158,12 +158,13 @@ static const struct why_case CASES[] = {
 	 .links = 1,
 	 .set = 3,
 	 .wait = QD_WAIT_TURN,
-	 .sentences = {"Not quorate: nodes alpha and beta have 2 of 3 votes; 2 are needed. The votes "
-		       "suffice, but no new view is agreed on yet.",
-		       "A view is being made: another node proposes the next view. This takes some seconds "
-		       "at most, unless the others are in one with a node that is not heard here: then look "
-		       "at the network to that.",
-		       "Node gamma is not heard."}},
+	 .sentences =
+		 {"Not quorate: nodes alpha and beta have 2 of 3 votes; 2 are needed. The votes "
+		  "suffice, but the nodes have not agreed on a membership yet.",
+		  "A new membership is forming: another node proposes the next view. This takes some seconds "
+		  "at most, unless the others are in one with a node that is not heard here: then check the "
+		  "network to that node.",
+		  "Node gamma is not heard."}},
 	{.about = "the disk is another's",
 	 .model = QD_MODEL_NODE_AND_DISK,
 	 .nodes = 2,
@@ -183,10 +184,10 @@ static const struct why_case CASES[] = {
 	 .links = 1,
 	 .set = 7,
 	 .wait = QD_WAIT_PROMISES,
-	 .sentences =
-		 {"Not quorate: nodes alpha, beta and gamma have 3 of 3 votes; 2 are needed. The votes "
-		  "suffice, but no new view is agreed on yet.",
-		  "A view is being made: not all nodes have promised. This takes some seconds at most."}},
+	 .sentences = {"Not quorate: nodes alpha, beta and gamma have 3 of 3 votes; 2 are needed. The votes "
+		       "suffice, but the nodes have not agreed on a membership yet.",
+		       "A new membership is forming: not all nodes have promised. This takes some seconds at "
+		       "most."}},
 	{.about = "enough votes, the view is agreed on, and its leader has proved nothing yet",
 	 .nodes = 3,
 	 .links = 1,
@@ -203,8 +204,9 @@ static const struct why_case CASES[] = {
 	 .flagged = 6,
 	 .flag = QD_NEWS_NO_VOTE,
 	 .sentences = {"Not quorate: nodes alpha, beta and gamma have 1 of 3 votes; 2 are needed.",
-		       "The store of nodes beta and gamma is new, or not provably its own, so these votes do "
-		       "not count until a view that is quorate without them has taken them in.",
+		       "The state store of nodes beta and gamma is new, or not provably its own, so these "
+		       "votes do "
+		       "not count until a membership that has quorum without them admits them.",
 		       TOO_FEW}},
 	{.about = "heard by one, not by the other",
 	 .nodes = 3,
@@ -213,8 +215,8 @@ static const struct why_case CASES[] = {
 	 .hears = 7,
 	 .quorate = true,
 	 .sentences = {"Quorate: nodes alpha and beta have 2 of 3 votes; 2 are needed.", LEADS,
-		       "Node gamma is heard here, but not in both directions by everybody else: all members "
-		       "of a view must hear one another.",
+		       "Node gamma is heard here, but not in both directions by all other nodes. All members "
+		       "must hear one another: check the networks between them.",
 		       "The quorum is lost when one of nodes alpha and beta fails."}},
 	{.about = "one leaves",
 	 .nodes = 2,
@@ -238,8 +240,8 @@ static const struct why_case CASES[] = {
 	 .wait = QD_WAIT_VOTES,
 	 .sentences =
 		 {"Not quorate: this node alone has 0 of 1 votes; 1 is needed.",
-		  "This node's store is new, or not provably its own, so its vote does not count until a "
-		  "view that is quorate without it has taken it in. For a new cluster, run \"quorumctl "
+		  "This node's state store is new, or not provably its own, so its vote does not count until "
+		  "a membership that has quorum without it admits it. For a new cluster, run \"quorumctl "
 		  "cluster create\" on each node once.",
 		  TOO_FEW}},
 	{.about = "a store without a vote, beside a node that can give it back",
@@ -251,8 +253,8 @@ static const struct why_case CASES[] = {
 	 .wait = QD_WAIT_VOTES,
 	 .sentences =
 		 {"Not quorate: this node alone has 0 of 3 votes; 2 are needed.",
-		  "This node's store is new, or not provably its own, so its vote does not count until a "
-		  "view that is quorate without it has taken it in. For a new cluster, run \"quorumctl "
+		  "This node's state store is new, or not provably its own, so its vote does not count until "
+		  "a membership that has quorum without it admits it. For a new cluster, run \"quorumctl "
 		  "cluster create\" on each node once.",
 		  "Nodes beta and gamma are not heard.",
 		  "It becomes quorate when 2 of the missing nodes are heard.", FORCE}},
@@ -261,10 +263,11 @@ static const struct why_case CASES[] = {
 	 .links = 1,
 	 .set = 1,
 	 .wait = QD_WAIT_JOIN_ONLY,
-	 .sentences = {"Not quorate: this node alone has 1 of 2 votes; 2 are needed.",
-		       "This node was started with prevented quorum: it may only join a view of others. "
-		       "Start it again without that to change it.",
-		       "Node beta is not heard.", "It becomes quorate when node beta is heard.", FORCE}},
+	 .sentences =
+		 {"Not quorate: this node alone has 1 of 2 votes; 2 are needed.",
+		  "This node was started with prevented quorum: it may only join an existing membership. "
+		  "Start it again without that to change it.",
+		  "Node beta is not heard.", "It becomes quorate when node beta is heard.", FORCE}},
 	{.about = "another one is paused",
 	 .nodes = 2,
 	 .links = 1,
@@ -390,9 +393,9 @@ static void disk_alone(void)
 	snapshot.arbiter.owner_node = 2;
 	qd_why_explain(&snapshot, &why);
 	UNIT_OK(why.quorate);
-	UNIT_TEXT(why.text[0],
-		  "Node beta owns the quorum disk: it last beat 1.0 s ago. The nodes have no addresses, "
-		  "so the disk alone decides.");
+	UNIT_TEXT(why.text[0], "Node beta owns the quorum disk: its last renewal was 1.0 s ago. The nodes "
+			       "have no addresses, "
+			       "so the disk alone decides.");
 	snapshot.arbiter.sight.since = second(NOW_S - 100);
 	UNIT_OK(!qd_why_has_owner(&snapshot));
 }

@@ -117,7 +117,7 @@ static void names_who_has_the_newer_configuration(void)
 	} table[] = {
 		{3, 0, ", such as node gamma, which led that epoch"},
 		{3, 2, ", as node beta by the last that was heard"},
-		{1, 0, " (this node led that epoch: its store is not the one that it had then)"},
+		{1, 0, " (this node led that epoch: its state store is not the one that it had then)"},
 		{4, 0, ""}, /* removed since */
 	};
 	char sentence[QD_WHY_TEXT_MAX];
@@ -164,15 +164,15 @@ static void force_is_not_for_everybody(void)
 	snapshot.witness.holder = 2;
 	snapshot.witness.renewed = snapshot.now;
 	UNIT_OK(!is_said(FORCE));
-	UNIT_OK(is_said("Node beta lives, for it holds the witness: mend the networks between the nodes. The "
-			"quorum must "
+	UNIT_OK(is_said("Node beta lives, for it holds the witness: repair the networks between the nodes. "
+			"The quorum must "
 			"not be forced here while it does."));
 	snapshot.witness.renewed.ns = 1;
 	UNIT_OK(is_said(FORCE));
 	snapshot.arbiter.owner_node = 3;
 	snapshot.arbiter.sight = (struct qd_sight){.known = true, .held = true, .since = snapshot.now};
 	UNIT_OK(!is_said(FORCE));
-	UNIT_OK(is_said("Node gamma lives, for it holds the quorum disk: mend the networks between the "
+	UNIT_OK(is_said("Node gamma lives, for it holds the quorum disk: repair the networks between the "
 			"nodes. The quorum "
 			"must not be forced here while it does."));
 	not_quorate_alone();
@@ -196,26 +196,27 @@ static void the_own_store_is_named(void)
 	v->news_flags[0] = QD_NEWS_STUCK;
 	UNIT_TEXT(qd_why_node_state(&snapshot, 1), "stuck");
 	UNIT_OK(is_said(
-		"This node's own store does not answer, so it can promise nothing: look at the disk that "
+		"This node's state store does not answer, so the node cannot vote: look at the disk that "
 		"state_dir is on."));
 	v->news_flags[0] = 0;
 	(void)snprintf(snapshot.store_why, sizeof(snapshot.store_why),
 		       "/s/config/x: No space left on device");
 	UNIT_TEXT(qd_why_node_state(&snapshot, 1), "stuck");
 	UNIT_OK(is_said(
-		"This node's own store cannot be written, so it can promise nothing and is in no new view: "
+		"This node's state store cannot be written, so the node cannot join a new membership: "
 		"/s/config/x: No space left on device."));
-	UNIT_OK(is_said("Not quorate: this node, which is in nobody's set, has 0 of 3 votes; 2 are needed."));
-	UNIT_TEXT(why.text[2], "It takes part again as soon as its store can be written.");
+	UNIT_OK(is_said(
+		"Not quorate: this node, which cannot join a membership, has 0 of 3 votes; 2 are needed."));
+	UNIT_TEXT(why.text[2], "It takes part again as soon as its state store can be written.");
 	UNIT_EQUAL(why.count, 3);
 	v->quorate = true; /* still: by the right that it has */
 	UNIT_OK(is_said(
-		"This node's own store cannot be written, so it can promise nothing and is in no new view: "
+		"This node's state store cannot be written, so the node cannot join a new membership: "
 		"/s/config/x: No space left on device."));
 	char *text = qd_json_status(&snapshot, NULL);
 	if (!UNIT_OK(text != NULL))
 		return;
-	UNIT_OK(strstr(text, "This node's own store cannot be written: /s/config/x: No space") != NULL);
+	UNIT_OK(strstr(text, "This node's state store cannot be written: /s/config/x: No space") != NULL);
 	free(text);
 }
 
@@ -376,7 +377,7 @@ static void old_votes_are_short(void)
 		UNIT_OK(is_said("Not quorate: nodes alpha and beta have 1 of 3 votes; 2 are needed."));
 		UNIT_OK(is_said("It becomes quorate when node gamma is heard."));
 		for (uint32_t i = 0; i < why.count; i++)
-			UNIT_OK(strstr(why.text[i], "A view is being made") == NULL);
+			UNIT_OK(strstr(why.text[i], "A new membership is forming") == NULL);
 		char *text = qd_json_status(&snapshot, NULL);
 		if (UNIT_OK(text != NULL))
 			UNIT_OK(strstr(text, "Without a quorum nothing runs here. It becomes quorate when "

@@ -49,9 +49,23 @@ static void says_why(void)
 	}
 }
 
+static void no_disk_is_no_fault(void)
+{
+	static struct qd_control_snapshot s;
+	char text[QD_WHY_TEXT_MAX];
+	s.has_cluster = true;
+	s.arbiter.hold = QD_HOLD_NO_PATH;
+	qd_why_hold(&s, text, sizeof(text));
+	UNIT_TEXT(text, "This node uses no quorum disk.");
+	s.arbiter.path_count = 1;
+	qd_why_hold(&s, text, sizeof(text));
+	UNIT_TEXT(text, qd_hold_reason_text(QD_HOLD_NO_PATH));
+}
+
 static const struct unit_test TESTS[] = {
 	{"what is kept is read back, and a changed byte is noticed", both_ways},
 	{"every refusal says which disk it is and what to do", says_why},
+	{"a cluster without a quorum disk reports no failed path", no_disk_is_no_fault},
 };
 
 int main(void)

@@ -40,14 +40,14 @@ static void late_and_slow(void)
 	} table[] = {
 		{NODES, 1000, 1, NULL},
 		{NODES, 3500, 1000, NULL},
-		{NODES, 3501, 1, "proof of quorum began 3501 ms ago, and in 2499 ms"},
-		{NODES, 1200, 1001, "proof of quorum took 1001 ms, and in 4800 ms"},
+		{NODES, 3501, 1, "lease renewal began 3501 ms ago, and in 2499 ms"},
+		{NODES, 1200, 1001, "lease renewal took 1001 ms, and in 4800 ms"},
 		{NODES, 6000, 1, NULL},
 		{NODES_AND_DISK, 5000, 4000, NULL},
 		{NODES_AND_DISK, 5001, 1, "the disk or witness"},
 		{DISK, 4500, 1000, NULL},
-		{DISK, 4501, 1, "round on the quorum disk began 4501 ms ago"},
-		{DISK, 2000, 1500, "round on the quorum disk took 1500 ms"},
+		{DISK, 4501, 1, "renewal at the quorum disk began 4501 ms ago"},
+		{DISK, 2000, 1500, "renewal at the quorum disk took 1500 ms"},
 	};
 	for (size_t i = 0; i < UNIT_COUNT(table); i++) {
 		char text[QD_WHY_TEXT_MAX] = "";

@@ -143,10 +143,10 @@ static bool warn_node(const struct qd_control_snapshot *s, uint32_t id, json_t *
 	uint32_t up = 0;
 	const uint32_t links = qd_why_links(s, id, &up);
 	if ((s->views.news_flags[id - 1] & QD_NEWS_NO_VOTE) != 0) {
-		(void)snprintf(
-			text, sizeof(text),
-			"The vote of node %s does not count: its store is new, or not provably its own.",
-			name);
+		(void)snprintf(text, sizeof(text),
+			       "The vote of node %s does not count: its state store is new, or not provably "
+			       "its own.",
+			       name);
 		qd_json_warn_about(warnings, "no-vote", text, "%s", name);
 	}
 	if (strcmp(state, "up") == 0)
@@ -158,10 +158,10 @@ static bool warn_node(const struct qd_control_snapshot *s, uint32_t id, json_t *
 	else if (strcmp(state, "down") == 0)
 		(void)snprintf(text, sizeof(text), "Node %s is down: it is not heard.", name);
 	else if (qd_set_has(s->views.members, id))
-		(void)snprintf(text, sizeof(text), "Node %s is %s: it will not be in the next view.", name,
-			       state);
+		(void)snprintf(text, sizeof(text), "Node %s is %s: it will not be in the next membership.",
+			       name, state);
 	else
-		(void)snprintf(text, sizeof(text), "Node %s is no member of the view: %s.", name, state);
+		(void)snprintf(text, sizeof(text), "Node %s is not a member: %s.", name, state);
 	qd_json_warn_about(warnings, "node", text, "%s", name);
 	return true;
 }

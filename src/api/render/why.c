@@ -157,21 +157,21 @@ static void explain_disk(const struct qd_control_snapshot *s, struct qd_why *w)
 			   "This node owns the quorum disk under epoch %" PRIu64
 			   ". The nodes have no addresses, so the disk alone decides.",
 			   s->epoch);
-		qd_why_say(
-			w,
-			"Its last good round on the disk began %.1f s ago. It gives up when none succeeds in "
-			"the next %.1f s.",
-			seconds(qd_mono_sub(s->now, s->lease.start)),
-			seconds(qd_mono_sub(s->lease.begin_stop, s->now)));
+		qd_why_say(w,
+			   "Its last lease renewal at the disk began %.1f s ago. It gives up when none "
+			   "succeeds in "
+			   "the next %.1f s.",
+			   seconds(qd_mono_sub(s->now, s->lease.start)),
+			   seconds(qd_mono_sub(s->lease.begin_stop, s->now)));
 		return;
 	}
 	if (w->quorate) {
 		qd_why_say(w,
-			   "Node %s owns the quorum disk: it last beat %.1f s ago. The nodes have no "
+			   "Node %s owns the quorum disk: its last renewal was %.1f s ago. The nodes have no "
 			   "addresses, so "
 			   "the disk alone decides.",
 			   qd_why_name(s, a->owner_node), seconds(qd_mono_sub(s->now, a->sight.since)));
-		qd_why_say(w, "This node takes the disk over when that node has not beaten for %.1f s.",
+		qd_why_say(w, "This node takes the disk over when that node has not renewed it for %.1f s.",
 			   seconds(s->times.challenge));
 		return;
 	}
@@ -216,9 +216,10 @@ static void say_apart(const struct qd_control_snapshot *s, uint64_t apart, struc
 		const char *text;
 	} table[] = {
 		{QD_NEWS_LEAVING, "leaving in order"},
-		{QD_NEWS_STUCK, "keeping nothing: the disk there cannot be written, or the newest "
-				"configuration does not come (\"quorumctl why\" there says which)"},
-		{QD_NEWS_HELD, "keeping out for a while, because it fell out of views too often"},
+		{QD_NEWS_STUCK, "stuck: the state store there cannot be written, or the newest configuration "
+				"does not arrive (\"quorumctl why\" there says which)"},
+		{QD_NEWS_HELD, "staying out for a while after leaving the membership too often: check the "
+			       "networks and the load there"},
 	};
 	char names[QD_WHY_TEXT_MAX / 2];
 	uint64_t rest = apart & s->views.hears & ~qd_set_of(s->node_id);
@@ -241,9 +242,8 @@ static void say_apart(const struct qd_control_snapshot *s, uint64_t apart, struc
 		qd_why_say(w, "%s %s heard and joining.", names, qd_set_count(rest) == 1 ? "is" : "are");
 	else
 		qd_why_say(w,
-			   "%s %s heard here, but not in both directions by everybody else: all members of a "
-			   "view "
-			   "must hear one another.",
+			   "%s %s heard here, but not in both directions by all other nodes. All members "
+			   "must hear one another: check the networks between them.",
 			   names, qd_set_count(rest) == 1 ? "is" : "are");
 }
 

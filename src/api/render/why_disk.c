@@ -94,5 +94,9 @@ void qd_why_hold(const struct qd_control_snapshot *s, char *to, size_t cap_bytes
 		qd_why_disk(s, i, to, cap_bytes);
 		return;
 	}
+	if (s->has_cluster && s->arbiter.path_count == 0) {
+		(void)snprintf(to, cap_bytes, "This node uses no quorum disk.");
+		return;
+	}
 	(void)snprintf(to, cap_bytes, "%s", qd_hold_reason_text(s->arbiter.hold));
 }

@@ -191,7 +191,7 @@ static void say_nowhere(const struct about *a)
 		    : a->group->farm != 0	 ? "on its node"
 						 : "on every node that may run it");
 		say_failures(a);
-		say(a, ". Mend the cause, then \"quorumctl group reset %s\".", a->name);
+		say(a, ". Fix the cause, then \"quorumctl group reset %s\".", a->name);
 		return;
 	case QD_WHY_NOBODY:
 		say_nobody(a);
@@ -278,7 +278,7 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 		else
 			say(a, "Group %s runs on %s, but not all of it", a->name, where);
 		say_reason(a, node);
-		say(a, ". Mend the cause, then \"quorumctl group reset %s\".", a->name);
+		say(a, ". Fix the cause, then \"quorumctl group reset %s\".", a->name);
 		return;
 	case QD_GROUP_IS_STOPPING:
 		say(a, "Group %s stops on %s.", a->name, where);
@@ -286,7 +286,7 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 	case QD_GROUP_IS_FAILED:
 		say(a, "Group %s failed on %s", a->name, where);
 		say_reason(a, node);
-		say(a, ". Another node is looked for.");
+		say(a, ". The leader looks for another node.");
 		return;
 	case QD_GROUP_IS_STUCK:
 		say(a, "Group %s cannot be stopped on %s, and so starts nowhere else", a->name, where);

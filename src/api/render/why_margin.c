@@ -30,7 +30,7 @@ bool qd_why_margin(const struct qd_control_snapshot *s, char *to, size_t cap_byt
 		       "The margin shrinks: the last %s %s %" PRId64 " ms%s, and in %" PRId64
 		       " ms what runs here begins to stop without another one. Look at %s, and at this "
 		       "machine's load.",
-		       views ? "proof of quorum" : "round on the quorum disk", overdue ? "began" : "took",
+		       views ? "lease renewal" : "renewal at the quorum disk", overdue ? "began" : "took",
 		       qd_span_to_ms(overdue ? age : took), overdue ? " ago" : "", qd_span_to_ms(left),
 		       !views  ? "the paths"
 		       : extra ? "the links and the disk or witness"

@@ -36,26 +36,27 @@ void qd_why_store_text(const struct qd_control_snapshot *s, uint64_t nodes, enum
 	const char *what = full ? "takes no new configuration" : "cannot be written";
 	const char *then =
 		full ? "Every change of the configuration is refused meanwhile; a failover does not need room"
-		     : "Such a node is in no new view: its vote is missing when another node fails, and what "
+		     : "Such a node cannot join a new membership: its vote is missing when another node "
+		       "fails, and what "
 		       "runs on it stops then";
 	char names[QD_WHY_TEXT_MAX / 4];
 	qd_assert(health != QD_STORE_OK && nodes != 0);
 	qd_why_names(s, nodes, names, sizeof(names));
 	if (nodes == qd_set_of(s->node_id))
-		(void)snprintf(to, cap_bytes, "This node's own store %s: %.440s. %s.", what,
+		(void)snprintf(to, cap_bytes, "This node's state store %s: %.440s. %s.", what,
 			       s->store_why[0] != '\0' ? s->store_why : s->probe_why, then);
 	else
-		(void)snprintf(to, cap_bytes, "The store of %s %s (\"quorumctl status\" there says why). %s.",
-			       names, what, then);
+		(void)snprintf(to, cap_bytes,
+			       "The state store of %s %s (\"quorumctl status\" there says why). %s.", names,
+			       what, then);
 }
 
 const char *qd_why_witness_store(const struct qd_control_snapshot *s)
 {
 	if (!s->witness.store_fails || (qd_head_extras(&s->views.head) & QD_EXTRA_WITNESS) == 0)
 		return NULL;
-	return "The witness cannot write its store: it gives its vote to no new view, so that vote is "
-	       "missing when a "
-	       "node fails.";
+	return "The witness cannot write its store: it cannot vote for a new membership, so its vote is "
+	       "missing when a node fails. Repair the witness's disk.";
 }
 
 static void say(const struct qd_control_snapshot *s, uint64_t nodes, enum qd_store_health health,

@@ -25,7 +25,7 @@ bool qd_why_could_run_twice(const struct qd_control_snapshot *s, const struct qd
 		       "has %.1f s, "
 		       "and no watchdog ends it then. Set \"watchdog: required\", or \"on_quorum_loss: "
 		       "suspend\" on %s if "
-		       "its processes are all there is to it.",
+		       "it consists only of processes.",
 		       qd_table_text(t, group->name), (double)took_ms / 1000, (double)left_ms / 1000,
 		       resource);
 	return true;

@@ -30,7 +30,7 @@ static void say_who(const struct qd_control_snapshot *s, uint64_t set, char *to,
 	char names[QD_WHY_TEXT_MAX / 2];
 	if (set == qd_set_of(s->node_id) || set == 0) {
 		(void)snprintf(to, cap_bytes, "%s",
-			       set != 0 ? "this node alone" : "this node, which is in nobody's set,");
+			       set != 0 ? "this node alone" : "this node, which cannot join a membership,");
 		return;
 	}
 	qd_why_names(s, set, names, sizeof(names));
@@ -49,8 +49,8 @@ static void say_other_voter(const struct qd_control_snapshot *s, struct qd_why *
 	qd_why_say(
 		w,
 		"The %s that this node reaches is not the one that %s, so it has no vote here. Compare %s on "
-		"both, and give all nodes the same one; a view that is quorate without it takes a new one in "
-		"by itself.",
+		"both, and give all nodes the same one; a membership that has quorum without it adopts a new "
+		"one automatically.",
 		what, who, disk ? "\"quorumctl disk check\"" : "\"quorumctl witness status\"");
 }
 
@@ -80,11 +80,11 @@ static void say_store(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	if (s->store_why[0] != '\0')
 		qd_why_say(w,
-			   "This node's own store cannot be written, so it can promise nothing and is in no "
-			   "new view: %s.",
+			   "This node's state store cannot be written, so the node cannot join a new "
+			   "membership: %s.",
 			   s->store_why);
 	else if (s->spread.why[0] == '\0') /* else that is said, in its place */
-		qd_why_say(w, "This node's own store does not answer, so it can promise nothing: look at the "
+		qd_why_say(w, "This node's state store does not answer, so the node cannot vote: look at the "
 			      "disk that state_dir is on.");
 }
 
@@ -121,7 +121,7 @@ void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
 	else
 		qd_why_say(w, "Node %s leads, under epoch %" PRIu64 ".", qd_why_name(s, v->leader), v->epoch);
 	qd_why_say(w,
-		   "The last proof of quorum began %.1f s ago. Without another one, what runs here begins to "
+		   "The last lease renewal began %.1f s ago. Without another one, what runs here begins to "
 		   "stop in "
 		   "%.1f s.",
 		   seconds(qd_mono_sub(s->now, v->right_start)), seconds(qd_mono_sub(v->begin_stop, s->now)));
@@ -247,7 +247,7 @@ static void say_force(const struct qd_control_snapshot *s, struct qd_why *w)
 	const uint32_t id = who_lives(s, &what);
 	if (id != 0)
 		qd_why_say(w,
-			   "Node %s lives, for it holds the %s: mend the networks between the nodes. The "
+			   "Node %s lives, for it holds the %s: repair the networks between the nodes. The "
 			   "quorum must "
 			   "not be forced here while it does.",
 			   qd_why_name(s, id), what);
@@ -277,8 +277,9 @@ static void say_newer(const struct qd_control_snapshot *s, struct qd_why *w)
 	if (have != 0)
 		(void)snprintf(such, sizeof(such), ", as %s by the last that was heard", names);
 	else if (led == s->node_id)
-		(void)snprintf(such, sizeof(such),
-			       " (this node led that epoch: its store is not the one that it had then)");
+		(void)snprintf(
+			such, sizeof(such),
+			" (this node led that epoch: its state store is not the one that it had then)");
 	else if (qd_set_has(s->members, led))
 		(void)snprintf(such, sizeof(such), ", such as node %s, which led that epoch",
 			       qd_why_name(s, led));
@@ -297,11 +298,11 @@ static void say_newer(const struct qd_control_snapshot *s, struct qd_why *w)
 static void say_making(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const bool all = qd_set_contains(s->views.hears | qd_set_of(s->node_id), s->members);
-	qd_why_say(w, "A view is being made: %s. This takes some seconds at most%s.",
+	qd_why_say(w, "A new membership is forming: %s. This takes some seconds at most%s.",
 		   qd_cluster_wait_text(s->views.wait),
 		   all ? ""
-		       : ", unless the others are in one with a node that is not heard here: then look at "
-			 "the network to that");
+		       : ", unless the others are in one with a node that is not heard here: then check the "
+			 "network to that node");
 }
 
 static void say_witness(const struct qd_control_snapshot *s, struct qd_why *w)
@@ -336,9 +337,8 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 	case QD_WAIT_PROMISES:
 	case QD_WAIT_INSTALL:
 		if (s->arbiter.state == QD_ARB_RESET)
-			qd_why_say(w, "This node makes no view, for something here did not stop in time. If "
-				      "that is "
-				      "so on all nodes, none comes until quorumd is started again on one.");
+			qd_why_say(w, "This node forms no membership, because something here did not stop in "
+				      "time. If that is so on all nodes, restart quorumd on one of them.");
 		/* None comes of votes that do not count. */
 		else if (without_store(s) == 0 ||
 			 qd_head_quorate(&v->head, counted(s), qd_head_extras(&v->head)))
@@ -359,9 +359,9 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 		say_newer(s, w);
 		return;
 	case QD_WAIT_JOIN_ONLY:
-		qd_why_say(w,
-			   "This node was started with prevented quorum: it may only join a view of others. "
-			   "Start it again without that to change it.");
+		qd_why_say(w, "This node was started with prevented quorum: it may only join an existing "
+			      "membership. "
+			      "Start it again without that to change it.");
 		return;
 	case QD_WAIT_STORE:
 		say_store(s, w);
@@ -369,7 +369,7 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 	case QD_WAIT_HELD:
 		qd_why_say(
 			w,
-			"This node fell out of views %" PRIu32
+			"This node left the membership %" PRIu32
 			" times lately and keeps itself out for a while: look at its networks and its load.",
 			v->falls);
 		return;
@@ -388,15 +388,15 @@ static void say_no_vote(const struct qd_control_snapshot *s, struct qd_why *w)
 	if (set != others)
 		qd_why_say(
 			w,
-			"This node's store is new, or not provably its own, so its vote does not count until "
-			"a view that is quorate without it has taken it in. For a new cluster, run "
+			"This node's state store is new, or not provably its own, so its vote does not count "
+			"until a membership that has quorum without it admits it. For a new cluster, run "
 			"\"quorumctl cluster create\" on each node once.");
 	if (others == 0)
 		return;
 	qd_why_names(s, others, names, sizeof(names));
 	qd_why_say(w,
-		   "The store of %s is new, or not provably its own, so %s not count until a view that is "
-		   "quorate without %s has taken %s in.",
+		   "The state store of %s is new, or not provably its own, so %s not count until a "
+		   "membership that has quorum without %s admits %s.",
 		   names, several ? "these votes do" : "that vote does", several ? "them" : "it",
 		   several ? "them" : "it");
 }
@@ -409,7 +409,7 @@ static const char *missing_right(const struct qd_control_snapshot *s)
 		return "";
 	if (v->state == QD_CLUSTER_LEADING || v->state == QD_CLUSTER_MEMBER)
 		return " The votes suffice, but their leader has not proved yet that it has them.";
-	return " The votes suffice, but no new view is agreed on yet.";
+	return " The votes suffice, but the nodes have not agreed on a membership yet.";
 }
 
 void qd_why_not_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
@@ -504,11 +504,13 @@ static bool say_gains(const struct qd_control_snapshot *s, uint64_t missing, str
 	if (qd_why_is_stuck(s)) { /* nothing else would help, nor could it be forced here */
 		qd_why_say(w, "It takes part again as soon as %s.",
 			   s->spread.why[0] != '\0' ? "it gets that configuration"
-						    : "its store can be written");
+						    : "its state store can be written");
 		return false;
 	}
 	if (qd_head_quorate(&v->head, v->set & ~without_store(s), extra) && (v->set & unable(s)) != 0) {
-		qd_why_say(w, "It makes a new view as soon as enough of those stores can be written.");
+		qd_why_say(
+			w,
+			"It forms a new membership as soon as enough of those state stores can be written.");
 		return false;
 	}
 	const char *what = "";

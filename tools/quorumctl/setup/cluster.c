@@ -16,8 +16,8 @@ static void print_created(const char *file, const struct qd_conf *conf, const ch
 {
 	uint8_t digest[QD_DIGEST_BYTES];
 	qd_body_digest(text, len_bytes, digest);
-	(void)printf("%s: node %s of cluster %s has a store with a vote in %s\nconfiguration ", file,
-		     conf->nodes[conf->node_id].name, conf->cluster, conf->state_dir);
+	(void)printf("%s: node %s of cluster %s is a voting node, with its state store in %s\nconfiguration ",
+		     file, conf->nodes[conf->node_id].name, conf->cluster, conf->state_dir);
 	for (size_t i = 0; i < sizeof(digest); i++)
 		(void)printf("%02x", digest[i]);
 	(void)printf(": must be the same on every node\n");

@@ -94,7 +94,7 @@ static int found(const struct qd_founding *f, const struct qd_node_file *own, bo
 		(void)unlink(conf->key_file); /* else the next try asks for --new */
 	if (status != 0)
 		return status;
-	qd_say(stderr, "cluster %s is new: %s has a store with a vote%s%s", conf->cluster,
+	qd_say(stderr, "cluster %s is new: %s is a voting node%s%s", conf->cluster,
 	       conf->nodes[conf->node_id].name,
 	       has_key ? "" : ", and the key is made: ", has_key ? "" : conf->key_file);
 	if (!has_key && conf->witness_count > 0)

@@ -308,7 +308,7 @@ static void print_text(const struct join *j)
 			qd_say(stdout, "  %s", qd_status_text(json_array_get(j->links, i), "text"));
 	qd_say(stdout, "this is node %s of cluster %s: %s", j->conf.nodes[j->conf.node_id].name,
 	       j->conf.cluster,
-	       j->vote ? "it has a store with a vote" : "it gets its vote when the others have taken it in");
+	       j->vote ? "it is a voting node" : "it gets its vote when the other nodes admit it");
 	(void)fflush(stdout); /* main() looks whether it was written */
 }
 

@@ -64,17 +64,17 @@ function beat(status, now) {
   if (m.begin_stop_in_ms === null) {
     const watches = m.by === 'disk' && status.owner !== null && !status.mine && status.disk.seen_ms !== null;
     return [
-      html('div', {class: `figure ${watches ? 'dim' : 'bad'}`}, watches ? 'Standing by' : 'No beat'), chart(full, now),
-      aside(watches ? `The owner's key has been the same for ${seconds(status.disk.seen_ms)}; ` +
-        `it is struck at ${seconds(status.times.challenge_ms)}.` : 'Nothing may start on this node.'),
+      html('div', {class: `figure ${watches ? 'dim' : 'bad'}`}, watches ? 'Standing by' : 'No lease'), chart(full, now),
+      aside(watches ? `The disk holder's key has been the same for ${seconds(status.disk.seen_ms)}; ` +
+        `it is preempted at ${seconds(status.times.challenge_ms)}.` : 'Nothing may start on this node.'),
     ];
   }
   const left = Math.max(m.begin_stop_in_ms, 0);
   return [
     html('div', {}, html('span', {class: `figure ${marginTone(left, full)}`},
-      html('span', {class: 'pulse', 'data-key': m.rounds}), seconds(left)), ' until the stop, without another beat'),
+      html('span', {class: 'pulse', 'data-key': m.rounds}), seconds(left)), ' until the stop, without another renewal'),
     chart(full, now),
-    aside(`Beat ${m.rounds} took ${milliseconds(m.last_us)}, the slowest ${milliseconds(m.worst_us)}. `,
+    aside(`Renewal ${m.rounds} took ${milliseconds(m.last_us)}, the slowest ${milliseconds(m.worst_us)}. `,
       `${m.rounds_left} may be missed.`),
   ];
 }
