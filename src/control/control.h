@@ -320,7 +320,7 @@ void qd_control_server_push(struct qd_control_server *s, const struct qd_control
 void qd_control_server_log(struct qd_control_server *s, struct qd_mono at, enum qd_trace_level level,
 			   const char *text);
 
-/* The same for a decision of the core: the line carries its code. `text` is qd_trace_format()'s. */
+/* The same for a decision of the core: the line carries its code. `text` is the formatted trace. */
 void qd_control_server_trace(struct qd_control_server *s, struct qd_mono at, const struct qd_trace *trace,
 			     const char *text);
 

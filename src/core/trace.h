@@ -5,12 +5,13 @@
 #define QD_CORE_TRACE_H
 
 #include "base/time.h"
+#include "codec/key.h"
 
 #include <stddef.h>
 #include <stdint.h>
 
 /* X(name, level, text): {a} {b} {c} are replaced by the numbers: {a:x} hexadecimal key, {a:d} decimal,
- * {a:ms} nanoseconds as milliseconds, {a:node} a node id, {a:outcome} enum qd_outcome, {a:state} arbiter state. */
+ * {a:ms} nanoseconds as milliseconds, {a:node} a node, {a:outcome} enum qd_outcome, {a:state} arbiter state. */
 #include "core/trace_list.h"
 
 enum qd_trace_level {
@@ -36,8 +37,16 @@ enum {
 	QD_TRACE_TEXT_MAX = 256, /* longest line with its NUL */
 };
 
+/* By node id, borrowed. NULL or "": the node is shown by its id. */
+struct qd_trace_names {
+	const char *of[QD_NODE_ID_MAX + 1];
+};
+
 /* Write the line (NUL-terminated, cut at cap_bytes) and return its length without the NUL. */
 size_t qd_trace_format(const struct qd_trace *trace, char *to, size_t cap_bytes);
+/* The same with the nodes' names. A line that does not fit with names has ids. */
+size_t qd_trace_format_named(const struct qd_trace *trace, const struct qd_trace_names *names, char *to,
+			     size_t cap_bytes);
 enum qd_trace_level qd_trace_level_of(enum qd_trace_code code);
 const char *qd_trace_name(enum qd_trace_code code);
 

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The list of trace lines: X(name, level, text). The texts are stable. Placeholders: {a} decimal, {a:x} reservation key
- * in hexadecimal, {a:ms} nanoseconds as milliseconds, {a:set} node ids, {a:outcome}, {a:state}, {a:step}, {a:reply},
- * {a:report}, {a:hold}, {a:disk}, {a:group}, {a:cluster}, {a:wait}, {a:refusal}, {a:ask}, {a:verdict}. */
+ * in hexadecimal, {a:ms} nanoseconds as milliseconds, {a:node} a node, {a:set} nodes, {a:outcome}, {a:state}, {a:step},
+ * {a:reply}, {a:report}, {a:hold}, {a:disk}, {a:group}, {a:cluster}, {a:wait}, {a:refusal}, {a:ask},
+ * {a:verdict}, {a:extra}. */
 #ifndef QD_CORE_TRACE_LIST_H
 #define QD_CORE_TRACE_LIST_H
 
 #define QD_TRACES(X)                                                                                         \
 	X(NONE, DEBUG, "-")                                                                                  \
 	X(STATE, NOTICE, "{a:state} -> {b:state}, incarnation {c}")                                          \
-	X(LATE_STEP, WARNING, "this step ran {a:ms} ms late: look again before acting")                      \
+	X(LATE_STEP, WARNING, "this step ran {a:ms} ms late: the disk is read again before any action")      \
 	X(LOGIN, DEBUG, "path {a}: login, attempt {b}")                                                      \
 	X(LOGIN_FAILED, WARNING, "path {a}: login failed ({b:outcome}), again in {c:ms} ms")                 \
 	X(PATH_READY, NOTICE, "path {a}: ready")                                                             \
@@ -19,28 +20,30 @@
 	X(NO_APTPL, WARNING, "target refuses APTPL: reservations do not survive its power loss")             \
 	X(NO_ABORT, WARNING, "target refuses PREEMPT AND ABORT: the disk does not fence queued writes")      \
 	X(SIGHT_HELD, DEBUG, "saw key {a:x} hold, generation {b}")                                           \
-	X(SIGHT_UNRESERVED, NOTICE, "saw no reservation, generation {a}: wait")                              \
-	X(SIGHT_RESTART, NOTICE, "what was seen before counts no more: {a:outcome} on path {b}")             \
+	X(SIGHT_UNRESERVED, NOTICE, "saw no reservation, generation {a}: waiting before reserving")          \
+	X(SIGHT_RESTART, NOTICE, "the observation of the disk starts again: {a:outcome} on path {b}")        \
 	X(UNIT_ATTENTION, NOTICE, "{a:outcome} on path {b} during {c:step}")                                 \
 	X(FOREIGN, ERROR, "reserved by key {a:x}, type {b}, which is not this cluster's: not touched")       \
-	X(KNOW_FAILED, ERROR, "which quorum disk this is could not be kept: tried again")                    \
+	X(KNOW_FAILED, ERROR, "the identity of the quorum disk could not be stored: retrying")               \
 	X(COPIED_IDENTITY, ERROR, "another machine uses node id {a}: refused, see status for both")          \
-	X(INCARNATION_SHOWN, WARNING, "the disk has shown incarnation {a} of this node, above {b}: raised")  \
-	X(STRIKE, NOTICE, "key {a:x} is {b:ms} ms old: strike it")                                           \
-	X(STRIKE_RELEASED, NOTICE, "key {a:x} of the released epoch {b} holds: strike it")                   \
+	X(INCARNATION_SHOWN, WARNING,                                                                        \
+	  "the disk has shown incarnation {a} of this node, above {b}: incarnation raised")                  \
+	X(STRIKE, NOTICE, "key {a:x} was not renewed for {b:ms} ms: preempting it")                          \
+	X(STRIKE_RELEASED, NOTICE, "key {a:x} of the released epoch {b} holds: preempting it")               \
 	X(RESERVE_WAITED, NOTICE, "unreserved for {a:ms} ms: reserve")                                       \
 	X(RESERVE_RELEASED, NOTICE, "epoch {a} was released: reserve")                                       \
-	X(TAKE_CONFLICT, NOTICE, "{a:step}: reservation conflict: somebody was faster or beats")             \
+	X(TAKE_CONFLICT, NOTICE,                                                                             \
+	  "{a:step}: reservation conflict: another node was faster, or the holder renewed")                  \
 	X(TAKE_FAILED, WARNING, "takeover given up at {a:step}: {b:outcome}")                                \
-	X(TAKE_EXPIRED, WARNING, "takeover given up at {a:step}: {b:ms} ms after its strike")                \
+	X(TAKE_EXPIRED, WARNING, "takeover given up at {a:step}: {b:ms} ms after the preempt")               \
 	X(TAKE_NOT_HOLDER, WARNING, "takeover given up: key {a:x} holds, not {b:x}")                         \
 	X(TAKE_CHANGED, WARNING, "reserved, but generation went {a} -> {b} meanwhile: release and wait")     \
 	X(TAKE_RECORD, WARNING, "reserved, but the record is no longer \"released\": release and wait")      \
 	X(CLEANED, DEBUG, "preempted key {a:x}: {b:outcome}")                                                \
 	X(OWNER, NOTICE, "owner: epoch {a}, unfenced work in {b:ms} ms")                                     \
 	X(ROUND_BAD, WARNING,                                                                                \
-	  "round failed: register {a:outcome}, reservation {b:outcome}, records {c:outcome}")                \
-	X(ROUND_OTHER, WARNING, "round: key {a:x} holds, not {b:x}")                                         \
+	  "renewal failed: register {a:outcome}, reservation {b:outcome}, records {c:outcome}")              \
+	X(ROUND_OTHER, WARNING, "renewal: key {a:x} holds the disk, not {b:x}")                              \
 	X(GROUP_START, NOTICE, "start the group under epoch {a}")                                            \
 	X(GROUP_STOP, NOTICE, "stop the group, {a:ms} ms to do it")                                          \
 	X(GROUP_REPORT, NOTICE, "the group: {a:report}, was {b:group}")                                      \
@@ -50,16 +53,17 @@
 	X(RERESERVE, NOTICE,                                                                                 \
 	  "the target forgot our reservation, {a:ms} ms of the lease left: reserve again")                   \
 	X(STRIKE_BACK, WARNING, "the target went back in time: key {a:x} holds, the newest record is ours")  \
-	X(NEW_INCARNATION_BEATS, NOTICE, "all beats of incarnation {a} are used: a new one")                 \
+	X(NEW_INCARNATION_BEATS, NOTICE,                                                                     \
+	  "incarnation {a} has used all its renewal numbers: starting a new one")                            \
 	X(LOST_HOLDER, WARNING, "ownership lost: key {a:x} holds")                                           \
 	X(LOST_RECORD, WARNING, "ownership lost: epoch {a} on the disk is above {b}")                        \
 	X(LOST_UNRESERVED, WARNING, "ownership lost: unreserved, and the newest record is of epoch {a}")     \
-	X(LEASE_OVER, WARNING, "lease over: the last good round began {a:ms} ms ago: stop everything")       \
-	X(OFFER, NOTICE, "hand-over: node {a} is the heir, turn {b}")                                        \
-	X(HEIR_READY, NOTICE, "hand-over: node {a} has registered key {b:x}")                                \
-	X(HEIR_SILENT, WARNING, "hand-over: node {a} did not register in time")                              \
-	X(HEIR_MODE, NOTICE, "this node is the heir of epoch {a}, turn {b}")                                 \
-	X(HEIR_OVER, NOTICE, "the hand-over to this node is off")                                            \
+	X(LEASE_OVER, WARNING, "lease over: the last good renewal began {a:ms} ms ago: stop everything")     \
+	X(OFFER, NOTICE, "hand-over: node {a:node} is the successor, turn {b}")                              \
+	X(HEIR_READY, NOTICE, "hand-over: node {a:node} has registered key {b:x}")                           \
+	X(HEIR_SILENT, WARNING, "hand-over: node {a:node} did not register in time")                         \
+	X(HEIR_MODE, NOTICE, "this node is the successor of epoch {a}, turn {b}")                            \
+	X(HEIR_OVER, NOTICE, "the hand-over to this node is cancelled")                                      \
 	X(REPLY, NOTICE, "hand-over: {a:reply}")                                                             \
 	X(RELEASE, NOTICE, "everything is stopped: release epoch {a}")                                       \
 	X(RELEASE_FAILED, WARNING, "release: {a:step}: {b:outcome}")                                         \
@@ -69,56 +73,58 @@
 	X(STALE_ANSWER, DEBUG, "an answer with id {a} that is not under way: dropped")                       \
 	X(SHUTDOWN, NOTICE, "shutting down")                                                                 \
 	X(TIMES, NOTICE, "renew is now {a:ms} ms")                                                           \
-	X(GIVE_UP, NOTICE, "the quorum disk is not needed here: release it, for node {a}")                   \
+	X(GIVE_UP, NOTICE, "the quorum disk is not needed here: release it, for node {a:node}")              \
 	X(KEEP_DISK, NOTICE, "the quorum disk is needed here after all")                                     \
-	X(CLUSTER, NOTICE, "view: {a:cluster} -> {b:cluster}, promised epoch {c}")                           \
-	X(HEARD, NOTICE, "node {a} is heard, incarnation {b}")                                               \
-	X(NOT_HEARD, WARNING, "node {a} is not heard any more")                                              \
-	X(PREPARE, NOTICE, "propose epoch {a} to nodes {b:set}")                                             \
+	X(CLUSTER, NOTICE, "membership: {a:cluster} -> {b:cluster}, promised epoch {c}")                     \
+	X(HEARD, NOTICE, "node {a:node} is heard, incarnation {b}")                                          \
+	X(NOT_HEARD, WARNING, "node {a:node} is not heard any more")                                         \
+	X(PREPARE, NOTICE, "proposing epoch {a} to nodes {b:set}")                                           \
 	X(PROMISE, NOTICE, "promised epoch {a}, nodes {b:set}")                                              \
-	X(REFUSED, NOTICE, "node {a} refuses: {b:refusal}, it has promised epoch {c}")                       \
-	X(ABANDON, NOTICE, "epoch {a} came to nothing: {b:wait}")                                            \
+	X(REFUSED, NOTICE, "node {a:node} refuses: {b:refusal}, it has promised epoch {c}")                  \
+	X(ABANDON, NOTICE, "the proposal of epoch {a} is abandoned: {b:wait}")                               \
 	X(LEADING, NOTICE, "this node leads epoch {a}, nodes {b:set}")                                       \
 	X(MEMBER, NOTICE, "member of epoch {a}, nodes {b:set}")                                              \
-	X(VIEW_LOST, WARNING, "the view of epoch {a} is lost: join again")                                   \
+	X(VIEW_LOST, WARNING, "the membership of epoch {a} is lost: joining again")                          \
 	X(RIGHT, NOTICE, "quorum proved under epoch {a}, {b:ms} ms ago")                                     \
 	X(RIGHT_OVER, WARNING, "the proof of quorum of epoch {a} began {b:ms} ms ago: the lease is over")    \
-	X(RIGHT_ENDED, NOTICE, "node {a} has ended its part in epoch {b}")                                   \
-	X(PLACE_OVER, NOTICE, "node {a}: starts up to incarnation {b} are over, says the disk")              \
+	X(RIGHT_ENDED, NOTICE, "node {a:node} has ended its lease of epoch {b}")                             \
+	X(PLACE_OVER, NOTICE, "node {a:node}: the quorum disk shows that incarnations up to {b} have ended") \
 	X(PLACE_LOST, WARNING,                                                                               \
 	  "another machine has this node's place: no vote until the others give it back")                    \
 	X(VOTE_TAKEN, NOTICE, "epoch {a} is quorate without this node: it has a vote from now on")           \
 	X(KEEP_FAILED, ERROR, "promise of epoch {a} could not be made durable: this node takes no part")     \
 	X(NO_TEXT, WARNING,                                                                                  \
 	  "the text of configuration {a}.{b} cannot be had: this node takes no part until it can")           \
-	X(HELD, WARNING, "fell out of {a} views lately: stays out for {b} s")                                \
-	X(ADOPT_DISK, NOTICE, "the quorum disk has a newer configuration, {a}.{b}: it counts")               \
+	X(HELD, WARNING, "lost {a} memberships recently: this node stays out for {b} s")                     \
+	X(ADOPT_DISK, NOTICE, "the quorum disk has a newer configuration, {a}.{b}: adopting it")             \
 	X(OTHER_VOTER, ERROR,                                                                                \
-	  "the {a:extra} that this node reaches is not the one that node {b} holds: it has no vote here")    \
-	X(SAME_VOTER, NOTICE, "the {a:extra} that this node reaches is the one that node {b} holds")         \
+	  "the {a:extra} that this node reaches is not the one that node {b:node} holds: it has no vote "    \
+	  "here")                                                                                            \
+	X(SAME_VOTER, NOTICE, "the {a:extra} that this node reaches is the one that node {b:node} holds")    \
 	X(STRANGE_VOTER, WARNING,                                                                            \
 	  "the {a:extra} that this node holds has the tag of epoch {c}, the one that votes that of {b}")     \
 	X(ADOPT_VOTER, NOTICE, "the {a:extra} that this node holds votes from epoch {b} on")                 \
 	X(NEWER, ERROR, "the witness has seen configuration {a}.{b}, which no node here has")                \
-	X(WITNESS, NOTICE, "witness: {a:ask}: {b:verdict}, held by node {c}")                                \
+	X(WITNESS, NOTICE, "witness: {a:ask}: {b:verdict}, held by node {c:node}")                           \
 	X(WITNESS_SILENT, WARNING, "witness: no answer to {a:ask}")                                          \
-	X(CHANGE, NOTICE, "configuration {a}.{b}, {c} votes: spread it")                                     \
+	X(CHANGE, NOTICE, "configuration {a}.{b}, {c} votes: sending it to the members")                     \
 	X(CHANGED, NOTICE, "configuration {a}.{b} is everywhere, old votes still count: {c}")                \
 	X(FORCED, ERROR, "quorum forced by an operator: epoch {a}, configuration version {b}")               \
 	X(INTERRUPTED, WARNING,                                                                              \
-	  "epoch {b} was led after {a}: what runs here stops by the right that it has")                      \
-	X(OPERATOR, NOTICE, "the operator is told: {a:reply}")                                               \
-	X(LEFT, NOTICE, "left the view of epoch {a} in order")                                               \
-	X(HAND_OVER, NOTICE, "hand over to node {a}, which shall lead after epoch {b}")                      \
+	  "epoch {b} had a leader after epoch {a}: what runs here stops within its lease")                   \
+	X(OPERATOR, NOTICE, "reply to the operator: {a:reply}")                                              \
+	X(LEFT, NOTICE, "left the membership of epoch {a} cleanly")                                          \
+	X(HAND_OVER, NOTICE, "hand over to node {a:node}, which shall lead after epoch {b}")                 \
 	X(RESIGN_REMOVED, WARNING, "this node was removed, and nobody takes over: it ends epoch {a}")        \
 	X(RESIGN_CARRIER, WARNING,                                                                           \
-	  "no carrier here, and node {a} has one: stop, and release the disk for it")                        \
-	X(PROBE, DEBUG, "no carrier here: ask node {a} through the disk whether it has one")                 \
+	  "no carrier here, and node {a:node} has one: stop, and release the disk for it")                   \
+	X(PROBE, DEBUG, "no carrier here: ask node {a:node} through the disk whether it has one")            \
 	X(OFFER_WITNESS, WARNING, "no carrier here: for {a:ms} ms a node that has one may take the witness") \
 	X(DECLINE_WITNESS, NOTICE, "this node could not serve either: the witness goes back to its holder")  \
-	X(LEASE_EXTENDED, WARNING, "node {a} is silent, also at the {b:extra}: this node extends its lease") \
-	X(PERMIT_USED, NOTICE, "node {a} may have extended its lease: it is waited for {b:ms} ms more")      \
+	X(LEASE_EXTENDED, WARNING,                                                                           \
+	  "node {a:node} is silent, also at the {b:extra}: this node extends its lease")                     \
+	X(PERMIT_USED, NOTICE, "node {a:node} may have extended its lease: waiting {b:ms} ms more")          \
 	X(PREVENTED, NOTICE,                                                                                 \
-	  "taken into the view of epoch {a}, which is quorate: quorum is not prevented any more")
+	  "joined the membership of epoch {a}, which is quorate: quorum is not prevented any more")
 
 #endif

@@ -414,7 +414,7 @@ static int open_node_in_time(struct qd_shell *s)
 		rc = open_node(s);
 	}
 	if (rc == 0 && s->awaits[0] != '\0')
-		qd_shell_say(s, QD_LEVEL_NOTICE, "what the start waited for is there");
+		qd_shell_say(s, QD_LEVEL_NOTICE, "the start continues: what it waited for is available");
 	s->awaits[0] = '\0';
 	s->queue_count = 0; /* of the runner, to nobody */
 	return rc;
@@ -452,8 +452,8 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 	qd_shell_show_exposed(s, exposed);
 	qd_shell_show(s);
 	qd_shell_say(s, QD_LEVEL_NOTICE,
-		     "quorumd %s: cluster %s, node %u, incarnation %llu, renew %lld ms, %u path%s",
-		     QD_VERSION, s->conf.cluster, s->conf.node_id,
+		     "quorumd %s: cluster %s, node %s, incarnation %llu, renew %lld ms, %u path%s",
+		     QD_VERSION, s->conf.cluster, s->conf.nodes[s->conf.node_id].name,
 		     (unsigned long long)s->node.config.incarnation,
 		     (long long)qd_span_to_ms(s->conf.times.renew), s->node.config.path_count,
 		     s->node.config.path_count == 1 ? "" : "s");

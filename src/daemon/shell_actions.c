@@ -29,7 +29,7 @@ void qd_shell_miss(struct qd_shell *s, const char *why)
 		qd_shell_say(s, QD_LEVEL_ERROR, "%s", s->awaits);
 }
 
-/* What a trace cannot say, for it knows no names and no errors. */
+/* What a trace cannot say, for it holds only numbers. */
 static void say_more(struct qd_shell *s, const struct qd_trace *t)
 {
 	const enum qd_trace_level level = qd_trace_level_of(t->code);
@@ -40,6 +40,14 @@ static void say_more(struct qd_shell *s, const struct qd_trace *t)
 	if (qd_set_has(s->conf.members, led) && led != s->conf.node_id)
 		qd_shell_say(s, level, "node %s led epoch %llu and had that configuration: start it",
 			     s->conf.nodes[led].name, (unsigned long long)t->a);
+}
+
+static void format_trace(const struct qd_shell *s, const struct qd_trace *t, char to[QD_TRACE_TEXT_MAX])
+{
+	struct qd_trace_names names = {0};
+	for (uint32_t id = 1; id <= QD_NODE_ID_MAX; id++)
+		names.of[id] = s->conf.nodes[id].name;
+	(void)qd_trace_format_named(t, &names, to, QD_TRACE_TEXT_MAX);
 }
 
 void qd_shell_traces(struct qd_shell *s)
@@ -53,7 +61,7 @@ void qd_shell_traces(struct qd_shell *s)
 		if (level < s->conf.log_level)
 			continue; /* no text is made for what nobody reads */
 		char text[QD_TRACE_TEXT_MAX];
-		(void)qd_trace_format(t, text, sizeof text);
+		format_trace(s, t, text);
 		qd_shell_log(level, text);
 		qd_control_server_trace(s->control, s->now, t, text);
 		say_more(s, t);

@@ -140,7 +140,7 @@ static void keep_raised(struct qd_shell *s)
 	s->store.least = raised;
 	qd_shell_say(
 		s, QD_LEVEL_NOTICE,
-		"the witness knew a later start of this node (its state folder was restored, or its clock "
+		"the witness knew a later start of this node (its state store was restored, or its clock "
 		"was wrong): incarnation %llu there",
 		(unsigned long long)raised);
 	if (qd_store_write(&s->store, s->node.arbiter.incarnation, why) != 0)
@@ -228,8 +228,8 @@ void qd_shell_interfaces_changed(struct qd_shell *s)
 	if (same_links(&links, &s->node.config.links))
 		return;
 	qd_shell_say(s, QD_LEVEL_NOTICE,
-		     "interfaces: other nodes are in this node's subnets than before: their links have the "
-		     "times of that");
+		     "interfaces: the set of nodes in this node's subnets has changed: the heartbeat times "
+		     "of their links follow");
 	tell_links(s);
 }
 
@@ -237,7 +237,7 @@ static void refuse_kept(struct qd_shell *s, const char *name, const struct qd_co
 {
 	for (uint32_t i = 0; i < messages->count && i < QD_CONF_MESSAGES_MAX; i++)
 		qd_shell_say(s, QD_LEVEL_ERROR, "%s", messages->text[i]);
-	qd_shell_say(s, QD_LEVEL_ERROR, "%s: not applied here: this node goes on with what it had", name);
+	qd_shell_say(s, QD_LEVEL_ERROR, "%s: not applied here: the previous one stays in use", name);
 	_Static_assert(sizeof s->unapplied == sizeof messages->text[0], "a whole message");
 	memcpy(s->unapplied, messages->text[0], sizeof s->unapplied);
 }
@@ -288,9 +288,9 @@ static void probe_store(struct qd_shell *s)
 	if (!changed)
 		return;
 	if (m->health == QD_STORE_OK)
-		qd_shell_say(s, QD_LEVEL_NOTICE, "%s: the store passes its probe again", m->state_dir);
+		qd_shell_say(s, QD_LEVEL_NOTICE, "%s: the state store passes its probe again", m->state_dir);
 	else
-		qd_shell_say(s, QD_LEVEL_ERROR, "the store fails its probe: %s", m->why);
+		qd_shell_say(s, QD_LEVEL_ERROR, "the state store fails its probe: %s", m->why);
 	tell_condition(s);
 }
 

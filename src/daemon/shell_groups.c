@@ -110,7 +110,7 @@ struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono 
 	g->said_holdup = true;
 	say(g, QD_LEVEL_ERROR, "the shutdown waits for group %s, which %s", name_of(g, h.group),
 	    qd_groups_find(&g->groups, h.group)->is == QD_GROUP_IS_STUCK
-		    ? "cannot be stopped: stop it by hand, or mend its stop"
+		    ? "cannot be stopped: stop it by hand, or fix its stop"
 		    : "was not told to stop yet: \"quorumctl why\" says what it waits for");
 	return QD_NEVER;
 }

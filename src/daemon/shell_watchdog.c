@@ -218,7 +218,7 @@ void qd_shell_self_reset(struct qd_shell *s)
 		qd_shell_say(
 			s, QD_LEVEL_ERROR,
 			"what an earlier start may have left here is not proved to be stopped, and this "
-			"machine is not reset for that: stop it by hand, or mend what says so, before the "
+			"machine is not reset for that: stop it by hand, or fix what reports it, before the "
 			"group runs elsewhere");
 		return;
 	}

@@ -112,7 +112,7 @@ int qd_file_writer_open(const struct qd_file_writer_config *config, struct qd_fi
 	const char *problem = read_file(d, name);
 	if (problem != NULL) {
 		char line[LINE_BYTES];
-		(void)snprintf(line, sizeof line, "%s is ignored, and this node's %s begins anew: %s", name,
+		(void)snprintf(line, sizeof line, "%s is ignored, and this node's %s starts empty: %s", name,
 			       config->what, problem);
 		config->say(config->context, QD_LEVEL_WARNING, line);
 	}

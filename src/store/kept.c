@@ -225,7 +225,7 @@ static int start_thread(struct qd_kept_store *s, char *why)
 	s->running = rc == 0;
 	if (rc == 0)
 		return 0;
-	(void)snprintf(why, QD_KEPT_WHY_MAX, "no thread for the node's store: %s", strerrordesc_np(rc));
+	(void)snprintf(why, QD_KEPT_WHY_MAX, "no thread for the state store: %s", strerrordesc_np(rc));
 	return -QD_ERR_NOMEM;
 }
 
@@ -308,10 +308,11 @@ static void say_found(enum qd_kept_found found, const char *dir, char *why)
 	case QD_KEPT_FOUND_COUNT:
 		QD_UNREACHABLE("what was found in the store");
 	}
-	(void)snprintf(why, QD_KEPT_WHY_MAX,
-		       "%s: the node's store %s: no vote until a view that is quorate without this node has "
-		       "taken it in",
-		       dir, what);
+	(void)snprintf(
+		why, QD_KEPT_WHY_MAX,
+		"%s: the state store %s: no vote until members that have quorum without this node have "
+		"taken it in",
+		dir, what);
 }
 
 /* What the core begins with, and its body in the store. */

@@ -55,7 +55,7 @@ leads_with_quorum() {
   tgt_wait 30 grep 'the shutdown waits for group web, which cannot be stopped' "$T/n1/log"
   ((${EPOCHREALTIME/./} - began >= 2500000))
   [ "$(runs web)" = web.alpha ]
-  run -1 grep "left the view" "$T/n1/log"
+  run -1 grep "left the membership" "$T/n1/log"
   rm "$T/sticks.alpha"
   wait "$NODE_PID_1"
   NODE_PID_1=

@@ -88,7 +88,7 @@ runs_on() {
   rm "$BATS_TEST_TMPDIR/n$B/state/config"
   mv "$BATS_TEST_TMPDIR/away" "$BATS_TEST_TMPDIR/n$B/state/config"
   tgt_wait 20 sees $B 3
-  grep -q "the node's store can be written again" "$BATS_TEST_TMPDIR/n$B/log"
+  grep -q "the state store can be written again" "$BATS_TEST_TMPDIR/n$B/log"
 }
 
 @test "what the leader refuses is refused where it was asked, by the leader's name where it has words" {

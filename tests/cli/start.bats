@@ -172,7 +172,7 @@ PY
   views_start 1
   tgt_wait 30 field_is 1 '.warnings | map(.code) | index("start") != null' true
   rm "$MOUNTED/full"
-  tgt_wait 30 said 'what the start waited for is there'
+  tgt_wait 30 said 'the start continues: what it waited for is available'
   tgt_wait 30 field_is 1 '.warnings | map(.code) | index("start") == null' true
 }
 

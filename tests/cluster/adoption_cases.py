@@ -240,7 +240,7 @@ def one_of_two(rig, note):
 def last_of_two(rig, note):
     rig.up()
     at, _ = rig.nodes[2].power_off()
-    rig.nodes[1].wait_line(r'leads epoch \d+, nodes \{1\}', rig.limit(), at)
+    rig.nodes[1].wait_line(r'leads epoch \d+, nodes \{alpha\}', rig.limit(), at)
     at = rig.now()
     rig.end_quorumd(signal.SIGUSR2)
     rig.start_again()

@@ -202,9 +202,11 @@ class Machine(cluster.Node):
         return [(at, match) for at, text in self.said() if at >= since for match in [re.search(pattern, text)] if match]
 
     def views(self, since=0.0):
-        """(ms, epoch, members) of the views that it led or was in."""
-        return [(at, int(m.group(1)), m.group(2)) for at, m in
-                self.all_lines(r'(?:leads|member of) epoch (\d+), nodes \{([\d ]*)\}', since)]
+        """(ms, epoch, members) of the views that it led or was in. The members are ids: the log has names, and ids in
+        older releases."""
+        ids = {name: str(number) for number, name in NAMES.items()}
+        return [(at, int(m.group(1)), ' '.join(ids.get(word, word) for word in m.group(2).split())) for at, m in
+                self.all_lines(r'(?:leads|member of) epoch (\d+), nodes \{([^}]*)\}', since)]
 
     def pause(self):
         self.slept = self.rig.now()

@@ -56,7 +56,7 @@ def quiet(rig, since, ms, look):
 
 def no_new_view(rig, since):
     for node in rig.nodes.values():
-        found = node.find_line(r'propose epoch|is lost|-> (joining|preparing|promised)', since)
+        found = node.find_line(r'proposing epoch|is lost|-> (joining|preparing|promised)', since)
         need(found is None, '%s: %s' % (node.name, found and found[1].string))
 
 
@@ -188,12 +188,12 @@ def missed(rig, note):
     note('four missed (%d packets lost): up' % lost)
     since = rig.now()
     lost = lose_exchanges(rig, 5)
-    alpha.wait_line('node 2 is not heard', rig.limit(), since)
+    alpha.wait_line('node beta is not heard', rig.limit(), since)
     note('five missed (%d packets lost): down' % lost)
     # The node that answers counts the fifth at the very moment at which the sixth arrives, so either may come first.
     since = rig.now()
     lose_exchanges(rig, 6)
-    beta.wait_line('node 1 is not heard', rig.limit(), since)
+    beta.wait_line('node alpha is not heard', rig.limit(), since)
 
 
 # ------------------------------------------------ outcomes of the reference
@@ -311,8 +311,8 @@ def line(rig, note):
     pairs = rig.networks.pairs([a.name], rig.plan.lans(), [c.name])
     rig.networks.cut(pairs)
     at = rig.fault('alpha and gamma are cut off from each other')
-    a.wait_line('node 3 is not heard', rig.limit(), at)
-    c.wait_line('node 1 is not heard', rig.limit(), at)
+    a.wait_line('node gamma is not heard', rig.limit(), at)
+    c.wait_line('node alpha is not heard', rig.limit(), at)
     wait_for(lambda: any(all(rig.in_view(rig.nodes[i], pair) for i in pair) for pair in ([1, 2], [2, 3])), rig.limit(),
              'a view of two')
     wait_for(lambda: rig.running() and len(rig.running()) == 1, rig.limit(), 'one service')

@@ -36,7 +36,7 @@ def store_lost(rig, note):
 
     def waits():
         """no view is proposed"""
-        return owner.find_line('propose epoch', since) is None
+        return owner.find_line('proposing epoch', since) is None
     quiet(rig, since, 3 * rig.plan.detection_ms(), waits)
     gone.start()
     rig.wait_view(list(rig.nodes))

@@ -423,11 +423,11 @@ static void last_arbitration(void)
 	UNIT_OK(hear(0));
 	UNIT_OK(answer.u.snapshot.arbitration.unix_ms > 0);
 	UNIT_TEXT(answer.u.snapshot.arbitration.text, "this node leads epoch 64, nodes {1 2}");
-	UNIT_TEXT(answer.u.snapshot.arbitration.reason, "propose epoch 64 to nodes {1 2}");
+	UNIT_TEXT(answer.u.snapshot.arbitration.reason, "proposing epoch 64 to nodes {1 2}");
 	line(QD_TRACE_VIEW_LOST);
 	ask(0, QD_ASK_STATUS, 3);
 	UNIT_OK(hear(0));
-	UNIT_TEXT(answer.u.snapshot.arbitration.text, "the view of epoch 64 is lost: join again");
+	UNIT_TEXT(answer.u.snapshot.arbitration.text, "the membership of epoch 64 is lost: joining again");
 	UNIT_TEXT(answer.u.snapshot.arbitration.reason, "");
 	end();
 }

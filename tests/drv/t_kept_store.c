@@ -19,7 +19,7 @@ static void a_new_store_has_no_vote(void)
 	UNIT_EQUAL(-qd_kept_peek(dir, &head, why), QD_ERR_NOT_FOUND);
 	UNIT_OK(!there(dir));
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
-	UNIT_OK(says("the node's store is new: no vote until a view that is quorate without this node has "
+	UNIT_OK(says("the state store is new: no vote until members that have quorum without this node have "
 		     "taken it in"));
 	UNIT_OK(!kept.has_vote && kept.promised == 0 && kept.installed.epoch == 0);
 	UNIT_EQUAL(kept.head.tag.version, 1);

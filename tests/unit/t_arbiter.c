@@ -46,7 +46,7 @@ static void other_machine_is_refused(void)
 	qd_arbiter_status_get(fx_core(fx, 1), &status);
 	UNIT_EQUAL(status.hold, QD_HOLD_COPIED_IDENTITY);
 	UNIT_EQUAL(status.other_machine_id[0], 77);
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: another machine uses node id 1: refused, see status for both\n"
 		      "1: standby -> refused, incarnation 1\n");
 	fx_shutdown(fx, 1);
@@ -175,8 +175,8 @@ static void first_start(void)
 	UNIT_OK(fx_ms(fx) >= 9000 && fx_ms(fx) < 10100);
 	UNIT_OK(fx_until_group(fx, 1, true, 100));
 	UNIT_OK(fx_run(fx, 5000));
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
-		      "2: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
+		      "2: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: unreserved for 9000.0 ms: reserve\n"
 		      "1: standby -> taking, incarnation 1\n"
 		      "1: taking -> owner, incarnation 1\n"
@@ -196,7 +196,7 @@ static void first_start_on_tgt(void)
 	fx->target.no_capabilities = true;
 	fx->target.forgets_nexus = true;
 	UNIT_OK(fx_until_group(fx, 1, true, 20000));
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: unreserved for 9000.0 ms: reserve\n"
 		      "1: standby -> taking, incarnation 1\n"
 		      "1: target refuses APTPL: reservations do not survive its power loss\n"
@@ -220,16 +220,16 @@ static void wait_starts_anew(void)
 	UNIT_OK(fx_run(fx, 8000));
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
 	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, 2100));
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: path 0: session lost, 0 commands unanswered\n"
-		      "1: saw no reservation, generation 0: wait\n"
+		      "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: ua-reset on path 0 during look\n"
-		      "1: what was seen before counts no more: ua-reset on path 0\n"
-		      "1: saw no reservation, generation 0: wait\n"
+		      "1: the observation of the disk starts again: ua-reset on path 0\n"
+		      "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: ua-reservation-released on path 0 during look\n"
-		      "1: what was seen before counts no more: ua-reservation-released on path 0\n"
-		      "1: saw no reservation, generation 0: wait\n"
-		      "1: saw no reservation, generation 1: wait\n"
+		      "1: the observation of the disk starts again: ua-reservation-released on path 0\n"
+		      "1: saw no reservation, generation 0: waiting before reserving\n"
+		      "1: saw no reservation, generation 1: waiting before reserving\n"
 		      "1: unreserved for 9000.0 ms: reserve\n"
 		      "1: standby -> taking, incarnation 1\n"
 		      "1: taking -> owner, incarnation 1\n"
@@ -245,7 +245,7 @@ static void reserve_is_rechecked(void)
 	fx_target_register(fx, old_key(2, 3));
 	UNIT_OK(fx_until(fx, 1, QD_ARB_RETIRING, 100));
 	UNIT_EQUAL(fx_target_holder(fx), 0);
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: unreserved for 9000.0 ms: reserve\n"
 		      "1: standby -> taking, incarnation 1\n"
 		      "1: reserved, but generation went 1 -> 2 meanwhile: release and wait\n"
@@ -259,7 +259,7 @@ static void released_needs_no_wait(void)
 	fx->target.records[1] = (struct qd_owner_record){
 		.sequence = 3, .epoch = 65, .incarnation = 1, .node_id = 2, .state = QD_RECORD_RELEASED};
 	UNIT_OK(fx_until_group(fx, 1, true, 100));
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: epoch 65 was released: reserve\n"
 		      "1: standby -> taking, incarnation 1\n"
 		      "1: taking -> owner, incarnation 1\n"
@@ -282,7 +282,7 @@ static void released_for_another(void)
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
 	UNIT_EQUAL(fx_core(fx, 1)->arbiter.hold, QD_HOLD_HEIR);
 	UNIT_OK(fx_until_group(fx, 1, true, 1200));
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: epoch 65 was released: reserve\n"
 		      "1: standby -> taking, incarnation 1\n"
 		      "1: taking -> owner, incarnation 1\n"
@@ -313,11 +313,11 @@ static void shown_incarnation(void)
 	fx->target.records[0].machine_id[0] = 1;
 	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, 20000));
 	UNIT_EQUAL(fx_core(fx, 1)->arbiter.incarnation, 42);
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
-		      "1: the disk has shown incarnation 41 of this node, above 1: raised\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
+		      "1: the disk has shown incarnation 41 of this node, above 1: incarnation raised\n"
 		      "1: standby -> retiring, incarnation 1\n"
 		      "1: retiring -> standby, incarnation 42\n"
-		      "1: saw no reservation, generation 0: wait\n"
+		      "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: unreserved for 9000.0 ms: reserve\n"
 		      "1: standby -> taking, incarnation 42\n"
 		      "1: taking -> owner, incarnation 42\n"
@@ -371,7 +371,7 @@ static void owner_dies(void)
 	UNIT_OK(!fx->nodes[1].group_runs);
 	UNIT_OK(fx_until_group(fx, 2, true, 2200));
 	UNIT_OK(fx_ms(fx) - died <= 10000);
-	FX_EXPECT(fx, "2: key abcd.1.1.3 is 7000.0 ms old: strike it\n"
+	FX_EXPECT(fx, "2: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "2: standby -> taking, incarnation 1\n"
 		      "2: taking -> owner, incarnation 1\n"
 		      "2: owner: epoch 129, unfenced work in 1994.0 ms\n"
@@ -405,7 +405,7 @@ static void takeover_on_tgt(void)
 	fx->target.forgets_nexus = true;
 	fx_kill(fx, 1);
 	UNIT_OK(fx_until_group(fx, 2, true, 12000));
-	FX_EXPECT(fx, "2: key abcd.1.1.4 is 7000.0 ms old: strike it\n"
+	FX_EXPECT(fx, "2: key abcd.1.1.4 was not renewed for 7000.0 ms: preempting it\n"
 		      "2: standby -> taking, incarnation 1\n"
 		      "2: target refuses APTPL: reservations do not survive its power loss\n"
 		      "2: target refuses PREEMPT AND ABORT: the disk does not fence queued writes\n"
@@ -430,9 +430,9 @@ static void owner_beats_first(void)
 	UNIT_OK(fx_run(fx, 6900));
 	UNIT_EQUAL(fx_state(fx, 2), QD_ARB_STANDBY);
 	UNIT_EQUAL(fx_target_holder(fx), 1);
-	FX_EXPECT(fx, "2: key abcd.1.1.3 is 7000.0 ms old: strike it\n"
+	FX_EXPECT(fx, "2: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "2: standby -> taking, incarnation 1\n"
-		      "2: strike: reservation conflict: somebody was faster or beats\n"
+		      "2: strike: reservation conflict: another node was faster, or the holder renewed\n"
 		      "2: taking -> standby, incarnation 1\n");
 }
 
@@ -441,11 +441,11 @@ static void two_challengers(void)
 	struct fx *fx = fx_owned(&(struct fx_options){.nodes_count = 3});
 	fx_kill(fx, 1);
 	UNIT_OK(fx_run(fx, 15000));
-	FX_EXPECT(fx, "2: key abcd.1.1.3 is 7000.0 ms old: strike it\n"
+	FX_EXPECT(fx, "2: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "2: standby -> taking, incarnation 1\n"
-		      "3: key abcd.1.1.3 is 7000.0 ms old: strike it\n"
+		      "3: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "3: standby -> taking, incarnation 1\n"
-		      "3: strike: reservation conflict: somebody was faster or beats\n"
+		      "3: strike: reservation conflict: another node was faster, or the holder renewed\n"
 		      "3: taking -> standby, incarnation 1\n"
 		      "2: taking -> owner, incarnation 1\n"
 		      "2: owner: epoch 129, unfenced work in 1993.0 ms\n"
@@ -480,10 +480,10 @@ static void takeover_expires(void)
 	fx_resume(fx, 2);
 	UNIT_OK(fx_until(fx, 2, QD_ARB_RETIRING, 100));
 	UNIT_OK(!fx->nodes[1].group_runs);
-	FX_EXPECT(fx, "2: key abcd.1.1.3 is 7000.0 ms old: strike it\n"
+	FX_EXPECT(fx, "2: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "2: standby -> taking, incarnation 1\n"
-		      "2: this step ran 3100.0 ms late: look again before acting\n"
-		      "2: takeover given up at take-records: 6102.0 ms after its strike\n"
+		      "2: this step ran 3100.0 ms late: the disk is read again before any action\n"
+		      "2: takeover given up at take-records: 6102.0 ms after the preempt\n"
 		      "2: taking -> retiring, incarnation 1\n");
 }
 
@@ -495,7 +495,7 @@ static void restarted_owner(void)
 	UNIT_OK(fx_run(fx, 500));
 	fx_start(fx, 1, 2);
 	UNIT_OK(fx_until_group(fx, 1, true, 12000));
-	FX_EXPECT(fx, "1: key abcd.1.1.3 is 7000.0 ms old: strike it\n"
+	FX_EXPECT(fx, "1: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "1: standby -> taking, incarnation 2\n"
 		      "1: taking -> owner, incarnation 2\n"
 		      "1: owner: epoch 128, unfenced work in 1995.0 ms\n"

@@ -52,8 +52,8 @@ static void to_a_named_node(void)
 	UNIT_OK(fx_ms(fx) - stopped <= 40);
 	UNIT_OK(fx_run(fx, 100));
 	UNIT_OK(replied(fx, QD_REPLY_DONE));
-	FX_EXPECT(fx, "1: hand-over: node 3 is the heir, turn 1\n"
-		      "3: this node is the heir of epoch 64, turn 1\n"
+	FX_EXPECT(fx, "1: hand-over: node 3 is the successor, turn 1\n"
+		      "3: this node is the successor of epoch 64, turn 1\n"
 		      "1: hand-over: node 3 has registered key abcd.3.1.1\n"
 		      "1: stop the group, 0.0 ms to do it\n"
 		      "1: owner -> releasing, incarnation 1\n"
@@ -61,7 +61,7 @@ static void to_a_named_node(void)
 		      "1: hand-over: done\n"
 		      "1: releasing -> retiring, incarnation 1\n"
 		      "1: retiring -> standby, incarnation 2\n"
-		      "3: key abcd.1.1.3 of the released epoch 64 holds: strike it\n"
+		      "3: key abcd.1.1.3 of the released epoch 64 holds: preempting it\n"
 		      "3: standby -> taking, incarnation 1\n"
 		      "3: taking -> owner, incarnation 1\n"
 		      "3: owner: epoch 130, unfenced work in 0.0 ms\n"
@@ -102,7 +102,7 @@ static void heir_is_silent(void)
 	UNIT_OK(replied(fx, QD_REPLY_HEIR_SILENT));
 	UNIT_OK(fx->nodes[0].group_runs);
 	UNIT_EQUAL(fx->target.records[0].heir, 0);
-	FX_EXPECT(fx, "1: hand-over: node 2 is the heir, turn 1\n"
+	FX_EXPECT(fx, "1: hand-over: node 2 is the successor, turn 1\n"
 		      "1: hand-over: node 2 did not register in time\n"
 		      "1: hand-over: the heir did not answer\n");
 }
@@ -114,10 +114,10 @@ static void first_heir_is_silent(void)
 	fx_handover(fx, 1, 0);
 	UNIT_OK(fx_until_group(fx, 3, true, 12000));
 	UNIT_OK(replied(fx, QD_REPLY_DONE));
-	FX_EXPECT(fx, "1: hand-over: node 2 is the heir, turn 1\n"
+	FX_EXPECT(fx, "1: hand-over: node 2 is the successor, turn 1\n"
 		      "1: hand-over: node 2 did not register in time\n"
-		      "1: hand-over: node 3 is the heir, turn 3\n"
-		      "3: this node is the heir of epoch 64, turn 3\n"
+		      "1: hand-over: node 3 is the successor, turn 3\n"
+		      "3: this node is the successor of epoch 64, turn 3\n"
 		      "1: hand-over: node 3 has registered key abcd.3.1.1\n"
 		      "1: stop the group, 0.0 ms to do it\n"
 		      "1: owner -> releasing, incarnation 1\n"
@@ -125,7 +125,7 @@ static void first_heir_is_silent(void)
 		      "1: hand-over: done\n"
 		      "1: releasing -> retiring, incarnation 1\n"
 		      "1: retiring -> standby, incarnation 2\n"
-		      "3: key abcd.1.1.5 of the released epoch 64 holds: strike it\n"
+		      "3: key abcd.1.1.5 of the released epoch 64 holds: preempting it\n"
 		      "3: standby -> taking, incarnation 1\n"
 		      "3: taking -> owner, incarnation 1\n"
 		      "3: owner: epoch 130, unfenced work in 0.0 ms\n"
@@ -156,8 +156,8 @@ static void heir_dies_registered(void)
 	UNIT_OK(fx_run(fx, 9000));
 	UNIT_OK(fx->nodes[0].group_runs != fx->nodes[2].group_runs);
 	UNIT_OK(fx_ms(fx) - stopped <= 9000);
-	FX_EXPECT(fx, "1: hand-over: node 2 is the heir, turn 1\n"
-		      "2: this node is the heir of epoch 64, turn 1\n"
+	FX_EXPECT(fx, "1: hand-over: node 2 is the successor, turn 1\n"
+		      "2: this node is the successor of epoch 64, turn 1\n"
 		      "1: hand-over: node 2 has registered key abcd.2.1.1\n"
 		      "1: stop the group, 0.0 ms to do it\n"
 		      "1: owner -> releasing, incarnation 1\n"
@@ -165,7 +165,7 @@ static void heir_dies_registered(void)
 		      "1: hand-over: done\n"
 		      "1: releasing -> retiring, incarnation 1\n"
 		      "1: retiring -> standby, incarnation 2\n"
-		      "3: key abcd.1.1.3 of the released epoch 64 holds: strike it\n"
+		      "3: key abcd.1.1.3 of the released epoch 64 holds: preempting it\n"
 		      "3: standby -> taking, incarnation 1\n"
 		      "3: taking -> owner, incarnation 1\n"
 		      "3: owner: epoch 130, unfenced work in 0.0 ms\n"
@@ -281,8 +281,8 @@ static void stop_fails(void)
 	const uint64_t before = fx->nodes[0].ops_count;
 	UNIT_OK(fx_run(fx, 5000));
 	UNIT_EQUAL(fx->nodes[0].ops_count, before);
-	FX_EXPECT(fx, "1: hand-over: node 2 is the heir, turn 1\n"
-		      "2: this node is the heir of epoch 64, turn 1\n"
+	FX_EXPECT(fx, "1: hand-over: node 2 is the successor, turn 1\n"
+		      "2: this node is the successor of epoch 64, turn 1\n"
 		      "1: hand-over: node 2 has registered key abcd.2.1.1\n"
 		      "1: stop the group, 0.0 ms to do it\n"
 		      "1: the group could not be stopped: this machine must be reset\n"
@@ -360,7 +360,7 @@ static void shutdown_of_the_owner(void)
 		      "1: everything is stopped: release epoch 64\n"
 		      "1: releasing -> retiring, incarnation 1\n"
 		      "1: retiring -> off, incarnation 2\n"
-		      "2: key abcd.1.1.3 of the released epoch 64 holds: strike it\n"
+		      "2: key abcd.1.1.3 of the released epoch 64 holds: preempting it\n"
 		      "2: standby -> taking, incarnation 1\n"
 		      "2: taking -> owner, incarnation 1\n"
 		      "2: owner: epoch 129, unfenced work in 0.0 ms\n"

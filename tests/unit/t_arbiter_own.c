@@ -28,8 +28,8 @@ static void storage_silent(void)
 	UNIT_OK(fx_until_group(fx, 1, false, 110));
 	UNIT_OK(!fx->nodes[0].reset);
 	FX_EXPECT(fx, "1: path 0: no answer within 2000.0 ms: session torn down\n"
-		      "1: round failed: register unknown, reservation unknown, records unknown\n"
-		      "1: lease over: the last good round began 6000.0 ms ago: stop everything\n"
+		      "1: renewal failed: register unknown, reservation unknown, records unknown\n"
+		      "1: lease over: the last good renewal began 6000.0 ms ago: stop everything\n"
 		      "1: owner -> stopping, incarnation 1\n"
 		      "1: stop the group, 2982.0 ms to do it\n"
 		      "1: path 0: no answer within 1000.0 ms: session torn down\n"
@@ -66,7 +66,7 @@ static void preempted_by_a_stranger(void)
 	UNIT_OK(fx_until(fx, 1, QD_ARB_STANDBY, 4000));
 	UNIT_OK(fx_run(fx, 20000));
 	UNIT_EQUAL(fx->target.pr.holder.key.value, UINT64_C(0x123456789abcdef0));
-	FX_EXPECT(fx, "1: round failed: register conflict, reservation good, records good\n"
+	FX_EXPECT(fx, "1: renewal failed: register conflict, reservation good, records good\n"
 		      "1: ownership lost: key 1234.86.30874.12377840 holds\n"
 		      "1: owner -> stopping, incarnation 1\n"
 		      "1: stop the group, 5980.0 ms to do it\n"
@@ -104,13 +104,13 @@ static void forgotten_outside_the_lease(void)
 	UNIT_OK(fx_ms(fx) - from >= 9000);
 	UNIT_OK(fx_until_group(fx, 1, true, 100));
 	FX_EXPECT(fx, "1: path 0: session lost, 0 commands unanswered\n"
-		      "1: lease over: the last good round began 6000.0 ms ago: stop everything\n"
+		      "1: lease over: the last good renewal began 6000.0 ms ago: stop everything\n"
 		      "1: owner -> stopping, incarnation 1\n"
 		      "1: stop the group, 2982.0 ms to do it\n"
 		      "1: stopping -> releasing, incarnation 1\n"
 		      "1: releasing -> retiring, incarnation 1\n"
 		      "1: retiring -> standby, incarnation 2\n"
-		      "1: saw no reservation, generation 0: wait\n"
+		      "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: unreserved for 9000.0 ms: reserve\n"
 		      "1: standby -> taking, incarnation 2\n"
 		      "1: taking -> owner, incarnation 2\n"
@@ -202,7 +202,7 @@ static void beat_timed_out(void)
 		UNIT_OK(fx_run(fx, 5800));
 		UNIT_OK(keeps(fx));
 		UNIT_OK(fx_says(fx, "ms: session torn down\n"
-				    "1: round failed: register unknown, reservation good, records good\n"));
+				    "1: renewal failed: register unknown, reservation good, records good\n"));
 	}
 }
 
@@ -227,7 +227,7 @@ static void session_new_nexus(void)
 	UNIT_OK(fx_run(fx, 3000));
 	UNIT_OK(keeps(fx));
 	FX_EXPECT(fx, "1: path 0: session lost, 0 commands unanswered\n"
-		      "1: round failed: register conflict, reservation good, records good\n"
+		      "1: renewal failed: register conflict, reservation good, records good\n"
 		      "1: key abcd.1.1.2 is ours on another nexus: preempt it from path 0\n");
 	UNIT_EQUAL(fx->target.pr.count, 1);
 }
@@ -256,9 +256,9 @@ static void busy_twice(void)
 					.outcome = QD_OUTCOME_BUSY});
 	UNIT_OK(fx_run(fx, 6000));
 	UNIT_OK(keeps(fx));
-	FX_EXPECT(fx, "1: round failed: register busy, reservation good, records good\n"
-		      "1: round failed: register busy, reservation good, records good\n"
-		      "1: round failed: register busy, reservation good, records good\n");
+	FX_EXPECT(fx, "1: renewal failed: register busy, reservation good, records good\n"
+		      "1: renewal failed: register busy, reservation good, records good\n"
+		      "1: renewal failed: register busy, reservation good, records good\n");
 }
 
 static void target_forgets(void)
@@ -357,7 +357,7 @@ static void unit_attention_is_looked_into(void)
 		fx_unit_attention(fx, 1, 0, all[i]);
 		UNIT_OK(fx_run(fx, 3000));
 		UNIT_OK(keeps(fx));
-		UNIT_OK(fx_says(fx, "round failed: register ua-"));
+		UNIT_OK(fx_says(fx, "renewal failed: register ua-"));
 	}
 }
 
@@ -492,7 +492,7 @@ static void group_fails_and_stays_down(void)
 	UNIT_OK(fx_run(fx, 40000));
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_OWNER);
 	UNIT_EQUAL(fx_core(fx, 1)->group.state, QD_GROUP_FAILED);
-	FX_EXPECT(fx, "1: saw no reservation, generation 0: wait\n"
+	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: unreserved for 9000.0 ms: reserve\n"
 		      "1: standby -> taking, incarnation 1\n"
 		      "1: taking -> owner, incarnation 1\n"
@@ -516,13 +516,13 @@ static void beats_run_out(void)
 	struct fx *fx = fx_owned(&ONE);
 	fx_core(fx, 1)->arbiter.beat = QD_BEAT_MAX - 70;
 	UNIT_OK(fx_run(fx, 70000));
-	FX_EXPECT(fx, "1: all beats of incarnation 1 are used: a new one\n"
+	FX_EXPECT(fx, "1: incarnation 1 has used all its renewal numbers: starting a new one\n"
 		      "1: stop the group, 0.0 ms to do it\n"
 		      "1: owner -> releasing, incarnation 1\n"
 		      "1: everything is stopped: release epoch 64\n"
 		      "1: releasing -> retiring, incarnation 1\n"
 		      "1: retiring -> standby, incarnation 2\n"
-		      "1: key abcd.1.1.16777146 of the released epoch 64 holds: strike it\n"
+		      "1: key abcd.1.1.16777146 of the released epoch 64 holds: preempting it\n"
 		      "1: standby -> taking, incarnation 2\n"
 		      "1: taking -> owner, incarnation 2\n"
 		      "1: owner: epoch 128, unfenced work in 0.0 ms\n"

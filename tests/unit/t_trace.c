@@ -56,6 +56,31 @@ static void every_code(void)
 	}
 }
 
+static void named(void)
+{
+	const struct qd_trace_names names = {.of = {[1] = "alpha", [2] = "", [64] = "omega"}};
+	static const struct {
+		struct qd_trace trace;
+		size_t cap_bytes;
+		const char *text;
+	} rows[] = {
+		{{QD_TRACE_HEARD, 1, 1, 0}, 99, "node alpha is heard, incarnation 1"},
+		{{QD_TRACE_HEARD, 2, 1, 0}, 99, "node 2 is heard, incarnation 1"},
+		{{QD_TRACE_HEARD, 0, 1, 0}, 99, "node 0 is heard, incarnation 1"},
+		{{QD_TRACE_HEARD, 65, 1, 0}, 99, "node 65 is heard, incarnation 1"},
+		{{QD_TRACE_MEMBER, 1, 0x8000000000000005, 0}, 99, "member of epoch 1, nodes {alpha 3 omega}"},
+		{{QD_TRACE_MEMBER, 1, 1, 0}, 33, "member of epoch 1, nodes {alpha}"},
+		{{QD_TRACE_MEMBER, 1, 1, 0}, 32, "member of epoch 1, nodes {1}"},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(rows); i++) {
+		char line[QD_TRACE_TEXT_MAX];
+		unit_case("%s", rows[i].text);
+		const size_t len = qd_trace_format_named(&rows[i].trace, &names, line, rows[i].cap_bytes);
+		UNIT_TEXT(line, rows[i].text);
+		UNIT_EQUAL(len, strlen(line));
+	}
+}
+
 /* The largest numbers where numbers stand: nothing is cut. */
 static void longest(void)
 {
@@ -94,7 +119,7 @@ static const struct text {
 } TEXTS[] = {
 	{{QD_TRACE_STATE, QD_ARB_TAKING, QD_ARB_OWNER, 3}, "taking -> owner, incarnation 3", QD_LEVEL_NOTICE},
 	{{QD_TRACE_STRIKE, 0xabcd020003000004, 7000123456, 0},
-	 "key abcd.2.3.4 is 7000.1 ms old: strike it",
+	 "key abcd.2.3.4 was not renewed for 7000.1 ms: preempting it",
 	 QD_LEVEL_NOTICE},
 	{{QD_TRACE_SIGHT_HELD, 0x000f400001000001, UINT32_MAX, 0},
 	 "saw key 000f.64.1.1 hold, generation 4294967295",
@@ -103,7 +128,7 @@ static const struct text {
 	 "owner: epoch 129, unfenced work in 1994.0 ms",
 	 QD_LEVEL_NOTICE},
 	{{QD_TRACE_ROUND_BAD, QD_OUTCOME_CONFLICT, QD_OUTCOME_GOOD, QD_OUTCOME_UNKNOWN},
-	 "round failed: register conflict, reservation good, records unknown",
+	 "renewal failed: register conflict, reservation good, records unknown",
 	 QD_LEVEL_WARNING},
 	{{QD_TRACE_UNIT_ATTENTION, QD_OUTCOME_UA_RESET, 1, QD_STEP_ROUND},
 	 "ua-reset on path 1 during round",
@@ -116,7 +141,7 @@ static const struct text {
 	 QD_LEVEL_ERROR},
 	{{QD_TRACE_REPLY, QD_REPLY_HEIR_SILENT, 0, 0}, "hand-over: the heir did not answer", QD_LEVEL_NOTICE},
 	{{QD_TRACE_LEASE_OVER, 6000099999, 0, 0},
-	 "lease over: the last good round began 6000.0 ms ago: stop everything",
+	 "lease over: the last good renewal began 6000.0 ms ago: stop everything",
 	 QD_LEVEL_WARNING},
 };
 
@@ -154,6 +179,7 @@ static const struct unit_test TESTS[] = {
 	{"no room, and codes that are none, are programmer's errors", refuses},
 	{"every code has a line, without a placeholder left in it", every_code},
 	{"the largest numbers fit", longest},
+	{"nodes have their names, or ids where there is no name or no room", named},
 	{"a line is cut at the end of its room, never beyond", cut_off},
 	{"texts and levels are what they were", stable},
 	{"every step has a name of its own", every_step},

@@ -14,12 +14,16 @@ struct line {
 	char *to;
 	size_t cap;
 	size_t len;
+	bool cut;
+	const struct qd_trace_names *names; /* NULL: ids */
 };
 
 static void put_char(struct line *l, char c)
 {
 	if (l->len + 1 < l->cap)
 		l->to[l->len++] = c;
+	else
+		l->cut = true;
 }
 
 static void put_text(struct line *l, const char *s)
@@ -151,15 +155,24 @@ static const char *extra_text(uint64_t v)
 	return v == QD_EXTRA_DISK ? "quorum disk" : "witness";
 }
 
+static void put_node(struct line *l, uint64_t id)
+{
+	const char *name = l->names != NULL && id <= QD_NODE_ID_MAX ? l->names->of[id] : NULL;
+	if (name != NULL && name[0] != '\0')
+		put_text(l, name);
+	else
+		put_number(l, id, 10, 1);
+}
+
 static void put_set(struct line *l, uint64_t set)
 {
 	put_char(l, '{');
 	for (uint32_t id = 1; id <= 64; id++) {
 		if ((set >> (id - 1) & 1u) == 0)
 			continue;
-		if (l->to[l->len - 1] != '{')
+		if (!l->cut && l->to[l->len - 1] != '{')
 			put_char(l, ' ');
-		put_number(l, id, 10, 1);
+		put_node(l, id);
 	}
 	put_char(l, '}');
 }
@@ -187,6 +200,10 @@ static void put_value(struct line *l, const char *word, size_t len, uint64_t v)
 	}
 	if (same(word, "x", len)) {
 		put_key(l, (struct qd_key){v});
+		return;
+	}
+	if (same(word, "node", len)) {
+		put_node(l, v);
 		return;
 	}
 	if (same(word, "set", len)) {
@@ -222,9 +239,10 @@ static const char *put_placeholder(struct line *l, const char *at, const struct 
 	return end + 1;
 }
 
-size_t qd_trace_format(const struct qd_trace *trace, char *to, size_t cap_bytes)
+static struct line format(const struct qd_trace *trace, const struct qd_trace_names *names, char *to,
+			  size_t cap_bytes)
 {
-	struct line l = {.to = to, .cap = cap_bytes};
+	struct line l = {.to = to, .cap = cap_bytes, .names = names};
 	qd_assert(cap_bytes > 0 && trace->code < QD_TRACE_COUNT);
 	const char *at = texts[trace->code].text;
 	while (*at != '\0') {
@@ -234,7 +252,19 @@ size_t qd_trace_format(const struct qd_trace *trace, char *to, size_t cap_bytes)
 			put_char(&l, *at++);
 	}
 	to[l.len] = '\0';
-	return l.len;
+	return l;
+}
+
+size_t qd_trace_format(const struct qd_trace *trace, char *to, size_t cap_bytes)
+{
+	return format(trace, NULL, to, cap_bytes).len;
+}
+
+size_t qd_trace_format_named(const struct qd_trace *trace, const struct qd_trace_names *names, char *to,
+			     size_t cap_bytes)
+{
+	const struct line l = format(trace, names, to, cap_bytes);
+	return l.cut ? qd_trace_format(trace, to, cap_bytes) : l.len;
 }
 
 enum qd_trace_level qd_trace_level_of(enum qd_trace_code code)

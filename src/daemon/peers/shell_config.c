@@ -211,7 +211,7 @@ static void note_trouble(struct qd_shell_config *c, bool ok, char *why)
 		why[0] = '\0';
 		return;
 	case QD_KEPT_NEWS_WELL:
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: the node's store can be written again",
+		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: the state store can be written again",
 			       c->conf.state_dir);
 		return;
 	case QD_KEPT_NEWS_TROUBLE:
