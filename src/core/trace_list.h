@@ -94,7 +94,7 @@
 	X(VOTE_TAKEN, NOTICE, "epoch {a} is quorate without this node: it has a vote from now on")           \
 	X(KEEP_FAILED, ERROR, "promise of epoch {a} could not be made durable: this node takes no part")     \
 	X(NO_TEXT, WARNING,                                                                                  \
-	  "the text of configuration {a}.{b} cannot be had: this node takes no part until it can")           \
+	  "the text of configuration {a}.{b} is not available: this node takes no part until it is")         \
 	X(HELD, WARNING, "lost {a} memberships recently: this node stays out for {b} s")                     \
 	X(ADOPT_DISK, NOTICE, "the quorum disk has a newer configuration, {a}.{b}: adopting it")             \
 	X(OTHER_VOTER, ERROR,                                                                                \
@@ -102,7 +102,7 @@
 	  "here")                                                                                            \
 	X(SAME_VOTER, NOTICE, "the {a:extra} that this node reaches is the one that node {b:node} holds")    \
 	X(STRANGE_VOTER, WARNING,                                                                            \
-	  "the {a:extra} that this node holds has the tag of epoch {c}, the one that votes that of {b}")     \
+	  "the {a:extra} that this node holds is marked with epoch {c}, the voting one with epoch {b}")      \
 	X(ADOPT_VOTER, NOTICE, "the {a:extra} that this node holds votes from epoch {b} on")                 \
 	X(NEWER, ERROR, "the witness has seen configuration {a}.{b}, which no node here has")                \
 	X(WITNESS, NOTICE, "witness: {a:ask}: {b:verdict}, held by node {c:node}")                           \

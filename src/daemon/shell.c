@@ -452,8 +452,8 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 	qd_shell_show_exposed(s, exposed);
 	qd_shell_show(s);
 	qd_shell_say(s, QD_LEVEL_NOTICE,
-		     "quorumd %s: cluster %s, node %s, incarnation %llu, renew %lld ms, %u path%s",
-		     QD_VERSION, s->conf.cluster, s->conf.nodes[s->conf.node_id].name,
+		     "quorumd %s: cluster %s, node %s (id %u), incarnation %llu, renew %lld ms, %u path%s",
+		     QD_VERSION, s->conf.cluster, s->conf.nodes[s->conf.node_id].name, s->conf.node_id,
 		     (unsigned long long)s->node.config.incarnation,
 		     (long long)qd_span_to_ms(s->conf.times.renew), s->node.config.path_count,
 		     s->node.config.path_count == 1 ? "" : "s");

@@ -432,7 +432,7 @@ static void owner_beats_first(void)
 	UNIT_EQUAL(fx_target_holder(fx), 1);
 	FX_EXPECT(fx, "2: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "2: standby -> taking, incarnation 1\n"
-		      "2: strike: reservation conflict: another node was faster, or the holder renewed\n"
+		      "2: preempt: reservation conflict: another node was faster, or the holder renewed\n"
 		      "2: taking -> standby, incarnation 1\n");
 }
 
@@ -445,7 +445,7 @@ static void two_challengers(void)
 		      "2: standby -> taking, incarnation 1\n"
 		      "3: key abcd.1.1.3 was not renewed for 7000.0 ms: preempting it\n"
 		      "3: standby -> taking, incarnation 1\n"
-		      "3: strike: reservation conflict: another node was faster, or the holder renewed\n"
+		      "3: preempt: reservation conflict: another node was faster, or the holder renewed\n"
 		      "3: taking -> standby, incarnation 1\n"
 		      "2: taking -> owner, incarnation 1\n"
 		      "2: owner: epoch 129, unfenced work in 1993.0 ms\n"

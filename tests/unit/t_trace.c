@@ -131,7 +131,7 @@ static const struct text {
 	 "renewal failed: register conflict, reservation good, records unknown",
 	 QD_LEVEL_WARNING},
 	{{QD_TRACE_UNIT_ATTENTION, QD_OUTCOME_UA_RESET, 1, QD_STEP_ROUND},
-	 "ua-reset on path 1 during round",
+	 "ua-reset on path 1 during renewal",
 	 QD_LEVEL_NOTICE},
 	{{QD_TRACE_PATH_BAD, 2, QD_DISK_OTHER_CLUSTER, 0},
 	 "path 2: a quorum disk of another cluster: not used",
@@ -169,7 +169,7 @@ static void every_step(void)
 			UNIT_OK(strcmp(seen[other], line) != 0);
 	}
 	(void)format(QD_TRACE_TAKE_CONFLICT, QD_STEP_STRIKE, 0, 0, line, sizeof(line));
-	UNIT_OK(strncmp(line, "strike: ", 8) == 0);
+	UNIT_OK(strncmp(line, "preempt: ", 9) == 0);
 	(void)format(QD_TRACE_RELEASE_FAILED, QD_STEP_RELEASE_RECORD, QD_OUTCOME_UNKNOWN, 0, line,
 		     sizeof(line));
 	UNIT_TEXT(line, "release: release-record: unknown");
