@@ -114,7 +114,7 @@ LINK_mutants := -pie
 # Whole nodes are copied and hashed: arrays by node are as short as can be. Indices that come out of sets are below
 # QD_NODES_MAX by what a set is, which gcc cannot know.
 CC_explore := gcc
-FLAGS_explore := -O2 -g1 $(WARN) $(WARN_GCC) -Wno-array-bounds -Wno-stringop-overflow -DQD_MUTANTS -DQD_NODES_MAX=3 -DQD_WORDS_MAX=1 -DQD_GROUPS_MAX=2
+FLAGS_explore := -O2 -g1 $(WARN) $(WARN_GCC) -Wno-array-bounds -Wno-stringop-overflow -DQD_MUTANTS -DQD_NODES_MAX=3 -DQD_GROUP_MSGS_MAX=1 -DQD_GROUPS_MAX=2
 LINK_explore := -pie
 CC_fuzz := $(CLANG)
 FLAGS_fuzz := -O1 -g1 $(WARN) $(SAN) -fsanitize=fuzzer-no-link

@@ -13,8 +13,8 @@
 
 enum {
 	QD_NODE_ID_MIN = 1,
-	QD_NODE_ID_MAX = 64,	/* node sets are 64-bit maps; the disk has one record pair a node */
-	QD_BEAT_MAX = 0xffffff, /* 24 bits: 582 days at one beat every 3 s, then a new incarnation */
+	QD_NODE_ID_MAX = 64,	   /* node sets are 64-bit maps; the disk has one record pair a node */
+	QD_RENEWAL_MAX = 0xffffff, /* 24 bits: 582 days at one beat every 3 s, then a new incarnation */
 	QD_INCARNATION_KEY_MASK = 0xffff, /* inside a key only equality of these 16 bits means anything */
 };
 
@@ -22,12 +22,13 @@ struct qd_key {
 	uint64_t value; /* 0: no key */
 };
 
-static inline struct qd_key qd_key_make(uint16_t tag, uint32_t node_id, uint64_t incarnation, uint32_t beat)
+static inline struct qd_key qd_key_make(uint16_t tag, uint32_t node_id, uint64_t incarnation,
+					uint32_t renewal)
 {
 	qd_assert(node_id >= QD_NODE_ID_MIN && node_id <= QD_NODE_ID_MAX);
-	qd_assert(beat <= QD_BEAT_MAX);
+	qd_assert(renewal <= QD_RENEWAL_MAX);
 	return (struct qd_key){(uint64_t)tag << 48 | (uint64_t)node_id << 40 |
-			       (incarnation & QD_INCARNATION_KEY_MASK) << 24 | beat};
+			       (incarnation & QD_INCARNATION_KEY_MASK) << 24 | renewal};
 }
 
 static inline uint16_t qd_key_tag(struct qd_key k)
@@ -46,9 +47,9 @@ static inline uint32_t qd_key_incarnation(struct qd_key k)
 	return (uint32_t)(k.value >> 24) & QD_INCARNATION_KEY_MASK;
 }
 
-static inline uint32_t qd_key_beat(struct qd_key k)
+static inline uint32_t qd_key_renewal(struct qd_key k)
 {
-	return (uint32_t)k.value & QD_BEAT_MAX;
+	return (uint32_t)k.value & QD_RENEWAL_MAX;
 }
 
 static inline bool qd_key_equal(struct qd_key a, struct qd_key b)

@@ -4,19 +4,19 @@
 #ifndef QD_CODEC_MSG_H
 #define QD_CODEC_MSG_H
 
-#include "codec/head.h"
+#include "codec/conf_header.h"
 
 #include <stddef.h>
 #include <string.h>
 
 enum {
-	QD_LINKS_MAX = 8,    /* networks between two nodes, all in use at once */
-	QD_WORD_VALUES = 32, /* of `is` and `why` of a word about a group */
+	QD_LINKS_MAX = 8,	  /* networks between two nodes, all in use at once */
+	QD_GROUP_MSG_VALUES = 32, /* of `is` and `why` of a word about a group */
 };
 
 /* Words about groups in one message. The explorer, which has none and keeps messages by the million, is built with fewer. */
-#ifndef QD_WORDS_MAX
-#define QD_WORDS_MAX 64
+#ifndef QD_GROUP_MSGS_MAX
+#define QD_GROUP_MSGS_MAX 64
 #endif
 
 enum qd_msg_kind {
@@ -72,9 +72,9 @@ enum qd_news_flag {
 enum qd_feature {
 	QD_FEATURE_CONDITION =
 		1u << 0, /* QD_NEWS_OF_CONDITION; it minds its carrier at the disk and the witness */
-	QD_FEATURE_PERMITS = 1u << 1, /* it uses them (core/survivor.h); the others ignore them */
-	QD_FEATURE_JUDGES = 1u << 2,  /* as leader it judges changes by what runs (group/change.h) */
-	QD_FEATURES = (1u << 3) - 1,  /* of this program */
+	QD_FEATURE_PERMITS = 1u << 1,	/* it uses them (core/survivor.h); the others ignore them */
+	QD_FEATURE_VALIDATES = 1u << 2, /* as leader it judges changes by what runs (group/change.h) */
+	QD_FEATURES = (1u << 3) - 1,	/* of this program */
 };
 
 /* What a node says of itself, always its present state. */
@@ -114,8 +114,8 @@ struct qd_promise {
 	uint64_t promised; /* its own, also with a refusal */
 	bool has_vote;
 	bool runs;
-	uint64_t installed;  /* epoch of its last view */
-	struct qd_head head; /* with QD_REFUSAL_NONE */
+	uint64_t installed;	    /* epoch of its last view */
+	struct qd_conf_header head; /* with QD_REFUSAL_NONE */
 	struct qd_ages ages;
 };
 
@@ -124,7 +124,7 @@ struct qd_install {
 	uint64_t
 		before; /* the newest epoch that a promiser, or the extra voter, had: what runs by a right of an older one
 			  * does not go on with a right of this one */
-	struct qd_head head;
+	struct qd_conf_header head;
 	struct qd_ages ages;
 };
 
@@ -155,12 +155,12 @@ struct qd_proved {
 
 struct qd_change {
 	uint64_t epoch; /* of the leader's view */
-	struct qd_head head;
+	struct qd_conf_header head;
 	struct qd_ages ages;
 };
 
 /* One group, in PLAN by its leader, in SAID by a member. */
-struct qd_group_word {
+struct qd_group_msg {
 	uint64_t token; /* number of the decision; SAID: of the newest one that the member has taken */
 	uint32_t group; /* id: qd_group_id() of its name */
 	union {
@@ -171,11 +171,11 @@ struct qd_group_word {
 	uint8_t why; /* enum qd_group_why */
 };
 
-struct qd_words {
+struct qd_group_msgs {
 	uint64_t epoch;	 /* of the leader's view */
 	uint64_t config; /* of the groups that the sender knows: the first bytes of their digest */
-	uint32_t count;	 /* 1..QD_WORDS_MAX */
-	struct qd_group_word list[QD_WORDS_MAX];
+	uint32_t count;	 /* 1..QD_GROUP_MSGS_MAX */
+	struct qd_group_msg list[QD_GROUP_MSGS_MAX];
 };
 
 struct qd_msg {
@@ -213,8 +213,8 @@ struct qd_msg {
 			struct qd_ages
 				ages; /* what only this node knows: whose rights it renewed as leader */
 		} ended;
-		uint64_t epoch;	       /* LEAD: of the view */
-		struct qd_words words; /* PLAN, SAID */
+		uint64_t epoch;		    /* LEAD: of the view */
+		struct qd_group_msgs words; /* PLAN, SAID */
 	} u;
 };
 

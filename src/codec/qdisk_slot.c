@@ -2,7 +2,7 @@
 #include "codec/qdisk_slot.h"
 
 #include "base/crc32c.h"
-#include "codec/little.h"
+#include "codec/little_endian.h"
 #include "codec/qdisk_fields.h"
 
 enum {
@@ -13,7 +13,7 @@ enum {
 
 _Static_assert((int)QD_NODES_MAX <= (int)WEIGHTS_ON_DISK, "a weight for every node");
 
-/* The fields of the lists under their names; struct qd_head has some of them inside others. */
+/* The fields of the lists under their names; struct qd_conf_header has some of them inside others. */
 struct disk_votes {
 	uint8_t model;
 	bool dynamic;
@@ -137,7 +137,7 @@ static struct qd_votes votes_from_disk(const struct disk_votes *d)
 	return v;
 }
 
-void qd_config_head_encode(const struct qd_head *h, uint8_t to[QD_QDISK_HEAD_BYTES])
+void qd_config_header_encode(const struct qd_conf_header *h, uint8_t to[QD_QDISK_HEAD_BYTES])
 {
 	struct disk_head flat = {
 		.head_format = QD_QDISK_HEAD_FORMAT,
@@ -157,13 +157,14 @@ void qd_config_head_encode(const struct qd_head *h, uint8_t to[QD_QDISK_HEAD_BYT
 	QD_QDISK_HEAD_FIELDS(PUT)
 }
 
-enum qd_qdisk_verdict qd_config_head_decode(const uint8_t *data, size_t len_bytes, struct qd_head *out)
+enum qd_qdisk_verdict qd_config_header_decode(const uint8_t *data, size_t len_bytes,
+					      struct qd_conf_header *out)
 {
 	const uint8_t *from = data;
 	struct disk_head read = {0};
 	struct disk_head *object = &read;
 	bool possible = true;
-	*out = (struct qd_head){0};
+	*out = (struct qd_conf_header){0};
 	if (len_bytes < QD_QDISK_HEAD_BYTES)
 		return QD_QDISK_TORN;
 	if (qd_little_get(data, 2) > QD_QDISK_HEAD_FORMAT)
@@ -171,7 +172,7 @@ enum qd_qdisk_verdict qd_config_head_decode(const uint8_t *data, size_t len_byte
 	QD_QDISK_HEAD_FIELDS(GET)
 	if (!possible || read.head_format != QD_QDISK_HEAD_FORMAT || !head_possible(&read))
 		return QD_QDISK_INVALID;
-	*out = (struct qd_head){
+	*out = (struct qd_conf_header){
 		.tag = {read.tag_epoch, read.tag_version},
 		.votes = votes_from_disk(&read.votes),
 		.has_old = read.has_old,
@@ -199,13 +200,14 @@ size_t qd_config_slot_length(uint32_t sector_bytes, size_t body_bytes)
 	return (1 + sectors) * sector_bytes;
 }
 
-size_t qd_config_slot_seal(const struct qd_head *h, uint8_t *slot, uint32_t sector_bytes, size_t text_bytes)
+size_t qd_config_slot_seal(const struct qd_conf_header *h, uint8_t *slot, uint32_t sector_bytes,
+			   size_t text_bytes)
 {
 	qd_assert(text_bytes <= QD_QDISK_TEXT_MAX);
 	const size_t body_bytes = QD_QDISK_HEAD_BYTES + text_bytes;
 	const size_t len_bytes = qd_config_slot_length(sector_bytes, body_bytes);
 	uint8_t *body = slot + sector_bytes;
-	qd_config_head_encode(h, body);
+	qd_config_header_encode(h, body);
 	memset(body + body_bytes, 0, len_bytes - sector_bytes - body_bytes);
 	const struct qd_config_slot header = {
 		.epoch = h->tag.epoch,
@@ -217,11 +219,11 @@ size_t qd_config_slot_seal(const struct qd_head *h, uint8_t *slot, uint32_t sect
 	return len_bytes;
 }
 
-void qd_config_slot_judge(const uint8_t *slot, size_t len_bytes, uint32_t sector_bytes,
-			  struct qd_config_content *out)
+void qd_config_slot_validate(const uint8_t *slot, size_t len_bytes, uint32_t sector_bytes,
+			     struct qd_config_content *out)
 {
 	struct qd_config_slot header;
-	struct qd_head head;
+	struct qd_conf_header head;
 	const uint8_t *body = slot + sector_bytes;
 	qd_assert(len_bytes >= sector_bytes);
 	*out = (struct qd_config_content){.verdict = qd_config_slot_decode(slot, sector_bytes, &header)};
@@ -232,7 +234,7 @@ void qd_config_slot_judge(const uint8_t *slot, size_t len_bytes, uint32_t sector
 		out->verdict = QD_QDISK_TORN;
 		return;
 	}
-	out->verdict = qd_config_head_decode(body, header.body_bytes, &head);
+	out->verdict = qd_config_header_decode(body, header.body_bytes, &head);
 	if (out->verdict == QD_QDISK_TORN) /* its checksum is right: it was never longer */
 		out->verdict = QD_QDISK_INVALID;
 	if (out->verdict != QD_QDISK_OK)

@@ -32,30 +32,30 @@ uint32_t qd_votes_of(const struct qd_votes *v, uint32_t id)
 	return v->weight[id - 1];
 }
 
-uint32_t qd_votes_extra(const struct qd_votes *v)
+uint32_t qd_votes_tiebreaker(const struct qd_votes *v)
 {
 	switch (v->model) {
 	case QD_MODEL_NODE_MAJORITY:
 		return 0;
 	case QD_MODEL_NODE_AND_WITNESS:
-		return QD_EXTRA_WITNESS;
+		return QD_TIEBREAKER_WITNESS;
 	case QD_MODEL_NODE_AND_DISK:
 	case QD_MODEL_DISK_ONLY:
-		return QD_EXTRA_DISK;
+		return QD_TIEBREAKER_DISK;
 	case QD_MODEL_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("quorum model");
 }
 
-uint32_t qd_votes_of_extra(const struct qd_votes *v)
+uint32_t qd_votes_of_tiebreaker(const struct qd_votes *v)
 {
-	return qd_votes_extra(v) != 0 && !v->extra_out ? 1 : 0;
+	return qd_votes_tiebreaker(v) != 0 && !v->extra_out ? 1 : 0;
 }
 
 uint32_t qd_votes_total(const struct qd_votes *v)
 {
-	return qd_votes_sum(v, v->nodes, qd_votes_extra(v));
+	return qd_votes_sum(v, v->nodes, qd_votes_tiebreaker(v));
 }
 
 uint32_t qd_votes_need(const struct qd_votes *v)
@@ -63,15 +63,15 @@ uint32_t qd_votes_need(const struct qd_votes *v)
 	return qd_votes_total(v) / 2 + 1;
 }
 
-uint32_t qd_votes_sum(const struct qd_votes *v, uint64_t set, uint32_t extras)
+uint32_t qd_votes_sum(const struct qd_votes *v, uint64_t set, uint32_t tiebreakers)
 {
 	const uint32_t nodes = counts_nodes(v->model) ? weights_of(v, set & ~v->out) : 0;
-	return (extras & qd_votes_extra(v)) != 0 ? nodes + qd_votes_of_extra(v) : nodes;
+	return (tiebreakers & qd_votes_tiebreaker(v)) != 0 ? nodes + qd_votes_of_tiebreaker(v) : nodes;
 }
 
-bool qd_votes_quorate(const struct qd_votes *v, uint64_t set, uint32_t extras)
+bool qd_votes_quorate(const struct qd_votes *v, uint64_t set, uint32_t tiebreakers)
 {
-	return qd_votes_sum(v, set, extras) >= qd_votes_need(v);
+	return qd_votes_sum(v, set, tiebreakers) >= qd_votes_need(v);
 }
 
 /* Whose vote is taken so that the voters, an even sum, fall into no two halves; 0: nobody's. V = 2k needs k + 1. One vote
@@ -92,7 +92,7 @@ static uint32_t tie_loser(const struct qd_votes *v, uint64_t voters)
 	return qd_set_has(single, v->low) ? v->low : qd_set_last(single);
 }
 
-struct qd_votes qd_votes_dynamic(const struct qd_votes *v, uint64_t members, uint32_t extras)
+struct qd_votes qd_votes_dynamic(const struct qd_votes *v, uint64_t members, uint32_t tiebreakers)
 {
 	struct qd_votes next = *v;
 	uint64_t voters = 0;
@@ -104,21 +104,22 @@ struct qd_votes qd_votes_dynamic(const struct qd_votes *v, uint64_t members, uin
 	if (!v->dynamic || !counts_nodes(v->model) || voters == 0)
 		return next;
 
-	const uint32_t extra = qd_votes_extra(v);
+	const uint32_t tiebreaker = qd_votes_tiebreaker(v);
 	const bool even = weights_of(v, voters) % 2 == 0;
-	const bool usable = (extras & extra) != 0;
+	const bool usable = (tiebreakers & tiebreaker) != 0;
 	next.out = v->nodes & ~members;
-	next.extra_out = extra != 0 && !(even && usable);
+	next.extra_out = tiebreaker != 0 && !(even && usable);
 	const uint32_t loser = even && !usable ? tie_loser(v, voters) : 0;
 	if (loser != 0)
 		next.out |= qd_set_of(loser);
-	qd_assert(qd_votes_quorate(&next, members, extras));
+	qd_assert(qd_votes_quorate(&next, members, tiebreakers));
 	return next;
 }
 
 bool qd_votes_equal(const struct qd_votes *a, const struct qd_votes *b)
 {
-	if (a->model != b->model || a->nodes != b->nodes || qd_votes_of_extra(a) != qd_votes_of_extra(b))
+	if (a->model != b->model || a->nodes != b->nodes ||
+	    qd_votes_of_tiebreaker(a) != qd_votes_of_tiebreaker(b))
 		return false;
 	const uint64_t nodes = a->nodes & qd_set_all();
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))

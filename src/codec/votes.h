@@ -16,8 +16,8 @@ enum qd_model {
 
 /* What may vote beside the nodes; a mask, because a change from one to the other needs both. */
 enum {
-	QD_EXTRA_DISK = 1u << 0,
-	QD_EXTRA_WITNESS = 1u << 1,
+	QD_TIEBREAKER_DISK = 1u << 0,
+	QD_TIEBREAKER_WITNESS = 1u << 1,
 };
 
 enum {
@@ -41,11 +41,11 @@ struct qd_votes {
 /* Present votes of a node: its weight, or 0. */
 uint32_t qd_votes_of(const struct qd_votes *v, uint32_t id);
 
-/* QD_EXTRA_DISK, QD_EXTRA_WITNESS or 0: what the model counts beside the nodes, whether it has its vote or not. */
-uint32_t qd_votes_extra(const struct qd_votes *v);
+/* QD_TIEBREAKER_DISK, QD_TIEBREAKER_WITNESS or 0: what the model counts beside the nodes, whether it has its vote or not. */
+uint32_t qd_votes_tiebreaker(const struct qd_votes *v);
 
 /* Its present votes: 1 or 0. */
-uint32_t qd_votes_of_extra(const struct qd_votes *v);
+uint32_t qd_votes_of_tiebreaker(const struct qd_votes *v);
 
 /* V: all present votes. */
 uint32_t qd_votes_total(const struct qd_votes *v);
@@ -53,20 +53,20 @@ uint32_t qd_votes_total(const struct qd_votes *v);
 /* floor(V/2) + 1. */
 uint32_t qd_votes_need(const struct qd_votes *v);
 
-/* Votes of the nodes in `set` and of those of `extras` (mask) that the model counts. */
-uint32_t qd_votes_sum(const struct qd_votes *v, uint64_t set, uint32_t extras);
+/* Votes of the nodes in `set` and of those of `tiebreakers` (mask) that the model counts. */
+uint32_t qd_votes_sum(const struct qd_votes *v, uint64_t set, uint32_t tiebreakers);
 
 /* qd_votes_sum() reaches qd_votes_need(). Never so while V is 0. */
-bool qd_votes_quorate(const struct qd_votes *v, uint64_t set, uint32_t extras);
+bool qd_votes_quorate(const struct qd_votes *v, uint64_t set, uint32_t tiebreakers);
 
-/* What `v` should become when `members` have been a stable view and `extras` (mask) could be used: who is down has no
+/* What `v` should become when `members` have been a stable view and `tiebreakers` (mask) could be used: who is down has no
  * vote, who is there has its weight; an even sum gives the disk or witness its vote, an odd one takes it away; without
  * one an even sum takes the vote of `low`, or else of the highest id, unless only one voter is left. Where weights
  * differ that vote is taken from a node of weight 1 only, and where all are alike from none of an odd number: taking
  * more than one could leave members that were quorate without quorum. `v` itself where dynamic votes are off, for the
  * disk alone, and when no member has a weight. Idempotent; depends on `out` and `extra_out` in none of its votes. For an
  * orderly leave: `members` without who leaves. */
-struct qd_votes qd_votes_dynamic(const struct qd_votes *v, uint64_t members, uint32_t extras);
+struct qd_votes qd_votes_dynamic(const struct qd_votes *v, uint64_t members, uint32_t tiebreakers);
 
 /* The same rule: model, nodes, weights and present votes. `dynamic`, `low` and `paused`, by which nobody counts, may differ. */
 bool qd_votes_equal(const struct qd_votes *a, const struct qd_votes *b);

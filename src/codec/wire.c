@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "codec/wire.h"
 
-#include "codec/little.h"
+#include "codec/little_endian.h"
 #include "codec/wire_fields.h"
 
 /* ---------------------------------------------------------------- sizes */
@@ -51,9 +51,9 @@ IS_LONGEST(QD_WIRE_NODES_SUPPORTED);
 IS_LONGEST(64);
 _Static_assert(QD_WIRE_MSG_MAX_OF(64) > HEADER_BYTES + ANSWER_BYTES + PROVED_BYTES,
 	       "the short ones are shorter");
-_Static_assert(QD_WIRE_MSG_MAX >= HEADER_BYTES + WORDS_BYTES + WORD_BYTES * QD_WORDS_MAX &&
+_Static_assert(QD_WIRE_MSG_MAX >= HEADER_BYTES + WORDS_BYTES + WORD_BYTES * QD_GROUP_MSGS_MAX &&
 		       QD_WIRE_UDP_MAX >= QD_WIRE_ENVELOPE_BYTES + QD_WIRE_MAC_BYTES + HEADER_BYTES +
-						  WORDS_BYTES + WORD_BYTES * QD_WORDS_MAX,
+						  WORDS_BYTES + WORD_BYTES * QD_GROUP_MSGS_MAX,
 	       "words about groups: in one piece everywhere");
 _Static_assert((int)ENVELOPE_BYTES == (int)QD_WIRE_ENVELOPE_BYTES, "envelope");
 _Static_assert((int)WITNESS_REQUEST_BYTES == (int)QD_WIRE_WITNESS_REQUEST_BYTES, "witness request");
@@ -116,8 +116,8 @@ static uint64_t get_bits(struct qd_reader *r, const uint8_t *at, size_t width_by
 #define PUT_NEWS(field, at, size) put_bits(block + (at), size, object->field, QD_NEWS_FLAGS_ALL);
 #define PUT_TRAFFIC(field, at, size) PUT_BELOW(field, at, size, QD_WIRE_TRAFFIC_COUNT)
 #define PUT_KIND(field, at, size) PUT_BELOW(field, at, size, QD_MSG_KIND_COUNT)
-#define PUT_COUNT(field, at, size) PUT_BELOW(field, at, size, QD_WORDS_MAX + 1)
-#define PUT_WORD(field, at, size) PUT_BELOW(field, at, size, QD_WORD_VALUES)
+#define PUT_COUNT(field, at, size) PUT_BELOW(field, at, size, QD_GROUP_MSGS_MAX + 1)
+#define PUT_WORD(field, at, size) PUT_BELOW(field, at, size, QD_GROUP_MSG_VALUES)
 #define PUT_MODEL(field, at, size) PUT_BELOW(field, at, size, QD_MODEL_COUNT)
 #define PUT_REFUSAL(field, at, size) PUT_BELOW(field, at, size, QD_REFUSAL_COUNT)
 #define PUT_ASK(field, at, size) PUT_BELOW(field, at, size, QD_WITNESS_ASK_COUNT)
@@ -140,8 +140,8 @@ static uint64_t get_bits(struct qd_reader *r, const uint8_t *at, size_t width_by
 	object->field = (uint32_t)get_bits(r, block + (at), size, QD_NEWS_FLAGS_ALL);
 #define GET_TRAFFIC(field, at, size) GET_BELOW(field, at, size, QD_WIRE_TRAFFIC_COUNT)
 #define GET_KIND(field, at, size) GET_BELOW(field, at, size, QD_MSG_KIND_COUNT)
-#define GET_COUNT(field, at, size) GET_BELOW(field, at, size, QD_WORDS_MAX + 1)
-#define GET_WORD(field, at, size) GET_BELOW(field, at, size, QD_WORD_VALUES)
+#define GET_COUNT(field, at, size) GET_BELOW(field, at, size, QD_GROUP_MSGS_MAX + 1)
+#define GET_WORD(field, at, size) GET_BELOW(field, at, size, QD_GROUP_MSG_VALUES)
 #define GET_MODEL(field, at, size) GET_BELOW(field, at, size, QD_MODEL_COUNT)
 #define GET_REFUSAL(field, at, size) GET_BELOW(field, at, size, QD_REFUSAL_COUNT)
 #define GET_ASK(field, at, size) GET_BELOW(field, at, size, QD_WITNESS_ASK_COUNT)
@@ -195,7 +195,7 @@ PART(header, struct qd_msg, QD_WIRE_HEADER_FIELDS, HEADER_BYTES)
 PART(exchange_part, struct exchange, QD_WIRE_EXCHANGE_FIELDS, EXCHANGE_BYTES)
 PART(news_part, struct qd_news, QD_WIRE_NEWS_FIELDS, NEWS_BYTES)
 PART(votes_part, struct qd_votes, QD_WIRE_VOTES_FIELDS, VOTES_BYTES)
-PART(head_part, struct qd_head, QD_WIRE_HEAD_FIELDS, HEAD_BYTES)
+PART(head_part, struct qd_conf_header, QD_WIRE_HEAD_FIELDS, HEAD_BYTES)
 PART(view_part, struct qd_view, QD_WIRE_VIEW_FIELDS, VIEW_BYTES)
 PART(ages_part, struct qd_ages, QD_WIRE_AGES_FIELDS, AGES_BYTES)
 PART(promise_part, struct qd_promise, QD_WIRE_PROMISE_FIELDS, PROMISE_BYTES)
@@ -204,8 +204,8 @@ PART(proof, struct proof, QD_WIRE_PROOF_FIELDS, PROOF_BYTES)
 PART(answer, struct qd_answer_proof, QD_WIRE_ANSWER_FIELDS, ANSWER_BYTES)
 PART(proved, struct qd_proved, QD_WIRE_PROVED_FIELDS, PROVED_BYTES)
 PART(epoch, struct epoch, QD_WIRE_EPOCH_FIELDS, EPOCH_BYTES)
-PART(words_part, struct qd_words, QD_WIRE_WORDS_FIELDS, WORDS_BYTES)
-PART(word, struct qd_group_word, QD_WIRE_WORD_FIELDS, WORD_BYTES)
+PART(words_part, struct qd_group_msgs, QD_WIRE_WORDS_FIELDS, WORDS_BYTES)
+PART(word, struct qd_group_msg, QD_WIRE_WORD_FIELDS, WORD_BYTES)
 PART(witness_request, struct qd_witness_request, QD_WIRE_WITNESS_REQUEST_FIELDS, WITNESS_REQUEST_BYTES)
 PART(witness_answer, struct qd_witness_answer, QD_WIRE_WITNESS_ANSWER_FIELDS, WITNESS_ANSWER_BYTES)
 
@@ -264,7 +264,7 @@ static void get_votes(struct qd_reader *r, struct qd_votes *v)
 		r->failed = true;
 }
 
-static void put_head(struct qd_writer *w, const struct qd_head *h)
+static void put_head(struct qd_writer *w, const struct qd_conf_header *h)
 {
 	put_head_part(w, h);
 	put_votes(w, &h->votes);
@@ -272,7 +272,7 @@ static void put_head(struct qd_writer *w, const struct qd_head *h)
 		put_votes(w, &h->old);
 }
 
-static void get_head(struct qd_reader *r, struct qd_head *h)
+static void get_head(struct qd_reader *r, struct qd_conf_header *h)
 {
 	get_head_part(r, h);
 	get_votes(r, &h->votes);
@@ -320,7 +320,7 @@ static void get_promise(struct qd_reader *r, struct qd_promise *p)
 		get_head(r, &p->head);
 }
 
-static void put_words(struct qd_writer *w, const struct qd_words *words)
+static void put_words(struct qd_writer *w, const struct qd_group_msgs *words)
 {
 	qd_assert(words->count > 0);
 	put_words_part(w, words);
@@ -328,7 +328,7 @@ static void put_words(struct qd_writer *w, const struct qd_words *words)
 		put_word(w, &words->list[i]);
 }
 
-static void get_words(struct qd_reader *r, struct qd_words *words)
+static void get_words(struct qd_reader *r, struct qd_group_msgs *words)
 {
 	get_words_part(r, words);
 	if (words->count == 0)
@@ -570,7 +570,7 @@ void qd_wire_envelope_encode(const struct qd_wire_envelope *e, uint8_t *to)
 	put_envelope(&w, e);
 }
 
-static enum qd_wire_verdict judge(const uint8_t *packet, size_t len_bytes, struct qd_wire_envelope *out)
+static enum qd_wire_verdict validate(const uint8_t *packet, size_t len_bytes, struct qd_wire_envelope *out)
 {
 	struct qd_reader r = qd_reader_make(packet, len_bytes);
 	if (len_bytes < QD_WIRE_ENVELOPE_BYTES + QD_WIRE_MAC_BYTES || len_bytes > QD_WIRE_PACKET_MAX)
@@ -588,7 +588,7 @@ enum qd_wire_verdict qd_wire_envelope_decode(const uint8_t *packet, size_t len_b
 					     struct qd_wire_envelope *out)
 {
 	memset(out, 0, sizeof(*out));
-	enum qd_wire_verdict verdict = judge(packet, len_bytes, out);
+	enum qd_wire_verdict verdict = validate(packet, len_bytes, out);
 	if (verdict != QD_WIRE_OK) {
 		uint16_t format = out->format;
 		memset(out, 0, sizeof(*out));

@@ -5,7 +5,7 @@
 #ifndef QD_CODEC_WITNESS_MSG_H
 #define QD_CODEC_WITNESS_MSG_H
 
-#include "codec/head.h"
+#include "codec/conf_header.h"
 
 enum qd_witness_ask {
 	QD_WITNESS_LOCK = 0, /* grant the lock under `epoch`, above every earlier one */

@@ -85,7 +85,7 @@ static void seal(uint8_t *sector, const uint8_t *magic)
 	put(sector, CRC_AT, 4, qd_crc32c(0, sector, CRC_AT));
 }
 
-static enum qd_witness_sector judge(const uint8_t *data, size_t len_bytes, const uint8_t *magic)
+static enum qd_witness_sector validate(const uint8_t *data, size_t len_bytes, const uint8_t *magic)
 {
 	bool zeros = true;
 	if (len_bytes != QD_WITNESS_SECTOR_BYTES)
@@ -136,7 +136,7 @@ enum qd_witness_sector qd_witness_grant_decode(const uint8_t *data, size_t len_b
 {
 	struct grant_fields f;
 	memset(out, 0, sizeof *out);
-	const enum qd_witness_sector verdict = judge(data, len_bytes, MAGIC_GRANT);
+	const enum qd_witness_sector verdict = validate(data, len_bytes, MAGIC_GRANT);
 	if (verdict != QD_WITNESS_SECTOR_OK)
 		return verdict;
 	get_grant(data, &f);
@@ -169,7 +169,7 @@ enum qd_witness_sector qd_witness_identity_decode(const uint8_t *data, size_t le
 						  struct qd_witness_identity *out)
 {
 	memset(out, 0, sizeof *out);
-	const enum qd_witness_sector verdict = judge(data, len_bytes, MAGIC_IDENTITY);
+	const enum qd_witness_sector verdict = validate(data, len_bytes, MAGIC_IDENTITY);
 	if (verdict == QD_WITNESS_SECTOR_OK)
 		get_identity(data, out);
 	return verdict;

@@ -202,19 +202,19 @@ static void check_extras(struct qd_conf_tree *tree, const struct qd_votes *votes
 {
 	struct qd_conf *conf = tree->conf;
 	struct qd_conf_mark mark = qd_conf_tree_at(tree, "quorum.model");
-	uint32_t extra = qd_votes_extra(votes);
+	uint32_t extra = qd_votes_tiebreaker(votes);
 	if (conf->witness_count > 0 && conf->witness_share[0] != '\0')
 		qd_conf_tree_message(
 			tree, qd_conf_tree_at(tree, "witness.share"),
 			"witness.share: the witness is a daemon or a share, not both; remove this or "
 			"witness.addresses");
-	if ((extra & QD_EXTRA_WITNESS) != 0 && !qd_conf_has_witness(conf))
+	if ((extra & QD_TIEBREAKER_WITNESS) != 0 && !qd_conf_has_witness(conf))
 		qd_conf_tree_message(
 			tree, mark,
 			"quorum.model: %s counts a witness, and there is none; give witness.addresses "
 			"or witness.share",
 			qd_model_name(conf->model));
-	if ((extra & QD_EXTRA_DISK) == 0 || qd_conf_has_disk(conf))
+	if ((extra & QD_TIEBREAKER_DISK) == 0 || qd_conf_has_disk(conf))
 		return;
 	if (mark.line != 0)
 		qd_conf_tree_message(tree, mark,

@@ -23,7 +23,7 @@ static void warn_votes(struct qd_conf_tree *tree, const struct qd_votes *votes)
 			"quorum.model: of two nodes without a quorum disk or a witness only one may "
 			"die: when the one that has the deciding vote does, the other stops, too; add a "
 			"witness");
-	uint32_t extra = qd_votes_of_extra(votes);
+	uint32_t extra = qd_votes_of_tiebreaker(votes);
 	if (extra != 0 && conf->model != QD_MODEL_DISK_ONLY && !conf->dynamic &&
 	    (qd_votes_total(votes) - extra) % 2 != 0)
 		qd_conf_tree_warning(tree, mark,

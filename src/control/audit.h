@@ -7,7 +7,7 @@
 
 #include "conf/conf.h"
 #include "control/fields.h"
-#include "codec/head.h"
+#include "codec/conf_header.h"
 #include "store/bodies.h"
 
 enum {

@@ -39,8 +39,8 @@ static void show_links(const struct qd_links *links, struct qd_control_snapshot 
  * it is needed. */
 static void discount_silent_witness(struct qd_cluster_status *v, uint32_t self)
 {
-	const uint32_t vote = qd_votes_of_extra(&v->head.votes);
-	if ((qd_votes_extra(&v->head.votes) & QD_EXTRA_WITNESS) == 0 || v->extra_holder != self ||
+	const uint32_t vote = qd_votes_of_tiebreaker(&v->head.votes);
+	if ((qd_votes_tiebreaker(&v->head.votes) & QD_TIEBREAKER_WITNESS) == 0 || v->extra_holder != self ||
 	    v->witness_answered)
 		return;
 	v->extra_holder = 0;
@@ -162,7 +162,7 @@ static bool votes_differ(const struct qd_votes *a, const struct qd_votes *b)
 	       memcmp(a->weight, b->weight, sizeof(a->weight)) != 0;
 }
 
-static bool heads_differ(const struct qd_head *a, const struct qd_head *b)
+static bool heads_differ(const struct qd_conf_header *a, const struct qd_conf_header *b)
 {
 	return qd_tag_compare(a->tag, b->tag) != 0 || votes_differ(&a->votes, &b->votes) ||
 	       a->has_old != b->has_old || a->forced_by != b->forced_by ||

@@ -4,7 +4,7 @@
 #define QD_CONTROL_SPREAD_H
 
 #include "base/time.h"
-#include "codec/head.h"
+#include "codec/conf_header.h"
 
 enum { QD_CONTROL_SPREAD_WHY_MAX = 320 };
 

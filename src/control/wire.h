@@ -170,7 +170,7 @@ static inline void qd_wire_votes(struct qd_fields *f, struct qd_votes *v)
 	qd_field_u64(f, &v->paused);
 }
 
-static inline void qd_wire_head(struct qd_fields *f, struct qd_head *h)
+static inline void qd_wire_head(struct qd_fields *f, struct qd_conf_header *h)
 {
 	qd_wire_tag(f, &h->tag);
 	qd_wire_votes(f, &h->votes);

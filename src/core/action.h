@@ -106,7 +106,7 @@ struct qd_actions {
 	struct qd_trace traces[QD_TRACES_MAX];
 	uint32_t send_count;
 	struct qd_msg sends[QD_SENDS_MAX];
-	struct qd_kept keep; /* of QD_ACTION_KEEP */
+	struct qd_state keep; /* of QD_ACTION_KEEP */
 };
 
 const char *qd_reply_name(enum qd_reply reply);

@@ -87,7 +87,7 @@ struct qd_batch {
 	struct qd_key rest_key; /* STRIKE, PREEMPT: the key it names */
 	struct qd_pr_reservation reservation;
 	struct qd_owner_record record; /* that WRITE writes */
-	struct qd_head slots;	       /* that SLOTS read, or writes */
+	struct qd_conf_header slots;   /* that SLOTS read, or writes */
 	uint32_t keys_generation;
 };
 
@@ -160,10 +160,10 @@ struct qd_owning {
 	uint32_t struck_node;	    /* that node; 0: not known */
 	bool by_gate;		    /* the hand-over is one that the views want */
 	struct qd_mono probed; /* with views an offer is a probe: `since` of the last one that was made ... */
-	struct qd_mono answered; /* ... and of the last one that was answered */
-	bool slots_known;	 /* both configuration slots were read */
-	struct qd_head slots;	 /* the newest of them */
-	struct qd_place place;	 /* the last one that the disk was told of */
+	struct qd_mono answered;     /* ... and of the last one that was answered */
+	bool slots_known;	     /* both configuration slots were read */
+	struct qd_conf_header slots; /* the newest of them */
+	struct qd_replacement place; /* the last one that the disk was told of */
 };
 
 struct qd_arbiter {

@@ -55,7 +55,7 @@ struct qd_cluster_config {
 	/* what runs where is planned by group (docs/internals/scheduler.md): leading and running are two things */
 	bool has_groups;
 	uint64_t seed;
-	struct qd_kept
+	struct qd_state
 		kept; /* as read from the node's own disk; a new store: a head from the configuration file with
 			      * tag (0, version), and no vote unless `cluster create` wrote it */
 };
@@ -101,11 +101,11 @@ struct qd_lead {
 	struct qd_view view;
 	uint64_t promised_by; /* members, itself included */
 	uint64_t installed_by;
-	uint64_t voting;     /* of those: whose vote counts */
-	struct qd_head head; /* the newest of the promises */
-	uint32_t head_from;  /* who promised with it; 0: this node has it */
-	uint64_t before;     /* the newest epoch that a promiser or the extra voter had */
-	uint64_t elsewhere;  /* the newest one that another promiser had, if newer than this node's */
+	uint64_t voting;	    /* of those: whose vote counts */
+	struct qd_conf_header head; /* the newest of the promises */
+	uint32_t head_from;	    /* who promised with it; 0: this node has it */
+	uint64_t before;	    /* the newest epoch that a promiser or the extra voter had */
+	uint64_t elsewhere;	    /* the newest one that another promiser had, if newer than this node's */
 	uint32_t elsewhere_at;
 	uint32_t voted; /* extra voters that have counted in this view */
 	bool forced;
@@ -134,13 +134,13 @@ struct qd_disk_voter {
 	struct qd_mono earlier_end; /* until when rights that the owner before renewed may run; 0: released */
 	uint32_t before;	    /* that node; 0: not known */
 	bool slots_known;	    /* both configuration slots were read under this ownership */
-	struct qd_head head;	    /* the newest of them; tag (0, 0): none */
+	struct qd_conf_header head; /* the newest of them; tag (0, 0): none */
 	uint32_t holder;	    /* node that holds it by the last look; 0: nobody, or not known */
 	uint32_t holder_incarnation; /* the low bits that its key has */
 	struct qd_mono beats_until;  /* that key is younger than C till then */
 	bool takeable;		     /* nobody defends it, as far as this node has seen */
 	bool reachable;		     /* a path to it is up */
-	struct qd_place place;	     /* the last one that it was told of under this ownership */
+	struct qd_replacement place; /* the last one that it was told of under this ownership */
 	bool replaced;		     /* it says that a later start has this node's place */
 	bool looked;		     /* its owner records were read ... */
 	uint64_t owners;	     /* ... and this is the highest counter of an owner's epoch */
@@ -196,7 +196,7 @@ struct qd_voter_watch {
 	struct qd_mono missed; /* the leader holds one, and not this, since then; QD_NEVER */
 	struct qd_mono say_at; /* not told the leader again before this that this node reaches another one */
 	struct qd_mono told;   /* the leader says that it holds one since then; QD_NEVER */
-	uint32_t extra;	       /* what the configuration counted when last looked at: QD_EXTRA_DISK, ... */
+	uint32_t extra; /* what the configuration counted when last looked at: QD_TIEBREAKER_DISK, ... */
 	uint64_t
 		adopted; /* view, quorate without it, whose leader has made the one that it holds the one that votes */
 	struct qd_tag head;	   /* of the configuration that was kept last ... */
@@ -246,8 +246,8 @@ struct qd_cluster {
 	struct qd_mono
 		first_look; /* a new cluster makes no view before this, or its first look at the disk; 0: it has */
 
-	struct qd_kept kept; /* durable */
-	struct qd_kept want; /* to be kept next; equal to kept: nothing to do */
+	struct qd_state kept; /* durable */
+	struct qd_state want; /* to be kept next; equal to kept: nothing to do */
 	bool keep_open;
 	uint64_t keep_turn;
 	struct qd_mono keep_since;
@@ -255,7 +255,7 @@ struct qd_cluster {
 	uint32_t text_misses;	   /* in a row: nobody had the text of what was to be kept */
 	uint32_t text_from;	   /* who did not give it; 0: none is missed now */
 	uint32_t keep_from;	   /* who has the text of `keeping` */
-	struct qd_kept keeping;	   /* under way */
+	struct qd_state keeping;   /* under way */
 
 	/* hearing */
 	struct qd_member members[QD_NODES_MAX]; /* [id - 1]; the own entry is not used */
@@ -353,7 +353,7 @@ struct qd_cluster_status {
 	uint32_t leader; /* of the installed view, 0: no view */
 	uint64_t epoch;
 	uint64_t members;
-	struct qd_head head;
+	struct qd_conf_header head;
 	uint64_t hears;
 	uint64_t set;
 	uint32_t votes_present; /* of the view with its extra voter, or of the candidate set */

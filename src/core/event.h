@@ -4,7 +4,7 @@
 #define QD_CORE_EVENT_H
 
 #include "base/time.h"
-#include "codec/head.h"
+#include "codec/conf_header.h"
 #include "core/link.h"
 #include "core/op.h"
 #include "core/store_health.h"
@@ -103,7 +103,7 @@ struct qd_event {
 		} message;
 		struct {
 			uint64_t turn;
-			enum qd_keep_result result;
+			enum qd_persist_result result;
 		} kept;
 		struct qd_witness_answer witness;
 		struct qd_condition condition;

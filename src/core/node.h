@@ -44,11 +44,11 @@ struct qd_gate {
 	uint32_t heir;		   /* for whom; 0: nobody */
 	struct qd_tag slots;	   /* what both configuration slots should hold; (0, 0): whatever they do */
 	struct qd_mono round_from; /* a round is due at once that began then or later; 0: none */
-	struct qd_place place;	   /* that the disk should tell */
-	struct qd_key revoke;	   /* no key that this one covers shall hold any more (core/survivor.h) */
-	struct qd_mono note_after; /* a note is due that is sent later than this; 0: none */
-	struct qd_probe probe;	   /* that the disk's record should ask, once */
-	bool bids;		   /* a probe of this node is answered */
+	struct qd_replacement place; /* that the disk should tell */
+	struct qd_key revoke;	     /* no key that this one covers shall hold any more (core/survivor.h) */
+	struct qd_mono note_after;   /* a note is due that is sent later than this; 0: none */
+	struct qd_probe probe;	     /* that the disk's record should ask, once */
+	bool bids;		     /* a probe of this node is answered */
 };
 
 struct qd_node {

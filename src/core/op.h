@@ -9,7 +9,7 @@
 #include "codec/pr.h"
 #include "codec/qdisk.h"
 #include "codec/sense.h"
-#include "codec/head.h"
+#include "codec/conf_header.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -71,7 +71,7 @@ struct qd_op {
 	union {
 		struct qd_pr_out_args pr;      /* QD_OP_PR_OUT */
 		struct qd_owner_record record; /* QD_OP_WRITE_RECORD */
-		struct qd_head head;	       /* QD_OP_WRITE_SLOTS */
+		struct qd_conf_header head;    /* QD_OP_WRITE_SLOTS */
 	} u;
 };
 
@@ -98,8 +98,8 @@ struct qd_answer {
 			uint32_t count;			       /* = record_count of the configuration */
 			const struct qd_owner_record *records; /* [i] is node i+1's newest valid copy */
 		} records;
-		const struct qd_head *slot; /* tag (0, 0): neither slot is valid */
-	} u;				    /* meaningful when outcome is GOOD */
+		const struct qd_conf_header *slot; /* tag (0, 0): neither slot is valid */
+	} u;					   /* meaningful when outcome is GOOD */
 };
 
 const char *qd_op_kind_name(enum qd_op_kind kind);

@@ -31,8 +31,8 @@ struct qd_permit qd_permit_from_proved(const struct qd_proved *p);
 /* `key` is of the same start of the same node as `last`, and not after it. */
 static inline bool qd_permit_covers(struct qd_key last, struct qd_key key)
 {
-	return !qd_key_is_none(last) && (last.value | QD_BEAT_MAX) == (key.value | QD_BEAT_MAX) &&
-	       qd_key_beat(key) <= qd_key_beat(last);
+	return !qd_key_is_none(last) && (last.value | QD_RENEWAL_MAX) == (key.value | QD_RENEWAL_MAX) &&
+	       qd_key_renewal(key) <= qd_key_renewal(last);
 }
 
 /* The leader's side: all permits of one view that are not revoked. */

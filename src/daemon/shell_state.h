@@ -108,7 +108,7 @@ struct qd_shell {
 	struct qd_condition condition; /* as the core was told */
 	struct qd_address seen_addresses[QD_LINKS_MAX]; /* this node's, by link, once an interface had them */
 	char unapplied[QD_CONTROL_WHY_MAX];		/* the newest one is not used here: why; "": it is */
-	struct qd_kept first_kept;			/* what was there at the start */
+	struct qd_state first_kept;			/* what was there at the start */
 	struct qd_store store;
 	struct qd_runner_link runner;
 	struct qd_control_server *control;

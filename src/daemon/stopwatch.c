@@ -57,7 +57,7 @@ static bool reach(struct qd_lap *lap, enum qd_arrival_phase phase, struct qd_mon
 	return true;
 }
 
-static void follow(const struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_group_word *shown,
+static void follow(const struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_group_msg *shown,
 		   struct qd_mono now)
 {
 	/* Before the first decision of a view the leader only knows whose node is gone. */

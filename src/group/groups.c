@@ -190,9 +190,9 @@ void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
 }
 
 /* A member with another table may still begin the maintenance that ends by this one. */
-static struct qd_group_word word_by_table(struct qd_groups *g, const struct qd_msg *m, uint32_t i)
+static struct qd_group_msg word_by_table(struct qd_groups *g, const struct qd_msg *m, uint32_t i)
 {
-	struct qd_group_word word = m->u.words.list[i];
+	struct qd_group_msg word = m->u.words.list[i];
 	const struct qd_group_slot *s = qd_groups_find(g, word.group);
 	if (s != NULL && s->kept == m->from && s->kept_ends && m->u.words.config != g->config &&
 	    word.why != QD_WHY_UNSAID && qd_group_may_run((enum qd_group_is)word.is) &&
@@ -213,7 +213,7 @@ void qd_groups_hear(struct qd_groups_turn *t, const struct qd_event *ev, bool go
 		for (uint32_t i = 0; m->kind == QD_MSG_SAID && g->right.leads && g->led == m->u.words.epoch &&
 				     i < m->u.words.count;
 		     i++) {
-			const struct qd_group_word word = word_by_table(g, m, i);
+			const struct qd_group_msg word = word_by_table(g, m, i);
 			qd_plan_said(t, m->from, &word);
 		}
 	}

@@ -170,11 +170,11 @@ struct qd_group_slot {
 	bool covered;		    /* it has left it stopping, under a lease that nobody has seen end */
 	bool offered;		    /* an earlier quorumd has started it; for the log, which clears it */
 	struct qd_mono barred_until;
-	bool told;		    /* the leader knows `is` and `token`, unless it was lost */
-	struct qd_group_word shown; /* the leader's last word about it, for people */
-	uint32_t move_to;	    /* by that word it stops to go to this node, as a person wants; 0 */
-	uint64_t move_token;	    /* of the word that has said so */
-	bool current;		    /* its reason is by the table that this node has */
+	bool told;		   /* the leader knows `is` and `token`, unless it was lost */
+	struct qd_group_msg shown; /* the leader's last word about it, for people */
+	uint32_t move_to;	   /* by that word it stops to go to this node, as a person wants; 0 */
+	uint64_t move_token;	   /* of the word that has said so */
+	bool current;		   /* its reason is by the table that this node has */
 	struct qd_group_lead lead;
 	struct qd_failovers failovers;
 	struct qd_bans bans;

@@ -49,7 +49,7 @@ void qd_groups_think(struct qd_groups_turn *t, const struct qd_event *ev, bool g
 void qd_here_obey(struct qd_groups_turn *t);
 void qd_here_think(struct qd_groups_turn *t);
 /* The leader's word; its own, too. */
-void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_group_word *word,
+void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_group_msg *word,
 		  uint64_t config);
 void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m);
 /* The runner's word: whether it serves and is harmless, and then its state. */
@@ -57,7 +57,7 @@ void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const stru
 void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_is is, uint64_t turn);
 /* The runner has to be told something about it. */
 bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s);
-struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s);
+struct qd_group_msg qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s);
 bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s);
 bool qd_here_may_have_leftovers(const struct qd_groups_turn *t);
 bool qd_here_runs(const struct qd_groups *g); /* any of them */
@@ -110,9 +110,9 @@ void qd_ban_redefined(struct qd_group_slot *s, uint64_t digest);
 
 /* --- move.c: the node that a person has named for a group outlasts the view, and its leader */
 /* Into a word that names no node. */
-void qd_move_tell(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_word *word);
+void qd_move_tell(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_msg *word);
 /* Out of any word of the leader, which is left as it was without. */
-void qd_move_hear(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_word *word);
+void qd_move_hear(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_msg *word);
 
 /* --- evict.c: nodes that have lost its data disks */
 void qd_evict_said(struct qd_group_lead *l, uint64_t member, enum qd_disk_access access);
@@ -186,7 +186,7 @@ struct qd_motive qd_motive_of(const struct qd_groups *g, const struct qd_group_s
 
 /* --- lead.c: this node as the leader */
 void qd_plan_think(struct qd_groups_turn *t);
-void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_word *word);
+void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_msg *word);
 void qd_plan_order(struct qd_groups_turn *t, const struct qd_event *ev);
 /* This node leads, and by the configuration in force. */
 bool qd_plan_is_current(const struct qd_groups *g);

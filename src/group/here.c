@@ -92,7 +92,7 @@ static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 		tell_runner(t, s, s->mine);
 }
 
-void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_group_word *word,
+void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_group_msg *word,
 		  uint64_t config)
 {
 	const struct qd_groups *g = t->g;
@@ -191,9 +191,9 @@ static bool is_abandoned(const struct qd_groups *g, const struct qd_group_slot *
 	       QD_RULE(STUCK_MOVES);
 }
 
-struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s)
+struct qd_group_msg qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s)
 {
-	struct qd_group_word word = {
+	struct qd_group_msg word = {
 		.group = s->id, .token = s->token, .is = (uint8_t)s->is, .access = (uint8_t)s->access};
 	const bool keeps = qd_here_keeps(t->g, s);
 	/* What the runner has not heard yet is as good as begun. */
@@ -223,7 +223,7 @@ struct qd_group_word qd_here_word(const struct qd_groups_turn *t, const struct q
 }
 
 /* A word that was overtaken is no news: since then the group may have failed here again, or a node may have come. */
-static void hear(struct qd_group_slot *s, const struct qd_group_word *word, uint64_t epoch, bool same_table)
+static void hear(struct qd_group_slot *s, const struct qd_group_msg *word, uint64_t epoch, bool same_table)
 {
 	/* Before its first decision a leader's word has no number, or that of an earlier start. */
 	const bool of_this_view = s->token > qd_epoch_counter(epoch) << 6;
@@ -258,16 +258,16 @@ bool qd_here_may_have_leftovers(const struct qd_groups_turn *t)
 void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 {
 	struct qd_groups *g = t->g;
-	const struct qd_words *plan = &m->u.words;
+	const struct qd_group_msgs *plan = &m->u.words;
 	if (m->from != g->right.leader || plan->epoch != g->right.epoch)
 		return;
 	g->planned = plan->config;
 	struct qd_msg *answer = qd_groups_say(t, QD_MSG_SAID, m->from);
-	for (uint32_t i = 0; i < plan->count && i < QD_WORDS_MAX; i++) {
-		struct qd_group_word copy = plan->list[i];
-		const struct qd_group_word *word = &copy;
+	for (uint32_t i = 0; i < plan->count && i < QD_GROUP_MSGS_MAX; i++) {
+		struct qd_group_msg copy = plan->list[i];
+		const struct qd_group_msg *word = &copy;
 		struct qd_group_slot *s = qd_groups_find(g, word->group);
-		struct qd_group_word said = {.group = word->group, .token = word->token, .why = QD_WHY_OTHER};
+		struct qd_group_msg said = {.group = word->group, .token = word->token, .why = QD_WHY_OTHER};
 		if (s != NULL) {
 			qd_move_hear(g, s, &copy);
 			hear(s, word, plan->epoch, plan->config == g->config);
@@ -304,7 +304,7 @@ static void say_changes(struct qd_groups_turn *t)
 		struct qd_group_slot *s = &g->slots[i];
 		if (s->told)
 			continue;
-		if (m == NULL || m->u.words.count == QD_WORDS_MAX)
+		if (m == NULL || m->u.words.count == QD_GROUP_MSGS_MAX)
 			m = qd_groups_say(t, QD_MSG_SAID, g->right.leader);
 		if (m == NULL)
 			return;

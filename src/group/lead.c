@@ -43,7 +43,7 @@ static void count_failover(struct qd_groups_turn *t, struct qd_group_slot *s)
 }
 
 static void note_answer(struct qd_groups_turn *t, struct qd_group_lead *l, uint64_t member,
-			const struct qd_group_word *word)
+			const struct qd_group_msg *word)
 {
 	const uint64_t before = (l->rues & l->forgiven) | l->unaware;
 	l->rues = word->why == QD_WHY_GAVE_UP ? l->rues | member : l->rues & ~member;
@@ -52,7 +52,7 @@ static void note_answer(struct qd_groups_turn *t, struct qd_group_lead *l, uint6
 		t->g->round_at = t->now; /* it has not heard the reason yet */
 }
 
-void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_word *word)
+void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_msg *word)
 {
 	struct qd_group_slot *s = qd_groups_find(t->g, word->group);
 	const uint64_t member = qd_set_of(from);
@@ -324,9 +324,9 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 
 /* ------------------------------------------------ saying it */
 
-static struct qd_group_word word_of(const struct qd_group_slot *s)
+static struct qd_group_msg word_of(const struct qd_group_slot *s)
 {
-	return (struct qd_group_word){
+	return (struct qd_group_msg){
 		.group = s->id,
 		.node = (uint8_t)s->lead.node,
 		.is = s->shown.is,
@@ -335,10 +335,10 @@ static struct qd_group_word word_of(const struct qd_group_slot *s)
 	};
 }
 
-static struct qd_group_word word_for(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t to)
+static struct qd_group_msg word_for(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t to)
 {
 	const struct qd_group_lead *l = &s->lead;
-	struct qd_group_word word = word_of(s);
+	struct qd_group_msg word = word_of(s);
 	qd_move_tell(g, s, &word);
 	if (word.why == QD_WHY_EARLY && to == l->node)
 		return word; /* part of the decision */
@@ -358,8 +358,8 @@ static bool say_part(struct qd_groups_turn *t, uint32_t to)
 	struct qd_msg *m = qd_groups_say(t, QD_MSG_PLAN, to);
 	if (m == NULL)
 		return false;
-	struct qd_words *words = &m->u.words;
-	for (uint32_t i = g->plan_at; i < g->count && words->count < QD_WORDS_MAX; i++)
+	struct qd_group_msgs *words = &m->u.words;
+	for (uint32_t i = g->plan_at; i < g->count && words->count < QD_GROUP_MSGS_MAX; i++)
 		words->list[words->count++] = word_for(g, &g->slots[g->order[i]], to);
 	return true;
 }
@@ -390,7 +390,7 @@ static void say_plan(struct qd_groups_turn *t)
 				return;
 			g->plan_left &= ~qd_set_of(id);
 		}
-		g->plan_at += QD_WORDS_MAX;
+		g->plan_at += QD_GROUP_MSGS_MAX;
 		g->plan_left = g->plan_due;
 		if (g->plan_at >= g->count)
 			g->plan_due = 0;
@@ -445,7 +445,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 	if (g->led != g->right.epoch)
 		begin_leading(t);
 	for (uint32_t i = 0; i < g->count; i++) {
-		const struct qd_group_word own = qd_here_word(t, &g->slots[i]);
+		const struct qd_group_msg own = qd_here_word(t, &g->slots[i]);
 		qd_plan_said(t, g->node_id, &own);
 		g->slots[i].told = true;
 		g->slots[i].lead.leaves = false;
@@ -458,7 +458,7 @@ void qd_plan_think(struct qd_groups_turn *t)
 		s->move_to = s->lead.moving != QD_ANYWHERE ? s->lead.moving : 0;
 		if (s->lead.node == 0)
 			s->shown.is = s->lead.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
-		const struct qd_group_word word = word_of(s);
+		const struct qd_group_msg word = word_of(s);
 		s->shown = word;
 		s->current = true;
 		s->to_evict = qd_evict_is_decided(&s->lead, g->node_id);

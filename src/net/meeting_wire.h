@@ -5,7 +5,7 @@
 #ifndef QD_NET_MEETING_WIRE_H
 #define QD_NET_MEETING_WIRE_H
 
-#include "codec/head.h"
+#include "codec/conf_header.h"
 #include "net/keyfile.h"
 #include "net/udp.h"
 

@@ -23,7 +23,7 @@ struct qd_paths {
 	/* what an answer points to */
 	struct qd_key keys[QD_PR_KEYS_MAX];
 	struct qd_owner_record records[QD_NODE_ID_MAX];
-	struct qd_head head;
+	struct qd_conf_header head;
 };
 
 /* ------------------------------------------------ what the session tells */

@@ -167,7 +167,7 @@ static bool both_read(struct qd_slot *slot)
 static bool judge(struct qd_slot *slot)
 {
 	struct qd_config_work *w = slot->path->config_work;
-	qd_config_slot_judge(read_buffer(slot), w->end_bytes, w->sector_bytes, &w->found[w->number]);
+	qd_config_slot_validate(read_buffer(slot), w->end_bytes, w->sector_bytes, &w->found[w->number]);
 	if (++w->number == QD_QDISK_SLOT_COUNT)
 		return both_read(slot);
 	return begin_header(slot);
@@ -209,7 +209,7 @@ bool qd_config_work_advance(struct qd_slot *slot)
 }
 
 /* True: the text is in its place, and everything around it. */
-static bool prepare(struct qd_config_work *w, const struct qd_head *head)
+static bool prepare(struct qd_config_work *w, const struct qd_conf_header *head)
 {
 	size_t text_bytes = 0;
 	if (!w->load(w->context, head->body, w->slots[NEW] + qd_config_text_at(w->sector_bytes),
@@ -239,10 +239,10 @@ bool qd_config_work_begin(struct qd_slot *slot)
 	return !begin_header(slot);
 }
 
-bool qd_config_work_found(struct qd_config_work *w, struct qd_head *head)
+bool qd_config_work_found(struct qd_config_work *w, struct qd_conf_header *head)
 {
 	const uint32_t newest = qd_config_slot_newest(w->found);
-	*head = (struct qd_head){0};
+	*head = (struct qd_conf_header){0};
 	if (newest == QD_QDISK_SLOT_COUNT)
 		return true;
 	const struct qd_config_content *c = &w->found[newest];

@@ -54,7 +54,7 @@ bool qd_config_work_begin(struct qd_slot *slot);
 bool qd_config_work_advance(struct qd_slot *slot);
 
 /* READ_SLOTS is done and GOOD: keep the text, and say what was found in *head. False: it cannot be kept. */
-bool qd_config_work_found(struct qd_config_work *w, struct qd_head *head);
+bool qd_config_work_found(struct qd_config_work *w, struct qd_conf_header *head);
 
 /* The operation of this slot is answered or forgotten; its commands are over. Harmless when it has no buffers. */
 void qd_config_work_release(struct qd_config_work *w, const struct qd_slot *slot);

@@ -5,7 +5,7 @@
 #ifndef QD_STORE_BODIES_H
 #define QD_STORE_BODIES_H
 
-#include "codec/head.h"
+#include "codec/conf_header.h"
 
 #include <stddef.h>
 

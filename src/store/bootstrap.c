@@ -28,7 +28,7 @@ static int first_body(const char *file, struct qd_conf_body *body, char *why)
 }
 
 int qd_bootstrap_options(const char *file, const struct qd_conf *conf, struct qd_kept_options *o,
-			 struct qd_head *head, struct qd_conf_body *body, char *why)
+			 struct qd_conf_header *head, struct qd_conf_body *body, char *why)
 {
 	uint8_t boot[QD_QDISK_ID_BYTES];
 	struct qd_keyfile keys;
@@ -56,7 +56,7 @@ int qd_bootstrap_options(const char *file, const struct qd_conf *conf, struct qd
 int qd_bootstrap_create(const char *file, const struct qd_conf *conf, uint64_t views, char *why)
 {
 	struct qd_kept_options options;
-	struct qd_head head;
+	struct qd_conf_header head;
 	struct qd_conf_body body = {0};
 	int rc = qd_bootstrap_options(file, conf, &options, &head, &body, why);
 	/* The same on every node, whoever creates it. */

@@ -48,7 +48,7 @@ struct qd_kept_store {
 	atomic_int state; /* of `job` */
 	struct {
 		uint64_t turn;
-		struct qd_kept kept;
+		struct qd_state kept;
 		const char *body;
 		size_t body_bytes;
 		bool ok;
@@ -105,7 +105,7 @@ static void wake_loop(struct qd_kept_store *s)
 }
 
 /* What may come after the answer: nothing that the core counts on. */
-static void tidy_up(struct qd_kept_store *s, const struct qd_kept *kept)
+static void tidy_up(struct qd_kept_store *s, const struct qd_state *kept)
 {
 	struct qd_body_entry entry = {.tag = kept->head.tag, .unix_s = unix_now()};
 	memcpy(entry.digest, kept->head.body, sizeof entry.digest);
@@ -117,7 +117,7 @@ static void tidy_up(struct qd_kept_store *s, const struct qd_kept *kept)
 
 static void work(struct qd_kept_store *s)
 {
-	const struct qd_kept kept = s->job.kept;
+	const struct qd_state kept = s->job.kept;
 	s->job.why[0] = '\0';
 	int rc = keep_body(s);
 	if (rc == 0)
@@ -218,9 +218,9 @@ static int start_thread(struct qd_kept_store *s, char *why)
 
 /* ------------------------------------------------ opening */
 
-static struct qd_kept_origin self_of(const struct qd_kept_options *o)
+static struct qd_state_origin self_of(const struct qd_kept_options *o)
 {
-	struct qd_kept_origin self = {.node_id = o->node_id};
+	struct qd_state_origin self = {.node_id = o->node_id};
 	memcpy(self.machine, o->machine_id, sizeof self.machine);
 	memcpy(self.cluster, o->cluster_id, sizeof self.cluster);
 	return self;
@@ -242,9 +242,9 @@ static int refuse(char *why, const char *dir, const char *what)
 static int judge_node(const struct qd_kept_slots *s, char *why)
 {
 	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
-		const struct qd_kept_origin *was = &s->file[i].slot.origin;
-		const struct qd_kept_origin *is = &s->file[i].origin;
-		if (s->file[i].verdict != QD_KEPT_OK || qd_kept_origin_same_node(was, is))
+		const struct qd_state_origin *was = &s->file[i].slot.origin;
+		const struct qd_state_origin *is = &s->file[i].origin;
+		if (s->file[i].verdict != QD_STATE_OK || qd_state_origin_same_node(was, is))
 			continue;
 		if (memcmp(was->machine, is->machine, sizeof is->machine) != 0)
 			return refuse(why, s->dir, "another machine");
@@ -264,12 +264,12 @@ static enum qd_kept_found judge_place(const struct qd_kept_slots *s)
 	bool empty = true;
 	bool copied = false;
 	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
-		empty = empty && s->file[i].verdict == QD_KEPT_EMPTY;
+		empty = empty && s->file[i].verdict == QD_STATE_EMPTY;
 		/* An empty one beside one that is not was made by somebody else: ours are never empty together but at
 		 * the very first start, before there is a vote. */
-		copied = copied || s->file[i].verdict == QD_KEPT_EMPTY ||
-			 (s->file[i].verdict == QD_KEPT_OK &&
-			  !qd_kept_origin_same_place(&s->file[i].slot.origin, &s->file[i].origin));
+		copied = copied || s->file[i].verdict == QD_STATE_EMPTY ||
+			 (s->file[i].verdict == QD_STATE_OK &&
+			  !qd_state_origin_same_place(&s->file[i].slot.origin, &s->file[i].origin));
 	}
 	if (s->newest == QD_KEPT_SLOTS)
 		return empty ? QD_KEPT_FOUND_NEW : QD_KEPT_FOUND_LOST;
@@ -304,7 +304,7 @@ static void say_found(enum qd_kept_found found, const char *dir, char *why)
 
 /* What the core begins with, and its body in the store. */
 static int first_kept(struct qd_kept_store *s, const struct qd_kept_options *o, enum qd_kept_found found,
-		      struct qd_kept *kept, char *why)
+		      struct qd_state *kept, char *why)
 {
 	const bool made = found == QD_KEPT_FOUND_NEW || found == QD_KEPT_FOUND_LOST;
 	memset(kept, 0, sizeof(*kept));
@@ -320,7 +320,7 @@ static int first_kept(struct qd_kept_store *s, const struct qd_kept_options *o, 
 	return qd_bodies_check(&s->bodies, kept->head.body, why);
 }
 
-static int write_both(struct qd_kept_store *s, const struct qd_kept *kept, char *why)
+static int write_both(struct qd_kept_store *s, const struct qd_state *kept, char *why)
 {
 	struct qd_body_entry entry = {.tag = kept->head.tag, .unix_s = unix_now()};
 	memcpy(entry.digest, kept->head.body, sizeof entry.digest);
@@ -334,7 +334,7 @@ static int write_both(struct qd_kept_store *s, const struct qd_kept *kept, char 
 
 static int open_store(struct qd_kept_store *s, const struct qd_kept_options *o, char *why)
 {
-	const struct qd_kept_origin self = self_of(o);
+	const struct qd_state_origin self = self_of(o);
 	if (mkdir(o->state_dir, 0700) != 0 && errno != EEXIST) {
 		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: cannot be made: %s", o->state_dir,
 			       strerrordesc_np(errno));
@@ -346,7 +346,7 @@ static int open_store(struct qd_kept_store *s, const struct qd_kept_options *o, 
 	return rc == 0 ? qd_bodies_open(&s->bodies, o->state_dir, why) : rc;
 }
 
-static int open_all(struct qd_kept_store *s, const struct qd_kept_options *o, struct qd_kept *kept,
+static int open_all(struct qd_kept_store *s, const struct qd_kept_options *o, struct qd_state *kept,
 		    enum qd_kept_found *found, char *why)
 {
 	int rc = open_store(s, o, why);
@@ -385,7 +385,7 @@ static struct qd_kept_store *allocate(char *why)
 	return s;
 }
 
-int qd_kept_open(const struct qd_kept_options *options, struct qd_kept_store **out, struct qd_kept *kept,
+int qd_kept_open(const struct qd_kept_options *options, struct qd_kept_store **out, struct qd_state *kept,
 		 enum qd_kept_found *found, char *why)
 {
 	*out = NULL;
@@ -403,7 +403,7 @@ int qd_kept_open(const struct qd_kept_options *options, struct qd_kept_store **o
 
 int qd_kept_create(const struct qd_kept_options *options, char *why)
 {
-	struct qd_kept kept = {.head = *options->first, .has_vote = true};
+	struct qd_state kept = {.head = *options->first, .has_vote = true};
 	struct qd_kept_store *s = allocate(why);
 	if (s == NULL)
 		return -QD_ERR_NOMEM;
@@ -425,9 +425,9 @@ int qd_kept_create(const struct qd_kept_options *options, char *why)
 	return rc;
 }
 
-static int peek(const char *state_dir, struct qd_kept *kept, uint32_t *node_id, char *why)
+static int peek(const char *state_dir, struct qd_state *kept, uint32_t *node_id, char *why)
 {
-	const struct qd_kept_origin nobody = {.node_id = QD_NODE_ID_MIN};
+	const struct qd_state_origin nobody = {.node_id = QD_NODE_ID_MIN};
 	struct qd_kept_slots slots;
 	why[0] = '\0';
 	int rc = qd_kept_slots_open(&slots, state_dir, &nobody, false, why);
@@ -439,18 +439,18 @@ static int peek(const char *state_dir, struct qd_kept *kept, uint32_t *node_id, 
 	return rc;
 }
 
-int qd_kept_peek(const char *state_dir, struct qd_head *head, char *why)
+int qd_kept_peek(const char *state_dir, struct qd_conf_header *head, char *why)
 {
-	struct qd_kept kept;
+	struct qd_state kept;
 	uint32_t node_id = 0;
 	int rc = peek(state_dir, &kept, &node_id, why);
 	*head = kept.head;
 	return rc;
 }
 
-int qd_kept_peek_used(const char *state_dir, struct qd_head *head, uint32_t *node_id, char *why)
+int qd_kept_peek_used(const char *state_dir, struct qd_conf_header *head, uint32_t *node_id, char *why)
 {
-	struct qd_kept kept;
+	struct qd_state kept;
 	int rc = peek(state_dir, &kept, node_id, why);
 	*head = kept.head;
 	return rc == 0 && qd_kept_untouched(&kept) ? -QD_ERR_NOT_FOUND : rc;
@@ -475,8 +475,8 @@ static void wake_thread(struct qd_kept_store *s)
 	qd_assert(n == (ssize_t)sizeof one); /* a small counter: never full */
 }
 
-void qd_kept_write_async(struct qd_kept_store *s, uint64_t turn, const struct qd_kept *kept, const char *body,
-			 size_t body_bytes)
+void qd_kept_write_async(struct qd_kept_store *s, uint64_t turn, const struct qd_state *kept,
+			 const char *body, size_t body_bytes)
 {
 	qd_assert(qd_kept_idle(s));
 	s->job.turn = turn;

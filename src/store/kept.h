@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state store: holds the node's persistent membership state (struct qd_kept, docs/internals/formats/state-store.md)
+/* The state store: holds the node's persistent membership state (struct qd_state, docs/internals/formats/state-store.md)
  * and the cluster configurations, on the local disk beside the incarnation. It is read at startup and written by a
  * dedicated thread, so that a slow disk delays no heartbeat and no renewal. One job at a time; qd_kept_open() allocates
  * everything. */
 #ifndef QD_STORE_KEPT_H
 #define QD_STORE_KEPT_H
 
-#include "codec/kept.h"
+#include "codec/state.h"
 #include "store/probe.h"
 
 enum {
@@ -20,10 +20,10 @@ struct qd_kept_options {
 	const char *state_dir;
 	uint32_t node_id;
 	uint8_t machine_id[QD_QDISK_ID_BYTES];
-	uint8_t cluster_id[QD_KEPT_CLUSTER_BYTES]; /* of the key file */
+	uint8_t cluster_id[QD_STATE_CLUSTER_BYTES]; /* of the key file */
 	/* Of a store that is made, or still untouched: the head from the configuration file (its body's digest is filled
 	 * in here), and the body. */
-	const struct qd_head *first;
+	const struct qd_conf_header *first;
 	const char *first_body;
 	size_t first_body_bytes;
 };
@@ -38,24 +38,24 @@ enum qd_kept_found {
 };
 
 /* A node that has said nothing to anybody yet: its configuration is still that of its file. */
-static inline bool qd_kept_untouched(const struct qd_kept *kept)
+static inline bool qd_kept_untouched(const struct qd_state *kept)
 {
 	return kept->promised == 0 && kept->installed.epoch == 0;
 }
 
 /* The newest head in state_dir, whoever wrote it. 0; -QD_ERR_NOT_FOUND: there is none; -QD_ERR_REFUSED (a newer format)
  * or -QD_ERR_IO and why[QD_KEPT_WHY_MAX]. */
-int qd_kept_peek(const char *state_dir, struct qd_head *head, char *why);
+int qd_kept_peek(const char *state_dir, struct qd_conf_header *head, char *why);
 
 /* The same before the start, when which configuration counts is to be known, and the node's own name is not yet; and which
  * node wrote it. -QD_ERR_NOT_FOUND for an untouched store, too, because then the file counts. */
-int qd_kept_peek_used(const char *state_dir, struct qd_head *head, uint32_t *node_id, char *why);
+int qd_kept_peek_used(const char *state_dir, struct qd_conf_header *head, uint32_t *node_id, char *why);
 
 /* Read the store, or make it, and make durable what was read; start the thread. *kept is what the core begins with. 0;
  * -QD_ERR_REFUSED: of another machine, node or cluster, or of a newer format; -QD_ERR_NOT_FOUND: the body that the head
  * names is not there; -QD_ERR_IO, -QD_ERR_NOMEM. `why` says what to do; with 0 and another *found than OWN, what there is
  * to know (for the log), else "". The caller ends it with qd_kept_close(). */
-int qd_kept_open(const struct qd_kept_options *options, struct qd_kept_store **out, struct qd_kept *kept,
+int qd_kept_open(const struct qd_kept_options *options, struct qd_kept_store **out, struct qd_state *kept,
 		 enum qd_kept_found *found, char *why);
 
 /* `cluster create`: the first store of a node, with a vote. -QD_ERR_REFUSED: there is one already. No thread. */
@@ -72,8 +72,8 @@ bool qd_kept_idle(const struct qd_kept_store *s);
 
 /* QD_ACTION_KEEP: make *kept (copied) durable, and before it the body that its head names: `body` (borrowed until the job
  * is done), or NULL where it is in the store already. Only when idle. */
-void qd_kept_write_async(struct qd_kept_store *s, uint64_t turn, const struct qd_kept *kept, const char *body,
-			 size_t body_bytes);
+void qd_kept_write_async(struct qd_kept_store *s, uint64_t turn, const struct qd_state *kept,
+			 const char *body, size_t body_bytes);
 
 /* Whether that job is done. Then *turn is its turn, *ok whether it is durable; if not, what was kept before still is, and
  * why[QD_KEPT_WHY_MAX] says what is wrong. With *ok, `why` may name a lesser trouble (the history), else it is "". */

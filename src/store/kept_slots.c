@@ -34,7 +34,7 @@ static int complain(char *why, const char *what, const char *file)
 
 static int find_place(struct qd_kept_slots *s, int dir_fd, uint32_t i, char *why)
 {
-	struct qd_kept_origin *o = &s->file[i].origin;
+	struct qd_state_origin *o = &s->file[i].origin;
 	char name[NAME_MAX_BYTES];
 	name_of(s, i, name);
 	o->file_system = qd_file_system_number(dir_fd);
@@ -55,7 +55,7 @@ static int find_place(struct qd_kept_slots *s, int dir_fd, uint32_t i, char *why
 
 static int read_slot(struct qd_kept_slots *s, uint32_t i, char *why)
 {
-	uint8_t bytes[QD_KEPT_SLOT_BYTES + 1];
+	uint8_t bytes[QD_STATE_SLOT_BYTES + 1];
 	char name[NAME_MAX_BYTES];
 	size_t at = 0;
 	name_of(s, i, name);
@@ -67,8 +67,8 @@ static int read_slot(struct qd_kept_slots *s, uint32_t i, char *why)
 			return complain(why, "cannot be read", name);
 		at += n > 0 ? (size_t)n : 0;
 	}
-	s->file[i].verdict = qd_kept_decode(bytes, at, &s->file[i].slot);
-	if (s->file[i].verdict != QD_KEPT_NEWER)
+	s->file[i].verdict = qd_state_decode(bytes, at, &s->file[i].slot);
+	if (s->file[i].verdict != QD_STATE_NEWER)
 		return 0;
 	(void)snprintf(why, QD_KEPT_SLOTS_WHY_MAX,
 		       "%s: was written by a newer quorumd; install that one, or remove kept.0 and kept.1: "
@@ -93,7 +93,7 @@ static int open_file(struct qd_kept_slots *s, uint32_t i, bool create, char *why
 static void choose(struct qd_kept_slots *s)
 {
 	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
-		if (s->file[i].verdict != QD_KEPT_OK)
+		if (s->file[i].verdict != QD_STATE_OK)
 			continue;
 		if (s->newest == QD_KEPT_SLOTS || s->file[i].slot.sequence > s->file[s->newest].slot.sequence)
 			s->newest = i;
@@ -101,10 +101,10 @@ static void choose(struct qd_kept_slots *s)
 	if (s->newest == QD_KEPT_SLOTS)
 		return;
 	s->sequence = s->file[s->newest].slot.sequence;
-	s->last = s->file[s->newest].slot.kept;
+	s->last = s->file[s->newest].slot.stored;
 }
 
-int qd_kept_slots_open(struct qd_kept_slots *s, const char *dir, const struct qd_kept_origin *self,
+int qd_kept_slots_open(struct qd_kept_slots *s, const char *dir, const struct qd_state_origin *self,
 		       bool create, char *why)
 {
 	*s = (struct qd_kept_slots){.newest = QD_KEPT_SLOTS, .behind = true};
@@ -150,17 +150,17 @@ static int refuse_put(struct qd_kept_slots *s, char *why, const char *what, cons
 	return complain(why, what, file);
 }
 
-static int put(struct qd_kept_slots *s, uint32_t i, const struct qd_kept *kept, char *why)
+static int put(struct qd_kept_slots *s, uint32_t i, const struct qd_state *kept, char *why)
 {
-	const struct qd_kept_slot slot = {
+	const struct qd_state_slot slot = {
 		.sequence = s->sequence,
 		.origin = s->file[i].origin,
-		.kept = *kept,
+		.stored = *kept,
 	};
-	uint8_t bytes[QD_KEPT_SLOT_BYTES];
+	uint8_t bytes[QD_STATE_SLOT_BYTES];
 	char name[NAME_MAX_BYTES];
 	name_of(s, i, name);
-	qd_kept_encode(&slot, bytes);
+	qd_state_encode(&slot, bytes);
 	for (size_t at = 0; at < sizeof bytes;) {
 		ssize_t n = pwrite(s->file[i].fd, bytes + at, sizeof bytes - at, (off_t)at);
 		if (n < 0 && errno != EINTR)
@@ -175,7 +175,7 @@ static int put(struct qd_kept_slots *s, uint32_t i, const struct qd_kept *kept, 
 	return 0;
 }
 
-int qd_kept_slots_write(struct qd_kept_slots *s, const struct qd_kept *kept, char *why)
+int qd_kept_slots_write(struct qd_kept_slots *s, const struct qd_state *kept, char *why)
 {
 	/* The newest stays as it is until the other one is durable. After a failure the same one is tried again, under a
 	 * higher number: nobody knows what is in it. */

@@ -17,7 +17,7 @@ static void say(struct qd_conf_messages *messages, const char *file, const char 
 /* What the store names, and what was in force before. */
 struct kept {
 	struct qd_bodies bodies;
-	struct qd_head head;
+	struct qd_conf_header head;
 	uint32_t node_id;
 };
 

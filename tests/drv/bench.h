@@ -32,7 +32,7 @@ void bench_close(struct bench *b);
 uint64_t bench_submit(struct bench *b, uint32_t path, enum qd_op_kind kind);
 uint64_t bench_pr(struct bench *b, uint32_t path, enum qd_pr_out action, uint64_t key, uint64_t sa_key);
 uint64_t bench_write(struct bench *b, uint32_t path, const struct qd_owner_record *record);
-uint64_t bench_write_slots(struct bench *b, uint32_t path, const struct qd_head *head);
+uint64_t bench_write_slots(struct bench *b, uint32_t path, const struct qd_conf_header *head);
 
 /* Flush, and run the loop until the next event is in b->last. False: none came in `ms`. */
 bool bench_next(struct bench *b, int64_t ms);

@@ -83,24 +83,24 @@ static inline void fresh_dir(const char *name)
 	shell("rm -rf \"$A\"", dir, "");
 }
 
-static inline struct qd_head head_of(uint64_t version)
+static inline struct qd_conf_header head_of(uint64_t version)
 {
-	return (struct qd_head){.tag = {0, version}, .votes = {.nodes = 1, .weight = {1}}};
+	return (struct qd_conf_header){.tag = {0, version}, .votes = {.nodes = 1, .weight = {1}}};
 }
 
 /* As they would be written: what lies between fields is nobody's. */
-static inline bool same_kept(const struct qd_kept *a, const struct qd_kept *b)
+static inline bool same_kept(const struct qd_state *a, const struct qd_state *b)
 {
-	struct qd_kept_slot slot = {.sequence = 1, .origin = {.node_id = 1}};
-	uint8_t x[QD_KEPT_SLOT_BYTES], y[QD_KEPT_SLOT_BYTES];
-	slot.kept = *a;
-	qd_kept_encode(&slot, x);
-	slot.kept = *b;
-	qd_kept_encode(&slot, y);
+	struct qd_state_slot slot = {.sequence = 1, .origin = {.node_id = 1}};
+	uint8_t x[QD_STATE_SLOT_BYTES], y[QD_STATE_SLOT_BYTES];
+	slot.stored = *a;
+	qd_state_encode(&slot, x);
+	slot.stored = *b;
+	qd_state_encode(&slot, y);
 	return memcmp(x, y, sizeof x) == 0;
 }
 
-static struct qd_head first;
+static struct qd_conf_header first;
 
 static inline struct qd_kept_options options(void)
 {
@@ -117,7 +117,7 @@ static inline struct qd_kept_options options(void)
 	return o;
 }
 
-static inline struct qd_kept_store *open_store(struct qd_kept *kept, enum qd_kept_found wanted)
+static inline struct qd_kept_store *open_store(struct qd_state *kept, enum qd_kept_found wanted)
 {
 	const struct qd_kept_options o = options();
 	struct qd_kept_store *s = NULL;
@@ -133,7 +133,7 @@ static inline struct qd_kept_store *open_store(struct qd_kept *kept, enum qd_kep
 static inline int open_fails(const struct qd_kept_options *o)
 {
 	struct qd_kept_store *s = NULL;
-	struct qd_kept kept;
+	struct qd_state kept;
 	enum qd_kept_found found;
 	int rc = qd_kept_open(o, &s, &kept, &found, why);
 	UNIT_OK(s == NULL);
@@ -158,7 +158,7 @@ static inline bool is_woken(struct qd_kept_store *s)
 }
 
 /* One job, waited for. */
-static inline bool keep(struct qd_kept_store *s, const struct qd_kept *kept, const char *body)
+static inline bool keep(struct qd_kept_store *s, const struct qd_state *kept, const char *body)
 {
 	static uint64_t turn;
 	uint64_t answered = 0;
@@ -198,12 +198,12 @@ static inline void put_bytes(int slot, const uint8_t *bytes, size_t len, off_t a
 	(void)close(fd);
 }
 
-static inline void get_bytes(int slot, uint8_t bytes[QD_KEPT_SLOT_BYTES])
+static inline void get_bytes(int slot, uint8_t bytes[QD_STATE_SLOT_BYTES])
 {
 	char name[256];
 	slot_name(name, slot);
 	int fd = open(name, O_RDONLY | O_CLOEXEC);
-	UNIT_EQUAL(pread(fd, bytes, QD_KEPT_SLOT_BYTES, 0), QD_KEPT_SLOT_BYTES);
+	UNIT_EQUAL(pread(fd, bytes, QD_STATE_SLOT_BYTES, 0), QD_STATE_SLOT_BYTES);
 	(void)close(fd);
 }
 

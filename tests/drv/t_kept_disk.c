@@ -19,7 +19,7 @@ static void limit_files(rlim_t bytes)
 
 static void a_full_disk_keeps_the_old(void)
 {
-	struct qd_kept kept, want, again;
+	struct qd_state kept, want, again;
 	static char body[4096];
 	fresh_dir("full");
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
@@ -57,10 +57,10 @@ static void a_full_disk_keeps_the_old(void)
 
 static void a_failing_disk_keeps_the_old(void)
 {
-	struct qd_kept kept, want, again;
+	struct qd_state kept, want, again;
 	fresh_dir("failing");
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
-	uint8_t before[QD_KEPT_SLOT_BYTES], after[QD_KEPT_SLOT_BYTES];
+	uint8_t before[QD_STATE_SLOT_BYTES], after[QD_STATE_SLOT_BYTES];
 	want = kept;
 	for (int i = 0; i < 3;
 	     i++) { /* in turn it is the same slot that is tried: the other one is the only good one */
@@ -86,7 +86,7 @@ static void a_failing_disk_keeps_the_old(void)
 
 static void a_hanging_disk_holds_up_nobody(void)
 {
-	struct qd_kept kept, want;
+	struct qd_state kept, want;
 	int pipes[2];
 	uint64_t turn = 0;
 	bool ok = false;
@@ -133,7 +133,7 @@ static bool probe(struct qd_store_monitor *m)
 
 static void a_probe_finds_what_a_promise_would(void)
 {
-	struct qd_kept kept, again;
+	struct qd_state kept, again;
 	fresh_dir("probe");
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
 	struct qd_store_monitor m = {.store = s, .state_dir = dir, .limit = qd_span_ms(3000)};
@@ -158,7 +158,7 @@ static void a_probe_finds_what_a_promise_would(void)
 
 static void a_probe_that_hangs_refuses_texts(void)
 {
-	struct qd_kept kept;
+	struct qd_state kept;
 	int pipes[2];
 	char name[512];
 	fresh_dir("probe2");
@@ -190,7 +190,7 @@ static void a_probe_that_hangs_refuses_texts(void)
 
 static void keeping_needs_the_body(void)
 {
-	struct qd_kept kept, want, again;
+	struct qd_state kept, want, again;
 	const char *other = "cluster: other\n";
 	char name[512];
 	fresh_dir("bodies");
@@ -349,7 +349,7 @@ static void the_start_takes_what_was_kept(void)
 	UNIT_BYTES(origin.body.text, cut, strlen(cut));
 	free(origin.body.text);
 	/* in a store that has promised nothing, the file counts */
-	struct qd_kept kept;
+	struct qd_state kept;
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
 	kept.head.tag = (struct qd_tag){128, 7};
 	qd_body_digest(body, strlen(body), kept.head.body);

@@ -3,7 +3,7 @@
 #include "drv/kepts.h"
 
 #include "base/crc32c.h"
-#include "codec/kept_fields.h"
+#include "codec/state_fields.h"
 #include "quorumd/errors.h"
 #include "store/kept_slots.h"
 
@@ -11,10 +11,10 @@
 
 static void a_new_store_has_no_vote(void)
 {
-	struct qd_kept kept, again;
+	struct qd_state kept, again;
 	uint8_t digest[QD_DIGEST_BYTES];
 	fresh_dir("new");
-	struct qd_head head;
+	struct qd_conf_header head;
 	uint32_t node_id = 0;
 	UNIT_EQUAL(-qd_kept_peek(dir, &head, why), QD_ERR_NOT_FOUND);
 	UNIT_OK(!there(dir));
@@ -46,7 +46,7 @@ static void a_new_store_has_no_vote(void)
 static void cluster_create_gives_the_vote(void)
 {
 	const struct qd_kept_options o = options();
-	struct qd_kept kept;
+	struct qd_state kept;
 	fresh_dir("create");
 	UNIT_EQUAL(qd_kept_create(&o, why), 0);
 	UNIT_EQUAL(-qd_kept_create(&o, why), QD_ERR_REFUSED);
@@ -61,7 +61,7 @@ static void the_file_counts_until_the_first_promise(void)
 {
 	struct qd_kept_options o = options();
 	struct qd_kept_store *s = NULL;
-	struct qd_kept kept;
+	struct qd_state kept;
 	enum qd_kept_found found;
 	uint8_t digest[QD_DIGEST_BYTES];
 	fresh_dir("edited");
@@ -83,7 +83,7 @@ static void the_file_counts_until_the_first_promise(void)
 
 static void what_is_kept_comes_back(void)
 {
-	struct qd_kept kept, want, again;
+	struct qd_state kept, want, again;
 	uint64_t seed = 5;
 	fresh_dir("round");
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
@@ -109,30 +109,30 @@ static void what_is_kept_comes_back(void)
 	}
 	qd_kept_close(s);
 	/* Where nothing else waited, the other slot has caught up. */
-	struct qd_kept_slot a, b;
-	uint8_t bytes[QD_KEPT_SLOT_BYTES];
+	struct qd_state_slot a, b;
+	uint8_t bytes[QD_STATE_SLOT_BYTES];
 	get_bytes(0, bytes);
-	UNIT_EQUAL(qd_kept_decode(bytes, sizeof bytes, &a), QD_KEPT_OK);
+	UNIT_EQUAL(qd_state_decode(bytes, sizeof bytes, &a), QD_STATE_OK);
 	get_bytes(1, bytes);
-	UNIT_EQUAL(qd_kept_decode(bytes, sizeof bytes, &b), QD_KEPT_OK);
-	UNIT_OK(same_kept(&a.kept, &b.kept));
+	UNIT_EQUAL(qd_state_decode(bytes, sizeof bytes, &b), QD_STATE_OK);
+	UNIT_OK(same_kept(&a.stored, &b.stored));
 }
 
 /* Of a write every prefix may have come to the disk. */
 static void torn_writes_lose_nothing(void)
 {
-	const struct qd_kept_origin self = {.node_id = 3};
+	const struct qd_state_origin self = {.node_id = 3};
 	struct qd_kept_slots s;
 	fresh_dir("torn");
 	shell("mkdir \"$A\"", dir, "");
-	struct qd_kept old = {.promised = 1, .head = head_of(1)};
+	struct qd_state old = {.promised = 1, .head = head_of(1)};
 	UNIT_EQUAL(qd_kept_slots_open(&s, dir, &self, true, why), 0);
 	UNIT_EQUAL(qd_kept_slots_write(&s, &old, why), 0);
 	UNIT_EQUAL(qd_kept_slots_mirror(&s, why), 0);
 	uint32_t targets = 0;
 	for (uint64_t round = 0; round < 2; round++) {
-		uint8_t before[QD_KEPT_SLOT_BYTES], after[QD_KEPT_SLOT_BYTES];
-		struct qd_kept fresh = old;
+		uint8_t before[QD_STATE_SLOT_BYTES], after[QD_STATE_SLOT_BYTES];
+		struct qd_state fresh = old;
 		fresh.promised = 0x0101010101010100 + round;
 		fresh.installed = (struct qd_view){.epoch = 64 + round, .members = ~UINT64_C(0)};
 		unit_fill(fresh.installed.incarnation, sizeof fresh.installed.incarnation, round);
@@ -162,7 +162,7 @@ static void torn_writes_lose_nothing(void)
 
 static void others_are_refused(void)
 {
-	struct qd_kept kept;
+	struct qd_state kept;
 	fresh_dir("others");
 	qd_kept_close(open_store(&kept, QD_KEPT_FOUND_NEW));
 	struct qd_kept_options o = options();
@@ -179,17 +179,17 @@ static void others_are_refused(void)
 	UNIT_EQUAL(open_fails(&o), QD_ERR_REFUSED);
 	UNIT_OK(says("belong to another cluster than that of the key file"));
 	/* and a newer program's */
-	uint8_t bytes[QD_KEPT_SLOT_BYTES];
+	uint8_t bytes[QD_STATE_SLOT_BYTES];
 	get_bytes(1, bytes);
 	bytes[8] = 3;
-	uint32_t crc = qd_crc32c(0, bytes, QD_KEPT_CRC_AT);
+	uint32_t crc = qd_crc32c(0, bytes, QD_STATE_CRC_AT);
 	for (size_t i = 0; i < 4; i++)
-		bytes[QD_KEPT_CRC_AT + i] = (uint8_t)(crc >> 8 * i);
+		bytes[QD_STATE_CRC_AT + i] = (uint8_t)(crc >> 8 * i);
 	put_bytes(1, bytes, sizeof bytes, 0);
 	o = options();
 	UNIT_EQUAL(open_fails(&o), QD_ERR_REFUSED);
 	UNIT_OK(says("kept.1: was written by a newer quorumd"));
-	struct qd_head head;
+	struct qd_conf_header head;
 	UNIT_EQUAL(-qd_kept_peek(dir, &head, why), QD_ERR_REFUSED);
 }
 
@@ -197,7 +197,7 @@ static void others_are_refused(void)
 static void make_voter(const char *name)
 {
 	const struct qd_kept_options o = options();
-	struct qd_kept kept;
+	struct qd_state kept;
 	fresh_dir(name);
 	UNIT_EQUAL(qd_kept_create(&o, why), 0);
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_OWN);
@@ -208,7 +208,7 @@ static void make_voter(const char *name)
 
 static void expect_copied(const char *what)
 {
-	struct qd_kept kept = {0};
+	struct qd_state kept = {0};
 	unit_case("%s", what);
 	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_COPIED);
 	UNIT_OK(says(
@@ -252,7 +252,7 @@ static void copies_have_no_vote(void)
 
 static void damage_is_survived_or_told(void)
 {
-	struct qd_kept kept;
+	struct qd_state kept;
 	const uint8_t rot[4] = {1, 2, 3, 4};
 	for (int slot = 0; slot < 2; slot++) {
 		make_voter("rot");

@@ -22,9 +22,9 @@ static struct proxy proxy;
 
 /* ------------------------------------------------ what is there */
 
-static struct qd_head head(uint64_t version)
+static struct qd_conf_header head(uint64_t version)
 {
-	struct qd_head h = {
+	struct qd_conf_header h = {
 		.tag = {64 * 3, version},
 		.votes = {.model = QD_MODEL_NODE_AND_DISK, .nodes = 3, .weight = {1, 1}},
 		.has_old = version % 2 == 0,
@@ -45,7 +45,7 @@ static uint8_t letter(uint64_t version, size_t i)
 
 static void have_text(uint64_t version, size_t len)
 {
-	const struct qd_head h = head(version);
+	const struct qd_conf_header h = head(version);
 	memcpy(bench.digest, h.body, sizeof bench.digest);
 	for (size_t i = 0; i < len && i < sizeof bench.text; i++)
 		bench.text[i] = letter(version, i);
@@ -61,7 +61,7 @@ static void forget_text(void)
 
 static enum qd_outcome write_slots(uint64_t version, size_t len)
 {
-	const struct qd_head h = head(version);
+	const struct qd_conf_header h = head(version);
 	have_text(version, len);
 	return bench_answer(&bench, bench_write_slots(&bench, 0, &h));
 }
@@ -70,11 +70,11 @@ static enum qd_outcome write_slots(uint64_t version, size_t len)
 static bool is_read(uint64_t version, size_t len)
 {
 	const uint64_t texts = bench.texts;
-	const struct qd_head h = version == 0 ? (struct qd_head){0} : head(version);
+	const struct qd_conf_header h = version == 0 ? (struct qd_conf_header){0} : head(version);
 	forget_text();
 	if (bench_do(&bench, 0, QD_OP_READ_SLOTS) != QD_OUTCOME_GOOD)
 		return false;
-	const struct qd_head *found = bench.last.u.answer.u.slot;
+	const struct qd_conf_header *found = bench.last.u.answer.u.slot;
 	bool same = qd_tag_compare(found->tag, h.tag) == 0 && found->votes.nodes == h.votes.nodes &&
 		    found->has_old == h.has_old && found->old.low == h.old.low &&
 		    found->forced_unix_s == h.forced_unix_s &&
@@ -124,7 +124,7 @@ static void peek(uint32_t slot, size_t at, void *data, size_t len)
 /* Put a version there, as a node before us did; 0: zeros. */
 static void put(uint32_t slot, uint64_t version, size_t len)
 {
-	const struct qd_head h = head(version);
+	const struct qd_conf_header h = head(version);
 	memset(image, 0, sizeof image);
 	for (size_t i = 0; i < len; i++)
 		image[qd_config_text_at(disk.sector) + i] = letter(version, i);
@@ -138,7 +138,7 @@ static uint64_t held_by(uint32_t slot)
 {
 	struct qd_config_content c;
 	peek(slot, 0, image, sizeof image);
-	qd_config_slot_judge(image, sizeof image, disk.sector, &c);
+	qd_config_slot_validate(image, sizeof image, disk.sector, &c);
 	return c.head.tag.version;
 }
 
@@ -292,7 +292,7 @@ static void the_store_has_its_say(void)
 {
 	begin(512);
 	NEED(write_slots(1, 10) == QD_OUTCOME_GOOD);
-	const struct qd_head unknown = head(2);
+	const struct qd_conf_header unknown = head(2);
 	CHECK(bench_answer(&bench, bench_write_slots(&bench, 0, &unknown)) == QD_OUTCOME_ERROR);
 	CHECK(strstr(qd_paths_slots_why(bench.paths), "store") != NULL);
 	CHECK(write_slots(2, QD_QDISK_TEXT_MAX + 1) == QD_OUTCOME_ERROR);
@@ -317,7 +317,7 @@ static void one_at_a_time(void)
 	bench_open(&bench, t, 2);
 	CHECK(bench_do(&bench, 0, QD_OP_READ_SLOTS) == QD_OUTCOME_NOT_READY);
 	CHECK(bench_login(&bench, 0) == QD_DISK_OK && bench_login(&bench, 1) == QD_DISK_OK);
-	const struct qd_head h = head(1);
+	const struct qd_conf_header h = head(1);
 	have_text(1, TEXT_SOME);
 	const uint64_t first = bench_write_slots(&bench, 0, &h);
 	const uint64_t here = bench_submit(&bench, 0, QD_OP_READ_SLOTS);
@@ -340,7 +340,7 @@ static void renewals_go_between(void)
 	/* two headers of blank slots; then for each the body in 16 pieces, the header, and 16 pieces of the whole */
 	enum { LOOKS = 20, COMMANDS = 2 + 2 * (16 + 1 + 16) };
 	begin(512);
-	const struct qd_head h = head(1);
+	const struct qd_conf_header h = head(1);
 	const uint64_t sent = qd_paths_session(bench.paths, 0)->sent;
 	have_text(1, QD_QDISK_TEXT_MAX);
 	const uint64_t slots = bench_write_slots(&bench, 0, &h);
@@ -388,7 +388,7 @@ static void the_reservation_goes_in_the_middle(void)
 {
 	NEED(begin_with_another());
 	const struct qd_session *session = qd_paths_session(bench.paths, 0);
-	const struct qd_head h = head(5);
+	const struct qd_conf_header h = head(5);
 	uint64_t others = session->sent;
 	have_text(5, QD_QDISK_TEXT_MAX);
 	const uint64_t slots = bench_write_slots(&bench, 0, &h);
@@ -450,7 +450,7 @@ static void cut_from(uint64_t slot0, uint64_t slot1, uint32_t step)
 		put(0, slot0, TEXT_SOME);
 		put(1, slot1, TEXT_SOME);
 		proxy_order(&proxy, PROXY_CUT_UP, at, 0);
-		const struct qd_head h = head(9);
+		const struct qd_conf_header h = head(9);
 		have_text(9, TEXT_SOME);
 		(void)bench_write_slots(&bench, 0, &h);
 		NEED(bench_next(&bench, RIG_LIMIT_MS));
@@ -494,7 +494,7 @@ static void lost_at_every_answer(void)
 			put(0, 4, TEXT_SOME);
 			put(1, 5, TEXT_SOME);
 			proxy_order(&proxy, PROXY_CUT_DOWN, at, 0);
-			const struct qd_head h = head(9);
+			const struct qd_conf_header h = head(9);
 			have_text(9, TEXT_SOME);
 			if (writes)
 				(void)bench_write_slots(&bench, 0, &h);
@@ -524,7 +524,7 @@ static void flipped_on_the_way_back(void)
 		put(0, 0, 0);
 		put(1, 0, 0);
 		proxy_order(&proxy, PROXY_FLIP_DOWN, at, 0x10);
-		const struct qd_head h = head(9);
+		const struct qd_conf_header h = head(9);
 		have_text(9, TEXT_SOME);
 		const uint64_t id = bench_write_slots(&bench, 0, &h);
 		if (!bench_next(&bench, 200)) { /* the answer to a command that nobody sent, say */

@@ -43,7 +43,7 @@ static const char *views_clash(const struct qd_view *a, const struct qd_view *b)
 		       : NULL;
 }
 
-static const char *heads_clash(const struct qd_head *a, const struct qd_head *b)
+static const char *heads_clash(const struct qd_conf_header *a, const struct qd_conf_header *b)
 {
 	if (qd_tag_compare(a->tag, b->tag) != 0)
 		return NULL;

@@ -59,7 +59,7 @@ void ex_disk_beat(struct ex_world *w, struct ex_node *n, bool answers)
 		d->disturbed = w->now;
 	d->noted = false;
 	if (qd_permit_covers(n->gate.revoke, key_of(d)))
-		d->beat = qd_key_beat(n->gate.revoke) + 1;
+		d->beat = qd_key_renewal(n->gate.revoke) + 1;
 }
 
 bool ex_disk_may_give(const struct ex_world *w, const struct ex_node *n)

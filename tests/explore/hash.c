@@ -72,7 +72,7 @@ static void eat_tag(struct sink *s, struct qd_tag tag)
 	eat(s, tag.version);
 }
 
-static void eat_head(struct sink *s, const struct qd_head *h)
+static void eat_head(struct sink *s, const struct qd_conf_header *h)
 {
 	eat_tag(s, h->tag);
 	eat(s, (uint64_t)h->has_old | (uint64_t)h->body[0] << 8);
@@ -89,7 +89,7 @@ static void eat_view(struct sink *s, const struct qd_view *v)
 	eat(s, v->members | v->incarnation[0] << 8 | v->incarnation[1] << 16 | v->incarnation[2] << 24);
 }
 
-static void eat_kept(struct sink *s, const struct qd_kept *k)
+static void eat_kept(struct sink *s, const struct qd_state *k)
 {
 	eat_epoch(s, k->promised);
 	eat(s, (uint64_t)k->has_vote | (uint64_t)k->other_voter << 1);

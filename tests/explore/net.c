@@ -139,7 +139,7 @@ static bool ages_cover(const struct qd_ages *a, const struct qd_ages *b)
 	return true;
 }
 
-static bool heads_equal(const struct qd_head *a, const struct qd_head *b)
+static bool heads_equal(const struct qd_conf_header *a, const struct qd_conf_header *b)
 {
 	return qd_tag_compare(a->tag, b->tag) == 0 && a->has_old == b->has_old;
 }

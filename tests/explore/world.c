@@ -205,15 +205,15 @@ static const char *settle(struct ex_world *w, const struct ex_limits *l, struct 
 		const char *bad = carry_out(w, l, n, say);
 		const bool stores = n->c.keep_open && !l->slow_stores;
 		/* Who has just begun to need the witness asks it at once. */
-		const bool asks = (passes < 4 && qd_mono_reached(w->now, qd_extra_deadline(&n->c, &times))) ||
-				  (l->groups && ex_groups_due(w, n));
+		const bool due = passes < 4 && qd_mono_reached(w->now, qd_extra_deadline(&n->c, &times));
+		const bool asks = due || (l->groups && ex_groups_due(w, n));
 		if (bad != NULL || (!stores && !asks))
 			return bad;
 		*t = turn_of(w, n, false);
 		if (!stores)
 			continue;
 		n->disk = n->c.keeping;
-		qd_keep_over(t, n->c.keep_turn, QD_KEEP_DURABLE);
+		qd_keep_over(t, n->c.keep_turn, QD_PERSIST_DURABLE);
 	}
 }
 
@@ -237,12 +237,12 @@ static const char *step(struct ex_world *w, const struct ex_limits *l, struct ex
 
 /* ------------------------------------------------ beginnings */
 
-static void boot(struct ex_world *w, const struct ex_limits *l, struct ex_node *n, const struct qd_kept *disk,
-		 uint64_t incarnation)
+static void boot(struct ex_world *w, const struct ex_limits *l, struct ex_node *n,
+		 const struct qd_state *disk, uint64_t incarnation)
 {
 	const uint32_t id = (uint32_t)(n - w->node) + 1;
 	const uint32_t session = n->session + 1;
-	const struct qd_kept copy = *disk;
+	const struct qd_state copy = *disk;
 	/* What runs here may outlive the process: it is stopped, or stops at its deadline. */
 	const bool runs = n->runs;
 	const struct qd_mono ends = n->ends;
@@ -274,9 +274,9 @@ static void boot(struct ex_world *w, const struct ex_limits *l, struct ex_node *
 }
 
 /* As the configuration file says it. */
-static struct qd_kept first_store(const struct ex_limits *l, bool has_vote)
+static struct qd_state first_store(const struct ex_limits *l, bool has_vote)
 {
-	struct qd_kept disk;
+	struct qd_state disk;
 	memset(&disk, 0, sizeof(disk));
 	disk.has_vote = has_vote;
 	disk.head.tag.version = 1;
@@ -324,7 +324,7 @@ void ex_world_init(struct ex_world *w, const struct ex_limits *l)
 	times = l->wait_ticks == 4 ? qd_times_make(TICK, qd_span_ms(7000), qd_span_ms(13000), QD_SPAN_ZERO)
 				   : qd_times_from_renew(TICK, QD_SPAN_ZERO);
 	w->now = qd_mono_add(QD_MONO_ZERO, qd_span_mul(TICK, 1000));
-	const struct qd_kept disk = first_store(l, true);
+	const struct qd_state disk = first_store(l, true);
 	w->record.confirmed = true;
 	w->disk.slots = disk.head;
 	w->tenant_session = 1;
@@ -502,13 +502,13 @@ static void restart(struct ex_world *w, const struct ex_limits *l, struct ex_act
 {
 	struct ex_node *n = &w->node[a.a - 1];
 	if (a.kind == EX_WIPE) {
-		const struct qd_kept fresh = first_store(l, false);
+		const struct qd_state fresh = first_store(l, false);
 		w->used[EX_BUDGET_WIPES]++;
 		boot(w, l, n, &fresh, 1);
 		return;
 	}
 	w->used[EX_BUDGET_RESTARTS]++;
-	const struct qd_kept kept = a.b != 0 ? n->c.keeping : n->disk;
+	const struct qd_state kept = a.b != 0 ? n->c.keeping : n->disk;
 	boot(w, l, n, &kept, n->c.config.incarnation + 1);
 }
 
@@ -519,7 +519,7 @@ static const char *of_node(struct ex_world *w, const struct ex_limits *l, struct
 	if (a.kind == EX_KEPT) {
 		n->disk = n->c.keeping;
 		struct qd_cluster_turn t = begin(w, l, n, n->c.set, false);
-		qd_keep_over(&t, n->c.keep_turn, QD_KEEP_DURABLE);
+		qd_keep_over(&t, n->c.keep_turn, QD_PERSIST_DURABLE);
 		return settle(w, l, &t, n, say);
 	}
 	if (a.kind == EX_STOP)

@@ -72,9 +72,9 @@ struct ex_node {
 	struct qd_mono ends; /* by then it has stopped, whatever happens */
 	uint32_t session;
 	uint32_t knows[EX_NODES_MAX]; /* the sessions of the others that it has met; 0: none */
-	struct qd_kept disk;
+	struct qd_state disk;
 	struct qd_gate gate;
-	struct qd_head slots;		/* of the quorum disk, as it has read or written them as the owner */
+	struct qd_conf_header slots;	/* of the quorum disk, as it has read or written them as the owner */
 	struct qd_disk_evidence polled; /* as its standby */
 	struct qd_mono note_sent;
 	struct qd_cluster c;
@@ -91,8 +91,8 @@ struct ex_disk {
 	uint32_t epoch;	       /* how often it was taken */
 	uint32_t beat; /* of the holder's key; it moves only when permits are revoked: the worst case */
 	bool noted;    /* somebody has registered since the holder's last round */
-	struct qd_mono disturbed; /* the holder found that last */
-	struct qd_head slots;	  /* the newer of the two */
+	struct qd_mono disturbed;    /* the holder found that last */
+	struct qd_conf_header slots; /* the newer of the two */
 };
 
 /* A node's part in what runs where, and what is true of that. */

@@ -58,7 +58,7 @@ static void whole(const uint8_t *body, size_t body_bytes, uint8_t mode)
 	}
 	qd_config_slot_encode(&c, slot, sector);
 	memcpy(slot + sector, body, body_bytes);
-	qd_config_slot_judge(slot, sector + body_bytes, sector, &found);
+	qd_config_slot_validate(slot, sector + body_bytes, sector, &found);
 	qd_assert(found.verdict == QD_QDISK_OK || found.verdict == QD_QDISK_NEWER ||
 		  found.verdict == QD_QDISK_INVALID);
 	QD_ERGO(found.verdict != QD_QDISK_OK, found.text_bytes == 0 && found.head.tag.version == 0);

@@ -16,7 +16,7 @@ static bool leads(const struct qd_cluster *c)
 /* A configuration is made by the leader of an active view, or by force; else it is somebody's. */
 static void note_head(struct sim *s, struct sim_machine *m, const struct qd_event *ev)
 {
-	const struct qd_head *h = &m->node.cluster.want.head;
+	const struct qd_conf_header *h = &m->node.cluster.want.head;
 	struct sim_seen *seen = &s->c.seen[m->index];
 	const uint64_t id = heads_id(h);
 	/* One that leaves ends its part in the step that closed the last change. */
@@ -34,7 +34,7 @@ static void note_head(struct sim *s, struct sim_machine *m, const struct qd_even
 /* What was done stays, whatever comes later. */
 static void check_done(struct sim *s, const struct sim_machine *m, const char *what)
 {
-	const struct qd_head *h = &m->node.cluster.kept.head;
+	const struct qd_conf_header *h = &m->node.cluster.kept.head;
 	if (!heads_descends(s, heads_id(h), s->c.facts.done_id)) {
 		const struct sim_head *done = heads_find(s, s->c.facts.done_id);
 		sim_fail(s,
@@ -44,7 +44,7 @@ static void check_done(struct sim *s, const struct sim_machine *m, const char *w
 	}
 }
 
-static void set_done(struct sim *s, const struct qd_head *h)
+static void set_done(struct sim *s, const struct qd_conf_header *h)
 {
 	s->c.facts.done_id = heads_id(h);
 	s->c.facts.done_epoch = h->tag.epoch;
@@ -221,7 +221,7 @@ void check_cluster_said(struct sim *s, struct sim_machine *m, const struct qd_ms
 /* Something became durable. */
 void check_cluster_kept(struct sim *s, struct sim_machine *m)
 {
-	const struct qd_kept *k = &s->c.stores[m->index].durable;
+	const struct qd_state *k = &s->c.stores[m->index].durable;
 	struct sim_seen *seen = &s->c.seen[m->index];
 	struct sim_cluster_facts *f = &s->c.facts;
 	/* What was told is never taken back; what was not, may be. */
@@ -253,7 +253,7 @@ void check_cluster_kept(struct sim *s, struct sim_machine *m)
 /* On some disk: a node's own, or the shared one. */
 static bool is_kept(struct sim *s, uint64_t id)
 {
-	const struct qd_head *slot = sim_disk_peek_slot(&s->disk);
+	const struct qd_conf_header *slot = sim_disk_peek_slot(&s->disk);
 	if (heads_descends(s, heads_id(slot), id))
 		return true;
 	for (uint32_t i = 0; i < s->o.machines; i++)
@@ -375,7 +375,7 @@ static void check_extended(struct sim *s, const struct sim_machine *m, uint64_t 
 					      ? &s->c.other_witness
 					      : &s->c.witness;
 	const bool witness = w->granted_node == leader || w->granted_t + slop >= start_t;
-	const bool by_disk = m->node.cluster.survivor.held.tiebreaker == QD_EXTRA_DISK;
+	const bool by_disk = m->node.cluster.survivor.held.tiebreaker == QD_TIEBREAKER_DISK;
 	if (!(by_disk ? disk : witness) && !check_clock_lied(s, m))
 		sim_fail(s, "I4: node %u extends its lease by a tiebreaker that node %u does not hold",
 			 m->node_id, leader);
@@ -448,7 +448,7 @@ static void check_active(struct sim *s, struct sim_machine *m)
 	const struct qd_view *v = &c->lead.view;
 	const struct sim_view *known = views_find(s, v->epoch);
 	const uint32_t extras =
-		(c->disk.held ? QD_EXTRA_DISK : 0) | (c->witness.epoch != 0 ? QD_EXTRA_WITNESS : 0);
+		(c->disk.held ? QD_TIEBREAKER_DISK : 0) | (c->witness.epoch != 0 ? QD_TIEBREAKER_WITNESS : 0);
 	s->cover->views++;
 	if (s->healed) {
 		s->c.facts.views_healed++;
@@ -457,7 +457,7 @@ static void check_active(struct sim *s, struct sim_machine *m)
 	check_view(s, m, v, true, "leads");
 	if (known == NULL)
 		return;
-	if (!qd_head_quorate(&c->kept.head, known->installed & v->members, extras)) {
+	if (!qd_conf_header_quorate(&c->kept.head, known->installed & v->members, extras)) {
 		sim_fail(s,
 			 "I4: node %u leads epoch %" PRIu64 ", but only nodes %" PRIx64 " of %" PRIx64
 			 " have installed it with a vote, extra voters %x",

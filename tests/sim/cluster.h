@@ -71,19 +71,19 @@ struct sim_net {
 /* ---- a node's own disk ---- */
 
 struct sim_store {
-	struct qd_kept durable;
+	struct qd_state durable;
 	uint32_t generation; /* grows whenever its contents are lost */
 	bool own;	     /* provably this node's: written by `cluster create`, or taken in since */
 	uint64_t bodies[(SIM_BODIES_MAX + 63) / 64]; /* configurations whose text is here */
 	bool writing;
 	uint64_t turn;
 	uint32_t life; /* of the process that asked */
-	struct qd_kept next;
+	struct qd_state next;
 	uint32_t body_from;
 	uint64_t slow_until;
 	uint64_t stuck_until;
 	bool has_old;
-	struct qd_kept old; /* a copy from some time ago, as of a backup */
+	struct qd_state old; /* a copy from some time ago, as of a backup */
 };
 
 /* ---- the witness ---- */
@@ -232,7 +232,7 @@ struct sim_cluster {
 	struct sim_seen seen[SIM_NODES_MAX];
 	struct sim_store stores[SIM_NODES_MAX];
 	struct qd_links_config links[SIM_NODES_MAX]; /* as loaded last */
-	struct qd_head first;			     /* as `cluster create` made it */
+	struct qd_conf_header first;		     /* as `cluster create` made it */
 	struct sim_packet past[SIM_PAST_PACKETS];
 	struct sim_packet packets[SIM_PACKETS_MAX];
 };

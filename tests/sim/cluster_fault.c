@@ -379,10 +379,10 @@ static bool takes_voter(uint64_t voter_epoch, uint64_t epoch)
 
 /* Whether those who live can be quorate by what they have kept (docs/internals/testing.md says what this leaves
  * out). */
-static bool can_be_quorate(struct sim *s, uint64_t dead, const struct qd_head **newest_out)
+static bool can_be_quorate(struct sim *s, uint64_t dead, const struct qd_conf_header **newest_out)
 {
-	const struct qd_head *newest = NULL;
-	const struct qd_head *known = NULL;
+	const struct qd_conf_header *newest = NULL;
+	const struct qd_conf_header *known = NULL;
 	const struct qd_witness_record *w = &s->c.witness.durable;
 	uint64_t votes = 0;
 	uint64_t voter_epoch = 0;
@@ -411,16 +411,16 @@ static bool can_be_quorate(struct sim *s, uint64_t dead, const struct qd_head **
 	right &= newest->votes.nodes; /* the others propose nothing */
 	if (s->o.c.has_disk && right != 0 &&
 	    takes_voter(voter_epoch, sim_disk_peek_slot(&s->disk)->tag.epoch))
-		extras |= QD_EXTRA_DISK;
+		extras |= QD_TIEBREAKER_DISK;
 	if (s->o.c.has_witness && right != 0 && takes_voter(voter_epoch, w->tag.epoch) && w->confirmed &&
 	    qd_tag_compare(w->tag, newest->tag) <= 0)
-		extras |= QD_EXTRA_WITNESS;
+		extras |= QD_TIEBREAKER_WITNESS;
 	if (s->o.c.has_disk && qd_tag_compare(newest->tag, sim_disk_peek_slot(&s->disk)->tag) < 0) {
 		/* A newer one lies on the disk: it counts, and so does the older one until it was read. */
-		if (!qd_head_quorate(sim_disk_peek_slot(&s->disk), votes, extras))
+		if (!qd_conf_header_quorate(sim_disk_peek_slot(&s->disk), votes, extras))
 			return false;
 	}
-	return qd_head_quorate(newest, votes, extras) && qd_head_quorate(known, votes, extras);
+	return qd_conf_header_quorate(newest, votes, extras) && qd_conf_header_quorate(known, votes, extras);
 }
 
 static void bury(struct sim *s, struct sim_machine *m)
@@ -441,13 +441,14 @@ static void bury(struct sim *s, struct sim_machine *m)
 
 /* Another disk or witness may vote by now, and nobody who lives can prove that it does not: all who were in the newest view
  * saw its leader hold another one; or a change brings it in. */
-static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_head *newest, uint32_t extra)
+static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_conf_header *newest,
+			uint32_t extra)
 {
 	const struct qd_tag tag =
-		extra == QD_EXTRA_DISK ? sim_disk_peek_slot(&s->disk)->tag : s->c.witness.durable.tag;
+		extra == QD_TIEBREAKER_DISK ? sim_disk_peek_slot(&s->disk)->tag : s->c.witness.durable.tag;
 	uint64_t doubted = 0, sure = 0, votes = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
-		const struct qd_kept *k = &s->c.stores[i].durable;
+		const struct qd_state *k = &s->c.stores[i].durable;
 		uint64_t *last = k->other_voter ? &doubted : &sure;
 		if ((dead >> i & 1) != 0 || !k->has_vote)
 			continue;
@@ -455,27 +456,28 @@ static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_head
 		if (k->installed.epoch > *last && qd_set_has(k->head.votes.nodes, i + 1))
 			*last = k->installed.epoch;
 	}
-	const bool comes =
-		newest->has_old && qd_votes_extra(&newest->old) != extra && (dead & newest->votes.nodes) != 0;
+	const bool comes = newest->has_old && qd_votes_tiebreaker(&newest->old) != extra &&
+			   (dead & newest->votes.nodes) != 0;
 	const uint64_t least = comes ? newest->tag.epoch : doubted > sure ? doubted : 0;
 	return !takes_voter(least, tag.epoch) &&
-	       !qd_head_quorate(newest, votes, qd_head_extras(newest) & ~extra);
+	       !qd_conf_header_quorate(newest, votes, qd_conf_header_tiebreakers(newest) & ~extra);
 }
 
-static bool can_go_on(struct sim *s, uint64_t dead, const struct qd_head **newest)
+static bool can_go_on(struct sim *s, uint64_t dead, const struct qd_conf_header **newest)
 {
 	if (!can_be_quorate(s, dead, newest))
 		return false;
-	const struct qd_head *slot = sim_disk_peek_slot(&s->disk);
-	const struct qd_head *h =
+	const struct qd_conf_header *slot = sim_disk_peek_slot(&s->disk);
+	const struct qd_conf_header *h =
 		s->o.c.has_disk && qd_tag_compare((*newest)->tag, slot->tag) < 0 ? slot : *newest;
-	return !is_in_doubt(s, dead, h, QD_EXTRA_DISK) && !is_in_doubt(s, dead, h, QD_EXTRA_WITNESS);
+	return !is_in_doubt(s, dead, h, QD_TIEBREAKER_DISK) &&
+	       !is_in_doubt(s, dead, h, QD_TIEBREAKER_WITNESS);
 }
 
 /* A change that was on its way when the others died may have taken their majority from those who live. */
 bool cluster_lost_quorum(struct sim *s)
 {
-	const struct qd_head *newest;
+	const struct qd_conf_header *newest;
 	uint64_t dead = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++)
 		dead |= s->machines[i].dead ? 1ull << i : 0;
@@ -491,7 +493,7 @@ bool cluster_lost_quorum(struct sim *s)
 /* Two of the living do not hear each other, for ever: the best set is without one of them. */
 static void scar(struct sim *s, uint64_t dead)
 {
-	const struct qd_head *newest;
+	const struct qd_conf_header *newest;
 	const uint32_t i = (uint32_t)sim_below(s, s->o.machines);
 	const uint32_t k = other_than(s, i);
 	const uint64_t pair = 1ull << i | 1ull << k;
@@ -507,7 +509,7 @@ static void scar(struct sim *s, uint64_t dead)
 void cluster_heal(struct sim *s)
 {
 	struct sim_cluster_facts *f = &s->c.facts;
-	const struct qd_head *newest;
+	const struct qd_conf_header *newest;
 	uint64_t dead = 0;
 	for (uint32_t n = 0; n < s->o.c.dead_count; n++)
 		dead |= 1ull << sim_below(s, s->o.machines);

@@ -19,7 +19,7 @@ void cluster_set_up(struct sim *s)
 {
 	memset(&s->c.facts, 0, sizeof(s->c.facts));
 	memset(s->c.seen, 0, sizeof(s->c.seen));
-	s->c.first = (struct qd_head){.tag = {.epoch = 0, .version = 1}, .votes = s->o.c.votes};
+	s->c.first = (struct qd_conf_header){.tag = {.epoch = 0, .version = 1}, .votes = s->o.c.votes};
 	store_body_of(s->c.facts.bodies++, s->c.first.body);
 	heads_add(s, &s->c.first, heads_id(&s->c.first), 0);
 	s->c.facts.done_id = heads_id(&s->c.first);

@@ -106,8 +106,8 @@ void cluster_options_draw(struct sim_options *o, struct qd_rand *r, const struct
 	o->copied_names = false;
 	o->copied_machine_id = false;
 	draw_votes(o, r);
-	o->c.has_disk = (qd_votes_extra(&o->c.votes) & QD_EXTRA_DISK) != 0 || one_in(r, 4);
-	o->c.has_witness = (qd_votes_extra(&o->c.votes) & QD_EXTRA_WITNESS) != 0 || one_in(r, 3);
+	o->c.has_disk = (qd_votes_tiebreaker(&o->c.votes) & QD_TIEBREAKER_DISK) != 0 || one_in(r, 4);
+	o->c.has_witness = (qd_votes_tiebreaker(&o->c.votes) & QD_TIEBREAKER_WITNESS) != 0 || one_in(r, 3);
 	o->c.share = request->share && o->c.has_witness;
 	o->c.groups = request->groups;
 	o->c.group_count = request->group_count;

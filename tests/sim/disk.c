@@ -409,12 +409,12 @@ enum qd_outcome sim_disk_read_records(struct sim_disk *d, uint32_t nexus, uint32
 	return sim_end_good(d);
 }
 
-const struct qd_head *sim_disk_peek_slot(const struct sim_disk *d)
+const struct qd_conf_header *sim_disk_peek_slot(const struct sim_disk *d)
 {
 	return &d->slot[qd_tag_compare(d->slot[0].tag, d->slot[1].tag) < 0 ? 1 : 0];
 }
 
-enum qd_outcome sim_disk_read_slots(struct sim_disk *d, uint32_t nexus, struct qd_head *out)
+enum qd_outcome sim_disk_read_slots(struct sim_disk *d, uint32_t nexus, struct qd_conf_header *out)
 {
 	enum qd_outcome ua = sim_disk_attention(d, nexus);
 	if (ua != QD_OUTCOME_GOOD)

@@ -9,7 +9,7 @@
 #include "codec/pr.h"
 #include "codec/qdisk.h"
 #include "codec/sense.h"
-#include "codec/head.h"
+#include "codec/conf_header.h"
 #include "core/op.h"
 
 #include <stdbool.h>
@@ -113,8 +113,9 @@ struct sim_disk {
 	uint32_t past_count;
 	uint32_t past_next;
 	bool before_preempt_valid;
-	struct qd_head slot[QD_QDISK_SLOT_COUNT]; /* configuration slots, decoded; tag (0, 0): not valid */
-	uint64_t cached; /* bit n: record[n] is what the sectors of node n+1 decode to */
+	struct qd_conf_header
+		slot[QD_QDISK_SLOT_COUNT]; /* configuration slots, decoded; tag (0, 0): not valid */
+	uint64_t cached;		   /* bit n: record[n] is what the sectors of node n+1 decode to */
 	uint8_t disk_uuid[QD_QDISK_UUID_BYTES];
 	char lun[QD_QDISK_LUN_BYTES]; /* what the storage calls it */
 	struct qd_owner_record record[QD_NODE_ID_MAX];
@@ -167,9 +168,9 @@ enum qd_outcome sim_disk_read_records(struct sim_disk *d, uint32_t nexus, uint32
 const struct qd_owner_record *sim_disk_peek_record(struct sim_disk *d, uint32_t node_id);
 
 /* The newest valid configuration slot; tag (0, 0): none is. Without a nexus, for invariants. */
-const struct qd_head *sim_disk_peek_slot(const struct sim_disk *d);
+const struct qd_conf_header *sim_disk_peek_slot(const struct sim_disk *d);
 /* READ of both slots: the newest is in *out. */
-enum qd_outcome sim_disk_read_slots(struct sim_disk *d, uint32_t nexus, struct qd_head *out);
+enum qd_outcome sim_disk_read_slots(struct sim_disk *d, uint32_t nexus, struct qd_conf_header *out);
 
 /* Things that happen to the target. */
 void sim_disk_lun_reset(struct sim_disk *d);

@@ -21,7 +21,7 @@ static uint64_t mix_votes(uint64_t h, const struct qd_votes *v)
 }
 
 /* Everything but the tag's epoch: a view takes a configuration over under its own. */
-uint64_t heads_id(const struct qd_head *h)
+uint64_t heads_id(const struct qd_conf_header *h)
 {
 	uint64_t id = mix(mix(1, h->tag.version), (uint64_t)h->body[1] << 8 | h->body[0]);
 	id = mix_votes(id, &h->votes);
@@ -43,7 +43,7 @@ struct sim_head *heads_find(struct sim *s, uint64_t id)
 	}
 }
 
-void heads_add(struct sim *s, const struct qd_head *head, uint64_t id, uint64_t parent)
+void heads_add(struct sim *s, const struct qd_conf_header *head, uint64_t id, uint64_t parent)
 {
 	struct sim_cluster_facts *f = &s->c.facts;
 	struct sim_head *h = heads_find(s, id);

@@ -23,7 +23,7 @@ static bool has_begun_to_end(const struct sim *s, const struct sim_text *text, u
 }
 
 /* The leader's last word about it, as that node shows it; NULL: there is none. */
-static const struct qd_group_word *shown_at(const struct sim *s, struct sim_machine *at, uint32_t group)
+static const struct qd_group_msg *shown_at(const struct sim *s, struct sim_machine *at, uint32_t group)
 {
 	const struct qd_group_slot *slot = qd_groups_find(&at->groups, s->c.groups.ids[group]);
 	const bool told =
@@ -35,7 +35,7 @@ static bool is_about(const struct sim *s, struct sim_machine *at, uint32_t group
 		     enum step step)
 {
 	const struct sim_text *text = texts_in_force(s, at);
-	const struct qd_group_word *word = shown_at(s, at, group);
+	const struct qd_group_msg *word = shown_at(s, at, group);
 	if (step != STEP_ON)
 		return text->kept[group] == node;
 	return word != NULL && word->node == node && texts_has_group(s, text, group);
@@ -63,7 +63,7 @@ static void change(struct sim *s, struct sim_machine *at, uint32_t node, enum st
 static bool cares_again(const struct sim *s, struct sim_machine *at, uint32_t node)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const struct qd_group_word *word = shown_at(s, at, i);
+		const struct qd_group_msg *word = shown_at(s, at, i);
 		const bool shown = texts_applied(s, at)->kept[i] == node;
 		if (shown ? word == NULL || word->why == QD_WHY_KEPT : texts_in_force(s, at)->kept[i] == node)
 			return false;

@@ -45,7 +45,7 @@ static size_t body_bytes(const struct qd_msg *m)
 		return 0;
 	case QD_MSG_PLAN:
 	case QD_MSG_SAID:
-		return offsetof(struct qd_words, list) + m->u.words.count * sizeof(m->u.words.list[0]);
+		return offsetof(struct qd_group_msgs, list) + m->u.words.count * sizeof(m->u.words.list[0]);
 	case QD_MSG_KIND_COUNT:
 		break;
 	}

@@ -49,8 +49,8 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	const bool needs_both = o->nodes == 2 && model == QD_MODEL_NODE_MAJORITY;
 	o->c.votes = (struct qd_votes){
 		.model = model, .nodes = (1ull << o->nodes) - 1, .dynamic = o->c.votes.dynamic || needs_both};
-	o->c.has_disk = qd_votes_extra(&o->c.votes) == QD_EXTRA_DISK;
-	o->c.has_witness = qd_votes_extra(&o->c.votes) == QD_EXTRA_WITNESS;
+	o->c.has_disk = qd_votes_tiebreaker(&o->c.votes) == QD_TIEBREAKER_DISK;
+	o->c.has_witness = qd_votes_tiebreaker(&o->c.votes) == QD_TIEBREAKER_WITNESS;
 	o->c.one_shutdown = request->one_shutdown;
 	o->c.lost_disks = request->lost_disks;
 	o->c.one_restart = request->one_restart;

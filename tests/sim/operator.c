@@ -25,10 +25,10 @@ static void draw_model(struct sim *s, struct qd_votes *v)
 {
 	enum qd_model model = (enum qd_model)sim_below(s, QD_MODEL_COUNT);
 	v->model = model;
-	const uint32_t extra = qd_votes_extra(v);
-	if ((extra & QD_EXTRA_DISK) != 0 && !s->o.c.has_disk)
+	const uint32_t extra = qd_votes_tiebreaker(v);
+	if ((extra & QD_TIEBREAKER_DISK) != 0 && !s->o.c.has_disk)
 		v->model = QD_MODEL_NODE_MAJORITY;
-	if ((extra & QD_EXTRA_WITNESS) != 0 && !s->o.c.has_witness)
+	if ((extra & QD_TIEBREAKER_WITNESS) != 0 && !s->o.c.has_witness)
 		v->model = QD_MODEL_NODE_MAJORITY;
 }
 
@@ -133,7 +133,7 @@ void operator_change_at(struct sim *s, struct sim_machine *m, enum sim_fault f)
 {
 	if (!has_numbers(s) || !operator_may_ask(s, m, true))
 		return;
-	const struct qd_head *head = &m->node.cluster.kept.head;
+	const struct qd_conf_header *head = &m->node.cluster.kept.head;
 	struct sim_text text = s->room.texts[store_body_number(head->body)];
 	struct qd_votes votes = head->votes;
 	struct qd_tag from = head->tag;

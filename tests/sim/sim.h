@@ -155,7 +155,7 @@ struct sim_op {
 	struct qd_answer answer;
 	struct qd_key keys[SIM_REGS_MAX];
 	struct qd_owner_record records[SIM_MACHINES_MAX];
-	struct qd_head slot;
+	struct qd_conf_header slot;
 	struct qd_superblock superblock;
 	uint32_t slot_index;
 	uint32_t next_free;
@@ -229,7 +229,7 @@ struct sim_machine {
 	bool mine; /* announced ownership to its clients */
 	uint64_t mine_epoch;
 	uint64_t struck_t;		    /* for the traps */
-	uint64_t struck_at_t, struck_by_ns; /* its last strike at another node; C as it sent one last */
+	uint64_t struck_at_t, struck_by_ns; /* last at another node; C as it sent one last */
 	uint32_t left_count;		    /* other keys of the node it struck last */
 	uint64_t left[SIM_LEFT_MAX];
 	uint64_t left_incarnation; /* of its own, when it struck */
@@ -478,7 +478,7 @@ void net_replay(struct sim *s); /* one of the packets that somebody recorded com
 
 /* --- store.c: what a node keeps on its own disk */
 void store_init(struct sim *s);
-void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a, const struct qd_kept *kept);
+void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a, const struct qd_state *kept);
 void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e);
 void store_process_ended(struct sim *s, struct sim_machine *m);
 void store_lose(struct sim *s, struct sim_machine *m, bool wiped); /* else: an older copy comes back */
@@ -546,9 +546,9 @@ void serving_process_starts(struct sim *s, const struct sim_machine *m);
 void serving_handle(struct sim *s, struct sim_machine *m, const struct sim_event *e);
 
 /* --- heads.c: which configuration was made from which */
-uint64_t heads_id(const struct qd_head *h);
+uint64_t heads_id(const struct qd_conf_header *h);
 struct sim_head *heads_find(struct sim *s, uint64_t id);
-void heads_add(struct sim *s, const struct qd_head *h, uint64_t id, uint64_t parent);
+void heads_add(struct sim *s, const struct qd_conf_header *h, uint64_t id, uint64_t parent);
 bool heads_descends(struct sim *s, uint64_t id, uint64_t from);
 /* The entry of an epoch, made where there is none; NULL: too many. */
 struct sim_view *views_find(struct sim *s, uint64_t epoch);

@@ -113,7 +113,7 @@ static void land(struct sim *s, struct sim_machine *m)
 	check_cluster_kept(s, m);
 }
 
-void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a, const struct qd_kept *kept)
+void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a, const struct qd_state *kept)
 {
 	struct sim_store *st = &s->c.stores[m->index];
 	if (st->writing) {
@@ -121,7 +121,7 @@ void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a,
 		return;
 	}
 	uint64_t in_ns = sim_between(s, 200, 6000) * 1000;
-	enum qd_keep_result result = QD_KEEP_DURABLE;
+	enum qd_persist_result result = QD_PERSIST_DURABLE;
 	if (!store_has_body(s, m, kept->head.body)) {
 		if (a->u.keep.from == 0) {
 			sim_fail(s, "contract: node %u keeps a configuration whose text is not here",
@@ -129,7 +129,7 @@ void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a,
 			return;
 		}
 		const bool here = can_fetch(s, m, a->u.keep.from, kept->head.body);
-		result = here ? QD_KEEP_DURABLE : QD_KEEP_NO_TEXT;
+		result = here ? QD_PERSIST_DURABLE : QD_PERSIST_NO_TEXT;
 		in_ns += here ? 4 * s->o.c.latency_ns[0] : SIM_S;
 		if (here)
 			store_add_body(s, m, kept->head.body);
@@ -138,12 +138,12 @@ void store_keep(struct sim *s, struct sim_machine *m, const struct qd_action *a,
 		in_ns += sim_between(s, 100, 6000) * SIM_MS;
 	uint64_t at = s->t + in_ns;
 	if (is_read_only(s, st))
-		result = QD_KEEP_FAILED;
+		result = QD_PERSIST_FAILED;
 	else if (st->stuck_until > s->t)
 		at = st->stuck_until + in_ns;
-	if (result == QD_KEEP_DURABLE && fault_on(s, SIM_FAULT_KEEP_FAILS) && sim_chance(s, 8)) {
+	if (result == QD_PERSIST_DURABLE && fault_on(s, SIM_FAULT_KEEP_FAILS) && sim_chance(s, 8)) {
 		fault_count(s, SIM_FAULT_KEEP_FAILS, m->index, kept->promised);
-		result = QD_KEEP_FAILED;
+		result = QD_PERSIST_FAILED;
 		if (sim_chance(s, 128)) {
 			st->next = *kept;
 			land(s, m);
@@ -169,14 +169,14 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	if (!m->process || st->life != m->life || (uint32_t)st->turn != e->gen)
 		return;
 	/* The end of an earlier start's write, under the same number, brings no text. */
-	if (st->writing && e->index == QD_KEEP_DURABLE && !store_has_body(s, m, st->next.head.body))
+	if (st->writing && e->index == QD_PERSIST_DURABLE && !store_has_body(s, m, st->next.head.body))
 		return;
 	if (st->writing) {
 		st->writing = false;
 		const bool installs = st->next.installed.epoch != st->durable.installed.epoch;
-		if (e->index == QD_KEEP_DURABLE)
+		if (e->index == QD_PERSIST_DURABLE)
 			land(s, m);
-		if (e->index == QD_KEEP_DURABLE && installs && s->o.c.groups)
+		if (e->index == QD_PERSIST_DURABLE && installs && s->o.c.groups)
 			adoption_trap(s, m);
 		if (!m->process)
 			return;
@@ -186,10 +186,10 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 		return;
 	}
 	sim_log_add(s, SIM_LOG_STORE, m->index, 1, e->index, st->turn, 0);
-	if (s->o.c.groups && e->index == QD_KEEP_DURABLE)
+	if (s->o.c.groups && e->index == QD_PERSIST_DURABLE)
 		texts_durable(s, m, store_body_number(st->durable.head.body));
 	struct qd_event ev = {.kind = QD_EVENT_KEPT,
-			      .u.kept = {.turn = st->turn, .result = (enum qd_keep_result)e->index}};
+			      .u.kept = {.turn = st->turn, .result = (enum qd_persist_result)e->index}};
 	host_step(s, m, &ev);
 }
 
@@ -210,7 +210,7 @@ void store_lose(struct sim *s, struct sim_machine *m, bool wiped)
 	qd_assert(!m->process);
 	if (wiped || !st->has_old) {
 		memset(st->bodies, 0, sizeof(st->bodies));
-		st->durable = (struct qd_kept){.promised = 0};
+		st->durable = (struct qd_state){.promised = 0};
 		st->durable.head = s->c.first;
 		st->durable.head.tag.epoch = 0;
 		store_add_body(s, m, s->c.first.body);

@@ -167,7 +167,7 @@ static void tells_a_place(void)
 	struct fx *fx = fx_owned(&ONE);
 	struct qd_node *n = fx_core(fx, 1);
 	struct qd_owner_record *r = &fx->target.records[1];
-	n->gate.place = (struct qd_place){.node = 2, .over = 77};
+	n->gate.place = (struct qd_replacement){.node = 2, .over = 77};
 	UNIT_OK(fx_run(fx, 4000));
 	UNIT_EQUAL(n->arbiter.own.place.over, 77);
 	UNIT_EQUAL(r->incarnation, 77);
@@ -514,7 +514,7 @@ static void group_fails_and_stays_down(void)
 static void beats_run_out(void)
 {
 	struct fx *fx = fx_owned(&ONE);
-	fx_core(fx, 1)->arbiter.beat = QD_BEAT_MAX - 70;
+	fx_core(fx, 1)->arbiter.beat = QD_RENEWAL_MAX - 70;
 	UNIT_OK(fx_run(fx, 70000));
 	FX_EXPECT(fx, "1: incarnation 1 has used all its renewal numbers: starting a new one\n"
 		      "1: stop the group, 0.0 ms to do it\n"

@@ -106,12 +106,11 @@ static bool one_round(void)
 			const bool works = work(&next, &w.g.slots[i].lead, id);
 			busy = busy || works;
 			*c = qd_rand_below(&w.rand, 2) == 0 ? next : *c;
-			qd_plan_said(
-				&t, id,
-				&(struct qd_group_word){.group = i + 1,
-							.token = c->token,
-							.is = (uint8_t)c->is,
-							.why = c->banned ? QD_WHY_GAVE_UP : QD_WHY_NONE});
+			qd_plan_said(&t, id,
+				     &(struct qd_group_msg){.group = i + 1,
+							    .token = c->token,
+							    .is = (uint8_t)c->is,
+							    .why = c->banned ? QD_WHY_GAVE_UP : QD_WHY_NONE});
 		}
 	w.now = qd_mono_add(w.now, qd_span_ms(ROUND_MS));
 	return busy;

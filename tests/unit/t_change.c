@@ -28,7 +28,7 @@ static struct qd_cluster *first(struct vw *w)
 /* Node 1 is asked for these votes. */
 static void ask_votes(struct vw *w, const struct qd_votes *votes)
 {
-	const struct qd_head *h = &first(w)->kept.head;
+	const struct qd_conf_header *h = &first(w)->kept.head;
 	struct qd_event ev = {.kind = QD_EVENT_CHANGE};
 	ev.u.change.from = h->tag;
 	ev.u.change.votes = votes;

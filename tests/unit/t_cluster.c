@@ -255,12 +255,12 @@ static bool change_is_done(const struct vw *w)
 static bool one_has_the_witness(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[1].core.cluster;
-	return qd_extra_counted(c) == QD_EXTRA_WITNESS && w->tenant.record.holder == 1;
+	return qd_extra_counted(c) == QD_TIEBREAKER_WITNESS && w->tenant.record.holder == 1;
 }
 
 static void change_model(struct vw *w, enum qd_model model)
 {
-	const struct qd_head *h = &w->node[1].core.cluster.kept.head;
+	const struct qd_conf_header *h = &w->node[1].core.cluster.kept.head;
 	struct qd_votes votes = h->votes;
 	votes.model = model;
 	w->node[1].replied = false;
@@ -469,7 +469,7 @@ static void prevented_without_proof(void)
 static struct vw *only_one_knows(uint32_t id)
 {
 	struct vw *w = vw_new(3, QD_MODEL_NODE_MAJORITY);
-	struct qd_head *h = &w->node[id].disk.head;
+	struct qd_conf_header *h = &w->node[id].disk.head;
 	h->tag.version++;
 	h->body[0] = 0xaa;
 	vw_start_all(w);
@@ -550,7 +550,7 @@ static void texts_do_not_pass(void)
 	vw_start_all(w);
 	UNIT_OK(vw_until(w, first_leads, 20000));
 	w->no_texts = true;
-	const struct qd_head *h = &w->node[1].core.cluster.kept.head;
+	const struct qd_conf_header *h = &w->node[1].core.cluster.kept.head;
 	const uint8_t body[QD_DIGEST_BYTES] = {0xaa};
 	const struct qd_votes votes = h->votes;
 	struct qd_event ev = {.kind = QD_EVENT_CHANGE};

@@ -397,7 +397,7 @@ static void replaces_what_was_left(void)
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	struct qd_cluster_turn t = turn_of(w, 1);
 	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
-	const struct qd_head own = c->kept.head;
+	const struct qd_conf_header own = c->kept.head;
 	c->disk = (struct qd_disk_voter){.held = true,
 					 .epoch = qd_epoch_make(9, 1),
 					 .start = w->now,
@@ -437,9 +437,9 @@ static void outgrown_by_a_force(void)
 	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_EXTRA);
 	UNIT_EQUAL(qd_epoch_counter(c->lead.view.epoch), 5 * per_owner);
 	c->disk.start = w->now;
-	UNIT_EQUAL(qd_extra_held(c), QD_EXTRA_DISK);
+	UNIT_EQUAL(qd_extra_held(c), QD_TIEBREAKER_DISK);
 	c->lead.view.epoch = qd_epoch_make(6 * per_owner - 1, 2); /* the last one */
-	UNIT_EQUAL(qd_extra_held(c), QD_EXTRA_DISK);
+	UNIT_EQUAL(qd_extra_held(c), QD_TIEBREAKER_DISK);
 	think(w, true);
 	UNIT_OK(!n->gate.give_up);
 	c->max_counter = (UINT64_C(1) << 40) + 6 * per_owner;
@@ -456,7 +456,7 @@ static void outgrown_by_a_force(void)
 	UNIT_EQUAL(n->gate.least, (1 << 16) + 6);
 	c->disk.held = true;
 	c->disk.epoch = qd_epoch_make(n->gate.least, 2);
-	UNIT_EQUAL(qd_extra_held(c), QD_EXTRA_DISK);
+	UNIT_EQUAL(qd_extra_held(c), QD_TIEBREAKER_DISK);
 	UNIT_OK(qd_extra_least_counter(c) <= c->max_counter);
 	think(w, true);
 	UNIT_OK(!n->gate.give_up);

@@ -339,12 +339,12 @@ static void every_silence_has_its_note(void)
 static void only_where_every_quorum_needs_the_giver(void)
 {
 	struct qd_votes v = {.model = QD_MODEL_NODE_AND_DISK, .nodes = 3, .weight = {1, 1}};
-	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 1, 2), QD_EXTRA_DISK);
+	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 1, 2), QD_TIEBREAKER_DISK);
 	v.nodes = 7;
 	v.weight[2] = 1;
 	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 1, 2), 0);
 	v.out = qd_set_of(3);
-	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 1, 2), QD_EXTRA_DISK);
+	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 1, 2), QD_TIEBREAKER_DISK);
 	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 3, 2), 0); /* node 1 could go on without the giver */
 	v.extra_out = true;
 	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 1, 2), 0);

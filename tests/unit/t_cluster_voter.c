@@ -81,14 +81,14 @@ static void another_one_is_taken_in(void)
 	c->witness.tag = (struct qd_tag){.epoch = 0};
 	c->kept.voter_epoch = c->want.voter_epoch = QD_VOTER_SOME + 1; /* of an earlier view */
 	think(w, 1);
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	UNIT_EQUAL(qd_extra_counted(c), 0);
 	const struct qd_span wait = qd_span_mul(w->times.takeover, 2);
 	const struct qd_mono at = qd_mono_add(w->now, wait);
 	c->right.begin_stop = c->right.stopped_by = qd_mono_add(at, w->times.wait); /* renewed all the time */
 	w->now = qd_mono_add(w->now, qd_span_sub(wait, qd_span_ms(1)));
 	think(w, 1);
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	w->now = at;
 	think(w, 1);
 	UNIT_EQUAL(qd_voter_strange(c), 0);
@@ -120,7 +120,7 @@ static void a_sight_gives_no_vote(void)
 	struct qd_cluster *c = &w->node[2].core.cluster;
 	c->witness.epoch = c->kept.installed.epoch + 64; /* locked by node 2 */
 	c->witness.tag = (struct qd_tag){.epoch = 0};
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	vw_free(w);
 }
 
@@ -198,7 +198,7 @@ static void a_change_takes_no_other_one(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	struct qd_head *h = &c->want.head;
+	struct qd_conf_header *h = &c->want.head;
 	h->old = h->votes;
 	h->has_old = true;
 	h->votes.model = QD_MODEL_NODE_AND_DISK;
@@ -210,13 +210,13 @@ static void a_change_takes_no_other_one(void)
 	c->lead.view.members = qd_set_of(2);
 	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true};
 	c->witness = (struct qd_witness_voter){.epoch = 1, .tag = {.epoch = 1}};
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK | QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_DISK | QD_TIEBREAKER_WITNESS);
 	c->lead.head.votes.nodes = qd_set_of(2); /* who is removed by it may not know that */
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK | QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_DISK | QD_TIEBREAKER_WITNESS);
 	c->disk.head.tag = c->witness.tag = h->tag;
 	UNIT_EQUAL(qd_voter_strange(c), 0);
 	c->kept.other_voter = true;
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	vw_free(w);
 }
 
@@ -224,7 +224,7 @@ static void a_dropped_change_forgets_nothing(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	const struct qd_kept before = c->kept;
+	const struct qd_state before = c->kept;
 	c->want.head.votes.model = QD_MODEL_NODE_MAJORITY;
 	think(w, 2);
 	c->kept = before; /* it was not written yet */
@@ -252,10 +252,10 @@ static void a_second_leader_adopts(void)
 	vw_run(w, 15000);
 	UNIT_EQUAL(qd_extra_counted(c), 0);
 	vw_run(w, 15000);
-	UNIT_EQUAL(qd_extra_counted(c), QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_extra_counted(c), QD_TIEBREAKER_WITNESS);
 	unit_case("the next one that answers is not adopted with it");
 	w->node[2].core.cluster.witness.tag.epoch--;
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_WITNESS);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	vw_free(w);
 }
 
@@ -270,7 +270,7 @@ static void an_earlier_one_has_no_vote(void)
 	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true, .head = c->kept.head};
 	UNIT_EQUAL(qd_voter_strange(c), 0);
 	c->disk.head.tag.epoch--;
-	UNIT_EQUAL(qd_voter_strange(c), QD_EXTRA_DISK);
+	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_DISK);
 	unit_case("what the witness said last is nothing to the disk");
 	c->witness.verdict = QD_WITNESS_UNCONFIRMED;
 	UNIT_OK(!qd_voter_is_unsure(c));
@@ -283,7 +283,7 @@ static void votes_go_after_a_beat(void)
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	struct qd_cluster_turn t = {.c = c, .times = &w->times, .now = w->now, .out = &w->out};
-	struct qd_head *h = &c->kept.head;
+	struct qd_conf_header *h = &c->kept.head;
 	h->votes.model = QD_MODEL_NODE_AND_DISK;
 	h->old = h->votes;
 	h->old.out = qd_set_of(2);

@@ -23,7 +23,7 @@ static struct vw *dynamic(uint32_t nodes)
 static void lose_store(struct vw *w, uint32_t id)
 {
 	vw_kill(w, id);
-	w->node[id].disk = (struct qd_kept){.head = {.tag = {.version = 1}, .votes = w->votes}};
+	w->node[id].disk = (struct qd_state){.head = {.tag = {.version = 1}, .votes = w->votes}};
 	w->node[id].disk.head.votes.dynamic = true;
 	vw_start(w, id);
 }

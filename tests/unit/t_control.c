@@ -12,7 +12,7 @@ static uint8_t packet[QD_CONTROL_PACKET_MAX];
 /* A snapshot in which every field of the cluster has a value of its own. */
 static void fill_views(struct qd_cluster_status *v, uint32_t nodes)
 {
-	struct qd_head *h = &v->head;
+	struct qd_conf_header *h = &v->head;
 	*v = (struct qd_cluster_status){.state = QD_CLUSTER_MEMBER,
 					.wait = QD_WAIT_HELD,
 					.leader = 2,

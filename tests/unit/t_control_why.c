@@ -450,7 +450,7 @@ static void exit_statuses(void)
 /* Two nodes and the disk: beta has come back to an alpha that was alone. */
 static void not_healthy_before_the_votes(void)
 {
-	struct qd_head *head = &snapshot.views.head;
+	struct qd_conf_header *head = &snapshot.views.head;
 	char text[QD_WHY_TEXT_MAX];
 	fill(&(struct why_case){.model = QD_MODEL_NODE_AND_DISK,
 				.nodes = 2,
@@ -466,7 +466,7 @@ static void not_healthy_before_the_votes(void)
 			"follow 10 s after nodes have come or gone, if the quorum disk answers.");
 	head->has_old = true;
 	head->old = head->votes;
-	head->votes = qd_votes_dynamic(&head->old, 3, QD_EXTRA_DISK);
+	head->votes = qd_votes_dynamic(&head->old, 3, QD_TIEBREAKER_DISK);
 	UNIT_EQUAL(status_of(&snapshot), 1);
 	head->has_old = false;
 	UNIT_EQUAL(status_of(&snapshot), 0);

@@ -32,7 +32,7 @@ enum { GROUP = 5, BEST = 2 };
 
 static void say(struct qd_groups_turn *t, uint32_t from, enum qd_group_is is, enum qd_group_why why)
 {
-	const struct qd_group_word word = {
+	const struct qd_group_msg word = {
 		.group = GROUP, .is = (uint8_t)is, .why = (uint8_t)why, .token = t->g->slots[0].lead.decided};
 	qd_plan_said(t, from, &word);
 	t->out->count = t->out->send_count = 0;
@@ -108,7 +108,7 @@ static void an_overtaken_word_forgives_nothing(void)
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(g.slots[0].lead.node, BEST);
 	say(&t, BEST, QD_GROUP_IS_FAILED, QD_WHY_GAVE_UP);
-	qd_plan_said(&t, BEST, &(struct qd_group_word){.group = GROUP, .is = QD_GROUP_IS_OFFLINE});
+	qd_plan_said(&t, BEST, &(struct qd_group_msg){.group = GROUP, .is = QD_GROUP_IS_OFFLINE});
 	qd_plan_think(&t);
 	UNIT_EQUAL(g.slots[0].lead.node, 0);
 	say(&t, BEST, QD_GROUP_IS_FAILED, QD_WHY_NONE);
@@ -231,7 +231,7 @@ static void what_is_stopped_by_hand_is_not_taken(void)
 	static struct qd_groups g;
 	static struct qd_actions out;
 	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
-	const struct qd_group_word word = {.group = GROUP, .node = 1, .token = 4097};
+	const struct qd_group_msg word = {.group = GROUP, .node = 1, .token = 4097};
 	begin_leading(&t);
 	for (int wanted = 0; wanted <= 1; wanted++) {
 		g.slots[0].wanted = wanted != 0;
@@ -308,9 +308,9 @@ static void recovery_gives_way_to_maintenance(void)
 static void instance_is(struct qd_groups_turn *t, uint32_t node, enum qd_group_is is)
 {
 	const struct qd_group_slot *s = &t->g->slots[node - 2];
-	qd_plan_said(t, 5 - node, &(struct qd_group_word){.group = s->id, .token = s->lead.decided});
+	qd_plan_said(t, 5 - node, &(struct qd_group_msg){.group = s->id, .token = s->lead.decided});
 	qd_plan_said(t, node,
-		     &(struct qd_group_word){.group = s->id, .is = (uint8_t)is, .token = s->lead.decided});
+		     &(struct qd_group_msg){.group = s->id, .is = (uint8_t)is, .token = s->lead.decided});
 	t->out->count = t->out->send_count = 0;
 	qd_plan_think(t);
 }
@@ -528,7 +528,7 @@ static void a_move_outlasts_its_source(void)
 		source = g;
 		source.slots[0].move_to = 1;
 		struct qd_msg m = {.from = 3, .u.words = {.epoch = g.right.epoch, .count = 1}};
-		m.u.words.list[0] = (struct qd_group_word){.group = GROUP, .why = QD_WHY_MOVES, .token = 9};
+		m.u.words.list[0] = (struct qd_group_msg){.group = GROUP, .why = QD_WHY_MOVES, .token = 9};
 		qd_move_tell(&source, &source.slots[0], &m.u.words.list[0]);
 		qd_here_plan(&t, &m);
 		UNIT_EQUAL(g.slots[0].shown.is, QD_GROUP_IS_OFFLINE);
@@ -539,9 +539,9 @@ static void a_move_outlasts_its_source(void)
 					    .leads = true};
 		qd_plan_think(&t);
 		/* What runs by then was placed by a later leader, and stays. */
-		const struct qd_group_word word = {.group = GROUP,
-						   .is = runs != 0 ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE,
-						   .token = 10};
+		const struct qd_group_msg word = {.group = GROUP,
+						  .is = runs != 0 ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE,
+						  .token = 10};
 		qd_plan_said(&t, BEST, &word);
 		qd_plan_think(&t);
 		UNIT_EQUAL(g.slots[0].lead.node, runs != 0 ? BEST : 1);

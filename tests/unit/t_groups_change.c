@@ -320,7 +320,7 @@ static void a_member_judges_for_an_older_leader(void)
 	s->shown.why = QD_WHY_NOT_WANTED;
 	UNIT_EQUAL(leader(renamed), QD_OBJECTION_NONE);
 	UNIT_EQUAL(leader(WEB(.stopped = true, .script = "/other")), QD_OBJECTION_NONE);
-	s->shown = (struct qd_group_word){.group = s->id, .node = 2};
+	s->shown = (struct qd_group_msg){.group = s->id, .node = 2};
 	proposal.nodes = 5;
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
 }
@@ -332,7 +332,7 @@ static void who_judges(void)
 	for (uint32_t state = 0; state < QD_CLUSTER_STATE_COUNT; state++) {
 		unit_case("state %u", state);
 		n.cluster.state = (enum qd_cluster_state)state;
-		n.links.peers[1].features = QD_FEATURE_JUDGES;
+		n.links.peers[1].features = QD_FEATURE_VALIDATES;
 		UNIT_EQUAL(qd_change_is_judged_by(&n), state == QD_CLUSTER_LEADING);
 		n.links.peers[1].features = 0;
 		UNIT_EQUAL(qd_change_is_judged_by(&n),
@@ -393,8 +393,8 @@ static void nor_does_it_leave_as_stopped(void)
 static void an_overtaken_word_ends_no_move(void)
 {
 	struct qd_group_slot *s = lead(WEB());
-	struct qd_group_word stop = {.token = 4098};
-	struct qd_group_word before = {.token = 4097, .node = 1, .is = QD_GROUP_IS_ONLINE};
+	struct qd_group_msg stop = {.token = 4098};
+	struct qd_group_msg before = {.token = 4097, .node = 1, .is = QD_GROUP_IS_ONLINE};
 	groups.right.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
 	s->move_to = 2;
 	qd_move_tell(&groups, s, &stop);

@@ -2,8 +2,8 @@
 #include "unit.h"
 
 #include "base/crc32c.h"
-#include "codec/kept.h"
-#include "codec/kept_fields.h"
+#include "codec/state.h"
+#include "codec/state_fields.h"
 
 static void random_votes(uint64_t *seed, struct qd_votes *v)
 {
@@ -18,9 +18,9 @@ static void random_votes(uint64_t *seed, struct qd_votes *v)
 		v->weight[id - 1] = (uint8_t)(unit_random(seed) % (QD_WEIGHT_MAX + 1));
 }
 
-static void random_slot(uint64_t *seed, struct qd_kept_slot *s)
+static void random_slot(uint64_t *seed, struct qd_state_slot *s)
 {
-	*s = (struct qd_kept_slot){.sequence = unit_random(seed) | 1};
+	*s = (struct qd_state_slot){.sequence = unit_random(seed) | 1};
 	s->origin.node_id = (uint32_t)(unit_random(seed) % QD_NODE_ID_MAX) + 1;
 	unit_fill(s->origin.machine, sizeof s->origin.machine, unit_random(seed));
 	unit_fill(s->origin.cluster, sizeof s->origin.cluster, unit_random(seed));
@@ -29,7 +29,7 @@ static void random_slot(uint64_t *seed, struct qd_kept_slot *s)
 	s->origin.directory_birth_ns = unit_random(seed);
 	s->origin.file_inode = unit_random(seed);
 	s->origin.file_birth_ns = unit_random(seed);
-	struct qd_kept *k = &s->kept;
+	struct qd_state *k = &s->stored;
 	k->promised = unit_random(seed);
 	k->has_vote = unit_random(seed) % 2 == 0;
 	k->voter_epoch = unit_random(seed) % 2 == 0 ? 0 : unit_random(seed);
@@ -54,71 +54,71 @@ static void random_slot(uint64_t *seed, struct qd_kept_slot *s)
 
 static void seal(uint8_t *bytes)
 {
-	uint32_t crc = qd_crc32c(0, bytes, QD_KEPT_CRC_AT);
+	uint32_t crc = qd_crc32c(0, bytes, QD_STATE_CRC_AT);
 	for (size_t i = 0; i < 4; i++)
-		bytes[QD_KEPT_CRC_AT + i] = (uint8_t)(crc >> 8 * i);
+		bytes[QD_STATE_CRC_AT + i] = (uint8_t)(crc >> 8 * i);
 }
 
 static void goes_round(void)
 {
-	struct qd_kept_slot s, back;
-	uint8_t bytes[QD_KEPT_SLOT_BYTES], again[QD_KEPT_SLOT_BYTES];
+	struct qd_state_slot s, back;
+	uint8_t bytes[QD_STATE_SLOT_BYTES], again[QD_STATE_SLOT_BYTES];
 	for (uint64_t n = 1; n <= 5000; n++) {
 		uint64_t seed = n;
 		unit_case("seed %" PRIu64, n);
 		random_slot(&seed, &s);
-		qd_kept_encode(&s, bytes);
-		if (!UNIT_EQUAL(qd_kept_decode(bytes, sizeof bytes, &back), QD_KEPT_OK))
+		qd_state_encode(&s, bytes);
+		if (!UNIT_EQUAL(qd_state_decode(bytes, sizeof bytes, &back), QD_STATE_OK))
 			return;
 		UNIT_EQUAL(back.sequence, s.sequence);
-		UNIT_OK(qd_kept_origin_same_node(&back.origin, &s.origin));
-		UNIT_OK(qd_kept_origin_same_place(&back.origin, &s.origin));
-		UNIT_EQUAL(back.kept.promised, s.kept.promised);
-		UNIT_EQUAL(back.kept.has_vote, s.kept.has_vote);
-		UNIT_EQUAL(back.kept.voter_epoch, s.kept.voter_epoch);
-		UNIT_EQUAL(back.kept.other_voter, s.kept.other_voter);
-		UNIT_EQUAL(back.kept.installed.epoch, s.kept.installed.epoch);
-		UNIT_EQUAL(back.kept.installed.members, s.kept.installed.members);
-		UNIT_BYTES(back.kept.installed.incarnation, s.kept.installed.incarnation,
-			   sizeof s.kept.installed.incarnation);
-		UNIT_EQUAL(qd_tag_compare(back.kept.head.tag, s.kept.head.tag), 0);
-		UNIT_OK(qd_votes_equal(&back.kept.head.votes, &s.kept.head.votes));
-		UNIT_EQUAL(back.kept.head.votes.out, s.kept.head.votes.out);
-		UNIT_EQUAL(back.kept.head.votes.low, s.kept.head.votes.low);
-		UNIT_EQUAL(back.kept.head.votes.dynamic, s.kept.head.votes.dynamic);
-		UNIT_EQUAL(back.kept.head.has_old, s.kept.head.has_old);
-		UNIT_OK(qd_votes_equal(&back.kept.head.old, &s.kept.head.old));
-		UNIT_EQUAL(back.kept.head.forced_by, s.kept.head.forced_by);
-		UNIT_EQUAL(back.kept.head.forced_unix_s, s.kept.head.forced_unix_s);
-		UNIT_BYTES(back.kept.head.body, s.kept.head.body, sizeof s.kept.head.body);
-		qd_kept_encode(&back, again);
+		UNIT_OK(qd_state_origin_same_node(&back.origin, &s.origin));
+		UNIT_OK(qd_state_origin_same_place(&back.origin, &s.origin));
+		UNIT_EQUAL(back.stored.promised, s.stored.promised);
+		UNIT_EQUAL(back.stored.has_vote, s.stored.has_vote);
+		UNIT_EQUAL(back.stored.voter_epoch, s.stored.voter_epoch);
+		UNIT_EQUAL(back.stored.other_voter, s.stored.other_voter);
+		UNIT_EQUAL(back.stored.installed.epoch, s.stored.installed.epoch);
+		UNIT_EQUAL(back.stored.installed.members, s.stored.installed.members);
+		UNIT_BYTES(back.stored.installed.incarnation, s.stored.installed.incarnation,
+			   sizeof s.stored.installed.incarnation);
+		UNIT_EQUAL(qd_tag_compare(back.stored.head.tag, s.stored.head.tag), 0);
+		UNIT_OK(qd_votes_equal(&back.stored.head.votes, &s.stored.head.votes));
+		UNIT_EQUAL(back.stored.head.votes.out, s.stored.head.votes.out);
+		UNIT_EQUAL(back.stored.head.votes.low, s.stored.head.votes.low);
+		UNIT_EQUAL(back.stored.head.votes.dynamic, s.stored.head.votes.dynamic);
+		UNIT_EQUAL(back.stored.head.has_old, s.stored.head.has_old);
+		UNIT_OK(qd_votes_equal(&back.stored.head.old, &s.stored.head.old));
+		UNIT_EQUAL(back.stored.head.forced_by, s.stored.head.forced_by);
+		UNIT_EQUAL(back.stored.head.forced_unix_s, s.stored.head.forced_unix_s);
+		UNIT_BYTES(back.stored.head.body, s.stored.head.body, sizeof s.stored.head.body);
+		qd_state_encode(&back, again);
 		UNIT_BYTES(again, bytes, sizeof bytes);
 	}
 }
 
 static void notices_every_changed_bit_and_length(void)
 {
-	struct qd_kept_slot s, back;
-	uint8_t bytes[QD_KEPT_SLOT_BYTES + 1] = {0}, wrong[QD_KEPT_SLOT_BYTES];
+	struct qd_state_slot s, back;
+	uint8_t bytes[QD_STATE_SLOT_BYTES + 1] = {0}, wrong[QD_STATE_SLOT_BYTES];
 	uint64_t seed = 7;
 	random_slot(&seed, &s);
-	qd_kept_encode(&s, bytes);
+	qd_state_encode(&s, bytes);
 	for (size_t bit = 0; bit < 8 * sizeof wrong; bit++) {
 		memcpy(wrong, bytes, sizeof wrong);
 		wrong[bit / 8] ^= (uint8_t)(1u << bit % 8);
 		unit_case("bit %zu", bit);
-		if (!UNIT_EQUAL(qd_kept_decode(wrong, sizeof wrong, &back), QD_KEPT_DAMAGED))
+		if (!UNIT_EQUAL(qd_state_decode(wrong, sizeof wrong, &back), QD_STATE_DAMAGED))
 			return;
 		UNIT_EQUAL(back.sequence, 0);
 	}
 	for (size_t len = 1; len <= sizeof bytes; len++) {
 		unit_case("%zu bytes", len);
-		UNIT_EQUAL(qd_kept_decode(bytes, len, &back),
-			   len == QD_KEPT_SLOT_BYTES ? QD_KEPT_OK : QD_KEPT_DAMAGED);
+		UNIT_EQUAL(qd_state_decode(bytes, len, &back),
+			   len == QD_STATE_SLOT_BYTES ? QD_STATE_OK : QD_STATE_DAMAGED);
 	}
 	memset(wrong, 0, sizeof wrong);
-	UNIT_EQUAL(qd_kept_decode(wrong, sizeof wrong, &back), QD_KEPT_EMPTY);
-	UNIT_EQUAL(qd_kept_decode(wrong, 0, &back), QD_KEPT_EMPTY);
+	UNIT_EQUAL(qd_state_decode(wrong, sizeof wrong, &back), QD_STATE_EMPTY);
+	UNIT_EQUAL(qd_state_decode(wrong, 0, &back), QD_STATE_EMPTY);
 }
 
 /* With a right checksum. */
@@ -128,41 +128,41 @@ static void refuses_what_cannot_be(void)
 		const char *what;
 		size_t at;
 		uint8_t value;
-		enum qd_kept_verdict verdict;
+		enum qd_state_verdict verdict;
 	} cases[] = {
-		{"nothing changed", 24, 1, QD_KEPT_OK},
-		{"another kind", 5, 'x', QD_KEPT_DAMAGED},
-		{"format 3", 8, 3, QD_KEPT_NEWER},
-		{"format 2 without what it is for", 8, 2, QD_KEPT_DAMAGED},
-		{"format 0", 8, 0, QD_KEPT_DAMAGED},
-		{"an unknown flag", 10, 8, QD_KEPT_DAMAGED},
-		{"version 0 that is not 1", 10, 2, QD_KEPT_DAMAGED},
-		{"node 0", 12, 0, QD_KEPT_DAMAGED},
-		{"node 65", 12, 65, QD_KEPT_DAMAGED},
-		{"sequence 0", 16, 0, QD_KEPT_DAMAGED},
-		{"members without an epoch", 104, 0, QD_KEPT_DAMAGED},
-		{"an incarnation of a node that is no member", QD_KEPT_INCARNATIONS_AT + 16, 1,
-		 QD_KEPT_DAMAGED},
-		{"a head that cannot be", QD_KEPT_HEAD_AT, 99, QD_KEPT_DAMAGED},
-		{"an old rule that is none", QD_KEPT_HEAD_AT + 239, 0x21, QD_KEPT_DAMAGED},
-		{"what format 1 does not have", 888, 1, QD_KEPT_DAMAGED},
-		{"what format 1 does not have", 10, 4, QD_KEPT_DAMAGED},
-		{"a byte where there is nothing", 896, 1, QD_KEPT_DAMAGED},
-		{"a byte where there is nothing", 1019, 1, QD_KEPT_DAMAGED},
+		{"nothing changed", 24, 1, QD_STATE_OK},
+		{"another kind", 5, 'x', QD_STATE_DAMAGED},
+		{"format 3", 8, 3, QD_STATE_NEWER},
+		{"format 2 without what it is for", 8, 2, QD_STATE_DAMAGED},
+		{"format 0", 8, 0, QD_STATE_DAMAGED},
+		{"an unknown flag", 10, 8, QD_STATE_DAMAGED},
+		{"version 0 that is not 1", 10, 2, QD_STATE_DAMAGED},
+		{"node 0", 12, 0, QD_STATE_DAMAGED},
+		{"node 65", 12, 65, QD_STATE_DAMAGED},
+		{"sequence 0", 16, 0, QD_STATE_DAMAGED},
+		{"members without an epoch", 104, 0, QD_STATE_DAMAGED},
+		{"an incarnation of a node that is no member", QD_STATE_INCARNATIONS_AT + 16, 1,
+		 QD_STATE_DAMAGED},
+		{"a head that cannot be", QD_STATE_HEAD_AT, 99, QD_STATE_DAMAGED},
+		{"an old rule that is none", QD_STATE_HEAD_AT + 239, 0x21, QD_STATE_DAMAGED},
+		{"what format 1 does not have", 888, 1, QD_STATE_DAMAGED},
+		{"what format 1 does not have", 10, 4, QD_STATE_DAMAGED},
+		{"a byte where there is nothing", 896, 1, QD_STATE_DAMAGED},
+		{"a byte where there is nothing", 1019, 1, QD_STATE_DAMAGED},
 	};
-	struct qd_kept_slot s = {.sequence = 1, .origin = {.node_id = 1}}, back;
-	uint8_t bytes[QD_KEPT_SLOT_BYTES];
-	s.kept.installed = (struct qd_view){.epoch = 64, .members = 3, .incarnation = {5, 6}};
-	s.kept.head.tag = (struct qd_tag){64, 2};
-	s.kept.head.votes = (struct qd_votes){.nodes = 3, .weight = {1, 1}};
+	struct qd_state_slot s = {.sequence = 1, .origin = {.node_id = 1}}, back;
+	uint8_t bytes[QD_STATE_SLOT_BYTES];
+	s.stored.installed = (struct qd_view){.epoch = 64, .members = 3, .incarnation = {5, 6}};
+	s.stored.head.tag = (struct qd_tag){64, 2};
+	s.stored.head.votes = (struct qd_votes){.nodes = 3, .weight = {1, 1}};
 	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
 		unit_case("%s", cases[i].what);
-		qd_kept_encode(&s, bytes);
+		qd_state_encode(&s, bytes);
 		bytes[cases[i].at] = cases[i].value;
 		seal(bytes);
-		enum qd_kept_verdict verdict = qd_kept_decode(bytes, sizeof bytes, &back);
-		if (cases[i].at == QD_KEPT_HEAD_AT)
-			UNIT_OK(verdict != QD_KEPT_OK);
+		enum qd_state_verdict verdict = qd_state_decode(bytes, sizeof bytes, &back);
+		if (cases[i].at == QD_STATE_HEAD_AT)
+			UNIT_OK(verdict != QD_STATE_OK);
 		else
 			UNIT_EQUAL(verdict, cases[i].verdict);
 	}
@@ -170,15 +170,15 @@ static void refuses_what_cannot_be(void)
 
 static void tells_origins_apart(void)
 {
-	const struct qd_kept_origin a = {1, {1}, {2}, 3, 4, 5, 6, 7};
-	struct qd_kept_origin b = a;
-	UNIT_OK(qd_kept_origin_same_node(&a, &b) && qd_kept_origin_same_place(&a, &b));
+	const struct qd_state_origin a = {1, {1}, {2}, 3, 4, 5, 6, 7};
+	struct qd_state_origin b = a;
+	UNIT_OK(qd_state_origin_same_node(&a, &b) && qd_state_origin_same_place(&a, &b));
 #define DIFFERS(change, node, place)                                                                         \
 	b = a;                                                                                               \
 	change;                                                                                              \
 	unit_case(#change);                                                                                  \
-	UNIT_EQUAL(qd_kept_origin_same_node(&a, &b), node);                                                  \
-	UNIT_EQUAL(qd_kept_origin_same_place(&a, &b), place)
+	UNIT_EQUAL(qd_state_origin_same_node(&a, &b), node);                                                 \
+	UNIT_EQUAL(qd_state_origin_same_place(&a, &b), place)
 	DIFFERS(b.node_id++, false, true);
 	DIFFERS(b.machine[15]++, false, true);
 	DIFFERS(b.cluster[15]++, false, true);

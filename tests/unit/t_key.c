@@ -15,7 +15,7 @@ static void node_too_large(void)
 
 static void beat_too_large(void)
 {
-	(void)qd_key_make(1, 1, 1, QD_BEAT_MAX + 1);
+	(void)qd_key_make(1, 1, 1, QD_RENEWAL_MAX + 1);
 }
 
 static void refuses_what_no_node_has(void)
@@ -35,7 +35,7 @@ static void extremes_round_trip(void)
 	static const uint16_t TAGS[] = {0, 1, 0x8000, 0xffff};
 	static const uint32_t NODES[] = {QD_NODE_ID_MIN, 2, 63, QD_NODE_ID_MAX};
 	static const uint32_t INCARNATIONS[] = {0, 1, 0x8000, 0xffff};
-	static const uint32_t BEATS[] = {0, 1, 0x800000, QD_BEAT_MAX};
+	static const uint32_t BEATS[] = {0, 1, 0x800000, QD_RENEWAL_MAX};
 	for (unsigned i = 0; i < 256; i++) {
 		uint16_t tag = TAGS[i & 3];
 		uint32_t node = NODES[i >> 2 & 3];
@@ -46,7 +46,7 @@ static void extremes_round_trip(void)
 		UNIT_EQUAL(qd_key_tag(k), tag);
 		UNIT_EQUAL(qd_key_node(k), node);
 		UNIT_EQUAL(qd_key_incarnation(k), incarnation);
-		UNIT_EQUAL(qd_key_beat(k), beat);
+		UNIT_EQUAL(qd_key_renewal(k), beat);
 		UNIT_OK(!qd_key_is_none(k));
 	}
 }
@@ -62,7 +62,7 @@ static void foreign_keys_are_readable(void)
 	struct qd_key foreign = {UINT64_MAX};
 	UNIT_EQUAL(qd_key_node(foreign), 255);
 	UNIT_EQUAL(qd_key_tag(foreign), 0xffff);
-	UNIT_EQUAL(qd_key_beat(foreign), QD_BEAT_MAX);
+	UNIT_EQUAL(qd_key_renewal(foreign), QD_RENEWAL_MAX);
 	UNIT_EQUAL(qd_key_node((struct qd_key){0}), 0);
 }
 

@@ -366,7 +366,7 @@ static void no_failback_before_all_is_said(void)
 		text, sizeof(text),
 		"groups:\n"
 		"  a: {script: /s, preferred_owners: [alpha, beta], failback: 22-6, apart: z}\n");
-	for (uint32_t i = 0; i < QD_WORDS_MAX; i++)
+	for (uint32_t i = 0; i < QD_GROUP_MSGS_MAX; i++)
 		len += (size_t)snprintf(text + len, sizeof(text) - len,
 					"  g%u: {script: /s, wanted: offline}\n", i);
 	(void)snprintf(text + len, sizeof(text) - len, "  z: {script: /s, owners: alpha}\n");
@@ -385,7 +385,7 @@ static void no_failback_before_all_is_said(void)
 	for (int round = 0; round < 2; round++) {
 		for (uint32_t id = ALPHA; id <= GAMMA; id++) {
 			const struct qd_groups_turn there = {.g = &nodes[id].groups, .now = t.now};
-			const struct qd_group_word word =
+			const struct qd_group_msg word =
 				qd_here_word(&there, qd_groups_find(there.g, qd_group_id("a")));
 			qd_plan_said(&t, id, &word);
 		}

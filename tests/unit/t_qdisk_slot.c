@@ -32,9 +32,9 @@ static struct qd_votes votes(enum qd_model model, uint64_t nodes, uint64_t seed)
 	return v;
 }
 
-static struct qd_head head(uint64_t version)
+static struct qd_conf_header head(uint64_t version)
 {
-	struct qd_head h = {
+	struct qd_conf_header h = {
 		.tag = {UINT64_C(0x0102030405060700), version},
 		.votes = votes(QD_MODEL_NODE_AND_DISK, 0x8000000000000007, version),
 		.has_old = version % 2 == 0,
@@ -56,7 +56,7 @@ static bool same_votes(const struct qd_votes *found, const struct qd_votes *expe
 	       UNIT_BYTES(found->weight, expected->weight, sizeof(found->weight));
 }
 
-static bool same_head(const struct qd_head *found, const struct qd_head *expected)
+static bool same_head(const struct qd_conf_header *found, const struct qd_conf_header *expected)
 {
 	return UNIT_EQUAL(found->tag.epoch, expected->tag.epoch) &&
 	       UNIT_EQUAL(found->tag.version, expected->tag.version) &&
@@ -69,7 +69,7 @@ static bool same_head(const struct qd_head *found, const struct qd_head *expecte
 /* A whole slot, with rubbish behind it. */
 static size_t make(uint8_t *slot, uint32_t sector_bytes, uint64_t version, size_t text_bytes)
 {
-	const struct qd_head h = head(version);
+	const struct qd_conf_header h = head(version);
 	unit_fill(slot, QD_QDISK_SLOT_BYTES, version);
 	return qd_config_slot_seal(&h, slot, sector_bytes, text_bytes);
 }
@@ -90,7 +90,7 @@ static enum qd_qdisk_verdict judged(size_t len_bytes, uint32_t sector_bytes)
 	static const struct qd_config_content NOTHING;
 	struct qd_config_content c;
 	memset(&c, 0xee, sizeof(c));
-	qd_config_slot_judge(one, len_bytes, sector_bytes, &c);
+	qd_config_slot_validate(one, len_bytes, sector_bytes, &c);
 	if (c.verdict != QD_QDISK_OK) {
 		UNIT_BYTES(&c.head, &NOTHING.head, sizeof(c.head));
 		UNIT_EQUAL(c.text_bytes, 0);
@@ -100,25 +100,25 @@ static enum qd_qdisk_verdict judged(size_t len_bytes, uint32_t sector_bytes)
 
 /* ---------------------------------------------------------------- what is refused */
 
-static void encode_with(void (*spoil)(struct qd_head *h))
+static void encode_with(void (*spoil)(struct qd_conf_header *h))
 {
 	uint8_t to[QD_QDISK_HEAD_BYTES];
-	struct qd_head h = head(2);
+	struct qd_conf_header h = head(2);
 	spoil(&h);
-	qd_config_head_encode(&h, to);
+	qd_config_header_encode(&h, to);
 }
 
-static void spoil_version(struct qd_head *h)
+static void spoil_version(struct qd_conf_header *h)
 {
 	h->tag.version = 0;
 }
 
-static void spoil_weight(struct qd_head *h)
+static void spoil_weight(struct qd_conf_header *h)
 {
 	h->votes.weight[1] = QD_WEIGHT_MAX + 1;
 }
 
-static void spoil_old(struct qd_head *h)
+static void spoil_old(struct qd_conf_header *h)
 {
 	h->old.out = UINT64_C(1) << 40;
 }
@@ -140,7 +140,7 @@ static void encode_old_of_strangers(void)
 
 static void seal_too_long(void)
 {
-	const struct qd_head h = head(1);
+	const struct qd_conf_header h = head(1);
 	(void)qd_config_slot_seal(&h, one, SMALL, QD_QDISK_TEXT_MAX + 1);
 }
 
@@ -208,12 +208,12 @@ static void impossible_heads(void)
 static void short_heads(void)
 {
 	uint8_t bytes[QD_QDISK_HEAD_BYTES + 1] = {0};
-	const struct qd_head h = head(1);
-	struct qd_head back;
-	qd_config_head_encode(&h, bytes);
+	const struct qd_conf_header h = head(1);
+	struct qd_conf_header back;
+	qd_config_header_encode(&h, bytes);
 	for (size_t len = 0; len <= sizeof(bytes); len++) {
 		unit_case("%zu bytes", len);
-		UNIT_EQUAL(qd_config_head_decode(bytes, len, &back),
+		UNIT_EQUAL(qd_config_header_decode(bytes, len, &back),
 			   len < QD_QDISK_HEAD_BYTES ? QD_QDISK_TORN : QD_QDISK_OK);
 	}
 	/* the same as a body, under right checksums */
@@ -255,7 +255,7 @@ static void damage(void)
 /* With sectors of 512 bytes there is room for a body that one with 4096 could not hold. */
 static void text_too_long(void)
 {
-	const struct qd_head h = head(1);
+	const struct qd_conf_header h = head(1);
 	(void)qd_config_slot_seal(&h, one, SMALL, QD_QDISK_TEXT_MAX);
 	UNIT_EQUAL(judged(sizeof(one), SMALL), QD_QDISK_OK);
 	struct qd_config_slot header;
@@ -270,7 +270,7 @@ static void text_too_long(void)
 
 static void head_bytes(void)
 {
-	struct qd_head h = {
+	struct qd_conf_header h = {
 		.tag = {UINT64_C(0x0102030405060708), UINT64_C(0x1112131415161718)},
 		.votes = {.model = QD_MODEL_DISK_ONLY, .nodes = 0x0d, .weight = {1, 99, 15, 4}, .out = 0x08},
 		.has_old = true,
@@ -332,7 +332,7 @@ static void head_bytes(void)
 	unit_fill(h.body, sizeof(h.body), 7);
 	memcpy(expected + 32, h.body, sizeof(h.body));
 	memset(found, 0xee, sizeof(found));
-	qd_config_head_encode(&h, found);
+	qd_config_header_encode(&h, found);
 	UNIT_BYTES(found, expected, sizeof(expected));
 	UNIT_EQUAL(found[QD_QDISK_HEAD_BYTES], 0xee);
 }
@@ -340,28 +340,28 @@ static void head_bytes(void)
 static void old_only_where_it_counts(void)
 {
 	uint8_t found[QD_QDISK_HEAD_BYTES];
-	struct qd_head h = head(2);
+	struct qd_conf_header h = head(2);
 	h.has_old = false;
-	qd_config_head_encode(&h, found);
+	qd_config_header_encode(&h, found);
 	for (size_t i = 160; i < QD_QDISK_HEAD_BYTES; i++)
 		UNIT_EQUAL(found[i], 0);
 	found[170] = 0xff;
-	struct qd_head back;
-	UNIT_EQUAL(qd_config_head_decode(found, QD_QDISK_HEAD_BYTES, &back), QD_QDISK_OK);
+	struct qd_conf_header back;
+	UNIT_EQUAL(qd_config_header_decode(found, QD_QDISK_HEAD_BYTES, &back), QD_QDISK_OK);
 	UNIT_EQUAL(back.old.nodes, 0);
 }
 
 static void heads_come_back(void)
 {
 	for (uint64_t version = 1; version <= 64; version++) {
-		struct qd_head h = head(version);
-		struct qd_head back;
+		struct qd_conf_header h = head(version);
+		struct qd_conf_header back;
 		uint8_t bytes[QD_QDISK_HEAD_BYTES];
 		h.votes = votes((enum qd_model)(version % QD_MODEL_COUNT), UINT64_MAX >> (64 - version),
 				version);
-		qd_config_head_encode(&h, bytes);
+		qd_config_header_encode(&h, bytes);
 		unit_case("version %" PRIu64, version);
-		UNIT_EQUAL(qd_config_head_decode(bytes, sizeof(bytes), &back), QD_QDISK_OK);
+		UNIT_EQUAL(qd_config_header_decode(bytes, sizeof(bytes), &back), QD_QDISK_OK);
 		(void)same_head(&back, &h);
 	}
 }
@@ -382,7 +382,7 @@ static void slots_come_back(void)
 		for (size_t i = 0; i < UNIT_COUNT(TEXTS); i++) {
 			struct qd_config_content c;
 			struct qd_config_slot header;
-			const struct qd_head h = head(i + 1);
+			const struct qd_conf_header h = head(i + 1);
 			unit_case("a text of %zu bytes in sectors of %u", TEXTS[i], sector);
 			unit_fill(one, sizeof(one), i + 1);
 			memcpy(text, one + sector + QD_QDISK_HEAD_BYTES, TEXTS[i]);
@@ -393,7 +393,7 @@ static void slots_come_back(void)
 			UNIT_EQUAL(qd_config_slot_length(sector, header.body_bytes), len);
 			for (size_t at = sector + header.body_bytes; at < len; at++)
 				UNIT_EQUAL(one[at], 0);
-			qd_config_slot_judge(one, len, sector, &c);
+			qd_config_slot_validate(one, len, sector, &c);
 			UNIT_EQUAL(c.verdict, QD_QDISK_OK);
 			UNIT_EQUAL(c.text_bytes, TEXTS[i]);
 			UNIT_BYTES(one + qd_config_text_at(sector), text, TEXTS[i]);
@@ -449,7 +449,7 @@ struct torn {
 static uint32_t torn_newest(const struct torn *t, struct qd_config_content found[QD_QDISK_SLOT_COUNT])
 {
 	for (uint32_t i = 0; i < QD_QDISK_SLOT_COUNT; i++)
-		qd_config_slot_judge(t->disk[i], TORN_ROOM, t->sector, &found[i]);
+		qd_config_slot_validate(t->disk[i], TORN_ROOM, t->sector, &found[i]);
 	return qd_config_slot_newest(found);
 }
 
@@ -468,7 +468,7 @@ static void torn_write(struct torn *t, uint32_t slot, size_t *left)
 static size_t torn_make(uint8_t *to, uint32_t sector, uint64_t version)
 {
 	/* texts that differ from their first byte on, of lengths that need more sectors and fewer */
-	const struct qd_head h = head(version);
+	const struct qd_conf_header h = head(version);
 	unit_fill(to, TORN_ROOM, version * 7919);
 	return qd_config_slot_seal(&h, to, sector, version % 2 == 0 ? 100 : TEXT_SMALL);
 }
@@ -501,7 +501,7 @@ static bool torn_case(uint32_t sector, const uint64_t before[2], uint64_t next, 
 	if (!UNIT_OK(version == old || version == next) || !UNIT_OK(version == next || at < t.made_bytes))
 		return false;
 	const size_t whole_bytes = torn_make(whole, sector, version);
-	const struct qd_head h = head(version);
+	const struct qd_conf_header h = head(version);
 	return same_head(&found[n].head, &h) && UNIT_BYTES(t.disk[n], whole, whole_bytes);
 }
 

@@ -38,7 +38,7 @@ static void begin(void)
 
 static void comes_here(int64_t ms)
 {
-	slot.shown = (struct qd_group_word){.token = 2, .node = 1};
+	slot.shown = (struct qd_group_msg){.token = 2, .node = 1};
 	slot.token = 2;
 	slot.ordered = true;
 	slot.is = QD_GROUP_IS_STARTING;
@@ -90,7 +90,7 @@ static void times_a_move_that_fails(void)
 {
 	const struct qd_arrival *a = &history.arrivals[0];
 	begin();
-	slot.shown = (struct qd_group_word){.token = 2, .why = QD_WHY_MOVES};
+	slot.shown = (struct qd_group_msg){.token = 2, .why = QD_WHY_MOVES};
 	step(2000);
 	comes_here(2500);
 	slot.ordered = false;
@@ -104,7 +104,7 @@ static void times_a_move_that_fails(void)
 static void does_not_time_a_rest(void)
 {
 	begin();
-	slot.shown = (struct qd_group_word){.token = 2, .why = QD_WHY_NOT_WANTED};
+	slot.shown = (struct qd_group_msg){.token = 2, .why = QD_WHY_NOT_WANTED};
 	step(2000);
 	comes_here(900000);
 	UNIT_OK(history.arrivals[0].cause == QD_ARRIVAL_FIRST && history.arrivals[0].from == 0);
@@ -149,7 +149,7 @@ static void sees_a_shutdown_itself(void)
 	for (int before = 0; before < 2; before++) {
 		begin();
 		watch.leaving = before ? qd_set_of(2) : 0;
-		slot.shown = (struct qd_group_word){.token = 2, .why = QD_WHY_MOVES};
+		slot.shown = (struct qd_group_msg){.token = 2, .why = QD_WHY_MOVES};
 		step(2000);
 		watch.leaving = qd_set_of(2);
 		comes_here(2500);

@@ -90,7 +90,7 @@ static void text_of_none(void)
 static void extra_of_none(void)
 {
 	const struct qd_votes v = {.model = QD_MODEL_COUNT};
-	(void)qd_votes_extra(&v);
+	(void)qd_votes_tiebreaker(&v);
 }
 
 static void sum_of_none(void)
@@ -163,27 +163,27 @@ static void only_its_own_extra(void)
 		uint32_t extra;
 		uint32_t node;
 	} lines[] = {{QD_MODEL_NODE_MAJORITY, 0, 1},
-		     {QD_MODEL_NODE_AND_DISK, QD_EXTRA_DISK, 1},
-		     {QD_MODEL_NODE_AND_WITNESS, QD_EXTRA_WITNESS, 1},
-		     {QD_MODEL_DISK_ONLY, QD_EXTRA_DISK, 0}};
+		     {QD_MODEL_NODE_AND_DISK, QD_TIEBREAKER_DISK, 1},
+		     {QD_MODEL_NODE_AND_WITNESS, QD_TIEBREAKER_WITNESS, 1},
+		     {QD_MODEL_DISK_ONLY, QD_TIEBREAKER_DISK, 0}};
 	for (size_t i = 0; i < UNIT_COUNT(lines); i++) {
 		struct qd_votes v = rule(lines[i].model, 2, false);
 		unit_case("%s", qd_model_name(v.model));
-		UNIT_EQUAL(qd_votes_extra(&v), lines[i].extra);
+		UNIT_EQUAL(qd_votes_tiebreaker(&v), lines[i].extra);
 		UNIT_EQUAL(qd_votes_of(&v, 1), lines[i].node);
-		UNIT_EQUAL(qd_votes_of_extra(&v), lines[i].extra != 0);
+		UNIT_EQUAL(qd_votes_of_tiebreaker(&v), lines[i].extra != 0);
 		for (uint32_t extras = 0; extras <= ANY; extras++)
 			UNIT_EQUAL(qd_votes_sum(&v, 1, extras),
 				   lines[i].node + ((extras & lines[i].extra) != 0));
 		v.extra_out = true;
-		UNIT_EQUAL(qd_votes_extra(&v), lines[i].extra);
-		UNIT_EQUAL(qd_votes_of_extra(&v), 0);
+		UNIT_EQUAL(qd_votes_tiebreaker(&v), lines[i].extra);
+		UNIT_EQUAL(qd_votes_of_tiebreaker(&v), 0);
 		UNIT_EQUAL(qd_votes_sum(&v, 1, ANY), lines[i].node);
 	}
 	/* any one node, but only with the disk */
 	const struct qd_votes v = rule(QD_MODEL_DISK_ONLY, 5, true);
-	UNIT_OK(qd_votes_quorate(&v, qd_set_of(5), QD_EXTRA_DISK));
-	UNIT_OK(!qd_votes_quorate(&v, v.nodes, QD_EXTRA_WITNESS));
+	UNIT_OK(qd_votes_quorate(&v, qd_set_of(5), QD_TIEBREAKER_DISK));
+	UNIT_OK(!qd_votes_quorate(&v, v.nodes, QD_TIEBREAKER_WITNESS));
 }
 
 static void weights(void)
@@ -267,8 +267,8 @@ static void sums_are_plain(void)
 			sum += votes && (set >> (id - 1) & 1u) != 0 ? v.weight[id - 1] : 0;
 		}
 		const uint32_t mask = v.model == QD_MODEL_NODE_MAJORITY	     ? 0
-				      : v.model == QD_MODEL_NODE_AND_WITNESS ? QD_EXTRA_WITNESS
-									     : QD_EXTRA_DISK;
+				      : v.model == QD_MODEL_NODE_AND_WITNESS ? QD_TIEBREAKER_WITNESS
+									     : QD_TIEBREAKER_DISK;
 		total += mask != 0 && !v.extra_out;
 		sum += (mask & extras) != 0 && !v.extra_out;
 		if (!UNIT_EQUAL(qd_votes_total(&v), total) ||

@@ -128,13 +128,13 @@ static void example(void)
 	struct qd_votes v = rule(QD_MODEL_NODE_AND_WITNESS, 4, true);
 	for (size_t i = 0; i < UNIT_COUNT(lines); i++) {
 		unit_case("line %zu", i);
-		UNIT_EQUAL(qd_votes_sum(&v, lines[i].members, QD_EXTRA_WITNESS), lines[i].left);
-		UNIT_OK(qd_votes_quorate(&v, lines[i].members, QD_EXTRA_WITNESS));
-		v = qd_votes_dynamic(&v, lines[i].members, QD_EXTRA_WITNESS);
+		UNIT_EQUAL(qd_votes_sum(&v, lines[i].members, QD_TIEBREAKER_WITNESS), lines[i].left);
+		UNIT_OK(qd_votes_quorate(&v, lines[i].members, QD_TIEBREAKER_WITNESS));
+		v = qd_votes_dynamic(&v, lines[i].members, QD_TIEBREAKER_WITNESS);
 		UNIT_EQUAL(qd_votes_total(&v), lines[i].total);
 		UNIT_EQUAL(qd_votes_need(&v), lines[i].need);
 		if (lines[i].members == 1) /* the last man is not outvoted by those that come back */
-			UNIT_OK(!qd_votes_quorate(&v, 14, QD_EXTRA_WITNESS));
+			UNIT_OK(!qd_votes_quorate(&v, 14, QD_TIEBREAKER_WITNESS));
 	}
 }
 
@@ -168,16 +168,16 @@ struct dynamic_line {
 #define ND QD_MODEL_NODE_AND_DISK
 #define NW QD_MODEL_NODE_AND_WITNESS
 static const struct dynamic_line DYNAMIC[] = {
-	{"even: the witness votes", NW, {1, 1, 1, 1}, 0, 15, QD_EXTRA_WITNESS, {1, 1, 1, 1}, 1},
-	{"odd: it does not", NW, {1, 1, 1, 1, 1}, 0, 31, QD_EXTRA_WITNESS, {1, 1, 1, 1, 1}, 0},
-	{"even after a failure", NW, {1, 1, 1, 1, 1}, 0, 15, QD_EXTRA_WITNESS, {1, 1, 1, 1}, 1},
-	{"odd after a failure", NW, {1, 1, 1, 1}, 0, 13, QD_EXTRA_WITNESS, {1, 0, 1, 1}, 0},
+	{"even: the witness votes", NW, {1, 1, 1, 1}, 0, 15, QD_TIEBREAKER_WITNESS, {1, 1, 1, 1}, 1},
+	{"odd: it does not", NW, {1, 1, 1, 1, 1}, 0, 31, QD_TIEBREAKER_WITNESS, {1, 1, 1, 1, 1}, 0},
+	{"even after a failure", NW, {1, 1, 1, 1, 1}, 0, 15, QD_TIEBREAKER_WITNESS, {1, 1, 1, 1}, 1},
+	{"odd after a failure", NW, {1, 1, 1, 1}, 0, 13, QD_TIEBREAKER_WITNESS, {1, 0, 1, 1}, 0},
 	{"even, the witness has failed", NW, {1, 1, 1, 1}, 0, 15, 0, {1, 1, 1, 0}, 0},
 	{"odd, the witness has failed", NW, {1, 1, 1, 1, 1}, 0, 31, 0, {1, 1, 1, 1, 1}, 0},
-	{"only the disk is there, the witness is asked for", NW, {1, 1}, 0, 3, QD_EXTRA_DISK, {1, 0}, 0},
-	{"the disk as the witness", ND, {1, 1}, 0, 3, QD_EXTRA_DISK, {1, 1}, 1},
-	{"the disk fails", ND, {1, 1}, 0, 3, QD_EXTRA_WITNESS, {1, 0}, 0},
-	{"one left with a witness", NW, {1, 1}, 0, 2, QD_EXTRA_WITNESS, {0, 1}, 0},
+	{"only the disk is there, the witness is asked for", NW, {1, 1}, 0, 3, QD_TIEBREAKER_DISK, {1, 0}, 0},
+	{"the disk as the witness", ND, {1, 1}, 0, 3, QD_TIEBREAKER_DISK, {1, 1}, 1},
+	{"the disk fails", ND, {1, 1}, 0, 3, QD_TIEBREAKER_WITNESS, {1, 0}, 0},
+	{"one left with a witness", NW, {1, 1}, 0, 2, QD_TIEBREAKER_WITNESS, {0, 1}, 0},
 	{"a tie takes the highest id's", NM, {1, 1, 1, 1}, 0, 15, ANY, {1, 1, 1, 0}, 0},
 	{"or that of `low`", NM, {1, 1, 1, 1}, 2, 15, ANY, {1, 0, 1, 1}, 0},
 	{"`low` with a failed witness", NW, {1, 1, 1, 1}, 1, 15, 0, {0, 1, 1, 1}, 0},
@@ -218,7 +218,7 @@ static void dynamic(void)
 			unit_case("%s: node %" PRIu32, d->name, id);
 			UNIT_EQUAL(qd_votes_of(&v, id), d->votes[id - 1]);
 		}
-		UNIT_EQUAL(qd_votes_of_extra(&v), d->extra);
+		UNIT_EQUAL(qd_votes_of_tiebreaker(&v), d->extra);
 	}
 }
 
@@ -266,7 +266,7 @@ static void follows_members(void)
 		const struct qd_votes again = qd_votes_dynamic(&w, members, extras);
 		about(at, &v, members, extras);
 		changed += !same(&v, &w);
-		if (!same(&v, &w) && !UNIT_OK(!w.extra_out || qd_votes_extra(&w) != 0))
+		if (!same(&v, &w) && !UNIT_OK(!w.extra_out || qd_votes_tiebreaker(&w) != 0))
 			return;
 		struct qd_votes rest = w; /* nothing else has changed */
 		rest.out = v.out;
@@ -300,7 +300,7 @@ static void harms_nobody(void)
 		const struct qd_votes w = qd_votes_dynamic(&v, members, extras);
 		struct qd_votes whole = v;
 		whole.out = v.nodes & ~members;
-		whole.extra_out = (extras & qd_votes_extra(&v)) == 0;
+		whole.extra_out = (extras & qd_votes_tiebreaker(&v)) == 0;
 		about(at, &v, members, extras);
 		if (v.model == QD_MODEL_DISK_ONLY || qd_votes_sum(&whole, members, 0) == 0)
 			continue;

@@ -212,7 +212,7 @@ struct change {
 static struct qd_msg plain_message(enum qd_msg_kind kind)
 {
 	struct qd_msg m = {.kind = kind, .from = 1, .to = 2, .from_session = 1, .to_session = 1};
-	struct qd_head h = {.votes = {.nodes = THREE, .out = 2, .low = 5}, .has_old = true};
+	struct qd_conf_header h = {.votes = {.nodes = THREE, .out = 2, .low = 5}, .has_old = true};
 	struct qd_view v = {.epoch = 64, .members = THREE};
 	m.news.hears = m.news.set = kind <= QD_MSG_NEWS ? THREE : 0;
 	if (kind == QD_MSG_INSTALL)
@@ -357,20 +357,20 @@ static void lengths(void)
 static void no_field_is_forgotten(void)
 {
 	UNIT_EQUAL(sizeof(struct qd_votes), 8 + 8 + 64 + 8 + 8 + 8 + 8);
-	UNIT_EQUAL(sizeof(struct qd_head), 16 + 2 * sizeof(struct qd_votes) + 8 + 8 + 8 + 32);
+	UNIT_EQUAL(sizeof(struct qd_conf_header), 16 + 2 * sizeof(struct qd_votes) + 8 + 8 + 8 + 32);
 	UNIT_EQUAL(sizeof(struct qd_view), 16 + 512);
 	UNIT_EQUAL(sizeof(struct qd_news), 24 + 16 + 8 + 8 + 16 + 512);
 	UNIT_EQUAL(sizeof(struct qd_ages), 8 + 512);
 	UNIT_EQUAL(sizeof(struct qd_promise),
-		   8 + 8 + 8 + 8 + 8 + sizeof(struct qd_head) + sizeof(struct qd_ages));
+		   8 + 8 + 8 + 8 + 8 + sizeof(struct qd_conf_header) + sizeof(struct qd_ages));
 	UNIT_EQUAL(sizeof(struct qd_install),
-		   sizeof(struct qd_view) + 8 + sizeof(struct qd_head) + sizeof(struct qd_ages));
+		   sizeof(struct qd_view) + 8 + sizeof(struct qd_conf_header) + sizeof(struct qd_ages));
 	UNIT_EQUAL(sizeof(struct qd_installed), 8 + 8 + 8 + 8);
 	UNIT_EQUAL(sizeof(struct qd_answer_proof), 8 + 8 + 16 + 8);
 	UNIT_EQUAL(sizeof(struct qd_proved), 8 + 8 + 8 + 8 + 8 + 8);
-	UNIT_EQUAL(sizeof(struct qd_change), 8 + sizeof(struct qd_head) + sizeof(struct qd_ages));
-	UNIT_EQUAL(sizeof(struct qd_group_word), 8 + 4 + 4);
-	UNIT_EQUAL(sizeof(struct qd_words), 8 + 8 + 8 + QD_WORDS_MAX * sizeof(struct qd_group_word));
+	UNIT_EQUAL(sizeof(struct qd_change), 8 + sizeof(struct qd_conf_header) + sizeof(struct qd_ages));
+	UNIT_EQUAL(sizeof(struct qd_group_msg), 8 + 4 + 4);
+	UNIT_EQUAL(sizeof(struct qd_group_msgs), 8 + 8 + 8 + QD_GROUP_MSGS_MAX * sizeof(struct qd_group_msg));
 	UNIT_EQUAL(sizeof(struct qd_msg),
 		   16 + 4 * 8 + 16 + sizeof(struct qd_news) + sizeof(struct qd_install));
 	UNIT_EQUAL(sizeof(struct qd_witness_request), 8 + 8 + 8 + 8 + 8 + 8 + 16 + 32 + 8);

@@ -110,9 +110,9 @@ static struct qd_tag tag(void)
 	return (struct qd_tag){.epoch = v(0x30), .version = v(0x38)};
 }
 
-static struct qd_head head(bool has_old)
+static struct qd_conf_header head(bool has_old)
 {
-	struct qd_head h = {
+	struct qd_conf_header h = {
 		.tag = tag(),
 		.votes = {.model = QD_MODEL_NODE_AND_WITNESS,
 			  .nodes = TWO,
@@ -201,7 +201,7 @@ static void fill(struct qd_msg *m)
 	if (m->kind == QD_MSG_LEAD)
 		m->u.epoch = v(0x78);
 	if (m->kind == QD_MSG_PLAN || m->kind == QD_MSG_SAID)
-		m->u.words = (struct qd_words){
+		m->u.words = (struct qd_group_msgs){
 			.epoch = v(0x78),
 			.config = v(0xb8),
 			.count = 2,

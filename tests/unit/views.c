@@ -182,7 +182,7 @@ static void ask_witness(struct vw *w, const struct vw_item *i)
 /* The text of a configuration is fetched from who has it. */
 static bool has_text(const struct vw *w, const struct vw_node *n, const struct vw_item *i)
 {
-	const struct qd_head *h = &i->u.kept.kept.head;
+	const struct qd_conf_header *h = &i->u.kept.kept.head;
 	const uint32_t from = i->u.kept.from;
 	return memcmp(h->body, n->disk.head.body, sizeof(h->body)) == 0 || from == 0 ||
 	       (w->node[from].up && !w->no_texts);
@@ -214,8 +214,8 @@ static void deliver(struct vw *w, struct vw_item *i)
 			return;
 		ev.kind = QD_EVENT_KEPT;
 		ev.u.kept.turn = i->u.kept.turn;
-		ev.u.kept.result = has_text(w, n, i) ? QD_KEEP_DURABLE : QD_KEEP_NO_TEXT;
-		if (ev.u.kept.result == QD_KEEP_DURABLE)
+		ev.u.kept.result = has_text(w, n, i) ? QD_PERSIST_DURABLE : QD_PERSIST_NO_TEXT;
+		if (ev.u.kept.result == QD_PERSIST_DURABLE)
 			n->disk = i->u.kept.kept;
 		break;
 	case VW_REQUEST:
@@ -418,7 +418,7 @@ struct vw *vw_new(uint32_t nodes, enum qd_model model)
 	w->verbose = getenv("VIEWS_VERBOSE") != NULL;
 	for (uint32_t id = 1; id <= nodes; id++) {
 		w->node[id].stop_ms = VW_STOP_MS;
-		w->node[id].disk = (struct qd_kept){
+		w->node[id].disk = (struct qd_state){
 			.has_vote = true, .head = {.tag = {.epoch = 0, .version = 1}, .votes = w->votes}};
 	}
 	return w;

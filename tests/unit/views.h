@@ -36,7 +36,7 @@ struct vw_item {
 		struct {
 			uint64_t turn;
 			uint32_t from; /* who has the text */
-			struct qd_kept kept;
+			struct qd_state kept;
 		} kept;
 		struct qd_witness_request request;
 		struct qd_witness_answer answer;
@@ -55,7 +55,7 @@ struct vw_disk {
 	struct qd_key key[VW_NODES_MAX + 1]; /* by id */
 	struct qd_key listed[VW_NODES_MAX];
 	struct qd_owner_record records[QD_RECORDS_LEAST];
-	struct qd_head slot;
+	struct qd_conf_header slot;
 	struct qd_superblock superblock;
 	char lun[QD_QDISK_LUN_BYTES];
 };
@@ -64,7 +64,7 @@ struct vw_node {
 	bool up;
 	uint32_t life;
 	uint64_t incarnation;
-	struct qd_kept disk;
+	struct qd_state disk;
 	bool mine;
 	uint64_t epoch;
 	bool runs;

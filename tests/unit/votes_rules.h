@@ -8,7 +8,7 @@
 #include "codec/votes.h"
 
 enum {
-	ANY = QD_EXTRA_DISK | QD_EXTRA_WITNESS,
+	ANY = QD_TIEBREAKER_DISK | QD_TIEBREAKER_WITNESS,
 	SEARCHES = 20000,
 };
 

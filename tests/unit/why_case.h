@@ -57,7 +57,7 @@ static inline void fill_votes(const struct why_case *c, struct qd_control_snapsh
 		votes->weight[id - 1] = c->heavy == id ? 3 : 1;
 	v->extra_holder = c->holder;
 	v->votes_present =
-		qd_votes_sum(votes, c->set, qd_set_has(c->set, c->holder) ? qd_votes_extra(votes) : 0);
+		qd_votes_sum(votes, c->set, qd_set_has(c->set, c->holder) ? qd_votes_tiebreaker(votes) : 0);
 	v->votes_needed = qd_votes_need(votes);
 	v->votes_total = qd_votes_total(votes);
 }

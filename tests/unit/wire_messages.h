@@ -72,7 +72,7 @@ static inline void wire_votes(uint64_t *seed, uint64_t nodes, struct qd_votes *v
 	v->paused = wire_part(seed, nodes);
 }
 
-static inline void wire_head(uint64_t *seed, uint64_t all, struct qd_head *h)
+static inline void wire_head(uint64_t *seed, uint64_t all, struct qd_conf_header *h)
 {
 	wire_tag(seed, &h->tag);
 	wire_votes(seed, wire_part(seed, all), &h->votes);
@@ -123,16 +123,16 @@ static inline void wire_promise(uint64_t *seed, uint64_t all, struct qd_promise 
 		wire_head(seed, all, &p->head);
 }
 
-static inline void wire_words(uint64_t *seed, struct qd_words *w)
+static inline void wire_words(uint64_t *seed, struct qd_group_msgs *w)
 {
 	w->epoch = wire_u64(seed);
 	w->config = wire_u64(seed);
-	w->count = 1 + wire_below(seed, QD_WORDS_MAX);
+	w->count = 1 + wire_below(seed, QD_GROUP_MSGS_MAX);
 	for (uint32_t i = 0; i < w->count; i++) {
 		w->list[i].group = (uint32_t)wire_u64(seed);
 		w->list[i].node = (uint8_t)wire_below(seed, QD_NODES_MAX + 1);
-		w->list[i].is = (uint8_t)wire_below(seed, QD_WORD_VALUES);
-		w->list[i].why = (uint8_t)wire_below(seed, QD_WORD_VALUES);
+		w->list[i].is = (uint8_t)wire_below(seed, QD_GROUP_MSG_VALUES);
+		w->list[i].why = (uint8_t)wire_below(seed, QD_GROUP_MSG_VALUES);
 		w->list[i].token = wire_u64(seed);
 	}
 }

@@ -309,7 +309,8 @@ static void complain_would_lose(const struct qd_edit *e)
 			" vote%s, and %" PRIu32 " %s needed%s; start more nodes first, or make smaller steps",
 			e->command, nodes, nodes == 1 ? "" : "s", total, total == 1 ? "" : "s", need,
 			need == 1 ? "is" : "are",
-			qd_votes_extra(&votes) != 0 ? ", and its disk or witness cannot be had now" : "");
+			qd_votes_tiebreaker(&votes) != 0 ? ", and its disk or witness cannot be had now"
+							 : "");
 }
 
 int qd_edit_report(const struct qd_edit *e, const json_t *answer)

@@ -14,11 +14,12 @@ enum { PERMILLE = 1000, NS_A_US = 1000 };
 static json_t *extra_of(const struct qd_control_snapshot *s)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_votes_extra(&v->head.votes);
+	const uint32_t extra = qd_votes_tiebreaker(&v->head.votes);
 	if (extra == 0)
 		return json_null();
-	return json_pack("{s:s,s:o,s:o,s:b,s:o}", "kind", (extra & QD_EXTRA_DISK) != 0 ? "disk" : "witness",
-			 "vote", qd_json_integer(qd_votes_of_extra(&v->head.votes)), "holder",
+	return json_pack("{s:s,s:o,s:o,s:b,s:o}", "kind",
+			 (extra & QD_TIEBREAKER_DISK) != 0 ? "disk" : "witness", "vote",
+			 qd_json_integer(qd_votes_of_tiebreaker(&v->head.votes)), "holder",
 			 qd_json_node(s, v->extra_holder), "another_here", v->other_voter, "survivor",
 			 qd_json_node(s, v->survivor));
 }
@@ -26,7 +27,7 @@ static json_t *extra_of(const struct qd_control_snapshot *s)
 json_t *qd_json_quorum(const struct qd_control_snapshot *s)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const struct qd_head *h = &v->head;
+	const struct qd_conf_header *h = &v->head;
 	if (!s->has_cluster)
 		return json_null();
 	json_t *forced = h->forced_by != 0
@@ -218,7 +219,7 @@ static void warn_others(const struct qd_control_snapshot *s, bool disk, json_t *
 /* Which vote counts is no matter of names: two disks can be at one address, and copies have one identity. */
 static bool warn_voter(const struct qd_control_snapshot *s, json_t *warnings)
 {
-	const bool disk = (qd_votes_extra(&s->views.head.votes) & QD_EXTRA_DISK) != 0;
+	const bool disk = (qd_votes_tiebreaker(&s->views.head.votes) & QD_TIEBREAKER_DISK) != 0;
 	if (s->views.others != 0)
 		warn_others(s, disk, warnings);
 	if (!s->views.other_voter)
@@ -300,7 +301,7 @@ static bool warn_votes(const struct qd_control_snapshot *s, json_t *warnings)
 
 bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings)
 {
-	const struct qd_head *h = &s->views.head;
+	const struct qd_conf_header *h = &s->views.head;
 	char text[TEXT_BYTES];
 	bool degraded = false;
 	if (!s->has_cluster)

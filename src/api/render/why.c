@@ -81,7 +81,7 @@ bool qd_why_is_forced(const struct qd_control_snapshot *s)
 	/* Of the two halves of a pair dynamic votes leave one without a vote: its weight stands for what was configured. */
 	all.model = QD_MODEL_NODE_MAJORITY;
 	all.out = 0;
-	const uint32_t extra = qd_set_has(here, v->extra_holder) ? qd_votes_of_extra(&v->head.votes) : 0;
+	const uint32_t extra = qd_set_has(here, v->extra_holder) ? qd_votes_of_tiebreaker(&v->head.votes) : 0;
 	return v->head.forced_by != 0 && qd_votes_sum(&all, here, 0) + extra <= qd_votes_total(&all) / 2;
 }
 
@@ -307,7 +307,7 @@ static void say_paused(const struct qd_control_snapshot *s, struct qd_why *w)
 
 static void say_head(const struct qd_control_snapshot *s, struct qd_why *w)
 {
-	const struct qd_head *h = &s->views.head;
+	const struct qd_conf_header *h = &s->views.head;
 	if (h->has_old)
 		qd_why_say(w,
 			   "A change of the votes is under way: until it is done, the old votes need their "

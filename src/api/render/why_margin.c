@@ -15,7 +15,7 @@ bool qd_why_margin(const struct qd_control_snapshot *s, char *to, size_t cap_byt
 	    !qd_mono_before(s->now, until))
 		return false;
 	/* A proof that needs the disk or witness is as old as that one's last renewal, and waits for a round besides. */
-	const bool extra = views && !qd_head_quorate(&v->head, v->members, 0);
+	const bool extra = views && !qd_conf_header_quorate(&v->head, v->members, 0);
 	const struct qd_span look = s->times.look;
 	const struct qd_span usual = !views  ? s->times.renew
 				     : extra ? qd_span_add(s->times.renew, look)

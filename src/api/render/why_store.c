@@ -53,7 +53,8 @@ void qd_why_store_text(const struct qd_control_snapshot *s, uint64_t nodes, enum
 
 const char *qd_why_witness_store(const struct qd_control_snapshot *s)
 {
-	if (!s->witness.store_fails || (qd_head_extras(&s->views.head) & QD_EXTRA_WITNESS) == 0)
+	if (!s->witness.store_fails ||
+	    (qd_conf_header_tiebreakers(&s->views.head) & QD_TIEBREAKER_WITNESS) == 0)
 		return NULL;
 	return "The witness cannot write its store: it cannot vote for a new membership, so its vote is "
 	       "missing when a node fails. Repair the witness's disk.";

@@ -5,13 +5,14 @@
 void qd_why_survivor(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t tiebreaker = qd_head_extras(&v->head);
+	const uint32_t tiebreaker = qd_conf_header_tiebreakers(&v->head);
 	if (!s->has_groups || v->leader == 0 || v->extra_holder != v->leader)
 		return;
 	const uint64_t left = v->members & ~qd_set_of(v->leader);
-	if (left == 0 || qd_head_quorate(&v->head, left, 0) || !qd_head_quorate(&v->head, left, tiebreaker))
+	if (left == 0 || qd_conf_header_quorate(&v->head, left, 0) ||
+	    !qd_conf_header_quorate(&v->head, left, tiebreaker))
 		return;
-	const char *name = (tiebreaker & QD_EXTRA_DISK) != 0 ? "quorum disk" : "witness";
+	const char *name = (tiebreaker & QD_TIEBREAKER_DISK) != 0 ? "quorum disk" : "witness";
 	if (v->survivor != 0)
 		qd_why_say(w, "If %s dies, %s keeps its lease until it has the %s: its groups run on.",
 			   qd_why_name(s, v->leader), qd_why_name(s, v->survivor), name);

@@ -10,7 +10,7 @@ enum { WITNESS_ASKED_MS = 10000 }; /* a node that does not lead asks it this oft
 
 static const char *extra_name(uint32_t extras)
 {
-	return (extras & QD_EXTRA_DISK) != 0 ? "quorum disk" : "witness";
+	return (extras & QD_TIEBREAKER_DISK) != 0 ? "quorum disk" : "witness";
 }
 
 static double seconds(struct qd_span span)
@@ -21,7 +21,7 @@ static double seconds(struct qd_span span)
 /* What votes beside the nodes and is held by one of `set`. */
 static uint32_t extras_of(const struct qd_control_snapshot *s, uint64_t set)
 {
-	return qd_set_has(set, s->views.extra_holder) ? qd_head_extras(&s->views.head) : 0;
+	return qd_set_has(set, s->views.extra_holder) ? qd_conf_header_tiebreakers(&s->views.head) : 0;
 }
 
 /* "alpha (2 votes)" would be too long for many: names, and their votes together. */
@@ -41,8 +41,8 @@ static void say_who(const struct qd_control_snapshot *s, uint64_t set, char *to,
 static void say_other_voter(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const char *what = extra_name(qd_votes_extra(&v->head.votes));
-	const bool disk = (qd_votes_extra(&v->head.votes) & QD_EXTRA_DISK) != 0;
+	const char *what = extra_name(qd_votes_tiebreaker(&v->head.votes));
+	const bool disk = (qd_votes_tiebreaker(&v->head.votes) & QD_TIEBREAKER_DISK) != 0;
 	char who[QD_WHY_TEXT_MAX / 4] = "its last leaders held";
 	if (v->extra_holder != 0 && v->extra_holder != s->node_id)
 		(void)snprintf(who, sizeof(who), "node %s holds", s->node_names[v->extra_holder]);
@@ -58,10 +58,10 @@ static void say_extra(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const struct qd_votes *votes = &v->head.votes;
-	const uint32_t extra = qd_votes_extra(votes);
+	const uint32_t extra = qd_votes_tiebreaker(votes);
 	if (extra == 0)
 		return;
-	if (qd_votes_of_extra(votes) == 0)
+	if (qd_votes_of_tiebreaker(votes) == 0)
 		qd_why_say(w,
 			   "The %s has no vote at present: without it the number of votes is odd, so that no "
 			   "two "
@@ -131,8 +131,8 @@ void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
 }
 
 /* Members without any one of which `voters` have no quorum under that head. */
-static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_head *h, uint64_t voters,
-			  uint32_t extras)
+static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_conf_header *h,
+			  uint64_t voters, uint32_t extras)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const bool itself = v->other_voter && v->leader != s->node_id;
@@ -141,7 +141,7 @@ static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_h
 	for (uint32_t id = qd_set_next(v->members, 0); id != 0; id = qd_set_next(v->members, id)) {
 		/* Whoever is left can take the disk or the witness over, if it reaches the same one. */
 		const uint64_t left = voters & ~qd_set_of(id);
-		if (!qd_head_quorate(h, left, (left & ~others) != 0 ? extras : 0))
+		if (!qd_conf_header_quorate(h, left, (left & ~others) != 0 ? extras : 0))
 			needed |= qd_set_of(id);
 	}
 	return needed;
@@ -150,13 +150,13 @@ static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_h
 bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_bytes)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_votes_extra(&v->head.votes);
+	const uint32_t extra = qd_votes_tiebreaker(&v->head.votes);
 	char names[QD_WHY_TEXT_MAX / 2];
 	if (!v->quorate)
 		return false;
-	const struct qd_head whole = {.votes = qd_votes_dynamic(&v->head.votes, v->members, extra)};
+	const struct qd_conf_header whole = {.votes = qd_votes_dynamic(&v->head.votes, v->members, extra)};
 	const uint64_t needed =
-		needed_of(s, &v->head, v->members & ~without_store(s), qd_head_extras(&v->head));
+		needed_of(s, &v->head, v->members & ~without_store(s), qd_conf_header_tiebreakers(&v->head));
 	if (needed == 0 || needed_of(s, &whole, v->members, extra) != 0)
 		return false;
 	qd_why_names(s, needed, names, sizeof(names));
@@ -173,10 +173,10 @@ bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_
 bool qd_why_voter_unused(const struct qd_control_snapshot *s, char *to, size_t cap_bytes)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_head_extras(&v->head);
+	const uint32_t extra = qd_conf_header_tiebreakers(&v->head);
 	const uint64_t voters = v->members & ~without_store(s);
 	if (!v->quorate || !v->voter_unused || extra == 0 ||
-	    qd_head_quorate(&v->head, voters & ~qd_set_of(v->leader), 0))
+	    qd_conf_header_quorate(&v->head, voters & ~qd_set_of(v->leader), 0))
 		return false;
 	(void)snprintf(to, cap_bytes,
 		       "The %s has not voted yet: the quorum is lost when node %s fails. This ends when that "
@@ -192,7 +192,7 @@ void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
 	char names[QD_WHY_TEXT_MAX / 2];
 	const uint64_t needed = needed_of(s, &v->head, v->members & ~without_store(s) & ~unable(s),
 					  qd_why_witness_store(s) == NULL ? extras : 0);
-	const bool extra_needed = extras != 0 && !qd_head_quorate(&v->head, v->members, 0);
+	const bool extra_needed = extras != 0 && !qd_conf_header_quorate(&v->head, v->members, 0);
 	if (needed == 0 && !extra_needed) {
 		qd_why_say(w, "It survives the failure of any one node%s%s.",
 			   extras != 0 ? ", and that of the " : "", extras != 0 ? extra_name(extras) : "");
@@ -220,7 +220,7 @@ static uint64_t counted(const struct qd_control_snapshot *s)
 
 static bool has_enough(const struct qd_control_snapshot *s)
 {
-	return qd_head_quorate(&s->views.head, counted(s), extras_of(s, counted(s)));
+	return qd_conf_header_quorate(&s->views.head, counted(s), extras_of(s, counted(s)));
 }
 
 /* A node that cannot be heard, and lives all the same: it holds the disk or the witness. 0: none is known of. */
@@ -259,7 +259,7 @@ static void say_force(const struct qd_control_snapshot *s, struct qd_why *w)
 
 static bool is_removed(const struct qd_control_snapshot *s)
 {
-	const struct qd_head *h = &s->views.head;
+	const struct qd_conf_header *h = &s->views.head;
 	return !qd_set_has(h->votes.nodes | (h->has_old ? h->old.nodes : 0), s->node_id);
 }
 
@@ -341,7 +341,7 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 				      "time. If that is so on all nodes, restart quorumd on one of them.");
 		/* None comes of votes that do not count. */
 		else if (without_store(s) == 0 ||
-			 qd_head_quorate(&v->head, counted(s), qd_head_extras(&v->head)))
+			 qd_conf_header_quorate(&v->head, counted(s), qd_conf_header_tiebreakers(&v->head)))
 			say_making(s, w);
 		return;
 	case QD_WAIT_DISK:
@@ -429,7 +429,7 @@ void qd_why_not_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
 		return;
 	}
 	const uint32_t extras = extras_of(s, counted(s));
-	const struct qd_votes *votes = qd_head_short(&v->head, counted(s), extras);
+	const struct qd_votes *votes = qd_conf_header_short(&v->head, counted(s), extras);
 	const uint32_t needed = qd_votes_need(votes);
 	say_who(s, v->set, who, sizeof(who));
 	qd_why_say(w, "Not quorate: %s %s %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.%s", who,
@@ -445,7 +445,7 @@ static uint64_t enough_alone(const struct qd_control_snapshot *s, uint64_t missi
 {
 	uint64_t enough = 0;
 	for (uint32_t id = qd_set_next(missing, 0); id != 0; id = qd_set_next(missing, id)) {
-		if (qd_head_quorate(&s->views.head, counted(s) | qd_set_of(id), extras))
+		if (qd_conf_header_quorate(&s->views.head, counted(s) | qd_set_of(id), extras))
 			enough |= qd_set_of(id);
 	}
 	return enough;
@@ -465,7 +465,7 @@ static uint32_t how_many(const struct qd_control_snapshot *s, uint64_t missing, 
 		set |= qd_set_of(best);
 		missing &= ~qd_set_of(best);
 		count++;
-		if (qd_head_quorate(&s->views.head, set, extras))
+		if (qd_conf_header_quorate(&s->views.head, set, extras))
 			return count;
 	}
 	return 0;
@@ -474,7 +474,7 @@ static uint32_t how_many(const struct qd_control_snapshot *s, uint64_t missing, 
 /* False: there is nothing to say, not even all of them would be enough. */
 static bool say_gain(const struct qd_control_snapshot *s, uint64_t missing, bool with_extra, struct qd_why *w)
 {
-	const uint32_t extra = qd_head_extras(&s->views.head);
+	const uint32_t extra = qd_conf_header_tiebreakers(&s->views.head);
 	const uint32_t extras = with_extra ? extra : extras_of(s, s->views.set);
 	const uint64_t alone = enough_alone(s, missing, extras);
 	const char *which = with_extra ? extra_name(extra) : "";
@@ -497,7 +497,7 @@ static bool say_gain(const struct qd_control_snapshot *s, uint64_t missing, bool
 static bool say_gains(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_head_extras(&v->head);
+	const uint32_t extra = qd_conf_header_tiebreakers(&v->head);
 	const bool without = extra != 0 && extras_of(s, v->set) == 0;
 	if (v->state == QD_CLUSTER_LEFT || v->leaving || has_enough(s) || is_removed(s))
 		return false;
@@ -507,14 +507,15 @@ static bool say_gains(const struct qd_control_snapshot *s, uint64_t missing, str
 						    : "its state store can be written");
 		return false;
 	}
-	if (qd_head_quorate(&v->head, v->set & ~without_store(s), extra) && (v->set & unable(s)) != 0) {
+	if (qd_conf_header_quorate(&v->head, v->set & ~without_store(s), extra) &&
+	    (v->set & unable(s)) != 0) {
 		qd_why_say(
 			w,
 			"It forms a new membership as soon as enough of those state stores can be written.");
 		return false;
 	}
 	const char *what = "";
-	if (!qd_head_quorate(&v->head, v->head.votes.nodes & ~without_store(s), extra) &&
+	if (!qd_conf_header_quorate(&v->head, v->head.votes.nodes & ~without_store(s), extra) &&
 	    who_lives(s, &what) == 0) {
 		qd_why_say(w,
 			   "Too few votes are left to give those back. If no other node of the cluster is at "
@@ -522,9 +523,10 @@ static bool say_gains(const struct qd_control_snapshot *s, uint64_t missing, str
 			   "anywhere: \"quorumctl quorum force\" on one node; the others then get theirs.");
 		return false;
 	}
-	if (without && qd_head_quorate(&v->head, counted(s), extra))
+	if (without && qd_conf_header_quorate(&v->head, counted(s), extra))
 		qd_why_say(w, "It becomes quorate when it gets the vote of the %s.", extra_name(extra));
-	if (!say_gain(s, missing, false, w) && without && !qd_head_quorate(&v->head, counted(s), extra))
+	if (!say_gain(s, missing, false, w) && without &&
+	    !qd_conf_header_quorate(&v->head, counted(s), extra))
 		(void)say_gain(s, missing, true,
 			       w); /* not even all of them: then the force below is what is left */
 	return true;

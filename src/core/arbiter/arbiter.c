@@ -47,12 +47,12 @@ bool qd_arb_beats_left(const struct qd_arbiter *a)
 {
 	/* The owner keeps enough for its rounds while its group stops; who has not begun yet wants to own for a while. */
 	const uint32_t spare = a->state == QD_ARB_OWNER ? QD_BEATS_TO_STOP : 2 * QD_BEATS_TO_STOP;
-	return a->beat < QD_BEAT_MAX - spare;
+	return a->beat < QD_RENEWAL_MAX - spare;
 }
 
 struct qd_key qd_arb_fresh_key(struct qd_turn *t)
 {
-	qd_assert(t->a->beat < QD_BEAT_MAX);
+	qd_assert(t->a->beat < QD_RENEWAL_MAX);
 	t->a->beat++;
 	return qd_key_make(t->config->cluster_tag, t->config->node_id, t->a->incarnation, t->a->beat);
 }
@@ -61,7 +61,7 @@ bool qd_arb_key_is_mine(const struct qd_turn *t, struct qd_key key)
 {
 	return qd_key_tag(key) == t->config->cluster_tag && qd_key_node(key) == t->config->node_id &&
 	       qd_key_incarnation(key) == (t->a->incarnation & QD_INCARNATION_KEY_MASK) &&
-	       qd_key_beat(key) != 0 && qd_key_beat(key) <= t->a->beat;
+	       qd_key_renewal(key) != 0 && qd_key_renewal(key) <= t->a->beat;
 }
 
 bool qd_arb_is_member(const struct qd_turn *t, uint32_t node_id)

@@ -41,7 +41,7 @@ void qd_batch_ask(struct qd_turn *t, enum qd_role role)
 	(void)ask(t, kind[role], role);
 }
 
-void qd_batch_write_slots(struct qd_turn *t, const struct qd_head *head)
+void qd_batch_write_slots(struct qd_turn *t, const struct qd_conf_header *head)
 {
 	ask(t, QD_OP_WRITE_SLOTS, QD_ROLE_SLOTS)->u.op.u.head = *head;
 	t->a->batch.slots = *head;
@@ -174,7 +174,7 @@ void qd_batch_round(struct qd_turn *t, enum qd_step step, uint32_t path, struct 
 		next = qd_arb_fresh_key(t);
 	else /* mutant: the beat that may have failed again */
 		next = qd_key_make(t->config->cluster_tag, t->config->node_id, t->a->incarnation,
-				   qd_key_beat(present) + 1);
+				   qd_key_renewal(present) + 1);
 	qd_batch_begin(t, step, path, qd_arb_patience(t, path));
 	qd_batch_out(t, &(struct qd_pr_out_args){
 				.action = QD_PR_REGISTER,

@@ -67,7 +67,7 @@ void qd_batch_write(struct qd_turn *t, enum qd_record_state state, uint64_t epoc
 		    uint64_t heir_turn);
 void qd_batch_write_place(struct qd_turn *t, const struct qd_owner_record *r);
 void qd_batch_write_times(struct qd_turn *t, const struct qd_times *times);
-void qd_batch_write_slots(struct qd_turn *t, const struct qd_head *head);
+void qd_batch_write_slots(struct qd_turn *t, const struct qd_conf_header *head);
 bool qd_batch_idle(const struct qd_arbiter *a);
 /* GOOD for everything that was asked. */
 bool qd_batch_all_good(const struct qd_batch *b);

@@ -302,7 +302,7 @@ static bool mind_the_slots(struct qd_turn *t, uint32_t path)
 		qd_batch_ask(t, QD_ROLE_SLOTS);
 		return true;
 	}
-	const struct qd_head *want = &t->node->cluster.kept.head;
+	const struct qd_conf_header *want = &t->node->cluster.kept.head;
 	if (t->node->gate.slots.version == 0 || qd_tag_compare(t->node->gate.slots, want->tag) != 0)
 		return false;
 	qd_batch_begin(t, QD_STEP_WRITE_SLOTS, path, qd_arb_patience(t, path));

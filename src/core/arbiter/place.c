@@ -8,13 +8,13 @@ enum {
 	QD_PLACE_PACE_MS = 100, /* after a record that could not be read or written */
 };
 
-static bool is_told(const struct qd_arbiter *a, const struct qd_place *p)
+static bool is_told(const struct qd_arbiter *a, const struct qd_replacement *p)
 {
 	return p->node == 0 || (a->own.place.node == p->node && a->own.place.over >= p->over);
 }
 
 /* The node itself writes later ones: sequence and epoch go on. */
-static struct qd_owner_record over(const struct qd_turn *t, const struct qd_place *p)
+static struct qd_owner_record over(const struct qd_turn *t, const struct qd_replacement *p)
 {
 	struct qd_owner_record r = t->a->placed;
 	if (r.state == QD_RECORD_NONE) {
@@ -33,7 +33,7 @@ static struct qd_owner_record over(const struct qd_turn *t, const struct qd_plac
 bool qd_place_think(struct qd_turn *t, uint32_t path)
 {
 	struct qd_arbiter *a = t->a;
-	const struct qd_place *p = &t->node->gate.place;
+	const struct qd_replacement *p = &t->node->gate.place;
 	if (is_told(a, p))
 		return false;
 	if (a->placed.node_id == p->node && a->placed.state != QD_RECORD_NONE &&
@@ -62,7 +62,7 @@ void qd_place_done(struct qd_turn *t, const struct qd_batch *b)
 	if (!b->asked[QD_ROLE_WRITE])
 		return;
 	a->placed = b->record;
-	a->own.place = (struct qd_place){b->record.node_id, b->record.incarnation};
+	a->own.place = (struct qd_replacement){b->record.node_id, b->record.incarnation};
 	qd_arb_trace(t, QD_TRACE_PLACE_OVER, b->record.node_id, b->record.incarnation, 0);
 }
 

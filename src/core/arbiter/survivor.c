@@ -56,7 +56,7 @@ void qd_revoke_think(struct qd_turn *t)
 	const struct qd_key last = t->node->gate.revoke;
 	if (qd_permit_covers(
 		    last, qd_key_make(t->config->cluster_tag, t->config->node_id, a->incarnation, a->beat)))
-		a->beat = qd_key_beat(last);
+		a->beat = qd_key_renewal(last);
 	for (uint32_t p = 0; p < t->config->path_count && QD_RULE(PERMIT_PATHS); p++)
 		if (p != a->own.path && qd_permit_covers(last, a->paths[p].key))
 			a->paths[p].key = (struct qd_key){0};

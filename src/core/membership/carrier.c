@@ -14,11 +14,11 @@ bool qd_carrier_is_cut(const struct qd_cluster *c)
 /* Who might be quorate with `extra`, where this node needs it to be. */
 static uint64_t challengers(const struct qd_cluster *c, uint32_t extra)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const uint64_t self = qd_set_of(c->config.node_id);
 	const uint64_t others = h->votes.nodes & ~self;
-	const bool decides = !qd_head_quorate(h, self, 0) && qd_head_quorate(h, self, extra) &&
-			     qd_head_quorate(h, others, extra);
+	const bool decides = !qd_conf_header_quorate(h, self, 0) && qd_conf_header_quorate(h, self, extra) &&
+			     qd_conf_header_quorate(h, others, extra);
 	return decides && qd_cluster_leads(c) && (qd_extra_counted(c) & extra) != 0 ? others : 0;
 }
 
@@ -27,19 +27,21 @@ static uint64_t challengers(const struct qd_cluster *c, uint32_t extra)
 /* A node of a release that knows nothing of carriers would answer without one. */
 static uint64_t whom_to_probe(const struct qd_cluster *c)
 {
-	return qd_carrier_is_cut(c) && c->carrier.successor == 0 ? challengers(c, QD_EXTRA_DISK) & ~c->older
-								 : 0;
+	return qd_carrier_is_cut(c) && c->carrier.successor == 0
+		       ? challengers(c, QD_TIEBREAKER_DISK) & ~c->older
+		       : 0;
 }
 
 /* This node would make a view with the disk, and serve in it. */
 static bool bids(const struct qd_cluster *c)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const bool serves = (!c->condition.no_carrier || !QD_RULE(CARRIER_BIDS)) &&
 			    !c->condition.bad_config && !qd_change_is_paused(h, c->config.node_id) &&
 			    !c->leaving && (c->flags & QD_NEWS_UNWRITABLE) == 0;
 	return serves && c->disk.holder != 0 && !qd_set_has(c->hears, c->disk.holder) && c->kept.has_vote &&
-	       qd_turn_may_propose(c) && qd_head_quorate(h, c->set, QD_EXTRA_DISK & ~qd_voter_other(c));
+	       qd_turn_may_propose(c) &&
+	       qd_conf_header_quorate(h, c->set, QD_TIEBREAKER_DISK & ~qd_voter_other(c));
 }
 
 static void probe_think(struct qd_cluster_turn *t)
@@ -78,7 +80,7 @@ static void offer_think(struct qd_cluster_turn *t)
 	const uint64_t could_serve = c->lead.view.members & ~c->older & ~c->kept.head.votes.paused;
 	/* Getting the lock back takes a new view, which has to be stored. */
 	if (c->carrier.offered.ns != 0 || (c->flags & (QD_NEWS_UNWRITABLE | QD_NEWS_STUCK)) != 0 ||
-	    (challengers(c, QD_EXTRA_WITNESS) & could_serve) == 0)
+	    (challengers(c, QD_TIEBREAKER_WITNESS) & could_serve) == 0)
 		return;
 	c->carrier.offered = t->now;
 	c->back_until = qd_mono_add(t->now, t->times->renew);

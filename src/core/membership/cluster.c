@@ -219,7 +219,7 @@ static uint64_t voters(const struct qd_votes *v)
  * while this node kept itself out is not known here. */
 static bool leads_in_vain(const struct qd_cluster *c, uint32_t id)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	return !c->config.has_groups && qd_change_is_paused(h, id) &&
 	       !qd_change_is_paused(h, c->config.node_id) && qd_change_has_node(h, c->config.node_id) &&
 	       (c->members[id - 1].news.flags & QD_NEWS_RUNS) == 0;
@@ -378,7 +378,7 @@ void qd_cluster_init(struct qd_cluster *c, const struct qd_cluster_config *confi
 static void begin(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const uint64_t known = h->votes.nodes | c->kept.installed.members | c->config.peers |
 			       (h->has_old ? h->old.nodes : 0);
 	c->joining_since = join_wait_end(c, t->times, t->now);

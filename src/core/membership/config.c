@@ -21,7 +21,7 @@ static bool may_begin(const struct qd_cluster *c, struct qd_mono now)
 void qd_change_begin(struct qd_cluster_turn *t, const struct qd_votes *votes, const uint8_t *body)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_head *h = &c->want.head;
+	struct qd_conf_header *h = &c->want.head;
 	h->tag.version++;
 	if (!qd_votes_equal(votes, &h->votes)) {
 		h->old = h->votes;
@@ -79,7 +79,7 @@ enum qd_reply qd_change_request(struct qd_cluster_turn *t, struct qd_tag from, c
 	}
 	if (qd_votes_check(&next) != QD_VOTES_OK)
 		return QD_REPLY_INVALID;
-	next = qd_votes_dynamic(&next, c->lead.view.members & votes->nodes, qd_votes_extra(&next));
+	next = qd_votes_dynamic(&next, c->lead.view.members & votes->nodes, qd_votes_tiebreaker(&next));
 	if (!could_go_on(c, &next))
 		return QD_REPLY_WOULD_LOSE;
 	qd_change_begin(t, &next, body);
@@ -92,7 +92,7 @@ enum qd_reply qd_change_request(struct qd_cluster_turn *t, struct qd_tag from, c
 static bool is_everywhere(const struct qd_cluster *c)
 {
 	const struct qd_lead *l = &c->lead;
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	uint64_t have = qd_set_of(c->config.node_id);
 	uint64_t voting = c->kept.has_vote ? have : 0;
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id)) {
@@ -105,14 +105,14 @@ static bool is_everywhere(const struct qd_cluster *c)
 	if (have != l->view.members && QD_RULE(DONE_EVERYWHERE))
 		return false;
 	/* An extra voter that is held gets it, too, before it is done. */
-	const uint32_t held = qd_extra_held(c) & ~qd_voter_strange(c) & qd_head_extras(h);
-	const uint32_t tagged = qd_extra_tagged(c, h) & qd_head_extras(h);
+	const uint32_t held = qd_extra_held(c) & ~qd_voter_strange(c) & qd_conf_header_tiebreakers(h);
+	const uint32_t tagged = qd_extra_tagged(c, h) & qd_conf_header_tiebreakers(h);
 	if (held != tagged && QD_RULE(DONE_EVERYWHERE))
 		return false;
 	/* Who takes the disk waits from its last beat on: that must cover what the old votes gave without it. */
 	const bool behind =
 		h->has_old && qd_mono_before(c->disk.start, c->right.start) && QD_RULE(CHANGE_BEATS);
-	return qd_head_quorate(h, voting, behind ? tagged & ~(uint32_t)QD_EXTRA_DISK : tagged) ||
+	return qd_conf_header_quorate(h, voting, behind ? tagged & ~(uint32_t)QD_TIEBREAKER_DISK : tagged) ||
 	       !QD_RULE(DONE_EVERYWHERE);
 }
 
@@ -250,7 +250,7 @@ static struct qd_mono dynamic_at(const struct qd_cluster *c, const struct qd_tim
 	if (!c->kept.head.votes.dynamic || !qd_cluster_leads(c) || c->lead.change_open)
 		return QD_NEVER;
 	/* The disk keeps its vote for a node that comes with a carrier. */
-	if (qd_carrier_is_cut(c) && (qd_head_extras(&c->kept.head) & QD_EXTRA_DISK) != 0)
+	if (qd_carrier_is_cut(c) && (qd_conf_header_tiebreakers(&c->kept.head) & QD_TIEBREAKER_DISK) != 0)
 		return QD_NEVER;
 	return somebody_leaves(c) ? c->lead.leaving_look : qd_mono_add(c->lead.stable_since, times->takeover);
 }
@@ -260,15 +260,15 @@ static uint32_t healthy_extras(const struct qd_cluster *c)
 {
 	const bool witness = c->witness.answered && c->witness.verdict != QD_WITNESS_UNCONFIRMED &&
 			     c->witness.verdict != QD_WITNESS_STORE;
-	return qd_extra_held(c) | (c->disk.reachable ? QD_EXTRA_DISK : 0u) |
-	       (witness ? QD_EXTRA_WITNESS : 0u);
+	return qd_extra_held(c) | (c->disk.reachable ? QD_TIEBREAKER_DISK : 0u) |
+	       (witness ? QD_TIEBREAKER_WITNESS : 0u);
 }
 
 /* The majorities of the old and of the new votes are here, without which no change is ever done. A member that has just
  * started again is not, nor one that is not heard: a change that waits for it would need it, or this leader, for good. */
 static bool can_be_done(const struct qd_cluster *c, const struct qd_votes *next)
 {
-	return (qd_head_quorate(&c->kept.head, who_votes(c) & c->hears, qd_extra_held(c)) &&
+	return (qd_conf_header_quorate(&c->kept.head, who_votes(c) & c->hears, qd_extra_held(c)) &&
 		qd_votes_quorate(next, who_stays(c) & c->hears, qd_extra_held(c))) ||
 	       !QD_RULE(DOOMED_CHANGE);
 }
@@ -425,7 +425,7 @@ static void forcing_think(struct qd_cluster_turn *t)
 static bool needs_round(const struct qd_cluster *c)
 {
 	return c->handing && c->config.has_groups && qd_cluster_leads(c) && c->disk.held &&
-	       !qd_head_quorate(&c->kept.head, c->lead.view.members, 0);
+	       !qd_conf_header_quorate(&c->kept.head, c->lead.view.members, 0);
 }
 
 /* Towards `heir`; whoever asked for it. */
@@ -548,7 +548,7 @@ static bool hands_over_first(struct qd_cluster_turn *t)
  * 115081). */
 static bool vote_is_gone(const struct qd_cluster *c)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const uint64_t self = qd_set_of(c->config.node_id);
 	const bool alone = qd_cluster_leads(c) && c->lead.view.members == self && c->set == self;
 	const bool gone = alone || qd_leave_is_general(c) || qd_votes_of(&h->votes, c->config.node_id) == 0 ||

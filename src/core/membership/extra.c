@@ -26,19 +26,19 @@ static bool disk_is_outgrown(const struct qd_cluster *c)
 uint32_t qd_extra_held(const struct qd_cluster *c)
 {
 	const bool of_view = c->witness.epoch == c->lead.view.epoch;
-	return (c->disk.held && !disk_is_outgrown(c) ? QD_EXTRA_DISK : 0u) |
-	       (qd_extra_has_witness(c) && of_view && !c->witness.released ? QD_EXTRA_WITNESS : 0u);
+	return (c->disk.held && !disk_is_outgrown(c) ? QD_TIEBREAKER_DISK : 0u) |
+	       (qd_extra_has_witness(c) && of_view && !c->witness.released ? QD_TIEBREAKER_WITNESS : 0u);
 }
 
-uint32_t qd_extra_tagged(const struct qd_cluster *c, const struct qd_head *head)
+uint32_t qd_extra_tagged(const struct qd_cluster *c, const struct qd_conf_header *head)
 {
 	uint32_t mask = qd_extra_held(c) & ~qd_voter_strange(c);
 	if (!QD_RULE(EXTRA_TAG))
 		return mask;
 	if (!c->disk.slots_known || qd_tag_compare(c->disk.head.tag, head->tag) != 0)
-		mask &= ~(uint32_t)QD_EXTRA_DISK;
+		mask &= ~(uint32_t)QD_TIEBREAKER_DISK;
 	if (qd_tag_compare(c->witness.tag, head->tag) != 0)
-		mask &= ~(uint32_t)QD_EXTRA_WITNESS;
+		mask &= ~(uint32_t)QD_TIEBREAKER_WITNESS;
 	return mask;
 }
 
@@ -48,32 +48,32 @@ uint32_t qd_extra_counted(const struct qd_cluster *c)
 	if (!QD_RULE(EXTRA_TAG))
 		return mask;
 	if (!c->disk.slots_known || c->disk.head.tag.epoch != c->lead.view.epoch)
-		mask &= ~(uint32_t)QD_EXTRA_DISK;
+		mask &= ~(uint32_t)QD_TIEBREAKER_DISK;
 	if (c->witness.tag.epoch != c->lead.view.epoch)
-		mask &= ~(uint32_t)QD_EXTRA_WITNESS;
+		mask &= ~(uint32_t)QD_TIEBREAKER_WITNESS;
 	return mask;
 }
 
 uint32_t qd_extra_read(const struct qd_cluster *c)
 {
 	const bool unread = c->disk.held && !c->disk.slots_known;
-	return qd_extra_held(c) & ~(unread ? (uint32_t)QD_EXTRA_DISK : 0u);
+	return qd_extra_held(c) & ~(unread ? (uint32_t)QD_TIEBREAKER_DISK : 0u);
 }
 
 struct qd_tag qd_extra_tag(const struct qd_cluster *c)
 {
 	struct qd_tag tag = {0};
 	const uint32_t read = qd_extra_read(c);
-	if ((read & QD_EXTRA_DISK) != 0)
+	if ((read & QD_TIEBREAKER_DISK) != 0)
 		tag = c->disk.head.tag;
-	if ((read & QD_EXTRA_WITNESS) != 0 && qd_tag_compare(c->witness.tag, tag) > 0)
+	if ((read & QD_TIEBREAKER_WITNESS) != 0 && qd_tag_compare(c->witness.tag, tag) > 0)
 		tag = c->witness.tag;
 	return tag;
 }
 
 uint32_t qd_extra_doubted(const struct qd_cluster *c)
 {
-	return qd_head_extras(&c->kept.head) & ~qd_extra_held(c) & QD_EXTRA_WITNESS;
+	return qd_conf_header_tiebreakers(&c->kept.head) & ~qd_extra_held(c) & QD_TIEBREAKER_WITNESS;
 }
 
 uint32_t qd_extra_gettable(const struct qd_cluster *c)
@@ -82,10 +82,10 @@ uint32_t qd_extra_gettable(const struct qd_cluster *c)
 	/* A leader that asks its heir to propose gives the disk up when it has promised. */
 	const bool given = c->heir == c->config.node_id && c->disk.reachable;
 	if (c->config.has_disk && (c->disk.held || c->disk.takeable || given))
-		mask |= QD_EXTRA_DISK;
+		mask |= QD_TIEBREAKER_DISK;
 	/* The witness tells only who asks under a new epoch. */
 	if (c->config.has_witness)
-		mask |= QD_EXTRA_WITNESS;
+		mask |= QD_TIEBREAKER_WITNESS;
 	return mask & ~qd_voter_other(c);
 }
 
@@ -154,15 +154,15 @@ bool qd_extra_disk_is_free(const struct qd_cluster *c, struct qd_mono now, const
 	const bool left_over = c->config.has_groups && c->right.start.ns == 0 &&
 			       qd_mono_reached(now, qd_mono_add(c->started, times->wait)) &&
 			       QD_RULE(LEFTOVER_YIELDS);
-	return qd_extra_is_uncounted(c, QD_EXTRA_DISK, now, times, runs && !left_over);
+	return qd_extra_is_uncounted(c, QD_TIEBREAKER_DISK, now, times, runs && !left_over);
 }
 
 /* Does the disk count, and could this node's set be quorate with it? If not, somebody else must be able to have it. */
 static bool disk_is_of_use(const struct qd_cluster *c)
 {
-	const struct qd_head *h = qd_extra_proposes(c) ? &c->lead.head : &c->kept.head;
-	return (qd_head_extras(h) & QD_EXTRA_DISK) != 0 &&
-	       qd_head_quorate(h, c->set, qd_extra_held(c) | QD_EXTRA_DISK);
+	const struct qd_conf_header *h = qd_extra_proposes(c) ? &c->lead.head : &c->kept.head;
+	return (qd_conf_header_tiebreakers(h) & QD_TIEBREAKER_DISK) != 0 &&
+	       qd_conf_header_quorate(h, c->set, qd_extra_held(c) | QD_TIEBREAKER_DISK);
 }
 
 /* When a node in no view has kept the disk for long enough without proposing one, although it was its turn: the others may
@@ -209,7 +209,7 @@ static void disk_think(struct qd_cluster_turn *t)
 	t->gate->place = qd_place_next(c);
 	/* Slots: what this node has kept, once all members have it too. */
 	t->gate->slots = (struct qd_tag){0};
-	if (!c->disk.held || !c->disk.slots_known || (qd_voter_strange(c) & QD_EXTRA_DISK) != 0)
+	if (!c->disk.held || !c->disk.slots_known || (qd_voter_strange(c) & QD_TIEBREAKER_DISK) != 0)
 		return;
 	qd_cluster_saw_epoch(c, c->disk.head.tag.epoch);
 	if (qd_tag_compare(c->disk.head.tag, c->kept.head.tag) < 0 &&
@@ -249,11 +249,11 @@ void qd_extra_adopt(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_lead *l = &c->lead;
-	if ((qd_extra_read(c) & QD_EXTRA_DISK) == 0)
+	if ((qd_extra_read(c) & QD_TIEBREAKER_DISK) == 0)
 		return;
 	if (qd_tag_compare(c->disk.head.tag, l->head.tag) <= 0 || !QD_RULE(NEWEST_TAG))
 		return;
-	if (qd_head_quorate(&l->head, l->voting, 0) && c->disk.head.forced_by == 0)
+	if (qd_conf_header_quorate(&l->head, l->voting, 0) && c->disk.head.forced_by == 0)
 		return; /* see is_left_over() */
 	qd_cluster_trace(t, QD_TRACE_ADOPT_DISK, c->disk.head.tag.epoch, c->disk.head.tag.version, 0);
 	l->head = c->disk.head;
@@ -276,7 +276,7 @@ static bool is_left_over(const struct qd_cluster *c)
 {
 	const struct qd_disk_voter *d = &c->disk;
 	return qd_cluster_leads(c) && d->held && d->slots_known && d->head.forced_by == 0 &&
-	       (qd_head_extras(&c->kept.head) & QD_EXTRA_DISK) != 0 &&
+	       (qd_conf_header_tiebreakers(&c->kept.head) & QD_TIEBREAKER_DISK) != 0 &&
 	       qd_tag_compare(d->head.tag, c->kept.head.tag) > 0 && QD_RULE(LEFT_OVER);
 }
 
@@ -287,7 +287,7 @@ bool qd_extra_needs_epoch(const struct qd_cluster *c)
 		return !c->leaving && !c->handing && !c->lead.change_open;
 	if (qd_voter_needs_epoch(c))
 		return true;
-	const bool counts = (qd_head_extras(&c->kept.head) & QD_EXTRA_WITNESS) != 0;
+	const bool counts = (qd_conf_header_tiebreakers(&c->kept.head) & QD_TIEBREAKER_WITNESS) != 0;
 	return qd_cluster_leads(c) && counts && !qd_extra_has_witness(c) && !c->leaving && !c->handing &&
 	       !c->lead.change_open && c->witness.verdict == QD_WITNESS_OLD_EPOCH;
 }
@@ -297,11 +297,12 @@ void qd_extra_think(struct qd_cluster_turn *t)
 	struct qd_cluster *c = t->c;
 	qd_place_mind(t);
 	if (c->state == QD_CLUSTER_GETTING_EXTRA &&
-	    (qd_voter_strange(c) & qd_head_extras(&c->lead.head)) != 0)
+	    (qd_voter_strange(c) & qd_conf_header_tiebreakers(&c->lead.head)) != 0)
 		c->wait = QD_WAIT_OTHER_VOTER;
 	else if (c->state == QD_CLUSTER_GETTING_EXTRA && c->wait != QD_WAIT_NEWER)
-		c->wait = (qd_head_extras(&c->lead.head) & QD_EXTRA_WITNESS) != 0 ? QD_WAIT_WITNESS
-										  : QD_WAIT_DISK;
+		c->wait = (qd_conf_header_tiebreakers(&c->lead.head) & QD_TIEBREAKER_WITNESS) != 0
+				  ? QD_WAIT_WITNESS
+				  : QD_WAIT_DISK;
 	disk_think(t);
 	if (is_left_over(c))
 		qd_cluster_saw_epoch(c, c->disk.head.tag.epoch);

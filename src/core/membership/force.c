@@ -51,7 +51,7 @@ static uint64_t lead_after(const struct qd_cluster *c, uint64_t then)
 
 uint64_t qd_force_counter(const struct qd_cluster *c, uint64_t unix_s)
 {
-	const struct qd_head *head = &c->kept.head;
+	const struct qd_conf_header *head = &c->kept.head;
 	const uint64_t known = known_counter(c);
 	const uint64_t now = clock_counter(unix_s);
 	if (now == 0)

@@ -53,7 +53,7 @@ void qd_cluster_check(const struct qd_cluster *c, struct qd_mono now);
 void qd_keep_think(struct qd_cluster_turn *t);
 /* A view or a configuration that is not durable yet, and not answered, is given up: its text may never come. */
 void qd_keep_drop_pending(struct qd_cluster *c);
-void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_keep_result result);
+void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_persist_result result);
 struct qd_mono qd_keep_deadline(const struct qd_cluster *c);
 
 void qd_cluster_move(struct qd_cluster_turn *t, enum qd_cluster_state to);
@@ -158,7 +158,7 @@ void qd_lead_times_grew(struct qd_cluster *c);
 /* Masks of extra voters that this node holds: all; those that have the tag of `head`; those that have had a tag of this
  * node's view, and so count in its proofs; those that could be had, as far as is known. */
 uint32_t qd_extra_held(const struct qd_cluster *c);
-uint32_t qd_extra_tagged(const struct qd_cluster *c, const struct qd_head *head);
+uint32_t qd_extra_tagged(const struct qd_cluster *c, const struct qd_conf_header *head);
 uint32_t qd_extra_counted(const struct qd_cluster *c);
 uint32_t qd_extra_gettable(const struct qd_cluster *c);
 /* Of a leader: the witness, if it is asked for its lock and has not granted it. It may have to be confirmed first. */
@@ -199,7 +199,7 @@ struct qd_mono qd_ask_at(const struct qd_cluster *c, const struct qd_times *time
 
 /* --- membership/voter.c: one disk, or witness, for all -------------------------------------------------------------- */
 void qd_voter_think(struct qd_cluster_turn *t);
-uint32_t qd_voter_watched(const struct qd_head *h);
+uint32_t qd_voter_watched(const struct qd_conf_header *h);
 uint32_t qd_voter_other(const struct qd_cluster *c); /* was seen not to be the one that votes; 0: none */
 /* Held extra voters that are not, or not yet, the one that votes. */
 uint32_t qd_voter_strange(const struct qd_cluster *c);
@@ -242,7 +242,7 @@ enum {
 void qd_place_begin(struct qd_cluster_turn *t);
 void qd_place_mind(struct qd_cluster_turn *t);
 /* What the disk should be told before that node gets a vote; and whether it was, or is not held. */
-struct qd_place qd_place_next(const struct qd_cluster *c);
+struct qd_replacement qd_place_next(const struct qd_cluster *c);
 bool qd_place_is_told(const struct qd_cluster *c, uint32_t id);
 
 /* --- membership/leave.c: what is owed to the others before going ---------------------------------------------------- */
@@ -274,12 +274,12 @@ void qd_carrier_locked(struct qd_cluster_turn *t, uint32_t from, struct qd_mono 
 
 /* --- membership/config.c: changes of the head, force, leaving ------------------------------------------------------ */
 /* The node is configured, by the votes or by the old ones while they count. */
-static inline bool qd_change_has_node(const struct qd_head *h, uint32_t id)
+static inline bool qd_change_has_node(const struct qd_conf_header *h, uint32_t id)
 {
 	return qd_set_has(h->votes.nodes | (h->has_old ? h->old.nodes : 0), id);
 }
 /* It votes and leads where nobody else can, but starts nothing. */
-static inline bool qd_change_is_paused(const struct qd_head *h, uint32_t id)
+static inline bool qd_change_is_paused(const struct qd_conf_header *h, uint32_t id)
 {
 	return qd_set_has(h->votes.paused, id);
 }

@@ -8,7 +8,7 @@ enum {
 	QD_TEXT_DOUBLINGS = 6, /* of that pace, while a text cannot be had */
 };
 
-static bool is_equal(const struct qd_kept *a, const struct qd_kept *b)
+static bool is_equal(const struct qd_state *a, const struct qd_state *b)
 {
 	return a->promised == b->promised && a->installed.epoch == b->installed.epoch &&
 	       a->installed.members == b->installed.members &&
@@ -79,7 +79,7 @@ static void want_kept_head(struct qd_cluster *c)
 	c->want.head = c->kept.head;
 }
 
-void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_keep_result result)
+void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_persist_result result)
 {
 	struct qd_cluster *c = t->c;
 	if (!c->keep_open || turn != c->keep_turn)
@@ -87,16 +87,16 @@ void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_keep_result 
 	c->keep_open = false;
 	c->text_from = 0;
 	switch (result) {
-	case QD_KEEP_FAILED:
+	case QD_PERSIST_FAILED:
 		qd_cluster_trace(t, QD_TRACE_KEEP_FAILED, c->keeping.promised, 0, 0);
 		c->keep_after = qd_mono_add(t->now, qd_span_ms(QD_KEEP_RETRY_MS));
 		return;
-	case QD_KEEP_NO_TEXT:
+	case QD_PERSIST_NO_TEXT:
 		qd_cluster_trace(t, QD_TRACE_NO_TEXT, c->keeping.head.tag.epoch, c->keeping.head.tag.version,
 				 0);
 		miss_text(t);
 		return;
-	case QD_KEEP_DURABLE:
+	case QD_PERSIST_DURABLE:
 		break;
 	}
 	if (qd_tag_compare(c->keeping.head.tag, c->kept.head.tag) > 0)

@@ -51,10 +51,10 @@ static uint64_t answered_since(const struct qd_cluster *c, struct qd_mono from)
 static uint32_t extras_since(const struct qd_cluster *c, struct qd_mono from, uint32_t tagged)
 {
 	uint32_t mask = 0;
-	if ((tagged & QD_EXTRA_DISK) != 0 && qd_mono_reached(c->disk.start, from))
-		mask |= QD_EXTRA_DISK;
-	if ((tagged & QD_EXTRA_WITNESS) != 0 && qd_mono_reached(c->witness.start, from))
-		mask |= QD_EXTRA_WITNESS;
+	if ((tagged & QD_TIEBREAKER_DISK) != 0 && qd_mono_reached(c->disk.start, from))
+		mask |= QD_TIEBREAKER_DISK;
+	if ((tagged & QD_TIEBREAKER_WITNESS) != 0 && qd_mono_reached(c->witness.start, from))
+		mask |= QD_TIEBREAKER_WITNESS;
 	return mask;
 }
 
@@ -67,15 +67,16 @@ struct qd_mono qd_lead_proof(const struct qd_cluster *c, uint32_t without)
 	struct qd_mono best = QD_MONO_ZERO;
 	for (uint64_t r = l->round; r != 0 && r + QD_ROUNDS_KEPT > l->round && count < QD_ROUNDS_KEPT; r--)
 		candidates[count++] = round_start(l, r);
-	if ((tagged & QD_EXTRA_DISK) != 0)
+	if ((tagged & QD_TIEBREAKER_DISK) != 0)
 		candidates[count++] = c->disk.start;
-	if ((tagged & QD_EXTRA_WITNESS) != 0)
+	if ((tagged & QD_TIEBREAKER_WITNESS) != 0)
 		candidates[count++] = c->witness.start;
 	for (uint32_t i = 0; i < count; i++) {
 		const struct qd_mono from = candidates[i];
 		if (from.ns == 0 || !qd_mono_before(best, from))
 			continue;
-		if (qd_head_quorate(&c->kept.head, answered_since(c, from), extras_since(c, from, tagged)))
+		if (qd_conf_header_quorate(&c->kept.head, answered_since(c, from),
+					   extras_since(c, from, tagged)))
 			best = from;
 	}
 	return best;
@@ -88,9 +89,9 @@ static struct qd_mono extra_end(const struct qd_cluster *c, const struct qd_time
 	struct qd_mono at = QD_MONO_ZERO;
 	const uint32_t tagged = qd_extra_counted(c);
 	const bool disk_told = c->disk.before != 0 && qd_set_has(l->view.members, c->disk.before);
-	if ((tagged & QD_EXTRA_DISK) != 0 && !disk_told)
+	if ((tagged & QD_TIEBREAKER_DISK) != 0 && !disk_told)
 		at = qd_mono_max(at, c->disk.earlier_end);
-	if ((tagged & QD_EXTRA_WITNESS) != 0 && c->witness.others.ns != 0)
+	if ((tagged & QD_TIEBREAKER_WITNESS) != 0 && c->witness.others.ns != 0)
 		at = qd_mono_max(at, qd_mono_add(c->witness.others, times->wait));
 	return at;
 }
@@ -99,7 +100,7 @@ static struct qd_mono extra_end(const struct qd_cluster *c, const struct qd_time
 static void remember_extra(struct qd_cluster_turn *t)
 {
 	struct qd_cluster *c = t->c;
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const struct qd_mono end = extra_end(c, t->times);
 	const uint64_t all = c->config.peers | h->votes.nodes | (h->has_old ? h->old.nodes : 0);
 	const uint64_t outside = all & ~c->lead.view.members;
@@ -163,8 +164,8 @@ bool qd_lead_gives_vote(const struct qd_cluster *c, uint32_t id)
 {
 	const uint64_t others = c->lead.view.members & ~qd_set_of(id);
 	return !c->members[id - 1].has_vote &&
-	       qd_head_quorate(&c->kept.head, answered_since(c, c->right.start) & others,
-			       extras_since(c, c->right.start, qd_extra_counted(c)));
+	       qd_conf_header_quorate(&c->kept.head, answered_since(c, c->right.start) & others,
+				      extras_since(c, c->right.start, qd_extra_counted(c)));
 }
 
 static bool say_proved(struct qd_cluster_turn *t, uint32_t id)

@@ -33,9 +33,10 @@ static uint64_t who_remains(const struct qd_cluster *c)
 /* They have a leader, and prove their quorum, without this node. */
 static bool others_go_on(const struct qd_cluster *c)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const bool holds = who_says(c, QD_NEWS_HOLDS, QD_NEWS_HOLDS) != 0;
-	return !qd_cluster_makes(c) && qd_head_quorate(h, who_remains(c), holds ? qd_head_extras(h) : 0);
+	return !qd_cluster_makes(c) &&
+	       qd_conf_header_quorate(h, who_remains(c), holds ? qd_conf_header_tiebreakers(h) : 0);
 }
 
 /* It has begun to take over from a leader that waits for that, and is between two proposals. */
@@ -47,7 +48,7 @@ static bool takes_over(const struct qd_cluster *c)
 bool qd_leave_is_silent(const struct qd_cluster_turn *t)
 {
 	const struct qd_cluster *c = t->c;
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const bool has_part = qd_cluster_makes(c) || c->handing || takes_over(c) || qd_extra_held(c) != 0;
 	return has_part && !t->runs && c->state != QD_CLUSTER_LEFT &&
 	       qd_votes_of(&h->votes, c->config.node_id) == 0 && QD_RULE(LEAVER_HANDS_OVER);
@@ -55,10 +56,10 @@ bool qd_leave_is_silent(const struct qd_cluster_turn *t)
 
 bool qd_leave_awaits_stop(const struct qd_cluster *c)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const uint64_t stopping = who_runs(c) & who_says(c, QD_NEWS_LEAVING, QD_NEWS_LEAVING);
-	return stopping != 0 && !others_go_on(c) && qd_head_quorate(h, c->set, qd_head_extras(h)) &&
-	       QD_RULE(VOTES_STAY);
+	return stopping != 0 && !others_go_on(c) &&
+	       qd_conf_header_quorate(h, c->set, qd_conf_header_tiebreakers(h)) && QD_RULE(VOTES_STAY);
 }
 
 struct qd_mono qd_leave_listens_until(const struct qd_cluster *c, const struct qd_times *times)
@@ -71,12 +72,13 @@ struct qd_mono qd_leave_listens_until(const struct qd_cluster *c, const struct q
 bool qd_leave_is_early(const struct qd_cluster_turn *t)
 {
 	const struct qd_cluster *c = t->c;
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	if ((c->state == QD_CLUSTER_JOINING && !takes_over(c)) || !QD_RULE(LEAVER_WAITS))
 		return false;
 	if (qd_mono_before(t->now, qd_leave_listens_until(c, t->times)))
 		return true;
-	const bool could = who_remains(c) != 0 && qd_head_quorate(h, who_remains(c), qd_head_extras(h));
+	const bool could = who_remains(c) != 0 &&
+			   qd_conf_header_quorate(h, who_remains(c), qd_conf_header_tiebreakers(h));
 	return !others_go_on(c) && (could || who_runs(c) != 0);
 }
 

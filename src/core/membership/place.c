@@ -6,23 +6,23 @@
 
 /* Who is given a vote may have the place of another machine, which is away with its vote, and may see the disk: the disk is
  * told first. */
-struct qd_place qd_place_next(const struct qd_cluster *c)
+struct qd_replacement qd_place_next(const struct qd_cluster *c)
 {
 	const uint64_t others = c->lead.view.members & ~qd_set_of(c->config.node_id);
 	if (!qd_cluster_leads(c) || !c->disk.held || !QD_RULE(PLACE_TOLD))
-		return (struct qd_place){0};
+		return (struct qd_replacement){0};
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
 		/* Only the start that is in the view answers; of a node that was removed meanwhile none is known. */
 		const uint64_t member = c->lead.view.incarnation[id - 1];
 		if (member == qd_cluster_incarnation(c, id) && qd_lead_gives_vote(c, id))
-			return (struct qd_place){id, member - 1};
+			return (struct qd_replacement){id, member - 1};
 	}
-	return (struct qd_place){0};
+	return (struct qd_replacement){0};
 }
 
 bool qd_place_is_told(const struct qd_cluster *c, uint32_t id)
 {
-	const struct qd_place *p = &c->disk.place;
+	const struct qd_replacement *p = &c->disk.place;
 	return !c->disk.held || !QD_RULE(PLACE_TOLD) ||
 	       (p->node == id && p->over + 1 >= qd_cluster_incarnation(c, id));
 }

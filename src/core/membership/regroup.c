@@ -108,11 +108,11 @@ static void count_votes(struct qd_cluster_turn *t)
 	struct qd_cluster *c = t->c;
 	struct qd_lead *l = &c->lead;
 	qd_extra_adopt(t);
-	const uint32_t could = qd_head_extras(&l->head);
-	if (qd_head_quorate(&l->head, l->voting, 0)) {
+	const uint32_t could = qd_conf_header_tiebreakers(&l->head);
+	if (qd_conf_header_quorate(&l->head, l->voting, 0)) {
 		qd_cluster_move(t, QD_CLUSTER_INSTALLING);
 		c->wait = QD_WAIT_INSTALL;
-	} else if (qd_head_quorate(&l->head, l->voting, could)) {
+	} else if (qd_conf_header_quorate(&l->head, l->voting, could)) {
 		qd_cluster_move(t, QD_CLUSTER_GETTING_EXTRA);
 	} else {
 		fall_short(t);
@@ -227,9 +227,9 @@ static void stand_back(struct qd_cluster_turn *t)
 /* It does not answer at all here. */
 static bool extra_is_silent(const struct qd_cluster *c)
 {
-	const uint32_t needed = qd_head_extras(&c->lead.head) & ~qd_extra_held(c);
-	const bool disk = (needed & QD_EXTRA_DISK) != 0 && !c->disk.reachable;
-	const bool witness = (needed & QD_EXTRA_WITNESS) != 0 && !c->witness.answered;
+	const uint32_t needed = qd_conf_header_tiebreakers(&c->lead.head) & ~qd_extra_held(c);
+	const bool disk = (needed & QD_TIEBREAKER_DISK) != 0 && !c->disk.reachable;
+	const bool witness = (needed & QD_TIEBREAKER_WITNESS) != 0 && !c->witness.answered;
 	return disk || witness;
 }
 
@@ -250,7 +250,7 @@ static void got_extra(struct qd_cluster_turn *t)
 		abandon(t, c->wait);
 		return;
 	}
-	if (!qd_head_quorate(&l->head, l->voting, qd_head_extras(&l->head))) {
+	if (!qd_conf_header_quorate(&l->head, l->voting, qd_conf_header_tiebreakers(&l->head))) {
 		fall_short(t); /* by the newer configuration of the disk */
 		return;
 	}
@@ -263,7 +263,7 @@ static void got_extra(struct qd_cluster_turn *t)
 		stand_back(t);
 		return;
 	}
-	if (!qd_head_quorate(&l->head, l->voting, qd_extra_read(c)) || qd_extra_is_below(c) ||
+	if (!qd_conf_header_quorate(&l->head, l->voting, qd_extra_read(c)) || qd_extra_is_below(c) ||
 	    qd_extra_is_stale(c) || !qd_survivor_revoke(t))
 		return;
 	if (tag.epoch > l->before)
@@ -293,7 +293,7 @@ static void think_proposing(struct qd_cluster_turn *t)
 		const uint64_t missing = l->view.members & ~l->promised_by;
 		const bool self = qd_set_has(l->promised_by, c->config.node_id);
 		if (missing == 0 ||
-		    (!QD_RULE(ALL_PROMISE) && self && qd_head_quorate(&l->head, l->promised_by, 0)))
+		    (!QD_RULE(ALL_PROMISE) && self && qd_conf_header_quorate(&l->head, l->promised_by, 0)))
 			count_votes(t);
 	}
 	if (c->state == QD_CLUSTER_GETTING_EXTRA)
@@ -301,8 +301,8 @@ static void think_proposing(struct qd_cluster_turn *t)
 	if (c->state == QD_CLUSTER_INSTALLING) {
 		ask_installs(t);
 		if (c->kept.installed.epoch == l->view.epoch &&
-		    qd_head_quorate(&c->kept.head, l->installed_by & l->voting,
-				    qd_extra_tagged(c, &c->kept.head)))
+		    qd_conf_header_quorate(&c->kept.head, l->installed_by & l->voting,
+					   qd_extra_tagged(c, &c->kept.head)))
 			qd_lead_begin(t);
 	}
 }

@@ -31,7 +31,7 @@ struct qd_permit qd_permit_from_proved(const struct qd_proved *p)
 
 uint32_t qd_survivor_tiebreaker(const struct qd_votes *v, uint32_t leader, uint32_t member)
 {
-	const uint32_t tiebreaker = qd_votes_extra(v);
+	const uint32_t tiebreaker = qd_votes_tiebreaker(v);
 	const uint64_t without = v->nodes & ~qd_set_of(member);
 	const bool needs_both = !qd_votes_quorate(v, without, 0) &&
 				!qd_votes_quorate(v, without & ~qd_set_of(leader), tiebreaker);
@@ -40,7 +40,7 @@ uint32_t qd_survivor_tiebreaker(const struct qd_votes *v, uint32_t leader, uint3
 }
 
 /* During a change the old votes decide, too. */
-static const struct qd_votes *earlier_votes(const struct qd_head *h)
+static const struct qd_votes *earlier_votes(const struct qd_conf_header *h)
 {
 	return h->has_old ? &h->old : &h->votes;
 }
@@ -89,9 +89,10 @@ static uint64_t mark_of(const struct qd_cluster *c, uint32_t tiebreaker)
 	const struct qd_key newest = c->disk.evidence.newest_key;
 	if ((qd_extra_counted(c) & tiebreaker) == 0)
 		return 0;
-	if (tiebreaker == QD_EXTRA_WITNESS)
+	if (tiebreaker == QD_TIEBREAKER_WITNESS)
 		return c->survivor.renewal_session;
-	const bool room = !qd_key_is_none(newest) && qd_key_beat(newest) < QD_BEAT_MAX - 2 * QD_PERMIT_BEATS;
+	const bool room =
+		!qd_key_is_none(newest) && qd_key_renewal(newest) < QD_RENEWAL_MAX - 2 * QD_PERMIT_BEATS;
 	return room ? newest.value + QD_PERMIT_BEATS : 0;
 }
 
@@ -116,7 +117,7 @@ static void give(struct qd_cluster_turn *t, uint32_t to, uint64_t round)
 		return; /* the next round gives one */
 	m->u.proved = qd_permit_to_proved(&permit);
 	note_given(t, to, tiebreaker);
-	if (tiebreaker == QD_EXTRA_DISK)
+	if (tiebreaker == QD_TIEBREAKER_DISK)
 		g->last_key = (struct qd_key){permit.mark};
 }
 
@@ -159,7 +160,7 @@ bool qd_survivor_revoke(struct qd_cluster_turn *t)
 	struct qd_permits_given *g = &c->survivor.given;
 	if (!must_revoke(c))
 		return true;
-	const bool disk = g->tiebreaker == QD_EXTRA_DISK;
+	const bool disk = g->tiebreaker == QD_TIEBREAKER_DISK;
 	const bool covered = disk ? qd_permit_covers(g->last_key, c->disk.evidence.key)
 				  : c->survivor.renewal_epoch <= g->epoch;
 	if (covered && QD_RULE(PERMIT_REVOKED))
@@ -208,7 +209,7 @@ void qd_survivor_answered(struct qd_cluster_turn *t)
 
 static uint32_t tiebreaker_here(const struct qd_cluster *c, uint64_t epoch)
 {
-	const struct qd_head *h = &c->want.head;
+	const struct qd_conf_header *h = &c->want.head;
 	return h->has_old ? 0 : qd_survivor_tiebreaker(&h->votes, qd_epoch_node(epoch), c->config.node_id);
 }
 
@@ -270,7 +271,7 @@ static bool disk_shows_permit(const struct qd_cluster *c)
 	const struct qd_permit_held *h = &c->survivor.held;
 	const struct qd_disk_evidence *e = &c->disk.evidence;
 	const bool covered = qd_permit_covers((struct qd_key){h->permit.mark}, e->key);
-	return h->permit.epoch != 0 && h->tiebreaker == QD_EXTRA_DISK && !c->disk.held &&
+	return h->permit.epoch != 0 && h->tiebreaker == QD_TIEBREAKER_DISK && !c->disk.held &&
 	       (covered || !QD_RULE(PERMIT_KEY)) &&
 	       (qd_mono_reached(h->since, e->watched) || !QD_RULE(PERMIT_WATCHED));
 }
@@ -306,7 +307,7 @@ static void held_think(struct qd_cluster_turn *t)
 struct qd_mono qd_survivor_poll_at(const struct qd_cluster *c, const struct qd_times *times)
 {
 	const struct qd_permit_held *h = &c->survivor.held;
-	if (h->permit.epoch == 0 || h->tiebreaker != QD_EXTRA_WITNESS)
+	if (h->permit.epoch == 0 || h->tiebreaker != QD_TIEBREAKER_WITNESS)
 		return QD_NEVER;
 	const struct qd_mono next = qd_mono_add(c->witness.shown_at, qd_span_div(times->look, POLLS_A_ROUND));
 	return qd_mono_max(silent_at(c, times), next);
@@ -332,7 +333,7 @@ void qd_survivor_witness(struct qd_cluster_turn *t, enum qd_witness_ask asked,
 	const bool renews = asked == QD_WITNESS_LOCK || asked == QD_WITNESS_RENEW || asked == QD_WITNESS_PUT;
 	if (renews && a->verdict == QD_WITNESS_OK)
 		note_renewal(t, a);
-	else if (is_valid(c, t->now) && c->survivor.held.tiebreaker == QD_EXTRA_WITNESS &&
+	else if (is_valid(c, t->now) && c->survivor.held.tiebreaker == QD_TIEBREAKER_WITNESS &&
 		 witness_shows_permit(c, a))
 		extend(t, c->witness.asked_at);
 }
@@ -342,7 +343,7 @@ uint32_t qd_survivor_of(const struct qd_cluster *c)
 	const struct qd_survivor *s = &c->survivor;
 	if (qd_cluster_leads(c))
 		return mark_of(c, s->given.tiebreaker) != 0 ? s->given.to : 0;
-	const bool witness = s->held.tiebreaker == QD_EXTRA_WITNESS && c->witness.answered &&
+	const bool witness = s->held.tiebreaker == QD_TIEBREAKER_WITNESS && c->witness.answered &&
 			     c->witness.session == s->held.permit.mark;
 	return witness || (disk_shows_permit(c) && c->disk.reachable) ? c->config.node_id : 0;
 }

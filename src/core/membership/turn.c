@@ -18,7 +18,7 @@ bool qd_regroup_usable(const struct qd_cluster *c, uint32_t id)
 	 * learns that only as a member. A leader that cannot end yet goes on taking care of its view. */
 	if (!self && c->members[id - 1].left)
 		return false;
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const bool follows = qd_cluster_leads(c) && qd_set_has(c->lead.view.members, id);
 	const uint64_t leading = self ? c->news.leading : c->members[id - 1].news.leading;
 	/* A group that is stuck keeps any node for ever: all must count it alike, or no view is made meanwhile. */
@@ -326,7 +326,7 @@ bool qd_turn_could_be_quorate(const struct qd_cluster *c)
 	const uint64_t able = who_could_keep(c);
 	if (!knows_newest(c)) /* a leader can count them */
 		return able == c->set || leader_heard(c, c->set) == 0;
-	return qd_head_quorate(&c->kept.head, who_counts(c) & able, extras);
+	return qd_conf_header_quorate(&c->kept.head, who_counts(c) & able, extras);
 }
 
 /* Somebody still waits for this node's last proposal, and it can make no other: that one may, with a disk or witness that is

@@ -10,24 +10,24 @@ static bool has_others(const struct qd_cluster *c, const struct qd_view *v)
 }
 
 /* What a node knows is about one of the two; during a change about the old rule's, which still decides. */
-uint32_t qd_voter_watched(const struct qd_head *h)
+uint32_t qd_voter_watched(const struct qd_conf_header *h)
 {
-	const uint32_t old = h->has_old && QD_RULE(VOTER_GOES) ? qd_votes_extra(&h->old) : 0;
-	return old != 0 ? old : qd_votes_extra(&h->votes);
+	const uint32_t old = h->has_old && QD_RULE(VOTER_GOES) ? qd_votes_tiebreaker(&h->old) : 0;
+	return old != 0 ? old : qd_votes_tiebreaker(&h->votes);
 }
 
 /* An old rule that does not count this disk or witness decides as well. */
-static bool comes_in(const struct qd_head *h, uint32_t extra)
+static bool comes_in(const struct qd_conf_header *h, uint32_t extra)
 {
-	const uint32_t asked = QD_RULE(VOTER_GOES) ? extra : qd_votes_extra(&h->votes);
-	return h->has_old && (qd_votes_extra(&h->old) & asked) == 0;
+	const uint32_t asked = QD_RULE(VOTER_GOES) ? extra : qd_votes_tiebreaker(&h->votes);
+	return h->has_old && (qd_votes_tiebreaker(&h->old) & asked) == 0;
 }
 
 /* The one that both rules count; 0: none. */
-static uint32_t settled(const struct qd_head *h)
+static uint32_t settled(const struct qd_conf_header *h)
 {
-	const uint32_t extra = qd_votes_extra(&h->votes);
-	return h->has_old ? extra & qd_votes_extra(&h->old) : extra;
+	const uint32_t extra = qd_votes_tiebreaker(&h->votes);
+	return h->has_old ? extra & qd_votes_tiebreaker(&h->old) : extra;
 }
 
 /* One has this view's tag, whatever the model was meanwhile. */
@@ -49,9 +49,9 @@ static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 {
 	const uint64_t elsewhere = qd_cluster_makes(c) ? c->lead.elsewhere : 0;
 	const uint64_t set = c->lead.view.members;
-	const struct qd_head *h = qd_extra_proposes(c) ? &c->lead.head : &c->kept.head;
+	const struct qd_conf_header *h = qd_extra_proposes(c) ? &c->lead.head : &c->kept.head;
 	const bool all = qd_set_contains(set, h->votes.nodes | (h->has_old ? h->old.nodes : 0));
-	const bool enough = qd_head_quorate(h, set, 0);
+	const bool enough = qd_conf_header_quorate(h, set, 0);
 	if (has_voted(c, extra))
 		return c->lead.view.epoch;
 	/* Whichever the last leader has found is the one; it may have ended the change unheard. */
@@ -68,7 +68,7 @@ static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
 
 static struct qd_tag tag_of(const struct qd_cluster *c, uint32_t extra)
 {
-	return (extra & QD_EXTRA_DISK) != 0 ? c->disk.head.tag : c->witness.tag;
+	return (extra & QD_TIEBREAKER_DISK) != 0 ? c->disk.head.tag : c->witness.tag;
 }
 
 /* That a leader was seen there is not enough: until that one has adopted it, it may be led back to the former one. */
@@ -103,18 +103,19 @@ uint32_t qd_voter_strange(const struct qd_cluster *c)
 	if (adopted && !epoch_is_used(c)) /* that was one, and not whichever answers next */
 		return 0;
 	if (c->disk.held && c->disk.slots_known &&
-	    (other == QD_EXTRA_DISK || !has_followed(c, QD_EXTRA_DISK)))
-		mask |= QD_EXTRA_DISK;
-	if (c->witness.epoch != 0 && (other == QD_EXTRA_WITNESS || !has_followed(c, QD_EXTRA_WITNESS)))
-		mask |= QD_EXTRA_WITNESS;
+	    (other == QD_TIEBREAKER_DISK || !has_followed(c, QD_TIEBREAKER_DISK)))
+		mask |= QD_TIEBREAKER_DISK;
+	if (c->witness.epoch != 0 &&
+	    (other == QD_TIEBREAKER_WITNESS || !has_followed(c, QD_TIEBREAKER_WITNESS)))
+		mask |= QD_TIEBREAKER_WITNESS;
 	return mask;
 }
 
 bool qd_voter_is_refused(struct qd_cluster_turn *t)
 {
 	const struct qd_lead *l = &t->c->lead;
-	const uint32_t strange = qd_voter_strange(t->c) & qd_head_extras(&l->head);
-	if (qd_head_quorate(&l->head, l->voting, qd_head_extras(&l->head) & ~strange))
+	const uint32_t strange = qd_voter_strange(t->c) & qd_conf_header_tiebreakers(&l->head);
+	if (qd_conf_header_quorate(&l->head, l->voting, qd_conf_header_tiebreakers(&l->head) & ~strange))
 		return false;
 	qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(t->c, strange),
 			 tag_of(t->c, strange).epoch);
@@ -140,7 +141,7 @@ bool qd_voter_confirms_below(const struct qd_cluster *c)
 
 bool qd_voter_is_unsure(const struct qd_cluster *c)
 {
-	return c->voter.extra == QD_EXTRA_WITNESS && c->witness.verdict == QD_WITNESS_UNCONFIRMED &&
+	return c->voter.extra == QD_TIEBREAKER_WITNESS && c->witness.verdict == QD_WITNESS_UNCONFIRMED &&
 	       qd_voter_confirms_below(c) && c->kept.voter_epoch != c->lead.view.epoch;
 }
 
@@ -194,7 +195,7 @@ static bool sees_on_disk(const struct qd_cluster *c, uint32_t leader, struct qd_
 
 static bool sees(const struct qd_cluster *c, uint32_t extra, uint32_t leader, struct qd_mono now)
 {
-	if (extra == QD_EXTRA_DISK)
+	if (extra == QD_TIEBREAKER_DISK)
 		return sees_on_disk(c, leader, now);
 	return c->witness.answered && c->witness.holder == leader &&
 	       c->witness.shown_epoch == c->kept.installed.epoch;
@@ -202,7 +203,7 @@ static bool sees(const struct qd_cluster *c, uint32_t extra, uint32_t leader, st
 
 static bool can_look(const struct qd_cluster *c, uint32_t extra)
 {
-	return extra == QD_EXTRA_DISK ? c->disk.reachable : c->witness.answered;
+	return extra == QD_TIEBREAKER_DISK ? c->disk.reachable : c->witness.answered;
 }
 
 static struct qd_mono other_at(const struct qd_cluster *c, const struct qd_times *times)
@@ -281,7 +282,8 @@ static void learn(struct qd_cluster *c)
 		return;
 	/* Proved by these votes, not by those before a change. */
 	if (qd_mono_before(c->voter.head_since, c->right.start) &&
-	    !qd_head_quorate(&c->kept.head, v->members, qd_head_extras(&c->kept.head) & ~c->voter.extra)) {
+	    !qd_conf_header_quorate(&c->kept.head, v->members,
+				    qd_conf_header_tiebreakers(&c->kept.head) & ~c->voter.extra)) {
 		c->want.voter_epoch = v->epoch;
 	} else if (c->want.voter_epoch == 0 && has_others(c, v)) {
 		c->want.voter_epoch = QD_VOTER_SOME;
@@ -293,7 +295,7 @@ static void learn(struct qd_cluster *c)
  * voted at an earlier time is no better than any other. */
 static void follow_model(struct qd_cluster *c)
 {
-	const struct qd_head *next = &c->want.head;
+	const struct qd_conf_header *next = &c->want.head;
 	const bool shared = has_others(c, &c->want.installed);
 	if (qd_voter_watched(next) != qd_voter_watched(&c->kept.head)) {
 		c->want.voter_epoch = qd_voter_watched(next) != 0 && shared ? QD_VOTER_SOME : 0;

@@ -34,7 +34,7 @@ static void note_lock(struct qd_witness_voter *w, uint64_t epoch)
 	w->locked_session = w->session;
 }
 
-static void ask(struct qd_cluster_turn *t, enum qd_witness_ask what, const struct qd_head *head)
+static void ask(struct qd_cluster_turn *t, enum qd_witness_ask what, const struct qd_conf_header *head)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_witness_voter *w = &c->witness;
@@ -92,7 +92,7 @@ static bool must_confirm(const struct qd_cluster *c, struct qd_mono now)
 	 * lost that view since. */
 	return qd_cluster_leads(c) && c->witness.verdict == QD_WITNESS_UNCONFIRMED && !c->lead.change_open &&
 	       !qd_voter_is_unsure(c) && qd_cluster_right_runs(c, now) &&
-	       qd_mono_before(c->witness.unconfirmed_at, qd_lead_proof(c, QD_EXTRA_WITNESS));
+	       qd_mono_before(c->witness.unconfirmed_at, qd_lead_proof(c, QD_TIEBREAKER_WITNESS));
 }
 
 /* What to ask next; false: nothing. */
@@ -100,8 +100,8 @@ static bool due_ask(const struct qd_cluster *c, const struct qd_times *times, st
 		    enum qd_witness_ask *what)
 {
 	const struct qd_witness_voter *w = &c->witness;
-	const bool counts = (qd_head_extras(&c->kept.head) & QD_EXTRA_WITNESS) != 0;
-	const bool counts_there = (qd_head_extras(&c->lead.head) & QD_EXTRA_WITNESS) != 0;
+	const bool counts = (qd_conf_header_tiebreakers(&c->kept.head) & QD_TIEBREAKER_WITNESS) != 0;
+	const bool counts_there = (qd_conf_header_tiebreakers(&c->lead.head) & QD_TIEBREAKER_WITNESS) != 0;
 	const bool leads = qd_cluster_leads(c);
 	const bool wanted = (leads && counts && qd_leave_serves(c)) || (qd_extra_proposes(c) && counts_there);
 	if (qd_carrier_offers(c) || c->carrier.declines) {
@@ -119,7 +119,7 @@ static bool due_ask(const struct qd_cluster *c, const struct qd_times *times, st
 	if (!wanted) {
 		const bool runs = (c->flags & QD_NEWS_RUNS) != 0 ||
 				  (c->right.held && qd_mono_before(now, c->right.stopped_by));
-		const bool uncounted = qd_extra_is_uncounted(c, QD_EXTRA_WITNESS, now, times, runs) &&
+		const bool uncounted = qd_extra_is_uncounted(c, QD_TIEBREAKER_WITNESS, now, times, runs) &&
 				       !qd_extra_heir_knows(c);
 		*what = uncounted ? QD_WITNESS_RELEASE : QD_WITNESS_YIELD;
 		return qd_extra_has_witness(c) && c->state != QD_CLUSTER_PREPARING &&
@@ -131,7 +131,7 @@ static bool due_ask(const struct qd_cluster *c, const struct qd_times *times, st
 	const bool installed = c->kept.installed.epoch == c->lead.view.epoch;
 	*what = QD_WITNESS_PUT;
 	if (installed && qd_tag_compare(w->tag, c->kept.head.tag) < 0 &&
-	    (qd_voter_strange(c) & QD_EXTRA_WITNESS) == 0)
+	    (qd_voter_strange(c) & QD_TIEBREAKER_WITNESS) == 0)
 		return true;
 	*what = QD_WITNESS_RENEW;
 	return true;
@@ -157,7 +157,7 @@ struct qd_mono qd_ask_at(const struct qd_cluster *c, const struct qd_times *time
 }
 
 /* Who proposes names the newest configuration of those who promised. */
-static const struct qd_head *head_for(const struct qd_cluster *c, enum qd_witness_ask what)
+static const struct qd_conf_header *head_for(const struct qd_cluster *c, enum qd_witness_ask what)
 {
 	if (what == QD_WITNESS_PUT || what == QD_WITNESS_CONFIRM)
 		return &c->kept.head;

@@ -5,7 +5,7 @@
 static uint32_t extra_holder(const struct qd_node *n)
 {
 	const struct qd_cluster *c = &n->cluster;
-	const uint32_t extras = qd_head_extras(&c->kept.head);
+	const uint32_t extras = qd_conf_header_tiebreakers(&c->kept.head);
 	if (qd_extra_held(c) != 0)
 		return c->config.node_id;
 	if (extras == 0)
@@ -14,7 +14,7 @@ static uint32_t extra_holder(const struct qd_node *n)
 	for (uint32_t id = qd_set_next(c->hears, 0); id != 0; id = qd_set_next(c->hears, id))
 		if (c->members[id - 1].news_known && (c->members[id - 1].news.flags & QD_NEWS_HOLDS) != 0)
 			return id;
-	return (extras & QD_EXTRA_DISK) != 0 ? c->disk.holder : c->witness.holder;
+	return (extras & QD_TIEBREAKER_DISK) != 0 ? c->disk.holder : c->witness.holder;
 }
 
 /* A member keeps that it has voted only some time after its leader has said so. */
@@ -42,13 +42,14 @@ static void show_nodes(const struct qd_cluster *c, struct qd_cluster_status *out
 /* Of the nodes in `present`, without those whose votes do not count. */
 static void show_votes(const struct qd_cluster *c, uint64_t present, struct qd_cluster_status *out)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	uint64_t set = 0;
 	for (uint32_t id = qd_set_next(present, 0); id != 0; id = qd_set_next(present, id))
 		set |= (out->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0 ? qd_set_of(id) : 0;
-	const uint32_t extras =
-		qd_set_has(present, out->extra_holder) ? qd_head_extras(h) & ~qd_voter_strange(c) : 0;
-	const struct qd_votes *votes = qd_head_short(h, set, extras);
+	const uint32_t extras = qd_set_has(present, out->extra_holder)
+					? qd_conf_header_tiebreakers(h) & ~qd_voter_strange(c)
+					: 0;
+	const struct qd_votes *votes = qd_conf_header_short(h, set, extras);
 	out->votes_present = qd_votes_sum(votes, set, extras);
 	out->votes_needed = qd_votes_need(votes);
 	out->votes_total = qd_votes_total(votes);
@@ -76,7 +77,7 @@ static uint32_t survivor(const struct qd_node *n, uint64_t astray)
 void qd_cluster_status_get(const struct qd_node *n, struct qd_cluster_status *out)
 {
 	const struct qd_cluster *c = &n->cluster;
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const bool active = c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_LEADING;
 	const struct qd_view *v = &c->kept.installed;
 

@@ -91,7 +91,7 @@ static void show_disk(struct qd_node *n)
 		.takeable = (a->takeable && qd_path_ready(a, a->look_path)) || a->state == QD_ARB_TAKING,
 		/* Who waits for its reset looks no more: what it saw last says nothing of its leader. */
 		.reachable = a->state != QD_ARB_RESET && qd_path_ready(a, owner ? a->own.path : a->look_path),
-		.place = owner ? a->own.place : (struct qd_place){0},
+		.place = owner ? a->own.place : (struct qd_replacement){0},
 		.replaced = a->replaced,
 		.looked = a->records_known,
 		.owners = a->max_counter,

@@ -53,7 +53,7 @@ static void put_key(struct line *l, struct qd_key key)
 	put_char(l, '.');
 	put_number(l, qd_key_incarnation(key), 10, 1);
 	put_char(l, '.');
-	put_number(l, qd_key_beat(key), 10, 1);
+	put_number(l, qd_key_renewal(key), 10, 1);
 }
 
 static const char *disk_text(uint64_t verdict)
@@ -153,7 +153,7 @@ static const char *verdict_text(uint64_t v)
 
 static const char *extra_text(uint64_t v)
 {
-	return v == QD_EXTRA_DISK ? "quorum disk" : "witness";
+	return v == QD_TIEBREAKER_DISK ? "quorum disk" : "witness";
 }
 
 static void put_node(struct line *l, uint64_t id)

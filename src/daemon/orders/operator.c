@@ -95,8 +95,9 @@ static bool same_witness(const struct qd_conf *a, const struct qd_conf *b)
 /* A node that misses the change would ask the old one, and get its vote. */
 static bool keeps_witness(struct qd_operator *o, const struct qd_conf *fresh)
 {
-	const struct qd_head *head = &o->config.node->cluster.kept.head;
-	if ((qd_head_extras(head) & QD_EXTRA_WITNESS) == 0 || same_witness(o->config.conf, fresh))
+	const struct qd_conf_header *head = &o->config.node->cluster.kept.head;
+	if ((qd_conf_header_tiebreakers(head) & QD_TIEBREAKER_WITNESS) == 0 ||
+	    same_witness(o->config.conf, fresh))
 		return true;
 	qd_control_server_refuse(
 		o->config.control, QD_REPLY_INVALID,
@@ -306,7 +307,7 @@ static void think_force(struct qd_operator *o, struct qd_mono now)
 
 /* ------------------------------------------------ reading */
 
-static const struct qd_head *head_of(const struct qd_operator *o)
+static const struct qd_conf_header *head_of(const struct qd_operator *o)
 {
 	return &o->config.node->cluster.kept.head;
 }

@@ -13,10 +13,10 @@ static bool is_proved_above(const struct qd_cluster *c, uint64_t epoch)
 /* The disk or witness has the head, where this node holds it. It comes after the members. */
 static bool extra_has_it(const struct qd_cluster *c)
 {
-	const struct qd_head *h = &c->kept.head;
-	const uint32_t extras = c->state == QD_CLUSTER_LEADING ? qd_head_extras(h) : 0;
-	const bool disk = (extras & QD_EXTRA_DISK) != 0 && c->disk.held;
-	const bool witness = (extras & QD_EXTRA_WITNESS) != 0 && c->witness.epoch != 0;
+	const struct qd_conf_header *h = &c->kept.head;
+	const uint32_t extras = c->state == QD_CLUSTER_LEADING ? qd_conf_header_tiebreakers(h) : 0;
+	const bool disk = (extras & QD_TIEBREAKER_DISK) != 0 && c->disk.held;
+	const bool witness = (extras & QD_TIEBREAKER_WITNESS) != 0 && c->witness.epoch != 0;
 	if (disk && (!c->disk.slots_known || qd_tag_compare(c->disk.head.tag, h->tag) != 0))
 		return false;
 	return !witness || qd_tag_compare(c->witness.tag, h->tag) == 0;

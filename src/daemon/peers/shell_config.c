@@ -48,8 +48,8 @@ struct qd_shell_config {
 	struct qd_control_spread spread;
 	uint64_t fetch; /* under way; 0: none */
 	struct qd_mono fetch_at;
-	struct qd_kept kept;
-	struct qd_kept durable;
+	struct qd_state kept;
+	struct qd_state durable;
 	uint64_t writes;
 	struct qd_kept_trouble trouble;
 	bool repeats; /* the last result was a failure that was said before */
@@ -164,8 +164,8 @@ static void on_fetched(void *context, const struct qd_transfer_done *done)
 		c->no_text = true; /* over no network */
 }
 
-void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t from, const struct qd_kept *kept,
-			  struct qd_mono now)
+void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t from,
+			  const struct qd_state *kept, struct qd_mono now)
 {
 	qd_assert(!c->open);
 	c->open = true;
@@ -199,7 +199,7 @@ static void give_up_text(struct qd_shell_config *c, struct qd_event *ev, char *w
 	c->no_text = false;
 	ev->kind = QD_EVENT_KEPT;
 	ev->u.kept.turn = c->turn;
-	ev->u.kept.result = QD_KEEP_NO_TEXT;
+	ev->u.kept.result = QD_PERSIST_NO_TEXT;
 }
 
 /* Said once for each reason. */
@@ -234,7 +234,7 @@ const char *qd_shell_config_trouble(const struct qd_shell_config *c)
 
 static void take_durable(struct qd_shell_config *c)
 {
-	const struct qd_head *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->kept.head;
 	const bool other = memcmp(c->durable.head.body, h->body, QD_DIGEST_BYTES) != 0;
 	if (qd_tag_compare(h->tag, c->durable.head.tag) != 0)
 		c->spread.since = qd_clock_now();
@@ -278,7 +278,7 @@ bool qd_shell_config_next(struct qd_shell_config *c, struct qd_event *ev, char *
 		take_durable(c);
 	ev->kind = QD_EVENT_KEPT;
 	ev->u.kept.turn = turn;
-	ev->u.kept.result = ok ? QD_KEEP_DURABLE : QD_KEEP_FAILED;
+	ev->u.kept.result = ok ? QD_PERSIST_DURABLE : QD_PERSIST_FAILED;
 	return true;
 }
 
@@ -348,7 +348,7 @@ void qd_shell_config_configure(struct qd_shell_config *c, const struct qd_conf *
 /* The body that the kept head names, if there is one. 0, or an error and why. *text is the caller's to free. */
 static int kept_text(const char *state_dir, struct qd_tag *tag, char **text, size_t *len_bytes, char *why)
 {
-	struct qd_head head;
+	struct qd_conf_header head;
 	struct qd_bodies *bodies = NULL;
 	*text = NULL;
 	int rc = qd_kept_peek(state_dir, &head, why);
@@ -435,11 +435,11 @@ static int load_text(struct qd_shell_config *c, const struct qd_conf *conf, char
 }
 
 int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd_conf *conf,
-			 struct qd_shell_config **out, struct qd_kept *kept, char *why)
+			 struct qd_shell_config **out, struct qd_state *kept, char *why)
 {
 	struct qd_shell_config *c = calloc(1, sizeof *c);
 	struct qd_kept_options options;
-	struct qd_head head;
+	struct qd_conf_header head;
 	struct qd_conf_body body = {0};
 	enum qd_kept_found found;
 	char trouble[QD_KEPT_WHY_MAX] = "";

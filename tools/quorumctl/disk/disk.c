@@ -295,7 +295,7 @@ void qd_disk_key_text(struct qd_key key, char to[QD_DISK_KEY_TEXT])
 		(void)snprintf(to, QD_DISK_KEY_TEXT,
 			       "0x%016" PRIx64 " (node %" PRIu32 ", incarnation %" PRIu32 ", beat %" PRIu32
 			       ")",
-			       key.value, node, qd_key_incarnation(key), qd_key_beat(key));
+			       key.value, node, qd_key_incarnation(key), qd_key_renewal(key));
 	else
 		(void)snprintf(to, QD_DISK_KEY_TEXT, "0x%016" PRIx64 " (not a node's)", key.value);
 }

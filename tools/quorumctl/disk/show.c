@@ -86,7 +86,7 @@ static int show_slots(const struct qd_disk *d, const struct qd_superblock *s, js
 			status = qd_disk_failed(d, "configuration slot", outcome);
 			break;
 		}
-		qd_config_slot_judge(slot, sizeof(slot), s->sector_bytes, &c);
+		qd_config_slot_validate(slot, sizeof(slot), s->sector_bytes, &c);
 		if (c.verdict != QD_QDISK_EMPTY)
 			(void)json_array_append_new(list, json_pack("{s:o,s:s,s:o,s:o,s:o}", "slot",
 								    number(i), "state", slot_state(c.verdict),

@@ -34,7 +34,7 @@ static int read_slots(const struct qd_disk *d, const struct qd_superblock *s, ui
 					  QD_QDISK_SLOT_BYTES / s->sector_bytes, slot);
 		if (outcome != QD_OUTCOME_GOOD)
 			return qd_disk_failed(d, "configuration slot", outcome);
-		qd_config_slot_judge(slot, sizeof(slot), s->sector_bytes, &c);
+		qd_config_slot_validate(slot, sizeof(slot), s->sector_bytes, &c);
 		if (c.verdict == QD_QDISK_OK)
 			*views = largest(*views, qd_epoch_counter(c.head.tag.epoch) + 1);
 	}

@@ -91,7 +91,7 @@ static bool reaches_extra(const struct qd_facts *f, const json_t *status, const 
 	const json_t *witness = json_object_get(status, "witness");
 	if (json_is_true(json_object_get(extra, "another_here")))
 		return false;
-	if (qd_votes_extra(&f->votes) == QD_EXTRA_WITNESS)
+	if (qd_votes_tiebreaker(&f->votes) == QD_TIEBREAKER_WITNESS)
 		return json_is_true(json_object_get(witness, "reachable")) &&
 		       json_is_true(json_object_get(json_object_get(witness, "record"), "confirmed"));
 	for (size_t i = 0; i < json_array_size(paths); i++)

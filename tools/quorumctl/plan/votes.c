@@ -7,7 +7,7 @@
 static bool keeps_extra(const struct qd_case *c)
 {
 	return qd_set_has(c->members, c->facts->holder) &&
-	       qd_votes_extra(&c->votes) == qd_votes_extra(&c->facts->votes);
+	       qd_votes_tiebreaker(&c->votes) == qd_votes_tiebreaker(&c->facts->votes);
 }
 
 /* Only the node that is asked is known to reach it, or not to. */
@@ -16,7 +16,7 @@ static enum qd_case_answer gets_extra(const struct qd_case *c)
 	const struct qd_facts *f = c->facts;
 	if (keeps_extra(c))
 		return QD_CASE_YES;
-	if (qd_votes_extra(&c->votes) != qd_votes_extra(&f->votes))
+	if (qd_votes_tiebreaker(&c->votes) != qd_votes_tiebreaker(&f->votes))
 		return QD_CASE_UNKNOWN;
 	if (f->reaches && f->holder != 0 && qd_set_has(c->members & f->voters, f->self))
 		return QD_CASE_YES;
@@ -59,7 +59,7 @@ void qd_case_count(struct qd_case *c)
 	const bool taken = c->kind != QD_CASE_CONFIG || change_votes(c);
 	const uint64_t voters = c->members & f->voters;
 	const uint32_t extra =
-		c->members != 0 && !(regroups && f->witness_fails) ? qd_votes_extra(&c->votes) : 0;
+		c->members != 0 && !(regroups && f->witness_fails) ? qd_votes_tiebreaker(&c->votes) : 0;
 	c->needs_extra = !qd_votes_quorate(&c->votes, voters, 0);
 	if (!taken || !qd_votes_quorate(&c->votes, voters, extra))
 		c->quorum = QD_CASE_NO;

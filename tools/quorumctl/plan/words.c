@@ -43,7 +43,7 @@ static void say_nodes(struct words *w, uint64_t nodes, const char *last)
 
 static const char *extra_of(const struct qd_case *c)
 {
-	return qd_votes_extra(&c->votes) == QD_EXTRA_DISK ? "quorum disk" : "witness";
+	return qd_votes_tiebreaker(&c->votes) == QD_TIEBREAKER_DISK ? "quorum disk" : "witness";
 }
 
 static json_t *answer_of(enum qd_case_answer answer)

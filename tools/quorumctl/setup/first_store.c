@@ -35,7 +35,7 @@ static bool is_empty(const char *folder)
 /* The copy of a new store looks new, whatever has happened since. */
 static bool is_in_place(const struct qd_kept_slots *slots, uint32_t i)
 {
-	struct qd_kept_origin is = {0};
+	struct qd_state_origin is = {0};
 	const int folder = open(slots->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (folder < 0)
 		return false;
@@ -43,21 +43,21 @@ static bool is_in_place(const struct qd_kept_slots *slots, uint32_t i)
 	const bool known = qd_file_born(folder, &is.directory_inode, &is.directory_birth_ns) == 0 &&
 			   qd_file_born(slots->file[i].fd, &is.file_inode, &is.file_birth_ns) == 0;
 	(void)close(folder); /* only read */
-	return known && qd_kept_origin_same_place(&slots->file[i].slot.origin, &is);
+	return known && qd_state_origin_same_place(&slots->file[i].slot.origin, &is);
 }
 
 enum qd_first_store qd_first_store_find(const char *state_dir)
 {
-	const struct qd_kept_origin nobody = {.node_id = QD_NODE_ID_MIN};
+	const struct qd_state_origin nobody = {.node_id = QD_NODE_ID_MIN};
 	char why[QD_KEPT_SLOTS_WHY_MAX];
 	struct qd_kept_slots slots;
 	if (is_empty(state_dir))
 		return QD_FIRST_STORE_NONE;
 	bool created = qd_kept_slots_open(&slots, state_dir, &nobody, false, why) == 0;
 	for (uint32_t i = 0; i < QD_KEPT_SLOTS && created; i++) {
-		const struct qd_kept_slot *s = &slots.file[i].slot;
-		created = slots.file[i].verdict == QD_KEPT_OK && s->kept.has_vote &&
-			  qd_kept_untouched(&s->kept) && is_in_place(&slots, i);
+		const struct qd_state_slot *s = &slots.file[i].slot;
+		created = slots.file[i].verdict == QD_STATE_OK && s->stored.has_vote &&
+			  qd_kept_untouched(&s->stored) && is_in_place(&slots, i);
 	}
 	qd_kept_slots_close(&slots);
 	return created ? QD_FIRST_STORE_CREATED : QD_FIRST_STORE_OTHER;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads and writes one little-endian number of 1 to 8 bytes. The caller guarantees that the buffer has room. Pure. */
-#ifndef QD_CODEC_LITTLE_H
-#define QD_CODEC_LITTLE_H
+#ifndef QD_CODEC_LITTLE_ENDIAN_H
+#define QD_CODEC_LITTLE_ENDIAN_H
 
 #include "base/bytes.h"
 

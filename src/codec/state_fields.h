@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The field layout of a slot of persistent state. The codec in kept.c and the tests are generated from this list, and
- * docs/internals/formats/state-store.md shows it. Callers of the codec use kept.h instead.
+/* The field layout of a slot of persistent state. The codec in state.c and the tests are generated from this list, and
+ * docs/internals/formats/state-store.md shows it. Callers of the codec use state.h instead.
  *
  * X(kind, field, offset, size): U16, U32 and U64 are little-endian numbers; RAW is unconverted bytes. Bytes outside of
  * all fields are zero. */
-#ifndef QD_CODEC_KEPT_FIELDS_H
-#define QD_CODEC_KEPT_FIELDS_H
+#ifndef QD_CODEC_STATE_FIELDS_H
+#define QD_CODEC_STATE_FIELDS_H
 
 /* Between them: 64 incarnations, the head; behind them: zeros, the checksum. */
-#define QD_KEPT_FIELDS(X)                                                                                    \
+#define QD_STATE_FIELDS(X)                                                                                   \
 	X(RAW, magic, 0, 8)                                                                                  \
 	X(U16, format, 8, 2)                                                                                 \
 	X(U16, flags, 10, 2)                                                                                 \
@@ -27,10 +27,10 @@
 	X(U64, voter_epoch, 888, 8)
 
 enum {
-	QD_KEPT_MAGIC_BYTES = 8,
-	QD_KEPT_INCARNATIONS_AT = 120, /* 64 numbers of 8 bytes: of node id at (id - 1) * 8 */
-	QD_KEPT_HEAD_AT = 632, /* QD_QDISK_HEAD_BYTES, as in a configuration slot of the quorum disk */
-	QD_KEPT_CRC_AT = 1020, /* CRC-32C of the bytes before it */
+	QD_STATE_MAGIC_BYTES = 8,
+	QD_STATE_INCARNATIONS_AT = 120, /* 64 numbers of 8 bytes: of node id at (id - 1) * 8 */
+	QD_STATE_HEAD_AT = 632, /* QD_QDISK_HEAD_BYTES, as in a configuration slot of the quorum disk */
+	QD_STATE_CRC_AT = 1020, /* CRC-32C of the bytes before it */
 };
 
 #endif

@@ -2,8 +2,8 @@
 /* What nodes agree on: the tag and the header of the cluster configuration, views, and a node's persistent state. The
  * core interprets only the header; the configuration itself (names, addresses, groups) is text that the daemon carries.
  * Pure. */
-#ifndef QD_CODEC_HEAD_H
-#define QD_CODEC_HEAD_H
+#ifndef QD_CODEC_CONF_HEADER_H
+#define QD_CODEC_CONF_HEADER_H
 
 #include "codec/votes.h"
 
@@ -25,7 +25,7 @@ static inline int qd_tag_compare(struct qd_tag a, struct qd_tag b)
 	return a.version < b.version ? -1 : a.version > b.version;
 }
 
-struct qd_head {
+struct qd_conf_header {
 	struct qd_tag tag;
 	struct qd_votes votes;
 	bool has_old; /* a change of votes that is not final: `old` needs its majority, too */
@@ -36,27 +36,29 @@ struct qd_head {
 };
 
 /* Quorate under the votes, and under the old ones while they count. */
-static inline bool qd_head_quorate(const struct qd_head *h, uint64_t set, uint32_t extras)
+static inline bool qd_conf_header_quorate(const struct qd_conf_header *h, uint64_t set, uint32_t tiebreakers)
 {
-	return qd_votes_quorate(&h->votes, set, extras) &&
-	       (!h->has_old || qd_votes_quorate(&h->old, set, extras));
+	return qd_votes_quorate(&h->votes, set, tiebreakers) &&
+	       (!h->has_old || qd_votes_quorate(&h->old, set, tiebreakers));
 }
 
 /* What people are told: the votes, or the old ones where those alone are short. */
-static inline const struct qd_votes *qd_head_short(const struct qd_head *h, uint64_t set, uint32_t extras)
+static inline const struct qd_votes *qd_conf_header_short(const struct qd_conf_header *h, uint64_t set,
+							  uint32_t tiebreakers)
 {
-	return qd_votes_quorate(&h->votes, set, extras) && !qd_head_quorate(h, set, extras) ? &h->old
-											    : &h->votes;
+	return qd_votes_quorate(&h->votes, set, tiebreakers) && !qd_conf_header_quorate(h, set, tiebreakers)
+		       ? &h->old
+		       : &h->votes;
 }
 
 /* Everything beside the nodes that one of the rules counts. */
-static inline uint32_t qd_head_extras(const struct qd_head *h)
+static inline uint32_t qd_conf_header_tiebreakers(const struct qd_conf_header *h)
 {
-	return qd_votes_extra(&h->votes) | (h->has_old ? qd_votes_extra(&h->old) : 0);
+	return qd_votes_tiebreaker(&h->votes) | (h->has_old ? qd_votes_tiebreaker(&h->old) : 0);
 }
 
 /* Starts of a node up to this incarnation are over: a later one, perhaps of another machine, has its place. */
-struct qd_place {
+struct qd_replacement {
 	uint32_t node; /* 0: none */
 	uint64_t over;
 };
@@ -68,10 +70,10 @@ struct qd_view {
 };
 
 /* On the node's own disk, replaced as a whole. */
-struct qd_kept {
+struct qd_state {
 	uint64_t promised; /* the highest epoch promised */
 	struct qd_view installed;
-	struct qd_head head;
+	struct qd_conf_header head;
 	bool has_vote; /* the store is provably this node's own, or a view that was quorate without it has taken it in */
 	/* The disk or witness that votes has the tag of this view, as far as this node knows; QD_VOTER_SOME: of any; 0: it
 	 * was in no view since that votes. */
@@ -80,10 +82,10 @@ struct qd_kept {
 };
 
 /* What came of QD_ACTION_KEEP. */
-enum qd_keep_result {
-	QD_KEEP_DURABLE = 0,
-	QD_KEEP_FAILED,	 /* it may be durable all the same */
-	QD_KEEP_NO_TEXT, /* nothing was written: whoever has the text of the configuration cannot be reached */
+enum qd_persist_result {
+	QD_PERSIST_DURABLE = 0,
+	QD_PERSIST_FAILED, /* it may be durable all the same */
+	QD_PERSIST_NO_TEXT, /* nothing was written: whoever has the text of the configuration cannot be reached */
 };
 
 #endif
