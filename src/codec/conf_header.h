@@ -81,7 +81,7 @@ struct qd_state {
 	bool other_voter; /* the disk or witness that it sees was seen not to be the one that its leader holds */
 };
 
-/* What came of QD_ACTION_KEEP. */
+/* What came of QD_ACTION_PERSIST. */
 enum qd_persist_result {
 	QD_PERSIST_DURABLE = 0,
 	QD_PERSIST_FAILED, /* it may be durable all the same */

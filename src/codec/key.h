@@ -14,7 +14,7 @@
 enum {
 	QD_NODE_ID_MIN = 1,
 	QD_NODE_ID_MAX = 64,	   /* node sets are 64-bit maps; the disk has one record pair a node */
-	QD_RENEWAL_MAX = 0xffffff, /* 24 bits: 582 days at one beat every 3 s, then a new incarnation */
+	QD_RENEWAL_MAX = 0xffffff, /* 24 bits: 582 days at one renewal every 3 s, then a new incarnation */
 	QD_INCARNATION_KEY_MASK = 0xffff, /* inside a key only equality of these 16 bits means anything */
 };
 

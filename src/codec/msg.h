@@ -40,7 +40,7 @@ enum qd_msg_kind {
 	QD_MSG_CHANGE,
 	/* coming and going */
 	QD_MSG_RIGHT_ENDED,
-	QD_MSG_LEAD, /* the leader asks its heir to propose the next view */
+	QD_MSG_LEAD, /* the leader asks its successor to propose the next view */
 	/* groups (docs/internals/scheduler.md): never sent to a node that does not have `groups` in its
 	 * configuration */
 	QD_MSG_PLAN, /* the leader says what runs where */
@@ -80,7 +80,7 @@ enum qd_feature {
 /* What a node says of itself, always its present state. */
 struct qd_news {
 	uint64_t installed; /* epoch */
-	uint64_t leading;   /* epoch that it leads with a right; 0 */
+	uint64_t leading;   /* epoch that it leads with a lease; 0 */
 	uint64_t promised;
 	struct qd_tag tag;
 	uint32_t flags; /* enum qd_news_flag */
@@ -122,8 +122,8 @@ struct qd_promise {
 struct qd_install {
 	struct qd_view view;
 	uint64_t
-		before; /* the newest epoch that a promiser, or the extra voter, had: what runs by a right of an older one
-			  * does not go on with a right of this one */
+		before; /* the newest epoch that a promiser, or the tiebreaker, had: what runs by a lease of an older one
+			  * does not go on with a lease of this one */
 	struct qd_conf_header head;
 	struct qd_ages ages;
 };
@@ -202,7 +202,7 @@ struct qd_msg {
 			uint64_t epoch;
 			uint64_t round;
 			uint64_t
-				wait_ns; /* W by the leader's times: how long its right may last for the others */
+				wait_ns; /* W by the leader's times: how long its lease may last for the others */
 		} proof;
 		struct qd_answer_proof answer;
 		struct qd_proved proved;

@@ -40,10 +40,10 @@ static void show_links(const struct qd_links *links, struct qd_control_snapshot 
 static void discount_silent_witness(struct qd_cluster_status *v, uint32_t self)
 {
 	const uint32_t vote = qd_votes_of_tiebreaker(&v->head.votes);
-	if ((qd_votes_tiebreaker(&v->head.votes) & QD_TIEBREAKER_WITNESS) == 0 || v->extra_holder != self ||
-	    v->witness_answered)
+	if ((qd_votes_tiebreaker(&v->head.votes) & QD_TIEBREAKER_WITNESS) == 0 ||
+	    v->tiebreaker_holder != self || v->witness_answered)
 		return;
-	v->extra_holder = 0;
+	v->tiebreaker_holder = 0;
 	v->votes_present -= vote < v->votes_present ? vote : v->votes_present;
 }
 
@@ -76,7 +76,7 @@ void qd_control_snapshot_update(const struct qd_node *node, struct qd_mono now, 
 	s->join_only = node->cluster.prevented;
 	qd_cluster_status_get(node, &s->views);
 	discount_silent_witness(&s->views, node->config.node_id);
-	note_proof(&s->proofs, now, s->views.right_start);
+	note_proof(&s->proofs, now, s->views.lease_start);
 	show_links(&node->links, s);
 }
 
@@ -136,7 +136,7 @@ void qd_control_snapshot_fill(const struct qd_conf *conf, const struct qd_node *
 
 static bool paths_differ(const struct qd_arbiter_status *a, const struct qd_arbiter_status *b)
 {
-	if (a->path_count != b->path_count || a->beating_path != b->beating_path)
+	if (a->path_count != b->path_count || a->renewing_path != b->renewing_path)
 		return true;
 	for (uint32_t i = 0; i < a->path_count && i < QD_PATHS_MAX; i++) {
 		if (a->paths[i].state != b->paths[i].state || a->paths[i].disk != b->paths[i].disk)
@@ -149,10 +149,11 @@ static bool arbiters_differ(const struct qd_arbiter_status *a, const struct qd_a
 {
 	return a->state != b->state || a->hold != b->hold || a->incarnation != b->incarnation ||
 	       a->epoch != b->epoch || a->owner_node != b->owner_node || a->owner_epoch != b->owner_epoch ||
-	       a->owner_record != b->owner_record || a->sight.known != b->sight.known ||
-	       a->sight.held != b->sight.held || a->aptpl != b->aptpl ||
+	       a->owner_record != b->owner_record || a->observation.known != b->observation.known ||
+	       a->observation.held != b->observation.held || a->aptpl != b->aptpl ||
 	       a->preempt_and_abort != b->preempt_and_abort ||
-	       a->capabilities_known != b->capabilities_known || a->heir != b->heir || paths_differ(a, b);
+	       a->capabilities_known != b->capabilities_known || a->successor != b->successor ||
+	       paths_differ(a, b);
 }
 
 static bool votes_differ(const struct qd_votes *a, const struct qd_votes *b)
@@ -175,9 +176,9 @@ static bool views_differ(const struct qd_cluster_status *a, const struct qd_clus
 	       a->members != b->members || a->hears != b->hears || a->set != b->set ||
 	       a->votes_present != b->votes_present || a->votes_needed != b->votes_needed ||
 	       a->votes_total != b->votes_total || a->quorate != b->quorate ||
-	       a->extra_holder != b->extra_holder || a->leaving != b->leaving || a->falls != b->falls ||
-	       a->other_voter != b->other_voter || a->voter_unused != b->voter_unused ||
-	       a->others != b->others || a->survivor != b->survivor;
+	       a->tiebreaker_holder != b->tiebreaker_holder || a->leaving != b->leaving ||
+	       a->falls != b->falls || a->other_voter != b->other_voter ||
+	       a->voter_unused != b->voter_unused || a->others != b->others || a->survivor != b->survivor;
 }
 
 static bool clusters_differ(const struct qd_control_snapshot *x, const struct qd_control_snapshot *y)

@@ -267,7 +267,7 @@ void qd_control_snapshot_network(struct qd_control_snapshot *s, uint32_t number,
 /* After _fill(): what became of packets. */
 void qd_control_snapshot_packets(struct qd_control_snapshot *s, const struct qd_packet *packet);
 
-/* The two differ in what people and clients wait for (states, owner, epoch, group, paths, hold reason, heir, view, votes,
+/* The two differ in what people and clients wait for (states, owner, epoch, group, paths, hold reason, successor, view, votes,
  * configuration, links up, witness), not only in instants and counters. */
 bool qd_control_snapshot_differs(const struct qd_control_snapshot *a, const struct qd_control_snapshot *b);
 

@@ -86,7 +86,7 @@ static void send_groups(struct qd_control_server *s, struct qd_control_client *c
 static void set_looks(struct qd_control_server *s, struct qd_control_client *c, bool looks)
 {
 	struct epoll_event event = {.events = looks ? 0 : EPOLLIN, .data.u32 = (uint32_t)(c - s->clients)};
-	c->looks = looks;
+	c->polls = looks;
 	(void)epoll_ctl(s->epoll_fd, EPOLL_CTL_MOD, c->fd, &event); /* cannot fail for one that is in it */
 }
 
@@ -103,7 +103,7 @@ void qd_control_server_groups(struct qd_control_server *s)
 {
 	for (uint32_t i = 0; i < QD_CONTROL_CLIENTS_MAX; i++) {
 		struct qd_control_client *c = &s->clients[i];
-		if (c->fd < 0 || !c->looks)
+		if (c->fd < 0 || !c->polls)
 			continue;
 		set_looks(s, c, false);
 		send_groups(s, c, c->look_id);
@@ -164,7 +164,7 @@ static void take_packet(struct qd_control_server *s, struct qd_control_client *c
 
 static void serve_client(struct qd_control_server *s, struct qd_control_client *c)
 {
-	for (int i = 0; i < REQUESTS_A_TURN && c->fd >= 0 && !c->looks; i++) {
+	for (int i = 0; i < REQUESTS_A_TURN && c->fd >= 0 && !c->polls; i++) {
 		int fd = -1;
 		ssize_t n = qd_control_text_receive(c->fd, s->packet, sizeof(s->packet), &fd);
 		if (n < 0 && (errno == EAGAIN || errno == EINTR))
@@ -216,7 +216,7 @@ void qd_control_server_service(struct qd_control_server *s)
 		uint32_t place = events[i].data.u32;
 		if (place == LISTENER)
 			accept_client(s);
-		else if (s->clients[place].looks) /* it has gone: nothing else is told of it now */
+		else if (s->clients[place].polls) /* it has gone: nothing else is told of it now */
 			drop(s, &s->clients[place]);
 		else if (s->clients[place].fd >= 0)
 			serve_client(s, &s->clients[place]);

@@ -13,7 +13,7 @@ struct qd_control_client {
 	bool is_root; /* it may give the orders that are root's */
 	bool subscribed;
 	uint64_t subscribe_id;
-	bool looks; /* its question about groups waits for what other nodes say, and what it asks after that waits, too */
+	bool polls; /* its question about groups waits for what other nodes say, and what it asks after that waits, too */
 	uint64_t look_id;
 };
 

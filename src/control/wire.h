@@ -67,7 +67,7 @@ static inline void qd_wire_times(struct qd_fields *f, struct qd_times *t)
 	qd_field_span(f, &t->challenge);
 	qd_field_span(f, &t->takeover);
 	qd_field_span(f, &t->watchdog);
-	qd_field_span(f, &t->look);
+	qd_field_span(f, &t->poll);
 	qd_field_span(f, &t->wait);
 	qd_field_span(f, &t->slack);
 	qd_field_span(f, &t->drift);
@@ -99,7 +99,7 @@ static inline void qd_wire_path(struct qd_fields *f, struct qd_path *p)
 	qd_field_u64(f, &p->losses);
 }
 
-static inline void qd_wire_sight(struct qd_fields *f, struct qd_sight *s)
+static inline void qd_wire_sight(struct qd_fields *f, struct qd_observation *s)
 {
 	qd_field_bool(f, &s->known);
 	qd_field_bool(f, &s->held);
@@ -107,15 +107,15 @@ static inline void qd_wire_sight(struct qd_fields *f, struct qd_sight *s)
 	s->type = (enum qd_pr_type)qd_field_below(f, (uint32_t)s->type, QD_PR_TYPE_EXCLUSIVE_ACCESS_AR + 1);
 	qd_field_u32(f, &s->generation);
 	qd_field_mono(f, &s->since);
-	qd_field_mono(f, &s->last_look);
+	qd_field_mono(f, &s->last_poll);
 }
 
 static inline void qd_wire_stats(struct qd_fields *f, struct qd_arbiter_stats *s)
 {
 	qd_field_u64(f, &s->rounds_good);
 	qd_field_u64(f, &s->rounds_bad);
-	qd_field_u64(f, &s->looks);
-	qd_field_u64(f, &s->strikes);
+	qd_field_u64(f, &s->polls);
+	qd_field_u64(f, &s->preempts);
 	qd_field_u64(f, &s->takeovers);
 	qd_field_u64(f, &s->losses);
 	qd_field_u64(f, &s->scrubs);
@@ -138,13 +138,13 @@ static inline void qd_wire_arbiter(struct qd_fields *f, struct qd_arbiter_status
 	qd_field_u64(f, &a->owner_epoch);
 	a->owner_record =
 		(enum qd_record_state)qd_field_below(f, (uint32_t)a->owner_record, QD_RECORD_STATE_COUNT);
-	qd_wire_sight(f, &a->sight);
+	qd_wire_sight(f, &a->observation);
 	qd_field_bool(f, &a->aptpl);
 	qd_field_bool(f, &a->preempt_and_abort);
 	qd_field_bool(f, &a->capabilities_known);
-	qd_field_u32(f, &a->heir);
+	qd_field_u32(f, &a->successor);
 	a->path_count = qd_field_below(f, a->path_count, QD_PATHS_MAX + 1);
-	qd_field_u32(f, &a->beating_path);
+	qd_field_u32(f, &a->renewing_path);
 	for (uint32_t i = 0; i < QD_PATHS_MAX; i++)
 		qd_wire_path(f, &a->paths[i]);
 	qd_field_u64(f, &a->key.value);
@@ -213,8 +213,8 @@ static inline void qd_wire_cluster(struct qd_fields *f, struct qd_cluster_status
 	qd_field_u32(f, &c->votes_needed);
 	qd_field_u32(f, &c->votes_total);
 	qd_field_bool(f, &c->quorate);
-	qd_field_u32(f, &c->extra_holder);
-	qd_field_mono(f, &c->right_start);
+	qd_field_u32(f, &c->tiebreaker_holder);
+	qd_field_mono(f, &c->lease_start);
 	qd_field_mono(f, &c->begin_stop);
 	qd_field_mono(f, &c->free_at);
 	qd_wire_cluster_nodes(f, c);

@@ -25,9 +25,9 @@ enum qd_action_kind {
 	QD_ACTION_REPLY,      /* to the operator's QD_EVENT_HANDOVER: `reply` */
 	QD_ACTION_OFF,	      /* QD_EVENT_SHUTDOWN is complete: the process may exit */
 	QD_ACTION_SEND, /* send `sends[send.index]` to node send.to over every link of the mask send.links */
-	QD_ACTION_KEEP, /* make `keep` durable on the node's own disk, with the configuration's body that
+	QD_ACTION_PERSIST, /* make `keep` durable on the node's own disk, with the configuration's body that
 				* its head names (fetched from node keep.from where it is not here); answer with
-				* QD_EVENT_KEPT. One at a time. */
+				* QD_EVENT_PERSISTED. One at a time. */
 	QD_ACTION_WITNESS, /* send `witness` to the witness, answer with QD_EVENT_WITNESS, or never */
 	QD_ACTION_RUN,	/* bring a group online here, and keep it so: `run`; answers are QD_EVENT_GROUP_IS */
 	QD_ACTION_HALT, /* take it offline: `run` */
@@ -35,16 +35,16 @@ enum qd_action_kind {
 };
 
 enum qd_reply {
-	QD_REPLY_DONE = 0,     /* the heir was told, everything stopped, the disk is released */
-	QD_REPLY_NOT_OWNER,    /* this node does not own */
-	QD_REPLY_NO_SUCH_NODE, /* the node is not in the configuration, or is this one */
-	QD_REPLY_HEIR_SILENT,  /* no heir registered in time: ownership kept */
-	QD_REPLY_BUSY,	       /* a hand-over or a stop is under way */
-	QD_REPLY_FAILED,       /* ownership was lost, or a command failed, on the way */
-	QD_REPLY_NO_VIEW,      /* no active view here, or another node leads: ask that one */
-	QD_REPLY_WOULD_LOSE,   /* the change would leave who is here without quorum */
-	QD_REPLY_STALE,	       /* the change was made from an older configuration than the present one */
-	QD_REPLY_INVALID,      /* the change is no valid rule of votes */
+	QD_REPLY_DONE = 0,	   /* the successor was told, everything stopped, the disk is released */
+	QD_REPLY_NOT_OWNER,	   /* this node does not own */
+	QD_REPLY_NO_SUCH_NODE,	   /* the node is not in the configuration, or is this one */
+	QD_REPLY_SUCCESSOR_SILENT, /* no successor registered in time: ownership kept */
+	QD_REPLY_BUSY,		   /* a hand-over or a stop is under way */
+	QD_REPLY_FAILED,	   /* ownership was lost, or a command failed, on the way */
+	QD_REPLY_NO_VIEW,	   /* no active view here, or another node leads: ask that one */
+	QD_REPLY_WOULD_LOSE,	   /* the change would leave who is here without quorum */
+	QD_REPLY_STALE,		   /* the change was made from an older configuration than the present one */
+	QD_REPLY_INVALID,	   /* the change is no valid rule of votes */
 	QD_REPLY_ALIVE, /* no quorum is forced here: another node lives, as the disk, the witness or itself shows */
 	QD_REPLY_NOWHERE, /* the group is not where it could be moved from, or nobody else may have it */
 	QD_REPLY_COUNT,
@@ -75,7 +75,7 @@ struct qd_action {
 			uint32_t links;
 		} send;
 		struct {
-			uint64_t turn; /* QD_EVENT_KEPT carries it */
+			uint64_t turn; /* QD_EVENT_PERSISTED carries it */
 			uint32_t from; /* who has the body; 0: it is here */
 		} keep;
 		struct qd_witness_request witness;
@@ -106,7 +106,7 @@ struct qd_actions {
 	struct qd_trace traces[QD_TRACES_MAX];
 	uint32_t send_count;
 	struct qd_msg sends[QD_SENDS_MAX];
-	struct qd_state keep; /* of QD_ACTION_KEEP */
+	struct qd_state keep; /* of QD_ACTION_PERSIST */
 };
 
 const char *qd_reply_name(enum qd_reply reply);

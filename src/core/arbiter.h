@@ -83,16 +83,17 @@ struct qd_op_slot {
 };
 
 /* What was last seen on the disk. */
-struct qd_sight {
+struct qd_observation {
 	bool known;
 	bool held;
 	struct qd_key holder;
 	enum qd_pr_type type;
 	uint32_t generation;
 	struct qd_mono since;	  /* first seen so; the age that C and W are measured by */
-	struct qd_mono last_look; /* when the last answer came */
+	struct qd_mono last_poll; /* when the last answer came */
 	struct qd_mono asked;	  /* when that look began */
-	struct qd_mono beat_due;  /* the holder's next beat comes within R/3 of this; ZERO: none was seen */
+	struct qd_mono
+		renewal_due; /* the holder's next renewal comes within R/3 of this; ZERO: none was seen */
 };
 
 /* Why a node that could take the disk does not, for people. */
@@ -101,11 +102,11 @@ enum qd_hold_reason {
 	QD_HOLD_NO_PATH,	 /* no usable path */
 	QD_HOLD_HELD,		 /* a live defender, or one whose key is not C old yet */
 	QD_HOLD_UNRESERVED_WAIT, /* unreserved is not ownerless: waits W */
-	QD_HOLD_HEIR,		 /* released to another node, which has C to take it */
+	QD_HOLD_SUCCESSOR,	 /* released to another node, which has C to take it */
 	QD_HOLD_FOREIGN,	 /* reserved by a key that is not this cluster's, or under another type */
 	QD_HOLD_COPIED_IDENTITY, /* another machine uses this node id */
 	QD_HOLD_WRONG_DISK,	 /* `disk` of the paths says what it is */
-	QD_HOLD_NOT_KEPT,	 /* which disk it uses is not durable on this node's own disk yet */
+	QD_HOLD_NOT_PERSISTED,	 /* which disk it uses is not durable on this node's own disk yet */
 	QD_HOLD_LEFTOVERS,	 /* what an earlier start left running is not proved to be stopped */
 	QD_HOLD_COUNT,
 };
@@ -116,8 +117,8 @@ enum { QD_ROUND_BUCKETS = 20 };
 struct qd_arbiter_stats {
 	uint64_t rounds_good;
 	uint64_t rounds_bad; /* but for those that another path made good before the next was due */
-	uint64_t looks;
-	uint64_t strikes;
+	uint64_t polls;
+	uint64_t preempts;
 	uint64_t takeovers;
 	uint64_t losses;
 	uint64_t scrubs;
@@ -140,13 +141,13 @@ struct qd_arbiter_status {
 	uint32_t owner_node;  /* by what was last read: the holder's node id, 0: none or unknown */
 	uint64_t owner_epoch; /* of the newest record read */
 	enum qd_record_state owner_record; /* its state */
-	struct qd_sight sight;
+	struct qd_observation observation;
 	bool aptpl;		/* the target keeps reservations over power loss */
 	bool preempt_and_abort; /* the target aborts a loser's queued writes */
 	bool capabilities_known;
-	uint32_t heir;
+	uint32_t successor;
 	uint32_t path_count;
-	uint32_t beating_path;
+	uint32_t renewing_path;
 	struct qd_path paths[QD_PATHS_MAX];
 	struct qd_key key;			     /* own, registered on the beating path */
 	uint8_t other_machine_id[QD_QDISK_ID_BYTES]; /* with QD_HOLD_COPIED_IDENTITY */

@@ -9,26 +9,26 @@
 #include "core/times.h"
 
 enum {
-	QD_KEYS_KEPT = 64,	 /* of one READ KEYS: more than that is scrubbed over several rounds */
-	QD_BEFORE_KEPT = 64,	 /* the heir's keys that were there before the offer */
-	QD_BEATS_TO_STOP = 4096, /* seven minutes at the shortest renew */
-	QD_RETRIES_MAX = 8,	 /* unit attentions in a row before a sequence is given up */
-	QD_RECORDS_LEAST = 16,	 /* node ids whose records are read where nodes may be added */
-	QD_JITTER_DOUBLINGS = 3, /* of the range of the jitter before an unreserved disk is taken */
-	QD_HEIR_LOOK_MS = 20,	 /* how often an heir looks (arbitration.md case 11) */
-	QD_CLOSE_LOOKS = 10,	 /* so many looks in R/3 while a beat is due */
+	QD_KEYS_KEPT = 64,	    /* of one READ KEYS: more than that is scrubbed over several rounds */
+	QD_BEFORE_KEPT = 64,	    /* the successor's keys that were there before the offer */
+	QD_RENEWALS_TO_STOP = 4096, /* seven minutes at the shortest renew */
+	QD_RETRIES_MAX = 8,	    /* unit attentions in a row before a sequence is given up */
+	QD_RECORDS_LEAST = 16,	    /* node ids whose records are read where nodes may be added */
+	QD_JITTER_DOUBLINGS = 3,    /* of the range of the jitter before an unreserved disk is taken */
+	QD_SUCCESSOR_POLL_MS = 20,  /* how often a successor looks (arbitration.md case 11) */
+	QD_CLOSE_POLLS = 10,	    /* so many looks in R/3 while a renewal is due */
 };
 
 /* What the pipelined commands under way are for. One batch at a time. */
 enum qd_step {
 	QD_STEP_IDLE = 0,
 	/* standby */
-	QD_STEP_LOOK,	       /* READ RESERVATION, READ records */
-	QD_STEP_UNREGISTER,    /* REGISTER 0 */
-	QD_STEP_HEIR_REGISTER, /* REGISTER AND IGNORE */
+	QD_STEP_POLL,		    /* READ RESERVATION, READ records */
+	QD_STEP_UNREGISTER,	    /* REGISTER 0 */
+	QD_STEP_SUCCESSOR_REGISTER, /* REGISTER AND IGNORE */
 	/* taking */
 	QD_STEP_TAKE_REGISTER, /* REGISTER AND IGNORE a fresh key */
-	QD_STEP_STRIKE,	       /* PREEMPT AND ABORT, PREEMPT or RESERVE */
+	QD_STEP_PREEMPT,       /* PREEMPT AND ABORT, PREEMPT or RESERVE */
 	QD_STEP_TAKEN,	       /* READ RESERVATION, READ KEYS, READ records */
 	QD_STEP_CLEAN,	       /* PREEMPT of another key */
 	QD_STEP_TAKE_RECORDS,  /* READ records */
@@ -36,25 +36,25 @@ enum qd_step {
 	QD_STEP_LAST_ROUND,    /* a full round */
 	QD_STEP_BACK_OUT,      /* RELEASE after the recheck found a change */
 	/* owner */
-	QD_STEP_ROUND,	    /* REGISTER the next beat, READ RESERVATION, READ records */
-	QD_STEP_CHECK,	    /* READ RESERVATION, READ KEYS, READ records */
-	QD_STEP_REREGISTER, /* REGISTER AND IGNORE a fresh key: this nexus is new to the target */
-	QD_STEP_REPREEMPT,  /* PREEMPT of own key on a dead path, or of a rolled-back holder */
-	QD_STEP_RERESERVE,  /* RESERVE again what the target forgot */
-	QD_STEP_SCRUB_KEYS, /* READ KEYS */
-	QD_STEP_SCRUB,	    /* PREEMPT of a key that belongs to no member */
-	QD_STEP_STILL,	    /* REGISTER AND IGNORE a still key on another path */
-	QD_STEP_OFFER_KEYS, /* READ KEYS before the offer */
-	QD_STEP_OFFER,	    /* WRITE own record naming the heir */
-	QD_STEP_HEIR_KEYS,  /* READ KEYS: has the heir registered? */
-	QD_STEP_WITHDRAW,   /* WRITE own record naming nobody */
-	QD_STEP_TELL_TIMES, /* WRITE own record with longer times, before they are used */
+	QD_STEP_ROUND,		/* REGISTER the next renewal, READ RESERVATION, READ records */
+	QD_STEP_CHECK,		/* READ RESERVATION, READ KEYS, READ records */
+	QD_STEP_REREGISTER,	/* REGISTER AND IGNORE a fresh key: this nexus is new to the target */
+	QD_STEP_REPREEMPT,	/* PREEMPT of own key on a dead path, or of a rolled-back holder */
+	QD_STEP_RERESERVE,	/* RESERVE again what the target forgot */
+	QD_STEP_SCRUB_KEYS,	/* READ KEYS */
+	QD_STEP_SCRUB,		/* PREEMPT of a key that belongs to no member */
+	QD_STEP_STILL,		/* REGISTER AND IGNORE a still key on another path */
+	QD_STEP_OFFER_KEYS,	/* READ KEYS before the offer */
+	QD_STEP_OFFER,		/* WRITE own record naming the successor */
+	QD_STEP_SUCCESSOR_KEYS, /* READ KEYS: has the successor registered? */
+	QD_STEP_WITHDRAW,	/* WRITE own record naming nobody */
+	QD_STEP_WRITE_TIMES,	/* WRITE own record with longer times, before they are used */
 	/* releasing */
 	QD_STEP_RELEASE_RECORD, /* WRITE own record "released"; the reservation stays */
 	/* owner, with views */
 	QD_STEP_READ_SLOTS, /* both configuration slots */
 	QD_STEP_WRITE_SLOTS,
-	QD_STEP_PLACE, /* READ records, then WRITE that of a node whose place another start has */
+	QD_STEP_REPLACEMENT, /* READ records, then WRITE that of a node whose place another start has */
 	/* standby, with views */
 	QD_STEP_NOTE, /* REGISTER AND IGNORE: this node is about to extend its lease */
 	/* standby, taking, owner */
@@ -98,12 +98,12 @@ struct qd_taking {
 	uint32_t recorded;    /* the node of the newest record */
 	struct qd_key target; /* the key that is C old */
 	uint32_t path;
-	uint32_t generation;	  /* by RESERVE: what PRGENERATION must still be */
-	struct qd_mono start_at;  /* unfenced work may start */
-	struct qd_mono struck_at; /* QD_NEVER: nothing sent yet that could take */
-	bool exposed;		  /* something was sent that may have taken the disk */
-	bool rechecked;		  /* by RESERVE: nothing changed between the last look and the RESERVE */
-	bool compares;		  /* it holds, and goes on when the paths have been compared */
+	uint32_t generation;	     /* by RESERVE: what PRGENERATION must still be */
+	struct qd_mono start_at;     /* unfenced work may start */
+	struct qd_mono preempted_at; /* QD_NEVER: nothing sent yet that could take */
+	bool exposed;		     /* something was sent that may have taken the disk */
+	bool rechecked;		     /* by RESERVE: nothing changed between the last look and the RESERVE */
+	bool compares;		     /* it holds, and goes on when the paths have been compared */
 	uint32_t retries;
 	uint64_t epoch;
 };
@@ -122,10 +122,10 @@ struct qd_comparing {
 
 enum qd_handover_phase {
 	QD_HANDOVER_NONE = 0,
-	QD_HANDOVER_KEYS,     /* what keys does the heir have already? */
-	QD_HANDOVER_OFFER,    /* write the record that names the heir */
-	QD_HANDOVER_WAIT,     /* until a fresh key of the heir is registered */
-	QD_HANDOVER_WITHDRAW, /* the heir is silent */
+	QD_HANDOVER_KEYS,     /* what keys does the successor have already? */
+	QD_HANDOVER_OFFER,    /* write the record that names the successor */
+	QD_HANDOVER_WAIT,     /* until a fresh key of the successor is registered */
+	QD_HANDOVER_WITHDRAW, /* the successor is silent */
 	QD_HANDOVER_STOP,     /* the group is being stopped; rounds go on */
 };
 
@@ -149,15 +149,15 @@ struct qd_owning {
 	struct qd_key preempt;	     /* key that REPREEMPT names */
 	bool lost;		     /* another node holds: nothing to release */
 	enum qd_handover_phase handover;
-	uint32_t heir;
-	bool heir_any; /* the operator named nobody: try one after the other */
+	uint32_t successor;
+	bool successor_any; /* the operator named nobody: try one after the other */
 	bool reply_due;
-	struct qd_mono heir_deadline;
-	struct qd_mono next_heir_look;
+	struct qd_mono successor_deadline;
+	struct qd_mono next_successor_poll;
 	uint32_t before_count;
 	struct qd_key before[QD_BEFORE_KEPT];
-	struct qd_mono earlier_end; /* until when rights that the owner before renewed may run; 0: released */
-	uint32_t struck_node;	    /* that node; 0: not known */
+	struct qd_mono earlier_end; /* until when leases that the owner before renewed may run; 0: released */
+	uint32_t preempted_node;    /* that node; 0: not known */
 	bool by_gate;		    /* the hand-over is one that the views want */
 	struct qd_mono probed; /* with views an offer is a probe: `since` of the last one that was made ... */
 	struct qd_mono answered;     /* ... and of the last one that was answered */
@@ -180,7 +180,7 @@ struct qd_arbiter {
 	uint64_t written_incarnation; /* of the last record that this process sent */
 	uint64_t shown_incarnation;   /* the largest that the disk has shown for this node */
 	uint64_t max_counter;	      /* of every epoch ever read */
-	uint32_t beat;		      /* last one used in this incarnation */
+	uint32_t renewal;	      /* last one used in this incarnation */
 	uint32_t member_top;	      /* highest configured node id: records 1..top are read */
 	struct qd_rand rand;
 	uint64_t next_op;
@@ -190,7 +190,7 @@ struct qd_arbiter {
 	bool caps_known;
 	bool aptpl;
 	bool no_abort; /* PREEMPT AND ABORT was refused by the target */
-	struct qd_sight sight;
+	struct qd_observation observation;
 	bool records_known;
 	struct qd_owner_record newest;
 	struct qd_owner_record mine;
@@ -201,21 +201,21 @@ struct qd_arbiter {
 	struct qd_key keys[QD_KEYS_KEPT];
 	struct qd_batch batch;
 	/* standby */
-	uint32_t look_path;
-	uint32_t look_retries;
-	uint32_t take_failures;	   /* in a row, over incarnations: for pacing */
-	struct qd_mono take_after; /* no takeover begins before this */
-	uint32_t own_node_beats;   /* new keys of our node id that we did not send: a copied identity */
-	struct qd_mono next_look;
-	struct qd_mono look_after;  /* not before this, whatever is due: the last one failed */
+	uint32_t poll_path;
+	uint32_t poll_retries;
+	uint32_t take_failures;	    /* in a row, over incarnations: for pacing */
+	struct qd_mono take_after;  /* no takeover begins before this */
+	uint32_t own_node_renewals; /* new keys of our node id that we did not send: a copied identity */
+	struct qd_mono next_poll;
+	struct qd_mono poll_after;  /* not before this, whatever is due: the last one failed */
 	struct qd_span jitter;	    /* added to W before an unreserved disk is taken */
 	uint32_t reserve_failures;  /* in a row: the jitter's range doubles with each */
 	struct qd_mono watched;	    /* the disk, without a break since then */
 	struct qd_mono note_sent;   /* of the last note that was answered */
 	struct qd_mono note_polled; /* the same, as of the last look */
-	bool heir_mode;
-	uint64_t heir_epoch; /* the offer that heir mode answers, or answered */
-	uint64_t heir_turn;
+	bool successor_mode;
+	uint64_t successor_epoch; /* the offer that successor mode answers, or answered */
+	uint64_t successor_turn;
 	struct qd_taking taking;
 	struct qd_owning own;
 	/* releasing, retiring */
@@ -232,7 +232,7 @@ struct qd_arbiter {
 	uint8_t disk_uuid[QD_QDISK_UUID_BYTES]; /* of the one that this process uses; zeros: none yet */
 	char disk_lun[QD_QDISK_LUN_BYTES];
 	struct qd_known_disk known;
-	bool disk_is_kept; /* `known.uuid` is durable here */
+	bool disk_is_stored; /* `known.uuid` is durable here */
 	bool know_asked;
 	bool know_failed;
 	uint8_t other_machine_id[QD_QDISK_ID_BYTES];

@@ -37,7 +37,7 @@ enum qd_cluster_state {
 	QD_CLUSTER_PROMISED,
 	QD_CLUSTER_MEMBER,
 	QD_CLUSTER_PREPARING,
-	QD_CLUSTER_GETTING_EXTRA,
+	QD_CLUSTER_GETTING_TIEBREAKER,
 	QD_CLUSTER_INSTALLING,
 	QD_CLUSTER_LEADING,
 	QD_CLUSTER_LEFT, /* in order; nothing follows */
@@ -56,16 +56,16 @@ struct qd_cluster_config {
 	bool has_groups;
 	uint64_t seed;
 	struct qd_state
-		kept; /* as read from the node's own disk; a new store: a head from the configuration file with
+		stored; /* as read from the node's own disk; a new store: a head from the configuration file with
 			      * tag (0, version), and no vote unless `cluster create` wrote it */
 };
 
 enum {
 	QD_ROUNDS_KEPT =
 		8, /* proof rounds whose start is remembered: answers older than that count nothing */
-	QD_RESEND_MS = 100,	 /* PREPARE, INSTALL, CHANGE are said again to who has not answered */
-	QD_KEEP_STUCK_MS = 3000, /* a store that needs longer is announced as stuck */
-	QD_HOLD_MIN_S = 10,	 /* section 8: flapping */
+	QD_RESEND_MS = 100,	    /* PREPARE, INSTALL, CHANGE are said again to who has not answered */
+	QD_PERSIST_STUCK_MS = 3000, /* a store that needs longer is announced as stuck */
+	QD_HOLD_MIN_S = 10,	    /* section 8: flapping */
 	QD_HOLD_MAX_S = 600,
 };
 
@@ -97,17 +97,17 @@ struct qd_member {
 };
 
 /* A view that this node tries to make, or leads. */
-struct qd_lead {
+struct qd_leader {
 	struct qd_view view;
 	uint64_t promised_by; /* members, itself included */
 	uint64_t installed_by;
 	uint64_t voting;	    /* of those: whose vote counts */
 	struct qd_conf_header head; /* the newest of the promises */
 	uint32_t head_from;	    /* who promised with it; 0: this node has it */
-	uint64_t before;	    /* the newest epoch that a promiser or the extra voter had */
+	uint64_t before;	    /* the newest epoch that a promiser or the tiebreaker had */
 	uint64_t elsewhere;	    /* the newest one that another promiser had, if newer than this node's */
 	uint32_t elsewhere_at;
-	uint32_t voted; /* extra voters that have counted in this view */
+	uint32_t voted; /* tiebreakers that have counted in this view */
 	bool forced;
 	bool invited; /* its leader has asked for it, and waits: it is proposed again where the set changes meanwhile */
 	bool used_up; /* leading: the decisions about groups need the numbers of the next epoch */
@@ -118,32 +118,32 @@ struct qd_lead {
 	uint64_t round; /* number of the last one; grows over epochs */
 	struct qd_mono round_start[QD_ROUNDS_KEPT];
 	struct qd_mono next_round;
-	struct qd_mono stable_since; /* members, votes and extra voter are what they are since then */
-	struct qd_mono leaving_look; /* who leaves is looked at again from here on */
+	struct qd_mono stable_since; /* members, votes and tiebreaker are what they are since then */
+	struct qd_mono leaving_poll; /* who leaves is looked at again from here on */
 	struct qd_mono free_at;	     /* what no disk fences may start; QD_NEVER: not known yet */
 	bool change_open;	     /* a change of the head is not done everywhere yet */
 	bool change_operator;	     /* its end is told to the operator */
 	struct qd_mono change_resend_at;
 };
 
-/* The extra voter as the arbiter (disk) shows it; set by core/node/node.c before every turn. */
+/* The tiebreaker as the arbiter (disk) shows it; set by core/node/node.c before every turn. */
 struct qd_disk_voter {
 	bool held;		    /* this node owns the disk, and its lease runs */
 	uint64_t epoch;		    /* of this ownership, above that of every earlier one */
 	struct qd_mono start;	    /* of its last good round */
-	struct qd_mono earlier_end; /* until when rights that the owner before renewed may run; 0: released */
+	struct qd_mono earlier_end; /* until when leases that the owner before renewed may run; 0: released */
 	uint32_t before;	    /* that node; 0: not known */
 	bool slots_known;	    /* both configuration slots were read under this ownership */
 	struct qd_conf_header head; /* the newest of them; tag (0, 0): none */
 	uint32_t holder;	    /* node that holds it by the last look; 0: nobody, or not known */
-	uint32_t holder_incarnation; /* the low bits that its key has */
-	struct qd_mono beats_until;  /* that key is younger than C till then */
-	bool takeable;		     /* nobody defends it, as far as this node has seen */
-	bool reachable;		     /* a path to it is up */
-	struct qd_replacement place; /* the last one that it was told of under this ownership */
-	bool replaced;		     /* it says that a later start has this node's place */
-	bool looked;		     /* its owner records were read ... */
-	uint64_t owners;	     /* ... and this is the highest counter of an owner's epoch */
+	uint32_t holder_incarnation;   /* the low bits that its key has */
+	struct qd_mono renewals_until; /* that key is younger than C till then */
+	bool takeable;		       /* nobody defends it, as far as this node has seen */
+	bool reachable;		       /* a path to it is up */
+	struct qd_replacement place;   /* the last one that it was told of under this ownership */
+	bool replaced;		       /* it says that a later start has this node's place */
+	bool looked;		       /* its owner records were read ... */
+	uint64_t owners;	       /* ... and this is the highest counter of an owner's epoch */
 	struct qd_disk_evidence evidence;
 	struct qd_mono
 		answered; /* `since` of the last probe that was answered under this ownership; 0: none */
@@ -180,7 +180,7 @@ struct qd_witness_voter {
 	struct qd_mono unconfirmed_at;	 /* since when it says that it must be confirmed */
 	bool answered;			 /* it has answered at all, lately */
 	struct qd_mono last_answer;
-	bool silence_told;
+	bool silence_logged;
 	uint32_t holder;	 /* by the last answer */
 	uint64_t granted;	 /* the epoch that it has granted last, by the same */
 	uint64_t shown_epoch;	 /* that it has granted, as a member saw */
@@ -193,10 +193,10 @@ struct qd_witness_voter {
 /* Is the disk, or the witness, that this node reaches the one that votes? (docs/internals/membership.md section 6) */
 struct qd_voter_watch {
 	bool first; /* nobody but this start has led since one is wanted, and it has found none yet */
-	struct qd_mono missed; /* the leader holds one, and not this, since then; QD_NEVER */
-	struct qd_mono say_at; /* not told the leader again before this that this node reaches another one */
-	struct qd_mono told;   /* the leader says that it holds one since then; QD_NEVER */
-	uint32_t extra; /* what the configuration counted when last looked at: QD_TIEBREAKER_DISK, ... */
+	struct qd_mono missed;	/* the leader holds one, and not this, since then; QD_NEVER */
+	struct qd_mono send_at; /* not told the leader again before this that this node reaches another one */
+	struct qd_mono told;	/* the leader says that it holds one since then; QD_NEVER */
+	uint32_t tiebreaker; /* what the configuration counted when last looked at: QD_TIEBREAKER_DISK, ... */
 	uint64_t
 		adopted; /* view, quorate without it, whose leader has made the one that it holds the one that votes */
 	struct qd_tag head;	   /* of the configuration that was kept last ... */
@@ -216,7 +216,7 @@ struct qd_continuity {
 	struct qd_mono grace_end; /* ... and until then no view is proposed that leaves one of them out */
 };
 
-/* For people: why there is no view, or no right. */
+/* For people: why there is no view, or no lease. */
 enum qd_cluster_wait {
 	QD_WAIT_NONE = 0,
 	QD_WAIT_JOIN,	  /* the join wait: somebody may take this node in */
@@ -244,18 +244,18 @@ struct qd_cluster {
 	struct qd_rand rand;
 	uint64_t max_counter; /* of every epoch ever heard of */
 	struct qd_mono
-		first_look; /* a new cluster makes no view before this, or its first look at the disk; 0: it has */
+		first_poll; /* a new cluster makes no view before this, or its first look at the disk; 0: it has */
 
-	struct qd_state kept; /* durable */
-	struct qd_state want; /* to be kept next; equal to kept: nothing to do */
-	bool keep_open;
-	uint64_t keep_turn;
-	struct qd_mono keep_since;
-	struct qd_mono keep_after; /* the last one failed: again from here on */
-	uint32_t text_misses;	   /* in a row: nobody had the text of what was to be kept */
-	uint32_t text_from;	   /* who did not give it; 0: none is missed now */
-	uint32_t keep_from;	   /* who has the text of `keeping` */
-	struct qd_state keeping;   /* under way */
+	struct qd_state stored; /* durable */
+	struct qd_state want;	/* to be kept next; equal to kept: nothing to do */
+	bool persist_open;
+	uint64_t persist_turn;
+	struct qd_mono persist_since;
+	struct qd_mono persist_after; /* the last one failed: again from here on */
+	uint32_t text_misses;	      /* in a row: nobody had the text of what was to be kept */
+	uint32_t text_from;	      /* who did not give it; 0: none is missed now */
+	uint32_t persist_from;	      /* who has the text of `persisting` */
+	struct qd_state persisting;   /* under way */
 
 	/* hearing */
 	struct qd_member members[QD_NODES_MAX]; /* [id - 1]; the own entry is not used */
@@ -266,10 +266,10 @@ struct qd_cluster {
 	struct qd_news news;			/* own, as it was last said */
 	uint64_t news_due;			/* nodes that have not been told of a change */
 	struct qd_mono news_at;			/* not told again before this */
-	struct qd_mono news_told;
+	struct qd_mono news_sent;
 	struct qd_mono due_since; /* a change of the view is due; QD_NEVER: none */
 
-	/* until when something may run on node id because of a right that this node renewed, or knows of; 0: never, or
+	/* until when something may run on node id because of a lease that this node renewed, or knows of; 0: never, or
 	 * renounced */
 	struct qd_mono until[QD_NODES_MAX];
 
@@ -279,7 +279,7 @@ struct qd_cluster {
 		uint32_t to;
 		struct qd_view view;
 	} promise;
-	uint64_t promise_told; /* epoch of the last promise that was said, with all ages */
+	uint64_t promise_sent; /* epoch of the last promise that was said, with all ages */
 	struct {
 		bool open;
 		uint32_t to;
@@ -292,7 +292,7 @@ struct qd_cluster {
 	uint64_t change_epoch;
 	struct qd_tag change_tag;
 
-	struct qd_lead lead;
+	struct qd_leader lead;
 	struct qd_disk_voter disk;
 	struct qd_witness_voter witness;
 	struct qd_voter_watch voter;
@@ -303,11 +303,11 @@ struct qd_cluster {
 	uint64_t
 		older; /* nodes that are known to lack QD_FEATURE_CONDITION; set by core/node/node.c before every turn */
 
-	/* the right to act: leader's or member's */
-	struct qd_lease right;
-	uint64_t right_epoch;
+	/* the lease: leader's or member's */
+	struct qd_lease lease;
+	uint64_t lease_epoch;
 	struct qd_mono
-		given; /* as leader: the newest start of its right that a member was told of; 0: none */
+		given; /* as leader: the newest start of its lease that a member was told of; 0: none */
 
 	bool vote_is_new; /* it came with a new cluster, or a view has given it since this start */
 	bool prevented;	  /* prevent quorum: it may only join; until a quorate view has taken it in */
@@ -322,16 +322,16 @@ struct qd_cluster {
 	struct qd_tag forcing_tag;
 	uint32_t
 		force_alive; /* a quorum was not forced, because this node lives; 0: none was refused for that */
-	bool interrupted; /* what runs here does so by a right of a view that another one has followed since: the right of
+	bool interrupted; /* what runs here does so by a lease of a view that another one has followed since: the lease of
 			   * the present view does not carry it on */
-	struct qd_mono back_until;  /* it could not get the extra voter: others have their turn first */
+	struct qd_mono back_until;  /* it could not get the tiebreaker: others have their turn first */
 	uint64_t short_set;	    /* had too few votes by the configuration that its promises told: */
 	struct qd_mono short_until; /* not proposed again before this */
 	uint32_t falls;		    /* out of views, lately: hold-down */
 	struct qd_mono last_fall;
 	struct qd_mono held_until;
-	uint32_t heir; /* it proposes next: LEAD came, or this leader hands over to it; 0: nobody */
-	bool handing;  /* this leader hands over: what runs stops, then the heir is asked to lead */
+	uint32_t successor; /* it proposes next: LEAD came, or this leader hands over to it; 0: nobody */
+	bool handing;	    /* this leader hands over: what runs stops, then the successor is asked to lead */
 	uint32_t handing_to;
 	bool handing_operator; /* its end is told */
 	struct qd_mono handing_since;
@@ -356,12 +356,12 @@ struct qd_cluster_status {
 	struct qd_conf_header head;
 	uint64_t hears;
 	uint64_t set;
-	uint32_t votes_present; /* of the view with its extra voter, or of the candidate set */
+	uint32_t votes_present; /* of the view with its tiebreaker, or of the candidate set */
 	uint32_t votes_needed;
 	uint32_t votes_total;
-	bool quorate;	       /* a right runs here */
-	uint32_t extra_holder; /* node that has the disk or witness; 0: nobody, or not known */
-	struct qd_mono right_start;
+	bool quorate;		    /* a lease runs here */
+	uint32_t tiebreaker_holder; /* node that has the disk or witness; 0: nobody, or not known */
+	struct qd_mono lease_start;
 	struct qd_mono begin_stop;
 	struct qd_mono free_at;
 	uint64_t news_flags[QD_NODES_MAX];

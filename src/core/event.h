@@ -24,7 +24,7 @@ enum qd_event_kind {
 	QD_EVENT_TIMES,	     /* reload: new `times`, checked by the sender */
 	QD_EVENT_LIMITS,     /* reload: new `limits` of the start of the group and of a planned stop */
 	QD_EVENT_MESSAGE,    /* `message` from another node, decrypted, authenticated and decoded */
-	QD_EVENT_KEPT,	     /* QD_ACTION_KEEP is over: `kept.result` */
+	QD_EVENT_PERSISTED,  /* QD_ACTION_PERSIST is over: `kept.result` */
 	QD_EVENT_WITNESS,    /* `witness` answered */
 	QD_EVENT_LINKS,	     /* links or their times changed: `links` */
 	QD_EVENT_CHANGE,   /* an operator wants `change` as the configuration; answered by QD_ACTION_REPLY */

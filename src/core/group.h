@@ -44,7 +44,7 @@ struct qd_group {
 	uint32_t failures;
 	struct qd_mono counted_until; /* then they are forgotten */
 	struct qd_mono again_at;
-	uint32_t heir;		 /* without views: who was offered the disk last */
+	uint32_t successor;	 /* without views: who was offered the disk last */
 	struct qd_mono offer_at; /* it is offered to another node from then on */
 };
 

@@ -378,7 +378,7 @@ enum qd_link_verdict qd_links_receive(struct qd_links *l, const struct qd_msg *m
 	return verdict;
 }
 
-void qd_links_think(struct qd_links *l, struct qd_mono now, struct qd_link_sends *sends)
+void qd_links_tick(struct qd_links *l, struct qd_mono now, struct qd_link_sends *sends)
 {
 	if (qd_mono_before(now, l->deadline))
 		return;

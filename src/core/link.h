@@ -162,7 +162,7 @@ static inline bool qd_links_newest(const struct qd_links *l, const struct qd_msg
 
 /* What is due: exchanges begun or missed, each link at most once. Appends at most what fits; qd_links_deadline() stays due
  * for the rest. */
-void qd_links_think(struct qd_links *l, struct qd_mono now, struct qd_link_sends *sends);
+void qd_links_tick(struct qd_links *l, struct qd_mono now, struct qd_link_sends *sends);
 
 /* When to think next; QD_NEVER: nothing will be due. Cheap. */
 struct qd_mono qd_links_deadline(const struct qd_links *l);

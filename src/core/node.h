@@ -41,7 +41,7 @@ struct qd_gate {
 	bool take;		   /* the quorum disk is wanted here */
 	bool give_up;		   /* it is not wanted any more: release it as soon as nothing counts on it */
 	uint64_t least;		   /* counter of a new owner's epoch, at least; 0: whatever the disk says */
-	uint32_t heir;		   /* for whom; 0: nobody */
+	uint32_t successor;	   /* for whom; 0: nobody */
 	struct qd_tag slots;	   /* what both configuration slots should hold; (0, 0): whatever they do */
 	struct qd_mono round_from; /* a round is due at once that began then or later; 0: none */
 	struct qd_replacement place; /* that the disk should tell */
@@ -54,8 +54,7 @@ struct qd_gate {
 struct qd_node {
 	struct qd_node_config config;
 	struct qd_mono now;
-	struct qd_lease
-		lease; /* of the quorum disk, by the last good round; without views the right to act */
+	struct qd_lease lease; /* of the quorum disk, by the last good round; without views the lease */
 	struct qd_group group;
 	struct qd_gate gate;
 	struct qd_arbiter arbiter;
@@ -66,17 +65,17 @@ struct qd_node {
 	bool leftovers;	 /* of an earlier start may run: their stop is not proved yet, and goes by no right */
 	bool retires;	 /* the one group stops, and then there are groups */
 	uint64_t announced;	   /* with views: epoch of the ownership that clients were told of; 0: none */
-	struct qd_mono told_start; /* of the right that the runner was told of last */
+	struct qd_mono told_start; /* of the lease that the runner was told of last */
 	struct qd_mono due;	   /* when something is due, the links apart */
 	/* With views: until then a step that is told nothing leaves the thinking out, which would find nothing to do;
 	 * ZERO: it thinks. Behaviour is the same without it (sim --every-step). */
 	struct qd_mono rests_until;
 };
 
-/* The right to act: of the last good round on the disk, or of the last proof of quorum. */
-static inline const struct qd_lease *qd_node_right(const struct qd_node *n)
+/* The lease: of the last good round on the disk, or of the last proof of quorum. */
+static inline const struct qd_lease *qd_node_current_lease(const struct qd_node *n)
 {
-	return n->config.has_cluster ? &n->cluster.right : &n->lease;
+	return n->config.has_cluster ? &n->cluster.lease : &n->lease;
 }
 
 /* Prepare *n; nothing is asked for before the first step. */
@@ -95,7 +94,7 @@ void qd_node_has_groups(struct qd_node *n);
 void qd_node_runs(struct qd_node *n, bool runs);
 /* As the leader it has something started that a node outside may have had, before `free_at`. */
 void qd_node_takes_over(struct qd_node *n);
-/* All that an earlier start has left goes on by the right of this one. The next step tells the runner its lease. */
+/* All that an earlier start has left goes on by the lease of this one. The next step tells the runner its lease. */
 void qd_node_adopt(struct qd_node *n);
 /* What an earlier start has left still has a lease: the join wait ends as soon as the members of the last view are heard. */
 void qd_node_hurries(struct qd_node *n);

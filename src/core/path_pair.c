@@ -11,7 +11,7 @@ static bool same(const struct qd_pr_reservation *a, const struct qd_pr_reservati
 
 enum qd_pair_verdict qd_pair_add(struct qd_path_pair *p, const struct qd_pr_reservation *r)
 {
-	const uint32_t turn = qd_pair_turn(p);
+	const uint32_t turn = qd_pair_next(p);
 	qd_assert(p->read_count < QD_PAIR_READS);
 	if (p->read_count >= 2 && !same(&p->seen[turn], r))
 		p->read_count = turn;

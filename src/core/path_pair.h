@@ -26,7 +26,7 @@ struct qd_path_pair {
 };
 
 /* Which of the two is to be read next: 0 or 1. */
-static inline uint32_t qd_pair_turn(const struct qd_path_pair *p)
+static inline uint32_t qd_pair_next(const struct qd_path_pair *p)
 {
 	return p->read_count % 2;
 }

@@ -11,8 +11,8 @@
 #include "codec/msg.h"
 
 enum {
-	QD_PERMIT_BEATS = 8, /* a permit covers so many keys ahead: no renewal in between makes it void */
-	QD_PERMIT_WAITS = 2, /* it extends no lease later than so many W after it was given */
+	QD_PERMIT_RENEWALS = 8, /* a permit covers so many keys ahead: no renewal in between makes it void */
+	QD_PERMIT_WAITS = 2,	/* it extends no lease later than so many W after it was given */
 };
 
 struct qd_permit {

@@ -12,7 +12,7 @@ struct qd_times qd_times_make(struct qd_span renew, struct qd_span challenge, st
 		.challenge = challenge,
 		.takeover = takeover,
 		.watchdog = watchdog,
-		.look = third,
+		.poll = third,
 		.wait = wait,
 		.slack = third,
 		.drift = drift,
@@ -34,11 +34,11 @@ struct qd_times qd_times_from_renew(struct qd_span renew, struct qd_span watchdo
 
 /* left >= right must hold */
 static bool holds(struct qd_times_finding *f, enum qd_times_verdict verdict, struct qd_span left,
-		  struct qd_span right)
+		  struct qd_span lease)
 {
-	if (left.ns >= right.ns)
+	if (left.ns >= lease.ns)
 		return true;
-	*f = (struct qd_times_finding){.verdict = verdict, .left = left, .right = right};
+	*f = (struct qd_times_finding){.verdict = verdict, .left = left, .right = lease};
 	return false;
 }
 
@@ -74,7 +74,7 @@ struct qd_span qd_times_watchdog(const struct qd_times *t)
 /* The last proof is up to a round old, and the new view is given another one. */
 struct qd_span qd_times_detection(const struct qd_times *t)
 {
-	return qd_span_sub(t->begin_stop, qd_span_mul(t->look, 2));
+	return qd_span_sub(t->begin_stop, qd_span_mul(t->poll, 2));
 }
 
 const char *qd_times_rule(enum qd_times_verdict verdict)

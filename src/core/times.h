@@ -12,12 +12,12 @@
 struct qd_times {
 	/* set by the administrator */
 	struct qd_span renew;	  /* R: the defender starts a round every R */
-	struct qd_span challenge; /* C: a challenger strikes when its sight is C old */
+	struct qd_span challenge; /* C: a challenger preempts when its observation is C old */
 	struct qd_span takeover;  /* T: power loss of the owner to the first unfenced start, at most */
 	struct qd_span watchdog;  /* timeout of the watchdog, 0: none */
 	/* derived */
-	struct qd_span look;	   /* R/3: a challenger looks this often */
-	struct qd_span wait;	   /* W = T - R/3: an unfenced start waits until the sight is W old */
+	struct qd_span poll;	   /* R/3: a challenger looks this often */
+	struct qd_span wait;	   /* W = T - R/3: an unfenced start waits until the observation is W old */
 	struct qd_span slack;	   /* R/3: the defender begins to stop this much before C */
 	struct qd_span drift;	   /* W/500: clocks may differ in rate by 1 in 500 over W */
 	struct qd_span begin_stop; /* C - slack after the start of the last good round: stopping begins */
@@ -67,7 +67,7 @@ struct qd_times_finding qd_times_check(const struct qd_times *t);
  * does. */
 struct qd_span qd_times_watchdog(const struct qd_times *t);
 
-/* How late a leader's death may be noticed, so that its members have a new view before their rights end. */
+/* How late a leader's death may be noticed, so that its members have a new view before their leases end. */
 struct qd_span qd_times_detection(const struct qd_times *t);
 
 /* The inequality as text, e.g. "challenge >= 2*renew + slack". */

@@ -160,7 +160,7 @@ static void stamp(struct qd_shell *s)
 {
 	struct qd_superblock superblock;
 	struct qd_disk_capacity capacity;
-	const uint32_t path = s->snapshot.arbiter.beating_path;
+	const uint32_t path = s->snapshot.arbiter.renewing_path;
 	if (s->conf.stamp_interval.ns == 0 || s->paths == NULL)
 		return;
 	if (!may_stamp(s) || !qd_paths_disk(s->paths, path, &superblock, &capacity)) {

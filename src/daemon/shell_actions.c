@@ -171,7 +171,7 @@ static void perform(struct qd_shell *s, const struct qd_action *a)
 	case QD_ACTION_SEND:
 		qd_shell_net_send(s->net, &s->out.sends[a->u.send.index], a->u.send.to, a->u.send.links);
 		break;
-	case QD_ACTION_KEEP:
+	case QD_ACTION_PERSIST:
 		qd_shell_config_keep(s->config, a->u.keep.turn, a->u.keep.from, &s->out.keep, s->now);
 		break;
 	case QD_ACTION_WITNESS:

@@ -53,7 +53,7 @@ int qd_shell_fill_cluster(struct qd_shell *s, struct qd_node_config *c)
 		.join_only = s->join_only,
 		.has_disk = s->conf.path_count > 0,
 		.has_witness = true, /* asked only where it counts; it may be configured later */
-		.kept = s->first_kept,
+		.stored = s->first_kept,
 	};
 	randombytes_buf(&c->cluster.seed, sizeof c->cluster.seed);
 	return 0;

@@ -19,7 +19,7 @@ void qd_shell_ask_group(void *context)
 	else
 		qd_control_server_refuse(s->control,
 					 state == QD_GROUP_FAILED || state == QD_GROUP_UNKNOWN
-						 ? QD_REPLY_HEIR_SILENT
+						 ? QD_REPLY_SUCCESSOR_SILENT
 						 : QD_REPLY_BUSY,
 					 "group %s: %s", s->conf.group_name, qd_group_state_name(state));
 }

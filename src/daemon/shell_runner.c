@@ -252,7 +252,7 @@ void qd_runner_configure(struct qd_runner_link *r, const struct qd_conf *conf, c
 	c->monitor_interval = conf->monitor_interval;
 	c->monitor_timeout = conf->monitor_timeout;
 	c->silence_limit = conf->has_groups ? qd_liveness_limit(conf->times.renew) : QD_SPAN_ZERO;
-	c->probe = (struct qd_probe_times){conf->times.look, conf->times.begin_stop};
+	c->probe = (struct qd_probe_times){conf->times.poll, conf->times.begin_stop};
 	c->log_level = conf->log_level;
 	(void)snprintf(c->api_program, sizeof c->api_program, "%s", api_program);
 	(void)snprintf(c->api_socket, sizeof c->api_socket, "%s", conf->api_socket);

@@ -140,7 +140,7 @@ static void open_late(struct qd_shell *s)
 	char why[QD_WATCHDOG_WHY_MAX] = "";
 	const struct qd_span most = qd_times_watchdog(&s->conf.times);
 	if (!qd_group_is_stopped(&s->node.group) &&
-	    !qd_lease_feeds(qd_node_right(&s->node)->stopped_by, most, s->now)) {
+	    !qd_lease_feeds(qd_node_current_lease(&s->node)->stopped_by, most, s->now)) {
 		w->again = qd_mono_add(s->now, qd_span_ms(POSTPONED_MS));
 		return;
 	}
@@ -225,7 +225,7 @@ void qd_shell_self_reset(struct qd_shell *s)
 	qd_shell_say(s, QD_LEVEL_ERROR,
 		     "THIS MACHINE IS RESET NOW: something of the group may still run here");
 	/* The runner does it, if it can. */
-	w->reset_at = qd_lease_ask_kernel_at(qd_node_right(&s->node)->stopped_by,
+	w->reset_at = qd_lease_ask_kernel_at(qd_node_current_lease(&s->node)->stopped_by,
 					     w->fd >= 0 ? w->timeout : QD_SPAN_ZERO, s->now);
 }
 

@@ -21,8 +21,8 @@ void qd_stopwatch_leaving(struct qd_stopwatch *w, const struct qd_cluster *c)
 			w->leaving |= qd_set_of(id);
 }
 
-void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links, const struct qd_right *right,
-			struct qd_mono now)
+void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links,
+			const struct qd_node_lease *right, struct qd_mono now)
 {
 	w->members = right->epoch != 0 ? right->members : w->members;
 	/* Another node may miss it first: then it leaves the view while it still counts as heard here. */

@@ -45,8 +45,8 @@ struct qd_stopwatch_now {
 
 /* After a step: first these two, then the next for each group. */
 void qd_stopwatch_leaving(struct qd_stopwatch *w, const struct qd_cluster *c);
-void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links, const struct qd_right *right,
-			struct qd_mono now);
+void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links,
+			const struct qd_node_lease *right, struct qd_mono now);
 void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
 			const struct qd_group_slot *slot, struct qd_stopwatch_now now);
 

@@ -236,10 +236,10 @@ static struct qd_objection judge_unheard(const struct qd_groups *g, const struct
 bool qd_change_is_judged_by(const struct qd_node *n)
 {
 	const struct qd_cluster *c = &n->cluster;
-	if (c->state != QD_CLUSTER_MEMBER || c->kept.installed.epoch == 0)
+	if (c->state != QD_CLUSTER_MEMBER || c->stored.installed.epoch == 0)
 		return c->state == QD_CLUSTER_LEADING;
 	const uint64_t older = qd_links_lacking(&n->links, QD_FEATURE_VALIDATES);
-	return qd_set_has(older, qd_epoch_node(c->kept.installed.epoch)) && QD_RULE(CHANGE_OLDER_LEADER);
+	return qd_set_has(older, qd_epoch_node(c->stored.installed.epoch)) && QD_RULE(CHANGE_OLDER_LEADER);
 }
 
 struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_proposal *c,

@@ -2,12 +2,12 @@
 /* The scheduler: decides which group runs on which node (docs/internals/scheduler.md). The leader decides for every
  * group; members report their local state, and have their runner start and stop groups. Both sides repeat their
  * messages until they agree, so a lost message needs no rollback and a new leader needs no history. The scheduler knows
- * a group by its id, and sees membership and votes only through `struct qd_right`. Pure. */
+ * a group by its id, and sees membership and votes only through `struct qd_node_lease`. Pure. */
 #ifndef QD_GROUP_GROUPS_H
 #define QD_GROUP_GROUPS_H
 
 #include "core/node.h"
-#include "core/right.h"
+#include "core/node_lease.h"
 #include "group/disk_access.h"
 #include "group/motive.h"
 #include "group/table.h"
@@ -140,7 +140,7 @@ struct qd_group_slot {
 	uint32_t farm;		       /* the same number for all instances of one; 0: it is none */
 	uint32_t level;		       /* longest way from one to the next of those */
 	uint64_t came;		       /* nodes since it was decided about last */
-	uint32_t kept;	/* in maintenance on this node: left alone, with or without a right; 0: none */
+	uint32_t kept;	/* in maintenance on this node: left alone, with or without a lease; 0: none */
 	bool kept_ends; /* that node takes it over again; the others wait until it has */
 	bool again;	/* the runner is told anew whether it runs: it was left alone until now */
 	bool waits;	/* that node is this one, and does not know yet by which right it runs */
@@ -162,7 +162,7 @@ struct qd_group_slot {
 	enum qd_disk_access access; /* the same */
 	bool to_evict;		    /* by the leader's last word */
 	bool evicted;		    /* the runner was told so, and has not said otherwise since */
-	uint64_t breaks;	    /* of the right, when it was named */
+	uint64_t breaks;	    /* of the lease, when it was named */
 	struct qd_mono halted_at;   /* while it was online, and it is not harmless yet; 0 */
 	struct qd_span stop_took;   /* from there until it was, the last time; for people */
 	bool reported;		    /* the runner has said how it is */
@@ -196,16 +196,16 @@ struct qd_groups {
 	struct qd_mono old_lease_end; /* W from then: no lease of an earlier start lasts longer */
 	bool stepped;		      /* that is known */
 	uint64_t newest; /* decision about any group that was taken: one that comes anew takes no older one */
-	struct qd_right right;	  /* as it was looked at last */
-	uint64_t led;		  /* epoch of everything in `lead`; 0: this node does not lead */
-	uint64_t follows;	  /* the view whose leader `told` is about */
-	bool used_up;		  /* it needs the numbers of another one */
-	uint32_t top;		  /* the most decisions about one group in this view */
-	uint64_t spread;	  /* the configuration that members are to have ... */
-	struct qd_mono spread_by; /* ... which those that have another one are waited for until then */
-	uint64_t plan_due;	  /* members that are to hear the whole plan ... */
-	uint32_t plan_at;	  /* ... which is said from this group on ... */
-	uint64_t plan_left;	  /* ... to these */
+	struct qd_node_lease right; /* as it was looked at last */
+	uint64_t led;		    /* epoch of everything in `lead`; 0: this node does not lead */
+	uint64_t follows;	    /* the view whose leader `told` is about */
+	bool used_up;		    /* it needs the numbers of another one */
+	uint32_t top;		    /* the most decisions about one group in this view */
+	uint64_t spread;	    /* the configuration that members are to have ... */
+	struct qd_mono spread_by;   /* ... which those that have another one are waited for until then */
+	uint64_t plan_due;	    /* members that are to hear the whole plan ... */
+	uint32_t plan_at;	    /* ... which is said from this group on ... */
+	uint64_t plan_left;	    /* ... to these */
 	struct qd_mono round_at;
 	/* Ids of groups that stop here by a definition from before this start, which only the runner has. */
 	uint32_t leftover_count;

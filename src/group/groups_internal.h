@@ -38,14 +38,14 @@ static inline bool qd_group_is_active(enum qd_group_is is)
 /* A message to fill, NULL when this step has no room left: what is due stays due. */
 struct qd_msg *qd_groups_say(struct qd_groups_turn *t, enum qd_msg_kind kind, uint32_t to);
 
-/* --- groups.c: the parts of a step; the right is looked at between the first and the last, which has the second in it.
+/* --- groups.c: the parts of a step; the lease is looked at between the first and the last, which has the second in it.
  * `good`: a message is of a member that is what this node takes it for. */
 void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev);
 void qd_groups_hear(struct qd_groups_turn *t, const struct qd_event *ev, bool good);
 void qd_groups_think(struct qd_groups_turn *t, const struct qd_event *ev, bool good);
 
 /* --- here.c: this node as a member */
-/* The right has changed: what follows from that comes first. */
+/* The lease has changed: what follows from that comes first. */
 void qd_here_obey(struct qd_groups_turn *t);
 void qd_here_think(struct qd_groups_turn *t);
 /* The leader's word; its own, too. */
@@ -61,13 +61,13 @@ struct qd_group_msg qd_here_word(const struct qd_groups_turn *t, const struct qd
 bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s);
 bool qd_here_may_have_leftovers(const struct qd_groups_turn *t);
 bool qd_here_runs(const struct qd_groups *g); /* any of them */
-/* In maintenance here: it runs by no right, and no order is given about it. */
+/* In maintenance here: it runs by no lease, and no order is given about it. */
 bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s);
 
 /* --- adoption.c: what an earlier quorumd has started here */
 /* The runner has told how it is, and perhaps that it has taken it over. */
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev);
-/* It may go on, and gets no order until this start has a right. */
+/* It may go on, and gets no order until this start has a lease. */
 bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Something needs the next lease of this start. */
 bool qd_adoption_waits(const struct qd_groups *g);

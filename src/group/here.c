@@ -57,7 +57,7 @@ static bool awaits_runner(const struct qd_group_slot *s)
 	return s->returns && qd_group_may_run(s->is) && QD_RULE(KEPT_RUNNER);
 }
 
-/* It is suspended for as long as the right is away. */
+/* It is suspended for as long as the lease is away. */
 static bool pause_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	return s->mine && s->ordered && g->right.held == (s->pause == QD_PAUSE_SUSPENDED) &&
@@ -71,7 +71,7 @@ bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 
 static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 {
-	const struct qd_right *r = &t->g->right;
+	const struct qd_node_lease *r = &t->g->right;
 	/* A stop that an earlier runner has begun gets no order, and so no lease. */
 	const bool stops = s->is == QD_GROUP_IS_STOPPING && QD_RULE(KEPT_LEFTOVER);
 	s->waits = s->waits && s->kept_ends && qd_group_may_run(s->is) &&
@@ -333,7 +333,7 @@ void qd_here_think(struct qd_groups_turn *t)
 	say_changes(t);
 }
 
-/* A group that came with a change of the configuration is looked at, too; but whatever runs of it does so by no right of
+/* A group that came with a change of the configuration is looked at, too; but whatever runs of it does so by no lease of
  * this node, and no deadline of one counts for it. */
 bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s)
 {

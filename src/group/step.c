@@ -53,17 +53,17 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
-	struct qd_groups_turn t = {.g = g, .now = ev->now, .look = n->config.times.look, .out = out};
+	struct qd_groups_turn t = {.g = g, .now = ev->now, .look = n->config.times.poll, .out = out};
 	g->planned = 0;
 	if (!g->stepped) {
 		g->stepped = true;
-		g->first_epoch = n->cluster.kept.installed.epoch;
+		g->first_epoch = n->cluster.stored.installed.epoch;
 		g->old_lease_end = qd_mono_add(t.now, n->config.times.wait);
 		n->adopting = n->cluster.config.has_groups;
 	}
 	if (!n->cluster.config.has_groups) {
 		qd_node_step(n, ev, out);
-		qd_right_get(n, &g->right);
+		qd_node_lease_get(n, &g->right);
 		/* Who asks is told that there are none here; not while the one group runs, which may be one of them now. */
 		qd_groups_hear(&t, ev, n->for_groups && qd_group_is_stopped(&n->group));
 		qd_node_address(n, out);
@@ -81,12 +81,12 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	take_stop(out);
 	if (g->count == 0 && qd_here_may_have_leftovers(&t) && QD_RULE(LEAVES_EMPTY))
 		withhold_right_ended(out);
-	qd_right_get(n, &g->right);
+	qd_node_lease_get(n, &g->right);
 	const bool adopts = qd_adoption_is_due(g, t.now);
 	if (adopts) {
 		g->looked = true;
 		qd_node_adopt(n);
-		qd_right_get(n, &g->right);
+		qd_node_lease_get(n, &g->right);
 	}
 	qd_groups_think(&t, ev, n->for_groups);
 	if (is_recovering(g))

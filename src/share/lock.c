@@ -163,7 +163,7 @@ static int beat(struct qd_share_lock *l, const struct qd_witness_request *q, boo
  * late, of an earlier epoch or of an earlier start of its node, releases nothing of what was granted since. */
 static void look_at_beat(struct qd_share_lock *l, uint32_t node)
 {
-	struct qd_share_sight *s = &l->sight[node - 1];
+	struct qd_share_sight *s = &l->observation[node - 1];
 	struct qd_witness_grant g = {0};
 	char name[QD_SHARE_NAME_MAX];
 	(void)snprintf(name, sizeof name, NAME_BEAT, node);
@@ -238,8 +238,8 @@ static int look(struct qd_share_lock *l, struct look *k, enum beats beats)
 		rc = read_files(l, k);
 	if (rc != 0)
 		return rc;
-	if (k->holder != 0 && k->grant > l->sight[k->holder - 1].granted)
-		l->sight[k->holder - 1].granted = k->grant;
+	if (k->holder != 0 && k->grant > l->observation[k->holder - 1].granted)
+		l->observation[k->holder - 1].granted = k->grant;
 	for (uint32_t id = qd_set_next(k->beats, 0); id != 0; id = qd_set_next(k->beats, id)) {
 		if (id != l->node &&
 		    (beats == BEATS_ALL || (beats == BEATS_HOLDER && (id == k->holder || k->holder == 0))))
@@ -276,7 +276,7 @@ static bool is_holder(const struct look *k, const struct qd_witness_request *q)
 static bool is_held(const struct qd_share_lock *l, const struct look *k, const struct qd_witness_request *q)
 {
 	for (uint32_t id = 1; id <= QD_NODES_MAX; id++) {
-		const struct qd_share_sight *s = &l->sight[id - 1];
+		const struct qd_share_sight *s = &l->observation[id - 1];
 		const uint64_t granted_ns = id == k->holder ? k->challenge_ns : 0;
 		const uint64_t named_ns = s->challenge_ns > granted_ns ? s->challenge_ns : granted_ns;
 		const uint64_t needed_ns = q->challenge_ns > named_ns ? q->challenge_ns : named_ns;
@@ -291,7 +291,7 @@ static bool is_held(const struct qd_share_lock *l, const struct look *k, const s
 /* What another start of this node says. */
 static void look_at_own(struct qd_share_lock *l, const struct look *k, const struct qd_witness_request *q)
 {
-	struct qd_share_sight *s = &l->sight[l->node - 1];
+	struct qd_share_sight *s = &l->observation[l->node - 1];
 	const struct qd_share_sight before = *s;
 	if (!qd_set_has(k->beats, l->node))
 		return;
@@ -310,7 +310,7 @@ static void look_at_own(struct qd_share_lock *l, const struct look *k, const str
 static bool is_held_by_twin(const struct qd_share_lock *l, const struct look *k,
 			    const struct qd_witness_request *q)
 {
-	const struct qd_share_sight *s = &l->sight[l->node - 1];
+	const struct qd_share_sight *s = &l->observation[l->node - 1];
 	if (k->holder != q->node || k->incarnation == q->incarnation || !s->there ||
 	    s->incarnation == q->incarnation)
 		return false;
@@ -517,7 +517,7 @@ static void fill_age(const struct qd_share_lock *l, struct qd_witness_answer *a)
 	a->age_ns = age_ns(l, l->started);
 	a->start_ns = a->age_ns;
 	for (uint32_t id = 1; id <= QD_NODES_MAX; id++) {
-		const struct qd_share_sight *s = &l->sight[id - 1];
+		const struct qd_share_sight *s = &l->observation[id - 1];
 		if (!s->there || s->over || id == l->node || age_ns(l, s->since) >= a->age_ns)
 			continue;
 		a->age_ns = age_ns(l, s->since);

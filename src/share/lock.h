@@ -50,10 +50,10 @@ struct qd_share_lock {
 	bool looked;
 	uint64_t found; /* the highest grant that the first look found */
 	struct qd_share_sight
-		sight[QD_NODES_MAX]; /* [id - 1]; the own: what another start of this node says */
-	bool twin;		     /* another start of this node was seen to live ... */
-	struct qd_mono twin_seen;    /* ... last at */
-	uint64_t inode, birth_ns;    /* of the directory that `read` is of */
+		observation[QD_NODES_MAX]; /* [id - 1]; the own: what another start of this node says */
+	bool twin;			   /* another start of this node was seen to live ... */
+	struct qd_mono twin_seen;	   /* ... last at */
+	uint64_t inode, birth_ns;	   /* of the directory that `read` is of */
 	struct qd_share_read read[QD_SHARE_READ_COUNT];
 	char why[QD_SHARE_WHY_MAX]; /* of the last request: what failed, or is doubtful; "": nothing */
 };

@@ -70,7 +70,7 @@ void qd_kept_drain(struct qd_kept_store *s);
 /* No job is under way: the next one may be given. */
 bool qd_kept_idle(const struct qd_kept_store *s);
 
-/* QD_ACTION_KEEP: make *kept (copied) durable, and before it the body that its head names: `body` (borrowed until the job
+/* QD_ACTION_PERSIST: make *kept (copied) durable, and before it the body that its head names: `body` (borrowed until the job
  * is done), or NULL where it is in the store already. Only when idle. */
 void qd_kept_write_async(struct qd_kept_store *s, uint64_t turn, const struct qd_state *kept,
 			 const char *body, size_t body_bytes);

@@ -145,7 +145,7 @@ static void perform(struct pair_node *n, const struct qd_action *a, struct qd_mo
 	case QD_ACTION_NONE:
 	case QD_ACTION_REPLY:
 	case QD_ACTION_SEND: /* no networks here */
-	case QD_ACTION_KEEP:
+	case QD_ACTION_PERSIST:
 	case QD_ACTION_WITNESS:
 	case QD_ACTION_RUN:
 	case QD_ACTION_HALT:
@@ -180,9 +180,9 @@ static void stamp(struct pair_node *n, struct qd_mono now)
 	struct qd_superblock superblock;
 	struct qd_disk_capacity capacity;
 	qd_arbiter_status_get(&n->core, &status);
-	if (!qd_paths_disk(n->paths, status.beating_path, &superblock, &capacity))
+	if (!qd_paths_disk(n->paths, status.renewing_path, &superblock, &capacity))
 		return;
-	qd_stamper_run(&n->stamper, qd_paths_session(n->paths, status.beating_path), superblock.data_lba,
+	qd_stamper_run(&n->stamper, qd_paths_session(n->paths, status.renewing_path), superblock.data_lba,
 		       &capacity, now);
 	qd_paths_flush(n->paths);
 }

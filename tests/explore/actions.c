@@ -29,7 +29,7 @@ uint64_t ex_highest_counter(const struct ex_world *w, const struct ex_limits *l)
 {
 	uint64_t counter = higher(higher(0, w->tenant.record.epoch), w->disk.slots.tag.epoch);
 	for (uint32_t i = 0; i < l->nodes; i++)
-		counter = higher(counter, w->node[i].c.kept.promised);
+		counter = higher(counter, w->node[i].c.stored.promised);
 	for (uint32_t i = 0; i < l->nodes; i++)
 		if (w->node[i].c.max_counter > counter)
 			counter = w->node[i].c.max_counter;
@@ -48,7 +48,7 @@ static void proposals(const struct ex_world *w, const struct ex_limits *l, uint3
 			continue;
 		for (uint32_t k = 0; k < l->nodes; k++)
 			if (qd_set_has(set, k + 1))
-				heard = higher(heard, w->node[k].c.kept.promised);
+				heard = higher(heard, w->node[k].c.stored.promised);
 		add(list, EX_PROPOSE, id, set);
 		if (heard < highest)
 			add(list, EX_PROPOSE, id, set | EX_HEARD);
@@ -58,12 +58,13 @@ static void proposals(const struct ex_world *w, const struct ex_limits *l, uint3
 static void operators(const struct ex_world *w, const struct ex_limits *l, uint32_t id, struct list *list)
 {
 	const struct qd_cluster *c = &w->node[id - 1].c;
-	const bool changes = may(w, l, EX_BUDGET_CHANGES) && qd_lead_owns(c, w->now) && !c->lead.change_open;
+	const bool changes =
+		may(w, l, EX_BUDGET_CHANGES) && qd_leader_owns(c, w->now) && !c->lead.change_open;
 	for (uint32_t of = 0; of <= l->nodes && changes; of++)
 		add(list, EX_CHANGE, id, of);
 	if (may(w, l, EX_BUDGET_LEAVES) && !c->leaving)
 		add(list, EX_LEAVE, id, 0);
-	if (may(w, l, EX_BUDGET_FORCES) && c->state != QD_CLUSTER_LEFT && !c->leaving && !c->right.held &&
+	if (may(w, l, EX_BUDGET_FORCES) && c->state != QD_CLUSTER_LEFT && !c->leaving && !c->lease.held &&
 	    c->state != QD_CLUSTER_LEADING && c->state != QD_CLUSTER_MEMBER)
 		add(list, EX_FORCE, id, 0);
 }
@@ -86,15 +87,15 @@ static void of_node(const struct ex_world *w, const struct ex_limits *l, uint32_
 	const struct ex_node *n = &w->node[id - 1];
 	proposals(w, l, id, list);
 	operators(w, l, id, list);
-	if (n->c.keep_open)
+	if (n->c.persist_open)
 		add(list, EX_KEPT, id, 0);
 	if (l->groups)
 		groups_of(w, l, id, list);
-	else if (n->runs && !qd_lead_owns(&n->c, w->now))
+	else if (n->runs && !qd_leader_owns(&n->c, w->now))
 		add(list, EX_STOP, id, 0);
 	if (may(w, l, EX_BUDGET_RESTARTS)) {
 		add(list, EX_RESTART, id, 0);
-		if (n->c.keep_open)
+		if (n->c.persist_open)
 			add(list, EX_RESTART, id, 1);
 	}
 	if (may(w, l, EX_BUDGET_WIPES))
@@ -114,7 +115,7 @@ static void of_node(const struct ex_world *w, const struct ex_limits *l, uint32_
 	if (!l->disk || !ex_disk_may_write(w, n))
 		return;
 	add(list, EX_SLOTS, id, 0);
-	if (qd_tag_compare(w->disk.slots.tag, n->c.kept.head.tag) != 0)
+	if (qd_tag_compare(w->disk.slots.tag, n->c.stored.head.tag) != 0)
 		add(list, EX_SLOTS, id, 1);
 }
 

@@ -14,7 +14,7 @@ static const char *two_run(const struct ex_world *w, const struct ex_limits *l)
 
 static bool may_start(const struct ex_world *w, const struct ex_node *n)
 {
-	return qd_lead_owns(&n->c, w->now) && qd_mono_reached(w->now, n->c.lead.free_at);
+	return qd_leader_owns(&n->c, w->now) && qd_mono_reached(w->now, n->c.lead.free_at);
 }
 
 /* Whoever a leader does not ask runs nothing, and may start nothing, when that leader may. (That one of its own members
@@ -59,7 +59,7 @@ static uint32_t views_of(const struct ex_node *n, const struct qd_view *list[3])
 	uint32_t count = 0;
 	const enum qd_cluster_state s = n->c.state;
 	list[count++] = &n->disk.installed;
-	if (s == QD_CLUSTER_PREPARING || s == QD_CLUSTER_GETTING_EXTRA || s == QD_CLUSTER_INSTALLING ||
+	if (s == QD_CLUSTER_PREPARING || s == QD_CLUSTER_GETTING_TIEBREAKER || s == QD_CLUSTER_INSTALLING ||
 	    s == QD_CLUSTER_LEADING)
 		list[count++] = &n->c.lead.view;
 	if (s == QD_CLUSTER_PROMISED)

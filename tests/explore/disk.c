@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The quorum disk, ideal: what docs/internals/arbitration.md promises, and nothing that it does not. One holder; its
- * lease counts from its last renewal; it is struck C after that; who strikes knows when that was. */
+ * lease counts from its last renewal; it is preempted C after that; who preempts knows when that was. */
 #include "explore/world.h"
 
 static bool leases(const struct ex_world *w, const struct ex_node *n)
@@ -51,7 +51,7 @@ void ex_disk_beat(struct ex_world *w, struct ex_node *n, bool answers)
 	if (d->holder != n->c.config.node_id || !answers)
 		return;
 	if (!leases(w, n)) {
-		d->holder = 0; /* beats no more; `renewed` says how long its right may last */
+		d->holder = 0; /* beats no more; `renewed` says how long its lease may last */
 		return;
 	}
 	d->renewed = w->now;
@@ -64,7 +64,8 @@ void ex_disk_beat(struct ex_world *w, struct ex_node *n, bool answers)
 
 bool ex_disk_may_give(const struct ex_world *w, const struct ex_node *n)
 {
-	return leases(w, n) && n->gate.give_up && qd_extra_disk_is_free(&n->c, w->now, ex_times(), n->runs);
+	return leases(w, n) && n->gate.give_up &&
+	       qd_tiebreaker_disk_is_free(&n->c, w->now, ex_times(), n->runs);
 }
 
 void ex_disk_give(struct ex_world *w)
@@ -100,15 +101,15 @@ void ex_disk_take(struct ex_world *w, struct ex_node *n)
 bool ex_disk_may_write(const struct ex_world *w, const struct ex_node *n)
 {
 	return leases(w, n) && n->gate.slots.version != 0 &&
-	       qd_tag_compare(n->gate.slots, n->c.kept.head.tag) == 0 &&
-	       qd_tag_compare(n->slots.tag, n->c.kept.head.tag) != 0;
+	       qd_tag_compare(n->gate.slots, n->c.stored.head.tag) == 0 &&
+	       qd_tag_compare(n->slots.tag, n->c.stored.head.tag) != 0;
 }
 
 void ex_disk_write(struct ex_world *w, struct ex_node *n, bool half)
 {
-	w->disk.slots = n->c.kept.head;
+	w->disk.slots = n->c.stored.head;
 	if (!half)
-		n->slots = n->c.kept.head;
+		n->slots = n->c.stored.head;
 }
 
 bool ex_disk_may_note(const struct ex_node *n)

@@ -67,9 +67,9 @@ void ex_groups_think(struct ex_world *w, struct ex_node *n, const struct qd_even
 			report(&t, i, truth(s, i));
 	if (!qd_here_runs(&s->g))
 		s->stopping = false;
-	else if (!qd_cluster_right_runs(&n->c, w->now) || n->c.interrupted || n->c.leaving)
+	else if (!qd_cluster_lease_runs(&n->c, w->now) || n->c.interrupted || n->c.leaving)
 		s->stopping = true;
-	qd_right_of_views(&n->c, w->now, s->stopping, &s->g.right);
+	qd_node_lease_of_views(&n->c, w->now, s->stopping, &s->g.right);
 	qd_groups_think(&t, ev, true);
 	n->runs = qd_here_runs(&s->g);
 }
@@ -102,7 +102,7 @@ const char *ex_groups_order(struct ex_world *w, const struct ex_limits *l, struc
 		return "G12: a group starts while the one that it runs after does not run";
 	*runs = true;
 	w->token[group] = a->u.run.token;
-	n->ends = qd_mono_max(n->ends, n->c.right.stopped_by);
+	n->ends = qd_mono_max(n->ends, n->c.lease.stopped_by);
 	return NULL;
 }
 
@@ -134,7 +134,7 @@ void ex_groups_down(struct ex_world *w, uint32_t id, uint32_t group, bool fails)
 struct qd_event ex_groups_hear(const struct ex_node *n, const struct qd_msg *m)
 {
 	static struct qd_msg heard;
-	const struct qd_view *v = &n->c.kept.installed;
+	const struct qd_view *v = &n->c.stored.installed;
 	struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
 	if (!qd_set_has(v->members, m->from) || v->incarnation[m->from - 1] != m->from_incarnation)
 		return ev;

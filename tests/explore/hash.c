@@ -111,7 +111,7 @@ static uint64_t round_of(const struct ex_world *w, uint64_t epoch, uint64_t roun
 	const uint32_t leader = epoch == 0 ? 0 : qd_epoch_node(epoch);
 	if (leader == 0 || leader > EX_NODES_MAX || round == 0)
 		return 99;
-	const struct qd_lead *l = &w->node[leader - 1].c.lead;
+	const struct qd_leader *l = &w->node[leader - 1].c.lead;
 	if (l->view.epoch != epoch || l->round - round >= QD_ROUNDS_KEPT)
 		return 98;
 	return l->round - round;
@@ -154,7 +154,7 @@ static void eat_side(struct sink *s, const struct ex_world *w, const struct ex_s
 static void eat_leading(struct sink *s, const struct ex_world *w, const struct ex_limits *l,
 			const struct qd_cluster *c)
 {
-	const struct qd_lead *lead = &c->lead;
+	const struct qd_leader *lead = &c->lead;
 	for (uint64_t k = 0; k < 4; k++)
 		eat_at(s, w,
 		       k < lead->round ? lead->round_start[(lead->round - k) % QD_ROUNDS_KEPT]
@@ -177,9 +177,9 @@ static void eat_lead(struct sink *s, const struct ex_world *w, const struct ex_l
 		     const struct ex_node *n)
 {
 	const struct qd_cluster *c = &n->c;
-	const struct qd_lead *lead = &c->lead;
+	const struct qd_leader *lead = &c->lead;
 	eat_epoch(s, c->witness.epoch != 0 ? lead->view.epoch : 0);
-	if (c->state != QD_CLUSTER_PREPARING && c->state != QD_CLUSTER_GETTING_EXTRA &&
+	if (c->state != QD_CLUSTER_PREPARING && c->state != QD_CLUSTER_GETTING_TIEBREAKER &&
 	    c->state != QD_CLUSTER_INSTALLING && c->state != QD_CLUSTER_LEADING)
 		return;
 	eat_view(s, &lead->view);
@@ -201,7 +201,7 @@ static void eat_lead(struct sink *s, const struct ex_world *w, const struct ex_l
 static void eat_following(struct sink *s, const struct ex_world *w, const struct qd_cluster *c)
 {
 	for (uint32_t k = 0; k < QD_ROUNDS_KEPT; k++) {
-		const uint64_t behind = round_of(w, c->kept.installed.epoch, c->answer_round[k]);
+		const uint64_t behind = round_of(w, c->stored.installed.epoch, c->answer_round[k]);
 		if (behind >= QD_ROUNDS_KEPT)
 			continue;
 		eat(s, behind);
@@ -278,16 +278,16 @@ static void eat_stores(struct sink *s, const struct ex_world *w, const struct ex
 		       const struct ex_node *n)
 {
 	const struct qd_cluster *c = &n->c;
-	eat_kept(s, &c->kept);
+	eat_kept(s, &c->stored);
 	if (!l->slow_stores)
 		return;
 	eat_kept(s, &c->want);
 	eat_kept(s, &n->disk);
-	eat(s, c->keep_open);
-	if (!c->keep_open)
+	eat(s, c->persist_open);
+	if (!c->persist_open)
 		return;
-	eat_kept(s, &c->keeping);
-	eat_at(s, w, c->keep_since);
+	eat_kept(s, &c->persisting);
+	eat_at(s, w, c->persist_since);
 }
 
 static void eat_cluster(struct sink *s, const struct ex_world *w, const struct ex_limits *l,
@@ -297,7 +297,7 @@ static void eat_cluster(struct sink *s, const struct ex_world *w, const struct e
 	const bool answers_again =
 		c->state == QD_CLUSTER_PROMISED || c->promise.view.epoch == c->want.promised;
 	eat(s, c->state | c->set << 8 | (uint64_t)c->promise.open << 16 | (uint64_t)c->install.open << 17 |
-		       (uint64_t)c->leaving << 18 | (uint64_t)c->right.held << 19 |
+		       (uint64_t)c->leaving << 18 | (uint64_t)c->lease.held << 19 |
 		       (uint64_t)c->interrupted << 20 | (uint64_t)c->handing << 21 |
 		       (uint64_t)c->forcing << 22 | (uint64_t)c->lead.forced << 23);
 	eat(s, c->max_counter);
@@ -309,13 +309,13 @@ static void eat_cluster(struct sink *s, const struct ex_world *w, const struct e
 		eat_view(s, &c->promise.view);
 	if (c->promise.open || c->state == QD_CLUSTER_PROMISED)
 		eat(s, c->promise.to);
-	eat_epoch(s, c->promise_told);
-	/* Whoever proposes is taken for the heir; only who hands over asks one, by the name that it began with. */
-	eat(s, c->handing ? c->heir | (uint64_t)c->handing_to << 8 : 0);
+	eat_epoch(s, c->promise_sent);
+	/* Whoever proposes is taken for the successor; only who hands over asks one, by the name that it began with. */
+	eat(s, c->handing ? c->successor | (uint64_t)c->handing_to << 8 : 0);
 	if (c->handing)
 		eat_until(s, w, qd_mono_add(c->handing_since, ex_times()->takeover));
-	if (!qd_change_has_node(&c->kept.head, c->config.node_id) ||
-	    qd_change_is_paused(&c->kept.head, c->config.node_id))
+	if (!qd_change_has_node(&c->stored.head, c->config.node_id) ||
+	    qd_change_is_paused(&c->stored.head, c->config.node_id))
 		eat_until(s, w, c->hand_after);
 	if (c->install.open)
 		eat_epoch(s, c->install.epoch);
@@ -325,9 +325,9 @@ static void eat_cluster(struct sink *s, const struct ex_world *w, const struct e
 	}
 	if (c->state == QD_CLUSTER_MEMBER)
 		eat_following(s, w, c);
-	if (c->right.held) {
-		eat_at(s, w, c->right.start);
-		eat_epoch(s, c->right_epoch);
+	if (c->lease.held) {
+		eat_at(s, w, c->lease.start);
+		eat_epoch(s, c->lease_epoch);
 	}
 	eat_at(s, w, c->given);
 	if (c->leaving)

@@ -77,7 +77,7 @@ static bool is_dead_msg(const struct qd_cluster *c, const struct qd_msg *m)
 	case QD_MSG_ANSWER:
 		return !mine || c->state != QD_CLUSTER_LEADING;
 	case QD_MSG_PLAN: /* of a view that is over here */
-		return epoch < c->kept.installed.epoch;
+		return epoch < c->stored.installed.epoch;
 	case QD_MSG_SAID:
 		return !mine || (c->state != QD_CLUSTER_INSTALLING && c->state != QD_CLUSTER_LEADING);
 	case QD_MSG_NONE:
@@ -177,7 +177,7 @@ static bool covers_msg(const struct qd_msg *a, const struct qd_msg *b)
 		return a->u.answer.round >= b->u.answer.round && a->u.answer.runs == b->u.answer.runs &&
 		       a->u.answer.has_vote == b->u.answer.has_vote &&
 		       qd_tag_compare(a->u.answer.tag, b->u.answer.tag) == 0;
-	case QD_MSG_PROVED: /* a later round, and its start no older: the right is no shorter */
+	case QD_MSG_PROVED: /* a later round, and its start no older: the lease is no shorter */
 		return a->u.proved.take_vote == b->u.proved.take_vote &&
 		       a->u.proved.round >= b->u.proved.round && a->u.proved.age_ns <= b->u.proved.age_ns;
 	case QD_MSG_CHANGE:

@@ -38,7 +38,7 @@ void ex_world_copy(struct ex_world *to, const struct ex_world *from, const struc
 
 /* ------------------------------------------------ a step of a node */
 
-static struct qd_cluster_turn turn_of(struct ex_world *w, struct ex_node *n, bool its_turn)
+static struct qd_cluster_context turn_of(struct ex_world *w, struct ex_node *n, bool its_turn)
 {
 	/* What was said before must not shine through in the parts of a message that say nothing. */
 	memset(out.sends, 0, out.send_count * sizeof(out.sends[0]));
@@ -46,13 +46,13 @@ static struct qd_cluster_turn turn_of(struct ex_world *w, struct ex_node *n, boo
 	out.trace_count = 0;
 	out.send_count = 0;
 	/* Who is late observes and begins nothing: so a node proposes when the explorer wants it to, and only then. */
-	return (struct qd_cluster_turn){.c = &n->c,
-					.times = &times,
-					.now = w->now,
-					.out = &out,
-					.gate = &n->gate,
-					.runs = n->runs,
-					.late = !its_turn};
+	return (struct qd_cluster_context){.c = &n->c,
+					   .times = &times,
+					   .now = w->now,
+					   .out = &out,
+					   .gate = &n->gate,
+					   .runs = n->runs,
+					   .late = !its_turn};
 }
 
 /* The others are heard and agree with whatever set this node finds: only promises and votes may keep it safe. */
@@ -68,7 +68,7 @@ static void agree(const struct ex_world *w, const struct ex_limits *l, struct ex
 		m->news_known = true;
 		m->news = (struct qd_news){.set = candidate,
 					   .hears = n->c.hears,
-					   .tag = o->c.kept.head.tag,
+					   .tag = o->c.stored.head.tag,
 					   .flags = o->c.leaving ? QD_NEWS_LEAVING : 0};
 		for (uint32_t of = 1; of <= l->nodes; of++)
 			m->news.incarnation[of - 1] = qd_cluster_incarnation(&n->c, of);
@@ -81,8 +81,8 @@ static void agree(const struct ex_world *w, const struct ex_limits *l, struct ex
 /* A change that was done is in every view of a later epoch, and in every change that is done after it. */
 static const char *forgets(struct ex_world *w, struct ex_node *n, bool done)
 {
-	const uint32_t has = n->c.kept.head.body[0];
-	const uint64_t epoch = n->c.kept.head.tag.epoch;
+	const uint32_t has = n->c.stored.head.body[0];
+	const uint64_t epoch = n->c.stored.head.tag.epoch;
 	for (uint32_t i = 0; i < 8 && !w->forced; i++) {
 		if ((w->done >> i & 1u) == 0 || (has >> i & 1u) != 0)
 			continue;
@@ -150,10 +150,10 @@ static void ask(struct ex_world *w, const struct ex_limits *l, struct ex_node *n
 /* What runs here, and until when. */
 static void act(struct ex_world *w, const struct ex_limits *l, struct ex_node *n, bool say)
 {
-	const struct qd_lease *right = &n->c.right;
+	const struct qd_lease *right = &n->c.lease;
 	if (n->runs && right->held)
 		n->ends = qd_mono_max(n->ends, right->stopped_by);
-	if (l->groups || n->runs || !qd_lead_is_free(&n->c, w->now))
+	if (l->groups || n->runs || !qd_leader_is_free(&n->c, w->now))
 		return;
 	n->runs = true;
 	n->ends = right->stopped_by;
@@ -192,46 +192,46 @@ static const char *carry_out(struct ex_world *w, const struct ex_limits *l, stru
 }
 
 /* What is due is done until nothing is; a store that is not slow is durable at once. */
-static const char *settle(struct ex_world *w, const struct ex_limits *l, struct qd_cluster_turn *t,
+static const char *settle(struct ex_world *w, const struct ex_limits *l, struct qd_cluster_context *t,
 			  struct ex_node *n, bool say)
 {
 	for (uint32_t passes = 0;; passes++) {
 		ex_disk_show(w, l, n);
-		qd_cluster_think(t);
+		qd_cluster_tick(t);
 		qd_cluster_check(&n->c, w->now);
 		if (l->groups)
 			ex_groups_think(w, n, &for_groups, &out);
 		for_groups.kind = QD_EVENT_TIMEOUT;
 		const char *bad = carry_out(w, l, n, say);
-		const bool stores = n->c.keep_open && !l->slow_stores;
+		const bool stores = n->c.persist_open && !l->slow_stores;
 		/* Who has just begun to need the witness asks it at once. */
-		const bool due = passes < 4 && qd_mono_reached(w->now, qd_extra_deadline(&n->c, &times));
+		const bool due = passes < 4 && qd_mono_reached(w->now, qd_tiebreaker_deadline(&n->c, &times));
 		const bool asks = due || (l->groups && ex_groups_due(w, n));
 		if (bad != NULL || (!stores && !asks))
 			return bad;
 		*t = turn_of(w, n, false);
 		if (!stores)
 			continue;
-		n->disk = n->c.keeping;
-		qd_keep_over(t, n->c.keep_turn, QD_PERSIST_DURABLE);
+		n->disk = n->c.persisting;
+		qd_persist_over(t, n->c.persist_turn, QD_PERSIST_DURABLE);
 	}
 }
 
-static struct qd_cluster_turn begin(struct ex_world *w, const struct ex_limits *l, struct ex_node *n,
-				    uint64_t set, bool its_turn)
+static struct qd_cluster_context begin(struct ex_world *w, const struct ex_limits *l, struct ex_node *n,
+				       uint64_t set, bool its_turn)
 {
 	candidate = set;
 	n->c.set = set;
 	agree(w, l, n, its_turn);
 	ex_disk_show(w, l, n);
-	struct qd_cluster_turn t = turn_of(w, n, its_turn);
+	struct qd_cluster_context t = turn_of(w, n, its_turn);
 	qd_cluster_before(&t);
 	return t;
 }
 
 static const char *step(struct ex_world *w, const struct ex_limits *l, struct ex_node *n, bool say)
 {
-	struct qd_cluster_turn t = begin(w, l, n, n->c.set, false);
+	struct qd_cluster_context t = begin(w, l, n, n->c.set, false);
 	return settle(w, l, &t, n, say);
 }
 
@@ -259,13 +259,13 @@ static void boot(struct ex_world *w, const struct ex_limits *l, struct ex_node *
 		.has_disk = l->disk,
 		.has_groups = l->groups,
 		.seed = id,
-		.kept = copy,
+		.stored = copy,
 	};
 	if (w->disk.holder == id)
 		w->disk.holder =
 			0; /* its arbiter has a new key; `renewed` says how long the old one counts */
 	qd_cluster_init(&n->c, &config, w->now);
-	struct qd_cluster_turn t = turn_of(w, n, false);
+	struct qd_cluster_context t = turn_of(w, n, false);
 	qd_cluster_before(&t);
 	n->c.joining_since = QD_MONO_ZERO; /* nobody waits to be taken in: the worst case */
 	if (l->groups)
@@ -290,7 +290,7 @@ static struct qd_state first_store(const struct ex_limits *l, bool has_vote)
 	return disk;
 }
 
-/* Node 1 leads everybody and runs what there is to run, everybody knows of its right, and nothing is under way. */
+/* Node 1 leads everybody and runs what there is to run, everybody knows of its lease, and nothing is under way. */
 static void warm_up(struct ex_world *w, const struct ex_limits *l)
 {
 	const uint32_t all = (1u << l->nodes) - 1;
@@ -355,13 +355,13 @@ static const char *deliver(struct ex_world *w, const struct ex_limits *l, uint32
 	struct ex_node *n = &w->node[p.to - 1];
 	/* Who is asked to promise finds the same set around itself. */
 	const bool asked = p.kind == EX_MSG && p.u.msg.kind == QD_MSG_PREPARE;
-	struct qd_cluster_turn t = begin(w, l, n, asked ? p.u.msg.u.prepare.members : n->c.set, false);
+	struct qd_cluster_context t = begin(w, l, n, asked ? p.u.msg.u.prepare.members : n->c.set, false);
 	if (p.kind == EX_MSG && p.u.msg.kind >= QD_MSG_PLAN)
 		for_groups = ex_groups_hear(n, &p.u.msg);
 	else if (p.kind == EX_MSG)
 		qd_cluster_message(&t, &p.u.msg);
 	else
-		qd_extra_witness(&t, &p.u.answer);
+		qd_tiebreaker_witness(&t, &p.u.answer);
 	return settle(w, l, &t, n, say);
 }
 
@@ -374,7 +374,7 @@ static const char *meet(struct ex_world *w, const struct ex_limits *l, struct ex
 		if (o == n || !qd_set_has(candidate, k + 1) || n->knows[k] == o->session)
 			continue;
 		n->knows[k] = o->session;
-		struct qd_cluster_turn t = turn_of(w, n, false);
+		struct qd_cluster_context t = turn_of(w, n, false);
 		qd_cluster_restarted(&t, k + 1, o->c.config.incarnation);
 		changed = true;
 	}
@@ -385,9 +385,9 @@ static const char *meet(struct ex_world *w, const struct ex_limits *l, struct ex
 static const char *give_way(struct ex_world *w, const struct ex_limits *l, struct ex_node *n, bool say)
 {
 	const enum qd_cluster_state s = n->c.state;
-	if (s != QD_CLUSTER_PREPARING && s != QD_CLUSTER_GETTING_EXTRA && s != QD_CLUSTER_INSTALLING)
+	if (s != QD_CLUSTER_PREPARING && s != QD_CLUSTER_GETTING_TIEBREAKER && s != QD_CLUSTER_INSTALLING)
 		return NULL;
-	struct qd_cluster_turn t = begin(w, l, n, 0, false);
+	struct qd_cluster_context t = begin(w, l, n, 0, false);
 	return settle(w, l, &t, n, say);
 }
 
@@ -406,36 +406,36 @@ static const char *propose(struct ex_world *w, const struct ex_limits *l, struct
 	/* News of those in the set, or of everybody. */
 	for (uint32_t k = 0; k < l->nodes; k++)
 		if (qd_set_has(set, k + 1))
-			qd_cluster_saw_epoch(&n->c, w->node[k].c.kept.promised);
+			qd_cluster_saw_epoch(&n->c, w->node[k].c.stored.promised);
 	if ((a.b & EX_HEARD) != 0)
 		n->c.max_counter = ex_highest_counter(w, l);
 	bad = give_way(w, l, n, say);
 	if (bad != NULL)
 		return bad;
-	const uint32_t heir = n->c.heir;
+	const uint32_t heir = n->c.successor;
 	if (!n->c.handing) /* to another one, which it asks to propose */
-		n->c.heir = a.a;
+		n->c.successor = a.a;
 	n->c.lead.resend_at = QD_MONO_ZERO;
 	n->c.back_until = n->c.continuity.grace_end = QD_MONO_ZERO;
 	n->c.short_until = QD_MONO_ZERO;
 	n->c.due_since = QD_NEVER;
-	struct qd_cluster_turn t = begin(w, l, n, set, true);
+	struct qd_cluster_context t = begin(w, l, n, set, true);
 	bad = settle(w, l, &t, n, say);
-	n->c.heir = n->c.handing ? heir : 0;
+	n->c.successor = n->c.handing ? heir : 0;
 	return bad;
 }
 
 static const char *change(struct ex_world *w, const struct ex_limits *l, struct ex_action a, bool say)
 {
 	struct ex_node *n = &w->node[a.a - 1];
-	struct qd_votes votes = n->c.kept.head.votes;
+	struct qd_votes votes = n->c.stored.head.votes;
 	uint8_t body[QD_DIGEST_BYTES];
-	memcpy(body, n->c.kept.head.body, sizeof(body));
+	memcpy(body, n->c.stored.head.body, sizeof(body));
 	body[0] |= (uint8_t)(1u << (w->next_change % 8));
 	if (a.b != 0)
 		votes.weight[a.b - 1] = votes.weight[a.b - 1] == 0 ? 1 : 0;
-	struct qd_cluster_turn t = begin(w, l, n, n->c.set, false);
-	if (qd_change_request(&t, n->c.kept.head.tag, &votes, body) == QD_REPLY_DONE) {
+	struct qd_cluster_context t = begin(w, l, n, n->c.set, false);
+	if (qd_change_request(&t, n->c.stored.head.tag, &votes, body) == QD_REPLY_DONE) {
 		w->next_change++;
 		w->used[EX_BUDGET_CHANGES]++;
 		n->c.lead.change_operator = false;
@@ -445,7 +445,7 @@ static const char *change(struct ex_world *w, const struct ex_limits *l, struct 
 
 static const char *force(struct ex_world *w, const struct ex_limits *l, struct ex_node *n, bool say)
 {
-	struct qd_cluster_turn t = begin(w, l, n, qd_set_of(n->c.config.node_id), false);
+	struct qd_cluster_context t = begin(w, l, n, qd_set_of(n->c.config.node_id), false);
 	const struct qd_event ev = {.kind = QD_EVENT_FORCE};
 	w->used[EX_BUDGET_FORCES]++;
 	if (qd_force_request(&t, &ev) == QD_REPLY_DONE)
@@ -457,15 +457,15 @@ static const char *force(struct ex_world *w, const struct ex_limits *l, struct e
 static void refuse(struct ex_world *w, struct ex_node *n)
 {
 	const struct qd_witness_voter *v = &n->c.witness;
-	if (n->c.state != QD_CLUSTER_GETTING_EXTRA || v->asked_id == 0 || v->asked != QD_WITNESS_LOCK)
+	if (n->c.state != QD_CLUSTER_GETTING_TIEBREAKER || v->asked_id == 0 || v->asked != QD_WITNESS_LOCK)
 		return;
 	const struct qd_witness_answer held = {.id = v->asked_id,
 					       .incarnation = n->c.config.incarnation,
 					       .session = w->tenant_session,
 					       .verdict = QD_WITNESS_HELD};
-	struct qd_cluster_turn t = turn_of(w, n, false);
+	struct qd_cluster_context t = turn_of(w, n, false);
 	t.now = qd_mono_add(t.now, qd_span_ms(-1000));
-	qd_extra_witness(&t, &held);
+	qd_tiebreaker_witness(&t, &held);
 }
 
 static void end(struct ex_world *w, const struct ex_limits *l, uint32_t id)
@@ -508,7 +508,7 @@ static void restart(struct ex_world *w, const struct ex_limits *l, struct ex_act
 		return;
 	}
 	w->used[EX_BUDGET_RESTARTS]++;
-	const struct qd_state kept = a.b != 0 ? n->c.keeping : n->disk;
+	const struct qd_state kept = a.b != 0 ? n->c.persisting : n->disk;
 	boot(w, l, n, &kept, n->c.config.incarnation + 1);
 }
 
@@ -517,9 +517,9 @@ static const char *of_node(struct ex_world *w, const struct ex_limits *l, struct
 {
 	struct ex_node *n = &w->node[a.a - 1];
 	if (a.kind == EX_KEPT) {
-		n->disk = n->c.keeping;
-		struct qd_cluster_turn t = begin(w, l, n, n->c.set, false);
-		qd_keep_over(&t, n->c.keep_turn, QD_PERSIST_DURABLE);
+		n->disk = n->c.persisting;
+		struct qd_cluster_context t = begin(w, l, n, n->c.set, false);
+		qd_persist_over(&t, n->c.persist_turn, QD_PERSIST_DURABLE);
 		return settle(w, l, &t, n, say);
 	}
 	if (a.kind == EX_STOP)

@@ -147,7 +147,7 @@ enum ex_kind {
 	EX_WITNESS_RESTART, /* b: what was on its way to its store had landed */
 	EX_WITNESS_WIPE,
 	EX_WITNESS_WRITTEN,
-	EX_TAKE_DISK, /* node `a`, which wants it, strikes: the last renewal is C old, or the disk was released */
+	EX_TAKE_DISK, /* node `a`, which wants it, preempts: the last renewal is C old, or the disk was released */
 	EX_GIVE_DISK, /* node `a`, the owner, releases it: nothing counts on it */
 	EX_SLOTS,     /* node `a` writes the configuration slots; b: only one of the two copies so far */
 	EX_DOWN,      /* group `b` has stopped on node `a`, where it is not to run */

@@ -181,7 +181,7 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m)
 				   (work->armed || qd_ladder_is_harmless(&work->ladder));
 		work->offered = work->ladder.wanted || stops ? work->epoch : 0;
 		/* Its lease was not of the last view: it cannot go on. */
-		work->breaks = work->offered == m->config.cluster.kept.installed.epoch ? 0 : UINT64_MAX;
+		work->breaks = work->offered == m->config.cluster.stored.installed.epoch ? 0 : UINT64_MAX;
 		restore(s, m, i);
 	}
 }

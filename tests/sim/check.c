@@ -170,7 +170,7 @@ void check_holder(struct sim *s)
 	s->facts.holder_since_t = s->t;
 }
 
-/* What else the struck node has registered: gone before its successor announces. */
+/* What else the preempted node has registered: gone before its successor announces. */
 static void note_left_keys(const struct sim *s, struct sim_machine *striker, struct qd_key struck)
 {
 	striker->left_count = 0;
@@ -284,7 +284,7 @@ void check_end(struct sim *s)
 		return;
 	}
 	const struct sim_facts *f = &s->facts;
-	uint64_t again = (uint64_t)s->o.times_later.wait.ns + 2 * (uint64_t)s->o.times_later.look.ns;
+	uint64_t again = (uint64_t)s->o.times_later.wait.ns + 2 * (uint64_t)s->o.times_later.poll.ns;
 	uint64_t bound = sim_heal_bound_ns(&s->o) + f->heal_retries * again;
 	/* A group that kept failing has rested, a quarter of what it would the next time (core/node/group.c). */
 	for (uint32_t i = 0; i < s->o.machines; i++)

@@ -34,7 +34,7 @@ static void note_head(struct sim *s, struct sim_machine *m, const struct qd_even
 /* What was done stays, whatever comes later. */
 static void check_done(struct sim *s, const struct sim_machine *m, const char *what)
 {
-	const struct qd_conf_header *h = &m->node.cluster.kept.head;
+	const struct qd_conf_header *h = &m->node.cluster.stored.head;
 	if (!heads_descends(s, heads_id(h), s->c.facts.done_id)) {
 		const struct sim_head *done = heads_find(s, s->c.facts.done_id);
 		sim_fail(s,
@@ -54,12 +54,12 @@ static void set_done(struct sim *s, const struct qd_conf_header *h)
 /* A leader may learn late that its change is everywhere, when those who took it have carried it on into a view of theirs. */
 static void note_done(struct sim *s, const struct sim_machine *m)
 {
-	const uint64_t id = heads_id(&m->node.cluster.kept.head);
+	const uint64_t id = heads_id(&m->node.cluster.stored.head);
 	if (heads_descends(s, s->c.facts.done_id, id))
 		return;
 	check_done(s, m, "completes a change");
-	set_done(s, &m->node.cluster.kept.head);
-	s->c.groups.agreed = store_body_number(m->node.cluster.kept.head.body);
+	set_done(s, &m->node.cluster.stored.head);
+	s->c.groups.agreed = store_body_number(m->node.cluster.stored.head.body);
 }
 
 void check_cluster_reply(struct sim *s, struct sim_machine *m, enum qd_reply reply)
@@ -194,7 +194,7 @@ void check_cluster_said(struct sim *s, struct sim_machine *m, const struct qd_ms
 				 "I2: node %u says it has installed epoch %" PRIu64
 				 " after promising %" PRIu64,
 				 m->node_id, msg->u.installed.epoch, s->c.seen[m->index].told_promise);
-		tell_tag(&s->c.seen[m->index], m->node.cluster.kept.head.tag);
+		tell_tag(&s->c.seen[m->index], m->node.cluster.stored.head.tag);
 		check_incarnation(s, m, msg->u.installed.epoch);
 		return;
 	case QD_MSG_ANSWER:
@@ -298,7 +298,7 @@ static uint64_t past_t(const struct sim *s, const struct sim_machine *m, uint64_
 
 static bool right_open(const struct sim *s, const struct sim_machine *m)
 {
-	const struct qd_lease *r = &m->node.cluster.right;
+	const struct qd_lease *r = &m->node.cluster.lease;
 	return m->powered && m->process && r->held && host_local(s, m) < r->stopped_by.ns;
 }
 
@@ -306,7 +306,7 @@ static bool right_open(const struct sim *s, const struct sim_machine *m)
 static bool acts_free(const struct sim *s, const struct sim_machine *m)
 {
 	return m->powered && m->process && s->c.seen[m->index].free_epoch != 0 &&
-	       host_local(s, m) < m->node.cluster.right.begin_stop.ns;
+	       host_local(s, m) < m->node.cluster.lease.begin_stop.ns;
 }
 
 static bool in_view(const struct sim_machine *leader, const struct sim_machine *m)
@@ -315,14 +315,14 @@ static bool in_view(const struct sim_machine *leader, const struct sim_machine *
 	return qd_set_has(v->members, m->node_id) && v->incarnation[m->node_id - 1] == m->config.incarnation;
 }
 
-/* A right is as old as the leader that told of it says. */
+/* A lease is as old as the leader that told of it says. */
 static bool giver_lied(const struct sim *s, const struct sim_machine *m)
 {
-	const struct sim_machine *giver = &s->machines[qd_epoch_node(m->node.cluster.right_epoch) - 1];
+	const struct sim_machine *giver = &s->machines[qd_epoch_node(m->node.cluster.lease_epoch) - 1];
 	return check_clock_lied(s, giver) || giver->lied_until > s->t;
 }
 
-/* A node that restarts waits for what it renewed by its own times, and a right of longer ones may outlast that. In a
+/* A node that restarts waits for what it renewed by its own times, and a lease of longer ones may outlast that. In a
  * cluster all have the same, and a leader uses longer ones only when all have them; here each has its own. */
 static bool outlasts_restart(const struct sim *s, const struct sim_machine *leader,
 			     const struct sim_machine *m, const struct qd_lease *r)
@@ -347,27 +347,27 @@ static void check_pair(struct sim *s, const struct sim_machine *leader, const st
 		s->machines[m->index].runner.overlap_ok_until = host_global(s, m, left->stopped_by.ns);
 	if (!right_open(s, m) || check_clock_lied(s, m) || check_clock_lied(s, leader) || giver_lied(s, m))
 		return;
-	/* Of a later view one may have a right, but it waits in turn. */
-	if (m->node.cluster.right_epoch > s->c.seen[leader->index].free_epoch && !acts_free(s, m))
+	/* Of a later view one may have a lease, but it waits in turn. */
+	if (m->node.cluster.lease_epoch > s->c.seen[leader->index].free_epoch && !acts_free(s, m))
 		return;
-	if (outlasts_restart(s, leader, m, &m->node.cluster.right)) {
+	if (outlasts_restart(s, leader, m, &m->node.cluster.lease)) {
 		s->cover->excluded++; /* and so is what runs by that right */
 		s->machines[m->index].runner.overlap_ok_until =
-			host_global(s, m, m->node.cluster.right.stopped_by.ns);
+			host_global(s, m, m->node.cluster.lease.stopped_by.ns);
 		return;
 	}
-	const struct qd_lease *r = &m->node.cluster.right;
+	const struct qd_lease *r = &m->node.cluster.lease;
 	sim_fail(s,
 		 "I4: node %u takes unfenced work for free under epoch %" PRIu64
 		 ", but node %u, outside its view, has a right of epoch %" PRIu64 " for %" PRIu64 " ms more",
 		 leader->node_id, s->c.seen[leader->index].free_epoch, m->node_id,
-		 m->node.cluster.right_epoch, (r->stopped_by.ns - host_local(s, m)) / SIM_MS);
+		 m->node.cluster.lease_epoch, (r->stopped_by.ns - host_local(s, m)) / SIM_MS);
 }
 
 /* A lease that a member has extended itself begins while its leader still has the tiebreaker. */
 static void check_extended(struct sim *s, const struct sim_machine *m, uint64_t start_t)
 {
-	const uint32_t leader = qd_epoch_node(m->node.cluster.right_epoch);
+	const uint32_t leader = qd_epoch_node(m->node.cluster.lease_epoch);
 	const uint64_t slop = SIM_MS + (s->t - start_t) / 400;
 	const bool disk = qd_key_node((struct qd_key){s->facts.holder_key}) == leader ||
 			  s->facts.holder_since_t + slop >= start_t;
@@ -385,12 +385,12 @@ static void check_extended(struct sim *s, const struct sim_machine *m, uint64_t 
 static void check_start(struct sim *s, const struct sim_machine *m)
 {
 	const struct qd_cluster *c = &m->node.cluster;
-	struct sim_view *v = views_find(s, c->right_epoch);
-	const uint64_t start_t = past_t(s, m, c->right.start.ns);
-	const struct sim_machine *leader = &s->machines[qd_epoch_node(c->right_epoch) - 1];
+	struct sim_view *v = views_find(s, c->lease_epoch);
+	const uint64_t start_t = past_t(s, m, c->lease.start.ns);
+	const struct sim_machine *leader = &s->machines[qd_epoch_node(c->lease_epoch) - 1];
 	if (v == NULL)
 		return;
-	if (leader != m && c->right.start.ns == c->survivor.extended.ns) {
+	if (leader != m && c->lease.start.ns == c->survivor.extended.ns) {
 		check_extended(s, m, start_t);
 		return;
 	}
@@ -400,7 +400,7 @@ static void check_start(struct sim *s, const struct sim_machine *m)
 	}
 	if (leader == m) {
 		v->right_t = start_t > v->right_t ? start_t : v->right_t;
-		if (start_t > s->c.facts.done_t && c->right_epoch == c->kept.head.tag.epoch)
+		if (start_t > s->c.facts.done_t && c->lease_epoch == c->stored.head.tag.epoch)
 			check_done(s, m, "proves its quorum");
 		return;
 	}
@@ -411,22 +411,22 @@ static void check_start(struct sim *s, const struct sim_machine *m)
 		sim_fail(s,
 			 "I4: node %u counts its right of epoch %" PRIu64 " from %" PRIu64
 			 " us after its leader does",
-			 m->node_id, c->right_epoch, (start_t - v->right_t) / 1000);
+			 m->node_id, c->lease_epoch, (start_t - v->right_t) / 1000);
 }
 
 static void check_right(struct sim *s, struct sim_machine *m)
 {
 	struct sim_seen *seen = &s->c.seen[m->index];
-	const struct qd_lease *r = &m->node.cluster.right;
+	const struct qd_lease *r = &m->node.cluster.lease;
 	const bool own =
-		m->node.cluster.right_epoch != 0 && qd_epoch_node(m->node.cluster.right_epoch) == m->node_id;
-	/* A member's that is only called another epoch's began under its own. A leader may prove its right, tell the
+		m->node.cluster.lease_epoch != 0 && qd_epoch_node(m->node.cluster.lease_epoch) == m->node_id;
+	/* A member's that is only called another epoch's began under its own. A leader may prove its lease, tell the
 	 * members and give it up in one step, leaving. */
-	const bool moved = seen->right_start != r->start.ns;
+	const bool moved = seen->lease_start != r->start.ns;
 	const bool renewed = r->held ? !seen->right_held || moved || own : moved && own;
 	seen->right_held = r->held;
-	seen->right_epoch = m->node.cluster.right_epoch;
-	seen->right_start = r->start.ns;
+	seen->lease_epoch = m->node.cluster.lease_epoch;
+	seen->lease_start = r->start.ns;
 	if (renewed)
 		check_start(s, m);
 	if (!r->held)
@@ -457,7 +457,7 @@ static void check_active(struct sim *s, struct sim_machine *m)
 	check_view(s, m, v, true, "leads");
 	if (known == NULL)
 		return;
-	if (!qd_conf_header_quorate(&c->kept.head, known->installed & v->members, extras)) {
+	if (!qd_conf_header_quorate(&c->stored.head, known->installed & v->members, extras)) {
 		sim_fail(s,
 			 "I4: node %u leads epoch %" PRIu64 ", but only nodes %" PRIx64 " of %" PRIx64
 			 " have installed it with a vote, extra voters %x",
@@ -532,11 +532,11 @@ void check_cluster_step(struct sim *s, struct sim_machine *m, const struct qd_ev
 		note_head(s, m, ev);
 	if (c->state != seen->state || leads(c))
 		check_state(s, m);
-	if (c->right.held != seen->right_held || c->right.start.ns != seen->right_start ||
-	    (c->right.held && c->right_epoch != seen->right_epoch))
+	if (c->lease.held != seen->right_held || c->lease.start.ns != seen->lease_start ||
+	    (c->lease.held && c->lease_epoch != seen->lease_epoch))
 		check_right(s, m);
-	const bool free = leads(c) && c->right_epoch == c->lead.view.epoch && c->right.held &&
-			  ev->now.ns < c->right.begin_stop.ns && ev->now.ns >= c->lead.free_at.ns;
+	const bool free = leads(c) && c->lease_epoch == c->lead.view.epoch && c->lease.held &&
+			  ev->now.ns < c->lease.begin_stop.ns && ev->now.ns >= c->lead.free_at.ns;
 	const uint64_t epoch = free ? c->lead.view.epoch : 0;
 	if (epoch == seen->free_epoch)
 		return;
@@ -563,7 +563,7 @@ void check_cluster_group(struct sim *s, struct sim_machine *m, uint64_t epoch)
 		sim_fail(s, "I2: node %u starts the group under epoch %" PRIu64 " after %" PRIu64, m->node_id,
 			 epoch, f->group_epoch);
 	}
-	if (qd_set_has(m->node.cluster.kept.head.votes.paused, m->node_id))
+	if (qd_set_has(m->node.cluster.stored.head.votes.paused, m->node_id))
 		sim_fail(s, "paused: node %u starts the group under epoch %" PRIu64 ", and is paused",
 			 m->node_id, epoch);
 	f->group_epoch = epoch;

@@ -54,7 +54,7 @@ void check_cluster_end(struct sim *s)
 {
 	const struct sim_cluster_facts *c = &s->c.facts;
 	const struct sim_facts *f = &s->facts;
-	const uint64_t again = (uint64_t)s->o.times_later.wait.ns + 2 * (uint64_t)s->o.times_later.look.ns;
+	const uint64_t again = (uint64_t)s->o.times_later.wait.ns + 2 * (uint64_t)s->o.times_later.poll.ns;
 	const uint64_t bound = cluster_heal_bound_ns(&s->o) + f->heal_retries * again;
 	if (c->views_healed > s->cover->views_healed_max)
 		s->cover->views_healed_max = c->views_healed;

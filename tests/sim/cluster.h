@@ -156,10 +156,10 @@ struct sim_seen {
 	struct qd_tag want; /* tag of cluster.want.head, and what it is */
 	uint64_t head_id;
 	enum qd_cluster_state state;
-	uint64_t right_start; /* local */
-	uint64_t free_epoch;  /* leads it with a right, and takes what no disk fences for free; 0: none */
+	uint64_t lease_start; /* local */
+	uint64_t free_epoch;  /* leads it with a lease, and takes what no disk fences for free; 0: none */
 	uint32_t steps;
-	uint64_t right_epoch;
+	uint64_t lease_epoch;
 	bool right_held;
 	bool change_open;
 	bool prevented;

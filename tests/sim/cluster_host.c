@@ -54,7 +54,7 @@ void cluster_configure(struct sim *s, struct sim_machine *m)
 		.has_witness = s->o.c.has_witness,
 		.has_disk = s->o.c.has_disk,
 		.seed = qd_rand_u64(&s->rand),
-		.kept = st->durable,
+		.stored = st->durable,
 	};
 	if (s->o.c.share)
 		share_process(s, m);
@@ -76,7 +76,7 @@ bool cluster_act(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	case QD_ACTION_SEND:
 		net_send(s, m, a);
 		return true;
-	case QD_ACTION_KEEP:
+	case QD_ACTION_PERSIST:
 		store_keep(s, m, a, &s->out.keep);
 		return true;
 	case QD_ACTION_WITNESS:

@@ -45,7 +45,7 @@ static bool strikes(struct sim *s, const struct sim_machine *m, enum sim_fault f
 void data_paths_tick(struct sim *s, struct sim_machine *m)
 {
 	struct sim_data_paths *d = &m->works.paths;
-	const struct qd_probe_times times = {m->node.config.times.look, m->node.config.times.begin_stop};
+	const struct qd_probe_times times = {m->node.config.times.poll, m->node.config.times.begin_stop};
 	const struct qd_mono now = {host_local(s, m)};
 	qd_disk_watch_expire(&d->watch, now);
 	if (!is_probed(s) || now.ns < d->report_at)

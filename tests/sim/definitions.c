@@ -152,11 +152,11 @@ bool definitions_take_disk(struct sim *s, const struct sim_machine *m, uint32_t 
 		s->cover->disks_handed_on += d->token != 0 && d->group != group;
 		d->token = w->token;
 		d->group = group;
-		d->epoch = m->node.cluster.right_epoch;
+		d->epoch = m->node.cluster.lease_epoch;
 	}
 	if (d->group == group)
 		return true;
-	const bool fenced = m->node.cluster.right_epoch < d->epoch || !m->process || m->works.alone;
+	const bool fenced = m->node.cluster.lease_epoch < d->epoch || !m->process || m->works.alone;
 	const bool overtaken = !w->token_is_old && w->token <= d->decided_before[group];
 	if (!fenced && !overtaken && !s->c.groups.clock_stood)
 		sim_fail(s,

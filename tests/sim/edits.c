@@ -187,7 +187,7 @@ void edits_ask_again(struct sim *s)
 void edits_check_removal(struct sim *s, const struct sim_machine *leader, uint64_t nodes)
 {
 	const struct qd_cluster *c = &leader->node.cluster;
-	const uint64_t gone = c->lead.view.members & c->kept.head.votes.nodes & ~nodes;
+	const uint64_t gone = c->lead.view.members & c->stored.head.votes.nodes & ~nodes;
 	for (uint32_t id = qd_set_first(gone); id != 0; id = qd_set_next(gone, id)) {
 		const struct sim_machine *m = &s->machines[id - 1];
 		if (!m->process || c->lead.view.incarnation[id - 1] != m->config.incarnation)

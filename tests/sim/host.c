@@ -166,7 +166,7 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 			return; /* a message to whom there is no session with */
 		break;
 	case QD_ACTION_SEND:
-	case QD_ACTION_KEEP:
+	case QD_ACTION_PERSIST:
 	case QD_ACTION_WITNESS:
 	case QD_ACTION_RUN:
 	case QD_ACTION_HALT:

@@ -102,7 +102,7 @@ void moves_note_death(struct sim *s, const struct sim_machine *m)
 void moves_check_target(struct sim *s, struct sim_machine *m)
 {
 	const struct sim_sent sent = s->c.groups.sent;
-	const struct qd_right *right = &m->groups.right;
+	const struct qd_node_lease *right = &m->groups.right;
 	if (!sent.due || !right->leads)
 		return;
 	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[sent.group]);
@@ -121,7 +121,7 @@ void moves_check_target(struct sim *s, struct sim_machine *m)
 
 /* ------------------------------------------------ G6 and G7 */
 
-static bool has_to_stop(const struct qd_right *right)
+static bool has_to_stop(const struct qd_node_lease *right)
 {
 	return !right->held || right->leaves || right->out;
 }
@@ -141,7 +141,7 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 {
 	const struct sim_groups *c = &s->c.groups;
 	const struct sim_moves *v = &c->reasons[group];
-	const struct qd_right *right = &m->groups.right;
+	const struct qd_node_lease *right = &m->groups.right;
 	trap(s, m, group);
 	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
 	    has_to_stop(right) || m->works.list[group].forced_turn == m->works.list[group].turn)

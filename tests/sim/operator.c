@@ -109,7 +109,7 @@ static bool ask(struct sim *s, struct sim_machine *m, struct qd_tag from, const 
 	}
 	host_step(s, m, &ev);
 	const struct qd_cluster *c = &m->node.cluster;
-	if (m->process && c->lead.change_operator && qd_tag_compare(c->want.head.tag, c->kept.head.tag) > 0)
+	if (m->process && c->lead.change_operator && qd_tag_compare(c->want.head.tag, c->stored.head.tag) > 0)
 		cluster_trap_change(s, m);
 	return store_body_number(c->want.head.body) == number;
 }
@@ -133,7 +133,7 @@ void operator_change_at(struct sim *s, struct sim_machine *m, enum sim_fault f)
 {
 	if (!has_numbers(s) || !operator_may_ask(s, m, true))
 		return;
-	const struct qd_conf_header *head = &m->node.cluster.kept.head;
+	const struct qd_conf_header *head = &m->node.cluster.stored.head;
 	struct sim_text text = s->room.texts[store_body_number(head->body)];
 	struct qd_votes votes = head->votes;
 	struct qd_tag from = head->tag;
@@ -154,7 +154,7 @@ static bool submit(struct sim *s, struct sim_machine *at, const struct sim_text 
 		   uint32_t off)
 {
 	const uint32_t leader = at->groups.right.leader;
-	const struct qd_tag from = at->node.cluster.kept.head.tag;
+	const struct qd_tag from = at->node.cluster.stored.head.tag;
 	uint64_t until;
 	if (!has_numbers(s) || !at->process || !host_runs(s, at, &until) ||
 	    (leader != at->node_id && !store_reaches(s, at, leader)))
@@ -172,12 +172,12 @@ static bool submit(struct sim *s, struct sim_machine *at, const struct sim_text 
 
 bool operator_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, uint32_t off)
 {
-	return submit(s, at, text, at->node.cluster.kept.head.votes, off);
+	return submit(s, at, text, at->node.cluster.stored.head.votes, off);
 }
 
 bool operator_remove(struct sim *s, struct sim_machine *at, uint32_t node)
 {
-	struct qd_votes votes = at->node.cluster.kept.head.votes;
+	struct qd_votes votes = at->node.cluster.stored.head.votes;
 	const struct sim_text text = *texts_in_force(s, at);
 	if (!qd_set_has(votes.nodes, node) || qd_set_count(votes.nodes) == 1)
 		return true;

@@ -182,7 +182,7 @@ static const struct sim_machine *leader(const struct sim *s)
 	for (uint32_t i = 0; i < s->o.machines; i++)
 		if (s->machines[i].process && s->machines[i].groups.right.leads)
 			return &s->machines[i];
-	/* Until its first round in a new view it goes on by the right of the one before. */
+	/* Until its first round in a new view it goes on by the lease of the one before. */
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *m = &s->machines[i];
 		const bool proposes = qd_epoch_node(m->node.cluster.want.promised) == m->node_id;
@@ -219,7 +219,7 @@ static bool is_stuck(const struct sim *s, uint32_t group)
 	return false;
 }
 
-static bool is_paused(const struct sim *s, const struct qd_right *right, uint32_t machine)
+static bool is_paused(const struct sim *s, const struct qd_node_lease *right, uint32_t machine)
 {
 	return qd_set_has(right->paused, s->machines[machine].node_id);
 }
@@ -266,7 +266,7 @@ static uint64_t who_stays(const struct sim *s, const struct sim_machine *leads)
 
 static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads, uint32_t group)
 {
-	const struct qd_right *right = &leads->groups.right;
+	const struct qd_node_lease *right = &leads->groups.right;
 	const bool wanted = last_text(s)->off != group + 1;
 	uint64_t stuck = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++)

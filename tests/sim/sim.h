@@ -50,7 +50,7 @@ struct sim_options {
 	struct sim_faults faults;    /* that may happen */
 	uint64_t gap_ms;	     /* mean time between scheduled faults */
 	uint32_t op_rate;	     /* of 65536 commands so many have a fault of their own */
-	uint32_t trap_rate;	     /* of 256 strikes so many are followed by a fault */
+	uint32_t trap_rate;	     /* of 256 preempts so many are followed by a fault */
 	uint64_t latency_ns;	     /* mean one-way time of a command */
 	int32_t ppm[SIM_MACHINES_MAX];
 	bool copied_names;	/* the copied machine has the other's initiator names too */
@@ -230,9 +230,9 @@ struct sim_machine {
 	uint64_t mine_epoch;
 	uint64_t struck_t;		    /* for the traps */
 	uint64_t struck_at_t, struck_by_ns; /* last at another node; C as it sent one last */
-	uint32_t left_count;		    /* other keys of the node it struck last */
+	uint32_t left_count;		    /* other keys of the node it preempted last */
 	uint64_t left[SIM_LEFT_MAX];
-	uint64_t left_incarnation; /* of its own, when it struck */
+	uint64_t left_incarnation; /* of its own, when it preempted */
 	uint64_t timer_late_until;
 	struct sim_reader reader;
 	bool prevent;	       /* its operator starts it with prevent quorum */

@@ -188,7 +188,7 @@ void store_over(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 	sim_log_add(s, SIM_LOG_STORE, m->index, 1, e->index, st->turn, 0);
 	if (s->o.c.groups && e->index == QD_PERSIST_DURABLE)
 		texts_durable(s, m, store_body_number(st->durable.head.body));
-	struct qd_event ev = {.kind = QD_EVENT_KEPT,
+	struct qd_event ev = {.kind = QD_EVENT_PERSISTED,
 			      .u.kept = {.turn = st->turn, .result = (enum qd_persist_result)e->index}};
 	host_step(s, m, &ev);
 }

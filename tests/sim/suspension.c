@@ -116,7 +116,7 @@ void suspension_check_harmless(struct sim *s, struct sim_machine *m, uint32_t gr
 /* G17: the end of a lease alone stops no group that can be suspended. */
 void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	const struct qd_right *right = &m->groups.right;
+	const struct qd_node_lease *right = &m->groups.right;
 	const struct sim_work *work = &m->works.list[group];
 	const bool alone = !right->held && !right->leaves && !right->out && right->breaks == work->breaks;
 	if (alone && s->c.groups.suspends[group] && texts_has_group(s, texts_applied(s, m), group) &&

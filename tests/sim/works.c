@@ -382,8 +382,8 @@ void works_process_ended(struct sim *s, struct sim_machine *m)
 		return;
 	m->works.awaits = m->works.awaits || !m->works.alone;
 	m->works.alone = true;
-	if (m->node.cluster.right.held)
-		m->works.right = m->node.cluster.right;
+	if (m->node.cluster.lease.held)
+		m->works.right = m->node.cluster.lease;
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
 		m->works.list[i].held.kind = m->works.list[i].queued.kind = m->works.list[i].waiting.kind =
 			QD_ACTION_NONE;
@@ -449,7 +449,7 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	}
 	work->turn = a->u.run.turn;
 	if (a->kind == QD_ACTION_RUN) { /* quorum-runner would wait for a lease: nothing runs without one */
-		take_lease(w, m->node.cluster.right.begin_stop, m->node.cluster.right.stopped_by);
+		take_lease(w, m->node.cluster.lease.begin_stop, m->node.cluster.lease.stopped_by);
 		work->armed = work->armed || !a->u.run.pause || work->ladder.suspended;
 		work->harmless_by = 0;
 	}

@@ -246,7 +246,7 @@ static void act(struct fx *fx, uint32_t node, const struct qd_action *a)
 	case QD_ACTION_OFF:
 		n->off = true;
 		break;
-	case QD_ACTION_KEEP: /* with views; this store hangs */
+	case QD_ACTION_PERSIST: /* with views; this store hangs */
 		UNIT_OK(n->core.config.has_cluster);
 		break;
 	case QD_ACTION_SEND: /* no networks here */

@@ -246,7 +246,7 @@ static inline void net_think(struct net *n, uint32_t id)
 {
 	static struct qd_link_sends sends;
 	sends.count = 0;
-	qd_links_think(&n->node[id - 1].links, n->now, &sends);
+	qd_links_tick(&n->node[id - 1].links, n->now, &sends);
 	net_send_all(n, &sends);
 }
 

@@ -175,7 +175,7 @@ static void adopted_when_all_else_is_down(void)
 {
 	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
 	struct qd_node *n = restarted(v);
-	report(n, WEB, QD_GROUP_IS_ONLINE, n->cluster.kept.installed.epoch);
+	report(n, WEB, QD_GROUP_IS_ONLINE, n->cluster.stored.installed.epoch);
 	UNIT_OK(groups.slots[0].mine && groups.right.leased && !groups.right.held);
 	UNIT_EQUAL(count(QD_ACTION_LEASE) + count(QD_ACTION_HALT), 0);
 	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
@@ -191,7 +191,7 @@ static void not_adopted_in_doubt(void)
 {
 	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
 	struct qd_node *n = restarted(v);
-	const uint64_t epoch = n->cluster.kept.installed.epoch;
+	const uint64_t epoch = n->cluster.stored.installed.epoch;
 	unit_case("the earlier start has installed another view since its last lease");
 	report(n, WEB, QD_GROUP_IS_ONLINE, epoch - 1);
 	UNIT_OK(!groups.slots[0].mine && count(QD_ACTION_HALT) == 1);
@@ -267,7 +267,7 @@ static void leftovers_keep_their_deadline(void)
 	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
 	struct qd_node *n = restarted(v);
 	n->group.stopped_by = qd_mono_add(n->now, qd_span_ms(2000));
-	report(n, WEB, QD_GROUP_IS_STOPPING, n->cluster.kept.installed.epoch - 1);
+	report(n, WEB, QD_GROUP_IS_STOPPING, n->cluster.stored.installed.epoch - 1);
 	UNIT_OK(groups.right.leased && !groups.right.held);
 	vw_free(v);
 }

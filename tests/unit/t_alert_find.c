@@ -122,8 +122,8 @@ static void the_one_group_moves_and_fails(void)
 	s.has_group = true;
 	s.times.challenge = qd_span_ms(7000);
 	s.arbiter.owner_node = 2;
-	s.arbiter.sight =
-		(struct qd_sight){.known = true, .held = true, .since = second(1), .last_look = second(1)};
+	s.arbiter.observation = (struct qd_observation){
+		.known = true, .held = true, .since = second(1), .last_poll = second(1)};
 	UNIT_TEXT(found(1, "group"), "");
 	s.mine = true;
 	UNIT_TEXT(found(2, "group"), "");

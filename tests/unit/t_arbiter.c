@@ -70,7 +70,7 @@ static struct fx *in_place_of_another(uint64_t incarnation, bool has_vote)
 					       .detection = qd_span_ms(1000),
 					       .has_disk = true,
 					       .seed = 1,
-					       .kept = {.promised = 64, .has_vote = has_vote}};
+					       .stored = {.promised = 64, .has_vote = has_vote}};
 	qd_node_init(fx_core(fx, 1), &c, fx->now);
 	UNIT_OK(fx_run(fx, 60000));
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY); /* never for good: the views may change it */
@@ -90,7 +90,7 @@ static void replaces_machine(void)
 	fx = in_place_of_another(3, false); /* a new one whose clock is wrong */
 	UNIT_EQUAL(fx_core(fx, 1)->arbiter.hold, QD_HOLD_COPIED_IDENTITY);
 	struct qd_cluster *c = &fx_core(fx, 1)->cluster;
-	c->vote_is_new = c->want.has_vote = c->kept.has_vote = true; /* the others have taken it in */
+	c->vote_is_new = c->want.has_vote = c->stored.has_vote = true; /* the others have taken it in */
 	UNIT_OK(fx_run(fx, 60000));
 	UNIT_OK(fx_core(fx, 1)->arbiter.takeable);
 	UNIT_OK(fx_core(fx, 1)->arbiter.incarnation > 5);
@@ -132,7 +132,7 @@ static void no_sight_no_strike(void)
 		fx_target_reserve(fx, old_key(2, beat), QD_PR_TYPE_WRITE_EXCLUSIVE);
 	}
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
-	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.strikes, 0);
+	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.preempts, 0);
 	FX_EXPECT(fx, "");
 }
 
@@ -146,7 +146,7 @@ static void sight_over_sessions(void)
 	UNIT_OK(fx_run(fx, 6500));
 	fx_unit_attention(fx, 1, 0, QD_OUTCOME_UA_RESET);
 	UNIT_OK(fx_run(fx, 6500));
-	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.strikes, 0);
+	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.preempts, 0);
 	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, 1500));
 }
 
@@ -158,7 +158,7 @@ static void good_is_not_believed(void)
 		unit_case("%s", held ? "held" : "unreserved");
 		if (held)
 			fx_target_reserve(fx, old_key(2, 1), QD_PR_TYPE_WRITE_EXCLUSIVE);
-		fx_fault(fx, &(struct fx_fault){.step = QD_STEP_STRIKE, .outcome = QD_OUTCOME_GOOD});
+		fx_fault(fx, &(struct fx_fault){.step = QD_STEP_PREEMPT, .outcome = QD_OUTCOME_GOOD});
 		UNIT_OK(fx_run(fx, 30000));
 		UNIT_EQUAL(fx->epochs_count, 0);
 		UNIT_OK(fx_says(fx, held ? "takeover given up: key abcd.2.9.1 holds"
@@ -267,7 +267,7 @@ static void released_needs_no_wait(void)
 		      "1: start the group under epoch 128\n");
 }
 
-/* An older record does not help, and the newest one's heir goes first. */
+/* An older record does not help, and the newest one's successor goes first. */
 static void released_for_another(void)
 {
 	struct fx *fx = fx_new(&TWO);
@@ -280,7 +280,7 @@ static void released_for_another(void)
 							 .state = QD_RECORD_RELEASED};
 	UNIT_OK(fx_run(fx, 6900));
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
-	UNIT_EQUAL(fx_core(fx, 1)->arbiter.hold, QD_HOLD_HEIR);
+	UNIT_EQUAL(fx_core(fx, 1)->arbiter.hold, QD_HOLD_SUCCESSOR);
 	UNIT_OK(fx_until_group(fx, 1, true, 1200));
 	FX_EXPECT(fx, "1: saw no reservation, generation 0: waiting before reserving\n"
 		      "1: epoch 65 was released: reserve\n"
@@ -389,11 +389,11 @@ static void an_owner_for_views(void)
 	n->arbiter.lease_wait = qd_span_mul(n->config.times.wait, 2);
 	fx_kill(fx, 1);
 	UNIT_OK(fx_until(fx, 2, QD_ARB_TAKING, 10000));
-	const struct qd_mono since = n->arbiter.sight.since;
+	const struct qd_mono since = n->arbiter.observation.since;
 	UNIT_OK(fx_until(fx, 2, QD_ARB_OWNER, 20));
 	UNIT_EQUAL(n->arbiter.own.epoch, qd_epoch_make(70000, 2));
 	UNIT_OK(n->arbiter.newest.wait_ns > (uint64_t)n->config.times.wait.ns);
-	UNIT_EQUAL(n->arbiter.own.struck_node, 1);
+	UNIT_EQUAL(n->arbiter.own.preempted_node, 1);
 	UNIT_EQUAL(n->arbiter.own.earlier_end.ns, qd_mono_add(since, n->config.times.wait).ns);
 }
 
@@ -415,7 +415,7 @@ static void takeover_on_tgt(void)
 	UNIT_EQUAL(fx->target.pr.count, 2);
 }
 
-/* The owner beats between the last look and the strike: that key is gone. */
+/* The owner beats between the last look and the preempt: that key is gone. */
 static void owner_beats_first(void)
 {
 	struct fx *fx = fx_owned(&TWO);
@@ -468,13 +468,13 @@ static void challenger_dies(void)
 	UNIT_OK(fx_ms(fx) - died <= 20000); /* 2T */
 }
 
-/* A takeover that was not announced C - slack after its strike is given up: others may have struck in turn. */
+/* A takeover that was not announced C - slack after its preempt is given up: others may have preempted in turn. */
 static void takeover_expires(void)
 {
 	struct fx *fx = fx_owned(&TWO);
 	fx_kill(fx, 1);
 	UNIT_OK(fx_until(fx, 2, QD_ARB_TAKING, 10000));
-	UNIT_OK(fx_run(fx, 3)); /* the strike is answered */
+	UNIT_OK(fx_run(fx, 3)); /* the preempt is answered */
 	fx_pause(fx, 2);
 	UNIT_OK(fx_run(fx, 6100));
 	fx_resume(fx, 2);
@@ -524,10 +524,10 @@ static void longer_times_of_the_owner(void)
 	fx_step(fx, 2, &(struct qd_event){.kind = QD_EVENT_TIMES, .u.times = times});
 	UNIT_OK(fx_run(fx, 20000));
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_OWNER);
-	UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.strikes, 0);
+	UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.preempts, 0);
 }
 
-/* An owner dies R/2 after its beat on average, and the start comes W after the sight: 7.5 s is the floor. */
+/* An owner dies R/2 after its beat on average, and the start comes W after the observation: 7.5 s is the floor. */
 static void the_beat_is_seen_soon(void)
 {
 	enum { DEATHS = 30 };
@@ -538,9 +538,9 @@ static void the_beat_is_seen_soon(void)
 		UNIT_OK(fx_run(fx, 37 * i)); /* the looks have any phase to the beats */
 		fx_start(fx, 2, 2);
 		UNIT_OK(fx_run(fx, 9000));
-		const uint64_t looks = fx_core(fx, 2)->arbiter.stats.looks;
+		const uint64_t looks = fx_core(fx, 2)->arbiter.stats.polls;
 		UNIT_OK(fx_run(fx, 9000));
-		UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.looks - looks, 3 * 4);
+		UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.polls - looks, 3 * 4);
 		UNIT_OK(fx_run(fx, 63 * i));
 		fx_kill(fx, 1);
 		const int64_t death_ms = fx_ms(fx);

@@ -134,7 +134,7 @@ static void takes_nothing_before_it_is_kept(void)
 	fx->nodes[0].store_fails = true;
 	UNIT_OK(fx_run(fx, LONG_MS));
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
-	UNIT_EQUAL(fx_core(fx, 1)->arbiter.hold, QD_HOLD_NOT_KEPT);
+	UNIT_EQUAL(fx_core(fx, 1)->arbiter.hold, QD_HOLD_NOT_PERSISTED);
 	fx->nodes[0].store_fails = false;
 	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, LONG_MS));
 }
@@ -162,7 +162,7 @@ static void keeps_no_epoch_of_a_takeover_that_fails(void)
 	UNIT_EQUAL(fx_core(fx, 2)->config.known_disk.epoch, copied);
 }
 
-/* It may have been struck meanwhile, and be that of a machine with the same id now. */
+/* It may have been preempted meanwhile, and be that of a machine with the same id now. */
 static void a_key_does_not_age_unseen(void)
 {
 	struct fx *fx = fx_owned(&TWO);

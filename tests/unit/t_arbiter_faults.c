@@ -6,7 +6,7 @@
 enum {
 	FAULT_MS = 15000,
 	AFTER_MS = 45000,	/* a takeover that a challenger's death made longer, twice */
-	OPS_A_SECOND_MAX = 400, /* two nodes: checks or an heir's looks of three commands every 20 ms */
+	OPS_A_SECOND_MAX = 400, /* two nodes: checks or a successor's looks of three commands every 20 ms */
 	/* Unit attentions and lost sessions are answered at once a few times in a row; a target that has one for every
 	 * command, and for nothing else, costs this much until the lease is over. */
 	OPS_A_SECOND_BAD_MAX = 4000,

@@ -99,7 +99,7 @@ static void heir_is_silent(void)
 	fx_kill(fx, 2);
 	fx_handover(fx, 1, 2);
 	UNIT_OK(fx_run(fx, 8000));
-	UNIT_OK(replied(fx, QD_REPLY_HEIR_SILENT));
+	UNIT_OK(replied(fx, QD_REPLY_SUCCESSOR_SILENT));
 	UNIT_OK(fx->nodes[0].group_runs);
 	UNIT_EQUAL(fx->target.records[0].heir, 0);
 	FX_EXPECT(fx, "1: hand-over: node 2 is the successor, turn 1\n"
@@ -140,7 +140,7 @@ static void stale_key_is_no_heir(void)
 		fx_target_register(fx, qd_key_make(FX_TAG, 2, 1, i + 1));
 	fx_handover(fx, 1, 2);
 	UNIT_OK(fx_run(fx, 10000));
-	UNIT_OK(replied(fx, QD_REPLY_HEIR_SILENT));
+	UNIT_OK(replied(fx, QD_REPLY_SUCCESSOR_SILENT));
 	UNIT_OK(fx->nodes[0].group_runs);
 }
 

@@ -57,7 +57,7 @@ static void preempted_by_a_member(void)
 		      "1: retiring -> standby, incarnation 2\n");
 }
 
-/* An operator, or another cluster, took the reservation: it is not struck back. */
+/* An operator, or another cluster, took the reservation: it is not preempted back. */
 static void preempted_by_a_stranger(void)
 {
 	struct fx *fx = fx_owned(&ONE);
@@ -141,24 +141,24 @@ static void round_that_views_want(void)
 	const struct qd_mono wanted = qd_mono_add(fx->now, qd_span_ms(10));
 	UNIT_OK(qd_batch_idle(&n->arbiter) && qd_mono_before(wanted, grid));
 	n->gate.round_from = wanted;
-	UNIT_EQUAL(qd_own_deadline(n).ns, grid.ns); /* there are no views */
+	UNIT_EQUAL(qd_defend_deadline(n).ns, grid.ns); /* there are no views */
 	n->config.has_cluster = true;
 	n->arbiter.own.slots_known = true;
-	UNIT_EQUAL(qd_own_deadline(n).ns, wanted.ns);
+	UNIT_EQUAL(qd_defend_deadline(n).ns, wanted.ns);
 	n->now = wanted;
-	struct qd_turn t = {.node = n,
-			    .a = &n->arbiter,
-			    .config = &n->config,
-			    .times = &n->config.times,
-			    .now = wanted,
-			    .out = &out};
-	qd_own_think(&t);
+	struct qd_arb_context t = {.node = n,
+				   .a = &n->arbiter,
+				   .config = &n->config,
+				   .times = &n->config.times,
+				   .now = wanted,
+				   .out = &out};
+	qd_defend_tick(&t);
 	UNIT_EQUAL(n->arbiter.batch.step, QD_STEP_ROUND);
 	UNIT_EQUAL(n->arbiter.own.next_round.ns, grid.ns);
 	/* And when that was good, the next one on the grid. */
 	memset(&n->arbiter.batch, 0, sizeof(n->arbiter.batch));
 	n->lease.start = wanted;
-	UNIT_EQUAL(qd_own_deadline(n).ns, grid.ns);
+	UNIT_EQUAL(qd_defend_deadline(n).ns, grid.ns);
 }
 
 /* Before a new machine under node 2's id gets a vote, the disk says that the earlier one's starts are over. */
@@ -337,7 +337,7 @@ static void the_record_names_the_last_owner(void)
 	fx->target.records[2] = (struct qd_owner_record){
 		.sequence = 1, .epoch = 130, .incarnation = 1, .node_id = 3, .state = QD_RECORD_TAKEN};
 	UNIT_OK(fx_until(fx, 2, QD_ARB_OWNER, 20000));
-	UNIT_EQUAL(fx_core(fx, 2)->arbiter.own.struck_node, 0);
+	UNIT_EQUAL(fx_core(fx, 2)->arbiter.own.preempted_node, 0);
 }
 
 static void the_first_lease_counts_from_the_round(void)
@@ -514,7 +514,7 @@ static void group_fails_and_stays_down(void)
 static void beats_run_out(void)
 {
 	struct fx *fx = fx_owned(&ONE);
-	fx_core(fx, 1)->arbiter.beat = QD_RENEWAL_MAX - 70;
+	fx_core(fx, 1)->arbiter.renewal = QD_RENEWAL_MAX - 70;
 	UNIT_OK(fx_run(fx, 70000));
 	FX_EXPECT(fx, "1: incarnation 1 has used all its renewal numbers: starting a new one\n"
 		      "1: stop the group, 0.0 ms to do it\n"

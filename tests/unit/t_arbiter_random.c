@@ -459,7 +459,7 @@ static void begin(struct liar *l, uint64_t seed)
 	c.machine_id[0] = 1;
 	qd_node_init(&l->node, &c, l->now);
 	if (percent(l, 10))
-		l->node.arbiter.beat = QD_RENEWAL_MAX - 64 - below(l, 200); /* as after 582 days */
+		l->node.arbiter.renewal = QD_RENEWAL_MAX - 64 - below(l, 200); /* as after 582 days */
 }
 
 static bool has_ended(const struct liar *l)

@@ -31,12 +31,12 @@ static struct {
 
 static void view(uint64_t owners)
 {
-	w.g.right = (struct qd_right){.epoch = qd_epoch_make(++w.views * QD_VIEW_COUNTERS, 1),
-				      .members = 1 | owners,
-				      .nodes = 15,
-				      .leader = 1,
-				      .held = true,
-				      .leads = true};
+	w.g.right = (struct qd_node_lease){.epoch = qd_epoch_make(++w.views * QD_VIEW_COUNTERS, 1),
+					   .members = 1 | owners,
+					   .nodes = 15,
+					   .leader = 1,
+					   .held = true,
+					   .leads = true};
 }
 
 static uint64_t up_to(uint32_t node)

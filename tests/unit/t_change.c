@@ -28,7 +28,7 @@ static struct qd_cluster *first(struct vw *w)
 /* Node 1 is asked for these votes. */
 static void ask_votes(struct vw *w, const struct qd_votes *votes)
 {
-	const struct qd_conf_header *h = &first(w)->kept.head;
+	const struct qd_conf_header *h = &first(w)->stored.head;
 	struct qd_event ev = {.kind = QD_EVENT_CHANGE};
 	ev.u.change.from = h->tag;
 	ev.u.change.votes = votes;
@@ -56,9 +56,9 @@ static void a_leaver_is_let_go(void)
 	vw_event(w, 2, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 	UNIT_OK(vw_until(w, second_is_off, 20000));
 	UNIT_OK(vw_ms(w) - asked < 1000);
-	UNIT_EQUAL(first(w)->kept.head.votes.out & qd_set_of(2), qd_set_of(2));
+	UNIT_EQUAL(first(w)->stored.head.votes.out & qd_set_of(2), qd_set_of(2));
 	vw_run(w, 50);
-	struct qd_votes votes = first(w)->kept.head.votes;
+	struct qd_votes votes = first(w)->stored.head.votes;
 	votes.weight[0] = 3;
 	ask_votes(w, &votes);
 	UNIT_OK(vw_until(w, first_is_answered, 1000));
@@ -96,14 +96,14 @@ static void fixed_votes_are_those_of_all(void)
 	struct vw *w = settled(3, QD_MODEL_NODE_MAJORITY);
 	vw_kill(w, 3);
 	vw_run(w, 40000);
-	struct qd_votes votes = first(w)->kept.head.votes;
+	struct qd_votes votes = first(w)->stored.head.votes;
 	UNIT_OK(votes.out != 0);
 	votes.dynamic = false;
 	ask_votes(w, &votes);
 	UNIT_OK(vw_until(w, first_is_answered, 1000));
 	UNIT_EQUAL(w->node[1].reply, QD_REPLY_DONE);
-	UNIT_EQUAL(first(w)->kept.head.votes.out, 0);
-	UNIT_EQUAL(qd_votes_total(&first(w)->kept.head.votes), 3);
+	UNIT_EQUAL(first(w)->stored.head.votes.out, 0);
+	UNIT_EQUAL(qd_votes_total(&first(w)->stored.head.votes), 3);
 	vw_free(w);
 	/* One alone of three can't fix them so: it would not be quorate any more. */
 	w = settled(3, QD_MODEL_NODE_MAJORITY);
@@ -112,7 +112,7 @@ static void fixed_votes_are_those_of_all(void)
 	vw_kill(w, 2);
 	vw_run(w, 40000);
 	UNIT_EQUAL(vw_owner(w), 1);
-	votes = first(w)->kept.head.votes;
+	votes = first(w)->stored.head.votes;
 	votes.dynamic = false;
 	ask_votes(w, &votes);
 	UNIT_OK(w->node[1].replied);
@@ -133,16 +133,16 @@ static void nobody_leaves_amid_a_change(void)
 	vw_run(w, 20000);
 	UNIT_EQUAL(vw_owner(w), 1);
 	struct qd_cluster *c = first(w);
-	c->kept.head.has_old = c->want.head.has_old = true;
-	c->kept.head.old = c->want.head.old = c->kept.head.votes;
-	c->kept.head.tag.version++;
+	c->stored.head.has_old = c->want.head.has_old = true;
+	c->stored.head.old = c->want.head.old = c->stored.head.votes;
+	c->stored.head.tag.version++;
 	c->want.head.tag.version++;
 	c->lead.change_open = true;
 	w->witness_up = false;
 	vw_event(w, 1, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 	vw_run(w, 2000);
 	UNIT_EQUAL(vw_owner(w), 0);
-	UNIT_OK(c->kept.head.has_old && c->state != QD_CLUSTER_LEFT);
+	UNIT_OK(c->stored.head.has_old && c->state != QD_CLUSTER_LEFT);
 	vw_run(w, 10000);
 	UNIT_OK(w->node[1].off);
 	vw_free(w);
@@ -156,7 +156,7 @@ static void longer_times_when_all_have_them(void)
 	const struct qd_span renew = n->config.times.renew;
 	const struct qd_times longer = qd_times_from_renew(qd_span_mul(renew, 2), n->config.times.watchdog);
 	vw_cut(w, 1, 2, true); /* node 2 does not get the change yet */
-	struct qd_votes votes = first(w)->kept.head.votes;
+	struct qd_votes votes = first(w)->stored.head.votes;
 	votes.low = 2;
 	ask_votes(w, &votes);
 	vw_event(w, 1, &(struct qd_event){.kind = QD_EVENT_TIMES, .u.times = longer});
@@ -221,7 +221,7 @@ static void longer_times_by_new_rounds(void)
 	const uint32_t owner = vw_owner(w);
 	UNIT_OK(owner != 0);
 	const struct qd_node *n = &w->node[owner].core;
-	UNIT_EQUAL(qd_mono_sub(n->cluster.right.stopped_by, n->cluster.right.start).ns,
+	UNIT_EQUAL(qd_mono_sub(n->cluster.lease.stopped_by, n->cluster.lease.start).ns,
 		   n->config.times.stopped.ns);
 	vw_free(w);
 }

@@ -92,7 +92,7 @@ static void owner_is_cut_off(void)
 	vw_isolate(w, first, false);
 	vw_run(w, 60000);
 	for (uint32_t id = 1; id <= 3; id++)
-		UNIT_EQUAL(w->node[id].core.cluster.kept.installed.members, 7);
+		UNIT_EQUAL(w->node[id].core.cluster.stored.installed.members, 7);
 	vw_free(w);
 }
 
@@ -124,7 +124,7 @@ static void a_split_of_two(void)
 	vw_cut(w, 1, 2, false);
 	vw_run(w, 60000);
 	UNIT_EQUAL(vw_owner(w), first);
-	UNIT_EQUAL(w->node[1].core.cluster.kept.installed.members, 3);
+	UNIT_EQUAL(w->node[1].core.cluster.stored.installed.members, 3);
 	vw_free(w);
 }
 
@@ -193,9 +193,9 @@ static void a_member_follows_the_next_leader(void)
 		const uint64_t epoch = w->node[2].core.cluster.lead.view.epoch;
 		for (int second = 0; second < 12; second++) {
 			UNIT_EQUAL(vw_owner(w), 2);
-			UNIT_EQUAL(c->kept.installed.epoch, epoch);
-			UNIT_OK(c->right.held && c->right_epoch == epoch);
-			UNIT_OK(qd_mono_sub(w->now, c->right.start).ns <= w->times.renew.ns);
+			UNIT_EQUAL(c->stored.installed.epoch, epoch);
+			UNIT_OK(c->lease.held && c->lease_epoch == epoch);
+			UNIT_OK(qd_mono_sub(w->now, c->lease.start).ns <= w->times.renew.ns);
 			vw_run(w, 1000);
 		}
 		vw_free(w);
@@ -205,7 +205,7 @@ static void a_member_follows_the_next_leader(void)
 static bool three_is_in(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[3].core.cluster;
-	return c->state == QD_CLUSTER_MEMBER && c->right.held && c->right_epoch == c->kept.installed.epoch;
+	return c->state == QD_CLUSTER_MEMBER && c->lease.held && c->lease_epoch == c->stored.installed.epoch;
 }
 
 static bool three_is_out(const struct vw *w)
@@ -230,14 +230,14 @@ static void a_fallen_member_is_taken_in(void)
 		vw_run(w, 20000);
 		UNIT_EQUAL(vw_owner(w), 1);
 		UNIT_OK(three_is_in(w));
-		const uint64_t epoch = w->node[3].core.cluster.kept.installed.epoch;
-		w->node[3].core.cluster.right.begin_stop = w->now; /* as if no PROVED had come for a lease */
+		const uint64_t epoch = w->node[3].core.cluster.stored.installed.epoch;
+		w->node[3].core.cluster.lease.begin_stop = w->now; /* as if no PROVED had come for a lease */
 		UNIT_OK(vw_until(w, three_is_out, 100));
 		UNIT_OK(vw_until(w, three_is_in, 5000));
 		const struct qd_cluster *c = &w->node[1].core.cluster;
-		UNIT_OK(c->kept.installed.epoch > epoch);
-		UNIT_EQUAL(c->kept.installed.epoch, w->node[3].core.cluster.kept.installed.epoch);
-		UNIT_EQUAL(c->kept.installed.members, 7);
+		UNIT_OK(c->stored.installed.epoch > epoch);
+		UNIT_EQUAL(c->stored.installed.epoch, w->node[3].core.cluster.stored.installed.epoch);
+		UNIT_EQUAL(c->stored.installed.members, 7);
 		for (int i = 0; i < 100; i++) {
 			vw_run(w, 100);
 			UNIT_EQUAL(vw_owner(w), 1);
@@ -249,18 +249,18 @@ static void a_fallen_member_is_taken_in(void)
 static bool change_is_done(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[1].core.cluster;
-	return w->node[1].replied && !c->kept.head.has_old && !c->lead.change_open;
+	return w->node[1].replied && !c->stored.head.has_old && !c->lead.change_open;
 }
 
 static bool one_has_the_witness(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[1].core.cluster;
-	return qd_extra_counted(c) == QD_TIEBREAKER_WITNESS && w->tenant.record.holder == 1;
+	return qd_tiebreaker_counted(c) == QD_TIEBREAKER_WITNESS && w->tenant.record.holder == 1;
 }
 
 static void change_model(struct vw *w, enum qd_model model)
 {
-	const struct qd_conf_header *h = &w->node[1].core.cluster.kept.head;
+	const struct qd_conf_header *h = &w->node[1].core.cluster.stored.head;
 	struct qd_votes votes = h->votes;
 	votes.model = model;
 	w->node[1].replied = false;
@@ -316,15 +316,15 @@ static void a_force_is_not_called_failed_too_early(void)
 	struct qd_event ev = {.kind = QD_EVENT_FORCE, .u.force = {.unix_s = 1234567}};
 	w->node[1].replied = false;
 	vw_event(w, 1, &ev);
-	UNIT_OK(c->forcing && c->keep_open && !w->node[1].replied);
+	UNIT_OK(c->forcing && c->persist_open && !w->node[1].replied);
 	c->state = QD_CLUSTER_JOINING; /* the proposal is given up, the write is on its way */
 	c->lead.forced = false;
 	ev = (struct qd_event){.kind = QD_EVENT_TIMEOUT};
 	vw_event(w, 1, &ev);
-	UNIT_OK(c->keep_open && !w->node[1].replied);
+	UNIT_OK(c->persist_open && !w->node[1].replied);
 	UNIT_OK(vw_until(w, first_is_answered, 1000));
 	UNIT_EQUAL(w->node[1].reply, QD_REPLY_DONE);
-	UNIT_EQUAL(c->kept.head.forced_by, 1);
+	UNIT_EQUAL(c->stored.head.forced_by, 1);
 	vw_free(w);
 }
 
@@ -338,7 +338,8 @@ static enum qd_reply force_of_first(const struct vw *w, const struct qd_disk_vot
 	c = w->node[1].core.cluster;
 	c.disk = *seen;
 	out.count = out.trace_count = out.send_count = 0;
-	struct qd_cluster_turn t = {.c = &c, .times = &w->times, .now = w->now, .out = &out, .gate = &gate};
+	struct qd_cluster_context t = {
+		.c = &c, .times = &w->times, .now = w->now, .out = &out, .gate = &gate};
 	const enum qd_reply reply = qd_force_request(&t, ev);
 	UNIT_EQUAL(c.force_alive, reply == QD_REPLY_ALIVE ? 2 : 0);
 	return reply;
@@ -360,9 +361,9 @@ static void no_force_beside_a_live_holder(void)
 	ev.u.force.holder = 1; /* its own, of before */
 	UNIT_EQUAL(force_of_first(w, &nobody, &ev), QD_REPLY_DONE);
 	ev.u.force.holder = 0;
-	struct qd_disk_voter disk = {.holder = 2, .beats_until = {w->now.ns + 1}};
+	struct qd_disk_voter disk = {.holder = 2, .renewals_until = {w->now.ns + 1}};
 	UNIT_EQUAL(force_of_first(w, &disk, &ev), QD_REPLY_ALIVE);
-	disk.beats_until = w->now;
+	disk.renewals_until = w->now;
 	UNIT_EQUAL(force_of_first(w, &disk, &ev), QD_REPLY_DONE);
 	/* It is heard, and leads. */
 	struct qd_cluster *c = &w->node[1].core.cluster;
@@ -415,8 +416,8 @@ static void prevented_until_taken_in(void)
 	const struct qd_cluster *c = &w->node[1].core.cluster;
 	UNIT_OK(vw_until(w, first_is_prevented_no_more, 10000));
 	UNIT_EQUAL(c->state, QD_CLUSTER_MEMBER);
-	UNIT_EQUAL(c->right_epoch, c->kept.installed.epoch);
-	UNIT_EQUAL(c->kept.head.tag.epoch, c->kept.installed.epoch);
+	UNIT_EQUAL(c->lease_epoch, c->stored.installed.epoch);
+	UNIT_EQUAL(c->stored.head.tag.epoch, c->stored.installed.epoch);
 	vw_run(w, 20000);
 	UNIT_EQUAL(vw_owner(w), 2);
 	vw_kill(w, 2);
@@ -441,13 +442,13 @@ static void prevented_without_proof(void)
 	/* The same again, without one of the three. */
 	const struct qd_cluster good = *c;
 	c->prevented = true;
-	c->kept.has_vote = c->want.has_vote = false;
+	c->stored.has_vote = c->want.has_vote = false;
 	w->node[1].core.rests_until = QD_MONO_ZERO;
 	vw_event(w, 1, &ev);
 	UNIT_OK(c->prevented);
 	*c = good;
 	c->prevented = true;
-	c->right_epoch -= 64;
+	c->lease_epoch -= 64;
 	w->node[1].core.rests_until = QD_MONO_ZERO;
 	vw_event(w, 1, &ev);
 	UNIT_OK(c->prevented);
@@ -506,8 +507,8 @@ static void text_is_gone_with_promiser(void)
 	UNIT_OK(vw_until(w, first_is_stuck, 1000));
 	UNIT_OK(vw_until(w, somebody_owns, 40000));
 	UNIT_OK(!first_is_stuck(w));
-	UNIT_EQUAL(w->node[1].core.cluster.kept.installed.members, 3);
-	UNIT_EQUAL(w->node[1].core.cluster.kept.head.body[0], 0);
+	UNIT_EQUAL(w->node[1].core.cluster.stored.installed.members, 3);
+	UNIT_EQUAL(w->node[1].core.cluster.stored.head.body[0], 0);
 	vw_free(w);
 }
 
@@ -520,21 +521,21 @@ static void text_is_gone_with_leader(void)
 	UNIT_OK(vw_until(w, second_is_stuck, 1000));
 	UNIT_OK(vw_until(w, somebody_owns, 40000));
 	UNIT_OK(!second_is_stuck(w));
-	UNIT_EQUAL(w->node[2].core.cluster.kept.installed.members, 6);
+	UNIT_EQUAL(w->node[2].core.cluster.stored.installed.members, 6);
 	/* And when it comes back, all have the same. */
 	vw_start(w, 1);
 	vw_run(w, 30000);
 	for (uint32_t id = 1; id <= 3; id++) {
-		UNIT_EQUAL(w->node[id].core.cluster.kept.installed.members, 7);
-		UNIT_EQUAL(w->node[id].core.cluster.kept.head.body[0],
-			   w->node[vw_owner(w)].core.cluster.kept.head.body[0]);
+		UNIT_EQUAL(w->node[id].core.cluster.stored.installed.members, 7);
+		UNIT_EQUAL(w->node[id].core.cluster.stored.head.body[0],
+			   w->node[vw_owner(w)].core.cluster.stored.head.body[0]);
 	}
 	vw_free(w);
 }
 
 static bool first_leads(const struct vw *w)
 {
-	return vw_owner(w) == 1 && w->node[1].core.cluster.kept.installed.members == 7;
+	return vw_owner(w) == 1 && w->node[1].core.cluster.stored.installed.members == 7;
 }
 
 static bool others_go_on(const struct vw *w)
@@ -550,7 +551,7 @@ static void texts_do_not_pass(void)
 	vw_start_all(w);
 	UNIT_OK(vw_until(w, first_leads, 20000));
 	w->no_texts = true;
-	const struct qd_conf_header *h = &w->node[1].core.cluster.kept.head;
+	const struct qd_conf_header *h = &w->node[1].core.cluster.stored.head;
 	const uint8_t body[QD_DIGEST_BYTES] = {0xaa};
 	const struct qd_votes votes = h->votes;
 	struct qd_event ev = {.kind = QD_EVENT_CHANGE};

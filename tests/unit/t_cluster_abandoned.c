@@ -15,7 +15,7 @@ static bool first_proposes(const struct vw *w)
 static bool first_leads_two(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[1].core.cluster;
-	return c->state == QD_CLUSTER_LEADING && c->kept.installed.members == 3;
+	return c->state == QD_CLUSTER_LEADING && c->stored.installed.members == 3;
 }
 
 /* The third node dies, and the second one starts again while the first proposes to go on with it. The first has been in a
@@ -48,7 +48,7 @@ static void a_death_costs_one_proposal(void)
 		vw_run(w, 2000);
 		vw_kill(w, nodes);
 		vw_run(w, 10000);
-		UNIT_EQUAL(leader->kept.installed.members, qd_set_of(nodes) - 1);
+		UNIT_EQUAL(leader->stored.installed.members, qd_set_of(nodes) - 1);
 		UNIT_EQUAL(leader->proposals, proposals + 1);
 		vw_free(w);
 	}

@@ -26,7 +26,7 @@ static void tell(struct vw *w, const struct qd_msg *m, bool runs)
 	w->out.count = 0;
 	w->out.send_count = 0;
 	w->out.trace_count = 0;
-	struct qd_cluster_turn t = {
+	struct qd_cluster_context t = {
 		.c = &n->cluster,
 		.times = &n->config.times,
 		.now = w->now,
@@ -50,11 +50,11 @@ static void late_farewell(void)
 	struct vw *w = three();
 	struct qd_cluster *c = &w->node[2].core.cluster;
 	UNIT_OK(qd_mono_before(w->now, c->until[0]));
-	const struct qd_msg late = farewell(c->kept.promised - 64);
+	const struct qd_msg late = farewell(c->stored.promised - 64);
 	tell(w, &late, false);
 	UNIT_OK(qd_mono_before(w->now, c->until[0]));
 	UNIT_OK(c->members[0].left); /* no view waits for its promise */
-	const struct qd_msg present = farewell(c->kept.promised);
+	const struct qd_msg present = farewell(c->stored.promised);
 	tell(w, &present, false);
 	UNIT_EQUAL(c->until[0].ns, 0);
 	UNIT_OK(c->members[0].left);
@@ -66,7 +66,7 @@ static void farewell_with_ages(void)
 {
 	struct vw *w = three();
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	struct qd_msg late = farewell(c->kept.promised - 64);
+	struct qd_msg late = farewell(c->stored.promised - 64);
 	late.u.ended.ages.known = qd_set_of(3);
 	late.u.ended.ages.left_ns[2] = UINT64_C(7000000000);
 	tell(w, &late, false);
@@ -80,9 +80,9 @@ static void change_taken(void)
 	struct vw *w = three();
 	struct qd_cluster *c = &w->node[2].core.cluster;
 	struct qd_msg m = {.kind = QD_MSG_CHANGE, .from = 1, .to = 2};
-	m.from_incarnation = c->kept.installed.incarnation[0];
-	m.u.change.epoch = c->kept.installed.epoch;
-	m.u.change.head = c->kept.head;
+	m.from_incarnation = c->stored.installed.incarnation[0];
+	m.u.change.epoch = c->stored.installed.epoch;
+	m.u.change.head = c->stored.head;
 	m.u.change.head.tag.version++;
 	m.u.change.ages.known = qd_set_of(3);
 	m.u.change.ages.left_ns[2] = UINT64_C(7000000000);
@@ -100,13 +100,13 @@ static struct qd_msg install(const struct qd_cluster *c, uint64_t before)
 {
 	struct qd_msg m = {.kind = QD_MSG_INSTALL, .from = 3, .to = 2};
 	struct qd_view *v = &m.u.install.view;
-	v->epoch = qd_epoch_make(qd_epoch_counter(c->kept.promised) + 2, 3);
+	v->epoch = qd_epoch_make(qd_epoch_counter(c->stored.promised) + 2, 3);
 	v->members = qd_set_of(2) | qd_set_of(3);
 	v->incarnation[1] = c->config.incarnation;
 	v->incarnation[2] = c->members[2].incarnation;
 	m.from_incarnation = c->members[2].incarnation;
 	m.u.install.before = before;
-	m.u.install.head = c->kept.head;
+	m.u.install.head = c->stored.head;
 	m.u.install.head.tag.epoch = v->epoch;
 	return m;
 }
@@ -116,7 +116,7 @@ static void interrupted(void)
 {
 	struct vw *w = three();
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	const uint64_t own = c->kept.installed.epoch;
+	const uint64_t own = c->stored.installed.epoch;
 	const struct qd_msg next = install(c, own);
 	tell(w, &next, true);
 	UNIT_OK(!c->interrupted);
@@ -132,12 +132,12 @@ static void interrupted(void)
 	tell(w, &later, true);
 	UNIT_OK(c->interrupted);
 	/* And no right of the new view, as long as it runs. */
-	c->kept.installed = later.u.install.view;
-	c->want.promised = c->kept.promised = later.u.install.view.epoch;
+	c->stored.installed = later.u.install.view;
+	c->want.promised = c->stored.promised = later.u.install.view.epoch;
 	c->state = QD_CLUSTER_MEMBER;
 	c->answer_round[1] = 1;
 	c->answer_sent[1] = w->now;
-	const struct qd_mono before = c->right.start;
+	const struct qd_mono before = c->lease.start;
 	struct qd_msg m = {
 		.kind = QD_MSG_PROVED, .from = 3, .to = 2, .from_incarnation = later.from_incarnation};
 	m.u.proved.epoch = later.u.install.view.epoch;
@@ -145,7 +145,7 @@ static void interrupted(void)
 	m.u.proved.begin_stop_ns = (uint64_t)w->times.begin_stop.ns;
 	m.u.proved.stopped_ns = (uint64_t)w->times.stopped.ns;
 	tell(w, &m, true);
-	UNIT_EQUAL(c->right.start.ns, before.ns);
+	UNIT_EQUAL(c->lease.start.ns, before.ns);
 	vw_free(w);
 }
 
@@ -158,7 +158,7 @@ static void owners_views_rise(void)
 	w->out.count = 0;
 	w->out.send_count = 0;
 	w->out.trace_count = 0;
-	struct qd_cluster_turn t = {
+	struct qd_cluster_context t = {
 		.c = c,
 		.times = &n->config.times,
 		.now = w->now,
@@ -167,15 +167,15 @@ static void owners_views_rise(void)
 	};
 	c->disk.held = true;
 	c->disk.epoch = qd_epoch_make(5, 2);
-	c->heir = 2;
-	qd_regroup_think(&t);
+	c->successor = 2;
+	qd_regroup_tick(&t);
 	UNIT_EQUAL(c->state, QD_CLUSTER_PREPARING);
 	UNIT_EQUAL(qd_epoch_counter(c->want.promised), UINT64_C(5) << 24);
 	/* It took the disk after it had proposed: the proposal is too low. */
-	c->state = QD_CLUSTER_GETTING_EXTRA;
-	UNIT_OK(!qd_extra_is_below(c));
+	c->state = QD_CLUSTER_GETTING_TIEBREAKER;
+	UNIT_OK(!qd_tiebreaker_is_below(c));
 	c->disk.epoch = qd_epoch_make(6, 2);
-	UNIT_OK(qd_extra_is_below(c));
+	UNIT_OK(qd_tiebreaker_is_below(c));
 	vw_free(w);
 }
 
@@ -195,7 +195,7 @@ static uint32_t lapses(uint32_t nodes, struct qd_span delay)
 			for (uint32_t id = 1; id <= nodes; id++)
 				lapsed =
 					lapsed || (w->node[id].up &&
-						   !qd_cluster_right_runs(&w->node[id].core.cluster, w->now));
+						   !qd_cluster_lease_runs(&w->node[id].core.cluster, w->now));
 		}
 		count += lapsed;
 		vw_free(w);

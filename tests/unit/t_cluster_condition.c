@@ -39,7 +39,7 @@ static void nobody_is_fit(void)
 		vw_run(w, 100);
 	}
 	vw_run(w, 60000);
-	UNIT_EQUAL(w->node[1].core.cluster.right_epoch, epoch);
+	UNIT_EQUAL(w->node[1].core.cluster.lease_epoch, epoch);
 	vw_condition(w, 3, WELL);
 	vw_run(w, 1000);
 	UNIT_EQUAL(vw_leader(w), 3);
@@ -102,7 +102,8 @@ static void pull_one(struct vw *w, uint32_t holder, uint32_t other)
 	w->node[holder].stop_ms = w->has_disk ? 15000 : VW_STOP_MS;
 	vw_cut(w, 1, 2, true);
 	vw_condition(w, holder, DARK);
-	for (uint32_t ms = 0; ms < 25000 && !qd_lead_is_free(&w->node[other].core.cluster, w->now); ms += 10)
+	for (uint32_t ms = 0; ms < 25000 && !qd_leader_is_free(&w->node[other].core.cluster, w->now);
+	     ms += 10)
 		vw_run(w, 10);
 	UNIT_EQUAL(vw_leader(w), other);
 	UNIT_OK(!w->node[holder].serves);
@@ -256,7 +257,7 @@ static void back_to_an_older_release(void)
 	w->node[3].older = true;
 	vw_start(w, 3);
 	vw_run(w, 30000);
-	UNIT_EQUAL(w->node[2].core.cluster.kept.installed.members, 7);
+	UNIT_EQUAL(w->node[2].core.cluster.stored.installed.members, 7);
 	vw_free(w);
 }
 

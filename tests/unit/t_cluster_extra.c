@@ -8,13 +8,13 @@ static bool somebody_owns(const struct vw *w)
 	return vw_owner(w) != 0;
 }
 
-static struct qd_cluster_turn turn_of(struct vw *w, uint32_t id)
+static struct qd_cluster_context turn_of(struct vw *w, uint32_t id)
 {
 	struct qd_node *n = &w->node[id].core;
 	w->out.count = 0;
 	w->out.send_count = 0;
 	w->out.trace_count = 0;
-	return (struct qd_cluster_turn){
+	return (struct qd_cluster_context){
 		.c = &n->cluster,
 		.times = &n->config.times,
 		.now = w->now,
@@ -23,7 +23,7 @@ static struct qd_cluster_turn turn_of(struct vw *w, uint32_t id)
 	};
 }
 
-/* ------------------------------------------------ given to the heir */
+/* ------------------------------------------------ given to the successor */
 
 /* Node 1 led until now, with a right that it told others of; it has promised the next view to node 2, and said so. */
 static struct vw *promised(enum qd_model model)
@@ -35,12 +35,12 @@ static struct vw *promised(enum qd_model model)
 	UNIT_EQUAL(vw_owner(w), 1);
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	UNIT_OK(qd_mono_before(w->now, qd_mono_add(c->given, w->times.wait)));
-	const uint64_t epoch = qd_epoch_make(qd_epoch_counter(c->kept.promised) + 1, 2);
+	const uint64_t epoch = qd_epoch_make(qd_epoch_counter(c->stored.promised) + 1, 2);
 	c->promise.to = 2;
-	c->promise.view = c->kept.installed;
+	c->promise.view = c->stored.installed;
 	c->promise.view.epoch = epoch;
-	c->want.promised = c->kept.promised = epoch;
-	c->promise_told = epoch;
+	c->want.promised = c->stored.promised = epoch;
+	c->promise_sent = epoch;
 	c->state = QD_CLUSTER_PROMISED;
 	return w;
 }
@@ -57,7 +57,7 @@ static void heir_says(struct vw *w, uint64_t promised_epoch, uint32_t flags)
 static bool disk_is_free(const struct vw *w, bool runs)
 {
 	const struct qd_node *n = &w->node[1].core;
-	return qd_extra_disk_is_free(&n->cluster, w->now, &n->config.times, runs);
+	return qd_tiebreaker_disk_is_free(&n->cluster, w->now, &n->config.times, runs);
 }
 
 /* A promise that was sent may have been lost, or its proposer has proposed something else since: only its own word that
@@ -66,8 +66,8 @@ static void given_when_it_knows(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	const uint64_t epoch = c->promise_told;
-	UNIT_EQUAL(qd_extra_heir(c), 2);
+	const uint64_t epoch = c->promise_sent;
+	UNIT_EQUAL(qd_tiebreaker_successor(c), 2);
 	heir_says(w, epoch, 0);
 	UNIT_OK(!disk_is_free(w, false));
 	heir_says(w, epoch + 64, QD_NEWS_GATHERED); /* of another proposal, which this node is not in */
@@ -79,7 +79,7 @@ static void given_when_it_knows(void)
 	UNIT_OK(!disk_is_free(w, false));
 	/* The promise is on its way only when it is durable. */
 	heir_says(w, epoch, QD_NEWS_GATHERED);
-	c->promise_told = epoch - 64;
+	c->promise_sent = epoch - 64;
 	UNIT_OK(!disk_is_free(w, false));
 	/* Nobody told it, but no right that it gave, or knows of, can run any more. */
 	w->now = qd_mono_max(c->until[1], qd_mono_add(c->given, w->times.wait));
@@ -90,7 +90,7 @@ static void given_when_it_knows(void)
 	c->config.has_groups = true;
 	w->now = c->until[2];
 	UNIT_OK(!disk_is_free(w, true)); /* it may run by a lease of this start */
-	c->right = (struct qd_lease){0};
+	c->lease = (struct qd_lease){0};
 	c->started = w->now;
 	UNIT_OK(!disk_is_free(w, true)); /* or by the last one of the start before */
 	w->now = qd_mono_add(w->now, w->times.wait);
@@ -98,20 +98,20 @@ static void given_when_it_knows(void)
 	vw_free(w);
 }
 
-/* The release names the heir, which knows of it; t_cluster_leave has what the others do when that one dies. */
+/* The release names the successor, which knows of it; t_cluster_leave has what the others do when that one dies. */
 static void given_while_groups_run(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	heir_says(w, c->promise_told, QD_NEWS_GATHERED);
+	heir_says(w, c->promise_sent, QD_NEWS_GATHERED);
 	c->members[1].runs = true; /* by a right of an earlier view, which goes on */
 	UNIT_OK(disk_is_free(w, false));
 	UNIT_OK(!disk_is_free(w, true)); /* the one group stops first */
 	c->config.has_groups = true;
 	UNIT_OK(disk_is_free(w, true));
-	heir_says(w, c->promise_told, 0);
+	heir_says(w, c->promise_sent, 0);
 	UNIT_OK(!disk_is_free(w, false));
-	const struct qd_mono wakes = qd_extra_rests_until(c, &w->times, w->now);
+	const struct qd_mono wakes = qd_tiebreaker_rests_until(c, &w->times, w->now);
 	UNIT_OK(!qd_mono_before(c->until[1], wakes));
 	w->now = c->until[1];
 	UNIT_OK(disk_is_free(w, false));
@@ -124,11 +124,11 @@ static void given_in_its_view(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	heir_says(w, c->promise_told, 0);
-	c->kept.installed = c->promise.view;
+	heir_says(w, c->promise_sent, 0);
+	c->stored.installed = c->promise.view;
 	c->state = QD_CLUSTER_MEMBER;
 	UNIT_OK(disk_is_free(w, false));
-	c->promise_told -= 64;
+	c->promise_sent -= 64;
 	UNIT_OK(!disk_is_free(w, false));
 	vw_free(w);
 }
@@ -146,22 +146,22 @@ static bool yields(struct vw *w)
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	c->witness.asked_id = 0;
 	c->witness.ask_after = w->now;
-	struct qd_cluster_turn t = turn_of(w, 1);
-	qd_extra_think(&t);
+	struct qd_cluster_context t = turn_of(w, 1);
+	qd_tiebreaker_tick(&t);
 	UNIT_OK(!asks(w, QD_WITNESS_RELEASE));
 	return asks(w, QD_WITNESS_YIELD);
 }
 
-/* The same with the witness: the lock goes to the heir, the ages that it has stay. */
+/* The same with the witness: the lock goes to the successor, the ages that it has stay. */
 static void yielded_when_it_knows(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_AND_WITNESS);
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	c->flags &= ~(uint32_t)QD_NEWS_RUNS;
 	UNIT_OK(c->witness.epoch != 0);
-	heir_says(w, c->promise_told, 0);
+	heir_says(w, c->promise_sent, 0);
 	UNIT_OK(!yields(w));
-	heir_says(w, c->promise_told, QD_NEWS_GATHERED);
+	heir_says(w, c->promise_sent, QD_NEWS_GATHERED);
 	UNIT_OK(yields(w));
 	vw_free(w);
 }
@@ -171,23 +171,23 @@ static void names_its_configuration(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_AND_WITNESS);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	c->state = QD_CLUSTER_GETTING_EXTRA;
-	c->lead.view.epoch = qd_epoch_make(qd_epoch_counter(c->kept.promised) + 1, 1);
-	c->lead.head = c->kept.head;
+	c->state = QD_CLUSTER_GETTING_TIEBREAKER;
+	c->lead.view.epoch = qd_epoch_make(qd_epoch_counter(c->stored.promised) + 1, 1);
+	c->lead.head = c->stored.head;
 	c->witness.asked_id = 0;
 	c->witness.ask_after = w->now;
-	struct qd_cluster_turn t = turn_of(w, 1);
-	qd_extra_think(&t);
+	struct qd_cluster_context t = turn_of(w, 1);
+	qd_tiebreaker_tick(&t);
 	UNIT_OK(asks(w, QD_WITNESS_LOCK));
 	const struct qd_witness_request q = w->out.list[0].u.witness;
-	UNIT_EQUAL(qd_tag_compare(q.tag, c->kept.head.tag), 0);
+	UNIT_EQUAL(qd_tag_compare(q.tag, c->stored.head.tag), 0);
 	const struct qd_witness_answer a = {
 		.id = q.id,
 		.incarnation = q.incarnation,
 		.verdict = QD_WITNESS_OLD_TAG,
 		.tag = {.epoch = q.tag.epoch, .version = q.tag.version + 1},
 	};
-	qd_extra_witness(&t, &a);
+	qd_tiebreaker_witness(&t, &a);
 	UNIT_EQUAL(c->wait, QD_WAIT_NEWER);
 	UNIT_EQUAL(c->witness.epoch, 0);
 	vw_free(w);
@@ -215,14 +215,14 @@ static void lasts_as_long_as_a_right(void)
 	UNIT_OK(c->witness.epoch != 0 && c->witness.start.ns != 0);
 	w->now = qd_mono_add(c->witness.start, w->times.renew);
 	c->witness.asked_id = 0;
-	struct qd_cluster_turn t = turn_of(w, 1);
-	qd_extra_think(&t);
+	struct qd_cluster_context t = turn_of(w, 1);
+	qd_tiebreaker_tick(&t);
 	UNIT_OK(asks(w, QD_WITNESS_RENEW));
 	UNIT_EQUAL(lasts_ns(w), (uint64_t)w->times.wait.ns);
 	UNIT_OK(w->times.wait.ns > w->times.challenge.ns);
-	qd_extra_times_grew(c);
+	qd_tiebreaker_times_grew(c);
 	t = turn_of(w, 1);
-	qd_extra_think(&t);
+	qd_tiebreaker_tick(&t);
 	UNIT_OK(asks(w, QD_WITNESS_RENEW));
 	UNIT_EQUAL(c->witness.start.ns, 0);
 	vw_free(w);
@@ -240,7 +240,7 @@ static bool second_prepares(const struct vw *w)
 
 static bool second_has_gathered(const struct vw *w)
 {
-	return second_is(w, QD_CLUSTER_GETTING_EXTRA);
+	return second_is(w, QD_CLUSTER_GETTING_TIEBREAKER);
 }
 
 static bool second_leads(const struct vw *w)
@@ -248,7 +248,7 @@ static bool second_leads(const struct vw *w)
 	return second_is(w, QD_CLUSTER_LEADING);
 }
 
-/* And the heir says it when it has them, not before and not after. */
+/* And the successor says it when it has them, not before and not after. */
 static void says_that_it_knows(void)
 {
 	struct vw *w = vw_new(2, QD_MODEL_NODE_AND_WITNESS);
@@ -279,27 +279,27 @@ static struct vw *gathered(void)
 	vw_start(w, 2);
 	vw_run(w, 20000);
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	struct qd_cluster_turn t = turn_of(w, 2);
+	struct qd_cluster_context t = turn_of(w, 2);
 	UNIT_EQUAL(c->set, qd_set_of(2));
 	c->disk = (struct qd_disk_voter){.held = true,
 					 .epoch = qd_epoch_make(5, 2),
 					 .start = w->now,
 					 .slots_known = true,
-					 .head = c->kept.head};
-	qd_regroup_think(&t);
+					 .head = c->stored.head};
+	qd_regroup_tick(&t);
 	UNIT_EQUAL(c->state, QD_CLUSTER_PREPARING);
-	c->kept.promised = c->want.promised;
+	c->stored.promised = c->want.promised;
 	w->now = qd_mono_add(w->now, qd_span_ms(50));
 	return w;
 }
 
 static void think(struct vw *w, bool extra)
 {
-	struct qd_cluster_turn t = turn_of(w, 2);
+	struct qd_cluster_context t = turn_of(w, 2);
 	if (extra)
-		qd_extra_think(&t);
+		qd_tiebreaker_tick(&t);
 	else
-		qd_regroup_think(&t);
+		qd_regroup_tick(&t);
 }
 
 /* Who slept through the loss of the disk, and has heard of the next owner's epochs, proposes above them: a round from
@@ -311,14 +311,14 @@ static void counts_by_a_later_round(void)
 	struct qd_cluster *c = &n->cluster;
 	c->disk.start = (struct qd_mono){c->lead.since.ns - 1};
 	think(w, false);
-	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_EXTRA);
-	UNIT_OK(qd_extra_is_stale(c));
+	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
+	UNIT_OK(qd_tiebreaker_is_stale(c));
 	think(w, true);
 	UNIT_EQUAL(n->gate.round_from.ns, c->lead.since.ns);
 	think(w, false);
-	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_EXTRA);
+	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
 	c->disk.start = c->lead.since;
-	UNIT_OK(!qd_extra_is_stale(c));
+	UNIT_OK(!qd_tiebreaker_is_stale(c));
 	think(w, true);
 	UNIT_EQUAL(n->gate.round_from.ns, 0);
 	think(w, false);
@@ -332,25 +332,25 @@ static void goes_on_above_owners(void)
 	struct vw *w = vw_new(2, QD_MODEL_NODE_AND_DISK);
 	vw_start(w, 1);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	struct qd_cluster_turn t = turn_of(w, 1);
+	struct qd_cluster_context t = turn_of(w, 1);
 	c->config.has_disk = true;
-	qd_place_begin(&t);
-	UNIT_EQUAL(c->first_look.ns, qd_mono_add(c->started, w->times.wait).ns);
-	qd_extra_think(&t);
-	UNIT_OK(c->first_look.ns != 0);
+	qd_replacement_begin(&t);
+	UNIT_EQUAL(c->first_poll.ns, qd_mono_add(c->started, w->times.wait).ns);
+	qd_tiebreaker_tick(&t);
+	UNIT_OK(c->first_poll.ns != 0);
 	c->due_since = w->now;
-	UNIT_OK(!qd_mono_reached(w->now, qd_turn_at(c)));
+	UNIT_OK(!qd_mono_reached(w->now, qd_proposer_at(c)));
 	c->disk.looked = true;
 	c->disk.owners = 5;
-	qd_extra_think(&t);
-	UNIT_EQUAL(c->first_look.ns, 0);
+	qd_tiebreaker_tick(&t);
+	UNIT_EQUAL(c->first_poll.ns, 0);
 	UNIT_EQUAL(c->max_counter, UINT64_C(6) << 24);
 	c->disk.owners = 6; /* its own, later */
-	qd_extra_think(&t);
+	qd_tiebreaker_tick(&t);
 	UNIT_EQUAL(c->max_counter, UINT64_C(6) << 24);
-	c->kept.promised = 64; /* a cluster that is not new */
-	qd_place_begin(&t);
-	UNIT_EQUAL(c->first_look.ns, 0);
+	c->stored.promised = 64; /* a cluster that is not new */
+	qd_replacement_begin(&t);
+	UNIT_EQUAL(c->first_poll.ns, 0);
 	vw_free(w);
 }
 
@@ -363,25 +363,25 @@ static void gives_a_vote_after_the_disk_knows(void)
 		vw_start(w, id);
 	vw_run(w, 20000);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	struct qd_cluster_turn t = turn_of(w, 1);
+	struct qd_cluster_context t = turn_of(w, 1);
 	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
 	c->disk = (struct qd_disk_voter){.held = true,
 					 .epoch = qd_epoch_make(9, 1),
-					 .start = c->right.start,
+					 .start = c->lease.start,
 					 .slots_known = true,
-					 .head = c->kept.head};
-	qd_extra_think(&t);
+					 .head = c->stored.head};
+	qd_tiebreaker_tick(&t);
 	UNIT_EQUAL(t.gate->place.node, 0);
 	c->members[1].has_vote = false;
-	qd_extra_think(&t);
+	qd_tiebreaker_tick(&t);
 	UNIT_EQUAL(t.gate->place.node, 2);
 	UNIT_EQUAL(t.gate->place.over, w->node[2].incarnation - 1);
-	UNIT_OK(!qd_place_is_told(c, 2));
+	UNIT_OK(!qd_replacement_is_announced(c, 2));
 	c->disk.place = t.gate->place;
-	UNIT_OK(qd_place_is_told(c, 2));
+	UNIT_OK(qd_replacement_is_announced(c, 2));
 	/* It was removed from the configuration, and is in the view still: nothing is known of it any more. */
 	(void)qd_cluster_heard(&t, 2, false, 0);
-	qd_extra_think(&t);
+	qd_tiebreaker_tick(&t);
 	UNIT_EQUAL(t.gate->place.node, 0);
 	vw_free(w);
 }
@@ -395,30 +395,30 @@ static void replaces_what_was_left(void)
 	vw_start(w, 2);
 	vw_run(w, 20000);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	struct qd_cluster_turn t = turn_of(w, 1);
+	struct qd_cluster_context t = turn_of(w, 1);
 	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
-	const struct qd_conf_header own = c->kept.head;
+	const struct qd_conf_header own = c->stored.head;
 	c->disk = (struct qd_disk_voter){.held = true,
 					 .epoch = qd_epoch_make(9, 1),
 					 .start = w->now,
 					 .slots_known = true,
 					 .head = own};
-	UNIT_OK(!qd_extra_needs_epoch(c));
+	UNIT_OK(!qd_tiebreaker_needs_epoch(c));
 	c->disk.head.tag = (struct qd_tag){qd_epoch_make(UINT64_C(8) << 24, 2), 30};
-	UNIT_OK(qd_extra_needs_epoch(c));
-	qd_extra_think(&t);
-	qd_regroup_think(&t);
+	UNIT_OK(qd_tiebreaker_needs_epoch(c));
+	qd_tiebreaker_tick(&t);
+	qd_regroup_tick(&t);
 	UNIT_EQUAL(c->state, QD_CLUSTER_PREPARING);
 	UNIT_OK(c->lead.view.epoch > c->disk.head.tag.epoch);
-	c->kept.promised = c->want.promised;
+	c->stored.promised = c->want.promised;
 	c->lead.promised_by = c->lead.voting = c->lead.view.members;
-	qd_regroup_think(&t);
+	qd_regroup_tick(&t);
 	UNIT_EQUAL(c->state, QD_CLUSTER_INSTALLING); /* with its own configuration */
 	UNIT_EQUAL(c->want.head.tag.version, own.tag.version);
 	UNIT_OK(qd_tag_compare(c->want.head.tag, c->disk.head.tag) > 0);
 	c->disk.head.forced_by = 2; /* somebody decided it */
 	w->node[1].core.cluster.state = QD_CLUSTER_LEADING;
-	UNIT_OK(!qd_extra_needs_epoch(c));
+	UNIT_OK(!qd_tiebreaker_needs_epoch(c));
 	vw_free(w);
 }
 
@@ -434,21 +434,21 @@ static void outgrown_by_a_force(void)
 	UNIT_EQUAL(v->model, QD_MODEL_NODE_AND_DISK);
 	c->disk.start = (struct qd_mono){c->lead.since.ns - 1}; /* so that it does not go on at once */
 	think(w, false);
-	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_EXTRA);
+	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
 	UNIT_EQUAL(qd_epoch_counter(c->lead.view.epoch), 5 * per_owner);
 	c->disk.start = w->now;
-	UNIT_EQUAL(qd_extra_held(c), QD_TIEBREAKER_DISK);
+	UNIT_EQUAL(qd_tiebreaker_held(c), QD_TIEBREAKER_DISK);
 	c->lead.view.epoch = qd_epoch_make(6 * per_owner - 1, 2); /* the last one */
-	UNIT_EQUAL(qd_extra_held(c), QD_TIEBREAKER_DISK);
+	UNIT_EQUAL(qd_tiebreaker_held(c), QD_TIEBREAKER_DISK);
 	think(w, true);
 	UNIT_OK(!n->gate.give_up);
 	c->max_counter = (UINT64_C(1) << 40) + 6 * per_owner;
-	c->lead.view.epoch = c->kept.promised = c->want.promised = qd_epoch_make(c->max_counter, 2);
-	UNIT_EQUAL(qd_extra_held(c), 0);
+	c->lead.view.epoch = c->stored.promised = c->want.promised = qd_epoch_make(c->max_counter, 2);
+	UNIT_EQUAL(qd_tiebreaker_held(c), 0);
 	think(w, true);
 	UNIT_OK(n->gate.give_up && !n->gate.take);
 	think(w, false);
-	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_EXTRA);
+	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
 	c->disk.held = false;
 	c->disk.epoch = 0;
 	think(w, true);
@@ -456,8 +456,8 @@ static void outgrown_by_a_force(void)
 	UNIT_EQUAL(n->gate.least, (1 << 16) + 6);
 	c->disk.held = true;
 	c->disk.epoch = qd_epoch_make(n->gate.least, 2);
-	UNIT_EQUAL(qd_extra_held(c), QD_TIEBREAKER_DISK);
-	UNIT_OK(qd_extra_least_counter(c) <= c->max_counter);
+	UNIT_EQUAL(qd_tiebreaker_held(c), QD_TIEBREAKER_DISK);
+	UNIT_OK(qd_tiebreaker_least_counter(c) <= c->max_counter);
 	think(w, true);
 	UNIT_OK(!n->gate.give_up);
 	vw_free(w);
@@ -473,11 +473,11 @@ static void waits_for_the_owner_before(void)
 	c->disk.before = 1;
 	c->until[0] = QD_MONO_ZERO;
 	c->disk.earlier_end = QD_MONO_ZERO; /* released */
-	UNIT_OK(qd_mono_before(qd_lead_free_at(c, &w->times), w->now));
+	UNIT_OK(qd_mono_before(qd_leader_free_at(c, &w->times), w->now));
 	c->disk.earlier_end = qd_mono_add(w->now, qd_span_ms(12345));
-	UNIT_EQUAL(qd_lead_free_at(c, &w->times).ns, c->disk.earlier_end.ns);
+	UNIT_EQUAL(qd_leader_free_at(c, &w->times).ns, c->disk.earlier_end.ns);
 	c->disk.before = 2; /* a member has told what it knows */
-	UNIT_OK(qd_mono_before(qd_lead_free_at(c, &w->times), w->now));
+	UNIT_OK(qd_mono_before(qd_leader_free_at(c, &w->times), w->now));
 	vw_free(w);
 }
 
@@ -502,8 +502,8 @@ static struct vw *has_the_disk(void)
 
 static bool gives_up(struct vw *w)
 {
-	struct qd_cluster_turn t = turn_of(w, 1);
-	qd_extra_think(&t);
+	struct qd_cluster_context t = turn_of(w, 1);
+	qd_tiebreaker_tick(&t);
 	return w->node[1].core.gate.give_up;
 }
 
@@ -520,7 +520,7 @@ static void gives_up_what_it_cannot_use(void)
 	c->flags = QD_NEWS_STUCK;
 	c->set = 0;
 	UNIT_OK(gives_up(w));
-	c->state = QD_CLUSTER_GETTING_EXTRA; /* what is being made is decided by its promises */
+	c->state = QD_CLUSTER_GETTING_TIEBREAKER; /* what is being made is decided by its promises */
 	UNIT_OK(!gives_up(w));
 	c->state = QD_CLUSTER_JOINING; /* it could propose, but the others see another set than it does */
 	c->flags = 0;
@@ -537,12 +537,12 @@ static void waits_for_who_may_propose(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	const struct qd_cluster *c = &w->node[1].core.cluster;
-	heir_says(w, c->promise_told, 0);
-	UNIT_OK(!qd_turn_is_due(c, &w->times, w->now));
-	heir_says(w, c->promise_told, QD_NEWS_JOIN_ONLY); /* it has learnt that it was removed */
-	UNIT_OK(qd_turn_is_due(c, &w->times, w->now));
-	heir_says(w, c->promise_told + 64, 0);
-	UNIT_OK(qd_turn_is_due(c, &w->times, w->now));
+	heir_says(w, c->promise_sent, 0);
+	UNIT_OK(!qd_proposer_is_due(c, &w->times, w->now));
+	heir_says(w, c->promise_sent, QD_NEWS_JOIN_ONLY); /* it has learnt that it was removed */
+	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
+	heir_says(w, c->promise_sent + 64, 0);
+	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
 	vw_free(w);
 }
 
@@ -554,19 +554,19 @@ static void remembers_what_the_disk_knew(void)
 	vw_start(w, 2);
 	vw_run(w, 40000);
 	struct qd_cluster *c = &w->node[vw_owner(w)].core.cluster;
-	struct qd_cluster_turn t = turn_of(w, vw_owner(w));
+	struct qd_cluster_context t = turn_of(w, vw_owner(w));
 	const struct qd_mono end = qd_mono_add(w->now, qd_span_ms(2000));
 	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
-	UNIT_OK(qd_mono_reached(w->now, qd_lead_free_at(c, &w->times)));
+	UNIT_OK(qd_mono_reached(w->now, qd_leader_free_at(c, &w->times)));
 	c->disk = (struct qd_disk_voter){.held = true,
 					 .epoch = qd_epoch_make(9, 1),
-					 .start = c->right.start,
+					 .start = c->lease.start,
 					 .earlier_end = end,
 					 .slots_known = true,
-					 .head = c->kept.head};
-	qd_lead_think(&t);
+					 .head = c->stored.head};
+	qd_leader_tick(&t);
 	c->disk = (struct qd_disk_voter){0};
-	UNIT_EQUAL(qd_lead_free_at(c, &w->times).ns, end.ns);
+	UNIT_EQUAL(qd_leader_free_at(c, &w->times).ns, end.ns);
 	vw_free(w);
 }
 

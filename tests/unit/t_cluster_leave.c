@@ -87,7 +87,7 @@ static bool disk_is_released(const struct vw *w)
 
 static bool third_is_free(const struct vw *w)
 {
-	return qd_lead_is_free(&w->node[3].core.cluster, w->now);
+	return qd_leader_is_free(&w->node[3].core.cluster, w->now);
 }
 
 /* Node 3 knows nothing of the leases that the leader gave since it was cut off. */
@@ -102,7 +102,7 @@ static void the_heir_dies(void)
 	vw_event(w, leader, &(struct qd_event){.kind = QD_EVENT_HANDOVER});
 	UNIT_OK(vw_until(w, disk_is_released, 1000));
 	vw_kill(w, 3 - leader);
-	const struct qd_mono stopped_by = w->node[leader].core.cluster.right.stopped_by;
+	const struct qd_mono stopped_by = w->node[leader].core.cluster.lease.stopped_by;
 	vw_kill(w, leader);
 	UNIT_OK(vw_until(w, third_is_free, 30000));
 	UNIT_OK(qd_mono_reached(w->now, stopped_by));
@@ -173,7 +173,7 @@ static void no_vote_for_the_dead(void)
 {
 	struct vw *w = vw_settled(2, QD_MODEL_NODE_MAJORITY, true);
 	vw_run(w, 30000);
-	const uint32_t voter = qd_votes_of(&w->node[1].core.cluster.kept.head.votes, 1) != 0 ? 1 : 2;
+	const uint32_t voter = qd_votes_of(&w->node[1].core.cluster.stored.head.votes, 1) != 0 ? 1 : 2;
 	if (vw_leader(w) != voter)
 		vw_event(w, 3 - voter, &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = voter});
 	vw_run(w, 30000);
@@ -208,7 +208,7 @@ static void the_others_cannot_propose(void)
 		vw_cut(w, 0, 1, false);
 		vw_run(w, 30000);
 		UNIT_OK(!w->node[1].off && vw_leader(w) != 0);
-		UNIT_OK(qd_cluster_right_runs(&w->node[2].core.cluster, w->now));
+		UNIT_OK(qd_cluster_lease_runs(&w->node[2].core.cluster, w->now));
 		vw_free(w);
 	}
 }

@@ -4,7 +4,7 @@
 
 static void configure(struct vw *w, uint64_t nodes)
 {
-	const struct qd_conf_header *h = &w->node[vw_leader(w)].core.cluster.kept.head;
+	const struct qd_conf_header *h = &w->node[vw_leader(w)].core.cluster.stored.head;
 	struct qd_votes votes = h->votes;
 	votes.nodes = nodes;
 	for (uint32_t id = 1; id <= w->nodes; id++)
@@ -38,7 +38,7 @@ static void removed_and_a_member_restarts(void)
 	configure(w, 0xe);
 	UNIT_OK(vw_until(w, change_is_done, 1000));
 	vw_cut(w, 1, 3, true);
-	vw_cut(w, 1, 2, true); /* the heir proposes nothing while the holder is in its set */
+	vw_cut(w, 1, 2, true); /* the successor proposes nothing while the holder is in its set */
 	vw_kill(w, 4);
 	vw_run(w, 1700);
 	vw_start(w, 4);
@@ -101,7 +101,7 @@ static void removed_with_a_late_stop(void)
 	UNIT_OK(vw_until(w, change_is_done, 1000));
 	vw_cut(w, 1, 2, true);
 	n->group.state = QD_GROUP_UNKNOWN;
-	qd_lease_end(&n->cluster.right);
+	qd_lease_end(&n->cluster.lease);
 	others_lead_soon(w, 1);
 }
 

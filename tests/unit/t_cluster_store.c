@@ -12,7 +12,7 @@ static void store_hangs(struct vw *w, uint32_t id, bool hangs)
 static uint64_t members(const struct vw *w, uint32_t id)
 {
 	const struct qd_cluster *c = &w->node[id].core.cluster;
-	return qd_cluster_right_runs(c, w->now) ? c->kept.installed.members : 0;
+	return qd_cluster_lease_runs(c, w->now) ? c->stored.installed.members : 0;
 }
 
 /* The third comes back, and the two that are there could not promise it a view. */
@@ -40,7 +40,7 @@ static void a_view_that_works_stays(void)
 static bool second_has_promised(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[2].core.cluster;
-	return c->kept.promised > c->kept.installed.epoch;
+	return c->stored.promised > c->stored.installed.epoch;
 }
 
 static void no_view_waits_for_it(void)
@@ -51,7 +51,7 @@ static void no_view_waits_for_it(void)
 	UNIT_EQUAL(members(w, 4), 31);
 	vw_kill(w, 5);
 	UNIT_OK(vw_until(w, second_has_promised, 30000));
-	vw_run(w, QD_KEEP_STUCK_MS / 2);
+	vw_run(w, QD_PERSIST_STUCK_MS / 2);
 	UNIT_EQUAL(members(w, 2), 7);
 	vw_free(w);
 }
@@ -69,10 +69,10 @@ static void votes_wait_for_it(void)
 	UNIT_OK(vw_until(w, two_are_gone, 30000));
 	store_hangs(w, 3, true);
 	vw_run(w, 60000);
-	UNIT_OK(w->node[1].core.cluster.kept.head.votes.out == 0 && members(w, 3) == 7);
+	UNIT_OK(w->node[1].core.cluster.stored.head.votes.out == 0 && members(w, 3) == 7);
 	store_hangs(w, 3, false);
 	vw_run(w, 60000);
-	UNIT_OK(w->node[1].core.cluster.kept.head.votes.out == 24 && members(w, 3) == 7);
+	UNIT_OK(w->node[1].core.cluster.stored.head.votes.out == 24 && members(w, 3) == 7);
 	vw_free(w);
 }
 

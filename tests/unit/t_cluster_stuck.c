@@ -9,13 +9,13 @@ static bool somebody_owns(const struct vw *w)
 
 static bool third_has_no_right(const struct vw *w)
 {
-	return !qd_cluster_right_runs(&w->node[3].core.cluster, w->now);
+	return !qd_cluster_lease_runs(&w->node[3].core.cluster, w->now);
 }
 
 static bool third_has_a_new_right(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[3].core.cluster;
-	return c->kept.installed.members == 5 && c->right_epoch == c->kept.installed.epoch &&
+	return c->stored.installed.members == 5 && c->lease_epoch == c->stored.installed.epoch &&
 	       !third_has_no_right(w);
 }
 

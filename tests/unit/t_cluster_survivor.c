@@ -32,7 +32,7 @@ static struct vw *pair(enum qd_model model)
 static bool is_free_alone(const struct vw *w, uint32_t id)
 {
 	const struct qd_cluster *c = &w->node[id].core.cluster;
-	return w->node[id].up && c->lead.view.members == qd_set_of(id) && qd_lead_owns(c, w->now) &&
+	return w->node[id].up && c->lead.view.members == qd_set_of(id) && qd_leader_owns(c, w->now) &&
 	       qd_mono_reached(w->now, c->lead.free_at);
 }
 
@@ -76,7 +76,7 @@ static void part_and_stall(struct vw *w)
 static void first_waits_for_second(struct vw *w)
 {
 	UNIT_OK(vw_until(w, first_is_free, 40000));
-	UNIT_OK(qd_mono_reached(w->now, cluster(w, 2)->right.stopped_by));
+	UNIT_OK(qd_mono_reached(w->now, cluster(w, 2)->lease.stopped_by));
 }
 
 /* ------------------------------------------------ one death */
@@ -169,7 +169,7 @@ static void restarted_member_is_waited_for(void)
 	for (uint32_t i = 0; i < 2; i++) {
 		struct vw *w = pair(MODELS[i]);
 		part_and_stall(w);
-		const struct qd_mono stopped_by = cluster(w, 2)->right.stopped_by;
+		const struct qd_mono stopped_by = cluster(w, 2)->lease.stopped_by;
 		vw_kill(w, 2);
 		vw_start(w, 2);
 		stall(w, 1, false);
@@ -200,14 +200,14 @@ static void other_paths_forget_covered_keys(void)
 	const struct qd_key still = qd_key_make(1, 1, 1, 2);
 	n.config = (struct qd_node_config){.node_id = 1, .cluster_tag = 1, .path_count = 2};
 	n.arbiter.incarnation = 1;
-	n.arbiter.beat = 20;
+	n.arbiter.renewal = 20;
 	n.arbiter.paths[0].key = qd_key_make(1, 1, 1, 20);
 	n.arbiter.paths[1].key = still;
-	struct qd_turn t = {.node = &n, .a = &n.arbiter, .config = &n.config};
-	qd_revoke_think(&t);
-	UNIT_OK(n.arbiter.beat == 20 && qd_key_equal(n.arbiter.paths[1].key, still));
+	struct qd_arb_context t = {.node = &n, .a = &n.arbiter, .config = &n.config};
+	qd_revoke_tick(&t);
+	UNIT_OK(n.arbiter.renewal == 20 && qd_key_equal(n.arbiter.paths[1].key, still));
 	n.gate.revoke = qd_key_make(1, 1, 1, 28);
-	qd_revoke_think(&t);
+	qd_revoke_tick(&t);
 	UNIT_OK(!qd_permit_covers(n.gate.revoke, qd_arb_fresh_key(&t)));
 	UNIT_OK(qd_key_is_none(n.arbiter.paths[1].key) && !qd_key_is_none(n.arbiter.paths[0].key));
 }
@@ -219,9 +219,9 @@ static void third_node_is_told(void)
 	struct qd_cluster *c = cluster(w, 1);
 	c->state = QD_CLUSTER_PROMISED;
 	c->promise.view.members = qd_set_of(1) | qd_set_of(3);
-	struct qd_cluster_turn t = {
+	struct qd_cluster_context t = {
 		.c = c, .times = &w->times, .now = w->now, .out = &w->out, .gate = &w->node[1].core.gate};
-	qd_survivor_think(&t);
+	qd_survivor_tick(&t);
 	const struct qd_mono given = cluster(w, 2)->survivor.held.since;
 	UNIT_OK(qd_mono_reached(c->until[1], qd_mono_add(given, qd_span_ms((int64_t)3 * W_MS))));
 	vw_free(w);
@@ -263,7 +263,7 @@ static void not_by_a_revoked_key(void)
 	struct vw *w = pair(QD_MODEL_NODE_AND_DISK);
 	UNIT_OK(vw_until(w, has_renewed, 4000));
 	vw_kill(w, 1);
-	w->disk.key[1].value += (uint64_t)2 * QD_PERMIT_BEATS;
+	w->disk.key[1].value += (uint64_t)2 * QD_PERMIT_RENEWALS;
 	lapses_unextended(w);
 }
 
@@ -291,7 +291,7 @@ static void not_after_a_promise(void)
 {
 	struct vw *w = orphan(QD_MODEL_NODE_AND_DISK);
 	struct qd_cluster *c = cluster(w, 2);
-	c->want.promised = qd_epoch_make(qd_epoch_counter(c->kept.promised) + 64, 1);
+	c->want.promised = qd_epoch_make(qd_epoch_counter(c->stored.promised) + 64, 1);
 	lapses_unextended(w);
 }
 
@@ -299,7 +299,7 @@ static void not_after_other_votes(void)
 {
 	struct vw *w = orphan(QD_MODEL_NODE_AND_DISK);
 	struct qd_cluster *c = cluster(w, 2);
-	c->want.head.votes.weight[0] = c->kept.head.votes.weight[0] = 3;
+	c->want.head.votes.weight[0] = c->stored.head.votes.weight[0] = 3;
 	lapses_unextended(w);
 }
 
@@ -312,7 +312,7 @@ static void not_for_ever(void)
 		vw_run(w, 17000);
 		UNIT_OK(!w->node[2].lapsed);
 		vw_run(w, 20000);
-		UNIT_OK(qd_mono_before(cluster(w, 2)->right.stopped_by,
+		UNIT_OK(qd_mono_before(cluster(w, 2)->lease.stopped_by,
 				       qd_mono_add(died, qd_span_ms((int64_t)3 * W_MS))));
 		vw_free(w);
 	}

@@ -23,15 +23,15 @@ static void think(struct vw *w, uint32_t id)
 {
 	struct qd_node *n = &w->node[id].core;
 	w->out.count = w->out.send_count = w->out.trace_count = 0;
-	struct qd_cluster_turn t = {
+	struct qd_cluster_context t = {
 		.c = &n->cluster,
 		.times = &n->config.times,
 		.now = w->now,
 		.out = &w->out,
 		.gate = &n->gate,
 	};
-	qd_voter_think(&t);
-	n->cluster.kept = n->cluster.want; /* durable at once */
+	qd_voter_tick(&t);
+	n->cluster.stored = n->cluster.want; /* durable at once */
 }
 
 static void members_learn_which_one_votes(void)
@@ -40,9 +40,9 @@ static void members_learn_which_one_votes(void)
 	for (uint32_t id = 1; id <= 2; id++) {
 		const struct qd_cluster *c = &w->node[id].core.cluster;
 		unit_case("node %u", id);
-		UNIT_EQUAL(c->kept.voter_epoch, c->kept.installed.epoch);
-		UNIT_OK(!c->kept.other_voter);
-		UNIT_EQUAL(w->node[id].disk.voter_epoch, c->kept.installed.epoch);
+		UNIT_EQUAL(c->stored.voter_epoch, c->stored.installed.epoch);
+		UNIT_OK(!c->stored.other_voter);
+		UNIT_EQUAL(w->node[id].disk.voter_epoch, c->stored.installed.epoch);
 	}
 	vw_free(w);
 }
@@ -58,18 +58,18 @@ static void a_copy_has_no_vote(void)
 	think(w, 2);
 	w->now = qd_mono_add(w->now, qd_span_sub(patience, qd_span_ms(1)));
 	think(w, 2);
-	UNIT_OK(!c->kept.other_voter);
-	UNIT_OK(qd_extra_gettable(c) != 0);
+	UNIT_OK(!c->stored.other_voter);
+	UNIT_OK(qd_tiebreaker_gettable(c) != 0);
 	w->now = qd_mono_add(w->now, qd_span_ms(1));
 	think(w, 2);
-	UNIT_OK(c->kept.other_voter);
-	UNIT_EQUAL(qd_extra_gettable(c), 0);
+	UNIT_OK(c->stored.other_voter);
+	UNIT_EQUAL(qd_tiebreaker_gettable(c), 0);
 	/* The storage is put right. */
 	c->witness.holder = 1;
-	c->witness.shown_epoch = c->kept.installed.epoch;
+	c->witness.shown_epoch = c->stored.installed.epoch;
 	think(w, 2);
-	UNIT_OK(!c->kept.other_voter);
-	UNIT_OK(qd_extra_gettable(c) != 0);
+	UNIT_OK(!c->stored.other_voter);
+	UNIT_OK(qd_tiebreaker_gettable(c) != 0);
 	vw_free(w);
 }
 
@@ -79,13 +79,13 @@ static void another_one_is_taken_in(void)
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	c->witness.tag = (struct qd_tag){.epoch = 0};
-	c->kept.voter_epoch = c->want.voter_epoch = QD_VOTER_SOME + 1; /* of an earlier view */
+	c->stored.voter_epoch = c->want.voter_epoch = QD_VOTER_SOME + 1; /* of an earlier view */
 	think(w, 1);
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
-	UNIT_EQUAL(qd_extra_counted(c), 0);
+	UNIT_EQUAL(qd_tiebreaker_counted(c), 0);
 	const struct qd_span wait = qd_span_mul(w->times.takeover, 2);
 	const struct qd_mono at = qd_mono_add(w->now, wait);
-	c->right.begin_stop = c->right.stopped_by = qd_mono_add(at, w->times.wait); /* renewed all the time */
+	c->lease.begin_stop = c->lease.stopped_by = qd_mono_add(at, w->times.wait); /* renewed all the time */
 	w->now = qd_mono_add(w->now, qd_span_sub(wait, qd_span_ms(1)));
 	think(w, 1);
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
@@ -118,7 +118,7 @@ static void a_sight_gives_no_vote(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	c->witness.epoch = c->kept.installed.epoch + 64; /* locked by node 2 */
+	c->witness.epoch = c->stored.installed.epoch + 64; /* locked by node 2 */
 	c->witness.tag = (struct qd_tag){.epoch = 0};
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	vw_free(w);
@@ -131,7 +131,7 @@ static bool is_confirmed(const struct vw *w)
 
 static bool is_counted(const struct vw *w)
 {
-	return qd_extra_counted(&w->node[1].core.cluster) != 0;
+	return qd_tiebreaker_counted(&w->node[1].core.cluster) != 0;
 }
 
 /* An empty store: this one's, or that of another witness which the leader reaches now. */
@@ -152,13 +152,13 @@ static void a_confirmed_one_waits(void)
 static void lock_at(struct vw *w, uint64_t session)
 {
 	struct qd_node *n = &w->node[1].core;
-	struct qd_cluster_turn t = {
+	struct qd_cluster_context t = {
 		.c = &n->cluster, .times = &n->config.times, .now = w->now, .out = &w->out};
 	w->out.count = w->out.send_count = w->out.trace_count = 0;
 	n->cluster.witness.session = session;
 	n->cluster.witness.epoch = n->cluster.witness.asked_id = 0;
 	n->cluster.witness.ask_after = w->now;
-	qd_ask_think(&t);
+	qd_ask_tick(&t);
 	UNIT_EQUAL(w->out.list[0].u.witness.ask, QD_WITNESS_LOCK);
 }
 
@@ -167,7 +167,7 @@ static void two_locks_take_two_views(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	c->kept.voter_epoch = QD_VOTER_SOME + 1; /* its tag was not written */
+	c->stored.voter_epoch = QD_VOTER_SOME + 1; /* its tag was not written */
 	c->voter.strange = w->now;
 	lock_at(w, 77);
 	UNIT_OK(!qd_voter_needs_epoch(c));
@@ -185,8 +185,8 @@ static void frees_who_promised(void)
 	vw_run(w, 20000);
 	UNIT_EQUAL(vw_owner(w), 1);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	c->want.other_voter = c->kept.other_voter = true;
-	c->heir = 1;
+	c->want.other_voter = c->stored.other_voter = true;
+	c->successor = 1;
 	vw_kill(w, 3);
 	vw_run(w, 60000);
 	UNIT_EQUAL(vw_owner(w), 2);
@@ -205,7 +205,7 @@ static void a_change_takes_no_other_one(void)
 	h->tag.version++;
 	think(w, 2);
 	think(w, 2);
-	c->state = QD_CLUSTER_GETTING_EXTRA;
+	c->state = QD_CLUSTER_GETTING_TIEBREAKER;
 	c->lead.head = *h;
 	c->lead.view.members = qd_set_of(2);
 	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true};
@@ -215,7 +215,7 @@ static void a_change_takes_no_other_one(void)
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_DISK | QD_TIEBREAKER_WITNESS);
 	c->disk.head.tag = c->witness.tag = h->tag;
 	UNIT_EQUAL(qd_voter_strange(c), 0);
-	c->kept.other_voter = true;
+	c->stored.other_voter = true;
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	vw_free(w);
 }
@@ -224,11 +224,11 @@ static void a_dropped_change_forgets_nothing(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	const struct qd_state before = c->kept;
+	const struct qd_state before = c->stored;
 	c->want.head.votes.model = QD_MODEL_NODE_MAJORITY;
 	think(w, 2);
-	c->kept = before; /* it was not written yet */
-	qd_keep_drop_pending(c);
+	c->stored = before; /* it was not written yet */
+	qd_persist_drop_pending(c);
 	UNIT_EQUAL(c->want.voter_epoch, before.installed.epoch);
 	vw_free(w);
 }
@@ -250,9 +250,9 @@ static void a_second_leader_adopts(void)
 	vw_event(w, 1, &ev);
 	UNIT_OK(vw_until(w, second_owns, 10000));
 	vw_run(w, 15000);
-	UNIT_EQUAL(qd_extra_counted(c), 0);
+	UNIT_EQUAL(qd_tiebreaker_counted(c), 0);
 	vw_run(w, 15000);
-	UNIT_EQUAL(qd_extra_counted(c), QD_TIEBREAKER_WITNESS);
+	UNIT_EQUAL(qd_tiebreaker_counted(c), QD_TIEBREAKER_WITNESS);
 	unit_case("the next one that answers is not adopted with it");
 	w->node[2].core.cluster.witness.tag.epoch--;
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
@@ -267,7 +267,7 @@ static void an_earlier_one_has_no_vote(void)
 	c->want.head.votes.model = QD_MODEL_NODE_AND_DISK;
 	think(w, 2);
 	think(w, 2);
-	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true, .head = c->kept.head};
+	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true, .head = c->stored.head};
 	UNIT_EQUAL(qd_voter_strange(c), 0);
 	c->disk.head.tag.epoch--;
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_DISK);
@@ -282,8 +282,8 @@ static void votes_go_after_a_beat(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	struct qd_cluster_turn t = {.c = c, .times = &w->times, .now = w->now, .out = &w->out};
-	struct qd_conf_header *h = &c->kept.head;
+	struct qd_cluster_context t = {.c = c, .times = &w->times, .now = w->now, .out = &w->out};
+	struct qd_conf_header *h = &c->stored.head;
 	h->votes.model = QD_MODEL_NODE_AND_DISK;
 	h->old = h->votes;
 	h->old.out = qd_set_of(2);
@@ -291,18 +291,18 @@ static void votes_go_after_a_beat(void)
 	c->want.head = *h;
 	c->lead.view.members = qd_set_of(1);
 	c->disk = (struct qd_disk_voter){
-		.held = true, .slots_known = true, .head = *h, .start = {c->right.start.ns - 1}};
-	qd_change_think(&t);
+		.held = true, .slots_known = true, .head = *h, .start = {c->lease.start.ns - 1}};
+	qd_change_tick(&t);
 	UNIT_OK(c->want.head.has_old);
-	c->disk.start = c->right.start;
-	qd_change_think(&t);
+	c->disk.start = c->lease.start;
+	qd_change_tick(&t);
 	UNIT_OK(!c->want.head.has_old);
 	vw_free(w);
 }
 
 static bool is_refused(struct vw *w, const struct qd_votes *votes)
 {
-	const struct qd_tag from = w->node[1].core.cluster.kept.head.tag;
+	const struct qd_tag from = w->node[1].core.cluster.stored.head.tag;
 	w->node[1].replied = false;
 	vw_event(w, 1,
 		 &(struct qd_event){.kind = QD_EVENT_CHANGE, .u.change = {.from = from, .votes = votes}});
@@ -314,7 +314,7 @@ static void no_change_counts_on_a_coming_vote(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	struct qd_votes votes = c->kept.head.votes;
+	struct qd_votes votes = c->stored.head.votes;
 	votes.dynamic = false;
 	votes.weight[1] = 3;
 	unit_case("of a member whose store is new");

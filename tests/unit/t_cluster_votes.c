@@ -80,10 +80,10 @@ static void none_go_to_the_unheard(void)
 	vw_kill(w, 3);
 	vw_run(w, 10000);
 	for (uint64_t hears = 1; hears <= 3; hears += 2) {
-		struct qd_cluster_turn t = {.c = c, .times = &w->times, .now = w->now, .out = &w->out};
+		struct qd_cluster_context t = {.c = c, .times = &w->times, .now = w->now, .out = &w->out};
 		c->hears = hears;
 		c->lead.stable_since = QD_MONO_ZERO;
-		qd_change_think(&t);
+		qd_change_tick(&t);
 		UNIT_EQUAL(c->want.head.has_old, hears == 3);
 	}
 	vw_free(w);
@@ -106,7 +106,7 @@ static void a_leader_that_cannot_end_takes_others_in(void)
 		if (w->queue[i].kind == VW_REPORT) /* the stop takes long */
 			w->queue[i].at = qd_mono_add(w->now, qd_span_ms(60000));
 	vw_run(w, 15000);
-	UNIT_EQUAL(qd_votes_of(&c->kept.head.votes, leader), 0);
+	UNIT_EQUAL(qd_votes_of(&c->stored.head.votes, leader), 0);
 	vw_start(w, 5);
 	vw_run(w, 15000);
 	UNIT_EQUAL(c->state, QD_CLUSTER_LEADING);
@@ -125,7 +125,7 @@ static void all_count_a_member_that_cannot_end(void)
 		struct qd_cluster *c = &w->node[id].core.cluster;
 		unit_case("node %u", id);
 		c->config.has_groups = true;
-		c->kept.head.votes.weight[2] = 0;
+		c->stored.head.votes.weight[2] = 0;
 		c->members[2].news.flags = QD_NEWS_LEAVING | QD_NEWS_RUNS;
 		UNIT_OK(qd_regroup_usable(c, 3));
 	}

@@ -2,15 +2,15 @@
 /* Whether what a node runs may go on, or resume, after it has been away. */
 #include "unit.h"
 
-#include "core/right.h"
+#include "core/node_lease.h"
 #include "views.h"
 
 static bool all_have_a_right(const struct vw *w)
 {
 	for (uint32_t id = 1; id <= 3; id++) {
 		const struct qd_cluster *c = &w->node[id].core.cluster;
-		if (c->kept.installed.members != 7 || !c->right.held ||
-		    c->right_epoch != c->kept.installed.epoch)
+		if (c->stored.installed.members != 7 || !c->lease.held ||
+		    c->lease_epoch != c->stored.installed.epoch)
 			return false;
 	}
 	return true;
@@ -19,7 +19,7 @@ static bool all_have_a_right(const struct vw *w)
 static bool third_is_left_out(const struct vw *w)
 {
 	const struct qd_cluster *c = &w->node[1].core.cluster;
-	return c->kept.installed.members == 3 && c->right_epoch == c->kept.installed.epoch;
+	return c->stored.installed.members == 3 && c->lease_epoch == c->stored.installed.epoch;
 }
 
 static struct vw *three_with_groups(void)
@@ -83,8 +83,8 @@ static void the_first_wait_for_the_last(void)
 
 static bool awaits(const struct vw *w)
 {
-	struct qd_right right;
-	qd_right_get(&w->node[1].core, &right);
+	struct qd_node_lease right;
+	qd_node_lease_get(&w->node[1].core, &right);
 	return right.awaits;
 }
 

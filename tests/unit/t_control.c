@@ -24,8 +24,8 @@ static void fill_views(struct qd_cluster_status *v, uint32_t nodes)
 					.votes_needed = 2,
 					.votes_total = 4,
 					.quorate = true,
-					.extra_holder = 3,
-					.right_start = {11},
+					.tiebreaker_holder = 3,
+					.lease_start = {11},
 					.begin_stop = {12},
 					.free_at = QD_NEVER,
 					.witness_answered = true,
@@ -281,7 +281,7 @@ static void change_witness(struct qd_control_snapshot *s)
 }
 static void change_holder(struct qd_control_snapshot *s)
 {
-	s->views.extra_holder = 0;
+	s->views.tiebreaker_holder = 0;
 }
 static void change_falls(struct qd_control_snapshot *s)
 {
@@ -296,7 +296,7 @@ static void change_reset(struct qd_control_snapshot *s)
 static void change_instants(struct qd_control_snapshot *s)
 {
 	s->now.ns++;
-	s->views.right_start.ns++;
+	s->views.lease_start.ns++;
 	s->views.begin_stop.ns++;
 	s->proofs.count++;
 	s->links[0].exchanges++;
@@ -365,10 +365,10 @@ static void begin_node(void)
 	}
 	c.cluster = (struct qd_cluster_config){
 		.node_id = 1, .incarnation = 5, .detection = qd_links_detection(&c.links), .seed = 1};
-	c.cluster.kept.head.tag.version = 1;
-	c.cluster.kept.head.votes.nodes = 7;
+	c.cluster.stored.head.tag.version = 1;
+	c.cluster.stored.head.votes.nodes = 7;
 	for (uint32_t i = 0; i < 3; i++)
-		c.cluster.kept.head.votes.weight[i] = 1;
+		c.cluster.stored.head.votes.weight[i] = 1;
 	qd_node_init(&node, &c, (struct qd_mono){1});
 }
 
@@ -418,20 +418,20 @@ static void notes_proofs(void)
 	const uint64_t start = UINT64_C(1000000);
 	begin_node();
 	memset(&one, 0, sizeof(one));
-	node.cluster.right.held = true;
-	node.cluster.right.start = (struct qd_mono){start};
-	node.cluster.right.begin_stop = (struct qd_mono){UINT64_C(9000000000)};
+	node.cluster.lease.held = true;
+	node.cluster.lease.start = (struct qd_mono){start};
+	node.cluster.lease.begin_stop = (struct qd_mono){UINT64_C(9000000000)};
 	qd_control_snapshot_update(&node, (struct qd_mono){start + 350000}, &one);
 	qd_control_snapshot_update(&node, (struct qd_mono){start + 900000}, &one);
 	UNIT_EQUAL(one.proofs.count, 1);
 	UNIT_EQUAL(one.proofs.last_ns, 350000);
 	UNIT_EQUAL(one.proofs.histogram[2], 1);
-	node.cluster.right.start.ns += 1000000;
+	node.cluster.lease.start.ns += 1000000;
 	qd_control_snapshot_update(&node, (struct qd_mono){start + UINT64_C(1000000000000)}, &one);
 	UNIT_EQUAL(one.proofs.count, 2);
 	UNIT_EQUAL(one.proofs.histogram[QD_CONTROL_PROOF_BUCKETS - 1], 1);
 	UNIT_EQUAL(one.proofs.worst_ns, one.proofs.last_ns);
-	node.cluster.right.held = false;
+	node.cluster.lease.held = false;
 	qd_control_snapshot_update(&node, (struct qd_mono){start + UINT64_C(1000000000001)}, &one);
 	UNIT_EQUAL(one.proofs.count, 2);
 }
@@ -442,20 +442,20 @@ static void silent_witness(void)
 	begin_node();
 	memset(&one, 0, sizeof(one));
 	struct qd_cluster *c = &node.cluster;
-	c->kept.head.votes.model = QD_MODEL_NODE_AND_WITNESS;
+	c->stored.head.votes.model = QD_MODEL_NODE_AND_WITNESS;
 	c->config.has_witness = true;
 	c->witness.epoch = 64;
 	c->state = QD_CLUSTER_LEADING;
-	c->kept.installed = (struct qd_view){.epoch = 64, .members = 1};
-	c->kept.installed.incarnation[0] = 5;
-	c->lead.view = c->kept.installed;
+	c->stored.installed = (struct qd_view){.epoch = 64, .members = 1};
+	c->stored.installed.incarnation[0] = 5;
+	c->lead.view = c->stored.installed;
 	c->witness.answered = true;
 	qd_control_snapshot_update(&node, (struct qd_mono){10}, &one);
-	UNIT_EQUAL(one.views.extra_holder, 1);
+	UNIT_EQUAL(one.views.tiebreaker_holder, 1);
 	UNIT_EQUAL(one.views.votes_present, 2);
 	c->witness.answered = false;
 	qd_control_snapshot_update(&node, (struct qd_mono){10}, &one);
-	UNIT_EQUAL(one.views.extra_holder, 0);
+	UNIT_EQUAL(one.views.tiebreaker_holder, 0);
 	UNIT_EQUAL(one.views.votes_present, 1);
 	UNIT_EQUAL(one.views.votes_total, 4);
 }

@@ -16,12 +16,12 @@ static void fill(void)
 	memset(&cluster, 0, sizeof(cluster));
 	memset(asked, 7, sizeof(asked));
 	cluster.state = QD_CLUSTER_MEMBER;
-	cluster.right.held = true;
-	cluster.right_epoch = NEW;
-	cluster.kept.installed.epoch = NEW;
-	cluster.kept.head.tag = (struct qd_tag){.epoch = NEW, .version = 5};
-	cluster.kept.head.votes.nodes = 7;
-	memcpy(cluster.kept.head.body, asked, sizeof(asked));
+	cluster.lease.held = true;
+	cluster.lease_epoch = NEW;
+	cluster.stored.installed.epoch = NEW;
+	cluster.stored.head.tag = (struct qd_tag){.epoch = NEW, .version = 5};
+	cluster.stored.head.votes.nodes = 7;
+	memcpy(cluster.stored.head.body, asked, sizeof(asked));
 }
 
 static enum qd_overtaken judge(void)
@@ -35,16 +35,16 @@ static void no_proof_says_nothing(void)
 	cluster.state = QD_CLUSTER_JOINING;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
 	fill();
-	cluster.right.held = false;
+	cluster.lease.held = false;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
 	fill(); /* the right is that of the view before */
-	cluster.right_epoch = BEGUN;
+	cluster.lease_epoch = BEGUN;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
 	fill(); /* the view that it was begun in */
-	cluster.right_epoch = BEGUN;
-	cluster.kept.installed.epoch = BEGUN;
+	cluster.lease_epoch = BEGUN;
+	cluster.stored.installed.epoch = BEGUN;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
-	cluster.kept.head.body[0] ^= 1;
+	cluster.stored.head.body[0] ^= 1;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
 }
 
@@ -54,14 +54,14 @@ static void done_when_nothing_old_counts(void)
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_DONE);
 	cluster.state = QD_CLUSTER_LEADING;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_DONE);
-	cluster.kept.head.has_old = true;
+	cluster.stored.head.has_old = true;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
 }
 
 static void another_one_is_in_force(void)
 {
 	fill();
-	cluster.kept.head.body[QD_DIGEST_BYTES - 1] ^= 1;
+	cluster.stored.head.body[QD_DIGEST_BYTES - 1] ^= 1;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_OTHER);
 }
 
@@ -69,16 +69,16 @@ static void waits_for_the_disk(void)
 {
 	fill();
 	cluster.state = QD_CLUSTER_LEADING;
-	cluster.kept.head.votes.model = QD_MODEL_NODE_AND_DISK;
+	cluster.stored.head.votes.model = QD_MODEL_NODE_AND_DISK;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_DONE); /* nobody has it */
 	cluster.disk.held = true;
-	cluster.disk.head.tag = cluster.kept.head.tag;
+	cluster.disk.head.tag = cluster.stored.head.tag;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN); /* its slots are not read yet */
 	cluster.disk.slots_known = true;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_DONE);
 	cluster.disk.head.tag.version--;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
-	cluster.kept.head.votes.model = QD_MODEL_NODE_MAJORITY; /* it is not asked */
+	cluster.stored.head.votes.model = QD_MODEL_NODE_MAJORITY; /* it is not asked */
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_DONE);
 }
 
@@ -86,11 +86,11 @@ static void waits_for_the_witness(void)
 {
 	fill();
 	cluster.state = QD_CLUSTER_LEADING;
-	cluster.kept.head.votes.model = QD_MODEL_NODE_AND_WITNESS;
+	cluster.stored.head.votes.model = QD_MODEL_NODE_AND_WITNESS;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_DONE); /* it is not held */
 	cluster.witness.epoch = NEW;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_UNKNOWN);
-	cluster.witness.tag = cluster.kept.head.tag;
+	cluster.witness.tag = cluster.stored.head.tag;
 	UNIT_EQUAL(judge(), QD_OVERTAKEN_DONE);
 }
 

@@ -388,15 +388,15 @@ static void disk_alone(void)
 	UNIT_OK(!why.quorate);
 	UNIT_TEXT(why.text[1],
 		  "No path to the quorum disk works: check the target, the network and the credentials.");
-	snapshot.arbiter.sight = (struct qd_sight){
-		.known = true, .held = true, .since = second(NOW_S - 1), .last_look = second(NOW_S)};
+	snapshot.arbiter.observation = (struct qd_observation){
+		.known = true, .held = true, .since = second(NOW_S - 1), .last_poll = second(NOW_S)};
 	snapshot.arbiter.owner_node = 2;
 	qd_why_explain(&snapshot, &why);
 	UNIT_OK(why.quorate);
 	UNIT_TEXT(why.text[0], "Node beta owns the quorum disk: its last renewal was 1.0 s ago. The nodes "
 			       "have no addresses, "
 			       "so the disk alone decides.");
-	snapshot.arbiter.sight.since = second(NOW_S - 100);
+	snapshot.arbiter.observation.since = second(NOW_S - 100);
 	UNIT_OK(!qd_why_has_owner(&snapshot));
 }
 

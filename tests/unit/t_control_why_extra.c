@@ -37,7 +37,7 @@ static void fill(uint32_t nodes, uint64_t here)
 	v->set = v->members = v->hears = here;
 	v->leader = 1;
 	v->epoch = 65;
-	v->right_start = snapshot.now;
+	v->lease_start = snapshot.now;
 	v->begin_stop = qd_mono_add(snapshot.now, qd_span_ms(5000));
 }
 
@@ -89,7 +89,7 @@ static void forced_until_half_is_here(void)
 		v->head.votes.model = table[i].model;
 		v->head.votes.out = table[i].out;
 		v->head.votes.extra_out = table[i].extra_out;
-		v->extra_holder = table[i].holder;
+		v->tiebreaker_holder = table[i].holder;
 		if (table[i].heavy != 0)
 			v->head.votes.weight[table[i].heavy - 1] = 3;
 		UNIT_OK(!qd_why_is_forced(&snapshot));
@@ -127,7 +127,7 @@ static void names_who_has_the_newer_configuration(void)
 		fill(3, 1);
 		v->quorate = false;
 		v->members = 0;
-		v->state = QD_CLUSTER_GETTING_EXTRA;
+		v->state = QD_CLUSTER_GETTING_TIEBREAKER;
 		v->wait = QD_WAIT_NEWER;
 		v->head.tag = (struct qd_tag){.epoch = 64, .version = 7};
 		v->witness_tag = (struct qd_tag){.epoch = qd_epoch_make(2, table[i].led), .version = 2};
@@ -170,7 +170,8 @@ static void force_is_not_for_everybody(void)
 	snapshot.witness.renewed.ns = 1;
 	UNIT_OK(is_said(FORCE));
 	snapshot.arbiter.owner_node = 3;
-	snapshot.arbiter.sight = (struct qd_sight){.known = true, .held = true, .since = snapshot.now};
+	snapshot.arbiter.observation =
+		(struct qd_observation){.known = true, .held = true, .since = snapshot.now};
 	UNIT_OK(!is_said(FORCE));
 	UNIT_OK(is_said("Node gamma lives, for it holds the quorum disk: repair the networks between the "
 			"nodes. The quorum "
@@ -277,7 +278,7 @@ static void another_cluster_is_named(void)
 	fill(2, 3);
 	v->head.votes.model = QD_MODEL_NODE_AND_WITNESS;
 	snapshot.has_witness = snapshot.witness.known = true;
-	snapshot.witness.holder = v->extra_holder = 7;
+	snapshot.witness.holder = v->tiebreaker_holder = 7;
 	UNIT_OK(is_said(
 		"The witness's lock is held by node 7, which this cluster does not have: another cluster "
 		"uses the same key file (give each its own, by quorumctl keygen), or a node that was "

@@ -7,7 +7,7 @@
 /* A node that owns, and a turn in which the group may be called. */
 struct stage {
 	struct qd_node *node;
-	struct qd_turn turn;
+	struct qd_arb_context turn;
 	struct qd_actions out;
 };
 
@@ -16,7 +16,7 @@ static struct stage *stage(const struct fx_options *options)
 	static struct stage s;
 	struct fx *fx = fx_owned(options);
 	s.node = fx_core(fx, 1);
-	s.turn = (struct qd_turn){
+	s.turn = (struct qd_arb_context){
 		.node = s.node,
 		.a = &s.node->arbiter,
 		.config = &s.node->config,
@@ -196,10 +196,10 @@ static void stop_limit(void)
 	struct stage *s = stage(&OPTIONS);
 	qd_group_stop(&s->turn, in_ms(s, 1000));
 	s->turn.now = (struct qd_mono){in_ms(s, 1000).ns - 1};
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(state(s), QD_GROUP_STOPPING);
 	s->turn.now.ns++;
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(state(s), QD_GROUP_UNKNOWN);
 	UNIT_EQUAL(count_of(s, QD_ACTION_SELF_RESET), 1);
 }
@@ -215,10 +215,10 @@ static void monitor_fails(void)
 	qd_group_reported(&s->turn, QD_REPORT_STOPPED, s->node->group.turn);
 	UNIT_EQUAL(state(s), QD_GROUP_FAILED);
 	UNIT_OK(qd_group_is_stopped(&s->node->group));
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(state(s), QD_GROUP_FAILED); /* until its delay is over */
 	s->node->arbiter.state = QD_ARB_STANDBY;
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(state(s), QD_GROUP_OFFLINE);
 }
 
@@ -235,13 +235,13 @@ static void start_takes_too_long(void)
 	UNIT_EQUAL(a->u.group.begin_stop.ns, s->node->lease.begin_stop.ns);
 	UNIT_EQUAL(a->u.group.stopped_by.ns, s->node->lease.stopped_by.ns);
 	/* the runner's limit, and R/3 for its report */
-	const struct qd_mono by = qd_mono_add(in_ms(s, 400), s->turn.times->look);
+	const struct qd_mono by = qd_mono_add(in_ms(s, 400), s->turn.times->poll);
 	UNIT_EQUAL(qd_group_deadline(&s->node->group).ns, by.ns);
 	s->turn.now = in_ms(s, 400);
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(state(s), QD_GROUP_STARTING);
 	s->turn.now = by;
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(state(s), QD_GROUP_STOPPING);
 	UNIT_OK(s->node->group.failed);
 }
@@ -253,11 +253,11 @@ static void reports_come_first(void)
 	s->node->cluster.config.has_groups = true;
 	qd_group_stop(&s->turn, in_ms(s, 1000));
 	s->turn.now = in_ms(s, 1001);
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(count_of(s, QD_ACTION_SELF_RESET), 0);
 	UNIT_OK(qd_mono_reached(s->turn.now, qd_group_deadline(&s->node->group)));
 	s->turn.idle = true;
-	qd_group_think(&s->turn);
+	qd_group_tick(&s->turn);
 	UNIT_EQUAL(count_of(s, QD_ACTION_SELF_RESET), 1);
 }
 

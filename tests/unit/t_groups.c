@@ -49,11 +49,11 @@ static void begin_leading(struct qd_groups_turn *t)
 		.id = GROUP, .known = true, .wanted = true, .owners = 7, .preferred = {BEST}};
 	g->config = 1;
 	qd_plan_think(t);
-	g->right = (struct qd_right){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
-				     .members = 7,
-				     .leader = 1,
-				     .held = true,
-				     .leads = true};
+	g->right = (struct qd_node_lease){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
+					  .members = 7,
+					  .leader = 1,
+					  .held = true,
+					  .leads = true};
 	g->config = 2;
 	qd_plan_think(t);
 	say(t, 3, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
@@ -141,7 +141,7 @@ static struct qd_group_slot *two_on_one_node(struct qd_groups *g)
 {
 	qd_groups_init(g, 1);
 	g->count = 2;
-	g->right = (struct qd_right){.members = 7, .nodes = 7};
+	g->right = (struct qd_node_lease){.members = 7, .nodes = 7};
 	for (uint32_t i = 0; i < 2; i++)
 		g->slots[i] = (struct qd_group_slot){
 			.id = GROUP + i,
@@ -218,7 +218,7 @@ static void a_member_speaks_first(void)
 	g.count = 1;
 	g.slots[0] = (struct qd_group_slot){.id = GROUP, .known = true};
 	for (uint64_t view = 1; view <= 2; view++) {
-		g.right = (struct qd_right){
+		g.right = (struct qd_node_lease){
 			.epoch = qd_epoch_make(view * QD_VIEW_COUNTERS, 1), .members = 3, .leader = 1};
 		qd_here_think(&t);
 		qd_here_think(&t);
@@ -253,7 +253,7 @@ static void what_was_declined_stays_so(void)
 	} table = {{.group_count = 1}, {.id = GROUP, .wanted = 1}};
 	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
 	qd_groups_init(&g, 2);
-	g.right = (struct qd_right){.members = 3, .leader = 1, .held = true};
+	g.right = (struct qd_node_lease){.members = 3, .leader = 1, .held = true};
 	qd_here_plan(&t, &plan);
 	UNIT_OK(qd_groups_configure(&g, &table.head));
 	qd_here_is(&t, &g.slots[0], QD_GROUP_IS_OFFLINE, 0);
@@ -372,7 +372,7 @@ static void maintenance_waits_until_it_is_agreed(void)
 	g.right.agreed = true;
 	UNIT_OK(qd_groups_is_agreed(&g, 3));
 	unit_case("a member waits for a plan by that table");
-	g.right = (struct qd_right){.epoch = g.right.epoch, .members = 7, .leader = 3, .held = true};
+	g.right = (struct qd_node_lease){.epoch = g.right.epoch, .members = 7, .leader = 3, .held = true};
 	struct qd_msg plan = {.from = 3, .u.words = {.epoch = g.right.epoch, .config = 2}};
 	qd_here_plan(&t, &plan);
 	UNIT_OK(!qd_groups_is_agreed(&g, 3));
@@ -473,7 +473,7 @@ static void maintenance_ends_by_current_words(void)
 	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_NONE);
 	unit_case("a member shows only a plan by that table, and only while it is the newest");
 	begin_leading(&t);
-	g.right = (struct qd_right){.epoch = g.right.epoch, .members = 7, .leader = 3};
+	g.right = (struct qd_node_lease){.epoch = g.right.epoch, .members = 7, .leader = 3};
 	hear_plan(&t, 2, QD_WHY_NONE);
 	UNIT_OK(qd_groups_configure(&g, &ending.head));
 	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
@@ -523,7 +523,7 @@ static void a_move_outlasts_its_source(void)
 		g.count = 1;
 		g.slots[0] = (struct qd_group_slot){
 			.id = GROUP, .known = true, .wanted = true, .owners = 7, .preferred = {BEST}};
-		g.right = (struct qd_right){
+		g.right = (struct qd_node_lease){
 			.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 3), .members = 7, .leader = 3, .held = true};
 		source = g;
 		source.slots[0].move_to = 1;
@@ -532,11 +532,11 @@ static void a_move_outlasts_its_source(void)
 		qd_move_tell(&source, &source.slots[0], &m.u.words.list[0]);
 		qd_here_plan(&t, &m);
 		UNIT_EQUAL(g.slots[0].shown.is, QD_GROUP_IS_OFFLINE);
-		g.right = (struct qd_right){.epoch = qd_epoch_make(UINT64_C(2) * QD_VIEW_COUNTERS, 1),
-					    .members = 3,
-					    .leader = 1,
-					    .held = true,
-					    .leads = true};
+		g.right = (struct qd_node_lease){.epoch = qd_epoch_make(UINT64_C(2) * QD_VIEW_COUNTERS, 1),
+						 .members = 3,
+						 .leader = 1,
+						 .held = true,
+						 .leads = true};
 		qd_plan_think(&t);
 		/* What runs by then was placed by a later leader, and stays. */
 		const struct qd_group_msg word = {.group = GROUP,

@@ -61,7 +61,7 @@ static struct qd_group_slot *lead(const struct qd_table *t)
 {
 	qd_groups_init(&groups, 1);
 	UNIT_OK(qd_groups_configure(&groups, t));
-	groups.right = (struct qd_right){.leads = true, .epoch = 7, .members = 3, .nodes = 7};
+	groups.right = (struct qd_node_lease){.leads = true, .epoch = 7, .members = 3, .nodes = 7};
 	groups.led = 7;
 	groups.looked = true;
 	for (struct qd_group_slot *s = groups.slots; s < groups.slots + groups.count; s++) {
@@ -314,7 +314,7 @@ static void a_member_judges_for_an_older_leader(void)
 	s->shown.node = 2;
 	UNIT_EQUAL(leader(WEB()), QD_OBJECTION_NONE);
 	s = lead(WEB(.stopped = true));
-	groups.right = (struct qd_right){.members = 3, .nodes = 7, .free_at = QD_NEVER};
+	groups.right = (struct qd_node_lease){.members = 3, .nodes = 7, .free_at = QD_NEVER};
 	s->shown.why = QD_WHY_MOVES;
 	UNIT_EQUAL(leader(renamed), QD_OBJECTION_SUCCESSOR);
 	s->shown.why = QD_WHY_NOT_WANTED;
@@ -328,7 +328,7 @@ static void a_member_judges_for_an_older_leader(void)
 static void who_judges(void)
 {
 	static struct qd_node n = {.links = {.config.peers = 6, .peers = {[1].session = 1, [2].session = 1}}};
-	n.cluster.kept.installed.epoch = qd_epoch_make(64, 2);
+	n.cluster.stored.installed.epoch = qd_epoch_make(64, 2);
 	for (uint32_t state = 0; state < QD_CLUSTER_STATE_COUNT; state++) {
 		unit_case("state %u", state);
 		n.cluster.state = (enum qd_cluster_state)state;
@@ -348,7 +348,7 @@ static void a_start_without_groups_knows_nothing(void)
 	static const struct qd_msg plan = {.from = 1, .u.words = {.count = 1, .list = {{.group = 5}}}};
 	struct qd_groups_turn t = {.g = &g, .now = {1000}, .out = &out};
 	qd_groups_init(&g, 2);
-	g.right = (struct qd_right){.members = 3, .leader = 1, .held = true};
+	g.right = (struct qd_node_lease){.members = 3, .leader = 1, .held = true};
 	g.old_lease_end.ns = 2000;
 	qd_here_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[0].u.words.list[0].is, QD_GROUP_IS_STOPPING);

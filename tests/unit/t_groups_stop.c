@@ -72,11 +72,11 @@ static void an_end_overtaken_by_a_stop_counts(void)
 	qd_groups_init(&groups, 1);
 	groups.count = 1;
 	groups.turn = 6;
-	groups.right = (struct qd_right){.leader = 1, .held = true, .leased = true};
+	groups.right = (struct qd_node_lease){.leader = 1, .held = true, .leased = true};
 	*s = (struct qd_group_slot){.id = 1, .known = true, .mine = true};
 	qd_here_obey(&t);
 	const uint64_t started = s->turn;
-	groups.right = (struct qd_right){0};
+	groups.right = (struct qd_node_lease){0};
 	qd_here_obey(&t);
 	UNIT_OK(!s->ordered && s->turn > started);
 	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, started - 1);

@@ -5,7 +5,7 @@
 
 enum {
 	STOP_MS = 30000, /* of what was left: longer than any wait for the disk */
-	SOON_MS = 500,	 /* a look, a strike, a round */
+	SOON_MS = 500,	 /* a look, a preempt, a round */
 };
 
 static struct fx *left(void)
@@ -21,7 +21,7 @@ static void takes_nothing_before(void)
 	UNIT_OK(fx_run(fx, STOP_MS - 1000));
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
 	UNIT_EQUAL(fx_core(fx, 1)->arbiter.hold, QD_HOLD_LEFTOVERS);
-	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.strikes, 0);
+	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.preempts, 0);
 	UNIT_OK(fx_until_group(fx, 1, false, 2000));
 	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, SOON_MS));
 	UNIT_OK(fx_until_group(fx, 1, true, SOON_MS));
@@ -39,7 +39,7 @@ static void answers_no_offer(void)
 	UNIT_OK(fx_run(fx, SOON_MS));
 	fx_handover(fx, 1, 2);
 	UNIT_OK(fx_run(fx, STOP_MS - 2000));
-	UNIT_EQUAL(fx->nodes[0].reply, QD_REPLY_HEIR_SILENT);
+	UNIT_EQUAL(fx->nodes[0].reply, QD_REPLY_SUCCESSOR_SILENT);
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_OWNER);
 	UNIT_OK(fx->nodes[0].group_runs);
 }

@@ -405,7 +405,7 @@ static void overflow(void)
 	uint32_t calls = 0;
 	for (; calls < links && qd_mono_reached(net_ms(50), qd_links_deadline(&alone)); calls++) {
 		sends.count = 0;
-		qd_links_think(&alone, net_ms(50), &sends);
+		qd_links_tick(&alone, net_ms(50), &sends);
 		UNIT_OK(sends.count <= QD_LINK_SENDS_MAX);
 		for (uint32_t i = 0; i < sends.count; i++, sent++) {
 			bool *first = &seen[sends.list[i].msg.to - 1][__builtin_ctz(sends.list[i].links)];
@@ -417,7 +417,7 @@ static void overflow(void)
 	UNIT_EQUAL(calls, (links + QD_LINK_SENDS_MAX - 1) / QD_LINK_SENDS_MAX);
 	/* without any room nothing begins, and it stays due */
 	sends.count = QD_LINK_SENDS_MAX;
-	qd_links_think(&alone, net_ms(500), &sends);
+	qd_links_tick(&alone, net_ms(500), &sends);
 	UNIT_EQUAL(sends.count, QD_LINK_SENDS_MAX);
 	UNIT_OK(qd_mono_reached(net_ms(500), qd_links_deadline(&alone)));
 }

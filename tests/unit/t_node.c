@@ -165,7 +165,7 @@ static void new_times(void)
 	}
 }
 
-/* Each side with the other's times, in both orders: the owner is never struck while it lives. */
+/* Each side with the other's times, in both orders: the owner is never preempted while it lives. */
 static void new_times_on_two_nodes(void)
 {
 	static const int64_t renews_ms[] = {600, 9000};

@@ -31,7 +31,7 @@ static void begin(void)
 	lap = (struct qd_lap){0};
 	links.heard = qd_set_of(2);
 	groups.node_id = 1;
-	groups.right = (struct qd_right){.epoch = 1, .members = 3, .nodes = 3, .held = true};
+	groups.right = (struct qd_node_lease){.epoch = 1, .members = 3, .nodes = 3, .held = true};
 	slot = (struct qd_group_slot){.id = WEB, .shown = {.token = 1, .node = 2}};
 	step(1000);
 }
@@ -52,7 +52,7 @@ static void times_a_failover(void)
 	links.peers[1].links[1].heard_at = at_ms(2000);
 	links.heard = 0;
 	step(7000);
-	groups.right = (struct qd_right){.epoch = 2, .members = 1, .nodes = 3};
+	groups.right = (struct qd_node_lease){.epoch = 2, .members = 1, .nodes = 3};
 	step(7100);
 	groups.right.held = true;
 	slot.early = true;
@@ -78,7 +78,7 @@ static void another_node_misses_it_first(void)
 {
 	begin();
 	links.peers[1].links[0].heard_at = at_ms(2000);
-	groups.right = (struct qd_right){.epoch = 2, .members = 1, .nodes = 3, .held = true};
+	groups.right = (struct qd_node_lease){.epoch = 2, .members = 1, .nodes = 3, .held = true};
 	step(6500);
 	links.heard = 0;
 	comes_here(7000);

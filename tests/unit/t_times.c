@@ -60,7 +60,7 @@ static void usual(void)
 	UNIT_EQUAL(t.renew.ns, qd_span_ms(3000).ns);
 	UNIT_EQUAL(t.challenge.ns, qd_span_ms(7000).ns);
 	UNIT_EQUAL(t.takeover.ns, qd_span_ms(10000).ns);
-	UNIT_EQUAL(t.look.ns, qd_span_ms(1000).ns);
+	UNIT_EQUAL(t.poll.ns, qd_span_ms(1000).ns);
 	UNIT_EQUAL(t.wait.ns, qd_span_ms(9000).ns);
 	UNIT_EQUAL(t.slack.ns, qd_span_ms(1000).ns);
 	UNIT_EQUAL(t.drift.ns, qd_span_ms(18).ns);

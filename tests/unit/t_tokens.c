@@ -28,9 +28,9 @@ static uint64_t force(struct qd_cluster *c, uint64_t unix_s)
 	const uint64_t counter = qd_force_counter(c, unix_s);
 	UNIT_OK(counter > c->max_counter);
 	c->max_counter = counter + UINT64_C(100) * QD_VIEW_COUNTERS;
-	c->kept.head.tag.epoch = qd_epoch_make(c->max_counter, 1);
-	c->kept.head.forced_by = 1;
-	c->kept.head.forced_unix_s = unix_s;
+	c->stored.head.tag.epoch = qd_epoch_make(c->max_counter, 1);
+	c->stored.head.forced_by = 1;
+	c->stored.head.forced_unix_s = unix_s;
 	return counter;
 }
 
@@ -100,7 +100,7 @@ static void five_more_owners(struct qd_cluster *c)
 	c->disk.looked = true;
 	c->disk.owners = c->max_counter / QD_OWNER_COUNTERS + 5;
 	c->max_counter = c->disk.owners * QD_OWNER_COUNTERS;
-	c->kept.head.tag.epoch = qd_epoch_make(c->max_counter, 1);
+	c->stored.head.tag.epoch = qd_epoch_make(c->max_counter, 1);
 }
 
 /* In none of these is the disk taken after the last force. */
@@ -166,12 +166,12 @@ static void after_a_change_every_group_is_above_all(void)
 	(void)group_table_group(&table, "new");
 	(void)group_table_script(&table, "server", "/bin/true", "");
 	qd_groups_init(&g, 1);
-	g.right = (struct qd_right){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
-				    .members = 1,
-				    .nodes = 1,
-				    .leader = 1,
-				    .held = true,
-				    .leads = true};
+	g.right = (struct qd_node_lease){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
+					 .members = 1,
+					 .nodes = 1,
+					 .leader = 1,
+					 .held = true,
+					 .leads = true};
 	uint64_t tokens[2] = {0};
 	for (uint32_t i = 0; i < 2; i++) {
 		struct qd_table *made = group_table_make(&table);

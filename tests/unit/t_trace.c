@@ -139,7 +139,9 @@ static const struct text {
 	{{QD_TRACE_GROUP_FAILED, QD_REPORT_START_FAILED, 0, 0},
 	 "the group does not run: start failed",
 	 QD_LEVEL_ERROR},
-	{{QD_TRACE_REPLY, QD_REPLY_HEIR_SILENT, 0, 0}, "hand-over: the heir did not answer", QD_LEVEL_NOTICE},
+	{{QD_TRACE_REPLY, QD_REPLY_SUCCESSOR_SILENT, 0, 0},
+	 "hand-over: the heir did not answer",
+	 QD_LEVEL_NOTICE},
 	{{QD_TRACE_LEASE_OVER, 6000099999, 0, 0},
 	 "lease over: the last good renewal began 6000.0 ms ago: stop everything",
 	 QD_LEVEL_WARNING},
@@ -168,7 +170,7 @@ static void every_step(void)
 		for (int other = 0; other < step; other++)
 			UNIT_OK(strcmp(seen[other], line) != 0);
 	}
-	(void)format(QD_TRACE_TAKE_CONFLICT, QD_STEP_STRIKE, 0, 0, line, sizeof(line));
+	(void)format(QD_TRACE_TAKE_CONFLICT, QD_STEP_PREEMPT, 0, 0, line, sizeof(line));
 	UNIT_OK(strncmp(line, "preempt: ", 9) == 0);
 	(void)format(QD_TRACE_RELEASE_FAILED, QD_STEP_RELEASE_RECORD, QD_OUTCOME_UNKNOWN, 0, line,
 		     sizeof(line));

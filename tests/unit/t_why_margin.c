@@ -26,7 +26,7 @@ static void fill(enum by by, int64_t age_ms, int64_t took_ms)
 	snapshot.proofs.last_ns = (uint64_t)qd_span_ms(took_ms).ns;
 	v->head.votes = (struct qd_votes){.model = QD_MODEL_NODE_AND_DISK, .nodes = 3, .weight = {1, 1}};
 	v->members = by == NODES ? 3 : 1;
-	v->right_start = start;
+	v->lease_start = start;
 	v->begin_stop = qd_mono_add(start, snapshot.times.begin_stop);
 }
 

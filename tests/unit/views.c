@@ -75,7 +75,7 @@ static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 			i->u.message = w->out.sends[a->u.send.index];
 		}
 		return;
-	case QD_ACTION_KEEP:
+	case QD_ACTION_PERSIST:
 		if (n->store_hangs)
 			return;
 		i = post(w, VW_KEPT, id, id, VW_STORE_US);
@@ -142,7 +142,7 @@ void vw_event(struct vw *w, uint32_t id, struct qd_event *ev)
 	for (uint32_t i = 0; i < w->out.count; i++)
 		if (!w->has_disk || !act_for_disk(w, id, &w->out.list[i]))
 			act(w, id, &w->out.list[i]);
-	n->lapsed = n->lapsed || (n->serves && !qd_cluster_right_runs(&n->core.cluster, w->now));
+	n->lapsed = n->lapsed || (n->serves && !qd_cluster_lease_runs(&n->core.cluster, w->now));
 	if (n->off)
 		n->up = false;
 	check(w);
@@ -150,7 +150,7 @@ void vw_event(struct vw *w, uint32_t id, struct qd_event *ev)
 
 void vw_serve(struct vw *w, uint32_t id)
 {
-	UNIT_OK(w->has_groups && qd_cluster_right_runs(&w->node[id].core.cluster, w->now));
+	UNIT_OK(w->has_groups && qd_cluster_lease_runs(&w->node[id].core.cluster, w->now));
 	w->node[id].serves = true;
 	qd_node_runs(&w->node[id].core, true);
 	vw_event(w, id, &(struct qd_event){.kind = QD_EVENT_TIMEOUT});
@@ -212,7 +212,7 @@ static void deliver(struct vw *w, struct vw_item *i)
 	case VW_KEPT:
 		if (!n->up || i->life != n->life)
 			return;
-		ev.kind = QD_EVENT_KEPT;
+		ev.kind = QD_EVENT_PERSISTED;
 		ev.u.kept.turn = i->u.kept.turn;
 		ev.u.kept.result = has_text(w, n, i) ? QD_PERSIST_DURABLE : QD_PERSIST_NO_TEXT;
 		if (ev.u.kept.result == QD_PERSIST_DURABLE)
@@ -359,7 +359,7 @@ void vw_start(struct vw *w, uint32_t id)
 		.has_witness = w->has_witness,
 		.has_disk = w->has_disk,
 		.seed = id,
-		.kept = n->disk,
+		.stored = n->disk,
 	};
 	qd_node_init(&n->core, &c, w->now);
 	if (w->has_groups)

@@ -24,7 +24,7 @@ struct vw *vw_settled(uint32_t nodes, enum qd_model model, bool dynamic)
 uint32_t vw_leader(const struct vw *w)
 {
 	for (uint32_t id = 1; id <= w->nodes; id++)
-		if (w->node[id].up && qd_lead_owns_any(&w->node[id].core.cluster, w->now))
+		if (w->node[id].up && qd_leader_owns_any(&w->node[id].core.cluster, w->now))
 			return id;
 	return 0;
 }

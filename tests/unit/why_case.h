@@ -55,7 +55,7 @@ static inline void fill_votes(const struct why_case *c, struct qd_control_snapsh
 	votes->paused = c->paused;
 	for (uint32_t id = 1; id <= c->nodes; id++)
 		votes->weight[id - 1] = c->heavy == id ? 3 : 1;
-	v->extra_holder = c->holder;
+	v->tiebreaker_holder = c->holder;
 	v->votes_present =
 		qd_votes_sum(votes, c->set, qd_set_has(c->set, c->holder) ? qd_votes_tiebreaker(votes) : 0);
 	v->votes_needed = qd_votes_need(votes);
@@ -83,7 +83,7 @@ static inline void fill(const struct why_case *c, struct qd_control_snapshot *s)
 	v->hears = c->hears != 0 ? c->hears : c->set;
 	v->leader = c->quorate ? 1 : 0;
 	v->epoch = c->quorate ? 64 : 0;
-	v->right_start = second(NOW_S - 1);
+	v->lease_start = second(NOW_S - 1);
 	v->begin_stop = second(NOW_S + 5);
 	s->arbiter.hold = c->wait == QD_WAIT_DISK ? QD_HOLD_HELD : QD_HOLD_NONE;
 	for (uint32_t id = qd_set_next(c->flagged, 0); id != 0; id = qd_set_next(c->flagged, id))

@@ -23,7 +23,7 @@ struct take {
 	struct qd_key own;
 	struct qd_disk_taken taken;
 	struct qd_key keys[QD_PR_KEYS_MAX];
-	struct qd_disk_sight sight;
+	struct qd_disk_sight observation;
 };
 
 /* False, and why. */
@@ -92,11 +92,11 @@ static bool see(struct take *t, uint32_t path)
 		outcome = ask(t, path, QD_PR_READ_RESERVATION, data, sizeof(data), &len);
 		if (outcome != QD_OUTCOME_GOOD)
 			return failed(t, "READ RESERVATION", path, outcome);
-		if (!qd_pr_reservation_decode(data, len, &t->sight.held))
+		if (!qd_pr_reservation_decode(data, len, &t->observation.held))
 			return failed(t, "READ RESERVATION", path, QD_OUTCOME_GARBAGE);
-		t->sight.keys = t->keys;
-		t->sight.key_count = k.count;
-		if (k.generation == t->sight.held.generation)
+		t->observation.keys = t->keys;
+		t->observation.key_count = k.count;
+		if (k.generation == t->observation.held.generation)
 			return true;
 	}
 	t->taken.end = QD_DISK_END_RESTLESS;
@@ -105,7 +105,7 @@ static bool see(struct take *t, uint32_t path)
 
 static bool is_listed(const struct take *t, struct qd_key key)
 {
-	for (uint32_t i = 0; i < t->sight.key_count; i++)
+	for (uint32_t i = 0; i < t->observation.key_count; i++)
 		if (qd_key_equal(t->keys[i], key))
 			return true;
 	return false;
@@ -135,10 +135,10 @@ static bool look(struct take *t)
 	for (uint32_t path = 0; path < t->lun->path_count; path++) {
 		if (!has_all(t, path) || !see(t, path))
 			return false;
-		const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
+		const struct qd_disk_judged j = qd_disk_judge_keys(&t->observation, t->own);
 		if (j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE || j.what == QD_DISK_TYPE)
 			return forbidden(t, j);
-		for (uint32_t i = 0; i < t->sight.key_count; i++)
+		for (uint32_t i = 0; i < t->observation.key_count; i++)
 			if (t->keys[i].value > t->taken.highest.value)
 				t->taken.highest = t->keys[i];
 	}
@@ -152,7 +152,7 @@ static void withdraw(struct take *t)
 	const struct qd_key none = {0};
 	const struct qd_disk_taken why = t->taken;
 	/* Looked at anew: a reservation that this machine had follows the key that it has just registered. */
-	if (see(t, 0) && !qd_key_equal(t->sight.held.holder, t->own))
+	if (see(t, 0) && !qd_key_equal(t->observation.held.holder, t->own))
 		for (uint32_t path = 0; path < t->lun->path_count; path++)
 			(void)tell(t, path, QD_PR_REGISTER, t->own, none); /* else that start removes it */
 	t->taken = why;
@@ -179,7 +179,7 @@ static bool clear(struct take *t, bool may_reserve)
 	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
 		if (!see(t, 0))
 			return false;
-		const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
+		const struct qd_disk_judged j = qd_disk_judge_keys(&t->observation, t->own);
 		if (j.what == QD_DISK_OURS)
 			return true;
 		const bool reserves = j.what == QD_DISK_FREE && may_reserve;
@@ -202,13 +202,13 @@ static bool clear(struct take *t, bool may_reserve)
 static bool path_agrees(struct take *t, uint32_t path, struct qd_key holder)
 {
 	struct qd_path_pair pair = {0};
-	enum qd_pair_verdict verdict = qd_pair_add(&pair, &t->sight.held);
+	enum qd_pair_verdict verdict = qd_pair_add(&pair, &t->observation.held);
 	for (uint32_t i = 0; i < ROUNDS_MAX && verdict == QD_PAIR_OPEN; i++) {
-		if (!see(t, qd_pair_turn(&pair) == 0 ? 0 : path))
+		if (!see(t, qd_pair_next(&pair) == 0 ? 0 : path))
 			return false;
-		verdict = qd_pair_add(&pair, &t->sight.held);
+		verdict = qd_pair_add(&pair, &t->observation.held);
 	}
-	if (verdict == QD_PAIR_SHARED && qd_key_equal(t->sight.held.holder, holder))
+	if (verdict == QD_PAIR_SHARED && qd_key_equal(t->observation.held.holder, holder))
 		return true;
 	t->taken.end = verdict == QD_PAIR_SPLIT ? QD_DISK_END_SPLIT : QD_DISK_END_RESTLESS;
 	t->taken.path = path;
@@ -217,7 +217,7 @@ static bool path_agrees(struct take *t, uint32_t path, struct qd_key holder)
 
 static bool paths_agree(struct take *t)
 {
-	const struct qd_key holder = t->sight.held.holder;
+	const struct qd_key holder = t->observation.held.holder;
 	for (uint32_t path = 1; path < t->lun->path_count && QD_RULE(GROUP_PATHS_AGREE); path++)
 		if (!path_agrees(t, path, holder))
 			return false;
@@ -241,7 +241,7 @@ struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key o
 static bool has_no_twin(struct take *t, uint32_t most)
 {
 	uint32_t count = 0;
-	for (uint32_t i = 0; i < t->sight.key_count; i++)
+	for (uint32_t i = 0; i < t->observation.key_count; i++)
 		count += qd_key_equal(t->keys[i], t->own) ? 1 : 0;
 	if (count <= most)
 		return true;
@@ -315,7 +315,7 @@ struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key o
 	if (outcome != QD_OUTCOME_CONFLICT) {
 		(void)failed(&t, "REGISTER", path, outcome);
 	} else if (see(&t, path)) {
-		const struct qd_disk_judged j = qd_disk_judge_keys(&t.sight, own);
+		const struct qd_disk_judged j = qd_disk_judge_keys(&t.observation, own);
 		const bool tells = j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE;
 		(void)forbidden(&t, tells ? j : (struct qd_disk_judged){QD_DISK_ABSENT, own});
 	}
@@ -327,14 +327,14 @@ struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key o
 /* Under another type the nodes that are registered could not write, or one holder could not be told from another. */
 static bool is_shared(struct take *t)
 {
-	return t->sight.held.type == QD_PR_TYPE_WRITE_EXCLUSIVE_RO ||
-	       forbidden(t, (struct qd_disk_judged){QD_DISK_TYPE, t->sight.held.holder});
+	return t->observation.held.type == QD_PR_TYPE_WRITE_EXCLUSIVE_RO ||
+	       forbidden(t, (struct qd_disk_judged){QD_DISK_TYPE, t->observation.held.holder});
 }
 
 /* Any node may be behind a key that is not of this cluster. */
 static bool knows_all(struct take *t)
 {
-	const struct qd_disk_judged j = qd_disk_judge_keys(&t->sight, t->own);
+	const struct qd_disk_judged j = qd_disk_judge_keys(&t->observation, t->own);
 	return j.what != QD_DISK_STRANGE || forbidden(t, j);
 }
 
@@ -344,7 +344,7 @@ static bool share_without(struct take *t, uint32_t path, struct qd_key other)
 	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
 		if (!see(t, path))
 			return false;
-		const bool reserves = !t->sight.held.held;
+		const bool reserves = !t->observation.held.held;
 		if (!is_listed(t, t->own))
 			return forbidden(t, (struct qd_disk_judged){QD_DISK_ABSENT, t->own});
 		if (!reserves && !is_shared(t))
@@ -366,7 +366,7 @@ static bool share_without(struct take *t, uint32_t path, struct qd_key other)
 struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own)
 {
 	struct take t = {.lun = lun, .own = qd_disk_key_last(own)};
-	if (!look(&t) || (t.sight.held.held && !is_shared(&t)))
+	if (!look(&t) || (t.observation.held.held && !is_shared(&t)))
 		return t.taken;
 	t.own = own;
 	if (enroll(&t) && share_without(&t, 0, (struct qd_key){0}) && paths_agree(&t))
@@ -411,7 +411,7 @@ struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_ke
 	struct take t = {.lun = lun, .own = key};
 	if (!see(&t, 0) || !knows_all(&t))
 		return t.taken;
-	if (!t.sight.held.held || is_listed(&t, key))
+	if (!t.observation.held.held || is_listed(&t, key))
 		return ours(&t);
 	(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, key});
 	return t.taken;

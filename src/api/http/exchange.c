@@ -169,7 +169,7 @@ static unsigned int status_of_reply(enum qd_exchange_kind kind, enum qd_reply re
 	case QD_REPLY_NO_SUCH_NODE:
 		return MHD_HTTP_NOT_FOUND;
 	case QD_REPLY_NOT_OWNER:
-	case QD_REPLY_HEIR_SILENT:
+	case QD_REPLY_SUCCESSOR_SILENT:
 	case QD_REPLY_BUSY:
 	case QD_REPLY_FAILED:
 	case QD_REPLY_NO_VIEW:

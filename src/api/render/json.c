@@ -222,7 +222,8 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 			warnings, "no-abort",
 			"The target has no PREEMPT AND ABORT: writes that a loser had queued may still be "
 			"executed.");
-	if (a->hold == QD_HOLD_FOREIGN || a->hold == QD_HOLD_COPIED_IDENTITY || a->hold == QD_HOLD_NOT_KEPT) {
+	if (a->hold == QD_HOLD_FOREIGN || a->hold == QD_HOLD_COPIED_IDENTITY ||
+	    a->hold == QD_HOLD_NOT_PERSISTED) {
 		qd_json_warn(warnings, qd_hold_reason_name(a->hold), qd_hold_reason_text(a->hold));
 		degraded = true;
 	}
@@ -283,7 +284,7 @@ static json_t *paths_of(const struct qd_control_snapshot *s)
 		(void)json_array_append_new(
 			list, json_pack("{s:o,s:s,s:b,s:s,s:o,s:o,s:o,s:o}", "path", qd_json_integer(i),
 					"state", qd_path_state_name(p->state), "beating",
-					s->mine && i == s->arbiter.beating_path, "last_error",
+					s->mine && i == s->arbiter.renewing_path, "last_error",
 					qd_outcome_name(p->last_error), "key", key_text(p->key), "logins",
 					qd_json_integer(p->logins), "losses", qd_json_integer(p->losses),
 					"login_failures", qd_json_integer(p->login_failures)));
@@ -294,7 +295,7 @@ static json_t *paths_of(const struct qd_control_snapshot *s)
 static json_t *disk_of(const struct qd_control_snapshot *s)
 {
 	const struct qd_arbiter_status *a = &s->arbiter;
-	const struct qd_sight *sight = &a->sight;
+	const struct qd_observation *sight = &a->observation;
 	char id[QD_UUID_TEXT];
 	qd_uuid_text(a->disk_uuid, id);
 	return json_pack("{s:s,s:b,s:b,s:o,s:o,s:s,s:o,s:o,s:o,s:b,s:b,s:b}", "id",
@@ -303,7 +304,7 @@ static json_t *disk_of(const struct qd_control_snapshot *s)
 			 qd_json_integer(sight->held ? qd_key_node(sight->holder) : 0), "type",
 			 sight->held ? qd_pr_type_name(sight->type) : "none", "generation",
 			 qd_json_integer(sight->generation), "seen_ms", qd_json_between(sight->since, s->now),
-			 "looked_ms", qd_json_between(sight->last_look, s->now), "capabilities_known",
+			 "looked_ms", qd_json_between(sight->last_poll, s->now), "capabilities_known",
 			 a->capabilities_known, "aptpl", a->aptpl, "preempt_and_abort", a->preempt_and_abort);
 }
 
@@ -323,7 +324,7 @@ static json_t *margin_of(const struct qd_control_snapshot *s)
 	const struct qd_control_proofs *p = &s->proofs;
 	const bool views = s->has_cluster;
 	const bool runs = views ? s->views.quorate : s->lease.held;
-	const struct qd_mono start = views ? s->views.right_start : s->lease.start;
+	const struct qd_mono start = views ? s->views.lease_start : s->lease.start;
 	const struct qd_mono until = views ? s->views.begin_stop : s->lease.begin_stop;
 	return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "by", views ? "quorum" : "disk", "age_ms",
 			 runs ? qd_json_between(start, s->now) : json_null(), "begin_stop_in_ms",
@@ -386,7 +387,7 @@ static json_t *stats_of(const struct qd_arbiter_stats *t)
 {
 	return json_pack("{s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "rounds_good",
 			 qd_json_integer(t->rounds_good), "rounds_bad", qd_json_integer(t->rounds_bad),
-			 "looks", qd_json_integer(t->looks), "strikes", qd_json_integer(t->strikes),
+			 "looks", qd_json_integer(t->polls), "strikes", qd_json_integer(t->preempts),
 			 "takeovers", qd_json_integer(t->takeovers), "losses", qd_json_integer(t->losses),
 			 "scrubs", qd_json_integer(t->scrubs), "unit_attentions",
 			 qd_json_integer(t->unit_attentions), "stale_answers",
@@ -412,10 +413,10 @@ char *qd_json_status(const struct qd_control_snapshot *s, const struct qd_contro
 		json_pack("{s:s,s:{s:s,s:s},s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "state",
 			  qd_arbiter_state_name(a->state), "hold", "reason", qd_hold_reason_name(a->hold),
 			  "text", hold, "incarnation", qd_json_integer(a->incarnation), "heir",
-			  a->heir != 0 ? qd_json_integer(a->heir) : json_null(), "lease", lease_of(s),
-			  "group", group_of(s), "nodes", nodes_of(s), "disk", disk_of(s), "paths",
-			  paths_of(s), "times", times_of(&s->times), "stats", stats_of(&a->stats), "warnings",
-			  warnings, "log_next", qd_json_integer(s->log_next));
+			  a->successor != 0 ? qd_json_integer(a->successor) : json_null(), "lease",
+			  lease_of(s), "group", group_of(s), "nodes", nodes_of(s), "disk", disk_of(s),
+			  "paths", paths_of(s), "times", times_of(&s->times), "stats", stats_of(&a->stats),
+			  "warnings", warnings, "log_next", qd_json_integer(s->log_next));
 	json_t *views =
 		json_pack("{s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "quorum", qd_json_quorum(s), "view",
 			  qd_json_view(s), "networks", qd_json_networks(s), "packets", qd_json_packets(s),

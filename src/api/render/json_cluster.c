@@ -20,7 +20,7 @@ static json_t *extra_of(const struct qd_control_snapshot *s)
 	return json_pack("{s:s,s:o,s:o,s:b,s:o}", "kind",
 			 (extra & QD_TIEBREAKER_DISK) != 0 ? "disk" : "witness", "vote",
 			 qd_json_integer(qd_votes_of_tiebreaker(&v->head.votes)), "holder",
-			 qd_json_node(s, v->extra_holder), "another_here", v->other_voter, "survivor",
+			 qd_json_node(s, v->tiebreaker_holder), "another_here", v->other_voter, "survivor",
 			 qd_json_node(s, v->survivor));
 }
 

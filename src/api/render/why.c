@@ -61,7 +61,7 @@ static double seconds(struct qd_span span)
 
 bool qd_why_has_owner(const struct qd_control_snapshot *s)
 {
-	const struct qd_sight *sight = &s->arbiter.sight;
+	const struct qd_observation *sight = &s->arbiter.observation;
 	if (s->has_cluster)
 		return s->views.quorate;
 	if (s->mine)
@@ -70,7 +70,7 @@ bool qd_why_has_owner(const struct qd_control_snapshot *s)
 	    s->arbiter.owner_node == s->node_id)
 		return false;
 	return qd_mono_before(s->now, qd_mono_add(sight->since, s->times.challenge)) &&
-	       qd_mono_before(s->now, qd_mono_add(sight->last_look, s->times.challenge));
+	       qd_mono_before(s->now, qd_mono_add(sight->last_poll, s->times.challenge));
 }
 
 bool qd_why_is_forced(const struct qd_control_snapshot *s)
@@ -81,7 +81,8 @@ bool qd_why_is_forced(const struct qd_control_snapshot *s)
 	/* Of the two halves of a pair dynamic votes leave one without a vote: its weight stands for what was configured. */
 	all.model = QD_MODEL_NODE_MAJORITY;
 	all.out = 0;
-	const uint32_t extra = qd_set_has(here, v->extra_holder) ? qd_votes_of_tiebreaker(&v->head.votes) : 0;
+	const uint32_t extra =
+		qd_set_has(here, v->tiebreaker_holder) ? qd_votes_of_tiebreaker(&v->head.votes) : 0;
 	return v->head.forced_by != 0 && qd_votes_sum(&all, here, 0) + extra <= qd_votes_total(&all) / 2;
 }
 
@@ -170,7 +171,7 @@ static void explain_disk(const struct qd_control_snapshot *s, struct qd_why *w)
 			   "Node %s owns the quorum disk: its last renewal was %.1f s ago. The nodes have no "
 			   "addresses, so "
 			   "the disk alone decides.",
-			   qd_why_name(s, a->owner_node), seconds(qd_mono_sub(s->now, a->sight.since)));
+			   qd_why_name(s, a->owner_node), seconds(qd_mono_sub(s->now, a->observation.since)));
 		qd_why_say(w, "This node takes the disk over when that node has not renewed it for %.1f s.",
 			   seconds(s->times.challenge));
 		return;

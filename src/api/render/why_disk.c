@@ -36,7 +36,7 @@ static void why_split(const struct qd_arbiter_status *a, uint32_t path, const ch
 	char other[32] = "one of the others";
 	if (a->state == QD_ARB_OWNER || a->path_count == 2)
 		(void)snprintf(other, sizeof other, "path %" PRIu32,
-			       a->path_count == 2 ? 1 - path : a->beating_path);
+			       a->path_count == 2 ? 1 - path : a->renewing_path);
 	(void)snprintf(
 		to, cap_bytes,
 		"Path %" PRIu32

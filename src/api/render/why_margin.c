@@ -9,14 +9,14 @@ bool qd_why_margin(const struct qd_control_snapshot *s, char *to, size_t cap_byt
 {
 	const struct qd_cluster_status *v = &s->views;
 	const bool views = s->has_cluster;
-	const struct qd_mono start = views ? v->right_start : s->lease.start;
+	const struct qd_mono start = views ? v->lease_start : s->lease.start;
 	const struct qd_mono until = views ? v->begin_stop : s->lease.begin_stop;
 	if (!(views ? v->quorate : s->lease.held) || qd_mono_is_never(until) ||
 	    !qd_mono_before(s->now, until))
 		return false;
 	/* A proof that needs the disk or witness is as old as that one's last renewal, and waits for a round besides. */
 	const bool extra = views && !qd_conf_header_quorate(&v->head, v->members, 0);
-	const struct qd_span look = s->times.look;
+	const struct qd_span look = s->times.poll;
 	const struct qd_span usual = !views  ? s->times.renew
 				     : extra ? qd_span_add(s->times.renew, look)
 					     : look;

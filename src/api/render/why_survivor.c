@@ -6,7 +6,7 @@ void qd_why_survivor(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const uint32_t tiebreaker = qd_conf_header_tiebreakers(&v->head);
-	if (!s->has_groups || v->leader == 0 || v->extra_holder != v->leader)
+	if (!s->has_groups || v->leader == 0 || v->tiebreaker_holder != v->leader)
 		return;
 	const uint64_t left = v->members & ~qd_set_of(v->leader);
 	if (left == 0 || qd_conf_header_quorate(&v->head, left, 0) ||

@@ -21,7 +21,7 @@ static double seconds(struct qd_span span)
 /* What votes beside the nodes and is held by one of `set`. */
 static uint32_t extras_of(const struct qd_control_snapshot *s, uint64_t set)
 {
-	return qd_set_has(set, s->views.extra_holder) ? qd_conf_header_tiebreakers(&s->views.head) : 0;
+	return qd_set_has(set, s->views.tiebreaker_holder) ? qd_conf_header_tiebreakers(&s->views.head) : 0;
 }
 
 /* "alpha (2 votes)" would be too long for many: names, and their votes together. */
@@ -44,8 +44,8 @@ static void say_other_voter(const struct qd_control_snapshot *s, struct qd_why *
 	const char *what = extra_name(qd_votes_tiebreaker(&v->head.votes));
 	const bool disk = (qd_votes_tiebreaker(&v->head.votes) & QD_TIEBREAKER_DISK) != 0;
 	char who[QD_WHY_TEXT_MAX / 4] = "its last leaders held";
-	if (v->extra_holder != 0 && v->extra_holder != s->node_id)
-		(void)snprintf(who, sizeof(who), "node %s holds", s->node_names[v->extra_holder]);
+	if (v->tiebreaker_holder != 0 && v->tiebreaker_holder != s->node_id)
+		(void)snprintf(who, sizeof(who), "node %s holds", s->node_names[v->tiebreaker_holder]);
 	qd_why_say(
 		w,
 		"The %s that this node reaches is not the one that %s, so it has no vote here. Compare %s on "
@@ -69,11 +69,11 @@ static void say_extra(const struct qd_control_snapshot *s, struct qd_why *w)
 			   extra_name(extra));
 	else if (v->other_voter)
 		say_other_voter(s, w);
-	else if (v->extra_holder == 0)
+	else if (v->tiebreaker_holder == 0)
 		qd_why_say(w, "The %s has a vote, and nobody is known to hold it.", extra_name(extra));
 	else
 		qd_why_say(w, "The %s has a vote, and node %s holds it.", extra_name(extra),
-			   qd_why_name(s, v->extra_holder));
+			   qd_why_name(s, v->tiebreaker_holder));
 }
 
 static void say_store(const struct qd_control_snapshot *s, struct qd_why *w)
@@ -124,7 +124,7 @@ void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
 		   "The last lease renewal began %.1f s ago. Without another one, what runs here begins to "
 		   "stop in "
 		   "%.1f s.",
-		   seconds(qd_mono_sub(s->now, v->right_start)), seconds(qd_mono_sub(v->begin_stop, s->now)));
+		   seconds(qd_mono_sub(s->now, v->lease_start)), seconds(qd_mono_sub(v->begin_stop, s->now)));
 	say_extra(s, w);
 	if (qd_why_is_stuck(s)) /* the others go on without it soon */
 		say_store(s, w);
@@ -226,7 +226,7 @@ static bool has_enough(const struct qd_control_snapshot *s)
 /* A node that cannot be heard, and lives all the same: it holds the disk or the witness. 0: none is known of. */
 static uint32_t who_lives(const struct qd_control_snapshot *s, const char **what)
 {
-	const struct qd_sight *disk = &s->arbiter.sight;
+	const struct qd_observation *disk = &s->arbiter.observation;
 	const struct qd_control_witness *w = &s->witness;
 	const struct qd_span asked = qd_span_ms(WITNESS_ASKED_MS);
 	*what = "quorum disk";

@@ -3,11 +3,11 @@
 #include "core/arbiter/internal.h"
 
 /* Case 7: a path error is no verdict; it is tried again on another path, if there is one. */
-static void judge_path(struct qd_turn *t, const struct qd_batch *b)
+static void validate_path(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_path *p = &t->a->paths[b->path];
 	const enum qd_outcome o = qd_batch_worst(b);
-	const bool whole = b->step == QD_STEP_LOOK || b->step == QD_STEP_ROUND ||
+	const bool whole = b->step == QD_STEP_POLL || b->step == QD_STEP_ROUND ||
 			   b->step == QD_STEP_LAST_ROUND || b->step == QD_STEP_STILL;
 	/* Only now: a session that dies at its first command, or at each recovery, backs off. */
 	if (o == QD_OUTCOME_GOOD && whole)
@@ -25,7 +25,7 @@ static void judge_path(struct qd_turn *t, const struct qd_batch *b)
 	}
 }
 
-static void finish(struct qd_turn *t)
+static void finish(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	qd_batch_learn(t);
@@ -35,7 +35,7 @@ static void finish(struct qd_turn *t)
 		qd_compare_done(t, &b);
 		return;
 	}
-	judge_path(t, &b);
+	validate_path(t, &b);
 
 	switch (a->state) {
 	case QD_ARB_STANDBY:
@@ -45,7 +45,7 @@ static void finish(struct qd_turn *t)
 		qd_take_done(t, &b);
 		break;
 	case QD_ARB_OWNER:
-		qd_own_done(t, &b);
+		qd_defend_done(t, &b);
 		break;
 	case QD_ARB_STOPPING:
 	case QD_ARB_RELEASING:
@@ -60,7 +60,7 @@ static void finish(struct qd_turn *t)
 	}
 }
 
-static bool keep_key(const struct qd_turn *t, struct qd_key key)
+static bool keep_key(const struct qd_arb_context *t, struct qd_key key)
 {
 	const struct qd_arbiter *a = t->a;
 	const uint32_t node = qd_key_node(key);
@@ -70,11 +70,11 @@ static bool keep_key(const struct qd_turn *t, struct qd_key key)
 	if (qd_key_tag(key) != t->config->cluster_tag || node == t->config->node_id ||
 	    !qd_arb_is_member(t, node))
 		return true; /* to be scrubbed */
-	/* A new owner cleans away everything; later the heir's key is waited for, other members' are left alone. */
-	return a->state != QD_ARB_OWNER || node == a->own.heir;
+	/* A new owner cleans away everything; later the successor's key is waited for, other members' are left alone. */
+	return a->state != QD_ARB_OWNER || node == a->own.successor;
 }
 
-static void take_keys(struct qd_turn *t, const struct qd_answer *answer)
+static void take_keys(struct qd_arb_context *t, const struct qd_answer *answer)
 {
 	struct qd_arbiter *a = t->a;
 	a->keys_count = 0;
@@ -85,7 +85,7 @@ static void take_keys(struct qd_turn *t, const struct qd_answer *answer)
 			a->keys[a->keys_count++] = answer->u.keys.keys[i];
 }
 
-static void take_answer(struct qd_turn *t, uint32_t role, const struct qd_answer *answer)
+static void take_answer(struct qd_arb_context *t, uint32_t role, const struct qd_answer *answer)
 {
 	struct qd_batch *b = &t->a->batch;
 	b->outcome[role] = answer->outcome;
@@ -110,7 +110,7 @@ static void take_answer(struct qd_turn *t, uint32_t role, const struct qd_answer
 	}
 }
 
-void qd_arb_done(struct qd_turn *t, const struct qd_answer *answer)
+void qd_arb_done(struct qd_arb_context *t, const struct qd_answer *answer)
 {
 	struct qd_arbiter *a = t->a;
 	for (uint32_t i = 0; i < QD_OPS_MAX; i++) {
@@ -136,7 +136,7 @@ void qd_arb_done(struct qd_turn *t, const struct qd_answer *answer)
 	qd_arb_trace(t, QD_TRACE_STALE_ANSWER, answer->id.value, 0, 0);
 }
 
-void qd_arb_session_lost(struct qd_turn *t, uint32_t path)
+void qd_arb_session_lost(struct qd_arb_context *t, uint32_t path)
 {
 	qd_assert(path < t->config->path_count);
 	qd_path_lost(t, path);
@@ -145,7 +145,7 @@ void qd_arb_session_lost(struct qd_turn *t, uint32_t path)
 }
 
 /* Mutant LATE_COMMANDS: go on with the nexus as if the commands under way were dead. */
-static void forget_late_commands(struct qd_turn *t)
+static void forget_late_commands(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	for (uint32_t i = 0; i < QD_OPS_MAX; i++)
@@ -155,7 +155,7 @@ static void forget_late_commands(struct qd_turn *t)
 	finish(t);
 }
 
-void qd_arb_timeout(struct qd_turn *t)
+void qd_arb_timeout(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (qd_batch_idle(a) || !qd_mono_reached(t->now, a->batch.deadline))

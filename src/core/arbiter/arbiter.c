@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/arbiter/internal.h"
 
-struct qd_action *qd_arb_act(struct qd_turn *t, enum qd_action_kind kind)
+struct qd_action *qd_arb_act(struct qd_arb_context *t, enum qd_action_kind kind)
 {
 	qd_assert(t->out->count < QD_ACTIONS_MAX);
 	struct qd_action *action = &t->out->list[t->out->count++];
@@ -9,7 +9,7 @@ struct qd_action *qd_arb_act(struct qd_turn *t, enum qd_action_kind kind)
 	return action;
 }
 
-void qd_arb_trace(struct qd_turn *t, enum qd_trace_code code, uint64_t a, uint64_t b, uint64_t c)
+void qd_arb_trace(struct qd_arb_context *t, enum qd_trace_code code, uint64_t a, uint64_t b, uint64_t c)
 {
 	/* A trace too many is dropped rather than a reason to fail: it decides nothing. */
 	if (t->out->trace_count < QD_TRACES_MAX)
@@ -35,7 +35,7 @@ static const uint32_t allowed[QD_ARB_STATE_COUNT] = {
 	[QD_ARB_OFF] = 0,
 };
 
-void qd_arb_move(struct qd_turn *t, enum qd_arbiter_state to)
+void qd_arb_move(struct qd_arb_context *t, enum qd_arbiter_state to)
 {
 	struct qd_arbiter *a = t->a;
 	qd_assert((allowed[a->state] >> to & 1u) != 0);
@@ -43,28 +43,28 @@ void qd_arb_move(struct qd_turn *t, enum qd_arbiter_state to)
 	a->state = to;
 }
 
-bool qd_arb_beats_left(const struct qd_arbiter *a)
+bool qd_arb_renewals_left(const struct qd_arbiter *a)
 {
 	/* The owner keeps enough for its rounds while its group stops; who has not begun yet wants to own for a while. */
-	const uint32_t spare = a->state == QD_ARB_OWNER ? QD_BEATS_TO_STOP : 2 * QD_BEATS_TO_STOP;
-	return a->beat < QD_RENEWAL_MAX - spare;
+	const uint32_t spare = a->state == QD_ARB_OWNER ? QD_RENEWALS_TO_STOP : 2 * QD_RENEWALS_TO_STOP;
+	return a->renewal < QD_RENEWAL_MAX - spare;
 }
 
-struct qd_key qd_arb_fresh_key(struct qd_turn *t)
+struct qd_key qd_arb_fresh_key(struct qd_arb_context *t)
 {
-	qd_assert(t->a->beat < QD_RENEWAL_MAX);
-	t->a->beat++;
-	return qd_key_make(t->config->cluster_tag, t->config->node_id, t->a->incarnation, t->a->beat);
+	qd_assert(t->a->renewal < QD_RENEWAL_MAX);
+	t->a->renewal++;
+	return qd_key_make(t->config->cluster_tag, t->config->node_id, t->a->incarnation, t->a->renewal);
 }
 
-bool qd_arb_key_is_mine(const struct qd_turn *t, struct qd_key key)
+bool qd_arb_key_is_mine(const struct qd_arb_context *t, struct qd_key key)
 {
 	return qd_key_tag(key) == t->config->cluster_tag && qd_key_node(key) == t->config->node_id &&
 	       qd_key_incarnation(key) == (t->a->incarnation & QD_INCARNATION_KEY_MASK) &&
-	       qd_key_renewal(key) != 0 && qd_key_renewal(key) <= t->a->beat;
+	       qd_key_renewal(key) != 0 && qd_key_renewal(key) <= t->a->renewal;
 }
 
-bool qd_arb_is_member(const struct qd_turn *t, uint32_t node_id)
+bool qd_arb_is_member(const struct qd_arb_context *t, uint32_t node_id)
 {
 	return node_id >= QD_NODE_ID_MIN && node_id <= QD_NODE_ID_MAX &&
 	       (t->config->members >> (node_id - 1) & 1u) != 0;
@@ -87,7 +87,7 @@ struct qd_span qd_arb_wait(const struct qd_node *n)
 	return longer(n->config.times.wait, n->arbiter.newest.wait_ns);
 }
 
-bool qd_arb_times_think(struct qd_turn *t)
+bool qd_arb_times_tick(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (!a->times_pending || (a->state != QD_ARB_OWNER && a->state != QD_ARB_STANDBY))
@@ -102,13 +102,13 @@ bool qd_arb_times_think(struct qd_turn *t)
 	const bool known = a->mine.challenge_ns >= (uint64_t)a->next_times.challenge.ns &&
 			   a->mine.wait_ns >= (uint64_t)a->next_times.wait.ns;
 	if (a->state == QD_ARB_OWNER && !known && QD_RULE(RECORD_TIMES)) {
-		qd_batch_begin(t, QD_STEP_TELL_TIMES, a->own.path, qd_arb_patience(t, a->own.path));
+		qd_batch_begin(t, QD_STEP_WRITE_TIMES, a->own.path, qd_arb_timeout_span(t, a->own.path));
 		qd_batch_write_times(t, &a->next_times);
 		return true;
 	}
 	if (longer_ones) {
-		qd_extra_times_grew(&t->node->cluster);
-		qd_lead_times_grew(&t->node->cluster);
+		qd_tiebreaker_times_grew(&t->node->cluster);
+		qd_leader_times_grew(&t->node->cluster);
 	}
 	t->node->config.times = a->next_times;
 	a->times_pending = false;
@@ -116,16 +116,16 @@ bool qd_arb_times_think(struct qd_turn *t)
 	return false;
 }
 
-void qd_arb_release_view(struct qd_turn *t, bool mine)
+void qd_arb_release_view(struct qd_arb_context *t, bool mine)
 {
 	if (t->config->has_cluster)
-		return; /* there the right to act is announced, not the disk */
+		return; /* there the lease is announced, not the disk */
 	struct qd_action *action = qd_arb_act(t, QD_ACTION_OWNER);
 	action->u.owner.mine = mine;
 	action->u.owner.epoch = mine ? t->a->own.epoch : 0;
 }
 
-bool qd_arb_disk_is_free(const struct qd_turn *t)
+bool qd_arb_disk_is_free(const struct qd_arb_context *t)
 {
 	if (!t->config->has_cluster)
 		return !t->config->has_group || qd_group_is_stopped(&t->node->group) ||
@@ -135,10 +135,10 @@ bool qd_arb_disk_is_free(const struct qd_turn *t)
 	const bool late = c->config.has_groups && t->node->group.state == QD_GROUP_UNKNOWN &&
 			  qd_mono_reached(t->now, c->until[c->config.node_id - 1]);
 	const bool runs = !qd_group_is_stopped(&t->node->group) && !late;
-	return qd_extra_disk_is_free(c, t->now, t->times, runs);
+	return qd_tiebreaker_disk_is_free(c, t->now, t->times, runs);
 }
 
-void qd_arb_reply(struct qd_turn *t, enum qd_reply reply)
+void qd_arb_reply(struct qd_arb_context *t, enum qd_reply reply)
 {
 	qd_arb_trace(t, QD_TRACE_REPLY, reply, 0, 0);
 	qd_arb_act(t, QD_ACTION_REPLY)->u.reply = reply;
@@ -155,21 +155,21 @@ void qd_arb_init(struct qd_node *n, struct qd_mono now)
 	a->incarnation = c->incarnation;
 	a->rand.state = c->seed;
 	a->known = c->known_disk;
-	a->disk_is_kept = !qd_uuid_is_none(a->known.uuid);
+	a->disk_is_stored = !qd_uuid_is_none(a->known.uuid);
 	for (uint32_t id = QD_NODE_ID_MIN; id <= QD_NODE_ID_MAX; id++)
 		if ((c->members >> (id - 1) & 1u) != 0)
 			a->member_top = id;
 	/* With views nodes are added while this one runs: the driver reads the records of so many. */
 	if (c->has_cluster && a->member_top < QD_RECORDS_LEAST)
 		a->member_top = QD_RECORDS_LEAST;
-	a->next_look = now;
-	a->taking.struck_at = QD_NEVER;
+	a->next_poll = now;
+	a->taking.preempted_at = QD_NEVER;
 	for (uint32_t i = 0; i < QD_PATHS_MAX; i++)
 		a->paths[i].retry_at = i < c->path_count ? now : QD_NEVER;
 }
 
 /* Rule 15 of the style guide, after Redis Sentinel's TILT: after a late step the world is looked at once more. */
-static void notice_late(struct qd_turn *t)
+static void notice_late(struct qd_arb_context *t)
 {
 	/* What was due before the last step already could only become possible with it. */
 	const struct qd_mono due = qd_mono_max(qd_node_deadline(t->node), t->node->now);
@@ -185,7 +185,7 @@ static void notice_late(struct qd_turn *t)
 }
 
 /* Whatever the event is: a lease that is over is over before anything else is looked at. */
-static void mind_the_lease(struct qd_turn *t)
+static void check_lease(struct qd_arb_context *t)
 {
 	if (t->a->state != QD_ARB_OWNER || !QD_RULE(LEASE_STOP))
 		return;
@@ -196,22 +196,22 @@ static void mind_the_lease(struct qd_turn *t)
 	qd_leave_stop(t);
 }
 
-static void think(struct qd_turn *t)
+static void tick(struct qd_arb_context *t)
 {
 	switch (t->a->state) {
 	case QD_ARB_STANDBY:
-		qd_watch_think(t);
+		qd_watch_tick(t);
 		break;
 	case QD_ARB_TAKING:
-		qd_take_think(t);
+		qd_take_tick(t);
 		break;
 	case QD_ARB_OWNER:
-		qd_own_think(t);
+		qd_defend_tick(t);
 		break;
 	case QD_ARB_STOPPING:
 	case QD_ARB_RELEASING:
 	case QD_ARB_RETIRING:
-		qd_leave_think(t);
+		qd_leave_tick(t);
 		break;
 	case QD_ARB_REFUSED:
 		if (t->a->shutdown && !t->node->leftovers) {
@@ -226,32 +226,32 @@ static void think(struct qd_turn *t)
 	}
 }
 
-void qd_arb_before(struct qd_turn *t)
+void qd_arb_before(struct qd_arb_context *t)
 {
 	notice_late(t);
-	mind_the_lease(t);
+	check_lease(t);
 }
 
-void qd_arb_after(struct qd_turn *t)
+void qd_arb_after(struct qd_arb_context *t)
 {
 	/* A state may change while thinking; the new one must have its say in this step. Bounded: every state that
 	 * stays the same ends the loop, and no cycle of the diagram is possible without an answer from outside. */
 	for (int i = 0; i < QD_ARB_STATE_COUNT; i++) {
 		const enum qd_arbiter_state before = t->a->state;
-		think(t);
+		tick(t);
 		if (t->a->state == before)
 			break;
 	}
 	if (t->a->state != QD_ARB_OFF && t->a->state != QD_ARB_RESET && t->a->state != QD_ARB_REFUSED)
-		qd_path_think(t);
+		qd_path_tick(t);
 }
 
-void qd_arb_shutdown(struct qd_turn *t)
+void qd_arb_shutdown(struct qd_arb_context *t)
 {
 	if (!t->a->shutdown)
 		qd_arb_trace(t, QD_TRACE_SHUTDOWN, 0, 0, 0);
 	t->a->shutdown = true;
-	t->a->heir_mode = false;
+	t->a->successor_mode = false;
 }
 
 struct qd_mono qd_arb_deadline(const struct qd_node *n)
@@ -271,7 +271,7 @@ struct qd_mono qd_arb_deadline(const struct qd_node *n)
 	case QD_ARB_TAKING:
 		return qd_mono_min(d, qd_take_deadline(n));
 	case QD_ARB_OWNER:
-		return qd_mono_min(d, qd_own_deadline(n));
+		return qd_mono_min(d, qd_defend_deadline(n));
 	case QD_ARB_STOPPING:
 	case QD_ARB_RELEASING:
 	case QD_ARB_RETIRING:
@@ -295,18 +295,18 @@ void qd_arbiter_status_get(const struct qd_node *n, struct qd_arbiter_status *ou
 		.hold = a->hold,
 		.incarnation = a->incarnation,
 		.epoch = owner ? a->own.epoch : 0,
-		.owner_node = a->sight.known && a->sight.held && !qd_watch_holder_released(a)
-				      ? qd_key_node(a->sight.holder)
+		.owner_node = a->observation.known && a->observation.held && !qd_watch_holder_released(a)
+				      ? qd_key_node(a->observation.holder)
 				      : 0,
 		.owner_epoch = a->newest.epoch,
 		.owner_record = a->newest.state,
-		.sight = a->sight,
+		.observation = a->observation,
 		.aptpl = a->aptpl,
 		.preempt_and_abort = !a->no_abort,
 		.capabilities_known = a->caps_known,
-		.heir = a->newest.state == QD_RECORD_TAKEN ? a->newest.heir : 0,
+		.successor = a->newest.state == QD_RECORD_TAKEN ? a->newest.heir : 0,
 		.path_count = n->config.path_count,
-		.beating_path = owner ? a->own.path : a->look_path,
+		.renewing_path = owner ? a->own.path : a->poll_path,
 		.stats = a->stats,
 	};
 	memcpy(out->paths, a->paths, sizeof(out->paths));

@@ -6,7 +6,7 @@ bool qd_batch_idle(const struct qd_arbiter *a)
 	return a->batch.step == QD_STEP_IDLE;
 }
 
-void qd_batch_begin(struct qd_turn *t, enum qd_step step, uint32_t path, struct qd_span patience)
+void qd_batch_begin(struct qd_arb_context *t, enum qd_step step, uint32_t path, struct qd_span patience)
 {
 	qd_assert(qd_batch_idle(t->a));
 	qd_assert(qd_path_ready(t->a, path));
@@ -18,7 +18,7 @@ void qd_batch_begin(struct qd_turn *t, enum qd_step step, uint32_t path, struct 
 	};
 }
 
-static struct qd_action *ask(struct qd_turn *t, enum qd_op_kind kind, enum qd_role role)
+static struct qd_action *ask(struct qd_arb_context *t, enum qd_op_kind kind, enum qd_role role)
 {
 	struct qd_batch *b = &t->a->batch;
 	struct qd_action *action = NULL;
@@ -29,7 +29,7 @@ static struct qd_action *ask(struct qd_turn *t, enum qd_op_kind kind, enum qd_ro
 	return action;
 }
 
-void qd_batch_ask(struct qd_turn *t, enum qd_role role)
+void qd_batch_ask(struct qd_arb_context *t, enum qd_role role)
 {
 	static const enum qd_op_kind kind[QD_ROLE_COUNT] = {
 		[QD_ROLE_RESERVATION] = QD_OP_READ_RESERVATION,
@@ -41,13 +41,13 @@ void qd_batch_ask(struct qd_turn *t, enum qd_role role)
 	(void)ask(t, kind[role], role);
 }
 
-void qd_batch_write_slots(struct qd_turn *t, const struct qd_conf_header *head)
+void qd_batch_write_slots(struct qd_arb_context *t, const struct qd_conf_header *head)
 {
 	ask(t, QD_OP_WRITE_SLOTS, QD_ROLE_SLOTS)->u.op.u.head = *head;
 	t->a->batch.slots = *head;
 }
 
-void qd_batch_out(struct qd_turn *t, const struct qd_pr_out_args *args)
+void qd_batch_out(struct qd_arb_context *t, const struct qd_pr_out_args *args)
 {
 	struct qd_batch *b = &t->a->batch;
 	struct qd_path *path = &t->a->paths[b->path];
@@ -83,8 +83,8 @@ static uint64_t longer_ns(struct qd_span now, struct qd_span of_lease)
 	return (uint64_t)(of_lease.ns > now.ns && QD_RULE(RECORD_TIMES) ? of_lease.ns : now.ns);
 }
 
-static void write_record(struct qd_turn *t, enum qd_record_state state, uint64_t epoch, uint32_t heir,
-			 uint64_t heir_turn, const struct qd_times *times)
+static void write_record(struct qd_arb_context *t, enum qd_record_state state, uint64_t epoch,
+			 uint32_t successor, uint64_t successor_turn, const struct qd_times *times)
 {
 	struct qd_arbiter *a = t->a;
 	struct qd_owner_record r = {
@@ -94,8 +94,8 @@ static void write_record(struct qd_turn *t, enum qd_record_state state, uint64_t
 		.incarnation = a->incarnation,
 		.node_id = t->config->node_id,
 		.state = state,
-		.heir = heir,
-		.heir_turn = heir_turn,
+		.heir = successor,
+		.heir_turn = successor_turn,
 		.renew_ns = (uint64_t)times->renew.ns,
 		.challenge_ns = longer_ns(times->challenge, a->lease_challenge),
 		.wait_ns = longer_ns(times->wait, a->lease_wait),
@@ -107,19 +107,19 @@ static void write_record(struct qd_turn *t, enum qd_record_state state, uint64_t
 	a->written_incarnation = a->incarnation;
 }
 
-void qd_batch_write(struct qd_turn *t, enum qd_record_state state, uint64_t epoch, uint32_t heir,
-		    uint64_t heir_turn)
+void qd_batch_write(struct qd_arb_context *t, enum qd_record_state state, uint64_t epoch, uint32_t successor,
+		    uint64_t successor_turn)
 {
-	write_record(t, state, epoch, heir, heir_turn, t->times);
+	write_record(t, state, epoch, successor, successor_turn, t->times);
 }
 
-void qd_batch_write_place(struct qd_turn *t, const struct qd_owner_record *r)
+void qd_batch_write_replacement(struct qd_arb_context *t, const struct qd_owner_record *r)
 {
 	ask(t, QD_OP_WRITE_RECORD, QD_ROLE_WRITE)->u.op.u.record = *r;
 	t->a->batch.record = *r;
 }
 
-void qd_batch_write_times(struct qd_turn *t, const struct qd_times *times)
+void qd_batch_write_times(struct qd_arb_context *t, const struct qd_times *times)
 {
 	const struct qd_owner_record *m = &t->a->mine;
 	struct qd_times longest = *times;
@@ -144,9 +144,9 @@ enum qd_outcome qd_batch_worst(const struct qd_batch *b)
 	return QD_OUTCOME_GOOD;
 }
 
-void qd_batch_register_fresh(struct qd_turn *t, enum qd_step step, uint32_t path)
+void qd_batch_register_fresh(struct qd_arb_context *t, enum qd_step step, uint32_t path)
 {
-	qd_batch_begin(t, step, path, qd_arb_patience(t, path));
+	qd_batch_begin(t, step, path, qd_arb_timeout_span(t, path));
 	qd_batch_out(t, &(struct qd_pr_out_args){
 				.action = QD_PR_REGISTER_AND_IGNORE,
 				.sa_key = qd_arb_fresh_key(t),
@@ -154,11 +154,11 @@ void qd_batch_register_fresh(struct qd_turn *t, enum qd_step step, uint32_t path
 			});
 }
 
-void qd_batch_preempt(struct qd_turn *t, enum qd_step step, uint32_t path, struct qd_key target)
+void qd_batch_preempt(struct qd_arb_context *t, enum qd_step step, uint32_t path, struct qd_key target)
 {
 	/* Case 8: without "and abort" a queued write of the loser survives. Asked once a target, then known. */
 	const bool with_abort = !t->a->no_abort && QD_RULE(ABORT_WITH_PREEMPT);
-	qd_batch_begin(t, step, path, qd_arb_patience(t, path));
+	qd_batch_begin(t, step, path, qd_arb_timeout_span(t, path));
 	qd_batch_out(t, &(struct qd_pr_out_args){
 				.action = with_abort ? QD_PR_PREEMPT_AND_ABORT : QD_PR_PREEMPT,
 				.type = QD_PR_TYPE_WRITE_EXCLUSIVE,
@@ -167,15 +167,15 @@ void qd_batch_preempt(struct qd_turn *t, enum qd_step step, uint32_t path, struc
 			});
 }
 
-void qd_batch_round(struct qd_turn *t, enum qd_step step, uint32_t path, struct qd_key present)
+void qd_batch_round(struct qd_arb_context *t, enum qd_step step, uint32_t path, struct qd_key present)
 {
 	struct qd_key next;
-	if (QD_RULE(BEAT_FRESH) || t->a->beat == 0)
+	if (QD_RULE(BEAT_FRESH) || t->a->renewal == 0)
 		next = qd_arb_fresh_key(t);
-	else /* mutant: the beat that may have failed again */
+	else /* mutant: the renewal that may have failed again */
 		next = qd_key_make(t->config->cluster_tag, t->config->node_id, t->a->incarnation,
 				   qd_key_renewal(present) + 1);
-	qd_batch_begin(t, step, path, qd_arb_patience(t, path));
+	qd_batch_begin(t, step, path, qd_arb_timeout_span(t, path));
 	qd_batch_out(t, &(struct qd_pr_out_args){
 				.action = QD_PR_REGISTER,
 				.key = present,
@@ -186,14 +186,14 @@ void qd_batch_round(struct qd_turn *t, enum qd_step step, uint32_t path, struct 
 	qd_batch_ask(t, QD_ROLE_RECORDS);
 }
 
-static void learn_refusal(struct qd_turn *t)
+static void learn_refusal(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const enum qd_step s = a->batch.step;
-	const bool registers = s == QD_STEP_HEIR_REGISTER || s == QD_STEP_TAKE_REGISTER ||
+	const bool registers = s == QD_STEP_SUCCESSOR_REGISTER || s == QD_STEP_TAKE_REGISTER ||
 			       s == QD_STEP_LAST_ROUND || s == QD_STEP_ROUND || s == QD_STEP_REREGISTER ||
 			       s == QD_STEP_STILL || s == QD_STEP_NOTE;
-	const bool preempts = (s == QD_STEP_STRIKE && !a->taking.by_reserve) || s == QD_STEP_CLEAN ||
+	const bool preempts = (s == QD_STEP_PREEMPT && !a->taking.by_reserve) || s == QD_STEP_CLEAN ||
 			      s == QD_STEP_REPREEMPT || s == QD_STEP_SCRUB;
 	if (preempts && !a->no_abort) {
 		a->no_abort = true;
@@ -204,7 +204,7 @@ static void learn_refusal(struct qd_turn *t)
 	}
 }
 
-void qd_batch_learn(struct qd_turn *t)
+void qd_batch_learn(struct qd_arb_context *t)
 {
 	const struct qd_batch *b = &t->a->batch;
 	struct qd_path *path = &t->a->paths[b->path];
@@ -230,7 +230,7 @@ void qd_batch_learn(struct qd_turn *t)
 		learn_refusal(t);
 }
 
-struct qd_span qd_arb_patience(const struct qd_turn *t, uint32_t path)
+struct qd_span qd_arb_timeout_span(const struct qd_arb_context *t, uint32_t path)
 {
 	const struct qd_lease *l = &t->node->lease;
 	struct qd_span longest = t->times->renew;
@@ -238,11 +238,11 @@ struct qd_span qd_arb_patience(const struct qd_turn *t, uint32_t path)
 	 * for as long as the lease can wait, because a torn-down session costs more than a late answer. */
 	for (uint32_t p = 0; p < t->config->path_count; p++)
 		if (p != path && qd_path_ready(t->a, p))
-			return t->times->look;
+			return t->times->poll;
 	/* An owner keeps a third of R of its lease for a new login, a check and a round. */
 	if (t->a->state == QD_ARB_OWNER && l->held) {
-		longest = qd_span_sub(qd_mono_sub(l->begin_stop, t->now), t->times->look);
+		longest = qd_span_sub(qd_mono_sub(l->begin_stop, t->now), t->times->poll);
 		longest.ns = longest.ns > t->times->renew.ns ? t->times->renew.ns : longest.ns;
 	}
-	return longest.ns > t->times->look.ns ? longest : t->times->look;
+	return longest.ns > t->times->poll.ns ? longest : t->times->poll;
 }

@@ -4,7 +4,7 @@
 #include "core/arbiter/internal.h"
 
 enum {
-	QD_COMPARE_PAUSES = 4, /* in R/3: a target whose ports learn of a beat a little late has so long */
+	QD_COMPARE_PAUSES = 4, /* in R/3: a target whose ports learn of a renewal a little late has so long */
 };
 
 static uint32_t bit(uint32_t path)
@@ -13,7 +13,7 @@ static uint32_t bit(uint32_t path)
 }
 
 /* path_count: none is to be compared with `used`. */
-static uint32_t partner(const struct qd_turn *t, uint32_t used)
+static uint32_t partner(const struct qd_arb_context *t, uint32_t used)
 {
 	const struct qd_comparing *c = &t->a->comparing;
 	const uint32_t count = t->config->path_count;
@@ -38,12 +38,12 @@ void qd_compare_forget(struct qd_arbiter *a, uint32_t path)
 		c->pair = (struct qd_path_pair){0};
 }
 
-bool qd_compare_is_due(const struct qd_turn *t, uint32_t used)
+bool qd_compare_is_due(const struct qd_arb_context *t, uint32_t used)
 {
 	return partner(t, used) < t->config->path_count;
 }
 
-bool qd_compare_think(struct qd_turn *t, uint32_t used)
+bool qd_compare_tick(struct qd_arb_context *t, uint32_t used)
 {
 	struct qd_comparing *c = &t->a->comparing;
 	if (t->a->state != QD_ARB_TAKING && qd_mono_reached(t->now, c->again_at))
@@ -55,8 +55,8 @@ bool qd_compare_think(struct qd_turn *t, uint32_t used)
 		c->pair = (struct qd_path_pair){0};
 	c->paths[0] = used;
 	c->paths[1] = other;
-	const uint32_t path = c->paths[qd_pair_turn(&c->pair)];
-	qd_batch_begin(t, QD_STEP_COMPARE, path, qd_arb_patience(t, path));
+	const uint32_t path = c->paths[qd_pair_next(&c->pair)];
+	qd_batch_begin(t, QD_STEP_COMPARE, path, qd_arb_timeout_span(t, path));
 	qd_batch_ask(t, QD_ROLE_RESERVATION);
 	return true;
 }
@@ -67,7 +67,7 @@ bool qd_compare_refuses(const struct qd_arbiter *a, uint32_t path)
 	return a->state == QD_ARB_OWNER ? (a->comparing.split & bit(path)) != 0 : a->comparing.split != 0;
 }
 
-static void refuse(struct qd_turn *t)
+static void refuse(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	a->comparing.split |= bit(a->comparing.paths[1]);
@@ -80,13 +80,13 @@ static void refuse(struct qd_turn *t)
 	}
 }
 
-void qd_compare_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_compare_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_comparing *c = &t->a->comparing;
 	const uint32_t both = bit(c->paths[0]) | bit(c->paths[1]);
 	const enum qd_outcome outcome = qd_batch_worst(b);
 	const bool ready = qd_path_ready(t->a, c->paths[0]) && qd_path_ready(t->a, c->paths[1]);
-	const bool in_turn = b->path == c->paths[qd_pair_turn(&c->pair)]; /* else there was a new session */
+	const bool in_turn = b->path == c->paths[qd_pair_next(&c->pair)]; /* else there was a new session */
 	if (!ready || !in_turn ||
 	    (qd_outcome_is_unit_attention(outcome) && c->attentions++ < QD_RETRIES_MAX)) {
 		c->pair = (struct qd_path_pair){0};
@@ -96,7 +96,7 @@ void qd_compare_done(struct qd_turn *t, const struct qd_batch *b)
 		outcome == QD_OUTCOME_GOOD ? qd_pair_add(&c->pair, &b->reservation) : QD_PAIR_UNRESERVED;
 	/* A takeover pauses only where the two differ. */
 	if (b->path == c->paths[1] && (verdict == QD_PAIR_OPEN || t->a->state != QD_ARB_TAKING))
-		c->next_at = qd_mono_add(t->now, qd_span_div(t->times->look, QD_COMPARE_PAUSES));
+		c->next_at = qd_mono_add(t->now, qd_span_div(t->times->poll, QD_COMPARE_PAUSES));
 	switch (verdict) {
 	case QD_PAIR_OPEN:
 		return;

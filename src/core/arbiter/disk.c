@@ -11,15 +11,15 @@ static bool is_other_lun(const char *a, const char *b)
 }
 
 /* An array that copies a disk gives both copies one id, but not one name. */
-static bool is_copy(const struct qd_turn *t, const struct qd_superblock *s, const char *lun)
+static bool is_copy(const struct qd_arb_context *t, const struct qd_superblock *s, const char *lun)
 {
 	const struct qd_known_disk *known = &t->a->known;
 	const bool moved = qd_uuid_equal(known->uuid, s->disk_uuid) && is_other_lun(known->lun, lun);
 	return (moved || is_other_lun(s->lun, lun)) && QD_RULE(DISK_COPY);
 }
 
-static enum qd_disk_verdict judge_identity(const struct qd_turn *t, const struct qd_superblock *s,
-					   const char *lun)
+static enum qd_disk_verdict validate_identity(const struct qd_arb_context *t, const struct qd_superblock *s,
+					      const char *lun)
 {
 	const struct qd_arbiter *a = t->a;
 	const struct qd_known_disk *known = &a->known;
@@ -39,8 +39,8 @@ static enum qd_disk_verdict judge_identity(const struct qd_turn *t, const struct
 	return qd_superblock_follows(s, known->uuid) ? QD_DISK_OK : QD_DISK_UNRELATED;
 }
 
-enum qd_disk_verdict qd_disk_judge(struct qd_turn *t, enum qd_disk_verdict found,
-				   const struct qd_superblock *s, const char *lun)
+enum qd_disk_verdict qd_disk_validate(struct qd_arb_context *t, enum qd_disk_verdict found,
+				      const struct qd_superblock *s, const char *lun)
 {
 	struct qd_arbiter *a = t->a;
 	qd_assert(found != QD_DISK_OK || s != NULL);
@@ -48,7 +48,7 @@ enum qd_disk_verdict qd_disk_judge(struct qd_turn *t, enum qd_disk_verdict found
 		return found;
 	memcpy(a->seen_uuid, s->disk_uuid, sizeof(a->seen_uuid));
 	memcpy(a->seen_successor, s->successor, sizeof(a->seen_successor));
-	const enum qd_disk_verdict verdict = found == QD_DISK_OK ? judge_identity(t, s, lun) : found;
+	const enum qd_disk_verdict verdict = found == QD_DISK_OK ? validate_identity(t, s, lun) : found;
 	if (verdict != QD_DISK_OK)
 		return verdict;
 	memcpy(a->disk_uuid, s->disk_uuid, sizeof(a->disk_uuid));
@@ -56,19 +56,20 @@ enum qd_disk_verdict qd_disk_judge(struct qd_turn *t, enum qd_disk_verdict found
 	return verdict;
 }
 
-void qd_disk_note(struct qd_turn *t)
+void qd_disk_note(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const bool other = !qd_uuid_equal(a->known.uuid, a->disk_uuid);
 	/* Under the key of `disk move` a late write may land that the next disk never gets. */
-	const bool foreign = a->sight.held && qd_key_tag(a->sight.holder) != t->config->cluster_tag;
+	const bool foreign =
+		a->observation.held && qd_key_tag(a->observation.holder) != t->config->cluster_tag;
 	const uint64_t epoch = foreign ? a->known.epoch : a->newest.epoch;
-	const bool news = other || epoch > a->known.epoch || a->know_failed || !a->disk_is_kept ||
+	const bool news = other || epoch > a->known.epoch || a->know_failed || !a->disk_is_stored ||
 			  memcmp(a->known.lun, a->disk_lun, sizeof(a->known.lun)) != 0;
 	if (t->config->has_cluster || a->know_asked || !news)
 		return;
 	if (other)
-		a->disk_is_kept = false;
+		a->disk_is_stored = false;
 	memcpy(a->known.uuid, a->disk_uuid, sizeof(a->known.uuid));
 	memcpy(a->known.lun, a->disk_lun, sizeof(a->known.lun));
 	a->known.epoch = epoch;
@@ -76,21 +77,21 @@ void qd_disk_note(struct qd_turn *t)
 	qd_arb_act(t, QD_ACTION_KNOW_DISK)->u.disk = a->known;
 }
 
-void qd_disk_noted(struct qd_turn *t, bool ok)
+void qd_disk_noted(struct qd_arb_context *t, bool ok)
 {
 	struct qd_arbiter *a = t->a;
 	a->know_asked = false;
 	if (!ok && !a->know_failed)
 		qd_arb_trace(t, QD_TRACE_KNOW_FAILED, 0, 0, 0);
 	a->know_failed = !ok;
-	if (ok && !a->disk_is_kept)
-		a->next_look = t->now; /* what was held back by it */
-	a->disk_is_kept = a->disk_is_kept || ok;
+	if (ok && !a->disk_is_stored)
+		a->next_poll = t->now; /* what was held back by it */
+	a->disk_is_stored = a->disk_is_stored || ok;
 }
 
 /* The disk has gone back, or it is, or has followed, a copy that was made earlier: who owns by the newer one is not seen
  * here. */
-static void refuse_older(struct qd_turn *t)
+static void refuse_older(struct qd_arb_context *t)
 {
 	for (uint32_t p = 0; p < t->config->path_count; p++) {
 		if (!qd_path_ready(t->a, p))
@@ -101,7 +102,7 @@ static void refuse_older(struct qd_turn *t)
 	}
 }
 
-bool qd_disk_is_ours(struct qd_turn *t)
+bool qd_disk_is_ours(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (t->config->has_cluster)
@@ -112,7 +113,7 @@ bool qd_disk_is_ours(struct qd_turn *t)
 	}
 	if (QD_RULE(DISK_KNOWN))
 		qd_disk_note(t);
-	if (!a->disk_is_kept && QD_RULE(DISK_KNOWN))
-		a->hold = QD_HOLD_NOT_KEPT;
-	return a->disk_is_kept || !QD_RULE(DISK_KNOWN);
+	if (!a->disk_is_stored && QD_RULE(DISK_KNOWN))
+		a->hold = QD_HOLD_NOT_PERSISTED;
+	return a->disk_is_stored || !QD_RULE(DISK_KNOWN);
 }

@@ -8,7 +8,7 @@ enum {
 };
 
 /* Whatever was under way is not waited for. Its late answers find no slot. */
-static void drop_batch(struct qd_turn *t)
+static void drop_batch(struct qd_arb_context *t)
 {
 	t->a->batch = (struct qd_batch){.step = QD_STEP_IDLE};
 	for (uint32_t i = 0; i < QD_OPS_MAX; i++)
@@ -16,30 +16,30 @@ static void drop_batch(struct qd_turn *t)
 			t->a->ops[i].id.value = 0;
 }
 
-static void finish_handover(struct qd_turn *t, enum qd_reply reply)
+static void finish_handover(struct qd_arb_context *t, enum qd_reply reply)
 {
 	if (t->a->own.reply_due)
 		qd_arb_reply(t, reply);
 	t->a->own.reply_due = false;
 }
 
-static void end_of_ownership(struct qd_turn *t)
+static void end_of_ownership(struct qd_arb_context *t)
 {
 	qd_lease_end(&t->node->lease);
-	qd_own_settle_round(t->a, false);
+	qd_defend_settle_round(t->a, false);
 	finish_handover(t, QD_REPLY_FAILED);
 }
 
 /* W - drift after the last good round. A machine that slept through all of that has the same time again, counted from its
  * waking: it stops before anything else, and until then only the disk protects (case 12). */
-static struct qd_mono stop_deadline(const struct qd_turn *t)
+static struct qd_mono stop_deadline(const struct qd_arb_context *t)
 {
 	const struct qd_lease *l = &t->node->lease;
 	const struct qd_span window = qd_mono_sub(l->stopped_by, l->begin_stop);
 	return qd_mono_before(t->now, l->stopped_by) ? l->stopped_by : qd_mono_add(t->now, window);
 }
 
-void qd_leave_stop(struct qd_turn *t)
+void qd_leave_stop(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_mono stopped_by = stop_deadline(t);
@@ -52,23 +52,23 @@ void qd_leave_stop(struct qd_turn *t)
 }
 
 /* Later another may have owned, and a disk that was cleared since, or forgot, would take the record from anybody. */
-static bool is_in_time(const struct qd_turn *t)
+static bool is_in_time(const struct qd_arb_context *t)
 {
 	return qd_mono_before(t->now, t->node->lease.begin_stop) || !QD_RULE(RELEASE_IN_LEASE);
 }
 
-static void write_released(struct qd_turn *t, uint32_t path)
+static void write_released(struct qd_arb_context *t, uint32_t path)
 {
 	const struct qd_arbiter *a = t->a;
-	const uint32_t heir = a->own.handover == QD_HANDOVER_STOP ? a->own.heir : 0;
-	qd_batch_begin(t, QD_STEP_RELEASE_RECORD, path, qd_arb_patience(t, path));
-	qd_batch_write(t, QD_RECORD_RELEASED, a->own.epoch, heir, a->mine.heir_turn);
+	const uint32_t successor = a->own.handover == QD_HANDOVER_STOP ? a->own.successor : 0;
+	qd_batch_begin(t, QD_STEP_RELEASE_RECORD, path, qd_arb_timeout_span(t, path));
+	qd_batch_write(t, QD_RECORD_RELEASED, a->own.epoch, successor, a->mine.heir_turn);
 }
 
 /* The group is stopped and this nexus may still hold: say so on the disk. The reservation itself stays where it is, for
- * the next owner to strike at once: an unreserved disk would let a write land that some earlier, sleeping owner still
+ * the next owner to preempt at once: an unreserved disk would let a write land that some earlier, sleeping owner still
  * has under way (simulator, seed 9066 of the first version). */
-void qd_leave_release(struct qd_turn *t)
+void qd_leave_release(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const uint32_t path = a->own.path;
@@ -79,22 +79,22 @@ void qd_leave_release(struct qd_turn *t)
 	qd_arb_move(t, QD_ARB_RELEASING);
 	qd_lease_end(&t->node->lease);
 	if (!qd_path_ready(a, path) || qd_key_is_none(a->paths[path].key) || a->own.lost ||
-	    !qd_own_wait_is_over(t) || !is_in_time(t)) {
+	    !qd_defend_wait_is_over(t) || !is_in_time(t)) {
 		qd_leave_retire(t);
 		return;
 	}
 	qd_arb_trace(t, QD_TRACE_RELEASE, a->own.epoch, 0, 0);
-	/* Only the heir knows whose rights still run, and it may die with that: everybody else waits as for a dead owner. */
-	if (t->config->has_cluster && qd_extra_heir(&t->node->cluster) != 0) {
+	/* Only the successor knows whose leases still run, and it may die with that: everybody else waits as for a dead owner. */
+	if (t->config->has_cluster && qd_tiebreaker_successor(&t->node->cluster) != 0) {
 		a->own.handover = QD_HANDOVER_STOP;
-		a->own.heir = QD_RULE(HEIR_DIES) ? qd_extra_heir(&t->node->cluster) : 0;
+		a->own.successor = QD_RULE(HEIR_DIES) ? qd_tiebreaker_successor(&t->node->cluster) : 0;
 	}
 	/* From here on the epoch is over, whatever the answer says. */
 	a->release_retries = 0;
 	write_released(t, path);
 }
 
-static void ask_store(struct qd_turn *t)
+static void ask_store(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	a->store_asked = true;
@@ -102,7 +102,7 @@ static void ask_store(struct qd_turn *t)
 	qd_arb_act(t, QD_ACTION_STORE)->u.incarnation = a->next_incarnation;
 }
 
-void qd_leave_retire(struct qd_turn *t)
+void qd_leave_retire(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const uint64_t top = a->shown_incarnation > a->incarnation ? a->shown_incarnation : a->incarnation;
@@ -123,7 +123,7 @@ void qd_leave_retire(struct qd_turn *t)
 	ask_store(t);
 }
 
-void qd_leave_stored(struct qd_turn *t, uint64_t incarnation, bool ok)
+void qd_leave_stored(struct qd_arb_context *t, uint64_t incarnation, bool ok)
 {
 	struct qd_arbiter *a = t->a;
 	if (a->state != QD_ARB_RETIRING || !a->store_asked || incarnation != a->next_incarnation)
@@ -136,7 +136,7 @@ void qd_leave_stored(struct qd_turn *t, uint64_t incarnation, bool ok)
 	}
 }
 
-void qd_leave_settle(struct qd_turn *t)
+void qd_leave_settle(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (a->asked_epoch == 0)
@@ -146,7 +146,7 @@ void qd_leave_settle(struct qd_turn *t)
 	a->asked_epoch = 0;
 }
 
-static void think_stopping(struct qd_turn *t)
+static void tick_stopping(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	/* A group that is stuck may stay so for good. Nothing is released then, but the disk must be to be had again. */
@@ -164,7 +164,7 @@ static void think_stopping(struct qd_turn *t)
 	qd_leave_release(t);
 }
 
-static void think_retiring(struct qd_turn *t)
+static void tick_retiring(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (!a->stored && !a->store_asked && qd_mono_reached(t->now, a->store_retry))
@@ -180,10 +180,10 @@ static void think_retiring(struct qd_turn *t)
 		return; /* mutant RELEASE_AFTER_STOP only */
 	if (a->incarnation != a->next_incarnation) {
 		a->incarnation = a->next_incarnation;
-		a->beat = 0;
+		a->renewal = 0;
 	}
-	a->sight.known = !QD_RULE(NEW_INCARNATION) && a->sight.known;
-	a->own_node_beats = 0;
+	a->observation.known = !QD_RULE(NEW_INCARNATION) && a->observation.known;
+	a->own_node_renewals = 0;
 	a->own = (struct qd_owning){0};
 	for (uint32_t p = 0; p < t->config->path_count; p++)
 		if (a->paths[p].state == QD_PATH_DOWN)
@@ -197,15 +197,15 @@ static void think_retiring(struct qd_turn *t)
 	qd_watch_enter(t);
 }
 
-void qd_leave_think(struct qd_turn *t)
+void qd_leave_tick(struct qd_arb_context *t)
 {
 	if (t->a->state == QD_ARB_STOPPING)
-		think_stopping(t);
+		tick_stopping(t);
 	else if (t->a->state == QD_ARB_RETIRING)
-		think_retiring(t);
+		tick_retiring(t);
 }
 
-void qd_leave_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_leave_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	const enum qd_outcome o = qd_batch_worst(b);
@@ -220,7 +220,7 @@ void qd_leave_done(struct qd_turn *t, const struct qd_batch *b)
 	if (o == QD_OUTCOME_GOOD) {
 		finish_handover(t, QD_REPLY_DONE);
 	} else {
-		/* It may have landed: LIO ends the write as aborted, or the session, when the heir has read it and struck
+		/* It may have landed: LIO ends the write as aborted, or the session, when the successor has read it and preempted
 		 * before it was answered. The first look of STANDBY tells, and answers the operator. */
 		qd_arb_trace(t, QD_TRACE_RELEASE_FAILED, b->step, o, 0);
 		if (a->own.reply_due)

@@ -30,7 +30,7 @@ uint32_t qd_path_pick(const struct qd_node *n, uint32_t preferred)
 	return best;
 }
 
-struct qd_op_slot *qd_op_start(struct qd_turn *t, enum qd_op_kind kind, uint32_t path, uint32_t role,
+struct qd_op_slot *qd_op_start(struct qd_arb_context *t, enum qd_op_kind kind, uint32_t path, uint32_t role,
 			       struct qd_mono deadline, struct qd_action **action)
 {
 	struct qd_arbiter *a = t->a;
@@ -68,7 +68,7 @@ static uint32_t drop_ops(struct qd_arbiter *a, uint32_t path)
 	return dropped;
 }
 
-static void back_off(struct qd_turn *t, struct qd_path *p)
+static void back_off(struct qd_arb_context *t, struct qd_path *p)
 {
 	const uint32_t n =
 		p->login_failures < QD_BACKOFF_DOUBLINGS ? p->login_failures : QD_BACKOFF_DOUBLINGS;
@@ -76,13 +76,13 @@ static void back_off(struct qd_turn *t, struct qd_path *p)
 	/* An owner is in a hurry: its lease runs, and after a power loss of the target nothing may be fenced before it is
 	 * back (case 15, measured: the window is its own way back in). */
 	const struct qd_span most =
-		t->a->state == QD_ARB_OWNER ? qd_span_div(t->times->look, 4) : t->times->look;
+		t->a->state == QD_ARB_OWNER ? qd_span_div(t->times->poll, 4) : t->times->poll;
 	if (wait.ns > most.ns)
 		wait = most;
 	p->retry_at = qd_mono_add(t->now, wait);
 }
 
-void qd_path_teardown(struct qd_turn *t, uint32_t path)
+void qd_path_teardown(struct qd_arb_context *t, uint32_t path)
 {
 	struct qd_path *p = &t->a->paths[path];
 	if (p->state == QD_PATH_DOWN || p->state == QD_PATH_CLOSING || p->state == QD_PATH_BAD)
@@ -92,7 +92,7 @@ void qd_path_teardown(struct qd_turn *t, uint32_t path)
 	qd_arb_act(t, QD_ACTION_TEARDOWN)->u.path = path;
 }
 
-static void login(struct qd_turn *t, uint32_t path)
+static void login(struct qd_arb_context *t, uint32_t path)
 {
 	struct qd_path *p = &t->a->paths[path];
 	struct qd_action *action = NULL;
@@ -100,18 +100,18 @@ static void login(struct qd_turn *t, uint32_t path)
 	p->key = (struct qd_key){0};
 	p->logins++;
 	qd_arb_trace(t, QD_TRACE_LOGIN, path, p->login_failures + 1, 0);
-	const struct qd_span limit = t->a->state == QD_ARB_OWNER ? t->times->look : t->times->renew;
+	const struct qd_span limit = t->a->state == QD_ARB_OWNER ? t->times->poll : t->times->renew;
 	(void)qd_op_start(t, QD_OP_LOGIN, path, QD_ROLE_PATH, qd_mono_add(t->now, limit), &action);
 }
 
-static void probe(struct qd_turn *t, uint32_t path, enum qd_op_kind kind)
+static void probe(struct qd_arb_context *t, uint32_t path, enum qd_op_kind kind)
 {
 	struct qd_action *action = NULL;
 	t->a->paths[path].state = QD_PATH_PROBING;
 	(void)qd_op_start(t, kind, path, QD_ROLE_PATH, qd_mono_add(t->now, t->times->renew), &action);
 }
 
-static void fail(struct qd_turn *t, uint32_t path, enum qd_outcome outcome)
+static void fail(struct qd_arb_context *t, uint32_t path, enum qd_outcome outcome)
 {
 	struct qd_path *p = &t->a->paths[path];
 	p->last_error = outcome;
@@ -127,7 +127,7 @@ static void fail(struct qd_turn *t, uint32_t path, enum qd_outcome outcome)
 		qd_path_teardown(t, path);
 }
 
-static void ready(struct qd_turn *t, uint32_t path)
+static void ready(struct qd_arb_context *t, uint32_t path)
 {
 	struct qd_path *p = &t->a->paths[path];
 	p->state = QD_PATH_READY;
@@ -137,10 +137,10 @@ static void ready(struct qd_turn *t, uint32_t path)
 	qd_arb_trace(t, QD_TRACE_PATH_READY, path, 0, 0);
 }
 
-static void judge_disk(struct qd_turn *t, uint32_t path, const struct qd_answer *answer)
+static void validate_disk(struct qd_arb_context *t, uint32_t path, const struct qd_answer *answer)
 {
 	struct qd_path *p = &t->a->paths[path];
-	enum qd_disk_verdict disk = qd_disk_judge(t, answer->u.disk, answer->u.superblock, answer->u.lun);
+	enum qd_disk_verdict disk = qd_disk_validate(t, answer->u.disk, answer->u.superblock, answer->u.lun);
 	if (disk == QD_DISK_OK && qd_compare_refuses(t->a, path))
 		disk = QD_DISK_SPLIT;
 	p->disk = disk;
@@ -156,7 +156,7 @@ static void judge_disk(struct qd_turn *t, uint32_t path, const struct qd_answer 
 	p->login_failures++;
 }
 
-static void learn_capabilities(struct qd_turn *t, uint32_t path, const struct qd_answer *answer)
+static void learn_capabilities(struct qd_arb_context *t, uint32_t path, const struct qd_answer *answer)
 {
 	struct qd_arbiter *a = t->a;
 	/* An old target without REPORT CAPABILITIES is asked for APTPL once, at the first REGISTER. */
@@ -168,7 +168,7 @@ static void learn_capabilities(struct qd_turn *t, uint32_t path, const struct qd
 	ready(t, path);
 }
 
-void qd_path_answer(struct qd_turn *t, const struct qd_op_slot *slot, const struct qd_answer *answer)
+void qd_path_answer(struct qd_arb_context *t, const struct qd_op_slot *slot, const struct qd_answer *answer)
 {
 	const uint32_t path = slot->path;
 	struct qd_path *p = &t->a->paths[path];
@@ -194,7 +194,7 @@ void qd_path_answer(struct qd_turn *t, const struct qd_op_slot *slot, const stru
 		return;
 	}
 	if (slot->kind == QD_OP_READ_SUPERBLOCK && answer->outcome == QD_OUTCOME_GOOD)
-		judge_disk(t, path, answer);
+		validate_disk(t, path, answer);
 	else if (slot->kind == QD_OP_REPORT_CAPABILITIES &&
 		 (answer->outcome == QD_OUTCOME_GOOD || answer->outcome == QD_OUTCOME_UNSUPPORTED))
 		learn_capabilities(t, path, answer);
@@ -202,7 +202,7 @@ void qd_path_answer(struct qd_turn *t, const struct qd_op_slot *slot, const stru
 		fail(t, path, answer->outcome);
 }
 
-void qd_path_lost(struct qd_turn *t, uint32_t path)
+void qd_path_lost(struct qd_arb_context *t, uint32_t path)
 {
 	struct qd_arbiter *a = t->a;
 	struct qd_path *p = &a->paths[path];
@@ -230,7 +230,7 @@ void qd_path_lost(struct qd_turn *t, uint32_t path)
 		a->batch.open = 0; /* what was not answered stays UNKNOWN */
 }
 
-void qd_path_think(struct qd_turn *t)
+void qd_path_tick(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (a->state == QD_ARB_RETIRING)

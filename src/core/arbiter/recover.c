@@ -4,26 +4,26 @@
 #include "core/arbiter/internal.h"
 
 /* What may be done without waiting for C or W is bound to the running lease. */
-static bool inside_lease(const struct qd_turn *t)
+static bool inside_lease(const struct qd_arb_context *t)
 {
 	return qd_lease_runs(&t->node->lease, t->now);
 }
 
-static bool record_is_mine(const struct qd_turn *t)
+static bool record_is_mine(const struct qd_arb_context *t)
 {
 	const struct qd_owner_record *n = &t->a->newest;
 	return n->state == QD_RECORD_TAKEN && n->node_id == t->config->node_id &&
 	       n->epoch == t->a->own.epoch && n->incarnation == t->a->incarnation;
 }
 
-static void lost(struct qd_turn *t)
+static void lost(struct qd_arb_context *t)
 {
 	t->a->own.lost = true;
 	t->a->stats.losses++;
 	qd_leave_stop(t);
 }
 
-static void round_now(struct qd_turn *t, struct qd_key present)
+static void round_now(struct qd_arb_context *t, struct qd_key present)
 {
 	struct qd_arbiter *a = t->a;
 	qd_batch_round(t, QD_STEP_ROUND, a->own.path, present);
@@ -31,14 +31,14 @@ static void round_now(struct qd_turn *t, struct qd_key present)
 	a->own.need_check = true;
 }
 
-static void go_on_after_register(struct qd_turn *t)
+static void go_on_after_register(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (a->own.after_register == QD_STEP_REPREEMPT) {
 		qd_batch_preempt(t, QD_STEP_REPREEMPT, a->own.path, a->own.preempt);
 		return;
 	}
-	qd_batch_begin(t, QD_STEP_RERESERVE, a->own.path, qd_arb_patience(t, a->own.path));
+	qd_batch_begin(t, QD_STEP_RERESERVE, a->own.path, qd_arb_timeout_span(t, a->own.path));
 	qd_batch_out(t, &(struct qd_pr_out_args){
 				.action = QD_PR_RESERVE,
 				.type = QD_PR_TYPE_WRITE_EXCLUSIVE,
@@ -47,7 +47,7 @@ static void go_on_after_register(struct qd_turn *t)
 }
 
 /* `then` needs a registered nexus: register if it is not, or if nobody knows. */
-static void with_registration(struct qd_turn *t, enum qd_step then, struct qd_key preempt)
+static void with_registration(struct qd_arb_context *t, enum qd_step then, struct qd_key preempt)
 {
 	struct qd_arbiter *a = t->a;
 	a->own.after_register = then;
@@ -59,7 +59,7 @@ static void with_registration(struct qd_turn *t, enum qd_step then, struct qd_ke
 }
 
 /* Own key of this incarnation holds: on this nexus, or on one that is gone. */
-static void mine_holds(struct qd_turn *t, struct qd_key holder)
+static void mine_holds(struct qd_arb_context *t, struct qd_key holder)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_key here = a->paths[a->own.path].key;
@@ -78,9 +78,9 @@ static void mine_holds(struct qd_turn *t, struct qd_key holder)
 	with_registration(t, QD_STEP_REPREEMPT, holder);
 }
 
-static void other_holds(struct qd_turn *t, struct qd_key holder)
+static void other_holds(struct qd_arb_context *t, struct qd_key holder)
 {
-	/* Case 15: a challenger strikes only a key that is C old, when this lease is over. Inside the lease, and with
+	/* Case 15: a challenger preempts only a key that is C old, when this lease is over. Inside the lease, and with
 	 * the newest record our own, the target has gone back to a state before our takeover.
 	 * Only a member's key can come back that way. */
 	const bool members =
@@ -95,7 +95,7 @@ static void other_holds(struct qd_turn *t, struct qd_key holder)
 	lost(t);
 }
 
-static void nobody_holds(struct qd_turn *t)
+static void nobody_holds(struct qd_arb_context *t)
 {
 	const struct qd_arbiter *a = t->a;
 	if (record_is_mine(t) && inside_lease(t)) {
@@ -108,7 +108,7 @@ static void nobody_holds(struct qd_turn *t)
 	lost(t);
 }
 
-static void judge(struct qd_turn *t, const struct qd_batch *b)
+static void classify(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_pr_reservation *r = &b->reservation;
@@ -129,15 +129,15 @@ static void judge(struct qd_turn *t, const struct qd_batch *b)
 	}
 }
 
-void qd_recover_think(struct qd_turn *t, uint32_t path)
+void qd_recover_tick(struct qd_arb_context *t, uint32_t path)
 {
-	qd_batch_begin(t, QD_STEP_CHECK, path, qd_arb_patience(t, path));
+	qd_batch_begin(t, QD_STEP_CHECK, path, qd_arb_timeout_span(t, path));
 	qd_batch_ask(t, QD_ROLE_RESERVATION);
 	qd_batch_ask(t, QD_ROLE_KEYS);
 	qd_batch_ask(t, QD_ROLE_RECORDS);
 }
 
-void qd_recover_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_recover_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	a->own.need_check = true; /* whatever was done, only a good round ends the recovery */
@@ -145,7 +145,7 @@ void qd_recover_done(struct qd_turn *t, const struct qd_batch *b)
 		return;
 	if (b->step == QD_STEP_CHECK) {
 		if (qd_batch_all_good(b))
-			judge(t, b);
+			classify(t, b);
 		return;
 	}
 	if (b->step == QD_STEP_REPREEMPT && b->outcome[QD_ROLE_OUT] == QD_OUTCOME_CONFLICT)

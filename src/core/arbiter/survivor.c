@@ -6,11 +6,12 @@
 void qd_evidence_show(const struct qd_node *n, struct qd_disk_evidence *out)
 {
 	const struct qd_arbiter *a = &n->arbiter;
-	const struct qd_sight *s = &a->sight;
+	const struct qd_observation *s = &a->observation;
 	const bool watches = a->state == QD_ARB_STANDBY && s->known && s->held;
 	*out = (struct qd_disk_evidence){
 		.key = s->held ? s->holder : (struct qd_key){0},
-		.newest_key = qd_key_make(n->config.cluster_tag, n->config.node_id, a->incarnation, a->beat),
+		.newest_key =
+			qd_key_make(n->config.cluster_tag, n->config.node_id, a->incarnation, a->renewal),
 		.disturbed = a->own.disturbed,
 		.polled = s->asked,
 		.key_seen = s->since,
@@ -21,7 +22,7 @@ void qd_evidence_show(const struct qd_node *n, struct qd_disk_evidence *out)
 
 /* ------------------------------------------------ standby */
 
-void qd_note_polled(struct qd_turn *t, const struct qd_batch *b, bool unbroken)
+void qd_note_polled(struct qd_arb_context *t, const struct qd_batch *b, bool unbroken)
 {
 	struct qd_arbiter *a = t->a;
 	if (!unbroken || qd_mono_before(a->watched, a->paths[b->path].since))
@@ -30,33 +31,33 @@ void qd_note_polled(struct qd_turn *t, const struct qd_batch *b, bool unbroken)
 }
 
 /* Any registration moves PRGENERATION, which the owner reads in every round. */
-bool qd_note_think(struct qd_turn *t)
+bool qd_note_tick(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_mono after = t->node->gate.note_after;
-	if (after.ns == 0 || qd_mono_before(after, a->note_sent) || !qd_mono_reached(t->now, a->look_after) ||
-	    !qd_arb_beats_left(a))
+	if (after.ns == 0 || qd_mono_before(after, a->note_sent) || !qd_mono_reached(t->now, a->poll_after) ||
+	    !qd_arb_renewals_left(a))
 		return false;
-	qd_batch_register_fresh(t, QD_STEP_NOTE, a->look_path);
+	qd_batch_register_fresh(t, QD_STEP_NOTE, a->poll_path);
 	return true;
 }
 
-void qd_note_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_note_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	t->a->note_sent = b->started;
-	t->a->next_look = t->now;
+	t->a->next_poll = t->now;
 }
 
 /* ------------------------------------------------ owner */
 
 /* No key that a permit covers may hold the disk again: not the next one, nor that of another path when this one fails. */
-void qd_revoke_think(struct qd_turn *t)
+void qd_revoke_tick(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_key last = t->node->gate.revoke;
-	if (qd_permit_covers(
-		    last, qd_key_make(t->config->cluster_tag, t->config->node_id, a->incarnation, a->beat)))
-		a->beat = qd_key_renewal(last);
+	if (qd_permit_covers(last, qd_key_make(t->config->cluster_tag, t->config->node_id, a->incarnation,
+					       a->renewal)))
+		a->renewal = qd_key_renewal(last);
 	for (uint32_t p = 0; p < t->config->path_count && QD_RULE(PERMIT_PATHS); p++)
 		if (p != a->own.path && qd_permit_covers(last, a->paths[p].key))
 			a->paths[p].key = (struct qd_key){0};
@@ -64,5 +65,5 @@ void qd_revoke_think(struct qd_turn *t)
 
 bool qd_revoke_is_due(const struct qd_node *n)
 {
-	return qd_permit_covers(n->gate.revoke, n->arbiter.sight.holder);
+	return qd_permit_covers(n->gate.revoke, n->arbiter.observation.holder);
 }

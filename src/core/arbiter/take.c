@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* TAKING: register, strike (or reserve), verify, preempt the other keys, read all records, write the own
+/* TAKING: register, preempt (or reserve), verify, preempt the other keys, read all records, write the own
  * one, one full round, announce. Each step after the last (arbitration.md section 3). */
 #include "core/arbiter/internal.h"
 
 /* At once again, as a rule: what was seen has changed. What keeps failing is paced. */
-static void note_failure(struct qd_turn *t)
+static void note_failure(struct qd_arb_context *t)
 {
 	if (++t->a->take_failures > 2)
-		t->a->take_after = qd_mono_add(t->now, t->times->look);
+		t->a->take_after = qd_mono_add(t->now, t->times->poll);
 }
 
 /* Nothing was sent that could have made this node the holder: look again. */
-static void back_to_standby(struct qd_turn *t)
+static void back_to_standby(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	qd_assert(!a->taking.exposed);
@@ -19,7 +19,7 @@ static void back_to_standby(struct qd_turn *t)
 	qd_watch_enter(t);
 }
 
-static void give_up(struct qd_turn *t, enum qd_step at, enum qd_outcome why)
+static void give_up(struct qd_arb_context *t, enum qd_step at, enum qd_outcome why)
 {
 	qd_arb_trace(t, QD_TRACE_TAKE_FAILED, at, why, 0);
 	if (!t->a->taking.exposed) {
@@ -30,27 +30,27 @@ static void give_up(struct qd_turn *t, enum qd_step at, enum qd_outcome why)
 	qd_leave_retire(t);
 }
 
-static void ask_holder(struct qd_turn *t)
+static void ask_holder(struct qd_arb_context *t)
 {
-	qd_batch_begin(t, QD_STEP_TAKEN, t->a->taking.path, qd_arb_patience(t, t->a->taking.path));
+	qd_batch_begin(t, QD_STEP_TAKEN, t->a->taking.path, qd_arb_timeout_span(t, t->a->taking.path));
 	qd_batch_ask(t, QD_ROLE_RESERVATION);
 	qd_batch_ask(t, QD_ROLE_KEYS);
 	qd_batch_ask(t, QD_ROLE_RECORDS);
 }
 
-static void strike(struct qd_turn *t)
+static void preempt_holder(struct qd_arb_context *t)
 {
 	struct qd_taking *k = &t->a->taking;
 	k->exposed = true;
-	if (qd_mono_is_never(k->struck_at))
-		k->struck_at = t->now;
-	t->a->stats.strikes++;
+	if (qd_mono_is_never(k->preempted_at))
+		k->preempted_at = t->now;
+	t->a->stats.preempts++;
 	if (!k->by_reserve) {
 		/* The key that is C old, not the one that holds now: a swap inside the target, no window. */
-		qd_batch_preempt(t, QD_STEP_STRIKE, k->path, k->target);
+		qd_batch_preempt(t, QD_STEP_PREEMPT, k->path, k->target);
 		return;
 	}
-	qd_batch_begin(t, QD_STEP_STRIKE, k->path, qd_arb_patience(t, k->path));
+	qd_batch_begin(t, QD_STEP_PREEMPT, k->path, qd_arb_timeout_span(t, k->path));
 	qd_batch_out(t, &(struct qd_pr_out_args){
 				.action = QD_PR_RESERVE,
 				.type = QD_PR_TYPE_WRITE_EXCLUSIVE,
@@ -58,19 +58,19 @@ static void strike(struct qd_turn *t)
 			});
 }
 
-static void register_key(struct qd_turn *t)
+static void register_key(struct qd_arb_context *t)
 {
 	struct qd_taking *k = &t->a->taking;
 	if (!k->by_reserve && qd_key_node(k->target) == t->config->node_id) {
 		/* LIO keeps the registration of an initiator over sessions and restarts of this process: then the
-		 * reservation follows the new key, and this command is the strike. */
+		 * reservation follows the new key, and this command is the preempt. */
 		k->exposed = true;
-		k->struck_at = t->now;
+		k->preempted_at = t->now;
 	}
 	qd_batch_register_fresh(t, QD_STEP_TAKE_REGISTER, k->path);
 }
 
-void qd_take_begin(struct qd_turn *t, const struct qd_taking *plan)
+void qd_take_begin(struct qd_arb_context *t, const struct qd_taking *plan)
 {
 	struct qd_arbiter *a = t->a;
 	a->taking = *plan;
@@ -78,11 +78,12 @@ void qd_take_begin(struct qd_turn *t, const struct qd_taking *plan)
 	if (qd_key_is_none(a->paths[plan->path].key))
 		register_key(t);
 	else
-		strike(t);
+		preempt_holder(t);
 }
 
 /* What to do with an answer other than GOOD. A unit attention means that the command was not executed: again. */
-static void not_good(struct qd_turn *t, const struct qd_batch *b, void (*again)(struct qd_turn *))
+static void not_good(struct qd_arb_context *t, const struct qd_batch *b,
+		     void (*again)(struct qd_arb_context *))
 {
 	struct qd_taking *k = &t->a->taking;
 	const enum qd_outcome o = qd_batch_worst(b);
@@ -96,7 +97,7 @@ static void not_good(struct qd_turn *t, const struct qd_batch *b, void (*again)(
 	give_up(t, b->step, o);
 }
 
-static void registered(struct qd_turn *t, const struct qd_batch *b)
+static void registered(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_taking *k = &t->a->taking;
 	const enum qd_outcome o = b->outcome[QD_ROLE_OUT];
@@ -113,10 +114,10 @@ static void registered(struct qd_turn *t, const struct qd_batch *b)
 	if (k->exposed)
 		ask_holder(t);
 	else
-		strike(t);
+		preempt_holder(t);
 }
 
-static void struck(struct qd_turn *t, const struct qd_batch *b)
+static void holder_preempted(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_taking *k = &t->a->taking;
 	const enum qd_outcome o = b->outcome[QD_ROLE_OUT];
@@ -127,11 +128,11 @@ static void struck(struct qd_turn *t, const struct qd_batch *b)
 	const bool refused = o == QD_OUTCOME_UNSUPPORTED && !k->by_reserve;
 	if ((refused || o == QD_OUTCOME_BUSY) && k->retries < QD_RETRIES_MAX) {
 		k->retries++; /* PREEMPT AND ABORT refused: PREEMPT; busy: once more */
-		strike(t);
+		preempt_holder(t);
 		return;
 	}
 	if (o == QD_OUTCOME_CONFLICT && !k->by_reserve && !QD_RULE(STRIKE_NAMES_SEEN_KEY)) {
-		ask_holder(t); /* mutant: whichever key holds now is struck next */
+		ask_holder(t); /* mutant: whichever key holds now is preempted next */
 		return;
 	}
 	if (qd_outcome_not_executed(o) || o == QD_OUTCOME_CONFLICT) {
@@ -146,10 +147,10 @@ static void struck(struct qd_turn *t, const struct qd_batch *b)
 	give_up(t, b->step, o);
 }
 
-static void back_out(struct qd_turn *t)
+static void back_out(struct qd_arb_context *t)
 {
 	t->a->reserve_failures++;
-	qd_batch_begin(t, QD_STEP_BACK_OUT, t->a->taking.path, qd_arb_patience(t, t->a->taking.path));
+	qd_batch_begin(t, QD_STEP_BACK_OUT, t->a->taking.path, qd_arb_timeout_span(t, t->a->taking.path));
 	qd_batch_out(t, &(struct qd_pr_out_args){
 				.action = QD_PR_RELEASE,
 				.type = QD_PR_TYPE_WRITE_EXCLUSIVE,
@@ -158,7 +159,7 @@ static void back_out(struct qd_turn *t)
 }
 
 /* Case 3: an unreserved disk that changed between the last look and the RESERVE was not ownerless. */
-static bool reserve_is_stale(struct qd_turn *t, const struct qd_batch *b)
+static bool reserve_is_stale(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	const struct qd_arbiter *a = t->a;
 	const struct qd_taking *k = &a->taking;
@@ -170,21 +171,21 @@ static bool reserve_is_stale(struct qd_turn *t, const struct qd_batch *b)
 		qd_arb_trace(t, QD_TRACE_TAKE_RECORD, 0, 0, 0);
 		return true;
 	}
-	if (b->reservation.generation == k->generation && a->sight.known)
+	if (b->reservation.generation == k->generation && a->observation.known)
 		return false;
 	qd_arb_trace(t, QD_TRACE_TAKE_CHANGED, k->generation, b->reservation.generation, 0);
 	return true;
 }
 
-static void read_records(struct qd_turn *t)
+static void read_records(struct qd_arb_context *t)
 {
-	qd_batch_begin(t, QD_STEP_TAKE_RECORDS, t->a->taking.path, qd_arb_patience(t, t->a->taking.path));
+	qd_batch_begin(t, QD_STEP_TAKE_RECORDS, t->a->taking.path, qd_arb_timeout_span(t, t->a->taking.path));
 	qd_batch_ask(t, QD_ROLE_RECORDS);
 }
 
-/* The next key that is not of this nexus or another path of this process: the loser's, of whoever was struck before and
- * not cleaned away, of earlier sessions of this node. A live challenger among them finds out at its strike. */
-static void clean(struct qd_turn *t)
+/* The next key that is not of this nexus or another path of this process: the loser's, of whoever was preempted before and
+ * not cleaned away, of earlier sessions of this node. A live challenger among them finds out at its preempt. */
+static void clean(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (a->keys_next < a->keys_count && QD_RULE(PREEMPT_OTHER_KEYS)) {
@@ -202,7 +203,7 @@ static void clean(struct qd_turn *t)
 	a->comparing.next_at = t->now;
 }
 
-static void holder_known(struct qd_turn *t, const struct qd_batch *b)
+static void holder_known(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	struct qd_taking *k = &a->taking;
@@ -218,14 +219,14 @@ static void holder_known(struct qd_turn *t, const struct qd_batch *b)
 	    k->retries < QD_RETRIES_MAX) {
 		k->retries++;
 		k->target = r->holder;
-		strike(t); /* mutant */
+		preempt_holder(t); /* mutant */
 		return;
 	}
 	if (!holder && QD_RULE(VERIFY_HOLDER)) {
 		if (!k->by_reserve && r->held && qd_key_equal(r->holder, k->target) &&
 		    k->retries < QD_RETRIES_MAX) {
-			k->retries++; /* registering did not carry the reservation along: now strike */
-			strike(t);
+			k->retries++; /* registering did not carry the reservation along: now preempt */
+			preempt_holder(t);
 			return;
 		}
 		qd_arb_trace(t, QD_TRACE_TAKE_NOT_HOLDER, r->holder.value, mine.value, 0);
@@ -240,7 +241,7 @@ static void holder_known(struct qd_turn *t, const struct qd_batch *b)
 	clean(t);
 }
 
-static void cleaned(struct qd_turn *t, const struct qd_batch *b)
+static void cleaned(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	const enum qd_outcome o = b->outcome[QD_ROLE_OUT];
 	qd_arb_trace(t, QD_TRACE_CLEANED, b->rest_key.value, o, 0);
@@ -257,24 +258,24 @@ static void cleaned(struct qd_turn *t, const struct qd_batch *b)
 	}
 }
 
-static void write_record(struct qd_turn *t)
+static void write_record(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	struct qd_taking *k = &a->taking;
 	const uint64_t counter = QD_RULE(EPOCH_ABOVE_ALL) ? a->max_counter : qd_epoch_counter(a->mine.epoch);
 	const uint64_t least = t->node->gate.least;
 	k->epoch = qd_epoch_make(counter + 1 < least ? least : counter + 1, t->config->node_id);
-	qd_batch_begin(t, QD_STEP_TAKE_WRITE, k->path, qd_arb_patience(t, k->path));
+	qd_batch_begin(t, QD_STEP_TAKE_WRITE, k->path, qd_arb_timeout_span(t, k->path));
 	qd_batch_write(t, QD_RECORD_TAKEN, k->epoch, 0, 0);
 }
 
-static void last_round(struct qd_turn *t)
+static void last_round(struct qd_arb_context *t)
 {
 	const struct qd_taking *k = &t->a->taking;
 	qd_batch_round(t, QD_STEP_LAST_ROUND, k->path, t->a->paths[k->path].key);
 }
 
-/* A target that has forgotten its last seconds shows an earlier key than that of the recorded owner, whose rights still run. */
+/* A target that has forgotten its last seconds shows an earlier key than that of the recorded owner, whose leases still run. */
 static uint32_t owner_before(const struct qd_taking *k)
 {
 	if (k->by_reserve)
@@ -282,7 +283,7 @@ static uint32_t owner_before(const struct qd_taking *k)
 	return k->recorded == qd_key_node(k->target) || !QD_RULE(EXTRA_RECORDED) ? qd_key_node(k->target) : 0;
 }
 
-static void announce(struct qd_turn *t, struct qd_mono round_start)
+static void announce(struct qd_arb_context *t, struct qd_mono round_start)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_taking *k = &a->taking;
@@ -291,15 +292,15 @@ static void announce(struct qd_turn *t, struct qd_mono round_start)
 		.path = k->path,
 		.start_at = k->start_at,
 		.earlier_end = k->released ? QD_MONO_ZERO : k->start_at,
-		.struck_node = owner_before(k),
-		.generation = a->sight.generation,
+		.preempted_node = owner_before(k),
+		.generation = a->observation.generation,
 		.scrub = true, /* once at the beginning: what others left registered */
 	};
 	a->max_counter =
 		qd_epoch_counter(k->epoch) > a->max_counter ? qd_epoch_counter(k->epoch) : a->max_counter;
 	a->stats.takeovers++;
 	a->take_failures = 0;
-	qd_own_enter(t, round_start);
+	qd_defend_enter(t, round_start);
 }
 
 /* What this round read is the record that was written: it is durable, readable and this disk's. */
@@ -308,7 +309,7 @@ static bool record_read_back(const struct qd_arbiter *a)
 	return a->mine.epoch == a->taking.epoch && a->mine.state == QD_RECORD_TAKEN;
 }
 
-static void round_done(struct qd_turn *t, const struct qd_batch *b)
+static void round_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_taking *k = &a->taking;
@@ -331,7 +332,7 @@ static void round_done(struct qd_turn *t, const struct qd_batch *b)
 		qd_leave_retire(t);
 		return;
 	}
-	qd_watch_saw(t, b);
+	qd_watch_observed(t, b);
 	/* The own epoch is on the disk, and on any that follows it: a copy without it is older. */
 	qd_disk_note(t);
 	announce(t, QD_RULE(TAKEOVER_LEASE) ? b->started : t->now);
@@ -340,20 +341,21 @@ static void round_done(struct qd_turn *t, const struct qd_batch *b)
 static struct qd_mono expires_at(const struct qd_node *n)
 {
 	const struct qd_taking *k = &n->arbiter.taking;
-	return QD_RULE(TAKEOVER_EXPIRES) ? qd_mono_add(k->struck_at, n->config.times.begin_stop) : QD_NEVER;
+	return QD_RULE(TAKEOVER_EXPIRES) ? qd_mono_add(k->preempted_at, n->config.times.begin_stop)
+					 : QD_NEVER;
 }
 
-static bool expired(struct qd_turn *t, enum qd_step at)
+static bool expired(struct qd_arb_context *t, enum qd_step at)
 {
 	if (!qd_mono_reached(t->now, expires_at(t->node)))
 		return false;
-	qd_arb_trace(t, QD_TRACE_TAKE_EXPIRED, at, (uint64_t)qd_mono_sub(t->now, t->a->taking.struck_at).ns,
-		     0);
+	qd_arb_trace(t, QD_TRACE_TAKE_EXPIRED, at,
+		     (uint64_t)qd_mono_sub(t->now, t->a->taking.preempted_at).ns, 0);
 	qd_leave_retire(t);
 	return true;
 }
 
-static void recorded(struct qd_turn *t, const struct qd_batch *b)
+static void recorded(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	if (QD_RULE(LAST_ROUND))
 		last_round(t);
@@ -361,7 +363,7 @@ static void recorded(struct qd_turn *t, const struct qd_batch *b)
 		announce(t, b->started);
 }
 
-void qd_take_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_take_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	if (expired(t, b->step))
 		return;
@@ -371,8 +373,8 @@ void qd_take_done(struct qd_turn *t, const struct qd_batch *b)
 	}
 	if (b->step == QD_STEP_TAKE_REGISTER) {
 		registered(t, b);
-	} else if (b->step == QD_STEP_STRIKE) {
-		struck(t, b);
+	} else if (b->step == QD_STEP_PREEMPT) {
+		holder_preempted(t, b);
 	} else if (b->step == QD_STEP_TAKEN) {
 		holder_known(t, b);
 	} else if (b->step == QD_STEP_CLEAN) {
@@ -397,7 +399,7 @@ void qd_take_done(struct qd_turn *t, const struct qd_batch *b)
 	}
 }
 
-void qd_take_think(struct qd_turn *t)
+void qd_take_tick(struct qd_arb_context *t)
 {
 	struct qd_taking *k = &t->a->taking;
 	if (expired(t, t->a->batch.step) || !k->compares || !qd_batch_idle(t->a))
@@ -405,7 +407,7 @@ void qd_take_think(struct qd_turn *t)
 	if (!qd_path_ready(t->a, k->path)) {
 		give_up(t, QD_STEP_COMPARE, QD_OUTCOME_UNKNOWN);
 	} else if (qd_compare_is_due(t, k->path) && QD_RULE(PATHS_BEFORE_TAKE)) {
-		(void)qd_compare_think(t, k->path); /* or after its pause */
+		(void)qd_compare_tick(t, k->path); /* or after its pause */
 	} else {
 		k->compares = false;
 		read_records(t);

@@ -4,34 +4,34 @@
 
 /* Own-node keys that change while this process sends none: a machine with our node id beats. As many as paths may
  * still land late from before; one more cannot. */
-static bool identity_is_copied(const struct qd_turn *t)
+static bool identity_is_copied(const struct qd_arb_context *t)
 {
-	return t->a->own_node_beats > t->config->path_count + 1;
+	return t->a->own_node_renewals > t->config->path_count + 1;
 }
 
-void qd_watch_enter(struct qd_turn *t)
+void qd_watch_enter(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	qd_arb_move(t, QD_ARB_STANDBY);
-	a->look_retries = 0;
-	a->next_look = t->now;
+	a->poll_retries = 0;
+	a->next_poll = t->now;
 }
 
 /* Challengers of an unreserved disk disturb each other: the REGISTER of one starts the wait of all others anew. So they
  * come at different moments, spread the wider the more of them there are and the oftener it went wrong. */
-static void draw_jitter(struct qd_turn *t)
+static void draw_jitter(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const uint64_t range =
-		((uint64_t)t->times->look.ns * (1 + a->member_top / 4))
+		((uint64_t)t->times->poll.ns * (1 + a->member_top / 4))
 		<< (a->reserve_failures < QD_JITTER_DOUBLINGS ? a->reserve_failures : QD_JITTER_DOUBLINGS);
 	a->jitter.ns = (int64_t)qd_rand_below(&a->rand, range);
 }
 
 /* `moved`: another key than before, in one and the same session. */
-static void sight_is_new(struct qd_turn *t, const struct qd_pr_reservation *r, bool moved)
+static void observation_is_new(struct qd_arb_context *t, const struct qd_pr_reservation *r, bool moved)
 {
-	struct qd_sight *s = &t->a->sight;
+	struct qd_observation *s = &t->a->observation;
 	s->since = t->now;
 	if (moved && r->held)
 		t->a->take_failures = 0; /* somebody is there and beats */
@@ -44,13 +44,13 @@ static void sight_is_new(struct qd_turn *t, const struct qd_pr_reservation *r, b
 		qd_arb_trace(t, QD_TRACE_SIGHT_UNRESERVED, r->generation, 0, 0);
 	if (moved && r->held && qd_key_tag(r->holder) == t->config->cluster_tag &&
 	    qd_key_node(r->holder) == t->config->node_id && t->a->state == QD_ARB_STANDBY)
-		t->a->own_node_beats++;
+		t->a->own_node_renewals++;
 }
 
-void qd_watch_saw(struct qd_turn *t, const struct qd_batch *b)
+void qd_watch_observed(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
-	struct qd_sight *s = &a->sight;
+	struct qd_observation *s = &a->observation;
 	const struct qd_pr_reservation *r = &b->reservation;
 	const bool same = s->known && s->held == r->held &&
 			  (!r->held || (qd_key_equal(s->holder, r->holder) && s->type == r->type));
@@ -58,37 +58,37 @@ void qd_watch_saw(struct qd_turn *t, const struct qd_batch *b)
 	const bool moved =
 		!r->held && s->known && s->generation != r->generation && QD_RULE(UNRESERVED_RESTART);
 	/* Case 15 and case 6: a target that restarted may have gone back to an old key; what was seen through an
-	 * earlier session does not age on. A session that has been up since before the sight vouches for it. */
+	 * earlier session does not age on. A session that has been up since before the observation vouches for it. */
 	const bool continuous = qd_mono_before(a->paths[b->path].since, s->since) ||
 				a->paths[b->path].since.ns == s->since.ns;
-	/* Case 5: two machines with one id have the same keys. One that was struck can be back when C has passed unseen. */
+	/* Case 5: two machines with one id have the same keys. One that was preempted can be back when C has passed unseen. */
 	const bool missed = s->known && s->generation != r->generation &&
-			    qd_mono_reached(t->now, qd_mono_add(s->last_look, t->times->challenge));
+			    qd_mono_reached(t->now, qd_mono_add(s->last_poll, t->times->challenge));
 	const bool restart =
 		(!continuous || missed) && (r->held ? QD_RULE(SIGHT_RESTART) : QD_RULE(UNRESERVED_RESTART));
 
 	if (!continuous || !s->known)
-		a->own_node_beats = 0; /* a target that restarted may show old keys of ours */
+		a->own_node_renewals = 0; /* a target that restarted may show old keys of ours */
 	qd_note_polled(t, b, s->known && continuous && !missed);
 	if (!same || moved || restart)
-		sight_is_new(t, r, continuous && s->known && !same);
-	const bool beat = s->known && r->held && !same; /* made after the look before this one began */
-	*s = (struct qd_sight){
+		observation_is_new(t, r, continuous && s->known && !same);
+	const bool renewal = s->known && r->held && !same; /* made after the look before this one began */
+	*s = (struct qd_observation){
 		.known = true,
 		.held = r->held,
 		.holder = r->holder,
 		.type = r->type,
 		.generation = r->generation,
 		.since = s->since,
-		.last_look = t->now,
+		.last_poll = t->now,
 		.asked = b->started,
-		.beat_due = beat ? qd_mono_add(s->asked, t->times->renew) : s->beat_due,
+		.renewal_due = renewal ? qd_mono_add(s->asked, t->times->renew) : s->renewal_due,
 	};
 }
 
-void qd_watch_unit_attention(struct qd_turn *t, enum qd_outcome outcome, uint32_t path)
+void qd_watch_unit_attention(struct qd_arb_context *t, enum qd_outcome outcome, uint32_t path)
 {
-	struct qd_sight *s = &t->a->sight;
+	struct qd_observation *s = &t->a->observation;
 	const bool reset = outcome == QD_OUTCOME_UA_RESET;
 	if (!s->known || outcome == QD_OUTCOME_UA_OTHER || (s->held && !reset))
 		return;
@@ -98,7 +98,7 @@ void qd_watch_unit_attention(struct qd_turn *t, enum qd_outcome outcome, uint32_
 	s->known = false;
 }
 
-void qd_watch_records(struct qd_turn *t, const struct qd_answer *answer)
+void qd_watch_records(struct qd_arb_context *t, const struct qd_answer *answer)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_owner_record *newest = NULL;
@@ -130,7 +130,7 @@ void qd_watch_records(struct qd_turn *t, const struct qd_answer *answer)
 }
 
 /* Zeros: a disk that was formatted anew keeps the cluster's epochs, in a record that is no machine's. */
-static bool machine_is_other(const struct qd_turn *t)
+static bool machine_is_other(const struct qd_arb_context *t)
 {
 	static const uint8_t nobody[QD_QDISK_ID_BYTES];
 	const struct qd_owner_record *m = &t->a->mine;
@@ -140,28 +140,28 @@ static bool machine_is_other(const struct qd_turn *t)
 
 /* With views a new machine has a vote only when one that is quorate without its node has taken it in: then it stands in the
  * place of the machine that wrote the record. Of the two the later one does, however long the earlier one was away. */
-static bool has_its_place(const struct qd_turn *t)
+static bool has_its_place(const struct qd_arb_context *t)
 {
 	const struct qd_cluster *c = &t->node->cluster;
 	const bool later = t->a->incarnation > t->a->mine.incarnation || !QD_RULE(LATER_MACHINE);
-	return t->config->has_cluster && c->kept.has_vote && (c->vote_is_new || later);
+	return t->config->has_cluster && c->stored.has_vote && (c->vote_is_new || later);
 }
 
 /* With views the place may be this machine's later on, or the other one may end: it goes on looking. */
-static bool wait_for_place(struct qd_turn *t)
+static bool wait_for_place(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (!t->config->has_cluster)
 		return false;
-	if (qd_mono_reached(t->now, qd_mono_add(a->sight.since, qd_arb_challenge(t->node))))
-		a->own_node_beats = 0;
+	if (qd_mono_reached(t->now, qd_mono_add(a->observation.since, qd_arb_challenge(t->node))))
+		a->own_node_renewals = 0;
 	return true;
 }
 
-static bool refuse_copied_identity(struct qd_turn *t)
+static bool refuse_copied_identity(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
-	a->replaced = qd_place_is_lost(t);
+	a->replaced = qd_replacement_is_lost(t);
 	const bool replaced = a->replaced || (machine_is_other(t) && !has_its_place(t));
 	if (!QD_RULE(COPIED_IDENTITY) || (!replaced && !identity_is_copied(t)))
 		return false;
@@ -178,59 +178,61 @@ static bool refuse_copied_identity(struct qd_turn *t)
 	return true;
 }
 
-static void mind_heir(struct qd_turn *t)
+static void handle_successor(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_owner_record *n = &a->newest;
 	const bool offered = n->state == QD_RECORD_TAKEN && n->heir == t->config->node_id;
 	const bool released_to_me = n->state == QD_RECORD_RELEASED && n->heir == t->config->node_id;
 
-	if (a->heir_mode) {
-		if ((offered && n->epoch == a->heir_epoch && n->heir_turn == a->heir_turn) || released_to_me)
+	if (a->successor_mode) {
+		if ((offered && n->epoch == a->successor_epoch && n->heir_turn == a->successor_turn) ||
+		    released_to_me)
 			return;
-		a->heir_mode = false;
+		a->successor_mode = false;
 		qd_arb_trace(t, QD_TRACE_HEIR_OVER, 0, 0, 0);
 	}
-	if (!offered || !t->node->gate.bids || (n->epoch == a->heir_epoch && n->heir_turn == a->heir_turn))
+	if (!offered || !t->node->gate.bids ||
+	    (n->epoch == a->successor_epoch && n->heir_turn == a->successor_turn))
 		return; /* an offer is answered once */
-	a->heir_mode = true;
-	a->heir_epoch = n->epoch;
-	a->heir_turn = n->heir_turn;
+	a->successor_mode = true;
+	a->successor_epoch = n->epoch;
+	a->successor_turn = n->heir_turn;
 	qd_arb_trace(t, QD_TRACE_HEIR_MODE, n->epoch, n->heir_turn, 0);
 	/* A fresh key shows the owner that somebody is there; a still registered old one would not. */
-	qd_batch_register_fresh(t, QD_STEP_HEIR_REGISTER, a->look_path);
+	qd_batch_register_fresh(t, QD_STEP_SUCCESSOR_REGISTER, a->poll_path);
 }
 
 bool qd_watch_holder_released(const struct qd_arbiter *a)
 {
 	const struct qd_owner_record *n = &a->newest;
-	const struct qd_key holder = a->sight.holder;
-	return n->state == QD_RECORD_RELEASED && a->sight.held && qd_key_node(holder) == n->node_id &&
+	const struct qd_key holder = a->observation.holder;
+	return n->state == QD_RECORD_RELEASED && a->observation.held && qd_key_node(holder) == n->node_id &&
 	       qd_key_incarnation(holder) == (n->incarnation & QD_INCARNATION_KEY_MASK);
 }
 
 /* With views only who needs the disk for one takes it; the others know that they could. */
-static bool gate_is_closed(struct qd_turn *t)
+static bool gate_is_closed(struct qd_arb_context *t)
 {
 	t->a->takeable = true;
 	return !t->node->gate.take;
 }
 
-static void plan_strike(struct qd_turn *t, bool released)
+static void plan_preempt(struct qd_arb_context *t, bool released)
 {
 	if (gate_is_closed(t))
 		return;
 	struct qd_arbiter *a = t->a;
-	const struct qd_sight *s = &a->sight;
+	const struct qd_observation *s = &a->observation;
 	const struct qd_taking plan = {
 		.by_reserve = false,
 		.target = s->holder,
 		.released = released,
-		.path = a->look_path,
+		.path = a->poll_path,
 		.start_at = !released && QD_RULE(START_WAIT) ? qd_mono_add(s->since, qd_arb_wait(t->node))
 							     : t->now,
 		.recorded = t->a->newest.state == QD_RECORD_NONE ? 0 : t->a->newest.node_id,
-		.struck_at = QD_NEVER,
+		.preempted_at = QD_NEVER,
 	};
 	if (released)
 		qd_arb_trace(t, QD_TRACE_STRIKE_RELEASED, s->holder.value, a->newest.epoch, 0);
@@ -240,22 +242,22 @@ static void plan_strike(struct qd_turn *t, bool released)
 	qd_take_begin(t, &plan);
 }
 
-static void plan_reserve(struct qd_turn *t, bool released)
+static void plan_reserve(struct qd_arb_context *t, bool released)
 {
 	if (gate_is_closed(t))
 		return;
 	struct qd_arbiter *a = t->a;
-	const struct qd_sight *s = &a->sight;
+	const struct qd_observation *s = &a->observation;
 	const struct qd_taking plan = {
 		.by_reserve = true,
 		.released = released,
 		.released_epoch = a->newest.epoch,
 		.recorded = a->newest.state == QD_RECORD_NONE ? 0 : a->newest.node_id,
-		.path = a->look_path,
+		.path = a->poll_path,
 		.generation = s->generation,
 		.start_at = released || !QD_RULE(START_WAIT) ? t->now
 							     : qd_mono_add(s->since, qd_arb_wait(t->node)),
-		.struck_at = QD_NEVER,
+		.preempted_at = QD_NEVER,
 	};
 	if (released)
 		qd_arb_trace(t, QD_TRACE_RESERVE_RELEASED, a->newest.epoch, 0, 0);
@@ -264,36 +266,36 @@ static void plan_reserve(struct qd_turn *t, bool released)
 	qd_take_begin(t, &plan);
 }
 
-/* W after the sight, and a little more that differs from node to node: an unreserved disk is not raced for. */
+/* W after the observation, and a little more that differs from node to node: an unreserved disk is not raced for. */
 static struct qd_mono take_unreserved_at(const struct qd_node *n)
 {
 	const struct qd_arbiter *a = &n->arbiter;
-	return qd_mono_add(qd_mono_add(a->sight.since, qd_arb_wait(n)), a->jitter);
+	return qd_mono_add(qd_mono_add(a->observation.since, qd_arb_wait(n)), a->jitter);
 }
 
-/* An heir that is named has C to take it; then anybody may. */
-static bool released_for_me(const struct qd_turn *t)
+/* A successor that is named has C to take it; then anybody may. */
+static bool released_for_me(const struct qd_arb_context *t)
 {
 	const struct qd_owner_record *n = &t->a->newest;
 	return n->heir == 0 || n->heir == t->config->node_id;
 }
 
 /* Mutants: a former owner, in STANDBY again, takes the disk without waiting, as only an owner inside its lease may. */
-static bool takes_without_waiting(const struct qd_turn *t)
+static bool takes_without_waiting(const struct qd_arb_context *t)
 {
 	const struct qd_arbiter *a = t->a;
 	const bool was_owner = a->mine.state == QD_RECORD_TAKEN;
 	const bool recorded = was_owner && a->newest.node_id == t->config->node_id;
-	if (a->sight.held)
+	if (a->observation.held)
 		return (was_owner && a->stats.takeovers > 0 && !QD_RULE(FENCED_STAYS_OUT)) ||
 		       (recorded && !QD_RULE(STRIKE_BACK_IN_LEASE));
 	return (was_owner && !QD_RULE(RERESERVE_RECORDED)) || (recorded && !QD_RULE(RERESERVE_IN_LEASE));
 }
 
-static void consider_held(struct qd_turn *t)
+static void consider_held(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
-	const struct qd_sight *s = &a->sight;
+	const struct qd_observation *s = &a->observation;
 	const bool ours = qd_key_tag(s->holder) == t->config->cluster_tag && qd_key_node(s->holder) != 0 &&
 			  qd_key_node(s->holder) <= QD_NODE_ID_MAX && s->type == QD_PR_TYPE_WRITE_EXCLUSIVE;
 	if (!ours) {
@@ -303,26 +305,26 @@ static void consider_held(struct qd_turn *t)
 		return;
 	}
 	const bool released = qd_watch_holder_released(a);
-	a->hold = released && !released_for_me(t) ? QD_HOLD_HEIR : QD_HOLD_HELD;
+	a->hold = released && !released_for_me(t) ? QD_HOLD_SUCCESSOR : QD_HOLD_HELD;
 	if (released && released_for_me(t)) {
-		plan_strike(t, true);
+		plan_preempt(t, true);
 		return;
 	}
 	if (QD_RULE(STRIKE_AGE) && !takes_without_waiting(t) &&
 	    !qd_mono_reached(t->now, qd_mono_add(s->since, qd_arb_challenge(t->node))))
 		return;
-	/* With views "released" was said knowing that the heir knows whose rights may still run. Nobody else does. */
-	plan_strike(t, released && !t->config->has_cluster);
+	/* With views "released" was said knowing that the successor knows whose leases may still run. Nobody else does. */
+	plan_preempt(t, released && !t->config->has_cluster);
 }
 
-static void consider_unreserved(struct qd_turn *t)
+static void consider_unreserved(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
-	const struct qd_sight *s = &a->sight;
+	const struct qd_observation *s = &a->observation;
 	const struct qd_owner_record *n = &a->newest;
 
 	if (n->state == QD_RECORD_RELEASED) {
-		a->hold = released_for_me(t) ? QD_HOLD_NONE : QD_HOLD_HEIR;
+		a->hold = released_for_me(t) ? QD_HOLD_NONE : QD_HOLD_SUCCESSOR;
 		if (released_for_me(t))
 			plan_reserve(t, true);
 		else if (qd_mono_reached(t->now, qd_mono_add(s->since, qd_arb_challenge(t->node))))
@@ -338,24 +340,24 @@ static void consider_unreserved(struct qd_turn *t)
 
 /* Somebody else has used this incarnation: before a restored backup of the state folder, or on a machine that was copied
  * from this one. Its keys could be taken for ours and ours for its. */
-static bool incarnation_is_used(const struct qd_turn *t)
+static bool incarnation_is_used(const struct qd_arb_context *t)
 {
 	const struct qd_arbiter *a = t->a;
-	const struct qd_key holder = a->sight.holder;
+	const struct qd_key holder = a->observation.holder;
 	if (!QD_RULE(NEW_INCARNATION))
 		return false;
 	if (a->shown_incarnation > a->incarnation ||
 	    (a->shown_incarnation == a->incarnation && a->written_incarnation != a->incarnation))
 		return true;
 	/* In STANDBY no key of the present incarnation holds: what may have taken the disk led to a new one. */
-	return a->sight.held && qd_key_tag(holder) == t->config->cluster_tag &&
+	return a->observation.held && qd_key_tag(holder) == t->config->cluster_tag &&
 	       qd_key_node(holder) == t->config->node_id &&
 	       qd_key_incarnation(holder) == (a->incarnation & QD_INCARNATION_KEY_MASK);
 }
 
 /* Without views the disk alone says who runs: it is not taken while what an earlier start left here may run, nor is an offer of
  * it answered. With them the views say so. */
-static bool waits_for_leftovers(struct qd_turn *t)
+static bool waits_for_leftovers(struct qd_arb_context *t)
 {
 	if (!t->node->leftovers || t->config->has_cluster)
 		return false;
@@ -364,7 +366,7 @@ static bool waits_for_leftovers(struct qd_turn *t)
 }
 
 /* Right after a look: what was seen is as fresh as it can be. */
-static void consider(struct qd_turn *t)
+static void consider(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	a->takeable = false;
@@ -372,108 +374,108 @@ static void consider(struct qd_turn *t)
 		a->observe = false;
 		return;
 	}
-	if (a->shutdown || !a->sight.known || !a->records_known)
+	if (a->shutdown || !a->observation.known || !a->records_known)
 		return;
 	if (refuse_copied_identity(t))
 		return;
-	if (incarnation_is_used(t) || !qd_arb_beats_left(a)) {
+	if (incarnation_is_used(t) || !qd_arb_renewals_left(a)) {
 		qd_arb_trace(t, QD_TRACE_INCARNATION_SHOWN, a->shown_incarnation, a->incarnation, 0);
 		qd_leave_retire(t);
 		return;
 	}
 	if (!qd_disk_is_ours(t) || waits_for_leftovers(t))
 		return;
-	mind_heir(t);
+	handle_successor(t);
 	if (!qd_batch_idle(a) || !qd_mono_reached(t->now, a->take_after))
 		return;
-	if (a->sight.held)
+	if (a->observation.held)
 		consider_held(t);
 	else
 		consider_unreserved(t);
 }
 
-/* Every R/3, which the bound needs, and oftener where a beat is due: C and W count from the first sight of the last one. That
- * closes in on the beat within a round, and then costs one look more in each. */
-static struct qd_mono next_look(const struct qd_turn *t, struct qd_mono last)
+/* Every R/3, which the bound needs, and oftener where a renewal is due: C and W count from the first sight of the last one. That
+ * closes in on the renewal within a round, and then costs one look more in each. */
+static struct qd_mono next_poll(const struct qd_arb_context *t, struct qd_mono last)
 {
-	const struct qd_mono due = t->a->sight.beat_due;
-	const struct qd_mono usual = qd_mono_add(last, t->times->look);
-	if (t->a->heir_mode)
-		return qd_mono_add(last, qd_span_ms(QD_HEIR_LOOK_MS));
+	const struct qd_mono due = t->a->observation.renewal_due;
+	const struct qd_mono usual = qd_mono_add(last, t->times->poll);
+	if (t->a->successor_mode)
+		return qd_mono_add(last, qd_span_ms(QD_SUCCESSOR_POLL_MS));
 	if (qd_mono_before(last, due))
 		return qd_mono_min(usual, due);
-	if (due.ns != 0 && qd_mono_before(last, qd_mono_add(due, t->times->look)))
-		return qd_mono_add(last, qd_span_div(t->times->look, QD_CLOSE_LOOKS));
+	if (due.ns != 0 && qd_mono_before(last, qd_mono_add(due, t->times->poll)))
+		return qd_mono_add(last, qd_span_div(t->times->poll, QD_CLOSE_POLLS));
 	return usual;
 }
 
-void qd_watch_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_watch_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	const enum qd_outcome worst = qd_batch_worst(b);
 
-	a->look_after = QD_MONO_ZERO;
-	if (worst != QD_OUTCOME_GOOD && b->step == QD_STEP_HEIR_REGISTER) {
-		a->heir_mode = false; /* the offer is answered again after the next look */
-		a->heir_epoch = 0;
-		a->next_look = qd_mono_add(t->now, qd_span_ms(QD_HEIR_LOOK_MS));
+	a->poll_after = QD_MONO_ZERO;
+	if (worst != QD_OUTCOME_GOOD && b->step == QD_STEP_SUCCESSOR_REGISTER) {
+		a->successor_mode = false; /* the offer is answered again after the next look */
+		a->successor_epoch = 0;
+		a->next_poll = qd_mono_add(t->now, qd_span_ms(QD_SUCCESSOR_POLL_MS));
 		return;
 	}
-	if (qd_outcome_is_unit_attention(worst) && a->look_retries < QD_RETRIES_MAX) {
-		a->look_retries++;
-		a->next_look = t->now;
+	if (qd_outcome_is_unit_attention(worst) && a->poll_retries < QD_RETRIES_MAX) {
+		a->poll_retries++;
+		a->next_poll = t->now;
 		return;
 	}
-	a->look_retries = 0;
+	a->poll_retries = 0;
 	if (worst != QD_OUTCOME_GOOD) {
-		a->look_after = qd_mono_add(t->now, qd_span_div(t->times->look, 4));
-		a->next_look = a->look_after;
+		a->poll_after = qd_mono_add(t->now, qd_span_div(t->times->poll, 4));
+		a->next_poll = a->poll_after;
 		return;
 	}
-	if (b->step == QD_STEP_LOOK) {
-		a->stats.looks++;
-		qd_watch_saw(t, b);
+	if (b->step == QD_STEP_POLL) {
+		a->stats.polls++;
+		qd_watch_observed(t, b);
 		qd_leave_settle(t);
-		a->next_look = next_look(t, b->started);
+		a->next_poll = next_poll(t, b->started);
 		consider(t);
-	} else if (b->step == QD_STEP_HEIR_REGISTER) {
-		a->next_look = t->now;
+	} else if (b->step == QD_STEP_SUCCESSOR_REGISTER) {
+		a->next_poll = t->now;
 	} else if (b->step == QD_STEP_NOTE) {
 		qd_note_done(t, b);
 	}
 	/* UNREGISTER: qd_batch_learn() did it all */
 }
 
-static bool must_unregister(const struct qd_turn *t, uint32_t path)
+static bool must_unregister(const struct qd_arb_context *t, uint32_t path)
 {
 	const struct qd_arbiter *a = t->a;
-	if (a->heir_mode || qd_key_is_none(a->paths[path].key) || !a->sight.known)
+	if (a->successor_mode || qd_key_is_none(a->paths[path].key) || !a->observation.known)
 		return false;
-	/* A challenger that is about to strike again keeps its key. */
-	return a->sight.held &&
-	       qd_mono_before(t->now, qd_mono_add(a->sight.since, qd_span_div(t->times->challenge, 2)));
+	/* A challenger that is about to preempt again keeps its key. */
+	return a->observation.held &&
+	       qd_mono_before(t->now, qd_mono_add(a->observation.since, qd_span_div(t->times->challenge, 2)));
 }
 
 /* The look that may decide comes when C, or W, is over, not up to R/3 later. */
-static struct qd_mono deciding_look(const struct qd_node *n)
+static struct qd_mono deciding_poll(const struct qd_node *n)
 {
 	const struct qd_arbiter *a = &n->arbiter;
-	const struct qd_sight *s = &a->sight;
+	const struct qd_observation *s = &a->observation;
 	if (!s->known)
 		return QD_NEVER;
 	const struct qd_mono at =
 		s->held ? qd_mono_add(s->since, qd_arb_challenge(n)) : take_unreserved_at(n);
-	return qd_mono_before(s->last_look, at) ? at : QD_NEVER;
+	return qd_mono_before(s->last_poll, at) ? at : QD_NEVER;
 }
 
 /* The next look; what failed is paced even when a decision is due. */
-static struct qd_mono look_at(const struct qd_node *n)
+static struct qd_mono poll_at(const struct qd_node *n)
 {
 	const struct qd_arbiter *a = &n->arbiter;
-	return qd_mono_max(qd_mono_min(a->next_look, deciding_look(n)), a->look_after);
+	return qd_mono_max(qd_mono_min(a->next_poll, deciding_poll(n)), a->poll_after);
 }
 
-void qd_watch_think(struct qd_turn *t)
+void qd_watch_tick(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	QD_ERGO(t->config->has_group && !t->config->has_cluster && !t->node->leftovers,
@@ -489,38 +491,38 @@ void qd_watch_think(struct qd_turn *t)
 	}
 	if (!qd_batch_idle(a))
 		return;
-	(void)qd_arb_times_think(t);
+	(void)qd_arb_times_tick(t);
 	if (a->hold == QD_HOLD_LEFTOVERS && !t->node->leftovers) {
 		a->hold = QD_HOLD_NONE;
-		a->next_look = t->now; /* what was held back may be decided */
+		a->next_poll = t->now; /* what was held back may be decided */
 	}
 	if (a->takeable && t->node->gate.take && t->config->has_cluster)
-		a->next_look = t->now; /* what was only looked at is wanted now */
-	a->look_path = qd_path_pick(t->node, a->look_path);
-	if (a->look_path >= t->config->path_count) {
-		a->look_path = 0;
+		a->next_poll = t->now; /* what was only looked at is wanted now */
+	a->poll_path = qd_path_pick(t->node, a->poll_path);
+	if (a->poll_path >= t->config->path_count) {
+		a->poll_path = 0;
 		a->hold = a->paths[0].disk == QD_DISK_OK ? QD_HOLD_NO_PATH : QD_HOLD_WRONG_DISK;
 		return;
 	}
-	if (qd_note_think(t))
+	if (qd_note_tick(t))
 		return;
-	if (qd_mono_reached(t->now, look_at(t->node))) {
-		qd_batch_begin(t, QD_STEP_LOOK, a->look_path, qd_arb_patience(t, a->look_path));
+	if (qd_mono_reached(t->now, poll_at(t->node))) {
+		qd_batch_begin(t, QD_STEP_POLL, a->poll_path, qd_arb_timeout_span(t, a->poll_path));
 		qd_batch_ask(t, QD_ROLE_RESERVATION);
 		qd_batch_ask(t, QD_ROLE_RECORDS);
-	} else if (must_unregister(t, a->look_path)) {
-		qd_batch_begin(t, QD_STEP_UNREGISTER, a->look_path, qd_arb_patience(t, a->look_path));
+	} else if (must_unregister(t, a->poll_path)) {
+		qd_batch_begin(t, QD_STEP_UNREGISTER, a->poll_path, qd_arb_timeout_span(t, a->poll_path));
 		qd_batch_out(t, &(struct qd_pr_out_args){.action = QD_PR_REGISTER,
-							 .key = a->paths[a->look_path].key});
-	} else if (!a->heir_mode) {
-		(void)qd_compare_think(t, a->look_path);
+							 .key = a->paths[a->poll_path].key});
+	} else if (!a->successor_mode) {
+		(void)qd_compare_tick(t, a->poll_path);
 	}
 }
 
 struct qd_mono qd_watch_deadline(const struct qd_node *n)
 {
 	const struct qd_arbiter *a = &n->arbiter;
-	if (!qd_batch_idle(a) || !qd_path_ready(a, a->look_path))
+	if (!qd_batch_idle(a) || !qd_path_ready(a, a->poll_path))
 		return QD_NEVER;
-	return look_at(n);
+	return poll_at(n);
 }

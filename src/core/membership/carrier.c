@@ -11,15 +11,16 @@ bool qd_carrier_is_cut(const struct qd_cluster *c)
 	return c->condition.no_carrier && c->hears == qd_set_of(c->config.node_id) && QD_RULE(CARRIER_YIELDS);
 }
 
-/* Who might be quorate with `extra`, where this node needs it to be. */
-static uint64_t challengers(const struct qd_cluster *c, uint32_t extra)
+/* Who might be quorate with `tiebreaker`, where this node needs it to be. */
+static uint64_t challengers(const struct qd_cluster *c, uint32_t tiebreaker)
 {
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	const uint64_t self = qd_set_of(c->config.node_id);
 	const uint64_t others = h->votes.nodes & ~self;
-	const bool decides = !qd_conf_header_quorate(h, self, 0) && qd_conf_header_quorate(h, self, extra) &&
-			     qd_conf_header_quorate(h, others, extra);
-	return decides && qd_cluster_leads(c) && (qd_extra_counted(c) & extra) != 0 ? others : 0;
+	const bool decides = !qd_conf_header_quorate(h, self, 0) &&
+			     qd_conf_header_quorate(h, self, tiebreaker) &&
+			     qd_conf_header_quorate(h, others, tiebreaker);
+	return decides && qd_cluster_leads(c) && (qd_tiebreaker_counted(c) & tiebreaker) != 0 ? others : 0;
 }
 
 /* ------------------------------------------------ the disk: its record asks one node after the other */
@@ -35,16 +36,16 @@ static uint64_t whom_to_probe(const struct qd_cluster *c)
 /* This node would make a view with the disk, and serve in it. */
 static bool bids(const struct qd_cluster *c)
 {
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	const bool serves = (!c->condition.no_carrier || !QD_RULE(CARRIER_BIDS)) &&
 			    !c->condition.bad_config && !qd_change_is_paused(h, c->config.node_id) &&
 			    !c->leaving && (c->flags & QD_NEWS_UNWRITABLE) == 0;
-	return serves && c->disk.holder != 0 && !qd_set_has(c->hears, c->disk.holder) && c->kept.has_vote &&
-	       qd_turn_may_propose(c) &&
+	return serves && c->disk.holder != 0 && !qd_set_has(c->hears, c->disk.holder) && c->stored.has_vote &&
+	       qd_proposer_may_propose(c) &&
 	       qd_conf_header_quorate(h, c->set, QD_TIEBREAKER_DISK & ~qd_voter_other(c));
 }
 
-static void probe_think(struct qd_cluster_turn *t)
+static void probe_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_carrier *k = &c->carrier;
@@ -74,10 +75,10 @@ struct qd_mono qd_carrier_deadline(const struct qd_cluster *c, const struct qd_t
 /* ------------------------------------------------ the witness: its lock is free for a moment */
 
 /* Before the first view of its own: once the witness has the tag of that, it grants nothing to those who were left out. */
-static void offer_think(struct qd_cluster_turn *t)
+static void offer_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const uint64_t could_serve = c->lead.view.members & ~c->older & ~c->kept.head.votes.paused;
+	const uint64_t could_serve = c->lead.view.members & ~c->older & ~c->stored.head.votes.paused;
 	/* Getting the lock back takes a new view, which has to be stored. */
 	if (c->carrier.offered.ns != 0 || (c->flags & (QD_NEWS_UNWRITABLE | QD_NEWS_STUCK)) != 0 ||
 	    (challengers(c, QD_TIEBREAKER_WITNESS) & could_serve) == 0)
@@ -93,12 +94,13 @@ bool qd_carrier_offers(const struct qd_cluster *c)
 	return offered.ns != 0 && qd_cluster_leads(c) && qd_mono_reached(offered, c->lead.since);
 }
 
-void qd_carrier_locked(struct qd_cluster_turn *t, uint32_t from, struct qd_mono lapses)
+void qd_carrier_locked(struct qd_cluster_context *t, uint32_t from, struct qd_mono lapses)
 {
 	struct qd_cluster *c = t->c;
 	const bool unfit = c->condition.bad_config && !qd_set_has(c->hears, from);
 	if (!(qd_carrier_is_cut(c) || unfit) || c->carrier.offered.ns != 0 ||
-	    c->state != QD_CLUSTER_GETTING_EXTRA || qd_mono_reached(t->now, lapses) || !QD_RULE(CARRIER_BIDS))
+	    c->state != QD_CLUSTER_GETTING_TIEBREAKER || qd_mono_reached(t->now, lapses) ||
+	    !QD_RULE(CARRIER_BIDS))
 		return;
 	c->carrier.declines = true;
 	c->back_until = lapses;
@@ -108,18 +110,18 @@ void qd_carrier_locked(struct qd_cluster_turn *t, uint32_t from, struct qd_mono 
 
 /* ------------------------------------------------ both */
 
-void qd_carrier_think(struct qd_cluster_turn *t)
+void qd_carrier_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_carrier *k = &c->carrier;
 	t->gate->bids = bids(c);
 	t->gate->probe = (struct qd_probe){0};
-	k->declines = k->declines && qd_extra_has_witness(c) && c->state == QD_CLUSTER_JOINING;
+	k->declines = k->declines && qd_tiebreaker_has_witness(c) && c->state == QD_CLUSTER_JOINING;
 	if (!c->disk.held)
 		k->successor = 0;
 	if (qd_carrier_is_cut(c)) {
-		probe_think(t);
-		offer_think(t);
+		probe_tick(t);
+		offer_tick(t);
 		return;
 	}
 	if (qd_carrier_offers(c) || k->successor != 0)

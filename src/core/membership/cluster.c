@@ -5,14 +5,15 @@ enum {
 	QD_NEWS_PACE_MS = 5, /* between two tellings of news; the first is told at once */
 };
 
-void qd_cluster_trace(struct qd_cluster_turn *t, enum qd_trace_code code, uint64_t a, uint64_t b, uint64_t c)
+void qd_cluster_trace(struct qd_cluster_context *t, enum qd_trace_code code, uint64_t a, uint64_t b,
+		      uint64_t c)
 {
 	if (t->out->trace_count < QD_TRACES_MAX)
 		t->out->traces[t->out->trace_count++] =
 			(struct qd_trace){.code = code, .a = a, .b = b, .c = c};
 }
 
-void qd_cluster_move(struct qd_cluster_turn *t, enum qd_cluster_state to)
+void qd_cluster_move(struct qd_cluster_context *t, enum qd_cluster_state to)
 {
 	static const uint32_t allowed[QD_CLUSTER_STATE_COUNT] = {
 		[QD_CLUSTER_JOINING] = 1u << QD_CLUSTER_PROMISED | 1u << QD_CLUSTER_MEMBER |
@@ -25,11 +26,11 @@ void qd_cluster_move(struct qd_cluster_turn *t, enum qd_cluster_state to)
 				      1u << QD_CLUSTER_PREPARING | 1u << QD_CLUSTER_INSTALLING |
 				      1u << QD_CLUSTER_LEFT,
 		[QD_CLUSTER_PREPARING] = 1u << QD_CLUSTER_JOINING | 1u << QD_CLUSTER_PROMISED |
-					 1u << QD_CLUSTER_MEMBER | 1u << QD_CLUSTER_GETTING_EXTRA |
+					 1u << QD_CLUSTER_MEMBER | 1u << QD_CLUSTER_GETTING_TIEBREAKER |
 					 1u << QD_CLUSTER_INSTALLING | 1u << QD_CLUSTER_LEFT,
-		[QD_CLUSTER_GETTING_EXTRA] = 1u << QD_CLUSTER_JOINING | 1u << QD_CLUSTER_PROMISED |
-					     1u << QD_CLUSTER_MEMBER | 1u << QD_CLUSTER_INSTALLING |
-					     1u << QD_CLUSTER_LEFT,
+		[QD_CLUSTER_GETTING_TIEBREAKER] = 1u << QD_CLUSTER_JOINING | 1u << QD_CLUSTER_PROMISED |
+						  1u << QD_CLUSTER_MEMBER | 1u << QD_CLUSTER_INSTALLING |
+						  1u << QD_CLUSTER_LEFT,
 		[QD_CLUSTER_INSTALLING] = 1u << QD_CLUSTER_JOINING | 1u << QD_CLUSTER_PROMISED |
 					  1u << QD_CLUSTER_MEMBER | 1u << QD_CLUSTER_LEADING |
 					  1u << QD_CLUSTER_PREPARING | 1u << QD_CLUSTER_LEFT,
@@ -48,7 +49,7 @@ void qd_cluster_move(struct qd_cluster_turn *t, enum qd_cluster_state to)
 			t->now; /* who is there is known from now on, and everybody waits for the next view */
 }
 
-struct qd_msg *qd_cluster_say(struct qd_cluster_turn *t, enum qd_msg_kind kind, uint32_t to)
+struct qd_msg *qd_cluster_send(struct qd_cluster_context *t, enum qd_msg_kind kind, uint32_t to)
 {
 	struct qd_actions *out = t->out;
 	qd_assert(to != t->c->config.node_id);
@@ -83,18 +84,18 @@ bool qd_cluster_leads(const struct qd_cluster *c)
 
 bool qd_cluster_makes(const struct qd_cluster *c)
 {
-	return c->state == QD_CLUSTER_PREPARING || c->state == QD_CLUSTER_GETTING_EXTRA ||
+	return c->state == QD_CLUSTER_PREPARING || c->state == QD_CLUSTER_GETTING_TIEBREAKER ||
 	       c->state == QD_CLUSTER_INSTALLING || c->state == QD_CLUSTER_LEADING;
 }
 
-bool qd_cluster_right_runs(const struct qd_cluster *c, struct qd_mono now)
+bool qd_cluster_lease_runs(const struct qd_cluster *c, struct qd_mono now)
 {
-	return qd_lease_runs(&c->right, now);
+	return qd_lease_runs(&c->lease, now);
 }
 
 /* ------------------------------------------------ ages (section 5) */
 
-void qd_cluster_gave(struct qd_cluster *c, uint32_t id, struct qd_mono until)
+void qd_cluster_granted(struct qd_cluster *c, uint32_t id, struct qd_mono until)
 {
 	if (qd_mono_before(c->until[id - 1], until))
 		c->until[id - 1] = until;
@@ -113,27 +114,27 @@ void qd_cluster_ages_out(const struct qd_cluster *c, struct qd_mono now, struct 
 	}
 }
 
-void qd_cluster_ages_in(struct qd_cluster_turn *t, const struct qd_ages *ages)
+void qd_cluster_ages_in(struct qd_cluster_context *t, const struct qd_ages *ages)
 {
 	for (uint32_t id = qd_set_next(ages->known, 0); id != 0 && id <= QD_NODES_MAX;
 	     id = qd_set_next(ages->known, id)) {
 		const uint64_t left = ages->left_ns[id - 1];
 		if (left <= (uint64_t)QD_TAKEOVER_MAX_MS * 1000000u)
-			qd_cluster_gave(t->c, id, (struct qd_mono){t->now.ns + left});
+			qd_cluster_granted(t->c, id, (struct qd_mono){t->now.ns + left});
 	}
 }
 
-void qd_cluster_renew(struct qd_cluster_turn *t, uint64_t epoch, struct qd_mono start)
+void qd_cluster_renew(struct qd_cluster_context *t, uint64_t epoch, struct qd_mono start)
 {
 	struct qd_cluster *c = t->c;
-	qd_lease_renew(&c->right, t->times, start);
-	c->right_epoch = epoch;
-	qd_cluster_gave(c, c->config.node_id, qd_mono_add(c->right.start, t->times->wait));
+	qd_lease_renew(&c->lease, t->times, start);
+	c->lease_epoch = epoch;
+	qd_cluster_granted(c, c->config.node_id, qd_mono_add(c->lease.start, t->times->wait));
 }
 
 /* ------------------------------------------------ hearing (section 2) */
 
-void qd_cluster_restarted(struct qd_cluster_turn *t, uint32_t id, uint64_t incarnation)
+void qd_cluster_restarted(struct qd_cluster_context *t, uint32_t id, uint64_t incarnation)
 {
 	struct qd_cluster *c = t->c;
 	qd_continuity_restarted(t, id);
@@ -145,7 +146,7 @@ void qd_cluster_restarted(struct qd_cluster_turn *t, uint32_t id, uint64_t incar
 	c->news_due &= ~qd_set_of(id);
 }
 
-bool qd_cluster_heard(struct qd_cluster_turn *t, uint32_t id, bool heard, uint64_t incarnation)
+bool qd_cluster_heard(struct qd_cluster_context *t, uint32_t id, bool heard, uint64_t incarnation)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_member *m = &c->members[id - 1];
@@ -181,7 +182,7 @@ static bool news_equal(const struct qd_news *a, const struct qd_news *b)
 	return true;
 }
 
-bool qd_cluster_news(struct qd_cluster_turn *t, uint32_t id, const struct qd_news *news)
+bool qd_cluster_news(struct qd_cluster_context *t, uint32_t id, const struct qd_news *news)
 {
 	struct qd_member *m = &t->c->members[id - 1];
 	if (m->news_known && news_equal(&m->news, news))
@@ -193,14 +194,14 @@ bool qd_cluster_news(struct qd_cluster_turn *t, uint32_t id, const struct qd_new
 	return true;
 }
 
-/* The epoch that this node leads with a right, also while it makes the next view of its own: nobody else comes first
+/* The epoch that this node leads with a lease, also while it makes the next view of its own: nobody else comes first
  * then. */
 static uint64_t led_epoch(const struct qd_cluster *c, struct qd_mono now)
 {
 	const bool follows = c->state == QD_CLUSTER_PROMISED || c->state == QD_CLUSTER_MEMBER ||
 			     c->state == QD_CLUSTER_LEFT;
-	const bool leads = c->right_epoch != 0 && qd_epoch_node(c->right_epoch) == c->config.node_id;
-	return leads && !follows && qd_cluster_right_runs(c, now) ? c->right_epoch : 0;
+	const bool leads = c->lease_epoch != 0 && qd_epoch_node(c->lease_epoch) == c->config.node_id;
+	return leads && !follows && qd_cluster_lease_runs(c, now) ? c->lease_epoch : 0;
 }
 
 /* Where the disk alone votes those who are configured come before those who are not: they can lead. */
@@ -219,7 +220,7 @@ static uint64_t voters(const struct qd_votes *v)
  * while this node kept itself out is not known here. */
 static bool leads_in_vain(const struct qd_cluster *c, uint32_t id)
 {
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	return !c->config.has_groups && qd_change_is_paused(h, id) &&
 	       !qd_change_is_paused(h, c->config.node_id) && qd_change_has_node(h, c->config.node_id) &&
 	       (c->members[id - 1].news.flags & QD_NEWS_RUNS) == 0;
@@ -231,8 +232,8 @@ static bool leads_in_vain(const struct qd_cluster *c, uint32_t id)
 static bool others_lead(const struct qd_cluster *c)
 {
 	const bool inside = c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_PROMISED;
-	const uint64_t own = inside ? c->kept.installed.epoch : 0;
-	const uint32_t follows = qd_extra_heir(c);
+	const uint64_t own = inside ? c->stored.installed.epoch : 0;
+	const uint32_t follows = qd_tiebreaker_successor(c);
 	for (uint32_t id = qd_set_next(c->hears, 0); id != 0; id = qd_set_next(c->hears, id))
 		if (id != c->config.node_id && id != follows && c->members[id - 1].news_known &&
 		    c->members[id - 1].news.leading != 0 && c->members[id - 1].news.leading != own &&
@@ -241,11 +242,11 @@ static bool others_lead(const struct qd_cluster *c)
 	return false;
 }
 
-static uint32_t own_flags(const struct qd_cluster_turn *t)
+static uint32_t own_flags(const struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
 	uint32_t flags = 0;
-	if (!c->kept.has_vote)
+	if (!c->stored.has_vote)
 		flags |= QD_NEWS_NO_VOTE;
 	if (qd_cluster_is_stuck(c, t->now))
 		flags |= QD_NEWS_STUCK;
@@ -254,7 +255,7 @@ static uint32_t own_flags(const struct qd_cluster_turn *t)
 	if (c->state == QD_CLUSTER_JOINING && qd_mono_before(t->now, c->joining_since))
 		flags |= QD_NEWS_JOINING;
 	/* Who was removed by the configuration that it knows of may be a member, without a say. */
-	if (c->prevented || !qd_change_has_node(&c->kept.head, c->config.node_id))
+	if (c->prevented || !qd_change_has_node(&c->stored.head, c->config.node_id))
 		flags |= QD_NEWS_JOIN_ONLY;
 	/* Where no reset comes, it could neither take the disk nor, once interrupted, prove quorum for the others. */
 	if (t->must_reset && QD_RULE(RESET_JOINS))
@@ -265,24 +266,24 @@ static uint32_t own_flags(const struct qd_cluster_turn *t)
 		flags |= QD_NEWS_UNFIT;
 	if (c->condition.store != QD_STORE_OK)
 		flags |= c->condition.store == QD_STORE_FULL ? QD_NEWS_FULL : QD_NEWS_UNWRITABLE;
-	if (qd_extra_held(c) != 0)
+	if (qd_tiebreaker_held(c) != 0)
 		flags |= QD_NEWS_HOLDS;
 	if (t->runs)
 		flags |= QD_NEWS_RUNS;
-	if (c->state == QD_CLUSTER_GETTING_EXTRA && c->lead.view.epoch == c->kept.promised)
+	if (c->state == QD_CLUSTER_GETTING_TIEBREAKER && c->lead.view.epoch == c->stored.promised)
 		flags |= QD_NEWS_GATHERED;
 	return flags;
 }
 
-static void news_think(struct qd_cluster_turn *t)
+static void news_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	const bool active = c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_LEADING;
 	struct qd_news news = {
-		.installed = active ? c->kept.installed.epoch : 0,
+		.installed = active ? c->stored.installed.epoch : 0,
 		.leading = led_epoch(c, t->now),
-		.promised = c->kept.promised,
-		.tag = c->kept.head.tag,
+		.promised = c->stored.promised,
+		.tag = c->stored.head.tag,
 		.flags = c->flags,
 		.voters = c->own_voters,
 		.set = c->set,
@@ -295,13 +296,13 @@ static void news_think(struct qd_cluster_turn *t)
 		c->news = news;
 		c->news_due = c->hears & ~qd_set_of(c->config.node_id);
 		/* What changes again and again is not told again and again at once. */
-		c->news_at = qd_mono_max(t->now, qd_mono_add(c->news_told, pace));
+		c->news_at = qd_mono_max(t->now, qd_mono_add(c->news_sent, pace));
 	}
 	if (c->news_due == 0 || !qd_mono_reached(t->now, c->news_at))
 		return;
-	c->news_told = t->now;
+	c->news_sent = t->now;
 	for (uint32_t id = qd_set_next(c->news_due, 0); id != 0; id = qd_set_next(c->news_due, id)) {
-		struct qd_msg *m = qd_cluster_say(t, QD_MSG_NEWS, id);
+		struct qd_msg *m = qd_cluster_send(t, QD_MSG_NEWS, id);
 		if (m == NULL)
 			return;
 		m->news = c->news;
@@ -318,7 +319,7 @@ static struct qd_mono join_wait_end(const struct qd_cluster *c, const struct qd_
 	return qd_mono_add(qd_mono_add(now, c->config.detection), times->challenge);
 }
 
-static void count_fall(struct qd_cluster_turn *t)
+static void count_fall(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	const struct qd_span quiet = qd_span_mul(t->times->takeover, 30);
@@ -337,12 +338,12 @@ static void count_fall(struct qd_cluster_turn *t)
 	qd_cluster_trace(t, QD_TRACE_HELD, c->falls, (uint64_t)hold_s, 0);
 }
 
-void qd_cluster_lose(struct qd_cluster_turn *t)
+void qd_cluster_lose(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	qd_cluster_trace(t, QD_TRACE_VIEW_LOST, c->kept.installed.epoch, 0, 0);
+	qd_cluster_trace(t, QD_TRACE_VIEW_LOST, c->stored.installed.epoch, 0, 0);
 	/* Its leader may be gone, and with it the text of a change: whoever waited for that would never come back. */
-	qd_keep_drop_pending(c);
+	qd_persist_drop_pending(c);
 	qd_cluster_move(t, QD_CLUSTER_JOINING);
 	count_fall(t);
 }
@@ -352,62 +353,62 @@ void qd_cluster_init(struct qd_cluster *c, const struct qd_cluster_config *confi
 	memset(c, 0, sizeof(*c));
 	c->config = *config;
 	c->started = now;
-	c->kept = config->kept;
-	c->want = config->kept;
+	c->stored = config->stored;
+	c->want = config->stored;
 	c->prevented = config->join_only;
 	c->rand.state = config->seed;
 	c->hears = qd_set_of(config->node_id);
 	c->set = c->hears;
 	c->due_since = QD_NEVER;
-	c->keep_after = QD_NEVER;
+	c->persist_after = QD_NEVER;
 	c->removed_since = QD_NEVER;
 	c->voter = (struct qd_voter_watch){.missed = QD_NEVER,
 					   .told = QD_NEVER,
 					   .strange = QD_NEVER,
-					   .extra = qd_voter_watched(&config->kept.head)};
+					   .tiebreaker = qd_voter_watched(&config->stored.head)};
 	c->lead.free_at = QD_NEVER;
 	c->joining_since = QD_NEVER; /* set by the first turn, which knows the times */
-	qd_cluster_saw_epoch(c, config->kept.promised);
-	qd_cluster_saw_epoch(c, config->kept.installed.epoch);
-	qd_cluster_saw_epoch(c, config->kept.head.tag.epoch);
+	qd_cluster_saw_epoch(c, config->stored.promised);
+	qd_cluster_saw_epoch(c, config->stored.installed.epoch);
+	qd_cluster_saw_epoch(c, config->stored.head.tag.epoch);
 }
 
 /* ------------------------------------------------ turns */
 
-/* The first turn knows the times. A restarted node knows nothing of the rights that it may have renewed before. */
-static void begin(struct qd_cluster_turn *t)
+/* The first turn knows the times. A restarted node knows nothing of the leases that it may have renewed before. */
+static void begin(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const struct qd_conf_header *h = &c->kept.head;
-	const uint64_t known = h->votes.nodes | c->kept.installed.members | c->config.peers |
+	const struct qd_conf_header *h = &c->stored.head;
+	const uint64_t known = h->votes.nodes | c->stored.installed.members | c->config.peers |
 			       (h->has_old ? h->old.nodes : 0);
 	c->joining_since = join_wait_end(c, t->times, t->now);
-	qd_place_begin(t);
+	qd_replacement_begin(t);
 	qd_survivor_begin(t);
 	for (uint32_t id = qd_set_next(known, 0); id != 0 && QD_RULE(GAVE_START); id = qd_set_next(known, id))
 		if (id != c->config.node_id)
-			qd_cluster_gave(c, id, qd_mono_add(c->started, t->times->wait));
+			qd_cluster_granted(c, id, qd_mono_add(c->started, t->times->wait));
 }
 
-void qd_cluster_before(struct qd_cluster_turn *t)
+void qd_cluster_before(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	if (qd_mono_is_never(c->joining_since))
 		begin(t);
 	qd_continuity_before(t);
-	if (!c->right.held || qd_lease_runs(&c->right, t->now) || !QD_RULE(RIGHT_ENDS))
+	if (!c->lease.held || qd_lease_runs(&c->lease, t->now) || !QD_RULE(RIGHT_ENDS))
 		return;
-	qd_cluster_trace(t, QD_TRACE_RIGHT_OVER, c->right_epoch,
-			 (uint64_t)qd_mono_sub(t->now, c->right.start).ns, 0);
-	qd_lease_end(&c->right);
+	qd_cluster_trace(t, QD_TRACE_RIGHT_OVER, c->lease_epoch,
+			 (uint64_t)qd_mono_sub(t->now, c->lease.start).ns, 0);
+	qd_lease_end(&c->lease);
 	if (c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_LEADING)
 		qd_cluster_lose(t);
 }
 
-void qd_cluster_message(struct qd_cluster_turn *t, const struct qd_msg *m)
+void qd_cluster_message(struct qd_cluster_context *t, const struct qd_msg *m)
 {
 	struct qd_cluster *c = t->c;
-	/* Who has left may still hold the disk, for the rights of those who leave after it. */
+	/* Who has left may still hold the disk, for the leases of those who leave after it. */
 	if (c->state == QD_CLUSTER_LEFT && m->kind != QD_MSG_RIGHT_ENDED)
 		return;
 	switch (m->kind) {
@@ -424,16 +425,16 @@ void qd_cluster_message(struct qd_cluster_turn *t, const struct qd_msg *m)
 		qd_member_message(t, m);
 		break;
 	case QD_MSG_ANSWER:
-		qd_lead_message(t, m);
+		qd_leader_message(t, m);
 		break;
 	case QD_MSG_RIGHT_ENDED:
-		/* Everything of it has stopped, and its rights are over: nobody waits for it. What a later right of it
+		/* Everything of it has stopped, and its leases are over: nobody waits for it. What a later right of it
 		 * gives is counted anew. */
 		qd_cluster_trace(t, QD_TRACE_RIGHT_ENDED, m->from, m->u.ended.epoch, 0);
 		qd_cluster_ages_in(t, &m->u.ended.ages);
 		c->members[m->from - 1].left = true; /* this start of it */
 		/* A late one: what is known of a later start of that node came with promises of later epochs. */
-		if (c->kept.promised > m->u.ended.epoch && QD_RULE(LEFT_EPOCH))
+		if (c->stored.promised > m->u.ended.epoch && QD_RULE(LEFT_EPOCH))
 			break;
 		c->until[m->from - 1] = QD_MONO_ZERO;
 		break;
@@ -456,64 +457,65 @@ void qd_cluster_message(struct qd_cluster_turn *t, const struct qd_msg *m)
  * again without the option it could do the same, with the same store, and every rule of promises, votes and tags holds
  * for it. Before the proof a view shows nothing, since its leader may have had no quorum; and a store whose vote does
  * not count yet does not know enough. */
-static void prevention_think(struct qd_cluster_turn *t)
+static void prevention_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const bool proved = qd_cluster_right_runs(c, t->now) && c->right_epoch == c->kept.installed.epoch;
-	if (!c->prevented || c->state != QD_CLUSTER_MEMBER || !proved || !c->kept.has_vote)
+	const bool proved = qd_cluster_lease_runs(c, t->now) && c->lease_epoch == c->stored.installed.epoch;
+	if (!c->prevented || c->state != QD_CLUSTER_MEMBER || !proved || !c->stored.has_vote)
 		return;
 	c->prevented = false;
-	qd_cluster_trace(t, QD_TRACE_PREVENTED, c->kept.installed.epoch, 0, 0);
+	qd_cluster_trace(t, QD_TRACE_PREVENTED, c->stored.installed.epoch, 0, 0);
 }
 
 /* A proposer that comes to need the tiebreaker asks in this very step: with its peer dead, the next one may be R away. */
-static void regroup(struct qd_cluster_turn *t)
+static void regroup(struct qd_cluster_context *t)
 {
-	const bool waited = t->c->state == QD_CLUSTER_GETTING_EXTRA;
-	qd_regroup_think(t);
-	if (waited || t->c->state != QD_CLUSTER_GETTING_EXTRA || !QD_RULE(TIEBREAKER_AT_ONCE))
+	const bool waited = t->c->state == QD_CLUSTER_GETTING_TIEBREAKER;
+	qd_regroup_tick(t);
+	if (waited || t->c->state != QD_CLUSTER_GETTING_TIEBREAKER || !QD_RULE(TIEBREAKER_AT_ONCE))
 		return;
-	qd_survivor_think(t);
-	qd_extra_think(t);
+	qd_survivor_tick(t);
+	qd_tiebreaker_tick(t);
 }
 
-void qd_cluster_think(struct qd_cluster_turn *t)
+void qd_cluster_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	prevention_think(t);
+	prevention_tick(t);
 	c->flags = own_flags(t);
 	/* A change needs the old voters until it is done. */
-	c->own_voters = voters(&c->kept.head.votes) | (c->kept.head.has_old ? voters(&c->kept.head.old) : 0);
+	c->own_voters =
+		voters(&c->stored.head.votes) | (c->stored.head.has_old ? voters(&c->stored.head.old) : 0);
 	c->interrupted = c->interrupted && t->runs;
 	if (c->state != QD_CLUSTER_LEFT) {
-		qd_survivor_think(t);
+		qd_survivor_tick(t);
 		qd_regroup_candidate(t);
-		qd_continuity_think(t);
-		qd_carrier_think(t);
-		qd_resign_think(t);
-		qd_extra_think(t);
+		qd_continuity_tick(t);
+		qd_carrier_tick(t);
+		qd_resign_tick(t);
+		qd_tiebreaker_tick(t);
 		regroup(t);
 		if (qd_cluster_leads(c))
-			qd_lead_think(t);
-		qd_member_think(t);
-		qd_change_think(t);
-		qd_leaving_think(t);
-		qd_voter_think(t);
+			qd_leader_tick(t);
+		qd_member_tick(t);
+		qd_change_tick(t);
+		qd_leaving_tick(t);
+		qd_voter_tick(t);
 	}
-	qd_keep_think(t);
+	qd_persist_tick(t);
 	c->flags = own_flags(t);
-	news_think(t);
+	news_tick(t);
 }
 
 struct qd_mono qd_cluster_deadline(const struct qd_cluster *c, const struct qd_times *times)
 {
-	struct qd_mono d = qd_mono_min(c->news_due != 0 ? c->news_at : QD_NEVER, qd_keep_deadline(c));
+	struct qd_mono d = qd_mono_min(c->news_due != 0 ? c->news_at : QD_NEVER, qd_persist_deadline(c));
 	if (c->state == QD_CLUSTER_LEFT)
 		return d;
 	if (qd_mono_is_never(c->joining_since))
 		return QD_MONO_ZERO; /* never stepped */
-	if (c->right.held)
-		d = qd_mono_min(d, c->right.begin_stop);
+	if (c->lease.held)
+		d = qd_mono_min(d, c->lease.begin_stop);
 	if ((c->flags & QD_NEWS_HELD) != 0)
 		d = qd_mono_min(d, c->held_until);
 	if ((c->flags & QD_NEWS_JOINING) != 0)
@@ -528,44 +530,44 @@ struct qd_mono qd_cluster_deadline(const struct qd_cluster *c, const struct qd_t
 	if (c->hand_after.ns != 0)
 		d = qd_mono_min(d, c->hand_after);
 	d = qd_mono_min(d, qd_regroup_deadline(c, times));
-	d = qd_mono_min(d, qd_extra_deadline(c, times));
+	d = qd_mono_min(d, qd_tiebreaker_deadline(c, times));
 	d = qd_mono_min(d, qd_member_deadline(c, times));
 	d = qd_mono_min(d, qd_change_deadline(c, times));
 	d = qd_mono_min(d, qd_voter_deadline(c, times));
 	d = qd_mono_min(d, qd_survivor_deadline(c, times));
 	d = qd_mono_min(d, qd_mono_min(qd_resign_at(c, times), qd_carrier_deadline(c, times)));
 	if (qd_cluster_leads(c))
-		d = qd_mono_min(d, qd_lead_deadline(c, times));
+		d = qd_mono_min(d, qd_leader_deadline(c, times));
 	return d;
 }
 
 struct qd_mono qd_cluster_rests_until(const struct qd_cluster *c, const struct qd_times *times,
 				      struct qd_mono now)
 {
-	struct qd_mono d = qd_extra_rests_until(c, times, now);
+	struct qd_mono d = qd_tiebreaker_rests_until(c, times, now);
 	if (qd_mono_before(now, c->held_until))
 		d = qd_mono_min(d, c->held_until);
-	if (qd_mono_before(now, c->disk.beats_until))
-		d = qd_mono_min(d, c->disk.beats_until);
+	if (qd_mono_before(now, c->disk.renewals_until))
+		d = qd_mono_min(d, c->disk.renewals_until);
 	if (qd_mono_before(now, c->back_until))
 		d = qd_mono_min(d, c->back_until);
 	if (qd_mono_before(now, c->short_until))
 		d = qd_mono_min(d, c->short_until);
 	if (qd_mono_before(now, qd_leave_listens_until(c, times)))
 		d = qd_mono_min(d, qd_leave_listens_until(c, times));
-	const struct qd_mono fallen_at = qd_turn_fallen_at(c, times);
+	const struct qd_mono fallen_at = qd_proposer_fallen_at(c, times);
 	return qd_mono_before(now, fallen_at) ? qd_mono_min(d, fallen_at) : d;
 }
 
 void qd_cluster_check(const struct qd_cluster *c, struct qd_mono now)
 {
 	qd_assert(c->state < QD_CLUSTER_STATE_COUNT);
-	qd_assert(c->want.promised >= c->kept.promised);
-	qd_assert(c->kept.promised >= c->kept.installed.epoch || !QD_RULE(PROMISE_BINDS));
+	qd_assert(c->want.promised >= c->stored.promised);
+	qd_assert(c->stored.promised >= c->stored.installed.epoch || !QD_RULE(PROMISE_BINDS));
 	const bool mine = qd_cluster_makes(c);
 	QD_ERGO(mine, qd_view_leader(&c->lead.view) == c->config.node_id);
 	QD_ERGO(mine, qd_set_has(c->lead.view.members, c->config.node_id));
-	QD_ERGO(c->state == QD_CLUSTER_LEADING, c->kept.installed.epoch == c->lead.view.epoch);
-	QD_ERGO(c->right.held && QD_RULE(RIGHT_ENDS),
-		qd_mono_before(now, c->right.begin_stop) || qd_mono_reached(c->right.start, now));
+	QD_ERGO(c->state == QD_CLUSTER_LEADING, c->stored.installed.epoch == c->lead.view.epoch);
+	QD_ERGO(c->lease.held && QD_RULE(RIGHT_ENDS),
+		qd_mono_before(now, c->lease.begin_stop) || qd_mono_reached(c->lease.start, now));
 }

@@ -6,19 +6,20 @@
 #include "core/node.h"
 
 enum {
-	QD_LEAVING_LOOK_MS = 500, /* between two looks at who leaves */
+	QD_LEAVING_POLL_MS = 500, /* between two looks at who leaves */
 };
 
 /* ------------------------------------------------ one change at a time */
 
 static bool may_begin(const struct qd_cluster *c, struct qd_mono now)
 {
-	const bool leads = qd_lead_owns_any(c, now) && !c->handing;
-	const bool settled = qd_tag_compare(c->want.head.tag, c->kept.head.tag) == 0;
-	return leads && settled && (!QD_RULE(ONE_CHANGE) || (!c->lead.change_open && !c->kept.head.has_old));
+	const bool leads = qd_leader_owns_any(c, now) && !c->handing;
+	const bool settled = qd_tag_compare(c->want.head.tag, c->stored.head.tag) == 0;
+	return leads && settled &&
+	       (!QD_RULE(ONE_CHANGE) || (!c->lead.change_open && !c->stored.head.has_old));
 }
 
-void qd_change_begin(struct qd_cluster_turn *t, const struct qd_votes *votes, const uint8_t *body)
+void qd_change_begin(struct qd_cluster_context *t, const struct qd_votes *votes, const uint8_t *body)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_conf_header *h = &c->want.head;
@@ -46,7 +47,7 @@ static uint64_t who_votes(const struct qd_cluster *c)
 	uint64_t voting = 0;
 	for (uint32_t id = qd_set_next(c->lead.view.members, 0); id != 0;
 	     id = qd_set_next(c->lead.view.members, id))
-		if (id == c->config.node_id ? c->kept.has_vote : c->members[id - 1].has_vote)
+		if (id == c->config.node_id ? c->stored.has_vote : c->members[id - 1].has_vote)
 			voting |= qd_set_of(id);
 	return voting;
 }
@@ -54,25 +55,25 @@ static uint64_t who_votes(const struct qd_cluster *c)
 /* A member without a vote gets one, and a strange disk or witness is adopted, only by a view that is quorate without them. */
 static bool could_go_on(const struct qd_cluster *c, const struct qd_votes *votes)
 {
-	const uint32_t extras = qd_extra_held(c) | qd_extra_gettable(c);
+	const uint32_t mask = qd_tiebreaker_held(c) | qd_tiebreaker_gettable(c);
 	if (!QD_RULE(CHANGE_VOTERS))
-		return qd_votes_quorate(votes, c->lead.view.members, extras);
-	return qd_votes_quorate(votes, who_votes(c), extras & ~qd_voter_strange(c) & ~qd_extra_doubted(c));
+		return qd_votes_quorate(votes, c->lead.view.members, mask);
+	return qd_votes_quorate(votes, who_votes(c), mask & ~qd_voter_strange(c) & ~qd_tiebreaker_doubted(c));
 }
 
-enum qd_reply qd_change_request(struct qd_cluster_turn *t, struct qd_tag from, const struct qd_votes *votes,
-				const uint8_t body[QD_DIGEST_BYTES])
+enum qd_reply qd_change_request(struct qd_cluster_context *t, struct qd_tag from,
+				const struct qd_votes *votes, const uint8_t body[QD_DIGEST_BYTES])
 {
 	struct qd_cluster *c = t->c;
-	if (!qd_cluster_leads(c) || !qd_cluster_right_runs(c, t->now))
+	if (!qd_cluster_leads(c) || !qd_cluster_lease_runs(c, t->now))
 		return QD_REPLY_NO_VIEW;
 	if (!may_begin(c, t->now))
 		return QD_REPLY_BUSY;
-	if (qd_tag_compare(from, c->kept.head.tag) != 0)
+	if (qd_tag_compare(from, c->stored.head.tag) != 0)
 		return QD_REPLY_STALE;
 	struct qd_votes next = *votes;
-	next.out = c->kept.head.votes.out & votes->nodes;
-	next.extra_out = votes->model == c->kept.head.votes.model && c->kept.head.votes.extra_out;
+	next.out = c->stored.head.votes.out & votes->nodes;
+	next.extra_out = votes->model == c->stored.head.votes.model && c->stored.head.votes.extra_out;
 	if (!votes->dynamic) { /* who is out now would never vote again */
 		next.out = 0;
 		next.extra_out = false;
@@ -87,14 +88,14 @@ enum qd_reply qd_change_request(struct qd_cluster_turn *t, struct qd_tag from, c
 	return QD_REPLY_DONE;
 }
 
-/* Everybody in the view has it, and the extra voters that make the set quorate: whatever set is quorate later, one of
+/* Everybody in the view has it, and the tiebreakers that make the set quorate: whatever set is quorate later, one of
  * it knows this configuration. */
 static bool is_everywhere(const struct qd_cluster *c)
 {
-	const struct qd_lead *l = &c->lead;
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_leader *l = &c->lead;
+	const struct qd_conf_header *h = &c->stored.head;
 	uint64_t have = qd_set_of(c->config.node_id);
-	uint64_t voting = c->kept.has_vote ? have : 0;
+	uint64_t voting = c->stored.has_vote ? have : 0;
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id)) {
 		const struct qd_member *m = &c->members[id - 1];
 		if (id == c->config.node_id || qd_tag_compare(m->tag, h->tag) != 0)
@@ -104,19 +105,19 @@ static bool is_everywhere(const struct qd_cluster *c)
 	}
 	if (have != l->view.members && QD_RULE(DONE_EVERYWHERE))
 		return false;
-	/* An extra voter that is held gets it, too, before it is done. */
-	const uint32_t held = qd_extra_held(c) & ~qd_voter_strange(c) & qd_conf_header_tiebreakers(h);
-	const uint32_t tagged = qd_extra_tagged(c, h) & qd_conf_header_tiebreakers(h);
+	/* A tiebreaker that is held gets it, too, before it is done. */
+	const uint32_t held = qd_tiebreaker_held(c) & ~qd_voter_strange(c) & qd_conf_header_tiebreakers(h);
+	const uint32_t tagged = qd_tiebreaker_tagged(c, h) & qd_conf_header_tiebreakers(h);
 	if (held != tagged && QD_RULE(DONE_EVERYWHERE))
 		return false;
-	/* Who takes the disk waits from its last beat on: that must cover what the old votes gave without it. */
+	/* Who takes the disk waits from its last renewal on: that must cover what the old votes gave without it. */
 	const bool behind =
-		h->has_old && qd_mono_before(c->disk.start, c->right.start) && QD_RULE(CHANGE_BEATS);
+		h->has_old && qd_mono_before(c->disk.start, c->lease.start) && QD_RULE(CHANGE_BEATS);
 	return qd_conf_header_quorate(h, voting, behind ? tagged & ~(uint32_t)QD_TIEBREAKER_DISK : tagged) ||
 	       !QD_RULE(DONE_EVERYWHERE);
 }
 
-static void tell_operator(struct qd_cluster_turn *t, enum qd_reply reply)
+static void notify_operator(struct qd_cluster_context *t, enum qd_reply reply)
 {
 	if (t->out->count >= QD_ACTIONS_MAX)
 		return;
@@ -127,33 +128,34 @@ static void tell_operator(struct qd_cluster_turn *t, enum qd_reply reply)
 	t->c->lead.change_operator = false;
 }
 
-static void spread(struct qd_cluster_turn *t)
+static void spread(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	if (qd_tag_compare(c->kept.head.tag, c->want.head.tag) != 0 ||
+	struct qd_leader *l = &c->lead;
+	if (qd_tag_compare(c->stored.head.tag, c->want.head.tag) != 0 ||
 	    !qd_mono_reached(t->now, l->change_resend_at))
 		return;
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id)) {
-		if (id == c->config.node_id || qd_tag_compare(c->members[id - 1].tag, c->kept.head.tag) == 0)
+		if (id == c->config.node_id ||
+		    qd_tag_compare(c->members[id - 1].tag, c->stored.head.tag) == 0)
 			continue;
-		struct qd_msg *m = qd_cluster_say(t, QD_MSG_CHANGE, id);
+		struct qd_msg *m = qd_cluster_send(t, QD_MSG_CHANGE, id);
 		if (m == NULL)
 			return;
 		m->u.change.epoch = l->view.epoch;
-		m->u.change.head = c->kept.head;
+		m->u.change.head = c->stored.head;
 		qd_cluster_ages_out(c, t->now, &m->u.change.ages);
 	}
 	l->change_resend_at = qd_mono_add(t->now, qd_span_ms(QD_RESEND_MS));
 }
 
-static void close_change(struct qd_cluster_turn *t)
+static void close_change(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	qd_cluster_trace(t, QD_TRACE_CHANGED, c->kept.head.tag.epoch, c->kept.head.tag.version,
-			 c->kept.head.has_old);
-	if (c->kept.head.has_old) {
+	struct qd_leader *l = &c->lead;
+	qd_cluster_trace(t, QD_TRACE_CHANGED, c->stored.head.tag.epoch, c->stored.head.tag.version,
+			 c->stored.head.has_old);
+	if (c->stored.head.has_old) {
 		/* Done under both rules: from here on the new one alone counts. */
 		c->want.head.has_old = false;
 		memset(&c->want.head.old, 0, sizeof(c->want.head.old));
@@ -164,23 +166,23 @@ static void close_change(struct qd_cluster_turn *t)
 	l->change_open = false;
 	l->stable_since = t->now;
 	if (l->change_operator)
-		tell_operator(t, QD_REPLY_DONE);
+		notify_operator(t, QD_REPLY_DONE);
 }
 
-static bool can_be_heir(const struct qd_cluster *c, uint32_t id)
+static bool can_be_successor(const struct qd_cluster *c, uint32_t id)
 {
 	const struct qd_member *m = &c->members[id - 1];
 	const uint32_t unfit = QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY | QD_NEWS_STUCK | QD_NEWS_HELD |
 			       QD_NEWS_NO_VOTE | QD_NEWS_UNWRITABLE; /* it might never have its turn */
-	return qd_set_has(c->lead.view.members & c->kept.head.votes.nodes, id) && id != c->config.node_id &&
+	return qd_set_has(c->lead.view.members & c->stored.head.votes.nodes, id) && id != c->config.node_id &&
 	       m->heard && m->news_known && (m->news.flags & unfit) == 0 &&
 	       m->news.promised <= c->lead.view.epoch; /* else it follows no more */
 }
 
-static uint32_t heir_among(const struct qd_cluster *c, uint64_t nodes)
+static uint32_t successor_among(const struct qd_cluster *c, uint64_t nodes)
 {
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
-		if (can_be_heir(c, id))
+		if (can_be_successor(c, id))
 			return id;
 	return 0;
 }
@@ -198,26 +200,26 @@ static uint64_t who_is_fit(const struct qd_cluster *c)
 /* Who may also run what runs here. */
 static uint64_t who_is_free(const struct qd_cluster *c)
 {
-	return who_is_fit(c) & ~c->kept.head.votes.paused;
+	return who_is_fit(c) & ~c->stored.head.votes.paused;
 }
 
-static uint32_t free_heir(const struct qd_cluster *c)
+static uint32_t free_successor(const struct qd_cluster *c)
 {
-	return heir_among(c, who_is_free(c));
+	return successor_among(c, who_is_free(c));
 }
 
 /* A paused leader still decides about groups. */
-static uint32_t fit_heir(const struct qd_cluster *c)
+static uint32_t fit_successor(const struct qd_cluster *c)
 {
-	const uint32_t heir = free_heir(c);
-	return heir != 0 || !c->config.has_groups ? heir : heir_among(c, who_is_fit(c));
+	const uint32_t successor = free_successor(c);
+	return successor != 0 || !c->config.has_groups ? successor : successor_among(c, who_is_fit(c));
 }
 
-/* Rather a paused or unfit one than nobody: so everything that is known of rights goes on. */
-static uint32_t any_heir(const struct qd_cluster *c)
+/* Rather a paused or unfit one than nobody: so everything that is known of leases goes on. */
+static uint32_t any_successor(const struct qd_cluster *c)
 {
-	const uint32_t heir = fit_heir(c);
-	return heir != 0 ? heir : heir_among(c, c->lead.view.members);
+	const uint32_t successor = fit_successor(c);
+	return successor != 0 ? successor : successor_among(c, c->lead.view.members);
 }
 
 /* ------------------------------------------------ dynamic votes */
@@ -230,7 +232,7 @@ static uint64_t who_stays(const struct qd_cluster *c)
 		const bool leaves =
 			self ? c->leaving : (c->members[id - 1].news.flags & QD_NEWS_LEAVING) != 0;
 		/* A leader that leaves hands over first, with its vote. */
-		if (leaves && !(self && any_heir(c) != 0))
+		if (leaves && !(self && any_successor(c) != 0))
 			stays &= ~qd_set_of(id);
 	}
 	return stays;
@@ -240,27 +242,27 @@ static bool somebody_leaves(const struct qd_cluster *c)
 {
 	const uint64_t leaving = c->lead.view.members & ~who_stays(c);
 	for (uint32_t id = qd_set_next(leaving, 0); id != 0; id = qd_set_next(leaving, id))
-		if (qd_votes_of(&c->kept.head.votes, id) != 0)
+		if (qd_votes_of(&c->stored.head.votes, id) != 0)
 			return true;
 	return false;
 }
 
 static struct qd_mono dynamic_at(const struct qd_cluster *c, const struct qd_times *times)
 {
-	if (!c->kept.head.votes.dynamic || !qd_cluster_leads(c) || c->lead.change_open)
+	if (!c->stored.head.votes.dynamic || !qd_cluster_leads(c) || c->lead.change_open)
 		return QD_NEVER;
 	/* The disk keeps its vote for a node that comes with a carrier. */
-	if (qd_carrier_is_cut(c) && (qd_conf_header_tiebreakers(&c->kept.head) & QD_TIEBREAKER_DISK) != 0)
+	if (qd_carrier_is_cut(c) && (qd_conf_header_tiebreakers(&c->stored.head) & QD_TIEBREAKER_DISK) != 0)
 		return QD_NEVER;
-	return somebody_leaves(c) ? c->lead.leaving_look : qd_mono_add(c->lead.stable_since, times->takeover);
+	return somebody_leaves(c) ? c->lead.leaving_poll : qd_mono_add(c->lead.stable_since, times->takeover);
 }
 
 /* The disk or the witness works, whether this node holds it already or still waits for it. */
-static uint32_t healthy_extras(const struct qd_cluster *c)
+static uint32_t healthy_voters(const struct qd_cluster *c)
 {
 	const bool witness = c->witness.answered && c->witness.verdict != QD_WITNESS_UNCONFIRMED &&
 			     c->witness.verdict != QD_WITNESS_STORE;
-	return qd_extra_held(c) | (c->disk.reachable ? QD_TIEBREAKER_DISK : 0u) |
+	return qd_tiebreaker_held(c) | (c->disk.reachable ? QD_TIEBREAKER_DISK : 0u) |
 	       (witness ? QD_TIEBREAKER_WITNESS : 0u);
 }
 
@@ -268,8 +270,8 @@ static uint32_t healthy_extras(const struct qd_cluster *c)
  * started again is not, nor one that is not heard: a change that waits for it would need it, or this leader, for good. */
 static bool can_be_done(const struct qd_cluster *c, const struct qd_votes *next)
 {
-	return (qd_conf_header_quorate(&c->kept.head, who_votes(c) & c->hears, qd_extra_held(c)) &&
-		qd_votes_quorate(next, who_stays(c) & c->hears, qd_extra_held(c))) ||
+	return (qd_conf_header_quorate(&c->stored.head, who_votes(c) & c->hears, qd_tiebreaker_held(c)) &&
+		qd_votes_quorate(next, who_stays(c) & c->hears, qd_tiebreaker_held(c))) ||
 	       !QD_RULE(DOOMED_CHANGE);
 }
 
@@ -285,38 +287,38 @@ static bool has_unwritable(const struct qd_cluster *c)
 	return false;
 }
 
-static void dynamic_think(struct qd_cluster_turn *t)
+static void dynamic_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	if (!qd_mono_reached(t->now, dynamic_at(c, t->times)) || !may_begin(c, t->now))
 		return;
-	const struct qd_votes next = qd_votes_dynamic(&c->kept.head.votes, who_stays(c), healthy_extras(c));
+	const struct qd_votes next = qd_votes_dynamic(&c->stored.head.votes, who_stays(c), healthy_voters(c));
 	c->lead.stable_since = t->now; /* looked at; again after another T */
-	c->lead.leaving_look = qd_mono_add(t->now, qd_span_ms(QD_LEAVING_LOOK_MS));
-	if (qd_votes_equal(&next, &c->kept.head.votes) ||
-	    !qd_votes_quorate(&next, who_stays(c), qd_extra_held(c)) || !can_be_done(c, &next) ||
+	c->lead.leaving_poll = qd_mono_add(t->now, qd_span_ms(QD_LEAVING_POLL_MS));
+	if (qd_votes_equal(&next, &c->stored.head.votes) ||
+	    !qd_votes_quorate(&next, who_stays(c), qd_tiebreaker_held(c)) || !can_be_done(c, &next) ||
 	    has_unwritable(c))
 		return;
 	qd_change_begin(t, &next, NULL);
 }
 
-void qd_change_think(struct qd_cluster_turn *t)
+void qd_change_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	if (!qd_cluster_leads(c)) {
 		if (c->lead.change_operator)
-			tell_operator(
+			notify_operator(
 				t,
 				QD_REPLY_FAILED); /* it may yet have been done: look at the configuration */
 		return;
 	}
 	if (c->lead.change_open) {
 		spread(t);
-		if (qd_tag_compare(c->kept.head.tag, c->want.head.tag) == 0 && is_everywhere(c))
+		if (qd_tag_compare(c->stored.head.tag, c->want.head.tag) == 0 && is_everywhere(c))
 			close_change(t);
 		return;
 	}
-	dynamic_think(t);
+	dynamic_tick(t);
 }
 
 struct qd_mono qd_change_deadline(const struct qd_cluster *c, const struct qd_times *times)
@@ -324,11 +326,11 @@ struct qd_mono qd_change_deadline(const struct qd_cluster *c, const struct qd_ti
 	if (!qd_cluster_leads(c))
 		return c->lead.change_operator ? QD_MONO_ZERO : QD_NEVER;
 	if (c->lead.change_open)
-		return qd_tag_compare(c->kept.head.tag, c->want.head.tag) == 0 ? c->lead.change_resend_at
-									       : QD_NEVER;
-	const bool settled = qd_tag_compare(c->want.head.tag, c->kept.head.tag) == 0;
-	const bool may = c->right.held && c->right_epoch == c->lead.view.epoch && !c->handing && settled &&
-			 !c->kept.head.has_old;
+		return qd_tag_compare(c->stored.head.tag, c->want.head.tag) == 0 ? c->lead.change_resend_at
+										 : QD_NEVER;
+	const bool settled = qd_tag_compare(c->want.head.tag, c->stored.head.tag) == 0;
+	const bool may = c->lease.held && c->lease_epoch == c->lead.view.epoch && !c->handing && settled &&
+			 !c->stored.head.has_old;
 	return may ? dynamic_at(c, times) : QD_NEVER;
 }
 
@@ -336,35 +338,35 @@ struct qd_mono qd_change_deadline(const struct qd_cluster *c, const struct qd_ti
 
 /* Nobody can find out that the others are off; but that one is on shows where it leads, or holds the disk or the witness.
  * 0: none is known of. */
-static uint32_t who_lives(const struct qd_cluster_turn *t, const struct qd_event *ev)
+static uint32_t who_lives(const struct qd_cluster_context *t, const struct qd_event *ev)
 {
 	const struct qd_cluster *c = t->c;
 	const uint32_t self = c->config.node_id;
 	for (uint32_t id = qd_set_next(c->hears, 0); id != 0; id = qd_set_next(c->hears, id))
 		if (id != self && c->members[id - 1].news_known && c->members[id - 1].news.leading != 0)
 			return id;
-	if (c->disk.holder != 0 && c->disk.holder != self && qd_mono_before(t->now, c->disk.beats_until))
+	if (c->disk.holder != 0 && c->disk.holder != self && qd_mono_before(t->now, c->disk.renewals_until))
 		return c->disk.holder;
 	const struct qd_mono renewed_until = qd_mono_add(ev->u.force.renewed, t->times->takeover);
 	return ev->u.force.holder != self && qd_mono_before(t->now, renewed_until) ? ev->u.force.holder : 0;
 }
 
-enum qd_reply qd_force_request(struct qd_cluster_turn *t, const struct qd_event *ev)
+enum qd_reply qd_force_request(struct qd_cluster_context *t, const struct qd_event *ev)
 {
 	struct qd_cluster *c = t->c;
 	const uint64_t self = qd_set_of(c->config.node_id);
 	if (c->state == QD_CLUSTER_LEFT || c->leaving)
 		return QD_REPLY_BUSY;
-	if (c->right.held || c->state == QD_CLUSTER_LEADING || c->state == QD_CLUSTER_MEMBER)
+	if (c->lease.held || c->state == QD_CLUSTER_LEADING || c->state == QD_CLUSTER_MEMBER)
 		return QD_REPLY_BUSY; /* there is a quorum */
 	c->force_alive = who_lives(t, ev);
 	if (c->force_alive != 0 && QD_RULE(FORCE_ALIVE))
 		return QD_REPLY_ALIVE;
 	c->max_counter = qd_cluster_round(c, qd_force_counter(c, ev->u.force.unix_s));
 	const uint64_t epoch = qd_epoch_make(c->max_counter, c->config.node_id);
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	const uint64_t round = l->round;
-	*l = (struct qd_lead){.since = t->now, .free_at = QD_NEVER, .round = round};
+	*l = (struct qd_leader){.since = t->now, .free_at = QD_NEVER, .round = round};
 	l->view.epoch = epoch;
 	l->view.members = self;
 	l->view.incarnation[c->config.node_id - 1] = c->config.incarnation;
@@ -372,8 +374,8 @@ enum qd_reply qd_force_request(struct qd_cluster_turn *t, const struct qd_event 
 	l->before = UINT64_MAX; /* nobody knows what was led meanwhile */
 	l->promised_by = self;
 	l->voting = self;
-	qd_keep_drop_pending(c);
-	l->head = c->kept.head;
+	qd_persist_drop_pending(c);
+	l->head = c->stored.head;
 	struct qd_votes *v = &l->head.votes;
 	if (v->model == QD_MODEL_DISK_ONLY)
 		v->model = QD_MODEL_NODE_MAJORITY; /* the disk alone voted, and it cannot be had */
@@ -403,101 +405,101 @@ enum qd_reply qd_force_request(struct qd_cluster_turn *t, const struct qd_event 
 /* Only what is durable may be told: the others are started after that, and may only join. And that it failed only when
  * it cannot become durable any more: who was told so starts the others to decide for themselves (five nodes of the version
  * before, seed 17573). A store that fails may have written it all the same; the next write that succeeds says so. */
-static void forcing_think(struct qd_cluster_turn *t)
+static void forcing_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	if (!c->forcing)
 		return;
-	const bool durable = c->kept.head.forced_by == c->config.node_id &&
-			     qd_tag_compare(c->kept.head.tag, c->forcing_tag) >= 0;
+	const bool durable = c->stored.head.forced_by == c->config.node_id &&
+			     qd_tag_compare(c->stored.head.tag, c->forcing_tag) >= 0;
 	const bool proposing = c->lead.forced && qd_cluster_makes(c);
-	const bool writing = c->keep_open || !qd_mono_is_never(c->keep_after) ||
+	const bool writing = c->persist_open || !qd_mono_is_never(c->persist_after) ||
 			     qd_tag_compare(c->want.head.tag, c->forcing_tag) >= 0;
 	if (!durable && (proposing || (writing && QD_RULE(FORCE_FAILED))))
 		return;
 	c->forcing = false;
-	tell_operator(t, durable ? QD_REPLY_DONE : QD_REPLY_FAILED);
+	notify_operator(t, durable ? QD_REPLY_DONE : QD_REPLY_FAILED);
 }
 
 /* ------------------------------------------------ handing over, leaving in order */
 
-/* Nobody's right is renewed until the heir has the disk: the rights begin that time with a round of their own. */
+/* Nobody's right is renewed until the successor has the disk: the leases begin that time with a round of their own. */
 static bool needs_round(const struct qd_cluster *c)
 {
 	return c->handing && c->config.has_groups && qd_cluster_leads(c) && c->disk.held &&
-	       !qd_conf_header_quorate(&c->kept.head, c->lead.view.members, 0);
+	       !qd_conf_header_quorate(&c->stored.head, c->lead.view.members, 0);
 }
 
-/* Towards `heir`; whoever asked for it. */
-static void begin_handover(struct qd_cluster_turn *t, uint32_t heir)
+/* Towards `successor`; whoever asked for it. */
+static void begin_handover(struct qd_cluster_context *t, uint32_t successor)
 {
 	struct qd_cluster *c = t->c;
-	c->heir = heir;
-	c->handing_to = heir;
+	c->successor = successor;
+	c->handing_to = successor;
 	c->handing = true;
 	c->handing_since = t->now;
-	c->lead_resend_at = needs_round(c) ? qd_mono_add(t->now, qd_span_div(t->times->look, 4)) : t->now;
+	c->lead_resend_at = needs_round(c) ? qd_mono_add(t->now, qd_span_div(t->times->poll, 4)) : t->now;
 	if (needs_round(c))
 		t->gate->round_from = t->now;
-	qd_cluster_trace(t, QD_TRACE_HAND_OVER, heir, c->lead.view.epoch, 0);
+	qd_cluster_trace(t, QD_TRACE_HAND_OVER, successor, c->lead.view.epoch, 0);
 }
 
-enum qd_reply qd_handover_to(struct qd_cluster_turn *t, uint32_t to)
+enum qd_reply qd_handover_to(struct qd_cluster_context *t, uint32_t to)
 {
 	struct qd_cluster *c = t->c;
-	if (!qd_lead_owns(c, t->now))
+	if (!qd_leader_owns(c, t->now))
 		return QD_REPLY_NOT_OWNER;
 	if (c->handing || c->lead.change_open)
 		return QD_REPLY_BUSY;
-	const uint32_t heir = to != 0 ? to : free_heir(c);
-	if (heir == 0 || !can_be_heir(c, heir) || !qd_set_has(who_is_free(c), heir))
+	const uint32_t successor = to != 0 ? to : free_successor(c);
+	if (successor == 0 || !can_be_successor(c, successor) || !qd_set_has(who_is_free(c), successor))
 		return QD_REPLY_NO_SUCH_NODE;
-	begin_handover(t, heir);
+	begin_handover(t, successor);
 	c->handing_operator = true;
 	return QD_REPLY_DONE;
 }
 
-static void end_handover(struct qd_cluster_turn *t, enum qd_reply reply)
+static void end_handover(struct qd_cluster_context *t, enum qd_reply reply)
 {
 	struct qd_cluster *c = t->c;
 	c->handing = false;
 	c->hand_after = qd_mono_add(t->now, t->times->takeover);
-	if (c->heir != c->config.node_id)
-		c->heir = 0;
+	if (c->successor != c->config.node_id)
+		c->successor = 0;
 	if (c->handing_operator)
-		tell_operator(t, reply);
+		notify_operator(t, reply);
 	c->handing_operator = false;
 }
 
 /* In a ring, so that a group that fails is tried on all. */
-static uint32_t next_heir(const struct qd_cluster *c)
+static uint32_t next_successor(const struct qd_cluster *c)
 {
 	const uint64_t members = c->lead.view.members;
 	for (uint32_t id = qd_set_next(members, c->config.node_id); id != 0; id = qd_set_next(members, id))
-		if (can_be_heir(c, id) && qd_set_has(who_is_free(c), id))
+		if (can_be_successor(c, id) && qd_set_has(who_is_free(c), id))
 			return id;
-	return free_heir(c);
+	return free_successor(c);
 }
 
 /* Who was removed leads no more; who cannot run the group or use the configuration, or is paused and runs nothing, lets
  * somebody lead who may. 0: nobody. */
-static uint32_t gives_way_to(const struct qd_cluster_turn *t)
+static uint32_t gives_way_to(const struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
 	const uint32_t self = c->config.node_id;
-	if (!qd_lead_owns(c, t->now) || c->lead.change_open || c->hand_after.ns != 0)
+	if (!qd_leader_owns(c, t->now) || c->lead.change_open || c->hand_after.ns != 0)
 		return 0;
-	if (!qd_change_has_node(&c->kept.head, self))
-		return any_heir(c);
+	if (!qd_change_has_node(&c->stored.head, self))
+		return any_successor(c);
 	if (t->gives_up)
-		return next_heir(c);
+		return next_successor(c);
 	if (c->condition.bad_config && (c->config.has_groups || !t->runs) && QD_RULE(UNFIT_HANDS_OVER))
-		return fit_heir(c);
+		return fit_successor(c);
 	const bool idle = !t->acts && !c->config.has_groups;
-	return qd_change_is_paused(&c->kept.head, self) && idle ? free_heir(c) : 0;
+	return qd_change_is_paused(&c->stored.head, self) && idle ? free_successor(c) : 0;
 }
 
-static void handover_think(struct qd_cluster_turn *t)
+static void handover_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	if (qd_mono_reached(t->now, c->hand_after))
@@ -507,40 +509,40 @@ static void handover_think(struct qd_cluster_turn *t)
 	if (!c->handing)
 		return;
 	if (c->state == QD_CLUSTER_MEMBER) {
-		end_handover(t, qd_view_leader(&c->kept.installed) == c->handing_to ? QD_REPLY_DONE
-										    : QD_REPLY_FAILED);
+		end_handover(t, qd_view_leader(&c->stored.installed) == c->handing_to ? QD_REPLY_DONE
+										      : QD_REPLY_FAILED);
 		return;
 	}
 	const bool patience = qd_mono_before(t->now, qd_mono_add(c->handing_since, t->times->takeover));
 	if (t->runs && !c->config.has_groups)
 		return; /* it stops first; the runner has its own time limit */
 	if (!patience || c->state == QD_CLUSTER_JOINING) {
-		end_handover(t, patience ? QD_REPLY_FAILED : QD_REPLY_HEIR_SILENT);
+		end_handover(t, patience ? QD_REPLY_FAILED : QD_REPLY_SUCCESSOR_SILENT);
 		return;
 	}
 	if (needs_round(c))
 		t->gate->round_from = c->handing_since;
 	if (!qd_cluster_leads(c) || !qd_mono_reached(t->now, c->lead_resend_at))
 		return;
-	struct qd_msg *m = qd_cluster_say(t, QD_MSG_LEAD, c->handing_to);
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_LEAD, c->handing_to);
 	if (m == NULL)
 		return;
 	m->u.epoch = c->lead.view.epoch;
 	c->lead_resend_at = qd_mono_add(t->now, qd_span_ms(QD_RESEND_MS));
 }
 
-/* Who leaves as a leader hands over first: only so everything that it knows of rights goes to the next one. */
-static bool hands_over_first(struct qd_cluster_turn *t)
+/* Who leaves as a leader hands over first: only so everything that it knows of leases goes to the next one. */
+static bool hands_over_first(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	if (!qd_lead_owns_any(c, t->now) ||
+	if (!qd_leader_owns_any(c, t->now) ||
 	    (!c->awaits_stop && qd_mono_reached(t->now, qd_mono_add(c->leaving_since, t->times->takeover))))
 		return false;
-	if (c->handing || any_heir(c) == 0)
+	if (c->handing || any_successor(c) == 0)
 		return c->handing;
-	/* Amid a change of votes the members would not agree on who still belongs to the heir's set. */
+	/* Amid a change of votes the members would not agree on who still belongs to the successor's set. */
 	if (!c->lead.change_open)
-		begin_handover(t, any_heir(c));
+		begin_handover(t, any_successor(c));
 	return true;
 }
 
@@ -548,7 +550,7 @@ static bool hands_over_first(struct qd_cluster_turn *t)
  * 115081). */
 static bool vote_is_gone(const struct qd_cluster *c)
 {
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	const uint64_t self = qd_set_of(c->config.node_id);
 	const bool alone = qd_cluster_leads(c) && c->lead.view.members == self && c->set == self;
 	const bool gone = alone || qd_leave_is_general(c) || qd_votes_of(&h->votes, c->config.node_id) == 0 ||
@@ -561,7 +563,7 @@ static struct qd_mono patience_end(const struct qd_cluster *c, const struct qd_t
 	return qd_mono_add(c->leaving_since, times->takeover);
 }
 
-void qd_leaving_think(struct qd_cluster_turn *t)
+void qd_leaving_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	/* However long the stop has taken, the others have T from its end. */
@@ -574,24 +576,24 @@ void qd_leaving_think(struct qd_cluster_turn *t)
 	c->awaits_stop = c->leaving && qd_leave_awaits_stop(c);
 	if (awaited && !c->awaits_stop)
 		c->leaving_since = t->now;
-	forcing_think(t);
-	handover_think(t);
+	forcing_tick(t);
+	handover_tick(t);
 	if (!c->leaving || c->state == QD_CLUSTER_LEFT || t->runs || hands_over_first(t) || c->awaits_stop)
 		return;
 	if ((!vote_is_gone(c) || qd_leave_is_early(t)) && !qd_mono_reached(t->now, patience_end(c, t->times)))
 		return;
 	const uint64_t others = c->hears & ~qd_set_of(c->config.node_id);
-	qd_cluster_trace(t, QD_TRACE_LEFT, c->kept.installed.epoch, 0, 0);
+	qd_cluster_trace(t, QD_TRACE_LEFT, c->stored.installed.epoch, 0, 0);
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
-		struct qd_msg *m = qd_cluster_say(t, QD_MSG_RIGHT_ENDED, id);
+		struct qd_msg *m = qd_cluster_send(t, QD_MSG_RIGHT_ENDED, id);
 		if (m == NULL)
 			break; /* W is waited instead */
 		m->u.ended.epoch = c->want.promised;
 		qd_cluster_ages_out(c, t->now, &m->u.ended.ages);
 	}
-	qd_lease_end(&c->right);
+	qd_lease_end(&c->lease);
 	qd_cluster_move(t, QD_CLUSTER_LEFT);
 	t->gate->take = false;
 	t->gate->give_up = true;
-	t->gate->heir = 0;
+	t->gate->successor = 0;
 }

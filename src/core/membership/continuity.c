@@ -7,25 +7,25 @@ enum { GRACE_PART = 4 }; /* of R/3: all hear a restarted member that begins the 
 
 /* If another view was led since the last one of this node, its leader may have waited for just this node and start any moment:
  * the new right does not carry on what runs. */
-void qd_continuity_install(struct qd_cluster_turn *t, uint64_t before)
+void qd_continuity_install(struct qd_cluster_context *t, uint64_t before)
 {
 	struct qd_cluster *c = t->c;
-	if (before <= c->kept.installed.epoch || !QD_RULE(WORK_INTERRUPTED))
+	if (before <= c->stored.installed.epoch || !QD_RULE(WORK_INTERRUPTED))
 		return;
 	c->continuity.breaks++;
-	/* What an earlier start has left is stopped with or without a right. If it is stuck, this node must still prove quorum
+	/* What an earlier start has left is stopped with or without a lease. If it is stuck, this node must still prove quorum
 	 * for the others when it leads. */
-	if (!t->runs || (c->right.start.ns == 0 && QD_RULE(LEFTOVER_PROVES)) || c->interrupted)
+	if (!t->runs || (c->lease.start.ns == 0 && QD_RULE(LEFTOVER_PROVES)) || c->interrupted)
 		return;
 	c->interrupted = true;
-	qd_cluster_trace(t, QD_TRACE_INTERRUPTED, c->kept.installed.epoch, before, 0);
+	qd_cluster_trace(t, QD_TRACE_INTERRUPTED, c->stored.installed.epoch, before, 0);
 }
 
-void qd_continuity_lead(struct qd_cluster_turn *t)
+void qd_continuity_lead(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_continuity *k = &c->continuity;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	if (k->own_view == l->view.epoch)
 		return; /* on its way to the store */
 	qd_continuity_install(t, l->before);
@@ -37,7 +37,7 @@ void qd_continuity_lead(struct qd_cluster_turn *t)
 	k->took_over = false;
 }
 
-void qd_continuity_before(struct qd_cluster_turn *t)
+void qd_continuity_before(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	if (qd_cluster_leads(c) && qd_mono_reached(t->now, c->lead.free_at))
@@ -45,48 +45,48 @@ void qd_continuity_before(struct qd_cluster_turn *t)
 }
 
 /* Links come back one by one. A view of the first ones would take over what the others have suspended. */
-void qd_continuity_heard(struct qd_cluster_turn *t)
+void qd_continuity_heard(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const bool lapsed = c->state == QD_CLUSTER_JOINING && c->right.start.ns != 0 && !c->right.held;
+	const bool lapsed = c->state == QD_CLUSTER_JOINING && c->lease.start.ns != 0 && !c->lease.held;
 	if (!c->config.has_groups || !lapsed || c->continuity.gathers || !QD_RULE(RETURN_TOGETHER))
 		return;
 	c->continuity.gathers = true;
 	c->joining_since = qd_mono_add(t->now, qd_span_div(c->config.detection, 2));
 }
 
-void qd_continuity_think(struct qd_cluster_turn *t)
+void qd_continuity_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const uint64_t members = c->kept.installed.members;
+	const uint64_t members = c->stored.installed.members;
 	if (c->continuity.gathers && qd_set_contains(c->set, members))
 		c->joining_since = qd_mono_min(c->joining_since, t->now);
-	c->continuity.gathers = c->continuity.gathers && !c->right.held;
+	c->continuity.gathers = c->continuity.gathers && !c->lease.held;
 }
 
 /* Not for one that was missed already, and once in a view: the others' leases may be running out. */
-void qd_continuity_restarted(struct qd_cluster_turn *t, uint32_t id)
+void qd_continuity_restarted(struct qd_cluster_context *t, uint32_t id)
 {
 	struct qd_cluster *c = t->c;
-	const struct qd_view *v = &c->kept.installed;
+	const struct qd_view *v = &c->stored.installed;
 	if (!c->config.has_groups || !qd_set_has(v->members & c->set, id) ||
 	    c->continuity.grace_view == v->epoch || !QD_RULE(RESTART_GRACE))
 		return;
 	c->continuity.grace_view = v->epoch;
-	c->continuity.grace_end = qd_mono_add(t->now, qd_span_div(t->times->look, GRACE_PART));
+	c->continuity.grace_end = qd_mono_add(t->now, qd_span_div(t->times->poll, GRACE_PART));
 }
 
 /* Until all hear it, the best set may lack it, or a member that has not heard it yet. A view of that set is a break for who
  * was left out as soon as one node has installed it. */
 struct qd_mono qd_continuity_grace_end(const struct qd_cluster *c)
 {
-	return qd_set_contains(c->set, c->kept.installed.members) ? QD_MONO_ZERO : c->continuity.grace_end;
+	return qd_set_contains(c->set, c->stored.installed.members) ? QD_MONO_ZERO : c->continuity.grace_end;
 }
 
 /* The members hear a restarted node one after the other, and may make a view without it meanwhile. */
 bool qd_continuity_awaits(const struct qd_cluster *c, struct qd_mono now)
 {
-	const uint64_t outside = c->kept.head.votes.nodes & ~c->lead.view.members;
+	const uint64_t outside = c->stored.head.votes.nodes & ~c->lead.view.members;
 	for (uint32_t id = qd_set_next(outside, 0); id != 0; id = qd_set_next(outside, id)) {
 		const struct qd_member *m = &c->members[id - 1];
 		if ((m->heard || m->restarts) && qd_mono_before(now, c->until[id - 1]))

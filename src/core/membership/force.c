@@ -39,7 +39,7 @@ static uint64_t known_counter(const struct qd_cluster *c)
 static uint64_t lead_after(const struct qd_cluster *c, uint64_t then)
 {
 	const uint64_t reached =
-		QD_RULE(FORCE_BY_TAG) ? qd_epoch_counter(c->kept.head.tag.epoch) : c->max_counter;
+		QD_RULE(FORCE_BY_TAG) ? qd_epoch_counter(c->stored.head.tag.epoch) : c->max_counter;
 	const uint64_t ahead = reached > then ? reached - then : 0;
 	const uint64_t steps = (ahead + HALF_STEP) / QD_FORCE_COUNTERS;
 	/* Owners of a disk can outrun the clock, views alone cannot. A step for each force would put counters months ahead of
@@ -51,7 +51,7 @@ static uint64_t lead_after(const struct qd_cluster *c, uint64_t then)
 
 uint64_t qd_force_counter(const struct qd_cluster *c, uint64_t unix_s)
 {
-	const struct qd_conf_header *head = &c->kept.head;
+	const struct qd_conf_header *head = &c->stored.head;
 	const uint64_t known = known_counter(c);
 	const uint64_t now = clock_counter(unix_s);
 	if (now == 0)

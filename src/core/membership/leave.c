@@ -9,7 +9,7 @@ static uint64_t others(const struct qd_cluster *c)
 }
 
 /* The other nodes of the candidate set whose news have `wanted` of the flags in `mask`. */
-static uint64_t who_says(const struct qd_cluster *c, uint32_t mask, uint32_t wanted)
+static uint64_t who_reports(const struct qd_cluster *c, uint32_t mask, uint32_t wanted)
 {
 	uint64_t found = 0;
 	for (uint32_t id = qd_set_next(others(c), 0); id != 0; id = qd_set_next(others(c), id))
@@ -20,21 +20,21 @@ static uint64_t who_says(const struct qd_cluster *c, uint32_t mask, uint32_t wan
 
 static uint64_t who_runs(const struct qd_cluster *c)
 {
-	return who_says(c, QD_NEWS_RUNS | QD_NEWS_JOIN_ONLY, QD_NEWS_RUNS);
+	return who_reports(c, QD_NEWS_RUNS | QD_NEWS_JOIN_ONLY, QD_NEWS_RUNS);
 }
 
 /* Whose votes are still there when everybody has gone who only waits to go. */
 static uint64_t who_remains(const struct qd_cluster *c)
 {
-	return who_says(c, QD_NEWS_NO_VOTE, 0) &
-	       ~who_says(c, QD_NEWS_LEAVING | QD_NEWS_RUNS, QD_NEWS_LEAVING);
+	return who_reports(c, QD_NEWS_NO_VOTE, 0) &
+	       ~who_reports(c, QD_NEWS_LEAVING | QD_NEWS_RUNS, QD_NEWS_LEAVING);
 }
 
 /* They have a leader, and prove their quorum, without this node. */
 static bool others_go_on(const struct qd_cluster *c)
 {
-	const struct qd_conf_header *h = &c->kept.head;
-	const bool holds = who_says(c, QD_NEWS_HOLDS, QD_NEWS_HOLDS) != 0;
+	const struct qd_conf_header *h = &c->stored.head;
+	const bool holds = who_reports(c, QD_NEWS_HOLDS, QD_NEWS_HOLDS) != 0;
 	return !qd_cluster_makes(c) &&
 	       qd_conf_header_quorate(h, who_remains(c), holds ? qd_conf_header_tiebreakers(h) : 0);
 }
@@ -42,37 +42,38 @@ static bool others_go_on(const struct qd_cluster *c)
 /* It has begun to take over from a leader that waits for that, and is between two proposals. */
 static bool takes_over(const struct qd_cluster *c)
 {
-	return c->state == QD_CLUSTER_JOINING && c->heir == c->config.node_id;
+	return c->state == QD_CLUSTER_JOINING && c->successor == c->config.node_id;
 }
 
-bool qd_leave_is_silent(const struct qd_cluster_turn *t)
+bool qd_leave_is_silent(const struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
-	const struct qd_conf_header *h = &c->kept.head;
-	const bool has_part = qd_cluster_makes(c) || c->handing || takes_over(c) || qd_extra_held(c) != 0;
+	const struct qd_conf_header *h = &c->stored.head;
+	const bool has_part =
+		qd_cluster_makes(c) || c->handing || takes_over(c) || qd_tiebreaker_held(c) != 0;
 	return has_part && !t->runs && c->state != QD_CLUSTER_LEFT &&
 	       qd_votes_of(&h->votes, c->config.node_id) == 0 && QD_RULE(LEAVER_HANDS_OVER);
 }
 
 bool qd_leave_awaits_stop(const struct qd_cluster *c)
 {
-	const struct qd_conf_header *h = &c->kept.head;
-	const uint64_t stopping = who_runs(c) & who_says(c, QD_NEWS_LEAVING, QD_NEWS_LEAVING);
+	const struct qd_conf_header *h = &c->stored.head;
+	const uint64_t stopping = who_runs(c) & who_reports(c, QD_NEWS_LEAVING, QD_NEWS_LEAVING);
 	return stopping != 0 && !others_go_on(c) &&
 	       qd_conf_header_quorate(h, c->set, qd_conf_header_tiebreakers(h)) && QD_RULE(VOTES_STAY);
 }
 
 struct qd_mono qd_leave_listens_until(const struct qd_cluster *c, const struct qd_times *times)
 {
-	const bool votes = qd_votes_of(&c->kept.head.votes, c->config.node_id) != 0;
-	return c->leaving && votes && who_runs(c) != 0 ? qd_mono_add(c->leaving_since, times->look)
+	const bool votes = qd_votes_of(&c->stored.head.votes, c->config.node_id) != 0;
+	return c->leaving && votes && who_runs(c) != 0 ? qd_mono_add(c->leaving_since, times->poll)
 						       : QD_MONO_ZERO;
 }
 
-bool qd_leave_is_early(const struct qd_cluster_turn *t)
+bool qd_leave_is_early(const struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	if ((c->state == QD_CLUSTER_JOINING && !takes_over(c)) || !QD_RULE(LEAVER_WAITS))
 		return false;
 	if (qd_mono_before(t->now, qd_leave_listens_until(c, t->times)))
@@ -84,20 +85,20 @@ bool qd_leave_is_early(const struct qd_cluster_turn *t)
 
 bool qd_leave_is_general(const struct qd_cluster *c)
 {
-	const uint64_t members = c->kept.installed.members & ~qd_set_of(c->config.node_id);
+	const uint64_t members = c->stored.installed.members & ~qd_set_of(c->config.node_id);
 	for (uint32_t id = qd_set_next(members, 0); id != 0; id = qd_set_next(members, id)) {
 		const struct qd_member *m = &c->members[id - 1];
 		if (!m->left && (!m->news_known || (m->news.flags & QD_NEWS_LEAVING) == 0))
 			return false;
 	}
-	return who_says(c, QD_NEWS_LEAVING | QD_NEWS_RUNS, QD_NEWS_LEAVING) == others(c);
+	return who_reports(c, QD_NEWS_LEAVING | QD_NEWS_RUNS, QD_NEWS_LEAVING) == others(c);
 }
 
 /* Somebody who does not leave will propose. One without a vote leaves that to a node that has one. */
 static bool another_proposes(const struct qd_cluster *c)
 {
-	const uint32_t unable = QD_NEWS_JOIN_ONLY | (c->kept.has_vote ? (uint32_t)QD_NEWS_NO_VOTE : 0u);
-	return (who_says(c, QD_NEWS_LEAVING | unable, 0) & c->kept.head.votes.nodes) != 0;
+	const uint32_t unable = QD_NEWS_JOIN_ONLY | (c->stored.has_vote ? (uint32_t)QD_NEWS_NO_VOTE : 0u);
+	return (who_reports(c, QD_NEWS_LEAVING | unable, 0) & c->stored.head.votes.nodes) != 0;
 }
 
 bool qd_leave_may_propose(const struct qd_cluster *c, uint32_t id)
@@ -125,11 +126,11 @@ struct qd_mono qd_resign_at(const struct qd_cluster *c, const struct qd_times *t
 					     : qd_mono_add(c->removed_since, times->takeover);
 }
 
-void qd_resign_think(struct qd_cluster_turn *t)
+void qd_resign_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	const bool removed =
-		!qd_change_has_node(&c->kept.head, c->config.node_id) && QD_RULE(REMOVED_RESIGNS);
+		!qd_change_has_node(&c->stored.head, c->config.node_id) && QD_RULE(REMOVED_RESIGNS);
 	if (!removed || !qd_cluster_makes(c))
 		c->removed_since = QD_NEVER;
 	else if (qd_mono_is_never(c->removed_since))
@@ -144,7 +145,7 @@ void qd_resign_think(struct qd_cluster_turn *t)
 		return;
 	c->resigns = false;
 	c->back_until = qd_mono_add(t->now, t->times->takeover);
-	qd_lease_end(&c->right);
-	qd_keep_drop_pending(c);
+	qd_lease_end(&c->lease);
+	qd_persist_drop_pending(c);
 	qd_cluster_move(t, QD_CLUSTER_JOINING);
 }

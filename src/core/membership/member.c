@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Following a leader: answers to its proof rounds, the member's own right, changes of the configuration taken
+/* Following a leader: answers to its proof rounds, the member's own lease, changes of the configuration taken
  * (docs/internals/membership.md sections 4 and 7). */
 #include "core/membership/internal.h"
 
 static bool from_leader(const struct qd_cluster *c, const struct qd_msg *m, uint64_t epoch)
 {
-	const struct qd_view *v = &c->kept.installed;
+	const struct qd_view *v = &c->stored.installed;
 	return v->epoch == epoch && qd_view_leader(v) == m->from &&
 	       v->incarnation[m->from - 1] == m->from_incarnation;
 }
@@ -17,26 +17,26 @@ static bool follows(const struct qd_cluster *c, uint64_t epoch)
 	       (c->want.promised == epoch || !QD_RULE(ANSWER_PROMISED));
 }
 
-/* Its right, and those that it gives, may last W from here on, by its times or by this node's. */
-static void renewed(struct qd_cluster_turn *t, uint32_t leader, uint64_t wait_ns)
+/* Its lease, and those that it gives, may last W from here on, by its times or by this node's. */
+static void renewed(struct qd_cluster_context *t, uint32_t leader, uint64_t wait_ns)
 {
 	const uint64_t own_ns = (uint64_t)t->times->wait.ns;
 	const uint64_t limit_ns = (uint64_t)QD_TAKEOVER_MAX_MS * 1000000u;
 	const uint64_t longer_ns = wait_ns > own_ns && wait_ns <= limit_ns ? wait_ns : own_ns;
-	qd_cluster_gave(t->c, leader, (struct qd_mono){t->now.ns + longer_ns});
+	qd_cluster_granted(t->c, leader, (struct qd_mono){t->now.ns + longer_ns});
 }
 
-static void answer(struct qd_cluster_turn *t, uint32_t to, uint64_t epoch, uint64_t round)
+static void answer(struct qd_cluster_context *t, uint32_t to, uint64_t epoch, uint64_t round)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_msg *m = qd_cluster_say(t, QD_MSG_ANSWER, to);
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_ANSWER, to);
 	if (m == NULL)
 		return; /* as if it were lost */
 	m->u.answer = (struct qd_answer_proof){
 		.epoch = epoch,
 		.round = round,
-		.tag = c->kept.head.tag,
-		.has_vote = c->kept.has_vote,
+		.tag = c->stored.head.tag,
+		.has_vote = c->stored.has_vote,
 		.runs = t->runs,
 	};
 	qd_survivor_answered(t);
@@ -46,7 +46,7 @@ static void answer(struct qd_cluster_turn *t, uint32_t to, uint64_t epoch, uint6
 	c->answer_sent[round % QD_ROUNDS_KEPT] = t->now;
 }
 
-static void proved(struct qd_cluster_turn *t, const struct qd_proved *p)
+static void proved(struct qd_cluster_context *t, const struct qd_proved *p)
 {
 	struct qd_cluster *c = t->c;
 	const uint64_t at = p->round % QD_ROUNDS_KEPT;
@@ -67,19 +67,19 @@ static void proved(struct qd_cluster_turn *t, const struct qd_proved *p)
 						      (struct qd_mono){start.ns + p->begin_stop_ns});
 	if (qd_mono_reached(t->now, begin_stop) || p->stopped_ns <= p->begin_stop_ns)
 		return;
-	/* It only grows; and what a right of the view before allowed is not shortened by joining: that one goes on, as what
+	/* It only grows; and what a lease of the view before allowed is not shortened by joining: that one goes on, as what
 	 * it is. */
-	if (c->right.held && !qd_mono_before(c->right.start, start))
+	if (c->lease.held && !qd_mono_before(c->lease.start, start))
 		return;
 	qd_cluster_renew(t, p->epoch, start);
-	c->right.begin_stop = begin_stop;
-	c->right.stopped_by = qd_mono_min(c->right.stopped_by, (struct qd_mono){start.ns + p->stopped_ns});
+	c->lease.begin_stop = begin_stop;
+	c->lease.stopped_by = qd_mono_min(c->lease.stopped_by, (struct qd_mono){start.ns + p->stopped_ns});
 }
 
-static void change(struct qd_cluster_turn *t, uint32_t from, const struct qd_change *ch)
+static void change(struct qd_cluster_context *t, uint32_t from, const struct qd_change *ch)
 {
 	struct qd_cluster *c = t->c;
-	/* Taking it is an answer to the leader: who takes it is counted for the rights that it renews. */
+	/* Taking it is an answer to the leader: who takes it is counted for the leases that it renews. */
 	if (QD_RULE(CHANGE_IS_ANSWER)) {
 		qd_cluster_ages_in(t, &ch->ages);
 		renewed(t, from, 0);
@@ -91,7 +91,7 @@ static void change(struct qd_cluster_turn *t, uint32_t from, const struct qd_cha
 	c->change_tag = ch->head.tag;
 }
 
-void qd_member_message(struct qd_cluster_turn *t, const struct qd_msg *m)
+void qd_member_message(struct qd_cluster_context *t, const struct qd_msg *m)
 {
 	struct qd_cluster *c = t->c;
 	uint64_t epoch = 0;
@@ -122,10 +122,10 @@ static struct qd_mono silent_at(const struct qd_cluster *c, const struct qd_time
 	return c->state == QD_CLUSTER_MEMBER ? qd_mono_add(c->proof_at, times->begin_stop) : QD_NEVER;
 }
 
-void qd_member_think(struct qd_cluster_turn *t)
+void qd_member_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	if (c->change_to != 0 && qd_tag_compare(c->kept.head.tag, c->change_tag) >= 0) {
+	if (c->change_to != 0 && qd_tag_compare(c->stored.head.tag, c->change_tag) >= 0) {
 		if (follows(c, c->change_epoch))
 			answer(t, c->change_to, c->change_epoch, 0);
 		c->change_to = 0;

@@ -10,37 +10,38 @@ enum {
 
 /* ------------------------------------------------ the proposer's side */
 
-static void prepare(struct qd_cluster_turn *t)
+static void prepare(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	const uint64_t round = l->round;
-	const uint64_t least = qd_extra_least_counter(c);
+	const uint64_t least = qd_tiebreaker_least_counter(c);
 	c->max_counter = qd_cluster_round(c, c->max_counter + 1 < least ? least : c->max_counter + 1);
 	const uint64_t epoch = qd_epoch_make(c->max_counter, c->config.node_id);
-	/* Who waits for a change of the view before is told that it is not known (qd_change_think()). */
+	/* Who waits for a change of the view before is told that it is not known (qd_change_tick()). */
 	const bool asked = l->change_operator && QD_RULE(CHANGE_ANSWERED);
-	*l = (struct qd_lead){.since = t->now, .free_at = QD_NEVER, .round = round, .change_operator = asked};
-	l->invited = c->heir == c->config.node_id;
+	*l = (struct qd_leader){
+		.since = t->now, .free_at = QD_NEVER, .round = round, .change_operator = asked};
+	l->invited = c->successor == c->config.node_id;
 	l->view.epoch = epoch;
 	l->view.members = c->set;
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
 		l->view.incarnation[id - 1] = qd_cluster_incarnation(c, id);
-	qd_keep_drop_pending(c);
-	l->head = c->kept.head;
-	l->before = c->kept.installed.epoch;
+	qd_persist_drop_pending(c);
+	l->head = c->stored.head;
+	l->before = c->stored.installed.epoch;
 	if (c->witness.verdict == QD_WITNESS_OLD_EPOCH)
 		c->witness.verdict = QD_WITNESS_OK; /* said of an epoch below this one */
 	c->want.promised = epoch;
 	c->promise.open = false;
-	c->heir = 0;
+	c->successor = 0;
 	c->proposals++;
 	qd_cluster_trace(t, QD_TRACE_PREPARE, epoch, c->set, 0);
 	qd_cluster_move(t, QD_CLUSTER_PREPARING);
 	c->wait = QD_WAIT_PROMISES;
 }
 
-static void abandon(struct qd_cluster_turn *t, enum qd_cluster_wait why)
+static void abandon(struct qd_cluster_context *t, enum qd_cluster_wait why)
 {
 	struct qd_cluster *c = t->c;
 	qd_cluster_trace(t, QD_TRACE_ABANDON, c->lead.view.epoch, why, 0);
@@ -61,19 +62,19 @@ static bool still_wanted(const struct qd_cluster *c)
 	return true;
 }
 
-static void ask_promises(struct qd_cluster_turn *t)
+static void ask_promises(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	if (c->kept.promised != l->view.epoch)
+	struct qd_leader *l = &c->lead;
+	if (c->stored.promised != l->view.epoch)
 		return; /* to itself first, durably */
 	if (!qd_set_has(l->promised_by, c->config.node_id)) {
 		l->promised_by |= qd_set_of(c->config.node_id);
-		if (qd_tag_compare(c->kept.head.tag, l->head.tag) > 0) {
-			l->head = c->kept.head; /* what was under way came through with the promise */
+		if (qd_tag_compare(c->stored.head.tag, l->head.tag) > 0) {
+			l->head = c->stored.head; /* what was under way came through with the promise */
 			l->head_from = 0;
 		}
-		if (c->kept.has_vote || !QD_RULE(NO_VOTE_WHEN_NEW))
+		if (c->stored.has_vote || !QD_RULE(NO_VOTE_WHEN_NEW))
 			l->voting |= qd_set_of(c->config.node_id);
 		l->resend_at = t->now;
 	}
@@ -81,7 +82,7 @@ static void ask_promises(struct qd_cluster_turn *t)
 		return;
 	const uint64_t missing = l->view.members & ~l->promised_by;
 	for (uint32_t id = qd_set_next(missing, 0); id != 0; id = qd_set_next(missing, id)) {
-		struct qd_msg *m = qd_cluster_say(t, QD_MSG_PREPARE, id);
+		struct qd_msg *m = qd_cluster_send(t, QD_MSG_PREPARE, id);
 		if (m == NULL)
 			return;
 		m->u.prepare = l->view;
@@ -91,7 +92,7 @@ static void ask_promises(struct qd_cluster_turn *t)
 
 /* Who is here has too few votes by a configuration that is newer than this node's. News say no more than that there is
  * one: the same set would come to nothing again, and each time it costs an epoch. */
-static void fall_short(struct qd_cluster_turn *t)
+static void fall_short(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	c->short_set = c->lead.view.members;
@@ -103,26 +104,26 @@ static void fall_short(struct qd_cluster_turn *t)
 }
 
 /* All have promised: whose configuration is newest, and do the votes suffice? */
-static void count_votes(struct qd_cluster_turn *t)
+static void count_votes(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	qd_extra_adopt(t);
+	struct qd_leader *l = &c->lead;
+	qd_tiebreaker_adopt(t);
 	const uint32_t could = qd_conf_header_tiebreakers(&l->head);
 	if (qd_conf_header_quorate(&l->head, l->voting, 0)) {
 		qd_cluster_move(t, QD_CLUSTER_INSTALLING);
 		c->wait = QD_WAIT_INSTALL;
 	} else if (qd_conf_header_quorate(&l->head, l->voting, could)) {
-		qd_cluster_move(t, QD_CLUSTER_GETTING_EXTRA);
+		qd_cluster_move(t, QD_CLUSTER_GETTING_TIEBREAKER);
 	} else {
 		fall_short(t);
 	}
 }
 
-static void promised(struct qd_cluster_turn *t, uint32_t from, const struct qd_promise *p)
+static void promised(struct qd_cluster_context *t, uint32_t from, const struct qd_promise *p)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	qd_cluster_saw_epoch(c, p->promised);
 	if (c->state != QD_CLUSTER_PREPARING || p->epoch != l->view.epoch ||
 	    !qd_set_has(l->view.members, from))
@@ -143,8 +144,8 @@ static void promised(struct qd_cluster_turn *t, uint32_t from, const struct qd_p
 	qd_cluster_ages_in(t, &p->ages);
 	if (p->installed > l->before)
 		l->before = p->installed;
-	if (p->installed > l->elsewhere && p->installed > c->kept.installed.epoch &&
-	    qd_turn_could_propose(c, from)) {
+	if (p->installed > l->elsewhere && p->installed > c->stored.installed.epoch &&
+	    qd_proposer_could_propose(c, from)) {
 		l->elsewhere = p->installed;
 		l->elsewhere_at = from;
 	}
@@ -154,11 +155,11 @@ static void promised(struct qd_cluster_turn *t, uint32_t from, const struct qd_p
 	}
 }
 
-static void ask_installs(struct qd_cluster_turn *t)
+static void ask_installs(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	if (c->kept.installed.epoch != l->view.epoch) {
+	struct qd_leader *l = &c->lead;
+	if (c->stored.installed.epoch != l->view.epoch) {
 		/* Itself first. The same content under this epoch: whoever has an older one has this one, too. */
 		l->head.tag.epoch = l->view.epoch;
 		qd_continuity_lead(t);
@@ -174,7 +175,7 @@ static void ask_installs(struct qd_cluster_turn *t)
 		return;
 	const uint64_t missing = l->view.members & ~l->installed_by;
 	for (uint32_t id = qd_set_next(missing, 0); id != 0; id = qd_set_next(missing, id)) {
-		struct qd_msg *m = qd_cluster_say(t, QD_MSG_INSTALL, id);
+		struct qd_msg *m = qd_cluster_send(t, QD_MSG_INSTALL, id);
 		if (m == NULL)
 			return;
 		m->u.install.view = l->view;
@@ -185,10 +186,10 @@ static void ask_installs(struct qd_cluster_turn *t)
 	l->resend_at = qd_mono_add(t->now, qd_span_ms(QD_RESEND_MS));
 }
 
-static void installed(struct qd_cluster_turn *t, uint32_t from, const struct qd_installed *i)
+static void installed(struct qd_cluster_context *t, uint32_t from, const struct qd_installed *i)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	qd_cluster_saw_epoch(c, i->promised);
 	const bool at_it = c->state == QD_CLUSTER_INSTALLING || c->state == QD_CLUSTER_LEADING;
 	if (!at_it || i->epoch != l->view.epoch || !qd_set_has(l->view.members, from))
@@ -212,7 +213,7 @@ static void withdraw(struct qd_cluster *c)
 }
 
 /* The others may have better luck with the disk, or the witness: their turn comes first. */
-static void stand_back(struct qd_cluster_turn *t)
+static void stand_back(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	const uint64_t others = c->set & ~qd_set_of(c->config.node_id);
@@ -225,23 +226,24 @@ static void stand_back(struct qd_cluster_turn *t)
 }
 
 /* It does not answer at all here. */
-static bool extra_is_silent(const struct qd_cluster *c)
+static bool tiebreaker_is_silent(const struct qd_cluster *c)
 {
-	const uint32_t needed = qd_conf_header_tiebreakers(&c->lead.head) & ~qd_extra_held(c);
+	const uint32_t needed = qd_conf_header_tiebreakers(&c->lead.head) & ~qd_tiebreaker_held(c);
 	const bool disk = (needed & QD_TIEBREAKER_DISK) != 0 && !c->disk.reachable;
 	const bool witness = (needed & QD_TIEBREAKER_WITNESS) != 0 && !c->witness.answered;
 	return disk || witness;
 }
 
-/* The extra voter is here, and what it knows is known. */
-static void got_extra(struct qd_cluster_turn *t)
+/* The tiebreaker is here, and what it knows is known. */
+static void got_tiebreaker(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	const struct qd_tag tag = qd_extra_tag(c);
-	qd_extra_adopt(t);
+	struct qd_leader *l = &c->lead;
+	const struct qd_tag tag = qd_tiebreaker_tag(c);
+	qd_tiebreaker_adopt(t);
 	const bool late = qd_mono_reached(t->now, qd_mono_add(l->since, qd_span_mul(t->times->takeover, 2)));
-	if (late || (extra_is_silent(c) && qd_mono_reached(t->now, qd_mono_add(l->since, t->times->renew)))) {
+	if (late ||
+	    (tiebreaker_is_silent(c) && qd_mono_reached(t->now, qd_mono_add(l->since, t->times->renew)))) {
 		stand_back(t);
 		return;
 	}
@@ -257,14 +259,14 @@ static void got_extra(struct qd_cluster_turn *t)
 	if (qd_voter_is_refused(t)) {
 		/* Whoever was in a newer view knows better which one votes: it is asked to try. */
 		struct qd_msg *m =
-			l->elsewhere_at != 0 ? qd_cluster_say(t, QD_MSG_LEAD, l->elsewhere_at) : NULL;
+			l->elsewhere_at != 0 ? qd_cluster_send(t, QD_MSG_LEAD, l->elsewhere_at) : NULL;
 		if (m != NULL)
 			m->u.epoch = l->view.epoch;
 		stand_back(t);
 		return;
 	}
-	if (!qd_conf_header_quorate(&l->head, l->voting, qd_extra_read(c)) || qd_extra_is_below(c) ||
-	    qd_extra_is_stale(c) || !qd_survivor_revoke(t))
+	if (!qd_conf_header_quorate(&l->head, l->voting, qd_tiebreaker_read(c)) ||
+	    qd_tiebreaker_is_below(c) || qd_tiebreaker_is_stale(c) || !qd_survivor_revoke(t))
 		return;
 	if (tag.epoch > l->before)
 		l->before = tag.epoch;
@@ -273,18 +275,18 @@ static void got_extra(struct qd_cluster_turn *t)
 	l->since = t->now;
 }
 
-static void think_proposing(struct qd_cluster_turn *t)
+static void tick_proposing(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	const struct qd_span patience = qd_span_mul(t->times->renew, QD_PROPOSAL_PATIENCE_R);
-	const bool waits_for_extra = c->state == QD_CLUSTER_GETTING_EXTRA;
+	const bool waits_for_tiebreaker = c->state == QD_CLUSTER_GETTING_TIEBREAKER;
 	if (c->want.promised != l->view.epoch || (!l->forced && !still_wanted(c))) {
 		abandon(t, QD_WAIT_NEWS);
-		c->heir = l->invited ? c->config.node_id : c->heir;
+		c->successor = l->invited ? c->config.node_id : c->successor;
 		return;
 	}
-	if (!waits_for_extra && qd_mono_reached(t->now, qd_mono_add(l->since, patience))) {
+	if (!waits_for_tiebreaker && qd_mono_reached(t->now, qd_mono_add(l->since, patience))) {
 		abandon(t, c->wait);
 		return;
 	}
@@ -296,41 +298,41 @@ static void think_proposing(struct qd_cluster_turn *t)
 		    (!QD_RULE(ALL_PROMISE) && self && qd_conf_header_quorate(&l->head, l->promised_by, 0)))
 			count_votes(t);
 	}
-	if (c->state == QD_CLUSTER_GETTING_EXTRA)
-		got_extra(t);
+	if (c->state == QD_CLUSTER_GETTING_TIEBREAKER)
+		got_tiebreaker(t);
 	if (c->state == QD_CLUSTER_INSTALLING) {
 		ask_installs(t);
-		if (c->kept.installed.epoch == l->view.epoch &&
-		    qd_conf_header_quorate(&c->kept.head, l->installed_by & l->voting,
-					   qd_extra_tagged(c, &c->kept.head)))
-			qd_lead_begin(t);
+		if (c->stored.installed.epoch == l->view.epoch &&
+		    qd_conf_header_quorate(&c->stored.head, l->installed_by & l->voting,
+					   qd_tiebreaker_tagged(c, &c->stored.head)))
+			qd_leader_begin(t);
 	}
 }
 
 /* ------------------------------------------------ the others' side */
 
-static void answer_promise(struct qd_cluster_turn *t, uint32_t to, uint64_t epoch, enum qd_refusal refusal)
+static void answer_promise(struct qd_cluster_context *t, uint32_t to, uint64_t epoch, enum qd_refusal refusal)
 {
 	const struct qd_cluster *c = t->c;
-	struct qd_msg *m = qd_cluster_say(t, QD_MSG_PROMISE, to);
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_PROMISE, to);
 	if (m == NULL)
 		return; /* it asks again */
 	m->u.promise = (struct qd_promise){
 		.epoch = epoch,
 		.refusal = refusal,
 		.promised = c->want.promised,
-		.has_vote = c->kept.has_vote,
+		.has_vote = c->stored.has_vote,
 		.runs = t->runs,
-		.installed = c->kept.installed.epoch,
+		.installed = c->stored.installed.epoch,
 	};
 	if (refusal != QD_REFUSAL_NONE)
 		return;
-	m->u.promise.head = c->kept.head;
+	m->u.promise.head = c->stored.head;
 	qd_cluster_ages_out(c, t->now, &m->u.promise.ages);
-	t->c->promise_told = epoch;
+	t->c->promise_sent = epoch;
 }
 
-static enum qd_refusal judge_prepare(const struct qd_cluster_turn *t, const struct qd_view *v)
+static enum qd_refusal validate_prepare(const struct qd_cluster_context *t, const struct qd_view *v)
 {
 	const struct qd_cluster *c = t->c;
 	if (v->incarnation[c->config.node_id - 1] != c->config.incarnation)
@@ -348,7 +350,7 @@ static bool is_the_same(const struct qd_view *a, const struct qd_view *b)
 	       memcmp(a->incarnation, b->incarnation, sizeof(a->incarnation)) == 0;
 }
 
-static void asked_to_promise(struct qd_cluster_turn *t, uint32_t from, const struct qd_view *v)
+static void asked_to_promise(struct qd_cluster_context *t, uint32_t from, const struct qd_view *v)
 {
 	struct qd_cluster *c = t->c;
 	qd_cluster_saw_epoch(c, v->epoch);
@@ -356,16 +358,16 @@ static void asked_to_promise(struct qd_cluster_turn *t, uint32_t from, const str
 		return;
 	if (c->promise.to == from && is_the_same(&c->promise.view, v) && v->epoch == c->want.promised) {
 		/* the same again: told again as soon as it is durable */
-		if (c->kept.promised == v->epoch)
+		if (c->stored.promised == v->epoch)
 			answer_promise(t, from, v->epoch, QD_REFUSAL_NONE);
 		return;
 	}
-	const enum qd_refusal refusal = judge_prepare(t, v);
+	const enum qd_refusal refusal = validate_prepare(t, v);
 	if (refusal != QD_REFUSAL_NONE) {
 		answer_promise(t, from, v->epoch, refusal);
 		return;
 	}
-	qd_keep_drop_pending(c);
+	qd_persist_drop_pending(c);
 	c->want.promised = v->epoch;
 	c->promise.open = true;
 	c->promise.to = from;
@@ -373,14 +375,14 @@ static void asked_to_promise(struct qd_cluster_turn *t, uint32_t from, const str
 	/* Its news may come later than its proposal: it has not given that up. */
 	if (c->members[from - 1].news.promised < v->epoch)
 		c->members[from - 1].news.promised = v->epoch;
-	c->heir = 0;
+	c->successor = 0;
 	qd_cluster_trace(t, QD_TRACE_PROMISE, v->epoch, v->members, 0);
 	if (c->state != QD_CLUSTER_PROMISED)
 		qd_cluster_move(t, QD_CLUSTER_PROMISED);
 	c->wait = QD_WAIT_TURN;
 }
 
-static enum qd_refusal judge_install(const struct qd_cluster_turn *t, const struct qd_install *i)
+static enum qd_refusal validate_install(const struct qd_cluster_context *t, const struct qd_install *i)
 {
 	const struct qd_cluster *c = t->c;
 	if (i->view.epoch < c->want.promised && QD_RULE(PROMISE_BINDS))
@@ -390,18 +392,18 @@ static enum qd_refusal judge_install(const struct qd_cluster_turn *t, const stru
 	return qd_cluster_is_stuck(c, t->now) ? QD_REFUSAL_STUCK : QD_REFUSAL_NONE;
 }
 
-static void answer_install(struct qd_cluster_turn *t, uint32_t to, uint64_t epoch, enum qd_refusal refusal)
+static void answer_install(struct qd_cluster_context *t, uint32_t to, uint64_t epoch, enum qd_refusal refusal)
 {
 	const struct qd_cluster *c = t->c;
-	struct qd_msg *m = qd_cluster_say(t, QD_MSG_INSTALLED, to);
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_INSTALLED, to);
 	if (m != NULL)
 		m->u.installed = (struct qd_installed){.epoch = epoch,
 						       .refusal = refusal,
 						       .promised = c->want.promised,
-						       .has_vote = c->kept.has_vote};
+						       .has_vote = c->stored.has_vote};
 }
 
-static void asked_to_install(struct qd_cluster_turn *t, uint32_t from, const struct qd_install *i)
+static void asked_to_install(struct qd_cluster_context *t, uint32_t from, const struct qd_install *i)
 {
 	struct qd_cluster *c = t->c;
 	qd_cluster_saw_epoch(c, i->view.epoch);
@@ -412,14 +414,14 @@ static void asked_to_install(struct qd_cluster_turn *t, uint32_t from, const str
 		answer_install(t, from, i->view.epoch, QD_REFUSAL_INCARNATION);
 		return;
 	}
-	if (c->kept.installed.epoch == i->view.epoch && c->want.promised == i->view.epoch) {
+	if (c->stored.installed.epoch == i->view.epoch && c->want.promised == i->view.epoch) {
 		qd_cluster_ages_in(t, &i->ages);
 		answer_install(t, from, i->view.epoch, QD_REFUSAL_NONE);
 		return;
 	}
 	if (c->install.open && c->install.epoch == i->view.epoch)
 		return; /* on its way to the disk */
-	const enum qd_refusal refusal = judge_install(t, i);
+	const enum qd_refusal refusal = validate_install(t, i);
 	if (refusal != QD_REFUSAL_NONE) {
 		answer_install(t, from, i->view.epoch, refusal);
 		return;
@@ -450,12 +452,13 @@ static bool is_named(const struct qd_cluster *c, const struct qd_msg *m)
 static bool is_asked_to_lead(const struct qd_cluster *c, const struct qd_msg *m)
 {
 	if (c->state == QD_CLUSTER_MEMBER)
-		return m->u.epoch == c->kept.installed.epoch && qd_view_leader(&c->kept.installed) == m->from;
+		return m->u.epoch == c->stored.installed.epoch &&
+		       qd_view_leader(&c->stored.installed) == m->from;
 	return c->state == QD_CLUSTER_PROMISED && m->u.epoch == c->promise.view.epoch &&
 	       c->promise.to == m->from;
 }
 
-void qd_regroup_message(struct qd_cluster_turn *t, const struct qd_msg *m)
+void qd_regroup_message(struct qd_cluster_context *t, const struct qd_msg *m)
 {
 	struct qd_cluster *c = t->c;
 	if (m->kind == QD_MSG_PREPARE)
@@ -467,27 +470,28 @@ void qd_regroup_message(struct qd_cluster_turn *t, const struct qd_msg *m)
 	else if (m->kind == QD_MSG_INSTALLED && is_named(c, m))
 		installed(t, m->from, &m->u.installed);
 	else if (m->kind == QD_MSG_LEAD && is_asked_to_lead(c, m))
-		c->heir = c->config.node_id;
+		c->successor = c->config.node_id;
 	else if (m->kind == QD_MSG_LEAD)
 		qd_voter_heard(t, m);
 }
 
 /* What became durable is said. */
-static void think_told(struct qd_cluster_turn *t)
+static void tick_notified(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	if (c->promise.open && c->kept.promised == c->promise.view.epoch) {
+	if (c->promise.open && c->stored.promised == c->promise.view.epoch) {
 		c->promise.open = false;
 		answer_promise(t, c->promise.to, c->promise.view.epoch, QD_REFUSAL_NONE);
 	}
 	if (c->install.open && c->want.installed.epoch != c->install.epoch)
 		c->install.open = false;
-	if (c->install.open && c->kept.installed.epoch == c->install.epoch) {
+	if (c->install.open && c->stored.installed.epoch == c->install.epoch) {
 		c->install.open = false;
 		answer_install(t, c->install.to, c->install.epoch, QD_REFUSAL_NONE);
 		if (c->state == QD_CLUSTER_PROMISED && c->want.promised == c->install.epoch) {
 			qd_cluster_move(t, QD_CLUSTER_MEMBER);
-			qd_cluster_trace(t, QD_TRACE_MEMBER, c->install.epoch, c->kept.installed.members, 0);
+			qd_cluster_trace(t, QD_TRACE_MEMBER, c->install.epoch, c->stored.installed.members,
+					 0);
 			/* Every leader numbers its rounds for itself: those of the view before are not of this one. */
 			memset(c->answer_round, 0, sizeof(c->answer_round));
 			c->proof_at = t->now;
@@ -498,7 +502,7 @@ static void think_told(struct qd_cluster_turn *t)
 	}
 }
 
-static void say_why_not(struct qd_cluster_turn *t)
+static void send_refusal(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	if (c->prevented)
@@ -507,48 +511,48 @@ static void say_why_not(struct qd_cluster_turn *t)
 		c->wait = QD_WAIT_STORE;
 	else if ((c->flags & QD_NEWS_HELD) != 0)
 		c->wait = QD_WAIT_HELD;
-	else if (!qd_turn_could_be_quorate(c))
+	else if (!qd_proposer_could_be_quorate(c))
 		c->wait = QD_WAIT_VOTES;
-	else if ((c->flags & QD_NEWS_JOINING) != 0 && !qd_turn_all_are_here(c))
+	else if ((c->flags & QD_NEWS_JOINING) != 0 && !qd_proposer_all_are_here(c))
 		c->wait = QD_WAIT_JOIN;
-	else if (qd_turn_rank(c) != 0)
+	else if (qd_proposer_rank(c) != 0)
 		c->wait = QD_WAIT_TURN;
 	else
 		c->wait = QD_WAIT_NEWS;
 }
 
-void qd_regroup_think(struct qd_cluster_turn *t)
+void qd_regroup_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	think_told(t);
-	if (c->state == QD_CLUSTER_PREPARING || c->state == QD_CLUSTER_GETTING_EXTRA ||
+	tick_notified(t);
+	if (c->state == QD_CLUSTER_PREPARING || c->state == QD_CLUSTER_GETTING_TIEBREAKER ||
 	    c->state == QD_CLUSTER_INSTALLING) {
-		think_proposing(t);
+		tick_proposing(t);
 		return;
 	}
 	if (c->state == QD_CLUSTER_LEFT)
 		return;
 	if (c->state == QD_CLUSTER_JOINING)
-		say_why_not(t);
+		send_refusal(t);
 	/* Turns count from when anybody could propose: else all would at once where sets come to agree late. */
-	if (!qd_turn_is_due(c, t->times, t->now) || !qd_turn_sets_agree(c)) {
+	if (!qd_proposer_is_due(c, t->times, t->now) || !qd_proposer_sets_agree(c)) {
 		c->due_since = QD_NEVER;
 		return;
 	}
 	if (qd_mono_is_never(c->due_since))
 		c->due_since = t->now;
-	if (qd_turn_is_awaited_in_vain(c))
+	if (qd_proposer_is_awaited_in_vain(c))
 		withdraw(c);
-	if (t->late || qd_cluster_is_stuck(c, t->now) || !qd_mono_reached(t->now, qd_turn_at(c)) ||
-	    !qd_turn_could_be_quorate(c))
+	if (t->late || qd_cluster_is_stuck(c, t->now) || !qd_mono_reached(t->now, qd_proposer_at(c)) ||
+	    !qd_proposer_could_be_quorate(c))
 		return;
 	prepare(t);
-	think_proposing(t);
+	tick_proposing(t);
 }
 
 struct qd_mono qd_regroup_deadline(const struct qd_cluster *c, const struct qd_times *times)
 {
-	const struct qd_lead *l = &c->lead;
+	const struct qd_leader *l = &c->lead;
 	struct qd_mono d = QD_NEVER;
 	switch (c->state) {
 	case QD_CLUSTER_PREPARING:
@@ -565,16 +569,16 @@ struct qd_mono qd_regroup_deadline(const struct qd_cluster *c, const struct qd_t
 		if (c->set == 0)
 			return QD_NEVER; /* in nobody's set, not even its own */
 		/* Its turn; when it has come, only news can change anything. */
-		d = qd_mono_is_never(c->due_since) ? qd_turn_leaderless_at(c, times) : qd_turn_at(c);
+		d = qd_mono_is_never(c->due_since) ? qd_proposer_leaderless_at(c, times) : qd_proposer_at(c);
 		const bool ready =
-			!qd_mono_is_never(d) && qd_turn_sets_agree(c) && qd_turn_could_be_quorate(c);
+			!qd_mono_is_never(d) && qd_proposer_sets_agree(c) && qd_proposer_could_be_quorate(c);
 		return ready ? d : QD_NEVER;
 	}
-	case QD_CLUSTER_GETTING_EXTRA:
-		if (qd_extra_is_below(c))
+	case QD_CLUSTER_GETTING_TIEBREAKER:
+		if (qd_tiebreaker_is_below(c))
 			return QD_MONO_ZERO;
 		d = qd_mono_add(l->since, qd_span_mul(times->takeover, 2));
-		return extra_is_silent(c) ? qd_mono_min(d, qd_mono_add(l->since, times->renew)) : d;
+		return tiebreaker_is_silent(c) ? qd_mono_min(d, qd_mono_add(l->since, times->renew)) : d;
 	case QD_CLUSTER_LEFT:
 	case QD_CLUSTER_STATE_COUNT:
 		break;

@@ -48,12 +48,12 @@ static const struct qd_votes *earlier_votes(const struct qd_conf_header *h)
 /* By then a living holder has renewed. */
 static struct qd_span overdue_span(const struct qd_times *times)
 {
-	return qd_span_add(times->renew, qd_span_div(times->look, 2));
+	return qd_span_add(times->renew, qd_span_div(times->poll, 2));
 }
 
 /* ------------------------------------------------ the leader's side */
 
-static void note_given(struct qd_cluster_turn *t, uint32_t to, uint32_t tiebreaker)
+static void note_given(struct qd_cluster_context *t, uint32_t to, uint32_t tiebreaker)
 {
 	struct qd_permits_given *g = &t->c->survivor.given;
 	const struct qd_span overdue = overdue_span(t->times);
@@ -61,7 +61,7 @@ static void note_given(struct qd_cluster_turn *t, uint32_t to, uint32_t tiebreak
 	if (g->to == 0)
 		*g = (struct qd_permits_given){.to = to,
 					       .tiebreaker = tiebreaker,
-					       .epoch = t->c->kept.installed.epoch,
+					       .epoch = t->c->stored.installed.epoch,
 					       .overdue = overdue};
 	g->overdue = overdue.ns < g->overdue.ns ? overdue : g->overdue;
 	g->wait = t->times->wait.ns > g->wait.ns ? t->times->wait : g->wait;
@@ -69,15 +69,15 @@ static void note_given(struct qd_cluster_turn *t, uint32_t to, uint32_t tiebreak
 }
 
 /* An earlier start may have given permits in the view that it led last. */
-void qd_survivor_begin(struct qd_cluster_turn *t)
+void qd_survivor_begin(struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
 	const uint32_t self = c->config.node_id;
-	const uint64_t others = c->kept.installed.members & ~qd_set_of(self);
-	if (qd_view_leader(&c->kept.installed) != self || !QD_RULE(PERMIT_RESTART))
+	const uint64_t others = c->stored.installed.members & ~qd_set_of(self);
+	if (qd_view_leader(&c->stored.installed) != self || !QD_RULE(PERMIT_RESTART))
 		return;
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
-		const uint32_t tiebreaker = qd_survivor_tiebreaker(earlier_votes(&c->kept.head), self, id);
+		const uint32_t tiebreaker = qd_survivor_tiebreaker(earlier_votes(&c->stored.head), self, id);
 		if (tiebreaker != 0)
 			note_given(t, id, tiebreaker);
 	}
@@ -87,20 +87,20 @@ void qd_survivor_begin(struct qd_cluster_turn *t)
 static uint64_t mark_of(const struct qd_cluster *c, uint32_t tiebreaker)
 {
 	const struct qd_key newest = c->disk.evidence.newest_key;
-	if ((qd_extra_counted(c) & tiebreaker) == 0)
+	if ((qd_tiebreaker_counted(c) & tiebreaker) == 0)
 		return 0;
 	if (tiebreaker == QD_TIEBREAKER_WITNESS)
 		return c->survivor.renewal_session;
 	const bool room =
-		!qd_key_is_none(newest) && qd_key_renewal(newest) < QD_RENEWAL_MAX - 2 * QD_PERMIT_BEATS;
-	return room ? newest.value + QD_PERMIT_BEATS : 0;
+		!qd_key_is_none(newest) && qd_key_renewal(newest) < QD_RENEWAL_MAX - 2 * QD_PERMIT_RENEWALS;
+	return room ? newest.value + QD_PERMIT_RENEWALS : 0;
 }
 
-static void give(struct qd_cluster_turn *t, uint32_t to, uint64_t round)
+static void give(struct qd_cluster_context *t, uint32_t to, uint64_t round)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_permits_given *g = &c->survivor.given;
-	const uint32_t tiebreaker = qd_survivor_tiebreaker(&c->kept.head.votes, c->config.node_id, to);
+	const uint32_t tiebreaker = qd_survivor_tiebreaker(&c->stored.head.votes, c->config.node_id, to);
 	const struct qd_permit permit = {.epoch = c->lead.view.epoch,
 					 .round = round,
 					 .mark = mark_of(c, tiebreaker),
@@ -110,9 +110,9 @@ static void give(struct qd_cluster_turn *t, uint32_t to, uint64_t round)
 	const bool tellable = qd_span_to_ms(t->times->wait) * (QD_PERMIT_WAITS + 1) <= QD_TAKEOVER_MAX_MS;
 	const bool same =
 		g->to == 0 || (g->to == to && g->tiebreaker == tiebreaker && g->epoch == permit.epoch);
-	if (!c->config.has_groups || c->kept.head.has_old || permit.mark == 0 || !tellable || !same)
+	if (!c->config.has_groups || c->stored.head.has_old || permit.mark == 0 || !tellable || !same)
 		return;
-	struct qd_msg *m = qd_cluster_say(t, QD_MSG_PROVED, to);
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_PROVED, to);
 	if (m == NULL)
 		return; /* the next round gives one */
 	m->u.proved = qd_permit_to_proved(&permit);
@@ -121,7 +121,7 @@ static void give(struct qd_cluster_turn *t, uint32_t to, uint64_t round)
 		g->last_key = (struct qd_key){permit.mark};
 }
 
-void qd_survivor_answer(struct qd_cluster_turn *t, uint32_t from, uint64_t round, struct qd_mono asked)
+void qd_survivor_answer(struct qd_cluster_context *t, uint32_t from, uint64_t round, struct qd_mono asked)
 {
 	struct qd_permits_given *g = &t->c->survivor.given;
 	if (round > t->c->members[from - 1].answered)
@@ -129,12 +129,12 @@ void qd_survivor_answer(struct qd_cluster_turn *t, uint32_t from, uint64_t round
 	if (g->to != from)
 		return;
 	/* What it has extended before it answered began before now. */
-	qd_cluster_gave(t->c, from, qd_mono_add(t->now, g->wait));
+	qd_cluster_granted(t->c, from, qd_mono_add(t->now, g->wait));
 	g->heard = qd_mono_max(g->heard, asked);
 }
 
 /* The witness's own clock says how long it has gone without a renewal: this node's may have stood still. */
-static void note_renewal(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
+static void note_renewal(struct qd_cluster_context *t, const struct qd_witness_answer *a)
 {
 	struct qd_survivor *s = &t->c->survivor;
 	const bool same = a->session == s->renewal_session && a->start_ns >= s->renewal_clock_ns;
@@ -149,12 +149,12 @@ static void note_renewal(struct qd_cluster_turn *t, const struct qd_witness_answ
 static bool must_revoke(const struct qd_cluster *c)
 {
 	const struct qd_permits_given *g = &c->survivor.given;
-	return g->to != 0 && c->state == QD_CLUSTER_GETTING_EXTRA &&
-	       !qd_set_has(c->lead.view.members, g->to) && (qd_extra_held(c) & g->tiebreaker) != 0 &&
+	return g->to != 0 && c->state == QD_CLUSTER_GETTING_TIEBREAKER &&
+	       !qd_set_has(c->lead.view.members, g->to) && (qd_tiebreaker_held(c) & g->tiebreaker) != 0 &&
 	       c->config.has_groups;
 }
 
-bool qd_survivor_revoke(struct qd_cluster_turn *t)
+bool qd_survivor_revoke(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_permits_given *g = &c->survivor.given;
@@ -171,14 +171,14 @@ bool qd_survivor_revoke(struct qd_cluster_turn *t)
 	const struct qd_mono until = qd_mono_add(last_use, g->wait);
 	const bool used = qd_mono_reached(suspect, g->heard) || !QD_RULE(PERMIT_UNUSED);
 	if (used && qd_mono_before(t->now, until) && QD_RULE(PERMIT_WAIT)) {
-		qd_cluster_gave(c, g->to, until);
+		qd_cluster_granted(c, g->to, until);
 		qd_cluster_trace(t, QD_TRACE_PERMIT_USED, g->to, (uint64_t)qd_mono_sub(until, t->now).ns, 0);
 	}
 	*g = (struct qd_permits_given){0};
 	return true;
 }
 
-static void given_think(struct qd_cluster_turn *t)
+static void given_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_permits_given *g = &c->survivor.given;
@@ -188,21 +188,21 @@ static void given_think(struct qd_cluster_turn *t)
 	/* A third node that goes on without the member knows of no permits: it is told the worst. */
 	if (c->state == QD_CLUSTER_PROMISED && !qd_set_has(c->promise.view.members, g->to) &&
 	    c->config.has_groups && QD_RULE(PERMIT_AGES))
-		qd_cluster_gave(c, g->to, qd_mono_add(g->expires, g->wait));
+		qd_cluster_granted(c, g->to, qd_mono_add(g->expires, g->wait));
 	/* A later start of the member does not know how far the earlier one has extended its lease. */
-	const struct qd_view *v = &c->kept.installed;
+	const struct qd_view *v = &c->stored.installed;
 	if (v->epoch != g->epoch && qd_set_has(v->members, g->to) && QD_RULE(PERMIT_LAST_USE))
-		qd_cluster_gave(c, g->to, qd_mono_add(t->now, g->wait));
+		qd_cluster_granted(c, g->to, qd_mono_add(t->now, g->wait));
 	/* The member has given them up for a later view, or for other votes; or that view has seen to them. */
 	const uint32_t tiebreaker =
-		qd_survivor_tiebreaker(earlier_votes(&c->kept.head), c->config.node_id, g->to);
+		qd_survivor_tiebreaker(earlier_votes(&c->stored.head), c->config.node_id, g->to);
 	if (v->epoch != g->epoch || tiebreaker != g->tiebreaker || c->members[g->to - 1].left)
 		*g = (struct qd_permits_given){0};
 }
 
 /* ------------------------------------------------ the member's side */
 
-void qd_survivor_answered(struct qd_cluster_turn *t)
+void qd_survivor_answered(struct qd_cluster_context *t)
 {
 	t->c->survivor.held.answered = t->now;
 }
@@ -213,7 +213,7 @@ static uint32_t tiebreaker_here(const struct qd_cluster *c, uint64_t epoch)
 	return h->has_old ? 0 : qd_survivor_tiebreaker(&h->votes, qd_epoch_node(epoch), c->config.node_id);
 }
 
-void qd_survivor_permit(struct qd_cluster_turn *t, const struct qd_proved *proved)
+void qd_survivor_permit(struct qd_cluster_context *t, const struct qd_proved *proved)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_permit_held *h = &c->survivor.held;
@@ -234,7 +234,7 @@ static bool is_valid(const struct qd_cluster *c, struct qd_mono now)
 {
 	const struct qd_permit_held *h = &c->survivor.held;
 	const uint64_t epoch = h->permit.epoch;
-	if (epoch == 0 || h->tiebreaker == 0 || c->right_epoch != epoch || !qd_cluster_right_runs(c, now))
+	if (epoch == 0 || h->tiebreaker == 0 || c->lease_epoch != epoch || !qd_cluster_lease_runs(c, now))
 		return false;
 	const bool follows =
 		c->want.installed.epoch == epoch &&
@@ -244,25 +244,25 @@ static bool is_valid(const struct qd_cluster *c, struct qd_mono now)
 }
 
 /* The tiebreaker has shown, no earlier than `start`, that the leader has not revoked the permit. */
-static void extend(struct qd_cluster_turn *t, struct qd_mono start)
+static void extend(struct qd_cluster_context *t, struct qd_mono start)
 {
 	struct qd_cluster *c = t->c;
 	const struct qd_permit_held *h = &c->survivor.held;
 	const struct qd_mono expires = qd_mono_add(h->since, qd_span_mul(h->permit.stopped, QD_PERMIT_WAITS));
-	if (!qd_mono_before(c->right.start, start) || h->permit.stopped.ns <= t->times->begin_stop.ns ||
+	if (!qd_mono_before(c->lease.start, start) || h->permit.stopped.ns <= t->times->begin_stop.ns ||
 	    (qd_mono_reached(start, expires) && QD_RULE(PERMIT_EXPIRES)) || !QD_RULE(PERMIT_EXTENDS))
 		return;
-	if (c->survivor.extended.ns != c->right.start.ns)
+	if (c->survivor.extended.ns != c->lease.start.ns)
 		qd_cluster_trace(t, QD_TRACE_LEASE_EXTENDED, qd_epoch_node(h->permit.epoch), h->tiebreaker,
 				 0);
 	qd_cluster_renew(t, h->permit.epoch, start);
-	c->right.stopped_by = qd_mono_min(c->right.stopped_by, qd_mono_add(start, h->permit.stopped));
+	c->lease.stopped_by = qd_mono_min(c->lease.stopped_by, qd_mono_add(start, h->permit.stopped));
 	c->survivor.extended = start;
 }
 
 static struct qd_mono silent_at(const struct qd_cluster *c, const struct qd_times *times)
 {
-	return qd_mono_add(c->survivor.held.answered, qd_span_mul(times->look, SILENT_ROUNDS));
+	return qd_mono_add(c->survivor.held.answered, qd_span_mul(times->poll, SILENT_ROUNDS));
 }
 
 /* A target that restarts may go back to a key that was revoked, and a copy of the disk keeps one for ever. */
@@ -292,7 +292,7 @@ static struct qd_mono note_at(const struct qd_cluster *c, const struct qd_times 
 	return qd_mono_max(silent_at(c, times), qd_mono_add(c->disk.evidence.key_seen, overdue_span(times)));
 }
 
-static void held_think(struct qd_cluster_turn *t)
+static void held_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_permit_held *h = &c->survivor.held;
@@ -309,7 +309,7 @@ struct qd_mono qd_survivor_poll_at(const struct qd_cluster *c, const struct qd_t
 	const struct qd_permit_held *h = &c->survivor.held;
 	if (h->permit.epoch == 0 || h->tiebreaker != QD_TIEBREAKER_WITNESS)
 		return QD_NEVER;
-	const struct qd_mono next = qd_mono_add(c->witness.shown_at, qd_span_div(times->look, POLLS_A_ROUND));
+	const struct qd_mono next = qd_mono_add(c->witness.shown_at, qd_span_div(times->poll, POLLS_A_ROUND));
 	return qd_mono_max(silent_at(c, times), next);
 }
 
@@ -326,7 +326,7 @@ static bool witness_shows_permit(const struct qd_cluster *c, const struct qd_wit
 
 /* ------------------------------------------------ both */
 
-void qd_survivor_witness(struct qd_cluster_turn *t, enum qd_witness_ask asked,
+void qd_survivor_witness(struct qd_cluster_context *t, enum qd_witness_ask asked,
 			 const struct qd_witness_answer *a)
 {
 	const struct qd_cluster *c = t->c;
@@ -348,10 +348,10 @@ uint32_t qd_survivor_of(const struct qd_cluster *c)
 	return witness || (disk_shows_permit(c) && c->disk.reachable) ? c->config.node_id : 0;
 }
 
-void qd_survivor_think(struct qd_cluster_turn *t)
+void qd_survivor_tick(struct qd_cluster_context *t)
 {
-	given_think(t);
-	held_think(t);
+	given_tick(t);
+	held_tick(t);
 }
 
 struct qd_mono qd_survivor_deadline(const struct qd_cluster *c, const struct qd_times *times)

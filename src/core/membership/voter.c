@@ -17,82 +17,82 @@ uint32_t qd_voter_watched(const struct qd_conf_header *h)
 }
 
 /* An old rule that does not count this disk or witness decides as well. */
-static bool comes_in(const struct qd_conf_header *h, uint32_t extra)
+static bool comes_in(const struct qd_conf_header *h, uint32_t tiebreaker)
 {
-	const uint32_t asked = QD_RULE(VOTER_GOES) ? extra : qd_votes_tiebreaker(&h->votes);
+	const uint32_t asked = QD_RULE(VOTER_GOES) ? tiebreaker : qd_votes_tiebreaker(&h->votes);
 	return h->has_old && (qd_votes_tiebreaker(&h->old) & asked) == 0;
 }
 
 /* The one that both rules count; 0: none. */
 static uint32_t settled(const struct qd_conf_header *h)
 {
-	const uint32_t extra = qd_votes_tiebreaker(&h->votes);
-	return h->has_old ? extra & qd_votes_tiebreaker(&h->old) : extra;
+	const uint32_t tiebreaker = qd_votes_tiebreaker(&h->votes);
+	return h->has_old ? tiebreaker & qd_votes_tiebreaker(&h->old) : tiebreaker;
 }
 
 /* One has this view's tag, whatever the model was meanwhile. */
-static bool has_voted(const struct qd_cluster *c, uint32_t extra)
+static bool has_voted(const struct qd_cluster *c, uint32_t tiebreaker)
 {
-	return qd_cluster_leads(c) && (c->lead.voted & extra) != 0;
+	return qd_cluster_leads(c) && (c->lead.voted & tiebreaker) != 0;
 }
 
 /* None has voted yet, so it takes the one that it finds. */
 static bool is_first(const struct qd_cluster *c)
 {
 	return qd_cluster_leads(c) &&
-	       (c->voter.first || (c->kept.voter_epoch == QD_VOTER_SOME && !QD_RULE(VOTER_FIRST)));
+	       (c->voter.first || (c->stored.voter_epoch == QD_VOTER_SOME && !QD_RULE(VOTER_FIRST)));
 }
 
 /* The disk or witness that votes has the tag of this view, or a newer one. Whoever was in newer views than this node knows
  * better. */
-static uint64_t least_epoch(const struct qd_cluster *c, uint32_t extra)
+static uint64_t least_epoch(const struct qd_cluster *c, uint32_t tiebreaker)
 {
 	const uint64_t elsewhere = qd_cluster_makes(c) ? c->lead.elsewhere : 0;
 	const uint64_t set = c->lead.view.members;
-	const struct qd_conf_header *h = qd_extra_proposes(c) ? &c->lead.head : &c->kept.head;
+	const struct qd_conf_header *h = qd_tiebreaker_proposes(c) ? &c->lead.head : &c->stored.head;
 	const bool all = qd_set_contains(set, h->votes.nodes | (h->has_old ? h->old.nodes : 0));
 	const bool enough = qd_conf_header_quorate(h, set, 0);
-	if (has_voted(c, extra))
+	if (has_voted(c, tiebreaker))
 		return c->lead.view.epoch;
 	/* Whichever the last leader has found is the one; it may have ended the change unheard. */
 	const bool led = h->tag.epoch != 0 && qd_epoch_node(h->tag.epoch) == c->config.node_id;
-	if (comes_in(h, extra))
+	if (comes_in(h, tiebreaker))
 		return led || all || enough || !QD_RULE(VOTER_COMES) ? 0 : h->tag.epoch;
 	if (is_first(c))
 		return 0;
 	/* An unused one is adopted like any other, unless a change under way leaves not even all nodes enough for that. */
-	const bool any = c->kept.voter_epoch == QD_VOTER_SOME && h->has_old && all && !enough;
-	const uint64_t kept = any ? 0 : c->kept.voter_epoch;
-	return elsewhere > kept ? elsewhere : kept;
+	const bool any = c->stored.voter_epoch == QD_VOTER_SOME && h->has_old && all && !enough;
+	const uint64_t stored = any ? 0 : c->stored.voter_epoch;
+	return elsewhere > stored ? elsewhere : stored;
 }
 
-static struct qd_tag tag_of(const struct qd_cluster *c, uint32_t extra)
+static struct qd_tag tag_of(const struct qd_cluster *c, uint32_t tiebreaker)
 {
-	return (extra & QD_TIEBREAKER_DISK) != 0 ? c->disk.head.tag : c->witness.tag;
+	return (tiebreaker & QD_TIEBREAKER_DISK) != 0 ? c->disk.head.tag : c->witness.tag;
 }
 
 /* That a leader was seen there is not enough: until that one has adopted it, it may be led back to the former one. */
-static bool has_followed(const struct qd_cluster *c, uint32_t extra)
+static bool has_followed(const struct qd_cluster *c, uint32_t tiebreaker)
 {
-	return tag_of(c, extra).epoch >= least_epoch(c, extra) || !QD_RULE(VOTER_FOLLOWED);
+	return tag_of(c, tiebreaker).epoch >= least_epoch(c, tiebreaker) || !QD_RULE(VOTER_FOLLOWED);
 }
 
 /* A change that brings a disk or witness in is done when that has its tag: what was known of another one is of no use. */
 static bool is_new(const struct qd_cluster *c)
 {
-	return c->voter.extra != qd_voter_watched(&c->kept.head);
+	return c->voter.tiebreaker != qd_voter_watched(&c->stored.head);
 }
 
 /* The former one has this view's tag, or its lock. */
 static bool epoch_is_used(const struct qd_cluster *c)
 {
 	const uint64_t epoch = c->lead.view.epoch;
-	return c->kept.voter_epoch == epoch || (c->witness.twice_epoch == epoch && QD_RULE(VOTER_TWICE));
+	return c->stored.voter_epoch == epoch || (c->witness.twice_epoch == epoch && QD_RULE(VOTER_TWICE));
 }
 
 uint32_t qd_voter_other(const struct qd_cluster *c)
 {
-	return c->kept.other_voter && QD_RULE(VOTER_SEEN) ? qd_voter_watched(&c->kept.head) : 0;
+	return c->stored.other_voter && QD_RULE(VOTER_SEEN) ? qd_voter_watched(&c->stored.head) : 0;
 }
 
 uint32_t qd_voter_strange(const struct qd_cluster *c)
@@ -111,9 +111,9 @@ uint32_t qd_voter_strange(const struct qd_cluster *c)
 	return mask;
 }
 
-bool qd_voter_is_refused(struct qd_cluster_turn *t)
+bool qd_voter_is_refused(struct qd_cluster_context *t)
 {
-	const struct qd_lead *l = &t->c->lead;
+	const struct qd_leader *l = &t->c->lead;
 	const uint32_t strange = qd_voter_strange(t->c) & qd_conf_header_tiebreakers(&l->head);
 	if (qd_conf_header_quorate(&l->head, l->voting, qd_conf_header_tiebreakers(&l->head) & ~strange))
 		return false;
@@ -126,7 +126,7 @@ bool qd_voter_is_refused(struct qd_cluster_turn *t)
 
 static struct qd_mono adopt_at(const struct qd_cluster *c, const struct qd_times *times)
 {
-	if (qd_mono_is_never(c->voter.strange) || !c->right.held)
+	if (qd_mono_is_never(c->voter.strange) || !c->lease.held)
 		return QD_NEVER;
 	return QD_RULE(VOTER_ADOPTED) ? qd_mono_add(c->voter.strange, qd_span_mul(times->takeover, 2))
 				      : c->voter.strange;
@@ -141,8 +141,8 @@ bool qd_voter_confirms_below(const struct qd_cluster *c)
 
 bool qd_voter_is_unsure(const struct qd_cluster *c)
 {
-	return c->voter.extra == QD_TIEBREAKER_WITNESS && c->witness.verdict == QD_WITNESS_UNCONFIRMED &&
-	       qd_voter_confirms_below(c) && c->kept.voter_epoch != c->lead.view.epoch;
+	return c->voter.tiebreaker == QD_TIEBREAKER_WITNESS && c->witness.verdict == QD_WITNESS_UNCONFIRMED &&
+	       qd_voter_confirms_below(c) && c->stored.voter_epoch != c->lead.view.epoch;
 }
 
 bool qd_voter_needs_epoch(const struct qd_cluster *c)
@@ -153,17 +153,18 @@ bool qd_voter_needs_epoch(const struct qd_cluster *c)
 
 /* A view that is quorate without it makes another disk, or witness, the one that votes: by a tag that the former one cannot
  * have, and after every member had the time to see that it is another one. */
-static void lead_think(struct qd_cluster_turn *t)
+static void leader_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const uint32_t counted = qd_voter_watched(&c->kept.head);
-	c->lead.voted |= qd_extra_counted(c);
+	const uint32_t counted = qd_voter_watched(&c->stored.head);
+	c->lead.voted |= qd_tiebreaker_counted(c);
 	if (qd_voter_is_unsure(c))
 		c->want.voter_epoch = c->lead.view.epoch;
 	const uint32_t strange = qd_voter_strange(c) & counted;
 	if (strange == 0) {
 		c->voter.strange = QD_NEVER;
-		if ((qd_extra_counted(c) & counted) != 0 && c->kept.head.tag.epoch == c->lead.view.epoch) {
+		if ((qd_tiebreaker_counted(c) & counted) != 0 &&
+		    c->stored.head.tag.epoch == c->lead.view.epoch) {
 			c->want.voter_epoch = c->lead.view.epoch;
 			c->want.other_voter = c->voter.first = false;
 		}
@@ -174,7 +175,7 @@ static void lead_think(struct qd_cluster_turn *t)
 		qd_cluster_trace(t, QD_TRACE_STRANGE_VOTER, strange, least_epoch(c, strange),
 				 tag_of(c, strange).epoch);
 	}
-	if (!qd_mono_reached(t->now, adopt_at(c, t->times)) || !qd_cluster_right_runs(c, t->now) ||
+	if (!qd_mono_reached(t->now, adopt_at(c, t->times)) || !qd_cluster_lease_runs(c, t->now) ||
 	    epoch_is_used(c))
 		return;
 	c->voter.adopted = c->lead.view.epoch;
@@ -187,23 +188,23 @@ static void lead_think(struct qd_cluster_turn *t)
 static bool sees_on_disk(const struct qd_cluster *c, uint32_t leader, struct qd_mono now)
 {
 	const uint32_t mask = QD_INCARNATION_KEY_MASK;
-	const uint64_t named = c->kept.installed.incarnation[leader - 1];
+	const uint64_t named = c->stored.installed.incarnation[leader - 1];
 	const uint32_t ahead = (c->disk.holder_incarnation - (uint32_t)(named & mask)) & mask;
-	return c->disk.reachable && c->disk.holder == leader && qd_mono_before(now, c->disk.beats_until) &&
+	return c->disk.reachable && c->disk.holder == leader && qd_mono_before(now, c->disk.renewals_until) &&
 	       ahead <= mask / 2;
 }
 
-static bool sees(const struct qd_cluster *c, uint32_t extra, uint32_t leader, struct qd_mono now)
+static bool sees(const struct qd_cluster *c, uint32_t tiebreaker, uint32_t leader, struct qd_mono now)
 {
-	if (extra == QD_TIEBREAKER_DISK)
+	if (tiebreaker == QD_TIEBREAKER_DISK)
 		return sees_on_disk(c, leader, now);
 	return c->witness.answered && c->witness.holder == leader &&
-	       c->witness.shown_epoch == c->kept.installed.epoch;
+	       c->witness.shown_epoch == c->stored.installed.epoch;
 }
 
-static bool can_look(const struct qd_cluster *c, uint32_t extra)
+static bool can_poll(const struct qd_cluster *c, uint32_t tiebreaker)
 {
-	return extra == QD_TIEBREAKER_DISK ? c->disk.reachable : c->witness.answered;
+	return tiebreaker == QD_TIEBREAKER_DISK ? c->disk.reachable : c->witness.answered;
 }
 
 static struct qd_mono other_at(const struct qd_cluster *c, const struct qd_times *times)
@@ -215,23 +216,23 @@ static struct qd_mono other_at(const struct qd_cluster *c, const struct qd_times
 
 static bool has_other(const struct qd_cluster *c)
 {
-	return c->kept.other_voter && c->want.other_voter && c->state == QD_CLUSTER_MEMBER;
+	return c->stored.other_voter && c->want.other_voter && c->state == QD_CLUSTER_MEMBER;
 }
 
 /* Its leader shall not count on this node to go on with the disk, or witness. */
-static void say_other(struct qd_cluster_turn *t, uint32_t leader)
+static void send_other(struct qd_cluster_context *t, uint32_t leader)
 {
 	struct qd_cluster *c = t->c;
-	if (!has_other(c) || !qd_mono_reached(t->now, c->voter.say_at))
+	if (!has_other(c) || !qd_mono_reached(t->now, c->voter.send_at))
 		return;
-	struct qd_msg *m = qd_cluster_say(t, QD_MSG_LEAD, leader);
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_LEAD, leader);
 	if (m == NULL)
 		return;
-	m->u.epoch = c->kept.installed.epoch;
-	c->voter.say_at = qd_mono_add(t->now, t->times->renew);
+	m->u.epoch = c->stored.installed.epoch;
+	c->voter.send_at = qd_mono_add(t->now, t->times->renew);
 }
 
-void qd_voter_heard(struct qd_cluster_turn *t, const struct qd_msg *m)
+void qd_voter_heard(struct qd_cluster_context *t, const struct qd_msg *m)
 {
 	struct qd_cluster *c = t->c;
 	if (qd_cluster_leads(c) && m->u.epoch == c->lead.view.epoch &&
@@ -239,11 +240,11 @@ void qd_voter_heard(struct qd_cluster_turn *t, const struct qd_msg *m)
 		c->members[m->from - 1].other_until = qd_mono_add(t->now, t->times->challenge);
 }
 
-static void member_think(struct qd_cluster_turn *t, uint32_t extra)
+static void member_tick(struct qd_cluster_context *t, uint32_t tiebreaker)
 {
 	struct qd_cluster *c = t->c;
-	const uint64_t epoch = c->kept.installed.epoch;
-	const uint32_t leader = qd_view_leader(&c->kept.installed);
+	const uint64_t epoch = c->stored.installed.epoch;
+	const uint32_t leader = qd_view_leader(&c->stored.installed);
 	const struct qd_member *m = &c->members[leader - 1];
 	const bool holds = c->state == QD_CLUSTER_MEMBER && m->news_known && m->news.leading == epoch &&
 			   (m->news.flags & QD_NEWS_HOLDS) != 0;
@@ -253,37 +254,37 @@ static void member_think(struct qd_cluster_turn *t, uint32_t extra)
 		c->voter.told = t->now;
 	/* Durable before its leader may adopt another one: what does not answer this node meanwhile cannot be looked at. */
 	const struct qd_span patience = qd_span_mul(t->times->takeover, QD_RULE(VOTER_KEPT) ? 1 : 3);
-	if (holds && c->right.held && qd_mono_reached(c->right.start, qd_mono_add(c->voter.told, patience)))
+	if (holds && c->lease.held && qd_mono_reached(c->lease.start, qd_mono_add(c->voter.told, patience)))
 		c->want.voter_epoch = epoch;
-	if (sees(c, extra, leader, t->now)) {
+	if (sees(c, tiebreaker, leader, t->now)) {
 		c->voter.missed = QD_NEVER;
 		if (c->want.other_voter)
-			qd_cluster_trace(t, QD_TRACE_SAME_VOTER, extra, leader, 0);
+			qd_cluster_trace(t, QD_TRACE_SAME_VOTER, tiebreaker, leader, 0);
 		c->want.other_voter = false;
 		return;
 	}
-	say_other(t, leader);
-	if (!holds || !can_look(c, extra))
+	send_other(t, leader);
+	if (!holds || !can_poll(c, tiebreaker))
 		c->voter.missed = QD_NEVER;
 	else if (qd_mono_is_never(c->voter.missed))
 		c->voter.missed = t->now;
 	if (c->want.other_voter || !qd_mono_reached(t->now, other_at(c, t->times)))
 		return;
 	c->want.other_voter = true;
-	qd_cluster_trace(t, QD_TRACE_OTHER_VOTER, extra, leader, 0);
+	qd_cluster_trace(t, QD_TRACE_OTHER_VOTER, tiebreaker, leader, 0);
 }
 
-/* From a right of the installed view: where that needs the disk or witness, this has its tag; else others may know by now
+/* From a lease of the installed view: where that needs the disk or witness, this has its tag; else others may know by now
  * of one that has any. */
 static void learn(struct qd_cluster *c)
 {
-	const struct qd_view *v = &c->kept.installed;
-	if (!c->right.held || c->right_epoch != v->epoch || c->want.voter_epoch >= v->epoch)
+	const struct qd_view *v = &c->stored.installed;
+	if (!c->lease.held || c->lease_epoch != v->epoch || c->want.voter_epoch >= v->epoch)
 		return;
 	/* Proved by these votes, not by those before a change. */
-	if (qd_mono_before(c->voter.head_since, c->right.start) &&
-	    !qd_conf_header_quorate(&c->kept.head, v->members,
-				    qd_conf_header_tiebreakers(&c->kept.head) & ~c->voter.extra)) {
+	if (qd_mono_before(c->voter.head_since, c->lease.start) &&
+	    !qd_conf_header_quorate(&c->stored.head, v->members,
+				    qd_conf_header_tiebreakers(&c->stored.head) & ~c->voter.tiebreaker)) {
 		c->want.voter_epoch = v->epoch;
 	} else if (c->want.voter_epoch == 0 && has_others(c, v)) {
 		c->want.voter_epoch = QD_VOTER_SOME;
@@ -297,56 +298,56 @@ static void follow_model(struct qd_cluster *c)
 {
 	const struct qd_conf_header *next = &c->want.head;
 	const bool shared = has_others(c, &c->want.installed);
-	if (qd_voter_watched(next) != qd_voter_watched(&c->kept.head)) {
+	if (qd_voter_watched(next) != qd_voter_watched(&c->stored.head)) {
 		c->want.voter_epoch = qd_voter_watched(next) != 0 && shared ? QD_VOTER_SOME : 0;
 		c->want.other_voter = c->voter.first = false;
 	}
-	if (settled(next) == 0 || settled(next) == settled(&c->kept.head) || !shared)
+	if (settled(next) == 0 || settled(next) == settled(&c->stored.head) || !shared)
 		return;
 	c->voter.first = qd_cluster_leads(c) && !has_voted(c, settled(next));
 	const bool proposed = qd_view_leader(&c->want.installed) == c->config.node_id &&
-			      c->want.installed.epoch != c->kept.installed.epoch;
+			      c->want.installed.epoch != c->stored.installed.epoch;
 	if (!proposed && QD_RULE(VOTER_AGAIN))
 		c->want.voter_epoch = next->tag.epoch;
 }
 
-void qd_voter_think(struct qd_cluster_turn *t)
+void qd_voter_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const uint32_t extra = qd_voter_watched(&c->kept.head);
-	const uint32_t leader = qd_view_leader(&c->kept.installed);
+	const uint32_t tiebreaker = qd_voter_watched(&c->stored.head);
+	const uint32_t leader = qd_view_leader(&c->stored.installed);
 	const uint32_t next = qd_voter_watched(&c->want.head);
 	follow_model(c);
-	if (qd_tag_compare(c->voter.head, c->kept.head.tag) != 0) {
-		c->voter.head = c->kept.head.tag;
+	if (qd_tag_compare(c->voter.head, c->stored.head.tag) != 0) {
+		c->voter.head = c->stored.head.tag;
 		c->voter.head_since = t->now;
 	}
 	if (is_new(c)) {
 		c->voter = (struct qd_voter_watch){.missed = QD_NEVER,
 						   .told = QD_NEVER,
 						   .strange = QD_NEVER,
-						   .extra = extra,
+						   .tiebreaker = tiebreaker,
 						   .first = c->voter.first,
 						   .head = c->voter.head,
 						   .head_since = c->voter.head_since};
 		return;
 	}
-	if (next != extra) { /* nothing more is learnt of the one that goes */
+	if (next != tiebreaker) { /* nothing more is learnt of the one that goes */
 		c->voter.strange = c->voter.missed = c->voter.told = QD_NEVER;
 		return;
 	}
-	if (extra != 0)
+	if (tiebreaker != 0)
 		learn(c);
 	/* Another node has led, or may: it may have found one. */
 	if (leader != c->config.node_id ||
 	    (qd_cluster_makes(c) && c->lead.elsewhere >= c->want.voter_epoch && c->lead.elsewhere != 0))
 		c->voter.first = false;
 	if (qd_cluster_leads(c))
-		lead_think(t);
+		leader_tick(t);
 	else
 		c->voter.strange = QD_NEVER;
-	if (extra != 0 && leader != 0 && leader != c->config.node_id)
-		member_think(t, extra);
+	if (tiebreaker != 0 && leader != 0 && leader != c->config.node_id)
+		member_tick(t, tiebreaker);
 	else
 		c->voter.missed = c->voter.told = QD_NEVER;
 }
@@ -355,6 +356,6 @@ struct qd_mono qd_voter_deadline(const struct qd_cluster *c, const struct qd_tim
 {
 	const struct qd_mono adopt =
 		epoch_is_used(c) || c->voter.adopted == c->lead.view.epoch ? QD_NEVER : adopt_at(c, times);
-	const struct qd_mono told = has_other(c) ? c->voter.say_at : QD_NEVER;
+	const struct qd_mono told = has_other(c) ? c->voter.send_at : QD_NEVER;
 	return qd_mono_min(qd_mono_min(adopt, told), c->want.other_voter ? QD_NEVER : other_at(c, times));
 }

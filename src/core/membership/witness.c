@@ -6,7 +6,7 @@ enum {
 	QD_WITNESS_PACE_MS = 500, /* after a refusal or silence, at most */
 };
 
-/* For so long after its last renewal the lock stays this node's: as long as a right may last that counts on it. Who takes
+/* For so long after its last renewal the lock stays this node's: as long as a lease may last that counts on it. Who takes
  * it then may have shorter times than this node, and waits by those (five nodes of the version before, seed 8599). */
 static struct qd_span lock_lasts(const struct qd_times *times)
 {
@@ -14,7 +14,7 @@ static struct qd_span lock_lasts(const struct qd_times *times)
 	return longer && QD_RULE(LOCK_LASTS) ? times->wait : times->challenge;
 }
 
-void qd_extra_times_grew(struct qd_cluster *c)
+void qd_tiebreaker_times_grew(struct qd_cluster *c)
 {
 	/* A renewal that told the witness of shorter times proves nothing for longer ones. */
 	if (!QD_RULE(LOCK_GROWS))
@@ -34,7 +34,7 @@ static void note_lock(struct qd_witness_voter *w, uint64_t epoch)
 	w->locked_session = w->session;
 }
 
-static void ask(struct qd_cluster_turn *t, enum qd_witness_ask what, const struct qd_conf_header *head)
+static void ask(struct qd_cluster_context *t, enum qd_witness_ask what, const struct qd_conf_header *head)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_witness_voter *w = &c->witness;
@@ -69,15 +69,15 @@ static void ask(struct qd_cluster_turn *t, enum qd_witness_ask what, const struc
 		action->u.witness.tag.epoch--;
 }
 
-static struct qd_mono pace_end(const struct qd_cluster_turn *t)
+static struct qd_mono pace_end(const struct qd_cluster_context *t)
 {
 	const struct qd_span pace = qd_span_ms(QD_WITNESS_PACE_MS);
-	return qd_mono_add(t->now, pace.ns < t->times->look.ns ? pace : t->times->look);
+	return qd_mono_add(t->now, pace.ns < t->times->poll.ns ? pace : t->times->poll);
 }
 
 /* As soon as the lock can be had, if that comes before the pace: when its holder's last renewal, of which the answer tells,
  * is old enough by the witness's clock, too. */
-static struct qd_mono free_by_then(const struct qd_cluster_turn *t, const struct qd_witness_answer *a)
+static struct qd_mono free_by_then(const struct qd_cluster_context *t, const struct qd_witness_answer *a)
 {
 	const struct qd_span lasts = lock_lasts(t->times);
 	const struct qd_mono renewed = {a->age_ns < t->now.ns ? t->now.ns - a->age_ns : 0};
@@ -91,8 +91,8 @@ static bool must_confirm(const struct qd_cluster *c, struct qd_mono now)
 	/* Proved without it, by rounds that began after it said that it needs this: whoever led with its earlier store has
 	 * lost that view since. */
 	return qd_cluster_leads(c) && c->witness.verdict == QD_WITNESS_UNCONFIRMED && !c->lead.change_open &&
-	       !qd_voter_is_unsure(c) && qd_cluster_right_runs(c, now) &&
-	       qd_mono_before(c->witness.unconfirmed_at, qd_lead_proof(c, QD_TIEBREAKER_WITNESS));
+	       !qd_voter_is_unsure(c) && qd_cluster_lease_runs(c, now) &&
+	       qd_mono_before(c->witness.unconfirmed_at, qd_leader_proof(c, QD_TIEBREAKER_WITNESS));
 }
 
 /* What to ask next; false: nothing. */
@@ -100,37 +100,39 @@ static bool due_ask(const struct qd_cluster *c, const struct qd_times *times, st
 		    enum qd_witness_ask *what)
 {
 	const struct qd_witness_voter *w = &c->witness;
-	const bool counts = (qd_conf_header_tiebreakers(&c->kept.head) & QD_TIEBREAKER_WITNESS) != 0;
+	const bool counts = (qd_conf_header_tiebreakers(&c->stored.head) & QD_TIEBREAKER_WITNESS) != 0;
 	const bool counts_there = (qd_conf_header_tiebreakers(&c->lead.head) & QD_TIEBREAKER_WITNESS) != 0;
 	const bool leads = qd_cluster_leads(c);
-	const bool wanted = (leads && counts && qd_leave_serves(c)) || (qd_extra_proposes(c) && counts_there);
+	const bool wanted =
+		(leads && counts && qd_leave_serves(c)) || (qd_tiebreaker_proposes(c) && counts_there);
 	if (qd_carrier_offers(c) || c->carrier.declines) {
 		const bool renewed =
-			c->carrier.declines || qd_mono_reached(c->right.start, c->carrier.offered);
+			c->carrier.declines || qd_mono_reached(c->lease.start, c->carrier.offered);
 		*what = renewed ? QD_WITNESS_YIELD : QD_WITNESS_PUT;
-		return qd_extra_has_witness(c);
+		return qd_tiebreaker_has_witness(c);
 	}
 	const bool watches = (c->state == QD_CLUSTER_MEMBER && counts && !c->leaving) ||
 			     !qd_mono_is_never(qd_survivor_poll_at(c, times));
-	if (!wanted && !qd_extra_has_witness(c) && watches) {
+	if (!wanted && !qd_tiebreaker_has_witness(c) && watches) {
 		*what = QD_WITNESS_SHOW;
 		return true;
 	}
 	if (!wanted) {
 		const bool runs = (c->flags & QD_NEWS_RUNS) != 0 ||
-				  (c->right.held && qd_mono_before(now, c->right.stopped_by));
-		const bool uncounted = qd_extra_is_uncounted(c, QD_TIEBREAKER_WITNESS, now, times, runs) &&
-				       !qd_extra_heir_knows(c);
+				  (c->lease.held && qd_mono_before(now, c->lease.stopped_by));
+		const bool uncounted =
+			qd_tiebreaker_is_uncounted(c, QD_TIEBREAKER_WITNESS, now, times, runs) &&
+			!qd_tiebreaker_successor_knows(c);
 		*what = uncounted ? QD_WITNESS_RELEASE : QD_WITNESS_YIELD;
-		return qd_extra_has_witness(c) && c->state != QD_CLUSTER_PREPARING &&
-		       (uncounted || qd_extra_heir_knows(c));
+		return qd_tiebreaker_has_witness(c) && c->state != QD_CLUSTER_PREPARING &&
+		       (uncounted || qd_tiebreaker_successor_knows(c));
 	}
 	*what = must_confirm(c, now) ? QD_WITNESS_CONFIRM : QD_WITNESS_LOCK;
 	if (w->epoch != c->lead.view.epoch || w->released)
 		return true;
-	const bool installed = c->kept.installed.epoch == c->lead.view.epoch;
+	const bool installed = c->stored.installed.epoch == c->lead.view.epoch;
 	*what = QD_WITNESS_PUT;
-	if (installed && qd_tag_compare(w->tag, c->kept.head.tag) < 0 &&
+	if (installed && qd_tag_compare(w->tag, c->stored.head.tag) < 0 &&
 	    (qd_voter_strange(c) & QD_TIEBREAKER_WITNESS) == 0)
 		return true;
 	*what = QD_WITNESS_RENEW;
@@ -146,7 +148,7 @@ struct qd_mono qd_ask_at(const struct qd_cluster *c, const struct qd_times *time
 	const bool due = due_ask(c, times, now, &what);
 	/* Then it is asked again; a member's look at it keeps nothing waiting. */
 	if (w->asked_id != 0 && (w->asked != QD_WITNESS_SHOW || !due || what == QD_WITNESS_SHOW))
-		return qd_mono_add(w->asked_at, times->look);
+		return qd_mono_add(w->asked_at, times->poll);
 	if (!due)
 		return QD_NEVER;
 	if (what == QD_WITNESS_SHOW)
@@ -160,12 +162,12 @@ struct qd_mono qd_ask_at(const struct qd_cluster *c, const struct qd_times *time
 static const struct qd_conf_header *head_for(const struct qd_cluster *c, enum qd_witness_ask what)
 {
 	if (what == QD_WITNESS_PUT || what == QD_WITNESS_CONFIRM)
-		return &c->kept.head;
-	const bool proposes = what == QD_WITNESS_LOCK && c->state == QD_CLUSTER_GETTING_EXTRA;
+		return &c->stored.head;
+	const bool proposes = what == QD_WITNESS_LOCK && c->state == QD_CLUSTER_GETTING_TIEBREAKER;
 	return proposes && QD_RULE(PARTITION_IN_TIME) ? &c->lead.head : NULL;
 }
 
-void qd_ask_think(struct qd_cluster_turn *t)
+void qd_ask_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_witness_voter *w = &c->witness;
@@ -173,7 +175,7 @@ void qd_ask_think(struct qd_cluster_turn *t)
 	if (!c->config.has_witness || !qd_mono_reached(t->now, qd_ask_at(c, t->times, t->now)))
 		return;
 	if (w->asked_id != 0 && w->asked == QD_WITNESS_SHOW &&
-	    qd_mono_before(t->now, qd_mono_add(w->asked_at, t->times->look))) {
+	    qd_mono_before(t->now, qd_mono_add(w->asked_at, t->times->poll))) {
 		w->asked_id = 0;
 	} else if (w->asked_id != 0) {
 		w->asked_id = 0;
@@ -181,9 +183,9 @@ void qd_ask_think(struct qd_cluster_turn *t)
 		/* So long without an answer that nothing can count on it any more: another may hold it. */
 		if (qd_mono_reached(t->now, qd_mono_add(w->start, t->times->takeover)))
 			w->epoch = 0;
-		if (!w->silence_told)
+		if (!w->silence_logged)
 			qd_cluster_trace(t, QD_TRACE_WITNESS_SILENT, w->asked, 0, 0);
-		w->silence_told = true; /* until it answers */
+		w->silence_logged = true; /* until it answers */
 	}
 	if (due_ask(c, t->times, t->now, &what) &&
 	    (what != QD_WITNESS_RENEW || qd_mono_reached(t->now, qd_mono_add(w->start, t->times->renew))))
@@ -191,10 +193,10 @@ void qd_ask_think(struct qd_cluster_turn *t)
 }
 
 /* It has seen a configuration that none of us has: the votes might be others. */
-static void heed_newer(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
+static void heed_newer(struct qd_cluster_context *t, const struct qd_witness_answer *a)
 {
 	struct qd_cluster *c = t->c;
-	if (qd_tag_compare(a->tag, c->lead.head.tag) <= 0 || c->state != QD_CLUSTER_GETTING_EXTRA ||
+	if (qd_tag_compare(a->tag, c->lead.head.tag) <= 0 || c->state != QD_CLUSTER_GETTING_TIEBREAKER ||
 	    !QD_RULE(PARTITION_IN_TIME))
 		return;
 	if (c->wait != QD_WAIT_NEWER)
@@ -206,42 +208,42 @@ static void heed_newer(struct qd_cluster_turn *t, const struct qd_witness_answer
 	qd_cluster_saw_epoch(c, a->tag.epoch);
 }
 
-static void locked(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
+static void locked(struct qd_cluster_context *t, const struct qd_witness_answer *a)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_witness_voter *w = &c->witness;
-	const bool held = qd_extra_has_witness(c);
+	const bool held = qd_tiebreaker_has_witness(c);
 	w->released = false;
 	w->epoch = c->lead.view.epoch;
 	w->start = w->asked_at;
 	w->tag = a->tag;
 	memcpy(w->digest, a->digest, QD_DIGEST_BYTES);
 	qd_cluster_saw_epoch(c, a->tag.epoch);
-	/* Rights that it renewed before were led by that node: who has promised to this one has told all it knows of them,
+	/* Leases that it renewed before were led by that node: who has promised to this one has told all it knows of them,
 	 * and who has not is waited for. */
 	const struct qd_mono renewed = {a->age_ns < t->now.ns ? t->now.ns - a->age_ns : 0};
 	w->others = a->last == 0 ? renewed : QD_MONO_ZERO;
 	if (a->last != 0 && a->last != c->config.node_id && renewed.ns != 0)
-		qd_cluster_gave(c, a->last, qd_mono_add(renewed, t->times->wait));
+		qd_cluster_granted(c, a->last, qd_mono_add(renewed, t->times->wait));
 	heed_newer(t, a); /* a witness of an earlier version grants it all the same */
 	if (!held && a->last != 0 && a->last != c->config.node_id)
 		qd_carrier_locked(t, a->last, qd_mono_add(renewed, lock_lasts(t->times)));
 }
 
 /* A member looks whether its witness is the leader's. Nothing is decided by it but that. */
-static void shown(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
+static void shown(struct qd_cluster_context *t, const struct qd_witness_answer *a)
 {
 	struct qd_witness_voter *w = &t->c->witness;
 	/* One that has granted nothing yet is another one than the leader's. One that cannot read its store says nothing. */
 	w->answered = a->verdict == QD_WITNESS_OK || a->verdict == QD_WITNESS_UNCONFIRMED;
-	w->silence_told = false;
+	w->silence_logged = false;
 	w->last_answer = t->now;
 	w->holder = a->holder;
 	w->shown_epoch = a->verdict == QD_WITNESS_OK ? a->epoch : 0;
 	w->tag = a->tag;
 }
 
-void qd_extra_witness(struct qd_cluster_turn *t, const struct qd_witness_answer *a)
+void qd_tiebreaker_witness(struct qd_cluster_context *t, const struct qd_witness_answer *a)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_witness_voter *w = &c->witness;
@@ -261,7 +263,7 @@ void qd_extra_witness(struct qd_cluster_turn *t, const struct qd_witness_answer 
 		w->unconfirmed_at = t->now;
 	w->verdict = a->verdict;
 	w->answered = true;
-	w->silence_told = false;
+	w->silence_logged = false;
 	w->last_answer = t->now;
 	w->holder = a->holder;
 	w->granted = a->epoch;

@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* With views: what may run here, and what is announced. The group runs on the leader, inside its right, once nobody else
+/* With views: what may run here, and what is announced. The group runs on the leader, inside its lease, once nobody else
  * can run it any more (docs/internals/membership.md section 5). */
 #include "core/arbiter/internal.h"
 
 static bool owns(const struct qd_node *n)
 {
-	return qd_lead_owns(&n->cluster, n->now);
+	return qd_leader_owns(&n->cluster, n->now);
 }
 
 /* What ran here when it was paused goes on; nothing is begun. */
 static bool may_begin(const struct qd_node *n)
 {
-	return !qd_change_is_paused(&n->cluster.kept.head, n->config.node_id) || !QD_RULE(PAUSED_STARTS);
+	return !qd_change_is_paused(&n->cluster.stored.head, n->config.node_id) || !QD_RULE(PAUSED_STARTS);
 }
 
-static void announce(struct qd_turn *t)
+static void announce(struct qd_arb_context *t)
 {
 	struct qd_node *n = t->node;
 	const struct qd_cluster *c = &n->cluster;
 	uint64_t epoch = owns(n) && (n->announced != 0 || may_begin(n)) ? c->lead.view.epoch : 0;
-	/* Between two views of its own it owns on by the right of the first. */
-	if (epoch == 0 && qd_cluster_makes(c) && qd_cluster_right_runs(c, n->now) && !c->leaving &&
+	/* Between two views of its own it owns on by the lease of the first. */
+	if (epoch == 0 && qd_cluster_makes(c) && qd_cluster_lease_runs(c, n->now) && !c->leaving &&
 	    !c->handing)
 		epoch = n->announced;
 	if (epoch == n->announced)
@@ -31,35 +31,35 @@ static void announce(struct qd_turn *t)
 	action->u.owner.epoch = epoch;
 }
 
-static void tell_lease(struct qd_turn *t)
+static void notify_lease(struct qd_arb_context *t)
 {
 	struct qd_node *n = t->node;
-	const struct qd_lease *right = &n->cluster.right;
-	if (!right->held || right->start.ns == n->told_start.ns)
+	const struct qd_lease *lease = &n->cluster.lease;
+	if (!lease->held || lease->start.ns == n->told_start.ns)
 		return;
 	/* What an earlier quorumd has left ends by the lease that it had, unless it is adopted. */
 	if (n->adopting && QD_RULE(ADOPT_OLD_LEASE))
 		return;
-	n->told_start = right->start;
+	n->told_start = lease->start;
 	struct qd_action *action = qd_arb_act(t, QD_ACTION_LEASE);
-	action->u.group.epoch = n->cluster.right_epoch;
+	action->u.group.epoch = n->cluster.lease_epoch;
 	action->u.group.turn = n->group.turn;
-	action->u.group.begin_stop = right->begin_stop;
-	action->u.group.stopped_by = right->stopped_by;
+	action->u.group.begin_stop = lease->begin_stop;
+	action->u.group.stopped_by = lease->stopped_by;
 }
 
 /* As in arbiter/leave.c: a machine that slept through its time to stop has that time again from its waking. What runs
  * before there was any right is an earlier start's, and stops in its own time. */
-static struct qd_mono stop_deadline(const struct qd_turn *t)
+static struct qd_mono stop_deadline(const struct qd_arb_context *t)
 {
-	const struct qd_lease *l = &t->node->cluster.right;
+	const struct qd_lease *l = &t->node->cluster.lease;
 	if (l->start.ns == 0)
 		return QD_NEVER;
 	const struct qd_span window = qd_mono_sub(l->stopped_by, l->begin_stop);
 	return qd_mono_before(t->now, l->stopped_by) ? l->stopped_by : qd_mono_add(t->now, window);
 }
 
-/* Another one leads, or this one goes: it stops in its own time, inside its right. */
+/* Another one leads, or this one goes: it stops in its own time, inside its lease. */
 static bool stops_in_order(const struct qd_node *n)
 {
 	const struct qd_cluster *c = &n->cluster;
@@ -67,13 +67,13 @@ static bool stops_in_order(const struct qd_node *n)
 	return lost || c->leaving || c->resigns || c->interrupted || n->retires;
 }
 
-static void must_stop(struct qd_turn *t)
+static void must_stop(struct qd_arb_context *t)
 {
 	const struct qd_cluster *c = &t->node->cluster;
 	const struct qd_group *g = &t->node->group;
 	if (qd_group_is_stopped(g) || g->state == QD_GROUP_UNKNOWN)
 		return;
-	if (!qd_cluster_right_runs(c, t->now)) {
+	if (!qd_cluster_lease_runs(c, t->now)) {
 		qd_group_stop(t, stop_deadline(t));
 		return;
 	}
@@ -83,17 +83,17 @@ static void must_stop(struct qd_turn *t)
 							      : QD_NEVER);
 }
 
-static bool may_start(const struct qd_turn *t)
+static bool may_start(const struct qd_arb_context *t)
 {
 	const struct qd_cluster *c = &t->node->cluster;
 	const struct qd_group *g = &t->node->group;
 	return g->state == QD_GROUP_OFFLINE && !g->failed && !t->late && !c->config.has_groups &&
-	       !t->node->retires && !c->resigns && may_begin(t->node) && qd_lead_is_free(c, t->now);
+	       !t->node->retires && !c->resigns && may_begin(t->node) && qd_leader_is_free(c, t->now);
 }
 
-/* The right is back, and nobody outside waits for this node: what still stops has its own time again. A stop that is late already
+/* The lease is back, and nobody outside waits for this node: what still stops has its own time again. A stop that is late already
  * keeps no new right away. What an earlier quorumd has left keeps the time that it had. */
-static void carry_on(struct qd_turn *t)
+static void carry_on(struct qd_arb_context *t)
 {
 	struct qd_cluster *c = &t->node->cluster;
 	struct qd_group *g = &t->node->group;
@@ -104,14 +104,14 @@ static void carry_on(struct qd_turn *t)
 	const bool needless = g->state == QD_GROUP_STOPPING && !t->node->leftovers && !t->node->adopting &&
 			      !stops_in_order(t->node);
 	c->interrupted = c->interrupted && !late;
-	if (c->config.has_groups && (late || hurries || needless) && qd_cluster_right_runs(c, t->now) &&
+	if (c->config.has_groups && (late || hurries || needless) && qd_cluster_lease_runs(c, t->now) &&
 	    !c->interrupted && QD_RULE(LATE_STOP_RETURNS))
 		g->state = QD_GROUP_ONLINE;
 }
 
-void qd_acting_think(struct qd_turn *t)
+void qd_acting_tick(struct qd_arb_context *t)
 {
-	tell_lease(t);
+	notify_lease(t);
 	if (t->config->has_group) {
 		carry_on(t);
 		if (!t->node->leftovers)

@@ -2,19 +2,19 @@
 /* What people and clients may see of the views. Decides nothing. */
 #include "core/arbiter/internal.h"
 
-static uint32_t extra_holder(const struct qd_node *n)
+static uint32_t tiebreaker_holder(const struct qd_node *n)
 {
 	const struct qd_cluster *c = &n->cluster;
-	const uint32_t extras = qd_conf_header_tiebreakers(&c->kept.head);
-	if (qd_extra_held(c) != 0)
+	const uint32_t tiebreakers = qd_conf_header_tiebreakers(&c->stored.head);
+	if (qd_tiebreaker_held(c) != 0)
 		return c->config.node_id;
-	if (extras == 0)
+	if (tiebreakers == 0)
 		return 0;
 	/* Who says so in its news, else what the disk or the witness shows here. */
 	for (uint32_t id = qd_set_next(c->hears, 0); id != 0; id = qd_set_next(c->hears, id))
 		if (c->members[id - 1].news_known && (c->members[id - 1].news.flags & QD_NEWS_HOLDS) != 0)
 			return id;
-	return (extras & QD_TIEBREAKER_DISK) != 0 ? c->disk.holder : c->witness.holder;
+	return (tiebreakers & QD_TIEBREAKER_DISK) != 0 ? c->disk.holder : c->witness.holder;
 }
 
 /* A member keeps that it has voted only some time after its leader has said so. */
@@ -35,22 +35,22 @@ static void show_nodes(const struct qd_cluster *c, struct qd_cluster_status *out
 		if (!self && !m->news_known)
 			continue;
 		out->news_flags[id - 1] = self ? c->news.flags : m->news.flags;
-		out->tags[id - 1] = self ? c->kept.head.tag : m->news.tag;
+		out->tags[id - 1] = self ? c->stored.head.tag : m->news.tag;
 	}
 }
 
 /* Of the nodes in `present`, without those whose votes do not count. */
 static void show_votes(const struct qd_cluster *c, uint64_t present, struct qd_cluster_status *out)
 {
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	uint64_t set = 0;
 	for (uint32_t id = qd_set_next(present, 0); id != 0; id = qd_set_next(present, id))
 		set |= (out->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0 ? qd_set_of(id) : 0;
-	const uint32_t extras = qd_set_has(present, out->extra_holder)
-					? qd_conf_header_tiebreakers(h) & ~qd_voter_strange(c)
-					: 0;
-	const struct qd_votes *votes = qd_conf_header_short(h, set, extras);
-	out->votes_present = qd_votes_sum(votes, set, extras);
+	const uint32_t tiebreakers = qd_set_has(present, out->tiebreaker_holder)
+					     ? qd_conf_header_tiebreakers(h) & ~qd_voter_strange(c)
+					     : 0;
+	const struct qd_votes *votes = qd_conf_header_short(h, set, tiebreakers);
+	out->votes_present = qd_votes_sum(votes, set, tiebreakers);
 	out->votes_needed = qd_votes_need(votes);
 	out->votes_total = qd_votes_total(votes);
 }
@@ -67,7 +67,7 @@ static uint32_t survivor(const struct qd_node *n, uint64_t astray)
 	 * see a renewal first. */
 	const struct qd_mono taken = qd_mono_max(c->disk.evidence.disturbed, c->survivor.witness_overdue);
 	const struct qd_mono begun = qd_mono_max(c->view_since, taken);
-	const struct qd_span seen = qd_span_add(n->config.times.renew, n->config.times.look);
+	const struct qd_span seen = qd_span_add(n->config.times.renew, n->config.times.poll);
 	if (id != c->config.node_id && qd_mono_before(n->now, qd_mono_add(begun, seen)))
 		return 0;
 	return id == c->config.node_id || (n->links.peers[id - 1].features & QD_FEATURE_PERMITS) != 0 ? id
@@ -77,9 +77,9 @@ static uint32_t survivor(const struct qd_node *n, uint64_t astray)
 void qd_cluster_status_get(const struct qd_node *n, struct qd_cluster_status *out)
 {
 	const struct qd_cluster *c = &n->cluster;
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	const bool active = c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_LEADING;
-	const struct qd_view *v = &c->kept.installed;
+	const struct qd_view *v = &c->stored.installed;
 
 	memset(out, 0, sizeof(*out));
 	out->state = c->state;
@@ -90,15 +90,15 @@ void qd_cluster_status_get(const struct qd_node *n, struct qd_cluster_status *ou
 	out->head = *h;
 	out->hears = c->hears;
 	out->set = c->set;
-	out->quorate = active && qd_cluster_right_runs(c, n->now);
-	out->extra_holder = extra_holder(n);
-	out->right_start = c->right.held ? c->right.start : QD_NEVER;
-	out->begin_stop = c->right.held ? c->right.begin_stop : QD_NEVER;
+	out->quorate = active && qd_cluster_lease_runs(c, n->now);
+	out->tiebreaker_holder = tiebreaker_holder(n);
+	out->lease_start = c->lease.held ? c->lease.start : QD_NEVER;
+	out->begin_stop = c->lease.held ? c->lease.begin_stop : QD_NEVER;
 	out->free_at = qd_cluster_leads(c) ? c->lead.free_at : QD_NEVER;
 	out->witness_answered = c->witness.answered;
 	out->witness_verdict = c->witness.verdict;
 	out->witness_tag = c->witness.tag;
-	out->other_voter = c->kept.other_voter || qd_voter_strange(c) != 0;
+	out->other_voter = c->stored.other_voter || qd_voter_strange(c) != 0;
 	out->voter_unused = voter_is_unused(c, out->leader);
 	for (uint32_t id = qd_set_next(out->members, 0); id != 0 && qd_cluster_leads(c);
 	     id = qd_set_next(out->members, id))

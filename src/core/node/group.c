@@ -14,7 +14,7 @@ enum {
 	OFFER_MS = 60 * 1000, /* then nobody takes it, and it is tried here again */
 };
 
-void qd_group_start(struct qd_turn *t, uint64_t epoch)
+void qd_group_start(struct qd_arb_context *t, uint64_t epoch)
 {
 	struct qd_group *g = &t->node->group;
 	qd_assert(g->state == QD_GROUP_OFFLINE);
@@ -23,18 +23,18 @@ void qd_group_start(struct qd_turn *t, uint64_t epoch)
 	g->turn++;
 	/* The runner keeps the limit itself; its report gets R/3 to arrive, as after a machine that stood still. */
 	g->start_by = t->config->start_limit.ns > 0
-			      ? qd_mono_add(qd_mono_add(t->now, t->config->start_limit), t->times->look)
+			      ? qd_mono_add(qd_mono_add(t->now, t->config->start_limit), t->times->poll)
 			      : QD_NEVER;
 
 	struct qd_action *action = qd_arb_act(t, QD_ACTION_GROUP_START);
 	action->u.group.epoch = epoch;
 	action->u.group.turn = g->turn;
-	action->u.group.begin_stop = qd_node_right(t->node)->begin_stop;
-	action->u.group.stopped_by = qd_node_right(t->node)->stopped_by;
+	action->u.group.begin_stop = qd_node_current_lease(t->node)->begin_stop;
+	action->u.group.stopped_by = qd_node_current_lease(t->node)->stopped_by;
 	qd_arb_trace(t, QD_TRACE_GROUP_START, epoch, 0, 0);
 }
 
-void qd_group_limit(struct qd_turn *t, struct qd_span start, struct qd_span stop)
+void qd_group_limit(struct qd_arb_context *t, struct qd_span start, struct qd_span stop)
 {
 	struct qd_group *g = &t->node->group;
 	struct qd_node_config *c = &t->node->config;
@@ -45,7 +45,7 @@ void qd_group_limit(struct qd_turn *t, struct qd_span start, struct qd_span stop
 	c->stop_limit = t->node->cluster.config.has_groups ? QD_SPAN_ZERO : stop;
 }
 
-void qd_group_stop(struct qd_turn *t, struct qd_mono stopped_by)
+void qd_group_stop(struct qd_arb_context *t, struct qd_mono stopped_by)
 {
 	struct qd_group *g = &t->node->group;
 	if (qd_group_is_stopped(g) || g->state == QD_GROUP_UNKNOWN)
@@ -72,7 +72,7 @@ void qd_group_stop(struct qd_turn *t, struct qd_mono stopped_by)
 		     0);
 }
 
-void qd_group_stop_leftovers(struct qd_turn *t)
+void qd_group_stop_leftovers(struct qd_arb_context *t)
 {
 	struct qd_node *n = t->node;
 	if (n->leftovers && n->group.state == QD_GROUP_ONLINE)
@@ -82,7 +82,7 @@ void qd_group_stop_leftovers(struct qd_turn *t)
 }
 
 /* What must have stopped may still run: there is no safe way on but the machine's end. */
-static void must_reset(struct qd_turn *t)
+static void must_reset(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	t->node->group.state = QD_GROUP_UNKNOWN;
@@ -92,7 +92,7 @@ static void must_reset(struct qd_turn *t)
 		return;
 	if (a->state == QD_ARB_OWNER)
 		qd_arb_release_view(t, false);
-	qd_lease_end(&t->node->cluster.right);
+	qd_lease_end(&t->node->cluster.lease);
 	if (a->own.reply_due) {
 		qd_arb_reply(t, QD_REPLY_FAILED);
 		a->own.reply_due = false;
@@ -102,7 +102,7 @@ static void must_reset(struct qd_turn *t)
 }
 
 /* Groups are told of one by one: no leader starts one that a member still stops. So the node stays of use for the others. */
-static void overdue(struct qd_turn *t)
+static void overdue(struct qd_arb_context *t)
 {
 	if (!t->node->cluster.config.has_groups) {
 		must_reset(t);
@@ -119,7 +119,7 @@ static void stopped(struct qd_group *g)
 }
 
 /* Nobody knows here whether it has failed on the others, too: it goes on at once the first time, and ever later. */
-static void count_failure(struct qd_turn *t)
+static void count_failure(struct qd_arb_context *t)
 {
 	struct qd_group *g = &t->node->group;
 	if (qd_mono_reached(t->now, g->counted_until) || g->failures > RESTART_THRESHOLD) {
@@ -132,14 +132,14 @@ static void count_failure(struct qd_turn *t)
 	g->again_at = qd_mono_add(t->now, qd_span_ms(RESTART_DELAY_MS));
 	if (++g->failures <= RESTART_THRESHOLD)
 		return;
-	g->heir = t->config->node_id;
+	g->successor = t->config->node_id;
 	g->offer_at = qd_mono_add(t->now, qd_span_ms(g->rest_ms));
 	g->again_at = qd_mono_add(g->offer_at, qd_span_add(t->config->stop_limit, qd_span_ms(OFFER_MS)));
 	g->rest_ms = g->rest_ms == 0 ? REST_FIRST_MS : g->rest_ms * 4;
 	g->rest_ms = g->rest_ms < RETRY_PERIOD_MS ? g->rest_ms : RETRY_PERIOD_MS;
 }
 
-static void failed(struct qd_turn *t, enum qd_group_report report)
+static void failed(struct qd_arb_context *t, enum qd_group_report report)
 {
 	t->node->group.failed = true;
 	count_failure(t);
@@ -148,7 +148,7 @@ static void failed(struct qd_turn *t, enum qd_group_report report)
 		      t->config->stop_limit.ns > 0 ? qd_mono_add(t->now, t->config->stop_limit) : QD_NEVER);
 }
 
-void qd_group_reported(struct qd_turn *t, enum qd_group_report report, uint64_t turn)
+void qd_group_reported(struct qd_arb_context *t, enum qd_group_report report, uint64_t turn)
 {
 	struct qd_group *g = &t->node->group;
 	const bool active = g->state == QD_GROUP_STARTING || g->state == QD_GROUP_ONLINE;
@@ -193,20 +193,20 @@ void qd_group_reported(struct qd_turn *t, enum qd_group_report report, uint64_t 
 	}
 }
 
-void qd_group_think(struct qd_turn *t)
+void qd_group_tick(struct qd_arb_context *t)
 {
 	struct qd_group *g = &t->node->group;
 	/* A step that ran late may find the runner's report right behind the timeout. */
 	if (g->state == QD_GROUP_STARTING && t->a->observe && qd_mono_reached(t->now, g->start_by))
-		g->start_by = qd_mono_add(t->now, t->times->look);
+		g->start_by = qd_mono_add(t->now, t->times->poll);
 	if (g->state == QD_GROUP_STARTING && qd_mono_reached(t->now, g->start_by))
 		failed(t, QD_REPORT_START_FAILED);
 	else if (g->state == QD_GROUP_STOPPING && qd_mono_reached(t->now, g->stopped_by)) {
 		/* After a pause the reports of many groups come one after the other; the runner holds the deadline itself. */
-		const struct qd_mono punctual = qd_mono_add(g->stopped_by, qd_span_div(t->times->look, 8));
+		const struct qd_mono punctual = qd_mono_add(g->stopped_by, qd_span_div(t->times->poll, 8));
 		const bool has_groups = t->node->cluster.config.has_groups;
 		if (has_groups && (t->late || qd_mono_reached(t->now, punctual)))
-			g->stopped_by = qd_mono_add(t->now, t->times->look);
+			g->stopped_by = qd_mono_add(t->now, t->times->poll);
 		else if (!has_groups || t->idle) /* a pause may also end right at the deadline */
 			overdue(t);
 	}

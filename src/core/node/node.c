@@ -4,9 +4,9 @@
 
 #include <stddef.h>
 
-static struct qd_turn turn_of(struct qd_node *n, struct qd_actions *out)
+static struct qd_arb_context context_of(struct qd_node *n, struct qd_actions *out)
 {
-	return (struct qd_turn){
+	return (struct qd_arb_context){
 		.node = n,
 		.a = &n->arbiter,
 		.config = &n->config,
@@ -53,9 +53,9 @@ void qd_node_init(struct qd_node *n, const struct qd_node_config *config, struct
 
 /* ------------------------------------------------ views */
 
-static struct qd_cluster_turn cluster_turn(struct qd_turn *t)
+static struct qd_cluster_context cluster_context(struct qd_arb_context *t)
 {
-	return (struct qd_cluster_turn){
+	return (struct qd_cluster_context){
 		.c = &t->node->cluster,
 		.times = t->times,
 		.now = t->now,
@@ -74,23 +74,23 @@ static struct qd_cluster_turn cluster_turn(struct qd_turn *t)
 static void show_disk(struct qd_node *n)
 {
 	const struct qd_arbiter *a = &n->arbiter;
-	const struct qd_sight *s = &a->sight;
+	const struct qd_observation *s = &a->observation;
 	const bool owner = a->state == QD_ARB_OWNER && qd_lease_runs(&n->lease, n->now);
 	n->cluster.disk = (struct qd_disk_voter){
 		.held = owner,
 		.epoch = owner ? a->own.epoch : 0,
 		.start = owner ? n->lease.start : QD_MONO_ZERO,
 		.earlier_end = owner ? a->own.earlier_end : QD_MONO_ZERO,
-		.before = a->own.struck_node,
+		.before = a->own.preempted_node,
 		.slots_known = owner && a->own.slots_known,
 		.head = a->own.slots,
 		.holder = s->known && s->held && !qd_watch_holder_released(a) ? qd_key_node(s->holder) : 0,
 		.holder_incarnation = s->known && s->held ? qd_key_incarnation(s->holder) : 0,
-		.beats_until =
+		.renewals_until =
 			s->known && s->held ? qd_mono_add(s->since, qd_arb_challenge(n)) : QD_MONO_ZERO,
-		.takeable = (a->takeable && qd_path_ready(a, a->look_path)) || a->state == QD_ARB_TAKING,
+		.takeable = (a->takeable && qd_path_ready(a, a->poll_path)) || a->state == QD_ARB_TAKING,
 		/* Who waits for its reset looks no more: what it saw last says nothing of its leader. */
-		.reachable = a->state != QD_ARB_RESET && qd_path_ready(a, owner ? a->own.path : a->look_path),
+		.reachable = a->state != QD_ARB_RESET && qd_path_ready(a, owner ? a->own.path : a->poll_path),
 		.place = owner ? a->own.place : (struct qd_replacement){0},
 		.replaced = a->replaced,
 		.looked = a->records_known,
@@ -101,7 +101,7 @@ static void show_disk(struct qd_node *n)
 }
 
 /* Exchanges and news: of the body nothing is looked at, so nothing is copied. */
-static void send_packets(struct qd_turn *t, const struct qd_link_sends *sends)
+static void send_packets(struct qd_arb_context *t, const struct qd_link_sends *sends)
 {
 	for (uint32_t i = 0; i < sends->count; i++) {
 		if (t->out->send_count >= QD_SENDS_MAX || t->out->count >= QD_ACTIONS_MAX)
@@ -119,7 +119,7 @@ static void send_packets(struct qd_turn *t, const struct qd_link_sends *sends)
 }
 
 /* Who is heard may have changed with a packet or with time. True: it has. */
-static bool tell_heard(struct qd_turn *t, struct qd_cluster_turn *ct)
+static bool notify_heard(struct qd_arb_context *t, struct qd_cluster_context *ct)
 {
 	struct qd_node *n = t->node;
 	const uint64_t heard = qd_links_heard(&n->links);
@@ -131,20 +131,20 @@ static bool tell_heard(struct qd_turn *t, struct qd_cluster_turn *ct)
 	return changed;
 }
 
-static void receive(struct qd_turn *t, const struct qd_msg *m, uint32_t link)
+static void receive(struct qd_arb_context *t, const struct qd_msg *m, uint32_t link)
 {
 	struct qd_node *n = t->node;
 	struct qd_link_sends sends;
 	sends.count = 0;
 	const enum qd_link_verdict verdict = qd_links_receive(&n->links, m, link, t->now, &sends);
-	struct qd_cluster_turn ct = cluster_turn(t);
+	struct qd_cluster_context ct = cluster_context(t);
 	bool told = verdict == QD_LINK_RESTART;
 	if (verdict == QD_LINK_RESTART)
 		qd_cluster_restarted(&ct, m->from, m->from_incarnation);
-	told = tell_heard(t, &ct) || told;
+	told = notify_heard(t, &ct) || told;
 	send_packets(t, &sends);
 	if (verdict != QD_LINK_DROP && m->kind >= QD_MSG_PLAN) {
-		const struct qd_view *v = &n->cluster.kept.installed;
+		const struct qd_view *v = &n->cluster.stored.installed;
 		n->for_groups =
 			qd_set_has(v->members, m->from) && v->incarnation[m->from - 1] == m->from_incarnation;
 	} else if (verdict != QD_LINK_DROP && m->kind > QD_MSG_NEWS) {
@@ -220,30 +220,30 @@ void qd_node_adopt(struct qd_node *n)
 	n->rests_until = QD_MONO_ZERO;
 }
 
-static void think_links(struct qd_turn *t, struct qd_link_sends *sends)
+static void tick_links(struct qd_arb_context *t, struct qd_link_sends *sends)
 {
-	struct qd_cluster_turn ct = cluster_turn(t);
+	struct qd_cluster_context ct = cluster_context(t);
 	sends->count = 0;
-	qd_links_think(&t->node->links, t->now, sends);
-	t->told = tell_heard(t, &ct) || t->told;
+	qd_links_tick(&t->node->links, t->now, sends);
+	t->told = notify_heard(t, &ct) || t->told;
 }
 
-static void think_views(struct qd_turn *t, const struct qd_link_sends *sends)
+static void tick_views(struct qd_arb_context *t, const struct qd_link_sends *sends)
 {
 	struct qd_node *n = t->node;
 	show_disk(n);
 	n->cluster.older = qd_links_lacking(&n->links, QD_FEATURE_CONDITION);
-	struct qd_cluster_turn ct = cluster_turn(t);
-	qd_cluster_think(&ct);
+	struct qd_cluster_context ct = cluster_context(t);
+	qd_cluster_tick(&ct);
 	send_packets(t, sends);
 	/* Once the views are left, the arbiter has nothing to stay for. */
 	if (n->cluster.state == QD_CLUSTER_LEFT && n->cluster.leaving)
 		qd_arb_shutdown(t);
 }
 
-static void operator_asks(struct qd_turn *t, const struct qd_event *ev)
+static void operator_asks(struct qd_arb_context *t, const struct qd_event *ev)
 {
-	struct qd_cluster_turn ct = cluster_turn(t);
+	struct qd_cluster_context ct = cluster_context(t);
 	enum qd_reply reply;
 	if (ev->kind == QD_EVENT_FORCE) {
 		reply = qd_force_request(&ct, ev);
@@ -258,7 +258,7 @@ static void operator_asks(struct qd_turn *t, const struct qd_event *ev)
 	qd_arb_act(t, QD_ACTION_REPLY)->u.reply = reply;
 }
 
-static void leave(struct qd_turn *t)
+static void leave(struct qd_arb_context *t)
 {
 	struct qd_cluster *c = &t->node->cluster;
 	if (c->leaving)
@@ -268,15 +268,15 @@ static void leave(struct qd_turn *t)
 	qd_arb_trace(t, QD_TRACE_SHUTDOWN, 0, 0, 0);
 }
 
-static void hand_over(struct qd_turn *t, uint32_t to)
+static void hand_over(struct qd_arb_context *t, uint32_t to)
 {
-	struct qd_cluster_turn ct = cluster_turn(t);
+	struct qd_cluster_context ct = cluster_context(t);
 	const enum qd_reply reply = qd_handover_to(&ct, to);
-	if (reply != QD_REPLY_DONE) /* DONE: told when the heir leads */
+	if (reply != QD_REPLY_DONE) /* DONE: told when the successor leads */
 		qd_arb_reply(t, reply);
 }
 
-static void take_links(struct qd_turn *t, const struct qd_links_config *links)
+static void take_links(struct qd_arb_context *t, const struct qd_links_config *links)
 {
 	struct qd_node *n = t->node;
 	qd_links_configure(&n->links, links, t->now);
@@ -285,24 +285,24 @@ static void take_links(struct qd_turn *t, const struct qd_links_config *links)
 	n->cluster.config.detection = qd_links_detection(links);
 }
 
-static void take_cluster_event(struct qd_turn *t, const struct qd_event *ev)
+static void take_cluster_event(struct qd_arb_context *t, const struct qd_event *ev)
 {
-	struct qd_cluster_turn ct = cluster_turn(t);
+	struct qd_cluster_context ct = cluster_context(t);
 	if (!t->config->has_cluster)
 		return;
 	if (ev->kind == QD_EVENT_MESSAGE)
 		receive(t, ev->u.message.message, ev->u.message.link);
-	else if (ev->kind == QD_EVENT_KEPT)
-		qd_keep_over(&ct, ev->u.kept.turn, ev->u.kept.result);
+	else if (ev->kind == QD_EVENT_PERSISTED)
+		qd_persist_over(&ct, ev->u.kept.turn, ev->u.kept.result);
 	else if (ev->kind == QD_EVENT_WITNESS)
-		qd_extra_witness(&ct, &ev->u.witness);
+		qd_tiebreaker_witness(&ct, &ev->u.witness);
 	else if (ev->kind == QD_EVENT_LINKS)
 		take_links(t, ev->u.links);
 	else
 		operator_asks(t, ev);
 }
 
-static void take_times(struct qd_turn *t, const struct qd_times *times)
+static void take_times(struct qd_arb_context *t, const struct qd_times *times)
 {
 	qd_assert(qd_times_check(times).verdict == QD_TIMES_OK);
 	/* The running lease keeps the deadlines that it was given: the next good round uses the new ones. */
@@ -310,7 +310,7 @@ static void take_times(struct qd_turn *t, const struct qd_times *times)
 	t->a->times_pending = true;
 }
 
-static void take_event(struct qd_turn *t, const struct qd_event *ev)
+static void take_event(struct qd_arb_context *t, const struct qd_event *ev)
 {
 	switch (ev->kind) {
 	case QD_EVENT_TIMEOUT:
@@ -355,7 +355,7 @@ static void take_event(struct qd_turn *t, const struct qd_event *ev)
 	case QD_EVENT_GROUP_ORDER:
 		break; /* group/groups.c */
 	case QD_EVENT_MESSAGE:
-	case QD_EVENT_KEPT:
+	case QD_EVENT_PERSISTED:
 	case QD_EVENT_WITNESS:
 	case QD_EVENT_LINKS:
 	case QD_EVENT_CHANGE:
@@ -369,28 +369,28 @@ static void take_event(struct qd_turn *t, const struct qd_event *ev)
 
 /* ------------------------------------------------ a step */
 
-static void think(struct qd_turn *t, const struct qd_link_sends *sends)
+static void tick(struct qd_arb_context *t, const struct qd_link_sends *sends)
 {
 	if (t->config->has_cluster)
-		think_views(t, sends);
-	qd_group_think(t);
+		tick_views(t, sends);
+	qd_group_tick(t);
 	qd_group_stop_leftovers(t);
 	if (t->config->has_cluster)
-		qd_acting_think(t);
+		qd_acting_tick(t);
 	qd_arb_after(t);
 	qd_node_address(t->node, t->out);
 	qd_node_check(t->node);
 }
 
 /* Nothing came of this step but packets of the links. */
-static bool is_silent(const struct qd_turn *t)
+static bool is_silent(const struct qd_arb_context *t)
 {
 	return t->out->count == t->packet_count && t->out->trace_count == 0;
 }
 
 /* A step that was told nothing new, to which nothing had come due, and which said nothing and moved no deadline: thinking
  * again finds the same, until time or an event brings something. Two in three steps are such heartbeats. */
-static void settle(struct qd_turn *t)
+static void settle(struct qd_arb_context *t)
 {
 	struct qd_node *n = t->node;
 	const struct qd_mono due = due_but_links(n);
@@ -401,7 +401,7 @@ static void settle(struct qd_turn *t)
 			       : QD_MONO_ZERO;
 }
 
-static bool may_rest(const struct qd_turn *t)
+static bool may_rest(const struct qd_arb_context *t)
 {
 	return qd_mono_before(t->now, t->node->rests_until) && !t->told && !t->late && is_silent(t);
 }
@@ -412,7 +412,7 @@ void qd_node_step(struct qd_node *n, const struct qd_event *ev, struct qd_action
 	out->count = 0;
 	out->trace_count = 0;
 	out->send_count = 0;
-	struct qd_turn t = turn_of(n, out);
+	struct qd_arb_context t = context_of(n, out);
 	struct qd_link_sends sends;
 	sends.count = 0;
 	t.now = ev->now;
@@ -423,18 +423,18 @@ void qd_node_step(struct qd_node *n, const struct qd_event *ev, struct qd_action
 	qd_arb_before(&t); /* looks at what was due, so before n->now moves */
 	n->now = ev->now;
 	if (n->config.has_cluster) {
-		struct qd_cluster_turn ct = cluster_turn(&t);
+		struct qd_cluster_context ct = cluster_context(&t);
 		qd_cluster_before(&ct);
 	}
 	take_event(&t, ev);
 	qd_arb_timeout(&t);
 	if (n->config.has_cluster)
-		think_links(&t, &sends);
+		tick_links(&t, &sends);
 	if (may_rest(&t)) {
 		send_packets(&t, &sends);
 		return;
 	}
-	think(&t, &sends);
+	tick(&t, &sends);
 	settle(&t);
 }
 

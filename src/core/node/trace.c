@@ -151,7 +151,7 @@ static const char *verdict_text(uint64_t v)
 	return qd_witness_verdict_name((enum qd_witness_verdict)v);
 }
 
-static const char *extra_text(uint64_t v)
+static const char *tiebreaker_text(uint64_t v)
 {
 	return v == QD_TIEBREAKER_DISK ? "quorum disk" : "witness";
 }
@@ -189,11 +189,11 @@ static bool same(const char *a, const char *b, size_t len)
 static void put_value(struct line *l, const char *word, size_t len, uint64_t v)
 {
 	static const struct placeholder table[] = {
-		{"outcome", outcome_text}, {"state", state_text},   {"step", step_text},
-		{"reply", reply_text},	   {"report", report_text}, {"hold", hold_text},
-		{"disk", disk_text},	   {"group", group_text},   {"cluster", cluster_text},
-		{"wait", wait_text},	   {"ask", ask_text},	    {"verdict", verdict_text},
-		{"refusal", refusal_text}, {"extra", extra_text},
+		{"outcome", outcome_text}, {"state", state_text},      {"step", step_text},
+		{"reply", reply_text},	   {"report", report_text},    {"hold", hold_text},
+		{"disk", disk_text},	   {"group", group_text},      {"cluster", cluster_text},
+		{"wait", wait_text},	   {"ask", ask_text},	       {"verdict", verdict_text},
+		{"refusal", refusal_text}, {"extra", tiebreaker_text},
 	};
 	if (len == 0) {
 		put_number(l, v, 10, 1);

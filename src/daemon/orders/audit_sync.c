@@ -76,7 +76,7 @@ void qd_audit_sync_record(struct qd_audit_sync *a, struct qd_audit_entry *e)
 	}
 	/* What a change that was refused claims to be made from may be anything. */
 	if (e->is_change ? e->outcome == QD_AUDIT_REFUSED : is_new)
-		e->from = a->config.node->cluster.kept.head.tag;
+		e->from = a->config.node->cluster.stored.head.tag;
 	announce(a, e);
 	a->changes += qd_audit_put(&a->log, e);
 	/* The others have the order, and see that its text is in force: no connection is made while they apply it. */

@@ -183,7 +183,7 @@ static void on_answer(void *context, const struct qd_transfer_done *done)
 static uint32_t leader_elsewhere(const struct qd_forward *f)
 {
 	const struct qd_cluster *c = &f->config.node->cluster;
-	const struct qd_view *v = &c->kept.installed;
+	const struct qd_view *v = &c->stored.installed;
 	return c->state == QD_CLUSTER_MEMBER && v->epoch != 0 ? qd_epoch_node(v->epoch) : 0;
 }
 

@@ -95,7 +95,7 @@ static bool same_witness(const struct qd_conf *a, const struct qd_conf *b)
 /* A node that misses the change would ask the old one, and get its vote. */
 static bool keeps_witness(struct qd_operator *o, const struct qd_conf *fresh)
 {
-	const struct qd_conf_header *head = &o->config.node->cluster.kept.head;
+	const struct qd_conf_header *head = &o->config.node->cluster.stored.head;
 	if ((qd_conf_header_tiebreakers(head) & QD_TIEBREAKER_WITNESS) == 0 ||
 	    same_witness(o->config.conf, fresh))
 		return true;
@@ -221,7 +221,7 @@ static void looked(struct qd_operator *o, const struct qd_control_reply *r)
 	ev.u.change.from = o->from;
 	ev.u.change.votes = &o->votes;
 	memcpy(ev.u.change.body, o->change, sizeof(ev.u.change.body));
-	o->change_epoch = o->config.node->cluster.kept.installed.epoch;
+	o->change_epoch = o->config.node->cluster.stored.installed.epoch;
 	o->changing = true;
 	o->config.post(o->config.context, &ev);
 }
@@ -309,7 +309,7 @@ static void think_force(struct qd_operator *o, struct qd_mono now)
 
 static const struct qd_conf_header *head_of(const struct qd_operator *o)
 {
-	return &o->config.node->cluster.kept.head;
+	return &o->config.node->cluster.stored.head;
 }
 
 static void give_text(struct qd_operator *o, size_t len_bytes)

@@ -6,14 +6,14 @@
 static bool is_proved_above(const struct qd_cluster *c, uint64_t epoch)
 {
 	const bool active = c->state == QD_CLUSTER_LEADING || c->state == QD_CLUSTER_MEMBER;
-	return active && c->right.held && c->kept.installed.epoch > epoch &&
-	       c->right_epoch == c->kept.installed.epoch;
+	return active && c->lease.held && c->stored.installed.epoch > epoch &&
+	       c->lease_epoch == c->stored.installed.epoch;
 }
 
 /* The disk or witness has the head, where this node holds it. It comes after the members. */
 static bool extra_has_it(const struct qd_cluster *c)
 {
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	const uint32_t extras = c->state == QD_CLUSTER_LEADING ? qd_conf_header_tiebreakers(h) : 0;
 	const bool disk = (extras & QD_TIEBREAKER_DISK) != 0 && c->disk.held;
 	const bool witness = (extras & QD_TIEBREAKER_WITNESS) != 0 && c->witness.epoch != 0;
@@ -27,7 +27,7 @@ enum qd_overtaken qd_overtaken_judge(const struct qd_cluster *c, uint64_t epoch,
 {
 	if (!is_proved_above(c, epoch))
 		return QD_OVERTAKEN_UNKNOWN;
-	if (memcmp(c->kept.head.body, digest, QD_DIGEST_BYTES) != 0)
+	if (memcmp(c->stored.head.body, digest, QD_DIGEST_BYTES) != 0)
 		return QD_OVERTAKEN_OTHER;
-	return !c->kept.head.has_old && extra_has_it(c) ? QD_OVERTAKEN_DONE : QD_OVERTAKEN_UNKNOWN;
+	return !c->stored.head.has_old && extra_has_it(c) ? QD_OVERTAKEN_DONE : QD_OVERTAKEN_UNKNOWN;
 }

@@ -36,7 +36,7 @@ struct qd_shell_config {
 	struct qd_transfer *transfer;
 	struct text texts[TEXTS_KEPT];
 	uint64_t uses;
-	/* QD_ACTION_KEEP under way */
+	/* QD_ACTION_PERSIST under way */
 	bool open;
 	bool writing;
 	uint64_t turn;
@@ -197,7 +197,7 @@ static void give_up_text(struct qd_shell_config *c, struct qd_event *ev, char *w
 	memcpy(c->missed, digest, sizeof c->missed);
 	c->open = false;
 	c->no_text = false;
-	ev->kind = QD_EVENT_KEPT;
+	ev->kind = QD_EVENT_PERSISTED;
 	ev->u.kept.turn = c->turn;
 	ev->u.kept.result = QD_PERSIST_NO_TEXT;
 }
@@ -276,7 +276,7 @@ bool qd_shell_config_next(struct qd_shell_config *c, struct qd_event *ev, char *
 	note_trouble(c, ok, why);
 	if (ok)
 		take_durable(c);
-	ev->kind = QD_EVENT_KEPT;
+	ev->kind = QD_EVENT_PERSISTED;
 	ev->u.kept.turn = turn;
 	ev->u.kept.result = ok ? QD_PERSIST_DURABLE : QD_PERSIST_FAILED;
 	return true;
@@ -473,7 +473,7 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 		return rc;
 	}
 	c->monitor = (struct qd_store_monitor){
-		.store = c->store, .state_dir = c->conf.state_dir, .limit = qd_span_ms(QD_KEEP_STUCK_MS)};
+		.store = c->store, .state_dir = c->conf.state_dir, .limit = qd_span_ms(QD_PERSIST_STUCK_MS)};
 	c->spread.text_tag = c->durable.head.tag;
 	*kept = c->durable;
 	*out = c;

@@ -25,11 +25,11 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 			 struct qd_shell_config **out, struct qd_state *kept, char *why);
 void qd_shell_config_close(struct qd_shell_config *c); /* takes NULL */
 
-/* QD_ACTION_KEEP: *kept is copied. Answered by an event of qd_shell_config_next(). */
+/* QD_ACTION_PERSIST: *kept is copied. Answered by an event of qd_shell_config_next(). */
 void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t from,
 			  const struct qd_state *kept, struct qd_mono now);
 
-/* QD_EVENT_KEPT, when it is done. False: nothing. `why` [QD_KEPT_WHY_MAX]: what to say about it, or "": nothing, or it is what
+/* QD_EVENT_PERSISTED, when it is done. False: nothing. `why` [QD_KEPT_WHY_MAX]: what to say about it, or "": nothing, or it is what
  * was said last. */
 bool qd_shell_config_next(struct qd_shell_config *c, struct qd_event *ev, char *why);
 

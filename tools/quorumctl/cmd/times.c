@@ -24,7 +24,7 @@ static void at(struct qd_span from, struct qd_span to, const char *what)
 
 static void print_line(const struct qd_times *t)
 {
-	struct qd_span look = t->look;
+	struct qd_span look = t->poll;
 	(void)printf("defender: from the sending of its last good round\n");
 	at(QD_SPAN_ZERO, QD_SPAN_ZERO, "the REGISTER of the round is sent: the lease counts from here");
 	at(t->renew, t->renew, "the next round is due");
@@ -59,7 +59,7 @@ static int print_times(const struct qd_times *t)
 	struct qd_times_finding f = qd_times_check(t);
 	(void)printf("renew %.3f s, challenge %.3f s, takeover %.3f s\n", seconds(t->renew),
 		     seconds(t->challenge), seconds(t->takeover));
-	(void)printf("look %.3f s, wait %.3f s, slack %.3f s, drift %.3f s\n", seconds(t->look),
+	(void)printf("look %.3f s, wait %.3f s, slack %.3f s, drift %.3f s\n", seconds(t->poll),
 		     seconds(t->wait), seconds(t->slack), seconds(t->drift));
 	if (f.verdict != QD_TIMES_OK) {
 		qd_ctl_complain("refused: %s does not hold: %.3f s >= %.3f s is wrong; set renew alone: "

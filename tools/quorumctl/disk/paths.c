@@ -38,9 +38,9 @@ static enum qd_pair_verdict compare(const struct way ways[2])
 	struct qd_pr_reservation r;
 	enum qd_pair_verdict verdict = QD_PAIR_OPEN;
 	for (int i = 0; i < READS_MAX && verdict == QD_PAIR_OPEN; i++) {
-		if (i > 0 && qd_pair_turn(&pair) == 0)
+		if (i > 0 && qd_pair_next(&pair) == 0)
 			(void)poll(NULL, 0, PAUSE_MS); /* a signal may end it early */
-		if (!read_reservation(&ways[qd_pair_turn(&pair)], &r))
+		if (!read_reservation(&ways[qd_pair_next(&pair)], &r))
 			return QD_PAIR_OPEN;
 		verdict = qd_pair_add(&pair, &r);
 	}

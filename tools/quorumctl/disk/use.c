@@ -10,7 +10,7 @@
 enum {
 	LOOK_MS = 100,
 	USUAL_RENEW_MS = 3000, /* without a configuration or a record that says another one */
-	VIEWS_BITS = 24,       /* views that one owner of the disk can lead: src/core/membership/extra.c */
+	VIEWS_BITS = 24, /* views that one owner of the disk can lead: src/core/membership/tiebreaker.c */
 };
 
 static uint64_t largest(uint64_t a, uint64_t b)

@@ -32,7 +32,7 @@ void qd_stage_view(struct qd_stage *s, uint32_t leader, const struct qd_votes *v
 	s->leader = leader;
 	s->views++;
 	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
-		s->nodes[id]->groups.right = (struct qd_right){
+		s->nodes[id]->groups.right = (struct qd_node_lease){
 			.epoch = leader != 0 ? qd_epoch_make(s->views * QD_VIEW_COUNTERS, leader) : 0,
 			.members = leader != 0 ? s->alive : 0,
 			.nodes = votes->nodes,

@@ -30,20 +30,20 @@ static bool change_votes(struct qd_case *c)
 	static struct qd_actions out;
 	const struct qd_facts *f = c->facts;
 	const uint8_t body[QD_DIGEST_BYTES] = {0};
-	struct qd_cluster_turn turn = {.c = &leader, .times = &f->config.conf.times, .out = &out};
+	struct qd_cluster_context turn = {.c = &leader, .times = &f->config.conf.times, .out = &out};
 	memset(&leader, 0, sizeof(leader));
 	leader.config.node_id = f->leader;
 	leader.config.has_disk = leader.disk.takeable = qd_conf_has_disk(c->conf);
 	leader.config.has_witness = qd_conf_has_witness(c->conf);
 	leader.state = QD_CLUSTER_LEADING;
-	leader.right = (struct qd_lease){.held = true, .begin_stop = QD_NEVER, .stopped_by = QD_NEVER};
+	leader.lease = (struct qd_lease){.held = true, .begin_stop = QD_NEVER, .stopped_by = QD_NEVER};
 	leader.lead.view.members = f->members;
-	leader.kept.has_vote = qd_set_has(f->voters, f->leader);
+	leader.stored.has_vote = qd_set_has(f->voters, f->leader);
 	for (uint32_t id = qd_set_next(f->voters, 0); id != 0; id = qd_set_next(f->voters, id))
 		leader.members[id - 1].has_vote = true;
-	leader.kept.head.votes = leader.want.head.votes = f->votes;
+	leader.stored.head.votes = leader.want.head.votes = f->votes;
 	qd_conf_votes(c->conf, &c->votes);
-	if (qd_change_request(&turn, leader.kept.head.tag, &c->votes, body) != QD_REPLY_DONE)
+	if (qd_change_request(&turn, leader.stored.head.tag, &c->votes, body) != QD_REPLY_DONE)
 		return false;
 	c->votes = leader.want.head.votes;
 	return true;

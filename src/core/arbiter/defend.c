@@ -6,7 +6,7 @@ enum {
 	QD_CHECK_PACE_MS = 20, /* between two checks that led nowhere (BUSY and the like) */
 };
 
-static void tell_lease(struct qd_turn *t)
+static void notify_lease(struct qd_arb_context *t)
 {
 	if (t->config->has_cluster)
 		return; /* what runs goes by the proof of quorum */
@@ -17,31 +17,31 @@ static void tell_lease(struct qd_turn *t)
 	action->u.group.stopped_by = t->node->lease.stopped_by;
 }
 
-static void renew(struct qd_turn *t, struct qd_mono round_start)
+static void renew(struct qd_arb_context *t, struct qd_mono round_start)
 {
 	qd_lease_renew(&t->node->lease, t->times, round_start);
 	t->a->lease_challenge = t->times->challenge;
 	t->a->lease_wait = t->times->wait;
 }
 
-void qd_own_enter(struct qd_turn *t, struct qd_mono round_start)
+void qd_defend_enter(struct qd_arb_context *t, struct qd_mono round_start)
 {
 	struct qd_arbiter *a = t->a;
 	struct qd_mono wait_end = qd_mono_max(a->own.start_at, t->now);
 
 	qd_arb_move(t, QD_ARB_OWNER);
 	a->hold = QD_HOLD_NONE;
-	a->heir_mode = false;
+	a->successor_mode = false;
 	a->own.disturbed = t->now;
 	a->own.next_round = qd_mono_add(round_start, t->times->renew);
 	qd_lease_end(&t->node->lease);
 	renew(t, round_start);
 	qd_arb_trace(t, QD_TRACE_OWNER, a->own.epoch, (uint64_t)qd_mono_sub(wait_end, t->now).ns, 0);
-	tell_lease(t);
+	notify_lease(t);
 	qd_arb_release_view(t, true);
 }
 
-static void count_round(struct qd_turn *t, struct qd_mono started)
+static void count_round(struct qd_arb_context *t, struct qd_mono started)
 {
 	struct qd_arbiter_stats *s = &t->a->stats;
 	const uint64_t took = (uint64_t)qd_mono_sub(t->now, started).ns;
@@ -55,26 +55,26 @@ static void count_round(struct qd_turn *t, struct qd_mono started)
 		s->worst_round_ns = took;
 }
 
-void qd_own_settle_round(struct qd_arbiter *a, bool made_good)
+void qd_defend_settle_round(struct qd_arbiter *a, bool made_good)
 {
 	if (a->own.passed_on && !made_good)
 		a->stats.rounds_bad++;
 	a->own.passed_on = false;
 }
 
-bool qd_own_wait_is_over(const struct qd_turn *t)
+bool qd_defend_wait_is_over(const struct qd_arb_context *t)
 {
 	return qd_mono_reached(t->now, t->a->own.start_at) || !QD_RULE(RELEASE_AFTER_WAIT);
 }
 
-void qd_own_good_round(struct qd_turn *t, const struct qd_batch *b)
+void qd_defend_good_round(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
-	/* The lease counts from the sending: the others' C and W count from a sight of this beat, never earlier. */
+	/* The lease counts from the sending: the others' C and W count from an observation of this beat, never earlier. */
 	renew(t, QD_RULE(LEASE_FROM_SEND) ? b->started : t->now);
 	count_round(t, b->started);
-	qd_own_settle_round(a, qd_mono_before(t->now, a->own.next_round));
-	qd_watch_saw(t, b);
+	qd_defend_settle_round(a, qd_mono_before(t->now, a->own.next_round));
+	qd_watch_observed(t, b);
 	/* The REGISTER of this round is one; whatever else moved PRGENERATION was not counted as ours. */
 	if (b->reservation.generation != a->own.generation + 1) {
 		a->own.scrub = true;
@@ -85,13 +85,13 @@ void qd_own_good_round(struct qd_turn *t, const struct qd_batch *b)
 	a->observe = false;
 	a->own.refused = 0;
 	a->own.bad_rounds = 0;
-	tell_lease(t);
+	notify_lease(t);
 }
 
-static void bad_round(struct qd_turn *t, const struct qd_batch *b)
+static void bad_round(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
-	qd_own_settle_round(a, false);
+	qd_defend_settle_round(a, false);
 	/* Case 9: only a round finds out that a path is silent, and the next path does that round. */
 	a->own.passed_on = a->own.bad_rounds == 0 && !qd_path_ready(a, b->path) &&
 			   qd_path_pick(t->node, b->path) < t->config->path_count;
@@ -108,7 +108,7 @@ static void bad_round(struct qd_turn *t, const struct qd_batch *b)
 			     b->outcome[QD_ROLE_RECORDS]);
 }
 
-static void lost_by_record(struct qd_turn *t)
+static void lost_by_record(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	qd_arb_trace(t, QD_TRACE_LOST_RECORD, a->newest.epoch, a->own.epoch, 0);
@@ -117,7 +117,7 @@ static void lost_by_record(struct qd_turn *t)
 	qd_leave_stop(t);
 }
 
-static void round_done(struct qd_turn *t, const struct qd_batch *b)
+static void round_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_pr_reservation *r = &b->reservation;
@@ -139,20 +139,20 @@ static void round_done(struct qd_turn *t, const struct qd_batch *b)
 		return;
 	}
 	if (good)
-		qd_own_good_round(t, b);
+		qd_defend_good_round(t, b);
 	else
 		bad_round(t, b);
 }
 
 /* A key that nobody of ours has: another cluster's, a removed node's, or one of this node's earlier sessions. */
-static bool must_scrub(const struct qd_turn *t, struct qd_key key)
+static bool must_scrub(const struct qd_arb_context *t, struct qd_key key)
 {
 	if (qd_key_tag(key) != t->config->cluster_tag || !qd_arb_is_member(t, qd_key_node(key)))
 		return true;
 	return qd_key_node(key) == t->config->node_id;
 }
 
-static bool scrub_next(struct qd_turn *t)
+static bool scrub_next(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	while (a->keys_next < a->keys_count) {
@@ -169,7 +169,7 @@ static bool scrub_next(struct qd_turn *t)
 	return false;
 }
 
-static void scrub_done(struct qd_turn *t, const struct qd_batch *b)
+static void scrub_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	const enum qd_outcome o = b->outcome[QD_ROLE_OUT];
@@ -186,7 +186,7 @@ static void scrub_done(struct qd_turn *t, const struct qd_batch *b)
 	}
 }
 
-static bool register_still_keys(struct qd_turn *t)
+static bool register_still_keys(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	for (uint32_t p = 0; p < t->config->path_count; p++) {
@@ -198,7 +198,7 @@ static bool register_still_keys(struct qd_turn *t)
 	return false;
 }
 
-static void slots_done(struct qd_turn *t, const struct qd_batch *b)
+static void slots_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	if (b->outcome[QD_ROLE_SLOTS] == QD_OUTCOME_GOOD) {
@@ -211,7 +211,7 @@ static void slots_done(struct qd_turn *t, const struct qd_batch *b)
 	a->own.next_slots = qd_mono_add(t->now, qd_span_ms(QD_CHECK_PACE_MS));
 }
 
-void qd_own_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_defend_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	const enum qd_outcome out = b->outcome[QD_ROLE_OUT];
@@ -231,8 +231,8 @@ void qd_own_done(struct qd_turn *t, const struct qd_batch *b)
 			a->own.next_extra = a->own.next_round;
 	} else if (b->step == QD_STEP_READ_SLOTS || b->step == QD_STEP_WRITE_SLOTS) {
 		slots_done(t, b);
-	} else if (b->step == QD_STEP_PLACE) {
-		qd_place_done(t, b);
+	} else if (b->step == QD_STEP_REPLACEMENT) {
+		qd_replacement_done(t, b);
 	} else if (b->step == QD_STEP_SCRUB) {
 		scrub_done(t, b);
 	} else if (b->step == QD_STEP_STILL) {
@@ -254,7 +254,7 @@ void qd_own_done(struct qd_turn *t, const struct qd_batch *b)
 	}
 }
 
-static void think_group(struct qd_turn *t)
+static void tick_group(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	struct qd_group *g = &t->node->group;
@@ -276,7 +276,7 @@ static void think_group(struct qd_turn *t)
 }
 
 /* The views do not need the disk here, or need it again. */
-static void mind_the_gate(struct qd_turn *t)
+static void check_gate(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 	if (!t->config->has_cluster || t->node->gate.give_up == a->own.by_gate)
@@ -287,25 +287,25 @@ static void mind_the_gate(struct qd_turn *t)
 		return;
 	a->own.by_gate = t->node->gate.give_up;
 	a->own.handover = a->own.by_gate ? QD_HANDOVER_STOP : QD_HANDOVER_NONE;
-	a->own.heir = a->own.by_gate ? t->node->gate.heir : 0;
-	qd_arb_trace(t, a->own.by_gate ? QD_TRACE_GIVE_UP : QD_TRACE_KEEP_DISK, a->own.heir, 0, 0);
+	a->own.successor = a->own.by_gate ? t->node->gate.successor : 0;
+	qd_arb_trace(t, a->own.by_gate ? QD_TRACE_GIVE_UP : QD_TRACE_KEEP_DISK, a->own.successor, 0, 0);
 }
 
 /* With views: what the disk's slots say, and what they should. */
-static bool mind_the_slots(struct qd_turn *t, uint32_t path)
+static bool check_slots(struct qd_arb_context *t, uint32_t path)
 {
 	struct qd_arbiter *a = t->a;
 	if (!t->config->has_cluster || !qd_mono_reached(t->now, a->own.next_slots))
 		return false;
 	if (!a->own.slots_known) {
-		qd_batch_begin(t, QD_STEP_READ_SLOTS, path, qd_arb_patience(t, path));
+		qd_batch_begin(t, QD_STEP_READ_SLOTS, path, qd_arb_timeout_span(t, path));
 		qd_batch_ask(t, QD_ROLE_SLOTS);
 		return true;
 	}
-	const struct qd_conf_header *want = &t->node->cluster.kept.head;
+	const struct qd_conf_header *want = &t->node->cluster.stored.head;
 	if (t->node->gate.slots.version == 0 || qd_tag_compare(t->node->gate.slots, want->tag) != 0)
 		return false;
-	qd_batch_begin(t, QD_STEP_WRITE_SLOTS, path, qd_arb_patience(t, path));
+	qd_batch_begin(t, QD_STEP_WRITE_SLOTS, path, qd_arb_timeout_span(t, path));
 	qd_batch_write_slots(t, want);
 	return true;
 }
@@ -320,28 +320,28 @@ static struct qd_mono next_round(const struct qd_node *n)
 		      : n->arbiter.own.next_round;
 }
 
-void qd_own_think(struct qd_turn *t)
+void qd_defend_tick(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;
 
-	think_group(t);
+	tick_group(t);
 	if (a->state != QD_ARB_OWNER)
 		return;
-	mind_the_gate(t);
-	qd_revoke_think(t);
+	check_gate(t);
+	qd_revoke_tick(t);
 	qd_handover_probe(t);
-	if (a->shutdown && qd_arb_disk_is_free(t) && qd_own_wait_is_over(t) && qd_batch_idle(a)) {
+	if (a->shutdown && qd_arb_disk_is_free(t) && qd_defend_wait_is_over(t) && qd_batch_idle(a)) {
 		qd_leave_release(t);
 		return;
 	}
 	if (!qd_batch_idle(a))
 		return;
-	if (!qd_arb_beats_left(a) && a->own.handover != QD_HANDOVER_STOP) {
+	if (!qd_arb_renewals_left(a) && a->own.handover != QD_HANDOVER_STOP) {
 		/* Once in 582 days at the default: a planned end of this ownership, and a new incarnation. */
 		qd_arb_trace(t, QD_TRACE_NEW_INCARNATION_BEATS, a->incarnation, 0, 0);
 		a->own.handover = QD_HANDOVER_STOP;
-		a->own.heir = 0;
-		think_group(t);
+		a->own.successor = 0;
+		tick_group(t);
 	}
 	const uint32_t path = qd_path_pick(t->node, a->own.path);
 	if (path >= t->config->path_count) {
@@ -355,13 +355,13 @@ void qd_own_think(struct qd_turn *t)
 	}
 	if (a->own.need_check) {
 		if (qd_mono_reached(t->now, a->own.next_check))
-			qd_recover_think(t, path);
+			qd_recover_tick(t, path);
 		return;
 	}
 	if (qd_key_is_none(a->paths[path].key)) {
 		a->own.need_check = true;
 		a->own.next_check = t->now;
-		qd_recover_think(t, path);
+		qd_recover_tick(t, path);
 		return;
 	}
 	if (qd_mono_reached(t->now, next_round(t->node))) {
@@ -370,20 +370,20 @@ void qd_own_think(struct qd_turn *t)
 		qd_batch_round(t, QD_STEP_ROUND, path, a->paths[path].key);
 		return;
 	}
-	const bool extras = qd_mono_reached(t->now, a->own.next_extra);
-	if ((extras && qd_arb_times_think(t)) || qd_handover_think(t) || a->state != QD_ARB_OWNER)
+	const bool tiebreakers = qd_mono_reached(t->now, a->own.next_extra);
+	if ((tiebreakers && qd_arb_times_tick(t)) || qd_handover_tick(t) || a->state != QD_ARB_OWNER)
 		return;
-	if ((extras && qd_place_think(t, path)) || mind_the_slots(t, path) || !extras)
+	if ((tiebreakers && qd_replacement_tick(t, path)) || check_slots(t, path) || !tiebreakers)
 		return;
-	if (scrub_next(t) || qd_compare_think(t, path) || register_still_keys(t))
+	if (scrub_next(t) || qd_compare_tick(t, path) || register_still_keys(t))
 		return;
 	if (a->own.scrub && a->own.handover == QD_HANDOVER_NONE) {
-		qd_batch_begin(t, QD_STEP_SCRUB_KEYS, path, qd_arb_patience(t, path));
+		qd_batch_begin(t, QD_STEP_SCRUB_KEYS, path, qd_arb_timeout_span(t, path));
 		qd_batch_ask(t, QD_ROLE_KEYS);
 	}
 }
 
-struct qd_mono qd_own_deadline(const struct qd_node *n)
+struct qd_mono qd_defend_deadline(const struct qd_node *n)
 {
 	const struct qd_arbiter *a = &n->arbiter;
 	struct qd_mono d = n->lease.begin_stop;

@@ -18,7 +18,7 @@ bool qd_regroup_usable(const struct qd_cluster *c, uint32_t id)
 	 * learns that only as a member. A leader that cannot end yet goes on taking care of its view. */
 	if (!self && c->members[id - 1].left)
 		return false;
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	const bool follows = qd_cluster_leads(c) && qd_set_has(c->lead.view.members, id);
 	const uint64_t leading = self ? c->news.leading : c->members[id - 1].news.leading;
 	/* A group that is stuck keeps any node for ever: all must count it alike, or no view is made meanwhile. */
@@ -71,7 +71,7 @@ static uint32_t holder_heard(const struct qd_cluster *c, uint64_t among)
  * enough to order them; the votes are counted when the promises have told the whole of it. */
 static struct qd_votes newest_voters(const struct qd_cluster *c, uint64_t among)
 {
-	struct qd_tag newest = c->kept.head.tag;
+	struct qd_tag newest = c->stored.head.tag;
 	struct qd_votes votes = {.model = QD_MODEL_NODE_MAJORITY, .nodes = c->own_voters};
 	for (uint32_t id = qd_set_next(among, 0); id != 0; id = qd_set_next(among, id)) {
 		const struct qd_news *n = &c->members[id - 1].news;
@@ -84,7 +84,7 @@ static struct qd_votes newest_voters(const struct qd_cluster *c, uint64_t among)
 	return votes;
 }
 
-void qd_regroup_candidate(struct qd_cluster_turn *t)
+void qd_regroup_candidate(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	const uint32_t self = c->config.node_id;
@@ -117,7 +117,7 @@ void qd_regroup_candidate(struct qd_cluster_turn *t)
 
 static bool view_fits(const struct qd_cluster *c)
 {
-	const struct qd_view *v = &c->kept.installed;
+	const struct qd_view *v = &c->stored.installed;
 	if (c->set != v->members)
 		return false;
 	for (uint32_t id = qd_set_next(v->members, 0); id != 0; id = qd_set_next(v->members, id))
@@ -129,9 +129,9 @@ static bool view_fits(const struct qd_cluster *c)
 /* When a member of the view that this node leads, which is heard, has lost it since: nobody else may be able to take it
  * back in. Its news may be a little older than what it said of itself; and who has promised more had a proposal of its
  * own to try first (five nodes of the version before, seed 8927). QD_NEVER: none has. */
-struct qd_mono qd_turn_fallen_at(const struct qd_cluster *c, const struct qd_times *times)
+struct qd_mono qd_proposer_fallen_at(const struct qd_cluster *c, const struct qd_times *times)
 {
-	const struct qd_lead *l = &c->lead;
+	const struct qd_leader *l = &c->lead;
 	const struct qd_span behind = qd_span_div(c->config.detection, 2);
 	struct qd_mono at = QD_NEVER;
 	if (!qd_cluster_leads(c) || !QD_RULE(FALLEN_MEMBER))
@@ -147,7 +147,7 @@ struct qd_mono qd_turn_fallen_at(const struct qd_cluster *c, const struct qd_tim
 }
 
 /* A view whose leader says for a while that it leads nothing. */
-struct qd_mono qd_turn_leaderless_at(const struct qd_cluster *c, const struct qd_times *times)
+struct qd_mono qd_proposer_leaderless_at(const struct qd_cluster *c, const struct qd_times *times)
 {
 	return c->state == QD_CLUSTER_MEMBER && leader_heard(c, c->set) == 0
 		       ? qd_mono_add(c->view_since, times->renew)
@@ -155,9 +155,9 @@ struct qd_mono qd_turn_leaderless_at(const struct qd_cluster *c, const struct qd
 }
 
 /* Everybody who is configured is here: nobody can be missed by not waiting. */
-bool qd_turn_all_are_here(const struct qd_cluster *c)
+bool qd_proposer_all_are_here(const struct qd_cluster *c)
 {
-	return qd_set_contains(c->set, c->kept.head.votes.nodes);
+	return qd_set_contains(c->set, c->stored.head.votes.nodes);
 }
 
 static uint32_t flags_of(const struct qd_cluster *c, uint32_t id)
@@ -170,28 +170,28 @@ static bool votes_are_here(const struct qd_cluster *c)
 {
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
 		if ((flags_of(c, id) & (QD_NEWS_NO_VOTE | QD_NEWS_JOIN_ONLY)) == 0 &&
-		    qd_change_has_node(&c->kept.head, id))
+		    qd_change_has_node(&c->stored.head, id))
 			return true;
 	return false;
 }
 
-bool qd_turn_could_propose(const struct qd_cluster *c, uint32_t id)
+bool qd_proposer_could_propose(const struct qd_cluster *c, uint32_t id)
 {
 	const struct qd_news *n = id == c->config.node_id ? &c->news : &c->members[id - 1].news;
 	const uint32_t flags = flags_of(c, id);
 	if ((flags & QD_NEWS_JOIN_ONLY) != 0 ||
 	    ((flags & QD_NEWS_LEAVING) != 0 && !qd_leave_may_propose(c, id)))
 		return n->leading != 0; /* a leader on its way out still takes care of its view */
-	if (!qd_change_has_node(&c->kept.head, id))
+	if (!qd_change_has_node(&c->stored.head, id))
 		return false; /* it was removed: it may be a member, without a say */
 	/* Who leads with the disk has epochs that only its owner can use, and takes members in again that fell out. */
 	const bool knows = (flags & QD_NEWS_HOLDS) != 0 && n->leading != 0;
 	if ((flags & QD_NEWS_NO_VOTE) != 0 && votes_are_here(c) && !knows)
 		return false; /* it may not know which epochs it has used before */
-	return (flags & QD_NEWS_JOINING) == 0 || qd_turn_all_are_here(c);
+	return (flags & QD_NEWS_JOINING) == 0 || qd_proposer_all_are_here(c);
 }
 
-bool qd_turn_is_due(const struct qd_cluster *c, const struct qd_times *times, struct qd_mono now)
+bool qd_proposer_is_due(const struct qd_cluster *c, const struct qd_times *times, struct qd_mono now)
 {
 	switch (c->state) {
 	case QD_CLUSTER_JOINING:
@@ -199,10 +199,10 @@ bool qd_turn_is_due(const struct qd_cluster *c, const struct qd_times *times, st
 	case QD_CLUSTER_MEMBER:
 	case QD_CLUSTER_LEADING:
 		return c->set != 0 &&
-		       (!view_fits(c) || c->heir == c->config.node_id || qd_extra_needs_epoch(c) ||
+		       (!view_fits(c) || c->successor == c->config.node_id || qd_tiebreaker_needs_epoch(c) ||
 			(c->state == QD_CLUSTER_LEADING && c->lead.used_up) ||
-			qd_mono_reached(now, qd_turn_fallen_at(c, times)) ||
-			qd_mono_reached(now, qd_turn_leaderless_at(c, times)));
+			qd_mono_reached(now, qd_proposer_fallen_at(c, times)) ||
+			qd_mono_reached(now, qd_proposer_leaderless_at(c, times)));
 	case QD_CLUSTER_PROMISED: {
 		/* While the one it was promised to is at it, nobody else is in the way. Who has learnt meanwhile that it
 		 * was removed is at nothing any more (five nodes of the version before, seed 14874); who has begun to
@@ -213,11 +213,11 @@ bool qd_turn_is_due(const struct qd_cluster *c, const struct qd_times *times, st
 		const bool at_it =
 			qd_set_has(c->set, c->promise.to) && m->news_known &&
 			m->news.promised == c->promise.view.epoch &&
-			(leaves || qd_turn_could_propose(c, c->promise.to) || !QD_RULE(PROMISED_WAITS));
+			(leaves || qd_proposer_could_propose(c, c->promise.to) || !QD_RULE(PROMISED_WAITS));
 		return c->set != 0 && !at_it;
 	}
 	case QD_CLUSTER_PREPARING:
-	case QD_CLUSTER_GETTING_EXTRA:
+	case QD_CLUSTER_GETTING_TIEBREAKER:
 	case QD_CLUSTER_INSTALLING:
 	case QD_CLUSTER_LEFT:
 	case QD_CLUSTER_STATE_COUNT:
@@ -226,9 +226,9 @@ bool qd_turn_is_due(const struct qd_cluster *c, const struct qd_times *times, st
 	return false;
 }
 
-bool qd_turn_may_propose(const struct qd_cluster *c)
+bool qd_proposer_may_propose(const struct qd_cluster *c)
 {
-	return qd_set_has(c->set, c->config.node_id) && qd_turn_could_propose(c, c->config.node_id);
+	return qd_set_has(c->set, c->config.node_id) && qd_proposer_could_propose(c, c->config.node_id);
 }
 
 /* All of the set must come to one order, or each would wait for the other. */
@@ -242,28 +242,28 @@ static bool is_unfit(const struct qd_cluster *c, uint32_t id)
 static bool comes_first(const struct qd_cluster *c, uint32_t id, uint32_t holder)
 {
 	const uint32_t self = c->config.node_id;
-	const bool paused = qd_change_is_paused(&c->kept.head, self);
-	if (!qd_turn_could_propose(c, id))
+	const bool paused = qd_change_is_paused(&c->stored.head, self);
+	if (!qd_proposer_could_propose(c, id))
 		return false;
 	if (is_unfit(c, self) != is_unfit(c, id))
 		return is_unfit(c, self);
-	if (paused != qd_change_is_paused(&c->kept.head, id))
+	if (paused != qd_change_is_paused(&c->stored.head, id))
 		return paused;
 	return id == holder || (self != holder && id < self);
 }
 
 /* This node's place in the order of those who may propose; 0: at once. QD_NODES_MAX: never. */
-uint32_t qd_turn_rank(const struct qd_cluster *c)
+uint32_t qd_proposer_rank(const struct qd_cluster *c)
 {
 	const uint32_t self = c->config.node_id;
 	const uint32_t leader = leader_heard(c, c->set);
 	const uint32_t holder = holder_heard(c, c->set);
 	uint32_t place = 0;
-	if (!qd_turn_could_propose(c, self))
+	if (!qd_proposer_could_propose(c, self))
 		return QD_NODES_MAX;
 	if (c->handing)
-		return QD_NODES_MAX; /* it waits for its heir */
-	if (self == leader || self == c->heir)
+		return QD_NODES_MAX; /* it waits for its successor */
+	if (self == leader || self == c->successor)
 		return 0;
 	place += leader != 0;
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
@@ -272,7 +272,7 @@ uint32_t qd_turn_rank(const struct qd_cluster *c)
 }
 
 /* The newest news of every member of M name M as its candidate set, and the same incarnations. */
-bool qd_turn_sets_agree(const struct qd_cluster *c)
+bool qd_proposer_sets_agree(const struct qd_cluster *c)
 {
 	if (!QD_RULE(SETS_AGREE))
 		return true;
@@ -294,7 +294,7 @@ static bool knows_newest(const struct qd_cluster *c)
 {
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
 		if (id != c->config.node_id && c->members[id - 1].news_known &&
-		    qd_tag_compare(c->members[id - 1].news.tag, c->kept.head.tag) > 0)
+		    qd_tag_compare(c->members[id - 1].news.tag, c->stored.head.tag) > 0)
 			return false;
 	return true;
 }
@@ -320,18 +320,18 @@ static uint64_t who_could_keep(const struct qd_cluster *c)
 	return set;
 }
 
-bool qd_turn_could_be_quorate(const struct qd_cluster *c)
+bool qd_proposer_could_be_quorate(const struct qd_cluster *c)
 {
-	const uint32_t extras = qd_extra_held(c) | qd_extra_gettable(c);
+	const uint32_t tiebreakers = qd_tiebreaker_held(c) | qd_tiebreaker_gettable(c);
 	const uint64_t able = who_could_keep(c);
 	if (!knows_newest(c)) /* a leader can count them */
 		return able == c->set || leader_heard(c, c->set) == 0;
-	return qd_conf_header_quorate(&c->kept.head, who_counts(c) & able, extras);
+	return qd_conf_header_quorate(&c->stored.head, who_counts(c) & able, tiebreakers);
 }
 
 /* Somebody still waits for this node's last proposal, and it can make no other: that one may, with a disk or witness that is
  * not to be had here. */
-bool qd_turn_is_awaited_in_vain(const struct qd_cluster *c)
+bool qd_proposer_is_awaited_in_vain(const struct qd_cluster *c)
 {
 	const uint64_t epoch = c->lead.view.epoch;
 	const uint64_t others = c->set & ~qd_set_of(c->config.node_id);
@@ -340,19 +340,20 @@ bool qd_turn_is_awaited_in_vain(const struct qd_cluster *c)
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
 		const struct qd_news *n = &c->members[id - 1].news;
 		if (n->promised == epoch && n->installed != epoch && !qd_set_has(c->lead.installed_by, id))
-			return !qd_turn_could_be_quorate(c) || (c->leaving && !qd_turn_may_propose(c));
+			return !qd_proposer_could_be_quorate(c) ||
+			       (c->leaving && !qd_proposer_may_propose(c));
 	}
 	return false;
 }
 
-struct qd_mono qd_turn_at(const struct qd_cluster *c)
+struct qd_mono qd_proposer_at(const struct qd_cluster *c)
 {
-	const uint32_t place = qd_mono_is_never(c->due_since) ? QD_NODES_MAX : qd_turn_rank(c);
+	const uint32_t place = qd_mono_is_never(c->due_since) ? QD_NODES_MAX : qd_proposer_rank(c);
 	if (place >= QD_NODES_MAX)
 		return QD_NEVER;
 	const struct qd_mono at = qd_mono_add(c->due_since, qd_span_mul(c->config.detection, place));
 	const struct qd_mono short_until = c->set == c->short_set ? c->short_until : QD_MONO_ZERO;
 	const struct qd_mono paced = qd_mono_max(c->lead.resend_at, c->back_until);
-	const struct qd_mono waited = qd_mono_max(c->first_look, qd_continuity_grace_end(c));
+	const struct qd_mono waited = qd_mono_max(c->first_poll, qd_continuity_grace_end(c));
 	return qd_mono_max(qd_mono_max(at, short_until), qd_mono_max(paced, waited));
 }

@@ -5,16 +5,16 @@
 #include "core/arbiter/internal.h"
 
 enum {
-	QD_PLACE_PACE_MS = 100, /* after a record that could not be read or written */
+	QD_REPLACEMENT_PACE_MS = 100, /* after a record that could not be read or written */
 };
 
-static bool is_told(const struct qd_arbiter *a, const struct qd_replacement *p)
+static bool is_announced(const struct qd_arbiter *a, const struct qd_replacement *p)
 {
 	return p->node == 0 || (a->own.place.node == p->node && a->own.place.over >= p->over);
 }
 
 /* The node itself writes later ones: sequence and epoch go on. */
-static struct qd_owner_record over(const struct qd_turn *t, const struct qd_replacement *p)
+static struct qd_owner_record over(const struct qd_arb_context *t, const struct qd_replacement *p)
 {
 	struct qd_owner_record r = t->a->placed;
 	if (r.state == QD_RECORD_NONE) {
@@ -30,33 +30,33 @@ static struct qd_owner_record over(const struct qd_turn *t, const struct qd_repl
 	return r;
 }
 
-bool qd_place_think(struct qd_turn *t, uint32_t path)
+bool qd_replacement_tick(struct qd_arb_context *t, uint32_t path)
 {
 	struct qd_arbiter *a = t->a;
 	const struct qd_replacement *p = &t->node->gate.place;
-	if (is_told(a, p))
+	if (is_announced(a, p))
 		return false;
 	if (a->placed.node_id == p->node && a->placed.state != QD_RECORD_NONE &&
 	    a->placed.incarnation >= p->over) {
 		a->own.place = *p;
 		return false;
 	}
-	qd_batch_begin(t, QD_STEP_PLACE, path, qd_arb_patience(t, path));
+	qd_batch_begin(t, QD_STEP_REPLACEMENT, path, qd_arb_timeout_span(t, path));
 	if (a->placed.node_id != p->node) {
 		qd_batch_ask(t, QD_ROLE_RECORDS);
 		return true;
 	}
 	const struct qd_owner_record r = over(t, p);
-	qd_batch_write_place(t, &r);
+	qd_batch_write_replacement(t, &r);
 	return true;
 }
 
-void qd_place_done(struct qd_turn *t, const struct qd_batch *b)
+void qd_replacement_done(struct qd_arb_context *t, const struct qd_batch *b)
 {
 	struct qd_arbiter *a = t->a;
 	if (!qd_batch_all_good(b)) {
 		a->placed.node_id = 0; /* it may have landed: read again */
-		a->own.next_extra = qd_mono_add(t->now, qd_span_ms(QD_PLACE_PACE_MS));
+		a->own.next_extra = qd_mono_add(t->now, qd_span_ms(QD_REPLACEMENT_PACE_MS));
 		return;
 	}
 	if (!b->asked[QD_ROLE_WRITE])
@@ -67,10 +67,10 @@ void qd_place_done(struct qd_turn *t, const struct qd_batch *b)
 }
 
 /* A store that had its vote before, and a record of a later start that was none of its machine's. */
-bool qd_place_is_lost(const struct qd_turn *t)
+bool qd_replacement_is_lost(const struct qd_arb_context *t)
 {
 	const struct qd_cluster *c = &t->node->cluster;
 	const struct qd_owner_record *m = &t->a->mine;
-	return t->config->has_cluster && c->kept.has_vote && !c->vote_is_new && m->state != QD_RECORD_NONE &&
-	       m->incarnation > t->a->incarnation && QD_RULE(LATER_MACHINE);
+	return t->config->has_cluster && c->stored.has_vote && !c->vote_is_new &&
+	       m->state != QD_RECORD_NONE && m->incarnation > t->a->incarnation && QD_RULE(LATER_MACHINE);
 }

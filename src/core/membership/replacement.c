@@ -6,7 +6,7 @@
 
 /* Who is given a vote may have the place of another machine, which is away with its vote, and may see the disk: the disk is
  * told first. */
-struct qd_replacement qd_place_next(const struct qd_cluster *c)
+struct qd_replacement qd_replacement_next(const struct qd_cluster *c)
 {
 	const uint64_t others = c->lead.view.members & ~qd_set_of(c->config.node_id);
 	if (!qd_cluster_leads(c) || !c->disk.held || !QD_RULE(PLACE_TOLD))
@@ -14,13 +14,13 @@ struct qd_replacement qd_place_next(const struct qd_cluster *c)
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
 		/* Only the start that is in the view answers; of a node that was removed meanwhile none is known. */
 		const uint64_t member = c->lead.view.incarnation[id - 1];
-		if (member == qd_cluster_incarnation(c, id) && qd_lead_gives_vote(c, id))
+		if (member == qd_cluster_incarnation(c, id) && qd_leader_gives_vote(c, id))
 			return (struct qd_replacement){id, member - 1};
 	}
 	return (struct qd_replacement){0};
 }
 
-bool qd_place_is_told(const struct qd_cluster *c, uint32_t id)
+bool qd_replacement_is_announced(const struct qd_cluster *c, uint32_t id)
 {
 	const struct qd_replacement *p = &c->disk.place;
 	return !c->disk.held || !QD_RULE(PLACE_TOLD) ||
@@ -28,29 +28,29 @@ bool qd_place_is_told(const struct qd_cluster *c, uint32_t id)
 }
 
 /* A cluster that is made anew on a used disk goes on above the epochs of the one before: they are fencing tokens. */
-void qd_place_begin(struct qd_cluster_turn *t)
+void qd_replacement_begin(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const bool is_new = c->kept.promised == 0 && c->kept.installed.epoch == 0 && c->kept.has_vote;
+	const bool is_new = c->stored.promised == 0 && c->stored.installed.epoch == 0 && c->stored.has_vote;
 	c->vote_is_new = is_new;
 	if (is_new && c->config.has_disk && QD_RULE(TOKENS_GO_ON))
-		c->first_look = qd_mono_add(c->started, t->times->wait);
+		c->first_poll = qd_mono_add(c->started, t->times->wait);
 }
 
-static void look_first(struct qd_cluster *c)
+static void poll_first(struct qd_cluster *c)
 {
-	if (c->first_look.ns == 0 || !c->disk.looked)
+	if (c->first_poll.ns == 0 || !c->disk.looked)
 		return;
-	c->first_look = QD_MONO_ZERO;
+	c->first_poll = QD_MONO_ZERO;
 	if (c->disk.owners != 0)
 		qd_cluster_saw_epoch(
 			c, qd_epoch_make((c->disk.owners + 1) * QD_OWNER_COUNTERS, c->config.node_id));
 }
 
-void qd_place_mind(struct qd_cluster_turn *t)
+void qd_replacement_note(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	look_first(c);
+	poll_first(c);
 	if (!c->disk.replaced || !c->want.has_vote || c->vote_is_new)
 		return;
 	c->want.has_vote = false; /* it is a later start's; the others may give it back */

@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Leading a view: proof rounds, the right that they give, what the members are told of it, and from when on what no
+/* Leading a view: proof rounds, the lease that they give, what the members are told of it, and from when on what no
  * disk fences may start (docs/internals/membership.md sections 4 and 5). */
 #include "core/membership/internal.h"
 
-static struct qd_mono round_start(const struct qd_lead *l, uint64_t round)
+static struct qd_mono round_start(const struct qd_leader *l, uint64_t round)
 {
 	const bool known = round != 0 && round <= l->round && round + QD_ROUNDS_KEPT > l->round;
 	return known ? l->round_start[round % QD_ROUNDS_KEPT] : QD_MONO_ZERO;
 }
 
-void qd_lead_begin(struct qd_cluster_turn *t)
+void qd_leader_begin(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	qd_cluster_move(t, QD_CLUSTER_LEADING);
 	qd_cluster_trace(t, QD_TRACE_LEADING, l->view.epoch, l->view.members, l->installed_by);
 	c->wait = QD_WAIT_NONE;
 	c->views++;
 	c->view_since = t->now;
 	l->stable_since = t->now;
-	l->leaving_look = t->now;
+	l->leaving_poll = t->now;
 	l->next_round = t->now;
 	l->since = t->now;
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id)) {
@@ -29,18 +29,18 @@ void qd_lead_begin(struct qd_cluster_turn *t)
 		m->runs = true; /* until it says otherwise under this epoch */
 		m->has_vote = qd_set_has(l->voting, id);
 	}
-	l->change_open = c->kept.head.has_old;
+	l->change_open = c->stored.head.has_old;
 	l->change_resend_at = t->now;
 }
 
 /* Who has answered a round that started at `from` or later. The leader itself answers by asking. */
 static uint64_t answered_since(const struct qd_cluster *c, struct qd_mono from)
 {
-	const struct qd_lead *l = &c->lead;
+	const struct qd_leader *l = &c->lead;
 	uint64_t set = 0;
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id)) {
 		const bool self = id == c->config.node_id;
-		const bool vote = self ? c->kept.has_vote : c->members[id - 1].has_vote;
+		const bool vote = self ? c->stored.has_vote : c->members[id - 1].has_vote;
 		const struct qd_mono at = round_start(l, self ? l->round : c->members[id - 1].answered);
 		if (at.ns != 0 && qd_mono_reached(at, from) && (vote || !QD_RULE(NO_VOTE_WHEN_NEW)))
 			set |= qd_set_of(id);
@@ -48,7 +48,7 @@ static uint64_t answered_since(const struct qd_cluster *c, struct qd_mono from)
 	return set;
 }
 
-static uint32_t extras_since(const struct qd_cluster *c, struct qd_mono from, uint32_t tagged)
+static uint32_t tiebreakers_since(const struct qd_cluster *c, struct qd_mono from, uint32_t tagged)
 {
 	uint32_t mask = 0;
 	if ((tagged & QD_TIEBREAKER_DISK) != 0 && qd_mono_reached(c->disk.start, from))
@@ -58,10 +58,10 @@ static uint32_t extras_since(const struct qd_cluster *c, struct qd_mono from, ui
 	return mask;
 }
 
-struct qd_mono qd_lead_proof(const struct qd_cluster *c, uint32_t without)
+struct qd_mono qd_leader_proof(const struct qd_cluster *c, uint32_t without)
 {
-	const struct qd_lead *l = &c->lead;
-	const uint32_t tagged = qd_extra_counted(c) & ~without;
+	const struct qd_leader *l = &c->lead;
+	const uint32_t tagged = qd_tiebreaker_counted(c) & ~without;
 	struct qd_mono candidates[QD_ROUNDS_KEPT + 2];
 	uint32_t count = 0;
 	struct qd_mono best = QD_MONO_ZERO;
@@ -75,19 +75,19 @@ struct qd_mono qd_lead_proof(const struct qd_cluster *c, uint32_t without)
 		const struct qd_mono from = candidates[i];
 		if (from.ns == 0 || !qd_mono_before(best, from))
 			continue;
-		if (qd_conf_header_quorate(&c->kept.head, answered_since(c, from),
-					   extras_since(c, from, tagged)))
+		if (qd_conf_header_quorate(&c->stored.head, answered_since(c, from),
+					   tiebreakers_since(c, from, tagged)))
 			best = from;
 	}
 	return best;
 }
 
-/* The extra voter renewed others, too, before it was this node's. */
-static struct qd_mono extra_end(const struct qd_cluster *c, const struct qd_times *times)
+/* The tiebreaker renewed others, too, before it was this node's. */
+static struct qd_mono tiebreaker_end(const struct qd_cluster *c, const struct qd_times *times)
 {
-	const struct qd_lead *l = &c->lead;
+	const struct qd_leader *l = &c->lead;
 	struct qd_mono at = QD_MONO_ZERO;
-	const uint32_t tagged = qd_extra_counted(c);
+	const uint32_t tagged = qd_tiebreaker_counted(c);
 	const bool disk_told = c->disk.before != 0 && qd_set_has(l->view.members, c->disk.before);
 	if ((tagged & QD_TIEBREAKER_DISK) != 0 && !disk_told)
 		at = qd_mono_max(at, c->disk.earlier_end);
@@ -97,36 +97,36 @@ static struct qd_mono extra_end(const struct qd_cluster *c, const struct qd_time
 }
 
 /* Among the ages it outlasts the voter's counting, this view and this leader. */
-static void remember_extra(struct qd_cluster_turn *t)
+static void remember_tiebreaker(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const struct qd_conf_header *h = &c->kept.head;
-	const struct qd_mono end = extra_end(c, t->times);
+	const struct qd_conf_header *h = &c->stored.head;
+	const struct qd_mono end = tiebreaker_end(c, t->times);
 	const uint64_t all = c->config.peers | h->votes.nodes | (h->has_old ? h->old.nodes : 0);
 	const uint64_t outside = all & ~c->lead.view.members;
 	if (!qd_mono_before(t->now, end) || !QD_RULE(EXTRA_AGES))
 		return;
 	for (uint32_t id = qd_set_next(outside, 0); id != 0; id = qd_set_next(outside, id))
-		qd_cluster_gave(c, id, end);
+		qd_cluster_granted(c, id, end);
 }
 
-struct qd_mono qd_lead_free_at(const struct qd_cluster *c, const struct qd_times *times)
+struct qd_mono qd_leader_free_at(const struct qd_cluster *c, const struct qd_times *times)
 {
-	struct qd_mono at = extra_end(c, times);
+	struct qd_mono at = tiebreaker_end(c, times);
 	for (uint32_t id = 1; id <= QD_NODES_MAX; id++)
 		if (!qd_set_has(c->lead.view.members, id))
 			at = qd_mono_max(at, c->until[id - 1]);
 	return QD_RULE(WAIT_FOR_DEAD) ? at : QD_MONO_ZERO;
 }
 
-bool qd_lead_owns_any(const struct qd_cluster *c, struct qd_mono now)
+bool qd_leader_owns_any(const struct qd_cluster *c, struct qd_mono now)
 {
-	return qd_cluster_leads(c) && qd_cluster_right_runs(c, now) && c->right_epoch == c->lead.view.epoch;
+	return qd_cluster_leads(c) && qd_cluster_lease_runs(c, now) && c->lease_epoch == c->lead.view.epoch;
 }
 
-bool qd_lead_owns(const struct qd_cluster *c, struct qd_mono now)
+bool qd_leader_owns(const struct qd_cluster *c, struct qd_mono now)
 {
-	return qd_lead_owns_any(c, now) && !c->leaving && !c->handing;
+	return qd_leader_owns_any(c, now) && !c->leaving && !c->handing;
 }
 
 /* No member says that something may still run there. */
@@ -141,14 +141,14 @@ static bool nobody_runs(const struct qd_cluster *c)
 	return true;
 }
 
-bool qd_lead_is_free(const struct qd_cluster *c, struct qd_mono now)
+bool qd_leader_is_free(const struct qd_cluster *c, struct qd_mono now)
 {
-	return qd_lead_owns(c, now) && qd_mono_reached(now, c->lead.free_at) && nobody_runs(c);
+	return qd_leader_owns(c, now) && qd_mono_reached(now, c->lead.free_at) && nobody_runs(c);
 }
 
-/* What was asked with shorter times proves no right of longer ones: who answered waits for this node by those that the
- * question named. The right that is there goes on as it was given (five nodes, seed 13058). */
-void qd_lead_times_grew(struct qd_cluster *c)
+/* What was asked with shorter times proves no lease of longer ones: who answered waits for this node by those that the
+ * question named. The lease that is there goes on as it was given (five nodes, seed 13058). */
+void qd_leader_times_grew(struct qd_cluster *c)
 {
 	if (QD_RULE(ROUNDS_GROW))
 		memset(c->lead.round_start, 0, sizeof(c->lead.round_start));
@@ -160,65 +160,65 @@ static uint64_t shorter_ns(struct qd_span span, struct qd_mono from, struct qd_m
 	return held_ns < now_ns && QD_RULE(ROUNDS_GROW) ? held_ns : now_ns;
 }
 
-bool qd_lead_gives_vote(const struct qd_cluster *c, uint32_t id)
+bool qd_leader_gives_vote(const struct qd_cluster *c, uint32_t id)
 {
 	const uint64_t others = c->lead.view.members & ~qd_set_of(id);
 	return !c->members[id - 1].has_vote &&
-	       qd_conf_header_quorate(&c->kept.head, answered_since(c, c->right.start) & others,
-				      extras_since(c, c->right.start, qd_extra_counted(c)));
+	       qd_conf_header_quorate(&c->stored.head, answered_since(c, c->lease.start) & others,
+				      tiebreakers_since(c, c->lease.start, qd_tiebreaker_counted(c)));
 }
 
-static bool say_proved(struct qd_cluster_turn *t, uint32_t id)
+static bool send_proved(struct qd_cluster_context *t, uint32_t id)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_member *m = &c->members[id - 1];
-	struct qd_msg *msg = qd_cluster_say(t, QD_MSG_PROVED, id);
+	struct qd_msg *msg = qd_cluster_send(t, QD_MSG_PROVED, id);
 	if (msg == NULL)
 		return false;
 	msg->u.proved = (struct qd_proved){
 		.epoch = c->lead.view.epoch,
 		.round = m->answered,
-		.age_ns = (uint64_t)qd_mono_sub(t->now, c->right.start).ns,
-		.begin_stop_ns = shorter_ns(t->times->begin_stop, c->right.start, c->right.begin_stop),
-		.stopped_ns = shorter_ns(t->times->stopped, c->right.start, c->right.stopped_by),
-		.take_vote = qd_lead_gives_vote(c, id) && qd_place_is_told(c, id),
+		.age_ns = (uint64_t)qd_mono_sub(t->now, c->lease.start).ns,
+		.begin_stop_ns = shorter_ns(t->times->begin_stop, c->lease.start, c->lease.begin_stop),
+		.stopped_ns = shorter_ns(t->times->stopped, c->lease.start, c->lease.stopped_by),
+		.take_vote = qd_leader_gives_vote(c, id) && qd_replacement_is_announced(c, id),
 	};
-	c->given = qd_mono_max(c->given, c->right.start);
+	c->given = qd_mono_max(c->given, c->lease.start);
 	/* The member's right begins no later than this answer came. */
 	if (QD_RULE(GAVE_ECHO))
-		qd_cluster_gave(c, id,
-				qd_mono_add(m->answer_at[m->answered % QD_ROUNDS_KEPT], t->times->wait));
+		qd_cluster_granted(c, id,
+				   qd_mono_add(m->answer_at[m->answered % QD_ROUNDS_KEPT], t->times->wait));
 	return true;
 }
 
 /* The right follows the proof; members are told when it moves, and when they answered. */
-static void renew_right(struct qd_cluster_turn *t)
+static void renew_lease(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	struct qd_mono start = qd_lead_proof(c, 0);
+	struct qd_leader *l = &c->lead;
+	struct qd_mono start = qd_leader_proof(c, 0);
 	if (!QD_RULE(RIGHT_FROM_START) && start.ns != 0)
 		start = t->now; /* mutant: from the answers, not from the asking */
-	if (start.ns == 0 || (c->right.held && !qd_mono_before(c->right.start, start)))
+	if (start.ns == 0 || (c->lease.held && !qd_mono_before(c->lease.start, start)))
 		return;
 	/* A proof so old that its right would be over already proves nothing any more. */
 	if (qd_mono_reached(t->now, qd_mono_add(start, t->times->begin_stop)))
 		return;
 	if (c->interrupted)
-		return; /* what runs stops by the right that it has */
-	if (!c->right.held || c->right_epoch != l->view.epoch)
+		return; /* what runs stops by the lease that it has */
+	if (!c->lease.held || c->lease_epoch != l->view.epoch)
 		qd_cluster_trace(t, QD_TRACE_RIGHT, l->view.epoch, (uint64_t)qd_mono_sub(t->now, start).ns,
 				 0);
 	qd_cluster_renew(t, l->view.epoch, start);
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id))
 		if (id != c->config.node_id && c->members[id - 1].answered != 0)
-			(void)say_proved(t, id); /* no room: the next round tells */
+			(void)send_proved(t, id); /* no room: the next round tells */
 }
 
-void qd_lead_message(struct qd_cluster_turn *t, const struct qd_msg *m)
+void qd_leader_message(struct qd_cluster_context *t, const struct qd_msg *m)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	const struct qd_answer_proof *a = &m->u.answer;
 	if (!qd_cluster_leads(c) || a->epoch != l->view.epoch || !qd_set_has(l->view.members, m->from) ||
 	    l->view.incarnation[m->from - 1] != m->from_incarnation || a->round > l->round)
@@ -235,17 +235,17 @@ void qd_lead_message(struct qd_cluster_turn *t, const struct qd_msg *m)
 		return;
 	x->answered = a->round;
 	x->answer_at[a->round % QD_ROUNDS_KEPT] = t->now;
-	const struct qd_mono before = c->right.start;
-	renew_right(t);
-	if (c->right.held && c->right_epoch == l->view.epoch && before.ns == c->right.start.ns)
-		(void)say_proved(t, m->from);
+	const struct qd_mono before = c->lease.start;
+	renew_lease(t);
+	if (c->lease.held && c->lease_epoch == l->view.epoch && before.ns == c->lease.start.ns)
+		(void)send_proved(t, m->from);
 }
 
-static void begin_round(struct qd_cluster_turn *t)
+static void begin_round(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
-	const struct qd_span period = t->times->look;
+	struct qd_leader *l = &c->lead;
+	const struct qd_span period = t->times->poll;
 	while (qd_mono_reached(t->now, l->next_round))
 		l->next_round = qd_mono_add(l->next_round, period);
 	l->round++;
@@ -253,7 +253,7 @@ static void begin_round(struct qd_cluster_turn *t)
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id)) {
 		if (id == c->config.node_id)
 			continue;
-		struct qd_msg *m = qd_cluster_say(t, QD_MSG_PROOF, id);
+		struct qd_msg *m = qd_cluster_send(t, QD_MSG_PROOF, id);
 		if (m == NULL)
 			return;
 		m->u.proof.epoch = l->view.epoch;
@@ -263,53 +263,53 @@ static void begin_round(struct qd_cluster_turn *t)
 }
 
 /* Who promised but has not said that it installed is told again. */
-static void remind(struct qd_cluster_turn *t)
+static void remind(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	const uint64_t missing = l->view.members & ~l->installed_by & ~qd_set_of(c->config.node_id);
 	if (missing == 0 || !qd_mono_reached(t->now, l->resend_at))
 		return;
 	for (uint32_t id = qd_set_next(missing, 0); id != 0; id = qd_set_next(missing, id)) {
-		struct qd_msg *m = qd_cluster_say(t, QD_MSG_INSTALL, id);
+		struct qd_msg *m = qd_cluster_send(t, QD_MSG_INSTALL, id);
 		if (m == NULL)
 			return;
 		m->u.install.view = l->view;
 		m->u.install.before = l->before;
-		m->u.install.head = c->kept.head;
+		m->u.install.head = c->stored.head;
 		qd_cluster_ages_out(c, t->now, &m->u.install.ages);
 	}
 	l->resend_at = qd_mono_add(t->now, qd_span_ms(QD_RESEND_MS));
 }
 
-void qd_lead_think(struct qd_cluster_turn *t)
+void qd_leader_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	struct qd_lead *l = &c->lead;
+	struct qd_leader *l = &c->lead;
 	qd_assert(qd_cluster_leads(c));
 	if (c->want.promised != l->view.epoch && QD_RULE(PROMISE_BINDS)) {
 		qd_cluster_lose(t);
 		return;
 	}
 	/* No proof in the time of a lease: this view leads nowhere. */
-	if (!c->right.held && qd_mono_reached(t->now, qd_mono_add(l->since, t->times->begin_stop))) {
+	if (!c->lease.held && qd_mono_reached(t->now, qd_mono_add(l->since, t->times->begin_stop))) {
 		qd_cluster_lose(t);
 		return;
 	}
 	if (qd_mono_reached(t->now, l->next_round))
 		begin_round(t);
-	renew_right(t);
+	renew_lease(t);
 	remind(t);
-	remember_extra(t);
+	remember_tiebreaker(t);
 	l->free_at =
-		c->right.held && c->right_epoch == l->view.epoch ? qd_lead_free_at(c, t->times) : QD_NEVER;
+		c->lease.held && c->lease_epoch == l->view.epoch ? qd_leader_free_at(c, t->times) : QD_NEVER;
 }
 
-struct qd_mono qd_lead_deadline(const struct qd_cluster *c, const struct qd_times *times)
+struct qd_mono qd_leader_deadline(const struct qd_cluster *c, const struct qd_times *times)
 {
-	const struct qd_lead *l = &c->lead;
+	const struct qd_leader *l = &c->lead;
 	struct qd_mono d = l->next_round;
-	if (!c->right.held)
+	if (!c->lease.held)
 		d = qd_mono_min(d, qd_mono_add(l->since, times->begin_stop));
 	if ((l->view.members & ~l->installed_by & ~qd_set_of(c->config.node_id)) != 0)
 		d = qd_mono_min(d, l->resend_at);

@@ -4,7 +4,7 @@
 #include "core/membership/internal.h"
 
 enum {
-	QD_KEEP_RETRY_MS = 1000,
+	QD_PERSIST_RETRY_MS = 1000,
 	QD_TEXT_DOUBLINGS = 6, /* of that pace, while a text cannot be had */
 };
 
@@ -19,7 +19,7 @@ static bool is_equal(const struct qd_state *a, const struct qd_state *b)
 /* After a write that failed also when nothing is wanted any more: only one that succeeds shows that the store is well. */
 static bool is_due(const struct qd_cluster *c)
 {
-	return !is_equal(&c->kept, &c->want) || !qd_mono_is_never(c->keep_after);
+	return !is_equal(&c->stored, &c->want) || !qd_mono_is_never(c->persist_after);
 }
 
 /* Who has the text that is missed is gone. A promise needs none: the others do not wait for this node's next try. */
@@ -29,101 +29,103 @@ static bool is_text_nobodys(const struct qd_cluster *c)
 	       QD_RULE(TEXT_GONE);
 }
 
-void qd_keep_think(struct qd_cluster_turn *t)
+void qd_persist_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	if (c->keep_open || !is_due(c) || t->out->count >= QD_ACTIONS_MAX)
+	if (c->persist_open || !is_due(c) || t->out->count >= QD_ACTIONS_MAX)
 		return;
-	if (!qd_mono_is_never(c->keep_after) && qd_mono_before(t->now, c->keep_after) && !is_text_nobodys(c))
+	if (!qd_mono_is_never(c->persist_after) && qd_mono_before(t->now, c->persist_after) &&
+	    !is_text_nobodys(c))
 		return;
-	qd_assert(c->want.promised >= c->kept.promised);
-	qd_assert(qd_tag_compare(c->want.head.tag, c->kept.head.tag) >= 0 || !QD_RULE(TAG_RISES));
-	c->keep_open = true;
-	c->keep_since = t->now;
+	qd_assert(c->want.promised >= c->stored.promised);
+	qd_assert(qd_tag_compare(c->want.head.tag, c->stored.head.tag) >= 0 || !QD_RULE(TAG_RISES));
+	c->persist_open = true;
+	c->persist_since = t->now;
 	/* As if it had failed already: the others make their view without waiting for a store that hangs. */
 	if ((c->flags & QD_NEWS_UNWRITABLE) != 0 && QD_RULE(STUCK_AT_ONCE))
-		c->keep_after = t->now;
-	c->keeping = c->want;
+		c->persist_after = t->now;
+	c->persisting = c->want;
 	t->out->keep = c->want;
 	struct qd_action *action = &t->out->list[t->out->count++];
-	action->kind = QD_ACTION_KEEP;
-	action->u.keep.turn = ++c->keep_turn;
+	action->kind = QD_ACTION_PERSIST;
+	action->u.keep.turn = ++c->persist_turn;
 	/* Who has the body: the leader; or, for a view of one's own, who promised with this head. */
 	const uint32_t leader = qd_view_leader(&c->want.installed);
-	c->keep_from = leader == c->config.node_id ? c->lead.head_from : leader;
-	action->u.keep.from = c->keep_from;
+	c->persist_from = leader == c->config.node_id ? c->lead.head_from : leader;
+	action->u.keep.from = c->persist_from;
 	if (!QD_RULE(PROMISE_DURABLE)) /* mutant: what is only on its way counts as kept */
-		c->kept = c->keeping;
+		c->stored = c->persisting;
 }
 
 /* Whoever has the text is gone. Who leads now says the configuration again; without it the promise alone can be kept
  * (five nodes of the version before, seed 15534). What cannot be had at all is tried less and less often. */
-static void miss_text(struct qd_cluster_turn *t)
+static void miss_text(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	const uint32_t doublings = c->text_misses < QD_TEXT_DOUBLINGS ? c->text_misses : QD_TEXT_DOUBLINGS;
 	c->text_misses++;
-	c->text_from = c->keep_from;
-	c->keep_after = qd_mono_add(t->now, qd_span_ms((int64_t)QD_KEEP_RETRY_MS << doublings));
+	c->text_from = c->persist_from;
+	c->persist_after = qd_mono_add(t->now, qd_span_ms((int64_t)QD_PERSIST_RETRY_MS << doublings));
 	if (!qd_cluster_makes(c) && QD_RULE(KEEP_GIVES_UP))
-		qd_keep_drop_pending(c);
+		qd_persist_drop_pending(c);
 }
 
 /* With what is known of its disk or witness. */
-static void want_kept_head(struct qd_cluster *c)
+static void want_stored_header(struct qd_cluster *c)
 {
-	if (qd_voter_watched(&c->want.head) != qd_voter_watched(&c->kept.head)) {
-		c->want.voter_epoch = c->kept.voter_epoch;
-		c->want.other_voter = c->kept.other_voter;
+	if (qd_voter_watched(&c->want.head) != qd_voter_watched(&c->stored.head)) {
+		c->want.voter_epoch = c->stored.voter_epoch;
+		c->want.other_voter = c->stored.other_voter;
 	}
-	c->want.head = c->kept.head;
+	c->want.head = c->stored.head;
 }
 
-void qd_keep_over(struct qd_cluster_turn *t, uint64_t turn, enum qd_persist_result result)
+void qd_persist_over(struct qd_cluster_context *t, uint64_t turn, enum qd_persist_result result)
 {
 	struct qd_cluster *c = t->c;
-	if (!c->keep_open || turn != c->keep_turn)
+	if (!c->persist_open || turn != c->persist_turn)
 		return;
-	c->keep_open = false;
+	c->persist_open = false;
 	c->text_from = 0;
 	switch (result) {
 	case QD_PERSIST_FAILED:
-		qd_cluster_trace(t, QD_TRACE_KEEP_FAILED, c->keeping.promised, 0, 0);
-		c->keep_after = qd_mono_add(t->now, qd_span_ms(QD_KEEP_RETRY_MS));
+		qd_cluster_trace(t, QD_TRACE_KEEP_FAILED, c->persisting.promised, 0, 0);
+		c->persist_after = qd_mono_add(t->now, qd_span_ms(QD_PERSIST_RETRY_MS));
 		return;
 	case QD_PERSIST_NO_TEXT:
-		qd_cluster_trace(t, QD_TRACE_NO_TEXT, c->keeping.head.tag.epoch, c->keeping.head.tag.version,
-				 0);
+		qd_cluster_trace(t, QD_TRACE_NO_TEXT, c->persisting.head.tag.epoch,
+				 c->persisting.head.tag.version, 0);
 		miss_text(t);
 		return;
 	case QD_PERSIST_DURABLE:
 		break;
 	}
-	if (qd_tag_compare(c->keeping.head.tag, c->kept.head.tag) > 0)
+	if (qd_tag_compare(c->persisting.head.tag, c->stored.head.tag) > 0)
 		c->text_misses = 0;
-	c->keep_after = QD_NEVER;
-	c->kept = c->keeping;
+	c->persist_after = QD_NEVER;
+	c->stored = c->persisting;
 	/* What was given up meanwhile may have become durable all the same. */
-	if (qd_tag_compare(c->kept.head.tag, c->want.head.tag) > 0)
-		want_kept_head(c);
-	if (c->kept.installed.epoch > c->want.installed.epoch)
-		c->want.installed = c->kept.installed;
+	if (qd_tag_compare(c->stored.head.tag, c->want.head.tag) > 0)
+		want_stored_header(c);
+	if (c->stored.installed.epoch > c->want.installed.epoch)
+		c->want.installed = c->stored.installed;
 }
 
-void qd_keep_drop_pending(struct qd_cluster *c)
+void qd_persist_drop_pending(struct qd_cluster *c)
 {
-	want_kept_head(c);
-	c->want.installed = c->kept.installed;
+	want_stored_header(c);
+	c->want.installed = c->stored.installed;
 	c->install.open = false;
 	c->change_to = 0;
 }
 
-struct qd_mono qd_keep_deadline(const struct qd_cluster *c)
+struct qd_mono qd_persist_deadline(const struct qd_cluster *c)
 {
 	struct qd_mono d = QD_NEVER;
-	if (c->keep_open && (c->flags & QD_NEWS_STUCK) == 0)
-		d = qd_mono_min(c->keep_after, qd_mono_add(c->keep_since, qd_span_ms(QD_KEEP_STUCK_MS)));
-	if (!c->keep_open && is_due(c))
-		d = qd_mono_is_never(c->keep_after) ? QD_MONO_ZERO : c->keep_after;
+	if (c->persist_open && (c->flags & QD_NEWS_STUCK) == 0)
+		d = qd_mono_min(c->persist_after,
+				qd_mono_add(c->persist_since, qd_span_ms(QD_PERSIST_STUCK_MS)));
+	if (!c->persist_open && is_due(c))
+		d = qd_mono_is_never(c->persist_after) ? QD_MONO_ZERO : c->persist_after;
 	return d;
 }

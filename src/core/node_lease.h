@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A snapshot of this node's lease: whether it may act, until when, and which nodes it may have to wait for. The group
  * code reads only this, never the views, votes or disks behind it. Pure. */
-#ifndef QD_CORE_RIGHT_H
-#define QD_CORE_RIGHT_H
+#ifndef QD_CORE_NODE_LEASE_H
+#define QD_CORE_NODE_LEASE_H
 
 #include "base/nodeset.h"
 #include "base/time.h"
 
-struct qd_right {
+struct qd_node_lease {
 	uint64_t epoch; /* of the view that this node is in; 0: none */
 	uint64_t members;
 	uint64_t nodes;	 /* that are configured */
@@ -28,8 +28,9 @@ struct qd_right {
 
 struct qd_node;
 struct qd_cluster;
-void qd_right_get(const struct qd_node *n, struct qd_right *out);
+void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out);
 /* Of the views alone. `stops`: what ran here by an earlier right is not down yet. */
-void qd_right_of_views(const struct qd_cluster *c, struct qd_mono now, bool stops, struct qd_right *out);
+void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool stops,
+			    struct qd_node_lease *out);
 
 #endif

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/node_lease.h"
+
+#include "core/membership/internal.h"
+#include "core/node.h"
+
+void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool stops,
+			    struct qd_node_lease *out)
+{
+	const struct qd_view *v = &c->stored.installed;
+	const bool follows = c->state == QD_CLUSTER_MEMBER && c->want.promised == v->epoch;
+	const bool active = follows || c->state == QD_CLUSTER_LEADING;
+	*out = (struct qd_node_lease){
+		.epoch = active ? v->epoch : 0,
+		.members = active ? v->members : 0,
+		.nodes = c->stored.head.votes.nodes,
+		.paused = c->stored.head.votes.paused,
+		.leader = active ? qd_view_leader(v) : 0,
+		.breaks = c->continuity.breaks,
+		.leased = qd_cluster_lease_runs(c, now) && !c->interrupted,
+		.held = qd_cluster_lease_runs(c, now) && !stops && !c->interrupted,
+		.leads = qd_leader_owns_any(c, now),
+		.agreed = qd_leader_owns_any(c, now) && !c->lead.change_open,
+		.awaits = qd_leader_owns_any(c, now) && qd_continuity_awaits(c, now),
+		.leaves = c->leaving,
+		.free_at = qd_leader_owns_any(c, now) ? c->lead.free_at : QD_NEVER,
+	};
+}
+
+void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out)
+{
+	const enum qd_group_state state = n->group.state;
+	qd_node_lease_of_views(&n->cluster, n->now,
+			       state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
+	out->adopting = n->adopting;
+	out->out = n->arbiter.state == QD_ARB_RESET;
+	out->ends = !qd_cluster_lease_runs(&n->cluster,
+					   qd_mono_add(n->now, qd_span_div(n->config.times.poll, 2)));
+}
