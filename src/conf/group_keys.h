@@ -77,7 +77,7 @@ enum qd_group_value {
 	QD_VALUE_OFF,	    /* uint32_t, 1: offline */
 	QD_VALUE_BEHIND,    /* uint32_t, 1: behind_disk */
 	QD_VALUE_LOSS,	    /* enum qd_on_quorum_loss */
-	QD_VALUE_OUTPUT,    /* enum qd_output_kept */
+	QD_VALUE_OUTPUT,    /* enum qd_output_filter */
 };
 
 struct qd_group_key_rule {

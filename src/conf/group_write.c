@@ -164,7 +164,7 @@ static bool add_reactions(struct qd_yaml *y, const struct qd_reactions *rules)
 {
 	uint32_t count = 0;
 	for (enum qd_cause c = 0; c < QD_CAUSE_COUNT; c++)
-		if (rules->by_cause[c] != QD_REACT_UNSAID)
+		if (rules->by_cause[c] != QD_REACT_UNSET)
 			qd_yaml_add(y, "%s%s: %s", count++ == 0 ? "{" : ", ", qd_cause_name(c),
 				    qd_reaction_name((enum qd_reaction)rules->by_cause[c]));
 	for (uint32_t i = 0; i < QD_STATUS_RULES_MAX && rules->statuses[i] != 0; i++)
@@ -226,12 +226,13 @@ static bool add_maintenance(struct qd_yaml *y, const struct place *p)
 	for (const struct qd_table_group *g = p->group; g < all + p->table->group_count; g++) {
 		if (g != p->group && is_written(p->table, (uint32_t)(g - all)))
 			break;
-		if (g->kept != 0)
+		if (g->maintenance != 0)
 			qd_yaml_add(y, "%s%s%s",
 				    !farm	   ? ""
 				    : count++ == 0 ? "["
 						   : ", ",
-				    g->kept_ends != 0 ? "ending " : "", p->conf->nodes[g->kept].name);
+				    g->maintenance_ends != 0 ? "ending " : "",
+				    p->conf->nodes[g->maintenance].name);
 	}
 	if (count > 0)
 		qd_yaml_add(y, "]");

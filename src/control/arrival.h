@@ -20,8 +20,8 @@ enum { QD_REASON_TEXT_MAX = 128 };
 
 /* Why a node has stopped a group. */
 struct qd_reason {
-	struct qd_motive motive;
-	char text[QD_REASON_TEXT_MAX]; /* of QD_MOTIVE_FAILED: what the resource said; "": not known */
+	struct qd_move_reason move_reason;
+	char text[QD_REASON_TEXT_MAX]; /* of QD_MOVE_REASON_FAILED: what the resource said; "": not known */
 };
 
 /* The end of a group on a node, as the leader or that node knows it. */
@@ -77,8 +77,9 @@ enum {
 
 static inline void qd_field_reason(struct qd_fields *f, struct qd_reason *v)
 {
-	v->motive.kind = (enum qd_motive_kind)qd_field_below(f, (uint32_t)v->motive.kind, QD_MOTIVE_COUNT);
-	qd_field_u32(f, &v->motive.other);
+	v->move_reason.kind = (enum qd_move_reason_kind)qd_field_below(f, (uint32_t)v->move_reason.kind,
+								       QD_MOVE_REASON_COUNT);
+	qd_field_u32(f, &v->move_reason.other);
 	qd_field_text(f, v->text, sizeof(v->text));
 }
 

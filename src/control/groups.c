@@ -56,7 +56,7 @@ static bool history_is_good(const struct qd_control_groups *g, size_t len_bytes)
 		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
 		if (a->node > QD_NODE_ID_MAX || a->from > QD_NODE_ID_MAX || a->count > QD_RESOURCES_MAX ||
 		    (uint32_t)a->cause >= QD_ARRIVAL_CAUSE_COUNT ||
-		    (uint32_t)a->reason.motive.kind >= QD_MOTIVE_COUNT ||
+		    (uint32_t)a->reason.move_reason.kind >= QD_MOVE_REASON_COUNT ||
 		    memchr(a->reason.text, 0, sizeof(a->reason.text)) == NULL)
 			return false;
 	}

@@ -65,10 +65,11 @@ void qd_history_forget(struct qd_history *h, uint32_t group, uint32_t resource)
 /* Of two reasons for one stop. Only the node itself knows the words of a failure. */
 static bool says_more(const struct qd_reason *fresh, const struct qd_reason *known)
 {
-	if (known->motive.kind == QD_MOTIVE_FAILED)
-		return fresh->motive.kind == QD_MOTIVE_FAILED && fresh->motive.other != 0 &&
-		       known->motive.other == 0;
-	return fresh->motive.kind != QD_MOTIVE_UNKNOWN && fresh->motive.kind != known->motive.kind;
+	if (known->move_reason.kind == QD_MOVE_REASON_FAILED)
+		return fresh->move_reason.kind == QD_MOVE_REASON_FAILED && fresh->move_reason.other != 0 &&
+		       known->move_reason.other == 0;
+	return fresh->move_reason.kind != QD_MOVE_REASON_UNKNOWN &&
+	       fresh->move_reason.kind != known->move_reason.kind;
 }
 
 /* True: its reason is that one now. */
@@ -76,7 +77,8 @@ static bool explain(struct qd_arrival *a, const struct qd_departure *d)
 {
 	const bool follows = a->cause == QD_ARRIVAL_STOPPED && a->group == d->group && a->from == d->node &&
 			     a->from_token <= d->token && d->token < a->token;
-	const bool astray = d->reason.motive.kind == QD_MOTIVE_FAILBACK && d->reason.motive.other != a->node;
+	const bool astray = d->reason.move_reason.kind == QD_MOVE_REASON_FAILBACK &&
+			    d->reason.move_reason.other != a->node;
 	if (!follows || astray || !says_more(&d->reason, &a->reason))
 		return false;
 	a->reason = d->reason;

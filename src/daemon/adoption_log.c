@@ -9,7 +9,7 @@ void qd_adoption_log(struct qd_groups *g, const struct qd_table *table,
 {
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[i];
-		if (!s->offered || (s->mine && !g->right.held))
+		if (!s->offered || (s->mine && !g->lease.held))
 			continue;
 		s->offered = false;
 		const struct qd_table_group *group = qd_table_find(table, s->id);

@@ -40,6 +40,6 @@ struct qd_objection qd_definitions_judge(const struct qd_definitions *d, const s
 {
 	struct qd_objection o = {.kind = QD_OBJECTION_NONE};
 	for (uint32_t i = 0; i < d->count && o.kind == QD_OBJECTION_NONE; i++)
-		o = qd_change_judge_here(g, c, d->list[i]);
+		o = qd_change_validate_local(g, c, d->list[i]);
 	return o;
 }

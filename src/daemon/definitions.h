@@ -16,7 +16,7 @@ struct qd_definitions {
 void qd_definitions_add(struct qd_definitions *d, const struct qd_groups *g, struct qd_table *replaced);
 void qd_definitions_close(struct qd_definitions *d);
 
-/* qd_change_judge_here() by each of them. */
+/* qd_change_validate_local() by each of them. */
 struct qd_objection qd_definitions_judge(const struct qd_definitions *d, const struct qd_groups *g,
 					 const struct qd_proposal *c);
 

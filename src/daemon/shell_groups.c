@@ -91,7 +91,7 @@ void qd_shell_groups_close(struct qd_shell_groups *g)
 bool qd_shell_groups_keep(const struct qd_shell_groups *g)
 {
 	for (uint32_t i = 0; g->table != NULL && i < g->table->group_count; i++)
-		if (qd_table_groups(g->table)[i].kept == g->table->node)
+		if (qd_table_groups(g->table)[i].maintenance == g->table->node)
 			return true;
 	return false;
 }
@@ -279,7 +279,7 @@ static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
 {
 	const struct qd_stopwatch_now instant = {now, unix_ms()};
 	qd_stopwatch_leaving(&g->stopwatch, &g->config.node->cluster);
-	qd_stopwatch_nodes(&g->stopwatch, &g->config.node->links, &g->groups.right, now);
+	qd_stopwatch_nodes(&g->stopwatch, &g->config.node->links, &g->groups.lease, now);
 	for (uint32_t i = 0; i < g->groups.count; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
 		struct qd_group_told *t = &g->told[i];
@@ -312,7 +312,7 @@ static void note_trouble(struct qd_shell_groups *g)
 {
 	char *text = g->history.trouble[g->groups.node_id];
 	text[0] = '\0';
-	if (g->groups.right.out)
+	if (g->groups.lease.out)
 		(void)snprintf(text, QD_HISTORY_REASON_MAX,
 			       "nobody knows what still runs, since quorum-runner is gone or a stop failed: "
 			       "restart quorumd there, or reset that machine");
@@ -352,7 +352,7 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 			  struct qd_actions *out)
 {
 	g->groups.stale = stale || g->held != NULL;
-	if (g->groups.right.leads)
+	if (g->groups.lease.leads)
 		look_around(g);
 	const bool retired = g->config.node->retires;
 	qd_groups_step(&g->groups, g->config.node, ev, out);
@@ -407,14 +407,14 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 	to->here = s->is;
 	to->stop_took = s->stop_took;
 	/* Without a view nobody tells how it is elsewhere; a moment between two views is none without. */
-	if (g->groups.right.leader == 0 && !g->groups.right.held) {
+	if (g->groups.lease.leader == 0 && !g->groups.lease.held) {
 		const bool none = s->is == QD_GROUP_IS_OFFLINE || s->is == QD_GROUP_IS_FAILED;
 		to->node = none ? 0 : g->groups.node_id;
 		to->is = s->is;
-		to->why = QD_WHY_UNSAID;
+		to->why = QD_WHY_UNREPORTED;
 	}
-	if (qd_mono_before(now, s->barred_until))
-		to->held_for = qd_mono_sub(s->barred_until, now);
+	if (qd_mono_before(now, s->banned_until))
+		to->held_for = qd_mono_sub(s->banned_until, now);
 	to->since_unix_ms = to->node == g->groups.node_id ? t->here_ms : t->seen_ms;
 	to->culprit = t->culprit;
 	memcpy(to->reason, t->reason, sizeof to->reason);
@@ -426,7 +426,7 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 /* The leader names no node for a group that stops where it was: that node's own report does. 0: none has. */
 static uint32_t stops_on(const struct qd_shell_groups *g, const struct qd_control_group *shown)
 {
-	const uint64_t others = g->groups.right.members & ~qd_set_of(g->groups.node_id);
+	const uint64_t others = g->groups.lease.members & ~qd_set_of(g->groups.node_id);
 	if ((shown->why != QD_WHY_MOVES && shown->is != QD_GROUP_IS_STUCK) || !is_down(shown->here))
 		return 0;
 	uint32_t id = qd_set_first(others);
@@ -538,7 +538,7 @@ bool qd_shell_groups_resource(struct qd_shell_groups *g, uint32_t group, uint32_
 /* The first that needs a person; else the first that passes. */
 static void show_trouble(const struct qd_shell_groups *g, struct qd_control_groups *shown)
 {
-	const uint64_t here = g->groups.right.members | qd_set_of(g->groups.node_id);
+	const uint64_t here = g->groups.lease.members | qd_set_of(g->groups.node_id);
 	for (uint32_t id = qd_set_next(here, 0); id != 0; id = qd_set_next(here, id)) {
 		const char *text = g->history.trouble[id];
 		const bool passes = strstr(text, QD_GROUP_STILL_STOPS) != NULL;
@@ -568,7 +568,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		return all_bytes;
 	*shown = (struct qd_control_groups){
 		.node_id = g->config.conf->node_id,
-		.leader = g->groups.right.leader,
+		.leader = g->groups.lease.leader,
 		.count = g->table->group_count,
 		.table_at = (uint32_t)table_at,
 		.failures_at = (uint32_t)failures_at,

@@ -28,8 +28,8 @@ struct qd_objection qd_shell_groups_judge(const struct qd_shell_groups *g, struc
 	p.old = g->unusable != NULL ? g->unusable : g->held != NULL ? g->held : applied;
 	p.behind = p.behind || p.old == g->held;
 	if (leads)
-		o = qd_change_judge(&g->groups, &p, now);
+		o = qd_change_validate(&g->groups, &p, now);
 	if (o.kind == QD_OBJECTION_NONE)
-		o = qd_change_judge_here(&g->groups, &p, applied);
+		o = qd_change_validate_local(&g->groups, &p, applied);
 	return o.kind != QD_OBJECTION_NONE ? o : qd_definitions_judge(&g->earlier, &g->groups, &p);
 }

@@ -56,7 +56,7 @@ void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_told *tol
 static bool is_banned(const struct qd_groups *g, uint32_t id)
 {
 	const uint32_t at = qd_groups_index(g, id);
-	return at < g->count && g->slots[at].barred_until.ns != 0;
+	return at < g->count && g->slots[at].banned_until.ns != 0;
 }
 
 /* Without its runner nobody looks. */

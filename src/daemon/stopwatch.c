@@ -81,10 +81,10 @@ static void follow(const struct qd_stopwatch *w, struct qd_lap *lap, const struc
 /* This node leads, and has just decided that it stops. */
 static void note_decision(struct qd_stopwatch *w, const struct qd_lap *lap, const struct qd_group_slot *slot)
 {
-	const struct qd_group_lead *l = &slot->lead;
-	if (lap->node == 0 || slot->shown.node != 0 || l->motive.kind == QD_MOTIVE_UNKNOWN)
+	const struct qd_group_plan *l = &slot->plan;
+	if (lap->node == 0 || slot->shown.node != 0 || l->move_reason.kind == QD_MOVE_REASON_UNKNOWN)
 		return;
-	const struct qd_departure d = {slot->id, l->named_node, l->named, {.motive = l->motive}};
+	const struct qd_departure d = {slot->id, l->named_node, l->named, {.move_reason = l->move_reason}};
 	qd_history_departed(w->history, &d);
 }
 
@@ -92,11 +92,12 @@ static void note_decision(struct qd_stopwatch *w, const struct qd_lap *lap, cons
  * gone by now. */
 static void seek_reason(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups)
 {
-	const uint32_t leader = groups->right.leader;
+	const uint32_t leader = groups->lease.leader;
 	const uint64_t others =
 		(qd_set_of(lap->from) | (leader != 0 ? qd_set_of(leader) : 0)) & ~qd_set_of(groups->node_id);
 	lap->arrival.from_token = lap->from_token;
-	lap->arrival.reason.motive.kind = lap->shut_down ? QD_MOTIVE_SHUTDOWN : QD_MOTIVE_UNKNOWN;
+	lap->arrival.reason.move_reason.kind =
+		lap->shut_down ? QD_MOVE_REASON_SHUTDOWN : QD_MOVE_REASON_UNKNOWN;
 	lap->arrival.asks = others != 0;
 	w->history->to_ask |= others;
 }
@@ -138,7 +139,7 @@ static void begin(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_gr
 void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
 			const struct qd_group_slot *slot, struct qd_stopwatch_now now)
 {
-	if (groups->right.leads)
+	if (groups->lease.leads)
 		note_decision(w, lap, slot);
 	follow(w, lap, &slot->shown, now.mono);
 	if (lap->node == groups->node_id && lap->token > lap->run_token)
@@ -186,7 +187,7 @@ void qd_stopwatch_failed(struct qd_stopwatch *w, const struct qd_lap *lap, uint3
 	struct qd_departure d = {.group = lap->arrival.group,
 				 .node = lap->arrival.node,
 				 .token = lap->run_token,
-				 .reason.motive = {QD_MOTIVE_FAILED, resource}};
+				 .reason.move_reason = {QD_MOVE_REASON_FAILED, resource}};
 	if (!lap->ordered) /* it was on its way down for another reason */
 		return;
 	memcpy(d.reason.text, words, strnlen(words, sizeof d.reason.text - 1));

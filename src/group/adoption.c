@@ -13,7 +13,7 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. */
 	const bool continues = ev->u.group_is.epoch == g->first_epoch || !QD_RULE(ADOPT_EPOCH);
 	/* Its stop becomes this quorumd's, by an order, and keeps its own time. */
-	s->covered = s->is == QD_GROUP_IS_STOPPING && continues && g->right.adopting && QD_RULE(ADOPT_STOPS);
+	s->covered = s->is == QD_GROUP_IS_STOPPING && continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
 	s->again = s->again || s->covered;
 	if (!qd_group_is_active(s->is))
 		return;
@@ -30,18 +30,18 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 
 bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return g->right.adopting && s->mine && s->turn == 0;
+	return g->lease.adopting && s->mine && s->turn == 0;
 }
 
 static bool goes_on(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const bool stops = s->covered && qd_group_may_run(s->is) && g->right.breaks == 0;
-	return stops || (qd_adoption_is_pending(g, s) && s->breaks == g->right.breaks);
+	const bool stops = s->covered && qd_group_may_run(s->is) && g->lease.breaks == 0;
+	return stops || (qd_adoption_is_pending(g, s) && s->breaks == g->lease.breaks);
 }
 
 bool qd_adoption_waits(const struct qd_groups *g)
 {
-	for (uint32_t i = 0; i < g->count && g->right.adopting; i++)
+	for (uint32_t i = 0; i < g->count && g->lease.adopting; i++)
 		if (goes_on(g, &g->slots[i]))
 			return true;
 	return false;
@@ -52,7 +52,8 @@ static bool old_lease_counts(const struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
-		const bool acts = qd_here_is_running(g, s) && !s->harmless && s->is != QD_GROUP_IS_STUCK;
+		const bool acts =
+			qd_group_member_is_running(g, s) && !s->harmless && s->is != QD_GROUP_IS_STUCK;
 		if (!s->reported || (s->inherited && acts && !goes_on(g, s)))
 			return true;
 	}
@@ -61,17 +62,18 @@ static bool old_lease_counts(const struct qd_groups *g)
 
 bool qd_adoption_is_due(const struct qd_groups *g, struct qd_mono now)
 {
-	if (!g->right.adopting || !g->right.leased)
+	if (!g->lease.adopting || !g->lease.leased)
 		return false;
 	/* What is left by then is late or never had a lease. It keeps only its own group from starting. */
 	if (qd_mono_reached(now, g->old_lease_end) && !old_lease_counts(g) && QD_RULE(ADOPT_ENDS))
 		return true;
 	/* After a late stop the node is of use again before all that was left has ended: what it starts needs its leases. */
-	for (uint32_t i = 0; i < g->count && g->right.held; i++)
+	for (uint32_t i = 0; i < g->count && g->lease.held; i++)
 		if (g->slots[i].mine && g->slots[i].turn != 0)
 			return true;
 	for (uint32_t i = 0; i < g->count; i++)
-		if (!goes_on(g, &g->slots[i]) && qd_here_is_running(g, &g->slots[i]) && QD_RULE(ADOPT_LAST))
+		if (!goes_on(g, &g->slots[i]) && qd_group_member_is_running(g, &g->slots[i]) &&
+		    QD_RULE(ADOPT_LAST))
 			return false;
 	return qd_adoption_waits(g);
 }

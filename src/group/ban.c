@@ -19,7 +19,7 @@ void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
 		b->online = false;
 	if (node == 0)
 		return;
-	if (qd_group_is_active(is) && s->shown.why != QD_WHY_KEPT) /* that may be only a look at it */
+	if (qd_group_is_active(is) && s->shown.why != QD_WHY_MAINTENANCE) /* that may be only a look at it */
 		b->last = node;
 	if (is == QD_GROUP_IS_ONLINE && !b->online) {
 		b->online = true;
@@ -34,14 +34,14 @@ void qd_ban_ended(struct qd_group_slot *s)
 {
 	struct qd_bans *b = &s->bans;
 	/* One that is gone may have given it up first, and come back. */
-	if (b->last != 0 && !qd_set_has(s->lead.gave_up, b->last))
+	if (b->last != 0 && !qd_set_has(s->plan.gave_up, b->last))
 		b->stale = qd_set_all() & ~qd_set_of(b->last);
 	b->last = 0;
 }
 
 uint64_t qd_ban_last_resort(const struct qd_group_slot *s)
 {
-	const struct qd_group_lead *l = &s->lead;
+	const struct qd_group_plan *l = &s->plan;
 	if (l->node != 0 || !QD_RULE(GROUP_LAST_RESORT))
 		return 0;
 	return l->gave_up & ~l->shuts_down & (QD_RULE(GROUP_ONE_TRY) ? s->bans.stale : qd_set_all());
@@ -49,17 +49,17 @@ uint64_t qd_ban_last_resort(const struct qd_group_slot *s)
 
 void qd_ban_named(struct qd_group_slot *s, uint32_t node)
 {
-	struct qd_group_lead *l = &s->lead;
+	struct qd_group_plan *l = &s->plan;
 	const uint64_t member = qd_set_of(node);
-	l->barred &= ~(l->gave_up & member);
+	l->banned &= ~(l->gave_up & member);
 	l->gave_up &= ~member;
-	l->forgiven &= ~member;
+	l->cleared &= ~member;
 	s->failovers.nodes &= ~member;
 }
 
 void qd_ban_heard(struct qd_group_slot *s, uint64_t token)
 {
-	if (token > s->token && token > s->lead.decided) /* it was tried while this node was away */
+	if (token > s->token && token > s->plan.decided) /* it was tried while this node was away */
 		s->bans = (struct qd_bans){0};
 }
 
@@ -71,7 +71,7 @@ void qd_ban_lifted(struct qd_group_slot *s, uint32_t node)
 	f->nodes &= ~qd_set_of(node);
 	f->lifted |= qd_set_of(node);
 	/* While it runs elsewhere, what that node's probe has found may be the group's own doing. */
-	if (s->lead.may_run == 0 && QD_RULE(GROUP_CAUSE_GONE))
+	if (s->plan.may_run == 0 && QD_RULE(GROUP_CAUSE_GONE))
 		*f = (struct qd_failovers){0};
 }
 
@@ -79,9 +79,9 @@ void qd_ban_redefined(struct qd_group_slot *s, uint64_t digest)
 {
 	/* One that has a node keeps its bans: the change shall not move it. */
 	if (digest != s->digest && s->shown.node == 0 && QD_RULE(GROUP_REDEFINED)) {
-		s->barred_until = QD_MONO_ZERO;
+		s->banned_until = QD_MONO_ZERO;
 		s->failovers = (struct qd_failovers){0};
-		s->lead.pull = QD_PULL_NONE;
+		s->plan.pull = QD_PULL_NONE;
 	}
 	s->digest = digest;
 }

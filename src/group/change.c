@@ -33,23 +33,23 @@ static struct knowledge know(const struct qd_groups *g, const struct qd_group_sl
 {
 	if (s == NULL)
 		return (struct knowledge){0};
-	if (g->right.leads)
-		return (struct knowledge){qd_plan_knows(g, s, now), s->lead.node,
-					  s->lead.may_run | (g->right.members & ~s->lead.said),
-					  s->lead.stuck};
+	if (g->lease.leads)
+		return (struct knowledge){qd_scheduler_knows(g, s, now), s->plan.node,
+					  s->plan.may_run | (g->lease.members & ~s->plan.reported),
+					  s->plan.stuck};
 	const enum qd_group_why why = qd_groups_shown_why(g, s);
-	const bool unknown = why == QD_WHY_UNSAID || why == QD_WHY_MOVES;
+	const bool unknown = why == QD_WHY_UNREPORTED || why == QD_WHY_MOVES;
 	const uint32_t node = s->shown.node;
-	return (struct knowledge){.complete = !unknown && why != QD_WHY_OUTSIDE && s->kept == 0 &&
+	return (struct knowledge){.complete = !unknown && why != QD_WHY_OUTSIDE && s->maintenance == 0 &&
 					      s->current && !g->stale,
 				  .node = node,
-				  .may_run = unknown	 ? g->right.members
+				  .may_run = unknown	 ? g->lease.members
 					     : node != 0 ? qd_set_of(node)
 							 : 0};
 }
 
 /* What it runs may still gain resources by a table that it has not seen, and that the change takes for gone. */
-static struct qd_objection judge_table(const struct qd_groups *g, const struct qd_proposal *c)
+static struct qd_objection validate_table(const struct qd_groups *g, const struct qd_proposal *c)
 {
 	const struct qd_objection o = {.kind = QD_OBJECTION_BEHIND, .transient = true, .node = g->node_id};
 	return c->behind && QD_RULE(CHANGE_BEHIND) ? o : NONE;
@@ -61,19 +61,21 @@ static struct qd_objection judge_table(const struct qd_groups *g, const struct q
 static bool is_taken_back(const struct qd_groups *g, const struct qd_table_group *group)
 {
 	const struct qd_group_slot *s = slot_of(g, group->id);
-	if (s == NULL || group->kept_ends == 0 || g->stale || (g->right.leads && !qd_plan_is_current(g)))
+	if (s == NULL || group->maintenance_ends == 0 || g->stale ||
+	    (g->lease.leads && !qd_scheduler_is_current(g)))
 		return false;
 	const enum qd_group_why why = qd_groups_shown_why(g, s);
-	return why != QD_WHY_KEPT && why != QD_WHY_UNSAID;
+	return why != QD_WHY_MAINTENANCE && why != QD_WHY_UNREPORTED;
 }
 
 /* That key is all that keeps others from starting what runs on without quorumd. And a quorumd that starts during the maintenance
  * has only the newest definition, which must be the one that started what runs. */
-static struct qd_objection judge_maintenance(const struct qd_groups *g, const struct qd_proposal *c,
-					     const struct qd_table_group *group)
+static struct qd_objection validate_maintenance(const struct qd_groups *g, const struct qd_proposal *c,
+						const struct qd_table_group *group)
 {
 	const struct qd_table_group *next = qd_table_find(c->fresh, group->id);
-	const uint32_t node = group->kept != 0 || next == NULL ? group->kept : next->kept;
+	const uint32_t node =
+		group->maintenance != 0 || next == NULL ? group->maintenance : next->maintenance;
 	struct qd_objection o = about(QD_OBJECTION_MAINTENANCE, c->old, group, node);
 	if (node == 0)
 		return NONE;
@@ -81,34 +83,35 @@ static struct qd_objection judge_maintenance(const struct qd_groups *g, const st
 		return o;
 	if (!qd_table_same_group(c->old, group, c->fresh, next, false) && QD_RULE(CHANGE_UNCHANGED))
 		return o;
-	if (group->kept == 0 || next->kept == node || is_taken_back(g, group) || !QD_RULE(CHANGE_TAKEN_BACK))
+	if (group->maintenance == 0 || next->maintenance == node || is_taken_back(g, group) ||
+	    !QD_RULE(CHANGE_TAKEN_BACK))
 		return NONE;
 	if (c->off != node) {
-		o.away = !qd_set_has(g->right.members, node);
-		o.transient = group->kept_ends != 0 && !o.away;
+		o.away = !qd_set_has(g->lease.members, node);
+		o.transient = group->maintenance_ends != 0 && !o.away;
 		return o;
 	}
 	o.kind = QD_OBJECTION_NOT_OFF;
 	o.transient = true; /* the view may not have missed it yet */
-	return qd_set_has(g->right.members, node) && QD_RULE(CHANGE_IS_OFF) ? o : NONE;
+	return qd_set_has(g->lease.members, node) && QD_RULE(CHANGE_IS_OFF) ? o : NONE;
 }
 
 /* Of `fresh`. Elsewhere it would run without a failover, and nobody would know why. */
-static struct qd_objection judge_beginning(const struct qd_groups *g, const struct qd_proposal *c,
-					   const struct qd_table_group *group, struct qd_mono now)
+static struct qd_objection validate_beginning(const struct qd_groups *g, const struct qd_proposal *c,
+					      const struct qd_table_group *group, struct qd_mono now)
 {
 	const struct qd_table_group *before = qd_table_find(c->old, group->id);
 	const struct qd_group_slot *s = slot_of(g, group->id);
-	if (group->kept == 0 || (before != NULL && before->kept == group->kept))
+	if (group->maintenance == 0 || (before != NULL && before->maintenance == group->maintenance))
 		return NONE;
 	/* Only that node knows by which definition it runs there. */
-	if (qd_set_has(c->unasked, group->kept) && QD_RULE(CHANGE_KEEPER_HEARD))
+	if (qd_set_has(c->unasked, group->maintenance) && QD_RULE(CHANGE_KEEPER_HEARD))
 		return (struct qd_objection){
-			.kind = QD_OBJECTION_UNHEARD, .transient = true, .node = group->kept};
-	if (before != NULL && know(g, s, now).node == group->kept)
+			.kind = QD_OBJECTION_UNHEARD, .transient = true, .node = group->maintenance};
+	if (before != NULL && know(g, s, now).node == group->maintenance)
 		return NONE;
-	struct qd_objection o = about(QD_OBJECTION_ELSEWHERE, c->fresh, group, group->kept);
-	o.transient = s != NULL && s->shown.why == QD_WHY_UNSAID;
+	struct qd_objection o = about(QD_OBJECTION_ELSEWHERE, c->fresh, group, group->maintenance);
+	o.transient = s != NULL && s->shown.why == QD_WHY_UNREPORTED;
 	return o;
 }
 
@@ -148,8 +151,8 @@ static struct qd_objection find_successor(const struct qd_proposal *c, const str
 }
 
 /* Whether a resource that a person has stopped is down, its own node knows. */
-static struct qd_objection judge_successors(const struct qd_groups *g, const struct qd_proposal *c,
-					    const struct qd_table_group *group, struct qd_mono now)
+static struct qd_objection validate_successors(const struct qd_groups *g, const struct qd_proposal *c,
+					       const struct qd_table_group *group, struct qd_mono now)
 {
 	const struct qd_group_slot *s = slot_of(g, group->id);
 	const struct knowledge k = know(g, s, now);
@@ -169,7 +172,8 @@ static struct qd_objection judge_successors(const struct qd_groups *g, const str
 
 /* A new resource may be what a node still stops of another group. A group that runs starts it at once, and a new one as soon as
  * that node is a member again. */
-static struct qd_objection judge_gains_beside(const struct qd_proposal *c, uint32_t node, uint32_t spared_id)
+static struct qd_objection validate_gains_beside(const struct qd_proposal *c, uint32_t node,
+						 uint32_t spared_id)
 {
 	for (uint32_t i = 0; i < c->fresh->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(c->fresh)[i];
@@ -184,9 +188,9 @@ static struct qd_objection judge_gains_beside(const struct qd_proposal *c, uint3
 	return NONE;
 }
 
-static struct qd_objection judge_gains(const struct qd_proposal *c, uint32_t node)
+static struct qd_objection validate_gains(const struct qd_proposal *c, uint32_t node)
 {
-	return judge_gains_beside(c, node, 0);
+	return validate_gains_beside(c, node, 0);
 }
 
 struct qd_objection qd_change_shared(const struct qd_table *old, const struct qd_table *fresh)
@@ -210,11 +214,11 @@ struct qd_objection qd_change_shared(const struct qd_table *old, const struct qd
 /* ------------------------------------------------ a node that goes */
 
 /* It would lose its lease at once, and nobody would wait for a stop there that takes longer. */
-static struct qd_objection judge_nodes(const struct qd_groups *g, const struct qd_proposal *c,
-				       const struct qd_table_group *group, struct qd_mono now)
+static struct qd_objection validate_nodes(const struct qd_groups *g, const struct qd_proposal *c,
+					  const struct qd_table_group *group, struct qd_mono now)
 {
 	const struct knowledge k = know(g, slot_of(g, group->id), now);
-	const uint64_t busy = g->right.members & g->right.nodes & ~c->nodes & k.may_run;
+	const uint64_t busy = g->lease.members & g->lease.nodes & ~c->nodes & k.may_run;
 	if (busy == 0 || !QD_RULE(CHANGE_NODE))
 		return NONE;
 	struct qd_objection o = about(QD_OBJECTION_NODE, c->old, group, qd_set_first(busy));
@@ -224,16 +228,16 @@ static struct qd_objection judge_nodes(const struct qd_groups *g, const struct q
 }
 
 /* Only it knows of groups that were removed. It is heard again soon, or no member any more. */
-static struct qd_objection judge_unheard(const struct qd_groups *g, const struct qd_proposal *c)
+static struct qd_objection validate_unheard(const struct qd_groups *g, const struct qd_proposal *c)
 {
-	const uint32_t node = qd_set_first(c->unasked & g->right.nodes & ~c->nodes);
+	const uint32_t node = qd_set_first(c->unasked & g->lease.nodes & ~c->nodes);
 	const struct qd_objection o = {.kind = QD_OBJECTION_UNHEARD, .transient = true, .node = node};
 	return node != 0 && QD_RULE(CHANGE_NODE) ? o : NONE;
 }
 
 /* ------------------------------------------------ the leader */
 
-bool qd_change_is_judged_by(const struct qd_node *n)
+bool qd_change_is_validated_by(const struct qd_node *n)
 {
 	const struct qd_cluster *c = &n->cluster;
 	if (c->state != QD_CLUSTER_MEMBER || c->stored.installed.epoch == 0)
@@ -242,22 +246,22 @@ bool qd_change_is_judged_by(const struct qd_node *n)
 	return qd_set_has(older, qd_epoch_node(c->stored.installed.epoch)) && QD_RULE(CHANGE_OLDER_LEADER);
 }
 
-struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_proposal *c,
-				    struct qd_mono now)
+struct qd_objection qd_change_validate(const struct qd_groups *g, const struct qd_proposal *c,
+				       struct qd_mono now)
 {
-	struct qd_objection o = judge_table(g, c);
+	struct qd_objection o = validate_table(g, c);
 	o = o.kind != QD_OBJECTION_NONE ? o : qd_change_shared(c->old, c->fresh);
 	for (uint32_t i = 0; i < c->old->group_count && o.kind == QD_OBJECTION_NONE; i++) {
 		const struct qd_table_group *group = &qd_table_groups(c->old)[i];
-		o = judge_maintenance(g, c, group);
-		o = o.kind != QD_OBJECTION_NONE ? o : judge_nodes(g, c, group, now);
-		o = o.kind != QD_OBJECTION_NONE ? o : judge_successors(g, c, group, now);
+		o = validate_maintenance(g, c, group);
+		o = o.kind != QD_OBJECTION_NONE ? o : validate_nodes(g, c, group, now);
+		o = o.kind != QD_OBJECTION_NONE ? o : validate_successors(g, c, group, now);
 	}
 	for (uint32_t i = 0; i < c->fresh->group_count && o.kind == QD_OBJECTION_NONE; i++)
-		o = judge_beginning(g, c, &qd_table_groups(c->fresh)[i], now);
-	o = o.kind != QD_OBJECTION_NONE ? o : judge_unheard(g, c);
-	const bool outside = c->unasked != 0 || (g->right.leads && !qd_mono_reached(now, g->right.free_at));
-	return o.kind == QD_OBJECTION_NONE && outside && QD_RULE(CHANGE_OUTSIDE) ? judge_gains(c, 0) : o;
+		o = validate_beginning(g, c, &qd_table_groups(c->fresh)[i], now);
+	o = o.kind != QD_OBJECTION_NONE ? o : validate_unheard(g, c);
+	const bool outside = c->unasked != 0 || (g->lease.leads && !qd_mono_reached(now, g->lease.free_at));
+	return o.kind == QD_OBJECTION_NONE && outside && QD_RULE(CHANGE_OUTSIDE) ? validate_gains(c, 0) : o;
 }
 
 /* ------------------------------------------------ each node */
@@ -278,15 +282,15 @@ bool qd_change_needs(const struct qd_groups *g, const struct qd_table *by)
 	return false;
 }
 
-static struct qd_objection judge_running(const struct qd_groups *g, const struct qd_proposal *c,
-					 const struct qd_table *by, const struct qd_table_group *group,
-					 const struct qd_group_slot *s)
+static struct qd_objection validate_running(const struct qd_groups *g, const struct qd_proposal *c,
+					    const struct qd_table *by, const struct qd_table_group *group,
+					    const struct qd_group_slot *s)
 {
 	const struct qd_table_group *next = qd_table_find(c->fresh, group->id);
 	struct qd_objection o = NONE;
-	if (qd_set_has(g->right.nodes & ~c->nodes, g->node_id) && QD_RULE(CHANGE_NODE))
+	if (qd_set_has(g->lease.nodes & ~c->nodes, g->node_id) && QD_RULE(CHANGE_NODE))
 		o = about(QD_OBJECTION_NODE, by, group, g->node_id);
-	else if (next != NULL && next->kept == g->node_id && s->kept != g->node_id &&
+	else if (next != NULL && next->maintenance == g->node_id && s->maintenance != g->node_id &&
 		 !qd_table_same_group(by, group, c->fresh, next, false) && QD_RULE(CHANGE_UNCHANGED))
 		o = about(QD_OBJECTION_OUTDATED, by, group, g->node_id);
 	for (uint32_t i = 0; i < group->count && o.kind == QD_OBJECTION_NONE && QD_RULE(CHANGE_LEFTOVER); i++)
@@ -301,7 +305,7 @@ static struct qd_objection judge_running(const struct qd_groups *g, const struct
 /* The runner of an earlier quorumd is still at work, with definitions that this one does not have. */
 static bool waits_for_runner(const struct qd_groups *g)
 {
-	for (uint32_t i = 0; i < g->count && !g->looked; i++)
+	for (uint32_t i = 0; i < g->count && !g->probed; i++)
 		if (!g->slots[i].reported)
 			return QD_RULE(CHANGE_RESTARTED);
 	return false;
@@ -326,12 +330,12 @@ void qd_change_note_leftover(struct qd_groups *g, const struct qd_event *ev)
 }
 
 /* Any resource may be that one. Its own group starts nothing before it has stopped, and may bring the mend. */
-static struct qd_objection judge_leftovers(const struct qd_groups *g, const struct qd_proposal *c)
+static struct qd_objection validate_leftovers(const struct qd_groups *g, const struct qd_proposal *c)
 {
 	if (g->leftover_count == 0 || !QD_RULE(CHANGE_INHERITED))
 		return NONE;
 	struct qd_objection o =
-		judge_gains_beside(c, g->node_id, g->leftover_count == 1 ? g->leftovers[0] : 0);
+		validate_gains_beside(c, g->node_id, g->leftover_count == 1 ? g->leftovers[0] : 0);
 	if (o.kind == QD_OBJECTION_NONE && qd_set_has(c->nodes, g->node_id))
 		return NONE;
 	o.kind = QD_OBJECTION_UNKNOWN;
@@ -341,18 +345,18 @@ static struct qd_objection judge_leftovers(const struct qd_groups *g, const stru
 	return o;
 }
 
-struct qd_objection qd_change_judge_here(const struct qd_groups *g, const struct qd_proposal *c,
-					 const struct qd_table *by)
+struct qd_objection qd_change_validate_local(const struct qd_groups *g, const struct qd_proposal *c,
+					     const struct qd_table *by)
 {
-	struct qd_objection o = judge_table(g, c);
+	struct qd_objection o = validate_table(g, c);
 	if (o.kind == QD_OBJECTION_NONE && waits_for_runner(g))
-		o = judge_gains(c, g->node_id);
-	o = o.kind != QD_OBJECTION_NONE ? o : judge_leftovers(g, c);
+		o = validate_gains(c, g->node_id);
+	o = o.kind != QD_OBJECTION_NONE ? o : validate_leftovers(g, c);
 	for (uint32_t i = 0; i < by->group_count && o.kind == QD_OBJECTION_NONE; i++) {
 		const struct qd_table_group *group = &qd_table_groups(by)[i];
 		const struct qd_group_slot *s = slot_of(g, group->id);
 		if (s != NULL && is_handled_by(g, s, by))
-			o = judge_running(g, c, by, group, s);
+			o = validate_running(g, c, by, group, s);
 	}
 	return o;
 }
@@ -364,8 +368,9 @@ bool qd_groups_begins_maintenance(const struct qd_groups *g, const struct qd_tab
 	for (uint32_t i = 0; i < table->group_count; i++) {
 		const struct qd_table_group *next = &qd_table_groups(table)[i];
 		const uint32_t at = qd_groups_index(g, next->id);
-		const bool was = at < g->count && g->slots[at].kept == next->kept && !g->slots[at].kept_ends;
-		if (next->kept != 0 && next->kept_ends == 0 && !was)
+		const bool was = at < g->count && g->slots[at].maintenance == next->maintenance &&
+				 !g->slots[at].maintenance_ends;
+		if (next->maintenance != 0 && next->maintenance_ends == 0 && !was)
 			return QD_RULE(KEPT_AGREED);
 	}
 	return false;
@@ -374,5 +379,5 @@ bool qd_groups_begins_maintenance(const struct qd_groups *g, const struct qd_tab
 /* A member knows it by the leader's plan, since the leader waits, too. */
 bool qd_groups_is_agreed(const struct qd_groups *g, uint64_t config)
 {
-	return g->right.leads ? g->right.agreed : g->planned == config;
+	return g->lease.leads ? g->lease.agreed : g->planned == config;
 }

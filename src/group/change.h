@@ -50,14 +50,14 @@ struct qd_objection {
 void qd_change_note_leftover(struct qd_groups *g, const struct qd_event *ev);
 
 /* The leader; and a member in place of one whose release leaves that to its quorumctl. */
-bool qd_change_is_judged_by(const struct qd_node *n);
+bool qd_change_is_validated_by(const struct qd_node *n);
 /* That node's word. */
-struct qd_objection qd_change_judge(const struct qd_groups *g, const struct qd_proposal *c,
-				    struct qd_mono now);
+struct qd_objection qd_change_validate(const struct qd_groups *g, const struct qd_proposal *c,
+				       struct qd_mono now);
 
 /* Any node's word about what its runner handles by table `by`: c->old, or an earlier one. */
-struct qd_objection qd_change_judge_here(const struct qd_groups *g, const struct qd_proposal *c,
-					 const struct qd_table *by);
+struct qd_objection qd_change_validate_local(const struct qd_groups *g, const struct qd_proposal *c,
+					     const struct qd_table *by);
 /* The runner may still handle something by that table. */
 bool qd_change_needs(const struct qd_groups *g, const struct qd_table *by);
 

@@ -3,19 +3,19 @@
  * it is made harmless and goes on at the other one. Where no owner reads them, the array is away and nothing moves. */
 #include "group/groups_internal.h"
 
-void qd_evict_said(struct qd_group_lead *l, uint64_t member, enum qd_disk_access access)
+void qd_evict_reported(struct qd_group_plan *l, uint64_t member, enum qd_disk_access access)
 {
 	l->reads = access == QD_ACCESS_STEADY ? l->reads | member : l->reads & ~member;
 	l->lost = access == QD_ACCESS_LOST ? l->lost | member : l->lost & ~member;
 }
 
-uint64_t qd_evict_filter(const struct qd_group_lead *l, uint64_t may)
+uint64_t qd_evict_filter(const struct qd_group_plan *l, uint64_t may)
 {
 	const bool readable = (may & l->reads) != 0 || (!QD_RULE(EVICT_FOR_READER) && (may & ~l->lost) != 0);
 	return readable && QD_RULE(EVICTS) ? may & ~l->lost : may;
 }
 
-bool qd_evict_is_decided(const struct qd_group_lead *l, uint32_t node)
+bool qd_evict_is_decided(const struct qd_group_plan *l, uint32_t node)
 {
 	return l->node == 0 && qd_set_has(l->may_run & l->lost, node) && qd_set_has(l->reads, l->target);
 }

@@ -31,10 +31,10 @@ const char *qd_group_why_text(enum qd_group_why why)
 
 enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const bool outdated = s->kept != 0 && s->shown.why != QD_WHY_KEPT &&
-			      (g->stale || (s->kept_ends && !s->current)) && QD_RULE(KEPT_CURRENT);
+	const bool outdated = s->maintenance != 0 && s->shown.why != QD_WHY_MAINTENANCE &&
+			      (g->stale || (s->maintenance_ends && !s->current)) && QD_RULE(KEPT_CURRENT);
 	if (s->shown.group == 0 || outdated)
-		return QD_WHY_UNSAID;
+		return QD_WHY_UNREPORTED;
 	return s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
 }
 
@@ -84,7 +84,7 @@ static struct qd_group_slot *add(struct qd_groups *g, uint32_t id)
 	g->count++;
 	/* Until the runner has looked, something of it may run. */
 	*s = (struct qd_group_slot){.id = id, .token = g->newest, .is = QD_GROUP_IS_STOPPING};
-	s->lead.count = g->top; /* it may have been here before, in this view */
+	s->plan.count = g->top; /* it may have been here before, in this view */
 	return s;
 }
 
@@ -119,7 +119,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->known = true;
 		qd_ban_redefined(s, qd_table_start_digest(table, &groups[i]));
 		if (QD_RULE(GROUP_ABOVE_ALL)) /* it may have a disk now that carries another group's token */
-			s->lead.count = g->top;
+			s->plan.count = g->top;
 		s->wanted = groups[i].wanted != 0;
 		s->suspends = qd_table_unsuspendable(table, &groups[i]) == NULL;
 		s->recovers = qd_table_recovers(table, &groups[i]);
@@ -136,20 +136,21 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->together = groups[i].together;
 		s->alike = groups[i].alike;
 		s->random_seed = groups[i].random_seed;
-		const bool ends =
-			qd_here_keeps(g, s) && (groups[i].kept != g->node_id || groups[i].kept_ends != 0);
+		const bool ends = qd_group_member_in_maintenance(g, s) &&
+				  (groups[i].maintenance != g->node_id || groups[i].maintenance_ends != 0);
 		s->again = s->again || ends;
 		s->waits = s->waits || ends;
-		s->returns = (s->returns || ends) && groups[i].kept == g->node_id;
-		s->current = s->current && s->kept_ends && s->kept == groups[i].kept;
-		if (!s->kept_ends && groups[i].kept_ends != 0 && QD_RULE(KEPT_CURRENT))
-			s->lead.keeps |= qd_set_of(groups[i].kept); /* until it answers by this table */
-		s->kept = groups[i].kept;
-		s->kept_ends = groups[i].kept_ends != 0;
+		s->returns = (s->returns || ends) && groups[i].maintenance == g->node_id;
+		s->current = s->current && s->maintenance_ends && s->maintenance == groups[i].maintenance;
+		if (!s->maintenance_ends && groups[i].maintenance_ends != 0 && QD_RULE(KEPT_CURRENT))
+			s->plan.maintained |=
+				qd_set_of(groups[i].maintenance); /* until it answers by this table */
+		s->maintenance = groups[i].maintenance;
+		s->maintenance_ends = groups[i].maintenance_ends != 0;
 		memcpy(s->preferred, groups[i].preferred, sizeof(s->preferred));
 		s->told = false;
 	}
-	qd_relate_configure(g);
+	qd_constraint_configure(g);
 	g->config = all ? table->config : 0;
 	g->next = QD_MONO_ZERO;
 	return all;
@@ -157,7 +158,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 
 /* ------------------------------------------------ a step */
 
-struct qd_msg *qd_groups_say(struct qd_groups_turn *t, enum qd_msg_kind kind, uint32_t to)
+struct qd_msg *qd_groups_send(struct qd_groups_context *t, enum qd_msg_kind kind, uint32_t to)
 {
 	struct qd_actions *out = t->out;
 	if (out->send_count >= QD_SENDS_MAX || out->count >= QD_ACTIONS_MAX)
@@ -165,7 +166,7 @@ struct qd_msg *qd_groups_say(struct qd_groups_turn *t, enum qd_msg_kind kind, ui
 	struct qd_msg *m = &out->sends[out->send_count];
 	m->kind = kind;
 	m->to = to;
-	m->u.words.epoch = t->g->right.epoch;
+	m->u.words.epoch = t->g->lease.epoch;
 	m->u.words.config = t->g->config;
 	m->u.words.count = 0;
 	struct qd_action *a = &out->list[out->count++];
@@ -176,7 +177,7 @@ struct qd_msg *qd_groups_say(struct qd_groups_turn *t, enum qd_msg_kind kind, ui
 	return m;
 }
 
-void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
+void qd_groups_report(struct qd_groups_context *t, const struct qd_event *ev)
 {
 	struct qd_group_slot *s = qd_groups_find(t->g, ev->u.group_is.group);
 	if (s == NULL || ev->u.group_is.is >= QD_GROUP_IS_COUNT || ev->u.group_is.pause >= QD_PAUSE_COUNT ||
@@ -184,46 +185,46 @@ void qd_groups_report(struct qd_groups_turn *t, const struct qd_event *ev)
 		return;
 	s->definition = ev->u.group_is.definition;
 	s->down = ev->u.group_is.down;
-	qd_here_pause(t, s, ev);
-	qd_here_is(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
+	qd_group_member_pause(t, s, ev);
+	qd_group_member_state(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
 	qd_adoption_offered(t->g, s, ev);
 }
 
 /* A member with another table may still begin the maintenance that ends by this one. */
-static struct qd_group_msg word_by_table(struct qd_groups *g, const struct qd_msg *m, uint32_t i)
+static struct qd_group_msg status_by_table(struct qd_groups *g, const struct qd_msg *m, uint32_t i)
 {
 	struct qd_group_msg word = m->u.words.list[i];
 	const struct qd_group_slot *s = qd_groups_find(g, word.group);
-	if (s != NULL && s->kept == m->from && s->kept_ends && m->u.words.config != g->config &&
-	    word.why != QD_WHY_UNSAID && qd_group_may_run((enum qd_group_is)word.is) &&
-	    qd_set_has(s->lead.keeps | ~s->lead.said, m->from) && QD_RULE(KEPT_CURRENT))
-		word.why = QD_WHY_KEPT;
+	if (s != NULL && s->maintenance == m->from && s->maintenance_ends && m->u.words.config != g->config &&
+	    word.why != QD_WHY_UNREPORTED && qd_group_may_run((enum qd_group_is)word.is) &&
+	    qd_set_has(s->plan.maintained | ~s->plan.reported, m->from) && QD_RULE(KEPT_CURRENT))
+		word.why = QD_WHY_MAINTENANCE;
 	return word;
 }
 
-void qd_groups_hear(struct qd_groups_turn *t, const struct qd_event *ev, bool good)
+void qd_groups_receive(struct qd_groups_context *t, const struct qd_event *ev, bool good)
 {
 	struct qd_groups *g = t->g;
 	if (ev->kind == QD_EVENT_GROUP_ORDER) {
-		qd_plan_order(t, ev);
+		qd_scheduler_order(t, ev);
 	} else if (ev->kind == QD_EVENT_MESSAGE && good) {
 		const struct qd_msg *m = ev->u.message.message;
 		if (m->kind == QD_MSG_PLAN)
-			qd_here_plan(t, m);
-		for (uint32_t i = 0; m->kind == QD_MSG_SAID && g->right.leads && g->led == m->u.words.epoch &&
+			qd_group_member_plan(t, m);
+		for (uint32_t i = 0; m->kind == QD_MSG_SAID && g->lease.leads && g->led == m->u.words.epoch &&
 				     i < m->u.words.count;
 		     i++) {
-			const struct qd_group_msg word = word_by_table(g, m, i);
-			qd_plan_said(t, m->from, &word);
+			const struct qd_group_msg word = status_by_table(g, m, i);
+			qd_scheduler_status(t, m->from, &word);
 		}
 	}
 }
 
-void qd_groups_think(struct qd_groups_turn *t, const struct qd_event *ev, bool good)
+void qd_groups_tick(struct qd_groups_context *t, const struct qd_event *ev, bool good)
 {
 	qd_place_note(t->g);
-	qd_here_obey(t);
-	qd_groups_hear(t, ev, good);
-	qd_plan_think(t);
-	qd_here_think(t);
+	qd_group_member_obey(t);
+	qd_groups_receive(t, ev, good);
+	qd_scheduler_tick(t);
+	qd_group_member_tick(t);
 }

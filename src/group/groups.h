@@ -9,20 +9,20 @@
 #include "core/node.h"
 #include "core/node_lease.h"
 #include "group/disk_access.h"
-#include "group/motive.h"
+#include "group/move_reason.h"
 #include "group/table.h"
 
 /* Why a group is not online, or goes. */
 enum qd_group_why {
 	QD_WHY_NONE = 0,
 	/* a member: it does not start it */
-	QD_WHY_GAVE_UP, /* it failed there too often */
-	QD_WHY_LEAVES,	/* the node is shutting down */
-	QD_WHY_OTHER,	/* it does not know this group, or other groups than the leader */
-	QD_WHY_OUT,	/* its machine has to be reset first */
-	QD_WHY_KEPT,	/* in maintenance: it runs on a node, or may, and is left alone */
+	QD_WHY_GAVE_UP,	    /* it failed there too often */
+	QD_WHY_LEAVES,	    /* the node is shutting down */
+	QD_WHY_OTHER,	    /* it does not know this group, or other groups than the leader */
+	QD_WHY_OUT,	    /* its machine has to be reset first */
+	QD_WHY_MAINTENANCE, /* in maintenance: it runs on a node, or may, and is left alone */
 	/* the leader: it is nowhere */
-	QD_WHY_UNSAID,	   /* not every member has said yet what it runs */
+	QD_WHY_UNREPORTED, /* not every member has said yet what it runs */
 	QD_WHY_BEHIND,	   /* the leader does not have the newest configuration yet */
 	QD_WHY_OUTSIDE,	   /* a node that is not here may still run it */
 	QD_WHY_NOT_WANTED, /* by the configuration */
@@ -53,21 +53,21 @@ enum qd_pull {
 };
 
 /* A leader's knowledge of a group, all of it learnt under its epoch. */
-struct qd_group_lead {
-	uint64_t said;	   /* members that have said it */
-	uint64_t may_run;  /* members at which something of it may run */
-	uint64_t stuck;	   /* those of them that cannot stop it */
-	uint64_t barred;   /* members that do not start it */
-	uint64_t gave_up;  /* because it failed there */
-	uint64_t other;	   /* because they have another configuration */
-	uint64_t keeps;	   /* they leave it alone */
-	uint64_t online;   /* all of it is, there, or all that has not failed for good */
-	uint64_t whole;	   /* those of them at which nothing has */
-	uint64_t waits;	   /* it is started in part there, and goes on by a new decision */
-	uint64_t forgiven; /* an operator has reset that; it holds until they are named again */
-	uint64_t rues;	   /* members whose last word was that they gave it up */
-	uint64_t reads;	   /* members whose access to its data disks is steady */
-	uint64_t lost;	   /* and those that have lost them */
+struct qd_group_plan {
+	uint64_t reported;    /* members that have said it */
+	uint64_t may_run;     /* members at which something of it may run */
+	uint64_t stuck;	      /* those of them that cannot stop it */
+	uint64_t banned;      /* members that do not start it */
+	uint64_t gave_up;     /* because it failed there */
+	uint64_t other;	      /* because they have another configuration */
+	uint64_t maintained;  /* they leave it alone */
+	uint64_t online;      /* all of it is, there, or all that has not failed for good */
+	uint64_t whole;	      /* those of them at which nothing has */
+	uint64_t waits;	      /* it is started in part there, and goes on by a new decision */
+	uint64_t cleared;     /* an operator has reset that; it holds until they are named again */
+	uint64_t said_failed; /* members whose last word was that they gave it up */
+	uint64_t reads;	      /* members whose access to its data disks is steady */
+	uint64_t lost;	      /* and those that have lost them */
 	uint64_t unaware; /* members that have not answered the last decision, which a person has asked for */
 	uint64_t claim;	  /* the highest token under which a member runs it ... */
 	uint32_t claimer; /* ... and which one */
@@ -76,7 +76,7 @@ struct qd_group_lead {
 	uint32_t target;  /* it goes there as soon as there is room: less important ones make it */
 	bool blocked;	  /* one that it runs after has no place: nobody makes room */
 	bool leaves;	  /* as soon as those that run after it have stopped */
-	bool lone;	  /* those that it is to be together with have gone on without it */
+	bool left_behind; /* those that it is to be together with have gone on without it */
 	enum qd_pull pull;
 	uint32_t back;	  /* it ran there until one stopped that it runs after */
 	uint64_t decided; /* number of that decision; 0: none yet */
@@ -90,8 +90,8 @@ struct qd_group_lead {
 	uint32_t from;	 /* it failed there, or with that node; 0: it begins anew */
 	/* for people */
 	uint64_t shuts_down; /* members that have said so */
-	struct qd_motive
-		motive; /* of the last stop that was decided, until the next decision that names a node */
+	struct qd_move_reason
+		move_reason; /* of the last stop that was decided, until the next decision that names a node */
 };
 
 /* What this node has counted while it led, over all its views. */
@@ -140,12 +140,12 @@ struct qd_group_slot {
 	uint32_t farm;		       /* the same number for all instances of one; 0: it is none */
 	uint32_t level;		       /* longest way from one to the next of those */
 	uint64_t came;		       /* nodes since it was decided about last */
-	uint32_t kept;	/* in maintenance on this node: left alone, with or without a lease; 0: none */
-	bool kept_ends; /* that node takes it over again; the others wait until it has */
-	bool again;	/* the runner is told anew whether it runs: it was left alone until now */
-	bool waits;	/* that node is this one, and does not know yet by which right it runs */
-	bool returns;	/* the same, and its runner has not answered the order that takes it back */
-	uint64_t sure;	/* epoch under which it was told last where the group belongs */
+	uint32_t maintenance;  /* in maintenance on this node: left alone, with or without a lease; 0: none */
+	bool maintenance_ends; /* that node takes it over again; the others wait until it has */
+	bool again;	       /* the runner is told anew whether it runs: it was left alone until now */
+	bool waits;	       /* that node is this one, and does not know yet by which right it runs */
+	bool returns;	       /* the same, and its runner has not answered the order that takes it back */
+	uint64_t sure;	       /* epoch under which it was told last where the group belongs */
 	/* at this node */
 	enum qd_group_is is;
 	uint64_t definition; /* `config` of the table by which the runner handles it; 0: it has not said so */
@@ -169,13 +169,13 @@ struct qd_group_slot {
 	bool inherited;		    /* with a lease that an earlier quorumd has given */
 	bool covered;		    /* it has left it stopping, under a lease that nobody has seen end */
 	bool offered;		    /* an earlier quorumd has started it; for the log, which clears it */
-	struct qd_mono barred_until;
+	struct qd_mono banned_until;
 	bool told;		   /* the leader knows `is` and `token`, unless it was lost */
 	struct qd_group_msg shown; /* the leader's last word about it, for people */
 	uint32_t move_to;	   /* by that word it stops to go to this node, as a person wants; 0 */
 	uint64_t move_token;	   /* of the word that has said so */
 	bool current;		   /* its reason is by the table that this node has */
-	struct qd_group_lead lead;
+	struct qd_group_plan plan;
 	struct qd_failovers failovers;
 	struct qd_bans bans;
 };
@@ -191,13 +191,13 @@ struct qd_groups {
 	bool seen;	  /* there was one */
 	uint32_t count;
 	uint64_t turn;	      /* of the last order to the runner */
-	bool looked;	      /* nothing of an earlier start runs: the runner has looked at every group */
+	bool probed;	      /* nothing of an earlier start runs: the runner has looked at every group */
 	uint64_t first_epoch; /* of the view that this node had installed when it began */
 	struct qd_mono old_lease_end; /* W from then: no lease of an earlier start lasts longer */
 	bool stepped;		      /* that is known */
 	uint64_t newest; /* decision about any group that was taken: one that comes anew takes no older one */
-	struct qd_node_lease right; /* as it was looked at last */
-	uint64_t led;		    /* epoch of everything in `lead`; 0: this node does not lead */
+	struct qd_node_lease lease; /* as it was looked at last */
+	uint64_t led;		    /* epoch of everything in `plan`; 0: this node does not lead */
 	uint64_t follows;	    /* the view whose leader `told` is about */
 	bool used_up;		    /* it needs the numbers of another one */
 	uint32_t top;		    /* the most decisions about one group in this view */
@@ -240,7 +240,7 @@ struct qd_group_slot *qd_groups_find(struct qd_groups *g, uint32_t id);
 uint32_t qd_groups_index(const struct qd_groups *g, uint32_t id);
 
 /* The leader's reason, as this node shows it. The second step of `maintenance off` relies on it: a reason from before the first
- * one is QD_WHY_UNSAID. */
+ * one is QD_WHY_UNREPORTED. */
 enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd_group_slot *s);
 
 const char *qd_group_why_text(enum qd_group_why why);

@@ -7,28 +7,28 @@ enum { FIRST_TARGET = 16 };
 
 _Static_assert((int)QD_GROUP_IS_COUNT <= (int)FIRST_TARGET, "no state is a target");
 
-void qd_move_tell(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_msg *word)
+void qd_move_encode(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_msg *word)
 {
 	if (word->node != 0 || word->is != QD_GROUP_IS_OFFLINE || s->move_to == 0 ||
-	    !qd_set_has(g->right.members, s->move_to))
+	    !qd_set_has(g->lease.members, s->move_to))
 		return;
-	const uint32_t value = FIRST_TARGET + qd_set_count(g->right.members & (qd_set_of(s->move_to) - 1));
+	const uint32_t value = FIRST_TARGET + qd_set_count(g->lease.members & (qd_set_of(s->move_to) - 1));
 	if (value < QD_GROUP_MSG_VALUES)
 		word->is = (uint8_t)value;
 }
 
 static uint32_t target_of(const struct qd_groups *g, const struct qd_group_msg *word)
 {
-	uint32_t to = qd_set_first(g->right.members);
+	uint32_t to = qd_set_first(g->lease.members);
 	for (uint32_t i = FIRST_TARGET; i < word->is && to != 0; i++)
-		to = qd_set_next(g->right.members, to);
+		to = qd_set_next(g->lease.members, to);
 	return to;
 }
 
-void qd_move_hear(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_msg *word)
+void qd_move_decode(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_msg *word)
 {
 	const bool has_target = word->node == 0 && word->is >= FIRST_TARGET;
-	const bool of_this_view = s->move_token > qd_epoch_counter(g->right.epoch) << 6;
+	const bool of_this_view = s->move_token > qd_epoch_counter(g->lease.epoch) << 6;
 	if ((word->token >= s->move_token || !of_this_view) && word->is != QD_GROUP_IS_STUCK) {
 		s->move_to = has_target ? target_of(g, word) : 0;
 		s->move_token = word->token;

@@ -3,13 +3,13 @@
 
 #include "base/assert.h"
 
-enum qd_reaction qd_reaction_to(const struct qd_reactions *rules, struct qd_mishap mishap)
+enum qd_reaction qd_reaction_to(const struct qd_reactions *rules, struct qd_fault fault)
 {
-	qd_assert((unsigned)mishap.cause < QD_CAUSE_COUNT);
+	qd_assert((unsigned)fault.cause < QD_CAUSE_COUNT);
 	for (uint32_t i = 0; i < QD_STATUS_RULES_MAX && rules->statuses[i] != 0; i++)
-		if (rules->statuses[i] == mishap.status)
+		if (rules->statuses[i] == fault.status)
 			return (enum qd_reaction)rules->by_status[i];
-	return (enum qd_reaction)rules->by_cause[mishap.cause];
+	return (enum qd_reaction)rules->by_cause[fault.cause];
 }
 
 bool qd_reactions_are_good(const struct qd_reactions *rules)

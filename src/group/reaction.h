@@ -20,16 +20,16 @@ enum qd_cause {
 };
 
 enum qd_reaction {
-	QD_REACT_UNSAID = 0, /* no rule: as QD_REACT_RESTART */
-	QD_REACT_RESTART,    /* restart_action and restart_threshold say what follows */
-	QD_REACT_MOVE,	     /* the group is given up on this node at once */
-	QD_REACT_WAIT,	     /* it is stopped, and started again and again; no failure is counted */
-	QD_REACT_STOP,	     /* it stays failed, and with it what needs it */
+	QD_REACT_UNSET = 0, /* no rule: as QD_REACT_RESTART */
+	QD_REACT_RESTART,   /* restart_action and restart_threshold say what follows */
+	QD_REACT_MOVE,	    /* the group is given up on this node at once */
+	QD_REACT_WAIT,	    /* it is stopped, and started again and again; no failure is counted */
+	QD_REACT_STOP,	    /* it stays failed, and with it what needs it */
 	QD_REACT_COUNT,
 };
 
 /* How something went wrong. */
-struct qd_mishap {
+struct qd_fault {
 	enum qd_cause cause;
 	uint8_t status; /* exit status of the agent or command; 0: none tells anything */
 	bool lasting; /* no retry mends it: what is to be started is not installed, or refuses its parameters */
@@ -51,7 +51,7 @@ struct qd_reactions {
 };
 
 /* The rule of its exit status, else that of its cause. */
-enum qd_reaction qd_reaction_to(const struct qd_reactions *rules, struct qd_mishap mishap);
+enum qd_reaction qd_reaction_to(const struct qd_reactions *rules, struct qd_fault fault);
 bool qd_reactions_are_good(const struct qd_reactions *rules);
 
 /* As the configuration has them. */

@@ -79,21 +79,21 @@ bool qd_stall_ended(struct qd_stall *s, uint64_t who, const struct qd_resource *
 	const bool excused = late && excuses(s, begun, limit, r->repeats, now);
 	if (online && !r->ended)
 		answered(s, who, begun, now);
-	else if (!excused && !(late && r->busy == QD_DO_LOOK)) /* else another one follows */
+	else if (!excused && !(late && r->busy == QD_DO_LOOKS_ALIVE)) /* else another one follows */
 		qd_stall_drop(s, who);
 	return excused;
 }
 
-static struct qd_mono half_time(const struct qd_ladder *l, uint32_t i)
+static struct qd_mono half_time(const struct qd_lifecycle *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
-	const bool checks = r->busy == QD_DO_LOOK || r->busy == QD_DO_CHECK;
+	const bool checks = r->busy == QD_DO_LOOKS_ALIVE || r->busy == QD_DO_CHECK;
 	if (!checks || r->state != QD_RESOURCE_ONLINE || r->compared.ns == r->busy_by.ns)
 		return QD_NEVER;
 	return earlier(r->busy_by, (uint64_t)l->rules[i].check_timeout.ns / 2);
 }
 
-bool qd_stall_calls_others(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now)
+bool qd_stall_calls_others(struct qd_stall *s, uint32_t group, struct qd_lifecycle *l, struct qd_mono now)
 {
 	bool calls = false;
 	for (uint32_t i = 0; i < l->count; i++) {
@@ -107,7 +107,7 @@ bool qd_stall_calls_others(struct qd_stall *s, uint32_t group, struct qd_ladder 
 	return calls;
 }
 
-struct qd_mono qd_stall_deadline(const struct qd_ladder *l)
+struct qd_mono qd_stall_deadline(const struct qd_lifecycle *l)
 {
 	struct qd_mono at = QD_NEVER;
 	for (uint32_t i = 0; i < l->count; i++)

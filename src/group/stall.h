@@ -4,7 +4,7 @@
 #ifndef QD_GROUP_STALL_H
 #define QD_GROUP_STALL_H
 
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 
 enum {
 	QD_STALL_REPEATS = 3, /* of one check in a row; services may hang together, too */
@@ -29,14 +29,14 @@ static inline uint64_t qd_stall_who(uint32_t group, uint32_t resource)
 
 /* A check of a resource that is online has begun. */
 void qd_stall_begun(struct qd_stall *s, uint64_t who, struct qd_mono now);
-/* It is over, and the ladder does not know yet; `limit`: its check_timeout. True: it ran into its limit, and that is the node's fault. */
+/* It is over, and the lifecycle does not know yet; `limit`: its check_timeout. True: it ran into its limit, and that is the node's fault. */
 bool qd_stall_ended(struct qd_stall *s, uint64_t who, const struct qd_resource *r, struct qd_span limit,
 		    struct qd_mono now);
 /* It is over, and has executed nothing. */
 void qd_stall_drop(struct qd_stall *s, uint64_t who);
 
 /* True, once for each, when a check of that group is half over: others are to be checked now, and not when they are due. */
-bool qd_stall_calls_others(struct qd_stall *s, uint32_t group, struct qd_ladder *l, struct qd_mono now);
-struct qd_mono qd_stall_deadline(const struct qd_ladder *l);
+bool qd_stall_calls_others(struct qd_stall *s, uint32_t group, struct qd_lifecycle *l, struct qd_mono now);
+struct qd_mono qd_stall_deadline(const struct qd_lifecycle *l);
 
 #endif

@@ -11,7 +11,7 @@ static void take_stop(struct qd_actions *out)
 }
 
 /* RIGHT_ENDED says that everything here has stopped. Without it the others wait W. */
-static void withhold_right_ended(struct qd_actions *out)
+static void withhold_lease_ended(struct qd_actions *out)
 {
 	for (uint32_t i = 0; i < out->count; i++) {
 		struct qd_action *a = &out->list[i];
@@ -23,37 +23,37 @@ static void withhold_right_ended(struct qd_actions *out)
 /* This node leads, and has disks taken before the time of those outside is over. */
 static bool is_recovering(const struct qd_groups *g)
 {
-	for (uint32_t i = 0; g->right.leads && i < g->count; i++)
-		if (g->slots[i].lead.early)
+	for (uint32_t i = 0; g->lease.leads && i < g->count; i++)
+		if (g->slots[i].plan.early)
 			return true;
 	return false;
 }
 
 static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 {
-	struct qd_mono at = g->right.leads ? g->round_at : QD_NEVER;
+	struct qd_mono at = g->lease.leads ? g->round_at : QD_NEVER;
 	if (g->plan_due != 0)
 		return QD_MONO_ZERO;
-	if (g->right.adopting && qd_mono_before(now, g->old_lease_end))
+	if (g->lease.adopting && qd_mono_before(now, g->old_lease_end))
 		at = qd_mono_min(at, g->old_lease_end);
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
-		const bool heard = s->told || g->right.leader == 0 || g->right.leader == g->node_id;
-		if (!heard || qd_here_is_due(g, s))
+		const bool heard = s->told || g->lease.leader == 0 || g->lease.leader == g->node_id;
+		if (!heard || qd_group_member_is_due(g, s))
 			return QD_MONO_ZERO;
-		if (s->barred_until.ns != 0)
-			at = qd_mono_min(at, s->barred_until);
+		if (s->banned_until.ns != 0)
+			at = qd_mono_min(at, s->banned_until);
 		const bool outside = s->shown.why == QD_WHY_OUTSIDE || s->shown.why == QD_WHY_USED ||
 				     s->shown.why == QD_WHY_TOGETHER || s->shown.why == QD_WHY_EARLY;
-		if (g->right.leads && outside && qd_mono_before(now, g->right.free_at))
-			at = qd_mono_min(at, g->right.free_at);
+		if (g->lease.leads && outside && qd_mono_before(now, g->lease.free_at))
+			at = qd_mono_min(at, g->lease.free_at);
 	}
 	return at;
 }
 
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
-	struct qd_groups_turn t = {.g = g, .now = ev->now, .look = n->config.times.poll, .out = out};
+	struct qd_groups_context t = {.g = g, .now = ev->now, .poll = n->config.times.poll, .out = out};
 	g->planned = 0;
 	if (!g->stepped) {
 		g->stepped = true;
@@ -63,9 +63,9 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	}
 	if (!n->cluster.config.has_groups) {
 		qd_node_step(n, ev, out);
-		qd_node_lease_get(n, &g->right);
+		qd_node_lease_get(n, &g->lease);
 		/* Who asks is told that there are none here; not while the one group runs, which may be one of them now. */
-		qd_groups_hear(&t, ev, n->for_groups && qd_group_is_stopped(&n->group));
+		qd_groups_receive(&t, ev, n->for_groups && qd_group_is_stopped(&n->group));
 		qd_node_address(n, out);
 		if (n->retires)
 			qd_node_has_groups(n);
@@ -76,22 +76,22 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 		qd_groups_report(&t, ev);
 	if (ev->kind == QD_EVENT_GROUP_IS && qd_adoption_waits(g))
 		qd_node_hurries(n);
-	qd_node_runs(n, qd_here_runs(g));
+	qd_node_runs(n, qd_group_member_runs(g));
 	qd_node_step(n, ev, out);
 	take_stop(out);
-	if (g->count == 0 && qd_here_may_have_leftovers(&t) && QD_RULE(LEAVES_EMPTY))
-		withhold_right_ended(out);
-	qd_node_lease_get(n, &g->right);
+	if (g->count == 0 && qd_group_member_may_have_leftovers(&t) && QD_RULE(LEAVES_EMPTY))
+		withhold_lease_ended(out);
+	qd_node_lease_get(n, &g->lease);
 	const bool adopts = qd_adoption_is_due(g, t.now);
 	if (adopts) {
-		g->looked = true;
+		g->probed = true;
 		qd_node_adopt(n);
-		qd_node_lease_get(n, &g->right);
+		qd_node_lease_get(n, &g->lease);
 	}
-	qd_groups_think(&t, ev, n->for_groups);
+	qd_groups_tick(&t, ev, n->for_groups);
 	if (is_recovering(g))
 		qd_node_takes_over(n);
-	if (g->used_up && g->right.leads)
+	if (g->used_up && g->lease.leads)
 		qd_node_next_view(n);
 	qd_node_address(n, out);
 	g->next = adopts && !n->adopting ? QD_MONO_ZERO : next_of(g, t.now);
@@ -102,7 +102,7 @@ struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_nod
 	if (!n->cluster.config.has_groups)
 		return qd_node_deadline(n);
 	/* The node has not heard yet that something runs, or that nothing does any more. */
-	const bool knows = qd_here_runs(g) != qd_group_is_stopped(&n->group);
+	const bool knows = qd_group_member_runs(g) != qd_group_is_stopped(&n->group);
 	return knows || n->arbiter.state == QD_ARB_RESET ? qd_mono_min(g->next, qd_node_deadline(n))
 							 : QD_MONO_ZERO;
 }

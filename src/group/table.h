@@ -7,7 +7,7 @@
 
 #include "base/assert.h"
 #include "base/nodeset.h"
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 
 #include <stddef.h>
 
@@ -83,9 +83,9 @@ struct qd_table_group {
 	struct qd_span failed_for; /* a node that gave it up is not chosen for so long */
 	struct qd_span failover_period;
 	int64_t failover_threshold;
-	uint32_t failback; /* hours of the day in which it goes back to a better owner, a bit each */
-	uint8_t kept;	   /* in maintenance: it runs on this node, and is left alone; 0: it is not */
-	uint8_t kept_ends; /* that node takes it over again; the others wait until it has */
+	uint32_t failback;	  /* hours of the day in which it goes back to a better owner, a bit each */
+	uint8_t maintenance;	  /* in maintenance: it runs on this node, and is left alone; 0: it is not */
+	uint8_t maintenance_ends; /* that node takes it over again; the others wait until it has */
 	uint16_t priority;
 	struct qd_groups_set apart;    /* never on one node with these, nor these with it */
 	struct qd_groups_set after;    /* runs only while these are online; without a circle */
@@ -104,9 +104,9 @@ struct qd_table {
 	uint32_t group_count;
 	uint32_t resource_count;
 	uint32_t text_bytes;
-	uint16_t node;	   /* that works with it */
-	uint16_t kept_min; /* in maintenance without quorumd: stopped after so many minutes */
-	uint64_t config;   /* first 8 bytes of the digest of the configuration that it is of */
+	uint16_t node;		  /* that works with it */
+	uint16_t maintenance_min; /* in maintenance without quorumd: stopped after so many minutes */
+	uint64_t config;	  /* first 8 bytes of the digest of the configuration that it is of */
 	uint32_t
 		scripts; /* that the configuration carries: of each its id, "SHA256/NAME", then its text; "" ends them */
 	uint32_t unused;
@@ -165,9 +165,9 @@ const char *qd_script_text(const char *id);
 const char *qd_script_next(const char *id);
 
 /* In maintenance here: left alone. */
-static inline bool qd_table_keeps(const struct qd_table *t, const struct qd_table_group *g)
+static inline bool qd_table_in_maintenance(const struct qd_table *t, const struct qd_table_group *g)
 {
-	return g->kept != 0 && g->kept == t->node && g->kept_ends == 0;
+	return g->maintenance != 0 && g->maintenance == t->node && g->maintenance_ends == 0;
 }
 
 /* Every offset, index and number is one that may be used, and the text ends with a NUL. */

@@ -12,7 +12,7 @@ bool qd_apply_begins_maintenance(const struct qd_table *old, const struct qd_tab
 	for (uint32_t i = 0; i < fresh->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(fresh)[i];
 		const struct qd_table_group *was = qd_table_find(old, g->id);
-		if (g->kept == 0 || (was != NULL && was->kept != 0))
+		if (g->maintenance == 0 || (was != NULL && was->maintenance != 0))
 			continue;
 		(void)snprintf(why, QD_VERB_WHY_MAX,
 			       "groups.%s.maintenance: remove this key; \"quorumctl maintenance on\" sets it",

@@ -227,7 +227,7 @@ static bool forget_failback(struct qd_draft *d)
 bool qd_draft_forget_owner(struct qd_draft *d)
 {
 	for (uint32_t i = 0; i < d->groups->group_count; i++)
-		if (group_at(d, i)->kept == d->node)
+		if (group_at(d, i)->maintenance == d->node)
 			return qd_draft_refuse(
 				d, QD_RESULT_REFUSED,
 				"it has groups in maintenance: \"quorumctl maintenance off %s\" first",
@@ -247,10 +247,10 @@ static bool is_concerned(const struct qd_draft *d, const struct qd_table_group *
 {
 	/* The second step leaves alone what was put into maintenance again since the first. */
 	if (d->verb == QD_VERB_MAINTENANCE_OFF)
-		return g->kept == d->node && (d->at_once || d->ending == (g->kept_ends == 0));
+		return g->maintenance == d->node && (d->at_once || d->ending == (g->maintenance_ends == 0));
 	const json_t *now = qd_shown_find(d->shown, text_of(d, g->name));
 	return strcmp(qd_text_at(now, "node"), d->conf.nodes[d->node].name) == 0 &&
-	       (g->kept != d->node || g->kept_ends != 0);
+	       (g->maintenance != d->node || g->maintenance_ends != 0);
 }
 
 bool qd_draft_maintenance(struct qd_draft *d)

@@ -239,7 +239,8 @@ static bool has_taken(const struct qd_job *j, const json_t *groups)
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(t)[i];
 		const json_t *shown = qd_shown_find(groups, qd_table_text(t, g->name));
-		if (g->kept == j->draft->node && strcmp(qd_text_at(shown, "maintenance"), node_of(j)) != 0)
+		if (g->maintenance == j->draft->node &&
+		    strcmp(qd_text_at(shown, "maintenance"), node_of(j)) != 0)
 			return false;
 	}
 	return true;

@@ -18,7 +18,7 @@ struct qd_scout_slate {
 	_Atomic bool done;	    /* the rest is written */
 	struct qd_span cost;	    /* of the processor's time, with all that it has started */
 	struct qd_standby_told found;
-	uint32_t objections; /* for qd_ladder_probed() */
+	uint32_t objections; /* for qd_lifecycle_probed() */
 };
 
 struct qd_scout_errand {

@@ -77,7 +77,7 @@ static void groups_of(const struct ex_world *w, const struct ex_limits *l, uint3
 			add(list, EX_DOWN, id, i);
 		else if (s->runs[i] && may(w, l, EX_BUDGET_FAILS))
 			add(list, EX_FAIL, id, i);
-		if (s->g.right.leads && may(w, l, EX_BUDGET_MOVES))
+		if (s->g.lease.leads && may(w, l, EX_BUDGET_MOVES))
 			add(list, EX_MOVE, id, i);
 	}
 }

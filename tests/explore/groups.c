@@ -39,7 +39,7 @@ void ex_groups_boot(struct ex_world *w, const struct ex_limits *l, uint32_t id)
 	s->stopping = true; /* what an earlier start left */
 }
 
-static void report(struct qd_groups_turn *t, uint32_t group, enum qd_group_is is)
+static void report(struct qd_groups_context *t, uint32_t group, enum qd_group_is is)
 {
 	struct qd_event ev = {.kind = QD_EVENT_GROUP_IS};
 	ev.u.group_is.group = group + 1;
@@ -60,18 +60,18 @@ static enum qd_group_is truth(const struct ex_side *s, uint32_t group)
 void ex_groups_think(struct ex_world *w, struct ex_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
 	struct ex_side *s = &w->side[n->c.config.node_id - 1];
-	struct qd_groups_turn t = {
-		.g = &s->g, .now = w->now, .look = qd_span_mul(ex_times()->renew, QUIET), .out = out};
+	struct qd_groups_context t = {
+		.g = &s->g, .now = w->now, .poll = qd_span_mul(ex_times()->renew, QUIET), .out = out};
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++)
 		if (truth(s, i) != s->g.slots[i].is)
 			report(&t, i, truth(s, i));
-	if (!qd_here_runs(&s->g))
+	if (!qd_group_member_runs(&s->g))
 		s->stopping = false;
 	else if (!qd_cluster_lease_runs(&n->c, w->now) || n->c.interrupted || n->c.leaving)
 		s->stopping = true;
-	qd_node_lease_of_views(&n->c, w->now, s->stopping, &s->g.right);
-	qd_groups_think(&t, ev, true);
-	n->runs = qd_here_runs(&s->g);
+	qd_node_lease_of_views(&n->c, w->now, s->stopping, &s->g.lease);
+	qd_groups_tick(&t, ev, true);
+	n->runs = qd_group_member_runs(&s->g);
 }
 
 static bool runs_somewhere(const struct ex_world *w, const struct ex_limits *l, uint32_t group)
@@ -109,7 +109,7 @@ const char *ex_groups_order(struct ex_world *w, const struct ex_limits *l, struc
 bool ex_groups_due(const struct ex_world *w, const struct ex_node *n)
 {
 	const struct ex_side *s = &w->side[n->c.config.node_id - 1];
-	bool due = n->runs != qd_here_runs(&s->g);
+	bool due = n->runs != qd_group_member_runs(&s->g);
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++)
 		due = due || truth(s, i) != s->g.slots[i].is;
 	return due;
@@ -124,7 +124,7 @@ void ex_groups_down(struct ex_world *w, uint32_t id, uint32_t group, bool fails)
 {
 	struct ex_side *s = &w->side[id - 1];
 	static struct qd_actions none;
-	struct qd_groups_turn t = {.g = &s->g, .now = w->now, .out = &none};
+	struct qd_groups_context t = {.g = &s->g, .now = w->now, .out = &none};
 	if (fails)
 		w->used[EX_BUDGET_FAILS]++;
 	s->runs[group] = false;

@@ -137,15 +137,15 @@ static void eat_side(struct sink *s, const struct ex_world *w, const struct ex_s
 	g.next = QD_MONO_ZERO;
 	g.round_at.ns = qd_mono_reached(w->now, g.round_at);
 	g.spread_by = QD_MONO_ZERO;
-	memset(&g.right, 0, sizeof(g.right));
+	memset(&g.lease, 0, sizeof(g.lease));
 	for (uint32_t i = 0; i < g.count; i++) {
 		g.slots[i].turn = g.slots[i].turn != 0;
-		g.slots[i].barred_until.ns = g.slots[i].barred_until.ns != 0;
+		g.slots[i].banned_until.ns = g.slots[i].banned_until.ns != 0;
 		g.slots[i].bans.stable_at = QD_MONO_ZERO; /* beyond every search */
-		g.slots[i].lead.shuts_down = 0;		  /* both are for people */
-		g.slots[i].lead.motive = (struct qd_motive){0};
+		g.slots[i].plan.shuts_down = 0;		  /* both are for people */
+		g.slots[i].plan.move_reason = (struct qd_move_reason){0};
 		if (g.led == 0)
-			memset(&g.slots[i].lead, 0, sizeof(g.slots[i].lead));
+			memset(&g.slots[i].plan, 0, sizeof(g.slots[i].plan));
 	}
 	eat_bytes(s, &g, sizeof(g));
 	eat(s, (uint64_t)side->stopping | (uint64_t)side->runs[0] << 1 | (uint64_t)side->runs[1] << 2);

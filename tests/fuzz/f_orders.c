@@ -81,7 +81,7 @@ static struct order choose(uint8_t byte, const struct qd_conf *conf, const struc
 		o.verb = QD_VERB_MAINTENANCE_ON;
 		o.reverse = QD_VERB_MAINTENANCE_OFF;
 		for (uint32_t i = 0; i < t->group_count; i++)
-			o.reverse = qd_table_groups(t)[i].kept == 0 ? o.reverse : QD_VERB_NONE;
+			o.reverse = qd_table_groups(t)[i].maintenance == 0 ? o.reverse : QD_VERB_NONE;
 	} else if (byte % KINDS == 5) {
 		o.key[0] = '\0';
 		o.verb = which % 4 < 2 ? QD_VERB_MAINTENANCE_OFF : QD_VERB_NODE_REMOVE;

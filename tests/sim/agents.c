@@ -122,7 +122,7 @@ static enum qd_resource_did answer_of(struct sim_part *p)
 		return QD_DID_BAD;
 	if (p->busy == QD_DO_CHECK)
 		return p->runs ? QD_DID_GOOD : QD_DID_STOPPED;
-	if (p->busy == QD_DO_LOOK)
+	if (p->busy == QD_DO_LOOKS_ALIVE)
 		return p->runs ? QD_DID_GOOD : QD_DID_BAD;
 	return p->fails && !p->lies ? QD_DID_BAD : p->waits ? QD_DID_WAITS : QD_DID_GOOD;
 }
@@ -140,13 +140,13 @@ void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 	const bool starts = r->state == QD_RESOURCE_STARTING;
 	const bool up = starts || r->state == QD_RESOURCE_ONLINE;
 	const bool fatal = starts && did == QD_DID_BAD && s->t / SIM_MS % 2 == 0;
-	struct qd_mishap mishap = {.cause = starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
-				   .status = fatal ? SIM_FATAL_STATUS : 0};
+	struct qd_fault mishap = {.cause = starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
+				  .status = fatal ? SIM_FATAL_STATUS : 0};
 	blame_answer(s, m, group, part, &mishap);
 	mishap.starved = qd_disk_access_is_troubled(data_paths_access(s, m, group));
 	p->busy = QD_DO_NONE;
 	p->done_at = SIM_NEVER;
-	qd_ladder_done(&w->ladder, part, did, mishap, (struct qd_mono){host_local(s, m)});
+	qd_lifecycle_done(&w->ladder, part, did, mishap, (struct qd_mono){host_local(s, m)});
 	if (up && r->waits)
 		p->again_at = host_local(s, m) + QD_WAIT_MS * SIM_MS;
 	if (fatal && s->room.rules[group][part].on_failure.statuses[0] != 0 && !w->ladder.given_up)

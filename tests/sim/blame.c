@@ -9,7 +9,7 @@ enum { STALL_PAUSE_S = 10, PROBE_S = 5 };
 
 static bool is_check(enum qd_resource_do what)
 {
-	return what == QD_DO_LOOK || what == QD_DO_CHECK;
+	return what == QD_DO_LOOKS_ALIVE || what == QD_DO_CHECK;
 }
 
 static bool strikes(struct sim *s, const struct sim_machine *m, enum sim_fault f, uint32_t group)
@@ -29,9 +29,9 @@ static bool has_outage(const struct sim *s, uint32_t group)
 static bool has_company(const struct sim *s, const struct sim_machine *m, const struct qd_resource *self)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const struct qd_ladder *l = &m->works.list[i].ladder;
+		const struct qd_lifecycle *l = &m->works.list[i].ladder;
 		const bool silent = data_paths_has_disk(s, i) && s->t < m->works.paths.silent_until_t;
-		for (uint32_t k = 0; k < l->count && !l->kept && !l->suspended && !silent; k++)
+		for (uint32_t k = 0; k < l->count && !l->maintenance && !l->suspended && !silent; k++)
 			if (&l->resources[k] != self && l->resources[k].state == QD_RESOURCE_ONLINE &&
 			    l->resources[k].repeats == 0)
 				return true;
@@ -82,10 +82,10 @@ void blame_ask(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t pa
 }
 
 void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
-		  struct qd_mishap *mishap)
+		  struct qd_fault *mishap)
 {
 	struct sim_blame *b = &m->works.blame;
-	const struct qd_ladder *l = &m->works.list[group].ladder;
+	const struct qd_lifecycle *l = &m->works.list[group].ladder;
 	const struct qd_resource *r = &l->resources[part];
 	const struct sim_part *p = &m->works.list[group].parts[part];
 	const struct qd_mono now = {host_local(s, m)};
@@ -106,9 +106,10 @@ void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t
 		sim_fail(s, "G18: machine %u stalls, and blames group %" PRIu32, m->index, group);
 }
 
-static bool awaits_probe(const struct sim *s, const struct qd_ladder *l, uint32_t group)
+static bool awaits_probe(const struct sim *s, const struct qd_lifecycle *l, uint32_t group)
 {
-	return qd_ladder_is(l) == QD_GROUP_IS_FAILED && (l->blame.objections > 0 || has_outage(s, group));
+	return qd_lifecycle_group_state(l) == QD_GROUP_IS_FAILED &&
+	       (l->blame.objections > 0 || has_outage(s, group));
 }
 
 void blame_tick(struct sim *s, struct sim_machine *m)
@@ -119,22 +120,22 @@ void blame_tick(struct sim *s, struct sim_machine *m)
 	uint32_t others = 0;
 	b->probe_at = probes ? now.ns + PROBE_S * SIM_S : b->probe_at;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		struct qd_ladder *l = &m->works.list[i].ladder;
+		struct qd_lifecycle *l = &m->works.list[i].ladder;
 		others = qd_stall_calls_others(&b->stall, i, l, now) ? QD_STALL_OTHERS : others;
 		if (!probes || !awaits_probe(s, l, i))
 			continue;
-		qd_ladder_probed(l, has_outage(s, i) ? QD_PROBE_REFUSES : 0, now);
+		qd_lifecycle_probed(l, has_outage(s, i) ? QD_PROBE_REFUSES : 0, now);
 		s->c.groups.reasons[i].reset = s->c.groups.reasons[i].reset || !l->given_up;
 	}
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		others -= qd_ladder_check_now(&m->works.list[i].ladder, UINT64_MAX, others, now);
+		others -= qd_lifecycle_check_now(&m->works.list[i].ladder, UINT64_MAX, others, now);
 }
 
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m)
 {
 	uint64_t at = SIM_NEVER;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const struct qd_ladder *l = &m->works.list[i].ladder;
+		const struct qd_lifecycle *l = &m->works.list[i].ladder;
 		const uint64_t due =
 			awaits_probe(s, l, i) ? m->works.blame.probe_at : qd_stall_deadline(l).ns;
 		at = due < at ? due : at;

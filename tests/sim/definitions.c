@@ -28,24 +28,24 @@ bool definitions_differ(const struct sim *s, const struct sim_machine *m, uint32
 static bool exchange_disk(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
-	struct qd_ladder *l = &w->ladder;
+	struct qd_lifecycle *l = &w->ladder;
 	const struct qd_mono now = {host_local(s, m)};
-	if (!l->wanted || l->given_up || l->kept || l->adopts)
+	if (!l->wanted || l->given_up || l->maintenance || l->adopts)
 		return false;
 	if (l->held == 0) {
-		qd_ladder_hold(l, 1, now);
+		qd_lifecycle_hold(l, 1, now);
 		works_take_asks(s, m, group);
 	}
-	if (l->suspended || !qd_ladder_has_room(l) || w->parts[0].busy != QD_DO_NONE)
+	if (l->suspended || !qd_lifecycle_has_room(l) || w->parts[0].busy != QD_DO_NONE)
 		return false;
-	const struct qd_ladder old = *l;
+	const struct qd_lifecycle old = *l;
 	uint32_t from[SIM_PARTS_MAX] = {QD_RESOURCES_MAX};
 	for (uint32_t i = 1; i < old.count; i++)
 		from[i] = i;
 	w->parts[0].again_at = 0;
 	w->token_is_old = true;
-	qd_ladder_renew(l, &old, s->room.rules[group], from, old.count, now);
-	qd_ladder_gain_disk(l);
+	qd_lifecycle_renew(l, &old, s->room.rules[group], from, old.count, now);
+	qd_lifecycle_gain_disk(l);
 	return true;
 }
 
@@ -57,12 +57,12 @@ void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 	if (m->works.alone || m->works.replaced_t != 0)
 		return;
 	if (w->ladder.held != 0 && (!has || !w->ladder.wanted || w->ladder.given_up)) {
-		qd_ladder_hold(&w->ladder, 0, (struct qd_mono){host_local(s, m)});
+		qd_lifecycle_hold(&w->ladder, 0, (struct qd_mono){host_local(s, m)});
 		works_take_asks(s, m, group);
 	}
 	if (has == w->shared && w->definition == texts_applied_digest(m))
 		return;
-	const enum qd_group_is is = qd_ladder_is(&w->ladder);
+	const enum qd_group_is is = qd_lifecycle_group_state(&w->ladder);
 	const bool down = is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
 	const bool gains = has && !w->shared;
 	if (!down && ((w->shared && !has) || !texts_has_group(s, text, group)))
@@ -72,7 +72,7 @@ void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 	w->definition = texts_applied_digest(m);
 	/* Only what is to run starts it. */
 	const bool starts =
-		w->ladder.wanted && !w->ladder.kept && !w->ladder.suspended && !w->ladder.given_up;
+		w->ladder.wanted && !w->ladder.maintenance && !w->ladder.suspended && !w->ladder.given_up;
 	w->shared = has && (w->shared || starts || down);
 	works_take_asks(s, m, group);
 	if (gains)

@@ -33,7 +33,7 @@ static void set_present(const struct sim *s, struct sim_text *text, uint32_t gro
 	const uint32_t bit = 1u << (s->c.groups.count - 1 - group);
 	text->lacks = (uint8_t)(present ? text->lacks & ~bit : text->lacks | bit);
 	if (!present)
-		text->kept[group] = text->kept_ends[group] = 0;
+		text->kept[group] = text->maintenance_ends[group] = 0;
 }
 
 static uint32_t twin_of(const struct sim *s, uint32_t group)
@@ -149,7 +149,7 @@ static void ask(struct sim *s, struct sim_machine *at)
 	s->cover->renamed += done && w.what == SIM_EDIT_RENAME;
 	if (done)
 		wish(s, w.then, w.then_which);
-	else if (w.what == SIM_EDIT_GIVE && at->groups.right.leads && sim_chance(s, 32))
+	else if (w.what == SIM_EDIT_GIVE && at->groups.lease.leads && sim_chance(s, 32))
 		moves_by_hand(s, at); /* on its way a group is down everywhere */
 	else
 		trap(s);

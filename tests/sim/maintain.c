@@ -17,7 +17,7 @@ bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32
 static bool has_begun_to_end(const struct sim *s, const struct sim_text *text, uint32_t node)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		if (text->kept[i] == node && text->kept_ends[i] == 0)
+		if (text->kept[i] == node && text->maintenance_ends[i] == 0)
 			return false;
 	return true;
 }
@@ -27,8 +27,8 @@ static const struct qd_group_msg *shown_at(const struct sim *s, struct sim_machi
 {
 	const struct qd_group_slot *slot = qd_groups_find(&at->groups, s->c.groups.ids[group]);
 	const bool told =
-		slot != NULL && slot->known && (at->groups.right.leader != 0 || at->groups.right.held);
-	return told && qd_groups_shown_why(&at->groups, slot) != QD_WHY_UNSAID ? &slot->shown : NULL;
+		slot != NULL && slot->known && (at->groups.lease.leader != 0 || at->groups.lease.held);
+	return told && qd_groups_shown_why(&at->groups, slot) != QD_WHY_UNREPORTED ? &slot->shown : NULL;
 }
 
 static bool is_about(const struct sim *s, struct sim_machine *at, uint32_t group, uint32_t node,
@@ -49,7 +49,7 @@ static void change(struct sim *s, struct sim_machine *at, uint32_t node, enum st
 		if (!is_about(s, at, i, node, step))
 			continue;
 		text.kept[i] = step == STEP_OFF ? 0 : (uint8_t)node;
-		text.kept_ends[i] = step == STEP_ENDING;
+		text.maintenance_ends[i] = step == STEP_ENDING;
 	}
 	if (memcmp(&text, texts_in_force(s, at), sizeof(text)) == 0 ||
 	    !operator_submit(s, at, &text, is_off ? node : 0))
@@ -65,7 +65,8 @@ static bool cares_again(const struct sim *s, struct sim_machine *at, uint32_t no
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const struct qd_group_msg *word = shown_at(s, at, i);
 		const bool shown = texts_applied(s, at)->kept[i] == node;
-		if (shown ? word == NULL || word->why == QD_WHY_KEPT : texts_in_force(s, at)->kept[i] == node)
+		if (shown ? word == NULL || word->why == QD_WHY_MAINTENANCE
+			  : texts_in_force(s, at)->kept[i] == node)
 			return false;
 	}
 	return true;
@@ -84,7 +85,7 @@ static void end(struct sim *s, struct sim_machine *at, uint32_t node)
 /* The last step without the wait for it, or with --is-off of a node that the leader knows to live. */
 static void end_rashly(struct sim *s, struct sim_machine *at, uint32_t node)
 {
-	const bool seen = at->groups.right.leads && qd_set_has(at->groups.right.members, node);
+	const bool seen = at->groups.lease.leads && qd_set_has(at->groups.lease.members, node);
 	const uint32_t bodies = s->c.facts.bodies;
 	change(s, at, node, STEP_OFF, seen && sim_chance(s, 192));
 	if (s->c.facts.bodies != bodies && sim_chance(s, 192))
@@ -103,7 +104,7 @@ static void begin_or_end(struct sim *s, struct sim_machine *at)
 {
 	const uint32_t node = (uint32_t)sim_below(s, s->o.nodes) + 1;
 	const bool keeps = maintain_keeps_any(s, texts_in_force(s, at), node);
-	if (keeps && sim_chance(s, qd_set_has(at->groups.right.members, node) ? 64 : 192))
+	if (keeps && sim_chance(s, qd_set_has(at->groups.lease.members, node) ? 64 : 192))
 		end_rashly(s, at, node);
 	else if (keeps && sim_chance(s, 224))
 		end(s, at, node);
@@ -129,7 +130,7 @@ void maintain_look(struct sim *s)
 	}
 	if (s->healed || !at->process || moves_is_watched(s))
 		return;
-	if (s->o.seed % 2 == 1 && at->groups.right.leads && fault_on(s, SIM_FAULT_CRASH) && sim_chance(s, 32))
+	if (s->o.seed % 2 == 1 && at->groups.lease.leads && fault_on(s, SIM_FAULT_CRASH) && sim_chance(s, 32))
 		moves_by_hand(s, at);
 	if (at->process)
 		edits_look(s, at);

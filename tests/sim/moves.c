@@ -57,16 +57,16 @@ static bool is_plain(const struct sim *s, uint32_t group)
 static void trap(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	struct sim_groups *c = &s->c.groups;
-	const uint32_t leader = m->groups.right.leader;
+	const uint32_t leader = m->groups.lease.leader;
 	if (leader == 0 || moves_is_watched(s) || is_related(s, group) || !fault_on(s, SIM_FAULT_CRASH))
 		return;
 	const struct qd_group_slot *slot = qd_groups_find(&s->machines[leader - 1].groups, c->ids[group]);
-	if (slot == NULL || slot->move_to == 0 || slot->lead.node != 0 || !sim_chance(s, 192))
+	if (slot == NULL || slot->move_to == 0 || slot->plan.node != 0 || !sim_chance(s, 192))
 		return;
 	c->sent = (struct sim_sent){.group = group,
 				    .to = slot->move_to,
 				    .source = m->index,
-				    .token = slot->lead.decided,
+				    .token = slot->plan.decided,
 				    .t = s->t};
 	fault_count(s, SIM_FAULT_CRASH, m->index, 0);
 	sim_push(s, s->t + sim_between(s, 1, DIES_WITHIN_MS) * SIM_MS, SIM_EV_CRASH, m->index, 0, 0);
@@ -88,8 +88,8 @@ void moves_note_death(struct sim *s, const struct sim_machine *m)
 			qd_groups_find(&other->groups, s->c.groups.ids[sent->group]);
 		const bool heard = other->process && slot != NULL && slot->shown.token == sent->token &&
 				   slot->shown.is == QD_GROUP_IS_OFFLINE &&
-				   other->groups.right.epoch == m->groups.right.epoch &&
-				   qd_set_has(other->groups.right.members, sent->to);
+				   other->groups.lease.epoch == m->groups.lease.epoch &&
+				   qd_set_has(other->groups.lease.members, sent->to);
 		sent->to = (other == m ? slot != NULL && slot->shown.token == sent->token : heard) ? sent->to
 												   : 0;
 	}
@@ -102,21 +102,22 @@ void moves_note_death(struct sim *s, const struct sim_machine *m)
 void moves_check_target(struct sim *s, struct sim_machine *m)
 {
 	const struct sim_sent sent = s->c.groups.sent;
-	const struct qd_node_lease *right = &m->groups.right;
+	const struct qd_node_lease *right = &m->groups.lease;
 	if (!sent.due || !right->leads)
 		return;
 	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[sent.group]);
-	if (slot != NULL && slot->lead.node == 0)
+	if (slot != NULL && slot->plan.node == 0)
 		return;
 	s->c.groups.sent = (struct sim_sent){0};
 	if (slot == NULL || s->cover->views > sent.views + 1 || m->down_t >= sent.t ||
-	    s->c.facts.bodies != sent.bodies || slot->lead.claimer != 0 || slot->kept != 0 || !slot->wanted ||
-	    !qd_set_has(right->members & ~right->paused & ~slot->lead.barred & ~slot->lead.lost, sent.to))
+	    s->c.facts.bodies != sent.bodies || slot->plan.claimer != 0 || slot->maintenance != 0 ||
+	    !slot->wanted ||
+	    !qd_set_has(right->members & ~right->paused & ~slot->plan.banned & ~slot->plan.lost, sent.to))
 		return;
 	s->cover->moves_orphaned++;
-	if (slot->lead.node != sent.to)
+	if (slot->plan.node != sent.to)
 		sim_fail(s, "G24: group %" PRIu32 " was sent to node %" PRIu32 ", and goes to node %" PRIu32,
-			 sent.group, sent.to, slot->lead.node);
+			 sent.group, sent.to, slot->plan.node);
 }
 
 /* ------------------------------------------------ G6 and G7 */
@@ -129,7 +130,7 @@ static bool has_to_stop(const struct qd_node_lease *right)
 /* An order is judged by what its node knew when it gave it. For the leader a start has been tried, also if no runner hears of it. */
 void moves_note_queued(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_action *a)
 {
-	if (has_to_stop(&m->groups.right))
+	if (has_to_stop(&m->groups.lease))
 		m->works.list[group].forced_turn = a->u.run.turn;
 	if (a->kind == QD_ACTION_RUN && !a->u.run.pause && s->c.groups.start[group].machine != m->index) {
 		moves_check_start(s, m, group);
@@ -141,10 +142,11 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 {
 	const struct sim_groups *c = &s->c.groups;
 	const struct sim_moves *v = &c->reasons[group];
-	const struct qd_node_lease *right = &m->groups.right;
+	const struct qd_node_lease *right = &m->groups.lease;
 	trap(s, m, group);
-	if (qd_ladder_is(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE || !is_plain(s, group) ||
-	    has_to_stop(right) || m->works.list[group].forced_turn == m->works.list[group].turn)
+	if (qd_lifecycle_group_state(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE ||
+	    !is_plain(s, group) || has_to_stop(right) ||
+	    m->works.list[group].forced_turn == m->works.list[group].turn)
 		return;
 	/* Its lease had ended, and the others went on without this node; a runner that was away hears of it only now. */
 	if (m->works.list[group].ladder.suspended && m->works.list[group].breaks != right->breaks)
@@ -185,7 +187,7 @@ void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t grou
 	if (last->machine == m->index && last->life == m->life)
 		sim_fail(s, "G7: node %u starts group %" PRIu32 ", which it has just given up", m->node_id,
 			 group);
-	else if (v->failover_threshold == 0 && last->epoch == m->groups.right.epoch && !v->moved &&
+	else if (v->failover_threshold == 0 && last->epoch == m->groups.lease.epoch && !v->moved &&
 		 s->c.groups.failback[group] == 0 && s->c.groups.drained == 0)
 		sim_fail(s, "G7: group %" PRIu32 " fails over, which its threshold forbids", group);
 }

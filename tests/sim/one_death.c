@@ -86,7 +86,7 @@ static void restart(struct sim *s, struct sim_machine *m)
 static void make_history(struct sim *s)
 {
 	struct sim_machine *any = &s->machines[sim_below(s, s->o.machines)];
-	const uint32_t leader = s->machines[0].groups.right.leader;
+	const uint32_t leader = s->machines[0].groups.lease.leader;
 	s->c.facts.death.has_history = true;
 	if (s->o.c.one_restart && sim_chance(s, 96)) {
 		any->dead = true;
@@ -105,7 +105,7 @@ static void make_history(struct sim *s)
 /* Mostly the leader: the others' leases come from it. */
 static struct sim_machine *choose_victim(struct sim *s)
 {
-	const uint32_t leader = s->machines[0].groups.right.leader;
+	const uint32_t leader = s->machines[0].groups.lease.leader;
 	const uint32_t any = (uint32_t)sim_below(s, s->o.machines);
 	return &s->machines[leader != 0 && sim_chance(s, 160) ? leader - 1 : any];
 }
@@ -133,9 +133,9 @@ static void restart_one(struct sim *s)
 	struct sim_machine *m = &s->machines[sim_below(s, s->o.machines)];
 	if (m->dead)
 		m = &s->machines[(m->index + 1) % s->o.machines];
-	if (!d->has_moved && m->groups.right.leader != 0) {
+	if (!d->has_moved && m->groups.lease.leader != 0) {
 		struct qd_event ev = {0};
-		struct sim_machine *leader = &s->machines[m->groups.right.leader - 1];
+		struct sim_machine *leader = &s->machines[m->groups.lease.leader - 1];
 		d->has_moved = true;
 		if (sim_chance(s, 64) || !operator_may_ask(s, leader, false))
 			return;
@@ -157,7 +157,7 @@ static void cut_power(struct sim *s)
 	struct sim_machine *victim = choose_victim(s);
 	d->t = s->t;
 	d->machine = victim->index;
-	d->of_leader = victim->groups.right.leads;
+	d->of_leader = victim->groups.lease.leads;
 	for (uint32_t g = 0; g < c->count; g++) {
 		if (c->online_t[g] == SIM_NEVER)
 			sim_fail(s, "I6: group %" PRIu32 " is not online in a calm cluster", g);
@@ -179,7 +179,7 @@ static void check_leases(struct sim *s)
 		const struct sim_machine *m = &s->machines[i];
 		if (m->dead || (s->o.c.one_restart && i == s->c.facts.death.machine))
 			continue;
-		if (!m->process || !m->groups.right.held || host_local(s, m) >= m->works.begin_stop)
+		if (!m->process || !m->groups.lease.held || host_local(s, m) >= m->works.begin_stop)
 			sim_fail(s,
 				 "D1: the lease of node %u lapses %" PRIu64 " ms after the death of node %u",
 				 m->node_id, (s->t - s->c.facts.death.t) / SIM_MS,

@@ -104,7 +104,7 @@ static bool ask(struct sim *s, struct sim_machine *m, struct qd_tag from, const 
 			sim_log_add(s, SIM_LOG_OPERATOR, m->index, 6, number, i, definitions_thing(s, i));
 		if (lacks || text->off == i + 1 || text->kept[i] != 0)
 			sim_log_add(s, SIM_LOG_OPERATOR, m->index, 4, number, i,
-				    (uint64_t)text->kept[i] << 3 | (uint64_t)text->kept_ends[i] << 2 |
+				    (uint64_t)text->kept[i] << 3 | (uint64_t)text->maintenance_ends[i] << 2 |
 					    (uint64_t)(text->off == i + 1) << 1 | lacks);
 	}
 	host_step(s, m, &ev);
@@ -153,7 +153,7 @@ void operator_change_at(struct sim *s, struct sim_machine *m, enum sim_fault f)
 static bool submit(struct sim *s, struct sim_machine *at, const struct sim_text *text, struct qd_votes votes,
 		   uint32_t off)
 {
-	const uint32_t leader = at->groups.right.leader;
+	const uint32_t leader = at->groups.lease.leader;
 	const struct qd_tag from = at->node.cluster.stored.head.tag;
 	uint64_t until;
 	if (!has_numbers(s) || !at->process || !host_runs(s, at, &until) ||

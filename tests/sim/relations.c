@@ -180,13 +180,13 @@ void relations_check(struct sim *s, const struct sim_machine *m, uint32_t group)
 static const struct sim_machine *leader(const struct sim *s)
 {
 	for (uint32_t i = 0; i < s->o.machines; i++)
-		if (s->machines[i].process && s->machines[i].groups.right.leads)
+		if (s->machines[i].process && s->machines[i].groups.lease.leads)
 			return &s->machines[i];
 	/* Until its first round in a new view it goes on by the lease of the one before. */
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *m = &s->machines[i];
 		const bool proposes = qd_epoch_node(m->node.cluster.want.promised) == m->node_id;
-		if (m->process && m->groups.right.held && proposes)
+		if (m->process && m->groups.lease.held && proposes)
 			return m;
 	}
 	return NULL;
@@ -260,13 +260,13 @@ static uint64_t who_stays(const struct sim *s, const struct sim_machine *leads)
 {
 	uint64_t leave = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++)
-		leave |= s->machines[i].groups.right.leaves ? qd_set_of(s->machines[i].node_id) : 0;
-	return leads->groups.right.members & ~leave;
+		leave |= s->machines[i].groups.lease.leaves ? qd_set_of(s->machines[i].node_id) : 0;
+	return leads->groups.lease.members & ~leave;
 }
 
 static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads, uint32_t group)
 {
-	const struct qd_node_lease *right = &leads->groups.right;
+	const struct qd_node_lease *right = &leads->groups.lease;
 	const bool wanted = last_text(s)->off != group + 1;
 	uint64_t stuck = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++)
@@ -352,9 +352,9 @@ static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 		if (c->online_t[i] != SIM_NEVER && c->online_t[i] + LATE_S * SIM_S < s->t &&
 		    maintained_on(s, i) == 0)
 			online |= qd_set_of(i + 1) & who_stays(s, leads);
-	if ((online & leads->groups.right.paused) != 0 && (online & ~leads->groups.right.paused) != 0)
+	if ((online & leads->groups.lease.paused) != 0 && (online & ~leads->groups.lease.paused) != 0)
 		sim_fail(s, "G8: an instance is still on node %" PRIu32 ", which is drained",
-			 qd_set_first(online & leads->groups.right.paused));
+			 qd_set_first(online & leads->groups.lease.paused));
 }
 
 /* It may move in any hour, and make room by that. */
@@ -384,8 +384,8 @@ static bool all_leave(const struct sim *s)
 		bool stuck = false;
 		for (uint32_t i = 0; i < s->c.groups.count; i++)
 			stuck = stuck || suspension_is_stuck(s, m, i, false);
-		if (m->powered && qd_set_has(m->groups.right.nodes, m->node_id) &&
-		    !(stuck && m->groups.right.leaves))
+		if (m->powered && qd_set_has(m->groups.lease.nodes, m->node_id) &&
+		    !(stuck && m->groups.lease.leaves))
 			return false;
 	}
 	return true;
@@ -414,7 +414,7 @@ void works_check_end(struct sim *s, uint64_t bound_ns)
 		else if (is_excused(s, m, i) || due_since(s, i, bound_ns) > s->t ||
 			 (since == SIM_NEVER && (has_no_room(s, i, may) || has_no_base(s, i))))
 			s->cover->heal_waived++;
-		else if (since != SIM_NEVER && c->drains && is_paused(s, &m->groups.right, c->machine[i]) &&
+		else if (since != SIM_NEVER && c->drains && is_paused(s, &m->groups.lease, c->machine[i]) &&
 			 !has_no_room(s, i, may))
 			sim_fail(s, "G8: group %" PRIu32 " is still on a node that is drained", i);
 		else if (since == SIM_NEVER || (since > due_since(s, i, bound_ns) && !has_failback(s, i)))

@@ -55,8 +55,8 @@ static const struct qd_table *table_of(struct sim *s, const struct sim_text *tex
 	t->config = texts_digest(text);
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		groups[i].wanted = text->off != i + 1;
-		groups[i].kept = text->kept[i];
-		groups[i].kept_ends = text->kept_ends[i];
+		groups[i].maintenance = text->kept[i];
+		groups[i].maintenance_ends = text->maintenance_ends[i];
 		if (definitions_has(s, text, i)) {
 			const uint32_t thing = definitions_thing(s, i);
 			resources[groups[i].first].agent = 1 + thing;
@@ -92,7 +92,7 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 			m->works.list[i].removed_t = s->t;
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[i]);
 		if (slot != NULL && !definitions_has(s, texts_applied(s, m), i))
-			definitions_excuse(s, i, slot->lead.decided);
+			definitions_excuse(s, i, slot->plan.decided);
 	}
 	m->reader.applied = body;
 	m->reader.used[body] = texts_digest(text);
@@ -199,10 +199,10 @@ static bool objects(struct sim *s, const struct sim_machine *m, struct qd_propos
 	p.old = table_of(s, &s->room.texts[old], 0);
 	struct qd_objection o = {.kind = QD_OBJECTION_NONE};
 	if (leads)
-		o = qd_change_judge(&m->groups, &p, (struct qd_mono){host_local(s, m)});
+		o = qd_change_validate(&m->groups, &p, (struct qd_mono){host_local(s, m)});
 	for (uint32_t body = 0; body < s->c.facts.bodies && o.kind == QD_OBJECTION_NONE; body++)
 		if (body == r->applied || (r->used[body] != 0 && is_needed(m, r->used[body])))
-			o = qd_change_judge_here(&m->groups, &p, table_of(s, &s->room.texts[body], 2));
+			o = qd_change_validate_local(&m->groups, &p, table_of(s, &s->room.texts[body], 2));
 	s->cover->objections[o.kind]++;
 	return o.kind != QD_OBJECTION_NONE;
 }

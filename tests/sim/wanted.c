@@ -43,7 +43,7 @@ void wanted_check_said(struct sim *s, struct sim_machine *m)
 	struct sim_groups *c = &s->c.groups;
 	const uint32_t body = m->reader.applied;
 	const uint32_t off = texts_applied(s, m)->off;
-	if (!m->groups.right.leads || body != c->agreed || off == 0 || check_clock_lied(s, m))
+	if (!m->groups.lease.leads || body != c->agreed || off == 0 || check_clock_lied(s, m))
 		return;
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, c->ids[i]);

@@ -39,7 +39,7 @@ static bool works_active(const struct sim *s, const struct sim_machine *m)
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
 			if (m->works.list[i].parts[k].runs &&
 			    m->works.list[i].ladder.resources[k].state != QD_RESOURCE_STUCK &&
-			    !m->works.list[i].ladder.kept)
+			    !m->works.list[i].ladder.maintenance)
 				return true;
 	return false;
 }
@@ -47,8 +47,9 @@ static bool works_active(const struct sim *s, const struct sim_machine *m)
 bool works_are_over(const struct sim *s, const struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const enum qd_group_is is = qd_ladder_is(&m->works.list[i].ladder);
-		if (is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED && !m->works.list[i].ladder.kept)
+		const enum qd_group_is is = qd_lifecycle_group_state(&m->works.list[i].ladder);
+		if (is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED &&
+		    !m->works.list[i].ladder.maintenance)
 			return false;
 	}
 	return m->works.on && m->works.said_t < s->t;
@@ -97,7 +98,7 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 {
 	struct sim_groups *c = &s->c.groups;
 	relations_note(s, group);
-	const enum qd_group_is is = qd_ladder_is(&m->works.list[group].ladder);
+	const enum qd_group_is is = qd_lifecycle_group_state(&m->works.list[group].ladder);
 	const bool online = m->powered && m->works.on && !m->works.list[group].ladder.suspended &&
 			    (is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL);
 	if (online && (c->machine[group] != m->index || c->online_t[group] == SIM_NEVER)) {
@@ -116,7 +117,7 @@ static void check_start(struct sim *s, const struct sim_machine *m, uint32_t gro
 {
 	struct sim_groups *c = &s->c.groups;
 	const struct sim_start *last = &c->start[group];
-	const struct sim_start start = {s->t, m->node.cluster.config.incarnation, m->groups.right.epoch,
+	const struct sim_start start = {s->t, m->node.cluster.config.incarnation, m->groups.lease.epoch,
 					m->index, m->life};
 	/* To the others a restart in place: the node is back with an old store under the very incarnation that it had; or the
 	 * group came out of maintenance between two leases. */
@@ -142,13 +143,13 @@ static void check_start(struct sim *s, const struct sim_machine *m, uint32_t gro
 static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
-	const enum qd_group_is is = qd_ladder_is(&w->ladder);
-	const bool harmless = qd_ladder_is_harmless(&w->ladder);
-	const uint32_t flags = (uint32_t)qd_ladder_pause(&w->ladder) | (harmless ? HARMLESS : 0u) |
-			       (qd_ladder_is_abandoned(&w->ladder) ? ABANDONED : 0u) |
+	const enum qd_group_is is = qd_lifecycle_group_state(&w->ladder);
+	const bool harmless = qd_lifecycle_is_harmless(&w->ladder);
+	const uint32_t flags = (uint32_t)qd_lifecycle_pause(&w->ladder) | (harmless ? HARMLESS : 0u) |
+			       (qd_lifecycle_is_abandoned(&w->ladder) ? ABANDONED : 0u) |
 			       (w->ladder.evicted ? EVICTED : 0u) |
 			       (uint32_t)data_paths_access(s, m, group) << ACCESS_SHIFT;
-	w->armed = w->armed && !harmless && !w->ladder.kept;
+	w->armed = w->armed && !harmless && !w->ladder.maintenance;
 	w->overdue = w->overdue && !harmless;
 	adoption_note_epoch(&m->works, w);
 	note_online(s, m, group);
@@ -171,7 +172,7 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 		 m->life << TURN_BITS | (uint32_t)w->turn);
 }
 
-/* What the ladder asks is begun; some answers come at once. */
+/* What the lifecycle asks is begun; some answers come at once. */
 void works_take_asks(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
@@ -219,7 +220,7 @@ static void plan(struct sim *s, struct sim_machine *m)
 	if (!w->on || !m->powered || m->frozen)
 		return;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const uint64_t due = qd_ladder_deadline(&w->list[i].ladder).ns;
+		const uint64_t due = qd_lifecycle_deadline(&w->list[i].ladder).ns;
 		at = due < at ? due : at;
 		at = w->list[i].harmless_by != 0 && w->list[i].harmless_by < at ? w->list[i].harmless_by : at;
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
@@ -245,10 +246,10 @@ static void plan(struct sim *s, struct sim_machine *m)
 }
 
 /* G14: no forced stop keeps its own time beyond the lease's. */
-static void check_hurry(struct sim *s, const struct qd_ladder *l, struct qd_mono now)
+static void check_hurry(struct sim *s, const struct qd_lifecycle *l, struct qd_mono now)
 {
 	const struct qd_mono latest = qd_mono_add(now, qd_span_ms(QD_KILLING_MS));
-	for (uint32_t i = 0; l->hurried && !l->kept && i < l->count; i++)
+	for (uint32_t i = 0; l->hurried && !l->maintenance && i < l->count; i++)
 		if (l->resources[i].state == QD_RESOURCE_STOPPING &&
 		    l->rules[i].suspend_by != QD_SUSPEND_FENCE &&
 		    qd_mono_before(latest, l->resources[i].stop_by))
@@ -259,7 +260,7 @@ static void stop_all(struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		m->works.list[i].harmless_by = 0;
-		qd_ladder_stop(&m->works.list[i].ladder, (struct qd_mono){host_local(s, m)});
+		qd_lifecycle_stop(&m->works.list[i].ladder, (struct qd_mono){host_local(s, m)});
 		settle(s, m, i);
 	}
 }
@@ -278,9 +279,9 @@ static void mind_lease(struct sim *s, struct sim_machine *m)
 		work->overdue = work->overdue || (work->armed && now.ns >= w->stopped_by);
 		if (ends) {
 			suspension_check_lapse(s, m, i);
-			qd_ladder_suspend(&work->ladder, now);
+			qd_lifecycle_suspend(&work->ladder, now);
 		} else if (hurries && work->armed) {
-			qd_ladder_hurry(&work->ladder, now);
+			qd_lifecycle_hurry(&work->ladder, now);
 			check_hurry(s, &work->ladder, now);
 		}
 		settle(s, m, i);
@@ -306,7 +307,7 @@ static void take_lease(struct sim_works *w, struct qd_mono begin_stop, struct qd
 bool works_is_kept(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_text *text = texts_applied(s, m);
-	return text->kept[group] == m->node_id && text->kept_ends[group] == 0;
+	return text->kept[group] == m->node_id && text->maintenance_ends[group] == 0;
 }
 
 void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
@@ -325,14 +326,14 @@ void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
 						   .stuck = work->parts[k].stuck};
 	const struct qd_mono now = {host_local(s, m)};
 	if (works_is_kept(s, m, group))
-		qd_ladder_adopt(&work->ladder, s->room.rules[group], c->parts[group], qd_rand_u64(&s->rand),
-				now);
+		qd_lifecycle_adopt(&work->ladder, s->room.rules[group], c->parts[group],
+				   qd_rand_u64(&s->rand), now);
 	else if (!blame_asks(s, m, group))
-		qd_ladder_rest(&work->ladder, s->room.rules[group], c->parts[group]);
+		qd_lifecycle_rest(&work->ladder, s->room.rules[group], c->parts[group]);
 	else
-		qd_ladder_init(&work->ladder, s->room.rules[group], c->parts[group], qd_rand_u64(&s->rand),
-			       now);
-	qd_ladder_tie(&work->ladder, relations_ties(s, group));
+		qd_lifecycle_init(&work->ladder, s->room.rules[group], c->parts[group], qd_rand_u64(&s->rand),
+				  now);
+	qd_lifecycle_tie(&work->ladder, relations_ties(s, group));
 	settle(s, m, group);
 }
 
@@ -454,11 +455,11 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		work->harmless_by = 0;
 	}
 	if (a->u.run.pause && a->kind == QD_ACTION_RUN) {
-		qd_ladder_resume(&work->ladder, now);
+		qd_lifecycle_resume(&work->ladder, now);
 	} else if (a->u.run.pause) {
-		qd_ladder_suspend(&work->ladder, now);
+		qd_lifecycle_suspend(&work->ladder, now);
 	} else if (a->kind == QD_ACTION_RUN) {
-		work->breaks = m->groups.right.breaks;
+		work->breaks = m->groups.lease.breaks;
 		/* Else it runs on; where a clock stood, perhaps beside a later start. */
 		const uint64_t token = s->c.groups.clock_stood ? work->token : s->c.groups.token[group];
 		const uint64_t highest = s->c.groups.token[group];
@@ -470,16 +471,16 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		work->token_is_old = work->token_is_old && work->token == a->u.run.token;
 		work->token = a->u.run.token;
 		if (a->u.run.early)
-			qd_ladder_recover(&work->ladder, now);
+			qd_lifecycle_recover(&work->ladder, now);
 		else if (work->ladder.unconfirmed && work->ladder.wanted && !work->ladder.given_up &&
 			 !work->ladder.early)
-			qd_ladder_confirm(&work->ladder, now);
+			qd_lifecycle_confirm(&work->ladder, now);
 		else
-			qd_ladder_start(&work->ladder, now);
+			qd_lifecycle_start(&work->ladder, now);
 	} else {
 		moves_check_stop(s, m, group);
 		work->harmless_by = 0;
-		(a->u.run.evict ? qd_ladder_evict : qd_ladder_stop)(&work->ladder, now);
+		(a->u.run.evict ? qd_lifecycle_evict : qd_lifecycle_stop)(&work->ladder, now);
 	}
 	settle(s, m, group);
 	plan(s, m);
@@ -494,7 +495,7 @@ void works_fail(struct sim *s, struct sim_machine *m)
 		return;
 	agents_set_runs(s, m, group, part, false);
 	if (sim_chance(s, 128)) { /* else a check finds it */
-		qd_ladder_ended(&w->ladder, part, (struct qd_mono){host_local(s, m)});
+		qd_lifecycle_ended(&w->ladder, part, (struct qd_mono){host_local(s, m)});
 		settle(s, m, group);
 	}
 	plan(s, m);
@@ -521,11 +522,12 @@ void works_tick(struct sim *s, struct sim_machine *m)
 			settle(s, m, i);
 		}
 		suspension_check_harmless(s, m, i);
-		qd_ladder_look(&w->list[i].ladder, (struct qd_mono){now});
+		qd_lifecycle_poll(&w->list[i].ladder, (struct qd_mono){now});
 		settle(s, m, i);
-		if (w->alone && !w->awaits && qd_ladder_is(&w->list[i].ladder) == QD_GROUP_IS_STUCK &&
+		if (w->alone && !w->awaits &&
+		    qd_lifecycle_group_state(&w->list[i].ladder) == QD_GROUP_IS_STUCK &&
 		    !w->list[i].ladder.hurried) {
-			qd_ladder_hurry(&w->list[i].ladder, (struct qd_mono){now});
+			qd_lifecycle_hurry(&w->list[i].ladder, (struct qd_mono){now});
 			settle(s, m, i);
 		}
 	}
@@ -541,7 +543,7 @@ void works_step(struct sim *s, struct sim_machine *m, const struct qd_event *ev)
 	m->groups.drained = s->c.groups.drains ? qd_set_all() : 0;
 	m->groups.hour = (uint32_t)(s->t / (30 * SIM_S) % 24);
 	qd_groups_step(&m->groups, &m->node, ev, &s->out);
-	s->c.groups.drained |= m->groups.drained & m->groups.right.paused;
+	s->c.groups.drained |= m->groups.drained & m->groups.lease.paused;
 }
 
 void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e)
@@ -577,10 +579,10 @@ void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text
 	if (w->replaced_t == 0)
 		mind_lease(s, m);
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		qd_ladder_keep(&w->list[i].ladder, works_is_kept(s, m, i), now);
+		qd_lifecycle_set_maintenance(&w->list[i].ladder, works_is_kept(s, m, i), now);
 		settle(s, m, i);
 		if (!texts_has_group(s, texts_applied(s, m), i) || definitions_differ(s, m, i))
-			qd_ladder_stop(&w->list[i].ladder, now);
+			qd_lifecycle_stop(&w->list[i].ladder, now);
 		else if (!texts_has_group(s, old, i))
 			w->list[i].told = QD_GROUP_IS_COUNT; /* said anew */
 		settle(s, m, i);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups on the machines of the simulated world: the ladder that quorum-runner has, too, with simulated agents below it.
+/* Groups on the machines of the simulated world: the lifecycle that quorum-runner has, too, with simulated agents below it.
  * Part of sim/sim.h. */
 #ifndef QD_SIM_WORKS_H
 #define QD_SIM_WORKS_H
@@ -63,7 +63,7 @@ struct sim_work {
 	struct qd_action queued;  /* the newest order, while there is no runner */
 	struct qd_action waiting; /* an order to start, until it has stopped by its former definition */
 	uint64_t forced_turn; /* of the last order that was queued while its node had to stop everything */
-	struct qd_ladder ladder;
+	struct qd_lifecycle ladder;
 	struct sim_part parts[SIM_PARTS_MAX];
 };
 
@@ -110,11 +110,11 @@ enum sim_thing { SIM_THING_ADDRESS, SIM_THING_DISK, SIM_THING_COUNT };
 
 /* What a configuration says of groups, beyond what all of a run say. */
 struct sim_text {
-	uint8_t lacks;			     /* 1: the last group; 2: the one before it */
-	uint8_t off;			     /* the group that a person has stopped, and 1 */
-	uint8_t holders[SIM_THING_COUNT][2]; /* groups, and 1, whose first resource is that */
-	uint8_t kept[SIM_GROUPS_MAX];	     /* as in the table */
-	uint8_t kept_ends[SIM_GROUPS_MAX];   /* the same */
+	uint8_t lacks;				  /* 1: the last group; 2: the one before it */
+	uint8_t off;				  /* the group that a person has stopped, and 1 */
+	uint8_t holders[SIM_THING_COUNT][2];	  /* groups, and 1, whose first resource is that */
+	uint8_t kept[SIM_GROUPS_MAX];		  /* as in the table */
+	uint8_t maintenance_ends[SIM_GROUPS_MAX]; /* the same */
 };
 
 /* Texts on one node, by number. */
@@ -321,9 +321,9 @@ void suspension_check_lapse(struct sim *s, struct sim_machine *m, uint32_t group
 void suspension_check_harmless(struct sim *s, struct sim_machine *m, uint32_t group);
 void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group);
 
-/* --- agents.c: what the ladder asks for takes its time, fails, hangs */
+/* --- agents.c: what the lifecycle asks for takes its time, fails, hangs */
 void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_resource_ask *ask);
-/* Its time has come: the ladder is told. */
+/* Its time has come: the lifecycle is told. */
 void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part);
 void agents_set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool runs);
 /* --- works.c: G1 */
@@ -332,7 +332,7 @@ void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
 /* --- blame.c: whose fault a failure is */
 void blame_ask(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part); /* it has begun */
 void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
-		  struct qd_mishap *mishap);
+		  struct qd_fault *mishap);
 bool blame_asks(const struct sim *s, const struct sim_machine *m, uint32_t group); /* its runner does */
 void blame_tick(struct sim *s, struct sim_machine *m);
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* local */

@@ -14,7 +14,7 @@ enum { GROUP_TABLE_TIMEOUT_MS = 20000 }; /* of a start, a stop and a check */
 
 struct group_table {
 	uint32_t group_count, resource_count, text_bytes;
-	uint16_t node, kept_min;
+	uint16_t node, maintenance_min;
 	struct qd_table_group groups[GROUP_TABLE_GROUPS];
 	struct qd_table_resource resources[GROUP_TABLE_RESOURCES];
 	char text[GROUP_TABLE_TEXT];
@@ -115,7 +115,7 @@ static inline struct qd_table *group_table_make(const struct group_table *t)
 				.resource_count = t->resource_count,
 				.text_bytes = t->text_bytes,
 				.node = t->node,
-				.kept_min = t->kept_min};
+				.maintenance_min = t->maintenance_min};
 	uint8_t *at = (uint8_t *)(to + 1);
 	memcpy(at, t->groups, t->group_count * sizeof(t->groups[0]));
 	at += t->group_count * sizeof(t->groups[0]);

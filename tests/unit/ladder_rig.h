@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The ladder of one group, for tests, with agents that do what the test says. */
+/* The lifecycle of one group, for tests, with agents that do what the test says. */
 #ifndef QD_TESTS_LADDER_RIG_H
 #define QD_TESTS_LADDER_RIG_H
 
 #include "unit.h"
 
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 
 enum { DISK, FILES, ADDRESS, SERVICE, RESOURCES };
 
 /* What is under way at the agents, and what runs. */
 struct world {
-	struct qd_ladder ladder;
+	struct qd_lifecycle ladder;
 	struct qd_mono now;
 	enum qd_resource_do at[QD_RESOURCES_MAX];
 	bool runs[QD_RESOURCES_MAX];
-	struct qd_mishap mishap; /* of every answer */
-	char log[4096];		 /* "start0 good0 ..." */
+	struct qd_fault mishap; /* of every answer */
+	char log[4096];		/* "start0 good0 ..." */
 };
 
 static struct world w;
@@ -51,7 +51,7 @@ static inline void take(void)
 						       "cancel", "end",	  "suspend", "resume"};
 	for (uint32_t i = 0; i < w.ladder.ask_count; i++) {
 		const struct qd_resource_ask *a = &w.ladder.asks[i];
-		if (a->what != QD_DO_CHECK && a->what != QD_DO_LOOK)
+		if (a->what != QD_DO_CHECK && a->what != QD_DO_LOOKS_ALIVE)
 			note(names[a->what], a->resource);
 		if (a->what != QD_DO_END && a->what != QD_DO_CANCEL) {
 			UNIT_EQUAL(w.at[a->resource], QD_DO_NONE);
@@ -63,7 +63,7 @@ static inline void take(void)
 static inline void answer(uint32_t i, enum qd_resource_did did)
 {
 	w.at[i] = QD_DO_NONE;
-	qd_ladder_done(&w.ladder, i, did, w.mishap, w.now);
+	qd_lifecycle_done(&w.ladder, i, did, w.mishap, w.now);
 	take();
 }
 
@@ -98,9 +98,9 @@ static inline void all_obey(void)
 static inline void pass(int64_t ms)
 {
 	const struct qd_mono end = qd_mono_add(w.now, qd_span_ms(ms));
-	while (qd_mono_reached(end, qd_ladder_deadline(&w.ladder))) {
-		w.now = qd_mono_max(w.now, qd_ladder_deadline(&w.ladder));
-		qd_ladder_look(&w.ladder, w.now);
+	while (qd_mono_reached(end, qd_lifecycle_deadline(&w.ladder))) {
+		w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.ladder));
+		qd_lifecycle_poll(&w.ladder, w.now);
 		take();
 		all_obey();
 	}
@@ -118,7 +118,7 @@ static inline void begin(void)
 	};
 	memset(&w, 0, sizeof(w));
 	w.now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(1000));
-	qd_ladder_init(&w.ladder, rules, RESOURCES, 1, w.now);
+	qd_lifecycle_init(&w.ladder, rules, RESOURCES, 1, w.now);
 	take();
 }
 
@@ -126,10 +126,10 @@ static inline void begin_online(void)
 {
 	begin();
 	all_obey();
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 	w.log[0] = '\0';
 }
 

@@ -3,7 +3,7 @@
 #include "views.h"
 
 #include "group/groups_internal.h"
-#include "group/ladder_state.h"
+#include "group/lifecycle_state.h"
 #include "group/liveness.h"
 #include "ladder_rig.h"
 
@@ -12,12 +12,12 @@
 static void replace_runner(void)
 {
 	struct qd_resource_rule rules[RESOURCES];
-	struct qd_ladder_state state;
+	struct qd_lifecycle_state state;
 	memcpy(rules, w.ladder.rules, sizeof rules);
-	qd_ladder_save(&w.ladder, &state);
+	qd_lifecycle_save(&w.ladder, &state);
 	memset(w.at, 0, sizeof w.at);
 	w.log[0] = '\0';
-	qd_ladder_restore(&w.ladder, rules, RESOURCES, &state, (struct qd_ties){0}, w.now);
+	qd_lifecycle_restore(&w.ladder, rules, RESOURCES, &state, (struct qd_ties){0}, w.now);
 	take();
 }
 
@@ -25,7 +25,7 @@ static void online_stays(void)
 {
 	begin_online();
 	replace_runner();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 	all_obey();
 	UNIT_TEXT(w.log, "");
 	unit_case("what has crashed meanwhile is found at once");
@@ -39,20 +39,20 @@ static void online_stays(void)
 static void unsettled_is_stopped(void)
 {
 	begin_online();
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	take();
 	replace_runner();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STOPPING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STOPPING);
 	all_obey();
 	UNIT_OK(!w.runs[SERVICE] && !w.runs[DISK]);
 	unit_case("a start is made anew");
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	replace_runner();
 	UNIT_TEXT(w.log, "stop0 stop2");
 	all_obey();
 	pass(1);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 static void begin_suspending(void)
@@ -60,7 +60,7 @@ static void begin_suspending(void)
 	begin_online();
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		w.ladder.rules[i].suspend_by = QD_SUSPEND_FREEZE;
-	qd_ladder_suspend(&w.ladder, w.now);
+	qd_lifecycle_suspend(&w.ladder, w.now);
 	take();
 }
 
@@ -69,18 +69,18 @@ static void maintenance_holds_up_no_hand_over(void)
 	begin_online();
 	w.ladder.resources[SERVICE].state = QD_RESOURCE_STOPPING; /* it has failed to resume */
 	w.ladder.resources[SERVICE].suspension = QD_SUSPENSION_PARTIAL;
-	UNIT_OK(!qd_ladder_is_settled(&w.ladder));
-	qd_ladder_keep(&w.ladder, true, w.now);
-	UNIT_OK(qd_ladder_is_settled(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_settled(&w.ladder));
+	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
+	UNIT_OK(qd_lifecycle_is_settled(&w.ladder));
 }
 
 static void the_wait_for_an_order_stays(void)
 {
-	struct qd_ladder_state state;
+	struct qd_lifecycle_state state;
 	begin_online();
 	w.ladder.open = true;
-	qd_ladder_gain_disk(&w.ladder);
-	qd_ladder_save(&w.ladder, &state);
+	qd_lifecycle_gain_disk(&w.ladder);
+	qd_lifecycle_save(&w.ladder, &state);
 	UNIT_OK(!state.open);
 }
 
@@ -89,12 +89,12 @@ static void a_limit_that_passed_in_maintenance_is_no_failure(void)
 	begin_online();
 	const struct qd_resource *r = &w.ladder.resources[SERVICE];
 	w.ladder.resources[SERVICE].check_at = w.now;
-	qd_ladder_look(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.ladder, w.now);
 	UNIT_EQUAL(r->busy, QD_DO_CHECK);
-	qd_ladder_keep(&w.ladder, true, w.now);
+	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
 	const struct qd_mono late = r->busy_by;
-	qd_ladder_keep(&w.ladder, false, late);
-	qd_ladder_done(&w.ladder, SERVICE, QD_DID_BAD, (struct qd_mishap){.cause = QD_CAUSE_MONITOR}, late);
+	qd_lifecycle_set_maintenance(&w.ladder, false, late);
+	qd_lifecycle_done(&w.ladder, SERVICE, QD_DID_BAD, (struct qd_fault){.cause = QD_CAUSE_MONITOR}, late);
 	UNIT_EQUAL(r->state, QD_RESOURCE_ONLINE);
 	UNIT_EQUAL(r->busy, QD_DO_CHECK);
 }
@@ -104,14 +104,14 @@ static void suspended_stays(void)
 	begin_suspending();
 	all_obey();
 	replace_runner();
-	UNIT_OK(!somebody_works() && qd_ladder_is_harmless(&w.ladder));
-	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	UNIT_OK(!somebody_works() && qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_SUSPENDED);
 	unit_case("half suspended, it is killed");
 	begin_suspending();
 	replace_runner();
-	UNIT_OK(!qd_ladder_is_harmless(&w.ladder) && strstr(w.log, "end3 stop3") != NULL);
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder) && strstr(w.log, "end3 stop3") != NULL);
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 static void silence_is_counted_in_waits(void)
@@ -176,10 +176,10 @@ static void adopted_when_all_else_is_down(void)
 	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
 	struct qd_node *n = restarted(v);
 	report(n, WEB, QD_GROUP_IS_ONLINE, n->cluster.stored.installed.epoch);
-	UNIT_OK(groups.slots[0].mine && groups.right.leased && !groups.right.held);
+	UNIT_OK(groups.slots[0].mine && groups.lease.leased && !groups.lease.held);
 	UNIT_EQUAL(count(QD_ACTION_LEASE) + count(QD_ACTION_HALT), 0);
 	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
-	UNIT_OK(groups.right.held && groups.slots[0].token == TOKEN);
+	UNIT_OK(groups.lease.held && groups.slots[0].token == TOKEN);
 	UNIT_EQUAL(count(QD_ACTION_RUN) + count(QD_ACTION_HALT), 0);
 	UNIT_OK(qd_mono_reached(n->now, qd_groups_deadline(&groups, n)));
 	qd_groups_step(&groups, n, &(struct qd_event){.kind = QD_EVENT_TIMEOUT, .now = n->now}, &out);
@@ -200,7 +200,7 @@ static void not_adopted_in_doubt(void)
 	n->cluster.continuity.breaks = 1;
 	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
 	report(n, WEB, QD_GROUP_IS_ONLINE, epoch);
-	UNIT_OK(!groups.slots[0].mine && !groups.right.held);
+	UNIT_OK(!groups.slots[0].mine && !groups.lease.held);
 	UNIT_OK(count(QD_ACTION_HALT) == 1 && count(QD_ACTION_LEASE) == 0);
 	vw_free(v);
 }
@@ -211,11 +211,11 @@ static void leftovers_hold_up_for_w(void)
 	struct qd_node *n = restarted(v);
 	report(n, WEB, QD_GROUP_IS_OFFLINE, 0);
 	report(n, OTHER, QD_GROUP_IS_STOPPING, 0);
-	UNIT_OK(groups.right.leased && !groups.right.held);
+	UNIT_OK(groups.lease.leased && !groups.lease.held);
 	UNIT_EQUAL(qd_mono_sub(groups.old_lease_end, n->now).ns, n->config.times.wait.ns);
 	groups.old_lease_end = n->now;
 	report(n, OTHER, QD_GROUP_IS_STOPPING, 0);
-	UNIT_OK(groups.right.held);
+	UNIT_OK(groups.lease.held);
 	vw_free(v);
 }
 
@@ -245,14 +245,14 @@ static void a_stop_without_reason_ends(void)
 	n->group.state = QD_GROUP_STOPPING;
 	n->rests_until = QD_MONO_ZERO;
 	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
-	UNIT_OK(groups.right.held);
+	UNIT_OK(groups.lease.held);
 	vw_free(v);
 }
 
 static void nothing_starts_before_the_lease_is_seen(void)
 {
 	begin_online();
-	qd_ladder_ended(&w.ladder, SERVICE, w.now);
+	qd_lifecycle_ended(&w.ladder, SERVICE, w.now);
 	take();
 	all_obey();
 	replace_runner();
@@ -268,7 +268,7 @@ static void leftovers_keep_their_deadline(void)
 	struct qd_node *n = restarted(v);
 	n->group.stopped_by = qd_mono_add(n->now, qd_span_ms(2000));
 	report(n, WEB, QD_GROUP_IS_STOPPING, n->cluster.stored.installed.epoch - 1);
-	UNIT_OK(groups.right.leased && !groups.right.held);
+	UNIT_OK(groups.lease.leased && !groups.lease.held);
 	vw_free(v);
 }
 

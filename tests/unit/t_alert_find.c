@@ -160,7 +160,7 @@ static void a_move_waits_for_its_reason(void)
 				 .token = 1};
 	tells(&shown, "");
 	a->asks = 0;
-	a->reason = (struct qd_reason){{QD_MOTIVE_FAILED, qd_group_id("server")}, "no space left"};
+	a->reason = (struct qd_reason){{QD_MOVE_REASON_FAILED, qd_group_id("server")}, "no space left"};
 	tells(&shown, "Group web has moved from beta to alpha: server failed on beta: no space left.");
 	a->unix_ms++;
 	a->reason = (struct qd_reason){0};

@@ -31,7 +31,7 @@ static struct {
 
 static void view(uint64_t owners)
 {
-	w.g.right = (struct qd_node_lease){.epoch = qd_epoch_make(++w.views * QD_VIEW_COUNTERS, 1),
+	w.g.lease = (struct qd_node_lease){.epoch = qd_epoch_make(++w.views * QD_VIEW_COUNTERS, 1),
 					   .members = 1 | owners,
 					   .nodes = 15,
 					   .leader = 1,
@@ -70,7 +70,7 @@ static void configure(uint64_t members)
 }
 
 /* It takes the newest decision, or gets on with the last one. True: either. */
-static bool work(struct copy *c, const struct qd_group_lead *l, uint32_t node)
+static bool work(struct copy *c, const struct qd_group_plan *l, uint32_t node)
 {
 	if (l->decided > c->token) {
 		const bool was_mine = c->mine;
@@ -95,22 +95,23 @@ static bool work(struct copy *c, const struct qd_group_lead *l, uint32_t node)
 static bool one_round(void)
 {
 	const struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
-	struct qd_groups_turn t = {.g = &w.g, .now = w.now, .out = &w.out};
-	const uint64_t members = w.g.right.members;
+	struct qd_groups_context t = {.g = &w.g, .now = w.now, .out = &w.out};
+	const uint64_t members = w.g.lease.members;
 	bool busy = false;
 	w.out.count = w.out.send_count = 0;
-	qd_groups_think(&t, &ev, true);
+	qd_groups_tick(&t, &ev, true);
 	for (uint32_t id = qd_set_next(members, 1); id != 0; id = qd_set_next(members, id))
 		for (uint32_t i = 0; i < w.g.count; i++) {
 			struct copy *c = &w.at[id][i], next = *c;
-			const bool works = work(&next, &w.g.slots[i].lead, id);
+			const bool works = work(&next, &w.g.slots[i].plan, id);
 			busy = busy || works;
 			*c = qd_rand_below(&w.rand, 2) == 0 ? next : *c;
-			qd_plan_said(&t, id,
-				     &(struct qd_group_msg){.group = i + 1,
-							    .token = c->token,
-							    .is = (uint8_t)c->is,
-							    .why = c->banned ? QD_WHY_GAVE_UP : QD_WHY_NONE});
+			qd_scheduler_status(
+				&t, id,
+				&(struct qd_group_msg){.group = i + 1,
+						       .token = c->token,
+						       .is = (uint8_t)c->is,
+						       .why = c->banned ? QD_WHY_GAVE_UP : QD_WHY_NONE});
 		}
 	w.now = qd_mono_add(w.now, qd_span_ms(ROUND_MS));
 	return busy;
@@ -154,7 +155,7 @@ static void a_banned_node_is_the_last_resort(void)
 	UNIT_EQUAL(node_of(0), C);
 	unit_case("nor for a drain");
 	fails_on_a_and_runs_on_b(1);
-	w.g.drained = w.g.right.paused = qd_set_of(B);
+	w.g.drained = w.g.lease.paused = qd_set_of(B);
 	UNIT_EQUAL(node_of(0), B);
 	UNIT_EQUAL(w.at[B][0].starts, 1);
 }
@@ -229,15 +230,15 @@ static void a_member_lifts_its_ban(void)
 {
 	describe(1);
 	configure(up_to(B));
-	struct qd_groups_turn t = {.g = &w.g, .now = w.now, .out = &w.out};
+	struct qd_groups_context t = {.g = &w.g, .now = w.now, .out = &w.out};
 	struct qd_group_slot *s = &w.g.slots[0];
 	s->ordered = true;
-	qd_here_is(&t, s, QD_GROUP_IS_FAILED, 0);
-	qd_here_obey(&t);
-	qd_here_is(&t, s, QD_GROUP_IS_FAILED, s->turn);
-	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_GAVE_UP);
-	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, s->turn);
-	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_NONE);
+	qd_group_member_state(&t, s, QD_GROUP_IS_FAILED, 0);
+	qd_group_member_obey(&t);
+	qd_group_member_state(&t, s, QD_GROUP_IS_FAILED, s->turn);
+	UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_GAVE_UP);
+	qd_group_member_state(&t, s, QD_GROUP_IS_OFFLINE, s->turn);
+	UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_NONE);
 }
 
 static void a_correction_ends_the_bans(void)
@@ -254,7 +255,7 @@ static void a_correction_ends_the_bans(void)
 	UNIT_OK(qd_groups_configure(&w.g, &t.head));
 	for (uint32_t step = 0; step < 4; step++) {
 		unit_case("step %" PRIu32, step);
-		s->barred_until = later;
+		s->banned_until = later;
 		s->failovers.held = true;
 		s->shown.node = step == 3 ? B : 0;
 		t.group.priority++;
@@ -262,7 +263,7 @@ static void a_correction_ends_the_bans(void)
 		t.resource.rule.start_timeout.ns += step == 2 ? 1 : 0;
 		UNIT_OK(qd_groups_configure(&w.g, &t.head));
 		const bool lasts = step == 0 || step == 3;
-		UNIT_EQUAL(s->barred_until.ns, lasts ? later.ns : 0);
+		UNIT_EQUAL(s->banned_until.ns, lasts ? later.ns : 0);
 		UNIT_EQUAL(s->failovers.held, lasts);
 	}
 }

@@ -32,13 +32,13 @@ static int64_t hang(uint32_t resources, int64_t for_ms)
 	for (int64_t ms = 0; ms < for_ms; ms += STEP_MS) {
 		w.now = qd_mono_add(w.now, qd_span_ms(STEP_MS));
 		if (qd_stall_calls_others(&stall, 1, &w.ladder, w.now))
-			(void)qd_ladder_check_now(&w.ladder, ALL, QD_STALL_OTHERS, w.now);
-		qd_ladder_look(&w.ladder, w.now);
+			(void)qd_lifecycle_check_now(&w.ladder, ALL, QD_STALL_OTHERS, w.now);
+		qd_lifecycle_poll(&w.ladder, w.now);
 		take();
 		for (uint32_t i = 0; i < RESOURCES; i++)
 			if (w.at[i] == QD_DO_CHECK)
 				step_check(i, (resources >> i & 1) != 0);
-		if (qd_ladder_is(&w.ladder) != QD_GROUP_IS_ONLINE)
+		if (qd_lifecycle_group_state(&w.ladder) != QD_GROUP_IS_ONLINE)
 			return ms;
 	}
 	return -1;
@@ -52,7 +52,7 @@ static void begin_checks(uint32_t count)
 	for (uint32_t i = 0; i < RESOURCES; i++) {
 		begun[i] = false;
 		w.ladder.rules[i].looks_alive_interval = QD_SPAN_ZERO;
-		w.ladder.resources[i].look_at = QD_NEVER;
+		w.ladder.resources[i].looks_alive_at = QD_NEVER;
 		w.ladder.resources[i].check_at = qd_mono_add(w.now, qd_span_ms(i < count ? 0 : 3600000));
 	}
 }
@@ -89,8 +89,8 @@ static void a_check_that_cannot_begin_is_repeated(void)
 	begin_checks(1);
 	for (uint32_t i = 0; i <= 300; i++) {
 		UNIT_TEXT(w.log, "");
-		w.now = qd_ladder_deadline(&w.ladder);
-		qd_ladder_look(&w.ladder, w.now);
+		w.now = qd_lifecycle_deadline(&w.ladder);
+		qd_lifecycle_poll(&w.ladder, w.now);
 		take();
 		w.mishap.blameless = true;
 		answer(DISK, QD_DID_BAD);
@@ -100,22 +100,22 @@ static void a_check_that_cannot_begin_is_repeated(void)
 
 /* ------------------------------------------------ what no retry mends, and what a probe sees */
 
-static uint32_t starts_until_given_up(struct qd_mishap mishap)
+static uint32_t starts_until_given_up(struct qd_fault mishap)
 {
 	uint32_t starts = 0;
 	w.mishap = mishap;
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
-	for (uint32_t n = 0; n < 100 && qd_ladder_is(&w.ladder) != QD_GROUP_IS_FAILED; n++) {
+	for (uint32_t n = 0; n < 100 && qd_lifecycle_group_state(&w.ladder) != QD_GROUP_IS_FAILED; n++) {
 		starts += w.at[DISK] == QD_DO_START ? 1 : 0;
 		if (w.at[DISK] == QD_DO_START)
 			answer(DISK, QD_DID_BAD);
 		all_obey();
 		w.now = qd_mono_add(w.now, qd_span_ms(500));
-		qd_ladder_look(&w.ladder, w.now);
+		qd_lifecycle_poll(&w.ladder, w.now);
 		take();
 	}
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	return starts;
 }
 
@@ -127,13 +127,13 @@ static void begin_offline(void)
 
 static bool is_lifted_by(uint32_t objections)
 {
-	qd_ladder_probed(&w.ladder, objections, w.now);
-	return qd_ladder_is(&w.ladder) == QD_GROUP_IS_OFFLINE;
+	qd_lifecycle_probed(&w.ladder, objections, w.now);
+	return qd_lifecycle_group_state(&w.ladder) == QD_GROUP_IS_OFFLINE;
 }
 
 static void what_is_not_installed_has_one_attempt(void)
 {
-	const struct qd_mishap lasting = {.cause = QD_CAUSE_START, .lasting = true};
+	const struct qd_fault lasting = {.cause = QD_CAUSE_START, .lasting = true};
 	begin_offline();
 	UNIT_EQUAL(starts_until_given_up(lasting), 1);
 	UNIT_OK(!is_lifted_by(QD_PROBE_REFUSES));
@@ -150,18 +150,18 @@ static void what_is_not_installed_has_one_attempt(void)
 static void only_a_probe_that_gets_better_lifts_a_ban(void)
 {
 	begin_offline();
-	UNIT_EQUAL(starts_until_given_up((struct qd_mishap){.cause = QD_CAUSE_START}), 3);
+	UNIT_EQUAL(starts_until_given_up((struct qd_fault){.cause = QD_CAUSE_START}), 3);
 	UNIT_OK(!is_lifted_by(1) && !is_lifted_by(1) && !is_lifted_by(2));
 	UNIT_OK(is_lifted_by(1));
 	unit_case("what it found then says nothing of the next failure");
-	UNIT_EQUAL(starts_until_given_up((struct qd_mishap){.cause = QD_CAUSE_START}), 3);
+	UNIT_EQUAL(starts_until_given_up((struct qd_fault){.cause = QD_CAUSE_START}), 3);
 	pass(60000);
 	UNIT_OK(!is_lifted_by(0));
 }
 
 static void a_cause_that_comes_back_is_tried_ever_later(void)
 {
-	const struct qd_mishap ping = {.cause = QD_CAUSE_PING};
+	const struct qd_fault ping = {.cause = QD_CAUSE_PING};
 	begin_offline();
 	w.ladder.rules[DISK].on_failure.by_cause[QD_CAUSE_PING] = QD_REACT_MOVE;
 	UNIT_EQUAL(starts_until_given_up(ping), 1);

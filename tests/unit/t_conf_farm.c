@@ -129,8 +129,8 @@ static void makes_an_instance_for_each_owner(void)
 		UNIT_OK(qd_table_owners(&g[i]) == (nodes[i] != 0 ? qd_set_of(nodes[i]) : qd_set_all()));
 		UNIT_EQUAL(g[i].after.bits[0], i >= 1 && i <= 3 ? 0x11 : 0);
 		UNIT_EQUAL(g[i].apart.bits[0], i == 0 ? 0x10 : 0);
-		UNIT_EQUAL(g[i].kept, i == 1 || i == 3 ? nodes[i] : 0);
-		UNIT_EQUAL(g[i].kept_ends, i == 3);
+		UNIT_EQUAL(g[i].maintenance, i == 1 || i == 3 ? nodes[i] : 0);
+		UNIT_EQUAL(g[i].maintenance_ends, i == 3);
 	}
 }
 

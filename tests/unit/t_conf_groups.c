@@ -75,9 +75,9 @@ static void takes_groups_of_resources(void)
 	UNIT_EQUAL(web->preferred[1], 0);
 	UNIT_EQUAL(web->wanted, 0);
 	UNIT_EQUAL(web->line, 9);
-	UNIT_EQUAL(web->kept, 5);
-	UNIT_EQUAL(web->kept_ends, 1);
-	UNIT_EQUAL(db->kept, 0);
+	UNIT_EQUAL(web->maintenance, 5);
+	UNIT_EQUAL(web->maintenance_ends, 1);
+	UNIT_EQUAL(db->maintenance, 0);
 	UNIT_EQUAL(web->failback, 1u << 22 | 1u << 23 | 1u);
 	UNIT_EQUAL(db->failback, 0);
 	UNIT_EQUAL(web->failed_for.ns, qd_span_ms(7200000).ns);

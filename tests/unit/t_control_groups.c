@@ -157,7 +157,7 @@ static const struct group_case {
 	{.about = "nobody has looked yet",
 	 .state = "offline pending",
 	 .sentence = "Group web waits: not every node has said yet what it runs. Then it starts by itself.",
-	 .why = QD_WHY_UNSAID,
+	 .why = QD_WHY_UNREPORTED,
 	 .here = QD_GROUP_IS_STOPPING},
 	{.about = "another configuration",
 	 .state = "offline",
@@ -196,7 +196,7 @@ static const struct group_case {
 	 .stays = true,
 	 .state = "online",
 	 .here = QD_GROUP_IS_ONLINE,
-	 .why = QD_WHY_UNSAID},
+	 .why = QD_WHY_UNREPORTED},
 };
 
 static void says(void)
@@ -398,8 +398,8 @@ static void what_is_not_known(void)
 		enum qd_group_why why;
 		const char *state, *left_alone;
 	} rows[] = {
-		{QD_WHY_UNSAID, "\"unknown\"", "null"},
-		{QD_WHY_KEPT, "\"unknown\"", "true"},
+		{QD_WHY_UNREPORTED, "\"unknown\"", "null"},
+		{QD_WHY_MAINTENANCE, "\"unknown\"", "true"},
 		{QD_WHY_OUTSIDE, "\"unknown\"", "false"},
 		{QD_WHY_NOT_WANTED, "\"offline\"", "false"},
 	};
@@ -418,8 +418,8 @@ static void warns_of_half_an_end(void)
 {
 	struct qd_table_group *web = (struct qd_table_group *)(void *)(table + 1) + SHOWN_WEB;
 	for (uint8_t ends = 0; ends <= 1; ends++) {
-		web->kept = 2;
-		web->kept_ends = ends;
+		web->maintenance = 2;
+		web->maintenance_ends = ends;
 		fill();
 		json_t *status = parsed(qd_json_status(snapshot, g));
 		char *warnings = json_dumps(json_object_get(status, "warnings"), 0);
@@ -427,7 +427,7 @@ static void warns_of_half_an_end(void)
 		free(warnings);
 		json_decref(status);
 	}
-	web->kept = web->kept_ends = 0;
+	web->maintenance = web->maintenance_ends = 0;
 }
 
 static const struct unit_test TESTS[] = {

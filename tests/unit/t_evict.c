@@ -57,14 +57,14 @@ static void begin_on_disks(enum qd_suspend_by service)
 static void evict(void)
 {
 	w.log[0] = '\0';
-	qd_ladder_evict(&w.ladder, w.now);
+	qd_lifecycle_evict(&w.ladder, w.now);
 	take();
 }
 
 static void jump(int64_t ms)
 {
 	w.now = qd_mono_add(w.now, qd_span_ms(ms));
-	qd_ladder_look(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.ladder, w.now);
 	take();
 }
 
@@ -74,12 +74,12 @@ static void suspended_then_killed(void)
 	evict();
 	UNIT_TEXT(w.log, "suspend2 suspend3");
 	answer(SERVICE, QD_DID_GOOD);
-	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
 	answer(ADDRESS, QD_DID_GOOD);
-	UNIT_OK(qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder));
 	UNIT_OK(strstr(w.log, "end3 stop3") != NULL);
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 	UNIT_OK(!w.ladder.evicted);
 }
 
@@ -92,22 +92,22 @@ static void hanging_checks_give_way(void)
 	answer(SERVICE, QD_DID_BAD);
 	answer(ADDRESS, QD_DID_GOOD);
 	answer(SERVICE, QD_DID_GOOD);
-	UNIT_OK(qd_ladder_is_abandoned(&w.ladder)); /* those of disk and file system still hang */
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder)); /* those of disk and file system still hang */
 	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
 }
 
 static void a_hanging_stop_is_killed(void)
 {
 	begin_on_disks(QD_SUSPEND_FREEZE);
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	take();
 	evict();
 	UNIT_TEXT(w.log, "end3");
-	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
 	jump(QD_KILLING_MS);
 	obey(ADDRESS);
 	obey(ADDRESS);
-	UNIT_OK(qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder));
 }
 
 /* The first SIGKILL has met a check, so it has not shown that processes are left. */
@@ -115,7 +115,7 @@ static void a_later_kill_is_judged_in_a_second(void)
 {
 	begin_on_disks(QD_SUSPEND_FREEZE);
 	jump(70000);
-	qd_ladder_hurry(&w.ladder, w.now);
+	qd_lifecycle_hurry(&w.ladder, w.now);
 	take();
 	answer(SERVICE, QD_DID_BAD);
 	answer(ADDRESS, QD_DID_BAD);
@@ -124,7 +124,7 @@ static void a_later_kill_is_judged_in_a_second(void)
 	UNIT_EQUAL(w.ladder.resources[SERVICE].state, QD_RESOURCE_STUCK);
 	UNIT_OK(!w.ladder.resources[SERVICE].unending);
 	UNIT_OK(qd_mono_reached(qd_mono_add(w.now, qd_span_ms(QD_KILLING_MS)),
-				qd_ladder_deadline(&w.ladder)));
+				qd_lifecycle_deadline(&w.ladder)));
 	jump(QD_KILLING_MS);
 	UNIT_OK(w.ladder.resources[SERVICE].unending);
 }
@@ -136,10 +136,10 @@ static void a_script_is_waited_for(void)
 	answer(ADDRESS, QD_DID_GOOD);
 	jump(30000);
 	UNIT_OK(strstr(w.log, "stop3") != NULL && strstr(w.log, "end3") == NULL);
-	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
 	obey(SERVICE);
 	obey(SERVICE);
-	UNIT_OK(qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder));
 }
 
 static void checks_are_repeated(void)
@@ -149,7 +149,7 @@ static void checks_are_repeated(void)
 	jump(70000);
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		answer(i, QD_DID_BAD);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 	jump(1000);
 	answer(SERVICE, QD_DID_STOPPED);
 	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 1);

@@ -21,7 +21,7 @@ static void half_a_plan_is_dropped(void)
 	g.plan_due = g.plan_left = 1;
 	const struct qd_event ev = {.kind = QD_EVENT_TIMEOUT, .now = n->now};
 	qd_groups_step(&g, n, &ev, &out);
-	UNIT_OK(!g.right.leads);
+	UNIT_OK(!g.lease.leads);
 	UNIT_OK(qd_mono_before(n->now, qd_groups_deadline(&g, n)));
 	vw_free(w);
 }
@@ -30,17 +30,17 @@ static void half_a_plan_is_dropped(void)
 
 enum { GROUP = 5, BEST = 2 };
 
-static void say(struct qd_groups_turn *t, uint32_t from, enum qd_group_is is, enum qd_group_why why)
+static void say(struct qd_groups_context *t, uint32_t from, enum qd_group_is is, enum qd_group_why why)
 {
 	const struct qd_group_msg word = {
-		.group = GROUP, .is = (uint8_t)is, .why = (uint8_t)why, .token = t->g->slots[0].lead.decided};
-	qd_plan_said(t, from, &word);
+		.group = GROUP, .is = (uint8_t)is, .why = (uint8_t)why, .token = t->g->slots[0].plan.decided};
+	qd_scheduler_status(t, from, &word);
 	t->out->count = t->out->send_count = 0;
-	qd_plan_think(t);
+	qd_scheduler_tick(t);
 }
 
 /* Node 1 leads, and has just got another one; the others say nothing yet. */
-static void begin_leading(struct qd_groups_turn *t)
+static void begin_leading(struct qd_groups_context *t)
 {
 	struct qd_groups *g = t->g;
 	qd_groups_init(g, 1);
@@ -48,14 +48,14 @@ static void begin_leading(struct qd_groups_turn *t)
 	g->slots[0] = (struct qd_group_slot){
 		.id = GROUP, .known = true, .wanted = true, .owners = 7, .preferred = {BEST}};
 	g->config = 1;
-	qd_plan_think(t);
-	g->right = (struct qd_node_lease){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
+	qd_scheduler_tick(t);
+	g->lease = (struct qd_node_lease){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
 					  .members = 7,
 					  .leader = 1,
 					  .held = true,
 					  .leads = true};
 	g->config = 2;
-	qd_plan_think(t);
+	qd_scheduler_tick(t);
 	say(t, 3, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 }
 
@@ -63,15 +63,15 @@ static void waits_for_a_late_member(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
-	const struct qd_group_lead *lead = &g.slots[0].lead;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	const struct qd_group_plan *lead = &g.slots[0].plan;
 	unit_case("it starts there as soon as it can");
 	begin_leading(&t);
 	/* One that does not know the group repeats each number that it hears. */
 	for (int answers = 0; answers < 100; answers++)
 		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
 	UNIT_EQUAL(lead->decided, 0);
-	UNIT_OK(qd_mono_before(g.round_at, qd_mono_add(t.now, t.look)));
+	UNIT_OK(qd_mono_before(g.round_at, qd_mono_add(t.now, t.poll)));
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(lead->node, BEST);
 	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
@@ -93,7 +93,7 @@ static void waits_for_a_late_member(void)
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_OTHER);
 	g.slots[0].wanted = true;
 	g.config++;
-	qd_plan_think(&t);
+	qd_scheduler_tick(&t);
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(lead->node, BEST);
 }
@@ -102,36 +102,36 @@ static void an_overtaken_word_forgives_nothing(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	begin_leading(&t);
 	g.slots[0].owners = qd_set_of(BEST);
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
-	UNIT_EQUAL(g.slots[0].lead.node, BEST);
+	UNIT_EQUAL(g.slots[0].plan.node, BEST);
 	say(&t, BEST, QD_GROUP_IS_FAILED, QD_WHY_GAVE_UP);
-	qd_plan_said(&t, BEST, &(struct qd_group_msg){.group = GROUP, .is = QD_GROUP_IS_OFFLINE});
-	qd_plan_think(&t);
-	UNIT_EQUAL(g.slots[0].lead.node, 0);
+	qd_scheduler_status(&t, BEST, &(struct qd_group_msg){.group = GROUP, .is = QD_GROUP_IS_OFFLINE});
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[0].plan.node, 0);
 	say(&t, BEST, QD_GROUP_IS_FAILED, QD_WHY_NONE);
-	UNIT_EQUAL(g.slots[0].lead.node, BEST);
+	UNIT_EQUAL(g.slots[0].plan.node, BEST);
 }
 
 static void waits_for_the_newest(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	begin_leading(&t);
 	g.stale = true;
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
-	UNIT_EQUAL(g.slots[0].lead.node, 0);
+	UNIT_EQUAL(g.slots[0].plan.node, 0);
 	g.stale = false;
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
-	UNIT_EQUAL(g.slots[0].lead.node, BEST);
+	UNIT_EQUAL(g.slots[0].plan.node, BEST);
 	unit_case("nor is it stopped for a move");
 	g.stale = true;
-	g.slots[0].lead.moving = QD_ANYWHERE;
+	g.slots[0].plan.moving = QD_ANYWHERE;
 	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
-	UNIT_EQUAL(g.slots[0].lead.node, BEST);
+	UNIT_EQUAL(g.slots[0].plan.node, BEST);
 }
 
 /* ------------------------------------------------ motives */
@@ -141,7 +141,7 @@ static struct qd_group_slot *two_on_one_node(struct qd_groups *g)
 {
 	qd_groups_init(g, 1);
 	g->count = 2;
-	g->right = (struct qd_node_lease){.members = 7, .nodes = 7};
+	g->lease = (struct qd_node_lease){.members = 7, .nodes = 7};
 	for (uint32_t i = 0; i < 2; i++)
 		g->slots[i] = (struct qd_group_slot){
 			.id = GROUP + i,
@@ -149,15 +149,15 @@ static struct qd_group_slot *two_on_one_node(struct qd_groups *g)
 			.known = true,
 			.wanted = true,
 			.owners = 7,
-			.lead = {.node = BEST, .online = qd_set_of(BEST), .may_run = qd_set_of(BEST)}};
+			.plan = {.node = BEST, .online = qd_set_of(BEST), .may_run = qd_set_of(BEST)}};
 	return &g->slots[1];
 }
 
-static bool leaves_for(struct qd_groups *g, const struct qd_group_slot *s, enum qd_motive_kind kind,
+static bool leaves_for(struct qd_groups *g, const struct qd_group_slot *s, enum qd_move_reason_kind kind,
 		       uint32_t other)
 {
-	qd_relate_configure(g);
-	const struct qd_motive m = qd_motive_of(g, s, qd_place_where(g, s));
+	qd_constraint_configure(g);
+	const struct qd_move_reason m = qd_move_reason_of(g, s, qd_place_where(g, s));
 	return m.kind == kind && m.other == other;
 }
 
@@ -167,22 +167,22 @@ static void names_the_group_that_it_stops_for(void)
 	static struct qd_groups g;
 	struct qd_group_slot *s = two_on_one_node(&g);
 	qd_groups_set_add(&s->after, 0);
-	g.slots[0].lead.leaves = true;
-	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_AFTER, GROUP));
+	g.slots[0].plan.leaves = true;
+	UNIT_OK(leaves_for(&g, s, QD_MOVE_REASON_AFTER, GROUP));
 	unit_case("it follows");
 	s = two_on_one_node(&g);
 	qd_groups_set_add(&s->together, 0);
-	g.slots[0].lead = (struct qd_group_lead){.target = 3};
-	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_TOGETHER, GROUP));
+	g.slots[0].plan = (struct qd_group_plan){.target = 3};
+	UNIT_OK(leaves_for(&g, s, QD_MOVE_REASON_TOGETHER, GROUP));
 	unit_case("the first one goes for another");
 	s = two_on_one_node(&g);
 	qd_groups_set_add(&s->together, 0);
-	s->lead.barred = s->lead.gave_up = qd_set_of(BEST);
-	UNIT_OK(leaves_for(&g, &g.slots[0], QD_MOTIVE_TOGETHER, 0));
-	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_FAILED, 0));
+	s->plan.banned = s->plan.gave_up = qd_set_of(BEST);
+	UNIT_OK(leaves_for(&g, &g.slots[0], QD_MOVE_REASON_TOGETHER, 0));
+	UNIT_OK(leaves_for(&g, s, QD_MOVE_REASON_FAILED, 0));
 	unit_case("a node that does not start it for another reason");
-	s->lead.gave_up = 0;
-	UNIT_OK(leaves_for(&g, s, QD_MOTIVE_UNKNOWN, 0));
+	s->plan.gave_up = 0;
+	UNIT_OK(leaves_for(&g, s, QD_MOVE_REASON_UNKNOWN, 0));
 }
 
 /* ------------------------------------------------ maintenance */
@@ -192,19 +192,19 @@ static void ended_in_maintenance(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &g.slots[0];
 	begin_leading(&t);
-	s->kept = 1;
-	qd_here_is(&t, s, QD_GROUP_IS_STARTING, 0);
+	s->maintenance = 1;
+	qd_group_member_state(&t, s, QD_GROUP_IS_STARTING, 0);
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_OK(s->mine);
-	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, 0);
-	s->kept = 0;
-	qd_here_obey(&t);
+	qd_group_member_state(&t, s, QD_GROUP_IS_OFFLINE, 0);
+	s->maintenance = 0;
+	qd_group_member_obey(&t);
 	UNIT_OK(!s->ordered);
 	unit_case("it may have run outside of the view all the time");
-	g.right.free_at = qd_mono_add(t.now, qd_span_ms(9000));
+	g.lease.free_at = qd_mono_add(t.now, qd_span_ms(9000));
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(s->shown.why, QD_WHY_OUTSIDE);
 }
@@ -213,15 +213,15 @@ static void a_member_speaks_first(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	qd_groups_init(&g, 2);
 	g.count = 1;
 	g.slots[0] = (struct qd_group_slot){.id = GROUP, .known = true};
 	for (uint64_t view = 1; view <= 2; view++) {
-		g.right = (struct qd_node_lease){
+		g.lease = (struct qd_node_lease){
 			.epoch = qd_epoch_make(view * QD_VIEW_COUNTERS, 1), .members = 3, .leader = 1};
-		qd_here_think(&t);
-		qd_here_think(&t);
+		qd_group_member_tick(&t);
+		qd_group_member_tick(&t);
 		UNIT_EQUAL(out.send_count, view);
 	}
 }
@@ -230,12 +230,12 @@ static void what_is_stopped_by_hand_is_not_taken(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	const struct qd_group_msg word = {.group = GROUP, .node = 1, .token = 4097};
 	begin_leading(&t);
 	for (int wanted = 0; wanted <= 1; wanted++) {
 		g.slots[0].wanted = wanted != 0;
-		qd_here_take(&t, &g.slots[0], &word, g.config);
+		qd_group_member_take(&t, &g.slots[0], &word, g.config);
 		UNIT_EQUAL(g.slots[0].ordered, wanted);
 	}
 }
@@ -251,16 +251,16 @@ static void what_was_declined_stays_so(void)
 		struct qd_table head;
 		struct qd_table_group group;
 	} table = {{.group_count = 1}, {.id = GROUP, .wanted = 1}};
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	qd_groups_init(&g, 2);
-	g.right = (struct qd_node_lease){.members = 3, .leader = 1, .held = true};
-	qd_here_plan(&t, &plan);
+	g.lease = (struct qd_node_lease){.members = 3, .leader = 1, .held = true};
+	qd_group_member_plan(&t, &plan);
 	UNIT_OK(qd_groups_configure(&g, &table.head));
-	qd_here_is(&t, &g.slots[0], QD_GROUP_IS_OFFLINE, 0);
-	qd_here_plan(&t, &plan);
+	qd_group_member_state(&t, &g.slots[0], QD_GROUP_IS_OFFLINE, 0);
+	qd_group_member_plan(&t, &plan);
 	UNIT_OK(!g.slots[0].ordered);
 	plan.u.words.list[0].token++;
-	qd_here_plan(&t, &plan);
+	qd_group_member_plan(&t, &plan);
 	UNIT_OK(g.slots[0].ordered);
 }
 
@@ -268,15 +268,15 @@ static void recovery_waits_for_who_comes_back(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &g.slots[0];
 	begin_leading(&t);
 	s->recovers = true;
-	g.right.free_at = qd_mono_add(t.now, qd_span_ms(4000));
-	g.right.awaits = true;
+	g.lease.free_at = qd_mono_add(t.now, qd_span_ms(4000));
+	g.lease.awaits = true;
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(s->shown.why, QD_WHY_OUTSIDE);
-	g.right.awaits = false;
+	g.lease.awaits = false;
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	UNIT_EQUAL(s->shown.why, QD_WHY_EARLY);
 }
@@ -285,41 +285,41 @@ static void recovery_gives_way_to_maintenance(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &g.slots[0];
 	for (uint32_t kept = 0; kept <= 4; kept += 4) { /* node 4 is outside */
 		begin_leading(&t);
 		s->recovers = true;
-		g.right.free_at = qd_mono_add(t.now, qd_span_ms(4000));
+		g.lease.free_at = qd_mono_add(t.now, qd_span_ms(4000));
 		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 		say(&t, BEST, QD_GROUP_IS_RECOVERING, QD_WHY_NONE);
 		UNIT_EQUAL(s->shown.why, QD_WHY_EARLY);
-		s->kept = kept;
-		t.now = g.right.free_at;
+		s->maintenance = kept;
+		t.now = g.lease.free_at;
 		say(&t, BEST, QD_GROUP_IS_RECOVERING, QD_WHY_NONE);
-		UNIT_OK(!s->lead.early);
-		UNIT_EQUAL(s->lead.node, kept == 0 ? BEST : 0);
+		UNIT_OK(!s->plan.early);
+		UNIT_EQUAL(s->plan.node, kept == 0 ? BEST : 0);
 	}
 }
 
 /* ------------------------------------------------ a farm */
 
 /* Its instances are on nodes 2 and 3: that one says how its own is, and the other one that it runs none of it. */
-static void instance_is(struct qd_groups_turn *t, uint32_t node, enum qd_group_is is)
+static void instance_is(struct qd_groups_context *t, uint32_t node, enum qd_group_is is)
 {
 	const struct qd_group_slot *s = &t->g->slots[node - 2];
-	qd_plan_said(t, 5 - node, &(struct qd_group_msg){.group = s->id, .token = s->lead.decided});
-	qd_plan_said(t, node,
-		     &(struct qd_group_msg){.group = s->id, .is = (uint8_t)is, .token = s->lead.decided});
+	qd_scheduler_status(t, 5 - node, &(struct qd_group_msg){.group = s->id, .token = s->plan.decided});
+	qd_scheduler_status(
+		t, node, &(struct qd_group_msg){.group = s->id, .is = (uint8_t)is, .token = s->plan.decided});
 	t->out->count = t->out->send_count = 0;
-	qd_plan_think(t);
+	qd_scheduler_tick(t);
 }
 
 static void a_drain_waits_for_a_whole_instance(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	static const enum qd_group_is partly[] = {QD_GROUP_IS_STARTING, QD_GROUP_IS_PARTIAL,
 						  QD_GROUP_IS_STUCK};
 	begin_leading(&t);
@@ -332,29 +332,29 @@ static void a_drain_waits_for_a_whole_instance(void)
 	instance_is(&t, 2, QD_GROUP_IS_OFFLINE);
 	instance_is(&t, 3, QD_GROUP_IS_OFFLINE);
 	instance_is(&t, 2, QD_GROUP_IS_ONLINE);
-	g.drained = g.right.paused = qd_set_of(2);
+	g.drained = g.lease.paused = qd_set_of(2);
 	for (uint32_t i = 0; i < UNIT_COUNT(partly); i++) {
 		unit_case("beside one that is %s", qd_group_is_name(partly[i]));
 		instance_is(&t, 3, partly[i]);
-		UNIT_EQUAL(g.slots[0].lead.node, 2);
+		UNIT_EQUAL(g.slots[0].plan.node, 2);
 	}
 	unit_case("whatever people are shown of it");
 	instance_is(&t, 3, QD_GROUP_IS_PARTIAL);
 	g.slots[1].shown.is = QD_GROUP_IS_ONLINE;
-	qd_plan_think(&t);
-	UNIT_EQUAL(g.slots[0].lead.node, 2);
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[0].plan.node, 2);
 	unit_case("beside one that is drained, too");
-	g.drained = g.right.paused = qd_set_of(2) | qd_set_of(3);
+	g.drained = g.lease.paused = qd_set_of(2) | qd_set_of(3);
 	instance_is(&t, 3, QD_GROUP_IS_ONLINE);
-	UNIT_OK(g.slots[0].lead.node == 2 && g.slots[1].lead.node == 3);
+	UNIT_OK(g.slots[0].plan.node == 2 && g.slots[1].plan.node == 3);
 	unit_case("beside a whole one that stays");
-	g.drained = g.right.paused = qd_set_of(2);
+	g.drained = g.lease.paused = qd_set_of(2);
 	instance_is(&t, 3, QD_GROUP_IS_ONLINE);
-	UNIT_OK(g.slots[0].lead.node == 0 && g.slots[1].lead.node == 3);
+	UNIT_OK(g.slots[0].plan.node == 0 && g.slots[1].plan.node == 3);
 	unit_case("beside one that is told to stop, and has not answered yet");
-	g.drained = g.right.paused = qd_set_of(3);
-	qd_plan_think(&t);
-	UNIT_EQUAL(g.slots[1].lead.node, 3);
+	g.drained = g.lease.paused = qd_set_of(3);
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[1].plan.node, 3);
 }
 
 static void maintenance_waits_until_it_is_agreed(void)
@@ -364,27 +364,27 @@ static void maintenance_waits_until_it_is_agreed(void)
 	static struct {
 		struct qd_table head;
 		struct qd_table_group group;
-	} next = {.head = {.group_count = 1, .config = 3}, .group = {.id = GROUP, .kept = BEST}};
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	} next = {.head = {.group_count = 1, .config = 3}, .group = {.id = GROUP, .maintenance = BEST}};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	begin_leading(&t);
 	UNIT_OK(qd_groups_begins_maintenance(&g, &next.head));
 	UNIT_OK(!qd_groups_is_agreed(&g, 3));
-	g.right.agreed = true;
+	g.lease.agreed = true;
 	UNIT_OK(qd_groups_is_agreed(&g, 3));
 	unit_case("a member waits for a plan by that table");
-	g.right = (struct qd_node_lease){.epoch = g.right.epoch, .members = 7, .leader = 3, .held = true};
-	struct qd_msg plan = {.from = 3, .u.words = {.epoch = g.right.epoch, .config = 2}};
-	qd_here_plan(&t, &plan);
+	g.lease = (struct qd_node_lease){.epoch = g.lease.epoch, .members = 7, .leader = 3, .held = true};
+	struct qd_msg plan = {.from = 3, .u.words = {.epoch = g.lease.epoch, .config = 2}};
+	qd_group_member_plan(&t, &plan);
 	UNIT_OK(!qd_groups_is_agreed(&g, 3));
 	plan.u.words.config = 3;
-	qd_here_plan(&t, &plan);
+	qd_group_member_plan(&t, &plan);
 	UNIT_OK(qd_groups_is_agreed(&g, 3));
 	unit_case("one that goes on or ends does not wait; one that begins again does");
-	g.slots[0].kept = BEST;
+	g.slots[0].maintenance = BEST;
 	UNIT_OK(!qd_groups_begins_maintenance(&g, &next.head));
-	g.slots[0].kept_ends = true;
+	g.slots[0].maintenance_ends = true;
 	UNIT_OK(qd_groups_begins_maintenance(&g, &next.head));
-	next.group.kept_ends = 1;
+	next.group.maintenance_ends = 1;
 	UNIT_OK(!qd_groups_begins_maintenance(&g, &next.head));
 }
 
@@ -392,21 +392,21 @@ static void maintenance_outlasts_a_stop_without_lease(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &g.slots[0];
 	for (int waits = 0; waits <= 1; waits++) {
 		unit_case(waits ? "it ends after quorumd has started" : "quorumd starts while it ends");
 		begin_leading(&t);
-		s->kept = 1;
-		s->kept_ends = true;
+		s->maintenance = 1;
+		s->maintenance_ends = true;
 		s->waits = s->again = waits;
-		qd_here_is(&t, s, QD_GROUP_IS_STOPPING, 0);
+		qd_group_member_state(&t, s, QD_GROUP_IS_STOPPING, 0);
 		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
-		UNIT_EQUAL(s->shown.why, QD_WHY_KEPT);
+		UNIT_EQUAL(s->shown.why, QD_WHY_MAINTENANCE);
 		UNIT_OK(!s->ordered);
-		qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, 0);
-		qd_here_obey(&t);
+		qd_group_member_state(&t, s, QD_GROUP_IS_OFFLINE, 0);
+		qd_group_member_obey(&t);
 		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 		UNIT_EQUAL(s->shown.why, QD_WHY_NONE);
 	}
@@ -416,28 +416,28 @@ static void maintenance_is_shown_while_others_look(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &g.slots[0];
 	begin_leading(&t);
-	s->kept = 4; /* outside */
-	s->kept_ends = true;
+	s->maintenance = 4; /* outside */
+	s->maintenance_ends = true;
 	say(&t, BEST, QD_GROUP_IS_STOPPING, QD_WHY_NONE);
-	UNIT_EQUAL(s->shown.why, QD_WHY_KEPT);
+	UNIT_EQUAL(s->shown.why, QD_WHY_MAINTENANCE);
 }
 
-static void hear_plan(struct qd_groups_turn *t, uint64_t config, enum qd_group_why why)
+static void hear_plan(struct qd_groups_context *t, uint64_t config, enum qd_group_why why)
 {
 	const struct qd_msg plan = {
 		.from = 3,
-		.u.words = {.epoch = t->g->right.epoch,
+		.u.words = {.epoch = t->g->lease.epoch,
 			    .config = config,
 			    .count = 1,
 			    .list = {{.group = GROUP, .node = BEST, .why = (uint8_t)why}}}};
 	t->out->count = t->out->send_count = 0;
-	qd_here_plan(t, &plan);
+	qd_group_member_plan(t, &plan);
 }
 
-static void hear_online(struct qd_groups_turn *t, uint64_t config)
+static void hear_online(struct qd_groups_context *t, uint64_t config)
 {
 	const struct qd_msg said = {.kind = QD_MSG_SAID,
 				    .from = BEST,
@@ -446,9 +446,9 @@ static void hear_online(struct qd_groups_turn *t, uint64_t config)
 						.count = 1,
 						.list = {{.group = GROUP,
 							  .is = QD_GROUP_IS_ONLINE,
-							  .token = t->g->slots[0].lead.decided}}}};
+							  .token = t->g->slots[0].plan.decided}}}};
 	t->out->count = t->out->send_count = 0;
-	qd_groups_think(t, &(struct qd_event){.kind = QD_EVENT_MESSAGE, .u.message.message = &said}, true);
+	qd_groups_tick(t, &(struct qd_event){.kind = QD_EVENT_MESSAGE, .u.message.message = &said}, true);
 }
 
 static void maintenance_ends_by_current_words(void)
@@ -458,9 +458,10 @@ static void maintenance_ends_by_current_words(void)
 	static const struct {
 		struct qd_table head;
 		struct qd_table_group group;
-	} ending = {.head = {.group_count = 1, .config = 3},
-		    .group = {.id = GROUP, .wanted = 1, .owners = 7, .kept = BEST, .kept_ends = 1}};
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	} ending = {
+		.head = {.group_count = 1, .config = 3},
+		.group = {.id = GROUP, .wanted = 1, .owners = 7, .maintenance = BEST, .maintenance_ends = 1}};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	const struct qd_group_slot *s = &g.slots[0];
 	unit_case("the leader waits for an answer by the table that ends it");
 	begin_leading(&t);
@@ -468,21 +469,21 @@ static void maintenance_ends_by_current_words(void)
 	hear_online(&t, 2);
 	UNIT_OK(qd_groups_configure(&g, &ending.head));
 	hear_online(&t, 2);
-	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_KEPT);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_MAINTENANCE);
 	hear_online(&t, 3);
 	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_NONE);
 	unit_case("a member shows only a plan by that table, and only while it is the newest");
 	begin_leading(&t);
-	g.right = (struct qd_node_lease){.epoch = g.right.epoch, .members = 7, .leader = 3};
+	g.lease = (struct qd_node_lease){.epoch = g.lease.epoch, .members = 7, .leader = 3};
 	hear_plan(&t, 2, QD_WHY_NONE);
 	UNIT_OK(qd_groups_configure(&g, &ending.head));
-	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNREPORTED);
 	hear_plan(&t, 2, QD_WHY_NONE);
-	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNREPORTED);
 	hear_plan(&t, 3, QD_WHY_NONE);
 	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_NONE);
 	g.stale = true;
-	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNSAID);
+	UNIT_EQUAL(qd_groups_shown_why(&g, s), QD_WHY_UNREPORTED);
 }
 
 /* Status warns by this time that a group could run twice. */
@@ -490,7 +491,7 @@ static void a_stop_is_timed_whoever_begins_it(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &g.slots[0];
 	for (int runner_first = 0; runner_first <= 1; runner_first++) {
 		struct qd_event said = {.u.group_is = {.group = GROUP, .is = QD_GROUP_IS_STOPPING}};
@@ -501,7 +502,7 @@ static void a_stop_is_timed_whoever_begins_it(void)
 		t.now.ns = 1000;
 		if (runner_first)
 			qd_groups_report(&t, &said);
-		qd_here_obey(&t);
+		qd_group_member_obey(&t);
 		t.now = qd_mono_add(t.now, qd_span_ms(5000));
 		said.u.group_is.is = QD_GROUP_IS_OFFLINE;
 		said.u.group_is.harmless = true;
@@ -516,35 +517,35 @@ static void a_move_outlasts_its_source(void)
 {
 	static struct qd_groups g, source;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
 	for (uint32_t runs = 0; runs < 2; runs++) {
 		unit_case("runs %u", runs);
 		qd_groups_init(&g, 1);
 		g.count = 1;
 		g.slots[0] = (struct qd_group_slot){
 			.id = GROUP, .known = true, .wanted = true, .owners = 7, .preferred = {BEST}};
-		g.right = (struct qd_node_lease){
+		g.lease = (struct qd_node_lease){
 			.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 3), .members = 7, .leader = 3, .held = true};
 		source = g;
 		source.slots[0].move_to = 1;
-		struct qd_msg m = {.from = 3, .u.words = {.epoch = g.right.epoch, .count = 1}};
+		struct qd_msg m = {.from = 3, .u.words = {.epoch = g.lease.epoch, .count = 1}};
 		m.u.words.list[0] = (struct qd_group_msg){.group = GROUP, .why = QD_WHY_MOVES, .token = 9};
-		qd_move_tell(&source, &source.slots[0], &m.u.words.list[0]);
-		qd_here_plan(&t, &m);
+		qd_move_encode(&source, &source.slots[0], &m.u.words.list[0]);
+		qd_group_member_plan(&t, &m);
 		UNIT_EQUAL(g.slots[0].shown.is, QD_GROUP_IS_OFFLINE);
-		g.right = (struct qd_node_lease){.epoch = qd_epoch_make(UINT64_C(2) * QD_VIEW_COUNTERS, 1),
+		g.lease = (struct qd_node_lease){.epoch = qd_epoch_make(UINT64_C(2) * QD_VIEW_COUNTERS, 1),
 						 .members = 3,
 						 .leader = 1,
 						 .held = true,
 						 .leads = true};
-		qd_plan_think(&t);
+		qd_scheduler_tick(&t);
 		/* What runs by then was placed by a later leader, and stays. */
 		const struct qd_group_msg word = {.group = GROUP,
 						  .is = runs != 0 ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE,
 						  .token = 10};
-		qd_plan_said(&t, BEST, &word);
-		qd_plan_think(&t);
-		UNIT_EQUAL(g.slots[0].lead.node, runs != 0 ? BEST : 1);
+		qd_scheduler_status(&t, BEST, &word);
+		qd_scheduler_tick(&t);
+		UNIT_EQUAL(g.slots[0].plan.node, runs != 0 ? BEST : 1);
 		UNIT_EQUAL(g.slots[0].move_to, 0);
 		out.count = out.send_count = 0;
 	}
@@ -554,14 +555,14 @@ static void no_move_beside_a_stuck_copy(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
 	const struct qd_event ev = {.kind = QD_EVENT_GROUP_ORDER, .u.group_order = {.group = GROUP, .to = 1}};
 	begin_leading(&t);
 	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
 	for (uint32_t stuck = 2; stuck-- > 0;) {
 		say(&t, 3, stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
-		qd_plan_order(&t, &ev);
+		qd_scheduler_order(&t, &ev);
 		UNIT_EQUAL(out.list[out.count - 1].u.reply, stuck != 0 ? QD_REPLY_NOWHERE : QD_REPLY_DONE);
 	}
 }

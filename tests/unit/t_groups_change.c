@@ -31,8 +31,8 @@ static void add(struct group_table *t, struct wish w)
 	g->instance = w.farm ? 1 : 0;
 	g->owners = w.owners != 0 ? w.owners : g->owners;
 	g->wanted = !w.stopped;
-	g->kept = w.kept;
-	g->kept_ends = w.ends;
+	g->maintenance = w.kept;
+	g->maintenance_ends = w.ends;
 	struct qd_table_resource *r =
 		group_table_script(t, "server", w.script != NULL ? w.script : w.name, "");
 	r->claims[0] = w.claim;
@@ -61,11 +61,11 @@ static struct qd_group_slot *lead(const struct qd_table *t)
 {
 	qd_groups_init(&groups, 1);
 	UNIT_OK(qd_groups_configure(&groups, t));
-	groups.right = (struct qd_node_lease){.leads = true, .epoch = 7, .members = 3, .nodes = 7};
+	groups.lease = (struct qd_node_lease){.leads = true, .epoch = 7, .members = 3, .nodes = 7};
 	groups.led = 7;
-	groups.looked = true;
+	groups.probed = true;
 	for (struct qd_group_slot *s = groups.slots; s < groups.slots + groups.count; s++) {
-		s->lead = (struct qd_group_lead){.said = 3};
+		s->plan = (struct qd_group_plan){.reported = 3};
 		s->shown.group = s->id;
 		s->current = s->reported = true;
 		s->is = QD_GROUP_IS_OFFLINE;
@@ -78,13 +78,13 @@ static struct qd_group_slot *lead(const struct qd_table *t)
 static enum qd_objection_kind leader(const struct qd_table *fresh)
 {
 	proposal.fresh = fresh;
-	return qd_change_judge(&groups, &proposal, (struct qd_mono){NOW}).kind;
+	return qd_change_validate(&groups, &proposal, (struct qd_mono){NOW}).kind;
 }
 
 static enum qd_objection_kind member(const struct qd_table *by, const struct qd_table *fresh)
 {
 	proposal.fresh = fresh;
-	return qd_change_judge_here(&groups, &proposal, by).kind;
+	return qd_change_validate_local(&groups, &proposal, by).kind;
 }
 
 static void a_maintenance_ends_when_it_is_taken_back(void)
@@ -96,7 +96,7 @@ static void a_maintenance_ends_when_it_is_taken_back(void)
 	UNIT_EQUAL(leader(WEB(.kept = 2, .ends = 1)), QD_OBJECTION_NONE);
 	for (uint32_t doubt = 0; doubt <= 4; doubt++) {
 		struct qd_group_slot *s = lead(WEB(.kept = 2, .ends = 1));
-		s->shown.why = doubt == 1 ? QD_WHY_KEPT : doubt == 2 ? QD_WHY_UNSAID : QD_WHY_NONE;
+		s->shown.why = doubt == 1 ? QD_WHY_MAINTENANCE : doubt == 2 ? QD_WHY_UNREPORTED : QD_WHY_NONE;
 		s->current = doubt != 3;
 		groups.stale = doubt == 4;
 		unit_case("doubt %u", doubt);
@@ -112,7 +112,7 @@ static void or_when_its_machine_is_off(void)
 	UNIT_EQUAL(leader(plain), QD_OBJECTION_MAINTENANCE);
 	proposal.off = 3;
 	UNIT_EQUAL(leader(plain), QD_OBJECTION_NONE);
-	groups.right.members = 7;
+	groups.lease.members = 7;
 	UNIT_EQUAL(leader(plain), QD_OBJECTION_NOT_OFF);
 }
 
@@ -120,7 +120,7 @@ static void nothing_changes_in_maintenance(void)
 {
 	for (uint8_t kept = 0; kept < 4; kept++) { /* before, after, both */
 		const uint8_t after = kept >> 1;
-		lead(WEB(.kept = kept & 1, .ends = kept == 1))->lead.node = 1;
+		lead(WEB(.kept = kept & 1, .ends = kept == 1))->plan.node = 1;
 		const enum qd_objection_kind refusal =
 			kept == 0 ? QD_OBJECTION_NONE : QD_OBJECTION_MAINTENANCE;
 		unit_case("kept %u", kept);
@@ -135,14 +135,14 @@ static void it_begins_where_the_newest_definition_runs(void)
 {
 	const struct qd_table *first = WEB(.script = "/first");
 	struct qd_group_slot *s = lead(WEB());
-	s->lead.node = 1;
+	s->plan.node = 1;
 	s->is = QD_GROUP_IS_ONLINE;
 	UNIT_EQUAL(leader(WEB(.kept = 2)), QD_OBJECTION_ELSEWHERE);
 	UNIT_EQUAL(member(proposal.old, WEB(.kept = 1)), QD_OBJECTION_NONE);
 	s->definition = first->config;
 	UNIT_EQUAL(member(first, WEB(.kept = 1)), QD_OBJECTION_OUTDATED);
 	unit_case("which only that node can tell");
-	s->lead.node = 2;
+	s->plan.node = 2;
 	UNIT_EQUAL(leader(WEB(.kept = 2)), QD_OBJECTION_NONE);
 	proposal.unasked = 2;
 	UNIT_EQUAL(leader(WEB(.kept = 2)), QD_OBJECTION_UNHEARD);
@@ -151,42 +151,42 @@ static void it_begins_where_the_newest_definition_runs(void)
 static void only_the_runner_takes_it_back(void)
 {
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &groups, .now = {NOW}, .out = &out};
+	struct qd_groups_context t = {.g = &groups, .now = {NOW}, .out = &out};
 	struct qd_group_slot *s = lead(WEB(.kept = 1));
-	groups.right.held = s->mine = true;
+	groups.lease.held = s->mine = true;
 	s->is = QD_GROUP_IS_ONLINE;
-	s->sure = groups.right.epoch;
+	s->sure = groups.lease.epoch;
 	UNIT_OK(qd_groups_configure(&groups, WEB(.kept = 1, .ends = 1)));
-	qd_here_obey(&t);
+	qd_group_member_obey(&t);
 	UNIT_EQUAL(out.list[0].kind, QD_ACTION_RUN);
-	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_KEPT);
-	qd_here_is(&t, s, QD_GROUP_IS_ONLINE, s->turn - 1);
-	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_KEPT);
-	qd_here_is(&t, s, QD_GROUP_IS_ONLINE, s->turn);
-	UNIT_EQUAL(qd_here_word(&t, s).why, QD_WHY_NONE);
+	UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_MAINTENANCE);
+	qd_group_member_state(&t, s, QD_GROUP_IS_ONLINE, s->turn - 1);
+	UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_MAINTENANCE);
+	qd_group_member_state(&t, s, QD_GROUP_IS_ONLINE, s->turn);
+	UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_NONE);
 }
 
 /* One of two that are together waits for an order on node 1. A maintenance has left the other on node 2, where it stops. */
 static void what_is_divided_starts_nothing(void)
 {
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &groups, .now = {NOW}, .out = &out};
+	struct qd_groups_context t = {.g = &groups, .now = {NOW}, .out = &out};
 	(void)lead(two(WISH(.name = "web"), WISH(.name = "db", .stopped = true)));
 	struct qd_group_slot *web = qd_groups_find(&groups, qd_group_id("web"));
 	struct qd_group_slot *db = qd_groups_find(&groups, qd_group_id("db"));
-	groups.led = groups.right.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
+	groups.led = groups.lease.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
 	qd_groups_set_add(&web->together, db->number);
-	qd_relate_configure(&groups);
+	qd_constraint_configure(&groups);
 	web->is = QD_GROUP_IS_WAITING;
 	web->mine = web->ordered = true;
 	web->token = 1;
-	db->lead.may_run = qd_set_of(2);
-	qd_plan_think(&t);
-	UNIT_EQUAL(web->lead.decided, 1);
+	db->plan.may_run = qd_set_of(2);
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(web->plan.decided, 1);
 	UNIT_EQUAL(web->shown.why, QD_WHY_TOGETHER);
-	db->lead.may_run = 0;
-	qd_plan_think(&t);
-	UNIT_OK(web->lead.decided > 1 && web->lead.node == 1);
+	db->plan.may_run = 0;
+	qd_scheduler_tick(&t);
+	UNIT_OK(web->plan.decided > 1 && web->plan.node == 1);
 }
 
 /* Only without any doubt is it proved to be stopped. */
@@ -196,10 +196,10 @@ static void waits_for_a_stop(const struct qd_table *old, const struct qd_table *
 	for (uint32_t doubt = 0; doubt <= 7; doubt++) {
 		struct qd_group_slot *s = lead(old);
 		s->wanted = doubt == 1;
-		s->lead.may_run = doubt == 2 ? qd_set_of(2) : 0;
-		s->lead.said &= doubt == 3 ? qd_set_of(1) : qd_set_all();
-		s->kept = doubt == 4 ? 3 : 0;
-		groups.right.free_at.ns = doubt == 5 ? 2 * NOW : 0;
+		s->plan.may_run = doubt == 2 ? qd_set_of(2) : 0;
+		s->plan.reported &= doubt == 3 ? qd_set_of(1) : qd_set_all();
+		s->maintenance = doubt == 4 ? 3 : 0;
+		groups.lease.free_at.ns = doubt == 5 ? 2 * NOW : 0;
 		groups.stale = doubt == 6;
 		groups.led -= doubt == 7 ? 1 : 0;
 		unit_case("refusal %d, doubt %u", (int)refusal, doubt);
@@ -235,7 +235,7 @@ static void a_member_knows_what_it_still_stops(void)
 	UNIT_EQUAL(member(first, renamed), QD_OBJECTION_NONE);
 
 	s = lead(WEB(.off = true)); /* the group runs on */
-	s->lead.may_run = 1;
+	s->plan.may_run = 1;
 	s->is = QD_GROUP_IS_ONLINE;
 	UNIT_EQUAL(leader(renamed), QD_OBJECTION_NONE);
 	UNIT_EQUAL(member(proposal.old, renamed), QD_OBJECTION_SUCCESSOR);
@@ -249,8 +249,8 @@ static void nothing_is_gained_while_a_node_cannot_tell(void)
 			      *more = two(WISH(.name = "web"), WISH(.name = "db"));
 	for (uint32_t doubt = 0; doubt <= 3; doubt++) {
 		lead(WEB())->reported = doubt != 3;
-		groups.looked = doubt != 3;
-		groups.right.free_at.ns = doubt == 1 ? 2 * NOW : 0;
+		groups.probed = doubt != 3;
+		groups.lease.free_at.ns = doubt == 1 ? 2 * NOW : 0;
 		proposal.unasked = doubt == 2 ? 2 : 0;
 		unit_case("doubt %u", doubt);
 		UNIT_EQUAL(leader(gains),
@@ -292,9 +292,9 @@ static void a_member_goes_when_nothing_runs_there(void)
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NONE);
 	proposal.unasked = 2;
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_UNHEARD);
-	s->lead.may_run = s->lead.stuck = 2;
+	s->plan.may_run = s->plan.stuck = 2;
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
-	s->lead = (struct qd_group_lead){.said = 1};
+	s->plan = (struct qd_group_plan){.reported = 1};
 	UNIT_EQUAL(leader(proposal.old), QD_OBJECTION_NODE);
 	proposal.nodes = 2; /* and by its own word, which also counts for groups that were removed */
 	UNIT_EQUAL(member(proposal.old, ONE(0)), QD_OBJECTION_NONE);
@@ -306,15 +306,15 @@ static void a_member_judges_for_an_older_leader(void)
 {
 	const struct qd_table *renamed = ONE(.name = "shop", .script = "web");
 	struct qd_group_slot *s = lead(WEB(.kept = 2));
-	groups.right.leads = false;
-	s->shown.why = QD_WHY_KEPT;
+	groups.lease.leads = false;
+	s->shown.why = QD_WHY_MAINTENANCE;
 	UNIT_EQUAL(leader(WEB()), QD_OBJECTION_MAINTENANCE);
 	s = lead(WEB(.kept = 2, .ends = 1));
-	groups.right.leads = false;
+	groups.lease.leads = false;
 	s->shown.node = 2;
 	UNIT_EQUAL(leader(WEB()), QD_OBJECTION_NONE);
 	s = lead(WEB(.stopped = true));
-	groups.right = (struct qd_node_lease){.members = 3, .nodes = 7, .free_at = QD_NEVER};
+	groups.lease = (struct qd_node_lease){.members = 3, .nodes = 7, .free_at = QD_NEVER};
 	s->shown.why = QD_WHY_MOVES;
 	UNIT_EQUAL(leader(renamed), QD_OBJECTION_SUCCESSOR);
 	s->shown.why = QD_WHY_NOT_WANTED;
@@ -333,9 +333,9 @@ static void who_judges(void)
 		unit_case("state %u", state);
 		n.cluster.state = (enum qd_cluster_state)state;
 		n.links.peers[1].features = QD_FEATURE_VALIDATES;
-		UNIT_EQUAL(qd_change_is_judged_by(&n), state == QD_CLUSTER_LEADING);
+		UNIT_EQUAL(qd_change_is_validated_by(&n), state == QD_CLUSTER_LEADING);
 		n.links.peers[1].features = 0;
-		UNIT_EQUAL(qd_change_is_judged_by(&n),
+		UNIT_EQUAL(qd_change_is_validated_by(&n),
 			   state == QD_CLUSTER_LEADING || state == QD_CLUSTER_MEMBER);
 	}
 }
@@ -346,20 +346,20 @@ static void a_start_without_groups_knows_nothing(void)
 	static struct qd_groups g;
 	static struct qd_actions out;
 	static const struct qd_msg plan = {.from = 1, .u.words = {.count = 1, .list = {{.group = 5}}}};
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
 	qd_groups_init(&g, 2);
-	g.right = (struct qd_node_lease){.members = 3, .leader = 1, .held = true};
+	g.lease = (struct qd_node_lease){.members = 3, .leader = 1, .held = true};
 	g.old_lease_end.ns = 2000;
-	qd_here_plan(&t, &plan);
+	qd_group_member_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[0].u.words.list[0].is, QD_GROUP_IS_STOPPING);
 	t.now = g.old_lease_end;
-	qd_here_plan(&t, &plan);
+	qd_group_member_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[1].u.words.list[0].is, QD_GROUP_IS_OFFLINE);
 	UNIT_OK(qd_groups_configure(&g, WEB())); /* with another group: until the runner has told of that */
-	qd_here_plan(&t, &plan);
+	qd_group_member_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[2].u.words.list[0].is, QD_GROUP_IS_STOPPING);
 	g.slots[0].reported = true;
-	qd_here_plan(&t, &plan);
+	qd_group_member_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[3].u.words.list[0].is, QD_GROUP_IS_OFFLINE);
 }
 
@@ -395,16 +395,16 @@ static void an_overtaken_word_ends_no_move(void)
 	struct qd_group_slot *s = lead(WEB());
 	struct qd_group_msg stop = {.token = 4098};
 	struct qd_group_msg before = {.token = 4097, .node = 1, .is = QD_GROUP_IS_ONLINE};
-	groups.right.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
+	groups.lease.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
 	s->move_to = 2;
-	qd_move_tell(&groups, s, &stop);
+	qd_move_encode(&groups, s, &stop);
 	s->move_to = 0;
 	s->token = 4099; /* a group that was added begins with the newest of any */
-	qd_move_hear(&groups, s, &stop);
-	qd_move_hear(&groups, s, &before);
+	qd_move_decode(&groups, s, &stop);
+	qd_move_decode(&groups, s, &before);
 	UNIT_EQUAL(s->move_to, 2);
-	groups.right.epoch = qd_epoch_make(2 * QD_VIEW_COUNTERS, 1); /* its leader has found it running */
-	qd_move_hear(&groups, s, &before);
+	groups.lease.epoch = qd_epoch_make(2 * QD_VIEW_COUNTERS, 1); /* its leader has found it running */
+	qd_move_decode(&groups, s, &before);
 	UNIT_EQUAL(s->move_to, 0);
 }
 

@@ -12,9 +12,9 @@ static struct qd_group_slot *lead(const struct qd_table *t)
 {
 	qd_groups_init(&groups, 1);
 	UNIT_OK(qd_groups_configure(&groups, t));
-	groups.right.leads = true;
-	groups.right.epoch = groups.led = 7;
-	groups.right.members = groups.slots[0].lead.said = qd_set_of(1) | qd_set_of(2);
+	groups.lease.leads = true;
+	groups.lease.epoch = groups.led = 7;
+	groups.lease.members = groups.slots[0].plan.reported = qd_set_of(1) | qd_set_of(2);
 	return &groups.slots[0];
 }
 
@@ -47,7 +47,7 @@ static void a_shutdown_waits_for_what_is_here(void)
 	group_table_script(&t, "two", "/a", "")->rule.terminate_timeout = qd_span_ms(1000);
 	struct qd_table *table = group_table_make(&t);
 	(void)lead(table);
-	groups.right.leaves = true;
+	groups.lease.leaves = true;
 	for (uint32_t i = 0; i < UNIT_COUNT(names); i++)
 		is(names[i], QD_GROUP_IS_OFFLINE);
 	holds_up(table, NULL, 0);
@@ -67,24 +67,24 @@ static void a_shutdown_waits_for_what_is_here(void)
 static void an_end_overtaken_by_a_stop_counts(void)
 {
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &groups, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &groups, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &groups.slots[0];
 	qd_groups_init(&groups, 1);
 	groups.count = 1;
 	groups.turn = 6;
-	groups.right = (struct qd_node_lease){.leader = 1, .held = true, .leased = true};
+	groups.lease = (struct qd_node_lease){.leader = 1, .held = true, .leased = true};
 	*s = (struct qd_group_slot){.id = 1, .known = true, .mine = true};
-	qd_here_obey(&t);
+	qd_group_member_obey(&t);
 	const uint64_t started = s->turn;
-	groups.right = (struct qd_node_lease){0};
-	qd_here_obey(&t);
+	groups.lease = (struct qd_node_lease){0};
+	qd_group_member_obey(&t);
 	UNIT_OK(!s->ordered && s->turn > started);
-	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, started - 1);
-	UNIT_OK(qd_here_runs(&groups));
-	qd_here_is(&t, s, QD_GROUP_IS_ONLINE, started);
+	qd_group_member_state(&t, s, QD_GROUP_IS_OFFLINE, started - 1);
+	UNIT_OK(qd_group_member_runs(&groups));
+	qd_group_member_state(&t, s, QD_GROUP_IS_ONLINE, started);
 	UNIT_EQUAL(s->is, QD_GROUP_IS_STOPPING);
-	qd_here_is(&t, s, QD_GROUP_IS_OFFLINE, started);
-	UNIT_OK(!qd_here_runs(&groups));
+	qd_group_member_state(&t, s, QD_GROUP_IS_OFFLINE, started);
+	UNIT_OK(!qd_group_member_runs(&groups));
 }
 
 static const struct unit_test TESTS[] = {

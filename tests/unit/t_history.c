@@ -189,7 +189,7 @@ static void the_file_has_the_starts_of_its_node(void)
 				       .phases_ms = {1, 2, 3, 4, 5, 6, 7, 8},
 				       .count = 1,
 				       .resources = {{SERVER, 6, 7}},
-				       .reason = {{QD_MOTIVE_FAILED, SERVER}, "full"}};
+				       .reason = {{QD_MOVE_REASON_FAILED, SERVER}, "full"}};
 	begin();
 	qd_history_arrived(&a, &one);
 	arrive(&a, 3, 150, 0);

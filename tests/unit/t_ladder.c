@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The order and the ladder of one group, with agents that do what the test says. */
+/* The order and the lifecycle of one group, with agents that do what the test says. */
 #include "unit.h"
 
 #include "unit/ladder_rig.h"
@@ -7,10 +7,10 @@
 static void looks_first(void)
 {
 	begin();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STOPPING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STOPPING);
 	all_obey();
 	UNIT_TEXT(w.log, "");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 static void leftovers_are_stopped(void)
@@ -19,34 +19,34 @@ static void leftovers_are_stopped(void)
 	w.runs[FILES] = w.runs[SERVICE] = true;
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 /* In maintenance nothing is asked of an agent, whatever happens; afterwards all are checked, and repaired. */
 static void left_alone(void)
 {
 	begin_online();
-	qd_ladder_keep(&w.ladder, true, w.now);
+	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
 	take();
 	w.runs[FILES] = false;
-	qd_ladder_ended(&w.ladder, FILES, w.now);
+	qd_lifecycle_ended(&w.ladder, FILES, w.now);
 	take();
 	pass(600000);
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	take();
-	qd_ladder_hurry(&w.ladder, w.now);
+	qd_lifecycle_hurry(&w.ladder, w.now);
 	take();
-	UNIT_OK(!somebody_works() && qd_mono_is_never(qd_ladder_deadline(&w.ladder)));
+	UNIT_OK(!somebody_works() && qd_mono_is_never(qd_lifecycle_deadline(&w.ladder)));
 	UNIT_TEXT(w.log, "");
-	qd_ladder_keep(&w.ladder, false, w.now);
+	qd_lifecycle_set_maintenance(&w.ladder, false, w.now);
 	take();
 	all_obey();
 	pass(60000);
 	UNIT_TEXT(w.log, "stop3 stop1"); /* another node may have it by now */
-	qd_ladder_confirm(&w.ladder, w.now);
+	qd_lifecycle_confirm(&w.ladder, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 }
 
@@ -57,19 +57,19 @@ static void started_by_hand_later(void)
 		const struct qd_resource_rule rules[RESOURCES] = {rule(0), rule(0), rule(0), rule(0)};
 		memset(&w, 0, sizeof(w));
 		w.runs[ADDRESS] = address != 0;
-		qd_ladder_adopt(&w.ladder, rules, RESOURCES, 1, w.now);
+		qd_lifecycle_adopt(&w.ladder, rules, RESOURCES, 1, w.now);
 		take();
 		all_obey();
-		UNIT_EQUAL(qd_ladder_is(&w.ladder),
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder),
 			   address != 0 ? QD_GROUP_IS_STARTING : QD_GROUP_IS_STOPPING);
 		w.runs[DISK] = w.runs[ADDRESS] = w.runs[SERVICE] = true;
-		qd_ladder_keep(&w.ladder, false, w.now);
+		qd_lifecycle_set_maintenance(&w.ladder, false, w.now);
 		take();
 		all_obey();
-		qd_ladder_confirm(&w.ladder, w.now);
+		qd_lifecycle_confirm(&w.ladder, w.now);
 		take();
 		all_obey();
-		UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 		UNIT_TEXT(w.log, "start1");
 	}
 }
@@ -79,42 +79,42 @@ static void no_deadline_stays_behind(void)
 {
 	begin();
 	all_obey();
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	all_obey();
-	qd_ladder_ended(&w.ladder, SERVICE, w.now);
-	qd_ladder_keep(&w.ladder, true, w.now);
+	qd_lifecycle_ended(&w.ladder, SERVICE, w.now);
+	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
 	w.ladder.resources[ADDRESS] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
 	w.now = qd_mono_add(w.now, qd_span_ms(600000));
-	qd_ladder_keep(&w.ladder, false, w.now);
-	UNIT_OK(w.ladder.adopts && qd_mono_before(w.now, qd_ladder_deadline(&w.ladder)));
+	qd_lifecycle_set_maintenance(&w.ladder, false, w.now);
+	UNIT_OK(w.ladder.adopts && qd_mono_before(w.now, qd_lifecycle_deadline(&w.ladder)));
 }
 
 static void starts_in_order(void)
 {
 	begin();
 	all_obey();
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	UNIT_TEXT(w.log, "start0 start2"); /* side by side */
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STARTING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
 	obey(ADDRESS);
 	UNIT_TEXT(w.log, "start0 start2");
 	all_obey();
 	UNIT_TEXT(w.log, "start0 start2 start1 start3");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 static void stops_in_reverse(void)
 {
 	begin_online();
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	take();
 	UNIT_TEXT(w.log, "stop3");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STOPPING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STOPPING);
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1 stop2 stop0");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 static void a_hole_is_mended(void)
@@ -125,28 +125,28 @@ static void a_hole_is_mended(void)
 	UNIT_TEXT(w.log, "stop3 stop2 start2 start3");
 	UNIT_EQUAL(w.ladder.resources[ADDRESS].failure_count, 1);
 	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 static void too_many_failures_give_it_up(void)
 {
 	begin_online();
 	for (int i = 0; i < 3; i++) {
-		UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 		w.runs[SERVICE] = false;
 		pass(90000); /* every start was good */
 	}
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_FAILED);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_FAILED);
 	UNIT_EQUAL(w.ladder.culprit, SERVICE);
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		UNIT_OK(!w.runs[i]);
 	UNIT_TEXT(w.log, "stop3 start3 stop3 start3 stop3 stop1 stop2 stop0");
 	pass(4000000); /* not by itself */
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_FAILED);
-	qd_ladder_start(&w.ladder, w.now);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_FAILED);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 /* Another machine has the address: it is tried as long as that is so, not too often, and nothing counts as a failure. */
@@ -154,7 +154,7 @@ static void waiting_is_no_failure(void)
 {
 	begin();
 	all_obey();
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	obey(DISK);
 	obey(FILES);
@@ -164,10 +164,10 @@ static void waiting_is_no_failure(void)
 		w.log[0] = '\0';
 		all_obey(); /* the stop, and the proof */
 		const struct qd_mono since = w.now;
-		UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STARTING);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
 		while (w.at[ADDRESS] != QD_DO_START) {
-			w.now = qd_ladder_deadline(&w.ladder);
-			qd_ladder_look(&w.ladder, w.now);
+			w.now = qd_lifecycle_deadline(&w.ladder);
+			qd_lifecycle_poll(&w.ladder, w.now);
 			take();
 			for (uint32_t k = 0; k < RESOURCES; k++)
 				if (w.at[k] != QD_DO_NONE && k != ADDRESS)
@@ -178,7 +178,7 @@ static void waiting_is_no_failure(void)
 	UNIT_EQUAL(w.ladder.resources[ADDRESS].failure_count, 0);
 	UNIT_OK(w.runs[DISK] && w.runs[FILES] && !w.runs[SERVICE]);
 	all_obey(); /* it is free */
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 	UNIT_OK(!w.ladder.resources[ADDRESS].waits);
 }
 
@@ -189,7 +189,7 @@ static void old_failures_are_forgotten(void)
 		w.runs[SERVICE] = false;
 		pass(460000);
 	}
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 static void what_needs_nothing_of_it_goes_on(void)
@@ -200,17 +200,17 @@ static void what_needs_nothing_of_it_goes_on(void)
 	w.runs[SERVICE] = false;
 	pass(10000);
 	UNIT_TEXT(w.log, "stop3");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_PARTIAL);
-	qd_ladder_reset(&w.ladder, SERVICE, w.now);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_PARTIAL);
+	qd_lifecycle_reset(&w.ladder, SERVICE, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 static void off(uint32_t i, bool is_off)
 {
 	w.ladder.rules[i].off = is_off ? 1 : 0;
-	qd_ladder_look(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.ladder, w.now);
 	take();
 }
 
@@ -220,18 +220,18 @@ static void what_a_person_stops_stays_down(void)
 	begin_online();
 	off(FILES, true);
 	UNIT_TEXT(w.log, "stop3");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STARTING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
 	all_obey();
 	pass(100000);
 	UNIT_TEXT(w.log, "stop3 stop1");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		UNIT_EQUAL(w.ladder.resources[i].failure_count, 0);
 	w.log[0] = '\0';
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	take();
 	all_obey();
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop0 stop2 start0 start2");
@@ -239,7 +239,7 @@ static void what_a_person_stops_stays_down(void)
 	off(FILES, false);
 	all_obey();
 	UNIT_TEXT(w.log, "start1 start3");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 /* Another one that failed for good is seen all the same. */
@@ -250,21 +250,21 @@ static void a_failure_beside_it_is_told(void)
 	w.ladder.rules[ADDRESS].restart_threshold = 0;
 	off(SERVICE, true);
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 	w.runs[ADDRESS] = false;
 	pass(10000);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_PARTIAL);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_PARTIAL);
 }
 
 static void a_start_that_hangs_is_ended(void)
 {
 	begin();
 	all_obey();
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
-	w.now = qd_ladder_deadline(&w.ladder);
+	w.now = qd_lifecycle_deadline(&w.ladder);
 	UNIT_EQUAL(qd_span_to_ms(qd_mono_sub(w.now, QD_MONO_ZERO)), 61000);
-	qd_ladder_look(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.ladder, w.now);
 	take();
 	UNIT_TEXT(w.log, "start0 start2 end0 end2");
 	w.log[0] = '\0';
@@ -277,46 +277,46 @@ static void a_start_that_hangs_is_ended(void)
 static void a_stop_that_hangs_is_killed(void)
 {
 	begin_online();
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	take();
 	w.now = qd_mono_add(w.now, qd_span_ms(60000));
-	qd_ladder_look(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.ladder, w.now);
 	take();
 	UNIT_TEXT(w.log, "stop3 end3");
 	w.runs[SERVICE] = false;
 	answer(SERVICE, QD_DID_BAD);
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 /* Its process hangs in the kernel. */
 static void what_cannot_be_stopped_is_stuck(void)
 {
 	begin_online();
-	qd_ladder_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.ladder, w.now);
 	take();
-	for (int i = 0; i < 400 && qd_ladder_is(&w.ladder) != QD_GROUP_IS_STUCK; i++) {
-		w.now = qd_mono_max(w.now, qd_ladder_deadline(&w.ladder));
-		qd_ladder_look(&w.ladder, w.now);
+	for (int i = 0; i < 400 && qd_lifecycle_group_state(&w.ladder) != QD_GROUP_IS_STUCK; i++) {
+		w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.ladder));
+		qd_lifecycle_poll(&w.ladder, w.now);
 		take();
 		if (w.at[SERVICE] != QD_DO_NONE)
 			answer(SERVICE, QD_DID_BAD);
 	}
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STUCK);
 	UNIT_OK(w.runs[FILES]); /* it still uses them */
 	w.log[0] = '\0';
 	pass(5000); /* now it ends */
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 static void in_a_hurry_all_are_killed(void)
 {
 	begin_online();
-	qd_ladder_hurry(&w.ladder, w.now);
+	qd_lifecycle_hurry(&w.ladder, w.now);
 	take();
 	UNIT_TEXT(w.log, "end0 end1 end2 end3 stop3");
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 static void slow_checks_are_no_failure(void)
@@ -325,8 +325,8 @@ static void slow_checks_are_no_failure(void)
 	w.ladder.rules[SERVICE].slow_checks = 2;
 	for (int i = 0; i < 3; i++) {
 		while (w.at[SERVICE] != QD_DO_CHECK) {
-			w.now = qd_mono_max(w.now, qd_ladder_deadline(&w.ladder));
-			qd_ladder_look(&w.ladder, w.now);
+			w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.ladder));
+			qd_lifecycle_poll(&w.ladder, w.now);
 			take();
 			for (uint32_t k = 0; k < RESOURCES; k++)
 				if (w.at[k] != QD_DO_NONE && w.at[k] != QD_DO_CHECK)
@@ -336,7 +336,7 @@ static void slow_checks_are_no_failure(void)
 		}
 		UNIT_TEXT(w.log, "");
 		w.now = qd_mono_add(w.now, qd_span_ms(30000));
-		qd_ladder_look(&w.ladder, w.now);
+		qd_lifecycle_poll(&w.ladder, w.now);
 		take();
 		UNIT_TEXT(w.log, "cancel3"); /* the check alone */
 		w.log[0] = '\0';
@@ -390,17 +390,17 @@ static void random_order(void)
 	if (draw >= 7 && draw < 9) /* a person stops it, or starts it again */
 		w.ladder.rules[one].off ^= 1;
 	if (draw < 3)
-		qd_ladder_start(&w.ladder, w.now);
+		qd_lifecycle_start(&w.ladder, w.now);
 	else if (draw < 5)
-		qd_ladder_stop(&w.ladder, w.now);
+		qd_lifecycle_stop(&w.ladder, w.now);
 	else if (draw < 6)
-		qd_ladder_hurry(&w.ladder, w.now);
+		qd_lifecycle_hurry(&w.ladder, w.now);
 	else if (draw < 7)
-		qd_ladder_reset(&w.ladder, one, w.now);
+		qd_lifecycle_reset(&w.ladder, one, w.now);
 	else if (draw < 11 && draw >= 9)
-		qd_ladder_fail(&w.ladder, one, w.now);
+		qd_lifecycle_fail(&w.ladder, one, w.now);
 	else
-		qd_ladder_look(&w.ladder, w.now);
+		qd_lifecycle_poll(&w.ladder, w.now);
 	take();
 }
 
@@ -435,20 +435,20 @@ static void any_agents_keep_the_order(void)
 				(uint8_t)(run % 5 == 0 ? (run / 5 + i) % QD_REACT_COUNT : 0);
 		}
 		memset(&w, 0, sizeof(w));
-		qd_ladder_init(&w.ladder, rules, count, seed, w.now);
+		qd_lifecycle_init(&w.ladder, rules, count, seed, w.now);
 		take();
 		random_walk();
 		/* Agents that work bring it where it is wanted. */
-		qd_ladder_stop(&w.ladder, w.now);
+		qd_lifecycle_stop(&w.ladder, w.now);
 		take();
 		all_obey();
 		pass(200000);
-		UNIT_OK(qd_ladder_is(&w.ladder) == QD_GROUP_IS_OFFLINE || w.ladder.given_up);
-		qd_ladder_start(&w.ladder, w.now);
+		UNIT_OK(qd_lifecycle_group_state(&w.ladder) == QD_GROUP_IS_OFFLINE || w.ladder.given_up);
+		qd_lifecycle_start(&w.ladder, w.now);
 		take();
 		all_obey();
 		pass(200000);
-		if (!UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE))
+		if (!UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE))
 			return;
 	}
 }
@@ -456,41 +456,41 @@ static void any_agents_keep_the_order(void)
 /* The address gets another value: who needs it is stopped for that, and nobody else. */
 static void only_what_changes_stops(void)
 {
-	static struct qd_ladder old;
+	static struct qd_lifecycle old;
 	static const uint32_t from[RESOURCES] = {DISK, FILES, QD_RESOURCES_MAX, SERVICE};
 	begin_online();
-	qd_ladder_hold(&w.ladder, 1u << ADDRESS, w.now);
+	qd_lifecycle_hold(&w.ladder, 1u << ADDRESS, w.now);
 	take();
-	UNIT_OK(!qd_ladder_has_room(&w.ladder));
+	UNIT_OK(!qd_lifecycle_has_room(&w.ladder));
 	all_obey();
-	UNIT_OK(qd_ladder_has_room(&w.ladder));
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STARTING);
+	UNIT_OK(qd_lifecycle_has_room(&w.ladder));
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
 	pass(100000);
 	UNIT_TEXT(w.log, "stop3 stop2");
 	old = w.ladder;
-	qd_ladder_renew(&w.ladder, &old, old.rules, from, RESOURCES, w.now);
+	qd_lifecycle_renew(&w.ladder, &old, old.rules, from, RESOURCES, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop2 start2 start3");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 static void a_new_disk_waits_for_a_token(void)
 {
-	static struct qd_ladder old;
+	static struct qd_lifecycle old;
 	static const uint32_t from[RESOURCES] = {QD_RESOURCES_MAX, FILES, ADDRESS, SERVICE};
 	begin_online();
-	qd_ladder_hold(&w.ladder, 1u << DISK, w.now);
+	qd_lifecycle_hold(&w.ladder, 1u << DISK, w.now);
 	take();
 	all_obey();
 	old = w.ladder;
-	qd_ladder_renew(&w.ladder, &old, old.rules, from, RESOURCES, w.now);
-	qd_ladder_gain_disk(&w.ladder);
+	qd_lifecycle_renew(&w.ladder, &old, old.rules, from, RESOURCES, w.now);
+	qd_lifecycle_gain_disk(&w.ladder);
 	take();
 	pass(100000);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_WAITING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_WAITING);
 	UNIT_TEXT(w.log, "stop3 stop1 stop0");
-	qd_ladder_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1 stop0 start0 start1 start3");
@@ -499,13 +499,13 @@ static void a_new_disk_waits_for_a_token(void)
 static void what_others_run_after_asks_first(void)
 {
 	begin_online();
-	qd_ladder_tie(&w.ladder, (struct qd_ties){.used = true});
-	qd_ladder_ended(&w.ladder, FILES, w.now);
+	qd_lifecycle_tie(&w.ladder, (struct qd_ties){.used = true});
+	qd_lifecycle_ended(&w.ladder, FILES, w.now);
 	take();
 	pass(100000);
 	UNIT_TEXT(w.log, "stop3 stop1");
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_WAITING);
-	qd_ladder_start(&w.ladder, w.now);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_WAITING);
+	qd_lifecycle_start(&w.ladder, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");

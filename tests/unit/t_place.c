@@ -22,11 +22,11 @@ static struct qd_group_slot *begin(const uint8_t *listed, const uint8_t *here)
 	memset(&groups, 0, sizeof(groups));
 	groups.count = 4;
 	groups.node_id = 3;
-	groups.right.members = set(here);
+	groups.lease.members = set(here);
 	for (uint32_t i = 0; i < groups.count; i++) {
 		groups.slots[i].known = groups.slots[i].wanted = true;
 		groups.slots[i].owners = qd_set_all();
-		groups.slots[i].lead.node = i == 0 ? 0 : 3;
+		groups.slots[i].plan.node = i == 0 ? 0 : 3;
 	}
 	for (uint32_t i = 0; listed != NULL && listed[i] != 0; i++)
 		groups.slots[0].preferred[i] = listed[i];
@@ -57,9 +57,9 @@ static void preferred_owners(void)
 	};
 	for (size_t i = 0; i < UNIT_COUNT(rows); i++) {
 		struct qd_group_slot *s = begin(rows[i].listed, rows[i].here);
-		s->lead.from = rows[i].from;
+		s->plan.from = rows[i].from;
 		/* The node where it failed too often does not start it. */
-		s->lead.barred = rows[i].from != 0 ? qd_set_of(rows[i].from) : 0;
+		s->plan.banned = rows[i].from != 0 ? qd_set_of(rows[i].from) : 0;
 		unit_check(qd_place_choose(&groups, s) == rows[i].goes, __FILE__, __LINE__, "%s",
 			   rows[i].what);
 	}
@@ -90,9 +90,9 @@ static void preferred_owners_with_lots(void)
 	for (size_t i = 0; i < UNIT_COUNT(rows); i++) {
 		struct qd_group_slot *s = begin(rows[i].listed, rows[i].here);
 		uint64_t seen = 0;
-		groups.right.nodes = set(NODES(1, 2, 3, 4));
-		s->lead.from = rows[i].from;
-		s->lead.barred = rows[i].from != 0 ? qd_set_of(rows[i].from) : 0;
+		groups.lease.nodes = set(NODES(1, 2, 3, 4));
+		s->plan.from = rows[i].from;
+		s->plan.banned = rows[i].from != 0 ? qd_set_of(rows[i].from) : 0;
 		for (s->random_seed = 1; s->random_seed <= 64; s->random_seed++)
 			seen |= set(NODES((uint8_t)qd_place_choose(&groups, s)));
 		unit_case("%s", rows[i].what);
@@ -107,9 +107,9 @@ static void lots_are_fair(void)
 	uint32_t count[5] = {0}, heirs[5] = {0};
 	s->random_seed = 1;
 	for (s->id = 1; s->id <= 12000; s->id++) {
-		groups.right.members = set(NODES(1, 2, 3, 4));
+		groups.lease.members = set(NODES(1, 2, 3, 4));
 		const uint32_t node = qd_place_choose(&groups, s);
-		groups.right.members = set(NODES(2, 3, 4));
+		groups.lease.members = set(NODES(2, 3, 4));
 		const uint32_t then = qd_place_choose(&groups, s);
 		count[node]++;
 		heirs[then] += node == 1 ? 1 : 0;
@@ -121,22 +121,22 @@ static void lots_are_fair(void)
 
 static bool stays(const struct qd_group_slot *s)
 {
-	return qd_place_where(&groups, s) == s->lead.node;
+	return qd_place_where(&groups, s) == s->plan.node;
 }
 
 static void operators(void)
 {
 	struct qd_group_slot *s = begin(NODES(1, 2), NODES(1, 2, 3));
-	s->lead.node = 1;
+	s->plan.node = 1;
 	UNIT_OK(stays(s));
-	s->lead.moving = 3;
+	s->plan.moving = 3;
 	UNIT_OK(!stays(s));
 	UNIT_EQUAL(qd_place_choose(&groups, s), 3);
-	s->lead.moving = QD_ANYWHERE;
+	s->plan.moving = QD_ANYWHERE;
 	UNIT_OK(!stays(s));
-	s->lead.left = qd_set_of(1);
+	s->plan.left = qd_set_of(1);
 	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
-	groups.right.members = set(NODES(1));
+	groups.lease.members = set(NODES(1));
 	UNIT_OK(stays(s));
 }
 
@@ -144,22 +144,22 @@ static void operators(void)
 static void drained(void)
 {
 	struct qd_group_slot *s = begin(NULL, NODES(1, 2));
-	s->lead.node = 1;
-	groups.right.paused = set(NODES(1));
+	s->plan.node = 1;
+	groups.lease.paused = set(NODES(1));
 	UNIT_OK(stays(s));
 	groups.drained = set(NODES(1));
 	UNIT_OK(!stays(s));
 	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
-	groups.right.paused = set(NODES(1, 2));
+	groups.lease.paused = set(NODES(1, 2));
 	UNIT_OK(stays(s));
-	groups.right.paused = 0;
+	groups.lease.paused = 0;
 	UNIT_OK(stays(s));
 }
 
 static void failback(void)
 {
 	struct qd_group_slot *s = begin(NODES(1, 2), NODES(2, 3));
-	s->lead.node = 3;
+	s->plan.node = 3;
 	s->shown.is = QD_GROUP_IS_ONLINE;
 	s->failback = 1u << 22 | 1u << 23;
 	groups.hour = 22;
@@ -167,7 +167,7 @@ static void failback(void)
 	UNIT_EQUAL(s->came, set(NODES(3))); /* who comes knows nothing of the others */
 	s->came = 0;
 	UNIT_OK(stays(s));
-	groups.right.members = set(NODES(1, 2, 3));
+	groups.lease.members = set(NODES(1, 2, 3));
 	qd_place_note(&groups);
 	UNIT_EQUAL(s->came, set(NODES(1)));
 	UNIT_OK(!stays(s));
@@ -178,13 +178,13 @@ static void failback(void)
 	s->shown.is = QD_GROUP_IS_STARTING; /* a start that is under way is not cancelled */
 	UNIT_OK(stays(s));
 	s->shown.is = QD_GROUP_IS_ONLINE;
-	s->lead.barred = set(NODES(1)); /* it failed there */
+	s->plan.banned = set(NODES(1)); /* it failed there */
 	UNIT_OK(stays(s));
-	s->lead.barred = 0;
+	s->plan.banned = 0;
 	s->failback = 0;
 	UNIT_OK(stays(s));
 	s->failback = QD_ALL_HOURS;
-	s->lead.node = 1;
+	s->plan.node = 1;
 	UNIT_OK(stays(s));
 }
 
@@ -196,40 +196,40 @@ static void apart(void)
 	for (uint32_t i = 0; i < groups.count; i++)
 		groups.slots[i].number = i;
 	qd_groups_set_add(&other->apart, 0);
-	qd_relate_configure(&groups);
+	qd_constraint_configure(&groups);
 	unit_case("a free node is better");
 	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
 	unit_case("of two that are as important, the one that runs stays");
-	groups.right.members = set(NODES(3));
+	groups.lease.members = set(NODES(3));
 	UNIT_EQUAL(qd_place_choose(&groups, s), 0);
 	UNIT_OK(qd_place_is_crowded(&groups, s) && stays(other));
 	unit_case("a more important one goes there, and the other one makes room");
 	s->priority = 1;
-	qd_relate_configure(&groups);
+	qd_constraint_configure(&groups);
 	UNIT_EQUAL(qd_place_choose(&groups, s), 3);
-	s->lead.target = 3;
+	s->plan.target = 3;
 	UNIT_OK(!stays(other));
 	unit_case("not where the other one cannot be stopped");
-	s->lead.target = 0;
-	other->lead.stuck = set(NODES(3));
+	s->plan.target = 0;
+	other->plan.stuck = set(NODES(3));
 	UNIT_EQUAL(qd_place_choose(&groups, s), 0);
 	unit_case("nobody makes room for a way back");
-	other->lead.stuck = 0;
-	groups.right.members = set(NODES(1, 3));
+	other->plan.stuck = 0;
+	groups.lease.members = set(NODES(1, 3));
 	s->preferred[0] = 3;
 	s->failback = QD_ALL_HOURS;
 	s->came = set(NODES(3));
 	s->shown.is = QD_GROUP_IS_ONLINE;
-	s->lead.node = 1;
+	s->plan.node = 1;
 	UNIT_OK(stays(s) && stays(other));
-	other->lead.node = 0;
+	other->plan.node = 0;
 	UNIT_OK(!stays(s));
 	unit_case("its preferred owner only looks whether the other one runs");
-	s->lead.node = 0;
-	other->lead.may_run = set(NODES(3));
+	s->plan.node = 0;
+	other->plan.may_run = set(NODES(3));
 	UNIT_EQUAL(qd_place_choose(&groups, s), 3);
 	unit_case("the other one ran there, and still stops");
-	other->lead.named_node = 3;
+	other->plan.named_node = 3;
 	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
 }
 

@@ -132,12 +132,12 @@ static void fails(const char *group)
 static void order(const char *group, bool reset, uint32_t to)
 {
 	static struct qd_actions out;
-	struct qd_groups_turn t = {
+	struct qd_groups_context t = {
 		.g = &nodes[stage.leader].groups, .now = qd_stage_time(stage.round), .out = &out};
 	const struct qd_event ev = {.kind = QD_EVENT_GROUP_ORDER,
 				    .u.group_order = {.group = qd_group_id(group), .reset = reset, .to = to}};
 	out.count = 0;
-	qd_plan_order(&t, &ev);
+	qd_scheduler_order(&t, &ev);
 	UNIT_EQUAL(out.list[0].u.reply, QD_REPLY_DONE);
 	settle();
 }
@@ -378,18 +378,18 @@ static void no_failback_before_all_is_said(void)
 	/* Twice only the first of them comes, from each member. */
 	struct qd_groups *g = &nodes[DELTA].groups;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = g, .now = qd_stage_time(stage.round), .out = &out};
+	struct qd_groups_context t = {.g = g, .now = qd_stage_time(stage.round), .out = &out};
 	qd_stage_view(&stage, DELTA, &(struct qd_votes){.nodes = conf.members});
 	g->hour = 22;
-	qd_plan_think(&t);
+	qd_scheduler_tick(&t);
 	for (int round = 0; round < 2; round++) {
 		for (uint32_t id = ALPHA; id <= GAMMA; id++) {
-			const struct qd_groups_turn there = {.g = &nodes[id].groups, .now = t.now};
+			const struct qd_groups_context there = {.g = &nodes[id].groups, .now = t.now};
 			const struct qd_group_msg word =
-				qd_here_word(&there, qd_groups_find(there.g, qd_group_id("a")));
-			qd_plan_said(&t, id, &word);
+				qd_group_member_status(&there, qd_groups_find(there.g, qd_group_id("a")));
+			qd_scheduler_status(&t, id, &word);
 		}
-		qd_plan_think(&t);
+		qd_scheduler_tick(&t);
 	}
 	settle();
 	UNIT_OK(where("a") == BETA && !was_stopped("a", BETA) && where("z") == ALPHA);
@@ -431,10 +431,11 @@ static void a_late_reset_forgives_no_later_failure(void)
 	struct qd_groups *g = &nodes[BETA].groups;
 	begin("groups: {a: {script: /s, owners: [alpha, delta], preferred_owners: alpha}}\n", BETA);
 	fails("a");
-	struct qd_groups_turn t = {.g = g, .now = qd_stage_time(stage.round), .out = &out};
-	qd_plan_order(&t, &(struct qd_event){.u.group_order = {.group = qd_group_id("a"), .reset = true}});
+	struct qd_groups_context t = {.g = g, .now = qd_stage_time(stage.round), .out = &out};
+	qd_scheduler_order(&t,
+			   &(struct qd_event){.u.group_order = {.group = qd_group_id("a"), .reset = true}});
 	g->round_at = QD_MONO_ZERO;
-	qd_plan_think(&t);
+	qd_scheduler_tick(&t);
 	late = out.sends[0];
 	late.from = BETA;
 	UNIT_EQUAL(late.to, ALPHA);
@@ -443,7 +444,7 @@ static void a_late_reset_forgives_no_later_failure(void)
 	fails("a");
 	t.g = &nodes[ALPHA].groups;
 	out.count = out.send_count = 0;
-	qd_here_plan(&t, &late);
+	qd_group_member_plan(&t, &late);
 	new_view(GAMMA, 0);
 	fails("a");
 	UNIT_EQUAL(where("a"), 0);

@@ -20,7 +20,7 @@ static struct qd_mono at_ms(int64_t ms)
 
 static void step(int64_t ms)
 {
-	qd_stopwatch_nodes(&watch, &links, &groups.right, at_ms(ms));
+	qd_stopwatch_nodes(&watch, &links, &groups.lease, at_ms(ms));
 	qd_stopwatch_group(&watch, &lap, &groups, &slot, (struct qd_stopwatch_now){at_ms(ms), EPOCH_MS + ms});
 }
 
@@ -31,7 +31,7 @@ static void begin(void)
 	lap = (struct qd_lap){0};
 	links.heard = qd_set_of(2);
 	groups.node_id = 1;
-	groups.right = (struct qd_node_lease){.epoch = 1, .members = 3, .nodes = 3, .held = true};
+	groups.lease = (struct qd_node_lease){.epoch = 1, .members = 3, .nodes = 3, .held = true};
 	slot = (struct qd_group_slot){.id = WEB, .shown = {.token = 1, .node = 2}};
 	step(1000);
 }
@@ -52,9 +52,9 @@ static void times_a_failover(void)
 	links.peers[1].links[1].heard_at = at_ms(2000);
 	links.heard = 0;
 	step(7000);
-	groups.right = (struct qd_node_lease){.epoch = 2, .members = 1, .nodes = 3};
+	groups.lease = (struct qd_node_lease){.epoch = 2, .members = 1, .nodes = 3};
 	step(7100);
-	groups.right.held = true;
+	groups.lease.held = true;
 	slot.early = true;
 	comes_here(9000);
 	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_STARTING, at_ms(9010));
@@ -78,7 +78,7 @@ static void another_node_misses_it_first(void)
 {
 	begin();
 	links.peers[1].links[0].heard_at = at_ms(2000);
-	groups.right = (struct qd_node_lease){.epoch = 2, .members = 1, .nodes = 3, .held = true};
+	groups.lease = (struct qd_node_lease){.epoch = 2, .members = 1, .nodes = 3, .held = true};
 	step(6500);
 	links.heard = 0;
 	comes_here(7000);
@@ -111,37 +111,39 @@ static void does_not_time_a_rest(void)
 	UNIT_EQUAL(history.arrivals[0].unix_ms, EPOCH_MS + 900000);
 }
 
-static void depart(uint32_t node, uint64_t token, enum qd_motive_kind kind, uint32_t other)
+static void depart(uint32_t node, uint64_t token, enum qd_move_reason_kind kind, uint32_t other)
 {
-	qd_history_departed(&history, &(struct qd_departure){WEB, node, token, {.motive = {kind, other}}});
+	qd_history_departed(&history,
+			    &(struct qd_departure){WEB, node, token, {.move_reason = {kind, other}}});
 }
 
 static void takes_the_reason_of_that_stop(void)
 {
 	const struct qd_arrival *a = &history.arrivals[0];
 	begin();
-	groups.right.leader = 3;
+	groups.lease.leader = 3;
 	comes_here(2000);
 	UNIT_OK(a->asks == 1 && history.to_ask == (qd_set_of(2) | qd_set_of(3)));
 	qd_history_asked(&history); /* a round that began before */
 	UNIT_EQUAL(a->asks, 1);
-	depart(2, 0, QD_MOTIVE_DRAIN, 0);    /* an earlier one */
-	depart(2, 2, QD_MOTIVE_DRAIN, 0);    /* a later one */
-	depart(3, 1, QD_MOTIVE_DRAIN, 0);    /* of another node */
-	depart(2, 1, QD_MOTIVE_FAILBACK, 3); /* it did not get there */
-	UNIT_EQUAL(a->reason.motive.kind, QD_MOTIVE_UNKNOWN);
-	depart(2, 1, QD_MOTIVE_FAILED, DISK);
-	depart(2, 1, QD_MOTIVE_FAILED, 0); /* the leader knows less */
+	depart(2, 0, QD_MOVE_REASON_DRAIN, 0);	  /* an earlier one */
+	depart(2, 2, QD_MOVE_REASON_DRAIN, 0);	  /* a later one */
+	depart(3, 1, QD_MOVE_REASON_DRAIN, 0);	  /* of another node */
+	depart(2, 1, QD_MOVE_REASON_FAILBACK, 3); /* it did not get there */
+	UNIT_EQUAL(a->reason.move_reason.kind, QD_MOVE_REASON_UNKNOWN);
+	depart(2, 1, QD_MOVE_REASON_FAILED, DISK);
+	depart(2, 1, QD_MOVE_REASON_FAILED, 0); /* the leader knows less */
 	history.to_ask = 0;
 	qd_history_asked(&history);
 	slot.is = QD_GROUP_IS_ONLINE;
 	step(3000);
-	UNIT_OK(a->reason.motive.kind == QD_MOTIVE_FAILED && a->reason.motive.other == DISK && a->asks == 0);
+	UNIT_OK(a->reason.move_reason.kind == QD_MOVE_REASON_FAILED && a->reason.move_reason.other == DISK &&
+		a->asks == 0);
 	unit_case("it was known before");
 	begin();
-	depart(2, 1, QD_MOTIVE_BY_HAND, 0);
+	depart(2, 1, QD_MOVE_REASON_BY_HAND, 0);
 	comes_here(2000);
-	UNIT_EQUAL(a->reason.motive.kind, QD_MOTIVE_BY_HAND);
+	UNIT_EQUAL(a->reason.move_reason.kind, QD_MOVE_REASON_BY_HAND);
 }
 
 static void sees_a_shutdown_itself(void)
@@ -153,8 +155,8 @@ static void sees_a_shutdown_itself(void)
 		step(2000);
 		watch.leaving = qd_set_of(2);
 		comes_here(2500);
-		UNIT_EQUAL(history.arrivals[0].reason.motive.kind,
-			   before ? QD_MOTIVE_SHUTDOWN : QD_MOTIVE_UNKNOWN);
+		UNIT_EQUAL(history.arrivals[0].reason.move_reason.kind,
+			   before ? QD_MOVE_REASON_SHUTDOWN : QD_MOVE_REASON_UNKNOWN);
 	}
 }
 

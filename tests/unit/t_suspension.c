@@ -13,7 +13,7 @@ static void begin_suspendable(void)
 	w.ladder.rules[SERVICE].suspend_by = QD_SUSPEND_FREEZE;
 }
 
-static void call(void (*order)(struct qd_ladder *, struct qd_mono))
+static void call(void (*order)(struct qd_lifecycle *, struct qd_mono))
 {
 	w.log[0] = '\0';
 	order(&w.ladder, w.now);
@@ -23,27 +23,27 @@ static void call(void (*order)(struct qd_ladder *, struct qd_mono))
 static void begin_suspended(void)
 {
 	begin_suspendable();
-	call(qd_ladder_suspend);
+	call(qd_lifecycle_suspend);
 	all_obey();
 }
 
 static void jump(int64_t ms)
 {
 	w.now = qd_mono_add(w.now, qd_span_ms(ms));
-	qd_ladder_look(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.ladder, w.now);
 	take();
 }
 
 static void harmless_by_proof(void)
 {
 	begin_suspendable();
-	call(qd_ladder_suspend);
+	call(qd_lifecycle_suspend);
 	UNIT_TEXT(w.log, "suspend0 suspend1 suspend2 suspend3");
 	answer(SERVICE, QD_DID_GOOD);
-	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
 	answer(ADDRESS, QD_DID_GOOD);
-	UNIT_OK(qd_ladder_is_harmless(&w.ladder)); /* the disk may not answer */
-	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder)); /* the disk may not answer */
+	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_SUSPENDED);
 }
 
 /* Whether the check that is due now begins, with so much of the lease left. */
@@ -51,7 +51,7 @@ static bool checks_with(int64_t left_ms)
 {
 	const struct qd_mono end = qd_mono_add(w.now, qd_span_ms(left_ms));
 	w.ladder.resources[ADDRESS].check_at = w.now;
-	qd_ladder_defer_checks(&w.ladder, end, qd_mono_add(end, qd_span_ms(3000)), w.now);
+	qd_lifecycle_defer_checks(&w.ladder, end, qd_mono_add(end, qd_span_ms(3000)), w.now);
 	jump(0);
 	return w.ladder.resources[ADDRESS].busy == QD_DO_CHECK;
 }
@@ -69,32 +69,33 @@ static void no_check_at_the_last_moment(void)
 static void resumes_in_order(void)
 {
 	begin_suspended();
-	call(qd_ladder_resume);
+	call(qd_lifecycle_resume);
 	UNIT_TEXT(w.log, "resume0 resume2");
-	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
-	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_RESUMES);
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_RESUMES);
 	all_obey();
 	UNIT_TEXT(w.log, "resume0 resume2 resume1 resume3");
-	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_NONE);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_NONE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
 }
 
 static void a_restart_waits_after_a_resume(void)
 {
 	for (int after = 0; after <= 1; after++) {
 		begin_suspendable();
-		qd_ladder_tie(&w.ladder, (struct qd_ties){.after = after});
-		qd_ladder_ended(&w.ladder, SERVICE, w.now);
+		qd_lifecycle_tie(&w.ladder, (struct qd_ties){.after = after});
+		qd_lifecycle_ended(&w.ladder, SERVICE, w.now);
 		take();
 		all_obey();
-		call(qd_ladder_suspend);
+		call(qd_lifecycle_suspend);
 		all_obey();
-		call(qd_ladder_resume);
+		call(qd_lifecycle_resume);
 		all_obey();
 		pass(60000);
-		UNIT_EQUAL(qd_ladder_is(&w.ladder), after ? QD_GROUP_IS_WAITING : QD_GROUP_IS_ONLINE);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder),
+			   after ? QD_GROUP_IS_WAITING : QD_GROUP_IS_ONLINE);
 		UNIT_EQUAL(w.runs[SERVICE], !after);
-		call(qd_ladder_start);
+		call(qd_lifecycle_start);
 		all_obey();
 		UNIT_OK(w.runs[SERVICE]);
 	}
@@ -103,7 +104,7 @@ static void a_restart_waits_after_a_resume(void)
 static void no_thaw_without_the_disk(void)
 {
 	begin_suspended();
-	call(qd_ladder_resume);
+	call(qd_lifecycle_resume);
 	answer(DISK, QD_DID_BAD);
 	all_obey();
 	UNIT_OK(strstr(w.log, "resume3") == NULL);
@@ -113,29 +114,29 @@ static void no_thaw_without_the_disk(void)
 static void a_stop_kills_first(void)
 {
 	begin_suspended();
-	call(qd_ladder_stop);
+	call(qd_lifecycle_stop);
 	UNIT_TEXT(w.log, "end0 end1 end2 end3 stop3");
-	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
-	call(qd_ladder_resume);
+	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
+	call(qd_lifecycle_resume);
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 static void a_stop_lets_it_finish(void)
 {
 	begin_suspendable();
-	call(qd_ladder_suspend);
-	call(qd_ladder_stop);
+	call(qd_lifecycle_suspend);
+	call(qd_lifecycle_stop);
 	UNIT_TEXT(w.log, "");
 	answer(ADDRESS, QD_DID_GOOD);
 	answer(SERVICE, QD_DID_GOOD);
 	UNIT_TEXT(w.log, "end2 end3 stop3");
-	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
 
 	begin_suspendable();
-	call(qd_ladder_suspend);
-	call(qd_ladder_stop);
-	call(qd_ladder_hurry);
+	call(qd_lifecycle_suspend);
+	call(qd_lifecycle_stop);
+	call(qd_lifecycle_hurry);
 	UNIT_OK(strstr(w.log, "end3") != NULL);
 }
 
@@ -145,10 +146,10 @@ static void the_address_stops_last(void)
 		begin_suspendable();
 		w.ladder.rules[SERVICE].needs = 1u << FILES;
 		w.ladder.rules[ADDRESS].stops_last = 1;
-		call(qd_ladder_stop);
+		call(qd_lifecycle_stop);
 		UNIT_TEXT(w.log, "stop3");
 		if (hurries) {
-			call(qd_ladder_hurry);
+			call(qd_lifecycle_hurry);
 		} else {
 			obey(SERVICE);
 			obey(SERVICE);
@@ -161,12 +162,12 @@ static void a_check_gives_way(void)
 {
 	begin_suspendable();
 	jump(70000);
-	call(qd_ladder_suspend);
+	call(qd_lifecycle_suspend);
 	UNIT_TEXT(w.log, "cancel0 cancel1 cancel2 cancel3");
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		answer(i, QD_DID_BAD);
 	all_obey();
-	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
 	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
 }
 
@@ -174,37 +175,37 @@ static void a_script_stops_the_group(void)
 {
 	begin_suspendable();
 	w.ladder.rules[SERVICE].suspend_by = QD_SUSPEND_NEVER;
-	call(qd_ladder_suspend);
+	call(qd_lifecycle_suspend);
 	UNIT_TEXT(w.log, "stop3");
 	obey(SERVICE);
 	obey(SERVICE);
-	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
 	obey(ADDRESS);
 	obey(ADDRESS);
-	UNIT_OK(qd_ladder_is_harmless(&w.ladder));
-	call(qd_ladder_hurry);
+	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
+	call(qd_lifecycle_hurry);
 	UNIT_TEXT(w.log, ""); /* the unmount takes its time */
 }
 
 static void a_failed_suspension_stops_it(void)
 {
 	begin_suspendable();
-	call(qd_ladder_suspend);
+	call(qd_lifecycle_suspend);
 	answer(ADDRESS, QD_DID_GOOD);
 	answer(SERVICE, QD_DID_BAD);
-	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
 	UNIT_OK(strstr(w.log, " end3") == NULL && strstr(w.log, "stop3") != NULL);
 	all_obey();
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 static void not_for_ever(void)
 {
 	begin_suspended();
 	pass(QD_SUSPENDED_MAX_MS - 1);
-	UNIT_EQUAL(qd_ladder_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_SUSPENDED);
 	pass(1);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
 }
 
 /* Its stop never ends, nor that of the file system below it. */
@@ -212,16 +213,16 @@ static bool is_abandoned_with(enum qd_suspend_by service)
 {
 	begin_suspendable();
 	w.ladder.rules[SERVICE].suspend_by = service;
-	call(qd_ladder_stop);
+	call(qd_lifecycle_stop);
 	jump(60000);
 	jump(QD_KILLING_MS);
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STUCK);
 	while (w.at[ADDRESS] != QD_DO_NONE)
 		obey(ADDRESS);
-	UNIT_OK(!qd_ladder_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
 	jump(60000);
 	jump(QD_KILLING_MS);
-	return qd_ladder_is_abandoned(&w.ladder);
+	return qd_lifecycle_is_abandoned(&w.ladder);
 }
 
 static void stuck_and_harmless(void)
@@ -234,15 +235,15 @@ static void stuck_and_harmless(void)
 static void stuck_and_alive(void)
 {
 	begin_suspendable();
-	call(qd_ladder_stop);
+	call(qd_lifecycle_stop);
 	for (uint32_t i = 0; i < 200; i++) {
 		if (w.at[SERVICE] != QD_DO_NONE)
 			answer(SERVICE, QD_DID_GOOD);
 		jump(1000);
 	}
-	UNIT_EQUAL(qd_ladder_is(&w.ladder), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STUCK);
 	UNIT_EQUAL(w.ladder.resources[ADDRESS].busy, QD_DO_NONE);
-	UNIT_OK(!qd_ladder_is_harmless(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
 }
 
 static void by_type(void)

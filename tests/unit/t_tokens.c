@@ -144,12 +144,12 @@ static void no_clock_takes_tokens_beyond_json(void)
 	}
 }
 
-static uint64_t start_token(struct qd_groups_turn *t, struct qd_group_slot *s)
+static uint64_t start_token(struct qd_groups_context *t, struct qd_group_slot *s)
 {
 	for (int step = 0; step < 2; step++) {
 		t->out->count = t->out->send_count = 0;
-		qd_here_is(t, s, QD_GROUP_IS_OFFLINE, s->turn);
-		qd_plan_think(t);
+		qd_group_member_state(t, s, QD_GROUP_IS_OFFLINE, s->turn);
+		qd_scheduler_tick(t);
 	}
 	return s->token;
 }
@@ -159,14 +159,14 @@ static void after_a_change_every_group_is_above_all(void)
 	static struct group_table table;
 	static struct qd_groups g;
 	static struct qd_actions out;
-	struct qd_groups_turn t = {.g = &g, .now = {1000}, .look = qd_span_ms(1000), .out = &out};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	group_table_begin(&table);
 	group_table_group(&table, "old")->wanted = 1;
 	(void)group_table_script(&table, "disk", "/bin/true", "");
 	(void)group_table_group(&table, "new");
 	(void)group_table_script(&table, "server", "/bin/true", "");
 	qd_groups_init(&g, 1);
-	g.right = (struct qd_node_lease){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
+	g.lease = (struct qd_node_lease){.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1),
 					 .members = 1,
 					 .nodes = 1,
 					 .leader = 1,

@@ -15,8 +15,8 @@ static bool has_begun_again(const void *context)
 static void keeps_in_maintenance(void)
 {
 	begin_online();
-	table.node = table.groups[0].kept = 3;
-	table.kept_min = 1;
+	table.node = table.groups[0].maintenance = 3;
+	table.maintenance_min = 1;
 	send_table();
 	works.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
 	qd_works_end(&works, rig_now());
@@ -43,13 +43,13 @@ static void finds_maintenance(void)
 	begin();
 	add_group("web", "");
 	add_group("mail", "");
-	table.node = table.groups[0].kept = table.groups[1].kept = 3;
+	table.node = table.groups[0].maintenance = table.groups[1].maintenance = 3;
 	put("web.disk.up", "of an earlier time");
 	put("web.server.up", "of an earlier time");
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, 0);
 	becomes("mail", QD_GROUP_IS_STOPPING, 0);
-	table.groups[0].kept = table.groups[1].kept = 0;
+	table.groups[0].maintenance = table.groups[1].maintenance = 0;
 	send_table();
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
 	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
@@ -68,13 +68,13 @@ static void ends_maintenance_early(void)
 		unit_case("after %d turns", turns);
 		begin();
 		add_group("web", "");
-		table.node = table.groups[0].kept = 3;
+		table.node = table.groups[0].maintenance = 3;
 		put("web.disk.up", "of an earlier time");
 		put("web.server.up", "of an earlier time");
 		send_table();
 		for (int i = 0; i < turns; i++)
 			turn_once();
-		table.groups[0].kept = 0;
+		table.groups[0].maintenance = 0;
 		send_table();
 		becomes("web", QD_GROUP_IS_ONLINE, 0);
 		becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
@@ -88,18 +88,18 @@ static void ends_maintenance_before_the_handover(void)
 	begin();
 	works.alone = false;
 	add_group("web", "");
-	table.node = table.groups[0].kept = 3;
+	table.node = table.groups[0].maintenance = 3;
 	put("web.disk.up", "of an earlier time");
 	put("web.server.up", "of an earlier time");
 	send_table();
-	table.groups[0].kept_ends = 1;
+	table.groups[0].maintenance_ends = 1;
 	send_table();
 	turn_once();
 	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
 	works.alone = true;
 	qd_work_begin(works.list[0], rig_now());
 	becomes("web", QD_GROUP_IS_ONLINE, 0);
-	UNIT_OK(!works.list[0]->ladder.kept);
+	UNIT_OK(!works.list[0]->ladder.maintenance);
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
 	UNIT_TEXT(deeds(), "");
 	end();
@@ -173,7 +173,7 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	send_table();
 	becomes("web", QD_GROUP_IS_OFFLINE, 0);
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
-	table.node = table.groups[0].kept = 3;
+	table.node = table.groups[0].maintenance = 3;
 	send_table();
 	until(server_is_killed, NULL, "the end of the command");
 	(void)unlink(path("a-server-script-with-a-long-name.up")); /* if it is one */
@@ -181,7 +181,7 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	until(has_command_line, &pid, "its command line");
 	if (first_line != NULL)
 		until(exists, "a-server-script-with-a-long-name.up", "its first command");
-	table.groups[0].kept = 0;
+	table.groups[0].maintenance = 0;
 	send_table();
 	(void)order(QD_ORDER_GROUP_START, "web", 78);
 	until(server_runs, NULL, "a process of the command");
@@ -212,7 +212,7 @@ static void an_agent_that_is_gone_proves_no_stop(void)
 	begin();
 	(void)group_table_group(&table, "web");
 	(void)group_table_script(&table, "server", "/no/such/agent", "");
-	table.node = table.groups[0].kept = 3;
+	table.node = table.groups[0].maintenance = 3;
 	send_table();
 	until(first_is_checked, NULL, "its check");
 	UNIT_EQUAL(works.list[0]->tasks[0].did, QD_DID_BAD);

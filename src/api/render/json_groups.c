@@ -176,7 +176,7 @@ static void short_reason(const struct qd_control_snapshot *s, const struct qd_co
 {
 	const struct qd_control_group *state = &g->list[i];
 	const bool by_hand = qd_control_group_shown(g, i) != qd_control_group_state(g, i);
-	if (state->node == 0 || state->why == QD_WHY_KEPT || state->why == QD_WHY_ROOM ||
+	if (state->node == 0 || state->why == QD_WHY_MAINTENANCE || state->why == QD_WHY_ROOM ||
 	    state->why == QD_WHY_USED || state->why == QD_WHY_TOGETHER)
 		qd_why_group_short(s, g, i, to, cap_bytes);
 	else
@@ -188,8 +188,8 @@ static const char *state_of(const struct qd_control_groups *g, uint32_t i)
 {
 	const enum qd_group_is is = qd_control_group_shown(g, i);
 	const enum qd_group_why why = g->list[i].why;
-	const bool may_run =
-		why == QD_WHY_KEPT || why == QD_WHY_UNSAID || why == QD_WHY_OUTSIDE || g->leader == 0;
+	const bool may_run = why == QD_WHY_MAINTENANCE || why == QD_WHY_UNREPORTED || why == QD_WHY_OUTSIDE ||
+			     g->leader == 0;
 	if (g->list[i].suspended != 0 && qd_control_group_node(g, i) == g->node_id)
 		return "suspended";
 	return is == QD_GROUP_IS_OFFLINE && may_run ? "unknown" : qd_group_is_name(is);
@@ -236,9 +236,10 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 	json_t *rest = json_pack(
 		"{s:b,s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o,s:o}",
 		"ready", qd_metrics_is_ready(s, g, text_of(g, t->name)), "pending",
-		qd_why_group_is_pending(g, i), "maintenance", name_or_null(s, t->kept), "left_alone",
-		state->why == QD_WHY_UNSAID ? json_null() : json_boolean(state->why == QD_WHY_KEPT), "text",
-		qd_json_text(text), "owners", owners_of(s, t), "preferred_owners", preferred_of(s, t),
+		qd_why_group_is_pending(g, i), "maintenance", name_or_null(s, t->maintenance), "left_alone",
+		state->why == QD_WHY_UNREPORTED ? json_null()
+						: json_boolean(state->why == QD_WHY_MAINTENANCE),
+		"text", qd_json_text(text), "owners", owners_of(s, t), "preferred_owners", preferred_of(s, t),
 		"random_seed", t->random_seed != 0 ? json_integer(t->random_seed) : json_null(), "priority",
 		t->priority, "anti_affinity_class_names", classes_of(g, t), "apart",
 		related_of(g, i, qd_why_is_apart), "after", related_of(g, i, qd_why_is_after), "together",
@@ -328,7 +329,7 @@ bool qd_json_warn_maintenance(const struct qd_control_snapshot *s, const struct 
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; i < count_of(g); i++)
-		nodes |= group_of(g, i)->kept_ends != 0 ? qd_set_of(group_of(g, i)->kept) : 0;
+		nodes |= group_of(g, i)->maintenance_ends != 0 ? qd_set_of(group_of(g, i)->maintenance) : 0;
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
 		char text[QD_WHY_TEXT_MAX];
 		const char *name = qd_json_node_name(s, id);

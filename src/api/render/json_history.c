@@ -26,10 +26,12 @@ static const struct {
 
 static const char *const CAUSES[QD_ARRIVAL_CAUSE_COUNT] = {"first", "stopped", "lost"};
 
-static const char *const MOTIVES[QD_MOTIVE_COUNT] = {
-	[QD_MOTIVE_FAILED] = "failed", [QD_MOTIVE_BY_HAND] = "by-hand",	  [QD_MOTIVE_FAILBACK] = "failback",
-	[QD_MOTIVE_DRAIN] = "drain",   [QD_MOTIVE_SHUTDOWN] = "shutdown", [QD_MOTIVE_OWNERS] = "owners",
-	[QD_MOTIVE_ROOM] = "room",     [QD_MOTIVE_TOGETHER] = "together", [QD_MOTIVE_AFTER] = "after",
+static const char *const MOTIVES[QD_MOVE_REASON_COUNT] = {
+	[QD_MOVE_REASON_FAILED] = "failed",	[QD_MOVE_REASON_BY_HAND] = "by-hand",
+	[QD_MOVE_REASON_FAILBACK] = "failback", [QD_MOVE_REASON_DRAIN] = "drain",
+	[QD_MOVE_REASON_SHUTDOWN] = "shutdown", [QD_MOVE_REASON_OWNERS] = "owners",
+	[QD_MOVE_REASON_ROOM] = "room",		[QD_MOVE_REASON_TOGETHER] = "together",
+	[QD_MOVE_REASON_AFTER] = "after",
 };
 
 /* Here and below: it may have been removed since. */
@@ -52,41 +54,41 @@ static const char *resource_name(const struct qd_table *t, const struct qd_table
 static void say_motive(const struct qd_table *t, const struct qd_arrival *a, const char *from, char *to)
 {
 	const size_t cap = QD_JSON_REASON_BYTES;
-	const char *other = group_name(t, a->reason.motive.other);
-	const char *resource = resource_name(t, qd_table_find(t, a->group), a->reason.motive.other);
-	switch (a->reason.motive.kind) {
-	case QD_MOTIVE_UNKNOWN:
+	const char *other = group_name(t, a->reason.move_reason.other);
+	const char *resource = resource_name(t, qd_table_find(t, a->group), a->reason.move_reason.other);
+	switch (a->reason.move_reason.kind) {
+	case QD_MOVE_REASON_UNKNOWN:
 		(void)snprintf(to, cap, "%s has stopped it", from);
 		return;
-	case QD_MOTIVE_FAILED:
+	case QD_MOVE_REASON_FAILED:
 		(void)snprintf(to, cap, "%s failed on %s%s%s", resource != NULL ? resource : "it", from,
 			       a->reason.text[0] != '\0' ? ": " : "", a->reason.text);
 		return;
-	case QD_MOTIVE_BY_HAND:
+	case QD_MOVE_REASON_BY_HAND:
 		(void)snprintf(to, cap, "moved by hand");
 		return;
-	case QD_MOTIVE_FAILBACK:
+	case QD_MOVE_REASON_FAILBACK:
 		(void)snprintf(to, cap, "went back to its preferred owner");
 		return;
-	case QD_MOTIVE_DRAIN:
+	case QD_MOVE_REASON_DRAIN:
 		(void)snprintf(to, cap, "%s was drained", from);
 		return;
-	case QD_MOTIVE_SHUTDOWN:
+	case QD_MOVE_REASON_SHUTDOWN:
 		(void)snprintf(to, cap, "%s shut down", from);
 		return;
-	case QD_MOTIVE_OWNERS:
+	case QD_MOVE_REASON_OWNERS:
 		(void)snprintf(to, cap, "the configuration took %s from its owners", from);
 		return;
-	case QD_MOTIVE_ROOM:
+	case QD_MOVE_REASON_ROOM:
 		(void)snprintf(to, cap, "made room for %s", other);
 		return;
-	case QD_MOTIVE_TOGETHER:
+	case QD_MOVE_REASON_TOGETHER:
 		(void)snprintf(to, cap, "has to be together with %s", other);
 		return;
-	case QD_MOTIVE_AFTER:
+	case QD_MOVE_REASON_AFTER:
 		(void)snprintf(to, cap, "had to stop with %s, which it runs after", other);
 		return;
-	case QD_MOTIVE_COUNT:
+	case QD_MOVE_REASON_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("motive of an arrival");
@@ -159,7 +161,7 @@ char *qd_json_arrivals(const struct qd_control_snapshot *s, const struct qd_cont
 							    qd_json_text(qd_table_text(t, group->name)),
 							    "node", qd_json_node_name(s, a->node), "from",
 							    from, "cause", CAUSES[a->cause], "motive",
-							    MOTIVES[a->reason.motive.kind], "reason",
+							    MOTIVES[a->reason.move_reason.kind], "reason",
 							    qd_json_text(reason), "phases",
 							    phases_of(a, from != NULL ? from : ""),
 							    "resources", resources_of(a, t, group)));

@@ -60,12 +60,12 @@ bool qd_why_group_is_pending(const struct qd_control_groups *g, uint32_t i)
 		return true;
 	case QD_GROUP_IS_ONLINE:
 	case QD_GROUP_IS_PARTIAL:
-		return (!wanted && state->why != QD_WHY_KEPT) || state->why == QD_WHY_ROOM ||
+		return (!wanted && state->why != QD_WHY_MAINTENANCE) || state->why == QD_WHY_ROOM ||
 		       state->why == QD_WHY_USED;
 	case QD_GROUP_IS_OFFLINE:
 		/* What is not wanted may run still: the leader says when it knows. */
 		return state->why != (wanted ? QD_WHY_NOBODY : QD_WHY_NOT_WANTED) &&
-		       state->why != QD_WHY_KEPT && !qd_why_waits_in_vain(g, i);
+		       state->why != QD_WHY_MAINTENANCE && !qd_why_waits_in_vain(g, i);
 	case QD_GROUP_IS_FAILED:
 		return wanted && !qd_group_is_given_up(state->why);
 	case QD_GROUP_IS_STUCK:
@@ -201,12 +201,13 @@ static void say_nowhere(const struct about *a)
 		say(a, "Group %s waits: %s. It starts by itself as soon as that one must have stopped.",
 		    a->name, qd_group_why_text(a->state->why));
 		return;
-	case QD_WHY_KEPT:
+	case QD_WHY_MAINTENANCE:
 		say(a,
 		    "Group %s is in maintenance on %s, which is not here: it may run there, and starts "
 		    "nowhere else. "
 		    "Start quorumd on it; if that machine is off, \"quorumctl maintenance off %s --is-off\".",
-		    a->name, qd_why_name(a->s, a->group->kept), qd_why_name(a->s, a->group->kept));
+		    a->name, qd_why_name(a->s, a->group->maintenance),
+		    qd_why_name(a->s, a->group->maintenance));
 		return;
 	case QD_WHY_BEHIND:
 		say(a, "Group %s waits: %s. If that lasts, \"quorumctl status\" on %s says why.", a->name,
@@ -229,7 +230,7 @@ static void say_nowhere(const struct about *a)
 		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
 		say(a, "Group %s waits: %s. Then it starts by itself.", a->name, why);
 		return;
-	case QD_WHY_UNSAID:
+	case QD_WHY_UNREPORTED:
 	case QD_WHY_MOVES:
 		say(a, "Group %s waits: %s. Then it starts by itself.", a->name,
 		    qd_group_why_text(a->state->why));

@@ -79,8 +79,8 @@ static bool is_in_the_way(const struct qd_control_groups *g, uint32_t i, uint32_
 	case QD_WHY_LEAVES:
 	case QD_WHY_OTHER:
 	case QD_WHY_OUT:
-	case QD_WHY_KEPT:
-	case QD_WHY_UNSAID:
+	case QD_WHY_MAINTENANCE:
+	case QD_WHY_UNREPORTED:
 	case QD_WHY_BEHIND:
 	case QD_WHY_EARLY:
 	case QD_WHY_OUTSIDE:

@@ -194,8 +194,8 @@ static void put_instances(struct qd_group_read *r, uint32_t i, uint32_t at)
 		g->name = qd_group_text(r, name, strlen(name));
 		g->id = qd_group_id(name);
 		g->instance = id;
-		g->kept = qd_set_has(r->farms[i].kept, id) ? (uint8_t)id : 0;
-		g->kept_ends = qd_set_has(r->farms[i].kept_ends, id);
+		g->maintenance = qd_set_has(r->farms[i].kept, id) ? (uint8_t)id : 0;
+		g->maintenance_ends = qd_set_has(r->farms[i].maintenance_ends, id);
 	}
 }
 

@@ -189,8 +189,8 @@ static void read_maintenance(struct qd_group_read *r, const struct qd_group_map 
 {
 	const yaml_node_t *node = m->values[QD_KEY_MAINTENANCE];
 	bool ends = false;
-	g->kept = node != NULL ? (uint8_t)read_keeper(r, m, node, &ends) : 0;
-	g->kept_ends = ends;
+	g->maintenance = node != NULL ? (uint8_t)read_keeper(r, m, node, &ends) : 0;
+	g->maintenance_ends = ends;
 }
 
 static void read_farm_maintenance(struct qd_group_read *r, const struct qd_group_map *m,
@@ -212,7 +212,7 @@ static void read_farm_maintenance(struct qd_group_read *r, const struct qd_group
 						? "stands there already; remove one"
 						: "is not among the owners; end its maintenance first");
 		farm->kept |= qd_set_of(id);
-		farm->kept_ends |= ends ? qd_set_of(id) : 0;
+		farm->maintenance_ends |= ends ? qd_set_of(id) : 0;
 	}
 }
 

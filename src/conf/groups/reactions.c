@@ -37,7 +37,7 @@ static uint8_t *place_of_status(struct qd_reactions *rules, uint8_t status)
 	memmove(&rules->statuses[at + 1], &rules->statuses[at], QD_STATUS_RULES_MAX - 1 - at);
 	memmove(&rules->by_status[at + 1], &rules->by_status[at], QD_STATUS_RULES_MAX - 1 - at);
 	rules->statuses[at] = status;
-	rules->by_status[at] = QD_REACT_UNSAID;
+	rules->by_status[at] = QD_REACT_UNSET;
 	return &rules->by_status[at];
 }
 
@@ -83,7 +83,7 @@ static void read_rule(struct qd_group_read *r, const struct qd_group_map *m, con
 	const char *why = NULL;
 	uint8_t *place = place_of(m, to, name != NULL ? name : "", &why);
 	char found[QD_CONF_FOUND_MAX];
-	if (place == NULL || *place != QD_REACT_UNSAID) {
+	if (place == NULL || *place != QD_REACT_UNSET) {
 		qd_conf_tree_found(key, found);
 		qd_group_refuse(r, m, QD_KEY_ON_FAILURE, key, "%s: %s", found,
 				place == NULL ? why : "this stands there already; remove one");

@@ -17,7 +17,7 @@ struct qd_group_needs {
 struct qd_group_farm {
 	const yaml_node_t *mode;
 	uint64_t kept; /* nodes on which it is in maintenance */
-	uint64_t kept_ends;
+	uint64_t maintenance_ends;
 };
 
 /* The table on its way. */

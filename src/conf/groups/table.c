@@ -70,7 +70,7 @@ void qd_conf_groups_sign(struct qd_table *table, const struct qd_conf *conf)
 {
 	table->config = conf->groups_digest;
 	table->node = (uint16_t)conf->node_id;
-	table->kept_min = (uint16_t)(qd_span_to_ms(conf->maintenance_limit) / 60000);
+	table->maintenance_min = (uint16_t)(qd_span_to_ms(conf->maintenance_limit) / 60000);
 	(void)snprintf(table->state_dir, sizeof table->state_dir, "%s", conf->state_dir);
 }
 

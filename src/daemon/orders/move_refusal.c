@@ -30,13 +30,13 @@ static const char *name_of(const struct words *w, uint32_t id)
 /* One that it must not run beside, and that keeps it from that node; 0: none does. */
 static uint32_t rival_on(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node)
 {
-	for (uint32_t i = 0; qd_set_has(qd_relate_taken(g, s), node) && i < g->count; i++) {
+	for (uint32_t i = 0; qd_set_has(qd_constraint_taken(g, s), node) && i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
 		if (other->known && qd_groups_set_has(&s->apart, other->number) &&
-		    (other->lead.node == node || qd_set_has(other->lead.stuck, node)))
+		    (other->plan.node == node || qd_set_has(other->plan.stuck, node)))
 			return other->id;
 	}
-	return qd_relate_rival(g, s, node);
+	return qd_constraint_rival(g, s, node);
 }
 
 /* Why qd_place_alone() leaves the node out; the words follow its name. `whose` is "it", or the name of the group. */
@@ -48,23 +48,23 @@ static void say_alone(struct words *w, const struct qd_group_slot *s, uint32_t n
 		say(w, "is no owner of %s", whose);
 	else if (!qd_set_has(s->owners, node))
 		say(w, "is none of its owners");
-	else if (!qd_set_has(g->right.members, node))
+	else if (!qd_set_has(g->lease.members, node))
 		say(w, "is not up");
-	else if (qd_set_has(g->right.paused, node))
+	else if (qd_set_has(g->lease.paused, node))
 		say(w, "is paused");
 	else if (s->failovers.held)
 		say(w, "may not have %s beyond failover_threshold (\"quorumctl group reset %s\" counts anew)",
 		    whose != NULL ? whose : "it", name_of(w, s->id));
-	else if (qd_set_has(s->lead.gave_up, node))
+	else if (qd_set_has(s->plan.gave_up, node))
 		say(w, "gave %s up (\"quorumctl group reset %s\" lets it try again)",
 		    whose != NULL ? whose : "it", name_of(w, s->id));
-	else if (qd_set_has(s->lead.shuts_down, node))
+	else if (qd_set_has(s->plan.shuts_down, node))
 		say(w, "is shutting down");
-	else if (qd_set_has(s->lead.other, node))
+	else if (qd_set_has(s->plan.other, node))
 		say(w, "has not the newest configuration");
-	else if (qd_set_has(s->lead.keeps, node))
+	else if (qd_set_has(s->plan.maintained, node))
 		say(w, "has %s in maintenance", whose != NULL ? whose : "it");
-	else if (qd_set_has(s->lead.barred, node))
+	else if (qd_set_has(s->plan.banned, node))
 		say(w, "has no lease for it yet");
 	else if (rival != 0)
 		say(w, "has %s, which must not run beside %s", name_of(w, rival),
@@ -83,7 +83,7 @@ static void say_node(struct words *w, const struct qd_group_slot *s, uint32_t no
 	}
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *mate = &g->slots[i];
-		if (mate == s || !qd_unit_has(s, mate) || !mate->wanted ||
+		if (mate == s || !qd_colocation_has(s, mate) || !mate->wanted ||
 		    qd_set_has(qd_place_alone(g, mate), node))
 			continue;
 		say_alone(w, mate, node, name_of(w, mate->id));
@@ -105,22 +105,22 @@ void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_
 	}
 	const struct qd_group_slot *s = &g->slots[at];
 	const char *name = name_of(&w, s->id);
-	const uint64_t others = r->conf->members & ~(s->lead.node != 0 ? qd_set_of(s->lead.node) : 0);
+	const uint64_t others = r->conf->members & ~(s->plan.node != 0 ? qd_set_of(s->plan.node) : 0);
 	const uint64_t nodes = r->to != 0 ? qd_set_of(r->to) & others : others;
-	if (qd_relate_is_left_alone(g, s)) {
+	if (qd_constraint_is_left_alone(g, s)) {
 		say(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", name,
-		    r->conf->nodes[s->kept].name, r->conf->nodes[s->kept].name);
-	} else if (s->lead.node == 0) {
+		    r->conf->nodes[s->maintenance].name, r->conf->nodes[s->maintenance].name);
+	} else if (s->plan.node == 0) {
 		say(&w, "%s runs nowhere: %s", name, qd_group_why_text((enum qd_group_why)s->shown.why));
-	} else if ((s->lead.stuck & ~qd_set_of(s->lead.node)) != 0) {
+	} else if ((s->plan.stuck & ~qd_set_of(s->plan.node)) != 0) {
 		say(&w,
 		    "%s stays on %s: it could start nowhere while an earlier copy cannot be stopped on %s",
-		    name, r->conf->nodes[s->lead.node].name,
-		    r->conf->nodes[qd_set_first(s->lead.stuck & ~qd_set_of(s->lead.node))].name);
+		    name, r->conf->nodes[s->plan.node].name,
+		    r->conf->nodes[qd_set_first(s->plan.stuck & ~qd_set_of(s->plan.node))].name);
 	} else {
-		say(&w, "%s stays on %s: %s", name, r->conf->nodes[s->lead.node].name,
+		say(&w, "%s stays on %s: %s", name, r->conf->nodes[s->plan.node].name,
 		    nodes != 0				  ? ""
-		    : r->to != 0 && r->to != s->lead.node ? "there is no such node"
+		    : r->to != 0 && r->to != s->plan.node ? "there is no such node"
 							  : "there is no other node");
 		for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
 			say(&w, "%s", id != qd_set_first(nodes) ? "; " : "");

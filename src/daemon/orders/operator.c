@@ -168,7 +168,7 @@ static bool may_store(struct qd_operator *o)
 static bool may_follow(struct qd_operator *o, bool last)
 {
 	struct qd_control_reply r = {.reply = QD_REPLY_DONE};
-	if (qd_change_is_judged_by(o->config.node))
+	if (qd_change_is_validated_by(o->config.node))
 		o->config.judge_change(o->config.context, &o->proposal, true, &r);
 	if (r.reply == QD_REPLY_DONE || (r.reply == QD_REPLY_BUSY && !last))
 		return true;

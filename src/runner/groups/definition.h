@@ -4,7 +4,7 @@
 #ifndef QD_RUNNER_GROUPS_DEFINITION_H
 #define QD_RUNNER_GROUPS_DEFINITION_H
 
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 #include "group/table.h"
 
 struct qd_definition {

@@ -3,7 +3,7 @@
 
 #include "control/fields.h"
 
-static void ladder_fields(struct qd_fields *f, struct qd_ladder_state *s)
+static void ladder_fields(struct qd_fields *f, struct qd_lifecycle_state *s)
 {
 	qd_field_u64(f, &s->online);
 	qd_field_u64(f, &s->down);

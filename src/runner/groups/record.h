@@ -5,7 +5,7 @@
 #ifndef QD_RUNNER_GROUPS_RECORD_H
 #define QD_RUNNER_GROUPS_RECORD_H
 
-#include "group/ladder_state.h"
+#include "group/lifecycle_state.h"
 #include "group/table.h"
 #include "runner/groups/window.h"
 
@@ -33,7 +33,7 @@ struct qd_record_group {
 	uint64_t turn;	/* of the last order that was obeyed; 0: the present quorumd has given none */
 	bool armed;	/* these two as in struct qd_work */
 	bool adopted;
-	struct qd_ladder_state ladder;
+	struct qd_lifecycle_state ladder;
 	enum qd_record_order order;
 	uint64_t order_turn;
 	uint64_t order_token;

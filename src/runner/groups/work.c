@@ -69,7 +69,7 @@ static struct qd_task_place place_of(const struct qd_work *k, uint32_t i)
 	return p;
 }
 
-/* ------------------------------------------------ between the ladder and the tasks */
+/* ------------------------------------------------ between the lifecycle and the tasks */
 
 static void note_forced_stop(const struct qd_work *k, uint32_t i)
 {
@@ -116,10 +116,10 @@ static void answer(struct qd_work *k, uint32_t i, struct qd_mono now)
 	if (r->state == QD_RESOURCE_ONLINE && qd_task_time(&k->tasks[i], now))
 		k->timed |= bit(i);
 	const enum qd_resource_did did = qd_task_take(&k->tasks[i]);
-	if (first && did == QD_DID_GOOD && !k->ladder.kept)
+	if (first && did == QD_DID_GOOD && !k->ladder.maintenance)
 		qd_log_line(QD_LEVEL_WARNING, "%s: %s: found running: it is stopped first", qd_work_name(k),
 			    resource_name(k, i));
-	qd_ladder_done(&k->ladder, i, did, qd_work_mishap(k, i, now), now);
+	qd_lifecycle_done(&k->ladder, i, did, qd_work_mishap(k, i, now), now);
 	if (suspends && did != QD_DID_GOOD && r->suspension == QD_SUSPENSION_NONE)
 		qd_work_explain_suspension(k, i);
 	else if (r->broken && !was_broken)
@@ -176,7 +176,7 @@ static void settle(struct qd_work *k, struct qd_mono now)
 	}
 	qd_work_note_running(k);
 	order_suspension(k);
-	k->next = qd_mono_min(qd_ladder_deadline(&k->ladder), qd_stall_deadline(&k->ladder));
+	k->next = qd_mono_min(qd_lifecycle_deadline(&k->ladder), qd_stall_deadline(&k->ladder));
 	k->next = qd_mono_min(k->next, qd_disk_watch_deadline(&k->disks));
 	for (uint32_t i = 0; i < k->ladder.count; i++) {
 		k->next = qd_mono_min(k->next, k->tasks[i].look_at);
@@ -244,7 +244,7 @@ static struct qd_started note_of(const struct qd_work *k)
 static bool asks(const struct qd_work *k, bool has_started)
 {
 	const struct qd_table *t = k->definition->table;
-	return qd_table_asks(k->group, t->node, has_started) || qd_table_keeps(t, k->group);
+	return qd_table_asks(k->group, t->node, has_started) || qd_table_in_maintenance(t, k->group);
 }
 
 /* An earlier release has left no note, but perhaps processes. */
@@ -271,14 +271,14 @@ void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_
 	k->was_started = !k->unasked && !asks(k, false) && qd_started_is_noted(&note);
 	for (uint32_t i = 0; i < k->ladder.count; i++)
 		k->ladder.rules[i] = resource(k, i)->rule;
-	qd_ladder_tie(&k->ladder, qd_table_ties(d->table, group));
+	qd_lifecycle_tie(&k->ladder, qd_table_ties(d->table, group));
 }
 
 void qd_work_begin(struct qd_work *k, struct qd_mono now)
 {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	const uint64_t seed = now.ns ^ (uint64_t)k->message.group.id << 32;
-	const bool kept = qd_table_keeps(k->definition->table, k->group);
+	const bool kept = qd_table_in_maintenance(k->definition->table, k->group);
 	k->adopted = kept || k->was_kept;
 	for (uint32_t i = 0; i < k->group->count; i++) {
 		rules[i] = resource(k, i)->rule;
@@ -289,12 +289,12 @@ void qd_work_begin(struct qd_work *k, struct qd_mono now)
 	k->was_kept = false;
 	k->unasked = !asks(k, false) && !asks(k, has_started(k));
 	if (k->adopted)
-		qd_ladder_adopt(&k->ladder, rules, k->group->count, seed, now);
+		qd_lifecycle_adopt(&k->ladder, rules, k->group->count, seed, now);
 	else if (k->unasked)
-		qd_ladder_rest(&k->ladder, rules, k->group->count);
+		qd_lifecycle_rest(&k->ladder, rules, k->group->count);
 	else
-		qd_ladder_init(&k->ladder, rules, k->group->count, seed, now);
-	qd_ladder_tie(&k->ladder, qd_table_ties(k->definition->table, k->group));
+		qd_lifecycle_init(&k->ladder, rules, k->group->count, seed, now);
+	qd_lifecycle_tie(&k->ladder, qd_table_ties(k->definition->table, k->group));
 	k->begun = true;
 	settle(k, now);
 	qd_work_keep(k, kept, now);
@@ -332,7 +332,7 @@ void qd_work_settle(struct qd_work *k, struct qd_mono now)
 
 void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now)
 {
-	if (!k->begun || k->ladder.kept == kept)
+	if (!k->begun || k->ladder.maintenance == kept)
 		return;
 	qd_log_line(QD_LEVEL_NOTICE, "%s is %s", qd_work_name(k),
 		    kept ? "in maintenance: it is left alone" : "cared for again");
@@ -340,7 +340,7 @@ void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now)
 	k->adopted = true;
 	for (uint32_t i = 0; i < k->ladder.count; i++)
 		k->tasks[i].unwatched = true;
-	qd_ladder_keep(&k->ladder, kept, now);
+	qd_lifecycle_set_maintenance(&k->ladder, kept, now);
 	settle(k, now);
 }
 
@@ -356,7 +356,7 @@ bool qd_work_make_room(struct qd_work *k, const struct qd_table *t, const struct
 	for (uint32_t i = 0; i < k->ladder.count; i++)
 		if (qd_table_find_same(t, group, k->definition->table, resource(k, i)) == QD_RESOURCES_MAX)
 			changed |= bit(i);
-	qd_ladder_hold(&k->ladder, changed, now);
+	qd_lifecycle_hold(&k->ladder, changed, now);
 	settle(k, now);
 	return true;
 }
@@ -380,17 +380,17 @@ static void take_over(struct qd_work *k, const struct qd_work *old, struct qd_mo
 		k->due_tasks |= (old->due_tasks >> from[i] & 1) << i;
 		k->suspects |= (old->suspects >> from[i] & 1) << i;
 	}
-	qd_ladder_renew(&k->ladder, &old->ladder, rules, from, k->group->count, now);
+	qd_lifecycle_renew(&k->ladder, &old->ladder, rules, from, k->group->count, now);
 	if (qd_table_gains_disk(old->definition->table, old->group, k->definition->table, k->group))
-		qd_ladder_gain_disk(&k->ladder);
+		qd_lifecycle_gain_disk(&k->ladder);
 }
 
 bool qd_work_renew(struct qd_work *k, struct qd_definition *d, const struct qd_table_group *group,
 		   struct qd_mono now)
 {
-	const struct qd_ladder *l = &k->ladder;
-	const bool can = k->begun && l->wanted && !l->given_up && !l->kept && !l->adopts && !l->suspended &&
-			 qd_ladder_has_room(l);
+	const struct qd_lifecycle *l = &k->ladder;
+	const bool can = k->begun && l->wanted && !l->given_up && !l->maintenance && !l->adopts &&
+			 !l->suspended && qd_lifecycle_has_room(l);
 	struct qd_work *old = can ? malloc(sizeof *old) : NULL;
 	if (old == NULL)
 		return false;
@@ -400,7 +400,7 @@ bool qd_work_renew(struct qd_work *k, struct qd_definition *d, const struct qd_t
 	k->group = group;
 	k->changes = false;
 	take_over(k, old, now);
-	qd_ladder_tie(&k->ladder, qd_table_ties(d->table, group));
+	qd_lifecycle_tie(&k->ladder, qd_table_ties(d->table, group));
 	for (uint32_t i = 0; i < old->ladder.count; i++) {
 		const struct qd_task_place place = place_of(old, i);
 		if (!qd_work_has_room(k, place.room))
@@ -430,31 +430,31 @@ static void start(struct qd_work *k, struct qd_mono now)
 	k->adopted = k->unasked = false;
 	k->armed = true;
 	if (k->ladder.wanted && !k->ladder.given_up && !k->ladder.early && k->order.token == k->token) {
-		qd_ladder_confirm(&k->ladder, now);
+		qd_lifecycle_confirm(&k->ladder, now);
 		return;
 	}
-	const bool goes_on = qd_group_awaits_order(qd_ladder_is(&k->ladder));
+	const bool goes_on = qd_group_awaits_order(qd_lifecycle_group_state(&k->ladder));
 	if (k->order.token != k->token &&
 	    !goes_on) { /* what was started with another one is not this start's */
-		qd_ladder_stop(&k->ladder, now);
+		qd_lifecycle_stop(&k->ladder, now);
 		take_asks(k);
 	}
 	k->token = k->order.token;
 	if (!goes_on)
 		qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
 	if (k->order.early)
-		qd_ladder_recover(&k->ladder, now);
+		qd_lifecycle_recover(&k->ladder, now);
 	else
-		qd_ladder_start(&k->ladder, now);
+		qd_lifecycle_start(&k->ladder, now);
 }
 
 static void suspend_or_resume(struct qd_work *k, struct qd_mono now)
 {
 	if (k->begun && !k->order.start)
-		qd_ladder_suspend(&k->ladder, now);
+		qd_lifecycle_suspend(&k->ladder, now);
 	if (k->begun && k->order.start && k->ladder.suspended) {
 		k->armed = true;
-		qd_ladder_resume(&k->ladder, now);
+		qd_lifecycle_resume(&k->ladder, now);
 	}
 }
 
@@ -472,7 +472,7 @@ static void obey(struct qd_work *k, bool may_start, struct qd_mono now)
 	else if (k->begun && k->order.evict)
 		qd_work_evict(k, now);
 	else if (k->begun)
-		qd_ladder_stop(&k->ladder, now);
+		qd_lifecycle_stop(&k->ladder, now);
 	k->order.due = false;
 	k->message.turn = k->order.turn;
 	k->due = true;
@@ -516,7 +516,7 @@ void qd_work_look(struct qd_work *k, bool may_start, struct qd_mono now)
 	if (qd_stall_calls_others(&k->place->stall, k->message.group.id, &k->ladder, now))
 		k->place->calls_others = true;
 	if (k->begun)
-		qd_ladder_look(&k->ladder, now);
+		qd_lifecycle_poll(&k->ladder, now);
 	take_asks(k);
 	if (k->order.due)
 		obey(k, may_start, now);
@@ -527,7 +527,7 @@ void qd_work_probed(struct qd_work *k, uint32_t objections, struct qd_mono now)
 {
 	if (k->message.group.is != QD_GROUP_IS_FAILED)
 		return;
-	qd_ladder_probed(&k->ladder, objections, now);
+	qd_lifecycle_probed(&k->ladder, objections, now);
 	if (!k->ladder.given_up)
 		qd_log_line(QD_LEVEL_NOTICE, "%s: what it failed for is gone: it may start here again",
 			    qd_work_name(k));
@@ -537,21 +537,21 @@ void qd_work_probed(struct qd_work *k, uint32_t objections, struct qd_mono now)
 void qd_work_stop(struct qd_work *k, struct qd_mono now)
 {
 	if (k->begun)
-		qd_ladder_stop(&k->ladder, now);
+		qd_lifecycle_stop(&k->ladder, now);
 	settle(k, now);
 }
 
 void qd_work_suspend(struct qd_work *k, struct qd_mono now)
 {
 	if (k->begun)
-		qd_ladder_suspend(&k->ladder, now);
+		qd_lifecycle_suspend(&k->ladder, now);
 	settle(k, now);
 }
 
 void qd_work_hurry(struct qd_work *k, struct qd_mono now)
 {
 	if (k->begun)
-		qd_ladder_hurry(&k->ladder, now);
+		qd_lifecycle_hurry(&k->ladder, now);
 	settle(k, now);
 }
 
@@ -559,7 +559,7 @@ void qd_work_hurry(struct qd_work *k, struct qd_mono now)
 
 bool qd_work_is_down(const struct qd_work *k)
 {
-	const enum qd_group_is is = k->begun ? qd_ladder_is(&k->ladder) : QD_GROUP_IS_OFFLINE;
+	const enum qd_group_is is = k->begun ? qd_lifecycle_group_state(&k->ladder) : QD_GROUP_IS_OFFLINE;
 	return is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
 }
 

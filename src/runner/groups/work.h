@@ -51,7 +51,7 @@ struct qd_work {
 	struct qd_work_place *place;
 	struct qd_definition *definition;   /* that it works with; NULL: nothing is known of it */
 	const struct qd_table_group *group; /* in that */
-	bool begun;			    /* the ladder has it */
+	bool begun;			    /* the lifecycle has it */
 	bool changes;  /* its definition is not the newest one's: what that changes stops, then it gets it */
 	bool trusts;   /* it was reset while stuck: the newest texts of its scripts may stop it */
 	bool gone;     /* in no table any more, and offline: forgotten when that was told */
@@ -77,7 +77,7 @@ struct qd_work {
 	struct qd_failures failures;
 	struct qd_work_standby standby;
 	struct qd_disk_watch disks;
-	struct qd_ladder ladder;
+	struct qd_lifecycle ladder;
 	struct qd_task tasks[QD_RESOURCES_MAX];
 };
 
@@ -91,7 +91,7 @@ void qd_work_define(struct qd_work *k, struct qd_definition *d, const struct qd_
 void qd_work_begin(struct qd_work *k, struct qd_mono now);
 /* Begin anew, or let it rest, where this node has become an owner or is none any more. */
 void qd_work_follow_owners(struct qd_work *k, struct qd_mono now);
-/* Its ladder was restored instead: do what that asks. */
+/* Its lifecycle was restored instead: do what that asks. */
 void qd_work_settle(struct qd_work *k, struct qd_mono now);
 /* Leave it alone, or care for it again. */
 void qd_work_keep(struct qd_work *k, bool kept, struct qd_mono now);
@@ -112,7 +112,7 @@ void qd_work_look(struct qd_work *k, bool may_start, struct qd_mono now);
 void qd_work_fail(struct qd_work *k, uint32_t resource, struct qd_mono now);
 void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now);
 
-/* What a standby probe has found: qd_ladder_probed(). */
+/* What a standby probe has found: qd_lifecycle_probed(). */
 void qd_work_probed(struct qd_work *k, uint32_t objections, struct qd_mono now);
 /* Check at most so many of its resources now, of those that execute something for it. How many are. */
 uint32_t qd_work_check_now(struct qd_work *k, uint32_t most, struct qd_mono now);

@@ -8,7 +8,7 @@
 
 static bool is_check(const struct qd_resource *r)
 {
-	return r->busy == QD_DO_LOOK || r->busy == QD_DO_CHECK;
+	return r->busy == QD_DO_LOOKS_ALIVE || r->busy == QD_DO_CHECK;
 }
 
 static uint64_t who(const struct qd_work *k, uint32_t i)
@@ -23,11 +23,11 @@ void qd_work_note_check(struct qd_work *k, uint32_t i, struct qd_mono now)
 		qd_stall_begun(&k->place->stall, who(k, i), now);
 }
 
-struct qd_mishap qd_work_mishap(struct qd_work *k, uint32_t i, struct qd_mono now)
+struct qd_fault qd_work_mishap(struct qd_work *k, uint32_t i, struct qd_mono now)
 {
 	const struct qd_resource *r = &k->ladder.resources[i];
 	const struct qd_task *t = &k->tasks[i];
-	struct qd_mishap mishap = qd_task_mishap(t);
+	struct qd_fault mishap = qd_task_mishap(t);
 	if (!is_check(r))
 		return mishap;
 	if (t->executed)
@@ -63,7 +63,7 @@ uint32_t qd_work_check_now(struct qd_work *k, uint32_t most, struct qd_mono now)
 	for (uint32_t i = 0; i < k->ladder.count; i++)
 		executing |=
 			resource(k, i)->kind != QD_AGENT_PROCESS || resource(k, i)->tests != 0 ? bit(i) : 0;
-	const uint32_t count = qd_ladder_check_now(&k->ladder, executing, most, now);
+	const uint32_t count = qd_lifecycle_check_now(&k->ladder, executing, most, now);
 	k->next = count > 0 ? now : k->next;
 	return count;
 }

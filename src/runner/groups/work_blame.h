@@ -7,8 +7,8 @@
 
 /* After qd_task_turn(). */
 void qd_work_note_check(struct qd_work *k, uint32_t i, struct qd_mono now);
-/* Its task has answered, and the ladder does not know yet. */
-struct qd_mishap qd_work_mishap(struct qd_work *k, uint32_t i, struct qd_mono now);
+/* Its task has answered, and the lifecycle does not know yet. */
+struct qd_fault qd_work_mishap(struct qd_work *k, uint32_t i, struct qd_mono now);
 /* A check is repeated, or has been answered after that. */
 void qd_work_explain_repeat(struct qd_work *k, uint32_t i);
 

@@ -11,10 +11,10 @@ static bool is_resource(const struct qd_work *k, uint32_t i, uint32_t id)
 void qd_work_fail(struct qd_work *k, uint32_t resource, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < k->ladder.count; i++) {
-		if (!is_resource(k, i, resource) || k->ladder.kept ||
+		if (!is_resource(k, i, resource) || k->ladder.maintenance ||
 		    k->ladder.resources[i].state != QD_RESOURCE_ONLINE)
 			continue;
-		qd_ladder_fail(&k->ladder, i, now);
+		qd_lifecycle_fail(&k->ladder, i, now);
 		qd_work_explain(k, i, "%s: failed by hand", resource_name(k, i));
 		qd_failures_add(&k->failures, resource_id(k, i), "failed by hand");
 		qd_work_settle(k, now);
@@ -31,7 +31,7 @@ void qd_work_reset(struct qd_work *k, uint32_t resource, struct qd_mono now)
 			qd_work_explain(k, QD_RESOURCE_ANY, "%s", "");
 		qd_task_forget_times(&k->tasks[i]);
 		k->timed |= bit(i);
-		qd_ladder_reset(&k->ladder, i, now);
+		qd_lifecycle_reset(&k->ladder, i, now);
 		qd_work_settle(k, now);
 	}
 }

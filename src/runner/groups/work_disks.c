@@ -74,5 +74,5 @@ void qd_work_evict(struct qd_work *k, struct qd_mono now)
 				resource_name(k, i));
 		qd_failures_add(&k->failures, resource_id(k, i), SILENT);
 	}
-	qd_ladder_evict(&k->ladder, now);
+	qd_lifecycle_evict(&k->ladder, now);
 }

@@ -15,7 +15,7 @@ void qd_work_disks_report(struct qd_work *k, const struct qd_probe_times *times,
 			  struct qd_mono now);
 /* At qd_disk_watch_deadline(). */
 void qd_work_disks_expire(struct qd_work *k, struct qd_mono now);
-/* The leader's order: qd_ladder_evict(). */
+/* The leader's order: qd_lifecycle_evict(). */
 void qd_work_evict(struct qd_work *k, struct qd_mono now);
 
 #endif

@@ -124,7 +124,7 @@ static void hear_check(struct qd_work *k, uint32_t i, bool degraded)
 void qd_work_hear_agent(struct qd_work *k, uint32_t i, int status)
 {
 	const struct qd_task *t = &k->tasks[i];
-	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK;
+	const bool checks = t->what == QD_DO_LOOKS_ALIVE || t->what == QD_DO_CHECK;
 	if (!WIFEXITED(status))
 		return;
 	if (checks && resource(k, i)->kind == QD_AGENT_OCF &&
@@ -151,9 +151,9 @@ static void say_suspended(const struct qd_work *k)
 static void compare_pause(struct qd_work *k)
 {
 	struct qd_runner_group *g = &k->message.group;
-	const enum qd_group_pause pause = k->begun ? qd_ladder_pause(&k->ladder) : QD_PAUSE_NONE;
-	const bool harmless = k->begun ? qd_ladder_is_harmless(&k->ladder) : k->group == NULL;
-	const bool abandoned = k->begun && qd_ladder_is_abandoned(&k->ladder);
+	const enum qd_group_pause pause = k->begun ? qd_lifecycle_pause(&k->ladder) : QD_PAUSE_NONE;
+	const bool harmless = k->begun ? qd_lifecycle_is_harmless(&k->ladder) : k->group == NULL;
+	const bool abandoned = k->begun && qd_lifecycle_is_abandoned(&k->ladder);
 	if (abandoned && !g->abandoned)
 		qd_log_line(QD_LEVEL_WARNING, "%s: what is left of it is harmless: another node may start it",
 			    qd_work_name(k));
@@ -175,7 +175,7 @@ static void compare_pause(struct qd_work *k)
 void qd_work_compare(struct qd_work *k)
 {
 	struct qd_runner_group *g = &k->message.group;
-	const enum qd_group_is is = k->begun	       ? qd_ladder_is(&k->ladder)
+	const enum qd_group_is is = k->begun	       ? qd_lifecycle_group_state(&k->ladder)
 				    : k->group == NULL ? QD_GROUP_IS_OFFLINE
 						       : QD_GROUP_IS_STOPPING;
 	const uint32_t count = k->group == NULL ? 0 : k->group->count;

@@ -120,7 +120,7 @@ static bool is_corrected(const struct qd_works *w, const struct qd_work *k, cons
 		return false;
 	const struct qd_table *old = k->definition->table, *fresh = w->newest->table;
 	bool good = qd_table_same_group(old, k->group, fresh, g, true) &&
-		    (qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK || was_moved(k, fresh, g));
+		    (qd_lifecycle_group_state(&k->ladder) == QD_GROUP_IS_STUCK || was_moved(k, fresh, g));
 	for (uint32_t i = 0; good && !k->trusts && i < g->count; i++)
 		good = qd_table_same_text(old, qd_table_resources(old)[k->group->first + i].script, fresh,
 					  qd_table_resources(fresh)[g->first + i].script);
@@ -159,13 +159,14 @@ static void renew(struct qd_works *w, struct qd_work *k, struct qd_mono now)
 			  qd_table_same_group(k->definition->table, k->group, t, g, false);
 	k->due = k->due ||
 		 k->begun; /* else it would be told as offline, while an earlier runner may have it */
-	k->was_kept = same && !k->begun && (k->was_kept || qd_table_keeps(k->definition->table, k->group));
+	k->was_kept =
+		same && !k->begun && (k->was_kept || qd_table_in_maintenance(k->definition->table, k->group));
 	k->gone = false;
 	k->changes = !same;
 	k->trusts = false;
 	k->standby.current = false;
 	k->standby.same = k->standby.same && same;
-	qd_work_keep(k, g != NULL && qd_table_keeps(t, g), now);
+	qd_work_keep(k, g != NULL && qd_table_in_maintenance(t, g), now);
 	if (same) {
 		qd_work_recheck(k, t, g, now);
 		qd_work_define(k, w->newest, g);
@@ -194,7 +195,7 @@ static void inherit_one(void *context, const char *group, const char *file)
 	const uint32_t id = qd_group_id(group);
 	const struct qd_table_group *g = qd_table_find(t, id);
 	struct qd_work *k = qd_works_find(w, id);
-	if ((k != NULL && k->begun) || (g != NULL && qd_table_keeps(t, g)))
+	if ((k != NULL && k->begun) || (g != NULL && qd_table_in_maintenance(t, g)))
 		return;
 	struct qd_definition *d = qd_definition_read(file, why, sizeof why);
 	const struct qd_table_group *old = d != NULL ? qd_table_find(d->table, id) : NULL;
@@ -297,14 +298,14 @@ void qd_works_order_resource(struct qd_works *w, const struct qd_order *o, struc
 		qd_work_fail(k, o->resource, now);
 		return;
 	}
-	k->trusts = k->changes && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK;
+	k->trusts = k->changes && qd_lifecycle_group_state(&k->ladder) == QD_GROUP_IS_STUCK;
 	qd_work_reset(k, o->resource, now);
 }
 
 static void end_maintenance(struct qd_works *w, const char *why, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < w->count; i++) {
-		if (!w->list[i]->ladder.kept)
+		if (!w->list[i]->ladder.maintenance)
 			continue;
 		qd_log_line(QD_LEVEL_WARNING, "%s: %s: it is stopped", qd_work_name(w->list[i]), why);
 		qd_work_keep(w->list[i], false, now);
@@ -316,7 +317,7 @@ bool qd_works_keep(const struct qd_works *w)
 {
 	bool any = false;
 	for (uint32_t i = 0; i < w->count; i++)
-		any = any || (w->list[i]->ladder.kept && !qd_work_is_down(w->list[i]));
+		any = any || (w->list[i]->ladder.maintenance && !qd_work_is_down(w->list[i]));
 	return any && w->ending && !w->relieved;
 }
 
@@ -326,7 +327,7 @@ bool qd_works_give(struct qd_works *w, struct qd_mono now)
 		return false;
 	w->ask_at = qd_mono_add(now, qd_span_ms(ALONE_AGAIN_MS));
 	for (uint32_t i = 0; i < w->count; i++)
-		if (!w->list[i]->ladder.kept && !qd_work_is_down(w->list[i]))
+		if (!w->list[i]->ladder.maintenance && !qd_work_is_down(w->list[i]))
 			return false;
 	return true;
 }
@@ -336,12 +337,13 @@ void qd_works_end(struct qd_works *w, struct qd_mono now)
 	if (w->ending)
 		return;
 	w->ending = true;
-	w->kept_until = qd_mono_add(
-		now, qd_span_ms((w->newest != NULL ? w->newest->table->kept_min : 0) * INT64_C(60000)));
+	w->kept_until =
+		qd_mono_add(now, qd_span_ms((w->newest != NULL ? w->newest->table->maintenance_min : 0) *
+					    INT64_C(60000)));
 	if (w->place.rooms.cgroups.folder[0] == '\0')
 		end_maintenance(w, "without cgroups nobody finds it again", now);
 	for (uint32_t i = 0; i < w->count; i++) {
-		if (w->list[i]->ladder.kept)
+		if (w->list[i]->ladder.maintenance)
 			qd_log_line(QD_LEVEL_NOTICE, "%s is in maintenance: it runs on without quorumd",
 				    qd_work_name(w->list[i]));
 		qd_work_stop(w->list[i], now);
@@ -385,7 +387,7 @@ void qd_works_look(struct qd_works *w, struct qd_mono now)
 	for (uint32_t i = 0; i < w->count; i++) {
 		struct qd_work *k = w->list[i];
 		qd_work_follow_owners(k, now);
-		qd_ladder_defer_checks(&k->ladder, w->lease.begin_stop, w->lease.stopped_by, now);
+		qd_lifecycle_defer_checks(&k->ladder, w->lease.begin_stop, w->lease.stopped_by, now);
 		if (k->order.due || qd_mono_reached(now, k->next))
 			qd_work_look(k, may, now);
 		if (k->changes && !k->gone)
@@ -558,7 +560,7 @@ bool qd_works_await_adoption(const struct qd_works *w)
 {
 	for (uint32_t i = 0; i < w->count; i++) {
 		const struct qd_work *k = w->list[i];
-		const bool stops = k->begun && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STOPPING;
+		const bool stops = k->begun && qd_lifecycle_group_state(&k->ladder) == QD_GROUP_IS_STOPPING;
 		if ((stops || (k->ladder.wanted && !k->ladder.given_up)) && !k->adopted)
 			return true;
 	}
@@ -570,10 +572,10 @@ bool qd_works_are_over(const struct qd_works *w, bool *good)
 	*good = true;
 	for (uint32_t i = 0; i < w->count; i++) {
 		const struct qd_work *k = w->list[i];
-		if (k->ladder.kept && w->relieved)
+		if (k->ladder.maintenance && w->relieved)
 			continue;
 		*good = *good && qd_work_is_down(k);
-		if (!qd_work_is_down(k) && (k->ladder.kept || !qd_work_has_tried(k)))
+		if (!qd_work_is_down(k) && (k->ladder.maintenance || !qd_work_has_tried(k)))
 			return false;
 	}
 	return !w->relieved || w->place.outputs.first == NULL;

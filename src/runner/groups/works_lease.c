@@ -71,7 +71,7 @@ static void lease_failed(struct qd_works *w)
 
 static struct qd_mono gather_at(const struct qd_works *w)
 {
-	return w->gathered ? QD_NEVER : qd_ladder_quiet_at(w->lease.begin_stop, w->lease.stopped_by);
+	return w->gathered ? QD_NEVER : qd_lifecycle_quiet_at(w->lease.begin_stop, w->lease.stopped_by);
 }
 
 /* Moving a process takes the kernel tens of milliseconds, which are better spent before the lease ends. */

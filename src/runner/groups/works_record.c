@@ -34,7 +34,7 @@ static bool save_one(struct qd_work *k, uint64_t epoch, struct qd_record_group *
 	g.turn = k->message.turn;
 	g.armed = k->armed;
 	g.adopted = k->adopted;
-	qd_ladder_save(&k->ladder, &g.ladder);
+	qd_lifecycle_save(&k->ladder, &g.ladder);
 	g.order = order_of(&k->order);
 	g.order_turn = k->order.turn;
 	g.order_token = k->order.token;
@@ -48,7 +48,7 @@ static bool save_one(struct qd_work *k, uint64_t epoch, struct qd_record_group *
 /* A record has no room for the definition that a group is stopped with, nor for looks at what was in maintenance. */
 static bool can_tell(const struct qd_work *k)
 {
-	return k->group != NULL && k->begun && !k->changes && (k->ladder.kept || !k->ladder.adopts);
+	return k->group != NULL && k->begun && !k->changes && (k->ladder.maintenance || !k->ladder.adopts);
 }
 
 bool qd_works_save(struct qd_works *w, uint64_t epoch, struct qd_record *record)
@@ -113,14 +113,14 @@ static void restore_ladder(struct qd_work *k, const struct qd_record_group *g, s
 		rules[i] = resource(k, i)->rule;
 		restore_task(k, i, g);
 	}
-	qd_ladder_restore(&k->ladder, rules, k->group->count, &g->ladder,
-			  qd_table_ties(k->definition->table, k->group), now);
+	qd_lifecycle_restore(&k->ladder, rules, k->group->count, &g->ladder,
+			     qd_table_ties(k->definition->table, k->group), now);
 	k->begun = true;
 	k->adopted = g->adopted;
 	k->epoch = g->epoch;
-	told->is = qd_ladder_is(&k->ladder);
+	told->is = qd_lifecycle_group_state(&k->ladder);
 	const bool stops =
-		told->is == QD_GROUP_IS_STOPPING && (g->armed || qd_ladder_is_harmless(&k->ladder));
+		told->is == QD_GROUP_IS_STOPPING && (g->armed || qd_lifecycle_is_harmless(&k->ladder));
 	const bool goes_on = k->ladder.wanted || stops;
 	if (goes_on && g->turn == 0 && !g->adopted) { /* an earlier quorumd has started it */
 		told->token = g->token;
@@ -147,7 +147,7 @@ static void restore_one(struct qd_work *k, const struct qd_record_group *g, stru
 	k->message.turn = g->turn;
 	k->token = g->token;
 	k->due = true;
-	if (qd_table_keeps(t, k->group))
+	if (qd_table_in_maintenance(t, k->group))
 		return;
 	k->armed = g->armed;
 	if (g->digest == 0 || g->digest == qd_table_digest(t, k->group))
@@ -177,7 +177,7 @@ void qd_works_request(const struct qd_works *w, struct qd_record *request)
 	memset(request, 0, sizeof *request);
 	for (uint32_t i = 0; t != NULL && i < t->group_count; i++) {
 		const struct qd_table_group *g = &qd_table_groups(t)[i];
-		if (!qd_table_keeps(t, g))
+		if (!qd_table_in_maintenance(t, g))
 			request->groups[request->count++] =
 				(struct qd_record_group){.id = g->id, .digest = qd_table_digest(t, g)};
 	}
@@ -196,8 +196,8 @@ bool qd_works_are_blocked(const struct qd_works *w, const struct qd_record *requ
 {
 	for (uint32_t i = 0; i < w->count; i++) {
 		const struct qd_work *k = w->list[i];
-		const bool stuck =
-			k->begun && !k->ladder.kept && qd_ladder_is(&k->ladder) == QD_GROUP_IS_STUCK;
+		const bool stuck = k->begun && !k->ladder.maintenance &&
+				   qd_lifecycle_group_state(&k->ladder) == QD_GROUP_IS_STUCK;
 		if (stuck && (k->changes || requested(k, request) == 0))
 			return true;
 	}
@@ -210,14 +210,14 @@ bool qd_works_answer(struct qd_works *w, const struct qd_record *request, struct
 	bool ready = record->complete;
 	for (uint32_t i = 0; i < w->count; i++) {
 		struct qd_work *k = w->list[i];
-		const bool stays = k->ladder.kept || qd_work_is_down(k) || requested(k, request) != 0;
+		const bool stays = k->ladder.maintenance || qd_work_is_down(k) || requested(k, request) != 0;
 		if (!stays && k->ladder.wanted) {
 			qd_log_line(QD_LEVEL_WARNING,
 				    "%s: the next quorumd defines it otherwise: it is stopped",
 				    qd_work_name(k));
 			qd_work_stop(k, now);
 		}
-		ready = ready && stays && qd_ladder_is_settled(&k->ladder);
+		ready = ready && stays && qd_lifecycle_is_settled(&k->ladder);
 	}
 	if (!ready)
 		return false;

@@ -4,7 +4,7 @@
 #ifndef QD_RUNNER_PROCESS_OUTPUT_H
 #define QD_RUNNER_PROCESS_OUTPUT_H
 
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -29,7 +29,7 @@ struct qd_output_source {
 	const char *group;
 	const char *resource;
 	bool brief; /* the log has the first lines and the last one */
-	enum qd_output_kept kept;
+	enum qd_output_filter kept;
 };
 
 /* Where a process is to print to, until the last one that has it ends; the caller closes it. -1: there is none. *made is what

@@ -4,7 +4,7 @@
 #ifndef QD_RUNNER_PROCESS_USAGE_H
 #define QD_RUNNER_PROCESS_USAGE_H
 
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 #include "runner/process/room.h"
 
 struct qd_excess {

@@ -119,7 +119,7 @@ const char *qd_agent_word(enum qd_resource_do what)
 		return "start";
 	case QD_DO_STOP:
 		return "stop";
-	case QD_DO_LOOK:
+	case QD_DO_LOOKS_ALIVE:
 	case QD_DO_CHECK:
 		return "monitor";
 	case QD_DO_SUSPEND:

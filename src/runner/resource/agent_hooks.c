@@ -15,7 +15,7 @@ static const char *hook(const struct qd_agent_call *call)
 		return call->step == QD_CALL_OPEN ? "open" : "online";
 	case QD_DO_STOP:
 		return call->forced ? "terminate" : "offline";
-	case QD_DO_LOOK:
+	case QD_DO_LOOKS_ALIVE:
 		return "looks-alive";
 	case QD_DO_CHECK:
 		return call->step == QD_CALL_CLOSE ? "close" : "is-alive";

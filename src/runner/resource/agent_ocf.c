@@ -12,7 +12,7 @@ static bool add_call(const struct qd_agent_call *call, struct qd_command *to)
 {
 	const struct qd_resource_rule *r = &call->resource->rule;
 	const bool thorough = call->what == QD_DO_CHECK && call->online;
-	const bool checks = call->what == QD_DO_CHECK || call->what == QD_DO_LOOK;
+	const bool checks = call->what == QD_DO_CHECK || call->what == QD_DO_LOOKS_ALIVE;
 	const struct qd_span interval = !call->online || !checks ? QD_SPAN_ZERO
 					: thorough		 ? r->is_alive_interval
 								 : r->looks_alive_interval;
@@ -47,7 +47,7 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 
 static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
 {
-	const bool checks = call->what == QD_DO_LOOK || call->what == QD_DO_CHECK;
+	const bool checks = call->what == QD_DO_LOOKS_ALIVE || call->what == QD_DO_CHECK;
 	if (call->what == QD_DO_START)
 		return qd_start_says(exit_status);
 	if (checks && exit_status == QD_OCF_NOT_RUNNING)

@@ -134,7 +134,7 @@ static void take_words(struct qd_task *t, const struct qd_task_place *place)
 static void spawn(struct qd_task *t, const struct qd_task_place *place, struct qd_command *command)
 {
 	const struct qd_agent_call *call = &place->call;
-	const bool checks = t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || is_tested(t);
+	const bool checks = t->what == QD_DO_LOOKS_ALIVE || t->what == QD_DO_CHECK || is_tested(t);
 	const struct qd_output_source source = {.group = call->group,
 						.resource = qd_table_text(call->table, call->resource->name),
 						.brief = checks,
@@ -200,7 +200,7 @@ static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place 
 	const uint32_t least = kind_of(place)->elsewhere ? 0 : place->call.resource->rule.at_least;
 	t->found = least > 0 ? qd_room_count(place->rooms, place->room) : 0;
 	t->few = t->found < least;
-	if (place->call.online && t->what == QD_DO_LOOK)
+	if (place->call.online && t->what == QD_DO_LOOKS_ALIVE)
 		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
 	return t->few || t->excess.key != NULL ? QD_DID_BAD : QD_DID_GOOD;
 }
@@ -360,7 +360,8 @@ static bool begin(struct qd_task *t, const struct qd_task_place *place, struct q
 	if (qd_room_is_freezing(place->rooms,
 				place->room)) /* by an earlier process, or the freeze was called off */
 		qd_room_kill(place->rooms, place->room, 0);
-	if (t->what == QD_DO_LOOK && !kind->has_hooks && !qd_room_is_empty(place->rooms, place->room)) {
+	if (t->what == QD_DO_LOOKS_ALIVE && !kind->has_hooks &&
+	    !qd_room_is_empty(place->rooms, place->room)) {
 		if (!t->lives) /* an earlier process has started it */
 			t->watch = qd_room_watch(place->rooms, place->room);
 		t->lives = true;
@@ -451,7 +452,7 @@ void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int st
 	take_words(t, place);
 	if (t->what == QD_DO_START && t->step == QD_CALL_MAIN)
 		let_go(t, place);
-	else if (t->what == QD_DO_LOOK || t->what == QD_DO_CHECK || is_tested(t))
+	else if (t->what == QD_DO_LOOKS_ALIVE || t->what == QD_DO_CHECK || is_tested(t))
 		qd_room_tidy(place->rooms, t->pid); /* what a check leaves is no part of the resource */
 	t->pid = 0;
 	t->status = status;
@@ -541,7 +542,7 @@ bool qd_task_time(struct qd_task *t, struct qd_mono now)
 {
 	struct qd_check_times *c = &t->checks;
 	if (!qd_mono_reached(now, t->begun_at) ||
-	    (t->what != QD_DO_CHECK && (t->what != QD_DO_LOOK || !t->executed)))
+	    (t->what != QD_DO_CHECK && (t->what != QD_DO_LOOKS_ALIVE || !t->executed)))
 		return false;
 	const uint64_t us = (uint64_t)qd_mono_sub(now, t->begun_at).ns / 1000;
 	if (c->count == UINT32_MAX)
@@ -567,16 +568,16 @@ enum qd_resource_did qd_task_take(struct qd_task *t)
 	return t->did;
 }
 
-struct qd_mishap qd_task_mishap(const struct qd_task *t)
+struct qd_fault qd_task_mishap(const struct qd_task *t)
 {
 	const enum qd_cause cause = t->what == QD_DO_START ? QD_CAUSE_START : QD_CAUSE_MONITOR;
 	if (is_tested(t) && !t->gone)
-		return (struct qd_mishap){.cause = qd_tests_cause(t->words, cause)};
+		return (struct qd_fault){.cause = qd_tests_cause(t->words, cause)};
 	/* Of a command that ended at once, `fate` is forgotten with its start. */
 	const int status = t->gone && t->fate != -1 ? t->fate : t->status;
 	const bool tells = WIFEXITED(status) && !t->killed;
-	return (struct qd_mishap){.cause = cause,
-				  .status = tells ? (uint8_t)WEXITSTATUS(status) : 0,
-				  .lasting = t->what == QD_DO_START &&
-					     (t->refused || is_unexecuted(t, WEXITSTATUS(status)))};
+	return (struct qd_fault){.cause = cause,
+				 .status = tells ? (uint8_t)WEXITSTATUS(status) : 0,
+				 .lasting = t->what == QD_DO_START &&
+					    (t->refused || is_unexecuted(t, WEXITSTATUS(status)))};
 }

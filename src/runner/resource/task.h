@@ -112,7 +112,7 @@ enum qd_resource_did qd_task_take(struct qd_task *t);
 /* How the last thing went: "exit status 3: no such disk", with the last words of what was executed. */
 void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes);
 /* The same for the rules of `on_failure`. */
-struct qd_mishap qd_task_mishap(const struct qd_task *t);
+struct qd_fault qd_task_mishap(const struct qd_task *t);
 /* It failed because no process could be started, by this one or by a shell script. */
 bool qd_task_lacks_processes(const struct qd_task *t);
 

@@ -144,7 +144,7 @@ static bool is_within(const struct documents *d, const json_t *dated, struct qd_
 	return qd_status_number(dated, "unix_ms") + qd_span_to_ms(span) + CLOCKS_MS > d->unix_ms;
 }
 
-/* Nodes that it has left so lately that they may be barred. Failures do not tell: `resource reset` forgets them, and the node
+/* Nodes that it has left so lately that they may be banned. Failures do not tell: `resource reset` forgets them, and the node
  * keeps its bar. */
 static uint64_t left_lately(const struct qd_facts *f, const struct documents *d, const char *name,
 			    struct qd_span span)

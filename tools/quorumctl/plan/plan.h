@@ -102,7 +102,7 @@ json_t *qd_case_document(const struct qd_case *c, const char *refusal);
 static inline bool qd_case_gives_up(const struct qd_case *c)
 {
 	const struct qd_table_group *g = &qd_table_groups(c->table)[c->group];
-	for (uint32_t i = 0; g->kept == 0 && i < g->count; i++) {
+	for (uint32_t i = 0; g->maintenance == 0 && i < g->count; i++) {
 		const struct qd_resource_rule *rule = &qd_table_resources(c->table)[g->first + i].rule;
 		if (rule->restart_action == QD_RESTART_AND_MOVE && rule->off == 0)
 			return true;

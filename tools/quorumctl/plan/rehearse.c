@@ -73,7 +73,7 @@ static void set_node(struct qd_stage *s, uint32_t id, const struct qd_groups *co
 	*g = *configured;
 	g->node_id = id;
 	g->hour = f->hour;
-	g->looked = g->seen = true;
+	g->probed = g->seen = true;
 	g->able = f->members & ~f->votes.paused;
 	g->spread = g->config;
 	for (uint32_t i = 0; i < f->config.groups->group_count; i++) {
@@ -82,7 +82,7 @@ static void set_node(struct qd_stage *s, uint32_t id, const struct qd_groups *co
 		slot->mine = slot->ordered = f->groups[i].node == id;
 		slot->is = w->is = w->next = slot->mine ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE;
 		slot->token = FIRST_TOKEN;
-		slot->barred_until = qd_set_has(f->groups[i].gave_up, id) ? far_away() : QD_MONO_ZERO;
+		slot->banned_until = qd_set_has(f->groups[i].gave_up, id) ? far_away() : QD_MONO_ZERO;
 		slot->bans.stale = is_stable(&f->groups[i]) ? qd_set_all() : 0;
 	}
 }
@@ -99,11 +99,11 @@ static bool is_left_behind(const struct qd_stage *s, uint32_t i)
 }
 
 /* As a leader has it that has led for a while. A new one does not know who was left behind. */
-static struct qd_group_lead lead_of(uint32_t node)
+static struct qd_group_plan lead_of(uint32_t node)
 {
 	if (node == 0)
-		return (struct qd_group_lead){0};
-	return (struct qd_group_lead){.node = node,
+		return (struct qd_group_plan){0};
+	return (struct qd_group_plan){.node = node,
 				      .named_node = node,
 				      .decided = FIRST_TOKEN,
 				      .named = FIRST_TOKEN,
@@ -123,20 +123,20 @@ static bool set_stage(struct qd_stage *s, struct qd_groups *scratch)
 	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
 		set_node(s, id, scratch);
 	qd_stage_view(s, f->leader, &f->votes);
-	s->nodes[s->leader]->groups.led = s->nodes[s->leader]->groups.right.epoch;
+	s->nodes[s->leader]->groups.led = s->nodes[s->leader]->groups.lease.epoch;
 	for (uint32_t i = 0; i < count; i++) {
 		struct qd_group_slot *slot = slot_of(s, s->leader, i);
-		slot->lead = lead_of(f->groups[i].node);
-		slot->lead.lone = is_left_behind(s, i);
+		slot->plan = lead_of(f->groups[i].node);
+		slot->plan.left_behind = is_left_behind(s, i);
 		if (f->groups[i].held)
 			slot->failovers = (struct qd_failovers){.held = true, .until = far_away()};
 	}
 	bool like = qd_stage_settle(s);
 	for (uint32_t i = 0; i < count; i++) {
 		struct qd_group_slot *slot = slot_of(s, s->leader, i);
-		slot->lead.lone = slot->lead.lone && slot->shown.why != QD_WHY_AFTER;
-		like = like && slot->lead.node == f->groups[i].node &&
-		       (slot->lead.node == 0 || !s->nodes[slot->lead.node]->works[i].stopped);
+		slot->plan.left_behind = slot->plan.left_behind && slot->shown.why != QD_WHY_AFTER;
+		like = like && slot->plan.node == f->groups[i].node &&
+		       (slot->plan.node == 0 || !s->nodes[slot->plan.node]->works[i].stopped);
 	}
 	return like;
 }
@@ -152,8 +152,8 @@ static void vary_came(struct qd_stage *s, uint32_t i, uint64_t came)
 		slot_of(s, id, i)->came = id != s->leader ? came : 0;
 	for (uint32_t id = qd_set_next(came, 0); id != 0; id = qd_set_next(came, id)) {
 		slot->came |= qd_set_of(id);
-		if (slot->lead.node != 0 ? qd_place_where(g, slot) != slot->lead.node
-					 : slot->lead.lone && qd_unit_of(g, slot).may != 0)
+		if (slot->plan.node != 0 ? qd_place_where(g, slot) != slot->plan.node
+					 : slot->plan.left_behind && qd_colocation_of(g, slot).may != 0)
 			slot->came &= ~qd_set_of(id);
 	}
 }
@@ -161,13 +161,13 @@ static void vary_came(struct qd_stage *s, uint32_t i, uint64_t came)
 static void vary_past(struct qd_stage *s, uint32_t i, uint32_t run)
 {
 	struct qd_group_slot *slot = slot_of(s, s->leader, i);
-	struct qd_group_lead *l = &slot->lead;
+	struct qd_group_plan *l = &slot->plan;
 	if (l->node == 0 && slot->wanted) {
 		const uint32_t last = any_of(s, s->alive);
 		l->from = run % 3 == 0 ? last : 0;
 		l->left = run % 3 == 1 ? qd_set_of(last) : 0;
 		l->back = run % 3 == 2 && slot->related ? last : 0;
-		l->lone = l->lone || (is_left_behind(s, i) && by_chance(s));
+		l->left_behind = l->left_behind || (is_left_behind(s, i) && by_chance(s));
 	}
 	vary_came(s, i, run == 0 ? s->alive : s->alive & qd_rand_u64(&s->rand));
 }
@@ -178,11 +178,11 @@ static void vary_group(struct qd_stage *s, uint32_t i, uint32_t doubts, uint32_t
 	const uint64_t perhaps = has(doubts, QD_DOUBT_GAVE_UP) ? fact->perhaps : 0;
 	for (uint32_t id = qd_set_next(perhaps, 0); id != 0; id = qd_set_next(perhaps, id)) {
 		struct qd_group_slot *slot = slot_of(s, id, i);
-		struct qd_group_lead *l = &slot_of(s, s->leader, i)->lead;
+		struct qd_group_plan *l = &slot_of(s, s->leader, i)->plan;
 		const bool barred = run == 0 || (run > 1 && by_chance(s)); /* all, none, some */
-		slot->barred_until = barred ? far_away() : QD_MONO_ZERO;
+		slot->banned_until = barred ? far_away() : QD_MONO_ZERO;
 		l->gave_up = barred ? l->gave_up | qd_set_of(id) : l->gave_up & ~qd_set_of(id);
-		l->barred = barred ? l->barred | qd_set_of(id) : l->barred & ~qd_set_of(id);
+		l->banned = barred ? l->banned | qd_set_of(id) : l->banned & ~qd_set_of(id);
 	}
 	if (has(doubts, QD_DOUBT_FAILOVERS) && !fact->held && (run == 0 || by_chance(s)))
 		slot_of(s, s->leader, i)->failovers = (struct qd_failovers){
@@ -243,7 +243,7 @@ static void node_dies(struct qd_stage *s, bool lapses, bool first)
 			c->may_lapse && by_chance(s); /* each right ends at an instant of its own */
 		qd_stage_view(s, 0, &c->votes);
 		for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
-			s->nodes[id]->groups.right.held = only_some && by_chance(s);
+			s->nodes[id]->groups.lease.held = only_some && by_chance(s);
 		for (uint32_t n = 2 + qd_stage_delay(s); n > 0; n--)
 			(void)qd_stage_round(s); /* what has not stopped by then goes on with it */
 	}
@@ -297,8 +297,8 @@ static bool config_comes(struct qd_stage *s, bool first)
 	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id)) {
 		struct qd_groups *g = &s->nodes[id]->groups;
 		g->stale = true;
-		g->right.nodes = c->votes.nodes;
-		g->right.paused = c->votes.paused;
+		g->lease.nodes = c->votes.nodes;
+		g->lease.paused = c->votes.paused;
 		at[id] = qd_stage_delay(s);
 	}
 	for (uint32_t n = 0; n <= s->slowest; n++) {
@@ -427,7 +427,8 @@ bool qd_case_rehearse(struct qd_case *c)
 	if (c->kind == QD_CASE_CONFIG) {
 		const struct qd_proposal p = {
 			.old = c->facts->config.groups, .fresh = c->table, .nodes = c->conf->members};
-		c->objection = qd_change_judge(&set.nodes[set.leader]->groups, &p, qd_stage_time(set.round));
+		c->objection =
+			qd_change_validate(&set.nodes[set.leader]->groups, &p, qd_stage_time(set.round));
 	}
 	rehearse(c, &set, room, 0);
 	for (uint32_t doubt = 0; doubt < QD_DOUBT_COUNT && !c->endless; doubt++)

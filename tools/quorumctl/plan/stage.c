@@ -20,10 +20,10 @@ uint32_t qd_stage_delay(struct qd_stage *s)
 	return (uint32_t)qd_rand_below(&s->rand, s->slowest + 1);
 }
 
-static struct qd_groups_turn turn_of(struct qd_stage *s, uint32_t node, struct qd_actions *out)
+static struct qd_groups_context turn_of(struct qd_stage *s, uint32_t node, struct qd_actions *out)
 {
 	out->count = out->send_count = 0;
-	return (struct qd_groups_turn){
+	return (struct qd_groups_context){
 		.g = &s->nodes[node]->groups, .now = qd_stage_time(s->round), .out = out};
 }
 
@@ -32,7 +32,7 @@ void qd_stage_view(struct qd_stage *s, uint32_t leader, const struct qd_votes *v
 	s->leader = leader;
 	s->views++;
 	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
-		s->nodes[id]->groups.right = (struct qd_node_lease){
+		s->nodes[id]->groups.lease = (struct qd_node_lease){
 			.epoch = leader != 0 ? qd_epoch_make(s->views * QD_VIEW_COUNTERS, leader) : 0,
 			.members = leader != 0 ? s->alive : 0,
 			.nodes = votes->nodes,
@@ -49,7 +49,7 @@ void qd_stage_view(struct qd_stage *s, uint32_t leader, const struct qd_votes *v
 static void report(struct qd_stage *s, uint32_t node, uint32_t i)
 {
 	const struct qd_stage_work *w = &s->nodes[node]->works[i];
-	struct qd_groups_turn t = {.g = &s->nodes[node]->groups, .now = qd_stage_time(s->round)};
+	struct qd_groups_context t = {.g = &s->nodes[node]->groups, .now = qd_stage_time(s->round)};
 	const struct qd_event ev = {
 		.kind = QD_EVENT_GROUP_IS,
 		.u.group_is = {.group = s->c->groups[i].id, .is = (uint32_t)w->is, .turn = w->turn},
@@ -108,10 +108,10 @@ static void carry_out(struct qd_stage *s, uint32_t node, const struct qd_actions
 
 static void hear(struct qd_stage *s, uint32_t from, struct qd_msg *m, struct qd_actions *out)
 {
-	struct qd_groups_turn t = turn_of(s, m->to, out);
+	struct qd_groups_context t = turn_of(s, m->to, out);
 	const struct qd_event ev = {.kind = QD_EVENT_MESSAGE, .u.message.message = m};
 	m->from = from;
-	qd_groups_hear(&t, &ev, true);
+	qd_groups_receive(&t, &ev, true);
 	carry_out(s, m->to, out);
 }
 
@@ -119,8 +119,8 @@ static void step(struct qd_stage *s, uint32_t node)
 {
 	static struct qd_actions said, answered, unanswered; /* too large for the stack */
 	const struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
-	struct qd_groups_turn t = turn_of(s, node, &said);
-	qd_groups_think(&t, &ev, true);
+	struct qd_groups_context t = turn_of(s, node, &said);
+	qd_groups_tick(&t, &ev, true);
 	carry_out(s, node, &said);
 	for (uint32_t i = 0; i < said.send_count; i++) {
 		hear(s, node, &said.sends[i], &answered);
@@ -136,9 +136,9 @@ static uint64_t mind_of(const struct qd_stage *s)
 	uint64_t sum = 0;
 	for (uint32_t i = 0; g != NULL && i < g->count; i++) {
 		const struct qd_group_slot *slot = &g->slots[i];
-		const uint64_t parts[] = {slot->shown.token, slot->shown.why,	 slot->shown.is,
-					  slot->lead.target, slot->lead.may_run, slot->lead.said,
-					  slot->lead.lone,   slot->lead.blocked, slot->lead.barred};
+		const uint64_t parts[] = {slot->shown.token,	  slot->shown.why,    slot->shown.is,
+					  slot->plan.target,	  slot->plan.may_run, slot->plan.reported,
+					  slot->plan.left_behind, slot->plan.blocked, slot->plan.banned};
 		for (size_t k = 0; k < sizeof(parts) / sizeof(parts[0]); k++)
 			sum = (sum ^ parts[k]) * UINT64_C(0x100000001b3); /* FNV's prime */
 	}

@@ -145,11 +145,11 @@ static void say_why_nowhere(struct words *w, const struct qd_case_group *g)
 	const enum qd_group_why why = g->fate.why;
 	if (s == NULL) {
 		say(w, "it is removed");
-	} else if (why == QD_WHY_KEPT || (s->kept != 0 && c->quorum == QD_CASE_NO)) {
+	} else if (why == QD_WHY_MAINTENANCE || (s->maintenance != 0 && c->quorum == QD_CASE_NO)) {
 		say(w,
 		    "it is in maintenance on %s, and starts nowhere else before \"quorumctl maintenance off "
 		    "%s --is-off\"",
-		    name_of(c, s->kept), name_of(c, s->kept));
+		    name_of(c, s->maintenance), name_of(c, s->maintenance));
 	} else if (c->quorum == QD_CASE_NO) {
 		say(w, "there is no quorum");
 	} else if (farm_of(c, g) != 0) {
@@ -227,7 +227,7 @@ static bool is_by_list(const struct qd_case *c, const struct qd_case_group *g, c
 	const uint8_t *to = memchr(s->preferred, (int)g->fate.node, sizeof(s->preferred));
 	const bool failed = g->from != 0 && (!qd_set_has(c->members, g->from) ||
 					     (c->kind == QD_CASE_GROUP_FAILS && g == &c->groups[c->group]));
-	if (to == NULL || !failed || !qd_place_ends_in_lot(s, c->conf->members))
+	if (to == NULL || !failed || !qd_place_ends_in_random(s, c->conf->members))
 		return to != NULL;
 	return memchr(s->preferred, (int)g->from, (size_t)(to - s->preferred)) != NULL;
 }
@@ -294,7 +294,7 @@ static void say_stays(struct words *w, const struct qd_case_group *g)
 	const struct qd_group_slot *s = rules_of(c, g);
 	const bool fails = c->kind == QD_CASE_GROUP_FAILS && g == &c->groups[c->group];
 	say(w, "%s stays on %s", g->name, name_of(c, g->from));
-	if (s != NULL && s->kept != 0)
+	if (s != NULL && s->maintenance != 0)
 		say(w, ": it is in maintenance, and left alone");
 	else if (fails)
 		say(w, ": no resource of it has restart_action: move, so what fails for good stays failed "

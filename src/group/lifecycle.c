@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 
 #include "base/assert.h"
-#include "group/ladder_internal.h"
+#include "group/lifecycle_internal.h"
 
 #include <string.h>
 
@@ -13,11 +13,11 @@ enum {
 
 /* ------------------------------------------------ one resource */
 
-void qd_ladder_ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, struct qd_mono now)
+void qd_lifecycle_ask(struct qd_lifecycle *l, uint32_t i, enum qd_resource_do what, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const struct qd_resource_rule *rule = &l->rules[i];
-	qd_assert(l->ask_count < QD_LADDER_ASKS_MAX);
+	qd_assert(l->ask_count < QD_LIFECYCLE_ASKS_MAX);
 	l->asks[l->ask_count++] = (struct qd_resource_ask){.resource = i, .what = what};
 	if (what == QD_DO_END || what == QD_DO_CANCEL) {
 		if (r->busy == QD_DO_STOP && !r->ended)
@@ -35,14 +35,14 @@ void qd_ladder_ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, st
 }
 
 /* What is under way is not wanted any more. A service whose check hangs is stopped politely, if at all. */
-static void call_off(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static void call_off(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	const enum qd_resource_do busy = l->resources[i].busy;
-	qd_ladder_ask(l, i, busy == QD_DO_START || busy == QD_DO_STOP ? QD_DO_END : QD_DO_CANCEL, now);
+	qd_lifecycle_ask(l, i, busy == QD_DO_START || busy == QD_DO_STOP ? QD_DO_END : QD_DO_CANCEL, now);
 }
 
 /* So far from now, give or take a tenth: a thousand checks that began together do not stay together. */
-static struct qd_mono later(struct qd_ladder *l, struct qd_span interval, struct qd_mono now)
+static struct qd_mono later(struct qd_lifecycle *l, struct qd_span interval, struct qd_mono now)
 {
 	const uint64_t fifth = (uint64_t)interval.ns / 5;
 	if (interval.ns == 0)
@@ -51,14 +51,14 @@ static struct qd_mono later(struct qd_ladder *l, struct qd_span interval, struct
 	return qd_mono_add(now, (struct qd_span){interval.ns + shift});
 }
 
-static void checks_again(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static void checks_again(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
-	r->look_at = later(l, l->rules[i].looks_alive_interval, now);
+	r->looks_alive_at = later(l, l->rules[i].looks_alive_interval, now);
 	r->check_at = later(l, l->rules[i].is_alive_interval, now);
 }
 
-static void begin_stopping(struct qd_ladder *l, uint32_t i)
+static void begin_stopping(struct qd_lifecycle *l, uint32_t i)
 {
 	struct qd_resource *r = &l->resources[i];
 	(void)l;
@@ -91,7 +91,7 @@ static enum qd_reaction by_threshold(const struct qd_resource *r, const struct q
 	return rule->restart_action == QD_RESTART_AND_MOVE ? QD_REACT_MOVE : QD_REACT_STOP;
 }
 
-static void fail(struct qd_ladder *l, uint32_t i, enum qd_reaction reaction, struct qd_mono now)
+static void fail(struct qd_lifecycle *l, uint32_t i, enum qd_reaction reaction, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	begin_stopping(l, i);
@@ -102,7 +102,7 @@ static void fail(struct qd_ladder *l, uint32_t i, enum qd_reaction reaction, str
 	r->broken = true;
 	if (l->given_up)
 		return;
-	if (reaction == QD_REACT_UNSAID || reaction == QD_REACT_RESTART)
+	if (reaction == QD_REACT_UNSET || reaction == QD_REACT_RESTART)
 		reaction = by_threshold(r, &l->rules[i]);
 	if (reaction == QD_REACT_MOVE) {
 		l->given_up = true;
@@ -112,7 +112,7 @@ static void fail(struct qd_ladder *l, uint32_t i, enum qd_reaction reaction, str
 	}
 }
 
-static void stopped(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static void stopped(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool failed = r->given_up || (l->given_up && l->culprit == i);
@@ -125,18 +125,18 @@ static void stopped(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	r->suspension = QD_SUSPENSION_NONE;
 }
 
-static void think_online(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static void tick_online(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
-	if (qd_suspension_think(l, i, now) || r->busy != QD_DO_NONE)
+	if (qd_suspension_tick(l, i, now) || r->busy != QD_DO_NONE)
 		return;
 	if (qd_mono_reached(now, r->check_at))
-		qd_ladder_ask(l, i, QD_DO_CHECK, now);
-	else if (qd_mono_reached(now, r->look_at))
-		qd_ladder_ask(l, i, QD_DO_LOOK, now);
+		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
+	else if (qd_mono_reached(now, r->looks_alive_at))
+		qd_lifecycle_ask(l, i, QD_DO_LOOKS_ALIVE, now);
 }
 
-static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static void out_of_time(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const struct qd_resource_rule *rule = &l->rules[i];
@@ -149,10 +149,10 @@ static void out_of_time(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		     rule->terminate_timeout.ns > least.ns;
 	r->stop_by = qd_mono_add(now, r->lingers ? rule->terminate_timeout : least);
 	r->killed = true;
-	qd_ladder_ask(l, i, QD_DO_END, now);
+	qd_lifecycle_ask(l, i, QD_DO_END, now);
 }
 
-static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static void tick_stopping(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	/* It is harmless sooner by that than by a stop, which has to wait for what needs it. */
@@ -161,7 +161,7 @@ static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	/* A thaw would let it act beside the next owner. */
 	if (r->suspension != QD_SUSPENSION_NONE && !r->discarded && QD_RULE(SUSPENDED_KILLED)) {
 		r->discarded = true;
-		qd_ladder_ask(l, i, QD_DO_END, now);
+		qd_lifecycle_ask(l, i, QD_DO_END, now);
 	}
 	/* The lease does not wait for a forced stop: that is killed like any other, and has a second again. */
 	const bool hurried =
@@ -183,16 +183,16 @@ static void think_stopping(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	if (!qd_mono_reached(now, r->next))
 		return;
 	if (r->verify) {
-		qd_ladder_ask(l, i, QD_DO_CHECK, now);
+		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
 	} else if (!is_needed(l, i)) {
 		if (qd_mono_is_never(r->stop_by))
 			r->stop_by = qd_mono_add(now, l->rules[i].stop_timeout);
-		qd_ladder_ask(l, i, QD_DO_STOP, now);
+		qd_lifecycle_ask(l, i, QD_DO_STOP, now);
 	}
 }
 
 /* True: its state has changed, which others may have waited for. */
-static bool think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static bool tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const enum qd_resource_state before = r->state;
@@ -201,7 +201,7 @@ static bool think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	switch (r->state) {
 	case QD_RESOURCE_OFFLINE:
 		if (may_start(l, i) && qd_mono_reached(now, r->next)) {
-			qd_ladder_ask(l, i, QD_DO_START, now);
+			qd_lifecycle_ask(l, i, QD_DO_START, now);
 			r->state = QD_RESOURCE_STARTING;
 		}
 		break;
@@ -209,14 +209,14 @@ static bool think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	case QD_RESOURCE_ONLINE:
 		if (is_wanted(l, i) || l->suspended) {
 			if (r->state == QD_RESOURCE_ONLINE)
-				think_online(l, i, now);
+				tick_online(l, i, now);
 		} else if (!qd_suspension_evict(l, i, now)) {
 			begin_stopping(l, i);
 		}
 		break;
 	case QD_RESOURCE_STOPPING:
 	case QD_RESOURCE_STUCK:
-		think_stopping(l, i, now);
+		tick_stopping(l, i, now);
 		break;
 	case QD_RESOURCE_FAILED:
 		break;
@@ -226,7 +226,7 @@ static bool think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	return r->state != before;
 }
 
-static bool all_are_down(const struct qd_ladder *l)
+static bool all_are_down(const struct qd_lifecycle *l)
 {
 	for (uint32_t i = 0; i < l->count; i++)
 		if (may_run(l, i))
@@ -235,7 +235,7 @@ static bool all_are_down(const struct qd_ladder *l)
 }
 
 /* Until all of it was looked at, nothing is started or stopped. */
-static void wait_for_looks(struct qd_ladder *l, struct qd_mono now)
+static void wait_for_checks(struct qd_lifecycle *l, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < l->count; i++) {
 		const struct qd_resource *r = &l->resources[i];
@@ -244,28 +244,28 @@ static void wait_for_looks(struct qd_ladder *l, struct qd_mono now)
 	}
 }
 
-void qd_ladder_think(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_tick(struct qd_lifecycle *l, struct qd_mono now)
 {
-	bool changed = !l->kept && !l->adopts;
+	bool changed = !l->maintenance && !l->adopts;
 	if (l->suspended && qd_mono_reached(now, l->suspended_until))
 		l->wanted = false;
 	l->suspended = l->suspended && l->wanted;
-	if (!l->kept && l->adopts)
-		wait_for_looks(l, now);
+	if (!l->maintenance && l->adopts)
+		wait_for_checks(l, now);
 	while (changed) {
 		changed = false;
 		if ((l->hurried || l->evicted) && all_are_down(l))
 			l->hurried = l->evicted = false;
 		for (uint32_t i = 0; i < l->count; i++)
-			changed = think(l, i, now) || changed;
+			changed = tick(l, i, now) || changed;
 	}
-	const enum qd_group_is is = l->open ? qd_ladder_is(l) : QD_GROUP_IS_OFFLINE;
+	const enum qd_group_is is = l->open ? qd_lifecycle_group_state(l) : QD_GROUP_IS_OFFLINE;
 	l->open = l->open && is != QD_GROUP_IS_ONLINE && is != QD_GROUP_IS_PARTIAL;
 }
 
 /* ------------------------------------------------ what is told */
 
-static void fill(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count)
+static void fill(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count)
 {
 	qd_assert(count > 0 && count <= QD_RESOURCES_MAX);
 	memset(l, 0, sizeof(*l));
@@ -278,22 +278,22 @@ static void fill(struct qd_ladder *l, const struct qd_resource_rule *rules, uint
 	}
 }
 
-void qd_ladder_init(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
-		    struct qd_mono now)
+void qd_lifecycle_init(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count,
+		       uint64_t seed, struct qd_mono now)
 {
 	fill(l, rules, count);
 	l->rand.state = seed;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_hold(struct qd_ladder *l, uint64_t resources, struct qd_mono now)
+void qd_lifecycle_hold(struct qd_lifecycle *l, uint64_t resources, struct qd_mono now)
 {
 	l->ask_count = 0;
 	l->held = resources;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-bool qd_ladder_has_room(const struct qd_ladder *l)
+bool qd_lifecycle_has_room(const struct qd_lifecycle *l)
 {
 	for (uint32_t i = 0; i < l->count; i++)
 		if ((l->held & bit(i)) != 0 && may_run(l, i))
@@ -301,10 +301,11 @@ bool qd_ladder_has_room(const struct qd_ladder *l)
 	return true;
 }
 
-void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const struct qd_resource_rule *rules,
-		     const uint32_t *from, uint32_t count, struct qd_mono now)
+void qd_lifecycle_renew(struct qd_lifecycle *l, const struct qd_lifecycle *old,
+			const struct qd_resource_rule *rules, const uint32_t *from, uint32_t count,
+			struct qd_mono now)
 {
-	qd_assert(qd_ladder_has_room(old) && !old->given_up && !old->kept && !old->suspended);
+	qd_assert(qd_lifecycle_has_room(old) && !old->given_up && !old->maintenance && !old->suspended);
 	fill(l, rules, count);
 	l->rand = old->rand;
 	l->wanted = old->wanted;
@@ -317,43 +318,43 @@ void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const str
 	for (uint32_t i = 0; i < count; i++)
 		if (from[i] < old->count)
 			l->resources[i] = old->resources[from[i]];
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_gain_disk(struct qd_ladder *l)
+void qd_lifecycle_gain_disk(struct qd_lifecycle *l)
 {
 	l->needs_token = QD_RULE(GROUP_NEW_DISK);
 }
 
-void qd_ladder_adopt(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
-		     struct qd_mono now)
+void qd_lifecycle_adopt(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count,
+			uint64_t seed, struct qd_mono now)
 {
-	qd_ladder_init(l, rules, count, seed, now);
-	l->kept = l->adopts = l->wanted = true;
+	qd_lifecycle_init(l, rules, count, seed, now);
+	l->maintenance = l->adopts = l->wanted = true;
 	for (uint32_t i = 0; i < count; i++)
 		l->resources[i].adopts = true;
 }
 
 /* A person may have started what was down. */
-static void adopt_again(struct qd_ladder *l, struct qd_mono now)
+static void adopt_again(struct qd_lifecycle *l, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < l->count && l->wanted && !l->given_up; i++) {
 		if (may_run(l, i))
 			continue;
 		begin_stopping(l, i);
 		l->adopts = l->resources[i].adopts = l->resources[i].verify = true;
-		qd_ladder_ask(l, i, QD_DO_CHECK, now);
+		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
 	}
 }
 
-void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now)
+void qd_lifecycle_set_maintenance(struct qd_lifecycle *l, bool kept, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->kept == kept)
+	if (l->maintenance == kept)
 		return;
-	if (kept && qd_ladder_pause(l) != QD_PAUSE_NONE) /* nobody would resume it */
-		qd_ladder_stop(l, now);
-	l->kept = kept;
+	if (kept && qd_lifecycle_pause(l) != QD_PAUSE_NONE) /* nobody would resume it */
+		qd_lifecycle_stop(l, now);
+	l->maintenance = kept;
 	l->unconfirmed = !kept && QD_RULE(KEPT_CONFIRMED);
 	l->open = l->open && kept; /* others have taken it for online */
 	for (uint32_t i = 0; i < l->count; i++) {
@@ -366,24 +367,24 @@ void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now)
 	}
 	if (!kept && QD_RULE(KEPT_LOOKS_AGAIN))
 		adopt_again(l, now);
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_confirm(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_confirm(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
 	l->unconfirmed = false;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_tie(struct qd_ladder *l, struct qd_ties ties)
+void qd_lifecycle_tie(struct qd_lifecycle *l, struct qd_ties ties)
 {
 	l->ties = ties;
 }
 
-static void start(struct qd_ladder *l, bool early, struct qd_mono now)
+static void start(struct qd_lifecycle *l, bool early, struct qd_mono now)
 {
-	const bool goes_on = qd_group_awaits_order(qd_ladder_is(l));
+	const bool goes_on = qd_group_awaits_order(qd_lifecycle_group_state(l));
 	l->early = early;
 	l->ask_count = 0;
 	l->open = true;
@@ -402,43 +403,44 @@ static void start(struct qd_ladder *l, bool early, struct qd_mono now)
 	l->ordered = true;
 	l->unconfirmed = false;
 	l->given_up = false;
-	qd_ladder_blame(l, QD_CAUSE_MONITOR);
-	qd_ladder_think(l, now);
+	qd_lifecycle_blame(l, QD_CAUSE_MONITOR);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_start(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_start(struct qd_lifecycle *l, struct qd_mono now)
 {
 	start(l, false, now);
 }
 
-void qd_ladder_recover(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_recover(struct qd_lifecycle *l, struct qd_mono now)
 {
 	start(l, true, now);
 }
 
-void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->kept)
+	if (l->maintenance)
 		return;
 	l->wanted = false;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_hurry(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->kept)
+	if (l->maintenance)
 		return;
 	l->wanted = l->adopts = false;
 	l->hurried = true;
 	for (uint32_t i = 0; i < l->count; i++)
 		l->resources[i].adopts = false;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
 /* False: it has failed. */
-static bool checked(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, bool ended, struct qd_mono now)
+static bool checked(struct qd_lifecycle *l, uint32_t i, enum qd_resource_did did, bool ended,
+		    struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool slow = ended && did != QD_DID_STOPPED;
@@ -453,7 +455,8 @@ static bool checked(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, b
 	return true;
 }
 
-static void resumed(struct qd_ladder *l, uint32_t i, bool good, enum qd_reaction reaction, struct qd_mono now)
+static void resumed(struct qd_lifecycle *l, uint32_t i, bool good, enum qd_reaction reaction,
+		    struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	if (!good && !l->suspended) {
@@ -462,10 +465,10 @@ static void resumed(struct qd_ladder *l, uint32_t i, bool good, enum qd_reaction
 	}
 	r->suspension = QD_SUSPENSION_NONE;
 	checks_again(l, i, now); /* a thorough one would find its signs of life too old */
-	r->look_at = now;
+	r->looks_alive_at = now;
 }
 
-static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, struct qd_mono now)
+static void proved(struct qd_lifecycle *l, uint32_t i, enum qd_resource_did did, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool adopts = r->adopts;
@@ -477,7 +480,7 @@ static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, st
 	if (adopts) {
 		r->state = QD_RESOURCE_ONLINE;
 		r->waits = false;
-		r->check_at = r->look_at = now;
+		r->check_at = r->looks_alive_at = now;
 		return;
 	}
 	r->verify = false;
@@ -487,7 +490,7 @@ static void proved(struct qd_ladder *l, uint32_t i, enum qd_resource_did did, st
 }
 
 /* Once everything was looked at: what was off stays off until a start is ordered. In maintenance nobody may rely on that. */
-static void settle_adoption(struct qd_ladder *l)
+static void settle_adoption(struct qd_lifecycle *l)
 {
 	bool runs = false;
 	for (uint32_t i = 0; i < l->count; i++) {
@@ -495,18 +498,18 @@ static void settle_adoption(struct qd_ladder *l)
 			return;
 		runs = runs || may_run(l, i);
 	}
-	if (l->kept && !runs && QD_RULE(KEPT_STOPPED))
+	if (l->maintenance && !runs && QD_RULE(KEPT_STOPPED))
 		return;
 	l->wanted = l->wanted && (runs || !l->adopts || l->ordered);
 	l->adopts = false;
 }
 
-void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did did, struct qd_mishap mishap,
-		    struct qd_mono now)
+void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resource_did did,
+		       struct qd_fault fault, struct qd_mono now)
 {
 	qd_assert(resource < l->count);
 	struct qd_resource *r = &l->resources[resource];
-	const enum qd_reaction reaction = qd_ladder_reaction(&l->rules[resource], mishap);
+	const enum qd_reaction reaction = qd_lifecycle_reaction(&l->rules[resource], fault);
 	const bool was_given_up = l->given_up;
 	const enum qd_resource_do what = r->busy;
 	const bool ended = r->ended;
@@ -528,12 +531,12 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 		} else {
 			fail(l, resource, did == QD_DID_WAITS && !ended ? QD_REACT_WAIT : reaction, now);
 		}
-	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_LOOK) {
-		r->look_at = later(l, l->rules[resource].looks_alive_interval, now);
+	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_LOOKS_ALIVE) {
+		r->looks_alive_at = later(l, l->rules[resource].looks_alive_interval, now);
 		if (did != QD_DID_GOOD || ended)
 			r->check_at = now;
 	} else if (r->state == QD_RESOURCE_ONLINE) {
-		if (!qd_ladder_repeats(r, ended && did == QD_DID_GOOD ? QD_DID_BAD : did, mishap, now) &&
+		if (!qd_lifecycle_repeats(r, ended && did == QD_DID_GOOD ? QD_DID_BAD : did, fault, now) &&
 		    !checked(l, resource, did, ended, now))
 			fail(l, resource, reaction, now);
 	} else if (what == QD_DO_CHECK && r->verify) {
@@ -544,26 +547,26 @@ void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did
 		r->verify = true;
 	}
 	if (l->given_up && !was_given_up)
-		qd_ladder_blame(l, mishap.cause);
+		qd_lifecycle_blame(l, fault.cause);
 	settle_adoption(l);
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_ended(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
+void qd_lifecycle_ended(struct qd_lifecycle *l, uint32_t resource, struct qd_mono now)
 {
-	const struct qd_mishap mishap = {.cause = QD_CAUSE_MONITOR};
+	const struct qd_fault fault = {.cause = QD_CAUSE_MONITOR};
 	l->ask_count = 0;
 	if (l->resources[resource].state == QD_RESOURCE_ONLINE && !l->suspended)
-		fail(l, resource, qd_reaction_to(&l->rules[resource].on_failure, mishap), now);
-	qd_ladder_think(l, now);
+		fail(l, resource, qd_reaction_to(&l->rules[resource].on_failure, fault), now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_fail(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
+void qd_lifecycle_fail(struct qd_lifecycle *l, uint32_t resource, struct qd_mono now)
 {
-	qd_ladder_ended(l, resource, now);
+	qd_lifecycle_ended(l, resource, now);
 }
 
-void qd_ladder_reset(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
+void qd_lifecycle_reset(struct qd_lifecycle *l, uint32_t resource, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[resource];
 	l->ask_count = 0;
@@ -572,11 +575,11 @@ void qd_ladder_reset(struct qd_ladder *l, uint32_t resource, struct qd_mono now)
 	r->next = QD_MONO_ZERO;
 	if (r->state == QD_RESOURCE_FAILED && !l->given_up)
 		r->state = QD_RESOURCE_OFFLINE;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_look(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_poll(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The part of a group's lifecycle state that another process needs to adopt the group. Failure counts restart at zero.
  * Pure. */
-#ifndef QD_GROUP_LADDER_STATE_H
-#define QD_GROUP_LADDER_STATE_H
+#ifndef QD_GROUP_LIFECYCLE_STATE_H
+#define QD_GROUP_LIFECYCLE_STATE_H
 
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 
-struct qd_ladder_state {
+struct qd_lifecycle_state {
 	/* resources, a bit each; one that is neither online nor down was on its way */
 	uint64_t online;
 	uint64_t down;
@@ -22,12 +22,12 @@ struct qd_ladder_state {
 	struct qd_mono suspended_until;
 };
 
-void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out);
+void qd_lifecycle_save(const struct qd_lifecycle *l, struct qd_lifecycle_state *out);
 /* False: it is half suspended, so the next runner would kill it, and that ends by itself. */
-bool qd_ladder_is_settled(const struct qd_ladder *l);
-/* Instead of qd_ladder_init(). What is online stays so, and is checked at once. What was on its way is stopped, for nobody
+bool qd_lifecycle_is_settled(const struct qd_lifecycle *l);
+/* Instead of qd_lifecycle_init(). What is online stays so, and is checked at once. What was on its way is stopped, for nobody
  * learns how its agent ended, and started again if the group is wanted. */
-void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count,
-		       const struct qd_ladder_state *state, struct qd_ties ties, struct qd_mono now);
+void qd_lifecycle_restore(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count,
+			  const struct qd_lifecycle_state *state, struct qd_ties ties, struct qd_mono now);
 
 #endif

@@ -3,7 +3,7 @@
 #include "group/groups_internal.h"
 
 /* False: the next step has room. */
-static bool order(struct qd_groups_turn *t, struct qd_group_slot *s, bool run, bool pause)
+static bool order(struct qd_groups_context *t, struct qd_group_slot *s, bool run, bool pause)
 {
 	struct qd_actions *out = t->out;
 	if (out->count >= QD_ACTIONS_MAX)
@@ -23,7 +23,7 @@ static bool order(struct qd_groups_turn *t, struct qd_group_slot *s, bool run, b
 	return true;
 }
 
-static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool run)
+static void notify_runner(struct qd_groups_context *t, struct qd_group_slot *s, bool run)
 {
 	if (!order(t, s, run, false))
 		return;
@@ -39,16 +39,16 @@ static void tell_runner(struct qd_groups_turn *t, struct qd_group_slot *s, bool 
 		s->is = QD_GROUP_IS_STOPPING;
 }
 
-bool qd_here_keeps(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_group_member_in_maintenance(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->known && s->kept == g->node_id && (!s->kept_ends || s->waits);
+	return s->known && s->maintenance == g->node_id && (!s->maintenance_ends || s->waits);
 }
 
 /* An earlier quorumd has left it at the end of its maintenance. No lease counts for its stop, so that end has to wait. */
 static bool is_left_from_maintenance(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->known && s->kept == g->node_id && s->turn == 0 && !s->ordered && qd_group_may_run(s->is) &&
-	       QD_RULE(KEPT_LEFTOVER);
+	return s->known && s->maintenance == g->node_id && s->turn == 0 && !s->ordered &&
+	       qd_group_may_run(s->is) && QD_RULE(KEPT_LEFTOVER);
 }
 
 /* A runner that is gone or hangs has not put it under a lease again. */
@@ -60,23 +60,24 @@ static bool awaits_runner(const struct qd_group_slot *s)
 /* It is suspended for as long as the lease is away. */
 static bool pause_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->mine && s->ordered && g->right.held == (s->pause == QD_PAUSE_SUSPENDED) &&
+	return s->mine && s->ordered && g->lease.held == (s->pause == QD_PAUSE_SUSPENDED) &&
 	       !qd_adoption_is_pending(g, s);
 }
 
-bool qd_here_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_group_member_is_due(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return (s->ordered != s->mine || pause_is_due(g, s) || qd_evict_is_due(s)) && !qd_here_keeps(g, s);
+	return (s->ordered != s->mine || pause_is_due(g, s) || qd_evict_is_due(s)) &&
+	       !qd_group_member_in_maintenance(g, s);
 }
 
-static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
+static void obey(struct qd_groups_context *t, struct qd_group_slot *s)
 {
-	const struct qd_node_lease *r = &t->g->right;
+	const struct qd_node_lease *r = &t->g->lease;
 	/* A stop that an earlier runner has begun gets no order, and so no lease. */
 	const bool stops = s->is == QD_GROUP_IS_STOPPING && QD_RULE(KEPT_LEFTOVER);
-	s->waits = s->waits && s->kept_ends && qd_group_may_run(s->is) &&
+	s->waits = s->waits && s->maintenance_ends && qd_group_may_run(s->is) &&
 		   (stops || !(r->held && r->epoch != 0 && s->sure == r->epoch));
-	if (qd_here_keeps(t->g, s)) {
+	if (qd_group_member_in_maintenance(t->g, s)) {
 		s->breaks = r->breaks; /* nobody else is given it */
 		return;
 	}
@@ -89,15 +90,15 @@ static void obey(struct qd_groups_turn *t, struct qd_group_slot *s)
 	if (pause_is_due(t->g, s) && order(t, s, r->held, true))
 		s->pause = r->held ? QD_PAUSE_RESUMES : QD_PAUSE_SUSPENDED;
 	if (s->mine != s->ordered || (s->again && (r->held || !s->mine)) || qd_evict_is_due(s))
-		tell_runner(t, s, s->mine);
+		notify_runner(t, s, s->mine);
 }
 
-void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_group_msg *word,
-		  uint64_t config)
+void qd_group_member_take(struct qd_groups_context *t, struct qd_group_slot *s,
+			  const struct qd_group_msg *word, uint64_t config)
 {
 	const struct qd_groups *g = t->g;
 	if (word->token <= s->token && (QD_RULE(GROUP_TOKEN) || word->token == 0)) {
-		s->sure = word->token != 0 ? g->right.epoch : s->sure;
+		s->sure = word->token != 0 ? g->lease.epoch : s->sure;
 		return;
 	}
 	const enum qd_group_is thought = (enum qd_group_is)word->is;
@@ -106,31 +107,31 @@ void qd_here_take(struct qd_groups_turn *t, struct qd_group_slot *s, const struc
 			   (s->turn == 0 ? qd_group_is_active(thought) : qd_group_awaits_order(thought));
 	const bool mine = word->node == g->node_id && !spent;
 	/* Until it can be obeyed it is not taken, and so not answered: the leader says it again, or decides anew. */
-	const bool able = g->right.held && !g->right.ends && !g->right.leaves && config == g->config &&
+	const bool able = g->lease.held && !g->lease.ends && !g->lease.leaves && config == g->config &&
 			  s->known && !(g->stale && QD_RULE(GROUP_BEHIND));
 	/* Something of it has failed, and may start again: that is a start, too, and has its number. */
-	const bool goes_on =
-		mine && s->mine && s->ordered && !qd_here_keeps(g, s) && qd_group_is_active(s->is);
-	const bool may = able && (goes_on || qd_group_may_run(s->is) == qd_here_keeps(g, s));
+	const bool goes_on = mine && s->mine && s->ordered && !qd_group_member_in_maintenance(g, s) &&
+			     qd_group_is_active(s->is);
+	const bool may = able && (goes_on || qd_group_may_run(s->is) == qd_group_member_in_maintenance(g, s));
 	/* A late word may make the leader think that it is still in maintenance here, and only needs a number. */
 	const bool unwanted = !s->wanted && !qd_group_may_run(s->is);
 	if (mine && (!may || unwanted))
 		return;
-	s->sure = g->right.epoch;
+	s->sure = g->lease.epoch;
 	s->token = word->token;
 	if (s->token > t->g->newest)
 		t->g->newest = s->token;
 	s->mine = mine;
-	s->breaks = g->right.breaks;
+	s->breaks = g->lease.breaks;
 	s->again = s->again || (goes_on && (s->is == QD_GROUP_IS_WAITING || s->early));
 	s->early = mine && word->why == QD_WHY_EARLY;
 	s->told = false;
 	if (mine)
-		s->barred_until = QD_MONO_ZERO;
+		s->banned_until = QD_MONO_ZERO;
 	obey(t, s);
 }
 
-void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const struct qd_event *ev)
+void qd_group_member_pause(struct qd_groups_context *t, struct qd_group_slot *s, const struct qd_event *ev)
 {
 	const enum qd_group_is is = (enum qd_group_is)ev->u.group_is.is;
 	const enum qd_group_pause pause = (enum qd_group_pause)ev->u.group_is.pause;
@@ -142,7 +143,7 @@ void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const stru
 	s->told = s->told && s->pause == pause && s->abandoned == ev->u.group_is.abandoned;
 	s->harmless = ev->u.group_is.harmless;
 	s->abandoned = ev->u.group_is.abandoned;
-	if (is == QD_GROUP_IS_STUCK && s->suspends && !qd_here_keeps(t->g, s))
+	if (is == QD_GROUP_IS_STUCK && s->suspends && !qd_group_member_in_maintenance(t->g, s))
 		s->mine = false; /* the rest of it stops, so that it can go on elsewhere */
 	if (s->pause == QD_PAUSE_SUSPENDED && !qd_group_is_active(is))
 		s->mine = false; /* the runner stops it instead */
@@ -156,46 +157,47 @@ void qd_here_pause(struct qd_groups_turn *t, struct qd_group_slot *s, const stru
 /* Its last start is over, and no order since can undo that: the runner need not answer those first. */
 static bool has_ended(const struct qd_group_slot *s, enum qd_group_is is, uint64_t turn)
 {
-	return s->run_turn != 0 && turn >= s->run_turn && s->kept == 0 && !qd_group_may_run(is);
+	return s->run_turn != 0 && turn >= s->run_turn && s->maintenance == 0 && !qd_group_may_run(is);
 }
 
-void qd_here_is(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_is is, uint64_t turn)
+void qd_group_member_state(struct qd_groups_context *t, struct qd_group_slot *s, enum qd_group_is is,
+			   uint64_t turn)
 {
 	if (turn < s->turn && !has_ended(s, is, turn))
 		return; /* said before the last order */
 	if (s->ordered && is == QD_GROUP_IS_FAILED) {
 		s->mine = false;
-		s->barred_until = QD_RULE(GROUP_HELD) ? qd_mono_add(t->now, s->failed_for) : t->now;
+		s->banned_until = QD_RULE(GROUP_HELD) ? qd_mono_add(t->now, s->failed_for) : t->now;
 	} else if (s->ordered && is == QD_GROUP_IS_OFFLINE) {
 		/* The runner's own deadline came first. */
 		s->mine = false;
 		s->ordered = false;
-	} else if (!qd_group_may_run(is) && qd_here_keeps(t->g, s) && QD_RULE(GROUP_ENDED)) {
+	} else if (!qd_group_may_run(is) && qd_group_member_in_maintenance(t->g, s) && QD_RULE(GROUP_ENDED)) {
 		s->mine = false; /* the leader hears that it has ended here, and may start it elsewhere */
 	}
 	if (s->is == QD_GROUP_IS_ONLINE && is == QD_GROUP_IS_STOPPING)
 		s->halted_at = t->now; /* the runner has seen the end of the lease first */
 	if (s->is == QD_GROUP_IS_FAILED && is == QD_GROUP_IS_OFFLINE)
-		s->barred_until = QD_MONO_ZERO; /* its cause is gone: qd_ladder_probed() */
+		s->banned_until = QD_MONO_ZERO; /* its cause is gone: qd_lifecycle_probed() */
 	const bool returned = s->returns && !s->again;
 	s->returns = s->returns && !returned;
 	s->told = s->told && s->is == is && !returned;
 	s->is = is;
-	t->g->looked = t->g->looked || !qd_here_runs(t->g);
+	t->g->probed = t->g->probed || !qd_group_member_runs(t->g);
 }
 
 /* To the others it has ended here, and this node cannot have it. */
 static bool is_abandoned(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->abandoned && s->harmless && !s->mine && !s->ordered && !qd_here_keeps(g, s) &&
-	       QD_RULE(STUCK_MOVES);
+	return s->abandoned && s->harmless && !s->mine && !s->ordered &&
+	       !qd_group_member_in_maintenance(g, s) && QD_RULE(STUCK_MOVES);
 }
 
-struct qd_group_msg qd_here_word(const struct qd_groups_turn *t, const struct qd_group_slot *s)
+struct qd_group_msg qd_group_member_status(const struct qd_groups_context *t, const struct qd_group_slot *s)
 {
 	struct qd_group_msg word = {
 		.group = s->id, .token = s->token, .is = (uint8_t)s->is, .access = (uint8_t)s->access};
-	const bool keeps = qd_here_keeps(t->g, s);
+	const bool keeps = qd_group_member_in_maintenance(t->g, s);
 	/* What the runner has not heard yet is as good as begun. */
 	if (!keeps && s->mine && !s->ordered)
 		word.is = QD_GROUP_IS_STARTING;
@@ -207,79 +209,80 @@ struct qd_group_msg qd_here_word(const struct qd_groups_turn *t, const struct qd
 	if (abandoned)
 		word.is = QD_GROUP_IS_OFFLINE;
 	if (keeps || is_left_from_maintenance(t->g, s) || awaits_runner(s))
-		word.why = QD_WHY_KEPT;
-	else if (t->g->right.leaves)
+		word.why = QD_WHY_MAINTENANCE;
+	else if (t->g->lease.leaves)
 		word.why = QD_WHY_LEAVES;
-	else if (t->g->right.out || abandoned)
+	else if (t->g->lease.out || abandoned)
 		word.why = QD_WHY_OUT;
 	else if (!s->known)
 		word.why = QD_WHY_OTHER;
 	else if (s->mine && s->pause != QD_PAUSE_NONE && QD_RULE(RESUME_FIRST))
 		word.why =
-			QD_WHY_UNSAID; /* others neither stop for it nor count on it: it is told when it serves */
-	else if (qd_mono_before(t->now, s->barred_until))
+			QD_WHY_UNREPORTED; /* others neither stop for it nor count on it: it is told when it serves */
+	else if (qd_mono_before(t->now, s->banned_until))
 		word.why = QD_WHY_GAVE_UP;
 	return word;
 }
 
 /* A word that was overtaken is no news: since then the group may have failed here again, or a node may have come. */
-static void hear(struct qd_group_slot *s, const struct qd_group_msg *word, uint64_t epoch, bool same_table)
+static void receive(struct qd_group_slot *s, const struct qd_group_msg *word, uint64_t epoch, bool same_table)
 {
 	/* Before its first decision a leader's word has no number, or that of an earlier start. */
 	const bool of_this_view = s->token > qd_epoch_counter(epoch) << 6;
 	const uint8_t why = s->shown.node == word->node ? s->shown.why : (uint8_t)QD_WHY_NONE;
 	s->shown = *word;
-	s->current = same_table && word->why != QD_NEWS_EVICTED && word->why != QD_NEWS_FORGIVEN &&
+	s->current = same_table && word->why != QD_NEWS_EVICTED && word->why != QD_NEWS_CLEARED &&
 		     word->why != QD_NEWS_BY_HAND;
 	s->to_evict = word->why == QD_NEWS_EVICTED && word->token >= s->token;
 	if (word->why == QD_NEWS_EVICTED)
 		s->shown.why = QD_WHY_MOVES;
-	if (word->why != QD_NEWS_FORGIVEN && word->why != QD_NEWS_BY_HAND)
+	if (word->why != QD_NEWS_CLEARED && word->why != QD_NEWS_BY_HAND)
 		return;
 	s->shown.why = why;
-	if (word->why == QD_NEWS_FORGIVEN && (word->token >= s->token || !of_this_view))
-		s->barred_until = QD_MONO_ZERO;
+	if (word->why == QD_NEWS_CLEARED && (word->token >= s->token || !of_this_view))
+		s->banned_until = QD_MONO_ZERO;
 	if (word->why == QD_NEWS_BY_HAND && word->token > s->token)
 		s->came = 0;
 }
 
 /* The runner of an earlier quorumd may still stop a group that this one's table lacks. Without any group it hears nothing of that
  * runner, and has only the end of its lease to go by. */
-bool qd_here_may_have_leftovers(const struct qd_groups_turn *t)
+bool qd_group_member_may_have_leftovers(const struct qd_groups_context *t)
 {
 	const struct qd_groups *g = t->g;
 	bool unknown = g->count == 0 && qd_mono_before(t->now, g->old_lease_end);
 	for (uint32_t i = 0; i < g->count; i++)
 		unknown = unknown || !g->slots[i].reported;
-	return unknown && !g->looked && QD_RULE(CHANGE_EMPTY);
+	return unknown && !g->probed && QD_RULE(CHANGE_EMPTY);
 }
 
 /* Every word is answered, also about what this node does not know: it runs nothing of that. */
-void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
+void qd_group_member_plan(struct qd_groups_context *t, const struct qd_msg *m)
 {
 	struct qd_groups *g = t->g;
 	const struct qd_group_msgs *plan = &m->u.words;
-	if (m->from != g->right.leader || plan->epoch != g->right.epoch)
+	if (m->from != g->lease.leader || plan->epoch != g->lease.epoch)
 		return;
 	g->planned = plan->config;
-	struct qd_msg *answer = qd_groups_say(t, QD_MSG_SAID, m->from);
+	struct qd_msg *answer = qd_groups_send(t, QD_MSG_SAID, m->from);
 	for (uint32_t i = 0; i < plan->count && i < QD_GROUP_MSGS_MAX; i++) {
 		struct qd_group_msg copy = plan->list[i];
 		const struct qd_group_msg *word = &copy;
 		struct qd_group_slot *s = qd_groups_find(g, word->group);
 		struct qd_group_msg said = {.group = word->group, .token = word->token, .why = QD_WHY_OTHER};
 		if (s != NULL) {
-			qd_move_hear(g, s, &copy);
-			hear(s, word, plan->epoch, plan->config == g->config);
-			qd_here_take(t, s, word, plan->config);
-			said = qd_here_word(t, s);
+			qd_move_decode(g, s, &copy);
+			receive(s, word, plan->epoch, plan->config == g->config);
+			qd_group_member_take(t, s, word, plan->config);
+			said = qd_group_member_status(t, s);
 			const bool last_resort = said.why == QD_WHY_GAVE_UP && word->node == g->node_id &&
 						 word->token > s->token;
 			if (plan->config != g->config && (said.why == QD_WHY_NONE || last_resort))
 				said.why = QD_WHY_OTHER;
 			s->told = answer != NULL;
 		} else {
-			said.is = qd_here_may_have_leftovers(t) ? QD_GROUP_IS_STOPPING : QD_GROUP_IS_OFFLINE;
+			said.is = qd_group_member_may_have_leftovers(t) ? QD_GROUP_IS_STOPPING
+									: QD_GROUP_IS_OFFLINE;
 			/* It is declined, also if it comes again after the group has. */
 			if (word->node == g->node_id && word->token > g->newest)
 				g->newest = word->token;
@@ -290,67 +293,67 @@ void qd_here_plan(struct qd_groups_turn *t, const struct qd_msg *m)
 }
 
 /* What changed since the leader was told. */
-static void say_changes(struct qd_groups_turn *t)
+static void send_changes(struct qd_groups_context *t)
 {
 	struct qd_groups *g = t->g;
 	struct qd_msg *m = NULL;
-	if (g->right.leader == 0 || g->right.leader == g->node_id)
+	if (g->lease.leader == 0 || g->lease.leader == g->node_id)
 		return;
 	/* The first plan of a view may have come before this node was in it. */
-	for (uint32_t i = 0; i < g->count && g->follows != g->right.epoch; i++)
+	for (uint32_t i = 0; i < g->count && g->follows != g->lease.epoch; i++)
 		g->slots[i].told = false;
-	g->follows = g->right.epoch;
+	g->follows = g->lease.epoch;
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[i];
 		if (s->told)
 			continue;
 		if (m == NULL || m->u.words.count == QD_GROUP_MSGS_MAX)
-			m = qd_groups_say(t, QD_MSG_SAID, g->right.leader);
+			m = qd_groups_send(t, QD_MSG_SAID, g->lease.leader);
 		if (m == NULL)
 			return;
-		m->u.words.list[m->u.words.count++] = qd_here_word(t, s);
+		m->u.words.list[m->u.words.count++] = qd_group_member_status(t, s);
 		s->told = true;
 	}
 }
 
-void qd_here_obey(struct qd_groups_turn *t)
+void qd_group_member_obey(struct qd_groups_context *t)
 {
 	for (uint32_t i = 0; i < t->g->count; i++)
 		obey(t, &t->g->slots[t->g->order[i]]);
 }
 
-void qd_here_think(struct qd_groups_turn *t)
+void qd_group_member_tick(struct qd_groups_context *t)
 {
 	for (uint32_t i = 0; i < t->g->count; i++) {
 		struct qd_group_slot *s = &t->g->slots[t->g->order[i]];
 		obey(t, s);
 		qd_ban_track(s, t->now);
-		if (s->barred_until.ns != 0 && qd_mono_reached(t->now, s->barred_until)) {
-			s->barred_until = QD_MONO_ZERO;
+		if (s->banned_until.ns != 0 && qd_mono_reached(t->now, s->banned_until)) {
+			s->banned_until = QD_MONO_ZERO;
 			s->told = false;
 		}
 	}
-	say_changes(t);
+	send_changes(t);
 }
 
 /* A group that came with a change of the configuration is looked at, too; but whatever runs of it does so by no lease of
  * this node, and no deadline of one counts for it. */
-bool qd_here_is_running(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_group_member_is_running(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	/* Others know it by the configuration. But an earlier runner may be stopping it, under an old lease. */
-	if (qd_here_keeps(g, s))
-		return !g->looked && s->is == QD_GROUP_IS_STOPPING && (!s->reported || s->kept_ends);
-	if ((s->harmless && !g->right.leased) || is_abandoned(g, s))
+	if (qd_group_member_in_maintenance(g, s))
+		return !g->probed && s->is == QD_GROUP_IS_STOPPING && (!s->reported || s->maintenance_ends);
+	if ((s->harmless && !g->lease.leased) || is_abandoned(g, s))
 		return false; /* with a lease its stop is waited for: a file system has its data to write */
 	/* One that is stuck keeps no other group from starting here. */
-	const bool leftover = g->right.leaves || (s->is != QD_GROUP_IS_STUCK && !g->looked);
+	const bool leftover = g->lease.leaves || (s->is != QD_GROUP_IS_STUCK && !g->probed);
 	return s->mine || (qd_group_may_run(s->is) && (s->turn != 0 || leftover));
 }
 
-bool qd_here_runs(const struct qd_groups *g)
+bool qd_group_member_runs(const struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count; i++)
-		if (qd_here_is_running(g, &g->slots[i]))
+		if (qd_group_member_is_running(g, &g->slots[i]))
 			return true;
 	return false;
 }
@@ -361,7 +364,7 @@ struct qd_holdup qd_groups_holdup(const struct qd_groups *g, const struct qd_tab
 	struct qd_groups_set here = {0};
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
-		if (!qd_here_is_running(g, s))
+		if (!qd_group_member_is_running(g, s))
 			continue;
 		if (s->is == QD_GROUP_IS_STOPPING)
 			return (struct qd_holdup){0}; /* it has its own times, maybe of an earlier table */

@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Declarations private to the files of the lifecycle: what the states of all resources imply for one of them. */
-#ifndef QD_GROUP_LADDER_INTERNAL_H
-#define QD_GROUP_LADDER_INTERNAL_H
+#ifndef QD_GROUP_LIFECYCLE_INTERNAL_H
+#define QD_GROUP_LIFECYCLE_INTERNAL_H
 
 #include "core/rules.h"
-#include "group/ladder.h"
+#include "group/lifecycle.h"
 
 static inline uint64_t bit(uint32_t i)
 {
 	return UINT64_C(1) << i;
 }
 
-static inline bool may_run(const struct qd_ladder *l, uint32_t i)
+static inline bool may_run(const struct qd_lifecycle *l, uint32_t i)
 {
 	const enum qd_resource_state s = l->resources[i].state;
 	return s != QD_RESOURCE_OFFLINE && s != QD_RESOURCE_FAILED;
 }
 
-static inline bool is_fenced(const struct qd_ladder *l, uint32_t i)
+static inline bool is_fenced(const struct qd_lifecycle *l, uint32_t i)
 {
 	return l->rules[i].suspend_by == QD_SUSPEND_FENCE;
 }
 
-static inline bool is_wanted(const struct qd_ladder *l, uint32_t i)
+static inline bool is_wanted(const struct qd_lifecycle *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
 	if (!l->wanted || l->hurried || l->evicted || l->given_up || r->given_up || r->broken ||
@@ -35,7 +35,7 @@ static inline bool is_wanted(const struct qd_ladder *l, uint32_t i)
 }
 
 /* All that it needs serves. */
-static inline bool needs_serve(const struct qd_ladder *l, uint32_t i)
+static inline bool needs_serve(const struct qd_lifecycle *l, uint32_t i)
 {
 	for (uint32_t k = 0; k < l->count; k++)
 		if ((l->rules[i].needs & bit(k)) != 0 && l->resources[k].suspension != QD_SUSPENSION_NONE)
@@ -44,19 +44,19 @@ static inline bool needs_serve(const struct qd_ladder *l, uint32_t i)
 }
 
 /* Those that use the group have to stop first, and those that it runs after have to be online: the leader knows. */
-static inline bool needs_order(const struct qd_ladder *l)
+static inline bool needs_order(const struct qd_lifecycle *l)
 {
 	return l->needs_token || (!l->open && (l->ties.used || (l->ties.after && l->resumed)));
 }
 
-static inline bool may_start(const struct qd_ladder *l, uint32_t i)
+static inline bool may_start(const struct qd_lifecycle *l, uint32_t i)
 {
 	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
 	return !too_early && !l->unconfirmed && !needs_order(l) && is_wanted(l, i) && needs_serve(l, i);
 }
 
 /* Its processes have had SIGKILL, and are all there is to it: they sleep in the kernel, and run no code of their own again. */
-static inline bool is_dying(const struct qd_ladder *l, uint32_t i)
+static inline bool is_dying(const struct qd_lifecycle *l, uint32_t i)
 {
 	const bool processes = (l->rules[i].suspend_by == QD_SUSPEND_FREEZE && l->resources[i].unending) ||
 			       !QD_RULE(STUCK_HARMLESS);
@@ -70,7 +70,7 @@ static inline bool awaits_kill(const struct qd_resource *r)
 }
 
 /* `k` may still talk to its clients through the address `i`. Where time is short, nobody minds them. */
-static inline bool talks_through(const struct qd_ladder *l, uint32_t k, uint32_t i)
+static inline bool talks_through(const struct qd_lifecycle *l, uint32_t k, uint32_t i)
 {
 	const bool in_order = !l->hurried && !l->evicted && l->resources[i].suspension == QD_SUSPENSION_NONE;
 	return in_order && l->rules[i].stops_last != 0 && l->rules[k].stops_last == 0 && !is_fenced(l, k) &&
@@ -78,7 +78,7 @@ static inline bool talks_through(const struct qd_ladder *l, uint32_t k, uint32_t
 }
 
 /* Somebody still uses it. One that is dying, or stuck when time runs out, does not keep the others from being stopped. */
-static inline bool is_needed(const struct qd_ladder *l, uint32_t i)
+static inline bool is_needed(const struct qd_lifecycle *l, uint32_t i)
 {
 	for (uint32_t k = 0; k < l->count; k++) {
 		const bool stuck =
@@ -89,24 +89,24 @@ static inline bool is_needed(const struct qd_ladder *l, uint32_t i)
 	return false;
 }
 
-/* --- ladder.c */
-void qd_ladder_ask(struct qd_ladder *l, uint32_t i, enum qd_resource_do what, struct qd_mono now);
-void qd_ladder_think(struct qd_ladder *l, struct qd_mono now);
+/* --- lifecycle.c */
+void qd_lifecycle_ask(struct qd_lifecycle *l, uint32_t i, enum qd_resource_do what, struct qd_mono now);
+void qd_lifecycle_tick(struct qd_lifecycle *l, struct qd_mono now);
 
-/* --- ladder_blame.c */
-enum qd_reaction qd_ladder_reaction(const struct qd_resource_rule *rule, struct qd_mishap mishap);
+/* --- lifecycle_blame.c */
+enum qd_reaction qd_lifecycle_reaction(const struct qd_resource_rule *rule, struct qd_fault fault);
 /* The answer to a thorough check. True: it says nothing, and another one follows. */
-bool qd_ladder_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_mishap mishap,
-		       struct qd_mono now);
+bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_fault fault,
+			  struct qd_mono now);
 /* It is given up for that; QD_CAUSE_MONITOR, too, while it is not. */
-void qd_ladder_blame(struct qd_ladder *l, enum qd_cause cause);
+void qd_lifecycle_blame(struct qd_lifecycle *l, enum qd_cause cause);
 
-/* --- ladder_suspend.c */
+/* --- lifecycle_suspend.c */
 /* Of a resource that is online. True: nothing else is to be done for it now. */
-bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now);
+bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now);
 /* Of one that is online and not wanted: an eviction suspends it first. True: its check has to give way before that. */
-bool qd_suspension_evict(struct qd_ladder *l, uint32_t i, struct qd_mono now);
+bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now);
 /* The answer to QD_DO_SUSPEND. */
-void qd_suspension_done(struct qd_ladder *l, uint32_t i, bool good);
+void qd_suspension_done(struct qd_lifecycle *l, uint32_t i, bool good);
 
 #endif

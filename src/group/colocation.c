@@ -3,7 +3,7 @@
  * nowhere where a more important one may is left out, and the rest does not wait for it. */
 #include "group/groups_internal.h"
 
-bool qd_unit_has(const struct qd_group_slot *s, const struct qd_group_slot *other)
+bool qd_colocation_has(const struct qd_group_slot *s, const struct qd_group_slot *other)
 {
 	return other->known && qd_groups_set_has(&s->together, other->number);
 }
@@ -24,14 +24,14 @@ static bool join(struct qd_group_slot *a, struct qd_group_slot *b)
 	return news;
 }
 
-void qd_unit_configure(struct qd_groups *g)
+void qd_colocation_configure(struct qd_groups *g)
 {
 	bool news = true;
 	for (uint32_t step = 0; step < g->count && news; step++) {
 		news = false;
 		for (uint32_t i = 0; i < g->count; i++)
 			for (uint32_t k = 0; g->slots[i].known && k < g->count; k++)
-				if (i != k && qd_unit_has(&g->slots[i], &g->slots[k]))
+				if (i != k && qd_colocation_has(&g->slots[i], &g->slots[k]))
 					news = join(&g->slots[i], &g->slots[k]) || news;
 	}
 }
@@ -39,33 +39,35 @@ void qd_unit_configure(struct qd_groups *g)
 /* It is to run, and can as soon as there is a node for it. */
 static bool takes_part(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->known && s->wanted && !qd_relate_is_left_alone(g, s) && qd_relate_will_be_based(g, s);
+	return s->known && s->wanted && !qd_constraint_is_left_alone(g, s) &&
+	       qd_constraint_will_be_based(g, s);
 }
 
-uint64_t qd_unit_place(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_colocation_place(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; i < g->count; i++)
-		if (&g->slots[i] != s && qd_unit_has(s, &g->slots[i]) && g->slots[i].lead.node != 0)
-			nodes |= qd_set_of(g->slots[i].lead.node);
+		if (&g->slots[i] != s && qd_colocation_has(s, &g->slots[i]) && g->slots[i].plan.node != 0)
+			nodes |= qd_set_of(g->slots[i].plan.node);
 	return nodes;
 }
 
-struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot *s)
+struct qd_colocation qd_colocation_of(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	struct qd_unit unit = {.first = NULL};
+	struct qd_colocation unit = {.first = NULL};
 	bool in = false;
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *one = &g->slots[g->order[i]];
-		if (one != s && (!qd_unit_has(s, one) || !takes_part(g, one)))
+		if (one != s && (!qd_colocation_has(s, one) || !takes_part(g, one)))
 			continue;
 		uint64_t may = qd_place_alone(g, one);
 		/* The others have gone on without it: they do not move for another attempt. */
-		if (one->lead.lone)
-			may &= one->came | qd_unit_place(g, one);
+		if (one->plan.left_behind)
+			may &= one->came | qd_colocation_place(g, one);
 		/* Their move may have moved what is in its way, too: the next one would do the same. */
-		if (one->lead.pull == QD_PULL_SPENT && qd_unit_place(g, one) != 0 && QD_RULE(GROUP_RESTS))
-			may &= qd_unit_place(g, one);
+		if (one->plan.pull == QD_PULL_SPENT && qd_colocation_place(g, one) != 0 &&
+		    QD_RULE(GROUP_RESTS))
+			may &= qd_colocation_place(g, one);
 		const uint64_t both = unit.first != NULL ? may & unit.may : may;
 		if (both == 0)
 			continue;
@@ -77,59 +79,59 @@ struct qd_unit qd_unit_of(const struct qd_groups *g, const struct qd_group_slot 
 	return unit;
 }
 
-void qd_unit_leaves(struct qd_groups *g, const struct qd_group_slot *s)
+void qd_colocation_leaves(struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (uint32_t i = 0; i < g->count; i++) {
-		struct qd_group_lead *mate = &g->slots[i].lead;
-		if (&g->slots[i] != s && qd_unit_has(s, &g->slots[i]) && mate->node == 0 &&
+		struct qd_group_plan *mate = &g->slots[i].plan;
+		if (&g->slots[i] != s && qd_colocation_has(s, &g->slots[i]) && mate->node == 0 &&
 		    mate->pull == QD_PULL_NONE)
 			mate->pull = QD_PULL_MOVING;
 	}
 }
 
-void qd_unit_arrives(struct qd_groups *g, struct qd_group_slot *s)
+void qd_colocation_arrives(struct qd_groups *g, struct qd_group_slot *s)
 {
-	s->lead.pull = QD_PULL_NONE;
+	s->plan.pull = QD_PULL_NONE;
 	for (uint32_t i = 0; s->related && i < g->count; i++)
-		if (qd_unit_has(s, &g->slots[i]) && g->slots[i].lead.pull == QD_PULL_MOVING)
-			g->slots[i].lead.pull = QD_PULL_SPENT;
+		if (qd_colocation_has(s, &g->slots[i]) && g->slots[i].plan.pull == QD_PULL_MOVING)
+			g->slots[i].plan.pull = QD_PULL_SPENT;
 }
 
-void qd_unit_forget_moves(struct qd_groups *g)
+void qd_colocation_forget_moves(struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count; i++)
-		g->slots[i].lead.pull = QD_PULL_NONE;
+		g->slots[i].plan.pull = QD_PULL_NONE;
 }
 
-bool qd_unit_goes_on_without(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_colocation_goes_on_without(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	/* They still do while they move; not when all of them wait for this one. */
-	for (uint32_t i = 0; s->lead.lone && i < g->count; i++)
-		if (&g->slots[i] != s && qd_unit_has(s, &g->slots[i]) && takes_part(g, &g->slots[i]))
+	for (uint32_t i = 0; s->plan.left_behind && i < g->count; i++)
+		if (&g->slots[i] != s && qd_colocation_has(s, &g->slots[i]) && takes_part(g, &g->slots[i]))
 			return true;
-	return s->related && qd_unit_of(g, s).may == 0 && qd_unit_place(g, s) != 0;
+	return s->related && qd_colocation_of(g, s).may == 0 && qd_colocation_place(g, s) != 0;
 }
 
-bool qd_unit_is_divided(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node,
-			struct qd_mono now)
+bool qd_colocation_is_divided(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node,
+			      struct qd_mono now)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
-		if (other == s || !qd_unit_has(s, other) || qd_relate_is_left_alone(g, other))
+		if (other == s || !qd_colocation_has(s, other) || qd_constraint_is_left_alone(g, other))
 			continue;
-		const bool outside = !other->lead.inside && !qd_mono_reached(now, g->right.free_at);
-		if (outside || (other->lead.may_run & ~qd_set_of(node)) != 0)
+		const bool outside = !other->plan.inside && !qd_mono_reached(now, g->lease.free_at);
+		if (outside || (other->plan.may_run & ~qd_set_of(node)) != 0)
 			return true;
 	}
 	return false;
 }
 
-bool qd_unit_is_kept_away(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_colocation_is_banned(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
-		if (qd_unit_has(s, other) && !other->lead.lone &&
-		    (other->lead.gave_up & s->owners & g->right.members & ~qd_set_of(s->lead.node)) != 0)
+		if (qd_colocation_has(s, other) && !other->plan.left_behind &&
+		    (other->plan.gave_up & s->owners & g->lease.members & ~qd_set_of(s->plan.node)) != 0)
 			return true;
 	}
 	return false;

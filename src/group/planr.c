@@ -10,9 +10,9 @@ enum {
 /* ------------------------------------------------ numbers */
 
 /* Above those of every earlier view, and above every epoch that came before it. 0: this view has no more. */
-static uint64_t next_token(struct qd_groups_turn *t, struct qd_group_lead *l)
+static uint64_t next_token(struct qd_groups_context *t, struct qd_group_plan *l)
 {
-	const uint64_t epoch = t->g->right.epoch;
+	const uint64_t epoch = t->g->lease.epoch;
 	const uint64_t counter = qd_epoch_counter(epoch);
 	if (counter % QD_VIEW_COUNTERS != 0 || l->count == DECISIONS_MAX) {
 		t->g->used_up = true;
@@ -29,12 +29,12 @@ static uint64_t next_token(struct qd_groups_turn *t, struct qd_group_lead *l)
 /* ------------------------------------------------ what members say */
 
 /* The node where it belongs has given it up. */
-static void count_failover(struct qd_groups_turn *t, struct qd_group_slot *s)
+static void count_failover(struct qd_groups_context *t, struct qd_group_slot *s)
 {
 	struct qd_failovers *f = &s->failovers;
-	const int64_t others = (int64_t)qd_set_count(t->g->right.nodes) - 1;
+	const int64_t others = (int64_t)qd_set_count(t->g->lease.nodes) - 1;
 	const int64_t most = s->failover_threshold == QD_FAILOVERS_BY_NODES ? others : s->failover_threshold;
-	f->nodes |= qd_set_of(s->lead.node);
+	f->nodes |= qd_set_of(s->plan.node);
 	if (f->count++ == 0)
 		f->until = qd_mono_add(t->now, s->failover_period);
 	f->held = f->count > most && QD_RULE(GROUP_FAILOVERS);
@@ -42,25 +42,25 @@ static void count_failover(struct qd_groups_turn *t, struct qd_group_slot *s)
 		f->until = qd_mono_add(t->now, s->failed_for);
 }
 
-static void note_answer(struct qd_groups_turn *t, struct qd_group_lead *l, uint64_t member,
+static void note_answer(struct qd_groups_context *t, struct qd_group_plan *l, uint64_t member,
 			const struct qd_group_msg *word)
 {
-	const uint64_t before = (l->rues & l->forgiven) | l->unaware;
-	l->rues = word->why == QD_WHY_GAVE_UP ? l->rues | member : l->rues & ~member;
+	const uint64_t before = (l->said_failed & l->cleared) | l->unaware;
+	l->said_failed = word->why == QD_WHY_GAVE_UP ? l->said_failed | member : l->said_failed & ~member;
 	l->unaware &= word->token >= l->named ? ~member : qd_set_all();
-	if ((before & ~((l->rues & l->forgiven) | l->unaware)) != 0)
+	if ((before & ~((l->said_failed & l->cleared) | l->unaware)) != 0)
 		t->g->round_at = t->now; /* it has not heard the reason yet */
 }
 
-void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group_msg *word)
+void qd_scheduler_status(struct qd_groups_context *t, uint32_t from, const struct qd_group_msg *word)
 {
 	struct qd_group_slot *s = qd_groups_find(t->g, word->group);
 	const uint64_t member = qd_set_of(from);
 	if (s == NULL || word->is >= QD_GROUP_IS_COUNT || word->why >= QD_WHY_COUNT)
 		return;
-	struct qd_group_lead *l = &s->lead;
-	qd_evict_said(l, member, (enum qd_disk_access)word->access);
-	if (word->why == QD_WHY_UNSAID) { /* it is suspended there, and told of when it serves again */
+	struct qd_group_plan *l = &s->plan;
+	qd_evict_reported(l, member, (enum qd_disk_access)word->access);
+	if (word->why == QD_WHY_UNREPORTED) { /* it is suspended there, and told of when it serves again */
 		l->may_run |= member;
 		return;
 	}
@@ -72,7 +72,7 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	if (!heard && l->heard)
 		return; /* overtaken by a later one */
 	l->heard = l->heard || (from == l->named_node && word->token >= l->named);
-	l->said |= member;
+	l->reported |= member;
 	note_answer(t, l, member, word);
 	if (qd_group_may_run(is))
 		l->may_run |= member;
@@ -88,12 +88,12 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 		l->early = l->decided == 0 ? is == QD_GROUP_IS_RECOVERING : l->early;
 	}
 	/* A word from before the last start may have been overtaken by the one that told of the failure. */
-	const bool gave_up = (word->why == QD_WHY_GAVE_UP && heard && (l->forgiven & member) == 0) ||
+	const bool gave_up = (word->why == QD_WHY_GAVE_UP && heard && (l->cleared & member) == 0) ||
 			     (word->token < l->named && (l->gave_up & member) != 0);
 	/* What runs goes on, and the best node is not passed over, where a new configuration comes a moment later. */
 	const bool late = word->why == QD_WHY_OTHER && QD_RULE(GROUP_LATE) &&
 			  (active || qd_mono_before(t->now, t->g->spread_by));
-	const bool keeps = word->why == QD_WHY_KEPT;
+	const bool keeps = word->why == QD_WHY_MAINTENANCE;
 	const bool able =
 		word->why == QD_WHY_NONE || word->why == QD_WHY_GAVE_UP || late || (keeps && active);
 	if (gave_up)
@@ -103,10 +103,10 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 	else if (!gave_up && is == QD_GROUP_IS_OFFLINE && word->why == QD_WHY_NONE)
 		qd_ban_lifted(s, from);
 	l->shuts_down = word->why == QD_WHY_LEAVES ? l->shuts_down | member : l->shuts_down & ~member;
-	l->keeps = keeps ? l->keeps | member : l->keeps & ~member;
+	l->maintained = keeps ? l->maintained | member : l->maintained & ~member;
 	l->other = word->why == QD_WHY_OTHER && !gave_up ? l->other | member : l->other & ~member;
 	l->gave_up = gave_up ? l->gave_up | member : l->gave_up & ~member;
-	l->barred = gave_up || !able ? l->barred | member : l->barred & ~member;
+	l->banned = gave_up || !able ? l->banned | member : l->banned & ~member;
 	/* By this the member tells an order to go on from a new start, until it has taken it. */
 	if (from == l->node && (heard || !qd_group_awaits_order((enum qd_group_is)s->shown.is)))
 		s->shown.is = word->is;
@@ -115,27 +115,27 @@ void qd_plan_said(struct qd_groups_turn *t, uint32_t from, const struct qd_group
 /* ------------------------------------------------ decisions */
 
 /* A node that has it in maintenance says that it runs until it has looked, and it may run outside of the view instead. */
-static bool runs_by_right(const struct qd_group_lead *l, uint32_t node)
+static bool runs_by_lease(const struct qd_group_plan *l, uint32_t node)
 {
-	return !qd_set_has(l->keeps, node) || !QD_RULE(GROUP_LOOKED);
+	return !qd_set_has(l->maintained, node) || !QD_RULE(GROUP_LOOKED);
 }
 
-static bool may_run_outside(const struct qd_groups *g, const struct qd_group_lead *l, struct qd_mono now)
+static bool may_run_outside(const struct qd_groups *g, const struct qd_group_plan *l, struct qd_mono now)
 {
-	return !l->inside && !qd_mono_reached(now, g->right.free_at) && QD_RULE(GROUP_OUTSIDE);
+	return !l->inside && !qd_mono_reached(now, g->lease.free_at) && QD_RULE(GROUP_OUTSIDE);
 }
 
 /* Who ran it may have come back into the view, and still stop it. */
-static bool may_open(const struct qd_groups_turn *t, const struct qd_group_lead *l)
+static bool may_open(const struct qd_groups_context *t, const struct qd_group_plan *l)
 {
 	return !may_run_outside(t->g, l, t->now) && !(t->g->stale && QD_RULE(GROUP_BEHIND)) &&
 	       ((l->may_run & ~qd_set_of(l->node)) == 0 || !QD_RULE(GROUP_OPENS));
 }
 
-static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t node)
+static bool decide(struct qd_groups_context *t, struct qd_group_slot *s, uint32_t node)
 {
 	struct qd_groups *g = t->g;
-	struct qd_group_lead *l = &s->lead;
+	struct qd_group_plan *l = &s->plan;
 	const uint64_t token = next_token(t, l);
 	if (token == 0)
 		return false;
@@ -147,16 +147,16 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 		l->named_node = node;
 		l->heard = false;
 		qd_ban_named(s, node);
-		qd_unit_arrives(g, s);
+		qd_colocation_arrives(g, s);
 		l->may_run |= qd_set_of(node);
-		l->inside = l->inside || (runs_by_right(l, node) && !l->early);
+		l->inside = l->inside || (runs_by_lease(l, node) && !l->early);
 		if (l->moving != 0)
-			l->unaware = g->right.members & ~qd_set_of(g->node_id);
+			l->unaware = g->lease.members & ~qd_set_of(g->node_id);
 		l->moving = 0;
-		l->motive = (struct qd_motive){0};
+		l->move_reason = (struct qd_move_reason){0};
 		l->left = 0;
 		l->back = 0;
-		l->lone = false;
+		l->left_behind = false;
 		l->from = 0;
 		l->online &= ~qd_set_of(node);
 		l->whole &= ~qd_set_of(node);
@@ -168,77 +168,77 @@ static bool decide(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t n
 }
 
 /* Nothing of it runs at any member. */
-static enum qd_group_why begin(struct qd_groups_turn *t, struct qd_group_slot *s)
+static enum qd_group_why begin(struct qd_groups_context *t, struct qd_group_slot *s)
 {
 	const struct qd_groups *g = t->g;
 	/* By the former configuration a group might start that a person has stopped since. */
 	if (g->stale && QD_RULE(GROUP_BEHIND))
 		return QD_WHY_BEHIND;
-	const bool recovers = s->recovers && !(g->right.awaits && QD_RULE(GROUP_AWAITS));
+	const bool recovers = s->recovers && !(g->lease.awaits && QD_RULE(GROUP_AWAITS));
 	/* Whoever stops a group by hand relies on it, too. */
-	if (may_run_outside(g, &s->lead, t->now) && !(recovers && s->lead.target != 0 && s->kept == 0))
+	if (may_run_outside(g, &s->plan, t->now) && !(recovers && s->plan.target != 0 && s->maintenance == 0))
 		return QD_WHY_OUTSIDE;
 	if (!s->known || !s->wanted) {
-		s->lead.left = s->lead.from = s->lead.back = s->lead.moving = 0; /* it begins anew */
+		s->plan.left = s->plan.from = s->plan.back = s->plan.moving = 0; /* it begins anew */
 		return QD_WHY_NOT_WANTED;
 	}
-	if (!qd_relate_said(g, s))
-		return QD_WHY_UNSAID;
-	if (!qd_relate_is_based(g, s) && QD_RULE(GROUP_AFTER))
+	if (!qd_constraint_all_reported(g, s))
+		return QD_WHY_UNREPORTED;
+	if (!qd_constraint_is_based(g, s) && QD_RULE(GROUP_AFTER))
 		return QD_WHY_AFTER;
-	if (qd_relate_is_used(g, s, t->now) && QD_RULE(GROUP_USED))
+	if (qd_constraint_is_used(g, s, t->now) && QD_RULE(GROUP_USED))
 		return QD_WHY_USED;
-	const uint32_t node = s->lead.target;
-	s->lead.lone = node == 0 && qd_unit_goes_on_without(g, s);
+	const uint32_t node = s->plan.target;
+	s->plan.left_behind = node == 0 && qd_colocation_goes_on_without(g, s);
 	if (node == 0 && qd_place_is_crowded(g, s))
 		return QD_WHY_APART;
 	if (node == 0 && qd_place_alone(g, s) != 0)
 		return QD_WHY_TOGETHER;
-	if (s->failovers.held && (g->right.members & s->owners & ~s->lead.gave_up) != 0)
+	if (s->failovers.held && (g->lease.members & s->owners & ~s->plan.gave_up) != 0)
 		return QD_WHY_HELD;
 	if (node == 0)
-		return (g->right.members & s->owners & s->lead.gave_up) != 0 ? QD_WHY_FAILED : QD_WHY_NOBODY;
+		return (g->lease.members & s->owners & s->plan.gave_up) != 0 ? QD_WHY_FAILED : QD_WHY_NOBODY;
 	/* Its configuration has not come yet; after SPREAD_MS it is no target any more. A node that does not know the group
 	 * would decline it, which cannot be told from a start that has ended there. */
-	if (qd_set_has(s->lead.other, node)) {
+	if (qd_set_has(s->plan.other, node)) {
 		t->g->round_at = qd_mono_min(g->round_at, qd_mono_add(t->now, qd_span_ms(QD_RESEND_MS)));
-		return QD_WHY_UNSAID;
+		return QD_WHY_UNREPORTED;
 	}
-	if (qd_set_has(qd_relate_used(g, s), node) && QD_RULE(GROUP_APART))
+	if (qd_set_has(qd_constraint_used(g, s), node) && QD_RULE(GROUP_APART))
 		return QD_WHY_ROOM;
-	if (qd_unit_is_divided(g, s, node, t->now) && QD_RULE(GROUP_TOGETHER))
+	if (qd_colocation_is_divided(g, s, node, t->now) && QD_RULE(GROUP_TOGETHER))
 		return QD_WHY_TOGETHER;
 	return decide(t, s, node) ? QD_WHY_NONE : QD_WHY_MOVES;
 }
 
 /* It belongs to a node. True: it still does. */
-static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_group_why *why)
+static bool goes_on(struct qd_groups_context *t, struct qd_group_slot *s, enum qd_group_why *why)
 {
-	struct qd_group_lead *l = &s->lead;
+	struct qd_group_plan *l = &s->plan;
 	/* A leader that is behind could start it nowhere, and its reason may be gone with the next configuration. */
-	const bool stays = t->g->stale && s->known && s->wanted && !qd_set_has(l->barred, l->node);
+	const bool stays = t->g->stale && s->known && s->wanted && !qd_set_has(l->banned, l->node);
 	/* Where it ran it has gone into maintenance meanwhile, and so it has not stopped. */
-	const bool kept = l->early && s->kept != 0 && s->kept != l->node;
-	const bool said = qd_relate_said(t->g, s);
+	const bool kept = l->early && s->maintenance != 0 && s->maintenance != l->node;
+	const bool said = qd_constraint_all_reported(t->g, s);
 	const uint32_t best = kept ? 0 : stays ? l->node : qd_place_where(t->g, s);
 	/* Who else is there is not known before that. */
 	const uint32_t next = best == 0 || said ? best : l->node;
-	const bool based = !said || qd_relate_is_based(t->g, s);
-	const bool used = qd_relate_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
+	const bool based = !said || qd_constraint_is_based(t->g, s);
+	const bool used = qd_constraint_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;
 	if (based && next == l->node) {
 		const bool due = said && qd_set_has(l->waits, l->node) && (!l->early || may_open(t, l));
 		/* A maintenance may have left them on two nodes. */
 		const bool divided =
-			due && qd_unit_is_divided(t->g, s, l->node, t->now) && QD_RULE(GROUP_TOGETHER);
+			due && qd_colocation_is_divided(t->g, s, l->node, t->now) && QD_RULE(GROUP_TOGETHER);
 		if (due && !divided && (used || !decide(t, s, l->node)))
 			*why = QD_WHY_USED;
-		else if (divided || qd_unit_is_kept_away(t->g, s))
+		else if (divided || qd_colocation_is_banned(t->g, s))
 			*why = QD_WHY_TOGETHER;
 		return true;
 	}
 	l->target = next != l->node ? next : 0;
-	if (based && next != 0 && qd_set_has(qd_relate_used(t->g, s), next)) {
+	if (based && next != 0 && qd_set_has(qd_constraint_used(t->g, s), next)) {
 		*why = QD_WHY_ROOM; /* it runs on until it can start there */
 		return true;
 	}
@@ -247,14 +247,14 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 		*why = QD_WHY_USED;
 		return true;
 	}
-	const struct qd_motive motive = qd_motive_of(t->g, s, next);
+	const struct qd_move_reason move_reason = qd_move_reason_of(t->g, s, next);
 	if (!decide(t, s, 0))
 		return true;
-	l->motive = motive;
-	if (motive.kind == QD_MOTIVE_FAILBACK)
+	l->move_reason = move_reason;
+	if (move_reason.kind == QD_MOVE_REASON_FAILBACK)
 		s->came = 0; /* once: its stop may change what it could go back beside */
-	if (motive.kind == QD_MOTIVE_TOGETHER)
-		qd_unit_leaves(t->g, s);
+	if (move_reason.kind == QD_MOVE_REASON_TOGETHER)
+		qd_colocation_leaves(t->g, s);
 	if (next == l->named_node)
 		l->back = next;
 	else
@@ -262,16 +262,16 @@ static bool goes_on(struct qd_groups_turn *t, struct qd_group_slot *s, enum qd_g
 	return false;
 }
 
-static bool is_said(const struct qd_groups *g, const struct qd_group_lead *l)
+static bool is_reported(const struct qd_groups *g, const struct qd_group_plan *l)
 {
-	return qd_set_contains(l->said, g->right.members) || !QD_RULE(GROUP_SAID);
+	return qd_set_contains(l->reported, g->lease.members) || !QD_RULE(GROUP_SAID);
 }
 
 /* It goes on where it runs; of two, where it was started last. */
 static void adopt(const struct qd_groups *g, struct qd_group_slot *s)
 {
-	struct qd_group_lead *l = &s->lead;
-	if (l->decided != 0 || l->claimer == 0 || !is_said(g, l))
+	struct qd_group_plan *l = &s->plan;
+	if (l->decided != 0 || l->claimer == 0 || !is_reported(g, l))
 		return;
 	l->node = l->named_node = l->claimer;
 	l->decided = l->named = l->claim;
@@ -279,31 +279,31 @@ static void adopt(const struct qd_groups *g, struct qd_group_slot *s)
 	l->moving = 0; /* what this node knew of a move may be from long ago */
 	if (qd_set_has(l->waits, l->node))
 		s->shown.is = l->early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_WAITING;
-	l->inside = runs_by_right(l, l->claimer) && !l->early;
+	l->inside = runs_by_lease(l, l->claimer) && !l->early;
 	l->from = 0;
 }
 
-static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s)
+static enum qd_group_why tick(struct qd_groups_context *t, struct qd_group_slot *s)
 {
-	struct qd_group_lead *l = &s->lead;
+	struct qd_group_plan *l = &s->plan;
 	enum qd_group_why why = QD_WHY_NONE;
 	/* Not before its turn: those that come first look ahead for all that they are together with, and would go to and fro
 	 * if this one counted only while it runs. */
 	l->target = 0;
-	l->blocked = qd_relate_is_blocked(t->g, s);
+	l->blocked = qd_constraint_is_blocked(t->g, s);
 	/* Another leader may have started it meanwhile. */
 	if (qd_mono_reached(t->now, s->failovers.until) || (s->failovers.held && l->online != 0))
 		s->failovers = (struct qd_failovers){0};
-	if (!is_said(t->g, l))
-		return QD_WHY_UNSAID;
-	if (qd_relate_is_left_alone(t->g, s)) {
+	if (!is_reported(t->g, l))
+		return QD_WHY_UNREPORTED;
+	if (qd_constraint_is_left_alone(t->g, s)) {
 		/* Its number is known to nobody any more: it gets another one, and runs on. That is a start where
 		 * it turns out not to run, and so it waits for who is outside like any other. One that
 		 * stops there gets none. */
-		const bool outside = !qd_mono_reached(t->now, t->g->right.free_at) && QD_RULE(GROUP_LOOKED);
-		if (l->node == 0 && qd_set_has(t->g->right.members & ~l->barred, s->kept) && !outside)
-			(void)decide(t, s, s->kept);
-		return QD_WHY_KEPT;
+		const bool outside = !qd_mono_reached(t->now, t->g->lease.free_at) && QD_RULE(GROUP_LOOKED);
+		if (l->node == 0 && qd_set_has(t->g->lease.members & ~l->banned, s->maintenance) && !outside)
+			(void)decide(t, s, s->maintenance);
+		return QD_WHY_MAINTENANCE;
 	}
 	if (l->node != 0 && !qd_set_has(l->may_run, l->node)) {
 		l->from = l->node; /* it has ended there */
@@ -314,8 +314,8 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 	if (l->may_run == 0)
 		qd_ban_ended(s);
 	/* Less important ones make room already now. */
-	if (s->known && s->wanted && !(t->g->stale && QD_RULE(GROUP_BEHIND)) && qd_relate_said(t->g, s) &&
-	    qd_relate_will_be_based(t->g, s))
+	if (s->known && s->wanted && !(t->g->stale && QD_RULE(GROUP_BEHIND)) &&
+	    qd_constraint_all_reported(t->g, s) && qd_constraint_will_be_based(t->g, s))
 		l->target = qd_place_choose(t->g, s);
 	if (l->may_run != 0)
 		return QD_WHY_MOVES;
@@ -324,61 +324,61 @@ static enum qd_group_why think(struct qd_groups_turn *t, struct qd_group_slot *s
 
 /* ------------------------------------------------ saying it */
 
-static struct qd_group_msg word_of(const struct qd_group_slot *s)
+static struct qd_group_msg status_of(const struct qd_group_slot *s)
 {
 	return (struct qd_group_msg){
 		.group = s->id,
-		.node = (uint8_t)s->lead.node,
+		.node = (uint8_t)s->plan.node,
 		.is = s->shown.is,
 		.why = s->shown.why,
-		.token = s->lead.decided,
+		.token = s->plan.decided,
 	};
 }
 
-static struct qd_group_msg word_for(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t to)
+static struct qd_group_msg status_for(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t to)
 {
-	const struct qd_group_lead *l = &s->lead;
-	struct qd_group_msg word = word_of(s);
-	qd_move_tell(g, s, &word);
+	const struct qd_group_plan *l = &s->plan;
+	struct qd_group_msg word = status_of(s);
+	qd_move_encode(g, s, &word);
 	if (word.why == QD_WHY_EARLY && to == l->node)
 		return word; /* part of the decision */
 	if (qd_evict_is_decided(l, to))
 		word.why = QD_NEWS_EVICTED;
 	else if (qd_set_has(l->unaware, to))
 		word.why = QD_NEWS_BY_HAND;
-	else if (qd_set_has(l->rues & l->forgiven, to))
-		word.why = QD_NEWS_FORGIVEN;
+	else if (qd_set_has(l->said_failed & l->cleared, to))
+		word.why = QD_NEWS_CLEARED;
 	return word;
 }
 
 /* The most important group first: a member starts them as it hears of them. */
-static bool say_part(struct qd_groups_turn *t, uint32_t to)
+static bool send_part(struct qd_groups_context *t, uint32_t to)
 {
 	const struct qd_groups *g = t->g;
-	struct qd_msg *m = qd_groups_say(t, QD_MSG_PLAN, to);
+	struct qd_msg *m = qd_groups_send(t, QD_MSG_PLAN, to);
 	if (m == NULL)
 		return false;
 	struct qd_group_msgs *words = &m->u.words;
 	for (uint32_t i = g->plan_at; i < g->count && words->count < QD_GROUP_MSGS_MAX; i++)
-		words->list[words->count++] = word_for(g, &g->slots[g->order[i]], to);
+		words->list[words->count++] = status_for(g, &g->slots[g->order[i]], to);
 	return true;
 }
 
 /* Every round; sooner while a node does not answer that it starts what it was named for. */
-static void begin_round(struct qd_groups_turn *t)
+static void begin_round(struct qd_groups_context *t)
 {
 	struct qd_groups *g = t->g;
 	if (!qd_mono_reached(t->now, g->round_at))
 		return;
 	bool heard = true;
 	for (uint32_t i = 0; i < g->count; i++)
-		heard = heard && (g->slots[i].lead.node == 0 || g->slots[i].lead.heard);
-	g->round_at = qd_mono_add(t->now, heard ? t->look : qd_span_ms(QD_RESEND_MS));
-	g->plan_due = g->plan_left = g->right.members & ~qd_set_of(g->node_id);
+		heard = heard && (g->slots[i].plan.node == 0 || g->slots[i].plan.heard);
+	g->round_at = qd_mono_add(t->now, heard ? t->poll : qd_span_ms(QD_RESEND_MS));
+	g->plan_due = g->plan_left = g->lease.members & ~qd_set_of(g->node_id);
 	g->plan_at = 0;
 }
 
-static void say_plan(struct qd_groups_turn *t)
+static void send_plan(struct qd_groups_context *t)
 {
 	struct qd_groups *g = t->g;
 	if (g->plan_at >= g->count) /* groups were removed meanwhile, or there are none */
@@ -386,7 +386,7 @@ static void say_plan(struct qd_groups_turn *t)
 	while (g->plan_due != 0) {
 		for (uint32_t id = qd_set_next(g->plan_left, 0); id != 0;
 		     id = qd_set_next(g->plan_left, id)) {
-			if (!say_part(t, id))
+			if (!send_part(t, id))
 				return;
 			g->plan_left &= ~qd_set_of(id);
 		}
@@ -403,32 +403,32 @@ static void say_plan(struct qd_groups_turn *t)
 static enum qd_group_why shown_why(const struct qd_groups *g, const struct qd_group_slot *s,
 				   enum qd_group_why why)
 {
-	const struct qd_group_lead *l = &s->lead;
+	const struct qd_group_plan *l = &s->plan;
 	if (l->node != 0 && l->early)
 		return QD_WHY_EARLY; /* part of the decision */
-	const bool kept = (l->node == 0 || l->node == s->kept) && qd_relate_may_be_kept(g, s);
-	return kept && why != QD_WHY_UNSAID && QD_RULE(KEPT_SHOWN) ? QD_WHY_KEPT : why;
+	const bool kept = (l->node == 0 || l->node == s->maintenance) && qd_constraint_in_maintenance(g, s);
+	return kept && why != QD_WHY_UNREPORTED && QD_RULE(KEPT_SHOWN) ? QD_WHY_MAINTENANCE : why;
 }
 
-static void begin_leading(struct qd_groups_turn *t)
+static void begin_leading(struct qd_groups_context *t)
 {
 	struct qd_groups *g = t->g;
-	g->led = g->right.epoch;
+	g->led = g->lease.epoch;
 	g->used_up = false;
 	g->top = 0;
 	g->round_at = t->now;
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[i];
-		s->lead = (struct qd_group_lead){.from = s->shown.node,
+		s->plan = (struct qd_group_plan){.from = s->shown.node,
 						 .moving = QD_RULE(GROUP_MOVE_LASTS) ? s->move_to : 0};
 		s->told = false;
 	}
 }
 
-void qd_plan_think(struct qd_groups_turn *t)
+void qd_scheduler_tick(struct qd_groups_context *t)
 {
 	struct qd_groups *g = t->g;
-	if (!g->right.leads) {
+	if (!g->lease.leads) {
 		g->led = 0;
 		g->spread = g->config;
 		g->plan_due = 0; /* what is left of it is nobody's plan now */
@@ -439,57 +439,57 @@ void qd_plan_think(struct qd_groups_turn *t)
 		g->round_at = t->now; /* members may wait for it: qd_groups_is_agreed() */
 		g->spread_by = qd_mono_add(t->now, qd_span_ms(SPREAD_MS));
 		for (uint32_t i = 0; i < g->count; i++) /* they may have had this one first */
-			g->slots[i].lead.barred &= ~g->slots[i].lead.other;
-		qd_unit_forget_moves(g);
+			g->slots[i].plan.banned &= ~g->slots[i].plan.other;
+		qd_colocation_forget_moves(g);
 	}
-	if (g->led != g->right.epoch)
+	if (g->led != g->lease.epoch)
 		begin_leading(t);
 	for (uint32_t i = 0; i < g->count; i++) {
-		const struct qd_group_msg own = qd_here_word(t, &g->slots[i]);
-		qd_plan_said(t, g->node_id, &own);
+		const struct qd_group_msg own = qd_group_member_status(t, &g->slots[i]);
+		qd_scheduler_status(t, g->node_id, &own);
 		g->slots[i].told = true;
-		g->slots[i].lead.leaves = false;
+		g->slots[i].plan.leaves = false;
 		adopt(g, &g->slots[i]); /* all before any is placed: else their nodes look free */
 	}
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[g->order[i]];
-		s->shown.why = (uint8_t)shown_why(g, s, think(t, s));
-		s->shown.node = (uint8_t)s->lead.node;
-		s->move_to = s->lead.moving != QD_ANYWHERE ? s->lead.moving : 0;
-		if (s->lead.node == 0)
-			s->shown.is = s->lead.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
-		const struct qd_group_msg word = word_of(s);
+		s->shown.why = (uint8_t)shown_why(g, s, tick(t, s));
+		s->shown.node = (uint8_t)s->plan.node;
+		s->move_to = s->plan.moving != QD_ANYWHERE ? s->plan.moving : 0;
+		if (s->plan.node == 0)
+			s->shown.is = s->plan.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
+		const struct qd_group_msg word = status_of(s);
 		s->shown = word;
 		s->current = true;
-		s->to_evict = qd_evict_is_decided(&s->lead, g->node_id);
-		qd_here_take(t, s, &word, g->config);
+		s->to_evict = qd_evict_is_decided(&s->plan, g->node_id);
+		qd_group_member_take(t, s, &word, g->config);
 	}
 	begin_round(t);
-	say_plan(t);
+	send_plan(t);
 }
 
 /* ------------------------------------------------ operators */
 
-bool qd_plan_is_current(const struct qd_groups *g)
+bool qd_scheduler_is_current(const struct qd_groups *g)
 {
-	return g->right.leads && g->led == g->right.epoch && !g->stale;
+	return g->lease.leads && g->led == g->lease.epoch && !g->stale;
 }
 
-bool qd_plan_knows(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
+bool qd_scheduler_knows(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
 {
-	return qd_plan_is_current(g) && is_said(g, &s->lead) && s->kept == 0 &&
-	       !may_run_outside(g, &s->lead, now);
+	return qd_scheduler_is_current(g) && is_reported(g, &s->plan) && s->maintenance == 0 &&
+	       !may_run_outside(g, &s->plan, now);
 }
 
-static enum qd_reply move(struct qd_groups_turn *t, struct qd_group_slot *s, uint32_t to)
+static enum qd_reply move(struct qd_groups_context *t, struct qd_group_slot *s, uint32_t to)
 {
-	if (s->related && qd_unit_of(t->g, s).may != 0) /* the others follow */
-		s = qd_groups_find(t->g, qd_unit_of(t->g, s).first->id);
-	struct qd_group_lead *l = &s->lead;
+	if (s->related && qd_colocation_of(t->g, s).may != 0) /* the others follow */
+		s = qd_groups_find(t->g, qd_colocation_of(t->g, s).first->id);
+	struct qd_group_plan *l = &s->plan;
 	const uint64_t others = qd_place_others(t->g, s);
 	/* Once stopped, it would start nowhere while a copy from before cannot be stopped. */
 	const bool blocked = l->node != 0 && (l->stuck & ~qd_set_of(l->node)) != 0;
-	if (l->node == 0 || others == 0 || blocked || qd_relate_is_left_alone(t->g, s))
+	if (l->node == 0 || others == 0 || blocked || qd_constraint_is_left_alone(t->g, s))
 		return QD_REPLY_NOWHERE;
 	if (to != 0 && to != l->node && !qd_set_has(others, to))
 		return QD_REPLY_NO_SUCH_NODE;
@@ -501,24 +501,24 @@ static enum qd_reply move(struct qd_groups_turn *t, struct qd_group_slot *s, uin
 }
 
 /* Who gave it up may be chosen again: whoever is named forgets its failures. */
-static enum qd_reply reset(struct qd_groups_turn *t, struct qd_group_slot *s)
+static enum qd_reply reset(struct qd_groups_context *t, struct qd_group_slot *s)
 {
-	s->barred_until = QD_MONO_ZERO;
+	s->banned_until = QD_MONO_ZERO;
 	t->g->round_at = t->now; /* the others hear of it */
-	s->lead.barred &= ~s->lead.gave_up;
-	s->lead.forgiven |= s->lead.gave_up;
-	s->lead.gave_up = 0;
-	s->lead.pull = QD_PULL_NONE;
+	s->plan.banned &= ~s->plan.gave_up;
+	s->plan.cleared |= s->plan.gave_up;
+	s->plan.gave_up = 0;
+	s->plan.pull = QD_PULL_NONE;
 	s->failovers = (struct qd_failovers){0};
 	return QD_REPLY_DONE;
 }
 
-void qd_plan_order(struct qd_groups_turn *t, const struct qd_event *ev)
+void qd_scheduler_order(struct qd_groups_context *t, const struct qd_event *ev)
 {
 	struct qd_actions *out = t->out;
 	struct qd_group_slot *s = qd_groups_find(t->g, ev->u.group_order.group);
 	enum qd_reply reply = QD_REPLY_NO_VIEW;
-	if (t->g->right.leads && t->g->led == t->g->right.epoch)
+	if (t->g->lease.leads && t->g->led == t->g->lease.epoch)
 		reply = s == NULL		  ? QD_REPLY_NOWHERE
 			: ev->u.group_order.reset ? reset(t, s)
 						  : move(t, s, ev->u.group_order.to);

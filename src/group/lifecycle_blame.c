@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Failures that are not the service's own: what follows from them, and when a group that was given up for one is welcome again. */
-#include "group/ladder_internal.h"
+#include "group/lifecycle_internal.h"
 
 enum {
 	REPEAT_MS = 1000,   /* from a check that the node did not get done to the next one */
@@ -9,28 +9,28 @@ enum {
 	FORGET_MS = 900000, /* after such a pause: the next cause is a new one */
 };
 
-enum qd_reaction qd_ladder_reaction(const struct qd_resource_rule *rule, struct qd_mishap mishap)
+enum qd_reaction qd_lifecycle_reaction(const struct qd_resource_rule *rule, struct qd_fault fault)
 {
-	const enum qd_reaction ruled = qd_reaction_to(&rule->on_failure, mishap);
-	const bool moves = ruled == QD_REACT_UNSAID && rule->restart_action == QD_RESTART_AND_MOVE;
-	return moves && mishap.lasting && QD_RULE(GROUP_ONE_ATTEMPT) ? QD_REACT_MOVE : ruled;
+	const enum qd_reaction ruled = qd_reaction_to(&rule->on_failure, fault);
+	const bool moves = ruled == QD_REACT_UNSET && rule->restart_action == QD_RESTART_AND_MOVE;
+	return moves && fault.lasting && QD_RULE(GROUP_ONE_ATTEMPT) ? QD_REACT_MOVE : ruled;
 }
 
-bool qd_ladder_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_mishap mishap,
-		       struct qd_mono now)
+bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_fault fault,
+			  struct qd_mono now)
 {
-	const bool unanswered = did == QD_DID_BAD && mishap.starved && QD_RULE(DISKS_EXCUSE);
-	const bool repeats = (mishap.blameless || unanswered) && r->repeats < REPEATS_MAX;
+	const bool unanswered = did == QD_DID_BAD && fault.starved && QD_RULE(DISKS_EXCUSE);
+	const bool repeats = (fault.blameless || unanswered) && r->repeats < REPEATS_MAX;
 	r->repeats = repeats ? r->repeats + 1 : 0;
 	if (repeats)
-		r->check_at = r->look_at = qd_mono_add(now, qd_span_ms(REPEAT_MS));
+		r->check_at = r->looks_alive_at = qd_mono_add(now, qd_span_ms(REPEAT_MS));
 	return repeats;
 }
 
-uint32_t qd_ladder_check_now(struct qd_ladder *l, uint64_t resources, uint32_t most, struct qd_mono now)
+uint32_t qd_lifecycle_check_now(struct qd_lifecycle *l, uint64_t resources, uint32_t most, struct qd_mono now)
 {
 	uint32_t count = 0;
-	for (uint32_t i = 0; i < l->count && count < most && !l->kept; i++) {
+	for (uint32_t i = 0; i < l->count && count < most && !l->maintenance; i++) {
 		struct qd_resource *r = &l->resources[i];
 		if ((resources & bit(i)) == 0 || r->state != QD_RESOURCE_ONLINE || r->busy != QD_DO_NONE ||
 		    qd_mono_is_never(r->check_at))
@@ -41,17 +41,17 @@ uint32_t qd_ladder_check_now(struct qd_ladder *l, uint64_t resources, uint32_t m
 	return count;
 }
 
-void qd_ladder_blame(struct qd_ladder *l, enum qd_cause cause)
+void qd_lifecycle_blame(struct qd_lifecycle *l, enum qd_cause cause)
 {
 	l->blame.cause = cause;
 	l->blame.objections = qd_cause_is_check(cause) ? QD_PROBE_REFUSES : 0;
 }
 
 /* A probe that has always passed says nothing about the failure, and so only one that gets better counts. */
-void qd_ladder_probed(struct qd_ladder *l, uint32_t objections, struct qd_mono now)
+void qd_lifecycle_probed(struct qd_lifecycle *l, uint32_t objections, struct qd_mono now)
 {
 	struct qd_blame *b = &l->blame;
-	if (qd_ladder_is(l) != QD_GROUP_IS_FAILED)
+	if (qd_lifecycle_group_state(l) != QD_GROUP_IS_FAILED)
 		return;
 	if (objections >= b->objections) {
 		b->objections = objections;
@@ -63,7 +63,7 @@ void qd_ladder_probed(struct qd_ladder *l, uint32_t objections, struct qd_mono n
 		b->lifts = 0;
 	b->lift_at = qd_mono_add(now, qd_span_ms((int64_t)QD_WAIT_MS << b->lifts));
 	b->lifts += b->lifts < LIFTS_MAX ? 1 : 0;
-	qd_ladder_blame(l, QD_CAUSE_MONITOR);
+	qd_lifecycle_blame(l, QD_CAUSE_MONITOR);
 	l->given_up = false;
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct qd_resource *r = &l->resources[i];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What can be asked of a ladder; nothing here changes one. */
+/* What can be asked of a lifecycle; nothing here changes one. */
 #include "base/assert.h"
-#include "group/ladder_internal.h"
+#include "group/lifecycle_internal.h"
 
 const char *qd_resource_state_name(enum qd_resource_state state)
 {
@@ -21,7 +21,7 @@ const char *qd_group_is_name(enum qd_group_is is)
 }
 
 /* Those that a person has stopped, and those that cannot run without them. */
-static uint64_t switched_off(const struct qd_ladder *l)
+static uint64_t switched_off(const struct qd_lifecycle *l)
 {
 	uint64_t off = 0;
 	uint64_t before = 1;
@@ -34,7 +34,7 @@ static uint64_t switched_off(const struct qd_ladder *l)
 	return off;
 }
 
-static struct qd_mono due(const struct qd_ladder *l, uint32_t i)
+static struct qd_mono due(const struct qd_lifecycle *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
 	const bool stopping = r->state == QD_RESOURCE_STOPPING || r->state == QD_RESOURCE_STUCK;
@@ -46,21 +46,21 @@ static struct qd_mono due(const struct qd_ladder *l, uint32_t i)
 	if (l->suspended || (r->state == QD_RESOURCE_ONLINE && r->suspension != QD_SUSPENSION_NONE))
 		return at;
 	if (r->state == QD_RESOURCE_ONLINE)
-		return qd_mono_min(r->look_at, r->check_at);
+		return qd_mono_min(r->looks_alive_at, r->check_at);
 	const bool waits =
 		stopping ? r->verify || !is_needed(l, i) : r->state == QD_RESOURCE_OFFLINE && may_start(l, i);
 	return waits ? qd_mono_min(at, r->next) : at;
 }
 
-struct qd_mono qd_ladder_deadline(const struct qd_ladder *l)
+struct qd_mono qd_lifecycle_deadline(const struct qd_lifecycle *l)
 {
 	struct qd_mono at = QD_NEVER;
-	for (uint32_t i = 0; i < l->count && !l->kept; i++)
+	for (uint32_t i = 0; i < l->count && !l->maintenance; i++)
 		at = qd_mono_min(at, due(l, i));
 	return at;
 }
 
-enum qd_group_is qd_ladder_is(const struct qd_ladder *l)
+enum qd_group_is qd_lifecycle_group_state(const struct qd_lifecycle *l)
 {
 	uint32_t in[QD_RESOURCE_STATE_COUNT] = {0};
 	for (uint32_t i = 0; i < l->count; i++)
@@ -73,7 +73,7 @@ enum qd_group_is qd_ladder_is(const struct qd_ladder *l)
 			return QD_GROUP_IS_STOPPING;
 		return l->given_up ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
 	}
-	if (l->kept && l->adopts && down == l->count)
+	if (l->maintenance && l->adopts && down == l->count)
 		return QD_GROUP_IS_STOPPING; /* it does not run, and a person may start it at any time */
 	if (l->early)
 		return QD_GROUP_IS_RECOVERING;

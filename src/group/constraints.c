@@ -48,7 +48,7 @@ static void put_in_order(struct qd_groups *g)
 static bool lift(struct qd_group_slot *s, struct qd_group_slot *other)
 {
 	const bool after = is_after(s, other);
-	const bool lifts = (after || qd_unit_has(s, other)) && other->priority < s->priority;
+	const bool lifts = (after || qd_colocation_has(s, other)) && other->priority < s->priority;
 	const bool deeper = after && s->level <= other->level;
 	other->priority = lifts ? s->priority : other->priority;
 	s->level = deeper ? other->level + 1 : s->level;
@@ -76,7 +76,7 @@ static void share_classes(struct qd_groups *g)
 		struct qd_group_slot *s = &g->slots[i];
 		for (uint32_t k = 0; is_known(s) && k < g->count; k++) {
 			const struct qd_group_slot *mate = &g->slots[k];
-			if (k != i && !qd_unit_has(s, mate))
+			if (k != i && !qd_colocation_has(s, mate))
 				continue;
 			for (size_t n = 0; n < sizeof(s->alike.bits) / sizeof(s->alike.bits[0]); n++) {
 				s->alike.bits[n] =
@@ -87,7 +87,7 @@ static void share_classes(struct qd_groups *g)
 	}
 }
 
-void qd_relate_configure(struct qd_groups *g)
+void qd_constraint_configure(struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count; i++) {
 		g->slots[i].related = false;
@@ -101,7 +101,7 @@ void qd_relate_configure(struct qd_groups *g)
 				s->related = g->slots[k].related = true;
 			}
 	}
-	qd_unit_configure(g);
+	qd_colocation_configure(g);
 	share_classes(g);
 	lift_all(g);
 	put_in_order(g);
@@ -110,45 +110,46 @@ void qd_relate_configure(struct qd_groups *g)
 static bool is_related(const struct qd_group_slot *s, const struct qd_group_slot *other)
 {
 	return is_apart(s, other) || is_after(s, other) || (is_known(other) && is_after(other, s)) ||
-	       qd_unit_has(s, other) || is_alike(s, other);
+	       qd_colocation_has(s, other) || is_alike(s, other);
 }
 
-bool qd_relate_said(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_constraint_all_reported(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++)
-		if (is_related(s, &g->slots[i]) && !qd_set_contains(g->slots[i].lead.said, g->right.members))
+		if (is_related(s, &g->slots[i]) &&
+		    !qd_set_contains(g->slots[i].plan.reported, g->lease.members))
 			return false;
 	return true;
 }
 
-bool qd_relate_may_be_kept(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_constraint_in_maintenance(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const struct qd_group_lead *l = &s->lead;
-	if (!s->known || s->kept == 0 || !QD_RULE(GROUP_KEPT))
+	const struct qd_group_plan *l = &s->plan;
+	if (!s->known || s->maintenance == 0 || !QD_RULE(GROUP_KEPT))
 		return false;
-	return !qd_set_has(g->right.members, s->kept) ||
-	       (qd_set_has(l->may_run, s->kept) && qd_set_has(l->keeps, s->kept));
+	return !qd_set_has(g->lease.members, s->maintenance) ||
+	       (qd_set_has(l->may_run, s->maintenance) && qd_set_has(l->maintained, s->maintenance));
 }
 
-bool qd_relate_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_constraint_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return qd_relate_may_be_kept(g, s) && (s->lead.may_run & ~qd_set_of(s->kept)) == 0;
+	return qd_constraint_in_maintenance(g, s) && (s->plan.may_run & ~qd_set_of(s->maintenance)) == 0;
 }
 
-uint32_t qd_relate_missing_base(const struct qd_groups *g, const struct qd_group_slot *s)
+uint32_t qd_constraint_missing_base(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
-		const struct qd_group_lead *base = &g->slots[i].lead;
-		if (is_after(s, &g->slots[i]) && !qd_relate_is_left_alone(g, &g->slots[i]) &&
+		const struct qd_group_plan *base = &g->slots[i].plan;
+		if (is_after(s, &g->slots[i]) && !qd_constraint_is_left_alone(g, &g->slots[i]) &&
 		    (base->node == 0 || !qd_set_has(base->online, base->node) || base->leaves))
 			return g->slots[i].id;
 	}
 	return 0;
 }
 
-bool qd_relate_is_based(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_constraint_is_based(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return qd_relate_missing_base(g, s) == 0;
+	return qd_constraint_missing_base(g, s) == 0;
 }
 
 /* Nothing of this changes while groups move: else those that are together would go to and fro. */
@@ -157,37 +158,37 @@ static bool is_hopeless(const struct qd_group_slot *s, const struct qd_group_slo
 	const enum qd_group_why why = (enum qd_group_why)base->shown.why;
 	const bool nowhere = why == QD_WHY_NOBODY || qd_group_is_given_up(why) || why == QD_WHY_APART;
 	return !base->wanted ||
-	       (base->lead.node == 0 && (base->lead.lone || (nowhere && !qd_unit_has(s, base))));
+	       (base->plan.node == 0 && (base->plan.left_behind || (nowhere && !qd_colocation_has(s, base))));
 }
 
-bool qd_relate_will_be_based(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_constraint_will_be_based(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++)
-		if (is_after(s, &g->slots[i]) && !qd_relate_is_left_alone(g, &g->slots[i]) &&
+		if (is_after(s, &g->slots[i]) && !qd_constraint_is_left_alone(g, &g->slots[i]) &&
 		    is_hopeless(s, &g->slots[i]))
 			return false;
 	return true;
 }
 
-bool qd_relate_is_blocked(const struct qd_groups *g, const struct qd_group_slot *s)
+bool qd_constraint_is_blocked(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
 		const struct qd_group_slot *base = &g->slots[i];
-		if (is_after(s, base) && base->lead.node == 0 &&
-		    (base->shown.why == QD_WHY_APART || base->lead.blocked))
+		if (is_after(s, base) && base->plan.node == 0 &&
+		    (base->shown.why == QD_WHY_APART || base->plan.blocked))
 			return true;
 	}
 	return false;
 }
 
-bool qd_relate_is_used(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
+bool qd_constraint_is_used(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
 		const struct qd_group_slot *user = &g->slots[i];
-		if (!is_known(user) || !is_after(user, s) || qd_relate_is_left_alone(g, user))
+		if (!is_known(user) || !is_after(user, s) || qd_constraint_is_left_alone(g, user))
 			continue;
-		if (user->lead.may_run != 0 ||
-		    (!user->lead.inside && !qd_mono_reached(now, g->right.free_at)))
+		if (user->plan.may_run != 0 ||
+		    (!user->plan.inside && !qd_mono_reached(now, g->lease.free_at)))
 			return true;
 	}
 	return false;
@@ -199,81 +200,81 @@ static uint64_t node_set(uint32_t node)
 }
 
 /* What is in maintenance does not go away for anybody. */
-static uint64_t kept_at(const struct qd_group_slot *s)
+static uint64_t maintained_at(const struct qd_group_slot *s)
 {
-	return s->lead.may_run & s->lead.keeps;
+	return s->plan.may_run & s->plan.maintained;
 }
 
-static uint64_t barred_by(const struct qd_group_slot *s, const struct qd_group_slot *other)
+static uint64_t banned_by(const struct qd_group_slot *s, const struct qd_group_slot *other)
 {
 	if (!is_apart(s, other))
 		return 0;
 	if (!comes_before(other, s))
-		return kept_at(other);
-	return kept_at(other) | node_set(other->lead.node) |
-	       (other->lead.blocked ? 0 : node_set(other->lead.target));
+		return maintained_at(other);
+	return maintained_at(other) | node_set(other->plan.node) |
+	       (other->plan.blocked ? 0 : node_set(other->plan.target));
 }
 
-uint64_t qd_relate_barred(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_constraint_banned(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; s->related && i < g->count; i++)
-		nodes |= barred_by(s, &g->slots[i]);
+		nodes |= banned_by(s, &g->slots[i]);
 	return nodes;
 }
 
-uint32_t qd_relate_rival(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node)
+uint32_t qd_constraint_rival(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node)
 {
 	for (uint32_t i = 0; s->related && i < g->count; i++)
-		if (qd_set_has(barred_by(s, &g->slots[i]), node))
+		if (qd_set_has(banned_by(s, &g->slots[i]), node))
 			return g->slots[i].id;
 	return 0;
 }
 
-uint64_t qd_relate_taken(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_constraint_taken(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
 		if (!is_apart(s, other))
 			continue;
-		nodes |= other->lead.stuck;
+		nodes |= other->plan.stuck;
 		if (other->priority >= s->priority)
-			nodes |= node_set(other->lead.node);
+			nodes |= node_set(other->plan.node);
 	}
 	return nodes;
 }
 
-uint64_t qd_relate_used(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_constraint_used(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; s->related && i < g->count; i++)
 		if (is_apart(s, &g->slots[i]))
-			nodes |= g->slots[i].lead.may_run | node_set(g->slots[i].lead.node);
+			nodes |= g->slots[i].plan.may_run | node_set(g->slots[i].plan.node);
 	return nodes;
 }
 
-uint64_t qd_relate_occupied(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_constraint_occupied(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
-		const struct qd_group_lead *other = &g->slots[i].lead;
+		const struct qd_group_plan *other = &g->slots[i].plan;
 		if (is_apart(s, &g->slots[i]))
 			nodes |= (other->may_run & node_set(other->named_node)) | node_set(other->node);
 	}
 	return nodes;
 }
 
-uint64_t qd_relate_expected(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_constraint_expected(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; s->related && i < g->count; i++)
 		if (is_apart(s, &g->slots[i]) && g->slots[i].wanted)
-			nodes |= qd_unit_place(g, &g->slots[i]);
+			nodes |= qd_colocation_place(g, &g->slots[i]);
 	return nodes;
 }
 
-uint64_t qd_relate_alike(const struct qd_groups *g, const struct qd_group_slot *s)
+uint64_t qd_constraint_alike(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
 	for (uint32_t i = 0; s->related && i < g->count; i++) {
@@ -281,8 +282,8 @@ uint64_t qd_relate_alike(const struct qd_groups *g, const struct qd_group_slot *
 		if (!is_alike(s, other))
 			continue;
 		/* Of two that look for a node only one minds the other: else both would change their minds for ever. */
-		const bool goes = other->lead.target != 0 && comes_before(other, s);
-		nodes |= node_set(goes ? other->lead.target : other->lead.node);
+		const bool goes = other->plan.target != 0 && comes_before(other, s);
+		nodes |= node_set(goes ? other->plan.target : other->plan.node);
 	}
 	return nodes;
 }

@@ -2,8 +2,8 @@
 /* The lifecycle of one group on this node: the order in which its resources start and stop, when they are checked,
  * which are restarted in place, and when the group has failed on this node. It knows nothing of nodes, leases or
  * processes: quorum-runner and the simulator execute its requests and report the results. Pure. */
-#ifndef QD_GROUP_LADDER_H
-#define QD_GROUP_LADDER_H
+#ifndef QD_GROUP_LIFECYCLE_H
+#define QD_GROUP_LIFECYCLE_H
 
 #include "base/rand.h"
 #include "base/time.h"
@@ -13,8 +13,8 @@
 #include <stdint.h>
 
 enum {
-	QD_RESOURCES_MAX = 64,			   /* of one group: a mask names them */
-	QD_LADDER_ASKS_MAX = 4 * QD_RESOURCES_MAX, /* of one call: cancel, kill, kill in a hurry, stop */
+	QD_RESOURCES_MAX = 64,			      /* of one group: a mask names them */
+	QD_LIFECYCLE_ASKS_MAX = 4 * QD_RESOURCES_MAX, /* of one call: cancel, kill, kill in a hurry, stop */
 	QD_RESTARTS_MAX = 15, /* a failure more than that is remembered of each resource */
 	QD_WAIT_MS = 5000,    /* at least, from the end of a start that waits to the next one */
 	QD_KILLING_MS =
@@ -25,7 +25,7 @@ enum {
 };
 
 /* Which of the lines that a resource prints are kept. */
-enum qd_output_kept {
+enum qd_output_filter {
 	QD_OUTPUT_ALL = 0,
 	QD_OUTPUT_WARNINGS, /* and errors */
 	QD_OUTPUT_NONE,
@@ -79,7 +79,7 @@ struct qd_resource_rule {
 	uint32_t behind; /* 1: nothing but disks that fence can notice it; all that it needs is so, too */
 	struct qd_span terminate_timeout; /* of the forced stop, where that is more than QD_KILLING_MS */
 	struct qd_reactions on_failure;
-	enum qd_output_kept output;
+	enum qd_output_filter output;
 	struct qd_span standby_interval; /* of the looks where it does not run; 0: none */
 	enum qd_on_quorum_loss on_quorum_loss;
 	enum qd_suspend_by suspend_by; /* follows from that, its type and what it needs */
@@ -113,9 +113,9 @@ enum qd_resource_state {
 enum qd_resource_do {
 	QD_DO_NONE = 0,
 	QD_DO_START,
-	QD_DO_STOP,   /* and see to it that nothing is left behind; may be asked for what does not run */
-	QD_DO_LOOK,   /* the quick check */
-	QD_DO_CHECK,  /* the thorough one; after a stop the proof that it has stopped */
+	QD_DO_STOP,	   /* and see to it that nothing is left behind; may be asked for what does not run */
+	QD_DO_LOOKS_ALIVE, /* the quick check */
+	QD_DO_CHECK,	   /* the thorough one; after a stop the proof that it has stopped */
 	QD_DO_CANCEL, /* kill the check that is under way, which is its answer, and not what it looks at */
 	QD_DO_END, /* kill what is under way for it, and whatever runs of it; the answer is that of what was under way,
 		      * none when nothing was */
@@ -166,7 +166,7 @@ struct qd_resource {
 	struct qd_mono failures[QD_RESTARTS_MAX + 1]; /* the newest last */
 	struct qd_mono busy_by;			      /* what is under way takes too long from here on */
 	struct qd_mono next;			      /* another start, stop, or proof, not before this */
-	struct qd_mono look_at;
+	struct qd_mono looks_alive_at;
 	struct qd_mono check_at;
 	struct qd_mono stop_by; /* STOPPING: killed from here on, STUCK after terminate_timeout */
 };
@@ -215,12 +215,12 @@ struct qd_ties {
 	bool after; /* it runs only while others are: after a suspension its next start is asked for */
 };
 
-struct qd_ladder {
+struct qd_lifecycle {
 	uint32_t count;
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	struct qd_resource resources[QD_RESOURCES_MAX];
 	bool wanted;
-	bool kept;	  /* in maintenance: nothing is done for it */
+	bool maintenance; /* in maintenance: nothing is done for it */
 	bool adopts;	  /* not all of it was looked at yet, and what runs shall stay */
 	bool unconfirmed; /* maintenance has ended, and no order has said since that the group belongs here */
 	bool ordered;	  /* a start was */
@@ -229,7 +229,7 @@ struct qd_ladder {
 	bool open;	  /* a start that has to be asked for is granted, until it is online again */
 	bool needs_token; /* it has gained a disk since its last order to start */
 	bool early;	  /* only what is behind a disk starts */
-	uint64_t held;	  /* resources that stay down until there are others, qd_ladder_renew() */
+	uint64_t held;	  /* resources that stay down until there are others, qd_lifecycle_renew() */
 	bool hurried;	  /* until all is down, nobody is asked politely, and nothing starts */
 	bool given_up;	  /* here: `culprit` failed too often */
 	bool suspended;	  /* what is online is held harmless: nothing is started, stopped or checked */
@@ -239,92 +239,95 @@ struct qd_ladder {
 	struct qd_blame blame;
 	struct qd_rand rand; /* checks do not all come at once */
 	uint32_t ask_count;
-	struct qd_resource_ask asks[QD_LADDER_ASKS_MAX]; /* of the last call, in order */
+	struct qd_resource_ask asks[QD_LIFECYCLE_ASKS_MAX]; /* of the last call, in order */
 };
 
 /* Everything may run, until a check of each resource has said otherwise: what does is stopped. */
-void qd_ladder_init(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
-		    struct qd_mono now);
+void qd_lifecycle_init(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count,
+		       uint64_t seed, struct qd_mono now);
 
 /* Nothing is checked, and so nothing is stopped: see qd_table_asks(). */
-static inline void qd_ladder_rest(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count)
+static inline void qd_lifecycle_rest(struct qd_lifecycle *l, const struct qd_resource_rule *rules,
+				     uint32_t count)
 {
-	qd_ladder_init(l, rules, count, 0, QD_MONO_ZERO);
+	qd_lifecycle_init(l, rules, count, 0, QD_MONO_ZERO);
 	l->ask_count = 0;
 	for (uint32_t i = 0; i < count; i++)
 		l->resources[i] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
 }
 
-/* As qd_ladder_init(), for one in maintenance: what runs is left alone. */
-void qd_ladder_adopt(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count, uint64_t seed,
-		     struct qd_mono now);
+/* As qd_lifecycle_init(), for one in maintenance: what runs is left alone. */
+void qd_lifecycle_adopt(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count,
+			uint64_t seed, struct qd_mono now);
 /* Leave it alone from now on, or care for it again: then everything that runs is checked first, and nothing starts before
- * qd_ladder_confirm() or a start. Another node may have the group by then. */
-void qd_ladder_keep(struct qd_ladder *l, bool kept, struct qd_mono now);
+ * qd_lifecycle_confirm() or a start. Another node may have the group by then. */
+void qd_lifecycle_set_maintenance(struct qd_lifecycle *l, bool kept, struct qd_mono now);
 /* What runs of it goes on under a token. Where others use the group, what is missing still waits for a start. */
-void qd_ladder_confirm(struct qd_ladder *l, struct qd_mono now);
+void qd_lifecycle_confirm(struct qd_lifecycle *l, struct qd_mono now);
 
 /* Other resources are to come: these of the present ones stop for that, with what needs them. The rest goes on. */
-void qd_ladder_hold(struct qd_ladder *l, uint64_t resources, struct qd_mono now);
-bool qd_ladder_has_room(const struct qd_ladder *l); /* they are down */
+void qd_lifecycle_hold(struct qd_lifecycle *l, uint64_t resources, struct qd_mono now);
+bool qd_lifecycle_has_room(const struct qd_lifecycle *l); /* they are down */
 /* `l` goes on with other resources than `old`, whose held ones are down: with each as that one of the old ones that `from`
  * says; QD_RESOURCES_MAX: it is new, and may run until a check has said otherwise. */
-void qd_ladder_renew(struct qd_ladder *l, const struct qd_ladder *old, const struct qd_resource_rule *rules,
-		     const uint32_t *from, uint32_t count, struct qd_mono now);
+void qd_lifecycle_renew(struct qd_lifecycle *l, const struct qd_lifecycle *old,
+			const struct qd_resource_rule *rules, const uint32_t *from, uint32_t count,
+			struct qd_mono now);
 
-/* After qd_ladder_renew(): a new one is a disk, which may carry a later token of another group. It is WAITING for a start. */
-void qd_ladder_gain_disk(struct qd_ladder *l);
+/* After qd_lifecycle_renew(): a new one is a disk, which may carry a later token of another group. It is WAITING for a start. */
+void qd_lifecycle_gain_disk(struct qd_lifecycle *l);
 
-void qd_ladder_tie(struct qd_ladder *l, struct qd_ties ties);
+void qd_lifecycle_tie(struct qd_lifecycle *l, struct qd_ties ties);
 
 /* Bring it online; one that is WAITING goes on. Failures that led to its being given up are forgotten; others count on. */
-void qd_ladder_start(struct qd_ladder *l, struct qd_mono now);
-/* The same for what is behind a disk; qd_ladder_start() goes on from there. */
-void qd_ladder_recover(struct qd_ladder *l, struct qd_mono now);
+void qd_lifecycle_start(struct qd_lifecycle *l, struct qd_mono now);
+/* The same for what is behind a disk; qd_lifecycle_start() goes on from there. */
+void qd_lifecycle_recover(struct qd_lifecycle *l, struct qd_mono now);
 /* What is suspended is killed: it never runs again. */
-void qd_ladder_stop(struct qd_ladder *l, struct qd_mono now);
+void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now);
 /* The lease is over. A group that is at rest, and of which all that runs can be, is suspended; any other one is stopped, and
  * so is one whose suspension fails or lasts QD_SUSPENDED_MAX_MS. */
-void qd_ladder_suspend(struct qd_ladder *l, struct qd_mono now);
+void qd_lifecycle_suspend(struct qd_lifecycle *l, struct qd_mono now);
 /* There is a lease again, and nobody else was given the group. One that was stopped meanwhile stays so. */
-void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now);
+void qd_lifecycle_resume(struct qd_lifecycle *l, struct qd_mono now);
 /* Its disks are lost, and another node is to have it. What can be suspended is, and is then killed; the rest is stopped. */
-void qd_ladder_evict(struct qd_ladder *l, struct qd_mono now);
+void qd_lifecycle_evict(struct qd_lifecycle *l, struct qd_mono now);
 /* The last moments of this lease begin then; QD_NEVER: it has none. A lease that is renewed never gets so short. */
-struct qd_mono qd_ladder_quiet_at(struct qd_mono begin_stop, struct qd_mono stopped_by);
+struct qd_mono qd_lifecycle_quiet_at(struct qd_mono begin_stop, struct qd_mono stopped_by);
 /* No check begins in them: while its process enters a cgroup, the kernel lets nobody freeze or fork. */
-void qd_ladder_defer_checks(struct qd_ladder *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
-			    struct qd_mono now);
+void qd_lifecycle_defer_checks(struct qd_lifecycle *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
+			       struct qd_mono now);
 /* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. What is behind a
  * fenced disk keeps its own time. */
-void qd_ladder_hurry(struct qd_ladder *l, struct qd_mono now);
+void qd_lifecycle_hurry(struct qd_lifecycle *l, struct qd_mono now);
 
-/* What was asked for a resource is over. `mishap` counts where that is a failure. */
-void qd_ladder_done(struct qd_ladder *l, uint32_t resource, enum qd_resource_did did, struct qd_mishap mishap,
-		    struct qd_mono now);
+/* What was asked for a resource is over. `fault` counts where that is a failure. */
+void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resource_did did,
+		       struct qd_fault fault, struct qd_mono now);
 /* It was noticed to have ended by itself: as a check that failed. */
-void qd_ladder_ended(struct qd_ladder *l, uint32_t resource, struct qd_mono now);
+void qd_lifecycle_ended(struct qd_lifecycle *l, uint32_t resource, struct qd_mono now);
 /* A person fails it, or forgets its failures. */
-void qd_ladder_fail(struct qd_ladder *l, uint32_t resource, struct qd_mono now);
-void qd_ladder_reset(struct qd_ladder *l, uint32_t resource, struct qd_mono now);
+void qd_lifecycle_fail(struct qd_lifecycle *l, uint32_t resource, struct qd_mono now);
+void qd_lifecycle_reset(struct qd_lifecycle *l, uint32_t resource, struct qd_mono now);
 
 /* Of a group that is FAILED: so many things may speak against its start; QD_PROBE_REFUSES: one does, or the check that has
  * failed still does. With fewer than before the cause is gone, and it is OFFLINE. */
-void qd_ladder_probed(struct qd_ladder *l, uint32_t objections, struct qd_mono now);
+void qd_lifecycle_probed(struct qd_lifecycle *l, uint32_t objections, struct qd_mono now);
 /* At most so many of these resources are checked at the next look. How many are. */
-uint32_t qd_ladder_check_now(struct qd_ladder *l, uint64_t resources, uint32_t most, struct qd_mono now);
+uint32_t qd_lifecycle_check_now(struct qd_lifecycle *l, uint64_t resources, uint32_t most,
+				struct qd_mono now);
 
-/* Time has passed; to be called at qd_ladder_deadline(), late is legal. Every call empties `asks` first. */
-void qd_ladder_look(struct qd_ladder *l, struct qd_mono now);
-struct qd_mono qd_ladder_deadline(const struct qd_ladder *l);
+/* Time has passed; to be called at qd_lifecycle_deadline(), late is legal. Every call empties `asks` first. */
+void qd_lifecycle_poll(struct qd_lifecycle *l, struct qd_mono now);
+struct qd_mono qd_lifecycle_deadline(const struct qd_lifecycle *l);
 
 /* A suspension changes nothing of this. */
-enum qd_group_is qd_ladder_is(const struct qd_ladder *l);
+enum qd_group_is qd_lifecycle_group_state(const struct qd_lifecycle *l);
 /* Another node may start the group, and that stays so until it is started or resumed here. */
-bool qd_ladder_is_harmless(const struct qd_ladder *l);
+bool qd_lifecycle_is_harmless(const struct qd_lifecycle *l);
 /* It is harmless, and evicted, or stuck after all was tried that can be: nobody has to wait for it. */
-bool qd_ladder_is_abandoned(const struct qd_ladder *l);
-enum qd_group_pause qd_ladder_pause(const struct qd_ladder *l);
+bool qd_lifecycle_is_abandoned(const struct qd_lifecycle *l);
+enum qd_group_pause qd_lifecycle_pause(const struct qd_lifecycle *l);
 
 const char *qd_resource_state_name(enum qd_resource_state state);
 const char *qd_group_is_name(enum qd_group_is is);

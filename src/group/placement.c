@@ -7,23 +7,23 @@
 static uint64_t candidates(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t pardoned)
 {
 	const uint64_t owners = QD_RULE(GROUP_OWNERS) ? s->owners : qd_set_all();
-	const uint64_t barred = s->lead.barred & ~pardoned;
-	return s->failovers.held ? 0 : g->right.members & owners & ~g->right.paused & ~barred;
+	const uint64_t banned = s->plan.banned & ~pardoned;
+	return s->failovers.held ? 0 : g->lease.members & owners & ~g->lease.paused & ~banned;
 }
 
 uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const uint64_t here = s->lead.node != 0 ? qd_set_of(s->lead.node) : 0;
-	const uint64_t barred = qd_relate_barred(g, s);
-	const uint64_t stays = here & s->owners & ~s->lead.barred;
-	const uint64_t open = ~qd_relate_taken(g, s) & ~barred;
-	const uint64_t may = (candidates(g, s, 0) & open) | (stays & ~barred);
-	return may != 0 ? qd_evict_filter(&s->lead, may) : candidates(g, s, qd_ban_last_resort(s)) & open;
+	const uint64_t here = s->plan.node != 0 ? qd_set_of(s->plan.node) : 0;
+	const uint64_t banned = qd_constraint_banned(g, s);
+	const uint64_t stays = here & s->owners & ~s->plan.banned;
+	const uint64_t open = ~qd_constraint_taken(g, s) & ~banned;
+	const uint64_t may = (candidates(g, s, 0) & open) | (stays & ~banned);
+	return may != 0 ? qd_evict_filter(&s->plan, may) : candidates(g, s, qd_ban_last_resort(s)) & open;
 }
 
-static struct qd_unit unit_of(const struct qd_groups *g, const struct qd_group_slot *s)
+static struct qd_colocation colocation_of(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->related ? qd_unit_of(g, s) : (struct qd_unit){qd_place_alone(g, s), s};
+	return s->related ? qd_colocation_of(g, s) : (struct qd_colocation){qd_place_alone(g, s), s};
 }
 
 bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -33,7 +33,7 @@ bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *
 
 uint64_t qd_place_others(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return unit_of(g, s).may & ~(s->lead.node != 0 ? qd_set_of(s->lead.node) : 0);
+	return colocation_of(g, s).may & ~(s->plan.node != 0 ? qd_set_of(s->plan.node) : 0);
 }
 
 /* Its place among the preferred ones; as many as there are: it is none of them. */
@@ -58,7 +58,7 @@ static uint32_t load_of(const struct qd_groups *g, uint32_t node)
 {
 	uint32_t count = 0;
 	for (uint32_t i = 0; i < g->count; i++)
-		count += g->slots[i].lead.node == node ? 1 : 0;
+		count += g->slots[i].plan.node == node ? 1 : 0;
 	return count;
 }
 
@@ -94,7 +94,7 @@ static uint32_t drawn(const struct qd_group_slot *s, uint64_t may)
 	return best;
 }
 
-bool qd_place_ends_in_lot(const struct qd_group_slot *s, uint64_t nodes)
+bool qd_place_ends_in_random(const struct qd_group_slot *s, uint64_t nodes)
 {
 	uint64_t unlisted = s->owners & nodes;
 	for (uint32_t i = 0; i < QD_OWNERS_MAX && s->preferred[i] != 0; i++)
@@ -103,9 +103,9 @@ bool qd_place_ends_in_lot(const struct qd_group_slot *s, uint64_t nodes)
 }
 
 /* Where the first one is, or goes. 0: that is not known yet. */
-static uint32_t follow(const struct qd_unit *unit)
+static uint32_t follow(const struct qd_colocation *unit)
 {
-	const struct qd_group_lead *first = &unit->first->lead;
+	const struct qd_group_plan *first = &unit->first->plan;
 	if (first->node != 0 && qd_set_has(unit->may, first->node))
 		return first->node;
 	return qd_set_has(unit->may, first->target) ? first->target : 0;
@@ -118,8 +118,8 @@ static uint64_t rather_not(uint64_t may, uint64_t nodes)
 
 static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t left)
 {
-	const struct qd_group_lead *l = &s->lead;
-	const struct qd_unit unit = unit_of(g, s);
+	const struct qd_group_plan *l = &s->plan;
+	const struct qd_colocation unit = colocation_of(g, s);
 	uint64_t may = unit.may;
 	if (may != 0 && unit.first != s)
 		return follow(&unit);
@@ -133,18 +133,18 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 	if (qd_set_has(l->gave_up, l->from)) /* each owner has its turn before one has a second */
 		may = rather_not(may, s->failovers.lifted);
 	/* Nobody has to make room where that can be avoided. */
-	may = rather_not(rather_not(may, qd_relate_occupied(g, s)), qd_relate_expected(g, s));
-	may = rather_not(may, qd_relate_alike(g, s));
+	may = rather_not(rather_not(may, qd_constraint_occupied(g, s)), qd_constraint_expected(g, s));
+	may = rather_not(may, qd_constraint_alike(g, s));
 	/* After a failure the next one of the list, so that it does not come back to where it has just failed. */
 	const uint32_t next = l->from != 0 ? listed(s, may, rank_of(s, l->from) + 1) : 0;
-	const bool ends = l->from != 0 && qd_place_ends_in_lot(s, g->right.nodes);
+	const bool ends = l->from != 0 && qd_place_ends_in_random(s, g->lease.nodes);
 	const uint32_t first = next != 0 || ends ? next : listed(s, may, 0);
 	return first != 0 ? first : s->random_seed != 0 ? drawn(s, may) : idlest(g, may);
 }
 
 uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return choose(g, s, s->lead.left);
+	return choose(g, s, s->plan.left);
 }
 
 /* A node that it prefers has come, and this is the hour for going there. Nobody has to make room for that. */
@@ -152,47 +152,48 @@ static bool goes_back(const struct qd_groups *g, const struct qd_group_slot *s, 
 {
 	/* Not to one of its class, even if one is beside it now: that one may run after it, and stop for the move, which
 	 * would end the reason for it, again and again. */
-	const uint64_t taken = qd_relate_used(g, s) | qd_relate_expected(g, s) | qd_relate_alike(g, s);
+	const uint64_t taken =
+		qd_constraint_used(g, s) | qd_constraint_expected(g, s) | qd_constraint_alike(g, s);
 	const uint32_t better = listed(s, others & s->came & ~taken, 0);
 	const bool rests = s->shown.is == QD_GROUP_IS_ONLINE;
 	return rests && (s->failback >> g->hour & 1) != 0 && better != 0 &&
-	       rank_of(s, better) < rank_of(s, s->lead.node);
+	       rank_of(s, better) < rank_of(s, s->plan.node);
 }
 
 /* Another instance of its farm is online, on a node that is not drained. */
 static bool farm_goes_on(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const uint64_t drained = g->drained & g->right.paused;
+	const uint64_t drained = g->drained & g->lease.paused;
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
-		const uint64_t up = QD_RULE(GROUP_FARM_WHOLE) ? other->lead.whole : other->lead.online;
-		if (other->known && other->farm == s->farm && qd_set_has(up & ~drained, other->lead.node))
+		const uint64_t up = QD_RULE(GROUP_FARM_WHOLE) ? other->plan.whole : other->plan.online;
+		if (other->known && other->farm == s->farm && qd_set_has(up & ~drained, other->plan.node))
 			return true;
 	}
 	return false;
 }
 
-static bool is_moved(const struct qd_group_lead *l, uint64_t others)
+static bool is_moved(const struct qd_group_plan *l, uint64_t others)
 {
 	return l->moving == QD_ANYWHERE ? others != 0 : l->moving != l->node && qd_set_has(others, l->moving);
 }
 
 bool qd_place_is_moved(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return is_moved(&s->lead, qd_place_others(g, s));
+	return is_moved(&s->plan, qd_place_others(g, s));
 }
 
 uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const struct qd_group_lead *l = &s->lead;
+	const struct qd_group_plan *l = &s->plan;
 	const uint64_t here = qd_set_of(l->node);
-	const struct qd_unit unit = unit_of(g, s);
+	const struct qd_colocation unit = colocation_of(g, s);
 	if (!s->known || !s->wanted || (unit.may & here) == 0)
 		return 0;
 	if (unit.first != s) /* it stays until that one knows where to */
 		return follow(&unit) != 0 ? follow(&unit) : l->node;
 	const uint64_t others = qd_place_others(g, s);
-	const bool drains = (g->drained & g->right.paused & here) != 0;
+	const bool drains = (g->drained & g->lease.paused & here) != 0;
 	if (drains && s->farm != 0 && (farm_goes_on(g, s) || !QD_RULE(GROUP_FARM_LAST)))
 		return 0;
 	const bool drained = drains && others != 0;
@@ -201,14 +202,14 @@ uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s
 
 void qd_place_note(struct qd_groups *g)
 {
-	const uint64_t able = g->right.members & ~g->right.paused;
-	if (g->right.members == 0 || able == g->able)
+	const uint64_t able = g->lease.members & ~g->lease.paused;
+	if (g->lease.members == 0 || able == g->able)
 		return;
 	/* Who has just come itself knows nothing of the others. */
 	const uint64_t came = g->seen ? able & ~g->able : able & qd_set_of(g->node_id);
 	for (uint32_t i = 0; i < g->count; i++)
 		g->slots[i].came |= came;
-	qd_unit_forget_moves(g);
+	qd_colocation_forget_moves(g);
 	g->able = able;
 	g->seen = true;
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A group whose lease is over: its resources are made harmless side by side, and resumed in the order in which they start
  * (docs/internals/scheduler.md, "When the lease ends"). */
-#include "group/ladder_internal.h"
+#include "group/lifecycle_internal.h"
 
 /* A start or a stop that is under way has effects which nobody can hold back. */
-static bool can_suspend(const struct qd_ladder *l)
+static bool can_suspend(const struct qd_lifecycle *l)
 {
 	for (uint32_t i = 0; i < l->count; i++) {
 		const bool online = l->resources[i].state == QD_RESOURCE_ONLINE;
@@ -15,17 +15,17 @@ static bool can_suspend(const struct qd_ladder *l)
 	return l->wanted && !l->given_up && !l->adopts && !l->early;
 }
 
-void qd_ladder_suspend(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_suspend(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->kept || l->suspended)
+	if (l->maintenance || l->suspended)
 		return;
 	l->wanted = l->suspended = can_suspend(l);
 	l->suspended_until = qd_mono_add(now, qd_span_ms(QD_SUSPENDED_MAX_MS));
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_resume(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
 	if (l->suspended && l->ties.after && QD_RULE(RESUME_WAITS)) {
@@ -33,16 +33,16 @@ void qd_ladder_resume(struct qd_ladder *l, struct qd_mono now)
 		l->open = false;
 	}
 	l->suspended = false;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
 
-void qd_ladder_evict(struct qd_ladder *l, struct qd_mono now)
+void qd_lifecycle_evict(struct qd_lifecycle *l, struct qd_mono now)
 {
-	l->evicted = !l->kept;
-	qd_ladder_stop(l, now);
+	l->evicted = !l->maintenance;
+	qd_lifecycle_stop(l, now);
 }
 
-struct qd_mono qd_ladder_quiet_at(struct qd_mono begin_stop, struct qd_mono stopped_by)
+struct qd_mono qd_lifecycle_quiet_at(struct qd_mono begin_stop, struct qd_mono stopped_by)
 {
 	enum { LAST_PART = 6 }; /* of the time to stop, which is about R */
 	if (qd_mono_is_never(stopped_by) || !qd_mono_before(begin_stop, stopped_by))
@@ -51,34 +51,34 @@ struct qd_mono qd_ladder_quiet_at(struct qd_mono begin_stop, struct qd_mono stop
 	return (struct qd_mono){begin_stop.ns > quiet_ns ? begin_stop.ns - quiet_ns : 0};
 }
 
-void qd_ladder_defer_checks(struct qd_ladder *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
-			    struct qd_mono now)
+void qd_lifecycle_defer_checks(struct qd_lifecycle *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
+			       struct qd_mono now)
 {
 	if (qd_mono_reached(now, begin_stop) ||
-	    !qd_mono_reached(now, qd_ladder_quiet_at(begin_stop, stopped_by)))
+	    !qd_mono_reached(now, qd_lifecycle_quiet_at(begin_stop, stopped_by)))
 		return;
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct qd_resource *r = &l->resources[i];
 		if (r->state != QD_RESOURCE_ONLINE)
 			continue;
-		r->look_at = qd_mono_max(r->look_at, begin_stop);
+		r->looks_alive_at = qd_mono_max(r->looks_alive_at, begin_stop);
 		r->check_at = qd_mono_max(r->check_at, begin_stop);
 	}
 }
 
 /* True: a check is under way. */
-static bool recall_check(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+static bool recall_check(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
-	const bool checks = r->busy == QD_DO_LOOK || r->busy == QD_DO_CHECK;
+	const bool checks = r->busy == QD_DO_LOOKS_ALIVE || r->busy == QD_DO_CHECK;
 	if (checks && !r->recalled) {
 		r->recalled = true;
-		qd_ladder_ask(l, i, QD_DO_CANCEL, now);
+		qd_lifecycle_ask(l, i, QD_DO_CANCEL, now);
 	}
 	return checks;
 }
 
-bool qd_suspension_evict(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool able = l->rules[i].suspend_by != QD_SUSPEND_NEVER && !is_fenced(l, i);
@@ -88,11 +88,11 @@ bool qd_suspension_evict(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 	if (recall_check(l, i, now))
 		return true;
 	r->suspension = QD_SUSPENSION_PARTIAL;
-	qd_ladder_ask(l, i, QD_DO_SUSPEND, now);
+	qd_lifecycle_ask(l, i, QD_DO_SUSPEND, now);
 	return false;
 }
 
-bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
+bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool held = r->suspension != QD_SUSPENSION_NONE;
@@ -100,12 +100,12 @@ bool qd_suspension_think(struct qd_ladder *l, uint32_t i, struct qd_mono now)
 		return true;
 	if (r->busy == QD_DO_NONE && (l->suspended ? !held : held && needs_serve(l, i))) {
 		r->suspension = QD_SUSPENSION_PARTIAL;
-		qd_ladder_ask(l, i, l->suspended ? QD_DO_SUSPEND : QD_DO_RESUME, now);
+		qd_lifecycle_ask(l, i, l->suspended ? QD_DO_SUSPEND : QD_DO_RESUME, now);
 	}
 	return l->suspended || held;
 }
 
-void qd_suspension_done(struct qd_ladder *l, uint32_t i, bool good)
+void qd_suspension_done(struct qd_lifecycle *l, uint32_t i, bool good)
 {
 	struct qd_resource *r = &l->resources[i];
 	if (good || is_fenced(l, i) || !QD_RULE(SUSPEND_PROVED)) {
@@ -117,7 +117,7 @@ void qd_suspension_done(struct qd_ladder *l, uint32_t i, bool good)
 }
 
 /* The start of a disk takes it from its owner. */
-static bool is_harmless(const struct qd_ladder *l, uint32_t i)
+static bool is_harmless(const struct qd_lifecycle *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];
 	if (!may_run(l, i) || r->suspension == QD_SUSPENSION_PROVED || is_dying(l, i))
@@ -125,7 +125,7 @@ static bool is_harmless(const struct qd_ladder *l, uint32_t i)
 	return is_fenced(l, i) && r->busy != QD_DO_START;
 }
 
-bool qd_ladder_is_harmless(const struct qd_ladder *l)
+bool qd_lifecycle_is_harmless(const struct qd_lifecycle *l)
 {
 	for (uint32_t i = 0; i < l->count; i++)
 		if (!is_harmless(l, i))
@@ -133,20 +133,20 @@ bool qd_ladder_is_harmless(const struct qd_ladder *l)
 	return l->suspended || !l->wanted || l->given_up;
 }
 
-bool qd_ladder_is_abandoned(const struct qd_ladder *l)
+bool qd_lifecycle_is_abandoned(const struct qd_lifecycle *l)
 {
 	bool stuck = false;
 	if (l->evicted) /* its file systems can write nothing */
-		return qd_ladder_is_harmless(l) || !QD_RULE(EVICT_HARMLESS);
+		return qd_lifecycle_is_harmless(l) || !QD_RULE(EVICT_HARMLESS);
 	for (uint32_t i = 0; i < l->count; i++) {
 		stuck = stuck || l->resources[i].state == QD_RESOURCE_STUCK;
 		if (may_run(l, i) && l->resources[i].state != QD_RESOURCE_STUCK && !is_needed(l, i))
 			return false; /* a file system gets its time to write what it has */
 	}
-	return stuck && qd_ladder_is_harmless(l);
+	return stuck && qd_lifecycle_is_harmless(l);
 }
 
-enum qd_group_pause qd_ladder_pause(const struct qd_ladder *l)
+enum qd_group_pause qd_lifecycle_pause(const struct qd_lifecycle *l)
 {
 	if (l->suspended)
 		return QD_PAUSE_SUSPENDED;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "group/ladder_state.h"
+#include "group/lifecycle_state.h"
 
-#include "group/ladder_internal.h"
+#include "group/lifecycle_internal.h"
 
-void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out)
+void qd_lifecycle_save(const struct qd_lifecycle *l, struct qd_lifecycle_state *out)
 {
-	*out = (struct qd_ladder_state){
+	*out = (struct qd_lifecycle_state){
 		.wanted = l->wanted,
 		.open = l->open && !l->needs_token,
 		.early = l->early,
@@ -25,14 +25,15 @@ void qd_ladder_save(const struct qd_ladder *l, struct qd_ladder_state *out)
 	}
 }
 
-bool qd_ladder_is_settled(const struct qd_ladder *l)
+bool qd_lifecycle_is_settled(const struct qd_lifecycle *l)
 {
-	struct qd_ladder_state state;
-	qd_ladder_save(l, &state);
-	return l->kept || !state.wanted || state.held == state.proved; /* nothing changes in maintenance */
+	struct qd_lifecycle_state state;
+	qd_lifecycle_save(l, &state);
+	return l->maintenance || !state.wanted ||
+	       state.held == state.proved; /* nothing changes in maintenance */
 }
 
-static struct qd_resource resource_of(const struct qd_ladder_state *state, uint32_t i, struct qd_mono now)
+static struct qd_resource resource_of(const struct qd_lifecycle_state *state, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource r = {.given_up = (state->given_up & bit(i)) != 0, .stop_by = QD_NEVER};
 	if ((state->down & bit(i)) != 0 || ((state->online & bit(i)) == 0 && !QD_RULE(ADOPT_UNSETTLED))) {
@@ -41,7 +42,7 @@ static struct qd_resource resource_of(const struct qd_ladder_state *state, uint3
 		return r;
 	}
 	r.state = (state->online & bit(i)) != 0 ? QD_RESOURCE_ONLINE : QD_RESOURCE_STOPPING;
-	r.look_at = r.check_at = now;
+	r.looks_alive_at = r.check_at = now;
 	if ((state->stuck & bit(i)) != 0) { /* it is killed again at once */
 		r.state = QD_RESOURCE_STUCK;
 		r.killed = true;
@@ -52,11 +53,11 @@ static struct qd_resource resource_of(const struct qd_ladder_state *state, uint3
 	return r;
 }
 
-void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules, uint32_t count,
-		       const struct qd_ladder_state *state, struct qd_ties ties, struct qd_mono now)
+void qd_lifecycle_restore(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count,
+			  const struct qd_lifecycle_state *state, struct qd_ties ties, struct qd_mono now)
 {
 	bool rests = true;
-	qd_ladder_rest(l, rules, count);
+	qd_lifecycle_rest(l, rules, count);
 	for (uint32_t i = 0; i < count; i++) {
 		l->resources[i] = resource_of(state, i, now);
 		l->culprit = l->resources[i].given_up ? i : l->culprit;
@@ -71,5 +72,5 @@ void qd_ladder_restore(struct qd_ladder *l, const struct qd_resource_rule *rules
 	l->given_up = state->failed;
 	l->suspended = state->suspended;
 	l->suspended_until = state->suspended_until;
-	qd_ladder_think(l, now);
+	qd_lifecycle_tick(l, now);
 }
