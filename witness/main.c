@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-witnessd: options, rights; then the server. */
-#include "os/say.h"
+#include "os/print.h"
 #include "quorumd/errors.h"
 #include "witness/log.h"
 #include "witness/server.h"
@@ -200,7 +200,7 @@ static int check(const char *dir)
 	}
 	for (uint32_t i = 0; i < keys.bad && i < QD_KEYS_MESSAGES; i++)
 		qd_log(QD_LOG_ERROR, "%s", keys.why[i]);
-	qd_say(stdout, "%s: %u clusters, %u key files that cannot be used", dir, keys.count, keys.bad);
+	qd_print(stdout, "%s: %u clusters, %u key files that cannot be used", dir, keys.count, keys.bad);
 	const uint32_t bad = keys.bad;
 	qd_keys_free(&keys);
 	return bad == 0 ? 0 : -QD_ERR_CONFIG;

@@ -405,7 +405,7 @@ int qd_server_run(struct qd_server *s)
 	while (!s->stop) {
 		if (s->merging && qd_loop_arm(&s->loop, qd_clock_now()) != 0)
 			return -1;
-		const int rc = qd_loop_turn(&s->loop);
+		const int rc = qd_loop_step(&s->loop);
 		if (rc != 0)
 			return fail("event loop", -rc);
 		if (s->merging)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumd: options, configuration, memory and priority; then the shell. */
 #include "os/program.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "conf/conf.h"
 #include "quorumd/errors.h"
 #include "conf/check/machine.h"
@@ -63,7 +63,7 @@ static int check(const char *file, bool online)
 	if (rc == 0)
 		rc = qd_machine_check(file, &conf, online);
 	if (rc == 0)
-		qd_say(stdout, "%s: valid", file);
+		qd_print(stdout, "%s: valid", file);
 	return rc;
 }
 
@@ -104,7 +104,7 @@ static void raise_priority(void)
  * later, and the one for a state directory that is another user's. The runner was started before and keeps all. */
 static void drop_privileges(void)
 {
-	if (!qd_program_keep_rights(1u << CAP_IPC_LOCK | 1u << CAP_DAC_OVERRIDE))
+	if (!qd_program_keep_capabilities(1u << CAP_IPC_LOCK | 1u << CAP_DAC_OVERRIDE))
 		complain("capset", "no capability is dropped");
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
 		complain("prctl", "secrets may end in a core dump");

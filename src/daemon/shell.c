@@ -270,7 +270,7 @@ int qd_shell_run(struct qd_shell *s)
 			wake = s->now;
 		int rc = qd_loop_arm(&s->loop, qd_mono_min(wake, qd_shell_say_alive(s)));
 		if (rc == 0)
-			rc = qd_loop_turn(&s->loop);
+			rc = qd_loop_step(&s->loop);
 		if (rc < 0) {
 			qd_shell_say(s, QD_LEVEL_ERROR, "the event loop fails: %s", strerrordesc_np(-rc));
 			return -QD_ERR_IO;
@@ -382,7 +382,7 @@ static void rest(struct qd_shell *s)
 	for (s->now = qd_clock_now(); !s->shutting_down && qd_mono_before(s->now, again);
 	     s->now = qd_clock_now()) {
 		if (qd_loop_arm(&s->loop, qd_mono_min(again, qd_shell_say_alive(s))) < 0 ||
-		    qd_loop_turn(&s->loop) < 0)
+		    qd_loop_step(&s->loop) < 0)
 			return;
 		s->queue_count = 0; /* of the runner, to nobody */
 	}

@@ -22,8 +22,8 @@ struct qd_runner_link {
 	void (*on_watchdog)(void *context, int fd, struct qd_span timeout);
 	bool (*has_room)(void *context); /* for another message; else they wait in the socket. NULL: always */
 	void *context;
-	char claim[QD_CLAIM_NAME_MAX]; /* of its runner, on this machine */
-	const char *reset;	       /* where it may ask the kernel to reset this machine; "": nowhere */
+	char claim[QD_PROCESS_LOCK_NAME_MAX]; /* of its runner, on this machine */
+	const char *reset; /* where it may ask the kernel to reset this machine; "": nowhere */
 	bool has_spoken;
 	bool started; /* it was told to start something, or has taken something over */
 	/* private */

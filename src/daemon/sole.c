@@ -11,12 +11,12 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-void qd_sole_name(const char *role, const struct qd_conf *conf, char to[QD_CLAIM_NAME_MAX])
+void qd_sole_name(const char *role, const struct qd_conf *conf, char to[QD_PROCESS_LOCK_NAME_MAX])
 {
 	uint8_t machine[QD_QDISK_ID_BYTES] = {0}, boot[QD_QDISK_ID_BYTES];
 	char unread[QD_SOLE_WHY_MAX];
 	(void)qd_identity_read(conf, machine, boot, unread, sizeof unread); /* said by who needs it */
-	qd_claim_name(role, machine, conf->node_id, conf->cluster, to);
+	qd_process_lock_name(role, machine, conf->node_id, conf->cluster, to);
 }
 
 static int refuse(const struct qd_conf *conf, pid_t holder, char *why)
@@ -34,10 +34,10 @@ static int refuse(const struct qd_conf *conf, pid_t holder, char *why)
 /* Also where the other one has another state folder: a copy of the configuration to try something. */
 static int claim_name(struct qd_sole *sole, const struct qd_conf *conf, char *why)
 {
-	char name[QD_CLAIM_NAME_MAX];
+	char name[QD_PROCESS_LOCK_NAME_MAX];
 	pid_t holder = 0;
 	qd_sole_name("quorumd", conf, name);
-	const int fd = qd_claim(name, &holder);
+	const int fd = qd_process_lock_take(name, &holder);
 	if (fd == -EADDRINUSE)
 		return refuse(conf, holder, why);
 	if (fd == -EPERM)

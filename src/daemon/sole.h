@@ -5,14 +5,14 @@
 #define QD_DAEMON_SOLE_H
 
 #include "conf/conf.h"
-#include "os/claim.h"
+#include "os/process_lock.h"
 
 enum {
 	QD_SOLE_WHY_MAX = QD_CONF_FILE_MAX + 256,
 };
 
 /* The name that a process of this node claims on its machine. */
-void qd_sole_name(const char *role, const struct qd_conf *conf, char to[QD_CLAIM_NAME_MAX]);
+void qd_sole_name(const char *role, const struct qd_conf *conf, char to[QD_PROCESS_LOCK_NAME_MAX]);
 
 /* Claims are kept until the process ends; children do not have them. */
 struct qd_sole {

@@ -13,7 +13,7 @@
 enum {
 	AGAIN_MS = 200,	    /* after a connection was lost or refused */
 	SILENCE_MS = 15000, /* quorum-api sends an empty line every 5 s: three are missing */
-	PIECES_A_TURN = 16,
+	PIECES_PER_STEP = 16,
 };
 
 /* HTTP/1.0: the answer is not in chunks, and the end of the connection is its end. */
@@ -93,7 +93,7 @@ static bool take_lines(struct qd_client *c)
 
 static int take_input(struct qd_client *c)
 {
-	for (int i = 0; i < PIECES_A_TURN && c->line.fd >= 0; i++) {
+	for (int i = 0; i < PIECES_PER_STEP && c->line.fd >= 0; i++) {
 		const int came = qd_line_read(&c->line);
 		if (came <= 0)
 			return came < 0 ? lose(c) : 0;

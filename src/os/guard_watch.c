@@ -48,7 +48,7 @@ static int wait_for_daemon(void)
 	return status;
 }
 
-static void tell(int status, bool in_cgroup)
+static void send_report(int status, bool in_cgroup)
 {
 	const struct qd_guard_report report = {.guard = getpid(), .status = status};
 	if (in_cgroup && WIFSIGNALED(status)) {
@@ -82,11 +82,11 @@ _Noreturn void qd_guard_watch(pid_t child, bool in_cgroup, bool leaves_nothing)
 	int status = wait_for(child);
 	if (leaves_nothing && child > 1)
 		(void)kill(-child, SIGKILL); /* fails when all of it is gone */
-	tell(status, in_cgroup);
+	send_report(status, in_cgroup);
 	const int daemons = in_cgroup && status == 0 ? wait_for_daemon() : 0;
 	if (WIFSIGNALED(daemons)) {
 		status = daemons;
-		tell(status, true);
+		send_report(status, true);
 	}
 	while (wait(NULL) > 0)
 		;

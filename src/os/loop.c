@@ -12,7 +12,7 @@
 enum {
 	NS_PER_S = 1000000000,
 	LATE_NS = 1000000, /* a wake-up later than this says that the process was kept from running */
-	LOOKS_A_TURN =
+	POLLS_PER_STEP =
 		32, /* so that descriptors that are always ready do not keep a deadline from its turn */
 };
 
@@ -162,7 +162,7 @@ int qd_loop_arm(struct qd_loop *loop, struct qd_mono deadline)
 }
 
 /* Wait, not at all or until the deadline, and call. How many descriptors were ready, or a negative errno. */
-static int look(struct qd_loop *loop, bool wait)
+static int poll_once(struct qd_loop *loop, bool wait)
 {
 	struct timespec left = {0};
 	if (wait && !qd_mono_is_never(loop->armed)) {
@@ -200,17 +200,17 @@ static int64_t late_ns(const struct qd_loop *loop)
 	return qd_mono_is_never(loop->armed) ? INT64_MIN : qd_mono_sub(qd_clock_now(), loop->armed).ns;
 }
 
-int qd_loop_turn(struct qd_loop *loop)
+int qd_loop_step(struct qd_loop *loop)
 {
 	qd_assert(loop->is_open && loop->ready_count == 0);
 	loop->turns++;
-	int n = look(loop, true);
+	int n = poll_once(loop, true);
 	int64_t late = late_ns(loop);
 	/* After a pause of this process what others said meanwhile must be known before a deadline is acted on. A wait
 	 * that was interrupted is one that SIGSTOP or a debugger ended. */
 	bool again = n == -EINTR || (n > 0 && late >= 0) || (n == 0 && late >= LATE_NS);
-	for (int i = 0; i < LOOKS_A_TURN && again; i++) {
-		n = look(loop, false);
+	for (int i = 0; i < POLLS_PER_STEP && again; i++) {
+		n = poll_once(loop, false);
 		late = late_ns(loop);
 		again = n == -EINTR || (n > 0 && late >= 0);
 	}

@@ -41,7 +41,7 @@ struct qd_loop {
 	bool is_open;
 	bool coarse; /* the kernel has no epoll_pwait2(): whole milliseconds */
 	int epoll_fd;
-	struct qd_io clock;   /* tells of a resume from suspend: see qd_loop_turn() */
+	struct qd_io clock;   /* tells of a resume from suspend: see qd_loop_step() */
 	struct qd_mono armed; /* QD_NEVER: no limit */
 	uint64_t turns;
 	int ready_count; /* of the present turn */
@@ -63,7 +63,7 @@ int qd_loop_arm(struct qd_loop *loop, struct qd_mono deadline);
  * makes a turn, too: the kernel's wait does not count the time of a suspend, the deadline does. When the deadline has
  * passed meanwhile, or the process was stopped, what is there to be read by then has been handled as well. 0 or a
  * negative errno. */
-int qd_loop_turn(struct qd_loop *loop);
+int qd_loop_step(struct qd_loop *loop);
 
 /* Watch fd for `events`. 0 or a negative errno. Remove before fd is closed. */
 int qd_io_add(struct qd_loop *loop, struct qd_io *io, int fd, uint32_t events);

@@ -107,7 +107,7 @@ static bool is_roots_to_make(struct way *w)
 	return good;
 }
 
-static bool look(struct way *w)
+static bool check_entry(struct way *w)
 {
 	while (next_name(w)) {
 		struct stat st;
@@ -129,7 +129,7 @@ bool qd_owned_file_check(const char *file, char *why, size_t why_bytes)
 	const int n = snprintf(w.todo, sizeof(w.todo), "%s/%s", here, file);
 	if (n < 0 || (size_t)n >= sizeof(w.todo))
 		return complain(&w, ENAMETOOLONG);
-	return look(&w);
+	return check_entry(&w);
 }
 
 static bool is_owned_entry(const FTSENT *e, char *why, size_t why_bytes)

@@ -41,7 +41,7 @@ int qd_program_start(const char *name, char *const *words, const int fds[2], pid
 	return qd_spawn(&how, pid);
 }
 
-bool qd_program_keep_rights(uint32_t keep)
+bool qd_program_keep_capabilities(uint32_t keep)
 {
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
 	struct __user_cap_data_struct have[2] = {{0}};
@@ -54,8 +54,8 @@ bool qd_program_keep_rights(uint32_t keep)
 	return syscall(SYS_capset, &header, have) == 0;
 }
 
-void qd_program_humble_thread(void)
+void qd_program_lower_thread(void)
 {
-	(void)qd_program_keep_rights(1u << CAP_IPC_LOCK | 1u << CAP_DAC_OVERRIDE);
+	(void)qd_program_keep_capabilities(1u << CAP_IPC_LOCK | 1u << CAP_DAC_OVERRIDE);
 	(void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }

@@ -17,10 +17,10 @@ void qd_program_find(const char *name, char to[QD_PROGRAM_BYTES]);
 int qd_program_start(const char *name, char *const *words, const int fds[2], pid_t *pid);
 
 /* This thread gives up all capabilities but these, a bit each. False: errno. */
-bool qd_program_keep_rights(uint32_t keep);
+bool qd_program_keep_capabilities(uint32_t keep);
 
 /* For a thread that may begin before quorumd's main one has given up its rights: it keeps no more than that one, which
  * also says it where this is forbidden. */
-void qd_program_humble_thread(void);
+void qd_program_lower_thread(void);
 
 #endif

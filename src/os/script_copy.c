@@ -49,7 +49,7 @@ static enum qd_script_copy_is compare(int fd, const char *text)
 		if (n < 0)
 			return QD_SCRIPT_COPY_UNREAD;
 		if (n == 0)
-			return left == 0 ? QD_SCRIPT_COPY_RIGHT : QD_SCRIPT_COPY_CHANGED;
+			return left == 0 ? QD_SCRIPT_COPY_OK : QD_SCRIPT_COPY_CHANGED;
 		if ((size_t)n > left || memcmp(piece, text, (size_t)n) != 0)
 			return QD_SCRIPT_COPY_CHANGED;
 		text += n;
@@ -57,7 +57,7 @@ static enum qd_script_copy_is compare(int fd, const char *text)
 	}
 }
 
-static enum qd_script_copy_is look(const char *path, const char *text, struct stat *st)
+static enum qd_script_copy_is check_copy(const char *path, const char *text, struct stat *st)
 {
 	if (lstat(path, st) != 0)
 		return errno == ENOENT ? QD_SCRIPT_COPY_MISSING : QD_SCRIPT_COPY_UNREAD;
@@ -73,12 +73,12 @@ static enum qd_script_copy_is look(const char *path, const char *text, struct st
 	return is;
 }
 
-enum qd_script_copy_is qd_script_copy_look(const struct qd_script_copy *c)
+enum qd_script_copy_is qd_script_copy_check(const struct qd_script_copy *c)
 {
 	char path[QD_SCRIPT_COPY_PATH_MAX];
 	struct stat st;
 	qd_script_copy_path(c, path);
-	return look(path, c->text, &st);
+	return check_copy(path, c->text, &st);
 }
 
 /* ------------------------------------------------ earlier versions */
@@ -140,8 +140,8 @@ static bool replace(int all, const struct qd_script_copy *c, const char *path,
 	char sum[SUM_DIGITS + 1];
 	char aside[QD_SCRIPT_COPY_PATH_MAX + sizeof(QD_SCRIPT_COPY_ASIDE)];
 	struct stat st;
-	const enum qd_script_copy_is is = look(path, c->text, &st);
-	if (is == QD_SCRIPT_COPY_RIGHT)
+	const enum qd_script_copy_is is = check_copy(path, c->text, &st);
+	if (is == QD_SCRIPT_COPY_OK)
 		return true; /* another process was faster */
 	(void)snprintf(sum, sizeof(sum), "%.64s", c->id);
 	(void)snprintf(aside, sizeof(aside), "%s" QD_SCRIPT_COPY_ASIDE, path);
@@ -166,7 +166,7 @@ bool qd_script_copy_make(const struct qd_script_copy *c, char why[QD_SCRIPT_COPY
 	struct stat st;
 	why[0] = '\0';
 	qd_script_copy_path(c, path);
-	if (look(path, c->text, &st) == QD_SCRIPT_COPY_RIGHT) {
+	if (check_copy(path, c->text, &st) == QD_SCRIPT_COPY_OK) {
 		if (is_older(&st, MARK_AFTER_S))
 			(void)utimensat(AT_FDCWD, path, NULL,
 					AT_SYMLINK_NOFOLLOW); /* else it is made again */

@@ -26,7 +26,7 @@ struct qd_script_copy {
 
 enum qd_script_copy_is {
 	QD_SCRIPT_COPY_MISSING = 0,
-	QD_SCRIPT_COPY_RIGHT,
+	QD_SCRIPT_COPY_OK,
 	QD_SCRIPT_COPY_CHANGED, /* its text, its mode or its owner */
 	QD_SCRIPT_COPY_UNREAD,	/* errno */
 	QD_SCRIPT_COPY_COUNT,
@@ -35,7 +35,7 @@ enum qd_script_copy_is {
 void qd_script_copy_path(const struct qd_script_copy *c, char to[QD_SCRIPT_COPY_PATH_MAX]);
 
 /* Changes nothing. */
-enum qd_script_copy_is qd_script_copy_look(const struct qd_script_copy *c);
+enum qd_script_copy_is qd_script_copy_check(const struct qd_script_copy *c);
 
 /* Make it right; any number of processes may at once. False: why. True: `why` is "", or says that a changed one was put aside. */
 bool qd_script_copy_make(const struct qd_script_copy *c, char why[QD_SCRIPT_COPY_WHY_MAX]);

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 /* Judge the opened file itself, not its name: what was looked at is what is read. */
-static int judge(const char *file, const struct stat *st, char *why, size_t why_bytes)
+static int validate(const char *file, const struct stat *st, char *why, size_t why_bytes)
 {
 	if (!S_ISREG(st->st_mode)) {
 		(void)snprintf(why, why_bytes, "%s is not a regular file", file);
@@ -46,7 +46,7 @@ int qd_secret_file_open(const char *file, char *why, size_t why_bytes)
 	struct stat st;
 	int status = 0;
 	if (fstat(fd, &st) == 0) {
-		status = judge(file, &st, why, why_bytes);
+		status = validate(file, &st, why, why_bytes);
 	} else {
 		(void)snprintf(why, why_bytes, "%s: %s", file, strerrordesc_np(errno));
 		status = -QD_ERR_IO;

@@ -59,7 +59,7 @@ static int ask(sd_bus *bus, const char *unit, sd_bus_error *error, struct qd_uni
 	return status;
 }
 
-void qd_unit_look(const char *unit, struct qd_span limit, struct qd_unit_seen *out)
+void qd_unit_query(const char *unit, struct qd_span limit, struct qd_unit_seen *out)
 {
 	sd_bus *bus = NULL;
 	sd_bus_error error = SD_BUS_ERROR_NULL;

@@ -18,6 +18,6 @@ struct qd_unit_seen {
 };
 
 /* `limit`: for each of its few questions. */
-void qd_unit_look(const char *unit, struct qd_span limit, struct qd_unit_seen *out);
+void qd_unit_query(const char *unit, struct qd_span limit, struct qd_unit_seen *out);
 
 #endif

@@ -67,11 +67,11 @@ bool qd_watchdog_can_reset(const char *trigger);
 /* Reset this machine now. It comes back with a negative errno where that could not be asked for; 0: soon. */
 int qd_watchdog_reset(const char *trigger);
 
-/* ------------------------------------------------ without opening it (watchdog_look.c) */
+/* ------------------------------------------------ without opening it (watchdog_probe.c) */
 
 /* Whether qd_watchdog_open() would find a watchdog that fits, as far as the kernel tells. 0 or a negative errno; why says
  * either. */
-int qd_watchdog_look(const char *file, const struct qd_times *times, char why[QD_WATCHDOG_WHY_MAX]);
+int qd_watchdog_probe(const char *file, const struct qd_times *times, char why[QD_WATCHDOG_WHY_MAX]);
 
 /* The process that has the file open, and its program; 0: none that this one may look at. This and the next look at every
  * process: that is nothing for a turn of the loop. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/handover.h"
 
-#include "os/claim.h"
+#include "os/process_lock.h"
 #include "os/datagram.h"
 
 #include <stddef.h>
@@ -21,7 +21,7 @@ static socklen_t address_of(const char *claim, struct sockaddr_un *address)
 {
 	*address = (struct sockaddr_un){.sun_family = AF_UNIX};
 	const int len = snprintf(address->sun_path + 1, sizeof address->sun_path - 1, "next %.*s",
-				 QD_CLAIM_NAME_MAX - 1, claim);
+				 QD_PROCESS_LOCK_NAME_MAX - 1, claim);
 	return (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)len);
 }
 

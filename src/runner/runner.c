@@ -2,7 +2,7 @@
 #include "runner/runner.h"
 
 #include "base/assert.h"
-#include "os/claim.h"
+#include "os/process_lock.h"
 #include "runner/process/log.h"
 #include "runner/process/process.h"
 
@@ -236,7 +236,7 @@ static void begin_works(struct qd_runner *r, struct qd_mono now)
 static void look_for_successor(struct qd_runner *r, struct qd_mono now)
 {
 	if (!qd_works_keep(&r->works) || !qd_works_give(&r->works, now) || r->claim_fd < 0 ||
-	    !qd_claim_is_wanted(r->claim_fd))
+	    !qd_process_lock_is_wanted(r->claim_fd))
 		return;
 	(void)close(r->claim_fd);
 	r->claim_fd = -1;

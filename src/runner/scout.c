@@ -207,7 +207,7 @@ static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand 
 		return could;
 	if (r->script != 0) {
 		const struct qd_script_copy copy = {l->table->state_dir, id, qd_script_text(id)};
-		if (qd_script_copy_look(&copy) != QD_SCRIPT_COPY_RIGHT)
+		if (qd_script_copy_check(&copy) != QD_SCRIPT_COPY_OK)
 			return look_at_text(l, copy.text);
 		qd_script_copy_path(&copy, own);
 	} else if (r->kind == QD_AGENT_OCF) {
@@ -278,7 +278,7 @@ static bool look_at_resource(const struct qd_scout_errand *e, struct qd_mono sen
 		     "it is not looked at: standby_interval is 0s");
 	} else if (r->kind == QD_AGENT_SYSTEMD) {
 		struct qd_unit_seen unit;
-		qd_unit_look(agent, limit, &unit);
+		qd_unit_query(agent, limit, &unit);
 		note(found, unit.loaded || !starts ? QD_COULD_YES : QD_COULD_NOT, id, unit.why);
 		found->is.boots = unit.boots && found->is.boots == 0 ? id : found->is.boots;
 	} else if (starts && e->stands_by && found->is.could != QD_COULD_NOT) {

@@ -57,7 +57,7 @@ bool qd_runner_is_alone(struct qd_runner *r)
 	pid_t holder = 0;
 	if (r->alone || r->config.claim[0] == '\0')
 		return true;
-	r->claim_fd = qd_claim(r->config.claim, &holder);
+	r->claim_fd = qd_process_lock_take(r->config.claim, &holder);
 	if (r->claim_fd == -EADDRINUSE) {
 		if (!r->waits && r->config.script[0] == '\0')
 			qd_runner_note(r, QD_LEVEL_NOTICE,

@@ -332,7 +332,7 @@ static void hear_request(struct qd_succession *s)
 		s->peer = qd_handover_accept(s->listener);
 	if (s->has_other)
 		s->knocks = 0;
-	if (qd_claim_is_wanted(s->runner->claim_fd))
+	if (qd_process_lock_is_wanted(s->runner->claim_fd))
 		s->knocks++;
 }
 

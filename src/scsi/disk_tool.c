@@ -59,7 +59,7 @@ static bool turn(struct qd_disk_tool *t, struct qd_mono deadline)
 {
 	if (qd_mono_reached(qd_clock_now(), deadline))
 		return false;
-	return qd_loop_arm(&t->loop, deadline) == 0 && qd_loop_turn(&t->loop) == 0;
+	return qd_loop_arm(&t->loop, deadline) == 0 && qd_loop_step(&t->loop) == 0;
 }
 
 static int log_in(struct qd_disk_tool *t, char *why)

@@ -106,7 +106,7 @@ static void *run(void *context)
 	struct qd_witness_share *s = context;
 	struct qd_witness_request request;
 	struct qd_witness_answer answer;
-	qd_program_humble_thread();
+	qd_program_lower_thread();
 	lock(s);
 	while (next(s, &request)) {
 		unlock(s);

@@ -49,7 +49,7 @@ struct qd_file_writer {
 static void *run(void *context)
 {
 	struct qd_file_writer *d = context;
-	qd_program_humble_thread();
+	qd_program_lower_thread();
 	for (;;) {
 		if (sem_wait(&d->given) != 0)
 			continue; /* interrupted */

@@ -99,7 +99,7 @@ bool bench_next(struct bench *b, int64_t ms)
 		}
 		if (rig_over(deadline))
 			return false;
-		if (qd_loop_arm(&b->loop, deadline) != 0 || qd_loop_turn(&b->loop) != 0)
+		if (qd_loop_arm(&b->loop, deadline) != 0 || qd_loop_step(&b->loop) != 0)
 			abort();
 	}
 }

@@ -97,7 +97,7 @@ bool netns_until(struct qd_loop *loop, netns_look_fn *look, void *context)
 	for (;;) {
 		if (look(context))
 			return true;
-		if (rig_over(end) || qd_loop_arm(loop, rig_deadline(LOOK_MS)) != 0 || qd_loop_turn(loop) != 0)
+		if (rig_over(end) || qd_loop_arm(loop, rig_deadline(LOOK_MS)) != 0 || qd_loop_step(loop) != 0)
 			return false;
 	}
 }
@@ -106,6 +106,6 @@ void netns_quiet(struct qd_loop *loop, int64_t ms)
 {
 	const struct qd_mono end = rig_deadline(ms);
 	while (!rig_over(end))
-		if (qd_loop_arm(loop, end) != 0 || qd_loop_turn(loop) != 0)
+		if (qd_loop_arm(loop, end) != 0 || qd_loop_step(loop) != 0)
 			return;
 }

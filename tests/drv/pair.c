@@ -224,7 +224,7 @@ void pair_turn(struct qd_loop *loop, struct pair_node *nodes, uint32_t count, st
 		deadline = qd_mono_min(deadline, qd_node_deadline(&nodes[i].core));
 		deadline = qd_mono_min(deadline, qd_stamper_deadline(&nodes[i].stamper));
 	}
-	if (qd_loop_arm(loop, deadline) != 0 || qd_loop_turn(loop) != 0)
+	if (qd_loop_arm(loop, deadline) != 0 || qd_loop_step(loop) != 0)
 		abort();
 	for (uint32_t i = 0; i < count; i++)
 		was_due(&nodes[i], qd_mono_max(begun, deadline));

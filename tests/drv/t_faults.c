@@ -127,7 +127,7 @@ static void a_teardown_is_the_last_word(void)
 	qd_paths_flush(bench.paths);
 	const struct qd_mono deadline = rig_deadline(50);
 	while (!rig_over(deadline))
-		NEED(qd_loop_arm(&bench.loop, deadline) == 0 && qd_loop_turn(&bench.loop) == 0);
+		NEED(qd_loop_arm(&bench.loop, deadline) == 0 && qd_loop_step(&bench.loop) == 0);
 	qd_paths_teardown(bench.paths, 0);
 	CHECK(bench_next(&bench, RIG_LIMIT_MS) && bench.last.kind == QD_EVENT_SESSION_LOST);
 	CHECK(silent(20));

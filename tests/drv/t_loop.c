@@ -42,7 +42,7 @@ static void unwatch(struct counter *c)
 
 static bool turn(struct qd_loop *loop, int64_t ms)
 {
-	return qd_loop_arm(loop, rig_deadline(ms)) == 0 && qd_loop_turn(loop) == 0;
+	return qd_loop_arm(loop, rig_deadline(ms)) == 0 && qd_loop_step(loop) == 0;
 }
 
 static void one_turn_calls_everything(void)
@@ -92,7 +92,7 @@ static void a_passed_deadline_lets_answers_be_read(void)
 	NEED(qd_loop_open(&loop) == 0);
 	watch(&loop, &c);
 	CHECK(eventfd_write(c.fd, 1) == 0);
-	CHECK(qd_loop_arm(&loop, (struct qd_mono){1}) == 0 && qd_loop_turn(&loop) == 0);
+	CHECK(qd_loop_arm(&loop, (struct qd_mono){1}) == 0 && qd_loop_step(&loop) == 0);
 	CHECK(c.calls == 1);
 	unwatch(&c);
 	qd_loop_close(&loop);

@@ -116,7 +116,7 @@ static void part_turns(struct part *p, int64_t ms)
 {
 	const struct qd_mono deadline = rig_deadline(ms);
 	while (!rig_over(deadline) && p->logins == 0)
-		NEED(qd_loop_arm(&p->loop, deadline) == 0 && qd_loop_turn(&p->loop) == 0);
+		NEED(qd_loop_arm(&p->loop, deadline) == 0 && qd_loop_step(&p->loop) == 0);
 }
 
 /* The session has sent its request, and has got the first 20 bytes of the answer. */
@@ -309,7 +309,7 @@ static void the_timer_is_exact(void)
 	NEED(qd_loop_open(&loop) == 0);
 	for (int i = 0; i < 50; i++) {
 		const struct qd_mono deadline = rig_deadline(3);
-		CHECK(qd_loop_arm(&loop, deadline) == 0 && qd_loop_turn(&loop) == 0);
+		CHECK(qd_loop_arm(&loop, deadline) == 0 && qd_loop_step(&loop) == 0);
 		const struct qd_mono now = qd_clock_now();
 		CHECK(qd_mono_reached(now,
 				      deadline)); /* never early: a turn too soon would only come again */

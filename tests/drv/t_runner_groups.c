@@ -42,7 +42,7 @@ static void on_lost(void *context)
 static bool turn_once(struct qd_mono end)
 {
 	return !qd_mono_reached(qd_clock_now(), end) && qd_loop_arm(&loop, end) == 0 &&
-	       qd_loop_turn(&loop) == 0;
+	       qd_loop_step(&loop) == 0;
 }
 
 static bool reports(enum qd_group_report what, uint64_t turn)

@@ -102,7 +102,7 @@ static void prepare(void)
 static void turn(void)
 {
 	for (int i = 0; i < TURNS; i++)
-		qd_assert(qd_loop_arm(&loop, qd_clock_now()) == 0 && qd_loop_turn(&loop) == 0);
+		qd_assert(qd_loop_arm(&loop, qd_clock_now()) == 0 && qd_loop_step(&loop) == 0);
 }
 
 /* What the other end no longer wants to hear is lost. */

@@ -160,22 +160,22 @@ static void have_files(void)
 	qd_script_copy_path(&a, path);
 	(void)snprintf(aside, sizeof(aside), "%s" QD_SCRIPT_COPY_ASIDE, path);
 	UNIT_OK(!qd_script_copy_make(&a, why) && strstr(why, "chmod go-w") != NULL);
-	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_MISSING);
+	UNIT_EQUAL(qd_script_copy_check(&a), QD_SCRIPT_COPY_MISSING);
 	UNIT_OK(chmod(folder, 0700) == 0 && qd_script_copy_make(&a, why) && why[0] == '\0');
-	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_RIGHT);
-	UNIT_EQUAL(qd_script_copy_look(&shorter), QD_SCRIPT_COPY_CHANGED);
+	UNIT_EQUAL(qd_script_copy_check(&a), QD_SCRIPT_COPY_OK);
+	UNIT_EQUAL(qd_script_copy_check(&shorter), QD_SCRIPT_COPY_CHANGED);
 
 	UNIT_OK(chmod(path, 0777) == 0 && qd_script_copy_make(&a, why) && strstr(why, aside) != NULL);
-	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_RIGHT);
+	UNIT_EQUAL(qd_script_copy_check(&a), QD_SCRIPT_COPY_OK);
 
 	/* What is used stays; what is not goes when another one is made, but for what a person has changed. */
 	UNIT_OK(utimensat(AT_FDCWD, path, long_ago, 0) == 0 && qd_script_copy_make(&a, why));
 	UNIT_OK(qd_script_copy_make(&b, why));
-	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_RIGHT);
+	UNIT_EQUAL(qd_script_copy_check(&a), QD_SCRIPT_COPY_OK);
 	UNIT_OK(utimensat(AT_FDCWD, path, long_ago, 0) == 0 && utimensat(AT_FDCWD, aside, long_ago, 0) == 0);
 	qd_script_copy_path(&b, path);
 	UNIT_OK(chmod(aside, 0500) == 0 && unlink(path) == 0 && qd_script_copy_make(&b, why));
-	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_MISSING);
+	UNIT_EQUAL(qd_script_copy_check(&a), QD_SCRIPT_COPY_MISSING);
 	UNIT_OK(unlink(aside) == 0);
 	remove_copy(&b);
 }
@@ -195,10 +195,10 @@ static void are_never_half_there(void)
 	UNIT_OK(setrlimit(RLIMIT_FSIZE, &before) == 0 && sigaction(SIGXFSZ, &usual, NULL) == 0 && limited);
 	UNIT_OK(!made && strstr(why, "script a cannot be written to /tmp/") != NULL);
 	UNIT_OK(strstr(why, "/scripts: File too large") != NULL);
-	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_MISSING);
+	UNIT_EQUAL(qd_script_copy_check(&a), QD_SCRIPT_COPY_MISSING);
 
 	UNIT_OK(qd_script_copy_make(&a, why) && why[0] == '\0');
-	UNIT_EQUAL(qd_script_copy_look(&a), QD_SCRIPT_COPY_RIGHT);
+	UNIT_EQUAL(qd_script_copy_check(&a), QD_SCRIPT_COPY_OK);
 	remove_copy(&a); /* nothing else is left */
 }
 

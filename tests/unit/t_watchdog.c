@@ -118,12 +118,12 @@ static void looks_without_opening(void)
 	char why[QD_WATCHDOG_WHY_MAX] = "";
 	const struct qd_times t = times_of(3000);
 	const struct qd_times brief = times_of(300);
-	UNIT_EQUAL(qd_watchdog_look("/nowhere/watchdog", &t, why), -ENOENT);
+	UNIT_EQUAL(qd_watchdog_probe("/nowhere/watchdog", &t, why), -ENOENT);
 	UNIT_OK(strstr(why, "there is no /nowhere/watchdog") != NULL);
-	UNIT_EQUAL(qd_watchdog_look("/nowhere/watchdog", &brief, why), -ERANGE);
+	UNIT_EQUAL(qd_watchdog_probe("/nowhere/watchdog", &brief, why), -ERANGE);
 	UNIT_OK(strstr(why, "times.renew of 300 ms is too short") != NULL);
 	make(1, 60);
-	UNIT_EQUAL(qd_watchdog_look(dev.file, &t, why), -ENOTTY);
+	UNIT_EQUAL(qd_watchdog_probe(dev.file, &t, why), -ENOTTY);
 	end();
 }
 

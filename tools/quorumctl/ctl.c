@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ctl.h"
 
-#include "os/say.h"
+#include "os/print.h"
 #include "conf/value.h"
 
 #include <getopt.h>
@@ -202,7 +202,7 @@ void qd_ctl_complain(const char *format, ...)
 				args); /* a cut one is still one */
 	} else {
 		(void)fputs("quorumctl: ", stderr);
-		qd_say_args(stderr, format, args);
+		qd_print_args(stderr, format, args);
 	}
 	va_end(args);
 }

@@ -6,7 +6,7 @@
 #include "conf/groups.h"
 #include "ctl.h"
 #include "document.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "effects.h"
 #include "order.h"
 #include "order/apply.h"
@@ -204,9 +204,9 @@ const char *qd_edit_find(const json_t *list, const char *command, const char *te
 static void print_change(const char *key, const char *old, const char *fresh)
 {
 	(void)printf("  %s: %s", key, qd_ctl_colour(QD_CTL_RED));
-	qd_say_text(stdout, old, strlen(old));
+	qd_print_text(stdout, old, strlen(old));
 	(void)printf("%s -> %s", qd_ctl_colour(QD_CTL_PLAIN), qd_ctl_colour(QD_CTL_GREEN));
-	qd_say_text(stdout, fresh, strlen(fresh));
+	qd_print_text(stdout, fresh, strlen(fresh));
 	(void)printf("%s\n", qd_ctl_colour(QD_CTL_PLAIN));
 }
 

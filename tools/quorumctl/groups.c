@@ -3,7 +3,7 @@
 
 #include "api.h"
 #include "ctl.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "status.h"
 
 #include <poll.h>
@@ -160,7 +160,7 @@ int qd_groups_show_one(const struct qd_groups_ask *a, const char *name, bool far
 static void print_lines(FILE *to, const json_t *lines)
 {
 	for (size_t i = 0; i < json_array_size(lines); i++)
-		qd_say(to, "%s", json_string_value(json_array_get(lines, i)));
+		qd_print(to, "%s", json_string_value(json_array_get(lines, i)));
 }
 
 int qd_groups_wait(const struct qd_groups_ask *a, struct qd_watch *w, json_t **out)

@@ -3,7 +3,7 @@
 
 #include "conf/value.h"
 #include "ctl.h"
-#include "os/say.h"
+#include "os/print.h"
 
 #include <netdb.h>
 #include <string.h>
@@ -75,7 +75,7 @@ static int choose(const char *command, const char *name, const struct answer *a,
 				command, name, all);
 		return QD_CTL_USAGE;
 	}
-	qd_say(stderr, "%s is %s: the address is taken, and the name is not looked up again", name, all);
+	qd_print(stderr, "%s is %s: the address is taken, and the name is not looked up again", name, all);
 	return 0;
 }
 

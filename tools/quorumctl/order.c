@@ -4,7 +4,7 @@
 #include "api.h"
 #include "ctl.h"
 #include "document.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "order/job.h"
 
 #include <poll.h>
@@ -109,7 +109,7 @@ static void print_answer(const struct qd_edit *e, const json_t *answer)
 	if (changed && !e->quiet)
 		(void)puts(QD_CHANGE_DONE);
 	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++)
-		qd_say(stdout, "%s", json_string_value(json_array_get(lines, i)));
+		qd_print(stdout, "%s", json_string_value(json_array_get(lines, i)));
 }
 
 int qd_ctl_order(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body)

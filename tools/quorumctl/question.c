@@ -4,7 +4,7 @@
 #include "conf/conf.h"
 #include "conf/value.h"
 #include "ctl.h"
-#include "os/say.h"
+#include "os/print.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -57,7 +57,7 @@ int qd_question_ask(const char *command, struct qd_question *q, const char *usua
 		if (q->typed[0] != '\0' && q->is_good(q->typed))
 			q->answer = q->typed;
 		else
-			qd_say(stderr, "  expected %s", q->expected);
+			qd_print(stderr, "  expected %s", q->expected);
 	}
 	return 0;
 }

@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "control/text.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "order/apply.h"
 
 #include <stdio.h>
@@ -65,8 +65,8 @@ static void print_differences(FILE *to, const struct qd_job *job)
 	const struct qd_draft *d = job->draft;
 	for (size_t i = 0; i < json_array_size(d->differences); i++) {
 		const json_t *one = json_array_get(d->differences, i);
-		qd_say(to, "  %s: %s -> %s", qd_text_at(one, "key"), or_none(one, "old"),
-		       or_none(one, "new"));
+		qd_print(to, "  %s: %s -> %s", qd_text_at(one, "key"), or_none(one, "old"),
+			 or_none(one, "new"));
 	}
 	if (d->changed)
 		qd_apply_print_restarts(to, d->groups, d->fresh_groups);

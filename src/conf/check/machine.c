@@ -6,7 +6,7 @@
 #include "conf/check/console_files.h"
 #include "net/keyfile.h"
 #include "os/owned_file.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "os/script_copy.h"
 #include "share/check.h"
 #include "os/watchdog.h"
@@ -46,7 +46,7 @@ static void print(void *context, enum qd_machine_part part, enum qd_machine_leve
 	const bool warns = level == QD_MACHINE_WARNING || level == QD_MACHINE_UNSEEN;
 	(void)context;
 	(void)part;
-	qd_say(level == QD_MACHINE_FACT ? stdout : stderr, "%s%s", warns ? "warning: " : "", text);
+	qd_print(level == QD_MACHINE_FACT ? stdout : stderr, "%s%s", warns ? "warning: " : "", text);
 }
 
 /* ------------------------------------------------ which machine this is */
@@ -209,7 +209,7 @@ static void look_at_copy(const struct qd_machine_look *l, const char *id)
 	char path[QD_SCRIPT_COPY_PATH_MAX];
 	char other[QD_SCRIPT_COPY_PATH_MAX + sizeof(QD_SCRIPT_COPY_ASIDE)];
 	qd_script_copy_path(&copy, path);
-	const enum qd_script_copy_is is = qd_script_copy_look(&copy);
+	const enum qd_script_copy_is is = qd_script_copy_check(&copy);
 	if (is == QD_SCRIPT_COPY_UNREAD)
 		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_UNSEEN, "scripts.%s: %s is not looked at: %s", name,
 		     path, strerrordesc_np(errno));
@@ -378,7 +378,7 @@ static void look_at_watchdog(const struct qd_machine_look *l)
 	else if (conf->has_test_ids)
 		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT,
 		     "watchdog: this machine is never reset, for test.machine_id is set");
-	else if (qd_watchdog_look(conf->watchdog_device, &conf->times, why) == 0)
+	else if (qd_watchdog_probe(conf->watchdog_device, &conf->times, why) == 0)
 		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT, "%s", why);
 	else
 		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_WARNING, "%s: %s; until then %s", l->file, why,

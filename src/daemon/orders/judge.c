@@ -117,7 +117,7 @@ static void *run(void *context)
 	struct qd_judge *j = context;
 	const uint64_t one = 1;
 	uint64_t count = 0;
-	qd_program_humble_thread();
+	qd_program_lower_thread();
 	while (!atomic_load(&j->stop)) {
 		for (enum qd_judge_place i = 0; i < QD_JUDGE_COUNT; i++) {
 			if (atomic_load(&j->place[i].state) != GIVEN)

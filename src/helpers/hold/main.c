@@ -23,7 +23,7 @@ int main(int argc, char **argv)
 	}
 	(void)sigfillset(&all);
 	(void)pthread_sigmask(SIG_BLOCK, &all, NULL); /* cannot fail with these arguments */
-	(void)qd_program_keep_rights(0);	      /* it needs none, and takes no input */
+	(void)qd_program_keep_capabilities(0);	      /* it needs none, and takes no input */
 	/* Asked for nothing, it wakes when the runner has gone. */
 	struct pollfd runner = {.fd = QD_HOLDER_PIPE_FD};
 	while (poll(&runner, 1, -1) <= 0)

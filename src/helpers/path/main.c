@@ -150,7 +150,7 @@ int main(int argc, char **argv)
 		(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
 		(void)sched_setscheduler(0, SCHED_RR, &low);
 	}
-	if (!qd_program_keep_rights(1u << CAP_SYS_RAWIO | 1u << CAP_IPC_LOCK))
+	if (!qd_program_keep_capabilities(1u << CAP_SYS_RAWIO | 1u << CAP_IPC_LOCK))
 		return 1;
 	serve(&p, data);
 	return 0;

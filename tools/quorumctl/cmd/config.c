@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/api.h"
 #include "tools/quorumctl/ctl.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "tools/quorumctl/edit.h"
 #include "tools/quorumctl/setup/node_file.h"
 
@@ -106,7 +106,7 @@ static int run_check(int argc, char **argv)
 		status = qd_edit_read_file(file, &edit.fresh, &edit.messages, &text, &len);
 	if (status == 0) {
 		qd_conf_messages_print(&edit.messages, stderr); /* warnings */
-		qd_say(stdout, "%s: valid", file);
+		qd_print(stdout, "%s: valid", file);
 	}
 	free(text);
 	return status;
@@ -200,10 +200,10 @@ static void print_order(const json_t *order)
 	const char *reason = member_text(order, "reason");
 	char when[TIME_BYTES];
 	format_time(json_integer_value(json_object_get(order, "unix_ms")) / 1000, when);
-	qd_say(stdout, "        %s  %s on %s: %s: %s%s%s%s", when, member_text(order, "by"),
-	       member_text(order, "node"), member_text(order, "order"), member_text(order, "outcome"),
-	       json_is_true(json_object_get(order, "asked_again")) ? ", and asked again" : "",
-	       reason[0] != '\0' ? ": " : "", reason);
+	qd_print(stdout, "        %s  %s on %s: %s: %s%s%s%s", when, member_text(order, "by"),
+		 member_text(order, "node"), member_text(order, "order"), member_text(order, "outcome"),
+		 json_is_true(json_object_get(order, "asked_again")) ? ", and asked again" : "",
+		 reason[0] != '\0' ? ": " : "", reason);
 }
 
 /* Newest first: the orders that were given under it, then itself. */
@@ -217,11 +217,11 @@ static void print_entry(const json_t *entry)
 	for (size_t i = json_array_size(orders); i > 0; i--)
 		print_order(json_array_get(orders, i - 1));
 	format_time(json_integer_value(json_object_get(entry, "unix_s")), when);
-	qd_say(stdout, "%6lld  %s  epoch %lld, digest %.16s%s%s%s%s%s%s",
-	       (long long)json_integer_value(json_object_get(tag, "version")), when,
-	       (long long)json_integer_value(json_object_get(tag, "epoch")), member_text(entry, "digest"),
-	       known ? "  " : "", member_text(made, "by"), known ? " on " : "", member_text(made, "node"),
-	       known ? ": " : "", member_text(made, "order"));
+	qd_print(stdout, "%6lld  %s  epoch %lld, digest %.16s%s%s%s%s%s%s",
+		 (long long)json_integer_value(json_object_get(tag, "version")), when,
+		 (long long)json_integer_value(json_object_get(tag, "epoch")), member_text(entry, "digest"),
+		 known ? "  " : "", member_text(made, "by"), known ? " on " : "", member_text(made, "node"),
+		 known ? ": " : "", member_text(made, "order"));
 }
 
 static int run_history(int argc, char **argv)

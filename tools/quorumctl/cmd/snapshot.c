@@ -3,7 +3,7 @@
 #include "tools/quorumctl/api.h"
 #include "conf/schema.h"
 #include "tools/quorumctl/document.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "tools/quorumctl/machine.h"
 #include "tools/quorumctl/cmd/secrets.h"
 #include "tools/quorumctl/status.h"
@@ -256,17 +256,17 @@ static int write_new(const char *name, const json_t *document)
 
 static int tell(const char *name, const struct snapshot *s)
 {
-	qd_say(stdout,
-	       "%s: written, for its owner alone. What looks like a secret is hidden; read it before you "
-	       "send it",
-	       name);
+	qd_print(stdout,
+		 "%s: written, for its owner alone. What looks like a secret is hidden; read it before you "
+		 "send it",
+		 name);
 	for (void *i = json_object_iter(s->missing); i != NULL; i = json_object_iter_next(s->missing, i))
-		qd_say(stdout, "  without %s: %s", json_object_iter_key(i),
-		       json_string_value(json_object_iter_value(i)));
+		qd_print(stdout, "  without %s: %s", json_object_iter_key(i),
+			 json_string_value(json_object_iter_value(i)));
 	if (s->no_daemon == NULL && (json_object_get(s->missing, "file") != NULL ||
 				     json_object_get(s->missing, "configuration") != NULL))
-		qd_say(stdout,
-		       "  so its secrets are not known, and may be in what a service said when it failed");
+		qd_print(stdout,
+			 "  so its secrets are not known, and may be in what a service said when it failed");
 	return json_object_size(s->missing) == 0 ? 0 : QD_CTL_DEGRADED;
 }
 

@@ -4,7 +4,7 @@
 #include "conf/groups.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/document.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "ocf/meta.h"
 
 #include <dirent.h>
@@ -133,7 +133,7 @@ static void print_lines(const char *text)
 {
 	while (*text != '\0') {
 		const size_t len = strcspn(text, "\n");
-		qd_say_text(stdout, text, len);
+		qd_print_text(stdout, text, len);
 		text += len;
 		if (*text == '\n')
 			(void)fputc(*text++, stdout);
@@ -155,15 +155,15 @@ static void print_agent(const struct qd_ocf *o, const char *type)
 			     "");
 		print_lines(p->summary);
 		if (p->required)
-			qd_say(stdout, " (required)");
+			qd_print(stdout, " (required)");
 		else if (p->fallback[0] != '\0')
-			qd_say(stdout, " (default: %s)", p->fallback);
+			qd_print(stdout, " (default: %s)", p->fallback);
 		else
 			(void)printf("\n");
 	}
 	for (uint32_t i = 0; i < o->action_count; i++)
 		if (strcmp(o->actions[i].name, "monitor") == 0 && o->actions[i].depth[0] != '\0')
-			qd_say(stdout, "check_depth: %s", o->actions[i].depth);
+			qd_print(stdout, "check_depth: %s", o->actions[i].depth);
 }
 
 static int show_agent(const char *type, bool json)

@@ -39,7 +39,7 @@ int qd_ctl_interfaces_read(struct qd_interfaces *out)
 		if (rc == 0)
 			rc = qd_loop_arm(&loop, qd_mono_min(limit, qd_interfaces_deadline(watch)));
 		if (rc == 0)
-			rc = qd_loop_turn(&loop);
+			rc = qd_loop_step(&loop);
 		qd_interfaces_think(watch, qd_clock_now());
 	}
 	qd_interfaces_close(watch);

@@ -5,7 +5,7 @@
 
 #include "conf/objection.h"
 #include "tools/quorumctl/ctl.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "order/shown.h"
 #include "tools/quorumctl/plan/plan.h"
 
@@ -88,14 +88,14 @@ static uint32_t print_resources(struct side old, struct side fresh, const char *
 		if (was == is && (!is || (down & bit(i)) == 0))
 			continue;
 		count++;
-		qd_say(stdout, "  %s/%s %s on %s%s.", group, name_at(fresh, i),
-		       !is    ? "stops"
-		       : !was ? "starts"
-			      : "restarts",
-		       node,
-		       was != is		 ? ""
-		       : (changed & bit(i)) != 0 ? ": it is changed"
-						 : ": what it needs stops or starts");
+		qd_print(stdout, "  %s/%s %s on %s%s.", group, name_at(fresh, i),
+			 !is	? "stops"
+			 : !was ? "starts"
+				: "restarts",
+			 node,
+			 was != is		   ? ""
+			 : (changed & bit(i)) != 0 ? ": it is changed"
+						   : ": what it needs stops or starts");
 	}
 	return count;
 }
@@ -106,7 +106,7 @@ static uint32_t print_deleted(struct side old, struct side fresh, const char *no
 	const char *group = qd_table_text(old.table, old.group->name);
 	uint32_t count = 0;
 	if (fresh.group == NULL) {
-		qd_say(stdout, "  %s is deleted.", group);
+		qd_print(stdout, "  %s is deleted.", group);
 		return 1;
 	}
 	for (uint32_t i = 0; i < old.group->count; i++) {
@@ -114,8 +114,8 @@ static uint32_t print_deleted(struct side old, struct side fresh, const char *no
 		if (find_named(fresh, name_at(old, i)) != QD_RESOURCES_MAX)
 			continue;
 		count++;
-		qd_say(stdout, "  %s/%s %s%s%sis deleted.", group, name_at(old, i), stops ? "stops on " : "",
-		       stops ? node : "", stops ? ", and " : "");
+		qd_print(stdout, "  %s/%s %s%s%sis deleted.", group, name_at(old, i),
+			 stops ? "stops on " : "", stops ? node : "", stops ? ", and " : "");
 	}
 	return count;
 }
@@ -133,7 +133,7 @@ static uint32_t print_groups(const struct qd_table *old, const struct qd_table *
 		    (strcmp(change, "offline") == 0 && !is_new))
 			continue;
 		count++;
-		qd_say(stdout, "  %s", qd_text_at(g, "text"));
+		qd_print(stdout, "  %s", qd_text_at(g, "text"));
 	}
 	for (uint32_t i = 0; i < old->group_count; i++) {
 		const struct side was = {old, &qd_table_groups(old)[i]};
@@ -188,7 +188,7 @@ void qd_effects_print(const struct qd_edit *e, const struct qd_table *groups)
 		return;
 	json_t *plan = make_plan(e, groups, why, refusal);
 	if (refusal[0] != '\0') {
-		qd_say(stdout, "The leader will refuse it: %s.", refusal);
+		qd_print(stdout, "The leader will refuse it: %s.", refusal);
 		json_decref(plan);
 		return;
 	}
@@ -197,9 +197,9 @@ void qd_effects_print(const struct qd_edit *e, const struct qd_table *groups)
 	if (print_groups(e->groups, groups, plan) == 0 && plan != NULL)
 		(void)puts("  Nothing stops, starts or moves.");
 	if (plan == NULL)
-		qd_say(stdout, "  Which groups stop, start or move is not known: %s.",
-		       why[0] != '\0' ? why : "out of memory");
+		qd_print(stdout, "  Which groups stop, start or move is not known: %s.",
+			 why[0] != '\0' ? why : "out of memory");
 	for (size_t i = 0; i < json_array_size(doubts); i++)
-		qd_say(stdout, "  Not certain: %s", json_string_value(json_array_get(doubts, i)));
+		qd_print(stdout, "  Not certain: %s", json_string_value(json_array_get(doubts, i)));
 	json_decref(plan);
 }

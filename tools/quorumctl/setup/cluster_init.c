@@ -5,7 +5,7 @@
 #include "conf/yaml_write.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/document.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "tools/quorumctl/lookup.h"
 #include "tools/quorumctl/setup/placing.h"
 #include "tools/quorumctl/question.h"
@@ -356,14 +356,14 @@ static int tell(const char *file, const struct qd_conf *conf, const char *text, 
 						   conf->nodes[conf->node_id].name, "text", text),
 					 true);
 	(void)fputs(text, stdout);
-	qd_say(stdout, "%s: written. Go on with:", file);
+	qd_print(stdout, "%s: written. Go on with:", file);
 	if (questions[DISK].answer != NULL)
-		qd_say(stdout, "  quorumctl disk format %s --cluster %s", questions[DISK].answer,
-		       conf->cluster);
-	qd_say(stdout, "  quorumctl cluster invite%s%s", option, named);
+		qd_print(stdout, "  quorumctl disk format %s --cluster %s", questions[DISK].answer,
+			 conf->cluster);
+	qd_print(stdout, "  quorumctl cluster invite%s%s", option, named);
 	if (questions[WITNESS].answer != NULL)
-		qd_say(stdout, "  bring the key that this makes, %s, to the witness: quorum-witnessd(8)",
-		       conf->key_file);
+		qd_print(stdout, "  bring the key that this makes, %s, to the witness: quorum-witnessd(8)",
+			 conf->key_file);
 	return 0;
 }
 
@@ -373,10 +373,10 @@ static void warn_of_witness(const struct qd_conf *conf)
 	const bool known = conf->witness_count > 0 && qd_address_parse(conf->witness[0].host, &a);
 	const uint32_t id = known ? qd_conf_node_with(conf, &a) : 0;
 	if (id != 0)
-		qd_say(stderr,
-		       "warning: the witness is on node %s: both votes fail together; run it on another "
-		       "machine",
-		       conf->nodes[id].name);
+		qd_print(stderr,
+			 "warning: the witness is on node %s: both votes fail together; run it on another "
+			 "machine",
+			 conf->nodes[id].name);
 }
 
 static int make(const char *file, bool json)

@@ -4,7 +4,7 @@
 #include "tools/quorumctl/ctl.h"
 #include "net/keyfile.h"
 #include "store/bootstrap.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "tools/quorumctl/setup/first_store.h"
 #include "tools/quorumctl/setup/launch.h"
 
@@ -51,11 +51,12 @@ static int go_on(const struct qd_founding *f, const struct qd_node_file *own, bo
 		return qd_ctl_exit_status(QD_ERR_REFUSED);
 	}
 	if (!own->origin.kept)
-		qd_say(stderr,
-		       "warning: %s, and this node has never been a member: who joins has no vote until a "
-		       "quorate view takes it in. Where too few have joined a new cluster for that: cluster "
-		       "join --no-start, then cluster create there",
-		       sign);
+		qd_print(
+			stderr,
+			"warning: %s, and this node has never been a member: who joins has no vote until a "
+			"quorate view takes it in. Where too few have joined a new cluster for that: cluster "
+			"join --no-start, then cluster create there",
+			sign);
 	return 0;
 }
 
@@ -94,11 +95,11 @@ static int found(const struct qd_founding *f, const struct qd_node_file *own, bo
 		(void)unlink(conf->key_file); /* else the next try asks for --new */
 	if (status != 0)
 		return status;
-	qd_say(stderr, "cluster %s is new: %s is a voting node%s%s", conf->cluster,
-	       conf->nodes[conf->node_id].name,
-	       has_key ? "" : ", and the key is made: ", has_key ? "" : conf->key_file);
+	qd_print(stderr, "cluster %s is new: %s is a voting node%s%s", conf->cluster,
+		 conf->nodes[conf->node_id].name,
+		 has_key ? "" : ", and the key is made: ", has_key ? "" : conf->key_file);
 	if (!has_key && conf->witness_count > 0)
-		qd_say(stderr, "the witness needs that file, too: quorum-witnessd(8)");
+		qd_print(stderr, "the witness needs that file, too: quorum-witnessd(8)");
 	return 0;
 }
 

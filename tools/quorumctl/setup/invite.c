@@ -4,7 +4,7 @@
 #include "conf/value.h"
 #include "tools/quorumctl/document.h"
 #include "tools/quorumctl/setup/door.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "tools/quorumctl/setup/founding.h"
 #include "tools/quorumctl/setup/launch.h"
 #include "tools/quorumctl/lookup.h"
@@ -213,8 +213,9 @@ static void give_place(struct invite *v, struct qd_channel *c, uint32_t id, cons
 	const struct qd_conf *conf = &v->own.conf;
 	const char *name = conf->nodes[id].name;
 	if (!says(hear_after_knocks(conf, c), "take")) {
-		qd_say(stderr, "%s got the files of %s and has not joined; it says why. The place stays open",
-		       from, name);
+		qd_print(stderr,
+			 "%s got the files of %s and has not joined; it says why. The place stays open", from,
+			 name);
 		return;
 	}
 	v->open &= ~qd_set_of(id);
@@ -227,7 +228,7 @@ static void give_place(struct invite *v, struct qd_channel *c, uint32_t id, cons
 		v->troubled = true;
 		return;
 	}
-	qd_say(stderr, "%s has joined from %s", name, from);
+	qd_print(stderr, "%s has joined from %s", name, from);
 	/* Not before: an invitation that nobody takes leaves no cluster of one. */
 	if (v->founding.founds && v->founding.running == 0 && !v->launched) {
 		v->launched = true;
@@ -250,10 +251,10 @@ static void serve(struct invite *v, const struct qd_door_caller *caller)
 		if (id != 0)
 			give_place(v, &c, id, from);
 		else
-			qd_say(stderr, "%s has not joined: %s", from, why);
+			qd_print(stderr, "%s has not joined: %s", from, why);
 	} else if (v->strangers < STRANGERS_SAID) {
-		qd_say(stderr, "%s has not shown the token, and got nothing%s", from,
-		       ++v->strangers == STRANGERS_SAID ? "; further ones are not said" : "");
+		qd_print(stderr, "%s has not shown the token, and got nothing%s", from,
+			 ++v->strangers == STRANGERS_SAID ? "; further ones are not said" : "");
 	}
 	json_decref(ask);
 	qd_channel_close(&c);
@@ -406,8 +407,8 @@ static bool print_line(const struct invite *v)
 	char names[NAMES_BYTES];
 	const long long expires_s = (qd_span_to_ms(v->expires) + 999) / 1000;
 	names_of(conf, v->open, names);
-	qd_say(stderr, "run this on %s within %lld %s, and show it to nobody else:", names,
-	       expires_s % 60 == 0 ? expires_s / 60 : expires_s, expires_s % 60 == 0 ? "min" : "s");
+	qd_print(stderr, "run this on %s within %lld %s, and show it to nobody else:", names,
+		 expires_s % 60 == 0 ? expires_s / 60 : expires_s, expires_s % 60 == 0 ? "min" : "s");
 	qd_invitation_print(&v->line, line);
 	if (v->json) {
 		json_t *nodes = json_array();

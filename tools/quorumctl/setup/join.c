@@ -5,7 +5,7 @@
 #include "conf/value.h"
 #include "store/bootstrap.h"
 #include "tools/quorumctl/document.h"
-#include "os/say.h"
+#include "os/print.h"
 #include "tools/quorumctl/setup/first_store.h"
 #include "tools/quorumctl/setup/join_links.h"
 #include "tools/quorumctl/setup/launch.h"
@@ -176,7 +176,7 @@ __attribute__((format(printf, 2, 3))) static void warn(struct join *j, const cha
 	va_start(args, format);
 	(void)vsnprintf(text, sizeof(text), format, args); /* a cut one is still one */
 	va_end(args);
-	qd_say(stderr, "warning: %s", text);
+	qd_print(stderr, "warning: %s", text);
 	(void)json_array_append_new(j->warnings, qd_document_text(text)); /* it was said */
 }
 
@@ -301,14 +301,14 @@ static int settle(struct join *j)
 static void print_text(const struct join *j)
 {
 	for (uint32_t i = 0; i < j->parcel.count; i++)
-		qd_say(stdout, "  %-8s %s", j->placing.written[i] ? "written" : "the same",
-		       j->parcel.files[i].path);
+		qd_print(stdout, "  %-8s %s", j->placing.written[i] ? "written" : "the same",
+			 j->parcel.files[i].path);
 	for (size_t i = 0; i < json_array_size(j->links); i++)
 		if (!json_is_true(json_object_get(json_array_get(j->links, i), "warning")))
-			qd_say(stdout, "  %s", qd_status_text(json_array_get(j->links, i), "text"));
-	qd_say(stdout, "this is node %s of cluster %s: %s", j->conf.nodes[j->conf.node_id].name,
-	       j->conf.cluster,
-	       j->vote ? "it is a voting node" : "it gets its vote when the other nodes admit it");
+			qd_print(stdout, "  %s", qd_status_text(json_array_get(j->links, i), "text"));
+	qd_print(stdout, "this is node %s of cluster %s: %s", j->conf.nodes[j->conf.node_id].name,
+		 j->conf.cluster,
+		 j->vote ? "it is a voting node" : "it gets its vote when the other nodes admit it");
 	(void)fflush(stdout); /* main() looks whether it was written */
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/setup/launch.h"
 
-#include "os/say.h"
+#include "os/print.h"
 #include "os/posix/spawn.h"
 #include "tools/quorumctl/status.h"
 #include "tools/quorumctl/validate/validate.h"
@@ -21,8 +21,9 @@ static void print_open(const json_t *list)
 		const char *verdict = qd_status_text(f, "verdict");
 		if (strcmp(verdict, "warning") != 0 && strcmp(verdict, "failed") != 0)
 			continue;
-		qd_say(stderr, "%s: %s: %s", verdict, qd_status_text(f, "thing"), qd_status_text(f, "text"));
-		qd_say(stderr, "  -> %s", qd_status_text(f, "mend"));
+		qd_print(stderr, "%s: %s: %s", verdict, qd_status_text(f, "thing"),
+			 qd_status_text(f, "text"));
+		qd_print(stderr, "  -> %s", qd_status_text(f, "mend"));
 	}
 }
 
@@ -58,11 +59,11 @@ enum qd_launch qd_launch_service(const char *command, const char *file, bool wan
 {
 	const bool unit = sd_booted() > 0 && strcmp(file, QD_VALIDATE_FILE) == 0;
 	if (!unit) {
-		qd_say(stderr, "start it here: quorumd --config %s", file);
+		qd_print(stderr, "start it here: quorumd --config %s", file);
 		return QD_LAUNCH_LEFT;
 	}
 	if (!wanted) {
-		qd_say(stderr, "start it here: " START);
+		qd_print(stderr, "start it here: " START);
 		return QD_LAUNCH_LEFT;
 	}
 	if (!run_systemctl()) {
@@ -71,6 +72,6 @@ enum qd_launch qd_launch_service(const char *command, const char *file, bool wan
 				command);
 		return QD_LAUNCH_BROKEN;
 	}
-	qd_say(stderr, "quorumd is started here: quorumctl status --watch shows the nodes come");
+	qd_print(stderr, "quorumd is started here: quorumctl status --watch shows the nodes come");
 	return QD_LAUNCH_STARTED;
 }

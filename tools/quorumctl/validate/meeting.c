@@ -288,7 +288,7 @@ static int listen_for(struct qd_meeting_room *r, int64_t ms)
 	int rc = 0;
 	do {
 		rc = qd_loop_arm(&r->loop, next);
-		rc = rc == 0 ? qd_loop_turn(&r->loop) : rc;
+		rc = rc == 0 ? qd_loop_step(&r->loop) : rc;
 		qd_net_flush(r->net);
 	} while (rc == 0 && !qd_mono_reached(qd_clock_now(), next));
 	return rc;

@@ -15,7 +15,7 @@ static bool look_at_unit(struct qd_validate *v, const struct qd_table_group *g, 
 	char thing[QD_GROUP_PATH_MAX];
 	struct qd_unit_seen seen;
 	qd_conf_groups_path(v->groups, i, thing);
-	qd_unit_look(unit, qd_span_ms(LIMIT_MS), &seen);
+	qd_unit_query(unit, qd_span_ms(LIMIT_MS), &seen);
 	if (!seen.answered) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, thing, "%s", seen.why);
 		qd_findings_mend(f, "run it again where systemd and its system bus run");

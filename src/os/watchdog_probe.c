@@ -94,13 +94,13 @@ bool qd_watchdog_name_holder(const char *file, char why[QD_WATCHDOG_WHY_MAX])
 	const pid_t pid = qd_watchdog_holder(file, name);
 	if (pid == 0)
 		return false;
-	const char *mend = is_ours(name) ? "it lets go when what it started is stopped"
-			   : strcmp(name, "systemd") == 0
-				   ? "turn RuntimeWatchdogSec= off in its system.conf, or "
-				     "name another one in watchdog_device"
-				   : "end that, or name another one in watchdog_device";
+	const char *fix = is_ours(name) ? "it lets go when what it started is stopped"
+			  : strcmp(name, "systemd") == 0
+				  ? "turn RuntimeWatchdogSec= off in its system.conf, or "
+				    "name another one in watchdog_device"
+				  : "end that, or name another one in watchdog_device";
 	(void)snprintf(why, QD_WATCHDOG_WHY_MAX, "watchdog: %s is held by %s (process %ld): %s", file, name,
-		       (long)pid, mend);
+		       (long)pid, fix);
 	return is_ours(name);
 }
 
@@ -149,7 +149,7 @@ static int find_problem(const char *file, const struct qd_times *times)
 	return qd_watchdog_fits(file, times) ? 0 : ERANGE;
 }
 
-int qd_watchdog_look(const char *file, const struct qd_times *times, char why[QD_WATCHDOG_WHY_MAX])
+int qd_watchdog_probe(const char *file, const struct qd_times *times, char why[QD_WATCHDOG_WHY_MAX])
 {
 	char model[LINE_BYTES];
 	const int problem = find_problem(file, times);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/claim.h"
+#include "os/process_lock.h"
 
 #include "base/assert.h"
 
@@ -11,23 +11,23 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-void qd_claim_name(const char *role, const uint8_t machine_id[16], uint32_t node_id, const char *cluster,
-		   char to[QD_CLAIM_NAME_MAX])
+void qd_process_lock_name(const char *role, const uint8_t machine_id[16], uint32_t node_id,
+			  const char *cluster, char to[QD_PROCESS_LOCK_NAME_MAX])
 {
 	char machine[17];
 	uint64_t short_id = 0;
 	for (int i = 0; i < 16; i++) /* both halves count: test machines differ in the last digit */
 		short_id = (short_id << 8 | short_id >> 56) ^ machine_id[i];
 	(void)snprintf(machine, sizeof machine, "%016llx", (unsigned long long)short_id);
-	(void)snprintf(to, QD_CLAIM_NAME_MAX, "%s of node %u, machine %s, cluster %s", role, node_id, machine,
-		       cluster);
+	(void)snprintf(to, QD_PROCESS_LOCK_NAME_MAX, "%s of node %u, machine %s, cluster %s", role, node_id,
+		       machine, cluster);
 }
 
 /* An abstract name: there is no file that anybody could remove. */
 static socklen_t address_of(const char *name, struct sockaddr_un *address)
 {
-	const size_t len = strnlen(name, QD_CLAIM_NAME_MAX);
-	qd_assert(len < QD_CLAIM_NAME_MAX && QD_CLAIM_NAME_MAX < sizeof address->sun_path);
+	const size_t len = strnlen(name, QD_PROCESS_LOCK_NAME_MAX);
+	qd_assert(len < QD_PROCESS_LOCK_NAME_MAX && QD_PROCESS_LOCK_NAME_MAX < sizeof address->sun_path);
 	*address = (struct sockaddr_un){.sun_family = AF_UNIX};
 	memcpy(address->sun_path + 1, name, len);
 	return (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + len);
@@ -48,7 +48,7 @@ static struct ucred ask(const struct sockaddr_un *address, socklen_t address_byt
 	return who;
 }
 
-int qd_claim(const char *name, pid_t *holder)
+int qd_process_lock_take(const char *name, pid_t *holder)
 {
 	struct sockaddr_un address;
 	const socklen_t address_bytes = address_of(name, &address);
@@ -67,7 +67,7 @@ int qd_claim(const char *name, pid_t *holder)
 	return who.pid != 0 && who.uid != 0 && who.uid != geteuid() ? -EPERM : -EADDRINUSE;
 }
 
-bool qd_claim_is_wanted(int fd)
+bool qd_process_lock_is_wanted(int fd)
 {
 	const int asks = accept(fd, NULL, NULL);
 	if (asks < 0)

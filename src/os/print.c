@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/say.h"
+#include "os/print.h"
 
 #include "base/text.h"
 
 #include <stdlib.h>
 
-void qd_say_text(FILE *to, const char *text, size_t len_bytes)
+void qd_print_text(FILE *to, const char *text, size_t len_bytes)
 {
 	size_t taken = 0;
 	for (size_t i = 0; i < len_bytes; i += taken) {
@@ -15,12 +15,12 @@ void qd_say_text(FILE *to, const char *text, size_t len_bytes)
 	}
 }
 
-void qd_say_args(FILE *to, const char *format, va_list args)
+void qd_print_args(FILE *to, const char *format, va_list args)
 {
 	char *text = NULL;
 	const int len = vasprintf(&text, format, args);
 	if (len >= 0)
-		qd_say_text(to, text, (size_t)len);
+		qd_print_text(to, text, (size_t)len);
 	else
 		(void)fputs("out of memory", to); /* as above */
 	(void)fputc('\n', to);
@@ -28,10 +28,10 @@ void qd_say_args(FILE *to, const char *format, va_list args)
 		free(text);
 }
 
-void qd_say(FILE *to, const char *format, ...)
+void qd_print(FILE *to, const char *format, ...)
 {
 	va_list args;
 	va_start(args, format);
-	qd_say_args(to, format, args);
+	qd_print_args(to, format, args);
 	va_end(args);
 }
