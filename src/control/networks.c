@@ -65,7 +65,7 @@ struct qd_mono qd_control_networks_deadline(const struct qd_control_networks *n)
 
 void qd_control_networks_think(struct qd_control_networks *n, struct qd_mono now)
 {
-	qd_interfaces_think(n->watch, now);
+	qd_interfaces_tick(n->watch, now);
 }
 
 const struct qd_networks *qd_control_networks_list(const struct qd_control_networks *n)

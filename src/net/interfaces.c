@@ -15,7 +15,7 @@
 enum {
 	BUFFER_BYTES = 32768,	  /* the largest piece of a dump (netlink(7)) */
 	RECEIVE_BUFFER = 1 << 20, /* for notifications while this process does something else */
-	PIECES_A_TURN = 64,	  /* of a dump or of notifications */
+	PIECES_PER_STEP = 64,	  /* of a dump or of notifications */
 	APART_MS = 100,		  /* between two readings */
 	RETRY_MS = 1000,
 	TYPES = IFLA_LINKINFO + 1, /* of attributes: that is the highest one that is read */
@@ -382,7 +382,7 @@ static void on_readable(void *context, int fd, uint32_t events)
 {
 	struct qd_interfaces_watch *w = context;
 	(void)events;
-	for (int i = 0; i < PIECES_A_TURN; i++) {
+	for (int i = 0; i < PIECES_PER_STEP; i++) {
 		struct sockaddr_nl from = {0};
 		socklen_t from_len = sizeof from;
 		const ssize_t n = recvfrom(fd, w->buffer, sizeof w->buffer, MSG_DONTWAIT | MSG_TRUNC,
@@ -461,7 +461,7 @@ struct qd_mono qd_interfaces_deadline(const struct qd_interfaces_watch *w)
 	return w->due;
 }
 
-void qd_interfaces_think(struct qd_interfaces_watch *w, struct qd_mono now)
+void qd_interfaces_tick(struct qd_interfaces_watch *w, struct qd_mono now)
 {
 	if (w->step == STEP_IDLE && qd_mono_reached(now, w->due))
 		begin(w);

@@ -74,7 +74,7 @@ void qd_interfaces_close(struct qd_interfaces_watch *w);
 
 /* A burst of changes is read once, a little later. */
 struct qd_mono qd_interfaces_deadline(const struct qd_interfaces_watch *w);
-void qd_interfaces_think(struct qd_interfaces_watch *w, struct qd_mono now);
+void qd_interfaces_tick(struct qd_interfaces_watch *w, struct qd_mono now);
 
 /* The last complete reading; NULL: none yet. Borrowed, valid until the next turn. */
 const struct qd_interfaces *qd_interfaces_list(const struct qd_interfaces_watch *w);

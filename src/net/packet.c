@@ -170,8 +170,8 @@ static const struct qd_packet_slot *slot_of(const struct qd_packet *p, uint32_t 
 }
 
 /* Everything that can be known without cryptography. */
-static enum qd_packet_verdict judge(const struct qd_packet *p, const uint8_t *packet, size_t len_bytes,
-				    struct qd_wire_envelope *e)
+static enum qd_packet_verdict validate(const struct qd_packet *p, const uint8_t *packet, size_t len_bytes,
+				       struct qd_wire_envelope *e)
 {
 	enum qd_packet_verdict verdict = of_wire(qd_wire_envelope_decode(packet, len_bytes, e));
 	if (verdict != QD_PACKET_OK)
@@ -212,7 +212,7 @@ static enum qd_packet_verdict open_packet(const struct qd_packet *p, const uint8
 	struct qd_wire_envelope e;
 	uint8_t text[QD_WIRE_MSG_MAX];
 	unsigned long long text_len = 0;
-	enum qd_packet_verdict verdict = judge(p, packet, len_bytes, &e);
+	enum qd_packet_verdict verdict = validate(p, packet, len_bytes, &e);
 	if (verdict != QD_PACKET_OK)
 		return verdict;
 	const uint8_t *key = slot_of(p, e.key)->receive[e.from];

@@ -13,7 +13,7 @@
 enum {
 	RETRY_MS = 1000, /* between two attempts to listen */
 	REST_MS = 100,	 /* after there was no descriptor for a connection */
-	ACCEPTS_A_TURN = 8,
+	ACCEPTS_PER_STEP = 8,
 	BACKLOG = 32,
 	SEND_BUFFER =
 		131072, /* of each connection: what an asker does not read stays here, not in the kernel */
@@ -46,7 +46,7 @@ static void on_connection(void *context, int fd, uint32_t events)
 	struct qd_transfer *t = l->t;
 	const struct qd_mono now = qd_clock_now();
 	(void)events;
-	for (int i = 0; i < ACCEPTS_A_TURN; i++) {
+	for (int i = 0; i < ACCEPTS_PER_STEP; i++) {
 		const int peer = accept4(fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 		if (peer >= 0) {
 			(void)option(peer, IPPROTO_TCP, TCP_NODELAY, 1); /* only slower without */
@@ -123,7 +123,7 @@ static void open_listeners(struct qd_transfer *t, struct qd_mono now)
 	}
 }
 
-void qd_transfer_look_again(struct qd_transfer *t, struct qd_mono now)
+void qd_transfer_rescan(struct qd_transfer *t, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < QD_LINKS_MAX; i++) {
 		struct qd_listener *l = &t->listeners[i];
@@ -141,7 +141,7 @@ void qd_transfer_configure(struct qd_transfer *t, const struct qd_address local[
 			close_listener(&t->listeners[i]);
 		t->config.local[i] = local[i];
 	}
-	qd_transfer_look_again(t, now);
+	qd_transfer_rescan(t, now);
 }
 
 void qd_transfer_set_metric(struct qd_transfer *t, uint32_t link, uint32_t metric)
@@ -335,12 +335,12 @@ struct qd_mono qd_transfer_deadline(const struct qd_transfer *t)
 	return first;
 }
 
-void qd_transfer_think(struct qd_transfer *t, struct qd_mono now)
+void qd_transfer_tick(struct qd_transfer *t, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < QD_TRANSFER_SERVES; i++)
-		qd_serve_think(&t->serves[i], now);
+		qd_serve_tick(&t->serves[i], now);
 	for (uint32_t i = 0; i < QD_TRANSFER_FETCHES; i++)
-		qd_fetch_think(&t->fetches[i], now);
+		qd_fetch_tick(&t->fetches[i], now);
 	if (qd_mono_reached(now, t->retry))
 		open_listeners(t, now);
 }

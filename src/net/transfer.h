@@ -76,7 +76,7 @@ enum qd_transfer_result {
 };
 
 struct qd_transfer_done;
-/* Called from a turn or from qd_transfer_think(). May fetch, cancel and put, not close. */
+/* Called from a turn or from qd_transfer_tick(). May fetch, cancel and put, not close. */
 typedef void qd_transfer_done_fn(void *context, const struct qd_transfer_done *done);
 
 /* What is asked for: a body, or something to be done. */
@@ -134,7 +134,7 @@ struct qd_transfer_counters {
 struct qd_transfer;
 
 /* Opens what can be opened: an address that is not there, or a port that is taken, is tried again at every
- * qd_transfer_look_again() and each second. NULL: no memory, or libsodium does not start. The caller ends it with
+ * qd_transfer_rescan() and each second. NULL: no memory, or libsodium does not start. The caller ends it with
  * qd_transfer_close(), which takes NULL and wipes all keys; fetches end without a word. */
 struct qd_transfer *qd_transfer_open(struct qd_loop *loop, const struct qd_transfer_config *config,
 				     qd_transfer_done_fn *done, void *context);
@@ -148,7 +148,7 @@ void qd_transfer_set_peers(struct qd_transfer *t, uint64_t peers);
 /* Local addresses changed (reload), or came or went. What stays stays open. */
 void qd_transfer_configure(struct qd_transfer *t, const struct qd_address local[QD_LINKS_MAX],
 			   struct qd_mono now);
-void qd_transfer_look_again(struct qd_transfer *t, struct qd_mono now);
+void qd_transfer_rescan(struct qd_transfer *t, struct qd_mono now);
 
 /* The metric of a link, 0 until it is told; and which of the first `count` links is tried as the `nth` (from 0). */
 void qd_transfer_set_metric(struct qd_transfer *t, uint32_t link, uint32_t metric);
@@ -178,7 +178,7 @@ void qd_transfer_cancel(struct qd_transfer *t,
 			uint64_t id); /* done() is not called; unknown ids are harmless */
 
 struct qd_mono qd_transfer_deadline(const struct qd_transfer *t);
-void qd_transfer_think(struct qd_transfer *t, struct qd_mono now);
+void qd_transfer_tick(struct qd_transfer *t, struct qd_mono now);
 
 const struct qd_transfer_counters *qd_transfer_count(const struct qd_transfer *t);
 const char *qd_transfer_result_text(enum qd_transfer_result result); /* a sentence's part, for messages */

@@ -61,7 +61,7 @@ static void enter(struct qd_fetch *f, enum qd_fetch_state state)
 }
 
 /* A message of ours, which an empty socket buffer takes whole. */
-static bool say(struct qd_fetch *f, const uint8_t *message, size_t len_bytes)
+static bool send_bytes(struct qd_fetch *f, const uint8_t *message, size_t len_bytes)
 {
 	return send(f->fd, message, len_bytes, MSG_NOSIGNAL) == (ssize_t)len_bytes;
 }
@@ -73,7 +73,7 @@ static void take_connected(struct qd_fetch *f)
 	int error = 0;
 	socklen_t len = sizeof error;
 	if (getsockopt(f->fd, SOL_SOCKET, SO_ERROR, &error, &len) != 0 || error != 0 ||
-	    !say(f, f->hello, sizeof f->hello)) {
+	    !send_bytes(f, f->hello, sizeof f->hello)) {
 		end(f, QD_TRANSFER_UNREACHABLE);
 		return;
 	}
@@ -92,7 +92,7 @@ static void take_welcome(struct qd_fetch *f)
 	}
 	qd_transfer_ask_encode(&f->streams, &f->question, ask);
 	f->asked = true;
-	if (!say(f, ask, sizeof ask)) {
+	if (!send_bytes(f, ask, sizeof ask)) {
 		end(f, QD_TRANSFER_CLOSED);
 		return;
 	}
@@ -278,7 +278,7 @@ void qd_fetch_begin(struct qd_fetch *f, const struct qd_transfer_want *want, str
 	}
 }
 
-void qd_fetch_think(struct qd_fetch *f, struct qd_mono now)
+void qd_fetch_tick(struct qd_fetch *f, struct qd_mono now)
 {
 	if (f->state != QD_FETCH_FREE && qd_mono_reached(now, f->deadline))
 		end(f, f->state == QD_FETCH_FAILED ? QD_TRANSFER_UNREACHABLE : QD_TRANSFER_TIMEOUT);

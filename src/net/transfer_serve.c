@@ -258,7 +258,7 @@ void qd_serve_replaced(struct qd_transfer *t, uint32_t slot)
 	}
 }
 
-void qd_serve_think(struct qd_serve *s, struct qd_mono now)
+void qd_serve_tick(struct qd_serve *s, struct qd_mono now)
 {
 	if (s->state != QD_SERVE_FREE && qd_mono_reached(now, s->deadline))
 		end_and_count(s, &s->t->counters.too_slow);

@@ -134,11 +134,11 @@ void qd_serve_begin(struct qd_transfer *t, int fd, struct qd_mono now); /* takes
 void qd_serve_end(struct qd_serve *s);					/* harmless when free */
 void qd_serve_answer(struct qd_serve *s, const void *bytes, size_t len_bytes);
 void qd_serve_replaced(struct qd_transfer *t, uint32_t slot); /* end those that send it */
-void qd_serve_think(struct qd_serve *s, struct qd_mono now);
+void qd_serve_tick(struct qd_serve *s, struct qd_mono now);
 
 /* transfer_fetch.c */
 void qd_fetch_begin(struct qd_fetch *f, const struct qd_transfer_want *want, struct qd_mono now);
 void qd_fetch_stop(struct qd_fetch *f); /* without a word; harmless when free */
-void qd_fetch_think(struct qd_fetch *f, struct qd_mono now);
+void qd_fetch_tick(struct qd_fetch *f, struct qd_mono now);
 
 #endif

@@ -414,7 +414,7 @@ void qd_net_configure(struct qd_net *net, const struct qd_net_config *config, st
 	open_all(net, now);
 }
 
-void qd_net_look_again(struct qd_net *net, struct qd_mono now)
+void qd_net_rescan(struct qd_net *net, struct qd_mono now)
 {
 	qd_assert(!net->receiving);
 	for (uint32_t i = 0; i < QD_LINKS_MAX; i++) {
@@ -433,7 +433,7 @@ struct qd_mono qd_net_deadline(const struct qd_net *net)
 	return net->retry;
 }
 
-void qd_net_think(struct qd_net *net, struct qd_mono now)
+void qd_net_tick(struct qd_net *net, struct qd_mono now)
 {
 	if (qd_mono_reached(now, net->retry))
 		open_all(net, now);

@@ -65,7 +65,7 @@ void netpair_look_again(struct netnode *n)
 {
 	if (n->ns != NULL)
 		netns_enter(n->ns);
-	qd_net_look_again(n->net, qd_clock_now());
+	qd_net_rescan(n->net, qd_clock_now());
 	if (n->ns != NULL)
 		netns_enter(NULL);
 }

@@ -161,7 +161,7 @@ static void what_is_too_long_is_counted(void)
 static bool b_is_open(void *context)
 {
 	(void)context;
-	qd_net_think(pair.b.net, qd_clock_now());
+	qd_net_tick(pair.b.net, qd_clock_now());
 	return qd_net_link(pair.b.net, 0)->open;
 }
 

@@ -277,7 +277,7 @@ static const struct qd_interface *named(const char *name)
 static bool as_wanted(void *context)
 {
 	const struct seen *s = context;
-	qd_interfaces_think(s->watch, qd_clock_now());
+	qd_interfaces_tick(s->watch, qd_clock_now());
 	const struct qd_interface *i = named(s->name);
 	return qd_interfaces_list(s->watch) != NULL && (i->index != 0) == s->there &&
 	       (!s->there ||

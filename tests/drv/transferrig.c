@@ -93,9 +93,9 @@ void tr_think(void)
 {
 	const struct qd_mono now = tr.stands_at.ns != 0 ? tr.stands_at : qd_clock_now();
 	if (tr.a.t != NULL)
-		qd_transfer_think(tr.a.t, now);
+		qd_transfer_tick(tr.a.t, now);
 	if (tr.b.t != NULL)
-		qd_transfer_think(tr.b.t, now);
+		qd_transfer_tick(tr.b.t, now);
 }
 
 struct waiting {

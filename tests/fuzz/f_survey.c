@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Input: what quorumctl learns of other machines before a cluster exists. A JSON list of their lists of networks: what is
- * proposed from them is valid, or refused with a message. Anything else is a datagram of a meeting, as it is and as the inside of a seal:
+ * proposed from them is valid, or refused with a message. Anything else is a datagram of a link test, as it is and as the inside of a seal:
  * what opens is sealed and opened again as the same. */
 #include "fuzz.h"
 
-#include "net/meeting_wire.h"
+#include "net/link_test_wire.h"
 #include "tools/quorumctl/network/propose.h"
 
 #include <sodium.h>
@@ -31,23 +31,23 @@ static void try_proposal(const json_t *lists)
 
 static void try_datagram(const uint8_t *data, size_t size)
 {
-	enum { MAGIC = sizeof(QD_MEETING_MAGIC) - 1, HEAD = MAGIC + crypto_secretbox_NONCEBYTES };
-	static const uint8_t KEY[QD_MEETING_KEY_BYTES] = {1}, OTHER[QD_MEETING_KEY_BYTES] = {2};
+	enum { MAGIC = sizeof(QD_LINK_TEST_MAGIC) - 1, HEAD = MAGIC + crypto_secretbox_NONCEBYTES };
+	static const uint8_t KEY[QD_LINK_TEST_KEY_BYTES] = {1}, OTHER[QD_LINK_TEST_KEY_BYTES] = {2};
 	uint8_t plain[QD_NET_WHOLE_MAX - HEAD - crypto_secretbox_MACBYTES] = {0};
-	uint8_t packet[QD_NET_WHOLE_MAX] = QD_MEETING_MAGIC;
-	struct qd_meeting_message m = {0}, again = {0};
-	qd_assert(qd_meeting_open(data, size, KEY, &m) != QD_MEETING_OPENED);
+	uint8_t packet[QD_NET_WHOLE_MAX] = QD_LINK_TEST_MAGIC;
+	struct qd_link_test_message m = {0}, again = {0};
+	qd_assert(qd_link_test_open(data, size, KEY, &m) != QD_LINK_TEST_OPENED);
 	memcpy(plain, data, size < sizeof(plain) ? size : sizeof(plain));
 	qd_assert(crypto_secretbox_easy(packet + HEAD, plain, sizeof(plain), packet + MAGIC, KEY) == 0);
-	qd_assert(qd_meeting_open(packet, sizeof(packet), OTHER, &m) == QD_MEETING_OTHER_KEY);
-	if (qd_meeting_open(packet, sizeof(packet), KEY, &m) != QD_MEETING_OPENED)
+	qd_assert(qd_link_test_open(packet, sizeof(packet), OTHER, &m) == QD_LINK_TEST_OTHER_KEY);
+	if (qd_link_test_open(packet, sizeof(packet), KEY, &m) != QD_LINK_TEST_OPENED)
 		return;
 	qd_assert(m.from - 1 < QD_NODE_ID_MAX && m.to - 1 < QD_NODE_ID_MAX && m.network < QD_LINKS_MAX);
-	qd_assert(strlen(m.facts.version) < QD_MEETING_WORD_BYTES &&
-		  strlen(m.facts.kernel) < QD_MEETING_WORD_BYTES &&
-		  strlen(m.facts.architecture) < QD_MEETING_WORD_BYTES && (int64_t)m.unix_ms >= 0);
-	qd_meeting_seal(&m, KEY, packet);
-	qd_assert(qd_meeting_open(packet, sizeof(packet), KEY, &again) == QD_MEETING_OPENED);
+	qd_assert(strlen(m.facts.version) < QD_LINK_TEST_WORD_BYTES &&
+		  strlen(m.facts.kernel) < QD_LINK_TEST_WORD_BYTES &&
+		  strlen(m.facts.architecture) < QD_LINK_TEST_WORD_BYTES && (int64_t)m.unix_ms >= 0);
+	qd_link_test_seal(&m, KEY, packet);
+	qd_assert(qd_link_test_open(packet, sizeof(packet), KEY, &again) == QD_LINK_TEST_OPENED);
 	qd_assert(memcmp(&m, &again, sizeof(m)) == 0);
 }
 

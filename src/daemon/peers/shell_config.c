@@ -313,7 +313,7 @@ struct qd_mono qd_shell_config_deadline(const struct qd_shell_config *c)
 void qd_shell_config_think(struct qd_shell_config *c, struct qd_mono now)
 {
 	if (qd_mono_reached(now, qd_transfer_deadline(c->transfer)))
-		qd_transfer_think(c->transfer, now);
+		qd_transfer_tick(c->transfer, now);
 	if (c->open && !c->writing && c->fetch == 0 && qd_mono_reached(now, c->fetch_at))
 		fetch(c, now);
 }

@@ -40,7 +40,7 @@ int qd_ctl_interfaces_read(struct qd_interfaces *out)
 			rc = qd_loop_arm(&loop, qd_mono_min(limit, qd_interfaces_deadline(watch)));
 		if (rc == 0)
 			rc = qd_loop_step(&loop);
-		qd_interfaces_think(watch, qd_clock_now());
+		qd_interfaces_tick(watch, qd_clock_now());
 	}
 	qd_interfaces_close(watch);
 	qd_loop_close(&loop);

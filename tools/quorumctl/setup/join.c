@@ -180,7 +180,7 @@ __attribute__((format(printf, 2, 3))) static void warn(struct join *j, const cha
 	(void)json_array_append_new(j->warnings, qd_document_text(text)); /* it was said */
 }
 
-/* What validate needs a meeting for, as far as the one machine that is known to be up tells it. */
+/* What validate needs a link test for, as far as the one machine that is known to be up tells it. */
 static void compare_with_host(struct join *j)
 {
 	const char *version = qd_status_text(j->offer, "version");

@@ -29,7 +29,7 @@ static void print_open(const json_t *list)
 
 int qd_launch_check(const char *command, const char *file, bool anyway, json_t **report)
 {
-	/* Without a meeting, what needs other nodes is "not looked at". */
+	/* Without a link test, what needs other nodes is "not looked at". */
 	const struct qd_validate_options options = {.file = file, .categories = UINT32_MAX};
 	const int status = qd_validate_report(&options, report);
 	const json_t *categories = json_object_get(*report, "categories");

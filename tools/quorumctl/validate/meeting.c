@@ -38,14 +38,14 @@ struct progress {
 
 struct qd_meeting_room {
 	const struct qd_conf *conf;
-	const struct qd_meeting_facts *own;
+	const struct qd_link_test_facts *own;
 	struct qd_meeting *out;
 	struct qd_loop loop;
 	struct qd_net *net;
 	uint64_t others;
 	uint64_t session;
 	bool meets; /* else it only knocks, or answers knocks */
-	struct qd_meeting_keys keys;
+	struct qd_link_test_keys keys;
 	int listeners[QD_LINKS_MAX];
 	struct progress progress[QD_NODE_ID_MAX + 1];
 };
@@ -130,24 +130,24 @@ void qd_meeting_connect(const struct qd_conf *conf, uint64_t nodes, struct qd_me
 
 /* ------------------------------------------------ what goes out */
 
-static void send_message(struct qd_meeting_room *r, struct qd_meeting_message *m)
+static void send_message(struct qd_meeting_room *r, struct qd_link_test_message *m)
 {
 	uint8_t packet[QD_NET_WHOLE_MAX];
 	m->from = r->conf->node_id;
 	m->unix_ms = (uint64_t)qd_machine_unix_ms();
 	m->facts = *r->own;
-	qd_meeting_seal(m, r->keys.key[r->keys.send], packet);
+	qd_link_test_seal(m, r->keys.key[r->keys.send], packet);
 	(void)qd_net_send(r->net, (uint32_t)m->to, 1u << m->network, packet,
 			  sizeof(packet)); /* what cannot leave is not answered */
 }
 
-static void send_on_all(struct qd_meeting_room *r, uint32_t id, enum qd_meeting_kind kind, uint32_t number)
+static void send_on_all(struct qd_meeting_room *r, uint32_t id, enum qd_link_test_kind kind, uint32_t number)
 {
-	struct qd_meeting_message m = {.kind = kind,
-				       .to = id,
-				       .session = r->session,
-				       .number = number,
-				       .sent_ns = qd_clock_now().ns};
+	struct qd_link_test_message m = {.kind = kind,
+					 .to = id,
+					 .session = r->session,
+					 .number = number,
+					 .sent_ns = qd_clock_now().ns};
 	for (; m.network < r->conf->network_count; m.network++)
 		send_message(r, &m);
 	qd_net_flush(r->net);
@@ -178,7 +178,7 @@ static uint32_t sender_of(const struct qd_meeting_room *r, const struct qd_net_r
 	return id;
 }
 
-static void take_answer(struct qd_meeting_room *r, const struct qd_meeting_message *m, struct qd_mono now)
+static void take_answer(struct qd_meeting_room *r, const struct qd_link_test_message *m, struct qd_mono now)
 {
 	struct progress *p = &r->progress[m->from];
 	struct qd_meeting_peer *peer = &r->out->peers[m->from];
@@ -207,15 +207,15 @@ static void take_answer(struct qd_meeting_room *r, const struct qd_meeting_messa
 static void on_datagram(void *context, const struct qd_net_received *in)
 {
 	struct qd_meeting_room *r = context;
-	struct qd_meeting_message m = {0};
+	struct qd_link_test_message m = {0};
 	const struct qd_mono now = qd_clock_now();
-	const enum qd_meeting_opened is = qd_meeting_open_any(in, &r->keys, &m);
-	if (is == QD_MEETING_OPENED &&
-	    qd_meeting_answer_knock(&m, in->link, r->conf->node_id, &r->keys, r->net))
+	const enum qd_link_test_opened is = qd_link_test_open_any(in, &r->keys, &m);
+	if (is == QD_LINK_TEST_OPENED &&
+	    qd_link_test_answer_ping(&m, in->link, r->conf->node_id, &r->keys, r->net))
 		return;
-	if (!r->meets && (r->out == NULL || is != QD_MEETING_OPENED || m.kind != QD_MEETING_ANSWER))
+	if (!r->meets && (r->out == NULL || is != QD_LINK_TEST_OPENED || m.kind != QD_LINK_TEST_ANSWER))
 		return;
-	if (is == QD_MEETING_OTHER_KEY) {
+	if (is == QD_LINK_TEST_OTHER_KEY) {
 		const uint32_t id = sender_of(r, in);
 		if (id == 0)
 			return;
@@ -224,17 +224,17 @@ static void on_datagram(void *context, const struct qd_net_received *in)
 			hear(r, id, now);
 		return;
 	}
-	if (is != QD_MEETING_OPENED || !qd_set_has(r->others, (uint32_t)m.from) || m.to != r->conf->node_id ||
-	    m.network != in->link)
+	if (is != QD_LINK_TEST_OPENED || !qd_set_has(r->others, (uint32_t)m.from) ||
+	    m.to != r->conf->node_id || m.network != in->link)
 		return;
 	hear(r, (uint32_t)m.from, now);
 	r->out->peers[m.from].links[in->link].heard = true;
-	if (m.kind == QD_MEETING_ANSWER) {
+	if (m.kind == QD_LINK_TEST_ANSWER) {
 		take_answer(r, &m, now);
-	} else if (m.kind == QD_MEETING_DONE) {
+	} else if (m.kind == QD_LINK_TEST_DONE) {
 		r->progress[m.from].done = true;
-	} else if (m.kind == QD_MEETING_PROBE) {
-		m.kind = QD_MEETING_ANSWER;
+	} else if (m.kind == QD_LINK_TEST_PROBE) {
+		m.kind = QD_LINK_TEST_ANSWER;
 		m.to = m.from;
 		send_message(r, &m);
 	}
@@ -271,11 +271,11 @@ static bool tick(struct qd_meeting_room *r, uint32_t id, bool greets, struct qd_
 			      p->sent < CONNECT_MS / TICK_MS;
 	p->measured = p->measured || (peer->heard && !connects && is_measured(r, id, now));
 	if (peer->heard && !p->measured) {
-		send_on_all(r, id, QD_MEETING_PROBE, p->sent++);
+		send_on_all(r, id, QD_LINK_TEST_PROBE, p->sent++);
 		return true;
 	}
 	if (greets)
-		send_on_all(r, id, p->measured ? QD_MEETING_DONE : QD_MEETING_GREETING, 0);
+		send_on_all(r, id, p->measured ? QD_LINK_TEST_DONE : QD_LINK_TEST_GREETING, 0);
 	if (!peer->heard)
 		return !qd_mono_reached(now, limit);
 	const struct qd_mono last = qd_mono_max(limit, p->answered_at); /* also for one that never hears us */
@@ -306,7 +306,7 @@ static int run(struct qd_meeting_room *r, struct qd_mono limit)
 	}
 	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id)) {
 		for (uint32_t i = 0; i < FAREWELLS && r->progress[id].measured; i++)
-			send_on_all(r, id, QD_MEETING_DONE, 0);
+			send_on_all(r, id, QD_LINK_TEST_DONE, 0);
 		if (r->out->peers[id].heard)
 			(void)end_connections(r->conf, r->progress[id].fds, qd_clock_now(), true,
 					      &r->out->peers[id]); /* none is left */
@@ -354,7 +354,7 @@ static void close_room(struct qd_meeting_room *r)
 static struct qd_meeting_room *open_room(const struct qd_conf *conf, const struct qd_keyfile *keys,
 					 struct qd_meeting *out, int *rc)
 {
-	static const struct qd_meeting_facts none;
+	static const struct qd_link_test_facts none;
 	struct qd_meeting_room *r = sodium_init() >= 0 ? malloc(sizeof(*r)) : NULL;
 	*rc = -ENOMEM;
 	if (out != NULL)
@@ -364,7 +364,7 @@ static struct qd_meeting_room *open_room(const struct qd_conf *conf, const struc
 	*r = (struct qd_meeting_room){
 		.conf = conf, .own = &none, .out = out, .others = conf->members & ~qd_set_of(conf->node_id)};
 	randombytes_buf(&r->session, sizeof(r->session));
-	qd_meeting_derive(&r->keys, keys);
+	qd_link_test_derive(&r->keys, keys);
 	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
 		r->listeners[k] = -1;
 	*rc = qd_loop_open(&r->loop);
@@ -377,7 +377,7 @@ static struct qd_meeting_room *open_room(const struct qd_conf *conf, const struc
 }
 
 int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
-		    const struct qd_meeting_facts *own, struct qd_span limit, struct qd_meeting *out)
+		    const struct qd_link_test_facts *own, struct qd_span limit, struct qd_meeting *out)
 {
 	int rc = 0;
 	struct qd_meeting_room *r = open_room(conf, keys, out, &rc);
@@ -410,7 +410,7 @@ static bool knock(struct qd_meeting_room *r, uint32_t id, bool awaited)
 		for (uint32_t k = 0; k < r->conf->network_count; k++)
 			more = more || __builtin_popcount(peer->links[k].answered) < KNOCKS;
 	if (more)
-		send_on_all(r, id, QD_MEETING_KNOCK, p->sent++);
+		send_on_all(r, id, QD_LINK_TEST_PING, p->sent++);
 	return more;
 }
 

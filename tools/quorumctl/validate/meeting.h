@@ -12,7 +12,7 @@
 #define QD_QUORUMCTL_VALIDATE_MEETING_H
 
 #include "conf/conf.h"
-#include "net/meeting_wire.h"
+#include "net/link_test_wire.h"
 
 enum { QD_MEETING_PROBES = 20 };
 
@@ -28,7 +28,7 @@ struct qd_meeting_peer {
 	bool heard;
 	bool other_key; /* probes came from its address that do not open */
 	bool answered;	/* then the next two are known */
-	struct qd_meeting_facts facts;
+	struct qd_link_test_facts facts;
 	int64_t ahead_ms; /* its clock, at least */
 	struct qd_meeting_link links[QD_LINKS_MAX];
 };
@@ -40,9 +40,9 @@ struct qd_meeting {
 /* Wait `limit` for the others, and go on while one that has come is measured. 0; or a negative errno: the port is not to be
  * had, and nothing was sent. */
 int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
-		    const struct qd_meeting_facts *own, struct qd_span limit, struct qd_meeting *out);
+		    const struct qd_link_test_facts *own, struct qd_span limit, struct qd_meeting *out);
 
-/* A meeting of one side, for 2 s at most: knocks at all other nodes, which a quorumd answers, too, and a connection to each. Fills
+/* A link test of one side, for 2 s at most: knocks at all other nodes, which a quorumd answers, too, and a connection to each. Fills
  * the links. It waits for a node of which something comes, and for the `awaited`. Returns as above. */
 int qd_meeting_knock(const struct qd_conf *conf, const struct qd_keyfile *keys, uint64_t awaited,
 		     struct qd_meeting *out);

@@ -134,7 +134,7 @@ static void ask_daemon(struct qd_validate *v)
 static void meet(struct qd_validate *v)
 {
 	struct qd_keyfile keys;
-	struct qd_meeting_facts *own = &v->facts;
+	struct qd_link_test_facts *own = &v->facts;
 	_Static_assert(sizeof(v->no_meeting) >= QD_KEYFILE_WHY_MAX, "room for why");
 	if (qd_keyfile_read(v->conf.key_file, &keys, v->no_meeting) != 0)
 		return;

@@ -20,7 +20,7 @@ struct qd_validate_options {
 	const char *file;
 	const char *socket;  /* NULL: $QUORUMD_SOCKET, or the configuration's */
 	uint32_t categories; /* a bit each, in the order of the report */
-	struct qd_span meet; /* 0: no meeting */
+	struct qd_span meet; /* 0: no link test */
 	bool draft;	     /* the cluster's keys are the file's, whatever the store has */
 	bool discreet;	     /* of a file that is not valid nothing is quoted */
 };
@@ -43,7 +43,7 @@ struct qd_validate {
 	struct qd_iscsi_ways iscsi;
 	bool met;
 	char no_meeting[QD_CTL_COMPLAINT_BYTES]; /* one was asked for, and could not be */
-	struct qd_meeting_facts facts;
+	struct qd_link_test_facts facts;
 	struct qd_meeting meeting;
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The category "communication": every link from this node, by quorumd's own heartbeats or by a meeting. */
+/* The category "communication": every link from this node, by quorumd's own heartbeats or by a link test. */
 #include "tools/quorumctl/validate/validate.h"
 
 #include "net/udp.h"
