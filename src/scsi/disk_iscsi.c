@@ -170,8 +170,8 @@ void qd_disk_iscsi_lun(const struct qd_scsi_command *c, char to[QD_QDISK_LUN_BYT
 	}
 }
 
-static enum qd_disk_verdict judge_one(const struct qd_superblock *s, uint32_t sector_bytes,
-				      const char *cluster, uint16_t cluster_tag)
+static enum qd_disk_verdict validate_one(const struct qd_superblock *s, uint32_t sector_bytes,
+					 const char *cluster, uint16_t cluster_tag)
 {
 	if (s->sector_bytes != sector_bytes)
 		return QD_DISK_NOT_QUORUM; /* copied from a LUN with other sectors: every address is wrong */
@@ -182,8 +182,8 @@ static enum qd_disk_verdict judge_one(const struct qd_superblock *s, uint32_t se
 	return QD_DISK_OK;
 }
 
-enum qd_disk_verdict qd_disk_iscsi_judge(const uint8_t *data, uint32_t sector_bytes, const char *cluster,
-					 uint16_t cluster_tag, struct qd_superblock *out)
+enum qd_disk_verdict qd_disk_iscsi_validate(const uint8_t *data, uint32_t sector_bytes, const char *cluster,
+					    uint16_t cluster_tag, struct qd_superblock *out)
 {
 	enum qd_qdisk_verdict v = qd_superblock_decode(data, sector_bytes, out);
 	if (v == QD_QDISK_TORN) /* a power loss in the middle of `disk format` */
@@ -191,7 +191,7 @@ enum qd_disk_verdict qd_disk_iscsi_judge(const uint8_t *data, uint32_t sector_by
 	switch (v) {
 	case QD_QDISK_OK:
 	case QD_QDISK_ASIDE:
-		return judge_one(out, sector_bytes, cluster, cluster_tag);
+		return validate_one(out, sector_bytes, cluster, cluster_tag);
 	case QD_QDISK_NEWER:
 		return QD_DISK_NEWER;
 	case QD_QDISK_EMPTY:

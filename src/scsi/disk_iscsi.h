@@ -50,8 +50,8 @@ void qd_disk_iscsi_lun(const struct qd_scsi_command *c, char to[QD_QDISK_LUN_BYT
 
 /* Whose disk is it, by superblock and spare copy (sectors 0 and 1, data[2 * sector_bytes])? Which one of that cluster's, the
  * core asks. *out is the superblock, but with NOT_QUORUM and NEWER. */
-enum qd_disk_verdict qd_disk_iscsi_judge(const uint8_t *data, uint32_t sector_bytes, const char *cluster,
-					 uint16_t cluster_tag, struct qd_superblock *out);
+enum qd_disk_verdict qd_disk_iscsi_validate(const uint8_t *data, uint32_t sector_bytes, const char *cluster,
+					    uint16_t cluster_tag, struct qd_superblock *out);
 
 /* First field of the keys of a cluster: from its name, never 0. `disk format` writes it to the superblock. */
 uint16_t qd_cluster_tag(const char *cluster);

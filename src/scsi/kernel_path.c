@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "scsi/kernel_path.h"
 
-#include "scsi/kernel_words.h"
+#include "scsi/kernel_proto.h"
 #include "os/program.h"
 
 #include <errno.h>

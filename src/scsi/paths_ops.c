@@ -126,8 +126,8 @@ static bool advance_superblock(struct qd_slot *slot)
 		return done(slot, c->outcome);
 	if (!qd_disk_iscsi_read_whole(c))
 		return done(slot, QD_OUTCOME_GARBAGE);
-	slot->disk = qd_disk_iscsi_judge(slot->data, path->capacity.sector_bytes, path->cluster,
-					 path->cluster_tag, &path->superblock);
+	slot->disk = qd_disk_iscsi_validate(slot->data, path->capacity.sector_bytes, path->cluster,
+					    path->cluster_tag, &path->superblock);
 	path->disk_known = slot->disk == QD_DISK_OK;
 	return done(slot, QD_OUTCOME_GOOD);
 }

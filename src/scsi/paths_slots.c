@@ -164,7 +164,7 @@ static bool both_read(struct qd_slot *slot)
 }
 
 /* A slot is in memory as far as it counts. */
-static bool judge(struct qd_slot *slot)
+static bool validate(struct qd_slot *slot)
 {
 	struct qd_config_work *w = slot->path->config_work;
 	qd_config_slot_validate(read_buffer(slot), w->end_bytes, w->sector_bytes, &w->found[w->number]);
@@ -180,7 +180,7 @@ static bool advance_header(struct qd_slot *slot)
 	struct qd_config_slot header;
 	if (qd_config_slot_decode(read_buffer(slot), sector, &header) != QD_QDISK_OK ||
 	    header.body_bytes == 0)
-		return judge(slot);
+		return validate(slot);
 	span(w, QD_CONFIG_STEP_BODY, sector, qd_config_slot_length(sector, header.body_bytes));
 	return read_chunk(slot, read_buffer(slot));
 }
@@ -205,7 +205,7 @@ bool qd_config_work_advance(struct qd_slot *slot)
 	if (w->step == QD_CONFIG_STEP_HEADER)
 		return advance_header(slot);
 	qd_assert(w->step == QD_CONFIG_STEP_BODY);
-	return step_is_over(w) ? judge(slot) : read_chunk(slot, read_buffer(slot));
+	return step_is_over(w) ? validate(slot) : read_chunk(slot, read_buffer(slot));
 }
 
 /* True: the text is in its place, and everything around it. */

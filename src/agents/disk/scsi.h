@@ -6,7 +6,7 @@
 
 #include "scsi/find.h"
 #include "agents/disk/take.h"
-#include "scsi/kernel_words.h"
+#include "scsi/kernel_proto.h"
 
 struct qd_disk_scsi {
 	int fds[QD_DISK_PATHS_MAX];

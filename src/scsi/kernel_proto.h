@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The protocol between scsi/kernel_path.c and its `quorum-path`: one packet in each direction, alternately. Data is
  * passed in shared memory. */
-#ifndef QD_SCSI_KERNEL_WORDS_H
-#define QD_SCSI_KERNEL_WORDS_H
+#ifndef QD_SCSI_KERNEL_PROTO_H
+#define QD_SCSI_KERNEL_PROTO_H
 
 #include <stdint.h>
 
