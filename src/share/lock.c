@@ -161,9 +161,9 @@ static int beat(struct qd_share_lock *l, const struct qd_witness_request *q, boo
 
 /* A beat that cannot be read is being written now, or was cut short by a death: as good as a new one. A release that comes
  * late, of an earlier epoch or of an earlier start of its node, releases nothing of what was granted since. */
-static void look_at_beat(struct qd_share_lock *l, uint32_t node)
+static void read_beat(struct qd_share_lock *l, uint32_t node)
 {
-	struct qd_share_sight *s = &l->observation[node - 1];
+	struct qd_share_observation *s = &l->observation[node - 1];
 	struct qd_witness_grant g = {0};
 	char name[QD_SHARE_NAME_MAX];
 	(void)snprintf(name, sizeof name, NAME_BEAT, node);
@@ -171,13 +171,14 @@ static void look_at_beat(struct qd_share_lock *l, uint32_t node)
 	const bool same = good && s->there && s->epoch == g.record.epoch &&
 			  s->incarnation == g.record.incarnation && s->beat == g.beat;
 	if (!same)
-		*s = (struct qd_share_sight){.there = true,
-					     .epoch = g.record.epoch,
-					     .incarnation = g.record.incarnation,
-					     .beat = g.beat,
-					     .granted = s->granted,
-					     .challenge_ns = good ? g.record.challenge_ns : s->challenge_ns,
-					     .since = l->files->now()};
+		*s = (struct qd_share_observation){.there = true,
+						   .epoch = g.record.epoch,
+						   .incarnation = g.record.incarnation,
+						   .beat = g.beat,
+						   .granted = s->granted,
+						   .challenge_ns =
+							   good ? g.record.challenge_ns : s->challenge_ns,
+						   .since = l->files->now()};
 	s->over = good && g.record.holder == 0 && g.record.epoch >= s->granted;
 }
 
@@ -231,7 +232,7 @@ enum beats {
 };
 
 /* Names first: a beat that is older than its grant would make the grant look younger, never older. */
-static int look(struct qd_share_lock *l, struct look *k, enum beats beats)
+static int poll_share(struct qd_share_lock *l, struct look *k, enum beats beats)
 {
 	int rc = read_names(l, k);
 	if (rc == 0)
@@ -243,7 +244,7 @@ static int look(struct qd_share_lock *l, struct look *k, enum beats beats)
 	for (uint32_t id = qd_set_next(k->beats, 0); id != 0; id = qd_set_next(k->beats, id)) {
 		if (id != l->node &&
 		    (beats == BEATS_ALL || (beats == BEATS_HOLDER && (id == k->holder || k->holder == 0))))
-			look_at_beat(l, id);
+			read_beat(l, id);
 	}
 	/* Less than it has shown before: somebody put an old copy back. */
 	if (k->floor < l->epoch_seen || qd_tag_compare(k->tag, l->tag_seen) < 0)
@@ -276,7 +277,7 @@ static bool is_holder(const struct look *k, const struct qd_witness_request *q)
 static bool is_held(const struct qd_share_lock *l, const struct look *k, const struct qd_witness_request *q)
 {
 	for (uint32_t id = 1; id <= QD_NODES_MAX; id++) {
-		const struct qd_share_sight *s = &l->observation[id - 1];
+		const struct qd_share_observation *s = &l->observation[id - 1];
 		const uint64_t granted_ns = id == k->holder ? k->challenge_ns : 0;
 		const uint64_t named_ns = s->challenge_ns > granted_ns ? s->challenge_ns : granted_ns;
 		const uint64_t needed_ns = q->challenge_ns > named_ns ? q->challenge_ns : named_ns;
@@ -289,13 +290,13 @@ static bool is_held(const struct qd_share_lock *l, const struct look *k, const s
 }
 
 /* What another start of this node says. */
-static void look_at_own(struct qd_share_lock *l, const struct look *k, const struct qd_witness_request *q)
+static void read_own(struct qd_share_lock *l, const struct look *k, const struct qd_witness_request *q)
 {
-	struct qd_share_sight *s = &l->observation[l->node - 1];
-	const struct qd_share_sight before = *s;
+	struct qd_share_observation *s = &l->observation[l->node - 1];
+	const struct qd_share_observation before = *s;
 	if (!qd_set_has(k->beats, l->node))
 		return;
-	look_at_beat(l, l->node);
+	read_beat(l, l->node);
 	if (!before.there || before.incarnation != s->incarnation || before.beat == s->beat ||
 	    s->incarnation == q->incarnation)
 		return;
@@ -310,7 +311,7 @@ static void look_at_own(struct qd_share_lock *l, const struct look *k, const str
 static bool is_held_by_twin(const struct qd_share_lock *l, const struct look *k,
 			    const struct qd_witness_request *q)
 {
-	const struct qd_share_sight *s = &l->observation[l->node - 1];
+	const struct qd_share_observation *s = &l->observation[l->node - 1];
 	if (k->holder != q->node || k->incarnation == q->incarnation || !s->there ||
 	    s->incarnation == q->incarnation)
 		return false;
@@ -337,7 +338,7 @@ static struct qd_witness_record record_of(const struct qd_witness_request *q, co
 static enum qd_witness_verdict again(struct qd_share_lock *l, const struct qd_witness_request *q,
 				     struct look *k)
 {
-	if (look(l, k, q->ask == QD_WITNESS_LOCK ? BEATS_ALL : BEATS_NONE) != 0)
+	if (poll_share(l, k, q->ask == QD_WITNESS_LOCK ? BEATS_ALL : BEATS_NONE) != 0)
 		return QD_WITNESS_STORE;
 	if (!k->confirmed)
 		return QD_WITNESS_UNCONFIRMED;
@@ -378,7 +379,7 @@ static enum qd_witness_verdict lock(struct qd_share_lock *l, const struct qd_wit
 		(void)snprintf(name, sizeof name, NAME_GRANT, q->epoch);
 		const int rc = create(l, name, &r);
 		if (rc == -EEXIST)
-			return look(l, k, BEATS_ALL) == 0 ? QD_WITNESS_OLD_EPOCH : QD_WITNESS_STORE;
+			return poll_share(l, k, BEATS_ALL) == 0 ? QD_WITNESS_OLD_EPOCH : QD_WITNESS_STORE;
 		if (rc != 0)
 			return QD_WITNESS_STORE;
 	}
@@ -445,7 +446,7 @@ static enum qd_witness_verdict release(struct qd_share_lock *l, const struct qd_
 	const int rc = k->holder == 0 ? 0 : create(l, name, &r);
 	if (rc != 0 && rc != -EEXIST)
 		return QD_WITNESS_STORE;
-	return look(l, k, BEATS_NONE) == 0 ? QD_WITNESS_OK : QD_WITNESS_STORE;
+	return poll_share(l, k, BEATS_NONE) == 0 ? QD_WITNESS_OK : QD_WITNESS_STORE;
 }
 
 static enum qd_witness_verdict confirm(struct qd_share_lock *l, const struct qd_witness_request *q,
@@ -476,7 +477,7 @@ static enum qd_witness_verdict confirm(struct qd_share_lock *l, const struct qd_
 	if (create(l, name, &r) != 0)
 		return QD_WITNESS_STORE;
 	l->tag_seen = (struct qd_tag){0}; /* what a quorate set has is what counts now */
-	return look(l, k, BEATS_NONE) == 0 ? QD_WITNESS_OK : QD_WITNESS_STORE;
+	return poll_share(l, k, BEATS_NONE) == 0 ? QD_WITNESS_OK : QD_WITNESS_STORE;
 }
 
 static enum qd_witness_verdict decide(struct qd_share_lock *l, const struct qd_witness_request *q,
@@ -484,12 +485,12 @@ static enum qd_witness_verdict decide(struct qd_share_lock *l, const struct qd_w
 {
 	const bool looks = q->ask == QD_WITNESS_LOCK || q->ask == QD_WITNESS_SHOW;
 	const enum beats beats = looks ? BEATS_HOLDER : BEATS_NONE;
-	if (look(l, k, beats) != 0)
+	if (poll_share(l, k, beats) != 0)
 		return QD_WITNESS_STORE;
 	if (!k->confirmed && q->ask != QD_WITNESS_CONFIRM)
 		return QD_WITNESS_UNCONFIRMED;
 	if (beats != BEATS_NONE)
-		look_at_own(l, k, q);
+		read_own(l, k, q);
 	switch (q->ask) {
 	case QD_WITNESS_LOCK:
 		return lock(l, q, k);
@@ -517,7 +518,7 @@ static void fill_age(const struct qd_share_lock *l, struct qd_witness_answer *a)
 	a->age_ns = age_ns(l, l->started);
 	a->start_ns = a->age_ns;
 	for (uint32_t id = 1; id <= QD_NODES_MAX; id++) {
-		const struct qd_share_sight *s = &l->observation[id - 1];
+		const struct qd_share_observation *s = &l->observation[id - 1];
 		if (!s->there || s->over || id == l->node || age_ns(l, s->since) >= a->age_ns)
 			continue;
 		a->age_ns = age_ns(l, s->since);
@@ -538,7 +539,7 @@ int qd_share_lock_init(struct qd_share_lock *l, const struct qd_share_files *fil
 	return n < 0 || (size_t)n >= sizeof l->dir ? -ENAMETOOLONG : 0;
 }
 
-static void tell(struct qd_share_lock *l, bool fits, const char *unfit)
+static void report(struct qd_share_lock *l, bool fits, const char *unfit)
 {
 	const bool twin = l->twin && age_ns(l, l->twin_seen) < (uint64_t)TELL_TWIN_S * NS_PER_S;
 	const char *what = fits && twin ? "another start of this node is at work there: another machine has "
@@ -568,7 +569,7 @@ void qd_share_lock_ask(struct qd_share_lock *l, const struct qd_witness_request 
 		l->found = k.grant;
 	}
 	if (!fits || a->verdict != QD_WITNESS_STORE)
-		tell(l, fits, unfit);
+		report(l, fits, unfit);
 	if (a->verdict != QD_WITNESS_STORE && k.confirmed)
 		remember(l, &k);
 	a->epoch = k.floor;

@@ -15,7 +15,7 @@ enum {
 };
 
 /* What a node last said there, and since when it has been so by this node's clock. */
-struct qd_share_sight {
+struct qd_share_observation {
 	bool there;
 	uint64_t epoch;
 	uint64_t incarnation;
@@ -49,7 +49,7 @@ struct qd_share_lock {
 	struct qd_tag tag_seen;
 	bool looked;
 	uint64_t found; /* the highest grant that the first look found */
-	struct qd_share_sight
+	struct qd_share_observation
 		observation[QD_NODES_MAX]; /* [id - 1]; the own: what another start of this node says */
 	bool twin;			   /* another start of this node was seen to live ... */
 	struct qd_mono twin_seen;	   /* ... last at */
