@@ -6,7 +6,7 @@
 #include "api/http/exchange.h"
 #include "api/jobs.h"
 #include "api/console/sessions.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "control/text.h"
 #include "os/loop.h"
 #include "api/http/log.h"
@@ -90,7 +90,7 @@ static bool is_allowed(struct qd_errand_gate *g, const struct qd_errand *c, stru
 static bool is_text(int fd)
 {
 	struct qd_control_text text = {0};
-	const bool good = fd >= 0 && qd_control_text_map(fd, QD_BODY_BYTES_MAX, &text);
+	const bool good = fd >= 0 && qd_control_text_map(fd, QD_CLUSTER_CONF_BYTES_MAX, &text);
 	qd_control_text_unmap(&text);
 	return good;
 }

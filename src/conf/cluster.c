@@ -198,23 +198,23 @@ static void choose_delay(struct qd_conf_tree *tree, const char *key, const char 
 }
 
 /* What the model counts must be there. */
-static void check_extras(struct qd_conf_tree *tree, const struct qd_votes *votes)
+static void check_tiebreakers(struct qd_conf_tree *tree, const struct qd_votes *votes)
 {
 	struct qd_conf *conf = tree->conf;
 	struct qd_conf_mark mark = qd_conf_tree_at(tree, "quorum.model");
-	uint32_t extra = qd_votes_tiebreaker(votes);
+	uint32_t tiebreaker = qd_votes_tiebreaker(votes);
 	if (conf->witness_count > 0 && conf->witness_share[0] != '\0')
 		qd_conf_tree_message(
 			tree, qd_conf_tree_at(tree, "witness.share"),
 			"witness.share: the witness is a daemon or a share, not both; remove this or "
 			"witness.addresses");
-	if ((extra & QD_TIEBREAKER_WITNESS) != 0 && !qd_conf_has_witness(conf))
+	if ((tiebreaker & QD_TIEBREAKER_WITNESS) != 0 && !qd_conf_has_witness(conf))
 		qd_conf_tree_message(
 			tree, mark,
 			"quorum.model: %s counts a witness, and there is none; give witness.addresses "
 			"or witness.share",
 			qd_model_name(conf->model));
-	if ((extra & QD_TIEBREAKER_DISK) == 0 || qd_conf_has_disk(conf))
+	if ((tiebreaker & QD_TIEBREAKER_DISK) == 0 || qd_conf_has_disk(conf))
 		return;
 	if (mark.line != 0)
 		qd_conf_tree_message(tree, mark,
@@ -263,7 +263,7 @@ void qd_conf_cluster_check(struct qd_conf_tree *tree)
 			     &conf->cross_subnet_delay, conf->cross_subnet_threshold);
 	}
 	qd_conf_votes(conf, &votes);
-	check_extras(tree, &votes);
+	check_tiebreakers(tree, &votes);
 	check_weights(tree, &votes);
 	if (conf->has_cluster && tree->has_own && conf->key_file[0] == '\0')
 		qd_conf_tree_message(

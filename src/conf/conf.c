@@ -201,15 +201,14 @@ static void check_groups(struct qd_conf_tree *tree)
 	size_t count = 0;
 	const struct qd_conf_key *schema = qd_conf_schema(&count);
 	for (size_t i = 0; i < count && conf->has_groups; i++) {
-		char mend[QD_CONF_MESSAGE_BYTES] = "remove it";
+		char fix[QD_CONF_MESSAGE_BYTES] = "remove it";
 		if (tree->marks[i].line == 0 || strncmp(schema[i].key, "group.", 6) != 0)
 			continue;
 		if (conf->has_group)
-			(void)snprintf(mend, sizeof(mend),
-				       "write this one as \"%s: {script: %s}\" in `groups`", conf->group_name,
-				       conf->group_script);
+			(void)snprintf(fix, sizeof(fix), "write this one as \"%s: {script: %s}\" in `groups`",
+				       conf->group_name, conf->group_script);
 		qd_conf_tree_message(tree, tree->marks[i], "%s: expected `group` or `groups`, found both; %s",
-				     schema[i].key, mend);
+				     schema[i].key, fix);
 		return;
 	}
 }
@@ -263,7 +262,7 @@ static int take_text(struct qd_conf_tree *tree, const char *name, enum qd_conf_p
 	yaml_document_t document;
 	tree->file = name;
 	tree->part = part;
-	tree->has_own = tree->has_own || part != QD_CONF_BODY;
+	tree->has_own = tree->has_own || part != QD_CONF_CLUSTER;
 	tree->has_body = tree->has_body || part != QD_CONF_OWN;
 	int status = qd_conf_yaml_load(tree, text, &document);
 	if (status == 0) {
@@ -350,10 +349,10 @@ int qd_conf_parse_own(const struct qd_conf_text *own, struct qd_conf *out, struc
 	return parse_part(own, QD_CONF_OWN, out, messages);
 }
 
-int qd_conf_parse_body(const struct qd_conf_text *body, struct qd_conf *out,
-		       struct qd_conf_messages *messages)
+int qd_conf_parse_cluster(const struct qd_conf_text *body, struct qd_conf *out,
+			  struct qd_conf_messages *messages)
 {
-	return parse_part(body, QD_CONF_BODY, out, messages);
+	return parse_part(body, QD_CONF_CLUSTER, out, messages);
 }
 
 static int parse_stored(const struct qd_conf_text *text, enum qd_conf_part part, struct qd_conf *out,
@@ -368,7 +367,7 @@ static int parse_stored(const struct qd_conf_text *text, enum qd_conf_part part,
 int qd_conf_parse_agreed(const struct qd_conf_text *body, struct qd_conf *out,
 			 struct qd_conf_messages *messages)
 {
-	return parse_stored(body, QD_CONF_BODY, out, messages);
+	return parse_stored(body, QD_CONF_CLUSTER, out, messages);
 }
 
 int qd_conf_parse_installed(const struct qd_conf_text *whole, struct qd_conf *out,
@@ -383,7 +382,7 @@ int qd_conf_parse_merged(const struct qd_conf_text *own, const struct qd_conf_te
 	struct qd_conf_tree tree = begin(out, messages);
 	int status = take_text(&tree, own->name, QD_CONF_OWN, own);
 	if (status == 0)
-		status = take_text(&tree, body->name, QD_CONF_BODY, body);
+		status = take_text(&tree, body->name, QD_CONF_CLUSTER, body);
 	tree.file = own->name; /* what is missing without a place is missing in the machine's own file */
 	return status == 0 ? finish(&tree) : status;
 }
@@ -436,7 +435,7 @@ static int load(struct qd_conf_tree *tree, const char *file, const struct qd_con
 	const struct qd_conf_text own = {.name = file, .text = text, .len_bytes = len};
 	int status = take_text(tree, file, body != NULL ? QD_CONF_OWN : QD_CONF_WHOLE, &own);
 	if (status == 0 && body != NULL)
-		status = take_text(tree, body->name, QD_CONF_BODY, body);
+		status = take_text(tree, body->name, QD_CONF_CLUSTER, body);
 	tree->file = file;
 	if (status == 0)
 		status = finish(tree);

@@ -255,8 +255,8 @@ int qd_conf_parse_merged(const struct qd_conf_text *own, const struct qd_conf_te
 			 struct qd_conf_messages *messages);
 
 /* A body alone: a machine's own key in it is refused, and *out has no node_id. */
-int qd_conf_parse_body(const struct qd_conf_text *body, struct qd_conf *out,
-		       struct qd_conf_messages *messages);
+int qd_conf_parse_cluster(const struct qd_conf_text *body, struct qd_conf *out,
+			  struct qd_conf_messages *messages);
 
 /* The same for one that the cluster has agreed on: see qd_conf_load_agreed(). */
 int qd_conf_parse_agreed(const struct qd_conf_text *body, struct qd_conf *out,

@@ -255,7 +255,7 @@ void qd_group_key_set(enum qd_group_key key, int64_t number, struct qd_resource_
 		memcpy(field, &small, sizeof(small));
 }
 
-const char *qd_group_key_word(enum qd_group_key key, int64_t number)
+const char *qd_group_key_value_name(enum qd_group_key key, int64_t number)
 {
 	static const char *const actions[QD_RESTART_ACTION_COUNT] = {"none", "restart", "move"};
 	static const char *const wishes[] = {"online", "offline"};

@@ -119,6 +119,6 @@ int64_t qd_group_key_get(enum qd_group_key key, const struct qd_resource_rule *r
 void qd_group_key_set(enum qd_group_key key, int64_t number, struct qd_resource_rule *rule);
 
 /* Of a key whose numbers have names, the one of this number: "restart", "TERM"; NULL: it has none. */
-const char *qd_group_key_word(enum qd_group_key key, int64_t number);
+const char *qd_group_key_value_name(enum qd_group_key key, int64_t number);
 
 #endif

@@ -182,7 +182,7 @@ static void add_number(struct qd_yaml *y, enum qd_group_key key, int64_t number)
 	if (qd_group_key(key)->value == QD_VALUE_SPAN)
 		qd_yaml_add(y, "%s", span);
 	else if (qd_group_key(key)->value != QD_VALUE_NUMBER)
-		qd_yaml_add(y, "%s", qd_group_key_word(key, number));
+		qd_yaml_add(y, "%s", qd_group_key_value_name(key, number));
 	else
 		qd_yaml_add(y, "%" PRId64, number);
 }

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes groups as YAML and compares them setting by setting, for body.h. */
+/* Writes groups as YAML and compares them setting by setting, for cluster_conf.h. */
 #ifndef QD_CONF_GROUP_WRITE_H
 #define QD_CONF_GROUP_WRITE_H
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/yaml_write.h"
 
 /* The key and its value. */
 void qd_groups_write(struct qd_yaml *y, const struct qd_conf_full *from);
 
-/* As qd_conf_body_compare(). */
+/* As qd_cluster_conf_compare(). */
 uint32_t qd_groups_compare(const struct qd_conf_full *old, const struct qd_conf_full *fresh,
 			   qd_conf_difference_fn *fn, void *context);
 

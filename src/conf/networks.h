@@ -4,7 +4,7 @@
 #ifndef QD_CONF_NETWORKS_H
 #define QD_CONF_NETWORKS_H
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/yaml_write.h"
 #include "net/networks.h"
 
@@ -43,7 +43,7 @@ void qd_conf_network_overlay(const struct qd_conf *conf, struct qd_network *n);
 struct qd_network qd_conf_network_of_link(const struct qd_conf *conf, const struct qd_networks *found,
 					  uint32_t link);
 
-/* For body.h: the key and its value; and as qd_conf_body_compare(). */
+/* For cluster_conf.h: the key and its value; and as qd_cluster_conf_compare(). */
 void qd_conf_networks_write(struct qd_yaml *y, const struct qd_conf *conf);
 uint32_t qd_conf_networks_compare(const struct qd_conf *old, const struct qd_conf *fresh,
 				  qd_conf_difference_fn *fn, void *context);

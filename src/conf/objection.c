@@ -4,7 +4,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-__attribute__((format(printf, 2, 3))) static void say(char to[QD_OBJECTION_TEXT_MAX], const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void explain(char to[QD_OBJECTION_TEXT_MAX], const char *format,
+							  ...)
 {
 	va_list args;
 	va_start(args, format);
@@ -12,45 +13,48 @@ __attribute__((format(printf, 2, 3))) static void say(char to[QD_OBJECTION_TEXT_
 	va_end(args);
 }
 
-static void say_maintenance(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
+static void explain_maintenance(const struct qd_objection *o, const char *node,
+				char to[QD_OBJECTION_TEXT_MAX])
 {
 	if (o->away)
-		say(to,
-		    "%s is in maintenance on %s, which is not here: start quorumd there; or switch that "
-		    "machine off, and type "
-		    "\"quorumctl maintenance off %s --is-off\" on the node that leads",
-		    o->group, node, node);
+		explain(to,
+			"%s is in maintenance on %s, which is not here: start quorumd there; or switch that "
+			"machine off, and type "
+			"\"quorumctl maintenance off %s --is-off\" on the node that leads",
+			o->group, node, node);
 	else
-		say(to, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", o->group, node,
-		    node);
+		explain(to, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", o->group,
+			node, node);
 }
 
-static void say_successor(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
+static void explain_successor(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
 {
 	if (o->transient || o->stuck)
-		say(to, "%s/%s goes to group %s, and has not stopped yet%s%s: %s", o->group, o->resource,
-		    o->other, o->node != 0 ? " on " : "", node,
-		    o->stuck ? "end by hand what is left of it there" : "ask again when it has");
+		explain(to, "%s/%s goes to group %s, and has not stopped yet%s%s: %s", o->group, o->resource,
+			o->other, o->node != 0 ? " on " : "", node,
+			o->stuck ? "end by hand what is left of it there" : "ask again when it has");
 	else
-		say(to,
-		    "%s/%s goes to group %s, and could start there before it has stopped: "
-		    "\"quorumctl %s stop %s%s%s\" first",
-		    o->group, o->resource, o->other, o->stays ? "resource" : "group", o->key,
-		    o->stays ? "/" : "", o->stays ? o->resource : "");
+		explain(to,
+			"%s/%s goes to group %s, and could start there before it has stopped: "
+			"\"quorumctl %s stop %s%s%s\" first",
+			o->group, o->resource, o->other, o->stays ? "resource" : "group", o->key,
+			o->stays ? "/" : "", o->stays ? o->resource : "");
 }
 
-static void say_unknown(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
+static void explain_unknown(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])
 {
 	if (o->stuck)
-		say(to,
-		    "%s still stops a group that was changed or removed before its quorumd started: its log "
-		    "names it. If that is stuck, end it by hand",
-		    node);
+		explain(to,
+			"%s still stops a group that was changed or removed before its quorumd started: its "
+			"log "
+			"names it. If that is stuck, end it by hand",
+			node);
 	else
-		say(to,
-		    "%s/%s is new or changed, and %s cannot say yet what it still stops: ask again in some "
-		    "seconds",
-		    o->group, o->resource, o->node != 0 ? node : "a node that has just left");
+		explain(to,
+			"%s/%s is new or changed, and %s cannot say yet what it still stops: ask again in "
+			"some "
+			"seconds",
+			o->group, o->resource, o->node != 0 ? node : "a node that has just left");
 }
 
 void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
@@ -60,56 +64,57 @@ void qd_objection_text(const struct qd_objection *o, const struct qd_conf *conf,
 	to[0] = '\0';
 	switch (o->kind) {
 	case QD_OBJECTION_MAINTENANCE:
-		say_maintenance(o, node, to);
+		explain_maintenance(o, node, to);
 		return;
 	case QD_OBJECTION_ELSEWHERE:
-		say(to,
-		    "groups.%s.maintenance: %s does not run on that node: remove this key; \"quorumctl "
-		    "maintenance on\" sets it",
-		    o->key, o->group);
+		explain(to,
+			"groups.%s.maintenance: %s does not run on that node: remove this key; \"quorumctl "
+			"maintenance on\" sets it",
+			o->key, o->group);
 		return;
 	case QD_OBJECTION_OUTDATED:
-		say(to,
-		    "%s still runs by an earlier definition on %s: begin the maintenance when it has "
-		    "restarted",
-		    o->group, node);
+		explain(to,
+			"%s still runs by an earlier definition on %s: begin the maintenance when it has "
+			"restarted",
+			o->group, node);
 		return;
 	case QD_OBJECTION_NOT_OFF:
-		say(to, "%s is not off: it is a member, and may run %s; leave out --is-off", node, o->group);
+		explain(to, "%s is not off: it is a member, and may run %s; leave out --is-off", node,
+			o->group);
 		return;
 	case QD_OBJECTION_MODE:
-		say(to,
-		    "groups.%s.mode changes, and it could start before it has stopped everywhere: "
-		    "\"quorumctl group stop %s\" first",
-		    o->key, o->key);
+		explain(to,
+			"groups.%s.mode changes, and it could start before it has stopped everywhere: "
+			"\"quorumctl group stop %s\" first",
+			o->key, o->key);
 		return;
 	case QD_OBJECTION_SUCCESSOR:
-		say_successor(o, o->node != 0 ? node : "", to);
+		explain_successor(o, o->node != 0 ? node : "", to);
 		return;
 	case QD_OBJECTION_UNKNOWN:
-		say_unknown(o, node, to);
+		explain_unknown(o, node, to);
 		return;
 	case QD_OBJECTION_BEHIND:
-		say(to, "the one before is still being read: ask again");
+		explain(to, "the one before is still being read: ask again");
 		return;
 	case QD_OBJECTION_UNHEARD:
-		say(to, "%s is a member and is not heard just now: ask again in some seconds", node);
+		explain(to, "%s is a member and is not heard just now: ask again in some seconds", node);
 		return;
 	case QD_OBJECTION_NODE:
 		if (o->stuck)
-			say(to,
-			    "%s cannot be stopped on %s: end by hand what is left of it there, or switch "
-			    "that machine off",
-			    o->group, node);
+			explain(to,
+				"%s cannot be stopped on %s: end by hand what is left of it there, or switch "
+				"that machine off",
+				o->group, node);
 		else
-			say(to, "%s runs %s: \"quorumctl node pause %s --drain\" first", node, o->group,
-			    node);
+			explain(to, "%s runs %s: \"quorumctl node pause %s --drain\" first", node, o->group,
+				node);
 		return;
 	case QD_OBJECTION_SHARED:
-		say(to,
-		    "group %s: resource %s has the address, unit, mount point or device of group %s, and "
-		    "each would take it from the other: give it its own, or put both into one group",
-		    o->key, o->resource, o->other);
+		explain(to,
+			"group %s: resource %s has the address, unit, mount point or device of group %s, and "
+			"each would take it from the other: give it its own, or put both into one group",
+			o->key, o->resource, o->other);
 		return;
 	case QD_OBJECTION_NONE:
 	case QD_OBJECTION_COUNT:

@@ -4,7 +4,7 @@
 #ifndef QD_CONF_SCRIPTS_H
 #define QD_CONF_SCRIPTS_H
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
 #include "conf/yaml_write.h"
 
@@ -33,7 +33,7 @@ void qd_scripts_write(struct qd_yaml *y, const struct qd_table *t);
 /* One entry of that value. */
 void qd_scripts_write_one(struct qd_yaml *y, const char *name, const char *text);
 
-/* As qd_conf_body_compare(): "scripts.web", with checksums for values. */
+/* As qd_cluster_conf_compare(): "scripts.web", with checksums for values. */
 uint32_t qd_scripts_compare(const struct qd_table *old, const struct qd_table *fresh,
 			    qd_conf_difference_fn *fn, void *context);
 

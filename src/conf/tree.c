@@ -286,7 +286,7 @@ static bool take_part(struct walk *w, const struct qd_conf_key *key, const yaml_
 		return true;
 	case QD_CONF_OWN:
 		return own;
-	case QD_CONF_BODY:
+	case QD_CONF_CLUSTER:
 		if (own)
 			qd_conf_tree_message(w->tree, mark_of(w, node),
 					     "%s: is of one machine; set it in that machine's own file",

@@ -19,8 +19,8 @@ struct qd_conf_mark {
 /* What a text holds. */
 enum qd_conf_part {
 	QD_CONF_WHOLE = 0,
-	QD_CONF_OWN,  /* of a machine's file its own keys; the cluster's are passed over */
-	QD_CONF_BODY, /* the cluster's keys, and no others */
+	QD_CONF_OWN,	 /* of a machine's file its own keys; the cluster's are passed over */
+	QD_CONF_CLUSTER, /* the cluster's keys, and no others */
 };
 
 enum {

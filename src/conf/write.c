@@ -202,7 +202,7 @@ static size_t write_keys(const struct qd_conf_full *body, const struct qd_conf *
 	return t.full ? 0 : t.at;
 }
 
-size_t qd_conf_body_write(const struct qd_conf_full *body, char *to, size_t cap_bytes)
+size_t qd_cluster_conf_write(const struct qd_conf_full *body, char *to, size_t cap_bytes)
 {
 	return write_keys(body, NULL, to, cap_bytes);
 }
@@ -214,7 +214,7 @@ size_t qd_conf_file_write(const struct qd_conf_full *body, const struct qd_conf 
 	own = *like;
 	own.node_id = id;
 	memcpy(own.nodes, body->conf->nodes, sizeof(own.nodes));
-	qd_conf_give(&own, "node");
+	qd_conf_mark_given(&own, "node");
 	return write_keys(body, &own, to, cap_bytes);
 }
 
@@ -254,8 +254,8 @@ static uint32_t compare_nodes(const struct qd_conf *old, const struct qd_conf *f
 	return count;
 }
 
-uint32_t qd_conf_body_compare(const struct qd_conf_full *old, const struct qd_conf_full *fresh,
-			      qd_conf_difference_fn *fn, void *context)
+uint32_t qd_cluster_conf_compare(const struct qd_conf_full *old, const struct qd_conf_full *fresh,
+				 qd_conf_difference_fn *fn, void *context)
 {
 	size_t keys = 0;
 	uint32_t count = 0;
@@ -293,13 +293,13 @@ uint32_t qd_conf_body_compare(const struct qd_conf_full *old, const struct qd_co
 	return count;
 }
 
-void qd_conf_give(struct qd_conf *conf, const char *key)
+void qd_conf_mark_given(struct qd_conf *conf, const char *key)
 {
 	conf->given |= UINT64_C(1) << qd_conf_tree_index(key);
 }
 
-void qd_conf_body_name(struct qd_tag tag, char to[QD_BODY_NAME_MAX])
+void qd_cluster_conf_name(struct qd_tag tag, char to[QD_CLUSTER_CONF_NAME_MAX])
 {
-	(void)snprintf(to, QD_BODY_NAME_MAX, "configuration (%" PRIu64 ".%" PRIu64 ")", tag.epoch,
+	(void)snprintf(to, QD_CLUSTER_CONF_NAME_MAX, "configuration (%" PRIu64 ".%" PRIu64 ")", tag.epoch,
 		       tag.version);
 }

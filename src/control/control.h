@@ -279,7 +279,7 @@ struct qd_control_server;
  * the server refuses it, for this node has no networks. */
 struct qd_control_calls {
 	void (*handover)(void *context, uint32_t to);
-	/* `text` is borrowed until the answer; at most QD_BODY_BYTES_MAX, not looked into here. `off`: the `to` of the request. */
+	/* `text` is borrowed until the answer; at most QD_CLUSTER_CONF_BYTES_MAX, not looked into here. `off`: the `to` of the request. */
 	void (*change)(void *context, struct qd_tag from, uint32_t off, const char *text, size_t len_bytes);
 	void (*force)(void *context, uint64_t unix_s);
 	/* `digest` is borrowed during the call; zeros: the body in force. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What operators ask for over the control socket: one at a time, handed to the shell, and its answer to who asked. */
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "control/order_text.h"
 #include "control/peer.h"
 #include "control/state.h"
@@ -83,7 +83,7 @@ static void begin_change(struct qd_control_server *s, const struct qd_control_re
 	else
 		qd_control_server_refuse(s, QD_REPLY_INVALID,
 					 "the new configuration is empty, or longer than %d bytes",
-					 QD_BODY_BYTES_MAX);
+					 QD_CLUSTER_CONF_BYTES_MAX);
 }
 
 static bool can_do(const struct qd_control_calls *c, enum qd_control_ask ask)
@@ -207,7 +207,8 @@ void qd_control_operation(struct qd_control_server *s, struct qd_control_client 
 	}
 	*o = (struct qd_control_operation){
 		.ask = r->ask, .client = c, .id = r->id, .is_order = is_order, .entry = entry};
-	if (r->ask == QD_ASK_CHANGE && fd >= 0 && qd_control_text_map(fd, QD_BODY_BYTES_MAX, &o->text)) {
+	if (r->ask == QD_ASK_CHANGE && fd >= 0 &&
+	    qd_control_text_map(fd, QD_CLUSTER_CONF_BYTES_MAX, &o->text)) {
 		o->entry.is_change = true;
 		o->entry.from = r->from;
 		qd_body_digest(o->text.text, o->text.len_bytes, o->entry.digest);

@@ -5,7 +5,7 @@
 #include "conf/conf.h"
 #include "quorumd/errors.h"
 #include "conf/check/machine.h"
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 #include "daemon/pace.h"
 #include "daemon/shell.h"
 #include "daemon/peers/shell_config.h"
@@ -120,7 +120,7 @@ static int run(const char *file, bool join_only)
 	int rc = qd_shell_config_load(file, &conf, &messages);
 	if (rc == -QD_ERR_IO && conf.chap.unread) { /* the shell says so, and waits for it */
 		messages.count = 0;
-		rc = qd_conf_check_rights(file, &conf, &messages);
+		rc = qd_conf_check_permissions(file, &conf, &messages);
 	}
 	qd_conf_messages_print(&messages, stderr);
 	if (rc == 0)

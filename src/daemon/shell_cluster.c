@@ -2,7 +2,7 @@
 /* The shell's part that is there only with networks between the nodes: opening, configuring the core, applying a
  * configuration that was agreed on. */
 #include "base/assert.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
 #include "conf/networks.h"
 #include "store/start.h"
@@ -297,11 +297,11 @@ static void probe_store(struct qd_shell *s)
 void qd_shell_apply(struct qd_shell *s)
 {
 	struct qd_conf_text body;
-	char name[QD_BODY_NAME_MAX];
+	char name[QD_CLUSTER_CONF_NAME_MAX];
 	probe_store(s);
 	struct qd_judged *r = qd_judge_done(s->judge, QD_JUDGE_KEPT, s->now);
 	if (r != NULL) {
-		qd_conf_body_name(s->applying, name);
+		qd_cluster_conf_name(s->applying, name);
 		qd_shell_groups_unusable(s->groups, r->status != 0 ? r->groups : NULL);
 		if (r->status == 0) {
 			apply(s, name, &r->conf, &r->groups);
@@ -316,7 +316,7 @@ void qd_shell_apply(struct qd_shell *s)
 	if (!qd_judge_is_free(s->judge, QD_JUDGE_KEPT) ||
 	    !qd_shell_config_changed(s->config, &s->applying, &body))
 		return;
-	qd_conf_body_name(s->applying, name);
+	qd_cluster_conf_name(s->applying, name);
 	body.name = name;
 	const bool asked = qd_judge_ask(s->judge, QD_JUDGE_KEPT, &body, s->conf.node_id, s->now);
 	qd_assert(asked);

@@ -156,7 +156,7 @@ static bool read_fresh(struct qd_draft *d, const struct qd_conf_text *fresh)
 {
 	const bool whole = d->verb == QD_VERB_CONFIG_APPLY;
 	const int rc = whole ? qd_conf_parse_agreed(fresh, &d->fresh, &d->messages)
-			     : qd_conf_parse_body(fresh, &d->fresh, &d->messages);
+			     : qd_conf_parse_cluster(fresh, &d->fresh, &d->messages);
 	if (!take_groups(d, rc, fresh, &d->fresh, &d->fresh_groups))
 		return false;
 	d->result = QD_RESULT_FAILED;
@@ -181,9 +181,9 @@ bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes)
 	if (d->changed && !read_fresh(d, &fresh))
 		return false;
 	if (d->changed)
-		(void)qd_conf_body_compare(&(struct qd_conf_full){&d->conf, d->groups},
-					   &(struct qd_conf_full){&d->fresh, d->fresh_groups},
-					   note_difference, d->differences);
+		(void)qd_cluster_conf_compare(&(struct qd_conf_full){&d->conf, d->groups},
+					      &(struct qd_conf_full){&d->fresh, d->fresh_groups},
+					      note_difference, d->differences);
 	d->result = QD_RESULT_DONE;
 	return true;
 }

@@ -4,7 +4,7 @@
 #ifndef QD_ORDER_DRAFT_H
 #define QD_ORDER_DRAFT_H
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "order/splice.h"
 #include "order/verbs.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "base/assert.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "order/splice_parts.h"
 
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 
 bool qd_patch_begin(struct qd_patch *p, const struct qd_splice *s)
 {
-	const size_t cap = QD_BODY_BYTES_MAX + 1;
+	const size_t cap = QD_CLUSTER_CONF_BYTES_MAX + 1;
 	char *room = malloc(2 * cap);
 	*p = (struct qd_patch){.o = &s->outline};
 	if (room == NULL)

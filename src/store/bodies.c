@@ -2,7 +2,7 @@
 #include "store/bodies.h"
 
 #include "base/crc32c.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "os/posix/atomic_file.h"
 #include "quorumd/errors.h"
 #include "store/reserve.h"
@@ -256,7 +256,7 @@ static int hash_file(struct qd_bodies *b, int fd, char *to, size_t cap_bytes, si
 	if (crypto_generichash_init(&state, NULL, 0, QD_DIGEST_BYTES) != 0)
 		return -1;
 	for (;;) {
-		size_t left = (to != NULL ? cap_bytes : (size_t)QD_BODY_BYTES_MAX) - at;
+		size_t left = (to != NULL ? cap_bytes : (size_t)QD_CLUSTER_CONF_BYTES_MAX) - at;
 		size_t want = left < sizeof b->chunk ? left : sizeof b->chunk;
 		uint8_t *into = to != NULL ? (uint8_t *)to + at : b->chunk;
 		ssize_t n = want > 0 ? read(fd, into, want) : 0;
@@ -305,10 +305,10 @@ int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uin
 		    char *why)
 {
 	char name[FILE_MAX];
-	if (len_bytes == 0 || len_bytes > QD_BODY_BYTES_MAX) {
+	if (len_bytes == 0 || len_bytes > QD_CLUSTER_CONF_BYTES_MAX) {
 		(void)snprintf(why, QD_BODIES_WHY_MAX,
 			       "a configuration of %zu bytes: expected 1 to %d; shorten comments", len_bytes,
-			       (int)QD_BODY_BYTES_MAX);
+			       (int)QD_CLUSTER_CONF_BYTES_MAX);
 		return -QD_ERR_INVALID;
 	}
 	qd_body_digest(text, len_bytes, digest);

@@ -40,7 +40,7 @@ void qd_body_digest(const char *text, size_t len_bytes, uint8_t digest[QD_DIGEST
 int qd_bodies_open(struct qd_bodies *b, const char *state_dir, char *why);
 
 /* Make a body durable under its digest. One that is there already, and is right, is left as it is. 0, -QD_ERR_INVALID
- * (empty, or longer than QD_BODY_BYTES_MAX), or -QD_ERR_IO and why; then nothing has changed. */
+ * (empty, or longer than QD_CLUSTER_CONF_BYTES_MAX), or -QD_ERR_IO and why; then nothing has changed. */
 int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uint8_t digest[QD_DIGEST_BYTES],
 		    char *why);
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* The body of the machine's own file: what a new store begins with. */
-static int first_body(const char *file, struct qd_conf_body *body, char *why)
+static int first_body(const char *file, struct qd_cluster_conf *body, char *why)
 {
 	static struct qd_conf_messages messages;
 	struct qd_conf_text whole = {.name = file};
@@ -20,7 +20,7 @@ static int first_body(const char *file, struct qd_conf_body *body, char *why)
 		return -QD_ERR_IO;
 	}
 	whole.text = text;
-	const int rc = qd_conf_body_split(&whole, body, &messages);
+	const int rc = qd_cluster_conf_split(&whole, body, &messages);
 	free(text);
 	if (rc != 0)
 		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s", messages.count > 0 ? messages.text[0] : file);
@@ -28,7 +28,7 @@ static int first_body(const char *file, struct qd_conf_body *body, char *why)
 }
 
 int qd_bootstrap_options(const char *file, const struct qd_conf *conf, struct qd_kept_options *o,
-			 struct qd_conf_header *head, struct qd_conf_body *body, char *why)
+			 struct qd_conf_header *head, struct qd_cluster_conf *body, char *why)
 {
 	uint8_t boot[QD_QDISK_ID_BYTES];
 	struct qd_keyfile keys;
@@ -57,7 +57,7 @@ int qd_bootstrap_create(const char *file, const struct qd_conf *conf, uint64_t v
 {
 	struct qd_kept_options options;
 	struct qd_conf_header head;
-	struct qd_conf_body body = {0};
+	struct qd_cluster_conf body = {0};
 	int rc = qd_bootstrap_options(file, conf, &options, &head, &body, why);
 	/* The same on every node, whoever creates it. */
 	if (views != 0)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/probe.h"
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "os/posix/atomic_file.h"
 #include "os/owned_file.h"
 #include "store/reserve.h"
@@ -42,8 +42,8 @@ static bool has_room(struct qd_store_probe *p, const struct qd_kept_slots *slots
 {
 	const size_t present_bytes = qd_bodies_size(bodies, slots->last.head.body);
 	const size_t next_bytes = 2 * present_bytes + GROWTH_BYTES;
-	int problem =
-		qd_reserve_fill(slots->dir, next_bytes < QD_BODY_BYTES_MAX ? next_bytes : QD_BODY_BYTES_MAX);
+	int problem = qd_reserve_fill(
+		slots->dir, next_bytes < QD_CLUSTER_CONF_BYTES_MAX ? next_bytes : QD_CLUSTER_CONF_BYTES_MAX);
 	if (problem == 0)
 		problem = try_room(bodies->dir, present_bytes + 1);
 	if (problem != 0)

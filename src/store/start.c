@@ -27,7 +27,7 @@ static int read_kept(const char *state_dir, struct kept *k, struct qd_conf_origi
 	int rc = qd_kept_peek_used(state_dir, &k->head, &k->node_id, why);
 	if (rc == -QD_ERR_NOT_FOUND)
 		return 0;
-	origin->body.text = rc == 0 ? malloc(QD_BODY_BYTES_MAX) : NULL;
+	origin->body.text = rc == 0 ? malloc(QD_CLUSTER_CONF_BYTES_MAX) : NULL;
 	if (rc == 0 && origin->body.text == NULL) {
 		(void)snprintf(why, QD_KEPT_WHY_MAX, "out of memory");
 		rc = -QD_ERR_NOMEM;
@@ -35,7 +35,7 @@ static int read_kept(const char *state_dir, struct kept *k, struct qd_conf_origi
 	if (rc == 0)
 		rc = qd_bodies_open(&k->bodies, state_dir, why);
 	if (rc == 0)
-		rc = qd_bodies_read(&k->bodies, k->head.body, origin->body.text, QD_BODY_BYTES_MAX,
+		rc = qd_bodies_read(&k->bodies, k->head.body, origin->body.text, QD_CLUSTER_CONF_BYTES_MAX,
 				    &origin->body.len_bytes, why);
 	origin->kept = rc == 0;
 	origin->tag = k->head.tag;
@@ -46,8 +46,8 @@ static int read_kept(const char *state_dir, struct kept *k, struct qd_conf_origi
 static int load_body(const char *file, const struct kept *k, const struct qd_conf_origin *origin,
 		     struct qd_conf *out, struct qd_conf_messages *messages)
 {
-	char name[QD_BODY_NAME_MAX];
-	qd_conf_body_name(origin->tag, name);
+	char name[QD_CLUSTER_CONF_NAME_MAX];
+	qd_cluster_conf_name(origin->tag, name);
 	const struct qd_conf_text body = {name, origin->body.text, origin->body.len_bytes};
 	return qd_conf_load_agreed(file, &body, k->node_id, out, messages);
 }
@@ -63,7 +63,7 @@ static int load_earlier(const char *file, struct kept *k, struct qd_conf_origin 
 	for (uint32_t i = k->bodies.count; i > 0 && rc != 0 && !out->chap.unread && again != NULL; i--) {
 		const struct qd_body_entry *e = &k->bodies.history[i - 1];
 		if (memcmp(e->digest, k->head.body, sizeof e->digest) == 0 ||
-		    qd_bodies_read(&k->bodies, e->digest, origin->body.text, QD_BODY_BYTES_MAX,
+		    qd_bodies_read(&k->bodies, e->digest, origin->body.text, QD_CLUSTER_CONF_BYTES_MAX,
 				   &origin->body.len_bytes, why) != 0)
 			continue;
 		origin->tag = e->tag;
@@ -111,7 +111,7 @@ static int load(const char *file, const struct qd_conf_text *own, struct qd_conf
 	if (rc != 0 || !out->has_cluster)
 		return rc;
 	struct qd_conf_messages *again = calloc(1, sizeof *again); /* keeps the warnings of above */
-	rc = again != NULL ? qd_conf_body_split(own, &origin->body, again) : -QD_ERR_NOMEM;
+	rc = again != NULL ? qd_cluster_conf_split(own, &origin->body, again) : -QD_ERR_NOMEM;
 	if (rc != 0 && again != NULL)
 		*messages = *again;
 	free(again);
@@ -142,8 +142,8 @@ int qd_conf_start(const char *file, struct qd_conf *out, struct qd_conf_origin *
 int qd_conf_start_groups(const struct qd_conf_origin *origin, const struct qd_conf *conf,
 			 struct qd_table **out, struct qd_conf_messages *messages)
 {
-	char name[QD_BODY_NAME_MAX];
-	qd_conf_body_name(origin->tag, name);
+	char name[QD_CLUSTER_CONF_NAME_MAX];
+	qd_cluster_conf_name(origin->tag, name);
 	const struct qd_conf_text body = {name, origin->body.text, origin->body.len_bytes};
 	return qd_conf_groups(&body, conf, out, messages);
 }

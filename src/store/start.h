@@ -4,14 +4,14 @@
 #ifndef QD_STORE_START_H
 #define QD_STORE_START_H
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
 
 /* Where the cluster's keys came from. */
 struct qd_conf_origin {
 	bool kept;	   /* the body that the store names; else the file */
 	struct qd_tag tag; /* with kept */
-	struct qd_conf_body
+	struct qd_cluster_conf
 		body; /* what the others and the disk are given; the caller frees body.text. Of a file without
 				   * a cluster there is none: NULL. */
 };

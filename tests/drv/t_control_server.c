@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumd's end of the control socket, with clients of the test's own in one thread: what operators ask for. */
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "control/text.h"
 #include "control/wire.h"
 #include "quorumd/errors.h"
@@ -158,8 +158,8 @@ static void refused_texts(void)
 		bool good;
 	} table[] = {
 		{"sealed", unsealed(5, good), true},
-		{"as long as may be", unsealed(QD_BODY_BYTES_MAX, good), true},
-		{"longer", unsealed(QD_BODY_BYTES_MAX + 1, good), false},
+		{"as long as may be", unsealed(QD_CLUSTER_CONF_BYTES_MAX, good), true},
+		{"longer", unsealed(QD_CLUSTER_CONF_BYTES_MAX + 1, good), false},
 		{"empty", unsealed(0, good), false},
 		{"may shrink", unsealed(5, F_SEAL_GROW | F_SEAL_WRITE), false},
 		{"may be written", unsealed(5, F_SEAL_SHRINK | F_SEAL_GROW), false},
@@ -228,7 +228,7 @@ static void descriptors_are_closed(void)
 
 static void gives_a_configuration(void)
 {
-	static char long_text[QD_BODY_BYTES_MAX];
+	static char long_text[QD_CLUSTER_CONF_BYTES_MAX];
 	const struct qd_control_config config = {.tag = {129, 7}, .in_force = true, .digest = {1, 2}};
 	memset(long_text, 'y', sizeof(long_text));
 	begin(&ALL);

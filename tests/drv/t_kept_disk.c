@@ -209,7 +209,7 @@ static void keeping_needs_the_body(void)
 	body_name(other, name);
 	UNIT_OK(there(name));
 	/* An operator's body first, then the change. */
-	static char text[QD_BODY_BYTES_MAX];
+	static char text[QD_CLUSTER_CONF_BYTES_MAX];
 	const char *third = "cluster: third\n";
 	struct qd_body_job job = {
 		.kind = QD_BODY_JOB_PUT, .turn = 1, .text = third, .text_bytes = strlen(third)};

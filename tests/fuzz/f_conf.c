@@ -3,7 +3,7 @@
  * that body means what the file alone means. The same input as a body alone crashes nothing either. */
 #include "fuzz.h"
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 
 #include <stdlib.h>
 
@@ -14,14 +14,14 @@ static struct qd_conf_changes changes;
 
 static void take(const struct qd_conf_text *text)
 {
-	struct qd_conf_body body;
+	struct qd_cluster_conf body;
 	int status = qd_conf_parse(text->name, text->text, text->len_bytes, &whole, &messages);
 	qd_assert((status == 0) == (messages.count == 0));
-	(void)qd_conf_parse_body(text, &merged, &messages);
+	(void)qd_conf_parse_cluster(text, &merged, &messages);
 	(void)qd_conf_parse_own(text, &merged, &messages);
 	if (status != 0) /* most are: the rest takes its time */
 		return;
-	status = qd_conf_body_split(text, &body, &messages);
+	status = qd_cluster_conf_split(text, &body, &messages);
 	qd_assert((status == 0) == (messages.count == 0));
 	if (status != 0) /* a character that YAML cannot write */
 		return;

@@ -3,7 +3,7 @@
  * the same, and are written again as the same bytes. */
 #include "fuzz.h"
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
 
 #include <stdlib.h>
@@ -13,8 +13,8 @@
 	"[fd00::2]}\ngroups:"
 
 static char given[sizeof(HEAD) + (1 << 16)];
-static char anew[QD_BODY_BYTES_MAX];
-static char twice[QD_BODY_BYTES_MAX];
+static char anew[QD_CLUSTER_CONF_BYTES_MAX];
+static char twice[QD_CLUSTER_CONF_BYTES_MAX];
 static struct qd_conf conf;
 static struct qd_conf_messages messages;
 
@@ -26,7 +26,7 @@ static size_t write_anew(const struct qd_conf_text *text, char *to)
 	qd_assert(status == 0 && qd_table_check(groups, groups->bytes));
 	qd_assert(groups->config == 0 && conf.has_groups == (groups->group_count > 0));
 	const struct qd_conf_full full = {&conf, groups};
-	const size_t len = qd_conf_body_write(&full, to, QD_BODY_BYTES_MAX);
+	const size_t len = qd_cluster_conf_write(&full, to, QD_CLUSTER_CONF_BYTES_MAX);
 	free(groups);
 	return len;
 }
@@ -39,7 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (size > 0)
 		memcpy(given + strlen(HEAD), data, size);
 	const struct qd_conf_text text = {"f", given, strlen(HEAD) + size};
-	const int status = qd_conf_parse_body(&text, &conf, &messages);
+	const int status = qd_conf_parse_cluster(&text, &conf, &messages);
 	qd_assert((status == 0) == (messages.count == 0));
 	if (status != 0)
 		return 0;
@@ -47,7 +47,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const struct qd_conf_text again = {"c", anew, write_anew(&text, anew)};
 	if (again.len_bytes == 0)
 		return 0;
-	qd_assert(qd_conf_parse_body(&again, &conf, &messages) == 0 && conf.groups_digest == digest);
+	qd_assert(qd_conf_parse_cluster(&again, &conf, &messages) == 0 && conf.groups_digest == digest);
 	qd_assert(write_anew(&again, twice) == again.len_bytes);
 	qd_assert(memcmp(anew, twice, again.len_bytes) == 0);
 	return 0;

@@ -222,7 +222,7 @@ static void orders(const uint8_t *bytes, const char *text, size_t len_bytes)
 	struct qd_table *groups = NULL;
 	struct qd_draft *last = NULL;
 	const struct qd_conf_text first = {"f", text, len_bytes};
-	if (qd_conf_parse_body(&first, &conf, &messages) != 0 || !conf.has_cluster || !conf.has_groups)
+	if (qd_conf_parse_cluster(&first, &conf, &messages) != 0 || !conf.has_cluster || !conf.has_groups)
 		return;
 	qd_assert(qd_conf_groups(&first, &conf, &groups, &messages) == 0);
 	for (size_t i = 0; i < ORDERS; i++) {

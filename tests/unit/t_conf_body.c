@@ -2,7 +2,7 @@
 /* The cluster's part of a configuration: cut out, written anew, merged with a machine's own keys, compared. */
 #include "unit.h"
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "quorumd/errors.h"
 
 static struct qd_conf conf;
@@ -27,9 +27,9 @@ static struct qd_conf_text text_of(const char *name, const char *text)
 static void splits(const char *whole, const char *body, bool verbatim)
 {
 	const struct qd_conf_text text = text_of("f", whole);
-	struct qd_conf_body out;
+	struct qd_cluster_conf out;
 	unit_case("%.120s", whole);
-	int status = qd_conf_body_split(&text, &out, &messages);
+	int status = qd_cluster_conf_split(&text, &out, &messages);
 	if (!UNIT_EQUAL(-status, 0)) {
 		qd_conf_messages_print(&messages, stdout);
 		return;
@@ -124,27 +124,28 @@ static void writes_anew_what_older_members_refuse(void)
 static void refuses_what_is_no_body(void)
 {
 	struct qd_conf_text text = text_of("f", "cluster: demo\n");
-	struct qd_conf_body out;
-	UNIT_EQUAL(-qd_conf_body_split(&text, &out, &messages), QD_ERR_CONFIG);
+	struct qd_cluster_conf out;
+	UNIT_EQUAL(-qd_cluster_conf_split(&text, &out, &messages), QD_ERR_CONFIG);
 	UNIT_OK(out.text == NULL && messages.count > 0);
 	/* Too long for the disk's slot: by comments, by one byte. */
-	static char whole[QD_BODY_BYTES_MAX + 256];
+	static char whole[QD_CLUSTER_CONF_BYTES_MAX + 256];
 	const char *head = "cluster: demo\nkey_file: /k\nnode: b\n" NODES "#";
 	const char *body = "cluster: demo\n" NODES "#";
 	memset(whole, 'x', sizeof whole);
 	memcpy(whole, head, strlen(head));
-	text = (struct qd_conf_text){"f", whole, strlen(head) + QD_BODY_BYTES_MAX - strlen(body)};
-	UNIT_EQUAL(-qd_conf_body_split(&text, &out, &messages), 0);
-	UNIT_OK(out.verbatim && out.len_bytes == QD_BODY_BYTES_MAX);
+	text = (struct qd_conf_text){"f", whole, strlen(head) + QD_CLUSTER_CONF_BYTES_MAX - strlen(body)};
+	UNIT_EQUAL(-qd_cluster_conf_split(&text, &out, &messages), 0);
+	UNIT_OK(out.verbatim && out.len_bytes == QD_CLUSTER_CONF_BYTES_MAX);
 	free(out.text);
 	text.len_bytes++;
-	UNIT_EQUAL(-qd_conf_body_split(&text, &out, &messages), QD_ERR_CONFIG);
+	UNIT_EQUAL(-qd_cluster_conf_split(&text, &out, &messages), QD_ERR_CONFIG);
 	UNIT_OK(strstr(messages.text[0],
 		       "f: the cluster's part is longer than the quorum disk holds (1044224 bytes)") != NULL);
-	UNIT_EQUAL(QD_BODY_BYTES_MAX, 1044224);
+	UNIT_EQUAL(QD_CLUSTER_CONF_BYTES_MAX, 1044224);
 	char small[32];
-	UNIT_EQUAL(qd_conf_parse_body(&(struct qd_conf_text){"b", body, strlen(body)}, &conf, &messages), 0);
-	UNIT_EQUAL(qd_conf_body_write(&(struct qd_conf_full){&conf, NULL}, small, sizeof small), 0);
+	UNIT_EQUAL(qd_conf_parse_cluster(&(struct qd_conf_text){"b", body, strlen(body)}, &conf, &messages),
+		   0);
+	UNIT_EQUAL(qd_cluster_conf_write(&(struct qd_conf_full){&conf, NULL}, small, sizeof small), 0);
 }
 
 static void merges_with_the_own_keys(void)
@@ -190,14 +191,14 @@ static void merges_with_the_own_keys(void)
 		if (!UNIT_OK(strstr(messages.text[0], cases[i].message) != NULL))
 			(void)printf("found: %s\n", messages.text[0]);
 	}
-	char name[QD_BODY_NAME_MAX];
-	qd_conf_body_name((struct qd_tag){5, 12}, name);
+	char name[QD_CLUSTER_CONF_NAME_MAX];
+	qd_cluster_conf_name((struct qd_tag){5, 12}, name);
 	UNIT_TEXT(name, "configuration (5.12)");
 	/* each alone */
 	UNIT_EQUAL(qd_conf_parse_own(&own, &conf, &messages), 0);
 	UNIT_TEXT(conf.key_file, "/k");
 	UNIT_EQUAL(conf.members, 0);
-	UNIT_EQUAL(qd_conf_parse_body(&body, &conf, &messages), 0);
+	UNIT_EQUAL(qd_conf_parse_cluster(&body, &conf, &messages), 0);
 	UNIT_EQUAL(conf.members, 7);
 	UNIT_EQUAL(conf.node_id, 0);
 }
@@ -222,12 +223,12 @@ static void compares_key_by_key(void)
 		"y", "times: {renew: 6s}\nwitness: {addresses: [h, i]}\ncluster: demo\nnodes:\n"
 		     "  d: {id: 4, addresses: [10.0.0.4]}\n  a: {id: 1, addresses: [10.0.0.1], weight: 0}\n"
 		     "  z: {id: 3, addresses: [10.0.0.3]}\nquorum: {dynamic: off}\n");
-	UNIT_EQUAL(qd_conf_parse_body(&x, &conf, &messages), 0);
-	UNIT_EQUAL(qd_conf_parse_body(&y, &again, &messages), 0);
+	UNIT_EQUAL(qd_conf_parse_cluster(&x, &conf, &messages), 0);
+	UNIT_EQUAL(qd_conf_parse_cluster(&y, &again, &messages), 0);
 	const struct qd_conf_full old = {&conf, NULL};
 	const struct qd_conf_full fresh = {&again, NULL};
-	UNIT_EQUAL(qd_conf_body_compare(&old, &old, note, &d), 0);
-	UNIT_EQUAL(qd_conf_body_compare(&old, &fresh, note, &d), 12);
+	UNIT_EQUAL(qd_cluster_conf_compare(&old, &old, note, &d), 0);
+	UNIT_EQUAL(qd_cluster_conf_compare(&old, &fresh, note, &d), 12);
 	UNIT_TEXT(d.text, "nodes.a: {id: 1, addresses: [\"10.0.0.1\"]} -> {id: 1, addresses: [\"10.0.0.1\"], "
 			  "weight: 0}\n"
 			  "nodes.b: {id: 2, addresses: [\"10.0.0.2\"], weight: 2, site: x, paused: on} -> \n"
@@ -297,9 +298,9 @@ static void goes_round(void)
 		uint64_t seed = n;
 		make_file(&seed, whole, sizeof whole);
 		const struct qd_conf_text text = text_of("f", whole);
-		struct qd_conf_body body = {0};
+		struct qd_cluster_conf body = {0};
 		unit_case("seed %" PRIu64, n);
-		int status = qd_conf_body_split(&text, &body, &messages);
+		int status = qd_cluster_conf_split(&text, &body, &messages);
 		if (!UNIT_EQUAL(-status, 0) || !UNIT_OK(body.verbatim)) {
 			qd_conf_messages_print(&messages, stdout);
 			(void)printf("%s\n", whole);
@@ -317,11 +318,11 @@ static void goes_round(void)
 		/* And so it is with the body written anew, which is written again as the same bytes. */
 		const struct qd_conf_text anew = {
 			"c", canon,
-			qd_conf_body_write(&(struct qd_conf_full){&conf, NULL}, canon, sizeof canon)};
+			qd_cluster_conf_write(&(struct qd_conf_full){&conf, NULL}, canon, sizeof canon)};
 		UNIT_EQUAL(qd_conf_parse_merged(&text, &anew, &again, &messages), 0);
 		qd_conf_diff(&conf, &again, &changes);
 		UNIT_EQUAL(changes.count, 0);
-		UNIT_EQUAL(qd_conf_body_write(&(struct qd_conf_full){&again, NULL}, twice, sizeof twice),
+		UNIT_EQUAL(qd_cluster_conf_write(&(struct qd_conf_full){&again, NULL}, twice, sizeof twice),
 			   anew.len_bytes);
 		UNIT_BYTES(twice, canon, anew.len_bytes);
 		free(body.text);

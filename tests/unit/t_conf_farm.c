@@ -2,7 +2,7 @@
 /* `mode: farm`: what is refused, the instances that are made, and that it is written as it was read. */
 #include "unit.h"
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
 #include "quorumd/errors.h"
 
@@ -21,7 +21,7 @@ static int parse_body(const char *yaml)
 	const struct qd_conf_text text = {"f", yaml, strlen(yaml)};
 	free(table);
 	table = NULL;
-	const int status = qd_conf_parse_body(&text, &conf, &messages);
+	const int status = qd_conf_parse_cluster(&text, &conf, &messages);
 	return status != 0 ? status : qd_conf_groups(&text, &conf, &table, &messages);
 }
 
@@ -139,7 +139,7 @@ static void is_written_as_one_group(void)
 	static char text[TEXT_BYTES];
 	takes(mixed);
 	const uint64_t digest = conf.groups_digest;
-	text[qd_conf_body_write(&(struct qd_conf_full){&conf, table}, text, sizeof(text) - 1)] = '\0';
+	text[qd_cluster_conf_write(&(struct qd_conf_full){&conf, table}, text, sizeof(text) - 1)] = '\0';
 	UNIT_TEXT(strstr(text, "groups:"),
 		  "groups:\n  db:\n    apart: [tape]\n    script: \"/d\"\n"
 		  "  web:\n    mode: farm\n    after: [db, tape]\n    maintenance: [alpha, ending gamma]\n   "

@@ -2,9 +2,9 @@
 /* Groups as text: written anew they are the same, and what differs is named by key. */
 #include "unit.h"
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 #include "store/start.h"
 #include "quorumd/errors.h"
 
@@ -29,7 +29,7 @@ static bool take(struct side *s, const char *body, size_t len_bytes)
 	const struct qd_conf_text text = {"b", body, len_bytes};
 	free(s->groups);
 	s->groups = NULL;
-	int rc = qd_conf_parse_body(&text, &s->conf, &messages);
+	int rc = qd_conf_parse_cluster(&text, &s->conf, &messages);
 	if (rc == 0)
 		rc = qd_conf_groups(&text, &s->conf, &s->groups, &messages);
 	s->full = (struct qd_conf_full){&s->conf, s->groups};
@@ -51,7 +51,7 @@ static void writes(const char *groups, const char *expected)
 	char text[4096];
 	unit_case("%.100s", groups);
 	take_text(&a, groups);
-	const size_t len = qd_conf_body_write(&a.full, text, sizeof(text));
+	const size_t len = qd_cluster_conf_write(&a.full, text, sizeof(text));
 	UNIT_OK(len > strlen(HEAD));
 	text[len] = '\0';
 	UNIT_TEXT(text + strlen(HEAD), expected);
@@ -189,8 +189,8 @@ static void are_a_part_of_the_body(void)
 	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
 		const struct qd_conf_text text = {"f", cases[i].whole, strlen(cases[i].whole)};
 		const size_t len = strlen(cases[i].end);
-		struct qd_conf_body body;
-		UNIT_EQUAL(qd_conf_body_split(&text, &body, &messages), 0);
+		struct qd_cluster_conf body;
+		UNIT_EQUAL(qd_cluster_conf_split(&text, &body, &messages), 0);
 		UNIT_EQUAL(body.verbatim, cases[i].verbatim);
 		UNIT_OK(body.len_bytes > len);
 		UNIT_BYTES(body.text + body.len_bytes - len, cases[i].end, len);
@@ -256,7 +256,7 @@ static void differ(const char *old, const char *fresh, const char *expected)
 	take_text(&a, text);
 	(void)snprintf(text, sizeof text, "%s%s", DELAYS, fresh);
 	take_text(&b, text);
-	const uint32_t count = qd_conf_body_compare(&a.full, &b.full, note, &said);
+	const uint32_t count = qd_cluster_conf_compare(&a.full, &b.full, note, &said);
 	UNIT_TEXT(said.text, expected);
 	qd_conf_diff(&a.conf, &b.conf, &changes);
 	UNIT_EQUAL(changes.count, count > 0 ? 1 : 0);
@@ -374,12 +374,12 @@ static void go_round(void)
 		make_groups(&seed, text, sizeof(text));
 		if (!take(&a, text, strlen(text)))
 			return;
-		const size_t len = qd_conf_body_write(&a.full, canon, sizeof(canon));
+		const size_t len = qd_cluster_conf_write(&a.full, canon, sizeof(canon));
 		if (!take(&b, canon, len))
 			return;
 		UNIT_EQUAL(a.conf.groups_digest, b.conf.groups_digest);
-		UNIT_EQUAL(qd_conf_body_compare(&a.full, &b.full, note, &said), 0);
-		UNIT_EQUAL(qd_conf_body_write(&b.full, twice, sizeof(twice)), len);
+		UNIT_EQUAL(qd_cluster_conf_compare(&a.full, &b.full, note, &said), 0);
+		UNIT_EQUAL(qd_cluster_conf_write(&b.full, twice, sizeof(twice)), len);
 		UNIT_BYTES(twice, canon, len);
 	}
 }

@@ -2,7 +2,7 @@
 /* How a command is launched, what of a change restarts it, and the warnings of what could run twice. */
 #include "unit.h"
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
 #include "quorumd/errors.h"
 
@@ -21,7 +21,7 @@ static struct qd_table *table_of_text(const char *body, size_t len_bytes)
 	static struct qd_conf_messages again;
 	const struct qd_conf_text text = {"f", body, len_bytes};
 	struct qd_table *t = NULL;
-	if (qd_conf_parse_body(&text, &conf, &messages) == 0)
+	if (qd_conf_parse_cluster(&text, &conf, &messages) == 0)
 		UNIT_EQUAL(qd_conf_groups(&text, &conf, &t, &again), 0);
 	return t;
 }
@@ -69,7 +69,7 @@ static void is_written_as_it_was_read(void)
 				      "environment: {PATH: /opt, user: 'a b'}, user: 70, group: www");
 	const uint64_t digest = conf.groups_digest;
 	const size_t len =
-		t == NULL ? 0 : qd_conf_body_write(&(struct qd_conf_full){&conf, t}, text, sizeof text);
+		t == NULL ? 0 : qd_cluster_conf_write(&(struct qd_conf_full){&conf, t}, text, sizeof text);
 	text[len] = '\0';
 	UNIT_OK(strstr(text,
 		       "    user: \"70\"\n    group: \"www\"\n    directory: \"/srv\"\n    environment:\n"

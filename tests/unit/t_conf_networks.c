@@ -91,7 +91,7 @@ static void a_node_keeps_its_address(void)
 		"fd00::1 is the address of node a");
 	refuses(ONE "groups: {web: {type: 'ocf:heartbeat:IPaddr2', parameters: {ip: 10.1.0.1}}}\n",
 		"is the address of node a");
-	UNIT_EQUAL(-qd_conf_parse_body(&body, &conf, &messages), QD_ERR_CONFIG);
+	UNIT_EQUAL(-qd_conf_parse_cluster(&body, &conf, &messages), QD_ERR_CONFIG);
 	/* What is in force must be read to be mended. */
 	UNIT_EQUAL(qd_conf_parse_agreed(&body, &conf, &messages), 0);
 	UNIT_OK(strstr(messages.warning[0], "is the address of node a") != NULL);
@@ -119,8 +119,8 @@ static void is_written_as_it_was_read(void)
 		   0);
 	UNIT_TEXT(qd_conf_newer_key(&conf), "networks"); /* held back until every node reads it */
 	const struct qd_conf_text body = {
-		"b", text, qd_conf_body_write(&(struct qd_conf_full){&conf, NULL}, text, sizeof(text))};
-	UNIT_EQUAL(qd_conf_parse_body(&body, &other, &messages), 0);
+		"b", text, qd_cluster_conf_write(&(struct qd_conf_full){&conf, NULL}, text, sizeof(text))};
+	UNIT_EQUAL(qd_conf_parse_cluster(&body, &other, &messages), 0);
 	UNIT_OK(other.networks.count == 2 &&
 		memcmp(&other.networks, &conf.networks, sizeof(conf.networks)) == 0);
 	UNIT_EQUAL(parse(ONE, &other), 0);

@@ -17,14 +17,14 @@
 
 static struct qd_conf conf;
 static struct qd_conf_messages messages;
-static char body[QD_BODY_BYTES_MAX];
+static char body[QD_CLUSTER_CONF_BYTES_MAX];
 
 /* NULL: it is refused. */
 static struct qd_table *take(const char *text)
 {
 	const struct qd_conf_text t = {"f", text, strlen(text)};
 	struct qd_table *table = NULL;
-	if (qd_conf_parse_body(&t, &conf, &messages) == 0)
+	if (qd_conf_parse_cluster(&t, &conf, &messages) == 0)
 		UNIT_EQUAL(-qd_conf_groups(&t, &conf, &table, &messages), 0);
 	return table;
 }

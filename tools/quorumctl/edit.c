@@ -2,7 +2,7 @@
 #include "edit.h"
 
 #include "api.h"
-#include "conf/check/given.h"
+#include "conf/check/proposed.h"
 #include "conf/groups.h"
 #include "ctl.h"
 #include "document.h"
@@ -108,7 +108,8 @@ void qd_edit_print_new_warnings(const struct qd_edit *e, const struct qd_conf_me
 	/* A full list may lack a new warning: all of it is printed, with its last line, which says so. */
 	if (e->text.text != NULL && messages->warning_count > 0 &&
 	    messages->warning_count < QD_CONF_WARNINGS_MAX)
-		(void)qd_conf_given_check(&e->text, &conf, &in_force); /* if it fails, fewer are left out */
+		(void)qd_conf_proposed_check(&e->text, &conf,
+					     &in_force); /* if it fails, fewer are left out */
 	for (uint32_t i = 0; i < messages->warning_count; i++) {
 		if (!has_warning(&in_force, messages->warning[i]))
 			(void)fprintf(stderr, "warning: %s\n", messages->warning[i]);
@@ -117,7 +118,7 @@ void qd_edit_print_new_warnings(const struct qd_edit *e, const struct qd_conf_me
 
 int qd_edit_check_body(struct qd_edit *e, const struct qd_conf_text *text)
 {
-	const int rc = qd_conf_given_check(text, &e->fresh, &e->messages);
+	const int rc = qd_conf_proposed_check(text, &e->fresh, &e->messages);
 	if (rc == 0)
 		qd_edit_print_new_warnings(e, &e->messages);
 	return complain_all(rc, &e->messages);
@@ -132,7 +133,7 @@ int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_mes
 		qd_ctl_complain("%s: %s", file, qd_conf_read_why(problem));
 		return qd_ctl_exit_status(QD_ERR_IO);
 	}
-	return complain_all(qd_conf_given_take(file, text, len_bytes, conf, messages), messages);
+	return complain_all(qd_conf_proposed_take(file, text, len_bytes, conf, messages), messages);
 }
 
 uint32_t qd_edit_node(const struct qd_edit *e, const char *text)
@@ -234,8 +235,8 @@ static uint32_t print_all(struct qd_edit *e, const char *text, size_t len_bytes,
 	(void)complain_all(qd_conf_groups(&body, &e->fresh, &groups, &e->messages), &e->messages);
 	const struct qd_conf_full old = {&e->conf, e->groups};
 	const struct qd_conf_full fresh = {&e->fresh, groups};
-	const uint32_t count =
-		qd_conf_body_compare(&old, &fresh, e->quiet ? print_nothing : qd_edit_print_difference, list);
+	const uint32_t count = qd_cluster_conf_compare(
+		&old, &fresh, e->quiet ? print_nothing : qd_edit_print_difference, list);
 	const bool in_words = groups != NULL && count > 0 && !e->json && !e->quiet;
 	if (in_words && with_effects)
 		qd_effects_print(e, groups);

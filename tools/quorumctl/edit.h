@@ -4,7 +4,7 @@
 #ifndef QD_QUORUMCTL_EDIT_H
 #define QD_QUORUMCTL_EDIT_H
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 
 #include <jansson.h>
 

@@ -30,7 +30,7 @@ json_t *qd_errand_order_body(const struct qd_errand *c, int text)
 {
 	if (qd_errand_has_text(c->verb)) {
 		struct qd_control_text t = {0};
-		json_t *body = qd_control_text_map(text, QD_BODY_BYTES_MAX, &t)
+		json_t *body = qd_control_text_map(text, QD_CLUSTER_CONF_BYTES_MAX, &t)
 				       ? json_pack("{s:s%,s:s,s:b}", "text", t.text, t.len_bytes, "from",
 						   c->from, "dry_run", c->verb == QD_ERRAND_CONFIG_DIFF)
 				       : NULL;

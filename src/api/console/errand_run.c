@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/console/errand_run.h"
 
-#include "conf/check/given.h"
+#include "conf/check/proposed.h"
 #include "os/process.h"
 #include "os/program.h"
 #include "quorumd/errors.h"
@@ -47,7 +47,7 @@ static int check(bool prints_body)
 	size_t len = 0;
 	if (qd_conf_read_file(INPUT, &text, &len) != 0)
 		return UNFINISHED;
-	const int rc = qd_conf_given_take(INPUT, &text, &len, &conf, &messages);
+	const int rc = qd_conf_proposed_take(INPUT, &text, &len, &conf, &messages);
 	if (rc != 0 || !prints_body)
 		qd_conf_messages_print(&messages, stdout);
 	if (rc == 0 && prints_body)

@@ -16,8 +16,8 @@
 
 enum {
 	QD_EXCHANGE_UPLOAD_MAX = 512,
-	QD_EXCHANGE_TEXT_MAX = 8 << 20,	      /* of a configuration: QD_BODY_BYTES_MAX, as JSON writes it */
-	QD_EXCHANGE_ASK_US = 2000000,	      /* quorumd answers within a turn of its loop, or it hangs */
+	QD_EXCHANGE_TEXT_MAX = 8 << 20, /* of a configuration: QD_CLUSTER_CONF_BYTES_MAX, as JSON writes it */
+	QD_EXCHANGE_ASK_US = 2000000,	/* quorumd answers within a turn of its loop, or it hangs */
 	QD_EXCHANGE_CHANGE_US = 120000000,    /* a member that does not take it leaves the view first */
 	QD_EXCHANGE_HANDOVER_US = 1800000000, /* the stop of a group may take as long as its limits allow */
 };

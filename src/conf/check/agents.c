@@ -22,7 +22,7 @@ static struct qd_ocf *ask(const char *agent)
 }
 
 /* Each file once. It may be on the owners alone, or on a shared disk; but a provider has the same agents everywhere. */
-static bool look_at_file(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
+static bool check_file(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
 {
 	const struct qd_table_resource *all = qd_table_resources(groups);
 	const struct qd_conf_mark at = {.line = all[i].line, .column = 1, .file = tree->file};
@@ -52,7 +52,7 @@ static bool look_at_file(struct qd_conf_tree *tree, const struct qd_table *group
 }
 
 /* It may be on the owners alone, too. */
-static void look_at_user(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
+static void check_user(struct qd_conf_tree *tree, const struct qd_table *groups, uint32_t i)
 {
 	const struct qd_table_resource *r = &qd_table_resources(groups)[i];
 	char path[QD_GROUP_PATH_MAX];
@@ -95,9 +95,9 @@ int qd_conf_check_agents(const char *name, const struct qd_table *groups, struct
 		char parameter[QD_CONF_NAME_MAX];
 		char why[QD_OCF_WHY_MAX];
 		const char *agent = qd_table_text(groups, all[i].agent);
-		if (!look_at_file(&tree, groups, i))
+		if (!check_file(&tree, groups, i))
 			result = -QD_ERR_CONFIG;
-		look_at_user(&tree, groups, i);
+		check_user(&tree, groups, i);
 		check_value_files(&tree, groups, i, all[i].parameters, "parameters.");
 		check_value_files(&tree, groups, i, all[i].launch, "");
 		/* Nothing of a configuration that is only being checked is executed. */

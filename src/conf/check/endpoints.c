@@ -66,18 +66,18 @@ static int try_bind(const struct qd_address *a, uint16_t port, int type, bool th
 	return problem;
 }
 
-struct look {
+struct endpoint_check {
 	struct qd_conf_tree tree;
 	const struct qd_conf_node *node;
 	const struct qd_endpoints_known *known;
 };
 
-static struct qd_conf_mark node_mark(const struct look *l)
+static struct qd_conf_mark node_mark(const struct endpoint_check *l)
 {
 	return (struct qd_conf_mark){.line = l->node->line, .column = 1, .file = l->tree.file};
 }
 
-static bool can_bind(struct look *l, const struct qd_address *a, uint16_t port, bool is_new)
+static bool can_bind(struct endpoint_check *l, const struct qd_address *a, uint16_t port, bool is_new)
 {
 	char text[QD_ADDRESS_TEXT_MAX];
 	if ((port == l->known->bound.port && includes(&l->known->bound, a)) ||
@@ -97,7 +97,7 @@ static bool can_bind(struct look *l, const struct qd_address *a, uint16_t port, 
 	return false;
 }
 
-static bool is_up(struct look *l, const struct qd_address *a)
+static bool is_up(struct endpoint_check *l, const struct qd_address *a)
 {
 	const char *name = l->node->name;
 	struct ifaddrs *list = NULL;
@@ -129,9 +129,9 @@ int qd_endpoints_check(const char *name, const struct qd_conf *fresh, const stru
 		       struct qd_conf_messages *messages)
 {
 	const struct qd_endpoints e = qd_endpoints_of(fresh);
-	struct look l = {.tree = {.file = name, .messages = messages},
-			 .node = &fresh->nodes[fresh->node_id],
-			 .known = known};
+	struct endpoint_check l = {.tree = {.file = name, .messages = messages},
+				   .node = &fresh->nodes[fresh->node_id],
+				   .known = known};
 	for (uint32_t k = 0; k < e.count; k++) {
 		const struct qd_address *a = &e.addresses[k];
 		const bool is_new = !includes(&known->bound, a) && !includes(&known->agreed, a);

@@ -11,7 +11,7 @@
 #include "share/check.h"
 #include "os/watchdog.h"
 #include "conf/groups.h"
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 #include "quorumd/errors.h"
 
 #include <errno.h>
@@ -29,9 +29,9 @@ enum { PORTAL_LIMIT_MS = 3000 };
 
 enum { TEXT_BYTES = 4 * QD_CONF_MESSAGE_BYTES }; /* a file's name, a reason and our words */
 
-__attribute__((format(printf, 4, 5))) static void tell(const struct qd_machine_look *l,
-						       enum qd_machine_part part, enum qd_machine_level level,
-						       const char *format, ...)
+__attribute__((format(printf, 4, 5))) static void report(const struct qd_machine_probe *l,
+							 enum qd_machine_part part,
+							 enum qd_machine_level level, const char *format, ...)
 {
 	char text[TEXT_BYTES];
 	va_list args;
@@ -72,7 +72,7 @@ static const struct qd_address *other_here(const struct qd_conf *conf, const str
 }
 
 /* Without addresses there is only the machine's name to go by, and that may be anything. */
-static void look_at_name(const struct qd_machine_look *l)
+static void check_name(const struct qd_machine_probe *l)
 {
 	const struct qd_conf *conf = l->conf;
 	char name[256] = "";
@@ -81,15 +81,15 @@ static void look_at_name(const struct qd_machine_look *l)
 	name[strcspn(name, ".")] = '\0';
 	const uint32_t id = qd_conf_node_find(conf, name);
 	if (id != 0 && id != conf->node_id && strcmp(conf->nodes[id].name, name) == 0)
-		tell(l, QD_MACHINE_NODE, QD_MACHINE_WARNING,
-		     "%s: node: it says %s, and this machine is called %s, which is another node; if the "
-		     "file "
-		     "was copied from there, set node: %s",
-		     l->file, conf->nodes[conf->node_id].name, name, name);
+		report(l, QD_MACHINE_NODE, QD_MACHINE_WARNING,
+		       "%s: node: it says %s, and this machine is called %s, which is another node; if the "
+		       "file "
+		       "was copied from there, set node: %s",
+		       l->file, conf->nodes[conf->node_id].name, name, name);
 }
 
 /* `all`: also of addresses that may still come. */
-static int look_at_node(const struct qd_machine_look *l, bool all)
+static int check_node(const struct qd_machine_probe *l, bool all)
 {
 	const struct qd_conf *conf = l->conf;
 	const struct qd_conf_node *own = &conf->nodes[conf->node_id];
@@ -99,7 +99,7 @@ static int look_at_node(const struct qd_machine_look *l, bool all)
 	uint32_t id = 0;
 	int rc = 0;
 	if (!conf->has_cluster)
-		look_at_name(l);
+		check_name(l);
 	if (!conf->has_cluster || getifaddrs(&list) != 0)
 		return 0; /* nothing is known against it */
 	for (uint32_t k = 0; k < own->address_count; k++)
@@ -107,21 +107,22 @@ static int look_at_node(const struct qd_machine_look *l, bool all)
 	const struct qd_address *other = here == 0 ? other_here(conf, list, conf->node_id, &id) : NULL;
 	if (other != NULL) {
 		qd_address_format(other, text, sizeof(text));
-		tell(l, QD_MACHINE_NODE, QD_MACHINE_ERROR,
-		     "%s: node: it says %s, none of whose addresses is on this machine; %s is, that "
-		     "of %s: the file was copied from another node; set node: %s",
-		     l->file, own->name, text, conf->nodes[id].name, conf->nodes[id].name);
+		report(l, QD_MACHINE_NODE, QD_MACHINE_ERROR,
+		       "%s: node: it says %s, none of whose addresses is on this machine; %s is, that "
+		       "of %s: the file was copied from another node; set node: %s",
+		       l->file, own->name, text, conf->nodes[id].name, conf->nodes[id].name);
 		rc = -QD_ERR_CONFIG;
 	}
 	for (uint32_t k = 0; k < own->address_count && all && rc == 0; k++) {
 		if (is_here(list, &own->addresses[k]))
 			continue;
 		qd_address_format(&own->addresses[k], text, sizeof(text));
-		tell(l, QD_MACHINE_NODE, QD_MACHINE_WARNING,
-		     "%s: nodes.%s.addresses: %s is on no interface of this machine now; until it is, %s is "
-		     "not "
-		     "heard on network %" PRIu32,
-		     l->file, own->name, text, own->name, k);
+		report(l, QD_MACHINE_NODE, QD_MACHINE_WARNING,
+		       "%s: nodes.%s.addresses: %s is on no interface of this machine now; until it is, %s "
+		       "is "
+		       "not "
+		       "heard on network %" PRIu32,
+		       l->file, own->name, text, own->name, k);
 	}
 	freeifaddrs(list);
 	return rc;
@@ -129,60 +130,60 @@ static int look_at_node(const struct qd_machine_look *l, bool all)
 
 int qd_machine_check_node(const char *file, const struct qd_conf *conf)
 {
-	const struct qd_machine_look l = {.file = file, .conf = conf, .found = print};
-	return look_at_node(&l, false);
+	const struct qd_machine_probe l = {.file = file, .conf = conf, .found = print};
+	return check_node(&l, false);
 }
 
 /* ------------------------------------------------ files */
 
 /* What is there must be right; what is missing may be copied later, or the file is another machine's. */
-static int look_at_key(const struct qd_machine_look *l, struct qd_keyfile *keys)
+static int check_key(const struct qd_machine_probe *l, struct qd_keyfile *keys)
 {
 	const struct qd_conf *conf = l->conf;
 	char why[QD_KEYFILE_WHY_MAX];
 	if (!conf->has_cluster || qd_keyfile_read(conf->key_file, keys, why) == 0)
 		return 0;
 	if (access(conf->key_file, F_OK) == 0) {
-		tell(l, QD_MACHINE_KEY, QD_MACHINE_ERROR, "%s: key_file: %s", l->file, why);
+		report(l, QD_MACHINE_KEY, QD_MACHINE_ERROR, "%s: key_file: %s", l->file, why);
 		return -QD_ERR_CONFIG;
 	}
-	tell(l, QD_MACHINE_KEY, QD_MACHINE_WARNING,
-	     "%s: key_file: %s; quorumd waits for it: copy it from another node; for a new "
-	     "cluster, quorumctl cluster invite makes it",
-	     l->file, why);
+	report(l, QD_MACHINE_KEY, QD_MACHINE_WARNING,
+	       "%s: key_file: %s; quorumd waits for it: copy it from another node; for a new "
+	       "cluster, quorumctl cluster invite makes it",
+	       l->file, why);
 	return 0;
 }
 
 /* A share is looked at, for it can be what is wrong; it is the same one for every node. */
-static int look_at_share(const struct qd_machine_look *l, const struct qd_keyfile *keys)
+static int check_share(const struct qd_machine_probe *l, const struct qd_keyfile *keys)
 {
 	const struct qd_conf *conf = l->conf;
 	char why[QD_SHARE_WHY_MAX];
 	if (!conf->has_cluster || conf->witness_share[0] == '\0')
 		return 0;
 	if (keys->count == 0) {
-		tell(l, QD_MACHINE_SHARE, QD_MACHINE_UNSEEN,
-		     "witness.share is not looked at: %s is needed for it", conf->key_file);
+		report(l, QD_MACHINE_SHARE, QD_MACHINE_UNSEEN,
+		       "witness.share is not looked at: %s is needed for it", conf->key_file);
 		return 0;
 	}
 	const bool good = qd_share_check(&qd_share_files_kernel, conf->witness_share, keys->cluster,
 					 conf->node_id, why);
 	if (why[0] != '\0')
-		tell(l, QD_MACHINE_SHARE, good ? QD_MACHINE_WARNING : QD_MACHINE_ERROR, "witness.share: %s",
-		     why);
+		report(l, QD_MACHINE_SHARE, good ? QD_MACHINE_WARNING : QD_MACHINE_ERROR, "witness.share: %s",
+		       why);
 	return good ? 0 : -QD_ERR_CONFIG;
 }
 
 /* Only a warning: the file may be checked on another machine than the one that runs the group. */
-static void look_at_script(const struct qd_machine_look *l)
+static void check_script(const struct qd_machine_probe *l)
 {
 	const struct qd_conf *conf = l->conf;
 	if (conf->has_group && access(conf->group_script, X_OK) != 0)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "group.script: %s cannot be run here: %s",
-		     conf->group_script, strerrordesc_np(errno));
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "group.script: %s cannot be run here: %s",
+		       conf->group_script, strerrordesc_np(errno));
 	if (conf->alerts.script[0] != '\0' && access(conf->alerts.script, X_OK) != 0)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "alerts.script: %s cannot be run here: %s",
-		     conf->alerts.script, strerrordesc_np(errno));
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "alerts.script: %s cannot be run here: %s",
+		       conf->alerts.script, strerrordesc_np(errno));
 }
 
 /* The groups of a file that was valid a moment ago; NULL: it is not any more. */
@@ -201,7 +202,7 @@ static struct qd_table *groups_of(const char *file, const struct qd_conf *conf)
 }
 
 /* One of `scripts`. A copy that is missing is made when it is needed. */
-static void look_at_copy(const struct qd_machine_look *l, const char *id)
+static void check_copy(const struct qd_machine_probe *l, const char *id)
 {
 	const struct qd_script_copy copy = {l->conf->state_dir, id, qd_script_text(id)};
 	const char *name = qd_script_name(id);
@@ -211,27 +212,27 @@ static void look_at_copy(const struct qd_machine_look *l, const char *id)
 	qd_script_copy_path(&copy, path);
 	const enum qd_script_copy_is is = qd_script_copy_check(&copy);
 	if (is == QD_SCRIPT_COPY_UNREAD)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_UNSEEN, "scripts.%s: %s is not looked at: %s", name,
-		     path, strerrordesc_np(errno));
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_UNSEEN, "scripts.%s: %s is not looked at: %s", name,
+		       path, strerrordesc_np(errno));
 	if (is == QD_SCRIPT_COPY_CHANGED)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
-		     "scripts.%s: %s was changed on this node, and will not be run; quorumctl script push "
-		     "makes it the cluster's, else remove it",
-		     name, path);
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		       "scripts.%s: %s was changed on this node, and will not be run; quorumctl script push "
+		       "makes it the cluster's, else remove it",
+		       name, path);
 	(void)snprintf(other, sizeof(other), "%s" QD_SCRIPT_COPY_ASIDE, path);
 	if (access(other, F_OK) == 0)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
-		     "scripts.%s: it was changed on this node, and put aside as %s; take from that what is "
-		     "wanted for quorumctl script push, and remove it",
-		     name, other);
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		       "scripts.%s: it was changed on this node, and put aside as %s; take from that what is "
+		       "wanted for quorumctl script push, and remove it",
+		       name, other);
 	(void)snprintf(other, sizeof(other), "%.*s", (int)strcspn(first, " \t\n"), first);
 	if (access(other, X_OK) != 0)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
-		     "scripts.%s: \"%s\" of its first line cannot be run here: %s", name, other,
-		     strerrordesc_np(errno));
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		       "scripts.%s: \"%s\" of its first line cannot be run here: %s", name, other,
+		       strerrordesc_np(errno));
 }
 
-static void look_at_copies(const struct qd_machine_look *l)
+static void check_copies(const struct qd_machine_probe *l)
 {
 	const char *folder = l->conf->state_dir;
 	char why[QD_SCRIPT_COPY_WHY_MAX];
@@ -239,50 +240,51 @@ static void look_at_copies(const struct qd_machine_look *l)
 	if (l->groups->scripts == 0)
 		return;
 	if (statvfs(folder, &fs) == 0 && (fs.f_flag & ST_NOEXEC) != 0)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
-		     "scripts: none can be run here: state_dir, %s, is mounted with noexec", folder);
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING,
+		       "scripts: none can be run here: state_dir, %s, is mounted with noexec", folder);
 	if (!qd_owned_file_check(folder, why, sizeof(why)))
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "scripts: none can be run here: %s", why);
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "scripts: none can be run here: %s", why);
 	const char *id = qd_table_text(l->groups, l->groups->scripts);
 	for (; *id != '\0'; id = qd_script_next(id))
-		look_at_copy(l, id);
+		check_copy(l, id);
 }
 
-static int look_at_agents(const struct qd_machine_look *l)
+static int check_agents(const struct qd_machine_probe *l)
 {
 	static struct qd_conf_messages messages;
 	messages = (struct qd_conf_messages){0};
 	const int rc = qd_conf_check_agents(l->file, l->groups, &messages);
 	for (uint32_t i = 0; i < messages.count && i < QD_CONF_MESSAGES_MAX; i++)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_ERROR, "%s", messages.text[i]);
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_ERROR, "%s", messages.text[i]);
 	if (messages.count > QD_CONF_MESSAGES_MAX)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_ERROR, "and %" PRIu32 " more",
-		     messages.count - QD_CONF_MESSAGES_MAX);
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_ERROR, "and %" PRIu32 " more",
+		       messages.count - QD_CONF_MESSAGES_MAX);
 	for (uint32_t i = 0; i < messages.warning_count; i++)
-		tell(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "%s", messages.warning[i]);
-	look_at_copies(l);
+		report(l, QD_MACHINE_AGENTS, QD_MACHINE_WARNING, "%s", messages.warning[i]);
+	check_copies(l);
 	return rc;
 }
 
 /* The same: it may be a draft in somebody's home. */
-static void look_at_rights(const struct qd_machine_look *l)
+static void check_permissions(const struct qd_machine_probe *l)
 {
 	static struct qd_conf_messages messages;
 	char why[QD_CONF_MESSAGE_BYTES];
 	messages = (struct qd_conf_messages){0};
-	(void)qd_conf_check_rights(l->file, l->conf, &messages); /* what it finds is printed */
+	(void)qd_conf_check_permissions(l->file, l->conf, &messages); /* what it finds is printed */
 	const uint32_t own = messages.count;
 	if (l->groups != NULL)
 		(void)qd_conf_check_scripts(l->file, l->groups, &messages);
 	for (uint32_t i = 0; i < messages.count && i < QD_CONF_MESSAGES_MAX; i++)
-		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "%s does not start with it: %s",
-		     i < own ? "quorumd" : "its group", messages.text[i]);
+		report(l, QD_MACHINE_PERMISSIONS, QD_MACHINE_WARNING, "%s does not start with it: %s",
+		       i < own ? "quorumd" : "its group", messages.text[i]);
 	if (!qd_owned_folder_check(l->conf->state_dir, why, sizeof(why)))
-		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "state_dir (%s): %s", l->conf->state_dir, why);
+		report(l, QD_MACHINE_PERMISSIONS, QD_MACHINE_WARNING, "state_dir (%s): %s",
+		       l->conf->state_dir, why);
 }
 
 /* The same: the cluster runs without its console. */
-static void look_at_console(const struct qd_machine_look *l)
+static void check_console(const struct qd_machine_probe *l)
 {
 	const struct qd_conf_console *c = &l->conf->console;
 	const struct qd_console_names names = {.certificate = c->certificate_file,
@@ -293,10 +295,11 @@ static void look_at_console(const struct qd_machine_look *l)
 	char why[QD_CONSOLE_WHY_MAX];
 	char second[QD_CONSOLE_PASSWORD_MAX + 1];
 	if (c->port != 0 && !qd_console_files_read(&names, &files, why))
-		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "console.port stays closed: %s", why);
+		report(l, QD_MACHINE_PERMISSIONS, QD_MACHINE_WARNING, "console.port stays closed: %s", why);
 	else if (c->port != 0 && c->configure_password_file[0] != '\0' &&
 		 !qd_console_files_second(&names, second, why))
-		tell(l, QD_MACHINE_RIGHTS, QD_MACHINE_WARNING, "the console does not configure: %s", why);
+		report(l, QD_MACHINE_PERMISSIONS, QD_MACHINE_WARNING, "the console does not configure: %s",
+		       why);
 	explicit_bzero(second, sizeof(second));
 	qd_console_files_free(&files);
 }
@@ -319,7 +322,7 @@ static int try_address(const struct addrinfo *a)
 	return problem;
 }
 
-static bool reach(const struct qd_machine_look *l, const struct qd_conf_path *path)
+static bool reach(const struct qd_machine_probe *l, const struct qd_conf_path *path)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
 	struct addrinfo *list = NULL;
@@ -337,79 +340,80 @@ static bool reach(const struct qd_machine_look *l, const struct qd_conf_path *pa
 	if (list != NULL)
 		freeaddrinfo(list);
 	if (problem == 0)
-		tell(l, QD_MACHINE_PORTALS, QD_MACHINE_FACT, "quorum_disk.paths: %s answers", path->portal);
+		report(l, QD_MACHINE_PORTALS, QD_MACHINE_FACT, "quorum_disk.paths: %s answers", path->portal);
 	else
-		tell(l, QD_MACHINE_PORTALS, QD_MACHINE_ERROR,
-		     "quorum_disk.paths: %s cannot be reached from here: %s", path->portal, why);
+		report(l, QD_MACHINE_PORTALS, QD_MACHINE_ERROR,
+		       "quorum_disk.paths: %s cannot be reached from here: %s", path->portal, why);
 	return problem == 0;
 }
 
-static int look_at_device(const struct qd_machine_look *l)
+static int check_device(const struct qd_machine_probe *l)
 {
 	const struct qd_conf *conf = l->conf;
 	if (access(conf->device, F_OK) != 0) {
-		tell(l, QD_MACHINE_PORTALS, QD_MACHINE_ERROR, "quorum_disk.device: %s: %s", conf->device,
-		     strerrordesc_np(errno));
+		report(l, QD_MACHINE_PORTALS, QD_MACHINE_ERROR, "quorum_disk.device: %s: %s", conf->device,
+		       strerrordesc_np(errno));
 		return -QD_ERR_UNREACHABLE;
 	}
-	tell(l, QD_MACHINE_PORTALS, QD_MACHINE_FACT, "quorum_disk.device: %s is there", conf->device);
+	report(l, QD_MACHINE_PORTALS, QD_MACHINE_FACT, "quorum_disk.device: %s is there", conf->device);
 	return 0;
 }
 
-static int look_at_portals(const struct qd_machine_look *l)
+static int check_portals(const struct qd_machine_probe *l)
 {
 	const struct qd_conf *conf = l->conf;
 	bool good = true;
 	if (conf->device[0] != '\0')
-		return look_at_device(l);
+		return check_device(l);
 	for (uint32_t i = 0; i < conf->path_count; i++)
 		good = reach(l, &conf->paths[i]) && good;
 	return good ? 0 : -QD_ERR_UNREACHABLE;
 }
 
 /* Without opening it. What is missing may still come: a driver, an end of whoever holds it. */
-static void look_at_watchdog(const struct qd_machine_look *l)
+static void check_watchdog(const struct qd_machine_probe *l)
 {
 	const struct qd_conf *conf = l->conf;
 	char why[QD_WATCHDOG_WHY_MAX];
 	const bool required = conf->watchdog == QD_CONF_WATCHDOG_REQUIRED;
 	if (conf->watchdog == QD_CONF_WATCHDOG_NONE)
-		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT, "watchdog: none: this machine is never reset");
+		report(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT,
+		       "watchdog: none: this machine is never reset");
 	else if (conf->has_test_ids)
-		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT,
-		     "watchdog: this machine is never reset, for test.machine_id is set");
+		report(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT,
+		       "watchdog: this machine is never reset, for test.machine_id is set");
 	else if (qd_watchdog_probe(conf->watchdog_device, &conf->times, why) == 0)
-		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT, "%s", why);
+		report(l, QD_MACHINE_WATCHDOG, QD_MACHINE_FACT, "%s", why);
 	else
-		tell(l, QD_MACHINE_WATCHDOG, QD_MACHINE_WARNING, "%s: %s; until then %s", l->file, why,
-		     required					  ? "quorumd waits, and starts nothing"
-		     : qd_watchdog_can_reset(QD_WATCHDOG_TRIGGER) ? QD_WATCHDOG_KERNEL_ONLY
-								  : QD_WATCHDOG_NOTHING);
+		report(l, QD_MACHINE_WATCHDOG, QD_MACHINE_WARNING, "%s: %s; until then %s", l->file, why,
+		       required					    ? "quorumd waits, and starts nothing"
+		       : qd_watchdog_can_reset(QD_WATCHDOG_TRIGGER) ? QD_WATCHDOG_KERNEL_ONLY
+								    : QD_WATCHDOG_NOTHING);
 }
 
-static bool wants(const struct qd_machine_look *l, enum qd_machine_part part)
+static bool wants(const struct qd_machine_probe *l, enum qd_machine_part part)
 {
 	return (l->parts >> part & 1) != 0;
 }
 
-int qd_machine_look(const struct qd_machine_look *l)
+int qd_machine_probe(const struct qd_machine_probe *l)
 {
 	struct qd_keyfile keys = {0};
-	int rc = wants(l, QD_MACHINE_NODE) ? look_at_node(l, true) : 0;
+	int rc = wants(l, QD_MACHINE_NODE) ? check_node(l, true) : 0;
 	if (wants(l, QD_MACHINE_AGENTS))
-		look_at_script(l);
-	if (wants(l, QD_MACHINE_RIGHTS))
-		look_at_rights(l);
-	if (wants(l, QD_MACHINE_RIGHTS))
-		look_at_console(l);
+		check_script(l);
+	if (wants(l, QD_MACHINE_PERMISSIONS))
+		check_permissions(l);
+	if (wants(l, QD_MACHINE_PERMISSIONS))
+		check_console(l);
 	if (wants(l, QD_MACHINE_AGENTS) && l->groups != NULL && rc == 0)
-		rc = look_at_agents(l);
-	const int key = wants(l, QD_MACHINE_KEY) ? look_at_key(l, &keys) : 0;
-	const int share = wants(l, QD_MACHINE_SHARE) && key == 0 ? look_at_share(l, &keys) : 0;
+		rc = check_agents(l);
+	const int key = wants(l, QD_MACHINE_KEY) ? check_key(l, &keys) : 0;
+	const int share = wants(l, QD_MACHINE_SHARE) && key == 0 ? check_share(l, &keys) : 0;
 	qd_keyfile_wipe(&keys);
-	const int portals = wants(l, QD_MACHINE_PORTALS) ? look_at_portals(l) : 0;
+	const int portals = wants(l, QD_MACHINE_PORTALS) ? check_portals(l) : 0;
 	if (wants(l, QD_MACHINE_WATCHDOG))
-		look_at_watchdog(l);
+		check_watchdog(l);
 	rc = rc != 0 ? rc : key;
 	rc = rc != 0 ? rc : share;
 	return rc != 0 ? rc : portals;
@@ -419,12 +423,12 @@ int qd_machine_check(const char *file, const struct qd_conf *conf, bool online)
 {
 	const uint32_t far = 1u << QD_MACHINE_PORTALS | 1u << QD_MACHINE_WATCHDOG;
 	struct qd_table *groups = groups_of(file, conf);
-	const struct qd_machine_look l = {.file = file,
-					  .conf = conf,
-					  .groups = groups,
-					  .parts = online ? UINT32_MAX : ~far,
-					  .found = print};
-	const int rc = qd_machine_look(&l);
+	const struct qd_machine_probe l = {.file = file,
+					   .conf = conf,
+					   .groups = groups,
+					   .parts = online ? UINT32_MAX : ~far,
+					   .found = print};
+	const int rc = qd_machine_probe(&l);
 	free(groups);
 	return rc;
 }

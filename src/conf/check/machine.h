@@ -9,9 +9,9 @@
 #include "group/table.h"
 
 enum qd_machine_part {
-	QD_MACHINE_NODE = 0, /* whether it is this machine, and has its addresses */
-	QD_MACHINE_RIGHTS,   /* of the file and the scripts */
-	QD_MACHINE_AGENTS,   /* and scripts: whether they can be run */
+	QD_MACHINE_NODE = 0,	/* whether it is this machine, and has its addresses */
+	QD_MACHINE_PERMISSIONS, /* of the file and the scripts */
+	QD_MACHINE_AGENTS,	/* and scripts: whether they can be run */
 	QD_MACHINE_KEY,
 	QD_MACHINE_SHARE, /* with QD_MACHINE_KEY only */
 	QD_MACHINE_PORTALS,
@@ -32,7 +32,7 @@ typedef void qd_machine_finding_fn(void *context, enum qd_machine_part part, enu
 				   const char *text);
 
 /* Everything is borrowed. */
-struct qd_machine_look {
+struct qd_machine_probe {
 	const char *file;
 	const struct qd_conf *conf;
 	const struct qd_table *groups; /* NULL: none are looked at */
@@ -42,7 +42,7 @@ struct qd_machine_look {
 };
 
 /* Look, and print nothing. 0 or a negative qd_error. */
-int qd_machine_look(const struct qd_machine_look *look);
+int qd_machine_probe(const struct qd_machine_probe *look);
 
 /* For the start: whether `node` can be this machine. 0, or -QD_ERR_CONFIG after a line on stderr: another node's address is
  * here, and none of its own. */

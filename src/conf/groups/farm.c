@@ -40,7 +40,7 @@ bool qd_farm_read(struct qd_group_read *r, const struct qd_group_map *m, struct 
 struct single {
 	const char *agent;
 	const char *what;
-	const char *mend;
+	const char *fix;
 };
 
 #define OWN_GROUP "put it into a group of its own, which this one may run `after`"
@@ -89,7 +89,7 @@ static void check_resource(struct qd_group_read *r, const struct qd_table_group 
 				"groups.%s: resource %s: expected what all nodes of a farm may have "
 				"at once, found %s (ocf:%s); %s",
 				r->text + g->name, r->text + of->name, singles[i].what, agent,
-				singles[i].mend);
+				singles[i].fix);
 }
 
 /* ------------------------------------------------ its instances */
@@ -194,7 +194,7 @@ static void put_instances(struct qd_group_read *r, uint32_t i, uint32_t at)
 		g->name = qd_group_text(r, name, strlen(name));
 		g->id = qd_group_id(name);
 		g->instance = id;
-		g->maintenance = qd_set_has(r->farms[i].kept, id) ? (uint8_t)id : 0;
+		g->maintenance = qd_set_has(r->farms[i].maintenance, id) ? (uint8_t)id : 0;
 		g->maintenance_ends = qd_set_has(r->farms[i].maintenance_ends, id);
 	}
 }

@@ -171,8 +171,8 @@ static void read_failback(struct qd_group_read *r, const struct qd_group_map *m,
 }
 
 /* NODE, or "ending NODE" while that one takes the group over again. 0 after a message. */
-static uint32_t read_keeper(struct qd_group_read *r, const struct qd_group_map *m, const yaml_node_t *node,
-			    bool *ends)
+static uint32_t read_maintenance_node(struct qd_group_read *r, const struct qd_group_map *m,
+				      const yaml_node_t *node, bool *ends)
 {
 	static const char ending[] = "ending ";
 	const char *text = qd_conf_tree_scalar(node);
@@ -189,7 +189,7 @@ static void read_maintenance(struct qd_group_read *r, const struct qd_group_map 
 {
 	const yaml_node_t *node = m->values[QD_KEY_MAINTENANCE];
 	bool ends = false;
-	g->maintenance = node != NULL ? (uint8_t)read_keeper(r, m, node, &ends) : 0;
+	g->maintenance = node != NULL ? (uint8_t)read_maintenance_node(r, m, node, &ends) : 0;
 	g->maintenance_ends = ends;
 }
 
@@ -203,15 +203,15 @@ static void read_farm_maintenance(struct qd_group_read *r, const struct qd_group
 	for (size_t i = 0; qd_group_entry(r, list, i) != NULL && !qd_group_enough(r); i++) {
 		const yaml_node_t *at = qd_group_entry(r, list, i);
 		bool ends = false;
-		const uint32_t id = read_keeper(r, m, at, &ends);
+		const uint32_t id = read_maintenance_node(r, m, at, &ends);
 		if (id == 0)
 			continue;
-		if (!qd_set_has(g->owners & ~farm->kept, id))
+		if (!qd_set_has(g->owners & ~farm->maintenance, id))
 			qd_group_refuse(r, m, QD_KEY_MAINTENANCE, at, "%s %s", r->conf->nodes[id].name,
-					qd_set_has(farm->kept, id)
+					qd_set_has(farm->maintenance, id)
 						? "stands there already; remove one"
 						: "is not among the owners; end its maintenance first");
-		farm->kept |= qd_set_of(id);
+		farm->maintenance |= qd_set_of(id);
 		farm->maintenance_ends |= ends ? qd_set_of(id) : 0;
 	}
 }

@@ -70,7 +70,7 @@ bool qd_group_number(struct qd_group_read *r, const struct qd_group_map *m, enum
 		if (rule->value == QD_VALUE_SIGNAL && strncasecmp(text, "SIG", 3) == 0)
 			text += 3;
 		for (*out = rule->min; *out <= rule->max && !good; *out += good ? 0 : 1) {
-			const char *word = qd_group_key_word(key, *out);
+			const char *word = qd_group_key_value_name(key, *out);
 			good = word != NULL && strcasecmp(text, word) == 0;
 		}
 	}

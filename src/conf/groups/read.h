@@ -16,7 +16,7 @@ struct qd_group_needs {
 /* What is written of a farm, until it has instances. */
 struct qd_group_farm {
 	const yaml_node_t *mode;
-	uint64_t kept; /* nodes on which it is in maintenance */
+	uint64_t maintenance; /* nodes on which it is in maintenance */
 	uint64_t maintenance_ends;
 };
 

@@ -2,7 +2,7 @@
 #include "daemon/orders/forward.h"
 
 #include "base/assert.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "daemon/peers/way.h"
 #include "control/wire.h"
 #include "quorumd/errors.h"
@@ -251,7 +251,8 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 	if (done->id != f->text.fetch)
 		return;
 	f->text.fetch = 0;
-	if (done->result == QD_TRANSFER_OK && done->len_bytes > 0 && done->len_bytes <= QD_BODY_BYTES_MAX) {
+	if (done->result == QD_TRANSFER_OK && done->len_bytes > 0 &&
+	    done->len_bytes <= QD_CLUSTER_CONF_BYTES_MAX) {
 		qd_operator_change(f->config.operator, f->words.from, f->words.to, (const char *)done->body,
 				   done->len_bytes);
 		return;

@@ -2,10 +2,10 @@
 #include "daemon/orders/judge.h"
 
 #include "base/assert.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/check/endpoints.h"
 #include "conf/groups.h"
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 #include "os/program.h"
 #include "os/posix/thread.h"
 #include "os/watchdog.h"
@@ -36,7 +36,7 @@ struct place {
 	uint32_t node_id;
 	struct qd_endpoints_known known;
 	char name[QD_CONF_FILE_MAX];
-	char *text; /* QD_BODY_BYTES_MAX */
+	char *text; /* QD_CLUSTER_CONF_BYTES_MAX */
 	size_t len_bytes;
 	struct qd_judged judged;
 	struct qd_judged late; /* what is said while the thread still works on `judged` */
@@ -79,7 +79,7 @@ static struct qd_table *groups_alone(const struct qd_conf_text *body)
 {
 	struct qd_table *groups = NULL;
 	struct qd_judged *r = calloc(1, sizeof *r);
-	if (r != NULL && qd_conf_parse_body(body, &r->conf, &r->messages) == 0)
+	if (r != NULL && qd_conf_parse_cluster(body, &r->conf, &r->messages) == 0)
 		(void)qd_conf_groups(body, &r->conf, &groups, &r->messages); /* `groups` tells */
 	free(r);
 	return groups;
@@ -99,7 +99,7 @@ static void judge(struct qd_judge *j, enum qd_judge_place which)
 	else
 		r->status = qd_conf_load_known(j->file, &body, p->node_id, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_RELOAD)
-		r->status = qd_conf_check_rights(j->file, &r->conf, &r->messages);
+		r->status = qd_conf_check_permissions(j->file, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_JUDGE_KEPT)
 		check_watchdog(r);
 	if (r->status == 0 && (which == QD_JUDGE_CHANGE || which == QD_JUDGE_LOOK))
@@ -145,7 +145,7 @@ int qd_judge_open(const char *file, struct qd_judge **out)
 	j->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	bool good = j->wake >= 0 && j->done >= 0;
 	for (uint32_t i = 0; i < QD_JUDGE_COUNT; i++) {
-		j->place[i].text = malloc(QD_BODY_BYTES_MAX);
+		j->place[i].text = malloc(QD_CLUSTER_CONF_BYTES_MAX);
 		good = good && j->place[i].text != NULL;
 	}
 	j->running = good && qd_thread_start(&j->thread, "qd-validate", STACK_BYTES, run, j) == 0;
@@ -227,7 +227,7 @@ bool qd_judge_ask(struct qd_judge *j, enum qd_judge_place place, const struct qd
 	p->len_bytes = 0;
 	(void)snprintf(p->name, sizeof(p->name), "%s", body != NULL ? body->name : j->file);
 	if (body != NULL) {
-		qd_assert(body->len_bytes <= QD_BODY_BYTES_MAX);
+		qd_assert(body->len_bytes <= QD_CLUSTER_CONF_BYTES_MAX);
 		memcpy(p->text, body->text, body->len_bytes);
 		p->len_bytes = body->len_bytes;
 	}

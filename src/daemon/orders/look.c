@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "os/loop.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "daemon/orders/forward.h"
 #include "daemon/peers/way.h"
 #include "quorumd/errors.h"
@@ -183,7 +183,8 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 	if (l->number == 0 || done->id != l->text.fetch)
 		return;
 	l->text.fetch = 0;
-	if (done->result == QD_TRANSFER_OK && done->len_bytes > 0 && done->len_bytes <= QD_BODY_BYTES_MAX) {
+	if (done->result == QD_TRANSFER_OK && done->len_bytes > 0 &&
+	    done->len_bytes <= QD_CLUSTER_CONF_BYTES_MAX) {
 		const struct qd_conf_text body = {.name = "new configuration",
 						  .text = (const char *)done->body,
 						  .len_bytes = done->len_bytes};

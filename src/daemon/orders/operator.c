@@ -2,7 +2,7 @@
 #include "daemon/orders/operator.h"
 
 #include "base/assert.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "daemon/orders/overtaken.h"
 #include "quorumd/errors.h"
 
@@ -19,7 +19,7 @@ struct qd_operator {
 	struct qd_votes votes; /* QD_EVENT_CHANGE points to them */
 	uint8_t digest[QD_DIGEST_BYTES];
 	size_t len_bytes;
-	char *text;   /* QD_BODY_BYTES_MAX */
+	char *text;   /* QD_CLUSTER_CONF_BYTES_MAX */
 	bool judging; /* the new text is read */
 	bool looking; /* members look at it */
 	char newer[QD_CONF_KEY_MAX];
@@ -53,7 +53,7 @@ int qd_operator_open(const struct qd_operator_config *config, struct qd_operator
 	if (o == NULL)
 		return -QD_ERR_NOMEM;
 	o->config = *config;
-	o->text = malloc(QD_BODY_BYTES_MAX);
+	o->text = malloc(QD_CLUSTER_CONF_BYTES_MAX);
 	if (o->text == NULL) {
 		free(o);
 		return -QD_ERR_NOMEM;
@@ -133,7 +133,7 @@ static bool is_good(struct qd_operator *o, const struct qd_judged *r)
 void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off, const char *text,
 			size_t len_bytes)
 {
-	qd_assert(len_bytes > 0 && len_bytes <= QD_BODY_BYTES_MAX);
+	qd_assert(len_bytes > 0 && len_bytes <= QD_CLUSTER_CONF_BYTES_MAX);
 	memcpy(o->text, text, len_bytes);
 	o->len_bytes = len_bytes;
 	o->from = from;
@@ -334,7 +334,8 @@ void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGES
 		give_text(o, len_bytes);
 		return;
 	}
-	struct qd_body_job job = {.kind = QD_BODY_JOB_GET, .to = o->text, .cap_bytes = QD_BODY_BYTES_MAX};
+	struct qd_body_job job = {
+		.kind = QD_BODY_JOB_GET, .to = o->text, .cap_bytes = QD_CLUSTER_CONF_BYTES_MAX};
 	memcpy(job.digest, o->digest, sizeof(job.digest));
 	begin(o, &job);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "daemon/peers/shell_config.h"
 
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 #include "store/start.h"
 #include "core/cluster.h"
 #include "quorumd/errors.h"
@@ -25,7 +25,7 @@ struct text {
 	uint8_t digest[QD_DIGEST_BYTES];
 	size_t len_bytes; /* 0: none */
 	uint64_t used;
-	char *bytes; /* QD_BODY_BYTES_MAX */
+	char *bytes; /* QD_CLUSTER_CONF_BYTES_MAX */
 };
 
 struct qd_shell_config {
@@ -91,7 +91,7 @@ bool qd_shell_config_take(void *config, const uint8_t digest[QD_DIGEST_BYTES], c
 {
 	struct qd_shell_config *c = config;
 	uint8_t own[QD_DIGEST_BYTES];
-	if (len_bytes == 0 || len_bytes > QD_BODY_BYTES_MAX)
+	if (len_bytes == 0 || len_bytes > QD_CLUSTER_CONF_BYTES_MAX)
 		return false;
 	qd_body_digest((const char *)text, len_bytes, own);
 	if (memcmp(own, digest, QD_DIGEST_BYTES) != 0)
@@ -355,10 +355,10 @@ static int kept_text(const char *state_dir, struct qd_tag *tag, char **text, siz
 	if (rc != 0)
 		return rc == -QD_ERR_NOT_FOUND ? 0 : rc;
 	bodies = calloc(1, sizeof *bodies);
-	*text = malloc(QD_BODY_BYTES_MAX);
+	*text = malloc(QD_CLUSTER_CONF_BYTES_MAX);
 	rc = bodies == NULL || *text == NULL ? -QD_ERR_NOMEM : qd_bodies_open(bodies, state_dir, why);
 	if (rc == 0)
-		rc = qd_bodies_read(bodies, head.body, *text, QD_BODY_BYTES_MAX, len_bytes, why);
+		rc = qd_bodies_read(bodies, head.body, *text, QD_CLUSTER_CONF_BYTES_MAX, len_bytes, why);
 	free(bodies);
 	*tag = head.tag;
 	if (rc != 0) {
@@ -373,7 +373,7 @@ int qd_shell_config_load(const char *file, struct qd_conf *conf, struct qd_conf_
 	struct qd_conf_origin origin;
 	const int rc = qd_conf_start(file, conf, &origin, messages);
 	free(origin.body.text);
-	return rc == 0 ? qd_conf_check_rights(file, conf, messages) : rc;
+	return rc == 0 ? qd_conf_check_permissions(file, conf, messages) : rc;
 }
 
 static int set_keys(struct qd_shell_config *c, const struct qd_conf *conf, char *why)
@@ -440,7 +440,7 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 	struct qd_shell_config *c = calloc(1, sizeof *c);
 	struct qd_kept_options options;
 	struct qd_conf_header head;
-	struct qd_conf_body body = {0};
+	struct qd_cluster_conf body = {0};
 	enum qd_kept_found found;
 	char trouble[QD_KEPT_WHY_MAX] = "";
 	*out = NULL;
@@ -450,7 +450,7 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 	c->conf = *conf;
 	int rc = 0;
 	for (uint32_t i = 0; i < TEXTS_KEPT; i++) {
-		c->texts[i].bytes = malloc(QD_BODY_BYTES_MAX);
+		c->texts[i].bytes = malloc(QD_CLUSTER_CONF_BYTES_MAX);
 		rc = c->texts[i].bytes == NULL ? -QD_ERR_NOMEM : rc;
 	}
 	if (rc == 0)

@@ -38,8 +38,8 @@ static int print_for(const char *node, const char *like)
 		qd_conf_messages_print(&edit.messages, stderr);
 		return qd_ctl_exit_status(rc);
 	}
-	char *text = malloc(QD_BODY_BYTES_MAX);
-	size_t len = text != NULL ? qd_conf_file_write(&full, &own, id, text, QD_BODY_BYTES_MAX) : 0;
+	char *text = malloc(QD_CLUSTER_CONF_BYTES_MAX);
+	size_t len = text != NULL ? qd_conf_file_write(&full, &own, id, text, QD_CLUSTER_CONF_BYTES_MAX) : 0;
 	const bool made = len > 0 && qd_node_file_move_ports(&edit.conf, &own, id, &text, &len);
 	if (made)
 		(void)fwrite(text, 1, len, stdout); /* main() looks whether it was written */

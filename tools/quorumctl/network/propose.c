@@ -167,7 +167,7 @@ static bool choose_nodes(struct qd_proposal *p, struct qd_yaml *y)
 			node->addresses[k] = (c->ipv6 ? six : four)[k]->on[id - 1]->address;
 		c->members |= qd_set_of(id);
 	}
-	qd_conf_give(c, "nodes");
+	qd_conf_mark_given(c, "nodes");
 	return c->network_count > 0;
 }
 
@@ -214,7 +214,7 @@ static void choose_networks(struct qd_proposal *p)
 	for (struct qd_conf_network *n = all->list; n < all->list + all->count; n++)
 		if (next[1] == QD_METRIC_CLIENT && n->role == QD_NETWORK_CLUSTER)
 			qd_conf_network_clear(n, QD_NETWORK_KEY_ROLE);
-	qd_conf_give(&p->conf, "networks");
+	qd_conf_mark_given(&p->conf, "networks");
 }
 
 bool qd_proposal_write(struct qd_proposal *p, char text[QD_PROPOSAL_TEXT_BYTES], size_t *len_bytes)
@@ -225,8 +225,8 @@ bool qd_proposal_write(struct qd_proposal *p, char text[QD_PROPOSAL_TEXT_BYTES],
 	if (!choose_nodes(p, &y))
 		return false;
 	choose_networks(p);
-	const size_t len = qd_conf_body_write(&(struct qd_conf_full){&p->conf, NULL}, text + y.at,
-					      QD_PROPOSAL_TEXT_BYTES - y.at);
+	const size_t len = qd_cluster_conf_write(&(struct qd_conf_full){&p->conf, NULL}, text + y.at,
+						 QD_PROPOSAL_TEXT_BYTES - y.at);
 	qd_assert(!y.full && len > 0); /* 64 reasons, 16 nodes and 16 networks are 24 KiB at most */
 	*len_bytes = y.at + len;
 	return true;
@@ -241,8 +241,8 @@ int qd_proposal_check(const char *text, size_t len_bytes, struct qd_conf_message
 	qd_assert(len_bytes <= QD_PROPOSAL_TEXT_BYTES);
 	memcpy(all, text, len_bytes);
 	memcpy(all + len_bytes, NAME, sizeof(NAME));
-	return qd_conf_parse_body(&(struct qd_conf_text){"the proposal", all, len_bytes + strlen(NAME)},
-				  &conf, messages);
+	return qd_conf_parse_cluster(&(struct qd_conf_text){"the proposal", all, len_bytes + strlen(NAME)},
+				     &conf, messages);
 }
 
 static int propose(struct qd_proposal *p, bool json)

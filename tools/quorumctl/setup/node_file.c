@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/setup/node_file.h"
 
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 
 #include <yaml.h>
 
@@ -15,7 +15,7 @@ int qd_node_file_load(struct qd_node_file *n)
 	qd_node_file_close(n);
 	int rc = qd_conf_start(n->file, &n->conf, &n->origin, &n->messages);
 	if (rc == 0)
-		rc = qd_conf_check_rights(n->file, &n->conf, &n->messages);
+		rc = qd_conf_check_permissions(n->file, &n->conf, &n->messages);
 	if (rc == 0 && n->conf.has_cluster)
 		rc = qd_conf_start_groups(&n->origin, &n->conf, &n->groups, &n->messages);
 	return rc;
@@ -90,10 +90,10 @@ static bool set_value(char **text, size_t *len_bytes, const char *section, const
 static const char *write_anew(const struct qd_node_file *n, uint32_t id, char **out, size_t *len_bytes)
 {
 	const struct qd_conf_full full = {&n->conf, n->groups};
-	*out = malloc(QD_BODY_BYTES_MAX);
+	*out = malloc(QD_CLUSTER_CONF_BYTES_MAX);
 	if (*out == NULL)
 		return NO_MEMORY;
-	*len_bytes = qd_conf_file_write(&full, &n->conf, id, *out, QD_BODY_BYTES_MAX);
+	*len_bytes = qd_conf_file_write(&full, &n->conf, id, *out, QD_CLUSTER_CONF_BYTES_MAX);
 	return *len_bytes > 0 ? NULL : "the configuration is too long to be written anew";
 }
 
@@ -135,10 +135,10 @@ static bool is_right(const struct qd_node_file *n, uint32_t id, const struct qd_
 {
 	static struct qd_conf conf;
 	static struct qd_conf_messages ignored;
-	struct qd_conf_body body = {0};
-	const struct qd_conf_body *own = &n->origin.body;
+	struct qd_cluster_conf body = {0};
+	const struct qd_cluster_conf *own = &n->origin.body;
 	const bool right = qd_conf_parse(text->name, text->text, text->len_bytes, &conf, &ignored) == 0 &&
-			   conf.node_id == id && qd_conf_body_split(text, &body, &ignored) == 0 &&
+			   conf.node_id == id && qd_cluster_conf_split(text, &body, &ignored) == 0 &&
 			   (n->origin.kept || (body.len_bytes == own->len_bytes &&
 					       memcmp(body.text, own->text, own->len_bytes) == 0));
 	free(body.text);

@@ -4,7 +4,7 @@
 #ifndef QD_QUORUMCTL_SETUP_PARCEL_H
 #define QD_QUORUMCTL_SETUP_PARCEL_H
 
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 
 #include <jansson.h>
 

@@ -78,7 +78,7 @@ static int load_draft(struct qd_validate *v)
 	if (qd_conf_read_file(text.name, &bytes, &text.len_bytes) != 0)
 		return -QD_ERR_IO;
 	text.text = bytes;
-	rc = qd_conf_body_split(&text, &v->origin.body, &again);
+	rc = qd_cluster_conf_split(&text, &v->origin.body, &again);
 	if (rc != 0)
 		v->messages = again;
 	free(bytes);

@@ -20,11 +20,11 @@ enum {
 
 static const struct {
 	const char *thing;
-	const char *mend; /* where the message has none of its own, it is this */
+	const char *fix; /* where the message has none of its own, it is this */
 } parts[QD_MACHINE_PART_COUNT] = {
 	[QD_MACHINE_NODE] = {"this node",
 			     "give this machine the addresses of its node, or correct node and nodes"},
-	[QD_MACHINE_RIGHTS] = {"rights", "let root alone write to it, and to the folders above it"},
+	[QD_MACHINE_PERMISSIONS] = {"rights", "let root alone write to it, and to the folders above it"},
 	[QD_MACHINE_AGENTS] = {"agents", "install it on every node that may run it, or correct the resource"},
 	[QD_MACHINE_KEY] = {"key", "every node needs the same file, with mode 0600; quorumctl cluster invite "
 				   "makes and spreads it"},
@@ -46,13 +46,13 @@ static void on_machine(void *context, enum qd_machine_part part, enum qd_machine
 	const size_t len = strlen(parts[part].thing);
 	const bool named = strncmp(text, parts[part].thing, len) == 0 && strncmp(text + len, ": ", 2) == 0;
 	qd_findings_add(&v->findings, kinds[level], parts[part].thing, "%s", named ? text + len + 2 : text);
-	const bool console = part == QD_MACHINE_RIGHTS &&
+	const bool console = part == QD_MACHINE_PERMISSIONS &&
 			     (strncmp(text, "console.", 8) == 0 || strncmp(text, "the console ", 12) == 0);
 	if (level != QD_MACHINE_FACT)
 		qd_findings_mend(
 			&v->findings, "%s",
 			console ? "each node has its own files for the console: how-to/console.md makes them"
-				: parts[part].mend);
+				: parts[part].fix);
 }
 
 static void on_share(void *context, enum qd_machine_part part, enum qd_machine_level level, const char *text)
@@ -67,9 +67,9 @@ bool qd_validate_machine(struct qd_validate *v, enum qd_machine_part part)
 {
 	const uint32_t before = qd_findings_open_count(&v->findings);
 	const bool share = part == QD_MACHINE_SHARE;
-	char body[QD_BODY_NAME_MAX];
-	qd_conf_body_name(v->origin.tag, body);
-	const struct qd_machine_look look = {
+	char body[QD_CLUSTER_CONF_NAME_MAX];
+	qd_cluster_conf_name(v->origin.tag, body);
+	const struct qd_machine_probe look = {
 		.file = part == QD_MACHINE_AGENTS && v->origin.kept ? body : v->options.file,
 		.conf = &v->conf,
 		.groups = v->groups,
@@ -77,7 +77,7 @@ bool qd_validate_machine(struct qd_validate *v, enum qd_machine_part part)
 		.found = share ? on_share : on_machine,
 		.context = v,
 	};
-	(void)qd_machine_look(&look); /* the findings say it */
+	(void)qd_machine_probe(&look); /* the findings say it */
 	return qd_findings_open_count(&v->findings) == before;
 }
 
@@ -205,12 +205,12 @@ void qd_validate_config(struct qd_validate *v)
 {
 	struct qd_findings *f = &v->findings;
 	const struct qd_conf *c = &v->conf;
-	char body[QD_BODY_NAME_MAX];
+	char body[QD_CLUSTER_CONF_NAME_MAX];
 	if (v->loaded != 0) {
 		list_mistakes(v);
 		return;
 	}
-	qd_conf_body_name(v->origin.tag, body);
+	qd_cluster_conf_name(v->origin.tag, body);
 	qd_findings_add(f, QD_FINDING_PASSED, "configuration",
 			"valid: %" PRIu32 " nodes, %s, renew %" PRId64 " ms, takeover %" PRId64 " ms",
 			qd_set_count(c->members), qd_model_name(c->model), qd_span_to_ms(c->times.renew),
@@ -229,7 +229,7 @@ void qd_validate_config(struct qd_validate *v)
 					      "quorumctl config apply"
 					    : "unless it is meant, change it in the file of every node");
 	}
-	if (qd_validate_machine(v, QD_MACHINE_RIGHTS))
+	if (qd_validate_machine(v, QD_MACHINE_PERMISSIONS))
 		qd_findings_add(f, QD_FINDING_PASSED, "rights",
 				"nobody else can change the file, state_dir, or a script that is here");
 	if ((c->has_group || c->has_groups) && qd_validate_machine(v, QD_MACHINE_AGENTS))
@@ -377,7 +377,7 @@ static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUI
 		const char *after = strstr(why, url); /* "validate: URL: why" */
 		after = after != NULL ? after + strlen(url) : why;
 		qd_findings_add(&v->findings, QD_FINDING_FAILED, url, "%s", after + strspn(after, ": "));
-		qd_findings_mend(&v->findings, "%s", parts[QD_MACHINE_PORTALS].mend);
+		qd_findings_mend(&v->findings, "%s", parts[QD_MACHINE_PORTALS].fix);
 	}
 	json_decref(seen);
 }

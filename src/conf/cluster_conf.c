@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 
 #include "base/assert.h"
 #include "conf/groups.h"
@@ -224,7 +224,7 @@ static bool cut_document(struct cut *c, char *to, size_t *len_bytes)
 	return c->clean;
 }
 
-static int cut_text(const struct qd_conf_text *whole, const struct qd_conf *conf, struct qd_conf_body *out)
+static int cut_text(const struct qd_conf_text *whole, const struct qd_conf *conf, struct qd_cluster_conf *out)
 {
 	struct cut c = {.whole = whole, .conf = conf, .lines = count_lines(whole, NULL)};
 	yaml_document_t document;
@@ -259,19 +259,19 @@ struct workplace {
 	struct qd_conf again;
 	struct qd_table *groups; /* of both */
 	struct qd_conf_messages ignored;
-	char wanted[QD_BODY_BYTES_MAX];
-	char found[QD_BODY_BYTES_MAX];
+	char wanted[QD_CLUSTER_CONF_BYTES_MAX];
+	char found[QD_CLUSTER_CONF_BYTES_MAX];
 };
 
 /* Whether a body says of the cluster's keys what the whole file says. */
-static bool says_the_same(struct workplace *w, size_t wanted, const struct qd_conf_body *body)
+static bool says_the_same(struct workplace *w, size_t wanted, const struct qd_cluster_conf *body)
 {
 	const struct qd_conf_text text = {.name = "body", .text = body->text, .len_bytes = body->len_bytes};
 	if (qd_conf_parse_agreed(&text, &w->again, &w->ignored) != 0)
 		return false;
 	/* Of groups and scripts the digest is enough. */
 	const struct qd_conf_full again = {&w->again, w->groups};
-	size_t found = qd_conf_body_write(&again, w->found, sizeof(w->found));
+	size_t found = qd_cluster_conf_write(&again, w->found, sizeof(w->found));
 	return found == wanted && memcmp(w->found, w->wanted, wanted) == 0 &&
 	       w->again.groups_digest == w->whole.groups_digest &&
 	       w->again.scripts_digest == w->whole.scripts_digest;
@@ -284,7 +284,7 @@ static int refuse(struct qd_conf_messages *messages, const char *file, const cha
 	return -QD_ERR_CONFIG;
 }
 
-static int split(struct workplace *w, const struct qd_conf_text *whole, struct qd_conf_body *out,
+static int split(struct workplace *w, const struct qd_conf_text *whole, struct qd_cluster_conf *out,
 		 struct qd_conf_messages *messages)
 {
 	int status = qd_conf_parse_installed(whole, &w->whole, messages);
@@ -294,7 +294,7 @@ static int split(struct workplace *w, const struct qd_conf_text *whole, struct q
 	if (status != 0)
 		return status;
 	const struct qd_conf_full full = {&w->whole, w->groups};
-	size_t wanted = qd_conf_body_write(&full, w->wanted, sizeof(w->wanted));
+	size_t wanted = qd_cluster_conf_write(&full, w->wanted, sizeof(w->wanted));
 	status = cut_text(whole, &w->whole, out);
 	if (status != 0)
 		return status;
@@ -304,7 +304,7 @@ static int split(struct workplace *w, const struct qd_conf_text *whole, struct q
 		out->len_bytes = wanted;
 		out->verbatim = false;
 	}
-	if (wanted == 0 || out->len_bytes > QD_BODY_BYTES_MAX)
+	if (wanted == 0 || out->len_bytes > QD_CLUSTER_CONF_BYTES_MAX)
 		return refuse(
 			messages, whole->name,
 			"the cluster's part is longer than the quorum disk holds (1044224 bytes); shorten "
@@ -315,13 +315,14 @@ static int split(struct workplace *w, const struct qd_conf_text *whole, struct q
 	return 0;
 }
 
-int qd_conf_body_split(const struct qd_conf_text *whole, struct qd_conf_body *out,
-		       struct qd_conf_messages *messages)
+int qd_cluster_conf_split(const struct qd_conf_text *whole, struct qd_cluster_conf *out,
+			  struct qd_conf_messages *messages)
 {
-	*out = (struct qd_conf_body){0};
+	*out = (struct qd_cluster_conf){0};
 	*messages = (struct qd_conf_messages){0};
 	/* What stays, or what is written anew, whichever is longer. */
-	const size_t cap = whole->len_bytes > QD_BODY_BYTES_MAX ? whole->len_bytes : QD_BODY_BYTES_MAX;
+	const size_t cap =
+		whole->len_bytes > QD_CLUSTER_CONF_BYTES_MAX ? whole->len_bytes : QD_CLUSTER_CONF_BYTES_MAX;
 	struct workplace *w = calloc(1, sizeof(*w));
 	out->text = malloc(cap);
 	int status = w != NULL && out->text != NULL ? split(w, whole, out, messages) : -QD_ERR_NOMEM;
@@ -329,7 +330,7 @@ int qd_conf_body_split(const struct qd_conf_text *whole, struct qd_conf_body *ou
 	free(w);
 	if (status != 0) {
 		free(out->text);
-		*out = (struct qd_conf_body){0};
+		*out = (struct qd_cluster_conf){0};
 	}
 	return status;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 
 #include "os/launch.h"
 #include "os/owned_file.h"
@@ -7,7 +7,7 @@
 #include "conf/tree.h"
 #include "quorumd/errors.h"
 
-int qd_conf_check_rights(const char *file, const struct qd_conf *conf, struct qd_conf_messages *messages)
+int qd_conf_check_permissions(const char *file, const struct qd_conf *conf, struct qd_conf_messages *messages)
 {
 	struct qd_conf_tree tree = {.file = file, .messages = messages};
 	const struct qd_conf_mark nowhere = {0};

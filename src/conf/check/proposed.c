@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "conf/check/given.h"
+#include "conf/check/proposed.h"
 
 #include "conf/check/agents.h"
-#include "conf/body.h"
+#include "conf/cluster_conf.h"
 #include "conf/groups.h"
-#include "conf/check/rights.h"
+#include "conf/check/permissions.h"
 #include "quorumd/errors.h"
 
 #include <stdlib.h>
@@ -24,7 +24,7 @@ static int write_anew(struct qd_conf_text *text, const struct qd_conf *conf, cha
 	const int rc = qd_conf_groups(text, conf, &groups, messages);
 	const struct qd_conf_full full = {conf, groups};
 	if (rc == 0)
-		text->len_bytes = qd_conf_body_write(&full, bytes, QD_BODY_BYTES_MAX);
+		text->len_bytes = qd_cluster_conf_write(&full, bytes, QD_CLUSTER_CONF_BYTES_MAX);
 	free(groups);
 	return rc;
 }
@@ -43,15 +43,15 @@ static int ask_agents(const struct qd_conf_text *text, const struct qd_conf *con
 	return rc;
 }
 
-int qd_conf_given_check(const struct qd_conf_text *body, struct qd_conf *conf,
-			struct qd_conf_messages *messages)
+int qd_conf_proposed_check(const struct qd_conf_text *body, struct qd_conf *conf,
+			   struct qd_conf_messages *messages)
 {
-	const int rc = qd_conf_parse_body(body, conf, messages);
+	const int rc = qd_conf_parse_cluster(body, conf, messages);
 	return rc != 0 ? rc : ask_agents(body, conf, messages);
 }
 
 /* The warnings are those of the whole file, with its lines. */
-static int split(const struct qd_conf_text *whole, struct qd_conf_body *body, struct qd_conf *conf,
+static int split(const struct qd_conf_text *whole, struct qd_cluster_conf *body, struct qd_conf *conf,
 		 struct qd_conf_messages *messages, struct spare *spare)
 {
 	int rc = qd_conf_parse(whole->name, whole->text, whole->len_bytes, &spare->conf, messages);
@@ -59,24 +59,24 @@ static int split(const struct qd_conf_text *whole, struct qd_conf_body *body, st
 		rc = ask_agents(whole, &spare->conf, messages);
 	if (rc != 0)
 		return rc;
-	rc = qd_conf_body_split(whole, body, &spare->messages);
+	rc = qd_cluster_conf_split(whole, body, &spare->messages);
 	if (rc == 0)
-		rc = qd_conf_parse_body(&(struct qd_conf_text){whole->name, body->text, body->len_bytes},
-					conf, &spare->messages);
+		rc = qd_conf_parse_cluster(&(struct qd_conf_text){whole->name, body->text, body->len_bytes},
+					   conf, &spare->messages);
 	if (rc != 0)
 		*messages = spare->messages;
 	return rc;
 }
 
-int qd_conf_given_take(const char *name, char **text, size_t *len_bytes, struct qd_conf *conf,
-		       struct qd_conf_messages *messages)
+int qd_conf_proposed_take(const char *name, char **text, size_t *len_bytes, struct qd_conf *conf,
+			  struct qd_conf_messages *messages)
 {
 	struct qd_conf_text given = {name, *text, *len_bytes};
-	struct qd_conf_body body = {0};
+	struct qd_cluster_conf body = {0};
 	struct spare *spare = calloc(1, sizeof(*spare));
 	if (spare == NULL)
 		return -QD_ERR_NOMEM;
-	int rc = qd_conf_parse_body(&given, conf, messages);
+	int rc = qd_conf_parse_cluster(&given, conf, messages);
 	if (rc == 0) {
 		rc = ask_agents(&given, conf, messages);
 		if (rc == 0 && conf->loose)
