@@ -259,7 +259,7 @@ static const char *leftover(const struct qd_job *j, const char *state)
 	return NULL;
 }
 
-static json_t *say_maintenance(const struct qd_job *j)
+static json_t *print_maintenance(const struct qd_job *j)
 {
 	const uint32_t count = j->draft->count;
 	const char *are = count == 1 ? " is" : "s are";
@@ -300,7 +300,7 @@ static void take_maintenance(struct qd_job *j, json_t *document)
 			(void)json_array_append_new(
 				j->lines, json_sprintf("%s cannot be stopped on %s, and is not left alone",
 						       stuck, node_of(j))); /* seen */
-		succeed(j, say_maintenance(j));
+		succeed(j, print_maintenance(j));
 	}
 }
 
@@ -317,7 +317,7 @@ static void follow(struct qd_job *j)
 	if (j->verb == QD_VERB_MAINTENANCE_ON || j->ending)
 		get(j, QD_JOB_MAINTENANCE, "/v1/groups");
 	else if (j->verb == QD_VERB_MAINTENANCE_OFF)
-		succeed(j, say_maintenance(j));
+		succeed(j, print_maintenance(j));
 	else if (has(j, "drain") && !j->draft->conf.has_groups)
 		get(j, QD_JOB_LEADER, "/v1/status");
 	else if (!pauses || has(j, "drain"))

@@ -79,7 +79,7 @@ const char *qd_text_at(const json_t *map, const char *key)
 	return text != NULL ? text : "";
 }
 
-const char *qd_verb_words(enum qd_verb verb)
+const char *qd_verb_name(enum qd_verb verb)
 {
 	qd_assert((unsigned int)verb < QD_VERB_COUNT);
 	return VERBS[verb].words;
@@ -207,10 +207,10 @@ void qd_verb_text(enum qd_verb verb, const char *name, json_t *body, char *to, s
 	const json_t *names = json_object_get(body, "names");
 	json_t *scripts = verb == QD_VERB_SCRIPT_PUSH ? json_object_get(body, "scripts") : NULL;
 	if (resource[0] != '\0' && (verb == QD_VERB_GROUP_START || verb == QD_VERB_GROUP_STOP))
-		(void)snprintf(text, sizeof(text), "resource%s %s/%.63s", strchr(qd_verb_words(verb), ' '),
+		(void)snprintf(text, sizeof(text), "resource%s %s/%.63s", strchr(qd_verb_name(verb), ' '),
 			       name, resource);
 	else
-		(void)snprintf(text, sizeof(text), "%s%s%s", qd_verb_words(verb), name[0] != '\0' ? " " : "",
+		(void)snprintf(text, sizeof(text), "%s%s%s", qd_verb_name(verb), name[0] != '\0' ? " " : "",
 			       name);
 	if (json_is_true(json_object_get(body, "drain")))
 		append(text, " ", "--drain");

@@ -60,7 +60,7 @@ struct qd_result_codes {
 };
 
 /* "group stop" */
-const char *qd_verb_words(enum qd_verb verb);
+const char *qd_verb_name(enum qd_verb verb);
 
 /* A star stands for the name of what it is about. NULL: it has no route of its own. */
 const char *qd_verb_route(enum qd_verb verb);

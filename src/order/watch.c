@@ -28,7 +28,7 @@ static bool is(const json_t *group, const char *key)
 }
 
 /* Once for each thing that is under way. False: it is no news. */
-static bool tell(struct qd_watch *w, const char *name, json_t *line)
+static bool report_change(struct qd_watch *w, const char *name, json_t *line)
 {
 	const bool news = json_equal(json_object_get(w->told, name), line) == 0;
 	if (news)
@@ -143,7 +143,7 @@ static bool take_groups(struct qd_watch *w, const json_t *named)
 			w->agreed || says(g, "wanted", w->verb == QD_VERB_GROUP_STOP ? "offline" : "online");
 		rests = rests && (overtaken || (heard && !is(g, "pending")));
 		if (heard && !overtaken && is(g, "pending"))
-			(void)tell(w, qd_text_at(g, "name"), state_of(g, qd_text_at(g, "why")));
+			(void)report_change(w, qd_text_at(g, "name"), state_of(g, qd_text_at(g, "why")));
 		if (strstr(qd_text_at(g, "state"), "pending") != NULL)
 			w->rests = 0; /* for as long as it is allowed to */
 	}
@@ -178,7 +178,9 @@ static bool take_drain(struct qd_watch *w, const json_t *groups)
 		moves = moves || is(json_array_get(groups, i), "pending");
 		left += says(json_array_get(groups, i), "node", w->name) ? 1 : 0;
 	}
-	if (tell(w, w->name, json_sprintf("%zu group%s on %s", left, left == 1 ? "" : "s", w->name)) || moves)
+	if (report_change(w, w->name,
+			  json_sprintf("%zu group%s on %s", left, left == 1 ? "" : "s", w->name)) ||
+	    moves)
 		w->rests = 0;
 	if ((left > 0 || moves) && ++w->rests < DRAIN_RESTS)
 		return false;

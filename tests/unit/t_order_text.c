@@ -118,7 +118,7 @@ static void changes(const char *typed, const struct change *list, size_t count)
 		const struct change *c = &list[i / 2];
 		const char *line_break = i % 2 == 0 ? "\n" : "\r\n";
 		const char *mark = i % 2 == 1 && typed[0] == '#' ? "\xef\xbb\xbf" : "";
-		unit_case("%s %s %s%s", qd_verb_words(c->order.verb), c->order.name,
+		unit_case("%s %s %s%s", qd_verb_name(c->order.verb), c->order.name,
 			  c->order.body != NULL ? c->order.body : "", i % 2 == 0 ? "" : ", CRLF");
 		(void)snprintf(plain, sizeof(plain), "%s", typed);
 		replace(plain, c->old, c->fresh);

@@ -89,7 +89,7 @@ static void print(FILE *to, const struct qd_job *job)
 	for (size_t i = 0; i < json_array_size(lines); i++)
 		(void)fprintf(to, "%s\n", json_string_value(json_array_get(lines, i)));
 	for (size_t i = 0; i < json_array_size(reasons); i++)
-		(void)fprintf(to, "%s: %s\n", qd_verb_words(job->verb),
+		(void)fprintf(to, "%s: %s\n", qd_verb_name(job->verb),
 			      json_string_value(json_array_get(reasons, i)));
 }
 

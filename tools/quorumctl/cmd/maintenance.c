@@ -12,7 +12,7 @@ static struct qd_edit edit = {.quiet = true};
 /* `name` NULL: the node that is asked. */
 static int order(enum qd_verb verb, const char *name, bool is_off)
 {
-	const struct qd_groups_ask a = {.command = qd_verb_words(verb), .socket = edit.socket};
+	const struct qd_groups_ask a = {.command = qd_verb_name(verb), .socket = edit.socket};
 	json_t *all = NULL;
 	int status = name == NULL ? qd_groups_get(&a, &all) : 0;
 	edit.command = a.command;
