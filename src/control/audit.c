@@ -121,7 +121,7 @@ bool qd_audit_put(struct qd_audit *log, const struct qd_audit_entry *e)
 
 /* It was made from a configuration between the entry before and this one. A text may have been in force several times. */
 const struct qd_audit_entry *qd_audit_find_change(const struct qd_audit *log,
-						  const struct qd_body_entry *list, uint32_t i)
+						  const struct qd_config_entry *list, uint32_t i)
 {
 	const struct qd_audit_entry *found = NULL;
 	for (uint32_t k = 0; k < log->count; k++) {

@@ -8,7 +8,7 @@
 #include "conf/conf.h"
 #include "control/fields.h"
 #include "codec/conf_header.h"
-#include "store/bodies.h"
+#include "store/configs.h"
 
 enum {
 	QD_AUTHOR_NAME_MAX = 33,    /* as utmp has it, and a NUL */
@@ -17,8 +17,8 @@ enum {
 	QD_AUDIT_ORDER_MAX = 2 * QD_CONF_NAME_MAX + 32, /* a verb and two names */
 	QD_AUDIT_WHY_MAX = 256,
 	/* So many are kept of each class, so that a flood of one pushes nothing of another out. */
-	QD_AUDIT_CHANGES_MAX = QD_BODIES_HISTORY, /* changes of the configuration that were done */
-	QD_AUDIT_ORDERS_MAX = 128,		  /* other orders of root, and other orders that were done */
+	QD_AUDIT_CHANGES_MAX = QD_CONFIGS_HISTORY, /* changes of the configuration that were done */
+	QD_AUDIT_ORDERS_MAX = 128,		   /* other orders of root, and other orders that were done */
 	QD_AUDIT_OTHERS_MAX = 64,
 	QD_AUDIT_MAX = QD_AUDIT_CHANGES_MAX + QD_AUDIT_ORDERS_MAX + QD_AUDIT_OTHERS_MAX,
 	QD_AUDIT_BYTES_MAX = QD_AUDIT_MAX * 768, /* an entry has 688 at most */
@@ -88,7 +88,7 @@ bool qd_audit_put(struct qd_audit *log, const struct qd_audit_entry *e);
 
 /* The order that made list[i] of a node's history; NULL: not known. */
 const struct qd_audit_entry *qd_audit_find_change(const struct qd_audit *log,
-						  const struct qd_body_entry *list, uint32_t i);
+						  const struct qd_config_entry *list, uint32_t i);
 
 /* The length. */
 size_t qd_audit_encode(const struct qd_audit *log, uint8_t to[QD_AUDIT_BYTES_MAX]);

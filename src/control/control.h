@@ -11,7 +11,7 @@
 #include "net/udp.h"
 #include "net/networks.h"
 #include "net/packet.h"
-#include "store/bodies.h"
+#include "store/configs.h"
 #include "conf/conf.h"
 #include "control/audit.h"
 #include "control/groups.h"
@@ -233,7 +233,7 @@ struct qd_control_config {
 
 struct qd_control_history {
 	uint32_t count;
-	struct qd_body_entry list[QD_BODIES_HISTORY]; /* oldest first */
+	struct qd_config_entry list[QD_CONFIGS_HISTORY]; /* oldest first */
 };
 
 struct qd_control_answer {
@@ -344,6 +344,7 @@ void qd_control_server_config(struct qd_control_server *s, const struct qd_contr
 			      const char *text, size_t len_bytes);
 /* The same to output: `text` as QD_TELL_OUTPUT has it. */
 void qd_control_server_output(struct qd_control_server *s, const char *text, size_t len_bytes);
-void qd_control_server_history(struct qd_control_server *s, const struct qd_body_entry *list, uint32_t count);
+void qd_control_server_history(struct qd_control_server *s, const struct qd_config_entry *list,
+			       uint32_t count);
 
 #endif

@@ -211,7 +211,7 @@ void qd_control_operation(struct qd_control_server *s, struct qd_control_client 
 	    qd_control_text_map(fd, QD_CLUSTER_CONF_BYTES_MAX, &o->text)) {
 		o->entry.is_change = true;
 		o->entry.from = r->from;
-		qd_body_digest(o->text.text, o->text.len_bytes, o->entry.digest);
+		qd_config_digest(o->text.text, o->text.len_bytes, o->entry.digest);
 	}
 	if (is_order)
 		s->calls.record(s->calls.context, &o->entry);
@@ -283,10 +283,11 @@ void qd_control_server_output(struct qd_control_server *s, const char *text, siz
 		(void)close(fd); /* the client has its own */
 }
 
-void qd_control_server_history(struct qd_control_server *s, const struct qd_body_entry *list, uint32_t count)
+void qd_control_server_history(struct qd_control_server *s, const struct qd_config_entry *list,
+			       uint32_t count)
 {
 	uint64_t id = 0;
-	qd_assert(count <= QD_BODIES_HISTORY);
+	qd_assert(count <= QD_CONFIGS_HISTORY);
 	if (s->operation.ask != QD_ASK_HISTORY)
 		return;
 	struct qd_control_client *c = close_operation(s, &id);

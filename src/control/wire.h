@@ -398,7 +398,7 @@ static inline void qd_wire_config(struct qd_fields *f, struct qd_control_config 
 
 static inline void qd_wire_history(struct qd_fields *f, struct qd_control_history *h)
 {
-	h->count = qd_field_below(f, h->count, QD_BODIES_HISTORY + 1);
+	h->count = qd_field_below(f, h->count, QD_CONFIGS_HISTORY + 1);
 	for (uint32_t i = 0; i < h->count; i++) {
 		qd_wire_tag(f, &h->list[i].tag);
 		qd_field_u64(f, &h->list[i].unix_s);

@@ -25,6 +25,6 @@ void qd_adoption_log(struct qd_groups *g, const struct qd_table *table,
 				text, sizeof text,
 				"group %s: not adopted: its lease has ended, or another node may have had it",
 				name);
-		to->say(to->context, s->mine ? QD_LEVEL_NOTICE : QD_LEVEL_WARNING, text);
+		to->log_fn(to->context, s->mine ? QD_LEVEL_NOTICE : QD_LEVEL_WARNING, text);
 	}
 }

@@ -41,7 +41,7 @@ int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out)
 		.read = read_starts,
 		.write = write_starts,
 		.contents = d,
-		.say = config->say,
+		.log_fn = config->log_fn,
 		.context = config->context,
 	};
 	*out = NULL;
@@ -58,7 +58,7 @@ int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out)
 
 void qd_diary_think(struct qd_diary *d, struct qd_mono now)
 {
-	qd_file_writer_think(d->file, now);
+	qd_file_writer_tick(d->file, now);
 }
 
 void qd_diary_close(struct qd_diary *d)

@@ -15,7 +15,7 @@ struct qd_diary_config {
 	const char *state_dir; /* copied */
 	uint32_t node_id;
 	struct qd_history *history; /* borrowed until qd_diary_close() */
-	void (*say)(void *context, enum qd_trace_level level, const char *text);
+	void (*log_fn)(void *context, enum qd_trace_level level, const char *text);
 	void *context;
 };
 

@@ -109,7 +109,7 @@ static void step(struct qd_shell *s, struct qd_event *ev)
 /* What other nodes, the witness and the own store said. */
 static bool next_of_cluster(struct qd_shell *s, struct qd_event *ev)
 {
-	char why[QD_KEPT_WHY_MAX];
+	char why[QD_STATE_WHY_MAX];
 	if (!qd_shell_config_next(s->config, ev, why))
 		return qd_shell_net_next(s->net, s->now, ev);
 	if (why[0] != '\0')

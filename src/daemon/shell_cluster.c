@@ -15,7 +15,7 @@
 
 int qd_shell_open_cluster(struct qd_shell *s)
 {
-	char why[QD_KEPT_WHY_MAX] = "";
+	char why[QD_STATE_WHY_MAX] = "";
 	int rc = qd_shell_net_open(&s->loop, &s->conf, &s->net, why);
 	if (rc == 0)
 		rc = qd_shell_config_open(&s->loop, s->conf_file, &s->conf, &s->config, &s->first_kept, why);
@@ -104,7 +104,7 @@ int qd_shell_open_groups(struct qd_shell *s)
 		.node = &s->node,
 		.conf = &s->conf,
 		.runner = &s->runner,
-		.say = on_groups,
+		.log_fn = on_groups,
 		.context = s,
 	};
 	int rc = qd_shell_groups_open(&config, &s->groups);
@@ -282,7 +282,7 @@ bool qd_shell_is_stale(const struct qd_shell *s)
 static void probe_store(struct qd_shell *s)
 {
 	struct qd_store_monitor *m = qd_shell_config_monitor(s->config);
-	const bool changed = qd_store_monitor_think(m, s->now);
+	const bool changed = qd_store_monitor_tick(m, s->now);
 	if (m->has_probed)
 		qd_shell_show_exposed(s, m->exposed);
 	if (!changed)
@@ -324,7 +324,7 @@ void qd_shell_apply(struct qd_shell *s)
 
 void qd_shell_rekey(struct qd_shell *s)
 {
-	char why[QD_KEPT_WHY_MAX] = "";
+	char why[QD_STATE_WHY_MAX] = "";
 	if (s->net == NULL)
 		return;
 	int rc = qd_shell_net_rekey(s->net, &s->conf, why);

@@ -150,7 +150,7 @@ int qd_shell_open_control(struct qd_shell *s)
 					 .context = s};
 	const struct qd_audit_sync_config audit = {.conf = &s->conf,
 						   .node = &s->node,
-						   .say = on_say,
+						   .log_fn = on_say,
 						   .change_refused = on_change_refused,
 						   .context = s};
 	if (qd_audit_sync_open(&audit, &s->audit) != 0)

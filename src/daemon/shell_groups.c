@@ -20,7 +20,7 @@ __attribute__((format(printf, 3, 4))) static void say(struct qd_shell_groups *g,
 	va_start(args, format);
 	(void)vsnprintf(text, sizeof text, format, args); /* a cut line is still a line */
 	va_end(args);
-	g->config.say(g->config.context, level, text);
+	g->config.log_fn(g->config.context, level, text);
 }
 
 /* ------------------------------------------------ which groups there are */
@@ -72,7 +72,7 @@ int qd_shell_groups_open(const struct qd_shell_groups_config *config, struct qd_
 	g->stopwatch.history = &g->history;
 	qd_groups_init(&g->groups, config->conf->node_id);
 	const struct qd_diary_config diary = {config->conf->state_dir, config->conf->node_id, &g->history,
-					      config->say, config->context};
+					      config->log_fn, config->context};
 	return qd_diary_open(&diary, &g->diary);
 }
 

@@ -17,7 +17,7 @@ struct qd_shell_groups_config {
 	struct qd_node *node; /* after qd_node_init() */
 	const struct qd_conf *conf;
 	struct qd_runner_link *runner;
-	qd_groups_say_fn *say;
+	qd_groups_say_fn *log_fn;
 	void *context;
 };
 

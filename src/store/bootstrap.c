@@ -10,43 +10,43 @@
 #include <string.h>
 
 /* The body of the machine's own file: what a new store begins with. */
-static int first_body(const char *file, struct qd_cluster_conf *body, char *why)
+static int first_config(const char *file, struct qd_cluster_conf *body, char *why)
 {
 	static struct qd_conf_messages messages;
 	struct qd_conf_text whole = {.name = file};
 	char *text = NULL;
 	if (qd_conf_read_file(file, &text, &whole.len_bytes) != 0) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: it cannot be read again", file);
+		(void)snprintf(why, QD_STATE_WHY_MAX, "%s: it cannot be read again", file);
 		return -QD_ERR_IO;
 	}
 	whole.text = text;
 	const int rc = qd_cluster_conf_split(&whole, body, &messages);
 	free(text);
 	if (rc != 0)
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s", messages.count > 0 ? messages.text[0] : file);
+		(void)snprintf(why, QD_STATE_WHY_MAX, "%s", messages.count > 0 ? messages.text[0] : file);
 	return rc;
 }
 
-int qd_bootstrap_options(const char *file, const struct qd_conf *conf, struct qd_kept_options *o,
+int qd_bootstrap_options(const char *file, const struct qd_conf *conf, struct qd_state_options *o,
 			 struct qd_conf_header *head, struct qd_cluster_conf *body, char *why)
 {
 	uint8_t boot[QD_QDISK_ID_BYTES];
 	struct qd_keyfile keys;
-	*o = (struct qd_kept_options){.state_dir = conf->state_dir, .node_id = conf->node_id};
-	int rc = qd_identity_read(conf, o->machine_id, boot, why, QD_KEPT_WHY_MAX);
+	*o = (struct qd_state_options){.state_dir = conf->state_dir, .node_id = conf->node_id};
+	int rc = qd_identity_read(conf, o->machine_id, boot, why, QD_STATE_WHY_MAX);
 	if (rc == 0)
 		rc = qd_keyfile_read(conf->key_file, &keys, why);
 	if (rc != 0)
 		return rc;
 	memcpy(o->cluster_id, keys.cluster, sizeof o->cluster_id);
 	qd_keyfile_wipe(&keys);
-	rc = first_body(file, body, why);
+	rc = first_config(file, body, why);
 	if (rc != 0)
 		return rc;
 	memset(head, 0, sizeof *head);
 	head->tag.version = 1;
 	qd_conf_votes(conf, &head->votes);
-	qd_body_digest(body->text, body->len_bytes, head->body);
+	qd_config_digest(body->text, body->len_bytes, head->body);
 	o->first = head;
 	o->first_body = body->text;
 	o->first_body_bytes = body->len_bytes;
@@ -55,7 +55,7 @@ int qd_bootstrap_options(const char *file, const struct qd_conf *conf, struct qd
 
 int qd_bootstrap_create(const char *file, const struct qd_conf *conf, uint64_t views, char *why)
 {
-	struct qd_kept_options options;
+	struct qd_state_options options;
 	struct qd_conf_header head;
 	struct qd_cluster_conf body = {0};
 	int rc = qd_bootstrap_options(file, conf, &options, &head, &body, why);
@@ -63,7 +63,7 @@ int qd_bootstrap_create(const char *file, const struct qd_conf *conf, uint64_t v
 	if (views != 0)
 		head.tag.epoch = qd_epoch_make(views, QD_NODE_ID_MIN);
 	if (rc == 0)
-		rc = qd_kept_create(&options, why);
+		rc = qd_state_create(&options, why);
 	free(body.text);
 	return rc;
 }

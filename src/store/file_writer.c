@@ -95,7 +95,7 @@ int qd_file_writer_open(const struct qd_file_writer_config *config, struct qd_fi
 		char line[LINE_BYTES];
 		(void)snprintf(line, sizeof line, "%s is ignored, and this node's %s starts empty: %s", name,
 			       config->what, problem);
-		config->say(config->context, QD_LEVEL_WARNING, line);
+		config->log_fn(config->context, QD_LEVEL_WARNING, line);
 	}
 	d->written = *config->changes;
 	if (sem_init(&d->given, 0, 0) != 0 || sem_init(&d->done, 0, 0) != 0 ||
@@ -130,12 +130,12 @@ static void take(struct qd_file_writer *d)
 		char line[LINE_BYTES];
 		(void)snprintf(line, sizeof line, "%s: the newest %s is in memory only", d->why,
 			       d->config.what);
-		d->config.say(d->config.context, QD_LEVEL_WARNING, line);
+		d->config.log_fn(d->config.context, QD_LEVEL_WARNING, line);
 	}
 	d->complained = d->status != 0;
 }
 
-void qd_file_writer_think(struct qd_file_writer *d, struct qd_mono now)
+void qd_file_writer_tick(struct qd_file_writer *d, struct qd_mono now)
 {
 	d->now = now;
 	if (d->busy && sem_trywait(&d->done) == 0)

@@ -19,7 +19,7 @@ struct qd_file_writer_config {
 	bool (*read)(void *contents, const uint8_t *data, size_t len_bytes); /* false: it cannot be used */
 	size_t (*write)(void *contents, uint8_t *to);			     /* the length, above 0 */
 	void *contents;
-	void (*say)(void *context, enum qd_trace_level level, const char *text);
+	void (*log_fn)(void *context, enum qd_trace_level level, const char *text);
 	void *context;
 };
 
@@ -28,7 +28,7 @@ struct qd_file_writer_config {
 int qd_file_writer_open(const struct qd_file_writer_config *config, struct qd_file_writer **out);
 
 /* As often as one likes; never blocks. What has changed is written at the first call that is `gather` later. */
-void qd_file_writer_think(struct qd_file_writer *d, struct qd_mono now);
+void qd_file_writer_tick(struct qd_file_writer *d, struct qd_mono now);
 struct qd_mono qd_file_writer_deadline(const struct qd_file_writer *d);
 
 /* Writes what is left. A thread that hangs in the disk is left behind after a second, with its memory. Takes NULL. */

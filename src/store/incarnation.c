@@ -117,7 +117,7 @@ static int refuse(char *why, const struct qd_store *s, const char *what)
 	return -QD_ERR_REFUSED;
 }
 
-static int judge(const struct qd_store *s, const struct copy *c, char *why)
+static int validate(const struct qd_store *s, const struct copy *c, char *why)
 {
 	char machine[HEX_ID + 1], text[160];
 	hex(s->machine_id, machine);
@@ -165,7 +165,7 @@ int qd_store_open(struct qd_store *s, bool doubtful, uint64_t *incarnation, char
 		there = there || c.there;
 		if (!c.valid)
 			continue;
-		int rc = judge(s, &c, why);
+		int rc = validate(s, &c, why);
 		if (rc != 0)
 			return rc;
 		valid = true;

@@ -63,7 +63,7 @@ static bool take_result(struct qd_store_monitor *m, const struct qd_store_probe 
 
 static bool give_up(struct qd_store_monitor *m)
 {
-	char why[QD_KEPT_WHY_MAX];
+	char why[QD_STATE_WHY_MAX];
 	(void)snprintf(why, sizeof why, "%s: a write has not ended within %" PRId64 " ms; look at its disk",
 		       m->state_dir, qd_span_to_ms(m->limit));
 	m->overdue = true;
@@ -72,9 +72,9 @@ static bool give_up(struct qd_store_monitor *m)
 	return set_health(m, QD_STORE_UNWRITABLE, why);
 }
 
-bool qd_store_monitor_think(struct qd_store_monitor *m, struct qd_mono now)
+bool qd_store_monitor_tick(struct qd_store_monitor *m, struct qd_mono now)
 {
-	const struct qd_store_probe *p = m->open ? qd_kept_probe_done(m->store) : NULL;
+	const struct qd_store_probe *p = m->open ? qd_state_probe_done(m->store) : NULL;
 	const bool changed = p != NULL && take_result(m, p, now);
 	if (!qd_mono_reached(now, qd_store_monitor_deadline(m)))
 		return changed;
@@ -84,7 +84,7 @@ bool qd_store_monitor_think(struct qd_store_monitor *m, struct qd_mono now)
 	m->at = qd_mono_add(now, m->limit);
 	m->given = m->waiting;
 	m->waiting = NULL;
-	qd_kept_probe_async(m->store, m->given, m->waiting_bytes, m->sweeps);
+	qd_state_probe_async(m->store, m->given, m->waiting_bytes, m->sweeps);
 	m->sweeps = false;
 	return changed;
 }

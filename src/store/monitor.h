@@ -5,7 +5,7 @@
 #define QD_STORE_MONITOR_H
 
 #include "base/time.h"
-#include "store/kept.h"
+#include "store/state_store.h"
 
 enum {
 	QD_STORE_PROBE_MS = 5000,	/* one synchronous write so often */
@@ -20,14 +20,14 @@ enum qd_staging {
 };
 
 struct qd_store_monitor {
-	struct qd_kept_store *store; /* borrowed */
-	const char *state_dir;	     /* borrowed */
-	struct qd_span limit;	     /* a probe that takes longer counts as failed until it ends */
+	struct qd_state_store *store; /* borrowed */
+	const char *state_dir;	      /* borrowed */
+	struct qd_span limit;	      /* a probe that takes longer counts as failed until it ends */
 	enum qd_store_health health;
-	char why[QD_KEPT_WHY_MAX];     /* "" with QD_STORE_OK */
-	char exposed[QD_KEPT_WHY_MAX]; /* as the last probe has it */
+	char why[QD_STATE_WHY_MAX];	/* "" with QD_STORE_OK */
+	char exposed[QD_STATE_WHY_MAX]; /* as the last probe has it */
 	enum qd_staging staging;
-	char staging_why[QD_KEPT_WHY_MAX];
+	char staging_why[QD_STATE_WHY_MAX];
 	bool has_probed;
 	bool overdue; /* the store does not answer */
 	/* private */
@@ -40,7 +40,7 @@ struct qd_store_monitor {
 };
 
 /* Every turn, and at _deadline() at the latest. True: `health` or `why` has changed. */
-bool qd_store_monitor_think(struct qd_store_monitor *m, struct qd_mono now);
+bool qd_store_monitor_tick(struct qd_store_monitor *m, struct qd_mono now);
 struct qd_mono qd_store_monitor_deadline(const struct qd_store_monitor *m);
 
 /* Make `text` (copied) durable without the reserve, and try a promise. `staging` says how the newest such call stands. */
@@ -49,7 +49,7 @@ void qd_store_monitor_stage(struct qd_store_monitor *m, const char *text, size_t
 /* A change was refused: its text is removed. */
 void qd_store_monitor_sweep(struct qd_store_monitor *m);
 
-/* After qd_kept_close(), with what that returned. */
+/* After qd_state_close(), with what that returned. */
 void qd_store_monitor_close(struct qd_store_monitor *m, bool has_ended);
 
 #endif

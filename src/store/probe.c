@@ -37,10 +37,10 @@ static int try_room(const char *dir, size_t len_bytes)
 	return problem;
 }
 
-static bool has_room(struct qd_store_probe *p, const struct qd_kept_slots *slots,
-		     const struct qd_bodies *bodies)
+static bool has_room(struct qd_store_probe *p, const struct qd_state_slots *slots,
+		     const struct qd_configs *bodies)
 {
-	const size_t present_bytes = qd_bodies_size(bodies, slots->last.head.body);
+	const size_t present_bytes = qd_configs_size(bodies, slots->last.head.body);
 	const size_t next_bytes = 2 * present_bytes + GROWTH_BYTES;
 	int problem = qd_reserve_fill(
 		slots->dir, next_bytes < QD_CLUSTER_CONF_BYTES_MAX ? next_bytes : QD_CLUSTER_CONF_BYTES_MAX);
@@ -55,17 +55,18 @@ static bool has_room(struct qd_store_probe *p, const struct qd_kept_slots *slots
 
 /* Only when both slots are known to name the same body: a write that failed may have left another one's name there. A text that is
  * removed too early costs a write: the one that comes into force is stored again, from memory. */
-static void sweep(const struct qd_store_probe *p, const struct qd_kept_slots *slots, struct qd_bodies *bodies)
+static void sweep(const struct qd_store_probe *p, const struct qd_state_slots *slots,
+		  struct qd_configs *bodies)
 {
 	if (bodies->has_new && (p->sweeps || ++bodies->probe_count > SPARED_MAX))
-		qd_bodies_sweep(bodies, slots->last.head.body);
+		qd_configs_sweep(bodies, slots->last.head.body);
 }
 
-void qd_store_probe_run(struct qd_store_probe *p, struct qd_kept_slots *slots, struct qd_bodies *bodies)
+void qd_store_probe_run(struct qd_store_probe *p, struct qd_state_slots *slots, struct qd_configs *bodies)
 {
 	uint8_t digest[QD_DIGEST_BYTES];
 	(void)qd_owned_folder_check(slots->dir, p->exposed, sizeof p->exposed); /* the text says it */
-	if (qd_kept_slots_try(slots, p->why) != 0) {
+	if (qd_state_slots_try(slots, p->why) != 0) {
 		/* A file system that writes nothing in place gets the reserve for a promise. */
 		p->health = slots->no_room && qd_reserve_is_there(slots->dir) ? QD_STORE_FULL
 									      : QD_STORE_UNWRITABLE;
@@ -73,7 +74,7 @@ void qd_store_probe_run(struct qd_store_probe *p, struct qd_kept_slots *slots, s
 	}
 	sweep(p, slots, bodies);
 	const bool good = p->text != NULL
-				  ? qd_bodies_write(bodies, p->text, p->text_bytes, digest, p->why) == 0
+				  ? qd_configs_write(bodies, p->text, p->text_bytes, digest, p->why) == 0
 				  : has_room(p, slots, bodies);
 	p->health = good ? QD_STORE_OK : QD_STORE_FULL;
 	if (good)

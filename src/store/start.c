@@ -3,48 +3,48 @@
 
 #include "conf/tree.h"
 #include "quorumd/errors.h"
-#include "store/kept.h"
+#include "store/state_store.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-static void say(struct qd_conf_messages *messages, const char *file, const char *what)
+static void explain(struct qd_conf_messages *messages, const char *file, const char *what)
 {
 	struct qd_conf_tree tree = {.file = file, .messages = messages};
 	qd_conf_tree_message(&tree, (struct qd_conf_mark){0}, "%s", what);
 }
 
 /* What the store names, and what was in force before. */
-struct kept {
-	struct qd_bodies bodies;
+struct stored {
+	struct qd_configs bodies;
 	struct qd_conf_header head;
 	uint32_t node_id;
 };
 
 /* The body of a store that has promised something. 0 with origin->kept or without; or an error and a message. */
-static int read_kept(const char *state_dir, struct kept *k, struct qd_conf_origin *origin, char *why)
+static int read_stored(const char *state_dir, struct stored *k, struct qd_conf_origin *origin, char *why)
 {
-	int rc = qd_kept_peek_used(state_dir, &k->head, &k->node_id, why);
+	int rc = qd_state_peek_used(state_dir, &k->head, &k->node_id, why);
 	if (rc == -QD_ERR_NOT_FOUND)
 		return 0;
 	origin->body.text = rc == 0 ? malloc(QD_CLUSTER_CONF_BYTES_MAX) : NULL;
 	if (rc == 0 && origin->body.text == NULL) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "out of memory");
+		(void)snprintf(why, QD_STATE_WHY_MAX, "out of memory");
 		rc = -QD_ERR_NOMEM;
 	}
 	if (rc == 0)
-		rc = qd_bodies_open(&k->bodies, state_dir, why);
+		rc = qd_configs_open(&k->bodies, state_dir, why);
 	if (rc == 0)
-		rc = qd_bodies_read(&k->bodies, k->head.body, origin->body.text, QD_CLUSTER_CONF_BYTES_MAX,
-				    &origin->body.len_bytes, why);
-	origin->kept = rc == 0;
+		rc = qd_configs_read(&k->bodies, k->head.body, origin->body.text, QD_CLUSTER_CONF_BYTES_MAX,
+				     &origin->body.len_bytes, why);
+	origin->stored = rc == 0;
 	origin->tag = k->head.tag;
 	origin->body.verbatim = true;
 	return rc;
 }
 
-static int load_body(const char *file, const struct kept *k, const struct qd_conf_origin *origin,
-		     struct qd_conf *out, struct qd_conf_messages *messages)
+static int load_config(const char *file, const struct stored *k, const struct qd_conf_origin *origin,
+		       struct qd_conf *out, struct qd_conf_messages *messages)
 {
 	char name[QD_CLUSTER_CONF_NAME_MAX];
 	qd_cluster_conf_name(origin->tag, name);
@@ -54,20 +54,20 @@ static int load_body(const char *file, const struct kept *k, const struct qd_con
 
 /* The cluster agreed on something that this machine cannot use: it has an older program, or its own file does not go with it.
  * As a running node does, it goes on with the newest that it can use; who votes is in the head. */
-static int load_earlier(const char *file, struct kept *k, struct qd_conf_origin *origin, struct qd_conf *out,
-			struct qd_conf_messages *messages)
+static int load_earlier(const char *file, struct stored *k, struct qd_conf_origin *origin,
+			struct qd_conf *out, struct qd_conf_messages *messages)
 {
 	struct qd_conf_messages *again = calloc(1, sizeof *again);
-	char why[QD_KEPT_WHY_MAX];
+	char why[QD_STATE_WHY_MAX];
 	int rc = -QD_ERR_CONFIG;
 	for (uint32_t i = k->bodies.count; i > 0 && rc != 0 && !out->chap.unread && again != NULL; i--) {
-		const struct qd_body_entry *e = &k->bodies.history[i - 1];
+		const struct qd_config_entry *e = &k->bodies.history[i - 1];
 		if (memcmp(e->digest, k->head.body, sizeof e->digest) == 0 ||
-		    qd_bodies_read(&k->bodies, e->digest, origin->body.text, QD_CLUSTER_CONF_BYTES_MAX,
-				   &origin->body.len_bytes, why) != 0)
+		    qd_configs_read(&k->bodies, e->digest, origin->body.text, QD_CLUSTER_CONF_BYTES_MAX,
+				    &origin->body.len_bytes, why) != 0)
 			continue;
 		origin->tag = e->tag;
-		rc = load_body(file, k, origin, out, again);
+		rc = load_config(file, k, origin, out, again);
 	}
 	if (rc == 0) { /* what is wrong with the newest is a warning now */
 		struct qd_conf_tree tree = {.file = file, .messages = again};
@@ -81,18 +81,18 @@ static int load_earlier(const char *file, struct kept *k, struct qd_conf_origin 
 	return rc;
 }
 
-static int load_kept(const char *file, struct kept *k, struct qd_conf *out, struct qd_conf_origin *origin,
-		     struct qd_conf_messages *messages)
+static int load_stored(const char *file, struct stored *k, struct qd_conf *out, struct qd_conf_origin *origin,
+		       struct qd_conf_messages *messages)
 {
-	char why[QD_KEPT_WHY_MAX];
-	int rc = read_kept(out->state_dir, k, origin, why);
+	char why[QD_STATE_WHY_MAX];
+	int rc = read_stored(out->state_dir, k, origin, why);
 	if (rc != 0) {
-		say(messages, file, why);
+		explain(messages, file, why);
 		return rc;
 	}
-	if (!origin->kept)
+	if (!origin->stored)
 		return 0;
-	rc = load_body(file, k, origin, out, messages);
+	rc = load_config(file, k, origin, out, messages);
 	return rc == -QD_ERR_CONFIG ? load_earlier(file, k, origin, out, messages) : rc;
 }
 
@@ -102,10 +102,10 @@ static int load(const char *file, const struct qd_conf_text *own, struct qd_conf
 	int rc = qd_conf_parse_own(own, out, messages);
 	if (rc != 0)
 		return rc;
-	struct kept *k = calloc(1, sizeof *k);
-	rc = k != NULL ? load_kept(file, k, out, origin, messages) : -QD_ERR_NOMEM;
+	struct stored *k = calloc(1, sizeof *k);
+	rc = k != NULL ? load_stored(file, k, out, origin, messages) : -QD_ERR_NOMEM;
 	free(k);
-	if (rc != 0 || origin->kept)
+	if (rc != 0 || origin->stored)
 		return rc;
 	rc = qd_conf_load(file, out, messages);
 	if (rc != 0 || !out->has_cluster)

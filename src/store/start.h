@@ -9,7 +9,7 @@
 
 /* Where the cluster's keys came from. */
 struct qd_conf_origin {
-	bool kept;	   /* the body that the store names; else the file */
+	bool stored;	   /* the body that the store names; else the file */
 	struct qd_tag tag; /* with kept */
 	struct qd_cluster_conf
 		body; /* what the others and the disk are given; the caller frees body.text. Of a file without

@@ -6,7 +6,7 @@
 
 #include "unit/unit.h"
 
-#include "store/kept.h"
+#include "store/state_store.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,7 +19,7 @@ enum { WAIT_MS = 20000 };
 
 static char top[64];
 static char dir[128];
-static char why[QD_KEPT_WHY_MAX];
+static char why[QD_STATE_WHY_MAX];
 static const char BODY[] = "cluster: demo\nnodes: {a: 1}\n";
 
 /* ------------------------------------------------ durable, or not */
@@ -102,9 +102,9 @@ static inline bool same_kept(const struct qd_state *a, const struct qd_state *b)
 
 static struct qd_conf_header first;
 
-static inline struct qd_kept_options options(void)
+static inline struct qd_state_options options(void)
 {
-	struct qd_kept_options o = {
+	struct qd_state_options o = {
 		.state_dir = dir,
 		.node_id = 3,
 		.machine_id = {1, 2},
@@ -117,27 +117,27 @@ static inline struct qd_kept_options options(void)
 	return o;
 }
 
-static inline struct qd_kept_store *open_store(struct qd_state *kept, enum qd_kept_found wanted)
+static inline struct qd_state_store *open_store(struct qd_state *kept, enum qd_state_found wanted)
 {
-	const struct qd_kept_options o = options();
-	struct qd_kept_store *s = NULL;
-	enum qd_kept_found found;
-	int rc = qd_kept_open(&o, &s, kept, &found, why);
+	const struct qd_state_options o = options();
+	struct qd_state_store *s = NULL;
+	enum qd_state_found found;
+	int rc = qd_state_open(&o, &s, kept, &found, why);
 	if (!UNIT_EQUAL(-rc, 0))
 		(void)printf("%s\n", why);
 	UNIT_EQUAL(found, wanted);
-	UNIT_EQUAL(why[0] == '\0', wanted == QD_KEPT_FOUND_OWN);
+	UNIT_EQUAL(why[0] == '\0', wanted == QD_STATE_FOUND_OWN);
 	return s;
 }
 
-static inline int open_fails(const struct qd_kept_options *o)
+static inline int open_fails(const struct qd_state_options *o)
 {
-	struct qd_kept_store *s = NULL;
+	struct qd_state_store *s = NULL;
 	struct qd_state kept;
-	enum qd_kept_found found;
-	int rc = qd_kept_open(o, &s, &kept, &found, why);
+	enum qd_state_found found;
+	int rc = qd_state_open(o, &s, &kept, &found, why);
 	UNIT_OK(s == NULL);
-	qd_kept_close(s);
+	qd_state_close(s);
 	return -rc;
 }
 
@@ -149,35 +149,36 @@ static inline bool says(const char *text)
 	return false;
 }
 
-static inline bool is_woken(struct qd_kept_store *s)
+static inline bool is_woken(struct qd_state_store *s)
 {
-	struct pollfd p = {.fd = qd_kept_fd(s), .events = POLLIN};
+	struct pollfd p = {.fd = qd_state_fd(s), .events = POLLIN};
 	const bool woken = UNIT_EQUAL(poll(&p, 1, WAIT_MS), 1);
-	qd_kept_drain(s);
+	qd_state_drain(s);
 	return woken;
 }
 
 /* One job, waited for. */
-static inline bool keep(struct qd_kept_store *s, const struct qd_state *kept, const char *body)
+static inline bool keep(struct qd_state_store *s, const struct qd_state *kept, const char *body)
 {
 	static uint64_t turn;
 	uint64_t answered = 0;
 	bool ok = false;
-	qd_kept_write_async(s, ++turn, kept, body, body != NULL ? strlen(body) : 0);
-	UNIT_OK(!qd_kept_idle(s));
-	while (!qd_kept_done(s, &answered, &ok, why))
+	qd_state_write_async(s, ++turn, kept, body, body != NULL ? strlen(body) : 0);
+	UNIT_OK(!qd_state_idle(s));
+	while (!qd_state_done(s, &answered, &ok, why))
 		if (!is_woken(s))
 			return false;
 	UNIT_EQUAL(answered, turn);
-	UNIT_OK(qd_kept_idle(s));
+	UNIT_OK(qd_state_idle(s));
 	return ok;
 }
 
-static inline const struct qd_body_result *body_job(struct qd_kept_store *s, const struct qd_body_job *job)
+static inline const struct qd_config_result *body_job(struct qd_state_store *s,
+						      const struct qd_config_job *job)
 {
-	const struct qd_body_result *r = NULL;
-	qd_kept_body_async(s, job);
-	while ((r = qd_kept_body_done(s)) == NULL)
+	const struct qd_config_result *r = NULL;
+	qd_state_config_async(s, job);
+	while ((r = qd_state_config_done(s)) == NULL)
 		if (!is_woken(s))
 			abort();
 	UNIT_EQUAL(r->turn, job->turn);
@@ -211,7 +212,7 @@ static inline void body_name(const char *text, char to[512])
 {
 	uint8_t digest[QD_DIGEST_BYTES];
 	size_t at = (size_t)snprintf(to, 512, "%s/config/", dir);
-	qd_body_digest(text, strlen(text), digest);
+	qd_config_digest(text, strlen(text), digest);
 	for (size_t i = 0; i < sizeof digest; i++)
 		at += (size_t)snprintf(to + at, 512 - at, "%02x", digest[i]);
 	(void)snprintf(to + at, 512 - at, ".yaml");

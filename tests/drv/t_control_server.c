@@ -322,7 +322,7 @@ static void groups_wait_for_other_nodes(void)
 
 static void one_at_a_time(void)
 {
-	const struct qd_body_entry list[] = {{.tag = {1, 1}}, {.tag = {1, 2}, .unix_s = 5}};
+	const struct qd_config_entry list[] = {{.tag = {1, 1}}, {.tag = {1, 2}, .unix_s = 5}};
 	begin(&ALL);
 	ask(0, QD_ASK_HISTORY, 1);
 	ask(1, QD_ASK_HANDOVER, 2);

@@ -5,7 +5,7 @@
 #include "base/crc32c.h"
 #include "codec/state_fields.h"
 #include "quorumd/errors.h"
-#include "store/kept_slots.h"
+#include "store/state_slots.h"
 
 /* ------------------------------------------------ stores */
 
@@ -16,68 +16,68 @@ static void a_new_store_has_no_vote(void)
 	fresh_dir("new");
 	struct qd_conf_header head;
 	uint32_t node_id = 0;
-	UNIT_EQUAL(-qd_kept_peek(dir, &head, why), QD_ERR_NOT_FOUND);
+	UNIT_EQUAL(-qd_state_peek(dir, &head, why), QD_ERR_NOT_FOUND);
 	UNIT_OK(!there(dir));
-	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
+	struct qd_state_store *s = open_store(&kept, QD_STATE_FOUND_NEW);
 	UNIT_OK(says("the state store is new: no vote until members that have quorum without this node have "
 		     "taken it in"));
 	UNIT_OK(!kept.has_vote && kept.promised == 0 && kept.installed.epoch == 0);
 	UNIT_EQUAL(kept.head.tag.version, 1);
-	qd_body_digest(BODY, strlen(BODY), digest);
+	qd_config_digest(BODY, strlen(BODY), digest);
 	UNIT_BYTES(kept.head.body, digest, sizeof digest);
-	qd_kept_close(s);
-	UNIT_EQUAL(-qd_kept_peek_used(dir, &head, &node_id, why), QD_ERR_NOT_FOUND); /* the file counts */
-	UNIT_EQUAL(qd_kept_peek(dir, &head, why), 0);
+	qd_state_close(s);
+	UNIT_EQUAL(-qd_state_peek_used(dir, &head, &node_id, why), QD_ERR_NOT_FOUND); /* the file counts */
+	UNIT_EQUAL(qd_state_peek(dir, &head, why), 0);
 	UNIT_EQUAL(head.tag.version, 1);
-	s = open_store(&again, QD_KEPT_FOUND_OWN);
+	s = open_store(&again, QD_STATE_FOUND_OWN);
 	UNIT_OK(same_kept(&again, &kept));
 	kept.has_vote = true;
 	kept.promised = 999;
 	UNIT_OK(keep(s, &kept, NULL));
-	qd_kept_close(s);
-	s = open_store(&again, QD_KEPT_FOUND_OWN);
+	qd_state_close(s);
+	s = open_store(&again, QD_STATE_FOUND_OWN);
 	UNIT_OK(same_kept(&again, &kept));
-	qd_kept_close(s);
-	UNIT_EQUAL(qd_kept_peek_used(dir, &head, &node_id, why), 0);
+	qd_state_close(s);
+	UNIT_EQUAL(qd_state_peek_used(dir, &head, &node_id, why), 0);
 	kept.head = head;
 	UNIT_OK(same_kept(&again, &kept));
 }
 
 static void cluster_create_gives_the_vote(void)
 {
-	const struct qd_kept_options o = options();
+	const struct qd_state_options o = options();
 	struct qd_state kept;
 	fresh_dir("create");
-	UNIT_EQUAL(qd_kept_create(&o, why), 0);
-	UNIT_EQUAL(-qd_kept_create(&o, why), QD_ERR_REFUSED);
+	UNIT_EQUAL(qd_state_create(&o, why), 0);
+	UNIT_EQUAL(-qd_state_create(&o, why), QD_ERR_REFUSED);
 	UNIT_OK(says("this node has a store already"));
-	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_OWN);
+	struct qd_state_store *s = open_store(&kept, QD_STATE_FOUND_OWN);
 	UNIT_OK(kept.has_vote);
 	UNIT_EQUAL(kept.head.tag.version, 1);
-	qd_kept_close(s);
+	qd_state_close(s);
 }
 
 static void the_file_counts_until_the_first_promise(void)
 {
-	struct qd_kept_options o = options();
-	struct qd_kept_store *s = NULL;
+	struct qd_state_options o = options();
+	struct qd_state_store *s = NULL;
 	struct qd_state kept;
-	enum qd_kept_found found;
+	enum qd_state_found found;
 	uint8_t digest[QD_DIGEST_BYTES];
 	fresh_dir("edited");
-	UNIT_EQUAL(qd_kept_create(&o, why), 0);
+	UNIT_EQUAL(qd_state_create(&o, why), 0);
 	for (int promised = 0; promised < 2; promised++) {
 		o.first_body = promised ? "cluster: third\n" : "cluster: second\n";
 		o.first_body_bytes = strlen(o.first_body);
 		first.votes.weight[0] = promised ? 3 : 2;
-		UNIT_EQUAL(qd_kept_open(&o, &s, &kept, &found, why), 0);
-		qd_body_digest("cluster: second\n", 16, digest);
+		UNIT_EQUAL(qd_state_open(&o, &s, &kept, &found, why), 0);
+		qd_config_digest("cluster: second\n", 16, digest);
 		UNIT_BYTES(kept.head.body, digest, sizeof digest);
 		UNIT_EQUAL(kept.head.votes.weight[0], 2);
-		UNIT_OK(kept.has_vote && found == QD_KEPT_FOUND_OWN);
+		UNIT_OK(kept.has_vote && found == QD_STATE_FOUND_OWN);
 		kept.promised = 1;
 		UNIT_OK(keep(s, &kept, NULL));
-		qd_kept_close(s);
+		qd_state_close(s);
 	}
 }
 
@@ -86,7 +86,7 @@ static void what_is_kept_comes_back(void)
 	struct qd_state kept, want, again;
 	uint64_t seed = 5;
 	fresh_dir("round");
-	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_NEW);
+	struct qd_state_store *s = open_store(&kept, QD_STATE_FOUND_NEW);
 	for (int i = 0; i < 200; i++) {
 		want = kept;
 		want.promised = unit_random(&seed);
@@ -102,12 +102,12 @@ static void what_is_kept_comes_back(void)
 			break;
 		if (unit_random(&seed) % 4 != 0)
 			continue;
-		qd_kept_close(s);
-		s = open_store(&again, QD_KEPT_FOUND_OWN);
+		qd_state_close(s);
+		s = open_store(&again, QD_STATE_FOUND_OWN);
 		if (!UNIT_OK(same_kept(&again, &want)))
 			break;
 	}
-	qd_kept_close(s);
+	qd_state_close(s);
 	/* Where nothing else waited, the other slot has caught up. */
 	struct qd_state_slot a, b;
 	uint8_t bytes[QD_STATE_SLOT_BYTES];
@@ -122,13 +122,13 @@ static void what_is_kept_comes_back(void)
 static void torn_writes_lose_nothing(void)
 {
 	const struct qd_state_origin self = {.node_id = 3};
-	struct qd_kept_slots s;
+	struct qd_state_slots s;
 	fresh_dir("torn");
 	shell("mkdir \"$A\"", dir, "");
 	struct qd_state old = {.promised = 1, .head = head_of(1)};
-	UNIT_EQUAL(qd_kept_slots_open(&s, dir, &self, true, why), 0);
-	UNIT_EQUAL(qd_kept_slots_write(&s, &old, why), 0);
-	UNIT_EQUAL(qd_kept_slots_mirror(&s, why), 0);
+	UNIT_EQUAL(qd_state_slots_open(&s, dir, &self, true, why), 0);
+	UNIT_EQUAL(qd_state_slots_write(&s, &old, why), 0);
+	UNIT_EQUAL(qd_state_slots_mirror(&s, why), 0);
 	uint32_t targets = 0;
 	for (uint64_t round = 0; round < 2; round++) {
 		uint8_t before[QD_STATE_SLOT_BYTES], after[QD_STATE_SLOT_BYTES];
@@ -140,32 +140,32 @@ static void torn_writes_lose_nothing(void)
 		const int target = s.newest == 0 ? 1 : 0;
 		targets |= 1u << target;
 		get_bytes(target, before);
-		UNIT_EQUAL(qd_kept_slots_write(&s, &fresh, why), 0);
+		UNIT_EQUAL(qd_state_slots_write(&s, &fresh, why), 0);
 		get_bytes(target, after);
 		for (size_t k = 0; k <= sizeof after; k++) {
-			struct qd_kept_slots look;
+			struct qd_state_slots look;
 			put_bytes(target, before, sizeof before, 0);
 			put_bytes(target, after, k, 0);
 			unit_case("slot %d, %zu bytes", target, k);
-			UNIT_EQUAL(qd_kept_slots_open(&look, dir, &self, true, why), 0);
+			UNIT_EQUAL(qd_state_slots_open(&look, dir, &self, true, why), 0);
 			const bool whole = k == sizeof after;
 			if (!UNIT_EQUAL(look.last.promised, whole ? fresh.promised : old.promised) ||
 			    !UNIT_OK(same_kept(&look.last, whole ? &fresh : &old)))
 				return;
-			qd_kept_slots_close(&look);
+			qd_state_slots_close(&look);
 		}
 		old = fresh;
 	}
 	UNIT_EQUAL(targets, 3);
-	qd_kept_slots_close(&s);
+	qd_state_slots_close(&s);
 }
 
 static void others_are_refused(void)
 {
 	struct qd_state kept;
 	fresh_dir("others");
-	qd_kept_close(open_store(&kept, QD_KEPT_FOUND_NEW));
-	struct qd_kept_options o = options();
+	qd_state_close(open_store(&kept, QD_STATE_FOUND_NEW));
+	struct qd_state_options o = options();
 	o.machine_id[15] = 1;
 	UNIT_EQUAL(open_fails(&o), QD_ERR_REFUSED);
 	UNIT_OK(says("kept.0 and kept.1 belong to another machine. If this directory was copied here, give "
@@ -190,36 +190,36 @@ static void others_are_refused(void)
 	UNIT_EQUAL(open_fails(&o), QD_ERR_REFUSED);
 	UNIT_OK(says("kept.1: was written by a newer quorumd"));
 	struct qd_conf_header head;
-	UNIT_EQUAL(-qd_kept_peek(dir, &head, why), QD_ERR_REFUSED);
+	UNIT_EQUAL(-qd_state_peek(dir, &head, why), QD_ERR_REFUSED);
 }
 
 /* A store with a vote, closed. */
 static void make_voter(const char *name)
 {
-	const struct qd_kept_options o = options();
+	const struct qd_state_options o = options();
 	struct qd_state kept;
 	fresh_dir(name);
-	UNIT_EQUAL(qd_kept_create(&o, why), 0);
-	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_OWN);
+	UNIT_EQUAL(qd_state_create(&o, why), 0);
+	struct qd_state_store *s = open_store(&kept, QD_STATE_FOUND_OWN);
 	kept.promised = 77;
 	UNIT_OK(keep(s, &kept, NULL));
-	qd_kept_close(s);
+	qd_state_close(s);
 }
 
 static void expect_copied(const char *what)
 {
 	struct qd_state kept = {0};
 	unit_case("%s", what);
-	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_COPIED);
+	struct qd_state_store *s = open_store(&kept, QD_STATE_FOUND_COPIED);
 	UNIT_OK(says(
 		"was copied, or restored from a copy, and may lack what this node promised since: no vote"));
 	UNIT_OK(!kept.has_vote);
 	UNIT_EQUAL(kept.promised, 77);
-	qd_kept_close(s);
+	qd_state_close(s);
 	/* It is the node's own from now on, still without a vote. */
-	s = open_store(&kept, QD_KEPT_FOUND_OWN);
+	s = open_store(&kept, QD_STATE_FOUND_OWN);
 	UNIT_OK(!kept.has_vote);
-	qd_kept_close(s);
+	qd_state_close(s);
 }
 
 static void copies_have_no_vote(void)
@@ -258,29 +258,29 @@ static void damage_is_survived_or_told(void)
 		make_voter("rot");
 		put_bytes(slot, rot, sizeof rot, 500);
 		unit_case("slot %d", slot);
-		struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_OWN);
+		struct qd_state_store *s = open_store(&kept, QD_STATE_FOUND_OWN);
 		UNIT_OK(kept.has_vote && kept.promised == 77);
-		qd_kept_close(s);
+		qd_state_close(s);
 		/* It was mended at once. */
 		put_bytes(1 - slot, rot, sizeof rot, 500);
-		s = open_store(&kept, QD_KEPT_FOUND_OWN);
+		s = open_store(&kept, QD_STATE_FOUND_OWN);
 		UNIT_OK(kept.has_vote && kept.promised == 77);
-		qd_kept_close(s);
+		qd_state_close(s);
 	}
 	put_bytes(0, rot, sizeof rot, 500);
 	put_bytes(1, rot, sizeof rot, 500);
-	struct qd_kept_store *s = open_store(&kept, QD_KEPT_FOUND_LOST);
+	struct qd_state_store *s = open_store(&kept, QD_STATE_FOUND_LOST);
 	UNIT_OK(says("is damaged: neither kept.0 nor kept.1 can be read: no vote"));
 	UNIT_OK(!kept.has_vote && kept.promised == 0);
-	qd_kept_close(s);
+	qd_state_close(s);
 	make_voter("rot");
 	shell("printf x >>\"$A/kept.0\"; printf y >>\"$A/kept.1\"", dir, "");
-	qd_kept_close(open_store(&kept, QD_KEPT_FOUND_LOST));
-	qd_kept_close(open_store(&kept, QD_KEPT_FOUND_OWN));
+	qd_state_close(open_store(&kept, QD_STATE_FOUND_LOST));
+	qd_state_close(open_store(&kept, QD_STATE_FOUND_OWN));
 	/* without their body */
 	make_voter("rot");
 	char name[512];
-	const struct qd_kept_options o = options();
+	const struct qd_state_options o = options();
 	body_name(BODY, name);
 	shell("printf x >>\"$A\"", name, "");
 	UNIT_EQUAL(open_fails(&o), QD_ERR_IO);

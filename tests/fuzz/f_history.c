@@ -3,7 +3,7 @@
  * more; all others are counted. */
 #include "fuzz.h"
 
-#include "store/bodies.h"
+#include "store/configs.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -41,17 +41,17 @@ static void put(const uint8_t *data, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static struct qd_bodies b, again;
-	static const struct qd_body_entry NEXT = {{77, 1}, 1, {1}};
-	char why[QD_BODIES_WHY_MAX] = "";
+	static struct qd_configs b, again;
+	static const struct qd_config_entry NEXT = {{77, 1}, 1, {1}};
+	char why[QD_CONFIGS_WHY_MAX] = "";
 	if (file[0] == '\0')
 		prepare();
 	put(data, size);
-	qd_assert(qd_bodies_open(&b, state_dir, why) == 0 && b.count <= QD_BODIES_HISTORY);
-	const bool full = b.count == QD_BODIES_HISTORY;
-	qd_assert(qd_bodies_note(&b, &NEXT, why) == 0 && b.count >= 1 && b.count <= QD_BODIES_HISTORY);
-	QD_ERGO(full, b.count == QD_BODIES_HISTORY);
-	qd_assert(qd_bodies_open(&again, state_dir, why) == 0);
+	qd_assert(qd_configs_open(&b, state_dir, why) == 0 && b.count <= QD_CONFIGS_HISTORY);
+	const bool full = b.count == QD_CONFIGS_HISTORY;
+	qd_assert(qd_configs_note(&b, &NEXT, why) == 0 && b.count >= 1 && b.count <= QD_CONFIGS_HISTORY);
+	QD_ERGO(full, b.count == QD_CONFIGS_HISTORY);
+	qd_assert(qd_configs_open(&again, state_dir, why) == 0);
 	/* A last entry of the same body is no news: the file stays as it was, with what was damaged in it. */
 	qd_assert(again.count == b.count && (again.damaged == 0 || again.damaged == b.damaged));
 	qd_assert(memcmp(again.history, b.history, b.count * sizeof b.history[0]) == 0);

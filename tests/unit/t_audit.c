@@ -112,10 +112,10 @@ static void two_that_merge_each_other_are_equal(void)
 
 static void a_text_that_comes_back_has_its_own_author(void)
 {
-	const struct qd_body_entry history[] = {{.tag = {64, 1}, .digest = {1}},
-						{.tag = {64, 2}, .digest = {2}},
-						{.tag = {64, 4}, .digest = {1}},
-						{.tag = {64, 5}, .digest = {2}}};
+	const struct qd_config_entry history[] = {{.tag = {64, 1}, .digest = {1}},
+						  {.tag = {64, 2}, .digest = {2}},
+						  {.tag = {64, 4}, .digest = {1}},
+						  {.tag = {64, 5}, .digest = {2}}};
 	a.count = 0;
 	UNIT_OK(put(&a, change(1, 1, 2, QD_AUDIT_DONE)) && put(&a, change(2, 3, 1, QD_AUDIT_DONE)) &&
 		put(&a, change(3, 3, 1, QD_AUDIT_UNANSWERED)) && put(&a, change(4, 4, 2, QD_AUDIT_REFUSED)));

@@ -216,7 +216,7 @@ static void are_in_the_file_of_another_node(void)
 static void are_those_of_the_start(void)
 {
 	static char body[] = HEAD "groups: {db: {script: /d}}\n";
-	struct qd_conf_origin origin = {.kept = true, .body = {.text = body, .len_bytes = strlen(body)}};
+	struct qd_conf_origin origin = {.stored = true, .body = {.text = body, .len_bytes = strlen(body)}};
 	struct qd_table *groups = NULL;
 	take_text(&a, "groups: {db: {script: /d}}\n");
 	UNIT_EQUAL(qd_conf_start_groups(&origin, &a.conf, &groups, &messages), 0);

@@ -193,8 +193,8 @@ static void other_answers_survive(void)
 
 	memset(&answer, 0, sizeof(answer));
 	answer.tell = QD_TELL_HISTORY;
-	answer.u.history.count = QD_BODIES_HISTORY;
-	answer.u.history.list[QD_BODIES_HISTORY - 1] = (struct qd_body_entry){.tag = {1, 64}, .unix_s = 5};
+	answer.u.history.count = QD_CONFIGS_HISTORY;
+	answer.u.history.list[QD_CONFIGS_HISTORY - 1] = (struct qd_config_entry){.tag = {1, 64}, .unix_s = 5};
 	(void)there_and_back();
 	UNIT_BYTES(&again.u.history, &answer.u.history, sizeof(answer.u.history));
 }

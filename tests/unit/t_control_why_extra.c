@@ -3,7 +3,7 @@
 
 #include "api/render/json.h"
 #include "api/render/why.h"
-#include "store/kept_trouble.h"
+#include "store/state_trouble.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -306,25 +306,25 @@ static void trouble_is_news_once(void)
 {
 	static const struct {
 		bool ok;
-		char why[QD_BODIES_WHY_MAX];
-		enum qd_kept_news news;
+		char why[QD_CONFIGS_WHY_MAX];
+		enum qd_state_change news;
 	} steps[] = {
-		{true, "", QD_KEPT_NEWS_NONE},
-		{false, "full", QD_KEPT_NEWS_TROUBLE},
-		{false, "full", QD_KEPT_NEWS_NONE},
-		{false, "full", QD_KEPT_NEWS_NONE},
-		{false, "read-only", QD_KEPT_NEWS_TROUBLE},
-		{false, "full", QD_KEPT_NEWS_TROUBLE},
-		{true, "", QD_KEPT_NEWS_WELL},
-		{true, "", QD_KEPT_NEWS_NONE},
-		{true, "no mirror", QD_KEPT_NEWS_TROUBLE},
-		{true, "no mirror", QD_KEPT_NEWS_NONE},
-		{false, "no mirror", QD_KEPT_NEWS_TROUBLE},
+		{true, "", QD_STATE_CHANGE_NONE},
+		{false, "full", QD_STATE_CHANGE_TROUBLE},
+		{false, "full", QD_STATE_CHANGE_NONE},
+		{false, "full", QD_STATE_CHANGE_NONE},
+		{false, "read-only", QD_STATE_CHANGE_TROUBLE},
+		{false, "full", QD_STATE_CHANGE_TROUBLE},
+		{true, "", QD_STATE_CHANGE_WELL},
+		{true, "", QD_STATE_CHANGE_NONE},
+		{true, "no mirror", QD_STATE_CHANGE_TROUBLE},
+		{true, "no mirror", QD_STATE_CHANGE_NONE},
+		{false, "no mirror", QD_STATE_CHANGE_TROUBLE},
 	};
-	struct qd_kept_trouble trouble = {0};
+	struct qd_state_trouble trouble = {0};
 	for (size_t i = 0; i < UNIT_COUNT(steps); i++) {
 		unit_case("step %zu", i);
-		UNIT_EQUAL(qd_kept_trouble_note(&trouble, steps[i].ok, steps[i].why), steps[i].news);
+		UNIT_EQUAL(qd_state_trouble_note(&trouble, steps[i].ok, steps[i].why), steps[i].news);
 		UNIT_OK(trouble.failing == !steps[i].ok);
 	}
 }

@@ -66,10 +66,10 @@ static uint32_t place_of(const struct qd_control_history *history, const struct 
 static json_t *list_of(const struct qd_control_history *history, const struct qd_audit *log)
 {
 	bool is_listed[QD_AUDIT_MAX] = {false};
-	const struct qd_audit_entry *made[QD_BODIES_HISTORY] = {NULL};
+	const struct qd_audit_entry *made[QD_CONFIGS_HISTORY] = {NULL};
 	json_t *list = json_array();
 	for (uint32_t i = 0; i < history->count; i++) {
-		const struct qd_body_entry *e = &history->list[i];
+		const struct qd_config_entry *e = &history->list[i];
 		made[i] = qd_audit_find_change(log, history->list, i);
 		if (made[i] != NULL)
 			is_listed[made[i] - log->list] = true;

@@ -53,7 +53,7 @@ static void announce(const struct qd_audit_sync *a, const struct qd_audit_entry 
 	(void)snprintf(line, sizeof line, "order of %s on %s: %s: %s%s%s", author, e->node, e->order,
 		       e->outcome == QD_AUDIT_UNANSWERED ? "given" : qd_audit_outcome_name(e->outcome),
 		       e->why[0] != '\0' ? ": " : "", e->why);
-	a->config.say(a->config.context, QD_LEVEL_NOTICE, line);
+	a->config.log_fn(a->config.context, QD_LEVEL_NOTICE, line);
 	if (e->is_change && e->outcome == QD_AUDIT_REFUSED)
 		a->config.change_refused(a->config.context);
 }
@@ -194,7 +194,7 @@ void qd_audit_sync_think(struct qd_audit_sync *a, struct qd_mono now)
 {
 	const struct qd_conf *conf = a->config.conf;
 	const uint64_t heard = a->config.node->cluster.hears & conf->members & ~qd_set_of(conf->node_id);
-	qd_file_writer_think(a->file, now);
+	qd_file_writer_tick(a->file, now);
 	qd_round_think(&a->round, now);
 	if (a->later != 0 && qd_mono_reached(now, a->again)) {
 		a->to_tell |= a->later;
@@ -242,7 +242,7 @@ int qd_audit_sync_attach(struct qd_audit_sync *a, struct qd_transfer *transfer)
 		.read = read_file,
 		.write = write_file,
 		.contents = a,
-		.say = a->config.say,
+		.log_fn = a->config.log_fn,
 		.context = a->config.context,
 	};
 	qd_assert(a->file == NULL);

@@ -16,7 +16,7 @@
 struct qd_audit_sync_config {
 	const struct qd_conf *conf; /* may change between calls */
 	const struct qd_node *node;
-	void (*say)(void *context, enum qd_trace_level level, const char *text);
+	void (*log_fn)(void *context, enum qd_trace_level level, const char *text);
 	void (*change_refused)(void *context); /* here, or on another node */
 	void *context;
 };

@@ -14,7 +14,7 @@
 struct qd_operator {
 	struct qd_operator_config config;
 	uint64_t turn;
-	enum qd_body_job_kind open; /* NONE: no job is under way */
+	enum qd_config_job_kind open; /* NONE: no job is under way */
 	struct qd_tag from;
 	struct qd_votes votes; /* QD_EVENT_CHANGE points to them */
 	uint8_t digest[QD_DIGEST_BYTES];
@@ -28,7 +28,7 @@ struct qd_operator {
 	bool has_history;
 	uint64_t history_writes;
 	uint32_t history_count;
-	struct qd_body_entry history[QD_BODIES_HISTORY];
+	struct qd_config_entry history[QD_CONFIGS_HISTORY];
 	/* the change that the core has */
 	bool changing;
 	uint8_t change[QD_DIGEST_BYTES];
@@ -70,12 +70,12 @@ void qd_operator_close(struct qd_operator *o)
 	free(o);
 }
 
-static void begin(struct qd_operator *o, struct qd_body_job *job)
+static void begin(struct qd_operator *o, struct qd_config_job *job)
 {
-	qd_assert(o->open == QD_BODY_JOB_NONE && qd_kept_body_idle(o->config.store));
+	qd_assert(o->open == QD_CONFIG_JOB_NONE && qd_state_config_idle(o->config.store));
 	job->turn = ++o->turn;
 	o->open = job->kind;
-	qd_kept_body_async(o->config.store, job);
+	qd_state_config_async(o->config.store, job);
 }
 
 /* ------------------------------------------------ change */
@@ -178,7 +178,7 @@ static bool may_follow(struct qd_operator *o, bool last)
 
 static void judged(struct qd_operator *o, struct qd_judged *r)
 {
-	struct qd_body_job job = {.kind = QD_BODY_JOB_PUT, .text = o->text, .text_bytes = o->len_bytes};
+	struct qd_config_job job = {.kind = QD_CONFIG_JOB_PUT, .text = o->text, .text_bytes = o->len_bytes};
 	o->judging = false;
 	o->proposal.fresh = r->groups;
 	o->proposal.nodes = r->conf.members;
@@ -192,7 +192,7 @@ static void judged(struct qd_operator *o, struct qd_judged *r)
 }
 
 /* It is durable here. Who leads lets the members look at it; another node asks who leads. */
-static void put_done(struct qd_operator *o, const struct qd_body_result *r)
+static void put_done(struct qd_operator *o, const struct qd_config_result *r)
 {
 	if (!qd_shell_config_take(o->config.texts, r->digest, (const uint8_t *)o->text, o->len_bytes)) {
 		qd_control_server_refuse(o->config.control, QD_REPLY_BUSY,
@@ -334,15 +334,15 @@ void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGES
 		give_text(o, len_bytes);
 		return;
 	}
-	struct qd_body_job job = {
-		.kind = QD_BODY_JOB_GET, .to = o->text, .cap_bytes = QD_CLUSTER_CONF_BYTES_MAX};
+	struct qd_config_job job = {
+		.kind = QD_CONFIG_JOB_GET, .to = o->text, .cap_bytes = QD_CLUSTER_CONF_BYTES_MAX};
 	memcpy(job.digest, o->digest, sizeof(job.digest));
 	begin(o, &job);
 }
 
 void qd_operator_history(struct qd_operator *o)
 {
-	struct qd_body_job job = {.kind = QD_BODY_JOB_HISTORY};
+	struct qd_config_job job = {.kind = QD_CONFIG_JOB_HISTORY};
 	const uint64_t writes = qd_shell_config_writes(o->config.texts);
 	if (o->has_history && o->history_writes == writes) {
 		qd_control_server_history(o->config.control, o->history, o->history_count);
@@ -353,7 +353,7 @@ void qd_operator_history(struct qd_operator *o)
 	begin(o, &job);
 }
 
-static void history_done(struct qd_operator *o, const struct qd_body_result *r)
+static void history_done(struct qd_operator *o, const struct qd_config_result *r)
 {
 	o->has_history = true;
 	o->history_count = r->count;
@@ -373,13 +373,13 @@ void qd_operator_think(struct qd_operator *o, struct qd_mono now)
 	struct qd_control_reply reply;
 	if (o->looking && qd_look_done(o->config.look, &reply))
 		looked(o, &reply);
-	const struct qd_body_result *r = qd_kept_body_done(o->config.store);
+	const struct qd_config_result *r = qd_state_config_done(o->config.store);
 	if (r == NULL)
 		return;
 	qd_assert(r->turn == o->turn);
-	const enum qd_body_job_kind kind = o->open;
-	o->open = QD_BODY_JOB_NONE;
-	if (r->status != 0 && kind == QD_BODY_JOB_PUT) {
+	const enum qd_config_job_kind kind = o->open;
+	o->open = QD_CONFIG_JOB_NONE;
+	if (r->status != 0 && kind == QD_CONFIG_JOB_PUT) {
 		refuse_text(o, r->why);
 		return;
 	}
@@ -388,17 +388,17 @@ void qd_operator_think(struct qd_operator *o, struct qd_mono now)
 		return;
 	}
 	switch (kind) {
-	case QD_BODY_JOB_PUT:
+	case QD_CONFIG_JOB_PUT:
 		put_done(o, r);
 		return;
-	case QD_BODY_JOB_GET:
+	case QD_CONFIG_JOB_GET:
 		give_text(o, r->body_bytes);
 		return;
-	case QD_BODY_JOB_HISTORY:
+	case QD_CONFIG_JOB_HISTORY:
 		history_done(o, r);
 		return;
-	case QD_BODY_JOB_NONE:
-	case QD_BODY_JOB_COUNT:
+	case QD_CONFIG_JOB_NONE:
+	case QD_CONFIG_JOB_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("a job that was not begun");

@@ -11,7 +11,7 @@
 #include "daemon/orders/look.h"
 #include "daemon/orders/judge.h"
 #include "daemon/peers/shell_config.h"
-#include "store/kept.h"
+#include "store/state_store.h"
 #include "daemon/peers/shell_witness.h"
 
 /* All borrowed for the life of the operator. */
@@ -22,7 +22,7 @@ struct qd_operator_config {
 	const struct qd_node *node;
 	struct qd_control_server *control;
 	struct qd_shell_witness *witness;
-	struct qd_kept_store *store;   /* nobody else has body jobs there */
+	struct qd_state_store *store;  /* nobody else has body jobs there */
 	struct qd_shell_config *texts; /* at hand, to be served to others and written to the quorum disk */
 	/* To the leader, when that is another node: false: it is this one's to do. The text is one of `texts`. */
 	bool (*forward)(void *context, struct qd_tag from, uint32_t off,
@@ -37,7 +37,7 @@ struct qd_operator;
 /* 0 or -QD_ERR_NOMEM. */
 int qd_operator_open(const struct qd_operator_config *config, struct qd_operator **out);
 
-/* After qd_kept_close(), whose thread may use its memory. Takes NULL. */
+/* After qd_state_close(), whose thread may use its memory. Takes NULL. */
 void qd_operator_close(struct qd_operator *o);
 
 /* The calls of struct qd_control_calls. */
@@ -51,7 +51,7 @@ void qd_operator_history(struct qd_operator *o);
  * view overtook, as soon as a view shows what is in force, or later with the reason why that is not known. */
 bool qd_operator_replied(struct qd_operator *o, enum qd_reply reply, struct qd_mono now);
 
-/* Every turn, or when qd_kept_fd() was readable, and at _deadline() at the latest: whether the store is done with a job, and
+/* Every turn, or when qd_state_fd() was readable, and at _deadline() at the latest: whether the store is done with a job, and
  * what became of a change that was overtaken. */
 void qd_operator_think(struct qd_operator *o, struct qd_mono now);
 struct qd_mono qd_operator_deadline(const struct qd_operator *o);

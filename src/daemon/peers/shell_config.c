@@ -6,7 +6,7 @@
 #include "core/cluster.h"
 #include "quorumd/errors.h"
 #include "store/bootstrap.h"
-#include "store/kept_trouble.h"
+#include "store/state_trouble.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -30,7 +30,7 @@ struct text {
 
 struct qd_shell_config {
 	struct qd_conf conf; /* who is where: of the configuration in force */
-	struct qd_kept_store *store;
+	struct qd_state_store *store;
 	struct qd_io store_io;
 	struct qd_store_monitor monitor;
 	struct qd_transfer *transfer;
@@ -51,7 +51,7 @@ struct qd_shell_config {
 	struct qd_state kept;
 	struct qd_state durable;
 	uint64_t writes;
-	struct qd_kept_trouble trouble;
+	struct qd_state_trouble trouble;
 	bool repeats; /* the last result was a failure that was said before */
 	bool changed; /* durable.head.body is not the one that was reported last */
 };
@@ -93,7 +93,7 @@ bool qd_shell_config_take(void *config, const uint8_t digest[QD_DIGEST_BYTES], c
 	uint8_t own[QD_DIGEST_BYTES];
 	if (len_bytes == 0 || len_bytes > QD_CLUSTER_CONF_BYTES_MAX)
 		return false;
-	qd_body_digest((const char *)text, len_bytes, own);
+	qd_config_digest((const char *)text, len_bytes, own);
 	if (memcmp(own, digest, QD_DIGEST_BYTES) != 0)
 		return false;
 	if (find(c, digest) != NULL)
@@ -128,8 +128,8 @@ static void write_kept(struct qd_shell_config *c)
 	const struct text *t = find(c, c->kept.head.body);
 	const bool here = memcmp(c->kept.head.body, c->durable.head.body, QD_DIGEST_BYTES) == 0;
 	c->writing = true;
-	qd_kept_write_async(c->store, c->turn, &c->kept, here || t == NULL ? NULL : t->bytes,
-			    here || t == NULL ? 0 : t->len_bytes);
+	qd_state_write_async(c->store, c->turn, &c->kept, here || t == NULL ? NULL : t->bytes,
+			     here || t == NULL ? 0 : t->len_bytes);
 }
 
 static void fetch(struct qd_shell_config *c, struct qd_mono now)
@@ -193,7 +193,7 @@ static void give_up_text(struct qd_shell_config *c, struct qd_event *ev, char *w
 		       c->conf.heartbeat_port);
 	c->missed_tag = c->kept.head.tag;
 	if (memcmp(c->missed, digest, sizeof c->missed) != 0)
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s", c->spread.why);
+		(void)snprintf(why, QD_STATE_WHY_MAX, "%s", c->spread.why);
 	memcpy(c->missed, digest, sizeof c->missed);
 	c->open = false;
 	c->no_text = false;
@@ -205,18 +205,18 @@ static void give_up_text(struct qd_shell_config *c, struct qd_event *ev, char *w
 /* Said once for each reason. */
 static void note_trouble(struct qd_shell_config *c, bool ok, char *why)
 {
-	switch (qd_kept_trouble_note(&c->trouble, ok, why)) {
-	case QD_KEPT_NEWS_NONE:
+	switch (qd_state_trouble_note(&c->trouble, ok, why)) {
+	case QD_STATE_CHANGE_NONE:
 		c->repeats = !ok;
 		why[0] = '\0';
 		return;
-	case QD_KEPT_NEWS_WELL:
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: the state store can be written again",
+	case QD_STATE_CHANGE_WELL:
+		(void)snprintf(why, QD_STATE_WHY_MAX, "%s: the state store can be written again",
 			       c->conf.state_dir);
 		return;
-	case QD_KEPT_NEWS_TROUBLE:
+	case QD_STATE_CHANGE_TROUBLE:
 		return;
-	case QD_KEPT_NEWS_COUNT:
+	case QD_STATE_CHANGE_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("news of the node's store");
@@ -269,7 +269,7 @@ bool qd_shell_config_next(struct qd_shell_config *c, struct qd_event *ev, char *
 		give_up_text(c, ev, why);
 		return true;
 	}
-	if (!c->writing || !qd_kept_done(c->store, &turn, &ok, why))
+	if (!c->writing || !qd_state_done(c->store, &turn, &ok, why))
 		return false;
 	c->open = false;
 	c->writing = false;
@@ -318,7 +318,7 @@ void qd_shell_config_think(struct qd_shell_config *c, struct qd_mono now)
 		fetch(c, now);
 }
 
-struct qd_kept_store *qd_shell_config_store(struct qd_shell_config *c)
+struct qd_state_store *qd_shell_config_store(struct qd_shell_config *c)
 {
 	return c->store;
 }
@@ -349,16 +349,16 @@ void qd_shell_config_configure(struct qd_shell_config *c, const struct qd_conf *
 static int kept_text(const char *state_dir, struct qd_tag *tag, char **text, size_t *len_bytes, char *why)
 {
 	struct qd_conf_header head;
-	struct qd_bodies *bodies = NULL;
+	struct qd_configs *bodies = NULL;
 	*text = NULL;
-	int rc = qd_kept_peek(state_dir, &head, why);
+	int rc = qd_state_peek(state_dir, &head, why);
 	if (rc != 0)
 		return rc == -QD_ERR_NOT_FOUND ? 0 : rc;
 	bodies = calloc(1, sizeof *bodies);
 	*text = malloc(QD_CLUSTER_CONF_BYTES_MAX);
-	rc = bodies == NULL || *text == NULL ? -QD_ERR_NOMEM : qd_bodies_open(bodies, state_dir, why);
+	rc = bodies == NULL || *text == NULL ? -QD_ERR_NOMEM : qd_configs_open(bodies, state_dir, why);
 	if (rc == 0)
-		rc = qd_bodies_read(bodies, head.body, *text, QD_CLUSTER_CONF_BYTES_MAX, len_bytes, why);
+		rc = qd_configs_read(bodies, head.body, *text, QD_CLUSTER_CONF_BYTES_MAX, len_bytes, why);
 	free(bodies);
 	*tag = head.tag;
 	if (rc != 0) {
@@ -403,7 +403,7 @@ static void on_store(void *context, int fd, uint32_t events)
 	const struct qd_shell_config *c = context;
 	(void)fd;
 	(void)events;
-	qd_kept_drain(c->store); /* the turn asks what is done */
+	qd_state_drain(c->store); /* the turn asks what is done */
 }
 
 static int open_transfer(struct qd_shell_config *c, struct qd_loop *loop, const struct qd_conf *conf,
@@ -414,7 +414,7 @@ static int open_transfer(struct qd_shell_config *c, struct qd_loop *loop, const 
 		config.local[l] = conf->nodes[conf->node_id].addresses[l];
 	c->transfer = qd_transfer_open(loop, &config, on_fetched, c);
 	if (c->transfer == NULL) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "the transfer of configurations: no memory");
+		(void)snprintf(why, QD_STATE_WHY_MAX, "the transfer of configurations: no memory");
 		return -QD_ERR_NOMEM;
 	}
 	return set_keys(c, conf, why);
@@ -438,11 +438,11 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 			 struct qd_shell_config **out, struct qd_state *kept, char *why)
 {
 	struct qd_shell_config *c = calloc(1, sizeof *c);
-	struct qd_kept_options options;
+	struct qd_state_options options;
 	struct qd_conf_header head;
 	struct qd_cluster_conf body = {0};
-	enum qd_kept_found found;
-	char trouble[QD_KEPT_WHY_MAX] = "";
+	enum qd_state_found found;
+	char trouble[QD_STATE_WHY_MAX] = "";
 	*out = NULL;
 	why[0] = '\0';
 	if (c == NULL)
@@ -456,7 +456,7 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 	if (rc == 0)
 		rc = qd_bootstrap_options(file, conf, &options, &head, &body, why);
 	if (rc == 0)
-		rc = qd_kept_open(&options, &c->store, &c->durable, &found, why);
+		rc = qd_state_open(&options, &c->store, &c->durable, &found, why);
 	free(body.text);
 	if (rc == 0)
 		rc = open_transfer(c, loop, conf, trouble);
@@ -464,11 +464,11 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 		rc = load_text(c, conf, trouble);
 	if (rc == 0) {
 		c->store_io = (struct qd_io){.fn = on_store, .context = c};
-		rc = qd_io_add(loop, &c->store_io, qd_kept_fd(c->store), EPOLLIN) < 0 ? -QD_ERR_IO : 0;
+		rc = qd_io_add(loop, &c->store_io, qd_state_fd(c->store), EPOLLIN) < 0 ? -QD_ERR_IO : 0;
 	}
 	if (rc != 0) {
 		if (trouble[0] != '\0')
-			(void)snprintf(why, QD_KEPT_WHY_MAX, "%s", trouble);
+			(void)snprintf(why, QD_STATE_WHY_MAX, "%s", trouble);
 		qd_shell_config_close(c);
 		return rc;
 	}
@@ -485,7 +485,7 @@ void qd_shell_config_close(struct qd_shell_config *c)
 	if (c == NULL)
 		return;
 	qd_io_remove(&c->store_io);
-	qd_store_monitor_close(&c->monitor, qd_kept_close(c->store));
+	qd_store_monitor_close(&c->monitor, qd_state_close(c->store));
 	qd_transfer_close(c->transfer);
 	for (uint32_t i = 0; i < TEXTS_KEPT; i++)
 		free(c->texts[i].bytes);

@@ -20,7 +20,7 @@ struct qd_shell_config;
 int qd_shell_config_load(const char *file, struct qd_conf *conf, struct qd_conf_messages *messages);
 
 /* Open the store and the transfer. *kept is what the core begins with; a sentence for the log, or "", in
- * why[QD_KEPT_WHY_MAX], also with 0. */
+ * why[QD_STATE_WHY_MAX], also with 0. */
 int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd_conf *conf,
 			 struct qd_shell_config **out, struct qd_state *kept, char *why);
 void qd_shell_config_close(struct qd_shell_config *c); /* takes NULL */
@@ -29,7 +29,7 @@ void qd_shell_config_close(struct qd_shell_config *c); /* takes NULL */
 void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t from,
 			  const struct qd_state *kept, struct qd_mono now);
 
-/* QD_EVENT_PERSISTED, when it is done. False: nothing. `why` [QD_KEPT_WHY_MAX]: what to say about it, or "": nothing, or it is what
+/* QD_EVENT_PERSISTED, when it is done. False: nothing. `why` [QD_STATE_WHY_MAX]: what to say about it, or "": nothing, or it is what
  * was said last. */
 bool qd_shell_config_next(struct qd_shell_config *c, struct qd_event *ev, char *why);
 
@@ -68,7 +68,7 @@ void qd_shell_config_configure(struct qd_shell_config *c, const struct qd_conf *
 int qd_shell_config_rekey(struct qd_shell_config *c, const struct qd_conf *conf, char *why);
 
 /* For operators: jobs on the store. Borrowed. */
-struct qd_kept_store *qd_shell_config_store(struct qd_shell_config *c);
+struct qd_state_store *qd_shell_config_store(struct qd_shell_config *c);
 /* Its probes, whose deadline is in _deadline(). Borrowed. */
 struct qd_store_monitor *qd_shell_config_monitor(struct qd_shell_config *c);
 /* And connections to other nodes. Borrowed. */

@@ -157,7 +157,7 @@ static void add_stored(struct snapshot *s)
 	static struct qd_conf conf;
 	static struct qd_conf_messages ignored;
 	struct qd_conf_origin origin;
-	if (qd_conf_start(s->file, &conf, &origin, &ignored) == 0 && origin.kept) {
+	if (qd_conf_start(s->file, &conf, &origin, &ignored) == 0 && origin.stored) {
 		const struct qd_conf_text text = {"configuration", origin.body.text, origin.body.len_bytes};
 		put(s, s->parts, "stored_configuration", qd_secrets_learn(&s->secrets, &text));
 	}

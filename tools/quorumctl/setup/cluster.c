@@ -15,7 +15,7 @@
 static void print_created(const char *file, const struct qd_conf *conf, const char *text, size_t len_bytes)
 {
 	uint8_t digest[QD_DIGEST_BYTES];
-	qd_body_digest(text, len_bytes, digest);
+	qd_config_digest(text, len_bytes, digest);
 	(void)printf("%s: node %s of cluster %s is a voting node, with its state store in %s\nconfiguration ",
 		     file, conf->nodes[conf->node_id].name, conf->cluster, conf->state_dir);
 	for (size_t i = 0; i < sizeof(digest); i++)
@@ -30,7 +30,7 @@ static int create(const char *file)
 	static struct qd_conf conf;
 	static struct qd_conf body;
 	static struct qd_conf_messages messages;
-	char why[QD_KEPT_WHY_MAX] = "";
+	char why[QD_STATE_WHY_MAX] = "";
 	char *text = NULL;
 	size_t len = 0;
 	int rc = qd_conf_load(file, &conf, &messages);

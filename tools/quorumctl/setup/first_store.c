@@ -4,8 +4,8 @@
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/disk/disk.h"
 #include "os/file_origin.h"
-#include "store/kept.h"
-#include "store/kept_slots.h"
+#include "store/state_store.h"
+#include "store/state_slots.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -33,7 +33,7 @@ static bool is_empty(const char *folder)
 }
 
 /* The copy of a new store looks new, whatever has happened since. */
-static bool is_in_place(const struct qd_kept_slots *slots, uint32_t i)
+static bool is_in_place(const struct qd_state_slots *slots, uint32_t i)
 {
 	struct qd_state_origin is = {0};
 	const int folder = open(slots->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -49,17 +49,17 @@ static bool is_in_place(const struct qd_kept_slots *slots, uint32_t i)
 enum qd_first_store qd_first_store_find(const char *state_dir)
 {
 	const struct qd_state_origin nobody = {.node_id = QD_NODE_ID_MIN};
-	char why[QD_KEPT_SLOTS_WHY_MAX];
-	struct qd_kept_slots slots;
+	char why[QD_STATE_SLOTS_WHY_MAX];
+	struct qd_state_slots slots;
 	if (is_empty(state_dir))
 		return QD_FIRST_STORE_NONE;
-	bool created = qd_kept_slots_open(&slots, state_dir, &nobody, false, why) == 0;
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS && created; i++) {
+	bool created = qd_state_slots_open(&slots, state_dir, &nobody, false, why) == 0;
+	for (uint32_t i = 0; i < QD_STATE_SLOTS && created; i++) {
 		const struct qd_state_slot *s = &slots.file[i].slot;
 		created = slots.file[i].verdict == QD_STATE_OK && s->stored.has_vote &&
-			  qd_kept_untouched(&s->stored) && is_in_place(&slots, i);
+			  qd_state_untouched(&s->stored) && is_in_place(&slots, i);
 	}
-	qd_kept_slots_close(&slots);
+	qd_state_slots_close(&slots);
 	return created ? QD_FIRST_STORE_CREATED : QD_FIRST_STORE_OTHER;
 }
 

@@ -24,7 +24,7 @@ static void find_sign(const struct qd_founding *f, const struct qd_node_file *ow
 	const struct qd_conf *conf = &own->conf;
 	const uint32_t other = qd_set_next(f->running & ~qd_set_of(conf->node_id), 0);
 	sign[0] = '\0';
-	if (own->origin.kept) {
+	if (own->origin.stored) {
 		(void)snprintf(sign, SIGN_BYTES, "this node has been a member");
 	} else if (other != 0) {
 		(void)snprintf(sign, SIGN_BYTES, "quorumd runs on %s", conf->nodes[other].name);
@@ -50,7 +50,7 @@ static int go_on(const struct qd_founding *f, const struct qd_node_file *own, bo
 				own->conf.key_file, sign);
 		return qd_ctl_exit_status(QD_ERR_REFUSED);
 	}
-	if (!own->origin.kept)
+	if (!own->origin.stored)
 		qd_print(
 			stderr,
 			"warning: %s, and this node has never been a member: who joins has no vote until a "
@@ -86,7 +86,7 @@ static int found(const struct qd_founding *f, const struct qd_node_file *own, bo
 		status = qd_launch_check(COMMAND, own->file, f->anyway, &report);
 	json_decref(report);
 	if (status == 0 && !has_store) {
-		char why[QD_KEPT_WHY_MAX] = "out of memory";
+		char why[QD_STATE_WHY_MAX] = "out of memory";
 		status = qd_ctl_exit_status(qd_bootstrap_create(own->file, conf, views, why));
 		if (status != 0)
 			qd_ctl_complain(COMMAND ": %s", why);

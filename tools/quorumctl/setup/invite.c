@@ -10,7 +10,7 @@
 #include "tools/quorumctl/lookup.h"
 #include "tools/quorumctl/machine.h"
 #include "tools/quorumctl/setup/parcel.h"
-#include "store/bodies.h"
+#include "store/configs.h"
 #include "tools/quorumctl/validate/validate.h"
 
 #include <sodium.h>
@@ -135,8 +135,8 @@ static uint32_t find_place(const struct invite *v, const json_t *ask, char why[Q
 static bool is_one_text(struct invite *v)
 {
 	uint8_t digest[QD_DIGEST_BYTES];
-	qd_body_digest(v->own.origin.body.text, v->own.origin.body.len_bytes, digest);
-	if (v->taken != 0 && !v->own.origin.kept && memcmp(digest, v->digest, sizeof(digest)) != 0)
+	qd_config_digest(v->own.origin.body.text, v->own.origin.body.len_bytes, digest);
+	if (v->taken != 0 && !v->own.origin.stored && memcmp(digest, v->digest, sizeof(digest)) != 0)
 		return false;
 	memcpy(v->digest, digest, sizeof(digest));
 	return true;

@@ -155,7 +155,7 @@ static int check_bare(const struct join *j)
 {
 	uint8_t machine[QD_QDISK_ID_BYTES];
 	uint8_t boot[QD_QDISK_ID_BYTES];
-	char why[QD_KEPT_WHY_MAX];
+	char why[QD_STATE_WHY_MAX];
 	if (qd_first_store_find(j->conf.state_dir) != QD_FIRST_STORE_NONE) {
 		qd_ctl_complain(COMMAND
 				": %s is not empty: this machine is or was a node. If it is one of this "
@@ -230,7 +230,7 @@ static int make_store(struct join *j)
 {
 	static struct qd_conf conf;
 	static struct qd_conf_messages messages;
-	char why[QD_KEPT_WHY_MAX] = "out of memory";
+	char why[QD_STATE_WHY_MAX] = "out of memory";
 	uint64_t views = 0;
 	uint32_t holder = 0;
 	int rc = qd_conf_load(j->file, &conf, &messages);

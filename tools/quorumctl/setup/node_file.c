@@ -139,8 +139,8 @@ static bool is_right(const struct qd_node_file *n, uint32_t id, const struct qd_
 	const struct qd_cluster_conf *own = &n->origin.body;
 	const bool right = qd_conf_parse(text->name, text->text, text->len_bytes, &conf, &ignored) == 0 &&
 			   conf.node_id == id && qd_cluster_conf_split(text, &body, &ignored) == 0 &&
-			   (n->origin.kept || (body.len_bytes == own->len_bytes &&
-					       memcmp(body.text, own->text, own->len_bytes) == 0));
+			   (n->origin.stored || (body.len_bytes == own->len_bytes &&
+						 memcmp(body.text, own->text, own->len_bytes) == 0));
 	free(body.text);
 	return right;
 }
@@ -148,7 +148,7 @@ static bool is_right(const struct qd_node_file *n, uint32_t id, const struct qd_
 const char *qd_node_file_make(const struct qd_node_file *n, uint32_t id, char **out, size_t *len_bytes)
 {
 	*out = NULL;
-	const char *why = n->origin.kept ? write_anew(n, id, out, len_bytes) : copy(n, id, out, len_bytes);
+	const char *why = n->origin.stored ? write_anew(n, id, out, len_bytes) : copy(n, id, out, len_bytes);
 	if (why == NULL && !qd_node_file_move_ports(&n->conf, &n->conf, id, out, len_bytes))
 		why = NO_MEMORY;
 	if (why == NULL && !is_right(n, id, &(struct qd_conf_text){n->file, *out, *len_bytes}))

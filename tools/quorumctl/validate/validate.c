@@ -8,7 +8,7 @@
 #include "tools/quorumctl/machine.h"
 #include "tools/quorumctl/network/network.h"
 #include "tools/quorumctl/status.h"
-#include "store/bodies.h"
+#include "store/configs.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -90,7 +90,7 @@ static int load_groups(struct qd_validate *v)
 {
 	struct qd_conf_text text = {.name = v->options.file};
 	char *bytes = NULL;
-	if (v->origin.kept)
+	if (v->origin.stored)
 		return qd_conf_start_groups(&v->origin, &v->conf, &v->groups, &v->messages);
 	if (qd_conf_read_file(text.name, &bytes, &text.len_bytes) != 0)
 		return -QD_ERR_IO;
@@ -142,7 +142,7 @@ static void meet(struct qd_validate *v)
 	(void)snprintf(own->kernel, sizeof(own->kernel), "%s", qd_status_text(v->machine, "kernel"));
 	(void)snprintf(own->architecture, sizeof(own->architecture), "%s",
 		       qd_status_text(v->machine, "architecture"));
-	qd_body_digest(v->origin.body.text, v->origin.body.len_bytes, own->configuration);
+	qd_config_digest(v->origin.body.text, v->origin.body.len_bytes, own->configuration);
 	const int rc = qd_meeting_hold(&v->conf, &keys, own, v->options.meet, &v->meeting);
 	qd_keyfile_wipe(&keys);
 	v->met = rc == 0;

@@ -70,7 +70,7 @@ bool qd_validate_machine(struct qd_validate *v, enum qd_machine_part part)
 	char body[QD_CLUSTER_CONF_NAME_MAX];
 	qd_cluster_conf_name(v->origin.tag, body);
 	const struct qd_machine_probe look = {
-		.file = part == QD_MACHINE_AGENTS && v->origin.kept ? body : v->options.file,
+		.file = part == QD_MACHINE_AGENTS && v->origin.stored ? body : v->options.file,
 		.conf = &v->conf,
 		.groups = v->groups,
 		.parts = 1u << part | (share ? 1u << QD_MACHINE_KEY : 0),
@@ -116,9 +116,9 @@ static void compare_machine(struct qd_validate *v, uint32_t id)
 		qd_findings_mend(f, "synchronize the clocks (NTP)");
 	}
 	if (memcmp(peer->facts.configuration, v->facts.configuration, QD_DIGEST_BYTES) != 0) {
-		qd_findings_add(f, v->origin.kept ? QD_FINDING_WARNING : QD_FINDING_FAILED, name,
+		qd_findings_add(f, v->origin.stored ? QD_FINDING_WARNING : QD_FINDING_FAILED, name,
 				"the cluster's part of its configuration is another text than here");
-		qd_findings_mend(f, v->origin.kept
+		qd_findings_mend(f, v->origin.stored
 					    ? "start quorumd on all nodes: the newest one is then taken"
 					    : "copy one file to all nodes, and change only node in it; "
 					      "comments count, too");
@@ -215,7 +215,7 @@ void qd_validate_config(struct qd_validate *v)
 			"valid: %" PRIu32 " nodes, %s, renew %" PRId64 " ms, takeover %" PRId64 " ms",
 			qd_set_count(c->members), qd_model_name(c->model), qd_span_to_ms(c->times.renew),
 			qd_span_to_ms(c->times.takeover));
-	if (v->origin.kept)
+	if (v->origin.stored)
 		qd_findings_add(f, QD_FINDING_NOTE, v->options.file,
 				"only this machine's own keys count: the cluster's are those of %s in the "
 				"store. --draft takes the file's",
@@ -224,7 +224,7 @@ void qd_validate_config(struct qd_validate *v)
 		if (strstr(v->messages.warning[i], QD_CONF_ONE_NETWORK) != NULL)
 			continue; /* qd_validate_networks() says it, unless it is a bond */
 		qd_findings_add(f, QD_FINDING_WARNING, "configuration", "%s", v->messages.warning[i]);
-		qd_findings_mend(f, v->origin.kept
+		qd_findings_mend(f, v->origin.stored
 					    ? "unless it is meant: quorumctl config show, change it, "
 					      "quorumctl config apply"
 					    : "unless it is meant, change it in the file of every node");
@@ -435,7 +435,7 @@ void qd_validate_cluster(struct qd_validate *v)
 	struct qd_findings *f = &v->findings;
 	const char *health = qd_status_text(v->status, "health");
 	const json_t *warnings = json_object_get(v->status, "warnings");
-	if (v->status == NULL && v->loaded == 0 && v->conf.has_cluster && !v->origin.kept &&
+	if (v->status == NULL && v->loaded == 0 && v->conf.has_cluster && !v->origin.stored &&
 	    !v->options.draft) {
 		qd_findings_add(f, QD_FINDING_NOTE, "quorumd",
 				"it does not answer, and this node has not been a member yet");

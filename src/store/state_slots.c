@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "store/kept_slots.h"
+#include "store/state_slots.h"
 
 #include "base/assert.h"
 #include "os/file_origin.h"
@@ -14,25 +14,25 @@
 #include <unistd.h>
 
 enum {
-	NAME_MAX_BYTES = QD_KEPT_SLOTS_DIR_MAX + 16,
+	NAME_MAX_BYTES = QD_STATE_SLOTS_DIR_MAX + 16,
 };
 
-static void name_of(const struct qd_kept_slots *s, uint32_t i, char to[NAME_MAX_BYTES])
+static void name_of(const struct qd_state_slots *s, uint32_t i, char to[NAME_MAX_BYTES])
 {
 	(void)snprintf(to, NAME_MAX_BYTES, "%s/kept.%u", s->dir, i);
 }
 
 static int complain(char *why, const char *what, const char *file)
 {
-	const char *mend =
+	const char *fix =
 		errno == ENOSPC || errno == EDQUOT || errno == EFBIG ? "; make room on that file system" : "";
-	(void)snprintf(why, QD_KEPT_SLOTS_WHY_MAX, "%s: %s: %s%s", file, what, strerrordesc_np(errno), mend);
+	(void)snprintf(why, QD_STATE_SLOTS_WHY_MAX, "%s: %s: %s%s", file, what, strerrordesc_np(errno), fix);
 	return -QD_ERR_IO;
 }
 
 /* ------------------------------------------------ where a file lies */
 
-static int find_place(struct qd_kept_slots *s, int dir_fd, uint32_t i, char *why)
+static int find_place(struct qd_state_slots *s, int dir_fd, uint32_t i, char *why)
 {
 	struct qd_state_origin *o = &s->file[i].origin;
 	char name[NAME_MAX_BYTES];
@@ -43,7 +43,7 @@ static int find_place(struct qd_kept_slots *s, int dir_fd, uint32_t i, char *why
 		return complain(why, "cannot be looked at", name);
 	if (o->file_birth_ns != 0) /* the directory may have come with an image of a disk, without one */
 		return 0;
-	(void)snprintf(why, QD_KEPT_SLOTS_WHY_MAX,
+	(void)snprintf(why, QD_STATE_SLOTS_WHY_MAX,
 		       "%s: its file system keeps no birth times, so that a store that was restored from a "
 		       "copy could "
 		       "not be told from the node's own; put state_dir on ext4, XFS or btrfs",
@@ -53,7 +53,7 @@ static int find_place(struct qd_kept_slots *s, int dir_fd, uint32_t i, char *why
 
 /* ------------------------------------------------ reading */
 
-static int read_slot(struct qd_kept_slots *s, uint32_t i, char *why)
+static int read_slot(struct qd_state_slots *s, uint32_t i, char *why)
 {
 	uint8_t bytes[QD_STATE_SLOT_BYTES + 1];
 	char name[NAME_MAX_BYTES];
@@ -70,7 +70,7 @@ static int read_slot(struct qd_kept_slots *s, uint32_t i, char *why)
 	s->file[i].verdict = qd_state_decode(bytes, at, &s->file[i].slot);
 	if (s->file[i].verdict != QD_STATE_NEWER)
 		return 0;
-	(void)snprintf(why, QD_KEPT_SLOTS_WHY_MAX,
+	(void)snprintf(why, QD_STATE_SLOTS_WHY_MAX,
 		       "%s: was written by a newer quorumd; install that one, or remove kept.0 and kept.1: "
 		       "this node then "
 		       "has no vote until the others have taken it in",
@@ -79,7 +79,7 @@ static int read_slot(struct qd_kept_slots *s, uint32_t i, char *why)
 }
 
 /* A file that is made is found after a power cut: the directory is made durable, too. */
-static int open_file(struct qd_kept_slots *s, uint32_t i, bool create, char *why)
+static int open_file(struct qd_state_slots *s, uint32_t i, bool create, char *why)
 {
 	char name[NAME_MAX_BYTES];
 	name_of(s, i, name);
@@ -90,27 +90,28 @@ static int open_file(struct qd_kept_slots *s, uint32_t i, bool create, char *why
 	return errno == ENOENT ? -QD_ERR_NOT_FOUND : complain(why, "cannot be opened", name);
 }
 
-static void choose(struct qd_kept_slots *s)
+static void choose(struct qd_state_slots *s)
 {
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
+	for (uint32_t i = 0; i < QD_STATE_SLOTS; i++) {
 		if (s->file[i].verdict != QD_STATE_OK)
 			continue;
-		if (s->newest == QD_KEPT_SLOTS || s->file[i].slot.sequence > s->file[s->newest].slot.sequence)
+		if (s->newest == QD_STATE_SLOTS ||
+		    s->file[i].slot.sequence > s->file[s->newest].slot.sequence)
 			s->newest = i;
 	}
-	if (s->newest == QD_KEPT_SLOTS)
+	if (s->newest == QD_STATE_SLOTS)
 		return;
 	s->sequence = s->file[s->newest].slot.sequence;
 	s->last = s->file[s->newest].slot.stored;
 }
 
-int qd_kept_slots_open(struct qd_kept_slots *s, const char *dir, const struct qd_state_origin *self,
-		       bool create, char *why)
+int qd_state_slots_open(struct qd_state_slots *s, const char *dir, const struct qd_state_origin *self,
+			bool create, char *why)
 {
-	*s = (struct qd_kept_slots){.newest = QD_KEPT_SLOTS, .behind = true};
+	*s = (struct qd_state_slots){.newest = QD_STATE_SLOTS, .behind = true};
 	int n = snprintf(s->dir, sizeof s->dir, "%s", dir);
 	qd_assert(n > 0 && (size_t)n < sizeof s->dir);
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
+	for (uint32_t i = 0; i < QD_STATE_SLOTS; i++) {
 		s->file[i].fd = -1;
 		s->file[i].origin = *self;
 	}
@@ -120,7 +121,7 @@ int qd_kept_slots_open(struct qd_kept_slots *s, const char *dir, const struct qd
 						  : complain(why, "cannot be opened", dir);
 	int rc = 0;
 	bool found = false;
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS && rc == 0; i++) {
+	for (uint32_t i = 0; i < QD_STATE_SLOTS && rc == 0; i++) {
 		rc = open_file(s, i, create, why);
 		if (rc == -QD_ERR_NOT_FOUND && !create) {
 			rc = 0;
@@ -144,18 +145,18 @@ int qd_kept_slots_open(struct qd_kept_slots *s, const char *dir, const struct qd
 
 /* ------------------------------------------------ writing */
 
-static int refuse_put(struct qd_kept_slots *s, char *why, const char *what, const char *file)
+static int refuse_put(struct qd_state_slots *s, char *why, const char *what, const char *file)
 {
 	s->no_room = errno == ENOSPC || errno == EDQUOT;
 	return complain(why, what, file);
 }
 
-static int put(struct qd_kept_slots *s, uint32_t i, const struct qd_state *kept, char *why)
+static int put(struct qd_state_slots *s, uint32_t i, const struct qd_state *stored, char *why)
 {
 	const struct qd_state_slot slot = {
 		.sequence = s->sequence,
 		.origin = s->file[i].origin,
-		.stored = *kept,
+		.stored = *stored,
 	};
 	uint8_t bytes[QD_STATE_SLOT_BYTES];
 	char name[NAME_MAX_BYTES];
@@ -175,40 +176,40 @@ static int put(struct qd_kept_slots *s, uint32_t i, const struct qd_state *kept,
 	return 0;
 }
 
-int qd_kept_slots_write(struct qd_kept_slots *s, const struct qd_state *kept, char *why)
+int qd_state_slots_write(struct qd_state_slots *s, const struct qd_state *stored, char *why)
 {
 	/* The newest stays as it is until the other one is durable. After a failure the same one is tried again, under a
 	 * higher number: nobody knows what is in it. */
 	const uint32_t i = s->newest == 0 ? 1 : 0;
 	s->sequence++;
-	int rc = put(s, i, kept, why);
+	int rc = put(s, i, stored, why);
 	if (rc != 0 && s->no_room && qd_reserve_release(s->dir))
-		rc = put(s, i, kept, why);
+		rc = put(s, i, stored, why);
 	if (rc != 0)
 		return rc;
 	s->newest = i;
-	s->last = *kept;
+	s->last = *stored;
 	s->behind = true;
 	return 0;
 }
 
-int qd_kept_slots_mirror(struct qd_kept_slots *s, char *why)
+int qd_state_slots_mirror(struct qd_state_slots *s, char *why)
 {
-	qd_assert(s->newest < QD_KEPT_SLOTS);
+	qd_assert(s->newest < QD_STATE_SLOTS);
 	int rc = s->behind ? put(s, 1 - s->newest, &s->last, why) : 0;
 	s->behind = rc != 0;
 	return rc;
 }
 
-int qd_kept_slots_try(struct qd_kept_slots *s, char *why)
+int qd_state_slots_try(struct qd_state_slots *s, char *why)
 {
 	s->behind = true;
-	return qd_kept_slots_mirror(s, why);
+	return qd_state_slots_mirror(s, why);
 }
 
-void qd_kept_slots_close(struct qd_kept_slots *s)
+void qd_state_slots_close(struct qd_state_slots *s)
 {
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
+	for (uint32_t i = 0; i < QD_STATE_SLOTS; i++) {
 		if (s->file[i].fd >= 0)
 			(void)close(s->file[i].fd); /* what had to be durable was synchronized */
 		s->file[i].fd = -1;

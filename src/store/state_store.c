@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "store/kept.h"
+#include "store/state_store.h"
 
 #include "base/assert.h"
 #include "os/posix/thread.h"
 #include "quorumd/errors.h"
-#include "store/kept_slots.h"
+#include "store/state_slots.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -35,9 +35,9 @@ enum job_state {
 	JOB_DONE,     /* the loop's: the result waits */
 };
 
-struct qd_kept_store {
-	struct qd_kept_slots slots;
-	struct qd_bodies bodies;
+struct qd_state_store {
+	struct qd_state_slots slots;
+	struct qd_configs bodies;
 	uint8_t body_checked[QD_DIGEST_BYTES]; /* the last one that was seen to be there and right */
 	bool has_checked;
 	pthread_t thread;
@@ -52,12 +52,12 @@ struct qd_kept_store {
 		const char *body;
 		size_t body_bytes;
 		bool ok;
-		char why[QD_KEPT_WHY_MAX];
+		char why[QD_STATE_WHY_MAX];
 	} job;
-	char later[QD_KEPT_WHY_MAX]; /* a trouble behind the last job's answer; the thread's */
-	atomic_int body_state;	     /* of the two below */
-	struct qd_body_job body_job;
-	struct qd_body_result result;
+	char later[QD_STATE_WHY_MAX]; /* a trouble behind the last job's answer; the thread's */
+	atomic_int body_state;	      /* of the two below */
+	struct qd_config_job body_job;
+	struct qd_config_result result;
 	atomic_int probe_state;
 	struct qd_store_probe probe;
 };
@@ -72,7 +72,7 @@ static uint64_t unix_now(void)
 /* ------------------------------------------------ the thread */
 
 /* The body that the head names is in the store, durable and right. */
-static int keep_body(struct qd_kept_store *s)
+static int store_config(struct qd_state_store *s)
 {
 	const uint8_t *wanted = s->job.kept.head.body;
 	uint8_t digest[QD_DIGEST_BYTES];
@@ -80,15 +80,16 @@ static int keep_body(struct qd_kept_store *s)
 	if (s->job.body == NULL && s->has_checked && memcmp(s->body_checked, wanted, sizeof digest) == 0)
 		return 0;
 	if (s->job.body == NULL)
-		rc = qd_bodies_check(&s->bodies, wanted, s->job.why);
+		rc = qd_configs_check(&s->bodies, wanted, s->job.why);
 	else {
-		qd_body_digest(s->job.body, s->job.body_bytes, digest);
+		qd_config_digest(s->job.body, s->job.body_bytes, digest);
 		if (memcmp(digest, wanted, sizeof digest) != 0) {
 			(void)snprintf(s->job.why, sizeof s->job.why,
 				       "the configuration that came is not the one that was announced");
 			return -QD_ERR_PROTOCOL;
 		}
-		rc = qd_bodies_keep(&s->bodies, s->slots.dir, s->job.body, s->job.body_bytes, s->job.why);
+		rc = qd_configs_write_reserved(&s->bodies, s->slots.dir, s->job.body, s->job.body_bytes,
+					       s->job.why);
 	}
 	if (rc == 0) {
 		memcpy(s->body_checked, wanted, sizeof s->body_checked);
@@ -97,7 +98,7 @@ static int keep_body(struct qd_kept_store *s)
 	return rc;
 }
 
-static void wake_loop(struct qd_kept_store *s)
+static void wake_loop(struct qd_state_store *s)
 {
 	const uint64_t one = 1;
 	ssize_t n = write(s->done, &one, sizeof one);
@@ -105,56 +106,56 @@ static void wake_loop(struct qd_kept_store *s)
 }
 
 /* What may come after the answer: nothing that the core counts on. */
-static void tidy_up(struct qd_kept_store *s, const struct qd_state *kept)
+static void tidy_up(struct qd_state_store *s, const struct qd_state *stored)
 {
-	struct qd_body_entry entry = {.tag = kept->head.tag, .unix_s = unix_now()};
-	memcpy(entry.digest, kept->head.body, sizeof entry.digest);
+	struct qd_config_entry entry = {.tag = stored->head.tag, .unix_s = unix_now()};
+	memcpy(entry.digest, stored->head.body, sizeof entry.digest);
 	s->later[0] = '\0';
-	if (qd_bodies_note(&s->bodies, &entry, s->later) == 0 && atomic_load(&s->state) != JOB_GIVEN)
-		(void)qd_kept_slots_mirror(&s->slots,
-					   s->later); /* `later` says it; the next job goes there first */
+	if (qd_configs_note(&s->bodies, &entry, s->later) == 0 && atomic_load(&s->state) != JOB_GIVEN)
+		(void)qd_state_slots_mirror(&s->slots,
+					    s->later); /* `later` says it; the next job goes there first */
 }
 
-static void work(struct qd_kept_store *s)
+static void work(struct qd_state_store *s)
 {
-	const struct qd_state kept = s->job.kept;
+	const struct qd_state stored = s->job.kept;
 	s->job.why[0] = '\0';
-	int rc = keep_body(s);
+	int rc = store_config(s);
 	if (rc == 0)
-		rc = qd_kept_slots_write(&s->slots, &kept, s->job.why);
+		rc = qd_state_slots_write(&s->slots, &stored, s->job.why);
 	s->job.ok = rc == 0;
 	if (rc == 0)
 		memcpy(s->job.why, s->later, sizeof s->job.why);
 	atomic_store(&s->state, JOB_DONE);
 	wake_loop(s);
 	if (rc == 0)
-		tidy_up(s, &kept);
+		tidy_up(s, &stored);
 }
 
-static void work_on_body(struct qd_kept_store *s)
+static void work_on_config(struct qd_state_store *s)
 {
-	const struct qd_body_job *job = &s->body_job;
-	struct qd_body_result *r = &s->result;
+	const struct qd_config_job *job = &s->body_job;
+	struct qd_config_result *r = &s->result;
 	r->turn = job->turn;
 	r->status = 0;
 	r->why[0] = '\0';
 	memcpy(r->digest, job->digest, sizeof r->digest);
 	switch (job->kind) {
-	case QD_BODY_JOB_PUT:
-		r->status = qd_bodies_write(&s->bodies, job->text, job->text_bytes, r->digest, r->why);
+	case QD_CONFIG_JOB_PUT:
+		r->status = qd_configs_write(&s->bodies, job->text, job->text_bytes, r->digest, r->why);
 		if (r->status == 0)
-			r->status = qd_kept_slots_try(&s->slots, r->why);
+			r->status = qd_state_slots_try(&s->slots, r->why);
 		break;
-	case QD_BODY_JOB_GET:
-		r->status = qd_bodies_read(&s->bodies, job->digest, job->to, job->cap_bytes, &r->body_bytes,
-					   r->why);
+	case QD_CONFIG_JOB_GET:
+		r->status = qd_configs_read(&s->bodies, job->digest, job->to, job->cap_bytes, &r->body_bytes,
+					    r->why);
 		break;
-	case QD_BODY_JOB_HISTORY:
+	case QD_CONFIG_JOB_HISTORY:
 		r->count = s->bodies.count;
 		memcpy(r->history, s->bodies.history, sizeof r->history);
 		break;
-	case QD_BODY_JOB_NONE:
-	case QD_BODY_JOB_COUNT:
+	case QD_CONFIG_JOB_NONE:
+	case QD_CONFIG_JOB_COUNT:
 		QD_UNREACHABLE("job for the store of bodies");
 	}
 	atomic_store(&s->body_state, JOB_DONE);
@@ -185,7 +186,7 @@ static void touch_stack(void)
 
 static void *run(void *context)
 {
-	struct qd_kept_store *s = context;
+	struct qd_state_store *s = context;
 	touch_stack();
 	drop_privileges();
 	while (!atomic_load(&s->stop)) {
@@ -196,7 +197,7 @@ static void *run(void *context)
 		if (atomic_load(&s->state) == JOB_GIVEN)
 			work(s);
 		if (atomic_load(&s->body_state) == JOB_GIVEN)
-			work_on_body(s);
+			work_on_config(s);
 		if (atomic_load(&s->probe_state) == JOB_GIVEN) {
 			qd_store_probe_run(&s->probe, &s->slots, &s->bodies);
 			atomic_store(&s->probe_state, JOB_DONE);
@@ -206,19 +207,19 @@ static void *run(void *context)
 	return NULL;
 }
 
-static int start_thread(struct qd_kept_store *s, char *why)
+static int start_thread(struct qd_state_store *s, char *why)
 {
 	const int rc = qd_thread_start(&s->thread, "qd-store", STACK_BYTES, run, s);
 	s->running = rc == 0;
 	if (rc == 0)
 		return 0;
-	(void)snprintf(why, QD_KEPT_WHY_MAX, "no thread for the state store: %s", strerrordesc_np(rc));
+	(void)snprintf(why, QD_STATE_WHY_MAX, "no thread for the state store: %s", strerrordesc_np(rc));
 	return -QD_ERR_NOMEM;
 }
 
 /* ------------------------------------------------ opening */
 
-static struct qd_state_origin self_of(const struct qd_kept_options *o)
+static struct qd_state_origin self_of(const struct qd_state_options *o)
 {
 	struct qd_state_origin self = {.node_id = o->node_id};
 	memcpy(self.machine, o->machine_id, sizeof self.machine);
@@ -228,7 +229,7 @@ static struct qd_state_origin self_of(const struct qd_kept_options *o)
 
 static int refuse(char *why, const char *dir, const char *what)
 {
-	(void)snprintf(why, QD_KEPT_WHY_MAX,
+	(void)snprintf(why, QD_STATE_WHY_MAX,
 		       "%s: kept.0 and kept.1 belong to %s. If this directory was copied here, give this "
 		       "node its own "
 		       "state_dir; if that was changed on purpose, remove these two files: this node then "
@@ -239,9 +240,9 @@ static int refuse(char *why, const char *dir, const char *what)
 }
 
 /* Both slots, not only the newest: a mixture is no store of this node either. */
-static int judge_node(const struct qd_kept_slots *s, char *why)
+static int validate_node(const struct qd_state_slots *s, char *why)
 {
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
+	for (uint32_t i = 0; i < QD_STATE_SLOTS; i++) {
 		const struct qd_state_origin *was = &s->file[i].slot.origin;
 		const struct qd_state_origin *is = &s->file[i].origin;
 		if (s->file[i].verdict != QD_STATE_OK || qd_state_origin_same_node(was, is))
@@ -259,11 +260,11 @@ static int judge_node(const struct qd_kept_slots *s, char *why)
 }
 
 /* What the slots prove. */
-static enum qd_kept_found judge_place(const struct qd_kept_slots *s)
+static enum qd_state_found validate_place(const struct qd_state_slots *s)
 {
 	bool empty = true;
 	bool copied = false;
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++) {
+	for (uint32_t i = 0; i < QD_STATE_SLOTS; i++) {
 		empty = empty && s->file[i].verdict == QD_STATE_EMPTY;
 		/* An empty one beside one that is not was made by somebody else: ours are never empty together but at
 		 * the very first start, before there is a vote. */
@@ -271,145 +272,148 @@ static enum qd_kept_found judge_place(const struct qd_kept_slots *s)
 			 (s->file[i].verdict == QD_STATE_OK &&
 			  !qd_state_origin_same_place(&s->file[i].slot.origin, &s->file[i].origin));
 	}
-	if (s->newest == QD_KEPT_SLOTS)
-		return empty ? QD_KEPT_FOUND_NEW : QD_KEPT_FOUND_LOST;
-	return copied ? QD_KEPT_FOUND_COPIED : QD_KEPT_FOUND_OWN;
+	if (s->newest == QD_STATE_SLOTS)
+		return empty ? QD_STATE_FOUND_NEW : QD_STATE_FOUND_LOST;
+	return copied ? QD_STATE_FOUND_COPIED : QD_STATE_FOUND_OWN;
 }
 
-static void say_found(enum qd_kept_found found, const char *dir, char *why)
+static void explain_found(enum qd_state_found found, const char *dir, char *why)
 {
 	const char *what = "";
 	why[0] = '\0';
 	switch (found) {
-	case QD_KEPT_FOUND_OWN:
+	case QD_STATE_FOUND_OWN:
 		return;
-	case QD_KEPT_FOUND_NEW:
+	case QD_STATE_FOUND_NEW:
 		what = "is new";
 		break;
-	case QD_KEPT_FOUND_COPIED:
+	case QD_STATE_FOUND_COPIED:
 		what = "was copied, or restored from a copy, and may lack what this node promised since";
 		break;
-	case QD_KEPT_FOUND_LOST:
+	case QD_STATE_FOUND_LOST:
 		what = "is damaged: neither kept.0 nor kept.1 can be read";
 		break;
-	case QD_KEPT_FOUND_COUNT:
+	case QD_STATE_FOUND_COUNT:
 		QD_UNREACHABLE("what was found in the store");
 	}
 	(void)snprintf(
-		why, QD_KEPT_WHY_MAX,
+		why, QD_STATE_WHY_MAX,
 		"%s: the state store %s: no vote until members that have quorum without this node have "
 		"taken it in",
 		dir, what);
 }
 
 /* What the core begins with, and its body in the store. */
-static int first_kept(struct qd_kept_store *s, const struct qd_kept_options *o, enum qd_kept_found found,
-		      struct qd_state *kept, char *why)
+static int first_state(struct qd_state_store *s, const struct qd_state_options *o, enum qd_state_found found,
+		       struct qd_state *stored, char *why)
 {
-	const bool made = found == QD_KEPT_FOUND_NEW || found == QD_KEPT_FOUND_LOST;
-	memset(kept, 0, sizeof(*kept));
+	const bool made = found == QD_STATE_FOUND_NEW || found == QD_STATE_FOUND_LOST;
+	memset(stored, 0, sizeof(*stored));
 	if (!made)
-		*kept = s->slots.last;
-	kept->has_vote = kept->has_vote && found == QD_KEPT_FOUND_OWN;
-	if (qd_kept_untouched(kept)) {
-		const uint64_t epoch = kept->head.tag.epoch; /* what `cluster create` found on a used disk */
-		kept->head = *o->first;
-		kept->head.tag.epoch = epoch;
-		return qd_bodies_write(&s->bodies, o->first_body, o->first_body_bytes, kept->head.body, why);
+		*stored = s->slots.last;
+	stored->has_vote = stored->has_vote && found == QD_STATE_FOUND_OWN;
+	if (qd_state_untouched(stored)) {
+		const uint64_t epoch =
+			stored->head.tag.epoch; /* what `cluster create` found on a used disk */
+		stored->head = *o->first;
+		stored->head.tag.epoch = epoch;
+		return qd_configs_write(&s->bodies, o->first_body, o->first_body_bytes, stored->head.body,
+					why);
 	}
-	return qd_bodies_check(&s->bodies, kept->head.body, why);
+	return qd_configs_check(&s->bodies, stored->head.body, why);
 }
 
-static int write_both(struct qd_kept_store *s, const struct qd_state *kept, char *why)
+static int write_both(struct qd_state_store *s, const struct qd_state *stored, char *why)
 {
-	struct qd_body_entry entry = {.tag = kept->head.tag, .unix_s = unix_now()};
-	memcpy(entry.digest, kept->head.body, sizeof entry.digest);
-	int rc = qd_kept_slots_write(&s->slots, kept, why);
+	struct qd_config_entry entry = {.tag = stored->head.tag, .unix_s = unix_now()};
+	memcpy(entry.digest, stored->head.body, sizeof entry.digest);
+	int rc = qd_state_slots_write(&s->slots, stored, why);
 	if (rc == 0)
-		rc = qd_kept_slots_mirror(&s->slots, why);
-	if (rc == 0 && qd_bodies_note(&s->bodies, &entry, s->later) == 0) /* no start waits for the history */
+		rc = qd_state_slots_mirror(&s->slots, why);
+	if (rc == 0 &&
+	    qd_configs_note(&s->bodies, &entry, s->later) == 0) /* no start waits for the history */
 		s->later[0] = '\0';
 	return rc;
 }
 
-static int open_store(struct qd_kept_store *s, const struct qd_kept_options *o, char *why)
+static int open_store(struct qd_state_store *s, const struct qd_state_options *o, char *why)
 {
 	const struct qd_state_origin self = self_of(o);
 	if (mkdir(o->state_dir, 0700) != 0 && errno != EEXIST) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "%s: cannot be made: %s", o->state_dir,
+		(void)snprintf(why, QD_STATE_WHY_MAX, "%s: cannot be made: %s", o->state_dir,
 			       strerrordesc_np(errno));
 		return -QD_ERR_IO;
 	}
-	int rc = qd_kept_slots_open(&s->slots, o->state_dir, &self, true, why);
+	int rc = qd_state_slots_open(&s->slots, o->state_dir, &self, true, why);
 	if (rc == 0)
-		rc = judge_node(&s->slots, why);
-	return rc == 0 ? qd_bodies_open(&s->bodies, o->state_dir, why) : rc;
+		rc = validate_node(&s->slots, why);
+	return rc == 0 ? qd_configs_open(&s->bodies, o->state_dir, why) : rc;
 }
 
-static int open_all(struct qd_kept_store *s, const struct qd_kept_options *o, struct qd_state *kept,
-		    enum qd_kept_found *found, char *why)
+static int open_all(struct qd_state_store *s, const struct qd_state_options *o, struct qd_state *stored,
+		    enum qd_state_found *found, char *why)
 {
 	int rc = open_store(s, o, why);
 	if (rc != 0)
 		return rc;
-	*found = judge_place(&s->slots);
-	rc = first_kept(s, o, *found, kept, why);
+	*found = validate_place(&s->slots);
+	rc = first_state(s, o, *found, stored, why);
 	if (rc == 0)
-		rc = write_both(s, kept, why);
+		rc = write_both(s, stored, why);
 	if (rc != 0)
 		return rc;
-	qd_bodies_sweep(&s->bodies, kept->head.body);
+	qd_configs_sweep(&s->bodies, stored->head.body);
 	s->wake = eventfd(0, EFD_CLOEXEC);
 	s->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (s->wake < 0 || s->done < 0) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "eventfd: %s", strerrordesc_np(errno));
+		(void)snprintf(why, QD_STATE_WHY_MAX, "eventfd: %s", strerrordesc_np(errno));
 		return -QD_ERR_NOMEM;
 	}
 	rc = start_thread(s, why);
 	if (rc == 0)
-		say_found(*found, o->state_dir, why);
+		explain_found(*found, o->state_dir, why);
 	return rc;
 }
 
-static struct qd_kept_store *allocate(char *why)
+static struct qd_state_store *allocate(char *why)
 {
-	struct qd_kept_store *s = calloc(1, sizeof *s);
+	struct qd_state_store *s = calloc(1, sizeof *s);
 	if (s == NULL) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX, "out of memory");
+		(void)snprintf(why, QD_STATE_WHY_MAX, "out of memory");
 		return NULL;
 	}
 	s->wake = -1;
 	s->done = -1;
-	for (uint32_t i = 0; i < QD_KEPT_SLOTS; i++)
+	for (uint32_t i = 0; i < QD_STATE_SLOTS; i++)
 		s->slots.file[i].fd = -1;
 	return s;
 }
 
-int qd_kept_open(const struct qd_kept_options *options, struct qd_kept_store **out, struct qd_state *kept,
-		 enum qd_kept_found *found, char *why)
+int qd_state_open(const struct qd_state_options *options, struct qd_state_store **out,
+		  struct qd_state *stored, enum qd_state_found *found, char *why)
 {
 	*out = NULL;
-	*found = QD_KEPT_FOUND_NEW;
-	struct qd_kept_store *s = allocate(why);
+	*found = QD_STATE_FOUND_NEW;
+	struct qd_state_store *s = allocate(why);
 	if (s == NULL)
 		return -QD_ERR_NOMEM;
-	int rc = open_all(s, options, kept, found, why);
+	int rc = open_all(s, options, stored, found, why);
 	if (rc != 0)
-		qd_kept_close(s);
+		qd_state_close(s);
 	else
 		*out = s;
 	return rc;
 }
 
-int qd_kept_create(const struct qd_kept_options *options, char *why)
+int qd_state_create(const struct qd_state_options *options, char *why)
 {
-	struct qd_state kept = {.head = *options->first, .has_vote = true};
-	struct qd_kept_store *s = allocate(why);
+	struct qd_state stored = {.head = *options->first, .has_vote = true};
+	struct qd_state_store *s = allocate(why);
 	if (s == NULL)
 		return -QD_ERR_NOMEM;
 	int rc = open_store(s, options, why);
-	if (rc == 0 && judge_place(&s->slots) != QD_KEPT_FOUND_NEW) {
-		(void)snprintf(why, QD_KEPT_WHY_MAX,
+	if (rc == 0 && validate_place(&s->slots) != QD_STATE_FOUND_NEW) {
+		(void)snprintf(why, QD_STATE_WHY_MAX,
 			       "%s: this node has a store already, and is or was in a cluster; remove kept.0 "
 			       "and kept.1 if "
 			       "that cluster is no more",
@@ -417,83 +421,83 @@ int qd_kept_create(const struct qd_kept_options *options, char *why)
 		rc = -QD_ERR_REFUSED;
 	}
 	if (rc == 0)
-		rc = qd_bodies_write(&s->bodies, options->first_body, options->first_body_bytes,
-				     kept.head.body, why);
+		rc = qd_configs_write(&s->bodies, options->first_body, options->first_body_bytes,
+				      stored.head.body, why);
 	if (rc == 0)
-		rc = write_both(s, &kept, why);
-	qd_kept_close(s);
+		rc = write_both(s, &stored, why);
+	qd_state_close(s);
 	return rc;
 }
 
-static int peek(const char *state_dir, struct qd_state *kept, uint32_t *node_id, char *why)
+static int peek(const char *state_dir, struct qd_state *stored, uint32_t *node_id, char *why)
 {
 	const struct qd_state_origin nobody = {.node_id = QD_NODE_ID_MIN};
-	struct qd_kept_slots slots;
+	struct qd_state_slots slots;
 	why[0] = '\0';
-	int rc = qd_kept_slots_open(&slots, state_dir, &nobody, false, why);
-	if (rc == 0 && slots.newest == QD_KEPT_SLOTS)
+	int rc = qd_state_slots_open(&slots, state_dir, &nobody, false, why);
+	if (rc == 0 && slots.newest == QD_STATE_SLOTS)
 		rc = -QD_ERR_NOT_FOUND;
-	*kept = slots.last;
+	*stored = slots.last;
 	*node_id = rc == 0 ? slots.file[slots.newest].slot.origin.node_id : 0;
-	qd_kept_slots_close(&slots);
+	qd_state_slots_close(&slots);
 	return rc;
 }
 
-int qd_kept_peek(const char *state_dir, struct qd_conf_header *head, char *why)
+int qd_state_peek(const char *state_dir, struct qd_conf_header *head, char *why)
 {
-	struct qd_state kept;
+	struct qd_state stored;
 	uint32_t node_id = 0;
-	int rc = peek(state_dir, &kept, &node_id, why);
-	*head = kept.head;
+	int rc = peek(state_dir, &stored, &node_id, why);
+	*head = stored.head;
 	return rc;
 }
 
-int qd_kept_peek_used(const char *state_dir, struct qd_conf_header *head, uint32_t *node_id, char *why)
+int qd_state_peek_used(const char *state_dir, struct qd_conf_header *head, uint32_t *node_id, char *why)
 {
-	struct qd_state kept;
-	int rc = peek(state_dir, &kept, node_id, why);
-	*head = kept.head;
-	return rc == 0 && qd_kept_untouched(&kept) ? -QD_ERR_NOT_FOUND : rc;
+	struct qd_state stored;
+	int rc = peek(state_dir, &stored, node_id, why);
+	*head = stored.head;
+	return rc == 0 && qd_state_untouched(&stored) ? -QD_ERR_NOT_FOUND : rc;
 }
 
 /* ------------------------------------------------ the loop's side */
 
-int qd_kept_fd(const struct qd_kept_store *s)
+int qd_state_fd(const struct qd_state_store *s)
 {
 	return s->done;
 }
 
-bool qd_kept_idle(const struct qd_kept_store *s)
+bool qd_state_idle(const struct qd_state_store *s)
 {
 	return atomic_load(&s->state) == JOB_NONE;
 }
 
-static void wake_thread(struct qd_kept_store *s)
+static void wake_thread(struct qd_state_store *s)
 {
 	const uint64_t one = 1;
 	ssize_t n = write(s->wake, &one, sizeof one);
 	qd_assert(n == (ssize_t)sizeof one); /* a small counter: never full */
 }
 
-void qd_kept_write_async(struct qd_kept_store *s, uint64_t turn, const struct qd_state *kept,
-			 const char *body, size_t body_bytes)
+void qd_state_write_async(struct qd_state_store *s, uint64_t turn, const struct qd_state *stored,
+			  const char *body, size_t body_bytes)
 {
-	qd_assert(qd_kept_idle(s));
+	qd_assert(qd_state_idle(s));
 	s->job.turn = turn;
-	s->job.kept = *kept;
+	s->job.kept = *stored;
 	s->job.body = body;
 	s->job.body_bytes = body_bytes;
 	atomic_store(&s->state, JOB_GIVEN);
 	wake_thread(s);
 }
 
-void qd_kept_drain(struct qd_kept_store *s)
+void qd_state_drain(struct qd_state_store *s)
 {
 	uint64_t count = 0;
 	(void)!read(s->done, &count, sizeof count); /* nothing there: the states say what is done */
 }
 
-bool qd_kept_done(struct qd_kept_store *s, uint64_t *turn, bool *ok, char *why)
+bool qd_state_done(struct qd_state_store *s, uint64_t *turn, bool *ok, char *why)
 {
 	if (atomic_load(&s->state) != JOB_DONE)
 		return false;
@@ -505,20 +509,20 @@ bool qd_kept_done(struct qd_kept_store *s, uint64_t *turn, bool *ok, char *why)
 	return true;
 }
 
-bool qd_kept_body_idle(const struct qd_kept_store *s)
+bool qd_state_config_idle(const struct qd_state_store *s)
 {
 	return atomic_load(&s->body_state) == JOB_NONE;
 }
 
-void qd_kept_body_async(struct qd_kept_store *s, const struct qd_body_job *job)
+void qd_state_config_async(struct qd_state_store *s, const struct qd_config_job *job)
 {
-	qd_assert(qd_kept_body_idle(s));
+	qd_assert(qd_state_config_idle(s));
 	s->body_job = *job;
 	atomic_store(&s->body_state, JOB_GIVEN);
 	wake_thread(s);
 }
 
-const struct qd_body_result *qd_kept_body_done(struct qd_kept_store *s)
+const struct qd_config_result *qd_state_config_done(struct qd_state_store *s)
 {
 	if (atomic_load(&s->body_state) != JOB_DONE)
 		return NULL;
@@ -526,7 +530,7 @@ const struct qd_body_result *qd_kept_body_done(struct qd_kept_store *s)
 	return &s->result;
 }
 
-void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_bytes, bool sweeps)
+void qd_state_probe_async(struct qd_state_store *s, const char *text, size_t text_bytes, bool sweeps)
 {
 	qd_assert(atomic_load(&s->probe_state) == JOB_NONE);
 	s->probe.text = text;
@@ -536,7 +540,7 @@ void qd_kept_probe_async(struct qd_kept_store *s, const char *text, size_t text_
 	wake_thread(s);
 }
 
-const struct qd_store_probe *qd_kept_probe_done(struct qd_kept_store *s)
+const struct qd_store_probe *qd_state_probe_done(struct qd_state_store *s)
 {
 	if (atomic_load(&s->probe_state) != JOB_DONE)
 		return NULL;
@@ -545,7 +549,7 @@ const struct qd_store_probe *qd_kept_probe_done(struct qd_kept_store *s)
 }
 
 /* False: it did not end in time. */
-static bool end_thread(struct qd_kept_store *s)
+static bool end_thread(struct qd_state_store *s)
 {
 	struct timespec until = {0};
 	atomic_store(&s->stop, true);
@@ -558,11 +562,11 @@ static bool end_thread(struct qd_kept_store *s)
 	return false;
 }
 
-bool qd_kept_close(struct qd_kept_store *s)
+bool qd_state_close(struct qd_state_store *s)
 {
 	if (s == NULL || (s->running && !end_thread(s)))
 		return s == NULL;
-	qd_kept_slots_close(&s->slots);
+	qd_state_slots_close(&s->slots);
 	if (s->wake >= 0)
 		(void)close(s->wake); /* an eventfd loses nothing */
 	if (s->done >= 0)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "store/bodies.h"
+#include "store/configs.h"
 
 #include "base/crc32c.h"
 #include "conf/cluster_conf.h"
@@ -19,25 +19,25 @@
 
 enum {
 	HEX_BYTES = 2 * QD_DIGEST_BYTES + 1,
-	FILE_MAX = QD_BODIES_DIR_MAX + 96,
+	FILE_MAX = QD_CONFIGS_DIR_MAX + 96,
 	LINE_MAX_BYTES = 160, /* two numbers of 20 digits, one of 20, 64 hexadecimal ones, a checksum */
-	HISTORY_BYTES_MAX = QD_BODIES_HISTORY * LINE_MAX_BYTES,
+	HISTORY_BYTES_MAX = QD_CONFIGS_HISTORY * LINE_MAX_BYTES,
 };
 
-_Static_assert((int)HISTORY_BYTES_MAX <= (int)QD_BODIES_CHUNK_BYTES, "the history fits the chunk");
+_Static_assert((int)HISTORY_BYTES_MAX <= (int)QD_CONFIGS_CHUNK_BYTES, "the history fits the chunk");
 
 /* Ends a message about errno. */
 static int advise(char *why)
 {
 	const size_t len = strlen(why);
 	if (errno == ENOSPC || errno == EDQUOT || errno == EFBIG)
-		(void)snprintf(why + len, QD_BODIES_WHY_MAX - len, "; make room on that file system");
+		(void)snprintf(why + len, QD_CONFIGS_WHY_MAX - len, "; make room on that file system");
 	return -QD_ERR_IO;
 }
 
 static int complain(char *why, const char *what, const char *file)
 {
-	(void)snprintf(why, QD_BODIES_WHY_MAX, "%s: %s: %s", file, what, strerrordesc_np(errno));
+	(void)snprintf(why, QD_CONFIGS_WHY_MAX, "%s: %s: %s", file, what, strerrordesc_np(errno));
 	return advise(why);
 }
 
@@ -46,7 +46,7 @@ static void hex_of(const uint8_t digest[QD_DIGEST_BYTES], char hex[HEX_BYTES])
 	(void)sodium_bin2hex(hex, HEX_BYTES, digest, QD_DIGEST_BYTES);
 }
 
-static void file_name(const struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES], const char *suffix,
+static void file_name(const struct qd_configs *b, const uint8_t digest[QD_DIGEST_BYTES], const char *suffix,
 		      char to[FILE_MAX])
 {
 	char hex[HEX_BYTES];
@@ -54,7 +54,7 @@ static void file_name(const struct qd_bodies *b, const uint8_t digest[QD_DIGEST_
 	(void)snprintf(to, FILE_MAX, "%s/%s.yaml%s", b->dir, hex, suffix);
 }
 
-void qd_body_digest(const char *text, size_t len_bytes, uint8_t digest[QD_DIGEST_BYTES])
+void qd_config_digest(const char *text, size_t len_bytes, uint8_t digest[QD_DIGEST_BYTES])
 {
 	int rc = crypto_generichash(digest, QD_DIGEST_BYTES, (const unsigned char *)text, len_bytes, NULL, 0);
 	qd_assert(rc == 0);
@@ -66,11 +66,11 @@ static int outcome(enum qd_atomic_step step, const char *name, char *why)
 {
 	if (step == QD_ATOMIC_DONE)
 		return 0;
-	qd_atomic_explain(step, name, why, QD_BODIES_WHY_MAX);
+	qd_atomic_explain(step, name, why, QD_CONFIGS_WHY_MAX);
 	return advise(why);
 }
 
-/* The blocks of a NAME.new that is there are written in place: qd_bodies_keep() relies on it. */
+/* The blocks of a NAME.new that is there are written in place: qd_configs_write_reserved() relies on it. */
 static int replace_file(const char *name, const char *data, size_t len_bytes, char *why)
 {
 	const struct qd_atomic_file file = {.data = data, .len_bytes = len_bytes};
@@ -80,7 +80,7 @@ static int replace_file(const char *name, const char *data, size_t len_bytes, ch
 /* ------------------------------------------------ history */
 
 /* "EPOCH VERSION SECONDS DIGEST CRC\n" */
-static size_t entry_write(const struct qd_body_entry *e, char to[LINE_MAX_BYTES])
+static size_t entry_write(const struct qd_config_entry *e, char to[LINE_MAX_BYTES])
 {
 	char hex[HEX_BYTES];
 	hex_of(e->digest, hex);
@@ -92,7 +92,7 @@ static size_t entry_write(const struct qd_body_entry *e, char to[LINE_MAX_BYTES]
 	return len;
 }
 
-static bool entry_read(const char *line, size_t len, struct qd_body_entry *e)
+static bool entry_read(const char *line, size_t len, struct qd_config_entry *e)
 {
 	char text[LINE_MAX_BYTES] = "";
 	char hex[HEX_BYTES] = "";
@@ -101,7 +101,7 @@ static bool entry_read(const char *line, size_t len, struct qd_body_entry *e)
 	if (len >= sizeof text)
 		return false;
 	memcpy(text, line, len);
-	*e = (struct qd_body_entry){0};
+	*e = (struct qd_config_entry){0};
 	/* NOLINTNEXTLINE(cert-err34-c): what was read is written again and must be the same */
 	if (sscanf(text, "%" SCNu64 " %" SCNu64 " %" SCNu64 " %64s", &e->tag.epoch, &e->tag.version,
 		   &e->unix_s, hex) != 4 ||
@@ -125,7 +125,7 @@ static ssize_t read_all(int fd, uint8_t *to, size_t cap_bytes)
 	return (ssize_t)at;
 }
 
-static int read_history(struct qd_bodies *b, char *why)
+static int read_history(struct qd_configs *b, char *why)
 {
 	char name[FILE_MAX];
 	(void)snprintf(name, sizeof name, "%s/history", b->dir);
@@ -139,8 +139,8 @@ static int read_history(struct qd_bodies *b, char *why)
 	for (ssize_t at = 0; rc == 0 && at < len;) {
 		const char *end = memchr(text + at, '\n', (size_t)(len - at));
 		size_t line = end != NULL ? (size_t)(end - (text + at)) + 1 : (size_t)(len - at);
-		struct qd_body_entry e;
-		if (entry_read(text + at, line, &e) && b->count < QD_BODIES_HISTORY)
+		struct qd_config_entry e;
+		if (entry_read(text + at, line, &e) && b->count < QD_CONFIGS_HISTORY)
 			b->history[b->count++] = e;
 		else
 			b->damaged++;
@@ -149,13 +149,13 @@ static int read_history(struct qd_bodies *b, char *why)
 	return rc;
 }
 
-int qd_bodies_open(struct qd_bodies *b, const char *state_dir, char *why)
+int qd_configs_open(struct qd_configs *b, const char *state_dir, char *why)
 {
-	*b = (struct qd_bodies){0};
+	*b = (struct qd_configs){0};
 	int n = snprintf(b->dir, sizeof b->dir, "%s/config", state_dir);
 	qd_assert(n > 0 && (size_t)n < sizeof b->dir);
 	if (sodium_init() < 0) {
-		(void)snprintf(why, QD_BODIES_WHY_MAX, "libsodium does not start");
+		(void)snprintf(why, QD_CONFIGS_WHY_MAX, "libsodium does not start");
 		return -QD_ERR_IO;
 	}
 	if (mkdir(b->dir, 0700) != 0 && errno != EEXIST)
@@ -164,7 +164,7 @@ int qd_bodies_open(struct qd_bodies *b, const char *state_dir, char *why)
 	return rc == 0 ? read_history(b, why) : rc;
 }
 
-static bool named(const struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES])
+static bool named(const struct qd_configs *b, const uint8_t digest[QD_DIGEST_BYTES])
 {
 	bool found = false;
 	for (uint32_t i = 0; i < b->count; i++)
@@ -172,7 +172,7 @@ static bool named(const struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTE
 	return found;
 }
 
-static int write_history(struct qd_bodies *b, char *why)
+static int write_history(struct qd_configs *b, char *why)
 {
 	char name[FILE_MAX];
 	size_t len = 0;
@@ -186,15 +186,15 @@ static int write_history(struct qd_bodies *b, char *why)
 	return replace_file(name, (const char *)b->chunk, len, why);
 }
 
-int qd_bodies_note(struct qd_bodies *b, const struct qd_body_entry *entry, char *why)
+int qd_configs_note(struct qd_configs *b, const struct qd_config_entry *entry, char *why)
 {
-	struct qd_body_entry gone = {0};
-	bool full = b->count == QD_BODIES_HISTORY;
+	struct qd_config_entry gone = {0};
+	bool full = b->count == QD_CONFIGS_HISTORY;
 	if (b->count > 0 && memcmp(b->history[b->count - 1].digest, entry->digest, QD_DIGEST_BYTES) == 0)
 		return 0;
 	if (full) {
 		gone = b->history[0];
-		memmove(&b->history[0], &b->history[1], (QD_BODIES_HISTORY - 1) * sizeof b->history[0]);
+		memmove(&b->history[0], &b->history[1], (QD_CONFIGS_HISTORY - 1) * sizeof b->history[0]);
 		b->count--;
 	}
 	b->history[b->count++] = *entry;
@@ -217,7 +217,7 @@ static bool digest_of_name(const char *name, uint8_t digest[QD_DIGEST_BYTES])
 	       len == QD_DIGEST_BYTES;
 }
 
-void qd_bodies_sweep(struct qd_bodies *b, const uint8_t kept[QD_DIGEST_BYTES])
+void qd_configs_sweep(struct qd_configs *b, const uint8_t stored[QD_DIGEST_BYTES])
 {
 	DIR *dir = opendir(b->dir);
 	if (dir == NULL)
@@ -228,7 +228,8 @@ void qd_bodies_sweep(struct qd_bodies *b, const uint8_t kept[QD_DIGEST_BYTES])
 		uint8_t digest[QD_DIGEST_BYTES];
 		if (!digest_of_name(d->d_name, digest))
 			continue;
-		bool wanted = named(b, digest) || (kept != NULL && memcmp(kept, digest, sizeof digest) == 0);
+		bool wanted =
+			named(b, digest) || (stored != NULL && memcmp(stored, digest, sizeof digest) == 0);
 		if (!wanted || strcmp(strchr(d->d_name, '.'), ".yaml") != 0)
 			(void)unlinkat(dirfd(dir), d->d_name, 0); /* as above */
 	}
@@ -240,7 +241,7 @@ void qd_bodies_sweep(struct qd_bodies *b, const uint8_t kept[QD_DIGEST_BYTES])
 static int damaged(char *why, const char *name)
 {
 	(void)snprintf(
-		why, QD_BODIES_WHY_MAX,
+		why, QD_CONFIGS_WHY_MAX,
 		"%s: is not what its name says: it was changed or damaged; copy it from another node's "
 		"state_dir/config",
 		name);
@@ -248,7 +249,7 @@ static int damaged(char *why, const char *name)
 }
 
 /* Through the chunk, or into to[] where that is not NULL. */
-static int hash_file(struct qd_bodies *b, int fd, char *to, size_t cap_bytes, size_t *len_bytes,
+static int hash_file(struct qd_configs *b, int fd, char *to, size_t cap_bytes, size_t *len_bytes,
 		     uint8_t digest[QD_DIGEST_BYTES])
 {
 	crypto_generichash_state state;
@@ -272,15 +273,15 @@ static int hash_file(struct qd_bodies *b, int fd, char *to, size_t cap_bytes, si
 	return crypto_generichash_final(&state, digest, QD_DIGEST_BYTES);
 }
 
-int qd_bodies_read(struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES], char *to, size_t cap_bytes,
-		   size_t *len_bytes, char *why)
+int qd_configs_read(struct qd_configs *b, const uint8_t digest[QD_DIGEST_BYTES], char *to, size_t cap_bytes,
+		    size_t *len_bytes, char *why)
 {
 	char name[FILE_MAX];
 	uint8_t found[QD_DIGEST_BYTES];
 	file_name(b, digest, "", name);
 	int fd = open(name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
 	if (fd < 0 && errno == ENOENT) {
-		(void)snprintf(why, QD_BODIES_WHY_MAX,
+		(void)snprintf(why, QD_CONFIGS_WHY_MAX,
 			       "%s: is not there; copy it from another node's state_dir/config", name);
 		return -QD_ERR_NOT_FOUND;
 	}
@@ -295,24 +296,24 @@ int qd_bodies_read(struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES], c
 	return rc;
 }
 
-int qd_bodies_check(struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES], char *why)
+int qd_configs_check(struct qd_configs *b, const uint8_t digest[QD_DIGEST_BYTES], char *why)
 {
 	size_t len = 0;
-	return qd_bodies_read(b, digest, NULL, 0, &len, why);
+	return qd_configs_read(b, digest, NULL, 0, &len, why);
 }
 
-int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uint8_t digest[QD_DIGEST_BYTES],
-		    char *why)
+int qd_configs_write(struct qd_configs *b, const char *text, size_t len_bytes,
+		     uint8_t digest[QD_DIGEST_BYTES], char *why)
 {
 	char name[FILE_MAX];
 	if (len_bytes == 0 || len_bytes > QD_CLUSTER_CONF_BYTES_MAX) {
-		(void)snprintf(why, QD_BODIES_WHY_MAX,
+		(void)snprintf(why, QD_CONFIGS_WHY_MAX,
 			       "a configuration of %zu bytes: expected 1 to %d; shorten comments", len_bytes,
 			       (int)QD_CLUSTER_CONF_BYTES_MAX);
 		return -QD_ERR_INVALID;
 	}
-	qd_body_digest(text, len_bytes, digest);
-	if (qd_bodies_check(b, digest, why) == 0)
+	qd_config_digest(text, len_bytes, digest);
+	if (qd_configs_check(b, digest, why) == 0)
 		return 0;
 	file_name(b, digest, "", name);
 	b->has_new = true;
@@ -320,18 +321,19 @@ int qd_bodies_write(struct qd_bodies *b, const char *text, size_t len_bytes, uin
 	return replace_file(name, text, len_bytes, why);
 }
 
-int qd_bodies_keep(struct qd_bodies *b, const char *state_dir, const char *text, size_t len_bytes, char *why)
+int qd_configs_write_reserved(struct qd_configs *b, const char *state_dir, const char *text, size_t len_bytes,
+			      char *why)
 {
 	char temporary[FILE_MAX];
 	uint8_t digest[QD_DIGEST_BYTES];
-	const int rc = qd_bodies_write(b, text, len_bytes, digest, why);
-	if (rc != -QD_ERR_IO || qd_bodies_size(b, digest) != 0) /* with a name, it did not lack room */
+	const int rc = qd_configs_write(b, text, len_bytes, digest, why);
+	if (rc != -QD_ERR_IO || qd_configs_size(b, digest) != 0) /* with a name, it did not lack room */
 		return rc;
 	file_name(b, digest, ".new", temporary);
-	return qd_reserve_take(state_dir, temporary) ? qd_bodies_write(b, text, len_bytes, digest, why) : rc;
+	return qd_reserve_take(state_dir, temporary) ? qd_configs_write(b, text, len_bytes, digest, why) : rc;
 }
 
-size_t qd_bodies_size(const struct qd_bodies *b, const uint8_t digest[QD_DIGEST_BYTES])
+size_t qd_configs_size(const struct qd_configs *b, const uint8_t digest[QD_DIGEST_BYTES])
 {
 	char name[FILE_MAX];
 	struct stat st;
