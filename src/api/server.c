@@ -188,7 +188,7 @@ static void on_answered(void *context, const struct qd_control_answer *answer,
 			const struct qd_control_text *text)
 {
 	struct qd_http *h = context;
-	if (answer->tell == QD_TELL_GROUPS && !take_groups(h, answer->u.groups_bytes, text))
+	if (answer->kind == QD_ANSWER_GROUPS && !take_groups(h, answer->u.groups_bytes, text))
 		qd_reads_miss_groups(h->first);
 	qd_reads_answer(&h->reads, h->first, answer, text, &h->seen);
 	pump(h);

@@ -210,17 +210,17 @@ struct qd_control_snapshot {
 };
 
 /* From quorumd. */
-enum qd_control_tell {
-	QD_TELL_NONE = 0,
-	QD_TELL_SNAPSHOT,
-	QD_TELL_LINES,
-	QD_TELL_REPLY,	 /* to what an operator asked for; DONE, or not and why */
-	QD_TELL_REFUSED, /* the request was not understood */
-	QD_TELL_CONFIG,	 /* with the text as a sealed memfd */
-	QD_TELL_HISTORY, /* with the audit log as a sealed memfd */
-	QD_TELL_GROUPS,	 /* with a struct qd_control_groups as a sealed memfd, where there are any */
-	QD_TELL_OUTPUT, /* with lines "NODE-ID UNIX-MS RESOURCE TEXT" as a sealed memfd, where there are any */
-	QD_TELL_COUNT,
+enum qd_control_answer_kind {
+	QD_ANSWER_NONE = 0,
+	QD_ANSWER_SNAPSHOT,
+	QD_ANSWER_LINES,
+	QD_ANSWER_REPLY,   /* to what an operator asked for; DONE, or not and why */
+	QD_ANSWER_REFUSED, /* the request was not understood */
+	QD_ANSWER_CONFIG,  /* with the text as a sealed memfd */
+	QD_ANSWER_HISTORY, /* with the audit log as a sealed memfd */
+	QD_ANSWER_GROUPS,  /* with a struct qd_control_groups as a sealed memfd, where there are any */
+	QD_ANSWER_OUTPUT, /* with lines "NODE-ID UNIX-MS RESOURCE TEXT" as a sealed memfd, where there are any */
+	QD_ANSWER_COUNT,
 };
 
 /* A body: the text is beside it. */
@@ -237,7 +237,7 @@ struct qd_control_history {
 };
 
 struct qd_control_answer {
-	enum qd_control_tell tell;
+	enum qd_control_answer_kind kind;
 	uint64_t id;
 	union {
 		struct qd_control_snapshot snapshot;
@@ -292,7 +292,7 @@ struct qd_control_calls {
 	/* No order, and answered at once: what qd_shell_groups_show() writes. A qd_control_write_fn. */
 	size_t (*groups)(void *context, void *to, size_t cap_bytes);
 	/* Somebody asks for them. True: the answer waits for qd_control_server_groups(). NULL: it never does. */
-	bool (*look)(void *context);
+	bool (*refresh)(void *context);
 	/* An order of a client has begun, or has its outcome; one that is refused at once is told once. *e is borrowed during
 	 * the call, which gives it its serial and its node the first time. NULL: nobody is told. */
 	void (*record)(void *context, struct qd_audit_entry *e);
@@ -342,7 +342,7 @@ __attribute__((format(printf, 3, 4))) void
 qd_control_server_refuse(struct qd_control_server *s, enum qd_reply reply, const char *format, ...);
 void qd_control_server_config(struct qd_control_server *s, const struct qd_control_config *config,
 			      const char *text, size_t len_bytes);
-/* The same to output: `text` as QD_TELL_OUTPUT has it. */
+/* The same to output: `text` as QD_ANSWER_OUTPUT has it. */
 void qd_control_server_output(struct qd_control_server *s, const char *text, size_t len_bytes);
 void qd_control_server_history(struct qd_control_server *s, const struct qd_config_entry *list,
 			       uint32_t count);

@@ -10,7 +10,7 @@ _Static_assert(sizeof(struct qd_control_groups) + QD_GROUPS_MAX * sizeof(struct 
 			       sizeof(struct qd_table) + QD_GROUPS_MAX * sizeof(struct qd_table_group) +
 			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_table_resource) + QD_TABLE_TEXT_MAX +
 			       QD_FAILURES_MAX * sizeof(struct qd_failure) +
-			       QD_ARRIVALS_MAX * sizeof(struct qd_arrival) +
+			       QD_START_RECORDS_MAX * sizeof(struct qd_start_record) +
 			       QD_NODES_MAX * sizeof(struct qd_standbys) +
 			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_check_times) + 24 <=
 		       QD_CONTROL_GROUPS_BYTES,
@@ -44,18 +44,18 @@ static bool standbys_are_good(const struct qd_control_groups *g, size_t after, s
 static bool history_is_good(const struct qd_control_groups *g, size_t len_bytes)
 {
 	if (g->failure_count > QD_FAILURES_MAX || g->failures_at % 8 != 0 || g->failures_at < g->table_at ||
-	    g->failures_at > len_bytes || g->arrival_count > QD_ARRIVALS_MAX ||
+	    g->failures_at > len_bytes || g->start_record_count > QD_START_RECORDS_MAX ||
 	    g->check_count > QD_TABLE_RESOURCES_MAX)
 		return false;
 	const size_t end = g->failures_at + g->failure_count * sizeof(struct qd_failure) +
-			   g->arrival_count * sizeof(struct qd_arrival) +
+			   g->start_record_count * sizeof(struct qd_start_record) +
 			   g->check_count * sizeof(struct qd_check_times);
 	if (g->standby_count == 0 ? len_bytes != end : !standbys_are_good(g, end, len_bytes))
 		return false;
-	for (uint32_t i = 0; i < g->arrival_count; i++) {
-		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
+	for (uint32_t i = 0; i < g->start_record_count; i++) {
+		const struct qd_start_record *a = &qd_control_groups_start_records(g)[i];
 		if (a->node > QD_NODE_ID_MAX || a->from > QD_NODE_ID_MAX || a->count > QD_RESOURCES_MAX ||
-		    (uint32_t)a->cause >= QD_ARRIVAL_CAUSE_COUNT ||
+		    (uint32_t)a->cause >= QD_START_CAUSE_COUNT ||
 		    (uint32_t)a->reason.move_reason.kind >= QD_MOVE_REASON_COUNT ||
 		    memchr(a->reason.text, 0, sizeof(a->reason.text)) == NULL)
 			return false;

@@ -35,7 +35,7 @@ struct qd_control_group {
 	uint32_t suspended;		     /* 1: on this node, until it has quorum again */
 };
 
-/* Then `table` and `failures`, each at the next multiple of 8, and right behind them the arrivals and the times of checks. The
+/* Then `table` and `failures`, each at the next multiple of 8, and right behind them the start records and the times of checks. The
  * standbys are the end, at a multiple of 8. */
 struct qd_control_groups {
 	uint32_t node_id;
@@ -44,7 +44,7 @@ struct qd_control_groups {
 	uint32_t table_at;    /* offset of the struct qd_table */
 	uint32_t failures_at; /* of the struct qd_failure of all nodes */
 	uint32_t failure_count;
-	uint32_t arrival_count;
+	uint32_t start_record_count;
 	uint32_t check_count; /* by qd_checks_first() of the table */
 	uint32_t standbys_at;
 	uint32_t standby_count; /* nodes that have said which groups they could start */
@@ -67,15 +67,16 @@ static inline const struct qd_failure *qd_control_groups_failures(const struct q
 	return (const struct qd_failure *)(const void *)((const char *)g + g->failures_at);
 }
 
-static inline const struct qd_arrival *qd_control_groups_arrivals(const struct qd_control_groups *g)
+static inline const struct qd_start_record *qd_control_groups_start_records(const struct qd_control_groups *g)
 {
-	return (const struct qd_arrival *)(const void *)(qd_control_groups_failures(g) + g->failure_count);
+	return (const struct qd_start_record *)(const void *)(qd_control_groups_failures(g) +
+							      g->failure_count);
 }
 
 static inline const struct qd_check_times *qd_control_groups_checks(const struct qd_control_groups *g)
 {
-	return (const struct qd_check_times *)(const void *)(qd_control_groups_arrivals(g) +
-							     g->arrival_count);
+	return (const struct qd_check_times *)(const void *)(qd_control_groups_start_records(g) +
+							     g->start_record_count);
 }
 
 static inline const struct qd_standbys *qd_control_groups_standbys(const struct qd_control_groups *g)

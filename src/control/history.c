@@ -6,13 +6,14 @@
 #include <string.h>
 
 enum { REPORT_VERSION = 3, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
-/* Another form of an arrival is another format of the file, too. */
+/* Another form of a start record is another format of the file, too. */
 enum { STARTS_FORMAT = 1, CRC_BYTES = 4 };
 
 static const uint64_t STARTS_MAGIC = UINT64_C(0x7374726174736471); /* "qdstarts" */
 
-_Static_assert(26 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX + QD_GROUPS_MAX * QD_DEPARTURE_BYTES_MAX +
-			       QD_HISTORY_REASON_MAX + QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
+_Static_assert(26 + QD_START_RECORDS_MAX * QD_START_RECORD_BYTES_MAX +
+			       QD_GROUPS_MAX * QD_DEPARTURE_BYTES_MAX + QD_HISTORY_REASON_MAX +
+			       QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
 			       QD_GROUPS_MAX * (26 + QD_RESOURCES_MAX + QD_HISTORY_REASON_MAX) <=
 		       QD_REPORT_BYTES_MAX,
 	       "a report has room for all that is kept");
@@ -73,9 +74,9 @@ static bool says_more(const struct qd_reason *fresh, const struct qd_reason *kno
 }
 
 /* True: its reason is that one now. */
-static bool explain(struct qd_arrival *a, const struct qd_departure *d)
+static bool explain(struct qd_start_record *a, const struct qd_departure *d)
 {
-	const bool follows = a->cause == QD_ARRIVAL_STOPPED && a->group == d->group && a->from == d->node &&
+	const bool follows = a->cause == QD_START_STOPPED && a->group == d->group && a->from == d->node &&
 			     a->from_token <= d->token && d->token < a->token;
 	const bool astray = d->reason.move_reason.kind == QD_MOVE_REASON_FAILBACK &&
 			    d->reason.move_reason.other != a->node;
@@ -104,24 +105,24 @@ void qd_history_departed(struct qd_history *h, const struct qd_departure *d)
 	if (known->group != d->group || known->token < d->token ||
 	    (known->token == d->token && says_more(&d->reason, &known->reason)))
 		*known = *d;
-	for (uint32_t i = 0; i < h->arrival_count; i++)
-		h->arrival_changes += explain(&h->arrivals[i], d);
+	for (uint32_t i = 0; i < h->start_record_count; i++)
+		h->start_record_changes += explain(&h->start_records[i], d);
 }
 
 void qd_history_asked(struct qd_history *h)
 {
-	for (uint32_t i = 0; h->to_ask == 0 && i < h->arrival_count; i++)
-		h->arrivals[i].asks = 0;
+	for (uint32_t i = 0; h->to_ask == 0 && i < h->start_record_count; i++)
+		h->start_records[i].asks = 0;
 }
 
-void qd_history_arrived(struct qd_history *h, const struct qd_arrival *arrival)
+void qd_history_arrived(struct qd_history *h, const struct qd_start_record *start_record)
 {
-	struct qd_arrival fresh = *arrival;
-	const struct qd_arrival *a = &fresh;
-	uint32_t at = h->arrival_count;
-	h->arrival_changes += a->token != 0;
-	for (; at > 0 && h->arrivals[at - 1].unix_ms >= a->unix_ms; at--) {
-		struct qd_arrival *known = &h->arrivals[at - 1];
+	struct qd_start_record fresh = *start_record;
+	const struct qd_start_record *a = &fresh;
+	uint32_t at = h->start_record_count;
+	h->start_record_changes += a->token != 0;
+	for (; at > 0 && h->start_records[at - 1].unix_ms >= a->unix_ms; at--) {
+		struct qd_start_record *known = &h->start_records[at - 1];
 		if (known->unix_ms == a->unix_ms && known->group == a->group && known->node == a->node) {
 			/* Who measures it has not heard what was learnt since. */
 			fresh.reason = a->token != 0 ? known->reason : a->reason;
@@ -131,21 +132,22 @@ void qd_history_arrived(struct qd_history *h, const struct qd_arrival *arrival)
 		}
 	}
 	(void)explain(&fresh, departure_of(h, a->group)); /* it is counted as a change */
-	if (h->arrival_count < QD_ARRIVALS_MAX) {
-		memmove(&h->arrivals[at + 1], &h->arrivals[at], (h->arrival_count++ - at) * sizeof(*a));
-		h->arrivals[at] = *a;
+	if (h->start_record_count < QD_START_RECORDS_MAX) {
+		memmove(&h->start_records[at + 1], &h->start_records[at],
+			(h->start_record_count++ - at) * sizeof(*a));
+		h->start_records[at] = *a;
 	} else if (at > 0) {
-		memmove(&h->arrivals[0], &h->arrivals[1], (at - 1) * sizeof(*a));
-		h->arrivals[at - 1] = *a;
+		memmove(&h->start_records[0], &h->start_records[1], (at - 1) * sizeof(*a));
+		h->start_records[at - 1] = *a;
 	}
 }
 
 /* Several nodes may have said something of a group while it moved. */
-void qd_history_there(struct qd_history *h, const struct qd_group_there *g)
+void qd_history_remote(struct qd_history *h, const struct qd_group_remote *g)
 {
-	struct qd_group_there *to = NULL;
+	struct qd_group_remote *to = NULL;
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
-		struct qd_group_there *at = &h->groups[i];
+		struct qd_group_remote *at = &h->groups[i];
 		if (at->id == g->id || (to == NULL && at->id == 0))
 			to = at;
 		if (at->id == g->id)
@@ -155,7 +157,7 @@ void qd_history_there(struct qd_history *h, const struct qd_group_there *g)
 		*to = *g;
 }
 
-const struct qd_group_there *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node)
+const struct qd_group_remote *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node)
 {
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++)
 		if (h->groups[i].id == group && h->groups[i].node == node)
@@ -165,7 +167,7 @@ const struct qd_group_there *qd_history_find(const struct qd_history *h, uint32_
 
 /* ------------------------------------------------ reports */
 
-static void walk_group(struct qd_fields *f, struct qd_group_there *g)
+static void walk_group(struct qd_fields *f, struct qd_group_remote *g)
 {
 	qd_field_u32(f, &g->id);
 	g->is = (enum qd_group_is)qd_field_below(f, (uint32_t)g->is, QD_GROUP_IS_COUNT);
@@ -223,25 +225,25 @@ static void read_checks(struct qd_fields *f, struct qd_history *to, uint32_t nod
 	}
 }
 
-static void write_arrivals(struct qd_fields *f, const struct qd_history *h, uint32_t node)
+static void write_start_records(struct qd_fields *f, const struct qd_history *h, uint32_t node)
 {
 	uint32_t own = 0;
-	for (uint32_t i = 0; i < h->arrival_count; i++)
-		own += h->arrivals[i].node == node;
-	(void)qd_field_below(f, own, QD_ARRIVALS_MAX + 1); /* as it was given */
-	for (uint32_t i = 0; i < h->arrival_count; i++) {
-		struct qd_arrival one = h->arrivals[i];
+	for (uint32_t i = 0; i < h->start_record_count; i++)
+		own += h->start_records[i].node == node;
+	(void)qd_field_below(f, own, QD_START_RECORDS_MAX + 1); /* as it was given */
+	for (uint32_t i = 0; i < h->start_record_count; i++) {
+		struct qd_start_record one = h->start_records[i];
 		if (one.node == node)
-			qd_field_arrival(f, &one);
+			qd_field_start_record(f, &one);
 	}
 }
 
-static void read_arrivals(struct qd_fields *f, struct qd_history *to, uint32_t node)
+static void read_start_records(struct qd_fields *f, struct qd_history *to, uint32_t node)
 {
-	const uint32_t count = qd_field_below(f, 0, QD_ARRIVALS_MAX + 1);
+	const uint32_t count = qd_field_below(f, 0, QD_START_RECORDS_MAX + 1);
 	for (uint32_t i = 0; i < count && !f->invalid && !f->r.failed; i++) {
-		struct qd_arrival one = {.node = node};
-		qd_field_arrival(f, &one);
+		struct qd_start_record one = {.node = node};
+		qd_field_start_record(f, &one);
 		if (to != NULL)
 			qd_history_arrived(to, &one);
 	}
@@ -271,7 +273,7 @@ static void read_departures(struct qd_fields *f, struct qd_history *to)
 	}
 }
 
-size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
+size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_remote *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes)
 {
 	struct qd_fields f = qd_fields_writing(to, cap_bytes);
@@ -286,13 +288,13 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 	}
 	(void)walk_head(&f, count, QD_GROUPS_MAX); /* as above */
 	for (uint32_t i = 0; i < count; i++) {
-		struct qd_group_there one = groups[i];
+		struct qd_group_remote one = groups[i];
 		walk_group(&f, &one);
 	}
 	char trouble[QD_HISTORY_REASON_MAX];
 	memcpy(trouble, h->trouble[node], sizeof trouble);
 	qd_field_text(&f, trouble, sizeof trouble);
-	write_arrivals(&f, h, node);
+	write_start_records(&f, h, node);
 	write_departures(&f, h);
 	write_checks(&f, h, node);
 	return qd_fields_written(&f);
@@ -312,15 +314,15 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 	}
 	const uint32_t groups = walk_head(&f, 0, QD_GROUPS_MAX);
 	for (uint32_t i = 0; i < groups && !f.invalid && !f.r.failed; i++) {
-		struct qd_group_there one = {0};
+		struct qd_group_remote one = {0};
 		walk_group(&f, &one);
 		one.node = node;
 		if (to != NULL)
-			qd_history_there(to, &one);
+			qd_history_remote(to, &one);
 	}
 	char nowhere[QD_HISTORY_REASON_MAX] = "";
 	qd_field_text(&f, to != NULL ? to->trouble[node] : nowhere, sizeof nowhere);
-	read_arrivals(&f, to, node);
+	read_start_records(&f, to, node);
 	read_departures(&f, to);
 	if (f.r.at < len_bytes)
 		read_checks(&f, to, node);
@@ -336,7 +338,7 @@ bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, si
 			remove_failure(h, i);
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++)
 		if (h->groups[i].node == node)
-			h->groups[i] = (struct qd_group_there){0};
+			h->groups[i] = (struct qd_group_remote){0};
 	for (uint32_t i = 0; i < QD_TABLE_RESOURCES_MAX; i++)
 		if (h->checks[i].node == node)
 			h->checks[i] = (struct qd_check_times){0};
@@ -356,7 +358,7 @@ size_t qd_starts_write(const struct qd_history *h, uint32_t node, uint8_t to[QD_
 {
 	struct qd_fields f = qd_fields_writing(to, QD_STARTS_BYTES_MAX);
 	walk_starts_head(&f, node);
-	write_arrivals(&f, h, node);
+	write_start_records(&f, h, node);
 	qd_write_le(&f.w, CRC_BYTES, qd_crc32c(0, to, f.w.at));
 	return qd_fields_written(&f);
 }
@@ -365,7 +367,7 @@ static bool read_starts(struct qd_history *to, uint32_t node, const uint8_t *dat
 {
 	struct qd_fields f = qd_fields_reading(data, len_bytes);
 	walk_starts_head(&f, node);
-	read_arrivals(&f, to, node);
+	read_start_records(&f, to, node);
 	const uint32_t crc = qd_crc32c(0, data, f.r.at);
 	return qd_read_le(&f.r, CRC_BYTES) == crc && qd_fields_read_all(&f);
 }

@@ -5,21 +5,21 @@
 #ifndef QD_CONTROL_HISTORY_H
 #define QD_CONTROL_HISTORY_H
 
-#include "control/arrival.h"
+#include "control/start_record.h"
 #include "control/checks.h"
 #include "control/failure.h"
 #include "group/groups.h"
 
 enum {
-	QD_FAILURES_MAX = 512, /* of all nodes together: the oldest one makes room */
-	QD_ARRIVALS_MAX = 256, /* likewise */
+	QD_FAILURES_MAX = 512,	    /* of all nodes together: the oldest one makes room */
+	QD_START_RECORDS_MAX = 256, /* likewise */
 	QD_HISTORY_REASON_MAX = 256,
 	QD_REPORT_BYTES_MAX = 1 << 19,
-	QD_STARTS_BYTES_MAX = 22 + QD_ARRIVALS_MAX * QD_ARRIVAL_BYTES_MAX,
+	QD_STARTS_BYTES_MAX = 22 + QD_START_RECORDS_MAX * QD_START_RECORD_BYTES_MAX,
 };
 
 /* A group on the node where it is not down, as that node said it. */
-struct qd_group_there {
+struct qd_group_remote {
 	uint32_t id;   /* 0: free */
 	uint32_t node; /* of who said it */
 	enum qd_group_is is;
@@ -34,13 +34,13 @@ struct qd_group_there {
 struct qd_history {
 	uint32_t failure_count;
 	struct qd_failure failures[QD_FAILURES_MAX];
-	struct qd_group_there groups[QD_GROUPS_MAX];
-	uint32_t arrival_count;
-	struct qd_arrival arrivals[QD_ARRIVALS_MAX]; /* oldest first */
-	uint64_t arrival_changes;		     /* of those that this quorumd measures */
+	struct qd_group_remote groups[QD_GROUPS_MAX];
+	uint32_t start_record_count;
+	struct qd_start_record start_records[QD_START_RECORDS_MAX]; /* oldest first */
+	uint64_t start_record_changes;				    /* of those that this quorumd measures */
 	/* The last one of each group that this node has heard of. */
 	struct qd_departure departures[QD_GROUPS_MAX];
-	uint64_t to_ask; /* nodes that may know the reason of an arrival here, and were not asked yet */
+	uint64_t to_ask; /* nodes that may know the reason of a start record here, and were not asked yet */
 	char trouble[QD_NODES_MAX + 1]
 		    [QD_HISTORY_REASON_MAX]; /* by node: what only a person can end there; "": nothing */
 	uint64_t config;		     /* of the table */
@@ -55,24 +55,24 @@ void qd_history_note(struct qd_history *h, const struct qd_failure *f);
 /* Of one resource on every node; 0: of the whole group. */
 void qd_history_forget(struct qd_history *h, uint32_t group, uint32_t resource);
 /* A new one, or more of one that is known. They outlive the quorumd that has told them. */
-void qd_history_arrived(struct qd_history *h, const struct qd_arrival *a);
-/* It is passed on in reports, and is the reason of the arrival here that follows it, now or later. */
+void qd_history_arrived(struct qd_history *h, const struct qd_start_record *a);
+/* It is passed on in reports, and is the reason of the start record here that follows it, now or later. */
 void qd_history_departed(struct qd_history *h, const struct qd_departure *d);
 /* A round of questions has ended. */
 void qd_history_asked(struct qd_history *h);
 /* The same of a group on another node. */
-void qd_history_there(struct qd_history *h, const struct qd_group_there *g);
+void qd_history_remote(struct qd_history *h, const struct qd_group_remote *g);
 /* NULL: that node has said nothing of it. */
-const struct qd_group_there *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node);
+const struct qd_group_remote *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node);
 
-/* A report of `node`: its failures, arrivals, times of checks and trouble out of `h`, all departures, and those of `groups` that are not down. The length; 0: cap_bytes is too
+/* A report of `node`: its failures, start records, times of checks and trouble out of `h`, all departures, and those of `groups` that are not down. The length; 0: cap_bytes is too
  * small, QD_REPORT_BYTES_MAX never is. */
-size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_there *groups,
+size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_remote *groups,
 		       uint32_t count, uint8_t *to, size_t cap_bytes);
 /* What another node reports, in place of all that it said before. False: it is none, and nothing changes. */
 bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes);
 
-/* The arrivals of `node` as state_dir/starts has them (docs/internals/formats/state-store.md), in the form of a
+/* The start records of `node` as state_dir/starts has them (docs/internals/formats/state-store.md), in the form of a
  * report's. The length. */
 size_t qd_starts_write(const struct qd_history *h, uint32_t node, uint8_t to[QD_STARTS_BYTES_MAX]);
 /* False: damaged, or of another format or node, and nothing changes. */

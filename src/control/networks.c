@@ -63,7 +63,7 @@ struct qd_mono qd_control_networks_deadline(const struct qd_control_networks *n)
 	return qd_interfaces_deadline(n->watch);
 }
 
-void qd_control_networks_think(struct qd_control_networks *n, struct qd_mono now)
+void qd_control_networks_tick(struct qd_control_networks *n, struct qd_mono now)
 {
 	qd_interfaces_tick(n->watch, now);
 }

@@ -19,7 +19,7 @@ int qd_control_networks_open(struct qd_loop *loop, const struct qd_conf *conf,
 void qd_control_networks_close(struct qd_control_networks *n); /* takes NULL */
 
 struct qd_mono qd_control_networks_deadline(const struct qd_control_networks *n);
-void qd_control_networks_think(struct qd_control_networks *n, struct qd_mono now);
+void qd_control_networks_tick(struct qd_control_networks *n, struct qd_mono now);
 
 /* As net/networks.h has it: for qd_networks_find(), qd_networks_same_subnet(). Borrowed; empty until the first reading. */
 const struct qd_networks *qd_control_networks_list(const struct qd_control_networks *n);

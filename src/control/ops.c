@@ -19,7 +19,7 @@ static const char ONLY_ROOT[] = "only root may change the configuration, steer g
 static void send_reply(struct qd_control_server *s, struct qd_control_client *c, uint64_t id,
 		       const struct qd_control_reply *reply)
 {
-	s->answer.tell = QD_TELL_REPLY;
+	s->answer.kind = QD_ANSWER_REPLY;
 	s->answer.id = id;
 	s->answer.u.reply = *reply;
 	qd_control_send(s, c, -1);
@@ -256,7 +256,7 @@ void qd_control_server_config(struct qd_control_server *s, const struct qd_contr
 		return;
 	}
 	struct qd_control_client *c = close_operation(s, &id);
-	s->answer.tell = QD_TELL_CONFIG;
+	s->answer.kind = QD_ANSWER_CONFIG;
 	s->answer.id = id;
 	s->answer.u.config = *config;
 	if (c != NULL)
@@ -275,7 +275,7 @@ void qd_control_server_output(struct qd_control_server *s, const char *text, siz
 		return;
 	}
 	struct qd_control_client *c = close_operation(s, &id);
-	s->answer.tell = QD_TELL_OUTPUT;
+	s->answer.kind = QD_ANSWER_OUTPUT;
 	s->answer.id = id;
 	if (c != NULL)
 		qd_control_send(s, c, fd);
@@ -291,7 +291,7 @@ void qd_control_server_history(struct qd_control_server *s, const struct qd_conf
 	if (s->operation.ask != QD_ASK_HISTORY)
 		return;
 	struct qd_control_client *c = close_operation(s, &id);
-	s->answer.tell = QD_TELL_HISTORY;
+	s->answer.kind = QD_ANSWER_HISTORY;
 	s->answer.id = id;
 	s->answer.u.history.count = count;
 	memcpy(s->answer.u.history.list, list, count * sizeof(*list));

@@ -118,8 +118,8 @@ struct qd_order {
 _Static_assert(sizeof(struct qd_order) + 32 <= QD_RUNNER_PACKET_MAX, "the longest order fits a packet");
 
 /* runner -> quorumd */
-enum qd_runner_tell {
-	QD_RUNNER_TELL_NONE = 0,
+enum qd_runner_notify {
+	QD_RUNNER_NOTIFY_NONE = 0,
 	QD_RUNNER_READY,  /* once from each runner, when it has its configuration */
 	QD_RUNNER_REPORT, /* `report`, `turn` (0: it stopped by itself), `text` */
 	QD_RUNNER_NOTE,	  /* `level`, `text`: a line for the log */
@@ -128,7 +128,7 @@ enum qd_runner_tell {
 	QD_RUNNER_CHECKS,  /* `checks`: of a resource, after each one that is timed, and once after a table */
 	QD_RUNNER_STANDBY, /* `standby`: of a group, after every change of it, and once when it is new */
 	QD_RUNNER_WATCHDOG, /* `watchdog`: it feeds the device of the runner before it, which comes with the packet */
-	QD_RUNNER_TELL_COUNT,
+	QD_RUNNER_NOTIFY_COUNT,
 };
 
 /* A group as it is now, not what has become of it since: what was overtaken is not sent. One that is in the table no
@@ -156,16 +156,16 @@ struct qd_runner_checks {
 };
 
 struct qd_runner_message {
-	enum qd_runner_tell tell;
+	enum qd_runner_notify kind;
 	enum qd_group_report report;
 	uint64_t turn; /* QD_RUNNER_GROUP: of the newest order that the group has obeyed; 0: none */
 	enum qd_trace_level level;
 	char text[QD_RUNNER_TEXT_MAX];
-	struct qd_runner_group group;	/* QD_RUNNER_GROUP */
-	struct qd_failure failure;	/* QD_RUNNER_FAILURE; its node is this one */
-	struct qd_runner_checks checks; /* QD_RUNNER_CHECKS; as above */
-	struct qd_standby_told standby; /* QD_RUNNER_STANDBY */
-	struct qd_span watchdog;	/* QD_RUNNER_WATCHDOG: its timeout */
+	struct qd_runner_group group;	  /* QD_RUNNER_GROUP */
+	struct qd_failure failure;	  /* QD_RUNNER_FAILURE; its node is this one */
+	struct qd_runner_checks checks;	  /* QD_RUNNER_CHECKS; as above */
+	struct qd_standby_report standby; /* QD_RUNNER_STANDBY */
+	struct qd_span watchdog;	  /* QD_RUNNER_WATCHDOG: its timeout */
 };
 
 static inline void qd_runner_config_fields(struct qd_fields *f, struct qd_runner_config *c)
@@ -251,23 +251,23 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 static inline void qd_runner_message_fields(struct qd_fields *f, struct qd_runner_message *m)
 {
 	f->invalid = f->invalid || qd_field_number(f, QD_RUNNER_VERSION, 2) != QD_RUNNER_VERSION;
-	m->tell = (enum qd_runner_tell)qd_field_below(f, (uint32_t)m->tell, QD_RUNNER_TELL_COUNT);
+	m->kind = (enum qd_runner_notify)qd_field_below(f, (uint32_t)m->kind, QD_RUNNER_NOTIFY_COUNT);
 	m->report = (enum qd_group_report)qd_field_below(f, (uint32_t)m->report, QD_REPORT_COUNT);
 	qd_field_u64(f, &m->turn);
 	m->level = (enum qd_trace_level)qd_field_below(f, (uint32_t)m->level, QD_LEVEL_COUNT);
 	qd_field_text(f, m->text, sizeof(m->text));
-	if (m->tell == QD_RUNNER_GROUP)
+	if (m->kind == QD_RUNNER_GROUP)
 		qd_runner_group_fields(f, &m->group);
-	if (m->tell == QD_RUNNER_WATCHDOG)
+	if (m->kind == QD_RUNNER_WATCHDOG)
 		qd_field_span(f, &m->watchdog);
-	if (m->tell == QD_RUNNER_FAILURE)
+	if (m->kind == QD_RUNNER_FAILURE)
 		qd_field_failure(f, &m->failure);
-	if (m->tell == QD_RUNNER_CHECKS) {
+	if (m->kind == QD_RUNNER_CHECKS) {
 		qd_field_u32(f, &m->checks.group);
 		qd_field_u32(f, &m->checks.resource);
 		qd_field_check_times(f, &m->checks.times);
 	}
-	if (m->tell == QD_RUNNER_STANDBY) {
+	if (m->kind == QD_RUNNER_STANDBY) {
 		qd_field_standby(f, &m->standby.is);
 		qd_field_text(f, m->standby.text, sizeof(m->standby.text));
 	}
@@ -306,7 +306,7 @@ static inline bool qd_runner_message_decode(const uint8_t *data, size_t len_byte
 	struct qd_fields f = qd_fields_reading(data, len_bytes);
 	*out = (struct qd_runner_message){0};
 	qd_runner_message_fields(&f, out);
-	return qd_fields_read_all(&f) && out->tell != QD_RUNNER_TELL_NONE;
+	return qd_fields_read_all(&f) && out->kind != QD_RUNNER_NOTIFY_NONE;
 }
 
 #endif

@@ -18,7 +18,7 @@ enum {
 	LISTENER = QD_CONTROL_CLIENTS_MAX, /* its place in the epoll data, after the clients' */
 	EVENTS_MAX = QD_CONTROL_CLIENTS_MAX + 1,
 	PASSWD_BYTES = 16384,
-	REQUESTS_A_TURN = 4, /* of one client, so that none keeps quorumd from its rounds */
+	REQUESTS_PER_STEP = 4, /* of one client, so that none keeps quorumd from its rounds */
 };
 
 static void drop(struct qd_control_server *s, struct qd_control_client *c)
@@ -41,7 +41,7 @@ void qd_control_send(struct qd_control_server *s, struct qd_control_client *c, i
 
 static void send_snapshot(struct qd_control_server *s, struct qd_control_client *c, uint64_t id)
 {
-	s->answer.tell = QD_TELL_SNAPSHOT;
+	s->answer.kind = QD_ANSWER_SNAPSHOT;
 	s->answer.id = id;
 	s->answer.u.snapshot = s->snapshot;
 	s->answer.u.snapshot.log_next = s->log_next;
@@ -55,7 +55,7 @@ static void send_lines(struct qd_control_server *s, struct qd_control_client *c,
 	uint64_t first = s->log_next > QD_CONTROL_LOG_RING ? s->log_next - QD_CONTROL_LOG_RING : 1;
 	uint64_t from = r->since < first ? first : r->since;
 	struct qd_control_lines *lines = &s->answer.u.lines;
-	s->answer.tell = QD_TELL_LINES;
+	s->answer.kind = QD_ANSWER_LINES;
 	s->answer.id = r->id;
 	lines->first = first;
 	lines->count = 0;
@@ -74,7 +74,7 @@ static void send_groups(struct qd_control_server *s, struct qd_control_client *c
 	size_t len = 0;
 	const int fd =
 		s->calls.groups != NULL ? qd_control_text_write(s->calls.groups, s->calls.context, &len) : -1;
-	s->answer.tell = QD_TELL_GROUPS;
+	s->answer.kind = QD_ANSWER_GROUPS;
 	s->answer.id = id;
 	s->answer.u.groups_bytes = len;
 	qd_control_send(s, c, fd);
@@ -83,18 +83,18 @@ static void send_groups(struct qd_control_server *s, struct qd_control_client *c
 }
 
 /* Its next requests stay in the socket meanwhile, so that answers come in their order. */
-static void set_looks(struct qd_control_server *s, struct qd_control_client *c, bool looks)
+static void set_refreshes(struct qd_control_server *s, struct qd_control_client *c, bool polls)
 {
-	struct epoll_event event = {.events = looks ? 0 : EPOLLIN, .data.u32 = (uint32_t)(c - s->clients)};
-	c->polls = looks;
+	struct epoll_event event = {.events = polls ? 0 : EPOLLIN, .data.u32 = (uint32_t)(c - s->clients)};
+	c->polls = polls;
 	(void)epoll_ctl(s->epoll_fd, EPOLL_CTL_MOD, c->fd, &event); /* cannot fail for one that is in it */
 }
 
-static void look_at_groups(struct qd_control_server *s, struct qd_control_client *c, uint64_t id)
+static void refresh_groups(struct qd_control_server *s, struct qd_control_client *c, uint64_t id)
 {
 	c->look_id = id;
-	if (s->calls.look != NULL && s->calls.look(s->calls.context))
-		set_looks(s, c, true);
+	if (s->calls.refresh != NULL && s->calls.refresh(s->calls.context))
+		set_refreshes(s, c, true);
 	else
 		send_groups(s, c, id);
 }
@@ -105,7 +105,7 @@ void qd_control_server_groups(struct qd_control_server *s)
 		struct qd_control_client *c = &s->clients[i];
 		if (c->fd < 0 || !c->polls)
 			continue;
-		set_looks(s, c, false);
+		set_refreshes(s, c, false);
 		send_groups(s, c, c->look_id);
 	}
 }
@@ -126,7 +126,7 @@ static void take_request(struct qd_control_server *s, struct qd_control_client *
 		send_lines(s, c, r);
 		return;
 	case QD_ASK_GROUPS:
-		look_at_groups(s, c, r->id);
+		refresh_groups(s, c, r->id);
 		return;
 	case QD_ASK_GROUPS_HERE:
 		send_groups(s, c, r->id);
@@ -157,14 +157,14 @@ static void take_packet(struct qd_control_server *s, struct qd_control_client *c
 		take_request(s, c, &r, fd);
 		return;
 	}
-	s->answer.tell = QD_TELL_REFUSED;
+	s->answer.kind = QD_ANSWER_REFUSED;
 	s->answer.id = 0;
 	qd_control_send(s, c, -1);
 }
 
 static void serve_client(struct qd_control_server *s, struct qd_control_client *c)
 {
-	for (int i = 0; i < REQUESTS_A_TURN && c->fd >= 0 && !c->polls; i++) {
+	for (int i = 0; i < REQUESTS_PER_STEP && c->fd >= 0 && !c->polls; i++) {
 		int fd = -1;
 		ssize_t n = qd_control_text_receive(c->fd, s->packet, sizeof(s->packet), &fd);
 		if (n < 0 && (errno == EAGAIN || errno == EINTR))

@@ -8,27 +8,27 @@
 
 enum { QD_STANDBY_TEXT_MAX = 224 }; /* a path and its mend */
 
-/* The reason of a node's QD_COULD_PERHAPS while it is banned for the group; `quorumctl plan` knows it by these words. */
+/* The reason of a node's QD_READINESS_PERHAPS while it is banned for the group; `quorumctl plan` knows it by these words. */
 #define QD_STANDBY_BANNED "it gave the group up, and gets it again only when no other node is left"
 
 /* The later, the worse. */
-enum qd_could {
-	QD_COULD_UNKNOWN = 0, /* it has not looked, or runs the group */
-	QD_COULD_YES,
-	QD_COULD_PERHAPS, /* nothing speaks against it, and something cannot be told before a start */
-	QD_COULD_NOT,
-	QD_COULD_COUNT,
+enum qd_readiness {
+	QD_READINESS_UNKNOWN = 0, /* it has not looked, or runs the group */
+	QD_READINESS_YES,
+	QD_READINESS_PERHAPS, /* nothing speaks against it, and something cannot be told before a start */
+	QD_READINESS_NO,
+	QD_READINESS_COUNT,
 };
 
 struct qd_standby {
 	uint32_t group;	   /* qd_group_id() of the names: a change of the configuration moves none of them */
 	uint32_t resource; /* that the reason is about; 0: there is none */
 	uint32_t boots;	   /* the first resource whose unit systemd starts at boot there; 0: none */
-	enum qd_could could;
+	enum qd_readiness could;
 };
 
 /* With its reason. */
-struct qd_standby_told {
+struct qd_standby_report {
 	struct qd_standby is;
 	char text[QD_STANDBY_TEXT_MAX];
 };
@@ -38,7 +38,7 @@ static inline void qd_field_standby(struct qd_fields *f, struct qd_standby *v)
 	qd_field_u32(f, &v->group);
 	qd_field_u32(f, &v->resource);
 	qd_field_u32(f, &v->boots);
-	v->could = (enum qd_could)qd_field_below(f, (uint32_t)v->could, QD_COULD_COUNT);
+	v->could = (enum qd_readiness)qd_field_below(f, (uint32_t)v->could, QD_READINESS_COUNT);
 }
 
 #endif

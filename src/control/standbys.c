@@ -19,10 +19,10 @@ static void forget_removed(struct qd_standbys_own *own, const struct qd_table *t
 }
 
 void qd_standbys_note(struct qd_standbys_own *own, const struct qd_table *table,
-		      const struct qd_standby_told *told, struct qd_standby_told *before)
+		      const struct qd_standby_report *told, struct qd_standby_report *before)
 {
 	uint32_t at = 0;
-	*before = (struct qd_standby_told){0};
+	*before = (struct qd_standby_report){0};
 	if (own->count >= table->group_count)
 		forget_removed(own, table);
 	if (qd_table_find(table, told->is.group) == NULL)
@@ -57,7 +57,7 @@ void qd_standbys_gather(const struct qd_standbys_own *own, struct qd_standbys *t
 	to->count = own->count;
 	for (uint32_t i = 0; i < own->count; i++)
 		to->list[i].is = own->list[i].is;
-	for (enum qd_could could = QD_COULD_NOT; could >= QD_COULD_PERHAPS; could--)
+	for (enum qd_readiness could = QD_READINESS_NO; could >= QD_READINESS_PERHAPS; could--)
 		for (uint32_t i = 0; i < own->count; i++)
 			if (own->list[i].is.could == could)
 				to->list[i].text = keep_text(to, own->list[i].text);
@@ -67,9 +67,9 @@ void qd_standbys_ban(struct qd_standbys *s, uint32_t index)
 {
 	qd_assert(index < s->count);
 	struct qd_standby_entry *e = &s->list[index];
-	if (e->is.could == QD_COULD_NOT)
+	if (e->is.could == QD_READINESS_NO)
 		return;
-	e->is.could = QD_COULD_PERHAPS;
+	e->is.could = QD_READINESS_PERHAPS;
 	e->is.resource = 0;
 	e->text = keep_text(s, QD_STANDBY_BANNED);
 }
@@ -124,7 +124,7 @@ bool qd_standbys_check(const struct qd_standbys *s)
 		if (memchr(s->texts[i], 0, sizeof(s->texts[i])) == NULL)
 			return false;
 	for (uint32_t i = 0; i < s->count; i++)
-		if ((uint32_t)s->list[i].is.could >= QD_COULD_COUNT || s->list[i].text > s->text_count ||
+		if ((uint32_t)s->list[i].is.could >= QD_READINESS_COUNT || s->list[i].text > s->text_count ||
 		    (i > 0 && s->list[i].is.group <= s->list[i - 1].is.group))
 			return false;
 	return true;

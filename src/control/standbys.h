@@ -30,13 +30,13 @@ struct qd_standbys {
 /* What this node's runner has said. */
 struct qd_standbys_own {
 	uint32_t count;
-	struct qd_standby_told list[QD_GROUPS_MAX]; /* by the id of the group */
+	struct qd_standby_report list[QD_GROUPS_MAX]; /* by the id of the group */
 };
 
 /* In place of what was known of that group, which goes to *before. Groups that `table` has not are forgotten. */
 void qd_standbys_note(struct qd_standbys_own *own, const struct qd_table *table,
-		      const struct qd_standby_told *told, struct qd_standby_told *before);
-/* Where there is no room for all reasons, those of QD_COULD_NOT go first. `config` and `node` are the caller's to set. */
+		      const struct qd_standby_report *told, struct qd_standby_report *before);
+/* Where there is no room for all reasons, those of QD_READINESS_NO go first. `config` and `node` are the caller's to set. */
 void qd_standbys_gather(const struct qd_standbys_own *own, struct qd_standbys *to);
 
 /* The node is banned for that group: whatever its probe has found, it promises no start. */

@@ -99,7 +99,7 @@ static inline void qd_wire_path(struct qd_fields *f, struct qd_path *p)
 	qd_field_u64(f, &p->losses);
 }
 
-static inline void qd_wire_sight(struct qd_fields *f, struct qd_observation *s)
+static inline void qd_wire_observation(struct qd_fields *f, struct qd_observation *s)
 {
 	qd_field_bool(f, &s->known);
 	qd_field_bool(f, &s->held);
@@ -138,7 +138,7 @@ static inline void qd_wire_arbiter(struct qd_fields *f, struct qd_arbiter_status
 	qd_field_u64(f, &a->owner_epoch);
 	a->owner_record =
 		(enum qd_record_state)qd_field_below(f, (uint32_t)a->owner_record, QD_RECORD_STATE_COUNT);
-	qd_wire_sight(f, &a->observation);
+	qd_wire_observation(f, &a->observation);
 	qd_field_bool(f, &a->aptpl);
 	qd_field_bool(f, &a->preempt_and_abort);
 	qd_field_bool(f, &a->capabilities_known);
@@ -170,7 +170,7 @@ static inline void qd_wire_votes(struct qd_fields *f, struct qd_votes *v)
 	qd_field_u64(f, &v->paused);
 }
 
-static inline void qd_wire_head(struct qd_fields *f, struct qd_conf_header *h)
+static inline void qd_wire_conf_header(struct qd_fields *f, struct qd_conf_header *h)
 {
 	qd_wire_tag(f, &h->tag);
 	qd_wire_votes(f, &h->votes);
@@ -206,7 +206,7 @@ static inline void qd_wire_cluster(struct qd_fields *f, struct qd_cluster_status
 	qd_field_u32(f, &c->leader);
 	qd_field_u64(f, &c->epoch);
 	qd_field_u64(f, &c->members);
-	qd_wire_head(f, &c->head);
+	qd_wire_conf_header(f, &c->head);
 	qd_field_u64(f, &c->hears);
 	qd_field_u64(f, &c->set);
 	qd_field_u32(f, &c->votes_present);
@@ -274,7 +274,7 @@ static inline void qd_wire_proofs(struct qd_fields *f, struct qd_control_proofs 
 		qd_field_u64(f, &p->histogram[i]);
 }
 
-static inline void qd_wire_witness_way(struct qd_fields *f, struct qd_control_witness_way *w)
+static inline void qd_wire_witness_route(struct qd_fields *f, struct qd_control_witness_route *w)
 {
 	qd_field_text(f, w->text, sizeof(w->text));
 	qd_field_u64(f, &w->asked);
@@ -292,7 +292,7 @@ static inline void qd_wire_witness(struct qd_fields *f, struct qd_control_witnes
 	w->way_count = qd_field_below(f, w->way_count, QD_CONF_WITNESS_MAX + 1);
 	w->way_at = qd_field_below(f, w->way_at, QD_CONF_WITNESS_MAX);
 	for (uint32_t i = 0; i < w->way_count; i++)
-		qd_wire_witness_way(f, &w->way[i]);
+		qd_wire_witness_route(f, &w->way[i]);
 	qd_field_bool(f, &w->reachable);
 	qd_field_bool(f, &w->store_fails);
 	qd_field_bool(f, &w->known);
@@ -409,31 +409,31 @@ static inline void qd_wire_history(struct qd_fields *f, struct qd_control_histor
 static inline void qd_wire_answer(struct qd_fields *f, struct qd_control_answer *a)
 {
 	qd_wire_version(f);
-	a->tell = (enum qd_control_tell)qd_field_below(f, (uint32_t)a->tell, QD_TELL_COUNT);
+	a->kind = (enum qd_control_answer_kind)qd_field_below(f, (uint32_t)a->kind, QD_ANSWER_COUNT);
 	qd_field_u64(f, &a->id);
-	switch (a->tell) {
-	case QD_TELL_SNAPSHOT:
+	switch (a->kind) {
+	case QD_ANSWER_SNAPSHOT:
 		qd_wire_snapshot(f, &a->u.snapshot);
 		break;
-	case QD_TELL_LINES:
+	case QD_ANSWER_LINES:
 		qd_wire_lines(f, &a->u.lines);
 		break;
-	case QD_TELL_REPLY:
+	case QD_ANSWER_REPLY:
 		qd_wire_reply(f, &a->u.reply);
 		break;
-	case QD_TELL_CONFIG:
+	case QD_ANSWER_CONFIG:
 		qd_wire_config(f, &a->u.config);
 		break;
-	case QD_TELL_HISTORY:
+	case QD_ANSWER_HISTORY:
 		qd_wire_history(f, &a->u.history);
 		break;
-	case QD_TELL_GROUPS:
+	case QD_ANSWER_GROUPS:
 		qd_field_u64(f, &a->u.groups_bytes);
 		break;
-	case QD_TELL_NONE:
-	case QD_TELL_OUTPUT:
-	case QD_TELL_REFUSED:
-	case QD_TELL_COUNT:
+	case QD_ANSWER_NONE:
+	case QD_ANSWER_OUTPUT:
+	case QD_ANSWER_REFUSED:
+	case QD_ANSWER_COUNT:
 		break;
 	}
 }
@@ -471,7 +471,7 @@ static inline bool qd_control_answer_decode(const uint8_t *data, size_t len_byte
 	struct qd_fields f = qd_fields_reading(data, len_bytes);
 	memset(out, 0, sizeof(*out));
 	qd_wire_answer(&f, out);
-	return qd_fields_read_all(&f) && out->tell != QD_TELL_NONE;
+	return qd_fields_read_all(&f) && out->kind != QD_ANSWER_NONE;
 }
 
 #endif

@@ -16,7 +16,7 @@ enum qd_control_witness_kind {
 };
 
 /* One address, or the share. */
-struct qd_control_witness_way {
+struct qd_control_witness_route {
 	char text[QD_CONF_HOST_MAX + 8];
 	uint64_t asked;
 	uint64_t answered;
@@ -30,7 +30,7 @@ struct qd_control_witness {
 	uint8_t cluster[QD_WITNESS_CLUSTER_BYTES]; /* as it is called there */
 	uint32_t way_count;
 	uint32_t way_at; /* that is asked */
-	struct qd_control_witness_way way[QD_CONF_WITNESS_MAX];
+	struct qd_control_witness_route way[QD_CONF_WITNESS_MAX];
 	bool reachable;	  /* the last question was answered, or may still be */
 	bool store_fails; /* it could not grant anything: its store cannot be written */
 	bool known;	  /* there was an answer; the rest is its */

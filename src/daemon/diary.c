@@ -37,7 +37,7 @@ int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out)
 		.what = "history",
 		.cap_bytes = QD_STARTS_BYTES_MAX,
 		.gather = qd_span_ms(GATHER_MS),
-		.changes = &config->history->arrival_changes,
+		.changes = &config->history->start_record_changes,
 		.read = read_starts,
 		.write = write_starts,
 		.contents = d,

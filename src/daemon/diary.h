@@ -20,7 +20,7 @@ struct qd_diary_config {
 };
 
 /* Reads the file into the history, and blocks for that as files do: for the start. One that cannot be used is said, and replaced
- * at the next arrival. 0 or -QD_ERR_NOMEM. */
+ * at the next start record. 0 or -QD_ERR_NOMEM. */
 int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out);
 
 /* As often as one likes; never blocks. What has changed is written at the first call that is a second later. */

@@ -39,20 +39,20 @@ static bool take_posted(struct qd_shell *s, struct qd_event *ev)
 static void on_runner_message(void *context, const struct qd_runner_message *m)
 {
 	struct qd_shell *s = context;
-	if (m->tell == QD_RUNNER_NOTE) { /* the runner has written it to its own standard error already */
+	if (m->kind == QD_RUNNER_NOTE) { /* the runner has written it to its own standard error already */
 		qd_control_server_log(s->control, qd_clock_now(), m->level, m->text);
 		return;
 	}
 	struct qd_event ev = {.kind = QD_EVENT_GROUP};
-	if (m->tell == QD_RUNNER_GROUP && s->groups != NULL && qd_shell_groups_told(s->groups, m, &ev))
+	if (m->kind == QD_RUNNER_GROUP && s->groups != NULL && qd_shell_groups_told(s->groups, m, &ev))
 		qd_shell_post(s, &ev);
-	if (m->tell == QD_RUNNER_FAILURE && s->groups != NULL)
+	if (m->kind == QD_RUNNER_FAILURE && s->groups != NULL)
 		qd_shell_groups_failed(s->groups, &m->failure);
-	if (m->tell == QD_RUNNER_CHECKS && s->groups != NULL)
+	if (m->kind == QD_RUNNER_CHECKS && s->groups != NULL)
 		qd_shell_groups_checked(s->groups, &m->checks);
-	if (m->tell == QD_RUNNER_STANDBY)
+	if (m->kind == QD_RUNNER_STANDBY)
 		qd_shell_standby_told(s, &m->standby);
-	if (m->tell != QD_RUNNER_REPORT)
+	if (m->kind != QD_RUNNER_REPORT)
 		return;
 	ev.u.group.report = m->report;
 	ev.u.group.turn = m->turn;
@@ -183,7 +183,7 @@ static void serve(struct qd_shell *s)
 		qd_shell_config_think(s->config, s->now);
 		qd_forward_think(s->forward);
 		qd_shell_think_rounds(s);
-		qd_control_networks_think(s->networks, s->now);
+		qd_control_networks_tick(s->networks, s->now);
 		qd_shell_apply(s);
 	}
 	qd_shell_reload(s);

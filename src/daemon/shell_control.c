@@ -162,7 +162,7 @@ int qd_shell_open_control(struct qd_shell *s)
 		calls.history = on_history;
 		calls.group_order = qd_shell_order_named;
 		calls.resource_order = qd_shell_order_resource_named;
-		calls.look = qd_shell_look_at_groups;
+		calls.refresh = qd_shell_look_at_groups;
 		calls.output = qd_shell_ask_output;
 	}
 	int rc = qd_control_server_open(s->conf.control_socket, s->conf.api_user, &calls, &s->control);

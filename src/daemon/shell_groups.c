@@ -439,7 +439,7 @@ static uint32_t stops_on(const struct qd_shell_groups *g, const struct qd_contro
 static void show_there(const struct qd_shell_groups *g, uint32_t count, struct qd_control_group *to)
 {
 	const uint32_t node = to->node != 0 ? to->node : stops_on(g, to);
-	const struct qd_group_there *t =
+	const struct qd_group_remote *t =
 		node != g->groups.node_id ? qd_history_find(&g->history, to->id, node) : NULL;
 	if (t == NULL || t->count != count)
 		return;
@@ -452,7 +452,7 @@ static void show_there(const struct qd_shell_groups *g, uint32_t count, struct q
 
 size_t qd_shell_groups_report(const struct qd_shell_groups *g, uint8_t *to, size_t cap_bytes)
 {
-	static struct qd_group_there there[QD_GROUPS_MAX]; /* too large for the stack */
+	static struct qd_group_remote there[QD_GROUPS_MAX]; /* too large for the stack */
 	uint32_t count = 0;
 	for (uint32_t i = 0; g->table != NULL && i < g->table->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(g->table)[i];
@@ -460,8 +460,8 @@ size_t qd_shell_groups_report(const struct qd_shell_groups *g, uint8_t *to, size
 		show_one(g, QD_MONO_ZERO, group->id, &own);
 		if (own.here == QD_GROUP_IS_OFFLINE || own.here == QD_GROUP_IS_FAILED)
 			continue;
-		struct qd_group_there *t = &there[count++];
-		*t = (struct qd_group_there){
+		struct qd_group_remote *t = &there[count++];
+		*t = (struct qd_group_remote){
 			.id = group->id,
 			.is = own.here,
 			.since_unix_ms = own.since_unix_ms,
@@ -560,7 +560,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	const size_t table_at = (list + 7) / 8 * 8;
 	const size_t failures_at = (table_at + g->table->bytes + 7) / 8 * 8;
 	const size_t failure_bytes = g->history.failure_count * sizeof g->history.failures[0];
-	const size_t arrival_bytes = g->history.arrival_count * sizeof g->history.arrivals[0];
+	const size_t arrival_bytes = g->history.start_record_count * sizeof g->history.start_records[0];
 	const size_t checks_at = failures_at + failure_bytes + arrival_bytes;
 	const uint32_t check_count = qd_checks_first(g->table, g->table->group_count);
 	const size_t all_bytes = checks_at + check_count * sizeof g->history.checks[0];
@@ -573,7 +573,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		.table_at = (uint32_t)table_at,
 		.failures_at = (uint32_t)failures_at,
 		.failure_count = g->history.failure_count,
-		.arrival_count = g->history.arrival_count,
+		.start_record_count = g->history.start_record_count,
 		.check_count = check_count,
 	};
 	show_trouble(g, shown);
@@ -584,7 +584,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	}
 	memcpy((char *)to + table_at, g->table, g->table->bytes);
 	memcpy((char *)to + failures_at, g->history.failures, failure_bytes);
-	memcpy((char *)to + failures_at + failure_bytes, g->history.arrivals, arrival_bytes);
+	memcpy((char *)to + failures_at + failure_bytes, g->history.start_records, arrival_bytes);
 	memcpy((char *)to + checks_at, g->history.checks, all_bytes - checks_at);
 	return all_bytes;
 }

@@ -83,11 +83,11 @@ static void lost(struct qd_runner_link *r)
 static void hear(struct qd_runner_link *r, const struct qd_runner_message *m,
 		 const struct qd_datagram *packet)
 {
-	if (m->tell == QD_RUNNER_READY && r->has_spoken)
+	if (m->kind == QD_RUNNER_READY && r->has_spoken)
 		(void)waitpid(r->pid, NULL, WNOHANG); /* it was replaced; later ones are no children */
 	r->has_spoken = true;
-	r->started = r->started || (m->tell == QD_RUNNER_GROUP && m->group.epoch != 0);
-	if (m->tell != QD_RUNNER_WATCHDOG)
+	r->started = r->started || (m->kind == QD_RUNNER_GROUP && m->group.epoch != 0);
+	if (m->kind != QD_RUNNER_WATCHDOG)
 		r->on_message(r->context, m);
 	else if (packet->fd_count > 0 && r->on_watchdog != NULL)
 		r->on_watchdog(r->context, packet->fds[0], m->watchdog);

@@ -14,8 +14,8 @@ static const char *name_of(const struct qd_table *t, const struct qd_table_group
 	return r != NULL ? qd_table_text(t, r->name) : "all of it";
 }
 
-static void say(struct qd_shell *s, const struct qd_table *t, const struct qd_standby_told *now,
-		const struct qd_standby_told *before)
+static void say(struct qd_shell *s, const struct qd_table *t, const struct qd_standby_report *now,
+		const struct qd_standby_report *before)
 {
 	const struct qd_table_group *g = qd_table_find(t, now->is.group);
 	if (g == NULL)
@@ -23,12 +23,12 @@ static void say(struct qd_shell *s, const struct qd_table *t, const struct qd_st
 	const char *group = qd_table_text(t, g->name);
 	/* Words may differ each time, by a date in them. */
 	const bool news = now->is.could != before->is.could || now->is.resource != before->is.resource;
-	if (news && now->is.could >= QD_COULD_PERHAPS)
-		qd_shell_say(s, now->is.could == QD_COULD_NOT ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
+	if (news && now->is.could >= QD_READINESS_PERHAPS)
+		qd_shell_say(s, now->is.could == QD_READINESS_NO ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
 			     "group %s: %s start here: %s: %s", group,
-			     now->is.could == QD_COULD_NOT ? "could not" : "could perhaps",
+			     now->is.could == QD_READINESS_NO ? "could not" : "could perhaps",
 			     name_of(t, g, now->is.resource), now->text);
-	else if (now->is.could == QD_COULD_YES && before->is.could == QD_COULD_NOT)
+	else if (now->is.could == QD_READINESS_YES && before->is.could == QD_READINESS_NO)
 		qd_shell_say(s, QD_LEVEL_NOTICE, "group %s: could start here again", group);
 	if (now->is.boots != 0 && now->is.boots != before->is.boots)
 		qd_shell_say(s, QD_LEVEL_WARNING,
@@ -41,9 +41,9 @@ static const struct qd_table *table_of(const struct qd_shell *s)
 	return s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
 }
 
-void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_told *told)
+void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_report *told)
 {
-	struct qd_standby_told before;
+	struct qd_standby_report before;
 	const struct qd_table *t = table_of(s);
 	if (t == NULL)
 		return;

@@ -191,7 +191,7 @@ bool qd_shell_look_at_groups(void *shell);
 void qd_shell_report(void *shell, uint32_t parts, uint8_t digest[QD_DIGEST_BYTES]);
 
 /* shell_standby.c */
-void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_told *told); /* by the runner */
+void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_report *told); /* by the runner */
 /* As qd_standbys_write() of this node, and qd_standbys_read() of another one. */
 size_t qd_shell_standby_write(const struct qd_shell *s, uint8_t to[QD_STANDBYS_BYTES_MAX]);
 size_t qd_shell_standby_read(struct qd_shell *s, uint32_t from, const uint8_t *data, size_t len_bytes);

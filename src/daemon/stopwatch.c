@@ -45,13 +45,13 @@ void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links,
 static uint32_t since(const struct qd_lap *lap, struct qd_mono at)
 {
 	const int64_t ms = qd_mono_before(at, lap->begin) ? 0 : qd_span_to_ms(qd_mono_sub(at, lap->begin));
-	return ms < QD_ARRIVAL_NOT ? (uint32_t)ms : QD_ARRIVAL_NOT - 1;
+	return ms < QD_START_NOT_REACHED ? (uint32_t)ms : QD_START_NOT_REACHED - 1;
 }
 
 /* True: for the first time. */
-static bool reach(struct qd_lap *lap, enum qd_arrival_phase phase, struct qd_mono at)
+static bool reach(struct qd_lap *lap, enum qd_start_phase phase, struct qd_mono at)
 {
-	if (at.ns == 0 || lap->arrival.phases_ms[phase] != QD_ARRIVAL_NOT)
+	if (at.ns == 0 || lap->arrival.phases_ms[phase] != QD_START_NOT_REACHED)
 		return false;
 	lap->arrival.phases_ms[phase] = since(lap, at);
 	return true;
@@ -108,29 +108,29 @@ static void begin(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_gr
 	const struct qd_absence *a = &w->absences[lap->from];
 	const bool lost = lap->from != 0 && lap->lost;
 	const struct qd_mono before[] = {
-		[QD_ARRIVAL_HEARD] = lost ? a->heard_at : QD_MONO_ZERO,
-		[QD_ARRIVAL_MISSED] = lost ? a->missed_at : QD_MONO_ZERO,
-		[QD_ARRIVAL_QUORUM] = lost ? a->quorum_at : QD_MONO_ZERO,
-		[QD_ARRIVAL_LEAVES] = lap->from != 0 && !lost ? lap->left_at : QD_MONO_ZERO,
+		[QD_START_HEARD] = lost ? a->heard_at : QD_MONO_ZERO,
+		[QD_START_MISSED] = lost ? a->missed_at : QD_MONO_ZERO,
+		[QD_START_QUORUM] = lost ? a->quorum_at : QD_MONO_ZERO,
+		[QD_START_LEAVES] = lap->from != 0 && !lost ? lap->left_at : QD_MONO_ZERO,
 	};
 	lap->begin = now.mono;
-	for (uint32_t i = 0; i <= QD_ARRIVAL_LEAVES; i++)
+	for (uint32_t i = 0; i <= QD_START_LEAVES; i++)
 		lap->begin = before[i].ns != 0 ? qd_mono_min(lap->begin, before[i]) : lap->begin;
-	lap->arrival = (struct qd_arrival){
+	lap->arrival = (struct qd_start_record){
 		.group = slot->id,
 		.node = groups->node_id,
 		.token = slot->token,
 		.from = lap->from,
-		.cause = lost		  ? QD_ARRIVAL_LOST
-			 : lap->from != 0 ? QD_ARRIVAL_STOPPED
-					  : QD_ARRIVAL_FIRST,
+		.cause = lost		  ? QD_START_LOST
+			 : lap->from != 0 ? QD_START_STOPPED
+					  : QD_START_FIRST,
 		.unix_ms = now.unix_ms - since(lap, now.mono),
 	};
-	for (uint32_t i = 0; i < QD_ARRIVAL_PHASE_COUNT; i++)
-		lap->arrival.phases_ms[i] = QD_ARRIVAL_NOT;
-	for (uint32_t i = 0; i <= QD_ARRIVAL_LEAVES; i++)
-		(void)reach(lap, (enum qd_arrival_phase)i, before[i]); /* each for the first time */
-	if (lap->arrival.cause == QD_ARRIVAL_STOPPED)
+	for (uint32_t i = 0; i < QD_START_PHASE_COUNT; i++)
+		lap->arrival.phases_ms[i] = QD_START_NOT_REACHED;
+	for (uint32_t i = 0; i <= QD_START_LEAVES; i++)
+		(void)reach(lap, (enum qd_start_phase)i, before[i]); /* each for the first time */
+	if (lap->arrival.cause == QD_START_STOPPED)
 		seek_reason(w, lap, groups);
 	lap->from = 0;
 	lap->open = true;
@@ -150,11 +150,11 @@ void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct
 	if (!lap->open)
 		return;
 	const bool online = slot->is == QD_GROUP_IS_ONLINE || slot->is == QD_GROUP_IS_PARTIAL;
-	const enum qd_arrival_phase phase = !slot->ordered ? QD_ARRIVAL_ENDS
-					    : slot->early  ? QD_ARRIVAL_RECOVERS
-					    : online	   ? QD_ARRIVAL_ONLINE
-							   : QD_ARRIVAL_STARTS;
-	lap->open = phase < QD_ARRIVAL_ONLINE;
+	const enum qd_start_phase phase = !slot->ordered ? QD_START_ENDS
+					  : slot->early	 ? QD_START_RECOVERS
+					  : online	 ? QD_START_ONLINE
+							 : QD_START_STARTS;
+	lap->open = phase < QD_START_ONLINE;
 	if (reach(lap, phase, now.mono))
 		qd_history_arrived(w->history, &lap->arrival);
 }
@@ -162,7 +162,7 @@ void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct
 void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t resource,
 			   enum qd_resource_state state, struct qd_mono now)
 {
-	struct qd_arrival *a = &lap->arrival;
+	struct qd_start_record *a = &lap->arrival;
 	uint32_t i = 0;
 	if (!lap->open || (state != QD_RESOURCE_STARTING && state != QD_RESOURCE_ONLINE))
 		return;
@@ -173,8 +173,8 @@ void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t 
 	const bool begins = i == a->count;
 	if (begins)
 		a->resources[a->count++] =
-			(struct qd_arrival_resource){resource, since(lap, now), QD_ARRIVAL_NOT};
-	const bool arrives = state == QD_RESOURCE_ONLINE && a->resources[i].online_ms == QD_ARRIVAL_NOT;
+			(struct qd_start_resource){resource, since(lap, now), QD_START_NOT_REACHED};
+	const bool arrives = state == QD_RESOURCE_ONLINE && a->resources[i].online_ms == QD_START_NOT_REACHED;
 	if (arrives)
 		a->resources[i].online_ms = since(lap, now);
 	if (begins || arrives)

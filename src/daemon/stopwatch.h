@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The failover timer: measures each phase of a group's move to this node, and records why a group leaves a node
- * (control/arrival.h). It inspects the core after each step. Pure. */
+ * (control/start_record.h). It inspects the core after each step. Pure. */
 #ifndef QD_DAEMON_STOPWATCH_H
 #define QD_DAEMON_STOPWATCH_H
 
@@ -34,7 +34,7 @@ struct qd_lap {
 	uint64_t run_token;   /* the last one that named this node */
 	bool open;	      /* `arrival` is not complete */
 	struct qd_mono begin; /* of it */
-	struct qd_arrival arrival;
+	struct qd_start_record arrival;
 };
 
 /* An instant by both clocks. */

@@ -59,7 +59,7 @@ static bool send_one(const struct qd_runner *r, const struct qd_runner_message *
 	const struct qd_datagram packet = {.data = bytes,
 					   .len_bytes = qd_runner_message_encode(m, bytes, sizeof(bytes)),
 					   .fd_count =
-						   m->tell == QD_RUNNER_WATCHDOG && r->feeder.fd >= 0 ? 1 : 0,
+						   m->kind == QD_RUNNER_WATCHDOG && r->feeder.fd >= 0 ? 1 : 0,
 					   .fds = {r->feeder.fd}};
 	return qd_datagram_send(QD_RUNNER_FD, &packet);
 }
@@ -82,7 +82,7 @@ static bool send_all(struct program *p)
 	if (r->queue_count > 0 || m != NULL)
 		return false;
 	while ((m = qd_standby_next(&r->standby, &r->works)) != NULL && (r->lost || send_one(r, m)))
-		qd_standby_told(&r->standby, &r->works);
+		qd_standby_report(&r->standby, &r->works);
 	return m == NULL;
 }
 

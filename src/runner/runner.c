@@ -121,8 +121,8 @@ static void finish_stopped(struct qd_runner *r)
 	r->order_by = QD_NEVER;
 	r->kill_at = QD_NEVER;
 	r->next = QD_NEVER;
-	qd_runner_tell(r, QD_REPORT_STOPPED, r->stop_turn,
-		       "%s is stopped: nothing of it runs, monitor says so", r->config.group);
+	qd_runner_notify(r, QD_REPORT_STOPPED, r->stop_turn,
+			 "%s is stopped: nothing of it runs, monitor says so", r->config.group);
 }
 
 static void get_stuck(struct qd_runner *r, struct qd_mono now)
@@ -134,7 +134,7 @@ static void get_stuck(struct qd_runner *r, struct qd_mono now)
 	char why[160];
 	(void)snprintf(why, sizeof(why), "%.60s is not proved to be stopped in time, %d processes are left",
 		       r->config.group, left);
-	qd_runner_tell(r, QD_REPORT_STOP_FAILED, r->stop_turn, "%s", why);
+	qd_runner_notify(r, QD_REPORT_STOP_FAILED, r->stop_turn, "%s", why);
 	if (r->epoch != 0)
 		qd_feeder_reset(&r->feeder, why, now);
 	else /* of an earlier start: who mends its script must not find the machine in a loop of resets */
@@ -312,14 +312,14 @@ static void start_ended(struct qd_runner *r, bool good, const char *how, struct 
 	if (good) {
 		r->phase = QD_PHASE_ONLINE;
 		r->next = qd_mono_add(now, r->config.monitor_interval);
-		qd_runner_tell(r, QD_REPORT_STARTED, r->start_turn, "%s is started under epoch %" PRIu64,
-			       r->config.group, r->epoch);
+		qd_runner_notify(r, QD_REPORT_STARTED, r->start_turn, "%s is started under epoch %" PRIu64,
+				 r->config.group, r->epoch);
 		return;
 	}
 	r->phase = QD_PHASE_DIRTY;
 	r->next = QD_NEVER;
-	qd_runner_tell(r, QD_REPORT_START_FAILED, r->start_turn, "start of %s failed: %s", r->config.group,
-		       how);
+	qd_runner_notify(r, QD_REPORT_START_FAILED, r->start_turn, "start of %s failed: %s", r->config.group,
+			 how);
 }
 
 static void monitor_ended(struct qd_runner *r, enum qd_resource_did what, const char *how, struct qd_mono now)
@@ -329,8 +329,8 @@ static void monitor_ended(struct qd_runner *r, enum qd_resource_did what, const 
 	} else if (r->phase == QD_PHASE_ONLINE) {
 		r->phase = QD_PHASE_DIRTY;
 		r->next = QD_NEVER;
-		qd_runner_tell(r, QD_REPORT_MONITOR_FAILED, r->start_turn, "monitor of %s failed: %s",
-			       r->config.group, how);
+		qd_runner_notify(r, QD_REPORT_MONITOR_FAILED, r->start_turn, "monitor of %s failed: %s",
+				 r->config.group, how);
 	} else if (r->phase == QD_PHASE_STUCK && what == QD_DID_STOPPED && count_left(r) == 0) {
 		finish_stopped(r);
 	} else if (r->phase == QD_PHASE_VERIFYING) {
@@ -390,10 +390,10 @@ static void take_start(struct qd_runner *r, const struct qd_order *o, struct qd_
 {
 	if (r->phase != QD_PHASE_IDLE || r->config.script[0] == '\0' || r->quitting ||
 	    !qd_runner_is_alone(r)) {
-		qd_runner_tell(r, QD_REPORT_START_FAILED, o->turn, "start is refused: %s",
-			       r->phase != QD_PHASE_IDLE     ? qd_runner_phase_name(r->phase)
-			       : r->config.script[0] == '\0' ? "there is no script"
-							     : "an earlier start is still being stopped");
+		qd_runner_notify(r, QD_REPORT_START_FAILED, o->turn, "start is refused: %s",
+				 r->phase != QD_PHASE_IDLE     ? qd_runner_phase_name(r->phase)
+				 : r->config.script[0] == '\0' ? "there is no script"
+							       : "an earlier start is still being stopped");
 		return;
 	}
 	r->epoch = o->epoch;
@@ -405,10 +405,10 @@ static void take_start(struct qd_runner *r, const struct qd_order *o, struct qd_
 	r->phase = QD_PHASE_DIRTY;
 	qd_runner_feed(r); /* before there is a process */
 	if (qd_mono_reached(now, r->lease.begin_stop))
-		qd_runner_tell(r, QD_REPORT_START_FAILED, o->turn,
-			       "start is refused: its lease is over already");
+		qd_runner_notify(r, QD_REPORT_START_FAILED, o->turn,
+				 "start is refused: its lease is over already");
 	else if (!qd_runner_script(r, QD_SCRIPT_START, now))
-		qd_runner_tell(r, QD_REPORT_START_FAILED, o->turn, "start of %s failed", r->config.group);
+		qd_runner_notify(r, QD_REPORT_START_FAILED, o->turn, "start of %s failed", r->config.group);
 	else
 		r->phase = QD_PHASE_STARTING;
 }
@@ -428,8 +428,8 @@ static void take_stop(struct qd_runner *r, const struct qd_order *o, struct qd_m
 {
 	if (r->phase == QD_PHASE_IDLE && (r->verified || r->config.script[0] == '\0')) {
 		r->stop_turn = o->turn;
-		qd_runner_tell(r, QD_REPORT_STOPPED, o->turn, "nothing of %s runs",
-			       r->config.group[0] != '\0' ? r->config.group : "a group");
+		qd_runner_notify(r, QD_REPORT_STOPPED, o->turn, "nothing of %s runs",
+				 r->config.group[0] != '\0' ? r->config.group : "a group");
 	} else if (is_stopping(r)) {
 		r->stop_turn = o->turn;
 		r->order_by = qd_mono_min(r->order_by, o->stopped_by);
@@ -466,7 +466,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		qd_keeper_configure(&r->keeper, &order->config, now);
 		qd_prober_configure(&r->prober, &order->config.probe, now);
 		if (!r->configured)
-			r->queue[r->queue_count++] = (struct qd_runner_message){.tell = QD_RUNNER_READY};
+			r->queue[r->queue_count++] = (struct qd_runner_message){.kind = QD_RUNNER_READY};
 		r->configured = true;
 		break;
 	case QD_ORDER_START:

@@ -117,8 +117,8 @@ void qd_runner_feed(struct qd_runner *r);
 const char *qd_runner_phase_name(enum qd_runner_phase phase);
 
 /* A message for quorumd, with a line in the log. */
-void qd_runner_tell(struct qd_runner *r, enum qd_group_report report, uint64_t turn, const char *format, ...)
-	__attribute__((format(printf, 4, 5)));
+void qd_runner_notify(struct qd_runner *r, enum qd_group_report report, uint64_t turn, const char *format,
+		      ...) __attribute__((format(printf, 4, 5)));
 void qd_runner_note(struct qd_runner *r, enum qd_trace_level level, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 

@@ -97,66 +97,66 @@ static bool may_come(const struct look *l, const char *file)
 
 /* ------------------------------------------------ files */
 
-static enum qd_could look_at_program(struct look *l, const char *what, const char *file)
+static enum qd_readiness look_at_program(struct look *l, const char *what, const char *file)
 {
 	struct stat st;
 	const int problem = stat(file, &st) != 0 || access(file, X_OK) != 0 ? errno
 			    : S_ISREG(st.st_mode)			    ? 0
 									    : EACCES;
 	if (problem == 0)
-		return QD_COULD_YES;
+		return QD_READINESS_YES;
 	const bool comes = problem == ENOENT && may_come(l, file);
 	(void)snprintf(l->why, sizeof(l->why), "%s%.150s%s%s", what, file,
 		       comes ? " is not there, and may come with a mount" : " cannot be run: ",
 		       comes ? "" : strerrordesc_np(problem));
-	return comes ? QD_COULD_PERHAPS : QD_COULD_NOT;
+	return comes ? QD_READINESS_PERHAPS : QD_READINESS_NO;
 }
 
 /* `line`: how a program begins. */
-static enum qd_could look_at_interpreter(struct look *l, char *line)
+static enum qd_readiness look_at_interpreter(struct look *l, char *line)
 {
 	if (strncmp(line, "#!", 2) != 0)
-		return QD_COULD_YES;
+		return QD_READINESS_YES;
 	char *name = line + 2 + strspn(line + 2, " \t");
 	name[strcspn(name, " \t\n")] = '\0'; /* a CR is part of it, for the kernel, too */
 	return look_at_program(l, "its interpreter ", name);
 }
 
-static enum qd_could look_into(struct look *l, const char *file)
+static enum qd_readiness look_into(struct look *l, const char *file)
 {
 	char line[FIRST_LINE_BYTES + 1] = "";
 	const int fd = open(file, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
-		return QD_COULD_YES;		 /* it may be executed all the same */
+		return QD_READINESS_YES;	 /* it may be executed all the same */
 	(void)!read(fd, line, FIRST_LINE_BYTES); /* what did not come stays zeros */
 	(void)close(fd);			 /* read-only: nothing can be lost */
 	return look_at_interpreter(l, line);
 }
 
 /* As a start would find it. */
-static enum qd_could look_at_file(struct look *l, const char *file)
+static enum qd_readiness look_at_file(struct look *l, const char *file)
 {
-	const enum qd_could could = look_at_program(l, "", file);
-	if (could != QD_COULD_YES)
+	const enum qd_readiness could = look_at_program(l, "", file);
+	if (could != QD_READINESS_YES)
 		return could;
 	const bool trusted = qd_launch_is_unprivileged(qd_table_text(l->table, l->resource->launch)) ||
 			     qd_owned_file_check(file, l->why, sizeof(l->why));
-	return trusted ? look_into(l, file) : QD_COULD_NOT;
+	return trusted ? look_into(l, file) : QD_READINESS_NO;
 }
 
 /* The files that values of these settings come from. */
-static enum qd_could probe_value_files(struct look *l, uint32_t settings)
+static enum qd_readiness probe_value_files(struct look *l, uint32_t settings)
 {
 	char value[QD_SECRET_VALUE_MAX];
 	char why[QD_STANDBY_TEXT_MAX * 2 / 3]; /* a name comes before it */
-	enum qd_could could = QD_COULD_YES;
-	for (const char *s = qd_table_text(l->table, settings); *s != '\0' && could != QD_COULD_NOT;
+	enum qd_readiness could = QD_READINESS_YES;
+	for (const char *s = qd_table_text(l->table, settings); *s != '\0' && could != QD_READINESS_NO;
 	     s += strlen(s) + 1) {
 		const char *file = qd_table_setting_file(s);
 		if (file == NULL || qd_secret_file_read(file, value, sizeof(value), why, sizeof(why)) == 0)
 			continue;
 		(void)snprintf(l->why, sizeof(l->why), "%.*s: %s", (int)strcspn(s, "="), s, why);
-		could = access(file, F_OK) != 0 && may_come(l, file) ? QD_COULD_PERHAPS : QD_COULD_NOT;
+		could = access(file, F_OK) != 0 && may_come(l, file) ? QD_READINESS_PERHAPS : QD_READINESS_NO;
 	}
 	explicit_bzero(value, sizeof(value));
 	return could;
@@ -166,30 +166,30 @@ static enum qd_could probe_value_files(struct look *l, uint32_t settings)
 
 /* An agent refuses as well when its data is on a disk that is not mounted here. Only a missing program is told from that: by the
  * words of check_binary, which the agents of resource-agents share. */
-static enum qd_could weigh_refusal(const struct look *l)
+static enum qd_readiness weigh_refusal(const struct look *l)
 {
 	static const char words[] = "couldn't find command: ";
 	const char *lacks = strstr(l->why, words);
 	const char *program = lacks != NULL ? lacks + strlen(words) : NULL;
 	if (program != NULL)
-		return program[0] == '/' && may_come(l, program) ? QD_COULD_PERHAPS : QD_COULD_NOT;
-	return l->depends ? QD_COULD_PERHAPS : QD_COULD_NOT;
+		return program[0] == '/' && may_come(l, program) ? QD_READINESS_PERHAPS : QD_READINESS_NO;
+	return l->depends ? QD_READINESS_PERHAPS : QD_READINESS_NO;
 }
 
 /* A script of the configuration whose copy a start has still to make. */
-static enum qd_could look_at_text(struct look *l, const char *text)
+static enum qd_readiness look_at_text(struct look *l, const char *text)
 {
 	char line[FIRST_LINE_BYTES + 1];
 	(void)snprintf(line, sizeof(line), "%.*s", FIRST_LINE_BYTES, text);
-	const enum qd_could could = look_at_interpreter(l, line);
-	if (could != QD_COULD_YES || l->resource->kind != QD_AGENT_OCF)
+	const enum qd_readiness could = look_at_interpreter(l, line);
+	if (could != QD_READINESS_YES || l->resource->kind != QD_AGENT_OCF)
 		return could;
 	(void)snprintf(l->why, sizeof(l->why), "validate-all is not asked: the agent has no copy here yet");
-	return QD_COULD_PERHAPS;
+	return QD_READINESS_PERHAPS;
 }
 
 /* Whatever is executed for it. */
-static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand *e, struct qd_span limit)
+static enum qd_readiness look_at_agent(struct look *l, const struct qd_scout_errand *e, struct qd_span limit)
 {
 	const struct qd_table_resource *r = l->resource;
 	const char *id = qd_table_text(l->table, r->script);
@@ -199,11 +199,11 @@ static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand 
 	_Static_assert((int)QD_OCF_FILE_MAX <= (int)QD_SCRIPT_COPY_PATH_MAX, "it is either");
 	if (!qd_launch_knows_user(qd_table_text(l->table, r->launch), why)) {
 		(void)snprintf(l->why, sizeof(l->why), "%.*s", QD_STANDBY_TEXT_MAX - 1, why);
-		return QD_COULD_NOT;
+		return QD_READINESS_NO;
 	}
-	enum qd_could could = probe_value_files(l, r->parameters);
-	could = could == QD_COULD_YES ? probe_value_files(l, r->launch) : could;
-	if (could != QD_COULD_YES)
+	enum qd_readiness could = probe_value_files(l, r->parameters);
+	could = could == QD_READINESS_YES ? probe_value_files(l, r->launch) : could;
+	if (could != QD_READINESS_YES)
 		return could;
 	if (r->script != 0) {
 		const struct qd_script_copy copy = {l->table->state_dir, id, qd_script_text(id)};
@@ -216,18 +216,18 @@ static enum qd_could look_at_agent(struct look *l, const struct qd_scout_errand 
 		file = qd_table_text(l->table, r->agent);
 	}
 	could = look_at_file(l, file);
-	if (could != QD_COULD_YES || r->kind != QD_AGENT_OCF)
+	if (could != QD_READINESS_YES || r->kind != QD_AGENT_OCF)
 		return could;
 	struct qd_agent_call call = e->call;
 	call.resource = r;
-	return qd_scout_validate(&call, file, limit, l->why) ? QD_COULD_YES : weigh_refusal(l);
+	return qd_scout_validate(&call, file, limit, l->why) ? QD_READINESS_YES : weigh_refusal(l);
 }
 
 /* ------------------------------------------------ the group */
 
-static void note(struct qd_standby_told *found, enum qd_could could, uint32_t resource, const char *why)
+static void note(struct qd_standby_report *found, enum qd_readiness could, uint32_t resource, const char *why)
 {
-	if (found->is.could == QD_COULD_UNKNOWN || could <= found->is.could)
+	if (found->is.could == QD_READINESS_UNKNOWN || could <= found->is.could)
 		return; /* nobody asks, or it is no worse */
 	found->is.could = could;
 	found->is.resource = resource;
@@ -265,7 +265,7 @@ static struct qd_span allow(const struct qd_scout_errand *e, const struct qd_tab
 
 /* True: something may speak against its start. */
 static bool look_at_resource(const struct qd_scout_errand *e, struct qd_mono sent, uint32_t i,
-			     struct qd_standby_told *found)
+			     struct qd_standby_report *found)
 {
 	struct look l = {.table = e->call.table};
 	const bool starts = prepare(&l, e->group, i);
@@ -274,17 +274,17 @@ static bool look_at_resource(const struct qd_scout_errand *e, struct qd_mono sen
 	const uint32_t id = qd_group_id(qd_table_text(l.table, r->name));
 	const struct qd_span limit = allow(e, r, sent);
 	if (r->rule.standby_interval.ns == 0) {
-		note(found, starts ? QD_COULD_PERHAPS : QD_COULD_YES, id,
+		note(found, starts ? QD_READINESS_PERHAPS : QD_READINESS_YES, id,
 		     "it is not looked at: standby_interval is 0s");
 	} else if (r->kind == QD_AGENT_SYSTEMD) {
 		struct qd_unit_seen unit;
 		qd_unit_query(agent, limit, &unit);
-		note(found, unit.loaded || !starts ? QD_COULD_YES : QD_COULD_NOT, id, unit.why);
+		note(found, unit.loaded || !starts ? QD_READINESS_YES : QD_READINESS_NO, id, unit.why);
 		found->is.boots = unit.boots && found->is.boots == 0 ? id : found->is.boots;
-	} else if (starts && e->stands_by && found->is.could != QD_COULD_NOT) {
-		const enum qd_could could = look_at_agent(&l, e, limit);
+	} else if (starts && e->stands_by && found->is.could != QD_READINESS_NO) {
+		const enum qd_readiness could = look_at_agent(&l, e, limit);
 		note(found, could, id, l.why);
-		return could != QD_COULD_YES;
+		return could != QD_READINESS_YES;
 	}
 	return false;
 }
@@ -313,13 +313,14 @@ pid_t qd_scout_send(const struct qd_scout_errand *e)
 	const pid_t pid = qd_process_fork_aside("quorum-standby");
 	if (pid != 0)
 		return pid;
-	struct qd_standby_told found = {
-		.is = {.group = e->group->id, .could = e->stands_by ? QD_COULD_YES : QD_COULD_UNKNOWN}};
+	struct qd_standby_report found = {
+		.is = {.group = e->group->id,
+		       .could = e->stands_by ? QD_READINESS_YES : QD_READINESS_UNKNOWN}};
 	uint32_t doubts = 0;
 	for (uint32_t i = 0; i < e->group->count; i++)
 		doubts += look_at_resource(e, sent, i, &found) ? 1 : 0;
 	e->slate->objections =
-		found.is.could == QD_COULD_NOT || still_fails(e, sent) ? QD_PROBE_REFUSES : doubts;
+		found.is.could == QD_READINESS_NO || still_fails(e, sent) ? QD_PROBE_REFUSES : doubts;
 	e->slate->found = found;
 	e->slate->cost = qd_span_add(cost_of(RUSAGE_SELF), cost_of(RUSAGE_CHILDREN));
 	e->slate->done = true;

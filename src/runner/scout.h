@@ -17,7 +17,7 @@ struct qd_scout_slate {
 	_Atomic uint32_t resource;  /* that it looks at: qd_group_id() of its name */
 	_Atomic bool done;	    /* the rest is written */
 	struct qd_span cost;	    /* of the processor's time, with all that it has started */
-	struct qd_standby_told found;
+	struct qd_standby_report found;
 	uint32_t objections; /* for qd_lifecycle_probed() */
 };
 

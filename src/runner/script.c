@@ -116,7 +116,7 @@ static struct qd_runner_message *place(struct qd_runner *r)
 	if (r->queue_count < QD_RUNNER_QUEUE_MAX)
 		return &r->queue[r->queue_count++];
 	uint32_t i = 0;
-	while (i < r->queue_count && r->queue[i].tell != QD_RUNNER_NOTE)
+	while (i < r->queue_count && r->queue[i].kind != QD_RUNNER_NOTE)
 		i++;
 	if (i == r->queue_count)
 		return NULL;
@@ -124,10 +124,11 @@ static struct qd_runner_message *place(struct qd_runner *r)
 	return &r->queue[r->queue_count - 1];
 }
 
-void qd_runner_tell(struct qd_runner *r, enum qd_group_report report, uint64_t turn, const char *format, ...)
+void qd_runner_notify(struct qd_runner *r, enum qd_group_report report, uint64_t turn, const char *format,
+		      ...)
 {
 	struct qd_runner_message m = {
-		.tell = QD_RUNNER_REPORT, .report = report, .turn = turn, .level = QD_LEVEL_NOTICE};
+		.kind = QD_RUNNER_REPORT, .report = report, .turn = turn, .level = QD_LEVEL_NOTICE};
 	va_list args;
 	va_start(args, format);
 	(void)vsnprintf(m.text, sizeof(m.text), format, args); /* cut off is better than none */
@@ -142,7 +143,7 @@ void qd_runner_tell(struct qd_runner *r, enum qd_group_report report, uint64_t t
 
 void qd_runner_note(struct qd_runner *r, enum qd_trace_level level, const char *format, ...)
 {
-	struct qd_runner_message m = {.tell = QD_RUNNER_NOTE, .level = level};
+	struct qd_runner_message m = {.kind = QD_RUNNER_NOTE, .level = level};
 	va_list args;
 	va_start(args, format);
 	(void)vsnprintf(m.text, sizeof(m.text), format, args); /* cut off is better than none */

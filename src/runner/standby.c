@@ -53,7 +53,7 @@ static struct qd_span interval_of(const struct qd_work *k)
 	return least;
 }
 
-static void answer(struct qd_work *k, const struct qd_standby_told *found)
+static void answer(struct qd_work *k, const struct qd_standby_report *found)
 {
 	struct qd_work_standby *b = &k->standby;
 	b->told = b->told && memcmp(&b->found.is, &found->is, sizeof(found->is)) == 0 &&
@@ -64,7 +64,7 @@ static void answer(struct qd_work *k, const struct qd_standby_told *found)
 static void withdraw(struct qd_work *k)
 {
 	const struct qd_standby is = {.group = k->message.group.id, .boots = k->standby.found.is.boots};
-	answer(k, &(struct qd_standby_told){.is = is});
+	answer(k, &(struct qd_standby_report){.is = is});
 }
 
 /* It was given up here for something that a probe sees, and the node is still banned. */
@@ -77,7 +77,7 @@ static bool awaits_pardon(const struct qd_work *k, struct qd_mono now)
 static void schedule(struct qd_work *k, struct qd_mono now)
 {
 	int64_t ms = qd_span_to_ms(interval_of(k));
-	if (k->standby.found.is.could == QD_COULD_NOT && ms > MENDED_MS)
+	if (k->standby.found.is.could == QD_READINESS_NO && ms > MENDED_MS)
 		ms = MENDED_MS;
 	if (awaits_pardon(k, now) && ms > QD_WAIT_MS)
 		ms = QD_WAIT_MS;
@@ -93,7 +93,7 @@ static bool follow(struct qd_work *k, struct qd_mono now)
 	const bool stands = stands_by(k);
 	const bool other = b->stands_by != stands || !b->same;
 	const bool anew = other || !b->current;
-	const bool overdue = !qd_mono_is_never(b->at) && b->found.is.could != QD_COULD_NOT &&
+	const bool overdue = !qd_mono_is_never(b->at) && b->found.is.could != QD_READINESS_NO &&
 			     qd_mono_reached(now, qd_mono_add(b->at, qd_span_ms(OVERDUE_MS)));
 	if (other || overdue)
 		withdraw(k);
@@ -109,7 +109,7 @@ static bool follow(struct qd_work *k, struct qd_mono now)
 	}
 	b->at = QD_NEVER;
 	if (b->current) /* nothing of it is looked at */
-		answer(k, &(struct qd_standby_told){.is = {.group = k->message.group.id}});
+		answer(k, &(struct qd_standby_report){.is = {.group = k->message.group.id}});
 	return true;
 }
 
@@ -129,10 +129,10 @@ static void call_back(struct qd_standby_turns *s)
 /* The look itself went wrong, at that resource. */
 static void fail(struct qd_work *k, uint32_t resource, const char *why, struct qd_mono now)
 {
-	struct qd_standby_told found = {
+	struct qd_standby_report found = {
 		.is = {.group = k->message.group.id, .boots = k->standby.found.is.boots}};
 	if (k->standby.stands_by) {
-		found.is.could = QD_COULD_NOT;
+		found.is.could = QD_READINESS_NO;
 		found.is.resource = resource;
 		(void)snprintf(found.text, sizeof(found.text), "%s", why);
 	}
@@ -248,13 +248,13 @@ const struct qd_runner_message *qd_standby_next(struct qd_standby_turns *s, cons
 		const struct qd_work_standby *b = &w->list[i]->standby;
 		if (b->told || !b->same)
 			continue;
-		s->message = (struct qd_runner_message){.tell = QD_RUNNER_STANDBY, .standby = b->found};
+		s->message = (struct qd_runner_message){.kind = QD_RUNNER_STANDBY, .standby = b->found};
 		return &s->message;
 	}
 	return NULL;
 }
 
-void qd_standby_told(const struct qd_standby_turns *s, const struct qd_works *w)
+void qd_standby_report(const struct qd_standby_turns *s, const struct qd_works *w)
 {
 	struct qd_work *k = qd_works_find(w, s->message.standby.is.group);
 	qd_assert(k != NULL);

@@ -27,8 +27,8 @@ void qd_standby_turn(struct qd_standby_turns *s, const struct qd_works *w, struc
 /* False: it was not the scout. */
 bool qd_standby_exited(struct qd_standby_turns *s, const struct qd_works *w, pid_t pid, struct qd_mono now);
 
-/* What quorumd has to be told next; NULL: nothing. It stays due until qd_standby_told(). */
+/* What quorumd has to be told next; NULL: nothing. It stays due until qd_standby_report(). */
 const struct qd_runner_message *qd_standby_next(struct qd_standby_turns *s, const struct qd_works *w);
-void qd_standby_told(const struct qd_standby_turns *s, const struct qd_works *w);
+void qd_standby_report(const struct qd_standby_turns *s, const struct qd_works *w);
 
 #endif

@@ -120,7 +120,7 @@ static void take_watchdog(struct qd_succession *s)
 		qd_feeder_device(&r->feeder, p->fds[0], s->other.watchdog);
 		if (r->queue_count < QD_RUNNER_QUEUE_MAX)
 			r->queue[r->queue_count++] = (struct qd_runner_message){
-				.tell = QD_RUNNER_WATCHDOG, .watchdog = s->other.watchdog};
+				.kind = QD_RUNNER_WATCHDOG, .watchdog = s->other.watchdog};
 	} else if (!qd_feeder_has(&r->feeder, p->fds[0])) { /* the configuration names another one now */
 		qd_watchdog_release(qd_watchdog_of(p->fds[0]), dup(p->fds[0]));
 	}

@@ -150,7 +150,7 @@ bool daemon_status(struct daemon_node *d)
 {
 	static struct qd_control_answer answer;
 	int fd = ask(d, &(struct qd_control_request){.ask = QD_ASK_STATUS, .id = 1});
-	if (fd < 0 || !hear(fd, 500, &answer) || answer.tell != QD_TELL_SNAPSHOT)
+	if (fd < 0 || !hear(fd, 500, &answer) || answer.kind != QD_ANSWER_SNAPSHOT)
 		return false;
 	d->last = answer.u.snapshot;
 	return true;
@@ -160,7 +160,7 @@ bool daemon_handover(struct daemon_node *d, uint32_t to, enum qd_reply *reply)
 {
 	static struct qd_control_answer answer;
 	int fd = ask(d, &(struct qd_control_request){.ask = QD_ASK_HANDOVER, .id = 2, .to = to});
-	if (fd < 0 || !hear(fd, RIG_LIMIT_MS, &answer) || answer.tell != QD_TELL_REPLY)
+	if (fd < 0 || !hear(fd, RIG_LIMIT_MS, &answer) || answer.kind != QD_ANSWER_REPLY)
 		return false;
 	*reply = answer.u.reply.reply;
 	return true;

@@ -135,7 +135,7 @@ static bool hear(int who)
 /* It is a reply to request `id`. */
 static bool hears_reply(int who, uint64_t id, enum qd_reply reply)
 {
-	return UNIT_OK(hear(who)) && UNIT_EQUAL(answer.tell, QD_TELL_REPLY) && UNIT_EQUAL(answer.id, id) &&
+	return UNIT_OK(hear(who)) && UNIT_EQUAL(answer.kind, QD_ANSWER_REPLY) && UNIT_EQUAL(answer.id, id) &&
 	       UNIT_EQUAL(answer.u.reply.reply, reply);
 }
 
@@ -237,7 +237,7 @@ static void gives_a_configuration(void)
 	UNIT_EQUAL(called.digest[0], 9);
 	qd_control_server_config(server, &config, long_text, sizeof(long_text));
 	UNIT_OK(hear(0));
-	UNIT_EQUAL(answer.tell, QD_TELL_CONFIG);
+	UNIT_EQUAL(answer.kind, QD_ANSWER_CONFIG);
 	UNIT_EQUAL(answer.u.config.tag.version, 7);
 	UNIT_EQUAL(text.len_bytes, sizeof(long_text));
 	if (text.text != NULL)
@@ -269,7 +269,7 @@ static void gives_groups(void)
 		groups_bytes = lengths[i];
 		ask(1, QD_ASK_GROUPS, 7 + i);
 		UNIT_OK(hear(1));
-		UNIT_EQUAL(answer.tell, QD_TELL_GROUPS);
+		UNIT_EQUAL(answer.kind, QD_ANSWER_GROUPS);
 		UNIT_EQUAL(answer.id, 7 + i);
 		UNIT_EQUAL(answer.u.groups_bytes, lengths[i]);
 		UNIT_EQUAL(text.len_bytes, lengths[i]);
@@ -296,7 +296,7 @@ static void groups_wait_for_other_nodes(void)
 {
 	struct qd_control_calls calls = ALL;
 	calls.groups = on_groups;
-	calls.look = on_look;
+	calls.refresh = on_look;
 	groups_bytes = 5;
 	begin(&calls);
 	ask(0, QD_ASK_GROUPS, 7);
@@ -305,9 +305,9 @@ static void groups_wait_for_other_nodes(void)
 	UNIT_OK(!hear(0));
 	UNIT_OK(hear(1) && answer.id == 9);
 	qd_control_server_groups(server);
-	UNIT_OK(hear(0) && answer.tell == QD_TELL_GROUPS && answer.id == 7 && text.len_bytes == 5);
+	UNIT_OK(hear(0) && answer.kind == QD_ANSWER_GROUPS && answer.id == 7 && text.len_bytes == 5);
 	qd_control_server_service(server);
-	UNIT_OK(hear(0) && answer.tell == QD_TELL_SNAPSHOT && answer.id == 8);
+	UNIT_OK(hear(0) && answer.kind == QD_ANSWER_SNAPSHOT && answer.id == 8);
 	ask(1, QD_ASK_GROUPS, 10);
 	(void)close(client[1]); /* meanwhile */
 	qd_control_server_service(server);
@@ -330,7 +330,7 @@ static void one_at_a_time(void)
 	(void)hears_reply(1, 2, QD_REPLY_BUSY);
 	qd_control_server_history(server, list, 2);
 	UNIT_OK(hear(0));
-	UNIT_EQUAL(answer.tell, QD_TELL_HISTORY);
+	UNIT_EQUAL(answer.kind, QD_ANSWER_HISTORY);
 	UNIT_EQUAL(answer.u.history.count, 2);
 	UNIT_EQUAL(answer.u.history.list[1].unix_s, 5);
 	ask(1, QD_ASK_HANDOVER, 3);

@@ -25,10 +25,10 @@ static char folder[128];
 static void on_message(void *context, const struct qd_runner_message *m)
 {
 	(void)context;
-	ready = ready || m->tell == QD_RUNNER_READY;
-	if (m->tell == QD_RUNNER_GROUP)
+	ready = ready || m->kind == QD_RUNNER_READY;
+	if (m->kind == QD_RUNNER_GROUP)
 		told = *m;
-	if (m->tell == QD_RUNNER_REPORT)
+	if (m->kind == QD_RUNNER_REPORT)
 		report = *m;
 }
 
@@ -48,7 +48,7 @@ static bool turn_once(struct qd_mono end)
 static bool reports(enum qd_group_report what, uint64_t turn)
 {
 	const struct qd_mono end = rig_deadline(RIG_LIMIT_MS);
-	while ((report.tell != QD_RUNNER_REPORT || report.turn != turn) && turn_once(end))
+	while ((report.kind != QD_RUNNER_REPORT || report.turn != turn) && turn_once(end))
 		;
 	return report.report == what && report.turn == turn;
 }
@@ -56,7 +56,7 @@ static bool reports(enum qd_group_report what, uint64_t turn)
 static bool becomes(enum qd_group_is is, uint64_t turn)
 {
 	const struct qd_mono end = rig_deadline(RIG_LIMIT_MS);
-	while ((told.group.is != is || told.turn != turn || told.tell != QD_RUNNER_GROUP) && turn_once(end))
+	while ((told.group.is != is || told.turn != turn || told.kind != QD_RUNNER_GROUP) && turn_once(end))
 		;
 	if (told.group.is != is || told.turn != turn)
 		printf("it is %s by order %llu: %s\n", qd_group_is_name(told.group.is),

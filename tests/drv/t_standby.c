@@ -7,7 +7,7 @@
 #include "runner/standby.h"
 
 static struct qd_standby_turns turns;
-static struct qd_standby_told found; /* the newest that was told */
+static struct qd_standby_report found; /* the newest that was told */
 
 /* validate-all does what the file `does` says. */
 static const char AGENT[] = "#!/bin/sh\ncd \"$OCF_ROOT\"\n"
@@ -37,7 +37,7 @@ static void go_on(void)
 	     qd_works_told(&works, rig_now()))
 		hear(m);
 	for (const struct qd_runner_message *m; (m = qd_standby_next(&turns, &works)) != NULL;
-	     qd_standby_told(&turns, &works))
+	     qd_standby_report(&turns, &works))
 		found = m->standby;
 	(void)poll(NULL, 0, 1);
 }
@@ -53,21 +53,21 @@ static void await(bool (*holds)(const void *), const void *context, const char *
 
 static bool is_found(const void *context)
 {
-	const struct qd_standby_told *wanted = context;
+	const struct qd_standby_report *wanted = context;
 	return found.is.could == wanted->is.could && strstr(found.text, wanted->text) != NULL &&
 	       (found.is.boots != 0) == (wanted->is.boots != 0) && turns.pid == 0;
 }
 
-static void finds_boot(enum qd_could could, const char *words, bool boots)
+static void finds_boot(enum qd_readiness could, const char *words, bool boots)
 {
-	struct qd_standby_told wanted = {.is = {.could = could, .boots = boots}};
+	struct qd_standby_report wanted = {.is = {.could = could, .boots = boots}};
 	(void)snprintf(wanted.text, sizeof(wanted.text), "%s", words);
 	if (turns.pid == 0)
 		time_passes(60000);
 	await(is_found, &wanted, words);
 }
 
-static void finds(enum qd_could could, const char *words)
+static void finds(enum qd_readiness could, const char *words)
 {
 	finds_boot(could, words, false);
 }
@@ -82,7 +82,7 @@ static void begin_web(void)
 {
 	begin();
 	qd_standby_init(&turns);
-	found = (struct qd_standby_told){0};
+	found = (struct qd_standby_report){0};
 	table.node = 1;
 	group_table_group(&table, "web")->owners = 3;
 	UNIT_OK(mkdir(path("resource.d"), 0755) == 0 && mkdir(path("resource.d/own"), 0755) == 0);
@@ -120,26 +120,26 @@ static void looks_at_files(void)
 	begin_web();
 	(void)add("server", QD_AGENT_PROCESS, path("web"));
 	send_table();
-	finds(QD_COULD_NOT, "/web cannot be run: No such file or directory");
+	finds(QD_READINESS_NO, "/web cannot be run: No such file or directory");
 	UNIT_EQUAL(found.is.resource, qd_group_id("server"));
 	put_program("web", "#!/bin/sh\ntouch $0.ran\n", 0644);
-	finds(QD_COULD_NOT, "/web cannot be run: Permission denied");
+	finds(QD_READINESS_NO, "/web cannot be run: Permission denied");
 	UNIT_EQUAL(chmod(path("web"), 0777), 0);
-	finds(QD_COULD_NOT, "chmod go-w");
+	finds(QD_READINESS_NO, "chmod go-w");
 	UNIT_EQUAL(chmod(path("web"), 0755), 0);
-	finds(QD_COULD_YES, "");
+	finds(QD_READINESS_YES, "");
 	UNIT_OK(!is_there("web.ran"));
 	put("web", "#! /no/perl -w\n");
-	finds(QD_COULD_NOT, "its interpreter /no/perl cannot be run");
+	finds(QD_READINESS_NO, "its interpreter /no/perl cannot be run");
 	table.resources[0].rule.standby_interval = QD_SPAN_ZERO;
 	send_table();
-	finds(QD_COULD_PERHAPS, "standby_interval is 0s");
+	finds(QD_READINESS_PERHAPS, "standby_interval is 0s");
 	table.resources[0].rule.off = 1;
 	send_table();
-	finds(QD_COULD_YES, "");
+	finds(QD_READINESS_YES, "");
 	table.groups[0].owners = 2;
 	send_table();
-	finds(QD_COULD_UNKNOWN, "");
+	finds(QD_READINESS_UNKNOWN, "");
 	end_web();
 }
 
@@ -151,15 +151,15 @@ static void knows_what_a_mount_may_bring(void)
 	(void)add("server", QD_AGENT_PROCESS, path("mnt/bin/web"));
 	(void)add("database", QD_AGENT_OCF, "own:agent");
 	send_table();
-	finds(QD_COULD_PERHAPS, "/mnt/bin/web is not there, and may come with a mount");
+	finds(QD_READINESS_PERHAPS, "/mnt/bin/web is not there, and may come with a mount");
 	put("mnt/other", "");
-	finds(QD_COULD_NOT, "/mnt/bin/web cannot be run");
+	finds(QD_READINESS_NO, "/mnt/bin/web cannot be run");
 	UNIT_EQUAL(mkdir(path("mnt/bin"), 0755), 0);
 	put_program("mnt/bin/web", "", 0755);
 	put("does", "echo no data; exit 5");
-	finds(QD_COULD_PERHAPS, "validate-all: exit status 5: no data");
+	finds(QD_READINESS_PERHAPS, "validate-all: exit status 5: no data");
 	put("does", "echo \"Setup problem: couldn't find command: /usr/bin/no-such\"; exit 5");
-	finds(QD_COULD_NOT, "/usr/bin/no-such");
+	finds(QD_READINESS_NO, "/usr/bin/no-such");
 	UNIT_EQUAL(found.is.resource, qd_group_id("database"));
 	end_web();
 }
@@ -183,12 +183,12 @@ static void asks_agents(void)
 	(void)add("server", QD_AGENT_OCF, "own:agent");
 	put("does", "echo ocf-exit-reason:level $OCF_CHECK_LEVEL; echo more; exit 6");
 	send_table();
-	finds(QD_COULD_NOT, "validate-all: exit status 6: level 10");
+	finds(QD_READINESS_NO, "validate-all: exit status 6: level 10");
 	put("does", "setsid sleep 1000 & echo $! >left; exit 3");
-	finds(QD_COULD_YES, "");
+	finds(QD_READINESS_YES, "");
 	UNIT_OK(has_ended("left"));
 	put("does", "yes");
-	finds(QD_COULD_NOT, "validate-all prints more than 1024 KiB");
+	finds(QD_READINESS_NO, "validate-all prints more than 1024 KiB");
 	end_web();
 }
 
@@ -205,12 +205,12 @@ static void waits_for_no_agent(void)
 	begin_web();
 	(void)add("server", QD_AGENT_OCF, "own:agent");
 	send_table();
-	finds(QD_COULD_YES, "");
+	finds(QD_READINESS_YES, "");
 	hangs();
 	struct wanted w = {"web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77)};
 	await(is_so, &w, "the start");
 	await(has_ended, "asked", "the end of the agent");
-	UNIT_EQUAL(found.is.could, QD_COULD_UNKNOWN);
+	UNIT_EQUAL(found.is.could, QD_READINESS_UNKNOWN);
 	put("asked", "");
 	w = (struct wanted){"web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0)};
 	await(is_so, &w, "the stop");
@@ -218,7 +218,7 @@ static void waits_for_no_agent(void)
 	UNIT_EQUAL(kill(turns.pid, SIGSTOP), 0);
 	time_passes(700000);
 	go_on();
-	UNIT_OK(found.is.could == QD_COULD_NOT && strstr(found.text, "the look at it hangs") != NULL);
+	UNIT_OK(found.is.could == QD_READINESS_NO && strstr(found.text, "the look at it hangs") != NULL);
 	UNIT_EQUAL(kill(turns.pid, SIGCONT), 0);
 	await(has_ended, "asked", "the end of the agent");
 	end_web();
@@ -255,22 +255,22 @@ static void looks_at_units(void)
 	(void)add("server", QD_AGENT_SYSTEMD, "web.service");
 	put("unit.load", "not-found");
 	send_table();
-	finds(QD_COULD_NOT, "systemd has no unit web.service");
+	finds(QD_READINESS_NO, "systemd has no unit web.service");
 	put("unit.load", "masked");
-	finds(QD_COULD_NOT, "systemctl unmask web.service");
+	finds(QD_READINESS_NO, "systemctl unmask web.service");
 	put("unit.load", "loaded");
-	finds(QD_COULD_YES, "");
+	finds(QD_READINESS_YES, "");
 	UNIT_OK(validate_says("web.service is there, and not enabled"));
 	put("unit.enabled", "");
-	finds_boot(QD_COULD_YES, "", true);
+	finds_boot(QD_READINESS_YES, "", true);
 	UNIT_OK(validate_says("web.service is enabled: systemd starts it at boot"));
 	UNIT_TEXT(text_of("unit.log"), "");
 	/* Also where it runs. */
 	const struct wanted w = {"web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77)};
 	await(is_so, &w, "the start");
-	finds_boot(QD_COULD_UNKNOWN, "", true);
+	finds_boot(QD_READINESS_UNKNOWN, "", true);
 	UNIT_EQUAL(unlink(path("unit.enabled")), 0);
-	finds(QD_COULD_UNKNOWN, "");
+	finds(QD_READINESS_UNKNOWN, "");
 	end_web();
 }
 

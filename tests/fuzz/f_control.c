@@ -35,7 +35,7 @@ static void answer(const uint8_t *data, size_t size)
 	static struct qd_control_answer a;
 	if (size > sizeof again || !qd_control_answer_decode(data, size, &a))
 		return;
-	qd_assert(a.tell > QD_TELL_NONE && a.tell < QD_TELL_COUNT);
+	qd_assert(a.kind > QD_ANSWER_NONE && a.kind < QD_ANSWER_COUNT);
 	qd_assert(qd_control_answer_encode(&a, again, sizeof again) == size &&
 		  memcmp(again, data, size) == 0);
 }
@@ -54,7 +54,7 @@ static void report(const uint8_t *data, size_t size)
 	struct qd_runner_message m;
 	if (!qd_runner_message_decode(data, size, &m))
 		return;
-	qd_assert(m.tell > QD_RUNNER_TELL_NONE && m.tell < QD_RUNNER_TELL_COUNT);
+	qd_assert(m.kind > QD_RUNNER_NOTIFY_NONE && m.kind < QD_RUNNER_NOTIFY_COUNT);
 	qd_assert(qd_runner_message_encode(&m, again, sizeof again) == size &&
 		  memcmp(again, data, size) == 0);
 }

@@ -18,12 +18,13 @@ static void check(bool accepted)
 		qd_assert(memcmp((const uint8_t *)&h, (const uint8_t *)&NOTHING, sizeof h) == 0);
 		return;
 	}
-	again.arrival_count = 0;
+	again.start_record_count = 0;
 	qd_assert(qd_starts_read(&again, NODE, file, qd_starts_write(&h, NODE, file)));
-	qd_assert(again.arrival_count == h.arrival_count);
-	for (uint32_t i = 0; i < h.arrival_count; i++)
-		qd_assert(again.arrivals[i].unix_ms == h.arrivals[i].unix_ms && h.arrivals[i].token == 0 &&
-			  h.arrivals[i].from <= QD_NODES_MAX && h.arrivals[i].count <= QD_RESOURCES_MAX);
+	qd_assert(again.start_record_count == h.start_record_count);
+	for (uint32_t i = 0; i < h.start_record_count; i++)
+		qd_assert(again.start_records[i].unix_ms == h.start_records[i].unix_ms &&
+			  h.start_records[i].token == 0 && h.start_records[i].from <= QD_NODES_MAX &&
+			  h.start_records[i].count <= QD_RESOURCES_MAX);
 	h = NOTHING;
 }
 

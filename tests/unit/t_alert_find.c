@@ -149,15 +149,15 @@ static void a_move_waits_for_its_reason(void)
 	fresh();
 	shown_fill(&shown, table);
 	free(table);
-	struct qd_arrival *a = (struct qd_arrival *)(void *)(shown.block + shown.len_bytes);
+	struct qd_start_record *a = (struct qd_start_record *)(void *)(shown.block + shown.len_bytes);
 	tells(&shown, "");
-	shown_groups(&shown)->arrival_count = 1;
-	*a = (struct qd_arrival){.group = qd_group_id("web"),
-				 .node = 1,
-				 .from = 2,
-				 .cause = QD_ARRIVAL_STOPPED,
-				 .asks = 1,
-				 .token = 1};
+	shown_groups(&shown)->start_record_count = 1;
+	*a = (struct qd_start_record){.group = qd_group_id("web"),
+				      .node = 1,
+				      .from = 2,
+				      .cause = QD_START_STOPPED,
+				      .asks = 1,
+				      .token = 1};
 	tells(&shown, "");
 	a->asks = 0;
 	a->reason = (struct qd_reason){{QD_MOVE_REASON_FAILED, qd_group_id("server")}, "no space left"};

@@ -108,7 +108,7 @@ static void fill(struct qd_control_snapshot *s, uint32_t nodes)
 	memset(s->witness.cluster, 0xa5, sizeof(s->witness.cluster));
 	memset(s->witness.why, 'w', sizeof(s->witness.why) - 1);
 	for (uint32_t i = 0; i < s->witness.way_count; i++) {
-		s->witness.way[i] = (struct qd_control_witness_way){
+		s->witness.way[i] = (struct qd_control_witness_route){
 			.asked = 1, .answered = i, .rtt_ns = 2, .rtt_worst_ns = 3, .answered_at = {4}};
 		memset(s->witness.way[i].text, 'x', sizeof(s->witness.way[i].text) - 1);
 	}
@@ -151,7 +151,7 @@ static void snapshots_survive(void)
 	for (size_t i = 0; i < UNIT_COUNT(sizes); i++) {
 		unit_case("%u nodes", sizes[i]);
 		memset(&answer, 0, sizeof(answer));
-		answer.tell = QD_TELL_SNAPSHOT;
+		answer.kind = QD_ANSWER_SNAPSHOT;
 		answer.id = 77;
 		fill(&answer.u.snapshot, sizes[i]);
 		const size_t len = there_and_back();
@@ -164,7 +164,7 @@ static void snapshots_survive(void)
 static void cut_packets_are_refused(void)
 {
 	memset(&answer, 0, sizeof(answer));
-	answer.tell = QD_TELL_SNAPSHOT;
+	answer.kind = QD_ANSWER_SNAPSHOT;
 	fill(&answer.u.snapshot, 2);
 	const size_t len = qd_control_answer_encode(&answer, packet, sizeof(packet));
 	for (size_t cut = 0; cut < len; cut++)
@@ -176,14 +176,14 @@ static void cut_packets_are_refused(void)
 static void other_answers_survive(void)
 {
 	memset(&answer, 0, sizeof(answer));
-	answer.tell = QD_TELL_REPLY;
+	answer.kind = QD_ANSWER_REPLY;
 	answer.u.reply.reply = QD_REPLY_INVALID;
 	memset(answer.u.reply.why, 'w', sizeof(answer.u.reply.why) - 1);
 	(void)there_and_back();
 	UNIT_BYTES(&again.u.reply, &answer.u.reply, sizeof(answer.u.reply));
 
 	memset(&answer, 0, sizeof(answer));
-	answer.tell = QD_TELL_CONFIG;
+	answer.kind = QD_ANSWER_CONFIG;
 	answer.u.config = (struct qd_control_config){.tag = {3, 4}, .in_force = true};
 	unit_fill(answer.u.config.digest, QD_DIGEST_BYTES, 1);
 	(void)there_and_back();
@@ -192,7 +192,7 @@ static void other_answers_survive(void)
 	UNIT_BYTES(again.u.config.digest, answer.u.config.digest, QD_DIGEST_BYTES);
 
 	memset(&answer, 0, sizeof(answer));
-	answer.tell = QD_TELL_HISTORY;
+	answer.kind = QD_ANSWER_HISTORY;
 	answer.u.history.count = QD_CONFIGS_HISTORY;
 	answer.u.history.list[QD_CONFIGS_HISTORY - 1] = (struct qd_config_entry){.tag = {1, 64}, .unix_s = 5};
 	(void)there_and_back();

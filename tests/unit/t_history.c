@@ -57,21 +57,21 @@ static void the_oldest_makes_room(void)
 		UNIT_OK(a.failures[i].resource != 1000 + QD_FAILURES_MAX - 1);
 }
 
-static struct qd_group_there there(void)
+static struct qd_group_remote there(void)
 {
-	return (struct qd_group_there){.id = WEB,
-				       .is = QD_GROUP_IS_ONLINE,
-				       .since_unix_ms = 99,
-				       .culprit = 1,
-				       .count = 2,
-				       .resources = {QD_RESOURCE_ONLINE, QD_RESOURCE_FAILED},
-				       .reason = "server: monitor: exit status 1"};
+	return (struct qd_group_remote){.id = WEB,
+					.is = QD_GROUP_IS_ONLINE,
+					.since_unix_ms = 99,
+					.culprit = 1,
+					.count = 2,
+					.resources = {QD_RESOURCE_ONLINE, QD_RESOURCE_FAILED},
+					.reason = "server: monitor: exit status 1"};
 }
 
 /* Only what happened at the node that reports, in place of what it said before. */
 static void reports_what_happened_there(void)
 {
-	const struct qd_group_there web = there();
+	const struct qd_group_remote web = there();
 	begin();
 	note(&a, SERVER, 1, 3, 100);
 	note(&a, SERVER, 2, 4, 100); /* another one told it that */
@@ -85,7 +85,7 @@ static void reports_what_happened_there(void)
 	UNIT_EQUAL(b.failures[1].node, 1);
 	UNIT_EQUAL(b.failures[1].count, 3);
 	UNIT_TEXT(b.failures[1].text, "exit status 3");
-	const struct qd_group_there *found = qd_history_find(&b, WEB, 1);
+	const struct qd_group_remote *found = qd_history_find(&b, WEB, 1);
 	UNIT_OK(found != NULL && found->since_unix_ms == 99 && found->resources[1] == QD_RESOURCE_FAILED);
 	UNIT_OK(qd_history_find(&b, WEB, 2) == NULL);
 	len = qd_report_write(&a, 3, NULL, 0, report, sizeof(report));
@@ -97,7 +97,7 @@ static void reports_what_happened_there(void)
 static void arrive(struct qd_history *h, uint32_t node, int64_t unix_ms, uint32_t count)
 {
 	qd_history_arrived(
-		h, &(struct qd_arrival){.group = WEB, .node = node, .unix_ms = unix_ms, .count = count});
+		h, &(struct qd_start_record){.group = WEB, .node = node, .unix_ms = unix_ms, .count = count});
 }
 
 static void arrivals_are_kept_in_order(void)
@@ -110,18 +110,19 @@ static void arrivals_are_kept_in_order(void)
 	arrive(&b, 1, 200, 0); /* of an earlier quorumd there */
 	const size_t len = qd_report_write(&a, 1, NULL, 0, report, sizeof(report));
 	UNIT_OK(qd_report_read(&b, 1, report, len) && qd_report_read(&b, 1, report, len));
-	UNIT_EQUAL(b.arrival_count, 3);
-	UNIT_OK(b.arrivals[0].unix_ms == 100 && b.arrivals[1].unix_ms == 200 && b.arrivals[2].count == 2);
-	for (uint32_t i = 0; i < QD_ARRIVALS_MAX - 1; i++)
+	UNIT_EQUAL(b.start_record_count, 3);
+	UNIT_OK(b.start_records[0].unix_ms == 100 && b.start_records[1].unix_ms == 200 &&
+		b.start_records[2].count == 2);
+	for (uint32_t i = 0; i < QD_START_RECORDS_MAX - 1; i++)
 		arrive(&b, 2, 1000 + i, 0);
 	arrive(&b, 2, 50, 0); /* older than all that there is room for */
-	UNIT_EQUAL(b.arrival_count, QD_ARRIVALS_MAX);
-	UNIT_EQUAL(b.arrivals[0].unix_ms, 300);
+	UNIT_EQUAL(b.start_record_count, QD_START_RECORDS_MAX);
+	UNIT_EQUAL(b.start_records[0].unix_ms, 300);
 }
 
 static void refuses_what_is_no_report(void)
 {
-	const struct qd_group_there web = there();
+	const struct qd_group_remote web = there();
 	begin();
 	note(&a, SERVER, 1, 3, 100);
 	note(&b, DISK, 1, 1, 50);
@@ -143,14 +144,14 @@ static void refuses_what_is_no_report(void)
 /* As much as a node can have to say. */
 static void the_longest_report_fits(void)
 {
-	static struct qd_group_there all[QD_GROUPS_MAX];
+	static struct qd_group_remote all[QD_GROUPS_MAX];
 	begin();
 	for (uint32_t i = 0; i < QD_FAILURES_MAX; i++) {
 		struct qd_failure f = failure(1000 + i, 1, 1, i);
 		memset(f.text, 'x', sizeof(f.text) - 1);
 		qd_history_note(&a, &f);
 	}
-	for (uint32_t i = 0; i < QD_ARRIVALS_MAX; i++)
+	for (uint32_t i = 0; i < QD_START_RECORDS_MAX; i++)
 		arrive(&a, 1, i, QD_RESOURCES_MAX);
 	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++) {
 		all[i] = there();
@@ -158,7 +159,7 @@ static void the_longest_report_fits(void)
 		struct qd_departure d = {.group = i + 1, .node = 1, .token = 1};
 		memset(d.reason.text, 'x', sizeof(d.reason.text) - 1);
 		qd_history_departed(&a, &d);
-		a.arrivals[i].reason = d.reason;
+		a.start_records[i].reason = d.reason;
 		all[i].count = QD_RESOURCES_MAX;
 		memset(all[i].reason, 'x', sizeof(all[i].reason) - 1);
 	}
@@ -167,7 +168,7 @@ static void the_longest_report_fits(void)
 	UNIT_OK(qd_report_read(&b, 1, report, len));
 	UNIT_EQUAL(b.failure_count, QD_FAILURES_MAX);
 	UNIT_BYTES(b.departures, a.departures, sizeof(a.departures));
-	UNIT_BYTES(b.arrivals, a.arrivals, sizeof(a.arrivals));
+	UNIT_BYTES(b.start_records, a.start_records, sizeof(a.start_records));
 	UNIT_OK(qd_starts_read(&b, 1, report, qd_starts_write(&a, 1, report)));
 }
 
@@ -181,15 +182,15 @@ static void the_file_has_the_starts_of_its_node(void)
 		"\x00\x00\x07\x00\x00\x00\x08\x00\x00\x00\x01\x00\x00\x00\x46\x00\x00\x00\x06\x00"
 		"\x00\x00\x07\x00\x00\x00\x01\x00\x00\x00\x46\x00\x00\x00\x04\x00\x66\x75\x6c\x6c"
 		"\x00\x68\xc4\x19";
-	const struct qd_arrival one = {.group = WEB,
-				       .node = 2,
-				       .from = 1,
-				       .cause = QD_ARRIVAL_STOPPED,
-				       .unix_ms = 100,
-				       .phases_ms = {1, 2, 3, 4, 5, 6, 7, 8},
-				       .count = 1,
-				       .resources = {{SERVER, 6, 7}},
-				       .reason = {{QD_MOVE_REASON_FAILED, SERVER}, "full"}};
+	const struct qd_start_record one = {.group = WEB,
+					    .node = 2,
+					    .from = 1,
+					    .cause = QD_START_STOPPED,
+					    .unix_ms = 100,
+					    .phases_ms = {1, 2, 3, 4, 5, 6, 7, 8},
+					    .count = 1,
+					    .resources = {{SERVER, 6, 7}},
+					    .reason = {{QD_MOVE_REASON_FAILED, SERVER}, "full"}};
 	begin();
 	qd_history_arrived(&a, &one);
 	arrive(&a, 3, 150, 0);
@@ -202,9 +203,9 @@ static void the_file_has_the_starts_of_its_node(void)
 		report[i] ^= 1;
 	}
 	UNIT_OK(!qd_starts_read(&b, 2, file, sizeof(file)) && !qd_starts_read(&b, 3, file, sizeof(file) - 1));
-	UNIT_EQUAL(b.arrival_count, 0);
-	UNIT_OK(qd_starts_read(&b, 2, file, sizeof(file) - 1) && b.arrival_count == 1);
-	UNIT_BYTES(&b.arrivals[0], &one, sizeof(one));
+	UNIT_EQUAL(b.start_record_count, 0);
+	UNIT_OK(qd_starts_read(&b, 2, file, sizeof(file) - 1) && b.start_record_count == 1);
+	UNIT_BYTES(&b.start_records[0], &one, sizeof(one));
 }
 
 static void times_of_checks_go_with_their_table(void)

@@ -14,14 +14,14 @@ static void layout_is_that_of_its_number(void)
 	uint8_t packet[QD_RUNNER_PACKET_MAX];
 	UNIT_EQUAL(QD_RUNNER_VERSION, VERSION);
 	UNIT_EQUAL(QD_ORDER_KIND_COUNT, UNIT_COUNT(ORDER_BYTES));
-	UNIT_EQUAL(QD_RUNNER_TELL_COUNT, UNIT_COUNT(MESSAGE_BYTES));
+	UNIT_EQUAL(QD_RUNNER_NOTIFY_COUNT, UNIT_COUNT(MESSAGE_BYTES));
 	for (uint32_t i = 0; i < UNIT_COUNT(ORDER_BYTES); i++) {
 		const struct qd_order o = {.kind = (enum qd_order_kind)i};
 		unit_case("order %u", i);
 		UNIT_EQUAL(qd_order_encode(&o, packet, sizeof(packet)), ORDER_BYTES[i]);
 	}
 	for (uint32_t i = 0; i < UNIT_COUNT(MESSAGE_BYTES); i++) {
-		const struct qd_runner_message m = {.tell = (enum qd_runner_tell)i,
+		const struct qd_runner_message m = {.kind = (enum qd_runner_notify)i,
 						    .group.culprit = QD_RESOURCE_ANY};
 		unit_case("message %u", i);
 		UNIT_EQUAL(qd_runner_message_encode(&m, packet, sizeof(packet)), MESSAGE_BYTES[i]);

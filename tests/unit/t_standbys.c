@@ -14,10 +14,10 @@ static struct qd_standbys_own own;
 static struct qd_standbys said, heard;
 static uint8_t bytes[QD_STANDBYS_BYTES_MAX];
 
-static void says(const char *group, enum qd_could could, const char *text)
+static void says(const char *group, enum qd_readiness could, const char *text)
 {
-	struct qd_standby_told before;
-	struct qd_standby_told told = {.is = {.group = qd_group_id(group), .could = could}};
+	struct qd_standby_report before;
+	struct qd_standby_report told = {.is = {.group = qd_group_id(group), .could = could}};
 	told.is.resource = text[0] != '\0' ? qd_group_id(strcmp(group, "web") == 0 ? "server" : "db") : 0;
 	(void)snprintf(told.text, sizeof(told.text), "%s", text);
 	qd_standbys_note(&own, table, &told, &before);
@@ -30,9 +30,9 @@ static void refuses_what_is_none(void)
 {
 	static const uint8_t report[] = {2, 0, 0, 0, 0, 0};
 	own.count = 0;
-	says("web", QD_COULD_NOT, "it lacks something");
-	says("db", QD_COULD_YES, "");
-	says("removed", QD_COULD_NOT, "never mind");
+	says("web", QD_READINESS_NO, "it lacks something");
+	says("db", QD_READINESS_YES, "");
+	says("removed", QD_READINESS_NO, "never mind");
 	const size_t len = qd_standbys_write(&said, bytes);
 	for (size_t cut = 0; cut < len; cut++)
 		UNIT_EQUAL(qd_standbys_read(&heard, 2, bytes, cut), 0);
@@ -52,8 +52,8 @@ static void keeps_the_worst_reasons(void)
 {
 	own.count = QD_GROUPS_MAX;
 	for (uint32_t i = 0; i < own.count; i++) {
-		own.list[i].is = (struct qd_standby){.group = i + 1,
-						     .could = i < 200 ? QD_COULD_PERHAPS : QD_COULD_NOT};
+		own.list[i].is = (struct qd_standby){
+			.group = i + 1, .could = i < 200 ? QD_READINESS_PERHAPS : QD_READINESS_NO};
 		(void)snprintf(own.list[i].text, QD_STANDBY_TEXT_MAX, "%0*" PRIu32, QD_STANDBY_TEXT_MAX - 1,
 			       i < 200 ? i : 200 + i % 2);
 	}
@@ -62,7 +62,7 @@ static void keeps_the_worst_reasons(void)
 	UNIT_TEXT(said.texts[qd_standbys_find(&said, 256)->text - 1], own.list[255].text);
 	UNIT_EQUAL(qd_standbys_find(&said, 200)->text, 0);
 	/* None of these is in the table. */
-	says("web", QD_COULD_YES, "");
+	says("web", QD_READINESS_YES, "");
 	UNIT_EQUAL(said.count, 1);
 }
 
@@ -105,14 +105,14 @@ static void unknown_is_no_yes(void)
 		"\"standby\":{\"unknown\":[\"alpha\"],\"yes\":[],\"perhaps\":[],\"no\":[]}";
 	const uint64_t other = table->config + 1;
 	own.count = 0;
-	says("web", QD_COULD_YES, "");
+	says("web", QD_READINESS_YES, "");
 	show(NULL);
 	UNIT_OK(status_has(unknown) && !status_has("\"code\":\"standby\""));
 	show(&other);
 	UNIT_OK(status_has(unknown));
 	show(&table->config);
 	UNIT_OK(status_has("\"standby\":{\"unknown\":[],\"yes\":[\"alpha\"]"));
-	says("web", QD_COULD_NOT, "gone");
+	says("web", QD_READINESS_NO, "gone");
 	show(&other);
 	UNIT_OK(status_has("\"no\":[{\"node\":\"alpha\",\"resource\":\"server\",\"reason\":\"gone\"}]"));
 }
@@ -120,13 +120,13 @@ static void unknown_is_no_yes(void)
 static void warns_of_what_is_wanted(void)
 {
 	own.count = 0;
-	says("db", QD_COULD_NOT, "gone");
-	says("web", QD_COULD_PERHAPS, "no data");
+	says("db", QD_READINESS_NO, "gone");
+	says("web", QD_READINESS_PERHAPS, "no data");
 	show(&table->config);
 	UNIT_OK(status_has("\"resource\":\"db\",\"reason\":\"gone\"") && !status_has("\"code\":\"standby\""));
 	UNIT_OK(has(qd_json_why(&shown.snapshot, shown_groups(&shown)),
 		    "Whether node alpha could take over web only a start would show: server: no data."));
-	says("web", QD_COULD_NOT, "\x1b[2J\xff");
+	says("web", QD_READINESS_NO, "\x1b[2J\xff");
 	said.list[0].is.boots = said.list[1].is.boots = qd_group_id("server");
 	show(&table->config);
 	UNIT_OK(status_has("{\"code\":\"standby\",\"text\":\"Node alpha could not take over web: server: "

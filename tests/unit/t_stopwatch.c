@@ -47,7 +47,7 @@ static void comes_here(int64_t ms)
 
 static void times_a_failover(void)
 {
-	const struct qd_arrival *a = &history.arrivals[0];
+	const struct qd_start_record *a = &history.start_records[0];
 	begin();
 	links.peers[1].links[1].heard_at = at_ms(2000);
 	links.heard = 0;
@@ -60,16 +60,17 @@ static void times_a_failover(void)
 	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_STARTING, at_ms(9010));
 	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9500));
 	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9900));
-	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_STARTS], QD_ARRIVAL_NOT);
+	UNIT_EQUAL(a->phases_ms[QD_START_STARTS], QD_START_NOT_REACHED);
 	slot.early = false;
 	step(11000);
 	slot.is = QD_GROUP_IS_ONLINE;
 	step(12000);
 	slot.ordered = false;
 	step(50000);
-	const uint32_t phases_ms[] = {0, 5000, 7000, QD_ARRIVAL_NOT, 7000, 9000, 10000, QD_ARRIVAL_NOT};
-	UNIT_EQUAL(history.arrival_count, 1);
-	UNIT_OK(a->cause == QD_ARRIVAL_LOST && a->from == 2 && a->node == 1 && a->unix_ms == EPOCH_MS + 2000);
+	const uint32_t phases_ms[] = {0,    5000, 7000,	 QD_START_NOT_REACHED,
+				      7000, 9000, 10000, QD_START_NOT_REACHED};
+	UNIT_EQUAL(history.start_record_count, 1);
+	UNIT_OK(a->cause == QD_START_LOST && a->from == 2 && a->node == 1 && a->unix_ms == EPOCH_MS + 2000);
 	UNIT_BYTES(a->phases_ms, phases_ms, sizeof(phases_ms));
 	UNIT_OK(a->count == 1 && a->resources[0].begun_ms == 7010 && a->resources[0].online_ms == 7500);
 }
@@ -82,23 +83,23 @@ static void another_node_misses_it_first(void)
 	step(6500);
 	links.heard = 0;
 	comes_here(7000);
-	UNIT_EQUAL(history.arrivals[0].phases_ms[QD_ARRIVAL_MISSED], 4500);
-	UNIT_EQUAL(history.arrivals[0].phases_ms[QD_ARRIVAL_QUORUM], 4500);
+	UNIT_EQUAL(history.start_records[0].phases_ms[QD_START_MISSED], 4500);
+	UNIT_EQUAL(history.start_records[0].phases_ms[QD_START_QUORUM], 4500);
 }
 
 static void times_a_move_that_fails(void)
 {
-	const struct qd_arrival *a = &history.arrivals[0];
+	const struct qd_start_record *a = &history.start_records[0];
 	begin();
 	slot.shown = (struct qd_group_msg){.token = 2, .why = QD_WHY_MOVES};
 	step(2000);
 	comes_here(2500);
 	slot.ordered = false;
 	step(3000);
-	UNIT_OK(a->cause == QD_ARRIVAL_STOPPED && a->from == 2);
-	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_STARTS], 500);
-	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_ONLINE], QD_ARRIVAL_NOT);
-	UNIT_EQUAL(a->phases_ms[QD_ARRIVAL_ENDS], 1000);
+	UNIT_OK(a->cause == QD_START_STOPPED && a->from == 2);
+	UNIT_EQUAL(a->phases_ms[QD_START_STARTS], 500);
+	UNIT_EQUAL(a->phases_ms[QD_START_ONLINE], QD_START_NOT_REACHED);
+	UNIT_EQUAL(a->phases_ms[QD_START_ENDS], 1000);
 }
 
 static void does_not_time_a_rest(void)
@@ -107,8 +108,8 @@ static void does_not_time_a_rest(void)
 	slot.shown = (struct qd_group_msg){.token = 2, .why = QD_WHY_NOT_WANTED};
 	step(2000);
 	comes_here(900000);
-	UNIT_OK(history.arrivals[0].cause == QD_ARRIVAL_FIRST && history.arrivals[0].from == 0);
-	UNIT_EQUAL(history.arrivals[0].unix_ms, EPOCH_MS + 900000);
+	UNIT_OK(history.start_records[0].cause == QD_START_FIRST && history.start_records[0].from == 0);
+	UNIT_EQUAL(history.start_records[0].unix_ms, EPOCH_MS + 900000);
 }
 
 static void depart(uint32_t node, uint64_t token, enum qd_move_reason_kind kind, uint32_t other)
@@ -119,7 +120,7 @@ static void depart(uint32_t node, uint64_t token, enum qd_move_reason_kind kind,
 
 static void takes_the_reason_of_that_stop(void)
 {
-	const struct qd_arrival *a = &history.arrivals[0];
+	const struct qd_start_record *a = &history.start_records[0];
 	begin();
 	groups.lease.leader = 3;
 	comes_here(2000);
@@ -155,7 +156,7 @@ static void sees_a_shutdown_itself(void)
 		step(2000);
 		watch.leaving = qd_set_of(2);
 		comes_here(2500);
-		UNIT_EQUAL(history.arrivals[0].reason.move_reason.kind,
+		UNIT_EQUAL(history.start_records[0].reason.move_reason.kind,
 			   before ? QD_MOVE_REASON_SHUTDOWN : QD_MOVE_REASON_UNKNOWN);
 	}
 }

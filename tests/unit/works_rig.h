@@ -122,13 +122,13 @@ static inline const char *deeds(void)
 static inline void hear(const struct qd_runner_message *m)
 {
 	uint32_t i = 0;
-	if (m->tell == QD_RUNNER_REPORT) {
+	if (m->kind == QD_RUNNER_REPORT) {
 		stop_failed = m->report == QD_REPORT_STOP_FAILED;
 		return;
 	}
-	if (m->tell == QD_RUNNER_CHECKS)
+	if (m->kind == QD_RUNNER_CHECKS)
 		return;
-	if (m->tell == QD_RUNNER_FAILURE) {
+	if (m->kind == QD_RUNNER_FAILURE) {
 		failure = m->failure;
 		return;
 	}

@@ -101,14 +101,14 @@ static void on_answered(void *context, const struct qd_control_answer *answer,
 			const struct qd_control_text *text)
 {
 	struct qd_alerts *a = context;
-	if (answer->tell == QD_TELL_GROUPS) {
+	if (answer->kind == QD_ANSWER_GROUPS) {
 		free(a->groups);
 		a->groups = qd_daemon_copy_groups(answer->u.groups_bytes, text);
 		a->groups_came = a->groups != NULL || answer->u.groups_bytes == 0;
 	}
 	if (answer->id != a->asked)
 		return;
-	json_t *alerts = answer->tell == QD_TELL_SNAPSHOT && a->groups_came
+	json_t *alerts = answer->kind == QD_ANSWER_SNAPSHOT && a->groups_came
 				 ? qd_alert_find(&a->finder, &answer->u.snapshot, a->groups, qd_clock_now())
 				 : NULL;
 	end_look(a);

@@ -154,7 +154,7 @@ __attribute__((format(printf, 2, 3))) static bool is_new(const struct look *l, c
 }
 
 /* `a`: NULL for the one script of `group`. */
-static void tell_move(const struct look *l, const char *group, uint32_t from, const struct qd_arrival *a)
+static void tell_move(const struct look *l, const char *group, uint32_t from, const struct qd_start_record *a)
 {
 	char reason[QD_JSON_REASON_BYTES] = "";
 	if (a != NULL)
@@ -198,12 +198,12 @@ static void find_groups(const struct look *l)
 			continue;
 		set(tell(l, "group-failed", "Group %s is given up on %s.", name, l->node), "GROUP", name);
 	}
-	for (uint32_t i = 0; i < g->arrival_count; i++) {
-		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
+	for (uint32_t i = 0; i < g->start_record_count; i++) {
+		const struct qd_start_record *a = &qd_control_groups_start_records(g)[i];
 		const struct qd_table_group *group = qd_table_find(t, a->group);
 		/* Without a token it is of another node, or of an earlier quorumd. */
 		if (group != NULL && a->token != 0 && a->from != 0 && a->from != a->node &&
-		    a->phases_ms[QD_ARRIVAL_ONLINE] != QD_ARRIVAL_NOT && a->asks == 0 &&
+		    a->phases_ms[QD_START_ONLINE] != QD_START_NOT_REACHED && a->asks == 0 &&
 		    is_new(l, "arrival %" PRIu32 " %" PRId64, a->group, a->unix_ms))
 			tell_move(l, qd_table_text(t, group->name), a->from, a);
 	}

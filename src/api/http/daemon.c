@@ -45,7 +45,7 @@ static void lose(struct qd_daemon *d)
 static void take_answer(struct qd_daemon *d, int fd)
 {
 	struct qd_control_text text = {0};
-	if (d->answer.tell == QD_TELL_SNAPSHOT && d->answer.id == SUBSCRIPTION_ID) {
+	if (d->answer.kind == QD_ANSWER_SNAPSHOT && d->answer.id == SUBSCRIPTION_ID) {
 		d->events.changed(d->events.context, &d->answer.u.snapshot);
 		return;
 	}

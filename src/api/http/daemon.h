@@ -33,7 +33,7 @@ bool qd_daemon_is_connected(const struct qd_daemon *d);
  * here and returned. 0: not connected, or quorumd does not read. */
 uint64_t qd_daemon_ask(struct qd_daemon *d, struct qd_control_request *request, int fd);
 
-/* Of QD_TELL_GROUPS: a copy, which the caller frees. NULL: there are none, or they did not come whole. */
+/* Of QD_ANSWER_GROUPS: a copy, which the caller frees. NULL: there are none, or they did not come whole. */
 struct qd_control_groups *qd_daemon_copy_groups(uint64_t len_bytes, const struct qd_control_text *text);
 
 #endif

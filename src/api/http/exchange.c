@@ -252,34 +252,34 @@ static void answer_config(struct qd_exchange *x, const struct qd_control_config 
 void qd_exchange_answer(struct qd_exchange *x, const struct qd_control_answer *answer,
 			const struct qd_control_text *text, const struct qd_seen *seen)
 {
-	switch (answer->tell) {
-	case QD_TELL_SNAPSHOT:
+	switch (answer->kind) {
+	case QD_ANSWER_SNAPSHOT:
 		answer_snapshot(x, &answer->u.snapshot, seen->groups);
 		return;
-	case QD_TELL_LINES:
+	case QD_ANSWER_LINES:
 		answer_lines(x, &answer->u.lines);
 		return;
-	case QD_TELL_REPLY:
+	case QD_ANSWER_REPLY:
 		qd_exchange_finish(x, status_of_reply(x->kind, answer->u.reply.reply),
 				   qd_json_reply(&answer->u.reply));
 		return;
-	case QD_TELL_CONFIG:
+	case QD_ANSWER_CONFIG:
 		answer_config(x, &answer->u.config, text);
 		return;
-	case QD_TELL_HISTORY:
+	case QD_ANSWER_HISTORY:
 		qd_exchange_finish(x, MHD_HTTP_OK,
 				   qd_json_history(&answer->u.history, text != NULL ? text->text : NULL,
 						   text != NULL ? text->len_bytes : 0));
 		return;
-	case QD_TELL_OUTPUT:
+	case QD_ANSWER_OUTPUT:
 		qd_exchange_finish(x, MHD_HTTP_OK,
 				   qd_json_output(&seen->snapshot, text != NULL ? text->text : "",
 						  text != NULL ? text->len_bytes : 0));
 		return;
-	case QD_TELL_NONE:
-	case QD_TELL_GROUPS: /* they are in `seen` when the snapshot comes */
-	case QD_TELL_REFUSED:
-	case QD_TELL_COUNT:
+	case QD_ANSWER_NONE:
+	case QD_ANSWER_GROUPS: /* they are in `seen` when the snapshot comes */
+	case QD_ANSWER_REFUSED:
+	case QD_ANSWER_COUNT:
 		break;
 	}
 	qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "protocol",

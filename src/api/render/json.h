@@ -10,7 +10,7 @@
 /* `g`: NULL, there are no groups. */
 char *qd_json_status(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
 char *qd_json_why(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
-/* QD_TELL_OUTPUT */
+/* QD_ANSWER_OUTPUT */
 char *qd_json_output(const struct qd_control_snapshot *s, const char *text, size_t len_bytes);
 
 char *qd_json_groups(const struct qd_control_snapshot *s, const struct qd_control_groups *g);

@@ -13,18 +13,18 @@ static const struct {
 	const char *name;
 	const char *before;
 	const char *after;
-} PHASES[QD_ARRIVAL_PHASE_COUNT] = {
-	[QD_ARRIVAL_HEARD] = {"heard", "", " is heard for the last time"},
-	[QD_ARRIVAL_MISSED] = {"missed", "", " is missed"},
-	[QD_ARRIVAL_QUORUM] = {"quorum", "quorum without ", ""},
-	[QD_ARRIVAL_LEAVES] = {"leaves", "it leaves ", ""},
-	[QD_ARRIVAL_RECOVERS] = {"recovers", "what is behind its disks may start", NULL},
-	[QD_ARRIVAL_STARTS] = {"starts", "nothing of it runs elsewhere: all may start", NULL},
-	[QD_ARRIVAL_ONLINE] = {"online", "online", NULL},
-	[QD_ARRIVAL_ENDS] = {"ends", "stopped again before it was online", NULL},
+} PHASES[QD_START_PHASE_COUNT] = {
+	[QD_START_HEARD] = {"heard", "", " is heard for the last time"},
+	[QD_START_MISSED] = {"missed", "", " is missed"},
+	[QD_START_QUORUM] = {"quorum", "quorum without ", ""},
+	[QD_START_LEAVES] = {"leaves", "it leaves ", ""},
+	[QD_START_RECOVERS] = {"recovers", "what is behind its disks may start", NULL},
+	[QD_START_STARTS] = {"starts", "nothing of it runs elsewhere: all may start", NULL},
+	[QD_START_ONLINE] = {"online", "online", NULL},
+	[QD_START_ENDS] = {"ends", "stopped again before it was online", NULL},
 };
 
-static const char *const CAUSES[QD_ARRIVAL_CAUSE_COUNT] = {"first", "stopped", "lost"};
+static const char *const CAUSES[QD_START_CAUSE_COUNT] = {"first", "stopped", "lost"};
 
 static const char *const MOTIVES[QD_MOVE_REASON_COUNT] = {
 	[QD_MOVE_REASON_FAILED] = "failed",	[QD_MOVE_REASON_BY_HAND] = "by-hand",
@@ -51,7 +51,7 @@ static const char *resource_name(const struct qd_table *t, const struct qd_table
 	return NULL;
 }
 
-static void say_motive(const struct qd_table *t, const struct qd_arrival *a, const char *from, char *to)
+static void say_motive(const struct qd_table *t, const struct qd_start_record *a, const char *from, char *to)
 {
 	const size_t cap = QD_JSON_REASON_BYTES;
 	const char *other = group_name(t, a->reason.move_reason.other);
@@ -95,11 +95,11 @@ static void say_motive(const struct qd_table *t, const struct qd_arrival *a, con
 }
 
 void qd_json_reason(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
-		    const struct qd_arrival *a, char to[QD_JSON_REASON_BYTES])
+		    const struct qd_start_record *a, char to[QD_JSON_REASON_BYTES])
 {
-	if (a->cause == QD_ARRIVAL_FIRST || a->from == 0)
+	if (a->cause == QD_START_FIRST || a->from == 0)
 		(void)snprintf(to, QD_JSON_REASON_BYTES, "it ran nowhere");
-	else if (a->cause == QD_ARRIVAL_LOST)
+	else if (a->cause == QD_START_LOST)
 		(void)snprintf(to, QD_JSON_REASON_BYTES, "%s was lost", qd_json_node_name(s, a->from));
 	else
 		say_motive(qd_control_groups_table(g), a, qd_json_node_name(s, a->from), to);
@@ -107,17 +107,17 @@ void qd_json_reason(const struct qd_control_snapshot *s, const struct qd_control
 
 static json_t *ms_or_null(uint32_t ms)
 {
-	return ms != QD_ARRIVAL_NOT ? qd_json_integer(ms) : json_null();
+	return ms != QD_START_NOT_REACHED ? qd_json_integer(ms) : json_null();
 }
 
 /* Here and below: what cannot be appended for want of memory is seen to be missing. */
-static json_t *phases_of(const struct qd_arrival *a, const char *from)
+static json_t *phases_of(const struct qd_start_record *a, const char *from)
 {
 	json_t *list = json_array();
-	for (uint32_t i = 0; i < QD_ARRIVAL_PHASE_COUNT; i++) {
+	for (uint32_t i = 0; i < QD_START_PHASE_COUNT; i++) {
 		char text[TEXT_BYTES];
 		const char *after = PHASES[i].after;
-		if (a->phases_ms[i] == QD_ARRIVAL_NOT)
+		if (a->phases_ms[i] == QD_START_NOT_REACHED)
 			continue;
 		(void)snprintf(text, sizeof(text), "%s%s%s", PHASES[i].before, after != NULL ? from : "",
 			       after != NULL ? after : "");
@@ -129,7 +129,7 @@ static json_t *phases_of(const struct qd_arrival *a, const char *from)
 }
 
 /* Those that the group still has. */
-static json_t *resources_of(const struct qd_arrival *a, const struct qd_table *t,
+static json_t *resources_of(const struct qd_start_record *a, const struct qd_table *t,
 			    const struct qd_table_group *group)
 {
 	json_t *list = json_array();
@@ -147,8 +147,8 @@ static json_t *resources_of(const struct qd_arrival *a, const struct qd_table *t
 char *qd_json_arrivals(const struct qd_control_snapshot *s, const struct qd_control_groups *g)
 {
 	json_t *list = json_array();
-	for (uint32_t i = 0; g != NULL && i < g->arrival_count; i++) {
-		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[i];
+	for (uint32_t i = 0; g != NULL && i < g->start_record_count; i++) {
+		const struct qd_start_record *a = &qd_control_groups_start_records(g)[i];
 		const struct qd_table *t = qd_control_groups_table(g);
 		const struct qd_table_group *group = qd_table_find(t, a->group);
 		const char *from = a->from != 0 ? qd_json_node_name(s, a->from) : NULL;

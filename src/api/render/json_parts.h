@@ -69,7 +69,7 @@ void qd_json_why_standby(const struct qd_control_snapshot *s, const struct qd_co
 /* json_history.c: why the group came there, as a sentence without its full stop. */
 enum { QD_JSON_REASON_BYTES = 2 * QD_CONF_NAME_MAX + QD_REASON_TEXT_MAX + 64 };
 void qd_json_reason(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
-		    const struct qd_arrival *a, char to[QD_JSON_REASON_BYTES]);
+		    const struct qd_start_record *a, char to[QD_JSON_REASON_BYTES]);
 
 /* json_witness.c */
 json_t *qd_json_witness(const struct qd_control_snapshot *s);

@@ -15,13 +15,13 @@ json_t *qd_json_standby(const struct qd_control_snapshot *s, const struct qd_con
 {
 	const uint64_t nodes = qd_why_standby_nodes(s, g, i);
 	json_t *all = json_object();
-	for (enum qd_could could = 0; could < QD_COULD_COUNT; could++)
+	for (enum qd_readiness could = 0; could < QD_READINESS_COUNT; could++)
 		(void)json_object_set_new(all, qd_why_could_name(could), json_array());
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
 		const struct qd_why_standby is = qd_why_standby(s, g, i, id);
 		json_t *node = json_string(qd_json_node_name(s, id));
 		(void)json_array_append_new(json_object_get(all, qd_why_could_name(is.could)),
-					    is.could < QD_COULD_PERHAPS
+					    is.could < QD_READINESS_PERHAPS
 						    ? node
 						    : json_pack("{s:o,s:s?,s:o}", "node", node, "resource",
 								is.resource[0] != '\0' ? is.resource : NULL,
@@ -41,8 +41,8 @@ static uint32_t find(const struct qd_control_snapshot *s, const struct qd_contro
 		const struct qd_why_standby is = qd_why_standby(s, g, i, node);
 		const bool found = what == BOOTS ? is.boots[0] != '\0'
 						 : qd_why_standby_matters(g, i) &&
-							   is.could == (what == PERHAPS ? QD_COULD_PERHAPS
-											: QD_COULD_NOT);
+							   is.could == (what == PERHAPS ? QD_READINESS_PERHAPS
+											: QD_READINESS_NO);
 		if (!found || count++ >= most)
 			continue;
 		(what == BOOTS ? qd_why_boots_text : qd_why_standby_text)(

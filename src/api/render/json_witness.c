@@ -6,7 +6,7 @@
 
 enum { NS_A_US = 1000, NS_A_MS = 1000000, TEXT_BYTES = 200 + QD_SHARE_WHY_MAX };
 
-static json_t *way_of(const struct qd_control_snapshot *s, const struct qd_control_witness_way *w)
+static json_t *way_of(const struct qd_control_snapshot *s, const struct qd_control_witness_route *w)
 {
 	return json_pack("{s:o,s:o,s:o,s:o,s:o,s:o}", "address", qd_json_text(w->text), "asked",
 			 qd_json_integer(w->asked), "answered", qd_json_integer(w->answered), "answered_ms",

@@ -150,10 +150,10 @@ static void put_failures(const struct page *p, const struct qd_control_groups *g
 
 static void put_start(const struct page *p, const struct qd_control_groups *g, uint32_t i)
 {
-	for (uint32_t at = g->arrival_count; at > 0; at--) {
-		const struct qd_arrival *a = &qd_control_groups_arrivals(g)[at - 1];
-		const uint32_t ms = a->phases_ms[QD_ARRIVAL_ONLINE];
-		if (a->node == g->node_id && a->group == g->list[i].id && ms != QD_ARRIVAL_NOT) {
+	for (uint32_t at = g->start_record_count; at > 0; at--) {
+		const struct qd_start_record *a = &qd_control_groups_start_records(g)[at - 1];
+		const uint32_t ms = a->phases_ms[QD_START_ONLINE];
+		if (a->node == g->node_id && a->group == g->list[i].id && ms != QD_START_NOT_REACHED) {
 			sample(p, LABELS("group", name_of(g, i)), ms / 1e3);
 			return;
 		}
@@ -184,11 +184,11 @@ static void put_groups(struct page *p, const struct qd_control_snapshot *s, cons
 static void put_standby_of(const struct page *p, const struct qd_control_snapshot *s,
 			   const struct qd_control_groups *g, uint32_t id)
 {
-	uint32_t counts[QD_COULD_COUNT] = {0};
+	uint32_t counts[QD_READINESS_COUNT] = {0};
 	for (uint32_t i = 0; i < g->count; i++)
 		if (qd_why_standby_matters(g, i) && qd_set_has(qd_why_standby_nodes(s, g, i), id))
 			counts[qd_why_standby(s, g, i, id).could]++;
-	for (enum qd_could could = 0; could < QD_COULD_COUNT; could++)
+	for (enum qd_readiness could = 0; could < QD_READINESS_COUNT; could++)
 		sample(p, LABELS("peer", qd_json_node_name(s, id), "answer", qd_why_could_name(could)),
 		       counts[could]);
 }
@@ -206,7 +206,7 @@ static void put_standby(struct page *p, const struct qd_control_snapshot *s,
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
 		for (uint32_t i = 0; i < g->count; i++) {
 			const struct qd_why_standby is = qd_why_standby(s, g, i, id);
-			if (is.could == QD_COULD_NOT && qd_why_standby_matters(g, i))
+			if (is.could == QD_READINESS_NO && qd_why_standby_matters(g, i))
 				sample(p,
 				       LABELS("peer", qd_json_node_name(s, id), "group", name_of(g, i),
 					      "resource", is.resource),

@@ -22,7 +22,7 @@ uint64_t qd_why_standby_nodes(const struct qd_control_snapshot *s, const struct 
 	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id)) {
 		const struct qd_standbys *all = said_by(g, id);
 		const struct qd_standby_entry *e = all != NULL ? qd_standbys_find(all, group->id) : NULL;
-		if (e == NULL || e->is.could != QD_COULD_NOT)
+		if (e == NULL || e->is.could != QD_READINESS_NO)
 			nodes &= ~qd_set_of(id);
 	}
 	return nodes;
@@ -43,19 +43,19 @@ struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const 
 	is.boots = unit != NULL ? qd_table_text(t, unit->agent) : "";
 	/* With another configuration its yes may be about other resources. Its no stands until it has looked again. */
 	if (!qd_set_has(qd_why_standby_nodes(s, g, i), node) ||
-	    (all->config != t->config && e->is.could != QD_COULD_NOT))
+	    (all->config != t->config && e->is.could != QD_READINESS_NO))
 		return is;
 	is.could = e->is.could;
 	is.resource = culprit != NULL ? qd_table_text(t, culprit->name) : "";
-	if (is.could >= QD_COULD_PERHAPS)
+	if (is.could >= QD_READINESS_PERHAPS)
 		is.reason = e->text != 0 ? all->texts[e->text - 1] : "\"quorumctl log\" there says why";
 	return is;
 }
 
-const char *qd_why_could_name(enum qd_could could)
+const char *qd_why_could_name(enum qd_readiness could)
 {
-	static const char *const names[QD_COULD_COUNT] = {"unknown", "yes", "perhaps", "no"};
-	qd_assert((uint32_t)could < QD_COULD_COUNT);
+	static const char *const names[QD_READINESS_COUNT] = {"unknown", "yes", "perhaps", "no"};
+	qd_assert((uint32_t)could < QD_READINESS_COUNT);
 	return names[could];
 }
 
@@ -67,7 +67,7 @@ bool qd_why_standby_matters(const struct qd_control_groups *g, uint32_t i)
 void qd_why_standby_text(const char *node, const char *group, const struct qd_why_standby *is, char *to,
 			 size_t cap_bytes)
 {
-	const bool could_not = is->could == QD_COULD_NOT;
+	const bool could_not = is->could == QD_READINESS_NO;
 	(void)snprintf(to, cap_bytes, "%s %s %s take over %s%s: %s%s%s.", could_not ? "Node" : "Whether node",
 		       node, could_not ? "could not" : "could", group,
 		       could_not ? "" : " only a start would show", is->resource,

@@ -8,7 +8,7 @@
 
 /* Of one node and one group. The texts are borrowed from the groups. */
 struct qd_why_standby {
-	enum qd_could could;
+	enum qd_readiness could;
 	const char *resource; /* "": none in particular */
 	const char *reason;   /* "": it could, or nobody knows */
 	const char *boots;    /* a unit of the group that systemd starts at boot there; "": none */
@@ -23,12 +23,12 @@ struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const 
 				     uint32_t i, uint32_t node);
 
 /* "unknown", "yes", "perhaps", "no" */
-const char *qd_why_could_name(enum qd_could could);
+const char *qd_why_could_name(enum qd_readiness could);
 
 /* Only of groups that are wanted does it matter. */
 bool qd_why_standby_matters(const struct qd_control_groups *g, uint32_t i);
 
-/* The sentence of QD_COULD_NOT and of QD_COULD_PERHAPS, and that of `boots`. */
+/* The sentence of QD_READINESS_NO and of QD_READINESS_PERHAPS, and that of `boots`. */
 void qd_why_standby_text(const char *node, const char *group, const struct qd_why_standby *is, char *to,
 			 size_t cap_bytes);
 void qd_why_boots_text(const char *node, const char *group, const struct qd_why_standby *is, char *to,

@@ -313,7 +313,7 @@ static void note_rival(struct qd_shell_witness *w, const struct qd_witness_answe
 static void note(struct qd_shell_witness *w, const struct qd_witness_answer *a, struct qd_mono now)
 {
 	struct qd_control_witness *s = &w->shown;
-	struct qd_control_witness_way *way = &s->way[s->way_at];
+	struct qd_control_witness_route *way = &s->way[s->way_at];
 	way->answered++;
 	way->answered_at = now;
 	way->rtt_ns = (uint64_t)qd_mono_sub(now, w->asked_at).ns;

@@ -19,7 +19,7 @@ struct qd_work *qd_work_new(struct qd_work_place *place, uint32_t id)
 		return NULL;
 	k->place = place;
 	k->next = QD_NEVER;
-	k->message.tell = QD_RUNNER_GROUP;
+	k->message.kind = QD_RUNNER_GROUP;
 	k->message.level = QD_LEVEL_NOTICE;
 	k->message.group.id = id;
 	k->message.group.culprit = QD_RESOURCE_ANY;

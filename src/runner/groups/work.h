@@ -44,7 +44,7 @@ struct qd_work_standby {
 	bool told;
 	struct qd_mono since; /* it stands by */
 	struct qd_mono at;    /* the next look is due */
-	struct qd_standby_told found;
+	struct qd_standby_report found;
 };
 
 struct qd_work {

@@ -23,7 +23,7 @@ void qd_works_init(struct qd_works *w)
 		.ask_at = QD_MONO_ZERO,
 		.kill_at = QD_NEVER,
 		.lease = {.begin_stop = QD_NEVER, .stopped_by = QD_NEVER},
-		.failure = {.tell = QD_RUNNER_REPORT,
+		.failure = {.kind = QD_RUNNER_REPORT,
 			    .report = QD_REPORT_STOP_FAILED,
 			    .level = QD_LEVEL_ERROR},
 	};
@@ -496,7 +496,7 @@ static const struct qd_runner_message *next_checks(struct qd_works *w)
 		const uint32_t name = qd_table_resources(t)[k->group->first + at].name;
 		w->told_at = i;
 		w->detail = (struct qd_runner_message){
-			.tell = QD_RUNNER_CHECKS,
+			.kind = QD_RUNNER_CHECKS,
 			.checks = {k->group->id, qd_group_id(qd_table_text(t, name)), k->tasks[at].checks}};
 		w->detail_next = true;
 		return &w->detail;
@@ -512,7 +512,7 @@ static const struct qd_runner_message *next_detail(struct qd_works *w)
 		if (f == NULL)
 			continue;
 		w->told_at = i;
-		w->detail = (struct qd_runner_message){.tell = QD_RUNNER_FAILURE, .failure = *f};
+		w->detail = (struct qd_runner_message){.kind = QD_RUNNER_FAILURE, .failure = *f};
 		w->detail_next = true;
 		return &w->detail;
 	}
@@ -539,7 +539,7 @@ void qd_works_told(struct qd_works *w, struct qd_mono now)
 		return;
 	}
 	struct qd_work *k = w->list[w->told_at];
-	if (w->detail_next && w->detail.tell == QD_RUNNER_CHECKS) {
+	if (w->detail_next && w->detail.kind == QD_RUNNER_CHECKS) {
 		k->timed &= k->timed - 1;
 		return;
 	}

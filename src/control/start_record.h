@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A record of the failover log: one start of a group on a node, and the duration of each phase that led to it. That
  * node measures it on its own clock, and `quorumctl history` shows it. No decision depends on it. */
-#ifndef QD_CONTROL_ARRIVAL_H
-#define QD_CONTROL_ARRIVAL_H
+#ifndef QD_CONTROL_START_RECORD_H
+#define QD_CONTROL_START_RECORD_H
 
 #include "control/fields.h"
 #include "group/groups.h"
 
-#define QD_ARRIVAL_NOT UINT32_MAX /* in place of milliseconds: it has not happened */
+#define QD_START_NOT_REACHED UINT32_MAX /* in place of milliseconds: it has not happened */
 
-enum qd_arrival_cause {
-	QD_ARRIVAL_FIRST = 0, /* it ran nowhere, as far as that node knows */
-	QD_ARRIVAL_STOPPED,   /* `from` has stopped it */
-	QD_ARRIVAL_LOST,      /* `from` has fallen out of the view with it */
-	QD_ARRIVAL_CAUSE_COUNT,
+enum qd_start_cause {
+	QD_START_FIRST = 0, /* it ran nowhere, as far as that node knows */
+	QD_START_STOPPED,   /* `from` has stopped it */
+	QD_START_LOST,	    /* `from` has fallen out of the view with it */
+	QD_START_CAUSE_COUNT,
 };
 
 enum { QD_REASON_TEXT_MAX = 128 };
@@ -33,34 +33,34 @@ struct qd_departure {
 };
 
 /* In the order in which they come. */
-enum qd_arrival_phase {
-	QD_ARRIVAL_HEARD = 0, /* `from`, for the last time */
-	QD_ARRIVAL_MISSED,
-	QD_ARRIVAL_QUORUM, /* in a view without it */
-	QD_ARRIVAL_LEAVES, /* or: it is to stop there */
-	QD_ARRIVAL_RECOVERS,
-	QD_ARRIVAL_STARTS,
-	QD_ARRIVAL_ONLINE,
-	QD_ARRIVAL_ENDS, /* before it was online */
-	QD_ARRIVAL_PHASE_COUNT,
+enum qd_start_phase {
+	QD_START_HEARD = 0, /* `from`, for the last time */
+	QD_START_MISSED,
+	QD_START_QUORUM, /* in a view without it */
+	QD_START_LEAVES, /* or: it is to stop there */
+	QD_START_RECOVERS,
+	QD_START_STARTS,
+	QD_START_ONLINE,
+	QD_START_ENDS, /* before it was online */
+	QD_START_PHASE_COUNT,
 };
 
-struct qd_arrival_resource {
+struct qd_start_resource {
 	uint32_t id; /* qd_group_id() of its name */
 	uint32_t begun_ms;
 	uint32_t online_ms;
 };
 
-struct qd_arrival {
+struct qd_start_record {
 	uint32_t group;
 	uint32_t node;
-	uint32_t from; /* 0: QD_ARRIVAL_FIRST */
-	enum qd_arrival_cause cause;
+	uint32_t from; /* 0: QD_START_FIRST */
+	enum qd_start_cause cause;
 	int64_t unix_ms; /* of its first phase, from which all others count */
-	uint32_t phases_ms[QD_ARRIVAL_PHASE_COUNT];
+	uint32_t phases_ms[QD_START_PHASE_COUNT];
 	uint32_t count;
-	struct qd_arrival_resource resources[QD_RESOURCES_MAX]; /* as they have begun */
-	struct qd_reason reason;				/* of QD_ARRIVAL_STOPPED */
+	struct qd_start_resource resources[QD_RESOURCES_MAX]; /* as they have begun */
+	struct qd_reason reason;			      /* of QD_START_STOPPED */
 	/* Only in the quorumd that measures it; zeros elsewhere. */
 	uint32_t asks;	/* 1: others are being asked for the reason */
 	uint64_t token; /* of this start ... */
@@ -72,7 +72,8 @@ struct qd_arrival {
 enum {
 	QD_REASON_BYTES_MAX = 10 + QD_REASON_TEXT_MAX,
 	QD_DEPARTURE_BYTES_MAX = 16 + QD_REASON_BYTES_MAX,
-	QD_ARRIVAL_BYTES_MAX = 24 + 4 * QD_ARRIVAL_PHASE_COUNT + 12 * QD_RESOURCES_MAX + QD_REASON_BYTES_MAX,
+	QD_START_RECORD_BYTES_MAX =
+		24 + 4 * QD_START_PHASE_COUNT + 12 * QD_RESOURCES_MAX + QD_REASON_BYTES_MAX,
 };
 
 static inline void qd_field_reason(struct qd_fields *f, struct qd_reason *v)
@@ -92,13 +93,13 @@ static inline void qd_field_departure(struct qd_fields *f, struct qd_departure *
 	f->invalid = f->invalid || v->group == 0;
 }
 
-static inline void qd_field_arrival(struct qd_fields *f, struct qd_arrival *v)
+static inline void qd_field_start_record(struct qd_fields *f, struct qd_start_record *v)
 {
 	qd_field_u32(f, &v->group);
 	v->from = qd_field_below(f, v->from, QD_NODES_MAX + 1);
-	v->cause = (enum qd_arrival_cause)qd_field_below(f, (uint32_t)v->cause, QD_ARRIVAL_CAUSE_COUNT);
+	v->cause = (enum qd_start_cause)qd_field_below(f, (uint32_t)v->cause, QD_START_CAUSE_COUNT);
 	qd_field_i64(f, &v->unix_ms);
-	for (uint32_t i = 0; i < QD_ARRIVAL_PHASE_COUNT; i++)
+	for (uint32_t i = 0; i < QD_START_PHASE_COUNT; i++)
 		qd_field_u32(f, &v->phases_ms[i]);
 	v->count = qd_field_below(f, v->count, QD_RESOURCES_MAX + 1);
 	for (uint32_t i = 0; i < v->count; i++) {
