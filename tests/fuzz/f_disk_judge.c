@@ -4,12 +4,12 @@
 #include "fuzz.h"
 
 #include "base/bytes.h"
-#include "agents/disk/judge.h"
+#include "agents/disk/classify.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct qd_key keys[64];
-	struct qd_disk_sight s = {.keys = keys};
+	struct qd_disk_observation s = {.keys = keys};
 	struct qd_pr_keys k;
 	struct qd_key own;
 	enum { KEY_BYTES = 8, HELD_BYTES = 24 };
@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	    !qd_pr_keys_decode(data + KEY_BYTES + HELD_BYTES, size - KEY_BYTES - HELD_BYTES, keys, 64, &k))
 		return 0;
 	s.key_count = k.count;
-	const struct qd_disk_judged j = qd_disk_judge_keys(&s, own);
+	const struct qd_disk_classified j = qd_disk_classify_keys(&s, own);
 	const bool same = qd_disk_key_tag(j.key) == qd_disk_key_tag(own);
 	QD_ERGO(j.what == QD_DISK_LOWER, same && j.key.value < own.value);
 	QD_ERGO(j.what == QD_DISK_HIGHER, same && j.key.value > own.value);

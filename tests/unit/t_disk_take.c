@@ -102,7 +102,7 @@ static struct qd_disk_taken keep(uint32_t nexus, uint64_t token)
 {
 	struct machine m = {.disk = &disk, .nexus = nexus};
 	const struct qd_disk_lun lun = lun_of(&m);
-	return qd_disk_keep(&lun, key_of("payroll", token));
+	return qd_disk_verify(&lun, key_of("payroll", token));
 }
 
 static bool writes(uint32_t nexus)
@@ -145,7 +145,7 @@ static void fences_the_one_before(void)
 	UNIT_OK(writes(NEW) && writes(NEW + 1));
 	UNIT_OK(!writes(OLD) && !writes(OLD + 1));
 	const struct qd_disk_taken lost = keep(OLD, 64);
-	UNIT_EQUAL(lost.end, QD_DISK_END_JUDGED);
+	UNIT_EQUAL(lost.end, QD_DISK_END_CLASSIFIED);
 	UNIT_EQUAL(lost.judged.what, QD_DISK_HIGHER);
 }
 
@@ -155,7 +155,7 @@ static void never_touches_a_later_start(void)
 	(void)take(NEW, 65);
 	const uint32_t generation = disk.pr.generation;
 	const struct qd_disk_taken t = take(OLD, 64);
-	UNIT_EQUAL(t.end, QD_DISK_END_JUDGED);
+	UNIT_EQUAL(t.end, QD_DISK_END_CLASSIFIED);
 	UNIT_EQUAL(t.judged.what, QD_DISK_HIGHER);
 	UNIT_EQUAL(disk.pr.generation, generation);
 	UNIT_EQUAL(keep(NEW, 65).end, QD_DISK_END_OURS);
@@ -179,7 +179,7 @@ static void loses_every_race_to_a_later_start(void)
 		const struct qd_disk_taken t = qd_disk_take(&lun, key_of("payroll", 64));
 		if (m.told_count < at)
 			break;
-		UNIT_EQUAL(t.end, QD_DISK_END_JUDGED);
+		UNIT_EQUAL(t.end, QD_DISK_END_CLASSIFIED);
 		UNIT_OK(!writes(OLD) && !writes(OLD + 1));
 		UNIT_OK(writes(NEW) && writes(NEW + 1));
 		UNIT_EQUAL(keep(NEW, 65).end, QD_DISK_END_OURS);
@@ -265,7 +265,7 @@ static void refuses_another_cluster(void)
 	const uint64_t stranger = key_of("bakery", 3).value;
 	sim_disk_foreign_register(&disk, stranger);
 	const struct qd_disk_taken t = take(OLD, 64);
-	UNIT_EQUAL(t.end, QD_DISK_END_JUDGED);
+	UNIT_EQUAL(t.end, QD_DISK_END_CLASSIFIED);
 	UNIT_EQUAL(t.judged.what, QD_DISK_STRANGE);
 	UNIT_EQUAL(t.judged.key.value, stranger);
 	UNIT_OK(sim_disk_key_of(&disk, OLD) == 0);
@@ -289,7 +289,7 @@ static void sees_what_was_taken_away(void)
 	(void)take(OLD, 64);
 	sim_disk_operator_clear(&disk);
 	const struct qd_disk_taken t = keep(OLD, 64);
-	UNIT_EQUAL(t.end, QD_DISK_END_JUDGED);
+	UNIT_EQUAL(t.end, QD_DISK_END_CLASSIFIED);
 	UNIT_EQUAL(t.judged.what, QD_DISK_ABSENT);
 	UNIT_OK(sim_disk_key_of(&disk, OLD) == 0);
 	struct machine m = {.disk = &disk, .nexus = OLD};
@@ -336,10 +336,10 @@ static void fences_one_of_those_who_share(void)
 		UNIT_EQUAL(about(qd_disk_lets_in, winner, loser), QD_DISK_END_OURS);
 		UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = winner}, loser), QD_DISK_END_OURS);
 		UNIT_OK(!writes(loser) && !writes(loser + 1) && writes(winner));
-		UNIT_EQUAL(about(qd_disk_lets_in, winner, loser), QD_DISK_END_JUDGED);
-		UNIT_EQUAL(about(qd_disk_shares, loser, loser), QD_DISK_END_JUDGED);
+		UNIT_EQUAL(about(qd_disk_lets_in, winner, loser), QD_DISK_END_CLASSIFIED);
+		UNIT_EQUAL(about(qd_disk_shares, loser, loser), QD_DISK_END_CLASSIFIED);
 		UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = loser}, winner),
-			   QD_DISK_END_JUDGED);
+			   QD_DISK_END_CLASSIFIED);
 		UNIT_EQUAL(about(qd_disk_shares, winner, winner), QD_DISK_END_OURS);
 	}
 }
@@ -354,7 +354,7 @@ static void one_of_two_fences(void)
 	begin_shared();
 	const struct machine late = {
 		.disk = &disk, .nexus = NEW, .surprise_at = 2, .surprise = old_is_faster};
-	UNIT_EQUAL(expel(late, OLD), QD_DISK_END_JUDGED);
+	UNIT_EQUAL(expel(late, OLD), QD_DISK_END_CLASSIFIED);
 	UNIT_OK(writes(OLD) && !writes(NEW));
 }
 
@@ -387,7 +387,7 @@ static void a_strange_key_may_be_anybody(void)
 {
 	begin_shared();
 	register_as(OLD + 1, key_of("payroll", 64));
-	UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = NEW}, OLD), QD_DISK_END_JUDGED);
+	UNIT_EQUAL(expel((struct machine){.disk = &disk, .nexus = NEW}, OLD), QD_DISK_END_CLASSIFIED);
 	UNIT_OK(!writes(OLD) && writes(OLD + 1));
 	struct machine m = {.disk = &disk, .nexus = NEW};
 	const struct qd_disk_lun lun = lun_of(&m);
@@ -427,20 +427,20 @@ static void managers_keep_apart(void)
 	const struct qd_key first = qd_disk_foreign_key("payroll");
 	begin();
 	(void)take(OLD, 64);
-	UNIT_EQUAL(about(qd_disk_join, NEW, NEW), QD_DISK_END_JUDGED);
-	UNIT_EQUAL(qd_disk_look(&lun, qd_disk_key_last(first)).judged.what, QD_DISK_STRANGE);
+	UNIT_EQUAL(about(qd_disk_join, NEW, NEW), QD_DISK_END_CLASSIFIED);
+	UNIT_EQUAL(qd_disk_probe(&lun, qd_disk_key_last(first)).judged.what, QD_DISK_STRANGE);
 	UNIT_OK(writes(OLD) && !writes(NEW));
 	begin();
 	UNIT_EQUAL(qd_disk_take(&lun, (struct qd_key){first.value + 5}).end, QD_DISK_END_OURS);
-	UNIT_EQUAL(qd_disk_look(&lun, qd_disk_key_last(first)).highest.value, first.value + 5);
-	UNIT_EQUAL(about(qd_disk_join, OLD, OLD), QD_DISK_END_JUDGED);
+	UNIT_EQUAL(qd_disk_probe(&lun, qd_disk_key_last(first)).highest.value, first.value + 5);
+	UNIT_EQUAL(about(qd_disk_join, OLD, OLD), QD_DISK_END_CLASSIFIED);
 }
 
 static void records_are_read(void)
 {
 	struct qd_disk_record r;
 	UNIT_OK(qd_disk_record_decode("0100000000000040 taken /dev/disk/by-id/a b\n", &r));
-	UNIT_EQUAL(r.kept, QD_DISK_KEPT_TAKEN);
+	UNIT_EQUAL(r.recorded, QD_DISK_RECORDED_TAKEN);
 	UNIT_EQUAL(r.key.value, UINT64_C(0x0100000000000040));
 	UNIT_TEXT(r.given, "/dev/disk/by-id/a b");
 	static const char *const BAD[] = {"",		"0 taken a", "1 taken", "1 taken \n",

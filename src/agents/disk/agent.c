@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "agents/disk/foreign.h"
-#include "agents/disk/own.h"
+#include "agents/disk/local_disk.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -48,27 +48,27 @@ static bool is_taken(const struct qd_disks *d, uint32_t i)
 /* ------------------------------------------------ monitor */
 
 /* `own`: only under this key; none: under whatever key it was taken. */
-static enum qd_ocf_status look_after(const char *given, struct qd_key own)
+static enum qd_ocf_status monitor_disk(const char *given, struct qd_key own)
 {
-	struct qd_own d;
-	if (!qd_own_open(given, &d))
+	struct qd_local_disk d;
+	if (!qd_local_disk_open(given, &d))
 		return QD_OCF_GENERIC;
-	const struct qd_disk_taken kept = qd_own_step(&d, qd_disk_keep, d.record.key);
+	const struct qd_disk_taken kept = qd_local_disk_step(&d, qd_disk_verify, d.record.key);
 	const bool good =
-		(qd_key_is_none(own) || qd_key_equal(own, d.record.key)) && qd_own_is_ours(&d, &kept);
+		(qd_key_is_none(own) || qd_key_equal(own, d.record.key)) && qd_local_disk_is_ours(&d, &kept);
 	if (good && kept.preempted_count > 0)
-		qd_own_say("%s: %" PRIu32 " keys of earlier starts have come back, and were removed", given,
-			   kept.preempted_count);
+		qd_local_disk_log("%s: %" PRIu32 " keys of earlier starts have come back, and were removed",
+				  given, kept.preempted_count);
 	qd_disk_scsi_close(&d.scsi);
 	return good ? QD_OCF_SUCCESS : QD_OCF_GENERIC;
 }
 
-static enum qd_ocf_status look_after_all(const struct qd_disks *d, struct qd_key own)
+static enum qd_ocf_status monitor_all(const struct qd_disks *d, struct qd_key own)
 {
 	uint32_t stopped = 0;
 	for (uint32_t i = 0; i < d->count; i++) {
 		const enum qd_ocf_status status =
-			is_taken(d, i) ? look_after(d->given[i], own) : QD_OCF_NOT_RUNNING;
+			is_taken(d, i) ? monitor_disk(d->given[i], own) : QD_OCF_NOT_RUNNING;
 		if (status == QD_OCF_GENERIC)
 			return status;
 		stopped += status == QD_OCF_NOT_RUNNING ? 1 : 0;
@@ -79,7 +79,7 @@ static enum qd_ocf_status look_after_all(const struct qd_disks *d, struct qd_key
 
 enum qd_ocf_status qd_disks_monitor(const struct qd_disks *d)
 {
-	return look_after_all(d, (struct qd_key){0});
+	return monitor_all(d, (struct qd_key){0});
 }
 
 /* ------------------------------------------------ start */
@@ -89,8 +89,9 @@ static bool may_take(const char *given, bool standby, struct qd_key own, struct 
 	struct qd_disk_found found;
 	char why[QD_DISK_WHY_MAX];
 	if (qd_disk_find(given, &found, why) && !qd_disk_is_foreign(&found, why))
-		return standby ? qd_own_could_take(given, own) : qd_own_may_take(given, own, highest);
-	qd_own_say("%s", why);
+		return standby ? qd_local_disk_could_take(given, own)
+			       : qd_local_disk_may_take(given, own, highest);
+	qd_local_disk_log("%s", why);
 	return false;
 }
 
@@ -106,7 +107,7 @@ static bool may_take_all(const struct qd_disks *d, struct qd_key own, struct qd_
 static enum qd_ocf_status take_all(const struct qd_disks *d, struct qd_key own)
 {
 	for (uint32_t i = 0; i < d->count; i++)
-		if (!qd_own_take(d->given[i], qd_disk_take, own))
+		if (!qd_local_disk_take(d->given[i], qd_disk_take, own))
 			return QD_OCF_GENERIC;
 	return QD_OCF_SUCCESS;
 }
@@ -123,9 +124,9 @@ static enum qd_ocf_status start_next(const struct qd_disks *d)
 		return QD_OCF_GENERIC;
 	if (qd_disk_key_after(highest, arc4random(), &own))
 		return take_all(d, own);
-	qd_own_say("a disk has the key 0x%" PRIx64
-		   ", and there is none after it: clear it as quorum-disk(8) says",
-		   highest.value);
+	qd_local_disk_log("a disk has the key 0x%" PRIx64
+			  ", and there is none after it: clear it as quorum-disk(8) says",
+			  highest.value);
 	return QD_OCF_GENERIC;
 }
 
@@ -136,11 +137,12 @@ enum qd_ocf_status qd_disks_start(const struct qd_disks *d)
 	if (d->foreign)
 		return start_next(d);
 	if (!qd_disk_key(d->cluster, d->token, &own)) {
-		qd_own_say("QUORUMD_EPOCH is %" PRIu64 ": a key has room for a token from 1 to 2^%d - 1",
-			   d->token, QD_DISK_TOKEN_BITS);
+		qd_local_disk_log("QUORUMD_EPOCH is %" PRIu64
+				  ": a key has room for a token from 1 to 2^%d - 1",
+				  d->token, QD_DISK_TOKEN_BITS);
 		return QD_OCF_ARGS;
 	}
-	if (look_after_all(d, own) == QD_OCF_SUCCESS)
+	if (monitor_all(d, own) == QD_OCF_SUCCESS)
 		return QD_OCF_SUCCESS;
 	return may_take_all(d, own, &highest) ? take_all(d, own) : QD_OCF_GENERIC;
 }
@@ -150,13 +152,13 @@ enum qd_ocf_status qd_disks_start(const struct qd_disks *d)
 /* All has reached the disk, which is still ours. */
 static bool is_clean(const char *given)
 {
-	struct qd_own d;
+	struct qd_local_disk d;
 	char why[QD_DISK_WHY_MAX];
-	if (!qd_own_open(given, &d))
+	if (!qd_local_disk_open(given, &d))
 		return false;
 	const bool flushed = qd_disk_flush(&d.found, why);
 	if (!flushed)
-		qd_own_say("%s", why);
+		qd_local_disk_log("%s", why);
 	const bool has = qd_disk_has(&d.scsi.lun, d.record.key);
 	qd_disk_scsi_close(&d.scsi);
 	return flushed && has;
@@ -170,13 +172,13 @@ static bool leave(const char *given)
 	char why[QD_DISK_WHY_MAX];
 	const bool here = qd_disk_find(given, &found, why);
 	if (here && !qd_disk_is_free(&found, why)) {
-		qd_own_say("%s", why);
+		qd_local_disk_log("%s", why);
 		return false;
 	}
-	const bool good =
-		qd_disk_record_leave(given, here && is_clean(given) ? QD_DISK_KEPT_CLEAN : QD_DISK_KEPT_LEFT);
+	const bool good = qd_disk_record_leave(given, here && is_clean(given) ? QD_DISK_RECORDED_CLEAN
+									      : QD_DISK_RECORDED_LEFT);
 	if (!good)
-		qd_own_say("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
+		qd_local_disk_log("/run/quorum-disk cannot be written: %s", strerrordesc_np(errno));
 	return good;
 }
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agents/disk/own.h"
+#include "agents/disk/local_disk.h"
 
 #include "base/assert.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-static void explain_key(const char *given, const char *file, const struct qd_disk_judged *j,
+static void explain_key(const char *given, const char *file, const struct qd_disk_classified *j,
 			char why[QD_DISK_WHY_MAX])
 {
 	switch (j->what) {
@@ -46,7 +46,7 @@ static void explain_key(const char *given, const char *file, const struct qd_dis
 		return;
 	case QD_DISK_OURS:
 	case QD_DISK_LOWER:
-	case QD_DISK_JUDGEMENT_COUNT:
+	case QD_DISK_CLASS_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("nothing that forbids anything");
@@ -69,7 +69,7 @@ void qd_disk_explain(const struct qd_disk_found *found, const struct qd_disk_tak
 			       "rely on it",
 			       found->given, t->doing);
 		return;
-	case QD_DISK_END_JUDGED:
+	case QD_DISK_END_CLASSIFIED:
 		explain_key(found->given, file, &t->judged, why);
 		return;
 	case QD_DISK_END_RESTLESS:

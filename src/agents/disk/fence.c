@@ -2,7 +2,7 @@
 #include "agents/disk/fence.h"
 
 #include "agents/disk/agent.h"
-#include "agents/disk/own.h"
+#include "agents/disk/local_disk.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -59,56 +59,57 @@ struct fence {
 
 static int let_in(const struct fence *f, const char *given)
 {
-	struct qd_own d;
+	struct qd_local_disk d;
 	struct qd_key highest = {0};
-	if (!qd_own_open(given, &d))
+	if (!qd_local_disk_open(given, &d))
 		return FAILED;
-	const bool has_key = d.record.kept == QD_DISK_KEPT_TAKEN;
+	const bool has_key = d.record.recorded == QD_DISK_RECORDED_TAKEN;
 	const bool is_other = has_key && !qd_key_equal(d.record.key, f->key);
-	const bool is_in =
-		has_key && !is_other && qd_own_step(&d, qd_disk_shares, f->key).end == QD_DISK_END_OURS;
+	const bool is_in = has_key && !is_other &&
+			   qd_local_disk_step(&d, qd_disk_shares, f->key).end == QD_DISK_END_OURS;
 	qd_disk_scsi_close(&d.scsi);
 	if (is_other)
-		qd_own_say("%s: this machine has it under the key 0x%" PRIx64
-			   ", which is not that of %s: \"on\" is for "
-			   "the node itself. After a change of names start the machine again",
-			   given, d.record.key.value, f->node);
+		qd_local_disk_log("%s: this machine has it under the key 0x%" PRIx64
+				  ", which is not that of %s: \"on\" is for "
+				  "the node itself. After a change of names start the machine again",
+				  given, d.record.key.value, f->node);
 	if (is_in || is_other)
 		return is_in ? GOOD : FAILED;
-	return qd_own_may_take(given, qd_disk_key_last(f->key), &highest) &&
-			       qd_own_take(given, qd_disk_join, f->key)
+	return qd_local_disk_may_take(given, qd_disk_key_last(f->key), &highest) &&
+			       qd_local_disk_take(given, qd_disk_join, f->key)
 		       ? GOOD
 		       : FAILED;
 }
 
-static bool expel(const struct fence *f, struct qd_own *d)
+static bool expel(const struct fence *f, struct qd_local_disk *d)
 {
 	struct qd_disk_taken t;
-	if (d->record.kept != QD_DISK_KEPT_TAKEN ||
+	if (d->record.recorded != QD_DISK_RECORDED_TAKEN ||
 	    qd_disk_key_tag(d->record.key) != qd_disk_key_tag(f->key)) {
-		qd_own_say("%s: this machine has no key on it, and can fence nobody: the action \"on\" comes "
-			   "first "
-			   "(meta provides=unfencing)",
-			   d->found.given);
+		qd_local_disk_log(
+			"%s: this machine has no key on it, and can fence nobody: the action \"on\" comes "
+			"first "
+			"(meta provides=unfencing)",
+			d->found.given);
 		return false;
 	}
 	if (qd_key_equal(d->record.key, f->key)) {
-		qd_own_say("%s is this machine: another node has to fence it", f->node);
+		qd_local_disk_log("%s is this machine: another node has to fence it", f->node);
 		return false;
 	}
 	do {
 		t = qd_disk_expel(&d->scsi.lun, d->record.key, f->key);
-	} while (qd_own_goes_on(d, &t));
+	} while (qd_local_disk_continues(d, &t));
 	if (t.end == QD_DISK_END_OURS)
-		qd_own_say("%s: %s cannot write to it (key 0x%" PRIx64 ", %s)", d->found.given, f->node,
-			   f->key.value, t.preempted_count > 0 ? "removed" : "was not there");
-	return qd_own_is_ours(d, &t);
+		qd_local_disk_log("%s: %s cannot write to it (key 0x%" PRIx64 ", %s)", d->found.given,
+				  f->node, f->key.value, t.preempted_count > 0 ? "removed" : "was not there");
+	return qd_local_disk_is_ours(d, &t);
 }
 
 static int shut_out(const struct fence *f, const char *given)
 {
-	struct qd_own d;
-	if (!qd_own_open(given, &d))
+	struct qd_local_disk d;
+	if (!qd_local_disk_open(given, &d))
 		return FAILED;
 	const bool good = expel(f, &d);
 	qd_disk_scsi_close(&d.scsi);
@@ -117,23 +118,23 @@ static int shut_out(const struct fence *f, const char *given)
 
 static int ask(const struct fence *f, const char *given)
 {
-	struct qd_own d;
-	if (!qd_own_open(given, &d))
+	struct qd_local_disk d;
+	if (!qd_local_disk_open(given, &d))
 		return FAILED;
-	const struct qd_disk_taken t = qd_own_step(&d, qd_disk_lets_in, f->key);
-	const bool off = t.end == QD_DISK_END_JUDGED && t.judged.what == QD_DISK_ABSENT;
-	const int status = off ? IS_OFF : qd_own_is_ours(&d, &t) ? GOOD : FAILED;
+	const struct qd_disk_taken t = qd_local_disk_step(&d, qd_disk_lets_in, f->key);
+	const bool off = t.end == QD_DISK_END_CLASSIFIED && t.judged.what == QD_DISK_ABSENT;
+	const int status = off ? IS_OFF : qd_local_disk_is_ours(&d, &t) ? GOOD : FAILED;
 	qd_disk_scsi_close(&d.scsi);
 	return status;
 }
 
-static int look(const struct fence *f, const char *given)
+static int read_status(const struct fence *f, const char *given)
 {
-	struct qd_own d;
-	if (!qd_own_open(given, &d))
+	struct qd_local_disk d;
+	if (!qd_local_disk_open(given, &d))
 		return FAILED;
-	const struct qd_disk_taken t = qd_own_step(&d, qd_disk_look, qd_disk_key_last(f->key));
-	const bool good = qd_own_is_ours(&d, &t);
+	const struct qd_disk_taken t = qd_local_disk_step(&d, qd_disk_probe, qd_disk_key_last(f->key));
+	const bool good = qd_local_disk_is_ours(&d, &t);
 	qd_disk_scsi_close(&d.scsi);
 	return good ? GOOD : FAILED;
 }
@@ -143,8 +144,11 @@ static const struct action {
 	int (*run)(const struct fence *f, const char *given);
 	bool has_node;
 } ACTIONS[] = {
-	{"on", let_in, true},	  {"off", shut_out, true},	 {"status", ask, true},
-	{"monitor", look, false}, {"validate-all", look, false},
+	{"on", let_in, true},
+	{"off", shut_out, true},
+	{"status", ask, true},
+	{"monitor", read_status, false},
+	{"validate-all", read_status, false},
 };
 
 /* ------------------------------------------------ all of them */
@@ -170,16 +174,16 @@ static int run(const struct qd_fence_call *call)
 	for (size_t i = 0; i < sizeof(ACTIONS) / sizeof(ACTIONS[0]); i++)
 		a = strcmp(call->action, ACTIONS[i].name) == 0 ? &ACTIONS[i] : a;
 	if (a == NULL)
-		qd_own_say(
+		qd_local_disk_log(
 			"action: expected on, off, status, monitor, validate-all or metadata, found \"%s\"",
 			call->action);
 	else if (!qd_disks_split(call->devices, &f.disks))
-		qd_own_say("devices: expected the names of 1 to %d disks, with commas between them",
-			   QD_DISKS_MAX);
+		qd_local_disk_log("devices: expected the names of 1 to %d disks, with commas between them",
+				  QD_DISKS_MAX);
 	else if (call->cluster[0] == '\0')
-		qd_own_say("cluster: expected the cluster's name, the same on every node");
+		qd_local_disk_log("cluster: expected the cluster's name, the same on every node");
 	else if (a->has_node && call->plug[0] == '\0')
-		qd_own_say("plug: expected the name of the node that \"%s\" is about", a->name);
+		qd_local_disk_log("plug: expected the name of the node that \"%s\" is about", a->name);
 	else {
 		f.node = call->plug;
 		f.key = qd_disk_node_key(call->cluster, call->plug);
@@ -192,7 +196,7 @@ static bool take_line(struct qd_fence_call *call, const char *line)
 {
 	const bool good = strlen(line) < QD_FENCE_LINE_BYTES - 1 && qd_fence_call_line(call, line);
 	if (!good)
-		qd_own_say("%.40s...: that is too long", line);
+		qd_local_disk_log("%.40s...: that is too long", line);
 	return good;
 }
 
@@ -220,7 +224,7 @@ int qd_fence_main(int argc, char **argv)
 			return FAILED;
 	}
 	if (optind < argc) {
-		qd_own_say("%s: expected an option; see --help", argv[optind]);
+		qd_local_disk_log("%s: expected an option; see --help", argv[optind]);
 		return FAILED;
 	}
 	while (argc == 1 && fgets(line, sizeof(line), stdin) != NULL)

@@ -65,7 +65,7 @@ bool qd_multipath_fits(const struct qd_disk_found *found, char why[QD_DISK_WHY_M
 	return missing == NULL;
 }
 
-bool qd_multipath_tell(const struct qd_disk_found *found, struct qd_key key, char why[QD_DISK_WHY_MAX])
+bool qd_multipath_set_key(const struct qd_disk_found *found, struct qd_key key, char why[QD_DISK_WHY_MAX])
 {
 	char answer[ANSWER_BYTES];
 	if (!ask(answer, why, "setprkey map %s key 0x%" PRIx64 ":aptpl", found->map, key.value) ||

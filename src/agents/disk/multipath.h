@@ -10,7 +10,7 @@
 bool qd_multipath_fits(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);
 
 /* It registers this key on a path that comes back before it uses that, unless the key was preempted. */
-bool qd_multipath_tell(const struct qd_disk_found *found, struct qd_key key, char why[QD_DISK_WHY_MAX]);
+bool qd_multipath_set_key(const struct qd_disk_found *found, struct qd_key key, char why[QD_DISK_WHY_MAX]);
 
 /* Remove the map, with its pages, and make it again. */
 bool qd_multipath_renew(const struct qd_disk_found *found, char why[QD_DISK_WHY_MAX]);

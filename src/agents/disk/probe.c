@@ -5,7 +5,7 @@
 
 #include "base/time.h"
 #include "agents/disk/agent.h"
-#include "agents/disk/own.h"
+#include "agents/disk/local_disk.h"
 
 #include <libaio.h>
 
@@ -233,7 +233,8 @@ static bool drop_capabilities(void)
 
 static int refuse(int problem)
 {
-	qd_own_say("probe: %s%s", strerrordesc_np(problem), problem == EAGAIN ? ": raise fs.aio-max-nr" : "");
+	qd_local_disk_log("probe: %s%s", strerrordesc_np(problem),
+			  problem == EAGAIN ? ": raise fs.aio-max-nr" : "");
 	return QD_OCF_GENERIC;
 }
 
@@ -243,8 +244,8 @@ int qd_probe_main(int argc, char **argv)
 	char *end = NULL;
 	const long ms = argc >= 2 ? strtol(argv[0], &end, 10) : 0;
 	if (ms < 1 || ms > INTERVAL_MAX_MS || *end != '\0') {
-		qd_own_say("probe: expected milliseconds from 1 to %d, and then at least one disk",
-			   INTERVAL_MAX_MS);
+		qd_local_disk_log("probe: expected milliseconds from 1 to %d, and then at least one disk",
+				  INTERVAL_MAX_MS);
 		return QD_OCF_ARGS;
 	}
 	p.interval = qd_span_ms(ms);

@@ -21,8 +21,9 @@ static const char FOLDER[] = "/run/quorum-disk";
 
 enum { RECORD_BYTES = QD_DISK_WWID_MAX + 64 };
 
-static const char *const WORDS[] = {
-	[QD_DISK_KEPT_TAKEN] = "taken", [QD_DISK_KEPT_LEFT] = "left", [QD_DISK_KEPT_CLEAN] = "clean"};
+static const char *const WORDS[] = {[QD_DISK_RECORDED_TAKEN] = "taken",
+				    [QD_DISK_RECORDED_LEFT] = "left",
+				    [QD_DISK_RECORDED_CLEAN] = "clean"};
 
 bool qd_disk_record_decode(const char *text, struct qd_disk_record *r)
 {
@@ -31,15 +32,15 @@ bool qd_disk_record_decode(const char *text, struct qd_disk_record *r)
 	r->key.value = strtoull(text, &word, 16);
 	if (qd_key_is_none(r->key) || *word++ != ' ')
 		return false;
-	for (enum qd_disk_kept kept = QD_DISK_KEPT_TAKEN; kept <= QD_DISK_KEPT_CLEAN; kept++) {
+	for (enum qd_disk_recorded kept = QD_DISK_RECORDED_TAKEN; kept <= QD_DISK_RECORDED_CLEAN; kept++) {
 		const size_t skip = strlen(WORDS[kept]);
 		const size_t len = strncmp(word, WORDS[kept], skip) == 0 ? strcspn(word + skip, "\n") : 0;
 		if (len < 2 || word[skip] != ' ' || len > sizeof(r->given))
 			continue;
 		memcpy(r->given, word + skip + 1, len - 1);
-		r->kept = kept;
+		r->recorded = kept;
 	}
-	return r->kept != QD_DISK_KEPT_NONE;
+	return r->recorded != QD_DISK_RECORDED_NONE;
 }
 
 static void file_of(const char *wwid, char file[PATH_MAX])
@@ -81,7 +82,7 @@ static bool find(const char *given, char file[PATH_MAX], struct qd_disk_record *
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and this stream is nobody else's */
 	for (const struct dirent *e = readdir(folder); e != NULL && !found; e = readdir(folder)) {
 		(void)snprintf(file, PATH_MAX, "%s/%s", FOLDER, e->d_name);
-		found = read_file(file, r) == 0 && r->kept == QD_DISK_KEPT_TAKEN &&
+		found = read_file(file, r) == 0 && r->recorded == QD_DISK_RECORDED_TAKEN &&
 			strcmp(r->given, given) == 0;
 	}
 	(void)closedir(folder);
@@ -97,13 +98,13 @@ bool qd_disk_record_find(const char *given, struct qd_key *key)
 	return found;
 }
 
-bool qd_disk_record_leave(const char *given, enum qd_disk_kept kept)
+bool qd_disk_record_leave(const char *given, enum qd_disk_recorded kept)
 {
 	char file[PATH_MAX];
 	struct qd_disk_record r;
 	if (!find(given, file, &r))
 		return true;
-	r.kept = kept;
+	r.recorded = kept;
 	return qd_disk_record_write(file + sizeof(FOLDER), &r);
 }
 
@@ -112,11 +113,11 @@ bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *r)
 	char file[PATH_MAX];
 	char text[RECORD_BYTES];
 	file_of(wwid, file);
-	qd_assert(r->kept != QD_DISK_KEPT_NONE);
+	qd_assert(r->recorded != QD_DISK_RECORDED_NONE);
 	if (mkdir(FOLDER, 0700) != 0 && errno != EEXIST)
 		return false;
-	const int len = snprintf(text, sizeof(text), "%016" PRIx64 " %s %s\n", r->key.value, WORDS[r->kept],
-				 r->given);
+	const int len = snprintf(text, sizeof(text), "%016" PRIx64 " %s %s\n", r->key.value,
+				 WORDS[r->recorded], r->given);
 	const struct qd_atomic_file f = {.data = text, .len_bytes = (size_t)len, .transient = true};
 	return qd_atomic_replace(file, &f) == QD_ATOMIC_DONE;
 }

@@ -7,15 +7,15 @@
 #include "codec/key.h"
 #include "scsi/find.h"
 
-enum qd_disk_kept {
-	QD_DISK_KEPT_NONE = 0,
-	QD_DISK_KEPT_TAKEN, /* a start has it */
-	QD_DISK_KEPT_LEFT,  /* stopped, but the disk had been lost: nobody knows what the kernel holds */
-	QD_DISK_KEPT_CLEAN, /* stopped, and nothing of it is left */
+enum qd_disk_recorded {
+	QD_DISK_RECORDED_NONE = 0,
+	QD_DISK_RECORDED_TAKEN, /* a start has it */
+	QD_DISK_RECORDED_LEFT,	/* stopped, but the disk had been lost: nobody knows what the kernel holds */
+	QD_DISK_RECORDED_CLEAN, /* stopped, and nothing of it is left */
 };
 
 struct qd_disk_record {
-	enum qd_disk_kept kept;
+	enum qd_disk_recorded recorded;
 	struct qd_key key;
 	char given[QD_DISK_WWID_MAX]; /* how the configuration named it */
 };
@@ -28,7 +28,7 @@ bool qd_disk_record_read(const char *wwid, struct qd_disk_record *record);
 /* Is a disk that is not here any more, by the name that the configuration has for it, still taken? Under *key. */
 bool qd_disk_record_find(const char *given, struct qd_key *key);
 /* Such a one is `kept` from now on. False: errno. */
-bool qd_disk_record_leave(const char *given, enum qd_disk_kept kept);
+bool qd_disk_record_leave(const char *given, enum qd_disk_recorded kept);
 /* False: errno. */
 bool qd_disk_record_write(const char *wwid, const struct qd_disk_record *record);
 

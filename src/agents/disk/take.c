@@ -23,7 +23,7 @@ struct take {
 	struct qd_key own;
 	struct qd_disk_taken taken;
 	struct qd_key keys[QD_PR_KEYS_MAX];
-	struct qd_disk_sight observation;
+	struct qd_disk_observation observation;
 };
 
 /* False, and why. */
@@ -36,9 +36,9 @@ static bool failed(struct take *t, const char *doing, uint32_t path, enum qd_out
 	return false;
 }
 
-static bool forbidden(struct take *t, struct qd_disk_judged judged)
+static bool forbidden(struct take *t, struct qd_disk_classified judged)
 {
-	t->taken.end = QD_DISK_END_JUDGED;
+	t->taken.end = QD_DISK_END_CLASSIFIED;
 	t->taken.judged = judged;
 	return false;
 }
@@ -61,8 +61,8 @@ static enum qd_outcome ask(const struct take *t, uint32_t path, enum qd_pr_in ac
 	return outcome;
 }
 
-static enum qd_outcome tell(const struct take *t, uint32_t path, enum qd_pr_out action, struct qd_key key,
-			    struct qd_key sa_key)
+static enum qd_outcome notify(const struct take *t, uint32_t path, enum qd_pr_out action, struct qd_key key,
+			      struct qd_key sa_key)
 {
 	const struct qd_pr_out_args args = {.action = action,
 					    .type = QD_PR_TYPE_WRITE_EXCLUSIVE_RO,
@@ -129,13 +129,13 @@ static bool has_all(struct take *t, uint32_t path)
 	return true;
 }
 
-static bool look(struct take *t)
+static bool read_paths(struct take *t)
 {
 	qd_assert(t->lun->path_count > 0 && t->lun->path_count <= QD_DISK_PATHS_MAX);
 	for (uint32_t path = 0; path < t->lun->path_count; path++) {
 		if (!has_all(t, path) || !see(t, path))
 			return false;
-		const struct qd_disk_judged j = qd_disk_judge_keys(&t->observation, t->own);
+		const struct qd_disk_classified j = qd_disk_classify_keys(&t->observation, t->own);
 		if (j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE || j.what == QD_DISK_TYPE)
 			return forbidden(t, j);
 		for (uint32_t i = 0; i < t->observation.key_count; i++)
@@ -154,7 +154,7 @@ static void withdraw(struct take *t)
 	/* Looked at anew: a reservation that this machine had follows the key that it has just registered. */
 	if (see(t, 0) && !qd_key_equal(t->observation.held.holder, t->own))
 		for (uint32_t path = 0; path < t->lun->path_count; path++)
-			(void)tell(t, path, QD_PR_REGISTER, t->own, none); /* else that start removes it */
+			(void)notify(t, path, QD_PR_REGISTER, t->own, none); /* else that start removes it */
 	t->taken = why;
 }
 
@@ -162,14 +162,14 @@ static bool enroll(struct take *t)
 {
 	const struct qd_key none = {0};
 	for (uint32_t path = 0; path < t->lun->path_count; path++) {
-		const enum qd_outcome outcome = tell(t, path, QD_PR_REGISTER_AND_IGNORE, none, t->own);
+		const enum qd_outcome outcome = notify(t, path, QD_PR_REGISTER_AND_IGNORE, none, t->own);
 		if (outcome != QD_OUTCOME_GOOD)
 			return failed(t, "REGISTER", path, outcome);
 	}
 	/* Nobody has token 0. A target that can preempt says that there is no such key; one that cannot would show it only
 	 * when a dead node's disk has to be taken. */
 	const struct qd_key nobody = {(uint64_t)qd_disk_key_tag(t->own) << QD_DISK_TOKEN_BITS};
-	const enum qd_outcome outcome = tell(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, nobody);
+	const enum qd_outcome outcome = notify(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, nobody);
 	return outcome != QD_OUTCOME_UNSUPPORTED || failed(t, PREEMPTION, 0, outcome);
 }
 
@@ -179,7 +179,7 @@ static bool clear(struct take *t, bool may_reserve)
 	for (uint32_t i = 0; i < ROUNDS_MAX; i++) {
 		if (!see(t, 0))
 			return false;
-		const struct qd_disk_judged j = qd_disk_judge_keys(&t->observation, t->own);
+		const struct qd_disk_classified j = qd_disk_classify_keys(&t->observation, t->own);
 		if (j.what == QD_DISK_OURS)
 			return true;
 		const bool reserves = j.what == QD_DISK_FREE && may_reserve;
@@ -187,8 +187,8 @@ static bool clear(struct take *t, bool may_reserve)
 			return forbidden(t, j);
 		const char *doing = reserves ? "RESERVE" : PREEMPTION;
 		const enum qd_outcome outcome =
-			reserves ? tell(t, 0, QD_PR_RESERVE, t->own, (struct qd_key){0})
-				 : tell(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, j.key);
+			reserves ? notify(t, 0, QD_PR_RESERVE, t->own, (struct qd_key){0})
+				 : notify(t, 0, QD_PR_PREEMPT_AND_ABORT, t->own, j.key);
 		if (outcome != QD_OUTCOME_GOOD && outcome != QD_OUTCOME_CONFLICT)
 			return failed(t, doing, 0, outcome);
 		if (!reserves && outcome == QD_OUTCOME_GOOD)
@@ -230,10 +230,10 @@ static struct qd_disk_taken ours(struct take *t)
 	return t->taken;
 }
 
-struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key own)
+struct qd_disk_taken qd_disk_probe(const struct qd_disk_lun *lun, struct qd_key own)
 {
 	struct take t = {.lun = lun, .own = own};
-	return look(&t) ? ours(&t) : t.taken;
+	return read_paths(&t) ? ours(&t) : t.taken;
 }
 
 /* Tokens count by group and cluster. So two groups that name one disk in two ways may have the same key, and so may two clusters
@@ -256,7 +256,7 @@ static bool is_first(struct take *t)
 	if (!is_listed(t, t->own))
 		return true;
 	for (uint32_t path = 0; path < t->lun->path_count; path++) {
-		const enum qd_outcome outcome = tell(t, path, QD_PR_REGISTER, t->own, t->own);
+		const enum qd_outcome outcome = notify(t, path, QD_PR_REGISTER, t->own, t->own);
 		if (outcome != QD_OUTCOME_CONFLICT)
 			return outcome == QD_OUTCOME_GOOD || failed(t, "REGISTER", path, outcome);
 	}
@@ -266,7 +266,7 @@ static bool is_first(struct take *t)
 static struct qd_disk_taken take(const struct qd_disk_lun *lun, struct qd_key own, bool proved)
 {
 	struct take t = {.lun = lun, .own = own};
-	if (!look(&t) || !(proved || is_first(&t)))
+	if (!read_paths(&t) || !(proved || is_first(&t)))
 		return t.taken;
 	/* Of two that have both found it free, at least the later one sees both. */
 	if (enroll(&t) && clear(&t, true) &&
@@ -292,7 +292,7 @@ static uint32_t enrolled(const struct take *t, enum qd_outcome *outcome)
 	uint32_t path = 0;
 	qd_assert(t->lun->path_count > 0 && t->lun->path_count <= QD_DISK_PATHS_MAX);
 	do {
-		*outcome = tell(t, path, QD_PR_REGISTER, t->own, t->own);
+		*outcome = notify(t, path, QD_PR_REGISTER, t->own, t->own);
 	} while (*outcome == QD_OUTCOME_GOOD && ++path < t->lun->path_count);
 	return path;
 }
@@ -304,7 +304,7 @@ bool qd_disk_has(const struct qd_disk_lun *lun, struct qd_key key)
 	return enrolled(&t, &outcome) == lun->path_count;
 }
 
-struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key own)
+struct qd_disk_taken qd_disk_verify(const struct qd_disk_lun *lun, struct qd_key own)
 {
 	struct take t = {.lun = lun, .own = own};
 	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
@@ -315,9 +315,9 @@ struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key o
 	if (outcome != QD_OUTCOME_CONFLICT) {
 		(void)failed(&t, "REGISTER", path, outcome);
 	} else if (see(&t, path)) {
-		const struct qd_disk_judged j = qd_disk_judge_keys(&t.observation, own);
+		const struct qd_disk_classified j = qd_disk_classify_keys(&t.observation, own);
 		const bool tells = j.what == QD_DISK_HIGHER || j.what == QD_DISK_STRANGE;
-		(void)forbidden(&t, tells ? j : (struct qd_disk_judged){QD_DISK_ABSENT, own});
+		(void)forbidden(&t, tells ? j : (struct qd_disk_classified){QD_DISK_ABSENT, own});
 	}
 	return t.taken;
 }
@@ -328,13 +328,13 @@ struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key o
 static bool is_shared(struct take *t)
 {
 	return t->observation.held.type == QD_PR_TYPE_WRITE_EXCLUSIVE_RO ||
-	       forbidden(t, (struct qd_disk_judged){QD_DISK_TYPE, t->observation.held.holder});
+	       forbidden(t, (struct qd_disk_classified){QD_DISK_TYPE, t->observation.held.holder});
 }
 
 /* Any node may be behind a key that is not of this cluster. */
 static bool knows_all(struct take *t)
 {
-	const struct qd_disk_judged j = qd_disk_judge_keys(&t->observation, t->own);
+	const struct qd_disk_classified j = qd_disk_classify_keys(&t->observation, t->own);
 	return j.what != QD_DISK_STRANGE || forbidden(t, j);
 }
 
@@ -346,14 +346,14 @@ static bool share_without(struct take *t, uint32_t path, struct qd_key other)
 			return false;
 		const bool reserves = !t->observation.held.held;
 		if (!is_listed(t, t->own))
-			return forbidden(t, (struct qd_disk_judged){QD_DISK_ABSENT, t->own});
+			return forbidden(t, (struct qd_disk_classified){QD_DISK_ABSENT, t->own});
 		if (!reserves && !is_shared(t))
 			return false;
 		if (!reserves && (qd_key_is_none(other) || !is_listed(t, other)))
 			return true;
 		const enum qd_outcome outcome =
-			reserves ? tell(t, path, QD_PR_RESERVE, t->own, (struct qd_key){0})
-				 : tell(t, path, QD_PR_PREEMPT_AND_ABORT, t->own, other);
+			reserves ? notify(t, path, QD_PR_RESERVE, t->own, (struct qd_key){0})
+				 : notify(t, path, QD_PR_PREEMPT_AND_ABORT, t->own, other);
 		if (outcome != QD_OUTCOME_GOOD && outcome != QD_OUTCOME_CONFLICT)
 			return failed(t, reserves ? "RESERVE" : PREEMPTION, path, outcome);
 		if (!reserves && outcome == QD_OUTCOME_GOOD)
@@ -366,7 +366,7 @@ static bool share_without(struct take *t, uint32_t path, struct qd_key other)
 struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own)
 {
 	struct take t = {.lun = lun, .own = qd_disk_key_last(own)};
-	if (!look(&t) || (t.observation.held.held && !is_shared(&t)))
+	if (!read_paths(&t) || (t.observation.held.held && !is_shared(&t)))
 		return t.taken;
 	t.own = own;
 	if (enroll(&t) && share_without(&t, 0, (struct qd_key){0}) && paths_agree(&t))
@@ -384,7 +384,7 @@ struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key
 		return share_without(&t, 0, (struct qd_key){0}) ? ours(&t) : t.taken;
 	(void)failed(&t, "REGISTER", path, outcome);
 	if (outcome == QD_OUTCOME_CONFLICT)
-		(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, own});
+		(void)forbidden(&t, (struct qd_disk_classified){QD_DISK_ABSENT, own});
 	return t.taken;
 }
 
@@ -394,7 +394,7 @@ struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key 
 	qd_assert(!qd_key_is_none(other) && !qd_key_equal(own, other));
 	/* A path that came later has no key, and can preempt none. */
 	for (uint32_t path = 0; path < lun->path_count; path++) {
-		const enum qd_outcome outcome = tell(&t, path, QD_PR_REGISTER, own, own);
+		const enum qd_outcome outcome = notify(&t, path, QD_PR_REGISTER, own, own);
 		if (outcome == QD_OUTCOME_GOOD)
 			return share_without(&t, path, other) && knows_all(&t) ? ours(&t) : t.taken;
 		if (outcome != QD_OUTCOME_CONFLICT) {
@@ -402,7 +402,7 @@ struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key 
 			return t.taken;
 		}
 	}
-	(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, own});
+	(void)forbidden(&t, (struct qd_disk_classified){QD_DISK_ABSENT, own});
 	return t.taken;
 }
 
@@ -413,6 +413,6 @@ struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_ke
 		return t.taken;
 	if (!t.observation.held.held || is_listed(&t, key))
 		return ours(&t);
-	(void)forbidden(&t, (struct qd_disk_judged){QD_DISK_ABSENT, key});
+	(void)forbidden(&t, (struct qd_disk_classified){QD_DISK_ABSENT, key});
 	return t.taken;
 }

@@ -6,7 +6,7 @@
 #define QD_AGENTS_DISK_TAKE_H
 
 #include "codec/sense.h"
-#include "agents/disk/judge.h"
+#include "agents/disk/classify.h"
 
 enum { QD_DISK_PATHS_MAX = 64 };
 
@@ -23,27 +23,27 @@ struct qd_disk_lun {
 enum qd_disk_end {
 	QD_DISK_END_FAILED = 0, /* `doing` ended with `outcome` on `path` */
 	QD_DISK_END_OURS,
-	QD_DISK_END_JUDGED,   /* `judged` forbids it */
-	QD_DISK_END_LACKS,    /* it does not know `doing` */
-	QD_DISK_END_RESTLESS, /* it was never twice the same */
+	QD_DISK_END_CLASSIFIED, /* `judged` forbids it */
+	QD_DISK_END_LACKS,	/* it does not know `doing` */
+	QD_DISK_END_RESTLESS,	/* it was never twice the same */
 	QD_DISK_END_TWIN,  /* another machine has our very key, `judged.key`: neither could fence the other */
 	QD_DISK_END_SPLIT, /* `path` has reservations of its own: nobody would be fenced on it */
 };
 
 struct qd_disk_taken {
 	enum qd_disk_end end;
-	struct qd_disk_judged judged;
+	struct qd_disk_classified judged;
 	const char *doing; /* a constant text */
 	enum qd_outcome outcome;
 	uint32_t path;
 	uint32_t preempted_count; /* keys of earlier starts that were removed */
-	struct qd_key highest;	  /* that qd_disk_look() has seen */
+	struct qd_key highest;	  /* that qd_disk_probe() has seen */
 };
 
 typedef struct qd_disk_taken qd_disk_step(const struct qd_disk_lun *lun, struct qd_key own);
 
 /* Ask every path; touch nothing. QD_DISK_END_OURS: nothing forbids to take it. */
-struct qd_disk_taken qd_disk_look(const struct qd_disk_lun *lun, struct qd_key own);
+struct qd_disk_taken qd_disk_probe(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is this key registered on every path? */
 bool qd_disk_has(const struct qd_disk_lun *lun, struct qd_key key);
 /* Take it from whoever had it before. Of two machines with the same key at most one succeeds; the other one's key may stay. */
@@ -51,7 +51,7 @@ struct qd_disk_taken qd_disk_take(const struct qd_disk_lun *lun, struct qd_key o
 /* The same where that has succeeded with this key before: sessions that have ended since have left it on the disk, too. */
 struct qd_disk_taken qd_disk_take_again(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is it still ours, on every path? Keys of earlier starts are removed; our own is never registered anew. */
-struct qd_disk_taken qd_disk_keep(const struct qd_disk_lun *lun, struct qd_key own);
+struct qd_disk_taken qd_disk_verify(const struct qd_disk_lun *lun, struct qd_key own);
 
 /* A disk that the nodes of a cluster share, each with its own key (agents/disk/fence.h). */
 

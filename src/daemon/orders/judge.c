@@ -38,8 +38,8 @@ struct place {
 	char name[QD_CONF_FILE_MAX];
 	char *text; /* QD_CLUSTER_CONF_BYTES_MAX */
 	size_t len_bytes;
-	struct qd_judged judged;
-	struct qd_judged late; /* what is said while the thread still works on `judged` */
+	struct qd_judged validation;
+	struct qd_judged late; /* what is said while the thread still works on `validation` */
 };
 
 struct qd_judge {
@@ -88,7 +88,7 @@ static struct qd_table *groups_alone(const struct qd_conf_text *body)
 static void judge(struct qd_judge *j, enum qd_judge_place which)
 {
 	struct place *p = &j->place[which];
-	struct qd_judged *r = &p->judged;
+	struct qd_judged *r = &p->validation;
 	const struct qd_conf_text body = {.name = p->name, .text = p->text, .len_bytes = p->len_bytes};
 	free(r->groups);
 	r->groups = NULL;
@@ -180,9 +180,9 @@ void qd_judge_close(struct qd_judge *j)
 	if (j == NULL || !end_thread(j))
 		return;
 	for (uint32_t i = 0; i < QD_JUDGE_COUNT; i++) {
-		explicit_bzero(&j->place[i].judged.conf.chap, sizeof(j->place[i].judged.conf.chap));
+		explicit_bzero(&j->place[i].validation.conf.chap, sizeof(j->place[i].validation.conf.chap));
 		free(j->place[i].text);
-		free(j->place[i].judged.groups);
+		free(j->place[i].validation.groups);
 	}
 	if (j->wake >= 0)
 		(void)close(j->wake); /* an eventfd loses nothing */
@@ -242,7 +242,7 @@ struct qd_judged *qd_judge_done(struct qd_judge *j, enum qd_judge_place place, s
 	const int state = atomic_load(&p->state);
 	if (state == DONE) {
 		atomic_store(&p->state, FREE);
-		return p->given_up ? NULL : &p->judged;
+		return p->given_up ? NULL : &p->validation;
 	}
 	if (state == FREE || p->given_up || qd_mono_before(now, p->until))
 		return NULL;

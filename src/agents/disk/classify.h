@@ -2,8 +2,8 @@
 /* Classifies the reservation keys and the reservation of a data disk for one start that wants or holds the disk, and
  * chooses the next step. A key identifies its user: 8 bits of the cluster tag, 56 bits of the start's fencing token.
  * Pure. */
-#ifndef QD_AGENTS_DISK_JUDGE_H
-#define QD_AGENTS_DISK_JUDGE_H
+#ifndef QD_AGENTS_DISK_CLASSIFY_H
+#define QD_AGENTS_DISK_CLASSIFY_H
 
 #include "codec/pr.h"
 
@@ -37,13 +37,13 @@ static inline uint8_t qd_disk_key_tag(struct qd_key k)
 }
 
 /* What the disk answered: first its keys, then who holds it. */
-struct qd_disk_sight {
+struct qd_disk_observation {
 	const struct qd_key *keys; /* borrowed */
 	uint32_t key_count;
 	struct qd_pr_reservation held;
 };
 
-enum qd_disk_judgement {
+enum qd_disk_class {
 	QD_DISK_ABSENT = 0, /* our key is not on it */
 	QD_DISK_OURS,	    /* reserved by us, and nobody else is registered */
 	QD_DISK_FREE,	    /* nobody holds it: to be reserved, before any key is preempted */
@@ -51,15 +51,16 @@ enum qd_disk_judgement {
 	QD_DISK_HIGHER,	    /* `key` is of a later start: never touched */
 	QD_DISK_STRANGE,    /* `key` is of another cluster, or of no cluster */
 	QD_DISK_TYPE,	    /* reserved in another way than ours, by all or by us */
-	QD_DISK_JUDGEMENT_COUNT,
+	QD_DISK_CLASS_COUNT,
 };
 
-struct qd_disk_judged {
-	enum qd_disk_judgement what;
+struct qd_disk_classified {
+	enum qd_disk_class what;
 	struct qd_key key;
 };
 
 /* The worst comes first: another cluster, then a later start, then the rest in the order in which it is done. */
-struct qd_disk_judged qd_disk_judge_keys(const struct qd_disk_sight *sight, struct qd_key own);
+struct qd_disk_classified qd_disk_classify_keys(const struct qd_disk_observation *observation,
+						struct qd_key own);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agents/disk/judge.h"
+#include "agents/disk/classify.h"
 
 #include "base/assert.h"
 #include "base/crc32c.h"
@@ -45,13 +45,13 @@ bool qd_disk_key(const char *cluster, uint64_t token, struct qd_key *key)
 	return true;
 }
 
-static struct qd_disk_judged judged(enum qd_disk_judgement what, struct qd_key key)
+static struct qd_disk_classified classified(enum qd_disk_class what, struct qd_key key)
 {
-	return (struct qd_disk_judged){.what = what, .key = key};
+	return (struct qd_disk_classified){.what = what, .key = key};
 }
 
 /* How one key is in the way of `own`; QD_DISK_OURS: it is not. */
-static enum qd_disk_judgement judge_key(struct qd_key key, struct qd_key own)
+static enum qd_disk_class classify_key(struct qd_key key, struct qd_key own)
 {
 	if (qd_disk_key_tag(key) != qd_disk_key_tag(own))
 		return QD_DISK_STRANGE;
@@ -61,41 +61,41 @@ static enum qd_disk_judgement judge_key(struct qd_key key, struct qd_key own)
 }
 
 /* The first key that is `what`. The holder counts, too: it may have come since the keys were read. */
-static bool find(const struct qd_disk_sight *s, struct qd_key own, enum qd_disk_judgement what,
+static bool find(const struct qd_disk_observation *s, struct qd_key own, enum qd_disk_class what,
 		 struct qd_key *found)
 {
 	*found = s->held.holder;
-	if (!qd_key_is_none(s->held.holder) && judge_key(s->held.holder, own) == what)
+	if (!qd_key_is_none(s->held.holder) && classify_key(s->held.holder, own) == what)
 		return true;
 	for (uint32_t i = 0; i < s->key_count; i++) {
 		*found = s->keys[i];
-		if (judge_key(s->keys[i], own) == what)
+		if (classify_key(s->keys[i], own) == what)
 			return true;
 	}
 	return false;
 }
 
-struct qd_disk_judged qd_disk_judge_keys(const struct qd_disk_sight *s, struct qd_key own)
+struct qd_disk_classified qd_disk_classify_keys(const struct qd_disk_observation *s, struct qd_key own)
 {
 	struct qd_key key;
 	qd_assert(own.value << (64 - QD_DISK_TOKEN_BITS) != 0);
 	qd_assert(s->keys != NULL || s->key_count == 0);
 	if (find(s, own, QD_DISK_STRANGE, &key))
-		return judged(QD_DISK_STRANGE, key);
+		return classified(QD_DISK_STRANGE, key);
 	if (find(s, own, QD_DISK_HIGHER, &key))
-		return judged(QD_DISK_HIGHER, key);
+		return classified(QD_DISK_HIGHER, key);
 	bool here = false;
 	for (uint32_t i = 0; i < s->key_count; i++)
 		here = here || qd_key_equal(s->keys[i], own);
 	if (!here)
-		return judged(QD_DISK_ABSENT, own);
+		return classified(QD_DISK_ABSENT, own);
 	if (!s->held.held)
-		return judged(QD_DISK_FREE, own);
+		return classified(QD_DISK_FREE, own);
 	/* A preempted holder leaves its reservation to us, with our type; one that all hold has no holder to preempt. */
 	if (qd_key_is_none(s->held.holder) ||
 	    (qd_key_equal(s->held.holder, own) && s->held.type != QD_PR_TYPE_WRITE_EXCLUSIVE_RO))
-		return judged(QD_DISK_TYPE, s->held.holder);
+		return classified(QD_DISK_TYPE, s->held.holder);
 	if (find(s, own, QD_DISK_LOWER, &key))
-		return judged(QD_DISK_LOWER, key);
-	return judged(QD_DISK_OURS, own);
+		return classified(QD_DISK_LOWER, key);
+	return classified(QD_DISK_OURS, own);
 }
