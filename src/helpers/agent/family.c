@@ -49,8 +49,8 @@ static bool has_listed(const struct qd_family *f, const char *of, const char *pr
 
 static bool is_stray(const struct qd_family *f, const char *unit)
 {
-	char state[QD_UNIT_WORD_MAX];
-	return qd_unit_word(f->bus, unit, "ActiveState", state) && strcmp(state, "active") != 0 &&
+	char state[QD_UNIT_PROPERTY_MAX];
+	return qd_unit_property(f->bus, unit, "ActiveState", state) && strcmp(state, "active") != 0 &&
 	       !qd_unit_may_rest(f->bus, unit);
 }
 

@@ -44,9 +44,9 @@ static enum qd_helper_status complain(const struct qd_family *f, const struct qd
 static enum qd_helper_status prove_stopped(const struct qd_family *f)
 {
 	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
-		char state[QD_UNIT_WORD_MAX];
+		char state[QD_UNIT_PROPERTY_MAX];
 		bool clients = false;
-		if (!qd_unit_word(f->bus, r->name, "ActiveState", state))
+		if (!qd_unit_property(f->bus, r->name, "ActiveState", state))
 			return QD_HELPER_FAILED;
 		if (!is_down(state))
 			return complain(f, r, state);
@@ -65,9 +65,9 @@ static enum qd_helper_status prove_running(const struct qd_family *f, uint32_t a
 	uint32_t found = 0;
 	bool serves = !f->units[0].is_wrapper;
 	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
-		char state[QD_UNIT_WORD_MAX] = "active";
+		char state[QD_UNIT_PROPERTY_MAX] = "active";
 		bool clients = false;
-		if (r->role == QD_UNIT_SERVER && !qd_unit_word(f->bus, r->name, "ActiveState", state))
+		if (r->role == QD_UNIT_SERVER && !qd_unit_property(f->bus, r->name, "ActiveState", state))
 			return QD_HELPER_FAILED;
 		if (!is_up(state) && (strcmp(state, "failed") == 0 || !qd_unit_may_rest(f->bus, r->name)))
 			return complain(f, r, state);
@@ -88,8 +88,8 @@ static enum qd_helper_status prove_running(const struct qd_family *f, uint32_t a
 
 static enum qd_helper_status monitor(const struct qd_family *f, uint32_t at_least)
 {
-	char state[QD_UNIT_WORD_MAX];
-	if (!qd_unit_word(f->bus, f->units[0].name, "ActiveState", state))
+	char state[QD_UNIT_PROPERTY_MAX];
+	if (!qd_unit_property(f->bus, f->units[0].name, "ActiveState", state))
 		return QD_HELPER_FAILED;
 	return is_up(state) ? prove_running(f, at_least) : prove_stopped(f);
 }
@@ -99,8 +99,8 @@ static enum qd_helper_status monitor(const struct qd_family *f, uint32_t at_leas
 /* 1: it is frozen, or on its way there or back; 0: it is not, or this systemd has no freezer; -1 after a message. */
 static int is_frozen(sd_bus *bus, const char *unit)
 {
-	char state[QD_UNIT_WORD_MAX];
-	if (!qd_unit_word(bus, unit, "FreezerState", state))
+	char state[QD_UNIT_PROPERTY_MAX];
+	if (!qd_unit_property(bus, unit, "FreezerState", state))
 		return -1;
 	return state[0] != '\0' && strcmp(state, "running") != 0 ? 1 : 0;
 }
@@ -128,10 +128,10 @@ static enum qd_helper_status freeze(sd_bus *bus, const char *unit)
 static bool starts_nothing_new(sd_bus *bus, const char *trigger)
 {
 	char **units = NULL;
-	char state[QD_UNIT_WORD_MAX];
+	char state[QD_UNIT_PROPERTY_MAX];
 	bool calm = !qd_unit_accepts(bus, trigger) && qd_unit_list(bus, trigger, "Triggers", &units);
 	for (size_t i = 0; calm && units != NULL && units[i] != NULL; i++)
-		calm = qd_unit_word(bus, units[i], "ActiveState", state) && is_up(state);
+		calm = qd_unit_property(bus, units[i], "ActiveState", state) && is_up(state);
 	qd_unit_list_free(units);
 	return calm;
 }
@@ -140,13 +140,13 @@ static bool starts_nothing_new(sd_bus *bus, const char *trigger)
  * as an NFS server has. */
 static int freezable(sd_bus *bus, const struct qd_relative *r)
 {
-	char state[QD_UNIT_WORD_MAX];
+	char state[QD_UNIT_PROPERTY_MAX];
 	bool clients = false;
 	const bool service = !r->is_wrapper && qd_unit_has_suffix(r->name, ".service");
 	const int count = service ? qd_unit_processes(bus, r->name, &clients) : 0;
 	if (count != 0 || r->is_wrapper)
 		return clients ? -1 : count;
-	if (qd_unit_word(bus, r->name, "ActiveState", state) && is_down(state))
+	if (qd_unit_property(bus, r->name, "ActiveState", state) && is_down(state))
 		return 0;
 	return qd_unit_is_trigger(r->name) && starts_nothing_new(bus, r->name) ? 0 : -1;
 }
@@ -235,9 +235,9 @@ static bool is_init(void)
 /* While quorumd.service stops, the unit's own stop would wait for it, by the drop-in. */
 static const char *mode_of(sd_bus *bus, const char *method)
 {
-	char state[QD_UNIT_WORD_MAX];
+	char state[QD_UNIT_PROPERTY_MAX];
 	const bool ends = is_init() && strcmp(method, "StopUnit") == 0 &&
-			  qd_unit_word(bus, "quorumd.service", "ActiveState", state) &&
+			  qd_unit_property(bus, "quorumd.service", "ActiveState", state) &&
 			  strcmp(state, "deactivating") == 0;
 	return ends ? "ignore-dependencies" : "replace";
 }
@@ -344,9 +344,9 @@ static enum qd_helper_status refuse_wrapper(const struct qd_family *f)
 /* A service may get its listener from such a one, without requiring it; a stop has stopped it. */
 static bool is_enabled_socket(sd_bus *bus, const struct qd_relative *r)
 {
-	char state[QD_UNIT_WORD_MAX];
+	char state[QD_UNIT_PROPERTY_MAX];
 	return r->role == QD_UNIT_TRIGGER && qd_unit_has_suffix(r->name, ".socket") &&
-	       qd_unit_word(bus, r->name, "UnitFileState", state) && strcmp(state, "enabled") == 0;
+	       qd_unit_property(bus, r->name, "UnitFileState", state) && strcmp(state, "enabled") == 0;
 }
 
 /* Started is what runs then: a unit that does something and ends is none that can be kept. A wrapper's job need not wait for

@@ -41,18 +41,18 @@ static int get(sd_bus *bus, const char *unit, const char *interface, const char 
 }
 
 static bool get_word(sd_bus *bus, const char *unit, const char *interface, const char *property,
-		     char word[QD_UNIT_WORD_MAX])
+		     char word[QD_UNIT_PROPERTY_MAX])
 {
 	sd_bus_message *reply = NULL;
 	const char *text = "";
 	const int found = get(bus, unit, interface, property, "s", &reply);
 	const bool known = found == 0 || (found > 0 && sd_bus_message_read(reply, "s", &text) > 0);
-	(void)snprintf(word, QD_UNIT_WORD_MAX, "%s", text);
+	(void)snprintf(word, QD_UNIT_PROPERTY_MAX, "%s", text);
 	sd_bus_message_unref(reply);
 	return known;
 }
 
-bool qd_unit_word(sd_bus *bus, const char *unit, const char *property, char word[QD_UNIT_WORD_MAX])
+bool qd_unit_property(sd_bus *bus, const char *unit, const char *property, char word[QD_UNIT_PROPERTY_MAX])
 {
 	return get_word(bus, unit, UNIT, property, word);
 }
@@ -133,8 +133,8 @@ static bool does_nothing(sd_bus *bus, const char *unit, const char *property)
 
 static bool is_loaded(sd_bus *bus, const char *unit)
 {
-	char word[QD_UNIT_WORD_MAX];
-	return !qd_unit_word(bus, unit, "LoadState", word) || strcmp(word, "loaded") == 0;
+	char word[QD_UNIT_PROPERTY_MAX];
+	return !qd_unit_property(bus, unit, "LoadState", word) || strcmp(word, "loaded") == 0;
 }
 
 bool qd_unit_is_wrapper(sd_bus *bus, const char *unit)
@@ -177,7 +177,7 @@ static bool was_kept_out(sd_bus *bus, const char *unit)
 
 bool qd_unit_may_rest(sd_bus *bus, const char *unit)
 {
-	char type[QD_UNIT_WORD_MAX];
+	char type[QD_UNIT_PROPERTY_MAX];
 	const bool runs_once = qd_unit_has_suffix(unit, ".service") &&
 			       get_word(bus, unit, SERVICE, "Type", type) && strcmp(type, "oneshot") == 0 &&
 			       !get_flag(bus, unit, SERVICE, "RemainAfterExit", true);

@@ -12,13 +12,13 @@
 #define QD_SYSTEMD "org.freedesktop.systemd1"
 #define QD_SYSTEMD_MANAGER "/org/freedesktop/systemd1", QD_SYSTEMD ".Manager"
 
-enum { QD_UNIT_WORD_MAX = 32 }; /* of a state or a type */
+enum { QD_UNIT_PROPERTY_MAX = 32 }; /* of a state or a type */
 
 /* Says that `what` has failed, by `error` or else by the negative errno, and returns QD_HELPER_FAILED. */
 enum qd_helper_status qd_unit_fail(const char *unit, const char *what, const sd_bus_error *error, int status);
 
 /* A property such as ActiveState; "": this systemd has no such one. False: nobody knows. */
-bool qd_unit_word(sd_bus *bus, const char *unit, const char *property, char word[QD_UNIT_WORD_MAX]);
+bool qd_unit_property(sd_bus *bus, const char *unit, const char *property, char word[QD_UNIT_PROPERTY_MAX]);
 /* The same of a list of units such as ConsistsOf, which ends with NULL and may be NULL; for qd_unit_list_free(). */
 bool qd_unit_list(sd_bus *bus, const char *unit, const char *property, char ***units);
 void qd_unit_list_free(char **units);

@@ -18,7 +18,7 @@
 
 enum heard { HEARD_NOTHING = 0, HEARD_HEARTBEAT, HEARD_END };
 
-static void say(const char *line)
+static void log_line(const char *line)
 {
 	(void)qd_log_sink_write(line, strlen(line)); /* a journal that stalls holds up nothing */
 }
@@ -67,18 +67,18 @@ int main(int argc, char **argv)
 				 &(struct sched_param){.sched_priority = 3});
 	(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
 	if (!await_end(&limit_ms)) {
-		say("<3>quorum-spare: quorum-runner hangs: SIGKILL\n");
+		log_line("<3>quorum-spare: quorum-runner hangs: SIGKILL\n");
 		if (getppid() == runner.pid)
 			(void)kill(runner.pid, SIGKILL); /* it is our parent: it exists */
 		limit_ms = QD_LIVENESS_MOST_MS;
 		if (!await_end(&limit_ms)) {
-			say("<3>quorum-spare: quorum-runner does not die: it cannot be replaced\n");
+			log_line("<3>quorum-spare: quorum-runner does not die: it cannot be replaced\n");
 			(void)shutdown(QD_RUNNER_FD, SHUT_RDWR); /* so quorumd hears that it is lost */
 			return EXIT_FAILURE;
 		}
 	}
 	char name[] = "quorum-runner", option[] = QD_SPARE_OPTION;
 	(void)fexecve(QD_SPARE_PROGRAM_FD, (char *const[]){name, option, NULL}, environ);
-	say("<3>quorum-spare: quorum-runner cannot be executed\n");
+	log_line("<3>quorum-spare: quorum-runner cannot be executed\n");
 	return EXIT_FAILURE;
 }
