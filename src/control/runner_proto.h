@@ -96,7 +96,7 @@ struct qd_runner_config {
 	struct qd_span alerts_delay;
 	char control_socket[QD_RUNNER_FILE_MAX];
 	char output[QD_RUNNER_FILE_MAX];      /* folder for what resources print */
-	char running[QD_RUNNER_FILE_MAX];     /* folder of runner/groups/work_running.h */
+	char running[QD_RUNNER_FILE_MAX];     /* folder of runner/groups/instance_running.h */
 	char claim[QD_PROCESS_LOCK_NAME_MAX]; /* name of this node's runner; "": nothing is claimed */
 	char reset
 		[QD_RUNNER_FILE_MAX]; /* where the kernel is asked for it; "": this machine is never reset */

@@ -260,8 +260,8 @@ int qd_shell_run(struct qd_shell *s)
 		struct qd_mono wake = qd_mono_min(deadline_of(s), qd_stamper_deadline(&s->stamper));
 		if (s->shutting_down && s->groups != NULL)
 			wake = qd_mono_min(wake, qd_shell_groups_holdup(s->groups, s->shutdown_at, s->now));
-		wake = qd_mono_min(wake,
-				   qd_mono_min(qd_judge_deadline(s->judge), qd_shell_watchdog_deadline(s)));
+		wake = qd_mono_min(
+			wake, qd_mono_min(qd_judge_deadline(s->validator), qd_shell_watchdog_deadline(s)));
 		if (s->net != NULL)
 			wake = qd_mono_min(qd_mono_min(wake, cluster_deadline(s)),
 					   qd_mono_min(qd_shell_net_deadline(s->net),
@@ -310,18 +310,18 @@ static void on_judged(void *context, int fd, uint32_t events)
 	const struct qd_shell *s = context;
 	(void)fd;
 	(void)events;
-	qd_judge_drain(s->judge); /* the turn asks what is done */
+	qd_judge_drain(s->validator); /* the turn asks what is done */
 }
 
 static int open_judge(struct qd_shell *s)
 {
-	const int rc = qd_judge_open(s->conf_file, &s->judge);
+	const int rc = qd_judge_open(s->conf_file, &s->validator);
 	if (rc != 0) {
 		qd_shell_say(s, QD_LEVEL_ERROR, "no thread or no memory to read configurations");
 		return rc;
 	}
 	s->judge_io = (struct qd_io){.fn = on_judged, .context = s};
-	return qd_io_add(&s->loop, &s->judge_io, qd_judge_fd(s->judge), EPOLLIN) < 0 ? -QD_ERR_IO : 0;
+	return qd_io_add(&s->loop, &s->judge_io, qd_judge_fd(s->validator), EPOLLIN) < 0 ? -QD_ERR_IO : 0;
 }
 
 /* Before anything of the node is touched. */
@@ -494,7 +494,7 @@ void qd_shell_close(struct qd_shell *s)
 	qd_runner_close(&s->runner);
 	qd_shell_watchdog_close(s);
 	qd_io_remove(&s->judge_io);
-	qd_judge_close(s->judge);
+	qd_judge_close(s->validator);
 	qd_io_remove(&s->control_io);
 	qd_signal_remove(&s->term);
 	qd_signal_remove(&s->interrupt);

@@ -276,7 +276,7 @@ static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fr
 bool qd_shell_is_stale(const struct qd_shell *s)
 {
 	return s->config != NULL && (qd_shell_config_is_new(s->config) || s->unapplied[0] != '\0' ||
-				     !qd_judge_is_free(s->judge, QD_JUDGE_KEPT));
+				     !qd_judge_is_free(s->validator, QD_JUDGE_KEPT));
 }
 
 static void probe_store(struct qd_shell *s)
@@ -299,13 +299,13 @@ void qd_shell_apply(struct qd_shell *s)
 	struct qd_conf_text body;
 	char name[QD_CLUSTER_CONF_NAME_MAX];
 	probe_store(s);
-	struct qd_judged *r = qd_judge_done(s->judge, QD_JUDGE_KEPT, s->now);
+	struct qd_judged *r = qd_judge_done(s->validator, QD_JUDGE_KEPT, s->now);
 	if (r != NULL) {
 		qd_cluster_conf_name(s->applying, name);
 		qd_shell_groups_unusable(s->groups, r->status != 0 ? r->groups : NULL);
 		if (r->status == 0) {
 			apply(s, name, &r->conf, &r->groups);
-			qd_judge_set_endpoints(s->judge, &s->conf, &r->conf);
+			qd_judge_set_endpoints(s->validator, &s->conf, &r->conf);
 		} else {
 			r->groups = NULL;
 			refuse_kept(s, name, &r->messages);
@@ -313,12 +313,12 @@ void qd_shell_apply(struct qd_shell *s)
 		tell_condition(s);
 		explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
 	}
-	if (!qd_judge_is_free(s->judge, QD_JUDGE_KEPT) ||
+	if (!qd_judge_is_free(s->validator, QD_JUDGE_KEPT) ||
 	    !qd_shell_config_changed(s->config, &s->applying, &body))
 		return;
 	qd_cluster_conf_name(s->applying, name);
 	body.name = name;
-	const bool asked = qd_judge_ask(s->judge, QD_JUDGE_KEPT, &body, s->conf.node_id, s->now);
+	const bool asked = qd_judge_ask(s->validator, QD_JUDGE_KEPT, &body, s->conf.node_id, s->now);
 	qd_assert(asked);
 }
 

@@ -85,16 +85,16 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.conf = &s->conf,
 		.node = &s->node,
 		.transfer = qd_shell_config_transfer(s->config),
-		.judge = s->judge,
+		.validator = s->validator,
 		.store = qd_shell_config_monitor(s->config),
 		.judge_change = qd_shell_judge_change,
 		.context = s,
 	};
-	qd_judge_set_endpoints(s->judge, &s->conf, &s->conf);
+	qd_judge_set_endpoints(s->validator, &s->conf, &s->conf);
 	if (qd_look_open(&look, &s->look) != 0)
 		return -QD_ERR_NOMEM;
 	const struct qd_operator_config config = {
-		.judge = s->judge,
+		.validator = s->validator,
 		.look = s->look,
 		.conf = &s->conf,
 		.node = &s->node,

@@ -65,7 +65,7 @@ void qd_shell_judge_change(void *context, const struct qd_proposal *p, bool lead
 	char text[QD_OBJECTION_TEXT_MAX];
 	struct qd_proposal proposal = *p;
 	/* Not for one that this node cannot use: the next one is its mend. */
-	proposal.behind = qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->judge, QD_JUDGE_KEPT);
+	proposal.behind = qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->validator, QD_JUDGE_KEPT);
 	const struct qd_objection o = qd_shell_groups_judge(s->groups, proposal, leads, s->now);
 	*reply = (struct qd_control_reply){0};
 	qd_objection_text(&o, &s->conf, text);

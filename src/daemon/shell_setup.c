@@ -57,14 +57,14 @@ static void on_hangup(void *context, int number)
 	qd_shell_rekey(s);
 	if (s->config != NULL && s->unapplied[0] != '\0') /* what was wrong with this machine may be mended */
 		qd_shell_config_read_again(s->config);
-	if (!qd_judge_ask(s->judge, QD_JUDGE_RELOAD, NULL, s->conf.node_id, s->now))
+	if (!qd_judge_ask(s->validator, QD_JUDGE_RELOAD, NULL, s->conf.node_id, s->now))
 		qd_shell_say(s, QD_LEVEL_WARNING, "reload: one is under way: ask again when it is done");
 }
 
 void qd_shell_reload(struct qd_shell *s)
 {
 	static struct qd_conf_changes changes;
-	struct qd_judged *r = qd_judge_done(s->judge, QD_JUDGE_RELOAD, s->now);
+	struct qd_judged *r = qd_judge_done(s->validator, QD_JUDGE_RELOAD, s->now);
 	if (r == NULL)
 		return;
 	if (r->status != 0) {

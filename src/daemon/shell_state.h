@@ -102,7 +102,7 @@ struct qd_shell {
 	struct qd_shell_reports reports;
 	struct qd_shell_standby standby;
 	struct qd_shell_output output;
-	struct qd_judge *judge;
+	struct qd_judge *validator;
 	struct qd_io judge_io;
 	struct qd_tag applying;	       /* the configuration that is looked at before it is applied */
 	struct qd_condition condition; /* as the core was told */

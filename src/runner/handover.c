@@ -13,7 +13,7 @@
 
 enum {
 	FLAGS = SOCK_CLOEXEC | SOCK_NONBLOCK,
-	LINE_BYTES = 1024, /* more than the folder of the rooms may have */
+	LINE_BYTES = 1024, /* more than the folder of the scopes may have */
 };
 
 /* An abstract name, as the claim's. */

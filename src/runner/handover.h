@@ -12,7 +12,7 @@ int qd_handover_listen(const char *claim);
 int qd_handover_accept(int listener);
 int qd_handover_connect(const char *claim);
 
-/* The other one is in this process's cgroup, and so finds the same rooms below it. */
+/* The other one is in this process's cgroup, and so finds the same scopes below it. */
 bool qd_handover_shares_cgroup(int fd);
 
 #endif

@@ -40,7 +40,7 @@ int qd_holder_begin(struct qd_holder *h, int watchdog_fd, struct qd_span timeout
 	return problem;
 }
 
-void qd_holder_tell(struct qd_holder *h, bool runs)
+void qd_holder_notify(struct qd_holder *h, bool runs)
 {
 	const bool changes = runs != h->runs;
 	h->runs = runs;

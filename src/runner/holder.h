@@ -25,7 +25,7 @@ struct qd_holder {
 /* 0, or errno. */
 int qd_holder_begin(struct qd_holder *h, int watchdog_fd, struct qd_span timeout);
 /* Before anything starts, and when all has stopped. */
-void qd_holder_tell(struct qd_holder *h, bool runs);
+void qd_holder_notify(struct qd_holder *h, bool runs);
 /* It has been collected by somebody else. */
 void qd_holder_forget(struct qd_holder *h);
 /* Back when it has closed its copy. */

@@ -27,7 +27,7 @@ enum {
 	PRIORITY_OUTPUT = 50,
 	OUTPUT_BYTES = 4096,
 	OUTPUT_LINE_BYTES = 512, /* longer lines of a script are cut into several */
-	ORDERS_A_TURN = 16,
+	ORDERS_PER_STEP = 16,
 	SEND_AGAIN_MS = 10,
 };
 
@@ -56,11 +56,11 @@ static _Noreturn void fatal(const char *what, int problem)
 static bool send_one(const struct qd_runner *r, const struct qd_runner_message *m)
 {
 	uint8_t bytes[QD_RUNNER_PACKET_MAX];
-	const struct qd_datagram packet = {.data = bytes,
-					   .len_bytes = qd_runner_message_encode(m, bytes, sizeof(bytes)),
-					   .fd_count =
-						   m->kind == QD_RUNNER_WATCHDOG && r->feeder.fd >= 0 ? 1 : 0,
-					   .fds = {r->feeder.fd}};
+	const struct qd_datagram packet = {
+		.data = bytes,
+		.len_bytes = qd_runner_message_encode(m, bytes, sizeof(bytes)),
+		.fd_count = m->kind == QD_RUNNER_WATCHDOG && r->keepalive.fd >= 0 ? 1 : 0,
+		.fds = {r->keepalive.fd}};
 	return qd_datagram_send(QD_RUNNER_FD, &packet);
 }
 
@@ -75,14 +75,14 @@ static bool send_all(struct program *p)
 		sent = r->queue_count;
 	memmove(&r->queue[0], &r->queue[sent], (r->queue_count - sent) * sizeof(r->queue[0]));
 	r->queue_count -= sent;
-	const struct qd_runner_message *m = qd_works_next(&r->works);
+	const struct qd_runner_message *m = qd_supervisor_next(&r->supervisor);
 	for (; m != NULL && r->configured && r->queue_count == 0 && (r->lost || send_one(r, m));
-	     m = qd_works_next(&r->works))
-		qd_works_told(&r->works, qd_process_now());
+	     m = qd_supervisor_next(&r->supervisor))
+		qd_supervisor_reported(&r->supervisor, qd_process_now());
 	if (r->queue_count > 0 || m != NULL)
 		return false;
-	while ((m = qd_standby_next(&r->standby, &r->works)) != NULL && (r->lost || send_one(r, m)))
-		qd_standby_report(&r->standby, &r->works);
+	while ((m = qd_standby_next(&r->standby, &r->supervisor)) != NULL && (r->lost || send_one(r, m)))
+		qd_standby_report(&r->standby, &r->supervisor);
 	return m == NULL;
 }
 
@@ -103,13 +103,13 @@ static void watch(struct program *p, sd_event_source **source, int fd, sd_event_
 /* What it cannot stop ends with this machine, when its lease does. */
 static bool must_wait_for_reset(const struct program *p)
 {
-	return qd_feeder_can_reset(&p->runner.feeder) && qd_runner_runs(&p->runner);
+	return qd_keepalive_can_reset(&p->runner.keepalive) && qd_runner_runs(&p->runner);
 }
 
 /* Not for good: on a single processor a busy runner would keep quorumd from renewing the lease. */
 static void adjust_priority(struct program *p)
 {
-	const bool urgent = qd_works_are_urgent(&p->runner.works);
+	const bool urgent = qd_supervisor_is_urgent(&p->runner.supervisor);
 	if (urgent != p->urgent) /* refused where get_attention() was */
 		(void)qd_process_prioritize(0, urgent ? QD_PRIORITY_URGENT : QD_PRIORITY_USUAL);
 	p->urgent = urgent;
@@ -119,15 +119,15 @@ static void adjust_priority(struct program *p)
 static void settle(struct program *p)
 {
 	bool good = false;
-	if (qd_succession_look(&p->succession, qd_process_now()))
-		_exit(EXIT_SUCCESS); /* rooms and watchdog are the next one's: nothing is tidied up */
-	qd_standby_look(&p->runner.standby, &p->runner.works,
+	if (qd_succession_poll(&p->succession, qd_process_now()))
+		_exit(EXIT_SUCCESS); /* scopes and watchdog are the next one's: nothing is tidied up */
+	qd_standby_poll(&p->runner.standby, &p->runner.supervisor,
 			qd_process_now()); /* a group may be down by now */
 	const bool sent = send_all(p);
 	qd_runner_feed(&p->runner);
-	qd_feeder_look(&p->runner.feeder, qd_process_now());
-	if (p->runner.works.relieved) /* and its quorumd needs it */
-		qd_feeder_end(&p->runner.feeder);
+	qd_keepalive_poll(&p->runner.keepalive, qd_process_now());
+	if (p->runner.supervisor.relieved) /* and its quorumd needs it */
+		qd_keepalive_end(&p->runner.keepalive);
 	if (qd_runner_is_over(&p->runner, &good) && sent && !must_wait_for_reset(p) &&
 	    !qd_succession_inherits(&p->succession)) {
 		(void)sd_event_exit(p->event,
@@ -135,13 +135,13 @@ static void settle(struct program *p)
 		return;
 	}
 	struct qd_mono at =
-		qd_mono_min(qd_runner_deadline(&p->runner), qd_feeder_deadline(&p->runner.feeder));
+		qd_mono_min(qd_runner_deadline(&p->runner), qd_keepalive_deadline(&p->runner.keepalive));
 	at = qd_mono_min(at, qd_succession_deadline(&p->succession));
 	if (!sent)
 		at = qd_mono_min(at, qd_mono_add(qd_process_now(), qd_span_ms(SEND_AGAIN_MS)));
 	uint64_t usec = qd_mono_is_never(at) ? UINT64_MAX : at.ns / 1000 + 1;
-	watch(p, &p->outputs, p->runner.works.place.outputs.epoll_fd, on_outputs);
-	watch(p, &p->changes, p->runner.works.place.rooms.changes_fd, on_changes);
+	watch(p, &p->outputs, p->runner.supervisor.place.outputs.epoll_fd, on_outputs);
+	watch(p, &p->changes, p->runner.supervisor.place.scopes.changes_fd, on_changes);
 	watch(p, &p->probes, p->runner.prober.ready_fd, on_probes);
 	int status = sd_event_source_set_enabled(p->work, qd_runner_has_work(&p->runner) ? SD_EVENT_ONESHOT
 											 : SD_EVENT_OFF);
@@ -159,7 +159,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 	struct program *p = context;
 	(void)source;
 	(void)usec;
-	qd_runner_look(&p->runner, qd_process_now());
+	qd_runner_poll(&p->runner, qd_process_now());
 	settle(p);
 	return 0;
 }
@@ -204,8 +204,8 @@ static int on_order(sd_event_source *source, int fd, uint32_t events, void *cont
 	struct program *p = context;
 	(void)events;
 	/* The deadline first: this process may have been stopped for a while. */
-	qd_runner_look(&p->runner, qd_process_now());
-	for (int i = 0; i < ORDERS_A_TURN && !p->runner.lost && take_order(p, fd); i++)
+	qd_runner_poll(&p->runner, qd_process_now());
+	for (int i = 0; i < ORDERS_PER_STEP && !p->runner.lost && take_order(p, fd); i++)
 		;
 	if (p->runner.lost)
 		(void)sd_event_source_set_enabled(source,
@@ -219,7 +219,7 @@ static int on_child(sd_event_source *source, const struct signalfd_siginfo *info
 	struct program *p = context;
 	(void)source;
 	(void)info;
-	qd_runner_look(&p->runner, qd_process_now());
+	qd_runner_poll(&p->runner, qd_process_now());
 	for (;;) {
 		int status = 0;
 		pid_t pid = waitpid(-1, &status, WNOHANG);
@@ -228,7 +228,7 @@ static int on_child(sd_event_source *source, const struct signalfd_siginfo *info
 		if (!qd_succession_exited(&p->succession, pid, status, qd_process_now()))
 			qd_runner_exited(&p->runner, pid, status, qd_process_now());
 	}
-	qd_works_collect(&p->runner.works, qd_process_now());
+	qd_supervisor_collect(&p->runner.supervisor, qd_process_now());
 	settle(p);
 	return 0;
 }
@@ -238,7 +238,7 @@ static int on_term(sd_event_source *source, const struct signalfd_siginfo *info,
 	struct program *p = context;
 	(void)source;
 	/* A terminal and a service manager signal all of us at once; the order of ending is quorumd's. */
-	qd_runner_look(&p->runner, qd_process_now());
+	qd_runner_poll(&p->runner, qd_process_now());
 	qd_log_line(QD_LEVEL_NOTICE, "signal %d: ignored, quorumd says when to end", (int)info->ssi_signo);
 	settle(p);
 	return 0;
@@ -258,7 +258,7 @@ static int on_output(sd_event_source *source, int fd, uint32_t events, void *con
 	char text[OUTPUT_BYTES];
 	(void)source;
 	(void)events;
-	qd_runner_look(&p->runner, qd_process_now());
+	qd_runner_poll(&p->runner, qd_process_now());
 	ssize_t n = read(fd, text, sizeof(text));
 	for (ssize_t i = 0; i < n; i++) {
 		if (text[i] == '\n' || p->line_len == sizeof(p->line) - 1)
@@ -276,8 +276,8 @@ static int on_outputs(sd_event_source *source, int fd, uint32_t events, void *co
 	(void)source;
 	(void)fd;
 	(void)events;
-	qd_runner_look(&p->runner, qd_process_now());
-	qd_outputs_read(&p->runner.works.place.outputs);
+	qd_runner_poll(&p->runner, qd_process_now());
+	qd_outputs_read(&p->runner.supervisor.place.outputs);
 	settle(p);
 	return 0;
 }
@@ -289,8 +289,8 @@ static int on_changes(sd_event_source *source, int fd, uint32_t events, void *co
 	(void)source;
 	(void)fd;
 	(void)events;
-	qd_runner_look(&p->runner, qd_process_now());
-	qd_works_collect(&p->runner.works, qd_process_now());
+	qd_runner_poll(&p->runner, qd_process_now());
+	qd_supervisor_collect(&p->runner.supervisor, qd_process_now());
 	settle(p);
 	return 0;
 }
@@ -301,8 +301,8 @@ static int on_probes(sd_event_source *source, int fd, uint32_t events, void *con
 	(void)source;
 	(void)fd;
 	(void)events;
-	qd_runner_look(&p->runner, qd_process_now());
-	qd_prober_read(&p->runner.prober, &p->runner.works, qd_process_now());
+	qd_runner_poll(&p->runner, qd_process_now());
+	qd_prober_read(&p->runner.prober, &p->runner.supervisor, qd_process_now());
 	settle(p);
 	return 0;
 }
@@ -381,7 +381,7 @@ int main(int argc, char **argv)
 	get_attention();
 	p.pipe_fd = fds[0];
 	qd_runner_init(&p.runner, fds[1]);
-	find_helper(p.runner.works.place.helper, sizeof(p.runner.works.place.helper));
+	find_helper(p.runner.supervisor.place.helper, sizeof(p.runner.supervisor.place.helper));
 	add_sources(&p);
 	qd_succession_init(&p.succession, &p.runner, qd_process_now());
 	if (replaces) {
@@ -393,8 +393,8 @@ int main(int argc, char **argv)
 	int status = sd_event_loop(p.event);
 	qd_succession_end(&p.succession);
 	put_line(&p);
-	qd_feeder_end(&p.runner.feeder);
+	qd_keepalive_end(&p.runner.keepalive);
 	qd_prober_close(&p.runner.prober);
-	qd_works_close(&p.runner.works);
+	qd_supervisor_close(&p.runner.supervisor);
 	return status < 0 ? EXIT_FAILURE : status;
 }

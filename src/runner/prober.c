@@ -4,7 +4,7 @@
 #include "ocf/meta.h"
 #include "runner/process/log.h"
 #include "runner/process/process.h"
-#include "runner/groups/work_disks.h"
+#include "runner/groups/instance_disks.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -148,7 +148,7 @@ void qd_prober_configure(struct qd_prober *p, const struct qd_probe_times *times
 	p->times = *times;
 }
 
-void qd_prober_turn(struct qd_prober *p, const struct qd_works *w, struct qd_mono now)
+void qd_prober_step(struct qd_prober *p, const struct qd_supervisor *w, struct qd_mono now)
 {
 	if (w->newest != p->definition) {
 		const bool same =
@@ -177,7 +177,7 @@ bool qd_prober_exited(struct qd_prober *p, pid_t pid, int status, struct qd_mono
 
 /* ------------------------------------------------ its reports */
 
-static void hand_out(const struct qd_prober *p, const struct qd_works *w, const char *line,
+static void hand_out(const struct qd_prober *p, const struct qd_supervisor *w, const char *line,
 		     struct qd_mono now)
 {
 	const struct qd_table *t = p->definition->table;
@@ -187,14 +187,14 @@ static void hand_out(const struct qd_prober *p, const struct qd_works *w, const 
 		const uint32_t count = list_group(t, g, disks);
 		if (count == 0 || strnlen(line, count) < count)
 			continue;
-		struct qd_work *k = qd_works_find(w, g->id);
+		struct qd_instance *k = qd_supervisor_find(w, g->id);
 		if (k != NULL)
-			qd_work_disks_report(k, &p->times, strspn(line, "+") >= count, now);
+			qd_instance_disks_report(k, &p->times, strspn(line, "+") >= count, now);
 		line += count;
 	}
 }
 
-void qd_prober_read(struct qd_prober *p, const struct qd_works *w, struct qd_mono now)
+void qd_prober_read(struct qd_prober *p, const struct qd_supervisor *w, struct qd_mono now)
 {
 	static char line[QD_TABLE_RESOURCES_MAX + 2];
 	const ssize_t len = p->fd >= 0 ? recv(p->fd, line, sizeof line - 1, MSG_DONTWAIT) : -1;

@@ -4,7 +4,7 @@
 #ifndef QD_RUNNER_PROBER_H
 #define QD_RUNNER_PROBER_H
 
-#include "runner/groups/works.h"
+#include "runner/groups/supervisor.h"
 
 struct qd_prober {
 	struct qd_probe_times times;
@@ -21,9 +21,9 @@ void qd_prober_close(struct qd_prober *p);
 
 void qd_prober_configure(struct qd_prober *p, const struct qd_probe_times *times, struct qd_mono now);
 /* Follow the newest table, and start it at `next`. */
-void qd_prober_turn(struct qd_prober *p, const struct qd_works *w, struct qd_mono now);
+void qd_prober_step(struct qd_prober *p, const struct qd_supervisor *w, struct qd_mono now);
 /* When ready_fd is readable. */
-void qd_prober_read(struct qd_prober *p, const struct qd_works *w, struct qd_mono now);
+void qd_prober_read(struct qd_prober *p, const struct qd_supervisor *w, struct qd_mono now);
 /* A child has ended; true: it was this one. */
 bool qd_prober_exited(struct qd_prober *p, pid_t pid, int status, struct qd_mono now);
 

@@ -14,7 +14,7 @@
 
 enum {
 	LEFTOVER_MS = 2000,  /* what a stop that succeeded left behind has this long to end by itself */
-	DRAIN_LOOK_MS = 10,  /* looks at it this often */
+	DRAIN_POLL_MS = 10,  /* looks at it this often */
 	STOP_AGAIN_MS = 100, /* between two stops */
 	STUCK_AGAIN_MS = 1000,
 	KILL_ROUND_MS = 50, /* one round of killing may hold the loop this long */
@@ -38,12 +38,12 @@ void qd_runner_init(struct qd_runner *r, int output_fd)
 		.kill_at = QD_NEVER,
 		.next = QD_NEVER,
 		.script_by = QD_NEVER,
-		.keeper = {.next = QD_NEVER},
+		.api_supervisor = {.next = QD_NEVER},
 	};
-	qd_works_init(&r->works);
+	qd_supervisor_init(&r->supervisor);
 	qd_standby_init(&r->standby);
 	qd_prober_init(&r->prober);
-	qd_feeder_init(&r->feeder);
+	qd_keepalive_init(&r->keepalive);
 }
 
 static bool may_run(const struct qd_runner *r)
@@ -67,13 +67,13 @@ static void set_kill_at(struct qd_runner *r, struct qd_mono now)
 	r->kill_at = qd_window_kill_at(&r->lease, stopped_by(r), now);
 }
 
-/* Whose processes are the script's: all but quorum-api, quorum-hold, a scout, the prober and those of the table's resources. */
+/* Whose processes are the script's: all but quorum-api, quorum-hold, a standby probe, the prober and those of the table's resources. */
 static enum qd_process_chosen choose(const void *context, pid_t child, const char *name)
 {
 	const struct qd_runner *r = context;
-	const bool helps = child == r->keeper.pid || child == r->feeder.holder.pid ||
+	const bool helps = child == r->api_supervisor.pid || child == r->keepalive.holder.pid ||
 			   child == r->standby.pid || child == r->prober.pid;
-	return helps || qd_works_have(&r->works, child, name) ? QD_PROCESS_SPARED : QD_PROCESS_MEANT;
+	return helps || qd_supervisor_has(&r->supervisor, child, name) ? QD_PROCESS_SPARED : QD_PROCESS_MEANT;
 }
 
 static int count_left(const struct qd_runner *r)
@@ -136,7 +136,7 @@ static void get_stuck(struct qd_runner *r, struct qd_mono now)
 		       r->config.group, left);
 	qd_runner_notify(r, QD_REPORT_STOP_FAILED, r->stop_turn, "%s", why);
 	if (r->epoch != 0)
-		qd_feeder_reset(&r->feeder, why, now);
+		qd_keepalive_reset(&r->keepalive, why, now);
 	else /* of an earlier start: who mends its script must not find the machine in a loop of resets */
 		qd_log_line(QD_LEVEL_ERROR, "%s: it was not started since, so this machine is not reset",
 			    why);
@@ -175,10 +175,10 @@ static void drain(struct qd_runner *r, struct qd_mono now)
 		kill_all(r, now);
 		r->script_by = qd_mono_add(now, qd_span_ms(STOP_AGAIN_MS));
 	}
-	r->next = qd_mono_add(now, qd_span_ms(DRAIN_LOOK_MS));
+	r->next = qd_mono_add(now, qd_span_ms(DRAIN_POLL_MS));
 }
 
-static void look_stopping(struct qd_runner *r, struct qd_mono now)
+static void poll_stopping(struct qd_runner *r, struct qd_mono now)
 {
 	if (qd_mono_reached(now, stopped_by(r))) {
 		get_stuck(r, now);
@@ -196,7 +196,7 @@ static void look_stopping(struct qd_runner *r, struct qd_mono now)
 		run_stop(r, now);
 }
 
-static void look_script(struct qd_runner *r, struct qd_mono now)
+static void poll_script(struct qd_runner *r, struct qd_mono now)
 {
 	if (r->script_pid == 0 || r->script_timed_out || !qd_mono_reached(now, r->script_by))
 		return;
@@ -206,7 +206,7 @@ static void look_script(struct qd_runner *r, struct qd_mono now)
 	qd_process_kill_group(r->script_pid);
 }
 
-static void look_due(struct qd_runner *r, struct qd_mono now)
+static void poll_due(struct qd_runner *r, struct qd_mono now)
 {
 	if (r->phase == QD_PHASE_ONLINE && r->script_pid == 0 && qd_mono_reached(now, r->next)) {
 		r->next = QD_NEVER;
@@ -223,37 +223,37 @@ static void look_due(struct qd_runner *r, struct qd_mono now)
 	}
 }
 
-static void begin_works(struct qd_runner *r, struct qd_mono now)
+static void begin_supervisor(struct qd_runner *r, struct qd_mono now)
 {
 	char name[64];
 	const uint32_t tag = r->config.claim[0] != '\0' ? qd_group_id(r->config.claim) : (uint32_t)getpid();
-	(void)snprintf(name, sizeof(name), QD_ROOMS_PREFIX "%08" PRIx32, tag);
-	qd_works_begin(&r->works, name, now);
+	(void)snprintf(name, sizeof(name), QD_SCOPES_PREFIX "%08" PRIx32, tag);
+	qd_supervisor_begin(&r->supervisor, name, now);
 }
 
 /* Another quorum-runner asks for this one's place, and finds what is in maintenance by itself. Who prints must not lose its
  * reader: this process stays until nobody does any more. */
-static void look_for_successor(struct qd_runner *r, struct qd_mono now)
+static void poll_successor(struct qd_runner *r, struct qd_mono now)
 {
-	if (!qd_works_keep(&r->works) || !qd_works_give(&r->works, now) || r->claim_fd < 0 ||
-	    !qd_process_lock_is_wanted(r->claim_fd))
+	if (!qd_supervisor_in_maintenance(&r->supervisor) || !qd_supervisor_give(&r->supervisor, now) ||
+	    r->claim_fd < 0 || !qd_process_lock_is_wanted(r->claim_fd))
 		return;
 	(void)close(r->claim_fd);
 	r->claim_fd = -1;
-	r->works.relieved = true;
+	r->supervisor.relieved = true;
 	qd_log_line(QD_LEVEL_NOTICE, "another quorum-runner cares for what is in maintenance");
 }
 
-static void look_works(struct qd_runner *r, struct qd_mono now)
+static void poll_supervisor(struct qd_runner *r, struct qd_mono now)
 {
-	look_for_successor(r, now);
-	const bool had_failed = r->works.failed;
-	qd_works_look(&r->works, now);
-	if (r->works.failed && !had_failed)
-		qd_feeder_reset(&r->feeder, r->works.failure.text, now);
+	poll_successor(r, now);
+	const bool had_failed = r->supervisor.failed;
+	qd_supervisor_poll(&r->supervisor, now);
+	if (r->supervisor.failed && !had_failed)
+		qd_keepalive_reset(&r->keepalive, r->supervisor.failure.text, now);
 }
 
-void qd_runner_look(struct qd_runner *r, struct qd_mono now)
+void qd_runner_poll(struct qd_runner *r, struct qd_mono now)
 {
 	if (may_run(r) && qd_mono_reached(now, r->lease.begin_stop)) {
 		qd_runner_note(r, QD_LEVEL_WARNING,
@@ -266,35 +266,35 @@ void qd_runner_look(struct qd_runner *r, struct qd_mono now)
 		begin_stopping(r, 0, QD_NEVER, now);
 	}
 	if (is_stopping(r))
-		look_stopping(r, now);
-	look_script(r, now);
-	look_due(r, now);
-	if (qd_works_wait(&r->works, now) && qd_runner_is_alone(r))
-		begin_works(r, now);
-	look_works(r, now);
-	qd_keeper_look(&r->keeper, now);
-	qd_prober_turn(&r->prober, &r->works, now);
+		poll_stopping(r, now);
+	poll_script(r, now);
+	poll_due(r, now);
+	if (qd_supervisor_wait(&r->supervisor, now) && qd_runner_is_alone(r))
+		begin_supervisor(r, now);
+	poll_supervisor(r, now);
+	qd_api_supervisor_poll(&r->api_supervisor, now);
+	qd_prober_step(&r->prober, &r->supervisor, now);
 }
 
 bool qd_runner_has_work(const struct qd_runner *r)
 {
-	return qd_works_is_due(&r->works) || r->standby.ready;
+	return qd_supervisor_is_due(&r->supervisor) || r->standby.ready;
 }
 
 void qd_runner_work(struct qd_runner *r, struct qd_mono now)
 {
-	qd_runner_look(r, now);
+	qd_runner_poll(r, now);
 	qd_runner_feed(r); /* before there is a process */
-	if (!qd_works_is_due(&r->works))
-		qd_standby_turn(&r->standby, &r->works, now);
-	qd_works_turn(&r->works, now);
+	if (!qd_supervisor_is_due(&r->supervisor))
+		qd_standby_step(&r->standby, &r->supervisor, now);
+	qd_supervisor_step(&r->supervisor, now);
 }
 
 /* What a monitor that ended said. */
 static enum qd_resource_did says(const struct qd_runner *r, int status, bool timed_out)
 {
 	return timed_out || !WIFEXITED(status) ? QD_DID_BAD
-					       : qd_script_says(r->config.script, WEXITSTATUS(status));
+					       : qd_script_result(r->config.script, WEXITSTATUS(status));
 }
 
 static void describe(int status, bool timed_out, char to[64])
@@ -375,14 +375,15 @@ static void script_ended(struct qd_runner *r, int status, struct qd_mono now)
 
 void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono now)
 {
-	qd_runner_look(r, now);
-	if (qd_keeper_exited(&r->keeper, pid, status, now) || qd_feeder_exited(&r->feeder, pid, status) ||
-	    qd_standby_exited(&r->standby, &r->works, pid, now) ||
+	qd_runner_poll(r, now);
+	if (qd_api_supervisor_exited(&r->api_supervisor, pid, status, now) ||
+	    qd_keepalive_exited(&r->keepalive, pid, status) ||
+	    qd_standby_exited(&r->standby, &r->supervisor, pid, now) ||
 	    qd_prober_exited(&r->prober, pid, status, now))
 		return;
 	if (r->script_pid != 0 && pid == r->script_pid)
 		script_ended(r, status, now);
-	else if (!qd_works_exited(&r->works, pid, status, now) && r->phase == QD_PHASE_DRAINING)
+	else if (!qd_supervisor_exited(&r->supervisor, pid, status, now) && r->phase == QD_PHASE_DRAINING)
 		drain(r, now); /* an orphan that we inherited */
 }
 
@@ -444,26 +445,28 @@ static void take_stop(struct qd_runner *r, const struct qd_order *o, struct qd_m
 static void take_table(struct qd_runner *r, int fd, struct qd_mono now)
 {
 	char why[128] = "";
-	if (!qd_works_table(&r->works, fd, now, why, sizeof(why)))
+	if (!qd_supervisor_table(&r->supervisor, fd, now, why, sizeof(why)))
 		qd_runner_note(r, QD_LEVEL_ERROR,
 			       "the groups stay as they were: the new table is refused, %s", why);
 }
 
 void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, struct qd_mono now)
 {
-	qd_runner_look(r, now);
+	qd_runner_poll(r, now);
 	switch (order->kind) {
 	case QD_ORDER_CONFIG:
 		qd_runner_limit(r, &order->config);
 		r->config = order->config;
-		memcpy(r->works.place.cluster, order->config.cluster, sizeof(r->works.place.cluster));
-		memcpy(r->works.place.node, order->config.node, sizeof(r->works.place.node));
-		memcpy(r->works.place.peers, order->config.peers, sizeof(r->works.place.peers));
-		memcpy(r->works.place.running, order->config.running, sizeof(r->works.place.running));
+		memcpy(r->supervisor.place.cluster, order->config.cluster,
+		       sizeof(r->supervisor.place.cluster));
+		memcpy(r->supervisor.place.node, order->config.node, sizeof(r->supervisor.place.node));
+		memcpy(r->supervisor.place.peers, order->config.peers, sizeof(r->supervisor.place.peers));
+		memcpy(r->supervisor.place.running, order->config.running,
+		       sizeof(r->supervisor.place.running));
 		qd_log_set_level(order->config.log_level);
-		qd_outputs_keep(&r->works.place.outputs, order->config.output);
-		(void)snprintf(r->feeder.trigger, sizeof(r->feeder.trigger), "%s", order->config.reset);
-		qd_keeper_configure(&r->keeper, &order->config, now);
+		qd_outputs_set_folder(&r->supervisor.place.outputs, order->config.output);
+		(void)snprintf(r->keepalive.trigger, sizeof(r->keepalive.trigger), "%s", order->config.reset);
+		qd_api_supervisor_configure(&r->api_supervisor, &order->config, now);
 		qd_prober_configure(&r->prober, &order->config.probe, now);
 		if (!r->configured)
 			r->queue[r->queue_count++] = (struct qd_runner_message){.kind = QD_RUNNER_READY};
@@ -477,7 +480,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		break;
 	case QD_ORDER_LEASE:
 		take_lease(r, order, now);
-		qd_works_lease(&r->works, order->begin_stop, order->stopped_by);
+		qd_supervisor_lease(&r->supervisor, order->begin_stop, order->stopped_by);
 		break;
 	case QD_ORDER_QUIT:
 		qd_runner_quit(r, now);
@@ -491,20 +494,20 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	case QD_ORDER_GROUP_SUSPEND:
 	case QD_ORDER_GROUP_RESUME:
 	case QD_ORDER_GROUP_EVICT:
-		qd_works_order(&r->works, order, now);
+		qd_supervisor_order(&r->supervisor, order, now);
 		break;
 	case QD_ORDER_RESOURCE_FAIL:
 	case QD_ORDER_RESOURCE_RESET:
-		qd_works_order_resource(&r->works, order, now);
+		qd_supervisor_order_resource(&r->supervisor, order, now);
 		break;
 	case QD_ORDER_WATCHDOG:
-		qd_feeder_device(&r->feeder, fd, order->watchdog);
+		qd_keepalive_device(&r->keepalive, fd, order->watchdog);
 		break;
 	case QD_ORDER_NONE:
 	case QD_ORDER_KIND_COUNT:
 		QD_UNREACHABLE("kind of order");
 	}
-	qd_runner_look(r, now);
+	qd_runner_poll(r, now);
 }
 
 /* Nobody waits for it any more: stop within the script's own time, and the lease's. */
@@ -516,39 +519,40 @@ static void stop_alone(struct qd_runner *r, struct qd_mono now)
 
 void qd_runner_lost(struct qd_runner *r, struct qd_mono now)
 {
-	qd_runner_look(r, now);
+	qd_runner_poll(r, now);
 	if (r->lost)
 		return;
 	r->lost = true;
-	if (r->adoptable && qd_works_await_adoption(&r->works))
+	if (r->adoptable && qd_supervisor_await_adoption(&r->supervisor))
 		return;
-	qd_works_end(&r->works, now);
+	qd_supervisor_end(&r->supervisor, now);
 	if (may_run(r) || is_stopping(r))
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: what was started is stopped (%s)",
 			    qd_runner_phase_name(r->phase));
-	else if (qd_works_run(&r->works))
+	else if (qd_supervisor_run(&r->supervisor))
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups that it started are stopped");
-	else if (!qd_works_keep(&r->works))
+	else if (!qd_supervisor_in_maintenance(&r->supervisor))
 		qd_log_line(QD_LEVEL_NOTICE, "quorumd has ended, and nothing that it started runs");
 	stop_alone(r, now);
-	qd_runner_look(r, now);
+	qd_runner_poll(r, now);
 }
 
 void qd_runner_quit(struct qd_runner *r, struct qd_mono now)
 {
-	qd_runner_look(r, now);
+	qd_runner_poll(r, now);
 	if (r->quitting)
 		return;
 	r->quitting = true;
 	stop_alone(r, now);
-	qd_works_end(&r->works, now);
-	qd_keeper_end(&r->keeper, now);
-	qd_runner_look(r, now);
+	qd_supervisor_end(&r->supervisor, now);
+	qd_api_supervisor_end(&r->api_supervisor, now);
+	qd_runner_poll(r, now);
 }
 
 struct qd_mono qd_runner_deadline(const struct qd_runner *r)
 {
-	struct qd_mono at = qd_mono_min(qd_mono_min(r->next, r->keeper.next), qd_works_deadline(&r->works));
+	struct qd_mono at = qd_mono_min(qd_mono_min(r->next, r->api_supervisor.next),
+					qd_supervisor_deadline(&r->supervisor));
 	at = qd_mono_min(at, qd_mono_min(r->standby.next, r->prober.next));
 	if (may_run(r))
 		at = qd_mono_min(at, r->lease.begin_stop);
@@ -561,7 +565,7 @@ struct qd_mono qd_runner_deadline(const struct qd_runner *r)
 
 bool qd_runner_runs(const struct qd_runner *r)
 {
-	return (r->phase != QD_PHASE_IDLE && r->epoch != 0) || qd_works_run(&r->works);
+	return (r->phase != QD_PHASE_IDLE && r->epoch != 0) || qd_supervisor_run(&r->supervisor);
 }
 
 static struct qd_mono over_at(const struct qd_window *lease)
@@ -572,20 +576,20 @@ static struct qd_mono over_at(const struct qd_window *lease)
 void qd_runner_feed(struct qd_runner *r)
 {
 	const struct qd_window *a = &r->lease;
-	const struct qd_window *b = &r->works.lease;
+	const struct qd_window *b = &r->supervisor.lease;
 	const struct qd_feeding by = {
 		.stopped_by = qd_mono_min(a->stopped_by, b->stopped_by),
 		.free_at = qd_runner_runs(r) ? QD_NEVER : qd_mono_max(over_at(a), over_at(b)),
 	};
-	qd_feeder_feed(&r->feeder, &by);
+	qd_keepalive_feed(&r->keepalive, &by);
 }
 
 bool qd_runner_is_over(const struct qd_runner *r, bool *good)
 {
-	const bool works_are_over = qd_works_are_over(&r->works, good);
+	const bool supervisor_is_over = qd_supervisor_is_over(&r->supervisor, good);
 	*good = *good && r->phase == QD_PHASE_IDLE;
 	if (!r->lost && !r->quitting)
 		return false;
-	return works_are_over && (r->phase == QD_PHASE_IDLE || r->phase == QD_PHASE_STUCK) &&
-	       (!r->quitting || r->keeper.pid == 0);
+	return supervisor_is_over && (r->phase == QD_PHASE_IDLE || r->phase == QD_PHASE_STUCK) &&
+	       (!r->quitting || r->api_supervisor.pid == 0);
 }

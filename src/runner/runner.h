@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The runner's main state. It supervises the single group of a script (when the script is called, and with what)
- * alongside the groups of a table (works.h), and enforces the lease's deadline independently of quorumd. It reads no
+ * alongside the groups of a table (supervisor.h), and enforces the lease's deadline independently of quorumd. It reads no
  * clock and no descriptor: main.c passes in the time, orders and child exits. It starts and ends processes, and queues
  * its reports. */
 #ifndef QD_RUNNER_RUNNER_H
 #define QD_RUNNER_RUNNER_H
 
-#include "runner/feeder.h"
-#include "runner/keeper.h"
+#include "runner/keepalive.h"
+#include "runner/api_supervisor.h"
 #include "runner/prober.h"
 #include "control/runner_proto.h"
 #include "runner/standby.h"
 #include "runner/groups/window.h"
-#include "runner/groups/works.h"
+#include "runner/groups/supervisor.h"
 
 #include <sys/types.h>
 
@@ -80,11 +80,11 @@ struct qd_runner {
 	bool script_stale; /* its result does not count: another action waits for its end */
 
 	int output_fd; /* what scripts write to */
-	struct qd_keeper keeper;
-	struct qd_works works;
-	struct qd_standby_turns standby;
+	struct qd_api_supervisor api_supervisor;
+	struct qd_supervisor supervisor;
+	struct qd_standby_queue standby;
 	struct qd_prober prober;
-	struct qd_feeder feeder;
+	struct qd_keepalive keepalive;
 
 	uint32_t queue_count;
 	struct qd_runner_message queue[QD_RUNNER_QUEUE_MAX];
@@ -93,7 +93,7 @@ struct qd_runner {
 void qd_runner_init(struct qd_runner *r, int output_fd);
 
 /* Every call begins by looking at the deadlines as of `now`, before anything else. */
-void qd_runner_look(struct qd_runner *r, struct qd_mono now);
+void qd_runner_poll(struct qd_runner *r, struct qd_mono now);
 /* `fd` came with it (the caller closes it), -1: none. */
 void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, struct qd_mono now);
 /* Begin some of what is due, where qd_runner_has_work(): after deadlines, ends and orders. */
@@ -103,7 +103,7 @@ void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono
 void qd_runner_lost(struct qd_runner *r, struct qd_mono now);
 void qd_runner_quit(struct qd_runner *r, struct qd_mono now);
 
-/* When qd_runner_look() must be called next; QD_NEVER: not by the clock. */
+/* When qd_runner_poll() must be called next; QD_NEVER: not by the clock. */
 struct qd_mono qd_runner_deadline(const struct qd_runner *r);
 
 /* It was told to end, or lost quorumd, and has done what it can. *good: everything is known to be stopped. */
@@ -111,7 +111,7 @@ bool qd_runner_is_over(const struct qd_runner *r, bool *good);
 
 /* Something that was started here may run. */
 bool qd_runner_runs(const struct qd_runner *r);
-/* Tell the feeder by what the watchdog may be fed. */
+/* Tell the keepalive by what the watchdog may be fed. */
 void qd_runner_feed(struct qd_runner *r);
 
 const char *qd_runner_phase_name(enum qd_runner_phase phase);

@@ -13,24 +13,24 @@ enum {
 	REST_LEAST_MS = 10,
 	REST_MOST_MS = 10000,
 	INTERVAL_LEAST_MS = 100,
-	MENDED_MS = 10000,   /* after a no: who mends it does not wait long for the yes */
+	FIXED_MS = 10000,    /* after a no: who mends it does not wait long for the yes */
 	OVERDUE_MS = 600000, /* a yes whose next look is so late is withdrawn */
 	FIRST_STEP_MS = 10000,
 };
 
-void qd_standby_init(struct qd_standby_turns *s)
+void qd_standby_init(struct qd_standby_queue *s)
 {
-	*s = (struct qd_standby_turns){.next = QD_NEVER};
+	*s = (struct qd_standby_queue){.next = QD_NEVER};
 }
 
 /* ------------------------------------------------ one group */
 
-static bool is_settled(const struct qd_work *k)
+static bool is_settled(const struct qd_instance *k)
 {
 	return k->begun && k->group != NULL && !k->changes && !k->gone;
 }
 
-static bool stands_by(const struct qd_work *k)
+static bool stands_by(const struct qd_instance *k)
 {
 	const enum qd_group_is is = k->message.group.is;
 	return is_settled(k) && (is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED) && !k->armed &&
@@ -38,7 +38,7 @@ static bool stands_by(const struct qd_work *k)
 }
 
 /* The shortest one of its resources that are looked at; 0: none is. */
-static struct qd_span interval_of(const struct qd_work *k)
+static struct qd_span interval_of(const struct qd_instance *k)
 {
 	const struct qd_table_resource *all = &qd_table_resources(k->definition->table)[k->group->first];
 	struct qd_span least = QD_SPAN_ZERO;
@@ -53,32 +53,32 @@ static struct qd_span interval_of(const struct qd_work *k)
 	return least;
 }
 
-static void answer(struct qd_work *k, const struct qd_standby_report *found)
+static void answer(struct qd_instance *k, const struct qd_standby_report *found)
 {
-	struct qd_work_standby *b = &k->standby;
+	struct qd_instance_standby *b = &k->standby;
 	b->told = b->told && memcmp(&b->found.is, &found->is, sizeof(found->is)) == 0 &&
 		  strcmp(b->found.text, found->text) == 0;
 	b->found = *found;
 }
 
-static void withdraw(struct qd_work *k)
+static void withdraw(struct qd_instance *k)
 {
 	const struct qd_standby is = {.group = k->message.group.id, .boots = k->standby.found.is.boots};
 	answer(k, &(struct qd_standby_report){.is = is});
 }
 
 /* It was given up here for something that a probe sees, and the node is still banned. */
-static bool awaits_pardon(const struct qd_work *k, struct qd_mono now)
+static bool awaits_pardon(const struct qd_instance *k, struct qd_mono now)
 {
-	return k->message.group.is == QD_GROUP_IS_FAILED && k->ladder.blame.objections > 0 &&
+	return k->message.group.is == QD_GROUP_IS_FAILED && k->lifecycle.blame.objections > 0 &&
 	       qd_mono_before(now, qd_mono_add(k->standby.since, k->group->failed_for));
 }
 
-static void schedule(struct qd_work *k, struct qd_mono now)
+static void schedule(struct qd_instance *k, struct qd_mono now)
 {
 	int64_t ms = qd_span_to_ms(interval_of(k));
-	if (k->standby.found.is.could == QD_READINESS_NO && ms > MENDED_MS)
-		ms = MENDED_MS;
+	if (k->standby.found.is.could == QD_READINESS_NO && ms > FIXED_MS)
+		ms = FIXED_MS;
 	if (awaits_pardon(k, now) && ms > QD_WAIT_MS)
 		ms = QD_WAIT_MS;
 	k->standby.at =
@@ -87,9 +87,9 @@ static void schedule(struct qd_work *k, struct qd_mono now)
 }
 
 /* True: it has become another question. */
-static bool follow(struct qd_work *k, struct qd_mono now)
+static bool follow(struct qd_instance *k, struct qd_mono now)
 {
-	struct qd_work_standby *b = &k->standby;
+	struct qd_instance_standby *b = &k->standby;
 	const bool stands = stands_by(k);
 	const bool other = b->stands_by != stands || !b->same;
 	const bool anew = other || !b->current;
@@ -113,21 +113,21 @@ static bool follow(struct qd_work *k, struct qd_mono now)
 	return true;
 }
 
-/* ------------------------------------------------ the scout */
+/* ------------------------------------------------ the standby probe */
 
-static struct qd_mono hangs_at(const struct qd_standby_turns *s)
+static struct qd_mono hangs_at(const struct qd_standby_queue *s)
 {
-	return s->slate->done ? QD_NEVER : qd_mono_add(s->sent_at, (struct qd_span){s->slate->allowed_ns});
+	return s->result->done ? QD_NEVER : qd_mono_add(s->sent_at, (struct qd_span){s->result->allowed_ns});
 }
 
-static void call_back(struct qd_standby_turns *s)
+static void call_back(struct qd_standby_queue *s)
 {
 	(void)kill(s->pid, SIGTERM); /* it is our child and not collected: it exists */
 	s->group = 0;
 }
 
 /* The look itself went wrong, at that resource. */
-static void fail(struct qd_work *k, uint32_t resource, const char *why, struct qd_mono now)
+static void fail(struct qd_instance *k, uint32_t resource, const char *why, struct qd_mono now)
 {
 	struct qd_standby_report found = {
 		.is = {.group = k->message.group.id, .boots = k->standby.found.is.boots}};
@@ -137,76 +137,77 @@ static void fail(struct qd_work *k, uint32_t resource, const char *why, struct q
 		(void)snprintf(found.text, sizeof(found.text), "%s", why);
 	}
 	answer(k, &found);
-	qd_work_probed(k, QD_PROBE_REFUSES, now);
+	qd_instance_probed(k, QD_PROBE_REFUSES, now);
 	schedule(k, now);
 }
 
 /* Who has waited longest; NULL: none is to be looked at. */
-static struct qd_work *first_in_line(const struct qd_works *w)
+static struct qd_instance *first_in_line(const struct qd_supervisor *w)
 {
-	struct qd_work *first = NULL;
+	struct qd_instance *first = NULL;
 	for (uint32_t i = 0; i < w->count; i++)
 		if (qd_mono_before(w->list[i]->standby.at, first != NULL ? first->standby.at : QD_NEVER))
 			first = w->list[i];
 	return first;
 }
 
-void qd_standby_look(struct qd_standby_turns *s, const struct qd_works *w, struct qd_mono now)
+void qd_standby_poll(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now)
 {
-	struct qd_work *looked_at = NULL;
+	struct qd_instance *looked_at = NULL;
 	for (uint32_t i = 0; i < w->count; i++)
 		if (!follow(w->list[i], now) && w->list[i]->message.group.id == s->group)
 			looked_at = w->list[i];
 	if (s->group != 0 && (looked_at == NULL || w->ending)) {
 		call_back(s);
 	} else if (s->group != 0 && qd_mono_reached(now, hangs_at(s))) {
-		fail(looked_at, s->slate->resource,
+		fail(looked_at, s->result->resource,
 		     "the look at it hangs: does a file system or disk answer?", now);
 		call_back(s);
 	}
-	const struct qd_work *first = s->pid == 0 && !w->ending ? first_in_line(w) : NULL;
+	const struct qd_instance *first = s->pid == 0 && !w->ending ? first_in_line(w) : NULL;
 	const struct qd_mono at = first != NULL ? qd_mono_max(first->standby.at, s->rest_until) : QD_NEVER;
 	s->ready = qd_mono_reached(now, at);
-	s->next = s->group != 0 && !s->slate->done ? hangs_at(s)
+	s->next = s->group != 0 && !s->result->done ? hangs_at(s)
 		  : s->pid != 0 ? qd_mono_add(now, qd_span_ms(REST_MOST_MS)) /* others grow old meanwhile */
 		  : s->ready	? QD_NEVER
 				: at;
 }
 
-static pid_t send_scout(struct qd_standby_turns *s, const struct qd_work *k, struct qd_mono now)
+static pid_t start_probe(struct qd_standby_queue *s, const struct qd_instance *k, struct qd_mono now)
 {
-	void *memory = s->slate != NULL ? s->slate
-					: mmap(NULL, sizeof(*s->slate), PROT_READ | PROT_WRITE,
-					       MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	void *memory = s->result != NULL ? s->result
+					 : mmap(NULL, sizeof(*s->result), PROT_READ | PROT_WRITE,
+						MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (memory == MAP_FAILED)
 		return -1;
-	s->slate = memory;
+	s->result = memory;
 	s->sent_at = now;
-	s->slate->allowed_ns = qd_span_ms(FIRST_STEP_MS).ns;
-	s->slate->resource = 0;
-	s->slate->done = false;
-	return qd_scout_send(&(struct qd_scout_errand){.call = {.what = QD_DO_CHECK,
-								.helper = k->place->helper,
-								.cluster = k->place->cluster,
-								.node = k->place->node,
-								.peers = k->place->peers,
-								.group = qd_work_name(k),
-								.table = k->definition->table},
-						       .group = k->group,
-						       .stands_by = k->standby.stands_by,
-						       .failed = k->ladder.blame.cause,
-						       .culprit = k->ladder.culprit,
-						       .slate = s->slate});
+	s->result->allowed_ns = qd_span_ms(FIRST_STEP_MS).ns;
+	s->result->resource = 0;
+	s->result->done = false;
+	return qd_standby_probe_start(
+		&(struct qd_standby_probe_request){.call = {.what = QD_DO_CHECK,
+							    .helper = k->place->helper,
+							    .cluster = k->place->cluster,
+							    .node = k->place->node,
+							    .peers = k->place->peers,
+							    .group = qd_instance_name(k),
+							    .table = k->definition->table},
+						   .group = k->group,
+						   .stands_by = k->standby.stands_by,
+						   .failed = k->lifecycle.blame.cause,
+						   .culprit = k->lifecycle.culprit,
+						   .result = s->result});
 }
 
-void qd_standby_turn(struct qd_standby_turns *s, const struct qd_works *w, struct qd_mono now)
+void qd_standby_step(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now)
 {
-	qd_standby_look(s, w, now);
+	qd_standby_poll(s, w, now);
 	if (!s->ready)
 		return;
-	struct qd_work *k = first_in_line(w);
+	struct qd_instance *k = first_in_line(w);
 	qd_assert(s->pid == 0 && k != NULL);
-	const pid_t pid = send_scout(s, k, now);
+	const pid_t pid = start_probe(s, k, now);
 	if (pid > 0) {
 		s->pid = pid;
 		s->group = k->message.group.id;
@@ -218,15 +219,17 @@ void qd_standby_turn(struct qd_standby_turns *s, const struct qd_works *w, struc
 	}
 }
 
-bool qd_standby_exited(struct qd_standby_turns *s, const struct qd_works *w, pid_t pid, struct qd_mono now)
+bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w, pid_t pid,
+		       struct qd_mono now)
 {
 	if (s->pid == 0 || pid != s->pid)
 		return false;
-	struct qd_work *k = s->group != 0 ? qd_works_find(w, s->group) : NULL;
-	const int64_t rest_ms = s->slate->done ? qd_span_to_ms(qd_span_mul(s->slate->cost, REST_FACTOR)) : 0;
-	if (k != NULL && s->slate->done) {
-		answer(k, &s->slate->found);
-		qd_work_probed(k, s->slate->objections, now);
+	struct qd_instance *k = s->group != 0 ? qd_supervisor_find(w, s->group) : NULL;
+	const int64_t rest_ms =
+		s->result->done ? qd_span_to_ms(qd_span_mul(s->result->cost, REST_FACTOR)) : 0;
+	if (k != NULL && s->result->done) {
+		answer(k, &s->result->found);
+		qd_instance_probed(k, s->result->objections, now);
 		schedule(k, now);
 	} else if (k != NULL) { /* somebody has killed it, which says nothing about the group */
 		schedule(k, now);
@@ -242,10 +245,10 @@ bool qd_standby_exited(struct qd_standby_turns *s, const struct qd_works *w, pid
 
 /* ------------------------------------------------ what quorumd is told */
 
-const struct qd_runner_message *qd_standby_next(struct qd_standby_turns *s, const struct qd_works *w)
+const struct qd_runner_message *qd_standby_next(struct qd_standby_queue *s, const struct qd_supervisor *w)
 {
 	for (uint32_t i = 0; i < w->count; i++) {
-		const struct qd_work_standby *b = &w->list[i]->standby;
+		const struct qd_instance_standby *b = &w->list[i]->standby;
 		if (b->told || !b->same)
 			continue;
 		s->message = (struct qd_runner_message){.kind = QD_RUNNER_STANDBY, .standby = b->found};
@@ -254,9 +257,9 @@ const struct qd_runner_message *qd_standby_next(struct qd_standby_turns *s, cons
 	return NULL;
 }
 
-void qd_standby_report(const struct qd_standby_turns *s, const struct qd_works *w)
+void qd_standby_report(const struct qd_standby_queue *s, const struct qd_supervisor *w)
 {
-	struct qd_work *k = qd_works_find(w, s->message.standby.is.group);
+	struct qd_instance *k = qd_supervisor_find(w, s->message.standby.is.group);
 	qd_assert(k != NULL);
 	k->standby.told = true;
 }

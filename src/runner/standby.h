@@ -4,31 +4,32 @@
 #ifndef QD_RUNNER_STANDBY_H
 #define QD_RUNNER_STANDBY_H
 
-#include "runner/scout.h"
-#include "runner/groups/works.h"
+#include "runner/standby_probe.h"
+#include "runner/groups/supervisor.h"
 
-struct qd_standby_turns {
-	struct qd_scout_slate *slate; /* NULL: there was no scout yet */
-	pid_t pid;		      /* 0: none is out */
+struct qd_standby_queue {
+	struct qd_standby_probe_result *result; /* NULL: there was no standby probe yet */
+	pid_t pid;				/* 0: none is out */
 	uint32_t group; /* that it looks at; 0: it was called back, and only its end is awaited */
 	bool ready;	/* it is time for the next one */
 	struct qd_mono sent_at;
 	struct qd_mono rest_until;
-	struct qd_mono next; /* qd_standby_look() is due */
+	struct qd_mono next; /* qd_standby_poll() is due */
 	struct qd_runner_message message;
 };
 
-void qd_standby_init(struct qd_standby_turns *s);
+void qd_standby_init(struct qd_standby_queue *s);
 
 /* After all that happens, the calls below, too. It never starts a process. */
-void qd_standby_look(struct qd_standby_turns *s, const struct qd_works *w, struct qd_mono now);
-/* No group has anything to begin: send a scout, if it is time for one. */
-void qd_standby_turn(struct qd_standby_turns *s, const struct qd_works *w, struct qd_mono now);
-/* False: it was not the scout. */
-bool qd_standby_exited(struct qd_standby_turns *s, const struct qd_works *w, pid_t pid, struct qd_mono now);
+void qd_standby_poll(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now);
+/* No group has anything to begin: send a standby probe, if it is time for one. */
+void qd_standby_step(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now);
+/* False: it was not the standby probe. */
+bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w, pid_t pid,
+		       struct qd_mono now);
 
 /* What quorumd has to be told next; NULL: nothing. It stays due until qd_standby_report(). */
-const struct qd_runner_message *qd_standby_next(struct qd_standby_turns *s, const struct qd_works *w);
-void qd_standby_report(const struct qd_standby_turns *s, const struct qd_works *w);
+const struct qd_runner_message *qd_standby_next(struct qd_standby_queue *s, const struct qd_supervisor *w);
+void qd_standby_report(const struct qd_standby_queue *s, const struct qd_supervisor *w);
 
 #endif

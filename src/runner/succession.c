@@ -5,7 +5,7 @@
 #include "runner/handover.h"
 #include "runner/process/log.h"
 #include "runner/process/secrets.h"
-#include "runner/groups/works_record.h"
+#include "runner/groups/supervisor_record.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,9 +19,9 @@
 enum {
 	POLL_MS = 20, /* while one runner waits for another */
 	SPARE_AGAIN_MS = 5000,
-	SETTLED_MS = 100, /* a runner that dies sooner has got nothing done, */
-	DEATHS_MAX = 10,  /* and after so many of those the next one would not either */
-	KNOCKS_MAX = 30,  /* three seconds of a runner that knows no adoption */
+	SETTLED_MS = 100,  /* a runner that dies sooner has got nothing done, */
+	DEATHS_MAX = 10,   /* and after so many of those the next one would not either */
+	CONNECTS_MAX = 30, /* three seconds of a runner that knows no adoption */
 };
 
 /* ------------------------------------------------ the record */
@@ -29,14 +29,14 @@ enum {
 /* Without cgroups the next runner would not find the processes; the script of `group` has none. */
 static bool can_be_followed(const struct qd_runner *r)
 {
-	return r->config.silence_limit.ns > 0 && r->works.place.rooms.cgroups.folder[0] != '\0' &&
+	return r->config.silence_limit.ns > 0 && r->supervisor.place.scopes.cgroups.folder[0] != '\0' &&
 	       r->claim_fd >= 0 && r->config.script[0] == '\0' && r->phase == QD_PHASE_IDLE && !r->quitting &&
-	       !r->feeder.resets;
+	       !r->keepalive.resets;
 }
 
 static struct qd_datagram pack(struct qd_succession *s)
 {
-	const struct qd_feeder *f = &s->runner->feeder;
+	const struct qd_keepalive *f = &s->runner->keepalive;
 	struct qd_datagram p = {.data = s->bytes};
 	s->own.watchdog = f->fd >= 0 ? f->timeout : QD_SPAN_ZERO;
 	s->own.has_holder = f->fd >= 0 && f->holder.pid != 0;
@@ -72,9 +72,9 @@ static void miss_spare(struct qd_succession *s, const char *why, struct qd_mono 
 static void save(struct qd_succession *s, struct qd_mono now)
 {
 	struct qd_runner *r = s->runner;
-	const bool changed = qd_works_save(&r->works, s->epoch, &s->own) || s->changed ||
-			     s->own.api_pid != (uint32_t)r->keeper.pid;
-	s->own.api_pid = (uint32_t)r->keeper.pid;
+	const bool changed = qd_supervisor_save(&r->supervisor, s->epoch, &s->own) || s->changed ||
+			     s->own.api_pid != (uint32_t)r->api_supervisor.pid;
+	s->own.api_pid = (uint32_t)r->api_supervisor.pid;
 	s->changed = false;
 	r->adoptable = can_be_followed(r);
 	if (!r->adoptable)
@@ -116,12 +116,13 @@ static void take_watchdog(struct qd_succession *s)
 	if (s->other.watchdog.ns == 0 || p->fd_count == 0)
 		return;
 	qd_runner_feed(r);
-	if (r->feeder.fd < 0) {
-		qd_feeder_device(&r->feeder, p->fds[0], s->other.watchdog);
+	if (r->keepalive.fd < 0) {
+		qd_keepalive_device(&r->keepalive, p->fds[0], s->other.watchdog);
 		if (r->queue_count < QD_RUNNER_QUEUE_MAX)
 			r->queue[r->queue_count++] = (struct qd_runner_message){
 				.kind = QD_RUNNER_WATCHDOG, .watchdog = s->other.watchdog};
-	} else if (!qd_feeder_has(&r->feeder, p->fds[0])) { /* the configuration names another one now */
+	} else if (!qd_keepalive_has(&r->keepalive,
+				     p->fds[0])) { /* the configuration names another one now */
 		qd_watchdog_release(qd_watchdog_of(p->fds[0]), dup(p->fds[0]));
 	}
 	if (s->other.has_holder && p->fd_count > 1)
@@ -161,11 +162,11 @@ static void on_begin(void *context, struct qd_mono now)
 	s->has_other = false;
 	s->epoch = s->other.epoch;
 	take_secrets(s);
-	qd_works_restore(&s->runner->works, &s->other, now);
+	qd_supervisor_restore(&s->runner->supervisor, &s->other, now);
 	take_watchdog(s);
-	if (s->runner->works.ending) { /* its quorumd has ended meanwhile */
-		s->runner->works.ending = false;
-		qd_works_end(&s->runner->works, now);
+	if (s->runner->supervisor.ending) { /* its quorumd has ended meanwhile */
+		s->runner->supervisor.ending = false;
+		qd_supervisor_end(&s->runner->supervisor, now);
 	}
 	qd_datagram_close(&s->received);
 	if (s->other.api_pid != 0) /* it has the ports */
@@ -178,7 +179,7 @@ void qd_succession_init(struct qd_succession *s, struct qd_runner *r, struct qd_
 	s->runner = r;
 	s->table_fd = s->listener = s->peer = -1;
 	s->begun_at = now;
-	r->works.hooks = (struct qd_works_hooks){.begin = on_begin, .turn = on_turn, .context = s};
+	r->supervisor.hooks = (struct qd_supervisor_hooks){.begin = on_begin, .turn = on_turn, .context = s};
 }
 
 bool qd_succession_replace(struct qd_succession *s, struct qd_mono now)
@@ -204,7 +205,7 @@ bool qd_succession_replace(struct qd_succession *s, struct qd_mono now)
 		       (int)getpid());
 	qd_succession_order(s, &(struct qd_order){.kind = QD_ORDER_TABLE}, table_fd, now);
 	qd_close(&table_fd);
-	return r->works.alone;
+	return r->supervisor.alone;
 }
 
 /* ------------------------------------------------ quorum-spare */
@@ -226,7 +227,7 @@ void qd_succession_order(struct qd_succession *s, const struct qd_order *order, 
 
 bool qd_succession_exited(struct qd_succession *s, pid_t pid, int status, struct qd_mono now)
 {
-	s->changed = s->changed || pid == s->runner->feeder.holder.pid;
+	s->changed = s->changed || pid == s->runner->keepalive.holder.pid;
 	if (pid != s->spare.pid)
 		return false;
 	qd_spare_forget(&s->spare);
@@ -247,7 +248,7 @@ static bool needs_spare(const struct qd_succession *s)
 	return s->runner->adoptable && s->spare.pid == 0 && s->own.deaths < DEATHS_MAX;
 }
 
-static void look_spare(struct qd_succession *s, struct qd_mono now)
+static void poll_spare(struct qd_succession *s, struct qd_mono now)
 {
 	if (needs_spare(s) && qd_mono_reached(now, s->spare_at)) {
 		const struct qd_datagram p = pack_for_spare(s);
@@ -264,7 +265,7 @@ static void look_spare(struct qd_succession *s, struct qd_mono now)
 static bool has_to_ask(const struct qd_succession *s)
 {
 	const struct qd_runner *r = s->runner;
-	if (!r->configured || r->alone || r->works.ending || r->config.claim[0] == '\0')
+	if (!r->configured || r->alone || r->supervisor.ending || r->config.claim[0] == '\0')
 		return false;
 	return r->config.silence_limit.ns > 0 ? r->waits : !s->has_asked;
 }
@@ -275,14 +276,14 @@ static void ask(struct qd_succession *s, struct qd_mono now)
 	if (s->peer >= 0 && !receive(s))
 		qd_close(&s->peer);
 	if (s->has_other)
-		r->works.ask_at = now; /* the claim is about to be free */
+		r->supervisor.ask_at = now; /* the claim is about to be free */
 	if (s->peer >= 0)
 		return;
 	s->has_asked = true;
 	s->peer = qd_handover_connect(r->config.claim);
 	if (s->peer < 0)
 		return;
-	qd_works_request(&r->works, &s->other);
+	qd_supervisor_request(&r->supervisor, &s->other);
 	const struct qd_datagram p = {.data = s->bytes,
 				      .len_bytes = qd_record_encode(&s->other, s->bytes, sizeof s->bytes)};
 	if (!qd_datagram_send(s->peer, &p))
@@ -299,12 +300,12 @@ static void withdraw(struct qd_succession *s)
 
 bool qd_succession_inherits(const struct qd_succession *s)
 {
-	return s->has_other && !s->runner->works.alone && s->runner->works.count > 0;
+	return s->has_other && !s->runner->supervisor.alone && s->runner->supervisor.count > 0;
 }
 
 static bool awaits_next(const struct qd_succession *s)
 {
-	return s->runner->lost && !s->runner->works.ending;
+	return s->runner->lost && !s->runner->supervisor.ending;
 }
 
 static void stop_waiting(struct qd_succession *s, const char *why, struct qd_mono now)
@@ -313,7 +314,7 @@ static void stop_waiting(struct qd_succession *s, const char *why, struct qd_mon
 		qd_log_line(QD_LEVEL_WARNING, "%s: the groups are stopped", why);
 	qd_close(&s->listener);
 	qd_close(&s->peer);
-	qd_works_end(&s->runner->works, now);
+	qd_supervisor_end(&s->runner->supervisor, now);
 }
 
 static bool has_hung_up(int fd)
@@ -322,7 +323,7 @@ static bool has_hung_up(int fd)
 	return recv(fd, &byte, 1, MSG_DONTWAIT | MSG_PEEK) == 0;
 }
 
-static void hear_request(struct qd_succession *s)
+static void read_request(struct qd_succession *s)
 {
 	if (s->peer >= 0 && (!receive(s) || has_hung_up(s->peer))) {
 		qd_close(&s->peer);
@@ -331,9 +332,9 @@ static void hear_request(struct qd_succession *s)
 	if (s->peer < 0)
 		s->peer = qd_handover_accept(s->listener);
 	if (s->has_other)
-		s->knocks = 0;
+		s->connects = 0;
 	if (qd_process_lock_is_wanted(s->runner->claim_fd))
-		s->knocks++;
+		s->connects++;
 }
 
 /* True: the next runner has the record. */
@@ -342,14 +343,14 @@ static bool answer(struct qd_succession *s, struct qd_mono now)
 	struct qd_runner *r = s->runner;
 	if (s->listener < 0)
 		s->listener = qd_handover_listen(r->config.claim);
-	hear_request(s);
-	if (s->knocks > KNOCKS_MAX)
+	read_request(s);
+	if (s->connects > CONNECTS_MAX)
 		stop_waiting(s, "the next quorum-runner adopts nothing", now);
 	else if (s->has_other && !qd_handover_shares_cgroup(s->peer))
 		stop_waiting(s, "the next quorumd was started in another cgroup", now);
-	else if (s->has_other && qd_works_are_blocked(&r->works, &s->other))
+	else if (s->has_other && qd_supervisor_is_blocked(&r->supervisor, &s->other))
 		stop_waiting(s, "a group that the next quorumd does not take is stuck", now);
-	if (s->peer < 0 || !s->has_other || !qd_works_answer(&r->works, &s->other, &s->own, now))
+	if (s->peer < 0 || !s->has_other || !qd_supervisor_answer(&r->supervisor, &s->other, &s->own, now))
 		return false;
 	qd_spare_end(&s->spare);
 	const struct qd_datagram p = pack(s);
@@ -360,14 +361,14 @@ static bool answer(struct qd_succession *s, struct qd_mono now)
 		save(s, now);
 		return false;
 	}
-	qd_feeder_leave(&r->feeder);
+	qd_keepalive_leave(&r->keepalive);
 	qd_log_line(QD_LEVEL_NOTICE, "the runner of the next quorumd has the groups");
 	return true;
 }
 
 /* ------------------------------------------------ turns */
 
-bool qd_succession_look(struct qd_succession *s, struct qd_mono now)
+bool qd_succession_poll(struct qd_succession *s, struct qd_mono now)
 {
 	struct qd_runner *r = s->runner;
 	if (qd_mono_reached(now, settled_at(s))) {
@@ -375,9 +376,9 @@ bool qd_succession_look(struct qd_succession *s, struct qd_mono now)
 		s->changed = true;
 	}
 	save(s, now);
-	if (r->works.ending && !r->works.alone && s->peer >= 0)
+	if (r->supervisor.ending && !r->supervisor.alone && s->peer >= 0)
 		withdraw(s);
-	if (awaits_next(s) && (!r->adoptable || !qd_works_await_adoption(&r->works)))
+	if (awaits_next(s) && (!r->adoptable || !qd_supervisor_await_adoption(&r->supervisor)))
 		stop_waiting(s, NULL, now);
 	if (awaits_next(s) && !s->said_lost)
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups run on to the end of the lease, "
@@ -390,7 +391,7 @@ bool qd_succession_look(struct qd_succession *s, struct qd_mono now)
 		else if (answer(s, now))
 			return true;
 	}
-	look_spare(s, now);
+	poll_spare(s, now);
 	return false;
 }
 
@@ -400,7 +401,7 @@ struct qd_mono qd_succession_deadline(const struct qd_succession *s)
 	if (has_to_ask(s) || awaits_next(s))
 		at = qd_mono_min(at, s->poll_at);
 	if (qd_succession_inherits(s))
-		at = qd_mono_min(at, s->runner->works.ask_at);
+		at = qd_mono_min(at, s->runner->supervisor.ask_at);
 	if (needs_spare(s))
 		at = qd_mono_min(at, s->spare_at);
 	return s->spare.pid != 0 ? qd_mono_min(at, s->spare.heartbeat_at) : at;

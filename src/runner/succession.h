@@ -29,7 +29,7 @@ struct qd_succession {
 	int peer;
 	bool has_asked;
 	bool said_lost;
-	uint32_t knocks; /* at the claim, by a runner that requests nothing */
+	uint32_t connects; /* at the claim, by a runner that requests nothing */
 	struct qd_mono poll_at;
 	uint8_t bytes[QD_RECORD_BYTES_MAX + QD_RUNNER_PACKET_MAX];
 };
@@ -46,7 +46,7 @@ bool qd_succession_exited(struct qd_succession *s, pid_t pid, int status, struct
 
 /* After everything that happens, before quorumd is told of it. True: the next runner has the groups, and this process has to
  * end without another act. */
-bool qd_succession_look(struct qd_succession *s, struct qd_mono now);
+bool qd_succession_poll(struct qd_succession *s, struct qd_mono now);
 struct qd_mono qd_succession_deadline(const struct qd_succession *s);
 
 /* The runner before has left it groups, which it has not begun to care for yet: it must not end. */

@@ -2,7 +2,7 @@
 /* OCF agents: those of Debian's resource-agents, in a network namespace, and one that the test writes. */
 #include "unit/unit.h"
 
-#include "runner/groups/works.h"
+#include "runner/groups/supervisor.h"
 #include "unit/works_rig.h"
 
 #include <sched.h>

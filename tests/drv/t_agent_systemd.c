@@ -4,7 +4,7 @@
 
 #include "drv/daemon.h"
 #include "drv/systemd_mock.h"
-#include "runner/groups/works.h"
+#include "runner/groups/supervisor.h"
 
 static struct qd_table_resource *begin_unit(const char *unit)
 {

@@ -3,7 +3,7 @@
 #include "unit/unit.h"
 
 #include "drv/daemon.h"
-#include "runner/groups/works.h"
+#include "runner/groups/supervisor.h"
 #include "unit/works_rig.h"
 
 #include <netinet/in.h>
@@ -66,7 +66,8 @@ static void asks_for_a_connection(void)
 static bool is_being_started(const void *context)
 {
 	(void)context;
-	return of("web")->group.is == QD_GROUP_IS_STARTING && works.list[0]->tasks[0].step == QD_CALL_TESTS;
+	return of("web")->group.is == QD_GROUP_IS_STARTING &&
+	       works.list[0]->operations[0].step == QD_CALL_TESTS;
 }
 
 /* It is online when it is as fresh as it should be, and not before. */
@@ -94,7 +95,7 @@ static void gives_up_what_ends_meanwhile(void)
 	(void)begin_test("file=/nonexistent/beat");
 	const uint64_t start = go();
 	until(is_being_started, NULL, "a start that waits");
-	UNIT_EQUAL(kill(works.list[0]->tasks[0].starter, SIGKILL), 0);
+	UNIT_EQUAL(kill(works.list[0]->operations[0].starter, SIGKILL), 0);
 	becomes("web", QD_GROUP_IS_FAILED, start);
 	UNIT_OK(strstr(of("web")->text, "server: start: it was ended by signal 9") != NULL);
 	end();

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether a group could start here: real scouts on real files and agents, and on a bus whose manager the test is. */
+/* Whether a group could start here: real standby probes on real files and agents, and on a bus whose manager the test is. */
 #include "unit/unit.h"
 
 #include "drv/daemon.h"
 #include "drv/systemd_mock.h"
 #include "runner/standby.h"
 
-static struct qd_standby_turns turns;
+static struct qd_standby_queue turns;
 static struct qd_standby_report found; /* the newest that was told */
 
 /* validate-all does what the file `does` says. */
@@ -18,7 +18,7 @@ static const char AGENT[] = "#!/bin/sh\ncd \"$OCF_ROOT\"\n"
 			    "monitor) [ -e up ] || exit 7 ;;\n"
 			    "esac\n";
 
-/* The loop of quorum-runner; the scout's end is not the rig's to collect. */
+/* The loop of quorum-runner; the standby probe's end is not the rig's to collect. */
 static void go_on(void)
 {
 	siginfo_t info = {0};
@@ -26,15 +26,15 @@ static void go_on(void)
 	if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid > 0 &&
 	    waitpid(info.si_pid, &status, 0) > 0 &&
 	    !qd_standby_exited(&turns, &works, info.si_pid, rig_now()))
-		(void)qd_works_exited(&works, info.si_pid, status, rig_now());
-	qd_works_collect(&works, rig_now());
-	qd_works_look(&works, rig_now());
-	if (!qd_works_is_due(&works))
-		qd_standby_turn(&turns, &works, rig_now());
-	qd_works_turn(&works, rig_now());
-	qd_standby_look(&turns, &works, rig_now());
-	for (const struct qd_runner_message *m; (m = qd_works_next(&works)) != NULL;
-	     qd_works_told(&works, rig_now()))
+		(void)qd_supervisor_exited(&works, info.si_pid, status, rig_now());
+	qd_supervisor_collect(&works, rig_now());
+	qd_supervisor_poll(&works, rig_now());
+	if (!qd_supervisor_is_due(&works))
+		qd_standby_step(&turns, &works, rig_now());
+	qd_supervisor_step(&works, rig_now());
+	qd_standby_poll(&turns, &works, rig_now());
+	for (const struct qd_runner_message *m; (m = qd_supervisor_next(&works)) != NULL;
+	     qd_supervisor_reported(&works, rig_now()))
 		hear(m);
 	for (const struct qd_runner_message *m; (m = qd_standby_next(&turns, &works)) != NULL;
 	     qd_standby_report(&turns, &works))
@@ -108,7 +108,7 @@ static bool is_home(const void *context)
 
 static void end_web(void)
 {
-	qd_works_end(&works, rig_now());
+	qd_supervisor_end(&works, rig_now());
 	await(is_home, NULL, "the end of the scout");
 	end();
 }

@@ -15,7 +15,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	qd_assert(qd_record_encode(&record, again, sizeof again) == taken && memcmp(again, data, taken) == 0);
 	for (uint32_t i = 0; i < record.count; i++) {
-		qd_lifecycle_restore(&ladder, rules, 3, &record.groups[i].ladder, (struct qd_ties){0},
+		qd_lifecycle_restore(&ladder, rules, 3, &record.groups[i].lifecycle, (struct qd_ties){0},
 				     (struct qd_mono){1});
 		qd_assert(qd_lifecycle_group_state(&ladder) < QD_GROUP_IS_COUNT);
 	}

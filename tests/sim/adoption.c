@@ -12,7 +12,7 @@ static void restore(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *work = &m->works.list[group];
 	struct qd_lifecycle_state state;
-	qd_lifecycle_save(&work->ladder, &state);
+	qd_lifecycle_save(&work->lifecycle, &state);
 	for (uint32_t k = 0; k < s->c.groups.parts[group]; k++)
 		work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
 						   .suspended = work->parts[k].suspended,
@@ -24,7 +24,7 @@ static void restore(struct sim *s, struct sim_machine *m, uint32_t group)
 	if (work->token_is_old)
 		definitions_excuse(s, group, work->token);
 	work->token_is_old = false;
-	qd_lifecycle_restore(&work->ladder, s->room.rules[group], s->c.groups.parts[group], &state,
+	qd_lifecycle_restore(&work->lifecycle, s->room.rules[group], s->c.groups.parts[group], &state,
 			     relations_ties(s, group), (struct qd_mono){host_local(s, m)});
 	works_settle(s, m, group);
 }
@@ -84,7 +84,7 @@ void adoption_replace(struct sim *s, struct sim_machine *m)
 	w->replaced_t = 0;
 	w->over = w->hurried = false;
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		if (!w->list[i].ladder.maintenance && !w->list[i].ladder.adopts)
+		if (!w->list[i].lifecycle.maintenance && !w->list[i].lifecycle.adopts)
 			restore(s, m, i);
 	adoption_deliver(s, m, &w->queued_lease);
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
@@ -95,29 +95,29 @@ void adoption_replace(struct sim *s, struct sim_machine *m)
 
 void adoption_note_epoch(struct sim_works *w, struct sim_work *work)
 {
-	if (!work->ladder.suspended)
+	if (!work->lifecycle.suspended)
 		work->epoch = w->epoch;
 }
 
 /* Not what has just come out of maintenance, and has no token yet. */
 static bool has_token(const struct sim_work *work)
 {
-	return work->ladder.wanted && !work->ladder.given_up && !work->ladder.maintenance &&
-	       (work->armed || work->ladder.suspended);
+	return work->lifecycle.wanted && !work->lifecycle.given_up && !work->lifecycle.maintenance &&
+	       (work->armed || work->lifecycle.suspended);
 }
 
 bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
 		if (has_token(&m->works.list[i]) ||
-		    qd_lifecycle_group_state(&m->works.list[i].ladder) == QD_GROUP_IS_STOPPING)
+		    qd_lifecycle_group_state(&m->works.list[i].lifecycle) == QD_GROUP_IS_STOPPING)
 			return true;
 	return false;
 }
 
 static bool is_down(const struct sim_work *work)
 {
-	const enum qd_group_is is = qd_lifecycle_group_state(&work->ladder);
+	const enum qd_group_is is = qd_lifecycle_group_state(&work->lifecycle);
 	return is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
 }
 
@@ -125,14 +125,14 @@ static bool is_requested(const struct sim *s, struct sim_machine *m, uint32_t gr
 {
 	const struct sim_work *work = &m->works.list[group];
 	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
-	return slot != NULL && slot->known && !works_is_kept(s, m, group) && !work->ladder.maintenance &&
-	       (has_token(work) || !work->ladder.wanted);
+	return slot != NULL && slot->known && !works_is_kept(s, m, group) && !work->lifecycle.maintenance &&
+	       (has_token(work) || !work->lifecycle.wanted);
 }
 
 bool adoption_is_blocked(const struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count && m->process; i++) {
-		const struct qd_lifecycle *l = &m->works.list[i].ladder;
+		const struct qd_lifecycle *l = &m->works.list[i].lifecycle;
 		if (qd_lifecycle_group_state(l) == QD_GROUP_IS_STUCK && !l->maintenance &&
 		    !is_requested(s, m, i))
 			return true;
@@ -150,12 +150,12 @@ static bool is_ready(struct sim *s, struct sim_machine *m)
 	bool ready = true;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_work *work = &m->works.list[i];
-		const bool stays = work->ladder.maintenance || is_down(work) || is_requested(s, m, i);
+		const bool stays = work->lifecycle.maintenance || is_down(work) || is_requested(s, m, i);
 		if (!stays) {
-			qd_lifecycle_stop(&work->ladder, (struct qd_mono){host_local(s, m)});
+			qd_lifecycle_stop(&work->lifecycle, (struct qd_mono){host_local(s, m)});
 			works_settle(s, m, i);
 		}
-		ready = ready && (stays || is_down(work)) && qd_lifecycle_is_settled(&work->ladder);
+		ready = ready && (stays || is_down(work)) && qd_lifecycle_is_settled(&work->lifecycle);
 	}
 	return ready;
 }
@@ -173,15 +173,15 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m)
 			continue;
 		}
 		struct sim_start *start = &s->c.groups.start[i];
-		if (work->ladder.wanted && start->machine == m->index) { /* it is this quorumd's now */
+		if (work->lifecycle.wanted && start->machine == m->index) { /* it is this quorumd's now */
 			start->incarnation = m->config.incarnation;
 			start->life = m->life;
 		}
 		work->turn = 0;
 		work->inherited = true;
-		const bool stops = qd_lifecycle_group_state(&work->ladder) == QD_GROUP_IS_STOPPING &&
-				   (work->armed || qd_lifecycle_is_harmless(&work->ladder));
-		work->offered = work->ladder.wanted || stops ? work->epoch : 0;
+		const bool stops = qd_lifecycle_group_state(&work->lifecycle) == QD_GROUP_IS_STOPPING &&
+				   (work->armed || qd_lifecycle_is_harmless(&work->lifecycle));
+		work->offered = work->lifecycle.wanted || stops ? work->epoch : 0;
 		/* Its lease was not of the last view: it cannot go on. */
 		work->breaks = work->offered == m->config.cluster.stored.installed.epoch ? 0 : UINT64_MAX;
 		restore(s, m, i);
@@ -194,7 +194,7 @@ void adoption_check_lease(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_work *work = &m->works.list[i];
 		if (work->inherited && work->armed && work->breaks != m->groups.lease.breaks &&
-		    qd_lifecycle_group_state(&work->ladder) != QD_GROUP_IS_STUCK)
+		    qd_lifecycle_group_state(&work->lifecycle) != QD_GROUP_IS_STUCK)
 			sim_fail(s,
 				 "G19: node %u gives a new lease to group %" PRIu32
 				 ", which it has not adopted",

@@ -79,7 +79,7 @@ void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const stru
 	/* The runner of a later quorumd gives it its whole time again. */
 	const uint64_t late_t = s->t + (uint64_t)s->room.rules[group][ask->resource].stop_timeout.ns;
 	if (ask->what == QD_DO_STOP && p->stuck &&
-	    !m->works.list[group].ladder.resources[ask->resource].killed && late_t > s->c.groups.slow_t)
+	    !m->works.list[group].lifecycle.resources[ask->resource].killed && late_t > s->c.groups.slow_t)
 		s->c.groups.slow_t = late_t;
 	if (ask->what == QD_DO_STOP || ask->what == QD_DO_RESUME) /* what is frozen cannot stop in order */
 		wake(s, m, group, ask->resource);
@@ -136,7 +136,7 @@ void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 	if (p->busy == QD_DO_SUSPEND && !p->fails && !p->lies)
 		p->suspended = p->runs && s->room.rules[group][part].suspend_by != QD_SUSPEND_FENCE;
 	const enum qd_resource_did did = answer_of(p);
-	const struct qd_resource *r = &w->ladder.resources[part];
+	const struct qd_resource *r = &w->lifecycle.resources[part];
 	const bool starts = r->state == QD_RESOURCE_STARTING;
 	const bool up = starts || r->state == QD_RESOURCE_ONLINE;
 	const bool fatal = starts && did == QD_DID_BAD && s->t / SIM_MS % 2 == 0;
@@ -146,10 +146,10 @@ void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 	mishap.starved = qd_disk_access_is_troubled(data_paths_access(s, m, group));
 	p->busy = QD_DO_NONE;
 	p->done_at = SIM_NEVER;
-	qd_lifecycle_done(&w->ladder, part, did, mishap, (struct qd_mono){host_local(s, m)});
+	qd_lifecycle_done(&w->lifecycle, part, did, mishap, (struct qd_mono){host_local(s, m)});
 	if (up && r->waits)
 		p->again_at = host_local(s, m) + QD_WAIT_MS * SIM_MS;
-	if (fatal && s->room.rules[group][part].on_failure.statuses[0] != 0 && !w->ladder.given_up)
+	if (fatal && s->room.rules[group][part].on_failure.statuses[0] != 0 && !w->lifecycle.given_up)
 		sim_fail(s, "G7: machine %u keeps group %" PRIu32 " after a status whose rule is move",
 			 m->index, group);
 }

@@ -83,7 +83,7 @@ void data_paths_delay(struct sim *s, struct sim_machine *m, uint32_t group, uint
 	const enum qd_suspend_by by = s->room.rules[group][part].suspend_by;
 	const bool freezes = (p->busy == QD_DO_SUSPEND || p->busy == QD_DO_RESUME) && by == QD_SUSPEND_FREEZE;
 	if (s->t >= until_t || !data_paths_has_disk(s, group) || by == QD_SUSPEND_AGENT || freezes ||
-	    p->busy == QD_DO_NONE || w->ladder.resources[part].recalled)
+	    p->busy == QD_DO_NONE || w->lifecycle.resources[part].recalled)
 		return;
 	const uint64_t at = host_local(s, m) + (until_t - s->t);
 	p->done_at = at > p->done_at ? at : p->done_at;

@@ -24,11 +24,11 @@ bool definitions_differ(const struct sim *s, const struct sim_machine *m, uint32
 
 /* ------------------------------------------------ the runner */
 
-/* As qd_work_make_room() and qd_work_renew(): its own disk is stopped for that one. False: not yet. */
+/* As qd_instance_stop_changed() and qd_instance_renew(): its own disk is stopped for that one. False: not yet. */
 static bool exchange_disk(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
-	struct qd_lifecycle *l = &w->ladder;
+	struct qd_lifecycle *l = &w->lifecycle;
 	const struct qd_mono now = {host_local(s, m)};
 	if (!l->wanted || l->given_up || l->maintenance || l->adopts)
 		return false;
@@ -56,13 +56,13 @@ void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 	const bool has = definitions_has(s, text, group);
 	if (m->works.alone || m->works.replaced_t != 0)
 		return;
-	if (w->ladder.held != 0 && (!has || !w->ladder.wanted || w->ladder.given_up)) {
-		qd_lifecycle_hold(&w->ladder, 0, (struct qd_mono){host_local(s, m)});
+	if (w->lifecycle.held != 0 && (!has || !w->lifecycle.wanted || w->lifecycle.given_up)) {
+		qd_lifecycle_hold(&w->lifecycle, 0, (struct qd_mono){host_local(s, m)});
 		works_take_asks(s, m, group);
 	}
 	if (has == w->shared && w->definition == texts_applied_digest(m))
 		return;
-	const enum qd_group_is is = qd_lifecycle_group_state(&w->ladder);
+	const enum qd_group_is is = qd_lifecycle_group_state(&w->lifecycle);
 	const bool down = is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
 	const bool gains = has && !w->shared;
 	if (!down && ((w->shared && !has) || !texts_has_group(s, text, group)))
@@ -71,15 +71,15 @@ void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 		return;
 	w->definition = texts_applied_digest(m);
 	/* Only what is to run starts it. */
-	const bool starts =
-		w->ladder.wanted && !w->ladder.maintenance && !w->ladder.suspended && !w->ladder.given_up;
+	const bool starts = w->lifecycle.wanted && !w->lifecycle.maintenance && !w->lifecycle.suspended &&
+			    !w->lifecycle.given_up;
 	w->shared = has && (w->shared || starts || down);
 	works_take_asks(s, m, group);
 	if (gains)
 		definitions_check(s, m, group);
 }
 
-/* As obey() of src/runner/groups/work.c: a start waits for the newest definition. */
+/* As obey() of src/runner/groups/instance.c: a start waits for the newest definition. */
 void definitions_resume_starts(struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count && m->works.replaced_t == 0; i++)
@@ -110,7 +110,7 @@ static bool runs(const struct sim *s, const struct sim_machine *m, uint32_t grou
 /* It recovers the disk, which it has taken from a node outside. */
 static bool has_fenced(const struct sim_work *w, const struct sim_work *old)
 {
-	return w->ladder.early && w->fence > old->fence;
+	return w->lifecycle.early && w->fence > old->fence;
 }
 
 void definitions_check(struct sim *s, const struct sim_machine *m, uint32_t group)

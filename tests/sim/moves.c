@@ -144,12 +144,12 @@ void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group
 	const struct sim_moves *v = &c->reasons[group];
 	const struct qd_node_lease *right = &m->groups.lease;
 	trap(s, m, group);
-	if (qd_lifecycle_group_state(&m->works.list[group].ladder) != QD_GROUP_IS_ONLINE ||
+	if (qd_lifecycle_group_state(&m->works.list[group].lifecycle) != QD_GROUP_IS_ONLINE ||
 	    !is_plain(s, group) || has_to_stop(right) ||
 	    m->works.list[group].forced_turn == m->works.list[group].turn)
 		return;
 	/* Its lease had ended, and the others went on without this node; a runner that was away hears of it only now. */
-	if (m->works.list[group].ladder.suspended && m->works.list[group].breaks != right->breaks)
+	if (m->works.list[group].lifecycle.suspended && m->works.list[group].breaks != right->breaks)
 		return;
 	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id) &&
 	    !data_paths_were_lost(s, m, group))

@@ -52,7 +52,7 @@ bool suspension_acts(const struct sim *s, const struct sim_machine *m, uint32_t 
 	const struct sim_part *p = &m->works.list[group].parts[part];
 	if (s->room.rules[group][part].suspend_by != QD_SUSPEND_FENCE)
 		return p->runs && !p->suspended;
-	const struct qd_lifecycle *l = &m->works.list[group].ladder;
+	const struct qd_lifecycle *l = &m->works.list[group].lifecycle;
 	const bool rests =
 		p->remnant && (l->maintenance || l->unconfirmed); /* a maintenance wakes nothing up */
 	return p->runs && (p->busy == QD_DO_START || (l->wanted && !l->given_up && !l->suspended && !rests));
@@ -96,8 +96,9 @@ void suspension_check_lapse(struct sim *s, struct sim_machine *m, uint32_t group
 {
 	struct sim_work *work = &m->works.list[group];
 	const uint64_t now = host_local(s, m);
-	const bool rests = work->ladder.wanted && !work->ladder.maintenance && work->ladder.held == 0 &&
-			   qd_lifecycle_group_state(&work->ladder) == QD_GROUP_IS_ONLINE;
+	const bool rests = work->lifecycle.wanted && !work->lifecycle.maintenance &&
+			   work->lifecycle.held == 0 &&
+			   qd_lifecycle_group_state(&work->lifecycle) == QD_GROUP_IS_ONLINE;
 	if (work->harmless_by == 0 && rests && s->c.groups.suspends[group])
 		work->harmless_by = now + HARMLESS_MS * SIM_MS;
 }
@@ -121,7 +122,7 @@ void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t 
 	const struct sim_work *work = &m->works.list[group];
 	const bool alone = !right->held && !right->leaves && !right->out && right->breaks == work->breaks;
 	if (alone && s->c.groups.suspends[group] && texts_has_group(s, texts_applied(s, m), group) &&
-	    qd_lifecycle_group_state(&work->ladder) == QD_GROUP_IS_ONLINE &&
+	    qd_lifecycle_group_state(&work->lifecycle) == QD_GROUP_IS_ONLINE &&
 	    m->node.cluster.state == QD_CLUSTER_JOINING)
 		sim_fail(s, "G17: node %u stops group %" PRIu32 ", which it could suspend", m->node_id,
 			 group);

@@ -38,8 +38,8 @@ static bool works_active(const struct sim *s, const struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
 			if (m->works.list[i].parts[k].runs &&
-			    m->works.list[i].ladder.resources[k].state != QD_RESOURCE_STUCK &&
-			    !m->works.list[i].ladder.maintenance)
+			    m->works.list[i].lifecycle.resources[k].state != QD_RESOURCE_STUCK &&
+			    !m->works.list[i].lifecycle.maintenance)
 				return true;
 	return false;
 }
@@ -47,9 +47,9 @@ static bool works_active(const struct sim *s, const struct sim_machine *m)
 bool works_are_over(const struct sim *s, const struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const enum qd_group_is is = qd_lifecycle_group_state(&m->works.list[i].ladder);
+		const enum qd_group_is is = qd_lifecycle_group_state(&m->works.list[i].lifecycle);
 		if (is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED &&
-		    !m->works.list[i].ladder.maintenance)
+		    !m->works.list[i].lifecycle.maintenance)
 			return false;
 	}
 	return m->works.on && m->works.said_t < s->t;
@@ -98,8 +98,8 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 {
 	struct sim_groups *c = &s->c.groups;
 	relations_note(s, group);
-	const enum qd_group_is is = qd_lifecycle_group_state(&m->works.list[group].ladder);
-	const bool online = m->powered && m->works.on && !m->works.list[group].ladder.suspended &&
+	const enum qd_group_is is = qd_lifecycle_group_state(&m->works.list[group].lifecycle);
+	const bool online = m->powered && m->works.on && !m->works.list[group].lifecycle.suspended &&
 			    (is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL);
 	if (online && (c->machine[group] != m->index || c->online_t[group] == SIM_NEVER)) {
 		c->moves += c->machine[group] != m->index ? 1 : 0;
@@ -143,13 +143,13 @@ static void check_start(struct sim *s, const struct sim_machine *m, uint32_t gro
 static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
-	const enum qd_group_is is = qd_lifecycle_group_state(&w->ladder);
-	const bool harmless = qd_lifecycle_is_harmless(&w->ladder);
-	const uint32_t flags = (uint32_t)qd_lifecycle_pause(&w->ladder) | (harmless ? HARMLESS : 0u) |
-			       (qd_lifecycle_is_abandoned(&w->ladder) ? ABANDONED : 0u) |
-			       (w->ladder.evicted ? EVICTED : 0u) |
+	const enum qd_group_is is = qd_lifecycle_group_state(&w->lifecycle);
+	const bool harmless = qd_lifecycle_is_harmless(&w->lifecycle);
+	const uint32_t flags = (uint32_t)qd_lifecycle_pause(&w->lifecycle) | (harmless ? HARMLESS : 0u) |
+			       (qd_lifecycle_is_abandoned(&w->lifecycle) ? ABANDONED : 0u) |
+			       (w->lifecycle.evicted ? EVICTED : 0u) |
 			       (uint32_t)data_paths_access(s, m, group) << ACCESS_SHIFT;
-	w->armed = w->armed && !harmless && !w->ladder.maintenance;
+	w->armed = w->armed && !harmless && !w->lifecycle.maintenance;
 	w->overdue = w->overdue && !harmless;
 	adoption_note_epoch(&m->works, w);
 	note_online(s, m, group);
@@ -176,11 +176,11 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 void works_take_asks(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	struct sim_work *w = &m->works.list[group];
-	for (uint32_t i = 0; i < w->ladder.ask_count; i++) {
-		agents_ask(s, m, group, &w->ladder.asks[i]);
-		data_paths_delay(s, m, group, w->ladder.asks[i].resource);
+	for (uint32_t i = 0; i < w->lifecycle.ask_count; i++) {
+		agents_ask(s, m, group, &w->lifecycle.asks[i]);
+		data_paths_delay(s, m, group, w->lifecycle.asks[i].resource);
 	}
-	w->ladder.ask_count = 0;
+	w->lifecycle.ask_count = 0;
 }
 
 static void settle(struct sim *s, struct sim_machine *m, uint32_t group)
@@ -220,7 +220,7 @@ static void plan(struct sim *s, struct sim_machine *m)
 	if (!w->on || !m->powered || m->frozen)
 		return;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const uint64_t due = qd_lifecycle_deadline(&w->list[i].ladder).ns;
+		const uint64_t due = qd_lifecycle_deadline(&w->list[i].lifecycle).ns;
 		at = due < at ? due : at;
 		at = w->list[i].harmless_by != 0 && w->list[i].harmless_by < at ? w->list[i].harmless_by : at;
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
@@ -260,7 +260,7 @@ static void stop_all(struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		m->works.list[i].harmless_by = 0;
-		qd_lifecycle_stop(&m->works.list[i].ladder, (struct qd_mono){host_local(s, m)});
+		qd_lifecycle_stop(&m->works.list[i].lifecycle, (struct qd_mono){host_local(s, m)});
 		settle(s, m, i);
 	}
 }
@@ -279,10 +279,10 @@ static void mind_lease(struct sim *s, struct sim_machine *m)
 		work->overdue = work->overdue || (work->armed && now.ns >= w->stopped_by);
 		if (ends) {
 			suspension_check_lapse(s, m, i);
-			qd_lifecycle_suspend(&work->ladder, now);
+			qd_lifecycle_suspend(&work->lifecycle, now);
 		} else if (hurries && work->armed) {
-			qd_lifecycle_hurry(&work->ladder, now);
-			check_hurry(s, &work->ladder, now);
+			qd_lifecycle_hurry(&work->lifecycle, now);
+			check_hurry(s, &work->lifecycle, now);
 		}
 		settle(s, m, i);
 	}
@@ -320,20 +320,21 @@ void works_begin_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	definitions_begin(s, m, group);
 	work->told = QD_GROUP_IS_COUNT;
 	for (uint32_t k = 0; k < c->parts[group]; k++)
-		work->parts[k] = (struct sim_part){.runs = work->parts[k].runs,
-						   .remnant = work->parts[k].remnant || !work->ladder.wanted,
-						   .suspended = work->parts[k].suspended,
-						   .stuck = work->parts[k].stuck};
+		work->parts[k] =
+			(struct sim_part){.runs = work->parts[k].runs,
+					  .remnant = work->parts[k].remnant || !work->lifecycle.wanted,
+					  .suspended = work->parts[k].suspended,
+					  .stuck = work->parts[k].stuck};
 	const struct qd_mono now = {host_local(s, m)};
 	if (works_is_kept(s, m, group))
-		qd_lifecycle_adopt(&work->ladder, s->room.rules[group], c->parts[group],
+		qd_lifecycle_adopt(&work->lifecycle, s->room.rules[group], c->parts[group],
 				   qd_rand_u64(&s->rand), now);
 	else if (!blame_asks(s, m, group))
-		qd_lifecycle_rest(&work->ladder, s->room.rules[group], c->parts[group]);
+		qd_lifecycle_rest(&work->lifecycle, s->room.rules[group], c->parts[group]);
 	else
-		qd_lifecycle_init(&work->ladder, s->room.rules[group], c->parts[group], qd_rand_u64(&s->rand),
-				  now);
-	qd_lifecycle_tie(&work->ladder, relations_ties(s, group));
+		qd_lifecycle_init(&work->lifecycle, s->room.rules[group], c->parts[group],
+				  qd_rand_u64(&s->rand), now);
+	qd_lifecycle_tie(&work->lifecycle, relations_ties(s, group));
 	settle(s, m, group);
 }
 
@@ -451,19 +452,19 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	work->turn = a->u.run.turn;
 	if (a->kind == QD_ACTION_RUN) { /* quorum-runner would wait for a lease: nothing runs without one */
 		take_lease(w, m->node.cluster.lease.begin_stop, m->node.cluster.lease.stopped_by);
-		work->armed = work->armed || !a->u.run.pause || work->ladder.suspended;
+		work->armed = work->armed || !a->u.run.pause || work->lifecycle.suspended;
 		work->harmless_by = 0;
 	}
 	if (a->u.run.pause && a->kind == QD_ACTION_RUN) {
-		qd_lifecycle_resume(&work->ladder, now);
+		qd_lifecycle_resume(&work->lifecycle, now);
 	} else if (a->u.run.pause) {
-		qd_lifecycle_suspend(&work->ladder, now);
+		qd_lifecycle_suspend(&work->lifecycle, now);
 	} else if (a->kind == QD_ACTION_RUN) {
 		work->breaks = m->groups.lease.breaks;
 		/* Else it runs on; where a clock stood, perhaps beside a later start. */
 		const uint64_t token = s->c.groups.clock_stood ? work->token : s->c.groups.token[group];
 		const uint64_t highest = s->c.groups.token[group];
-		if (!work->ladder.wanted ||
+		if (!work->lifecycle.wanted ||
 		    (a->u.run.token != token && a->u.run.token != s->c.groups.token[group]))
 			check_start(s, m, group, a->u.run.token);
 		if (a->u.run.early) /* who is outside may still start it, all but its disk */
@@ -471,16 +472,16 @@ void works_order(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		work->token_is_old = work->token_is_old && work->token == a->u.run.token;
 		work->token = a->u.run.token;
 		if (a->u.run.early)
-			qd_lifecycle_recover(&work->ladder, now);
-		else if (work->ladder.unconfirmed && work->ladder.wanted && !work->ladder.given_up &&
-			 !work->ladder.early)
-			qd_lifecycle_confirm(&work->ladder, now);
+			qd_lifecycle_recover(&work->lifecycle, now);
+		else if (work->lifecycle.unconfirmed && work->lifecycle.wanted && !work->lifecycle.given_up &&
+			 !work->lifecycle.early)
+			qd_lifecycle_confirm(&work->lifecycle, now);
 		else
-			qd_lifecycle_start(&work->ladder, now);
+			qd_lifecycle_start(&work->lifecycle, now);
 	} else {
 		moves_check_stop(s, m, group);
 		work->harmless_by = 0;
-		(a->u.run.evict ? qd_lifecycle_evict : qd_lifecycle_stop)(&work->ladder, now);
+		(a->u.run.evict ? qd_lifecycle_evict : qd_lifecycle_stop)(&work->lifecycle, now);
 	}
 	settle(s, m, group);
 	plan(s, m);
@@ -495,7 +496,7 @@ void works_fail(struct sim *s, struct sim_machine *m)
 		return;
 	agents_set_runs(s, m, group, part, false);
 	if (sim_chance(s, 128)) { /* else a check finds it */
-		qd_lifecycle_ended(&w->ladder, part, (struct qd_mono){host_local(s, m)});
+		qd_lifecycle_ended(&w->lifecycle, part, (struct qd_mono){host_local(s, m)});
 		settle(s, m, group);
 	}
 	plan(s, m);
@@ -522,12 +523,12 @@ void works_tick(struct sim *s, struct sim_machine *m)
 			settle(s, m, i);
 		}
 		suspension_check_harmless(s, m, i);
-		qd_lifecycle_poll(&w->list[i].ladder, (struct qd_mono){now});
+		qd_lifecycle_poll(&w->list[i].lifecycle, (struct qd_mono){now});
 		settle(s, m, i);
 		if (w->alone && !w->awaits &&
-		    qd_lifecycle_group_state(&w->list[i].ladder) == QD_GROUP_IS_STUCK &&
-		    !w->list[i].ladder.hurried) {
-			qd_lifecycle_hurry(&w->list[i].ladder, (struct qd_mono){now});
+		    qd_lifecycle_group_state(&w->list[i].lifecycle) == QD_GROUP_IS_STUCK &&
+		    !w->list[i].lifecycle.hurried) {
+			qd_lifecycle_hurry(&w->list[i].lifecycle, (struct qd_mono){now});
 			settle(s, m, i);
 		}
 	}
@@ -579,10 +580,10 @@ void works_configure(struct sim *s, struct sim_machine *m, const struct sim_text
 	if (w->replaced_t == 0)
 		mind_lease(s, m);
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		qd_lifecycle_set_maintenance(&w->list[i].ladder, works_is_kept(s, m, i), now);
+		qd_lifecycle_set_maintenance(&w->list[i].lifecycle, works_is_kept(s, m, i), now);
 		settle(s, m, i);
 		if (!texts_has_group(s, texts_applied(s, m), i) || definitions_differ(s, m, i))
-			qd_lifecycle_stop(&w->list[i].ladder, now);
+			qd_lifecycle_stop(&w->list[i].lifecycle, now);
 		else if (!texts_has_group(s, old, i))
 			w->list[i].told = QD_GROUP_IS_COUNT; /* said anew */
 		settle(s, m, i);

@@ -63,7 +63,7 @@ struct sim_work {
 	struct qd_action queued;  /* the newest order, while there is no runner */
 	struct qd_action waiting; /* an order to start, until it has stopped by its former definition */
 	uint64_t forced_turn; /* of the last order that was queued while its node had to stop everything */
-	struct qd_lifecycle ladder;
+	struct qd_lifecycle lifecycle;
 	struct sim_part parts[SIM_PARTS_MAX];
 };
 

@@ -11,7 +11,7 @@ enum { DISK, FILES, ADDRESS, SERVICE, RESOURCES };
 
 /* What is under way at the agents, and what runs. */
 struct world {
-	struct qd_lifecycle ladder;
+	struct qd_lifecycle lifecycle;
 	struct qd_mono now;
 	enum qd_resource_do at[QD_RESOURCES_MAX];
 	bool runs[QD_RESOURCES_MAX];
@@ -49,8 +49,8 @@ static inline void take(void)
 {
 	static const char *const names[QD_DO_COUNT] = {"",	 "start", "stop",    "look",  "check",
 						       "cancel", "end",	  "suspend", "resume"};
-	for (uint32_t i = 0; i < w.ladder.ask_count; i++) {
-		const struct qd_resource_ask *a = &w.ladder.asks[i];
+	for (uint32_t i = 0; i < w.lifecycle.ask_count; i++) {
+		const struct qd_resource_ask *a = &w.lifecycle.asks[i];
 		if (a->what != QD_DO_CHECK && a->what != QD_DO_LOOKS_ALIVE)
 			note(names[a->what], a->resource);
 		if (a->what != QD_DO_END && a->what != QD_DO_CANCEL) {
@@ -63,7 +63,7 @@ static inline void take(void)
 static inline void answer(uint32_t i, enum qd_resource_did did)
 {
 	w.at[i] = QD_DO_NONE;
-	qd_lifecycle_done(&w.ladder, i, did, w.mishap, w.now);
+	qd_lifecycle_done(&w.lifecycle, i, did, w.mishap, w.now);
 	take();
 }
 
@@ -80,7 +80,7 @@ static inline void obey(uint32_t i)
 
 static inline bool somebody_works(void)
 {
-	for (uint32_t i = 0; i < w.ladder.count; i++)
+	for (uint32_t i = 0; i < w.lifecycle.count; i++)
 		if (w.at[i] != QD_DO_NONE)
 			return true;
 	return false;
@@ -89,7 +89,7 @@ static inline bool somebody_works(void)
 static inline void all_obey(void)
 {
 	for (int turns = 0; somebody_works() && turns < 1000; turns++)
-		for (uint32_t i = 0; i < w.ladder.count; i++)
+		for (uint32_t i = 0; i < w.lifecycle.count; i++)
 			if (w.at[i] != QD_DO_NONE)
 				obey(i);
 	UNIT_OK(!somebody_works());
@@ -98,9 +98,9 @@ static inline void all_obey(void)
 static inline void pass(int64_t ms)
 {
 	const struct qd_mono end = qd_mono_add(w.now, qd_span_ms(ms));
-	while (qd_mono_reached(end, qd_lifecycle_deadline(&w.ladder))) {
-		w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.ladder));
-		qd_lifecycle_poll(&w.ladder, w.now);
+	while (qd_mono_reached(end, qd_lifecycle_deadline(&w.lifecycle))) {
+		w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.lifecycle));
+		qd_lifecycle_poll(&w.lifecycle, w.now);
 		take();
 		all_obey();
 	}
@@ -118,7 +118,7 @@ static inline void begin(void)
 	};
 	memset(&w, 0, sizeof(w));
 	w.now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(1000));
-	qd_lifecycle_init(&w.ladder, rules, RESOURCES, 1, w.now);
+	qd_lifecycle_init(&w.lifecycle, rules, RESOURCES, 1, w.now);
 	take();
 }
 
@@ -126,10 +126,10 @@ static inline void begin_online(void)
 {
 	begin();
 	all_obey();
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	w.log[0] = '\0';
 }
 

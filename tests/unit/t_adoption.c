@@ -13,11 +13,11 @@ static void replace_runner(void)
 {
 	struct qd_resource_rule rules[RESOURCES];
 	struct qd_lifecycle_state state;
-	memcpy(rules, w.ladder.rules, sizeof rules);
-	qd_lifecycle_save(&w.ladder, &state);
+	memcpy(rules, w.lifecycle.rules, sizeof rules);
+	qd_lifecycle_save(&w.lifecycle, &state);
 	memset(w.at, 0, sizeof w.at);
 	w.log[0] = '\0';
-	qd_lifecycle_restore(&w.ladder, rules, RESOURCES, &state, (struct qd_ties){0}, w.now);
+	qd_lifecycle_restore(&w.lifecycle, rules, RESOURCES, &state, (struct qd_ties){0}, w.now);
 	take();
 }
 
@@ -25,7 +25,7 @@ static void online_stays(void)
 {
 	begin_online();
 	replace_runner();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	all_obey();
 	UNIT_TEXT(w.log, "");
 	unit_case("what has crashed meanwhile is found at once");
@@ -39,62 +39,63 @@ static void online_stays(void)
 static void unsettled_is_stopped(void)
 {
 	begin_online();
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
 	replace_runner();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STOPPING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STOPPING);
 	all_obey();
 	UNIT_OK(!w.runs[SERVICE] && !w.runs[DISK]);
 	unit_case("a start is made anew");
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	replace_runner();
 	UNIT_TEXT(w.log, "stop0 stop2");
 	all_obey();
 	pass(1);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void begin_suspending(void)
 {
 	begin_online();
 	for (uint32_t i = 0; i < RESOURCES; i++)
-		w.ladder.rules[i].suspend_by = QD_SUSPEND_FREEZE;
-	qd_lifecycle_suspend(&w.ladder, w.now);
+		w.lifecycle.rules[i].suspend_by = QD_SUSPEND_FREEZE;
+	qd_lifecycle_suspend(&w.lifecycle, w.now);
 	take();
 }
 
 static void maintenance_holds_up_no_hand_over(void)
 {
 	begin_online();
-	w.ladder.resources[SERVICE].state = QD_RESOURCE_STOPPING; /* it has failed to resume */
-	w.ladder.resources[SERVICE].suspension = QD_SUSPENSION_PARTIAL;
-	UNIT_OK(!qd_lifecycle_is_settled(&w.ladder));
-	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
-	UNIT_OK(qd_lifecycle_is_settled(&w.ladder));
+	w.lifecycle.resources[SERVICE].state = QD_RESOURCE_STOPPING; /* it has failed to resume */
+	w.lifecycle.resources[SERVICE].suspension = QD_SUSPENSION_PARTIAL;
+	UNIT_OK(!qd_lifecycle_is_settled(&w.lifecycle));
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
+	UNIT_OK(qd_lifecycle_is_settled(&w.lifecycle));
 }
 
 static void the_wait_for_an_order_stays(void)
 {
 	struct qd_lifecycle_state state;
 	begin_online();
-	w.ladder.open = true;
-	qd_lifecycle_gain_disk(&w.ladder);
-	qd_lifecycle_save(&w.ladder, &state);
+	w.lifecycle.open = true;
+	qd_lifecycle_gain_disk(&w.lifecycle);
+	qd_lifecycle_save(&w.lifecycle, &state);
 	UNIT_OK(!state.open);
 }
 
 static void a_limit_that_passed_in_maintenance_is_no_failure(void)
 {
 	begin_online();
-	const struct qd_resource *r = &w.ladder.resources[SERVICE];
-	w.ladder.resources[SERVICE].check_at = w.now;
-	qd_lifecycle_poll(&w.ladder, w.now);
+	const struct qd_resource *r = &w.lifecycle.resources[SERVICE];
+	w.lifecycle.resources[SERVICE].check_at = w.now;
+	qd_lifecycle_poll(&w.lifecycle, w.now);
 	UNIT_EQUAL(r->busy, QD_DO_CHECK);
-	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
 	const struct qd_mono late = r->busy_by;
-	qd_lifecycle_set_maintenance(&w.ladder, false, late);
-	qd_lifecycle_done(&w.ladder, SERVICE, QD_DID_BAD, (struct qd_fault){.cause = QD_CAUSE_MONITOR}, late);
+	qd_lifecycle_set_maintenance(&w.lifecycle, false, late);
+	qd_lifecycle_done(&w.lifecycle, SERVICE, QD_DID_BAD, (struct qd_fault){.cause = QD_CAUSE_MONITOR},
+			  late);
 	UNIT_EQUAL(r->state, QD_RESOURCE_ONLINE);
 	UNIT_EQUAL(r->busy, QD_DO_CHECK);
 }
@@ -104,14 +105,14 @@ static void suspended_stays(void)
 	begin_suspending();
 	all_obey();
 	replace_runner();
-	UNIT_OK(!somebody_works() && qd_lifecycle_is_harmless(&w.ladder));
-	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	UNIT_OK(!somebody_works() && qd_lifecycle_is_harmless(&w.lifecycle));
+	UNIT_EQUAL(qd_lifecycle_pause(&w.lifecycle), QD_PAUSE_SUSPENDED);
 	unit_case("half suspended, it is killed");
 	begin_suspending();
 	replace_runner();
-	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder) && strstr(w.log, "end3 stop3") != NULL);
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.lifecycle) && strstr(w.log, "end3 stop3") != NULL);
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 static void silence_is_counted_in_waits(void)
@@ -252,7 +253,7 @@ static void a_stop_without_reason_ends(void)
 static void nothing_starts_before_the_lease_is_seen(void)
 {
 	begin_online();
-	qd_lifecycle_ended(&w.ladder, SERVICE, w.now);
+	qd_lifecycle_ended(&w.lifecycle, SERVICE, w.now);
 	take();
 	all_obey();
 	replace_runner();

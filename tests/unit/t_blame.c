@@ -14,7 +14,7 @@ static bool begun[RESOURCES];
 
 static void step_check(uint32_t i, bool hangs)
 {
-	const struct qd_resource *r = &w.ladder.resources[i];
+	const struct qd_resource *r = &w.lifecycle.resources[i];
 	const uint64_t who = qd_stall_who(1, i);
 	if (!begun[i])
 		qd_stall_begun(&stall, who, w.now);
@@ -31,14 +31,14 @@ static int64_t hang(uint32_t resources, int64_t for_ms)
 {
 	for (int64_t ms = 0; ms < for_ms; ms += STEP_MS) {
 		w.now = qd_mono_add(w.now, qd_span_ms(STEP_MS));
-		if (qd_stall_calls_others(&stall, 1, &w.ladder, w.now))
-			(void)qd_lifecycle_check_now(&w.ladder, ALL, QD_STALL_OTHERS, w.now);
-		qd_lifecycle_poll(&w.ladder, w.now);
+		if (qd_stall_calls_others(&stall, 1, &w.lifecycle, w.now))
+			(void)qd_lifecycle_check_now(&w.lifecycle, ALL, QD_STALL_OTHERS, w.now);
+		qd_lifecycle_poll(&w.lifecycle, w.now);
 		take();
 		for (uint32_t i = 0; i < RESOURCES; i++)
 			if (w.at[i] == QD_DO_CHECK)
 				step_check(i, (resources >> i & 1) != 0);
-		if (qd_lifecycle_group_state(&w.ladder) != QD_GROUP_IS_ONLINE)
+		if (qd_lifecycle_group_state(&w.lifecycle) != QD_GROUP_IS_ONLINE)
 			return ms;
 	}
 	return -1;
@@ -51,9 +51,9 @@ static void begin_checks(uint32_t count)
 	stall = (struct qd_stall){0};
 	for (uint32_t i = 0; i < RESOURCES; i++) {
 		begun[i] = false;
-		w.ladder.rules[i].looks_alive_interval = QD_SPAN_ZERO;
-		w.ladder.resources[i].looks_alive_at = QD_NEVER;
-		w.ladder.resources[i].check_at = qd_mono_add(w.now, qd_span_ms(i < count ? 0 : 3600000));
+		w.lifecycle.rules[i].looks_alive_interval = QD_SPAN_ZERO;
+		w.lifecycle.resources[i].looks_alive_at = QD_NEVER;
+		w.lifecycle.resources[i].check_at = qd_mono_add(w.now, qd_span_ms(i < count ? 0 : 3600000));
 	}
 }
 
@@ -65,7 +65,7 @@ static void a_stall_fails_no_service(void)
 			begin_checks(count);
 			UNIT_EQUAL(hang(ALL, ms), -1);
 			UNIT_EQUAL(hang(0, 2 * LIMIT_MS), -1);
-			UNIT_EQUAL(w.ladder.resources[0].repeats, 0);
+			UNIT_EQUAL(w.lifecycle.resources[0].repeats, 0);
 		}
 }
 
@@ -89,13 +89,13 @@ static void a_check_that_cannot_begin_is_repeated(void)
 	begin_checks(1);
 	for (uint32_t i = 0; i <= 300; i++) {
 		UNIT_TEXT(w.log, "");
-		w.now = qd_lifecycle_deadline(&w.ladder);
-		qd_lifecycle_poll(&w.ladder, w.now);
+		w.now = qd_lifecycle_deadline(&w.lifecycle);
+		qd_lifecycle_poll(&w.lifecycle, w.now);
 		take();
 		w.mishap.blameless = true;
 		answer(DISK, QD_DID_BAD);
 	}
-	UNIT_EQUAL(w.ladder.resources[DISK].failure_count, 1);
+	UNIT_EQUAL(w.lifecycle.resources[DISK].failure_count, 1);
 }
 
 /* ------------------------------------------------ what no retry mends, and what a probe sees */
@@ -104,18 +104,18 @@ static uint32_t starts_until_given_up(struct qd_fault mishap)
 {
 	uint32_t starts = 0;
 	w.mishap = mishap;
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
-	for (uint32_t n = 0; n < 100 && qd_lifecycle_group_state(&w.ladder) != QD_GROUP_IS_FAILED; n++) {
+	for (uint32_t n = 0; n < 100 && qd_lifecycle_group_state(&w.lifecycle) != QD_GROUP_IS_FAILED; n++) {
 		starts += w.at[DISK] == QD_DO_START ? 1 : 0;
 		if (w.at[DISK] == QD_DO_START)
 			answer(DISK, QD_DID_BAD);
 		all_obey();
 		w.now = qd_mono_add(w.now, qd_span_ms(500));
-		qd_lifecycle_poll(&w.ladder, w.now);
+		qd_lifecycle_poll(&w.lifecycle, w.now);
 		take();
 	}
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	return starts;
 }
 
@@ -127,8 +127,8 @@ static void begin_offline(void)
 
 static bool is_lifted_by(uint32_t objections)
 {
-	qd_lifecycle_probed(&w.ladder, objections, w.now);
-	return qd_lifecycle_group_state(&w.ladder) == QD_GROUP_IS_OFFLINE;
+	qd_lifecycle_probed(&w.lifecycle, objections, w.now);
+	return qd_lifecycle_group_state(&w.lifecycle) == QD_GROUP_IS_OFFLINE;
 }
 
 static void what_is_not_installed_has_one_attempt(void)
@@ -137,13 +137,13 @@ static void what_is_not_installed_has_one_attempt(void)
 	begin_offline();
 	UNIT_EQUAL(starts_until_given_up(lasting), 1);
 	UNIT_OK(!is_lifted_by(QD_PROBE_REFUSES));
-	struct qd_resource *other = &w.ladder.resources[SERVICE];
+	struct qd_resource *other = &w.lifecycle.resources[SERVICE];
 	other->waits = true;
 	other->next = qd_mono_add(w.now, qd_span_ms(QD_WAIT_MS));
 	UNIT_OK(is_lifted_by(0));
 	UNIT_OK(qd_mono_before(w.now, other->next)); /* what waits for something else still does */
 	unit_case("a rule goes first");
-	w.ladder.rules[DISK].on_failure.by_cause[QD_CAUSE_START] = QD_REACT_RESTART;
+	w.lifecycle.rules[DISK].on_failure.by_cause[QD_CAUSE_START] = QD_REACT_RESTART;
 	UNIT_EQUAL(starts_until_given_up(lasting), 3);
 }
 
@@ -163,7 +163,7 @@ static void a_cause_that_comes_back_is_tried_ever_later(void)
 {
 	const struct qd_fault ping = {.cause = QD_CAUSE_PING};
 	begin_offline();
-	w.ladder.rules[DISK].on_failure.by_cause[QD_CAUSE_PING] = QD_REACT_MOVE;
+	w.lifecycle.rules[DISK].on_failure.by_cause[QD_CAUSE_PING] = QD_REACT_MOVE;
 	UNIT_EQUAL(starts_until_given_up(ping), 1);
 	uint32_t lifts = 0;
 	for (uint32_t second = 0; second < 3600; second++) {

@@ -49,22 +49,22 @@ static void without_reports(void)
 static void begin_on_disks(enum qd_suspend_by service)
 {
 	begin_online();
-	w.ladder.rules[DISK].suspend_by = w.ladder.rules[FILES].suspend_by = QD_SUSPEND_FENCE;
-	w.ladder.rules[ADDRESS].suspend_by = QD_SUSPEND_AGENT;
-	w.ladder.rules[SERVICE].suspend_by = service;
+	w.lifecycle.rules[DISK].suspend_by = w.lifecycle.rules[FILES].suspend_by = QD_SUSPEND_FENCE;
+	w.lifecycle.rules[ADDRESS].suspend_by = QD_SUSPEND_AGENT;
+	w.lifecycle.rules[SERVICE].suspend_by = service;
 }
 
 static void evict(void)
 {
 	w.log[0] = '\0';
-	qd_lifecycle_evict(&w.ladder, w.now);
+	qd_lifecycle_evict(&w.lifecycle, w.now);
 	take();
 }
 
 static void jump(int64_t ms)
 {
 	w.now = qd_mono_add(w.now, qd_span_ms(ms));
-	qd_lifecycle_poll(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.lifecycle, w.now);
 	take();
 }
 
@@ -74,13 +74,13 @@ static void suspended_then_killed(void)
 	evict();
 	UNIT_TEXT(w.log, "suspend2 suspend3");
 	answer(SERVICE, QD_DID_GOOD);
-	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.lifecycle));
 	answer(ADDRESS, QD_DID_GOOD);
-	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.lifecycle));
 	UNIT_OK(strstr(w.log, "end3 stop3") != NULL);
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
-	UNIT_OK(!w.ladder.evicted);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
+	UNIT_OK(!w.lifecycle.evicted);
 }
 
 static void hanging_checks_give_way(void)
@@ -92,22 +92,22 @@ static void hanging_checks_give_way(void)
 	answer(SERVICE, QD_DID_BAD);
 	answer(ADDRESS, QD_DID_GOOD);
 	answer(SERVICE, QD_DID_GOOD);
-	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder)); /* those of disk and file system still hang */
-	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.lifecycle)); /* those of disk and file system still hang */
+	UNIT_EQUAL(w.lifecycle.resources[SERVICE].failure_count, 0);
 }
 
 static void a_hanging_stop_is_killed(void)
 {
 	begin_on_disks(QD_SUSPEND_FREEZE);
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
 	evict();
 	UNIT_TEXT(w.log, "end3");
-	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.lifecycle));
 	jump(QD_KILLING_MS);
 	obey(ADDRESS);
 	obey(ADDRESS);
-	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.lifecycle));
 }
 
 /* The first SIGKILL has met a check, so it has not shown that processes are left. */
@@ -115,18 +115,18 @@ static void a_later_kill_is_judged_in_a_second(void)
 {
 	begin_on_disks(QD_SUSPEND_FREEZE);
 	jump(70000);
-	qd_lifecycle_hurry(&w.ladder, w.now);
+	qd_lifecycle_hurry(&w.lifecycle, w.now);
 	take();
 	answer(SERVICE, QD_DID_BAD);
 	answer(ADDRESS, QD_DID_BAD);
 	UNIT_EQUAL(w.at[SERVICE], QD_DO_STOP);
 	jump(QD_KILLING_MS);
-	UNIT_EQUAL(w.ladder.resources[SERVICE].state, QD_RESOURCE_STUCK);
-	UNIT_OK(!w.ladder.resources[SERVICE].unending);
+	UNIT_EQUAL(w.lifecycle.resources[SERVICE].state, QD_RESOURCE_STUCK);
+	UNIT_OK(!w.lifecycle.resources[SERVICE].unending);
 	UNIT_OK(qd_mono_reached(qd_mono_add(w.now, qd_span_ms(QD_KILLING_MS)),
-				qd_lifecycle_deadline(&w.ladder)));
+				qd_lifecycle_deadline(&w.lifecycle)));
 	jump(QD_KILLING_MS);
-	UNIT_OK(w.ladder.resources[SERVICE].unending);
+	UNIT_OK(w.lifecycle.resources[SERVICE].unending);
 }
 
 static void a_script_is_waited_for(void)
@@ -136,10 +136,10 @@ static void a_script_is_waited_for(void)
 	answer(ADDRESS, QD_DID_GOOD);
 	jump(30000);
 	UNIT_OK(strstr(w.log, "stop3") != NULL && strstr(w.log, "end3") == NULL);
-	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.lifecycle));
 	obey(SERVICE);
 	obey(SERVICE);
-	UNIT_OK(qd_lifecycle_is_abandoned(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_abandoned(&w.lifecycle));
 }
 
 static void checks_are_repeated(void)
@@ -149,10 +149,10 @@ static void checks_are_repeated(void)
 	jump(70000);
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		answer(i, QD_DID_BAD);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	jump(1000);
 	answer(SERVICE, QD_DID_STOPPED);
-	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 1);
+	UNIT_EQUAL(w.lifecycle.resources[SERVICE].failure_count, 1);
 }
 
 static const struct unit_test TESTS[] = {

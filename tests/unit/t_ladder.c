@@ -7,10 +7,10 @@
 static void looks_first(void)
 {
 	begin();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STOPPING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STOPPING);
 	all_obey();
 	UNIT_TEXT(w.log, "");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 static void leftovers_are_stopped(void)
@@ -19,34 +19,34 @@ static void leftovers_are_stopped(void)
 	w.runs[FILES] = w.runs[SERVICE] = true;
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 /* In maintenance nothing is asked of an agent, whatever happens; afterwards all are checked, and repaired. */
 static void left_alone(void)
 {
 	begin_online();
-	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
 	take();
 	w.runs[FILES] = false;
-	qd_lifecycle_ended(&w.ladder, FILES, w.now);
+	qd_lifecycle_ended(&w.lifecycle, FILES, w.now);
 	take();
 	pass(600000);
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
-	qd_lifecycle_hurry(&w.ladder, w.now);
+	qd_lifecycle_hurry(&w.lifecycle, w.now);
 	take();
-	UNIT_OK(!somebody_works() && qd_mono_is_never(qd_lifecycle_deadline(&w.ladder)));
+	UNIT_OK(!somebody_works() && qd_mono_is_never(qd_lifecycle_deadline(&w.lifecycle)));
 	UNIT_TEXT(w.log, "");
-	qd_lifecycle_set_maintenance(&w.ladder, false, w.now);
+	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
 	take();
 	all_obey();
 	pass(60000);
 	UNIT_TEXT(w.log, "stop3 stop1"); /* another node may have it by now */
-	qd_lifecycle_confirm(&w.ladder, w.now);
+	qd_lifecycle_confirm(&w.lifecycle, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 }
 
@@ -57,19 +57,19 @@ static void started_by_hand_later(void)
 		const struct qd_resource_rule rules[RESOURCES] = {rule(0), rule(0), rule(0), rule(0)};
 		memset(&w, 0, sizeof(w));
 		w.runs[ADDRESS] = address != 0;
-		qd_lifecycle_adopt(&w.ladder, rules, RESOURCES, 1, w.now);
+		qd_lifecycle_adopt(&w.lifecycle, rules, RESOURCES, 1, w.now);
 		take();
 		all_obey();
-		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder),
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle),
 			   address != 0 ? QD_GROUP_IS_STARTING : QD_GROUP_IS_STOPPING);
 		w.runs[DISK] = w.runs[ADDRESS] = w.runs[SERVICE] = true;
-		qd_lifecycle_set_maintenance(&w.ladder, false, w.now);
+		qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
 		take();
 		all_obey();
-		qd_lifecycle_confirm(&w.ladder, w.now);
+		qd_lifecycle_confirm(&w.lifecycle, w.now);
 		take();
 		all_obey();
-		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 		UNIT_TEXT(w.log, "start1");
 	}
 }
@@ -79,42 +79,42 @@ static void no_deadline_stays_behind(void)
 {
 	begin();
 	all_obey();
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	all_obey();
-	qd_lifecycle_ended(&w.ladder, SERVICE, w.now);
-	qd_lifecycle_set_maintenance(&w.ladder, true, w.now);
-	w.ladder.resources[ADDRESS] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
+	qd_lifecycle_ended(&w.lifecycle, SERVICE, w.now);
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
+	w.lifecycle.resources[ADDRESS] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
 	w.now = qd_mono_add(w.now, qd_span_ms(600000));
-	qd_lifecycle_set_maintenance(&w.ladder, false, w.now);
-	UNIT_OK(w.ladder.adopts && qd_mono_before(w.now, qd_lifecycle_deadline(&w.ladder)));
+	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
+	UNIT_OK(w.lifecycle.adopts && qd_mono_before(w.now, qd_lifecycle_deadline(&w.lifecycle)));
 }
 
 static void starts_in_order(void)
 {
 	begin();
 	all_obey();
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	UNIT_TEXT(w.log, "start0 start2"); /* side by side */
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STARTING);
 	obey(ADDRESS);
 	UNIT_TEXT(w.log, "start0 start2");
 	all_obey();
 	UNIT_TEXT(w.log, "start0 start2 start1 start3");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void stops_in_reverse(void)
 {
 	begin_online();
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
 	UNIT_TEXT(w.log, "stop3");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STOPPING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STOPPING);
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1 stop2 stop0");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 static void a_hole_is_mended(void)
@@ -123,30 +123,30 @@ static void a_hole_is_mended(void)
 	w.runs[ADDRESS] = false;
 	pass(6000);
 	UNIT_TEXT(w.log, "stop3 stop2 start2 start3");
-	UNIT_EQUAL(w.ladder.resources[ADDRESS].failure_count, 1);
-	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(w.lifecycle.resources[ADDRESS].failure_count, 1);
+	UNIT_EQUAL(w.lifecycle.resources[SERVICE].failure_count, 0);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void too_many_failures_give_it_up(void)
 {
 	begin_online();
 	for (int i = 0; i < 3; i++) {
-		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 		w.runs[SERVICE] = false;
 		pass(90000); /* every start was good */
 	}
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_FAILED);
-	UNIT_EQUAL(w.ladder.culprit, SERVICE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_FAILED);
+	UNIT_EQUAL(w.lifecycle.culprit, SERVICE);
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		UNIT_OK(!w.runs[i]);
 	UNIT_TEXT(w.log, "stop3 start3 stop3 start3 stop3 stop1 stop2 stop0");
 	pass(4000000); /* not by itself */
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_FAILED);
-	qd_lifecycle_start(&w.ladder, w.now);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_FAILED);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 /* Another machine has the address: it is tried as long as that is so, not too often, and nothing counts as a failure. */
@@ -154,7 +154,7 @@ static void waiting_is_no_failure(void)
 {
 	begin();
 	all_obey();
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	obey(DISK);
 	obey(FILES);
@@ -164,10 +164,10 @@ static void waiting_is_no_failure(void)
 		w.log[0] = '\0';
 		all_obey(); /* the stop, and the proof */
 		const struct qd_mono since = w.now;
-		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STARTING);
 		while (w.at[ADDRESS] != QD_DO_START) {
-			w.now = qd_lifecycle_deadline(&w.ladder);
-			qd_lifecycle_poll(&w.ladder, w.now);
+			w.now = qd_lifecycle_deadline(&w.lifecycle);
+			qd_lifecycle_poll(&w.lifecycle, w.now);
 			take();
 			for (uint32_t k = 0; k < RESOURCES; k++)
 				if (w.at[k] != QD_DO_NONE && k != ADDRESS)
@@ -175,11 +175,11 @@ static void waiting_is_no_failure(void)
 		}
 		UNIT_EQUAL(qd_span_to_ms(qd_mono_sub(w.now, since)), QD_WAIT_MS);
 	}
-	UNIT_EQUAL(w.ladder.resources[ADDRESS].failure_count, 0);
+	UNIT_EQUAL(w.lifecycle.resources[ADDRESS].failure_count, 0);
 	UNIT_OK(w.runs[DISK] && w.runs[FILES] && !w.runs[SERVICE]);
 	all_obey(); /* it is free */
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
-	UNIT_OK(!w.ladder.resources[ADDRESS].waits);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
+	UNIT_OK(!w.lifecycle.resources[ADDRESS].waits);
 }
 
 static void old_failures_are_forgotten(void)
@@ -189,28 +189,28 @@ static void old_failures_are_forgotten(void)
 		w.runs[SERVICE] = false;
 		pass(460000);
 	}
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void what_needs_nothing_of_it_goes_on(void)
 {
 	begin_online();
-	w.ladder.rules[SERVICE].restart_action = QD_RESTART_HERE;
-	w.ladder.rules[SERVICE].restart_threshold = 0;
+	w.lifecycle.rules[SERVICE].restart_action = QD_RESTART_HERE;
+	w.lifecycle.rules[SERVICE].restart_threshold = 0;
 	w.runs[SERVICE] = false;
 	pass(10000);
 	UNIT_TEXT(w.log, "stop3");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_PARTIAL);
-	qd_lifecycle_reset(&w.ladder, SERVICE, w.now);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_PARTIAL);
+	qd_lifecycle_reset(&w.lifecycle, SERVICE, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void off(uint32_t i, bool is_off)
 {
-	w.ladder.rules[i].off = is_off ? 1 : 0;
-	qd_lifecycle_poll(&w.ladder, w.now);
+	w.lifecycle.rules[i].off = is_off ? 1 : 0;
+	qd_lifecycle_poll(&w.lifecycle, w.now);
 	take();
 }
 
@@ -220,18 +220,18 @@ static void what_a_person_stops_stays_down(void)
 	begin_online();
 	off(FILES, true);
 	UNIT_TEXT(w.log, "stop3");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STARTING);
 	all_obey();
 	pass(100000);
 	UNIT_TEXT(w.log, "stop3 stop1");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	for (uint32_t i = 0; i < RESOURCES; i++)
-		UNIT_EQUAL(w.ladder.resources[i].failure_count, 0);
+		UNIT_EQUAL(w.lifecycle.resources[i].failure_count, 0);
 	w.log[0] = '\0';
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
 	all_obey();
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop0 stop2 start0 start2");
@@ -239,32 +239,32 @@ static void what_a_person_stops_stays_down(void)
 	off(FILES, false);
 	all_obey();
 	UNIT_TEXT(w.log, "start1 start3");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 /* Another one that failed for good is seen all the same. */
 static void a_failure_beside_it_is_told(void)
 {
 	begin_online();
-	w.ladder.rules[ADDRESS].restart_action = QD_RESTART_HERE;
-	w.ladder.rules[ADDRESS].restart_threshold = 0;
+	w.lifecycle.rules[ADDRESS].restart_action = QD_RESTART_HERE;
+	w.lifecycle.rules[ADDRESS].restart_threshold = 0;
 	off(SERVICE, true);
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	w.runs[ADDRESS] = false;
 	pass(10000);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_PARTIAL);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_PARTIAL);
 }
 
 static void a_start_that_hangs_is_ended(void)
 {
 	begin();
 	all_obey();
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
-	w.now = qd_lifecycle_deadline(&w.ladder);
+	w.now = qd_lifecycle_deadline(&w.lifecycle);
 	UNIT_EQUAL(qd_span_to_ms(qd_mono_sub(w.now, QD_MONO_ZERO)), 61000);
-	qd_lifecycle_poll(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.lifecycle, w.now);
 	take();
 	UNIT_TEXT(w.log, "start0 start2 end0 end2");
 	w.log[0] = '\0';
@@ -277,56 +277,56 @@ static void a_start_that_hangs_is_ended(void)
 static void a_stop_that_hangs_is_killed(void)
 {
 	begin_online();
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
 	w.now = qd_mono_add(w.now, qd_span_ms(60000));
-	qd_lifecycle_poll(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.lifecycle, w.now);
 	take();
 	UNIT_TEXT(w.log, "stop3 end3");
 	w.runs[SERVICE] = false;
 	answer(SERVICE, QD_DID_BAD);
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 /* Its process hangs in the kernel. */
 static void what_cannot_be_stopped_is_stuck(void)
 {
 	begin_online();
-	qd_lifecycle_stop(&w.ladder, w.now);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
-	for (int i = 0; i < 400 && qd_lifecycle_group_state(&w.ladder) != QD_GROUP_IS_STUCK; i++) {
-		w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.ladder));
-		qd_lifecycle_poll(&w.ladder, w.now);
+	for (int i = 0; i < 400 && qd_lifecycle_group_state(&w.lifecycle) != QD_GROUP_IS_STUCK; i++) {
+		w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.lifecycle));
+		qd_lifecycle_poll(&w.lifecycle, w.now);
 		take();
 		if (w.at[SERVICE] != QD_DO_NONE)
 			answer(SERVICE, QD_DID_BAD);
 	}
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STUCK);
 	UNIT_OK(w.runs[FILES]); /* it still uses them */
 	w.log[0] = '\0';
 	pass(5000); /* now it ends */
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 static void in_a_hurry_all_are_killed(void)
 {
 	begin_online();
-	qd_lifecycle_hurry(&w.ladder, w.now);
+	qd_lifecycle_hurry(&w.lifecycle, w.now);
 	take();
 	UNIT_TEXT(w.log, "end0 end1 end2 end3 stop3");
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 static void slow_checks_are_no_failure(void)
 {
 	begin_online();
-	w.ladder.rules[SERVICE].slow_checks = 2;
+	w.lifecycle.rules[SERVICE].slow_checks = 2;
 	for (int i = 0; i < 3; i++) {
 		while (w.at[SERVICE] != QD_DO_CHECK) {
-			w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.ladder));
-			qd_lifecycle_poll(&w.ladder, w.now);
+			w.now = qd_mono_max(w.now, qd_lifecycle_deadline(&w.lifecycle));
+			qd_lifecycle_poll(&w.lifecycle, w.now);
 			take();
 			for (uint32_t k = 0; k < RESOURCES; k++)
 				if (w.at[k] != QD_DO_NONE && w.at[k] != QD_DO_CHECK)
@@ -336,7 +336,7 @@ static void slow_checks_are_no_failure(void)
 		}
 		UNIT_TEXT(w.log, "");
 		w.now = qd_mono_add(w.now, qd_span_ms(30000));
-		qd_lifecycle_poll(&w.ladder, w.now);
+		qd_lifecycle_poll(&w.lifecycle, w.now);
 		take();
 		UNIT_TEXT(w.log, "cancel3"); /* the check alone */
 		w.log[0] = '\0';
@@ -351,18 +351,18 @@ static uint64_t seed;
 
 static void check_order(void)
 {
-	for (uint32_t i = 0; i < w.ladder.count; i++) {
-		const struct qd_resource *r = &w.ladder.resources[i];
-		for (uint32_t k = 0; k < w.ladder.count; k++) {
-			if ((w.ladder.rules[i].needs >> k & 1) == 0)
+	for (uint32_t i = 0; i < w.lifecycle.count; i++) {
+		const struct qd_resource *r = &w.lifecycle.resources[i];
+		for (uint32_t k = 0; k < w.lifecycle.count; k++) {
+			if ((w.lifecycle.rules[i].needs >> k & 1) == 0)
 				continue;
 			/* What is being started, or runs as it should, has what it needs. */
-			const enum qd_resource_state s = w.ladder.resources[k].state;
+			const enum qd_resource_state s = w.lifecycle.resources[k].state;
 			UNIT_OK(r->state != QD_RESOURCE_STARTING || s == QD_RESOURCE_ONLINE);
 			UNIT_OK(r->state != QD_RESOURCE_ONLINE || s == QD_RESOURCE_ONLINE);
 			/* What somebody may still use is not taken away, unless time is over. */
 			const bool used = r->state != QD_RESOURCE_OFFLINE && r->state != QD_RESOURCE_FAILED;
-			UNIT_OK(!used || w.at[k] != QD_DO_STOP || w.ladder.hurried);
+			UNIT_OK(!used || w.at[k] != QD_DO_STOP || w.lifecycle.hurried);
 		}
 		const bool down = r->state == QD_RESOURCE_OFFLINE || r->state == QD_RESOURCE_FAILED;
 		UNIT_OK(!down || !w.runs[i]);
@@ -386,31 +386,31 @@ static void random_agent(uint32_t i)
 static void random_order(void)
 {
 	const uint64_t draw = unit_random(&seed) % 100;
-	const uint32_t one = (uint32_t)(unit_random(&seed) % w.ladder.count);
+	const uint32_t one = (uint32_t)(unit_random(&seed) % w.lifecycle.count);
 	if (draw >= 7 && draw < 9) /* a person stops it, or starts it again */
-		w.ladder.rules[one].off ^= 1;
+		w.lifecycle.rules[one].off ^= 1;
 	if (draw < 3)
-		qd_lifecycle_start(&w.ladder, w.now);
+		qd_lifecycle_start(&w.lifecycle, w.now);
 	else if (draw < 5)
-		qd_lifecycle_stop(&w.ladder, w.now);
+		qd_lifecycle_stop(&w.lifecycle, w.now);
 	else if (draw < 6)
-		qd_lifecycle_hurry(&w.ladder, w.now);
+		qd_lifecycle_hurry(&w.lifecycle, w.now);
 	else if (draw < 7)
-		qd_lifecycle_reset(&w.ladder, one, w.now);
+		qd_lifecycle_reset(&w.lifecycle, one, w.now);
 	else if (draw < 11 && draw >= 9)
-		qd_lifecycle_fail(&w.ladder, one, w.now);
+		qd_lifecycle_fail(&w.lifecycle, one, w.now);
 	else
-		qd_lifecycle_poll(&w.ladder, w.now);
+		qd_lifecycle_poll(&w.lifecycle, w.now);
 	take();
 }
 
 static void random_walk(void)
 {
-	for (uint32_t i = 0; i < w.ladder.count; i++)
-		if (w.ladder.resources[i].state == QD_RESOURCE_ONLINE && unit_random(&seed) % 200 == 0)
+	for (uint32_t i = 0; i < w.lifecycle.count; i++)
+		if (w.lifecycle.resources[i].state == QD_RESOURCE_ONLINE && unit_random(&seed) % 200 == 0)
 			w.runs[i] = false; /* it dies */
 	for (int step = 0; step < 2000; step++) {
-		const uint32_t i = (uint32_t)(unit_random(&seed) % w.ladder.count);
+		const uint32_t i = (uint32_t)(unit_random(&seed) % w.lifecycle.count);
 		if (w.at[i] != QD_DO_NONE && unit_random(&seed) % 2 == 0)
 			random_agent(i);
 		else
@@ -435,20 +435,21 @@ static void any_agents_keep_the_order(void)
 				(uint8_t)(run % 5 == 0 ? (run / 5 + i) % QD_REACT_COUNT : 0);
 		}
 		memset(&w, 0, sizeof(w));
-		qd_lifecycle_init(&w.ladder, rules, count, seed, w.now);
+		qd_lifecycle_init(&w.lifecycle, rules, count, seed, w.now);
 		take();
 		random_walk();
 		/* Agents that work bring it where it is wanted. */
-		qd_lifecycle_stop(&w.ladder, w.now);
+		qd_lifecycle_stop(&w.lifecycle, w.now);
 		take();
 		all_obey();
 		pass(200000);
-		UNIT_OK(qd_lifecycle_group_state(&w.ladder) == QD_GROUP_IS_OFFLINE || w.ladder.given_up);
-		qd_lifecycle_start(&w.ladder, w.now);
+		UNIT_OK(qd_lifecycle_group_state(&w.lifecycle) == QD_GROUP_IS_OFFLINE ||
+			w.lifecycle.given_up);
+		qd_lifecycle_start(&w.lifecycle, w.now);
 		take();
 		all_obey();
 		pass(200000);
-		if (!UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE))
+		if (!UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE))
 			return;
 	}
 }
@@ -459,20 +460,20 @@ static void only_what_changes_stops(void)
 	static struct qd_lifecycle old;
 	static const uint32_t from[RESOURCES] = {DISK, FILES, QD_RESOURCES_MAX, SERVICE};
 	begin_online();
-	qd_lifecycle_hold(&w.ladder, 1u << ADDRESS, w.now);
+	qd_lifecycle_hold(&w.lifecycle, 1u << ADDRESS, w.now);
 	take();
-	UNIT_OK(!qd_lifecycle_has_room(&w.ladder));
+	UNIT_OK(!qd_lifecycle_has_room(&w.lifecycle));
 	all_obey();
-	UNIT_OK(qd_lifecycle_has_room(&w.ladder));
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
+	UNIT_OK(qd_lifecycle_has_room(&w.lifecycle));
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STARTING);
 	pass(100000);
 	UNIT_TEXT(w.log, "stop3 stop2");
-	old = w.ladder;
-	qd_lifecycle_renew(&w.ladder, &old, old.rules, from, RESOURCES, w.now);
+	old = w.lifecycle;
+	qd_lifecycle_renew(&w.lifecycle, &old, old.rules, from, RESOURCES, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop2 start2 start3");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void a_new_disk_waits_for_a_token(void)
@@ -480,17 +481,17 @@ static void a_new_disk_waits_for_a_token(void)
 	static struct qd_lifecycle old;
 	static const uint32_t from[RESOURCES] = {QD_RESOURCES_MAX, FILES, ADDRESS, SERVICE};
 	begin_online();
-	qd_lifecycle_hold(&w.ladder, 1u << DISK, w.now);
+	qd_lifecycle_hold(&w.lifecycle, 1u << DISK, w.now);
 	take();
 	all_obey();
-	old = w.ladder;
-	qd_lifecycle_renew(&w.ladder, &old, old.rules, from, RESOURCES, w.now);
-	qd_lifecycle_gain_disk(&w.ladder);
+	old = w.lifecycle;
+	qd_lifecycle_renew(&w.lifecycle, &old, old.rules, from, RESOURCES, w.now);
+	qd_lifecycle_gain_disk(&w.lifecycle);
 	take();
 	pass(100000);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_WAITING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_WAITING);
 	UNIT_TEXT(w.log, "stop3 stop1 stop0");
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1 stop0 start0 start1 start3");
@@ -499,13 +500,13 @@ static void a_new_disk_waits_for_a_token(void)
 static void what_others_run_after_asks_first(void)
 {
 	begin_online();
-	qd_lifecycle_tie(&w.ladder, (struct qd_ties){.used = true});
-	qd_lifecycle_ended(&w.ladder, FILES, w.now);
+	qd_lifecycle_tie(&w.lifecycle, (struct qd_ties){.used = true});
+	qd_lifecycle_ended(&w.lifecycle, FILES, w.now);
 	take();
 	pass(100000);
 	UNIT_TEXT(w.log, "stop3 stop1");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_WAITING);
-	qd_lifecycle_start(&w.ladder, w.now);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_WAITING);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	all_obey();
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");

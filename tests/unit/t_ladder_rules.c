@@ -7,13 +7,13 @@
 static void jump(int64_t ms)
 {
 	w.now = qd_mono_add(w.now, qd_span_ms(ms));
-	qd_lifecycle_poll(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.lifecycle, w.now);
 	take();
 }
 
 static void check_fails(uint32_t i, enum qd_cause cause, uint8_t status)
 {
-	w.ladder.resources[i].check_at = w.now;
+	w.lifecycle.resources[i].check_at = w.now;
 	jump(0);
 	w.mishap = (struct qd_fault){.cause = cause, .status = status};
 	answer(i, QD_DID_BAD);
@@ -23,7 +23,7 @@ static void check_fails(uint32_t i, enum qd_cause cause, uint8_t status)
 static void begin_with(enum qd_cause cause, enum qd_reaction reaction)
 {
 	begin_online();
-	w.ladder.rules[FILES].on_failure.by_cause[cause] = (uint8_t)reaction;
+	w.lifecycle.rules[FILES].on_failure.by_cause[cause] = (uint8_t)reaction;
 }
 
 static void a_rule_is_of_its_cause_alone(void)
@@ -33,8 +33,8 @@ static void a_rule_is_of_its_cause_alone(void)
 	pass(1000);
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 	check_fails(FILES, QD_CAUSE_PING, 0);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_FAILED);
-	UNIT_EQUAL(w.ladder.culprit, FILES);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_FAILED);
+	UNIT_EQUAL(w.lifecycle.culprit, FILES);
 }
 
 static void stop_leaves_it_failed(void)
@@ -43,11 +43,11 @@ static void stop_leaves_it_failed(void)
 	check_fails(FILES, QD_CAUSE_MONITOR, 0);
 	pass(600000);
 	UNIT_TEXT(w.log, "stop3 stop1");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_PARTIAL);
-	qd_lifecycle_reset(&w.ladder, FILES, w.now);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_PARTIAL);
+	qd_lifecycle_reset(&w.lifecycle, FILES, w.now);
 	take();
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void wait_counts_nothing(void)
@@ -58,20 +58,20 @@ static void wait_counts_nothing(void)
 		check_fails(FILES, QD_CAUSE_PING, 0);
 		pass(QD_WAIT_MS - 1);
 		UNIT_TEXT(w.log, "stop3 stop1");
-		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STARTING);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STARTING);
 		pass(1);
-		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	}
-	UNIT_EQUAL(w.ladder.resources[FILES].failure_count, 0);
+	UNIT_EQUAL(w.lifecycle.resources[FILES].failure_count, 0);
 }
 
 static void a_status_goes_first(void)
 {
 	begin();
-	w.ladder.rules[DISK].on_failure = (struct qd_reactions){
+	w.lifecycle.rules[DISK].on_failure = (struct qd_reactions){
 		.by_cause[QD_CAUSE_START] = QD_REACT_WAIT, .statuses = {99}, .by_status = {QD_REACT_MOVE}};
 	all_obey();
-	qd_lifecycle_start(&w.ladder, w.now);
+	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	w.mishap = (struct qd_fault){.cause = QD_CAUSE_START, .status = 98};
 	answer(DISK, QD_DID_BAD);
@@ -81,15 +81,15 @@ static void a_status_goes_first(void)
 	w.mishap.status = 99;
 	answer(DISK, QD_DID_BAD);
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_FAILED);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_FAILED);
 }
 
 /* Its stop was killed, and the next one is under way. */
 static void begin_forced_stop(void)
 {
 	begin_online();
-	w.ladder.rules[SERVICE].terminate_timeout = qd_span_ms(300000);
-	qd_lifecycle_stop(&w.ladder, w.now);
+	w.lifecycle.rules[SERVICE].terminate_timeout = qd_span_ms(300000);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
 	jump(60000);
 	answer(SERVICE, QD_DID_BAD);
@@ -104,20 +104,20 @@ static void a_forced_stop_has_its_time(void)
 	begin_forced_stop();
 	jump(300000 - 101);
 	UNIT_TEXT(w.log, "");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STOPPING);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STOPPING);
 	jump(1);
 	UNIT_TEXT(w.log, "end3");
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STUCK);
 }
 
 static void the_lease_does_not_wait(void)
 {
 	begin_forced_stop();
-	qd_lifecycle_hurry(&w.ladder, w.now);
+	qd_lifecycle_hurry(&w.lifecycle, w.now);
 	take();
 	UNIT_TEXT(w.log, "end0 end1 end2 end3");
 	jump(QD_KILLING_MS);
-	UNIT_EQUAL(w.ladder.resources[SERVICE].state, QD_RESOURCE_STUCK);
+	UNIT_EQUAL(w.lifecycle.resources[SERVICE].state, QD_RESOURCE_STUCK);
 	UNIT_OK(strstr(w.log, "stop") != NULL); /* what it needs is stopped all the same */
 }
 

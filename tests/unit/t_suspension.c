@@ -8,15 +8,15 @@
 static void begin_suspendable(void)
 {
 	begin_online();
-	w.ladder.rules[DISK].suspend_by = w.ladder.rules[FILES].suspend_by = QD_SUSPEND_FENCE;
-	w.ladder.rules[ADDRESS].suspend_by = QD_SUSPEND_AGENT;
-	w.ladder.rules[SERVICE].suspend_by = QD_SUSPEND_FREEZE;
+	w.lifecycle.rules[DISK].suspend_by = w.lifecycle.rules[FILES].suspend_by = QD_SUSPEND_FENCE;
+	w.lifecycle.rules[ADDRESS].suspend_by = QD_SUSPEND_AGENT;
+	w.lifecycle.rules[SERVICE].suspend_by = QD_SUSPEND_FREEZE;
 }
 
 static void call(void (*order)(struct qd_lifecycle *, struct qd_mono))
 {
 	w.log[0] = '\0';
-	order(&w.ladder, w.now);
+	order(&w.lifecycle, w.now);
 	take();
 }
 
@@ -30,7 +30,7 @@ static void begin_suspended(void)
 static void jump(int64_t ms)
 {
 	w.now = qd_mono_add(w.now, qd_span_ms(ms));
-	qd_lifecycle_poll(&w.ladder, w.now);
+	qd_lifecycle_poll(&w.lifecycle, w.now);
 	take();
 }
 
@@ -40,20 +40,20 @@ static void harmless_by_proof(void)
 	call(qd_lifecycle_suspend);
 	UNIT_TEXT(w.log, "suspend0 suspend1 suspend2 suspend3");
 	answer(SERVICE, QD_DID_GOOD);
-	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.lifecycle));
 	answer(ADDRESS, QD_DID_GOOD);
-	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder)); /* the disk may not answer */
-	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle)); /* the disk may not answer */
+	UNIT_EQUAL(qd_lifecycle_pause(&w.lifecycle), QD_PAUSE_SUSPENDED);
 }
 
 /* Whether the check that is due now begins, with so much of the lease left. */
 static bool checks_with(int64_t left_ms)
 {
 	const struct qd_mono end = qd_mono_add(w.now, qd_span_ms(left_ms));
-	w.ladder.resources[ADDRESS].check_at = w.now;
-	qd_lifecycle_defer_checks(&w.ladder, end, qd_mono_add(end, qd_span_ms(3000)), w.now);
+	w.lifecycle.resources[ADDRESS].check_at = w.now;
+	qd_lifecycle_defer_checks(&w.lifecycle, end, qd_mono_add(end, qd_span_ms(3000)), w.now);
 	jump(0);
-	return w.ladder.resources[ADDRESS].busy == QD_DO_CHECK;
+	return w.lifecycle.resources[ADDRESS].busy == QD_DO_CHECK;
 }
 
 static void no_check_at_the_last_moment(void)
@@ -63,7 +63,7 @@ static void no_check_at_the_last_moment(void)
 	begin_suspendable();
 	UNIT_OK(!checks_with(500));
 	jump(500); /* it was renewed after all */
-	UNIT_EQUAL(w.ladder.resources[ADDRESS].busy, QD_DO_CHECK);
+	UNIT_EQUAL(w.lifecycle.resources[ADDRESS].busy, QD_DO_CHECK);
 }
 
 static void resumes_in_order(void)
@@ -71,20 +71,20 @@ static void resumes_in_order(void)
 	begin_suspended();
 	call(qd_lifecycle_resume);
 	UNIT_TEXT(w.log, "resume0 resume2");
-	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
-	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_RESUMES);
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.lifecycle));
+	UNIT_EQUAL(qd_lifecycle_pause(&w.lifecycle), QD_PAUSE_RESUMES);
 	all_obey();
 	UNIT_TEXT(w.log, "resume0 resume2 resume1 resume3");
-	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_NONE);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(qd_lifecycle_pause(&w.lifecycle), QD_PAUSE_NONE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void a_restart_waits_after_a_resume(void)
 {
 	for (int after = 0; after <= 1; after++) {
 		begin_suspendable();
-		qd_lifecycle_tie(&w.ladder, (struct qd_ties){.after = after});
-		qd_lifecycle_ended(&w.ladder, SERVICE, w.now);
+		qd_lifecycle_tie(&w.lifecycle, (struct qd_ties){.after = after});
+		qd_lifecycle_ended(&w.lifecycle, SERVICE, w.now);
 		take();
 		all_obey();
 		call(qd_lifecycle_suspend);
@@ -92,7 +92,7 @@ static void a_restart_waits_after_a_resume(void)
 		call(qd_lifecycle_resume);
 		all_obey();
 		pass(60000);
-		UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder),
+		UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle),
 			   after ? QD_GROUP_IS_WAITING : QD_GROUP_IS_ONLINE);
 		UNIT_EQUAL(w.runs[SERVICE], !after);
 		call(qd_lifecycle_start);
@@ -116,10 +116,10 @@ static void a_stop_kills_first(void)
 	begin_suspended();
 	call(qd_lifecycle_stop);
 	UNIT_TEXT(w.log, "end0 end1 end2 end3 stop3");
-	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
 	call(qd_lifecycle_resume);
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 static void a_stop_lets_it_finish(void)
@@ -131,7 +131,7 @@ static void a_stop_lets_it_finish(void)
 	answer(ADDRESS, QD_DID_GOOD);
 	answer(SERVICE, QD_DID_GOOD);
 	UNIT_TEXT(w.log, "end2 end3 stop3");
-	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
 
 	begin_suspendable();
 	call(qd_lifecycle_suspend);
@@ -144,8 +144,8 @@ static void the_address_stops_last(void)
 {
 	for (int hurries = 0; hurries < 2; hurries++) {
 		begin_suspendable();
-		w.ladder.rules[SERVICE].needs = 1u << FILES;
-		w.ladder.rules[ADDRESS].stops_last = 1;
+		w.lifecycle.rules[SERVICE].needs = 1u << FILES;
+		w.lifecycle.rules[ADDRESS].stops_last = 1;
 		call(qd_lifecycle_stop);
 		UNIT_TEXT(w.log, "stop3");
 		if (hurries) {
@@ -167,22 +167,22 @@ static void a_check_gives_way(void)
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		answer(i, QD_DID_BAD);
 	all_obey();
-	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
-	UNIT_EQUAL(w.ladder.resources[SERVICE].failure_count, 0);
+	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
+	UNIT_EQUAL(w.lifecycle.resources[SERVICE].failure_count, 0);
 }
 
 static void a_script_stops_the_group(void)
 {
 	begin_suspendable();
-	w.ladder.rules[SERVICE].suspend_by = QD_SUSPEND_NEVER;
+	w.lifecycle.rules[SERVICE].suspend_by = QD_SUSPEND_NEVER;
 	call(qd_lifecycle_suspend);
 	UNIT_TEXT(w.log, "stop3");
 	obey(SERVICE);
 	obey(SERVICE);
-	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.lifecycle));
 	obey(ADDRESS);
 	obey(ADDRESS);
-	UNIT_OK(qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
 	call(qd_lifecycle_hurry);
 	UNIT_TEXT(w.log, ""); /* the unmount takes its time */
 }
@@ -193,36 +193,36 @@ static void a_failed_suspension_stops_it(void)
 	call(qd_lifecycle_suspend);
 	answer(ADDRESS, QD_DID_GOOD);
 	answer(SERVICE, QD_DID_BAD);
-	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.lifecycle));
 	UNIT_OK(strstr(w.log, " end3") == NULL && strstr(w.log, "stop3") != NULL);
 	all_obey();
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 static void not_for_ever(void)
 {
 	begin_suspended();
 	pass(QD_SUSPENDED_MAX_MS - 1);
-	UNIT_EQUAL(qd_lifecycle_pause(&w.ladder), QD_PAUSE_SUSPENDED);
+	UNIT_EQUAL(qd_lifecycle_pause(&w.lifecycle), QD_PAUSE_SUSPENDED);
 	pass(1);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_OFFLINE);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
 /* Its stop never ends, nor that of the file system below it. */
 static bool is_abandoned_with(enum qd_suspend_by service)
 {
 	begin_suspendable();
-	w.ladder.rules[SERVICE].suspend_by = service;
+	w.lifecycle.rules[SERVICE].suspend_by = service;
 	call(qd_lifecycle_stop);
 	jump(60000);
 	jump(QD_KILLING_MS);
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STUCK);
 	while (w.at[ADDRESS] != QD_DO_NONE)
 		obey(ADDRESS);
-	UNIT_OK(!qd_lifecycle_is_abandoned(&w.ladder));
+	UNIT_OK(!qd_lifecycle_is_abandoned(&w.lifecycle));
 	jump(60000);
 	jump(QD_KILLING_MS);
-	return qd_lifecycle_is_abandoned(&w.ladder);
+	return qd_lifecycle_is_abandoned(&w.lifecycle);
 }
 
 static void stuck_and_harmless(void)
@@ -241,9 +241,9 @@ static void stuck_and_alive(void)
 			answer(SERVICE, QD_DID_GOOD);
 		jump(1000);
 	}
-	UNIT_EQUAL(qd_lifecycle_group_state(&w.ladder), QD_GROUP_IS_STUCK);
-	UNIT_EQUAL(w.ladder.resources[ADDRESS].busy, QD_DO_NONE);
-	UNIT_OK(!qd_lifecycle_is_harmless(&w.ladder));
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STUCK);
+	UNIT_EQUAL(w.lifecycle.resources[ADDRESS].busy, QD_DO_NONE);
+	UNIT_OK(!qd_lifecycle_is_harmless(&w.lifecycle));
 }
 
 static void by_type(void)

@@ -115,13 +115,13 @@ static void lease_ends(void)
 	const uint64_t mail = order(QD_ORDER_GROUP_START, "mail", 78);
 	becomes("web", QD_GROUP_IS_ONLINE, web);
 	becomes("mail", QD_GROUP_IS_ONLINE, mail);
-	UNIT_OK(!qd_works_are_urgent(&works));
+	UNIT_OK(!qd_supervisor_is_urgent(&works));
 	works.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
-	qd_works_look(&works, rig_now());
-	UNIT_OK(qd_works_are_urgent(&works));
+	qd_supervisor_poll(&works, rig_now());
+	UNIT_OK(qd_supervisor_is_urgent(&works));
 	becomes("web", QD_GROUP_IS_OFFLINE, web);
 	becomes("mail", QD_GROUP_IS_OFFLINE, mail);
-	UNIT_OK(!stop_failed && !qd_works_are_urgent(&works));
+	UNIT_OK(!stop_failed && !qd_supervisor_is_urgent(&works));
 	/* A start waits for the next one, or is called off. */
 	(void)order(QD_ORDER_GROUP_START, "mail", 80);
 	const uint64_t start = order(QD_ORDER_GROUP_START, "web", 79);
@@ -156,13 +156,14 @@ static void lease_ends_in_vain(void)
 /* Time passes only while no script runs, so a slow machine costs none of the last second. */
 static bool is_down_in_own_time(const void *context)
 {
-	const struct qd_work *k = works.list[0];
+	const struct qd_instance *k = works.list[0];
 	(void)context;
 	if (of("web")->group.is == QD_GROUP_IS_OFFLINE)
 		return true;
-	if (k->tasks[0].phase == QD_TASK_IDLE && k->tasks[1].phase == QD_TASK_IDLE)
-		stands_at = qd_mono_max(stands_at, qd_works_deadline(&works));
-	else if (k->tasks[0].phase == QD_TASK_LEAVING || k->tasks[1].phase == QD_TASK_LEAVING)
+	if (k->operations[0].phase == QD_OPERATION_IDLE && k->operations[1].phase == QD_OPERATION_IDLE)
+		stands_at = qd_mono_max(stands_at, qd_supervisor_deadline(&works));
+	else if (k->operations[0].phase == QD_OPERATION_LEAVING ||
+		 k->operations[1].phase == QD_OPERATION_LEAVING)
 		stands_at = qd_mono_add(stands_at, qd_span_ms(1));
 	return false;
 }
@@ -281,7 +282,7 @@ static void finds_what_runs(void)
 
 static bool is_at_work(const void *context)
 {
-	return !qd_work_is_down(works.list[0]) != (context != NULL);
+	return !qd_instance_is_down(works.list[0]) != (context != NULL);
 }
 
 /* quorumd does not read for a while: it is told how things are then, and not what they were. */
@@ -302,7 +303,7 @@ static void tells_the_newest(void)
 	turn_once();
 	UNIT_EQUAL(of("web")->turn, stop);
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_OFFLINE);
-	UNIT_OK(qd_works_next(&works) == NULL);
+	UNIT_OK(qd_supervisor_next(&works) == NULL);
 	end();
 }
 
@@ -412,7 +413,7 @@ static void tidies_up_after_checks(void)
 
 static bool is_lived_in(const void *room)
 {
-	return !qd_room_is_empty(&works.place.rooms, room);
+	return !qd_scope_is_empty(&works.place.scopes, room);
 }
 
 static void tidies_up(void)
@@ -421,12 +422,12 @@ static void tidies_up(void)
 	static const char *const NOTHING[] = {NULL};
 	const struct qd_process_start how = {.argv = SLEEP, .variables = NOTHING, .output_fd = -1};
 	begin();
-	if (works.place.rooms.cgroups.folder[0] == '\0') {
+	if (works.place.scopes.cgroups.folder[0] == '\0') {
 		unit_skip("no cgroup v2: nothing tells what an earlier process left");
 		end();
 		return;
 	}
-	const pid_t pid = qd_room_spawn(&works.place.rooms, "old:server", &how);
+	const pid_t pid = qd_scope_spawn(&works.place.scopes, "old:server", &how);
 	int status = 0;
 	UNIT_OK(pid > 0);
 	until(is_lived_in, "old:server", "a process of the old group");
@@ -458,7 +459,7 @@ static void refuses_what_is_no_table(void)
 			   sealed(t, t->bytes, SEALS & ~F_SEAL_SHRINK)};
 	for (size_t i = 0; i < UNIT_COUNT(fds); i++) {
 		unit_case("table %zu", i);
-		UNIT_OK(!qd_works_table(&works, fds[i], rig_now(), why, sizeof why));
+		UNIT_OK(!qd_supervisor_table(&works, fds[i], rig_now(), why, sizeof why));
 		UNIT_OK(why[0] != '\0');
 		if (fds[i] >= 0)
 			(void)close(fds[i]);

@@ -7,7 +7,7 @@
 #include "unit.h"
 
 #include "runner/process/log.h"
-#include "runner/groups/works.h"
+#include "runner/groups/supervisor.h"
 #include "unit/group_table.h"
 
 #include <errno.h>
@@ -19,7 +19,7 @@
 
 enum { LIMIT_MS = 60000, FILE_BYTES = 4096 };
 
-static struct qd_works works;
+static struct qd_supervisor works;
 static struct group_table table;
 static char dir[64];
 static char script[128];
@@ -144,19 +144,19 @@ static inline void turn_once(void)
 {
 	int status = 0;
 	for (pid_t pid = waitpid(-1, &status, WNOHANG); pid > 0; pid = waitpid(-1, &status, WNOHANG))
-		(void)qd_works_exited(&works, pid, status, rig_now());
-	qd_works_collect(&works, rig_now());
-	qd_works_look(&works, rig_now());
-	qd_works_turn(&works, rig_now());
+		(void)qd_supervisor_exited(&works, pid, status, rig_now());
+	qd_supervisor_collect(&works, rig_now());
+	qd_supervisor_poll(&works, rig_now());
+	qd_supervisor_step(&works, rig_now());
 	qd_outputs_read(&works.place.outputs);
-	const struct qd_runner_message *m = deaf ? NULL : qd_works_next(&works);
-	for (; m != NULL; m = qd_works_next(&works)) {
+	const struct qd_runner_message *m = deaf ? NULL : qd_supervisor_next(&works);
+	for (; m != NULL; m = qd_supervisor_next(&works)) {
 		hear(m);
-		qd_works_told(&works, rig_now());
+		qd_supervisor_reported(&works, rig_now());
 	}
 	struct pollfd fds[] = {{.fd = works.place.outputs.epoll_fd, .events = POLLIN},
-			       {.fd = works.place.rooms.changes_fd, .events = POLLIN}};
-	if (!qd_works_is_due(&works))
+			       {.fd = works.place.scopes.changes_fd, .events = POLLIN}};
+	if (!qd_supervisor_is_due(&works))
 		(void)poll(fds, 2, 1); /* an exit is seen a millisecond late */
 }
 
@@ -214,7 +214,8 @@ static inline bool has_come(const void *context)
 static inline void lease(int64_t begin_ms, int64_t by_ms)
 {
 	const struct qd_mono now = rig_now();
-	qd_works_lease(&works, qd_mono_add(now, qd_span_ms(begin_ms)), qd_mono_add(now, qd_span_ms(by_ms)));
+	qd_supervisor_lease(&works, qd_mono_add(now, qd_span_ms(begin_ms)),
+			    qd_mono_add(now, qd_span_ms(by_ms)));
 }
 
 /* So a limit is reached when the test has seen what shall run into it, and by nothing that is only slow. */
@@ -244,7 +245,7 @@ static inline bool is_stuck(const void *group)
 static inline uint64_t order(enum qd_order_kind kind, const char *group, uint64_t token)
 {
 	const struct qd_order o = {.kind = kind, .epoch = token, .turn = ++turn, .group = qd_group_id(group)};
-	qd_works_order(&works, &o, rig_now());
+	qd_supervisor_order(&works, &o, rig_now());
 	return o.turn;
 }
 
@@ -261,7 +262,7 @@ static inline void send_table(void)
 	char why[128] = "";
 	struct qd_table *t = group_table_make(&table);
 	const int fd = sealed(t, t->bytes, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL);
-	UNIT_OK(qd_works_table(&works, fd, rig_now(), why, sizeof why));
+	UNIT_OK(qd_supervisor_table(&works, fd, rig_now(), why, sizeof why));
 	UNIT_TEXT(why, "");
 	(void)close(fd);
 	free(t);
@@ -276,14 +277,14 @@ static inline void begin(void)
 	UNIT_EQUAL(chmod(script, 0755), 0);
 	UNIT_OK(qd_process_adopt());
 	qd_log_set_level(getenv("VERBOSE") != NULL ? QD_LEVEL_DEBUG : QD_LEVEL_COUNT);
-	qd_works_init(&works);
+	qd_supervisor_init(&works);
 	(void)snprintf(works.place.node, sizeof works.place.node, "alpha");
-	qd_works_begin(&works, strrchr(dir, '/') + 1, rig_now());
+	qd_supervisor_begin(&works, strrchr(dir, '/') + 1, rig_now());
 	if (rooms == OLD_CGROUPS)
-		works.place.rooms.cgroups.has_kill = false;
+		works.place.scopes.cgroups.has_kill = false;
 	if (rooms == GUARDS) {
-		qd_rooms_close(&works.place.rooms);
-		UNIT_EQUAL(pipe2(works.place.rooms.reports, O_CLOEXEC | O_NONBLOCK), 0);
+		qd_scopes_close(&works.place.scopes);
+		UNIT_EQUAL(pipe2(works.place.scopes.reports, O_CLOEXEC | O_NONBLOCK), 0);
 	}
 	group_table_begin(&table);
 	told_count = 0;
@@ -296,7 +297,7 @@ static inline bool are_over(const void *context)
 {
 	bool good = false;
 	(void)context;
-	return qd_works_are_over(&works, &good) && good;
+	return qd_supervisor_is_over(&works, &good) && good;
 }
 
 static inline bool has_no_child(const void *context)
@@ -319,14 +320,14 @@ static inline void end(void)
 	if (qd_mono_before(qd_mono_add(qd_process_now(), ahead), stands_at))
 		ahead = qd_mono_sub(stands_at, qd_process_now());
 	stands_at = QD_MONO_ZERO;
-	qd_works_end(&works, rig_now());
+	qd_supervisor_end(&works, rig_now());
 	for (uint32_t i = 0; i < works.count; i++)
-		qd_work_hurry(works.list[i], rig_now());
+		qd_instance_hurry(works.list[i], rig_now());
 	until(are_over, NULL, "the end of all");
 	if (at_end != NULL)
 		at_end();
 	until(has_no_child, NULL, "the end of all processes");
-	qd_works_close(&works);
+	qd_supervisor_close(&works);
 	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 

@@ -188,7 +188,7 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 		const struct qd_conf_text body = {.name = "new configuration",
 						  .text = (const char *)done->body,
 						  .len_bytes = done->len_bytes};
-		l->judging = qd_judge_ask(l->config.judge, QD_JUDGE_LOOK, &body, l->config.conf->node_id,
+		l->judging = qd_judge_ask(l->config.validator, QD_JUDGE_LOOK, &body, l->config.conf->node_id,
 					  qd_clock_now());
 		if (l->judging)
 			qd_store_monitor_stage(l->config.store, body.text, body.len_bytes);
@@ -247,7 +247,7 @@ static void answer_judged(struct qd_look *l, const struct qd_judged *r)
 
 void qd_look_think(struct qd_look *l, struct qd_mono now)
 {
-	struct qd_judged *r = qd_judge_done(l->config.judge, QD_JUDGE_LOOK, now);
+	struct qd_judged *r = qd_judge_done(l->config.validator, QD_JUDGE_LOOK, now);
 	if (r != NULL) {
 		if (l->number != 0 && l->judging)
 			answer_judged(l, r);

@@ -22,7 +22,7 @@ struct qd_look_config {
 	const struct qd_conf *conf; /* names and addresses; may change between calls */
 	const struct qd_node *node;
 	struct qd_transfer *transfer;
-	struct qd_judge *judge;
+	struct qd_judge *validator;
 	struct qd_store_monitor *store;
 	qd_judge_change_fn *judge_change;
 	void *context;

@@ -140,7 +140,7 @@ void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off,
 	o->proposal = (struct qd_proposal){.off = off};
 	const struct qd_conf_text body = {
 		.name = "new configuration", .text = o->text, .len_bytes = len_bytes};
-	o->judging = qd_judge_ask(o->config.judge, QD_JUDGE_CHANGE, &body, o->config.conf->node_id,
+	o->judging = qd_judge_ask(o->config.validator, QD_JUDGE_CHANGE, &body, o->config.conf->node_id,
 				  qd_clock_now());
 	if (!o->judging)
 		qd_control_server_refuse(o->config.control, QD_REPLY_BUSY,
@@ -367,7 +367,7 @@ void qd_operator_think(struct qd_operator *o, struct qd_mono now)
 		think_overtaken(o, now);
 	if (o->forcing)
 		think_force(o, now);
-	struct qd_judged *read = qd_judge_done(o->config.judge, QD_JUDGE_CHANGE, now);
+	struct qd_judged *read = qd_judge_done(o->config.validator, QD_JUDGE_CHANGE, now);
 	if (read != NULL && o->judging)
 		judged(o, read);
 	struct qd_control_reply reply;

@@ -16,7 +16,7 @@
 
 /* All borrowed for the life of the operator. */
 struct qd_operator_config {
-	struct qd_judge *judge;	    /* a new text must go with this machine's own keys */
+	struct qd_judge *validator; /* a new text must go with this machine's own keys */
 	struct qd_look *look;	    /* and with those of the members */
 	const struct qd_conf *conf; /* the present one */
 	const struct qd_node *node;

@@ -74,7 +74,7 @@ const struct qd_failure *qd_failures_next(const struct qd_failures *l)
 	return e != NULL ? &e->failure : NULL;
 }
 
-void qd_failures_told(struct qd_failures *l)
+void qd_failures_reported(struct qd_failures *l)
 {
 	struct qd_failure_entry **at = &l->first;
 	while (*at != NULL && !(*at)->due)

@@ -24,7 +24,7 @@ void qd_failures_forget(struct qd_failures *l, uint32_t resource);
 
 /* What quorumd has to be told next; NULL: nothing. It stays so until _told(). */
 const struct qd_failure *qd_failures_next(const struct qd_failures *l);
-void qd_failures_told(struct qd_failures *l);
+void qd_failures_reported(struct qd_failures *l);
 
 void qd_failures_free(struct qd_failures *l);
 

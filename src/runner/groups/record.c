@@ -3,7 +3,7 @@
 
 #include "control/fields.h"
 
-static void ladder_fields(struct qd_fields *f, struct qd_lifecycle_state *s)
+static void lifecycle_fields(struct qd_fields *f, struct qd_lifecycle_state *s)
 {
 	qd_field_u64(f, &s->online);
 	qd_field_u64(f, &s->down);
@@ -29,7 +29,7 @@ static void group_fields(struct qd_fields *f, struct qd_record_group *g)
 	qd_field_u64(f, &g->turn);
 	qd_field_bool(f, &g->armed);
 	qd_field_bool(f, &g->adopted);
-	ladder_fields(f, &g->ladder);
+	lifecycle_fields(f, &g->lifecycle);
 	g->order = (enum qd_record_order)qd_field_below(f, (uint32_t)g->order, QD_RECORD_ORDER_COUNT);
 	qd_field_u64(f, &g->order_turn);
 	qd_field_u64(f, &g->order_token);

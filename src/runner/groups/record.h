@@ -31,9 +31,9 @@ struct qd_record_group {
 	uint64_t token;
 	uint64_t epoch; /* of the last lease that it ran by */
 	uint64_t turn;	/* of the last order that was obeyed; 0: the present quorumd has given none */
-	bool armed;	/* these two as in struct qd_work */
+	bool armed;	/* these two as in struct qd_instance */
 	bool adopted;
-	struct qd_lifecycle_state ladder;
+	struct qd_lifecycle_state lifecycle;
 	enum qd_record_order order;
 	uint64_t order_turn;
 	uint64_t order_token;

@@ -7,7 +7,7 @@
 #include "os/guard_watch.h"
 #include "runner/process/process.h"
 
-/* Where there are no cgroups its `name` tells rooms apart; it writes a report to the pipe `reports`, and sends SIGCHLD. With
+/* Where there are no cgroups its `name` tells scopes apart; it writes a report to the pipe `reports`, and sends SIGCHLD. With
  * `start->cgroup_fd`, `name` is NULL: it lives in that cgroup, which is not empty before it has gone, ends as its process has
  * ended, and reports only when others outlive that. Its id, or -1 (errno). */
 pid_t qd_guard_spawn(const char *name, int reports, const struct qd_process_start *start);

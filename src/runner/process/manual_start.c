@@ -57,10 +57,10 @@ static uid_t user_of(const struct qd_table *table, const struct qd_table_resourc
 	const char *name = *setting != '\0' ? setting + strlen("user=") : "0";
 	if (name[strspn(name, "0123456789")] == '\0')
 		return (uid_t)strtoul(name, NULL, 10);
-	char room[TEXT_BYTES];
+	char scope[TEXT_BYTES];
 	struct passwd entry, *found = NULL;
 	FILE *users = fopen("/etc/passwd", "re");
-	while (users != NULL && fgetpwent_r(users, &entry, room, sizeof room, &found) == 0 &&
+	while (users != NULL && fgetpwent_r(users, &entry, scope, sizeof scope, &found) == 0 &&
 	       strcmp(entry.pw_name, name) != 0)
 		;
 	if (users != NULL)
@@ -108,7 +108,7 @@ static bool is_copy(int process, const struct likeness *l)
 		return false;
 	if (fstatat(process, "ns/net", &net, 0) != 0 || stat("/proc/self/ns/net", &own_net) != 0 ||
 	    net.st_ino != own_net.st_ino || !read_of(process, "cgroup", text) ||
-	    strstr(text, "/" QD_ROOMS_PREFIX) != NULL || !read_of(process, "cmdline", text))
+	    strstr(text, "/" QD_SCOPES_PREFIX) != NULL || !read_of(process, "cmdline", text))
 		return false;
 	const char *line = text;
 	if (l->interpreter[0] != '\0') /* it comes first, with its options */
@@ -117,7 +117,7 @@ static bool is_copy(int process, const struct likeness *l)
 	return is_call(line, l->table, l->resource);
 }
 
-pid_t qd_manual_start_adopt(const struct qd_rooms *rooms, const char *room, const struct qd_table *table,
+pid_t qd_manual_start_adopt(const struct qd_scopes *scopes, const char *scope, const struct qd_table *table,
 			    const struct qd_table_resource *r)
 {
 	struct likeness l = {.table = table, .resource = r, .user = user_of(table, r)};
@@ -133,7 +133,7 @@ pid_t qd_manual_start_adopt(const struct qd_rooms *rooms, const char *room, cons
 			pid > 0 ? openat(dirfd(all), d->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 		if (process < 0)
 			continue;
-		if (is_copy(process, &l) && qd_room_take(rooms, room, pid) && adopted == 0)
+		if (is_copy(process, &l) && qd_scope_take(scopes, scope, pid) && adopted == 0)
 			adopted = pid;
 		(void)close(process); /* read-only: nothing can be lost */
 	}

@@ -5,11 +5,11 @@
 #define QD_RUNNER_PROCESS_MANUAL_START_H
 
 #include "group/table.h"
-#include "runner/process/room.h"
+#include "runner/process/scope.h"
 
 /* Moves into the room the processes that have the program's name and the arguments of `r`, with their descendants. They must be of
  * root or of its `user`, in this network namespace, and in no room of any runner. The id of one of them; 0: there is none. */
-pid_t qd_manual_start_adopt(const struct qd_rooms *rooms, const char *room, const struct qd_table *table,
+pid_t qd_manual_start_adopt(const struct qd_scopes *scopes, const char *scope, const struct qd_table *table,
 			    const struct qd_table_resource *r);
 
 #endif

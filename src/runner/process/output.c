@@ -20,7 +20,7 @@ enum {
 	NAME_BYTES = 160,
 	LINE_BYTES = 512, /* longer ones are cut into several */
 	READ_BYTES = 4096,
-	PIPES_A_TURN = 8,
+	PIPES_PER_STEP = 8,
 	BRIEF_LINES = 20,
 	BURST_LINES = 1000, /* in BURST_S: a journal that gets much more drops the lines of quorumd, too */
 	BURST_S = 10,
@@ -76,7 +76,7 @@ bool qd_outputs_open(struct qd_outputs *o)
 	return o->epoll_fd >= 0;
 }
 
-void qd_outputs_keep(struct qd_outputs *o, const char *folder)
+void qd_outputs_set_folder(struct qd_outputs *o, const char *folder)
 {
 	const bool kept = folder[0] != '\0' && qd_spool_make(folder);
 	const bool said = o->unkept;
@@ -117,7 +117,7 @@ static struct qd_output *watch(struct qd_outputs *o, const struct qd_output_sour
 	}
 	(void)snprintf(out->name, sizeof out->name, "%s/%s", source->group, source->resource);
 	out->brief = source->brief;
-	out->least = least[source->kept];
+	out->least = least[source->filter];
 	out->fd = reader;
 	add(o, out);
 	return out;
@@ -265,7 +265,7 @@ static bool read_one(const struct qd_outputs *o, struct qd_output *out)
 	return false;
 }
 
-void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes)
+void qd_output_last_line(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes)
 {
 	to[0] = '\0';
 	if (out == NULL)
@@ -288,8 +288,8 @@ void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to
 
 void qd_outputs_read(struct qd_outputs *o)
 {
-	struct epoll_event events[PIPES_A_TURN];
-	const int count = epoll_wait(o->epoll_fd, events, PIPES_A_TURN, 0);
+	struct epoll_event events[PIPES_PER_STEP];
+	const int count = epoll_wait(o->epoll_fd, events, PIPES_PER_STEP, 0);
 	for (int i = 0; i < count; i++) {
 		struct qd_output *out = events[i].data.ptr;
 		(void)read_one(o, out); /* the rest in the next turn */

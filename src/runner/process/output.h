@@ -21,7 +21,7 @@ struct qd_outputs {
 /* False (errno): they print to where this process does. */
 bool qd_outputs_open(struct qd_outputs *o);
 /* Keep it in that folder from now on; "": nowhere. */
-void qd_outputs_keep(struct qd_outputs *o, const char *folder);
+void qd_outputs_set_folder(struct qd_outputs *o, const char *folder);
 /* What was printed and not read is lost. */
 void qd_outputs_close(struct qd_outputs *o);
 
@@ -29,16 +29,16 @@ struct qd_output_source {
 	const char *group;
 	const char *resource;
 	bool brief; /* the log has the first lines and the last one */
-	enum qd_output_filter kept;
+	enum qd_output_filter filter;
 };
 
 /* Where a process is to print to, until the last one that has it ends; the caller closes it. -1: there is none. *made is what
- * qd_output_words() takes; NULL: nothing. */
+ * qd_output_last_line() takes; NULL: nothing. */
 int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made);
 /* The reading end of one that an earlier runner made. It is taken, also when this fails: false. */
 bool qd_output_adopt(struct qd_outputs *o, const struct qd_output_source *source, int reader);
 /* The last line that was printed until now, kept or not, "" for none. To be called once for each that was made; NULL is legal. */
-void qd_output_words(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes);
+void qd_output_last_line(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes);
 
 /* Some of what there is: it never takes long. */
 void qd_outputs_read(struct qd_outputs *o);

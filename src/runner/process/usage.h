@@ -5,14 +5,14 @@
 #define QD_RUNNER_PROCESS_USAGE_H
 
 #include "group/lifecycle.h"
-#include "runner/process/room.h"
+#include "runner/process/scope.h"
 
 struct qd_excess {
 	const char *key; /* whose limit is passed; NULL: none is */
 	uint64_t found;
 };
 
-struct qd_excess qd_usage_excess(const struct qd_rooms *rooms, const char *room,
+struct qd_excess qd_usage_excess(const struct qd_scopes *scopes, const char *scope,
 				 const struct qd_resource_rule *rule);
 
 #endif

@@ -105,14 +105,14 @@ bool qd_command_usual(struct qd_command *c, const struct qd_agent_call *call, co
 	       qd_command_format(c, "QUORUMD_EPOCH=%" PRIu64, call->token);
 }
 
-enum qd_resource_did qd_start_says(int exit_status)
+enum qd_resource_did qd_start_result(int exit_status)
 {
 	if (exit_status == QD_EXIT_WAITS)
 		return QD_DID_WAITS;
 	return exit_status == 0 ? QD_DID_GOOD : QD_DID_BAD;
 }
 
-const char *qd_agent_word(enum qd_resource_do what)
+const char *qd_agent_action(enum qd_resource_do what)
 {
 	switch (what) {
 	case QD_DO_START:

@@ -59,7 +59,7 @@ struct qd_agent_kind {
 	/* False: it cannot be done, and not because of the resource. */
 	bool (*prepare)(const struct qd_agent_call *call, struct qd_command *to);
 	/* What the exit status says. QD_DID_STOPPED from a look or a check is not believed while a process is left. */
-	enum qd_resource_did (*judge)(const struct qd_agent_call *call, int exit_status);
+	enum qd_resource_did (*classify)(const struct qd_agent_call *call, int exit_status);
 	/* It says that it cannot work here, or not with these parameters. NULL: no status says that. */
 	bool (*refuses)(int exit_status);
 	/* What is executed for a start is the resource itself: started when it stays, stopped by a signal, and nobody
@@ -99,11 +99,11 @@ const char *qd_command_text(struct qd_command *c, const char *format, ...)
 bool qd_command_usual(struct qd_command *c, const struct qd_agent_call *call, const char *prefix);
 
 /* start, stop or monitor: a look and a check are one to most agents. */
-const char *qd_agent_word(enum qd_resource_do what);
+const char *qd_agent_action(enum qd_resource_do what);
 
 /* What the exit status of a start says, whatever the agent's kind. */
-enum qd_resource_did qd_start_says(int exit_status);
+enum qd_resource_did qd_start_result(int exit_status);
 /* What a script's monitor says. */
-enum qd_resource_did qd_script_says(const char *file, int exit_status);
+enum qd_resource_did qd_script_result(const char *file, int exit_status);
 
 #endif

@@ -39,10 +39,10 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 }
 
 /* Only is-alive proves anything, and so no file can do without it. */
-static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
+static enum qd_resource_did classify(const struct qd_agent_call *call, int exit_status)
 {
 	if (call->what == QD_DO_START && exit_status != HAS_NOT_THIS_HOOK)
-		return qd_start_says(exit_status);
+		return qd_start_result(exit_status);
 	if (call->what != QD_DO_CHECK)
 		return exit_status == 0 || exit_status == HAS_NOT_THIS_HOOK ? QD_DID_GOOD : QD_DID_BAD;
 	if (exit_status == 0)
@@ -50,4 +50,4 @@ static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_sta
 	return exit_status == 1 || exit_status == NOT_RUNNING ? QD_DID_STOPPED : QD_DID_BAD;
 }
 
-const struct qd_agent_kind qd_agent_hooks = {.prepare = prepare, .judge = judge, .has_hooks = true};
+const struct qd_agent_kind qd_agent_hooks = {.prepare = prepare, .classify = classify, .has_hooks = true};

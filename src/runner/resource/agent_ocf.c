@@ -19,7 +19,7 @@ static bool add_call(const struct qd_agent_call *call, struct qd_command *to)
 	const struct qd_span limit = call->what == QD_DO_START	? r->start_timeout
 				     : call->what == QD_DO_STOP ? r->stop_timeout
 								: r->check_timeout;
-	return qd_command_format(to, "OCF_RESKEY_CRM_meta_name=%s", qd_agent_word(call->what)) &&
+	return qd_command_format(to, "OCF_RESKEY_CRM_meta_name=%s", qd_agent_action(call->what)) &&
 	       qd_command_format(to, "OCF_RESKEY_CRM_meta_interval=%" PRId64, qd_span_to_ms(interval)) &&
 	       qd_command_format(to, "OCF_RESKEY_CRM_meta_timeout=%" PRId64, qd_span_to_ms(limit)) &&
 	       qd_command_format(to, "OCF_CHECK_LEVEL=%" PRIu32, thorough ? r->check_depth : 0) &&
@@ -32,7 +32,7 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 	char file[QD_OCF_FILE_MAX];
 	qd_ocf_file(agent, file);
 	to->arguments[0] = qd_command_text(to, "%s", file);
-	to->arguments[1] = qd_agent_word(call->what);
+	to->arguments[1] = qd_agent_action(call->what);
 	to->arguments[2] = NULL;
 	/* Agents name files after the instance, so no two groups may share one; '@' is in no name that a person gives. */
 	return to->arguments[0] != NULL && qd_command_usual(to, call, "OCF_RESKEY_") &&
@@ -45,11 +45,11 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 	       qd_command_format(to, "OCF_RESOURCE_TYPE=%s", strchr(agent, ':') + 1) && add_call(call, to);
 }
 
-static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
+static enum qd_resource_did classify(const struct qd_agent_call *call, int exit_status)
 {
 	const bool checks = call->what == QD_DO_LOOKS_ALIVE || call->what == QD_DO_CHECK;
 	if (call->what == QD_DO_START)
-		return qd_start_says(exit_status);
+		return qd_start_result(exit_status);
 	if (checks && exit_status == QD_OCF_NOT_RUNNING)
 		return QD_DID_STOPPED;
 	const bool runs = exit_status == QD_OCF_RUNNING_PROMOTED || exit_status == QD_OCF_DEGRADED;
@@ -62,4 +62,4 @@ static bool refuses(int exit_status)
 	       exit_status == QD_OCF_CONFIGURED;
 }
 
-const struct qd_agent_kind qd_agent_ocf = {.prepare = prepare, .judge = judge, .refuses = refuses};
+const struct qd_agent_kind qd_agent_ocf = {.prepare = prepare, .classify = classify, .refuses = refuses};

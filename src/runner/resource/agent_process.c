@@ -25,10 +25,10 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 }
 
 /* One that ends well may have left a daemon, which is looked for. */
-static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
+static enum qd_resource_did classify(const struct qd_agent_call *call, int exit_status)
 {
 	(void)call;
 	return exit_status == 0 ? QD_DID_GOOD : QD_DID_BAD;
 }
 
-const struct qd_agent_kind qd_agent_process = {.prepare = prepare, .judge = judge, .stays = true};
+const struct qd_agent_kind qd_agent_process = {.prepare = prepare, .classify = classify, .stays = true};

@@ -10,7 +10,7 @@ enum { OCF_LOOK_BYTES = 65536 }; /* agents name it in their first lines */
 static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 {
 	to->arguments[0] = qd_table_text(call->table, call->resource->agent);
-	to->arguments[1] = qd_agent_word(call->what);
+	to->arguments[1] = qd_agent_action(call->what);
 	to->arguments[2] = NULL;
 	return qd_command_usual(to, call, "");
 }
@@ -27,7 +27,7 @@ static bool is_ocf(const char *file)
 	return memmem(text, len, "OCF_", 4) != NULL;
 }
 
-enum qd_resource_did qd_script_says(const char *file, int exit_status)
+enum qd_resource_did qd_script_result(const char *file, int exit_status)
 {
 	switch (exit_status) {
 	case 0:
@@ -42,18 +42,18 @@ enum qd_resource_did qd_script_says(const char *file, int exit_status)
 	}
 }
 
-static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
+static enum qd_resource_did classify(const struct qd_agent_call *call, int exit_status)
 {
 	const char *file = qd_table_text(call->table, call->resource->agent);
 	if (call->what == QD_DO_START)
-		return qd_start_says(exit_status);
+		return qd_start_result(exit_status);
 	if (call->what == QD_DO_STOP)
 		return exit_status == 0 ? QD_DID_GOOD : QD_DID_BAD;
 	if (call->resource->script != 0 && exit_status == 1) { /* its text says what its file would */
 		const char *text = qd_script_text(qd_table_text(call->table, call->resource->script));
 		return strstr(text, "OCF_") != NULL ? QD_DID_BAD : QD_DID_STOPPED;
 	}
-	return qd_script_says(file, exit_status);
+	return qd_script_result(file, exit_status);
 }
 
-const struct qd_agent_kind qd_agent_script = {.prepare = prepare, .judge = judge};
+const struct qd_agent_kind qd_agent_script = {.prepare = prepare, .classify = classify};

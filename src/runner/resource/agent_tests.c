@@ -72,10 +72,10 @@ static bool prepare(const struct qd_agent_call *call, struct qd_command *to)
 	return qd_tests_prepare_sort(call, QD_CAUSE_COUNT, to);
 }
 
-static enum qd_resource_did judge(const struct qd_agent_call *call, int exit_status)
+static enum qd_resource_did classify(const struct qd_agent_call *call, int exit_status)
 {
 	(void)call;
 	return exit_status == 0 ? QD_DID_GOOD : QD_DID_BAD;
 }
 
-const struct qd_agent_kind qd_agent_tests = {.prepare = prepare, .judge = judge};
+const struct qd_agent_kind qd_agent_tests = {.prepare = prepare, .classify = classify};

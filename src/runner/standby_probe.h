@@ -2,8 +2,8 @@
 /* The standby probe of one group that does not run on this node: checks that its files and units exist, and that its
  * agents accept it. The probe is a separate process, so a hang or a flood of output delays nothing else. It starts no
  * resource and changes nothing. */
-#ifndef QD_RUNNER_SCOUT_H
-#define QD_RUNNER_SCOUT_H
+#ifndef QD_RUNNER_STANDBY_PROBE_H
+#define QD_RUNNER_STANDBY_PROBE_H
 
 #include "control/standby.h"
 #include "runner/resource/agent.h"
@@ -11,8 +11,8 @@
 #include <stdatomic.h>
 #include <sys/types.h>
 
-/* In memory that the scout shares with who sent it. */
-struct qd_scout_slate {
+/* In memory that the standby probe shares with who sent it. */
+struct qd_standby_probe_result {
 	_Atomic int64_t allowed_ns; /* since it was sent: it hangs when it is not further by then */
 	_Atomic uint32_t resource;  /* that it looks at: qd_group_id() of its name */
 	_Atomic bool done;	    /* the rest is written */
@@ -21,16 +21,16 @@ struct qd_scout_slate {
 	uint32_t objections; /* for qd_lifecycle_probed() */
 };
 
-struct qd_scout_errand {
+struct qd_standby_probe_request {
 	struct qd_agent_call call; /* who asks, and the table */
 	const struct qd_table_group *group;
 	bool stands_by;	      /* else only whether a unit starts at boot */
 	enum qd_cause failed; /* the group was given up here for that; a check is asked again */
 	uint32_t culprit;     /* of this resource, by its index */
-	struct qd_scout_slate *slate;
+	struct qd_standby_probe_result *result;
 };
 
 /* Its id, or -1 (errno). SIGTERM ends it with all that it has started, and so does the end of this process. */
-pid_t qd_scout_send(const struct qd_scout_errand *errand);
+pid_t qd_standby_probe_start(const struct qd_standby_probe_request *request);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/scout.h"
+#include "runner/standby_probe.h"
 
 #include "os/launch.h"
 #include "os/owned_file.h"
@@ -7,7 +7,7 @@
 #include "os/systemd_unit.h"
 #include "ocf/meta.h"
 #include "runner/process/process.h"
-#include "runner/scout_agent.h"
+#include "runner/standby_probe_agent.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -25,7 +25,7 @@ enum {
 };
 
 /* One resource. */
-struct look {
+struct probe {
 	const struct qd_table *table;
 	const struct qd_table_resource *resource;
 	bool depends; /* what starts before it may bring files that are not there now */
@@ -90,14 +90,14 @@ static bool awaits_mount(const char *file)
 	return count <= 2;	/* "." and ".." */
 }
 
-static bool may_come(const struct look *l, const char *file)
+static bool may_come(const struct probe *l, const char *file)
 {
 	return is_below_mount(l->table, file) || (l->depends && awaits_mount(file));
 }
 
 /* ------------------------------------------------ files */
 
-static enum qd_readiness look_at_program(struct look *l, const char *what, const char *file)
+static enum qd_readiness check_program(struct probe *l, const char *what, const char *file)
 {
 	struct stat st;
 	const int problem = stat(file, &st) != 0 || access(file, X_OK) != 0 ? errno
@@ -113,16 +113,16 @@ static enum qd_readiness look_at_program(struct look *l, const char *what, const
 }
 
 /* `line`: how a program begins. */
-static enum qd_readiness look_at_interpreter(struct look *l, char *line)
+static enum qd_readiness check_interpreter(struct probe *l, char *line)
 {
 	if (strncmp(line, "#!", 2) != 0)
 		return QD_READINESS_YES;
 	char *name = line + 2 + strspn(line + 2, " \t");
 	name[strcspn(name, " \t\n")] = '\0'; /* a CR is part of it, for the kernel, too */
-	return look_at_program(l, "its interpreter ", name);
+	return check_program(l, "its interpreter ", name);
 }
 
-static enum qd_readiness look_into(struct look *l, const char *file)
+static enum qd_readiness check_group(struct probe *l, const char *file)
 {
 	char line[FIRST_LINE_BYTES + 1] = "";
 	const int fd = open(file, O_RDONLY | O_CLOEXEC);
@@ -130,22 +130,22 @@ static enum qd_readiness look_into(struct look *l, const char *file)
 		return QD_READINESS_YES;	 /* it may be executed all the same */
 	(void)!read(fd, line, FIRST_LINE_BYTES); /* what did not come stays zeros */
 	(void)close(fd);			 /* read-only: nothing can be lost */
-	return look_at_interpreter(l, line);
+	return check_interpreter(l, line);
 }
 
 /* As a start would find it. */
-static enum qd_readiness look_at_file(struct look *l, const char *file)
+static enum qd_readiness check_file(struct probe *l, const char *file)
 {
-	const enum qd_readiness could = look_at_program(l, "", file);
+	const enum qd_readiness could = check_program(l, "", file);
 	if (could != QD_READINESS_YES)
 		return could;
 	const bool trusted = qd_launch_is_unprivileged(qd_table_text(l->table, l->resource->launch)) ||
 			     qd_owned_file_check(file, l->why, sizeof(l->why));
-	return trusted ? look_into(l, file) : QD_READINESS_NO;
+	return trusted ? check_group(l, file) : QD_READINESS_NO;
 }
 
 /* The files that values of these settings come from. */
-static enum qd_readiness probe_value_files(struct look *l, uint32_t settings)
+static enum qd_readiness probe_value_files(struct probe *l, uint32_t settings)
 {
 	char value[QD_SECRET_VALUE_MAX];
 	char why[QD_STANDBY_TEXT_MAX * 2 / 3]; /* a name comes before it */
@@ -166,7 +166,7 @@ static enum qd_readiness probe_value_files(struct look *l, uint32_t settings)
 
 /* An agent refuses as well when its data is on a disk that is not mounted here. Only a missing program is told from that: by the
  * words of check_binary, which the agents of resource-agents share. */
-static enum qd_readiness weigh_refusal(const struct look *l)
+static enum qd_readiness weigh_refusal(const struct probe *l)
 {
 	static const char words[] = "couldn't find command: ";
 	const char *lacks = strstr(l->why, words);
@@ -177,11 +177,11 @@ static enum qd_readiness weigh_refusal(const struct look *l)
 }
 
 /* A script of the configuration whose copy a start has still to make. */
-static enum qd_readiness look_at_text(struct look *l, const char *text)
+static enum qd_readiness check_text(struct probe *l, const char *text)
 {
 	char line[FIRST_LINE_BYTES + 1];
 	(void)snprintf(line, sizeof(line), "%.*s", FIRST_LINE_BYTES, text);
-	const enum qd_readiness could = look_at_interpreter(l, line);
+	const enum qd_readiness could = check_interpreter(l, line);
 	if (could != QD_READINESS_YES || l->resource->kind != QD_AGENT_OCF)
 		return could;
 	(void)snprintf(l->why, sizeof(l->why), "validate-all is not asked: the agent has no copy here yet");
@@ -189,7 +189,8 @@ static enum qd_readiness look_at_text(struct look *l, const char *text)
 }
 
 /* Whatever is executed for it. */
-static enum qd_readiness look_at_agent(struct look *l, const struct qd_scout_errand *e, struct qd_span limit)
+static enum qd_readiness check_agent(struct probe *l, const struct qd_standby_probe_request *e,
+				     struct qd_span limit)
 {
 	const struct qd_table_resource *r = l->resource;
 	const char *id = qd_table_text(l->table, r->script);
@@ -208,19 +209,19 @@ static enum qd_readiness look_at_agent(struct look *l, const struct qd_scout_err
 	if (r->script != 0) {
 		const struct qd_script_copy copy = {l->table->state_dir, id, qd_script_text(id)};
 		if (qd_script_copy_check(&copy) != QD_SCRIPT_COPY_OK)
-			return look_at_text(l, copy.text);
+			return check_text(l, copy.text);
 		qd_script_copy_path(&copy, own);
 	} else if (r->kind == QD_AGENT_OCF) {
 		qd_ocf_file(qd_table_text(l->table, r->agent), own);
 	} else {
 		file = qd_table_text(l->table, r->agent);
 	}
-	could = look_at_file(l, file);
+	could = check_file(l, file);
 	if (could != QD_READINESS_YES || r->kind != QD_AGENT_OCF)
 		return could;
 	struct qd_agent_call call = e->call;
 	call.resource = r;
-	return qd_scout_validate(&call, file, limit, l->why) ? QD_READINESS_YES : weigh_refusal(l);
+	return qd_standby_probe_validate(&call, file, limit, l->why) ? QD_READINESS_YES : weigh_refusal(l);
 }
 
 /* ------------------------------------------------ the group */
@@ -235,7 +236,7 @@ static void note(struct qd_standby_report *found, enum qd_readiness could, uint3
 }
 
 /* False: a person has stopped it, or what it needs, so a start leaves it out. */
-static bool prepare(struct look *l, const struct qd_table_group *g, uint32_t i)
+static bool prepare(struct probe *l, const struct qd_table_group *g, uint32_t i)
 {
 	static const struct qd_groups_set none;
 	const struct qd_table_resource *all = &qd_table_resources(l->table)[g->first];
@@ -253,21 +254,21 @@ static bool prepare(struct look *l, const struct qd_table_group *g, uint32_t i)
 }
 
 /* The time for the next step, which is about that resource. */
-static struct qd_span allow(const struct qd_scout_errand *e, const struct qd_table_resource *r,
+static struct qd_span allow(const struct qd_standby_probe_request *e, const struct qd_table_resource *r,
 			    struct qd_mono sent)
 {
 	const struct qd_span least = qd_span_ms(LIMIT_LEAST_MS);
 	const struct qd_span limit = r->rule.check_timeout.ns > least.ns ? r->rule.check_timeout : least;
-	e->slate->resource = qd_group_id(qd_table_text(e->call.table, r->name));
-	e->slate->allowed_ns = qd_mono_sub(qd_process_now(), sent).ns + limit.ns + qd_span_ms(GRACE_MS).ns;
+	e->result->resource = qd_group_id(qd_table_text(e->call.table, r->name));
+	e->result->allowed_ns = qd_mono_sub(qd_process_now(), sent).ns + limit.ns + qd_span_ms(GRACE_MS).ns;
 	return limit;
 }
 
 /* True: something may speak against its start. */
-static bool look_at_resource(const struct qd_scout_errand *e, struct qd_mono sent, uint32_t i,
-			     struct qd_standby_report *found)
+static bool check_resource(const struct qd_standby_probe_request *e, struct qd_mono sent, uint32_t i,
+			   struct qd_standby_report *found)
 {
-	struct look l = {.table = e->call.table};
+	struct probe l = {.table = e->call.table};
 	const bool starts = prepare(&l, e->group, i);
 	const struct qd_table_resource *r = l.resource;
 	const char *agent = qd_table_text(l.table, r->agent);
@@ -282,7 +283,7 @@ static bool look_at_resource(const struct qd_scout_errand *e, struct qd_mono sen
 		note(found, unit.loaded || !starts ? QD_READINESS_YES : QD_READINESS_NO, id, unit.why);
 		found->is.boots = unit.boots && found->is.boots == 0 ? id : found->is.boots;
 	} else if (starts && e->stands_by && found->is.could != QD_READINESS_NO) {
-		const enum qd_readiness could = look_at_agent(&l, e, limit);
+		const enum qd_readiness could = check_agent(&l, e, limit);
 		note(found, could, id, l.why);
 		return could != QD_READINESS_YES;
 	}
@@ -290,13 +291,13 @@ static bool look_at_resource(const struct qd_scout_errand *e, struct qd_mono sen
 }
 
 /* People are not told: what it asks may be the group's own service, which runs nowhere. */
-static bool still_fails(const struct qd_scout_errand *e, struct qd_mono sent)
+static bool still_fails(const struct qd_standby_probe_request *e, struct qd_mono sent)
 {
 	struct qd_agent_call call = e->call;
 	if (!qd_cause_is_check(e->failed))
 		return false;
 	call.resource = &qd_table_resources(call.table)[e->group->first + e->culprit];
-	return !qd_scout_check(&call, e->failed, allow(e, call.resource, sent));
+	return !qd_standby_probe_check(&call, e->failed, allow(e, call.resource, sent));
 }
 
 static struct qd_span cost_of(int who)
@@ -307,7 +308,7 @@ static struct qd_span cost_of(int who)
 			  used.ru_utime.tv_usec + used.ru_stime.tv_usec);
 }
 
-pid_t qd_scout_send(const struct qd_scout_errand *e)
+pid_t qd_standby_probe_start(const struct qd_standby_probe_request *e)
 {
 	const struct qd_mono sent = qd_process_now();
 	const pid_t pid = qd_process_fork_aside("quorum-standby");
@@ -318,11 +319,11 @@ pid_t qd_scout_send(const struct qd_scout_errand *e)
 		       .could = e->stands_by ? QD_READINESS_YES : QD_READINESS_UNKNOWN}};
 	uint32_t doubts = 0;
 	for (uint32_t i = 0; i < e->group->count; i++)
-		doubts += look_at_resource(e, sent, i, &found) ? 1 : 0;
-	e->slate->objections =
+		doubts += check_resource(e, sent, i, &found) ? 1 : 0;
+	e->result->objections =
 		found.is.could == QD_READINESS_NO || still_fails(e, sent) ? QD_PROBE_REFUSES : doubts;
-	e->slate->found = found;
-	e->slate->cost = qd_span_add(cost_of(RUSAGE_SELF), cost_of(RUSAGE_CHILDREN));
-	e->slate->done = true;
+	e->result->found = found;
+	e->result->cost = qd_span_add(cost_of(RUSAGE_SELF), cost_of(RUSAGE_CHILDREN));
+	e->result->done = true;
 	_exit(0);
 }

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs the operations of one resource, one agent action at a time, and tracks all processes that they leave behind. It
  * knows nothing of orders, leases or time limits: the caller says what to run, and when it has timed out. */
-#ifndef QD_RUNNER_RESOURCE_TASK_H
-#define QD_RUNNER_RESOURCE_TASK_H
+#ifndef QD_RUNNER_RESOURCE_OPERATION_H
+#define QD_RUNNER_RESOURCE_OPERATION_H
 
 #include "control/checks.h"
 #include "runner/resource/agent.h"
 #include "runner/process/output.h"
-#include "runner/process/room.h"
+#include "runner/process/scope.h"
 #include "runner/process/usage.h"
 
 /*
@@ -15,25 +15,25 @@
  *                   |                 |  (a start, a check that says "runs")   ^
  *                   +-----------------+----------------------------------------+
  */
-enum qd_task_phase {
-	QD_TASK_IDLE = 0,
-	QD_TASK_ASKED,
-	QD_TASK_RUNNING,
-	QD_TASK_LEAVING,  /* it has ended, and what it left behind is waited for */
-	QD_TASK_FREEZING, /* its processes come to rest */
-	QD_TASK_DONE,
-	QD_TASK_PHASE_COUNT,
+enum qd_operation_phase {
+	QD_OPERATION_IDLE = 0,
+	QD_OPERATION_ASKED,
+	QD_OPERATION_RUNNING,
+	QD_OPERATION_LEAVING,  /* it has ended, and what it left behind is waited for */
+	QD_OPERATION_FREEZING, /* its processes come to rest */
+	QD_OPERATION_DONE,
+	QD_OPERATION_PHASE_COUNT,
 };
 
-enum { QD_TASK_WORDS_MAX = 200 };
+enum { QD_OPERATION_MESSAGE_MAX = 200 };
 
-struct qd_task {
-	enum qd_task_phase phase;
+struct qd_operation {
+	enum qd_operation_phase phase;
 	enum qd_resource_do what;
 	enum qd_agent_step step;
 	bool ran;	/* it was started, or seen to run, since it was proved to have stopped */
 	bool inherited; /* the same, by the note of an earlier runner */
-	bool noted;	/* runner/groups/work_running.h has one of the two */
+	bool noted;	/* runner/groups/instance_running.h has one of the two */
 	pid_t pid;	/* RUNNING */
 	bool kill;	/* at the next turn */
 	bool kill_all;	/* and not only what is under way */
@@ -52,15 +52,15 @@ struct qd_task {
 	int fate;		  /* the same of the process that a command became; -1: it has not ended */
 	int problem;		  /* errno: it could not even begin */
 	struct qd_output *output; /* RUNNING: of that process */
-	char words[QD_TASK_WORDS_MAX]; /* the last that was printed */
-	uint64_t token;		       /* of the last start */
+	char words[QD_OPERATION_MESSAGE_MAX]; /* the last that was printed */
+	uint64_t token;			      /* of the last start */
 	pid_t starter;	/* the process of that, which may be the guard of what it left behind */
 	bool unreaped;	/* it is a command, and nobody has told yet how that process ended */
 	int watch;	/* number of its room; -1: nobody tells of changes */
 	bool unwatched; /* it was in maintenance since its last check */
 	bool lives;	/* while nothing was done for it, there were processes */
 	enum qd_resource_did did;
-	struct qd_mono look_at; /* QD_NEVER: not by the clock */
+	struct qd_mono poll_at; /* QD_NEVER: not by the clock */
 	struct qd_mono leave_by;
 	struct qd_span pause; /* between two looks */
 	bool executed;	      /* a process was started for this */
@@ -70,50 +70,51 @@ struct qd_task {
 };
 
 /* Where it is done. */
-struct qd_task_place {
-	const struct qd_rooms *rooms;
+struct qd_operation_env {
+	const struct qd_scopes *scopes;
 	struct qd_outputs *outputs;
 	struct qd_agent_call call;
-	char room[QD_ROOM_NAME_MAX];
+	char scope[QD_SCOPE_NAME_MAX];
 };
 
-void qd_task_init(struct qd_task *t);
+void qd_operation_init(struct qd_operation *t);
 
 /* Then a check that cannot be carried out proves no stop. */
-bool qd_task_may_run(const struct qd_task *t);
+bool qd_operation_may_run(const struct qd_operation *t);
 
 /* Nothing else is under way. */
-void qd_task_ask(struct qd_task *t, enum qd_resource_do what);
+void qd_operation_ask(struct qd_operation *t, enum qd_resource_do what);
 /* Kill what is under way, which is its answer; with `all`, whatever runs of the resource, too. */
-void qd_task_end(struct qd_task *t, bool all);
+void qd_operation_end(struct qd_operation *t, bool all);
 
-/* Whether qd_task_turn() has something to do. */
-bool qd_task_is_due(const struct qd_task *t);
+/* Whether qd_operation_step() has something to do. */
+bool qd_operation_is_due(const struct qd_operation *t);
 /* Do it: kill, or begin. True: a process was started. */
-bool qd_task_turn(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now);
+bool qd_operation_step(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now);
 
 /* Its process has ended. */
-void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int status, struct qd_mono now);
+void qd_operation_exited(struct qd_operation *t, const struct qd_operation_env *place, int status,
+			 struct qd_mono now);
 /* The process of the last start has ended meanwhile: what is said of the resource says how. */
-void qd_task_lost(struct qd_task *t, int status);
-/* To be called at look_at. */
-void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now);
+void qd_operation_lost(struct qd_operation *t, int status);
+/* To be called at poll_at. */
+void qd_operation_poll(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now);
 
 /* It had processes, and they are gone, or the first one has crashed: somebody should ask whether it still does what it should. Once. */
-bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place);
+bool qd_operation_has_died(struct qd_operation *t, const struct qd_operation_env *place);
 
 /* DONE, of a resource that is online: `checks` counts it. False: it was a quick check that executed nothing. */
-bool qd_task_time(struct qd_task *t, struct qd_mono now);
-void qd_task_forget_times(struct qd_task *t);
+bool qd_operation_time(struct qd_operation *t, struct qd_mono now);
+void qd_operation_forget_times(struct qd_operation *t);
 
 /* DONE: the answer, and IDLE again. */
-enum qd_resource_did qd_task_take(struct qd_task *t);
+enum qd_resource_did qd_operation_take(struct qd_operation *t);
 
 /* How the last thing went: "exit status 3: no such disk", with the last words of what was executed. */
-void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes);
+void qd_operation_describe(const struct qd_operation *t, char *to, size_t cap_bytes);
 /* The same for the rules of `on_failure`. */
-struct qd_fault qd_task_mishap(const struct qd_task *t);
+struct qd_fault qd_operation_fault(const struct qd_operation *t);
 /* It failed because no process could be started, by this one or by a shell script. */
-bool qd_task_lacks_processes(const struct qd_task *t);
+bool qd_operation_lacks_processes(const struct qd_operation *t);
 
 #endif

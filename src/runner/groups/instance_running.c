@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/groups/work_running.h"
+#include "runner/groups/instance_running.h"
 
 #include "runner/process/log.h"
 
@@ -15,31 +15,31 @@
 
 enum { NOTE_BYTES = QD_RUNNER_FILE_MAX + NAME_MAX + sizeof SUFFIX };
 
-static const char *path_of(const struct qd_work_place *place, const char *name, const char *suffix,
+static const char *path_of(const struct qd_instance_env *place, const char *name, const char *suffix,
 			   char path[NOTE_BYTES])
 {
 	(void)snprintf(path, NOTE_BYTES, "%s/%.255s%.6s", place->running, name, suffix);
 	return path;
 }
 
-static const char *note_of(const struct qd_work *k, uint32_t resource, char path[NOTE_BYTES])
+static const char *note_of(const struct qd_instance *k, uint32_t resource, char path[NOTE_BYTES])
 {
-	char room[QD_ROOM_NAME_MAX];
-	qd_work_room(k, resource, room);
-	return path_of(k->place, room, "", path);
+	char scope[QD_SCOPE_NAME_MAX];
+	qd_instance_scope(k, resource, scope);
+	return path_of(k->place, scope, "", path);
 }
 
-void qd_work_init_task(struct qd_work *k, uint32_t resource)
+void qd_instance_init_operation(struct qd_instance *k, uint32_t resource)
 {
 	char path[NOTE_BYTES];
-	struct qd_task *t = &k->tasks[resource];
-	qd_task_init(t);
+	struct qd_operation *t = &k->operations[resource];
+	qd_operation_init(t);
 	t->inherited = k->place->running[0] != '\0' &&
 		       (access(note_of(k, resource, path), F_OK) == 0 || errno != ENOENT);
 	t->noted = t->inherited;
 }
 
-static bool make_folder(const struct qd_work_place *place)
+static bool make_folder(const struct qd_instance_env *place)
 {
 	return mkdir(place->running, 0700) == 0 || errno == EEXIST;
 }
@@ -50,10 +50,10 @@ static bool remove_file(const char *path)
 }
 
 /* A table is written once, and its groups are further names of that file. */
-static bool keep_definition(const struct qd_work *k, const char *path)
+static bool keep_definition(const struct qd_instance *k, const char *path)
 {
 	char shared[NOTE_BYTES], fresh[NOTE_BYTES];
-	struct qd_work_place *place = k->place;
+	struct qd_instance_env *place = k->place;
 	(void)path_of(place, "table", "", shared);
 	(void)path_of(place, "new", "", fresh);
 	if (place->written != k->definition->serial) {
@@ -67,36 +67,36 @@ static bool keep_definition(const struct qd_work *k, const char *path)
 }
 
 /* A full run_dir keeps no service down. */
-static void complain(const struct qd_work *k, const char *path)
+static void complain(const struct qd_instance *k, const char *path)
 {
-	qd_log_line(QD_LEVEL_WARNING, "%s: what runs of it cannot be noted: %s: %s", qd_work_name(k), path,
-		    strerrordesc_np(errno));
+	qd_log_line(QD_LEVEL_WARNING, "%s: what runs of it cannot be noted: %s: %s", qd_instance_name(k),
+		    path, strerrordesc_np(errno));
 }
 
-static void note_definition(struct qd_work *k)
+static void note_definition(struct qd_instance *k)
 {
 	char path[NOTE_BYTES];
 	uint64_t serial = 0;
-	for (uint32_t i = 0; i < k->ladder.count; i++)
-		serial = qd_task_may_run(&k->tasks[i]) ? k->definition->serial : serial;
+	for (uint32_t i = 0; i < k->lifecycle.count; i++)
+		serial = qd_operation_may_run(&k->operations[i]) ? k->definition->serial : serial;
 	if (k->has_noted && k->noted == serial)
 		return;
 	k->has_noted = true;
 	k->noted = serial;
-	(void)path_of(k->place, qd_work_name(k), SUFFIX, path);
+	(void)path_of(k->place, qd_instance_name(k), SUFFIX, path);
 	if (serial != 0 ? !keep_definition(k, path) : !remove_file(path))
 		complain(k, path);
 }
 
-void qd_work_note_running(struct qd_work *k)
+void qd_instance_note_running(struct qd_instance *k)
 {
 	char path[NOTE_BYTES];
 	if (!k->begun || k->place->running[0] == '\0')
 		return;
 	note_definition(k);
-	for (uint32_t i = 0; i < k->ladder.count; i++) {
-		struct qd_task *t = &k->tasks[i];
-		if (t->noted == qd_task_may_run(t))
+	for (uint32_t i = 0; i < k->lifecycle.count; i++) {
+		struct qd_operation *t = &k->operations[i];
+		if (t->noted == qd_operation_may_run(t))
 			continue;
 		t->noted = !t->noted;
 		(void)note_of(k, i, path);
@@ -105,7 +105,7 @@ void qd_work_note_running(struct qd_work *k)
 	}
 }
 
-void qd_work_each_noted(const struct qd_work_place *place, qd_work_noted_fn *fn, void *context)
+void qd_instance_each_noted(const struct qd_instance_env *place, qd_instance_noted_fn *fn, void *context)
 {
 	DIR *folder = opendir(place->running);
 	if (folder == NULL)

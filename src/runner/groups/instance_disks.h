@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies the prober's reports to one group instance. When access to the group's disks changes, it notifies the
  * lifecycle and quorumd, and logs the change. */
-#ifndef QD_RUNNER_GROUPS_WORK_DISKS_H
-#define QD_RUNNER_GROUPS_WORK_DISKS_H
+#ifndef QD_RUNNER_GROUPS_INSTANCE_DISKS_H
+#define QD_RUNNER_GROUPS_INSTANCE_DISKS_H
 
-#include "runner/groups/work.h"
+#include "runner/groups/instance.h"
 
 #define QD_DISK_AGENT "quorumd:disk"
 
 /* The disks that the prober reads for a resource, as its parameter lists them; NULL: none. */
 const char *qd_probed_disks(const struct qd_table *t, const struct qd_table_resource *r);
 
-void qd_work_disks_report(struct qd_work *k, const struct qd_probe_times *times, bool answered,
-			  struct qd_mono now);
+void qd_instance_disks_report(struct qd_instance *k, const struct qd_probe_times *times, bool answered,
+			      struct qd_mono now);
 /* At qd_disk_watch_deadline(). */
-void qd_work_disks_expire(struct qd_work *k, struct qd_mono now);
+void qd_instance_disks_expire(struct qd_instance *k, struct qd_mono now);
 /* The leader's order: qd_lifecycle_evict(). */
-void qd_work_evict(struct qd_work *k, struct qd_mono now);
+void qd_instance_evict(struct qd_instance *k, struct qd_mono now);
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/groups/works_lease.h"
+#include "runner/groups/supervisor_lease.h"
 
 #include "core/lease.h"
 #include "runner/process/log.h"
 
 #include <stdio.h>
 
-void qd_works_lease(struct qd_works *w, struct qd_mono begin_stop, struct qd_mono stopped_by)
+void qd_supervisor_lease(struct qd_supervisor *w, struct qd_mono begin_stop, struct qd_mono stopped_by)
 {
 	/* An older one changes nothing. What has begun to stop goes on stopping, with the time that the newer gives. */
 	if (!qd_mono_is_never(w->lease.begin_stop) && !qd_mono_before(w->lease.begin_stop, begin_stop))
@@ -17,7 +17,7 @@ void qd_works_lease(struct qd_works *w, struct qd_mono begin_stop, struct qd_mon
 	w->place.lease_ended = QD_MONO_ZERO;
 }
 
-static uint32_t armed_count(const struct qd_works *w)
+static uint32_t armed_count(const struct qd_supervisor *w)
 {
 	uint32_t count = 0;
 	for (uint32_t i = 0; i < w->count; i++)
@@ -25,12 +25,12 @@ static uint32_t armed_count(const struct qd_works *w)
 	return count;
 }
 
-static struct qd_mono reset_at(const struct qd_works *w)
+static struct qd_mono reset_at(const struct qd_supervisor *w)
 {
 	return qd_lease_reset_at(w->lease.begin_stop, w->lease.stopped_by);
 }
 
-static void lease_ends(struct qd_works *w, struct qd_mono now)
+static void lease_ends(struct qd_supervisor *w, struct qd_mono now)
 {
 	w->over = true;
 	w->place.lease_ended = w->lease.begin_stop;
@@ -49,11 +49,11 @@ static void lease_ends(struct qd_works *w, struct qd_mono now)
 	}
 	w->kill_at = qd_window_kill_at(&w->lease, reset_at(w), now);
 	for (uint32_t i = 0; i < w->count; i++)
-		qd_work_suspend(w->list[i], now);
+		qd_instance_suspend(w->list[i], now);
 }
 
 /* "web, mail and 3 more are not proved ..." */
-static void lease_failed(struct qd_works *w)
+static void lease_failed(struct qd_supervisor *w)
 {
 	char *text = w->failure.text;
 	const size_t cap = sizeof w->failure.text;
@@ -61,7 +61,7 @@ static void lease_failed(struct qd_works *w)
 	for (uint32_t i = 0; i < w->count; i++)
 		if (w->list[i]->armed && len < cap / 2)
 			len += (size_t)snprintf(text + len, cap - len, "%s%s", len > 0 ? ", " : "",
-						qd_work_name(w->list[i]));
+						qd_instance_name(w->list[i]));
 	(void)snprintf(text + len, cap - len, ": %u groups are not proved to be stopped in time",
 		       armed_count(w));
 	w->failed = true;
@@ -69,28 +69,28 @@ static void lease_failed(struct qd_works *w)
 	qd_log_line(QD_LEVEL_ERROR, "%s", text);
 }
 
-static struct qd_mono gather_at(const struct qd_works *w)
+static struct qd_mono gather_at(const struct qd_supervisor *w)
 {
 	return w->gathered ? QD_NEVER : qd_lifecycle_quiet_at(w->lease.begin_stop, w->lease.stopped_by);
 }
 
 /* Moving a process takes the kernel tens of milliseconds, which are better spent before the lease ends. */
-static void gather(struct qd_works *w)
+static void gather(struct qd_supervisor *w)
 {
-	char room[QD_ROOM_NAME_MAX];
+	char scope[QD_SCOPE_NAME_MAX];
 	w->gathered = true;
 	for (uint32_t i = 0; i < w->count; i++) {
-		const struct qd_work *k = w->list[i];
-		for (uint32_t r = 0; k->armed && r < k->ladder.count; r++) {
-			if (k->ladder.rules[r].suspend_by != QD_SUSPEND_FREEZE)
+		const struct qd_instance *k = w->list[i];
+		for (uint32_t r = 0; k->armed && r < k->lifecycle.count; r++) {
+			if (k->lifecycle.rules[r].suspend_by != QD_SUSPEND_FREEZE)
 				continue;
-			qd_work_room(k, r, room);
-			qd_room_gather(&w->place.rooms, room);
+			qd_instance_scope(k, r, scope);
+			qd_scope_gather(&w->place.scopes, scope);
 		}
 	}
 }
 
-void qd_works_lease_look(struct qd_works *w, struct qd_mono now)
+void qd_supervisor_lease_poll(struct qd_supervisor *w, struct qd_mono now)
 {
 	if (!w->over && qd_mono_reached(now, w->lease.begin_stop))
 		lease_ends(w, now);
@@ -102,13 +102,13 @@ void qd_works_lease_look(struct qd_works *w, struct qd_mono now)
 		w->hurried = true;
 		for (uint32_t i = 0; i < w->count; i++)
 			if (w->list[i]->armed)
-				qd_work_hurry(w->list[i], now);
+				qd_instance_hurry(w->list[i], now);
 	}
 	if (!w->failed && qd_mono_reached(now, reset_at(w)))
 		lease_failed(w);
 }
 
-struct qd_mono qd_works_lease_deadline(const struct qd_works *w)
+struct qd_mono qd_supervisor_lease_deadline(const struct qd_supervisor *w)
 {
 	if (armed_count(w) == 0)
 		return QD_NEVER;
@@ -117,12 +117,12 @@ struct qd_mono qd_works_lease_deadline(const struct qd_works *w)
 	return qd_mono_min(w->hurried ? QD_NEVER : w->kill_at, w->failed ? QD_NEVER : reset_at(w));
 }
 
-bool qd_works_run(const struct qd_works *w)
+bool qd_supervisor_run(const struct qd_supervisor *w)
 {
 	return armed_count(w) > 0;
 }
 
-bool qd_works_are_urgent(const struct qd_works *w)
+bool qd_supervisor_is_urgent(const struct qd_supervisor *w)
 {
 	return (w->gathered || w->over) && armed_count(w) > 0;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/feeder.h"
+#include "runner/keepalive.h"
 
 #include "os/posix/thread.h"
 #include "os/watchdog.h"
@@ -23,9 +23,9 @@ enum {
 	STACK_BYTES = 64 * 1024,
 };
 
-void qd_feeder_init(struct qd_feeder *f)
+void qd_keepalive_init(struct qd_keepalive *f)
 {
-	*f = (struct qd_feeder){
+	*f = (struct qd_keepalive){
 		.fd = -1,
 		.reset_at = QD_NEVER,
 		.stopped_by_ns = QD_NEVER.ns,
@@ -57,7 +57,7 @@ struct qd_span qd_feeding_pause(const struct qd_feeding *f, struct qd_span timeo
 /* Nothing but system calls: other threads fork. */
 static void *feed(void *context)
 {
-	struct qd_feeder *f = context;
+	struct qd_keepalive *f = context;
 	const struct sched_param least = {.sched_priority = 1};
 	struct pollfd end = {.fd = f->end_fd, .events = POLLIN};
 	struct qd_span pause = QD_SPAN_ZERO;
@@ -76,7 +76,7 @@ static void *feed(void *context)
 	return NULL;
 }
 
-static bool begin(struct qd_feeder *f)
+static bool begin(struct qd_keepalive *f)
 {
 	f->end_fd = eventfd(0, EFD_CLOEXEC);
 	return f->end_fd >= 0 && qd_thread_start(&f->thread, "qd-watchdog", STACK_BYTES, feed, f) == 0;
@@ -84,7 +84,7 @@ static bool begin(struct qd_feeder *f)
 
 /* ------------------------------------------------ the runner's side */
 
-static void hold(struct qd_feeder *f)
+static void hold(struct qd_keepalive *f)
 {
 	const int problem = qd_holder_begin(&f->holder, f->fd, f->timeout);
 	if (problem != 0)
@@ -94,7 +94,7 @@ static void hold(struct qd_feeder *f)
 			    strerrordesc_np(problem));
 }
 
-bool qd_feeder_exited(struct qd_feeder *f, pid_t pid, int status)
+bool qd_keepalive_exited(struct qd_keepalive *f, pid_t pid, int status)
 {
 	if (pid != f->holder.pid)
 		return false;
@@ -107,7 +107,7 @@ bool qd_feeder_exited(struct qd_feeder *f, pid_t pid, int status)
 	return true;
 }
 
-void qd_feeder_leave(struct qd_feeder *f)
+void qd_keepalive_leave(struct qd_keepalive *f)
 {
 	const uint64_t one = 1;
 	if (f->fd < 0)
@@ -118,28 +118,28 @@ void qd_feeder_leave(struct qd_feeder *f)
 	f->fd = -1;
 }
 
-void qd_feeder_end(struct qd_feeder *f)
+void qd_keepalive_end(struct qd_keepalive *f)
 {
 	const int fd = f->fd;
 	if (fd < 0)
 		return;
-	qd_feeder_leave(f);
+	qd_keepalive_leave(f);
 	qd_holder_end(&f->holder);
 	qd_watchdog_release(qd_watchdog_of(fd), fd);
 }
 
-bool qd_feeder_has(const struct qd_feeder *f, int fd)
+bool qd_keepalive_has(const struct qd_keepalive *f, int fd)
 {
 	struct stat own, other;
 	return fstat(f->fd, &own) == 0 && fstat(fd, &other) == 0 && own.st_dev == other.st_dev &&
 	       own.st_ino == other.st_ino;
 }
 
-void qd_feeder_device(struct qd_feeder *f, int fd, struct qd_span timeout)
+void qd_keepalive_device(struct qd_keepalive *f, int fd, struct qd_span timeout)
 {
-	if (qd_feeder_has(f, fd) && timeout.ns == f->timeout.ns)
+	if (qd_keepalive_has(f, fd) && timeout.ns == f->timeout.ns)
 		return; /* to let it go would give it another timeout */
-	qd_feeder_end(f);
+	qd_keepalive_end(f);
 	if (fd < 0)
 		return;
 	f->timeout = timeout;
@@ -153,16 +153,16 @@ void qd_feeder_device(struct qd_feeder *f, int fd, struct qd_span timeout)
 	f->fd = -1;
 }
 
-void qd_feeder_feed(struct qd_feeder *f, const struct qd_feeding *by)
+void qd_keepalive_feed(struct qd_keepalive *f, const struct qd_feeding *by)
 {
 	if (f->resets)
 		return;
-	qd_holder_tell(&f->holder, qd_mono_is_never(by->free_at));
+	qd_holder_notify(&f->holder, qd_mono_is_never(by->free_at));
 	atomic_store(&f->free_at_ns, by->free_at.ns);
 	atomic_store(&f->stopped_by_ns, by->stopped_by.ns);
 }
 
-void qd_feeder_reset(struct qd_feeder *f, const char *why, struct qd_mono now)
+void qd_keepalive_reset(struct qd_keepalive *f, const char *why, struct qd_mono now)
 {
 	const bool never = f->trigger[0] == '\0';
 	if (f->resets)
@@ -172,18 +172,18 @@ void qd_feeder_reset(struct qd_feeder *f, const char *why, struct qd_mono now)
 	if (never)
 		return;
 	f->resets = true;
-	qd_holder_tell(&f->holder, true);
+	qd_holder_notify(&f->holder, true);
 	atomic_store(&f->free_at_ns, UINT64_MAX);
 	const struct qd_mono by = {atomic_exchange(&f->stopped_by_ns, 0)};
 	f->reset_at = qd_lease_ask_kernel_at(by, f->fd >= 0 ? f->timeout : QD_SPAN_ZERO, now);
 }
 
-bool qd_feeder_can_reset(const struct qd_feeder *f)
+bool qd_keepalive_can_reset(const struct qd_keepalive *f)
 {
 	return f->trigger[0] != '\0' && !f->asked;
 }
 
-void qd_feeder_look(struct qd_feeder *f, struct qd_mono now)
+void qd_keepalive_poll(struct qd_keepalive *f, struct qd_mono now)
 {
 	if (!qd_mono_reached(now, f->reset_at))
 		return;
@@ -197,7 +197,7 @@ void qd_feeder_look(struct qd_feeder *f, struct qd_mono now)
 	f->asked = true;
 }
 
-struct qd_mono qd_feeder_deadline(const struct qd_feeder *f)
+struct qd_mono qd_keepalive_deadline(const struct qd_keepalive *f)
 {
 	return f->reset_at;
 }

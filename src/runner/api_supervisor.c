@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/keeper.h"
+#include "runner/api_supervisor.h"
 
 #include "runner/process/log.h"
 #include "runner/process/process.h"
@@ -17,7 +17,7 @@ enum {
 	END_MS = 1000,
 };
 
-static void start(struct qd_keeper *k, struct qd_mono now)
+static void start(struct qd_api_supervisor *k, struct qd_mono now)
 {
 	const struct qd_runner_config *c = &k->config;
 	char mode[16], port[16], console_port[16], timeout[24], delay[24];
@@ -79,7 +79,8 @@ static bool same(const struct qd_runner_config *a, const struct qd_runner_config
 	       strcmp(a->control_socket, b->control_socket) == 0;
 }
 
-void qd_keeper_configure(struct qd_keeper *k, const struct qd_runner_config *config, struct qd_mono now)
+void qd_api_supervisor_configure(struct qd_api_supervisor *k, const struct qd_runner_config *config,
+				 struct qd_mono now)
 {
 	bool changed = !same(&k->config, config);
 	k->config = *config;
@@ -91,7 +92,7 @@ void qd_keeper_configure(struct qd_keeper *k, const struct qd_runner_config *con
 		(void)kill(k->pid, SIGTERM); /* it is our child and not collected: it exists */
 }
 
-void qd_keeper_look(struct qd_keeper *k, struct qd_mono now)
+void qd_api_supervisor_poll(struct qd_api_supervisor *k, struct qd_mono now)
 {
 	if (!qd_mono_reached(now, k->next))
 		return;
@@ -102,7 +103,7 @@ void qd_keeper_look(struct qd_keeper *k, struct qd_mono now)
 		start(k, now);
 }
 
-bool qd_keeper_exited(struct qd_keeper *k, pid_t pid, int status, struct qd_mono now)
+bool qd_api_supervisor_exited(struct qd_api_supervisor *k, pid_t pid, int status, struct qd_mono now)
 {
 	if (k->pid == 0 || pid != k->pid)
 		return false;
@@ -123,7 +124,7 @@ bool qd_keeper_exited(struct qd_keeper *k, pid_t pid, int status, struct qd_mono
 	return true;
 }
 
-void qd_keeper_end(struct qd_keeper *k, struct qd_mono now)
+void qd_api_supervisor_end(struct qd_api_supervisor *k, struct qd_mono now)
 {
 	k->ending = true;
 	k->next = QD_NEVER;

@@ -4,8 +4,8 @@
  *
  * A dedicated thread feeds the watchdog, so a slow driver and a busy runner do not delay each other. A runner that
  * hangs accepts no newer lease, and the machine is reset when the last lease ends. */
-#ifndef QD_RUNNER_FEEDER_H
-#define QD_RUNNER_FEEDER_H
+#ifndef QD_RUNNER_KEEPALIVE_H
+#define QD_RUNNER_KEEPALIVE_H
 
 #include "core/lease.h"
 #include "runner/holder.h"
@@ -24,7 +24,7 @@ bool qd_feeding_allows(const struct qd_feeding *f, struct qd_span timeout, struc
 /* Until the next time, or the next look whether it may be. */
 struct qd_span qd_feeding_pause(const struct qd_feeding *f, struct qd_span timeout, struct qd_mono now);
 
-struct qd_feeder {
+struct qd_keepalive {
 	/* Where the kernel is asked for a reset (os/watchdog.h). "": this machine is never reset, and the log says so. */
 	char trigger[256];
 	struct qd_holder holder; /* its process is a child of this one */
@@ -42,28 +42,28 @@ struct qd_feeder {
 };
 
 /* Nothing runs, and there is no watchdog. */
-void qd_feeder_init(struct qd_feeder *f);
+void qd_keepalive_init(struct qd_keepalive *f);
 
 /* Feed this one from now on, which is copied, instead of the one before. -1: none. */
-void qd_feeder_device(struct qd_feeder *f, int fd, struct qd_span timeout);
+void qd_keepalive_device(struct qd_keepalive *f, int fd, struct qd_span timeout);
 /* It feeds the one that `fd` is of. */
-bool qd_feeder_has(const struct qd_feeder *f, int fd);
-void qd_feeder_feed(struct qd_feeder *f, const struct qd_feeding *by);
+bool qd_keepalive_has(const struct qd_keepalive *f, int fd);
+void qd_keepalive_feed(struct qd_keepalive *f, const struct qd_feeding *by);
 
 /* A child has ended; true: it was the holder, and one that was killed is there again. */
-bool qd_feeder_exited(struct qd_feeder *f, pid_t pid, int status);
+bool qd_keepalive_exited(struct qd_keepalive *f, pid_t pid, int status);
 
 /* What must have stopped may still run: reset this machine, or say what would have been done. */
-void qd_feeder_reset(struct qd_feeder *f, const char *why, struct qd_mono now);
+void qd_keepalive_reset(struct qd_keepalive *f, const char *why, struct qd_mono now);
 /* It can be, and was not. */
-bool qd_feeder_can_reset(const struct qd_feeder *f);
+bool qd_keepalive_can_reset(const struct qd_keepalive *f);
 
-void qd_feeder_look(struct qd_feeder *f, struct qd_mono now);
-struct qd_mono qd_feeder_deadline(const struct qd_feeder *f);
+void qd_keepalive_poll(struct qd_keepalive *f, struct qd_mono now);
+struct qd_mono qd_keepalive_deadline(const struct qd_keepalive *f);
 
 /* Nothing runs here, and this process ends: the watchdog is let go. */
-void qd_feeder_end(struct qd_feeder *f);
+void qd_keepalive_end(struct qd_keepalive *f);
 /* The next runner feeds it, and this process ends: it stays open until then, and as it is. */
-void qd_feeder_leave(struct qd_feeder *f);
+void qd_keepalive_leave(struct qd_keepalive *f);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How the last thing that a task did has gone, in words. */
-#include "runner/resource/task.h"
+/* How the last thing that an operation did has gone, in words. */
+#include "runner/resource/operation.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-bool qd_task_lacks_processes(const struct qd_task *t)
+bool qd_operation_lacks_processes(const struct qd_operation *t)
 {
 	static const char *const words[] = {"Cannot fork", /* dash; then bash */
 					    "fork: Resource temporarily unavailable",
@@ -30,7 +30,7 @@ static void describe_end(int status, bool of_command, char *to, size_t cap_bytes
 			       WTERMSIG(status));
 }
 
-static void describe_answer(const struct qd_task *t, char *to, size_t cap_bytes)
+static void describe_answer(const struct qd_operation *t, char *to, size_t cap_bytes)
 {
 	describe_end(t->status, false, to, cap_bytes);
 	const size_t len = strlen(to);
@@ -38,7 +38,7 @@ static void describe_answer(const struct qd_task *t, char *to, size_t cap_bytes)
 		(void)snprintf(to + len, cap_bytes - len, ": %s", t->words);
 }
 
-void qd_task_describe(const struct qd_task *t, char *to, size_t cap_bytes)
+void qd_operation_describe(const struct qd_operation *t, char *to, size_t cap_bytes)
 {
 	if (t->problem == ENOSYS)
 		(void)snprintf(to, cap_bytes, "this release has no agent for it");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/resource/task.h"
+#include "runner/resource/operation.h"
 
 #include "agents/address/remove.h"
 #include "base/assert.h"
@@ -21,24 +21,24 @@ enum {
 	STAYS_MS = 200,	    /* a command that ends sooner was not started */
 	FREEZING_MS =
 		30, /* who is not frozen by then sleeps in the kernel, and freezes before it runs code of its own */
-	LOOK_FIRST_MS = 1, /* then ever slower */
-	LOOK_LAST_MS = 100,
+	POLL_FIRST_MS = 1, /* then ever slower */
+	POLL_LAST_MS = 100,
 };
 
-void qd_task_init(struct qd_task *t)
+void qd_operation_init(struct qd_operation *t)
 {
-	*t = (struct qd_task){.look_at = QD_NEVER, .leave_by = QD_NEVER, .watch = -1, .fate = -1};
+	*t = (struct qd_operation){.poll_at = QD_NEVER, .leave_by = QD_NEVER, .watch = -1, .fate = -1};
 }
 
-bool qd_task_may_run(const struct qd_task *t)
+bool qd_operation_may_run(const struct qd_operation *t)
 {
 	return t->ran || (t->inherited && QD_RULE(GROUP_UNCHECKED));
 }
 
-void qd_task_ask(struct qd_task *t, enum qd_resource_do what)
+void qd_operation_ask(struct qd_operation *t, enum qd_resource_do what)
 {
-	qd_assert(t->phase == QD_TASK_IDLE && what != QD_DO_NONE && what != QD_DO_END);
-	t->phase = QD_TASK_ASKED;
+	qd_assert(t->phase == QD_OPERATION_IDLE && what != QD_DO_NONE && what != QD_DO_END);
+	t->phase = QD_OPERATION_ASKED;
 	t->what = what;
 	t->step = QD_CALL_MAIN;
 	if (what == QD_DO_STOP) {
@@ -62,83 +62,83 @@ void qd_task_ask(struct qd_task *t, enum qd_resource_do what)
 	t->words[0] = '\0';
 }
 
-static void done(struct qd_task *t, enum qd_resource_did did)
+static void done(struct qd_operation *t, enum qd_resource_did did)
 {
-	t->phase = QD_TASK_DONE;
+	t->phase = QD_OPERATION_DONE;
 	t->did = did;
-	t->look_at = QD_NEVER;
+	t->poll_at = QD_NEVER;
 }
 
-void qd_task_end(struct qd_task *t, bool all)
+void qd_operation_end(struct qd_operation *t, bool all)
 {
 	t->kill = true;
 	t->kill_all = t->kill_all || all;
 	t->force = t->force || all;
-	t->killed = t->phase != QD_TASK_IDLE;
-	if (t->phase == QD_TASK_ASKED || t->phase == QD_TASK_FREEZING)
+	t->killed = t->phase != QD_OPERATION_IDLE;
+	if (t->phase == QD_OPERATION_ASKED || t->phase == QD_OPERATION_FREEZING)
 		done(t, QD_DID_BAD);
 }
 
-bool qd_task_is_due(const struct qd_task *t)
+bool qd_operation_is_due(const struct qd_operation *t)
 {
-	return t->kill || t->phase == QD_TASK_ASKED;
+	return t->kill || t->phase == QD_OPERATION_ASKED;
 }
 
-static void look_again(struct qd_task *t, struct qd_mono now)
+static void poll_again(struct qd_operation *t, struct qd_mono now)
 {
-	t->look_at = qd_mono_add(now, t->pause);
+	t->poll_at = qd_mono_add(now, t->pause);
 	t->pause = qd_span_mul(t->pause, 2);
-	if (t->pause.ns > qd_span_ms(LOOK_LAST_MS).ns)
-		t->pause = qd_span_ms(LOOK_LAST_MS);
+	if (t->pause.ns > qd_span_ms(POLL_LAST_MS).ns)
+		t->pause = qd_span_ms(POLL_LAST_MS);
 }
 
-static const struct qd_agent_kind *kind_of(const struct qd_task_place *place)
+static const struct qd_agent_kind *kind_of(const struct qd_operation_env *place)
 {
 	return qd_agent_kind((enum qd_agent)place->call.resource->kind);
 }
 
 /* quorum-check does this step. */
-static bool is_tested(const struct qd_task *t)
+static bool is_tested(const struct qd_operation *t)
 {
 	return t->step == QD_CALL_TESTS || t->step == QD_CALL_AWAITED;
 }
 
 /* A command that is being started: it is one when it stays. */
-static bool may_stay(const struct qd_task *t, const struct qd_task_place *place)
+static bool may_stay(const struct qd_operation *t, const struct qd_operation_env *place)
 {
 	return t->what == QD_DO_START && t->step == QD_CALL_MAIN && kind_of(place)->stays;
 }
 
-static void leave(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+static void leave(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
 	const bool stops = t->what == QD_DO_STOP;
-	t->phase = QD_TASK_LEAVING;
+	t->phase = QD_OPERATION_LEAVING;
 	t->leave_by = t->killed ? now : qd_mono_add(now, qd_span_ms(stops ? LEFTOVER_MS : CHECK_LEFT_MS));
 	if (stops && kind_of(place)->stays && !t->killed)
 		t->leave_by = QD_NEVER; /* they are the resource, and have all the time that it has */
-	t->look_at = now;
-	t->pause = qd_span_ms(LOOK_FIRST_MS);
-	qd_task_look(t, place, now);
+	t->poll_at = now;
+	t->pause = qd_span_ms(POLL_FIRST_MS);
+	qd_operation_poll(t, place, now);
 }
 
 /* What its process said last: agents end with the reason of a failure. */
-static void take_words(struct qd_task *t, const struct qd_task_place *place)
+static void take_message(struct qd_operation *t, const struct qd_operation_env *place)
 {
 	const size_t len = strlen(QD_OCF_REASON);
-	qd_output_words(place->outputs, t->output, t->words, sizeof t->words);
+	qd_output_last_line(place->outputs, t->output, t->words, sizeof t->words);
 	t->output = NULL;
 	if (strncmp(t->words, QD_OCF_REASON, len) == 0)
 		memmove(t->words, t->words + len, strlen(t->words + len) + 1);
 }
 
-static void spawn(struct qd_task *t, const struct qd_task_place *place, struct qd_command *command)
+static void spawn(struct qd_operation *t, const struct qd_operation_env *place, struct qd_command *command)
 {
 	const struct qd_agent_call *call = &place->call;
 	const bool checks = t->what == QD_DO_LOOKS_ALIVE || t->what == QD_DO_CHECK || is_tested(t);
 	const struct qd_output_source source = {.group = call->group,
 						.resource = qd_table_text(call->table, call->resource->name),
 						.brief = checks,
-						.kept = call->resource->rule.output};
+						.filter = call->resource->rule.output};
 	const int out = qd_output_make(place->outputs, &source, &t->output);
 	/* By the configuration. What runs is checked and stopped, whatever has become of its file's mode. */
 	const bool is_named = !is_tested(t) && call->resource->kind != QD_AGENT_SYSTEMD;
@@ -168,50 +168,51 @@ static void spawn(struct qd_task *t, const struct qd_task_place *place, struct q
 		.guarded = stays,
 		.urgent = urgent,
 		.instead = is_address ? qd_ip_suspend : NULL};
-	t->pid = qd_room_spawn(place->rooms, place->room, &how);
+	t->pid = qd_scope_spawn(place->scopes, place->scope, &how);
 	t->problem = t->pid < 0 ? errno : 0;
 	if (out >= 0)
 		(void)close(out); /* the process has it */
 	if (t->pid < 0)
-		take_words(t, place);
+		take_message(t, place);
 }
 
 /* It is a command, and its main process was ended by a signal. */
-static bool has_crashed(const struct qd_task *t)
+static bool has_crashed(const struct qd_operation *t)
 {
 	return t->fate != -1 && WIFSIGNALED(t->fate) && QD_RULE(GROUP_CRASH);
 }
 
 /* Its guard's name tells of a crash also to a later runner, and after the first process has left a daemon. */
-static void ask_guard(struct qd_task *t, const struct qd_task_place *place)
+static void ask_guard(struct qd_operation *t, const struct qd_operation_env *place)
 {
 	const bool unknown = !t->unreaped && (t->fate == -1 || t->fate == 0) && kind_of(place)->stays;
-	const int signal = unknown ? qd_room_crash(place->rooms, place->room) : 0;
+	const int signal = unknown ? qd_scope_crash(place->scopes, place->scope) : 0;
 	t->fate = signal != 0 ? W_EXITCODE(0, signal) : t->fate;
 }
 
 /* It runs: whether it has as many processes as it should, and they use no more than they may. */
-static enum qd_resource_did count(struct qd_task *t, const struct qd_task_place *place)
+static enum qd_resource_did count(struct qd_operation *t, const struct qd_operation_env *place)
 {
 	ask_guard(t, place);
 	t->gone = place->call.online && has_crashed(t);
 	if (t->gone)
 		return QD_DID_BAD;
 	const uint32_t least = kind_of(place)->elsewhere ? 0 : place->call.resource->rule.at_least;
-	t->found = least > 0 ? qd_room_count(place->rooms, place->room) : 0;
+	t->found = least > 0 ? qd_scope_count(place->scopes, place->scope) : 0;
 	t->few = t->found < least;
 	if (place->call.online && t->what == QD_DO_LOOKS_ALIVE)
-		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
+		t->excess = qd_usage_excess(place->scopes, place->scope, &place->call.resource->rule);
 	return t->few || t->excess.key != NULL ? QD_DID_BAD : QD_DID_GOOD;
 }
 
-static const struct qd_agent_kind *performer(const struct qd_task *t, const struct qd_task_place *place)
+static const struct qd_agent_kind *performer(const struct qd_operation *t,
+					     const struct qd_operation_env *place)
 {
 	return is_tested(t) ? &qd_agent_tests : kind_of(place);
 }
 
 /* True: a process was started. */
-static bool run_step(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+static bool run_step(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
 	static struct qd_command command; /* one at a time; too large for the stack of a locked process */
 	struct qd_agent_call call = place->call;
@@ -227,15 +228,15 @@ static bool run_step(struct qd_task *t, const struct qd_task_place *place, struc
 		done(t, QD_DID_BAD);
 		return false;
 	}
-	t->phase = QD_TASK_RUNNING;
+	t->phase = QD_OPERATION_RUNNING;
 	t->executed = true;
-	t->look_at = may_stay(t, place) ? qd_mono_add(now, qd_span_ms(STAYS_MS)) : QD_NEVER;
-	t->pause = qd_span_ms(LOOK_FIRST_MS);
+	t->poll_at = may_stay(t, place) ? qd_mono_add(now, qd_span_ms(STAYS_MS)) : QD_NEVER;
+	t->pause = qd_span_ms(POLL_FIRST_MS);
 	return true;
 }
 
 /* A step is over: the next one, or the answer. */
-static void go_on(struct qd_task *t, const struct qd_task_place *place, enum qd_resource_did did,
+static void go_on(struct qd_operation *t, const struct qd_operation_env *place, enum qd_resource_did did,
 		  struct qd_mono now)
 {
 	if (t->step == QD_CALL_AWAITED) {
@@ -264,32 +265,32 @@ static void go_on(struct qd_task *t, const struct qd_task_place *place, enum qd_
 	(void)run_step(t, place, now); /* it is running, or done */
 }
 
-static void adopt_manual_start(struct qd_task *t, const struct qd_task_place *place)
+static void adopt_manual_start(struct qd_operation *t, const struct qd_operation_env *place)
 {
 	const bool empty =
-		t->unwatched && qd_room_is_empty(place->rooms, place->room) && QD_RULE(KEPT_BY_HAND);
-	const pid_t pid = empty ? qd_manual_start_adopt(place->rooms, place->room, place->call.table,
+		t->unwatched && qd_scope_is_empty(place->scopes, place->scope) && QD_RULE(KEPT_BY_HAND);
+	const pid_t pid = empty ? qd_manual_start_adopt(place->scopes, place->scope, place->call.table,
 							place->call.resource)
 				: 0;
 	t->unwatched = false;
 	if (pid == 0)
 		return;
 	qd_log_line(QD_LEVEL_NOTICE,
-		    "%s: process %d was started by hand during the maintenance: it is adopted", place->room,
+		    "%s: process %d was started by hand during the maintenance: it is adopted", place->scope,
 		    (int)pid);
 	t->starter = 0;
 	t->fate = -1;
 	t->unreaped = false;
-	t->watch = qd_room_watch(place->rooms, place->room);
+	t->watch = qd_scope_watch(place->scopes, place->scope);
 	t->lives = true;
 }
 
 /* A command is its processes. */
-static void ask_processes(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+static void ask_processes(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
 	const int signal = (int)place->call.resource->rule.stop_signal;
 	adopt_manual_start(t, place);
-	t->gone = qd_room_is_empty(place->rooms, place->room);
+	t->gone = qd_scope_is_empty(place->scopes, place->scope);
 	if (t->what == QD_DO_CHECK && t->gone && t->unreaped && place->call.online) {
 		t->did = QD_DID_STOPPED; /* a room is empty a moment before the exit status is there */
 		leave(t, place, now);
@@ -300,28 +301,29 @@ static void ask_processes(struct qd_task *t, const struct qd_task_place *place, 
 		return;
 	}
 	if (!t->gone)
-		qd_room_signal(place->rooms, place->room, signal != 0 ? signal : SIGTERM);
+		qd_scope_signal(place->scopes, place->scope, signal != 0 ? signal : SIGTERM);
 	t->did = QD_DID_GOOD;
 	leave(t, place, now);
 }
 
 /* Where no process is to be found, freezing proves nothing. */
-static void freeze(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+static void freeze(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
-	t->gone = qd_room_is_empty(place->rooms, place->room);
-	if (t->gone || !qd_room_freeze(place->rooms, place->room, true)) {
+	t->gone = qd_scope_is_empty(place->scopes, place->scope);
+	if (t->gone || !qd_scope_freeze(place->scopes, place->scope, true)) {
 		t->problem = t->gone ? 0 : ENOTSUP;
 		done(t, QD_DID_BAD);
 		return;
 	}
-	t->phase = QD_TASK_FREEZING;
+	t->phase = QD_OPERATION_FREEZING;
 	t->leave_by = qd_mono_add(now, qd_span_ms(FREEZING_MS));
-	t->pause = qd_span_ms(LOOK_FIRST_MS);
-	look_again(t, now);
+	t->pause = qd_span_ms(POLL_FIRST_MS);
+	poll_again(t, now);
 }
 
 /* Only quorumd's own agents know these two actions. True: a process was started. */
-static bool suspend_or_resume(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+static bool suspend_or_resume(struct qd_operation *t, const struct qd_operation_env *place,
+			      struct qd_mono now)
 {
 	const struct qd_table_resource *r = place->call.resource;
 	const char *agent = qd_table_text(place->call.table, r->agent);
@@ -329,8 +331,8 @@ static bool suspend_or_resume(struct qd_task *t, const struct qd_task_place *pla
 			 (r->kind == QD_AGENT_OCF && strncmp(agent, "quorumd:", strlen("quorumd:")) == 0);
 	if (t->what == QD_DO_SUSPEND && r->rule.suspend_by == QD_SUSPEND_FREEZE)
 		freeze(t, place, now);
-	else if (t->what == QD_DO_RESUME && qd_room_is_freezing(place->rooms, place->room))
-		done(t, qd_room_freeze(place->rooms, place->room, false) ? QD_DID_GOOD : QD_DID_BAD);
+	else if (t->what == QD_DO_RESUME && qd_scope_is_freezing(place->scopes, place->scope))
+		done(t, qd_scope_freeze(place->scopes, place->scope, false) ? QD_DID_GOOD : QD_DID_BAD);
 	else if (own)
 		return run_step(t, place, now);
 	else
@@ -340,37 +342,37 @@ static bool suspend_or_resume(struct qd_task *t, const struct qd_task_place *pla
 
 /* What cannot be executed here, or refuses its parameters, has started nothing; and what was not started does not run. Else a
  * mistyped name would leave a resource that nobody can ever prove to be stopped. */
-static enum qd_resource_did judge_refusal(struct qd_task *t)
+static enum qd_resource_did classify_refusal(struct qd_operation *t)
 {
 	t->ran = t->ran && t->what != QD_DO_START;
-	return t->what == QD_DO_CHECK && !qd_task_may_run(t) ? QD_DID_STOPPED : QD_DID_BAD;
+	return t->what == QD_DO_CHECK && !qd_operation_may_run(t) ? QD_DID_STOPPED : QD_DID_BAD;
 }
 
-static bool begin(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+static bool begin(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
 	const struct qd_agent_kind *kind = kind_of(place);
 	t->begun_at = now;
 	if (kind == NULL) {
 		t->problem = ENOSYS;
-		done(t, judge_refusal(t));
+		done(t, classify_refusal(t));
 		return false;
 	}
 	if (t->what == QD_DO_SUSPEND || t->what == QD_DO_RESUME)
 		return suspend_or_resume(t, place, now);
-	if (qd_room_is_freezing(place->rooms,
-				place->room)) /* by an earlier process, or the freeze was called off */
-		qd_room_kill(place->rooms, place->room, 0);
+	if (qd_scope_is_freezing(place->scopes,
+				 place->scope)) /* by an earlier process, or the freeze was called off */
+		qd_scope_kill(place->scopes, place->scope, 0);
 	if (t->what == QD_DO_LOOKS_ALIVE && !kind->has_hooks &&
-	    !qd_room_is_empty(place->rooms, place->room)) {
+	    !qd_scope_is_empty(place->scopes, place->scope)) {
 		if (!t->lives) /* an earlier process has started it */
-			t->watch = qd_room_watch(place->rooms, place->room);
+			t->watch = qd_scope_watch(place->scopes, place->scope);
 		t->lives = true;
 		done(t, count(t, place));
 		return false;
 	}
 	/* Before the agent, for which it may have left no room. */
 	if (t->what == QD_DO_CHECK && place->call.online)
-		t->excess = qd_usage_excess(place->rooms, place->room, &place->call.resource->rule);
+		t->excess = qd_usage_excess(place->scopes, place->scope, &place->call.resource->rule);
 	if (t->excess.key != NULL) {
 		done(t, QD_DID_BAD);
 		return false;
@@ -386,80 +388,82 @@ static bool begin(struct qd_task *t, const struct qd_task_place *place, struct q
 	return run_step(t, place, now);
 }
 
-static void kill_it(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+static void kill_it(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
 	const bool all = t->kill_all || (t->pid > 0 && may_stay(t, place));
 	t->kill = false;
 	t->kill_all = false;
 	if (!all) {
 		if (t->pid > 0)
-			qd_room_kill_one(place->rooms, t->pid);
-		if (t->unawaited && t->phase == QD_TASK_RUNNING)
-			take_words(t, place);
-		if (t->unawaited && (t->phase == QD_TASK_RUNNING || t->phase == QD_TASK_LEAVING)) {
+			qd_scope_kill_one(place->scopes, t->pid);
+		if (t->unawaited && t->phase == QD_OPERATION_RUNNING)
+			take_message(t, place);
+		if (t->unawaited && (t->phase == QD_OPERATION_RUNNING || t->phase == QD_OPERATION_LEAVING)) {
 			t->pid = 0;
 			done(t, QD_DID_BAD);
 		}
 		return;
 	}
-	qd_room_kill(place->rooms, place->room, t->pid);
-	if (t->phase != QD_TASK_RUNNING && t->phase != QD_TASK_LEAVING)
+	qd_scope_kill(place->scopes, place->scope, t->pid);
+	if (t->phase != QD_OPERATION_RUNNING && t->phase != QD_OPERATION_LEAVING)
 		return;
 	/* Somebody may have come in meanwhile. */
 	t->leave_by = now;
-	t->pause = qd_span_ms(LOOK_FIRST_MS);
-	look_again(t, now);
+	t->pause = qd_span_ms(POLL_FIRST_MS);
+	poll_again(t, now);
 }
 
-bool qd_task_turn(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+bool qd_operation_step(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
 	if (t->kill)
 		kill_it(t, place, now);
-	return t->phase == QD_TASK_ASKED && begin(t, place, now);
+	return t->phase == QD_OPERATION_ASKED && begin(t, place, now);
 }
 
 /* From now on its processes are watched. */
-static void let_go(struct qd_task *t, const struct qd_task_place *place)
+static void let_go(struct qd_operation *t, const struct qd_operation_env *place)
 {
 	t->starter = t->pid;
 	t->pid = 0;
 	t->fate = -1;
 	t->unreaped = false;
-	t->watch = qd_room_watch(place->rooms, place->room);
-	t->lives = !qd_room_is_empty(place->rooms, place->room);
+	t->watch = qd_scope_watch(place->scopes, place->scope);
+	t->lives = !qd_scope_is_empty(place->scopes, place->scope);
 	t->gone = !t->lives && kind_of(place)->stays;
 }
 
-static bool is_unexecuted(const struct qd_task *t, int exit_status)
+static bool is_unexecuted(const struct qd_operation *t, int exit_status)
 {
 	return exit_status == 127 && strncmp(t->words, QD_NOT_EXECUTED, strlen(QD_NOT_EXECUTED)) == 0;
 }
 
-static enum qd_resource_did judge(struct qd_task *t, const struct qd_task_place *place, int exit_status)
+static enum qd_resource_did classify(struct qd_operation *t, const struct qd_operation_env *place,
+				     int exit_status)
 {
 	const struct qd_agent_kind *kind = performer(t, place);
 	t->unexecuted = !is_tested(t) && is_unexecuted(t, exit_status);
 	const bool refuses = t->unexecuted || (kind->refuses != NULL && kind->refuses(exit_status));
 	if (!refuses || is_tested(t) || kind->elsewhere)
-		return kind->judge(&place->call, exit_status);
+		return kind->classify(&place->call, exit_status);
 	t->refused = true;
-	return judge_refusal(t);
+	return classify_refusal(t);
 }
 
-void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int status, struct qd_mono now)
+void qd_operation_exited(struct qd_operation *t, const struct qd_operation_env *place, int status,
+			 struct qd_mono now)
 {
-	qd_assert(t->phase == QD_TASK_RUNNING);
-	take_words(t, place);
+	qd_assert(t->phase == QD_OPERATION_RUNNING);
+	take_message(t, place);
 	if (t->what == QD_DO_START && t->step == QD_CALL_MAIN)
 		let_go(t, place);
 	else if (t->what == QD_DO_LOOKS_ALIVE || t->what == QD_DO_CHECK || is_tested(t))
-		qd_room_tidy(place->rooms, t->pid); /* what a check leaves is no part of the resource */
+		qd_scope_tidy(place->scopes, t->pid); /* what a check leaves is no part of the resource */
 	t->pid = 0;
 	t->status = status;
 	if (t->step == QD_CALL_CLOSE)
 		t->did = QD_DID_STOPPED; /* that was proved before it */
 	else
-		t->did = WIFEXITED(status) && !t->gone ? judge(t, place, WEXITSTATUS(status)) : QD_DID_BAD;
+		t->did = WIFEXITED(status) && !t->gone ? classify(t, place, WEXITSTATUS(status)) : QD_DID_BAD;
 	if (t->did == QD_DID_STOPPED)
 		t->words[0] = '\0'; /* that says all */
 	if (t->what == QD_DO_CHECK && t->did == QD_DID_GOOD && t->step == QD_CALL_MAIN) {
@@ -467,21 +471,21 @@ void qd_task_exited(struct qd_task *t, const struct qd_task_place *place, int st
 		t->did = count(t, place);
 	}
 	/* What has not been told to stop keeps its time for that: the agent may come back. */
-	const bool untold = t->refused && t->unexecuted && qd_task_may_run(t);
+	const bool untold = t->refused && t->unexecuted && qd_operation_may_run(t);
 	if ((t->what == QD_DO_STOP && !untold) || t->did == QD_DID_STOPPED)
 		leave(t, place, now);
 	else
 		go_on(t, place, t->did, now);
 }
 
-void qd_task_lost(struct qd_task *t, int status)
+void qd_operation_lost(struct qd_operation *t, int status)
 {
 	if (!t->unreaped)
 		return; /* its guard has told already */
 	t->fate = status;
 	t->unreaped = false;
 	/* It will never answer. One that ended well may have left a daemon. */
-	if (t->phase == QD_TASK_RUNNING && t->what == QD_DO_START && t->step == QD_CALL_TESTS &&
+	if (t->phase == QD_OPERATION_RUNNING && t->what == QD_DO_START && t->step == QD_CALL_TESTS &&
 	    status != 0) {
 		t->kill = true;
 		t->kill_all = true;
@@ -489,56 +493,56 @@ void qd_task_lost(struct qd_task *t, int status)
 	}
 }
 
-void qd_task_look(struct qd_task *t, const struct qd_task_place *place, struct qd_mono now)
+void qd_operation_poll(struct qd_operation *t, const struct qd_operation_env *place, struct qd_mono now)
 {
-	if (!qd_mono_reached(now, t->look_at))
+	if (!qd_mono_reached(now, t->poll_at))
 		return;
-	if (t->phase == QD_TASK_FREEZING) {
-		if (qd_room_is_frozen(place->rooms, place->room) || qd_mono_reached(now, t->leave_by))
+	if (t->phase == QD_OPERATION_FREEZING) {
+		if (qd_scope_is_frozen(place->scopes, place->scope) || qd_mono_reached(now, t->leave_by))
 			done(t, QD_DID_GOOD);
 		else
-			look_again(t, now);
+			poll_again(t, now);
 		return;
 	}
-	if (t->phase == QD_TASK_RUNNING && !t->killed && may_stay(t, place)) {
+	if (t->phase == QD_OPERATION_RUNNING && !t->killed && may_stay(t, place)) {
 		/* It has not ended, and so it is still on its way in. */
-		if (qd_room_is_empty(place->rooms, place->room)) {
-			look_again(t, now);
+		if (qd_scope_is_empty(place->scopes, place->scope)) {
+			poll_again(t, now);
 			return;
 		}
-		take_words(t, place);
+		take_message(t, place);
 		let_go(t, place);
 		t->unreaped = true;
 		go_on(t, place, t->lives ? QD_DID_GOOD : QD_DID_BAD, now);
 		return;
 	}
-	if (t->phase == QD_TASK_LEAVING && qd_room_is_empty(place->rooms, place->room)) {
+	if (t->phase == QD_OPERATION_LEAVING && qd_scope_is_empty(place->scopes, place->scope)) {
 		if (t->what == QD_DO_CHECK && t->unreaped && !qd_mono_reached(now, t->leave_by))
-			look_again(t, now);
+			poll_again(t, now);
 		else
 			go_on(t, place, t->did, now);
 		return;
 	}
-	if (t->phase == QD_TASK_LEAVING && t->what != QD_DO_STOP && qd_mono_reached(now, t->leave_by)) {
+	if (t->phase == QD_OPERATION_LEAVING && t->what != QD_DO_STOP && qd_mono_reached(now, t->leave_by)) {
 		t->left = true;
 		done(t, QD_DID_BAD);
 		return;
 	}
 	if (qd_mono_reached(now, t->leave_by))
-		qd_room_kill(place->rooms, place->room, t->pid);
-	look_again(t, now);
+		qd_scope_kill(place->scopes, place->scope, t->pid);
+	poll_again(t, now);
 }
 
-bool qd_task_has_died(struct qd_task *t, const struct qd_task_place *place)
+bool qd_operation_has_died(struct qd_operation *t, const struct qd_operation_env *place)
 {
 	ask_guard(t, place);
-	if (!t->lives || (!has_crashed(t) && !qd_room_is_empty(place->rooms, place->room)))
+	if (!t->lives || (!has_crashed(t) && !qd_scope_is_empty(place->scopes, place->scope)))
 		return false;
 	t->lives = false;
 	return true;
 }
 
-bool qd_task_time(struct qd_task *t, struct qd_mono now)
+bool qd_operation_time(struct qd_operation *t, struct qd_mono now)
 {
 	struct qd_check_times *c = &t->checks;
 	if (!qd_mono_reached(now, t->begun_at) ||
@@ -546,7 +550,7 @@ bool qd_task_time(struct qd_task *t, struct qd_mono now)
 		return false;
 	const uint64_t us = (uint64_t)qd_mono_sub(now, t->begun_at).ns / 1000;
 	if (c->count == UINT32_MAX)
-		qd_task_forget_times(t);
+		qd_operation_forget_times(t);
 	c->last_us = us < UINT32_MAX ? (uint32_t)us : UINT32_MAX;
 	c->longest_us = c->last_us > c->longest_us ? c->last_us : c->longest_us;
 	t->checks_sum_us += c->last_us;
@@ -554,21 +558,21 @@ bool qd_task_time(struct qd_task *t, struct qd_mono now)
 	return true;
 }
 
-void qd_task_forget_times(struct qd_task *t)
+void qd_operation_forget_times(struct qd_operation *t)
 {
 	t->checks = (struct qd_check_times){0};
 	t->checks_sum_us = 0;
 }
 
-enum qd_resource_did qd_task_take(struct qd_task *t)
+enum qd_resource_did qd_operation_take(struct qd_operation *t)
 {
-	qd_assert(t->phase == QD_TASK_DONE);
-	t->phase = QD_TASK_IDLE;
+	qd_assert(t->phase == QD_OPERATION_DONE);
+	t->phase = QD_OPERATION_IDLE;
 	t->force = t->force && t->did != QD_DID_STOPPED;
 	return t->did;
 }
 
-struct qd_fault qd_task_mishap(const struct qd_task *t)
+struct qd_fault qd_operation_fault(const struct qd_operation *t)
 {
 	const enum qd_cause cause = t->what == QD_DO_START ? QD_CAUSE_START : QD_CAUSE_MONITOR;
 	if (is_tested(t) && !t->gone)

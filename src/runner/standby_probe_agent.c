@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/scout_agent.h"
+#include "runner/standby_probe_agent.h"
 
 #include "os/line_level.h"
 #include "runner/process/process.h"
@@ -100,7 +100,7 @@ static void leave_nothing(void)
 			(void)poll(NULL, 0, KILL_PAUSE_MS); /* a pause */
 }
 
-static bool judge(const struct run *r, struct qd_span limit, char why[QD_STANDBY_TEXT_MAX])
+static bool classify(const struct run *r, struct qd_span limit, char why[QD_STANDBY_TEXT_MAX])
 {
 	if (r->byte_count > FLOOD_BYTES)
 		(void)snprintf(why, QD_STANDBY_TEXT_MAX, "validate-all prints more than %d KiB",
@@ -150,12 +150,12 @@ static bool execute(const struct qd_command *command, bool owned, struct qd_span
 	(void)close(r.out);
 	(void)close(r.signals);
 	(void)sigprocmask(SIG_UNBLOCK, &mask, NULL); /* as above */
-	return r.pid > 0 && judge(&r, limit, why);
+	return r.pid > 0 && classify(&r, limit, why);
 }
 
 /* Level 10 is about this machine, and not only about the parameters (OCF resource agent API 1.1). */
-bool qd_scout_validate(const struct qd_agent_call *call, const char *file, struct qd_span limit,
-		       char why[QD_STANDBY_TEXT_MAX])
+bool qd_standby_probe_validate(const struct qd_agent_call *call, const char *file, struct qd_span limit,
+			       char why[QD_STANDBY_TEXT_MAX])
 {
 	static struct qd_command command; /* too large for the stack */
 	const bool made = qd_command_begin(&command, call) && qd_agent_ocf.prepare(call, &command) &&
@@ -169,7 +169,7 @@ bool qd_scout_validate(const struct qd_agent_call *call, const char *file, struc
 	return good;
 }
 
-bool qd_scout_check(const struct qd_agent_call *call, enum qd_cause sort, struct qd_span limit)
+bool qd_standby_probe_check(const struct qd_agent_call *call, enum qd_cause sort, struct qd_span limit)
 {
 	static struct qd_command command; /* too large for the stack */
 	char why[QD_STANDBY_TEXT_MAX];

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/groups/works_record.h"
+#include "runner/groups/supervisor_record.h"
 
 #include "runner/process/log.h"
 #include "runner/process/orphan_output.h"
 #include "runner/process/secrets.h"
-#include "runner/groups/work_report.h"
-#include "runner/groups/work_running.h"
+#include "runner/groups/instance_report.h"
+#include "runner/groups/instance_running.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 /* ------------------------------------------------ saving */
 
-static enum qd_record_order order_of(const struct qd_work_order *o)
+static enum qd_record_order order_of(const struct qd_instance_order *o)
 {
 	if (!o->due)
 		return QD_RECORD_NO_ORDER;
@@ -22,11 +22,11 @@ static enum qd_record_order order_of(const struct qd_work_order *o)
 }
 
 /* True: `to` has changed. */
-static bool save_one(struct qd_work *k, uint64_t epoch, struct qd_record_group *to)
+static bool save_one(struct qd_instance *k, uint64_t epoch, struct qd_record_group *to)
 {
 	struct qd_record_group g;
 	memset(&g, 0, sizeof g);
-	if (!k->ladder.suspended)
+	if (!k->lifecycle.suspended)
 		k->epoch = epoch;
 	g.id = k->message.group.id;
 	g.token = k->token;
@@ -34,7 +34,7 @@ static bool save_one(struct qd_work *k, uint64_t epoch, struct qd_record_group *
 	g.turn = k->message.turn;
 	g.armed = k->armed;
 	g.adopted = k->adopted;
-	qd_lifecycle_save(&k->ladder, &g.ladder);
+	qd_lifecycle_save(&k->lifecycle, &g.lifecycle);
 	g.order = order_of(&k->order);
 	g.order_turn = k->order.turn;
 	g.order_token = k->order.token;
@@ -46,19 +46,20 @@ static bool save_one(struct qd_work *k, uint64_t epoch, struct qd_record_group *
 }
 
 /* A record has no room for the definition that a group is stopped with, nor for looks at what was in maintenance. */
-static bool can_tell(const struct qd_work *k)
+static bool can_tell(const struct qd_instance *k)
 {
-	return k->group != NULL && k->begun && !k->changes && (k->ladder.maintenance || !k->ladder.adopts);
+	return k->group != NULL && k->begun && !k->changes &&
+	       (k->lifecycle.maintenance || !k->lifecycle.adopts);
 }
 
-bool qd_works_save(struct qd_works *w, uint64_t epoch, struct qd_record *record)
+bool qd_supervisor_save(struct qd_supervisor *w, uint64_t epoch, struct qd_record *record)
 {
 	bool complete = w->count <= QD_GROUPS_MAX;
 	const uint32_t count = complete ? w->count : QD_GROUPS_MAX;
 	const bool all = epoch != record->epoch || count != record->count;
 	bool changed = all || record->lease.begin_stop.ns != w->lease.begin_stop.ns;
 	for (uint32_t i = 0; i < count; i++) {
-		struct qd_work *k = w->list[i];
+		struct qd_instance *k = w->list[i];
 		complete = complete && can_tell(k);
 		if (all || !k->saved || record->groups[i].id != k->message.group.id)
 			changed = save_one(k, epoch, &record->groups[i]) || changed;
@@ -73,68 +74,68 @@ bool qd_works_save(struct qd_works *w, uint64_t epoch, struct qd_record *record)
 
 /* ------------------------------------------------ restoring */
 
-static void find_output(struct qd_work *k, uint32_t i)
+static void find_output(struct qd_instance *k, uint32_t i)
 {
-	char room[QD_ROOM_NAME_MAX];
+	char scope[QD_SCOPE_NAME_MAX];
 	const struct qd_output_source source = {
-		.group = qd_work_name(k),
+		.group = qd_instance_name(k),
 		.resource = resource_name(k, i),
-		.kept = resource(k, i)->rule.output,
+		.filter = resource(k, i)->rule.output,
 	};
 	qd_secrets_recall(qd_table_text(k->definition->table, resource(k, i)->parameters));
 	qd_secrets_recall(qd_table_text(k->definition->table, resource(k, i)->launch));
-	qd_work_room(k, i, room);
-	qd_orphan_output_find(&k->place->outputs, &k->place->rooms.cgroups, room, &source);
+	qd_instance_scope(k, i, scope);
+	qd_orphan_output_find(&k->place->outputs, &k->place->scopes.cgroups, scope, &source);
 }
 
-static void restore_task(struct qd_work *k, uint32_t i, const struct qd_record_group *g)
+static void restore_operation(struct qd_instance *k, uint32_t i, const struct qd_record_group *g)
 {
-	char room[QD_ROOM_NAME_MAX];
-	struct qd_task *t = &k->tasks[i];
-	qd_work_init_task(k, i);
+	char scope[QD_SCOPE_NAME_MAX];
+	struct qd_operation *t = &k->operations[i];
+	qd_instance_init_operation(k, i);
 	t->token = g->token;
-	t->ran = g->token != 0 && (g->ladder.down >> i & 1) == 0;
-	qd_work_room(k, i, room);
+	t->ran = g->token != 0 && (g->lifecycle.down >> i & 1) == 0;
+	qd_instance_scope(k, i, scope);
 	/* A start of a disk that is still under way would take it from the next owner, while it counts as harmless. */
-	if (((g->ladder.online | g->ladder.down) >> i & 1) == 0 &&
+	if (((g->lifecycle.online | g->lifecycle.down) >> i & 1) == 0 &&
 	    qd_table_resources(k->definition->table)[k->group->first + i].rule.suspend_by == QD_SUSPEND_FENCE)
-		qd_room_kill(&k->place->rooms, room, 0);
-	if ((g->ladder.online >> i & 1) == 0)
+		qd_scope_kill(&k->place->scopes, scope, 0);
+	if ((g->lifecycle.online >> i & 1) == 0)
 		return;
-	t->watch = qd_room_watch(&k->place->rooms, room);
-	t->lives = !qd_room_is_empty(&k->place->rooms, room);
+	t->watch = qd_scope_watch(&k->place->scopes, scope);
+	t->lives = !qd_scope_is_empty(&k->place->scopes, scope);
 }
 
-static void restore_ladder(struct qd_work *k, const struct qd_record_group *g, struct qd_mono now)
+static void restore_lifecycle(struct qd_instance *k, const struct qd_record_group *g, struct qd_mono now)
 {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	struct qd_runner_group *told = &k->message.group;
 	for (uint32_t i = 0; i < k->group->count; i++) {
 		rules[i] = resource(k, i)->rule;
-		restore_task(k, i, g);
+		restore_operation(k, i, g);
 	}
-	qd_lifecycle_restore(&k->ladder, rules, k->group->count, &g->ladder,
+	qd_lifecycle_restore(&k->lifecycle, rules, k->group->count, &g->lifecycle,
 			     qd_table_ties(k->definition->table, k->group), now);
 	k->begun = true;
 	k->adopted = g->adopted;
 	k->epoch = g->epoch;
-	told->is = qd_lifecycle_group_state(&k->ladder);
+	told->is = qd_lifecycle_group_state(&k->lifecycle);
 	const bool stops =
-		told->is == QD_GROUP_IS_STOPPING && (g->armed || qd_lifecycle_is_harmless(&k->ladder));
-	const bool goes_on = k->ladder.wanted || stops;
+		told->is == QD_GROUP_IS_STOPPING && (g->armed || qd_lifecycle_is_harmless(&k->lifecycle));
+	const bool goes_on = k->lifecycle.wanted || stops;
 	if (goes_on && g->turn == 0 && !g->adopted) { /* an earlier quorumd has started it */
 		told->token = g->token;
 		told->epoch = g->epoch;
 	}
-	if (k->ladder.wanted)
-		qd_log_line(QD_LEVEL_NOTICE, "%s is adopted, token %" PRIu64, qd_work_name(k), g->token);
-	qd_work_settle(k, now);
+	if (k->lifecycle.wanted)
+		qd_log_line(QD_LEVEL_NOTICE, "%s is adopted, token %" PRIu64, qd_instance_name(k), g->token);
+	qd_instance_settle(k, now);
 }
 
-static void restore_one(struct qd_work *k, const struct qd_record_group *g, struct qd_mono now)
+static void restore_one(struct qd_instance *k, const struct qd_record_group *g, struct qd_mono now)
 {
 	const struct qd_table *t = k->definition->table;
-	const struct qd_work_order order = {
+	const struct qd_instance_order order = {
 		.due = true,
 		.start = g->order != QD_RECORD_STOP && g->order != QD_RECORD_SUSPEND,
 		.pause = g->order == QD_RECORD_SUSPEND || g->order == QD_RECORD_RESUME,
@@ -151,18 +152,18 @@ static void restore_one(struct qd_work *k, const struct qd_record_group *g, stru
 		return;
 	k->armed = g->armed;
 	if (g->digest == 0 || g->digest == qd_table_digest(t, k->group))
-		restore_ladder(k, g, now);
+		restore_lifecycle(k, g, now);
 }
 
-void qd_works_restore(struct qd_works *w, const struct qd_record *record, struct qd_mono now)
+void qd_supervisor_restore(struct qd_supervisor *w, const struct qd_record *record, struct qd_mono now)
 {
 	w->lease = record->lease;
 	w->over = false;
 	for (uint32_t i = 0; i < w->count; i++) {
-		struct qd_work *k = w->list[i];
+		struct qd_instance *k = w->list[i];
 		const struct qd_record_group *g = qd_record_find(record, k->message.group.id);
 		for (uint32_t at = 0; k->group != NULL && at < k->group->count; at++)
-			if (g == NULL || (g->ladder.down >> at & 1) == 0)
+			if (g == NULL || (g->lifecycle.down >> at & 1) == 0)
 				find_output(k, at);
 		if (k->group != NULL && g != NULL)
 			restore_one(k, g, now);
@@ -171,7 +172,7 @@ void qd_works_restore(struct qd_works *w, const struct qd_record *record, struct
 
 /* ------------------------------------------------ for the runner of the next quorumd */
 
-void qd_works_request(const struct qd_works *w, struct qd_record *request)
+void qd_supervisor_request(const struct qd_supervisor *w, struct qd_record *request)
 {
 	const struct qd_table *t = w->newest != NULL ? w->newest->table : NULL;
 	memset(request, 0, sizeof *request);
@@ -184,7 +185,7 @@ void qd_works_request(const struct qd_works *w, struct qd_record *request)
 }
 
 /* Its digest; 0: the next runner does not take it as it is. */
-static uint64_t requested(const struct qd_work *k, const struct qd_record *request)
+static uint64_t requested(const struct qd_instance *k, const struct qd_record *request)
 {
 	const struct qd_record_group *g = qd_record_find(request, k->message.group.id);
 	const bool same = g != NULL && k->group != NULL && !k->adopted &&
@@ -192,32 +193,33 @@ static uint64_t requested(const struct qd_work *k, const struct qd_record *reque
 	return same ? g->digest : 0;
 }
 
-bool qd_works_are_blocked(const struct qd_works *w, const struct qd_record *request)
+bool qd_supervisor_is_blocked(const struct qd_supervisor *w, const struct qd_record *request)
 {
 	for (uint32_t i = 0; i < w->count; i++) {
-		const struct qd_work *k = w->list[i];
-		const bool stuck = k->begun && !k->ladder.maintenance &&
-				   qd_lifecycle_group_state(&k->ladder) == QD_GROUP_IS_STUCK;
+		const struct qd_instance *k = w->list[i];
+		const bool stuck = k->begun && !k->lifecycle.maintenance &&
+				   qd_lifecycle_group_state(&k->lifecycle) == QD_GROUP_IS_STUCK;
 		if (stuck && (k->changes || requested(k, request) == 0))
 			return true;
 	}
 	return false;
 }
 
-bool qd_works_answer(struct qd_works *w, const struct qd_record *request, struct qd_record *record,
-		     struct qd_mono now)
+bool qd_supervisor_answer(struct qd_supervisor *w, const struct qd_record *request, struct qd_record *record,
+			  struct qd_mono now)
 {
 	bool ready = record->complete;
 	for (uint32_t i = 0; i < w->count; i++) {
-		struct qd_work *k = w->list[i];
-		const bool stays = k->ladder.maintenance || qd_work_is_down(k) || requested(k, request) != 0;
-		if (!stays && k->ladder.wanted) {
+		struct qd_instance *k = w->list[i];
+		const bool stays =
+			k->lifecycle.maintenance || qd_instance_is_down(k) || requested(k, request) != 0;
+		if (!stays && k->lifecycle.wanted) {
 			qd_log_line(QD_LEVEL_WARNING,
 				    "%s: the next quorumd defines it otherwise: it is stopped",
-				    qd_work_name(k));
-			qd_work_stop(k, now);
+				    qd_instance_name(k));
+			qd_instance_stop(k, now);
 		}
-		ready = ready && stays && qd_lifecycle_is_settled(&k->ladder);
+		ready = ready && stays && qd_lifecycle_is_settled(&k->lifecycle);
 	}
 	if (!ready)
 		return false;
