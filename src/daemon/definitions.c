@@ -35,8 +35,8 @@ void qd_definitions_close(struct qd_definitions *d)
 	d->count = 0;
 }
 
-struct qd_objection qd_definitions_judge(const struct qd_definitions *d, const struct qd_groups *g,
-					 const struct qd_proposal *c)
+struct qd_objection qd_definitions_validate(const struct qd_definitions *d, const struct qd_groups *g,
+					    const struct qd_proposal *c)
 {
 	struct qd_objection o = {.kind = QD_OBJECTION_NONE};
 	for (uint32_t i = 0; i < d->count && o.kind == QD_OBJECTION_NONE; i++)

@@ -17,7 +17,7 @@ void qd_definitions_add(struct qd_definitions *d, const struct qd_groups *g, str
 void qd_definitions_close(struct qd_definitions *d);
 
 /* qd_change_validate_local() by each of them. */
-struct qd_objection qd_definitions_judge(const struct qd_definitions *d, const struct qd_groups *g,
-					 const struct qd_proposal *c);
+struct qd_objection qd_definitions_validate(const struct qd_definitions *d, const struct qd_groups *g,
+					    const struct qd_proposal *c);
 
 #endif

@@ -6,7 +6,7 @@
 #include "quorumd/errors.h"
 #include "conf/check/machine.h"
 #include "conf/check/permissions.h"
-#include "daemon/pace.h"
+#include "daemon/backoff.h"
 #include "daemon/shell.h"
 #include "daemon/peers/shell_config.h"
 #include "daemon/shell_log.h"
@@ -115,7 +115,7 @@ static int run(const char *file, bool join_only)
 	char runner[QD_PROGRAM_BYTES], api[QD_PROGRAM_BYTES];
 	struct qd_shell *shell = NULL;
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread so far */
-	qd_pace_start(getenv("RUNTIME_DIRECTORY"));
+	qd_backoff_start(getenv("RUNTIME_DIRECTORY"));
 	raise_priority();
 	int rc = qd_shell_config_load(file, &conf, &messages);
 	if (rc == -QD_ERR_IO && conf.chap.unread) { /* the shell says so, and waits for it */

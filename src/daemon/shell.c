@@ -44,14 +44,14 @@ static void on_runner_message(void *context, const struct qd_runner_message *m)
 		return;
 	}
 	struct qd_event ev = {.kind = QD_EVENT_GROUP};
-	if (m->kind == QD_RUNNER_GROUP && s->groups != NULL && qd_shell_groups_told(s->groups, m, &ev))
+	if (m->kind == QD_RUNNER_GROUP && s->groups != NULL && qd_shell_groups_reported(s->groups, m, &ev))
 		qd_shell_post(s, &ev);
 	if (m->kind == QD_RUNNER_FAILURE && s->groups != NULL)
 		qd_shell_groups_failed(s->groups, &m->failure);
 	if (m->kind == QD_RUNNER_CHECKS && s->groups != NULL)
 		qd_shell_groups_checked(s->groups, &m->checks);
 	if (m->kind == QD_RUNNER_STANDBY)
-		qd_shell_standby_told(s, &m->standby);
+		qd_shell_standby_reported(s, &m->standby);
 	if (m->kind != QD_RUNNER_REPORT)
 		return;
 	ev.u.group.report = m->report;
@@ -68,7 +68,8 @@ static bool has_room(void *context)
 static void on_runner_lost(void *context)
 {
 	struct qd_shell *s = context;
-	qd_shell_say(s, QD_LEVEL_ERROR, "quorum-runner is gone: what it started may run on; restart quorumd");
+	qd_shell_log_format(s, QD_LEVEL_ERROR,
+			    "quorum-runner is gone: what it started may run on; restart quorumd");
 	s->runner_lost = true;
 	struct qd_event ev = {.kind = QD_EVENT_GROUP};
 	ev.u.group.report = QD_REPORT_RUNNER_LOST;
@@ -113,8 +114,9 @@ static bool next_of_cluster(struct qd_shell *s, struct qd_event *ev)
 	if (!qd_shell_config_next(s->config, ev, why))
 		return qd_shell_net_next(s->net, s->now, ev);
 	if (why[0] != '\0')
-		qd_shell_say(s, ev->u.kept.result != QD_PERSIST_FAILED ? QD_LEVEL_WARNING : QD_LEVEL_ERROR,
-			     "%s", why);
+		qd_shell_log_format(
+			s, ev->u.kept.result != QD_PERSIST_FAILED ? QD_LEVEL_WARNING : QD_LEVEL_ERROR, "%s",
+			why);
 	qd_shell_apply(s);
 	return true;
 }
@@ -178,17 +180,17 @@ static void serve(struct qd_shell *s)
 	s->now = qd_clock_now(); /* after the descriptors were read: no answer is older than it says */
 	stamp(s);
 	if (s->net != NULL) {
-		qd_shell_net_think(s->net, s->now);
-		qd_shell_tell_stray(s);
-		qd_shell_config_think(s->config, s->now);
-		qd_forward_think(s->forward);
-		qd_shell_think_rounds(s);
+		qd_shell_net_tick(s->net, s->now);
+		qd_shell_log_stray(s);
+		qd_shell_config_tick(s->config, s->now);
+		qd_forward_tick(s->forward);
+		qd_shell_tick_rounds(s);
 		qd_control_networks_tick(s->networks, s->now);
 		qd_shell_apply(s);
 	}
 	qd_shell_reload(s);
-	qd_shell_watchdog_think(s);
-	for (int i = 0; i < QD_SHELL_EVENTS_A_TURN && !s->off; i++) {
+	qd_shell_watchdog_tick(s);
+	for (int i = 0; i < QD_SHELL_EVENTS_PER_STEP && !s->off; i++) {
 		struct qd_event ev = {0};
 		if (!next_event(s, &ev)) {
 			flush(s); /* may bring a loss */
@@ -200,9 +202,9 @@ static void serve(struct qd_shell *s)
 	}
 	flush(s);
 	if (s->net != NULL) { /* after the answers: an operator's request may have waited for one */
-		qd_look_think(s->look, s->now);
-		qd_operator_think(s->operator, s->now);
-		qd_audit_sync_think(s->audit, s->now);
+		qd_precheck_tick(s->precheck, s->now);
+		qd_operator_tick(s->operator, s->now);
+		qd_audit_sync_tick(s->audit, s->now);
 		qd_shell_complain(s);
 	}
 	if (stepped)
@@ -222,14 +224,14 @@ static struct qd_mono cluster_deadline(const struct qd_shell *s)
 static bool is_useless(const struct qd_shell *s)
 {
 	return s->runner_lost && !s->shutting_down && (s->conf.has_group || s->conf.has_groups) &&
-	       (s->groups == NULL || !qd_shell_groups_keep(s->groups)) &&
+	       (s->groups == NULL || !qd_shell_groups_in_maintenance(s->groups)) &&
 	       (!s->runner.started || (s->queue_count == 0 && qd_group_is_stopped(&s->node.group)));
 }
 
 static int give_up(struct qd_shell *s)
 {
-	qd_shell_say(s, QD_LEVEL_ERROR,
-		     "nothing that it has started runs here: quorumd ends, to be started again");
+	qd_shell_log_format(s, QD_LEVEL_ERROR,
+			    "nothing that it has started runs here: quorumd ends, to be started again");
 	return -QD_ERR_IO;
 }
 
@@ -251,28 +253,30 @@ int qd_shell_run(struct qd_shell *s)
 		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
 		    qd_mono_is_never(s->watchdog.reset_at)) {
 			/* No reset comes, so waiting would be for ever. The runner goes on trying to stop. */
-			qd_shell_say(s, QD_LEVEL_ERROR,
-				     "ended without proof that the group is stopped: stop what is left of it "
-				     "by hand "
-				     "before it runs elsewhere");
+			qd_shell_log_format(
+				s, QD_LEVEL_ERROR,
+				"ended without proof that the group is stopped: stop what is left of it "
+				"by hand "
+				"before it runs elsewhere");
 			return -QD_ERR_REFUSED;
 		}
 		struct qd_mono wake = qd_mono_min(deadline_of(s), qd_stamper_deadline(&s->stamper));
 		if (s->shutting_down && s->groups != NULL)
 			wake = qd_mono_min(wake, qd_shell_groups_holdup(s->groups, s->shutdown_at, s->now));
-		wake = qd_mono_min(
-			wake, qd_mono_min(qd_judge_deadline(s->validator), qd_shell_watchdog_deadline(s)));
+		wake = qd_mono_min(wake, qd_mono_min(qd_validator_deadline(s->validator),
+						     qd_shell_watchdog_deadline(s)));
 		if (s->net != NULL)
 			wake = qd_mono_min(qd_mono_min(wake, cluster_deadline(s)),
 					   qd_mono_min(qd_shell_net_deadline(s->net),
 						       qd_shell_config_deadline(s->config)));
 		if (s->queue_count > 0)
 			wake = s->now;
-		int rc = qd_loop_arm(&s->loop, qd_mono_min(wake, qd_shell_say_alive(s)));
+		int rc = qd_loop_arm(&s->loop, qd_mono_min(wake, qd_shell_notify_alive(s)));
 		if (rc == 0)
 			rc = qd_loop_step(&s->loop);
 		if (rc < 0) {
-			qd_shell_say(s, QD_LEVEL_ERROR, "the event loop fails: %s", strerrordesc_np(-rc));
+			qd_shell_log_format(s, QD_LEVEL_ERROR, "the event loop fails: %s",
+					    strerrordesc_np(-rc));
 			return -QD_ERR_IO;
 		}
 	}
@@ -292,45 +296,47 @@ static int open_runner(struct qd_shell *s, const char *program)
 	s->runner.on_lost = on_runner_lost;
 	s->runner.has_room = has_room;
 	s->runner.context = s;
-	qd_sole_name("quorum-runner", &s->conf, s->runner.claim);
+	qd_instance_lock_name("quorum-runner", &s->conf, s->runner.claim);
 	if (program[0] == '\0')
 		return 0;
 	int rc = qd_runner_start(&s->runner, program, why, sizeof why);
 	if (rc == 0 || !(s->conf.has_group || s->conf.has_groups)) {
 		if (rc != 0)
-			qd_shell_say(s, QD_LEVEL_WARNING, "no quorum-runner and so no quorum-api: %s", why);
+			qd_shell_log_format(s, QD_LEVEL_WARNING, "no quorum-runner and so no quorum-api: %s",
+					    why);
 		return 0;
 	}
-	qd_shell_say(s, QD_LEVEL_ERROR, "%s", why);
+	qd_shell_log_format(s, QD_LEVEL_ERROR, "%s", why);
 	return rc;
 }
 
-static void on_judged(void *context, int fd, uint32_t events)
+static void on_validated(void *context, int fd, uint32_t events)
 {
 	const struct qd_shell *s = context;
 	(void)fd;
 	(void)events;
-	qd_judge_drain(s->validator); /* the turn asks what is done */
+	qd_validator_drain(s->validator); /* the turn asks what is done */
 }
 
-static int open_judge(struct qd_shell *s)
+static int open_validator(struct qd_shell *s)
 {
-	const int rc = qd_judge_open(s->conf_file, &s->validator);
+	const int rc = qd_validator_open(s->conf_file, &s->validator);
 	if (rc != 0) {
-		qd_shell_say(s, QD_LEVEL_ERROR, "no thread or no memory to read configurations");
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "no thread or no memory to read configurations");
 		return rc;
 	}
-	s->judge_io = (struct qd_io){.fn = on_judged, .context = s};
-	return qd_io_add(&s->loop, &s->judge_io, qd_judge_fd(s->validator), EPOLLIN) < 0 ? -QD_ERR_IO : 0;
+	s->validator_io = (struct qd_io){.fn = on_validated, .context = s};
+	return qd_io_add(&s->loop, &s->validator_io, qd_validator_fd(s->validator), EPOLLIN) < 0 ? -QD_ERR_IO
+												 : 0;
 }
 
 /* Before anything of the node is touched. */
 static int claim_node(struct qd_shell *s)
 {
-	char why[QD_SOLE_WHY_MAX];
-	const int rc = qd_sole_claim(&s->sole, &s->conf, why);
+	char why[QD_INSTANCE_LOCK_WHY_MAX];
+	const int rc = qd_instance_lock_take(&s->instance_lock, &s->conf, why);
 	if (why[0] != '\0')
-		qd_shell_say(s, rc == 0 ? QD_LEVEL_WARNING : QD_LEVEL_ERROR, "%s", why);
+		qd_shell_log_format(s, rc == 0 ? QD_LEVEL_WARNING : QD_LEVEL_ERROR, "%s", why);
 	return rc;
 }
 
@@ -362,11 +368,11 @@ static void close_node(struct qd_shell *s)
 	qd_audit_sync_detach(s->audit);
 	qd_shell_config_close(s->config);
 	qd_operator_close(s->operator);
-	qd_look_close(s->look);
+	qd_precheck_close(s->precheck);
 	qd_shell_close_reports(s);
 	qd_shell_groups_close(s->groups);
 	s->groups = NULL;
-	s->look = NULL;
+	s->precheck = NULL;
 	s->paths = NULL;
 	s->net = NULL;
 	s->networks = NULL;
@@ -381,7 +387,7 @@ static void rest(struct qd_shell *s)
 	const struct qd_mono again = qd_mono_add(qd_clock_now(), qd_span_ms(OPEN_AGAIN_MS));
 	for (s->now = qd_clock_now(); !s->shutting_down && qd_mono_before(s->now, again);
 	     s->now = qd_clock_now()) {
-		if (qd_loop_arm(&s->loop, qd_mono_min(again, qd_shell_say_alive(s))) < 0 ||
+		if (qd_loop_arm(&s->loop, qd_mono_min(again, qd_shell_notify_alive(s))) < 0 ||
 		    qd_loop_step(&s->loop) < 0)
 			return;
 		s->queue_count = 0; /* of the runner, to nobody */
@@ -414,7 +420,8 @@ static int open_node_in_time(struct qd_shell *s)
 		rc = open_node(s);
 	}
 	if (rc == 0 && s->awaits[0] != '\0')
-		qd_shell_say(s, QD_LEVEL_NOTICE, "the start continues: what it waited for is available");
+		qd_shell_log_format(s, QD_LEVEL_NOTICE,
+				    "the start continues: what it waited for is available");
 	s->awaits[0] = '\0';
 	s->queue_count = 0; /* of the runner, to nobody */
 	return rc;
@@ -427,7 +434,7 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 	if (claimed != 0)
 		return claimed;
 	if (mkdir(s->conf.run_dir, 0755) != 0 && errno != EEXIST) {
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s: %s", s->conf.run_dir, strerrordesc_np(errno));
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s: %s", s->conf.run_dir, strerrordesc_np(errno));
 		return -QD_ERR_IO;
 	}
 	(void)chmod(s->conf.run_dir, 0755); /* whatever the umask: quorum-api and its clients pass through */
@@ -437,7 +444,7 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 	if (rc == 0)
 		rc = qd_recorder_open(&s->recorder);
 	if (rc == 0)
-		rc = open_judge(s);
+		rc = open_validator(s);
 	if (rc == 0)
 		rc = qd_shell_open_control(s);
 	if (rc == 0 && (qd_shell_watch_signals(s) < 0 || qd_runner_watch(&s->runner, &s->loop) < 0))
@@ -451,12 +458,12 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 	(void)qd_owned_folder_check(s->conf.state_dir, exposed, sizeof exposed); /* the text says it */
 	qd_shell_show_exposed(s, exposed);
 	qd_shell_show(s);
-	qd_shell_say(s, QD_LEVEL_NOTICE,
-		     "quorumd %s: cluster %s, node %s (id %u), incarnation %llu, renew %lld ms, %u path%s",
-		     QD_VERSION, s->conf.cluster, s->conf.nodes[s->conf.node_id].name, s->conf.node_id,
-		     (unsigned long long)s->node.config.incarnation,
-		     (long long)qd_span_to_ms(s->conf.times.renew), s->node.config.path_count,
-		     s->node.config.path_count == 1 ? "" : "s");
+	qd_shell_log_format(
+		s, QD_LEVEL_NOTICE,
+		"quorumd %s: cluster %s, node %s (id %u), incarnation %llu, renew %lld ms, %u path%s",
+		QD_VERSION, s->conf.cluster, s->conf.nodes[s->conf.node_id].name, s->conf.node_id,
+		(unsigned long long)s->node.config.incarnation, (long long)qd_span_to_ms(s->conf.times.renew),
+		s->node.config.path_count, s->node.config.path_count == 1 ? "" : "s");
 	return 0;
 }
 
@@ -470,7 +477,7 @@ int qd_shell_open(const struct qd_shell_options *options, struct qd_shell **out)
 	s->conf_file = options->conf_file;
 	s->api_program = options->api_program;
 	s->join_only = options->join_only;
-	s->sole = (struct qd_sole){.name = -1, .state = -1};
+	s->instance_lock = (struct qd_instance_lock){.name = -1, .state = -1};
 	s->runner.fd = -1;
 	s->now = qd_clock_now();
 	qd_shell_log_level(s->conf.log_level);
@@ -493,8 +500,8 @@ void qd_shell_close(struct qd_shell *s)
 		qd_runner_detach(&s->runner);
 	qd_runner_close(&s->runner);
 	qd_shell_watchdog_close(s);
-	qd_io_remove(&s->judge_io);
-	qd_judge_close(s->validator);
+	qd_io_remove(&s->validator_io);
+	qd_validator_close(s->validator);
 	qd_io_remove(&s->control_io);
 	qd_signal_remove(&s->term);
 	qd_signal_remove(&s->interrupt);
@@ -507,6 +514,6 @@ void qd_shell_close(struct qd_shell *s)
 	qd_recorder_close(s->recorder);
 	qd_loop_close(&s->loop);
 	explicit_bzero(&s->conf.chap, sizeof s->conf.chap);
-	qd_sole_release(&s->sole);
+	qd_instance_lock_release(&s->instance_lock);
 	free(s);
 }

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <systemd/sd-daemon.h>
 
-void qd_shell_say(struct qd_shell *s, enum qd_trace_level level, const char *format, ...)
+void qd_shell_log_format(struct qd_shell *s, enum qd_trace_level level, const char *format, ...)
 {
 	char text[QD_TRACE_TEXT_MAX];
 	va_list args;
@@ -26,20 +26,20 @@ void qd_shell_miss(struct qd_shell *s, const char *why)
 	memcpy(before, s->awaits, sizeof before);
 	(void)snprintf(s->awaits, sizeof s->awaits, "%s", why); /* a cut reason is one still */
 	if (strcmp(before, s->awaits) != 0)
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s", s->awaits);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s", s->awaits);
 }
 
 /* What a trace cannot say, for it holds only numbers. */
-static void say_more(struct qd_shell *s, const struct qd_trace *t)
+static void log_more(struct qd_shell *s, const struct qd_trace *t)
 {
 	const enum qd_trace_level level = qd_trace_level_of(t->code);
 	if (t->code == QD_TRACE_LOGIN_FAILED || t->code == QD_TRACE_PATH_LOST)
-		qd_shell_say(s, level, "path %llu: %s", (unsigned long long)t->a,
-			     qd_paths_why(s->paths, (uint32_t)t->a));
+		qd_shell_log_format(s, level, "path %llu: %s", (unsigned long long)t->a,
+				    qd_paths_why(s->paths, (uint32_t)t->a));
 	const uint32_t led = t->code == QD_TRACE_NEWER && t->a != 0 ? qd_epoch_node(t->a) : 0;
 	if (qd_set_has(s->conf.members, led) && led != s->conf.node_id)
-		qd_shell_say(s, level, "node %s led epoch %llu and had that configuration: start it",
-			     s->conf.nodes[led].name, (unsigned long long)t->a);
+		qd_shell_log_format(s, level, "node %s led epoch %llu and had that configuration: start it",
+				    s->conf.nodes[led].name, (unsigned long long)t->a);
 }
 
 static void format_trace(const struct qd_shell *s, const struct qd_trace *t, char to[QD_TRACE_TEXT_MAX])
@@ -64,7 +64,7 @@ void qd_shell_traces(struct qd_shell *s)
 		format_trace(s, t, text);
 		qd_shell_log(level, text);
 		qd_control_server_trace(s->control, s->now, t, text);
-		say_more(s, t);
+		log_more(s, t);
 	}
 }
 
@@ -76,7 +76,7 @@ static void store(struct qd_shell *s, uint64_t incarnation)
 	/* Blocks for as long as the local disk needs: nothing is owned at this point, so no renewal waits for it. */
 	ev.u.stored.ok = qd_store_write(&s->store, incarnation, why) == 0;
 	if (!ev.u.stored.ok)
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s", why);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s", why);
 	qd_shell_post(s, &ev);
 }
 
@@ -87,7 +87,7 @@ static void know_disk(struct qd_shell *s, const struct qd_known_disk *known)
 	struct qd_event ev = {.kind = QD_EVENT_DISK_KNOWN};
 	ev.u.disk_known.ok = qd_known_disk_write(s->conf.state_dir, known, why) == 0;
 	if (!ev.u.disk_known.ok)
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s", why);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s", why);
 	qd_shell_post(s, &ev);
 }
 
@@ -121,10 +121,10 @@ static void owner(struct qd_shell *s, const struct qd_action *a)
 		qd_stamper_end(&s->stamper);
 	const struct qd_stamper_counters *c = &s->stamper.counters;
 	if (!s->mine && s->conf.stamp_interval.ns > 0)
-		qd_shell_say(s, QD_LEVEL_NOTICE,
-			     "stamps: %llu good, %llu refused, %llu failed, %llu without answer",
-			     (unsigned long long)c->good, (unsigned long long)c->conflict,
-			     (unsigned long long)c->failed, (unsigned long long)c->unknown);
+		qd_shell_log_format(s, QD_LEVEL_NOTICE,
+				    "stamps: %llu good, %llu refused, %llu failed, %llu without answer",
+				    (unsigned long long)c->good, (unsigned long long)c->conflict,
+				    (unsigned long long)c->failed, (unsigned long long)c->unknown);
 	if (s->mine)
 		(void)sd_notifyf(0, "STATUS=owner, epoch %llu", (unsigned long long)s->epoch);
 	else
@@ -172,7 +172,7 @@ static void perform(struct qd_shell *s, const struct qd_action *a)
 		qd_shell_net_send(s->net, &s->out.sends[a->u.send.index], a->u.send.to, a->u.send.links);
 		break;
 	case QD_ACTION_PERSIST:
-		qd_shell_config_keep(s->config, a->u.keep.turn, a->u.keep.from, &s->out.keep, s->now);
+		qd_shell_config_persist(s->config, a->u.keep.turn, a->u.keep.from, &s->out.keep, s->now);
 		break;
 	case QD_ACTION_WITNESS:
 		qd_shell_witness_ask(qd_shell_net_witness(s->net), &a->u.witness, s->now);

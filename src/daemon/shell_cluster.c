@@ -18,11 +18,11 @@ int qd_shell_open_cluster(struct qd_shell *s)
 	char why[QD_STATE_WHY_MAX] = "";
 	int rc = qd_shell_net_open(&s->loop, &s->conf, &s->net, why);
 	if (rc == 0)
-		rc = qd_shell_config_open(&s->loop, s->conf_file, &s->conf, &s->config, &s->first_kept, why);
+		rc = qd_shell_config_open(&s->loop, s->conf_file, &s->conf, &s->config, &s->first_state, why);
 	if (rc != 0)
 		qd_shell_miss(s, why);
 	else if (why[0] != '\0')
-		qd_shell_say(s, QD_LEVEL_WARNING, "%s", why);
+		qd_shell_log_format(s, QD_LEVEL_WARNING, "%s", why);
 	return rc;
 }
 
@@ -53,7 +53,7 @@ int qd_shell_fill_cluster(struct qd_shell *s, struct qd_node_config *c)
 		.join_only = s->join_only,
 		.has_disk = s->conf.path_count > 0,
 		.has_witness = true, /* asked only where it counts; it may be configured later */
-		.stored = s->first_kept,
+		.stored = s->first_state,
 	};
 	randombytes_buf(&c->cluster.seed, sizeof c->cluster.seed);
 	return 0;
@@ -61,7 +61,7 @@ int qd_shell_fill_cluster(struct qd_shell *s, struct qd_node_config *c)
 
 static void on_groups(void *context, enum qd_trace_level level, const char *text)
 {
-	qd_shell_say(context, level, "%s", text);
+	qd_shell_log_format(context, level, "%s", text);
 }
 
 /* Read once more, as the start has read it: the groups are no part of `struct qd_conf`. */
@@ -87,8 +87,9 @@ void qd_shell_stop_leftovers(struct qd_shell *s)
 	static struct qd_conf_messages messages;
 	struct qd_table *table = NULL;
 	if (load_groups(s, &table, &messages) != 0) {
-		qd_shell_say(s, QD_LEVEL_ERROR, "what an earlier start left running cannot be stopped: %s",
-			     messages.count > 0 ? messages.text[0] : "no memory for the groups");
+		qd_shell_log_format(s, QD_LEVEL_ERROR,
+				    "what an earlier start left running cannot be stopped: %s",
+				    messages.count > 0 ? messages.text[0] : "no memory for the groups");
 		return;
 	}
 	qd_conf_groups_sign(table, &s->conf);
@@ -123,7 +124,7 @@ int qd_shell_begin(struct qd_shell *s)
 	char why[QD_CONF_MESSAGE_BYTES] = "";
 	const int rc = qd_shell_witness_begin(qd_shell_net_witness(s->net), s->node.config.incarnation, why);
 	if (rc != 0)
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s", why);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s", why);
 	return rc;
 }
 
@@ -138,13 +139,13 @@ static void keep_raised(struct qd_shell *s)
 	if (raised <= s->node.config.incarnation || raised <= s->store.least || busy)
 		return;
 	s->store.least = raised;
-	qd_shell_say(
+	qd_shell_log_format(
 		s, QD_LEVEL_NOTICE,
 		"the witness knew a later start of this node (its state store was restored, or its clock "
 		"was wrong): incarnation %llu there",
 		(unsigned long long)raised);
 	if (qd_store_write(&s->store, s->node.arbiter.incarnation, why) != 0)
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s", why);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s", why);
 }
 
 void qd_shell_complain(struct qd_shell *s)
@@ -152,11 +153,11 @@ void qd_shell_complain(struct qd_shell *s)
 	char why[QD_SHARE_WHY_MAX];
 	keep_raised(s);
 	if (qd_shell_witness_complains(qd_shell_net_witness(s->net), why))
-		qd_shell_say(s, QD_LEVEL_WARNING, "witness.%s: %s",
-			     s->conf.witness_share[0] != '\0' ? "share" : "addresses", why);
+		qd_shell_log_format(s, QD_LEVEL_WARNING, "witness.%s: %s",
+				    s->conf.witness_share[0] != '\0' ? "share" : "addresses", why);
 }
 
-static void tell_links(struct qd_shell *s)
+static void notify_links(struct qd_shell *s)
 {
 	static struct qd_links_config links; /* borrowed by the core for its step only */
 	links = s->node.config.links;
@@ -166,7 +167,7 @@ static void tell_links(struct qd_shell *s)
 	qd_shell_post(s, &ev);
 }
 
-static void tell_metrics(struct qd_shell *s)
+static void notify_metrics(struct qd_shell *s)
 {
 	const struct qd_networks *found = qd_control_networks_list(s->networks);
 	for (uint32_t l = 0; l < s->conf.network_count; l++) {
@@ -191,15 +192,17 @@ static bool has_carrier(struct qd_shell *s)
 	return any;
 }
 
-static void tell_condition(struct qd_shell *s)
+static void notify_condition(struct qd_shell *s)
 {
 	const struct qd_condition now = {.no_carrier = !has_carrier(s),
 					 .bad_config = s->unapplied[0] != '\0',
 					 .store = qd_shell_config_monitor(s->config)->health};
 	if (now.no_carrier && !s->condition.no_carrier)
-		qd_shell_say(s, QD_LEVEL_WARNING, "interfaces: no network of the cluster has a carrier here");
+		qd_shell_log_format(s, QD_LEVEL_WARNING,
+				    "interfaces: no network of the cluster has a carrier here");
 	else if (!now.no_carrier && s->condition.no_carrier)
-		qd_shell_say(s, QD_LEVEL_NOTICE, "interfaces: a network of the cluster has a carrier again");
+		qd_shell_log_format(s, QD_LEVEL_NOTICE,
+				    "interfaces: a network of the cluster has a carrier again");
 	else if (now.bad_config == s->condition.bad_config && now.store == s->condition.store)
 		return;
 	s->condition = now;
@@ -221,23 +224,24 @@ static bool same_links(const struct qd_links_config *a, const struct qd_links_co
 void qd_shell_interfaces_changed(struct qd_shell *s)
 {
 	static struct qd_links_config links;
-	tell_metrics(s);
-	tell_condition(s);
+	notify_metrics(s);
+	notify_condition(s);
 	links = s->node.config.links;
 	qd_conf_links(&s->conf, qd_shell_same_subnet, s, &links);
 	if (same_links(&links, &s->node.config.links))
 		return;
-	qd_shell_say(s, QD_LEVEL_NOTICE,
-		     "interfaces: the set of nodes in this node's subnets has changed: the heartbeat times "
-		     "of their links follow");
-	tell_links(s);
+	qd_shell_log_format(
+		s, QD_LEVEL_NOTICE,
+		"interfaces: the set of nodes in this node's subnets has changed: the heartbeat times "
+		"of their links follow");
+	notify_links(s);
 }
 
-static void refuse_kept(struct qd_shell *s, const char *name, const struct qd_conf_messages *messages)
+static void refuse_stored(struct qd_shell *s, const char *name, const struct qd_conf_messages *messages)
 {
 	for (uint32_t i = 0; i < messages->count && i < QD_CONF_MESSAGES_MAX; i++)
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s", messages->text[i]);
-	qd_shell_say(s, QD_LEVEL_ERROR, "%s: not applied here: the previous one stays in use", name);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s", messages->text[i]);
+	qd_shell_log_format(s, QD_LEVEL_ERROR, "%s: not applied here: the previous one stays in use", name);
 	_Static_assert(sizeof s->unapplied == sizeof messages->text[0], "a whole message");
 	memcpy(s->unapplied, messages->text[0], sizeof s->unapplied);
 }
@@ -255,18 +259,20 @@ static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fr
 	if (changes.count == 0)
 		return;
 	for (uint32_t i = 0; i < changes.count; i++)
-		qd_shell_say(s, changes.list[i].live ? QD_LEVEL_NOTICE : QD_LEVEL_WARNING, "%s: %s: %s", name,
-			     changes.list[i].key,
-			     changes.list[i].live ? "changed"
-						  : "changes at the next restart only; the old value stays");
+		qd_shell_log_format(s, changes.list[i].live ? QD_LEVEL_NOTICE : QD_LEVEL_WARNING,
+				    "%s: %s: %s", name, changes.list[i].key,
+				    changes.list[i].live
+					    ? "changed"
+					    : "changes at the next restart only; the old value stays");
 	qd_conf_apply_live(&s->conf, fresh);
 	qd_shell_net_configure(s->net, &s->conf, s->now);
 	if (qd_shell_witness_configure(qd_shell_net_witness(s->net), &s->conf, why) != 0)
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s: %s: this node goes on without the witness", name, why);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s: %s: this node goes on without the witness", name,
+				    why);
 	qd_shell_config_configure(s->config, &s->conf, s->now);
-	tell_links(s);
-	tell_metrics(s);
-	qd_shell_tell_times(s);
+	notify_links(s);
+	notify_metrics(s);
+	qd_shell_log_times(s);
 	if (groups && *table != NULL) {
 		qd_shell_groups_offer(s->groups, *table);
 		*table = NULL;
@@ -276,7 +282,7 @@ static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fr
 bool qd_shell_is_stale(const struct qd_shell *s)
 {
 	return s->config != NULL && (qd_shell_config_is_new(s->config) || s->unapplied[0] != '\0' ||
-				     !qd_judge_is_free(s->validator, QD_JUDGE_KEPT));
+				     !qd_validator_is_free(s->validator, QD_VALIDATOR_STORED));
 }
 
 static void probe_store(struct qd_shell *s)
@@ -288,10 +294,11 @@ static void probe_store(struct qd_shell *s)
 	if (!changed)
 		return;
 	if (m->health == QD_STORE_OK)
-		qd_shell_say(s, QD_LEVEL_NOTICE, "%s: the state store passes its probe again", m->state_dir);
+		qd_shell_log_format(s, QD_LEVEL_NOTICE, "%s: the state store passes its probe again",
+				    m->state_dir);
 	else
-		qd_shell_say(s, QD_LEVEL_ERROR, "the state store fails its probe: %s", m->why);
-	tell_condition(s);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "the state store fails its probe: %s", m->why);
+	notify_condition(s);
 }
 
 void qd_shell_apply(struct qd_shell *s)
@@ -299,26 +306,27 @@ void qd_shell_apply(struct qd_shell *s)
 	struct qd_conf_text body;
 	char name[QD_CLUSTER_CONF_NAME_MAX];
 	probe_store(s);
-	struct qd_judged *r = qd_judge_done(s->validator, QD_JUDGE_KEPT, s->now);
+	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_STORED, s->now);
 	if (r != NULL) {
 		qd_cluster_conf_name(s->applying, name);
 		qd_shell_groups_unusable(s->groups, r->status != 0 ? r->groups : NULL);
 		if (r->status == 0) {
 			apply(s, name, &r->conf, &r->groups);
-			qd_judge_set_endpoints(s->validator, &s->conf, &r->conf);
+			qd_validator_set_endpoints(s->validator, &s->conf, &r->conf);
 		} else {
 			r->groups = NULL;
-			refuse_kept(s, name, &r->messages);
+			refuse_stored(s, name, &r->messages);
 		}
-		tell_condition(s);
+		notify_condition(s);
 		explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
 	}
-	if (!qd_judge_is_free(s->validator, QD_JUDGE_KEPT) ||
+	if (!qd_validator_is_free(s->validator, QD_VALIDATOR_STORED) ||
 	    !qd_shell_config_changed(s->config, &s->applying, &body))
 		return;
 	qd_cluster_conf_name(s->applying, name);
 	body.name = name;
-	const bool asked = qd_judge_ask(s->validator, QD_JUDGE_KEPT, &body, s->conf.node_id, s->now);
+	const bool asked =
+		qd_validator_ask(s->validator, QD_VALIDATOR_STORED, &body, s->conf.node_id, s->now);
 	qd_assert(asked);
 }
 
@@ -330,21 +338,22 @@ void qd_shell_rekey(struct qd_shell *s)
 	int rc = qd_shell_net_rekey(s->net, &s->conf, why);
 	if (rc == 0)
 		rc = qd_shell_config_rekey(s->config, &s->conf, why);
-	qd_shell_say(s, rc == 0 ? QD_LEVEL_NOTICE : QD_LEVEL_ERROR, "%s%s",
-		     rc == 0 ? "reload: keys read again" : why, rc == 0 ? "" : ": the old keys stay");
+	qd_shell_log_format(s, rc == 0 ? QD_LEVEL_NOTICE : QD_LEVEL_ERROR, "%s%s",
+			    rc == 0 ? "reload: keys read again" : why, rc == 0 ? "" : ": the old keys stay");
 }
 
-void qd_shell_tell_stray(struct qd_shell *s)
+void qd_shell_log_stray(struct qd_shell *s)
 {
 	struct qd_stray stray;
 	char from[QD_ADDRESS_TEXT_MAX];
 	if (!qd_shell_net_stray(s->net, s->now, &stray))
 		return;
 	qd_address_format(&stray.from, from, sizeof from);
-	qd_shell_say(s, QD_LEVEL_WARNING,
-		     "packets of node %u come from %s, not its address: another machine has its id and key "
-		     "(give it its own), "
-		     "a change of its address has not reached both, or recorded packets are sent again; %llu "
-		     "so far, without effect",
-		     stray.node, from, (unsigned long long)stray.count);
+	qd_shell_log_format(
+		s, QD_LEVEL_WARNING,
+		"packets of node %u come from %s, not its address: another machine has its id and key "
+		"(give it its own), "
+		"a change of its address has not reached both, or recorded packets are sent again; %llu "
+		"so far, without effect",
+		stray.node, from, (unsigned long long)stray.count);
 }

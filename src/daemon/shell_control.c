@@ -63,9 +63,9 @@ static void on_change_refused(void *context)
 	qd_store_monitor_sweep(qd_shell_config_monitor(s->config));
 }
 
-static void on_say(void *context, enum qd_trace_level level, const char *text)
+static void on_log(void *context, enum qd_trace_level level, const char *text)
 {
-	qd_shell_say(context, level, "%s", text);
+	qd_shell_log_format(context, level, "%s", text);
 }
 
 static void on_post(void *context, const struct qd_event *ev)
@@ -81,21 +81,21 @@ static bool on_forward(void *context, struct qd_tag from, uint32_t off, const ui
 
 int qd_shell_open_operator(struct qd_shell *s)
 {
-	const struct qd_look_config look = {
+	const struct qd_precheck_config precheck = {
 		.conf = &s->conf,
 		.node = &s->node,
 		.transfer = qd_shell_config_transfer(s->config),
 		.validator = s->validator,
 		.store = qd_shell_config_monitor(s->config),
-		.judge_change = qd_shell_judge_change,
+		.validate_change = qd_shell_validate_change,
 		.context = s,
 	};
-	qd_judge_set_endpoints(s->validator, &s->conf, &s->conf);
-	if (qd_look_open(&look, &s->look) != 0)
+	qd_validator_set_endpoints(s->validator, &s->conf, &s->conf);
+	if (qd_precheck_open(&precheck, &s->precheck) != 0)
 		return -QD_ERR_NOMEM;
 	const struct qd_operator_config config = {
 		.validator = s->validator,
-		.look = s->look,
+		.precheck = s->precheck,
 		.conf = &s->conf,
 		.node = &s->node,
 		.control = s->control,
@@ -103,7 +103,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.store = qd_shell_config_store(s->config),
 		.texts = s->config,
 		.forward = on_forward,
-		.judge_change = qd_shell_judge_change,
+		.validate_change = qd_shell_validate_change,
 		.post = on_post,
 		.context = s,
 	};
@@ -118,7 +118,7 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.control = s->control,
 		.transfer = qd_shell_config_transfer(s->config),
 		.operator= s->operator,
-		.look = s->look,
+		.precheck = s->precheck,
 		.audit = s->audit,
 		.handover = on_handover,
 		.group = qd_shell_ask_group,
@@ -150,7 +150,7 @@ int qd_shell_open_control(struct qd_shell *s)
 					 .context = s};
 	const struct qd_audit_sync_config audit = {.conf = &s->conf,
 						   .node = &s->node,
-						   .log_fn = on_say,
+						   .log_fn = on_log,
 						   .change_refused = on_change_refused,
 						   .context = s};
 	if (qd_audit_sync_open(&audit, &s->audit) != 0)
@@ -162,12 +162,13 @@ int qd_shell_open_control(struct qd_shell *s)
 		calls.history = on_history;
 		calls.group_order = qd_shell_order_named;
 		calls.resource_order = qd_shell_order_resource_named;
-		calls.refresh = qd_shell_look_at_groups;
+		calls.refresh = qd_shell_refresh_groups;
 		calls.output = qd_shell_ask_output;
 	}
 	int rc = qd_control_server_open(s->conf.control_socket, s->conf.api_user, &calls, &s->control);
 	if (rc != 0) {
-		qd_shell_say(s, QD_LEVEL_ERROR, "%s: %s", s->conf.control_socket, strerrordesc_np(errno));
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "%s: %s", s->conf.control_socket,
+				    strerrordesc_np(errno));
 		return rc;
 	}
 	s->control_io = (struct qd_io){.fn = on_control, .context = s};

@@ -12,8 +12,8 @@
 #include <string.h>
 #include <time.h>
 
-__attribute__((format(printf, 3, 4))) static void say(struct qd_shell_groups *g, enum qd_trace_level level,
-						      const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void log_line(struct qd_shell_groups *g,
+							   enum qd_trace_level level, const char *format, ...)
 {
 	char text[QD_TRACE_TEXT_MAX];
 	va_list args;
@@ -31,10 +31,10 @@ static const char *name_of(const struct qd_shell_groups *g, uint32_t id)
 	return group != NULL ? qd_table_text(g->table, group->name) : "that was removed";
 }
 
-static struct qd_group_told *told_of(struct qd_shell_groups *g, uint32_t id)
+static struct qd_group_reported_state *reported_of(struct qd_shell_groups *g, uint32_t id)
 {
 	const uint32_t at = qd_groups_index(&g->groups, id);
-	return at < g->groups.count ? &g->told[at] : NULL;
+	return at < g->groups.count ? &g->reported[at] : NULL;
 }
 
 /* There were so many slots before; both lists are sorted by id. */
@@ -42,15 +42,15 @@ static void follow_slots(struct qd_shell_groups *g, uint32_t before)
 {
 	uint32_t kept = 0;
 	for (uint32_t i = 0; i < before; i++)
-		if (qd_groups_find(&g->groups, g->told[i].id) != NULL)
-			g->told[kept++] = g->told[i];
+		if (qd_groups_find(&g->groups, g->reported[i].id) != NULL)
+			g->reported[kept++] = g->reported[i];
 	for (uint32_t i = g->groups.count; i-- > 0;) {
-		struct qd_group_told *t = &g->told[i];
+		struct qd_group_reported_state *t = &g->reported[i];
 		const uint32_t id = g->groups.slots[i].id;
-		if (kept > 0 && g->told[kept - 1].id == id) {
-			*t = g->told[--kept];
+		if (kept > 0 && g->reported[kept - 1].id == id) {
+			*t = g->reported[--kept];
 		} else {
-			*t = (struct qd_group_told){.id = id, .culprit = UINT32_MAX};
+			*t = (struct qd_group_reported_state){.id = id, .culprit = UINT32_MAX};
 			(void)snprintf(t->name, sizeof t->name, "%s", name_of(g, id));
 		}
 	}
@@ -69,18 +69,18 @@ int qd_shell_groups_open(const struct qd_shell_groups_config *config, struct qd_
 	if (g == NULL)
 		return -QD_ERR_NOMEM;
 	g->config = *config;
-	g->stopwatch.history = &g->history;
+	g->failover_timer.history = &g->history;
 	qd_groups_init(&g->groups, config->conf->node_id);
-	const struct qd_diary_config diary = {config->conf->state_dir, config->conf->node_id, &g->history,
-					      config->log_fn, config->context};
-	return qd_diary_open(&diary, &g->diary);
+	const struct qd_failover_log_config failover_log = {config->conf->state_dir, config->conf->node_id,
+							    &g->history, config->log_fn, config->context};
+	return qd_failover_log_open(&failover_log, &g->failover_log);
 }
 
 void qd_shell_groups_close(struct qd_shell_groups *g)
 {
 	if (g == NULL)
 		return;
-	qd_diary_close(g->diary);
+	qd_failover_log_close(g->failover_log);
 	free(g->table);
 	free(g->held);
 	free(g->unusable);
@@ -88,7 +88,7 @@ void qd_shell_groups_close(struct qd_shell_groups *g)
 	free(g);
 }
 
-bool qd_shell_groups_keep(const struct qd_shell_groups *g)
+bool qd_shell_groups_in_maintenance(const struct qd_shell_groups *g)
 {
 	for (uint32_t i = 0; g->table != NULL && i < g->table->group_count; i++)
 		if (qd_table_groups(g->table)[i].maintenance == g->table->node)
@@ -108,10 +108,10 @@ struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono 
 	if (qd_mono_before(now, by))
 		return by;
 	g->said_holdup = true;
-	say(g, QD_LEVEL_ERROR, "the shutdown waits for group %s, which %s", name_of(g, h.group),
-	    qd_groups_find(&g->groups, h.group)->is == QD_GROUP_IS_STUCK
-		    ? "cannot be stopped: stop it by hand, or fix its stop"
-		    : "was not told to stop yet: \"quorumctl why\" says what it waits for");
+	log_line(g, QD_LEVEL_ERROR, "the shutdown waits for group %s, which %s", name_of(g, h.group),
+		 qd_groups_find(&g->groups, h.group)->is == QD_GROUP_IS_STUCK
+			 ? "cannot be stopped: stop it by hand, or fix its stop"
+			 : "was not told to stop yet: \"quorumctl why\" says what it waits for");
 	return QD_NEVER;
 }
 
@@ -127,8 +127,9 @@ void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 	const bool all = qd_groups_configure(&g->groups, table);
 	follow_slots(g, before);
 	if (!all)
-		say(g, QD_LEVEL_ERROR,
-		    "groups: no room for all while those that were removed still run here: apply it again");
+		log_line(g, QD_LEVEL_ERROR,
+			 "groups: no room for all while those that were removed still run here: apply it "
+			 "again");
 	if (!g->config.node->retires)
 		qd_runner_table(g->config.runner, table);
 }
@@ -148,14 +149,14 @@ static void order(struct qd_shell_groups *g, struct qd_action *a)
 		.epoch = a->u.run.token,
 	};
 	if (a->u.run.pause)
-		say(g, QD_LEVEL_NOTICE, "group %s: %s here", name_of(g, o.group),
-		    run ? "resumed" : "suspended");
+		log_line(g, QD_LEVEL_NOTICE, "group %s: %s here", name_of(g, o.group),
+			 run ? "resumed" : "suspended");
 	else if (run)
-		say(g, QD_LEVEL_NOTICE, "group %s: %s here, token %" PRIu64, name_of(g, o.group),
-		    a->u.run.early ? "its disks are recovered" : "started", o.epoch);
+		log_line(g, QD_LEVEL_NOTICE, "group %s: %s here, token %" PRIu64, name_of(g, o.group),
+			 a->u.run.early ? "its disks are recovered" : "started", o.epoch);
 	else
-		say(g, QD_LEVEL_NOTICE, "group %s: %s here", name_of(g, o.group),
-		    a->u.run.evict ? "evicted" : "stopped");
+		log_line(g, QD_LEVEL_NOTICE, "group %s: %s here", name_of(g, o.group),
+			 a->u.run.evict ? "evicted" : "stopped");
 	qd_runner_order(g->config.runner, &o);
 	a->kind = QD_ACTION_NONE;
 }
@@ -188,7 +189,7 @@ static uint32_t first_check(const struct qd_shell_groups *g, const struct qd_tab
 void qd_shell_groups_checked(struct qd_shell_groups *g, const struct qd_runner_checks *checks)
 {
 	uint32_t at = 0;
-	const struct qd_group_told *t = told_of(g, checks->group);
+	const struct qd_group_reported_state *t = reported_of(g, checks->group);
 	if (t == NULL || is_down((enum qd_group_is)t->here) ||
 	    !qd_shell_groups_has(g, checks->group, checks->resource, &at))
 		return;
@@ -211,20 +212,21 @@ static void forget_checks(struct qd_shell_groups *g, uint32_t id)
 			g->history.checks[i] = (struct qd_check_times){0};
 }
 
-static void time_resources(struct qd_shell_groups *g, struct qd_lap *lap, const struct qd_runner_group *r)
+static void time_resources(struct qd_shell_groups *g, struct qd_timed_start *lap,
+			   const struct qd_runner_group *r)
 {
 	const struct qd_table_group *group = g->table != NULL ? qd_table_find(g->table, r->id) : NULL;
 	const struct qd_mono now = qd_clock_now();
 	for (uint32_t i = 0; group != NULL && group->count == r->count && i < r->count; i++) {
 		const char *name =
 			qd_table_text(g->table, qd_table_resources(g->table)[group->first + i].name);
-		qd_stopwatch_resource(&g->stopwatch, lap, qd_group_id(name),
-				      (enum qd_resource_state)r->states[i], now);
+		qd_failover_timer_resource(&g->failover_timer, lap, qd_group_id(name),
+					   (enum qd_resource_state)r->states[i], now);
 	}
 }
 
 /* The runner's last words begin with the name of the resource that they are about. */
-static void note_failure(struct qd_shell_groups *g, const struct qd_group_told *t,
+static void note_failure(struct qd_shell_groups *g, const struct qd_group_reported_state *t,
 			 const struct qd_runner_message *m)
 {
 	const struct qd_runner_group *r = &m->group;
@@ -235,13 +237,15 @@ static void note_failure(struct qd_shell_groups *g, const struct qd_group_told *
 	if (r->is != QD_GROUP_IS_FAILED || m->turn < qd_groups_find(&g->groups, r->id)->turn)
 		return;
 	(void)snprintf(name, sizeof name, "%.*s", known ? (int)(colon - m->text) : 0, m->text);
-	qd_stopwatch_failed(&g->stopwatch, &t->lap, known ? qd_group_id(name) : 0, known ? colon + 2 : "");
+	qd_failover_timer_failed(&g->failover_timer, &t->lap, known ? qd_group_id(name) : 0,
+				 known ? colon + 2 : "");
 }
 
-bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_message *m, struct qd_event *ev)
+bool qd_shell_groups_reported(struct qd_shell_groups *g, const struct qd_runner_message *m,
+			      struct qd_event *ev)
 {
 	const struct qd_runner_group *r = &m->group;
-	struct qd_group_told *t = told_of(g, r->id);
+	struct qd_group_reported_state *t = reported_of(g, r->id);
 	if (t != NULL) {
 		t->here_ms = t->here_ms == 0 || t->here != (uint8_t)r->is ? unix_ms() : t->here_ms;
 		t->here = (uint8_t)r->is;
@@ -275,16 +279,16 @@ bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_mess
 /* ------------------------------------------------ steps */
 
 /* The leader's decisions, on every node. */
-static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
+static void log_moves(struct qd_shell_groups *g, struct qd_mono now)
 {
-	const struct qd_stopwatch_now instant = {now, unix_ms()};
-	qd_stopwatch_leaving(&g->stopwatch, &g->config.node->cluster);
-	qd_stopwatch_nodes(&g->stopwatch, &g->config.node->links, &g->groups.lease, now);
+	const struct qd_failover_timer_now instant = {now, unix_ms()};
+	qd_failover_timer_leaving(&g->failover_timer, &g->config.node->cluster);
+	qd_failover_timer_nodes(&g->failover_timer, &g->config.node->links, &g->groups.lease, now);
 	for (uint32_t i = 0; i < g->groups.count; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
-		struct qd_group_told *t = &g->told[i];
+		struct qd_group_reported_state *t = &g->reported[i];
 		const uint8_t why = s->shown.node != 0 ? 0 : s->shown.why;
-		qd_stopwatch_group(&g->stopwatch, &t->lap, &g->groups, s, instant);
+		qd_failover_timer_group(&g->failover_timer, &t->lap, &g->groups, s, instant);
 		/* Its node is gone: that is known before the first decision of the view. */
 		if (s->shown.token == 0 && (t->node == 0 || why != QD_WHY_OUTSIDE))
 			continue;
@@ -298,12 +302,12 @@ static void say_moves(struct qd_shell_groups *g, struct qd_mono now)
 		t->node = s->shown.node;
 		t->why = why;
 		if (s->shown.node != 0)
-			say(g, QD_LEVEL_NOTICE, "group %s: belongs to %s", name_of(g, s->id),
-			    g->config.conf->nodes[s->shown.node].name);
+			log_line(g, QD_LEVEL_NOTICE, "group %s: belongs to %s", name_of(g, s->id),
+				 g->config.conf->nodes[s->shown.node].name);
 		else
-			say(g, qd_group_is_given_up(why) ? QD_LEVEL_ERROR : QD_LEVEL_NOTICE,
-			    "group %s: nowhere: %s", name_of(g, s->id),
-			    qd_group_why_text((enum qd_group_why)why));
+			log_line(g, qd_group_is_given_up(why) ? QD_LEVEL_ERROR : QD_LEVEL_NOTICE,
+				 "group %s: nowhere: %s", name_of(g, s->id),
+				 qd_group_why_text((enum qd_group_why)why));
 	}
 }
 
@@ -318,7 +322,7 @@ static void note_trouble(struct qd_shell_groups *g)
 			       "restart quorumd there, or reset that machine");
 	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++) {
 		const struct qd_group_slot *s = &g->groups.slots[i];
-		const struct qd_group_told *t = &g->told[i];
+		const struct qd_group_reported_state *t = &g->reported[i];
 		if (s->is == QD_GROUP_IS_STUCK)
 			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s",
 				       t->name, s->known ? "" : ", which was removed,", t->reason);
@@ -331,11 +335,11 @@ static void note_trouble(struct qd_shell_groups *g)
 	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++)
 		if (!g->groups.slots[i].known && !is_down(g->groups.slots[i].is))
 			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s" QD_GROUP_STILL_STOPS,
-				       g->told[i].name);
+				       g->reported[i].name);
 }
 
 /* What the leader goes by besides: who is drained, and the hour of the day. */
-static void look_around(struct qd_shell_groups *g)
+static void observe(struct qd_shell_groups *g)
 {
 	const struct qd_conf *c = g->config.conf;
 	struct timespec now = {0};
@@ -353,7 +357,7 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 {
 	g->groups.stale = stale || g->held != NULL;
 	if (g->groups.lease.leads)
-		look_around(g);
+		observe(g);
 	const bool retired = g->config.node->retires;
 	qd_groups_step(&g->groups, g->config.node, ev, out);
 	if (retired && !g->config.node->retires)
@@ -362,9 +366,9 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
 			order(g, &out->list[i]);
 	qd_adoption_log(&g->groups, g->table, &g->config);
-	say_moves(g, ev->now);
+	log_moves(g, ev->now);
 	note_trouble(g);
-	qd_diary_think(g->diary, ev->now);
+	qd_failover_log_tick(g->failover_log, ev->now);
 	if (g->held != NULL && !stale && qd_groups_is_agreed(&g->groups, g->config.conf->groups_digest)) {
 		qd_shell_groups_apply(g, g->held);
 		g->held = NULL;
@@ -399,7 +403,7 @@ static void show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32
 	if (at == g->groups.count)
 		return;
 	const struct qd_group_slot *s = &g->groups.slots[at];
-	const struct qd_group_told *t = &g->told[at];
+	const struct qd_group_reported_state *t = &g->reported[at];
 	to->node = s->shown.node;
 	to->is = s->shown.is < QD_GROUP_IS_COUNT ? (enum qd_group_is)s->shown.is : QD_GROUP_IS_OFFLINE;
 	to->why = qd_groups_shown_why(&g->groups, s);
@@ -436,7 +440,7 @@ static uint32_t stops_on(const struct qd_shell_groups *g, const struct qd_contro
 }
 
 /* It is on another node, which has told how it is there. With another configuration it speaks of other resources. */
-static void show_there(const struct qd_shell_groups *g, uint32_t count, struct qd_control_group *to)
+static void show_remote(const struct qd_shell_groups *g, uint32_t count, struct qd_control_group *to)
 {
 	const uint32_t node = to->node != 0 ? to->node : stops_on(g, to);
 	const struct qd_group_remote *t =
@@ -526,9 +530,9 @@ bool qd_shell_groups_resource(struct qd_shell_groups *g, uint32_t group, uint32_
 			       qd_resource_state_name((enum qd_resource_state)shown.resources[at]));
 		return false;
 	}
-	say(g, QD_LEVEL_NOTICE,
-	    reset ? "group %s: failures are forgotten, by hand" : "group %s: a resource fails by hand",
-	    name_of(g, group));
+	log_line(g, QD_LEVEL_NOTICE,
+		 reset ? "group %s: failures are forgotten, by hand" : "group %s: a resource fails by hand",
+		 name_of(g, group));
 	if (reset)
 		qd_history_forget(&g->history, group, resource);
 	qd_runner_order(g->config.runner, &o);
@@ -560,8 +564,8 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	const size_t table_at = (list + 7) / 8 * 8;
 	const size_t failures_at = (table_at + g->table->bytes + 7) / 8 * 8;
 	const size_t failure_bytes = g->history.failure_count * sizeof g->history.failures[0];
-	const size_t arrival_bytes = g->history.start_record_count * sizeof g->history.start_records[0];
-	const size_t checks_at = failures_at + failure_bytes + arrival_bytes;
+	const size_t start_record_bytes = g->history.start_record_count * sizeof g->history.start_records[0];
+	const size_t checks_at = failures_at + failure_bytes + start_record_bytes;
 	const uint32_t check_count = qd_checks_first(g->table, g->table->group_count);
 	const size_t all_bytes = checks_at + check_count * sizeof g->history.checks[0];
 	if (cap_bytes < all_bytes)
@@ -580,11 +584,11 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	for (uint32_t i = 0; i < g->table->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(g->table)[i];
 		show_one(g, now, group->id, &shown->list[i]);
-		show_there(g, group->count, &shown->list[i]);
+		show_remote(g, group->count, &shown->list[i]);
 	}
 	memcpy((char *)to + table_at, g->table, g->table->bytes);
 	memcpy((char *)to + failures_at, g->history.failures, failure_bytes);
-	memcpy((char *)to + failures_at + failure_bytes, g->history.start_records, arrival_bytes);
+	memcpy((char *)to + failures_at + failure_bytes, g->history.start_records, start_record_bytes);
 	memcpy((char *)to + checks_at, g->history.checks, all_bytes - checks_at);
 	return all_bytes;
 }

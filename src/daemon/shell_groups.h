@@ -9,7 +9,7 @@
 #include "daemon/shell_runner.h"
 #include "group/change.h"
 
-typedef void qd_groups_say_fn(void *context, enum qd_trace_level level, const char *text);
+typedef void qd_groups_log_fn(void *context, enum qd_trace_level level, const char *text);
 
 struct qd_shell_groups;
 
@@ -17,7 +17,7 @@ struct qd_shell_groups_config {
 	struct qd_node *node; /* after qd_node_init() */
 	const struct qd_conf *conf;
 	struct qd_runner_link *runner;
-	qd_groups_say_fn *log_fn;
+	qd_groups_log_fn *log_fn;
 	void *context;
 };
 
@@ -26,7 +26,7 @@ int qd_shell_groups_open(const struct qd_shell_groups_config *config, struct qd_
 void qd_shell_groups_close(struct qd_shell_groups *g); /* takes NULL */
 
 /* One of them is in maintenance on this node. */
-bool qd_shell_groups_keep(const struct qd_shell_groups *g);
+bool qd_shell_groups_in_maintenance(const struct qd_shell_groups *g);
 
 /* Of a node that leaves since then: says once which group holds it up, when its time is over. When to ask again. The node
  * stays, for its end would let the others start what still runs here. */
@@ -41,8 +41,8 @@ void qd_shell_groups_offer(struct qd_shell_groups *g, struct qd_table *table);
 void qd_shell_groups_unusable(struct qd_shell_groups *g, struct qd_table *table);
 
 /* This node's word on a change, and with `leads` the leader's; `old` is filled in here. Its texts last until the next table. */
-struct qd_objection qd_shell_groups_judge(const struct qd_shell_groups *g, struct qd_proposal p, bool leads,
-					  struct qd_mono now);
+struct qd_objection qd_shell_groups_validate(const struct qd_shell_groups *g, struct qd_proposal p,
+					     bool leads, struct qd_mono now);
 
 /* A step of the node with its groups; what the runner is to do is done. `stale`: a newer configuration is in force. */
 void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd_event *ev,
@@ -50,7 +50,8 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 struct qd_mono qd_shell_groups_deadline(const struct qd_shell_groups *g);
 
 /* QD_RUNNER_GROUP. False: the core has nothing to hear of it. */
-bool qd_shell_groups_told(struct qd_shell_groups *g, const struct qd_runner_message *m, struct qd_event *ev);
+bool qd_shell_groups_reported(struct qd_shell_groups *g, const struct qd_runner_message *m,
+			      struct qd_event *ev);
 
 /* QD_RUNNER_FAILURE */
 void qd_shell_groups_failed(struct qd_shell_groups *g, const struct qd_failure *failure);

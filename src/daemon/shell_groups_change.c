@@ -19,8 +19,8 @@ void qd_shell_groups_unusable(struct qd_shell_groups *g, struct qd_table *table)
 	g->unusable = table;
 }
 
-struct qd_objection qd_shell_groups_judge(const struct qd_shell_groups *g, struct qd_proposal p, bool leads,
-					  struct qd_mono now)
+struct qd_objection qd_shell_groups_validate(const struct qd_shell_groups *g, struct qd_proposal p,
+					     bool leads, struct qd_mono now)
 {
 	static const struct qd_table none = {.version = QD_TABLE_VERSION};
 	const struct qd_table *applied = g->table != NULL ? g->table : &none;
@@ -31,5 +31,5 @@ struct qd_objection qd_shell_groups_judge(const struct qd_shell_groups *g, struc
 		o = qd_change_validate(&g->groups, &p, now);
 	if (o.kind == QD_OBJECTION_NONE)
 		o = qd_change_validate_local(&g->groups, &p, applied);
-	return o.kind != QD_OBJECTION_NONE ? o : qd_definitions_judge(&g->earlier, &g->groups, &p);
+	return o.kind != QD_OBJECTION_NONE ? o : qd_definitions_validate(&g->earlier, &g->groups, &p);
 }

@@ -4,12 +4,12 @@
 #define QD_DAEMON_SHELL_GROUPS_STATE_H
 
 #include "daemon/definitions.h"
-#include "daemon/diary.h"
+#include "daemon/failover_log.h"
 #include "daemon/shell_groups.h"
-#include "daemon/stopwatch.h"
+#include "daemon/failover_timer.h"
 
 /* What the runner said of a group last, and what was said of it to people. */
-struct qd_group_told {
+struct qd_group_reported_state {
 	uint32_t id;
 	char name[QD_CONF_NAME_MAX]; /* also when the configuration has it no more */
 	uint32_t culprit;
@@ -22,7 +22,7 @@ struct qd_group_told {
 	int64_t seen_ms; /* that it is so; 0: it was when this process began */
 	uint8_t here;	 /* enum qd_group_is */
 	int64_t here_ms;
-	struct qd_lap lap;
+	struct qd_timed_start lap;
 };
 
 struct qd_shell_groups {
@@ -32,11 +32,11 @@ struct qd_shell_groups {
 	struct qd_table *held;	   /* a newer one that begins a maintenance, until it is agreed; or NULL */
 	struct qd_table *unusable; /* of the configuration in force, which this node cannot apply; or NULL */
 	struct qd_definitions earlier;
-	struct qd_group_told told[QD_GROUPS_MAX]; /* of the slot with the same index */
+	struct qd_group_reported_state reported[QD_GROUPS_MAX]; /* of the slot with the same index */
 	struct qd_history history;
-	struct qd_stopwatch stopwatch;
+	struct qd_failover_timer failover_timer;
 	bool said_holdup;
-	struct qd_diary *diary;
+	struct qd_failover_log *failover_log;
 };
 
 #endif

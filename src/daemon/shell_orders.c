@@ -58,15 +58,16 @@ void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev)
 	}
 }
 
-void qd_shell_judge_change(void *context, const struct qd_proposal *p, bool leads,
-			   struct qd_control_reply *reply)
+void qd_shell_validate_change(void *context, const struct qd_proposal *p, bool leads,
+			      struct qd_control_reply *reply)
 {
 	const struct qd_shell *s = context;
 	char text[QD_OBJECTION_TEXT_MAX];
 	struct qd_proposal proposal = *p;
 	/* Not for one that this node cannot use: the next one is its mend. */
-	proposal.behind = qd_shell_config_is_new(s->config) || !qd_judge_is_free(s->validator, QD_JUDGE_KEPT);
-	const struct qd_objection o = qd_shell_groups_judge(s->groups, proposal, leads, s->now);
+	proposal.behind =
+		qd_shell_config_is_new(s->config) || !qd_validator_is_free(s->validator, QD_VALIDATOR_STORED);
+	const struct qd_objection o = qd_shell_groups_validate(s->groups, proposal, leads, s->now);
 	*reply = (struct qd_control_reply){0};
 	qd_objection_text(&o, &s->conf, text);
 	(void)snprintf(reply->why, sizeof reply->why, "%s", text);
@@ -146,7 +147,7 @@ static void forget(struct qd_shell *s, uint32_t group, uint32_t resource, uint32
 	s->order_then = then;
 	memset(s->reports.digests, 0, sizeof s->reports.digests); /* who is not reached has not forgotten */
 	qd_shell_order_resource(s, group, resource, true, &s->order_reply);
-	qd_forward_resource(QD_RESOURCE_WORD, group, resource, true, &question);
+	qd_forward_resource(QD_RESOURCE_REQUEST, group, resource, true, &question);
 	qd_round_begin(&s->orders, qd_set_all(), &question, s->now);
 }
 
@@ -210,7 +211,7 @@ void qd_shell_order_resource_named(void *context, const char *group, const char 
 	s->order_from = node;
 	if (node == s->conf.node_id)
 		qd_shell_order_resource(s, id, qd_group_id(resource), false, &s->order_reply);
-	qd_forward_resource(QD_RESOURCE_WORD, id, qd_group_id(resource), false, &question);
+	qd_forward_resource(QD_RESOURCE_REQUEST, id, qd_group_id(resource), false, &question);
 	qd_round_begin(&s->orders, qd_set_of(node), &question, s->now);
 }
 

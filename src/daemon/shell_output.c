@@ -146,6 +146,6 @@ void qd_shell_ask_output(void *context, const char *group, const char *resource)
 	write_own(s, id, of, &own);
 	add_node(o, s->conf.node_id, own.to, own.len);
 	free(own.to);
-	qd_forward_resource(QD_OUTPUT_WORD, id, of, false, &question);
+	qd_forward_resource(QD_OUTPUT_REQUEST, id, of, false, &question);
 	qd_round_begin(&o->round, qd_set_all(), &question, s->now);
 }

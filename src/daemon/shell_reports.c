@@ -60,7 +60,7 @@ static void ask(struct qd_shell *s, uint64_t nodes, bool unasked, struct qd_mono
 		r->silent = 0;
 	r->unasked = unasked;
 	r->wanted = false;
-	qd_forward_resource(QD_REPORT_WORD, 0, WITH_STANDBY, false, &question);
+	qd_forward_resource(QD_REPORT_REQUEST, 0, WITH_STANDBY, false, &question);
 	qd_round_begin(&r->round, unasked ? nodes : nodes & ~r->silent, &question, now);
 }
 
@@ -83,7 +83,7 @@ static bool has_groups(const struct qd_shell *s)
 	return s->groups != NULL && (s->conf.has_groups || qd_shell_groups_table(s->groups) != NULL);
 }
 
-bool qd_shell_look_at_groups(void *context)
+bool qd_shell_refresh_groups(void *context)
 {
 	struct qd_shell *s = context;
 	struct qd_shell_reports *r = &s->reports;
@@ -134,12 +134,12 @@ void qd_shell_report(void *context, uint32_t parts, uint8_t digest[QD_DIGEST_BYT
 			digest);
 }
 
-void qd_shell_think_rounds(struct qd_shell *s)
+void qd_shell_tick_rounds(struct qd_shell *s)
 {
-	qd_round_think(&s->orders, s->now);
-	qd_round_think(&s->reports.round, s->now);
-	qd_round_think(&s->output.round, s->now);
-	qd_shell_standby_think(s);
+	qd_round_tick(&s->orders, s->now);
+	qd_round_tick(&s->reports.round, s->now);
+	qd_round_tick(&s->output.round, s->now);
+	qd_shell_standby_tick(s);
 	if (seeks_reason(s))
 		ask_for_reason(s);
 	take_turn(s);

@@ -21,7 +21,7 @@
 #include <unistd.h>
 
 enum {
-	MESSAGES_A_TURN = 16,	/* the lease goes before the runner's notes */
+	MESSAGES_PER_STEP = 16, /* the lease goes before the runner's notes */
 	ORDERS_BYTES = 2 << 20, /* with what the kernel adds to each */
 };
 
@@ -98,8 +98,8 @@ static void on_readable(void *context, int fd, uint32_t events)
 	struct qd_runner_link *r = context;
 	uint8_t bytes[QD_RUNNER_PACKET_MAX];
 	(void)events;
-	for (int i = 0; i < MESSAGES_A_TURN && r->fd >= 0 && (r->has_room == NULL || r->has_room(r->context));
-	     i++) {
+	for (int i = 0;
+	     i < MESSAGES_PER_STEP && r->fd >= 0 && (r->has_room == NULL || r->has_room(r->context)); i++) {
 		struct qd_runner_message message;
 		struct qd_datagram packet = {.data = bytes};
 		const ssize_t n = qd_datagram_receive(fd, &packet, sizeof bytes, 0);

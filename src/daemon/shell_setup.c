@@ -18,22 +18,23 @@ static void on_terminate(void *context, int number)
 		return;
 	s->shutting_down = true;
 	s->shutdown_at = qd_clock_now();
-	qd_shell_say_stopping(s);
+	qd_shell_notify_stopping(s);
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 }
 
-static void say_changes(struct qd_shell *s, const struct qd_conf_changes *changes)
+static void log_changes(struct qd_shell *s, const struct qd_conf_changes *changes)
 {
 	for (uint32_t i = 0; i < changes->count; i++)
-		qd_shell_say(s, changes->list[i].live ? QD_LEVEL_NOTICE : QD_LEVEL_WARNING, "reload: %s: %s",
-			     changes->list[i].key,
-			     changes->list[i].live ? "changed"
-						   : "changes at the next restart only; the old value stays");
+		qd_shell_log_format(s, changes->list[i].live ? QD_LEVEL_NOTICE : QD_LEVEL_WARNING,
+				    "reload: %s: %s", changes->list[i].key,
+				    changes->list[i].live
+					    ? "changed"
+					    : "changes at the next restart only; the old value stays");
 	if (changes->count == 0)
-		qd_shell_say(s, QD_LEVEL_NOTICE, "reload: nothing changed");
+		qd_shell_log_format(s, QD_LEVEL_NOTICE, "reload: nothing changed");
 }
 
-void qd_shell_tell_times(struct qd_shell *s)
+void qd_shell_log_times(struct qd_shell *s)
 {
 	struct qd_event ev = {.kind = QD_EVENT_TIMES};
 	ev.u.times = s->conf.times;
@@ -57,28 +58,29 @@ static void on_hangup(void *context, int number)
 	qd_shell_rekey(s);
 	if (s->config != NULL && s->unapplied[0] != '\0') /* what was wrong with this machine may be mended */
 		qd_shell_config_read_again(s->config);
-	if (!qd_judge_ask(s->validator, QD_JUDGE_RELOAD, NULL, s->conf.node_id, s->now))
-		qd_shell_say(s, QD_LEVEL_WARNING, "reload: one is under way: ask again when it is done");
+	if (!qd_validator_ask(s->validator, QD_VALIDATOR_RELOAD, NULL, s->conf.node_id, s->now))
+		qd_shell_log_format(s, QD_LEVEL_WARNING,
+				    "reload: one is under way: ask again when it is done");
 }
 
 void qd_shell_reload(struct qd_shell *s)
 {
 	static struct qd_conf_changes changes;
-	struct qd_judged *r = qd_judge_done(s->validator, QD_JUDGE_RELOAD, s->now);
+	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_RELOAD, s->now);
 	if (r == NULL)
 		return;
 	if (r->status != 0) {
 		for (uint32_t i = 0; i < r->messages.count && i < QD_CONF_MESSAGES_MAX; i++)
-			qd_shell_say(s, QD_LEVEL_ERROR, "reload: %s", r->messages.text[i]);
-		qd_shell_say(s, QD_LEVEL_ERROR, "reload: nothing is changed");
+			qd_shell_log_format(s, QD_LEVEL_ERROR, "reload: %s", r->messages.text[i]);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "reload: nothing is changed");
 	} else {
 		/* The cluster's keys come from the store alone: a reload may have read them before or after a change. */
 		if (s->config != NULL)
 			qd_conf_copy_shared(&r->conf, &s->conf);
 		qd_conf_diff(&s->conf, &r->conf, &changes);
-		say_changes(s, &changes);
+		log_changes(s, &changes);
 		qd_conf_apply_live(&s->conf, &r->conf);
-		qd_shell_tell_times(s);
+		qd_shell_log_times(s);
 	}
 	explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
 	(void)sd_notify(0, "READY=1");
@@ -91,13 +93,13 @@ static void on_user(void *context, int number)
 	(void)number;
 	(void)snprintf(file, sizeof file, "%s/recorder.log", s->conf.run_dir);
 	int rc = qd_recorder_dump(s->recorder, file);
-	qd_shell_say(s, rc == 0 ? QD_LEVEL_NOTICE : QD_LEVEL_ERROR, "flight recorder: %s %s", file,
-		     rc == 0 ? "written" : "cannot be written");
-	qd_shell_say(s, QD_LEVEL_NOTICE,
-		     "%llu steps, mean %llu ns, longest %llu ns; latest timeout %llu us late",
-		     (unsigned long long)s->steps,
-		     (unsigned long long)(s->steps > 0 ? s->step_ns_sum / s->steps : 0),
-		     (unsigned long long)s->step_ns_max, (unsigned long long)s->late_ns_max / 1000);
+	qd_shell_log_format(s, rc == 0 ? QD_LEVEL_NOTICE : QD_LEVEL_ERROR, "flight recorder: %s %s", file,
+			    rc == 0 ? "written" : "cannot be written");
+	qd_shell_log_format(s, QD_LEVEL_NOTICE,
+			    "%llu steps, mean %llu ns, longest %llu ns; latest timeout %llu us late",
+			    (unsigned long long)s->steps,
+			    (unsigned long long)(s->steps > 0 ? s->step_ns_sum / s->steps : 0),
+			    (unsigned long long)s->step_ns_max, (unsigned long long)s->late_ns_max / 1000);
 }
 
 static void on_restart(void *context, int number)
@@ -108,11 +110,13 @@ static void on_restart(void *context, int number)
 		return;
 	s->restarts = s->conf.has_groups && s->runner.fd >= 0;
 	if (s->restarts)
-		qd_shell_say(s, QD_LEVEL_NOTICE,
-			     "quorumd ends, to be started again: the groups are left to the next start");
+		qd_shell_log_format(
+			s, QD_LEVEL_NOTICE,
+			"quorumd ends, to be started again: the groups are left to the next start");
 	else
-		qd_shell_say(s, QD_LEVEL_ERROR,
-			     "SIGUSR2 is ignored: there are no groups to be left running; restart quorumd");
+		qd_shell_log_format(
+			s, QD_LEVEL_ERROR,
+			"SIGUSR2 is ignored: there are no groups to be left running; restart quorumd");
 }
 
 int qd_shell_watch_signals(struct qd_shell *s)
@@ -161,7 +165,7 @@ static int fill_target(struct qd_shell *s, uint32_t path, struct qd_iscsi_target
 	(void)snprintf(t->host, sizeof t->host, "%s", c->host);
 	(void)snprintf(t->target, sizeof t->target, "%s", c->target);
 	if (!qd_conf_initiator(&s->conf, path, t->initiator)) {
-		qd_shell_say(s, QD_LEVEL_ERROR, "path %u: the initiator name is too long", path);
+		qd_shell_log_format(s, QD_LEVEL_ERROR, "path %u: the initiator name is too long", path);
 		return -QD_ERR_CONFIG;
 	}
 	if (chap->user[0] != '\0') {
@@ -243,7 +247,7 @@ int qd_shell_open_node(struct qd_shell *s)
 		(void)snprintf(s->store.dir, sizeof s->store.dir, "%s", s->conf.state_dir);
 		s->store.node_id = c.node_id;
 		memcpy(s->store.machine_id, c.machine_id, sizeof c.machine_id);
-		const bool doubtful = s->conf.has_cluster && !s->first_kept.has_vote;
+		const bool doubtful = s->conf.has_cluster && !s->first_state.has_vote;
 		rc = qd_store_open(&s->store, doubtful, &c.incarnation, why);
 	}
 	if (s->conf.has_cluster)

@@ -23,17 +23,17 @@ static void show_networks(struct qd_shell *s)
 	qd_shell_witness_show(qd_shell_net_witness(s->net), s->now, &s->snapshot.witness);
 }
 
-static void tell_stranger(struct qd_shell *s)
+static void log_stranger(struct qd_shell *s)
 {
 	char text[QD_CONTROL_WHY_MAX];
 	const bool is = qd_control_stranger(&s->snapshot, text, sizeof text);
 	if (is && !s->stranger)
-		qd_shell_say(s, QD_LEVEL_WARNING, "%s", text);
+		qd_shell_log_format(s, QD_LEVEL_WARNING, "%s", text);
 	s->stranger = is;
 }
 
 /* That a whole node is gone the core says. */
-static void tell_links(struct qd_shell *s)
+static void log_links(struct qd_shell *s)
 {
 	const struct qd_control_snapshot *c = &s->snapshot;
 	for (uint32_t i = 0; i < c->link_count; i++) {
@@ -46,9 +46,9 @@ static void tell_links(struct qd_shell *s)
 		if (!fell && !(l->up && *told))
 			continue;
 		*told = fell;
-		qd_shell_say(s, fell ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
-			     "the link to %s on network %u is %s", c->node_names[l->node],
-			     (unsigned)l->network, fell ? "down" : "up again");
+		qd_shell_log_format(s, fell ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
+				    "the link to %s on network %u is %s", c->node_names[l->node],
+				    (unsigned)l->network, fell ? "down" : "up again");
 	}
 }
 
@@ -58,7 +58,7 @@ void qd_shell_show_exposed(struct qd_shell *s, const char *why)
 		return;
 	(void)snprintf(s->exposed, sizeof s->exposed, "%s", why); /* a cut reason is one still */
 	if (why[0] != '\0')
-		qd_shell_say(s, QD_LEVEL_WARNING, "state_dir: %s", why);
+		qd_shell_log_format(s, QD_LEVEL_WARNING, "state_dir: %s", why);
 }
 
 void qd_shell_show(struct qd_shell *s)
@@ -80,14 +80,14 @@ void qd_shell_show(struct qd_shell *s)
 		s->snapshot.probe_health = qd_shell_config_monitor(s->config)->health;
 		qd_shell_config_spread(s->config, &s->snapshot.spread);
 		(void)snprintf(s->snapshot.spread.unasked, sizeof s->snapshot.spread.unasked, "%s",
-			       qd_look_unasked(s->look, s->now));
+			       qd_precheck_unasked(s->precheck, s->now));
 		memcpy(s->snapshot.unapplied, s->unapplied, sizeof s->snapshot.unapplied);
 		if (s->lacks_script && s->unapplied[0] == '\0')
 			(void)snprintf(s->snapshot.unapplied, sizeof s->snapshot.unapplied,
 				       "group.script is new, and is not run before you restart quorumd here");
 	}
-	tell_stranger(s);
-	tell_links(s);
+	log_stranger(s);
+	log_links(s);
 	s->pushed = s->snapshot;
 	qd_control_server_push(s->control, &s->snapshot);
 }

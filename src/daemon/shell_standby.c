@@ -14,8 +14,8 @@ static const char *name_of(const struct qd_table *t, const struct qd_table_group
 	return r != NULL ? qd_table_text(t, r->name) : "all of it";
 }
 
-static void say(struct qd_shell *s, const struct qd_table *t, const struct qd_standby_report *now,
-		const struct qd_standby_report *before)
+static void log_line(struct qd_shell *s, const struct qd_table *t, const struct qd_standby_report *now,
+		     const struct qd_standby_report *before)
 {
 	const struct qd_table_group *g = qd_table_find(t, now->is.group);
 	if (g == NULL)
@@ -24,16 +24,16 @@ static void say(struct qd_shell *s, const struct qd_table *t, const struct qd_st
 	/* Words may differ each time, by a date in them. */
 	const bool news = now->is.could != before->is.could || now->is.resource != before->is.resource;
 	if (news && now->is.could >= QD_READINESS_PERHAPS)
-		qd_shell_say(s, now->is.could == QD_READINESS_NO ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
-			     "group %s: %s start here: %s: %s", group,
-			     now->is.could == QD_READINESS_NO ? "could not" : "could perhaps",
-			     name_of(t, g, now->is.resource), now->text);
+		qd_shell_log_format(s, now->is.could == QD_READINESS_NO ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
+				    "group %s: %s start here: %s: %s", group,
+				    now->is.could == QD_READINESS_NO ? "could not" : "could perhaps",
+				    name_of(t, g, now->is.resource), now->text);
 	else if (now->is.could == QD_READINESS_YES && before->is.could == QD_READINESS_NO)
-		qd_shell_say(s, QD_LEVEL_NOTICE, "group %s: could start here again", group);
+		qd_shell_log_format(s, QD_LEVEL_NOTICE, "group %s: could start here again", group);
 	if (now->is.boots != 0 && now->is.boots != before->is.boots)
-		qd_shell_say(s, QD_LEVEL_WARNING,
-			     "group %s: systemd starts the unit of %s at boot: disable it", group,
-			     name_of(t, g, now->is.boots));
+		qd_shell_log_format(s, QD_LEVEL_WARNING,
+				    "group %s: systemd starts the unit of %s at boot: disable it", group,
+				    name_of(t, g, now->is.boots));
 }
 
 static const struct qd_table *table_of(const struct qd_shell *s)
@@ -41,7 +41,7 @@ static const struct qd_table *table_of(const struct qd_shell *s)
 	return s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
 }
 
-void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_report *told)
+void qd_shell_standby_reported(struct qd_shell *s, const struct qd_standby_report *told)
 {
 	struct qd_standby_report before;
 	const struct qd_table *t = table_of(s);
@@ -49,7 +49,7 @@ void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_report *t
 		return;
 	qd_standbys_note(&s->standby.own, t, told, &before);
 	qd_standbys_gather(&s->standby.own, &s->standby.nodes[s->conf.node_id - 1]);
-	say(s, t, told, &before);
+	log_line(s, t, told, &before);
 }
 
 /* This node gave the group up, and its retry_period is not over. */
@@ -98,7 +98,7 @@ void qd_shell_standby_asked(struct qd_shell *s, uint32_t id, bool answered)
 		forget(s, id);
 }
 
-void qd_shell_standby_think(struct qd_shell *s)
+void qd_shell_standby_tick(struct qd_shell *s)
 {
 	const uint64_t gone = s->standby.heard & ~s->node.cluster.hears & ~qd_set_of(s->conf.node_id);
 	for (uint32_t id = qd_set_next(gone, 0); id != 0; id = qd_set_next(gone, id))

@@ -14,7 +14,7 @@
 #include "control/networks.h"
 #include "daemon/peers/round.h"
 #include "daemon/orders/operator.h"
-#include "daemon/orders/judge.h"
+#include "daemon/orders/validator.h"
 #include "daemon/peers/replays.h"
 #include "daemon/shell.h"
 #include "daemon/peers/shell_config.h"
@@ -22,12 +22,12 @@
 #include "daemon/peers/shell_net.h"
 #include "daemon/shell_runner.h"
 #include "store/incarnation.h"
-#include "daemon/sole.h"
+#include "daemon/instance_lock.h"
 
 enum {
 	QD_SHELL_QUEUE = 64, /* events that wait for the core; the runner fills no more than half of it */
-	QD_SHELL_EVENTS_A_TURN = 256, /* then the descriptors are looked at again */
-	QD_SHELL_RECORDS_LEAST = 16,  /* node ids whose records are read, with views */
+	QD_SHELL_EVENTS_PER_STEP = 256, /* then the descriptors are looked at again */
+	QD_SHELL_RECORDS_LEAST = 16,	/* node ids whose records are read, with views */
 };
 
 struct qd_shell_watchdog {
@@ -79,7 +79,7 @@ struct qd_shell {
 	const char *conf_file;
 	const char *api_program;
 	struct qd_conf conf;
-	struct qd_sole sole;
+	struct qd_instance_lock instance_lock;
 	char awaits[QD_CONTROL_WHY_MAX]; /* what the start lacks, as it was said; "": nothing */
 	char exposed
 		[QD_CONTROL_WHY_MAX]; /* what others may write of state_dir, as it was said; "": nothing */
@@ -92,7 +92,7 @@ struct qd_shell {
 	struct qd_control_networks *networks; /* with `net` */
 	struct qd_operator *operator;	      /* with `net` */
 	struct qd_forward *forward;	      /* with `net` */
-	struct qd_look *look;		      /* with `net` */
+	struct qd_precheck *precheck;	      /* with `net` */
 	struct qd_shell_groups *groups;	      /* with `net` */
 	struct qd_round orders;		      /* about a resource, to the nodes that have it */
 	struct qd_control_reply order_reply;
@@ -102,13 +102,13 @@ struct qd_shell {
 	struct qd_shell_reports reports;
 	struct qd_shell_standby standby;
 	struct qd_shell_output output;
-	struct qd_judge *validator;
-	struct qd_io judge_io;
+	struct qd_validator *validator;
+	struct qd_io validator_io;
 	struct qd_tag applying;	       /* the configuration that is looked at before it is applied */
 	struct qd_condition condition; /* as the core was told */
 	struct qd_address seen_addresses[QD_LINKS_MAX]; /* this node's, by link, once an interface had them */
 	char unapplied[QD_CONTROL_WHY_MAX];		/* the newest one is not used here: why; "": it is */
-	struct qd_state first_kept;			/* what was there at the start */
+	struct qd_state first_state;			/* what was there at the start */
 	struct qd_store store;
 	struct qd_runner_link runner;
 	struct qd_control_server *control;
@@ -149,11 +149,11 @@ void qd_shell_post(struct qd_shell *s, const struct qd_event *ev);
 
 /* A line of our own: log, and the ring that quorumctl shows. */
 /* The configuration changed: its times go to the core and to the runner. */
-void qd_shell_tell_times(struct qd_shell *s);
+void qd_shell_log_times(struct qd_shell *s);
 /* Why a part cannot be opened; said once, however often it is tried. */
 void qd_shell_miss(struct qd_shell *s, const char *why);
-__attribute__((format(printf, 3, 4))) void qd_shell_say(struct qd_shell *s, enum qd_trace_level level,
-							const char *format, ...);
+__attribute__((format(printf, 3, 4))) void qd_shell_log_format(struct qd_shell *s, enum qd_trace_level level,
+							       const char *format, ...);
 
 /* Traces and actions of the step that has just been made (shell_actions.c). */
 void qd_shell_traces(struct qd_shell *s);
@@ -171,7 +171,7 @@ size_t qd_shell_write_groups(void *shell, void *to, size_t cap_bytes);
 void qd_shell_ask_group(void *shell);
 /* True: that is the name of a farm, and the client is told to name an instance. */
 bool qd_shell_refuse_farm(struct qd_shell *s, const char *name);
-qd_judge_change_fn qd_shell_judge_change;
+qd_validate_change_fn qd_shell_validate_change;
 void qd_shell_order_named(void *shell, const char *group, bool reset, uint32_t to);
 /* `group` is its id: that is what nodes call it among themselves. */
 void qd_shell_order_group(void *shell, uint32_t group, bool reset, uint32_t to);
@@ -186,23 +186,23 @@ void qd_shell_order_resource(void *shell, uint32_t group, uint32_t resource, boo
 int qd_shell_open_reports(struct qd_shell *s); /* 0 or -QD_ERR_NOMEM */
 void qd_shell_close_reports(struct qd_shell *s);
 /* Somebody looks at the groups. True: other nodes are asked first, and the control server is told when that is over. */
-bool qd_shell_look_at_groups(void *shell);
+bool qd_shell_refresh_groups(void *shell);
 /* Another node asks: the digest of what it can fetch. `parts`: that it reads besides the report. */
 void qd_shell_report(void *shell, uint32_t parts, uint8_t digest[QD_DIGEST_BYTES]);
 
 /* shell_standby.c */
-void qd_shell_standby_told(struct qd_shell *s, const struct qd_standby_report *told); /* by the runner */
+void qd_shell_standby_reported(struct qd_shell *s, const struct qd_standby_report *told); /* by the runner */
 /* As qd_standbys_write() of this node, and qd_standbys_read() of another one. */
 size_t qd_shell_standby_write(const struct qd_shell *s, uint8_t to[QD_STANDBYS_BYTES_MAX]);
 size_t qd_shell_standby_read(struct qd_shell *s, uint32_t from, const uint8_t *data, size_t len_bytes);
 /* What a node said is forgotten when it answers no more, or is heard no more: the second one every turn. */
 void qd_shell_standby_asked(struct qd_shell *s, uint32_t id, bool answered);
-void qd_shell_standby_think(struct qd_shell *s);
+void qd_shell_standby_tick(struct qd_shell *s);
 /* Goes on behind the len_bytes of qd_shell_groups_show(), in the same way. */
 size_t qd_shell_standby_show(const struct qd_shell *s, void *to, size_t len_bytes, size_t cap_bytes);
 
 /* Every turn: questions to other nodes, of this file, shell_orders.c and shell_output.c. */
-void qd_shell_think_rounds(struct qd_shell *s);
+void qd_shell_tick_rounds(struct qd_shell *s);
 struct qd_mono qd_shell_rounds_deadline(const struct qd_shell *s);
 
 /* shell_output.c */
@@ -223,7 +223,7 @@ void qd_shell_watchdog_close(struct qd_shell *s);
 void qd_shell_watchdog_times(struct qd_shell *s);
 /* The runner is lost, and nobody feeds it: let it go, if nothing runs here. */
 void qd_shell_watchdog_alone(struct qd_shell *s);
-void qd_shell_watchdog_think(struct qd_shell *s);
+void qd_shell_watchdog_tick(struct qd_shell *s);
 struct qd_mono qd_shell_watchdog_deadline(const struct qd_shell *s);
 enum qd_control_reset_by qd_shell_watchdog_by(const struct qd_shell *s);
 void qd_shell_watchdog_show(const struct qd_shell *s, struct qd_control_reset *out);
@@ -253,7 +253,7 @@ void qd_shell_complain(struct qd_shell *s);
 void qd_shell_rekey(struct qd_shell *s);
 
 /* A line about packets of a node that do not come from its address, when it is time for one. */
-void qd_shell_tell_stray(struct qd_shell *s);
+void qd_shell_log_stray(struct qd_shell *s);
 
 /* shell_setup.c */
 int qd_shell_watch_signals(struct qd_shell *s);
@@ -264,7 +264,7 @@ int qd_shell_open_paths(struct qd_shell *s);
 int qd_shell_open_node(struct qd_shell *s);
 
 /* shell_systemd.c. The first one in every turn; it says when it is due next. */
-struct qd_mono qd_shell_say_alive(struct qd_shell *s);
-void qd_shell_say_stopping(const struct qd_shell *s);
+struct qd_mono qd_shell_notify_alive(struct qd_shell *s);
+void qd_shell_notify_stopping(const struct qd_shell *s);
 
 #endif

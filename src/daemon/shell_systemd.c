@@ -9,7 +9,7 @@ enum {
 	SIGNS_A_PERIOD = 4,
 };
 
-struct qd_mono qd_shell_say_alive(struct qd_shell *s)
+struct qd_mono qd_shell_notify_alive(struct qd_shell *s)
 {
 	uint64_t period_us = 0;
 	if (qd_mono_before(s->now, s->alive_at))
@@ -22,7 +22,7 @@ struct qd_mono qd_shell_say_alive(struct qd_shell *s)
 	return s->alive_at;
 }
 
-void qd_shell_say_stopping(const struct qd_shell *s)
+void qd_shell_notify_stopping(const struct qd_shell *s)
 {
 	const struct qd_table *t = s->groups != NULL ? qd_shell_groups_table(s->groups) : NULL;
 	/* qd_shell_groups_holdup() speaks before systemd acts. */

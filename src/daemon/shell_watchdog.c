@@ -38,10 +38,10 @@ static void take_it(struct qd_shell *s, int fd, struct qd_span timeout)
 	w->why[0] = '\0';
 	w->again = QD_NEVER;
 	qd_runner_watchdog(&s->runner, fd, timeout);
-	qd_shell_say(s, QD_LEVEL_NOTICE,
-		     "watchdog %s: it resets this machine when it was not fed for %lld s%s",
-		     s->conf.watchdog_device, (long long)qd_span_to_ms(timeout) / 1000,
-		     qd_watchdog_never_stops(s->conf.watchdog_device) ? QD_WATCHDOG_NEVER_STOPS : "");
+	qd_shell_log_format(s, QD_LEVEL_NOTICE,
+			    "watchdog %s: it resets this machine when it was not fed for %lld s%s",
+			    s->conf.watchdog_device, (long long)qd_span_to_ms(timeout) / 1000,
+			    qd_watchdog_never_stops(s->conf.watchdog_device) ? QD_WATCHDOG_NEVER_STOPS : "");
 }
 
 /* The runner has it from the one before, and nobody can open it a second time. */
@@ -103,8 +103,8 @@ static void miss(struct qd_shell *s, int problem, const char *why)
 	if (problem != EBUSY || w->why[0] == '\0') /* the first one names who holds it */
 		(void)snprintf(w->why, sizeof w->why, "%s", why);
 	if (w->tries == (problem == EBUSY ? HELD_COUNT : 1))
-		qd_shell_say(s, QD_LEVEL_WARNING, "%s; until then %s", w->why,
-			     w->kernel ? QD_WATCHDOG_KERNEL_ONLY : QD_WATCHDOG_NOTHING);
+		qd_shell_log_format(s, QD_LEVEL_WARNING, "%s; until then %s", w->why,
+				    w->kernel ? QD_WATCHDOG_KERNEL_ONLY : QD_WATCHDOG_NOTHING);
 }
 
 int qd_shell_watchdog_open(struct qd_shell *s)
@@ -208,22 +208,22 @@ void qd_shell_self_reset(struct qd_shell *s)
 {
 	struct qd_shell_watchdog *w = &s->watchdog;
 	if (w->trigger[0] == '\0') {
-		qd_shell_say(
+		qd_shell_log_format(
 			s, QD_LEVEL_ERROR,
 			"THIS MACHINE IS NOT RESET (watchdog: none): something of the group may still run "
 			"here. Stop it by hand before the group runs elsewhere");
 		return;
 	}
 	if (!s->runner.started) {
-		qd_shell_say(
+		qd_shell_log_format(
 			s, QD_LEVEL_ERROR,
 			"what an earlier start may have left here is not proved to be stopped, and this "
 			"machine is not reset for that: stop it by hand, or fix what reports it, before the "
 			"group runs elsewhere");
 		return;
 	}
-	qd_shell_say(s, QD_LEVEL_ERROR,
-		     "THIS MACHINE IS RESET NOW: something of the group may still run here");
+	qd_shell_log_format(s, QD_LEVEL_ERROR,
+			    "THIS MACHINE IS RESET NOW: something of the group may still run here");
 	/* The runner does it, if it can. */
 	w->reset_at = qd_lease_ask_kernel_at(qd_node_current_lease(&s->node)->stopped_by,
 					     w->fd >= 0 ? w->timeout : QD_SPAN_ZERO, s->now);
@@ -235,13 +235,14 @@ static void ask_kernel(struct qd_shell *s)
 	const int rc = qd_watchdog_reset(w->trigger);
 	w->reset_at = QD_NEVER;
 	if (rc != 0)
-		qd_shell_say(s, QD_LEVEL_ERROR,
-			     "%s: %s: this machine cannot be reset: stop the group by hand before it runs "
-			     "elsewhere",
-			     w->trigger, strerrordesc_np(-rc));
+		qd_shell_log_format(
+			s, QD_LEVEL_ERROR,
+			"%s: %s: this machine cannot be reset: stop the group by hand before it runs "
+			"elsewhere",
+			w->trigger, strerrordesc_np(-rc));
 }
 
-void qd_shell_watchdog_think(struct qd_shell *s)
+void qd_shell_watchdog_tick(struct qd_shell *s)
 {
 	if (qd_mono_reached(s->now, s->watchdog.again))
 		open_late(s);

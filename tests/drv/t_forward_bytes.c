@@ -5,12 +5,12 @@
 #include "daemon/orders/forward.h"
 
 static const struct {
-	enum qd_forward_word word;
+	enum qd_forward_kind word;
 	uint8_t number;
 } KINDS[] = {
-	{QD_HANDOVER_WORD, 4},	   {QD_CHANGE_WORD, 5},	 {QD_GROUP_WORD, 9},
-	{QD_GROUP_ORDER_WORD, 11}, {QD_LOOK_WORD, 64},	 {QD_RESOURCE_WORD, 65},
-	{QD_REPORT_WORD, 66},	   {QD_OUTPUT_WORD, 67}, {QD_AUDIT_WORD, 68},
+	{QD_HANDOVER_WORD, 4},	   {QD_CHANGE_WORD, 5},	      {QD_GROUP_WORD, 9},
+	{QD_GROUP_ORDER_WORD, 11}, {QD_PRECHECK_REQUEST, 64}, {QD_RESOURCE_REQUEST, 65},
+	{QD_REPORT_REQUEST, 66},   {QD_OUTPUT_REQUEST, 67},   {QD_AUDIT_REQUEST, 68},
 };
 
 static void unknown_requests(void)

@@ -188,7 +188,7 @@ static bool is_needed(const struct sim_machine *m, uint64_t digest)
 	return digest != texts_applied_digest(m) && qd_change_needs(&m->groups, &by);
 }
 
-/* As qd_shell_groups_judge(). */
+/* As qd_shell_groups_validate(). */
 static bool objects(struct sim *s, const struct sim_machine *m, struct qd_proposal p, bool leads)
 {
 	const struct sim_reader *r = &m->reader;
@@ -207,7 +207,7 @@ static bool objects(struct sim *s, const struct sim_machine *m, struct qd_propos
 	return o.kind != QD_OBJECTION_NONE;
 }
 
-/* As src/daemon/orders/operator.c and orders/look.c. */
+/* As src/daemon/orders/operator.c and orders/precheck.c. */
 bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_text *fresh,
 		       struct qd_proposal p)
 {

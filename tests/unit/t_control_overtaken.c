@@ -26,7 +26,7 @@ static void fill(void)
 
 static enum qd_overtaken judge(void)
 {
-	return qd_overtaken_judge(&cluster, BEGUN, asked);
+	return qd_overtaken_classify(&cluster, BEGUN, asked);
 }
 
 static void no_proof_says_nothing(void)

@@ -43,7 +43,7 @@ static void ends_between_two_nodes(void)
 		.left = 4,
 		.ends = {1000},
 	};
-	qd_round_think(&round, (struct qd_mono){1000});
+	qd_round_tick(&round, (struct qd_mono){1000});
 	UNIT_EQUAL(seen.answered_count, 0);
 	UNIT_EQUAL(seen.ended_count, 1);
 	UNIT_OK(!round.open);

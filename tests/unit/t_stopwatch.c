@@ -2,13 +2,13 @@
 /* What node 1 measures of the way of a group from node 2, with a core that is made up. */
 #include "unit.h"
 
-#include "daemon/stopwatch.h"
+#include "daemon/failover_timer.h"
 
 enum { WEB = 7, DISK = 70, EPOCH_MS = 1000000 };
 
 static struct qd_history history;
-static struct qd_stopwatch watch;
-static struct qd_lap lap;
+static struct qd_failover_timer watch;
+static struct qd_timed_start lap;
 static struct qd_links links;
 static struct qd_groups groups;
 static struct qd_group_slot slot;
@@ -20,15 +20,16 @@ static struct qd_mono at_ms(int64_t ms)
 
 static void step(int64_t ms)
 {
-	qd_stopwatch_nodes(&watch, &links, &groups.lease, at_ms(ms));
-	qd_stopwatch_group(&watch, &lap, &groups, &slot, (struct qd_stopwatch_now){at_ms(ms), EPOCH_MS + ms});
+	qd_failover_timer_nodes(&watch, &links, &groups.lease, at_ms(ms));
+	qd_failover_timer_group(&watch, &lap, &groups, &slot,
+				(struct qd_failover_timer_now){at_ms(ms), EPOCH_MS + ms});
 }
 
 static void begin(void)
 {
 	memset(&history, 0, sizeof(history));
-	watch = (struct qd_stopwatch){.history = &history};
-	lap = (struct qd_lap){0};
+	watch = (struct qd_failover_timer){.history = &history};
+	lap = (struct qd_timed_start){0};
 	links.heard = qd_set_of(2);
 	groups.node_id = 1;
 	groups.lease = (struct qd_node_lease){.epoch = 1, .members = 3, .nodes = 3, .held = true};
@@ -57,9 +58,9 @@ static void times_a_failover(void)
 	groups.lease.held = true;
 	slot.early = true;
 	comes_here(9000);
-	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_STARTING, at_ms(9010));
-	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9500));
-	qd_stopwatch_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9900));
+	qd_failover_timer_resource(&watch, &lap, DISK, QD_RESOURCE_STARTING, at_ms(9010));
+	qd_failover_timer_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9500));
+	qd_failover_timer_resource(&watch, &lap, DISK, QD_RESOURCE_ONLINE, at_ms(9900));
 	UNIT_EQUAL(a->phases_ms[QD_START_STARTS], QD_START_NOT_REACHED);
 	slot.early = false;
 	step(11000);

@@ -58,7 +58,7 @@ static void announce(const struct qd_audit_sync *a, const struct qd_audit_entry 
 		a->config.change_refused(a->config.context);
 }
 
-static void tell_later(struct qd_audit_sync *a, uint64_t nodes)
+static void notify_later(struct qd_audit_sync *a, uint64_t nodes)
 {
 	if (a->later == 0)
 		a->again = qd_mono_add(qd_clock_now(), qd_span_ms(AGAIN_MS));
@@ -81,7 +81,7 @@ void qd_audit_sync_record(struct qd_audit_sync *a, struct qd_audit_entry *e)
 	a->changes += qd_audit_put(&a->log, e);
 	/* The others have the order, and see that its text is in force: no connection is made while they apply it. */
 	if (e->is_change && e->outcome == QD_AUDIT_DONE)
-		tell_later(a, qd_set_all());
+		notify_later(a, qd_set_all());
 	else
 		a->to_tell = qd_set_all();
 }
@@ -159,7 +159,7 @@ static bool on_answered(void *context, uint32_t from, const uint8_t *body, size_
 	uint8_t digest[QD_DIGEST_BYTES];
 	(void)next;
 	if (body == NULL) {
-		tell_later(a, qd_set_of(from));
+		notify_later(a, qd_set_of(from));
 	} else if (a->fetching) {
 		(void)qd_audit_merge(&a->log, body, len_bytes, on_news, a);
 	} else if (qd_forward_report_decode(body, len_bytes, digest)) {
@@ -184,18 +184,18 @@ static void ask_next(struct qd_audit_sync *a, struct qd_mono now)
 	if (!a->fetching) {
 		serve(a);
 		question.request = true;
-		qd_forward_word(QD_AUDIT_WORD, question.words);
+		qd_forward_kind(QD_AUDIT_REQUEST, question.words);
 	}
 	memcpy(question.digest, a->fetching ? a->digests[id] : a->served[0], QD_DIGEST_BYTES);
 	qd_round_begin(&a->round, qd_set_of(id), &question, now);
 }
 
-void qd_audit_sync_think(struct qd_audit_sync *a, struct qd_mono now)
+void qd_audit_sync_tick(struct qd_audit_sync *a, struct qd_mono now)
 {
 	const struct qd_conf *conf = a->config.conf;
 	const uint64_t heard = a->config.node->cluster.hears & conf->members & ~qd_set_of(conf->node_id);
 	qd_file_writer_tick(a->file, now);
-	qd_round_think(&a->round, now);
+	qd_round_tick(&a->round, now);
 	if (a->later != 0 && qd_mono_reached(now, a->again)) {
 		a->to_tell |= a->later;
 		a->later = 0;

@@ -40,7 +40,7 @@ void qd_audit_sync_asked(struct qd_audit_sync *a, uint32_t from, const uint8_t t
 			 uint8_t own[QD_DIGEST_BYTES]);
 
 /* Every turn while it is attached. */
-void qd_audit_sync_think(struct qd_audit_sync *a, struct qd_mono now);
+void qd_audit_sync_tick(struct qd_audit_sync *a, struct qd_mono now);
 struct qd_mono qd_audit_sync_deadline(const struct qd_audit_sync *a);
 
 #endif

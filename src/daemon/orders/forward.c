@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "conf/cluster_conf.h"
-#include "daemon/peers/way.h"
+#include "daemon/peers/peer_request.h"
 #include "control/wire.h"
 #include "quorumd/errors.h"
 
@@ -12,11 +12,11 @@
 
 struct qd_forward {
 	struct qd_forward_config config;
-	struct qd_way out; /* the request of an operator of this node, to the leader */
+	struct qd_peer_request out; /* the request of an operator of this node, to the leader */
 	/* of another node's operator, here */
 	uint64_t number; /* of the connection that waits; 0: none */
 	struct qd_forward_request words;
-	struct qd_way text; /* the new configuration, from who asks */
+	struct qd_peer_request text; /* the new configuration, from who asks */
 };
 
 /* ------------------------------------------------ words and replies */
@@ -55,7 +55,8 @@ bool qd_forward_request_decode(const uint8_t from[QD_TRANSFER_WORDS], struct qd_
 	*w = (struct qd_forward_request){0};
 	walk_words(&f, w);
 	return !f.invalid && !f.r.failed &&
-	       (control_ask_of(w->ask) != QD_ASK_NONE || (w->ask >= QD_LOOK_WORD && w->ask <= QD_AUDIT_WORD));
+	       (control_ask_of(w->ask) != QD_ASK_NONE ||
+		(w->ask >= QD_PRECHECK_REQUEST && w->ask <= QD_AUDIT_REQUEST));
 }
 
 void qd_forward_request_encode(struct qd_forward_request request, uint8_t to[QD_TRANSFER_WORDS])
@@ -65,12 +66,12 @@ void qd_forward_request_encode(struct qd_forward_request request, uint8_t to[QD_
 	qd_assert(qd_fields_written(&f) > 0);
 }
 
-void qd_forward_word(uint32_t word, uint8_t to[QD_TRANSFER_WORDS])
+void qd_forward_kind(uint32_t word, uint8_t to[QD_TRANSFER_WORDS])
 {
 	qd_forward_request_encode((struct qd_forward_request){.ask = word}, to);
 }
 
-void qd_forward_resource(enum qd_forward_word word, uint32_t group, uint32_t resource, bool reset,
+void qd_forward_resource(enum qd_forward_kind word, uint32_t group, uint32_t resource, bool reset,
 			 struct qd_transfer_question *out)
 {
 	const struct qd_forward_request w = {.ask = word, .to = resource, .group = group, .reset = reset};
@@ -123,9 +124,9 @@ static const char *name_of(const struct qd_forward *f, uint32_t id)
 	return f->config.conf->nodes[id].name;
 }
 
-static bool go(struct qd_forward *f, struct qd_way *w, qd_transfer_done_fn *done)
+static bool go(struct qd_forward *f, struct qd_peer_request *w, qd_transfer_done_fn *done)
 {
-	return qd_way_go(w, f->config.conf, f->config.transfer, done, f);
+	return qd_peer_request_send(w, f->config.conf, f->config.transfer, done, f);
 }
 
 /* ------------------------------------------------ this node's operator */
@@ -133,7 +134,7 @@ static bool go(struct qd_forward *f, struct qd_way *w, qd_transfer_done_fn *done
 static void give_up(struct qd_forward *f, const char *why, bool asked)
 {
 	const uint32_t peer = f->out.peer;
-	f->out = (struct qd_way){0};
+	f->out = (struct qd_peer_request){0};
 	if (asked)
 		qd_control_server_refuse(f->config.control, QD_REPLY_FAILED,
 					 "node %s, which led, was asked and has not answered: %s; what was "
@@ -148,7 +149,7 @@ static void give_up(struct qd_forward *f, const char *why, bool asked)
 static void pass_on(struct qd_forward *f, const struct qd_control_reply *r)
 {
 	const uint32_t peer = f->out.peer;
-	f->out = (struct qd_way){0};
+	f->out = (struct qd_peer_request){0};
 	if (r->why[0] == '\0')
 		qd_control_server_reply(f->config.control, r->reply);
 	else if (r->reply == QD_REPLY_NOWHERE ||
@@ -193,7 +194,7 @@ static bool ask_leader(struct qd_forward *f, const struct qd_forward_request *wo
 	/* What another node asked for is answered here, whatever this node has become. */
 	if (leader == 0 || f->number != 0)
 		return false;
-	f->out = (struct qd_way){.peer = leader, .question = {.request = true}};
+	f->out = (struct qd_peer_request){.peer = leader, .question = {.request = true}};
 	qd_forward_request_encode(*words, f->out.question.words);
 	if (digest != NULL)
 		memcpy(f->out.question.digest, digest, QD_DIGEST_BYTES);
@@ -278,7 +279,7 @@ static void begin(struct qd_forward *f, const struct qd_transfer_asked *asked)
 		f->config.group_order(f->config.context, f->words.group, f->words.reset, f->words.to);
 		return;
 	}
-	f->text = (struct qd_way){.peer = asked->from};
+	f->text = (struct qd_peer_request){.peer = asked->from};
 	memcpy(f->text.question.digest, asked->question->digest, QD_DIGEST_BYTES);
 	if (!go(f, &f->text, on_text))
 		qd_control_server_refuse(f->config.control, QD_REPLY_BUSY,
@@ -291,9 +292,9 @@ static void answer_document(const struct qd_forward *f, const struct qd_transfer
 	uint8_t digest[QD_DIGEST_BYTES];
 	uint8_t bytes[QD_TRANSFER_ANSWER_MAX];
 	struct qd_fields fields = qd_fields_writing(bytes, sizeof(bytes));
-	if (w->ask == QD_REPORT_WORD)
+	if (w->ask == QD_REPORT_REQUEST)
 		f->config.report(f->config.context, w->to, digest);
-	else if (w->ask == QD_AUDIT_WORD)
+	else if (w->ask == QD_AUDIT_REQUEST)
 		qd_audit_sync_asked(f->config.audit, asked->from, asked->question->digest, digest);
 	else
 		f->config.output(f->config.context, w->group, w->to, digest);
@@ -309,13 +310,14 @@ static void on_asked(void *context, const struct qd_transfer_asked *asked)
 	if (!qd_forward_request_decode(asked->question->words, &words)) {
 		(void)snprintf(reply.why, sizeof(reply.why),
 			       "the two nodes have different versions of quorumd");
-	} else if (words.ask == QD_LOOK_WORD) {
-		qd_look_asked(f->config.look, asked);
+	} else if (words.ask == QD_PRECHECK_REQUEST) {
+		qd_precheck_asked(f->config.precheck, asked);
 		return;
-	} else if (words.ask == QD_REPORT_WORD || words.ask == QD_OUTPUT_WORD || words.ask == QD_AUDIT_WORD) {
+	} else if (words.ask == QD_REPORT_REQUEST || words.ask == QD_OUTPUT_REQUEST ||
+		   words.ask == QD_AUDIT_REQUEST) {
 		answer_document(f, asked, &words);
 		return;
-	} else if (words.ask == QD_RESOURCE_WORD) {
+	} else if (words.ask == QD_RESOURCE_REQUEST) {
 		f->config.resource_order(f->config.context, words.group, words.to, words.reset, &reply);
 	} else if (f->config.node->cluster.state != QD_CLUSTER_LEADING) {
 		reply.reply = QD_REPLY_NO_VIEW;
@@ -334,7 +336,7 @@ static void on_asked(void *context, const struct qd_transfer_asked *asked)
 
 /* ------------------------------------------------ from outside */
 
-void qd_forward_think(struct qd_forward *f)
+void qd_forward_tick(struct qd_forward *f)
 {
 	if (f->out.fetch == 0 || qd_set_has(f->config.node->cluster.hears, f->out.peer))
 		return;

@@ -8,26 +8,26 @@
 
 #include "net/transfer.h"
 #include "daemon/orders/audit_sync.h"
-#include "daemon/orders/look.h"
+#include "daemon/orders/precheck.h"
 #include "daemon/orders/operator.h"
 
 /* The kinds of request between nodes. The numbers are on the wire and released: never change or reuse one. A node
  * that does not know a number answers that the versions differ. */
-enum qd_forward_word {
+enum qd_forward_kind {
 	QD_HANDOVER_WORD = 4,
 	QD_CHANGE_WORD = 5, /* the request's digest is that of the new configuration */
 	QD_GROUP_WORD = 9,
 	QD_GROUP_ORDER_WORD = 11,
-	QD_LOOK_WORD = 64,     /* from the leader: could this node use that configuration? */
-	QD_RESOURCE_WORD = 65, /* an order about one resource there */
-	QD_REPORT_WORD = 66,   /* by which digest can what that node knows of its groups be fetched? */
-	QD_OUTPUT_WORD = 67,   /* the same of what a resource there, or all of a group, printed */
-	QD_AUDIT_WORD = 68,    /* the asker's audit log has this digest: which has that node's? */
+	QD_PRECHECK_REQUEST = 64, /* from the leader: could this node use that configuration? */
+	QD_RESOURCE_REQUEST = 65, /* an order about one resource there */
+	QD_REPORT_REQUEST = 66,	  /* by which digest can what that node knows of its groups be fetched? */
+	QD_OUTPUT_REQUEST = 67,	  /* the same of what a resource there, or all of a group, printed */
+	QD_AUDIT_REQUEST = 68,	  /* the asker's audit log has this digest: which has that node's? */
 };
 
 struct qd_forward_request {
-	uint32_t ask; /* enum qd_forward_word */
-	uint32_t to;  /* a node; of QD_RESOURCE_WORD the resource's id; of QD_REPORT_WORD its parts */
+	uint32_t ask; /* enum qd_forward_kind */
+	uint32_t to;  /* a node; of QD_RESOURCE_REQUEST the resource's id; of QD_REPORT_REQUEST its parts */
 	struct qd_tag from;
 	uint32_t group; /* id */
 	bool reset;
@@ -40,7 +40,7 @@ struct qd_forward_config {
 	struct qd_control_server *control;
 	struct qd_transfer *transfer;
 	struct qd_operator *operator;
-	struct qd_look *look;
+	struct qd_precheck *precheck;
 	struct qd_audit_sync *audit;
 	/* Of this node; answered at the control server. */
 	void (*handover)(void *context, uint32_t to);
@@ -71,14 +71,14 @@ bool qd_forward_group(struct qd_forward *f);
 bool qd_forward_group_order(struct qd_forward *f, uint32_t group, bool reset, uint32_t to);
 
 /* Every turn: whoever was asked may be heard no more. */
-void qd_forward_think(struct qd_forward *f);
+void qd_forward_tick(struct qd_forward *f);
 
 /* The question to a node about a resource of its, 0: all of the group, by their ids. */
-void qd_forward_resource(enum qd_forward_word word, uint32_t group, uint32_t resource, bool reset,
+void qd_forward_resource(enum qd_forward_kind word, uint32_t group, uint32_t resource, bool reset,
 			 struct qd_transfer_question *out);
 
 /* The words of a request that has nothing but its kind. */
-void qd_forward_word(uint32_t word, uint8_t to[QD_TRANSFER_WORDS]);
+void qd_forward_kind(uint32_t word, uint8_t to[QD_TRANSFER_WORDS]);
 
 /* The bytes of requests and answers. A decoder returns false for what is malformed or unknown. */
 void qd_forward_request_encode(struct qd_forward_request request, uint8_t to[QD_TRANSFER_WORDS]);

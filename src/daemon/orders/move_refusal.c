@@ -12,7 +12,7 @@ struct words {
 	size_t cap_bytes;
 };
 
-__attribute__((format(printf, 2, 3))) static void say(struct words *w, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void explain(struct words *w, const char *format, ...)
 {
 	const size_t at = strlen(w->text);
 	va_list args;
@@ -40,45 +40,47 @@ static uint32_t rival_on(const struct qd_groups *g, const struct qd_group_slot *
 }
 
 /* Why qd_place_alone() leaves the node out; the words follow its name. `whose` is "it", or the name of the group. */
-static void say_alone(struct words *w, const struct qd_group_slot *s, uint32_t node, const char *whose)
+static void explain_alone(struct words *w, const struct qd_group_slot *s, uint32_t node, const char *whose)
 {
 	const struct qd_groups *g = w->r->groups;
 	const uint32_t rival = rival_on(g, s, node);
 	if (!qd_set_has(s->owners, node) && whose != NULL)
-		say(w, "is no owner of %s", whose);
+		explain(w, "is no owner of %s", whose);
 	else if (!qd_set_has(s->owners, node))
-		say(w, "is none of its owners");
+		explain(w, "is none of its owners");
 	else if (!qd_set_has(g->lease.members, node))
-		say(w, "is not up");
+		explain(w, "is not up");
 	else if (qd_set_has(g->lease.paused, node))
-		say(w, "is paused");
+		explain(w, "is paused");
 	else if (s->failovers.held)
-		say(w, "may not have %s beyond failover_threshold (\"quorumctl group reset %s\" counts anew)",
-		    whose != NULL ? whose : "it", name_of(w, s->id));
+		explain(w,
+			"may not have %s beyond failover_threshold (\"quorumctl group reset %s\" counts "
+			"anew)",
+			whose != NULL ? whose : "it", name_of(w, s->id));
 	else if (qd_set_has(s->plan.gave_up, node))
-		say(w, "gave %s up (\"quorumctl group reset %s\" lets it try again)",
-		    whose != NULL ? whose : "it", name_of(w, s->id));
+		explain(w, "gave %s up (\"quorumctl group reset %s\" lets it try again)",
+			whose != NULL ? whose : "it", name_of(w, s->id));
 	else if (qd_set_has(s->plan.shuts_down, node))
-		say(w, "is shutting down");
+		explain(w, "is shutting down");
 	else if (qd_set_has(s->plan.other, node))
-		say(w, "has not the newest configuration");
+		explain(w, "has not the newest configuration");
 	else if (qd_set_has(s->plan.maintained, node))
-		say(w, "has %s in maintenance", whose != NULL ? whose : "it");
+		explain(w, "has %s in maintenance", whose != NULL ? whose : "it");
 	else if (qd_set_has(s->plan.banned, node))
-		say(w, "has no lease for it yet");
+		explain(w, "has no lease for it yet");
 	else if (rival != 0)
-		say(w, "has %s, which must not run beside %s", name_of(w, rival),
-		    whose != NULL ? whose : "it");
+		explain(w, "has %s, which must not run beside %s", name_of(w, rival),
+			whose != NULL ? whose : "it");
 	else
-		say(w, "has lost the disks of %s", whose != NULL ? whose : "it");
+		explain(w, "has lost the disks of %s", whose != NULL ? whose : "it");
 }
 
-static void say_node(struct words *w, const struct qd_group_slot *s, uint32_t node)
+static void explain_node(struct words *w, const struct qd_group_slot *s, uint32_t node)
 {
 	const struct qd_groups *g = w->r->groups;
-	say(w, "%s ", w->r->conf->nodes[node].name);
+	explain(w, "%s ", w->r->conf->nodes[node].name);
 	if (!qd_set_has(qd_place_alone(g, s), node)) {
-		say_alone(w, s, node, NULL);
+		explain_alone(w, s, node, NULL);
 		return;
 	}
 	for (uint32_t i = 0; i < g->count; i++) {
@@ -86,11 +88,11 @@ static void say_node(struct words *w, const struct qd_group_slot *s, uint32_t no
 		if (mate == s || !qd_colocation_has(s, mate) || !mate->wanted ||
 		    qd_set_has(qd_place_alone(g, mate), node))
 			continue;
-		say_alone(w, mate, node, name_of(w, mate->id));
-		say(w, ", and that one is together with it");
+		explain_alone(w, mate, node, name_of(w, mate->id));
+		explain(w, ", and that one is together with it");
 		return;
 	}
-	say(w, "would part it from the groups that it is together with");
+	explain(w, "would part it from the groups that it is together with");
 }
 
 void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_bytes)
@@ -100,7 +102,7 @@ void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_
 	const uint32_t at = qd_groups_index(g, r->group);
 	to[0] = '\0';
 	if (at >= g->count) {
-		say(&w, "the leader has another configuration just now: ask again");
+		explain(&w, "the leader has another configuration just now: ask again");
 		return;
 	}
 	const struct qd_group_slot *s = &g->slots[at];
@@ -108,23 +110,24 @@ void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_
 	const uint64_t others = r->conf->members & ~(s->plan.node != 0 ? qd_set_of(s->plan.node) : 0);
 	const uint64_t nodes = r->to != 0 ? qd_set_of(r->to) & others : others;
 	if (qd_constraint_is_left_alone(g, s)) {
-		say(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", name,
-		    r->conf->nodes[s->maintenance].name, r->conf->nodes[s->maintenance].name);
+		explain(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", name,
+			r->conf->nodes[s->maintenance].name, r->conf->nodes[s->maintenance].name);
 	} else if (s->plan.node == 0) {
-		say(&w, "%s runs nowhere: %s", name, qd_group_why_text((enum qd_group_why)s->shown.why));
+		explain(&w, "%s runs nowhere: %s", name, qd_group_why_text((enum qd_group_why)s->shown.why));
 	} else if ((s->plan.stuck & ~qd_set_of(s->plan.node)) != 0) {
-		say(&w,
-		    "%s stays on %s: it could start nowhere while an earlier copy cannot be stopped on %s",
-		    name, r->conf->nodes[s->plan.node].name,
-		    r->conf->nodes[qd_set_first(s->plan.stuck & ~qd_set_of(s->plan.node))].name);
+		explain(&w,
+			"%s stays on %s: it could start nowhere while an earlier copy cannot be stopped on "
+			"%s",
+			name, r->conf->nodes[s->plan.node].name,
+			r->conf->nodes[qd_set_first(s->plan.stuck & ~qd_set_of(s->plan.node))].name);
 	} else {
-		say(&w, "%s stays on %s: %s", name, r->conf->nodes[s->plan.node].name,
-		    nodes != 0				  ? ""
-		    : r->to != 0 && r->to != s->plan.node ? "there is no such node"
-							  : "there is no other node");
+		explain(&w, "%s stays on %s: %s", name, r->conf->nodes[s->plan.node].name,
+			nodes != 0			      ? ""
+			: r->to != 0 && r->to != s->plan.node ? "there is no such node"
+							      : "there is no other node");
 		for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
-			say(&w, "%s", id != qd_set_first(nodes) ? "; " : "");
-			say_node(&w, s, id);
+			explain(&w, "%s", id != qd_set_first(nodes) ? "; " : "");
+			explain_node(&w, s, id);
 		}
 	}
 }

@@ -19,9 +19,9 @@ struct qd_operator {
 	struct qd_votes votes; /* QD_EVENT_CHANGE points to them */
 	uint8_t digest[QD_DIGEST_BYTES];
 	size_t len_bytes;
-	char *text;   /* QD_CLUSTER_CONF_BYTES_MAX */
-	bool judging; /* the new text is read */
-	bool looking; /* members look at it */
+	char *text;	  /* QD_CLUSTER_CONF_BYTES_MAX */
+	bool validating;  /* the new text is read */
+	bool prechecking; /* members look at it */
 	char newer[QD_CONF_KEY_MAX];
 	struct qd_proposal proposal; /* its table is the judge's */
 	/* the history as it was read last, after so many writes to the store */
@@ -108,7 +108,7 @@ static bool keeps_witness(struct qd_operator *o, const struct qd_conf *fresh)
 }
 
 /* The text goes with this machine's own keys, and is of a cluster. False: refused, with the reason. */
-static bool is_good(struct qd_operator *o, const struct qd_judged *r)
+static bool is_good(struct qd_operator *o, const struct qd_validation *r)
 {
 	const struct qd_conf *conf = o->config.conf;
 	const struct qd_conf *fresh = &r->conf;
@@ -140,9 +140,9 @@ void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off,
 	o->proposal = (struct qd_proposal){.off = off};
 	const struct qd_conf_text body = {
 		.name = "new configuration", .text = o->text, .len_bytes = len_bytes};
-	o->judging = qd_judge_ask(o->config.validator, QD_JUDGE_CHANGE, &body, o->config.conf->node_id,
-				  qd_clock_now());
-	if (!o->judging)
+	o->validating = qd_validator_ask(o->config.validator, QD_VALIDATOR_CHANGE, &body,
+					 o->config.conf->node_id, qd_clock_now());
+	if (!o->validating)
 		qd_control_server_refuse(o->config.control, QD_REPLY_BUSY,
 					 "the one before is still being read: ask again");
 }
@@ -169,17 +169,17 @@ static bool may_follow(struct qd_operator *o, bool last)
 {
 	struct qd_control_reply r = {.reply = QD_REPLY_DONE};
 	if (qd_change_is_validated_by(o->config.node))
-		o->config.judge_change(o->config.context, &o->proposal, true, &r);
+		o->config.validate_change(o->config.context, &o->proposal, true, &r);
 	if (r.reply == QD_REPLY_DONE || (r.reply == QD_REPLY_BUSY && !last))
 		return true;
 	qd_control_server_refuse(o->config.control, r.reply, "%s", r.why);
 	return false;
 }
 
-static void judged(struct qd_operator *o, struct qd_judged *r)
+static void validated(struct qd_operator *o, struct qd_validation *r)
 {
 	struct qd_config_job job = {.kind = QD_CONFIG_JOB_PUT, .text = o->text, .text_bytes = o->len_bytes};
-	o->judging = false;
+	o->validating = false;
 	o->proposal.fresh = r->groups;
 	o->proposal.nodes = r->conf.members;
 	if (is_good(o, r) && keeps_witness(o, &r->conf) &&
@@ -202,20 +202,20 @@ static void put_done(struct qd_operator *o, const struct qd_config_result *r)
 	if (o->config.forward(o->config.context, o->from, o->proposal.off, r->digest))
 		return;
 	memcpy(o->change, r->digest, sizeof(o->change));
-	o->looking = true;
-	qd_look_begin(o->config.look, r->digest, o->newer);
+	o->prechecking = true;
+	qd_precheck_begin(o->config.precheck, r->digest, o->newer);
 }
 
 /* The core has its say, and its reply goes to who asked. */
-static void looked(struct qd_operator *o, const struct qd_control_reply *r)
+static void prechecked(struct qd_operator *o, const struct qd_control_reply *r)
 {
 	struct qd_event ev = {.kind = QD_EVENT_CHANGE};
-	o->looking = false;
+	o->prechecking = false;
 	if (r->reply != QD_REPLY_DONE) {
 		qd_control_server_refuse(o->config.control, r->reply, "%s", r->why);
 		return;
 	}
-	o->proposal.unasked = qd_look_unheard(o->config.look);
+	o->proposal.unasked = qd_precheck_unheard(o->config.precheck);
 	if (!may_follow(o, true)) /* what runs may have changed while the members looked */
 		return;
 	ev.u.change.from = o->from;
@@ -259,10 +259,10 @@ bool qd_operator_replied(struct qd_operator *o, enum qd_reply reply, struct qd_m
 	return true;
 }
 
-static void think_overtaken(struct qd_operator *o, struct qd_mono now)
+static void tick_overtaken(struct qd_operator *o, struct qd_mono now)
 {
 	const struct qd_cluster *c = &o->config.node->cluster;
-	const enum qd_overtaken is = qd_overtaken_judge(c, o->change_epoch, o->change);
+	const enum qd_overtaken is = qd_overtaken_classify(c, o->change_epoch, o->change);
 	if (is == QD_OVERTAKEN_UNKNOWN && qd_mono_before(now, o->overtaken_until))
 		return;
 	o->overtaken = false;
@@ -289,10 +289,10 @@ void qd_operator_force(struct qd_operator *o, uint64_t unix_s)
 	o->forcing = true;
 	o->force_unix_s = unix_s;
 	o->force_since = qd_clock_now();
-	qd_shell_witness_look(o->config.witness);
+	qd_shell_witness_poll(o->config.witness);
 }
 
-static void think_force(struct qd_operator *o, struct qd_mono now)
+static void tick_force(struct qd_operator *o, struct qd_mono now)
 {
 	struct qd_event ev = {.kind = QD_EVENT_FORCE, .u.force = {.unix_s = o->force_unix_s}};
 	const struct qd_cluster *c = &o->config.node->cluster;
@@ -307,7 +307,7 @@ static void think_force(struct qd_operator *o, struct qd_mono now)
 
 /* ------------------------------------------------ reading */
 
-static const struct qd_conf_header *head_of(const struct qd_operator *o)
+static const struct qd_conf_header *header_of(const struct qd_operator *o)
 {
 	return &o->config.node->cluster.stored.head;
 }
@@ -315,8 +315,8 @@ static const struct qd_conf_header *head_of(const struct qd_operator *o)
 static void give_text(struct qd_operator *o, size_t len_bytes)
 {
 	struct qd_control_config config = {
-		.tag = head_of(o)->tag,
-		.in_force = memcmp(o->digest, head_of(o)->body, QD_DIGEST_BYTES) == 0,
+		.tag = header_of(o)->tag,
+		.in_force = memcmp(o->digest, header_of(o)->body, QD_DIGEST_BYTES) == 0,
 	};
 	memcpy(config.digest, o->digest, sizeof(config.digest));
 	qd_control_server_config(o->config.control, &config, o->text, len_bytes);
@@ -327,9 +327,9 @@ void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGES
 {
 	static const uint8_t in_force[QD_DIGEST_BYTES];
 	size_t len_bytes = 0;
-	memcpy(o->digest, memcmp(digest, in_force, QD_DIGEST_BYTES) == 0 ? head_of(o)->body : digest,
+	memcpy(o->digest, memcmp(digest, in_force, QD_DIGEST_BYTES) == 0 ? header_of(o)->body : digest,
 	       QD_DIGEST_BYTES);
-	if (memcmp(o->digest, head_of(o)->body, QD_DIGEST_BYTES) == 0 &&
+	if (memcmp(o->digest, header_of(o)->body, QD_DIGEST_BYTES) == 0 &&
 	    qd_shell_config_give(o->config.texts, o->digest, (uint8_t *)o->text, &len_bytes)) {
 		give_text(o, len_bytes);
 		return;
@@ -361,18 +361,18 @@ static void history_done(struct qd_operator *o, const struct qd_config_result *r
 	qd_control_server_history(o->config.control, o->history, o->history_count);
 }
 
-void qd_operator_think(struct qd_operator *o, struct qd_mono now)
+void qd_operator_tick(struct qd_operator *o, struct qd_mono now)
 {
 	if (o->overtaken)
-		think_overtaken(o, now);
+		tick_overtaken(o, now);
 	if (o->forcing)
-		think_force(o, now);
-	struct qd_judged *read = qd_judge_done(o->config.validator, QD_JUDGE_CHANGE, now);
-	if (read != NULL && o->judging)
-		judged(o, read);
+		tick_force(o, now);
+	struct qd_validation *read = qd_validator_done(o->config.validator, QD_VALIDATOR_CHANGE, now);
+	if (read != NULL && o->validating)
+		validated(o, read);
 	struct qd_control_reply reply;
-	if (o->looking && qd_look_done(o->config.look, &reply))
-		looked(o, &reply);
+	if (o->prechecking && qd_precheck_done(o->config.precheck, &reply))
+		prechecked(o, &reply);
 	const struct qd_config_result *r = qd_state_config_done(o->config.store);
 	if (r == NULL)
 		return;

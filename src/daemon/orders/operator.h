@@ -8,17 +8,17 @@
 
 #include "core/event.h"
 #include "control/control.h"
-#include "daemon/orders/look.h"
-#include "daemon/orders/judge.h"
+#include "daemon/orders/precheck.h"
+#include "daemon/orders/validator.h"
 #include "daemon/peers/shell_config.h"
 #include "store/state_store.h"
 #include "daemon/peers/shell_witness.h"
 
 /* All borrowed for the life of the operator. */
 struct qd_operator_config {
-	struct qd_judge *validator; /* a new text must go with this machine's own keys */
-	struct qd_look *look;	    /* and with those of the members */
-	const struct qd_conf *conf; /* the present one */
+	struct qd_validator *validator; /* a new text must go with this machine's own keys */
+	struct qd_precheck *precheck;	/* and with those of the members */
+	const struct qd_conf *conf;	/* the present one */
 	const struct qd_node *node;
 	struct qd_control_server *control;
 	struct qd_shell_witness *witness;
@@ -27,7 +27,7 @@ struct qd_operator_config {
 	/* To the leader, when that is another node: false: it is this one's to do. The text is one of `texts`. */
 	bool (*forward)(void *context, struct qd_tag from, uint32_t off,
 			const uint8_t digest[QD_DIGEST_BYTES]);
-	qd_judge_change_fn *judge_change;
+	qd_validate_change_fn *validate_change;
 	void (*post)(void *context, const struct qd_event *ev); /* to the core; what it points to stays */
 	void *context;
 };
@@ -53,7 +53,7 @@ bool qd_operator_replied(struct qd_operator *o, enum qd_reply reply, struct qd_m
 
 /* Every turn, or when qd_state_fd() was readable, and at _deadline() at the latest: whether the store is done with a job, and
  * what became of a change that was overtaken. */
-void qd_operator_think(struct qd_operator *o, struct qd_mono now);
+void qd_operator_tick(struct qd_operator *o, struct qd_mono now);
 struct qd_mono qd_operator_deadline(const struct qd_operator *o);
 
 #endif

@@ -15,7 +15,7 @@ enum qd_overtaken {
 };
 
 /* Of the change to the body `digest` that was begun in the view of `epoch`. Borrowed during the call. */
-enum qd_overtaken qd_overtaken_judge(const struct qd_cluster *c, uint64_t epoch,
-				     const uint8_t digest[QD_DIGEST_BYTES]);
+enum qd_overtaken qd_overtaken_classify(const struct qd_cluster *c, uint64_t epoch,
+					const uint8_t digest[QD_DIGEST_BYTES]);
 
 #endif

@@ -12,7 +12,7 @@ static void answered(struct qd_round *r, const struct qd_transfer_done *done)
 	const uint32_t peer = r->way.peer;
 	const bool more = r->config.answered(r->config.context, peer, good ? done->body : NULL,
 					     good ? done->len_bytes : 0, &next);
-	r->way = (struct qd_way){.peer = more ? peer : 0, .question = next};
+	r->way = (struct qd_peer_request){.peer = more ? peer : 0, .question = next};
 }
 
 static void on_done(void *context, const struct qd_transfer_done *done)
@@ -32,14 +32,14 @@ static void go_on(struct qd_round *r, struct qd_mono now)
 	const uint64_t heard = r->config.node->cluster.hears & r->config.conf->members;
 	if (r->way.peer == 0) {
 		r->left &= heard;
-		r->way = (struct qd_way){.peer = qd_set_first(r->left), .question = r->question};
+		r->way = (struct qd_peer_request){.peer = qd_set_first(r->left), .question = r->question};
 		r->left &= ~(r->way.peer != 0 ? qd_set_of(r->way.peer) : 0);
 	}
 	r->again = QD_NEVER;
 	if (r->way.peer == 0) {
 		r->open = false;
 		r->config.ended(r->config.context);
-	} else if (!qd_way_go(&r->way, r->config.conf, r->config.transfer, on_done, r)) {
+	} else if (!qd_peer_request_send(&r->way, r->config.conf, r->config.transfer, on_done, r)) {
 		r->again = qd_mono_add(now, qd_span_ms(AGAIN_MS));
 	}
 }
@@ -52,11 +52,11 @@ void qd_round_begin(struct qd_round *r, uint64_t nodes, const struct qd_transfer
 	r->left = nodes & ~qd_set_of(r->config.node->cluster.config.node_id);
 	r->question = *question;
 	r->ends = qd_mono_add(now, r->config.limit);
-	r->way = (struct qd_way){0};
+	r->way = (struct qd_peer_request){0};
 	go_on(r, now);
 }
 
-void qd_round_think(struct qd_round *r, struct qd_mono now)
+void qd_round_tick(struct qd_round *r, struct qd_mono now)
 {
 	if (!r->open)
 		return;

@@ -5,7 +5,7 @@
 #define QD_DAEMON_PEERS_ROUND_H
 
 #include "core/node.h"
-#include "daemon/peers/way.h"
+#include "daemon/peers/peer_request.h"
 
 struct qd_round_config {
 	const struct qd_conf *conf; /* all borrowed for as long as it is used */
@@ -24,8 +24,8 @@ struct qd_round {
 	bool open;
 	uint64_t left; /* to be asked */
 	struct qd_mono ends;
-	struct qd_mono again; /* all connections are taken: tried again then */
-	struct qd_way way;    /* peer 0: nobody is being asked */
+	struct qd_mono again;	    /* all connections are taken: tried again then */
+	struct qd_peer_request way; /* peer 0: nobody is being asked */
 	struct qd_transfer_question question;
 };
 
@@ -34,7 +34,7 @@ void qd_round_begin(struct qd_round *r, uint64_t nodes, const struct qd_transfer
 		    struct qd_mono now);
 
 /* Every turn. */
-void qd_round_think(struct qd_round *r, struct qd_mono now);
+void qd_round_tick(struct qd_round *r, struct qd_mono now);
 struct qd_mono qd_round_deadline(const struct qd_round *r);
 
 #endif

@@ -48,7 +48,7 @@ struct qd_shell_config {
 	struct qd_control_spread spread;
 	uint64_t fetch; /* under way; 0: none */
 	struct qd_mono fetch_at;
-	struct qd_state kept;
+	struct qd_state stored;
 	struct qd_state durable;
 	uint64_t writes;
 	struct qd_state_trouble trouble;
@@ -77,7 +77,7 @@ static struct text *room(struct qd_shell_config *c)
 	for (uint32_t i = 0; i < TEXTS_KEPT; i++) {
 		struct text *t = &c->texts[i];
 		const bool in_force = memcmp(t->digest, c->durable.head.body, QD_DIGEST_BYTES) == 0;
-		const bool coming = c->open && memcmp(t->digest, c->kept.head.body, QD_DIGEST_BYTES) == 0;
+		const bool coming = c->open && memcmp(t->digest, c->stored.head.body, QD_DIGEST_BYTES) == 0;
 		if (t->len_bytes != 0 && (in_force || coming))
 			continue;
 		if (oldest == NULL || t->used < oldest->used)
@@ -123,12 +123,12 @@ bool qd_shell_config_give(void *config, const uint8_t digest[QD_DIGEST_BYTES], u
 
 /* ------------------------------------------------ keeping */
 
-static void write_kept(struct qd_shell_config *c)
+static void write_state(struct qd_shell_config *c)
 {
-	const struct text *t = find(c, c->kept.head.body);
-	const bool here = memcmp(c->kept.head.body, c->durable.head.body, QD_DIGEST_BYTES) == 0;
+	const struct text *t = find(c, c->stored.head.body);
+	const bool here = memcmp(c->stored.head.body, c->durable.head.body, QD_DIGEST_BYTES) == 0;
 	c->writing = true;
-	qd_state_write_async(c->store, c->turn, &c->kept, here || t == NULL ? NULL : t->bytes,
+	qd_state_write_async(c->store, c->turn, &c->stored, here || t == NULL ? NULL : t->bytes,
 			     here || t == NULL ? 0 : t->len_bytes);
 }
 
@@ -146,7 +146,7 @@ static void fetch(struct qd_shell_config *c, struct qd_mono now)
 		.from = conf->nodes[conf->node_id].addresses[link],
 		.to = conf->nodes[c->from].addresses[link],
 	};
-	memcpy(want.question.digest, c->kept.head.body, QD_DIGEST_BYTES);
+	memcpy(want.question.digest, c->stored.head.body, QD_DIGEST_BYTES);
 	c->fetch = qd_transfer_fetch(c->transfer, &want, now);
 	c->fetch_at = qd_mono_add(now, qd_span_ms(FETCH_AGAIN_MS));
 }
@@ -159,13 +159,13 @@ static void on_fetched(void *context, const struct qd_transfer_done *done)
 	c->fetch = 0;
 	if (done->result == QD_TRANSFER_OK &&
 	    qd_shell_config_take(c, done->digest, done->body, done->len_bytes) && c->open && !c->writing)
-		write_kept(c);
+		write_state(c);
 	else if (++c->tries >= c->conf.network_count)
 		c->no_text = true; /* over no network */
 }
 
-void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t from,
-			  const struct qd_state *kept, struct qd_mono now)
+void qd_shell_config_persist(struct qd_shell_config *c, uint64_t turn, uint32_t from,
+			     const struct qd_state *stored, struct qd_mono now)
 {
 	qd_assert(!c->open);
 	c->open = true;
@@ -174,10 +174,10 @@ void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t fro
 	c->tries = 0;
 	c->turn = turn;
 	c->from = from;
-	c->kept = *kept;
-	const bool here = memcmp(kept->head.body, c->durable.head.body, QD_DIGEST_BYTES) == 0;
-	if (here || find(c, kept->head.body) != NULL)
-		write_kept(c);
+	c->stored = *stored;
+	const bool here = memcmp(stored->head.body, c->durable.head.body, QD_DIGEST_BYTES) == 0;
+	if (here || find(c, stored->head.body) != NULL)
+		write_state(c);
 	else
 		fetch(c, now);
 }
@@ -185,13 +185,13 @@ void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t fro
 /* Said once for each: who leads now says the same again and again. */
 static void give_up_text(struct qd_shell_config *c, struct qd_event *ev, char *why)
 {
-	const uint8_t *digest = c->kept.head.body;
+	const uint8_t *digest = c->stored.head.body;
 	(void)snprintf(c->spread.why, sizeof c->spread.why,
 		       "the text of configuration %" PRIu64 ".%" PRIu64
 		       " cannot be fetched from node %s over any network: is its TCP port %u open?",
-		       c->kept.head.tag.epoch, c->kept.head.tag.version, c->conf.nodes[c->from].name,
+		       c->stored.head.tag.epoch, c->stored.head.tag.version, c->conf.nodes[c->from].name,
 		       c->conf.heartbeat_port);
-	c->missed_tag = c->kept.head.tag;
+	c->missed_tag = c->stored.head.tag;
 	if (memcmp(c->missed, digest, sizeof c->missed) != 0)
 		(void)snprintf(why, QD_STATE_WHY_MAX, "%s", c->spread.why);
 	memcpy(c->missed, digest, sizeof c->missed);
@@ -234,7 +234,7 @@ const char *qd_shell_config_trouble(const struct qd_shell_config *c)
 
 static void take_durable(struct qd_shell_config *c)
 {
-	const struct qd_conf_header *h = &c->kept.head;
+	const struct qd_conf_header *h = &c->stored.head;
 	const bool other = memcmp(c->durable.head.body, h->body, QD_DIGEST_BYTES) != 0;
 	if (qd_tag_compare(h->tag, c->durable.head.tag) != 0)
 		c->spread.since = qd_clock_now();
@@ -243,7 +243,7 @@ static void take_durable(struct qd_shell_config *c)
 	if (qd_tag_compare(h->tag, c->missed_tag) >= 0)
 		c->spread.why[0] = '\0';
 	c->changed = c->changed || other;
-	c->durable = c->kept;
+	c->durable = c->stored;
 	c->writes++;
 }
 
@@ -310,7 +310,7 @@ struct qd_mono qd_shell_config_deadline(const struct qd_shell_config *c)
 	return c->open && !c->writing && c->fetch == 0 ? qd_mono_min(d, c->fetch_at) : d;
 }
 
-void qd_shell_config_think(struct qd_shell_config *c, struct qd_mono now)
+void qd_shell_config_tick(struct qd_shell_config *c, struct qd_mono now)
 {
 	if (qd_mono_reached(now, qd_transfer_deadline(c->transfer)))
 		qd_transfer_tick(c->transfer, now);
@@ -346,7 +346,7 @@ void qd_shell_config_configure(struct qd_shell_config *c, const struct qd_conf *
 /* ------------------------------------------------ beginning */
 
 /* The body that the kept head names, if there is one. 0, or an error and why. *text is the caller's to free. */
-static int kept_text(const char *state_dir, struct qd_tag *tag, char **text, size_t *len_bytes, char *why)
+static int stored_text(const char *state_dir, struct qd_tag *tag, char **text, size_t *len_bytes, char *why)
 {
 	struct qd_conf_header head;
 	struct qd_configs *bodies = NULL;
@@ -426,7 +426,7 @@ static int load_text(struct qd_shell_config *c, const struct qd_conf *conf, char
 	struct qd_tag tag;
 	char *text = NULL;
 	size_t len = 0;
-	int rc = kept_text(conf->state_dir, &tag, &text, &len, why);
+	int rc = stored_text(conf->state_dir, &tag, &text, &len, why);
 	/* Looked at as if it had just come: the start may have had to use an earlier one. */
 	c->changed = rc == 0 && text != NULL &&
 		     qd_shell_config_take(c, c->durable.head.body, (const uint8_t *)text, len);
@@ -435,7 +435,7 @@ static int load_text(struct qd_shell_config *c, const struct qd_conf *conf, char
 }
 
 int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd_conf *conf,
-			 struct qd_shell_config **out, struct qd_state *kept, char *why)
+			 struct qd_shell_config **out, struct qd_state *stored, char *why)
 {
 	struct qd_shell_config *c = calloc(1, sizeof *c);
 	struct qd_state_options options;
@@ -475,7 +475,7 @@ int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd
 	c->monitor = (struct qd_store_monitor){
 		.store = c->store, .state_dir = c->conf.state_dir, .limit = qd_span_ms(QD_PERSIST_STUCK_MS)};
 	c->spread.text_tag = c->durable.head.tag;
-	*kept = c->durable;
+	*stored = c->durable;
 	*out = c;
 	return 0;
 }

@@ -22,12 +22,12 @@ int qd_shell_config_load(const char *file, struct qd_conf *conf, struct qd_conf_
 /* Open the store and the transfer. *kept is what the core begins with; a sentence for the log, or "", in
  * why[QD_STATE_WHY_MAX], also with 0. */
 int qd_shell_config_open(struct qd_loop *loop, const char *file, const struct qd_conf *conf,
-			 struct qd_shell_config **out, struct qd_state *kept, char *why);
+			 struct qd_shell_config **out, struct qd_state *stored, char *why);
 void qd_shell_config_close(struct qd_shell_config *c); /* takes NULL */
 
 /* QD_ACTION_PERSIST: *kept is copied. Answered by an event of qd_shell_config_next(). */
-void qd_shell_config_keep(struct qd_shell_config *c, uint64_t turn, uint32_t from,
-			  const struct qd_state *kept, struct qd_mono now);
+void qd_shell_config_persist(struct qd_shell_config *c, uint64_t turn, uint32_t from,
+			     const struct qd_state *stored, struct qd_mono now);
 
 /* QD_EVENT_PERSISTED, when it is done. False: nothing. `why` [QD_STATE_WHY_MAX]: what to say about it, or "": nothing, or it is what
  * was said last. */
@@ -59,7 +59,7 @@ bool qd_shell_config_give(void *config, const uint8_t digest[QD_DIGEST_BYTES], u
 			  size_t *len_bytes);
 
 struct qd_mono qd_shell_config_deadline(const struct qd_shell_config *c);
-void qd_shell_config_think(struct qd_shell_config *c, struct qd_mono now);
+void qd_shell_config_tick(struct qd_shell_config *c, struct qd_mono now);
 
 /* The configuration changed: addresses, and who is a node. */
 void qd_shell_config_configure(struct qd_shell_config *c, const struct qd_conf *conf, struct qd_mono now);

@@ -15,7 +15,7 @@ struct waiting {
 
 struct qd_shell_net {
 	struct qd_packet packet;
-	struct qd_link_test_keys knock_keys;
+	struct qd_link_test_keys ping_keys;
 	struct qd_net *net;
 	struct qd_net_config addresses;
 	struct qd_shell_witness *witness;
@@ -69,9 +69,9 @@ bool qd_shell_net_stray(struct qd_shell_net *n, struct qd_mono now, struct qd_st
 static void on_datagram(void *context, const struct qd_net_received *in)
 {
 	struct qd_shell_net *n = context;
-	struct qd_link_test_message knock; /* of cluster join; the core never hears of it */
-	if (qd_link_test_open_any(in, &n->knock_keys, &knock) == QD_LINK_TEST_OPENED &&
-	    qd_link_test_answer_ping(&knock, in->link, n->packet.self, &n->knock_keys, n->net))
+	struct qd_link_test_message ping; /* of cluster join; the core never hears of it */
+	if (qd_link_test_open_any(in, &n->ping_keys, &ping) == QD_LINK_TEST_OPENED &&
+	    qd_link_test_answer_ping(&ping, in->link, n->packet.self, &n->ping_keys, n->net))
 		return;
 	const uint32_t node = take(n, in->link, in->data, in->len_bytes);
 	if (node != 0)
@@ -90,7 +90,7 @@ static int open_keys(struct qd_shell_net *n, const struct qd_conf *conf, char *w
 	if (rc != 0)
 		return rc;
 	rc = qd_packet_init(&n->packet, conf->node_id, &keys);
-	qd_link_test_derive(&n->knock_keys, &keys);
+	qd_link_test_derive(&n->ping_keys, &keys);
 	qd_keyfile_wipe(&keys);
 	if (rc != 0)
 		(void)snprintf(why, QD_CONF_MESSAGE_BYTES, "libsodium does not start");
@@ -151,7 +151,7 @@ void qd_shell_net_close(struct qd_shell_net *n)
 	qd_shell_witness_close(n->witness);
 	qd_net_close(n->net);
 	qd_packet_close(&n->packet);
-	explicit_bzero(&n->knock_keys, sizeof n->knock_keys);
+	explicit_bzero(&n->ping_keys, sizeof n->ping_keys);
 	free(n);
 }
 
@@ -205,11 +205,11 @@ struct qd_mono qd_shell_net_deadline(const struct qd_shell_net *n)
 	return qd_mono_min(qd_net_deadline(n->net), qd_shell_witness_deadline(n->witness));
 }
 
-void qd_shell_net_think(struct qd_shell_net *n, struct qd_mono now)
+void qd_shell_net_tick(struct qd_shell_net *n, struct qd_mono now)
 {
 	if (qd_mono_reached(now, qd_net_deadline(n->net)))
 		qd_net_tick(n->net, now);
-	qd_shell_witness_think(n->witness, now);
+	qd_shell_witness_tick(n->witness, now);
 }
 
 int qd_shell_net_rekey(struct qd_shell_net *n, const struct qd_conf *conf, char *why)
@@ -220,7 +220,7 @@ int qd_shell_net_rekey(struct qd_shell_net *n, const struct qd_conf *conf, char 
 		return rc;
 	rc = qd_packet_rekey(&n->packet, &keys);
 	if (rc == 0)
-		qd_link_test_derive(&n->knock_keys, &keys);
+		qd_link_test_derive(&n->ping_keys, &keys);
 	qd_keyfile_wipe(&keys);
 	if (rc != 0)
 		(void)snprintf(why, QD_KEYFILE_WHY_MAX, "%s: it is another cluster's: the old keys stay",

@@ -44,7 +44,7 @@ bool qd_shell_net_next(struct qd_shell_net *n, struct qd_mono now, struct qd_eve
 
 /* Retries of sockets: when, and doing it. */
 struct qd_mono qd_shell_net_deadline(const struct qd_shell_net *n);
-void qd_shell_net_think(struct qd_shell_net *n, struct qd_mono now);
+void qd_shell_net_tick(struct qd_shell_net *n, struct qd_mono now);
 
 /* It is time for a line about strays; *out says which. */
 bool qd_shell_net_stray(struct qd_shell_net *n, struct qd_mono now, struct qd_stray *out);

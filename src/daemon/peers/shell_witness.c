@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 enum {
-	DATAGRAMS_A_TURN = 16, /* more waits for the next turn */
+	DATAGRAMS_PER_STEP = 16, /* more waits for the next turn */
 };
 
 /* One of the witness's addresses. */
@@ -58,7 +58,7 @@ static void on_witness(void *context, int fd, uint32_t events)
 	struct qd_shell_witness *w = context;
 	uint8_t data[QD_WIRE_PACKET_MAX];
 	(void)events;
-	for (int i = 0; i < DATAGRAMS_A_TURN; i++) {
+	for (int i = 0; i < DATAGRAMS_PER_STEP; i++) {
 		const ssize_t len = recv(fd, data, sizeof data, MSG_DONTWAIT);
 		if (len < 0)
 			return; /* nothing more, or refused: it is asked again */
@@ -266,22 +266,22 @@ void qd_shell_witness_ask(struct qd_shell_witness *w, const struct qd_witness_re
 struct qd_mono qd_shell_witness_deadline(const struct qd_shell_witness *w)
 {
 	const bool met = w->caller.known || w->shown.kind != QD_CONTROL_WITNESS_DAEMON;
-	const int64_t pace_ms = met ? QD_SHELL_WITNESS_LOOK_MS : QD_SHELL_WITNESS_MEET_MS;
+	const int64_t pace_ms = met ? QD_SHELL_WITNESS_POLL_MS : QD_SHELL_WITNESS_MEET_MS;
 	return can_ask(w) ? qd_mono_add(w->asked_at, qd_span_ms(pace_ms)) : QD_NEVER;
 }
 
-void qd_shell_witness_think(struct qd_shell_witness *w, struct qd_mono now)
+void qd_shell_witness_tick(struct qd_shell_witness *w, struct qd_mono now)
 {
 	if (!qd_mono_reached(now, qd_shell_witness_deadline(w)))
 		return;
-	struct qd_witness_request look = {.ask = QD_WITNESS_SHOW,
-					  .session = w->session,
-					  .node = w->config.node,
-					  .incarnation = w->caller.own};
-	put(w, &look, now);
+	struct qd_witness_request precheck = {.ask = QD_WITNESS_SHOW,
+					      .session = w->session,
+					      .node = w->config.node,
+					      .incarnation = w->caller.own};
+	put(w, &precheck, now);
 }
 
-void qd_shell_witness_look(struct qd_shell_witness *w)
+void qd_shell_witness_poll(struct qd_shell_witness *w)
 {
 	w->asked_at = QD_MONO_ZERO;
 }
@@ -357,8 +357,8 @@ bool qd_shell_witness_answered(struct qd_shell_witness *w, struct qd_witness_ans
 	/* The daemon writes no renewal: the holder, too, asks how its store is. Just after one, nothing else is due. */
 	if (w->open_id == 0 && w->asked == QD_WITNESS_RENEW && a->verdict == QD_WITNESS_OK &&
 	    w->shown.kind == QD_CONTROL_WITNESS_DAEMON &&
-	    qd_mono_reached(now, qd_mono_add(w->shown_at, qd_span_ms(QD_SHELL_WITNESS_LOOK_MS))))
-		qd_shell_witness_look(w);
+	    qd_mono_reached(now, qd_mono_add(w->shown_at, qd_span_ms(QD_SHELL_WITNESS_POLL_MS))))
+		qd_shell_witness_poll(w);
 	/* It restarted, was never met, or took this start for an earlier one: the same again, as it is to be asked. */
 	if (own && (others_session || raised))
 		w->asked_at = QD_MONO_ZERO;

@@ -11,7 +11,7 @@
 #include "control/witness.h"
 
 enum {
-	QD_SHELL_WITNESS_LOOK_MS = 10000,  /* without a question of the core's: what do you have? */
+	QD_SHELL_WITNESS_POLL_MS = 10000,  /* without a question of the core's: what do you have? */
 	QD_SHELL_WITNESS_MEET_MS = 2000,   /* the same until it has answered this start for the first time */
 	QD_SHELL_WITNESS_SILENT_MS = 2500, /* without an answer: not reachable, for people */
 };
@@ -53,10 +53,10 @@ bool qd_shell_witness_answered(struct qd_shell_witness *w, struct qd_witness_ans
 bool qd_shell_witness_next(struct qd_shell_witness *w, struct qd_witness_answer *answer, struct qd_mono now);
 
 struct qd_mono qd_shell_witness_deadline(const struct qd_shell_witness *w);
-void qd_shell_witness_think(struct qd_shell_witness *w, struct qd_mono now);
+void qd_shell_witness_tick(struct qd_shell_witness *w, struct qd_mono now);
 
 /* Ask it what it has at the next think(), whenever that would be due. */
-void qd_shell_witness_look(struct qd_shell_witness *w);
+void qd_shell_witness_poll(struct qd_shell_witness *w);
 /* Who holds it by its newest answer, when that came after `since`, and when that node last renewed, at the latest; 0: nobody.
  * False: it has not answered since, and may still do so. */
 bool qd_shell_witness_holder(const struct qd_shell_witness *w, struct qd_mono since, struct qd_mono now,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The failover timer: measures each phase of a group's move to this node, and records why a group leaves a node
  * (control/start_record.h). It inspects the core after each step. Pure. */
-#ifndef QD_DAEMON_STOPWATCH_H
-#define QD_DAEMON_STOPWATCH_H
+#ifndef QD_DAEMON_FAILOVER_TIMER_H
+#define QD_DAEMON_FAILOVER_TIMER_H
 
 #include "control/history.h"
 
@@ -13,7 +13,7 @@ struct qd_absence {
 	struct qd_mono quorum_at;
 };
 
-struct qd_stopwatch {
+struct qd_failover_timer {
 	struct qd_history *history;		      /* borrowed */
 	uint64_t members;			      /* of the last view */
 	uint64_t present;			      /* those of them that are heard */
@@ -22,7 +22,7 @@ struct qd_stopwatch {
 };
 
 /* Of one group; zeros at first. */
-struct qd_lap {
+struct qd_timed_start {
 	uint32_t node;	/* it belongs there */
 	uint32_t from;	/* and belonged there before; 0: that says nothing of its next start */
 	uint64_t token; /* the last one that named `node` */
@@ -32,30 +32,31 @@ struct qd_lap {
 	struct qd_mono left_at;
 	bool ordered;
 	uint64_t run_token;   /* the last one that named this node */
-	bool open;	      /* `arrival` is not complete */
+	bool open;	      /* `start_record` is not complete */
 	struct qd_mono begin; /* of it */
-	struct qd_start_record arrival;
+	struct qd_start_record start_record;
 };
 
 /* An instant by both clocks. */
-struct qd_stopwatch_now {
+struct qd_failover_timer_now {
 	struct qd_mono mono;
 	int64_t unix_ms;
 };
 
 /* After a step: first these two, then the next for each group. */
-void qd_stopwatch_leaving(struct qd_stopwatch *w, const struct qd_cluster *c);
-void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links,
-			const struct qd_node_lease *right, struct qd_mono now);
-void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
-			const struct qd_group_slot *slot, struct qd_stopwatch_now now);
+void qd_failover_timer_leaving(struct qd_failover_timer *w, const struct qd_cluster *c);
+void qd_failover_timer_nodes(struct qd_failover_timer *w, const struct qd_links *links,
+			     const struct qd_node_lease *lease, struct qd_mono now);
+void qd_failover_timer_group(struct qd_failover_timer *w, struct qd_timed_start *lap,
+			     const struct qd_groups *groups, const struct qd_group_slot *slot,
+			     struct qd_failover_timer_now now);
 
 /* What the runner says of one of its resources. */
-void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t resource,
-			   enum qd_resource_state state, struct qd_mono now);
+void qd_failover_timer_resource(struct qd_failover_timer *w, struct qd_timed_start *lap, uint32_t resource,
+				enum qd_resource_state state, struct qd_mono now);
 
 /* Before the core hears it: the runner has given the group up, for that resource with these words. 0 and "": not known. */
-void qd_stopwatch_failed(struct qd_stopwatch *w, const struct qd_lap *lap, uint32_t resource,
-			 const char *words);
+void qd_failover_timer_failed(struct qd_failover_timer *w, const struct qd_timed_start *lap,
+			      uint32_t resource, const char *words);
 
 #endif

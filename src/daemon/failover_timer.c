@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/stopwatch.h"
+#include "daemon/failover_timer.h"
 
 #include <string.h>
 
@@ -13,7 +13,7 @@ static struct qd_mono heard_last(const struct qd_peer *peer)
 	return at;
 }
 
-void qd_stopwatch_leaving(struct qd_stopwatch *w, const struct qd_cluster *c)
+void qd_failover_timer_leaving(struct qd_failover_timer *w, const struct qd_cluster *c)
 {
 	w->leaving = 0;
 	for (uint32_t id = qd_set_next(w->members, 0); id != 0; id = qd_set_next(w->members, id))
@@ -21,20 +21,20 @@ void qd_stopwatch_leaving(struct qd_stopwatch *w, const struct qd_cluster *c)
 			w->leaving |= qd_set_of(id);
 }
 
-void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links,
-			const struct qd_node_lease *right, struct qd_mono now)
+void qd_failover_timer_nodes(struct qd_failover_timer *w, const struct qd_links *links,
+			     const struct qd_node_lease *lease, struct qd_mono now)
 {
-	w->members = right->epoch != 0 ? right->members : w->members;
+	w->members = lease->epoch != 0 ? lease->members : w->members;
 	/* Another node may miss it first: then it leaves the view while it still counts as heard here. */
 	const uint64_t present = w->members & links->heard;
-	for (uint32_t id = qd_set_next(right->nodes, 0); id != 0; id = qd_set_next(right->nodes, id)) {
+	for (uint32_t id = qd_set_next(lease->nodes, 0); id != 0; id = qd_set_next(lease->nodes, id)) {
 		struct qd_absence *a = &w->absences[id];
 		if (qd_set_has(present, id))
 			*a = (struct qd_absence){0};
 		else if (qd_set_has(w->present, id))
 			*a = (struct qd_absence){.heard_at = heard_last(&links->peers[id - 1]),
 						 .missed_at = now};
-		if (right->epoch != 0 && right->held && !qd_set_has(w->members, id) && a->quorum_at.ns == 0)
+		if (lease->epoch != 0 && lease->held && !qd_set_has(w->members, id) && a->quorum_at.ns == 0)
 			a->quorum_at = now;
 	}
 	w->present = present;
@@ -42,23 +42,23 @@ void qd_stopwatch_nodes(struct qd_stopwatch *w, const struct qd_links *links,
 
 /* ------------------------------------------------ groups */
 
-static uint32_t since(const struct qd_lap *lap, struct qd_mono at)
+static uint32_t since(const struct qd_timed_start *lap, struct qd_mono at)
 {
 	const int64_t ms = qd_mono_before(at, lap->begin) ? 0 : qd_span_to_ms(qd_mono_sub(at, lap->begin));
 	return ms < QD_START_NOT_REACHED ? (uint32_t)ms : QD_START_NOT_REACHED - 1;
 }
 
 /* True: for the first time. */
-static bool reach(struct qd_lap *lap, enum qd_start_phase phase, struct qd_mono at)
+static bool reach(struct qd_timed_start *lap, enum qd_start_phase phase, struct qd_mono at)
 {
-	if (at.ns == 0 || lap->arrival.phases_ms[phase] != QD_START_NOT_REACHED)
+	if (at.ns == 0 || lap->start_record.phases_ms[phase] != QD_START_NOT_REACHED)
 		return false;
-	lap->arrival.phases_ms[phase] = since(lap, at);
+	lap->start_record.phases_ms[phase] = since(lap, at);
 	return true;
 }
 
-static void follow(const struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_group_msg *shown,
-		   struct qd_mono now)
+static void follow(const struct qd_failover_timer *w, struct qd_timed_start *lap,
+		   const struct qd_group_msg *shown, struct qd_mono now)
 {
 	/* Before the first decision of a view the leader only knows whose node is gone. */
 	if (shown->token == 0 && shown->why != QD_WHY_OUTSIDE)
@@ -79,7 +79,8 @@ static void follow(const struct qd_stopwatch *w, struct qd_lap *lap, const struc
 }
 
 /* This node leads, and has just decided that it stops. */
-static void note_decision(struct qd_stopwatch *w, const struct qd_lap *lap, const struct qd_group_slot *slot)
+static void note_decision(struct qd_failover_timer *w, const struct qd_timed_start *lap,
+			  const struct qd_group_slot *slot)
 {
 	const struct qd_group_plan *l = &slot->plan;
 	if (lap->node == 0 || slot->shown.node != 0 || l->move_reason.kind == QD_MOVE_REASON_UNKNOWN)
@@ -90,20 +91,21 @@ static void note_decision(struct qd_stopwatch *w, const struct qd_lap *lap, cons
 
 /* The leader knows why it has decided so, the node before why it has given up. One that shuts down may have been both, and be
  * gone by now. */
-static void seek_reason(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups)
+static void seek_reason(struct qd_failover_timer *w, struct qd_timed_start *lap,
+			const struct qd_groups *groups)
 {
 	const uint32_t leader = groups->lease.leader;
 	const uint64_t others =
 		(qd_set_of(lap->from) | (leader != 0 ? qd_set_of(leader) : 0)) & ~qd_set_of(groups->node_id);
-	lap->arrival.from_token = lap->from_token;
-	lap->arrival.reason.move_reason.kind =
+	lap->start_record.from_token = lap->from_token;
+	lap->start_record.reason.move_reason.kind =
 		lap->shut_down ? QD_MOVE_REASON_SHUTDOWN : QD_MOVE_REASON_UNKNOWN;
-	lap->arrival.asks = others != 0;
+	lap->start_record.asks = others != 0;
 	w->history->to_ask |= others;
 }
 
-static void begin(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
-		  const struct qd_group_slot *slot, struct qd_stopwatch_now now)
+static void begin(struct qd_failover_timer *w, struct qd_timed_start *lap, const struct qd_groups *groups,
+		  const struct qd_group_slot *slot, struct qd_failover_timer_now now)
 {
 	const struct qd_absence *a = &w->absences[lap->from];
 	const bool lost = lap->from != 0 && lap->lost;
@@ -116,7 +118,7 @@ static void begin(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_gr
 	lap->begin = now.mono;
 	for (uint32_t i = 0; i <= QD_START_LEAVES; i++)
 		lap->begin = before[i].ns != 0 ? qd_mono_min(lap->begin, before[i]) : lap->begin;
-	lap->arrival = (struct qd_start_record){
+	lap->start_record = (struct qd_start_record){
 		.group = slot->id,
 		.node = groups->node_id,
 		.token = slot->token,
@@ -127,17 +129,18 @@ static void begin(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_gr
 		.unix_ms = now.unix_ms - since(lap, now.mono),
 	};
 	for (uint32_t i = 0; i < QD_START_PHASE_COUNT; i++)
-		lap->arrival.phases_ms[i] = QD_START_NOT_REACHED;
+		lap->start_record.phases_ms[i] = QD_START_NOT_REACHED;
 	for (uint32_t i = 0; i <= QD_START_LEAVES; i++)
 		(void)reach(lap, (enum qd_start_phase)i, before[i]); /* each for the first time */
-	if (lap->arrival.cause == QD_START_STOPPED)
+	if (lap->start_record.cause == QD_START_STOPPED)
 		seek_reason(w, lap, groups);
 	lap->from = 0;
 	lap->open = true;
 }
 
-void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct qd_groups *groups,
-			const struct qd_group_slot *slot, struct qd_stopwatch_now now)
+void qd_failover_timer_group(struct qd_failover_timer *w, struct qd_timed_start *lap,
+			     const struct qd_groups *groups, const struct qd_group_slot *slot,
+			     struct qd_failover_timer_now now)
 {
 	if (groups->lease.leads)
 		note_decision(w, lap, slot);
@@ -156,13 +159,13 @@ void qd_stopwatch_group(struct qd_stopwatch *w, struct qd_lap *lap, const struct
 							 : QD_START_STARTS;
 	lap->open = phase < QD_START_ONLINE;
 	if (reach(lap, phase, now.mono))
-		qd_history_arrived(w->history, &lap->arrival);
+		qd_history_arrived(w->history, &lap->start_record);
 }
 
-void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t resource,
-			   enum qd_resource_state state, struct qd_mono now)
+void qd_failover_timer_resource(struct qd_failover_timer *w, struct qd_timed_start *lap, uint32_t resource,
+				enum qd_resource_state state, struct qd_mono now)
 {
-	struct qd_start_record *a = &lap->arrival;
+	struct qd_start_record *a = &lap->start_record;
 	uint32_t i = 0;
 	if (!lap->open || (state != QD_RESOURCE_STARTING && state != QD_RESOURCE_ONLINE))
 		return;
@@ -181,11 +184,11 @@ void qd_stopwatch_resource(struct qd_stopwatch *w, struct qd_lap *lap, uint32_t 
 		qd_history_arrived(w->history, a);
 }
 
-void qd_stopwatch_failed(struct qd_stopwatch *w, const struct qd_lap *lap, uint32_t resource,
-			 const char *words)
+void qd_failover_timer_failed(struct qd_failover_timer *w, const struct qd_timed_start *lap,
+			      uint32_t resource, const char *words)
 {
-	struct qd_departure d = {.group = lap->arrival.group,
-				 .node = lap->arrival.node,
+	struct qd_departure d = {.group = lap->start_record.group,
+				 .node = lap->start_record.node,
 				 .token = lap->run_token,
 				 .reason.move_reason = {QD_MOVE_REASON_FAILED, resource}};
 	if (!lap->ordered) /* it was on its way down for another reason */

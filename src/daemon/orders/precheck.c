@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/orders/look.h"
+#include "daemon/orders/precheck.h"
 
 #include "base/assert.h"
 #include "os/loop.h"
 #include "conf/cluster_conf.h"
 #include "daemon/orders/forward.h"
-#include "daemon/peers/way.h"
+#include "daemon/peers/peer_request.h"
 #include "quorumd/errors.h"
 
 #include <stdarg.h>
@@ -15,8 +15,8 @@
 
 enum { UNASKED_FOR_MS = 600000 }; /* the way may be open again, and nobody has tried since */
 
-struct qd_look {
-	struct qd_look_config config;
+struct qd_precheck {
+	struct qd_precheck_config config;
 	/* the leader's end */
 	bool open;
 	bool done;
@@ -25,18 +25,18 @@ struct qd_look {
 	char newer[QD_CONF_KEY_MAX];
 	char unasked[QD_CONTROL_SPREAD_WHY_MAX]; /* why the last change got no further than this */
 	struct qd_mono unasked_at;
-	struct qd_way out;
+	struct qd_peer_request out;
 	struct qd_control_reply reply;
 	/* the member's end */
 	uint64_t number; /* of the connection that waits; 0: none */
-	bool judging;
+	bool validating;
 	bool storing; /* it is good, and the store has not answered yet */
-	struct qd_way text;
+	struct qd_peer_request text;
 };
 
-int qd_look_open(const struct qd_look_config *config, struct qd_look **out)
+int qd_precheck_open(const struct qd_precheck_config *config, struct qd_precheck **out)
 {
-	struct qd_look *l = calloc(1, sizeof(*l));
+	struct qd_precheck *l = calloc(1, sizeof(*l));
 	*out = l;
 	if (l == NULL)
 		return -QD_ERR_NOMEM;
@@ -44,19 +44,19 @@ int qd_look_open(const struct qd_look_config *config, struct qd_look **out)
 	return 0;
 }
 
-void qd_look_close(struct qd_look *l)
+void qd_precheck_close(struct qd_precheck *l)
 {
 	free(l);
 }
 
 /* ------------------------------------------------ the leader's end */
 
-static const char *name_of(const struct qd_look *l, uint32_t id)
+static const char *name_of(const struct qd_precheck *l, uint32_t id)
 {
 	return l->config.conf->nodes[id].name;
 }
 
-__attribute__((format(printf, 3, 4))) static void finish(struct qd_look *l, enum qd_reply reply,
+__attribute__((format(printf, 3, 4))) static void finish(struct qd_precheck *l, enum qd_reply reply,
 							 const char *format, ...)
 {
 	va_list args;
@@ -65,11 +65,11 @@ __attribute__((format(printf, 3, 4))) static void finish(struct qd_look *l, enum
 			args); /* what is cut off is the mend's end */
 	va_end(args);
 	l->reply.reply = reply;
-	l->out = (struct qd_way){0};
+	l->out = (struct qd_peer_request){0};
 	l->done = true;
 }
 
-static void cannot_ask(struct qd_look *l, const char *why)
+static void cannot_ask(struct qd_precheck *l, const char *why)
 {
 	(void)snprintf(l->unasked, sizeof(l->unasked),
 		       "node %s cannot be asked whether it can use a new one: %s", name_of(l, l->out.peer),
@@ -79,18 +79,19 @@ static void cannot_ask(struct qd_look *l, const char *why)
 	       name_of(l, l->out.peer), why);
 }
 
-static void ask_next(struct qd_look *l);
+static void ask_next(struct qd_precheck *l);
 
 static void on_answer(void *context, const struct qd_transfer_done *done)
 {
-	struct qd_look *l = context;
+	struct qd_precheck *l = context;
 	struct qd_control_reply r;
 	const char *name = name_of(l, done->peer);
 	if (!l->open || l->done || done->id != l->out.fetch)
 		return;
 	if (done->result != QD_TRANSFER_OK) {
 		l->out.link++;
-		if (done->asked || !qd_way_go(&l->out, l->config.conf, l->config.transfer, on_answer, l))
+		if (done->asked ||
+		    !qd_peer_request_send(&l->out, l->config.conf, l->config.transfer, on_answer, l))
 			cannot_ask(l, qd_transfer_result_text(done->result));
 		return;
 	}
@@ -109,7 +110,7 @@ static void on_answer(void *context, const struct qd_transfer_done *done)
 		ask_next(l);
 }
 
-static void ask_next(struct qd_look *l)
+static void ask_next(struct qd_precheck *l)
 {
 	const uint32_t id = qd_set_first(l->left);
 	const struct qd_transfer_question question = l->out.question;
@@ -119,12 +120,12 @@ static void ask_next(struct qd_look *l)
 		return;
 	}
 	l->left &= ~qd_set_of(id);
-	l->out = (struct qd_way){.peer = id, .question = question};
-	if (!qd_way_go(&l->out, l->config.conf, l->config.transfer, on_answer, l))
+	l->out = (struct qd_peer_request){.peer = id, .question = question};
+	if (!qd_peer_request_send(&l->out, l->config.conf, l->config.transfer, on_answer, l))
 		cannot_ask(l, "other transfers are under way: ask again");
 }
 
-void qd_look_begin(struct qd_look *l, const uint8_t digest[QD_DIGEST_BYTES], const char *newer)
+void qd_precheck_begin(struct qd_precheck *l, const uint8_t digest[QD_DIGEST_BYTES], const char *newer)
 {
 	const struct qd_cluster *c = &l->config.node->cluster;
 	const bool leads = c->state == QD_CLUSTER_LEADING;
@@ -135,24 +136,24 @@ void qd_look_begin(struct qd_look *l, const uint8_t digest[QD_DIGEST_BYTES], con
 			: 0;
 	l->unheard = leads ? c->lead.view.members & ~l->left & ~qd_set_of(c->config.node_id) : 0;
 	(void)snprintf(l->newer, sizeof(l->newer), "%s", newer);
-	l->out = (struct qd_way){.question = {.request = true}};
+	l->out = (struct qd_peer_request){.question = {.request = true}};
 	memcpy(l->out.question.digest, digest, QD_DIGEST_BYTES);
-	qd_forward_word(QD_LOOK_WORD, l->out.question.words);
+	qd_forward_kind(QD_PRECHECK_REQUEST, l->out.question.words);
 	ask_next(l);
 }
 
-uint64_t qd_look_unheard(const struct qd_look *l)
+uint64_t qd_precheck_unheard(const struct qd_precheck *l)
 {
 	return l->unheard;
 }
 
-const char *qd_look_unasked(const struct qd_look *l, struct qd_mono now)
+const char *qd_precheck_unasked(const struct qd_precheck *l, struct qd_mono now)
 {
 	const struct qd_mono until = qd_mono_add(l->unasked_at, qd_span_ms(UNASKED_FOR_MS));
 	return qd_mono_before(now, until) ? l->unasked : "";
 }
 
-bool qd_look_done(struct qd_look *l, struct qd_control_reply *reply)
+bool qd_precheck_done(struct qd_precheck *l, struct qd_control_reply *reply)
 {
 	if (!l->open || !l->done)
 		return false;
@@ -163,7 +164,7 @@ bool qd_look_done(struct qd_look *l, struct qd_control_reply *reply)
 
 /* ------------------------------------------------ the member's end */
 
-static void answer(struct qd_look *l, enum qd_reply reply, const char *why)
+static void answer(struct qd_precheck *l, enum qd_reply reply, const char *why)
 {
 	struct qd_control_reply r = {.reply = reply};
 	uint8_t bytes[QD_TRANSFER_ANSWER_MAX];
@@ -172,14 +173,14 @@ static void answer(struct qd_look *l, enum qd_reply reply, const char *why)
 	qd_assert(len > 0);
 	qd_transfer_answer(l->config.transfer, l->number, bytes, len);
 	l->number = 0;
-	l->judging = false;
+	l->validating = false;
 	l->storing = false;
-	l->text = (struct qd_way){0};
+	l->text = (struct qd_peer_request){0};
 }
 
 static void on_text(void *context, const struct qd_transfer_done *done)
 {
-	struct qd_look *l = context;
+	struct qd_precheck *l = context;
 	if (l->number == 0 || done->id != l->text.fetch)
 		return;
 	l->text.fetch = 0;
@@ -188,9 +189,9 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 		const struct qd_conf_text body = {.name = "new configuration",
 						  .text = (const char *)done->body,
 						  .len_bytes = done->len_bytes};
-		l->judging = qd_judge_ask(l->config.validator, QD_JUDGE_LOOK, &body, l->config.conf->node_id,
-					  qd_clock_now());
-		if (l->judging)
+		l->validating = qd_validator_ask(l->config.validator, QD_VALIDATOR_PRECHECK, &body,
+						 l->config.conf->node_id, qd_clock_now());
+		if (l->validating)
 			qd_store_monitor_stage(l->config.store, body.text, body.len_bytes);
 		else
 			answer(l, QD_REPLY_BUSY, "it still reads another one: ask again");
@@ -198,23 +199,23 @@ static void on_text(void *context, const struct qd_transfer_done *done)
 	}
 	l->text.link++;
 	if (done->result == QD_TRANSFER_OK ||
-	    !qd_way_go(&l->text, l->config.conf, l->config.transfer, on_text, l))
+	    !qd_peer_request_send(&l->text, l->config.conf, l->config.transfer, on_text, l))
 		answer(l, QD_REPLY_BUSY, "it cannot fetch the text from the leader");
 }
 
-void qd_look_asked(struct qd_look *l, const struct qd_transfer_asked *asked)
+void qd_precheck_asked(struct qd_precheck *l, const struct qd_transfer_asked *asked)
 {
 	if (l->number != 0) /* of a leader that asks no more: its connection is gone */
 		answer(l, QD_REPLY_BUSY, "another leader asks");
 	l->number = asked->number;
-	l->text = (struct qd_way){.peer = asked->from};
+	l->text = (struct qd_peer_request){.peer = asked->from};
 	memcpy(l->text.question.digest, asked->question->digest, QD_DIGEST_BYTES);
-	if (!qd_way_go(&l->text, l->config.conf, l->config.transfer, on_text, l))
+	if (!qd_peer_request_send(&l->text, l->config.conf, l->config.transfer, on_text, l))
 		answer(l, QD_REPLY_BUSY, "other transfers are under way there: ask again");
 }
 
 /* Not FAILED: to the leader that is a program which cannot look. */
-static void answer_stored(struct qd_look *l)
+static void answer_stored(struct qd_precheck *l)
 {
 	const struct qd_store_monitor *m = l->config.store;
 	char why[QD_CONTROL_WHY_MAX];
@@ -226,7 +227,7 @@ static void answer_stored(struct qd_look *l)
 		answer(l, QD_REPLY_INVALID, why);
 }
 
-static void answer_judged(struct qd_look *l, const struct qd_judged *r)
+static void answer_validated(struct qd_precheck *l, const struct qd_validation *r)
 {
 	static const struct qd_table no_groups = {.version = QD_TABLE_VERSION};
 	/* Who is removed by it need not be able to use it. */
@@ -238,19 +239,19 @@ static void answer_judged(struct qd_look *l, const struct qd_judged *r)
 		return;
 	}
 	const struct qd_proposal p = {.fresh = removed ? &no_groups : r->groups, .nodes = r->conf.members};
-	l->config.judge_change(l->config.context, &p, false, &reply);
+	l->config.validate_change(l->config.context, &p, false, &reply);
 	if (reply.reply == QD_REPLY_DONE && !removed)
 		l->storing = true;
 	else /* not FAILED, as above */
 		answer(l, reply.reply == QD_REPLY_FAILED ? QD_REPLY_INVALID : reply.reply, reply.why);
 }
 
-void qd_look_think(struct qd_look *l, struct qd_mono now)
+void qd_precheck_tick(struct qd_precheck *l, struct qd_mono now)
 {
-	struct qd_judged *r = qd_judge_done(l->config.validator, QD_JUDGE_LOOK, now);
+	struct qd_validation *r = qd_validator_done(l->config.validator, QD_VALIDATOR_PRECHECK, now);
 	if (r != NULL) {
-		if (l->number != 0 && l->judging)
-			answer_judged(l, r);
+		if (l->number != 0 && l->validating)
+			answer_validated(l, r);
 		explicit_bzero(&r->conf.chap, sizeof(r->conf.chap));
 	}
 	if (l->storing && l->config.store->staging != QD_STAGING_BUSY)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/sole.h"
+#include "daemon/instance_lock.h"
 
 #include "quorumd/errors.h"
 #include "store/identity.h"
@@ -11,10 +11,10 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-void qd_sole_name(const char *role, const struct qd_conf *conf, char to[QD_PROCESS_LOCK_NAME_MAX])
+void qd_instance_lock_name(const char *role, const struct qd_conf *conf, char to[QD_PROCESS_LOCK_NAME_MAX])
 {
 	uint8_t machine[QD_QDISK_ID_BYTES] = {0}, boot[QD_QDISK_ID_BYTES];
-	char unread[QD_SOLE_WHY_MAX];
+	char unread[QD_INSTANCE_LOCK_WHY_MAX];
 	(void)qd_identity_read(conf, machine, boot, unread, sizeof unread); /* said by who needs it */
 	qd_process_lock_name(role, machine, conf->node_id, conf->cluster, to);
 }
@@ -24,7 +24,7 @@ static int refuse(const struct qd_conf *conf, pid_t holder, char *why)
 	char process[32] = "";
 	if (holder != 0)
 		(void)snprintf(process, sizeof process, ", process %d", (int)holder);
-	(void)snprintf(why, QD_SOLE_WHY_MAX,
+	(void)snprintf(why, QD_INSTANCE_LOCK_WHY_MAX,
 		       "quorumd runs here already%s, as node %s of %s: it is left alone. `systemctl restart "
 		       "quorumd` starts it anew",
 		       process, conf->nodes[conf->node_id].name, conf->cluster);
@@ -32,35 +32,35 @@ static int refuse(const struct qd_conf *conf, pid_t holder, char *why)
 }
 
 /* Also where the other one has another state folder: a copy of the configuration to try something. */
-static int claim_name(struct qd_sole *sole, const struct qd_conf *conf, char *why)
+static int claim_name(struct qd_instance_lock *instance_lock, const struct qd_conf *conf, char *why)
 {
 	char name[QD_PROCESS_LOCK_NAME_MAX];
 	pid_t holder = 0;
-	qd_sole_name("quorumd", conf, name);
+	qd_instance_lock_name("quorumd", conf, name);
 	const int fd = qd_process_lock_take(name, &holder);
 	if (fd == -EADDRINUSE)
 		return refuse(conf, holder, why);
 	if (fd == -EPERM)
 		(void)snprintf(
-			why, QD_SOLE_WHY_MAX,
+			why, QD_INSTANCE_LOCK_WHY_MAX,
 			"process %d of another user has the name by which a second quorumd is noticed: end "
 			"it; until then only one with the same state_dir is",
 			(int)holder);
 	else if (fd < 0)
-		(void)snprintf(why, QD_SOLE_WHY_MAX, "a second quorumd on this machine is not noticed: %s",
-			       strerrordesc_np(-fd));
-	sole->name = fd < 0 ? -1 : fd;
+		(void)snprintf(why, QD_INSTANCE_LOCK_WHY_MAX,
+			       "a second quorumd on this machine is not noticed: %s", strerrordesc_np(-fd));
+	instance_lock->name = fd < 0 ? -1 : fd;
 	return 0;
 }
 
 /* The folder itself is locked: in a full one no file could be made for it. */
-static int claim_state(struct qd_sole *sole, const struct qd_conf *conf, char *why)
+static int claim_state(struct qd_instance_lock *instance_lock, const struct qd_conf *conf, char *why)
 {
 	const int fd = open(conf->state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0)
 		return 0; /* it is made, or missed, by who writes there */
 	if (flock(fd, LOCK_EX | LOCK_NB) == 0) {
-		sole->state = fd;
+		instance_lock->state = fd;
 		return 0;
 	}
 	const int problem = errno;
@@ -70,20 +70,20 @@ static int claim_state(struct qd_sole *sole, const struct qd_conf *conf, char *w
 	return 0; /* a file system without locks: the name is claimed */
 }
 
-int qd_sole_claim(struct qd_sole *sole, const struct qd_conf *conf, char *why)
+int qd_instance_lock_take(struct qd_instance_lock *instance_lock, const struct qd_conf *conf, char *why)
 {
 	why[0] = '\0';
-	int rc = sole->name < 0 ? claim_name(sole, conf, why) : 0;
-	if (rc == 0 && sole->state < 0)
-		rc = claim_state(sole, conf, why);
+	int rc = instance_lock->name < 0 ? claim_name(instance_lock, conf, why) : 0;
+	if (rc == 0 && instance_lock->state < 0)
+		rc = claim_state(instance_lock, conf, why);
 	return rc;
 }
 
-void qd_sole_release(struct qd_sole *sole)
+void qd_instance_lock_release(struct qd_instance_lock *instance_lock)
 {
-	if (sole->name >= 0)
-		(void)close(sole->name); /* nothing was ever sent */
-	if (sole->state >= 0)
-		(void)close(sole->state);
-	*sole = (struct qd_sole){.name = -1, .state = -1};
+	if (instance_lock->name >= 0)
+		(void)close(instance_lock->name); /* nothing was ever sent */
+	if (instance_lock->state >= 0)
+		(void)close(instance_lock->state);
+	*instance_lock = (struct qd_instance_lock){.name = -1, .state = -1};
 }

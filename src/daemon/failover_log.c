@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/diary.h"
+#include "daemon/failover_log.h"
 
 #include "store/file_writer.h"
 #include "quorumd/errors.h"
@@ -10,7 +10,7 @@ enum {
 	GATHER_MS = 1000
 }; /* a start changes with each of its resources, and has the disk to itself meanwhile */
 
-struct qd_diary {
+struct qd_failover_log {
 	struct qd_history *history;
 	uint32_t node_id;
 	struct qd_file_writer *file;
@@ -18,22 +18,22 @@ struct qd_diary {
 
 static bool read_starts(void *context, const uint8_t *data, size_t len_bytes)
 {
-	const struct qd_diary *d = context;
+	const struct qd_failover_log *d = context;
 	return qd_starts_read(d->history, d->node_id, data, len_bytes);
 }
 
 static size_t write_starts(void *context, uint8_t *to)
 {
-	const struct qd_diary *d = context;
+	const struct qd_failover_log *d = context;
 	return qd_starts_write(d->history, d->node_id, to);
 }
 
-int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out)
+int qd_failover_log_open(const struct qd_failover_log_config *config, struct qd_failover_log **out)
 {
-	struct qd_diary *d = calloc(1, sizeof *d);
+	struct qd_failover_log *d = calloc(1, sizeof *d);
 	const struct qd_file_writer_config file = {
 		.state_dir = config->state_dir,
-		.file = QD_DIARY_FILE,
+		.file = QD_FAILOVER_LOG_FILE,
 		.what = "history",
 		.cap_bytes = QD_STARTS_BYTES_MAX,
 		.gather = qd_span_ms(GATHER_MS),
@@ -47,7 +47,7 @@ int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out)
 	*out = NULL;
 	if (d == NULL)
 		return -QD_ERR_NOMEM;
-	*d = (struct qd_diary){.history = config->history, .node_id = config->node_id};
+	*d = (struct qd_failover_log){.history = config->history, .node_id = config->node_id};
 	const int rc = qd_file_writer_open(&file, &d->file);
 	if (rc == 0)
 		*out = d;
@@ -56,12 +56,12 @@ int qd_diary_open(const struct qd_diary_config *config, struct qd_diary **out)
 	return rc;
 }
 
-void qd_diary_think(struct qd_diary *d, struct qd_mono now)
+void qd_failover_log_tick(struct qd_failover_log *d, struct qd_mono now)
 {
 	qd_file_writer_tick(d->file, now);
 }
 
-void qd_diary_close(struct qd_diary *d)
+void qd_failover_log_close(struct qd_failover_log *d)
 {
 	if (d != NULL)
 		qd_file_writer_close(d->file);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/orders/judge.h"
+#include "daemon/orders/validator.h"
 
 #include "base/assert.h"
 #include "conf/cluster_conf.h"
@@ -38,11 +38,11 @@ struct place {
 	char name[QD_CONF_FILE_MAX];
 	char *text; /* QD_CLUSTER_CONF_BYTES_MAX */
 	size_t len_bytes;
-	struct qd_judged validation;
-	struct qd_judged late; /* what is said while the thread still works on `validation` */
+	struct qd_validation validation;
+	struct qd_validation late; /* what is said while the thread still works on `validation` */
 };
 
-struct qd_judge {
+struct qd_validator {
 	const char *file;
 	int wake;
 	int done;
@@ -50,10 +50,10 @@ struct qd_judge {
 	_Atomic bool stop;
 	pthread_t thread;
 	struct qd_endpoints_known known; /* the loop's */
-	struct place place[QD_JUDGE_COUNT];
+	struct place place[QD_VALIDATOR_COUNT];
 };
 
-static void refuse(struct qd_judged *j, int status, const char *why)
+static void refuse(struct qd_validation *j, int status, const char *why)
 {
 	j->status = status;
 	j->messages.count = 1;
@@ -63,7 +63,7 @@ static void refuse(struct qd_judged *j, int status, const char *why)
 /* ------------------------------------------------ the thread's side */
 
 /* A start waits for a required watchdog; a node that runs could only go on without it. */
-static void check_watchdog(struct qd_judged *r)
+static void check_watchdog(struct qd_validation *r)
 {
 	char why[QD_WATCHDOG_WHY_MAX];
 	const struct qd_conf *conf = &r->conf;
@@ -78,35 +78,35 @@ static void check_watchdog(struct qd_judged *r)
 static struct qd_table *groups_alone(const struct qd_conf_text *body)
 {
 	struct qd_table *groups = NULL;
-	struct qd_judged *r = calloc(1, sizeof *r);
+	struct qd_validation *r = calloc(1, sizeof *r);
 	if (r != NULL && qd_conf_parse_cluster(body, &r->conf, &r->messages) == 0)
 		(void)qd_conf_groups(body, &r->conf, &groups, &r->messages); /* `groups` tells */
 	free(r);
 	return groups;
 }
 
-static void judge(struct qd_judge *j, enum qd_judge_place which)
+static void validate(struct qd_validator *j, enum qd_validator_slot which)
 {
 	struct place *p = &j->place[which];
-	struct qd_judged *r = &p->validation;
+	struct qd_validation *r = &p->validation;
 	const struct qd_conf_text body = {.name = p->name, .text = p->text, .len_bytes = p->len_bytes};
 	free(r->groups);
 	r->groups = NULL;
-	if (which == QD_JUDGE_RELOAD)
+	if (which == QD_VALIDATOR_RELOAD)
 		r->status = qd_shell_config_load(j->file, &r->conf, &r->messages);
-	else if (which == QD_JUDGE_KEPT)
+	else if (which == QD_VALIDATOR_STORED)
 		r->status = qd_conf_load_agreed(j->file, &body, p->node_id, &r->conf, &r->messages);
 	else
 		r->status = qd_conf_load_known(j->file, &body, p->node_id, &r->conf, &r->messages);
-	if (r->status == 0 && which != QD_JUDGE_RELOAD)
+	if (r->status == 0 && which != QD_VALIDATOR_RELOAD)
 		r->status = qd_conf_check_permissions(j->file, &r->conf, &r->messages);
-	if (r->status == 0 && which != QD_JUDGE_KEPT)
+	if (r->status == 0 && which != QD_VALIDATOR_STORED)
 		check_watchdog(r);
-	if (r->status == 0 && (which == QD_JUDGE_CHANGE || which == QD_JUDGE_LOOK))
+	if (r->status == 0 && (which == QD_VALIDATOR_CHANGE || which == QD_VALIDATOR_PRECHECK))
 		r->status = qd_endpoints_check(p->name, &r->conf, &p->known, &r->messages);
-	if (r->status == 0 && which != QD_JUDGE_RELOAD)
+	if (r->status == 0 && which != QD_VALIDATOR_RELOAD)
 		r->status = qd_conf_groups(&body, &r->conf, &r->groups, &r->messages);
-	else if (which == QD_JUDGE_KEPT)
+	else if (which == QD_VALIDATOR_STORED)
 		r->groups = groups_alone(&body);
 	if (r->status != 0 && r->messages.count == 0)
 		refuse(r, r->status, "no memory to read a configuration");
@@ -114,15 +114,15 @@ static void judge(struct qd_judge *j, enum qd_judge_place which)
 
 static void *run(void *context)
 {
-	struct qd_judge *j = context;
+	struct qd_validator *j = context;
 	const uint64_t one = 1;
 	uint64_t count = 0;
 	qd_program_lower_thread();
 	while (!atomic_load(&j->stop)) {
-		for (enum qd_judge_place i = 0; i < QD_JUDGE_COUNT; i++) {
+		for (enum qd_validator_slot i = 0; i < QD_VALIDATOR_COUNT; i++) {
 			if (atomic_load(&j->place[i].state) != GIVEN)
 				continue;
-			judge(j, i);
+			validate(j, i);
 			atomic_store(&j->place[i].state, DONE);
 			(void)!write(j->done, &one, sizeof(one)); /* a small counter: never full */
 		}
@@ -134,9 +134,9 @@ static void *run(void *context)
 
 /* ------------------------------------------------ the loop's side */
 
-int qd_judge_open(const char *file, struct qd_judge **out)
+int qd_validator_open(const char *file, struct qd_validator **out)
 {
-	struct qd_judge *j = calloc(1, sizeof(*j));
+	struct qd_validator *j = calloc(1, sizeof(*j));
 	*out = j;
 	if (j == NULL)
 		return -QD_ERR_NOMEM;
@@ -144,7 +144,7 @@ int qd_judge_open(const char *file, struct qd_judge **out)
 	j->wake = eventfd(0, EFD_CLOEXEC);
 	j->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	bool good = j->wake >= 0 && j->done >= 0;
-	for (uint32_t i = 0; i < QD_JUDGE_COUNT; i++) {
+	for (uint32_t i = 0; i < QD_VALIDATOR_COUNT; i++) {
 		j->place[i].text = malloc(QD_CLUSTER_CONF_BYTES_MAX);
 		good = good && j->place[i].text != NULL;
 	}
@@ -152,7 +152,7 @@ int qd_judge_open(const char *file, struct qd_judge **out)
 	return j->running ? 0 : -QD_ERR_NOMEM;
 }
 
-static void wake_thread(struct qd_judge *j)
+static void wake_thread(struct qd_validator *j)
 {
 	const uint64_t one = 1;
 	const ssize_t n = write(j->wake, &one, sizeof(one));
@@ -160,7 +160,7 @@ static void wake_thread(struct qd_judge *j)
 }
 
 /* False: it is at work, and its memory stays. */
-static bool end_thread(struct qd_judge *j)
+static bool end_thread(struct qd_validator *j)
 {
 	struct timespec until = {0};
 	if (!j->running)
@@ -175,11 +175,11 @@ static bool end_thread(struct qd_judge *j)
 	return false;
 }
 
-void qd_judge_close(struct qd_judge *j)
+void qd_validator_close(struct qd_validator *j)
 {
 	if (j == NULL || !end_thread(j))
 		return;
-	for (uint32_t i = 0; i < QD_JUDGE_COUNT; i++) {
+	for (uint32_t i = 0; i < QD_VALIDATOR_COUNT; i++) {
 		explicit_bzero(&j->place[i].validation.conf.chap, sizeof(j->place[i].validation.conf.chap));
 		free(j->place[i].text);
 		free(j->place[i].validation.groups);
@@ -191,37 +191,38 @@ void qd_judge_close(struct qd_judge *j)
 	free(j);
 }
 
-int qd_judge_fd(const struct qd_judge *j)
+int qd_validator_fd(const struct qd_validator *j)
 {
 	return j->done;
 }
 
-void qd_judge_drain(struct qd_judge *j)
+void qd_validator_drain(struct qd_validator *j)
 {
 	uint64_t count = 0;
 	(void)!read(j->done, &count, sizeof(count)); /* nothing there: the places say what is done */
 }
 
-void qd_judge_set_endpoints(struct qd_judge *j, const struct qd_conf *running, const struct qd_conf *agreed)
+void qd_validator_set_endpoints(struct qd_validator *j, const struct qd_conf *running,
+				const struct qd_conf *agreed)
 {
 	j->known = (struct qd_endpoints_known){.bound = qd_endpoints_of(running),
 					       .agreed = qd_endpoints_of(agreed)};
 }
 
-bool qd_judge_is_free(const struct qd_judge *j, enum qd_judge_place place)
+bool qd_validator_is_free(const struct qd_validator *j, enum qd_validator_slot place)
 {
 	return atomic_load(&j->place[place].state) == FREE;
 }
 
-bool qd_judge_ask(struct qd_judge *j, enum qd_judge_place place, const struct qd_conf_text *body,
-		  uint32_t node_id, struct qd_mono now)
+bool qd_validator_ask(struct qd_validator *j, enum qd_validator_slot place, const struct qd_conf_text *body,
+		      uint32_t node_id, struct qd_mono now)
 {
 	struct place *p = &j->place[place];
-	qd_assert((body == NULL) == (place == QD_JUDGE_RELOAD));
+	qd_assert((body == NULL) == (place == QD_VALIDATOR_RELOAD));
 	if (atomic_load(&p->state) != FREE)
 		return false;
 	p->given_up = false;
-	p->until = qd_mono_add(now, qd_span_ms(QD_JUDGE_MS));
+	p->until = qd_mono_add(now, qd_span_ms(QD_VALIDATOR_MS));
 	p->node_id = node_id;
 	p->known = j->known;
 	p->len_bytes = 0;
@@ -236,7 +237,8 @@ bool qd_judge_ask(struct qd_judge *j, enum qd_judge_place place, const struct qd
 	return true;
 }
 
-struct qd_judged *qd_judge_done(struct qd_judge *j, enum qd_judge_place place, struct qd_mono now)
+struct qd_validation *qd_validator_done(struct qd_validator *j, enum qd_validator_slot place,
+					struct qd_mono now)
 {
 	struct place *p = &j->place[place];
 	const int state = atomic_load(&p->state);
@@ -254,10 +256,10 @@ struct qd_judged *qd_judge_done(struct qd_judge *j, enum qd_judge_place place, s
 	return &p->late;
 }
 
-struct qd_mono qd_judge_deadline(const struct qd_judge *j)
+struct qd_mono qd_validator_deadline(const struct qd_validator *j)
 {
 	struct qd_mono at = QD_NEVER;
-	for (uint32_t i = 0; i < QD_JUDGE_COUNT; i++) {
+	for (uint32_t i = 0; i < QD_VALIDATOR_COUNT; i++) {
 		const struct place *p = &j->place[i];
 		if (atomic_load(&p->state) == GIVEN && !p->given_up)
 			at = qd_mono_min(at, p->until);

@@ -2,10 +2,10 @@
 /* Limits the restart rate of quorumd. systemd restarts quorumd immediately, so that it is back before the other nodes
  * miss it. A quorumd that keeps failing must not spin, and systemd before 254 has a single RestartSec for both
  * cases. */
-#ifndef QD_DAEMON_PACE_H
-#define QD_DAEMON_PACE_H
+#ifndef QD_DAEMON_BACKOFF_H
+#define QD_DAEMON_BACKOFF_H
 
 /* Returns no sooner than a second after it has for the start before. `folder` remembers that; NULL: it returns at once. */
-void qd_pace_start(const char *folder);
+void qd_backoff_start(const char *folder);
 
 #endif

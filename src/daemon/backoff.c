@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/pace.h"
+#include "daemon/backoff.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 /* Whatever fails here costs no more than the pause. */
-void qd_pace_start(const char *folder)
+void qd_backoff_start(const char *folder)
 {
 	char path[PATH_MAX];
 	struct timespec last = {0}, now = {0};

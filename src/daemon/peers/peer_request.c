@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/peers/way.h"
+#include "daemon/peers/peer_request.h"
 
-bool qd_way_go(struct qd_way *w, const struct qd_conf *conf, struct qd_transfer *transfer,
-	       qd_transfer_done_fn *done, void *context)
+bool qd_peer_request_send(struct qd_peer_request *w, const struct qd_conf *conf, struct qd_transfer *transfer,
+			  qd_transfer_done_fn *done, void *context)
 {
 	if (w->link >= conf->network_count)
 		return false;
