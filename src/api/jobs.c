@@ -72,7 +72,7 @@ static void on_answer(const struct qd_exchange *x)
 }
 
 /* What the audit log calls its next request; "": what that is by itself. */
-static const char *words_of(struct qd_jobs_entry *e)
+static const char *describe(struct qd_jobs_entry *e)
 {
 	if (e->job.stage != QD_JOB_RESET || e->job.verb != QD_VERB_GROUP_START)
 		return e->job.stage == QD_JOB_CHANGE ? e->words : "";
@@ -94,7 +94,7 @@ static void ask(struct qd_jobs_entry *e)
 	}
 	x->upload_len = x->upload != NULL ? strlen(x->upload) : 0;
 	x->inner = (struct qd_exchange_inner){
-		.ended = on_answer, .context = e, .author = &e->order.author, .words = words_of(e)};
+		.ended = on_answer, .context = e, .author = &e->order.author, .words = describe(e)};
 	qd_http_ask(e->jobs->http, x);
 }
 

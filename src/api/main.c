@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-api: options, the listening socket, the user, the loop. */
 #include "api/alerts/alerts.h"
-#include "api/errand_gate.h"
+#include "api/privcmd_gate.h"
 #include "api/console/console.h"
-#include "api/door.h"
+#include "api/listener.h"
 #include "api/http/log.h"
 #include "api/port.h"
 #include "os/log_sink.h"
@@ -28,7 +28,7 @@
 
 enum {
 	STATUS_USAGE = 64,
-	REPLACED_LOOK_US = 1000000, /* whether another quorum-api has taken the socket's name */
+	REPLACED_POLL_US = 1000000, /* whether another quorum-api has taken the socket's name */
 	PASSWD_BYTES = 16384,
 };
 
@@ -229,7 +229,7 @@ static void become(const struct options *o)
 	}
 }
 
-static int on_look(sd_event_source *source, uint64_t usec, void *context)
+static int on_poll(sd_event_source *source, uint64_t usec, void *context)
 {
 	struct program *p = context;
 	struct stat now;
@@ -240,7 +240,7 @@ static int on_look(sd_event_source *source, uint64_t usec, void *context)
 		qd_api_log(LOG_NOTICE, "another one has the socket: this one ends");
 		return sd_event_exit(p->event, EXIT_SUCCESS);
 	}
-	if (sd_event_source_set_time_relative(source, REPLACED_LOOK_US) < 0)
+	if (sd_event_source_set_time_relative(source, REPLACED_POLL_US) < 0)
 		return -EIO;
 	return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
@@ -290,14 +290,14 @@ static bool takes_commands(const struct options *o)
 }
 
 /* NULL: the console only shows, if there is one. */
-static struct qd_errand_gate *open_gate(const struct program *p, struct qd_http *http)
+static struct qd_privcmd_gate *open_gate(const struct program *p, struct qd_http *http)
 {
 	const struct options *o = &p->options;
-	const struct qd_errand_gate_config config = {
+	const struct qd_privcmd_gate_config config = {
 		.socket = o->socket, .http = http, .actions = o->console_actions, .names = o->console_names};
 	if (!takes_commands(o))
 		return NULL;
-	struct qd_errand_gate *gate = qd_errand_gate_open(p->event, &config);
+	struct qd_privcmd_gate *gate = qd_privcmd_gate_open(p->event, &config);
 	if (gate == NULL)
 		fatal("the console's commands", errno);
 	return gate;
@@ -308,8 +308,9 @@ static void read_console(struct program *p)
 {
 	struct options *o = &p->options;
 	char why[QD_CONSOLE_WHY_MAX];
-	if (o->console_port.number == 0 || qd_console_open(&p->console, &o->console_names, o->console_actions,
-							   takes_commands(o) ? QD_DOOR_ERRANDS_FD : -1, why))
+	if (o->console_port.number == 0 ||
+	    qd_console_open(&p->console, &o->console_names, o->console_actions,
+			    takes_commands(o) ? QD_API_LISTENER_ERRANDS_FD : -1, why))
 		return;
 	qd_api_log(LOG_ERR, "console.port stays closed: %s; then restart quorumd", why);
 	o->console_port.number = 0;
@@ -337,9 +338,9 @@ static void open_console(struct program *p)
 static int run(struct program *p, char *const *child)
 {
 	struct qd_http *http = NULL;
-	struct qd_door *door = NULL;
+	struct qd_api_listener *api_listener = NULL;
 	struct qd_alerts *alerts = NULL;
-	struct qd_errand_gate *gate = NULL;
+	struct qd_privcmd_gate *gate = NULL;
 	uid_t uid = 0;
 	gid_t gid = 0;
 	int fd = -1;
@@ -360,23 +361,23 @@ static int run(struct program *p, char *const *child)
 			 p->options.follow ? QD_HTTP_FOR_USERS : QD_HTTP_FOR_ROOT, &http) != 0)
 		fatal("HTTP", errno);
 	if (p->options.follow) {
-		need(qd_door_follow(p->event, http), "connections");
+		need(qd_api_listener_follow(p->event, http), "connections");
 		open_port(p);
 		open_console(p);
 	} else {
-		need(sd_event_add_time_relative(p->event, NULL, CLOCK_MONOTONIC, REPLACED_LOOK_US, 100000,
-						on_look, p),
+		need(sd_event_add_time_relative(p->event, NULL, CLOCK_MONOTONIC, REPLACED_POLL_US, 100000,
+						on_poll, p),
 		     "timer");
 		gate = open_gate(p, http);
-		if (qd_door_open(p->event, fd, gate != NULL ? qd_errand_gate_fd(gate) : -1, child, http,
-				 &door) != 0)
+		if (qd_api_listener_open(p->event, fd, gate != NULL ? qd_privcmd_gate_fd(gate) : -1, child,
+					 http, &api_listener) != 0)
 			fatal("connections", errno);
 		alerts = qd_alerts_open(p->event, p->options.control, &p->options.alerts);
 	}
 	int status = sd_event_loop(p->event);
 	qd_alerts_close(alerts);
-	qd_door_close(door);
-	qd_errand_gate_close(gate);
+	qd_api_listener_close(api_listener);
+	qd_privcmd_gate_close(gate);
 	qd_http_close(http);
 	qd_http_close(p->options.port.http);
 	qd_http_close(p->options.console_port.http);

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 enum {
-	CONNECTIONS_A_TURN = 16,
+	CONNECTIONS_PER_STEP = 16,
 	AGAIN_US = 1000000, /* an address may come late */
 	SOON_US = 20000,    /* at first: the quorum-api before this one is about to end */
 	SOON_COUNT = 50,
@@ -48,7 +48,7 @@ static int on_connection(sd_event_source *source, int fd, uint32_t events, void 
 	const struct qd_port *p = context;
 	(void)source;
 	(void)events;
-	for (int i = 0; i < CONNECTIONS_A_TURN; i++) {
+	for (int i = 0; i < CONNECTIONS_PER_STEP; i++) {
 		struct sockaddr_storage from;
 		socklen_t len = sizeof(from);
 		const int client = accept4(fd, (struct sockaddr *)&from, &len, SOCK_CLOEXEC | SOCK_NONBLOCK);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/server.h"
 
-#include "api/console/errand_ask.h"
+#include "api/console/privcmd_ask.h"
 #include "api/console/console.h"
 #include "api/http/daemon.h"
 #include "api/http/exchange.h"
@@ -243,7 +243,7 @@ static void refuse(struct qd_http *h, struct qd_exchange *x, unsigned int status
 {
 	char words[QD_AUDIT_ORDER_MAX];
 	struct qd_author author;
-	if (x->connection != NULL && qd_request_words(x, h->seen.any ? &h->seen.snapshot : NULL, words)) {
+	if (x->connection != NULL && qd_request_describe(x, h->seen.any ? &h->seen.snapshot : NULL, words)) {
 		qd_request_author(x, &author);
 		qd_http_record(h, &author, words, text);
 	}
@@ -325,7 +325,7 @@ static int on_result(sd_event_source *source, int fd, uint32_t events, void *con
 {
 	struct qd_http *h = context;
 	(void)events;
-	if (!qd_errand_hear(fd, h->first))
+	if (!qd_privcmd_receive(fd, h->first))
 		return sd_event_source_set_enabled(source, SD_EVENT_OFF);
 	pump(h);
 	return 0;
@@ -360,9 +360,9 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const cha
 		return begin_stream(h, x);
 	else if (x->kind == QD_EXCHANGE_ORDER)
 		order(h, x);
-	else if (x->kind != QD_EXCHANGE_ERRAND)
+	else if (x->kind != QD_EXCHANGE_PRIVCMD)
 		ask(h, x);
-	else if (qd_console_errand(h->console, x, url))
+	else if (qd_console_privcmd(h->console, x, url))
 		await(h, x, 0);
 	return x->done ? qd_exchange_respond(x) : MHD_YES;
 }
@@ -537,8 +537,8 @@ static int open_for(sd_event *event, const char *control, enum qd_http_for whom,
 	if (status == 0 && (sd_event_add_time(event, &h->timer, CLOCK_MONOTONIC, 0, 1000, on_timer, h) < 0 ||
 			    sd_event_add_time(event, &h->tick, CLOCK_MONOTONIC, 0, 1000, on_tick, h) < 0))
 		status = -QD_ERR_IO;
-	if (status == 0 && console != NULL && console->errands_fd >= 0 &&
-	    sd_event_add_io(event, &h->results, console->errands_fd, EPOLLIN, on_result, h) < 0)
+	if (status == 0 && console != NULL && console->privcmds_fd >= 0 &&
+	    sd_event_add_io(event, &h->results, console->privcmds_fd, EPOLLIN, on_result, h) < 0)
 		status = -QD_ERR_IO;
 	if (status == 0)
 		status = qd_daemon_open(event, control, &events, &h->daemon);

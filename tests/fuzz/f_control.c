@@ -3,7 +3,7 @@
  * is written again as the same bytes. */
 #include "fuzz.h"
 
-#include "api/console/errand.h"
+#include "api/console/privcmd.h"
 #include "control/wire.h"
 #include "control/runner_proto.h"
 
@@ -61,28 +61,28 @@ static void report(const uint8_t *data, size_t size)
 
 static void command(const uint8_t *data, size_t size)
 {
-	struct qd_errand c;
-	if (!qd_errand_decode(data, size, &c))
+	struct qd_privcmd c;
+	if (!qd_privcmd_decode(data, size, &c))
 		return;
-	qd_assert(qd_errand_encode(&c, again) == size && memcmp(again, data, size) == 0);
+	qd_assert(qd_privcmd_encode(&c, again) == size && memcmp(again, data, size) == 0);
 }
 
 static void result(const uint8_t *data, size_t size)
 {
-	struct qd_errand_result r;
-	if (qd_errand_result_decode(data, size, &r))
-		qd_assert(qd_errand_result_encode(&r, again) == size && memcmp(again, data, size) == 0);
+	struct qd_privcmd_result r;
+	if (qd_privcmd_result_decode(data, size, &r))
+		qd_assert(qd_privcmd_result_encode(&r, again) == size && memcmp(again, data, size) == 0);
 }
 
 /* A verb and the JSON that the page sends with it: what the one process takes, the other does not refuse as a packet. */
 static void body(const uint8_t *data, size_t size)
 {
-	struct qd_errand c;
+	struct qd_privcmd c;
 	if (size == 0)
 		return;
 	json_t *document = json_loadb((const char *)data + 1, size - 1, 0, NULL);
-	if (qd_errand_read((enum qd_errand_verb)(data[0] % QD_ERRAND_COUNT), document, &c) == NULL)
-		qd_assert(qd_errand_decode(again, qd_errand_encode(&c, again), &c));
+	if (qd_privcmd_read((enum qd_privcmd_verb)(data[0] % QD_PRIVCMD_COUNT), document, &c) == NULL)
+		qd_assert(qd_privcmd_decode(again, qd_privcmd_encode(&c, again), &c));
 	json_decref(document);
 }
 

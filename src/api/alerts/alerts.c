@@ -88,7 +88,7 @@ static void take(struct qd_alerts *a, json_t *alert)
 
 /* ------------------------------------------------ quorumd */
 
-static void end_look(void *context)
+static void end_poll(void *context)
 {
 	struct qd_alerts *a = context;
 	free(a->groups);
@@ -111,7 +111,7 @@ static void on_answered(void *context, const struct qd_control_answer *answer,
 	json_t *alerts = answer->kind == QD_ANSWER_SNAPSHOT && a->groups_came
 				 ? qd_alert_find(&a->finder, &answer->u.snapshot, a->groups, qd_clock_now())
 				 : NULL;
-	end_look(a);
+	end_poll(a);
 	for (size_t i = 0; i < json_array_size(alerts); i++)
 		take(a, json_array_get(alerts, i));
 	json_decref(alerts);
@@ -149,7 +149,7 @@ struct qd_alerts *qd_alerts_open(sd_event *event, const char *control_socket,
 		return NULL;
 	struct qd_alerts *a = calloc(1, sizeof(*a));
 	const struct qd_daemon_events events = {
-		.answered = on_answered, .changed = on_changed, .lost = end_look, .context = a};
+		.answered = on_answered, .changed = on_changed, .lost = end_poll, .context = a};
 	if (a != NULL)
 		*a = (struct qd_alerts){.event = event,
 					.conf = *conf,

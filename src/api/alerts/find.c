@@ -12,7 +12,7 @@
 enum { KEY_BYTES = 4 * QD_CONF_NAME_MAX };
 
 /* Here and below: without memory jansson takes NULL for an empty value, and an alert or a variable is missing. */
-struct look {
+struct scan {
 	struct qd_alert_finder *finder;
 	const struct qd_control_snapshot *s;
 	const struct qd_control_groups *g;
@@ -34,8 +34,8 @@ static void set(json_t *alert, const char *name, const char *text)
 }
 
 /* The alert is borrowed. */
-__attribute__((format(printf, 3, 4))) static json_t *tell(const struct look *l, const char *kind,
-							  const char *format, ...)
+__attribute__((format(printf, 3, 4))) static json_t *raise_alert(const struct scan *l, const char *kind,
+								 const char *format, ...)
 {
 	char text[4 * QD_WHY_TEXT_MAX];
 	va_list args;
@@ -53,7 +53,7 @@ __attribute__((format(printf, 3, 4))) static json_t *tell(const struct look *l, 
 /* ------------------------------------------------ quorum and warnings */
 
 /* Between two views a node is not quorate, and between two owners nobody owns: neither is a loss. */
-static bool has_lost(const struct look *l)
+static bool has_lost(const struct scan *l)
 {
 	const struct qd_cluster_status *v = &l->s->views;
 	if (!l->s->has_cluster)
@@ -62,7 +62,7 @@ static bool has_lost(const struct look *l)
 	       (qd_mono_is_never(v->begin_stop) || qd_mono_reached(l->s->now, v->begin_stop));
 }
 
-static void find_quorum(const struct look *l)
+static void find_quorum(const struct scan *l)
 {
 	struct qd_alert_finder *f = l->finder;
 	const bool has = qd_why_has_owner(l->s);
@@ -71,15 +71,15 @@ static void find_quorum(const struct look *l)
 		return;
 	f->lost_quorum = !has;
 	if (l->s->has_cluster)
-		(void)tell(l, has ? "quorum-regained" : "quorum-lost", "Node %s has %s.", l->node,
-			   has ? "quorum again" : "lost quorum");
+		(void)raise_alert(l, has ? "quorum-regained" : "quorum-lost", "Node %s has %s.", l->node,
+				  has ? "quorum again" : "lost quorum");
 	else
-		(void)tell(l, has ? "quorum-regained" : "quorum-lost", "Node %s sees %s owner of the disk.",
-			   l->node, has ? "an" : "no");
+		(void)raise_alert(l, has ? "quorum-regained" : "quorum-lost",
+				  "Node %s sees %s owner of the disk.", l->node, has ? "an" : "no");
 }
 
 /* These are known of a node only while it is here: that they go with it mends nothing. */
-static bool is_out_of_sight(const struct look *l, const json_t *w)
+static bool is_unseen(const struct scan *l, const json_t *w)
 {
 	static const char *const codes[] = {"standby", "enabled-at-boot", "no-vote", "link"};
 	const uint64_t away = l->s->members & ~l->s->views.members & ~qd_set_of(l->s->node_id);
@@ -97,10 +97,10 @@ static bool is_out_of_sight(const struct look *l, const json_t *w)
 }
 
 /* One that comes and goes within the delay is never told. False: there is nothing to remember of it. */
-static bool follow_warning(const struct look *l, json_t *w, bool stands)
+static bool follow_warning(const struct scan *l, json_t *w, bool stands)
 {
 	const bool told = json_is_true(json_object_get(w, "told"));
-	if (told == stands || (told && is_out_of_sight(l, w))) {
+	if (told == stands || (told && is_unseen(l, w))) {
 		(void)json_object_del(w, "due");
 		return told;
 	}
@@ -109,8 +109,8 @@ static bool follow_warning(const struct look *l, json_t *w, bool stands)
 					  qd_json_integer(qd_mono_add(l->now, l->finder->delay).ns));
 	if (l->now.ns < (uint64_t)json_integer_value(json_object_get(w, "due")))
 		return true;
-	json_t *alert = tell(l, stands ? "warning-begins" : "warning-ends", "%s%s",
-			     stands ? "" : "Over: ", text_in(w, "text"));
+	json_t *alert = raise_alert(l, stands ? "warning-begins" : "warning-ends", "%s%s",
+				    stands ? "" : "Over: ", text_in(w, "text"));
 	set(alert, "WARNING", text_in(w, "code"));
 	set(alert, "ABOUT", text_in(w, "about"));
 	(void)json_object_set_new(w, "told", json_true());
@@ -119,7 +119,7 @@ static bool follow_warning(const struct look *l, json_t *w, bool stands)
 }
 
 /* A warning stays the same one when its words change. */
-static void find_warnings(const struct look *l, const json_t *warnings)
+static void find_warnings(const struct scan *l, const json_t *warnings)
 {
 	json_t *known = l->finder->warnings;
 	for (size_t i = 0; i < json_array_size(warnings); i++) {
@@ -142,7 +142,7 @@ static void find_warnings(const struct look *l, const json_t *warnings)
 /* ------------------------------------------------ groups */
 
 /* Notes a fact. True: it was not so at the look before. */
-__attribute__((format(printf, 2, 3))) static bool is_new(const struct look *l, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static bool is_new(const struct scan *l, const char *format, ...)
 {
 	char key[KEY_BYTES];
 	va_list args;
@@ -154,19 +154,20 @@ __attribute__((format(printf, 2, 3))) static bool is_new(const struct look *l, c
 }
 
 /* `a`: NULL for the one script of `group`. */
-static void tell_move(const struct look *l, const char *group, uint32_t from, const struct qd_start_record *a)
+static void alert_move(const struct scan *l, const char *group, uint32_t from,
+		       const struct qd_start_record *a)
 {
 	char reason[QD_JSON_REASON_BYTES] = "";
 	if (a != NULL)
 		qd_json_reason(l->s, l->g, a, reason);
 	const char *name = qd_json_node_name(l->s, from);
-	json_t *alert = tell(l, "group-moved", "Group %s has moved from %s to %s%s%s.", group, name, l->node,
-			     a != NULL ? ": " : "", reason);
+	json_t *alert = raise_alert(l, "group-moved", "Group %s has moved from %s to %s%s%s.", group, name,
+				    l->node, a != NULL ? ": " : "", reason);
 	set(alert, "GROUP", group);
 	set(alert, "FROM", name);
 }
 
-static void find_failure(const struct look *l, const struct qd_failure *f)
+static void find_failure(const struct scan *l, const struct qd_failure *f)
 {
 	const struct qd_table *t = qd_control_groups_table(l->g);
 	const struct qd_table_group *group = qd_table_find(t, f->group);
@@ -178,15 +179,15 @@ static void find_failure(const struct look *l, const struct qd_failure *f)
 		const char *name = qd_table_text(t, qd_table_resources(t)[group->first + k].name);
 		if (qd_group_id(name) != f->resource)
 			continue;
-		json_t *alert = tell(l, "resource-failed", "Resource %s/%s has failed on %s: %s",
-				     qd_table_text(t, group->name), name, l->node, f->text);
+		json_t *alert = raise_alert(l, "resource-failed", "Resource %s/%s has failed on %s: %s",
+					    qd_table_text(t, group->name), name, l->node, f->text);
 		set(alert, "GROUP", qd_table_text(t, group->name));
 		set(alert, "RESOURCE", name);
 	}
 }
 
 /* By what quorumd keeps, not by states: those may have passed between two looks. */
-static void find_groups(const struct look *l)
+static void find_groups(const struct scan *l)
 {
 	const struct qd_control_groups *g = l->g;
 	const struct qd_table *t = qd_control_groups_table(g);
@@ -196,7 +197,8 @@ static void find_groups(const struct look *l)
 		const char *name = qd_table_text(t, qd_table_groups(t)[i].name);
 		if (g->list[i].held_for.ns == 0 || !is_new(l, "given up %s", name))
 			continue;
-		set(tell(l, "group-failed", "Group %s is given up on %s.", name, l->node), "GROUP", name);
+		set(raise_alert(l, "group-failed", "Group %s is given up on %s.", name, l->node), "GROUP",
+		    name);
 	}
 	for (uint32_t i = 0; i < g->start_record_count; i++) {
 		const struct qd_start_record *a = &qd_control_groups_start_records(g)[i];
@@ -205,25 +207,25 @@ static void find_groups(const struct look *l)
 		if (group != NULL && a->token != 0 && a->from != 0 && a->from != a->node &&
 		    a->phases_ms[QD_START_ONLINE] != QD_START_NOT_REACHED && a->asks == 0 &&
 		    is_new(l, "arrival %" PRIu32 " %" PRId64, a->group, a->unix_ms))
-			tell_move(l, qd_table_text(t, group->name), a->from, a);
+			alert_move(l, qd_table_text(t, group->name), a->from, a);
 	}
 }
 
 /* The one script of `group` goes with the ownership. */
-static void find_one_group(const struct look *l, const json_t *status)
+static void find_one_group(const struct scan *l, const json_t *status)
 {
 	const struct qd_control_snapshot *s = l->s;
 	const uint32_t owner =
 		(uint32_t)json_integer_value(json_object_get(json_object_get(status, "owner"), "id"));
 	const uint32_t before = l->finder->owner;
 	if (s->group.failed && is_new(l, "given up %s", s->group_name))
-		set(tell(l, "group-failed", "Group %s has failed on %s.", s->group_name, l->node), "GROUP",
-		    s->group_name);
+		set(raise_alert(l, "group-failed", "Group %s has failed on %s.", s->group_name, l->node),
+		    "GROUP", s->group_name);
 	if (owner == 0 || (owner == s->node_id && !qd_json_is_online(s)))
 		return;
 	l->finder->owner = owner;
 	if (owner == s->node_id && before != 0 && before != owner)
-		tell_move(l, s->group_name, before, NULL);
+		alert_move(l, s->group_name, before, NULL);
 }
 
 json_t *qd_alert_find(struct qd_alert_finder *f, const struct qd_control_snapshot *s,
@@ -234,7 +236,7 @@ json_t *qd_alert_find(struct qd_alert_finder *f, const struct qd_control_snapsho
 	free(text);
 	if (status == NULL)
 		return NULL;
-	const struct look l = {.finder = f,
+	const struct scan l = {.finder = f,
 			       .s = s,
 			       .g = g,
 			       .node = qd_json_node_name(s, s->node_id),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/console/console.h"
 
-#include "api/console/errand_ask.h"
+#include "api/console/privcmd_ask.h"
 #include "api/render/json_parts.h"
 #include "api/console/page.h"
 #include "base/assert.h"
@@ -117,14 +117,14 @@ static void sign_in(struct qd_console *c, struct qd_exchange *x)
 }
 
 /* Of who has signed in. */
-static void judge_path(const struct qd_console *c, struct qd_exchange *x)
+static void classify_path(const struct qd_console *c, struct qd_exchange *x)
 {
 	if (x->kind == QD_EXCHANGE_NONE)
 		qd_exchange_fail(
 			x, MHD_HTTP_NOT_FOUND, "not-found",
 			"expected /v1/status, /v1/why, /v1/groups, /v1/history, /v1/log, /v1/handover or "
 			"/commands/NAME; for anything else use quorumctl on a node");
-	else if (x->kind == QD_EXCHANGE_ERRAND && c->errands_fd < 0)
+	else if (x->kind == QD_EXCHANGE_PRIVCMD && c->privcmds_fd < 0)
 		qd_exchange_fail(x, MHD_HTTP_FORBIDDEN, "forbidden",
 				 "this console only shows: set console.actions to on, or "
 				 "console.configure_password_file, in "
@@ -137,12 +137,12 @@ static void judge_path(const struct qd_console *c, struct qd_exchange *x)
 		note(x, LOG_NOTICE, "asks for a hand-over");
 }
 
-bool qd_console_open(struct qd_console *c, const struct qd_console_names *names, bool actions, int errands_fd,
-		     char why[QD_CONSOLE_WHY_MAX])
+bool qd_console_open(struct qd_console *c, const struct qd_console_names *names, bool actions,
+		     int privcmds_fd, char why[QD_CONSOLE_WHY_MAX])
 {
 	*c = (struct qd_console){.actions = actions,
 				 .configures = names->configure_password != NULL,
-				 .errands_fd = errands_fd};
+				 .privcmds_fd = privcmds_fd};
 	if (sodium_init() < 0) {
 		(void)snprintf(why, QD_CONSOLE_WHY_MAX, "libsodium does not start: see to /dev/urandom");
 		return false;
@@ -165,36 +165,36 @@ static struct qd_session *session_of(struct qd_console *c, const struct qd_excha
 	return token != NULL ? qd_sessions_find(&c->sessions, token, qd_clock_now()) : NULL;
 }
 
-static enum qd_errand_verb verb_of(const char *url)
+static enum qd_privcmd_verb verb_of(const char *url)
 {
 	const char *name = behind(url, "/commands/");
-	return name != NULL ? qd_errand_find(name) : QD_ERRAND_NONE;
+	return name != NULL ? qd_privcmd_find(name) : QD_PRIVCMD_NONE;
 }
 
 /* Not /v1/config, for parameters of resources may be secrets, and no stream, which would outlast its session. */
 void qd_console_narrow(struct qd_console *c, struct qd_exchange *x, const char *url, const char *method)
 {
-	const enum qd_errand_verb verb = verb_of(url);
+	const enum qd_privcmd_verb verb = verb_of(url);
 	const enum qd_exchange_kind k = x->kind;
 	x->headers = HEADERS;
 	if (k != QD_EXCHANGE_STATUS && k != QD_EXCHANGE_WHY && k != QD_EXCHANGE_GROUPS &&
-	    k != QD_EXCHANGE_GROUPS_ONE && k != QD_EXCHANGE_ARRIVALS && k != QD_EXCHANGE_LOG &&
+	    k != QD_EXCHANGE_GROUPS_ONE && k != QD_EXCHANGE_START_RECORDS && k != QD_EXCHANGE_LOG &&
 	    k != QD_EXCHANGE_HANDOVER)
 		x->kind = QD_EXCHANGE_NONE;
-	if (verb == QD_ERRAND_NONE)
+	if (verb == QD_PRIVCMD_NONE)
 		return;
-	x->kind = QD_EXCHANGE_ERRAND;
+	x->kind = QD_EXCHANGE_PRIVCMD;
 	x->expects = strcmp(method, "POST") != 0 ? "POST" : NULL;
-	x->takes_text = qd_errand_has_text(verb) && c->configures && session_of(c, x) != NULL;
+	x->takes_text = qd_privcmd_has_text(verb) && c->configures && session_of(c, x) != NULL;
 }
 
-bool qd_console_errand(struct qd_console *c, struct qd_exchange *x, const char *url)
+bool qd_console_privcmd(struct qd_console *c, struct qd_exchange *x, const char *url)
 {
-	struct qd_errand sent;
+	struct qd_privcmd sent;
 	char what[2 * QD_CONF_NAME_MAX];
-	if (!qd_errand_ask(c->errands_fd, x, verb_of(url), &sent))
+	if (!qd_privcmd_ask(c->privcmds_fd, x, verb_of(url), &sent))
 		return false;
-	(void)snprintf(what, sizeof(what), "asks for %s%s%s", qd_errand_name(sent.verb),
+	(void)snprintf(what, sizeof(what), "asks for %s%s%s", qd_privcmd_name(sent.verb),
 		       sent.name[0] != '\0' ? " " : "", sent.name);
 	note(x, LOG_NOTICE, what);
 	return true;
@@ -221,7 +221,7 @@ bool qd_console_admit(struct qd_console *c, struct qd_exchange *x, const char *u
 		qd_session_end(session);
 		qd_exchange_finish(x, MHD_HTTP_OK, strdup("{}\n"));
 	} else {
-		judge_path(c, x);
+		classify_path(c, x);
 	}
 	return !x->done;
 }

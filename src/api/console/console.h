@@ -14,12 +14,12 @@ struct qd_console {
 	struct qd_sessions sessions;
 	bool actions;
 	bool configures;
-	int errands_fd; /* to root's process; -1: it takes none */
+	int privcmds_fd; /* to root's process; -1: it takes none */
 };
 
 /* Reads the files, but for that of the second password. False: why. */
-bool qd_console_open(struct qd_console *c, const struct qd_console_names *names, bool actions, int errands_fd,
-		     char why[QD_CONSOLE_WHY_MAX]);
+bool qd_console_open(struct qd_console *c, const struct qd_console_names *names, bool actions,
+		     int privcmds_fd, char why[QD_CONSOLE_WHY_MAX]);
 void qd_console_close(struct qd_console *c); /* also one that is all zeros */
 
 /* For a new exchange, before its body: a path that the console does not have becomes QD_EXCHANGE_NONE. */
@@ -28,7 +28,7 @@ void qd_console_narrow(struct qd_console *c, struct qd_exchange *x, const char *
 /* For a whole request. True: it goes on, to quorumd or as a command. False: it has its answer. */
 bool qd_console_admit(struct qd_console *c, struct qd_exchange *x, const char *url, const char *method);
 
-/* For a QD_EXCHANGE_ERRAND that was admitted. True: it waits for root's process. False: it has its answer. */
-bool qd_console_errand(struct qd_console *c, struct qd_exchange *x, const char *url);
+/* For a QD_EXCHANGE_PRIVCMD that was admitted. True: it waits for root's process. False: it has its answer. */
+bool qd_console_privcmd(struct qd_console *c, struct qd_exchange *x, const char *url);
 
 #endif

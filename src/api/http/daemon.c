@@ -15,7 +15,7 @@
 
 enum {
 	AGAIN_US = 200000, /* between two attempts to connect */
-	ANSWERS_A_TURN = 16,
+	ANSWERS_PER_STEP = 16,
 	REQUEST_BYTES = 2048, /* they are below 1200 */
 	SUBSCRIPTION_ID = 1,  /* requests follow from 2 on */
 };
@@ -59,7 +59,7 @@ static int on_readable(sd_event_source *source, int fd, uint32_t events, void *c
 	struct qd_daemon *d = context;
 	(void)source;
 	(void)events;
-	for (int i = 0; i < ANSWERS_A_TURN && d->fd >= 0; i++) {
+	for (int i = 0; i < ANSWERS_PER_STEP && d->fd >= 0; i++) {
 		int beside = -1;
 		ssize_t n = qd_control_text_receive(fd, d->packet, sizeof(d->packet), &beside);
 		if (n < 0 && (errno == EAGAIN || errno == EINTR))

@@ -47,7 +47,7 @@ static void find_kind(struct qd_exchange *x, const char *url, const char *method
 		{"/v1/groups/*/reset", "POST", QD_EXCHANGE_GROUPS_RESET},
 		{"/v1/groups/*/fail", "POST", QD_EXCHANGE_GROUPS_FAIL},
 		{"/v1/groups/*/output", "GET", QD_EXCHANGE_GROUPS_OUTPUT},
-		{"/v1/history", "GET", QD_EXCHANGE_ARRIVALS},
+		{"/v1/history", "GET", QD_EXCHANGE_START_RECORDS},
 		{"/v1/quorum/force", "POST", QD_EXCHANGE_FORCE},
 		{"/health", "GET", QD_EXCHANGE_HEALTH},
 		{"/ready/*", "GET", QD_EXCHANGE_READY},
@@ -217,8 +217,8 @@ static void answer_snapshot(struct qd_exchange *x, const struct qd_control_snaps
 		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_groups(s, g));
 	} else if (x->kind == QD_EXCHANGE_GROUPS_ONE) {
 		answer_group(x, s, g);
-	} else if (x->kind == QD_EXCHANGE_ARRIVALS) {
-		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_arrivals(s, g));
+	} else if (x->kind == QD_EXCHANGE_START_RECORDS) {
+		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_start_records(s, g));
 	} else if (x->kind == QD_EXCHANGE_WHY) {
 		qd_exchange_finish(x, MHD_HTTP_OK, qd_json_why(s, g));
 	} else {

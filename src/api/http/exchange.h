@@ -41,11 +41,11 @@ enum qd_exchange_kind {
 	QD_EXCHANGE_GROUPS_RESET,
 	QD_EXCHANGE_GROUPS_FAIL,
 	QD_EXCHANGE_GROUPS_OUTPUT,
-	QD_EXCHANGE_ARRIVALS,
+	QD_EXCHANGE_START_RECORDS,
 	QD_EXCHANGE_READY,
 	QD_EXCHANGE_METRICS,
-	QD_EXCHANGE_ORDER,  /* one of order/verbs.h */
-	QD_EXCHANGE_ERRAND, /* only the console makes one */
+	QD_EXCHANGE_ORDER,   /* one of order/verbs.h */
+	QD_EXCHANGE_PRIVCMD, /* only the console makes one */
 	QD_EXCHANGE_COUNT,
 };
 

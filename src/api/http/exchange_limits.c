@@ -12,7 +12,8 @@ bool qd_exchange_is_roots(enum qd_exchange_kind kind)
 /* What an operator has asked for goes on in quorumd: only the answer was not waited for. */
 void qd_exchange_give_up(struct qd_exchange *x)
 {
-	if (x->kind == QD_EXCHANGE_HANDOVER || x->kind == QD_EXCHANGE_ERRAND || qd_exchange_is_roots(x->kind))
+	if (x->kind == QD_EXCHANGE_HANDOVER || x->kind == QD_EXCHANGE_PRIVCMD ||
+	    qd_exchange_is_roots(x->kind))
 		qd_exchange_fail(
 			x, MHD_HTTP_GATEWAY_TIMEOUT, "timeout",
 			"not done in time, and not given up: quorumctl status shows what comes of it, "
@@ -27,7 +28,7 @@ uint64_t qd_exchange_limit_us(enum qd_exchange_kind kind)
 	switch (kind) {
 	case QD_EXCHANGE_HANDOVER:
 	case QD_EXCHANGE_ORDER:
-	case QD_EXCHANGE_ERRAND:
+	case QD_EXCHANGE_PRIVCMD:
 		return QD_EXCHANGE_HANDOVER_US;
 	case QD_EXCHANGE_CHANGE:
 	case QD_EXCHANGE_FORCE:
@@ -47,7 +48,7 @@ uint64_t qd_exchange_limit_us(enum qd_exchange_kind kind)
 	case QD_EXCHANGE_WHY:
 	case QD_EXCHANGE_GROUPS:
 	case QD_EXCHANGE_GROUPS_ONE:
-	case QD_EXCHANGE_ARRIVALS:
+	case QD_EXCHANGE_START_RECORDS:
 	case QD_EXCHANGE_READY:
 	case QD_EXCHANGE_METRICS:
 	case QD_EXCHANGE_COUNT:

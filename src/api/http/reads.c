@@ -10,10 +10,11 @@ enum {
 
 static bool is_about_groups(enum qd_exchange_kind kind)
 {
-	return kind == QD_EXCHANGE_GROUPS || kind == QD_EXCHANGE_GROUPS_ONE || kind == QD_EXCHANGE_ARRIVALS;
+	return kind == QD_EXCHANGE_GROUPS || kind == QD_EXCHANGE_GROUPS_ONE ||
+	       kind == QD_EXCHANGE_START_RECORDS;
 }
 
-static bool is_look(enum qd_exchange_kind kind)
+static bool is_refresh(enum qd_exchange_kind kind)
 {
 	return kind == QD_EXCHANGE_STATUS || kind == QD_EXCHANGE_WHY || kind == QD_EXCHANGE_HEALTH ||
 	       is_about_groups(kind);
@@ -21,7 +22,7 @@ static bool is_look(enum qd_exchange_kind kind)
 
 bool qd_reads_has(enum qd_exchange_kind kind)
 {
-	return is_look(kind) || kind == QD_EXCHANGE_LOG || qd_exchange_is_probe(kind);
+	return is_refresh(kind) || kind == QD_EXCHANGE_LOG || qd_exchange_is_probe(kind);
 }
 
 static bool is_in_line(const struct qd_exchange *x)
@@ -49,13 +50,13 @@ static uint64_t ask_snapshot(struct qd_daemon *d, const struct qd_seen *seen, en
 	return qd_daemon_ask(d, &status, -1);
 }
 
-static void ask_look(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange *first,
-		     const struct qd_seen *seen)
+static void ask_refresh(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange *first,
+			const struct qd_seen *seen)
 {
 	bool wanted = r->groups_wanted;
 	bool groups = wanted;
 	for (const struct qd_exchange *x = first; x != NULL; x = x->next) {
-		if (!is_in_line(x) || !is_look(x->kind))
+		if (!is_in_line(x) || !is_refresh(x->kind))
 			continue;
 		wanted = true;
 		groups = groups || x->kind != QD_EXCHANGE_HEALTH;
@@ -65,7 +66,7 @@ static void ask_look(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange
 	r->groups_wanted = false;
 	r->look_id = ask_snapshot(d, seen, groups ? QD_ASK_GROUPS : QD_ASK_NONE);
 	for (struct qd_exchange *x = first; x != NULL; x = x->next)
-		if (is_in_line(x) && is_look(x->kind))
+		if (is_in_line(x) && is_refresh(x->kind))
 			set_asked(x, r->look_id);
 }
 
@@ -94,7 +95,7 @@ void qd_reads_ask(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange *f
 	while (ask_log(d, first))
 		;
 	if (r->look_id == 0)
-		ask_look(r, d, first, seen);
+		ask_refresh(r, d, first, seen);
 }
 
 uint64_t qd_reads_ask_probes(struct qd_reads *r, struct qd_daemon *d, struct qd_exchange *first,

@@ -241,7 +241,7 @@ static bool read_request(const struct qd_exchange *x, const struct qd_control_sn
 	case QD_EXCHANGE_GROUP:
 	case QD_EXCHANGE_GROUPS:
 	case QD_EXCHANGE_GROUPS_ONE:
-	case QD_EXCHANGE_ARRIVALS:
+	case QD_EXCHANGE_START_RECORDS:
 	case QD_EXCHANGE_READY:
 	case QD_EXCHANGE_METRICS:
 		return true;
@@ -266,7 +266,7 @@ static bool read_request(const struct qd_exchange *x, const struct qd_control_sn
 	case QD_EXCHANGE_NONE:
 	case QD_EXCHANGE_EVENTS:
 	case QD_EXCHANGE_ORDER:
-	case QD_EXCHANGE_ERRAND:
+	case QD_EXCHANGE_PRIVCMD:
 	case QD_EXCHANGE_COUNT:
 		break;
 	}
@@ -303,8 +303,8 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 	return true;
 }
 
-bool qd_request_words(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
-		      char to[QD_AUDIT_ORDER_MAX])
+bool qd_request_describe(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+			 char to[QD_AUDIT_ORDER_MAX])
 {
 	struct qd_request asked;
 	struct qd_request_problem problem;

@@ -27,7 +27,7 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 void qd_request_author(const struct qd_exchange *x, struct qd_author *out);
 
 /* Its words for the audit log, also where it cannot be read whole. False: it is no order. */
-bool qd_request_words(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
-		      char to[QD_AUDIT_ORDER_MAX]);
+bool qd_request_describe(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+			 char to[QD_AUDIT_ORDER_MAX]);
 
 #endif

@@ -295,16 +295,18 @@ static json_t *paths_of(const struct qd_control_snapshot *s)
 static json_t *disk_of(const struct qd_control_snapshot *s)
 {
 	const struct qd_arbiter_status *a = &s->arbiter;
-	const struct qd_observation *sight = &a->observation;
+	const struct qd_observation *observation = &a->observation;
 	char id[QD_UUID_TEXT];
 	qd_uuid_text(a->disk_uuid, id);
 	return json_pack("{s:s,s:b,s:b,s:o,s:o,s:s,s:o,s:o,s:o,s:b,s:b,s:b}", "id",
-			 qd_uuid_is_none(a->disk_uuid) ? "" : id, "known", sight->known, "reserved",
-			 sight->known && sight->held, "holder_key", key_text(sight->holder), "holder_node",
-			 qd_json_integer(sight->held ? qd_key_node(sight->holder) : 0), "type",
-			 sight->held ? qd_pr_type_name(sight->type) : "none", "generation",
-			 qd_json_integer(sight->generation), "seen_ms", qd_json_between(sight->since, s->now),
-			 "looked_ms", qd_json_between(sight->last_poll, s->now), "capabilities_known",
+			 qd_uuid_is_none(a->disk_uuid) ? "" : id, "known", observation->known, "reserved",
+			 observation->known && observation->held, "holder_key", key_text(observation->holder),
+			 "holder_node",
+			 qd_json_integer(observation->held ? qd_key_node(observation->holder) : 0), "type",
+			 observation->held ? qd_pr_type_name(observation->type) : "none", "generation",
+			 qd_json_integer(observation->generation), "seen_ms",
+			 qd_json_between(observation->since, s->now), "looked_ms",
+			 qd_json_between(observation->last_poll, s->now), "capabilities_known",
 			 a->capabilities_known, "aptpl", a->aptpl, "preempt_and_abort", a->preempt_and_abort);
 }
 

@@ -14,7 +14,7 @@ char *qd_json_why(const struct qd_control_snapshot *s, const struct qd_control_g
 char *qd_json_output(const struct qd_control_snapshot *s, const char *text, size_t len_bytes);
 
 char *qd_json_groups(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
-char *qd_json_arrivals(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
+char *qd_json_start_records(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
 /* NULL also when there is none of that name. */
 char *qd_json_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, const char *name);
 char *qd_json_config(const struct qd_control_config *config, const char *text, size_t len_bytes);

@@ -11,14 +11,14 @@ enum { PERMILLE = 1000, NS_A_US = 1000 };
 
 /* ------------------------------------------------ parts */
 
-static json_t *extra_of(const struct qd_control_snapshot *s)
+static json_t *tiebreaker_of(const struct qd_control_snapshot *s)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_votes_tiebreaker(&v->head.votes);
-	if (extra == 0)
+	const uint32_t tiebreaker = qd_votes_tiebreaker(&v->head.votes);
+	if (tiebreaker == 0)
 		return json_null();
 	return json_pack("{s:s,s:o,s:o,s:b,s:o}", "kind",
-			 (extra & QD_TIEBREAKER_DISK) != 0 ? "disk" : "witness", "vote",
+			 (tiebreaker & QD_TIEBREAKER_DISK) != 0 ? "disk" : "witness", "vote",
 			 qd_json_integer(qd_votes_of_tiebreaker(&v->head.votes)), "holder",
 			 qd_json_node(s, v->tiebreaker_holder), "another_here", v->other_voter, "survivor",
 			 qd_json_node(s, v->survivor));
@@ -38,7 +38,7 @@ json_t *qd_json_quorum(const struct qd_control_snapshot *s)
 			 "quorate", v->quorate, "votes_present", qd_json_integer(v->votes_present),
 			 "votes_needed", qd_json_integer(v->votes_needed), "votes_total",
 			 qd_json_integer(v->votes_total), "dynamic", h->votes.dynamic, "lower_priority_node",
-			 qd_json_node(s, h->votes.low), "extra", extra_of(s), "changing", h->has_old,
+			 qd_json_node(s, h->votes.low), "extra", tiebreaker_of(s), "changing", h->has_old,
 			 "forced", forced);
 }
 

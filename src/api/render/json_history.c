@@ -51,7 +51,8 @@ static const char *resource_name(const struct qd_table *t, const struct qd_table
 	return NULL;
 }
 
-static void say_motive(const struct qd_table *t, const struct qd_start_record *a, const char *from, char *to)
+static void explain_move_reason(const struct qd_table *t, const struct qd_start_record *a, const char *from,
+				char *to)
 {
 	const size_t cap = QD_JSON_REASON_BYTES;
 	const char *other = group_name(t, a->reason.move_reason.other);
@@ -102,7 +103,7 @@ void qd_json_reason(const struct qd_control_snapshot *s, const struct qd_control
 	else if (a->cause == QD_START_LOST)
 		(void)snprintf(to, QD_JSON_REASON_BYTES, "%s was lost", qd_json_node_name(s, a->from));
 	else
-		say_motive(qd_control_groups_table(g), a, qd_json_node_name(s, a->from), to);
+		explain_move_reason(qd_control_groups_table(g), a, qd_json_node_name(s, a->from), to);
 }
 
 static json_t *ms_or_null(uint32_t ms)
@@ -144,7 +145,7 @@ static json_t *resources_of(const struct qd_start_record *a, const struct qd_tab
 	return list;
 }
 
-char *qd_json_arrivals(const struct qd_control_snapshot *s, const struct qd_control_groups *g)
+char *qd_json_start_records(const struct qd_control_snapshot *s, const struct qd_control_groups *g)
 {
 	json_t *list = json_array();
 	for (uint32_t i = 0; g != NULL && i < g->start_record_count; i++) {

@@ -47,7 +47,7 @@ static bool read_line(const struct qd_control_snapshot *s, char *text, struct li
 }
 
 /* "NODE-ID -": that node keeps nothing. */
-static void note_unkept(const struct qd_control_snapshot *s, const char *text, json_t *nodes)
+static void note_unstored(const struct qd_control_snapshot *s, const char *text, json_t *nodes)
 {
 	char *end = NULL;
 	const unsigned long node = strtoul(text, &end, 10);
@@ -72,7 +72,7 @@ char *qd_json_output(const struct qd_control_snapshot *s, const char *text, size
 			break;
 		(void)snprintf(copy, sizeof(copy), "%.*s", (int)(end - text - (ptrdiff_t)at), text + at);
 		at = (size_t)(end - text) + 1;
-		note_unkept(s, copy, unkept);
+		note_unstored(s, copy, unkept);
 		lines[count].number = count;
 		count += read_line(s, copy, &lines[count]) ? 1 : 0;
 	}

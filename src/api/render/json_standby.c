@@ -16,11 +16,11 @@ json_t *qd_json_standby(const struct qd_control_snapshot *s, const struct qd_con
 	const uint64_t nodes = qd_why_standby_nodes(s, g, i);
 	json_t *all = json_object();
 	for (enum qd_readiness could = 0; could < QD_READINESS_COUNT; could++)
-		(void)json_object_set_new(all, qd_why_could_name(could), json_array());
+		(void)json_object_set_new(all, qd_why_readiness_name(could), json_array());
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
 		const struct qd_why_standby is = qd_why_standby(s, g, i, id);
 		json_t *node = json_string(qd_json_node_name(s, id));
-		(void)json_array_append_new(json_object_get(all, qd_why_could_name(is.could)),
+		(void)json_array_append_new(json_object_get(all, qd_why_readiness_name(is.could)),
 					    is.could < QD_READINESS_PERHAPS
 						    ? node
 						    : json_pack("{s:o,s:s?,s:o}", "node", node, "resource",

@@ -16,7 +16,7 @@ static json_t *way_of(const struct qd_control_snapshot *s, const struct qd_contr
 }
 
 /* What it said last, to whoever asked here. */
-static json_t *said_of(const struct qd_control_snapshot *s)
+static json_t *answer_of(const struct qd_control_snapshot *s)
 {
 	const struct qd_control_witness *w = &s->witness;
 	/* What could not be written says nothing of it. */
@@ -49,7 +49,7 @@ json_t *qd_json_witness(const struct qd_control_snapshot *s)
 		v->witness_answered ? json_string(qd_witness_verdict_name(v->witness_verdict)) : json_null(),
 		"configuration", qd_json_tag(v->witness_tag), "kind",
 		w->kind == QD_CONTROL_WITNESS_SHARE ? "share" : "daemon", "reachable", w->reachable, "ways",
-		ways, "asks", qd_json_integer(w->way_at), "record", w->known ? said_of(s) : json_null(),
+		ways, "asks", qd_json_integer(w->way_at), "record", w->known ? answer_of(s) : json_null(),
 		"refused", qd_json_integer(w->refused), "dropped", qd_json_integer(w->dropped), "hangs_ms",
 		qd_json_integer(w->hangs_ns / NS_A_MS), "why",
 		w->why[0] != '\0' ? qd_json_text(w->why) : json_null());

@@ -189,7 +189,7 @@ static void put_standby_of(const struct page *p, const struct qd_control_snapsho
 		if (qd_why_standby_matters(g, i) && qd_set_has(qd_why_standby_nodes(s, g, i), id))
 			counts[qd_why_standby(s, g, i, id).could]++;
 	for (enum qd_readiness could = 0; could < QD_READINESS_COUNT; could++)
-		sample(p, LABELS("peer", qd_json_node_name(s, id), "answer", qd_why_could_name(could)),
+		sample(p, LABELS("peer", qd_json_node_name(s, id), "answer", qd_why_readiness_name(could)),
 		       counts[could]);
 }
 

@@ -13,7 +13,7 @@ enum { PROOFS_A_RENEW = 3 }; /* membership.md section 4: a round every R/3 */
 
 /* ------------------------------------------------ words */
 
-void qd_why_say(struct qd_why *w, const char *format, ...)
+void qd_why_add(struct qd_why *w, const char *format, ...)
 {
 	va_list args;
 	qd_assert(w->count < QD_WHY_SENTENCES);
@@ -61,16 +61,16 @@ static double seconds(struct qd_span span)
 
 bool qd_why_has_owner(const struct qd_control_snapshot *s)
 {
-	const struct qd_observation *sight = &s->arbiter.observation;
+	const struct qd_observation *observation = &s->arbiter.observation;
 	if (s->has_cluster)
 		return s->views.quorate;
 	if (s->mine)
 		return true;
-	if (!sight->known || !sight->held || s->arbiter.owner_node == 0 ||
+	if (!observation->known || !observation->held || s->arbiter.owner_node == 0 ||
 	    s->arbiter.owner_node == s->node_id)
 		return false;
-	return qd_mono_before(s->now, qd_mono_add(sight->since, s->times.challenge)) &&
-	       qd_mono_before(s->now, qd_mono_add(sight->last_poll, s->times.challenge));
+	return qd_mono_before(s->now, qd_mono_add(observation->since, s->times.challenge)) &&
+	       qd_mono_before(s->now, qd_mono_add(observation->last_poll, s->times.challenge));
 }
 
 bool qd_why_is_forced(const struct qd_control_snapshot *s)
@@ -81,9 +81,9 @@ bool qd_why_is_forced(const struct qd_control_snapshot *s)
 	/* Of the two halves of a pair dynamic votes leave one without a vote: its weight stands for what was configured. */
 	all.model = QD_MODEL_NODE_MAJORITY;
 	all.out = 0;
-	const uint32_t extra =
+	const uint32_t tiebreaker =
 		qd_set_has(here, v->tiebreaker_holder) ? qd_votes_of_tiebreaker(&v->head.votes) : 0;
-	return v->head.forced_by != 0 && qd_votes_sum(&all, here, 0) + extra <= qd_votes_total(&all) / 2;
+	return v->head.forced_by != 0 && qd_votes_sum(&all, here, 0) + tiebreaker <= qd_votes_total(&all) / 2;
 }
 
 bool qd_why_is_stuck(const struct qd_control_snapshot *s)
@@ -154,11 +154,11 @@ static void explain_disk(const struct qd_control_snapshot *s, struct qd_why *w)
 	const struct qd_arbiter_status *a = &s->arbiter;
 	w->quorate = qd_why_has_owner(s);
 	if (s->mine) {
-		qd_why_say(w,
+		qd_why_add(w,
 			   "This node owns the quorum disk under epoch %" PRIu64
 			   ". The nodes have no addresses, so the disk alone decides.",
 			   s->epoch);
-		qd_why_say(w,
+		qd_why_add(w,
 			   "Its last lease renewal at the disk began %.1f s ago. It gives up when none "
 			   "succeeds in "
 			   "the next %.1f s.",
@@ -167,27 +167,27 @@ static void explain_disk(const struct qd_control_snapshot *s, struct qd_why *w)
 		return;
 	}
 	if (w->quorate) {
-		qd_why_say(w,
+		qd_why_add(w,
 			   "Node %s owns the quorum disk: its last renewal was %.1f s ago. The nodes have no "
 			   "addresses, so "
 			   "the disk alone decides.",
 			   qd_why_name(s, a->owner_node), seconds(qd_mono_sub(s->now, a->observation.since)));
-		qd_why_say(w, "This node takes the disk over when that node has not renewed it for %.1f s.",
+		qd_why_add(w, "This node takes the disk over when that node has not renewed it for %.1f s.",
 			   seconds(s->times.challenge));
 		return;
 	}
-	qd_why_say(w,
+	qd_why_add(w,
 		   "No node owns the quorum disk, as far as this node sees. The nodes have no addresses, so "
 		   "the disk alone decides.");
 	if (stops_first && (a->hold == QD_HOLD_NONE || a->hold == QD_HOLD_LEFTOVERS))
 		return; /* said below */
 	qd_why_hold(s, hold, sizeof(hold));
-	qd_why_say(w, "%s", a->hold == QD_HOLD_NONE ? "This node is about to take it." : hold);
+	qd_why_add(w, "%s", a->hold == QD_HOLD_NONE ? "This node is about to take it." : hold);
 }
 
 /* ------------------------------------------------ both with networks */
 
-static void say_missing(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
+static void explain_missing(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
 {
 	char names[QD_WHY_TEXT_MAX / 2];
 	uint64_t silent = 0;
@@ -203,14 +203,14 @@ static void say_missing(const struct qd_control_snapshot *s, uint64_t missing, s
 	qd_why_names(s, silent, names, sizeof(names));
 	names[0] = 'N';
 	if (links > 1)
-		qd_why_say(w, "%s %s not heard on any of %" PRIu32 " networks.", names,
+		qd_why_add(w, "%s %s not heard on any of %" PRIu32 " networks.", names,
 			   qd_set_count(silent) == 1 ? "is" : "are", links);
 	else
-		qd_why_say(w, "%s %s not heard.", names, qd_set_count(silent) == 1 ? "is" : "are");
+		qd_why_add(w, "%s %s not heard.", names, qd_set_count(silent) == 1 ? "is" : "are");
 }
 
 /* Nodes that are heard and yet take no part: why. */
-static void say_apart(const struct qd_control_snapshot *s, uint64_t apart, struct qd_why *w)
+static void explain_apart(const struct qd_control_snapshot *s, uint64_t apart, struct qd_why *w)
 {
 	static const struct {
 		uint32_t flag;
@@ -233,22 +233,22 @@ static void say_apart(const struct qd_control_snapshot *s, uint64_t apart, struc
 		rest &= ~some;
 		qd_why_names(s, some, names, sizeof(names));
 		names[0] = 'N';
-		qd_why_say(w, "%s %s %s.", names, qd_set_count(some) == 1 ? "is" : "are", table[i].text);
+		qd_why_add(w, "%s %s %s.", names, qd_set_count(some) == 1 ? "is" : "are", table[i].text);
 	}
 	if (rest == 0 || qd_why_is_stuck(s)) /* it is this node that is apart */
 		return;
 	qd_why_names(s, rest, names, sizeof(names));
 	names[0] = 'N';
 	if (qd_set_contains(s->views.set, rest))
-		qd_why_say(w, "%s %s heard and joining.", names, qd_set_count(rest) == 1 ? "is" : "are");
+		qd_why_add(w, "%s %s heard and joining.", names, qd_set_count(rest) == 1 ? "is" : "are");
 	else
-		qd_why_say(w,
+		qd_why_add(w,
 			   "%s %s heard here, but not in both directions by all other nodes. All members "
 			   "must hear one another: check the networks between them.",
 			   names, qd_set_count(rest) == 1 ? "is" : "are");
 }
 
-static void say_votes_gone(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
+static void explain_votes_gone(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
 {
 	const struct qd_votes *v = &s->views.head.votes;
 	char names[QD_WHY_TEXT_MAX / 2];
@@ -259,7 +259,7 @@ static void say_votes_gone(const struct qd_control_snapshot *s, uint64_t missing
 		return;
 	qd_why_names(s, out, names, sizeof(names));
 	names[0] = 'N';
-	qd_why_say(
+	qd_why_add(
 		w,
 		"%s %s no vote at present: the votes follow who is there (dynamic votes), and come back with "
 		"%s.",
@@ -267,7 +267,7 @@ static void say_votes_gone(const struct qd_control_snapshot *s, uint64_t missing
 }
 
 /* Members that do not count. */
-static void say_voteless(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_voteless(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_votes *v = &s->views.head.votes;
 	char names[QD_WHY_TEXT_MAX / 2];
@@ -278,67 +278,67 @@ static void say_voteless(const struct qd_control_snapshot *s, struct qd_why *w)
 		return;
 	qd_why_names(s, out, names, sizeof(names));
 	names[0] = 'N';
-	qd_why_say(
+	qd_why_add(
 		w,
 		"%s %s here without a vote at present: an even number of votes could tie, or the votes have "
 		"not followed yet.",
 		names, qd_set_count(out) == 1 ? "is" : "are");
 }
 
-static void say_paused(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_paused(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const uint64_t paused = s->views.head.votes.paused;
 	const uint64_t others = paused & ~qd_set_of(s->node_id);
 	const bool several = qd_set_count(others) > 1;
 	char names[QD_WHY_TEXT_MAX / 2];
 	if (qd_set_has(paused, s->node_id))
-		qd_why_say(w,
+		qd_why_add(w,
 			   "This node is paused: it votes, and starts nothing until \"quorumctl node resume "
 			   "%s\".",
 			   qd_why_name(s, s->node_id));
 	qd_why_names(s, others, names, sizeof(names));
 	names[0] = 'N';
 	if (others != 0)
-		qd_why_say(w, "%s %s paused: %s, and %s nothing until \"quorumctl node resume\".", names,
+		qd_why_add(w, "%s %s paused: %s, and %s nothing until \"quorumctl node resume\".", names,
 			   several ? "are" : "is", several ? "they vote" : "it votes",
 			   several ? "start" : "starts");
 	if (s->views.quorate && qd_set_contains(paused, s->views.members))
-		qd_why_say(w, "All members are paused: nothing is started anywhere.");
+		qd_why_add(w, "All members are paused: nothing is started anywhere.");
 }
 
-static void say_head(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_summary(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_conf_header *h = &s->views.head;
 	if (h->has_old)
-		qd_why_say(w,
+		qd_why_add(w,
 			   "A change of the votes is under way: until it is done, the old votes need their "
 			   "majority, too (%" PRIu32 " of %" PRIu32 ").",
 			   qd_votes_need(&h->old), qd_votes_total(&h->old));
 	if (qd_why_is_forced(s))
-		qd_why_say(w,
+		qd_why_add(w,
 			   "The quorum was forced by an operator on node %s. What only the lost nodes knew "
 			   "is not in "
 			   "this configuration.",
 			   qd_why_name(s, h->forced_by));
 	else if (h->forced_by != 0)
-		qd_why_say(w,
+		qd_why_add(w,
 			   "The quorum was once forced by an operator on node %s; that is over, and what "
 			   "only the lost nodes knew then was lost.",
 			   qd_why_name(s, h->forced_by));
 }
 
-static void say_stranger(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_stranger(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	char text[QD_WHY_TEXT_MAX];
 	if (qd_control_stranger(s, text, sizeof(text)))
-		qd_why_say(w, "%s", text);
+		qd_why_add(w, "%s", text);
 }
 
-static void say_config(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_config(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	char text[QD_WHY_TEXT_MAX];
 	if (qd_why_config(s, text, sizeof(text)))
-		qd_why_say(w, "%s", text);
+		qd_why_add(w, "%s", text);
 }
 
 bool qd_why_awaits(const struct qd_control_snapshot *s, char *text, size_t text_bytes)
@@ -389,11 +389,11 @@ const char *qd_why_one_group(const struct qd_control_snapshot *s)
 	return NULL;
 }
 
-static void say_leftovers(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_leftovers(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	char text[QD_WHY_TEXT_MAX];
 	if (qd_why_leftovers(s, text, sizeof(text)))
-		qd_why_say(w, "%s", text);
+		qd_why_add(w, "%s", text);
 }
 
 void qd_why_explain(const struct qd_control_snapshot *s, struct qd_why *out)
@@ -401,13 +401,13 @@ void qd_why_explain(const struct qd_control_snapshot *s, struct qd_why *out)
 	char awaits[QD_WHY_TEXT_MAX];
 	memset(out, 0, sizeof(*out));
 	if (qd_why_awaits(s, awaits, sizeof(awaits))) {
-		qd_why_say(out, "%s", awaits);
+		qd_why_add(out, "%s", awaits);
 		return;
 	}
 	if (!s->has_cluster) {
 		explain_disk(s, out);
-		say_leftovers(s, out);
-		say_stranger(s, out);
+		explain_leftovers(s, out);
+		explain_stranger(s, out);
 		return;
 	}
 	const struct qd_cluster_status *v = &s->views;
@@ -418,16 +418,16 @@ void qd_why_explain(const struct qd_control_snapshot *s, struct qd_why *out)
 		qd_why_quorate(s, out);
 	else
 		qd_why_not_quorate(s, out);
-	say_missing(s, missing, out);
-	say_apart(s, missing, out);
-	say_votes_gone(s, missing, out);
-	say_voteless(s, out);
-	say_paused(s, out);
-	say_leftovers(s, out);
-	say_config(s, out);
-	qd_why_say_stores(s, out);
-	say_stranger(s, out);
-	say_head(s, out);
+	explain_missing(s, missing, out);
+	explain_apart(s, missing, out);
+	explain_votes_gone(s, missing, out);
+	explain_voteless(s, out);
+	explain_paused(s, out);
+	explain_leftovers(s, out);
+	explain_config(s, out);
+	qd_why_add_stores(s, out);
+	explain_stranger(s, out);
+	explain_summary(s, out);
 	if (!v->quorate) {
 		qd_why_would_gain(s, missing, out);
 		return;

@@ -19,7 +19,7 @@ struct about {
 	size_t cap_bytes;
 };
 
-__attribute__((format(printf, 2, 3))) static void say(const struct about *a, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void explain(const struct about *a, const char *format, ...)
 {
 	const size_t at = strlen(a->to);
 	va_list args;
@@ -86,15 +86,15 @@ const char *qd_why_group_culprit(const struct qd_control_groups *g, uint32_t i)
 }
 
 /* What the runner of `node` said last; 0: of whichever is known. It begins with the resource. */
-static void say_reason(const struct about *a, uint32_t node)
+static void explain_reason(const struct about *a, uint32_t node)
 {
 	const char *culprit = qd_why_group_culprit(a->groups, (uint32_t)(a->state - a->groups->list));
 	const char *reason = a->state->reason;
 	const bool named = strncmp(reason, culprit, strlen(culprit)) == 0;
 	if (node != 0 && node != a->state->told_by)
-		say(a, "; \"quorumctl group show %s\" there says more", a->name);
+		explain(a, "; \"quorumctl group show %s\" there says more", a->name);
 	else if (culprit[0] != '\0' || reason[0] != '\0')
-		say(a, "; %s%s%s", named ? "" : culprit, named || reason[0] == '\0' ? "" : ": ", reason);
+		explain(a, "; %s%s%s", named ? "" : culprit, named || reason[0] == '\0' ? "" : ": ", reason);
 }
 
 static const struct qd_failure *newest_failure(const struct about *a, uint32_t node)
@@ -120,22 +120,22 @@ static const char *name_of(const struct about *a, const struct qd_failure *f)
 }
 
 /* The last words of each node where it failed. */
-static void say_failures(const struct about *a)
+static void explain_failures(const struct about *a)
 {
 	enum { SAID_MAX = 3, WORDS_MAX = 80 }; /* the status has all */
 	uint32_t count = 0;
 	for (uint32_t id = qd_set_next(a->s->members, 0); id != 0; id = qd_set_next(a->s->members, id)) {
 		const struct qd_failure *f = newest_failure(a, id);
 		if (f != NULL && count++ < SAID_MAX)
-			say(a, "; on %s %s: %.*s%s", qd_why_name(a->s, id), name_of(a, f), WORDS_MAX, f->text,
-			    strlen(f->text) > WORDS_MAX ? "..." : "");
+			explain(a, "; on %s %s: %.*s%s", qd_why_name(a->s, id), name_of(a, f), WORDS_MAX,
+				f->text, strlen(f->text) > WORDS_MAX ? "..." : "");
 	}
 	if (count == 0)
-		say_reason(a, 0);
+		explain_reason(a, 0);
 }
 
 /* Each of those that might run it, with what keeps it. */
-static void say_nobody(const struct about *a)
+static void explain_nobody(const struct about *a)
 {
 	const struct qd_cluster_status *v = &a->s->views;
 	const uint64_t owners = a->group->owners & a->s->members;
@@ -143,23 +143,23 @@ static void say_nobody(const struct about *a)
 	const uint64_t paused = owners & v->members & v->head.votes.paused;
 	const uint64_t rest = owners & v->members & ~v->head.votes.paused;
 	char names[QD_WHY_TEXT_MAX / 4];
-	say(a, "Group %s runs nowhere: no node that may run it is here. ", a->name);
+	explain(a, "Group %s runs nowhere: no node that may run it is here. ", a->name);
 	if (away != 0) {
 		qd_why_names(a->s, away, names, sizeof(names));
-		say(a, "Start quorumd on %s; or ", names);
+		explain(a, "Start quorumd on %s; or ", names);
 	}
 	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id))
-		say(a, "end a pause: \"quorumctl node resume %s\"; or ", qd_why_name(a->s, id));
+		explain(a, "end a pause: \"quorumctl node resume %s\"; or ", qd_why_name(a->s, id));
 	if (rest != 0) {
 		qd_why_names(a->s, rest, names, sizeof(names));
-		say(a, "wait until %s %s the present configuration; or ", names,
-		    qd_set_count(rest) == 1 ? "has" : "have");
+		explain(a, "wait until %s %s the present configuration; or ", names,
+			qd_set_count(rest) == 1 ? "has" : "have");
 	}
-	say(a, "name another node in groups.%s.owners.", a->name);
+	explain(a, "name another node in groups.%s.owners.", a->name);
 }
 
 /* The same of an instance. False: its node is not what keeps it. */
-static bool say_without_node(const struct about *a)
+static bool explain_without_node(const struct about *a)
 {
 	const struct qd_cluster_status *v = &a->s->views;
 	const uint32_t id = a->group->instance;
@@ -168,72 +168,75 @@ static bool say_without_node(const struct about *a)
 		return false;
 	const char *node = qd_why_name(a->s, id);
 	if (away)
-		say(a, "Group %s waits for its node: start quorumd on %s.", a->name, node);
+		explain(a, "Group %s waits for its node: start quorumd on %s.", a->name, node);
 	else if (qd_set_has(v->head.votes.paused, id))
-		say(a, "Group %s waits for its node, which is paused: \"quorumctl node resume %s\".", a->name,
-		    node);
+		explain(a, "Group %s waits for its node, which is paused: \"quorumctl node resume %s\".",
+			a->name, node);
 	else
-		say(a,
-		    "Group %s waits for its node, which starts nothing now: \"quorumctl status\" on %s says "
-		    "why.",
-		    a->name, node);
+		explain(a,
+			"Group %s waits for its node, which starts nothing now: \"quorumctl status\" on %s "
+			"says "
+			"why.",
+			a->name, node);
 	return true;
 }
 
-static void say_nowhere(const struct about *a)
+static void explain_nowhere(const struct about *a)
 {
 	char why[QD_WHY_TEXT_MAX / 2];
 	switch (a->state->why) {
 	case QD_WHY_FAILED:
 	case QD_WHY_HELD:
-		say(a, "Group %s failed %s", a->name,
-		    a->state->why == QD_WHY_HELD ? "more often than failover_threshold allows"
-		    : a->group->farm != 0	 ? "on its node"
-						 : "on every node that may run it");
-		say_failures(a);
-		say(a, ". Fix the cause, then \"quorumctl group reset %s\".", a->name);
+		explain(a, "Group %s failed %s", a->name,
+			a->state->why == QD_WHY_HELD ? "more often than failover_threshold allows"
+			: a->group->farm != 0	     ? "on its node"
+						     : "on every node that may run it");
+		explain_failures(a);
+		explain(a, ". Fix the cause, then \"quorumctl group reset %s\".", a->name);
 		return;
 	case QD_WHY_NOBODY:
-		say_nobody(a);
+		explain_nobody(a);
 		return;
 	case QD_WHY_EARLY:
 	case QD_WHY_OUTSIDE:
-		say(a, "Group %s waits: %s. It starts by itself as soon as that one must have stopped.",
-		    a->name, qd_group_why_text(a->state->why));
+		explain(a, "Group %s waits: %s. It starts by itself as soon as that one must have stopped.",
+			a->name, qd_group_why_text(a->state->why));
 		return;
 	case QD_WHY_MAINTENANCE:
-		say(a,
-		    "Group %s is in maintenance on %s, which is not here: it may run there, and starts "
-		    "nowhere else. "
-		    "Start quorumd on it; if that machine is off, \"quorumctl maintenance off %s --is-off\".",
-		    a->name, qd_why_name(a->s, a->group->maintenance),
-		    qd_why_name(a->s, a->group->maintenance));
+		explain(a,
+			"Group %s is in maintenance on %s, which is not here: it may run there, and starts "
+			"nowhere else. "
+			"Start quorumd on it; if that machine is off, \"quorumctl maintenance off %s "
+			"--is-off\".",
+			a->name, qd_why_name(a->s, a->group->maintenance),
+			qd_why_name(a->s, a->group->maintenance));
 		return;
 	case QD_WHY_BEHIND:
-		say(a, "Group %s waits: %s. If that lasts, \"quorumctl status\" on %s says why.", a->name,
-		    qd_group_why_text(a->state->why), qd_why_name(a->s, a->groups->leader));
+		explain(a, "Group %s waits: %s. If that lasts, \"quorumctl status\" on %s says why.", a->name,
+			qd_group_why_text(a->state->why), qd_why_name(a->s, a->groups->leader));
 		return;
 	case QD_WHY_TOGETHER:
 	case QD_WHY_APART:
 		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
-		say(a,
-		    "Group %s runs nowhere: %s, and there is no other node for it. It starts by itself when "
-		    "there is one.",
-		    a->name, why);
+		explain(a,
+			"Group %s runs nowhere: %s, and there is no other node for it. It starts by itself "
+			"when "
+			"there is one.",
+			a->name, why);
 		return;
 	case QD_WHY_AFTER:
 		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
-		say(a, "Group %s %s, and then starts by itself.", a->name, why);
+		explain(a, "Group %s %s, and then starts by itself.", a->name, why);
 		return;
 	case QD_WHY_ROOM:
 	case QD_WHY_USED:
 		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
-		say(a, "Group %s waits: %s. Then it starts by itself.", a->name, why);
+		explain(a, "Group %s waits: %s. Then it starts by itself.", a->name, why);
 		return;
 	case QD_WHY_UNREPORTED:
 	case QD_WHY_MOVES:
-		say(a, "Group %s waits: %s. Then it starts by itself.", a->name,
-		    qd_group_why_text(a->state->why));
+		explain(a, "Group %s waits: %s. Then it starts by itself.", a->name,
+			qd_group_why_text(a->state->why));
 		return;
 	case QD_WHY_NONE:
 	case QD_WHY_NOT_WANTED:
@@ -241,7 +244,7 @@ static void say_nowhere(const struct about *a)
 	case QD_WHY_LEAVES:
 	case QD_WHY_OTHER:
 	case QD_WHY_OUT:
-		say(a, "Group %s waits for the leader to say where it belongs.", a->name);
+		explain(a, "Group %s waits for the leader to say where it belongs.", a->name);
 		return;
 	case QD_WHY_COUNT:
 		break;
@@ -249,7 +252,7 @@ static void say_nowhere(const struct about *a)
 	QD_UNREACHABLE("reason of a group");
 }
 
-static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
+static void explain_state(const struct about *a, enum qd_group_is is, uint32_t node)
 {
 	const bool here = a->state->here == QD_GROUP_IS_STUCK;
 	const char *where = node != 0 ? qd_why_name(a->s, node)
@@ -257,45 +260,45 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 				      : "the node where it ran";
 	switch (is) {
 	case QD_GROUP_IS_RECOVERING:
-		say(a,
-		    "Group %s recovers its disks on %s. The rest starts when it has surely stopped "
-		    "elsewhere.",
-		    a->name, where);
+		explain(a,
+			"Group %s recovers its disks on %s. The rest starts when it has surely stopped "
+			"elsewhere.",
+			a->name, where);
 		return;
 	case QD_GROUP_IS_WAITING:
-		say(a, "Group %s starts again on %s, when the order among the groups allows it.", a->name,
-		    where);
+		explain(a, "Group %s starts again on %s, when the order among the groups allows it.", a->name,
+			where);
 		return;
 	case QD_GROUP_IS_STARTING:
 	case QD_GROUP_IS_OFFLINE:
-		say(a, "Group %s starts on %s", a->name, where);
+		explain(a, "Group %s starts on %s", a->name, where);
 		if (node == a->state->told_by && a->state->reason[0] != '\0')
-			say_reason(a, node); /* it is started again, or waits for something */
-		say(a, ".");
+			explain_reason(a, node); /* it is started again, or waits for something */
+		explain(a, ".");
 		return;
 	case QD_GROUP_IS_PARTIAL:
 		if (a->group->count == 1)
-			say(a, "Group %s stays on %s, and does not run", a->name, where);
+			explain(a, "Group %s stays on %s, and does not run", a->name, where);
 		else
-			say(a, "Group %s runs on %s, but not all of it", a->name, where);
-		say_reason(a, node);
-		say(a, ". Fix the cause, then \"quorumctl group reset %s\".", a->name);
+			explain(a, "Group %s runs on %s, but not all of it", a->name, where);
+		explain_reason(a, node);
+		explain(a, ". Fix the cause, then \"quorumctl group reset %s\".", a->name);
 		return;
 	case QD_GROUP_IS_STOPPING:
-		say(a, "Group %s stops on %s.", a->name, where);
+		explain(a, "Group %s stops on %s.", a->name, where);
 		return;
 	case QD_GROUP_IS_FAILED:
-		say(a, "Group %s failed on %s", a->name, where);
-		say_reason(a, node);
-		say(a, ". The leader looks for another node.");
+		explain(a, "Group %s failed on %s", a->name, where);
+		explain_reason(a, node);
+		explain(a, ". The leader looks for another node.");
 		return;
 	case QD_GROUP_IS_STUCK:
-		say(a, "Group %s cannot be stopped on %s, and so starts nowhere else", a->name, where);
+		explain(a, "Group %s cannot be stopped on %s, and so starts nowhere else", a->name, where);
 		if (node != 0 || here)
-			say_reason(a, node);
+			explain_reason(a, node);
 		else
-			say(a, "; \"quorumctl status\" names it");
-		say(a, ". It is tried again every second: end by hand what is left of it.");
+			explain(a, "; \"quorumctl status\" names it");
+		explain(a, ". It is tried again every second: end by hand what is left of it.");
 		return;
 	case QD_GROUP_IS_ONLINE:
 	case QD_GROUP_IS_COUNT:
@@ -305,15 +308,15 @@ static void say_state(const struct about *a, enum qd_group_is is, uint32_t node)
 }
 
 /* Resources that a person has stopped. */
-static void say_stopped(const struct about *a)
+static void explain_stopped(const struct about *a)
 {
 	const struct qd_table *t = qd_control_groups_table(a->groups);
 	for (uint32_t k = 0; k < a->group->count; k++) {
 		const struct qd_table_resource *r = &qd_table_resources(t)[a->group->first + k];
 		const char *name = qd_table_text(t, r->name);
 		if (r->rule.off != 0)
-			say(a, "%s%s is stopped by hand: \"quorumctl resource start %s/%s\" starts it.",
-			    a->to[0] != '\0' ? " " : "", name, qd_table_key(t, a->group), name);
+			explain(a, "%s%s is stopped by hand: \"quorumctl resource start %s/%s\" starts it.",
+				a->to[0] != '\0' ? " " : "", name, qd_table_key(t, a->group), name);
 	}
 }
 
@@ -344,19 +347,20 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 	to[0] = '\0';
 	const bool good = qd_why_group_is_good(g, i);
 	if (a.state->suspended != 0)
-		say(&a,
-		    "Group %s is suspended here, for want of quorum. It resumes with it, unless another node "
-		    "was given the group meanwhile.",
-		    a.name);
+		explain(&a,
+			"Group %s is suspended here, for want of quorum. It resumes with it, unless another "
+			"node "
+			"was given the group meanwhile.",
+			a.name);
 	else if (!good && (node != 0 || is == QD_GROUP_IS_STUCK))
-		say_state(&a, is, node);
+		explain_state(&a, is, node);
 	else if (!good && !s->views.quorate)
-		say(&a, "Group %s does not run here: there is no quorum.", a.name);
-	else if (!good && !say_without_node(&a))
-		say_nowhere(&a);
+		explain(&a, "Group %s does not run here: there is no quorum.", a.name);
+	else if (!good && !explain_without_node(&a))
+		explain_nowhere(&a);
 	else if (qd_why_group_is_degraded(g, i))
-		say(&a, "Group %s runs, but %s.", a.name, a.state->reason);
+		explain(&a, "Group %s runs, but %s.", a.name, a.state->reason);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
-		say_stopped(&a);
+		explain_stopped(&a);
 	return to[0] != '\0';
 }

@@ -15,16 +15,16 @@ bool qd_why_margin(const struct qd_control_snapshot *s, char *to, size_t cap_byt
 	    !qd_mono_before(s->now, until))
 		return false;
 	/* A proof that needs the disk or witness is as old as that one's last renewal, and waits for a round besides. */
-	const bool extra = views && !qd_conf_header_quorate(&v->head, v->members, 0);
-	const struct qd_span look = s->times.poll;
-	const struct qd_span usual = !views  ? s->times.renew
-				     : extra ? qd_span_add(s->times.renew, look)
-					     : look;
+	const bool tiebreaker = views && !qd_conf_header_quorate(&v->head, v->members, 0);
+	const struct qd_span interval = s->times.poll;
+	const struct qd_span usual = !views	  ? s->times.renew
+				     : tiebreaker ? qd_span_add(s->times.renew, interval)
+						  : interval;
 	const struct qd_span age = qd_mono_sub(s->now, start);
 	const struct qd_span left = qd_mono_sub(until, s->now);
 	const struct qd_span took = {(int64_t)(views ? s->proofs.last_ns : s->arbiter.stats.last_round_ns)};
 	const bool overdue = age.ns - usual.ns > left.ns; /* half of the time to spare is gone */
-	if (!overdue && took.ns <= (extra ? usual : look).ns)
+	if (!overdue && took.ns <= (tiebreaker ? usual : interval).ns)
 		return false;
 	(void)snprintf(to, cap_bytes,
 		       "The margin shrinks: the last %s %s %" PRId64 " ms%s, and in %" PRId64
@@ -32,8 +32,8 @@ bool qd_why_margin(const struct qd_control_snapshot *s, char *to, size_t cap_byt
 		       "machine's load.",
 		       views ? "lease renewal" : "renewal at the quorum disk", overdue ? "began" : "took",
 		       qd_span_to_ms(overdue ? age : took), overdue ? " ago" : "", qd_span_to_ms(left),
-		       !views  ? "the paths"
-		       : extra ? "the links and the disk or witness"
-			       : "the links");
+		       !views	    ? "the paths"
+		       : tiebreaker ? "the links and the disk or witness"
+				    : "the links");
 	return true;
 }

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 /* NULL: it has said nothing. */
-static const struct qd_standbys *said_by(const struct qd_control_groups *g, uint32_t node)
+static const struct qd_standbys *reported_by(const struct qd_control_groups *g, uint32_t node)
 {
 	for (uint32_t i = 0; i < g->standby_count; i++)
 		if (qd_control_groups_standbys(g)[i].node == node)
@@ -20,7 +20,7 @@ uint64_t qd_why_standby_nodes(const struct qd_control_snapshot *s, const struct 
 	const uint64_t paused = s->views.head.votes.paused;
 	uint64_t nodes = qd_table_owners(group) & s->members & ~(has != 0 ? qd_set_of(has) : 0);
 	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id)) {
-		const struct qd_standbys *all = said_by(g, id);
+		const struct qd_standbys *all = reported_by(g, id);
 		const struct qd_standby_entry *e = all != NULL ? qd_standbys_find(all, group->id) : NULL;
 		if (e == NULL || e->is.could != QD_READINESS_NO)
 			nodes &= ~qd_set_of(id);
@@ -33,7 +33,7 @@ struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const 
 {
 	const struct qd_table *t = qd_control_groups_table(g);
 	const struct qd_table_group *group = &qd_table_groups(t)[i];
-	const struct qd_standbys *all = said_by(g, node);
+	const struct qd_standbys *all = reported_by(g, node);
 	const struct qd_standby_entry *e = all != NULL ? qd_standbys_find(all, group->id) : NULL;
 	struct qd_why_standby is = {.resource = "", .reason = "", .boots = ""};
 	if (e == NULL)
@@ -52,7 +52,7 @@ struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const 
 	return is;
 }
 
-const char *qd_why_could_name(enum qd_readiness could)
+const char *qd_why_readiness_name(enum qd_readiness could)
 {
 	static const char *const names[QD_READINESS_COUNT] = {"unknown", "yes", "perhaps", "no"};
 	qd_assert((uint32_t)could < QD_READINESS_COUNT);

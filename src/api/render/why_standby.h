@@ -23,7 +23,7 @@ struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const 
 				     uint32_t i, uint32_t node);
 
 /* "unknown", "yes", "perhaps", "no" */
-const char *qd_why_could_name(enum qd_readiness could);
+const char *qd_why_readiness_name(enum qd_readiness could);
 
 /* Only of groups that are wanted does it matter. */
 bool qd_why_standby_matters(const struct qd_control_groups *g, uint32_t i);

@@ -60,26 +60,26 @@ const char *qd_why_witness_store(const struct qd_control_snapshot *s)
 	       "missing when a node fails. Repair the witness's disk.";
 }
 
-static void say(const struct qd_control_snapshot *s, uint64_t nodes, enum qd_store_health health,
-		struct qd_why *w)
+static void explain(const struct qd_control_snapshot *s, uint64_t nodes, enum qd_store_health health,
+		    struct qd_why *w)
 {
 	char text[QD_WHY_TEXT_MAX];
 	if (nodes == 0)
 		return;
 	qd_why_store_text(s, nodes, health, text, sizeof(text));
-	qd_why_say(w, "%s", text);
+	qd_why_add(w, "%s", text);
 }
 
-void qd_why_say_stores(const struct qd_control_snapshot *s, struct qd_why *w)
+void qd_why_add_stores(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const uint64_t self = qd_set_of(s->node_id);
 	const char *witness = qd_why_witness_store(s);
 	for (enum qd_store_health health = QD_STORE_FULL; health < QD_STORE_HEALTH_COUNT; health++) {
 		const uint64_t nodes = qd_why_stores(s, health);
 		if (s->store_why[0] == '\0') /* else that is said with the votes */
-			say(s, nodes & self, health, w);
-		say(s, nodes & ~self, health, w);
+			explain(s, nodes & self, health, w);
+		explain(s, nodes & ~self, health, w);
 	}
 	if (witness != NULL)
-		qd_why_say(w, "%s", witness);
+		qd_why_add(w, "%s", witness);
 }

@@ -14,10 +14,10 @@ void qd_why_survivor(const struct qd_control_snapshot *s, struct qd_why *w)
 		return;
 	const char *name = (tiebreaker & QD_TIEBREAKER_DISK) != 0 ? "quorum disk" : "witness";
 	if (v->survivor != 0)
-		qd_why_say(w, "If %s dies, %s keeps its lease until it has the %s: its groups run on.",
+		qd_why_add(w, "If %s dies, %s keeps its lease until it has the %s: its groups run on.",
 			   qd_why_name(s, v->leader), qd_why_name(s, v->survivor), name);
 	else
-		qd_why_say(
+		qd_why_add(
 			w,
 			"If %s dies, the other groups are suspended or stopped until its %s is taken over.",
 			qd_why_name(s, v->leader), name);

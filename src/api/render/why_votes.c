@@ -8,9 +8,9 @@
 
 enum { WITNESS_ASKED_MS = 10000 }; /* a node that does not lead asks it this often */
 
-static const char *extra_name(uint32_t extras)
+static const char *tiebreaker_name(uint32_t tiebreakers)
 {
-	return (extras & QD_TIEBREAKER_DISK) != 0 ? "quorum disk" : "witness";
+	return (tiebreakers & QD_TIEBREAKER_DISK) != 0 ? "quorum disk" : "witness";
 }
 
 static double seconds(struct qd_span span)
@@ -19,13 +19,13 @@ static double seconds(struct qd_span span)
 }
 
 /* What votes beside the nodes and is held by one of `set`. */
-static uint32_t extras_of(const struct qd_control_snapshot *s, uint64_t set)
+static uint32_t tiebreakers_of(const struct qd_control_snapshot *s, uint64_t set)
 {
 	return qd_set_has(set, s->views.tiebreaker_holder) ? qd_conf_header_tiebreakers(&s->views.head) : 0;
 }
 
 /* "alpha (2 votes)" would be too long for many: names, and their votes together. */
-static void say_who(const struct qd_control_snapshot *s, uint64_t set, char *to, size_t cap_bytes)
+static void explain_who(const struct qd_control_snapshot *s, uint64_t set, char *to, size_t cap_bytes)
 {
 	char names[QD_WHY_TEXT_MAX / 2];
 	if (set == qd_set_of(s->node_id) || set == 0) {
@@ -38,15 +38,15 @@ static void say_who(const struct qd_control_snapshot *s, uint64_t set, char *to,
 }
 
 /* The storage shows the nodes different disks, or addresses lead to different witnesses. */
-static void say_other_voter(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_other_voter(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const char *what = extra_name(qd_votes_tiebreaker(&v->head.votes));
+	const char *what = tiebreaker_name(qd_votes_tiebreaker(&v->head.votes));
 	const bool disk = (qd_votes_tiebreaker(&v->head.votes) & QD_TIEBREAKER_DISK) != 0;
 	char who[QD_WHY_TEXT_MAX / 4] = "its last leaders held";
 	if (v->tiebreaker_holder != 0 && v->tiebreaker_holder != s->node_id)
 		(void)snprintf(who, sizeof(who), "node %s holds", s->node_names[v->tiebreaker_holder]);
-	qd_why_say(
+	qd_why_add(
 		w,
 		"The %s that this node reaches is not the one that %s, so it has no vote here. Compare %s on "
 		"both, and give all nodes the same one; a membership that has quorum without it adopts a new "
@@ -54,37 +54,38 @@ static void say_other_voter(const struct qd_control_snapshot *s, struct qd_why *
 		what, who, disk ? "\"quorumctl disk check\"" : "\"quorumctl witness status\"");
 }
 
-static void say_extra(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_tiebreaker(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const struct qd_votes *votes = &v->head.votes;
-	const uint32_t extra = qd_votes_tiebreaker(votes);
-	if (extra == 0)
+	const uint32_t tiebreaker = qd_votes_tiebreaker(votes);
+	if (tiebreaker == 0)
 		return;
 	if (qd_votes_of_tiebreaker(votes) == 0)
-		qd_why_say(w,
+		qd_why_add(w,
 			   "The %s has no vote at present: without it the number of votes is odd, so that no "
 			   "two "
 			   "halves can tie, or it could not be reached when the votes were adjusted.",
-			   extra_name(extra));
+			   tiebreaker_name(tiebreaker));
 	else if (v->other_voter)
-		say_other_voter(s, w);
+		explain_other_voter(s, w);
 	else if (v->tiebreaker_holder == 0)
-		qd_why_say(w, "The %s has a vote, and nobody is known to hold it.", extra_name(extra));
+		qd_why_add(w, "The %s has a vote, and nobody is known to hold it.",
+			   tiebreaker_name(tiebreaker));
 	else
-		qd_why_say(w, "The %s has a vote, and node %s holds it.", extra_name(extra),
+		qd_why_add(w, "The %s has a vote, and node %s holds it.", tiebreaker_name(tiebreaker),
 			   qd_why_name(s, v->tiebreaker_holder));
 }
 
-static void say_store(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_store(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	if (s->store_why[0] != '\0')
-		qd_why_say(w,
+		qd_why_add(w,
 			   "This node's state store cannot be written, so the node cannot join a new "
 			   "membership: %s.",
 			   s->store_why);
 	else if (s->spread.why[0] == '\0') /* else that is said, in its place */
-		qd_why_say(w, "This node's state store does not answer, so the node cannot vote: look at the "
+		qd_why_add(w, "This node's state store does not answer, so the node cannot vote: look at the "
 			      "disk that state_dir is on.");
 }
 
@@ -112,27 +113,27 @@ void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	char who[QD_WHY_TEXT_MAX / 2];
-	say_who(s, v->members, who, sizeof(who));
-	qd_why_say(w, "Quorate: %s %s %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.", who,
+	explain_who(s, v->members, who, sizeof(who));
+	qd_why_add(w, "Quorate: %s %s %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.", who,
 		   qd_set_count(v->members) == 1 ? "has" : "have", v->votes_present, v->votes_total,
 		   v->votes_needed, v->votes_needed == 1 ? "is" : "are");
 	if (v->leader == s->node_id)
-		qd_why_say(w, "This node leads, under epoch %" PRIu64 ".", v->epoch);
+		qd_why_add(w, "This node leads, under epoch %" PRIu64 ".", v->epoch);
 	else
-		qd_why_say(w, "Node %s leads, under epoch %" PRIu64 ".", qd_why_name(s, v->leader), v->epoch);
-	qd_why_say(w,
+		qd_why_add(w, "Node %s leads, under epoch %" PRIu64 ".", qd_why_name(s, v->leader), v->epoch);
+	qd_why_add(w,
 		   "The last lease renewal began %.1f s ago. Without another one, what runs here begins to "
 		   "stop in "
 		   "%.1f s.",
 		   seconds(qd_mono_sub(s->now, v->lease_start)), seconds(qd_mono_sub(v->begin_stop, s->now)));
-	say_extra(s, w);
+	explain_tiebreaker(s, w);
 	if (qd_why_is_stuck(s)) /* the others go on without it soon */
-		say_store(s, w);
+		explain_store(s, w);
 }
 
 /* Members without any one of which `voters` have no quorum under that head. */
 static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_conf_header *h,
-			  uint64_t voters, uint32_t extras)
+			  uint64_t voters, uint32_t tiebreakers)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const bool itself = v->other_voter && v->leader != s->node_id;
@@ -141,7 +142,7 @@ static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_c
 	for (uint32_t id = qd_set_next(v->members, 0); id != 0; id = qd_set_next(v->members, id)) {
 		/* Whoever is left can take the disk or the witness over, if it reaches the same one. */
 		const uint64_t left = voters & ~qd_set_of(id);
-		if (!qd_conf_header_quorate(h, left, (left & ~others) != 0 ? extras : 0))
+		if (!qd_conf_header_quorate(h, left, (left & ~others) != 0 ? tiebreakers : 0))
 			needed |= qd_set_of(id);
 	}
 	return needed;
@@ -150,14 +151,15 @@ static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_c
 bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_bytes)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_votes_tiebreaker(&v->head.votes);
+	const uint32_t tiebreaker = qd_votes_tiebreaker(&v->head.votes);
 	char names[QD_WHY_TEXT_MAX / 2];
 	if (!v->quorate)
 		return false;
-	const struct qd_conf_header whole = {.votes = qd_votes_dynamic(&v->head.votes, v->members, extra)};
+	const struct qd_conf_header whole = {
+		.votes = qd_votes_dynamic(&v->head.votes, v->members, tiebreaker)};
 	const uint64_t needed =
 		needed_of(s, &v->head, v->members & ~without_store(s), qd_conf_header_tiebreakers(&v->head));
-	if (needed == 0 || needed_of(s, &whole, v->members, extra) != 0)
+	if (needed == 0 || needed_of(s, &whole, v->members, tiebreaker) != 0)
 		return false;
 	qd_why_names(s, needed, names, sizeof(names));
 	(void)snprintf(
@@ -165,49 +167,52 @@ bool qd_why_votes_lag(const struct qd_control_snapshot *s, char *to, size_t cap_
 		"Not all votes count at present: the quorum is lost when %s%s fails. Votes follow %.0f s "
 		"after nodes have come or gone%s%s%s.",
 		qd_set_count(needed) == 1 ? "" : "one of ", names, seconds(s->times.takeover),
-		extra != 0 ? ", if the " : "", extra != 0 ? extra_name(extra) : "",
-		extra != 0 ? " answers" : "");
+		tiebreaker != 0 ? ", if the " : "", tiebreaker != 0 ? tiebreaker_name(tiebreaker) : "",
+		tiebreaker != 0 ? " answers" : "");
 	return true;
 }
 
 bool qd_why_voter_unused(const struct qd_control_snapshot *s, char *to, size_t cap_bytes)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_conf_header_tiebreakers(&v->head);
+	const uint32_t tiebreaker = qd_conf_header_tiebreakers(&v->head);
 	const uint64_t voters = v->members & ~without_store(s);
-	if (!v->quorate || !v->voter_unused || extra == 0 ||
+	if (!v->quorate || !v->voter_unused || tiebreaker == 0 ||
 	    qd_conf_header_quorate(&v->head, voters & ~qd_set_of(v->leader), 0))
 		return false;
 	(void)snprintf(to, cap_bytes,
 		       "The %s has not voted yet: the quorum is lost when node %s fails. This ends when that "
 		       "node holds it, about %.0f s after its start.",
-		       extra_name(extra), qd_why_name(s, v->leader), seconds(s->times.takeover));
+		       tiebreaker_name(tiebreaker), qd_why_name(s, v->leader), seconds(s->times.takeover));
 	return true;
 }
 
 void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extras = extras_of(s, v->members);
+	const uint32_t tiebreakers = tiebreakers_of(s, v->members);
 	char names[QD_WHY_TEXT_MAX / 2];
 	const uint64_t needed = needed_of(s, &v->head, v->members & ~without_store(s) & ~unable(s),
-					  qd_why_witness_store(s) == NULL ? extras : 0);
-	const bool extra_needed = extras != 0 && !qd_conf_header_quorate(&v->head, v->members, 0);
-	if (needed == 0 && !extra_needed) {
-		qd_why_say(w, "It survives the failure of any one node%s%s.",
-			   extras != 0 ? ", and that of the " : "", extras != 0 ? extra_name(extras) : "");
+					  qd_why_witness_store(s) == NULL ? tiebreakers : 0);
+	const bool tiebreaker_needed = tiebreakers != 0 && !qd_conf_header_quorate(&v->head, v->members, 0);
+	if (needed == 0 && !tiebreaker_needed) {
+		qd_why_add(w, "It survives the failure of any one node%s%s.",
+			   tiebreakers != 0 ? ", and that of the " : "",
+			   tiebreakers != 0 ? tiebreaker_name(tiebreakers) : "");
 		return;
 	}
 	qd_why_names(s, needed, names, sizeof(names));
 	if (needed == 0)
-		qd_why_say(w, "It survives the failure of any one node, but not that of the %s.",
-			   extra_name(extras));
+		qd_why_add(w, "It survives the failure of any one node, but not that of the %s.",
+			   tiebreaker_name(tiebreakers));
 	else if (qd_set_count(needed) == 1)
-		qd_why_say(w, "The quorum is lost when %s fails%s%s.", names, extra_needed ? ", or the " : "",
-			   extra_needed ? extra_name(extras) : "");
+		qd_why_add(w, "The quorum is lost when %s fails%s%s.", names,
+			   tiebreaker_needed ? ", or the " : "",
+			   tiebreaker_needed ? tiebreaker_name(tiebreakers) : "");
 	else
-		qd_why_say(w, "The quorum is lost when one of %s fails%s%s.", names,
-			   extra_needed ? ", or the " : "", extra_needed ? extra_name(extras) : "");
+		qd_why_add(w, "The quorum is lost when one of %s fails%s%s.", names,
+			   tiebreaker_needed ? ", or the " : "",
+			   tiebreaker_needed ? tiebreaker_name(tiebreakers) : "");
 }
 
 /* ------------------------------------------------ not quorate */
@@ -220,7 +225,7 @@ static uint64_t counted(const struct qd_control_snapshot *s)
 
 static bool has_enough(const struct qd_control_snapshot *s)
 {
-	return qd_conf_header_quorate(&s->views.head, counted(s), extras_of(s, counted(s)));
+	return qd_conf_header_quorate(&s->views.head, counted(s), tiebreakers_of(s, counted(s)));
 }
 
 /* A node that cannot be heard, and lives all the same: it holds the disk or the witness. 0: none is known of. */
@@ -241,18 +246,18 @@ static uint32_t who_lives(const struct qd_control_snapshot *s, const char **what
 }
 
 /* The last way out, and never beside somebody who goes on. */
-static void say_force(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_force(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const char *what = "";
 	const uint32_t id = who_lives(s, &what);
 	if (id != 0)
-		qd_why_say(w,
+		qd_why_add(w,
 			   "Node %s lives, for it holds the %s: repair the networks between the nodes. The "
 			   "quorum must "
 			   "not be forced here while it does.",
 			   qd_why_name(s, id), what);
 	else
-		qd_why_say(w,
+		qd_why_add(w,
 			   "If what is missing will not come back: make sure that those nodes are off, then "
 			   "\"quorumctl quorum force\" on one node.");
 }
@@ -264,7 +269,7 @@ static bool is_removed(const struct qd_control_snapshot *s)
 }
 
 /* A node without the newest configuration: which one has it. By its news, or else it led the epoch of that one. */
-static void say_newer(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_newer(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const uint32_t led = v->witness_tag.epoch == 0 ? 0 : qd_epoch_node(v->witness_tag.epoch);
@@ -284,35 +289,35 @@ static void say_newer(const struct qd_control_snapshot *s, struct qd_why *w)
 		(void)snprintf(such, sizeof(such), ", such as node %s, which led that epoch",
 			       qd_why_name(s, led));
 	const char *what = "";
-	qd_why_say(w,
+	qd_why_add(w,
 		   "The witness knows configuration %" PRIu64 ".%" PRIu64
 		   ", and the newest one here is %" PRIu64 ".%" PRIu64 ": start a node that has it%s.%s",
 		   v->witness_tag.epoch, v->witness_tag.version, v->head.tag.epoch, v->head.tag.version, such,
 		   who_lives(s, &what) != 0 ? "" : " Only if all such nodes are lost, force the quorum.");
-	qd_why_say(
+	qd_why_add(
 		w,
 		"If this node was removed while it was off, \"quorumctl node add\" on another one takes it "
 		"in again.");
 }
 
-static void say_making(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_making(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const bool all = qd_set_contains(s->views.hears | qd_set_of(s->node_id), s->members);
-	qd_why_say(w, "A new membership is forming: %s. This takes some seconds at most%s.",
+	qd_why_add(w, "A new membership is forming: %s. This takes some seconds at most%s.",
 		   qd_cluster_wait_text(s->views.wait),
 		   all ? ""
 		       : ", unless the others are in one with a node that is not heard here: then check the "
 			 "network to that node");
 }
 
-static void say_witness(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_witness(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	if (v->witness_answered && v->witness_verdict == QD_WITNESS_HELD)
-		qd_why_say(w, "The witness's vote is needed, and another node has renewed it lately. If that "
+		qd_why_add(w, "The witness's vote is needed, and another node has renewed it lately. If that "
 			      "one lives, look at the networks between the nodes.");
 	else
-		qd_why_say(w, "The witness's vote is needed, and %s (%s). Look at %s.",
+		qd_why_add(w, "The witness's vote is needed, and %s (%s). Look at %s.",
 			   v->witness_answered ? "it does not give it" : "it does not answer",
 			   v->witness_answered ? qd_witness_verdict_name(v->witness_verdict)
 					       : "is it reachable from here?",
@@ -320,11 +325,11 @@ static void say_witness(const struct qd_control_snapshot *s, struct qd_why *w)
 								       : "quorum-witnessd there");
 }
 
-static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	if (qd_why_is_stuck(s)) { /* before whatever it waits for: the others will not wait for it */
-		say_store(s, w);
+		explain_store(s, w);
 		return;
 	}
 	switch (v->wait) {
@@ -337,37 +342,37 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 	case QD_WAIT_PROMISES:
 	case QD_WAIT_INSTALL:
 		if (s->arbiter.state == QD_ARB_RESET)
-			qd_why_say(w, "This node forms no membership, because something here did not stop in "
+			qd_why_add(w, "This node forms no membership, because something here did not stop in "
 				      "time. If that is so on all nodes, restart quorumd on one of them.");
 		/* None comes of votes that do not count. */
 		else if (without_store(s) == 0 ||
 			 qd_conf_header_quorate(&v->head, counted(s), qd_conf_header_tiebreakers(&v->head)))
-			say_making(s, w);
+			explain_making(s, w);
 		return;
 	case QD_WAIT_DISK:
-		qd_why_say(w, "The quorum disk's vote is needed. %s",
+		qd_why_add(w, "The quorum disk's vote is needed. %s",
 			   s->arbiter.hold == QD_HOLD_NONE ? "It is being taken."
 							   : qd_hold_reason_text(s->arbiter.hold));
 		return;
 	case QD_WAIT_OTHER_VOTER:
-		say_other_voter(s, w);
+		explain_other_voter(s, w);
 		return;
 	case QD_WAIT_WITNESS:
-		say_witness(s, w);
+		explain_witness(s, w);
 		return;
 	case QD_WAIT_NEWER:
-		say_newer(s, w);
+		explain_newer(s, w);
 		return;
 	case QD_WAIT_JOIN_ONLY:
-		qd_why_say(w, "This node was started with prevented quorum: it may only join an existing "
+		qd_why_add(w, "This node was started with prevented quorum: it may only join an existing "
 			      "membership. "
 			      "Start it again without that to change it.");
 		return;
 	case QD_WAIT_STORE:
-		say_store(s, w);
+		explain_store(s, w);
 		return;
 	case QD_WAIT_HELD:
-		qd_why_say(
+		qd_why_add(
 			w,
 			"This node left the membership %" PRIu32
 			" times lately and keeps itself out for a while: look at its networks and its load.",
@@ -379,14 +384,14 @@ static void say_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 	QD_UNREACHABLE("what is waited for");
 }
 
-static void say_no_vote(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_no_vote(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const uint64_t set = without_store(s);
 	const uint64_t others = set & ~qd_set_of(s->node_id);
 	const bool several = qd_set_count(others) > 1;
 	char names[QD_WHY_TEXT_MAX / 2];
 	if (set != others)
-		qd_why_say(
+		qd_why_add(
 			w,
 			"This node's state store is new, or not provably its own, so its vote does not count "
 			"until a membership that has quorum without it admits it. For a new cluster, run "
@@ -394,7 +399,7 @@ static void say_no_vote(const struct qd_control_snapshot *s, struct qd_why *w)
 	if (others == 0)
 		return;
 	qd_why_names(s, others, names, sizeof(names));
-	qd_why_say(w,
+	qd_why_add(w,
 		   "The state store of %s is new, or not provably its own, so %s not count until a "
 		   "membership that has quorum without %s admits %s.",
 		   names, several ? "these votes do" : "that vote does", several ? "them" : "it",
@@ -402,7 +407,7 @@ static void say_no_vote(const struct qd_control_snapshot *s, struct qd_why *w)
 }
 
 /* The votes suffice, and there is no right all the same: what is missing. */
-static const char *missing_right(const struct qd_control_snapshot *s)
+static const char *missing_lease(const struct qd_control_snapshot *s)
 {
 	const struct qd_cluster_status *v = &s->views;
 	if (!has_enough(s))
@@ -417,42 +422,42 @@ void qd_why_not_quorate(const struct qd_control_snapshot *s, struct qd_why *w)
 	const struct qd_cluster_status *v = &s->views;
 	char who[QD_WHY_TEXT_MAX / 2];
 	if (is_removed(s)) {
-		qd_why_say(w,
+		qd_why_add(w,
 			   "Not quorate: this node was removed from the cluster by configuration %" PRIu64
 			   ".%" PRIu64 ". \"quorumctl node add\" on another node takes it in again.",
 			   v->head.tag.epoch, v->head.tag.version);
 		return;
 	}
 	if (v->state == QD_CLUSTER_LEFT || v->leaving) {
-		qd_why_say(w, "This node %s the cluster in order: it takes no part.",
+		qd_why_add(w, "This node %s the cluster in order: it takes no part.",
 			   v->leaving && v->state != QD_CLUSTER_LEFT ? "is leaving" : "has left");
 		return;
 	}
-	const uint32_t extras = extras_of(s, counted(s));
-	const struct qd_votes *votes = qd_conf_header_short(&v->head, counted(s), extras);
+	const uint32_t tiebreakers = tiebreakers_of(s, counted(s));
+	const struct qd_votes *votes = qd_conf_header_short(&v->head, counted(s), tiebreakers);
 	const uint32_t needed = qd_votes_need(votes);
-	say_who(s, v->set, who, sizeof(who));
-	qd_why_say(w, "Not quorate: %s %s %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.%s", who,
-		   qd_set_count(v->set) <= 1 ? "has" : "have", qd_votes_sum(votes, counted(s), extras),
-		   qd_votes_total(votes), needed, needed == 1 ? "is" : "are", missing_right(s));
-	say_extra(s, w);
-	say_no_vote(s, w);
-	say_wait(s, w);
+	explain_who(s, v->set, who, sizeof(who));
+	qd_why_add(w, "Not quorate: %s %s %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.%s", who,
+		   qd_set_count(v->set) <= 1 ? "has" : "have", qd_votes_sum(votes, counted(s), tiebreakers),
+		   qd_votes_total(votes), needed, needed == 1 ? "is" : "are", missing_lease(s));
+	explain_tiebreaker(s, w);
+	explain_no_vote(s, w);
+	explain_wait(s, w);
 }
 
 /* Of the missing ones: who alone would be enough, together with who is here. */
-static uint64_t enough_alone(const struct qd_control_snapshot *s, uint64_t missing, uint32_t extras)
+static uint64_t enough_alone(const struct qd_control_snapshot *s, uint64_t missing, uint32_t tiebreakers)
 {
 	uint64_t enough = 0;
 	for (uint32_t id = qd_set_next(missing, 0); id != 0; id = qd_set_next(missing, id)) {
-		if (qd_conf_header_quorate(&s->views.head, counted(s) | qd_set_of(id), extras))
+		if (qd_conf_header_quorate(&s->views.head, counted(s) | qd_set_of(id), tiebreakers))
 			enough |= qd_set_of(id);
 	}
 	return enough;
 }
 
 /* How many of the missing ones are enough at best: those of most votes first. 0: not even all. */
-static uint32_t how_many(const struct qd_control_snapshot *s, uint64_t missing, uint32_t extras)
+static uint32_t how_many(const struct qd_control_snapshot *s, uint64_t missing, uint32_t tiebreakers)
 {
 	uint64_t set = counted(s);
 	uint32_t count = 0;
@@ -465,81 +470,83 @@ static uint32_t how_many(const struct qd_control_snapshot *s, uint64_t missing, 
 		set |= qd_set_of(best);
 		missing &= ~qd_set_of(best);
 		count++;
-		if (qd_conf_header_quorate(&s->views.head, set, extras))
+		if (qd_conf_header_quorate(&s->views.head, set, tiebreakers))
 			return count;
 	}
 	return 0;
 }
 
 /* False: there is nothing to say, not even all of them would be enough. */
-static bool say_gain(const struct qd_control_snapshot *s, uint64_t missing, bool with_extra, struct qd_why *w)
+static bool explain_gain(const struct qd_control_snapshot *s, uint64_t missing, bool with_tiebreaker,
+			 struct qd_why *w)
 {
-	const uint32_t extra = qd_conf_header_tiebreakers(&s->views.head);
-	const uint32_t extras = with_extra ? extra : extras_of(s, s->views.set);
-	const uint64_t alone = enough_alone(s, missing, extras);
-	const char *which = with_extra ? extra_name(extra) : "";
-	const char *and_extra = with_extra ? ", with the vote of the " : "";
+	const uint32_t tiebreaker = qd_conf_header_tiebreakers(&s->views.head);
+	const uint32_t tiebreakers = with_tiebreaker ? tiebreaker : tiebreakers_of(s, s->views.set);
+	const uint64_t alone = enough_alone(s, missing, tiebreakers);
+	const char *which = with_tiebreaker ? tiebreaker_name(tiebreaker) : "";
+	const char *and_tiebreaker = with_tiebreaker ? ", with the vote of the " : "";
 	char names[QD_WHY_TEXT_MAX / 2];
 	qd_why_names(s, alone, names, sizeof(names));
 	if (alone != 0) {
-		qd_why_say(w, "It becomes quorate when %s%s is heard%s%s.",
-			   qd_set_count(alone) == 1 ? "" : "one of ", names, and_extra, which);
+		qd_why_add(w, "It becomes quorate when %s%s is heard%s%s.",
+			   qd_set_count(alone) == 1 ? "" : "one of ", names, and_tiebreaker, which);
 		return true;
 	}
-	const uint32_t count = how_many(s, missing, extras);
+	const uint32_t count = how_many(s, missing, tiebreakers);
 	if (count > 0)
-		qd_why_say(w, "It becomes quorate when %" PRIu32 " of the missing nodes are heard%s%s.",
-			   count, and_extra, which);
+		qd_why_add(w, "It becomes quorate when %" PRIu32 " of the missing nodes are heard%s%s.",
+			   count, and_tiebreaker, which);
 	return count > 0;
 }
 
 /* What would give it the votes that it needs. True: if nothing of that comes, the quorum can be forced. */
-static bool say_gains(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
+static bool explain_gains(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
-	const uint32_t extra = qd_conf_header_tiebreakers(&v->head);
-	const bool without = extra != 0 && extras_of(s, v->set) == 0;
+	const uint32_t tiebreaker = qd_conf_header_tiebreakers(&v->head);
+	const bool without = tiebreaker != 0 && tiebreakers_of(s, v->set) == 0;
 	if (v->state == QD_CLUSTER_LEFT || v->leaving || has_enough(s) || is_removed(s))
 		return false;
 	if (qd_why_is_stuck(s)) { /* nothing else would help, nor could it be forced here */
-		qd_why_say(w, "It takes part again as soon as %s.",
+		qd_why_add(w, "It takes part again as soon as %s.",
 			   s->spread.why[0] != '\0' ? "it gets that configuration"
 						    : "its state store can be written");
 		return false;
 	}
-	if (qd_conf_header_quorate(&v->head, v->set & ~without_store(s), extra) &&
+	if (qd_conf_header_quorate(&v->head, v->set & ~without_store(s), tiebreaker) &&
 	    (v->set & unable(s)) != 0) {
-		qd_why_say(
+		qd_why_add(
 			w,
 			"It forms a new membership as soon as enough of those state stores can be written.");
 		return false;
 	}
 	const char *what = "";
-	if (!qd_conf_header_quorate(&v->head, v->head.votes.nodes & ~without_store(s), extra) &&
+	if (!qd_conf_header_quorate(&v->head, v->head.votes.nodes & ~without_store(s), tiebreaker) &&
 	    who_lives(s, &what) == 0) {
-		qd_why_say(w,
+		qd_why_add(w,
 			   "Too few votes are left to give those back. If no other node of the cluster is at "
 			   "work "
 			   "anywhere: \"quorumctl quorum force\" on one node; the others then get theirs.");
 		return false;
 	}
-	if (without && qd_conf_header_quorate(&v->head, counted(s), extra))
-		qd_why_say(w, "It becomes quorate when it gets the vote of the %s.", extra_name(extra));
-	if (!say_gain(s, missing, false, w) && without &&
-	    !qd_conf_header_quorate(&v->head, counted(s), extra))
-		(void)say_gain(s, missing, true,
-			       w); /* not even all of them: then the force below is what is left */
+	if (without && qd_conf_header_quorate(&v->head, counted(s), tiebreaker))
+		qd_why_add(w, "It becomes quorate when it gets the vote of the %s.",
+			   tiebreaker_name(tiebreaker));
+	if (!explain_gain(s, missing, false, w) && without &&
+	    !qd_conf_header_quorate(&v->head, counted(s), tiebreaker))
+		(void)explain_gain(s, missing, true,
+				   w); /* not even all of them: then the force below is what is left */
 	return true;
 }
 
 /* Of 127.0.0.0/8 an interface has one address, and the machine all. */
-static void say_addresses(const struct qd_control_snapshot *s, struct qd_why *w)
+static void explain_addresses(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	for (uint32_t i = 0; i < s->network_count; i++) {
 		const struct qd_control_network *n = &s->networks[i];
 		if (!n->used || n->name[0] != '\0' || strncmp(n->address, "127.", 4) == 0)
 			continue;
-		qd_why_say(w,
+		qd_why_add(w,
 			   "This node's address %s is on no interface here. If the configuration is wrong: "
 			   "\"Change an address\" in how-to/networks.md.",
 			   n->address);
@@ -549,9 +556,9 @@ static void say_addresses(const struct qd_control_snapshot *s, struct qd_why *w)
 
 void qd_why_would_gain(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w)
 {
-	say_addresses(s, w);
-	if (say_gains(s, missing, w))
-		say_force(s, w);
+	explain_addresses(s, w);
+	if (explain_gains(s, missing, w))
+		explain_force(s, w);
 }
 
 bool qd_why_short(const struct qd_control_snapshot *s, char *to, size_t cap_bytes)
@@ -561,7 +568,7 @@ bool qd_why_short(const struct qd_control_snapshot *s, char *to, size_t cap_byte
 	size_t at = 0;
 	if (!s->has_cluster || s->views.quorate)
 		return false;
-	(void)say_gains(s, missing, &w);
+	(void)explain_gains(s, missing, &w);
 	to[0] = '\0';
 	for (uint32_t i = 0; i < w.count && at < cap_bytes; i++)
 		at += (size_t)snprintf(to + at, cap_bytes - at, "%s%s", i == 0 ? "" : " ", w.text[i]);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/console/errand_order.h"
+#include "api/console/privcmd_order.h"
 
 #include "base/assert.h"
 #include "control/text.h"
@@ -9,36 +9,36 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum qd_verb qd_errand_order_verb(const struct qd_errand *c)
+enum qd_verb qd_privcmd_order_verb(const struct qd_privcmd *c)
 {
-	static const enum qd_verb verbs[QD_ERRAND_COUNT] = {
-		[QD_ERRAND_GROUP_START] = QD_VERB_GROUP_START,
-		[QD_ERRAND_GROUP_STOP] = QD_VERB_GROUP_STOP,
-		[QD_ERRAND_GROUP_MOVE] = QD_VERB_GROUP_MOVE,
-		[QD_ERRAND_GROUP_RESET] = QD_VERB_GROUP_RESET,
-		[QD_ERRAND_NODE_PAUSE] = QD_VERB_NODE_PAUSE,
-		[QD_ERRAND_NODE_DRAIN] = QD_VERB_NODE_PAUSE,
-		[QD_ERRAND_NODE_RESUME] = QD_VERB_NODE_RESUME,
-		[QD_ERRAND_CONFIG_DIFF] = QD_VERB_CONFIG_APPLY,
-		[QD_ERRAND_CONFIG_APPLY] = QD_VERB_CONFIG_APPLY,
+	static const enum qd_verb verbs[QD_PRIVCMD_COUNT] = {
+		[QD_PRIVCMD_GROUP_START] = QD_VERB_GROUP_START,
+		[QD_PRIVCMD_GROUP_STOP] = QD_VERB_GROUP_STOP,
+		[QD_PRIVCMD_GROUP_MOVE] = QD_VERB_GROUP_MOVE,
+		[QD_PRIVCMD_GROUP_RESET] = QD_VERB_GROUP_RESET,
+		[QD_PRIVCMD_NODE_PAUSE] = QD_VERB_NODE_PAUSE,
+		[QD_PRIVCMD_NODE_DRAIN] = QD_VERB_NODE_PAUSE,
+		[QD_PRIVCMD_NODE_RESUME] = QD_VERB_NODE_RESUME,
+		[QD_PRIVCMD_CONFIG_DIFF] = QD_VERB_CONFIG_APPLY,
+		[QD_PRIVCMD_CONFIG_APPLY] = QD_VERB_CONFIG_APPLY,
 	};
-	qd_assert((unsigned int)c->verb < QD_ERRAND_COUNT);
+	qd_assert((unsigned int)c->verb < QD_PRIVCMD_COUNT);
 	return verbs[c->verb];
 }
 
-json_t *qd_errand_order_body(const struct qd_errand *c, int text)
+json_t *qd_privcmd_order_body(const struct qd_privcmd *c, int text)
 {
-	if (qd_errand_has_text(c->verb)) {
+	if (qd_privcmd_has_text(c->verb)) {
 		struct qd_control_text t = {0};
 		json_t *body = qd_control_text_map(text, QD_CLUSTER_CONF_BYTES_MAX, &t)
 				       ? json_pack("{s:s%,s:s,s:b}", "text", t.text, t.len_bytes, "from",
-						   c->from, "dry_run", c->verb == QD_ERRAND_CONFIG_DIFF)
+						   c->from, "dry_run", c->verb == QD_PRIVCMD_CONFIG_DIFF)
 				       : NULL;
 		qd_control_text_unmap(&t);
 		return body;
 	}
-	return json_pack("{s:o*,s:o*,s:s*}", "wait", c->verb != QD_ERRAND_NODE_RESUME ? json_true() : NULL,
-			 "drain", c->verb == QD_ERRAND_NODE_DRAIN ? json_true() : NULL, "to",
+	return json_pack("{s:o*,s:o*,s:s*}", "wait", c->verb != QD_PRIVCMD_NODE_RESUME ? json_true() : NULL,
+			 "drain", c->verb == QD_PRIVCMD_NODE_DRAIN ? json_true() : NULL, "to",
 			 c->to[0] != '\0' ? c->to : NULL);
 }
 
@@ -47,7 +47,7 @@ static bool is_dry(const struct qd_job *job)
 	return json_is_true(json_object_get(job->body, "dry_run"));
 }
 
-uint32_t qd_errand_order_status(const struct qd_job *job)
+uint32_t qd_privcmd_order_status(const struct qd_job *job)
 {
 	if (job->result == QD_RESULT_DONE && is_dry(job))
 		return json_array_size(job->draft->differences) > 0 ? 1 : 0;
@@ -93,7 +93,7 @@ static void print(FILE *to, const struct qd_job *job)
 			      json_string_value(json_array_get(reasons, i)));
 }
 
-int qd_errand_order_lines(const struct qd_job *job)
+int qd_privcmd_order_lines(const struct qd_job *job)
 {
 	char *text = NULL;
 	size_t len = 0;

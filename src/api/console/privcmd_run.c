@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/console/errand_run.h"
+#include "api/console/privcmd_run.h"
 
 #include "conf/check/proposed.h"
 #include "os/process.h"
@@ -24,7 +24,7 @@ static const char INPUT[] = "/dev/stdin"; /* as the page finds it in messages */
 
 static int await(pid_t pid)
 {
-	const struct qd_mono until = qd_mono_add(qd_process_now(), qd_span_ms(QD_ERRAND_LIMIT_S * 1000L));
+	const struct qd_mono until = qd_mono_add(qd_process_now(), qd_span_ms(QD_PRIVCMD_LIMIT_S * 1000L));
 	sigset_t mask;
 	int status = 0;
 	(void)sigemptyset(&mask);
@@ -83,12 +83,12 @@ static pid_t begin_plan(int text, int output, const char *socket)
 		.argv = argv, .variables = variables, .output_fd = output, .input_fd = text});
 }
 
-static int watch(const struct qd_errand *c, int text, int output, const char *socket)
+static int watch(const struct qd_privcmd *c, int text, int output, const char *socket)
 {
 	const pid_t pid = !qd_process_adopt() ? -1
-			  : c->verb == QD_ERRAND_CONFIG_PLAN
+			  : c->verb == QD_PRIVCMD_CONFIG_PLAN
 				  ? begin_plan(text, output, socket)
-				  : begin_check(c->verb != QD_ERRAND_CONFIG_CHECK, text, output);
+				  : begin_check(c->verb != QD_PRIVCMD_CONFIG_CHECK, text, output);
 	/* The connections of quorum-api end when that closes them. */
 	(void)close_range(STDERR_FILENO + 1, ~0u, 0);
 	const int status = pid > 0 ? await(pid) : UNFINISHED;
@@ -99,7 +99,7 @@ static int watch(const struct qd_errand *c, int text, int output, const char *so
 	return status;
 }
 
-bool qd_errand_run_begin(struct qd_errand_run *r, const struct qd_errand *c, int text, const char *socket)
+bool qd_privcmd_run_begin(struct qd_privcmd_run *r, const struct qd_privcmd *c, int text, const char *socket)
 {
 	const pid_t parent = getpid();
 	r->output = memfd_create("errand-output", MFD_CLOEXEC | MFD_ALLOW_SEALING);
@@ -115,10 +115,10 @@ bool qd_errand_run_begin(struct qd_errand_run *r, const struct qd_errand *c, int
 	return r->pid > 0;
 }
 
-int qd_errand_run_end(struct qd_errand_run *r, const siginfo_t *info, struct qd_errand_result *result)
+int qd_privcmd_run_end(struct qd_privcmd_run *r, const siginfo_t *info, struct qd_privcmd_result *result)
 {
 	const bool ran = info->si_code == CLD_EXITED && info->si_status < UNFINISHED;
-	result->outcome = ran ? QD_ERRAND_RAN : QD_ERRAND_FAILED;
+	result->outcome = ran ? QD_PRIVCMD_RAN : QD_PRIVCMD_FAILED;
 	result->status = ran ? (uint32_t)info->si_status : 0;
 	if (info->si_code == CLD_EXITED && info->si_status > UNFINISHED)
 		(void)snprintf(result->why, sizeof(result->why),
@@ -133,7 +133,7 @@ int qd_errand_run_end(struct qd_errand_run *r, const siginfo_t *info, struct qd_
 	return -1;
 }
 
-void qd_errand_run_abandon(struct qd_errand_run *r)
+void qd_privcmd_run_abandon(struct qd_privcmd_run *r)
 {
 	(void)kill(r->pid, SIGTERM);	/* it is our child and not collected: it exists */
 	(void)waitpid(r->pid, NULL, 0); /* its status would change nothing */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/errand_gate.h"
+#include "api/privcmd_gate.h"
 
-#include "api/console/errand_order.h"
-#include "api/console/errand_run.h"
+#include "api/console/privcmd_order.h"
+#include "api/console/privcmd_run.h"
 #include "api/http/exchange.h"
 #include "api/jobs.h"
 #include "api/console/sessions.h"
@@ -24,30 +24,30 @@
 enum { RUNS_MAX = 8 }; /* a drain that takes long does not keep out the resume that ends it */
 
 struct run {
-	struct qd_errand_gate *gate; /* NULL: the place is free */
-	sd_event_source *child;	     /* NULL: it has none, or none any more */
-	struct qd_errand_run process;
-	struct qd_errand errand; /* without its password */
+	struct qd_privcmd_gate *gate; /* NULL: the place is free */
+	sd_event_source *child;	      /* NULL: it has none, or none any more */
+	struct qd_privcmd_run process;
+	struct qd_privcmd privcmd; /* without its password */
 	struct qd_author author;
 };
 
-struct qd_errand_gate {
+struct qd_privcmd_gate {
 	sd_event *event; /* borrowed */
 	sd_event_source *io;
-	struct qd_errand_gate_config config;
+	struct qd_privcmd_gate_config config;
 	int fds[2];
 	struct qd_sessions_source guesses; /* of all together: who asked is hearsay here */
 	struct run runs[RUNS_MAX];
 };
 
-static void reply(const struct qd_errand_gate *g, const struct qd_errand_result *result, int output)
+static void reply(const struct qd_privcmd_gate *g, const struct qd_privcmd_result *result, int output)
 {
-	uint8_t packet[QD_ERRAND_PACKET_MAX];
+	uint8_t packet[QD_PRIVCMD_PACKET_MAX];
 	/* Who does not read does not get it. */
-	(void)qd_control_text_send(g->fds[0], packet, qd_errand_result_encode(result, packet), output);
+	(void)qd_control_text_send(g->fds[0], packet, qd_privcmd_result_encode(result, packet), output);
 }
 
-static bool refuse(struct qd_errand_result *result, enum qd_errand_outcome outcome, const char *why)
+static bool refuse(struct qd_privcmd_result *result, enum qd_privcmd_outcome outcome, const char *why)
 {
 	result->outcome = outcome;
 	(void)snprintf(result->why, sizeof(result->why), "%s", why);
@@ -55,32 +55,33 @@ static bool refuse(struct qd_errand_result *result, enum qd_errand_outcome outco
 }
 
 /* The file is read each time: a new password counts at once, and none stays in memory. */
-static bool knows_password(struct qd_errand_gate *g, const struct qd_errand *c,
-			   struct qd_errand_result *result)
+static bool knows_password(struct qd_privcmd_gate *g, const struct qd_privcmd *c,
+			   struct qd_privcmd_result *result)
 {
 	char password[QD_CONSOLE_PASSWORD_MAX + 1];
 	if (g->config.names.configure_password == NULL)
-		return refuse(result, QD_ERRAND_FORBIDDEN,
+		return refuse(result, QD_PRIVCMD_FORBIDDEN,
 			      "this console does not configure: set console.configure_password_file in this "
 			      "node's configuration, or use quorumctl config");
 	if (!qd_console_files_second(&g->config.names, password, result->why)) {
-		result->outcome = QD_ERRAND_FORBIDDEN;
+		result->outcome = QD_PRIVCMD_FORBIDDEN;
 		return false;
 	}
 	const enum qd_sign_in outcome = qd_sessions_guess(&g->guesses, password, c->password, qd_clock_now());
 	sodium_memzero(password, sizeof(password));
 	if (outcome == QD_SIGN_IN_PAUSED)
-		return refuse(result, QD_ERRAND_PAUSED, "too many wrong passwords: try again in a minute");
+		return refuse(result, QD_PRIVCMD_PAUSED, "too many wrong passwords: try again in a minute");
 	return outcome == QD_SIGN_IN_DONE ||
-	       refuse(result, QD_ERRAND_WRONG_PASSWORD,
+	       refuse(result, QD_PRIVCMD_WRONG_PASSWORD,
 		      "wrong password: expected the one in this node's console.configure_password_file");
 }
 
-static bool is_allowed(struct qd_errand_gate *g, const struct qd_errand *c, struct qd_errand_result *result)
+static bool is_allowed(struct qd_privcmd_gate *g, const struct qd_privcmd *c,
+		       struct qd_privcmd_result *result)
 {
-	if (qd_errand_configures(c->verb))
+	if (qd_privcmd_configures(c->verb))
 		return knows_password(g, c, result);
-	return g->config.actions || refuse(result, QD_ERRAND_FORBIDDEN,
+	return g->config.actions || refuse(result, QD_PRIVCMD_FORBIDDEN,
 					   "this console does not steer: set console.actions to on in this "
 					   "node's configuration, or "
 					   "use quorumctl");
@@ -95,7 +96,7 @@ static bool is_text(int fd)
 	return good;
 }
 
-static struct qd_author author_of(const struct qd_errand *c)
+static struct qd_author author_of(const struct qd_privcmd *c)
 {
 	struct qd_author author = {.via = QD_AUTHOR_CONSOLE};
 	memcpy(author.address, c->address, sizeof(author.address));
@@ -103,13 +104,13 @@ static struct qd_author author_of(const struct qd_errand *c)
 }
 
 /* `output` is closed. */
-static void finish(struct run *r, const struct qd_errand_result *result, int output)
+static void finish(struct run *r, const struct qd_privcmd_result *result, int output)
 {
-	if (result->outcome == QD_ERRAND_RAN)
-		qd_api_log(LOG_NOTICE, "console: %s has ended with status %u", qd_errand_name(r->errand.verb),
-			   result->status);
+	if (result->outcome == QD_PRIVCMD_RAN)
+		qd_api_log(LOG_NOTICE, "console: %s has ended with status %u",
+			   qd_privcmd_name(r->privcmd.verb), result->status);
 	else
-		qd_api_log(LOG_WARNING, "console: %s: %s", qd_errand_name(r->errand.verb), result->why);
+		qd_api_log(LOG_WARNING, "console: %s: %s", qd_privcmd_name(r->privcmd.verb), result->why);
 	reply(r->gate, result, output);
 	if (output >= 0)
 		(void)close(output); /* the other end has its own */
@@ -118,19 +119,19 @@ static void finish(struct run *r, const struct qd_errand_result *result, int out
 
 static void on_order_ended(void *context, uint64_t id, const struct qd_job *job)
 {
-	const struct qd_errand_result result = {
-		.id = id, .outcome = QD_ERRAND_RAN, .status = qd_errand_order_status(job)};
-	finish(context, &result, qd_errand_order_lines(job));
+	const struct qd_privcmd_result result = {
+		.id = id, .outcome = QD_PRIVCMD_RAN, .status = qd_privcmd_order_status(job)};
+	finish(context, &result, qd_privcmd_order_lines(job));
 }
 
 /* False: errno. */
 static bool start_order(struct run *r, int text)
 {
-	const struct qd_errand *c = &r->errand;
+	const struct qd_privcmd *c = &r->privcmd;
 	return qd_jobs_start(qd_http_jobs(r->gate->config.http),
-			     &(struct qd_jobs_order){.verb = qd_errand_order_verb(c),
+			     &(struct qd_jobs_order){.verb = qd_privcmd_order_verb(c),
 						     .name = c->name,
-						     .body = qd_errand_order_body(c, text),
+						     .body = qd_privcmd_order_body(c, text),
 						     .author = r->author,
 						     .ended = on_order_ended,
 						     .context = r,
@@ -140,20 +141,20 @@ static bool start_order(struct run *r, int text)
 static int on_child(sd_event_source *source, const siginfo_t *info, void *context)
 {
 	struct run *r = context;
-	struct qd_errand_result result = {.id = r->errand.id};
-	const int output = qd_errand_run_end(&r->process, info, &result);
+	struct qd_privcmd_result result = {.id = r->privcmd.id};
+	const int output = qd_privcmd_run_end(&r->process, info, &result);
 	r->child = sd_event_source_unref(source);
-	if (result.outcome == QD_ERRAND_RAN && result.status == 0 &&
-	    qd_errand_order_verb(&r->errand) != QD_VERB_NONE) {
+	if (result.outcome == QD_PRIVCMD_RAN && result.status == 0 &&
+	    qd_privcmd_order_verb(&r->privcmd) != QD_VERB_NONE) {
 		if (!start_order(r, output)) {
-			(void)refuse(&result, QD_ERRAND_FAILED, "out of memory");
+			(void)refuse(&result, QD_PRIVCMD_FAILED, "out of memory");
 			finish(r, &result, -1);
 		}
 		if (output >= 0)
 			(void)close(output); /* the order has a copy */
 		return 0;
 	}
-	if (r->errand.verb == QD_ERRAND_CONFIG_APPLY)
+	if (r->privcmd.verb == QD_PRIVCMD_CONFIG_APPLY)
 		qd_http_record(r->gate->config.http, &r->author, "config apply",
 			       "the text has not passed its check");
 	finish(r, &result, output);
@@ -170,9 +171,9 @@ static void on_shown(const struct qd_exchange *x)
 	const enum qd_result how = good					       ? QD_RESULT_DONE
 				   : x->status == MHD_HTTP_SERVICE_UNAVAILABLE ? QD_RESULT_UNREACHABLE
 									       : QD_RESULT_FAILED;
-	const struct qd_errand_result result = {.id = r->errand.id,
-						.outcome = QD_ERRAND_RAN,
-						.status = (uint32_t)qd_result_codes(how)->exit_status};
+	const struct qd_privcmd_result result = {.id = r->privcmd.id,
+						 .outcome = QD_PRIVCMD_RAN,
+						 .status = (uint32_t)qd_result_codes(how)->exit_status};
 	finish(r, &result, text[0] != '\0' ? qd_control_text_make(text, strlen(text)) : -1);
 	json_decref(document);
 }
@@ -180,10 +181,10 @@ static void on_shown(const struct qd_exchange *x)
 /* False: errno. It may have ended when this returns. */
 static bool start(struct run *r, int text)
 {
-	const struct qd_errand_gate *g = r->gate;
-	if (!qd_errand_configures(r->errand.verb))
+	const struct qd_privcmd_gate *g = r->gate;
+	if (!qd_privcmd_configures(r->privcmd.verb))
 		return start_order(r, -1);
-	if (r->errand.verb == QD_ERRAND_CONFIG_SHOW) {
+	if (r->privcmd.verb == QD_PRIVCMD_CONFIG_SHOW) {
 		struct qd_exchange *x = qd_exchange_new(NULL, "/v1/config", "GET");
 		if (x == NULL)
 			return false;
@@ -192,57 +193,57 @@ static bool start(struct run *r, int text)
 		qd_http_ask(g->config.http, x);
 		return true;
 	}
-	if (!qd_errand_run_begin(&r->process, &r->errand, text, g->config.socket))
+	if (!qd_privcmd_run_begin(&r->process, &r->privcmd, text, g->config.socket))
 		return false;
 	if (sd_event_add_child(g->event, &r->child, r->process.pid, WEXITED, on_child, r) < 0)
 		(void)sd_event_exit(g->event, EXIT_FAILURE); /* quorum-runner starts a new one */
 	return true;
 }
 
-static bool begin(struct qd_errand_gate *g, const struct qd_errand *c, int text,
-		  struct qd_errand_result *result)
+static bool begin(struct qd_privcmd_gate *g, const struct qd_privcmd *c, int text,
+		  struct qd_privcmd_result *result)
 {
 	struct run *r = g->runs;
-	if (qd_errand_has_text(c->verb) ? !is_text(text) : text >= 0)
-		return refuse(result, QD_ERRAND_FAILED, "expected a configuration of less than 1 MiB");
+	if (qd_privcmd_has_text(c->verb) ? !is_text(text) : text >= 0)
+		return refuse(result, QD_PRIVCMD_FAILED, "expected a configuration of less than 1 MiB");
 	while (r < g->runs + RUNS_MAX && r->gate != NULL)
 		r++;
 	if (r == g->runs + RUNS_MAX)
-		return refuse(result, QD_ERRAND_BUSY,
+		return refuse(result, QD_PRIVCMD_BUSY,
 			      "8 commands are under way: ask again when one has ended");
-	*r = (struct run){.gate = g, .errand = *c, .author = author_of(c)};
-	sodium_memzero(r->errand.password, sizeof(r->errand.password));
-	qd_api_log(LOG_NOTICE, "console: root runs %s%s%s%s%s", qd_errand_name(c->verb),
+	*r = (struct run){.gate = g, .privcmd = *c, .author = author_of(c)};
+	sodium_memzero(r->privcmd.password, sizeof(r->privcmd.password));
+	qd_api_log(LOG_NOTICE, "console: root runs %s%s%s%s%s", qd_privcmd_name(c->verb),
 		   c->name[0] != '\0' ? " " : "", c->name, c->to[0] != '\0' ? " to " : "", c->to);
 	if (start(r, text))
 		return true;
 	r->gate = NULL;
-	return refuse(result, QD_ERRAND_FAILED, strerrordesc_np(errno));
+	return refuse(result, QD_PRIVCMD_FAILED, strerrordesc_np(errno));
 }
 
-static void record_refusal(const struct qd_errand_gate *g, const struct qd_errand *c, const char *why)
+static void record_refusal(const struct qd_privcmd_gate *g, const struct qd_privcmd *c, const char *why)
 {
 	const struct qd_author author = author_of(c);
 	char words[QD_AUDIT_ORDER_MAX];
-	(void)snprintf(words, sizeof(words), "%s%s%s", qd_errand_name(c->verb), c->name[0] != '\0' ? " " : "",
-		       c->name);
+	(void)snprintf(words, sizeof(words), "%s%s%s", qd_privcmd_name(c->verb),
+		       c->name[0] != '\0' ? " " : "", c->name);
 	words[strcspn(words, "-")] = ' ';
 	qd_http_record(g->config.http, &author, words, why);
 }
 
 static int on_packet(sd_event_source *source, int fd, uint32_t events, void *context)
 {
-	struct qd_errand_gate *g = context;
-	uint8_t packet[QD_ERRAND_PACKET_MAX];
-	struct qd_errand c = {0};
+	struct qd_privcmd_gate *g = context;
+	uint8_t packet[QD_PRIVCMD_PACKET_MAX];
+	struct qd_privcmd c = {0};
 	int text = -1;
 	(void)source;
 	(void)events;
 	const ssize_t len = qd_control_text_receive(fd, packet, sizeof(packet), &text);
-	if (len > 0 && qd_errand_decode(packet, (size_t)len, &c)) {
-		struct qd_errand_result result = {.id = c.id};
+	if (len > 0 && qd_privcmd_decode(packet, (size_t)len, &c)) {
+		struct qd_privcmd_result result = {.id = c.id};
 		if (!is_allowed(g, &c, &result) || !begin(g, &c, text, &result)) {
-			qd_api_log(LOG_WARNING, "console: root refuses %s: %s", qd_errand_name(c.verb),
+			qd_api_log(LOG_WARNING, "console: root refuses %s: %s", qd_privcmd_name(c.verb),
 				   result.why);
 			record_refusal(g, &c, result.why);
 			reply(g, &result, -1);
@@ -261,12 +262,12 @@ static int on_packet(sd_event_source *source, int fd, uint32_t events, void *con
 	return 0;
 }
 
-struct qd_errand_gate *qd_errand_gate_open(sd_event *event, const struct qd_errand_gate_config *config)
+struct qd_privcmd_gate *qd_privcmd_gate_open(sd_event *event, const struct qd_privcmd_gate_config *config)
 {
-	struct qd_errand_gate *g = calloc(1, sizeof(*g));
+	struct qd_privcmd_gate *g = calloc(1, sizeof(*g));
 	if (g == NULL)
 		return NULL;
-	*g = (struct qd_errand_gate){.event = event, .config = *config};
+	*g = (struct qd_privcmd_gate){.event = event, .config = *config};
 	if (sodium_init() < 0 ||
 	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, g->fds) != 0) {
 		free(g);
@@ -275,18 +276,18 @@ struct qd_errand_gate *qd_errand_gate_open(sd_event *event, const struct qd_erra
 	const int status = sd_event_add_io(event, &g->io, g->fds[0], EPOLLIN, on_packet, g);
 	if (status >= 0)
 		return g;
-	qd_errand_gate_close(g);
+	qd_privcmd_gate_close(g);
 	errno = -status;
 	return NULL;
 }
 
-void qd_errand_gate_close(struct qd_errand_gate *g)
+void qd_privcmd_gate_close(struct qd_privcmd_gate *g)
 {
 	if (g == NULL)
 		return;
 	for (struct run *r = g->runs; r < g->runs + RUNS_MAX; r++) {
 		if (r->child != NULL)
-			qd_errand_run_abandon(&r->process);
+			qd_privcmd_run_abandon(&r->process);
 		(void)sd_event_source_disable_unref(r->child); /* returns NULL */
 	}
 	(void)sd_event_source_disable_unref(g->io); /* returns NULL */
@@ -295,7 +296,7 @@ void qd_errand_gate_close(struct qd_errand_gate *g)
 	free(g);
 }
 
-int qd_errand_gate_fd(const struct qd_errand_gate *g)
+int qd_privcmd_gate_fd(const struct qd_privcmd_gate *g)
 {
 	return g->fds[1];
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/console/errand_ask.h"
+#include "api/console/privcmd_ask.h"
 
 #include "api/render/json_parts.h"
 #include "api/http/request.h"
@@ -10,11 +10,11 @@
 #include <string.h>
 #include <unistd.h>
 
-static bool send_command(int fd, const struct qd_errand *c, const json_t *text)
+static bool send_command(int fd, const struct qd_privcmd *c, const json_t *text)
 {
-	uint8_t packet[QD_ERRAND_PACKET_MAX];
-	const size_t len = qd_errand_encode(c, packet);
-	const bool has_text = qd_errand_has_text(c->verb);
+	uint8_t packet[QD_PRIVCMD_PACKET_MAX];
+	const size_t len = qd_privcmd_encode(c, packet);
+	const bool has_text = qd_privcmd_has_text(c->verb);
 	const int beside =
 		has_text ? qd_control_text_make(json_string_value(text), json_string_length(text)) : -1;
 	const bool sent =
@@ -25,10 +25,10 @@ static bool send_command(int fd, const struct qd_errand *c, const json_t *text)
 	return sent;
 }
 
-bool qd_errand_ask(int fd, struct qd_exchange *x, enum qd_errand_verb verb, struct qd_errand *sent)
+bool qd_privcmd_ask(int fd, struct qd_exchange *x, enum qd_privcmd_verb verb, struct qd_privcmd *sent)
 {
 	json_t *body = json_loadb(x->upload, x->upload_len, 0, NULL);
-	const char *expected = qd_errand_read(verb, body, sent);
+	const char *expected = qd_privcmd_read(verb, body, sent);
 	struct qd_author author;
 	qd_request_author(x, &author);
 	memcpy(sent->address, author.address, strcspn(author.address, "%")); /* without its interface */
@@ -43,7 +43,7 @@ bool qd_errand_ask(int fd, struct qd_exchange *x, enum qd_errand_verb verb, stru
 	json_decref(body);
 	sodium_memzero(sent->password, sizeof(sent->password));
 	x->id = sent->id;
-	x->answers_json = verb == QD_ERRAND_CONFIG_SHOW;
+	x->answers_json = verb == QD_PRIVCMD_CONFIG_SHOW;
 	return !x->done;
 }
 
@@ -60,23 +60,24 @@ static json_t *lines_of(const struct qd_control_text *output)
 	return list;
 }
 
-static void answer(struct qd_exchange *x, const struct qd_errand_result *result, int fd)
+static void answer(struct qd_exchange *x, const struct qd_privcmd_result *result, int fd)
 {
 	static const struct {
 		unsigned int status;
 		const char *code;
-	} refusals[QD_ERRAND_OUTCOME_COUNT] = {
-		[QD_ERRAND_FAILED] = {MHD_HTTP_INTERNAL_SERVER_ERROR, "failed"},
-		[QD_ERRAND_FORBIDDEN] = {MHD_HTTP_FORBIDDEN, "forbidden"},
-		[QD_ERRAND_WRONG_PASSWORD] = {MHD_HTTP_FORBIDDEN, "password"}, /* 401 would end the session */
-		[QD_ERRAND_PAUSED] = {MHD_HTTP_TOO_MANY_REQUESTS, "guesses"},
-		[QD_ERRAND_BUSY] = {MHD_HTTP_CONFLICT, "busy"},
+	} refusals[QD_PRIVCMD_OUTCOME_COUNT] = {
+		[QD_PRIVCMD_FAILED] = {MHD_HTTP_INTERNAL_SERVER_ERROR, "failed"},
+		[QD_PRIVCMD_FORBIDDEN] = {MHD_HTTP_FORBIDDEN, "forbidden"},
+		[QD_PRIVCMD_WRONG_PASSWORD] = {MHD_HTTP_FORBIDDEN,
+					       "password"}, /* 401 would end the session */
+		[QD_PRIVCMD_PAUSED] = {MHD_HTTP_TOO_MANY_REQUESTS, "guesses"},
+		[QD_PRIVCMD_BUSY] = {MHD_HTTP_CONFLICT, "busy"},
 	};
 	struct qd_control_text output = {0};
-	if (result->outcome != QD_ERRAND_RAN) {
+	if (result->outcome != QD_PRIVCMD_RAN) {
 		qd_exchange_fail(x, refusals[result->outcome].status, refusals[result->outcome].code,
 				 result->why);
-	} else if (fd >= 0 && !qd_control_text_map(fd, QD_ERRAND_OUTPUT_MAX, &output)) {
+	} else if (fd >= 0 && !qd_control_text_map(fd, QD_PRIVCMD_OUTPUT_MAX, &output)) {
 		qd_exchange_fail(x, MHD_HTTP_INTERNAL_SERVER_ERROR, "too-large",
 				 "it has run, and its answer has more than 8 MiB");
 	} else {
@@ -91,17 +92,17 @@ static void answer(struct qd_exchange *x, const struct qd_errand_result *result,
 	qd_control_text_unmap(&output);
 }
 
-bool qd_errand_hear(int fd, struct qd_exchange *first)
+bool qd_privcmd_receive(int fd, struct qd_exchange *first)
 {
-	uint8_t packet[QD_ERRAND_PACKET_MAX];
-	struct qd_errand_result result;
+	uint8_t packet[QD_PRIVCMD_PACKET_MAX];
+	struct qd_privcmd_result result;
 	int output = -1;
 	const ssize_t len = qd_control_text_receive(fd, packet, sizeof(packet), &output);
 	if (len <= 0)
 		return len < 0 && (errno == EAGAIN || errno == EINTR);
-	const bool good = qd_errand_result_decode(packet, (size_t)len, &result);
+	const bool good = qd_privcmd_result_decode(packet, (size_t)len, &result);
 	for (struct qd_exchange *x = first; good && x != NULL; x = x->next)
-		if (x->kind == QD_EXCHANGE_ERRAND && x->waits && x->id == result.id)
+		if (x->kind == QD_EXCHANGE_PRIVCMD && x->waits && x->id == result.id)
 			answer(x, &result, output);
 	if (output >= 0)
 		(void)close(output); /* read-only: nothing can be lost */

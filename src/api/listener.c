@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/door.h"
+#include "api/listener.h"
 
 #include "api/http/log.h"
 #include "control/text.h"
@@ -18,18 +18,18 @@
 #include <unistd.h>
 
 enum {
-	CONNECTIONS_A_TURN = 16,
+	CONNECTIONS_PER_STEP = 16,
 	AGAIN_US = 1000000, /* a child that ended is started again after this */
 };
 
-struct qd_door {
+struct qd_api_listener {
 	sd_event *event; /* borrowed */
 	sd_event_source *listener;
 	sd_event_source *end; /* of the child: readable when it is gone */
 	sd_event_source *timer;
 	int listen_fd;
-	int errands_fd; /* borrowed; -1: none */
-	int child_fd;	/* -1: there is no child */
+	int privcmds_fd; /* borrowed; -1: none */
+	int child_fd;	 /* -1: there is no child */
 	pid_t pid;
 	char *const *child;
 	struct qd_http *http;
@@ -37,7 +37,7 @@ struct qd_door {
 
 /* ------------------------------------------------ the child */
 
-static void lose_child(struct qd_door *d)
+static void lose_child(struct qd_api_listener *d)
 {
 	if (d->child_fd < 0)
 		return;
@@ -48,7 +48,7 @@ static void lose_child(struct qd_door *d)
 	d->child_fd = -1;
 }
 
-static int start_later(struct qd_door *d)
+static int start_later(struct qd_api_listener *d)
 {
 	qd_api_log(LOG_WARNING, "the process for everybody but root has ended: it is started again");
 	if (sd_event_source_set_time_relative(d->timer, AGAIN_US) < 0)
@@ -58,7 +58,7 @@ static int start_later(struct qd_door *d)
 
 static int on_child_gone(sd_event_source *source, int fd, uint32_t events, void *context)
 {
-	struct qd_door *d = context;
+	struct qd_api_listener *d = context;
 	(void)source;
 	(void)fd;
 	(void)events;
@@ -66,7 +66,7 @@ static int on_child_gone(sd_event_source *source, int fd, uint32_t events, void 
 	return start_later(d);
 }
 
-static int start_child(struct qd_door *d)
+static int start_child(struct qd_api_listener *d)
 {
 	int fds[2];
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, fds) != 0)
@@ -74,9 +74,9 @@ static int start_child(struct qd_door *d)
 	const struct qd_spawn how = {
 		.file = "/proc/self/exe",
 		.argv = (const char *const *)d->child,
-		.fds = {QD_SPAWN_KEEP, QD_SPAWN_KEEP,
-			QD_SPAWN_KEEP, [QD_DOOR_FD] = fds[1], [QD_DOOR_ERRANDS_FD] = d->errands_fd},
-		.fds_count = (d->errands_fd >= 0 ? QD_DOOR_ERRANDS_FD : QD_DOOR_FD) + 1,
+		.fds = {QD_SPAWN_KEEP, QD_SPAWN_KEEP, QD_SPAWN_KEEP, [QD_API_LISTENER_FD] = fds[1],
+			[QD_API_LISTENER_ERRANDS_FD] = d->privcmds_fd},
+		.fds_count = (d->privcmds_fd >= 0 ? QD_API_LISTENER_ERRANDS_FD : QD_API_LISTENER_FD) + 1,
 		.closes_others = true,
 		.unblocks_signals = true};
 	const int problem = qd_spawn(&how, &d->pid);
@@ -102,10 +102,10 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 static int on_connection(sd_event_source *source, int fd, uint32_t events, void *context)
 {
 	static const uint8_t one[1] = {0};
-	const struct qd_door *d = context;
+	const struct qd_api_listener *d = context;
 	(void)source;
 	(void)events;
-	for (int i = 0; i < CONNECTIONS_A_TURN; i++) {
+	for (int i = 0; i < CONNECTIONS_PER_STEP; i++) {
 		const int client = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 		if (client < 0)
 			break;
@@ -121,30 +121,30 @@ static int on_connection(sd_event_source *source, int fd, uint32_t events, void 
 	return 0;
 }
 
-int qd_door_open(sd_event *event, int listen_fd, int errands_fd, char *const *child, struct qd_http *http,
-		 struct qd_door **out)
+int qd_api_listener_open(sd_event *event, int listen_fd, int privcmds_fd, char *const *child,
+			 struct qd_http *http, struct qd_api_listener **out)
 {
-	struct qd_door *d = calloc(1, sizeof(*d));
+	struct qd_api_listener *d = calloc(1, sizeof(*d));
 	*out = NULL;
 	if (d == NULL)
 		return -QD_ERR_NOMEM;
-	*d = (struct qd_door){.event = event,
-			      .listen_fd = listen_fd,
-			      .errands_fd = errands_fd,
-			      .child_fd = -1,
-			      .child = child,
-			      .http = http};
+	*d = (struct qd_api_listener){.event = event,
+				      .listen_fd = listen_fd,
+				      .privcmds_fd = privcmds_fd,
+				      .child_fd = -1,
+				      .child = child,
+				      .http = http};
 	if (sd_event_add_time(event, &d->timer, CLOCK_MONOTONIC, 0, 100000, on_timer, d) < 0 ||
 	    sd_event_source_set_enabled(d->timer, SD_EVENT_OFF) < 0 || start_child(d) < 0 ||
 	    sd_event_add_io(event, &d->listener, listen_fd, EPOLLIN, on_connection, d) < 0) {
-		qd_door_close(d);
+		qd_api_listener_close(d);
 		return -QD_ERR_IO;
 	}
 	*out = d;
 	return 0;
 }
 
-void qd_door_close(struct qd_door *d)
+void qd_api_listener_close(struct qd_api_listener *d)
 {
 	if (d == NULL)
 		return;
@@ -160,7 +160,7 @@ void qd_door_close(struct qd_door *d)
 static int on_handed(sd_event_source *source, int fd, uint32_t events, void *context)
 {
 	(void)events;
-	for (int i = 0; i < CONNECTIONS_A_TURN; i++) {
+	for (int i = 0; i < CONNECTIONS_PER_STEP; i++) {
 		uint8_t one[1];
 		int client = -1;
 		const ssize_t n = qd_control_text_receive(fd, one, sizeof(one), &client);
@@ -174,7 +174,7 @@ static int on_handed(sd_event_source *source, int fd, uint32_t events, void *con
 	return 0;
 }
 
-int qd_door_follow(sd_event *event, struct qd_http *http)
+int qd_api_listener_follow(sd_event *event, struct qd_http *http)
 {
-	return sd_event_add_io(event, NULL, QD_DOOR_FD, EPOLLIN, on_handed, http);
+	return sd_event_add_io(event, NULL, QD_API_LISTENER_FD, EPOLLIN, on_handed, http);
 }
