@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Input: a byte that says what follows, and an invitation's line, a parcel, or what comes over a channel. What was accepted is
- * written and read again as the same; a parcel has no file that others may write; without the token nothing is answered. */
+/* Input: a byte that says what follows, and an invitation's line, a join bundle, or what comes over a channel. What was accepted is
+ * written and read again as the same; a join bundle has no file that others may write; without the token nothing is answered. */
 #include "fuzz.h"
 
 #include "os/loop.h"
 #include "tools/quorumctl/setup/channel.h"
-#include "tools/quorumctl/setup/parcel.h"
+#include "tools/quorumctl/setup/bundle.h"
 
 #include <sodium.h>
 
@@ -45,49 +45,49 @@ static void try_line(const uint8_t *data, size_t size)
 
 static void mend(json_t *file)
 {
-	static struct qd_parcel one;
+	static struct qd_bundle one;
 	const json_t *text = json_object_get(file, "text");
 	if (!json_is_string(text))
 		return;
 	const struct qd_conf_text bytes = {"", json_string_value(text), json_string_length(text)};
-	qd_assert(qd_parcel_begin(&one, &bytes, 0600));
-	json_t *list = qd_parcel_pack(&one);
+	qd_assert(qd_bundle_begin(&one, &bytes, 0600));
+	json_t *list = qd_bundle_pack(&one);
 	qd_assert(json_object_update_missing(file, json_array_get(list, 0)) == 0);
 	json_decref(list);
-	qd_parcel_wipe(&one);
+	qd_bundle_wipe(&one);
 }
 
-static void check_parcel(const struct qd_parcel *p, const struct qd_conf *conf)
+static void check_parcel(const struct qd_bundle *p, const struct qd_conf *conf)
 {
-	static struct qd_parcel again;
+	static struct qd_bundle again;
 	static struct qd_conf ignored;
-	char why[QD_PARCEL_WHY_BYTES];
-	json_t *list = qd_parcel_pack(p);
-	qd_assert(qd_parcel_unpack(list, &again, &ignored, why) && again.count == p->count);
+	char why[QD_BUNDLE_WHY_BYTES];
+	json_t *list = qd_bundle_pack(p);
+	qd_assert(qd_bundle_unpack(list, &again, &ignored, why) && again.count == p->count);
 	for (uint32_t i = 0; i < p->count; i++) {
-		const struct qd_parcel_file *f = &p->files[i];
+		const struct qd_bundle_file *f = &p->files[i];
 		qd_assert(f->path[0] == (i == 0 ? '\0' : '/') && (f->mode & ~0755u) == 0);
 		qd_assert(strcmp(f->path, conf->key_file) != 0 || (f->mode & ~0600u) == 0);
 		qd_assert(again.files[i].len_bytes == f->len_bytes &&
 			  memcmp(again.files[i].bytes, f->bytes, f->len_bytes) == 0);
 	}
 	json_decref(list);
-	qd_parcel_wipe(&again);
+	qd_bundle_wipe(&again);
 }
 
 static void try_parcel(const uint8_t *data, size_t size, bool mended)
 {
-	static struct qd_parcel p;
+	static struct qd_bundle p;
 	static struct qd_conf conf;
-	char why[QD_PARCEL_WHY_BYTES] = "";
+	char why[QD_BUNDLE_WHY_BYTES] = "";
 	json_t *list = json_loadb((const char *)data, size, 0, NULL);
 	for (size_t i = 0; mended && i < json_array_size(list); i++)
 		mend(json_array_get(list, i));
-	if (qd_parcel_unpack(list, &p, &conf, why))
+	if (qd_bundle_unpack(list, &p, &conf, why))
 		check_parcel(&p, &conf);
 	else
 		qd_assert(why[0] != '\0');
-	qd_parcel_wipe(&p);
+	qd_bundle_wipe(&p);
 	json_decref(list);
 }
 

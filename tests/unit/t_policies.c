@@ -5,7 +5,7 @@
 #include "conf/groups.h"
 #include "doc_tables.h"
 #include "group/groups_internal.h"
-#include "tools/quorumctl/plan/stage.h"
+#include "tools/quorumctl/plan/model.h"
 
 enum {
 	ALPHA = 1,
@@ -19,15 +19,15 @@ enum {
 static struct qd_conf conf;
 static struct qd_table *table;
 static struct qd_case play;
-static struct qd_stage stage;
+static struct qd_plan_model stage;
 static uint64_t drained;
-static struct qd_stage_node nodes[DELTA + 1];
+static struct qd_plan_model_node nodes[DELTA + 1];
 
 /* ------------------------------------------------ a cluster of four */
 
 static void settle(void)
 {
-	UNIT_OK(qd_stage_settle(&stage));
+	UNIT_OK(qd_plan_model_settle(&stage));
 }
 
 static void new_view(uint32_t leader, uint32_t wait_rounds)
@@ -35,7 +35,7 @@ static void new_view(uint32_t leader, uint32_t wait_rounds)
 	stage.free_at = stage.round + wait_rounds;
 	for (uint32_t id = ALPHA; id <= DELTA; id++)
 		nodes[id].groups.drained = drained;
-	qd_stage_view(&stage, leader, &(struct qd_votes){.nodes = conf.members, .paused = drained});
+	qd_plan_model_view(&stage, leader, &(struct qd_votes){.nodes = conf.members, .paused = drained});
 	settle();
 }
 
@@ -49,7 +49,7 @@ static void boot(uint32_t id)
 	nodes[id].groups.hour = hour;
 	UNIT_OK(qd_groups_configure(&nodes[id].groups, table));
 	for (uint32_t i = 0; i < play.count; i++)
-		qd_stage_tell(&stage, id, i, QD_GROUP_IS_OFFLINE, QD_GROUP_IS_OFFLINE);
+		qd_plan_model_report(&stage, id, i, QD_GROUP_IS_OFFLINE, QD_GROUP_IS_OFFLINE);
 }
 
 static void begin(const char *groups, uint32_t leader)
@@ -73,7 +73,7 @@ static void begin(const char *groups, uint32_t leader)
 	play.count = table->group_count;
 	for (uint32_t i = 0; i < play.count; i++)
 		play.groups[i].id = qd_table_groups(table)[i].id;
-	stage = (struct qd_stage){.c = &play};
+	stage = (struct qd_plan_model){.c = &play};
 	drained = 0;
 	for (uint32_t id = ALPHA; id <= DELTA; id++)
 		boot(id);
@@ -125,7 +125,7 @@ static void drain(uint32_t id, bool on)
 
 static void fails(const char *group)
 {
-	qd_stage_tell(&stage, where(group), index_of(group), QD_GROUP_IS_STOPPING, QD_GROUP_IS_FAILED);
+	qd_plan_model_report(&stage, where(group), index_of(group), QD_GROUP_IS_STOPPING, QD_GROUP_IS_FAILED);
 	settle();
 }
 
@@ -133,7 +133,7 @@ static void order(const char *group, bool reset, uint32_t to)
 {
 	static struct qd_actions out;
 	struct qd_groups_context t = {
-		.g = &nodes[stage.leader].groups, .now = qd_stage_time(stage.round), .out = &out};
+		.g = &nodes[stage.leader].groups, .now = qd_plan_model_time(stage.round), .out = &out};
 	const struct qd_event ev = {.kind = QD_EVENT_GROUP_ORDER,
 				    .u.group_order = {.group = qd_group_id(group), .reset = reset, .to = to}};
 	out.count = 0;
@@ -378,8 +378,8 @@ static void no_failback_before_all_is_said(void)
 	/* Twice only the first of them comes, from each member. */
 	struct qd_groups *g = &nodes[DELTA].groups;
 	static struct qd_actions out;
-	struct qd_groups_context t = {.g = g, .now = qd_stage_time(stage.round), .out = &out};
-	qd_stage_view(&stage, DELTA, &(struct qd_votes){.nodes = conf.members});
+	struct qd_groups_context t = {.g = g, .now = qd_plan_model_time(stage.round), .out = &out};
+	qd_plan_model_view(&stage, DELTA, &(struct qd_votes){.nodes = conf.members});
 	g->hour = 22;
 	qd_scheduler_tick(&t);
 	for (int round = 0; round < 2; round++) {
@@ -431,7 +431,7 @@ static void a_late_reset_forgives_no_later_failure(void)
 	struct qd_groups *g = &nodes[BETA].groups;
 	begin("groups: {a: {script: /s, owners: [alpha, delta], preferred_owners: alpha}}\n", BETA);
 	fails("a");
-	struct qd_groups_context t = {.g = g, .now = qd_stage_time(stage.round), .out = &out};
+	struct qd_groups_context t = {.g = g, .now = qd_plan_model_time(stage.round), .out = &out};
 	qd_scheduler_order(&t,
 			   &(struct qd_event){.u.group_order = {.group = qd_group_id("a"), .reset = true}});
 	g->round_at = QD_MONO_ZERO;

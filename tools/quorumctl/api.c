@@ -3,7 +3,7 @@
 
 #include "ctl.h"
 #include "document.h"
-#include "patience.h"
+#include "progress.h"
 
 #include <curl/curl.h>
 #include <quorumd/quorumd.h>
@@ -103,10 +103,10 @@ static int perform(const char *socket, const char *path, const char *body, struc
 	CURL *curl = curl_easy_init();
 	if (curl == NULL)
 		return -QD_ERR_NOMEM;
-	struct qd_patience patience;
+	struct qd_progress progress;
 	CURLcode status = set_up(curl, socket, path, body, a);
 	if (status == CURLE_OK && body != NULL)
-		status = qd_patience_begin(&patience, curl, socket);
+		status = qd_progress_begin(&progress, curl, socket);
 	if (status == CURLE_OK)
 		status = curl_easy_perform(curl);
 	if (status == CURLE_OK)

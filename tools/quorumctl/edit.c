@@ -116,7 +116,7 @@ void qd_edit_print_new_warnings(const struct qd_edit *e, const struct qd_conf_me
 	}
 }
 
-int qd_edit_check_body(struct qd_edit *e, const struct qd_conf_text *text)
+int qd_edit_check_config(struct qd_edit *e, const struct qd_conf_text *text)
 {
 	const int rc = qd_conf_proposed_check(text, &e->fresh, &e->messages);
 	if (rc == 0)

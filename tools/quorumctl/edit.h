@@ -39,7 +39,7 @@ int qd_edit_read_file(const char *file, struct qd_conf *conf, struct qd_conf_mes
 void qd_edit_print_new_warnings(const struct qd_edit *e, const struct qd_conf_messages *messages);
 
 /* Check a body as `config apply` checks a file, and print its new warnings. Returns as above. Fills e->fresh. */
-int qd_edit_check_body(struct qd_edit *e, const struct qd_conf_text *text);
+int qd_edit_check_config(struct qd_edit *e, const struct qd_conf_text *text);
 
 /* Print how e->fresh, which is what the text says, differs. How many keys do. */
 uint32_t qd_edit_print(struct qd_edit *e, const char *text, size_t len_bytes);

@@ -140,7 +140,7 @@ static int propose(struct qd_edit *e, enum qd_verb verb, const char *name, json_
 	const struct qd_conf_text text = {"the new configuration", draft, strlen(draft)};
 	/* The agents of a new group are asked here, as those of a file are. */
 	if (status == 0 && verb == QD_VERB_GROUP_ADD) {
-		status = qd_edit_check_body(e, &text);
+		status = qd_edit_check_config(e, &text);
 	} else if (status == 0 && qd_conf_parse_agreed(&text, &e->fresh, &e->messages) != 0) {
 		qd_conf_messages_print(&e->messages, stderr);
 		status = qd_ctl_exit_status(QD_ERR_CONFIG);

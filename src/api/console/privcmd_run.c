@@ -70,7 +70,7 @@ static pid_t begin_check(bool prints_body, int text, int output)
 	return pid;
 }
 
-/* The rehearsal is quorumctl's alone. It is no order, and changes nothing. */
+/* The simulation is quorumctl's alone. It is no order, and changes nothing. */
 static pid_t begin_plan(int text, int output, const char *socket)
 {
 	static const char *const variables[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", NULL};

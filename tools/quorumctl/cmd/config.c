@@ -256,7 +256,7 @@ static int roll_back(const char *version)
 		status = qd_edit_open(&edit, NULL);
 	earlier.text.name = "the earlier configuration";
 	if (status == 0)
-		status = qd_edit_check_body(&edit, &earlier.text);
+		status = qd_edit_check_config(&edit, &earlier.text);
 	if (status == 0)
 		status = qd_edit_apply(&edit, earlier.text.text, earlier.text.len_bytes);
 	qd_edit_close(&earlier);

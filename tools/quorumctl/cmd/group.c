@@ -44,7 +44,7 @@ static int run_show(int argc, char **argv)
 /* ------------------------------------------------ orders */
 
 /* A group, or the instances of a farm, as they are before an order: 0, or the exit status after a message. */
-static int look_all(const struct qd_groups_ask *a, const char *name, json_t **named)
+static int poll_all(const struct qd_groups_ask *a, const char *name, json_t **named)
 {
 	json_t *all = NULL;
 	int status = qd_groups_get(a, &all);
@@ -217,7 +217,7 @@ static int run_move(int argc, char **argv)
 	if (hands_over)
 		return qd_ctl_hand_over(a.socket, to);
 	if (status == 0)
-		status = look_all(&a, name, &named);
+		status = poll_all(&a, name, &named);
 	if (status == 0)
 		status = move(&a, name, named, to);
 	json_decref(named);
@@ -233,7 +233,7 @@ static int run_reset(int argc, char **argv)
 	json_t *named = NULL;
 	int status = read_options(argc, argv, &a, &name);
 	if (status == 0)
-		status = look_all(&a, name, &named);
+		status = poll_all(&a, name, &named);
 	for (size_t i = 0; status == 0 && i < json_array_size(named); i++)
 		status = qd_groups_order(&a, qd_status_text(json_array_get(named, i), "name"), "reset",
 					 json_object());

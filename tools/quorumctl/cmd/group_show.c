@@ -84,7 +84,7 @@ static void print_resources(const json_t *g, const char *indent)
 }
 
 /* With what the node says where it is, and what went wrong on any. */
-static void print_there(const json_t *all, const json_t *g)
+static void print_remote(const json_t *all, const json_t *g)
 {
 	const char *culprit = json_string_value(json_object_get(g, "culprit"));
 	const char *reason = json_string_value(json_object_get(g, "reason"));
@@ -135,7 +135,7 @@ static void print_whole(const json_t *all, const json_t *g)
 		(void)printf(", token %lld", (long long)qd_status_number(g, "token"));
 	qd_status_print_since(g);
 	print_keys(all, g);
-	print_there(all, g);
+	print_remote(all, g);
 	if (text[0] != '\0')
 		(void)printf("  %s\n", text);
 }

@@ -9,7 +9,7 @@
 #include <string.h>
 
 /* A number is an id, anything else a name. */
-static json_t *heir_of(const char *text)
+static json_t *successor_of(const char *text)
 {
 	char *end = NULL;
 	if (text == NULL)
@@ -30,7 +30,7 @@ struct found {
 	json_t *group;
 };
 
-static int look(const char *socket, struct found *f)
+static int poll_status(const char *socket, struct found *f)
 {
 	long http = 0;
 	json_decref(f->status);
@@ -48,7 +48,7 @@ static json_int_t owner_of(const struct found *f)
 }
 
 /* Whether there is an end to tell; *status: the exit status. */
-static bool tell(const struct found *f, json_int_t from, bool moved, int *status)
+static bool print_result(const struct found *f, json_int_t from, bool moved, int *status)
 {
 	const char *owner = qd_status_text(json_object_get(f->status, "owner"), "name");
 	const char *reply = qd_status_text(f->group, "reply");
@@ -78,17 +78,17 @@ static bool tell(const struct found *f, json_int_t from, bool moved, int *status
 }
 
 /* Released is not handed over: that is when it runs elsewhere. */
-static int wait_for_heir(const char *socket, json_int_t from)
+static int wait_for_successor(const char *socket, json_int_t from)
 {
 	struct found f = {0};
 	bool moved = false;
 	bool ended = false;
 	int status = 0;
 	for (int tries = 0; !ended && status == 0 && tries < TRIES; tries++) {
-		status = look(socket, &f);
+		status = poll_status(socket, &f);
 		moved = moved || (owner_of(&f) != 0 && owner_of(&f) != from);
 		if (status == 0 && owner_of(&f) != 0)
-			ended = tell(&f, from, moved, &status);
+			ended = print_result(&f, from, moved, &status);
 		if (strcmp(qd_status_text(f.group, "reply"), "busy") == 0)
 			tries = 0; /* it starts, for as long as it is allowed to */
 		if (!ended && status == 0)
@@ -124,7 +124,7 @@ static int report(const json_t *answer, long http, const char *socket, json_int_
 	if (reply == NULL)
 		return qd_api_complain(answer, http);
 	if (json_is_true(json_object_get(answer, "done")))
-		return wait_for_heir(socket, from);
+		return wait_for_successor(socket, from);
 	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
 		if (strcmp(reply, table[i].reply) == 0) {
 			qd_ctl_complain("%s", table[i].text);
@@ -147,7 +147,7 @@ static int ask(const char *socket, const char *body, json_int_t from, json_t **a
 		if (status != 0 || strcmp(qd_status_text(*answer, "reply"), "busy") != 0)
 			break;
 		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
-		if (look(socket, &f) != 0 || owner_of(&f) != from ||
+		if (poll_status(socket, &f) != 0 || owner_of(&f) != from ||
 		    !json_is_object(json_object_get(f.status, "view")))
 			break;
 	}
@@ -158,7 +158,7 @@ static int ask(const char *socket, const char *body, json_int_t from, json_t **a
 
 int qd_ctl_hand_over(const char *socket, const char *node)
 {
-	json_t *request = json_pack("{s:o}", "to", heir_of(node));
+	json_t *request = json_pack("{s:o}", "to", successor_of(node));
 	char *body = request != NULL ? json_dumps(request, JSON_COMPACT) : NULL;
 	json_decref(request);
 	if (body == NULL) {
@@ -168,7 +168,7 @@ int qd_ctl_hand_over(const char *socket, const char *node)
 	json_t *answer = NULL;
 	long http = 0;
 	struct found before = {0};
-	int status = look(socket, &before);
+	int status = poll_status(socket, &before);
 	if (status == 0)
 		status = ask(socket, body, owner_of(&before), &answer, &http);
 	if (status == 0)

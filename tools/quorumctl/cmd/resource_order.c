@@ -31,7 +31,7 @@ struct goal {
 /* ------------------------------------------------ waiting */
 
 /* Once for each thing that is under way. */
-static void tell(const struct goal *g, const json_t *group, const json_t *r, char told[TOLD_MAX])
+static void print_result(const struct goal *g, const json_t *group, const json_t *r, char told[TOLD_MAX])
 {
 	char text[TOLD_MAX];
 	(void)snprintf(text, sizeof(text), "%s on %s", qd_status_text(r, "state"),
@@ -73,7 +73,7 @@ enum progress {
 	ELSEWHERE, /* this node does not know, or nobody waits */
 };
 
-static enum progress look(const struct goal *g, const json_t *group, const json_t *r)
+static enum progress poll_status(const struct goal *g, const json_t *group, const json_t *r)
 {
 	const char *node = json_string_value(json_object_get(group, "node"));
 	const char *state = qd_status_text(r, "state");
@@ -88,7 +88,7 @@ static enum progress look(const struct goal *g, const json_t *group, const json_
 	return done ? SETTLED : UNDER_WAY;
 }
 
-static void say_asked(const struct qd_groups_ask *a, const struct goal *g, const char *node)
+static void print_asked(const struct qd_groups_ask *a, const struct goal *g, const char *node)
 {
 	if (!a->json)
 		(void)printf(
@@ -108,10 +108,10 @@ static int follow(const struct qd_groups_ask *a, const struct goal *g, json_t **
 		const json_t *group = qd_shown_find(json_object_get(all, "groups"), g->group);
 		const json_t *r = qd_shown_find(json_object_get(group, "resources"), g->resource);
 		const bool pending = strstr(qd_status_text(r, "state"), "pending") != NULL;
-		const enum progress p = a->no_wait ? ELSEWHERE : look(g, group, r);
+		const enum progress p = a->no_wait ? ELSEWHERE : poll_status(g, group, r);
 		if (p == UNDER_WAY && tries < TRIES) {
 			if (pending)
-				tell(g, group, r, told);
+				print_result(g, group, r, told);
 			tries = pending ? 0 : tries; /* for as long as it is allowed to */
 			json_decref(all);
 			(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
@@ -120,7 +120,7 @@ static int follow(const struct qd_groups_ask *a, const struct goal *g, json_t **
 		if (p != ELSEWHERE)
 			status = report(a, g, group, r);
 		else
-			say_asked(a, g, a->no_wait ? "" : qd_status_text(group, "node"));
+			print_asked(a, g, a->no_wait ? "" : qd_status_text(group, "node"));
 		*shown = json_deep_copy(r);
 		json_decref(all);
 		return status;
@@ -310,7 +310,7 @@ int qd_ctl_resource_fail(int argc, char **argv)
 	if (status != 0)
 		return status;
 	if (a.no_wait) {
-		say_asked(&a, &goal, "");
+		print_asked(&a, &goal, "");
 		return 0;
 	}
 	status = notice(&a, &goal, found.token);

@@ -312,7 +312,7 @@ static void learn_script(struct qd_secrets *s, const char *text)
 }
 
 /* How much of a value may be shown. Options are hidden whole, for every program has its own. */
-static size_t judge(struct walk *w, const struct level *l, const char *value)
+static size_t classify(struct walk *w, const struct level *l, const char *value)
 {
 	struct qd_secrets *s = w->secrets;
 	const bool of_groups = strncmp(w->path, "groups", 6) == 0;
@@ -359,7 +359,7 @@ static size_t judge(struct walk *w, const struct level *l, const char *value)
 static void add_line(struct walk *w, const struct level *l, const yaml_node_t *scalar)
 {
 	const char *value = (const char *)scalar->data.scalar.value;
-	const size_t shown = judge(w, l, value);
+	const size_t shown = classify(w, l, value);
 	char *line = NULL;
 	if (asprintf(&line, "%s: %.*s%s", w->path, (int)shown, value,
 		     value[shown] == '\0'  ? ""

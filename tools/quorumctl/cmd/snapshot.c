@@ -254,7 +254,7 @@ static int write_new(const char *name, const json_t *document)
 	return refuse(name, problem);
 }
 
-static int tell(const char *name, const struct snapshot *s)
+static int print_summary(const char *name, const struct snapshot *s)
 {
 	qd_print(stdout,
 		 "%s: written, for its owner alone. What looks like a secret is hidden; read it before you "
@@ -302,7 +302,7 @@ int qd_ctl_snapshot_run(int argc, char **argv)
 				"is written");
 	status = document != NULL ? write_new(name, document) : qd_ctl_exit_status(QD_ERR_NOMEM);
 	if (status == 0)
-		status = tell(name, &s);
+		status = print_summary(name, &s);
 	json_decref(document);
 	json_decref(s.parts);
 	json_decref(s.missing);

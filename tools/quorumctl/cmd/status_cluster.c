@@ -32,14 +32,14 @@ void qd_status_print_time(json_int_t unix_s)
 	(void)fputs(text, stdout); /* main() looks whether it was written */
 }
 
-static void print_extra(const json_t *s)
+static void print_tiebreaker(const json_t *s)
 {
-	const json_t *extra = json_object_get(json_object_get(s, "quorum"), "extra");
-	const json_t *holder = json_object_get(extra, "holder");
-	if (json_is_object(extra))
+	const json_t *tiebreaker = json_object_get(json_object_get(s, "quorum"), "extra");
+	const json_t *holder = json_object_get(tiebreaker, "holder");
+	if (json_is_object(tiebreaker))
 		(void)printf("  %-8s tiebreaker with %lld vote%s, held by %s\n",
-			     strcmp(qd_status_text(extra, "kind"), "disk") == 0 ? "disk" : "witness",
-			     number(extra, "vote"), number(extra, "vote") == 1 ? "" : "s",
+			     strcmp(qd_status_text(tiebreaker, "kind"), "disk") == 0 ? "disk" : "witness",
+			     number(tiebreaker, "vote"), number(tiebreaker, "vote") == 1 ? "" : "s",
 			     json_is_object(holder) ? qd_status_text(holder, "name") : "no known node");
 }
 
@@ -66,7 +66,7 @@ void qd_status_print_quorum(const json_t *s)
 		     number(q, "votes_total"), number(q, "votes_needed"),
 		     json_is_true(json_object_get(q, "dynamic")) ? "on" : "off",
 		     json_is_true(json_object_get(q, "changing")) ? ", being changed" : "");
-	print_extra(s);
+	print_tiebreaker(s);
 	print_forced(json_object_get(q, "forced"));
 }
 

@@ -21,7 +21,7 @@ struct report {
 	bool reads_only; /* no reservation is tried */
 };
 
-static void say(struct report *r, const char *name, const char *text)
+static void report_finding(struct report *r, const char *name, const char *text)
 {
 	(void)json_object_set_new(r->document, name, json_string(text));
 }
@@ -29,7 +29,7 @@ static void say(struct report *r, const char *name, const char *text)
 /* A protection that the target does not give: what that means. */
 static void miss(struct report *r, const char *name, const char *text, const char *meaning)
 {
-	say(r, name, text);
+	report_finding(r, name, text);
 	(void)json_array_append_new(r->missing, json_string(meaning));
 	r->complete = false;
 }
@@ -39,7 +39,7 @@ static void on_finding(void *context, const char *name, const char *text, const 
 	if (cost != NULL)
 		miss(context, name, text, cost);
 	else
-		say(context, name, text);
+		report_finding(context, name, text);
 }
 
 /* Which quorum disk it is: what two nodes compare when they doubt that they mean the same one. */
@@ -49,11 +49,12 @@ static int check_identity(const struct qd_disk *d, struct report *r)
 	struct qd_disk_use use;
 	char text[QD_DISK_KEY_TEXT];
 	int status = qd_disk_content_read(d, &c);
-	say(r, "lun", d->info.designator[0] != '\0' ? d->info.designator : "the storage has no name for it");
+	report_finding(r, "lun",
+		       d->info.designator[0] != '\0' ? d->info.designator : "the storage has no name for it");
 	if (status != 0 || (c.verdict != QD_QDISK_OK && c.verdict != QD_QDISK_ASIDE))
 		return status;
-	say(r, "id", c.id);
-	say(r, "cluster", c.superblock.cluster);
+	report_finding(r, "id", c.id);
+	report_finding(r, "cluster", c.superblock.cluster);
 	if (c.superblock.lun[0] != '\0' && strcmp(c.superblock.lun, d->info.designator) != 0)
 		miss(r, "copy_of", c.superblock.lun,
 		     "It is a copy: it was formatted on another LUN. Without networks no node uses it.");
@@ -68,7 +69,7 @@ static int check_identity(const struct qd_disk *d, struct report *r)
 	if (status != 0)
 		return status;
 	qd_disk_key_text(use.reservation.holder, text);
-	say(r, "holder", use.reservation.held ? text : "nobody");
+	report_finding(r, "holder", use.reservation.held ? text : "nobody");
 	(void)json_object_set_new(r->document, "epoch", json_integer((json_int_t)use.newest.epoch));
 	return 0;
 }
@@ -83,13 +84,14 @@ static int check_capabilities(const struct qd_disk *d, struct report *r)
 		return status;
 	enum qd_outcome outcome = qd_disk_tool_capabilities(d->tool, &c);
 	if (outcome != QD_OUTCOME_GOOD) {
-		say(r, "capabilities", "the target does not report them");
+		report_finding(r, "capabilities", "the target does not report them");
 		return 0;
 	}
 	bool types = !c.type_mask_valid || ((c.type_bits >> QD_PR_TYPE_WRITE_EXCLUSIVE & 1) != 0 &&
 					    (c.type_bits >> QD_PR_TYPE_WRITE_EXCLUSIVE_RO & 1) != 0);
 	if (types)
-		say(r, "types", "Write Exclusive and Write Exclusive - Registrants Only are supported");
+		report_finding(r, "types",
+			       "Write Exclusive and Write Exclusive - Registrants Only are supported");
 	else
 		miss(r, "types", "Write Exclusive or Write Exclusive - Registrants Only is missing",
 		     "The disk cannot be reserved as quorumd needs it.");
@@ -101,9 +103,10 @@ static void check_full_status(const struct qd_disk *d, struct report *r)
 {
 	struct qd_pr_full_status_cursor cursor;
 	enum qd_outcome outcome = qd_disk_tool_full_status(d->tool, &cursor);
-	say(r, "read_full_status",
-	    outcome == QD_OUTCOME_GOOD ? "supported"
-				       : "not supported: keys cannot be told apart by their initiators");
+	report_finding(r, "read_full_status",
+		       outcome == QD_OUTCOME_GOOD
+			       ? "supported"
+			       : "not supported: keys cannot be told apart by their initiators");
 }
 
 static int compare_us(const void *a, const void *b)
@@ -140,7 +143,7 @@ static int check_latency(const struct qd_disk *d, struct report *r)
 		miss(r, "latency", text,
 		     "Reads are slow: choose times.renew well above ten times the worst one.");
 	else
-		say(r, "latency", text);
+		report_finding(r, "latency", text);
 	return 0;
 }
 
@@ -154,9 +157,10 @@ static void check_digests(const struct qd_disk *d, struct report *r)
 	(void)snprintf(target.initiator + len, sizeof(target.initiator) - len, ".digest");
 	int status = qd_disk_tool_open(&target, qd_span_ms(QD_DISK_LIMIT_MS), &tool, why);
 	qd_disk_tool_close(tool);
-	say(r, "header_digest",
-	    status == 0 ? "crc32c works" : "not offered by the target: the session does without");
-	say(r, "data_digest", "libiscsi has none; every sector of ours carries a checksum of its own");
+	report_finding(r, "header_digest",
+		       status == 0 ? "crc32c works" : "not offered by the target: the session does without");
+	report_finding(r, "data_digest",
+		       "libiscsi has none; every sector of ours carries a checksum of its own");
 }
 
 /* Keys of the trial: no node has id 0. */
@@ -171,8 +175,9 @@ static void try_aptpl(const struct qd_disk *d, struct report *r)
 {
 	enum qd_outcome outcome = qd_disk_pr(d->tool, QD_PR_REGISTER, 0, key_a, true);
 	if (outcome == QD_OUTCOME_GOOD) {
-		say(r, "aptpl",
-		    "accepted; whether it holds is seen by --before-power-cut and --after-power-cut");
+		report_finding(
+			r, "aptpl",
+			"accepted; whether it holds is seen by --before-power-cut and --after-power-cut");
 		return;
 	}
 	miss(r, "aptpl", "refused", without_aptpl);
@@ -197,7 +202,7 @@ static void try_preempt(const struct qd_disk *d, struct qd_disk_tool *b, struct 
 		    qd_disk_tool_read_reservation(d->tool, &now) == QD_OUTCOME_GOOD && now.held &&
 		    now.holder.value == key_a;
 	if (held) {
-		say(r, "preempt_and_abort", "works");
+		report_finding(r, "preempt_and_abort", "works");
 	} else {
 		miss(r, "preempt_and_abort",
 		     outcome == QD_OUTCOME_GOOD ? "answers GOOD and does nothing" : "refused",
@@ -217,9 +222,9 @@ static void check_paths(const struct qd_disk *d, struct report *r)
 	qd_disk_paths_compare(d, &paths);
 	if (paths.verdict == QD_PAIR_SPLIT)
 		miss(r, "paths", paths.text,
-		     "Two nodes could own the disk, so none takes it: " QD_DISK_SPLIT_MEND ".");
+		     "Two nodes could own the disk, so none takes it: " QD_DISK_SPLIT_FIX ".");
 	else if (paths.count > 1)
-		say(r, "paths", paths.text);
+		report_finding(r, "paths", paths.text);
 }
 
 /* May the trial begin: a quorum disk of ours, nobody's, with no key of anybody. */
@@ -259,10 +264,11 @@ static int try_reservations(const struct qd_disk *d, struct report *r)
 		if (json_is_false(json_object_get(r->document, "aptpl_reported")))
 			miss(r, "aptpl", why, without_aptpl);
 		else
-			say(r, "aptpl", why);
-		say(r, "preempt_and_abort", why);
-		say(r, "fencing",
-		    "NOT PROVED by this check: --scratch proves it, on an empty LUN of the same target");
+			report_finding(r, "aptpl", why);
+		report_finding(r, "preempt_and_abort", why);
+		report_finding(
+			r, "fencing",
+			"NOT PROVED by this check: --scratch proves it, on an empty LUN of the same target");
 		check_paths(d, r);
 		return 0;
 	}
@@ -283,15 +289,15 @@ static int check(const struct qd_disk *d, bool scratch, const char *second, stru
 	char size[64];
 	(void)snprintf(size, sizeof(size), "%" PRIu64 " sectors of %" PRIu32 " bytes", d->info.sectors,
 		       d->info.sector_bytes);
-	say(r, "target", d->info.vendor);
-	say(r, "product", d->info.product);
-	say(r, "size", size);
+	report_finding(r, "target", d->info.vendor);
+	report_finding(r, "product", d->info.product);
+	report_finding(r, "size", size);
 	if (d->info.sectors < qd_qdisk_min_sectors(d->info.sector_bytes))
 		miss(r, "size", size, "The LUN is too small for a quorum disk.");
 	if (d->info.write_protected)
 		miss(r, "write_protected", "yes", "The LUN is write-protected: nobody can own through it.");
 	if (!d->info.dpofua)
-		say(r, "fua", "not reported: every record is followed by SYNCHRONIZE CACHE");
+		report_finding(r, "fua", "not reported: every record is followed by SYNCHRONIZE CACHE");
 	int status = check_capabilities(d, r);
 	if (status == 0)
 		status = check_identity(d, r);

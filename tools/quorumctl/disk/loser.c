@@ -25,7 +25,7 @@ enum {
 /* ------------------------------------------------ lines */
 
 /* NULL: the end, or no document. */
-static json_t *hear(FILE *from)
+static json_t *read_line(FILE *from)
 {
 	char line[LINE_BYTES];
 	json_t *document = fgets(line, sizeof(line), from) != NULL ? json_loads(line, 0, NULL) : NULL;
@@ -36,7 +36,7 @@ static json_t *hear(FILE *from)
 }
 
 /* Takes the document over. */
-static bool say(int fd, json_t *document)
+static bool send_line(int fd, json_t *document)
 {
 	const bool good =
 		document != NULL && json_dumpfd(document, fd, JSON_COMPACT) == 0 && write(fd, "\n", 1) == 1;
@@ -67,7 +67,7 @@ static enum qd_outcome there(struct qd_loser *l, json_t *order)
 	const char *name = "";
 	const char *why = NULL;
 	enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
-	json_t *answer = say(l->broken ? -1 : fileno(l->link), order) ? hear(l->link) : NULL;
+	json_t *answer = send_line(l->broken ? -1 : fileno(l->link), order) ? read_line(l->link) : NULL;
 	l->broken = json_unpack(answer, "{s:s,s:s}", "outcome", &name, "why", &why) != 0;
 	(void)snprintf(l->why, sizeof(l->why), "%s", l->broken ? "no answer" : why);
 	for (uint32_t i = 0; i < QD_OUTCOME_COUNT; i++)
@@ -134,7 +134,7 @@ static const char *greet(const struct qd_disk *d, struct qd_loser *l)
 	const char *lun = NULL;
 	const char *boot = NULL;
 	const char *wrong = NULL;
-	json_t *hello = hear(l->link);
+	json_t *hello = read_line(l->link);
 	read_boot(own_boot);
 	if (json_unpack(hello, "{s:s,s:s}", "lun", &lun, "boot", &boot) != 0)
 		wrong = "expected a command that runs \"quorumctl disk second DISK\" on another machine, and "
@@ -209,12 +209,12 @@ static int serve(const struct qd_disk *d)
 	struct qd_loser l = {.tool = d->tool, .sector_bytes = d->info.sector_bytes};
 	char boot[BOOT_BYTES];
 	read_boot(boot);
-	bool good = say(STDOUT_FILENO, json_pack("{s:s,s:s}", "lun", d->info.designator, "boot", boot));
-	for (json_t *order = NULL; good && (order = hear(stdin)) != NULL; json_decref(order)) {
+	bool good = send_line(STDOUT_FILENO, json_pack("{s:s,s:s}", "lun", d->info.designator, "boot", boot));
+	for (json_t *order = NULL; good && (order = read_line(stdin)) != NULL; json_decref(order)) {
 		enum qd_outcome outcome = QD_OUTCOME_UNKNOWN;
 		good = obey(&l, order, &outcome) &&
-		       say(STDOUT_FILENO,
-			   json_pack("{s:s,s:s}", "outcome", qd_outcome_name(outcome), "why", l.why));
+		       send_line(STDOUT_FILENO,
+				 json_pack("{s:s,s:s}", "outcome", qd_outcome_name(outcome), "why", l.why));
 	}
 	if (good && feof(stdin))
 		return 0;

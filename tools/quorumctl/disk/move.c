@@ -120,7 +120,7 @@ static int set_aside(struct move *m, const struct qd_superblock *follower)
 	return qd_disk_superblock_write(&m->from, &s);
 }
 
-static void say_done(const struct qd_superblock *old, const struct qd_superblock *new)
+static void print_done(const struct qd_superblock *old, const struct qd_superblock *new)
 {
 	char before[QD_UUID_TEXT];
 	char now[QD_UUID_TEXT];
@@ -139,7 +139,7 @@ static int finish(struct move *m, struct qd_superblock *s)
 	s->version = QD_QDISK_VERSION;
 	const int status = done ? 0 : qd_disk_superblock_write(&m->to, s);
 	if (status == 0)
-		say_done(&m->old.superblock, s);
+		print_done(&m->old.superblock, s);
 	return status;
 }
 
@@ -235,7 +235,7 @@ static int replace(struct move *m, const char *id, const char *force)
 	qd_superblock_follow(&s, &old);
 	status = qd_disk_format_write(&m->to, &m->new, &s, &last, 1);
 	if (status == 0)
-		say_done(&old, &s);
+		print_done(&old, &s);
 	return status;
 }
 

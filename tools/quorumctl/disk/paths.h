@@ -7,7 +7,7 @@
 #include "core/path_pair.h"
 #include "tools/quorumctl/disk/disk.h"
 
-#define QD_DISK_SPLIT_MEND                                                                                   \
+#define QD_DISK_SPLIT_FIX                                                                                    \
 	"let the gateways share their reservations, or give every node only paths to the same one"
 
 struct qd_disk_paths {

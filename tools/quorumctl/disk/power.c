@@ -78,7 +78,7 @@ static int clean_up(const struct qd_disk *d, struct qd_disk_tool *by)
 }
 
 /* `loser`: NULL on a device, which is one initiator, and none of the first step's. */
-static int judge(const struct qd_disk *d, struct qd_disk_tool *loser)
+static int evaluate(const struct qd_disk *d, struct qd_disk_tool *loser)
 {
 	struct qd_pr_reservation r;
 	enum qd_outcome outcome = qd_disk_tool_read_reservation(d->tool, &r);
@@ -110,12 +110,12 @@ static int judge(const struct qd_disk *d, struct qd_disk_tool *loser)
 int qd_disk_power_after(struct qd_disk *d)
 {
 	if (d->target.device[0] != '\0')
-		return judge(d, NULL);
+		return evaluate(d, NULL);
 	/* With dynamic ACLs LIO brings a key back only when its initiator logs in. */
 	struct qd_disk_tool *loser = qd_disk_open_second(d, ".loser");
 	if (loser == NULL)
 		return qd_ctl_exit_status(QD_ERR_UNREACHABLE);
-	const int status = judge(d, loser);
+	const int status = evaluate(d, loser);
 	qd_disk_tool_close(loser);
 	return status;
 }

@@ -32,17 +32,17 @@ static bool found(struct trial *t, const char *what, enum who by)
 	return false;
 }
 
-static bool tell(struct trial *t, enum who by, enum qd_pr_out action, const char *refused)
+static bool report_step(struct trial *t, enum who by, enum qd_pr_out action, const char *refused)
 {
 	const uint64_t own = by == LOSER ? KEY_LOSER : KEY_WINNER;
 	const bool registers = action == QD_PR_REGISTER_AND_IGNORE;
-	const bool strikes = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
+	const bool preempts = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
 	const struct qd_pr_out_args args = {.action = action,
 					    .type = t->type,
 					    .key = {registers ? 0 : own},
-					    .sa_key = {registers ? own
-						       : strikes ? KEY_LOSER
-								 : 0}};
+					    .sa_key = {registers  ? own
+						       : preempts ? KEY_LOSER
+								  : 0}};
 	const enum qd_outcome outcome =
 		by == LOSER ? qd_loser_pr(t->loser, &args) : qd_disk_tool_pr_out(t->winner, &args);
 	return outcome == QD_OUTCOME_GOOD || found(t, refused, by);
@@ -75,16 +75,16 @@ static bool has_not_landed(struct trial *t, const char *otherwise)
 /* The loser holds the disk, and has written to it. */
 static bool loser_owns(struct trial *t)
 {
-	return tell(t, LOSER, QD_PR_REGISTER_AND_IGNORE, "REGISTER is refused") &&
-	       tell(t, LOSER, QD_PR_RESERVE, "RESERVE is refused") && is_held_by(t, KEY_LOSER) &&
+	return report_step(t, LOSER, QD_PR_REGISTER_AND_IGNORE, "REGISTER is refused") &&
+	       report_step(t, LOSER, QD_PR_RESERVE, "RESERVE is refused") && is_held_by(t, KEY_LOSER) &&
 	       (qd_loser_write(t->loser, 0, false) == QD_OUTCOME_GOOD ||
 		found(t, "the holder cannot write", LOSER)) &&
-	       tell(t, WINNER, QD_PR_REGISTER_AND_IGNORE, "a second REGISTER is refused");
+	       report_step(t, WINNER, QD_PR_REGISTER_AND_IGNORE, "a second REGISTER is refused");
 }
 
 static bool preempts(struct trial *t)
 {
-	return tell(t, WINNER, QD_PR_PREEMPT, "PREEMPT is refused") && is_held_by(t, KEY_WINNER);
+	return report_step(t, WINNER, QD_PR_PREEMPT, "PREEMPT is refused") && is_held_by(t, KEY_WINNER);
 }
 
 static bool is_refused(struct trial *t)
@@ -134,17 +134,17 @@ static bool aborts(struct trial *t)
 {
 	/* Whether it fences at all is still seen. */
 	if (t->loser->tool == NULL)
-		return tell(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused") && is_held_by(t, KEY_WINNER) &&
-		       is_refused(t) &&
+		return report_step(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused") &&
+		       is_held_by(t, KEY_WINNER) && is_refused(t) &&
 		       found(t,
 			     "fences; not proved that it aborts: only an iSCSI URL without --second can hold "
 			     "a write open",
 			     NOBODY);
 	if (!qd_disk_tool_hold_write(t->loser->tool, QD_TRIAL_LBA, t->mark))
 		return found(t, "not proved: no write could be held open", NOBODY);
-	const bool struck = tell(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused");
+	const bool preempted = report_step(t, WINNER, QD_PR_PREEMPT_AND_ABORT, "refused");
 	(void)qd_disk_tool_finish(t->loser->tool); /* an aborted write need not be answered */
-	return struck && is_held_by(t, KEY_WINNER) && has_not_landed(t, "answers GOOD and aborts nothing");
+	return preempted && is_held_by(t, KEY_WINNER) && has_not_landed(t, "answers GOOD and aborts nothing");
 }
 
 static bool takes_aptpl(struct trial *t)

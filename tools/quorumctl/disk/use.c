@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum {
-	LOOK_MS = 100,
+	POLL_MS = 100,
 	USUAL_RENEW_MS = 3000, /* without a configuration or a record that says another one */
 	VIEWS_BITS = 24, /* views that one owner of the disk can lead: src/core/membership/tiebreaker.c */
 };
@@ -98,7 +98,7 @@ int qd_disk_use_watch(const struct qd_disk *d, struct qd_disk_use *u)
 	while (u->reservation.held && !u->renewed && !is_released(u) &&
 	       !qd_mono_reached(qd_clock_now(), end)) {
 		const struct qd_pr_reservation before = u->reservation;
-		(void)poll(NULL, 0, LOOK_MS); /* a pause; a signal may end it early */
+		(void)poll(NULL, 0, POLL_MS); /* a pause; a signal may end it early */
 		const int status = read_reservation(d, &u->reservation);
 		if (status != 0)
 			return status;

@@ -68,14 +68,14 @@ static int number_of(const struct qd_conf *conf, const struct qd_network *n)
 }
 
 void qd_ctl_networks_find(const struct qd_conf *conf, const struct qd_interfaces *interfaces,
-			  const struct qd_iscsi_ways *iscsi, int family, struct qd_networks *out)
+			  const struct qd_iscsi_routes *iscsi, int family, struct qd_networks *out)
 {
 	struct qd_networks_config config = qd_control_networks_config(conf);
 	config.family = family;
 	qd_networks_make(interfaces, &config, out);
 	for (struct qd_network *n = out->list; n < out->list + out->count; n++) {
 		if (n->role == QD_NETWORK_CLUSTER && number_of(conf, n) == NOT_CONFIGURED &&
-		    qd_iscsi_way_over(iscsi, n->interface) != NULL)
+		    qd_iscsi_route_over(iscsi, n->interface) != NULL)
 			n->role = QD_NETWORK_STORAGE;
 		qd_conf_network_overlay(conf, n);
 	}
@@ -102,7 +102,7 @@ static json_t *peers_of(const struct qd_conf *conf, int number, struct qd_networ
 }
 
 static json_t *network_of(const struct qd_conf *conf, const struct qd_network *n,
-			  struct qd_networks *networks, const struct qd_iscsi_ways *iscsi)
+			  struct qd_networks *networks, const struct qd_iscsi_routes *iscsi)
 {
 	char address[QD_ADDRESS_TEXT_MAX];
 	char prefix[QD_ADDRESS_TEXT_MAX];
@@ -114,12 +114,12 @@ static json_t *network_of(const struct qd_conf *conf, const struct qd_network *n
 		number == NOT_CONFIGURED ? json_null() : json_integer(number), "name", n->name, "interface",
 		n->interface, "address", address, "prefix", prefix, "prefix_bits", (int)n->prefix_bits,
 		"role", qd_network_role_name(n->role), "metric", (int)n->metric, "up", n->up, "redundant",
-		n->redundant, "iscsi", qd_iscsi_way_over(iscsi, n->interface) != NULL, "configured",
+		n->redundant, "iscsi", qd_iscsi_route_over(iscsi, n->interface) != NULL, "configured",
 		qd_conf_network_with(conf, &n->address) != NULL, "peers", peers_of(conf, number, networks));
 }
 
 static void add_family(const struct qd_interfaces *interfaces, const struct qd_conf *conf,
-		       const struct qd_iscsi_ways *iscsi, int family, json_t *list)
+		       const struct qd_iscsi_routes *iscsi, int family, json_t *list)
 {
 	static struct qd_networks networks;
 	qd_ctl_networks_find(conf, interfaces, iscsi, family, &networks);
@@ -200,7 +200,7 @@ static int run_list(int argc, char **argv)
 {
 	static struct qd_conf conf;
 	static struct qd_interfaces interfaces;
-	static struct qd_iscsi_ways iscsi;
+	static struct qd_iscsi_routes iscsi;
 	bool json = false;
 	const char *file = NULL, *socket = NULL;
 	const struct qd_ctl_option options[] = {
@@ -212,7 +212,7 @@ static int run_list(int argc, char **argv)
 		status = qd_ctl_interfaces_need("network list", &interfaces);
 	if (status != 0)
 		return status;
-	qd_iscsi_ways_find(&conf, &iscsi);
+	qd_iscsi_routes_find(&conf, &iscsi);
 	json_t *list = json_array();
 	if (file == NULL || conf.ipv6 || !conf.has_cluster)
 		add_family(&interfaces, &conf, &iscsi, AF_INET6, list);

@@ -6,7 +6,7 @@
 #include "conf/conf.h"
 #include "tools/quorumctl/ctl.h"
 #include "net/networks.h"
-#include "tools/quorumctl/network/iscsi_ways.h"
+#include "tools/quorumctl/network/iscsi_routes.h"
 
 /* What the kernel has, once. 0 or a negative errno. */
 int qd_ctl_interfaces_read(struct qd_interfaces *out);
@@ -17,7 +17,7 @@ int qd_ctl_interfaces_need(const char *command, struct qd_interfaces *out);
 /* This machine's networks of a family. One that carries iSCSI, and has neither a default gateway nor an address of the
  * node, has the role storage; then `networks` has its say. `conf` may be zeros. */
 void qd_ctl_networks_find(const struct qd_conf *conf, const struct qd_interfaces *interfaces,
-			  const struct qd_iscsi_ways *iscsi, int family, struct qd_networks *out);
+			  const struct qd_iscsi_routes *iscsi, int family, struct qd_networks *out);
 
 /* A machine's file, with the cluster's keys from its store unless it is a `draft`; without its secrets. 0, or the exit
  * status after messages. */

@@ -172,7 +172,7 @@ static json_t *make_plan(const struct qd_edit *e, const struct qd_table *groups,
 		qd_case_count(&one);
 		if (one.quorum == QD_CASE_NO)
 			qd_ctl_complain("it would lose the quorum");
-		else if (qd_case_rehearse(&one))
+		else if (qd_case_simulate(&one))
 			plan = qd_case_document(&one, NULL);
 		qd_objection_text(&one.objection, &e->conf, refusal);
 	}

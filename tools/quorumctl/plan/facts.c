@@ -85,11 +85,11 @@ static void take_node(struct qd_facts *f, const json_t *node, const json_t *view
 		note_unrest(f, "node", name, "behind with the configuration");
 }
 
-static bool reaches_extra(const struct qd_facts *f, const json_t *status, const json_t *extra)
+static bool reaches_tiebreaker(const struct qd_facts *f, const json_t *status, const json_t *tiebreaker)
 {
 	const json_t *paths = json_object_get(status, "paths");
 	const json_t *witness = json_object_get(status, "witness");
-	if (json_is_true(json_object_get(extra, "another_here")))
+	if (json_is_true(json_object_get(tiebreaker, "another_here")))
 		return false;
 	if (qd_votes_tiebreaker(&f->votes) == QD_TIEBREAKER_WITNESS)
 		return json_is_true(json_object_get(witness, "reachable")) &&
@@ -103,7 +103,7 @@ static bool reaches_extra(const struct qd_facts *f, const json_t *status, const 
 static void take_status(struct qd_facts *f, const json_t *status)
 {
 	const json_t *quorum = json_object_get(status, "quorum");
-	const json_t *extra = json_object_get(quorum, "extra");
+	const json_t *tiebreaker = json_object_get(quorum, "extra");
 	const json_t *view = json_object_get(status, "view");
 	const json_t *nodes = json_object_get(status, "nodes");
 	const json_t *times = json_object_get(status, "times");
@@ -114,7 +114,7 @@ static void take_status(struct qd_facts *f, const json_t *status)
 	f->votes = (struct qd_votes){
 		.dynamic = json_is_true(json_object_get(quorum, "dynamic")),
 		.low = id_of(json_object_get(quorum, "lower_priority_node")),
-		.extra_out = json_is_object(extra) && qd_status_number(extra, "vote") == 0,
+		.extra_out = json_is_object(tiebreaker) && qd_status_number(tiebreaker, "vote") == 0,
 	};
 	for (enum qd_model m = 0; m < QD_MODEL_COUNT; m++)
 		f->votes.model = says(quorum, "model", qd_model_name(m)) ? m : f->votes.model;
@@ -122,9 +122,9 @@ static void take_status(struct qd_facts *f, const json_t *status)
 		take_node(f, json_array_get(nodes, i), view);
 	if (f->votes.model == QD_MODEL_DISK_ONLY)
 		f->votes.out = 0; /* no node has a vote, and none has lost one */
-	f->holder = id_of(json_object_get(extra, "holder"));
-	f->survivor = id_of(json_object_get(extra, "survivor"));
-	f->reaches = json_is_object(extra) && reaches_extra(f, status, extra);
+	f->holder = id_of(json_object_get(tiebreaker, "holder"));
+	f->survivor = id_of(json_object_get(tiebreaker, "survivor"));
+	f->reaches = json_is_object(tiebreaker) && reaches_tiebreaker(f, status, tiebreaker);
 	const struct qd_times in_force =
 		qd_times_make(qd_span_ms(qd_status_number(times, "renew_ms")),
 			      qd_span_ms(qd_status_number(times, "challenge_ms")),

@@ -42,7 +42,7 @@ static int finish(json_t *plans)
 		(void)snprintf(text, sizeof(text), "node %s cannot store it", one.conf->nodes[refusing].name);
 		refusal = text;
 	}
-	const bool done = refusal != NULL || qd_case_rehearse(&one);
+	const bool done = refusal != NULL || qd_case_simulate(&one);
 	if (one.objection.kind != QD_OBJECTION_NONE) {
 		qd_objection_text(&one.objection, &facts.config.conf, text);
 		refusal = text;

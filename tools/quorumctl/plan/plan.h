@@ -38,7 +38,7 @@ enum qd_doubt {
 };
 
 /* Of one group, when all has come to rest. */
-struct qd_fate {
+struct qd_case_outcome {
 	uint32_t node; /* 0: nowhere */
 	bool stopped;  /* on the way there */
 	enum qd_group_why why;
@@ -48,8 +48,8 @@ struct qd_case_group {
 	uint32_t id;
 	const char *name;
 	uint32_t from;
-	bool changed;	     /* its resources, by the new configuration */
-	struct qd_fate fate; /* of the first rehearsal */
+	bool changed;		     /* its resources, by the new configuration */
+	struct qd_case_outcome fate; /* of the first simulation */
 	/* of all of them: */
 	uint64_t nodes;
 	bool nowhere;
@@ -72,30 +72,30 @@ struct qd_case {
 	uint64_t members;
 	struct qd_votes votes;
 	uint32_t votes_present;
-	bool needs_extra; /* the nodes' own votes are not enough */
-	bool lapses;	  /* all rights end before the disk or witness is taken over */
-	bool may_lapse;	  /* or perhaps, before the death of the leader is noticed */
+	bool needs_tiebreaker; /* the nodes' own votes are not enough */
+	bool lapses;	       /* all rights end before the disk or witness is taken over */
+	bool may_lapse;	       /* or perhaps, before the death of the leader is noticed */
 
-	/* qd_case_rehearse() */
+	/* qd_case_simulate() */
 	bool unlike;		       /* the rules do not leave the groups where they are now */
 	struct qd_objection objection; /* of the leader, to a configuration */
 	bool endless;		       /* they did not come to rest */
 	uint32_t count;		       /* of groups: first those of the table in force, in its order */
 	const struct qd_groups
-		*rules; /* relations afterwards, known to both sides; until the next rehearsal */
+		*rules; /* relations afterwards, known to both sides; until the next simulation */
 	struct qd_case_group groups[QD_CASE_GROUPS_MAX];
 };
 
 /* plan/votes.c: is there a quorum afterwards? */
 void qd_case_count(struct qd_case *c);
 
-/* plan/rehearse.c: then what becomes of the groups. False: memory is short. */
-bool qd_case_rehearse(struct qd_case *c);
+/* plan/simulate.c: then what becomes of the groups. False: memory is short. */
+bool qd_case_simulate(struct qd_case *c);
 
 /* plan/standby.c: then whether the nodes that get groups could start them, by their own word; sentences go to `notes`. */
 enum qd_case_answer qd_case_standby(const struct qd_case *c, json_t *notes);
 
-/* plan/words.c: then all of it as a document; `refusal`: why `config apply` would not do it, or NULL. NULL: memory is short. */
+/* plan/report.c: then all of it as a document; `refusal`: why `config apply` would not do it, or NULL. NULL: memory is short. */
 json_t *qd_case_document(const struct qd_case *c, const char *refusal);
 
 /* A resource of the group is one by which it can be given up. */

@@ -4,17 +4,17 @@
 #include "tools/quorumctl/plan/plan.h"
 
 /* The disk or witness is held by a node that stays. */
-static bool keeps_extra(const struct qd_case *c)
+static bool keeps_tiebreaker(const struct qd_case *c)
 {
 	return qd_set_has(c->members, c->facts->holder) &&
 	       qd_votes_tiebreaker(&c->votes) == qd_votes_tiebreaker(&c->facts->votes);
 }
 
 /* Only the node that is asked is known to reach it, or not to. */
-static enum qd_case_answer gets_extra(const struct qd_case *c)
+static enum qd_case_answer gets_tiebreaker(const struct qd_case *c)
 {
 	const struct qd_facts *f = c->facts;
-	if (keeps_extra(c))
+	if (keeps_tiebreaker(c))
 		return QD_CASE_YES;
 	if (qd_votes_tiebreaker(&c->votes) != qd_votes_tiebreaker(&f->votes))
 		return QD_CASE_UNKNOWN;
@@ -58,20 +58,20 @@ void qd_case_count(struct qd_case *c)
 	c->votes = f->votes;
 	const bool taken = c->kind != QD_CASE_CONFIG || change_votes(c);
 	const uint64_t voters = c->members & f->voters;
-	const uint32_t extra =
+	const uint32_t tiebreaker =
 		c->members != 0 && !(regroups && f->witness_fails) ? qd_votes_tiebreaker(&c->votes) : 0;
-	c->needs_extra = !qd_votes_quorate(&c->votes, voters, 0);
-	if (!taken || !qd_votes_quorate(&c->votes, voters, extra))
+	c->needs_tiebreaker = !qd_votes_quorate(&c->votes, voters, 0);
+	if (!taken || !qd_votes_quorate(&c->votes, voters, tiebreaker))
 		c->quorum = QD_CASE_NO;
 	else
-		c->quorum = c->needs_extra ? gets_extra(c) : QD_CASE_YES;
-	const bool counted = c->needs_extra ? gets_extra(c) != QD_CASE_NO : keeps_extra(c);
-	c->votes_present = qd_votes_sum(&c->votes, voters, counted ? extra : 0);
+		c->quorum = c->needs_tiebreaker ? gets_tiebreaker(c) : QD_CASE_YES;
+	const bool counted = c->needs_tiebreaker ? gets_tiebreaker(c) != QD_CASE_NO : keeps_tiebreaker(c);
+	c->votes_present = qd_votes_sum(&c->votes, voters, counted ? tiebreaker : 0);
 	/* Nobody gets it before the rights that count on it are over (docs/internals/membership.md section 6), but for
 	 * a permit (section 9). */
 	const bool extends = f->survivor != 0 && c->members == qd_set_of(f->survivor);
-	c->lapses = c->kind == QD_CASE_NODE_DIES && c->quorum != QD_CASE_NO && c->needs_extra &&
-		    !keeps_extra(c) && !extends;
+	c->lapses = c->kind == QD_CASE_NODE_DIES && c->quorum != QD_CASE_NO && c->needs_tiebreaker &&
+		    !keeps_tiebreaker(c) && !extends;
 	c->may_lapse = c->kind == QD_CASE_NODE_DIES && c->quorum != QD_CASE_NO && !c->lapses && !extends &&
 		       c->node == f->leader && f->detection_ms > f->lasts_ms;
 }

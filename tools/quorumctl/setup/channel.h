@@ -23,7 +23,7 @@
 enum {
 	QD_CHANNEL_KEY_BYTES = 32,
 	QD_CHANNEL_GREETING_BYTES = 8 + 2 * QD_CHANNEL_KEY_BYTES,
-	QD_CHANNEL_SHORT_BYTES = 1 << 16, /* of any document but the parcel */
+	QD_CHANNEL_SHORT_BYTES = 1 << 16, /* of any document but the join bundle */
 };
 
 struct qd_channel_way {

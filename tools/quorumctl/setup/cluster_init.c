@@ -7,7 +7,7 @@
 #include "tools/quorumctl/document.h"
 #include "os/print.h"
 #include "tools/quorumctl/lookup.h"
-#include "tools/quorumctl/setup/placing.h"
+#include "tools/quorumctl/setup/bundle_install.h"
 #include "tools/quorumctl/question.h"
 #include "tools/quorumctl/validate/validate.h"
 
@@ -333,20 +333,20 @@ static void write_text(struct qd_yaml *y, const char *file)
 /* Whole or not at all, and never in place of another one. */
 static int place(const char *file, const struct qd_conf_text *text, const char *state_dir)
 {
-	static struct qd_parcel parcel;
-	static struct qd_placing placing = {.command = COMMAND};
-	if (!qd_parcel_begin(&parcel, text, MODE_FILE)) {
+	static struct qd_bundle bundle;
+	static struct qd_bundle_install install = {.command = COMMAND};
+	if (!qd_bundle_begin(&bundle, text, MODE_FILE)) {
 		qd_ctl_complain(COMMAND ": out of memory");
 		return qd_ctl_exit_status(QD_ERR_NOMEM);
 	}
-	(void)snprintf(parcel.files[0].path, QD_CONF_FILE_MAX, "%s", file);
-	const int status = qd_placing_begin(&placing, &parcel, state_dir);
-	qd_placing_end(&placing, status == 0);
-	qd_parcel_wipe(&parcel);
+	(void)snprintf(bundle.files[0].path, QD_CONF_FILE_MAX, "%s", file);
+	const int status = qd_bundle_install_begin(&install, &bundle, state_dir);
+	qd_bundle_install_end(&install, status == 0);
+	qd_bundle_wipe(&bundle);
 	return status;
 }
 
-static int tell(const char *file, const struct qd_conf *conf, const char *text, bool json)
+static int print_summary(const char *file, const struct qd_conf *conf, const char *text, bool json)
 {
 	const char *option = strcmp(file, QD_VALIDATE_FILE) != 0 ? " --config " : "";
 	const char *named = option[0] != '\0' ? file : "";
@@ -397,7 +397,7 @@ static int make(const char *file, bool json)
 	}
 	warn_of_witness(&conf);
 	const int status = place(file, &(struct qd_conf_text){file, text, y.at}, conf.state_dir);
-	return status != 0 ? status : tell(file, &conf, text, json);
+	return status != 0 ? status : print_summary(file, &conf, text, json);
 }
 
 /* Before anything is asked. */

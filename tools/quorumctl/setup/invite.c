@@ -3,13 +3,13 @@
 
 #include "conf/value.h"
 #include "tools/quorumctl/document.h"
-#include "tools/quorumctl/setup/door.h"
+#include "tools/quorumctl/setup/listener.h"
 #include "os/print.h"
-#include "tools/quorumctl/setup/founding.h"
+#include "tools/quorumctl/setup/bootstrap.h"
 #include "tools/quorumctl/setup/launch.h"
 #include "tools/quorumctl/lookup.h"
 #include "tools/quorumctl/machine.h"
-#include "tools/quorumctl/setup/parcel.h"
+#include "tools/quorumctl/setup/bundle.h"
 #include "store/configs.h"
 #include "tools/quorumctl/validate/validate.h"
 
@@ -46,10 +46,10 @@ struct invite {
 	struct qd_span expires;
 
 	struct qd_node_file own;
-	struct qd_founding founding;
+	struct qd_bootstrap bootstrap;
 	struct qd_invitation line;
-	struct qd_door door;
-	struct qd_parcel parcel;
+	struct qd_join_listener listener;
+	struct qd_bundle bundle;
 	uint64_t open;			 /* places */
 	uint64_t taken;			 /* and those that were */
 	uint8_t digest[QD_DIGEST_BYTES]; /* of the cluster's part of what was offered last */
@@ -68,7 +68,7 @@ static void names_of(const struct qd_conf *conf, uint64_t nodes, char to[NAMES_B
 }
 
 /* Of the configuration as it was loaded last. False: why. */
-static bool fill_parcel(struct invite *v, uint32_t id, bool key, char why[QD_PARCEL_WHY_BYTES])
+static bool fill_bundle(struct invite *v, uint32_t id, bool key, char why[QD_BUNDLE_WHY_BYTES])
 {
 	const struct qd_conf_full full = {&v->own.conf, v->own.groups};
 	struct qd_conf_text text = {0};
@@ -76,14 +76,14 @@ static bool fill_parcel(struct invite *v, uint32_t id, bool key, char why[QD_PAR
 	char *bytes = NULL;
 	const char *problem = qd_node_file_make(&v->own, id, &bytes, &text.len_bytes);
 	text.text = bytes;
-	qd_parcel_wipe(&v->parcel);
+	qd_bundle_wipe(&v->bundle);
 	if (problem == NULL &&
-	    (stat(v->own.file, &st) != 0 || !qd_parcel_begin(&v->parcel, &text, st.st_mode)))
+	    (stat(v->own.file, &st) != 0 || !qd_bundle_begin(&v->bundle, &text, st.st_mode)))
 		problem = strerrordesc_np(errno);
 	free(bytes);
 	if (problem != NULL)
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES, "%s: %s", v->own.file, problem);
-	return problem == NULL && qd_parcel_gather(&v->parcel, &full, key, !v->no_scripts, why);
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES, "%s: %s", v->own.file, problem);
+	return problem == NULL && qd_bundle_gather(&v->bundle, &full, key, !v->no_scripts, why);
 }
 
 /* ------------------------------------------------ one guest */
@@ -102,7 +102,7 @@ static bool has_address(const struct qd_conf_node *node, const json_t *list)
 }
 
 /* The open place that it asks for; 0: why. */
-static uint32_t find_place(const struct invite *v, const json_t *ask, char why[QD_PARCEL_WHY_BYTES])
+static uint32_t find_place(const struct invite *v, const json_t *ask, char why[QD_BUNDLE_WHY_BYTES])
 {
 	const struct qd_conf *conf = &v->own.conf;
 	const char *name = json_string_value(json_object_get(ask, "node"));
@@ -117,14 +117,14 @@ static uint32_t find_place(const struct invite *v, const json_t *ask, char why[Q
 		return id;
 	names_of(conf, v->open, open);
 	if (id != 0)
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES, "%s %s; this invitation is open for %.800s",
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES, "%s %s; this invitation is open for %.800s",
 			       conf->nodes[id].name,
 			       (v->taken & meant) != 0 ? "has joined already" : "is not invited", open);
 	else if (name != NULL)
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES,
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES,
 			       "there is no node \"%.63s\"; this invitation is open for %.800s", name, open);
 	else
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES,
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES,
 			       "the machine has addresses of %s: give it those of its own, or name it with "
 			       "--node; this invitation is open for %.800s",
 			       meant == 0 ? "no node" : "several nodes", open);
@@ -142,23 +142,23 @@ static bool is_one_text(struct invite *v)
 	return true;
 }
 
-/* Send the parcel; 0: why not. What was changed since the invitation began is in it. */
+/* Send the join bundle; 0: why not. What was changed since the invitation began is in it. */
 static uint32_t offer(struct invite *v, struct qd_channel *c, const json_t *ask,
-		      char why[QD_PARCEL_WHY_BYTES])
+		      char why[QD_BUNDLE_WHY_BYTES])
 {
 	const struct qd_conf *conf = &v->own.conf;
 	uint32_t id = 0;
 	if (qd_node_file_load(&v->own) != 0)
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES, "the configuration cannot be used any more: %s",
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES, "the configuration cannot be used any more: %s",
 			       v->own.messages.text[0]);
 	else if (!is_one_text(v))
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES,
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES,
 			       "%s was changed after a node has joined: undo that, and use quorumctl config "
 			       "apply when the cluster runs",
 			       v->own.file);
 	else
 		id = find_place(v, ask, why);
-	if (id == 0 || !fill_parcel(v, id, true, why)) {
+	if (id == 0 || !fill_bundle(v, id, true, why)) {
 		(void)qd_channel_send(
 			c, json_pack("{s:o}", "refused", qd_document_text(why))); /* said here, too */
 		return 0;
@@ -166,15 +166,15 @@ static uint32_t offer(struct invite *v, struct qd_channel *c, const json_t *ask,
 	const int problem = qd_channel_send(c, json_pack("{s:b,s:s,s:s,s:I,s:o}", "knock", true, "version",
 							 QD_VERSION, "node", conf->nodes[conf->node_id].name,
 							 "unix_ms", (json_int_t)qd_machine_unix_ms(), "files",
-							 qd_parcel_pack(&v->parcel)));
-	qd_parcel_wipe(&v->parcel);
+							 qd_bundle_pack(&v->bundle)));
+	qd_bundle_wipe(&v->bundle);
 	if (problem != 0)
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES, "%s", strerrordesc_np(problem));
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES, "%s", strerrordesc_np(problem));
 	return problem == 0 ? id : 0;
 }
 
 /* The guest's next document; NULL: there is none. */
-static json_t *hear(struct qd_channel *c)
+static json_t *receive(struct qd_channel *c)
 {
 	json_t *document = NULL;
 	c->limit = qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_WORK_MS));
@@ -190,29 +190,29 @@ static bool says(json_t *document, const char *word)
 }
 
 /* What the guest says when it has tried the ways to here. */
-static json_t *hear_after_knocks(const struct qd_conf *conf, struct qd_channel *c)
+static json_t *receive_after_pings(const struct qd_conf *conf, struct qd_channel *c)
 {
 	struct qd_keyfile keys;
 	char why[QD_KEYFILE_WHY_MAX];
-	json_t *document = hear(c);
+	json_t *document = receive(c);
 	if (!says(json_incref(document), "knock"))
 		return document;
 	json_decref(document);
 	const bool has_key = qd_keyfile_read(conf->key_file, &keys, why) == 0;
 	if (!has_key)
 		qd_ctl_complain(COMMAND ": %s", why);
-	struct qd_meeting_room *room = has_key ? qd_meeting_stand_in(conf, &keys) : NULL;
+	struct qd_link_test_sockets *room = has_key ? qd_link_test_stand_in(conf, &keys) : NULL;
 	qd_keyfile_wipe(&keys);
 	(void)qd_channel_send(c, json_pack("{s:b}", "knock", true)); /* else no next word comes */
-	qd_meeting_answer(room, c->fd, qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_ANSWER_MS)));
-	return hear(c);
+	qd_link_test_answer(room, c->fd, qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_ANSWER_MS)));
+	return receive(c);
 }
 
 static void give_place(struct invite *v, struct qd_channel *c, uint32_t id, const char *from)
 {
 	const struct qd_conf *conf = &v->own.conf;
 	const char *name = conf->nodes[id].name;
-	if (!says(hear_after_knocks(conf, c), "take")) {
+	if (!says(receive_after_pings(conf, c), "take")) {
 		qd_print(stderr,
 			 "%s got the files of %s and has not joined; it says why. The place stays open", from,
 			 name);
@@ -220,8 +220,8 @@ static void give_place(struct invite *v, struct qd_channel *c, uint32_t id, cons
 	}
 	v->open &= ~qd_set_of(id);
 	v->taken |= qd_set_of(id);
-	const bool vote = qd_founding_gives_vote(&v->founding, conf);
-	if (qd_channel_send(c, json_pack("{s:b}", "vote", vote)) != 0 || !says(hear(c), "done")) {
+	const bool vote = qd_bootstrap_gives_vote(&v->bootstrap, conf);
+	if (qd_channel_send(c, json_pack("{s:b}", "vote", vote)) != 0 || !says(receive(c), "done")) {
 		qd_ctl_complain(COMMAND
 				": %s took the place of %s and has not said that it is done: look there",
 				from, name);
@@ -230,13 +230,13 @@ static void give_place(struct invite *v, struct qd_channel *c, uint32_t id, cons
 	}
 	qd_print(stderr, "%s has joined from %s", name, from);
 	/* Not before: an invitation that nobody takes leaves no cluster of one. */
-	if (v->founding.founds && v->founding.running == 0 && !v->launched) {
+	if (v->bootstrap.founds && v->bootstrap.running == 0 && !v->launched) {
 		v->launched = true;
 		v->troubled |= qd_launch_service(COMMAND, v->own.file, !v->no_start) == QD_LAUNCH_BROKEN;
 	}
 }
 
-static void serve(struct invite *v, const struct qd_door_caller *caller)
+static void serve(struct invite *v, const struct qd_join_listener_caller *caller)
 {
 	struct qd_channel c = {.fd = caller->fd,
 			       .limit = qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_ANSWER_MS))};
@@ -245,7 +245,7 @@ static void serve(struct invite *v, const struct qd_door_caller *caller)
 	qd_address_format(&caller->from, from, sizeof(from));
 	if (qd_channel_welcome(&c, v->line.token, caller->greeting) == 0 &&
 	    qd_channel_receive(&c, QD_CHANNEL_SHORT_BYTES, &ask) == 0) {
-		char why[QD_PARCEL_WHY_BYTES];
+		char why[QD_BUNDLE_WHY_BYTES];
 		c.limit = qd_mono_add(qd_clock_now(), qd_span_ms(QD_JOINING_WORK_MS));
 		const uint32_t id = offer(v, &c, ask, why);
 		if (id != 0)
@@ -278,7 +278,7 @@ static int load(struct invite *v)
 	return qd_ctl_exit_status(QD_ERR_CONFIG);
 }
 
-static int open_door(struct invite *v)
+static int open_listener(struct invite *v)
 {
 	const struct qd_conf *conf = &v->own.conf;
 	char address[QD_ADDRESS_TEXT_MAX];
@@ -293,7 +293,7 @@ static int open_door(struct invite *v)
 		return QD_CTL_USAGE;
 	}
 	v->line.port = (uint16_t)port;
-	const int problem = qd_door_open(&v->door, &v->line.address, v->line.port);
+	const int problem = qd_join_listener_open(&v->listener, &v->line.address, v->line.port);
 	if (problem == 0)
 		return 0;
 	qd_address_format(&v->line.address, address, sizeof(address));
@@ -334,9 +334,9 @@ static int add_node(struct invite *v)
 
 static uint64_t find_running(const struct qd_conf *conf)
 {
-	static struct qd_meeting ways;
+	static struct qd_link_test ways;
 	uint64_t running = 0;
-	qd_meeting_connect(conf, conf->members, &ways);
+	qd_link_test_connect(conf, conf->members, &ways);
 	for (uint32_t id = qd_set_next(conf->members, 0); id != 0; id = qd_set_next(conf->members, id))
 		for (uint32_t k = 0; k < conf->network_count; k++)
 			running |= ways.peers[id].links[k].connected == 0 ? qd_set_of(id) : 0;
@@ -346,8 +346,8 @@ static uint64_t find_running(const struct qd_conf *conf)
 static int choose_places(struct invite *v)
 {
 	const struct qd_conf *conf = &v->own.conf;
-	v->founding.running = find_running(conf);
-	const uint64_t absent = conf->members & ~v->founding.running & ~qd_set_of(conf->node_id);
+	v->bootstrap.running = find_running(conf);
+	const uint64_t absent = conf->members & ~v->bootstrap.running & ~qd_set_of(conf->node_id);
 	v->open = v->words[0] == NULL ? absent : 0;
 	for (size_t i = 0; v->words[i] != NULL; i++) {
 		const uint32_t id = qd_conf_node_find(conf, v->words[i]);
@@ -373,10 +373,10 @@ static int choose_places(struct invite *v)
 }
 
 /* What would keep every guest from joining is said before anything is changed. */
-static int try_parcel(struct invite *v, uint32_t id, bool key)
+static int try_bundle(struct invite *v, uint32_t id, bool key)
 {
-	char why[QD_PARCEL_WHY_BYTES];
-	if (fill_parcel(v, id, key, why))
+	char why[QD_BUNDLE_WHY_BYTES];
+	if (fill_bundle(v, id, key, why))
 		return 0;
 	qd_ctl_complain(COMMAND ": %s", why);
 	return qd_ctl_exit_status(QD_ERR_CONFIG);
@@ -385,16 +385,16 @@ static int try_parcel(struct invite *v, uint32_t id, bool key)
 static int prepare(struct invite *v)
 {
 	const struct qd_conf *conf = &v->own.conf;
-	int status = try_parcel(v, conf->node_id, access(conf->key_file, F_OK) == 0);
+	int status = try_bundle(v, conf->node_id, access(conf->key_file, F_OK) == 0);
 	if (status == 0 && v->add)
 		status = add_node(v);
 	if (status == 0)
 		status = choose_places(v);
 	if (status == 0)
-		status = qd_founding_begin(&v->founding, &v->own);
+		status = qd_bootstrap_begin(&v->bootstrap, &v->own);
 	if (status == 0)
-		status = try_parcel(v, qd_set_next(v->open, 0), true);
-	qd_parcel_wipe(&v->parcel);
+		status = try_bundle(v, qd_set_next(v->open, 0), true);
+	qd_bundle_wipe(&v->bundle);
 	return status;
 }
 
@@ -416,7 +416,7 @@ static bool print_line(const struct invite *v)
 			(void)json_array_append_new(nodes, json_string(conf->nodes[id].name)); /* seen */
 		json_t *all =
 			json_pack("{s:s,s:s,s:b,s:o,s:I}", "line", line, "cluster", conf->cluster, "new",
-				  v->founding.founds, "nodes", nodes, "expires_s", (json_int_t)expires_s);
+				  v->bootstrap.founds, "nodes", nodes, "expires_s", (json_int_t)expires_s);
 		(void)json_dumpf(all, stdout, JSON_COMPACT); /* the stream remembers */
 		json_decref(all);
 	}
@@ -427,7 +427,7 @@ static bool print_line(const struct invite *v)
 
 static int wait_for_guests(struct invite *v)
 {
-	struct qd_door_caller caller;
+	struct qd_join_listener_caller caller;
 	char names[NAMES_BYTES];
 	randombytes_buf(v->line.token, sizeof(v->line.token));
 	const struct qd_mono limit = qd_mono_add(qd_clock_now(), v->expires);
@@ -435,15 +435,15 @@ static int wait_for_guests(struct invite *v)
 		qd_ctl_complain(COMMAND ": standard output cannot be written");
 		return qd_ctl_exit_status(QD_ERR_IO);
 	}
-	while (v->open != 0 && qd_door_next(&v->door, limit, &caller))
+	while (v->open != 0 && qd_join_listener_next(&v->listener, limit, &caller))
 		serve(v, &caller);
 	if (v->open == 0)
 		return v->troubled ? QD_CTL_DEGRADED : 0;
 	names_of(&v->own.conf, v->open, names);
 	qd_ctl_complain(COMMAND ": it has expired without %s: invite again%s", names,
-			v->founding.founds && v->taken == 0 ? ", with --new"
-			: v->add			    ? " without --add, or quorumctl node remove it"
-							    : "");
+			v->bootstrap.founds && v->taken == 0 ? ", with --new"
+			: v->add			     ? " without --add, or quorumctl node remove it"
+							     : "");
 	return qd_ctl_exit_status(QD_ERR_TIMEOUT);
 }
 
@@ -454,8 +454,8 @@ static int read_options(int argc, char **argv, struct invite *v)
 	struct qd_ctl_option table[NAMED + WORDS_MAX] = {
 		{"--add", &v->add, NULL},
 		{"--yes", &v->yes, NULL},
-		{"--new", &v->founding.said_new, NULL},
-		{"--anyway", &v->founding.anyway, NULL},
+		{"--new", &v->bootstrap.said_new, NULL},
+		{"--anyway", &v->bootstrap.anyway, NULL},
 		{"--no-scripts", &v->no_scripts, NULL},
 		{"--no-start", &v->no_start, NULL},
 		{"--json", &v->json, NULL},
@@ -480,7 +480,7 @@ static int read_options(int argc, char **argv, struct invite *v)
 				expires);
 		return QD_CTL_USAGE;
 	}
-	if (v->add && (v->words[2] == NULL || v->founding.said_new)) {
+	if (v->add && (v->words[2] == NULL || v->bootstrap.said_new)) {
 		qd_ctl_complain(COMMAND
 				": --add: expected a name, an id and addresses, and no --new; see --help");
 		return QD_CTL_USAGE;
@@ -499,12 +499,12 @@ int qd_ctl_invite_run(int argc, char **argv)
 	if (status == 0)
 		status = load(&v);
 	if (status == 0)
-		status = open_door(&v);
+		status = open_listener(&v);
 	if (status == 0) {
 		status = prepare(&v);
 		if (status == 0)
 			status = wait_for_guests(&v);
-		qd_door_close(&v.door);
+		qd_join_listener_close(&v.listener);
 	}
 	qd_node_file_close(&v.own);
 	explicit_bzero(&v.line, sizeof(v.line));

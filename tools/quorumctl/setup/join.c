@@ -11,7 +11,7 @@
 #include "tools/quorumctl/setup/launch.h"
 #include "tools/quorumctl/machine.h"
 #include "tools/quorumctl/network/network.h"
-#include "tools/quorumctl/setup/placing.h"
+#include "tools/quorumctl/setup/bundle_install.h"
 #include "tools/quorumctl/status.h"
 #include "store/identity.h"
 #include "tools/quorumctl/validate/validate.h"
@@ -28,7 +28,7 @@
 #define COMMAND "cluster join"
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-enum { CLOCK_APART_S = 5 }; /* the parcel's way is in it; validate measures better */
+enum { CLOCK_APART_S = 5 }; /* the join bundle's way is in it; validate measures better */
 
 struct join {
 	const char *file;
@@ -42,9 +42,9 @@ struct join {
 	struct qd_channel channel;
 	json_t *offer;
 	int64_t ahead_s; /* the inviting node's clock */
-	struct qd_parcel parcel;
-	struct qd_conf conf; /* of the parcel: without its secrets */
-	struct qd_placing placing;
+	struct qd_bundle bundle;
+	struct qd_conf conf; /* of the join bundle: without its secrets */
+	struct qd_bundle_install install;
 	json_t *report;
 	json_t *warnings;
 	json_t *links;
@@ -66,7 +66,7 @@ static int complain_lost(const struct join *j, int problem)
 	return qd_ctl_exit_status(problem == ETIMEDOUT ? QD_ERR_TIMEOUT : QD_ERR_PROTOCOL);
 }
 
-/* ------------------------------------------------ getting the parcel */
+/* ------------------------------------------------ getting the join bundle */
 
 static int dial(struct join *j)
 {
@@ -128,24 +128,24 @@ static int ask(struct join *j)
 		problem = qd_channel_send(
 			&j->channel, json_pack("{s:s?,s:o}", "node", j->node, "addresses", own_addresses()));
 	if (problem == 0)
-		problem = qd_channel_receive(&j->channel, QD_PARCEL_JSON_BYTES_MAX, &j->offer);
+		problem = qd_channel_receive(&j->channel, QD_BUNDLE_JSON_BYTES_MAX, &j->offer);
 	return problem == 0 ? 0 : complain_lost(j, problem);
 }
 
 static int unpack(struct join *j)
 {
-	char why[QD_PARCEL_WHY_BYTES];
+	char why[QD_BUNDLE_WHY_BYTES];
 	j->ahead_s = qd_status_number(j->offer, "unix_ms") / 1000 - qd_machine_unix_ms() / 1000;
 	if (json_object_get(j->offer, "refused") != NULL) {
 		qd_ctl_complain(COMMAND ": %s refuses: %s", j->host, qd_status_text(j->offer, "refused"));
 		return qd_ctl_exit_status(QD_ERR_REFUSED);
 	}
-	if (!qd_parcel_unpack(json_object_get(j->offer, "files"), &j->parcel, &j->conf, why)) {
+	if (!qd_bundle_unpack(json_object_get(j->offer, "files"), &j->bundle, &j->conf, why)) {
 		qd_ctl_complain(COMMAND ": what %s sent: %s; it has version %s, and this is " QD_VERSION,
 				j->host, why, qd_status_text(j->offer, "version"));
 		return qd_ctl_exit_status(QD_ERR_PROTOCOL);
 	}
-	(void)snprintf(j->parcel.files[0].path, QD_CONF_FILE_MAX, "%s", j->file);
+	(void)snprintf(j->bundle.files[0].path, QD_CONF_FILE_MAX, "%s", j->file);
 	return 0;
 }
 
@@ -281,7 +281,7 @@ static int settle(struct join *j)
 	struct sigaction before[COUNT(signals)];
 	for (size_t i = 0; i < COUNT(signals); i++)
 		(void)sigaction(signals[i], &note, &before[i]); /* they can be caught */
-	int status = qd_placing_begin(&j->placing, &j->parcel, j->conf.state_dir);
+	int status = qd_bundle_install_begin(&j->install, &j->bundle, j->conf.state_dir);
 	if (status == 0)
 		status = qd_launch_check(COMMAND, j->file, j->anyway, &j->report);
 	if (status == 0) {
@@ -290,7 +290,7 @@ static int settle(struct join *j)
 	}
 	if (status == 0)
 		status = take_place(j);
-	qd_placing_end(&j->placing, status == 0);
+	qd_bundle_install_end(&j->install, status == 0);
 	for (size_t i = 0; i < COUNT(signals); i++)
 		(void)sigaction(signals[i], &before[i], NULL);
 	return status;
@@ -300,9 +300,9 @@ static int settle(struct join *j)
 
 static void print_text(const struct join *j)
 {
-	for (uint32_t i = 0; i < j->parcel.count; i++)
-		qd_print(stdout, "  %-8s %s", j->placing.written[i] ? "written" : "the same",
-			 j->parcel.files[i].path);
+	for (uint32_t i = 0; i < j->bundle.count; i++)
+		qd_print(stdout, "  %-8s %s", j->install.written[i] ? "written" : "the same",
+			 j->bundle.files[i].path);
 	for (size_t i = 0; i < json_array_size(j->links); i++)
 		if (!json_is_true(json_object_get(json_array_get(j->links, i), "warning")))
 			qd_print(stdout, "  %s", qd_status_text(json_array_get(j->links, i), "text"));
@@ -315,13 +315,13 @@ static void print_text(const struct join *j)
 static int print_json(const struct join *j, bool started)
 {
 	json_t *files = json_array();
-	for (uint32_t i = 0; i < j->parcel.count; i++) {
-		char checksum[QD_PARCEL_CHECKSUM_BYTES];
-		qd_parcel_checksum(&j->parcel.files[i], checksum);
+	for (uint32_t i = 0; i < j->bundle.count; i++) {
+		char checksum[QD_BUNDLE_CHECKSUM_BYTES];
+		qd_bundle_checksum(&j->bundle.files[i], checksum);
 		(void)json_array_append_new(
-			files, json_pack("{s:o,s:s,s:b}", "path", qd_document_text(j->parcel.files[i].path),
+			files, json_pack("{s:o,s:s,s:b}", "path", qd_document_text(j->bundle.files[i].path),
 					 "sha256", checksum, "written",
-					 j->placing.written[i])); /* one that is missing is seen */
+					 j->install.written[i])); /* one that is missing is seen */
 	}
 	return qd_document_print(json_pack("{s:s,s:s,s:b,s:b,s:o,s:O,s:O,s:O}", "cluster", j->conf.cluster,
 					   "node", j->conf.nodes[j->conf.node_id].name, "vote", j->vote,
@@ -406,12 +406,12 @@ int qd_ctl_join_run(int argc, char **argv)
 {
 	static struct join j;
 	j.channel.fd = -1;
-	j.placing.command = COMMAND;
+	j.install.command = COMMAND;
 	j.warnings = json_array();
 	int status = read_options(argc, argv, &j);
 	if (status == 0)
 		status = join(&j);
-	qd_parcel_wipe(&j.parcel);
+	qd_bundle_wipe(&j.bundle);
 	explicit_bzero(&j.line, sizeof(j.line));
 	json_decref(j.offer);
 	json_decref(j.report);

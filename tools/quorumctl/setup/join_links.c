@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/setup/join_links.h"
 
-#include "tools/quorumctl/validate/meeting.h"
+#include "tools/quorumctl/validate/link_test.h"
 #include "tools/quorumctl/validate/validate.h"
 
 #include <errno.h>
@@ -11,7 +11,7 @@
 #define RULES "quorumctl firewall prints the rules"
 
 static json_t *describe(const struct qd_conf *conf, const char *name, uint32_t network,
-			const struct qd_meeting_link *l)
+			const struct qd_link_test_link *l)
 {
 	char thing[QD_VALIDATE_THING_BYTES];
 	const uint32_t port = conf->heartbeat_port;
@@ -48,7 +48,7 @@ static json_t *describe(const struct qd_conf *conf, const char *name, uint32_t n
 }
 
 /* It need not have joined yet. */
-static json_t *describe_absent(const char *name, const struct qd_meeting_peer *peer)
+static json_t *describe_absent(const char *name, const struct qd_link_test_peer *peer)
 {
 	const char *why = peer->links[0].connected == ECONNREFUSED
 				  ? "quorumd does not answer there yet"
@@ -59,11 +59,11 @@ static json_t *describe_absent(const char *name, const struct qd_meeting_peer *p
 
 bool qd_join_links(const struct qd_conf *conf, uint64_t awaited, json_t *list, char why[QD_KEYFILE_WHY_MAX])
 {
-	static struct qd_meeting ways;
+	static struct qd_link_test ways;
 	struct qd_keyfile keys;
 	if (qd_keyfile_read(conf->key_file, &keys, why) != 0)
 		return false;
-	const int rc = qd_meeting_knock(conf, &keys, awaited, &ways);
+	const int rc = qd_link_test_ping(conf, &keys, awaited, &ways);
 	qd_keyfile_wipe(&keys);
 	if (rc != 0) {
 		(void)snprintf(why, QD_KEYFILE_WHY_MAX, "port %" PRIu32 " cannot be used: %s",
@@ -72,9 +72,9 @@ bool qd_join_links(const struct qd_conf *conf, uint64_t awaited, json_t *list, c
 	}
 	const uint64_t others = conf->members & ~qd_set_of(conf->node_id);
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
-		const struct qd_meeting_peer *peer = &ways.peers[id];
+		const struct qd_link_test_peer *peer = &ways.peers[id];
 		const char *name = conf->nodes[id].name;
-		const bool there = qd_set_has(awaited, id) || qd_meeting_is_there(conf, peer);
+		const bool there = qd_set_has(awaited, id) || qd_link_test_is_there(conf, peer);
 		if (!there)
 			(void)json_array_append_new(list,
 						    describe_absent(name, peer)); /* a missing one is seen */

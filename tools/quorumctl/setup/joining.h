@@ -7,7 +7,7 @@
  *   installs the files, checks the machine
  *   {knock: true}                         ->     stands in for its quorumd, if not running, until the next message
  *                                         <-     {knock: true}
- *   probes all nodes (meeting.h)
+ *   probes all nodes (link_test.h)
  *   {take: true}                          ->     takes the place, whatever follows: a place gives at most one vote
  *                                         <-     {vote}
  *   creates its state store

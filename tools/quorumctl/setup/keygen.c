@@ -48,7 +48,7 @@ static int make(const char *file, struct qd_keyfile *k, char why[QD_KEYFILE_WHY_
 }
 
 /* Everything but the keys. */
-static void say(const struct qd_keyfile *k, enum step step, const char *file)
+static void print_line(const struct qd_keyfile *k, enum step step, const char *file)
 {
 	char cluster[2 * QD_KEYFILE_CLUSTER_BYTES + 1];
 	(void)sodium_bin2hex(cluster, sizeof(cluster), k->cluster, sizeof(k->cluster));
@@ -81,7 +81,7 @@ int qd_ctl_keygen_run(int argc, char **argv)
 	char why[QD_KEYFILE_WHY_MAX] = "";
 	status = step == STEP_NEW ? make(file, &k, why) : change(step, file, &k, why);
 	if (status == 0)
-		say(&k, step, file);
+		print_line(&k, step, file);
 	else
 		qd_ctl_complain("keygen: %s", why);
 	qd_keyfile_wipe(&k);

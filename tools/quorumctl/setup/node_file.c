@@ -131,7 +131,7 @@ bool qd_node_file_move_ports(const struct qd_conf *conf, const struct qd_conf *o
 	       move_address(conf, "console", own->console.address, id, text, len_bytes);
 }
 
-static bool is_right(const struct qd_node_file *n, uint32_t id, const struct qd_conf_text *text)
+static bool is_correct(const struct qd_node_file *n, uint32_t id, const struct qd_conf_text *text)
 {
 	static struct qd_conf conf;
 	static struct qd_conf_messages ignored;
@@ -151,7 +151,7 @@ const char *qd_node_file_make(const struct qd_node_file *n, uint32_t id, char **
 	const char *why = n->origin.stored ? write_anew(n, id, out, len_bytes) : copy(n, id, out, len_bytes);
 	if (why == NULL && !qd_node_file_move_ports(&n->conf, &n->conf, id, out, len_bytes))
 		why = NO_MEMORY;
-	if (why == NULL && !is_right(n, id, &(struct qd_conf_text){n->file, *out, *len_bytes}))
+	if (why == NULL && !is_correct(n, id, &(struct qd_conf_text){n->file, *out, *len_bytes}))
 		why = "no file for another node can be made of it: write node as a plain line of its own";
 	if (why != NULL) {
 		free(*out);

@@ -54,7 +54,7 @@ static const char *verdict_of(const uint32_t counts[QD_FINDING_COUNT])
 
 static void end_category(struct qd_findings *f)
 {
-	qd_assert(f->unmended == NULL);
+	qd_assert(f->unfixed == NULL);
 	if (f->list == NULL)
 		return;
 	const char *verdict = verdict_of(f->here);
@@ -79,7 +79,7 @@ void qd_findings_begin(struct qd_findings *f, const char *category)
 
 void qd_findings_add(struct qd_findings *f, enum qd_finding kind, const char *thing, const char *format, ...)
 {
-	qd_assert(kind < QD_FINDING_COUNT && f->unmended == NULL);
+	qd_assert(kind < QD_FINDING_COUNT && f->unfixed == NULL);
 	va_list args;
 	va_start(args, format);
 	json_t *finding = json_pack("{s:s,s:o,s:o,s:n}", "verdict", kinds[kind].word, "thing",
@@ -90,17 +90,17 @@ void qd_findings_add(struct qd_findings *f, enum qd_finding kind, const char *th
 	if (json_array_append_new(f->list, finding) != 0)
 		f->lost = true;
 	else if (kind >= QD_FINDING_UNSEEN)
-		f->unmended = finding;
+		f->unfixed = finding;
 }
 
-void qd_findings_mend(struct qd_findings *f, const char *format, ...)
+void qd_findings_fix(struct qd_findings *f, const char *format, ...)
 {
-	qd_assert(f->unmended != NULL || f->lost);
+	qd_assert(f->unfixed != NULL || f->lost);
 	va_list args;
 	va_start(args, format);
-	set(f, f->unmended, "mend", text_of(format, args));
+	set(f, f->unfixed, "mend", text_of(format, args));
 	va_end(args);
-	f->unmended = NULL;
+	f->unfixed = NULL;
 }
 
 uint32_t qd_findings_open_count(const struct qd_findings *f)

@@ -20,7 +20,7 @@ enum qd_finding {
 struct qd_findings {
 	json_t *categories; /* all that were begun */
 	json_t *list;	    /* of the present one; borrowed from them, as is the next */
-	json_t *unmended;
+	json_t *unfixed;
 	uint32_t here[QD_FINDING_COUNT]; /* in the present category */
 	uint32_t all[QD_FINDING_COUNT];
 	bool blind; /* a category was not looked at at all */
@@ -33,7 +33,7 @@ void qd_findings_begin(struct qd_findings *f, const char *category);
 /* Texts may be anybody's: they are cleaned. */
 __attribute__((format(printf, 4, 5))) void qd_findings_add(struct qd_findings *f, enum qd_finding kind,
 							   const char *thing, const char *format, ...);
-__attribute__((format(printf, 2, 3))) void qd_findings_mend(struct qd_findings *f, const char *format, ...);
+__attribute__((format(printf, 2, 3))) void qd_findings_fix(struct qd_findings *f, const char *format, ...);
 
 /* How many of the present category need a mend. */
 uint32_t qd_findings_open_count(const struct qd_findings *f);

@@ -22,22 +22,22 @@ enum needs {
 	NEEDS_CONF = 1 << 0,
 	NEEDS_ADDRESSES = 1 << 1, /* of the nodes */
 	NEEDS_INTERFACES = 1 << 2,
-	USES_MEETING = 1 << 3,
+	USES_LINK_TEST = 1 << 3,
 	NEEDS_NETWORKS = NEEDS_CONF | NEEDS_ADDRESSES | NEEDS_INTERFACES,
 };
 
 static const struct category {
 	const char *name;
-	qd_validate_fn *look;
+	qd_validate_fn *check;
 	unsigned needs;
 } categories[] = {
-	{"inventory", qd_validate_inventory, USES_MEETING},
+	{"inventory", qd_validate_inventory, USES_LINK_TEST},
 	{"config", qd_validate_config, 0},
 	{"networks", qd_validate_networks, NEEDS_CONF | NEEDS_INTERFACES},
 	{"routes", qd_validate_routes, NEEDS_CONF | NEEDS_INTERFACES},
 	{"addresses", qd_validate_addresses, NEEDS_CONF | NEEDS_INTERFACES},
 	{"subnets", qd_validate_subnets, NEEDS_NETWORKS},
-	{"communication", qd_validate_communication, NEEDS_CONF | NEEDS_ADDRESSES | USES_MEETING},
+	{"communication", qd_validate_communication, NEEDS_CONF | NEEDS_ADDRESSES | USES_LINK_TEST},
 	{"storage", qd_validate_storage, NEEDS_CONF},
 	{"cluster", qd_validate_cluster, 0},
 };
@@ -110,7 +110,7 @@ static void load(struct qd_validate *v)
 		return;
 	v->others = v->conf.has_cluster ? v->conf.members & ~qd_set_of(v->conf.node_id) : 0;
 	v->listed = qd_ctl_interfaces_read(&v->interfaces);
-	qd_iscsi_ways_find(&v->conf, &v->iscsi);
+	qd_iscsi_routes_find(&v->conf, &v->iscsi);
 	qd_ctl_networks_find(&v->conf, &v->interfaces, &v->iscsi, v->conf.ipv6 ? AF_INET6 : AF_INET,
 			     &v->networks);
 }
@@ -131,44 +131,45 @@ static void ask_daemon(struct qd_validate *v)
 	v->status = NULL;
 }
 
-static void meet(struct qd_validate *v)
+static void test_links(struct qd_validate *v)
 {
 	struct qd_keyfile keys;
 	struct qd_link_test_facts *own = &v->facts;
-	_Static_assert(sizeof(v->no_meeting) >= QD_KEYFILE_WHY_MAX, "room for why");
-	if (qd_keyfile_read(v->conf.key_file, &keys, v->no_meeting) != 0)
+	_Static_assert(sizeof(v->no_link_test) >= QD_KEYFILE_WHY_MAX, "room for why");
+	if (qd_keyfile_read(v->conf.key_file, &keys, v->no_link_test) != 0)
 		return;
 	(void)snprintf(own->version, sizeof(own->version), "%s", QD_VERSION);
 	(void)snprintf(own->kernel, sizeof(own->kernel), "%s", qd_status_text(v->machine, "kernel"));
 	(void)snprintf(own->architecture, sizeof(own->architecture), "%s",
 		       qd_status_text(v->machine, "architecture"));
 	qd_config_digest(v->origin.body.text, v->origin.body.len_bytes, own->configuration);
-	const int rc = qd_meeting_hold(&v->conf, &keys, own, v->options.meet, &v->meeting);
+	const int rc = qd_link_test_run(&v->conf, &keys, own, v->options.meet, &v->link_test);
 	qd_keyfile_wipe(&keys);
 	v->met = rc == 0;
 	if (rc != 0)
-		(void)snprintf(v->no_meeting, sizeof(v->no_meeting), "port %" PRIu32 " cannot be used: %s",
-			       v->conf.heartbeat_port, strerrordesc_np(-rc));
+		(void)snprintf(v->no_link_test, sizeof(v->no_link_test),
+			       "port %" PRIu32 " cannot be used: %s", v->conf.heartbeat_port,
+			       strerrordesc_np(-rc));
 }
 
 /* ------------------------------------------------ the report */
 
-static void look_at(struct qd_validate *v, const struct category *c)
+static void check_category(struct qd_validate *v, const struct category *c)
 {
 	struct qd_findings *f = &v->findings;
 	qd_findings_begin(f, c->name);
 	if ((c->needs & NEEDS_CONF) != 0 && v->loaded != 0) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, v->options.file, "the configuration cannot be used");
-		qd_findings_mend(f, "mend what quorumctl validate config finds");
+		qd_findings_fix(f, "mend what quorumctl validate config finds");
 	} else if ((c->needs & NEEDS_ADDRESSES) != 0 && !v->conf.has_cluster) {
 		qd_findings_add(f, QD_FINDING_NOTE, "nodes",
 				"they have no addresses: they meet on the quorum disk alone");
 	} else if ((c->needs & NEEDS_INTERFACES) != 0 && v->listed != 0) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, "interfaces", "the kernel does not list them: %s",
 				strerrordesc_np(-v->listed));
-		qd_findings_mend(f, "run it where netlink sockets are allowed");
+		qd_findings_fix(f, "run it where netlink sockets are allowed");
 	} else {
-		c->look(v);
+		c->check(v);
 	}
 }
 
@@ -197,11 +198,11 @@ int qd_validate_report(const struct qd_validate_options *options, json_t **out)
 	ask_daemon(v);
 	for (size_t i = 0; i < COUNT(categories); i++)
 		needs |= (options->categories >> i & 1) != 0 ? categories[i].needs : 0;
-	if (options->meet.ns > 0 && (needs & USES_MEETING) != 0 && v->others != 0 && v->status == NULL)
-		meet(v);
+	if (options->meet.ns > 0 && (needs & USES_LINK_TEST) != 0 && v->others != 0 && v->status == NULL)
+		test_links(v);
 	for (size_t i = 0; i < COUNT(categories); i++)
 		if ((options->categories >> i & 1) != 0)
-			look_at(v, &categories[i]);
+			check_category(v, &categories[i]);
 	*out = head_of(v);
 	const int status = qd_findings_end(&v->findings, *out);
 	json_decref(v->machine);

@@ -9,8 +9,8 @@
 #include "tools/quorumctl/ctl.h"
 #include "net/networks.h"
 #include "tools/quorumctl/validate/findings.h"
-#include "tools/quorumctl/network/iscsi_ways.h"
-#include "tools/quorumctl/validate/meeting.h"
+#include "tools/quorumctl/network/iscsi_routes.h"
+#include "tools/quorumctl/validate/link_test.h"
 
 #define QD_VALIDATE_FILE QD_SYSCONFDIR "/quorumd.yaml"
 
@@ -40,11 +40,11 @@ struct qd_validate {
 	int listed; /* 0, or the negative errno of the next two */
 	struct qd_interfaces interfaces;
 	struct qd_networks networks;
-	struct qd_iscsi_ways iscsi;
+	struct qd_iscsi_routes iscsi;
 	bool met;
-	char no_meeting[QD_CTL_COMPLAINT_BYTES]; /* one was asked for, and could not be */
+	char no_link_test[QD_CTL_COMPLAINT_BYTES]; /* one was asked for, and could not be */
 	struct qd_link_test_facts facts;
-	struct qd_meeting meeting;
+	struct qd_link_test link_test;
 };
 
 /* The report, which the caller releases, and the exit status of `validate`. */

@@ -43,7 +43,7 @@ static void on_address(void *context, const struct qd_address *a, bool moves, si
 				moves ? "moves" : "balances", text, s->file, line,
 				moves ? "two machines may have it at once"
 				      : "clients may be sent where the group does not run");
-		qd_findings_mend(
+		qd_findings_fix(
 			&v->findings,
 			"unless the balancer is a resource of this group, give it another address; it "
 			"can ask /ready/GROUP of api.port");
@@ -58,7 +58,7 @@ static void on_address(void *context, const struct qd_address *a, bool moves, si
 				&v->findings, QD_FINDING_WARNING, n->name,
 				"%s moves its address %s (%s:%zu): heartbeats would go to another machine",
 				s->who, text, s->file, line);
-			qd_findings_mend(&v->findings, "give the node an address that stays with it");
+			qd_findings_fix(&v->findings, "give the node an address that stays with it");
 		}
 	}
 }
@@ -92,7 +92,7 @@ static void on_include(void *context, const char *pattern)
 		return;
 	qd_findings_add(&s->v->findings, QD_FINDING_UNSEEN, s->who, "%s: %s", whole,
 			rc == 0 ? "too many files are included" : "it cannot be listed");
-	qd_findings_mend(&s->v->findings, "look there for the cluster's addresses, or run it as root");
+	qd_findings_fix(&s->v->findings, "look there for the cluster's addresses, or run it as root");
 }
 
 static void read_file(struct search *s, qd_balancer_read_fn *read)
@@ -107,12 +107,11 @@ static void read_file(struct search *s, qd_balancer_read_fn *read)
 	} else if (problem != ENOENT) {
 		qd_findings_add(&s->v->findings, QD_FINDING_UNSEEN, s->who, "%s: %s", s->file,
 				qd_conf_read_why(problem));
-		qd_findings_mend(&s->v->findings,
-				 "look there for the cluster's addresses, or run it as root");
+		qd_findings_fix(&s->v->findings, "look there for the cluster's addresses, or run it as root");
 	}
 }
 
-static void look_at(struct qd_validate *v, const char *who, const char *file, qd_balancer_read_fn *read)
+static void check_address(struct qd_validate *v, const char *who, const char *file, qd_balancer_read_fn *read)
 {
 	struct search s = {.v = v, .who = who};
 	const uint32_t before = qd_findings_open_count(&v->findings);
@@ -128,6 +127,6 @@ static void look_at(struct qd_validate *v, const char *who, const char *file, qd
 
 void qd_validate_balancers(struct qd_validate *v)
 {
-	look_at(v, "IPVS", IPVS_FILE, qd_balancer_read_ipvs);
-	look_at(v, "keepalived", KEEPALIVED_FILE, qd_balancer_read_keepalived);
+	check_address(v, "IPVS", IPVS_FILE, qd_balancer_read_ipvs);
+	check_address(v, "keepalived", KEEPALIVED_FILE, qd_balancer_read_keepalived);
 }

@@ -23,7 +23,7 @@ struct measure {
 	int connected;
 };
 
-static void judge(struct qd_validate *v, const struct measure *m)
+static void evaluate(struct qd_validate *v, const struct measure *m)
 {
 	struct qd_findings *f = &v->findings;
 	const bool lossy = m->lost * 1000 > m->sent * LOSS_PERMILLE;
@@ -33,28 +33,28 @@ static void judge(struct qd_validate *v, const struct measure *m)
 			m->lost, m->sent, m->what, (double)m->rtt_us / 1000, (double)m->rtt_worst_us / 1000,
 			m->connected == 0 ? "; TCP connects" : "");
 	if (slow)
-		qd_findings_mend(
+		qd_findings_fix(
 			f,
 			"that is more than half of the %" PRId64
 			" ms between heartbeats: raise the heartbeat's delay, or find what holds packets up",
 			m->delay_ms);
 	else if (lossy)
-		qd_findings_mend(
+		qd_findings_fix(
 			f, "look for errors and drops along the way (ip -s link)%s",
 			v->status != NULL ? "; all counts since quorumd was last started here or there" : "");
 	if (m->connected == 0)
 		return;
 	qd_findings_add(f, QD_FINDING_FAILED, m->thing, "TCP: %s; configurations and orders travel by it",
 			strerrordesc_np(m->connected));
-	qd_findings_mend(f, "let TCP port %" PRIu32 " pass between the nodes", v->conf.heartbeat_port);
+	qd_findings_fix(f, "let TCP port %" PRIu32 " pass between the nodes", v->conf.heartbeat_port);
 }
 
-static void mend_silence(struct qd_validate *v, const char *first)
+static void fix_silence(struct qd_validate *v, const char *first)
 {
-	qd_findings_mend(&v->findings,
-			 "%slet UDP port %" PRIu32
-			 " pass both ways; look at cable, VLAN and the address there",
-			 first, v->conf.heartbeat_port);
+	qd_findings_fix(&v->findings,
+			"%slet UDP port %" PRIu32
+			" pass both ways; look at cable, VLAN and the address there",
+			first, v->conf.heartbeat_port);
 }
 
 /* ------------------------------------------------ while quorumd runs */
@@ -79,7 +79,7 @@ static const json_t *link_of(const struct qd_validate *v, uint32_t id, uint32_t 
 	return NULL;
 }
 
-static void judge_heartbeats(struct qd_validate *v, uint32_t id, uint32_t network)
+static void evaluate_heartbeats(struct qd_validate *v, uint32_t id, uint32_t network)
 {
 	const json_t *l = link_of(v, id, network);
 	char thing[QD_VALIDATE_THING_BYTES];
@@ -87,13 +87,13 @@ static void judge_heartbeats(struct qd_validate *v, uint32_t id, uint32_t networ
 	if (l == NULL || v->options.draft) {
 		qd_findings_add(&v->findings, QD_FINDING_UNSEEN, thing,
 				"quorumd has the port, and does not run with this configuration");
-		qd_findings_mend(&v->findings,
-				 "run it again when the configuration is in force, without --draft");
+		qd_findings_fix(&v->findings,
+				"run it again when the configuration is in force, without --draft");
 		return;
 	}
 	if (!is_up(l)) {
 		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing, "quorumd does not hear it");
-		mend_silence(v, "start quorumd there; or ");
+		fix_silence(v, "start quorumd there; or ");
 		return;
 	}
 	const struct measure m = {
@@ -104,76 +104,76 @@ static void judge_heartbeats(struct qd_validate *v, uint32_t id, uint32_t networ
 		.rtt_us = qd_status_number(l, "rtt_smooth_us"),
 		.rtt_worst_us = qd_status_number(l, "rtt_worst_us"),
 		.delay_ms = qd_status_number(l, "delay_ms"),
-		.connected = v->meeting.peers[id].links[network].connected,
+		.connected = v->link_test.peers[id].links[network].connected,
 	};
-	judge(v, &m);
+	evaluate(v, &m);
 }
 
-static void look_at_heartbeats(struct qd_validate *v)
+static void check_heartbeats(struct qd_validate *v)
 {
 	uint64_t heard = 0;
 	for (uint32_t id = qd_set_next(v->others, 0); id != 0 && !v->options.draft;
 	     id = qd_set_next(v->others, id))
 		for (uint32_t k = 0; k < v->conf.network_count; k++)
 			heard |= is_up(link_of(v, id, k)) ? qd_set_of(id) : 0;
-	qd_meeting_connect(&v->conf, heard, &v->meeting);
+	qd_link_test_connect(&v->conf, heard, &v->link_test);
 	for (uint32_t id = qd_set_next(v->others, 0); id != 0; id = qd_set_next(v->others, id))
 		for (uint32_t k = 0; k < v->conf.network_count; k++)
-			judge_heartbeats(v, id, k);
+			evaluate_heartbeats(v, id, k);
 }
 
 /* ------------------------------------------------ before */
 
-static void judge_probes(struct qd_validate *v, uint32_t id, uint32_t network)
+static void evaluate_probes(struct qd_validate *v, uint32_t id, uint32_t network)
 {
-	const struct qd_meeting_link *l = &v->meeting.peers[id].links[network];
+	const struct qd_link_test_link *l = &v->link_test.peers[id].links[network];
 	const int64_t answers = __builtin_popcount(l->answered);
 	const bool near = qd_conf_is_near(&v->conf, id, network, qd_ctl_same_subnet, &v->networks);
 	char thing[QD_VALIDATE_THING_BYTES];
 	qd_validate_link_name(v->conf.nodes[id].name, network, thing);
 	if (answers == 0) {
 		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing,
-				"UDP: none of %d probes of %d bytes was answered%s", QD_MEETING_PROBES,
+				"UDP: none of %d probes of %d bytes was answered%s", QD_LINK_TEST_PROBES,
 				QD_NET_WHOLE_MAX,
 				l->heard ? ", and its own arrive here: the way there is closed" : "");
-		mend_silence(v, "");
+		fix_silence(v, "");
 		return;
 	}
 	const struct measure m = {
 		.thing = thing,
 		.what = "probes",
-		.sent = QD_MEETING_PROBES,
-		.lost = QD_MEETING_PROBES - answers,
+		.sent = QD_LINK_TEST_PROBES,
+		.lost = QD_LINK_TEST_PROBES - answers,
 		.rtt_us = l->rtt_sum.ns / answers / 1000,
 		.rtt_worst_us = l->rtt_worst.ns / 1000,
 		.delay_ms = qd_span_to_ms(near ? v->conf.same_subnet_delay : v->conf.cross_subnet_delay),
 		.connected = l->connected,
 	};
-	judge(v, &m);
+	evaluate(v, &m);
 }
 
-static void judge_guest(struct qd_validate *v, uint32_t id)
+static void evaluate_guest(struct qd_validate *v, uint32_t id)
 {
 	struct qd_findings *f = &v->findings;
-	const struct qd_meeting_peer *peer = &v->meeting.peers[id];
+	const struct qd_link_test_peer *peer = &v->link_test.peers[id];
 	const char *name = v->conf.nodes[id].name;
 	if (peer->other_key && !peer->answered) {
 		qd_findings_add(f, QD_FINDING_FAILED, name, "its probes are sealed with another key");
-		qd_findings_mend(f, "run quorumctl keygen once, and copy %s to every node", v->conf.key_file);
+		qd_findings_fix(f, "run quorumctl keygen once, and copy %s to every node", v->conf.key_file);
 	} else if (!peer->heard) {
 		qd_findings_add(f, QD_FINDING_FAILED, name, "nothing came from it on any network in %.1f s",
 				(double)v->options.meet.ns / 1e9);
-		mend_silence(
+		fix_silence(
 			v, "run quorumctl validate --meet there at the same time, with quorumd stopped; or ");
 	} else {
 		for (uint32_t k = 0; k < v->conf.network_count; k++)
-			judge_probes(v, id, k);
+			evaluate_probes(v, id, k);
 	}
 }
 
 /* ------------------------------------------------ the witness */
 
-static void look_at_witness(struct qd_validate *v)
+static void check_witness(struct qd_validate *v)
 {
 	struct qd_findings *f = &v->findings;
 	const json_t *witness = json_object_get(v->status, "witness");
@@ -184,11 +184,11 @@ static void look_at_witness(struct qd_validate *v)
 		qd_findings_add(f, answers ? QD_FINDING_PASSED : QD_FINDING_FAILED, "witness",
 				"it %s this node's quorumd", answers ? "answers" : "does not answer");
 		if (!answers)
-			qd_findings_mend(
+			qd_findings_fix(
 				f, "start it, or open the way to it; quorumctl witness status says more");
 	} else if (v->conf.witness_share[0] == '\0') {
 		qd_findings_add(f, QD_FINDING_UNSEEN, "witness", "only quorumd asks it");
-		qd_findings_mend(f, "when quorumd runs: quorumctl witness status");
+		qd_findings_fix(f, "when quorumd runs: quorumctl witness status");
 	} else if (qd_validate_machine(v, QD_MACHINE_SHARE)) {
 		qd_findings_add(f, QD_FINDING_PASSED, "witness", "%s can serve", v->conf.witness_share);
 	}
@@ -200,21 +200,21 @@ void qd_validate_communication(struct qd_validate *v)
 	if (v->others == 0) {
 		qd_findings_add(f, QD_FINDING_NOTE, "nodes", "there is no other one");
 	} else if (v->status != NULL) {
-		look_at_heartbeats(v);
+		check_heartbeats(v);
 	} else if (v->met) {
 		for (uint32_t id = qd_set_next(v->others, 0); id != 0; id = qd_set_next(v->others, id))
-			judge_guest(v, id);
-	} else if (v->no_meeting[0] != '\0') {
-		qd_findings_add(f, QD_FINDING_UNSEEN, "links", "%s", v->no_meeting);
-		qd_findings_mend(f, "a meeting needs the key file and the free port; if quorumd has that, "
-				    "name its socket with --socket");
+			evaluate_guest(v, id);
+	} else if (v->no_link_test[0] != '\0') {
+		qd_findings_add(f, QD_FINDING_UNSEEN, "links", "%s", v->no_link_test);
+		qd_findings_fix(f, "a meeting needs the key file and the free port; if quorumd has that, "
+				   "name its socket with --socket");
 	} else {
 		qd_findings_add(f, QD_FINDING_UNSEEN, "links",
 				"quorumd does not answer here, and no probe was sent");
-		qd_findings_mend(f, "run quorumctl validate --meet 1m on all nodes within that minute");
+		qd_findings_fix(f, "run quorumctl validate --meet 1m on all nodes within that minute");
 	}
 	if (qd_set_count(v->others) > 1)
 		qd_findings_add(f, QD_FINDING_NOTE, "other nodes",
 				"the links between them are in their own reports");
-	look_at_witness(v);
+	check_witness(v);
 }

@@ -81,7 +81,7 @@ static bool is_placed(struct qd_validate *v, uint32_t network, struct place *out
 		return true;
 	qd_findings_add(&v->findings, QD_FINDING_UNSEEN, network_name(network).text,
 			"%s is on no interface that is listed", text_of(own_address(v, network)).text);
-	qd_findings_mend(&v->findings, "give it to one, and run it again");
+	qd_findings_fix(&v->findings, "give it to one, and run it again");
 	return false;
 }
 
@@ -92,7 +92,7 @@ static uint32_t adapter_of(const struct qd_interface *i)
 	return i->kind == QD_INTERFACE_VLAN && i->parent != 0 ? i->parent : i->index;
 }
 
-static void judge_network(struct qd_validate *v, uint32_t network, struct place p)
+static void validate_network(struct qd_validate *v, uint32_t network, struct place p)
 {
 	struct qd_findings *f = &v->findings;
 	const struct text thing = network_name(network);
@@ -101,8 +101,8 @@ static void judge_network(struct qd_validate *v, uint32_t network, struct place 
 	if (!p.interface->running) {
 		qd_findings_add(f, QD_FINDING_FAILED, thing.text, "%s %s", p.interface->name,
 				p.interface->up ? "has no carrier" : "is down");
-		qd_findings_mend(f, p.interface->up ? "look at the cable and the switch's port"
-						    : "set it up, also for the next boot");
+		qd_findings_fix(f, p.interface->up ? "look at the cable and the switch's port"
+						   : "set it up, also for the next boot");
 		return;
 	}
 	for (uint32_t k = 0; k < network && !redundant && p.interface->kind != QD_INTERFACE_LOOPBACK; k++) {
@@ -112,13 +112,13 @@ static void judge_network(struct qd_validate *v, uint32_t network, struct place 
 		qd_findings_add(f, QD_FINDING_WARNING, thing.text,
 				"it shares %s with network %" PRIu32 ": both fail together",
 				interface_name(v, adapter_of(p.interface)), k);
-		qd_findings_mend(f, "give it an adapter of its own, or lay both on a bond");
+		qd_findings_fix(f, "give it an adapter of its own, or lay both on a bond");
 		return;
 	}
 	if (v->conf.network_count == 1 && v->others != 0 && !redundant) {
 		qd_findings_add(f, QD_FINDING_WARNING, thing.text,
 				"it is the only one, and %s is no bond or team", p.interface->name);
-		qd_findings_mend(f, "give every node an address on a second network, or bond two adapters");
+		qd_findings_fix(f, "give every node an address on a second network, or bond two adapters");
 		return;
 	}
 	qd_findings_add(f, QD_FINDING_PASSED, thing.text, "%s on %s, which is up, MTU %" PRIu32 "%s",
@@ -135,14 +135,14 @@ void qd_validate_networks(struct qd_validate *v)
 		qd_findings_add(
 			f, QD_FINDING_NOTE, n->name, "%s/%" PRIu32 ", role %s, metric %" PRIu32 "%s%s%s",
 			text_of(&n->address).text, n->prefix_bits, qd_network_role_name(n->role), n->metric,
-			qd_iscsi_way_over(&v->iscsi, n->interface) != NULL ? ", iSCSI" : "",
+			qd_iscsi_route_over(&v->iscsi, n->interface) != NULL ? ", iSCSI" : "",
 			n->up ? "" : ", down", n->redundant ? ", redundant" : "");
 	}
 	for (uint32_t k = 0; k < v->conf.network_count; k++) {
 		struct place p;
 		if (!is_placed(v, k, &p))
 			continue;
-		judge_network(v, k, p);
+		validate_network(v, k, p);
 		with_clients += p.interface->gateway ? 1 : 0;
 	}
 	if (with_clients > 0 && with_clients == v->conf.network_count)
@@ -153,7 +153,7 @@ void qd_validate_networks(struct qd_validate *v)
 		qd_findings_add(f, QD_FINDING_UNSEEN, "interfaces",
 				"%" PRIu32 " interfaces or addresses are more than can be listed",
 				v->interfaces.left_out + v->networks.left_out);
-		qd_findings_mend(f, "ip address shows all");
+		qd_findings_fix(f, "ip address shows all");
 	}
 }
 
@@ -168,7 +168,7 @@ static void list_defaults(struct qd_validate *v, int family)
 	if (rc != 0) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, thing, "the kernel does not list it: %s",
 				strerrordesc_np(-rc));
-		qd_findings_mend(f, "ip route shows it");
+		qd_findings_fix(f, "ip route shows it");
 		return;
 	}
 	if (routes.count == 0)
@@ -185,10 +185,10 @@ static void list_defaults(struct qd_validate *v, int family)
 		f, QD_FINDING_WARNING, thing,
 		"those over %s and %s have the same metric: which is used depends on which came first",
 		interface_name(v, routes.list[0].interface), interface_name(v, routes.list[1].interface));
-	qd_findings_mend(f, "give the one that clients come by the lower metric");
+	qd_findings_fix(f, "give the one that clients come by the lower metric");
 }
 
-static void judge_route(struct qd_validate *v, uint32_t id, uint32_t network, struct place p)
+static void validate_route(struct qd_validate *v, uint32_t id, uint32_t network, struct place p)
 {
 	struct qd_findings *f = &v->findings;
 	const struct qd_address *to = &v->conf.nodes[id].addresses[network];
@@ -199,17 +199,17 @@ static void judge_route(struct qd_validate *v, uint32_t id, uint32_t network, st
 	if (rc != 0) {
 		qd_findings_add(f, QD_FINDING_FAILED, thing, "there is no route to %s: %s", text_of(to).text,
 				strerrordesc_np(-rc));
-		qd_findings_mend(f, "add one over %s, or correct the address or its prefix length",
-				 p.interface->name);
+		qd_findings_fix(f, "add one over %s, or correct the address or its prefix length",
+				p.interface->name);
 	} else if (r.local && !qd_address_is_loopback(to)) {
 		qd_findings_add(f, QD_FINDING_FAILED, thing, "packets for %s stay on this machine",
 				text_of(to).text);
-		qd_findings_mend(f, "take that address away here");
+		qd_findings_fix(f, "take that address away here");
 	} else if (r.interface != p.interface->index) {
 		qd_findings_add(f, QD_FINDING_WARNING, thing,
 				"packets for %s leave over %s, not over %s: the network fails with either",
 				text_of(to).text, interface_name(v, r.interface), p.interface->name);
-		qd_findings_mend(f, "add a route to it over %s", p.interface->name);
+		qd_findings_fix(f, "add a route to it over %s", p.interface->name);
 	} else {
 		const bool routed = r.gateway.family != AF_UNSPEC;
 		qd_findings_add(f, QD_FINDING_PASSED, thing, "%s over %s%s%s", text_of(to).text,
@@ -227,13 +227,13 @@ void qd_validate_routes(struct qd_validate *v)
 		if (!is_placed(v, k, &p))
 			continue;
 		for (uint32_t id = qd_set_next(v->others, 0); id != 0; id = qd_set_next(v->others, id))
-			judge_route(v, id, k, p);
+			validate_route(v, id, k, p);
 	}
 }
 
 /* ------------------------------------------------ addresses */
 
-static void judge_floating(struct qd_validate *v, uint32_t i, const struct qd_address *a)
+static void validate_floating(struct qd_validate *v, uint32_t i, const struct qd_address *a)
 {
 	char thing[QD_GROUP_PATH_MAX];
 	char other[QD_GROUP_PATH_MAX];
@@ -244,11 +244,11 @@ static void judge_floating(struct qd_validate *v, uint32_t i, const struct qd_ad
 	qd_conf_groups_path(v->groups, first, other);
 	qd_findings_add(&v->findings, QD_FINDING_WARNING, thing,
 			"%s has %s, too: the stop of one takes it from the other", other, text_of(a).text);
-	qd_findings_mend(&v->findings, "give each its own, or put both services into one group");
+	qd_findings_fix(&v->findings, "give each its own, or put both services into one group");
 }
 
 /* The kernel answers for a subnet over one interface, whichever was asked. */
-static void look_for_twin(struct qd_validate *v, uint32_t network, struct place p)
+static void find_twin(struct qd_validate *v, uint32_t network, struct place p)
 {
 	for (uint32_t i = 0; i < v->interfaces.count; i++) {
 		const struct qd_interface *in = &v->interfaces.list[i];
@@ -261,14 +261,14 @@ static void look_for_twin(struct qd_validate *v, uint32_t network, struct place 
 				&v->findings, QD_FINDING_WARNING, network_name(network).text,
 				"its subnet is on %s, and with %s on %s, too: packets may take either",
 				p.interface->name, text_of(&a->address).text, in->name);
-			qd_findings_mend(&v->findings,
-					 "give each interface a subnet of its own, or bond them");
+			qd_findings_fix(&v->findings,
+					"give each interface a subnet of its own, or bond them");
 			break;
 		}
 	}
 }
 
-static void judge_own(struct qd_validate *v, uint32_t network, struct place p)
+static void validate_own(struct qd_validate *v, uint32_t network, struct place p)
 {
 	struct qd_findings *f = &v->findings;
 	const struct qd_address *a = own_address(v, network);
@@ -279,19 +279,19 @@ static void judge_own(struct qd_validate *v, uint32_t network, struct place p)
 			f, QD_FINDING_FAILED, thing.text,
 			"%s cannot be used: another machine has it, or the search for one is not over",
 			text_of(a).text);
-		qd_findings_mend(f,
-				 "ip address show dev %s says dadfailed or tentative; give each machine its "
-				 "own address",
-				 p.interface->name);
+		qd_findings_fix(f,
+				"ip address show dev %s says dadfailed or tentative; give each machine its "
+				"own address",
+				p.interface->name);
 	}
 	if (a->family == AF_INET && qd_address_is_link_local(a)) {
 		qd_findings_add(f, QD_FINDING_WARNING, thing.text,
 				"%s is of 169.254.0.0/16, which machines take by themselves when DHCP fails",
 				text_of(a).text);
-		qd_findings_mend(f, "use fixed addresses of a private subnet");
+		qd_findings_fix(f, "use fixed addresses of a private subnet");
 	}
 	if (a->scope[0] == '\0' && !qd_address_is_loopback(a))
-		look_for_twin(v, network, p);
+		find_twin(v, network, p);
 	if (qd_findings_open_count(f) == before)
 		qd_findings_add(f, QD_FINDING_PASSED, thing.text,
 				"%s is on %s, and its subnet on no other interface", text_of(a).text,
@@ -299,11 +299,11 @@ static void judge_own(struct qd_validate *v, uint32_t network, struct place p)
 	if (a->family == AF_INET && !qd_address_is_loopback(a)) { /* for IPv6 the kernel has asked */
 		qd_findings_add(f, QD_FINDING_UNSEEN, thing.text,
 				"whether a machine outside the cluster has %s, too", text_of(a).text);
-		qd_findings_mend(f, "arping -D -c 2 -I %s %s", p.interface->name, text_of(a).text);
+		qd_findings_fix(f, "arping -D -c 2 -I %s %s", p.interface->name, text_of(a).text);
 	}
 }
 
-static void look_for_others(struct qd_validate *v, uint32_t network)
+static void find_others(struct qd_validate *v, uint32_t network)
 {
 	for (uint32_t id = qd_set_next(v->others, 0); id != 0; id = qd_set_next(v->others, id)) {
 		struct qd_address a = v->conf.nodes[id].addresses[network];
@@ -317,7 +317,7 @@ static void look_for_others(struct qd_validate *v, uint32_t network)
 		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing,
 				"its address %s is on %s of this machine", text_of(&a).text,
 				p.interface->name);
-		qd_findings_mend(&v->findings, "take it away here, or correct node and nodes");
+		qd_findings_fix(&v->findings, "take it away here, or correct node and nodes");
 	}
 }
 
@@ -333,12 +333,12 @@ void qd_validate_addresses(struct qd_validate *v)
 	for (uint32_t k = 0; k < v->conf.network_count; k++) {
 		struct place p;
 		if (is_placed(v, k, &p))
-			judge_own(v, k, p);
-		look_for_others(v, k);
+			validate_own(v, k, p);
+		find_others(v, k);
 	}
 	for (uint32_t i = 0; v->groups != NULL && i < v->groups->resource_count; i++)
 		if (qd_conf_service_address(v->groups, i, &a))
-			judge_floating(v, i, &a);
+			validate_floating(v, i, &a);
 	qd_validate_balancers(v);
 }
 
@@ -354,7 +354,7 @@ static uint32_t network_with(const struct qd_validate *v, const struct qd_addres
 }
 
 /* True: it has the times of another subnet. */
-static bool judge_subnet(struct qd_validate *v, uint32_t id, uint32_t network, struct qd_link_config link)
+static bool validate_subnet(struct qd_validate *v, uint32_t id, uint32_t network, struct qd_link_config link)
 {
 	struct qd_findings *f = &v->findings;
 	const struct qd_address *a = &v->conf.nodes[id].addresses[network];
@@ -368,7 +368,7 @@ static bool judge_subnet(struct qd_validate *v, uint32_t id, uint32_t network, s
 	if (lies != QD_LINKS_MAX && !is_in_subnet(place_of(v, own_address(v, network)), a)) {
 		qd_findings_add(f, QD_FINDING_WARNING, thing, "%s lies in the subnet of network %" PRIu32,
 				text_of(a).text, lies);
-		qd_findings_mend(f, "list the addresses of every node in the same order of networks");
+		qd_findings_fix(f, "list the addresses of every node in the same order of networks");
 		return !near;
 	}
 	qd_findings_add(f, late ? QD_FINDING_WARNING : QD_FINDING_PASSED, thing,
@@ -377,7 +377,7 @@ static bool judge_subnet(struct qd_validate *v, uint32_t id, uint32_t network, s
 			kind, link.threshold, qd_span_to_ms(link.delay), qd_span_to_ms(noticed),
 			late ? "later than" : "within");
 	if (late)
-		qd_findings_mend(
+		qd_findings_fix(
 			f, "shorten heartbeat.%s_subnet_delay or its threshold, or failover takes that long",
 			kind);
 	return !near;
@@ -396,7 +396,7 @@ static bool has_subnet_of(const struct qd_validate *v, const struct qd_address *
 }
 
 /* An address can only move within its subnet. */
-static void judge_reach(struct qd_validate *v, uint32_t i)
+static void validate_reach(struct qd_validate *v, uint32_t i)
 {
 	char thing[QD_GROUP_PATH_MAX];
 	struct qd_address a;
@@ -411,13 +411,13 @@ static void judge_reach(struct qd_validate *v, uint32_t i)
 				"whether clients find %s on the interface that it names: that has no address "
 				"of its subnet",
 				text_of(&a).text);
-		qd_findings_mend(&v->findings, "move the group here once, and ask from a client");
+		qd_findings_fix(&v->findings, "move the group here once, and ask from a client");
 	} else {
 		qd_findings_add(&v->findings, QD_FINDING_FAILED, thing,
 				"%s lies in no subnet of this machine, which may own the group",
 				text_of(&a).text);
-		qd_findings_mend(&v->findings,
-				 "name its interface, or leave this node out of the group's owners");
+		qd_findings_fix(&v->findings,
+				"name its interface, or leave this node out of the group's owners");
 	}
 }
 
@@ -434,18 +434,18 @@ void qd_validate_subnets(struct qd_validate *v)
 		if (!is_placed(v, k, &p))
 			continue;
 		for (uint32_t id = qd_set_next(v->others, 0); id != 0; id = qd_set_next(v->others, id))
-			crosses = judge_subnet(v, id, k, links.link[id - 1][k]) || crosses;
+			crosses = validate_subnet(v, id, k, links.link[id - 1][k]) || crosses;
 	}
 	if (crosses && cross.ns < same.ns) {
 		qd_findings_add(&v->findings, QD_FINDING_WARNING, "heartbeat",
 				"a node of another subnet or site is given up after %" PRId64
 				" ms, sooner than a near one after %" PRId64 " ms",
 				qd_span_to_ms(cross), qd_span_to_ms(same));
-		qd_findings_mend(&v->findings, "raise heartbeat.cross_subnet_delay or its threshold");
+		qd_findings_fix(&v->findings, "raise heartbeat.cross_subnet_delay or its threshold");
 	}
 	for (uint32_t g = 0; v->groups != NULL && g < v->groups->group_count; g++) {
 		const struct qd_table_group *group = &qd_table_groups(v->groups)[g];
 		for (uint32_t i = 0; i < group->count && qd_set_has(qd_table_owners(group), c->node_id); i++)
-			judge_reach(v, group->first + i);
+			validate_reach(v, group->first + i);
 	}
 }

@@ -49,7 +49,7 @@ static void on_machine(void *context, enum qd_machine_part part, enum qd_machine
 	const bool console = part == QD_MACHINE_PERMISSIONS &&
 			     (strncmp(text, "console.", 8) == 0 || strncmp(text, "the console ", 12) == 0);
 	if (level != QD_MACHINE_FACT)
-		qd_findings_mend(
+		qd_findings_fix(
 			&v->findings, "%s",
 			console ? "each node has its own files for the console: how-to/console.md makes them"
 				: parts[part].fix);
@@ -89,20 +89,20 @@ static void compare_word(struct qd_findings *f, const char *node, const char *wh
 	if (strcmp(there, here) == 0)
 		return;
 	qd_findings_add(f, QD_FINDING_WARNING, node, "its %s is %s, and %s here", what, there, here);
-	qd_findings_mend(f,
-			 "give all nodes the same one: a service must run on each as it does on the others");
+	qd_findings_fix(f,
+			"give all nodes the same one: a service must run on each as it does on the others");
 }
 
 static void compare_machine(struct qd_validate *v, uint32_t id)
 {
 	struct qd_findings *f = &v->findings;
-	const struct qd_meeting_peer *peer = &v->meeting.peers[id];
+	const struct qd_link_test_peer *peer = &v->link_test.peers[id];
 	const char *name = v->conf.nodes[id].name;
 	const uint32_t before = qd_findings_open_count(f);
 	if (!v->met || !peer->answered) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, name, "its machine is not compared with this one");
-		qd_findings_mend(f, "run quorumctl validate there, too%s",
-				 v->status == NULL ? "; with --meet on all at once they are compared" : "");
+		qd_findings_fix(f, "run quorumctl validate there, too%s",
+				v->status == NULL ? "; with --meet on all at once they are compared" : "");
 		return;
 	}
 	compare_word(f, name, "architecture", peer->facts.architecture, v->facts.architecture);
@@ -113,15 +113,15 @@ static void compare_machine(struct qd_validate *v, uint32_t id)
 				"its clock is %.1f s %s this one: logs and history mislead",
 				(double)llabs(peer->ahead_ms) / 1000,
 				peer->ahead_ms > 0 ? "ahead of" : "behind");
-		qd_findings_mend(f, "synchronize the clocks (NTP)");
+		qd_findings_fix(f, "synchronize the clocks (NTP)");
 	}
 	if (memcmp(peer->facts.configuration, v->facts.configuration, QD_DIGEST_BYTES) != 0) {
 		qd_findings_add(f, v->origin.stored ? QD_FINDING_WARNING : QD_FINDING_FAILED, name,
 				"the cluster's part of its configuration is another text than here");
-		qd_findings_mend(f, v->origin.stored
-					    ? "start quorumd on all nodes: the newest one is then taken"
-					    : "copy one file to all nodes, and change only node in it; "
-					      "comments count, too");
+		qd_findings_fix(f, v->origin.stored
+					   ? "start quorumd on all nodes: the newest one is then taken"
+					   : "copy one file to all nodes, and change only node in it; "
+					     "comments count, too");
 	}
 	if (qd_findings_open_count(f) == before)
 		qd_findings_add(
@@ -145,11 +145,11 @@ void qd_validate_inventory(struct qd_validate *v)
 	} else if (v->status != NULL) {
 		qd_findings_add(f, QD_FINDING_WARNING, "quorumd", "version %s runs, and quorumctl is %s",
 				running, QD_VERSION);
-		qd_findings_mend(f, "finish the upgrade: restart quorumd on this node");
+		qd_findings_fix(f, "finish the upgrade: restart quorumd on this node");
 	}
 	if (v->loaded != 0) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, "other nodes", "the configuration cannot be used");
-		qd_findings_mend(f, "mend what quorumctl validate config finds");
+		qd_findings_fix(f, "mend what quorumctl validate config finds");
 		return;
 	}
 	const uint64_t others = v->conf.members & ~qd_set_of(v->conf.node_id);
@@ -169,25 +169,25 @@ static void list_mistakes(struct qd_validate *v)
 			qd_findings_add(f, QD_FINDING_FAILED, "configuration",
 					"%.*s: a mistake; the message may quote a secret",
 					(int)(words - m->text[i]), m->text[i]);
-			qd_findings_mend(f, "quorumctl validate config prints it");
+			qd_findings_fix(f, "quorumctl validate config prints it");
 			continue;
 		}
 		qd_findings_add(f, QD_FINDING_FAILED, "configuration", "%s", m->text[i]);
-		qd_findings_mend(f, v->loaded == -QD_ERR_IO
-					    ? "name the file with --config, and run it as root"
-					    : "correct it; quorumd.yaml(5) explains every key");
+		qd_findings_fix(f, v->loaded == -QD_ERR_IO
+					   ? "name the file with --config, and run it as root"
+					   : "correct it; quorumd.yaml(5) explains every key");
 	}
 	if (m->count == 0 || m->count > QD_CONF_MESSAGES_MAX) {
 		qd_findings_add(f, QD_FINDING_FAILED, "configuration",
 				m->count == 0 ? "it cannot be read" : "there are more mistakes");
-		qd_findings_mend(f, "mend those that are known, and run it again");
+		qd_findings_fix(f, "mend those that are known, and run it again");
 	}
 	qd_findings_add(f, QD_FINDING_UNSEEN, "this machine", "rights, agents, key and watchdog");
-	qd_findings_mend(f, "run it again when the configuration can be used");
+	qd_findings_fix(f, "run it again when the configuration can be used");
 }
 
 /* The daemon holds it, and so knows better. */
-static void look_at_reset(struct qd_validate *v)
+static void check_reset(struct qd_validate *v)
 {
 	const json_t *reset = json_object_get(v->status, "reset");
 	if (v->status == NULL || v->conf.watchdog == QD_CONF_WATCHDOG_NONE) {
@@ -224,10 +224,10 @@ void qd_validate_config(struct qd_validate *v)
 		if (strstr(v->messages.warning[i], QD_CONF_ONE_NETWORK) != NULL)
 			continue; /* qd_validate_networks() says it, unless it is a bond */
 		qd_findings_add(f, QD_FINDING_WARNING, "configuration", "%s", v->messages.warning[i]);
-		qd_findings_mend(f, v->origin.stored
-					    ? "unless it is meant: quorumctl config show, change it, "
-					      "quorumctl config apply"
-					    : "unless it is meant, change it in the file of every node");
+		qd_findings_fix(f, v->origin.stored
+					   ? "unless it is meant: quorumctl config show, change it, "
+					     "quorumctl config apply"
+					   : "unless it is meant, change it in the file of every node");
 	}
 	if (qd_validate_machine(v, QD_MACHINE_PERMISSIONS))
 		qd_findings_add(f, QD_FINDING_PASSED, "rights",
@@ -240,12 +240,12 @@ void qd_validate_config(struct qd_validate *v)
 	if (c->has_cluster && qd_validate_machine(v, QD_MACHINE_KEY))
 		qd_findings_add(f, QD_FINDING_PASSED, "key", "%s is valid, and nobody else can read it",
 				c->key_file);
-	look_at_reset(v);
+	check_reset(v);
 }
 
 /* ------------------------------------------------ storage */
 
-static void look_at_paths_in_use(struct qd_validate *v)
+static void check_paths_in_use(struct qd_validate *v)
 {
 	struct qd_findings *f = &v->findings;
 	const json_t *paths = json_object_get(v->status, "paths");
@@ -261,7 +261,7 @@ static void look_at_paths_in_use(struct qd_validate *v)
 		}
 		qd_findings_add(f, QD_FINDING_FAILED, thing, "quorumd has it %s, last error: %s",
 				qd_status_text(p, "state"), qd_status_text(p, "last_error"));
-		qd_findings_mend(
+		qd_findings_fix(
 			f, "mend the target or the way to it; quorumctl disk check URL --config %s says more",
 			v->options.file);
 	}
@@ -271,24 +271,25 @@ static void look_at_paths_in_use(struct qd_validate *v)
 		if (strcmp(code, "wrong-disk") == 0) {
 			qd_findings_add(f, QD_FINDING_FAILED, "quorum disk", "%s",
 					qd_status_text(json_array_get(warnings, i), "text"));
-			qd_findings_mend(f, "do as it says; quorumctl disk check --config %s shows more",
-					 v->options.file);
+			qd_findings_fix(f, "do as it says; quorumctl disk check --config %s shows more",
+					v->options.file);
 		}
 		if (strcmp(code, "no-aptpl") != 0 && strcmp(code, "no-abort") != 0)
 			continue;
 		qd_findings_add(f, QD_FINDING_WARNING, "quorum disk", "%s",
 				qd_status_text(json_array_get(warnings, i), "text"));
-		qd_findings_mend(f, "turn it on at the target, or use another one");
+		qd_findings_fix(f, "turn it on at the target, or use another one");
 	}
 	if (v->options.draft) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, "paths of the draft",
 				"those above are the ones that quorumd uses");
-		qd_findings_mend(f, "quorumctl disk check URL --config %s", v->options.file);
+		qd_findings_fix(f, "quorumctl disk check URL --config %s", v->options.file);
 	}
 }
 
 /* `first`: the id that an earlier path led to, or "". */
-static void judge_disk(struct qd_validate *v, const char *url, const json_t *seen, char first[QD_UUID_TEXT])
+static void validate_disk(struct qd_validate *v, const char *url, const json_t *seen,
+			  char first[QD_UUID_TEXT])
 {
 	struct qd_findings *f = &v->findings;
 	const char *id = json_string_value(json_object_get(seen, "id"));
@@ -297,20 +298,20 @@ static void judge_disk(struct qd_validate *v, const char *url, const json_t *see
 	if (id == NULL) {
 		qd_findings_add(f, QD_FINDING_FAILED, url,
 				"it answers, and is no quorum disk that this version can use");
-		qd_findings_mend(f,
-				 "quorumctl disk show says what is on it; a new one needs quorumctl disk "
-				 "format --config %s",
-				 v->options.file);
+		qd_findings_fix(f,
+				"quorumctl disk show says what is on it; a new one needs quorumctl disk "
+				"format --config %s",
+				v->options.file);
 	} else if (strcmp(qd_status_text(seen, "cluster"), v->conf.cluster) != 0) {
 		qd_findings_add(f, QD_FINDING_FAILED, url, "it is the quorum disk of cluster %s",
 				qd_status_text(seen, "cluster"));
-		qd_findings_mend(f, "give this cluster a LUN of its own");
+		qd_findings_fix(f, "give this cluster a LUN of its own");
 	} else if (v->conf.has_disk_id ? strcmp(id, meant) != 0
 				       : first[0] != '\0' && strcmp(id, first) != 0) {
 		qd_findings_add(f, QD_FINDING_FAILED, url, "it leads to disk %s, and %s %s", id,
 				v->conf.has_disk_id ? "quorum_disk.id is" : "an earlier path to",
 				v->conf.has_disk_id ? meant : first);
-		qd_findings_mend(f, "let all paths lead to the one LUN that is meant");
+		qd_findings_fix(f, "let all paths lead to the one LUN that is meant");
 	} else {
 		qd_findings_add(f, QD_FINDING_PASSED, url, "quorum disk %s, held by %s; %s", id,
 				qd_status_text(seen, "holder"), qd_status_text(seen, "latency"));
@@ -322,12 +323,12 @@ static void judge_disk(struct qd_validate *v, const char *url, const json_t *see
 	for (size_t i = 0; i < json_array_size(missing); i++) {
 		qd_findings_add(f, useless ? QD_FINDING_FAILED : QD_FINDING_WARNING, url, "%s",
 				json_string_value(json_array_get(missing, i)));
-		qd_findings_mend(
+		qd_findings_fix(
 			f, "change that on the target, or use another LUN; quorumctl disk check shows more");
 	}
 }
 
-static void judge_paths(struct qd_validate *v, const struct qd_disk_paths *paths)
+static void validate_paths(struct qd_validate *v, const struct qd_disk_paths *paths)
 {
 	const bool split = paths->verdict == QD_PAIR_SPLIT, shared = paths->verdict == QD_PAIR_SHARED;
 	qd_findings_add(&v->findings,
@@ -336,16 +337,16 @@ static void judge_paths(struct qd_validate *v, const struct qd_disk_paths *paths
 				 : QD_FINDING_UNSEEN,
 			"paths of the quorum disk", "%s", paths->text);
 	if (split)
-		qd_findings_mend(&v->findings, QD_DISK_SPLIT_MEND);
+		qd_findings_fix(&v->findings, QD_DISK_SPLIT_FIX);
 	else if (!shared)
-		qd_findings_mend(&v->findings,
-				 "quorumd compares them before it owns the disk; now: quorumctl disk check "
-				 "--config %s",
-				 v->options.file);
+		qd_findings_fix(&v->findings,
+				"quorumd compares them before it owns the disk; now: quorumctl disk check "
+				"--config %s",
+				v->options.file);
 }
 
 /* The first one that leads to the quorum disk is compared with the others. */
-static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUID_TEXT])
+static void check_path(struct qd_validate *v, uint32_t path, char first[QD_UUID_TEXT])
 {
 	static struct qd_disk d;
 	const struct qd_disk_options options = {.config = v->options.file, .loaded = &v->conf, .path = path};
@@ -356,7 +357,7 @@ static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUI
 	if (v->conf.device[0] != '\0' && access(v->conf.control_socket, F_OK) == 0) {
 		qd_findings_add(&v->findings, QD_FINDING_UNSEEN, url,
 				"quorumd may be using it, and does not answer");
-		qd_findings_mend(&v->findings, "run it again when quorumctl status works");
+		qd_findings_fix(&v->findings, "run it again when quorumctl status works");
 		return;
 	}
 	qd_ctl_keep_complaint(why);
@@ -370,14 +371,14 @@ static void look_at_path(struct qd_validate *v, uint32_t path, char first[QD_UUI
 	}
 	qd_ctl_keep_complaint(NULL);
 	if (opened && status <= 1) {
-		judge_disk(v, url, seen, first);
+		validate_disk(v, url, seen, first);
 		if (first[0] != '\0' && paths.count > 1)
-			judge_paths(v, &paths);
+			validate_paths(v, &paths);
 	} else {
 		const char *after = strstr(why, url); /* "validate: URL: why" */
 		after = after != NULL ? after + strlen(url) : why;
 		qd_findings_add(&v->findings, QD_FINDING_FAILED, url, "%s", after + strspn(after, ": "));
-		qd_findings_mend(&v->findings, "%s", parts[QD_MACHINE_PORTALS].fix);
+		qd_findings_fix(&v->findings, "%s", parts[QD_MACHINE_PORTALS].fix);
 	}
 	json_decref(seen);
 }
@@ -391,13 +392,13 @@ void qd_validate_storage(struct qd_validate *v)
 		char first[QD_UUID_TEXT] = "";
 		/* A disk in use is left alone: over a device our commands would take the daemon's unit attentions. */
 		if (v->status != NULL)
-			look_at_paths_in_use(v);
+			check_paths_in_use(v);
 		for (uint32_t i = 0; i < v->conf.path_count && v->status == NULL; i++)
-			look_at_path(v, i, first);
+			check_path(v, i, first);
 		qd_findings_add(f, QD_FINDING_UNSEEN, "quorum disk",
 				"whether reserving and preempting work: the trial changes the disk");
-		qd_findings_mend(f, "while no node uses it: quorumctl disk check --config %s",
-				 v->options.file);
+		qd_findings_fix(f, "while no node uses it: quorumctl disk check --config %s",
+				v->options.file);
 	}
 	for (uint32_t i = 0; v->groups != NULL && i < v->groups->resource_count; i++) {
 		const struct qd_table_resource *r = &qd_table_resources(v->groups)[i];
@@ -407,7 +408,7 @@ void qd_validate_storage(struct qd_validate *v)
 			continue;
 		qd_conf_groups_path(v->groups, i, thing);
 		qd_findings_add(f, QD_FINDING_UNSEEN, thing, "the disks of groups are left alone");
-		qd_findings_mend(f, "try an empty LUN of the same target: quorumctl disk check --scratch");
+		qd_findings_fix(f, "try an empty LUN of the same target: quorumctl disk check --scratch");
 	}
 	qd_validate_paths(v);
 }
@@ -425,7 +426,7 @@ static void list_sentences(struct qd_validate *v)
 					json_string_value(json_array_get(list, i)));
 	if (answer == NULL) {
 		qd_findings_add(&v->findings, QD_FINDING_UNSEEN, "why", "%s", why);
-		qd_findings_mend(&v->findings, "run it again");
+		qd_findings_fix(&v->findings, "run it again");
 	}
 	json_decref(answer);
 }
@@ -443,7 +444,7 @@ void qd_validate_cluster(struct qd_validate *v)
 	}
 	if (v->status == NULL) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, "quorumd", "%s", v->no_status);
-		qd_findings_mend(f, "start quorumd, and run it again");
+		qd_findings_fix(f, "start quorumd, and run it again");
 		return;
 	}
 	const int status = qd_ctl_health_status(health);
@@ -453,13 +454,13 @@ void qd_validate_cluster(struct qd_validate *v)
 						    : QD_FINDING_FAILED,
 			"health", "%s", health);
 	if (status != QD_CTL_HEALTHY)
-		qd_findings_mend(f, "the lines below say what is missing");
+		qd_findings_fix(f, "the lines below say what is missing");
 	for (size_t i = 0; i < json_array_size(warnings); i++) {
 		const json_t *w = json_array_get(warnings, i);
 		qd_findings_add(f, QD_FINDING_WARNING, qd_status_text(w, "code"), "%s",
 				qd_status_text(w, "text"));
-		qd_findings_mend(f, "mend what it names; quorumctl events says since when, quorumctl why "
-				    "what follows from it");
+		qd_findings_fix(f, "mend what it names; quorumctl events says since when, quorumctl why "
+				   "what follows from it");
 	}
 	list_sentences(v);
 }

@@ -16,11 +16,11 @@ static bool is_redundant(const struct qd_validate *v, const char *interface)
 	return false;
 }
 
-static void judge_portals(struct qd_validate *v)
+static void validate_portals(struct qd_validate *v)
 {
 	struct qd_findings *f = &v->findings;
 	const uint32_t count = v->conf.path_count;
-	const struct qd_iscsi_way *ways = v->iscsi.list;
+	const struct qd_iscsi_route *ways = v->iscsi.list;
 	bool one_host = true, one_interface = true, known = true;
 	for (uint32_t i = 0; i < count; i++) {
 		one_host = one_host && strcmp(ways[i].host, ways[0].host) == 0;
@@ -31,7 +31,7 @@ static void judge_portals(struct qd_validate *v)
 		qd_findings_add(f, QD_FINDING_WARNING, "quorum disk",
 				"%" PRIu32 " path%s, to %s only: it is lost with that port of the target",
 				count, count == 1 ? "" : "s", ways[0].host);
-		qd_findings_mend(f, "add a portal in another subnet to quorum_disk.paths");
+		qd_findings_fix(f, "add a portal in another subnet to quorum_disk.paths");
 	} else if (!known) {
 		qd_findings_add(f, QD_FINDING_NOTE, "quorum disk",
 				"%" PRIu32 " paths; not each of them leaves this machine by a route", count);
@@ -39,7 +39,7 @@ static void judge_portals(struct qd_validate *v)
 		qd_findings_add(f, QD_FINDING_WARNING, "quorum disk",
 				"%" PRIu32 " paths, all over %s: they fail together", count,
 				ways[0].interface);
-		qd_findings_mend(f, "reach one portal over another adapter and switch");
+		qd_findings_fix(f, "reach one portal over another adapter and switch");
 	} else {
 		qd_findings_add(f, QD_FINDING_PASSED, "quorum disk",
 				"%" PRIu32 " paths, to several portals over several adapters", count);
@@ -47,7 +47,7 @@ static void judge_portals(struct qd_validate *v)
 }
 
 /* `own_paths`: quorumd uses them side by side by itself, and needs no dm-multipath. */
-static void judge_device(struct qd_validate *v, const char *thing, const char *given, bool own_paths)
+static void validate_device(struct qd_validate *v, const char *thing, const char *given, bool own_paths)
 {
 	static struct qd_disk_found found;
 	struct qd_findings *f = &v->findings;
@@ -55,28 +55,28 @@ static void judge_device(struct qd_validate *v, const char *thing, const char *g
 	uint32_t running = 0;
 	if (!qd_disk_find(given, &found, why)) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, thing, "its paths: %s", why);
-		qd_findings_mend(f, "run it again when the disk is here");
+		qd_findings_fix(f, "run it again when the disk is here");
 		return;
 	}
 	for (uint32_t i = 0; i < found.path_count; i++)
 		running += qd_disk_path_runs(found.paths[i]) ? 1 : 0;
-	const char *mend =
+	const char *fix =
 		running < found.path_count ? "mend the way to the target; lsscsi -l shows which"
 		: running == 1 ? "connect a second adapter or portal; a disk of a group then needs "
 				 "multipath-tools"
 		: !own_paths && found.map[0] == '\0'
 			? "install multipath-tools, as quorum-disk(8) says: a file system uses one path"
 			: NULL;
-	qd_findings_add(f, mend != NULL ? QD_FINDING_WARNING : QD_FINDING_PASSED, thing,
+	qd_findings_add(f, fix != NULL ? QD_FINDING_WARNING : QD_FINDING_PASSED, thing,
 			"%s: %" PRIu32 " path%s, %" PRIu32 " running, %s%s", given, found.path_count,
 			found.path_count == 1 ? "" : "s", running,
 			found.map[0] != '\0' ? "multipath " : "no multipath", found.map);
-	if (mend != NULL)
-		qd_findings_mend(f, "%s", mend);
+	if (fix != NULL)
+		qd_findings_fix(f, "%s", fix);
 }
 
 /* False: it is no disk. */
-static bool judge_resource(struct qd_validate *v, uint32_t i)
+static bool validate_resource(struct qd_validate *v, uint32_t i)
 {
 	const struct qd_table_resource *r = &qd_table_resources(v->groups)[i];
 	const char *list = qd_conf_parameter(v->groups, i, "device");
@@ -92,7 +92,7 @@ static bool judge_resource(struct qd_validate *v, uint32_t i)
 		while (list[len - 1] == ' ')
 			len--;
 		(void)snprintf(given, sizeof(given), "%.*s", (int)len, list);
-		judge_device(v, thing, given, false);
+		validate_device(v, thing, given, false);
 		list += len;
 	}
 	return true;
@@ -102,13 +102,13 @@ void qd_validate_paths(struct qd_validate *v)
 {
 	bool any = v->conf.path_count > 0;
 	if (v->conf.device[0] != '\0')
-		judge_device(v, "quorum disk", v->conf.device, true);
+		validate_device(v, "quorum disk", v->conf.device, true);
 	else if (any)
-		judge_portals(v);
+		validate_portals(v);
 	for (uint32_t g = 0; v->groups != NULL && g < v->groups->group_count; g++) {
 		const struct qd_table_group *group = &qd_table_groups(v->groups)[g];
 		for (uint32_t i = 0; i < group->count && qd_set_has(group->owners, v->conf.node_id); i++)
-			any = judge_resource(v, group->first + i) || any;
+			any = validate_resource(v, group->first + i) || any;
 	}
 	if (any)
 		qd_findings_add(

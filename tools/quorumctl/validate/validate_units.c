@@ -8,7 +8,7 @@
 enum { LIMIT_MS = 10000 };
 
 /* False: systemd does not answer, and is not asked again. */
-static bool look_at_unit(struct qd_validate *v, const struct qd_table_group *g, uint32_t i)
+static bool check_unit(struct qd_validate *v, const struct qd_table_group *g, uint32_t i)
 {
 	struct qd_findings *f = &v->findings;
 	const char *unit = qd_table_text(v->groups, qd_table_resources(v->groups)[i].agent);
@@ -18,18 +18,18 @@ static bool look_at_unit(struct qd_validate *v, const struct qd_table_group *g, 
 	qd_unit_query(unit, qd_span_ms(LIMIT_MS), &seen);
 	if (!seen.answered) {
 		qd_findings_add(f, QD_FINDING_UNSEEN, thing, "%s", seen.why);
-		qd_findings_mend(f, "run it again where systemd and its system bus run");
+		qd_findings_fix(f, "run it again where systemd and its system bus run");
 	} else if (seen.boots) {
 		qd_findings_add(
 			f, QD_FINDING_WARNING, thing,
 			"%s is enabled: systemd starts it at boot, also while the group runs elsewhere",
 			unit);
-		qd_findings_mend(f, "systemctl disable %s", unit);
+		qd_findings_fix(f, "systemctl disable %s", unit);
 	} else if (seen.loaded) {
 		qd_findings_add(f, QD_FINDING_PASSED, thing, "%s is there, and not enabled", unit);
 	} else if (qd_set_has(qd_table_owners(g), v->conf.node_id)) {
 		qd_findings_add(f, QD_FINDING_WARNING, thing, "%s", seen.why);
-		qd_findings_mend(f, "mend that, or take this node out of the group's owners");
+		qd_findings_fix(f, "mend that, or take this node out of the group's owners");
 	}
 	return seen.answered;
 }
@@ -41,8 +41,7 @@ void qd_validate_units(struct qd_validate *v)
 		if (qd_table_is_foreign(g, v->conf.node_id))
 			continue;
 		for (uint32_t i = g->first; i < g->first + g->count; i++)
-			if (qd_table_resources(v->groups)[i].kind == QD_AGENT_SYSTEMD &&
-			    !look_at_unit(v, g, i))
+			if (qd_table_resources(v->groups)[i].kind == QD_AGENT_SYSTEMD && !check_unit(v, g, i))
 				return;
 	}
 }

@@ -16,10 +16,10 @@ struct load {
 	bool picked;
 };
 
-static void judge_iscsi(struct qd_validate *v, uint32_t link)
+static void validate_iscsi(struct qd_validate *v, uint32_t link)
 {
 	const struct qd_network n = qd_conf_network_of_link(&v->conf, &v->networks, link);
-	const struct qd_iscsi_way *way = qd_iscsi_way_over(&v->iscsi, n.interface);
+	const struct qd_iscsi_route *way = qd_iscsi_route_over(&v->iscsi, n.interface);
 	char thing[QD_VALIDATE_THING_BYTES];
 	if (way == NULL)
 		return;
@@ -27,8 +27,8 @@ static void judge_iscsi(struct qd_validate *v, uint32_t link)
 	qd_findings_add(&v->findings, QD_FINDING_WARNING, thing,
 			"iSCSI to %s goes over %s, too: one fault or one burst hits disks and heartbeats",
 			way->host, n.interface);
-	qd_findings_mend(&v->findings,
-			 "give iSCSI an adapter and a subnet of its own, without addresses of `nodes`");
+	qd_findings_fix(&v->findings,
+			"give iSCSI an adapter and a subnet of its own, without addresses of `nodes`");
 }
 
 static void add_use(struct load *l, const char *use)
@@ -54,7 +54,7 @@ static struct load load_of(const struct qd_validate *v, const char *interface)
 			add_use(&l, picks[nth]);
 	}
 	l.picked = l.count > 0;
-	if (qd_iscsi_way_over(&v->iscsi, interface) != NULL)
+	if (qd_iscsi_route_over(&v->iscsi, interface) != NULL)
 		add_use(&l, "iSCSI");
 	return l;
 }
@@ -67,7 +67,7 @@ static bool is_on(const struct qd_conf *conf, const struct qd_conf_network *n, c
 	return false;
 }
 
-static void judge_load(struct qd_validate *v, const struct qd_interface *in)
+static void validate_load(struct qd_validate *v, const struct qd_interface *in)
 {
 	const struct qd_conf_networks *all = &v->conf.networks;
 	struct load l = load_of(v, in->name);
@@ -77,14 +77,13 @@ static void judge_load(struct qd_validate *v, const struct qd_interface *in)
 	if (l.count < 2 || in->kind == QD_INTERFACE_LOOPBACK)
 		return;
 	qd_findings_add(&v->findings, QD_FINDING_WARNING, in->name, "heavy uses share it: %s", l.text);
-	qd_findings_mend(&v->findings, l.picked
-					       ? "give another network a lower metric: quorumctl network set "
+	qd_findings_fix(&v->findings, l.picked ? "give another network a lower metric: quorumctl network set "
 						 "NAME metric=800"
 					       : "move one of them to another adapter");
 }
 
 /* Roles that are written were checked with the configuration; these are the ones that are found here. */
-static void judge_service(struct qd_validate *v, uint32_t i, const struct qd_address *a)
+static void validate_service(struct qd_validate *v, uint32_t i, const struct qd_address *a)
 {
 	static struct qd_networks found;
 	const char *named = qd_conf_service_interface(v->groups, i);
@@ -101,17 +100,16 @@ static void judge_service(struct qd_validate *v, uint32_t i, const struct qd_add
 		qd_findings_add(&v->findings, QD_FINDING_WARNING, thing,
 				"it names the interface %s, and the subnet of its address is on %s", named,
 				in->interface);
-		qd_findings_mend(&v->findings, "remove that parameter: the subnet chooses the interface");
+		qd_findings_fix(&v->findings, "remove that parameter: the subnet chooses the interface");
 	} else if (in != NULL && !qd_network_role_has_clients(in->role) &&
 		   (clients || in->role == QD_NETWORK_STORAGE)) {
 		qd_findings_add(&v->findings, QD_FINDING_WARNING, thing,
 				"its address is in %s, which has no default gateway and so the role %s",
 				in->name, qd_network_role_name(in->role));
-		qd_findings_mend(
-			&v->findings,
-			"take one where the clients are; if they are there: quorumctl network set %s "
-			"role=both",
-			in->name);
+		qd_findings_fix(&v->findings,
+				"take one where the clients are; if they are there: quorumctl network set %s "
+				"role=both",
+				in->name);
 	}
 }
 
@@ -119,10 +117,10 @@ void qd_validate_uses(struct qd_validate *v)
 {
 	struct qd_address a;
 	for (uint32_t k = 0; k < v->conf.network_count && v->others != 0; k++)
-		judge_iscsi(v, k);
+		validate_iscsi(v, k);
 	for (uint32_t i = 0; i < v->interfaces.count; i++)
-		judge_load(v, &v->interfaces.list[i]);
+		validate_load(v, &v->interfaces.list[i]);
 	for (uint32_t i = 0; v->groups != NULL && i < v->groups->resource_count; i++)
 		if (qd_conf_service_address(v->groups, i, &a))
-			judge_service(v, i, &a);
+			validate_service(v, i, &a);
 }

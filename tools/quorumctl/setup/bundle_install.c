@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tools/quorumctl/setup/placing.h"
+#include "tools/quorumctl/setup/bundle_install.h"
 
 #include "os/posix/atomic_file.h"
 #include "tools/quorumctl/ctl.h"
@@ -21,7 +21,7 @@ enum {
 
 /* ------------------------------------------------ what is there */
 
-static bool is_same(const struct qd_parcel_file *f)
+static bool is_same(const struct qd_bundle_file *f)
 {
 	struct stat st;
 	uint8_t *bytes = malloc(f->len_bytes + 1);
@@ -39,10 +39,10 @@ static bool is_same(const struct qd_parcel_file *f)
 }
 
 /* False after a message. */
-static bool may_place(const struct qd_placing *p, const struct qd_parcel_file *f, bool *missing)
+static bool may_place(const struct qd_bundle_install *p, const struct qd_bundle_file *f, bool *missing)
 {
 	struct stat st;
-	char why[QD_PARCEL_WHY_BYTES];
+	char why[QD_BUNDLE_WHY_BYTES];
 	*missing = lstat(f->path, &st) != 0;
 	if (!*missing && !is_same(f)) {
 		qd_ctl_complain("%s: %s is there, and is not what the cluster has: move it away", p->command,
@@ -65,7 +65,7 @@ static void folder_of(const char *path, char to[PATH_BYTES])
 	(void)snprintf(to, PATH_BYTES, "%.*s", slash == path ? 1 : (int)(slash - path), path);
 }
 
-static int note_made(struct qd_placing *p, const char *path)
+static int note_made(struct qd_bundle_install *p, const char *path)
 {
 	if (json_array_append_new(p->made, json_string_nocheck(path)) == 0)
 		return qd_atomic_sync_parent(path) == QD_ATOMIC_DONE ? 0 : errno;
@@ -74,7 +74,7 @@ static int note_made(struct qd_placing *p, const char *path)
 }
 
 /* And those above it. */
-static int make_folder(struct qd_placing *p, const char *folder, mode_t mode)
+static int make_folder(struct qd_bundle_install *p, const char *folder, mode_t mode)
 {
 	const size_t len = strlen(folder);
 	int problem = 0;
@@ -91,7 +91,7 @@ static int make_folder(struct qd_placing *p, const char *folder, mode_t mode)
 	return problem;
 }
 
-static int fill(int fd, const struct qd_parcel_file *f)
+static int fill(int fd, const struct qd_bundle_file *f)
 {
 	for (size_t at = 0; at < f->len_bytes;) {
 		const ssize_t n = write(fd, f->bytes + at, f->len_bytes - at);
@@ -103,7 +103,7 @@ static int fill(int fd, const struct qd_parcel_file *f)
 }
 
 /* link(2), unlike rename(2), replaces nothing that has come meanwhile. */
-static int make_file(struct qd_placing *p, const struct qd_parcel_file *f)
+static int make_file(struct qd_bundle_install *p, const struct qd_bundle_file *f)
 {
 	char temporary[PATH_BYTES];
 	(void)snprintf(temporary, sizeof(temporary), "%s.XXXXXX", f->path);
@@ -119,35 +119,36 @@ static int make_file(struct qd_placing *p, const struct qd_parcel_file *f)
 }
 
 /* *path: what it was about. */
-static int make_all(struct qd_placing *p, const struct qd_parcel *parcel, const char *state_dir,
+static int make_all(struct qd_bundle_install *p, const struct qd_bundle *bundle, const char *state_dir,
 		    const char **path)
 {
 	char folder[PATH_BYTES];
 	*path = state_dir;
 	int problem = make_folder(p, state_dir, MODE_STATE);
-	for (uint32_t i = 0; i < parcel->count && problem == 0; i++) {
-		*path = parcel->files[i].path;
+	for (uint32_t i = 0; i < bundle->count && problem == 0; i++) {
+		*path = bundle->files[i].path;
 		folder_of(*path, folder);
 		problem = make_folder(p, folder, i == 0 ? MODE_CONFIGURATION_FOLDER : MODE_FOLDER);
 	}
-	for (uint32_t i = parcel->count; i > 0 && problem == 0; i--) {
-		*path = parcel->files[i - 1].path;
-		problem = p->written[i - 1] ? make_file(p, &parcel->files[i - 1]) : 0;
+	for (uint32_t i = bundle->count; i > 0 && problem == 0; i--) {
+		*path = bundle->files[i - 1].path;
+		problem = p->written[i - 1] ? make_file(p, &bundle->files[i - 1]) : 0;
 	}
 	return problem;
 }
 
-int qd_placing_begin(struct qd_placing *p, const struct qd_parcel *parcel, const char *state_dir)
+int qd_bundle_install_begin(struct qd_bundle_install *p, const struct qd_bundle *bundle,
+			    const char *state_dir)
 {
 	const char *path = NULL;
 	bool may = true;
-	for (uint32_t i = 0; i < parcel->count; i++)
-		may = may_place(p, &parcel->files[i], &p->written[i]) && may;
+	for (uint32_t i = 0; i < bundle->count; i++)
+		may = may_place(p, &bundle->files[i], &p->written[i]) && may;
 	if (!may)
 		return qd_ctl_exit_status(QD_ERR_REFUSED);
 	p->made = json_array();
 	const mode_t mask = umask(0);
-	const int problem = make_all(p, parcel, state_dir, &path);
+	const int problem = make_all(p, bundle, state_dir, &path);
 	(void)umask(mask);
 	if (problem == 0)
 		return 0;
@@ -155,7 +156,7 @@ int qd_placing_begin(struct qd_placing *p, const struct qd_parcel *parcel, const
 	return qd_ctl_exit_status(QD_ERR_IO);
 }
 
-void qd_placing_end(struct qd_placing *p, bool keep)
+void qd_bundle_install_end(struct qd_bundle_install *p, bool keep)
 {
 	for (size_t i = json_array_size(p->made); i > 0 && !keep; i--) {
 		const char *path = json_string_value(json_array_get(p->made, i - 1));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A case in sentences, and as a document. They describe what the rehearsals did; nothing here chooses a node. */
+/* A case in sentences, and as a document. They describe what the simulations did; nothing here chooses a node. */
 #include "tools/quorumctl/document.h"
 #include "group/groups_internal.h"
 #include "tools/quorumctl/plan/plan.h"
@@ -17,7 +17,7 @@ struct words {
 	char text[QD_CASE_TEXT_BYTES];
 };
 
-__attribute__((format(printf, 2, 3))) static void say(struct words *w, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void explain(struct words *w, const char *format, ...)
 {
 	const size_t at = strlen(w->text);
 	va_list args;
@@ -31,17 +31,17 @@ static const char *name_of(const struct qd_case *c, uint32_t node)
 	return (qd_set_has(c->conf->members, node) ? c->conf : &c->facts->config.conf)->nodes[node].name;
 }
 
-static void say_nodes(struct words *w, uint64_t nodes, const char *last)
+static void explain_nodes(struct words *w, uint64_t nodes, const char *last)
 {
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
-		say(w, "%s%s",
-		    id == qd_set_first(nodes)  ? ""
-		    : id == qd_set_last(nodes) ? last
-					       : ", ",
-		    name_of(w->c, id));
+		explain(w, "%s%s",
+			id == qd_set_first(nodes)  ? ""
+			: id == qd_set_last(nodes) ? last
+						   : ", ",
+			name_of(w->c, id));
 }
 
-static const char *extra_of(const struct qd_case *c)
+static const char *tiebreaker_of(const struct qd_case *c)
 {
 	return qd_votes_tiebreaker(&c->votes) == QD_TIEBREAKER_DISK ? "quorum disk" : "witness";
 }
@@ -56,28 +56,29 @@ static json_t *answer_of(enum qd_case_answer answer)
 static json_t *quorum_of(const struct qd_case *c)
 {
 	struct words w = {.c = c};
-	const char *extra = extra_of(c);
+	const char *tiebreaker = tiebreaker_of(c);
 	const uint32_t need = qd_votes_need(&c->votes), total = qd_votes_total(&c->votes);
-	say(&w, "%s",
-	    c->quorum == QD_CASE_YES	? "The quorum holds: "
-	    : c->quorum != QD_CASE_NO	? "Whether the quorum holds is not known here: "
-	    : c->kind == QD_CASE_CONFIG ? "It would lose the quorum: "
-					: "The quorum is lost: ");
-	say_nodes(&w, c->members, " and ");
-	say(&w, "%s", c->members == 0 ? "no member is left, so the cluster" : "");
+	explain(&w, "%s",
+		c->quorum == QD_CASE_YES    ? "The quorum holds: "
+		: c->quorum != QD_CASE_NO   ? "Whether the quorum holds is not known here: "
+		: c->kind == QD_CASE_CONFIG ? "It would lose the quorum: "
+					    : "The quorum is lost: ");
+	explain_nodes(&w, c->members, " and ");
+	explain(&w, "%s", c->members == 0 ? "no member is left, so the cluster" : "");
 	if (c->votes_present > qd_votes_sum(&c->votes, c->members & c->facts->voters, 0))
-		say(&w, ", with the %s,", extra);
-	say(&w, " would have %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.", c->votes_present,
-	    total, need, need == 1 ? "is" : "are");
+		explain(&w, ", with the %s,", tiebreaker);
+	explain(&w, " would have %" PRIu32 " of %" PRIu32 " votes; %" PRIu32 " %s needed.", c->votes_present,
+		total, need, need == 1 ? "is" : "are");
 	if (c->quorum == QD_CASE_UNKNOWN && c->kind == QD_CASE_CONFIG) {
-		say(&w, " That needs the %s, which nobody holds yet: \"quorumctl validate\" tries it.",
-		    extra);
+		explain(&w, " That needs the %s, which nobody holds yet: \"quorumctl validate\" tries it.",
+			tiebreaker);
 	} else if (c->quorum == QD_CASE_UNKNOWN && c->facts->holder == 0) {
-		say(&w, " That needs the %s, which nobody holds now: see \"quorumctl status\".", extra);
+		explain(&w, " That needs the %s, which nobody holds now: see \"quorumctl status\".",
+			tiebreaker);
 	} else if (c->quorum == QD_CASE_UNKNOWN) {
-		say(&w, " Only a node itself knows whether it reaches the %s: ask on ", extra);
-		say_nodes(&w, c->members & ~qd_set_of(c->facts->self), " or ");
-		say(&w, ".");
+		explain(&w, " Only a node itself knows whether it reaches the %s: ask on ", tiebreaker);
+		explain_nodes(&w, c->members & ~qd_set_of(c->facts->self), " or ");
+		explain(&w, ".");
 	}
 	return json_pack("{s:o,s:I,s:I,s:I,s:o}", "holds", answer_of(c->quorum), "votes_present",
 			 (json_int_t)c->votes_present, "votes_needed", (json_int_t)need, "votes_total",
@@ -102,8 +103,8 @@ static bool is_disturbed(const struct qd_case_group *g)
 
 /* Names, between two texts, the groups that are so related to `g` and end on one of `nodes`; 0: that are disturbed, or run
  * nowhere. False: there is none, and nothing was said. */
-static bool say_related(struct words *w, const struct qd_case_group *g, enum relation relation,
-			uint64_t nodes, const char *before, const char *after)
+static bool explain_related(struct words *w, const struct qd_case_group *g, enum relation relation,
+			    uint64_t nodes, const char *before, const char *after)
 {
 	const struct qd_group_slot *s = rules_of(w->c, g);
 	uint32_t count = 0;
@@ -119,13 +120,13 @@ static bool say_related(struct words *w, const struct qd_case_group *g, enum rel
 		if (other == g || o == NULL || !meant || !qd_groups_set_has(set, o->number))
 			continue;
 		if (count++ < NAMES_MAX)
-			say(w, "%s%s", count == 1 ? before : ", ", other->name);
+			explain(w, "%s%s", count == 1 ? before : ", ", other->name);
 	}
-	say(w, "%s%s", count > NAMES_MAX ? ", ..." : "", count > 0 ? after : "");
+	explain(w, "%s%s", count > NAMES_MAX ? ", ..." : "", count > 0 ? after : "");
 	return count > 0;
 }
 
-/* Nodes on which its farm runs in the end, by every rehearsal. */
+/* Nodes on which its farm runs in the end, by every simulation. */
 static uint64_t farm_of(const struct qd_case *c, const struct qd_case_group *g)
 {
 	const struct qd_group_slot *s = rules_of(c, g);
@@ -138,33 +139,35 @@ static uint64_t farm_of(const struct qd_case *c, const struct qd_case_group *g)
 	return nodes;
 }
 
-static void say_why_nowhere(struct words *w, const struct qd_case_group *g)
+static void explain_why_nowhere(struct words *w, const struct qd_case_group *g)
 {
 	const struct qd_case *c = w->c;
 	const struct qd_group_slot *s = rules_of(c, g);
 	const enum qd_group_why why = g->fate.why;
 	if (s == NULL) {
-		say(w, "it is removed");
+		explain(w, "it is removed");
 	} else if (why == QD_WHY_MAINTENANCE || (s->maintenance != 0 && c->quorum == QD_CASE_NO)) {
-		say(w,
-		    "it is in maintenance on %s, and starts nowhere else before \"quorumctl maintenance off "
-		    "%s --is-off\"",
-		    name_of(c, s->maintenance), name_of(c, s->maintenance));
+		explain(w,
+			"it is in maintenance on %s, and starts nowhere else before \"quorumctl maintenance "
+			"off "
+			"%s --is-off\"",
+			name_of(c, s->maintenance), name_of(c, s->maintenance));
 	} else if (c->quorum == QD_CASE_NO) {
-		say(w, "there is no quorum");
+		explain(w, "there is no quorum");
 	} else if (farm_of(c, g) != 0) {
-		say(w, "its farm runs on ");
-		say_nodes(w, farm_of(c, g), " and ");
+		explain(w, "its farm runs on ");
+		explain_nodes(w, farm_of(c, g), " and ");
 	} else if (why == QD_WHY_NOBODY && (s->owners & c->members & c->votes.paused) != 0) {
-		say(w, "of its owners only paused ones are here (");
-		say_nodes(w, s->owners & c->members & c->votes.paused, ", ");
-		say(w, ")");
-	} else if (!(why == QD_WHY_APART && say_related(w, g, APART, s->owners, "it must not run beside ",
-							", and no other node may have it")) &&
-		   !(why == QD_WHY_AFTER && say_related(w, g, AFTER, 0, "it waits for ", "")) &&
-		   !(why == QD_WHY_TOGETHER && say_related(w, g, TOGETHER, c->members, "it is together with ",
-							   ", and may not run there"))) {
-		say(w, "%s", qd_group_why_text(why));
+		explain(w, "of its owners only paused ones are here (");
+		explain_nodes(w, s->owners & c->members & c->votes.paused, ", ");
+		explain(w, ")");
+	} else if (!(why == QD_WHY_APART && explain_related(w, g, APART, s->owners, "it must not run beside ",
+							    ", and no other node may have it")) &&
+		   !(why == QD_WHY_AFTER && explain_related(w, g, AFTER, 0, "it waits for ", "")) &&
+		   !(why == QD_WHY_TOGETHER &&
+		     explain_related(w, g, TOGETHER, c->members, "it is together with ",
+				     ", and may not run there"))) {
+		explain(w, "%s", qd_group_why_text(why));
 	}
 }
 
@@ -183,28 +186,30 @@ static const char *followed(const struct qd_case *c, const struct qd_case_group 
 	return NULL;
 }
 
-static void say_why_leaves(struct words *w, const struct qd_case_group *g)
+static void explain_why_leaves(struct words *w, const struct qd_case_group *g)
 {
 	const struct qd_case *c = w->c;
 	const struct qd_group_slot *s = rules_of(c, g);
 	const char *from = name_of(c, g->from);
 	const bool moves = g->fate.node != g->from;
 	if (!qd_set_has(c->members, g->from))
-		say(w, "%s is gone", from);
+		explain(w, "%s is gone", from);
 	else if (c->kind == QD_CASE_GROUP_FAILS && g == &c->groups[c->group])
-		say(w, "%s gives it up", from);
+		explain(w, "%s gives it up", from);
 	else if (c->lapses)
-		say(w, "the lease ends until the %s is taken over: it is suspended, or stopped", extra_of(c));
+		explain(w, "the lease ends until the %s is taken over: it is suspended, or stopped",
+			tiebreaker_of(c));
 	else if (s != NULL && !qd_set_has(s->owners, g->from))
-		say(w, "%s is none of its owners", from);
+		explain(w, "%s is none of its owners", from);
 	else if (moves && qd_set_has(c->rules->drained & c->votes.paused, g->from))
-		say(w, "%s is drained", from);
-	else if (!say_related(w, g, APART, qd_set_of(g->from), "it makes room for ", "") &&
+		explain(w, "%s is drained", from);
+	else if (!explain_related(w, g, APART, qd_set_of(g->from), "it makes room for ", "") &&
 		 !(moves &&
-		   say_related(w, g, TOGETHER, qd_set_of(g->fate.node), "it is together with ", "")) &&
-		 !say_related(w, g, AFTER, 0, "it has to stop before ", ", which it runs after"))
-		say(w, "%s",
-		    moves && s != NULL && s->failback != 0 ? "failback says so" : "others move meanwhile");
+		   explain_related(w, g, TOGETHER, qd_set_of(g->fate.node), "it is together with ", "")) &&
+		 !explain_related(w, g, AFTER, 0, "it has to stop before ", ", which it runs after"))
+		explain(w, "%s",
+			moves && s != NULL && s->failback != 0 ? "failback says so"
+							       : "others move meanwhile");
 }
 
 /* In the end another owner runs one of its class, and its own node does not. */
@@ -232,7 +237,7 @@ static bool is_by_list(const struct qd_case *c, const struct qd_case_group *g, c
 	return memchr(s->preferred, (int)g->from, (size_t)(to - s->preferred)) != NULL;
 }
 
-static void say_why_there(struct words *w, const struct qd_case_group *g)
+static void explain_why_there(struct words *w, const struct qd_case_group *g)
 {
 	const struct qd_case *c = w->c;
 	const struct qd_group_slot *s = rules_of(c, g);
@@ -240,24 +245,24 @@ static void say_why_there(struct words *w, const struct qd_case_group *g)
 	const uint64_t left = g->from != 0 && !c->lapses ? qd_set_of(g->from) : 0;
 	const char *first = followed(c, g);
 	if (s == NULL)
-		say(w, "it is removed");
+		explain(w, "it is removed");
 	else if (s->farm != 0)
-		say(w, "a farm runs on each of its owners");
+		explain(w, "a farm runs on each of its owners");
 	else if (first != NULL)
-		say(w, "it goes where %s is", first);
+		explain(w, "it goes where %s is", first);
 	else if ((s->owners & c->members & ~c->votes.paused & ~left) == qd_set_of(node))
-		say(w, "no other node may have it");
+		explain(w, "no other node may have it");
 	else if (avoids_its_class(c, g, s))
-		say(w, "%s runs no other group of its class", name_of(c, node));
+		explain(w, "%s runs no other group of its class", name_of(c, node));
 	else if (is_by_list(c, g, s))
-		say(w, "%s is the next preferred owner that is free for it", name_of(c, node));
+		explain(w, "%s is the next preferred owner that is free for it", name_of(c, node));
 	else if (s->random_seed != 0)
-		say(w, "of the owners that are free for it the lot falls on %s", name_of(c, node));
+		explain(w, "of the owners that are free for it the lot falls on %s", name_of(c, node));
 	else
-		say(w, "of the owners that are free for it %s has the fewest groups", name_of(c, node));
+		explain(w, "of the owners that are free for it %s has the fewest groups", name_of(c, node));
 }
 
-static void say_unknown(struct words *w, const struct qd_case_group *g)
+static void explain_unknown(struct words *w, const struct qd_case_group *g)
 {
 	static const char *const texts[QD_DOUBT_COUNT] = {
 		[QD_DOUBT_ORDER] = "which starts and stops are done first",
@@ -270,74 +275,76 @@ static void say_unknown(struct words *w, const struct qd_case_group *g)
 	};
 	const char *between = ": that depends on ";
 	if (g->from != 0 && g->nodes == qd_set_of(g->from) && !g->nowhere) {
-		say(w, "%s stays on %s, perhaps with a stop and a start", g->name, name_of(w->c, g->from));
+		explain(w, "%s stays on %s, perhaps with a stop and a start", g->name,
+			name_of(w->c, g->from));
 	} else {
 		const uint64_t nodes = g->stays && !g->restarts ? g->nodes & ~qd_set_of(g->from) : g->nodes;
-		say(w, "%s ", g->name);
+		explain(w, "%s ", g->name);
 		if (g->stays)
-			say(w, "stays on %s, or stops and ", name_of(w->c, g->from));
-		say(w, "%s", nodes != 0 ? "ends up on " : "runs nowhere");
-		say_nodes(w, nodes, " or ");
-		say(w, "%s", g->nowhere && nodes != 0 ? ", or nowhere" : "");
+			explain(w, "stays on %s, or stops and ", name_of(w->c, g->from));
+		explain(w, "%s", nodes != 0 ? "ends up on " : "runs nowhere");
+		explain_nodes(w, nodes, " or ");
+		explain(w, "%s", g->nowhere && nodes != 0 ? ", or nowhere" : "");
 	}
 	for (uint32_t doubt = 0; doubt < QD_DOUBT_COUNT; doubt++) {
 		if ((g->doubts >> doubt & 1) == 0)
 			continue;
-		say(w, "%s%s", between, texts[doubt]);
+		explain(w, "%s%s", between, texts[doubt]);
 		between = "; and on ";
 	}
 }
 
-static void say_stays(struct words *w, const struct qd_case_group *g)
+static void explain_stays(struct words *w, const struct qd_case_group *g)
 {
 	const struct qd_case *c = w->c;
 	const struct qd_group_slot *s = rules_of(c, g);
 	const bool fails = c->kind == QD_CASE_GROUP_FAILS && g == &c->groups[c->group];
-	say(w, "%s stays on %s", g->name, name_of(c, g->from));
+	explain(w, "%s stays on %s", g->name, name_of(c, g->from));
 	if (s != NULL && s->maintenance != 0)
-		say(w, ": it is in maintenance, and left alone");
+		explain(w, ": it is in maintenance, and left alone");
 	else if (fails)
-		say(w, ": no resource of it has restart_action: move, so what fails for good stays failed "
-		       "there");
+		explain(w,
+			": no resource of it has restart_action: move, so what fails for good stays failed "
+			"there");
 	else if (g->changed)
-		say(w, ": the resources that change, and what needs them, are stopped or started there");
+		explain(w, ": the resources that change, and what needs them, are stopped or started there");
 }
 
 /* The word for programs. */
-static const char *say_group(struct words *w, const struct qd_case_group *g)
+static const char *explain_group(struct words *w, const struct qd_case_group *g)
 {
 	const char *from = g->from != 0 ? name_of(w->c, g->from) : "";
 	if (g->doubts != 0) {
-		say_unknown(w, g);
+		explain_unknown(w, g);
 		return "unknown";
 	}
 	if (g->fate.node == 0) {
 		if (g->from == 0)
-			say(w, "%s does not start: ", g->name);
+			explain(w, "%s does not start: ", g->name);
 		else
-			say(w, "%s %s %s and runs nowhere: ", g->name,
-			    qd_set_has(w->c->members, g->from) ? "stops on" : "is lost with", from);
-		say_why_nowhere(w, g);
+			explain(w, "%s %s %s and runs nowhere: ", g->name,
+				qd_set_has(w->c->members, g->from) ? "stops on" : "is lost with", from);
+		explain_why_nowhere(w, g);
 		return g->from == 0 ? "offline" : "stops";
 	}
 	if (g->from == 0) {
-		say(w, "%s starts on %s: ", g->name, name_of(w->c, g->fate.node));
-		say_why_there(w, g);
+		explain(w, "%s starts on %s: ", g->name, name_of(w->c, g->fate.node));
+		explain_why_there(w, g);
 		return "starts";
 	}
 	if (!is_disturbed(g)) {
-		say_stays(w, g);
+		explain_stays(w, g);
 		return g->changed ? "changes" : "stays";
 	}
 	if (g->fate.node == g->from) {
-		say(w, "%s stops and starts again on %s: ", g->name, from);
-		say_why_leaves(w, g);
+		explain(w, "%s stops and starts again on %s: ", g->name, from);
+		explain_why_leaves(w, g);
 		return "restarts";
 	}
-	say(w, "%s moves from %s to %s: ", g->name, from, name_of(w->c, g->fate.node));
-	say_why_leaves(w, g);
-	say(w, ", and ");
-	say_why_there(w, g);
+	explain(w, "%s moves from %s to %s: ", g->name, from, name_of(w->c, g->fate.node));
+	explain_why_leaves(w, g);
+	explain(w, ", and ");
+	explain_why_there(w, g);
 	return "moves";
 }
 
@@ -353,10 +360,10 @@ static bool needs_place(const struct qd_case *c, const struct qd_case_group *g)
 static json_t *group_of(const struct qd_case *c, const struct qd_case_group *g, bool certain)
 {
 	struct words w = {.c = c};
-	const char *change = say_group(&w, g);
+	const char *change = explain_group(&w, g);
 	const uint32_t to = g->doubts == 0 ? g->fate.node : 0;
 	json_t *possible = json_array();
-	say(&w, ".");
+	explain(&w, ".");
 	/* Here and below: what cannot be appended for want of memory is seen to be missing. */
 	for (uint32_t id = qd_set_next(g->nodes, 0); id != 0; id = qd_set_next(g->nodes, id))
 		(void)json_array_append_new(possible, json_string(name_of(c, id)));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tools/quorumctl/plan/stage.h"
+#include "tools/quorumctl/plan/model.h"
 
 #include "codec/qdisk.h"
 #include "group/groups_internal.h"
@@ -10,24 +10,24 @@ enum {
 	QUIET_ROUNDS = 3,  /* a word goes to a member, its answer comes back, and is thought about */
 };
 
-struct qd_mono qd_stage_time(uint32_t round)
+struct qd_mono qd_plan_model_time(uint32_t round)
 {
 	return qd_mono_add(QD_MONO_ZERO, qd_span_us((int64_t)round * ROUND_US));
 }
 
-uint32_t qd_stage_delay(struct qd_stage *s)
+uint32_t qd_plan_model_delay(struct qd_plan_model *s)
 {
 	return (uint32_t)qd_rand_below(&s->rand, s->slowest + 1);
 }
 
-static struct qd_groups_context turn_of(struct qd_stage *s, uint32_t node, struct qd_actions *out)
+static struct qd_groups_context context_of(struct qd_plan_model *s, uint32_t node, struct qd_actions *out)
 {
 	out->count = out->send_count = 0;
 	return (struct qd_groups_context){
-		.g = &s->nodes[node]->groups, .now = qd_stage_time(s->round), .out = out};
+		.g = &s->nodes[node]->groups, .now = qd_plan_model_time(s->round), .out = out};
 }
 
-void qd_stage_view(struct qd_stage *s, uint32_t leader, const struct qd_votes *votes)
+void qd_plan_model_view(struct qd_plan_model *s, uint32_t leader, const struct qd_votes *votes)
 {
 	s->leader = leader;
 	s->views++;
@@ -40,16 +40,16 @@ void qd_stage_view(struct qd_stage *s, uint32_t leader, const struct qd_votes *v
 			.leader = leader,
 			.held = leader != 0,
 			.leads = id == leader,
-			.free_at = id == leader ? qd_stage_time(s->free_at) : QD_NEVER,
+			.free_at = id == leader ? qd_plan_model_time(s->free_at) : QD_NEVER,
 		};
 }
 
 /* ------------------------------------------------ runners */
 
-static void report(struct qd_stage *s, uint32_t node, uint32_t i)
+static void report(struct qd_plan_model *s, uint32_t node, uint32_t i)
 {
-	const struct qd_stage_work *w = &s->nodes[node]->works[i];
-	struct qd_groups_context t = {.g = &s->nodes[node]->groups, .now = qd_stage_time(s->round)};
+	const struct qd_plan_model_instance *w = &s->nodes[node]->works[i];
+	struct qd_groups_context t = {.g = &s->nodes[node]->groups, .now = qd_plan_model_time(s->round)};
 	const struct qd_event ev = {
 		.kind = QD_EVENT_GROUP_IS,
 		.u.group_is = {.group = s->c->groups[i].id, .is = (uint32_t)w->is, .turn = w->turn},
@@ -57,80 +57,81 @@ static void report(struct qd_stage *s, uint32_t node, uint32_t i)
 	qd_groups_report(&t, &ev);
 }
 
-void qd_stage_tell(struct qd_stage *s, uint32_t node, uint32_t i, enum qd_group_is is, enum qd_group_is next)
+void qd_plan_model_report(struct qd_plan_model *s, uint32_t node, uint32_t i, enum qd_group_is is,
+			  enum qd_group_is next)
 {
-	struct qd_stage_work *w = &s->nodes[node]->works[i];
+	struct qd_plan_model_instance *w = &s->nodes[node]->works[i];
 	w->stopped = w->stopped || (is == QD_GROUP_IS_STOPPING && qd_group_is_active(w->is));
 	w->is = is;
 	w->next = next;
-	w->due = next != is ? s->round + 1 + qd_stage_delay(s) : 0;
+	w->due = next != is ? s->round + 1 + qd_plan_model_delay(s) : 0;
 	report(s, node, i);
 }
 
-static void obey(struct qd_stage *s, uint32_t node, const struct qd_action *a)
+static void obey(struct qd_plan_model *s, uint32_t node, const struct qd_action *a)
 {
 	uint32_t i = 0;
 	while (i < s->c->count && s->c->groups[i].id != a->u.run.group)
 		i++;
 	qd_assert(i < s->c->count);
-	struct qd_stage_work *w = &s->nodes[node]->works[i];
+	struct qd_plan_model_instance *w = &s->nodes[node]->works[i];
 	const enum qd_group_is up = a->u.run.early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_ONLINE;
 	const enum qd_group_is down =
 		w->next == QD_GROUP_IS_FAILED ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
 	w->turn = a->u.run.turn;
 	if (a->kind == QD_ACTION_RUN)
-		qd_stage_tell(s, node, i, w->is == up ? up : QD_GROUP_IS_STARTING, up);
+		qd_plan_model_report(s, node, i, w->is == up ? up : QD_GROUP_IS_STARTING, up);
 	else
-		qd_stage_tell(s, node, i, qd_group_may_run(w->is) ? QD_GROUP_IS_STOPPING : down, down);
+		qd_plan_model_report(s, node, i, qd_group_may_run(w->is) ? QD_GROUP_IS_STOPPING : down, down);
 }
 
 /* True: something is under way, or was until now. */
-static bool work(struct qd_stage *s, uint32_t node)
+static bool work(struct qd_plan_model *s, uint32_t node)
 {
 	bool busy = false;
 	for (uint32_t i = 0; i < s->c->count; i++) {
-		const struct qd_stage_work *w = &s->nodes[node]->works[i];
+		const struct qd_plan_model_instance *w = &s->nodes[node]->works[i];
 		busy = busy || w->due != 0;
 		if (w->due != 0 && w->due <= s->round)
-			qd_stage_tell(s, node, i, w->next, w->next);
+			qd_plan_model_report(s, node, i, w->next, w->next);
 	}
 	return busy;
 }
 
 /* ------------------------------------------------ steps and messages */
 
-static void carry_out(struct qd_stage *s, uint32_t node, const struct qd_actions *out)
+static void carry_out(struct qd_plan_model *s, uint32_t node, const struct qd_actions *out)
 {
 	for (uint32_t i = 0; i < out->count; i++)
 		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
 			obey(s, node, &out->list[i]);
 }
 
-static void hear(struct qd_stage *s, uint32_t from, struct qd_msg *m, struct qd_actions *out)
+static void receive(struct qd_plan_model *s, uint32_t from, struct qd_msg *m, struct qd_actions *out)
 {
-	struct qd_groups_context t = turn_of(s, m->to, out);
+	struct qd_groups_context t = context_of(s, m->to, out);
 	const struct qd_event ev = {.kind = QD_EVENT_MESSAGE, .u.message.message = m};
 	m->from = from;
 	qd_groups_receive(&t, &ev, true);
 	carry_out(s, m->to, out);
 }
 
-static void step(struct qd_stage *s, uint32_t node)
+static void step(struct qd_plan_model *s, uint32_t node)
 {
 	static struct qd_actions said, answered, unanswered; /* too large for the stack */
 	const struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
-	struct qd_groups_context t = turn_of(s, node, &said);
+	struct qd_groups_context t = context_of(s, node, &said);
 	qd_groups_tick(&t, &ev, true);
 	carry_out(s, node, &said);
 	for (uint32_t i = 0; i < said.send_count; i++) {
-		hear(s, node, &said.sends[i], &answered);
+		receive(s, node, &said.sends[i], &answered);
 		for (uint32_t k = 0; k < answered.send_count; k++)
-			hear(s, said.sends[i].to, &answered.sends[k], &unanswered);
+			receive(s, said.sends[i].to, &answered.sends[k], &unanswered);
 	}
 }
 
 /* Changes with whatever the leader decides or waits for. */
-static uint64_t mind_of(const struct qd_stage *s)
+static uint64_t mind_of(const struct qd_plan_model *s)
 {
 	const struct qd_groups *g = s->leader != 0 ? &s->nodes[s->leader]->groups : NULL;
 	uint64_t sum = 0;
@@ -145,7 +146,7 @@ static uint64_t mind_of(const struct qd_stage *s)
 	return sum;
 }
 
-bool qd_stage_round(struct qd_stage *s)
+bool qd_plan_model_round(struct qd_plan_model *s)
 {
 	const uint64_t before = mind_of(s);
 	bool busy = false;
@@ -168,11 +169,11 @@ bool qd_stage_round(struct qd_stage *s)
 	return busy || mind_of(s) != before;
 }
 
-bool qd_stage_settle(struct qd_stage *s)
+bool qd_plan_model_settle(struct qd_plan_model *s)
 {
 	uint32_t quiet = 0;
 	while (s->round < ROUNDS_MAX) {
-		quiet = qd_stage_round(s) ? 0 : quiet + 1;
+		quiet = qd_plan_model_round(s) ? 0 : quiet + 1;
 		if (quiet < QUIET_ROUNDS)
 			continue;
 		if (s->round > s->free_at)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tools/quorumctl/setup/founding.h"
+#include "tools/quorumctl/setup/bootstrap.h"
 
 #include "tools/quorumctl/ctl.h"
 #include "net/keyfile.h"
@@ -18,7 +18,7 @@
 enum { SIGN_BYTES = 2 * QD_CONF_NAME_MAX };
 
 /* What shows that the cluster exists; "": nothing. */
-static void find_sign(const struct qd_founding *f, const struct qd_node_file *own, uint64_t *views,
+static void find_sign(const struct qd_bootstrap *f, const struct qd_node_file *own, uint64_t *views,
 		      char sign[SIGN_BYTES])
 {
 	const struct qd_conf *conf = &own->conf;
@@ -35,7 +35,7 @@ static void find_sign(const struct qd_founding *f, const struct qd_node_file *ow
 	}
 }
 
-static int go_on(const struct qd_founding *f, const struct qd_node_file *own, bool has_key, const char *sign)
+static int go_on(const struct qd_bootstrap *f, const struct qd_node_file *own, bool has_key, const char *sign)
 {
 	if (f->said_new) {
 		qd_ctl_complain(COMMAND
@@ -73,7 +73,7 @@ static int make_key(const char *file)
 	return qd_ctl_exit_status(rc);
 }
 
-static int found(const struct qd_founding *f, const struct qd_node_file *own, bool has_key, bool has_store,
+static int found(const struct qd_bootstrap *f, const struct qd_node_file *own, bool has_key, bool has_store,
 		 uint64_t views)
 {
 	const struct qd_conf *conf = &own->conf;
@@ -103,7 +103,7 @@ static int found(const struct qd_founding *f, const struct qd_node_file *own, bo
 	return 0;
 }
 
-int qd_founding_begin(struct qd_founding *f, const struct qd_node_file *own)
+int qd_bootstrap_begin(struct qd_bootstrap *f, const struct qd_node_file *own)
 {
 	const struct qd_conf *conf = &own->conf;
 	char sign[SIGN_BYTES];
@@ -133,7 +133,7 @@ int qd_founding_begin(struct qd_founding *f, const struct qd_node_file *own)
 	return status;
 }
 
-bool qd_founding_gives_vote(const struct qd_founding *f, const struct qd_conf *conf)
+bool qd_bootstrap_gives_vote(const struct qd_bootstrap *f, const struct qd_conf *conf)
 {
 	return f->founds && qd_first_store_find(conf->state_dir) == QD_FIRST_STORE_CREATED;
 }

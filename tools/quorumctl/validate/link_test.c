@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tools/quorumctl/validate/meeting.h"
+#include "tools/quorumctl/validate/link_test.h"
 
 #include "tools/quorumctl/machine.h"
 
@@ -18,11 +18,11 @@ enum {
 	DEAF_MS = 3000,	    /* of a node that sends, and does not answer */
 	SILENCE_MS = 15000, /* of one that does neither: it may be busy */
 	CONNECT_MS = 3000,
-	KNOCK_MS = 90, /* QD_MEETING_PROBES of them take less than 2 s */
-	KNOCKS = 3,    /* answers are enough; and so many without one, where no connection is made either */
+	PING_MS = 90,  /* QD_LINK_TEST_PROBES of them take less than 2 s */
+	PINGS = 3,     /* answers are enough; and so many without one, where no connection is made either */
 	FAREWELLS = 3, /* who misses all of them waits for the silence */
 	BACKLOG = 2 * QD_NODE_ID_MAX, /* nothing is accepted: the kernel's handshake is the test */
-	ALL_ANSWERED = (1 << QD_MEETING_PROBES) - 1,
+	ALL_ANSWERED = (1 << QD_LINK_TEST_PROBES) - 1,
 };
 
 struct progress {
@@ -36,15 +36,15 @@ struct progress {
 	int fds[QD_LINKS_MAX]; /* connections under way; -1: none */
 };
 
-struct qd_meeting_room {
+struct qd_link_test_sockets {
 	const struct qd_conf *conf;
 	const struct qd_link_test_facts *own;
-	struct qd_meeting *out;
+	struct qd_link_test *out;
 	struct qd_loop loop;
 	struct qd_net *net;
 	uint64_t others;
 	uint64_t session;
-	bool meets; /* else it only knocks, or answers knocks */
+	bool tests_links; /* else it only knocks, or answers knocks */
 	struct qd_link_test_keys keys;
 	int listeners[QD_LINKS_MAX];
 	struct progress progress[QD_NODE_ID_MAX + 1];
@@ -74,7 +74,7 @@ static int open_stream(const struct qd_conf *conf, uint32_t network, uint16_t po
 }
 
 static void begin_connections(const struct qd_conf *conf, uint32_t id, int fds[QD_LINKS_MAX],
-			      struct qd_meeting_peer *peer)
+			      struct qd_link_test_peer *peer)
 {
 	for (uint32_t k = 0; k < conf->network_count; k++) {
 		struct sockaddr_storage to;
@@ -93,7 +93,7 @@ static void begin_connections(const struct qd_conf *conf, uint32_t id, int fds[Q
 
 /* Take the verdict of those that have one by `limit`. True: some have none yet; `last`: these are given up. */
 static bool end_connections(const struct qd_conf *conf, int fds[QD_LINKS_MAX], struct qd_mono limit,
-			    bool last, struct qd_meeting_peer *peer)
+			    bool last, struct qd_link_test_peer *peer)
 {
 	bool pending = false;
 	for (uint32_t k = 0; k < conf->network_count; k++) {
@@ -118,7 +118,7 @@ static bool end_connections(const struct qd_conf *conf, int fds[QD_LINKS_MAX], s
 	return pending;
 }
 
-void qd_meeting_connect(const struct qd_conf *conf, uint64_t nodes, struct qd_meeting *out)
+void qd_link_test_connect(const struct qd_conf *conf, uint64_t nodes, struct qd_link_test *out)
 {
 	int fds[QD_NODE_ID_MAX + 1][QD_LINKS_MAX] = {{0}};
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
@@ -130,7 +130,7 @@ void qd_meeting_connect(const struct qd_conf *conf, uint64_t nodes, struct qd_me
 
 /* ------------------------------------------------ what goes out */
 
-static void send_message(struct qd_meeting_room *r, struct qd_link_test_message *m)
+static void send_message(struct qd_link_test_sockets *r, struct qd_link_test_message *m)
 {
 	uint8_t packet[QD_NET_WHOLE_MAX];
 	m->from = r->conf->node_id;
@@ -141,7 +141,8 @@ static void send_message(struct qd_meeting_room *r, struct qd_link_test_message 
 			  sizeof(packet)); /* what cannot leave is not answered */
 }
 
-static void send_on_all(struct qd_meeting_room *r, uint32_t id, enum qd_link_test_kind kind, uint32_t number)
+static void send_on_all(struct qd_link_test_sockets *r, uint32_t id, enum qd_link_test_kind kind,
+			uint32_t number)
 {
 	struct qd_link_test_message m = {.kind = kind,
 					 .to = id,
@@ -155,7 +156,7 @@ static void send_on_all(struct qd_meeting_room *r, uint32_t id, enum qd_link_tes
 
 /* ------------------------------------------------ what comes in */
 
-static void hear(struct qd_meeting_room *r, uint32_t id, struct qd_mono now)
+static void receive(struct qd_link_test_sockets *r, uint32_t id, struct qd_mono now)
 {
 	struct progress *p = &r->progress[id];
 	p->heard_at = now;
@@ -167,7 +168,7 @@ static void hear(struct qd_meeting_room *r, uint32_t id, struct qd_mono now)
 }
 
 /* Whose address it is; 0: nobody's. */
-static uint32_t sender_of(const struct qd_meeting_room *r, const struct qd_net_received *in)
+static uint32_t sender_of(const struct qd_link_test_sockets *r, const struct qd_net_received *in)
 {
 	uint16_t port = 0;
 	const struct qd_address from = qd_address_from_sock(in->from, &port);
@@ -178,11 +179,12 @@ static uint32_t sender_of(const struct qd_meeting_room *r, const struct qd_net_r
 	return id;
 }
 
-static void take_answer(struct qd_meeting_room *r, const struct qd_link_test_message *m, struct qd_mono now)
+static void take_answer(struct qd_link_test_sockets *r, const struct qd_link_test_message *m,
+			struct qd_mono now)
 {
 	struct progress *p = &r->progress[m->from];
-	struct qd_meeting_peer *peer = &r->out->peers[m->from];
-	struct qd_meeting_link *link = &peer->links[m->network];
+	struct qd_link_test_peer *peer = &r->out->peers[m->from];
+	struct qd_link_test_link *link = &peer->links[m->network];
 	if (m->session != r->session || m->number >= p->sent || m->sent_ns > now.ns)
 		return;
 	const struct qd_span rtt = qd_mono_sub(now, (struct qd_mono){m->sent_ns});
@@ -197,7 +199,7 @@ static void take_answer(struct qd_meeting_room *r, const struct qd_link_test_mes
 	}
 	peer->answered = true;
 	peer->facts = m->facts;
-	if (m->number >= QD_MEETING_PROBES || (link->answered >> m->number & 1) != 0)
+	if (m->number >= QD_LINK_TEST_PROBES || (link->answered >> m->number & 1) != 0)
 		return;
 	link->answered |= 1u << m->number;
 	link->rtt_sum = qd_span_add(link->rtt_sum, rtt);
@@ -206,14 +208,14 @@ static void take_answer(struct qd_meeting_room *r, const struct qd_link_test_mes
 
 static void on_datagram(void *context, const struct qd_net_received *in)
 {
-	struct qd_meeting_room *r = context;
+	struct qd_link_test_sockets *r = context;
 	struct qd_link_test_message m = {0};
 	const struct qd_mono now = qd_clock_now();
 	const enum qd_link_test_opened is = qd_link_test_open_any(in, &r->keys, &m);
 	if (is == QD_LINK_TEST_OPENED &&
 	    qd_link_test_answer_ping(&m, in->link, r->conf->node_id, &r->keys, r->net))
 		return;
-	if (!r->meets && (r->out == NULL || is != QD_LINK_TEST_OPENED || m.kind != QD_LINK_TEST_ANSWER))
+	if (!r->tests_links && (r->out == NULL || is != QD_LINK_TEST_OPENED || m.kind != QD_LINK_TEST_ANSWER))
 		return;
 	if (is == QD_LINK_TEST_OTHER_KEY) {
 		const uint32_t id = sender_of(r, in);
@@ -221,13 +223,13 @@ static void on_datagram(void *context, const struct qd_net_received *in)
 			return;
 		r->out->peers[id].other_key = true;
 		if (!r->out->peers[id].heard) /* what proves nothing does not keep us here */
-			hear(r, id, now);
+			receive(r, id, now);
 		return;
 	}
 	if (is != QD_LINK_TEST_OPENED || !qd_set_has(r->others, (uint32_t)m.from) ||
 	    m.to != r->conf->node_id || m.network != in->link)
 		return;
-	hear(r, (uint32_t)m.from, now);
+	receive(r, (uint32_t)m.from, now);
 	r->out->peers[m.from].links[in->link].heard = true;
 	if (m.kind == QD_LINK_TEST_ANSWER) {
 		take_answer(r, &m, now);
@@ -248,24 +250,24 @@ static bool is_silent(struct qd_mono since, struct qd_mono now)
 }
 
 /* By answers rather than by the clock: a busy machine is late, and has lost nothing. */
-static bool is_measured(const struct qd_meeting_room *r, uint32_t id, struct qd_mono now)
+static bool is_measured(const struct qd_link_test_sockets *r, uint32_t id, struct qd_mono now)
 {
 	const struct progress *p = &r->progress[id];
-	const struct qd_meeting_peer *peer = &r->out->peers[id];
+	const struct qd_link_test_peer *peer = &r->out->peers[id];
 	const bool deaf = qd_mono_reached(p->heard_at, qd_mono_add(p->answered_at, qd_span_ms(DEAF_MS)));
 	bool whole = true;
 	for (uint32_t k = 0; k < r->conf->network_count; k++)
 		whole = whole && peer->links[k].answered == ALL_ANSWERED;
-	return p->sent >= QD_MEETING_PROBES &&
+	return p->sent >= QD_LINK_TEST_PROBES &&
 	       (whole || deaf || (peer->other_key && !peer->answered) ||
-		p->newest >= QD_MEETING_PROBES + LATE_PROBES || is_silent(p->answered_at, now));
+		p->newest >= QD_LINK_TEST_PROBES + LATE_PROBES || is_silent(p->answered_at, now));
 }
 
 /* True: there is more to do with this node. */
-static bool tick(struct qd_meeting_room *r, uint32_t id, bool greets, struct qd_mono limit)
+static bool tick(struct qd_link_test_sockets *r, uint32_t id, bool greets, struct qd_mono limit)
 {
 	struct progress *p = &r->progress[id];
-	struct qd_meeting_peer *peer = &r->out->peers[id];
+	struct qd_link_test_peer *peer = &r->out->peers[id];
 	const struct qd_mono now = qd_clock_now();
 	const bool connects = peer->heard && end_connections(r->conf, p->fds, now, false, peer) &&
 			      p->sent < CONNECT_MS / TICK_MS;
@@ -282,7 +284,7 @@ static bool tick(struct qd_meeting_room *r, uint32_t id, bool greets, struct qd_
 	return peer->answered && !p->done && !is_silent(qd_mono_min(p->heard_at, last), now);
 }
 
-static int listen_for(struct qd_meeting_room *r, int64_t ms)
+static int listen_for(struct qd_link_test_sockets *r, int64_t ms)
 {
 	const struct qd_mono next = qd_mono_add(qd_clock_now(), qd_span_ms(ms));
 	int rc = 0;
@@ -294,7 +296,7 @@ static int listen_for(struct qd_meeting_room *r, int64_t ms)
 	return rc;
 }
 
-static int run(struct qd_meeting_room *r, struct qd_mono limit)
+static int run(struct qd_link_test_sockets *r, struct qd_mono limit)
 {
 	int rc = 0;
 	bool more = true;
@@ -315,7 +317,7 @@ static int run(struct qd_meeting_room *r, struct qd_mono limit)
 }
 
 /* Only a port that is taken ends it: a network that is missing is a finding. */
-static int open_sockets(struct qd_meeting_room *r)
+static int open_sockets(struct qd_link_test_sockets *r)
 {
 	const struct qd_conf *conf = r->conf;
 	struct qd_net_config config = {.port = (uint16_t)conf->heartbeat_port};
@@ -339,7 +341,7 @@ static int open_sockets(struct qd_meeting_room *r)
 	return rc;
 }
 
-static void close_room(struct qd_meeting_room *r)
+static void close_sockets(struct qd_link_test_sockets *r)
 {
 	for (uint32_t k = 0; k < QD_LINKS_MAX; k++)
 		if (r->listeners[k] >= 0)
@@ -351,17 +353,17 @@ static void close_room(struct qd_meeting_room *r)
 }
 
 /* NULL: *rc says why. */
-static struct qd_meeting_room *open_room(const struct qd_conf *conf, const struct qd_keyfile *keys,
-					 struct qd_meeting *out, int *rc)
+static struct qd_link_test_sockets *open_all(const struct qd_conf *conf, const struct qd_keyfile *keys,
+					     struct qd_link_test *out, int *rc)
 {
 	static const struct qd_link_test_facts none;
-	struct qd_meeting_room *r = sodium_init() >= 0 ? malloc(sizeof(*r)) : NULL;
+	struct qd_link_test_sockets *r = sodium_init() >= 0 ? malloc(sizeof(*r)) : NULL;
 	*rc = -ENOMEM;
 	if (out != NULL)
 		memset(out, 0, sizeof(*out));
 	if (r == NULL)
 		return NULL;
-	*r = (struct qd_meeting_room){
+	*r = (struct qd_link_test_sockets){
 		.conf = conf, .own = &none, .out = out, .others = conf->members & ~qd_set_of(conf->node_id)};
 	randombytes_buf(&r->session, sizeof(r->session));
 	qd_link_test_derive(&r->keys, keys);
@@ -372,27 +374,27 @@ static struct qd_meeting_room *open_room(const struct qd_conf *conf, const struc
 		*rc = open_sockets(r);
 	if (*rc == 0)
 		return r;
-	close_room(r);
+	close_sockets(r);
 	return NULL;
 }
 
-int qd_meeting_hold(const struct qd_conf *conf, const struct qd_keyfile *keys,
-		    const struct qd_link_test_facts *own, struct qd_span limit, struct qd_meeting *out)
+int qd_link_test_run(const struct qd_conf *conf, const struct qd_keyfile *keys,
+		     const struct qd_link_test_facts *own, struct qd_span limit, struct qd_link_test *out)
 {
 	int rc = 0;
-	struct qd_meeting_room *r = open_room(conf, keys, out, &rc);
+	struct qd_link_test_sockets *r = open_all(conf, keys, out, &rc);
 	if (r == NULL)
 		return rc;
 	r->own = own;
-	r->meets = true;
+	r->tests_links = true;
 	rc = run(r, qd_mono_add(qd_clock_now(), limit));
-	close_room(r);
+	close_sockets(r);
 	return rc;
 }
 
 /* ------------------------------------------------ knocks */
 
-bool qd_meeting_is_there(const struct qd_conf *conf, const struct qd_meeting_peer *peer)
+bool qd_link_test_is_there(const struct qd_conf *conf, const struct qd_link_test_peer *peer)
 {
 	bool there = peer->answered;
 	for (uint32_t k = 0; k < conf->network_count; k++)
@@ -401,54 +403,54 @@ bool qd_meeting_is_there(const struct qd_conf *conf, const struct qd_meeting_pee
 }
 
 /* True: there is more to learn of this node, and it was knocked at. */
-static bool knock(struct qd_meeting_room *r, uint32_t id, bool awaited)
+static bool ping(struct qd_link_test_sockets *r, uint32_t id, bool awaited)
 {
 	struct progress *p = &r->progress[id];
-	struct qd_meeting_peer *peer = &r->out->peers[id];
-	bool more = end_connections(r->conf, p->fds, qd_clock_now(), false, peer) || p->sent < KNOCKS;
-	if (awaited || qd_meeting_is_there(r->conf, peer))
+	struct qd_link_test_peer *peer = &r->out->peers[id];
+	bool more = end_connections(r->conf, p->fds, qd_clock_now(), false, peer) || p->sent < PINGS;
+	if (awaited || qd_link_test_is_there(r->conf, peer))
 		for (uint32_t k = 0; k < r->conf->network_count; k++)
-			more = more || __builtin_popcount(peer->links[k].answered) < KNOCKS;
+			more = more || __builtin_popcount(peer->links[k].answered) < PINGS;
 	if (more)
 		send_on_all(r, id, QD_LINK_TEST_PING, p->sent++);
 	return more;
 }
 
-int qd_meeting_knock(const struct qd_conf *conf, const struct qd_keyfile *keys, uint64_t awaited,
-		     struct qd_meeting *out)
+int qd_link_test_ping(const struct qd_conf *conf, const struct qd_keyfile *keys, uint64_t awaited,
+		      struct qd_link_test *out)
 {
 	int rc = 0;
-	struct qd_meeting_room *r = open_room(conf, keys, out, &rc);
+	struct qd_link_test_sockets *r = open_all(conf, keys, out, &rc);
 	if (r == NULL)
 		return rc;
 	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
-		hear(r, id, qd_clock_now()); /* no greeting is waited for */
+		receive(r, id, qd_clock_now()); /* no greeting is waited for */
 	bool more = true;
-	for (uint32_t n = 0; n < QD_MEETING_PROBES && more && rc == 0; n++) {
+	for (uint32_t n = 0; n < QD_LINK_TEST_PROBES && more && rc == 0; n++) {
 		more = false;
 		for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
-			more = knock(r, id, qd_set_has(awaited, id)) || more;
-		rc = more ? listen_for(r, KNOCK_MS) : 0;
+			more = ping(r, id, qd_set_has(awaited, id)) || more;
+		rc = more ? listen_for(r, PING_MS) : 0;
 	}
 	for (uint32_t id = qd_set_next(r->others, 0); id != 0; id = qd_set_next(r->others, id))
 		(void)end_connections(conf, r->progress[id].fds, qd_clock_now(), true,
 				      &out->peers[id]); /* none is left */
-	close_room(r);
+	close_sockets(r);
 	return rc;
 }
 
-struct qd_meeting_room *qd_meeting_stand_in(const struct qd_conf *conf, const struct qd_keyfile *keys)
+struct qd_link_test_sockets *qd_link_test_stand_in(const struct qd_conf *conf, const struct qd_keyfile *keys)
 {
 	int rc = 0;
-	return open_room(conf, keys, NULL, &rc);
+	return open_all(conf, keys, NULL, &rc);
 }
 
-void qd_meeting_answer(struct qd_meeting_room *r, int fd, struct qd_mono limit)
+void qd_link_test_answer(struct qd_link_test_sockets *r, int fd, struct qd_mono limit)
 {
 	struct pollfd wait = {.fd = fd, .events = POLLIN};
 	if (r == NULL)
 		return;
 	for (int rc = 0; rc == 0 && poll(&wait, 1, 0) == 0 && !qd_mono_reached(qd_clock_now(), limit);)
 		rc = listen_for(r, TICK_MS);
-	close_room(r);
+	close_sockets(r);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The case is played on a stage that is set like the cluster: once as it is most likely, then with each thing that is not known
+/* The case is played on a model that is set like the cluster: once as it is most likely, then with each thing that is not known
  * in other ways. What differs between them is not promised. */
 #include "group/groups_internal.h"
-#include "tools/quorumctl/plan/stage.h"
+#include "tools/quorumctl/plan/model.h"
 
 #include <stdlib.h>
 #include <time.h>
@@ -13,7 +13,7 @@ enum {
 	LONG_WAIT = 1000,   /* rounds for the dead, in which all else comes to rest */
 	SHORT_WAIT = 32,    /* at most; it ends while others stop and start */
 	FIRST_TOKEN = 1,    /* below that of any decision */
-	BARRED_MS = 3600000 /* outlasts every rehearsal */
+	BANNED_MS = 3600000 /* outlasts every simulation */
 };
 
 static bool has(uint32_t doubts, enum qd_doubt doubt)
@@ -21,12 +21,12 @@ static bool has(uint32_t doubts, enum qd_doubt doubt)
 	return (doubts >> doubt & 1) != 0;
 }
 
-static bool by_chance(struct qd_stage *s)
+static bool by_chance(struct qd_plan_model *s)
 {
 	return qd_rand_below(&s->rand, 2) != 0;
 }
 
-static uint32_t any_of(struct qd_stage *s, uint64_t nodes)
+static uint32_t any_of(struct qd_plan_model *s, uint64_t nodes)
 {
 	uint32_t id = qd_set_first(nodes);
 	for (uint64_t n = qd_rand_below(&s->rand, qd_set_count(nodes)); n > 0; n--)
@@ -34,14 +34,14 @@ static uint32_t any_of(struct qd_stage *s, uint64_t nodes)
 	return id;
 }
 
-static struct qd_group_slot *slot_of(const struct qd_stage *s, uint32_t node, uint32_t i)
+static struct qd_group_slot *slot_of(const struct qd_plan_model *s, uint32_t node, uint32_t i)
 {
 	return qd_groups_find(&s->nodes[node]->groups, s->c->groups[i].id);
 }
 
 static struct qd_mono far_away(void)
 {
-	return qd_mono_add(QD_MONO_ZERO, qd_span_ms(BARRED_MS));
+	return qd_mono_add(QD_MONO_ZERO, qd_span_ms(BANNED_MS));
 }
 
 /* ------------------------------------------------ the cluster as it is */
@@ -66,7 +66,7 @@ static bool is_stable(const struct qd_facts_group *fact)
 	return fact->node != 0 && since_ms > 0 && since_ms + QD_STABLE_MS <= (int64_t)now.tv_sec * 1000;
 }
 
-static void set_node(struct qd_stage *s, uint32_t id, const struct qd_groups *configured)
+static void set_node(struct qd_plan_model *s, uint32_t id, const struct qd_groups *configured)
 {
 	const struct qd_facts *f = s->c->facts;
 	struct qd_groups *g = &s->nodes[id]->groups;
@@ -78,7 +78,7 @@ static void set_node(struct qd_stage *s, uint32_t id, const struct qd_groups *co
 	g->spread = g->config;
 	for (uint32_t i = 0; i < f->config.groups->group_count; i++) {
 		struct qd_group_slot *slot = slot_of(s, id, i);
-		struct qd_stage_work *w = &s->nodes[id]->works[i];
+		struct qd_plan_model_instance *w = &s->nodes[id]->works[i];
 		slot->mine = slot->ordered = f->groups[i].node == id;
 		slot->is = w->is = w->next = slot->mine ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE;
 		slot->token = FIRST_TOKEN;
@@ -88,7 +88,7 @@ static void set_node(struct qd_stage *s, uint32_t id, const struct qd_groups *co
 }
 
 /* Those that it is together with run without it. */
-static bool is_left_behind(const struct qd_stage *s, uint32_t i)
+static bool is_left_behind(const struct qd_plan_model *s, uint32_t i)
 {
 	const struct qd_facts *f = s->c->facts;
 	const struct qd_group_slot *slot = slot_of(s, s->leader, i);
@@ -99,7 +99,7 @@ static bool is_left_behind(const struct qd_stage *s, uint32_t i)
 }
 
 /* As a leader has it that has led for a while. A new one does not know who was left behind. */
-static struct qd_group_plan lead_of(uint32_t node)
+static struct qd_group_plan plan_of(uint32_t node)
 {
 	if (node == 0)
 		return (struct qd_group_plan){0};
@@ -114,7 +114,7 @@ static struct qd_group_plan lead_of(uint32_t node)
 }
 
 /* False: the rules would not leave it so. */
-static bool set_stage(struct qd_stage *s, struct qd_groups *scratch)
+static bool set_model(struct qd_plan_model *s, struct qd_groups *scratch)
 {
 	const struct qd_facts *f = s->c->facts;
 	const uint32_t count = f->config.groups->group_count;
@@ -122,16 +122,16 @@ static bool set_stage(struct qd_stage *s, struct qd_groups *scratch)
 	(void)configure(scratch, &f->config.conf, f->config.groups); /* one table always has room */
 	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
 		set_node(s, id, scratch);
-	qd_stage_view(s, f->leader, &f->votes);
+	qd_plan_model_view(s, f->leader, &f->votes);
 	s->nodes[s->leader]->groups.led = s->nodes[s->leader]->groups.lease.epoch;
 	for (uint32_t i = 0; i < count; i++) {
 		struct qd_group_slot *slot = slot_of(s, s->leader, i);
-		slot->plan = lead_of(f->groups[i].node);
+		slot->plan = plan_of(f->groups[i].node);
 		slot->plan.left_behind = is_left_behind(s, i);
 		if (f->groups[i].held)
 			slot->failovers = (struct qd_failovers){.held = true, .until = far_away()};
 	}
-	bool like = qd_stage_settle(s);
+	bool like = qd_plan_model_settle(s);
 	for (uint32_t i = 0; i < count; i++) {
 		struct qd_group_slot *slot = slot_of(s, s->leader, i);
 		slot->plan.left_behind = slot->plan.left_behind && slot->shown.why != QD_WHY_AFTER;
@@ -144,7 +144,7 @@ static bool set_stage(struct qd_stage *s, struct qd_groups *scratch)
 /* ------------------------------------------------ what is not known */
 
 /* On the leader only those nodes can have come unnoticed by which it would not have acted yet. */
-static void vary_came(struct qd_stage *s, uint32_t i, uint64_t came)
+static void vary_came(struct qd_plan_model *s, uint32_t i, uint64_t came)
 {
 	const struct qd_groups *g = &s->nodes[s->leader]->groups;
 	struct qd_group_slot *slot = slot_of(s, s->leader, i);
@@ -158,7 +158,7 @@ static void vary_came(struct qd_stage *s, uint32_t i, uint64_t came)
 	}
 }
 
-static void vary_past(struct qd_stage *s, uint32_t i, uint32_t run)
+static void vary_past(struct qd_plan_model *s, uint32_t i, uint32_t run)
 {
 	struct qd_group_slot *slot = slot_of(s, s->leader, i);
 	struct qd_group_plan *l = &slot->plan;
@@ -172,17 +172,17 @@ static void vary_past(struct qd_stage *s, uint32_t i, uint32_t run)
 	vary_came(s, i, run == 0 ? s->alive : s->alive & qd_rand_u64(&s->rand));
 }
 
-static void vary_group(struct qd_stage *s, uint32_t i, uint32_t doubts, uint32_t run)
+static void vary_group(struct qd_plan_model *s, uint32_t i, uint32_t doubts, uint32_t run)
 {
 	const struct qd_facts_group *fact = &s->c->facts->groups[i];
 	const uint64_t perhaps = has(doubts, QD_DOUBT_GAVE_UP) ? fact->perhaps : 0;
 	for (uint32_t id = qd_set_next(perhaps, 0); id != 0; id = qd_set_next(perhaps, id)) {
 		struct qd_group_slot *slot = slot_of(s, id, i);
 		struct qd_group_plan *l = &slot_of(s, s->leader, i)->plan;
-		const bool barred = run == 0 || (run > 1 && by_chance(s)); /* all, none, some */
-		slot->banned_until = barred ? far_away() : QD_MONO_ZERO;
-		l->gave_up = barred ? l->gave_up | qd_set_of(id) : l->gave_up & ~qd_set_of(id);
-		l->banned = barred ? l->banned | qd_set_of(id) : l->banned & ~qd_set_of(id);
+		const bool banned = run == 0 || (run > 1 && by_chance(s)); /* all, none, some */
+		slot->banned_until = banned ? far_away() : QD_MONO_ZERO;
+		l->gave_up = banned ? l->gave_up | qd_set_of(id) : l->gave_up & ~qd_set_of(id);
+		l->banned = banned ? l->banned | qd_set_of(id) : l->banned & ~qd_set_of(id);
 	}
 	if (has(doubts, QD_DOUBT_FAILOVERS) && !fact->held && (run == 0 || by_chance(s)))
 		slot_of(s, s->leader, i)->failovers = (struct qd_failovers){
@@ -223,16 +223,16 @@ static uint32_t doubts_of(const struct qd_case *c)
 /* ------------------------------------------------ it happens */
 
 /* `first`: the wait for the dead is longer than all else. */
-static void regroup(struct qd_stage *s, bool first)
+static void regroup(struct qd_plan_model *s, bool first)
 {
 	const struct qd_case *c = s->c;
 	const uint32_t leader = c->facts->leader;
 	s->free_at = s->round +
 		     (first || by_chance(s) ? LONG_WAIT : (uint32_t)qd_rand_below(&s->rand, SHORT_WAIT));
-	qd_stage_view(s, qd_set_has(s->alive, leader) ? leader : any_of(s, s->alive), &c->votes);
+	qd_plan_model_view(s, qd_set_has(s->alive, leader) ? leader : any_of(s, s->alive), &c->votes);
 }
 
-static void node_dies(struct qd_stage *s, bool lapses, bool first)
+static void node_dies(struct qd_plan_model *s, bool lapses, bool first)
 {
 	const struct qd_case *c = s->c;
 	if (c->members == s->alive)
@@ -241,11 +241,11 @@ static void node_dies(struct qd_stage *s, bool lapses, bool first)
 	if (lapses || c->quorum == QD_CASE_NO) {
 		const bool only_some =
 			c->may_lapse && by_chance(s); /* each right ends at an instant of its own */
-		qd_stage_view(s, 0, &c->votes);
+		qd_plan_model_view(s, 0, &c->votes);
 		for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
 			s->nodes[id]->groups.lease.held = only_some && by_chance(s);
-		for (uint32_t n = 2 + qd_stage_delay(s); n > 0; n--)
-			(void)qd_stage_round(s); /* what has not stopped by then goes on with it */
+		for (uint32_t n = 2 + qd_plan_model_delay(s); n > 0; n--)
+			(void)qd_plan_model_round(s); /* what has not stopped by then goes on with it */
 	}
 	if (c->quorum != QD_CASE_NO)
 		regroup(s, first);
@@ -265,27 +265,27 @@ static bool has_new_resource(const struct qd_case *c, uint32_t i)
 	return false;
 }
 
-static bool takes_config(struct qd_stage *s, uint32_t node)
+static bool takes_config(struct qd_plan_model *s, uint32_t node)
 {
 	const struct qd_case *c = s->c;
 	const bool all = configure(&s->nodes[node]->groups, c->conf, c->table);
 	for (uint32_t i = 0; i < c->count; i++) {
 		if (i >= c->facts->config.groups->group_count)
-			qd_stage_tell(s, node, i, QD_GROUP_IS_STOPPING,
-				      QD_GROUP_IS_OFFLINE); /* it is looked at */
+			qd_plan_model_report(s, node, i, QD_GROUP_IS_STOPPING,
+					     QD_GROUP_IS_OFFLINE); /* it is looked at */
 		if (!c->groups[i].changed || s->nodes[node]->works[i].is != QD_GROUP_IS_ONLINE ||
 		    !(has_new_resource(c, i) || by_chance(s)))
 			continue;
 		if (qd_table_is_used(c->table, qd_table_find(c->table, c->groups[i].id)))
-			qd_stage_tell(s, node, i, QD_GROUP_IS_WAITING, QD_GROUP_IS_WAITING);
+			qd_plan_model_report(s, node, i, QD_GROUP_IS_WAITING, QD_GROUP_IS_WAITING);
 		else
-			qd_stage_tell(s, node, i, QD_GROUP_IS_STARTING, QD_GROUP_IS_ONLINE);
+			qd_plan_model_report(s, node, i, QD_GROUP_IS_STARTING, QD_GROUP_IS_ONLINE);
 	}
 	return all;
 }
 
 /* Pauses are in force at once; each node has the groups a moment later. False: there is no room for all. */
-static bool config_comes(struct qd_stage *s, bool first)
+static bool config_comes(struct qd_plan_model *s, bool first)
 {
 	const struct qd_case *c = s->c;
 	uint32_t at[QD_NODES_MAX + 1] = {0};
@@ -299,17 +299,17 @@ static bool config_comes(struct qd_stage *s, bool first)
 		g->stale = true;
 		g->lease.nodes = c->votes.nodes;
 		g->lease.paused = c->votes.paused;
-		at[id] = qd_stage_delay(s);
+		at[id] = qd_plan_model_delay(s);
 	}
 	for (uint32_t n = 0; n <= s->slowest; n++) {
-		(void)qd_stage_round(s); /* it is settled afterwards */
+		(void)qd_plan_model_round(s); /* it is settled afterwards */
 		for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
 			all = (at[id] != n || takes_config(s, id)) && all;
 	}
 	return all;
 }
 
-static bool play(struct qd_stage *s, uint32_t doubts, uint32_t run)
+static bool play(struct qd_plan_model *s, uint32_t doubts, uint32_t run)
 {
 	const struct qd_case *c = s->c;
 	const bool first = doubts == 0;
@@ -320,32 +320,33 @@ static bool play(struct qd_stage *s, uint32_t doubts, uint32_t run)
 	if (c->kind == QD_CASE_NODE_DIES)
 		node_dies(s, c->lapses || (has(doubts, QD_DOUBT_LAPSE) && run % 3 != 2), first);
 	else if (c->kind == QD_CASE_GROUP_FAILS && qd_case_gives_up(c))
-		qd_stage_tell(s, c->groups[c->group].from, c->group, QD_GROUP_IS_STOPPING,
-			      QD_GROUP_IS_FAILED);
+		qd_plan_model_report(s, c->groups[c->group].from, c->group, QD_GROUP_IS_STOPPING,
+				     QD_GROUP_IS_FAILED);
 	else if (c->kind == QD_CASE_CONFIG)
 		all = config_comes(s, first);
-	return qd_stage_settle(s) && all;
+	return qd_plan_model_settle(s) && all;
 }
 
 /* ------------------------------------------------ what came of it */
 
-static struct qd_fate fate_of(const struct qd_stage *s, uint32_t i)
+static struct qd_case_outcome outcome_of(const struct qd_plan_model *s, uint32_t i)
 {
 	const struct qd_group_slot *slot = s->leader != 0 ? slot_of(s, s->leader, i) : NULL;
-	struct qd_fate fate = {.why = slot != NULL ? (enum qd_group_why)slot->shown.why : QD_WHY_NONE};
+	struct qd_case_outcome fate = {.why = slot != NULL ? (enum qd_group_why)slot->shown.why
+							   : QD_WHY_NONE};
 	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id)) {
-		const struct qd_stage_work *w = &s->nodes[id]->works[i];
+		const struct qd_plan_model_instance *w = &s->nodes[id]->works[i];
 		fate.node = w->is == QD_GROUP_IS_ONLINE ? id : fate.node;
 		fate.stopped = fate.stopped || w->stopped;
 	}
 	return fate;
 }
 
-static void note(struct qd_case *c, const struct qd_stage *s, uint32_t doubts)
+static void note(struct qd_case *c, const struct qd_plan_model *s, uint32_t doubts)
 {
 	for (uint32_t i = 0; i < c->count; i++) {
 		struct qd_case_group *g = &c->groups[i];
-		const struct qd_fate fate = fate_of(s, i);
+		const struct qd_case_outcome fate = outcome_of(s, i);
 		const bool in_place = fate.node != 0 && fate.node == g->from;
 		bool *seen = fate.node == 0 ? &g->nowhere
 			     : !in_place    ? NULL
@@ -394,13 +395,13 @@ static void list_groups(struct qd_case *c)
 	}
 }
 
-/* On a copy of the stage, whose nodes are in `room`. */
-static void rehearse(struct qd_case *c, const struct qd_stage *set, struct qd_stage_node *room,
+/* On a copy of the model, whose nodes are in `room`. */
+static void simulate(struct qd_case *c, const struct qd_plan_model *set, struct qd_plan_model_node *room,
 		     uint32_t doubts)
 {
 	for (uint32_t run = 0; run < (doubts != 0 ? RUNS : 1); run++) {
-		struct qd_stage s = *set;
-		struct qd_stage_node *next = room;
+		struct qd_plan_model s = *set;
+		struct qd_plan_model_node *next = room;
 		for (uint32_t id = qd_set_next(s.alive, 0); id != 0; id = qd_set_next(s.alive, id)) {
 			*next = *set->nodes[id];
 			s.nodes[id] = next++;
@@ -411,31 +412,31 @@ static void rehearse(struct qd_case *c, const struct qd_stage *set, struct qd_st
 	}
 }
 
-bool qd_case_rehearse(struct qd_case *c)
+bool qd_case_simulate(struct qd_case *c)
 {
 	static struct qd_groups rules; /* too large for the stack */
-	struct qd_stage set = {.c = c, .alive = c->facts->members};
+	struct qd_plan_model set = {.c = c, .alive = c->facts->members};
 	const uint32_t doubts = doubts_of(c);
-	struct qd_stage_node *all = calloc(2 * (size_t)qd_set_count(set.alive), sizeof(*all));
-	struct qd_stage_node *room = all;
+	struct qd_plan_model_node *all = calloc(2 * (size_t)qd_set_count(set.alive), sizeof(*all));
+	struct qd_plan_model_node *room = all;
 	if (all == NULL)
 		return false;
 	for (uint32_t id = qd_set_next(set.alive, 0); id != 0; id = qd_set_next(set.alive, id))
 		set.nodes[id] = room++;
 	list_groups(c);
-	c->unlike = !set_stage(&set, &rules);
+	c->unlike = !set_model(&set, &rules);
 	if (c->kind == QD_CASE_CONFIG) {
 		const struct qd_proposal p = {
 			.old = c->facts->config.groups, .fresh = c->table, .nodes = c->conf->members};
 		c->objection =
-			qd_change_validate(&set.nodes[set.leader]->groups, &p, qd_stage_time(set.round));
+			qd_change_validate(&set.nodes[set.leader]->groups, &p, qd_plan_model_time(set.round));
 	}
-	rehearse(c, &set, room, 0);
+	simulate(c, &set, room, 0);
 	for (uint32_t doubt = 0; doubt < QD_DOUBT_COUNT && !c->endless; doubt++)
 		if (has(doubts, (enum qd_doubt)doubt))
-			rehearse(c, &set, room, 1u << doubt);
+			simulate(c, &set, room, 1u << doubt);
 	if (qd_set_count(doubts) > 2 && !c->endless) /* the order varies in all of them */
-		rehearse(c, &set, room, doubts);
+		simulate(c, &set, room, doubts);
 	free(all);
 	qd_groups_init(&rules, c->facts->leader);
 	(void)configure(&rules, c->conf, c->table); /* one table always has room */

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "patience.h"
+#include "progress.h"
 
 #include "api.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { LOOK_S = 3 };
+enum { POLL_S = 3 };
 
 /* The warning about a configuration that does not reach everybody; "": there is none. */
 static const char *what_waits(const json_t *status)
@@ -22,7 +22,7 @@ static const char *what_waits(const json_t *status)
 	return "";
 }
 
-static void look(struct qd_patience *p)
+static void poll_status(struct qd_progress *p)
 {
 	json_t *status = NULL;
 	long http = 0;
@@ -39,21 +39,21 @@ static void look(struct qd_patience *p)
 /* Called about once a second. The other request has a handle of its own. */
 static int on_progress(void *context, curl_off_t to_get, curl_off_t got, curl_off_t to_send, curl_off_t sent)
 {
-	struct qd_patience *p = context;
+	struct qd_progress *p = context;
 	struct timespec now;
 	(void)to_get, (void)got, (void)to_send, (void)sent;
 	if (clock_gettime(CLOCK_MONOTONIC, &now) != 0)
 		return 0;
 	if (p->next != 0 && now.tv_sec >= p->next)
-		look(p);
+		poll_status(p);
 	if (p->next == 0 || now.tv_sec >= p->next)
-		p->next = now.tv_sec + LOOK_S;
+		p->next = now.tv_sec + POLL_S;
 	return 0;
 }
 
-CURLcode qd_patience_begin(struct qd_patience *p, CURL *curl, const char *socket)
+CURLcode qd_progress_begin(struct qd_progress *p, CURL *curl, const char *socket)
 {
-	*p = (struct qd_patience){.socket = socket};
+	*p = (struct qd_progress){.socket = socket};
 	CURLcode status = curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
 	if (status == CURLE_OK)
 		status = curl_easy_setopt(curl, CURLOPT_XFERINFODATA, p);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tools/quorumctl/setup/parcel.h"
+#include "tools/quorumctl/setup/bundle.h"
 
 #include "conf/groups.h"
 #include "os/owned_file.h"
@@ -57,7 +57,7 @@ static uint32_t mode_of(const struct qd_conf_full *full, const char *path)
 
 /* ------------------------------------------------ files in memory */
 
-static bool has(const struct qd_parcel *p, const char *path)
+static bool has(const struct qd_bundle *p, const char *path)
 {
 	for (uint32_t i = 0; i < p->count; i++)
 		if (strcmp(p->files[i].path, path) == 0)
@@ -66,13 +66,13 @@ static bool has(const struct qd_parcel *p, const char *path)
 }
 
 /* NULL: there is no room. */
-static struct qd_parcel_file *add(struct qd_parcel *p, const char *path, uint32_t mode, size_t len_bytes)
+static struct qd_bundle_file *add(struct qd_bundle *p, const char *path, uint32_t mode, size_t len_bytes)
 {
-	if (p->count == QD_PARCEL_FILES_MAX || len_bytes > QD_PARCEL_BYTES_MAX - p->len_bytes ||
+	if (p->count == QD_BUNDLE_FILES_MAX || len_bytes > QD_BUNDLE_BYTES_MAX - p->len_bytes ||
 	    strlen(path) >= QD_CONF_FILE_MAX)
 		return NULL;
-	struct qd_parcel_file *f = &p->files[p->count];
-	*f = (struct qd_parcel_file){.mode = mode, .bytes = malloc(len_bytes + 1), .len_bytes = len_bytes};
+	struct qd_bundle_file *f = &p->files[p->count];
+	*f = (struct qd_bundle_file){.mode = mode, .bytes = malloc(len_bytes + 1), .len_bytes = len_bytes};
 	if (f->bytes == NULL)
 		return NULL;
 	memcpy(f->path, path, strlen(path) + 1);
@@ -81,23 +81,23 @@ static struct qd_parcel_file *add(struct qd_parcel *p, const char *path, uint32_
 	return f;
 }
 
-bool qd_parcel_begin(struct qd_parcel *p, const struct qd_conf_text *text, uint32_t mode)
+bool qd_bundle_begin(struct qd_bundle *p, const struct qd_conf_text *text, uint32_t mode)
 {
 	qd_assert(p->count == 0);
-	struct qd_parcel_file *f = add(p, "", mode & MODE_CONFIGURATION, text->len_bytes);
+	struct qd_bundle_file *f = add(p, "", mode & MODE_CONFIGURATION, text->len_bytes);
 	if (f != NULL)
 		memcpy(f->bytes, text->text, text->len_bytes);
 	return f != NULL;
 }
 
-void qd_parcel_checksum(const struct qd_parcel_file *file, char to[QD_PARCEL_CHECKSUM_BYTES])
+void qd_bundle_checksum(const struct qd_bundle_file *file, char to[QD_BUNDLE_CHECKSUM_BYTES])
 {
 	uint8_t sum[crypto_hash_sha256_BYTES];
 	(void)crypto_hash_sha256(sum, file->bytes, file->len_bytes); /* always 0 */
-	(void)sodium_bin2hex(to, QD_PARCEL_CHECKSUM_BYTES, sum, sizeof(sum));
+	(void)sodium_bin2hex(to, QD_BUNDLE_CHECKSUM_BYTES, sum, sizeof(sum));
 }
 
-void qd_parcel_wipe(struct qd_parcel *p)
+void qd_bundle_wipe(struct qd_bundle *p)
 {
 	for (uint32_t i = 0; i < p->count; i++) {
 		explicit_bzero(p->files[i].bytes, p->files[i].len_bytes);
@@ -110,12 +110,12 @@ void qd_parcel_wipe(struct qd_parcel *p)
 /* ------------------------------------------------ gathering */
 
 /* NULL, or what is wrong. */
-static const char *read_open(struct qd_parcel *p, const char *path, int fd, uint32_t modes)
+static const char *read_open(struct qd_bundle *p, const char *path, int fd, uint32_t modes)
 {
 	struct stat st;
 	if (fstat(fd, &st) != 0 || !S_ISREG(st.st_mode))
 		return "it is no regular file";
-	struct qd_parcel_file *f = add(p, path, st.st_mode & modes, (size_t)st.st_size);
+	struct qd_bundle_file *f = add(p, path, st.st_mode & modes, (size_t)st.st_size);
 	if (f == NULL)
 		return "with it there are more than 1024 files or 16 MiB: install the scripts on every node, "
 		       "and invite with --no-scripts";
@@ -124,15 +124,15 @@ static const char *read_open(struct qd_parcel *p, const char *path, int fd, uint
 	return n < 0 ? strerrordesc_np(errno) : n != st.st_size ? "it is being changed: try again" : NULL;
 }
 
-static bool gather_file(struct qd_parcel *p, const char *path, bool secret, char why[QD_PARCEL_WHY_BYTES])
+static bool gather_file(struct qd_bundle *p, const char *path, bool secret, char why[QD_BUNDLE_WHY_BYTES])
 {
 	/* A script may be on the owners alone, or on a shared disk: the check of the machine says that it is missing. */
 	if (!secret && access(path, F_OK) != 0 && errno == ENOENT)
 		return true;
 	/* There it will be root's, whoever could write it here. */
-	if (!secret && !qd_owned_file_check(path, why, QD_PARCEL_WHY_BYTES))
+	if (!secret && !qd_owned_file_check(path, why, QD_BUNDLE_WHY_BYTES))
 		return false;
-	const int fd = secret ? qd_secret_file_open(path, why, QD_PARCEL_WHY_BYTES)
+	const int fd = secret ? qd_secret_file_open(path, why, QD_BUNDLE_WHY_BYTES)
 			      : open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	if (fd < 0 && secret)
 		return false;
@@ -141,12 +141,12 @@ static bool gather_file(struct qd_parcel *p, const char *path, bool secret, char
 	if (fd >= 0)
 		(void)close(fd); /* only read */
 	if (problem != NULL)
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES, "%s: %s", path, problem);
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES, "%s: %s", path, problem);
 	return problem == NULL;
 }
 
-bool qd_parcel_gather(struct qd_parcel *p, const struct qd_conf_full *full, bool key, bool scripts,
-		      char why[QD_PARCEL_WHY_BYTES])
+bool qd_bundle_gather(struct qd_bundle *p, const struct qd_conf_full *full, bool key, bool scripts,
+		      char why[QD_BUNDLE_WHY_BYTES])
 {
 	qd_assert(p->count == 1);
 	for (uint32_t i = key ? 0 : 1; i < (scripts ? name_count(full) : SECRETS); i++) {
@@ -159,14 +159,14 @@ bool qd_parcel_gather(struct qd_parcel *p, const struct qd_conf_full *full, bool
 
 /* ------------------------------------------------ JSON */
 
-static json_t *pack_file(const struct qd_parcel_file *f)
+static json_t *pack_file(const struct qd_bundle_file *f)
 {
-	char checksum[QD_PARCEL_CHECKSUM_BYTES];
+	char checksum[QD_BUNDLE_CHECKSUM_BYTES];
 	const size_t cap = sodium_base64_encoded_len(f->len_bytes, BASE64);
 	char *text = malloc(cap);
 	if (text == NULL)
 		return NULL;
-	qd_parcel_checksum(f, checksum);
+	qd_bundle_checksum(f, checksum);
 	json_t *v = json_pack("{s:s,s:i,s:I,s:s,s:s}", "path", f->path, "mode", (int)f->mode, "bytes",
 			      (json_int_t)f->len_bytes, "sha256", checksum, "base64",
 			      sodium_bin2base64(text, cap, f->bytes, f->len_bytes, BASE64));
@@ -175,7 +175,7 @@ static json_t *pack_file(const struct qd_parcel_file *f)
 	return v;
 }
 
-json_t *qd_parcel_pack(const struct qd_parcel *p)
+json_t *qd_bundle_pack(const struct qd_bundle *p)
 {
 	json_t *list = json_array();
 	for (uint32_t i = 0; i < p->count; i++) {
@@ -193,30 +193,30 @@ static const char *text_of(const json_t *v, const char *key)
 	return text != NULL ? text : "";
 }
 
-static bool unpack_file(const json_t *v, struct qd_parcel *p, uint32_t modes, char why[QD_PARCEL_WHY_BYTES])
+static bool unpack_file(const json_t *v, struct qd_bundle *p, uint32_t modes, char why[QD_BUNDLE_WHY_BYTES])
 {
-	char checksum[QD_PARCEL_CHECKSUM_BYTES] = "";
+	char checksum[QD_BUNDLE_CHECKSUM_BYTES] = "";
 	const char *path = text_of(v, "path");
 	const char *text = text_of(v, "base64");
 	const uint64_t mode = (uint64_t)json_integer_value(json_object_get(v, "mode"));
 	const size_t len = (size_t)json_integer_value(json_object_get(v, "bytes"));
 	size_t decoded = 0;
 	const bool may = modes != 0 && (mode & ~(uint64_t)modes) == 0 && !has(p, path);
-	struct qd_parcel_file *f = may && len <= strlen(text) ? add(p, path, (uint32_t)mode, len) : NULL;
+	struct qd_bundle_file *f = may && len <= strlen(text) ? add(p, path, (uint32_t)mode, len) : NULL;
 	if (f != NULL &&
 	    sodium_base642bin(f->bytes, len, text, strlen(text), NULL, &decoded, NULL, BASE64) == 0 &&
 	    decoded == len)
-		qd_parcel_checksum(f, checksum);
+		qd_bundle_checksum(f, checksum);
 	if (checksum[0] != '\0' && strcmp(checksum, text_of(v, "sha256")) == 0)
 		return true;
-	(void)snprintf(why, QD_PARCEL_WHY_BYTES, "%.255s: %s", path[0] != '\0' ? path : "the configuration",
+	(void)snprintf(why, QD_BUNDLE_WHY_BYTES, "%.255s: %s", path[0] != '\0' ? path : "the configuration",
 		       may ? "it is not what its length and checksum say"
 			   : "it is not named by the configuration, comes twice, or with too many rights");
 	return false;
 }
 
-bool qd_parcel_unpack(const json_t *list, struct qd_parcel *p, struct qd_conf *conf,
-		      char why[QD_PARCEL_WHY_BYTES])
+bool qd_bundle_unpack(const json_t *list, struct qd_bundle *p, struct qd_conf *conf,
+		      char why[QD_BUNDLE_WHY_BYTES])
 {
 	static struct qd_conf_messages messages;
 	struct qd_table *groups = NULL;
@@ -229,7 +229,7 @@ bool qd_parcel_unpack(const json_t *list, struct qd_parcel *p, struct qd_conf *c
 	messages = (struct qd_conf_messages){0};
 	if (qd_conf_parse(text.name, text.text, text.len_bytes, conf, &messages) != 0 ||
 	    qd_conf_groups(&text, conf, &groups, &messages) != 0 || !conf->has_cluster) {
-		(void)snprintf(why, QD_PARCEL_WHY_BYTES, "%s",
+		(void)snprintf(why, QD_BUNDLE_WHY_BYTES, "%s",
 			       messages.count > 0 ? messages.text[0] : "the configuration cannot be used");
 		free(groups);
 		return false;

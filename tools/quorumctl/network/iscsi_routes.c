@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tools/quorumctl/network/iscsi_ways.h"
+#include "tools/quorumctl/network/iscsi_routes.h"
 
 #include "net/host.h"
 #include "tools/quorumctl/network/routes.h"
@@ -9,9 +9,9 @@
 
 enum { NAME_LIMIT_MS = 2000 };
 
-static struct qd_iscsi_way way_to(const char *name)
+static struct qd_iscsi_route way_to(const char *name)
 {
-	struct qd_iscsi_way way = {0};
+	struct qd_iscsi_route way = {0};
 	struct qd_host host = {0};
 	struct qd_address to = {0};
 	struct qd_route route = {0};
@@ -33,7 +33,7 @@ static struct qd_iscsi_way way_to(const char *name)
 	return way;
 }
 
-static void add_session(const char *file, struct qd_iscsi_ways *out)
+static void add_session(const char *file, struct qd_iscsi_routes *out)
 {
 	char host[QD_CONF_HOST_MAX] = "";
 	FILE *in = fopen(file, "re");
@@ -44,13 +44,13 @@ static void add_session(const char *file, struct qd_iscsi_ways *out)
 	host[strcspn(host, "\n")] = '\0';
 	if (!read || host[0] == '\0')
 		return;
-	const struct qd_iscsi_way way = way_to(host);
-	if (way.interface[0] != '\0' && qd_iscsi_way_over(out, way.interface) == NULL &&
-	    out->count < QD_ISCSI_WAYS_MAX)
+	const struct qd_iscsi_route way = way_to(host);
+	if (way.interface[0] != '\0' && qd_iscsi_route_over(out, way.interface) == NULL &&
+	    out->count < QD_ISCSI_ROUTES_MAX)
 		out->list[out->count++] = way;
 }
 
-void qd_iscsi_ways_find(const struct qd_conf *conf, struct qd_iscsi_ways *out)
+void qd_iscsi_routes_find(const struct qd_conf *conf, struct qd_iscsi_routes *out)
 {
 	glob_t files = {0};
 	out->count = 0;
@@ -63,7 +63,7 @@ void qd_iscsi_ways_find(const struct qd_conf *conf, struct qd_iscsi_ways *out)
 	globfree(&files);
 }
 
-const struct qd_iscsi_way *qd_iscsi_way_over(const struct qd_iscsi_ways *ways, const char *interface)
+const struct qd_iscsi_route *qd_iscsi_route_over(const struct qd_iscsi_routes *ways, const char *interface)
 {
 	for (uint32_t i = 0; i < ways->count && interface[0] != '\0'; i++)
 		if (strcmp(ways->list[i].interface, interface) == 0)
