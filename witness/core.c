@@ -35,9 +35,9 @@ static uint64_t age_ns(struct qd_mono at, struct qd_mono now)
 /* `node` was answered with OK at `now`, later than anybody before it. */
 static void gave(struct qd_tenant *t, uint32_t node, struct qd_mono now)
 {
-	struct qd_tenant_gave *oldest = &t->gave[0];
+	struct qd_tenant_granted *oldest = &t->gave[0];
 	for (size_t i = 0; i < QD_TENANT_RECENT; i++) {
-		struct qd_tenant_gave *g = &t->gave[i];
+		struct qd_tenant_granted *g = &t->gave[i];
 		if (g->node == node) {
 			g->at = now;
 			return;
@@ -48,14 +48,14 @@ static void gave(struct qd_tenant *t, uint32_t node, struct qd_mono now)
 	}
 	if (oldest->node != 0 && (qd_mono_is_never(t->others) || qd_mono_before(t->others, oldest->at)))
 		t->others = oldest->at;
-	*oldest = (struct qd_tenant_gave){.node = node, .at = now};
+	*oldest = (struct qd_tenant_granted){.node = node, .at = now};
 }
 
 static void released(struct qd_tenant *t, uint32_t node)
 {
 	for (size_t i = 0; i < QD_TENANT_RECENT; i++) {
 		if (t->gave[i].node == node)
-			t->gave[i] = (struct qd_tenant_gave){.node = 0};
+			t->gave[i] = (struct qd_tenant_granted){.node = 0};
 	}
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state machine for one tenant of the witness: one cluster's lock, with its epoch, its holder and its configuration
  * tag. It takes requests, and produces answers and records. Other modules decide who may ask (peer.h) and make records
- * durable (grants.h). The rules are those of docs/internals/membership.md section 6. Pure: the simulator links it
+ * durable (lock_store.h). The rules are those of docs/internals/membership.md section 6. Pure: the simulator links it
  * unchanged. */
 #ifndef QD_WITNESS_CORE_H
 #define QD_WITNESS_CORE_H
@@ -15,7 +15,7 @@ enum {
 };
 
 /* When a node was last answered a LOCK, RENEW or PUT with OK. */
-struct qd_tenant_gave {
+struct qd_tenant_granted {
 	struct qd_mono at;
 	uint32_t node; /* 0: unused */
 };
@@ -27,7 +27,7 @@ struct qd_tenant {
 	struct qd_mono
 		others; /* nobody who is not in `gave` was answered after this; QD_NEVER: nobody ever was */
 	uint64_t challenge_ns; /* the holder's, by its newest request */
-	struct qd_tenant_gave gave[QD_TENANT_RECENT];
+	struct qd_tenant_granted gave[QD_TENANT_RECENT];
 	/* One record at a time is being written. */
 	bool writing;
 	struct qd_witness_record next;

@@ -88,7 +88,7 @@ static bool parse_port(const char *text, uint16_t *port)
 {
 	char *end = NULL;
 	if (text == NULL) {
-		*port = QD_LANES_PORT;
+		*port = QD_SHARDS_PORT;
 		return true;
 	}
 	errno = 0;
@@ -103,8 +103,8 @@ static int add_address(struct qd_server_options *o, const char *text)
 {
 	char address[ADDRESS_ROOM];
 	const char *port = NULL;
-	if (o->address_count == QD_LANES_ADDRESSES_MAX) {
-		qd_log(QD_LOG_ERROR, "--listen %s: at most %d addresses", text, QD_LANES_ADDRESSES_MAX);
+	if (o->address_count == QD_SHARDS_ADDRESSES_MAX) {
+		qd_log(QD_LOG_ERROR, "--listen %s: at most %d addresses", text, QD_SHARDS_ADDRESSES_MAX);
 		return -QD_ERR_USAGE;
 	}
 	if (!split(text, address, &port) || !qd_address_parse(address, &o->address[o->address_count]) ||

@@ -12,9 +12,9 @@ static bool heard_within(struct qd_mono heard, int64_t seconds, struct qd_mono n
 	return qd_mono_sub(now, heard).ns < seconds * NS_PER_S;
 }
 
-enum qd_witness_peer_verdict qd_witness_peer_judge(struct qd_witness_peer *p,
-						   const struct qd_witness_request *q, uint64_t source,
-						   struct qd_mono now)
+enum qd_witness_peer_verdict qd_witness_peer_classify(struct qd_witness_peer *p,
+						      const struct qd_witness_request *q, uint64_t source,
+						      struct qd_mono now)
 {
 	const bool newer =
 		q->incarnation > p->incarnation || (q->incarnation == p->incarnation && q->id > p->id);

@@ -29,9 +29,9 @@ enum qd_witness_peer_verdict {
 };
 
 /* A request that is authentic and of this start of the witness. */
-enum qd_witness_peer_verdict qd_witness_peer_judge(struct qd_witness_peer *p,
-						   const struct qd_witness_request *q, uint64_t source,
-						   struct qd_mono now);
+enum qd_witness_peer_verdict qd_witness_peer_classify(struct qd_witness_peer *p,
+						      const struct qd_witness_request *q, uint64_t source,
+						      struct qd_mono now);
 
 /*
  * What a start of `node` must be above to be taken for the latest; 0: it is not told, because an earlier start may still

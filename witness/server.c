@@ -26,15 +26,15 @@ static void answer(struct qd_server *s, int32_t tenant, uint32_t node, struct qd
 	struct qd_tenants_one *one = &s->tenants.one[tenant];
 	a->session = s->session;
 	one->counts.refused += a->verdict != QD_WITNESS_OK && a->verdict != QD_WITNESS_SESSION;
-	qd_box_seal(&s->box, &one->keys, node, a, qd_lanes_queue(&s->lanes, to));
+	qd_seal_answer(&s->seal, &one->keys, node, a, qd_shards_queue(&s->shards, to));
 }
 
-static void tell_twin(struct qd_server *s, struct qd_tenants_one *one, uint32_t node,
-		      const struct qd_route *from, struct qd_mono now)
+static void log_twin(struct qd_server *s, struct qd_tenants_one *one, uint32_t node,
+		     const struct qd_route *from, struct qd_mono now)
 {
 	char cluster[2 * QD_KEYFILE_CLUSTER_BYTES + 1];
 	char text[QD_ADDRESS_TEXT_MAX];
-	struct qd_address address = {.family = s->lanes.address[from->address].address.family};
+	struct qd_address address = {.family = s->shards.address[from->address].address.family};
 	if (one->told.ns != 0 && qd_mono_sub(now, one->told).ns < TELL_TWIN_S * (int64_t)NS_PER_S)
 		return;
 	one->told = now;
@@ -51,7 +51,7 @@ static bool is_fresh(struct qd_server *s, int32_t tenant, const struct qd_witnes
 		     const struct qd_route *from, uint64_t source, struct qd_mono now)
 {
 	struct qd_tenants_one *one = &s->tenants.one[tenant];
-	switch (qd_witness_peer_judge(&s->tenants.peer[q->node - 1][tenant], q, source, now)) {
+	switch (qd_witness_peer_classify(&s->tenants.peer[q->node - 1][tenant], q, source, now)) {
 	case QD_WITNESS_PEER_FRESH:
 		return true;
 	case QD_WITNESS_PEER_STALE:
@@ -61,7 +61,7 @@ static bool is_fresh(struct qd_server *s, int32_t tenant, const struct qd_witnes
 	case QD_WITNESS_PEER_TWIN:
 		one->counts.twin++;
 		s->counts.twin++;
-		tell_twin(s, one, q->node, from, now);
+		log_twin(s, one, q->node, from, now);
 		return false;
 	case QD_WITNESS_PEER_VERDICT_COUNT:
 		break;
@@ -70,8 +70,8 @@ static bool is_fresh(struct qd_server *s, int32_t tenant, const struct qd_witnes
 }
 
 /* Only the holder can tell whether who is refused belongs to its cluster. */
-static void tell_rival(struct qd_tenants_one *one, const struct qd_witness_request *q,
-		       struct qd_witness_answer *a)
+static void log_rival(struct qd_tenants_one *one, const struct qd_witness_request *q,
+		      struct qd_witness_answer *a)
 {
 	if (q->ask == QD_WITNESS_LOCK && a->verdict != QD_WITNESS_OK)
 		one->rival = q->node;
@@ -101,17 +101,17 @@ static void decide(struct qd_server *s, int32_t tenant, const struct qd_witness_
 	s->counts.good++;
 	const uint32_t wants = qd_tenant_step(&one->lock, q, now, &a);
 	if ((wants & QD_TENANT_WRITE) != 0) {
-		const struct qd_grants_job job = {
+		const struct qd_lock_store_job job = {
 			.place = (uint32_t)one->place, .context = (uint32_t)tenant, .record = one->lock.next};
 		s->route[tenant] = *from;
-		qd_scribe_submit(&s->scribe, &job);
+		qd_store_writer_submit(&s->store_writer, &job);
 	}
 	if ((wants & QD_TENANT_ANSWER) == 0)
 		return;
-	tell_rival(one, q, &a);
+	log_rival(one, q, &a);
 	/* As a share does: so the nodes can say it before they need a grant. */
 	if (q->ask == QD_WITNESS_SHOW && a.verdict == QD_WITNESS_OK &&
-	    qd_scribe_counts(&s->scribe).unwritable)
+	    qd_store_writer_counts(&s->store_writer).unwritable)
 		a.verdict = QD_WITNESS_STORE;
 	answer(s, tenant, q->node, &a, from);
 }
@@ -137,7 +137,7 @@ static void on_packet(void *context, const struct qd_route *from, const uint8_t 
 	struct qd_server *s = context;
 	struct qd_wire_envelope e;
 	struct qd_witness_request q;
-	if (len_bytes != QD_BOX_REQUEST_BYTES) {
+	if (len_bytes != QD_SEAL_REQUEST_BYTES) {
 		s->counts.length++;
 		return;
 	}
@@ -157,7 +157,7 @@ static void on_packet(void *context, const struct qd_route *from, const uint8_t 
 	if (!within_rate(s, tenant, e.from, source, now))
 		return;
 	struct qd_tenants_one *one = &s->tenants.one[tenant];
-	if (qd_box_open(&one->keys, &e, data, &q) != QD_BOX_OK) {
+	if (qd_seal_open(&one->keys, &e, data, &q) != QD_SEAL_OK) {
 		one->counts.forged++;
 		s->counts.forged++;
 		return;
@@ -184,10 +184,10 @@ static void note_store(struct qd_server *s, bool ok)
 static void on_written(void *context, int fd, uint32_t events)
 {
 	struct qd_server *s = context;
-	const struct qd_grants_job *jobs = NULL;
+	const struct qd_lock_store_job *jobs = NULL;
 	(void)fd;
 	(void)events;
-	const uint32_t count = qd_scribe_take(&s->scribe, &jobs);
+	const uint32_t count = qd_store_writer_take(&s->store_writer, &jobs);
 	const struct qd_mono now = qd_clock_now();
 	for (uint32_t i = 0; i < count; i++) {
 		const uint32_t tenant = jobs[i].context;
@@ -213,7 +213,7 @@ static void complain(const struct qd_keys *k)
 
 static void serve(struct qd_server *s, const struct qd_keyfile *keys)
 {
-	const int32_t tenant = qd_tenants_serve(&s->tenants, keys, &s->grants, s->started);
+	const int32_t tenant = qd_tenants_serve(&s->tenants, keys, &s->lock_store, s->started);
 	if (tenant == QD_TENANTS_NONE) {
 		qd_log(QD_LOG_ERROR,
 		       "%s: no room for more than %d clusters, those that were removed included",
@@ -302,21 +302,21 @@ static int fail(const char *what, int error)
 
 static int open_store(struct qd_server *s, uint32_t places)
 {
-	static const char *const states[QD_GRANTS_STATE_COUNT] = {"a new store", "own store",
-								  "not provably this witness's own store"};
-	char why[QD_GRANTS_WHY_MAX];
-	struct qd_grants_options options = {.dir = s->options.store_dir, .places = places};
+	static const char *const states[QD_LOCK_STORE_STATE_COUNT] = {
+		"a new store", "own store", "not provably this witness's own store"};
+	char why[QD_LOCK_STORE_WHY_MAX];
+	struct qd_lock_store_options options = {.dir = s->options.store_dir, .places = places};
 	memcpy(options.machine, s->options.machine, sizeof options.machine);
-	if (qd_grants_open(&s->grants, &options, &s->store_state, why) != 0) {
+	if (qd_lock_store_open(&s->lock_store, &options, &s->store_state, why) != 0) {
 		qd_log(QD_LOG_ERROR, "%s", why);
 		return -1;
 	}
 	if (why[0] != '\0')
 		qd_log(QD_LOG_ERROR, "%s; grants are refused until it can", why);
-	qd_log(s->store_state == QD_GRANTS_OWN ? QD_LOG_NOTICE : QD_LOG_WARNING,
+	qd_log(s->store_state == QD_LOCK_STORE_OWN ? QD_LOG_NOTICE : QD_LOG_WARNING,
 	       "%s: %s, %u clusters known, %u damaged%s", s->options.store_dir, states[s->store_state],
-	       s->grants.used, s->grants.damaged,
-	       s->store_state == QD_GRANTS_OWN
+	       s->lock_store.used, s->lock_store.damaged,
+	       s->store_state == QD_LOCK_STORE_OWN
 		       ? ""
 		       : "; nothing is granted to a cluster before its leader confirms");
 	return 0;
@@ -353,12 +353,12 @@ static int open_loop(struct qd_server *s)
 	return rc != 0 ? fail("event loop", -rc) : 0;
 }
 
-static int open_lanes(struct qd_server *s)
+static int open_shards(struct qd_server *s)
 {
 	char text[QD_ADDRESS_TEXT_MAX];
-	qd_lanes_init(&s->lanes, &s->loop, on_packet, s);
+	qd_shards_init(&s->shards, &s->loop, on_packet, s);
 	for (uint32_t i = 0; i < s->options.address_count; i++) {
-		const int rc = qd_lanes_listen(&s->lanes, &s->options.address[i], s->options.port[i]);
+		const int rc = qd_shards_listen(&s->shards, &s->options.address[i], s->options.port[i]);
 		qd_address_format(&s->options.address[i], text, sizeof text);
 		if (rc != 0) {
 			qd_log(QD_LOG_ERROR, "%s port %u: %s", text, s->options.port[i],
@@ -371,8 +371,8 @@ static int open_lanes(struct qd_server *s)
 
 int qd_server_open(struct qd_server *s, const struct qd_server_options *options)
 {
-	*s = (struct qd_server){.options = *options, .grants = {.dir_fd = -1, .lock_fd = -1, .fd = -1}};
-	if (qd_box_init(&s->box) != 0 || open_keys(s) != 0 || open_store(s, s->keys.count) != 0)
+	*s = (struct qd_server){.options = *options, .lock_store = {.dir_fd = -1, .lock_fd = -1, .fd = -1}};
+	if (qd_seal_init(&s->seal) != 0 || open_keys(s) != 0 || open_store(s, s->keys.count) != 0)
 		return -1;
 	randombytes_buf(s->source_key, sizeof s->source_key);
 	while (s->session == 0)
@@ -388,13 +388,13 @@ int qd_server_open(struct qd_server *s, const struct qd_server_options *options)
 	/* Signals are blocked before the first thread, so that none of them takes one. */
 	if (open_loop(s) != 0)
 		return -1;
-	const int rc = qd_scribe_start(&s->scribe, &s->grants, QD_TENANTS_MAX);
+	const int rc = qd_store_writer_start(&s->store_writer, &s->lock_store, QD_TENANTS_MAX);
 	if (rc != 0)
 		return fail("thread", -rc);
-	s->scribe_io = (struct qd_io){.fn = on_written, .context = s};
-	if (qd_io_add(&s->loop, &s->scribe_io, s->scribe.event_fd, EPOLLIN) != 0)
+	s->store_writer_io = (struct qd_io){.fn = on_written, .context = s};
+	if (qd_io_add(&s->loop, &s->store_writer_io, s->store_writer.event_fd, EPOLLIN) != 0)
 		return fail("event loop", ENOMEM);
-	if (open_lanes(s) != 0)
+	if (open_shards(s) != 0)
 		return -1;
 	end_reload(s);
 	return 0;
@@ -412,7 +412,7 @@ int qd_server_run(struct qd_server *s)
 			merge(s);
 		else if (s->reload_again && !s->reading.running)
 			begin_reload(s);
-		qd_lanes_flush(&s->lanes);
+		qd_shards_flush(&s->shards);
 	}
 	(void)sd_notify(0, "STOPPING=1");
 	return 0;
@@ -424,11 +424,11 @@ void qd_server_close(struct qd_server *s)
 	if (s->reading.running && qd_keys_end(&s->reading, &rest) == 0)
 		qd_keys_free(&rest);
 	qd_keys_free(&s->keys);
-	qd_lanes_close(&s->lanes);
-	qd_io_remove(&s->scribe_io);
-	qd_scribe_stop(&s->scribe); /* what was not answered by now is asked again */
-	if (s->grants.dir_fd >= 0)
-		qd_grants_close(&s->grants);
+	qd_shards_close(&s->shards);
+	qd_io_remove(&s->store_writer_io);
+	qd_store_writer_stop(&s->store_writer); /* what was not answered by now is asked again */
+	if (s->lock_store.dir_fd >= 0)
+		qd_lock_store_close(&s->lock_store);
 	if (s->route != NULL)
 		(void)munmap(s->route, QD_TENANTS_MAX * sizeof *s->route);
 	qd_tenants_close(&s->tenants);

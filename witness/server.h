@@ -5,8 +5,8 @@
 #define QD_WITNESS_SERVER_H
 
 #include "witness/keys.h"
-#include "witness/lanes.h"
-#include "witness/scribe.h"
+#include "witness/shards.h"
+#include "witness/store_writer.h"
 #include "witness/tenants.h"
 
 enum {
@@ -18,8 +18,8 @@ struct qd_server_options {
 	const char *keys_dir;
 	const char *status_socket;
 	uint32_t address_count;
-	struct qd_address address[QD_LANES_ADDRESSES_MAX];
-	uint16_t port[QD_LANES_ADDRESSES_MAX];
+	struct qd_address address[QD_SHARDS_ADDRESSES_MAX];
+	uint16_t port[QD_SHARDS_ADDRESSES_MAX];
 	uint8_t machine[QD_WITNESS_MACHINE_BYTES];
 };
 
@@ -40,19 +40,19 @@ struct qd_server {
 	struct qd_server_options options;
 	struct qd_loop loop;
 	struct qd_signal terminate, interrupt, reload;
-	struct qd_io scribe_io, keys_io;
+	struct qd_io store_writer_io, keys_io;
 	bool stop;
 	uint64_t session;
 	uint8_t source_key[16];
 	struct qd_mono started;
-	enum qd_grants_state store_state; /* at the start */
+	enum qd_lock_store_state store_state; /* at the start */
 	bool store_fails;
-	struct qd_grants grants;
-	struct qd_scribe scribe;
+	struct qd_lock_store lock_store;
+	struct qd_store_writer store_writer;
 	struct qd_tenants tenants;
 	struct qd_route *route; /* [tenant]: of the request whose grant is being written */
-	struct qd_lanes lanes;
-	struct qd_box box;
+	struct qd_shards shards;
+	struct qd_seal seal;
 	struct qd_server_counts counts;
 	uint32_t served;
 	struct qd_keys_reading reading;

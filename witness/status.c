@@ -23,7 +23,7 @@ enum {
 
 /* ------------------------------------------------ writing the document */
 
-__attribute__((format(printf, 2, 3))) static void say(struct qd_status *st, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void put_text(struct qd_status *st, const char *format, ...)
 {
 	va_list args;
 	va_start(args, format);
@@ -34,85 +34,86 @@ __attribute__((format(printf, 2, 3))) static void say(struct qd_status *st, cons
 	st->len += (size_t)n;
 }
 
-static const char *store_name(enum qd_grants_state state)
+static const char *store_name(enum qd_lock_store_state state)
 {
 	switch (state) {
-	case QD_GRANTS_NEW:
+	case QD_LOCK_STORE_NEW:
 		return "new";
-	case QD_GRANTS_OWN:
+	case QD_LOCK_STORE_OWN:
 		return "own";
-	case QD_GRANTS_COPY:
+	case QD_LOCK_STORE_COPY:
 		return "copy";
-	case QD_GRANTS_STATE_COUNT:
+	case QD_LOCK_STORE_STATE_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("state of a store");
 }
 
-static void say_addresses(struct qd_status *st)
+static void put_addresses(struct qd_status *st)
 {
-	const struct qd_lanes *l = &st->server->lanes;
+	const struct qd_shards *l = &st->server->shards;
 	for (uint32_t i = 0; i < l->count; i++) {
-		const struct qd_lanes_address *a = &l->address[i];
+		const struct qd_shards_address *a = &l->address[i];
 		char text[QD_ADDRESS_TEXT_MAX];
 		qd_address_format(&a->address, text, sizeof text);
 		if (st->json)
-			say(st,
-			    "%s{\"address\":\"%s\",\"port\":%u,\"received\":%" PRIu64 ",\"sent\":%" PRIu64
-			    ",\"unsent\":%" PRIu64 "}",
-			    i == 0 ? "" : ",", text, a->port, a->counts.received, a->counts.sent,
-			    a->counts.unsent);
+			put_text(st,
+				 "%s{\"address\":\"%s\",\"port\":%u,\"received\":%" PRIu64
+				 ",\"sent\":%" PRIu64 ",\"unsent\":%" PRIu64 "}",
+				 i == 0 ? "" : ",", text, a->port, a->counts.received, a->counts.sent,
+				 a->counts.unsent);
 		else
-			say(st,
-			    "address  %s port %u: %" PRIu64 " received, %" PRIu64 " sent, %" PRIu64
-			    " unsent\n",
-			    text, a->port, a->counts.received, a->counts.sent, a->counts.unsent);
+			put_text(st,
+				 "address  %s port %u: %" PRIu64 " received, %" PRIu64 " sent, %" PRIu64
+				 " unsent\n",
+				 text, a->port, a->counts.received, a->counts.sent, a->counts.unsent);
 	}
 }
 
-static void say_head(struct qd_status *st)
+static void put_head(struct qd_status *st)
 {
 	struct qd_server *s = st->server;
 	const struct qd_server_counts *c = &s->counts;
-	const struct qd_scribe_counts w = qd_scribe_counts(&s->scribe);
+	const struct qd_store_writer_counts w = qd_store_writer_counts(&s->store_writer);
 	const uint64_t up_ms = (uint64_t)qd_mono_sub(qd_clock_now(), s->started).ns / NS_PER_MS;
 	if (!st->json) {
 		char dir[DIR_BYTES];
 		(void)qd_text_copy(s->options.store_dir, strlen(s->options.store_dir), dir, sizeof dir);
-		say(st, "quorum-witnessd %s, up %" PRIu64 " s, %u clusters\n", QD_VERSION, up_ms / 1000,
-		    s->served);
-		say(st,
-		    "store    %s: %s at the start, %u damaged; %" PRIu64 " written with %" PRIu64
-		    " syncs, slowest %" PRIu64 " ms, %" PRIu64 " failed%s\n",
-		    dir, store_name(s->store_state), s->grants.damaged, w.written, w.syncs,
-		    w.slowest_ns / NS_PER_MS, w.failed,
-		    s->store_fails || w.unwritable ? ": IT CANNOT BE WRITTEN" : "");
-		say_addresses(st);
-		say(st,
-		    "packets  %" PRIu64 " good; dropped: %" PRIu64 " forged, %" PRIu64 " stale, %" PRIu64
-		    " over the rate, %" PRIu64 " of unknown clusters, %" PRIu64 " malformed, %" PRIu64
-		    " of a second machine with a node's id; %" PRIu64 " of an earlier session\n",
-		    c->good, c->forged, c->stale, c->limited, c->unknown, c->length + c->envelope, c->twin,
-		    c->session);
-		say(st, "%-32s %-20s %6s %-12s %s\n", "cluster", "epoch", "holder", "renewed", "state");
+		put_text(st, "quorum-witnessd %s, up %" PRIu64 " s, %u clusters\n", QD_VERSION, up_ms / 1000,
+			 s->served);
+		put_text(st,
+			 "store    %s: %s at the start, %u damaged; %" PRIu64 " written with %" PRIu64
+			 " syncs, slowest %" PRIu64 " ms, %" PRIu64 " failed%s\n",
+			 dir, store_name(s->store_state), s->lock_store.damaged, w.written, w.syncs,
+			 w.slowest_ns / NS_PER_MS, w.failed,
+			 s->store_fails || w.unwritable ? ": IT CANNOT BE WRITTEN" : "");
+		put_addresses(st);
+		put_text(st,
+			 "packets  %" PRIu64 " good; dropped: %" PRIu64 " forged, %" PRIu64 " stale, %" PRIu64
+			 " over the rate, %" PRIu64 " of unknown clusters, %" PRIu64 " malformed, %" PRIu64
+			 " of a second machine with a node's id; %" PRIu64 " of an earlier session\n",
+			 c->good, c->forged, c->stale, c->limited, c->unknown, c->length + c->envelope,
+			 c->twin, c->session);
+		put_text(st, "%-32s %-20s %6s %-12s %s\n", "cluster", "epoch", "holder", "renewed", "state");
 		return;
 	}
-	say(st, "{\"version\":\"%s\",\"up_ms\":%" PRIu64 ",\"clusters\":%u,", QD_VERSION, up_ms, s->served);
-	say(st,
-	    "\"store\":{\"state\":\"%s\",\"damaged\":%u,\"written\":%" PRIu64 ",\"failed\":%" PRIu64
-	    ",\"syncs\":%" PRIu64 ",\"slowest_us\":%" PRIu64 ",\"writable\":%s},\"addresses\":[",
-	    store_name(s->store_state), s->grants.damaged, w.written, w.failed, w.syncs, w.slowest_ns / 1000,
-	    s->store_fails || w.unwritable ? "false" : "true");
-	say_addresses(st);
-	say(st,
-	    "],\"packets\":{\"good\":%" PRIu64 ",\"forged\":%" PRIu64 ",\"stale\":%" PRIu64
-	    ",\"limited\":%" PRIu64 ",\"unknown\":%" PRIu64 ",\"length\":%" PRIu64 ",\"envelope\":%" PRIu64
-	    ",\"session\":%" PRIu64 ",\"twin\":%" PRIu64 "},\"tenants\":[",
-	    c->good, c->forged, c->stale, c->limited, c->unknown, c->length, c->envelope, c->session,
-	    c->twin);
+	put_text(st, "{\"version\":\"%s\",\"up_ms\":%" PRIu64 ",\"clusters\":%u,", QD_VERSION, up_ms,
+		 s->served);
+	put_text(st,
+		 "\"store\":{\"state\":\"%s\",\"damaged\":%u,\"written\":%" PRIu64 ",\"failed\":%" PRIu64
+		 ",\"syncs\":%" PRIu64 ",\"slowest_us\":%" PRIu64 ",\"writable\":%s},\"addresses\":[",
+		 store_name(s->store_state), s->lock_store.damaged, w.written, w.failed, w.syncs,
+		 w.slowest_ns / 1000, s->store_fails || w.unwritable ? "false" : "true");
+	put_addresses(st);
+	put_text(st,
+		 "],\"packets\":{\"good\":%" PRIu64 ",\"forged\":%" PRIu64 ",\"stale\":%" PRIu64
+		 ",\"limited\":%" PRIu64 ",\"unknown\":%" PRIu64 ",\"length\":%" PRIu64
+		 ",\"envelope\":%" PRIu64 ",\"session\":%" PRIu64 ",\"twin\":%" PRIu64 "},\"tenants\":[",
+		 c->good, c->forged, c->stale, c->limited, c->unknown, c->length, c->envelope, c->session,
+		 c->twin);
 }
 
-static void say_row(struct qd_status *st, const struct qd_tenants_one *one, bool first)
+static void put_row(struct qd_status *st, const struct qd_tenants_one *one, bool first)
 {
 	char cluster[2 * QD_KEYFILE_CLUSTER_BYTES + 1];
 	const struct qd_witness_record *r = &one->lock.record;
@@ -120,21 +121,22 @@ static void say_row(struct qd_status *st, const struct qd_tenants_one *one, bool
 	const uint64_t age_ms = (uint64_t)qd_mono_sub(qd_clock_now(), one->lock.renewed).ns / NS_PER_MS;
 	(void)sodium_bin2hex(cluster, sizeof cluster, one->keys.cluster, sizeof one->keys.cluster);
 	if (!st->json) {
-		say(st, "%s %-20" PRIu64 " %6u %8" PRIu64 " ms  %s%s\n", cluster, r->epoch, r->holder, age_ms,
-		    !r->confirmed    ? "unconfirmed"
-		    : r->holder == 0 ? "free"
-				     : "held",
-		    c->twin > 0 ? ", two machines with one id" : "");
+		put_text(st, "%s %-20" PRIu64 " %6u %8" PRIu64 " ms  %s%s\n", cluster, r->epoch, r->holder,
+			 age_ms,
+			 !r->confirmed	  ? "unconfirmed"
+			 : r->holder == 0 ? "free"
+					  : "held",
+			 c->twin > 0 ? ", two machines with one id" : "");
 		return;
 	}
-	say(st,
-	    "%s\n{\"cluster\":\"%s\",\"confirmed\":%s,\"epoch\":%" PRIu64
-	    ",\"holder\":%u,\"renewed_ms\":%" PRIu64 ",\"tag\":[%" PRIu64 ",%" PRIu64 "],\"good\":%" PRIu64
-	    ",\"granted\":%" PRIu64 ",\"refused\":%" PRIu64 ",\"limited\":%" PRIu64 ",\"forged\":%" PRIu64
-	    ",\"stale\":%" PRIu64 ",\"twin\":%" PRIu64 "}",
-	    first ? "" : ",", cluster, r->confirmed ? "true" : "false", r->epoch, r->holder, age_ms,
-	    r->tag.epoch, r->tag.version, c->good, c->granted, c->refused, c->limited, c->forged, c->stale,
-	    c->twin);
+	put_text(st,
+		 "%s\n{\"cluster\":\"%s\",\"confirmed\":%s,\"epoch\":%" PRIu64
+		 ",\"holder\":%u,\"renewed_ms\":%" PRIu64 ",\"tag\":[%" PRIu64 ",%" PRIu64
+		 "],\"good\":%" PRIu64 ",\"granted\":%" PRIu64 ",\"refused\":%" PRIu64 ",\"limited\":%" PRIu64
+		 ",\"forged\":%" PRIu64 ",\"stale\":%" PRIu64 ",\"twin\":%" PRIu64 "}",
+		 first ? "" : ",", cluster, r->confirmed ? "true" : "false", r->epoch, r->holder, age_ms,
+		 r->tag.epoch, r->tag.version, c->good, c->granted, c->refused, c->limited, c->forged,
+		 c->stale, c->twin);
 }
 
 static void fill(struct qd_status *st)
@@ -145,18 +147,18 @@ static void fill(struct qd_status *st)
 	st->at = 0;
 	st->len = 0;
 	if (begins)
-		say_head(st);
+		put_head(st);
 	for (uint32_t n = 0; n < QD_STATUS_ROWS && st->row < t->count; n++, st->row++) {
 		if (!t->one[st->row].served)
 			continue;
-		say_row(st, &t->one[st->row], first);
+		put_row(st, &t->one[st->row], first);
 		first = false;
 	}
 	if (st->row < t->count)
 		return;
 	st->ended = true;
 	if (st->json)
-		say(st, "]}\n");
+		put_text(st, "]}\n");
 }
 
 /* ------------------------------------------------ the socket */

@@ -8,10 +8,10 @@
 #include "net/keyfile.h"
 #include "witness/core.h"
 #include "witness/peer.h"
-#include "witness/grants.h"
+#include "witness/lock_store.h"
 
 enum {
-	QD_TENANTS_MAX = QD_GRANTS_PLACES_MAX,
+	QD_TENANTS_MAX = QD_LOCK_STORE_SLOTS_MAX,
 	QD_TENANTS_NONE = -1,
 	QD_RATE_KNOWN =
 		100, /* packets a second from addresses that a node of the cluster has: 16 nodes that renew
@@ -65,8 +65,8 @@ int32_t qd_tenants_find(const struct qd_tenants *t, const uint8_t cluster[QD_KEY
 
 /* A key file was read. A new cluster begins with what the store has of it; of a known one only the keys change. Its
  * number, or QD_TENANTS_NONE: too many. `keys` is copied. */
-int32_t qd_tenants_serve(struct qd_tenants *t, const struct qd_keyfile *keys, struct qd_grants *grants,
-			 struct qd_mono started);
+int32_t qd_tenants_serve(struct qd_tenants *t, const struct qd_keyfile *keys,
+			 struct qd_lock_store *lock_store, struct qd_mono started);
 
 /* May one more packet of `per_s` a second be looked at? */
 bool qd_rate_take(struct qd_rate *r, uint32_t per_s, uint32_t burst, struct qd_mono now);

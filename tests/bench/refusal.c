@@ -5,7 +5,7 @@
 #include "base/crc32c.h"
 #include "net/packet.h"
 #include "unit/wire_messages.h"
-#include "witness/box.h"
+#include "witness/seal.h"
 
 #include <sodium.h>
 
@@ -72,7 +72,7 @@ static bool refuse(const struct sample *s, size_t len)
 	struct qd_witness_request request;
 	if (s->what == REQUEST)
 		return qd_wire_envelope_decode(packet, len, &e) == QD_WIRE_OK &&
-		       qd_box_open(&keys, &e, packet, &request) == QD_BOX_FORGED;
+		       qd_seal_open(&keys, &e, packet, &request) == QD_SEAL_FORGED;
 	return qd_packet_open(&two, packet, len, &content) == s->expected;
 }
 

@@ -3,9 +3,9 @@
 #include "unit/unit.h"
 
 #include "base/crc32c.h"
-#include "witness/grants.h"
+#include "witness/lock_store.h"
 #include "witness/identity.h"
-#include "witness/scribe.h"
+#include "witness/store_writer.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -56,7 +56,7 @@ static int disk_reserve(int fd, off_t len_bytes)
 	return disk.reserve_error != 0 ? disk.reserve_error : posix_fallocate(fd, 0, len_bytes);
 }
 
-static const struct qd_grants_io FAILING = {disk_write, disk_sync, disk_reserve};
+static const struct qd_lock_store_io FAILING = {disk_write, disk_sync, disk_reserve};
 
 /* ------------------------------------------------ helpers */
 
@@ -77,23 +77,23 @@ static void fresh(void)
 	disk.writes_left = -1;
 }
 
-static bool open_as(struct qd_grants *g, uint8_t machine, enum qd_grants_state *state)
+static bool open_as(struct qd_lock_store *g, uint8_t machine, enum qd_lock_store_state *state)
 {
-	char why[QD_GRANTS_WHY_MAX];
-	const struct qd_grants_options options = {
+	char why[QD_LOCK_STORE_WHY_MAX];
+	const struct qd_lock_store_options options = {
 		.dir = dir, .machine = {machine}, .places = 8, .io = &FAILING};
-	const int rc = qd_grants_open(g, &options, state, why);
+	const int rc = qd_lock_store_open(g, &options, state, why);
 	return unit_check(rc == 0 && why[0] == '\0', __FILE__, __LINE__, "open: %d %s", rc, why);
 }
 
 /* As after a power cut: nothing is written on the way out. */
-static void cut(struct qd_grants *g)
+static void cut(struct qd_lock_store *g)
 {
 	(void)close(g->lock_fd);
 	g->lock_fd = -1;
 	(void)close(g->dir_fd);
 	g->dir_fd = -1;
-	qd_grants_close(g);
+	qd_lock_store_close(g);
 }
 
 static void cluster_of(uint32_t number, uint8_t to[QD_WITNESS_CLUSTER_BYTES])
@@ -110,25 +110,25 @@ static struct qd_witness_record record_of(uint64_t epoch)
 					  .tag = {epoch, 1}};
 }
 
-static bool grant(struct qd_grants *g, uint32_t number, uint64_t epoch)
+static bool grant(struct qd_lock_store *g, uint32_t number, uint64_t epoch)
 {
 	uint8_t cluster[QD_WITNESS_CLUSTER_BYTES];
 	cluster_of(number, cluster);
-	int32_t place = qd_grants_find(g, cluster);
-	if (place == QD_GRANTS_NONE)
-		place = qd_grants_add(g, cluster);
-	struct qd_grants_job job = {.place = (uint32_t)place, .record = record_of(epoch)};
-	qd_grants_write(g, &job, 1);
+	int32_t place = qd_lock_store_find(g, cluster);
+	if (place == QD_LOCK_STORE_NONE)
+		place = qd_lock_store_add(g, cluster);
+	struct qd_lock_store_job job = {.place = (uint32_t)place, .record = record_of(epoch)};
+	qd_lock_store_write(g, &job, 1);
 	return job.ok;
 }
 
-static const struct qd_witness_record *look(const struct qd_grants *g, uint32_t number)
+static const struct qd_witness_record *look(const struct qd_lock_store *g, uint32_t number)
 {
 	static const struct qd_witness_record NONE;
 	uint8_t cluster[QD_WITNESS_CLUSTER_BYTES];
 	cluster_of(number, cluster);
-	const int32_t place = qd_grants_find(g, cluster);
-	return place == QD_GRANTS_NONE ? &NONE : &g->place[place].record;
+	const int32_t place = qd_lock_store_find(g, cluster);
+	return place == QD_LOCK_STORE_NONE ? &NONE : &g->place[place].record;
 }
 
 static void copy_file(const char *from, const char *to)
@@ -159,18 +159,18 @@ static void damage(uint32_t place, uint32_t copy, uint32_t places)
 
 static void refuses(void)
 {
-	struct qd_grants g, second;
-	enum qd_grants_state state;
-	char why[QD_GRANTS_WHY_MAX], name[PATH_BYTES];
-	struct qd_grants_options options = {.dir = "/proc/there/is/no/such"};
+	struct qd_lock_store g, second;
+	enum qd_lock_store_state state;
+	char why[QD_LOCK_STORE_WHY_MAX], name[PATH_BYTES];
+	struct qd_lock_store_options options = {.dir = "/proc/there/is/no/such"};
 	fresh();
-	UNIT_EQUAL(qd_grants_open(&g, &options, &state, why), -1);
+	UNIT_EQUAL(qd_lock_store_open(&g, &options, &state, why), -1);
 	UNIT_OK(strstr(why, "No such file") != NULL);
 	UNIT_OK(open_as(&g, 1, &state));
 	options.dir = dir;
-	UNIT_EQUAL(qd_grants_open(&second, &options, &state, why), -1);
+	UNIT_EQUAL(qd_lock_store_open(&second, &options, &state, why), -1);
 	UNIT_OK(strstr(why, "another quorum-witnessd") != NULL);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 	/* a newer program's file is left as it is */
 	uint8_t sector[QD_WITNESS_SECTOR_BYTES];
 	const struct qd_witness_identity identity = {.places = 1};
@@ -189,7 +189,7 @@ static void refuses(void)
 	(void)close(fd);
 	struct stat before, after;
 	UNIT_EQUAL(stat(name, &before), 0);
-	UNIT_EQUAL(qd_grants_open(&g, &options, &state, why), -1);
+	UNIT_EQUAL(qd_lock_store_open(&g, &options, &state, why), -1);
 	UNIT_OK(strstr(why, "newer version") != NULL);
 	UNIT_EQUAL(stat(name, &after), 0);
 	UNIT_EQUAL(before.st_ino, after.st_ino);
@@ -197,18 +197,18 @@ static void refuses(void)
 
 static void comes_back(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	fresh();
 	UNIT_OK(open_as(&g, 1, &state));
-	UNIT_EQUAL(state, QD_GRANTS_NEW);
+	UNIT_EQUAL(state, QD_LOCK_STORE_NEW);
 	for (uint32_t turn = 0; turn < 3; turn++) {
 		for (uint32_t i = 0; i < CLUSTERS; i++)
 			UNIT_OK(grant(&g, i, 100 * turn + i + 1));
 	}
 	cut(&g);
 	UNIT_OK(open_as(&g, 1, &state));
-	UNIT_EQUAL(state, QD_GRANTS_OWN);
+	UNIT_EQUAL(state, QD_LOCK_STORE_OWN);
 	UNIT_EQUAL(g.damaged, 0);
 	for (uint32_t i = 0; i < CLUSTERS; i++) {
 		const struct qd_witness_record expected = record_of(201 + i);
@@ -219,39 +219,39 @@ static void comes_back(void)
 		    !UNIT_EQUAL(found->tag.epoch, expected.tag.epoch))
 			break;
 	}
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 	UNIT_OK(open_as(&g, 1, &state));
-	UNIT_EQUAL(state, QD_GRANTS_OWN);
+	UNIT_EQUAL(state, QD_LOCK_STORE_OWN);
 	UNIT_EQUAL(look(&g, 7)->epoch, 208);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 static void one_sync(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
-	static struct qd_grants_job jobs[1000];
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
+	static struct qd_lock_store_job jobs[1000];
 	uint8_t cluster[QD_WITNESS_CLUSTER_BYTES];
 	fresh();
 	UNIT_OK(open_as(&g, 1, &state));
 	for (uint32_t i = 0; i < UNIT_COUNT(jobs); i++) {
 		cluster_of(i, cluster);
-		jobs[i] = (struct qd_grants_job){.place = (uint32_t)qd_grants_add(&g, cluster),
-						 .record = record_of(i + 1)};
+		jobs[i] = (struct qd_lock_store_job){.place = (uint32_t)qd_lock_store_add(&g, cluster),
+						     .record = record_of(i + 1)};
 	}
 	disk.syncs = 0;
-	qd_grants_write(&g, jobs, UNIT_COUNT(jobs));
+	qd_lock_store_write(&g, jobs, UNIT_COUNT(jobs));
 	UNIT_EQUAL(disk.syncs, 1);
 	for (uint32_t i = 0; i < UNIT_COUNT(jobs); i++)
 		UNIT_OK(jobs[i].ok);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 /* Power is lost after every single write of a long run: what was answered is there, or newer. */
 static void power_cuts(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	uint64_t answered[4] = {0};
 	uint64_t seed = 3;
 	fresh();
@@ -268,7 +268,7 @@ static void power_cuts(void)
 		if (!whole || unit_random(&seed) % 4 == 0) {
 			cut(&g);
 			UNIT_OK(open_as(&g, 1, &state));
-			UNIT_EQUAL(state, QD_GRANTS_OWN);
+			UNIT_EQUAL(state, QD_LOCK_STORE_OWN);
 		}
 		for (uint32_t i = 0; i < 4; i++) {
 			unit_case("turn %" PRIu64 " cluster %u", turn, i);
@@ -276,13 +276,13 @@ static void power_cuts(void)
 				turn = 400;
 		}
 	}
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 static void failing_disk(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	fresh();
 	UNIT_OK(open_as(&g, 1, &state));
 	UNIT_OK(grant(&g, 1, 10));
@@ -301,16 +301,16 @@ static void failing_disk(void)
 	UNIT_EQUAL(g.files, files + 1);
 	cut(&g);
 	UNIT_OK(open_as(&g, 1, &state));
-	UNIT_EQUAL(state, QD_GRANTS_OWN);
+	UNIT_EQUAL(state, QD_LOCK_STORE_OWN);
 	UNIT_EQUAL(look(&g, 1)->epoch, 15);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 /* Known clusters have their place; only what needs a larger file is refused. */
 static void full_disk(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	fresh();
 	UNIT_OK(open_as(&g, 1, &state));
 	const uint32_t room = g.file_places;
@@ -327,56 +327,56 @@ static void full_disk(void)
 	UNIT_OK(open_as(&g, 1, &state));
 	UNIT_EQUAL(look(&g, 0)->epoch, 2);
 	UNIT_EQUAL(look(&g, room)->epoch, 3);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 static void full_at_start(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
-	char why[QD_GRANTS_WHY_MAX];
-	const struct qd_grants_options options = {.dir = dir, .machine = {1}, .io = &FAILING};
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
+	char why[QD_LOCK_STORE_WHY_MAX];
+	const struct qd_lock_store_options options = {.dir = dir, .machine = {1}, .io = &FAILING};
 	fresh();
 	UNIT_OK(open_as(&g, 1, &state));
 	UNIT_OK(grant(&g, 5, 50));
 	cut(&g);
 	disk.reserve_error = ENOSPC;
-	UNIT_EQUAL(qd_grants_open(&g, &options, &state, why), 0);
+	UNIT_EQUAL(qd_lock_store_open(&g, &options, &state, why), 0);
 	UNIT_OK(strstr(why, "No space left") != NULL);
-	UNIT_EQUAL(state, QD_GRANTS_OWN);
+	UNIT_EQUAL(state, QD_LOCK_STORE_OWN);
 	UNIT_EQUAL(look(&g, 5)->epoch, 50);
 	UNIT_OK(!grant(&g, 5, 51));
 	disk.reserve_error = 0;
 	UNIT_OK(grant(&g, 5, 52));
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 /* ------------------------------------------------ whose store it is */
 
 static void expect_copy(uint8_t machine)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	UNIT_OK(open_as(&g, machine, &state));
-	UNIT_EQUAL(state, QD_GRANTS_COPY);
+	UNIT_EQUAL(state, QD_LOCK_STORE_COPY);
 	UNIT_EQUAL(look(&g, 1)->epoch, 10); /* a floor */
 	UNIT_OK(!look(&g, 1)->confirmed);
 	cut(&g);
 	/* and it stays so until somebody confirms */
 	UNIT_OK(open_as(&g, machine, &state));
-	UNIT_EQUAL(state, QD_GRANTS_OWN);
+	UNIT_EQUAL(state, QD_LOCK_STORE_OWN);
 	UNIT_OK(!look(&g, 1)->confirmed);
 	UNIT_OK(grant(&g, 1, 30));
 	cut(&g);
 	UNIT_OK(open_as(&g, machine, &state));
 	UNIT_OK(look(&g, 1)->confirmed);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 static void begin_own(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	fresh();
 	UNIT_OK(open_as(&g, 1, &state));
 	UNIT_OK(grant(&g, 1, 10));
@@ -404,21 +404,21 @@ static void copied(void)
  * backup was written with. */
 static void restored_in_place(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	begin_own();
 	copy_file("grants", "grants.backup");
 	UNIT_OK(open_as(&g, 1, &state));
 	UNIT_OK(grant(&g, 1, 20));
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 	copy_file("grants.backup", "grants");
 	expect_copy(1);
 }
 
 static void damaged(void)
 {
-	struct qd_grants g;
-	enum qd_grants_state state;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	for (uint32_t copy = 0; copy < 2; copy++) {
 		begin_own();
 		UNIT_OK(open_as(&g, 1, &state));
@@ -429,12 +429,12 @@ static void damaged(void)
 		damage(0, copy, places);
 		unit_case("copy %u", copy);
 		UNIT_OK(open_as(&g, 1, &state));
-		UNIT_EQUAL(state, QD_GRANTS_OWN);
+		UNIT_EQUAL(state, QD_LOCK_STORE_OWN);
 		UNIT_EQUAL(g.damaged, 1);
 		UNIT_OK(!look(&g, 1)->confirmed);
 		UNIT_OK(look(&g, 1)->epoch == 10 || look(&g, 1)->epoch == 11);
 		UNIT_OK(look(&g, 2)->confirmed); /* the others are not concerned */
-		qd_grants_close(&g);
+		qd_lock_store_close(&g);
 	}
 }
 
@@ -451,7 +451,7 @@ static void cut_off(void)
 
 /* ------------------------------------------------ the thread */
 
-static void wait_for(const struct qd_scribe *s)
+static void wait_for(const struct qd_store_writer *s)
 {
 	struct pollfd p = {.fd = s->event_fd, .events = POLLIN};
 	UNIT_EQUAL(poll(&p, 1, 30000), 1);
@@ -459,46 +459,46 @@ static void wait_for(const struct qd_scribe *s)
 
 static void in_batches(void)
 {
-	static struct qd_scribe s;
-	struct qd_grants g;
-	enum qd_grants_state state;
+	static struct qd_store_writer s;
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	uint8_t cluster[QD_WITNESS_CLUSTER_BYTES];
 	uint32_t done = 0;
 	fresh();
 	UNIT_OK(open_as(&g, 1, &state));
-	UNIT_EQUAL(qd_scribe_start(&s, &g, CLUSTERS), 0);
+	UNIT_EQUAL(qd_store_writer_start(&s, &g, CLUSTERS), 0);
 	for (uint32_t i = 0; i < CLUSTERS; i++) {
 		cluster_of(i, cluster);
-		const struct qd_grants_job job = {.place = (uint32_t)qd_grants_add(&g, cluster),
-						  .context = i,
-						  .record = record_of(i + 1)};
-		qd_scribe_submit(&s, &job);
+		const struct qd_lock_store_job job = {.place = (uint32_t)qd_lock_store_add(&g, cluster),
+						      .context = i,
+						      .record = record_of(i + 1)};
+		qd_store_writer_submit(&s, &job);
 	}
 	while (done < CLUSTERS) {
-		const struct qd_grants_job *jobs = NULL;
+		const struct qd_lock_store_job *jobs = NULL;
 		wait_for(&s);
-		const uint32_t count = qd_scribe_take(&s, &jobs);
+		const uint32_t count = qd_store_writer_take(&s, &jobs);
 		for (uint32_t i = 0; i < count; i++)
 			UNIT_OK(jobs[i].ok && jobs[i].context == done + i);
 		done += count;
 	}
 	UNIT_EQUAL(done, CLUSTERS);
-	UNIT_OK(qd_scribe_counts(&s).syncs < CLUSTERS / 10);
-	UNIT_EQUAL(qd_scribe_counts(&s).written, CLUSTERS);
-	qd_scribe_stop(&s);
+	UNIT_OK(qd_store_writer_counts(&s).syncs < CLUSTERS / 10);
+	UNIT_EQUAL(qd_store_writer_counts(&s).written, CLUSTERS);
+	qd_store_writer_stop(&s);
 	cut(&g);
 	UNIT_OK(open_as(&g, 1, &state));
 	UNIT_EQUAL(look(&g, CLUSTERS - 1)->epoch, CLUSTERS);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 }
 
 /* ------------------------------------------------ a real full disk */
 
 static void really_full(void)
 {
-	char small[PATH_BYTES], filler[PATH_BYTES], why[QD_GRANTS_WHY_MAX], block[65536] = {1};
-	struct qd_grants g;
-	enum qd_grants_state state;
+	char small[PATH_BYTES], filler[PATH_BYTES], why[QD_LOCK_STORE_WHY_MAX], block[65536] = {1};
+	struct qd_lock_store g;
+	enum qd_lock_store_state state;
 	fresh();
 	file_name("small", small);
 	(void)mkdir(small, 0700);
@@ -507,8 +507,8 @@ static void really_full(void)
 		unit_skip("a file system of its own needs root");
 		return;
 	}
-	const struct qd_grants_options options = {.dir = small, .machine = {1}};
-	UNIT_EQUAL(qd_grants_open(&g, &options, &state, why), 0);
+	const struct qd_lock_store_options options = {.dir = small, .machine = {1}};
+	UNIT_EQUAL(qd_lock_store_open(&g, &options, &state, why), 0);
 	UNIT_OK(grant(&g, 0, 1));
 	UNIT_OK(snprintf(filler, sizeof filler, "%.280s/filler", small) > 0);
 	const int fd = open(filler, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
@@ -521,7 +521,7 @@ static void really_full(void)
 	UNIT_OK(!grant(&g, g.file_places, 1));
 	UNIT_EQUAL(ftruncate(fd, 0), 0);
 	UNIT_OK(grant(&g, g.file_places, 1));
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 	(void)close(fd);
 	(void)umount(small);
 	(void)rmdir(small);

@@ -6,7 +6,7 @@
 #include "fuzz_packet.h"
 
 #include "net/packet.h"
-#include "witness/box.h"
+#include "witness/seal.h"
 
 #include <sodium.h>
 
@@ -14,7 +14,7 @@ enum {
 	FUZZ_SEALED = 0x01,
 };
 
-static void seal(const struct qd_packet *reader, uint8_t packet[QD_BOX_REQUEST_BYTES])
+static void seal(const struct qd_packet *reader, uint8_t packet[QD_SEAL_REQUEST_BYTES])
 {
 	unsigned long long len = 0;
 	uint8_t *text = packet + QD_WIRE_ENVELOPE_BYTES;
@@ -28,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct qd_packet reader;
 	const struct qd_keyfile k = fuzz_keys();
-	uint8_t packet[QD_BOX_REQUEST_BYTES] = {0};
+	uint8_t packet[QD_SEAL_REQUEST_BYTES] = {0};
 	struct qd_wire_envelope e;
 	struct qd_witness_request request;
 	struct qd_packet_content content;
@@ -43,13 +43,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (qd_wire_envelope_decode(packet, sizeof packet, &e) != QD_WIRE_OK ||
 	    e.traffic != QD_WIRE_WITNESS_REQUEST || memcmp(e.cluster, k.cluster, sizeof e.cluster) != 0)
 		return 0;
-	const enum qd_box_verdict verdict = qd_box_open(&k, &e, packet, &request);
+	const enum qd_seal_verdict verdict = qd_seal_open(&k, &e, packet, &request);
 	const enum qd_packet_verdict same = qd_packet_open(&reader, packet, sizeof packet, &content);
-	qd_assert((verdict == QD_BOX_OK) == (same == QD_PACKET_OK));
-	qd_assert((verdict == QD_BOX_KEY) == (same == QD_PACKET_KEY));
-	qd_assert((verdict == QD_BOX_FORGED) == (same == QD_PACKET_FORGED));
-	qd_assert((verdict == QD_BOX_MALFORMED) == (same == QD_PACKET_MALFORMED));
-	if (verdict == QD_BOX_OK)
+	qd_assert((verdict == QD_SEAL_OK) == (same == QD_PACKET_OK));
+	qd_assert((verdict == QD_SEAL_KEY) == (same == QD_PACKET_KEY));
+	qd_assert((verdict == QD_SEAL_FORGED) == (same == QD_PACKET_FORGED));
+	qd_assert((verdict == QD_SEAL_MALFORMED) == (same == QD_PACKET_MALFORMED));
+	if (verdict == QD_SEAL_OK)
 		qd_assert(request.node == e.from && request.id == content.u.request.id);
 	return 0;
 }

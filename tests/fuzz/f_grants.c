@@ -4,7 +4,7 @@
  * same. */
 #include "fuzz.h"
 
-#include "witness/grants.h"
+#include "witness/lock_store.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -48,7 +48,7 @@ static ssize_t write_at(int fd, const void *data, size_t len_bytes, off_t at)
 	return pwrite(fd, data, len_bytes, at);
 }
 
-static const struct qd_grants_io IO = {write_at, sync_nothing, reserve_nothing};
+static const struct qd_lock_store_io IO = {write_at, sync_nothing, reserve_nothing};
 
 /* Identity in sector 0, copies from sector 8 on. */
 static void put(const uint8_t *data, size_t size)
@@ -73,13 +73,13 @@ static void put(const uint8_t *data, size_t size)
 }
 
 /* The new file holds what was read: the first copies, behind the identity's page. */
-static void check_rewritten(const struct qd_grants *g)
+static void check_rewritten(const struct qd_lock_store *g)
 {
 	for (uint32_t i = 0; i < g->used; i++) {
-		const struct qd_grants_place *p = &g->place[i];
+		const struct qd_lock_store_slot *p = &g->place[i];
 		uint8_t sector[QD_WITNESS_SECTOR_BYTES];
 		struct qd_witness_grant grant;
-		qd_assert(qd_grants_find(g, p->cluster) == (int32_t)i && !p->record.confirmed);
+		qd_assert(qd_lock_store_find(g, p->cluster) == (int32_t)i && !p->record.confirmed);
 		qd_assert(pread(g->fd, sector, sizeof sector, (off_t)(8 + i) * QD_WITNESS_SECTOR_BYTES) ==
 			  (ssize_t)sizeof sector);
 		qd_assert(qd_witness_grant_decode(sector, sizeof sector, &grant) == QD_WITNESS_SECTOR_OK);
@@ -91,22 +91,22 @@ static void check_rewritten(const struct qd_grants *g)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	const struct qd_grants_options options = {.dir = dir, .machine = {1}, .places = 1, .io = &IO};
-	static struct qd_grants g;
-	enum qd_grants_state state;
-	char why[QD_GRANTS_WHY_MAX];
+	const struct qd_lock_store_options options = {.dir = dir, .machine = {1}, .places = 1, .io = &IO};
+	static struct qd_lock_store g;
+	enum qd_lock_store_state state;
+	char why[QD_LOCK_STORE_WHY_MAX];
 	if (!prepared)
 		qd_assert(mkdtemp(dir) != NULL && atexit(clean) == 0);
 	prepared = true;
 	if (size == 0)
 		return 0;
 	put(data, size);
-	if (qd_grants_open(&g, &options, &state, why) != 0) {
+	if (qd_lock_store_open(&g, &options, &state, why) != 0) {
 		qd_assert(why[0] != '\0');
 		return 0;
 	}
-	qd_assert(why[0] == '\0' && state == QD_GRANTS_COPY && g.used <= SECTORS);
+	qd_assert(why[0] == '\0' && state == QD_LOCK_STORE_COPY && g.used <= SECTORS);
 	check_rewritten(&g);
-	qd_grants_close(&g);
+	qd_lock_store_close(&g);
 	return 0;
 }

@@ -134,7 +134,7 @@ void witness_take(struct sim *s, const struct sim_event *e)
 		send(s, a);
 		return;
 	}
-	if (qd_witness_peer_judge(peer, &a->request, a->request.node, now) != QD_WITNESS_PEER_FRESH) {
+	if (qd_witness_peer_classify(peer, &a->request, a->request.node, now) != QD_WITNESS_PEER_FRESH) {
 		a->used = false;
 		return;
 	}

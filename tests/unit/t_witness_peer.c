@@ -36,7 +36,7 @@ static enum qd_witness_peer_verdict judge(struct bench *b, uint64_t incarnation,
 {
 	const struct qd_witness_request q = {
 		.session = SESSION, .id = id, .node = NODE, .incarnation = incarnation};
-	return qd_witness_peer_judge(&b->peer, &q, source, b->now);
+	return qd_witness_peer_classify(&b->peer, &q, source, b->now);
 }
 
 static uint64_t latest(const struct bench *b)
@@ -54,7 +54,7 @@ static bool talk(struct bench *b, struct qd_witness_caller *c, uint64_t session,
 		.session = SESSION, .id = q.id, .incarnation = q.incarnation, .verdict = QD_WITNESS_SESSION};
 	if (q.session != SESSION)
 		a.age_ns = latest(b);
-	else if (qd_witness_peer_judge(&b->peer, &q, HERE, b->now) != QD_WITNESS_PEER_FRESH)
+	else if (qd_witness_peer_classify(&b->peer, &q, HERE, b->now) != QD_WITNESS_PEER_FRESH)
 		return false;
 	else
 		a.verdict = QD_WITNESS_OK;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "witness/scribe.h"
+#include "witness/store_writer.h"
 
 #include "os/loop.h"
 #include "os/posix/thread.h"
@@ -12,13 +12,13 @@
 #include <time.h>
 #include <unistd.h>
 
-static void lock(struct qd_scribe *s)
+static void lock(struct qd_store_writer *s)
 {
 	const int rc = pthread_mutex_lock(&s->mutex);
 	qd_assert(rc == 0);
 }
 
-static void unlock(struct qd_scribe *s)
+static void unlock(struct qd_store_writer *s)
 {
 	const int rc = pthread_mutex_unlock(&s->mutex);
 	qd_assert(rc == 0);
@@ -30,37 +30,37 @@ static struct qd_mono after(struct qd_mono at, int64_t seconds)
 }
 
 /* With the mutex. No longer than until a probe is due. */
-static void wait_for_work(struct qd_scribe *s)
+static void wait_for_work(struct qd_store_writer *s)
 {
 	struct timespec until;
 	if (clock_gettime(CLOCK_MONOTONIC, &until) != 0)
 		QD_UNREACHABLE("CLOCK_MONOTONIC is missing");
-	until.tv_sec += s->counts.unwritable ? 1 : QD_SCRIBE_PROBE_S;
+	until.tv_sec += s->counts.unwritable ? 1 : QD_STORE_WRITER_PROBE_S;
 	s->hangs_at = QD_NEVER;
 	int rc = 0;
 	while (s->queue_count == 0 && !s->stop && rc == 0)
 		rc = pthread_cond_timedwait(&s->wake, &s->mutex, &until);
-	s->hangs_at = after(qd_clock_now(), QD_SCRIBE_HANGS_S);
+	s->hangs_at = after(qd_clock_now(), QD_STORE_WRITER_HANGS_S);
 }
 
-static void probe(struct qd_scribe *s)
+static void probe(struct qd_store_writer *s)
 {
-	const int rc = qd_grants_probe(s->grants);
+	const int rc = qd_lock_store_probe(s->lock_store);
 	lock(s);
 	const bool failed = s->counts.unwritable;
 	s->counts.unwritable = rc != 0;
 	unlock(s);
 	if (rc != 0 && !failed)
 		qd_log(QD_LOG_ERROR, "%s: the store fails its probe: %s; no new view gets a vote",
-		       s->grants->dir, strerrordesc_np(-rc));
+		       s->lock_store->dir, strerrordesc_np(-rc));
 	else if (rc == 0 && failed)
-		qd_log(QD_LOG_NOTICE, "%s: the store passes its probe again", s->grants->dir);
+		qd_log(QD_LOG_NOTICE, "%s: the store passes its probe again", s->lock_store->dir);
 }
 
-static void write_batch(struct qd_scribe *s, uint32_t count)
+static void write_batch(struct qd_store_writer *s, uint32_t count)
 {
 	const struct qd_mono start = qd_clock_now();
-	qd_grants_write(s->grants, s->work, count);
+	qd_lock_store_write(s->lock_store, s->work, count);
 	const uint64_t took_ns = (uint64_t)qd_mono_sub(qd_clock_now(), start).ns;
 	const uint64_t one = 1;
 	lock(s);
@@ -81,7 +81,7 @@ static void write_batch(struct qd_scribe *s, uint32_t count)
 
 static void *run(void *context)
 {
-	struct qd_scribe *s = context;
+	struct qd_store_writer *s = context;
 	struct qd_mono rewritten = qd_clock_now();
 	struct qd_mono probed = rewritten;
 	bool stop = false;
@@ -89,7 +89,7 @@ static void *run(void *context)
 		lock(s);
 		wait_for_work(s);
 		const uint32_t count = s->queue_count;
-		struct qd_grants_job *const jobs = s->queue;
+		struct qd_lock_store_job *const jobs = s->queue;
 		s->queue = s->work;
 		s->work = jobs;
 		s->queue_count = 0;
@@ -99,13 +99,13 @@ static void *run(void *context)
 		if (count > 0)
 			write_batch(s, count);
 		const struct qd_mono now = qd_clock_now();
-		if (!stop && (count == 0 || qd_mono_reached(now, after(probed, QD_SCRIBE_PROBE_S)))) {
+		if (!stop && (count == 0 || qd_mono_reached(now, after(probed, QD_STORE_WRITER_PROBE_S)))) {
 			probed = now;
 			probe(s);
 		}
-		if (dirty && qd_mono_reached(now, after(rewritten, QD_SCRIBE_REWRITE_S))) {
+		if (dirty && qd_mono_reached(now, after(rewritten, QD_STORE_WRITER_REWRITE_S))) {
 			rewritten = now;
-			dirty = qd_grants_rewrite(s->grants) != 0;
+			dirty = qd_lock_store_rewrite(s->lock_store) != 0;
 			lock(s);
 			s->dirty = dirty;
 			unlock(s);
@@ -114,17 +114,18 @@ static void *run(void *context)
 	return NULL;
 }
 
-static struct qd_grants_job *jobs_of(uint32_t cap)
+static struct qd_lock_store_job *jobs_of(uint32_t cap)
 {
-	void *p = mmap(NULL, cap * sizeof(struct qd_grants_job), PROT_READ | PROT_WRITE,
+	void *p = mmap(NULL, cap * sizeof(struct qd_lock_store_job), PROT_READ | PROT_WRITE,
 		       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	return p == MAP_FAILED ? NULL : p;
 }
 
-int qd_scribe_start(struct qd_scribe *s, struct qd_grants *grants, uint32_t cap)
+int qd_store_writer_start(struct qd_store_writer *s, struct qd_lock_store *lock_store, uint32_t cap)
 {
 	pthread_condattr_t attributes;
-	*s = (struct qd_scribe){.grants = grants, .cap = cap, .event_fd = -1, .hangs_at = QD_NEVER};
+	*s = (struct qd_store_writer){
+		.lock_store = lock_store, .cap = cap, .event_fd = -1, .hangs_at = QD_NEVER};
 	s->queue = jobs_of(cap);
 	s->work = jobs_of(cap);
 	s->done = jobs_of(cap);
@@ -143,7 +144,7 @@ int qd_scribe_start(struct qd_scribe *s, struct qd_grants *grants, uint32_t cap)
 	return -rc;
 }
 
-void qd_scribe_stop(struct qd_scribe *s)
+void qd_store_writer_stop(struct qd_store_writer *s)
 {
 	if (!s->running)
 		return;
@@ -160,7 +161,7 @@ void qd_scribe_stop(struct qd_scribe *s)
 	(void)munmap(s->taken, s->cap * sizeof *s->taken);
 }
 
-void qd_scribe_submit(struct qd_scribe *s, const struct qd_grants_job *job)
+void qd_store_writer_submit(struct qd_store_writer *s, const struct qd_lock_store_job *job)
 {
 	lock(s);
 	qd_assert(s->queue_count < s->cap);
@@ -171,14 +172,14 @@ void qd_scribe_submit(struct qd_scribe *s, const struct qd_grants_job *job)
 		(void)pthread_cond_signal(&s->wake);
 }
 
-uint32_t qd_scribe_take(struct qd_scribe *s, const struct qd_grants_job **jobs)
+uint32_t qd_store_writer_take(struct qd_store_writer *s, const struct qd_lock_store_job **jobs)
 {
 	uint64_t times;
 	if (read(s->event_fd, &times, sizeof times) < 0 && errno != EAGAIN)
 		QD_UNREACHABLE("an eventfd cannot be read");
 	lock(s);
 	const uint32_t count = s->done_count;
-	struct qd_grants_job *const done = s->done;
+	struct qd_lock_store_job *const done = s->done;
 	s->done = s->taken;
 	s->taken = done;
 	s->done_count = 0;
@@ -187,10 +188,10 @@ uint32_t qd_scribe_take(struct qd_scribe *s, const struct qd_grants_job **jobs)
 	return count;
 }
 
-struct qd_scribe_counts qd_scribe_counts(struct qd_scribe *s)
+struct qd_store_writer_counts qd_store_writer_counts(struct qd_store_writer *s)
 {
 	lock(s);
-	struct qd_scribe_counts counts = s->counts;
+	struct qd_store_writer_counts counts = s->counts;
 	counts.unwritable = counts.unwritable || qd_mono_reached(qd_clock_now(), s->hangs_at);
 	unlock(s);
 	return counts;

@@ -2,21 +2,21 @@
 /* The witness's sockets, in shards. Many sockets serve each address, and the kernel assigns each packet to one by its
  * cluster id (SO_ATTACH_REUSEPORT_CBPF). A cluster that floods fills only its own shard, and the others are still read
  * in turn. This module does not inspect payloads. */
-#ifndef QD_WITNESS_LANES_H
-#define QD_WITNESS_LANES_H
+#ifndef QD_WITNESS_SHARDS_H
+#define QD_WITNESS_SHARDS_H
 
 #include "net/address.h"
 #include "os/loop.h"
-#include "witness/box.h"
+#include "witness/seal.h"
 
 enum {
-	QD_LANES =
+	QD_SHARDS =
 		128, /* of an address; a power of two. A full one concerns less than one in a hundred clusters */
-	QD_LANES_ADDRESSES_MAX = 8,
-	QD_LANES_TURN = 32,  /* packets of a lane in one go */
-	QD_LANES_QUEUE = 64, /* answers that leave together */
-	QD_LANES_PORT = 3343,
-	QD_LANES_BUFFER = 1 << 20, /* asked for, each */
+	QD_SHARDS_ADDRESSES_MAX = 8,
+	QD_SHARDS_BATCH = 32, /* packets of a shard in one go */
+	QD_SHARDS_QUEUE = 64, /* answers that leave together */
+	QD_SHARDS_PORT = 3343,
+	QD_SHARDS_BUFFER = 1 << 20, /* asked for, each */
 };
 
 /* Where a request came from, and which way an answer goes back: from the address that was asked. */
@@ -28,47 +28,47 @@ struct qd_route {
 	uint8_t local[16];
 };
 
-typedef void qd_lanes_fn(void *context, const struct qd_route *from, const uint8_t *data, size_t len_bytes,
-			 struct qd_mono now);
+typedef void qd_shards_fn(void *context, const struct qd_route *from, const uint8_t *data, size_t len_bytes,
+			  struct qd_mono now);
 
-struct qd_lanes_counts {
+struct qd_shards_counts {
 	uint64_t received;
 	uint64_t sent;
 	uint64_t unsent; /* the kernel did not take it; the node asks again */
 };
 
-struct qd_lanes_address {
-	struct qd_lanes *lanes;
+struct qd_shards_address {
+	struct qd_shards *shards;
 	uint8_t number;
 	struct qd_address address;
 	uint16_t port;
 	uint32_t queued;
-	int fd[QD_LANES];
-	struct qd_io io[QD_LANES];
-	struct qd_lanes_counts counts;
-	struct qd_route to[QD_LANES_QUEUE];
-	uint8_t answer[QD_LANES_QUEUE][QD_BOX_ANSWER_BYTES];
+	int fd[QD_SHARDS];
+	struct qd_io io[QD_SHARDS];
+	struct qd_shards_counts counts;
+	struct qd_route to[QD_SHARDS_QUEUE];
+	uint8_t answer[QD_SHARDS_QUEUE][QD_SEAL_ANSWER_BYTES];
 };
 
-struct qd_lanes {
+struct qd_shards {
 	struct qd_loop *loop;
-	qd_lanes_fn *receive;
+	qd_shards_fn *receive;
 	void *context;
 	uint32_t count;
-	struct qd_lanes_address address[QD_LANES_ADDRESSES_MAX];
+	struct qd_shards_address address[QD_SHARDS_ADDRESSES_MAX];
 };
 
-void qd_lanes_init(struct qd_lanes *l, struct qd_loop *loop, qd_lanes_fn *receive, void *context);
+void qd_shards_init(struct qd_shards *l, struct qd_loop *loop, qd_shards_fn *receive, void *context);
 
 /* Listen on one more address. 0 or a negative errno. */
-int qd_lanes_listen(struct qd_lanes *l, const struct qd_address *address, uint16_t port);
+int qd_shards_listen(struct qd_shards *l, const struct qd_address *address, uint16_t port);
 
-void qd_lanes_close(struct qd_lanes *l);
+void qd_shards_close(struct qd_shards *l);
 
 /* Where the next answer on this way is to be written; it is queued by that. */
-uint8_t *qd_lanes_queue(struct qd_lanes *l, const struct qd_route *to);
+uint8_t *qd_shards_queue(struct qd_shards *l, const struct qd_route *to);
 
 /* Send what is queued. */
-void qd_lanes_flush(struct qd_lanes *l);
+void qd_shards_flush(struct qd_shards *l);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "witness/lanes.h"
+#include "witness/shards.h"
 
 #include <errno.h>
 #include <linux/filter.h>
@@ -13,11 +13,11 @@ enum {
 	CLUSTER_AT = 9, /* in the envelope: docs/internals/formats/network.md */
 };
 
-_Static_assert((QD_LANES & (QD_LANES - 1)) == 0, "the lane is a few bits of the cluster id");
+_Static_assert((QD_SHARDS & (QD_SHARDS - 1)) == 0, "the lane is a few bits of the cluster id");
 
-void qd_lanes_init(struct qd_lanes *l, struct qd_loop *loop, qd_lanes_fn *receive, void *context)
+void qd_shards_init(struct qd_shards *l, struct qd_loop *loop, qd_shards_fn *receive, void *context)
 {
-	*l = (struct qd_lanes){.loop = loop, .receive = receive, .context = context};
+	*l = (struct qd_shards){.loop = loop, .receive = receive, .context = context};
 }
 
 /* ------------------------------------------------ receiving */
@@ -56,15 +56,15 @@ static void note_remote(const struct sockaddr_storage *from, struct qd_route *r)
 
 static void on_readable(void *context, int fd, uint32_t events)
 {
-	static uint8_t packets[QD_LANES_TURN][PACKET_ROOM];
-	struct qd_lanes_address *a = context;
-	struct qd_lanes *l = a->lanes;
-	struct mmsghdr headers[QD_LANES_TURN] = {0};
-	struct iovec pieces[QD_LANES_TURN];
-	struct sockaddr_storage from[QD_LANES_TURN];
-	_Alignas(struct cmsghdr) uint8_t control[QD_LANES_TURN][CONTROL_ROOM];
+	static uint8_t packets[QD_SHARDS_BATCH][PACKET_ROOM];
+	struct qd_shards_address *a = context;
+	struct qd_shards *l = a->shards;
+	struct mmsghdr headers[QD_SHARDS_BATCH] = {0};
+	struct iovec pieces[QD_SHARDS_BATCH];
+	struct sockaddr_storage from[QD_SHARDS_BATCH];
+	_Alignas(struct cmsghdr) uint8_t control[QD_SHARDS_BATCH][CONTROL_ROOM];
 	(void)events;
-	for (size_t i = 0; i < QD_LANES_TURN; i++) {
+	for (size_t i = 0; i < QD_SHARDS_BATCH; i++) {
 		pieces[i] = (struct iovec){.iov_base = packets[i], .iov_len = PACKET_ROOM};
 		headers[i].msg_hdr = (struct msghdr){.msg_name = &from[i],
 						     .msg_namelen = sizeof from[i],
@@ -73,7 +73,7 @@ static void on_readable(void *context, int fd, uint32_t events)
 						     .msg_control = control[i],
 						     .msg_controllen = CONTROL_ROOM};
 	}
-	const int n = recvmmsg(fd, headers, QD_LANES_TURN, MSG_DONTWAIT, NULL);
+	const int n = recvmmsg(fd, headers, QD_SHARDS_BATCH, MSG_DONTWAIT, NULL);
 	const struct qd_mono now = qd_clock_now();
 	for (int i = 0; i < n; i++) { /* -1: nothing, or an error that belongs to no packet */
 		struct qd_route route = {.address = a->number};
@@ -86,12 +86,12 @@ static void on_readable(void *context, int fd, uint32_t events)
 
 /* ------------------------------------------------ sending */
 
-uint8_t *qd_lanes_queue(struct qd_lanes *l, const struct qd_route *to)
+uint8_t *qd_shards_queue(struct qd_shards *l, const struct qd_route *to)
 {
 	qd_assert(to->address < l->count);
-	struct qd_lanes_address *a = &l->address[to->address];
-	if (a->queued == QD_LANES_QUEUE)
-		qd_lanes_flush(l);
+	struct qd_shards_address *a = &l->address[to->address];
+	if (a->queued == QD_SHARDS_QUEUE)
+		qd_shards_flush(l);
 	a->to[a->queued] = *to;
 	return a->answer[a->queued++];
 }
@@ -128,14 +128,14 @@ static size_t fill_local(int family, const struct qd_route *r, uint8_t control[C
 	return CMSG_SPACE(len);
 }
 
-static void flush_one(struct qd_lanes_address *a)
+static void flush_one(struct qd_shards_address *a)
 {
-	struct mmsghdr headers[QD_LANES_QUEUE] = {0};
-	struct iovec pieces[QD_LANES_QUEUE];
-	struct sockaddr_storage to[QD_LANES_QUEUE];
-	_Alignas(struct cmsghdr) uint8_t control[QD_LANES_QUEUE][CONTROL_ROOM];
+	struct mmsghdr headers[QD_SHARDS_QUEUE] = {0};
+	struct iovec pieces[QD_SHARDS_QUEUE];
+	struct sockaddr_storage to[QD_SHARDS_QUEUE];
+	_Alignas(struct cmsghdr) uint8_t control[QD_SHARDS_QUEUE][CONTROL_ROOM];
 	for (uint32_t i = 0; i < a->queued; i++) {
-		pieces[i] = (struct iovec){.iov_base = a->answer[i], .iov_len = QD_BOX_ANSWER_BYTES};
+		pieces[i] = (struct iovec){.iov_base = a->answer[i], .iov_len = QD_SEAL_ANSWER_BYTES};
 		headers[i].msg_hdr = (struct msghdr){
 			.msg_name = &to[i],
 			.msg_namelen = fill_remote(a->address.family, &a->to[i], &to[i]),
@@ -158,7 +158,7 @@ static void flush_one(struct qd_lanes_address *a)
 	a->queued = 0;
 }
 
-void qd_lanes_flush(struct qd_lanes *l)
+void qd_shards_flush(struct qd_shards *l)
 {
 	for (uint32_t i = 0; i < l->count; i++) {
 		if (l->address[i].queued > 0)
@@ -173,7 +173,7 @@ static int option(int fd, int level, int name, int value)
 	return setsockopt(fd, level, name, &value, sizeof value) != 0 ? -errno : 0;
 }
 
-static int open_lane(const struct qd_address *address, uint16_t port)
+static int open_shard(const struct qd_address *address, uint16_t port)
 {
 	struct sockaddr_storage to;
 	const bool six = address->family == AF_INET6;
@@ -189,8 +189,8 @@ static int open_lane(const struct qd_address *address, uint16_t port)
 	if (rc == 0)
 		rc = six ? option(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1)
 			 : option(fd, IPPROTO_IP, IP_PKTINFO, 1);
-	(void)option(fd, SOL_SOCKET, SO_RCVBUF, QD_LANES_BUFFER); /* as much as the kernel allows */
-	(void)option(fd, SOL_SOCKET, SO_SNDBUF, QD_LANES_BUFFER);
+	(void)option(fd, SOL_SOCKET, SO_RCVBUF, QD_SHARDS_BUFFER); /* as much as the kernel allows */
+	(void)option(fd, SOL_SOCKET, SO_SNDBUF, QD_SHARDS_BUFFER);
 	if (rc == 0 && bind(fd, (const struct sockaddr *)&to, len) != 0)
 		rc = -errno;
 	if (rc != 0)
@@ -201,8 +201,8 @@ static int open_lane(const struct qd_address *address, uint16_t port)
 static int steer(int fd)
 {
 	struct sock_filter code[] = {
-		{BPF_LD | BPF_W | BPF_ABS, 0, 0, CLUSTER_AT}, /* of a shorter packet: lane 0 */
-		{BPF_ALU | BPF_AND | BPF_K, 0, 0, QD_LANES - 1},
+		{BPF_LD | BPF_W | BPF_ABS, 0, 0, CLUSTER_AT}, /* of a shorter packet: shard 0 */
+		{BPF_ALU | BPF_AND | BPF_K, 0, 0, QD_SHARDS - 1},
 		{BPF_RET | BPF_A, 0, 0, 0},
 	};
 	const struct sock_fprog program = {.len = sizeof code / sizeof code[0], .filter = code};
@@ -210,9 +210,9 @@ static int steer(int fd)
 												   : 0;
 }
 
-static void close_address(struct qd_lanes_address *a)
+static void close_address(struct qd_shards_address *a)
 {
-	for (size_t i = 0; i < QD_LANES; i++) {
+	for (size_t i = 0; i < QD_SHARDS; i++) {
 		qd_io_remove(&a->io[i]);
 		if (a->fd[i] >= 0)
 			(void)close(a->fd[i]);
@@ -220,18 +220,18 @@ static void close_address(struct qd_lanes_address *a)
 	}
 }
 
-int qd_lanes_listen(struct qd_lanes *l, const struct qd_address *address, uint16_t port)
+int qd_shards_listen(struct qd_shards *l, const struct qd_address *address, uint16_t port)
 {
 	int rc = 0;
-	if (l->count == QD_LANES_ADDRESSES_MAX)
+	if (l->count == QD_SHARDS_ADDRESSES_MAX)
 		return -E2BIG;
-	struct qd_lanes_address *a = &l->address[l->count];
-	*a = (struct qd_lanes_address){
-		.lanes = l, .number = (uint8_t)l->count, .address = *address, .port = port};
-	for (size_t i = 0; i < QD_LANES; i++)
+	struct qd_shards_address *a = &l->address[l->count];
+	*a = (struct qd_shards_address){
+		.shards = l, .number = (uint8_t)l->count, .address = *address, .port = port};
+	for (size_t i = 0; i < QD_SHARDS; i++)
 		a->fd[i] = -1;
-	for (size_t i = 0; i < QD_LANES && rc == 0; i++) {
-		a->fd[i] = open_lane(address, port);
+	for (size_t i = 0; i < QD_SHARDS && rc == 0; i++) {
+		a->fd[i] = open_shard(address, port);
 		a->io[i] = (struct qd_io){.fn = on_readable, .context = a};
 		rc = a->fd[i] < 0 ? a->fd[i] : qd_io_add(l->loop, &a->io[i], a->fd[i], EPOLLIN);
 	}
@@ -244,7 +244,7 @@ int qd_lanes_listen(struct qd_lanes *l, const struct qd_address *address, uint16
 	return rc;
 }
 
-void qd_lanes_close(struct qd_lanes *l)
+void qd_shards_close(struct qd_shards *l)
 {
 	for (uint32_t i = 0; i < l->count; i++)
 		close_address(&l->address[i]);

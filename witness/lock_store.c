@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "witness/grants.h"
+#include "witness/lock_store.h"
 
 #include "witness/identity.h"
 
@@ -17,7 +17,7 @@ enum {
 	IDENTITY_SECTORS = 8, /* the first is used; copies begin on a page of their own */
 	COPIES = 2,
 	PLACES_STEP = 1024,
-	INDEX_SLOTS = 2 * QD_GRANTS_PLACES_MAX,
+	INDEX_SLOTS = 2 * QD_LOCK_STORE_SLOTS_MAX,
 	CHUNK_SECTORS = 128,
 };
 
@@ -42,7 +42,7 @@ static int io_reserve(int fd, off_t len_bytes)
 	return posix_fallocate(fd, 0, len_bytes);
 }
 
-static const struct qd_grants_io KERNEL = {io_write, io_sync, io_reserve};
+static const struct qd_lock_store_io KERNEL = {io_write, io_sync, io_reserve};
 
 /* ------------------------------------------------ places */
 
@@ -53,27 +53,27 @@ static uint64_t hash(const uint8_t *cluster)
 	return h;
 }
 
-int32_t qd_grants_find(const struct qd_grants *g, const uint8_t cluster[QD_WITNESS_CLUSTER_BYTES])
+int32_t qd_lock_store_find(const struct qd_lock_store *g, const uint8_t cluster[QD_WITNESS_CLUSTER_BYTES])
 {
 	for (uint64_t at = hash(cluster) % INDEX_SLOTS; g->index[at] != 0; at = (at + 1) % INDEX_SLOTS) {
 		const uint32_t place = g->index[at] - 1;
 		if (memcmp(g->place[place].cluster, cluster, QD_WITNESS_CLUSTER_BYTES) == 0)
 			return (int32_t)place;
 	}
-	return QD_GRANTS_NONE;
+	return QD_LOCK_STORE_NONE;
 }
 
-int32_t qd_grants_add(struct qd_grants *g, const uint8_t cluster[QD_WITNESS_CLUSTER_BYTES])
+int32_t qd_lock_store_add(struct qd_lock_store *g, const uint8_t cluster[QD_WITNESS_CLUSTER_BYTES])
 {
-	qd_assert(qd_grants_find(g, cluster) == QD_GRANTS_NONE);
-	if (g->used == QD_GRANTS_PLACES_MAX)
-		return QD_GRANTS_NONE;
+	qd_assert(qd_lock_store_find(g, cluster) == QD_LOCK_STORE_NONE);
+	if (g->used == QD_LOCK_STORE_SLOTS_MAX)
+		return QD_LOCK_STORE_NONE;
 	const uint32_t place = g->used++;
 	uint64_t at = hash(cluster) % INDEX_SLOTS;
 	while (g->index[at] != 0) /* there are twice as many as places */
 		at = (at + 1) % INDEX_SLOTS;
 	g->index[at] = place + 1;
-	g->place[place] = (struct qd_grants_place){.copy = COPIES - 1};
+	g->place[place] = (struct qd_lock_store_slot){.copy = COPIES - 1};
 	memcpy(g->place[place].cluster, cluster, QD_WITNESS_CLUSTER_BYTES);
 	return (int32_t)place;
 }
@@ -93,7 +93,7 @@ static off_t copy_at(uint32_t places, uint32_t place, uint32_t copy)
 	return sector_at(IDENTITY_SECTORS + (uint64_t)copy * places + place);
 }
 
-static int put_bytes(const struct qd_grants *g, int fd, const uint8_t *data, size_t len_bytes, off_t at)
+static int put_bytes(const struct qd_lock_store *g, int fd, const uint8_t *data, size_t len_bytes, off_t at)
 {
 	errno = EIO; /* of a short write */
 	return g->io.write(fd, data, len_bytes, at) == (ssize_t)len_bytes ? 0 : -errno;
@@ -101,7 +101,7 @@ static int put_bytes(const struct qd_grants *g, int fd, const uint8_t *data, siz
 
 /* ------------------------------------------------ a new file */
 
-static int fill(const struct qd_grants *g, int fd, uint32_t places)
+static int fill(const struct qd_lock_store *g, int fd, uint32_t places)
 {
 	static uint8_t sectors[CHUNK_SECTORS * QD_WITNESS_SECTOR_BYTES];
 	struct qd_witness_identity own;
@@ -114,7 +114,7 @@ static int fill(const struct qd_grants *g, int fd, uint32_t places)
 		const uint32_t count = least(g->top - first, CHUNK_SECTORS);
 		memset(sectors, 0, sizeof sectors);
 		for (uint32_t i = 0; i < count; i++) {
-			const struct qd_grants_place *p = &g->place[first + i];
+			const struct qd_lock_store_slot *p = &g->place[first + i];
 			struct qd_witness_grant grant = {.sequence = p->good, .record = p->record};
 			memcpy(grant.cluster, p->cluster, sizeof grant.cluster);
 			if (p->good != 0)
@@ -127,7 +127,7 @@ static int fill(const struct qd_grants *g, int fd, uint32_t places)
 	return rc;
 }
 
-static int make_file(const struct qd_grants *g, uint32_t places, int *out)
+static int make_file(const struct qd_lock_store *g, uint32_t places, int *out)
 {
 	(void)unlinkat(g->dir_fd, FILE_NEW, 0); /* left by a crash, or not there */
 	const int fd = openat(g->dir_fd, FILE_NEW, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
@@ -149,14 +149,14 @@ static int make_file(const struct qd_grants *g, uint32_t places, int *out)
 	return 0;
 }
 
-int qd_grants_rewrite(struct qd_grants *g)
+int qd_lock_store_rewrite(struct qd_lock_store *g)
 {
 	int fd = -1;
 	uint32_t places = g->file_places;
 	while (places < g->top)
 		places += places / 2 > PLACES_STEP ? places / 2 : PLACES_STEP;
-	if (places > QD_GRANTS_PLACES_MAX)
-		places = QD_GRANTS_PLACES_MAX;
+	if (places > QD_LOCK_STORE_SLOTS_MAX)
+		places = QD_LOCK_STORE_SLOTS_MAX;
 	int rc = make_file(g, places, &fd);
 	if (rc != 0)
 		return rc;
@@ -175,10 +175,10 @@ int qd_grants_rewrite(struct qd_grants *g)
 
 /* ------------------------------------------------ grants */
 
-static bool put_job(struct qd_grants *g, const struct qd_grants_job *job)
+static bool put_job(struct qd_lock_store *g, const struct qd_lock_store_job *job)
 {
 	uint8_t sector[QD_WITNESS_SECTOR_BYTES];
-	struct qd_grants_place *p = &g->place[job->place];
+	struct qd_lock_store_slot *p = &g->place[job->place];
 	struct qd_witness_grant grant = {.sequence = ++p->sequence, .record = job->record};
 	memcpy(grant.cluster, p->cluster, sizeof grant.cluster);
 	qd_witness_grant_encode(&grant, sector);
@@ -186,15 +186,15 @@ static bool put_job(struct qd_grants *g, const struct qd_grants_job *job)
 			 copy_at(g->file_places, job->place, COPIES - 1 - p->copy)) == 0;
 }
 
-static void keep_job(struct qd_grants *g, const struct qd_grants_job *job)
+static void keep_job(struct qd_lock_store *g, const struct qd_lock_store_job *job)
 {
-	struct qd_grants_place *p = &g->place[job->place];
+	struct qd_lock_store_slot *p = &g->place[job->place];
 	p->copy = COPIES - 1 - p->copy;
 	p->good = p->sequence;
 	p->record = job->record;
 }
 
-void qd_grants_write(struct qd_grants *g, struct qd_grants_job *jobs, uint32_t count)
+void qd_lock_store_write(struct qd_lock_store *g, struct qd_lock_store_job *jobs, uint32_t count)
 {
 	bool any = false;
 	for (uint32_t i = 0; i < count; i++) {
@@ -202,7 +202,7 @@ void qd_grants_write(struct qd_grants *g, struct qd_grants_job *jobs, uint32_t c
 		g->top = jobs[i].place < g->top ? g->top : jobs[i].place + 1;
 	}
 	const bool small = g->top > g->file_places;
-	const bool renewed = (small || g->renew_file || g->fd < 0) && qd_grants_rewrite(g) == 0;
+	const bool renewed = (small || g->renew_file || g->fd < 0) && qd_lock_store_rewrite(g) == 0;
 	/* Too small only: those that have a place in it go on. */
 	if (!renewed && (g->renew_file || g->fd < 0))
 		return;
@@ -221,11 +221,11 @@ void qd_grants_write(struct qd_grants *g, struct qd_grants_job *jobs, uint32_t c
 	}
 }
 
-int qd_grants_probe(struct qd_grants *g)
+int qd_lock_store_probe(struct qd_lock_store *g)
 {
 	static const uint8_t empty[QD_WITNESS_SECTOR_BYTES];
 	if (g->renew_file || g->fd < 0)
-		return qd_grants_rewrite(g);
+		return qd_lock_store_rewrite(g);
 	const off_t at = g->top < g->file_places ? copy_at(g->file_places, g->file_places - 1, COPIES - 1)
 						 : sector_at(IDENTITY_SECTORS - 1);
 	const int rc = put_bytes(g, g->fd, empty, sizeof empty, at);
@@ -265,7 +265,7 @@ static bool is_damaged(const struct found *f)
 			memcmp(f->grant[0].cluster, f->grant[1].cluster, QD_WITNESS_CLUSTER_BYTES) != 0);
 }
 
-static void take(struct qd_grants *g, const struct found *f, bool own)
+static void take(struct qd_lock_store *g, const struct found *f, bool own)
 {
 	const int newest = pick(f);
 	const bool damaged = is_damaged(f);
@@ -273,13 +273,13 @@ static void take(struct qd_grants *g, const struct found *f, bool own)
 	if (newest < 0)
 		return;
 	const struct qd_witness_grant *grant = &f->grant[newest];
-	int32_t place = qd_grants_find(g, grant->cluster);
-	const bool twice = place != QD_GRANTS_NONE;
+	int32_t place = qd_lock_store_find(g, grant->cluster);
+	const bool twice = place != QD_LOCK_STORE_NONE;
 	if (!twice)
-		place = qd_grants_add(g, grant->cluster);
-	if (place == QD_GRANTS_NONE)
+		place = qd_lock_store_add(g, grant->cluster);
+	if (place == QD_LOCK_STORE_NONE)
 		return;
-	struct qd_grants_place *p = &g->place[place];
+	struct qd_lock_store_slot *p = &g->place[place];
 	g->damaged += twice;
 	if (twice && p->record.epoch > grant->record.epoch) {
 		p->record.confirmed = false;
@@ -312,7 +312,7 @@ static int read_copies(int fd, uint32_t places, uint32_t first, uint32_t count, 
 	return 0;
 }
 
-static int read_file(struct qd_grants *g, int fd, enum qd_grants_state *state)
+static int read_file(struct qd_lock_store *g, int fd, enum qd_lock_store_state *state)
 {
 	static struct found found[CHUNK_SECTORS];
 	uint8_t sector[QD_WITNESS_SECTOR_BYTES];
@@ -334,8 +334,8 @@ static int read_file(struct qd_grants *g, int fd, enum qd_grants_state *state)
 		own = false; /* cut off, or grown by somebody: the second copies lie where the header says */
 		places = written.places;
 	}
-	g->file_places = least(places, QD_GRANTS_PLACES_MAX);
-	*state = own ? QD_GRANTS_OWN : QD_GRANTS_COPY;
+	g->file_places = least(places, QD_LOCK_STORE_SLOTS_MAX);
+	*state = own ? QD_LOCK_STORE_OWN : QD_LOCK_STORE_COPY;
 	for (uint32_t first = 0; first < g->file_places; first += CHUNK_SECTORS) {
 		const uint32_t count = least(g->file_places - first, CHUNK_SECTORS);
 		if (read_copies(fd, g->file_places, first, count, found) != 0)
@@ -349,7 +349,7 @@ static int read_file(struct qd_grants *g, int fd, enum qd_grants_state *state)
 /* ------------------------------------------------ opening and closing */
 
 /* Leaves the file as it is. */
-static void let_go(struct qd_grants *g)
+static void let_go(struct qd_lock_store *g)
 {
 	if (g->fd >= 0)
 		(void)close(g->fd);
@@ -358,15 +358,15 @@ static void let_go(struct qd_grants *g)
 	if (g->dir_fd >= 0)
 		(void)close(g->dir_fd);
 	if (g->place != NULL)
-		(void)munmap(g->place, QD_GRANTS_PLACES_MAX * sizeof *g->place);
+		(void)munmap(g->place, QD_LOCK_STORE_SLOTS_MAX * sizeof *g->place);
 	if (g->index != NULL)
 		(void)munmap(g->index, INDEX_SLOTS * sizeof *g->index);
-	*g = (struct qd_grants){.dir_fd = -1, .lock_fd = -1, .fd = -1};
+	*g = (struct qd_lock_store){.dir_fd = -1, .lock_fd = -1, .fd = -1};
 }
 
-static int refuse(struct qd_grants *g, char *why, const char *what)
+static int refuse(struct qd_lock_store *g, char *why, const char *what)
 {
-	(void)snprintf(why, QD_GRANTS_WHY_MAX, "%s: %s", g->dir, what);
+	(void)snprintf(why, QD_LOCK_STORE_WHY_MAX, "%s: %s", g->dir, what);
 	let_go(g);
 	return -1;
 }
@@ -378,14 +378,15 @@ static void *reserve(size_t bytes)
 	return p == MAP_FAILED ? NULL : p;
 }
 
-static int prepare(struct qd_grants *g, const struct qd_grants_options *o, char *why)
+static int prepare(struct qd_lock_store *g, const struct qd_lock_store_options *o, char *why)
 {
-	*g = (struct qd_grants){.io = o->io != NULL ? *o->io : KERNEL, .dir_fd = -1, .lock_fd = -1, .fd = -1};
+	*g = (struct qd_lock_store){
+		.io = o->io != NULL ? *o->io : KERNEL, .dir_fd = -1, .lock_fd = -1, .fd = -1};
 	memcpy(g->machine, o->machine, sizeof g->machine);
 	const int n = snprintf(g->dir, sizeof g->dir, "%s", o->dir);
 	if (n < 0 || (size_t)n >= sizeof g->dir)
 		return refuse(g, why, "the name is too long");
-	g->place = reserve(QD_GRANTS_PLACES_MAX * sizeof *g->place);
+	g->place = reserve(QD_LOCK_STORE_SLOTS_MAX * sizeof *g->place);
 	g->index = reserve(INDEX_SLOTS * sizeof *g->index);
 	if (g->place == NULL || g->index == NULL)
 		return refuse(g, why, "no memory for the places");
@@ -402,11 +403,11 @@ static int prepare(struct qd_grants *g, const struct qd_grants_options *o, char 
 	return 0;
 }
 
-int qd_grants_open(struct qd_grants *g, const struct qd_grants_options *o, enum qd_grants_state *state,
-		   char why[QD_GRANTS_WHY_MAX])
+int qd_lock_store_open(struct qd_lock_store *g, const struct qd_lock_store_options *o,
+		       enum qd_lock_store_state *state, char why[QD_LOCK_STORE_WHY_MAX])
 {
 	why[0] = '\0';
-	*state = QD_GRANTS_NEW;
+	*state = QD_LOCK_STORE_NEW;
 	if (prepare(g, o, why) != 0)
 		return -1;
 	const int fd = openat(g->dir_fd, FILE_NAME, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
@@ -420,19 +421,19 @@ int qd_grants_open(struct qd_grants *g, const struct qd_grants_options *o, enum 
 	 * for half as many to come. */
 	const uint32_t wanted = o->places > g->used ? o->places : g->used;
 	const uint32_t room = (wanted + wanted / 2) / PLACES_STEP * PLACES_STEP + PLACES_STEP;
-	g->file_places = room > QD_GRANTS_PLACES_MAX ? QD_GRANTS_PLACES_MAX : room;
+	g->file_places = room > QD_LOCK_STORE_SLOTS_MAX ? QD_LOCK_STORE_SLOTS_MAX : room;
 	g->renew_file = true;
-	const int rc = qd_grants_rewrite(g);
+	const int rc = qd_lock_store_rewrite(g);
 	if (rc != 0)
-		(void)snprintf(why, QD_GRANTS_WHY_MAX, "%s: cannot be written: %s", g->dir,
+		(void)snprintf(why, QD_LOCK_STORE_WHY_MAX, "%s: cannot be written: %s", g->dir,
 			       strerrordesc_np(-rc));
 	return 0;
 }
 
-void qd_grants_close(struct qd_grants *g)
+void qd_lock_store_close(struct qd_lock_store *g)
 {
 	/* As far as possible: without, a copy of now that is restored in place later may look like this one. */
 	if (g->dir_fd >= 0)
-		(void)qd_grants_rewrite(g);
+		(void)qd_lock_store_rewrite(g);
 	let_go(g);
 }
