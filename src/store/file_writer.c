@@ -34,7 +34,7 @@ struct qd_file_writer {
 	uint64_t written; /* `changes` of what is in the file ... */
 	uint64_t writes;  /* ... and of what the thread has */
 	struct qd_mono due;
-	struct qd_mono now; /* of the last _think() */
+	struct qd_mono now; /* of the last _tick() */
 	bool busy;
 	bool complained;
 	/* The thread's from `given` to `done`. */

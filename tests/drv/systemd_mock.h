@@ -5,7 +5,7 @@
 #ifndef QD_TESTS_SYSTEMD_MOCK_H
 #define QD_TESTS_SYSTEMD_MOCK_H
 
-#include "unit/works_rig.h"
+#include "unit/supervisor_rig.h"
 
 #include <sys/prctl.h>
 #include <systemd/sd-bus.h>

@@ -3,7 +3,7 @@
 #include "unit/unit.h"
 
 #include "runner/groups/supervisor.h"
-#include "unit/works_rig.h"
+#include "unit/supervisor_rig.h"
 
 #include <sched.h>
 

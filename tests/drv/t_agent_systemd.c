@@ -10,7 +10,7 @@ static struct qd_table_resource *begin_unit(const char *unit)
 {
 	begin();
 	mock_begin();
-	UNIT_OK(daemon_program("quorum-agent", works.place.helper, sizeof works.place.helper));
+	UNIT_OK(daemon_program("quorum-agent", supervisor.place.helper, sizeof supervisor.place.helper));
 	(void)group_table_group(&table, "web");
 	return group_table_agent(&table, "server", QD_AGENT_SYSTEMD, unit, "");
 }

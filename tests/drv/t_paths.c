@@ -76,7 +76,7 @@ static void every_operation_is_answered(void)
 	}
 }
 
-static void a_turn_is_pipelined_in_order(void)
+static void per_step_is_pipelined_in_order(void)
 {
 	struct qd_iscsi_target t;
 	target_of(&t, 512);
@@ -201,7 +201,7 @@ int main(int argc, char **argv)
 	static const struct rig_test tests[] = {
 		{"every operation is answered, with sectors of 512 and 4096 bytes",
 		 every_operation_is_answered},
-		{"a turn's commands are pipelined and answered in order", a_turn_is_pipelined_in_order},
+		{"a turn's commands are pipelined and answered in order", per_step_is_pipelined_in_order},
 		{"disks that are not ours are told apart", disks_that_are_not_ours_are_told_apart},
 		{"many registrations are read whole", many_registrations_are_read_whole},
 		{"a write-protected disk says so", a_write_protected_disk_says_so},

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum-runner with groups, told by quorumd's end of the socket: the table and its orders on their way, the lease, the end
- * of quorumd. What the runner does with them has its own tests (tests/unit/t_works.c). */
+ * of quorumd. What the runner does with them has its own tests (tests/unit/t_supervisor.c). */
 #include "daemon/shell_runner.h"
 #include "drv/daemon.h"
 #include "drv/rig.h"

@@ -25,19 +25,19 @@ static void go_on(void)
 	int status = 0;
 	if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid > 0 &&
 	    waitpid(info.si_pid, &status, 0) > 0 &&
-	    !qd_standby_exited(&turns, &works, info.si_pid, rig_now()))
-		(void)qd_supervisor_exited(&works, info.si_pid, status, rig_now());
-	qd_supervisor_collect(&works, rig_now());
-	qd_supervisor_poll(&works, rig_now());
-	if (!qd_supervisor_is_due(&works))
-		qd_standby_step(&turns, &works, rig_now());
-	qd_supervisor_step(&works, rig_now());
-	qd_standby_poll(&turns, &works, rig_now());
-	for (const struct qd_runner_message *m; (m = qd_supervisor_next(&works)) != NULL;
-	     qd_supervisor_reported(&works, rig_now()))
+	    !qd_standby_exited(&turns, &supervisor, info.si_pid, rig_now()))
+		(void)qd_supervisor_exited(&supervisor, info.si_pid, status, rig_now());
+	qd_supervisor_collect(&supervisor, rig_now());
+	qd_supervisor_poll(&supervisor, rig_now());
+	if (!qd_supervisor_is_due(&supervisor))
+		qd_standby_step(&turns, &supervisor, rig_now());
+	qd_supervisor_step(&supervisor, rig_now());
+	qd_standby_poll(&turns, &supervisor, rig_now());
+	for (const struct qd_runner_message *m; (m = qd_supervisor_next(&supervisor)) != NULL;
+	     qd_supervisor_reported(&supervisor, rig_now()))
 		hear(m);
-	for (const struct qd_runner_message *m; (m = qd_standby_next(&turns, &works)) != NULL;
-	     qd_standby_report(&turns, &works))
+	for (const struct qd_runner_message *m; (m = qd_standby_next(&turns, &supervisor)) != NULL;
+	     qd_standby_report(&turns, &supervisor))
 		found = m->standby;
 	(void)poll(NULL, 0, 1);
 }
@@ -108,7 +108,7 @@ static bool is_home(const void *context)
 
 static void end_web(void)
 {
-	qd_supervisor_end(&works, rig_now());
+	qd_supervisor_end(&supervisor, rig_now());
 	await(is_home, NULL, "the end of the scout");
 	end();
 }
@@ -251,7 +251,7 @@ static void looks_at_units(void)
 {
 	begin_web();
 	mock_begin();
-	UNIT_OK(daemon_program("quorum-agent", works.place.helper, sizeof works.place.helper));
+	UNIT_OK(daemon_program("quorum-agent", supervisor.place.helper, sizeof supervisor.place.helper));
 	(void)add("server", QD_AGENT_SYSTEMD, "web.service");
 	put("unit.load", "not-found");
 	send_table();

@@ -135,7 +135,7 @@ struct drip {
 static bool drips(void *context)
 {
 	struct drip *d = context;
-	tr_think();
+	tr_tick();
 	if (d->at < d->len && send(d->fd, d->from + d->at, 1, MSG_NOSIGNAL | MSG_DONTWAIT) == 1)
 		d->at++;
 	return tr_served()->too_slow > 0;
@@ -150,7 +150,7 @@ struct sip {
 static bool sips(void *context)
 {
 	struct sip *s = context;
-	tr_think();
+	tr_tick();
 	if (rig_over(s->next)) {
 		const ssize_t n = recv(s->fd, tr.a.body, 1000, MSG_DONTWAIT);
 		s->got += n > 0 ? (size_t)n : 0;
@@ -328,7 +328,7 @@ static void slots_are_served_side_by_side(void)
 static bool all_ended(void *context)
 {
 	(void)context;
-	tr_think();
+	tr_tick();
 	return tr.a.ended == QD_TRANSFER_FETCHES;
 }
 
@@ -422,7 +422,7 @@ static void on_asked(void *context, const struct qd_transfer_asked *a)
 static bool is_asked(void *context)
 {
 	(void)context;
-	tr_think();
+	tr_tick();
 	return asked.count > 0;
 }
 

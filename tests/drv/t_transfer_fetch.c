@@ -266,7 +266,7 @@ static void next_try(void *context, const struct qd_transfer_done *done)
 
 static bool ended_thrice(void *context)
 {
-	tr_think();
+	tr_tick();
 	return *(unsigned *)context == 3;
 }
 
@@ -288,7 +288,7 @@ static void another_fetch_from_within_the_end_of_one(void)
 static bool b_listens(void *context)
 {
 	(void)context;
-	tr_think();
+	tr_tick();
 	return qd_transfer_listen_error(tr.b.t, 0) == 0;
 }
 

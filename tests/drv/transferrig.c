@@ -89,7 +89,7 @@ uint64_t tr_fetch(void)
 	return id;
 }
 
-void tr_think(void)
+void tr_tick(void)
 {
 	const struct qd_mono now = tr.stands_at.ns != 0 ? tr.stands_at : qd_clock_now();
 	if (tr.a.t != NULL)
@@ -106,7 +106,7 @@ struct waiting {
 static bool reached(void *context)
 {
 	struct waiting *w = context;
-	tr_think();
+	tr_tick();
 	return *w->counter >= w->reaches;
 }
 
@@ -121,7 +121,7 @@ static bool has_ended(void *context)
 	void (*const *move)(void) = context;
 	if (*move != NULL)
 		(*move)();
-	tr_think();
+	tr_tick();
 	return tr.a.ended > 0;
 }
 
@@ -165,7 +165,7 @@ struct reading {
 static bool has_read(void *context)
 {
 	struct reading *r = context;
-	tr_think();
+	tr_tick();
 	const ssize_t n = recv(r->fd, r->to + r->got, r->want - r->got, MSG_DONTWAIT);
 	if (n > 0)
 		r->got += (size_t)n;

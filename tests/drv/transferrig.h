@@ -48,7 +48,7 @@ void tr_end(void);
 
 void tr_put(size_t len); /* B serves that much of tr.bytes; A wants it */
 uint64_t tr_fetch(void);
-void tr_think(void);
+void tr_tick(void);
 const struct qd_transfer_counters *tr_served(void);
 
 /* Turns until the counter is there. */

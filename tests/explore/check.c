@@ -79,7 +79,8 @@ static const char *names_clash(const struct ex_node *a, const struct ex_node *b)
 	return bad;
 }
 
-static const char *extras_clash(const struct ex_world *w, const struct ex_limits *l, const struct ex_node *n)
+static const char *tiebreakers_clash(const struct ex_world *w, const struct ex_limits *l,
+				     const struct ex_node *n)
 {
 	if (l->disk && heads_clash(&n->disk.head, &w->disk.slots) != NULL)
 		return "I2: the quorum disk has another configuration under the same tag";
@@ -93,7 +94,7 @@ const char *ex_check(const struct ex_world *w, const struct ex_limits *l)
 {
 	const char *bad = NULL;
 	for (uint32_t i = 0; i < l->nodes && bad == NULL; i++) {
-		bad = extras_clash(w, l, &w->node[i]);
+		bad = tiebreakers_clash(w, l, &w->node[i]);
 		for (uint32_t k = 0; k < i && bad == NULL; k++)
 			bad = names_clash(&w->node[i], &w->node[k]);
 	}

@@ -33,8 +33,9 @@ void ex_disk_show(const struct ex_world *w, const struct ex_limits *l, struct ex
 		.held = held,
 		.epoch = held ? qd_epoch_make(w->disk.epoch, n->c.config.node_id) : 0,
 		.start = held ? w->disk.renewed : QD_MONO_ZERO,
-		.earlier_end = held && w->disk.struck.ns != 0 ? qd_mono_add(w->disk.struck, ex_times()->wait)
-							      : QD_MONO_ZERO,
+		.earlier_end = held && w->disk.preempted.ns != 0
+				       ? qd_mono_add(w->disk.preempted, ex_times()->wait)
+				       : QD_MONO_ZERO,
 		.before = held ? w->disk.before : 0,
 		.slots_known = held,
 		.head = n->slots,
@@ -45,7 +46,7 @@ void ex_disk_show(const struct ex_world *w, const struct ex_limits *l, struct ex
 	};
 }
 
-void ex_disk_beat(struct ex_world *w, struct ex_node *n, bool answers)
+void ex_disk_renewal(struct ex_world *w, struct ex_node *n, bool answers)
 {
 	struct ex_disk *d = &w->disk;
 	if (d->holder != n->c.config.node_id || !answers)
@@ -85,7 +86,7 @@ void ex_disk_take(struct ex_world *w, struct ex_node *n)
 {
 	/* Who released had not let anybody wait for the one before it, unless its own wait was over. */
 	if (w->disk.renewed.ns != 0) {
-		w->disk.struck = w->disk.renewed;
+		w->disk.preempted = w->disk.renewed;
 		w->disk.before = w->disk.last;
 	}
 	w->disk.epoch = w->disk.epoch + 1 < n->gate.least ? (uint32_t)n->gate.least : w->disk.epoch + 1;
@@ -132,7 +133,7 @@ bool ex_disk_may_revoke(const struct ex_world *w, const struct ex_node *n)
 void ex_disk_permit(struct ex_world *w, struct ex_node *n, enum ex_kind kind)
 {
 	if (kind == EX_REVOKE) {
-		ex_disk_beat(w, n, true);
+		ex_disk_renewal(w, n, true);
 	} else if (kind == EX_NOTE) {
 		w->disk.noted = true;
 		n->note_sent = w->now;

@@ -57,7 +57,7 @@ static enum qd_group_is truth(const struct ex_side *s, uint32_t group)
 	return slot->is == QD_GROUP_IS_STARTING ? QD_GROUP_IS_ONLINE : slot->is;
 }
 
-void ex_groups_think(struct ex_world *w, struct ex_node *n, const struct qd_event *ev, struct qd_actions *out)
+void ex_groups_tick(struct ex_world *w, struct ex_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
 	struct ex_side *s = &w->side[n->c.config.node_id - 1];
 	struct qd_groups_context t = {

@@ -210,8 +210,8 @@ static void eat_following(struct sink *s, const struct ex_world *w, const struct
 	eat_at(s, w, c->proof_at);
 }
 
-static void eat_extra(struct sink *s, const struct ex_world *w, const struct ex_limits *l,
-		      const struct ex_node *n)
+static void eat_tiebreaker(struct sink *s, const struct ex_world *w, const struct ex_limits *l,
+			   const struct ex_node *n)
 {
 	const struct qd_witness_voter *v = &n->c.witness;
 	if (l->disk)
@@ -333,7 +333,7 @@ static void eat_cluster(struct sink *s, const struct ex_world *w, const struct e
 	if (c->leaving)
 		eat_until(s, w, qd_mono_add(c->leaving_since, ex_times()->takeover));
 	eat_lead(s, w, l, n);
-	eat_extra(s, w, l, n);
+	eat_tiebreaker(s, w, l, n);
 	if (l->groups && (l->disk || l->witness))
 		eat_survivor(s, w, l, n);
 }
@@ -518,7 +518,7 @@ void ex_world_hash(const struct ex_world *w, const struct ex_limits *l, uint64_t
 		eat(&s, w->disk.holder);
 		eat(&s, w->disk.epoch);
 		eat_at(&s, w, w->disk.renewed);
-		eat_at(&s, w, w->disk.struck);
+		eat_at(&s, w, w->disk.preempted);
 		eat(&s, w->disk.before | (uint64_t)w->disk.last << 8);
 		eat(&s, w->disk.beat << 1 | w->disk.noted);
 		eat_head(&s, &w->disk.slots);

@@ -200,7 +200,7 @@ static const char *settle(struct ex_world *w, const struct ex_limits *l, struct 
 		qd_cluster_tick(t);
 		qd_cluster_check(&n->c, w->now);
 		if (l->groups)
-			ex_groups_think(w, n, &for_groups, &out);
+			ex_groups_tick(w, n, &for_groups, &out);
 		for_groups.kind = QD_EVENT_TIMEOUT;
 		const char *bad = carry_out(w, l, n, say);
 		const bool stores = n->c.persist_open && !l->slow_stores;
@@ -412,7 +412,7 @@ static const char *propose(struct ex_world *w, const struct ex_limits *l, struct
 	bad = give_way(w, l, n, say);
 	if (bad != NULL)
 		return bad;
-	const uint32_t heir = n->c.successor;
+	const uint32_t successor = n->c.successor;
 	if (!n->c.handing) /* to another one, which it asks to propose */
 		n->c.successor = a.a;
 	n->c.lead.resend_at = QD_MONO_ZERO;
@@ -421,7 +421,7 @@ static const char *propose(struct ex_world *w, const struct ex_limits *l, struct
 	n->c.due_since = QD_NEVER;
 	struct qd_cluster_context t = begin(w, l, n, set, true);
 	bad = settle(w, l, &t, n, say);
-	n->c.successor = n->c.handing ? heir : 0;
+	n->c.successor = n->c.handing ? successor : 0;
 	return bad;
 }
 
@@ -491,7 +491,7 @@ static const char *tick(struct ex_world *w, const struct ex_limits *l, struct ex
 		if (id == a.a)
 			continue;
 		if (l->disk)
-			ex_disk_beat(w, n, a.b == 0);
+			ex_disk_renewal(w, n, a.b == 0);
 		refuse(w, n);
 		bad = step(w, l, n, say);
 	}

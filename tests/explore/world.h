@@ -84,11 +84,11 @@ struct ex_node {
 struct ex_disk {
 	uint32_t holder; /* 0: nobody; the lease of an earlier one may run on until `renewed` is old */
 	struct qd_mono
-		renewed;       /* by the holder; by the last one, when there is none and it did not release */
-	uint32_t last;	       /* the last one that held it */
-	struct qd_mono struck; /* last renewal of the last one that did not release; 0: there was none */
-	uint32_t before;       /* that one */
-	uint32_t epoch;	       /* how often it was taken */
+		renewed; /* by the holder; by the last one, when there is none and it did not release */
+	uint32_t last;	 /* the last one that held it */
+	struct qd_mono preempted; /* last renewal of the last one that did not release; 0: there was none */
+	uint32_t before;	  /* that one */
+	uint32_t epoch;		  /* how often it was taken */
 	uint32_t beat; /* of the holder's key; it moves only when permits are revoked: the worst case */
 	bool noted;    /* somebody has registered since the holder's last round */
 	struct qd_mono disturbed;    /* the holder found that last */
@@ -193,7 +193,7 @@ void ex_net_prune(struct ex_world *w, const struct ex_limits *l);
 /* What the arbiter of a node would show its views. */
 void ex_disk_show(const struct ex_world *w, const struct ex_limits *l, struct ex_node *n);
 /* A tick: the holder renews. */
-void ex_disk_beat(struct ex_world *w, struct ex_node *n, bool answers);
+void ex_disk_renewal(struct ex_world *w, struct ex_node *n, bool answers);
 bool ex_disk_may_take(const struct ex_world *w, const struct ex_node *n);
 void ex_disk_take(struct ex_world *w, struct ex_node *n);
 bool ex_disk_may_give(const struct ex_world *w, const struct ex_node *n);
@@ -212,8 +212,7 @@ const char *ex_check(const struct ex_world *w, const struct ex_limits *l);
 void ex_groups_boot(struct ex_world *w, const struct ex_limits *l, uint32_t id);
 /* Behind a step of the node's views: its groups' part, into the same actions.
  * `ev`: what was heard, or asked. */
-void ex_groups_think(struct ex_world *w, struct ex_node *n, const struct qd_event *ev,
-		     struct qd_actions *out);
+void ex_groups_tick(struct ex_world *w, struct ex_node *n, const struct qd_event *ev, struct qd_actions *out);
 /* An order to the runner, which obeys at once. */
 const char *ex_groups_order(struct ex_world *w, const struct ex_limits *l, struct ex_node *n,
 			    const struct qd_action *a, bool say);

@@ -14,8 +14,8 @@
 
 enum kind {
 	LINE = 0,
-	PARCEL,
-	PARCEL_MENDED, /* a file's "text" becomes its length, checksum and base64 */
+	BUNDLE,
+	BUNDLE_MENDED, /* a file's "text" becomes its length, checksum and base64 */
 	GREETING,
 	FRAME,
 	FRAME_SEALED,
@@ -57,7 +57,7 @@ static void mend(json_t *file)
 	qd_bundle_wipe(&one);
 }
 
-static void check_parcel(const struct qd_bundle *p, const struct qd_conf *conf)
+static void check_bundle(const struct qd_bundle *p, const struct qd_conf *conf)
 {
 	static struct qd_bundle again;
 	static struct qd_conf ignored;
@@ -75,7 +75,7 @@ static void check_parcel(const struct qd_bundle *p, const struct qd_conf *conf)
 	qd_bundle_wipe(&again);
 }
 
-static void try_parcel(const uint8_t *data, size_t size, bool mended)
+static void try_bundle(const uint8_t *data, size_t size, bool mended)
 {
 	static struct qd_bundle p;
 	static struct qd_conf conf;
@@ -84,7 +84,7 @@ static void try_parcel(const uint8_t *data, size_t size, bool mended)
 	for (size_t i = 0; mended && i < json_array_size(list); i++)
 		mend(json_array_get(list, i));
 	if (qd_bundle_unpack(list, &p, &conf, why))
-		check_parcel(&p, &conf);
+		check_bundle(&p, &conf);
 	else
 		qd_assert(why[0] != '\0');
 	qd_bundle_wipe(&p);
@@ -137,8 +137,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const enum kind kind = (enum kind)(data[0] % KIND_COUNT);
 	if (kind == LINE)
 		try_line(data + 1, size - 1);
-	else if (kind == PARCEL || kind == PARCEL_MENDED)
-		try_parcel(data + 1, size - 1, kind == PARCEL_MENDED);
+	else if (kind == BUNDLE || kind == BUNDLE_MENDED)
+		try_bundle(data + 1, size - 1, kind == BUNDLE_MENDED);
 	else
 		try_channel(data + 1, size - 1, kind);
 	return 0;

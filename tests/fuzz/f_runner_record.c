@@ -8,16 +8,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct qd_record record;
 	static uint8_t again[QD_RECORD_BYTES_MAX];
-	static struct qd_lifecycle ladder;
+	static struct qd_lifecycle lifecycle;
 	static const struct qd_resource_rule rules[3] = {{.needs = 0}, {.needs = 1}, {.needs = 3}};
 	const size_t taken = qd_record_decode(data, size, &record);
 	if (taken == 0)
 		return 0;
 	qd_assert(qd_record_encode(&record, again, sizeof again) == taken && memcmp(again, data, taken) == 0);
 	for (uint32_t i = 0; i < record.count; i++) {
-		qd_lifecycle_restore(&ladder, rules, 3, &record.groups[i].lifecycle, (struct qd_ties){0},
+		qd_lifecycle_restore(&lifecycle, rules, 3, &record.groups[i].lifecycle, (struct qd_ties){0},
 				     (struct qd_mono){1});
-		qd_assert(qd_lifecycle_group_state(&ladder) < QD_GROUP_IS_COUNT);
+		qd_assert(qd_lifecycle_group_state(&lifecycle) < QD_GROUP_IS_COUNT);
 	}
 	return 0;
 }

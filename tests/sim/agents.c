@@ -140,13 +140,13 @@ void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_
 	const bool starts = r->state == QD_RESOURCE_STARTING;
 	const bool up = starts || r->state == QD_RESOURCE_ONLINE;
 	const bool fatal = starts && did == QD_DID_BAD && s->t / SIM_MS % 2 == 0;
-	struct qd_fault mishap = {.cause = starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
-				  .status = fatal ? SIM_FATAL_STATUS : 0};
-	blame_answer(s, m, group, part, &mishap);
-	mishap.starved = qd_disk_access_is_troubled(data_paths_access(s, m, group));
+	struct qd_fault fault = {.cause = starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
+				 .status = fatal ? SIM_FATAL_STATUS : 0};
+	blame_answer(s, m, group, part, &fault);
+	fault.starved = qd_disk_access_is_troubled(data_paths_access(s, m, group));
 	p->busy = QD_DO_NONE;
 	p->done_at = SIM_NEVER;
-	qd_lifecycle_done(&w->lifecycle, part, did, mishap, (struct qd_mono){host_local(s, m)});
+	qd_lifecycle_done(&w->lifecycle, part, did, fault, (struct qd_mono){host_local(s, m)});
 	if (up && r->waits)
 		p->again_at = host_local(s, m) + QD_WAIT_MS * SIM_MS;
 	if (fatal && s->room.rules[group][part].on_failure.statuses[0] != 0 && !w->lifecycle.given_up)

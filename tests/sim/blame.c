@@ -12,7 +12,7 @@ static bool is_check(enum qd_resource_do what)
 	return what == QD_DO_LOOKS_ALIVE || what == QD_DO_CHECK;
 }
 
-static bool strikes(struct sim *s, const struct sim_machine *m, enum sim_fault f, uint32_t group)
+static bool preempts(struct sim *s, const struct sim_machine *m, enum sim_fault f, uint32_t group)
 {
 	if (!fault_on(s, f) || !sim_chance(s, f == SIM_FAULT_CAUSE_OUTSIDE ? 8 : 1))
 		return false;
@@ -44,14 +44,14 @@ static void begin_check(struct sim *s, struct sim_machine *m, uint32_t group, ui
 	struct sim_blame *b = &m->works.blame;
 	struct sim_part *p = &m->works.list[group].parts[part];
 	const uint64_t now = host_local(s, m);
-	if (strikes(s, m, SIM_FAULT_FORK_FAILS, group)) {
+	if (preempts(s, m, SIM_FAULT_FORK_FAILS, group)) {
 		p->unforked = true;
 		b->changes++;
 		return;
 	}
-	if (now > b->stalled_until + STALL_PAUSE_S * SIM_S && strikes(s, m, SIM_FAULT_CHECKS_STALL, group))
+	if (now > b->stalled_until + STALL_PAUSE_S * SIM_S && preempts(s, m, SIM_FAULT_CHECKS_STALL, group))
 		b->stalled_until = now + sim_between(s, 500, 4000) * SIM_MS;
-	p->hangs = p->hangs || strikes(s, m, SIM_FAULT_CHECK_HANGS, group);
+	p->hangs = p->hangs || preempts(s, m, SIM_FAULT_CHECK_HANGS, group);
 	if (p->hangs && !s->healed)
 		p->done_at = SIM_NEVER;
 	else if (now < b->stalled_until)
@@ -76,13 +76,12 @@ void blame_ask(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t pa
 	} else if (m->works.list[group].lifecycle.resources[part].state == QD_RESOURCE_ONLINE) {
 		begin_check(s, m, group, part);
 	}
-	if (p->busy == QD_DO_START && strikes(s, m, SIM_FAULT_CAUSE_OUTSIDE, group))
+	if (p->busy == QD_DO_START && preempts(s, m, SIM_FAULT_CAUSE_OUTSIDE, group))
 		c->outage_until_t[group] = s->t + sim_between(s, 2, 40) * SIM_S;
 	p->fails = p->fails || (p->busy == QD_DO_START && has_outage(s, group));
 }
 
-void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
-		  struct qd_fault *mishap)
+void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, struct qd_fault *fault)
 {
 	struct sim_blame *b = &m->works.blame;
 	const struct qd_lifecycle *l = &m->works.list[group].lifecycle;
@@ -90,17 +89,17 @@ void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t
 	const struct sim_part *p = &m->works.list[group].parts[part];
 	const struct qd_mono now = {host_local(s, m)};
 	if (r->busy == QD_DO_START && has_outage(s, group)) {
-		mishap->lasting = group % 2 == 0;
-		mishap->cause = mishap->lasting ? QD_CAUSE_START : QD_CAUSE_PING;
+		fault->lasting = group % 2 == 0;
+		fault->cause = fault->lasting ? QD_CAUSE_START : QD_CAUSE_PING;
 	}
 	if (!is_check(r->busy))
 		return;
-	mishap->blameless = p->unforked || qd_stall_ended(&b->stall, qd_stall_who(group, part), r,
-							  l->rules[part].check_timeout, now);
+	fault->blameless = p->unforked || qd_stall_ended(&b->stall, qd_stall_who(group, part), r,
+							 l->rules[part].check_timeout, now);
 	const bool late =
 		r->busy == QD_DO_CHECK && r->state == QD_RESOURCE_ONLINE && r->ended && !r->recalled;
 	/* Unless the others have come, gone or been left alone meanwhile, or the runner itself has stood. */
-	if (late && p->innocent && !mishap->blameless && r->repeats < QD_STALL_REPEATS &&
+	if (late && p->innocent && !fault->blameless && r->repeats < QD_STALL_REPEATS &&
 	    p->changes == b->changes && has_company(s, m, r) &&
 	    m->halted_until + STALL_PAUSE_S * SIM_S < s->t)
 		sim_fail(s, "G18: machine %u stalls, and blames group %" PRIu32, m->index, group);

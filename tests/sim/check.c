@@ -171,13 +171,13 @@ void check_holder(struct sim *s)
 }
 
 /* What else the preempted node has registered: gone before its successor announces. */
-static void note_left_keys(const struct sim *s, struct sim_machine *striker, struct qd_key struck)
+static void note_left_keys(const struct sim *s, struct sim_machine *striker, struct qd_key preempted)
 {
 	striker->left_count = 0;
 	striker->left_incarnation = striker->node.arbiter.incarnation;
 	for (uint32_t i = 0; i < s->disk.pr.count && striker->left_count < SIM_LEFT_MAX; i++) {
 		struct qd_key key = {s->disk.pr.regs[i].key};
-		if (qd_key_node(key) == qd_key_node(struck) && qd_key_tag(key) == SIM_CLUSTER_TAG)
+		if (qd_key_node(key) == qd_key_node(preempted) && qd_key_tag(key) == SIM_CLUSTER_TAG)
 			striker->left[striker->left_count++] = key.value;
 	}
 }
@@ -188,7 +188,7 @@ static void check_left_keys(struct sim *s, struct sim_machine *m)
 		m->left_count = 0;
 	for (uint32_t i = 0; i < s->disk.pr.count; i++)
 		for (uint32_t k = 0; k < m->left_count; k++)
-			if (s->disk.pr.regs[i].key == m->left[k] && s->facts.forgot_t < m->struck_at_t)
+			if (s->disk.pr.regs[i].key == m->left[k] && s->facts.forgot_t < m->preempted_at_t)
 				sim_fail(s,
 					 "I1: node %u owns, but key %016" PRIx64
 					 " of the node it struck is registered",
@@ -201,8 +201,8 @@ static void check_age(struct sim *s, struct sim_machine *striker, uint64_t since
 {
 	uint64_t age = s->t - since_t;
 	uint64_t least = (uint64_t)striker->node.config.times.challenge.ns;
-	if (striker->struck_by_ns != 0 && striker->struck_by_ns < least)
-		least = striker->struck_by_ns; /* it may land after the times have become longer */
+	if (striker->preempted_by_ns != 0 && striker->preempted_by_ns < least)
+		least = striker->preempted_by_ns; /* it may land after the times have become longer */
 	if (age + age / 250 >= least || check_clock_lied(s, striker))
 		return;
 	const struct qd_owner_record *newest = sim_disk_peek_record(&s->disk, 1);
@@ -215,14 +215,14 @@ static void check_age(struct sim *s, struct sim_machine *striker, uint64_t since
 			 age / SIM_MS);
 }
 
-void check_strike(struct sim *s, const struct sim_op *op, int32_t holder_nexus, uint64_t holder_key,
-		  uint64_t since_t)
+void check_preempt(struct sim *s, const struct sim_op *op, int32_t holder_nexus, uint64_t holder_key,
+		   uint64_t since_t)
 {
 	struct sim_machine *striker = &s->machines[op->machine];
 	if (qd_key_node((struct qd_key){holder_key}) != striker->node_id) {
 		if (op->life == striker->life)
 			note_left_keys(s, striker, (struct qd_key){holder_key});
-		striker->struck_at_t = s->t;
+		striker->preempted_at_t = s->t;
 		if (!op->by_owner)
 			check_age(s, striker, since_t);
 	}

@@ -447,7 +447,7 @@ static void check_active(struct sim *s, struct sim_machine *m)
 	const struct qd_cluster *c = &m->node.cluster;
 	const struct qd_view *v = &c->lead.view;
 	const struct sim_view *known = views_find(s, v->epoch);
-	const uint32_t extras =
+	const uint32_t tiebreakers =
 		(c->disk.held ? QD_TIEBREAKER_DISK : 0) | (c->witness.epoch != 0 ? QD_TIEBREAKER_WITNESS : 0);
 	s->cover->views++;
 	if (s->healed) {
@@ -457,11 +457,11 @@ static void check_active(struct sim *s, struct sim_machine *m)
 	check_view(s, m, v, true, "leads");
 	if (known == NULL)
 		return;
-	if (!qd_conf_header_quorate(&c->stored.head, known->installed & v->members, extras)) {
+	if (!qd_conf_header_quorate(&c->stored.head, known->installed & v->members, tiebreakers)) {
 		sim_fail(s,
 			 "I4: node %u leads epoch %" PRIu64 ", but only nodes %" PRIx64 " of %" PRIx64
 			 " have installed it with a vote, extra voters %x",
-			 m->node_id, v->epoch, known->installed, v->members, extras);
+			 m->node_id, v->epoch, known->installed, v->members, tiebreakers);
 		return;
 	}
 	/* What was told late may make a view active after a later one: it proves nothing any more (check_start()). */

@@ -407,20 +407,21 @@ static bool can_be_quorate(struct sim *s, uint64_t dead, const struct qd_conf_he
 	*newest_out = newest;
 	if (newest == NULL || !configured)
 		return false;
-	uint32_t extras = 0;
+	uint32_t tiebreakers = 0;
 	right &= newest->votes.nodes; /* the others propose nothing */
 	if (s->o.c.has_disk && right != 0 &&
 	    takes_voter(voter_epoch, sim_disk_peek_slot(&s->disk)->tag.epoch))
-		extras |= QD_TIEBREAKER_DISK;
+		tiebreakers |= QD_TIEBREAKER_DISK;
 	if (s->o.c.has_witness && right != 0 && takes_voter(voter_epoch, w->tag.epoch) && w->confirmed &&
 	    qd_tag_compare(w->tag, newest->tag) <= 0)
-		extras |= QD_TIEBREAKER_WITNESS;
+		tiebreakers |= QD_TIEBREAKER_WITNESS;
 	if (s->o.c.has_disk && qd_tag_compare(newest->tag, sim_disk_peek_slot(&s->disk)->tag) < 0) {
 		/* A newer one lies on the disk: it counts, and so does the older one until it was read. */
-		if (!qd_conf_header_quorate(sim_disk_peek_slot(&s->disk), votes, extras))
+		if (!qd_conf_header_quorate(sim_disk_peek_slot(&s->disk), votes, tiebreakers))
 			return false;
 	}
-	return qd_conf_header_quorate(newest, votes, extras) && qd_conf_header_quorate(known, votes, extras);
+	return qd_conf_header_quorate(newest, votes, tiebreakers) &&
+	       qd_conf_header_quorate(known, votes, tiebreakers);
 }
 
 static void bury(struct sim *s, struct sim_machine *m)
@@ -442,10 +443,10 @@ static void bury(struct sim *s, struct sim_machine *m)
 /* Another disk or witness may vote by now, and nobody who lives can prove that it does not: all who were in the newest view
  * saw its leader hold another one; or a change brings it in. */
 static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_conf_header *newest,
-			uint32_t extra)
+			uint32_t tiebreaker)
 {
-	const struct qd_tag tag =
-		extra == QD_TIEBREAKER_DISK ? sim_disk_peek_slot(&s->disk)->tag : s->c.witness.durable.tag;
+	const struct qd_tag tag = tiebreaker == QD_TIEBREAKER_DISK ? sim_disk_peek_slot(&s->disk)->tag
+								   : s->c.witness.durable.tag;
 	uint64_t doubted = 0, sure = 0, votes = 0;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct qd_state *k = &s->c.stores[i].durable;
@@ -456,11 +457,11 @@ static bool is_in_doubt(const struct sim *s, uint64_t dead, const struct qd_conf
 		if (k->installed.epoch > *last && qd_set_has(k->head.votes.nodes, i + 1))
 			*last = k->installed.epoch;
 	}
-	const bool comes = newest->has_old && qd_votes_tiebreaker(&newest->old) != extra &&
+	const bool comes = newest->has_old && qd_votes_tiebreaker(&newest->old) != tiebreaker &&
 			   (dead & newest->votes.nodes) != 0;
 	const uint64_t least = comes ? newest->tag.epoch : doubted > sure ? doubted : 0;
 	return !takes_voter(least, tag.epoch) &&
-	       !qd_conf_header_quorate(newest, votes, qd_conf_header_tiebreakers(newest) & ~extra);
+	       !qd_conf_header_quorate(newest, votes, qd_conf_header_tiebreakers(newest) & ~tiebreaker);
 }
 
 static bool can_go_on(struct sim *s, uint64_t dead, const struct qd_conf_header **newest)

@@ -34,7 +34,7 @@ void data_paths_pause(struct sim *s, uint64_t span_ns)
 		data_paths_cut(s, &s->machines[i], span_ns + sim_below(s, LOGIN_MAX_MS) * SIM_MS);
 }
 
-static bool strikes(struct sim *s, const struct sim_machine *m, enum sim_fault f)
+static bool preempts(struct sim *s, const struct sim_machine *m, enum sim_fault f)
 {
 	if (!fault_on(s, f) || !sim_chance(s, 1))
 		return false;
@@ -55,11 +55,11 @@ void data_paths_tick(struct sim *s, struct sim_machine *m)
 	d->answers = s->t >= d->silent_until_t;	      /* the read that it sends now */
 	m->works.blame.changes += d->answers ? 0 : 1; /* what hangs on a disk tells nothing of its machine */
 	d->lost_t = d->watch.access == QD_ACCESS_LOST ? s->t : d->lost_t;
-	if (strikes(s, m, SIM_FAULT_DATA_PATHS_CUT))
+	if (preempts(s, m, SIM_FAULT_DATA_PATHS_CUT))
 		data_paths_cut(s, m, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
-	if (m->index == 0 && strikes(s, m, SIM_FAULT_ARRAY_PAUSE))
+	if (m->index == 0 && preempts(s, m, SIM_FAULT_ARRAY_PAUSE))
 		data_paths_pause(s, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
-	if (strikes(s, m, SIM_FAULT_PROBER_STALLS))
+	if (preempts(s, m, SIM_FAULT_PROBER_STALLS))
 		d->report_at += sim_between(s, 1, SILENCE_MAX_S) * SIM_S;
 }
 

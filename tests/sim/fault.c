@@ -243,7 +243,7 @@ void fault_machine(struct sim *s, struct sim_machine *m, enum sim_fault f)
 }
 
 /* Drawn one after the other: the order of evaluation of arguments is the compiler's. */
-static void halt_after_strike(struct sim *s, struct sim_machine *m)
+static void halt_after_preempt(struct sim *s, struct sim_machine *m)
 {
 	uint64_t until = fault_end(s, fault_duration(s));
 	bool freeze = fault_on(s, SIM_FAULT_FREEZE) && sim_chance(s, 100);
@@ -289,7 +289,7 @@ void fault_clock(struct sim *s)
 	fault_machine(s, m, f);
 }
 
-void fault_after_strike(struct sim *s, struct sim_machine *m)
+void fault_after_preempt(struct sim *s, struct sim_machine *m)
 {
 	static const enum sim_fault traps[4] = {
 		SIM_FAULT_CLEAR_AFTER_STRIKE,
@@ -308,7 +308,7 @@ void fault_after_strike(struct sim *s, struct sim_machine *m)
 	else if (f == SIM_FAULT_CLEAR_AFTER_STRIKE)
 		sim_push(s, s->t + sim_below(s, 4 * SIM_S), SIM_EV_CLEAR, 0, 0, 0);
 	else if (f == SIM_FAULT_STOPS_AFTER_STRIKE)
-		halt_after_strike(s, m);
+		halt_after_preempt(s, m);
 	else
 		fault_restart(s, (enum sim_restart)sim_below(s, SIM_RESTART_COUNT));
 }

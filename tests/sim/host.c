@@ -148,7 +148,7 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 			check_owner(s, m, a->u.owner.mine, a->u.owner.epoch);
 		return;
 	case QD_ACTION_SELF_RESET:
-		if (s->o.c.groups && !m->works.gone && works_are_over(s, m))
+		if (s->o.c.groups && !m->works.gone && supervisor_is_over(s, m))
 			sim_fail(s,
 				 "contract: node %u resets its machine, where every group is known to be "
 				 "offline",
@@ -195,7 +195,7 @@ void host_note_traces(struct sim *s, const struct sim_machine *m)
 		    t->b < QD_CLUSTER_STATE_COUNT)
 			s->cover->states[t->a][t->b]++;
 		if (t->code == QD_TRACE_STRIKE)
-			s->machines[m->index].struck_by_ns = (uint64_t)m->node.config.times.challenge.ns;
+			s->machines[m->index].preempted_by_ns = (uint64_t)m->node.config.times.challenge.ns;
 		if (t->code == QD_TRACE_TAKE_CHANGED && s->healed)
 			s->facts.heal_retries++;
 		sim_log_add(s, SIM_LOG_TRACE, m->index, (uint32_t)t->code, t->a, t->b, t->c);

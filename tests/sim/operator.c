@@ -25,10 +25,10 @@ static void draw_model(struct sim *s, struct qd_votes *v)
 {
 	enum qd_model model = (enum qd_model)sim_below(s, QD_MODEL_COUNT);
 	v->model = model;
-	const uint32_t extra = qd_votes_tiebreaker(v);
-	if ((extra & QD_TIEBREAKER_DISK) != 0 && !s->o.c.has_disk)
+	const uint32_t tiebreaker = qd_votes_tiebreaker(v);
+	if ((tiebreaker & QD_TIEBREAKER_DISK) != 0 && !s->o.c.has_disk)
 		v->model = QD_MODEL_NODE_MAJORITY;
-	if ((extra & QD_TIEBREAKER_WITNESS) != 0 && !s->o.c.has_witness)
+	if ((tiebreaker & QD_TIEBREAKER_WITNESS) != 0 && !s->o.c.has_witness)
 		v->model = QD_MODEL_NODE_MAJORITY;
 }
 

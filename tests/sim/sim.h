@@ -228,9 +228,9 @@ struct sim_machine {
 	bool has_owned;
 	bool mine; /* announced ownership to its clients */
 	uint64_t mine_epoch;
-	uint64_t struck_t;		    /* for the traps */
-	uint64_t struck_at_t, struck_by_ns; /* last at another node; C as it sent one last */
-	uint32_t left_count;		    /* other keys of the node it preempted last */
+	uint64_t preempted_t;			  /* for the traps */
+	uint64_t preempted_at_t, preempted_by_ns; /* last at another node; C as it sent one last */
+	uint32_t left_count;			  /* other keys of the node it preempted last */
 	uint64_t left[SIM_LEFT_MAX];
 	uint64_t left_incarnation; /* of its own, when it preempted */
 	uint64_t timer_late_until;
@@ -399,7 +399,7 @@ void works_fail(struct sim *s, struct sim_machine *m); /* some service dies */
 void works_step(struct sim *s, struct sim_machine *m,
 		const struct qd_event *ev); /* of the node and its groups */
 void works_said(struct sim *s, struct sim_machine *m, const struct sim_event *e);
-bool works_are_over(const struct sim *s, const struct sim_machine *m);		  /* and that was said */
+bool supervisor_is_over(const struct sim *s, const struct sim_machine *m);	  /* and that was said */
 bool works_run(const struct sim *s, const struct sim_machine *m, uint32_t group); /* some of it */
 void works_check_end(struct sim *s, uint64_t bound_ns);
 
@@ -433,7 +433,7 @@ void fault_target(struct sim *s, enum sim_fault f);
 bool fault_is_target(enum sim_fault f);
 void fault_clear(struct sim *s);
 void fault_restart(struct sim *s, enum sim_restart how);
-void fault_after_strike(struct sim *s, struct sim_machine *m);
+void fault_after_preempt(struct sim *s, struct sim_machine *m);
 void fault_heal(struct sim *s);
 bool fault_on(const struct sim *s, enum sim_fault f);
 void fault_count(struct sim *s, enum sim_fault f, uint32_t machine, uint64_t detail);
@@ -462,8 +462,8 @@ static inline bool disks_is_for_views(enum sim_fault f)
 void check_owner(struct sim *s, struct sim_machine *m, bool mine, uint64_t epoch);
 void check_landed(struct sim *s, const struct sim_op *op);
 void check_groups(struct sim *s);
-void check_strike(struct sim *s, const struct sim_op *op, int32_t holder_nexus, uint64_t holder_key,
-		  uint64_t since_t);
+void check_preempt(struct sim *s, const struct sim_op *op, int32_t holder_nexus, uint64_t holder_key,
+		   uint64_t since_t);
 void check_holder(struct sim *s); /* note a change of the holder's key */
 void check_heal(struct sim *s);
 void check_end(struct sim *s);

@@ -131,8 +131,8 @@ static struct sim_op *start(struct sim *s, struct sim_machine *m, uint32_t path)
 /* The rarer a command is, the more often it meets a fault: a takeover has a handful, a day of beats 100,000. */
 static uint32_t fault_rate(const struct sim *s, const struct sim_op *op)
 {
-	const bool beat = op->op.kind == QD_OP_PR_OUT && op->op.u.pr.action == QD_PR_REGISTER;
-	if (op->data || beat)
+	const bool renewal = op->op.kind == QD_OP_PR_OUT && op->op.u.pr.action == QD_PR_REGISTER;
+	if (op->data || renewal)
 		return s->o.op_rate * 2;
 	if (op->op.kind == QD_OP_PR_OUT || op->op.kind == QD_OP_WRITE_RECORD ||
 	    op->op.kind == QD_OP_WRITE_SLOTS)
@@ -278,13 +278,13 @@ static void exec_pr_out(struct sim *s, struct sim_op *op)
 	check_holder(s);
 	struct sim_machine *m = &s->machines[op->machine];
 	if (args->action == QD_PR_RESERVE && op->outcome == QD_OUTCOME_GOOD && holder_key == 0)
-		m->struck_t = s->t;
+		m->preempted_t = s->t;
 	if (op->outcome != QD_OUTCOME_GOOD || !preempts)
 		return;
 	if (holder_key != 0 && args->sa_key.value == holder_key && !op->elsewhere) {
-		check_strike(s, op, holder, holder_key, since_t);
+		check_preempt(s, op, holder, holder_key, since_t);
 		if (qd_key_node(args->sa_key) != m->node_id)
-			m->struck_t = s->t;
+			m->preempted_t = s->t;
 	}
 	if (d->abort.nexuses == 0)
 		return;
@@ -522,11 +522,11 @@ void wire_arrive(struct sim *s, uint32_t index)
 	s->cover->outcomes[op->op.kind][op->outcome]++;
 	log_exec(s, op);
 	struct sim_machine *m = &s->machines[op->machine];
-	bool struck = m->struck_t == s->t;
+	bool preempted = m->preempted_t == s->t;
 	wire_reply(s, op);
-	if (struck) {
-		m->struck_t = 0;
-		fault_after_strike(s, m);
+	if (preempted) {
+		m->preempted_t = 0;
+		fault_after_preempt(s, m);
 	}
 }
 

@@ -44,7 +44,7 @@ static bool works_active(const struct sim *s, const struct sim_machine *m)
 	return false;
 }
 
-bool works_are_over(const struct sim *s, const struct sim_machine *m)
+bool supervisor_is_over(const struct sim *s, const struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const enum qd_group_is is = qd_lifecycle_group_state(&m->works.list[i].lifecycle);

@@ -332,7 +332,7 @@ void works_check_one(struct sim *s, const struct sim_machine *m, uint32_t group)
 /* --- blame.c: whose fault a failure is */
 void blame_ask(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part); /* it has begun */
 void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
-		  struct qd_fault *mishap);
+		  struct qd_fault *fault);
 bool blame_asks(const struct sim *s, const struct sim_machine *m, uint32_t group); /* its runner does */
 void blame_tick(struct sim *s, struct sim_machine *m);
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* local */

@@ -242,7 +242,7 @@ static inline enum qd_link_verdict net_deliver(struct net *n, const struct net_p
 	return verdict;
 }
 
-static inline void net_think(struct net *n, uint32_t id)
+static inline void net_tick(struct net *n, uint32_t id)
 {
 	static struct qd_link_sends sends;
 	sends.count = 0;
@@ -294,7 +294,7 @@ static inline void net_run(struct net *n, struct qd_mono end)
 		const uint32_t thinker = net_next_thinker(n, &at);
 		n->now = qd_mono_max(n->now, at);
 		if (thinker != 0) {
-			net_think(n, thinker);
+			net_tick(n, thinker);
 		} else if (packet < n->flying_count) {
 			const struct net_packet p = n->flying[packet];
 			n->flying[packet] = n->flying[--n->flying_count];

@@ -5,7 +5,7 @@
 #include "group/groups_internal.h"
 #include "group/lifecycle_state.h"
 #include "group/liveness.h"
-#include "ladder_rig.h"
+#include "lifecycle_rig.h"
 
 /* ------------------------------------------------ the next runner */
 

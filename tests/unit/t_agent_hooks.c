@@ -2,7 +2,7 @@
 /* Files that take seven words, with real processes. */
 #include "unit.h"
 
-#include "unit/works_rig.h"
+#include "unit/supervisor_rig.h"
 
 /* It writes down what it is called for. `WORD.says` is its exit status then. */
 static const char HOOKS[] = "#!/bin/sh\n"

@@ -2,7 +2,7 @@
 /* Commands that are kept running, with real processes. */
 #include "unit.h"
 
-#include "unit/works_rig.h"
+#include "unit/supervisor_rig.h"
 
 static struct qd_table_resource *add(const char *shell)
 {
@@ -129,7 +129,7 @@ static void has_too_few_processes(void)
 
 static bool end_is_judged(const void *context)
 {
-	const struct qd_instance *k = works.list[0];
+	const struct qd_instance *k = supervisor.list[0];
 	return is_second(context) || (k->operations[0].fate != -1 && k->suspects == 0 &&
 				      k->operations[0].phase == QD_OPERATION_IDLE);
 }
@@ -152,7 +152,7 @@ static void has_crashed_beside_its_child(void)
 static void its_daemon_has_crashed(void)
 {
 	begin();
-	if (works.place.scopes.cgroups.folder[0] == '\0') { /* then the first process alone counts */
+	if (supervisor.place.scopes.cgroups.folder[0] == '\0') { /* then the first process alone counts */
 		end();
 		return;
 	}
@@ -171,7 +171,7 @@ static void its_daemon_has_crashed(void)
 static void add_one_that_leaves(const char *trap)
 {
 	char shell[200], procs[QD_CGROUP_PATH_MAX];
-	const char *folder = works.place.scopes.cgroups.folder;
+	const char *folder = supervisor.place.scopes.cgroups.folder;
 	(void)snprintf(procs, sizeof procs, "%.*s/cgroup.procs", (int)(strrchr(folder, '/') - folder),
 		       folder);
 	put("procs", procs);
@@ -186,15 +186,15 @@ static void add_one_that_leaves(const char *trap)
 	until(has_written, "pid", "a process in another cgroup");
 }
 
-static bool is_frozen(const void *room)
+static bool is_frozen(const void *scope)
 {
-	return qd_scope_is_frozen(&works.place.scopes, room);
+	return qd_scope_is_frozen(&supervisor.place.scopes, scope);
 }
 
 static void is_followed_out_of_its_cgroup(void)
 {
 	begin();
-	if (works.place.scopes.cgroups.folder[0] == '\0') { /* then nothing can leave one */
+	if (supervisor.place.scopes.cgroups.folder[0] == '\0') { /* then nothing can leave one */
 		end();
 		return;
 	}
@@ -210,38 +210,38 @@ static void is_followed_out_of_its_cgroup(void)
 	begin();
 	add_one_that_leaves("exit");
 	const pid_t pid = (pid_t)strtol(text_of("pid"), NULL, 10);
-	UNIT_OK(!qd_cgroups_have(&works.place.scopes.cgroups, pid));
-	UNIT_OK(qd_scope_freeze(&works.place.scopes, "web:server", true));
+	UNIT_OK(!qd_cgroups_have(&supervisor.place.scopes.cgroups, pid));
+	UNIT_OK(qd_scope_freeze(&supervisor.place.scopes, "web:server", true));
 	until(is_frozen, "web:server", "a frozen cgroup");
-	UNIT_OK(qd_cgroups_have(&works.place.scopes.cgroups, pid));
+	UNIT_OK(qd_cgroups_have(&supervisor.place.scopes.cgroups, pid));
 	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
 	end();
 }
 
 static bool is_back(const void *pid)
 {
-	return qd_cgroups_have(&works.place.scopes.cgroups, *(const pid_t *)pid);
+	return qd_cgroups_have(&supervisor.place.scopes.cgroups, *(const pid_t *)pid);
 }
 
 static void is_moved_back_before_the_lease_ends(void)
 {
 	begin();
-	if (works.place.scopes.cgroups.folder[0] == '\0') {
+	if (supervisor.place.scopes.cgroups.folder[0] == '\0') {
 		end();
 		return;
 	}
 	add_one_that_leaves("exit");
 	const pid_t pid = (pid_t)strtol(text_of("pid"), NULL, 10);
-	const struct qd_mono ends = qd_mono_add(works.lease.begin_stop, qd_span_ms(1));
-	qd_supervisor_lease(&works, ends, qd_mono_add(ends, qd_span_ms(3000)));
+	const struct qd_mono ends = qd_mono_add(supervisor.lease.begin_stop, qd_span_ms(1));
+	qd_supervisor_lease(&supervisor, ends, qd_mono_add(ends, qd_span_ms(3000)));
 	stands_at = qd_mono_add(ends, qd_span_ms(-501));
 	turn_once();
 	UNIT_OK(!is_back(&pid));
-	UNIT_OK(qd_mono_reached(qd_mono_add(ends, qd_span_ms(-500)), qd_supervisor_deadline(&works)));
+	UNIT_OK(qd_mono_reached(qd_mono_add(ends, qd_span_ms(-500)), qd_supervisor_deadline(&supervisor)));
 	stands_at = qd_mono_add(ends, qd_span_ms(-500));
 	turn_once();
 	UNIT_OK(is_back(&pid));
-	UNIT_OK(!qd_scope_is_freezing(&works.place.scopes, "web:server"));
+	UNIT_OK(!qd_scope_is_freezing(&supervisor.place.scopes, "web:server"));
 	end();
 }
 
@@ -268,8 +268,8 @@ static void starts_after_a_change_that_was_taken_back(void)
 
 static void again_elsewhere(void)
 {
-	for (rooms = OLD_CGROUPS; rooms <= GUARDS; rooms++) {
-		unit_case("rooms of kind %d", (int)rooms);
+	for (scopes = OLD_CGROUPS; scopes <= GUARDS; scopes++) {
+		unit_case("rooms of kind %d", (int)scopes);
 		is_kept_running();
 		is_started_again();
 		says_how_it_ended();
@@ -279,7 +279,7 @@ static void again_elsewhere(void)
 		has_crashed_beside_its_child();
 		is_followed_out_of_its_cgroup();
 	}
-	rooms = CGROUPS;
+	scopes = CGROUPS;
 }
 
 static const struct unit_test TESTS[] = {

@@ -7,9 +7,9 @@ static const struct fx_options ONE = {.nodes_count = 1};
 static const struct fx_options TWO = {.nodes_count = 2};
 static const struct fx_options TWO_PATHS = {.nodes_count = 2, .paths_count = 2};
 
-static struct qd_key old_key(uint32_t node, uint32_t beat)
+static struct qd_key old_key(uint32_t node, uint32_t renewal)
 {
-	return qd_key_make(FX_TAG, node, 9, beat);
+	return qd_key_make(FX_TAG, node, 9, renewal);
 }
 
 /* ------------------------------------------------ what must not be taken */
@@ -100,9 +100,9 @@ static void replaces_machine(void)
 static void clone_is_refused(void)
 {
 	struct fx *fx = fx_new(&ONE);
-	for (uint32_t beat = 1; beat < 8 && fx_state(fx, 1) != QD_ARB_REFUSED; beat++) {
+	for (uint32_t renewal = 1; renewal < 8 && fx_state(fx, 1) != QD_ARB_REFUSED; renewal++) {
 		fx->target.pr.count = 0;
-		fx_target_reserve(fx, old_key(1, beat), QD_PR_TYPE_WRITE_EXCLUSIVE);
+		fx_target_reserve(fx, old_key(1, renewal), QD_PR_TYPE_WRITE_EXCLUSIVE);
 		UNIT_OK(fx_run(fx, 3000));
 	}
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_REFUSED);
@@ -122,14 +122,14 @@ static void old_key_over_sessions(void)
 	UNIT_OK(fx_until(fx, 1, QD_ARB_OWNER, 10000));
 }
 
-static void no_sight_no_strike(void)
+static void no_observation_no_preempt(void)
 {
 	struct fx *fx = fx_new(&ONE);
 	fx_target_reserve(fx, old_key(2, 1), QD_PR_TYPE_WRITE_EXCLUSIVE);
-	for (uint32_t beat = 2; beat < 20; beat++) {
+	for (uint32_t renewal = 2; renewal < 20; renewal++) {
 		UNIT_OK(fx_run(fx, 6900));
 		fx->target.pr.count = 0;
-		fx_target_reserve(fx, old_key(2, beat), QD_PR_TYPE_WRITE_EXCLUSIVE);
+		fx_target_reserve(fx, old_key(2, renewal), QD_PR_TYPE_WRITE_EXCLUSIVE);
 	}
 	UNIT_EQUAL(fx_state(fx, 1), QD_ARB_STANDBY);
 	UNIT_EQUAL(fx_core(fx, 1)->arbiter.stats.preempts, 0);
@@ -137,7 +137,7 @@ static void no_sight_no_strike(void)
 }
 
 /* Case 15: a target that restarted may show an old key; what was seen before does not count. */
-static void sight_over_sessions(void)
+static void observation_over_sessions(void)
 {
 	struct fx *fx = fx_new(&ONE);
 	fx_target_reserve(fx, old_key(2, 1), QD_PR_TYPE_WRITE_EXCLUSIVE);
@@ -416,7 +416,7 @@ static void takeover_on_tgt(void)
 }
 
 /* The owner beats between the last look and the preempt: that key is gone. */
-static void owner_beats_first(void)
+static void owner_renews_first(void)
 {
 	struct fx *fx = fx_owned(&TWO);
 	fx_pause(fx, 1);
@@ -528,7 +528,7 @@ static void longer_times_of_the_owner(void)
 }
 
 /* An owner dies R/2 after its beat on average, and the start comes W after the observation: 7.5 s is the floor. */
-static void the_beat_is_seen_soon(void)
+static void the_renewal_is_seen_soon(void)
 {
 	enum { DEATHS = 30 };
 	int64_t sum_ms = 0;
@@ -538,9 +538,9 @@ static void the_beat_is_seen_soon(void)
 		UNIT_OK(fx_run(fx, 37 * i)); /* the looks have any phase to the beats */
 		fx_start(fx, 2, 2);
 		UNIT_OK(fx_run(fx, 9000));
-		const uint64_t looks = fx_core(fx, 2)->arbiter.stats.polls;
+		const uint64_t polls = fx_core(fx, 2)->arbiter.stats.polls;
 		UNIT_OK(fx_run(fx, 9000));
-		UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.polls - looks, 3 * 4);
+		UNIT_EQUAL(fx_core(fx, 2)->arbiter.stats.polls - polls, 3 * 4);
 		UNIT_OK(fx_run(fx, 63 * i));
 		fx_kill(fx, 1);
 		const int64_t death_ms = fx_ms(fx);
@@ -551,15 +551,15 @@ static void the_beat_is_seen_soon(void)
 }
 
 static const struct unit_test TESTS[] = {
-	{"a beat is seen soon after it is made, by one look more a round", the_beat_is_seen_soon},
+	{"a beat is seen soon after it is made, by one look more a round", the_renewal_is_seen_soon},
 	{"a reservation by a foreign key is left alone, and named", foreign_is_left},
 	{"a reservation of another type is left alone, also with a key of ours", other_type_is_left},
 	{"a record of another machine under this node's id is refused", other_machine_is_refused},
 	{"with views a machine that was taken in has the place of an earlier one", replaces_machine},
 	{"beats of this node's id that nobody here has sent are refused", clone_is_refused},
 	{"one old key of this node seen through many sessions is no copied identity", old_key_over_sessions},
-	{"an owner that beats just inside the challenge is never struck", no_sight_no_strike},
-	{"a sight does not go on over a lost session or a reset", sight_over_sessions},
+	{"an owner that beats just inside the challenge is never struck", no_observation_no_preempt},
+	{"a sight does not go on over a lost session or a reset", observation_over_sessions},
 	{"GOOD to the strike is not believed before the reservation is read", good_is_not_believed},
 	{"a fresh disk is taken W after the first sight, once", first_start},
 	{"a target without APTPL, PREEMPT AND ABORT and capabilities is used, and said so",
@@ -578,7 +578,7 @@ static const struct unit_test TESTS[] = {
 	{"a new owner's epoch reaches as far as the views, and it says how long the old one's rights run",
 	 an_owner_for_views},
 	{"the takeover works without PREEMPT AND ABORT and with forgetful nexuses", takeover_on_tgt},
-	{"a strike that comes after the owner's beat hits nothing", owner_beats_first},
+	{"a strike that comes after the owner's beat hits nothing", owner_renews_first},
 	{"of two challengers one wins", two_challengers},
 	{"a challenger that dies after its strike costs another T at most", challenger_dies},
 	{"a takeover that took too long is given up", takeover_expires},

@@ -99,7 +99,7 @@ static void a_path_that_fails_is_not_judged(void)
 }
 
 /* New sessions at every moment of the owner's round, so that beats fall between the reads. */
-static void a_beat_is_no_difference(void)
+static void a_renewal_is_no_difference(void)
 {
 	struct fx *fx = fx_owned(&TWO);
 	for (uint32_t i = 0; i < 3000; i++) {
@@ -115,7 +115,7 @@ static const struct unit_test TESTS[] = {
 	{"behind two gateways nobody becomes the owner", nobody_owns_at_the_first_start},
 	{"an owner refuses a path that comes later, and goes on alone", a_path_that_comes_later},
 	{"a path that is silent or fails keeps nobody from owning", a_path_that_fails_is_not_judged},
-	{"a beat between two reads is no difference", a_beat_is_no_difference},
+	{"a beat between two reads is no difference", a_renewal_is_no_difference},
 };
 
 int main(void)

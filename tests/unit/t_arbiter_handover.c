@@ -93,7 +93,7 @@ static void without_a_group(void)
 
 /* ------------------------------------------------ interrupted */
 
-static void heir_is_silent(void)
+static void successor_is_silent(void)
 {
 	struct fx *fx = fx_owned(&TWO);
 	fx_kill(fx, 2);
@@ -107,7 +107,7 @@ static void heir_is_silent(void)
 		      "1: hand-over: the heir did not answer\n");
 }
 
-static void first_heir_is_silent(void)
+static void first_successor_is_silent(void)
 {
 	struct fx *fx = fx_owned(&THREE);
 	fx_kill(fx, 2);
@@ -132,7 +132,7 @@ static void first_heir_is_silent(void)
 		      "3: start the group under epoch 130\n");
 }
 
-static void stale_key_is_no_heir(void)
+static void stale_key_is_no_successor(void)
 {
 	struct fx *fx = fx_owned(&TWO);
 	fx_kill(fx, 2);
@@ -144,7 +144,7 @@ static void stale_key_is_no_heir(void)
 	UNIT_OK(fx->nodes[0].group_runs);
 }
 
-static void heir_dies_registered(void)
+static void successor_dies_registered(void)
 {
 	struct fx *fx = fx_owned(&THREE);
 	fx_handover(fx, 1, 2);
@@ -433,10 +433,10 @@ static const struct unit_test TESTS[] = {
 	{"a hand-over goes to the named node, at once after the stop", to_a_named_node},
 	{"hand-overs go back and forth, each with a higher epoch", back_and_forth},
 	{"a hand-over without a group is one, too", without_a_group},
-	{"a silent heir is withdrawn and ownership is kept", heir_is_silent},
-	{"with no heir named the next one is asked when the first is silent", first_heir_is_silent},
-	{"old keys of the heir are not taken for its answer", stale_key_is_no_heir},
-	{"an heir that dies when the stop has begun costs C", heir_dies_registered},
+	{"a silent heir is withdrawn and ownership is kept", successor_is_silent},
+	{"with no heir named the next one is asked when the first is silent", first_successor_is_silent},
+	{"old keys of the heir are not taken for its answer", stale_key_is_no_successor},
+	{"an heir that dies when the stop has begun costs C", successor_dies_registered},
 	{"an owner that dies after its release record is not waited for", owner_dies_released},
 	{"an owner that dies after its offer is challenged as ever", owner_dies_offering},
 	{"a release record without an answer costs a challenge, or nothing", release_is_lost},

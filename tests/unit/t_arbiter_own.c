@@ -187,7 +187,7 @@ static void tells_a_place(void)
 
 /* Case 1, both ways: it was carried out, it was not. The session goes with it. With two paths the other one asks, with
  * one there is time left for a new session. */
-static void beat_timed_out(void)
+static void renewal_timed_out(void)
 {
 	for (int i = 0; i < 4; i++) {
 		const bool executed = i % 2 != 0;
@@ -290,7 +290,7 @@ static void target_goes_back(void)
 }
 
 /* It goes back by a beat or two only. */
-static void target_goes_back_a_beat(void)
+static void target_goes_back_a_renewal(void)
 {
 	struct fx *fx = fx_owned(&ONE);
 	fx_target_save(fx);
@@ -511,7 +511,7 @@ static void group_fails_and_stays_down(void)
 		      "1: stop the group, 0.0 ms to do it\n");
 }
 
-static void beats_run_out(void)
+static void renewals_run_out(void)
 {
 	struct fx *fx = fx_owned(&ONE);
 	fx_core(fx, 1)->arbiter.renewal = QD_RENEWAL_MAX - 70;
@@ -545,14 +545,14 @@ static const struct unit_test TESTS[] = {
 	{"rounds go on on their grid and say nothing", rounds_on_a_grid},
 	{"a round that views want comes before its time", round_that_views_want},
 	{"the disk is told whose place is another's", tells_a_place},
-	{"a beat that timed out is asked about, whether it was carried out or not", beat_timed_out},
+	{"a beat that timed out is asked about, whether it was carried out or not", renewal_timed_out},
 	{"after a new session on a kept nexus the next beat tells", session_kept_nexus},
 	{"after a new session that is a new nexus the old key is preempted", session_new_nexus},
 	{"sessions that are lost again and again cost no ownership", session_lost_often},
 	{"a beat that is refused as busy several times costs no ownership", busy_twice},
 	{"what the target forgot inside the lease is reserved again", target_forgets},
 	{"a target that went back before the takeover is struck back", target_goes_back},
-	{"a target that went back by a beat is beaten on", target_goes_back_a_beat},
+	{"a target that went back by a beat is beaten on", target_goes_back_a_renewal},
 	{"an old holder that a roll-back revives stops", goes_back_to_a_sleeper},
 	{"every unit attention is followed by a round", unit_attention_is_looked_into},
 	{"another path takes over from one that died", path_dies},
@@ -566,7 +566,7 @@ static const struct unit_test TESTS[] = {
 	 strangers_are_scrubbed},
 	{"more strangers than one look keeps are scrubbed, too", many_strangers_are_scrubbed},
 	{"a group that does not start is tried three more times", group_fails_and_stays_down},
-	{"an incarnation without beats is ended in time", beats_run_out},
+	{"an incarnation without beats is ended in time", renewals_run_out},
 };
 
 int main(void)

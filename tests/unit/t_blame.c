@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Failures that are not the service's own: a node that stalls, what is not installed, a cause outside. */
-#include "ladder_rig.h"
+#include "lifecycle_rig.h"
 
 #include "group/stall.h"
 #include "group/table.h"
@@ -21,9 +21,9 @@ static void step_check(uint32_t i, bool hangs)
 	begun[i] = hangs && !r->ended;
 	if (begun[i])
 		return;
-	w.mishap.blameless = qd_stall_ended(&stall, who, r, qd_span_ms(LIMIT_MS), w.now);
+	w.fault.blameless = qd_stall_ended(&stall, who, r, qd_span_ms(LIMIT_MS), w.now);
 	answer(i, hangs ? QD_DID_BAD : QD_DID_GOOD);
-	w.mishap.blameless = false;
+	w.fault.blameless = false;
 }
 
 /* For so long the checks of these resources get no answer. The time of the first stop; -1: there was none. */
@@ -92,7 +92,7 @@ static void a_check_that_cannot_begin_is_repeated(void)
 		w.now = qd_lifecycle_deadline(&w.lifecycle);
 		qd_lifecycle_poll(&w.lifecycle, w.now);
 		take();
-		w.mishap.blameless = true;
+		w.fault.blameless = true;
 		answer(DISK, QD_DID_BAD);
 	}
 	UNIT_EQUAL(w.lifecycle.resources[DISK].failure_count, 1);
@@ -100,10 +100,10 @@ static void a_check_that_cannot_begin_is_repeated(void)
 
 /* ------------------------------------------------ what no retry mends, and what a probe sees */
 
-static uint32_t starts_until_given_up(struct qd_fault mishap)
+static uint32_t starts_until_given_up(struct qd_fault fault)
 {
 	uint32_t starts = 0;
-	w.mishap = mishap;
+	w.fault = fault;
 	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
 	for (uint32_t n = 0; n < 100 && qd_lifecycle_group_state(&w.lifecycle) != QD_GROUP_IS_FAILED; n++) {

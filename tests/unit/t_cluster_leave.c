@@ -66,12 +66,12 @@ static void reboots_disturb_nobody(void)
 
 static void hand_over(struct vw *w, uint32_t variant)
 {
-	const uint32_t heir = vw_leader(w) % w->nodes + 1;
+	const uint32_t successor = vw_leader(w) % w->nodes + 1;
 	serve_everywhere(w);
 	vw_run(w, variant * 370);
-	vw_event(w, vw_leader(w), &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = heir});
+	vw_event(w, vw_leader(w), &(struct qd_event){.kind = QD_EVENT_HANDOVER, .u.handover.to = successor});
 	vw_run(w, 20000);
-	UNIT_EQUAL(vw_leader(w), heir);
+	UNIT_EQUAL(vw_leader(w), successor);
 	nobody_lapsed(w);
 }
 
@@ -91,7 +91,7 @@ static bool third_is_free(const struct vw *w)
 }
 
 /* Node 3 knows nothing of the leases that the leader gave since it was cut off. */
-static void the_heir_dies(void)
+static void the_successor_dies(void)
 {
 	struct vw *w = vw_settled(3, QD_MODEL_DISK_ONLY, true);
 	vw_isolate(w, 3, true);
@@ -217,7 +217,7 @@ static const struct unit_test TESTS[] = {
 	{"a leader that leaves gives its vote to no node that it does not hear", no_vote_for_the_dead},
 	{"a reboot of any node disturbs no group of another one, in every model", reboots_disturb_nobody},
 	{"nor does a hand-over of leadership", a_handover_disturbs_nobody},
-	{"a disk that was released for an heir that dies is waited for by the others", the_heir_dies},
+	{"a disk that was released for an heir that dies is waited for by the others", the_successor_dies},
 	{"when all shut down, votes stay until the last stop is done", votes_stay_for_the_last_stop},
 	{"the last node renews the witness while it stops", the_last_one_keeps_its_witness},
 	{"where all leave and the leader dies, one of them leads", the_leader_dies_meanwhile},

@@ -19,7 +19,7 @@ static struct vw *settled(void)
 	return w;
 }
 
-static void think(struct vw *w, uint32_t id)
+static void tick(struct vw *w, uint32_t id)
 {
 	struct qd_node *n = &w->node[id].core;
 	w->out.count = w->out.send_count = w->out.trace_count = 0;
@@ -55,19 +55,19 @@ static void a_copy_has_no_vote(void)
 	const struct qd_span patience = qd_span_add(w->times.challenge, w->times.renew);
 	c->witness.holder = 0;
 	c->witness.shown_epoch = 0;
-	think(w, 2);
+	tick(w, 2);
 	w->now = qd_mono_add(w->now, qd_span_sub(patience, qd_span_ms(1)));
-	think(w, 2);
+	tick(w, 2);
 	UNIT_OK(!c->stored.other_voter);
 	UNIT_OK(qd_tiebreaker_gettable(c) != 0);
 	w->now = qd_mono_add(w->now, qd_span_ms(1));
-	think(w, 2);
+	tick(w, 2);
 	UNIT_OK(c->stored.other_voter);
 	UNIT_EQUAL(qd_tiebreaker_gettable(c), 0);
 	/* The storage is put right. */
 	c->witness.holder = 1;
 	c->witness.shown_epoch = c->stored.installed.epoch;
-	think(w, 2);
+	tick(w, 2);
 	UNIT_OK(!c->stored.other_voter);
 	UNIT_OK(qd_tiebreaker_gettable(c) != 0);
 	vw_free(w);
@@ -80,17 +80,17 @@ static void another_one_is_taken_in(void)
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	c->witness.tag = (struct qd_tag){.epoch = 0};
 	c->stored.voter_epoch = c->want.voter_epoch = QD_VOTER_SOME + 1; /* of an earlier view */
-	think(w, 1);
+	tick(w, 1);
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	UNIT_EQUAL(qd_tiebreaker_counted(c), 0);
 	const struct qd_span wait = qd_span_mul(w->times.takeover, 2);
 	const struct qd_mono at = qd_mono_add(w->now, wait);
 	c->lease.begin_stop = c->lease.stopped_by = qd_mono_add(at, w->times.wait); /* renewed all the time */
 	w->now = qd_mono_add(w->now, qd_span_sub(wait, qd_span_ms(1)));
-	think(w, 1);
+	tick(w, 1);
 	UNIT_EQUAL(qd_voter_strange(c), QD_TIEBREAKER_WITNESS);
 	w->now = at;
-	think(w, 1);
+	tick(w, 1);
 	UNIT_EQUAL(qd_voter_strange(c), 0);
 	vw_free(w);
 }
@@ -114,7 +114,7 @@ static void a_member_knows_before_the_adoption(void)
 }
 
 /* Node 2 saw node 1's lock at a witness that node 1 has not adopted: node 1 may be back at the former one. */
-static void a_sight_gives_no_vote(void)
+static void observing_gives_no_vote(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[2].core.cluster;
@@ -203,8 +203,8 @@ static void a_change_takes_no_other_one(void)
 	h->has_old = true;
 	h->votes.model = QD_MODEL_NODE_AND_DISK;
 	h->tag.version++;
-	think(w, 2);
-	think(w, 2);
+	tick(w, 2);
+	tick(w, 2);
 	c->state = QD_CLUSTER_GETTING_TIEBREAKER;
 	c->lead.head = *h;
 	c->lead.view.members = qd_set_of(2);
@@ -226,7 +226,7 @@ static void a_dropped_change_forgets_nothing(void)
 	struct qd_cluster *c = &w->node[2].core.cluster;
 	const struct qd_state before = c->stored;
 	c->want.head.votes.model = QD_MODEL_NODE_MAJORITY;
-	think(w, 2);
+	tick(w, 2);
 	c->stored = before; /* it was not written yet */
 	qd_persist_drop_pending(c);
 	UNIT_EQUAL(c->want.voter_epoch, before.installed.epoch);
@@ -265,8 +265,8 @@ static void an_earlier_one_has_no_vote(void)
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[2].core.cluster;
 	c->want.head.votes.model = QD_MODEL_NODE_AND_DISK;
-	think(w, 2);
-	think(w, 2);
+	tick(w, 2);
+	tick(w, 2);
 	c->disk = (struct qd_disk_voter){.held = true, .slots_known = true, .head = c->stored.head};
 	UNIT_EQUAL(qd_voter_strange(c), 0);
 	c->disk.head.tag.epoch--;
@@ -278,7 +278,7 @@ static void an_earlier_one_has_no_vote(void)
 }
 
 /* Node 1, alone, has the only vote and a right by it, and gives votes to the disk and to node 2. */
-static void votes_go_after_a_beat(void)
+static void votes_go_after_a_renewal(void)
 {
 	struct vw *w = settled();
 	struct qd_cluster *c = &w->node[1].core.cluster;
@@ -341,7 +341,7 @@ static const struct unit_test TESTS[] = {
 	{"a change that needs a vote which is not given yet is refused", no_change_counts_on_a_coming_vote},
 	{"before its leader can adopt another one, a member's store knows",
 	 a_member_knows_before_the_adoption},
-	{"votes go to the disk when its beat covers the right that runs", votes_go_after_a_beat},
+	{"votes go to the disk when its beat covers the right that runs", votes_go_after_a_renewal},
 	{"only the first leader takes an unused witness at once", a_second_leader_adopts},
 	{"what comes in needs the tag of the view that brought it in", an_earlier_one_has_no_vote},
 	{"during a change of the model neither rule counts another disk or witness",
@@ -352,7 +352,7 @@ static const struct unit_test TESTS[] = {
 	{"members keep the view whose tag the one that votes has", members_learn_which_one_votes},
 	{"a copy with every tag, which the leader does not hold, has no vote", a_copy_has_no_vote},
 	{"another one is taken in by a leader that does not need it", another_one_is_taken_in},
-	{"that the leader was seen at a witness gives it no vote", a_sight_gives_no_vote},
+	{"that the leader was seen at a witness gives it no vote", observing_gives_no_vote},
 	{"a witness that was confirmed votes when all had the time to look", a_confirmed_one_waits},
 	{"a view whose lock two witnesses have adopts neither", two_locks_take_two_views},
 };

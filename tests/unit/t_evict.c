@@ -3,7 +3,7 @@
 #include "unit.h"
 
 #include "group/disk_access.h"
-#include "ladder_rig.h"
+#include "lifecycle_rig.h"
 
 /* ------------------------------------------------ access */
 
@@ -145,7 +145,7 @@ static void a_script_is_waited_for(void)
 static void checks_are_repeated(void)
 {
 	begin_on_disks(QD_SUSPEND_FREEZE);
-	w.mishap.starved = true;
+	w.fault.starved = true;
 	jump(70000);
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		answer(i, QD_DID_BAD);

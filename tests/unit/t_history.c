@@ -100,7 +100,7 @@ static void arrive(struct qd_history *h, uint32_t node, int64_t unix_ms, uint32_
 		h, &(struct qd_start_record){.group = WEB, .node = node, .unix_ms = unix_ms, .count = count});
 }
 
-static void arrivals_are_kept_in_order(void)
+static void start_records_are_kept_in_order(void)
 {
 	begin();
 	arrive(&a, 1, 300, 0);
@@ -235,7 +235,7 @@ static const struct unit_test TESTS[] = {
 	{"of each resource on each node the newest is kept, until it is forgotten", keeps_the_newest_of_each},
 	{"when there is no room the oldest goes", the_oldest_makes_room},
 	{"a report says what happened at its node, in place of the one before", reports_what_happened_there},
-	{"starts of groups are kept once each, the newest ones", arrivals_are_kept_in_order},
+	{"starts of groups are kept once each, the newest ones", start_records_are_kept_in_order},
 	{"what is no report changes nothing", refuses_what_is_no_report},
 	{"the longest report fits", the_longest_report_fits},
 };

@@ -30,12 +30,12 @@ static void takes_nothing_before(void)
 static void answers_no_offer(void)
 {
 	struct fx *fx = fx_owned(&(struct fx_options){.nodes_count = 2});
-	struct fx_node *heir = &fx->nodes[1];
+	struct fx_node *successor = &fx->nodes[1];
 	fx_kill(fx, 2);
 	fx_start(fx, 2, 9);
-	heir->core.leftovers = true;
-	heir->core.group.state = QD_GROUP_ONLINE;
-	heir->stop_ms = STOP_MS;
+	successor->core.leftovers = true;
+	successor->core.group.state = QD_GROUP_ONLINE;
+	successor->stop_ms = STOP_MS;
 	UNIT_OK(fx_run(fx, SOON_MS));
 	fx_handover(fx, 1, 2);
 	UNIT_OK(fx_run(fx, STOP_MS - 2000));

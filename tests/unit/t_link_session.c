@@ -173,7 +173,7 @@ static void begin_exchange(void)
 	for (uint32_t k = 0; k < 2; k++)
 		net_link(&net, 1, 2, k)->next = net.now;
 	net.node[0].links.deadline = net.now;
-	net_think(&net, 1);
+	net_tick(&net, 1);
 	net.flying_count = 0;
 }
 
@@ -262,7 +262,7 @@ static void numbers_differ(void)
 	const uint64_t first = net.kept[0].number;
 	net_start(&net, 1, 2);
 	const uint32_t at = net.kept_count;
-	net_think(&net, 1);
+	net_tick(&net, 1);
 	UNIT_OK(net.kept[at].kind == QD_MSG_HELLO && net.kept[at].number != first);
 }
 

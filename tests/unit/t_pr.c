@@ -143,7 +143,7 @@ static void refused_leaves_zeros(void)
 	UNIT_EQUAL(args.action, QD_PR_REGISTER);
 }
 
-static void strike_bytes(void)
+static void preempt_bytes(void)
 {
 	static const uint8_t CDB[QD_PR_CDB_LEN] = {0x5f, 0x05, 0x01, 0, 0, 0, 0, 0, 0x18, 0};
 	static const uint8_t LIST[QD_PR_OUT_LIST_LEN] = {0x01, 0x02, 0x03, 0x04, 0x05, 0x06, 0x07, 0x08,
@@ -474,7 +474,7 @@ static const struct unit_test TESTS[] = {
 	{"a command or a list of another length is refused", out_wrong_lengths},
 	{"another opcode, action, scope, type, SPEC_I_PT and ALL_TG_PT are refused", out_wrong_bytes},
 	{"a refused command leaves zeros behind", refused_leaves_zeros},
-	{"a PREEMPT AND ABORT is these bytes", strike_bytes},
+	{"a PREEMPT AND ABORT is these bytes", preempt_bytes},
 	{"a registration carries APTPL and no type, a reservation the other way round", register_bytes},
 	{"every action with every type comes back, without what the action ignores", out_round_trips},
 	{"PERSISTENT RESERVE IN carries its action and 16 bits of length", in_bytes},

@@ -3,7 +3,7 @@
 #include "unit.h"
 
 #include "conf/groups/suspension.h"
-#include "ladder_rig.h"
+#include "lifecycle_rig.h"
 
 static void begin_suspendable(void)
 {

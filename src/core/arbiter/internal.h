@@ -2,7 +2,7 @@
 /* Declarations private to the files of the arbiter. Pure.
  *
  * The arbiter has one batch of pipelined commands in flight at a time, apart from path set-up. When none is in flight,
- * the current state's *_think() examines the whole state and the time, and starts what is due. When a batch completes,
+ * the current state's *_tick() examines the whole state and the time, and starts what is due. When a batch completes,
  * the state's *_done() evaluates it. No pending intentions are stored: what is due follows from the state. */
 #ifndef QD_CORE_ARBITER_INTERNAL_H
 #define QD_CORE_ARBITER_INTERNAL_H

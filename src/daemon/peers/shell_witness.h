@@ -55,7 +55,7 @@ bool qd_shell_witness_next(struct qd_shell_witness *w, struct qd_witness_answer 
 struct qd_mono qd_shell_witness_deadline(const struct qd_shell_witness *w);
 void qd_shell_witness_tick(struct qd_shell_witness *w, struct qd_mono now);
 
-/* Ask it what it has at the next think(), whenever that would be due. */
+/* Ask it what it has at the next tick(), whenever that would be due. */
 void qd_shell_witness_poll(struct qd_shell_witness *w);
 /* Who holds it by its newest answer, when that came after `since`, and when that node last renewed, at the latest; 0: nobody.
  * False: it has not answered since, and may still do so. */

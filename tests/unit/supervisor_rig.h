@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Groups at work with real processes, for tests: a script that writes down what it is called for, a table, the loop around
  * works.c, and waiting, which is always turning that loop until something holds. */
-#ifndef QD_TESTS_WORKS_RIG_H
-#define QD_TESTS_WORKS_RIG_H
+#ifndef QD_TESTS_SUPERVISOR_RIG_H
+#define QD_TESTS_SUPERVISOR_RIG_H
 
 #include "unit.h"
 
@@ -19,12 +19,12 @@
 
 enum { LIMIT_MS = 60000, FILE_BYTES = 4096 };
 
-static struct qd_supervisor works;
+static struct qd_supervisor supervisor;
 static struct group_table table;
 static char dir[64];
 static char script[128];
 static uint64_t turn;
-static enum { CGROUPS, OLD_CGROUPS, GUARDS } rooms;
+static enum { CGROUPS, OLD_CGROUPS, GUARDS } scopes;
 static bool stop_failed;
 static void (*at_end)(void); /* processes of the test itself go, when all resources have */
 static bool deaf;	     /* quorumd reads nothing */
@@ -144,19 +144,19 @@ static inline void turn_once(void)
 {
 	int status = 0;
 	for (pid_t pid = waitpid(-1, &status, WNOHANG); pid > 0; pid = waitpid(-1, &status, WNOHANG))
-		(void)qd_supervisor_exited(&works, pid, status, rig_now());
-	qd_supervisor_collect(&works, rig_now());
-	qd_supervisor_poll(&works, rig_now());
-	qd_supervisor_step(&works, rig_now());
-	qd_outputs_read(&works.place.outputs);
-	const struct qd_runner_message *m = deaf ? NULL : qd_supervisor_next(&works);
-	for (; m != NULL; m = qd_supervisor_next(&works)) {
+		(void)qd_supervisor_exited(&supervisor, pid, status, rig_now());
+	qd_supervisor_collect(&supervisor, rig_now());
+	qd_supervisor_poll(&supervisor, rig_now());
+	qd_supervisor_step(&supervisor, rig_now());
+	qd_outputs_read(&supervisor.place.outputs);
+	const struct qd_runner_message *m = deaf ? NULL : qd_supervisor_next(&supervisor);
+	for (; m != NULL; m = qd_supervisor_next(&supervisor)) {
 		hear(m);
-		qd_supervisor_reported(&works, rig_now());
+		qd_supervisor_reported(&supervisor, rig_now());
 	}
-	struct pollfd fds[] = {{.fd = works.place.outputs.epoll_fd, .events = POLLIN},
-			       {.fd = works.place.scopes.changes_fd, .events = POLLIN}};
-	if (!qd_supervisor_is_due(&works))
+	struct pollfd fds[] = {{.fd = supervisor.place.outputs.epoll_fd, .events = POLLIN},
+			       {.fd = supervisor.place.scopes.changes_fd, .events = POLLIN}};
+	if (!qd_supervisor_is_due(&supervisor))
 		(void)poll(fds, 2, 1); /* an exit is seen a millisecond late */
 }
 
@@ -214,7 +214,7 @@ static inline bool has_come(const void *context)
 static inline void lease(int64_t begin_ms, int64_t by_ms)
 {
 	const struct qd_mono now = rig_now();
-	qd_supervisor_lease(&works, qd_mono_add(now, qd_span_ms(begin_ms)),
+	qd_supervisor_lease(&supervisor, qd_mono_add(now, qd_span_ms(begin_ms)),
 			    qd_mono_add(now, qd_span_ms(by_ms)));
 }
 
@@ -245,7 +245,7 @@ static inline bool is_stuck(const void *group)
 static inline uint64_t order(enum qd_order_kind kind, const char *group, uint64_t token)
 {
 	const struct qd_order o = {.kind = kind, .epoch = token, .turn = ++turn, .group = qd_group_id(group)};
-	qd_supervisor_order(&works, &o, rig_now());
+	qd_supervisor_order(&supervisor, &o, rig_now());
 	return o.turn;
 }
 
@@ -262,7 +262,7 @@ static inline void send_table(void)
 	char why[128] = "";
 	struct qd_table *t = group_table_make(&table);
 	const int fd = sealed(t, t->bytes, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL);
-	UNIT_OK(qd_supervisor_table(&works, fd, rig_now(), why, sizeof why));
+	UNIT_OK(qd_supervisor_table(&supervisor, fd, rig_now(), why, sizeof why));
 	UNIT_TEXT(why, "");
 	(void)close(fd);
 	free(t);
@@ -277,14 +277,14 @@ static inline void begin(void)
 	UNIT_EQUAL(chmod(script, 0755), 0);
 	UNIT_OK(qd_process_adopt());
 	qd_log_set_level(getenv("VERBOSE") != NULL ? QD_LEVEL_DEBUG : QD_LEVEL_COUNT);
-	qd_supervisor_init(&works);
-	(void)snprintf(works.place.node, sizeof works.place.node, "alpha");
-	qd_supervisor_begin(&works, strrchr(dir, '/') + 1, rig_now());
-	if (rooms == OLD_CGROUPS)
-		works.place.scopes.cgroups.has_kill = false;
-	if (rooms == GUARDS) {
-		qd_scopes_close(&works.place.scopes);
-		UNIT_EQUAL(pipe2(works.place.scopes.reports, O_CLOEXEC | O_NONBLOCK), 0);
+	qd_supervisor_init(&supervisor);
+	(void)snprintf(supervisor.place.node, sizeof supervisor.place.node, "alpha");
+	qd_supervisor_begin(&supervisor, strrchr(dir, '/') + 1, rig_now());
+	if (scopes == OLD_CGROUPS)
+		supervisor.place.scopes.cgroups.has_kill = false;
+	if (scopes == GUARDS) {
+		qd_scopes_close(&supervisor.place.scopes);
+		UNIT_EQUAL(pipe2(supervisor.place.scopes.reports, O_CLOEXEC | O_NONBLOCK), 0);
 	}
 	group_table_begin(&table);
 	told_count = 0;
@@ -297,7 +297,7 @@ static inline bool are_over(const void *context)
 {
 	bool good = false;
 	(void)context;
-	return qd_supervisor_is_over(&works, &good) && good;
+	return qd_supervisor_is_over(&supervisor, &good) && good;
 }
 
 static inline bool has_no_child(const void *context)
@@ -320,14 +320,14 @@ static inline void end(void)
 	if (qd_mono_before(qd_mono_add(qd_process_now(), ahead), stands_at))
 		ahead = qd_mono_sub(stands_at, qd_process_now());
 	stands_at = QD_MONO_ZERO;
-	qd_supervisor_end(&works, rig_now());
-	for (uint32_t i = 0; i < works.count; i++)
-		qd_instance_hurry(works.list[i], rig_now());
+	qd_supervisor_end(&supervisor, rig_now());
+	for (uint32_t i = 0; i < supervisor.count; i++)
+		qd_instance_hurry(supervisor.list[i], rig_now());
 	until(are_over, NULL, "the end of all");
 	if (at_end != NULL)
 		at_end();
 	until(has_no_child, NULL, "the end of all processes");
-	qd_supervisor_close(&works);
+	qd_supervisor_close(&supervisor);
 	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 

@@ -2,7 +2,7 @@
 /* What a group's agents say last is the reason that is shown, with real processes. */
 #include "unit.h"
 
-#include "unit/works_rig.h"
+#include "unit/supervisor_rig.h"
 
 static void begin_starting(const char *file, const char *text)
 {
@@ -33,7 +33,8 @@ static void waits_in_place(void)
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_STARTING);
 	UNIT_EQUAL(of("web")->group.culprit, 0);
 	UNIT_EQUAL(unlink(path("web.server.start.waits")), 0);
-	works.list[0]->lifecycle.resources[0].next = works.list[0]->next = QD_MONO_ZERO; /* not in 5 s */
+	supervisor.list[0]->lifecycle.resources[0].next = supervisor.list[0]->next =
+		QD_MONO_ZERO; /* not in 5 s */
 	until(is_online, NULL, "another start");
 	UNIT_TEXT(of("web")->text, "");
 	end();

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The group that most tests of works run. */
-#ifndef QD_TESTS_WORKS_WEB_H
-#define QD_TESTS_WORKS_WEB_H
+#ifndef QD_TESTS_SUPERVISOR_WEB_H
+#define QD_TESTS_SUPERVISOR_WEB_H
 
-#include "unit/works_rig.h"
+#include "unit/supervisor_rig.h"
 
 /* One group: a disk, and a service that needs it. */
 static inline void add_group(const char *name, const char *parameter)

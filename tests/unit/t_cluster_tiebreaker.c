@@ -46,7 +46,7 @@ static struct vw *promised(enum qd_model model)
 }
 
 /* What node 1 has heard of node 2 last. */
-static void heir_says(struct vw *w, uint64_t promised_epoch, uint32_t flags)
+static void successor_says(struct vw *w, uint64_t promised_epoch, uint32_t flags)
 {
 	struct qd_member *m = &w->node[1].core.cluster.members[1];
 	m->news_known = true;
@@ -68,17 +68,17 @@ static void given_when_it_knows(void)
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	const uint64_t epoch = c->promise_sent;
 	UNIT_EQUAL(qd_tiebreaker_successor(c), 2);
-	heir_says(w, epoch, 0);
+	successor_says(w, epoch, 0);
 	UNIT_OK(!disk_is_free(w, false));
-	heir_says(w, epoch + 64, QD_NEWS_GATHERED); /* of another proposal, which this node is not in */
+	successor_says(w, epoch + 64, QD_NEWS_GATHERED); /* of another proposal, which this node is not in */
 	UNIT_OK(!disk_is_free(w, false));
-	heir_says(w, epoch, QD_NEWS_GATHERED);
+	successor_says(w, epoch, QD_NEWS_GATHERED);
 	UNIT_OK(disk_is_free(w, false));
 	UNIT_OK(!disk_is_free(w, true)); /* and never while something runs */
 	c->members[1].news_known = false;
 	UNIT_OK(!disk_is_free(w, false));
 	/* The promise is on its way only when it is durable. */
-	heir_says(w, epoch, QD_NEWS_GATHERED);
+	successor_says(w, epoch, QD_NEWS_GATHERED);
 	c->promise_sent = epoch - 64;
 	UNIT_OK(!disk_is_free(w, false));
 	/* Nobody told it, but no right that it gave, or knows of, can run any more. */
@@ -103,13 +103,13 @@ static void given_while_groups_run(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	heir_says(w, c->promise_sent, QD_NEWS_GATHERED);
+	successor_says(w, c->promise_sent, QD_NEWS_GATHERED);
 	c->members[1].runs = true; /* by a right of an earlier view, which goes on */
 	UNIT_OK(disk_is_free(w, false));
 	UNIT_OK(!disk_is_free(w, true)); /* the one group stops first */
 	c->config.has_groups = true;
 	UNIT_OK(disk_is_free(w, true));
-	heir_says(w, c->promise_sent, 0);
+	successor_says(w, c->promise_sent, 0);
 	UNIT_OK(!disk_is_free(w, false));
 	const struct qd_mono wakes = qd_tiebreaker_rests_until(c, &w->times, w->now);
 	UNIT_OK(!qd_mono_before(c->until[1], wakes));
@@ -124,7 +124,7 @@ static void given_in_its_view(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	struct qd_cluster *c = &w->node[1].core.cluster;
-	heir_says(w, c->promise_sent, 0);
+	successor_says(w, c->promise_sent, 0);
 	c->stored.installed = c->promise.view;
 	c->state = QD_CLUSTER_MEMBER;
 	UNIT_OK(disk_is_free(w, false));
@@ -159,9 +159,9 @@ static void yielded_when_it_knows(void)
 	struct qd_cluster *c = &w->node[1].core.cluster;
 	c->flags &= ~(uint32_t)QD_NEWS_RUNS;
 	UNIT_OK(c->witness.epoch != 0);
-	heir_says(w, c->promise_sent, 0);
+	successor_says(w, c->promise_sent, 0);
 	UNIT_OK(!yields(w));
-	heir_says(w, c->promise_sent, QD_NEWS_GATHERED);
+	successor_says(w, c->promise_sent, QD_NEWS_GATHERED);
 	UNIT_OK(yields(w));
 	vw_free(w);
 }
@@ -293,10 +293,10 @@ static struct vw *gathered(void)
 	return w;
 }
 
-static void think(struct vw *w, bool extra)
+static void tick(struct vw *w, bool tiebreaker)
 {
 	struct qd_cluster_context t = turn_of(w, 2);
-	if (extra)
+	if (tiebreaker)
 		qd_tiebreaker_tick(&t);
 	else
 		qd_regroup_tick(&t);
@@ -310,18 +310,18 @@ static void counts_by_a_later_round(void)
 	struct qd_node *n = &w->node[2].core;
 	struct qd_cluster *c = &n->cluster;
 	c->disk.start = (struct qd_mono){c->lead.since.ns - 1};
-	think(w, false);
+	tick(w, false);
 	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
 	UNIT_OK(qd_tiebreaker_is_stale(c));
-	think(w, true);
+	tick(w, true);
 	UNIT_EQUAL(n->gate.round_from.ns, c->lead.since.ns);
-	think(w, false);
+	tick(w, false);
 	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
 	c->disk.start = c->lead.since;
 	UNIT_OK(!qd_tiebreaker_is_stale(c));
-	think(w, true);
+	tick(w, true);
 	UNIT_EQUAL(n->gate.round_from.ns, 0);
-	think(w, false);
+	tick(w, false);
 	UNIT_EQUAL(c->state, QD_CLUSTER_INSTALLING);
 	vw_free(w);
 }
@@ -433,32 +433,32 @@ static void outgrown_by_a_force(void)
 	const struct qd_votes *v = &c->lead.head.votes;
 	UNIT_EQUAL(v->model, QD_MODEL_NODE_AND_DISK);
 	c->disk.start = (struct qd_mono){c->lead.since.ns - 1}; /* so that it does not go on at once */
-	think(w, false);
+	tick(w, false);
 	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
 	UNIT_EQUAL(qd_epoch_counter(c->lead.view.epoch), 5 * per_owner);
 	c->disk.start = w->now;
 	UNIT_EQUAL(qd_tiebreaker_held(c), QD_TIEBREAKER_DISK);
 	c->lead.view.epoch = qd_epoch_make(6 * per_owner - 1, 2); /* the last one */
 	UNIT_EQUAL(qd_tiebreaker_held(c), QD_TIEBREAKER_DISK);
-	think(w, true);
+	tick(w, true);
 	UNIT_OK(!n->gate.give_up);
 	c->max_counter = (UINT64_C(1) << 40) + 6 * per_owner;
 	c->lead.view.epoch = c->stored.promised = c->want.promised = qd_epoch_make(c->max_counter, 2);
 	UNIT_EQUAL(qd_tiebreaker_held(c), 0);
-	think(w, true);
+	tick(w, true);
 	UNIT_OK(n->gate.give_up && !n->gate.take);
-	think(w, false);
+	tick(w, false);
 	UNIT_EQUAL(c->state, QD_CLUSTER_GETTING_TIEBREAKER);
 	c->disk.held = false;
 	c->disk.epoch = 0;
-	think(w, true);
+	tick(w, true);
 	UNIT_OK(n->gate.take);
 	UNIT_EQUAL(n->gate.least, (1 << 16) + 6);
 	c->disk.held = true;
 	c->disk.epoch = qd_epoch_make(n->gate.least, 2);
 	UNIT_EQUAL(qd_tiebreaker_held(c), QD_TIEBREAKER_DISK);
 	UNIT_OK(qd_tiebreaker_least_counter(c) <= c->max_counter);
-	think(w, true);
+	tick(w, true);
 	UNIT_OK(!n->gate.give_up);
 	vw_free(w);
 }
@@ -468,7 +468,7 @@ static void waits_for_the_owner_before(void)
 {
 	struct vw *w = gathered();
 	struct qd_cluster *c = &w->node[2].core.cluster;
-	think(w, false);
+	tick(w, false);
 	c->disk.head.tag.epoch = c->lead.view.epoch; /* its slots have this view's configuration */
 	c->disk.before = 1;
 	c->until[0] = QD_MONO_ZERO;
@@ -537,11 +537,11 @@ static void waits_for_who_may_propose(void)
 {
 	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
 	const struct qd_cluster *c = &w->node[1].core.cluster;
-	heir_says(w, c->promise_sent, 0);
+	successor_says(w, c->promise_sent, 0);
 	UNIT_OK(!qd_proposer_is_due(c, &w->times, w->now));
-	heir_says(w, c->promise_sent, QD_NEWS_JOIN_ONLY); /* it has learnt that it was removed */
+	successor_says(w, c->promise_sent, QD_NEWS_JOIN_ONLY); /* it has learnt that it was removed */
 	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
-	heir_says(w, c->promise_sent + 64, 0);
+	successor_says(w, c->promise_sent + 64, 0);
 	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
 	vw_free(w);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The lifecycle of one group, for tests, with agents that do what the test says. */
-#ifndef QD_TESTS_LADDER_RIG_H
-#define QD_TESTS_LADDER_RIG_H
+#ifndef QD_TESTS_LIFECYCLE_RIG_H
+#define QD_TESTS_LIFECYCLE_RIG_H
 
 #include "unit.h"
 
@@ -15,8 +15,8 @@ struct world {
 	struct qd_mono now;
 	enum qd_resource_do at[QD_RESOURCES_MAX];
 	bool runs[QD_RESOURCES_MAX];
-	struct qd_fault mishap; /* of every answer */
-	char log[4096];		/* "start0 good0 ..." */
+	struct qd_fault fault; /* of every answer */
+	char log[4096];	       /* "start0 good0 ..." */
 };
 
 static struct world w;
@@ -63,7 +63,7 @@ static inline void take(void)
 static inline void answer(uint32_t i, enum qd_resource_did did)
 {
 	w.at[i] = QD_DO_NONE;
-	qd_lifecycle_done(&w.lifecycle, i, did, w.mishap, w.now);
+	qd_lifecycle_done(&w.lifecycle, i, did, w.fault, w.now);
 	take();
 }
 

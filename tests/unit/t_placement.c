@@ -104,7 +104,7 @@ static void preferred_owners_with_lots(void)
 static void lots_are_fair(void)
 {
 	struct qd_group_slot *s = begin(NULL, NODES(1, 2, 3, 4));
-	uint32_t count[5] = {0}, heirs[5] = {0};
+	uint32_t count[5] = {0}, successors[5] = {0};
 	s->random_seed = 1;
 	for (s->id = 1; s->id <= 12000; s->id++) {
 		groups.lease.members = set(NODES(1, 2, 3, 4));
@@ -112,11 +112,12 @@ static void lots_are_fair(void)
 		groups.lease.members = set(NODES(2, 3, 4));
 		const uint32_t then = qd_place_choose(&groups, s);
 		count[node]++;
-		heirs[then] += node == 1 ? 1 : 0;
+		successors[then] += node == 1 ? 1 : 0;
 		UNIT_OK(node == 1 || then == node);
 	}
 	for (uint32_t id = 2; id <= 4; id++)
-		UNIT_OK(count[id] > 2800 && count[id] < 3200 && heirs[id] > 880 && heirs[id] < 1120);
+		UNIT_OK(count[id] > 2800 && count[id] < 3200 && successors[id] > 880 &&
+			successors[id] < 1120);
 }
 
 static bool stays(const struct qd_group_slot *s)

@@ -2,7 +2,7 @@
 /* The order and the lifecycle of one group, with agents that do what the test says. */
 #include "unit.h"
 
-#include "unit/ladder_rig.h"
+#include "unit/lifecycle_rig.h"
 
 static void looks_first(void)
 {

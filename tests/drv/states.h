@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Real directories for tests of what a node keeps, and its jobs waited for. The calls that make files durable are the
  * test's own, so that they can be told to fail or to wait: include it in one file of a program only. */
-#ifndef QD_TESTS_DRV_KEPTS_H
-#define QD_TESTS_DRV_KEPTS_H
+#ifndef QD_TESTS_DRV_STATES_H
+#define QD_TESTS_DRV_STATES_H
 
 #include "unit/unit.h"
 

@@ -2,7 +2,7 @@
 /* What `on_failure` and `terminate_timeout` change in the lifecycle. */
 #include "unit.h"
 
-#include "unit/ladder_rig.h"
+#include "unit/lifecycle_rig.h"
 
 static void jump(int64_t ms)
 {
@@ -15,7 +15,7 @@ static void check_fails(uint32_t i, enum qd_cause cause, uint8_t status)
 {
 	w.lifecycle.resources[i].check_at = w.now;
 	jump(0);
-	w.mishap = (struct qd_fault){.cause = cause, .status = status};
+	w.fault = (struct qd_fault){.cause = cause, .status = status};
 	answer(i, QD_DID_BAD);
 	all_obey();
 }
@@ -73,12 +73,12 @@ static void a_status_goes_first(void)
 	all_obey();
 	qd_lifecycle_start(&w.lifecycle, w.now);
 	take();
-	w.mishap = (struct qd_fault){.cause = QD_CAUSE_START, .status = 98};
+	w.fault = (struct qd_fault){.cause = QD_CAUSE_START, .status = 98};
 	answer(DISK, QD_DID_BAD);
 	all_obey();
 	jump(QD_WAIT_MS);
 	UNIT_EQUAL(w.at[DISK], QD_DO_START);
-	w.mishap.status = 99;
+	w.fault.status = 99;
 	answer(DISK, QD_DID_BAD);
 	all_obey();
 	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_FAILED);

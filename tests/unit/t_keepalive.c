@@ -16,7 +16,7 @@ enum { LIMIT_MS = 60000 };
 static const struct qd_feeding ALWAYS = {.stopped_by = {UINT64_MAX}, .free_at = {0}};
 static int pipes[2];
 static char file[64];
-static struct qd_keepalive feeder;
+static struct qd_keepalive keepalive;
 
 static struct qd_mono at_ms(int64_t ms)
 {
@@ -29,8 +29,8 @@ static void set_up(void)
 	const int fd = mkstemp(file);
 	UNIT_OK(fd >= 0 && close(fd) == 0);
 	UNIT_EQUAL(pipe2(pipes, O_CLOEXEC), 0);
-	qd_keepalive_init(&feeder);
-	qd_keepalive_feed(&feeder, &ALWAYS);
+	qd_keepalive_init(&keepalive);
+	qd_keepalive_feed(&keepalive, &ALWAYS);
 }
 
 static void tear_down(void)
@@ -89,10 +89,10 @@ static void often_enough(void)
 static void is_fed_and_let_go(void)
 {
 	set_up();
-	qd_keepalive_device(&feeder, pipes[1], qd_span_ms(1000));
+	qd_keepalive_device(&keepalive, pipes[1], qd_span_ms(1000));
 	for (int i = 0; i < 3; i++)
 		UNIT_EQUAL(next(), '\0');
-	qd_keepalive_end(&feeder);
+	qd_keepalive_end(&keepalive);
 	(void)close(pipes[1]);
 	int byte = next();
 	while (byte == '\0')
@@ -108,39 +108,39 @@ static void starves(void)
 {
 	const struct qd_feeding over = {.stopped_by = QD_MONO_ZERO, .free_at = QD_NEVER};
 	set_up();
-	qd_keepalive_feed(&feeder, &over);
-	qd_keepalive_device(&feeder, pipes[1], qd_span_ms(1000));
-	qd_keepalive_end(&feeder);
+	qd_keepalive_feed(&keepalive, &over);
+	qd_keepalive_device(&keepalive, pipes[1], qd_span_ms(1000));
+	qd_keepalive_end(&keepalive);
 	UNIT_EQUAL(next(), '\0'); /* of the end */
 	UNIT_EQUAL(next(), 'V');
-	qd_keepalive_device(&feeder, pipes[1], qd_span_ms(1000));
-	qd_keepalive_feed(&feeder, &ALWAYS);
+	qd_keepalive_device(&keepalive, pipes[1], qd_span_ms(1000));
+	qd_keepalive_feed(&keepalive, &ALWAYS);
 	for (int i = 0; i < 3; i++)
 		UNIT_EQUAL(next(), '\0');
-	qd_keepalive_end(&feeder);
+	qd_keepalive_end(&keepalive);
 	tear_down();
 }
 
 static void never_reset(void)
 {
 	set_up();
-	qd_keepalive_reset(&feeder, "a test", at_ms(1000));
-	UNIT_OK(!qd_keepalive_can_reset(&feeder));
-	UNIT_OK(qd_mono_is_never(qd_keepalive_deadline(&feeder)));
+	qd_keepalive_reset(&keepalive, "a test", at_ms(1000));
+	UNIT_OK(!qd_keepalive_can_reset(&keepalive));
+	UNIT_OK(qd_mono_is_never(qd_keepalive_deadline(&keepalive)));
 	tear_down();
 }
 
 static void reset_without_a_device(void)
 {
 	set_up();
-	(void)snprintf(feeder.trigger, sizeof(feeder.trigger), "%s", file);
-	UNIT_OK(qd_keepalive_can_reset(&feeder));
-	qd_keepalive_reset(&feeder, "a test", at_ms(1000));
-	UNIT_EQUAL(qd_keepalive_deadline(&feeder).ns, at_ms(1000).ns);
-	qd_keepalive_poll(&feeder, at_ms(1000));
+	(void)snprintf(keepalive.trigger, sizeof(keepalive.trigger), "%s", file);
+	UNIT_OK(qd_keepalive_can_reset(&keepalive));
+	qd_keepalive_reset(&keepalive, "a test", at_ms(1000));
+	UNIT_EQUAL(qd_keepalive_deadline(&keepalive).ns, at_ms(1000).ns);
+	qd_keepalive_poll(&keepalive, at_ms(1000));
 	UNIT_EQUAL(file_bytes(), 1);
-	UNIT_OK(!qd_keepalive_can_reset(&feeder)); /* a file resets nothing */
-	UNIT_OK(qd_mono_is_never(qd_keepalive_deadline(&feeder)));
+	UNIT_OK(!qd_keepalive_can_reset(&keepalive)); /* a file resets nothing */
+	UNIT_OK(qd_mono_is_never(qd_keepalive_deadline(&keepalive)));
 	tear_down();
 }
 
@@ -153,17 +153,17 @@ static void kernel_is_second(void)
 		const int64_t wait_ms = left_ms[i] > 1000 ? 1000 : left_ms[i] < 0 ? 0 : left_ms[i] - 100;
 		unit_case("%d ms are left", (int)left_ms[i]);
 		set_up();
-		qd_keepalive_feed(&feeder, &by);
-		(void)snprintf(feeder.trigger, sizeof(feeder.trigger), "%s", file);
-		qd_keepalive_device(&feeder, pipes[1], qd_span_ms(1000));
-		qd_keepalive_reset(&feeder, "a test", at_ms(10000));
-		UNIT_EQUAL(qd_keepalive_deadline(&feeder).ns, at_ms(10000 + wait_ms).ns);
-		qd_keepalive_feed(&feeder, &ALWAYS); /* whatever is found out afterwards */
-		qd_keepalive_poll(&feeder, at_ms(10000 + wait_ms - 1));
+		qd_keepalive_feed(&keepalive, &by);
+		(void)snprintf(keepalive.trigger, sizeof(keepalive.trigger), "%s", file);
+		qd_keepalive_device(&keepalive, pipes[1], qd_span_ms(1000));
+		qd_keepalive_reset(&keepalive, "a test", at_ms(10000));
+		UNIT_EQUAL(qd_keepalive_deadline(&keepalive).ns, at_ms(10000 + wait_ms).ns);
+		qd_keepalive_feed(&keepalive, &ALWAYS); /* whatever is found out afterwards */
+		qd_keepalive_poll(&keepalive, at_ms(10000 + wait_ms - 1));
 		UNIT_EQUAL(file_bytes(), 0);
-		qd_keepalive_poll(&feeder, at_ms(10000 + wait_ms));
+		qd_keepalive_poll(&keepalive, at_ms(10000 + wait_ms));
 		UNIT_EQUAL(file_bytes(), 1);
-		qd_keepalive_end(&feeder);
+		qd_keepalive_end(&keepalive);
 		tear_down();
 	}
 }

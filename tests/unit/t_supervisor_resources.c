@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a person orders about single resources, with real processes. */
-#include "works_rig.h"
+#include "supervisor_rig.h"
 
 /* disk, and server that needs it. */
 static void add_group(void)
@@ -15,7 +15,7 @@ static void order_resource(enum qd_order_kind kind, const char *resource)
 	const struct qd_order o = {.kind = kind,
 				   .group = qd_group_id("web"),
 				   .resource = resource != NULL ? qd_group_id(resource) : 0};
-	qd_supervisor_order_resource(&works, &o, rig_now());
+	qd_supervisor_order_resource(&supervisor, &o, rig_now());
 }
 
 static void begin_online(void)
@@ -146,11 +146,11 @@ static void a_blocked_call_ends_the_turn(void)
 	(void)group_table_group(&table, "mail");
 	(void)group_table_script(&table, "server", script, "");
 	send_table();
-	works.hooks = (struct qd_supervisor_hooks){.turn = block, .context = &calls};
-	qd_supervisor_step(&works, rig_now());
+	supervisor.hooks = (struct qd_supervisor_hooks){.turn = block, .context = &calls};
+	qd_supervisor_step(&supervisor, rig_now());
 	UNIT_EQUAL(calls, 1);
-	UNIT_OK(qd_supervisor_is_due(&works));
-	works.hooks.turn = NULL;
+	UNIT_OK(qd_supervisor_is_due(&supervisor));
+	supervisor.hooks.turn = NULL;
 	becomes("web", QD_GROUP_IS_OFFLINE, 0);
 	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
 	end();

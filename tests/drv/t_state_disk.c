@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a node keeps, on a disk that is full, fails or hangs; and the bodies of the configuration beside it. */
-#include "drv/kepts.h"
+#include "drv/states.h"
 
 #include "store/start.h"
 #include "quorumd/errors.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a node keeps on its own disk: new, copied, restored, torn and damaged stores, in real files. */
-#include "drv/kepts.h"
+#include "drv/states.h"
 
 #include "base/crc32c.h"
 #include "codec/state_fields.h"
