@@ -186,7 +186,7 @@ bool qd_colocation_is_banned(const struct qd_groups *g, const struct qd_group_sl
 struct qd_move_reason qd_move_reason_of(const struct qd_groups *g, const struct qd_group_slot *s,
 					uint32_t next);
 
-/* --- planr.c: this node as the leader */
+/* --- scheduler.c: this node as the leader */
 void qd_scheduler_tick(struct qd_groups_context *t);
 void qd_scheduler_status(struct qd_groups_context *t, uint32_t from, const struct qd_group_msg *word);
 void qd_scheduler_order(struct qd_groups_context *t, const struct qd_event *ev);
