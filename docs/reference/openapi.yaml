@@ -255,7 +255,7 @@ paths:
               additionalProperties: false
               properties:
                 resource: {type: string, description: Only this resource.}
-                wait: {type: boolean, description: Answer when the group is at rest.}
+                wait: {type: boolean, description: Answer when the group is at rest. Ignored with `resource`.}
                 from: {$ref: "#/components/schemas/From"}
                 dry_run: {$ref: "#/components/schemas/DryRun"}
       responses:
@@ -276,7 +276,7 @@ paths:
               additionalProperties: false
               properties:
                 resource: {type: string, description: Only this resource.}
-                wait: {type: boolean, description: Answer when the group is at rest.}
+                wait: {type: boolean, description: Answer when the group is at rest. Ignored with `resource`.}
                 from: {$ref: "#/components/schemas/From"}
                 dry_run: {$ref: "#/components/schemas/DryRun"}
       responses:

@@ -85,7 +85,7 @@ enum qd_record_state {
 /* What an owner says about its epoch. Each node writes only its own two sectors, in turn. */
 struct qd_owner_record {
 	uint64_t sequence;    /* above that of the node's other copy; its parity says which sector */
-	uint64_t epoch;	      /* counter * 64 + (node id - 1): the fencing token */
+	uint64_t epoch;	      /* counter * 64 + (node id - 1); groups' tokens: group/scheduler.c */
 	uint64_t incarnation; /* full width; keys carry the low 16 bits */
 	uint32_t node_id;
 	enum qd_record_state state;

@@ -251,7 +251,7 @@ static bool add_failover(struct qd_yaml *y, const struct qd_table_group *g, enum
 	if (key != QD_KEY_FAILOVER_THRESHOLD)
 		return add_usual(
 			y, key,
-			qd_span_to_ms(key == QD_KEY_RETRY_PERIOD ? g->failed_for : g->failover_period));
+			qd_span_to_ms(key == QD_KEY_RETRY_PERIOD ? g->retry_period : g->failover_period));
 	if (g->failover_threshold != QD_FAILOVERS_BY_NODES)
 		return add_usual(y, key, g->failover_threshold);
 	qd_yaml_add(y, "nodes - 1");

@@ -204,7 +204,7 @@ struct qd_control_snapshot {
 	uint32_t network_count;
 	struct qd_control_network networks[QD_LINKS_MAX];
 	uint64_t packets[QD_PACKET_VERDICT_COUNT]; /* that came in, by what became of them */
-	uint64_t replayed[QD_NODES_MAX];	   /* [id - 1]; daemon/peers/replays.h */
+	uint64_t replayed[QD_NODES_MAX];	   /* [id - 1]; daemon/peers/replay_stats.h */
 	uint32_t link_count;
 	struct qd_control_link links[QD_CONTROL_LINKS_MAX]; /* that are used, by node and network */
 };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The disk holder's lease: how long it may act after its last successful renewal
+/* A node's lease, renewed on the quorum disk or by a proof of quorum:
+ * how long it may act after its last successful renewal
  * (docs/explanation/fencing-and-timing.md). Counted from the sending of that renewal's REGISTER, stopping begins after
  * C - slack and is complete after W - drift. A read alone does not renew the lease. Pure. */
 #ifndef QD_CORE_LEASE_H

@@ -34,11 +34,11 @@ struct qd_times qd_times_from_renew(struct qd_span renew, struct qd_span watchdo
 
 /* left >= right must hold */
 static bool holds(struct qd_times_finding *f, enum qd_times_verdict verdict, struct qd_span left,
-		  struct qd_span lease)
+		  struct qd_span right)
 {
-	if (left.ns >= lease.ns)
+	if (left.ns >= right.ns)
 		return true;
-	*f = (struct qd_times_finding){.verdict = verdict, .left = left, .right = lease};
+	*f = (struct qd_times_finding){.verdict = verdict, .left = left, .right = right};
 	return false;
 }
 

@@ -15,7 +15,7 @@
 #include "daemon/peers/round.h"
 #include "daemon/orders/operator.h"
 #include "daemon/orders/validator.h"
-#include "daemon/peers/replays.h"
+#include "daemon/peers/replay_stats.h"
 #include "daemon/shell.h"
 #include "daemon/peers/shell_config.h"
 #include "daemon/shell_groups.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A node that gave a group up is banned for it. That is a preference: where no other node is left, a banned one is tried, once,
- * if the group has been well elsewhere since. So what fails everywhere still comes to rest. */
+ * if the group has been well elsewhere since. So what fails everywhere still comes to rest.
+ * member.c sets the ban, for `retry_period`. */
 #include "group/groups_internal.h"
 
 void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)

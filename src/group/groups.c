@@ -125,7 +125,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->recovers = qd_table_recovers(table, &groups[i]);
 		s->owners = qd_table_owners(&groups[i]);
 		s->farm = groups[i].farm;
-		s->failed_for = groups[i].failed_for;
+		s->retry_period = groups[i].retry_period;
 		s->failover_period = groups[i].failover_period;
 		s->failover_threshold = groups[i].failover_threshold;
 		s->failback = groups[i].failback;

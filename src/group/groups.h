@@ -124,7 +124,7 @@ struct qd_group_slot {
 	bool recovers; /* something of it is behind a disk */
 	uint64_t owners;
 	uint8_t preferred[QD_OWNERS_MAX];
-	struct qd_span failed_for;
+	struct qd_span retry_period;
 	struct qd_span failover_period;
 	int64_t failover_threshold;
 	uint64_t digest;   /* qd_table_start_digest() */

@@ -167,7 +167,7 @@ void qd_group_member_state(struct qd_groups_context *t, struct qd_group_slot *s,
 		return; /* said before the last order */
 	if (s->ordered && is == QD_GROUP_IS_FAILED) {
 		s->mine = false;
-		s->banned_until = QD_RULE(GROUP_HELD) ? qd_mono_add(t->now, s->failed_for) : t->now;
+		s->banned_until = QD_RULE(GROUP_HELD) ? qd_mono_add(t->now, s->retry_period) : t->now;
 	} else if (s->ordered && is == QD_GROUP_IS_OFFLINE) {
 		/* The runner's own deadline came first. */
 		s->mine = false;

@@ -7,7 +7,7 @@ enum {
 	SPREAD_MS = 5000,		      /* a member fetches, checks and applies a new configuration */
 };
 
-/* ------------------------------------------------ numbers */
+/* ------------------------------------------------ fencing tokens */
 
 /* Above those of every earlier view, and above every epoch that came before it. 0: this view has no more. */
 static uint64_t next_token(struct qd_groups_context *t, struct qd_group_plan *l)
@@ -21,7 +21,7 @@ static uint64_t next_token(struct qd_groups_context *t, struct qd_group_plan *l)
 	l->count++;
 	if (l->count > t->g->top)
 		t->g->top = l->count;
-	/* The epoch's own bits: counter * 64 + leader - 1; the counter's lowest six are free. */
+	/* (counter + leader - 1) * 64 + decision: a view's counter is a multiple of 64. */
 	const uint64_t leader = qd_epoch_node(epoch) - 1;
 	return counter << 6 | leader << 6 | l->count;
 }
@@ -39,7 +39,7 @@ static void count_failover(struct qd_groups_context *t, struct qd_group_slot *s)
 		f->until = qd_mono_add(t->now, s->failover_period);
 	f->held = f->count > most && QD_RULE(GROUP_FAILOVERS);
 	if (f->held)
-		f->until = qd_mono_add(t->now, s->failed_for);
+		f->until = qd_mono_add(t->now, s->retry_period);
 }
 
 static void note_answer(struct qd_groups_context *t, struct qd_group_plan *l, uint64_t member,

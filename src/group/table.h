@@ -80,7 +80,7 @@ struct qd_table_group {
 	uint8_t preferred[QD_OWNERS_MAX]; /* ids, the best first; 0: no more */
 	uint32_t wanted;		  /* 0: it is to be offline */
 	uint32_t line;
-	struct qd_span failed_for; /* a node that gave it up is not chosen for so long */
+	struct qd_span retry_period; /* a node that gave it up is not chosen for so long */
 	struct qd_span failover_period;
 	int64_t failover_threshold;
 	uint32_t failback;	  /* hours of the day in which it goes back to a better owner, a bit each */

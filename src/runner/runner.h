@@ -6,7 +6,7 @@
 #ifndef QD_RUNNER_RUNNER_H
 #define QD_RUNNER_RUNNER_H
 
-#include "runner/keepalive.h"
+#include "runner/watchdog_keepalive.h"
 #include "runner/api_supervisor.h"
 #include "runner/prober.h"
 #include "control/runner_proto.h"

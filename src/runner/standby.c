@@ -71,7 +71,7 @@ static void withdraw(struct qd_instance *k)
 static bool awaits_pardon(const struct qd_instance *k, struct qd_mono now)
 {
 	return k->message.group.is == QD_GROUP_IS_FAILED && k->lifecycle.blame.objections > 0 &&
-	       qd_mono_before(now, qd_mono_add(k->standby.since, k->group->failed_for));
+	       qd_mono_before(now, qd_mono_add(k->standby.since, k->group->retry_period));
 }
 
 static void schedule(struct qd_instance *k, struct qd_mono now)

@@ -22,7 +22,7 @@ static const struct qd_table *table(const struct ex_limits *l)
 						      .wanted = 1,
 						      .priority = QD_PRIORITY_MEDIUM,
 						      .failover_threshold = QD_FAILOVERS_BY_NODES,
-						      .failed_for = qd_span_ms(3600000)};
+						      .retry_period = qd_span_ms(3600000)};
 		if (l->apart && i > 0)
 			qd_groups_set_add(&t.groups[i].apart, 0);
 		if (l->after && i > 0)

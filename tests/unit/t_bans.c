@@ -55,7 +55,7 @@ static void describe(uint32_t count)
 							    .owners = up_to(C),
 							    .preferred = {A, B, C},
 							    .priority = QD_PRIORITY_MEDIUM,
-							    .failed_for = qd_span_ms(HOUR_MS),
+							    .retry_period = qd_span_ms(HOUR_MS),
 							    .failover_period = qd_span_ms(HOUR_MS),
 							    .failover_threshold = 100};
 }

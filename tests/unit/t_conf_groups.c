@@ -80,7 +80,7 @@ static void takes_groups_of_resources(void)
 	UNIT_EQUAL(db->maintenance, 0);
 	UNIT_EQUAL(web->failback, 1u << 22 | 1u << 23 | 1u);
 	UNIT_EQUAL(db->failback, 0);
-	UNIT_EQUAL(web->failed_for.ns, qd_span_ms(7200000).ns);
+	UNIT_EQUAL(web->retry_period.ns, qd_span_ms(7200000).ns);
 	UNIT_EQUAL(web->count, 2);
 	UNIT_TEXT(qd_table_text(t, r[0].name), "server");
 	UNIT_EQUAL(r[0].rule.needs, 2);

@@ -3,7 +3,7 @@
  * for the kernel. */
 #include "unit.h"
 
-#include "runner/keepalive.h"
+#include "runner/watchdog_keepalive.h"
 #include "runner/process/process.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
 /* What counts as replayed: of the packets that the core drops as old, all but further copies by other networks. */
 #include "unit.h"
 
-#include "daemon/peers/replays.h"
+#include "daemon/peers/replay_stats.h"
 
 enum { OWN = 1, PEER = 2, SESSION = 70, MINE = 71 };
 

@@ -302,7 +302,7 @@ static void read_failover(struct qd_group_read *r, const struct qd_group_map *m,
 	if (qd_group_number(r, m, QD_KEY_FAILOVER_PERIOD, &number))
 		g->failover_period = qd_span_ms(number);
 	if (qd_group_number(r, m, QD_KEY_RETRY_PERIOD, &number))
-		g->failed_for = qd_span_ms(number);
+		g->retry_period = qd_span_ms(number);
 }
 
 static void read_group(struct qd_group_read *r, const yaml_node_t *key, const yaml_node_t *value)

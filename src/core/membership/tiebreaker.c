@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tiebreaker: what the quorum disk, as the arbiter shows it, and the witness are good for
- * (docs/internals/membership.md section 6). Only who leads, or is about to, holds it. */
+ * (docs/internals/membership.md section 6). Only who leads, or is about to, holds it.
+ * Ties without one are decided by dynamic votes, in codec/votes.c. */
 #include "core/membership/internal.h"
 #include "core/node.h"
 

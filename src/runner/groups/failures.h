@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The failures of one group's resources since they were last cleared, and which of them are not yet reported to
- * quorumd. */
+ * quorumd. Restarts are counted in group/lifecycle.c. */
 #ifndef QD_RUNNER_GROUPS_FAILURES_H
 #define QD_RUNNER_GROUPS_FAILURES_H
 
@@ -22,7 +22,7 @@ void qd_failures_slow(struct qd_failures *l, uint32_t resource, uint32_t slow);
 /* 0: of all resources. */
 void qd_failures_forget(struct qd_failures *l, uint32_t resource);
 
-/* What quorumd has to be told next; NULL: nothing. It stays so until _told(). */
+/* What quorumd has to be told next; NULL: nothing. It stays so until qd_failures_reported(). */
 const struct qd_failure *qd_failures_next(const struct qd_failures *l);
 void qd_failures_reported(struct qd_failures *l);
 

@@ -178,12 +178,12 @@ static void take_group(struct qd_facts *f, const struct documents *d, uint32_t i
 	for (size_t k = 0; k < json_array_size(failures); k++) {
 		const json_t *failure = json_array_get(failures, k);
 		const uint32_t count = (uint32_t)qd_status_number(failure, "count");
-		if (count > 0 && is_within(d, failure, t->failed_for))
+		if (count > 0 && is_within(d, failure, t->retry_period))
 			g->gave_up |= set_of(named(f, failure, "node"));
 		g->failovers += is_within(d, failure, t->failover_period) ? count : 0;
 	}
 	const uint64_t own = qd_status_number(shown, "held_ms") > 0 ? self : 0;
-	g->perhaps = (g->gave_up | left_lately(f, d, name, t->failed_for)) & ~self;
+	g->perhaps = (g->gave_up | left_lately(f, d, name, t->retry_period)) & ~self;
 	g->gave_up = (g->gave_up & ~self) | own;
 	if (g->failed) {
 		g->gave_up |= qd_table_owners(t) & ~f->votes.paused;

@@ -4,8 +4,8 @@
  *
  * A dedicated thread feeds the watchdog, so a slow driver and a busy runner do not delay each other. A runner that
  * hangs accepts no newer lease, and the machine is reset when the last lease ends. */
-#ifndef QD_RUNNER_KEEPALIVE_H
-#define QD_RUNNER_KEEPALIVE_H
+#ifndef QD_RUNNER_WATCHDOG_KEEPALIVE_H
+#define QD_RUNNER_WATCHDOG_KEEPALIVE_H
 
 #include "core/lease.h"
 #include "runner/holder.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "runner/keepalive.h"
+#include "runner/watchdog_keepalive.h"
 
 #include "os/posix/thread.h"
 #include "os/watchdog.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counts the replayed packets of each node: those that are authentic, were dropped by the core as old, and are not
  * merely duplicates of a message that arrived on several networks. Used only for status. Pure. */
-#ifndef QD_DAEMON_PEERS_REPLAYS_H
-#define QD_DAEMON_PEERS_REPLAYS_H
+#ifndef QD_DAEMON_PEERS_REPLAY_STATS_H
+#define QD_DAEMON_PEERS_REPLAY_STATS_H
 
 #include "base/nodeset.h"
 #include "core/link.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "daemon/peers/replays.h"
+#include "daemon/peers/replay_stats.h"
 
 #include "base/assert.h"
 
