@@ -68,8 +68,8 @@ static bool is_taken_back(const struct qd_groups *g, const struct qd_table_group
 	return why != QD_WHY_MAINTENANCE && why != QD_WHY_UNREPORTED;
 }
 
-/* The setting `maintenance` is all that keeps others from starting what runs on without quorumd. And a quorumd that starts during the maintenance
- * has only the newest definition, which must be the one that started what runs. */
+/* The setting `maintenance` is all that keeps others from starting what runs on without quorumd. And a quorumd that
+ * starts during the maintenance has only the newest definition, which must be the one that started what runs. */
 static struct qd_objection validate_maintenance(const struct qd_groups *g, const struct qd_proposal *c,
 						const struct qd_table_group *group)
 {

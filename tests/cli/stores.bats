@@ -179,7 +179,7 @@ all_run() { [ "$(ctl "$1" group list --json | gojq '[.[] | select(.state == "onl
     run ! survives $n
     run -2 ctl $n plan --node-dies alpha
   done
-  grep -F 'the state store fails its probe: Operation not permitted' "$T/log"
+  grep -F 'the store fails its probe: Operation not permitted' "$T/log"
   chattr -i "$T/witness/store/grants" "$T/witness/store"
   for n in 1 2; do tgt_wait 40 ctl $n status; done
   survives 1
