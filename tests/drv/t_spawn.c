@@ -30,11 +30,22 @@ static void shell(struct qd_spawn how, const char *script)
 	run(how, (const char *const[]){"sh", "-c", script, NULL});
 }
 
-static void failures(void)
+static void missing_program(void)
+{
+	const char *const argv[] = {"true", NULL};
+	const char *preloaded = getenv("LD_PRELOAD");
+	pid_t pid = 0;
+	if (preloaded != NULL && strstr(preloaded, "vgpreload") != NULL) {
+		unit_skip("valgrind turns vfork into fork, so the child cannot return its error");
+		return;
+	}
+	UNIT_EQUAL(qd_spawn(&(struct qd_spawn){.file = "/nonexistent/program", .argv = argv}, &pid), ENOENT);
+}
+
+static void bad_descriptor(void)
 {
 	const char *const argv[] = {"true", NULL};
 	pid_t pid = 0;
-	UNIT_EQUAL(qd_spawn(&(struct qd_spawn){.file = "/nonexistent/program", .argv = argv}, &pid), ENOENT);
 	UNIT_EQUAL(qd_spawn(&(struct qd_spawn){.argv = argv, .fds = {-1}, .fds_count = 1}, &pid), EBADF);
 	UNIT_EQUAL(qd_spawn(&(struct qd_spawn){.argv = argv, .fds = {-ENOENT}, .fds_count = 1}, &pid), EBADF);
 }
@@ -92,7 +103,8 @@ static void signals(void)
 }
 
 static const struct unit_test TESTS[] = {
-	{"a missing program and a bad descriptor are reported", failures},
+	{"a missing program is reported", missing_program},
+	{"a bad descriptor is reported", bad_descriptor},
 	{"descriptors arrive at their numbers, even crossed, and others are closed on request", descriptors},
 	{"the environment is ours or the given one", environment},
 	{"it leads a process group or a session on request", groups},
