@@ -45,7 +45,7 @@ def is_healthy(page):
     page.shows('#health', 'healthy')
     page.shows('#votes', '3 of 3 votes are here, 2 are needed: quorum')
     page.shows(row('groups', 'database'), 'online beta .* postgres')
-    page.shows('#why', 'quorum')
+    page.shows('#why', 'Quorate: .*3 of 3 votes')
     beats(page)
 
 
