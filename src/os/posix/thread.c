@@ -6,7 +6,7 @@
 int qd_thread_start(pthread_t *thread, const char *name, size_t stack_bytes, qd_thread_fn *run, void *context)
 {
 	pthread_attr_t attributes;
-	pthread_t detached;
+	pthread_t detached = 0;
 	pthread_t *id = thread != NULL ? thread : &detached;
 	sigset_t all, before;
 	(void)sigfillset(&all);

@@ -36,13 +36,13 @@ static bool report_step(struct trial *t, enum who by, enum qd_pr_out action, con
 {
 	const uint64_t own = by == LOSER ? KEY_LOSER : KEY_WINNER;
 	const bool registers = action == QD_PR_REGISTER_AND_IGNORE;
-	const bool preempts = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
+	const bool is_preempt = action == QD_PR_PREEMPT || action == QD_PR_PREEMPT_AND_ABORT;
 	const struct qd_pr_out_args args = {.action = action,
 					    .type = t->type,
 					    .key = {registers ? 0 : own},
-					    .sa_key = {registers  ? own
-						       : preempts ? KEY_LOSER
-								  : 0}};
+					    .sa_key = {registers    ? own
+						       : is_preempt ? KEY_LOSER
+								    : 0}};
 	const enum qd_outcome outcome =
 		by == LOSER ? qd_loser_pr(t->loser, &args) : qd_disk_tool_pr_out(t->winner, &args);
 	return outcome == QD_OUTCOME_GOOD || found(t, refused, by);
