@@ -21,6 +21,7 @@ pg_comes_back() {
 }
 
 pg_begin ""
+pg_all_are_back # for T after node2 has joined, node1 may have the only vote
 pg_writes_beside
 need "it writes to the disk, too" 30 eval '[ "$(pg_blocks_beside)" -gt 10 ]'
 cut=$EPOCHREALTIME
