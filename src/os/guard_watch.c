@@ -40,15 +40,15 @@ static pid_t only_child(void)
 }
 
 /* A process that ends well and leaves one other has made that the main one. How the last of them ends. */
-static int wait_for_daemon(void)
+static int wait_for_daemon(pid_t first)
 {
 	int status = 0;
-	for (pid_t child; status == 0 && (child = only_child()) != 0;)
+	for (pid_t child = first; status == 0 && child != 0; child = only_child())
 		status = wait_for(child);
 	return status;
 }
 
-static void send_report(int status, bool in_cgroup)
+static void send_report(int status, bool in_cgroup, bool stays)
 {
 	const struct qd_guard_report report = {.guard = getpid(), .status = status};
 	if (in_cgroup && WIFSIGNALED(status)) {
@@ -56,7 +56,7 @@ static void send_report(int status, bool in_cgroup)
 		(void)snprintf(name, sizeof name, QD_GUARD_PROGRAM "-%d", WTERMSIG(status) % 100);
 		(void)prctl(PR_SET_NAME, name); /* cannot fail with these arguments */
 	}
-	if (!in_cgroup || has_children()) {
+	if (stays) {
 		/* There is room for thousands. It fails when that runner has gone. */
 		(void)!write(STDIN_FILENO, &report, sizeof report);
 		(void)kill(getppid(), SIGCHLD);
@@ -82,11 +82,14 @@ _Noreturn void qd_guard_watch(pid_t child, bool in_cgroup, bool leaves_nothing)
 	int status = wait_for(child);
 	if (leaves_nothing && child > 1)
 		(void)kill(-child, SIGKILL); /* fails when all of it is gone */
-	send_report(status, in_cgroup);
-	const int daemons = in_cgroup && status == 0 ? wait_for_daemon() : 0;
+	const bool stays = !in_cgroup || has_children();
+	/* Before the report makes the resource online: from then on the daemon's crash must be seen. */
+	const pid_t main_process = in_cgroup && status == 0 ? only_child() : 0;
+	send_report(status, in_cgroup, stays);
+	const int daemons = wait_for_daemon(main_process);
 	if (WIFSIGNALED(daemons)) {
 		status = daemons;
-		send_report(status, true);
+		send_report(status, true, has_children());
 	}
 	while (wait(NULL) > 0)
 		;

@@ -117,7 +117,11 @@ static void has_too_few_processes(void)
 	r->rule.at_least = 2;
 	r->rule.looks_alive_interval = qd_span_ms(20);
 	r->rule.restart_threshold = 0;
-	becomes("web", QD_GROUP_IS_ONLINE, go());
+	const uint64_t start = go();
+	stands_at = rig_now(); /* no check is due before the shell has its second process */
+	until(has_written, "worker", "a second process");
+	stands_at = QD_MONO_ZERO;
+	becomes("web", QD_GROUP_IS_ONLINE, start);
 	const struct qd_mono later = qd_mono_add(rig_now(), qd_span_ms(100));
 	until(has_come, &later, "some looks");
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_ONLINE);
@@ -149,6 +153,12 @@ static void has_crashed_beside_its_child(void)
 	end();
 }
 
+static bool first_process_has_ended(const void *context)
+{
+	(void)context;
+	return !supervisor.list[0]->operations[0].unreaped;
+}
+
 static void its_daemon_has_crashed(void)
 {
 	begin();
@@ -159,6 +169,7 @@ static void its_daemon_has_crashed(void)
 	(void)add("echo 1 >>$1/starts; (sh -c 'sleep 1000 & echo $! >>$1/children; echo $$ >$1/pid; exec "
 		  "sleep 1000' - $1 &)");
 	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(first_process_has_ended, NULL, "the guard's report");
 	until(has_written, "pid", "its first lines");
 	UNIT_EQUAL(kill((pid_t)strtol(text_of("pid"), NULL, 10), SIGKILL), 0);
 	until(is_second, NULL, "another start");
