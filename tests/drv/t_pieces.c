@@ -136,8 +136,13 @@ static void part_begin(struct part *p, struct qd_iscsi_target *target)
 	NEED(qd_loop_open(&p->loop) == 0 && qd_session_open(&p->session));
 	p->server = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
 	(void)close(listener);
-	part_turns(p, 50);
-	NEED(p->server >= 0 && recv(p->server, request, sizeof request, 0) > QD_ISCSI_BHS_BYTES);
+	NEED(p->server >= 0);
+	/* The session sends only while the loop turns, so the target's end must not block. */
+	const struct qd_mono limit = rig_deadline(60000);
+	while (!rig_over(limit) && p->logins == 0 &&
+	       recv(p->server, request, sizeof request, MSG_PEEK | MSG_DONTWAIT) <= QD_ISCSI_BHS_BYTES)
+		part_turns(p, 1);
+	NEED(recv(p->server, request, sizeof request, MSG_DONTWAIT) > QD_ISCSI_BHS_BYTES);
 	p->response[0] = 0x23;
 	p->response[1] = FINISHED;
 	memcpy(p->response + 8, request + 8, 12); /* ISID, TSIH, task tag */
