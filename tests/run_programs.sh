@@ -43,7 +43,8 @@ for program; do
   passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   if [ "$f" != 0 ]; then
     echo "FAIL $program (exit status $rc)"
-    sed '$d' "$file" | tail -n 80 | sed 's/^/    /'
+    # Valgrind's notes on system calls that it does not know would push the failure out of sight.
+    sed -E '$d; /^--[0-9]+-- /d; /^$/d; /^ +(CUnit - |http:..cunit)/d' "$file" | tail -n 80 | sed 's/^/    /'
   else
     grep -aiE '^ *skip' "$file"
     echo "ok $program: $p passed, $f failed, $s skipped"
