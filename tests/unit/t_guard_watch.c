@@ -37,7 +37,7 @@ static bool has_stopped(pid_t guard)
 
 static void sees_a_crash_right_after_its_report(void)
 {
-	int reports[2], ids[2], life[2], status = 0;
+	int reports[2] = {-1, -1}, ids[2] = {-1, -1}, life[2] = {-1, -1}, status = 0;
 	pid_t main_process = 0;
 	if (!UNIT_OK(pipe(reports) == 0 && pipe(ids) == 0 && pipe(life) == 0))
 		return;
