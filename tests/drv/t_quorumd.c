@@ -11,12 +11,12 @@
 
 enum {
 #ifdef __SANITIZE_ADDRESS__
-	RENEW_MS = 1000,	   /* the leak check at the end of a daemon holds a processor for a second */
-	RSS_MAX_KIB = 1024 * 1024, /* and a sanitizer has its own needs */
+	RSS_MAX_KIB = 1024 * 1024, /* a sanitizer has its own needs */
 #else
-	RENEW_MS = 500, /* the group's stop has 9/10 of it, on a machine that is busy with other things */
 	RSS_MAX_KIB = 12 * 1024,
 #endif
+	/* The default. The group's stop has 9/10 of it, and no watchdog resets a runner that is held up for longer. */
+	RENEW_MS = 3000,
 	RELOADED_RENEW_MS = RENEW_MS * 4 / 5,
 	TAKEOVER_MS = RENEW_MS * 10 / 3,
 	START_MS = 1500, /* script, runner and a noisy machine on top of a bound */
@@ -89,7 +89,7 @@ static void one_owns_and_costs_little(void)
 	if (!begin())
 		return;
 	CHECK(daemon_until(&b, sees_node_1, RIG_LIMIT_MS));
-	CHECK(daemon_status(&a) && a.last.mine && !b.last.mine);
+	CHECK(daemon_until(&a, daemon_status, RIG_LIMIT_MS) && a.last.mine && !b.last.mine);
 	/* The loop, and the one that reads configurations. */
 	CHECK(daemon_proc(&a, "Threads") == 2 && daemon_proc(&b, "Threads") == 2);
 	CHECK(daemon_proc(&a, "VmRSS") <= RSS_MAX_KIB && daemon_proc(&b, "VmRSS") <= RSS_MAX_KIB);
@@ -132,7 +132,7 @@ static void a_paused_owner_is_fenced(void)
 	(void)kill(a.pid, SIGCONT);
 	CHECK(daemon_until(&a, stands_by, RIG_LIMIT_MS));
 	CHECK(daemon_said(&a, "refused"));
-	CHECK(daemon_status(&b) && b.last.mine);
+	CHECK(daemon_until(&b, daemon_status, RIG_LIMIT_MS) && b.last.mine);
 	end_both();
 }
 
@@ -199,7 +199,8 @@ static void a_reload_takes_times_only(void)
 	edit(&a, "s/^cluster: .*/cluster:/");
 	(void)kill(a.pid, SIGHUP);
 	CHECK(until_said(&a, "nothing is changed"));
-	CHECK(daemon_status(&a) && a.last.mine && strcmp(a.last.cluster, "pair") == 0);
+	CHECK(daemon_until(&a, daemon_status, RIG_LIMIT_MS) && a.last.mine);
+	CHECK(strcmp(a.last.cluster, "pair") == 0);
 	end_both();
 }
 
