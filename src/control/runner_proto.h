@@ -17,6 +17,7 @@
 #include "control/failure.h"
 #include "control/standby.h"
 #include "group/disk_access.h"
+#include "group/reason.h"
 #include "group/table.h"
 #include "os/process_lock.h"
 
@@ -25,7 +26,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 16,
+	QD_RUNNER_VERSION = 17,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -143,11 +144,13 @@ struct qd_runner_group {
 	bool abandoned; /* and need not wait for its stop */
 	bool evicted;	/* it is on its way down by such an order */
 	enum qd_disk_access access;
-	uint64_t token;	     /* of an earlier quorumd's start, */
-	uint64_t epoch;	     /* and of the last lease that it ran by; 0: it was not taken over */
-	uint64_t definition; /* `config` of the table that it is handled by */
-	uint32_t culprit;    /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
-	uint32_t count;	     /* of resources */
+	uint64_t token;		    /* of an earlier quorumd's start, */
+	uint64_t epoch;		    /* and of the last lease that it ran by; 0: it was not taken over */
+	uint64_t definition;	    /* `config` of the table that it is handled by */
+	int64_t since_unix_ms;	    /* when `is` last changed, for people; an adoption is no change */
+	enum qd_reason_code reason; /* what `text` says */
+	uint32_t culprit;	    /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
+	uint32_t count;		    /* of resources */
 	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
 };
 
@@ -243,6 +246,8 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 	qd_field_u64(f, &g->token);
 	qd_field_u64(f, &g->epoch);
 	qd_field_u64(f, &g->definition);
+	qd_field_i64(f, &g->since_unix_ms);
+	g->reason = (enum qd_reason_code)qd_field_below(f, (uint32_t)g->reason, QD_REASON_COUNT);
 	g->count = qd_field_below(f, g->count, QD_RESOURCES_MAX + 1);
 	qd_field_u32(f, &g->culprit);
 	f->invalid = f->invalid || (g->culprit >= g->count && g->culprit != QD_RESOURCE_ANY);
