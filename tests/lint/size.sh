@@ -1,10 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# Files stay under 600 lines, functions within 70 (from brace to brace).
+# A function has at most 70 lines, from brace to brace.
 . "$(dirname "$0")/lib.sh"
 export PYTHONDONTWRITEBYTECODE=1
-mapfile -t all < <(files '*.c' '*.h' '*.sh' '*.py' '*.bats' '*.js' '*.css' Makefile)
-verdict file-size "$(wc -l "${all[@]}" | awk '$2 != "total" && $1 >= 600 { print $2 ": " $1 " lines, must be under 600" }')"
 mapfile -t c < <(files '*.c' '*.h')
 verdict function-size "$(python3 - "${c[@]}" 2>&1 <<'PY'
 import sys
