@@ -5,9 +5,9 @@
 const char *qd_msg_kind_name(enum qd_msg_kind kind)
 {
 	static const char *const names[QD_MSG_KIND_COUNT] = {
-		"none",	   "hello",   "hello-ok",    "back",	  "back-ok", "news",
-		"prepare", "promise", "install",     "installed", "proof",   "answer",
-		"proved",  "change",  "lease-ended", "lead",	  "plan",    "report",
+		"none",	       "hello",	  "hello-ok",  "back",	 "back-ok", "news",   "prepare",
+		"promise",     "install", "installed", "proof",	 "answer",  "proved", "change",
+		"lease-ended", "lead",	  "plan",      "report", "permit",
 	};
 	qd_assert((unsigned)kind < QD_MSG_KIND_COUNT);
 	return names[kind];

@@ -45,8 +45,15 @@ enum qd_msg_kind {
 	 * configuration */
 	QD_MSG_PLAN,   /* the leader's decisions */
 	QD_MSG_REPORT, /* the actual state of a member's groups */
+	/* the survivor of two (section 9) */
+	QD_MSG_PERMIT,
 	QD_MSG_KIND_COUNT,
 };
+
+static inline bool qd_msg_is_for_groups(enum qd_msg_kind kind)
+{
+	return kind == QD_MSG_PLAN || kind == QD_MSG_REPORT;
+}
 
 enum qd_news_flag {
 	QD_NEWS_NO_VOTE = 1u << 0,
@@ -143,11 +150,20 @@ struct qd_answer_proof {
 
 struct qd_proved {
 	uint64_t epoch;
-	uint64_t round;		/* the newest one that the leader has this member's answer to */
+	uint64_t round;		/* the newest one that the leader has this member's answer to; not 0 */
 	uint64_t age_ns;	/* of the leader's lease, at sending */
 	uint64_t begin_stop_ns; /* the leader's; it limits the member's lease */
 	uint64_t stopped_ns;
 	bool take_vote; /* the view is quorate without this member, which now gets a vote */
+};
+
+/* See core/survivor.h. */
+struct qd_permit {
+	uint64_t epoch;	     /* of the leader's view; 0: none */
+	uint64_t round;	     /* the round whose answer the leader had when it gave the permit */
+	uint64_t mark;	     /* disk: the last key that it covers; witness: its session */
+	uint32_t overdue_ms; /* witness: the leader's last renewal must be so old */
+	uint32_t stopped_ms; /* an extended lease ends no later than this after its start */
 };
 
 struct qd_change {
@@ -203,6 +219,7 @@ struct qd_msg {
 		} proof;
 		struct qd_answer_proof answer;
 		struct qd_proved proved;
+		struct qd_permit permit;
 		struct qd_change change;
 		struct {
 			uint64_t epoch;	     /* the sender's highest promise; it has no later lease */

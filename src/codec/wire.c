@@ -93,6 +93,11 @@ static uint64_t get_bits(struct qd_reader *r, const uint8_t *at, size_t width_by
 	return (value & ~all) == 0 ? value : 0;
 }
 
+static uint64_t kind_on_wire(enum qd_msg_kind kind)
+{
+	return (uint64_t)(kind == QD_MSG_PERMIT ? QD_MSG_PROVED : kind);
+}
+
 /* One line a field, from the lists in wire_fields.h. Numbers and raw bytes are as wide as their members; of the others
  * the encoder asserts what the decoder checks. */
 #define MEMBER_FITS(field, size) _Static_assert(sizeof(object->field) == (size), "width of " #field);
@@ -115,7 +120,8 @@ static uint64_t get_bits(struct qd_reader *r, const uint8_t *at, size_t width_by
 #define PUT_SET(field, at, size) put_bits(block + (at), size, object->field, qd_set_all());
 #define PUT_NEWS(field, at, size) put_bits(block + (at), size, object->field, QD_NEWS_FLAGS_ALL);
 #define PUT_TRAFFIC(field, at, size) PUT_BELOW(field, at, size, QD_WIRE_TRAFFIC_COUNT)
-#define PUT_KIND(field, at, size) PUT_BELOW(field, at, size, QD_MSG_KIND_COUNT)
+#define PUT_KIND(field, at, size)                                                                            \
+	put_below(block + (at), size, kind_on_wire(object->field), QD_WIRE_KIND_COUNT);
 #define PUT_COUNT(field, at, size) PUT_BELOW(field, at, size, QD_GROUP_MSGS_MAX + 1)
 #define PUT_VALUE(field, at, size) PUT_BELOW(field, at, size, QD_GROUP_MSG_VALUES)
 #define PUT_MODEL(field, at, size) PUT_BELOW(field, at, size, QD_MODEL_COUNT)
@@ -139,7 +145,7 @@ static uint64_t get_bits(struct qd_reader *r, const uint8_t *at, size_t width_by
 #define GET_NEWS(field, at, size)                                                                            \
 	object->field = (uint32_t)get_bits(r, block + (at), size, QD_NEWS_FLAGS_ALL);
 #define GET_TRAFFIC(field, at, size) GET_BELOW(field, at, size, QD_WIRE_TRAFFIC_COUNT)
-#define GET_KIND(field, at, size) GET_BELOW(field, at, size, QD_MSG_KIND_COUNT)
+#define GET_KIND(field, at, size) GET_BELOW(field, at, size, QD_WIRE_KIND_COUNT)
 #define GET_COUNT(field, at, size) GET_BELOW(field, at, size, QD_GROUP_MSGS_MAX + 1)
 #define GET_VALUE(field, at, size) GET_BELOW(field, at, size, QD_GROUP_MSG_VALUES)
 #define GET_MODEL(field, at, size) GET_BELOW(field, at, size, QD_MODEL_COUNT)
@@ -337,6 +343,35 @@ static void get_groups(struct qd_reader *r, struct qd_group_msgs *groups)
 		get_group(r, &groups->list[i]);
 }
 
+/* ---------------------------------------------------------------- permits */
+
+/* A permit is encoded as a PROVED of round 0, which releases without permits ignore. */
+static void put_permit(struct qd_writer *w, const struct qd_permit *permit)
+{
+	put_proved(w, &(struct qd_proved){.epoch = permit->epoch,
+					  .age_ns = permit->mark,
+					  .begin_stop_ns = permit->round,
+					  .stopped_ns =
+						  (uint64_t)permit->overdue_ms << 32 | permit->stopped_ms});
+}
+
+static void get_proved_or_permit(struct qd_reader *r, struct qd_msg *m)
+{
+	get_proved(r, &m->u.proved);
+	const struct qd_proved proved = m->u.proved;
+	if (proved.round != 0)
+		return;
+	if (proved.take_vote)
+		r->failed = true;
+	memset(&m->u.proved, 0, sizeof(m->u.proved));
+	m->kind = QD_MSG_PERMIT;
+	m->u.permit = (struct qd_permit){.epoch = proved.epoch,
+					 .round = proved.begin_stop_ns,
+					 .mark = proved.age_ns,
+					 .overdue_ms = (uint32_t)(proved.stopped_ns >> 32),
+					 .stopped_ms = (uint32_t)proved.stopped_ns};
+}
+
 /* ---------------------------------------------------------------- messages */
 
 static bool header_possible(const struct qd_msg *m)
@@ -381,6 +416,9 @@ static void put_body(struct qd_writer *w, const struct qd_msg *m)
 		return;
 	case QD_MSG_PROVED:
 		put_proved(w, &m->u.proved);
+		return;
+	case QD_MSG_PERMIT:
+		put_permit(w, &m->u.permit);
 		return;
 	case QD_MSG_CHANGE:
 		put_epoch(w, &(struct epoch){m->u.change.epoch});
@@ -454,7 +492,7 @@ static void get_body(struct qd_reader *r, struct qd_msg *m)
 		get_answer(r, &m->u.answer);
 		return;
 	case QD_MSG_PROVED:
-		get_proved(r, &m->u.proved);
+		get_proved_or_permit(r, m);
 		return;
 	case QD_MSG_CHANGE:
 		get_epoch(r, &epoch);
@@ -476,6 +514,7 @@ static void get_body(struct qd_reader *r, struct qd_msg *m)
 		get_groups(r, &m->u.groups);
 		return;
 	case QD_MSG_NONE: /* out of range, or cut off before it: refused with the header */
+	case QD_MSG_PERMIT:
 	case QD_MSG_KIND_COUNT:
 		return;
 	}

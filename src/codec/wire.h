@@ -13,6 +13,8 @@
 
 enum {
 	QD_WIRE_VERSION = 1,
+	QD_WIRE_KIND_COUNT =
+		QD_MSG_REPORT + 1,  /* a PERMIT has no number of its own: it is encoded as a PROVED */
 	QD_WIRE_CLUSTER_BYTES = 16, /* random, drawn when the cluster's key is made */
 	QD_WIRE_NONCE_BYTES = 24,   /* XChaCha20-Poly1305 */
 	QD_WIRE_MAC_BYTES = 16,

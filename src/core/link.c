@@ -310,6 +310,7 @@ static void take_exchange(const struct incoming *in)
 	case QD_MSG_PROOF:
 	case QD_MSG_ANSWER:
 	case QD_MSG_PROVED:
+	case QD_MSG_PERMIT:
 	case QD_MSG_CHANGE:
 	case QD_MSG_LEASE_ENDED:
 	case QD_MSG_LEAD:

@@ -15,18 +15,8 @@ enum {
 	QD_PERMIT_WAITS = 2,	/* it extends no lease later than so many W after it was given */
 };
 
-struct qd_permit {
-	uint64_t epoch;		/* of the leader's view; 0: none */
-	uint64_t round;		/* the round whose answer the leader had when it gave the permit */
-	uint64_t mark;		/* disk: the last key that it covers; witness: its session */
-	struct qd_span overdue; /* witness: the leader's last renewal must be so old */
-	struct qd_span stopped; /* an extended lease ends no later than this after its start */
-};
-
-/* It travels as a PROVED of round 0, which released nodes ignore. Its times are whole milliseconds, rounded against the
- * member. */
-struct qd_proved qd_permit_to_proved(const struct qd_permit *p);
-struct qd_permit qd_permit_from_proved(const struct qd_proved *p);
+/* Sets its times, rounded against the member. */
+void qd_permit_set_times(struct qd_permit *permit, struct qd_span overdue, struct qd_span stopped);
 
 /* `key` is of the same start of the same node as `last`, and not after it. */
 static inline bool qd_permit_covers(struct qd_key last, struct qd_key key)

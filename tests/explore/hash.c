@@ -342,13 +342,9 @@ static void eat_cluster(struct sink *s, const struct ex_world *w, const struct e
 
 static void eat_proved(struct sink *s, const struct ex_world *w, const struct qd_proved *p)
 {
-	const struct qd_permit permit = qd_permit_from_proved(p);
 	eat_epoch(s, p->epoch);
 	eat(s, round_of(w, p->epoch, p->round));
-	if (p->round == 0)
-		eat_permit(s, w, &permit);
-	else
-		eat(s, p->age_ns / 1000000 << 1 | p->take_vote);
+	eat(s, p->age_ns / 1000000 << 1 | p->take_vote);
 }
 
 static void eat_msg(struct sink *s, const struct ex_world *w, const struct qd_msg *m)
@@ -387,6 +383,9 @@ static void eat_msg(struct sink *s, const struct ex_world *w, const struct qd_ms
 		break;
 	case QD_MSG_PROVED:
 		eat_proved(s, w, &m->u.proved);
+		break;
+	case QD_MSG_PERMIT:
+		eat_permit(s, w, &m->u.permit);
 		break;
 	case QD_MSG_CHANGE:
 		eat_epoch(s, m->u.change.epoch);

@@ -23,6 +23,8 @@ static uint64_t epoch_of(const struct qd_msg *m)
 		return m->u.answer.epoch;
 	case QD_MSG_PROVED:
 		return m->u.proved.epoch;
+	case QD_MSG_PERMIT:
+		return m->u.permit.epoch;
 	case QD_MSG_CHANGE:
 		return m->u.change.epoch;
 	case QD_MSG_LEASE_ENDED:
@@ -44,11 +46,6 @@ static uint64_t epoch_of(const struct qd_msg *m)
 	return 0;
 }
 
-static bool is_permit(const struct qd_msg *m)
-{
-	return m->kind == QD_MSG_PROVED && m->u.proved.round == 0;
-}
-
 /* ------------------------------------------------ what nobody takes any more */
 
 static bool is_dead_msg(const struct qd_cluster *c, const struct qd_msg *m)
@@ -68,6 +65,7 @@ static bool is_dead_msg(const struct qd_cluster *c, const struct qd_msg *m)
 	case QD_MSG_INSTALL:
 	case QD_MSG_PROOF:
 	case QD_MSG_PROVED:
+	case QD_MSG_PERMIT:
 	case QD_MSG_CHANGE:
 		return binds && epoch < c->want.promised;
 	case QD_MSG_INSTALLED:
@@ -118,7 +116,7 @@ static bool is_dead(const struct ex_world *w, const struct ex_limits *l, const s
 		       (q->incarnation == last && q->id <= w->asked[p->from - 1].id);
 	}
 	const struct ex_node *n = &w->node[p->to - 1];
-	if (is_permit(&p->u.msg) && !l->permits)
+	if (p->u.msg.kind == QD_MSG_PERMIT && !l->permits)
 		return true;
 	if (p->session != n->session || p->from_session < n->knows[p->from - 1])
 		return true;
@@ -144,17 +142,8 @@ static bool headers_equal(const struct qd_conf_header *a, const struct qd_conf_h
 	return qd_tag_compare(a->tag, b->tag) == 0 && a->has_old == b->has_old;
 }
 
-static bool covers_permit(const struct qd_msg *a, const struct qd_msg *b)
-{
-	const struct qd_permit of_a = qd_permit_from_proved(&a->u.proved);
-	const struct qd_permit of_b = qd_permit_from_proved(&b->u.proved);
-	return is_permit(a) && is_permit(b) && of_a.mark == of_b.mark && of_a.round >= of_b.round;
-}
-
 static bool covers_msg(const struct qd_msg *a, const struct qd_msg *b)
 {
-	if (is_permit(a) || is_permit(b))
-		return covers_permit(a, b);
 	switch (a->kind) {
 	case QD_MSG_PREPARE:
 	case QD_MSG_LEAD:
@@ -180,6 +169,8 @@ static bool covers_msg(const struct qd_msg *a, const struct qd_msg *b)
 	case QD_MSG_PROVED: /* a later round, and its start no older: the lease is no shorter */
 		return a->u.proved.take_vote == b->u.proved.take_vote &&
 		       a->u.proved.round >= b->u.proved.round && a->u.proved.age_ns <= b->u.proved.age_ns;
+	case QD_MSG_PERMIT:
+		return a->u.permit.mark == b->u.permit.mark && a->u.permit.round >= b->u.permit.round;
 	case QD_MSG_CHANGE:
 		return headers_equal(&a->u.change.header, &b->u.change.header) &&
 		       ages_cover(&a->u.change.ages, &b->u.change.ages);

@@ -356,7 +356,7 @@ static const char *deliver(struct ex_world *w, const struct ex_limits *l, uint32
 	/* Who is asked to promise finds the same set around itself. */
 	const bool asked = p.kind == EX_MSG && p.u.msg.kind == QD_MSG_PREPARE;
 	struct qd_cluster_context t = begin(w, l, n, asked ? p.u.msg.u.prepare.members : n->c.set, false);
-	if (p.kind == EX_MSG && p.u.msg.kind >= QD_MSG_PLAN)
+	if (p.kind == EX_MSG && qd_msg_is_for_groups(p.u.msg.kind))
 		for_groups = ex_groups_hear(n, &p.u.msg);
 	else if (p.kind == EX_MSG)
 		qd_cluster_message(&t, &p.u.msg);

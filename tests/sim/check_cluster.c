@@ -210,6 +210,7 @@ void check_cluster_sent(struct sim *s, struct sim_machine *m, const struct qd_ms
 	case QD_MSG_REPORT:
 	case QD_MSG_PROOF:
 	case QD_MSG_PROVED:
+	case QD_MSG_PERMIT:
 	case QD_MSG_CHANGE:
 	case QD_MSG_LEASE_ENDED:
 	case QD_MSG_LEAD:

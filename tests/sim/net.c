@@ -30,6 +30,8 @@ static size_t body_bytes(const struct qd_msg *m)
 		return sizeof(m->u.answer);
 	case QD_MSG_PROVED:
 		return sizeof(m->u.proved);
+	case QD_MSG_PERMIT:
+		return sizeof(m->u.permit);
 	case QD_MSG_CHANGE:
 		return sizeof(m->u.change);
 	case QD_MSG_LEASE_ENDED:
@@ -251,6 +253,7 @@ static void log_said(struct sim *s, const struct sim_machine *m, const struct qd
 	case QD_MSG_PROOF:
 	case QD_MSG_ANSWER:
 	case QD_MSG_PROVED:
+	case QD_MSG_PERMIT:
 	case QD_MSG_KIND_COUNT:
 		return; /* too many to read */
 	}

@@ -402,19 +402,12 @@ static void only_where_every_quorum_needs_the_giver(void)
 	UNIT_EQUAL(qd_survivor_tiebreaker(&v, 1, 2), 0);
 }
 
-static void travels_as_what_released_nodes_ignore(void)
+static void times_are_rounded_against_the_member(void)
 {
-	const struct qd_permit sent = {.epoch = 64,
-				       .round = 5,
-				       .mark = UINT64_MAX,
-				       .overdue = qd_span_us(3500001),
-				       .stopped = qd_span_us(8982999)};
-	const struct qd_proved proved = qd_permit_to_proved(&sent);
-	const struct qd_permit got = qd_permit_from_proved(&proved);
-	UNIT_OK(proved.round == 0 && !proved.take_vote);
-	UNIT_OK(got.epoch == 64 && got.round == 5 && got.mark == UINT64_MAX);
-	UNIT_EQUAL(qd_span_to_ms(got.overdue), 3501);
-	UNIT_EQUAL(qd_span_to_ms(got.stopped), 8982);
+	struct qd_permit permit = {0};
+	qd_permit_set_times(&permit, qd_span_us(3500001), qd_span_us(8982999));
+	UNIT_EQUAL(permit.overdue_ms, 3501);
+	UNIT_EQUAL(permit.stopped_ms, 8982);
 }
 
 static void status_promises_no_more(void)
@@ -496,7 +489,7 @@ static const struct unit_test TESTS[] = {
 	{"every silence has a note of its own", every_silence_has_its_note},
 	{"a permit is given only where every other quorum needs its giver",
 	 only_where_every_quorum_needs_the_giver},
-	{"it travels as what released nodes ignore", travels_as_what_released_nodes_ignore},
+	{"its times are rounded against the member", times_are_rounded_against_the_member},
 	{"the status names no survivor that could not use its permit", status_promises_no_more},
 	{"nor one that has not seen its leader on the disk yet", promises_nothing_as_it_takes_the_disk},
 	{"a permit that outlives its time is waited for, too", frozen_member_is_waited_for},

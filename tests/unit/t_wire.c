@@ -233,6 +233,8 @@ enum {
 static const struct change CHANGES[] = {
 	{"kind none", QD_MSG_HELLO, 0, 0, false},
 	{"no such kind", QD_MSG_HELLO, 0, QD_MSG_KIND_COUNT, false},
+	{"a permit under its own number", QD_MSG_PERMIT, 0, QD_MSG_PERMIT, false},
+	{"a permit that takes a vote", QD_MSG_PERMIT, BODY + 40, 1, false},
 	{"from node 0", QD_MSG_HELLO, 1, 0, false},
 	{"from node 64", QD_MSG_HELLO, 1, 64, true},
 	{"from node 65", QD_MSG_HELLO, 1, 65, false},
@@ -368,6 +370,7 @@ static void no_field_is_forgotten(void)
 	UNIT_EQUAL(sizeof(struct qd_installed), 8 + 8 + 8 + 8);
 	UNIT_EQUAL(sizeof(struct qd_answer_proof), 8 + 8 + 16 + 8);
 	UNIT_EQUAL(sizeof(struct qd_proved), 8 + 8 + 8 + 8 + 8 + 8);
+	UNIT_EQUAL(sizeof(struct qd_permit), 8 + 8 + 8 + 4 + 4);
 	UNIT_EQUAL(sizeof(struct qd_change), 8 + sizeof(struct qd_conf_header) + sizeof(struct qd_ages));
 	UNIT_EQUAL(sizeof(struct qd_group_msg), 8 + 4 + 4);
 	UNIT_EQUAL(sizeof(struct qd_group_msgs), 8 + 8 + 8 + QD_GROUP_MSGS_MAX * sizeof(struct qd_group_msg));

@@ -77,6 +77,9 @@ static const char *const MESSAGES[QD_MSG_KIND_COUNT] = {
 	[QD_MSG_REPORT] = "110105101112131415161718191a1b1c1d1e1f202122232425262728292a2b2c"
 			  "2d2e2f78797a7b7c7d7e7fb8b9babbbcbdbebf0201020304050203c0c1c2c3c4"
 			  "c5c6c705060708000f00c8c9cacbcccdcecf",
+	[QD_MSG_PERMIT] = "0c0105101112131415161718191a1b1c1d1e1f202122232425262728292a2b2c"
+			  "2d2e2f78797a7b7c7d7e7f0000000000000000e0e1e2e3e4e5e6e7d8d9dadbdc"
+			  "dddedff0f1f2f3f4f5f6f700",
 };
 
 static const char REQUEST[] = "0205101112131415161718191a1b1c1d1e1f202122232425262728292a2b2c2d"
@@ -192,6 +195,12 @@ static void fill(struct qd_msg *m)
 						 .begin_stop_ns = v(0xe8),
 						 .stopped_ns = v(0xf0),
 						 .take_vote = true};
+	if (m->kind == QD_MSG_PERMIT)
+		m->u.permit = (struct qd_permit){.epoch = v(0x78),
+						 .round = v(0xd8),
+						 .mark = v(0xe0),
+						 .overdue_ms = 0xf7f6f5f4,
+						 .stopped_ms = 0xf3f2f1f0};
 	if (m->kind == QD_MSG_CHANGE)
 		m->u.change = (struct qd_change){.epoch = v(0x78), .header = head(true), .ages = ages()};
 	if (m->kind == QD_MSG_LEASE_ENDED) {

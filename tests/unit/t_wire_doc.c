@@ -63,7 +63,7 @@ static const struct doc_field CODE[] = {
 };
 /* clang-format on */
 
-static const char *const KINDS[QD_MSG_KIND_COUNT] = {
+static const char *const KINDS[QD_WIRE_KIND_COUNT] = {
 	[QD_MSG_HELLO] = "HELLO",	  [QD_MSG_HELLO_OK] = "HELLO_OK",
 	[QD_MSG_BACK] = "BACK",		  [QD_MSG_BACK_OK] = "BACK_OK",
 	[QD_MSG_NEWS] = "NEWS",		  [QD_MSG_PREPARE] = "PREPARE",
@@ -98,12 +98,12 @@ static void no_gap(void)
 static void kinds_and_version(void)
 {
 	char row[DOC_LINE_BYTES];
-	for (unsigned kind = QD_MSG_HELLO; kind < QD_MSG_KIND_COUNT; kind++) {
+	for (unsigned kind = QD_MSG_HELLO; kind < QD_WIRE_KIND_COUNT; kind++) {
 		(void)snprintf(row, sizeof(row), "| %u | %s |", kind, KINDS[kind]);
 		unit_case("%s", row);
 		UNIT_OK(doc_has_line("network.md", row));
 	}
-	(void)snprintf(row, sizeof(row), "| 0 | 1 | `kind` | see below | 1..%d |", QD_MSG_KIND_COUNT - 1);
+	(void)snprintf(row, sizeof(row), "| 0 | 1 | `kind` | see below | 1..%d |", QD_WIRE_KIND_COUNT - 1);
 	UNIT_OK(doc_has_line("network.md", row));
 	(void)snprintf(row, sizeof(row), "Format version %d.", QD_WIRE_VERSION);
 	UNIT_OK(doc_has_line("network.md", row));

@@ -145,6 +145,15 @@ static inline void wire_installed(uint64_t *seed, struct qd_installed *i)
 	i->has_vote = wire_bool(seed);
 }
 
+static inline void wire_permit(uint64_t *seed, struct qd_permit *p)
+{
+	p->epoch = wire_u64(seed);
+	p->round = wire_u64(seed);
+	p->mark = wire_u64(seed);
+	p->overdue_ms = (uint32_t)wire_u64(seed);
+	p->stopped_ms = (uint32_t)wire_u64(seed);
+}
+
 static inline void wire_body(uint64_t *seed, uint64_t all, struct qd_msg *m)
 {
 	switch (m->kind) {
@@ -188,11 +197,14 @@ static inline void wire_body(uint64_t *seed, uint64_t all, struct qd_msg *m)
 		return;
 	case QD_MSG_PROVED:
 		m->u.proved.epoch = wire_u64(seed);
-		m->u.proved.round = wire_u64(seed);
+		m->u.proved.round = wire_u64(seed) | 1;
 		m->u.proved.age_ns = wire_u64(seed);
 		m->u.proved.begin_stop_ns = wire_u64(seed);
 		m->u.proved.stopped_ns = wire_u64(seed);
 		m->u.proved.take_vote = wire_bool(seed);
+		return;
+	case QD_MSG_PERMIT:
+		wire_permit(seed, &m->u.permit);
 		return;
 	case QD_MSG_CHANGE:
 		m->u.change.epoch = wire_u64(seed);

@@ -422,6 +422,7 @@ void qd_cluster_message(struct qd_cluster_context *t, const struct qd_msg *m)
 		break;
 	case QD_MSG_PROOF:
 	case QD_MSG_PROVED:
+	case QD_MSG_PERMIT:
 	case QD_MSG_CHANGE:
 		qd_member_message(t, m);
 		break;

@@ -238,7 +238,7 @@ void qd_survivor_answer(struct qd_cluster_context *t, uint32_t from, uint64_t ro
 bool qd_survivor_revoke(struct qd_cluster_context *t);
 /* As member: it has answered its leader; it is given a permit; it polls the witness early. */
 void qd_survivor_answered(struct qd_cluster_context *t);
-void qd_survivor_permit(struct qd_cluster_context *t, const struct qd_proved *proved);
+void qd_survivor_permit(struct qd_cluster_context *t, const struct qd_permit *permit);
 struct qd_mono qd_survivor_poll_at(const struct qd_cluster *c, const struct qd_times *times);
 
 /* --- membership/replacement.c: replaced nodes and earlier clusters

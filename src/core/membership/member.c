@@ -99,6 +99,8 @@ void qd_member_message(struct qd_cluster_context *t, const struct qd_msg *m)
 		epoch = m->u.proof.epoch;
 	else if (m->kind == QD_MSG_PROVED)
 		epoch = m->u.proved.epoch;
+	else if (m->kind == QD_MSG_PERMIT)
+		epoch = m->u.permit.epoch;
 	else
 		epoch = m->u.change.epoch;
 	if (!from_leader(c, m, epoch) || !follows(c, epoch))
@@ -107,8 +109,8 @@ void qd_member_message(struct qd_cluster_context *t, const struct qd_msg *m)
 		c->proof_at = t->now;
 		renewed(t, m->from, m->u.proof.wait_ns);
 		answer(t, m->from, epoch, m->u.proof.round);
-	} else if (m->kind == QD_MSG_PROVED && m->u.proved.round == 0) {
-		qd_survivor_permit(t, &m->u.proved);
+	} else if (m->kind == QD_MSG_PERMIT) {
+		qd_survivor_permit(t, &m->u.permit);
 	} else if (m->kind == QD_MSG_PROVED) {
 		proved(t, &m->u.proved);
 	} else {

@@ -10,23 +10,10 @@ enum {
 	POLLS_A_ROUND = 4, /* of the witness from then on */
 };
 
-struct qd_proved qd_permit_to_proved(const struct qd_permit *p)
+void qd_permit_set_times(struct qd_permit *permit, struct qd_span overdue, struct qd_span stopped)
 {
-	const uint64_t overdue_ms = ((uint64_t)p->overdue.ns + NS_PER_MS - 1) / NS_PER_MS;
-	const uint64_t stopped_ms = (uint64_t)p->stopped.ns / NS_PER_MS;
-	return (struct qd_proved){.epoch = p->epoch,
-				  .age_ns = p->mark,
-				  .begin_stop_ns = p->round,
-				  .stopped_ns = overdue_ms << 32 | stopped_ms};
-}
-
-struct qd_permit qd_permit_from_proved(const struct qd_proved *p)
-{
-	return (struct qd_permit){.epoch = p->epoch,
-				  .round = p->begin_stop_ns,
-				  .mark = p->age_ns,
-				  .overdue = qd_span_ms((int64_t)(p->stopped_ns >> 32)),
-				  .stopped = qd_span_ms((int64_t)(p->stopped_ns & UINT32_MAX))};
+	permit->overdue_ms = (uint32_t)((overdue.ns + NS_PER_MS - 1) / NS_PER_MS);
+	permit->stopped_ms = (uint32_t)(stopped.ns / NS_PER_MS);
 }
 
 uint32_t qd_survivor_tiebreaker(const struct qd_votes *v, uint32_t leader, uint32_t member)
@@ -102,21 +89,19 @@ static void give(struct qd_cluster_context *t, uint32_t to, uint64_t round)
 	struct qd_cluster *c = t->c;
 	struct qd_permits_given *g = &c->survivor.given;
 	const uint32_t tiebreaker = qd_survivor_tiebreaker(&c->stored.header.votes, c->config.node_id, to);
-	const struct qd_permit permit = {.epoch = c->leader.view.epoch,
-					 .round = round,
-					 .mark = mark_of(c, tiebreaker),
-					 .overdue = overdue_span(t->times),
-					 .stopped = t->times->stopped};
+	struct qd_permit permit = {
+		.epoch = c->leader.view.epoch, .round = round, .mark = mark_of(c, tiebreaker)};
+	qd_permit_set_times(&permit, overdue_span(t->times), t->times->stopped);
 	/* Ages cannot express a longer time. */
 	const bool fits_ages = qd_span_to_ms(t->times->wait) * (QD_PERMIT_WAITS + 1) <= QD_TAKEOVER_MAX_MS;
 	const bool same =
 		g->to == 0 || (g->to == to && g->tiebreaker == tiebreaker && g->epoch == permit.epoch);
 	if (!c->config.has_groups || c->stored.header.has_old || permit.mark == 0 || !fits_ages || !same)
 		return;
-	struct qd_msg *m = qd_cluster_send(t, QD_MSG_PROVED, to);
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_PERMIT, to);
 	if (m == NULL)
 		return; /* the next round gives one */
-	m->u.proved = qd_permit_to_proved(&permit);
+	m->u.permit = permit;
 	note_given(t, to, tiebreaker);
 	if (tiebreaker == QD_TIEBREAKER_DISK)
 		g->last_key = (struct qd_key){permit.mark};
@@ -214,19 +199,18 @@ static uint32_t tiebreaker_here(const struct qd_cluster *c, uint64_t epoch)
 	return h->has_old ? 0 : qd_survivor_tiebreaker(&h->votes, qd_epoch_node(epoch), c->config.node_id);
 }
 
-void qd_survivor_permit(struct qd_cluster_context *t, const struct qd_proved *proved)
+void qd_survivor_permit(struct qd_cluster_context *t, const struct qd_permit *permit)
 {
 	struct qd_cluster *c = t->c;
 	struct qd_permit_held *h = &c->survivor.held;
-	const struct qd_permit p = qd_permit_from_proved(proved);
-	const uint64_t at = p.round % QD_ROUNDS_KEPT;
+	const uint64_t at = permit->round % QD_ROUNDS_KEPT;
 	/* One that comes late may be from before the last change of votes. */
-	if (p.round == 0 || c->answer_round[at] != p.round || p.mark == 0 ||
+	if (permit->round == 0 || c->answer_round[at] != permit->round || permit->mark == 0 ||
 	    qd_mono_before(c->answer_sent[at], c->voter.tag_since) ||
-	    (h->permit.epoch == p.epoch && p.round <= h->permit.round))
+	    (h->permit.epoch == permit->epoch && permit->round <= h->permit.round))
 		return;
-	h->permit = p;
-	h->tiebreaker = tiebreaker_here(c, p.epoch);
+	h->permit = *permit;
+	h->tiebreaker = tiebreaker_here(c, permit->epoch);
 	h->since = c->answer_sent[at];
 }
 
@@ -249,15 +233,16 @@ static void extend(struct qd_cluster_context *t, struct qd_mono start)
 {
 	struct qd_cluster *c = t->c;
 	const struct qd_permit_held *h = &c->survivor.held;
-	const struct qd_mono expires = qd_mono_add(h->since, qd_span_mul(h->permit.stopped, QD_PERMIT_WAITS));
-	if (!qd_mono_before(c->lease.start, start) || h->permit.stopped.ns <= t->times->begin_stop.ns ||
+	const struct qd_span stopped = qd_span_ms(h->permit.stopped_ms);
+	const struct qd_mono expires = qd_mono_add(h->since, qd_span_mul(stopped, QD_PERMIT_WAITS));
+	if (!qd_mono_before(c->lease.start, start) || stopped.ns <= t->times->begin_stop.ns ||
 	    (qd_mono_reached(start, expires) && QD_RULE(PERMIT_EXPIRES)) || !QD_RULE(PERMIT_EXTENDS))
 		return;
 	if (c->survivor.extended.ns != c->lease.start.ns)
 		qd_cluster_trace(t, QD_TRACE_LEASE_EXTENDED, qd_epoch_node(h->permit.epoch), h->tiebreaker,
 				 0);
 	qd_cluster_renew(t, h->permit.epoch, start);
-	c->lease.stopped_by = qd_mono_min(c->lease.stopped_by, qd_mono_add(start, h->permit.stopped));
+	c->lease.stopped_by = qd_mono_min(c->lease.stopped_by, qd_mono_add(start, stopped));
 	c->survivor.extended = start;
 }
 
@@ -322,7 +307,7 @@ static bool witness_shows_permit(const struct qd_cluster *c, const struct qd_wit
 	const bool unchanged = a->session == p->mark && a->epoch == p->epoch && a->holder == leader;
 	return (a->verdict == QD_WITNESS_OK || a->verdict == QD_WITNESS_HELD) &&
 	       ((unchanged && a->last == leader) || !QD_RULE(PERMIT_LOCK)) &&
-	       (a->age_ns >= (uint64_t)p->overdue.ns || !QD_RULE(PERMIT_OVERDUE));
+	       (a->age_ns >= (uint64_t)p->overdue_ms * NS_PER_MS || !QD_RULE(PERMIT_OVERDUE));
 }
 
 /* ------------------------------------------------ both */

@@ -144,7 +144,7 @@ static void receive(struct qd_arb_context *t, const struct qd_msg *m, uint32_t l
 		qd_cluster_restarted(&ct, m->from, m->from_incarnation);
 	has_input = notify_heard(t, &ct) || has_input;
 	send_packets(t, &sends);
-	if (verdict != QD_LINK_DROP && m->kind >= QD_MSG_PLAN) {
+	if (verdict != QD_LINK_DROP && qd_msg_is_for_groups(m->kind)) {
 		const struct qd_view *v = &n->cluster.stored.installed;
 		n->for_groups =
 			qd_set_has(v->members, m->from) && v->incarnation[m->from - 1] == m->from_incarnation;
