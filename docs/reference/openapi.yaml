@@ -1152,7 +1152,7 @@ components:
     Log:
       type: object
       properties:
-        first: {type: integer}
+        first: {type: integer, description: Every line from this number on is still kept.}
         next: {type: integer, description: The value of `since` for the next request.}
         lines:
           type: array

@@ -28,6 +28,8 @@ enum {
 					* log lines 18 KiB */
 	QD_CONTROL_LOG_BATCH = 64,  /* lines in one packet */
 	QD_CONTROL_LOG_RING = 4096, /* lines kept: 1.1 MiB, allocated at start */
+	QD_CONTROL_GROUP_RING =
+		1024, /* and the runner's lines about groups, which push out only each other */
 	QD_CONTROL_CLIENTS_MAX =
 		8, /* quorum-api has up to four connections; twice as many during its restart */
 	QD_CONTROL_OTHERS_MAX = 4, /* of these, that are not root's */
@@ -94,7 +96,7 @@ struct qd_control_line {
 
 struct qd_control_lines {
 	uint64_t next;	/* ask since this one for what follows */
-	uint64_t first; /* oldest that is kept */
+	uint64_t first; /* every line from this one on is kept */
 	uint32_t count;
 	struct qd_control_line list[QD_CONTROL_LOG_BATCH];
 };
@@ -323,7 +325,10 @@ void qd_control_server_service(struct qd_control_server *s);
  * sequence. Call it after every step. sequence, log_next and arbitration are the server's to set. */
 void qd_control_server_push(struct qd_control_server *s, const struct qd_control_snapshot *snapshot);
 
-/* Append a line to the ring. */
+/* Append one of the runner's lines about groups. */
+void qd_control_server_log_group(struct qd_control_server *s, struct qd_mono at, enum qd_trace_level level,
+				 const char *text);
+/* Append any other line. */
 void qd_control_server_log(struct qd_control_server *s, struct qd_mono at, enum qd_trace_level level,
 			   const char *text);
 

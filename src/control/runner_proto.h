@@ -131,6 +131,7 @@ enum qd_runner_notify {
 	QD_RUNNER_CHECKS,  /* `checks`: of a resource, after each one that is timed, and once after a table */
 	QD_RUNNER_STANDBY, /* `standby`: of a group, after every change of it, and once when it is new */
 	QD_RUNNER_WATCHDOG, /* `watchdog`: it feeds the device of the runner before it, which comes with the packet */
+	QD_RUNNER_GROUP_LINE, /* as QD_RUNNER_NOTE, about a group: there may be very many */
 	QD_RUNNER_NOTIFY_COUNT,
 };
 

@@ -31,22 +31,50 @@ static void send_snapshot(struct qd_control_server *s, struct qd_control_client 
 	qd_control_send(s, c, -1);
 }
 
+/* NULL: there is none yet. */
+static const struct qd_control_line *nth_line(const struct qd_control_ring *ring, uint64_t n)
+{
+	return n < ring->appended_count ? &ring->lines[n % ring->cap] : NULL;
+}
+
+/* The n of the oldest line that is kept and has at least this number. */
+static uint64_t seek(const struct qd_control_ring *ring, uint64_t number)
+{
+	uint64_t low = ring->appended_count > ring->cap ? ring->appended_count - ring->cap : 0;
+	uint64_t high = ring->appended_count;
+	while (low < high) {
+		const uint64_t middle = low + (high - low) / 2;
+		if (ring->lines[middle % ring->cap].number < number)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
 static void send_lines(struct qd_control_server *s, struct qd_control_client *c,
 		       const struct qd_control_request *r)
 {
-	uint64_t first = s->log_next > QD_CONTROL_LOG_RING ? s->log_next - QD_CONTROL_LOG_RING : 1;
-	uint64_t from = r->since < first ? first : r->since;
 	struct qd_control_lines *lines = &s->answer.u.lines;
+	uint64_t own_n = seek(&s->own, r->since);
+	uint64_t group_n = seek(&s->of_groups, r->since);
 	s->answer.kind = QD_ANSWER_LINES;
 	s->answer.id = r->id;
-	lines->first = first;
+	lines->first = (s->own.lost > s->of_groups.lost ? s->own.lost : s->of_groups.lost) + 1;
 	lines->count = 0;
-	for (; from < s->log_next && lines->count < QD_CONTROL_LOG_BATCH; from++) {
-		const struct qd_control_line *line = &s->ring[from % QD_CONTROL_LOG_RING];
+	for (;;) {
+		const struct qd_control_line *own = nth_line(&s->own, own_n);
+		const struct qd_control_line *of_group = nth_line(&s->of_groups, group_n);
+		const bool own_is_older = of_group == NULL || (own != NULL && own->number < of_group->number);
+		const struct qd_control_line *line = own_is_older ? own : of_group;
+		lines->next = line != NULL ? line->number : s->log_next;
+		if (line == NULL || lines->count == QD_CONTROL_LOG_BATCH)
+			break;
 		if (line->level >= r->least)
 			lines->list[lines->count++] = *line;
+		own_n += own_is_older ? 1 : 0;
+		group_n += own_is_older ? 0 : 1;
 	}
-	lines->next = from < s->log_next ? from : s->log_next;
 	qd_control_send(s, c, -1);
 }
 
@@ -220,10 +248,12 @@ void qd_control_server_push(struct qd_control_server *s, const struct qd_control
 	}
 }
 
-static void append(struct qd_control_server *s, struct qd_mono at, enum qd_trace_level level,
-		   enum qd_trace_code code, const char *text)
+static const struct qd_control_line *append(struct qd_control_server *s, struct qd_control_ring *ring,
+					    struct qd_mono at, enum qd_trace_level level,
+					    enum qd_trace_code code, const char *text)
 {
-	struct qd_control_line *line = &s->ring[s->log_next % QD_CONTROL_LOG_RING];
+	struct qd_control_line *line = &ring->lines[ring->appended_count++ % ring->cap];
+	ring->lost = line->number;
 	line->number = s->log_next++;
 	line->at = at;
 	line->unix_ms = (int64_t)qd_clock_unix_ms();
@@ -234,12 +264,19 @@ static void append(struct qd_control_server *s, struct qd_mono at, enum qd_trace
 		line->text[n] =
 			text[n] < 0x20 || text[n] > 0x7e ? '?' : text[n]; /* JSON readers want UTF-8 */
 	line->text[n] = '\0';
+	return line;
+}
+
+void qd_control_server_log_group(struct qd_control_server *s, struct qd_mono at, enum qd_trace_level level,
+				 const char *text)
+{
+	(void)append(s, &s->of_groups, at, level, QD_TRACE_NONE, text);
 }
 
 void qd_control_server_log(struct qd_control_server *s, struct qd_mono at, enum qd_trace_level level,
 			   const char *text)
 {
-	append(s, at, level, QD_TRACE_NONE, text);
+	(void)append(s, &s->own, at, level, QD_TRACE_NONE, text);
 }
 
 /* Which part of an arbitration a decision is: what it is begun for, or what came of it. */
@@ -271,8 +308,8 @@ static enum part part_of(enum qd_trace_code code)
 void qd_control_server_trace(struct qd_control_server *s, struct qd_mono at, const struct qd_trace *trace,
 			     const char *text)
 {
-	append(s, at, qd_trace_level_of(trace->code), trace->code, text);
-	const struct qd_control_line *line = &s->ring[(s->log_next - 1) % QD_CONTROL_LOG_RING];
+	const struct qd_control_line *line =
+		append(s, &s->own, at, qd_trace_level_of(trace->code), trace->code, text);
 	switch (part_of(trace->code)) {
 	case PART_REASON:
 		memcpy(s->begun_for, line->text, sizeof(s->begun_for));
@@ -335,6 +372,9 @@ int qd_control_server_open(const char *path, const char *user, const struct qd_c
 		return -QD_ERR_NOMEM;
 	s->calls = *calls;
 	s->log_next = 1;
+	s->own = (struct qd_control_ring){.lines = s->lines, .cap = QD_CONTROL_LOG_RING};
+	s->of_groups = (struct qd_control_ring){.lines = s->lines + QD_CONTROL_LOG_RING,
+						.cap = QD_CONTROL_GROUP_RING};
 	(void)snprintf(s->path, sizeof(s->path), "%s", path);
 	for (size_t i = 0; i < QD_CONTROL_CLIENTS_MAX; i++)
 		s->clients[i].fd = -1;

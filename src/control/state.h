@@ -29,6 +29,14 @@ struct qd_control_operation {
 	struct qd_audit_entry entry;
 };
 
+/* The newest lines of one source. */
+struct qd_control_ring {
+	struct qd_control_line *lines; /* the nth that was appended is at n % cap */
+	uint64_t cap;
+	uint64_t appended_count;
+	uint64_t lost; /* the number of the newest line that was pushed out; 0: none */
+};
+
 struct qd_control_server {
 	int epoll_fd;
 	int listen_fd;
@@ -40,7 +48,9 @@ struct qd_control_server {
 	struct qd_control_arbitration arbitration;
 	char begun_for[QD_TRACE_TEXT_MAX]; /* an arbitration that is under way, or "" */
 	uint64_t log_next;
-	struct qd_control_line ring[QD_CONTROL_LOG_RING]; /* line n is at n % QD_CONTROL_LOG_RING */
+	struct qd_control_ring own; /* the two share the lines' numbers */
+	struct qd_control_ring of_groups;
+	struct qd_control_line lines[QD_CONTROL_LOG_RING + QD_CONTROL_GROUP_RING]; /* of both */
 	struct qd_control_answer answer;
 	uint8_t packet[QD_CONTROL_PACKET_MAX];
 };

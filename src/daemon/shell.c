@@ -28,6 +28,8 @@ static void on_runner_message(void *context, const struct qd_runner_message *m)
 		qd_control_server_log(s->control, qd_clock_now(), m->level, m->text);
 		return;
 	}
+	if (m->kind == QD_RUNNER_GROUP_LINE) /* likewise */
+		qd_control_server_log_group(s->control, qd_clock_now(), m->level, m->text);
 	struct qd_event ev = {.kind = QD_EVENT_GROUP};
 	if (m->kind == QD_RUNNER_GROUP && s->groups != NULL && qd_shell_groups_reported(s->groups, m, &ev))
 		qd_shell_post(s, &ev);

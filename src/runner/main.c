@@ -41,6 +41,7 @@ struct program {
 	sd_event_source *probes;  /* the same */
 	struct qd_runner runner;
 	struct qd_adoption adoption;
+	struct qd_log_queue group_lines;
 	bool urgent;
 	int pipe_fd; /* where scripts' output is read */
 	char line[OUTPUT_LINE_BYTES];
@@ -82,6 +83,14 @@ static bool send_all(struct program *p)
 	return m == NULL;
 }
 
+/* False: there are more. QD_RUNNER_READY is the first message of a runner, and it is in the outbox. */
+static bool send_lines(struct program *p)
+{
+	const struct qd_runner *r = &p->runner;
+	return r->lost || !r->configured ||
+	       (r->outbox.count == 0 && qd_outbox_send_lines(&p->group_lines, QD_RUNNER_FD));
+}
+
 static int on_readable(sd_event_source *source, int fd, uint32_t events, void *context);
 
 /* These descriptors are opened only when they are needed. */
@@ -116,7 +125,8 @@ static void settle(struct program *p)
 	if (qd_adoption_poll(&p->adoption, qd_clock_now()))
 		_exit(EXIT_SUCCESS); /* scopes and watchdog are the next one's: nothing is tidied up */
 	qd_standby_poll(&p->runner.standby, &p->runner.supervisor,
-			qd_clock_now()); /* a group may be down by now */
+			qd_clock_now());   /* a group may be down by now */
+	const bool logged = send_lines(p); /* first: a failure stands before what quorumd does about it */
 	const bool sent = send_all(p);
 	qd_runner_feed(&p->runner);
 	qd_keepalive_poll(&p->runner.keepalive, qd_clock_now());
@@ -131,7 +141,7 @@ static void settle(struct program *p)
 	struct qd_mono at =
 		qd_mono_min(qd_runner_deadline(&p->runner), qd_keepalive_deadline(&p->runner.keepalive));
 	at = qd_mono_min(at, qd_adoption_deadline(&p->adoption));
-	if (!sent)
+	if (!sent || !logged)
 		at = qd_mono_min(at, qd_mono_add(qd_clock_now(), qd_span_ms(SEND_AGAIN_MS)));
 	uint64_t usec = qd_mono_is_never(at) ? UINT64_MAX : at.ns / 1000 + 1;
 	watch(p, &p->outputs, p->runner.supervisor.env.outputs.epoll_fd);
@@ -354,6 +364,7 @@ int main(int argc, char **argv)
 		fatal("PR_SET_CHILD_SUBREAPER", errno);
 	get_attention();
 	p.pipe_fd = fds[0];
+	qd_log_set_queue(&p.group_lines);
 	qd_runner_init(&p.runner, fds[1]);
 	find_helper(p.runner.supervisor.env.helper, sizeof(p.runner.supervisor.env.helper));
 	add_sources(&p);

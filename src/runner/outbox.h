@@ -4,6 +4,7 @@
 #define QD_RUNNER_OUTBOX_H
 
 #include "control/runner_proto.h"
+#include "runner/process/log.h"
 
 enum { QD_OUTBOX_MAX = 32 }; /* notes may fill half of it, so that reports always find room */
 
@@ -22,5 +23,9 @@ void qd_outbox_note(struct qd_outbox *o, enum qd_trace_level level, const char *
 	__attribute__((format(printf, 3, 4)));
 
 void qd_outbox_remove(struct qd_outbox *o, uint32_t at);
+
+/* Sends lines about groups to quorumd on `fd`, but only while few packets are unread there: so a report that follows
+ * finds room, and does not wait behind a flood. Never blocks. False: some are left. */
+bool qd_outbox_send_lines(struct qd_log_queue *lines, int fd);
 
 #endif

@@ -410,6 +410,32 @@ static void lines_by_level(void)
 	end();
 }
 
+static void group_lines_push_out_only_each_other(void)
+{
+	const struct qd_control_lines *lines = &answer.u.lines;
+	const uint64_t flood = QD_CONTROL_LOG_RING + QD_CONTROL_GROUP_RING;
+	begin(&ALL);
+	qd_control_server_log(server, (struct qd_mono){1}, QD_LEVEL_NOTICE, "before");
+	for (uint64_t i = 0; i < flood; i++)
+		qd_control_server_log_group(server, (struct qd_mono){1}, QD_LEVEL_NOTICE,
+					    "group web is online");
+	qd_control_server_log(server, (struct qd_mono){1}, QD_LEVEL_NOTICE, "after");
+	qd_control_server_log_group(server, (struct qd_mono){1}, QD_LEVEL_NOTICE, "group web is offline");
+	ask_with(0, &(struct qd_control_request){.ask = QD_ASK_LOG, .id = 1}, -1);
+	UNIT_OK(hear(0));
+	UNIT_TEXT(lines->list[0].text, "before");
+	UNIT_EQUAL(lines->first, QD_CONTROL_LOG_RING + 3);
+	UNIT_EQUAL(lines->list[1].number, lines->first);
+	UNIT_EQUAL(lines->next, lines->first + QD_CONTROL_LOG_BATCH - 1);
+	ask_with(0, &(struct qd_control_request){.ask = QD_ASK_LOG, .id = 2, .since = flood + 1}, -1);
+	UNIT_OK(hear(0));
+	UNIT_EQUAL(lines->count, 3);
+	UNIT_TEXT(lines->list[1].text, "after");
+	UNIT_TEXT(lines->list[2].text, "group web is offline");
+	UNIT_EQUAL(lines->next, flood + 4);
+	end();
+}
+
 static void last_arbitration(void)
 {
 	begin(&ALL);
@@ -443,6 +469,7 @@ static const struct unit_test TESTS[] = {
 	{"the answer to who went away goes to nobody else", who_asked_goes_away},
 	{"a node without networks refuses what there is none of, and says the mend", without_a_cluster},
 	{"lines come by their level, with the code of their decision", lines_by_level},
+	{"a flood of lines about groups pushes out no other line", group_lines_push_out_only_each_other},
 	{"the last arbitration is shown with what it was begun for", last_arbitration},
 };
 

@@ -25,6 +25,7 @@ struct lines {
 	bool json;
 	bool follow;
 	json_int_t next;
+	json_int_t first; /* of the last batch: what is missing before it was said, or not asked for */
 };
 
 enum { WAIT_S = 15 }; /* for new lines, in one request; quorum-api allows 20 */
@@ -95,12 +96,14 @@ static int read_options(struct lines *l, int argc, char **argv)
 	return QD_CTL_MISUSE("%s: --since: expected a line number, found \"%s\"", argv[0], since);
 }
 
-/* "group web: started here" */
+/* "group web: started here", or from the runner "group web is online" */
 static bool is_about(const char *text, const char *group)
 {
 	static const char before[] = "group ";
 	const size_t len = strlen(group);
 	const char *at = strstr(text, before);
+	if (at == text && strncmp(at + strlen(before), group, len) == 0 && at[strlen(before) + len] == ' ')
+		return true;
 	while (at != NULL &&
 	       (strncmp(at + strlen(before), group, len) != 0 || at[strlen(before) + len] != ':'))
 		at = strstr(at + 1, before);
@@ -165,9 +168,13 @@ static int print_batch(struct lines *l, int wait_s)
 		return -status;
 	const json_t *lines = json_object_get(batch, "lines");
 	json_int_t first = qd_prop_number(batch, "first");
-	if (l->next > 0 && first > l->next)
-		qd_ctl_complain("lines %lld to %lld are no longer kept", (long long)l->next,
-				(long long)first - 1);
+	/* The runner's lines and the daemon's are pushed out apart, so there may be lines before `first`. */
+	const bool some_kept =
+		json_array_size(lines) > 0 && qd_prop_number(json_array_get(lines, 0), "number") < first;
+	if (l->next > 0 && first > l->next && first > l->first)
+		qd_ctl_complain("%slines %lld to %lld are no longer kept", some_kept ? "some of the " : "",
+				(long long)l->next, (long long)first - 1);
+	l->first = first;
 	for (size_t i = 0; i < json_array_size(lines); i++) {
 		const json_t *line = json_array_get(lines, i);
 		if (l->group != NULL && !is_about(qd_prop_text(line, "text"), l->group))
