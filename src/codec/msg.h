@@ -12,6 +12,8 @@
 enum {
 	QD_LINKS_MAX = 8,	  /* networks between two nodes, all in use at once */
 	QD_GROUP_MSG_VALUES = 32, /* of `is` and `why` in struct qd_group_msg */
+	QD_MOVE_TARGETS_MAX =
+		16, /* a PLAN can name only so many of the first members as the target of a move */
 };
 
 /* Groups in one message. The explorer stores millions of messages, and is built with fewer. */
@@ -172,6 +174,15 @@ struct qd_change {
 	struct qd_ages ages;
 };
 
+/* What a member must remember for a later leader. It is sent until the member has answered. */
+enum qd_plan_notice {
+	QD_NOTICE_NONE = 0,
+	QD_NOTICE_CLEARED, /* that member's ban is cleared */
+	QD_NOTICE_BY_HAND, /* it was moved by hand: nodes that joined earlier cause no failback */
+	QD_NOTICE_EVICTED, /* only to a member that reported QD_ACCESS_LOST, and so knows this notice */
+	QD_NOTICE_COUNT,
+};
+
 /* The state of one group: from the leader in PLAN, from a member in REPORT. */
 struct qd_group_msg {
 	uint64_t token; /* of the decision; REPORT: of the newest one that the member accepted */
@@ -181,7 +192,11 @@ struct qd_group_msg {
 		uint8_t access; /* REPORT: enum qd_disk_access */
 	};
 	uint8_t is;  /* enum qd_group_is, at the owner or at the reporting member */
-	uint8_t why; /* enum qd_group_why */
+	uint8_t why; /* enum qd_group_why; 0 in an entry with a notice */
+	/* PLAN, of a group that is offline and has no owner: the target of a manual move, as its position among the
+	 * members, from 1; 0: none */
+	uint8_t target;
+	enum qd_plan_notice notice; /* PLAN */
 };
 
 struct qd_group_msgs {

@@ -326,21 +326,62 @@ static void get_promise(struct qd_reader *r, struct qd_promise *p)
 		get_conf(r, &p->header);
 }
 
-static void put_groups(struct qd_writer *w, const struct qd_group_msgs *groups)
+/* ---------------------------------------------------------------- groups */
+
+/* A PLAN has no bytes for `target` and `notice`. A target is encoded in `is`, as a value that every release reads as
+ * "offline". A notice is encoded in `why`, as a reason that only members give. */
+enum { FIRST_TARGET = QD_GROUP_MSG_VALUES - QD_MOVE_TARGETS_MAX };
+static const uint8_t WHY_OF_NOTICE[QD_NOTICE_COUNT] = {
+	[QD_NOTICE_CLEARED] = 1, [QD_NOTICE_BY_HAND] = 2, [QD_NOTICE_EVICTED] = 4};
+
+static void pack_plan_entry(struct qd_group_msg *entry)
+{
+	if (entry->target != 0) {
+		qd_assert(entry->target <= QD_MOVE_TARGETS_MAX && entry->node == 0 && entry->is == 0);
+		entry->is = (uint8_t)(FIRST_TARGET + entry->target - 1);
+	}
+	if (entry->notice != QD_NOTICE_NONE) {
+		qd_assert(entry->notice < QD_NOTICE_COUNT && entry->why == 0);
+		entry->why = WHY_OF_NOTICE[entry->notice];
+	}
+}
+
+static void unpack_plan_entry(struct qd_group_msg *entry)
+{
+	if (entry->node == 0 && entry->is >= FIRST_TARGET) {
+		entry->target = (uint8_t)(entry->is - FIRST_TARGET + 1);
+		entry->is = 0;
+	}
+	for (enum qd_plan_notice notice = QD_NOTICE_CLEARED; notice < QD_NOTICE_COUNT; notice++) {
+		if (entry->why == WHY_OF_NOTICE[notice]) {
+			entry->notice = notice;
+			entry->why = 0;
+		}
+	}
+}
+
+static void put_groups(struct qd_writer *w, enum qd_msg_kind kind, const struct qd_group_msgs *groups)
 {
 	qd_assert(groups->count > 0);
 	put_groups_part(w, groups);
-	for (uint32_t i = 0; i < groups->count; i++)
-		put_group(w, &groups->list[i]);
+	for (uint32_t i = 0; i < groups->count; i++) {
+		struct qd_group_msg entry = groups->list[i];
+		if (kind == QD_MSG_PLAN)
+			pack_plan_entry(&entry);
+		put_group(w, &entry);
+	}
 }
 
-static void get_groups(struct qd_reader *r, struct qd_group_msgs *groups)
+static void get_groups(struct qd_reader *r, enum qd_msg_kind kind, struct qd_group_msgs *groups)
 {
 	get_groups_part(r, groups);
 	if (groups->count == 0)
 		r->failed = true;
-	for (uint32_t i = 0; i < groups->count; i++)
+	for (uint32_t i = 0; i < groups->count; i++) {
 		get_group(r, &groups->list[i]);
+		if (kind == QD_MSG_PLAN)
+			unpack_plan_entry(&groups->list[i]);
+	}
 }
 
 /* ---------------------------------------------------------------- permits */
@@ -434,7 +475,7 @@ static void put_body(struct qd_writer *w, const struct qd_msg *m)
 		return;
 	case QD_MSG_PLAN:
 	case QD_MSG_REPORT:
-		put_groups(w, &m->u.groups);
+		put_groups(w, m->kind, &m->u.groups);
 		return;
 	case QD_MSG_NONE:
 	case QD_MSG_KIND_COUNT:
@@ -511,7 +552,7 @@ static void get_body(struct qd_reader *r, struct qd_msg *m)
 		return;
 	case QD_MSG_PLAN:
 	case QD_MSG_REPORT:
-		get_groups(r, &m->u.groups);
+		get_groups(r, m->kind, &m->u.groups);
 		return;
 	case QD_MSG_NONE: /* out of range, or cut off before it: refused with the header */
 	case QD_MSG_PERMIT:

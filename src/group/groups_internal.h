@@ -15,16 +15,6 @@ struct qd_groups_context {
 	struct qd_actions *out;
 };
 
-/* Members remember what a later leader must know. The leader sends it in `why`, as values that it never uses as
- * reasons, until the member has answered. */
-enum qd_group_news {
-	QD_NEWS_CLEARED = QD_WHY_GAVE_UP, /* that member's ban is cleared */
-	QD_NEWS_BY_HAND =
-		QD_WHY_LEAVES, /* it was moved by hand: nodes that joined earlier cause no failback */
-	/* Sent only to a member that reported QD_ACCESS_LOST, and so knows it. */
-	QD_NEWS_EVICTED = QD_WHY_OUT,
-};
-
 static inline bool qd_group_may_run(enum qd_group_is is)
 {
 	return is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED;
@@ -132,9 +122,9 @@ void qd_ban_redefined(struct qd_group_slot *s, uint64_t digest);
 
 /* --- move.c: the target of a manual move outlasts the view and its leader */
 /* Adds the target to a plan entry that names no node. */
-void qd_move_encode(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_msg *entry);
-/* Extracts the target from any plan entry, and restores the entry. */
-void qd_move_decode(const struct qd_groups *g, struct qd_group_slot *s, struct qd_group_msg *entry);
+void qd_move_announce(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_group_msg *entry);
+/* Takes the target from any plan entry, or that there is none. */
+void qd_move_remember(const struct qd_groups *g, struct qd_group_slot *s, const struct qd_group_msg *entry);
 
 /* --- evict.c: nodes that have lost its data disks */
 void qd_evict_reported(struct qd_group_plan *l, uint64_t member, enum qd_disk_access access);

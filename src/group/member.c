@@ -234,17 +234,18 @@ static void receive(struct qd_group_slot *s, const struct qd_group_msg *entry, u
 	const bool of_this_view = s->token > qd_epoch_counter(epoch) << 6;
 	const uint8_t why = s->shown.node == entry->node ? s->shown.why : (uint8_t)QD_WHY_NONE;
 	s->shown = *entry;
-	s->current = same_table && entry->why != QD_NEWS_EVICTED && entry->why != QD_NEWS_CLEARED &&
-		     entry->why != QD_NEWS_BY_HAND;
-	s->to_evict = entry->why == QD_NEWS_EVICTED && entry->token >= s->token;
-	if (entry->why == QD_NEWS_EVICTED)
+	s->shown.target = 0;
+	s->shown.notice = QD_NOTICE_NONE;
+	s->current = same_table && entry->notice == QD_NOTICE_NONE;
+	s->to_evict = entry->notice == QD_NOTICE_EVICTED && entry->token >= s->token;
+	if (entry->notice == QD_NOTICE_EVICTED)
 		s->shown.why = QD_WHY_MOVES;
-	if (entry->why != QD_NEWS_CLEARED && entry->why != QD_NEWS_BY_HAND)
+	if (entry->notice != QD_NOTICE_CLEARED && entry->notice != QD_NOTICE_BY_HAND)
 		return;
 	s->shown.why = why;
-	if (entry->why == QD_NEWS_CLEARED && (entry->token >= s->token || !of_this_view))
+	if (entry->notice == QD_NOTICE_CLEARED && (entry->token >= s->token || !of_this_view))
 		s->banned_until = QD_MONO_ZERO;
-	if (entry->why == QD_NEWS_BY_HAND && entry->token > s->token)
+	if (entry->notice == QD_NOTICE_BY_HAND && entry->token > s->token)
 		s->came = 0;
 }
 
@@ -269,13 +270,12 @@ void qd_group_member_plan(struct qd_groups_context *t, const struct qd_msg *m)
 	g->planned = plan->config;
 	struct qd_msg *answer = qd_groups_send(t, QD_MSG_REPORT, m->from);
 	for (uint32_t i = 0; i < plan->count && i < QD_GROUP_MSGS_MAX; i++) {
-		struct qd_group_msg copy = plan->list[i];
-		const struct qd_group_msg *entry = &copy;
+		const struct qd_group_msg *entry = &plan->list[i];
 		struct qd_group_slot *s = qd_groups_find(g, entry->group);
 		struct qd_group_msg report = {
 			.group = entry->group, .token = entry->token, .why = QD_WHY_OTHER};
 		if (s != NULL) {
-			qd_move_decode(g, s, &copy);
+			qd_move_remember(g, s, entry);
 			receive(s, entry, plan->epoch, plan->config == g->config);
 			qd_group_member_take(t, s, entry, plan->config);
 			report = qd_group_member_status(t, s);

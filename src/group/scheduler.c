@@ -346,15 +346,17 @@ static struct qd_group_msg status_for(const struct qd_groups *g, const struct qd
 {
 	const struct qd_group_plan *l = &s->plan;
 	struct qd_group_msg entry = status_of(s);
-	qd_move_encode(g, s, &entry);
+	qd_move_announce(g, s, &entry);
 	if (entry.why == QD_WHY_EARLY && to == l->node)
 		return entry; /* part of the decision */
 	if (qd_evict_is_decided(l, to))
-		entry.why = QD_NEWS_EVICTED;
+		entry.notice = QD_NOTICE_EVICTED;
 	else if (qd_set_has(l->unaware, to))
-		entry.why = QD_NEWS_BY_HAND;
+		entry.notice = QD_NOTICE_BY_HAND;
 	else if (qd_set_has(l->report_failure & l->cleared, to))
-		entry.why = QD_NEWS_CLEARED;
+		entry.notice = QD_NOTICE_CLEARED;
+	if (entry.notice != QD_NOTICE_NONE)
+		entry.why = QD_WHY_NONE;
 	return entry;
 }
 

@@ -530,7 +530,7 @@ static void a_move_outlasts_its_source(void)
 		source.slots[0].move_to = 1;
 		struct qd_msg m = {.from = 3, .u.groups = {.epoch = g.lease.epoch, .count = 1}};
 		m.u.groups.list[0] = (struct qd_group_msg){.group = GROUP, .why = QD_WHY_MOVES, .token = 9};
-		qd_move_encode(&source, &source.slots[0], &m.u.groups.list[0]);
+		qd_move_announce(&source, &source.slots[0], &m.u.groups.list[0]);
 		qd_group_member_plan(&t, &m);
 		UNIT_EQUAL(g.slots[0].shown.is, QD_GROUP_IS_OFFLINE);
 		g.lease = (struct qd_node_lease){.epoch = qd_epoch_make(UINT64_C(2) * QD_VIEW_COUNTERS, 1),

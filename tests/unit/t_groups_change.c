@@ -397,14 +397,14 @@ static void an_overtaken_word_ends_no_move(void)
 	struct qd_group_msg before = {.token = 4097, .node = 1, .is = QD_GROUP_IS_ONLINE};
 	groups.lease.epoch = qd_epoch_make(QD_VIEW_COUNTERS, 1);
 	s->move_to = 2;
-	qd_move_encode(&groups, s, &stop);
+	qd_move_announce(&groups, s, &stop);
 	s->move_to = 0;
 	s->token = 4099; /* a group that was added begins with the newest of any */
-	qd_move_decode(&groups, s, &stop);
-	qd_move_decode(&groups, s, &before);
+	qd_move_remember(&groups, s, &stop);
+	qd_move_remember(&groups, s, &before);
 	UNIT_EQUAL(s->move_to, 2);
 	groups.lease.epoch = qd_epoch_make(2 * QD_VIEW_COUNTERS, 1); /* its leader has found it running */
-	qd_move_decode(&groups, s, &before);
+	qd_move_remember(&groups, s, &before);
 	UNIT_EQUAL(s->move_to, 0);
 }
 

@@ -372,10 +372,10 @@ static void no_field_is_forgotten(void)
 	UNIT_EQUAL(sizeof(struct qd_proved), 8 + 8 + 8 + 8 + 8 + 8);
 	UNIT_EQUAL(sizeof(struct qd_permit), 8 + 8 + 8 + 4 + 4);
 	UNIT_EQUAL(sizeof(struct qd_change), 8 + sizeof(struct qd_conf_header) + sizeof(struct qd_ages));
-	UNIT_EQUAL(sizeof(struct qd_group_msg), 8 + 4 + 4);
+	UNIT_EQUAL(sizeof(struct qd_group_msg), 8 + 4 + 4 + 8);
 	UNIT_EQUAL(sizeof(struct qd_group_msgs), 8 + 8 + 8 + QD_GROUP_MSGS_MAX * sizeof(struct qd_group_msg));
 	UNIT_EQUAL(sizeof(struct qd_msg),
-		   16 + 4 * 8 + 16 + sizeof(struct qd_news) + sizeof(struct qd_install));
+		   16 + 4 * 8 + 16 + sizeof(struct qd_news) + sizeof(struct qd_group_msgs));
 	UNIT_EQUAL(sizeof(struct qd_witness_request), 8 + 8 + 8 + 8 + 8 + 8 + 16 + 32 + 8);
 	UNIT_EQUAL(sizeof(struct qd_witness_answer), 8 + 8 + 8 + 8 + 8 + 8 + 16 + 32 + 8 + 8 + 8);
 }

@@ -252,6 +252,23 @@ static void messages(void)
 	}
 }
 
+static void targets_and_notices(void)
+{
+	uint8_t bytes[QD_WIRE_MSG_MAX];
+	char hex[HEX_MAX];
+	struct qd_msg m = {.kind = QD_MSG_PLAN, .from = 1, .to = 5, .from_session = 1, .to_session = 1};
+	m.u.groups =
+		(struct qd_group_msgs){.count = 3,
+				       .list = {{.target = 1, .notice = QD_NOTICE_CLEARED},
+						{.target = QD_MOVE_TARGETS_MAX, .notice = QD_NOTICE_BY_HAND},
+						{.node = 5, .is = 2, .notice = QD_NOTICE_EVICTED}}};
+	const size_t entries_bytes = 45, len_bytes = qd_wire_msg_encode(&m, bytes);
+	to_hex(bytes + len_bytes - entries_bytes, entries_bytes, hex);
+	UNIT_TEXT(hex, "000000000010010000000000000000"
+		       "00000000001f020000000000000000"
+		       "000000000502040000000000000000");
+}
+
 static void witness(void)
 {
 	uint8_t bytes[QD_WIRE_WITNESS_ANSWER_BYTES];
@@ -303,6 +320,7 @@ static void envelope(void)
 
 static const struct unit_test TESTS[] = {
 	{"messages of every kind are the bytes of format version 1", messages},
+	{"targets and notices in a PLAN", targets_and_notices},
 	{"so are the witness's", witness},
 	{"so is the envelope", envelope},
 };

@@ -123,7 +123,20 @@ static inline void wire_promise(uint64_t *seed, uint64_t all, struct qd_promise 
 		wire_head(seed, all, &p->header);
 }
 
-static inline void wire_words(uint64_t *seed, struct qd_group_msgs *w)
+/* A leader gives none of the first reasons, which are the members'. */
+static inline void wire_plan_entry(uint64_t *seed, struct qd_group_msg *entry)
+{
+	if (entry->why <= 4) {
+		entry->why = 0;
+		entry->notice = (enum qd_plan_notice)wire_below(seed, QD_NOTICE_COUNT);
+	}
+	if (entry->node == 0) {
+		entry->is = 0;
+		entry->target = (uint8_t)wire_below(seed, QD_MOVE_TARGETS_MAX + 1);
+	}
+}
+
+static inline void wire_words(uint64_t *seed, enum qd_msg_kind kind, struct qd_group_msgs *w)
 {
 	w->epoch = wire_u64(seed);
 	w->config = wire_u64(seed);
@@ -134,6 +147,8 @@ static inline void wire_words(uint64_t *seed, struct qd_group_msgs *w)
 		w->list[i].is = (uint8_t)wire_below(seed, QD_GROUP_MSG_VALUES);
 		w->list[i].why = (uint8_t)wire_below(seed, QD_GROUP_MSG_VALUES);
 		w->list[i].token = wire_u64(seed);
+		if (kind == QD_MSG_PLAN)
+			wire_plan_entry(seed, &w->list[i]);
 	}
 }
 
@@ -220,7 +235,7 @@ static inline void wire_body(uint64_t *seed, uint64_t all, struct qd_msg *m)
 		return;
 	case QD_MSG_PLAN:
 	case QD_MSG_REPORT:
-		wire_words(seed, &m->u.groups);
+		wire_words(seed, m->kind, &m->u.groups);
 		return;
 	case QD_MSG_NONE:
 	case QD_MSG_KIND_COUNT:
