@@ -77,7 +77,7 @@ void qd_batch_out(struct qd_arb_context *t, const struct qd_pr_out_args *args)
 }
 
 /* After a reload with shorter times the running lease still has the longer ones. The record names those until a round
- * with the new ones succeeds (simulator, seed 242034). */
+ * with the new ones succeeds. */
 static uint64_t longer_ns(struct qd_span now, struct qd_span of_lease)
 {
 	return (uint64_t)(of_lease.ns > now.ns && QD_RULE(RECORD_TIMES) ? of_lease.ns : now.ns);

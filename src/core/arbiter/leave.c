@@ -58,8 +58,7 @@ static void write_released(struct qd_arb_context *t, uint32_t path)
 }
 
 /* The group is stopped and this nexus may still hold, so the record is set to "released". The reservation stays, for
- * the next owner to preempt at once: an unreserved disk would accept a delayed write of an earlier owner (simulator,
- * seed 9066 of the first version). */
+ * the next owner to preempt at once: an unreserved disk would accept a delayed write of an earlier owner. */
 void qd_leave_release(struct qd_arb_context *t)
 {
 	struct qd_arbiter *a = t->a;

@@ -225,9 +225,8 @@ static bool leads_in_vain(const struct qd_cluster *c, uint32_t id)
 	       (c->members[id - 1].news.flags & QD_NEWS_RUNS) == 0;
 }
 
-/* A view exists without this node. The hold-down applies only then: a view that has admitted this node may need it
- * (simulator: seed 829 of the version before). Its leader may still announce the previous view (five nodes, seed
- * 20430). */
+/* A view exists without this node. The hold-down applies only then: a view that has admitted this node may need it. Its
+ * leader may still announce the previous view. */
 static bool others_lead(const struct qd_cluster *c)
 {
 	const bool inside = c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_PROMISED;

@@ -341,8 +341,7 @@ struct qd_mono qd_change_deadline(const struct qd_cluster *c, const struct qd_ti
 
 /* Success is reported only when the force is durable, because the other nodes are started after that, and may only
  * join. Failure is reported only when it can no longer become durable, because the operator then starts the others to
- * decide for themselves (five nodes of the version before, seed 17573). A failed write may have landed; the next
- * successful write settles that. */
+ * decide for themselves. A failed write may have landed; the next successful write settles that. */
 static void forcing_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -483,8 +482,7 @@ static bool hands_over_first(struct qd_cluster_context *t)
 	return true;
 }
 
-/* This node's vote is gone, or no node could take it over. No change of votes is left half done (five nodes, seed
- * 115081). */
+/* This node's vote is gone, or no node could take it over. No change of votes is left half done. */
 static bool vote_is_gone(const struct qd_cluster *c)
 {
 	const struct qd_conf_header *h = &c->stored.header;

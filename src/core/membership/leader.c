@@ -148,7 +148,7 @@ bool qd_leader_is_free(const struct qd_cluster *c, struct qd_mono now)
 }
 
 /* A round with shorter times proves no lease with longer ones, because the nodes that answered wait by the times of
- * that round. The current lease is unchanged (five nodes, seed 13058). */
+ * that round. The current lease is unchanged. */
 void qd_leader_times_grew(struct qd_cluster *c)
 {
 	if (QD_RULE(ROUNDS_GROW))

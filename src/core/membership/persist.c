@@ -58,7 +58,7 @@ void qd_persist_tick(struct qd_cluster_context *t)
 }
 
 /* The node that has the text is gone. The next leader sends the configuration again; meanwhile the promise alone can be
- * stored (five nodes of the version before, seed 15534). Attempts for a text that stays unavailable back off. */
+ * stored. Attempts for a text that stays unavailable back off. */
 static void miss_text(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;

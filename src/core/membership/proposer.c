@@ -127,8 +127,8 @@ bool qd_proposer_view_fits(const struct qd_cluster *c, const struct qd_view *v)
 }
 
 /* When a member that is still heard counts as having lost this leader's view; perhaps no other node can readmit it. Its
- * news may lag behind its answers, and a member with a higher promise may try its own proposal first (five nodes of the
- * version before, seed 8927). QD_NEVER: there is none. */
+ * news may lag behind its answers, and a member with a higher promise may try its own proposal first. QD_NEVER: there
+ * is none. */
 struct qd_mono qd_proposer_fallen_at(const struct qd_cluster *c, const struct qd_times *times)
 {
 	const struct qd_leader *l = &c->leader;
@@ -205,8 +205,7 @@ bool qd_proposer_is_due(const struct qd_cluster *c, const struct qd_times *times
 				       qd_mono_reached(now, qd_proposer_leaderless_at(c, times)));
 	case QD_CLUSTER_PROMISED: {
 		/* No other node proposes while the promised proposer is still working. One that has learnt of its
-		 * removal has stopped (five nodes of the version before, seed 14874). One that has begun to leave
-		 * finishes or withdraws. */
+		 * removal has stopped. One that has begun to leave finishes or withdraws. */
 		const struct qd_member *m = &c->members[c->promise.to - 1];
 		const bool leaves =
 			(m->news.flags & (QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY)) == QD_NEWS_LEAVING;

@@ -17,7 +17,7 @@ bool qd_tiebreaker_has_witness(const struct qd_cluster *c)
 
 /* Each owner's epoch covers a range of view counters, and the next owner's range follows it. A forced quorum, or a node
  * that heard of one, is far beyond that range. Such a view needs a new owner's epoch, or it could be above the next
- * owner's views (five nodes, seed 73426). */
+ * owner's views. */
 static bool disk_is_outgrown(const struct qd_cluster *c)
 {
 	const uint64_t needed = qd_epoch_counter(c->leader.view.epoch) / QD_OWNER_COUNTERS;
@@ -98,8 +98,7 @@ uint32_t qd_tiebreaker_successor(const struct qd_cluster *c)
 }
 
 /* This node's knowledge of leases went to the next leader with its promise, and the view or the proposer's news confirm
- * its arrival. Sending the promise proves nothing, because the proposer may have dropped the proposal by then (cluster
- * seed 589 of the version before). */
+ * its arrival. Sending the promise proves nothing, because the proposer may have dropped the proposal by then. */
 bool qd_tiebreaker_successor_knows(const struct qd_cluster *c)
 {
 	const uint32_t successor = qd_tiebreaker_successor(c);
@@ -125,7 +124,7 @@ static struct qd_mono others_end(const struct qd_cluster *c)
 
 /* No running lease that this node knows of needs this tiebreaker, or the successor knows of those leases. A node that
  * takes it after a release waits only for leases that it knows of. A successor that took the disk and gives it up again
- * knows of leases that it never gave (five nodes of the version before, seed 14640). */
+ * knows of leases that it never gave. */
 bool qd_tiebreaker_is_uncounted(const struct qd_cluster *c, uint32_t tiebreaker, struct qd_mono now,
 				const struct qd_times *times, bool runs)
 {
@@ -133,7 +132,7 @@ bool qd_tiebreaker_is_uncounted(const struct qd_cluster *c, uint32_t tiebreaker,
 		return true;
 	if (qd_cluster_leads(c)) {
 		/* The lease is proved without it, and no member has a later one. The lease keeps its original end,
-		 * because the times may have become shorter since (five nodes of the version before, seed 8516). */
+		 * because the times may have become shorter since. */
 		const struct qd_mono start = qd_leader_proof(c, tiebreaker);
 		const struct qd_mono end =
 			c->lease.held ? c->lease.begin_stop : qd_mono_add(start, times->begin_stop);
@@ -166,8 +165,8 @@ static bool disk_is_of_use(const struct qd_cluster *c)
 	       qd_conf_header_quorate(h, c->set, qd_tiebreaker_held(c) | QD_TIEBREAKER_DISK);
 }
 
-/* When a node in no view has kept the disk for long enough without proposing one, although it was its turn: the others may
- * see another set than it does, for ever (five nodes of the version before, seed 16807). */
+/* When a node in no view has kept the disk for long enough without proposing one, although it was its turn: the others
+ * may see another set than it does, for ever. */
 static struct qd_mono idle_at(const struct qd_cluster *c, const struct qd_times *times)
 {
 	const struct qd_mono turn = qd_proposer_at(c);
@@ -177,8 +176,8 @@ static struct qd_mono idle_at(const struct qd_cluster *c, const struct qd_times 
 							      : QD_NEVER;
 }
 
-/* A holder that does not propose, for example because its store fails or was wiped, would keep the disk from the others
- * (seeds 186 and 2004 of the version before). */
+/* A holder that does not propose, for example because its store fails or was wiped, would keep the disk from the
+ * others. */
 static bool disk_is_idle(const struct qd_cluster *c, const struct qd_times *times, struct qd_mono now)
 {
 	const bool is_short =
@@ -222,7 +221,7 @@ static void disk_tick(struct qd_cluster_context *t)
 
 /* The disk stores no promise. But its owners' epochs grow, and every view that an owner proposes with the disk's vote
  * is below those of the next owner. Otherwise a view could become active that is older than one which only its proposer
- * has installed, and that one's configuration would later count as newer (cluster seed 961 of the version before). */
+ * has installed, and that one's configuration would later count as newer. */
 uint64_t qd_tiebreaker_least_counter(const struct qd_cluster *c)
 {
 	if (!c->disk.held || !QD_RULE(DISK_EPOCH))
@@ -238,7 +237,7 @@ bool qd_tiebreaker_is_below(const struct qd_cluster *c)
 
 /* A node that was paused may still believe that it owns the disk, and may have heard of the next owner's views. It must
  * not use an epoch above those. A round that begins after the epoch was chosen shows that no other node owned the disk
- * by then (five nodes of the version before, seed 3699). */
+ * by then. */
 bool qd_tiebreaker_is_stale(const struct qd_cluster *c)
 {
 	return c->state == QD_CLUSTER_GETTING_TIEBREAKER && c->disk.held && QD_RULE(DISK_ROUND) &&

@@ -7,7 +7,7 @@ enum {
 };
 
 /* How long the lock lasts after a renewal: as long as a lease that depends on it. The next holder may have shorter
- * times than this node, and waits by those (five nodes of the version before, seed 8599). */
+ * times than this node, and waits by those. */
 static struct qd_span lock_lasts(const struct qd_times *times)
 {
 	const bool longer = times->wait.ns > times->challenge.ns;
