@@ -76,8 +76,8 @@ struct qd_disk_taken qd_disk_verify(const struct qd_disk_lun *lun, struct qd_key
 /* After `may_admit`: register on that path, unless the disk is lost meanwhile. Nothing may write on the path until this has
  * succeeded. */
 struct qd_disk_taken qd_disk_admit(const struct qd_disk_lun *lun, struct qd_key own, uint32_t path);
-/* Remove the reservation and all keys, unless one is of another cluster than `any`. */
-struct qd_disk_taken qd_disk_release(const struct qd_disk_lun *lun, struct qd_key any);
+/* Remove the reservation and all keys, unless one is of another cluster than `cluster_key`. */
+struct qd_disk_taken qd_disk_release(const struct qd_disk_lun *lun, struct qd_key cluster_key);
 
 struct qd_disk_facts {
 	bool persists;
@@ -93,9 +93,9 @@ struct qd_disk_taken qd_disk_describe(const struct qd_disk_lun *lun, struct qd_d
 struct qd_disk_taken qd_disk_join(const struct qd_disk_lun *lun, struct qd_key own);
 /* Is it still as that has left it, on every path? */
 struct qd_disk_taken qd_disk_shares(const struct qd_disk_lun *lun, struct qd_key own);
-/* Until the disk is reserved and `other` is not on it. Who has lost its own key removes none. This and the next
+/* Until the disk is reserved and `victim` is not on it. Who has lost its own key removes none. This and the next
  * end with QD_DISK_STRANGE where there is a key that any node may have. */
-struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key own, struct qd_key other);
+struct qd_disk_taken qd_disk_expel(const struct qd_disk_lun *lun, struct qd_key own, struct qd_key victim);
 /* QD_DISK_END_OURS: who has that key may write; QD_DISK_ABSENT: the disk keeps it out. Touches nothing. */
 struct qd_disk_taken qd_disk_lets_in(const struct qd_disk_lun *lun, struct qd_key key);
 
