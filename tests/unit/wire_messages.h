@@ -160,6 +160,16 @@ static inline void wire_installed(uint64_t *seed, struct qd_installed *i)
 	i->has_vote = wire_bool(seed);
 }
 
+static inline void wire_proved(uint64_t *seed, struct qd_proved *p)
+{
+	p->epoch = wire_u64(seed);
+	p->round = wire_u64(seed) | 1;
+	p->age_ns = wire_u64(seed);
+	p->begin_stop_ns = wire_u64(seed);
+	p->stopped_ns = wire_u64(seed);
+	p->take_vote = wire_bool(seed);
+}
+
 static inline void wire_permit(uint64_t *seed, struct qd_permit *p)
 {
 	p->epoch = wire_u64(seed);
@@ -211,12 +221,7 @@ static inline void wire_body(uint64_t *seed, uint64_t all, struct qd_msg *m)
 		m->u.answer.runs = wire_bool(seed);
 		return;
 	case QD_MSG_PROVED:
-		m->u.proved.epoch = wire_u64(seed);
-		m->u.proved.round = wire_u64(seed) | 1;
-		m->u.proved.age_ns = wire_u64(seed);
-		m->u.proved.begin_stop_ns = wire_u64(seed);
-		m->u.proved.stopped_ns = wire_u64(seed);
-		m->u.proved.take_vote = wire_bool(seed);
+		wire_proved(seed, &m->u.proved);
 		return;
 	case QD_MSG_PERMIT:
 		wire_permit(seed, &m->u.permit);
