@@ -10,7 +10,7 @@ TOKEN = re.compile(
 
 def blank(text):
     """As long and with the same line ends, otherwise spaces."""
-    return re.sub(r'[^\n]', ' ', text)
+    return '\n'.join(' ' * len(line) for line in text.split('\n'))
 
 
 def split(text):
@@ -63,6 +63,8 @@ def function_name(head):
         elif head[index] == '(':
             depth -= 1
             if depth == 0:
-                match = re.search(r'(\w+)\s*$', head[:index])
-                return match.group(1) if match else None
+                # Only the last line: a search for the end of the whole text would try every word of the file.
+                last_line = head[:index].rstrip().rpartition('\n')[2]
+                match = re.search(r'\b\w+$', last_line)
+                return match.group(0) if match else None
     return None

@@ -57,15 +57,15 @@ def declarations(code):
     for match in re.finditer(r'\btypedef\b([^;{]*)', plain):
         if not re.search(r'\)\s*$', match.group(1)):
             yield line_of(plain, match.start()), 'typedef is for function types only'
-    for match in re.finditer(r'^\s*(?:unsigned|signed|int|bool|char|u?int\d+_t)(?:\s+\w+)*\s*:\s*\d+\s*;', plain,
+    for match in re.finditer(r'^[ \t]*(?:unsigned|signed|int|bool|char|u?int\d+_t)(?:\s+\w+)*\s*:\s*\d+\s*;', plain,
                              re.MULTILINE):
         yield line_of(plain, match.end()), 'bit-field'
 
 
 def in_functions(text, code):
+    lines = code.split('\n')
     for name, first, last, body in c_source.functions(code):
-        lines = code.split('\n')[first - 1:last]
-        for offset, line in enumerate(lines):
+        for offset, line in enumerate(lines[first - 1:last]):
             if re.match(r'\s*#\s*(if|ifdef|ifndef|else|elif)\b', line):
                 yield first + offset, 'preprocessor condition inside %s()' % name
         for match in re.finditer(r'\bstatic\s+(?!const\b)[^;=()]*?(\w+)\s*\[[^;]*;', body):
