@@ -220,7 +220,7 @@ EXTRA := $(foreach f,$(EXTRA_SRC),$(call extra_name,$f))
 # ---------------------------------------------------------------- entry targets
 
 .PHONY: all programs check check-all soak demo sim bench asan tidy model fuzz vm-test install shipped deb help
-.PHONY: explore unit drv cli cluster console templates upgrade conform lint fuzz-build analyze arm64 format clean deps modules FORCE
+.PHONY: explore unit drv cli cluster matrix console templates upgrade conform lint fuzz-build analyze arm64 format clean deps modules FORCE
 
 LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) sim sim-mutants)
 
@@ -296,6 +296,10 @@ cli: programs deps-test
 ## cluster: whole nodes on a real target, with faults
 cluster: programs deps-test
 	@QD_BUILD=$B/$V tests/cluster/run
+
+## matrix: kinds of service under mishaps, judged from outside (CELLS=pairs: all pairs; CELLS=NAME: that cell)
+matrix: programs deps-test $(if $(CELLS),deps-matrix)
+	@QD_BUILD=$B/$V tests/cluster/matrix/run $(or $(CELLS),check)
 
 ## console: the console in a headless browser, while a node dies (SCREENSHOTS=docs/images writes its pictures)
 console: programs deps-test deps-console
@@ -413,9 +417,9 @@ help:
 
 ## deps: install the Debian packages of packages.txt that are missing
 DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb deps-console deps-arm64
-.PHONY: $(DEPS) deps-templates
+.PHONY: $(DEPS) deps-templates deps-matrix
 deps: $(DEPS)
-$(DEPS) deps-templates deps-ansible deps-rpm: deps-%:
+$(DEPS) deps-templates deps-matrix deps-ansible deps-rpm: deps-%:
 	@tools/deps.sh $*
 
 # For the lint of includes: each module with all that it uses.

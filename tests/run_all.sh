@@ -56,6 +56,7 @@ stage cluster waits 'make -s cluster'
 stage cli waits 'JOBS=4 make -s cli'
 stage drv waits 'JOBS=4 make -s drv-gcc'
 stage unit waits 'JOBS=2 make -s unit-gcc'
+stage matrix waits 'make -s matrix'
 stage conform-tgt waits 'CONFORM=build/gcc/conform tests/conform/run tgt'
 
 part=rest
@@ -77,6 +78,7 @@ stage drv-valgrind alone "WITHOUT='t_pair t_quorumd' WRAP='$valgrind' make -s de
 stage fuzz alone 'make -s fuzz'
 stage explore-deep alone 'make -s explore'
 stage model alone 'make -s model'
+stage matrix-pairs alone 'make -s matrix CELLS=pairs'
 stage sim-large alone 'make -s build/sim && build/sim --mode cluster --nodes 8 --group-count 200 --seeds 1..2'
 for kind in disk cluster groups; do stage sim-kept-$kind alone "tests/sim/kept.sh $kind"; done
 for file in vm-test/cases/*.sh; do

@@ -348,8 +348,11 @@ class Many(cluster.Rig):
             self.witness = Share(self) if plan.share else Witness(self)
             self.witness.start()
         for number in range(1, plan.nodes + 1):
-            self.nodes[number] = Machine(self, number)
+            self.nodes[number] = self.make_node(number)
             self.nodes[number].create()
+
+    def make_node(self, number):
+        return Machine(self, number)
 
     def mounting(self, _node):
         """What to put in front of a node's command, for mounts of its own."""
