@@ -1392,6 +1392,13 @@ components:
         token: {type: integer, description: The fencing token.}
         culprit: {type: [string, "null"], description: The resource that failed.}
         reason: {type: [string, "null"]}
+        reason_code:
+          description: What `reason` says, for programs. Of a node before 0.4.0, only waits and degraded are known.
+          enum: [null, failed, failed-by-order, waits, degraded, slow-check, check-repeated, not-suspended, not-stopped,
+                 unkillable, disks-lost, evicted, not-configured]
+        given_up:
+          description: It runs nowhere because it failed on every possible owner, or more often than failover_threshold allows.
+          enum: [null, everywhere, too-often]
         told_by: {type: [string, "null"], description: "The node that culprit, reason and the resources' states are from."}
         stops_on: {type: [string, "null"], description: Where a group without an owner still stops or is stuck.}
         resources: {type: array, items: {$ref: "#/components/schemas/Resource"}}

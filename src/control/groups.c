@@ -6,8 +6,9 @@
 #include <string.h>
 
 /* The longest table, with all that is said of it. */
-_Static_assert(sizeof(struct qd_control_groups) + QD_GROUPS_MAX * sizeof(struct qd_control_group) +
-			       sizeof(struct qd_table) + QD_GROUPS_MAX * sizeof(struct qd_table_group) +
+_Static_assert(sizeof(struct qd_control_groups) + QD_GROUPS_MAX * (sizeof(struct qd_control_group) + 1) +
+			       sizeof(struct qd_control_codes) + sizeof(struct qd_table) +
+			       QD_GROUPS_MAX * sizeof(struct qd_table_group) +
 			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_table_resource) + QD_TABLE_TEXT_MAX +
 			       QD_FAILURES_MAX * sizeof(struct qd_failure) +
 			       QD_START_RECORDS_MAX * sizeof(struct qd_start_record) +
@@ -93,6 +94,32 @@ const struct qd_control_groups *qd_control_groups_check(const void *bytes, size_
 	return g;
 }
 
+/* NULL: the block is of a quorumd of 0.3.0. */
+static const struct qd_control_codes *codes_of(const struct qd_control_groups *g)
+{
+	const void *codes = (const char *)g + qd_control_codes_at(g->count);
+	return g->table_at >= qd_control_codes_end(g->count) ? codes : NULL;
+}
+
+/* Here and below: the code may be one of a later release. */
+enum qd_trouble_code qd_control_groups_trouble(const struct qd_control_groups *g)
+{
+	const struct qd_control_codes *codes = codes_of(g);
+	if (codes == NULL)
+		return qd_codes_older_trouble(g->trouble);
+	return codes->trouble < QD_TROUBLE_COUNT ? (enum qd_trouble_code)codes->trouble
+						 : QD_TROUBLE_NEEDS_PERSON;
+}
+
+enum qd_reason_code qd_control_group_reason(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_control_codes *codes = codes_of(g);
+	qd_assert(i < g->count);
+	if (codes == NULL)
+		return qd_codes_older_reason(g->list[i].reason);
+	return codes->reasons[i] < QD_REASON_COUNT ? (enum qd_reason_code)codes->reasons[i] : QD_REASON_NONE;
+}
+
 bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd_control_groups *b)
 {
 	if (a == NULL || b == NULL)
@@ -111,7 +138,8 @@ bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd
 	for (uint32_t i = 0; i < a->count; i++) {
 		struct qd_control_group one = a->list[i];
 		one.held_for = b->list[i].held_for;
-		if (memcmp(&one, &b->list[i], sizeof(one)) != 0)
+		if (memcmp(&one, &b->list[i], sizeof(one)) != 0 ||
+		    qd_control_group_reason(a, i) != qd_control_group_reason(b, i))
 			return true;
 	}
 	return false;

@@ -13,8 +13,6 @@ enum {
 
 /* In a `reason`, behind the resource's name: it runs, and its agent says that it needs attention. */
 #define QD_GROUP_DEGRADED " is degraded: "
-/* The end of a `trouble` that passes by itself. */
-#define QD_GROUP_STILL_STOPS ", which was removed, has not stopped yet"
 
 /* One group, in the order of the table. */
 struct qd_control_group {
@@ -47,12 +45,27 @@ struct qd_control_groups {
 	uint32_t start_record_count;
 	uint32_t check_count; /* by qd_checks_first() of the table */
 	uint32_t standbys_at;
-	uint32_t standby_count; /* nodes that have said which groups they could start */
-	char trouble
-		[2 *
-		 QD_GROUP_REASON_MAX]; /* a sentence: what only a person can end, or else QD_GROUP_STILL_STOPS, on which node; "": nothing */
+	uint32_t standby_count;		       /* nodes that have said which groups they could start */
+	char trouble[2 * QD_GROUP_REASON_MAX]; /* a sentence, with the node; "": nothing */
 	struct qd_control_group list[];
 };
+
+/* Right behind `list`, and as long as `table_at` leaves room. A quorumd of 0.3.0 has none, and its quorum-api skips it. */
+struct qd_control_codes {
+	uint8_t trouble;   /* enum qd_trouble_code */
+	uint8_t reasons[]; /* enum qd_reason_code, in the order of `list` */
+};
+
+/* Where the codes begin in a block of so many groups, and the least `table_at` that leaves room for them. */
+static inline size_t qd_control_codes_at(uint32_t count)
+{
+	return sizeof(struct qd_control_groups) + count * sizeof(struct qd_control_group);
+}
+
+static inline size_t qd_control_codes_end(uint32_t count)
+{
+	return (qd_control_codes_at(count) + sizeof(struct qd_control_codes) + count + 7) / 8 * 8;
+}
 
 /* The block that these bytes are, aligned to 8; NULL: not every offset, index and number in it may be used. */
 const struct qd_control_groups *qd_control_groups_check(const void *bytes, size_t len_bytes);
@@ -83,6 +96,10 @@ static inline const struct qd_standbys *qd_control_groups_standbys(const struct 
 {
 	return (const struct qd_standbys *)(const void *)((const char *)g + g->standbys_at);
 }
+
+/* What `trouble` and the `reason` of a group say. */
+enum qd_trouble_code qd_control_groups_trouble(const struct qd_control_groups *g);
+enum qd_reason_code qd_control_group_reason(const struct qd_control_groups *g, uint32_t i);
 
 /* They say different things, not only how much time is left or checks took. Both may be NULL: there are no groups. */
 bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd_control_groups *b);

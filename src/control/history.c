@@ -6,6 +6,8 @@
 #include <string.h>
 
 enum { REPORT_VERSION = 3, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
+/* The tail begins with a mark that is no version, and its length. */
+enum { TAIL_MARK = 0x5401, TAIL_BYTES_MAX = 2 + 4 + 1 + QD_GROUPS_MAX };
 /* Another form of a start record is another format of the file, too. */
 enum { STARTS_FORMAT = 1, CRC_BYTES = 4 };
 
@@ -20,7 +22,8 @@ static const uint64_t STARTS_MAGIC = UINT64_C(0x7374726174736471); /* "qdstarts"
 _Static_assert(26 + QD_START_RECORDS_MAX * QD_START_RECORD_BYTES_MAX +
 			       QD_GROUPS_MAX * QD_DEPARTURE_BYTES_MAX + QD_HISTORY_REASON_MAX +
 			       QD_FAILURES_MAX * (26 + QD_FAILURE_TEXT_MAX) +
-			       QD_GROUPS_MAX * (26 + QD_RESOURCES_MAX + QD_HISTORY_REASON_MAX) <=
+			       QD_GROUPS_MAX * (26 + QD_RESOURCES_MAX + QD_HISTORY_REASON_MAX) +
+			       TAIL_BYTES_MAX <=
 		       QD_REPORT_BYTES_MAX,
 	       "a report has room for all that is kept");
 
@@ -286,11 +289,11 @@ static uint32_t walk_header(struct qd_fields *f, uint32_t count, uint32_t most)
 	return qd_field_below(f, count, most + 1);
 }
 
-/* The last part of a report, where there are any: as many as have room beside the rest, which is all but in the longest one. */
+/* The last part before the tail, where there are any: as many as have room beside the rest, which is all but in the longest one. */
 static void write_checks(struct qd_fields *f, const struct qd_history *h, uint32_t node)
 {
 	uint64_t config = h->config;
-	const size_t used = f->w.at + CHECKS_HEAD_BYTES;
+	const size_t used = f->w.at + CHECKS_HEAD_BYTES + TAIL_BYTES_MAX;
 	const size_t room = used < QD_REPORT_BYTES_MAX ? (QD_REPORT_BYTES_MAX - used) / CHECK_BYTES : 0;
 	uint32_t own = 0;
 	for (uint32_t i = 0; i < QD_TABLE_RESOURCES_MAX && own < room; i++)
@@ -423,8 +426,49 @@ static void read_departures(struct qd_fields *f, struct qd_history *to)
 	}
 }
 
-size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_remote *groups,
-		       uint32_t count, uint8_t *to, size_t cap_bytes)
+static void write_tail(struct qd_fields *f, enum qd_trouble_code trouble, struct qd_report_groups groups)
+{
+	qd_write_le(&f->w, 2, TAIL_MARK);
+	qd_write_le(&f->w, 4, 1 + groups.count);
+	qd_write_le(&f->w, 1, trouble);
+	for (uint32_t i = 0; i < groups.count; i++)
+		qd_write_le(&f->w, 1, groups.list[i].reason_code);
+}
+
+static bool is_at_tail(const struct qd_fields *f)
+{
+	struct qd_reader ahead = f->r;
+	return qd_read_le(&ahead, 2) == TAIL_MARK;
+}
+
+/* The code of the trouble, then one for each group; NULL: there is no tail. What a later release adds is skipped. */
+static const uint8_t *read_tail(struct qd_fields *f, uint32_t group_count)
+{
+	if (!is_at_tail(f))
+		return NULL;
+	(void)qd_read_le(&f->r, 2); /* the mark */
+	const size_t len_bytes = (size_t)qd_read_le(&f->r, 4);
+	f->invalid = f->invalid || len_bytes < 1 + (size_t)group_count;
+	return qd_read_span(&f->r, len_bytes);
+}
+
+/* Here and below: `codes` is what read_tail() has found. The code may be one of a later release. */
+static enum qd_reason_code reason_code_of(const uint8_t *codes, uint32_t i, const char *sentence)
+{
+	if (codes == NULL)
+		return qd_codes_older_reason(sentence);
+	return codes[1 + i] < QD_REASON_COUNT ? (enum qd_reason_code)codes[1 + i] : QD_REASON_NONE;
+}
+
+static enum qd_trouble_code trouble_code_of(const uint8_t *codes, const char *sentence)
+{
+	if (codes == NULL)
+		return qd_codes_older_trouble(sentence);
+	return codes[0] < QD_TROUBLE_COUNT ? (enum qd_trouble_code)codes[0] : QD_TROUBLE_NEEDS_PERSON;
+}
+
+size_t qd_report_write(const struct qd_history *h, uint32_t node, struct qd_report_groups groups, uint8_t *to,
+		       size_t cap_bytes)
 {
 	struct qd_fields f = qd_fields_writing(to, cap_bytes);
 	uint32_t own = 0;
@@ -436,22 +480,24 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct q
 		if (one.node == node)
 			qd_field_failure(&f, &one);
 	}
-	(void)walk_header(&f, count, QD_GROUPS_MAX); /* as above */
-	for (uint32_t i = 0; i < count; i++) {
-		struct qd_group_remote one = groups[i];
+	(void)walk_header(&f, groups.count, QD_GROUPS_MAX); /* as above */
+	for (uint32_t i = 0; i < groups.count; i++) {
+		struct qd_group_remote one = groups.list[i];
 		walk_group(&f, &one);
 	}
-	char trouble[QD_HISTORY_REASON_MAX];
-	memcpy(trouble, h->trouble[node], sizeof trouble);
-	qd_field_text(&f, trouble, sizeof trouble);
+	struct qd_trouble trouble = h->trouble[node];
+	qd_field_text(&f, trouble.text, sizeof trouble.text);
 	write_start_records(&f, h, node);
 	write_departures(&f, h);
 	write_checks(&f, h, node);
+	if (groups.with_tail)
+		write_tail(&f, trouble.code, groups);
 	return qd_fields_written(&f);
 }
 
-/* Into nothing first: the whole has to be one. */
-static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, size_t len_bytes)
+/* Into nothing first: the whole has to be one. That pass finds *codes for the second. */
+static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, size_t len_bytes,
+		     const uint8_t **codes)
 {
 	struct qd_fields f = qd_fields_reading(data, len_bytes);
 	const uint32_t failures = walk_header(&f, 0, QD_FAILURES_MAX);
@@ -467,21 +513,27 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 		struct qd_group_remote one = {0};
 		walk_group(&f, &one);
 		one.node = node;
+		one.reason_code = reason_code_of(*codes, i, one.reason);
 		if (to != NULL)
 			qd_history_remote(to, &one);
 	}
-	char nowhere[QD_HISTORY_REASON_MAX] = "";
-	qd_field_text(&f, to != NULL ? to->trouble[node] : nowhere, sizeof nowhere);
+	struct qd_trouble trouble = {0};
+	qd_field_text(&f, trouble.text, sizeof trouble.text);
+	trouble.code = trouble_code_of(*codes, trouble.text);
+	if (to != NULL)
+		to->trouble[node] = trouble;
 	read_start_records(&f, to, node, qd_history_arrived);
 	read_departures(&f, to);
-	if (f.r.at < len_bytes)
+	if (f.r.at < len_bytes && !is_at_tail(&f))
 		read_checks(&f, to, node);
+	*codes = read_tail(&f, groups);
 	return qd_fields_read_all(&f);
 }
 
 bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes)
 {
-	if (!read_all(NULL, node, data, len_bytes))
+	const uint8_t *codes = NULL;
+	if (!read_all(NULL, node, data, len_bytes, &codes))
 		return false;
 	for (uint32_t i = h->failure_count; i-- > 0;)
 		if (h->failures[i].node == node)
@@ -492,7 +544,7 @@ bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, si
 	for (uint32_t i = 0; i < QD_TABLE_RESOURCES_MAX; i++)
 		if (h->checks[i].node == node)
 			h->checks[i] = (struct qd_check_times){0};
-	return read_all(h, node, data, len_bytes);
+	return read_all(h, node, data, len_bytes, &codes);
 }
 
 /* ------------------------------------------------ the file */

@@ -7,6 +7,7 @@
 
 #include "control/start_record.h"
 #include "control/checks.h"
+#include "control/codes.h"
 #include "control/failure.h"
 #include "group/groups.h"
 
@@ -28,7 +29,20 @@ struct qd_group_remote {
 	uint32_t
 		count; /* of resources; as many as the configuration has, or the two nodes have different ones */
 	uint8_t resources[QD_RESOURCES_MAX]; /* enum qd_resource_state */
+	enum qd_reason_code reason_code;
 	char reason[QD_HISTORY_REASON_MAX];
+};
+
+struct qd_trouble {
+	enum qd_trouble_code code;
+	char text[QD_HISTORY_REASON_MAX];
+};
+
+/* The groups that are not down on a node, for its report. */
+struct qd_report_groups {
+	const struct qd_group_remote *list;
+	uint32_t count;
+	bool with_tail; /* the client has asked for it; one of an earlier release would drop the report */
 };
 
 struct qd_history {
@@ -41,10 +55,9 @@ struct qd_history {
 	/* The last one of each group that this node has heard of. */
 	struct qd_departure departures[QD_GROUPS_MAX];
 	uint64_t to_ask; /* nodes that may know the reason of a start record here, and were not asked yet */
-	char trouble[QD_NODES_MAX + 1]
-		    [QD_HISTORY_REASON_MAX]; /* by node: what only a person can end there; "": nothing */
-	const struct qd_table *table;	     /* borrowed; NULL: none yet */
-	uint64_t config;		     /* of the table */
+	struct qd_trouble trouble[QD_NODES_MAX + 1];	      /* by node */
+	const struct qd_table *table;			      /* borrowed; NULL: none yet */
+	uint64_t config;				      /* of the table */
 	struct qd_check_times checks[QD_TABLE_RESOURCES_MAX]; /* by qd_checks_first() of that */
 };
 
@@ -66,10 +79,10 @@ void qd_history_remote(struct qd_history *h, const struct qd_group_remote *g);
 /* NULL: that node has said nothing of it. */
 const struct qd_group_remote *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node);
 
-/* A report of `node`: its failures, start records, times of checks and trouble out of `h`, all departures, and those of `groups` that are not down. The length; 0: cap_bytes is too
+/* A report of `node`: its failures, start records, times of checks and trouble out of `h`, all departures, and `groups`. The length; 0: cap_bytes is too
  * small, QD_REPORT_BYTES_MAX never is. */
-size_t qd_report_write(const struct qd_history *h, uint32_t node, const struct qd_group_remote *groups,
-		       uint32_t count, uint8_t *to, size_t cap_bytes);
+size_t qd_report_write(const struct qd_history *h, uint32_t node, struct qd_report_groups groups, uint8_t *to,
+		       size_t cap_bytes);
 /* What another node reports, in place of all that it said before. False: it is none, and nothing changes. */
 bool qd_report_read(struct qd_history *h, uint32_t node, const uint8_t *data, size_t len_bytes);
 

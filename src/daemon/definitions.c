@@ -3,12 +3,12 @@
 
 #include <stdlib.h>
 
-static bool has(const struct qd_definitions *d, uint64_t config)
+const struct qd_table *qd_definitions_find(const struct qd_definitions *d, uint64_t config)
 {
 	for (uint32_t i = 0; i < d->count; i++)
 		if (d->list[i]->config == config)
-			return true;
-	return false;
+			return d->list[i];
+	return NULL;
 }
 
 void qd_definitions_add(struct qd_definitions *d, const struct qd_groups *g, struct qd_table *replaced)
@@ -19,7 +19,7 @@ void qd_definitions_add(struct qd_definitions *d, const struct qd_groups *g, str
 	d->count = 0;
 	for (uint32_t i = 0; i < before; i++) {
 		struct qd_table *t = d->list[i];
-		if (qd_change_needs(g, t) && !has(d, t->config))
+		if (qd_change_needs(g, t) && qd_definitions_find(d, t->config) == NULL)
 			d->list[d->count++] = t;
 		else
 			free(t);

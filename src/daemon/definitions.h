@@ -15,6 +15,8 @@ struct qd_definitions {
 /* `replaced` is taken over, and may be NULL; those before it that nothing needs are freed. */
 void qd_definitions_add(struct qd_definitions *d, const struct qd_groups *g, struct qd_table *replaced);
 void qd_definitions_close(struct qd_definitions *d);
+/* NULL: none has that `config`. */
+const struct qd_table *qd_definitions_find(const struct qd_definitions *d, uint64_t config);
 
 /* qd_change_validate_local() by each of them. */
 struct qd_objection qd_definitions_validate(const struct qd_definitions *d, const struct qd_groups *g,

@@ -206,20 +206,32 @@ static void time_resources(struct qd_shell_groups *g, struct qd_timed_start *sta
 	}
 }
 
-/* The runner's last message begins with the name of the resource that failed. */
+/* The name of the resource that the report blames, in the table that the runner handles the group by; NULL: unknown. */
+static const char *culprit_name(const struct qd_shell_groups *g, const struct qd_runner_group *r)
+{
+	const struct qd_table *table = g->table != NULL && g->table->config == r->definition
+					       ? g->table
+					       : qd_definitions_find(&g->earlier, r->definition);
+	const struct qd_table_group *group = table != NULL ? qd_table_find(table, r->id) : NULL;
+	if (group == NULL || group->count != r->count || r->culprit >= r->count)
+		return NULL;
+	return qd_table_text(table, qd_table_resources(table)[group->first + r->culprit].name);
+}
+
 static void note_failure(struct qd_shell_groups *g, const struct qd_group_reported_state *t,
 			 const struct qd_runner_message *m)
 {
 	const struct qd_runner_group *r = &m->group;
-	const char *colon = strstr(m->text, ": ");
-	const bool known =
-		colon != NULL && r->culprit < r->count && r->states[r->culprit] == QD_RESOURCE_FAILED;
-	char name[QD_CONF_NAME_MAX];
 	if (r->is != QD_GROUP_IS_FAILED || m->turn < qd_groups_find(&g->groups, r->id)->turn)
 		return;
-	(void)snprintf(name, sizeof name, "%.*s", known ? (int)(colon - m->text) : 0, m->text);
-	qd_failover_timer_failed(&g->failover_timer, &t->start, known ? qd_group_id(name) : 0,
-				 known ? colon + 2 : "");
+	const char *name = culprit_name(g, r);
+	if (name == NULL || r->states[r->culprit] != QD_RESOURCE_FAILED) {
+		qd_failover_timer_failed(&g->failover_timer, &t->start, 0, "");
+		return;
+	}
+	/* The runner's sentence begins with "NAME: ", and the history names the resource in its own way. */
+	const char *details = m->text + strnlen(m->text, strlen(name) + strlen(": "));
+	qd_failover_timer_failed(&g->failover_timer, &t->start, qd_group_id(name), details);
 }
 
 bool qd_shell_groups_reported(struct qd_shell_groups *g, const struct qd_runner_message *m,
@@ -231,6 +243,7 @@ bool qd_shell_groups_reported(struct qd_shell_groups *g, const struct qd_runner_
 		t->here_ms = t->here_ms == 0 || t->here != (uint8_t)r->is ? unix_ms() : t->here_ms;
 		t->here = (uint8_t)r->is;
 		t->culprit = r->culprit;
+		t->reason_code = r->reason != QD_REASON_NONE ? r->reason : qd_codes_older_reason(m->text);
 		memcpy(t->resources, r->states, sizeof t->resources);
 		(void)snprintf(t->reason, sizeof t->reason, "%s", m->text);
 		time_resources(g, &t->start, r);
@@ -316,7 +329,8 @@ static void log_moves(struct qd_shell_groups *g, struct qd_mono now)
 /* Trouble that needs an administrator, or that the list of groups does not show. Other nodes cannot see its cause. */
 static void note_trouble(struct qd_shell_groups *g)
 {
-	char *text = g->history.trouble[g->groups.node_id];
+	struct qd_trouble *trouble = &g->history.trouble[g->groups.node_id];
+	char *text = trouble->text;
 	text[0] = '\0';
 	if (g->groups.lease.out)
 		(void)snprintf(text, QD_HISTORY_REASON_MAX,
@@ -334,10 +348,14 @@ static void note_trouble(struct qd_shell_groups *g)
 			(void)snprintf(text, QD_HISTORY_REASON_MAX,
 				       "a group that was removed before quorumd started has not stopped: its "
 				       "log names it");
-	for (uint32_t i = 0; i < g->groups.count && text[0] == '\0'; i++)
-		if (!g->groups.slots[i].known && !qd_shell_groups_is_down(g->groups.slots[i].is))
-			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s" QD_GROUP_STILL_STOPS,
-				       g->reported[i].name);
+	trouble->code = text[0] != '\0' ? QD_TROUBLE_NEEDS_PERSON : QD_TROUBLE_NONE;
+	for (uint32_t i = 0; i < g->groups.count && trouble->code == QD_TROUBLE_NONE; i++) {
+		if (g->groups.slots[i].known || qd_shell_groups_is_down(g->groups.slots[i].is))
+			continue;
+		trouble->code = QD_TROUBLE_STILL_STOPS;
+		(void)snprintf(text, QD_HISTORY_REASON_MAX,
+			       "group %s, which was removed, has not stopped yet", g->reported[i].name);
+	}
 }
 
 /* The scheduler's other inputs: which nodes are drained, and the hour of the day. */
@@ -420,7 +438,7 @@ bool qd_shell_groups_resource(struct qd_shell_groups *g, const struct qd_order *
 		(void)snprintf(why, why_cap, "its configuration has no such resource yet: ask again");
 		return false;
 	}
-	qd_shell_groups_show_one(g, QD_MONO_ZERO, group, &shown);
+	(void)qd_shell_groups_show_one(g, QD_MONO_ZERO, group, &shown);
 	while (resource == 0 && at + 1 < QD_RESOURCES_MAX && shown.resources[at] != QD_RESOURCE_ONLINE)
 		at++;
 	const struct qd_table_group *found = find(g, group);

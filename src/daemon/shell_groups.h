@@ -57,7 +57,7 @@ void qd_shell_groups_failed(struct qd_shell_groups *g, const struct qd_failure *
 void qd_shell_groups_checked(struct qd_shell_groups *g, const struct qd_runner_checks *checks);
 
 /* This node's report for other nodes, as qd_report_write(). */
-size_t qd_shell_groups_report(const struct qd_shell_groups *g, uint8_t *to, size_t cap_bytes);
+size_t qd_shell_groups_report(const struct qd_shell_groups *g, bool with_tail, uint8_t *to, size_t cap_bytes);
 const struct qd_table *
 qd_shell_groups_table(const struct qd_shell_groups *g); /* takes NULL; NULL: no groups */
 struct qd_history *qd_shell_groups_history(struct qd_shell_groups *g);

@@ -18,13 +18,13 @@ static void show_suspended(const struct qd_shell_groups *g, const struct qd_grou
 			to->resources[i] = resumes ? QD_RESOURCE_STARTING : QD_RESOURCE_STOPPING;
 }
 
-void qd_shell_groups_show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32_t id,
-			      struct qd_control_group *to)
+enum qd_reason_code qd_shell_groups_show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32_t id,
+					     struct qd_control_group *to)
 {
 	*to = (struct qd_control_group){.id = id, .culprit = UINT32_MAX, .told_by = g->groups.node_id};
 	const uint32_t at = qd_groups_index(&g->groups, id);
 	if (at == g->groups.count)
-		return;
+		return QD_REASON_NONE;
 	const struct qd_group_slot *s = &g->groups.slots[at];
 	const struct qd_group_reported_state *t = &g->reported[at];
 	to->node = s->shown.node;
@@ -47,6 +47,7 @@ void qd_shell_groups_show_one(const struct qd_shell_groups *g, struct qd_mono no
 	memcpy(to->resources, t->resources, sizeof to->resources);
 	if (s->pause != QD_PAUSE_NONE && !qd_shell_groups_is_down(s->is))
 		show_suspended(g, s, to);
+	return t->reason_code;
 }
 
 /* The leader names no node for a group that stops where it was: that node's own report does. 0: none has. */
@@ -63,7 +64,8 @@ static uint32_t stops_on(const struct qd_shell_groups *g, const struct qd_contro
 }
 
 /* Adds the report of the node that runs the group, unless its configuration has other resources. */
-static void show_remote(const struct qd_shell_groups *g, uint32_t count, struct qd_control_group *to)
+static void show_remote(const struct qd_shell_groups *g, uint32_t count, struct qd_control_group *to,
+			uint8_t *reason_code)
 {
 	const uint32_t node = to->node != 0 ? to->node : stops_on(g, to);
 	const struct qd_group_remote *t =
@@ -72,19 +74,21 @@ static void show_remote(const struct qd_shell_groups *g, uint32_t count, struct 
 		return;
 	to->since_unix_ms = t->is == to->is ? t->since_unix_ms : to->since_unix_ms;
 	to->told_by = t->node;
+	*reason_code = (uint8_t)t->reason_code;
 	to->culprit = t->culprit;
 	memcpy(to->reason, t->reason, sizeof to->reason);
 	memcpy(to->resources, t->resources, sizeof to->resources);
 }
 
-size_t qd_shell_groups_report(const struct qd_shell_groups *g, uint8_t *to, size_t cap_bytes)
+size_t qd_shell_groups_report(const struct qd_shell_groups *g, bool with_tail, uint8_t *to, size_t cap_bytes)
 {
 	static struct qd_group_remote there[QD_GROUPS_MAX]; /* too large for the stack */
 	uint32_t count = 0;
 	for (uint32_t i = 0; g->table != NULL && i < g->table->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(g->table)[i];
 		struct qd_control_group own;
-		qd_shell_groups_show_one(g, QD_MONO_ZERO, group->id, &own);
+		const enum qd_reason_code reason_code =
+			qd_shell_groups_show_one(g, QD_MONO_ZERO, group->id, &own);
 		if (qd_shell_groups_is_down(own.here))
 			continue;
 		struct qd_group_remote *t = &there[count++];
@@ -94,34 +98,37 @@ size_t qd_shell_groups_report(const struct qd_shell_groups *g, uint8_t *to, size
 			.since_unix_ms = own.since_unix_ms,
 			.culprit = own.culprit < group->count ? own.culprit : UINT32_MAX,
 			.count = group->count,
+			.reason_code = reason_code,
 		};
 		memcpy(t->resources, own.resources, sizeof t->resources);
 		memcpy(t->reason, own.reason, sizeof t->reason);
 	}
-	return qd_report_write(&g->history, g->groups.node_id, there, count, to, cap_bytes);
+	return qd_report_write(&g->history, g->groups.node_id,
+			       (struct qd_report_groups){there, count, with_tail}, to, cap_bytes);
 }
 
 uint32_t qd_shell_groups_node(const struct qd_shell_groups *g, uint32_t id)
 {
 	struct qd_control_group shown;
-	qd_shell_groups_show_one(g, QD_MONO_ZERO, id, &shown);
+	(void)qd_shell_groups_show_one(g, QD_MONO_ZERO, id, &shown);
 	return shown.node != 0 || qd_shell_groups_is_down(shown.here) ? shown.node : g->groups.node_id;
 }
 
 /* Shows the first trouble that needs an administrator, or else the first transient one. */
-static void show_trouble(const struct qd_shell_groups *g, struct qd_control_groups *shown)
+static enum qd_trouble_code show_trouble(const struct qd_shell_groups *g, struct qd_control_groups *shown)
 {
 	const uint64_t here = g->groups.lease.members | qd_set_of(g->groups.node_id);
-	for (uint32_t id = qd_set_next(here, 0); id != 0; id = qd_set_next(here, id)) {
-		const char *text = g->history.trouble[id];
-		const bool passes = strstr(text, QD_GROUP_STILL_STOPS) != NULL;
-		if (text[0] == '\0' || (passes && shown->trouble[0] != '\0'))
+	enum qd_trouble_code code = QD_TROUBLE_NONE;
+	for (uint32_t id = qd_set_next(here, 0); id != 0 && code != QD_TROUBLE_NEEDS_PERSON;
+	     id = qd_set_next(here, id)) {
+		const struct qd_trouble *trouble = &g->history.trouble[id];
+		if (trouble->code == QD_TROUBLE_NONE || trouble->code == code)
 			continue;
+		code = trouble->code;
 		(void)snprintf(shown->trouble, sizeof shown->trouble, "On %s %s.",
-			       g->config.conf->nodes[id].name, text);
-		if (!passes)
-			return;
+			       g->config.conf->nodes[id].name, trouble->text);
 	}
+	return code;
 }
 
 size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now, void *to, size_t cap_bytes)
@@ -129,8 +136,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 	struct qd_control_groups *shown = to;
 	if (g->table == NULL)
 		return 0;
-	const size_t list = sizeof *shown + g->table->group_count * sizeof shown->list[0];
-	const size_t table_at = (list + 7) / 8 * 8;
+	const size_t table_at = qd_control_codes_end(g->table->group_count);
 	const size_t failures_at = (table_at + g->table->bytes + 7) / 8 * 8;
 	const size_t failure_bytes = g->history.failure_count * sizeof g->history.failures[0];
 	const size_t start_record_bytes = g->history.start_record_count * sizeof g->history.start_records[0];
@@ -149,11 +155,12 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		.start_record_count = g->history.start_record_count,
 		.check_count = check_count,
 	};
-	show_trouble(g, shown);
+	struct qd_control_codes *codes = (void *)((char *)to + qd_control_codes_at(shown->count));
+	codes->trouble = (uint8_t)show_trouble(g, shown);
 	for (uint32_t i = 0; i < g->table->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(g->table)[i];
-		qd_shell_groups_show_one(g, now, group->id, &shown->list[i]);
-		show_remote(g, group->count, &shown->list[i]);
+		codes->reasons[i] = (uint8_t)qd_shell_groups_show_one(g, now, group->id, &shown->list[i]);
+		show_remote(g, group->count, &shown->list[i], &codes->reasons[i]);
 	}
 	memcpy((char *)to + table_at, g->table, g->table->bytes);
 	memcpy((char *)to + failures_at, g->history.failures, failure_bytes);

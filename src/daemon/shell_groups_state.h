@@ -14,6 +14,7 @@ struct qd_group_reported_state {
 	char name[QD_CONF_NAME_MAX]; /* also when the configuration has it no more */
 	uint32_t culprit;
 	uint8_t resources[QD_RESOURCES_MAX];
+	enum qd_reason_code reason_code;
 	char reason[QD_GROUP_REASON_MAX];
 	uint8_t node;
 	uint8_t why;
@@ -44,8 +45,8 @@ static inline bool qd_shell_groups_is_down(enum qd_group_is is)
 	return is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED;
 }
 
-/* What this node itself knows of a group, without the reports of others. */
-void qd_shell_groups_show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32_t id,
-			      struct qd_control_group *to);
+/* What this node itself knows of a group, without the reports of others. Returns the code of to->reason. */
+enum qd_reason_code qd_shell_groups_show_one(const struct qd_shell_groups *g, struct qd_mono now, uint32_t id,
+					     struct qd_control_group *to);
 
 #endif

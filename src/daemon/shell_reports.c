@@ -15,8 +15,9 @@ enum {
 	SILENT_MS = 10000, /* for so long, no client waits for a node that did not answer */
 	POLL_MS = 2000,	   /* between two polls in the background */
 	MISSES_MAX = 3,	   /* unanswered requests in a row that invalidate a node's standby results */
-	/* a part of the report; releases that do not know it neither ask for it nor send it */
+	/* parts of the report; releases that do not know one neither ask for it nor send it */
 	WITH_STANDBY = 1,
+	WITH_TAIL = 2,
 };
 
 struct qd_shell_reports {
@@ -85,7 +86,7 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 
 static void ask(const struct qd_shell *s, uint64_t nodes, bool background)
 {
-	const struct qd_rpc_request request = {.kind = QD_RPC_REPORT, .to = WITH_STANDBY};
+	const struct qd_rpc_request request = {.kind = QD_RPC_REPORT, .to = WITH_STANDBY | WITH_TAIL};
 	s->reports->background = background;
 	s->reports->wanted = false;
 	qd_rpc_ask(&s->reports->call, nodes & qd_rpc_heard(s->rpc), request, NULL);
@@ -178,7 +179,8 @@ static void on_request(void *context, const struct qd_rpc_incoming *in)
 	struct qd_shell_reports *r = s->reports;
 	uint8_t digest[QD_DIGEST_BYTES];
 	const size_t at = (in->request.to & WITH_STANDBY) != 0 ? qd_shell_standby_write(s, r->own) : 0;
-	const size_t len = qd_shell_groups_report(s->groups, r->own + at, QD_REPORT_BYTES_MAX);
+	const size_t len = qd_shell_groups_report(s->groups, (in->request.to & WITH_TAIL) != 0, r->own + at,
+						  QD_REPORT_BYTES_MAX);
 	qd_assert(len > 0);
 	qd_transfer_put(qd_rpc_transfer(s->rpc), QD_TRANSFER_REPORT, r->own, at + len, digest);
 	qd_rpc_reply_digest(s->rpc, in->id, digest);

@@ -279,8 +279,7 @@ static void print_unfinished(struct qd_job *j, const json_t *groups)
 {
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
-		if (strcmp(qd_text_at(g, "maintenance"), node_of(j)) == 0 &&
-		    strstr(qd_text_at(g, "state"), "pending") != NULL)
+		if (strcmp(qd_text_at(g, "maintenance"), node_of(j)) == 0 && qd_shown_is_changing(g))
 			(void)json_array_append_new(
 				j->lines,
 				json_sprintf("%s is %s: nothing more of it starts until the maintenance ends",

@@ -80,3 +80,9 @@ void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VER
 		(void)snprintf(why, QD_VERB_WHY_MAX, "there is no %s \"%.200s\": quorumctl %s list shows %s",
 			       what, g->given, what, g->tried > 0 ? "them" : "that there is none");
 }
+
+bool qd_shown_is_changing(const json_t *shown)
+{
+	const char *state = qd_text_at(shown, "state");
+	return strcmp(state, "online pending") == 0 || strcmp(state, "offline pending") == 0;
+}

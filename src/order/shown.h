@@ -38,4 +38,7 @@ void qd_guess_try(struct qd_guess *g, const char *name);
 /* `what` is "group", "resource" or "node". */
 void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VERB_WHY_MAX]);
 
+/* The state of this group or resource says that it starts or stops. */
+bool qd_shown_is_changing(const json_t *shown);
+
 #endif

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "order/watch.h"
 
-#include "group/reaction.h"
 #include "order/shown.h"
 
 #include <string.h>
@@ -62,7 +61,7 @@ static bool is_pending(const struct qd_watch *w, const json_t *group)
 	bool pending = is(group, "pending");
 	for (size_t i = 0; w->in_place && i < json_array_size(resources); i++) {
 		const json_t *r = json_array_get(resources, i);
-		pending = pending || strstr(qd_text_at(r, "state"), "pending") != NULL ||
+		pending = pending || qd_shown_is_changing(r) ||
 			  (has_text(group, "state", "online") && !has_text(r, "state", "online") &&
 			   has_text(group, "told_by", qd_text_at(group, "node")));
 	}
@@ -71,8 +70,7 @@ static bool is_pending(const struct qd_watch *w, const json_t *group)
 
 static bool waits(const json_t *group)
 {
-	return has_text(group, "state", "online pending") &&
-	       strstr(qd_text_at(group, "reason"), QD_GROUP_WAITS) != NULL;
+	return has_text(group, "state", "online pending") && has_text(group, "reason_code", "waits");
 }
 
 static bool is_starting(const json_t *group)
@@ -88,7 +86,7 @@ static bool is_starting(const json_t *group)
  * between its attempts are idle. */
 static void note_progress(struct qd_watch *w, const json_t *group)
 {
-	if (strstr(qd_text_at(group, "state"), "pending") == NULL)
+	if (!qd_shown_is_changing(group))
 		return;
 	if (!waits(group))
 		w->idle_polls = 0;

@@ -18,6 +18,9 @@ static void check(bool accepted)
 		qd_assert(memcmp((const uint8_t *)&h, (const uint8_t *)&NOTHING, sizeof h) == 0);
 		return;
 	}
+	qd_assert(h.trouble[NODE].code < QD_TROUBLE_COUNT);
+	for (uint32_t i = 0; i < QD_GROUPS_MAX; i++)
+		qd_assert(h.groups[i].reason_code < QD_REASON_COUNT);
 	again.start_record_count = 0;
 	qd_assert(qd_starts_read(&again, NODE, file, qd_starts_write(&h, NODE, file)));
 	qd_assert(again.start_record_count == h.start_record_count);

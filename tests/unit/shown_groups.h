@@ -22,6 +22,11 @@ static inline struct qd_control_groups *shown_groups(struct shown *s)
 	return (struct qd_control_groups *)(void *)s->block;
 }
 
+static inline struct qd_control_codes *shown_codes(struct shown *s)
+{
+	return (struct qd_control_codes *)(void *)(s->block + qd_control_codes_at(2));
+}
+
 /* The caller frees it. */
 static inline struct qd_table *shown_table(void)
 {
@@ -50,7 +55,7 @@ static inline void shown_fill(struct shown *s, const struct qd_table *table)
 {
 	static const char *const names[] = {"", "alpha", "beta", "gamma"};
 	struct qd_control_groups *g = shown_groups(s);
-	const uint32_t table_at = sizeof(*g) + 2 * sizeof(g->list[0]);
+	const uint32_t table_at = (uint32_t)qd_control_codes_end(2);
 	memset(s, 0, sizeof(*s));
 	s->snapshot.has_cluster = true;
 	s->snapshot.node_id = 1;

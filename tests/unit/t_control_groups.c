@@ -139,7 +139,7 @@ static const struct group_case {
 	 .node = 1,
 	 .is = QD_GROUP_IS_PARTIAL,
 	 .here = QD_GROUP_IS_PARTIAL,
-	 .reason = "exit status 3",
+	 .reason = "server: exit status 3",
 	 .culprit = 1},
 	{.about = "stuck",
 	 .stays = true,
@@ -149,7 +149,7 @@ static const struct group_case {
 	 .node = 1,
 	 .is = QD_GROUP_IS_STUCK,
 	 .here = QD_GROUP_IS_STUCK,
-	 .reason = "still runs"},
+	 .reason = "address: still runs"},
 	{.about = "moves",
 	 .state = "offline pending",
 	 .sentence = "Group web waits: a node is still stopping or probing it. Then it starts by itself.",
@@ -177,7 +177,7 @@ static const struct group_case {
 		     "then \"quorumctl group reset web\".",
 	 .why = QD_WHY_FAILED,
 	 .here = QD_GROUP_IS_FAILED,
-	 .reason = "exit status 1",
+	 .reason = "server: exit status 1",
 	 .culprit = 1},
 	{.about = "one is down, one is paused",
 	 .stays = true,
@@ -257,6 +257,47 @@ static void says_what_is_stopped_by_hand(void)
 	UNIT_OK(qd_why_group(snapshot, g, SHOWN_WEB, text, sizeof(text)));
 	UNIT_OK(strstr(text, "but not all of it") != NULL);
 	UNIT_OK(strstr(text, " server is stopped by hand") != NULL);
+}
+
+/* Runs here, with a reason and a trouble that read like a degraded resource and a group that still stops. */
+static void fill_with_sentences(void)
+{
+	fill();
+	g->list[SHOWN_WEB].node = 1;
+	g->list[SHOWN_WEB].culprit = 1;
+	(void)snprintf(g->list[SHOWN_WEB].reason, QD_GROUP_REASON_MAX, "server is degraded: it has errors");
+	(void)snprintf(g->trouble, sizeof(g->trouble),
+		       "On beta group a, which was removed, has not stopped yet.");
+}
+
+static void codes_decide(void)
+{
+	struct qd_control_codes *codes = shown_codes(&shown);
+	fill_with_sentences();
+	UNIT_OK(!qd_why_group_is_degraded(g, SHOWN_WEB));
+	UNIT_EQUAL(qd_control_groups_trouble(g), QD_TROUBLE_NONE);
+	other = shown;
+	codes->reasons[SHOWN_WEB] = QD_REASON_DEGRADED;
+	UNIT_OK(qd_control_groups_differ(g, shown_groups(&other)));
+	g->list[SHOWN_WEB].reason[0] = '\0';
+	UNIT_OK(qd_why_group_is_degraded(g, SHOWN_WEB));
+	unit_case("codes of a later release");
+	codes->reasons[SHOWN_WEB] = codes->trouble = UINT8_MAX;
+	UNIT_EQUAL(qd_control_group_reason(g, SHOWN_WEB), QD_REASON_NONE);
+	UNIT_EQUAL(qd_control_groups_trouble(g), QD_TROUBLE_NEEDS_PERSON);
+}
+
+static void block_of_0_3_0_has_no_codes(void)
+{
+	fill_with_sentences();
+	const uint32_t gap = g->table_at - (uint32_t)qd_control_codes_at(g->count);
+	memmove(shown.block + g->table_at - gap, shown.block + g->table_at, shown.len_bytes - g->table_at);
+	g->table_at -= gap;
+	g->failures_at -= gap;
+	shown.len_bytes -= gap;
+	UNIT_OK(is_whole());
+	UNIT_OK(qd_why_group_is_degraded(g, SHOWN_WEB));
+	UNIT_EQUAL(qd_control_groups_trouble(g), QD_TROUBLE_STILL_STOPS);
 }
 
 static void says_that_nothing_runs(void)
@@ -437,6 +478,8 @@ static const struct unit_test TESTS[] = {
 	{"a block is taken only when all in it may be used", whole_or_not},
 	{"time that passes is no news, everything else is", what_is_news},
 	{"what a group is, and why it is not as wanted, with the mend", says},
+	{"programs go by the codes, whatever the sentences say", codes_decide},
+	{"the codes of a quorumd of 0.3.0 are taken from its sentences", block_of_0_3_0_has_no_codes},
 	{"what a person has stopped is as wanted, and said", says_what_is_stopped_by_hand},
 	{"a group whose only resource stays failed is not said to run", says_that_nothing_runs},
 	{"a group is in the way only on an owner of the one that waits", names_who_is_in_the_way},

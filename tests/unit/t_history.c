@@ -30,6 +30,13 @@ static void begin(void)
 	memset(&b, 0, sizeof(b));
 }
 
+/* Of `a`, with one group or none. */
+static size_t write_report(uint32_t node, const struct qd_group_remote *group, bool with_tail)
+{
+	const struct qd_report_groups groups = {group, group != NULL ? 1 : 0, with_tail};
+	return qd_report_write(&a, node, groups, report, sizeof(report));
+}
+
 static void keeps_the_newest_of_each(void)
 {
 	begin();
@@ -78,7 +85,7 @@ static void reports_what_happened_there(void)
 	note(&a, SERVER, 2, 4, 100); /* another one told it that */
 	note(&b, DISK, 1, 1, 50);
 	note(&b, DISK, 2, 1, 50);
-	size_t len = qd_report_write(&a, 1, &web, 1, report, sizeof(report));
+	size_t len = write_report(1, &web, false);
 	UNIT_OK(len > 0);
 	UNIT_OK(qd_report_read(&b, 1, report, len));
 	UNIT_EQUAL(b.failure_count, 2);
@@ -89,7 +96,7 @@ static void reports_what_happened_there(void)
 	const struct qd_group_remote *found = qd_history_find(&b, WEB, 1);
 	UNIT_OK(found != NULL && found->since_unix_ms == 99 && found->resources[1] == QD_RESOURCE_FAILED);
 	UNIT_OK(qd_history_find(&b, WEB, 2) == NULL);
-	len = qd_report_write(&a, 3, NULL, 0, report, sizeof(report));
+	len = write_report(3, NULL, false);
 	UNIT_OK(qd_report_read(&b, 1, report, len)); /* it has nothing any more */
 	UNIT_OK(qd_history_find(&b, WEB, 1) == NULL);
 	UNIT_EQUAL(b.failure_count, 1);
@@ -109,7 +116,7 @@ static void start_records_are_kept_in_order(void)
 	arrive(&a, 1, 300, 2); /* more of the first */
 	arrive(&a, 3, 150, 0);
 	arrive(&b, 1, 200, 0); /* of an earlier quorumd there */
-	const size_t len = qd_report_write(&a, 1, NULL, 0, report, sizeof(report));
+	const size_t len = write_report(1, NULL, false);
 	UNIT_OK(qd_report_read(&b, 1, report, len) && qd_report_read(&b, 1, report, len));
 	UNIT_EQUAL(b.start_record_count, 3);
 	UNIT_OK(b.start_records[0].unix_ms == 100 && b.start_records[1].unix_ms == 200 &&
@@ -143,8 +150,7 @@ static void no_clock_changes_the_order(void)
 		qd_history_arrived(&a, &starts[i]);
 	for (uint32_t own = 1; own <= 2; own++) {
 		UNIT_OK(qd_starts_read(&b, own, report, qd_starts_write(&a, own, report)));
-		UNIT_OK(qd_report_read(&b, 3 - own, report,
-				       qd_report_write(&a, 3 - own, NULL, 0, report, sizeof(report))));
+		UNIT_OK(qd_report_read(&b, 3 - own, report, write_report(3 - own, NULL, false)));
 		UNIT_EQUAL(b.start_record_count, UNIT_COUNT(starts));
 		for (size_t i = 0; i < UNIT_COUNT(starts); i++)
 			UNIT_EQUAL(b.start_records[i].unix_ms, starts[i].unix_ms);
@@ -185,7 +191,7 @@ static void refuses_what_is_no_report(void)
 	note(&a, SERVER, 1, 3, 100);
 	note(&b, DISK, 1, 1, 50);
 	arrive(&a, 1, 100, 2);
-	const size_t len = qd_report_write(&a, 1, &web, 1, report, sizeof(report));
+	const size_t len = write_report(1, &web, false);
 	for (size_t cut = 0; cut < len; cut++) {
 		uint8_t *part = malloc(cut + 1); /* an error beyond its end is seen */
 		memcpy(part, report, cut);
@@ -197,6 +203,67 @@ static void refuses_what_is_no_report(void)
 	UNIT_OK(!qd_report_read(&b, 1, report, len));
 	UNIT_EQUAL(b.failure_count, 1);
 	UNIT_EQUAL(b.failures[0].resource, DISK);
+}
+
+static enum qd_reason_code reason_read(size_t len)
+{
+	const struct qd_group_remote *web =
+		qd_report_read(&b, 1, report, len) ? qd_history_find(&b, WEB, 1) : NULL;
+	return web != NULL ? web->reason_code : QD_REASON_COUNT;
+}
+
+static void codes_travel_in_the_tail(void)
+{
+	static const uint8_t tail[] = {0x01, 0x54, 2, 0, 0, 0, QD_TROUBLE_STILL_STOPS, QD_REASON_EVICTED};
+	struct qd_group_remote web = there();
+	web.reason_code = QD_REASON_EVICTED;
+	for (uint32_t with_checks = 0; with_checks < 2; with_checks++) {
+		begin();
+		a.trouble[1] = (struct qd_trouble){QD_TROUBLE_STILL_STOPS, "in other words"};
+		a.checks[0] = (struct qd_check_times){.node = with_checks, .count = 1};
+		const size_t tail_at = write_report(1, &web, false);
+		const size_t len = write_report(1, &web, true);
+		UNIT_EQUAL(len, tail_at + sizeof(tail));
+		UNIT_BYTES(report + tail_at, tail, sizeof(tail));
+		UNIT_EQUAL(reason_read(len), QD_REASON_EVICTED);
+		UNIT_EQUAL(b.trouble[1].code, QD_TROUBLE_STILL_STOPS);
+		UNIT_EQUAL(b.checks[0].count, with_checks);
+		for (size_t cut = tail_at + 1; cut < len; cut++)
+			UNIT_OK(!qd_report_read(&b, 1, report, cut));
+		report[tail_at + 2] = 1; /* too short for its group */
+		UNIT_OK(!qd_report_read(&b, 1, report, len - 1));
+		report[tail_at + 2] = 5; /* a later release has added to it, and has more codes */
+		UNIT_EQUAL(reason_read(len + 3), QD_REASON_EVICTED);
+		report[len - 2] = report[len - 1] = UINT8_MAX;
+		UNIT_EQUAL(reason_read(len + 3), QD_REASON_NONE);
+		UNIT_EQUAL(b.trouble[1].code, QD_TROUBLE_NEEDS_PERSON);
+	}
+}
+
+static void older_sentences_give_codes(void)
+{
+	static const struct {
+		const char *reason, *trouble;
+		enum qd_reason_code reason_code;
+		enum qd_trouble_code trouble_code;
+	} cases[] = {
+		{"", "", QD_REASON_NONE, QD_TROUBLE_NONE},
+		{"disk: waits: no such file", "group a cannot be stopped: b", QD_REASON_WAITS,
+		 QD_TROUBLE_NEEDS_PERSON},
+		{"data is degraded: it has errors", "group a, which was removed, has not stopped yet",
+		 QD_REASON_DEGRADED, QD_TROUBLE_STILL_STOPS},
+		{"db: monitor: exit status 1: lock: waits: raid is degraded: ", "", QD_REASON_NONE,
+		 QD_TROUBLE_NONE},
+	};
+	struct qd_group_remote web = there();
+	begin();
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		unit_case("%s", cases[i].reason);
+		(void)snprintf(web.reason, sizeof(web.reason), "%s", cases[i].reason);
+		(void)snprintf(a.trouble[1].text, sizeof(a.trouble[1].text), "%s", cases[i].trouble);
+		UNIT_EQUAL(reason_read(write_report(1, &web, false)), cases[i].reason_code);
+		UNIT_EQUAL(b.trouble[1].code, cases[i].trouble_code);
+	}
 }
 
 /* As much as a node can have to say. */
@@ -221,7 +288,8 @@ static void the_longest_report_fits(void)
 		all[i].count = QD_RESOURCES_MAX;
 		memset(all[i].reason, 'x', sizeof(all[i].reason) - 1);
 	}
-	const size_t len = qd_report_write(&a, 1, all, QD_GROUPS_MAX, report, sizeof(report));
+	const size_t len = qd_report_write(&a, 1, (struct qd_report_groups){all, QD_GROUPS_MAX, true}, report,
+					   sizeof(report));
 	UNIT_OK(len > 0);
 	UNIT_OK(qd_report_read(&b, 1, report, len));
 	UNIT_EQUAL(b.failure_count, QD_FAILURES_MAX);
@@ -274,7 +342,7 @@ static void times_of_checks_go_with_their_table(void)
 	a.checks[9] = (struct qd_check_times){2, 3, 10, 20, 30};
 	a.checks[10] = (struct qd_check_times){.node = 3, .count = 1}; /* hearsay */
 	b.checks[11] = (struct qd_check_times){.node = 2, .count = 1}; /* what it said before */
-	const size_t len = qd_report_write(&a, 2, NULL, 0, report, sizeof(report));
+	const size_t len = write_report(2, NULL, false);
 	UNIT_OK(!qd_report_read(&b, 2, report, len - 1));
 	UNIT_OK(qd_report_read(&b, 2, report, len));
 	UNIT_OK(memcmp(&b.checks[9], &a.checks[9], sizeof(a.checks[9])) == 0);
@@ -297,6 +365,8 @@ static const struct unit_test TESTS[] = {
 	{"a report says what happened at its node, in place of the one before", reports_what_happened_there},
 	{"starts of groups are kept once each, the newest ones", start_records_are_kept_in_order},
 	{"what is no report changes nothing", refuses_what_is_no_report},
+	{"codes travel in a tail, which a later release may extend", codes_travel_in_the_tail},
+	{"without a tail, the sentences of an earlier release give the codes", older_sentences_give_codes},
 	{"the longest report fits", the_longest_report_fits},
 };
 

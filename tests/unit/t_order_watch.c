@@ -13,9 +13,10 @@ static bool follows(struct qd_watch *w, const char *reason, const char *resource
 {
 	bool ended = false;
 	json_t *groups =
-		json_pack("[{s:s,s:s,s:s,s:s,s:b,s:b,s:s,s:s,s:[{s:s}]}]", "name", "db", "state",
+		json_pack("[{s:s,s:s,s:s,s:s,s:b,s:b,s:s,s:s?,s:s,s:[{s:s}]}]", "name", "db", "state",
 			  "online pending", "node", "alpha", "wanted", "online", "pending", true, "good",
-			  false, "reason", reason, "text", reason, "resources", "state", resource_state);
+			  false, "reason", reason, "reason_code", reason[0] != '\0' ? "waits" : NULL, "text",
+			  reason, "resources", "state", resource_state);
 	for (uint32_t i = 0; i < polls && !ended; i++)
 		ended = qd_watch_take(w, groups);
 	json_decref(groups);

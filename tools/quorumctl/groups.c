@@ -4,6 +4,7 @@
 #include "api.h"
 #include "ctl.h"
 #include "os/print.h"
+#include "older.h"
 #include "property.h"
 
 #include <poll.h>
@@ -14,7 +15,10 @@ enum { TEXT_BYTES = 640 };
 
 int qd_groups_get(const struct qd_groups_ask *a, json_t **out)
 {
-	return qd_api_get(a->socket, "/v1/groups", out);
+	const int status = qd_api_get(a->socket, "/v1/groups", out);
+	if (status == 0)
+		qd_older_add_codes(json_object_get(*out, "groups"));
+	return status;
 }
 
 json_t *qd_groups_only(const struct qd_groups_ask *a)

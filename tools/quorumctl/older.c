@@ -3,6 +3,7 @@
 
 #include "api.h"
 #include "conf/objection.h"
+#include "control/codes.h"
 #include "ctl.h"
 #include "group/groups_internal.h"
 #include "order/shown.h"
@@ -119,4 +120,27 @@ int qd_older_validate(const char *socket, const struct qd_draft *d, uint32_t off
 	json_decref(status);
 	json_decref(groups);
 	return rc;
+}
+
+/* The words are those of the earlier releases, whatever this one says. */
+static const char *given_up_of(const json_t *group)
+{
+	if (qd_prop_is(group, "why", "it failed on every node that may run it"))
+		return "everywhere";
+	return qd_prop_is(group, "why", "it failed more often than failover_threshold allows") ? "too-often"
+											       : NULL;
+}
+
+void qd_older_add_codes(json_t *groups)
+{
+	for (size_t i = 0; i < json_array_size(groups); i++) {
+		json_t *group = json_array_get(groups, i);
+		const char *reason = json_string_value(json_object_get(group, "reason"));
+		if (json_object_get(group, "reason_code") != NULL)
+			continue;
+		const enum qd_reason_code code = qd_codes_older_reason(reason != NULL ? reason : "");
+		json_t *codes = json_pack("{s:s?,s:s?}", "reason_code", qd_codes_reason_name(code),
+					  "given_up", given_up_of(group));
+		(void)json_object_update_new(group, codes); /* without memory they stay unknown */
+	}
 }

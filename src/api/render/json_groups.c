@@ -177,7 +177,7 @@ static void short_reason(const struct qd_control_snapshot *s, const struct qd_co
 	    state->why == QD_WHY_USED || state->why == QD_WHY_TOGETHER)
 		qd_why_group_short(s, g, i, to, cap_bytes);
 	else if (state->told_by == state->node && !qd_why_group_is_good(g, i) &&
-		 strstr(state->reason, QD_GROUP_WAITS) != NULL)
+		 qd_control_group_reason(g, i) == QD_REASON_WAITS)
 		(void)snprintf(to, cap_bytes, "%s", state->reason);
 	else
 		(void)snprintf(to, cap_bytes, "%s", by_hand ? "stopped by hand" : "");
@@ -226,6 +226,13 @@ static uint32_t stops_on(const struct qd_control_groups *g, uint32_t i)
 		       : 0;
 }
 
+static const char *given_up_of(const struct qd_control_group *state)
+{
+	if (state->node != 0 || !qd_group_is_given_up(state->why))
+		return NULL;
+	return state->why == QD_WHY_HELD ? "too-often" : "everywhere";
+}
+
 static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)
 {
 	const struct qd_table_group *t = qd_control_group_definition(g, i);
@@ -249,7 +256,10 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 		qd_json_text_or_null(qd_why_group_culprit(g, i)), "reason",
 		qd_json_text_or_null(state->reason), "told_by", name_or_null(s, state->told_by), "stops_on",
 		name_or_null(s, stops_on(g, i)), "resources", resources_of(s, g, i));
-	return qd_json_merge(group, rest);
+	json_t *codes =
+		json_pack("{s:s?,s:s?}", "reason_code", qd_codes_reason_name(qd_control_group_reason(g, i)),
+			  "given_up", given_up_of(state));
+	return qd_json_merge(qd_json_merge(group, rest), codes);
 }
 
 /* ------------------------------------------------ documents */
@@ -357,13 +367,13 @@ bool qd_json_warn_groups(const struct qd_control_snapshot *s, const struct qd_co
 			(void)snprintf(names + at, sizeof(names) - at, "%s%s", at > 0 ? ", " : "",
 				       qd_control_group_name(g, i));
 	}
-	const bool passes = g != NULL && strstr(g->trouble, QD_GROUP_STILL_STOPS) != NULL;
-	const bool trouble = g != NULL && g->trouble[0] != '\0' && !passes;
-	if (trouble || passes)
-		qd_json_warn(warnings, passes ? "removed" : "stuck", NULL, "%s", g->trouble);
+	const enum qd_trouble_code trouble = g != NULL ? qd_control_groups_trouble(g) : QD_TROUBLE_NONE;
+	if (trouble != QD_TROUBLE_NONE)
+		qd_json_warn(warnings, trouble == QD_TROUBLE_STILL_STOPS ? "removed" : "stuck", NULL, "%s",
+			     g->trouble);
 	warn_found_running(s, g, warnings);
 	if (bad == 0)
-		return trouble;
+		return trouble == QD_TROUBLE_NEEDS_PERSON;
 	return qd_json_warn(warnings, "groups", NULL,
 			    "%" PRIu32 " of %" PRIu32
 			    " groups %s not as wanted: %s%s. \"quorumctl why\" says why.",

@@ -20,6 +20,11 @@ struct about {
 	size_t cap_bytes;
 };
 
+static uint32_t index_of(const struct about *a)
+{
+	return (uint32_t)(a->state - a->groups->list);
+}
+
 __attribute__((format(printf, 2, 3))) static void explain(const struct about *a, const char *format, ...)
 {
 	const size_t at = strlen(a->to);
@@ -89,13 +94,12 @@ const char *qd_why_group_culprit(const struct qd_control_groups *g, uint32_t i)
 /* What the runner of `node` said last; 0: of whichever is known. It begins with the resource. */
 static void explain_reason(const struct about *a, uint32_t node)
 {
-	const char *culprit = qd_why_group_culprit(a->groups, (uint32_t)(a->state - a->groups->list));
+	const char *culprit = qd_why_group_culprit(a->groups, index_of(a));
 	const char *reason = a->state->reason;
-	const bool named = strncmp(reason, culprit, strlen(culprit)) == 0;
 	if (node != 0 && node != a->state->told_by)
 		explain(a, "; \"quorumctl group show %s\" there says more", a->name);
 	else if (culprit[0] != '\0' || reason[0] != '\0')
-		explain(a, "; %s%s%s", named ? "" : culprit, named || reason[0] == '\0' ? "" : ": ", reason);
+		explain(a, "; %s", reason[0] != '\0' ? reason : culprit);
 }
 
 static const struct qd_failure *newest_failure(const struct about *a, uint32_t node)
@@ -208,19 +212,19 @@ static void explain_nowhere(const struct about *a)
 		return;
 	case QD_WHY_TOGETHER:
 	case QD_WHY_APART:
-		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
+		qd_why_group_short(a->s, a->groups, index_of(a), why, sizeof(why));
 		explain(a,
 			"Group %s runs nowhere: %s, and there is no other node for it. It starts by itself "
 			"when there is one.",
 			a->name, why);
 		return;
 	case QD_WHY_AFTER:
-		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
+		qd_why_group_short(a->s, a->groups, index_of(a), why, sizeof(why));
 		explain(a, "Group %s %s, and then starts by itself.", a->name, why);
 		return;
 	case QD_WHY_ROOM:
 	case QD_WHY_USED:
-		qd_why_group_short(a->s, a->groups, (uint32_t)(a->state - a->groups->list), why, sizeof(why));
+		qd_why_group_short(a->s, a->groups, index_of(a), why, sizeof(why));
 		explain(a, "Group %s waits: %s. Then it starts by itself.", a->name, why);
 		return;
 	case QD_WHY_UNREPORTED:
@@ -251,7 +255,8 @@ static void explain_state(const struct about *a, enum qd_group_is is, uint32_t n
 	switch (is) {
 	case QD_GROUP_IS_RECOVERING:
 		explain(a, "Group %s recovers its disks on %s", a->name, where);
-		if (node == a->state->told_by && strstr(a->state->reason, QD_GROUP_WAITS) != NULL)
+		if (node == a->state->told_by &&
+		    qd_control_group_reason(a->groups, index_of(a)) == QD_REASON_WAITS)
 			explain_reason(a, node);
 		explain(a, ". Its other resources start when it must have stopped elsewhere.");
 		return;
@@ -335,12 +340,9 @@ bool qd_why_found_running(const struct qd_control_snapshot *s, const struct qd_c
 
 bool qd_why_group_is_degraded(const struct qd_control_groups *g, uint32_t i)
 {
-	const struct qd_control_group *state = &g->list[i];
-	const char *culprit = qd_why_group_culprit(g, i);
 	return qd_control_group_state(g, i) == QD_GROUP_IS_ONLINE &&
-	       state->told_by == qd_control_group_node(g, i) &&
-	       strncmp(state->reason, culprit, strlen(culprit)) == 0 &&
-	       strncmp(state->reason + strlen(culprit), QD_GROUP_DEGRADED, strlen(QD_GROUP_DEGRADED)) == 0;
+	       g->list[i].told_by == qd_control_group_node(g, i) &&
+	       qd_control_group_reason(g, i) == QD_REASON_DEGRADED;
 }
 
 bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/cmd/resource_order.h"
 
+#include "order/shown.h"
 #include "tools/quorumctl/api.h"
 #include "tools/quorumctl/groups.h"
 #include "tools/quorumctl/order.h"
@@ -105,7 +106,7 @@ static int follow(const struct qd_groups_ask *a, const struct goal *g, json_t **
 			return status;
 		const json_t *group = qd_shown_find(json_object_get(all, "groups"), g->group);
 		const json_t *r = qd_shown_find(json_object_get(group, "resources"), g->resource);
-		const bool pending = strstr(qd_prop_text(r, "state"), "pending") != NULL;
+		const bool pending = qd_shown_is_changing(r);
 		const enum progress p = a->no_wait ? ELSEWHERE : poll_status(g, group, r);
 		if (p == UNDER_WAY && tries < TRIES) {
 			if (pending)

@@ -167,8 +167,8 @@ static void take_group(struct qd_facts *f, const struct documents *d, uint32_t i
 	*g = (struct qd_facts_group){
 		.node = named(f, shown, "node"),
 		.shown = shown,
-		.failed = qd_prop_is(shown, "why", qd_group_why_text(QD_WHY_FAILED)),
-		.held = qd_prop_is(shown, "why", qd_group_why_text(QD_WHY_HELD)),
+		.failed = qd_prop_is(shown, "given_up", "everywhere"),
+		.held = qd_prop_is(shown, "given_up", "too-often"),
 	};
 	for (size_t k = 0; k < json_array_size(failures); k++) {
 		const json_t *failure = json_array_get(failures, k);
