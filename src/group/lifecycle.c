@@ -11,6 +11,51 @@ enum {
 	STUCK_AGAIN_MS = 1000, /* the same of what is stuck */
 };
 
+/* ------------------------------------------------ transitions */
+
+enum maintenance_event { BEGINS, ENDS, REPROBES, IS_PROBED, IS_CONFIRMED, MAINTENANCE_EVENT_COUNT };
+
+static void move_maintenance(struct qd_lifecycle *l, enum maintenance_event event)
+{
+	enum {
+		NONE = QD_MAINTENANCE_NONE,
+		ON = QD_MAINTENANCE_ON,
+		PROBING = QD_MAINTENANCE_PROBING,
+		REPROBING = QD_MAINTENANCE_REPROBING,
+		CONFIRMED = QD_MAINTENANCE_CONFIRMED,
+		UNCONFIRMED = QD_MAINTENANCE_UNCONFIRMED,
+	};
+	/* clang-format off */
+	static const uint8_t next[QD_MAINTENANCE_COUNT][MAINTENANCE_EVENT_COUNT] = {
+		/*               BEGINS   ENDS         REPROBES   IS_PROBED    IS_CONFIRMED */
+		[NONE] =        {ON,      NONE,        CONFIRMED, NONE,        NONE},
+		[ON] =          {ON,      UNCONFIRMED, PROBING,   ON,          ON},
+		[PROBING] =     {PROBING, REPROBING,   PROBING,   ON,          PROBING},
+		[REPROBING] =   {PROBING, REPROBING,   REPROBING, UNCONFIRMED, CONFIRMED},
+		[CONFIRMED] =   {PROBING, CONFIRMED,   CONFIRMED, NONE,        CONFIRMED},
+		[UNCONFIRMED] = {ON,      UNCONFIRMED, REPROBING, UNCONFIRMED, NONE},
+	};
+	/* clang-format on */
+	l->maintenance = (enum qd_maintenance)next[l->maintenance][event];
+}
+
+static void move_stop(struct qd_resource *r, enum qd_stop_phase to)
+{
+	enum {
+		KILLED = 1 << QD_STOP_PATIENT | 1 << QD_STOP_FORCED,
+		STUCK = KILLED | 1 << QD_STOP_UNKILLABLE,
+	};
+	static const uint8_t allowed[QD_STOP_PHASE_COUNT] = {
+		[QD_STOP_PENDING] = 1 << QD_STOP_POLITE,
+		[QD_STOP_POLITE] = KILLED,
+		[QD_STOP_PATIENT] = STUCK,
+		[QD_STOP_FORCED] = STUCK,
+		[QD_STOP_UNKILLABLE] = STUCK,
+	};
+	qd_assert((allowed[r->stop_phase] >> to & 1) != 0);
+	r->stop_phase = to;
+}
+
 /* ------------------------------------------------ one resource */
 
 void qd_lifecycle_ask(struct qd_lifecycle *l, uint32_t i, enum qd_resource_do what, struct qd_mono now)
@@ -62,10 +107,8 @@ static void begin_stopping(struct qd_lifecycle *l, uint32_t i)
 {
 	struct qd_resource *r = &l->resources[i];
 	r->state = QD_RESOURCE_STOPPING;
-	r->verify = false;
-	r->killed = false;
-	r->lingers = false;
-	r->discarded = r->unending = false;
+	r->stop_phase = QD_STOP_PENDING;
+	r->stop_step = QD_STEP_STOP;
 	r->stop_by = QD_NEVER; /* its time begins with the stop, not while others need it */
 	r->next = QD_MONO_ZERO;
 }
@@ -135,19 +178,22 @@ static void tick_online(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 		qd_lifecycle_ask(l, i, QD_DO_LOOKS_ALIVE, now);
 }
 
-static void out_of_time(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
+/* Kills it. `again`: it has had its time after SIGKILL, too. */
+static void force(struct qd_lifecycle *l, uint32_t i, bool again, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const struct qd_resource_rule *rule = &l->rules[i];
-	r->unending = r->killed && r->ended && r->busy == QD_DO_STOP;
-	if (r->killed)
+	if (again)
 		r->state = QD_RESOURCE_STUCK; /* tried again and again, with its whole time */
-	const struct qd_span least = r->killed ? rule->stop_timeout : qd_span_ms(QD_KILLING_MS);
-	r->lingers = !l->hurried && !l->evicted &&
-		     rule->terminate_timeout.ns > qd_span_ms(QD_KILLING_MS).ns &&
-		     rule->terminate_timeout.ns > least.ns;
-	r->stop_by = qd_mono_add(now, r->lingers ? rule->terminate_timeout : least);
-	r->killed = true;
+	const struct qd_span least = again ? rule->stop_timeout : qd_span_ms(QD_KILLING_MS);
+	const bool patient = !l->hurried && !l->evicted &&
+			     rule->terminate_timeout.ns > qd_span_ms(QD_KILLING_MS).ns &&
+			     rule->terminate_timeout.ns > least.ns;
+	r->stop_by = qd_mono_add(now, patient ? rule->terminate_timeout : least);
+	if (again && r->ended && r->busy == QD_DO_STOP)
+		move_stop(r, QD_STOP_UNKILLABLE);
+	else
+		move_stop(r, patient ? QD_STOP_PATIENT : QD_STOP_FORCED);
 	qd_lifecycle_ask(l, i, QD_DO_END, now);
 }
 
@@ -157,31 +203,31 @@ static void tick_stopping(struct qd_lifecycle *l, uint32_t i, struct qd_mono now
 	/* It is harmless sooner by that than by a stop, which has to wait for what needs it. */
 	if (r->busy == QD_DO_SUSPEND && !l->hurried && QD_RULE(SUSPEND_FINISHES))
 		return;
-	/* A thaw would let it act beside the next owner. */
-	if (r->suspension != QD_SUSPENSION_NONE && !r->discarded && QD_RULE(SUSPENDED_KILLED)) {
-		r->discarded = true;
-		qd_lifecycle_ask(l, i, QD_DO_END, now);
+	if (r->stop_phase == QD_STOP_PENDING) {
+		move_stop(r, QD_STOP_POLITE);
+		/* A thaw would let it act beside the next owner. */
+		if (r->suspension != QD_SUSPENSION_NONE && QD_RULE(SUSPENDED_KILLED))
+			qd_lifecycle_ask(l, i, QD_DO_END, now);
 	}
 	/* The lease does not wait for a forced stop: that is killed like any other, and has a second again. */
 	const bool hurried =
 		l->hurried ? !is_fenced(l, i) : l->evicted && l->rules[i].suspend_by == QD_SUSPEND_FREEZE;
-	if (hurried && r->lingers)
-		r->killed = false;
-	if (hurried && !r->killed)
-		r->stop_by = now;
-	if (qd_mono_reached(now, r->stop_by))
-		out_of_time(l, i, now);
+	if (hurried && r->stop_phase < QD_STOP_FORCED)
+		force(l, i, false, now);
+	else if (qd_mono_reached(now, r->stop_by))
+		force(l, i, r->stop_phase != QD_STOP_POLITE, now);
 	if (awaits_kill(r) && qd_mono_reached(now, r->busy_by))
-		r->unending = true;
+		move_stop(r, QD_STOP_UNKILLABLE);
 	if (r->busy != QD_DO_NONE) {
-		const bool of_stopping = r->busy == QD_DO_STOP || (r->busy == QD_DO_CHECK && r->verify);
+		const bool of_stopping =
+			r->busy == QD_DO_STOP || (r->busy == QD_DO_CHECK && r->stop_step != QD_STEP_STOP);
 		if (!of_stopping && !r->ended)
 			call_off(l, i, now);
 		return;
 	}
 	if (!qd_mono_reached(now, r->next))
 		return;
-	if (r->verify) {
+	if (r->stop_step != QD_STEP_STOP) {
 		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
 	} else if (!is_needed(l, i)) {
 		if (qd_mono_is_never(r->stop_by))
@@ -245,11 +291,11 @@ static void wait_for_checks(struct qd_lifecycle *l, struct qd_mono now)
 
 void qd_lifecycle_tick(struct qd_lifecycle *l, struct qd_mono now)
 {
-	bool changed = !l->maintenance && !l->adopts;
+	bool changed = !qd_lifecycle_in_maintenance(l) && !qd_lifecycle_is_probing(l);
 	if (l->suspended && qd_mono_reached(now, l->suspended_until))
 		l->wanted = false;
 	l->suspended = l->suspended && l->wanted;
-	if (!l->maintenance && l->adopts)
+	if (!qd_lifecycle_in_maintenance(l) && qd_lifecycle_is_probing(l))
 		wait_for_checks(l, now);
 	while (changed) {
 		changed = false;
@@ -273,7 +319,8 @@ static void fill(struct qd_lifecycle *l, const struct qd_resource_rule *rules, u
 		qd_assert(rules[i].restart_threshold <= QD_RESTARTS_MAX);
 		l->rules[i] = rules[i];
 		begin_stopping(l, i);
-		l->resources[i].verify = true; /* mostly it does not run: then no stop is needed */
+		l->resources[i].stop_step =
+			QD_STEP_PROVE; /* mostly it does not run: then no stop is needed */
 	}
 }
 
@@ -304,7 +351,8 @@ void qd_lifecycle_renew(struct qd_lifecycle *l, const struct qd_lifecycle *old,
 			const struct qd_resource_rule *rules, const uint32_t *from, uint32_t count,
 			struct qd_mono now)
 {
-	qd_assert(qd_lifecycle_has_room(old) && !old->given_up && !old->maintenance && !old->suspended);
+	qd_assert(qd_lifecycle_has_room(old) && !old->given_up && !qd_lifecycle_in_maintenance(old) &&
+		  !qd_lifecycle_is_probing(old) && !old->suspended);
 	fill(l, rules, count);
 	l->rand = old->rand;
 	l->wanted = old->wanted;
@@ -313,7 +361,7 @@ void qd_lifecycle_renew(struct qd_lifecycle *l, const struct qd_lifecycle *old,
 	l->open = old->open;
 	l->early = old->early;
 	l->needs_token = old->needs_token;
-	l->unconfirmed = old->unconfirmed;
+	l->maintenance = old->maintenance;
 	for (uint32_t i = 0; i < count; i++)
 		if (from[i] < old->count)
 			l->resources[i] = old->resources[from[i]];
@@ -329,9 +377,10 @@ void qd_lifecycle_adopt(struct qd_lifecycle *l, const struct qd_resource_rule *r
 			uint64_t seed, struct qd_mono now)
 {
 	qd_lifecycle_init(l, rules, count, seed, now);
-	l->maintenance = l->adopts = l->wanted = true;
+	l->maintenance = QD_MAINTENANCE_PROBING;
+	l->wanted = true;
 	for (uint32_t i = 0; i < count; i++)
-		l->resources[i].adopts = true;
+		l->resources[i].stop_step = QD_STEP_ADOPT;
 }
 
 /* An operator may have started what was down. */
@@ -341,7 +390,8 @@ static void adopt_again(struct qd_lifecycle *l, struct qd_mono now)
 		if (may_run(l, i))
 			continue;
 		begin_stopping(l, i);
-		l->adopts = l->resources[i].adopts = l->resources[i].verify = true;
+		move_maintenance(l, REPROBES);
+		l->resources[i].stop_step = QD_STEP_ADOPT;
 		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
 	}
 }
@@ -349,12 +399,13 @@ static void adopt_again(struct qd_lifecycle *l, struct qd_mono now)
 void qd_lifecycle_set_maintenance(struct qd_lifecycle *l, bool on, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->maintenance == on)
+	if (qd_lifecycle_in_maintenance(l) == on)
 		return;
 	if (on && qd_lifecycle_pause(l) != QD_PAUSE_NONE) /* nobody would resume it */
 		qd_lifecycle_stop(l, now);
-	l->maintenance = on;
-	l->unconfirmed = !on && QD_RULE(MAINTENANCE_CONFIRMED);
+	move_maintenance(l, on ? BEGINS : ENDS);
+	if (!QD_RULE(MAINTENANCE_CONFIRMED))
+		move_maintenance(l, IS_CONFIRMED);
 	l->open = l->open && on; /* others have taken it for online */
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct qd_resource *r = &l->resources[i];
@@ -372,7 +423,7 @@ void qd_lifecycle_set_maintenance(struct qd_lifecycle *l, bool on, struct qd_mon
 void qd_lifecycle_confirm(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	l->unconfirmed = false;
+	move_maintenance(l, IS_CONFIRMED);
 	qd_lifecycle_tick(l, now);
 }
 
@@ -400,7 +451,7 @@ static void start(struct qd_lifecycle *l, bool early, struct qd_mono now)
 	l->wanted = true;
 	l->suspended = false;
 	l->ordered = true;
-	l->unconfirmed = false;
+	move_maintenance(l, IS_CONFIRMED);
 	l->given_up = false;
 	qd_lifecycle_blame(l, QD_CAUSE_MONITOR);
 	qd_lifecycle_tick(l, now);
@@ -419,7 +470,7 @@ void qd_lifecycle_recover(struct qd_lifecycle *l, struct qd_mono now)
 void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->maintenance)
+	if (qd_lifecycle_in_maintenance(l))
 		return;
 	l->wanted = false;
 	qd_lifecycle_tick(l, now);
@@ -428,12 +479,14 @@ void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now)
 void qd_lifecycle_hurry(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->maintenance)
+	if (qd_lifecycle_in_maintenance(l))
 		return;
-	l->wanted = l->adopts = false;
+	l->wanted = false;
+	move_maintenance(l, IS_PROBED);
 	l->hurried = true;
 	for (uint32_t i = 0; i < l->count; i++)
-		l->resources[i].adopts = false;
+		if (l->resources[i].stop_step == QD_STEP_ADOPT)
+			l->resources[i].stop_step = QD_STEP_PROVE;
 	qd_lifecycle_tick(l, now);
 }
 
@@ -470,8 +523,8 @@ static void resumed(struct qd_lifecycle *l, uint32_t i, bool good, enum qd_react
 static void proved(struct qd_lifecycle *l, uint32_t i, enum qd_resource_did did, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
-	const bool adopts = r->adopts;
-	r->adopts = false;
+	const bool adopts = r->stop_step == QD_STEP_ADOPT;
+	r->stop_step = QD_STEP_STOP;
 	if (did == QD_DID_STOPPED) {
 		stopped(l, i, now);
 		return;
@@ -482,7 +535,6 @@ static void proved(struct qd_lifecycle *l, uint32_t i, enum qd_resource_did did,
 		r->check_at = r->looks_alive_at = now;
 		return;
 	}
-	r->verify = false;
 	const int64_t pause_ms = r->state == QD_RESOURCE_STUCK ? STUCK_AGAIN_MS : STOP_AGAIN_MS;
 	/* The first probe after the start of this process has found it running: nothing to wait for. */
 	r->next = qd_mono_is_never(r->stop_by) ? now : qd_mono_add(now, qd_span_ms(pause_ms));
@@ -494,14 +546,14 @@ static void settle_adoption(struct qd_lifecycle *l)
 {
 	bool runs = false;
 	for (uint32_t i = 0; i < l->count; i++) {
-		if (l->resources[i].adopts)
+		if (l->resources[i].stop_step == QD_STEP_ADOPT)
 			return;
 		runs = runs || may_run(l, i);
 	}
-	if (l->maintenance && !runs && QD_RULE(MAINTENANCE_STOPPED))
+	if (qd_lifecycle_in_maintenance(l) && !runs && QD_RULE(MAINTENANCE_STOPPED))
 		return;
-	l->wanted = l->wanted && (runs || !l->adopts || l->ordered);
-	l->adopts = false;
+	l->wanted = l->wanted && (runs || !qd_lifecycle_is_probing(l) || l->ordered);
+	move_maintenance(l, IS_PROBED);
 }
 
 void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resource_did did,
@@ -516,7 +568,9 @@ void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resour
 	qd_assert(what != QD_DO_NONE);
 	l->ask_count = 0;
 	r->busy = QD_DO_NONE;
-	r->ended = r->unending = false;
+	r->ended = false;
+	if (r->stop_phase == QD_STOP_UNKILLABLE)
+		move_stop(r, QD_STOP_FORCED);
 	if (what == QD_DO_SUSPEND) {
 		qd_suspension_done(l, resource, did == QD_DID_GOOD && !ended);
 	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_RESUME) {
@@ -539,12 +593,12 @@ void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resour
 		if (!qd_lifecycle_repeats(r, ended && did == QD_DID_GOOD ? QD_DID_BAD : did, fault, now) &&
 		    !checked(l, resource, did, ended, now))
 			fail(l, resource, reaction, now);
-	} else if (what == QD_DO_CHECK && r->verify) {
+	} else if (what == QD_DO_CHECK && r->stop_step != QD_STEP_STOP) {
 		proved(l, resource, ended ? QD_DID_BAD : did, now);
 	} else if (what == QD_DO_STOP && did == QD_DID_GOOD && !QD_RULE(GROUP_PROVED)) {
 		stopped(l, resource, now);
 	} else if (what == QD_DO_STOP) {
-		r->verify = true;
+		r->stop_step = QD_STEP_PROVE;
 	}
 	if (l->given_up && !was_given_up)
 		qd_lifecycle_blame(l, fault.cause);
@@ -563,7 +617,8 @@ void qd_lifecycle_ended(struct qd_lifecycle *l, uint32_t resource, struct qd_mon
 
 void qd_lifecycle_restart(struct qd_lifecycle *l, uint64_t resources, struct qd_mono now)
 {
-	const bool supervised = !l->maintenance && !l->adopts && qd_lifecycle_pause(l) == QD_PAUSE_NONE;
+	const bool supervised = !qd_lifecycle_in_maintenance(l) && !qd_lifecycle_is_probing(l) &&
+				qd_lifecycle_pause(l) == QD_PAUSE_NONE;
 	l->ask_count = 0;
 	for (uint32_t i = 0; supervised && l->wanted && i < l->count; i++)
 		if ((resources & bit(i)) != 0 && l->resources[i].state == QD_RESOURCE_ONLINE)

@@ -141,19 +141,36 @@ enum qd_suspension {
 	QD_SUSPENSION_PROVED,
 };
 
+/* How much force a resource that is STOPPING or STUCK has met. Each phase but the first ends at `stop_by`.
+ *
+ *   PENDING --> POLITE --> PATIENT --> FORCED <--> UNKILLABLE
+ *                  +---------------------^
+ */
+enum qd_stop_phase {
+	QD_STOP_PENDING = 0, /* a suspension is still in progress, or nothing was done yet */
+	QD_STOP_POLITE,	     /* within stop_timeout */
+	QD_STOP_PATIENT,     /* killed; the forced stop has terminate_timeout, which a hurry ends */
+	QD_STOP_FORCED,	     /* killed; the forced stop has the least time */
+	QD_STOP_UNKILLABLE,  /* its stop has survived SIGKILL, so its scope has processes */
+	QD_STOP_PHASE_COUNT,
+};
+
+/* What such a resource is asked next. A stop and its proof alternate. */
+enum qd_stop_step {
+	QD_STEP_STOP = 0,
+	QD_STEP_PROVE, /* a check; if the resource runs, it is stopped */
+	QD_STEP_ADOPT, /* a check; if the resource runs, it stays: maintenance has left it alone */
+};
+
 struct qd_resource {
+	enum qd_stop_phase stop_phase;
+	enum qd_stop_step stop_step;
 	enum qd_resource_state state;
 	enum qd_suspension suspension;
 	bool recalled;		  /* its check yielded to a suspension or maintenance, and is ignored */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that operation was killed */
 	bool broken;		  /* it has failed: cleaned up first, then started again */
-	bool verify;		  /* STOPPING: the next thing is the proof */
-	bool killed;		  /* STOPPING: its time is over */
-	bool unending;		  /* STUCK: its operation survived SIGKILL, so its scope has processes */
-	bool discarded;		  /* STOPPING: it was suspended, and is killed */
-	bool lingers;		  /* STOPPING: its forced stop has its own time, which a hurry ends */
-	bool adopts;		  /* STOPPING: the first probe in maintenance; if it runs, it stays */
 	bool given_up;		  /* not started again, until the group is started anew, or it is reset */
 	bool waits;		  /* for a cause outside the cluster; its starts repeat without a failure */
 	uint32_t slow;		  /* checks in a row that took too long */
@@ -212,15 +229,24 @@ struct qd_ties {
 	bool after; /* it runs after others: after a suspension, a start needs an order */
 };
 
+/* lifecycle.c has the table of transitions. While resources are probed, nothing is started or stopped. */
+enum qd_maintenance {
+	QD_MAINTENANCE_NONE = 0,
+	QD_MAINTENANCE_ON,	    /* nothing is done for the group */
+	QD_MAINTENANCE_PROBING,	    /* on, and it is not known yet what runs */
+	QD_MAINTENANCE_REPROBING,   /* over; an operator may have started what was down */
+	QD_MAINTENANCE_CONFIRMED,   /* the same, and an order has said that the group belongs here */
+	QD_MAINTENANCE_UNCONFIRMED, /* over and probed; nothing starts before such an order */
+	QD_MAINTENANCE_COUNT,
+};
+
 struct qd_lifecycle {
 	uint32_t count;
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	struct qd_resource resources[QD_RESOURCES_MAX];
 	bool wanted;
-	bool maintenance; /* in maintenance: nothing is done for it */
-	bool adopts;	  /* not all resources are probed yet, and those that run shall stay */
-	bool unconfirmed; /* maintenance has ended, and no order has said since that the group belongs here */
-	bool ordered;	  /* a start was ordered */
+	enum qd_maintenance maintenance;
+	bool ordered; /* a start was ordered */
 	struct qd_ties ties;
 	bool resumed;	  /* since the last order to start: what it runs after may have ended meanwhile */
 	bool open;	  /* an order allows starts, until the group is online again */
@@ -238,6 +264,23 @@ struct qd_lifecycle {
 	uint32_t ask_count;
 	struct qd_resource_ask asks[QD_LIFECYCLE_ASKS_MAX]; /* of the last call, in order */
 };
+
+static inline bool qd_lifecycle_in_maintenance(const struct qd_lifecycle *l)
+{
+	return l->maintenance == QD_MAINTENANCE_ON || l->maintenance == QD_MAINTENANCE_PROBING;
+}
+
+/* In or after a maintenance: not all resources are probed yet, and those that run shall stay. */
+static inline bool qd_lifecycle_is_probing(const struct qd_lifecycle *l)
+{
+	return l->maintenance == QD_MAINTENANCE_PROBING || l->maintenance == QD_MAINTENANCE_REPROBING ||
+	       l->maintenance == QD_MAINTENANCE_CONFIRMED;
+}
+
+static inline bool qd_lifecycle_is_unconfirmed(const struct qd_lifecycle *l)
+{
+	return l->maintenance == QD_MAINTENANCE_REPROBING || l->maintenance == QD_MAINTENANCE_UNCONFIRMED;
+}
 
 /* Every resource counts as possibly running until it is checked. Those that run are stopped. */
 void qd_lifecycle_init(struct qd_lifecycle *l, const struct qd_resource_rule *rules, uint32_t count,

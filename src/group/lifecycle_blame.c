@@ -34,7 +34,7 @@ bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struc
 uint32_t qd_lifecycle_check_now(struct qd_lifecycle *l, uint64_t resources, uint32_t most, struct qd_mono now)
 {
 	uint32_t count = 0;
-	for (uint32_t i = 0; i < l->count && count < most && !l->maintenance; i++) {
+	for (uint32_t i = 0; i < l->count && count < most && !qd_lifecycle_in_maintenance(l); i++) {
 		struct qd_resource *r = &l->resources[i];
 		if ((resources & bit(i)) == 0 || r->state != QD_RESOURCE_ONLINE || r->busy != QD_DO_NONE ||
 		    qd_mono_is_never(r->check_at))

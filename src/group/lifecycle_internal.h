@@ -53,14 +53,16 @@ static inline bool needs_order(const struct qd_lifecycle *l)
 static inline bool may_start(const struct qd_lifecycle *l, uint32_t i)
 {
 	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
-	return !too_early && !l->unconfirmed && !needs_order(l) && is_wanted(l, i) && needs_serve(l, i);
+	return !too_early && !qd_lifecycle_is_unconfirmed(l) && !needs_order(l) && is_wanted(l, i) &&
+	       needs_serve(l, i);
 }
 
 /* The resource consists only of processes that have had SIGKILL. They sleep in the kernel, and never run their own code
  * again. */
 static inline bool is_dying(const struct qd_lifecycle *l, uint32_t i)
 {
-	const bool processes = (l->rules[i].suspend_by == QD_SUSPEND_FREEZE && l->resources[i].unending) ||
+	const bool processes = (l->rules[i].suspend_by == QD_SUSPEND_FREEZE &&
+				l->resources[i].stop_phase == QD_STOP_UNKILLABLE) ||
 			       !QD_RULE(STUCK_HARMLESS);
 	return l->resources[i].state == QD_RESOURCE_STUCK && processes;
 }
@@ -68,7 +70,8 @@ static inline bool is_dying(const struct qd_lifecycle *l, uint32_t i)
 /* It is stuck, and its stop has had SIGKILL once more: `busy_by` shows whether that ends anything. */
 static inline bool awaits_kill(const struct qd_resource *r)
 {
-	return r->state == QD_RESOURCE_STUCK && r->busy == QD_DO_STOP && r->ended && !r->unending;
+	return r->state == QD_RESOURCE_STUCK && r->busy == QD_DO_STOP && r->ended &&
+	       r->stop_phase != QD_STOP_UNKILLABLE;
 }
 
 /* `k` may still talk to its clients through the address `i`. That is ignored when time is short. */

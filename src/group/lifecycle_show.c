@@ -39,7 +39,7 @@ static struct qd_mono due(const struct qd_lifecycle *l, uint32_t i)
 	const struct qd_resource *r = &l->resources[i];
 	const bool stopping = r->state == QD_RESOURCE_STOPPING || r->state == QD_RESOURCE_STUCK;
 	struct qd_mono at = l->suspended ? l->suspended_until : stopping ? r->stop_by : QD_NEVER;
-	if (l->adopts) /* also a stop that is overdue waits for the probes of the others */
+	if (qd_lifecycle_is_probing(l)) /* also a stop that is overdue waits for the probes of the others */
 		return r->busy != QD_DO_NONE && !r->ended ? r->busy_by : QD_NEVER;
 	if (r->busy != QD_DO_NONE)
 		return r->ended && !awaits_kill(r) ? at : qd_mono_min(at, r->busy_by);
@@ -47,15 +47,15 @@ static struct qd_mono due(const struct qd_lifecycle *l, uint32_t i)
 		return at;
 	if (r->state == QD_RESOURCE_ONLINE)
 		return qd_mono_min(r->looks_alive_at, r->check_at);
-	const bool waits =
-		stopping ? r->verify || !is_needed(l, i) : r->state == QD_RESOURCE_OFFLINE && may_start(l, i);
+	const bool waits = stopping ? r->stop_step != QD_STEP_STOP || !is_needed(l, i)
+				    : r->state == QD_RESOURCE_OFFLINE && may_start(l, i);
 	return waits ? qd_mono_min(at, r->next) : at;
 }
 
 struct qd_mono qd_lifecycle_deadline(const struct qd_lifecycle *l)
 {
 	struct qd_mono at = QD_NEVER;
-	for (uint32_t i = 0; i < l->count && !l->maintenance; i++)
+	for (uint32_t i = 0; i < l->count && !qd_lifecycle_in_maintenance(l); i++)
 		at = qd_mono_min(at, due(l, i));
 	return at;
 }
@@ -73,7 +73,7 @@ enum qd_group_is qd_lifecycle_group_state(const struct qd_lifecycle *l)
 			return QD_GROUP_IS_STOPPING;
 		return l->given_up ? QD_GROUP_IS_FAILED : QD_GROUP_IS_OFFLINE;
 	}
-	if (l->maintenance && l->adopts && down == l->count)
+	if (qd_lifecycle_in_maintenance(l) && qd_lifecycle_is_probing(l) && down == l->count)
 		return QD_GROUP_IS_STOPPING; /* it does not run, but an operator may start it at any time */
 	if (l->early)
 		return QD_GROUP_IS_RECOVERING;

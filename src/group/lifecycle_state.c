@@ -29,7 +29,7 @@ bool qd_lifecycle_is_settled(const struct qd_lifecycle *l)
 {
 	struct qd_lifecycle_state state;
 	qd_lifecycle_save(l, &state);
-	return l->maintenance || !state.wanted ||
+	return qd_lifecycle_in_maintenance(l) || !state.wanted ||
 	       state.held == state.proved; /* nothing changes in maintenance */
 }
 
@@ -45,7 +45,7 @@ static struct qd_resource resource_of(const struct qd_lifecycle_state *state, ui
 	r.looks_alive_at = r.check_at = now;
 	if ((state->stuck & bit(i)) != 0) { /* it is killed again at once */
 		r.state = QD_RESOURCE_STUCK;
-		r.killed = true;
+		r.stop_phase = QD_STOP_FORCED;
 		r.stop_by = now;
 	}
 	if ((state->held & bit(i)) != 0)

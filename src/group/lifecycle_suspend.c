@@ -12,13 +12,13 @@ static bool can_suspend(const struct qd_lifecycle *l)
 		if (may_run(l, i) && !(online && able))
 			return false;
 	}
-	return l->wanted && !l->given_up && !l->adopts && !l->early;
+	return l->wanted && !l->given_up && !qd_lifecycle_is_probing(l) && !l->early;
 }
 
 void qd_lifecycle_suspend(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
-	if (l->maintenance || l->suspended)
+	if (qd_lifecycle_in_maintenance(l) || l->suspended)
 		return;
 	l->wanted = l->suspended = can_suspend(l);
 	l->suspended_until = qd_mono_add(now, qd_span_ms(QD_SUSPENDED_MAX_MS));
@@ -38,7 +38,7 @@ void qd_lifecycle_resume(struct qd_lifecycle *l, struct qd_mono now)
 
 void qd_lifecycle_evict(struct qd_lifecycle *l, struct qd_mono now)
 {
-	l->evicted = !l->maintenance;
+	l->evicted = !qd_lifecycle_in_maintenance(l);
 	qd_lifecycle_stop(l, now);
 }
 

@@ -92,7 +92,7 @@ static void answer(struct qd_group_script *a, enum qd_resource_did did, const ch
 	struct qd_outbox *outbox = a->env.outbox;
 	struct qd_resource *r = &a->lifecycle.resources[0];
 	const enum qd_resource_state was = r->state;
-	const bool verifies = r->busy == QD_DO_CHECK && r->verify;
+	const bool verifies = r->busy == QD_DO_CHECK && r->stop_step != QD_STEP_STOP;
 	qd_lifecycle_done(&a->lifecycle, 0, did, (struct qd_fault){0}, now);
 	if (r->state == QD_RESOURCE_ONLINE) {
 		r->check_at = qd_mono_add(now, a->env.config->monitor_interval);
@@ -294,7 +294,7 @@ static void call_exited(struct qd_group_script *a, int status, struct qd_mono no
 	}
 	if (r->busy == QD_DO_CHECK && tells)
 		did = qd_script_result(a->env.config->script, WEXITSTATUS(status));
-	if (did == QD_DID_STOPPED && r->verify && qd_process_count(&a->env.processes) != 0)
+	if (did == QD_DID_STOPPED && r->stop_step != QD_STEP_STOP && qd_process_count(&a->env.processes) != 0)
 		did = QD_DID_BAD;
 	answer(a, did, how, now);
 }

@@ -84,7 +84,8 @@ void adoption_replace(struct sim *s, struct sim_machine *m)
 	w->replaced_t = 0;
 	w->over = w->hurried = false;
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		if (!w->list[i].lifecycle.maintenance && !w->list[i].lifecycle.adopts)
+		if (!qd_lifecycle_in_maintenance(&w->list[i].lifecycle) &&
+		    !qd_lifecycle_is_probing(&w->list[i].lifecycle))
 			restore(s, m, i);
 	adoption_deliver(s, m, &w->queued_lease);
 	for (uint32_t i = 0; i < s->c.groups.count; i++)
@@ -102,8 +103,8 @@ void adoption_note_epoch(struct sim_supervisor *w, struct sim_instance *work)
 /* Not what has just come out of maintenance, and has no token yet. */
 static bool has_token(const struct sim_instance *work)
 {
-	return work->lifecycle.wanted && !work->lifecycle.given_up && !work->lifecycle.maintenance &&
-	       (work->armed || work->lifecycle.suspended);
+	return work->lifecycle.wanted && !work->lifecycle.given_up &&
+	       !qd_lifecycle_in_maintenance(&work->lifecycle) && (work->armed || work->lifecycle.suspended);
 }
 
 bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m)
@@ -126,17 +127,17 @@ static bool is_requested(const struct sim *s, struct sim_machine *m, uint32_t gr
 	const struct sim_instance *work = &m->supervisor.list[group];
 	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
 	return slot != NULL && slot->known && !supervisor_in_maintenance(s, m, group) &&
-	       !work->lifecycle.maintenance && (has_token(work) || !work->lifecycle.wanted);
+	       !qd_lifecycle_in_maintenance(&work->lifecycle) && (has_token(work) || !work->lifecycle.wanted);
 }
 
 bool adoption_is_blocked(const struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t i = 0; i < s->c.groups.count && m->process; i++) {
 		const struct qd_lifecycle *l = &m->supervisor.list[i].lifecycle;
-		if (qd_lifecycle_group_state(l) == QD_GROUP_IS_STUCK && !l->maintenance &&
+		if (qd_lifecycle_group_state(l) == QD_GROUP_IS_STUCK && !qd_lifecycle_in_maintenance(l) &&
 		    !is_requested(s, m, i))
 			return true;
-		if (definitions_differ(s, m, i) && !l->maintenance &&
+		if (definitions_differ(s, m, i) && !qd_lifecycle_in_maintenance(l) &&
 		    qd_lifecycle_group_state(l) != QD_GROUP_IS_OFFLINE &&
 		    qd_lifecycle_group_state(l) != QD_GROUP_IS_FAILED)
 			return true;
@@ -150,7 +151,8 @@ static bool is_ready(struct sim *s, struct sim_machine *m)
 	bool ready = true;
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_instance *work = &m->supervisor.list[i];
-		const bool stays = work->lifecycle.maintenance || is_down(work) || is_requested(s, m, i);
+		const bool stays = qd_lifecycle_in_maintenance(&work->lifecycle) || is_down(work) ||
+				   is_requested(s, m, i);
 		if (!stays) {
 			qd_lifecycle_stop(&work->lifecycle, (struct qd_mono){host_local(s, m)});
 			supervisor_settle(s, m, i);

@@ -79,7 +79,7 @@ void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const stru
 	/* The runner of a later quorumd gives it its whole time again. */
 	const uint64_t late_t = s->t + (uint64_t)s->room.rules[group][ask->resource].stop_timeout.ns;
 	if (ask->what == QD_DO_STOP && p->stuck &&
-	    !m->supervisor.list[group].lifecycle.resources[ask->resource].killed &&
+	    m->supervisor.list[group].lifecycle.resources[ask->resource].stop_phase <= QD_STOP_POLITE &&
 	    late_t > s->c.groups.slow_t)
 		s->c.groups.slow_t = late_t;
 	if (ask->what == QD_DO_STOP || ask->what == QD_DO_RESUME) /* what is frozen cannot stop in order */

@@ -31,7 +31,8 @@ static bool has_company(const struct sim *s, const struct sim_machine *m, const 
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const struct qd_lifecycle *l = &m->supervisor.list[i].lifecycle;
 		const bool silent = data_paths_has_disk(s, i) && s->t < m->supervisor.paths.silent_until_t;
-		for (uint32_t k = 0; k < l->count && !l->maintenance && !l->suspended && !silent; k++)
+		for (uint32_t k = 0;
+		     k < l->count && !qd_lifecycle_in_maintenance(l) && !l->suspended && !silent; k++)
 			if (&l->resources[k] != self && l->resources[k].state == QD_RESOURCE_ONLINE &&
 			    l->resources[k].repeats == 0)
 				return true;

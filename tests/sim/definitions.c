@@ -30,7 +30,7 @@ static bool exchange_disk(struct sim *s, struct sim_machine *m, uint32_t group)
 	struct sim_instance *w = &m->supervisor.list[group];
 	struct qd_lifecycle *l = &w->lifecycle;
 	const struct qd_mono now = {host_local(s, m)};
-	if (!l->wanted || l->given_up || l->maintenance || l->adopts)
+	if (!l->wanted || l->given_up || qd_lifecycle_in_maintenance(l) || qd_lifecycle_is_probing(l))
 		return false;
 	if (l->held == 0) {
 		qd_lifecycle_hold(l, 1, now);
@@ -71,8 +71,8 @@ void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group)
 		return;
 	w->definition = texts_applied_digest(m);
 	/* Only what is to run starts it. */
-	const bool starts = w->lifecycle.wanted && !w->lifecycle.maintenance && !w->lifecycle.suspended &&
-			    !w->lifecycle.given_up;
+	const bool starts = w->lifecycle.wanted && !qd_lifecycle_in_maintenance(&w->lifecycle) &&
+			    !w->lifecycle.suspended && !w->lifecycle.given_up;
 	w->shared = has && (w->shared || starts || down);
 	supervisor_take_asks(s, m, group);
 	if (gains)

@@ -39,7 +39,7 @@ static bool supervisor_active(const struct sim *s, const struct sim_machine *m)
 		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
 			if (m->supervisor.list[i].parts[k].runs &&
 			    m->supervisor.list[i].lifecycle.resources[k].state != QD_RESOURCE_STUCK &&
-			    !m->supervisor.list[i].lifecycle.maintenance)
+			    !qd_lifecycle_in_maintenance(&m->supervisor.list[i].lifecycle))
 				return true;
 	return false;
 }
@@ -49,7 +49,7 @@ bool supervisor_is_over(const struct sim *s, const struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const enum qd_group_is is = qd_lifecycle_group_state(&m->supervisor.list[i].lifecycle);
 		if (is != QD_GROUP_IS_OFFLINE && is != QD_GROUP_IS_FAILED &&
-		    !m->supervisor.list[i].lifecycle.maintenance)
+		    !qd_lifecycle_in_maintenance(&m->supervisor.list[i].lifecycle))
 			return false;
 	}
 	return m->supervisor.on && m->supervisor.said_t < s->t;
@@ -150,7 +150,7 @@ static void report(struct sim *s, struct sim_machine *m, uint32_t group)
 			       (qd_lifecycle_is_abandoned(&w->lifecycle) ? ABANDONED : 0u) |
 			       (w->lifecycle.evicted ? EVICTED : 0u) |
 			       (uint32_t)data_paths_access(s, m, group) << ACCESS_SHIFT;
-	w->armed = w->armed && !harmless && !w->lifecycle.maintenance;
+	w->armed = w->armed && !harmless && !qd_lifecycle_in_maintenance(&w->lifecycle);
 	w->overdue = w->overdue && !harmless;
 	adoption_note_epoch(&m->supervisor, w);
 	note_online(s, m, group);
@@ -250,7 +250,7 @@ static void plan(struct sim *s, struct sim_machine *m)
 static void check_hurry(struct sim *s, const struct qd_lifecycle *l, struct qd_mono now)
 {
 	const struct qd_mono latest = qd_mono_add(now, qd_span_ms(QD_KILLING_MS));
-	for (uint32_t i = 0; l->hurried && !l->maintenance && i < l->count; i++)
+	for (uint32_t i = 0; l->hurried && !qd_lifecycle_in_maintenance(l) && i < l->count; i++)
 		if (l->resources[i].state == QD_RESOURCE_STOPPING &&
 		    l->rules[i].suspend_by != QD_SUSPEND_FENCE &&
 		    qd_mono_before(latest, l->resources[i].stop_by))
@@ -474,8 +474,8 @@ void supervisor_order(struct sim *s, struct sim_machine *m, const struct qd_acti
 		work->token = a->u.run.token;
 		if (a->u.run.early)
 			qd_lifecycle_recover(&work->lifecycle, now);
-		else if (work->lifecycle.unconfirmed && work->lifecycle.wanted && !work->lifecycle.given_up &&
-			 !work->lifecycle.early)
+		else if (qd_lifecycle_is_unconfirmed(&work->lifecycle) && work->lifecycle.wanted &&
+			 !work->lifecycle.given_up && !work->lifecycle.early)
 			qd_lifecycle_confirm(&work->lifecycle, now);
 		else
 			qd_lifecycle_start(&work->lifecycle, now);

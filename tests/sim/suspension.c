@@ -54,7 +54,8 @@ bool suspension_acts(const struct sim *s, const struct sim_machine *m, uint32_t 
 		return p->runs && !p->suspended;
 	const struct qd_lifecycle *l = &m->supervisor.list[group].lifecycle;
 	const bool rests =
-		p->remnant && (l->maintenance || l->unconfirmed); /* a maintenance wakes nothing up */
+		p->remnant && (qd_lifecycle_in_maintenance(l) ||
+			       qd_lifecycle_is_unconfirmed(l)); /* a maintenance wakes nothing up */
 	return p->runs && (p->busy == QD_DO_START || (l->wanted && !l->given_up && !l->suspended && !rests));
 }
 
@@ -96,7 +97,7 @@ void suspension_check_lapse(struct sim *s, struct sim_machine *m, uint32_t group
 {
 	struct sim_instance *work = &m->supervisor.list[group];
 	const uint64_t now = host_local(s, m);
-	const bool rests = work->lifecycle.wanted && !work->lifecycle.maintenance &&
+	const bool rests = work->lifecycle.wanted && !qd_lifecycle_in_maintenance(&work->lifecycle) &&
 			   work->lifecycle.held == 0 &&
 			   qd_lifecycle_group_state(&work->lifecycle) == QD_GROUP_IS_ONLINE;
 	if (work->harmless_by == 0 && rests && s->c.groups.suspends[group])

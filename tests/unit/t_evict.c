@@ -122,11 +122,11 @@ static void a_later_kill_is_judged_in_a_second(void)
 	UNIT_EQUAL(w.at[SERVICE], QD_DO_STOP);
 	jump(QD_KILLING_MS);
 	UNIT_EQUAL(w.lifecycle.resources[SERVICE].state, QD_RESOURCE_STUCK);
-	UNIT_OK(!w.lifecycle.resources[SERVICE].unending);
+	UNIT_OK(w.lifecycle.resources[SERVICE].stop_phase != QD_STOP_UNKILLABLE);
 	UNIT_OK(qd_mono_reached(qd_mono_add(w.now, qd_span_ms(QD_KILLING_MS)),
 				qd_lifecycle_deadline(&w.lifecycle)));
 	jump(QD_KILLING_MS);
-	UNIT_OK(w.lifecycle.resources[SERVICE].unending);
+	UNIT_OK(w.lifecycle.resources[SERVICE].stop_phase == QD_STOP_UNKILLABLE);
 }
 
 static void a_script_is_waited_for(void)

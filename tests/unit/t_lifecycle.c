@@ -87,7 +87,8 @@ static void no_deadline_stays_behind(void)
 	w.lifecycle.resources[ADDRESS] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
 	w.now = qd_mono_add(w.now, qd_span_ms(600000));
 	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
-	UNIT_OK(w.lifecycle.adopts && qd_mono_before(w.now, qd_lifecycle_deadline(&w.lifecycle)));
+	UNIT_OK(qd_lifecycle_is_probing(&w.lifecycle) &&
+		qd_mono_before(w.now, qd_lifecycle_deadline(&w.lifecycle)));
 }
 
 static void starts_in_order(void)

@@ -99,7 +99,7 @@ static void ends_maintenance_before_the_handover(void)
 	supervisor.alone = true;
 	qd_instance_begin(supervisor.list[0], rig_now());
 	becomes("web", QD_GROUP_IS_ONLINE, 0);
-	UNIT_OK(!supervisor.list[0]->lifecycle.maintenance);
+	UNIT_OK(!qd_lifecycle_in_maintenance(&supervisor.list[0]->lifecycle));
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
 	UNIT_TEXT(deeds(), "");
 	end();

@@ -64,7 +64,7 @@ static struct qd_operation_env env_of(const struct qd_instance *k, uint32_t i)
 static void note_forced_stop(const struct qd_instance *k, uint32_t i)
 {
 	const struct qd_resource *r = &k->lifecycle.resources[i];
-	if (r->state == QD_RESOURCE_STOPPING && r->killed && !k->lifecycle.hurried)
+	if (r->state == QD_RESOURCE_STOPPING && r->stop_phase > QD_STOP_POLITE && !k->lifecycle.hurried)
 		qd_log_line(QD_LEVEL_WARNING, "%s: %s: stop took longer than %g s: SIGKILL",
 			    qd_instance_name(k), resource_name(k, i),
 			    (double)qd_span_to_ms(k->lifecycle.rules[i].stop_timeout) / 1000);
@@ -101,12 +101,13 @@ static void answer(struct qd_instance *k, uint32_t i, struct qd_mono now)
 	const bool suspends = r->busy == QD_DO_SUSPEND && !r->ended;
 	const bool proof = r->busy == QD_DO_CHECK && !r->ended;
 	/* Nobody has asked for a stop yet: this is its first check. */
-	const bool first = r->state == QD_RESOURCE_STOPPING && r->busy == QD_DO_CHECK && r->verify &&
-			   qd_mono_is_never(r->stop_by);
+	const bool first = r->state == QD_RESOURCE_STOPPING && r->busy == QD_DO_CHECK &&
+			   r->stop_step != QD_STEP_STOP && qd_mono_is_never(r->stop_by);
 	if (r->state == QD_RESOURCE_ONLINE && qd_operation_time(&k->operations[i], now))
 		k->timed |= bit(i);
 	const enum qd_resource_did did = qd_operation_take(&k->operations[i]);
-	if (first && did == QD_DID_GOOD && !k->lifecycle.maintenance && !r->adopts)
+	if (first && did == QD_DID_GOOD && !qd_lifecycle_in_maintenance(&k->lifecycle) &&
+	    r->stop_step != QD_STEP_ADOPT)
 		qd_instance_explain_found(k, i);
 	if (!was_up && did == QD_DID_STOPPED && resource(k, i)->kind == QD_AGENT_PROCESS)
 		qd_outputs_release(&k->env->outputs, qd_instance_name(k), resource_name(k, i));
@@ -317,7 +318,7 @@ void qd_instance_follow_owners(struct qd_instance *k, struct qd_mono now)
 
 void qd_instance_set_maintenance(struct qd_instance *k, bool maintenance, struct qd_mono now)
 {
-	if (!k->begun || k->lifecycle.maintenance == maintenance)
+	if (!k->begun || qd_lifecycle_in_maintenance(&k->lifecycle) == maintenance)
 		return;
 	qd_log_line(QD_LEVEL_NOTICE, "%s is %s", qd_instance_name(k),
 		    maintenance ? "in maintenance: it is left alone" : "supervised again");
@@ -380,8 +381,8 @@ bool qd_instance_renew(struct qd_instance *k, struct qd_definition *d, const str
 		       struct qd_mono now)
 {
 	const struct qd_lifecycle *l = &k->lifecycle;
-	const bool can = k->begun && l->wanted && !l->given_up && !l->maintenance && !l->adopts &&
-			 !l->suspended && qd_lifecycle_has_room(l);
+	const bool can = k->begun && l->wanted && !l->given_up && !qd_lifecycle_in_maintenance(l) &&
+			 !qd_lifecycle_is_probing(l) && !l->suspended && qd_lifecycle_has_room(l);
 	struct qd_instance *old = can ? malloc(sizeof *old) : NULL;
 	if (old == NULL)
 		return false;

@@ -11,7 +11,7 @@ static bool is_resource(const struct qd_instance *k, uint32_t i, uint32_t id)
 void qd_instance_fail(struct qd_instance *k, uint32_t resource, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < k->lifecycle.count; i++) {
-		if (!is_resource(k, i, resource) || k->lifecycle.maintenance ||
+		if (!is_resource(k, i, resource) || qd_lifecycle_in_maintenance(&k->lifecycle) ||
 		    k->lifecycle.resources[i].state != QD_RESOURCE_ONLINE)
 			continue;
 		qd_lifecycle_ended(&k->lifecycle, i, now);

@@ -311,7 +311,7 @@ void qd_supervisor_order_resource(struct qd_supervisor *w, const struct qd_order
 static void end_maintenance(struct qd_supervisor *w, const char *why, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < w->count; i++) {
-		if (!w->list[i]->lifecycle.maintenance)
+		if (!qd_lifecycle_in_maintenance(&w->list[i]->lifecycle))
 			continue;
 		qd_log_line(QD_LEVEL_WARNING, "%s: %s: it is stopped", qd_instance_name(w->list[i]), why);
 		qd_instance_set_maintenance(w->list[i], false, now);
@@ -323,7 +323,8 @@ bool qd_supervisor_in_maintenance(const struct qd_supervisor *w)
 {
 	bool any = false;
 	for (uint32_t i = 0; i < w->count; i++)
-		any = any || (w->list[i]->lifecycle.maintenance && !qd_instance_is_down(w->list[i]));
+		any = any || (qd_lifecycle_in_maintenance(&w->list[i]->lifecycle) &&
+			      !qd_instance_is_down(w->list[i]));
 	return any && w->ending && !w->relieved;
 }
 
@@ -333,7 +334,7 @@ bool qd_supervisor_may_pass_lock(struct qd_supervisor *w, struct qd_mono now)
 		return false;
 	w->ask_at = qd_mono_add(now, qd_span_ms(ALONE_AGAIN_MS));
 	for (uint32_t i = 0; i < w->count; i++)
-		if (!w->list[i]->lifecycle.maintenance && !qd_instance_is_down(w->list[i]))
+		if (!qd_lifecycle_in_maintenance(&w->list[i]->lifecycle) && !qd_instance_is_down(w->list[i]))
 			return false;
 	return true;
 }
@@ -349,7 +350,7 @@ void qd_supervisor_end(struct qd_supervisor *w, struct qd_mono now)
 	if (w->env.scopes.cgroups.folder[0] == '\0')
 		end_maintenance(w, "without cgroups the next runner cannot find it", now);
 	for (uint32_t i = 0; i < w->count; i++) {
-		if (w->list[i]->lifecycle.maintenance)
+		if (qd_lifecycle_in_maintenance(&w->list[i]->lifecycle))
 			qd_log_line(QD_LEVEL_NOTICE, "%s is in maintenance: it runs on without quorumd",
 				    qd_instance_name(w->list[i]));
 		qd_instance_stop(w->list[i], now);
@@ -581,10 +582,11 @@ bool qd_supervisor_is_over(const struct qd_supervisor *w, bool *good)
 	*good = true;
 	for (uint32_t i = 0; i < w->count; i++) {
 		const struct qd_instance *k = w->list[i];
-		if (k->lifecycle.maintenance && w->relieved)
+		if (qd_lifecycle_in_maintenance(&k->lifecycle) && w->relieved)
 			continue;
 		*good = *good && qd_instance_is_down(k);
-		if (!qd_instance_is_down(k) && (k->lifecycle.maintenance || !qd_instance_has_tried(k)))
+		if (!qd_instance_is_down(k) &&
+		    (qd_lifecycle_in_maintenance(&k->lifecycle) || !qd_instance_has_tried(k)))
 			return false;
 	}
 	return !w->relieved || w->env.outputs.first == NULL;

@@ -49,7 +49,7 @@ static bool save_one(struct qd_instance *k, uint64_t epoch, struct qd_record_gro
 static bool can_tell(const struct qd_instance *k)
 {
 	return k->group != NULL && k->begun && !k->changes &&
-	       (k->lifecycle.maintenance || !k->lifecycle.adopts);
+	       (qd_lifecycle_in_maintenance(&k->lifecycle) || !qd_lifecycle_is_probing(&k->lifecycle));
 }
 
 bool qd_supervisor_save(struct qd_supervisor *w, uint64_t epoch, struct qd_record *record)
@@ -198,7 +198,7 @@ bool qd_supervisor_is_blocked(const struct qd_supervisor *w, const struct qd_rec
 {
 	for (uint32_t i = 0; i < w->count; i++) {
 		const struct qd_instance *k = w->list[i];
-		const bool stuck = k->begun && !k->lifecycle.maintenance &&
+		const bool stuck = k->begun && !qd_lifecycle_in_maintenance(&k->lifecycle) &&
 				   qd_lifecycle_group_state(&k->lifecycle) == QD_GROUP_IS_STUCK;
 		if (stuck && (k->changes || requested(k, request) == 0))
 			return true;
@@ -212,8 +212,8 @@ bool qd_supervisor_answer(struct qd_supervisor *w, const struct qd_record *reque
 	bool ready = record->complete;
 	for (uint32_t i = 0; i < w->count; i++) {
 		struct qd_instance *k = w->list[i];
-		const bool stays =
-			k->lifecycle.maintenance || qd_instance_is_down(k) || requested(k, request) != 0;
+		const bool stays = qd_lifecycle_in_maintenance(&k->lifecycle) || qd_instance_is_down(k) ||
+				   requested(k, request) != 0;
 		if (!stays && k->lifecycle.wanted) {
 			qd_log_line(QD_LEVEL_WARNING,
 				    "%s: the next quorumd has another definition of it: it is stopped",
