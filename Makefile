@@ -155,6 +155,7 @@ $(call module,version)
 $(call module,codec,base)
 $(call module,core,codec)
 $(call module,group,core)
+$(call module,supervisor,group)
 $(call module,os,core,-lsystemd)
 $(call module,net,os,-lsodium -lmnl)
 $(call module,scsi,net,-liscsi)
@@ -163,7 +164,7 @@ $(call module,ocf,group os,-lexpat)
 $(call module,conf,net ocf share,-lyaml)
 $(call module,order,conf,-ljansson)
 $(call module,store,conf)
-$(call module,control,store version)
+$(call module,control,store supervisor version)
 $(call module,agents/address,ocf,-lmnl)
 $(call module,agents/disk,ocf scsi,-lsgutils2 -lnvme -lblkid -laio)
 $(call module,agents/filesystem,ocf,-lmount -lblkid)
@@ -179,9 +180,9 @@ $(call module,api,order control,-lmicrohttpd)
 $(call module,libquorumd,base,-ljansson)
 $(call module,tools/quorumctl,control order agents/disk,-lcurl -lsmartcols)
 $(call module,witness,net version)
-$(call module,sim,group share witness)
+$(call module,sim,supervisor share witness)
 $(call module,conform,agents/disk sim)
-PURE_FILES := src/base/% src/codec/% src/core/% src/group/%
+PURE_FILES := src/base/% src/codec/% src/core/% src/group/% src/supervisor/%
 LIBS_tests := -liscsi -lcunit -ljansson -lcurl -lpthread
 
 # program:module

@@ -6,7 +6,7 @@
 #define QD_CONTROL_AUDIT_H
 
 #include "conf/conf.h"
-#include "control/fields.h"
+#include "base/fields.h"
 #include "codec/conf_header.h"
 #include "store/configs.h"
 

@@ -4,7 +4,7 @@
 #ifndef QD_CONTROL_CHECKS_H
 #define QD_CONTROL_CHECKS_H
 
-#include "control/fields.h"
+#include "base/fields.h"
 #include "group/table.h"
 
 struct qd_check_times {

@@ -4,7 +4,7 @@
 #ifndef QD_CONTROL_FAILURE_H
 #define QD_CONTROL_FAILURE_H
 
-#include "control/fields.h"
+#include "base/fields.h"
 
 enum { QD_FAILURE_TEXT_MAX = 256 };
 

@@ -17,9 +17,9 @@
 #include "control/failure.h"
 #include "control/standby.h"
 #include "group/disk_access.h"
-#include "group/reason.h"
 #include "group/table.h"
 #include "os/process_lock.h"
+#include "supervisor/report.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -33,8 +33,6 @@ enum {
 	QD_RUNNER_PEERS_MAX = 1024,
 	QD_RUNNER_TEXT_MAX = 256, /* = QD_TRACE_TEXT_MAX: a note fits a line of the log */
 };
-
-#define QD_RESOURCE_ANY UINT32_MAX /* no resource in particular */
 
 /* quorumd -> runner */
 enum qd_order_kind {
@@ -99,7 +97,7 @@ struct qd_runner_config {
 	struct qd_span alerts_delay;
 	char control_socket[QD_RUNNER_FILE_MAX];
 	char output[QD_RUNNER_FILE_MAX];	  /* folder for what resources print */
-	char running[QD_RUNNER_FILE_MAX];	  /* folder of runner/groups/instance_running.h */
+	char running[QD_RUNNER_FILE_MAX];	  /* folder of runner/machine/notes.c */
 	char lock_name[QD_PROCESS_LOCK_NAME_MAX]; /* of the runner's instance lock; "": there is none */
 	char reset
 		[QD_RUNNER_FILE_MAX]; /* where the kernel is asked for it; "": this machine is never reset */
@@ -133,26 +131,6 @@ enum qd_runner_notify {
 	QD_RUNNER_WATCHDOG, /* `watchdog`: it feeds the device of the runner before it, which comes with the packet */
 	QD_RUNNER_GROUP_LINE, /* as QD_RUNNER_NOTE, about a group: there may be very many */
 	QD_RUNNER_NOTIFY_COUNT,
-};
-
-/* A group as it is now, not what has become of it since: what was overtaken is not sent. One that is in the table no
- * more is told of until it is offline. */
-struct qd_runner_group {
-	uint32_t id;
-	enum qd_group_is is;
-	enum qd_group_pause pause;
-	bool harmless;	/* another node may start it */
-	bool abandoned; /* and need not wait for its stop */
-	bool evicted;	/* it is on its way down by such an order */
-	enum qd_disk_access access;
-	uint64_t token;		    /* of an earlier quorumd's start, */
-	uint64_t epoch;		    /* and of the last lease that it ran by; 0: it was not taken over */
-	uint64_t definition;	    /* `config` of the table that it is handled by */
-	int64_t since_unix_ms;	    /* when `is` last changed, for people; an adoption is no change */
-	enum qd_reason_code reason; /* what `text` says */
-	uint32_t culprit;	    /* the resource that `text` is about, by its index; QD_RESOURCE_ANY */
-	uint32_t count;		    /* of resources */
-	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
 };
 
 struct qd_runner_checks {

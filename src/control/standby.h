@@ -4,7 +4,7 @@
 #ifndef QD_CONTROL_STANDBY_H
 #define QD_CONTROL_STANDBY_H
 
-#include "control/fields.h"
+#include "base/fields.h"
 
 enum { QD_STANDBY_TEXT_MAX = 224 }; /* a path and its fix */
 

@@ -4,7 +4,7 @@
 #ifndef QD_CONTROL_START_RECORD_H
 #define QD_CONTROL_START_RECORD_H
 
-#include "control/fields.h"
+#include "base/fields.h"
 #include "group/groups.h"
 
 #define QD_START_NOT_REACHED UINT32_MAX /* in place of milliseconds: it has not happened */

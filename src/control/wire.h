@@ -5,7 +5,7 @@
 #define QD_CONTROL_WIRE_H
 
 #include "control/control.h"
-#include "control/fields.h"
+#include "base/fields.h"
 
 static inline void qd_wire_version(struct qd_fields *f)
 {

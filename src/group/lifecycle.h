@@ -121,6 +121,11 @@ enum qd_resource_do {
 	QD_DO_COUNT,
 };
 
+static inline bool qd_resource_do_is_check(enum qd_resource_do what)
+{
+	return what == QD_DO_LOOKS_ALIVE || what == QD_DO_CHECK;
+}
+
 enum qd_resource_did {
 	QD_DID_GOOD = 0, /* started; stopped; a check: it runs */
 	QD_DID_BAD,	 /* failed; a check: the state is unknown */

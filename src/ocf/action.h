@@ -4,19 +4,7 @@
 #ifndef QD_OCF_ACTION_H
 #define QD_OCF_ACTION_H
 
-/* OCF resource agent API 1.1. */
-enum qd_ocf_status {
-	QD_OCF_SUCCESS = 0,
-	QD_OCF_GENERIC = 1,
-	QD_OCF_ARGS = 2,
-	QD_OCF_UNIMPLEMENTED = 3,
-	QD_OCF_INSTALLED = 5,
-	QD_OCF_CONFIGURED = 6,
-	QD_OCF_NOT_RUNNING = 7,
-	QD_OCF_RUNNING_PROMOTED = 8,
-	QD_OCF_NOT_NOW = 160,  /* quorumd's own: no other node could start it either */
-	QD_OCF_DEGRADED = 190, /* of monitor: it runs, and needs attention */
-};
+#include "group/ocf_status.h"
 
 /* The metadata is one string: QD_OCF_AGENT(), a QD_OCF_PARAMETER() for each parameter, QD_OCF_ACTIONS(). It lists neither
  * suspend nor resume: OCF's schema has no such actions, and its tester refuses an agent that lists them. */

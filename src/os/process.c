@@ -33,6 +33,7 @@ enum {
 	KILL_BELOW_MS = 1000,
 	NAME_BYTES = 16, /* as much of it as the kernel keeps */
 	LENT_PATH_BYTES = 32,
+	EXEC_FD = 3,
 	VERDICT_UNKNOWN = -1,
 	FLAG_EXITING = 0x4, /* the kernel's PF_EXITING */
 	ASIDE_NICE = 10,    /* a tenth of a busy processor: it gives way, and does not starve */
@@ -170,6 +171,14 @@ static _Noreturn void run_instead(const struct qd_process_start *start, pid_t pa
 	_exit(start->instead(start->variables));
 }
 
+/* All but the standard descriptors and `exec_fd`, which becomes EXEC_FD. */
+static bool close_others(int exec_fd)
+{
+	if (exec_fd > 0 && exec_fd != EXEC_FD && dup3(exec_fd, EXEC_FD, O_CLOEXEC) < 0)
+		return false;
+	return syscall(SYS_close_range, exec_fd > 0 ? EXEC_FD + 1u : EXEC_FD + 0u, ~0u, 0u) == 0;
+}
+
 static _Noreturn void become(const struct qd_process_start *start)
 {
 	if (start->cgroup_fd > 0 && !qd_process_enter(start->cgroup_fd))
@@ -189,8 +198,7 @@ static _Noreturn void become(const struct qd_process_start *start)
 	int in = start->input_fd > 0 ? start->input_fd : open("/dev/null", O_RDWR);
 	int out = start->output_fd >= 0 ? start->output_fd : STDERR_FILENO;
 	if (setsid() < 0 || chdir("/") != 0 || in < 0 || dup2(in, STDIN_FILENO) < 0 ||
-	    dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0 ||
-	    syscall(SYS_close_range, 3u, ~0u, 0u) != 0)
+	    dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0 || !close_others(start->exec_fd))
 		_exit(126);
 	char why[QD_SCRIPT_COPY_WHY_MAX]; /* checked here, where a file system that hangs holds up nobody else */
 	const char *const *own = start->prepare != NULL ? start->prepare(start, why) : start->variables;
@@ -199,6 +207,8 @@ static _Noreturn void become(const struct qd_process_start *start)
 	if (own != NULL)
 		execute(start, own, why);
 	(void)dprintf(STDERR_FILENO, QD_NOT_EXECUTED "%s\n", why);
+	if (start->exec_fd > 0)
+		(void)!write(EXEC_FD, "", 1); /* fails when that runner has gone */
 	_exit(127);
 }
 

@@ -32,6 +32,9 @@ struct qd_process_start {
 	const char *const *variables; /* NULL-terminated "NAME=value"; nothing else is in the environment */
 	int output_fd;		      /* standard output and error of the process; -1: those of this one */
 	int input_fd;		      /* its standard input; 0 or less: /dev/null */
+	/* The writing end of a close-on-exec pipe; 0: none. Its reader gets the end of the file at the exec, and one byte
+	 * if the file is not executed. */
+	int exec_fd;
 	bool leaves_nothing; /* in a room: what it started and left in its session is killed when it ends */
 	bool owned;	     /* the file is executed only if nobody but root can change it */
 	const struct qd_script_copy

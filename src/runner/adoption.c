@@ -5,7 +5,6 @@
 #include "runner/adoption_socket.h"
 #include "runner/process/log.h"
 #include "runner/process/secrets.h"
-#include "runner/groups/supervisor_record.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -26,12 +25,11 @@ enum {
 
 /* ------------------------------------------------ the record */
 
-/* Without cgroups the next runner would not find the processes; the script of `group` has none. */
+/* The script of `group` is in no record. */
 static bool can_be_followed(const struct qd_runner *r)
 {
-	return r->config.silence_limit.ns > 0 && r->supervisor.env.scopes.cgroups.folder[0] != '\0' &&
-	       r->lock_fd >= 0 && r->config.script[0] == '\0' && r->script.state == QD_GROUP_SCRIPT_IDLE &&
-	       !r->quitting && !r->keepalive.resets;
+	return r->config.silence_limit.ns > 0 && r->lock_fd >= 0 && r->config.script[0] == '\0' &&
+	       r->script.state == QD_GROUP_SCRIPT_IDLE && !r->quitting && !r->keepalive.resets;
 }
 
 static struct qd_datagram pack(struct qd_adoption *s)
@@ -72,12 +70,14 @@ static void miss_spare(struct qd_adoption *s, const char *why, struct qd_mono no
 static void save(struct qd_adoption *s, struct qd_mono now)
 {
 	struct qd_runner *r = s->runner;
-	const bool changed = qd_supervisor_save(&r->supervisor, s->epoch, &s->own) || s->changed ||
+	const bool changed = qd_supervisor_save(&r->machine.supervisor, &s->own) || s->changed ||
 			     s->own.api_pid != (uint32_t)r->api_supervisor.pid;
 	s->own.api_pid = (uint32_t)r->api_supervisor.pid;
 	s->changed = false;
-	r->adoptable = can_be_followed(r);
-	if (!r->adoptable)
+	if (r->machine.supervisor.succession != QD_SUCCESSION_NONE)
+		r->machine.supervisor.succession =
+			can_be_followed(r) ? QD_SUCCESSION_BY_RECORD : QD_SUCCESSION_BY_PROBE;
+	if (r->machine.supervisor.succession != QD_SUCCESSION_BY_RECORD)
 		qd_spare_end(&s->spare);
 	if (!changed || s->spare.pid == 0)
 		return;
@@ -156,17 +156,13 @@ static void on_begin(void *context, struct qd_mono now)
 	if (s->peer >= 0)
 		(void)receive(s); /* has_other tells */
 	qd_close(&s->peer);
+	if (s->has_other)
+		take_secrets(s);
+	qd_supervisor_begin(&s->runner->machine.supervisor, s->has_other ? &s->other : NULL, now);
 	if (!s->has_other)
 		return;
 	s->has_other = false;
-	s->epoch = s->other.epoch;
-	take_secrets(s);
-	qd_supervisor_restore(&s->runner->supervisor, &s->other, now);
 	take_watchdog(s);
-	if (s->runner->supervisor.ending) { /* its quorumd has ended meanwhile */
-		s->runner->supervisor.ending = false;
-		qd_supervisor_end(&s->runner->supervisor, now);
-	}
 	qd_datagram_close(&s->received);
 	if (s->other.api_pid != 0) /* it has the ports */
 		qd_process_signal((pid_t)s->other.api_pid, SIGTERM, is_api, NULL);
@@ -178,7 +174,9 @@ void qd_adoption_init(struct qd_adoption *s, struct qd_runner *r, struct qd_mono
 	s->runner = r;
 	s->table_fd = s->listener = s->peer = -1;
 	s->begun_at = now;
-	r->supervisor.hooks = (struct qd_supervisor_hooks){.begin = on_begin, .turn = on_turn, .context = s};
+	r->begin_supervisor = on_begin;
+	r->machine.save = on_turn;
+	r->context = r->machine.save_context = s;
 }
 
 bool qd_adoption_replace(struct qd_adoption *s, struct qd_mono now)
@@ -205,7 +203,7 @@ bool qd_adoption_replace(struct qd_adoption *s, struct qd_mono now)
 		       (int)getpid());
 	qd_adoption_order(s, &(struct qd_order){.kind = QD_ORDER_TABLE}, table_fd, now);
 	qd_close(&table_fd);
-	return r->supervisor.alone;
+	return r->machine.supervisor.has_lock;
 }
 
 /* ------------------------------------------------ quorum-spare */
@@ -214,8 +212,6 @@ void qd_adoption_order(struct qd_adoption *s, const struct qd_order *order, int 
 {
 	struct qd_runner *r = s->runner;
 	qd_runner_order(r, order, fd, now);
-	if (order->kind == QD_ORDER_LEASE)
-		s->epoch = order->epoch;
 	if (order->kind == QD_ORDER_TABLE) { /* one that was refused would be by the next runner, too */
 		qd_close(&s->table_fd);
 		s->table_fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
@@ -245,7 +241,8 @@ static struct qd_mono settled_at(const struct qd_adoption *s)
 
 static bool needs_spare(const struct qd_adoption *s)
 {
-	return s->runner->adoptable && s->spare.pid == 0 && s->own.deaths < DEATHS_MAX;
+	return s->runner->machine.supervisor.succession == QD_SUCCESSION_BY_RECORD && s->spare.pid == 0 &&
+	       s->own.deaths < DEATHS_MAX;
 }
 
 static void poll_spare(struct qd_adoption *s, struct qd_mono now)
@@ -265,7 +262,8 @@ static void poll_spare(struct qd_adoption *s, struct qd_mono now)
 static bool has_to_ask(const struct qd_adoption *s)
 {
 	const struct qd_runner *r = s->runner;
-	if (!r->configured || r->alone || r->supervisor.ending || r->config.lock_name[0] == '\0')
+	if (!r->configured || r->alone || r->machine.supervisor.phase >= QD_SUPERVISOR_ENDING ||
+	    r->config.lock_name[0] == '\0')
 		return false;
 	return r->config.silence_limit.ns > 0 ? r->waits : !s->has_asked;
 }
@@ -276,14 +274,14 @@ static void ask(struct qd_adoption *s, struct qd_mono now)
 	if (s->peer >= 0 && !receive(s))
 		qd_close(&s->peer);
 	if (s->has_other)
-		r->supervisor.ask_at = now; /* the instance lock is about to be free */
+		r->machine.supervisor.lock_at = now; /* the instance lock is about to be free */
 	if (s->peer >= 0)
 		return;
 	s->has_asked = true;
 	s->peer = qd_adoption_socket_connect(r->config.lock_name);
 	if (s->peer < 0)
 		return;
-	qd_supervisor_request(&r->supervisor, &s->other);
+	qd_supervisor_request(&r->machine.supervisor, &s->other);
 	const struct qd_datagram p = {.data = s->bytes,
 				      .len_bytes = qd_record_encode(&s->other, s->bytes, sizeof s->bytes)};
 	if (!qd_datagram_send(s->peer, &p))
@@ -300,21 +298,19 @@ static void withdraw(struct qd_adoption *s)
 
 bool qd_adoption_inherits(const struct qd_adoption *s)
 {
-	return s->has_other && !s->runner->supervisor.alone && s->runner->supervisor.count > 0;
+	return s->has_other && !s->runner->machine.supervisor.has_lock &&
+	       s->runner->machine.supervisor.count > 0;
 }
 
 static bool awaits_next(const struct qd_adoption *s)
 {
-	return s->runner->lost && !s->runner->supervisor.ending;
+	return s->runner->machine.supervisor.phase == QD_SUPERVISOR_ORPHANED;
 }
 
 static void stop_waiting(struct qd_adoption *s, const char *why, struct qd_mono now)
 {
-	if (why != NULL)
-		qd_log_line(QD_LEVEL_WARNING, "%s: the groups are stopped", why);
-	qd_close(&s->listener);
-	qd_close(&s->peer);
-	qd_supervisor_end(&s->runner->supervisor, now);
+	qd_log_line(QD_LEVEL_WARNING, "%s: the groups are stopped", why);
+	qd_supervisor_end(&s->runner->machine.supervisor, now);
 }
 
 static bool has_hung_up(int fd)
@@ -348,9 +344,13 @@ static bool answer(struct qd_adoption *s, struct qd_mono now)
 		stop_waiting(s, "the next quorum-runner adopts nothing", now);
 	else if (s->has_other && !qd_adoption_socket_shares_cgroup(s->peer))
 		stop_waiting(s, "the next quorumd was started in another cgroup", now);
-	else if (s->has_other && qd_supervisor_is_blocked(&r->supervisor, &s->other))
+	if (!awaits_next(s) || s->peer < 0 || !s->has_other)
+		return false;
+	const enum qd_handover handover =
+		qd_supervisor_answer(&r->machine.supervisor, &s->other, &s->own, now);
+	if (handover == QD_HANDOVER_NEVER)
 		stop_waiting(s, "a group that the next quorumd does not take is stuck", now);
-	if (s->peer < 0 || !s->has_other || !qd_supervisor_answer(&r->supervisor, &s->other, &s->own, now))
+	if (handover != QD_HANDOVER_NOW)
 		return false;
 	qd_spare_end(&s->spare);
 	const struct qd_datagram p = pack(s);
@@ -376,10 +376,9 @@ bool qd_adoption_poll(struct qd_adoption *s, struct qd_mono now)
 		s->changed = true;
 	}
 	save(s, now);
-	if (r->supervisor.ending && !r->supervisor.alone && s->peer >= 0)
+	if (r->machine.supervisor.phase >= QD_SUPERVISOR_ENDING && !r->machine.supervisor.has_lock &&
+	    s->peer >= 0)
 		withdraw(s);
-	if (awaits_next(s) && (!r->adoptable || !qd_supervisor_awaits_adoption(&r->supervisor)))
-		stop_waiting(s, NULL, now);
 	if (awaits_next(s) && !s->said_lost)
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups run on to the end of the lease, "
 					      "for the next one to adopt");
@@ -391,6 +390,10 @@ bool qd_adoption_poll(struct qd_adoption *s, struct qd_mono now)
 		else if (answer(s, now))
 			return true;
 	}
+	if (!awaits_next(s) && s->listener >= 0) {
+		qd_close(&s->listener);
+		qd_close(&s->peer);
+	}
 	poll_spare(s, now);
 	return false;
 }
@@ -401,7 +404,7 @@ struct qd_mono qd_adoption_deadline(const struct qd_adoption *s)
 	if (has_to_ask(s) || awaits_next(s))
 		at = qd_mono_min(at, s->poll_at);
 	if (qd_adoption_inherits(s))
-		at = qd_mono_min(at, s->runner->supervisor.ask_at);
+		at = qd_mono_min(at, s->runner->machine.supervisor.lock_at);
 	if (needs_spare(s))
 		at = qd_mono_min(at, s->spare_at);
 	return s->spare.pid != 0 ? qd_mono_min(at, s->spare.heartbeat_at) : at;

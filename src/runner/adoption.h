@@ -6,14 +6,13 @@
 #ifndef QD_RUNNER_ADOPTION_H
 #define QD_RUNNER_ADOPTION_H
 
-#include "runner/groups/record.h"
+#include "supervisor/record.h"
 #include "runner/runner.h"
 #include "runner/spare.h"
 
 struct qd_adoption {
 	struct qd_runner *runner;
-	uint64_t epoch; /* of the newest lease */
-	int table_fd;	/* of the newest table; -1: there was none */
+	int table_fd; /* of the newest table; -1: there was none */
 	struct qd_mono begun_at;
 
 	struct qd_record own;

@@ -2,7 +2,8 @@
 #include "runner/group_script.h"
 
 #include "runner/process/log.h"
-#include "runner/resource/agent.h"
+#include "runner/machine/agent.h"
+#include "supervisor/agent.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -293,7 +294,8 @@ static void call_exited(struct qd_group_script *a, int status, struct qd_mono no
 		return;
 	}
 	if (r->busy == QD_DO_CHECK && tells)
-		did = qd_script_result(a->env.config->script, WEXITSTATUS(status));
+		did = qd_script_result((uint8_t)WEXITSTATUS(status),
+				       WEXITSTATUS(status) == 1 && qd_script_is_ocf(a->env.config->script));
 	if (did == QD_DID_STOPPED && r->stop_step != QD_STEP_STOP && qd_process_count(&a->env.processes) != 0)
 		did = QD_DID_BAD;
 	answer(a, did, how, now);

@@ -6,7 +6,7 @@
 #define QD_RUNNER_GROUP_SCRIPT_H
 
 #include "os/process.h"
-#include "runner/groups/window.h"
+#include "supervisor/window.h"
 #include "runner/outbox.h"
 #include "runner/watchdog_keepalive.h"
 

@@ -72,14 +72,15 @@ static bool send_all(struct program *p)
 	struct qd_runner *r = &p->runner;
 	while (r->outbox.count > 0 && (r->lost || send_one(r, &r->outbox.list[0])))
 		qd_outbox_remove(&r->outbox, 0);
-	const struct qd_runner_message *m = qd_supervisor_next(&r->supervisor);
+	const struct qd_runner_message *m = qd_machine_next_message(&r->machine);
 	for (; m != NULL && r->configured && r->outbox.count == 0 && (r->lost || send_one(r, m));
-	     m = qd_supervisor_next(&r->supervisor))
-		qd_supervisor_reported(&r->supervisor, qd_clock_now());
+	     m = qd_machine_next_message(&r->machine))
+		qd_machine_sent(&r->machine, qd_clock_now());
 	if (r->outbox.count > 0 || m != NULL)
 		return false;
-	while ((m = qd_standby_next(&r->standby, &r->supervisor)) != NULL && (r->lost || send_one(r, m)))
-		qd_standby_reported(&r->standby, &r->supervisor);
+	while ((m = qd_standby_next(&r->standby, &r->machine.supervisor)) != NULL &&
+	       (r->lost || send_one(r, m)))
+		qd_standby_reported(&r->standby, &r->machine.supervisor);
 	return m == NULL;
 }
 
@@ -112,7 +113,7 @@ static bool must_wait_for_reset(const struct program *p)
 /* Not for good: on a single processor a busy runner would keep quorumd from renewing the lease. */
 static void adjust_priority(struct program *p)
 {
-	const bool urgent = qd_supervisor_is_urgent(&p->runner.supervisor);
+	const bool urgent = qd_supervisor_is_urgent(&p->runner.machine.supervisor);
 	if (urgent != p->urgent) /* refused where get_attention() was */
 		(void)qd_process_prioritize(0, urgent ? QD_PRIORITY_URGENT : QD_PRIORITY_USUAL);
 	p->urgent = urgent;
@@ -124,13 +125,13 @@ static void settle(struct program *p)
 	bool good = false;
 	if (qd_adoption_poll(&p->adoption, qd_clock_now()))
 		_exit(EXIT_SUCCESS); /* scopes and watchdog are the next one's: nothing is tidied up */
-	qd_standby_poll(&p->runner.standby, &p->runner.supervisor,
+	qd_standby_poll(&p->runner.standby, &p->runner.machine.supervisor,
 			qd_clock_now());   /* a group may be down by now */
 	const bool logged = send_lines(p); /* first: a failure stands before what quorumd does about it */
 	const bool sent = send_all(p);
 	qd_runner_feed(&p->runner);
 	qd_keepalive_poll(&p->runner.keepalive, qd_clock_now());
-	if (p->runner.supervisor.relieved) /* and its quorumd needs it */
+	if (p->runner.machine.supervisor.phase == QD_SUPERVISOR_RELIEVED) /* and its quorumd needs it */
 		qd_keepalive_end(&p->runner.keepalive);
 	if (qd_runner_is_over(&p->runner, &good) && sent && !must_wait_for_reset(p) &&
 	    !qd_adoption_inherits(&p->adoption)) {
@@ -144,8 +145,8 @@ static void settle(struct program *p)
 	if (!sent || !logged)
 		at = qd_mono_min(at, qd_mono_add(qd_clock_now(), qd_span_ms(SEND_AGAIN_MS)));
 	uint64_t usec = qd_mono_is_never(at) ? UINT64_MAX : at.ns / 1000 + 1;
-	watch(p, &p->outputs, p->runner.supervisor.env.outputs.epoll_fd);
-	watch(p, &p->changes, p->runner.supervisor.env.scopes.changes_fd);
+	watch(p, &p->outputs, p->runner.machine.outputs.epoll_fd);
+	watch(p, &p->changes, p->runner.machine.scopes.changes_fd);
 	watch(p, &p->probes, p->runner.prober.ready_fd);
 	int status = sd_event_source_set_enabled(p->work, qd_runner_has_work(&p->runner) ? SD_EVENT_ONESHOT
 											 : SD_EVENT_OFF);
@@ -232,7 +233,7 @@ static int on_child(sd_event_source *source, const struct signalfd_siginfo *info
 		if (!qd_adoption_exited(&p->adoption, pid, status, qd_clock_now()))
 			qd_runner_exited(&p->runner, pid, status, qd_clock_now());
 	}
-	qd_supervisor_collect(&p->runner.supervisor, qd_clock_now());
+	qd_machine_collect(&p->runner.machine, qd_clock_now());
 	settle(p);
 	return 0;
 }
@@ -282,11 +283,11 @@ static int on_readable(sd_event_source *source, int fd, uint32_t events, void *c
 	(void)events;
 	qd_runner_poll(&p->runner, qd_clock_now());
 	if (source == p->outputs)
-		qd_outputs_read(&p->runner.supervisor.env.outputs);
+		qd_outputs_read(&p->runner.machine.outputs);
 	else if (source == p->changes)
-		qd_supervisor_collect(&p->runner.supervisor, qd_clock_now());
+		qd_machine_collect(&p->runner.machine, qd_clock_now());
 	else
-		qd_prober_read(&p->runner.prober, &p->runner.supervisor, qd_clock_now());
+		qd_prober_read(&p->runner.prober, &p->runner.machine.supervisor, qd_clock_now());
 	settle(p);
 	return 0;
 }
@@ -366,7 +367,7 @@ int main(int argc, char **argv)
 	p.pipe_fd = fds[0];
 	qd_log_set_queue(&p.group_lines);
 	qd_runner_init(&p.runner, fds[1]);
-	find_helper(p.runner.supervisor.env.helper, sizeof(p.runner.supervisor.env.helper));
+	find_helper(p.runner.machine.helper, sizeof(p.runner.machine.helper));
 	add_sources(&p);
 	qd_adoption_init(&p.adoption, &p.runner, qd_clock_now());
 	if (replaces) {
@@ -380,6 +381,6 @@ int main(int argc, char **argv)
 	put_line(&p);
 	qd_keepalive_end(&p.runner.keepalive);
 	qd_prober_close(&p.runner.prober);
-	qd_supervisor_close(&p.runner.supervisor);
+	qd_machine_close(&p.runner.machine);
 	return status < 0 ? EXIT_FAILURE : status;
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/prober.h"
 
+#include "group/disk_set.h"
 #include "ocf/meta.h"
 #include "runner/process/log.h"
 #include "runner/process/process.h"
-#include "runner/groups/instance_disks.h"
 
 #include <errno.h>
 #include <signal.h>

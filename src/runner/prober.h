@@ -4,7 +4,7 @@
 #ifndef QD_RUNNER_PROBER_H
 #define QD_RUNNER_PROBER_H
 
-#include "runner/groups/supervisor.h"
+#include "runner/machine/machine.h"
 
 struct qd_prober {
 	struct qd_probe_times times;

@@ -18,7 +18,7 @@ static enum qd_process_chosen choose(const void *context, pid_t child, const cha
 	const bool helps = child == r->api_supervisor.pid || child == r->keepalive.holder.pid ||
 			   child == r->standby.pid || child == r->prober.pid ||
 			   qd_path_processes_has(&r->paths, child);
-	return helps || qd_supervisor_has(&r->supervisor, child, name) ? QD_PROCESS_SPARED : QD_PROCESS_MEANT;
+	return helps || qd_machine_has(&r->machine, child, name) ? QD_PROCESS_SPARED : QD_PROCESS_MEANT;
 }
 
 /* The runner of a killed quorumd may still be stopping groups when the next runner starts. The two must not start and stop
@@ -65,7 +65,7 @@ void qd_runner_init(struct qd_runner *r, int output_fd)
 	};
 	*r = (struct qd_runner){.lock_fd = -1, .api_supervisor = {.next = QD_NEVER}};
 	qd_group_script_init(&r->script, &env);
-	qd_supervisor_init(&r->supervisor);
+	qd_machine_init(&r->machine);
 	qd_standby_init(&r->standby);
 	qd_prober_init(&r->prober);
 	qd_keepalive_init(&r->keepalive);
@@ -77,54 +77,54 @@ static void begin_supervisor(struct qd_runner *r, struct qd_mono now)
 	const uint32_t tag =
 		r->config.lock_name[0] != '\0' ? qd_group_id(r->config.lock_name) : (uint32_t)getpid();
 	(void)snprintf(name, sizeof(name), QD_SCOPES_PREFIX "%08" PRIx32, tag);
-	qd_supervisor_begin(&r->supervisor, name, now);
+	qd_machine_open(&r->machine, name);
+	r->begin_supervisor(r->context, now);
 }
 
 /* Another quorum-runner asks for the instance lock, and finds the groups in maintenance by itself. Their output must keep
  * its reader, so this process stays until they have closed it. */
 static void poll_next_runner(struct qd_runner *r, struct qd_mono now)
 {
-	if (!qd_supervisor_in_maintenance(&r->supervisor) ||
-	    !qd_supervisor_may_pass_lock(&r->supervisor, now) || r->lock_fd < 0 ||
+	if (!qd_supervisor_may_pass_lock(&r->machine.supervisor, now) || r->lock_fd < 0 ||
 	    !qd_process_lock_is_wanted(r->lock_fd))
 		return;
 	(void)close(r->lock_fd);
 	r->lock_fd = -1;
-	r->supervisor.relieved = true;
+	r->machine.supervisor.phase = QD_SUPERVISOR_RELIEVED;
 	qd_log_line(QD_LEVEL_NOTICE, "another quorum-runner takes over the groups in maintenance");
 }
 
 static void poll_supervisor(struct qd_runner *r, struct qd_mono now)
 {
 	poll_next_runner(r, now);
-	const bool had_failed = r->supervisor.failed;
-	qd_supervisor_poll(&r->supervisor, now);
-	if (r->supervisor.failed && !had_failed)
-		qd_keepalive_reset_machine(&r->keepalive, r->supervisor.failure.text, now);
+	qd_supervisor_poll(&r->machine.supervisor, now);
+	if (r->machine.reset_is_due)
+		qd_keepalive_reset_machine(&r->keepalive, r->machine.overdue, now);
+	r->machine.reset_is_due = false;
 }
 
 void qd_runner_poll(struct qd_runner *r, struct qd_mono now)
 {
 	qd_group_script_poll(&r->script, now);
-	if (qd_supervisor_retry_lock(&r->supervisor, now) && is_alone(r))
+	if (qd_supervisor_wants_lock(&r->machine.supervisor, now) && is_alone(r))
 		begin_supervisor(r, now);
 	poll_supervisor(r, now);
 	qd_api_supervisor_poll(&r->api_supervisor, now);
-	qd_prober_step(&r->prober, &r->supervisor, now);
+	qd_prober_step(&r->prober, &r->machine.supervisor, now);
 }
 
 bool qd_runner_has_work(const struct qd_runner *r)
 {
-	return qd_supervisor_is_due(&r->supervisor) || r->standby.ready;
+	return qd_supervisor_is_due(&r->machine.supervisor) || r->standby.ready;
 }
 
 void qd_runner_work(struct qd_runner *r, struct qd_mono now)
 {
 	qd_runner_poll(r, now);
 	qd_runner_feed(r); /* before there is a process */
-	if (!qd_supervisor_is_due(&r->supervisor))
-		qd_standby_step(&r->standby, &r->supervisor, now);
-	qd_supervisor_step(&r->supervisor, now);
+	if (!qd_supervisor_is_due(&r->machine.supervisor))
+		qd_standby_step(&r->standby, &r->machine.supervisor, now);
+	qd_machine_work(&r->machine, now);
 }
 
 void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono now)
@@ -132,17 +132,17 @@ void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono
 	qd_runner_poll(r, now);
 	if (qd_api_supervisor_exited(&r->api_supervisor, pid, status, now) ||
 	    qd_keepalive_exited(&r->keepalive, pid, status) ||
-	    qd_standby_exited(&r->standby, &r->supervisor, pid, now) ||
+	    qd_standby_exited(&r->standby, &r->machine.supervisor, pid, now) ||
 	    qd_prober_exited(&r->prober, pid, status, now) || qd_path_processes_exited(&r->paths, pid))
 		return;
-	if (pid == r->script.pid || !qd_supervisor_exited(&r->supervisor, pid, status, now))
+	if (pid == r->script.pid || !qd_machine_exited(&r->machine, pid, status, now))
 		qd_group_script_exited(&r->script, pid, status, now);
 }
 
 static void take_table(struct qd_runner *r, int fd, struct qd_mono now)
 {
 	char why[128] = "";
-	if (!qd_supervisor_table(&r->supervisor, fd, now, why, sizeof(why)))
+	if (!qd_machine_table(&r->machine, fd, now, why, sizeof(why)))
 		qd_outbox_note(&r->outbox, QD_LEVEL_ERROR,
 			       "the groups stay as they were: the new table is refused, %s", why);
 }
@@ -153,7 +153,7 @@ static void quit(struct qd_runner *r, struct qd_mono now)
 		return;
 	r->quitting = true;
 	qd_group_script_end(&r->script, now);
-	qd_supervisor_end(&r->supervisor, now);
+	qd_supervisor_end(&r->machine.supervisor, now);
 	qd_api_supervisor_end(&r->api_supervisor, now);
 }
 
@@ -163,12 +163,12 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	switch (order->kind) {
 	case QD_ORDER_CONFIG:
 		r->config = order->config;
-		memcpy(r->supervisor.env.cluster, order->config.cluster, sizeof(r->supervisor.env.cluster));
-		memcpy(r->supervisor.env.node, order->config.node, sizeof(r->supervisor.env.node));
-		memcpy(r->supervisor.env.peers, order->config.peers, sizeof(r->supervisor.env.peers));
-		memcpy(r->supervisor.env.running, order->config.running, sizeof(r->supervisor.env.running));
+		memcpy(r->machine.cluster, order->config.cluster, sizeof(r->machine.cluster));
+		memcpy(r->machine.node, order->config.node, sizeof(r->machine.node));
+		memcpy(r->machine.peers, order->config.peers, sizeof(r->machine.peers));
+		memcpy(r->machine.running, order->config.running, sizeof(r->machine.running));
 		qd_log_set_level(order->config.log_level);
-		qd_outputs_set_folder(&r->supervisor.env.outputs, order->config.output);
+		qd_outputs_set_folder(&r->machine.outputs, order->config.output);
 		(void)snprintf(r->keepalive.trigger, sizeof(r->keepalive.trigger), "%s", order->config.reset);
 		qd_api_supervisor_configure(&r->api_supervisor, &order->config, now);
 		qd_prober_configure(&r->prober, &order->config.probe, now);
@@ -185,7 +185,8 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		break;
 	case QD_ORDER_LEASE:
 		qd_group_script_lease(&r->script, order, now);
-		qd_supervisor_lease(&r->supervisor, order->begin_stop, order->stopped_by);
+		qd_supervisor_lease(&r->machine.supervisor, order->begin_stop, order->stopped_by);
+		r->machine.supervisor.epoch = order->epoch;
 		break;
 	case QD_ORDER_QUIT:
 		quit(r, now);
@@ -199,12 +200,10 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	case QD_ORDER_GROUP_SUSPEND:
 	case QD_ORDER_GROUP_RESUME:
 	case QD_ORDER_GROUP_EVICT:
-		qd_supervisor_order(&r->supervisor, order, now);
-		break;
 	case QD_ORDER_RESOURCE_FAIL:
 	case QD_ORDER_RESOURCE_RESET:
 	case QD_ORDER_RESOURCE_RESTART:
-		qd_supervisor_order_resource(&r->supervisor, order, now);
+		qd_machine_order(&r->machine, order, now);
 		break;
 	case QD_ORDER_WATCHDOG:
 		qd_keepalive_device(&r->keepalive, fd, order->watchdog);
@@ -225,14 +224,14 @@ void qd_runner_lost(struct qd_runner *r, struct qd_mono now)
 	if (r->lost)
 		return;
 	r->lost = true;
-	if (r->adoptable && qd_supervisor_awaits_adoption(&r->supervisor))
+	qd_supervisor_orphan(&r->machine.supervisor, now);
+	if (r->machine.supervisor.phase == QD_SUPERVISOR_ORPHANED)
 		return;
-	qd_supervisor_end(&r->supervisor, now);
 	if (r->script.state == QD_GROUP_SCRIPT_STARTED || r->script.state == QD_GROUP_SCRIPT_STOPPING)
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: what was started is stopped");
-	else if (qd_supervisor_runs(&r->supervisor))
+	else if (qd_supervisor_armed_count(&r->machine.supervisor) > 0)
 		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups that it started are stopped");
-	else if (!qd_supervisor_in_maintenance(&r->supervisor))
+	else if (!qd_supervisor_keeps_maintenance(&r->machine.supervisor))
 		qd_log_line(QD_LEVEL_NOTICE, "quorumd has ended, and nothing that it started runs");
 	qd_group_script_end(&r->script, now);
 	qd_runner_poll(r, now);
@@ -242,13 +241,13 @@ struct qd_mono qd_runner_deadline(const struct qd_runner *r)
 {
 	struct qd_mono at =
 		qd_mono_min(qd_mono_min(qd_group_script_deadline(&r->script), r->api_supervisor.next),
-			    qd_supervisor_deadline(&r->supervisor));
+			    qd_supervisor_deadline(&r->machine.supervisor));
 	return qd_mono_min(at, qd_mono_min(r->standby.next, r->prober.next));
 }
 
 bool qd_runner_runs(const struct qd_runner *r)
 {
-	return qd_group_script_runs(&r->script) || qd_supervisor_runs(&r->supervisor);
+	return qd_group_script_runs(&r->script) || qd_supervisor_armed_count(&r->machine.supervisor) > 0;
 }
 
 static struct qd_mono over_at(const struct qd_window *lease)
@@ -259,7 +258,7 @@ static struct qd_mono over_at(const struct qd_window *lease)
 void qd_runner_feed(struct qd_runner *r)
 {
 	const struct qd_window *a = &r->script.lease;
-	const struct qd_window *b = &r->supervisor.lease;
+	const struct qd_window *b = &r->machine.supervisor.lease;
 	const struct qd_feeding by = {
 		.stopped_by = qd_mono_min(a->stopped_by, b->stopped_by),
 		.free_at = qd_runner_runs(r) ? QD_NEVER : qd_mono_max(over_at(a), over_at(b)),
@@ -269,10 +268,12 @@ void qd_runner_feed(struct qd_runner *r)
 
 bool qd_runner_is_over(const struct qd_runner *r, bool *good)
 {
-	const bool supervisor_is_over = qd_supervisor_is_over(&r->supervisor, good);
+	const bool supervisor_is_over = qd_supervisor_is_over(&r->machine.supervisor, good);
 	*good = *good && r->script.state == QD_GROUP_SCRIPT_IDLE;
 	if (!r->lost && !r->quitting)
 		return false;
-	return supervisor_is_over && qd_group_script_is_over(&r->script) &&
+	const bool reads_output =
+		r->machine.supervisor.phase == QD_SUPERVISOR_RELIEVED && r->machine.outputs.first != NULL;
+	return supervisor_is_over && !reads_output && qd_group_script_is_over(&r->script) &&
 	       (!r->quitting || r->api_supervisor.pid == 0);
 }

@@ -7,7 +7,7 @@
 
 #include "runner/group_script.h"
 #include "runner/api_supervisor.h"
-#include "runner/groups/supervisor.h"
+#include "runner/machine/machine.h"
 #include "runner/path_processes.h"
 #include "runner/prober.h"
 #include "runner/standby.h"
@@ -15,16 +15,18 @@
 struct qd_runner {
 	struct qd_runner_config config;
 	bool configured;
-	int lock_fd;	/* of config.lock_name; negative: none */
-	bool alone;	/* no earlier runner of this node can start or stop anything any more */
-	bool waits;	/* for an earlier runner, and has logged that */
-	bool lost;	/* quorumd is gone */
-	bool adoptable; /* then the groups are kept for the next one: adoption.h */
+	int lock_fd; /* of config.lock_name; negative: none */
+	bool alone;  /* no earlier runner of this node can start or stop anything any more */
+	bool waits;  /* for an earlier runner, and has logged that */
+	bool lost;   /* quorumd is gone */
 	bool quitting;
+	/* Calls qd_supervisor_begin(), with the record of the runner before if there is one. */
+	void (*begin_supervisor)(void *context, struct qd_mono now);
+	void *context;
 
 	struct qd_group_script script;
 	struct qd_api_supervisor api_supervisor;
-	struct qd_supervisor supervisor;
+	struct qd_machine machine;
 	struct qd_standby_queue standby;
 	struct qd_path_processes paths;
 	struct qd_prober prober;

@@ -27,18 +27,19 @@ void qd_standby_init(struct qd_standby_queue *s)
 
 static bool is_settled(const struct qd_instance *k)
 {
-	return k->begun && k->group != NULL && !k->changes && !k->gone;
+	return qd_instance_has_begun(k) && k->age == QD_INSTANCE_CURRENT;
 }
 
 static bool stands_by(const struct qd_instance *k)
 {
-	const enum qd_group_is is = k->message.group.is;
+	const enum qd_group_is is = k->report.is;
 	return is_settled(k) && (is == QD_GROUP_IS_OFFLINE || is == QD_GROUP_IS_FAILED) && !k->armed &&
-	       !k->order.due && qd_set_has(qd_table_owners(k->group), k->definition->table->node);
+	       k->order.kind == QD_GROUP_ORDER_NONE &&
+	       qd_set_has(qd_table_owners(k->group), k->definition->table->node);
 }
 
 /* The shortest one of its resources that are probed; 0: none is. */
-static struct qd_span interval_of(const struct qd_instance *k)
+static struct qd_span interval_of(struct qd_instance *k)
 {
 	const struct qd_table_resource *all = &qd_table_resources(k->definition->table)[k->group->first];
 	struct qd_span least = QD_SPAN_ZERO;
@@ -47,7 +48,7 @@ static struct qd_span interval_of(const struct qd_instance *k)
 	for (uint32_t i = 0; i < k->group->count; i++) {
 		const struct qd_span one = all[i].rule.standby_interval;
 		if (one.ns > 0 && (least.ns == 0 || one.ns < least.ns) &&
-		    (k->standby.stands_by || all[i].kind == QD_AGENT_SYSTEMD))
+		    (qd_shown(k)->standby.stands_by || all[i].kind == QD_AGENT_SYSTEMD))
 			least = one;
 	}
 	return least;
@@ -55,7 +56,7 @@ static struct qd_span interval_of(const struct qd_instance *k)
 
 static void answer(struct qd_instance *k, const struct qd_standby_report *found)
 {
-	struct qd_instance_standby *b = &k->standby;
+	struct qd_instance_standby *b = &qd_shown(k)->standby;
 	b->told = b->told && memcmp(&b->found.is, &found->is, sizeof(found->is)) == 0 &&
 		  strcmp(b->found.text, found->text) == 0;
 	b->found = *found;
@@ -63,25 +64,25 @@ static void answer(struct qd_instance *k, const struct qd_standby_report *found)
 
 static void withdraw(struct qd_instance *k)
 {
-	const struct qd_standby is = {.group = k->message.group.id, .boots = k->standby.found.is.boots};
+	const struct qd_standby is = {.group = k->report.id, .boots = qd_shown(k)->standby.found.is.boots};
 	answer(k, &(struct qd_standby_report){.is = is});
 }
 
 /* It was given up here for something that a probe sees, and the node is still banned. */
-static bool awaits_unban(const struct qd_instance *k, struct qd_mono now)
+static bool awaits_unban(struct qd_instance *k, struct qd_mono now)
 {
-	return k->message.group.is == QD_GROUP_IS_FAILED && k->lifecycle.blame.objections > 0 &&
-	       qd_mono_before(now, qd_mono_add(k->standby.since, k->group->retry_period));
+	return k->report.is == QD_GROUP_IS_FAILED && k->lifecycle.blame.objections > 0 &&
+	       qd_mono_before(now, qd_mono_add(qd_shown(k)->standby.since, k->group->retry_period));
 }
 
 static void schedule(struct qd_instance *k, struct qd_mono now)
 {
 	int64_t ms = qd_span_to_ms(interval_of(k));
-	if (k->standby.found.is.could == QD_READINESS_NO && ms > FIXED_MS)
+	if (qd_shown(k)->standby.found.is.could == QD_READINESS_NO && ms > FIXED_MS)
 		ms = FIXED_MS;
 	if (awaits_unban(k, now) && ms > QD_WAIT_MS)
 		ms = QD_WAIT_MS;
-	k->standby.at =
+	qd_shown(k)->standby.at =
 		ms == 0 ? QD_NEVER
 			: qd_mono_add(now, qd_span_ms(ms > INTERVAL_LEAST_MS ? ms : INTERVAL_LEAST_MS));
 }
@@ -89,7 +90,7 @@ static void schedule(struct qd_instance *k, struct qd_mono now)
 /* True: it has become another question. */
 static bool follow(struct qd_instance *k, struct qd_mono now)
 {
-	struct qd_instance_standby *b = &k->standby;
+	struct qd_instance_standby *b = &qd_shown(k)->standby;
 	const bool stands = stands_by(k);
 	const bool other = b->stands_by != stands || !b->same;
 	const bool anew = other || !b->current;
@@ -109,7 +110,7 @@ static bool follow(struct qd_instance *k, struct qd_mono now)
 	}
 	b->at = QD_NEVER;
 	if (b->current) /* none of its resources is probed */
-		answer(k, &(struct qd_standby_report){.is = {.group = k->message.group.id}});
+		answer(k, &(struct qd_standby_report){.is = {.group = k->report.id}});
 	return true;
 }
 
@@ -130,8 +131,8 @@ static void cancel(struct qd_standby_queue *s)
 static void fail(struct qd_instance *k, uint32_t resource, const char *why, struct qd_mono now)
 {
 	struct qd_standby_report found = {
-		.is = {.group = k->message.group.id, .boots = k->standby.found.is.boots}};
-	if (k->standby.stands_by) {
+		.is = {.group = k->report.id, .boots = qd_shown(k)->standby.found.is.boots}};
+	if (qd_shown(k)->standby.stands_by) {
 		found.is.could = QD_READINESS_NO;
 		found.is.resource = resource;
 		(void)snprintf(found.text, sizeof(found.text), "%s", why);
@@ -146,7 +147,8 @@ static struct qd_instance *first_in_line(const struct qd_supervisor *w)
 {
 	struct qd_instance *first = NULL;
 	for (uint32_t i = 0; i < w->count; i++)
-		if (qd_mono_before(w->list[i]->standby.at, first != NULL ? first->standby.at : QD_NEVER))
+		if (qd_mono_before(qd_shown(w->list[i])->standby.at,
+				   first != NULL ? qd_shown(first)->standby.at : QD_NEVER))
 			first = w->list[i];
 	return first;
 }
@@ -155,17 +157,18 @@ void qd_standby_poll(struct qd_standby_queue *s, const struct qd_supervisor *w, 
 {
 	struct qd_instance *probed = NULL;
 	for (uint32_t i = 0; i < w->count; i++)
-		if (!follow(w->list[i], now) && w->list[i]->message.group.id == s->group)
+		if (!follow(w->list[i], now) && w->list[i]->report.id == s->group)
 			probed = w->list[i];
-	if (s->group != 0 && (probed == NULL || w->ending)) {
+	if (s->group != 0 && (probed == NULL || w->phase >= QD_SUPERVISOR_ENDING)) {
 		cancel(s);
 	} else if (s->group != 0 && qd_mono_reached(now, hangs_at(s))) {
 		fail(probed, s->result->resource,
 		     "the standby probe hangs: does a file system or disk answer?", now);
 		cancel(s);
 	}
-	const struct qd_instance *first = s->pid == 0 && !w->ending ? first_in_line(w) : NULL;
-	const struct qd_mono at = first != NULL ? qd_mono_max(first->standby.at, s->rest_until) : QD_NEVER;
+	struct qd_instance *first = s->pid == 0 && w->phase < QD_SUPERVISOR_ENDING ? first_in_line(w) : NULL;
+	const struct qd_mono at =
+		first != NULL ? qd_mono_max(qd_shown(first)->standby.at, s->rest_until) : QD_NEVER;
 	s->ready = qd_mono_reached(now, at);
 	s->next = s->group != 0 && !s->result->done ? hangs_at(s)
 		  : s->pid != 0 ? qd_mono_add(now, qd_span_ms(REST_MOST_MS)) /* others grow old meanwhile */
@@ -173,7 +176,7 @@ void qd_standby_poll(struct qd_standby_queue *s, const struct qd_supervisor *w, 
 				: at;
 }
 
-static pid_t start_probe(struct qd_standby_queue *s, const struct qd_instance *k, struct qd_mono now)
+static pid_t start_probe(struct qd_standby_queue *s, struct qd_instance *k, struct qd_mono now)
 {
 	void *memory = s->result != NULL ? s->result
 					 : mmap(NULL, sizeof(*s->result), PROT_READ | PROT_WRITE,
@@ -185,19 +188,13 @@ static pid_t start_probe(struct qd_standby_queue *s, const struct qd_instance *k
 	s->result->allowed_ns = qd_span_ms(FIRST_STEP_MS).ns;
 	s->result->resource = 0;
 	s->result->done = false;
-	return qd_standby_probe_start(
-		&(struct qd_standby_probe_request){.call = {.what = QD_DO_CHECK,
-							    .helper = k->env->helper,
-							    .cluster = k->env->cluster,
-							    .node = k->env->node,
-							    .peers = k->env->peers,
-							    .group = qd_instance_name(k),
-							    .table = k->definition->table},
-						   .group = k->group,
-						   .stands_by = k->standby.stands_by,
-						   .failed = k->lifecycle.blame.cause,
-						   .culprit = k->lifecycle.culprit,
-						   .result = s->result});
+	return qd_standby_probe_start(&(struct qd_standby_probe_request){
+		.call = qd_machine_call(k->env->machine, k->definition->table, k->group),
+		.group = k->group,
+		.stands_by = qd_shown(k)->standby.stands_by,
+		.failed = k->lifecycle.blame.cause,
+		.culprit = k->lifecycle.culprit,
+		.result = s->result});
 }
 
 void qd_standby_step(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now)
@@ -210,7 +207,7 @@ void qd_standby_step(struct qd_standby_queue *s, const struct qd_supervisor *w, 
 	const pid_t pid = start_probe(s, k, now);
 	if (pid > 0) {
 		s->pid = pid;
-		s->group = k->message.group.id;
+		s->group = k->report.id;
 	} else {
 		char why[QD_STANDBY_TEXT_MAX];
 		(void)snprintf(why, sizeof(why), "no process can be started: %s", strerrordesc_np(errno));
@@ -248,7 +245,7 @@ bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w
 const struct qd_runner_message *qd_standby_next(struct qd_standby_queue *s, const struct qd_supervisor *w)
 {
 	for (uint32_t i = 0; i < w->count; i++) {
-		const struct qd_instance_standby *b = &w->list[i]->standby;
+		const struct qd_instance_standby *b = &qd_shown(w->list[i])->standby;
 		if (b->told || !b->same)
 			continue;
 		s->message = (struct qd_runner_message){.kind = QD_RUNNER_STANDBY, .standby = b->found};
@@ -261,5 +258,5 @@ void qd_standby_reported(const struct qd_standby_queue *s, const struct qd_super
 {
 	struct qd_instance *k = qd_supervisor_find(w, s->message.standby.is.group);
 	qd_assert(k != NULL);
-	k->standby.told = true;
+	qd_shown(k)->standby.told = true;
 }

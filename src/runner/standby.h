@@ -5,7 +5,7 @@
 #define QD_RUNNER_STANDBY_H
 
 #include "runner/standby_probe.h"
-#include "runner/groups/supervisor.h"
+#include "runner/machine/machine.h"
 
 struct qd_standby_queue {
 	struct qd_standby_probe_result *result; /* NULL: there was no standby probe yet */

@@ -6,7 +6,7 @@
 #define QD_RUNNER_STANDBY_PROBE_H
 
 #include "control/standby.h"
-#include "runner/resource/agent.h"
+#include "runner/machine/agent.h"
 
 #include <stdatomic.h>
 #include <sys/types.h>

@@ -159,7 +159,7 @@ bool qd_standby_probe_validate(const struct qd_agent_call *call, const char *fil
 			       char why[QD_STANDBY_TEXT_MAX])
 {
 	static struct qd_command command; /* too large for the stack */
-	const bool made = qd_command_begin(&command, call) && qd_agent_ocf.prepare(call, &command) &&
+	const bool made = qd_command_begin(&command, call) && qd_agent_prepare(call, &command) &&
 			  qd_command_set(&command, "OCF_RESKEY_CRM_meta_name=validate-all") &&
 			  qd_command_set(&command, "OCF_CHECK_LEVEL=10") &&
 			  qd_command_set(&command, "QUORUMD_STANDBY=1");

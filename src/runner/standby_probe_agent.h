@@ -4,7 +4,7 @@
 #define QD_RUNNER_STANDBY_PROBE_AGENT_H
 
 #include "control/standby.h"
-#include "runner/resource/agent.h"
+#include "runner/machine/agent.h"
 
 /* False: why. Nothing of the agent is left afterwards, also when SIGTERM has come meanwhile, which then ends this process. */
 bool qd_standby_probe_validate(const struct qd_agent_call *call, const char *file, struct qd_span limit,

@@ -2,7 +2,7 @@
 /* OCF agents: those of Debian's resource-agents, in a network namespace, and one that the test writes. */
 #include "unit/unit.h"
 
-#include "runner/groups/supervisor.h"
+#include "runner/machine/machine.h"
 #include "unit/supervisor_rig.h"
 
 #include <sched.h>

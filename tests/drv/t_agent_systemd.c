@@ -4,13 +4,13 @@
 
 #include "drv/daemon.h"
 #include "drv/systemd_mock.h"
-#include "runner/groups/supervisor.h"
+#include "runner/machine/machine.h"
 
 static struct qd_table_resource *begin_unit(const char *unit)
 {
 	begin();
 	mock_begin();
-	UNIT_OK(daemon_program("quorum-agent", supervisor.env.helper, sizeof supervisor.env.helper));
+	UNIT_OK(daemon_program("quorum-agent", machine.helper, sizeof machine.helper));
 	(void)group_table_group(&table, "web");
 	return group_table_agent(&table, "server", QD_AGENT_SYSTEMD, unit, "");
 }

@@ -3,7 +3,7 @@
 #include "unit/unit.h"
 
 #include "drv/daemon.h"
-#include "runner/groups/supervisor.h"
+#include "runner/machine/machine.h"
 #include "unit/supervisor_rig.h"
 
 #include <netinet/in.h>
@@ -16,7 +16,7 @@ static struct qd_table_resource *begin_test(const char *test)
 {
 	static const char *const words[] = {"/bin/sleep", "1000", NULL};
 	begin();
-	UNIT_OK(daemon_program("quorum-check", supervisor.env.helper, sizeof supervisor.env.helper));
+	UNIT_OK(daemon_program("quorum-check", machine.helper, sizeof machine.helper));
 	(void)group_table_group(&table, "web");
 	struct qd_table_resource *r = group_table_command(&table, "server", words);
 	r->tests = group_table_text(&table, test);
@@ -67,7 +67,7 @@ static bool is_being_started(const void *context)
 {
 	(void)context;
 	return of("web")->group.is == QD_GROUP_IS_STARTING &&
-	       supervisor.list[0]->operations[0].step == QD_CALL_TESTS;
+	       supervisor->list[0]->operations[0].step == QD_CALL_TESTS;
 }
 
 /* It is online when it is as fresh as it should be, and not before. */
@@ -95,7 +95,7 @@ static void gives_up_what_ends_meanwhile(void)
 	(void)begin_test("file=/nonexistent/beat");
 	const uint64_t start = go();
 	until(is_being_started, NULL, "a start that waits");
-	UNIT_EQUAL(kill(supervisor.list[0]->operations[0].starter, SIGKILL), 0);
+	UNIT_EQUAL(kill(supervisor->list[0]->operations[0].starter_pid, SIGKILL), 0);
 	becomes("web", QD_GROUP_IS_FAILED, start);
 	UNIT_OK(strstr(of("web")->text, "server: start: it was ended by signal 9") != NULL);
 	end();

@@ -26,19 +26,19 @@ static void go_on(void)
 	int status = 0;
 	if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid > 0 &&
 	    waitpid(info.si_pid, &status, 0) > 0 &&
-	    !qd_standby_exited(&turns, &supervisor, info.si_pid, rig_now()))
-		(void)qd_supervisor_exited(&supervisor, info.si_pid, status, rig_now());
-	qd_supervisor_collect(&supervisor, rig_now());
-	qd_supervisor_poll(&supervisor, rig_now());
-	if (!qd_supervisor_is_due(&supervisor))
-		qd_standby_step(&turns, &supervisor, rig_now());
-	qd_supervisor_step(&supervisor, rig_now());
-	qd_standby_poll(&turns, &supervisor, rig_now());
-	for (const struct qd_runner_message *m; (m = qd_supervisor_next(&supervisor)) != NULL;
-	     qd_supervisor_reported(&supervisor, rig_now()))
+	    !qd_standby_exited(&turns, supervisor, info.si_pid, rig_now()))
+		(void)qd_machine_exited(&machine, info.si_pid, status, rig_now());
+	qd_machine_collect(&machine, rig_now());
+	qd_supervisor_poll(supervisor, rig_now());
+	if (!qd_supervisor_is_due(supervisor))
+		qd_standby_step(&turns, supervisor, rig_now());
+	qd_machine_work(&machine, rig_now());
+	qd_standby_poll(&turns, supervisor, rig_now());
+	for (const struct qd_runner_message *m; (m = qd_machine_next_message(&machine)) != NULL;
+	     qd_machine_sent(&machine, rig_now()))
 		hear(m);
-	for (const struct qd_runner_message *m; (m = qd_standby_next(&turns, &supervisor)) != NULL;
-	     qd_standby_reported(&turns, &supervisor))
+	for (const struct qd_runner_message *m; (m = qd_standby_next(&turns, supervisor)) != NULL;
+	     qd_standby_reported(&turns, supervisor))
 		found = m->standby;
 	(void)poll(NULL, 0, 1);
 }
@@ -109,7 +109,7 @@ static bool is_home(const void *context)
 
 static void end_web(void)
 {
-	qd_supervisor_end(&supervisor, rig_now());
+	qd_supervisor_end(supervisor, rig_now());
 	await(is_home, NULL, "the end of the scout");
 	end();
 }
@@ -252,7 +252,7 @@ static void looks_at_units(void)
 {
 	begin_web();
 	mock_begin();
-	UNIT_OK(daemon_program("quorum-agent", supervisor.env.helper, sizeof supervisor.env.helper));
+	UNIT_OK(daemon_program("quorum-agent", machine.helper, sizeof machine.helper));
 	(void)add("server", QD_AGENT_SYSTEMD, "web.service");
 	put("unit.load", "not-found");
 	send_table();

@@ -2,7 +2,7 @@
 /* Input: what one quorum-runner tells the next. What was accepted is written as the same bytes, and a lifecycle goes on from it. */
 #include "fuzz.h"
 
-#include "runner/groups/record.h"
+#include "supervisor/record.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -1,11 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# base, codec, core and group ask nothing of the outside but memcpy memmove memset memcmp and the assertion hook, and
-# nothing of the layer above. Looked at in objects built without hardening: _FORTIFY_SOURCE and the stack
+# base, codec, core, group and supervisor ask nothing of the outside but memcpy memmove memset memcmp and the assertion hook,
+# and nothing of the layer above. The supervisor also has the functions of its machine.h.
+# Looked at in objects built without hardening: _FORTIFY_SOURCE and the stack
 # protector add names of their own (__memcpy_chk, __stack_chk_fail) that the source does not have.
 . "$(dirname "$0")/lib.sh"
 have=" memcpy memmove memset memcmp qd_assert_failed "
-for layer in base codec core group; do
+for layer in base codec core group supervisor; do
+  [ $layer != supervisor ] || have+="$(grep -oE '\bqd_machine_[a-z_]+' src/supervisor/machine.h | tr '\n' ' ')"
   objects=()
   for source in $(files "src/$layer/*.c"); do
     [ "$source" != src/base/assert_abort.c ] && objects+=("build/plain/${source%.c}.o")

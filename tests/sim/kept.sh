@@ -15,7 +15,7 @@ groups) seeds=200000 nodes=(3 2 3 2 2 3 2 3 2 4) what='of two to four nodes with
 esac
 chunk=$((seeds / 100)) seeds=${SEEDS-$seeds} dir=$top/$kind
 page=tests/data/runs/$kind-$seeds.txt
-sources=(src/{base,codec,core,group} witness/{core,peer}.c 'tests/sim/*.[ch]')
+sources=(src/{base,codec,core,group,supervisor} witness/{core,peer}.c 'tests/sim/*.[ch]')
 mkdir -p "$dir" tests/data/runs
 
 # The simulator for this processor, with no room for ids that it never uses, and compiled by what a short run of it shows:

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Groups at work with real processes, for tests: a script that writes down what it is called for, a table, the loop around
- * works.c, and waiting, which is always turning that loop until something holds. */
+ * the supervisor, and waiting, which is always turning that loop until something holds. */
 #ifndef QD_TESTS_SUPERVISOR_RIG_H
 #define QD_TESTS_SUPERVISOR_RIG_H
 
@@ -8,7 +8,7 @@
 #include "unit.h"
 
 #include "runner/process/log.h"
-#include "runner/groups/supervisor.h"
+#include "runner/machine/machine.h"
 #include "unit/group_table.h"
 
 #include <errno.h>
@@ -20,7 +20,8 @@
 
 enum { LIMIT_MS = 60000, FILE_BYTES = 4096 };
 
-static struct qd_supervisor supervisor;
+static struct qd_machine machine;
+static struct qd_supervisor *const supervisor = &machine.supervisor;
 static struct group_table table;
 static char dir[64];
 static char script[128];
@@ -118,7 +119,7 @@ static inline const char *deeds(void)
 	return deeds_text;
 }
 
-/* ------------------------------------------------ the loop around works.c */
+/* ------------------------------------------------ the loop around the supervisor */
 
 static inline void hear(const struct qd_runner_message *m)
 {
@@ -145,19 +146,19 @@ static inline void turn_once(void)
 {
 	int status = 0;
 	for (pid_t pid = waitpid(-1, &status, WNOHANG); pid > 0; pid = waitpid(-1, &status, WNOHANG))
-		(void)qd_supervisor_exited(&supervisor, pid, status, rig_now());
-	qd_supervisor_collect(&supervisor, rig_now());
-	qd_supervisor_poll(&supervisor, rig_now());
-	qd_supervisor_step(&supervisor, rig_now());
-	qd_outputs_read(&supervisor.env.outputs);
-	const struct qd_runner_message *m = deaf ? NULL : qd_supervisor_next(&supervisor);
-	for (; m != NULL; m = qd_supervisor_next(&supervisor)) {
+		(void)qd_machine_exited(&machine, pid, status, rig_now());
+	qd_machine_collect(&machine, rig_now());
+	qd_supervisor_poll(supervisor, rig_now());
+	qd_machine_work(&machine, rig_now());
+	qd_outputs_read(&machine.outputs);
+	const struct qd_runner_message *m = deaf ? NULL : qd_machine_next_message(&machine);
+	for (; m != NULL; m = qd_machine_next_message(&machine)) {
 		hear(m);
-		qd_supervisor_reported(&supervisor, rig_now());
+		qd_machine_sent(&machine, rig_now());
 	}
-	struct pollfd fds[] = {{.fd = supervisor.env.outputs.epoll_fd, .events = POLLIN},
-			       {.fd = supervisor.env.scopes.changes_fd, .events = POLLIN}};
-	if (!qd_supervisor_is_due(&supervisor))
+	struct pollfd fds[] = {{.fd = machine.outputs.epoll_fd, .events = POLLIN},
+			       {.fd = machine.scopes.changes_fd, .events = POLLIN}};
+	if (!qd_supervisor_is_due(supervisor))
 		(void)poll(fds, 2, 1); /* an exit is seen a millisecond late */
 }
 
@@ -215,7 +216,7 @@ static inline bool has_come(const void *context)
 static inline void lease(int64_t begin_ms, int64_t by_ms)
 {
 	const struct qd_mono now = rig_now();
-	qd_supervisor_lease(&supervisor, qd_mono_add(now, qd_span_ms(begin_ms)),
+	qd_supervisor_lease(supervisor, qd_mono_add(now, qd_span_ms(begin_ms)),
 			    qd_mono_add(now, qd_span_ms(by_ms)));
 }
 
@@ -246,7 +247,7 @@ static inline bool is_stuck(const void *group)
 static inline uint64_t order(enum qd_order_kind kind, const char *group, uint64_t token)
 {
 	const struct qd_order o = {.kind = kind, .epoch = token, .turn = ++turn, .group = qd_group_id(group)};
-	qd_supervisor_order(&supervisor, &o, rig_now());
+	qd_machine_order(&machine, &o, rig_now());
 	return o.turn;
 }
 
@@ -263,7 +264,7 @@ static inline void send_table(void)
 	char why[128] = "";
 	struct qd_table *t = group_table_make(&table);
 	const int fd = sealed(t, t->bytes, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL);
-	UNIT_OK(qd_supervisor_table(&supervisor, fd, rig_now(), why, sizeof why));
+	UNIT_OK(qd_machine_table(&machine, fd, rig_now(), why, sizeof why));
 	UNIT_TEXT(why, "");
 	(void)close(fd);
 	free(t);
@@ -278,14 +279,16 @@ static inline void begin(void)
 	UNIT_EQUAL(chmod(script, 0755), 0);
 	UNIT_OK(qd_process_adopt());
 	qd_log_set_level(getenv("VERBOSE") != NULL ? QD_LEVEL_DEBUG : QD_LEVEL_COUNT);
-	qd_supervisor_init(&supervisor);
-	(void)snprintf(supervisor.env.node, sizeof supervisor.env.node, "alpha");
-	qd_supervisor_begin(&supervisor, strrchr(dir, '/') + 1, rig_now());
+	qd_machine_init(&machine);
+	(void)snprintf(machine.node, sizeof machine.node, "alpha");
+	qd_machine_open(&machine, strrchr(dir, '/') + 1);
+	qd_supervisor_begin(supervisor, NULL, rig_now());
 	if (scopes == OLD_CGROUPS)
-		supervisor.env.scopes.cgroups.has_kill = false;
+		machine.scopes.cgroups.has_kill = false;
 	if (scopes == GUARDS) {
-		qd_scopes_close(&supervisor.env.scopes);
-		UNIT_EQUAL(pipe2(supervisor.env.scopes.reports, O_CLOEXEC | O_NONBLOCK), 0);
+		qd_scopes_close(&machine.scopes);
+		supervisor->succession = QD_SUCCESSION_NONE;
+		UNIT_EQUAL(pipe2(machine.scopes.reports, O_CLOEXEC | O_NONBLOCK), 0);
 	}
 	group_table_begin(&table);
 	told_count = 0;
@@ -298,7 +301,7 @@ static inline bool are_over(const void *context)
 {
 	bool good = false;
 	(void)context;
-	return qd_supervisor_is_over(&supervisor, &good) && good;
+	return qd_supervisor_is_over(supervisor, &good) && good;
 }
 
 static inline bool has_no_child(const void *context)
@@ -321,14 +324,14 @@ static inline void end(void)
 	if (qd_mono_before(qd_mono_add(qd_clock_now(), ahead), stands_at))
 		ahead = qd_mono_sub(stands_at, qd_clock_now());
 	stands_at = QD_MONO_ZERO;
-	qd_supervisor_end(&supervisor, rig_now());
-	for (uint32_t i = 0; i < supervisor.count; i++)
-		qd_instance_hurry(supervisor.list[i], rig_now());
+	qd_supervisor_end(supervisor, rig_now());
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		qd_instance_hurry(supervisor->list[i], rig_now());
 	until(are_over, NULL, "the end of all");
 	if (at_end != NULL)
 		at_end();
 	until(has_no_child, NULL, "the end of all processes");
-	qd_supervisor_close(&supervisor);
+	qd_machine_close(&machine);
 	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 

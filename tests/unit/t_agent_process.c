@@ -157,8 +157,8 @@ static void has_too_few_processes(void)
 
 static bool end_is_judged(const void *context)
 {
-	const struct qd_instance *k = supervisor.list[0];
-	return is_second(context) || (k->operations[0].fate != -1 && k->suspects == 0 &&
+	const struct qd_instance *k = supervisor->list[0];
+	return is_second(context) || (k->operations[0].main_process == QD_MAIN_ENDED && k->suspects == 0 &&
 				      k->operations[0].phase == QD_OPERATION_IDLE);
 }
 
@@ -180,13 +180,13 @@ static void has_crashed_beside_its_child(void)
 static bool first_process_has_ended(const void *context)
 {
 	(void)context;
-	return !supervisor.list[0]->operations[0].unreaped;
+	return supervisor->list[0]->operations[0].main_process != QD_MAIN_RUNS;
 }
 
 static void its_daemon_has_crashed(void)
 {
 	begin();
-	if (supervisor.env.scopes.cgroups.folder[0] == '\0') { /* then the first process alone counts */
+	if (machine.scopes.cgroups.folder[0] == '\0') { /* then the first process alone counts */
 		end();
 		return;
 	}
@@ -206,7 +206,7 @@ static void its_daemon_has_crashed(void)
 static void add_one_that_leaves(const char *trap)
 {
 	char shell[200], procs[QD_CGROUP_PATH_MAX];
-	const char *folder = supervisor.env.scopes.cgroups.folder;
+	const char *folder = machine.scopes.cgroups.folder;
 	(void)snprintf(procs, sizeof procs, "%.*s/cgroup.procs", (int)(strrchr(folder, '/') - folder),
 		       folder);
 	put("procs", procs);
@@ -223,13 +223,13 @@ static void add_one_that_leaves(const char *trap)
 
 static bool is_frozen(const void *scope)
 {
-	return qd_scope_is_frozen(&supervisor.env.scopes, scope);
+	return qd_scope_is_frozen(&machine.scopes, scope);
 }
 
 static void is_followed_out_of_its_cgroup(void)
 {
 	begin();
-	if (supervisor.env.scopes.cgroups.folder[0] == '\0') { /* then nothing can leave one */
+	if (machine.scopes.cgroups.folder[0] == '\0') { /* then nothing can leave one */
 		end();
 		return;
 	}
@@ -245,38 +245,38 @@ static void is_followed_out_of_its_cgroup(void)
 	begin();
 	add_one_that_leaves("exit");
 	const pid_t pid = (pid_t)strtol(text_of("pid"), NULL, 10);
-	UNIT_OK(!qd_cgroups_have(&supervisor.env.scopes.cgroups, pid));
-	UNIT_OK(qd_scope_freeze(&supervisor.env.scopes, "web:server", true));
+	UNIT_OK(!qd_cgroups_have(&machine.scopes.cgroups, pid));
+	UNIT_OK(qd_scope_freeze(&machine.scopes, "web:server", true));
 	until(is_frozen, "web:server", "a frozen cgroup");
-	UNIT_OK(qd_cgroups_have(&supervisor.env.scopes.cgroups, pid));
+	UNIT_OK(qd_cgroups_have(&machine.scopes.cgroups, pid));
 	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
 	end();
 }
 
 static bool is_back(const void *pid)
 {
-	return qd_cgroups_have(&supervisor.env.scopes.cgroups, *(const pid_t *)pid);
+	return qd_cgroups_have(&machine.scopes.cgroups, *(const pid_t *)pid);
 }
 
 static void is_moved_back_before_the_lease_ends(void)
 {
 	begin();
-	if (supervisor.env.scopes.cgroups.folder[0] == '\0') {
+	if (machine.scopes.cgroups.folder[0] == '\0') {
 		end();
 		return;
 	}
 	add_one_that_leaves("exit");
 	const pid_t pid = (pid_t)strtol(text_of("pid"), NULL, 10);
-	const struct qd_mono ends = qd_mono_add(supervisor.lease.begin_stop, qd_span_ms(1));
-	qd_supervisor_lease(&supervisor, ends, qd_mono_add(ends, qd_span_ms(3000)));
+	const struct qd_mono ends = qd_mono_add(supervisor->lease.begin_stop, qd_span_ms(1));
+	qd_supervisor_lease(supervisor, ends, qd_mono_add(ends, qd_span_ms(3000)));
 	stands_at = qd_mono_add(ends, qd_span_ms(-501));
 	turn_once();
 	UNIT_OK(!is_back(&pid));
-	UNIT_OK(qd_mono_reached(qd_mono_add(ends, qd_span_ms(-500)), qd_supervisor_deadline(&supervisor)));
+	UNIT_OK(qd_mono_reached(qd_mono_add(ends, qd_span_ms(-500)), qd_supervisor_deadline(supervisor)));
 	stands_at = qd_mono_add(ends, qd_span_ms(-500));
 	turn_once();
 	UNIT_OK(is_back(&pid));
-	UNIT_OK(!qd_scope_is_freezing(&supervisor.env.scopes, "web:server"));
+	UNIT_OK(!qd_scope_is_freezing(&machine.scopes, "web:server"));
 	end();
 }
 
@@ -315,7 +315,7 @@ static void hold_launch(void)
 static void is_launched_late(void)
 {
 	begin();
-	if (supervisor.env.scopes.cgroups.folder[0] == '\0') {
+	if (machine.scopes.cgroups.folder[0] == '\0') {
 		end();
 		unit_skip("no cgroups here");
 		return;

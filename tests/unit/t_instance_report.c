@@ -32,8 +32,9 @@ static void waits_in_place(void)
 	until(says, "server: waits: somebody else has it", "word of it");
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_STARTING);
 	UNIT_EQUAL(of("web")->group.culprit, 0);
+	UNIT_EQUAL(of("web")->group.reason, QD_REASON_WAITS);
 	UNIT_EQUAL(unlink(path("web.server.start.waits")), 0);
-	supervisor.list[0]->lifecycle.resources[0].next = supervisor.list[0]->next =
+	supervisor->list[0]->lifecycle.resources[0].next = supervisor->list[0]->next =
 		QD_MONO_ZERO; /* not in 5 s */
 	until(is_online, NULL, "another start");
 	UNIT_TEXT(of("web")->text, "");
@@ -54,25 +55,37 @@ static void is_content_without_words(void)
 	end();
 }
 
-static void stop_ends(struct qd_operation *t, int status, const char *message, const char *expected)
+static bool stops_again(const void *context)
 {
-	t->status = status;
-	t->killed = WIFSIGNALED(status);
-	(void)snprintf(t->message, sizeof t->message, "%s", message);
-	qd_operation_note_stop(t);
-	UNIT_TEXT(t->stop_failure, expected);
+	const uint32_t *count = context;
+	return supervisor->list[0]->operations[0].stop_count > *count;
+}
+
+static void stop_fails_with(const char *text)
+{
+	put("web.server.stop.fails", text);
+	const uint32_t count = supervisor->list[0]->operations[0].stop_count + 1;
+	until(stops_again, &count, "a whole further stop");
 }
 
 static void keeps_the_reason_of_a_stop(void)
 {
-	struct qd_operation t;
-	qd_operation_init(&t);
-	stop_ends(&t, W_EXITCODE(5, 0), "", "exit status 5");
-	stop_ends(&t, W_EXITCODE(1, 0), "target is busy", "target is busy");
-	stop_ends(&t, W_EXITCODE(1, 0), "", "target is busy");
-	stop_ends(&t, SIGKILL, "unmounting", "target is busy");
-	stop_ends(&t, 0, "done", "");
-	stop_ends(&t, SIGKILL, "waiting for clients", "waiting for clients");
+	begin_starting("web.server.stop.fails", "");
+	const struct qd_operation *op = &supervisor->list[0]->operations[0];
+	until(is_online, NULL, "its start");
+	(void)order(QD_ORDER_GROUP_STOP, "web", 0);
+	stop_fails_with("");
+	UNIT_EQUAL(op->stop_exit.status, 5);
+	stop_fails_with("target is busy");
+	UNIT_TEXT(op->stop_line, "target is busy");
+	stop_fails_with("");
+	UNIT_TEXT(op->stop_line, "target is busy");
+	put("web.server.stop.hangs", "");
+	hangs_too_long("web.server.stop.hangs");
+	stop_fails_with("");
+	UNIT_TEXT(op->stop_line, "target is busy");
+	UNIT_EQUAL(unlink(path("web.server.stop.fails")), 0);
+	end();
 }
 
 static const struct unit_test TESTS[] = {

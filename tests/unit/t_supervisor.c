@@ -115,13 +115,13 @@ static void lease_ends(void)
 	const uint64_t mail = order(QD_ORDER_GROUP_START, "mail", 78);
 	becomes("web", QD_GROUP_IS_ONLINE, web);
 	becomes("mail", QD_GROUP_IS_ONLINE, mail);
-	UNIT_OK(!qd_supervisor_is_urgent(&supervisor));
-	supervisor.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
-	qd_supervisor_poll(&supervisor, rig_now());
-	UNIT_OK(qd_supervisor_is_urgent(&supervisor));
+	UNIT_OK(!qd_supervisor_is_urgent(supervisor));
+	supervisor->lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
+	qd_supervisor_poll(supervisor, rig_now());
+	UNIT_OK(qd_supervisor_is_urgent(supervisor));
 	becomes("web", QD_GROUP_IS_OFFLINE, web);
 	becomes("mail", QD_GROUP_IS_OFFLINE, mail);
-	UNIT_OK(!stop_failed && !qd_supervisor_is_urgent(&supervisor));
+	UNIT_OK(!stop_failed && !qd_supervisor_is_urgent(supervisor));
 	/* A start waits for the next one, or is called off. */
 	(void)order(QD_ORDER_GROUP_START, "mail", 80);
 	const uint64_t start = order(QD_ORDER_GROUP_START, "web", 79);
@@ -143,10 +143,10 @@ static void lease_ends_in_vain(void)
 {
 	begin_online();
 	put("web.server.stop.fails", "");
-	supervisor.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(300))};
+	supervisor->lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(300))};
 	until(has_failed, NULL, "the report that it has not stopped");
 	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
-	UNIT_OK(strstr(supervisor.failure.text, "web") != NULL);
+	UNIT_OK(strstr(machine.overdue, "web") != NULL);
 	/* It is tried on and on. */
 	UNIT_EQUAL(unlink(path("web.server.stop.fails")), 0);
 	becomes("web", QD_GROUP_IS_OFFLINE, 1);
@@ -156,12 +156,12 @@ static void lease_ends_in_vain(void)
 /* Time passes only while no script runs, so a slow machine costs none of the last second. */
 static bool is_down_in_own_time(const void *context)
 {
-	const struct qd_instance *k = supervisor.list[0];
+	const struct qd_instance *k = supervisor->list[0];
 	(void)context;
 	if (of("web")->group.is == QD_GROUP_IS_OFFLINE)
 		return true;
 	if (k->operations[0].phase == QD_OPERATION_IDLE && k->operations[1].phase == QD_OPERATION_IDLE)
-		stands_at = qd_mono_max(stands_at, qd_supervisor_deadline(&supervisor));
+		stands_at = qd_mono_max(stands_at, qd_supervisor_deadline(supervisor));
 	else if (k->operations[0].phase == QD_OPERATION_LEAVING ||
 		 k->operations[1].phase == QD_OPERATION_LEAVING)
 		stands_at = qd_mono_add(stands_at, qd_span_ms(1));
@@ -173,9 +173,9 @@ static void lease_hurries(void)
 {
 	begin_online();
 	put("web.server.stop.hangs", "");
-	supervisor.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(15000))};
+	supervisor->lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(15000))};
 	until(is_gone, "web.server.stop.hangs", "a stop that hangs");
-	stands_at = supervisor.kill_at;
+	stands_at = supervisor->kill_at;
 	until(is_down_in_own_time, NULL, "the end of the group");
 	UNIT_OK(!stop_failed);
 	end();
@@ -185,7 +185,7 @@ static void sleeps_through_its_lease(void)
 {
 	begin_online();
 	const struct qd_mono now = rig_now();
-	supervisor.lease = (struct qd_window){{now.ns - 40000000000u}, {now.ns - 20000000000u}};
+	supervisor->lease = (struct qd_window){{now.ns - 40000000000u}, {now.ns - 20000000000u}};
 	becomes("web", QD_GROUP_IS_OFFLINE, 1);
 	UNIT_OK(!stop_failed);
 	UNIT_TEXT(deeds(), "start disk, start server, stop server, stop disk");
@@ -216,7 +216,7 @@ static void table_changes(void)
 	becomes("new", QD_GROUP_IS_OFFLINE, 0);
 	becomes("mail", QD_GROUP_IS_ONLINE, mail);
 	becomes("web", QD_GROUP_IS_ONLINE, web);
-	UNIT_EQUAL(supervisor.count, 3);
+	UNIT_EQUAL(supervisor->count, 3);
 	UNIT_OK(is_there("web.disk.up") && !is_there("old.disk.up"));
 	UNIT_TEXT(text_of("mail.disk.up"), "alpha 77 blue\n");
 	UNIT_TEXT(text_of("web.disk.up"), "alpha 77 red\n");
@@ -282,7 +282,7 @@ static void finds_what_runs(void)
 
 static bool is_at_work(const void *context)
 {
-	return !qd_instance_is_down(supervisor.list[0]) != (context != NULL);
+	return !qd_instance_is_down(supervisor->list[0]) != (context != NULL);
 }
 
 /* quorumd does not read for a while: it is told how things are then, and not what they were. */
@@ -303,7 +303,7 @@ static void tells_the_newest(void)
 	turn_once();
 	UNIT_EQUAL(of("web")->turn, stop);
 	UNIT_EQUAL(of("web")->group.is, QD_GROUP_IS_OFFLINE);
-	UNIT_OK(qd_supervisor_next(&supervisor) == NULL);
+	UNIT_OK(qd_machine_next_message(&machine) == NULL);
 	end();
 }
 
@@ -413,7 +413,7 @@ static void tidies_up_after_checks(void)
 
 static bool is_lived_in(const void *scope)
 {
-	return !qd_scope_is_empty(&supervisor.env.scopes, scope);
+	return !qd_scope_is_empty(&machine.scopes, scope);
 }
 
 static void tidies_up(void)
@@ -422,12 +422,12 @@ static void tidies_up(void)
 	static const char *const NOTHING[] = {NULL};
 	const struct qd_process_start how = {.argv = SLEEP, .variables = NOTHING, .output_fd = -1};
 	begin();
-	if (supervisor.env.scopes.cgroups.folder[0] == '\0') {
+	if (machine.scopes.cgroups.folder[0] == '\0') {
 		unit_skip("no cgroup v2: nothing tells what an earlier process left");
 		end();
 		return;
 	}
-	const pid_t pid = qd_scope_spawn(&supervisor.env.scopes, "old:server", &how);
+	const pid_t pid = qd_scope_spawn(&machine.scopes, "old:server", &how);
 	int status = 0;
 	UNIT_OK(pid > 0);
 	until(is_lived_in, "old:server", "a process of the old group");
@@ -443,7 +443,7 @@ static void knows_no_such_group(void)
 	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_STOP, "web", 0));
 	becomes("web", QD_GROUP_IS_OFFLINE, order(QD_ORDER_GROUP_START, "web", 77));
 	UNIT_TEXT(of("web")->text, "not started: it is not in the configuration");
-	UNIT_EQUAL(supervisor.count, 0);
+	UNIT_EQUAL(supervisor->count, 0);
 	end();
 }
 
@@ -459,7 +459,7 @@ static void refuses_what_is_no_table(void)
 			   sealed(t, t->bytes, SEALS & ~F_SEAL_SHRINK)};
 	for (size_t i = 0; i < UNIT_COUNT(fds); i++) {
 		unit_case("table %zu", i);
-		UNIT_OK(!qd_supervisor_table(&supervisor, fds[i], rig_now(), why, sizeof why));
+		UNIT_OK(!qd_machine_table(&machine, fds[i], rig_now(), why, sizeof why));
 		UNIT_OK(why[0] != '\0');
 		if (fds[i] >= 0)
 			(void)close(fds[i]);

@@ -18,14 +18,14 @@ static void keeps_in_maintenance(void)
 	table.node = table.groups[0].maintenance = 3;
 	table.maintenance_min = 1;
 	send_table();
-	supervisor.lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
-	qd_supervisor_end(&supervisor, rig_now());
-	UNIT_OK(qd_supervisor_in_maintenance(&supervisor) && !qd_supervisor_runs(&supervisor));
+	supervisor->lease = (struct qd_window){rig_now(), qd_mono_add(rig_now(), qd_span_ms(LIMIT_MS))};
+	qd_supervisor_end(supervisor, rig_now());
+	UNIT_OK(qd_supervisor_keeps_maintenance(supervisor) && qd_supervisor_armed_count(supervisor) == 0);
 	bool good = false;
 	turn_once();
-	UNIT_OK(!qd_supervisor_is_over(&supervisor, &good));
+	UNIT_OK(!qd_supervisor_is_over(supervisor, &good));
 	UNIT_TEXT(deeds(), "start disk, start server");
-	supervisor.maintenance_until = rig_now();
+	supervisor->maintenance_until = rig_now();
 	until(are_over, NULL, "the end of what was in maintenance for too long");
 	UNIT_TEXT(deeds(), "start disk, start server, stop server, stop disk");
 	end();
@@ -34,7 +34,7 @@ static void keeps_in_maintenance(void)
 static bool server_is_checked(const void *context)
 {
 	(void)context;
-	return supervisor.list[0]->lifecycle.resources[1].busy == QD_DO_NONE;
+	return supervisor->list[0]->lifecycle.resources[1].busy == QD_DO_NONE;
 }
 
 /* The next process leaves it alone, and takes it over without a word to its agents. */
@@ -56,7 +56,7 @@ static void finds_maintenance(void)
 	UNIT_TEXT(deeds(), "");
 	until(server_is_checked, NULL, "the check at the end of maintenance");
 	UNIT_EQUAL(unlink(path("web.server.up")), 0);
-	supervisor.list[0]->next = supervisor.list[0]->lifecycle.resources[1].check_at = rig_now();
+	supervisor->list[0]->next = supervisor->list[0]->lifecycle.resources[1].check_at = rig_now();
 	until(has_begun_again, NULL, "a start of what has ended");
 	UNIT_OK(strncmp(text_of("web.server.up"), "alpha 78", 8) == 0);
 	end();
@@ -86,7 +86,7 @@ static void ends_maintenance_early(void)
 static void ends_maintenance_before_the_handover(void)
 {
 	begin();
-	supervisor.alone = false;
+	supervisor->has_swept = false;
 	add_group("web", "");
 	table.node = table.groups[0].maintenance = 3;
 	put("web.disk.up", "of an earlier time");
@@ -96,10 +96,10 @@ static void ends_maintenance_before_the_handover(void)
 	send_table();
 	turn_once();
 	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
-	supervisor.alone = true;
-	qd_instance_begin(supervisor.list[0], rig_now());
+	supervisor->has_swept = true;
+	qd_instance_begin(supervisor->list[0], rig_now());
 	becomes("web", QD_GROUP_IS_ONLINE, 0);
-	UNIT_OK(!qd_lifecycle_in_maintenance(&supervisor.list[0]->lifecycle));
+	UNIT_OK(!qd_instance_in_maintenance(supervisor->list[0]));
 	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
 	UNIT_TEXT(deeds(), "");
 	end();
@@ -141,15 +141,14 @@ static bool exists(const void *name)
 static bool server_is_killed(const void *context)
 {
 	(void)context;
-	qd_scope_signal(&supervisor.env.scopes, "web:server", SIGKILL);
-	return qd_scope_is_empty(&supervisor.env.scopes, "web:server");
+	qd_scope_signal(&machine.scopes, "web:server", SIGKILL);
+	return qd_scope_is_empty(&machine.scopes, "web:server");
 }
 
 static bool server_runs(const void *context)
 {
 	(void)context;
-	return !qd_scope_is_empty(&supervisor.env.scopes, "web:server") &&
-	       of("web")->group.is == QD_GROUP_IS_ONLINE;
+	return !qd_scope_is_empty(&machine.scopes, "web:server") && of("web")->group.is == QD_GROUP_IS_ONLINE;
 }
 
 /* The command ends during the maintenance, and a person starts it again, or something else. */
@@ -158,7 +157,7 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	char seconds[32], program[256] = "/bin/sleep", text[128];
 	(void)snprintf(seconds, sizeof seconds, "1000.%d", (int)getpid());
 	begin();
-	if (supervisor.env.scopes.cgroups.folder[0] == '\0') { /* then nothing can be adopted */
+	if (machine.scopes.cgroups.folder[0] == '\0') { /* then nothing can be adopted */
 		end();
 		return;
 	}
@@ -185,9 +184,9 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	send_table();
 	(void)order(QD_ORDER_GROUP_START, "web", 78);
 	until(server_runs, NULL, "a process of the command");
-	const bool adopted = qd_cgroups_have(&supervisor.env.scopes.cgroups, pid);
+	const bool adopted = qd_cgroups_have(&machine.scopes.cgroups, pid);
 	UNIT_EQUAL(adopted, same);
-	UNIT_EQUAL(supervisor.list[0]->lifecycle.resources[0].failure_count, same ? 0 : 1);
+	UNIT_EQUAL(supervisor->list[0]->lifecycle.resources[0].failure_count, same ? 0 : 1);
 	UNIT_OK(adopted || kill(-pid, SIGKILL) == 0);
 	end(); /* waits for the end of the adopted one */
 }
@@ -195,7 +194,7 @@ static void restart_in_maintenance(const char *first_line, bool same)
 static bool first_is_checked(const void *context)
 {
 	(void)context;
-	const enum qd_resource_did did = supervisor.list[0]->operations[0].did;
+	const enum qd_resource_did did = supervisor->list[0]->operations[0].did;
 	return did == QD_DID_BAD || did == QD_DID_STOPPED;
 }
 
@@ -215,9 +214,9 @@ static void an_agent_that_is_gone_proves_no_stop(void)
 	table.node = table.groups[0].maintenance = 3;
 	send_table();
 	until(first_is_checked, NULL, "its check");
-	UNIT_EQUAL(supervisor.list[0]->operations[0].did, QD_DID_BAD);
+	UNIT_EQUAL(supervisor->list[0]->operations[0].did, QD_DID_BAD);
 	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE && of("web")->group.is != QD_GROUP_IS_FAILED);
-	qd_supervisor_close(&supervisor);
+	qd_machine_close(&machine);
 	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 
@@ -226,11 +225,11 @@ static void finds_rooms_below_another_cgroup(void)
 	struct qd_cgroups first, next;
 	char why[QD_CGROUP_PATH_MAX], name[32];
 	begin();
-	first = supervisor.env.scopes.cgroups;
+	first = machine.scopes.cgroups;
 	(void)snprintf(name, sizeof name, "earlier-%d", (int)getpid());
 	if (first.folder[0] != '\0') {
 		const pid_t pid = start_by_hand("sleep", "1000");
-		UNIT_OK(qd_scope_take(&supervisor.env.scopes, name, pid));
+		UNIT_OK(qd_scope_take(&machine.scopes, name, pid));
 		UNIT_OK(qd_cgroups_open(&next, name, why, sizeof why));
 		UNIT_OK(strncmp(next.folder, first.folder, strlen(first.folder)) == 0);
 		UNIT_OK(kill(pid, SIGKILL) == 0 && waitpid(pid, NULL, 0) == pid);

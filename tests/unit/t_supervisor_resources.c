@@ -15,7 +15,7 @@ static void order_resource(enum qd_order_kind kind, const char *resource)
 	const struct qd_order o = {.kind = kind,
 				   .group = qd_group_id("web"),
 				   .resource = resource != NULL ? qd_group_id(resource) : 0};
-	qd_supervisor_order_resource(&supervisor, &o, rig_now());
+	qd_machine_order(&machine, &o, rig_now());
 }
 
 static void begin_online(void)
@@ -151,7 +151,7 @@ static void block(void *calls, struct qd_mono now)
 {
 	(void)now;
 	++*(uint32_t *)calls;
-	(void)poll(NULL, 0, QD_SUPERVISOR_TURN_MS);
+	(void)poll(NULL, 0, QD_MACHINE_TURN_MS);
 }
 
 static void a_blocked_call_ends_the_turn(void)
@@ -163,11 +163,12 @@ static void a_blocked_call_ends_the_turn(void)
 	(void)group_table_group(&table, "mail");
 	(void)group_table_script(&table, "server", script, "");
 	send_table();
-	supervisor.hooks = (struct qd_supervisor_hooks){.turn = block, .context = &calls};
-	qd_supervisor_step(&supervisor, rig_now());
+	machine.save = block;
+	machine.save_context = &calls;
+	qd_machine_work(&machine, rig_now());
 	UNIT_EQUAL(calls, 1);
-	UNIT_OK(qd_supervisor_is_due(&supervisor));
-	supervisor.hooks.turn = NULL;
+	UNIT_OK(qd_supervisor_is_due(supervisor));
+	machine.save = NULL;
 	becomes("web", QD_GROUP_IS_OFFLINE, 0);
 	becomes("mail", QD_GROUP_IS_OFFLINE, 0);
 	end();

@@ -6,21 +6,22 @@
 
 static void use_boot(const char *name)
 {
-	(void)snprintf(supervisor.env.running, sizeof supervisor.env.running, "%s/%s", dir, name);
+	(void)snprintf(machine.running, sizeof machine.running, "%s/%s", dir, name);
 }
 
 static bool has_no_call(const void *context)
 {
 	(void)context;
-	return supervisor.list[0]->operations[0].phase == QD_OPERATION_IDLE;
+	return supervisor->list[0]->operations[0].phase == QD_OPERATION_IDLE;
 }
 
 static void restart(const char *boot)
 {
 	until(has_no_call, NULL, "the end of the last call");
-	qd_supervisor_close(&supervisor);
+	qd_machine_close(&machine);
 	use_boot(boot);
-	qd_supervisor_begin(&supervisor, strrchr(dir, '/') + 1, rig_now());
+	qd_machine_open(&machine, strrchr(dir, '/') + 1);
+	qd_supervisor_begin(supervisor, NULL, rig_now());
 	told_count = 0;
 	lease(LIMIT_MS, 2 * LIMIT_MS);
 	send_table();
@@ -46,7 +47,7 @@ static void move(const char *from, const char *to)
 static bool is_checked(const void *context)
 {
 	(void)context;
-	const enum qd_resource_did did = supervisor.list[0]->operations[0].did;
+	const enum qd_resource_did did = supervisor->list[0]->operations[0].did;
 	return did == QD_DID_BAD || did == QD_DID_STOPPED;
 }
 
@@ -64,7 +65,7 @@ static void needs_for_its_stop(const char *file)
 	for (int i = 0; i < 2; i++) {
 		restart("first");
 		until(is_checked, NULL, "its check");
-		UNIT_EQUAL(supervisor.list[0]->operations[0].did, QD_DID_BAD);
+		UNIT_EQUAL(supervisor->list[0]->operations[0].did, QD_DID_BAD);
 		UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
 	}
 	move("aside", file);
@@ -124,7 +125,7 @@ static void stops_by_its_first_definition(const char *group)
 	until(is_checked, NULL, "its check");
 	restart("first");
 	UNIT_EQUAL(unlink(path("web.server.stop.fails")), 0);
-	if (UNIT_OK(qd_supervisor_find(&supervisor, qd_group_id("web")) != NULL))
+	if (UNIT_OK(qd_supervisor_find(supervisor, qd_group_id("web")) != NULL))
 		until(is_offline_in_time, NULL, "its stop");
 	UNIT_OK(!is_there("web.server.up"));
 	UNIT_OK(!is_there("first/web.table") && !is_there("first/web:server"));

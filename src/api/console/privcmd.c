@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "conf/value.h"
-#include "control/fields.h"
+#include "base/fields.h"
 
 enum { NAME = 1, TO = 2, FROM = 4, PASSWORD = 8, TEXT = 16, RESOURCE = 32 };
 

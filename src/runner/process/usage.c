@@ -33,15 +33,9 @@ static void add(void *context, pid_t pid)
 	(void)fclose(status); /* read-only: nothing can be lost */
 }
 
-struct qd_excess qd_usage_excess(const struct qd_scopes *scopes, const char *scope,
-				 const struct qd_resource_rule *rule)
+struct qd_usage qd_usage_of(const struct qd_scopes *scopes, const char *scope)
 {
 	struct usage u = {0};
-	if (rule->max_tasks != 0 || rule->max_memory_mib != 0)
-		qd_scope_each(scopes, scope, add, &u);
-	if (rule->max_tasks != 0 && u.tasks > rule->max_tasks)
-		return (struct qd_excess){"max_tasks", u.tasks};
-	if (rule->max_memory_mib != 0 && u.memory_kib >> 10 > rule->max_memory_mib)
-		return (struct qd_excess){"max_memory_mib", u.memory_kib >> 10};
-	return (struct qd_excess){NULL, 0};
+	qd_scope_each(scopes, scope, add, &u);
+	return (struct qd_usage){.tasks = u.tasks, .memory_mib = u.memory_kib >> 10};
 }

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The exit statuses of the OCF resource agent API 1.1. Pure. */
+#ifndef QD_GROUP_OCF_STATUS_H
+#define QD_GROUP_OCF_STATUS_H
+
+enum qd_ocf_status {
+	QD_OCF_SUCCESS = 0,
+	QD_OCF_GENERIC = 1,
+	QD_OCF_ARGS = 2,
+	QD_OCF_UNIMPLEMENTED = 3,
+	QD_OCF_INSTALLED = 5,
+	QD_OCF_CONFIGURED = 6,
+	QD_OCF_NOT_RUNNING = 7,
+	QD_OCF_RUNNING_PROMOTED = 8,
+	QD_OCF_NOT_NOW = 160,  /* quorumd's own: no other node could start it either */
+	QD_OCF_DEGRADED = 190, /* of monitor: it runs, and needs attention */
+};
+
+#endif

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Enforces the end of the lease: the groups are suspended or stopped, then killed, and then the machine is reset. */
+#include "core/lease.h"
+#include "supervisor/supervisor_internal.h"
+
+void qd_supervisor_lease(struct qd_supervisor *supervisor, struct qd_mono begin_stop,
+			 struct qd_mono stopped_by)
+{
+	if (qd_window_renew(&supervisor->lease, begin_stop, stopped_by))
+		supervisor->lease_phase = QD_LEASE_RUNS;
+}
+
+uint32_t qd_supervisor_armed_count(const struct qd_supervisor *supervisor)
+{
+	uint32_t count = 0;
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		count += supervisor->list[i]->armed ? 1 : 0;
+	return count;
+}
+
+bool qd_supervisor_is_urgent(const struct qd_supervisor *supervisor)
+{
+	return supervisor->lease_phase != QD_LEASE_RUNS && qd_supervisor_armed_count(supervisor) > 0;
+}
+
+static struct qd_mono reset_at(const struct qd_window *lease)
+{
+	return qd_lease_reset_at(lease->begin_stop, lease->stopped_by);
+}
+
+static struct qd_mono phase_ends_at(const struct qd_supervisor *supervisor)
+{
+	const struct qd_window *lease = &supervisor->lease;
+	switch (supervisor->lease_phase) {
+	case QD_LEASE_RUNS:
+		return qd_mono_min(qd_lifecycle_quiet_at(lease->begin_stop, lease->stopped_by),
+				   lease->begin_stop);
+	case QD_LEASE_CLOSES:
+		return lease->begin_stop;
+	case QD_LEASE_OVER:
+		return supervisor->kill_at;
+	case QD_LEASE_HURRIED:
+		return reset_at(lease);
+	case QD_LEASE_OVERDUE:
+		return QD_NEVER;
+	}
+	QD_UNREACHABLE("phase of a lease");
+}
+
+/* Moving a process takes the kernel tens of milliseconds, which are better spent before the lease ends. */
+static void gather(const struct qd_supervisor *supervisor)
+{
+	for (uint32_t i = 0; i < supervisor->count; i++) {
+		const struct qd_instance *instance = supervisor->list[i];
+		for (uint32_t r = 0; instance->armed && r < instance->lifecycle.count; r++) {
+			const struct qd_scope scope = qd_instance_scope(instance, r);
+			if (instance->lifecycle.rules[r].suspend_by == QD_SUSPEND_FREEZE)
+				qd_machine_gather(&scope);
+		}
+	}
+}
+
+static void suspend_all(struct qd_supervisor *supervisor, struct qd_mono now)
+{
+	if (qd_supervisor_armed_count(supervisor) > 0) {
+		qd_window_after_sleep(&supervisor->lease, now);
+		qd_machine_lease_ended(supervisor->env.machine, now);
+	}
+	supervisor->kill_at = qd_window_kill_at(&supervisor->lease, reset_at(&supervisor->lease), now);
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		qd_instance_suspend(supervisor->list[i], now);
+}
+
+void qd_supervisor_poll_lease(struct qd_supervisor *supervisor, struct qd_mono now)
+{
+	if (!qd_mono_reached(now, phase_ends_at(supervisor)))
+		return;
+	if (!qd_mono_reached(now, supervisor->lease.begin_stop) && supervisor->lease_phase == QD_LEASE_RUNS) {
+		supervisor->lease_phase = QD_LEASE_CLOSES;
+		gather(supervisor);
+		return;
+	}
+	if (supervisor->lease_phase < QD_LEASE_OVER) {
+		supervisor->lease_phase = QD_LEASE_OVER;
+		suspend_all(supervisor, now);
+	}
+	if (qd_supervisor_armed_count(supervisor) == 0)
+		return;
+	if (supervisor->lease_phase == QD_LEASE_OVER && qd_mono_reached(now, supervisor->kill_at)) {
+		supervisor->lease_phase = QD_LEASE_HURRIED;
+		for (uint32_t i = 0; i < supervisor->count; i++)
+			if (supervisor->list[i]->armed)
+				qd_instance_hurry(supervisor->list[i], now);
+	}
+	if (supervisor->lease_phase == QD_LEASE_HURRIED &&
+	    qd_mono_reached(now, reset_at(&supervisor->lease))) {
+		supervisor->lease_phase = QD_LEASE_OVERDUE;
+		qd_machine_lease_overdue(supervisor->env.machine);
+	}
+}
+
+struct qd_mono qd_supervisor_lease_deadline(const struct qd_supervisor *supervisor)
+{
+	return qd_supervisor_armed_count(supervisor) > 0 ? phase_ends_at(supervisor) : QD_NEVER;
+}
