@@ -383,7 +383,7 @@ static json_t *doubts_of(const struct qd_case *c)
 	const struct qd_facts *f = c->facts;
 	json_t *list = json_array();
 	if (f->unsettled[0] != '\0')
-		qd_document_append(list, "The cluster has not settled: %s. Try again when it has.",
+		qd_document_append(list, "The cluster has not settled: %s. The outcome may differ.",
 				   f->unsettled);
 	else if (c->unlike)
 		qd_document_append(
