@@ -220,6 +220,7 @@ has_no_failure() { [ "$(ctl "$1" group show db --json | gojq '[.failures[].count
   for n in 1 2; do tgt_wait 30 waits $n; done
   run -1 ctl 2 status
   [[ $output == *'disk: waits: /dev/disk/by-id/wwn-0x1'* ]]
+  ctl 2 history | grep -F 'unfinished: it is still starting or waiting'
   named 1
   tgt_wait 30 is 2 db 'online on alpha'
   has_no_failure 1

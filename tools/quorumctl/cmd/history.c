@@ -77,6 +77,11 @@ static void print_start(const json_t *start)
 			print_resource(r, all_ms);
 		}
 	}
+	const json_t *newest = json_array_get(phases, json_array_size(phases) - 1);
+	if (!qd_prop_is(newest, "name", "online") && !qd_prop_is(newest, "name", "ends"))
+		(void)printf(
+			"  %9s  %*s  unfinished: it is still starting or waiting, or its node was lost\n",
+			"...", COLUMNS, "");
 }
 
 /* It is that group, or an instance of that farm. */
