@@ -146,6 +146,36 @@ static void begin(struct qd_failover_timer *timer, struct qd_timed_start *start,
 	start->open = true;
 }
 
+static bool is_unfinished(const struct qd_start_record *record)
+{
+	return record->phases_ms[QD_START_ONLINE] == QD_START_NOT_REACHED &&
+	       record->phases_ms[QD_START_ENDS] == QD_START_NOT_REACHED;
+}
+
+/* An adoption is no start. If the earlier quorumd was still timing that one, its record is continued; the wall clock is
+ * all that the two have in common. */
+static void adopt(const struct qd_history *history, struct qd_timed_start *start,
+		  const struct qd_groups *groups, const struct qd_group_slot *slot,
+		  struct qd_failover_timer_now now)
+{
+	start->start_record = (struct qd_start_record){.group = slot->id, .node = groups->node_id};
+	start->from = 0;
+	for (uint32_t i = 0; i < history->start_record_count && slot->token != 0; i++) {
+		const struct qd_start_record *record = &history->start_records[i];
+		if (record->group != slot->id || record->node != groups->node_id ||
+		    record->sequence.token != slot->token || !is_unfinished(record))
+			continue;
+		const int64_t uptime_ms = qd_span_to_ms(qd_mono_sub(now.mono, QD_MONO_ZERO));
+		if (record->unix_ms > now.unix_ms || record->unix_ms < now.unix_ms - uptime_ms)
+			return; /* the clock was set */
+		start->start_record = *record;
+		start->start_record.token = start->start_record.from_token = slot->token;
+		start->begin =
+			qd_mono_add(QD_MONO_ZERO, qd_span_ms(uptime_ms - (now.unix_ms - record->unix_ms)));
+		start->open = true;
+	}
+}
+
 void qd_failover_timer_group(struct qd_failover_timer *timer, struct qd_timed_start *start,
 			     const struct qd_groups *groups, const struct qd_group_slot *slot,
 			     struct qd_failover_timer_now now)
@@ -155,7 +185,9 @@ void qd_failover_timer_group(struct qd_failover_timer *timer, struct qd_timed_st
 	follow(timer, start, &slot->shown, now.mono);
 	if (start->node == groups->node_id && start->token > start->run_token)
 		start->run_token = start->token;
-	if (slot->ordered && !start->ordered)
+	if (slot->ordered && !start->ordered && slot->run_turn == 0)
+		adopt(timer->history, start, groups, slot, now);
+	else if (slot->ordered && !start->ordered)
 		begin(timer, start, groups, slot, now);
 	start->ordered = slot->ordered;
 	if (!start->open)

@@ -41,7 +41,10 @@ enum qd_reason_code qd_shell_groups_show_one(const struct qd_shell_groups *g, st
 	}
 	if (qd_mono_before(now, s->banned_until))
 		to->held_for = qd_mono_sub(s->banned_until, now);
-	to->since_unix_ms = to->node == g->groups.node_id ? t->here_ms : t->seen_ms;
+	/* A group goes on where it is while the leader names no node, as after a restart of quorumd. */
+	const bool is_here =
+		to->node == g->groups.node_id || (to->node == 0 && !qd_shell_groups_is_down(s->is));
+	to->since_unix_ms = is_here ? t->here_ms : t->seen_ms;
 	to->culprit = t->culprit;
 	memcpy(to->reason, t->reason, sizeof to->reason);
 	memcpy(to->resources, t->resources, sizeof to->resources);

@@ -42,6 +42,7 @@ static void comes_here(int64_t ms)
 	slot.shown = (struct qd_group_msg){.token = 2, .node = 1};
 	slot.token = 2;
 	slot.ordered = true;
+	slot.run_turn = 1;
 	slot.is = QD_GROUP_IS_STARTING;
 	step(ms);
 }
@@ -162,6 +163,39 @@ static void sees_a_shutdown_itself(void)
 	}
 }
 
+/* The next quorumd has the file of starts, and its runner offers the group in this state. */
+static void restart_in_place(int64_t ms, enum qd_group_is is)
+{
+	static uint8_t file[QD_STARTS_BYTES_MAX];
+	const size_t len = qd_starts_write(&history, 1, file);
+	memset(&history, 0, sizeof(history));
+	UNIT_OK(qd_starts_read(&history, 1, file, len));
+	watch = (struct qd_failover_timer){.history = &history};
+	lap = (struct qd_timed_start){0};
+	slot.run_turn = 0;
+	slot.is = is;
+	step(ms);
+}
+
+static void an_adoption_is_no_start(void)
+{
+	const struct qd_start_record *a = &history.start_records[0];
+	begin();
+	comes_here(2000);
+	restart_in_place(3000, QD_GROUP_IS_STARTING);
+	slot.is = QD_GROUP_IS_ONLINE;
+	step(4500);
+	UNIT_OK(history.start_record_changes > 0);
+	restart_in_place(9000, QD_GROUP_IS_ONLINE);
+	UNIT_EQUAL(history.start_record_changes, 0);
+	UNIT_EQUAL(history.start_record_count, 1);
+	UNIT_OK(a->from == 2 && a->unix_ms == EPOCH_MS + 2000);
+	UNIT_EQUAL(a->phases_ms[QD_START_ONLINE], 2500);
+	unit_case("its failure is still the reason of the next start");
+	qd_failover_timer_failed(&watch, &lap, DISK, "gone");
+	UNIT_OK(history.departures[0].group == WEB && history.departures[0].node == 1);
+}
+
 static const struct unit_test TESTS[] = {
 	{"a failover counts from when the lost node was heard last", times_a_failover},
 	{"it is missed when it leaves the view, if that comes first", another_node_misses_it_first},
@@ -170,6 +204,7 @@ static const struct unit_test TESTS[] = {
 	{"its reason is that of the stop right before it, whenever that is heard of",
 	 takes_the_reason_of_that_stop},
 	{"a shutdown is the reason only where it came before the stop", sees_a_shutdown_itself},
+	{"an adoption adds no record, and continues one that is unfinished", an_adoption_is_no_start},
 };
 
 int main(void)
