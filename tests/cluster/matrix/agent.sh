@@ -8,6 +8,7 @@ runs() { read -r pid <"$own.pid" && [ -e "/proc/$pid" ]; }
 
 case $1 in
 start)
+  ! runs || exit 0
   line="$here/service $QUORUMD_GROUP token=${QUORUMD_EPOCH:-0} fork=yes ${WORDS-} >/dev/null 2>&1"
   if [ -n "${LOGIN-}" ]; then su - "$LOGIN" -s /bin/sh -c "$line" 2>/dev/null; else sh -c "$line"; fi
   until runs; do read -rt 0.05 -u 4; done

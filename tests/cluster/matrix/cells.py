@@ -51,17 +51,18 @@ def possible():
 
 
 def all_pairs(cells, seed):
-    """One cell for each kind and mishap: of those with the most new pairs, the one that the seed draws. Then the same for each
-    pair that is still missing."""
+    """One cell for each kind and mishap, and then for each pair that is still missing: of those with the most new pairs, the
+    one that the seed draws. Rest is preferred, because a service that is stopping or in maintenance hides most faults of its
+    kind. The plain kinds come first, and so use up the other moments."""
     cells = sorted(cells, key=lambda cell: hashlib.sha256(('%d %s' % (seed, cell)).encode()).digest())
     having = collections.defaultdict(list)
     for cell in cells:
         for pair in itertools.combinations(enumerate(cell), 2):
             having[pair].append(cell)
     chosen, missing = [], set(having)
-    for pair in sorted(having, key=lambda pair: (pair[0][0], pair[1][0])):
+    for pair in sorted(having, key=lambda pair: ([d for d, _ in pair], [list(DIMENSIONS[d]).index(value) for d, value in pair])):
         if pair in missing:
-            chosen.append(max(having[pair], key=lambda cell: len(cell.pairs() & missing)))
+            chosen.append(max(having[pair], key=lambda cell: (len(cell.pairs() & missing), cell.moment == 'rest')))
             missing -= chosen[-1].pairs()
     return sorted(chosen)
 

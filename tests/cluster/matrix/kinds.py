@@ -185,7 +185,8 @@ SCRIPT = {'script': '@/local/agent'}
 IN_SCRIPT = {'traits': (CHECKED, PROBED), 'change': {'parameters.TZ': 'UTC'}}
 # As with the default times, it is checked within a lease.
 OWN_ADDRESS = {'address': {'type': 'ocf:quorumd:address', 'parameters': {'ip': ADDRESS}, 'looks_alive_interval': '1s'}}
-FILE_SYSTEM = {'files': {'type': 'ocf:quorumd:filesystem', 'parameters': {'device': '/run/disk', 'directory': '/run/data'}}}
+FILE_SYSTEM = {'files': {'type': 'ocf:quorumd:filesystem', 'parameters': {'device': '/run/disk', 'directory': '/run/data'},
+                         'check_timeout': '30s'}}  # the default, which outlasts a backup's freeze
 
 KINDS = [
     Kind('command', command()),

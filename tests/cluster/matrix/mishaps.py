@@ -237,26 +237,34 @@ def switch_reboots(lab):
     all_return(lab, harms)
 
 
-@mishap((FREE, TWO))
+@mishap(FREE, THREE)
 def bad_cable(lab):
+    """It loses three packets in ten, and in the end all."""
     harm = lab.harm(lab.owner, CUT)
     port = lab.networks.port('lan0', lab.owner.name)
     lab.networks.switch.nft('add chain bridge faults lossy { type filter hook forward priority 1; }',
-                            *('add rule bridge faults lossy %s "%s" meta protocol ip numgen random mod 100 < 40 drop' % (way, port)
+                            *('add rule bridge faults lossy %s "%s" meta protocol ip numgen random mod 100 < 30 drop' % (way, port)
                               for way in ('iifname', 'oifname')))
-    yield 5 * T
+    lab.last(12 * T)
+    lab.isolate(lab.owner.number)
     lab.networks.switch.nft('flush chain bridge faults lossy')
-    lab.mended(harm)
+    yield T
+    mend_networks(lab, harm)
 
 
 @mishap(THREE)
 def flapping_then_death(lab):
+    """The third node drops out of five views. Then its network is sound, and the owner dies."""
+    def wait_member(wanted):
+        wait_for(lambda: (3 in (((lab.nodes[1].status() or {}).get('view') or {}).get('members') or [])) == wanted or lab.last(100),
+                 2 * lab.limit(), 'the third node to come or go')
     for _ in range(5):
+        wait_member(True)
         harm = cut(lab, lab.nodes[3])
-        lab.last(2 * RENEW_MS)
-        mend_networks(lab, harm)
+        wait_member(False)
         lab.last(RENEW_MS)
-    lab.last(T)
+        mend_networks(lab, harm)
+    lab.last(T + RENEW_MS)
     yield from die(lab, lab.owner)
 
 

@@ -2,12 +2,14 @@
 """Kinds of service that are real servers under Debian's agents. Each machine has its own data, and client.py keeps the
 record."""
 
+import fcntl
 import glob
 import os
 import sys
 
 from matrix.kinds import ADDRESS, OWN, Kind, give_sessions
 from matrix.lab import HERE, sh, write
+from rig import TOP
 
 PID_FILE = '/run/app/app.pid'
 POSTGRESQL = max(glob.glob('/usr/lib/postgresql/*/bin'), default='')
@@ -50,7 +52,14 @@ class PostgreSQL(Server):
     user = 'postgres'
 
     def make_data(self, folder):
-        sh('setpriv', '--reuid', self.user, POSTGRESQL + '/initdb', '--no-sync', '--no-locale', '--auth=trust', '--wal-segsize=1', folder, cwd='/')
+        kept = os.path.join(TOP, 'build/matrix-postgresql-' + POSTGRESQL.split('/')[-2])  # initdb costs more than the rest of a cell
+        with open(kept + '.lock', 'wb') as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not os.path.exists(kept):
+                sh('setpriv', '--reuid', self.user, POSTGRESQL + '/initdb', '--no-sync', '--no-locale', '--auth=trust', '--wal-segsize=1', folder, cwd='/')
+                sh('cp', '-aT', folder, kept + '.new')
+                os.rename(kept + '.new', kept)
+        sh('cp', '-aT', kept, folder)
         write(folder + '/postgresql.auto.conf', "external_pid_file = '%s'\nshared_buffers = 1MB\nlisten_addresses = '127.0.0.1'\n"
               'dynamic_shared_memory_type = mmap\nshared_memory_type = mmap\n' % PID_FILE)
 
