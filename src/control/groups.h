@@ -11,9 +11,6 @@ enum {
 	QD_CONTROL_GROUPS_BYTES = 4 << 20, /* of the longest block */
 };
 
-/* In a `reason`, behind the resource's name: it runs, and its agent says that it needs attention. */
-#define QD_GROUP_DEGRADED " is degraded: "
-
 /* One group, in the order of the table. */
 struct qd_control_group {
 	uint32_t id;

@@ -240,11 +240,10 @@ bool qd_shell_groups_reported(struct qd_shell_groups *g, const struct qd_runner_
 	const struct qd_runner_group *r = &m->group;
 	struct qd_group_reported_state *t = reported_of(g, r->id);
 	if (t != NULL) {
-		t->here_ms = t->here_ms == 0 || t->here != (uint8_t)r->is ? unix_ms() : t->here_ms;
-		t->here_ms = r->since_unix_ms != 0 ? r->since_unix_ms : t->here_ms;
+		t->here_ms = r->since_unix_ms;
 		t->here = (uint8_t)r->is;
 		t->culprit = r->culprit;
-		t->reason_code = r->reason != QD_REASON_NONE ? r->reason : qd_codes_older_reason(m->text);
+		t->reason_code = r->reason;
 		memcpy(t->resources, r->states, sizeof t->resources);
 		(void)snprintf(t->reason, sizeof t->reason, "%s", m->text);
 		time_resources(g, &t->start, r);

@@ -8,9 +8,6 @@
 
 enum { QD_STATUS_RULES_MAX = 5 }; /* of one resource; with them the rules fill 16 bytes */
 
-/* In the reason of a group, behind the name of a resource whose start is repeated without a failure. */
-#define QD_GROUP_WAITS ": waits: "
-
 /* What has failed. */
 enum qd_cause {
 	QD_CAUSE_MONITOR = 0, /* any other failure of an online resource */
