@@ -123,3 +123,22 @@ YAML
   node_stop 3
   came alpha 'gamma shut down'
 }
+
+@test "log and events show a crash and its restart, and the journal has each once" {
+  echo "groups: {web: {owners: alpha, command: [/bin/sh, -c, 'echo \$\$ >$T/pid; exec sleep 600']}, db: {script: $T/agent, owners: alpha}}" >"$T/groups"
+  groups_start 1 2 3
+  tgt_wait 30 is 1 web 'online on alpha'
+  tgt_wait 30 test -s "$T/pid"
+  kill -SEGV "$(cat "$T/pid")"
+  restarted() { [ "$(ctl 1 events --group web | grep -c 'group web is online$')" = 2 ]; }
+  tgt_wait 30 restarted
+  for words in events 'log --group web'; do
+    # shellcheck disable=SC2086 # several words
+    run -0 ctl 1 $words
+    echo "$output"
+    [[ $output == *'group web is online'*'warning group web: web: '*'signal 11'*'group web is online'* ]]
+  done
+  [[ $output != *'group db'* ]]
+  [ "$(grep -c 'signal 11' "$T/n1/log")" = 1 ]
+  [ "$(grep -c 'web is online$' "$T/n1/log")" = 2 ]
+}
