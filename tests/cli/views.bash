@@ -22,11 +22,11 @@ views_conf() {
       cat <<YAML
 heartbeat:
   port: $VIEWS_PORT
-  same_subnet_delay: 100ms
+  same_subnet_delay: ${VIEWS_DELAY:-100ms}
 quorum:
   model: $model
 times:
-  renew: 500ms
+  renew: ${VIEWS_RENEW:-500ms}
 state_dir: $BATS_TEST_TMPDIR/n$n/state
 run_dir: $BATS_TEST_TMPDIR/n$n/run
 api:

@@ -1,0 +1,56 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# What quorumctl shows of the past after quorumd was restarted under running groups.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load cluster
+  load views
+  load groups
+  groups_agent
+  # The default times: the next quorumd must be back before the others form a view without it.
+  VIEWS_RENEW=3s VIEWS_DELAY=650ms views_conf node_majority alpha beta gamma
+  echo "groups: {web: {script: $T/agent, preferred_owners: beta}, db: {script: $T/agent, owners: alpha}}" >"$T/groups"
+}
+
+teardown() {
+  cluster_stop
+}
+
+# past NODE: the history and the groups, as that node shows them
+past() {
+  ctl "$1" history --json
+  ctl "$1" group list --json | gojq -c '[.[] | [.name, .state, .node]]'
+}
+
+past_is_kept() {
+  past "$1" | diff "$T/past" -
+}
+
+both_are_recorded() {
+  [ "$(ctl 1 history --json | gojq -c '[.[].phases[-1].name]')" = '["online","online"]' ]
+}
+
+adopted() {
+  [ "$(grep -c 'adopted here' "$T/n$1/log")" = 1 ] && sees "$1" 3
+}
+
+@test "restarts in place leave the history as it was, on every node" {
+  groups_start 1 2 3
+  for group in web:beta db:alpha; do tgt_wait 30 is 1 "${group%:*}" "online on ${group#*:}"; done
+  tgt_wait 30 both_are_recorded
+  past 1 >"$T/past"
+  # A crash may lose the starts of its last second, so beta first saves its own at an orderly end.
+  for step in 2:USR2 1:USR2 3:KILL 2:KILL; do
+    n=${step%:*}
+    pid=NODE_PID_$n
+    pgrep -P "${!pid}" -x quorum-runner >>"$T/orphans"
+    node_stop "$n" "${step#*:}"
+    : >"$T/n$n/log"
+    views_start "$n"
+    if [ "$n" = 3 ]; then tgt_wait 30 sees 3 3; else tgt_wait 30 adopted "$n"; fi
+  done
+  for n in 1 2 3; do tgt_wait 10 past_is_kept $n; done
+}
