@@ -124,11 +124,16 @@ FLAGS_fuzz := -O1 -g1 $(WARN) $(SAN) -fsanitize=fuzzer-no-link
 LINK_fuzz := -pie $(SAN)
 
 # Optimizing takes most of a build's time. The variants that are not shipped spend it only on what the simulator runs.
-SIMULATED_FILES = $(PURE_FILES) src/share/% witness/% tests/sim/%
+SIMULATED_FILES = $(PURE_FILES) src/share/% witness/% tests/sim/% tests/unit/views%
 QUICK_clang := $(if $(filter clang,$V),,-O0)
 QUICK_arm64 := -O0
 QUICK_plain := -O1
 QUICK_asan := -Og
+# The variant gcc has the same files with warnings as errors.
+QUICK_mutants := -Og -Wno-error
+# -O2 takes three times as long over a test's many checks. CFLAGS of the caller are left alone.
+TEST_FILES := tests/unit/t_% tests/drv/% tests/conform/% tests/sim/%
+TESTS_gcc := $(if $(filter file,$(origin CFLAGS)),-O1 -g1)
 
 INCLUDES := -Iinclude -Isrc -I. -Itests
 # Everything outside the pure folders may use what Linux offers.
@@ -478,7 +483,8 @@ $B/$1/src/api/console/page.o: $(wildcard src/api/console/web/*)
 $B/$1/%.o: %.c $B/$1/.flags | deps-build
 	@mkdir -p $$(@D)
 	$$(QUIET_CC)$(CC_$1) -std=c11 $$(INCLUDES) $$(if $$(filter $(PURE_FILES),$$<),,$$(DEFS_SHELL) $$(DEFS_OWN) $$(call pkg_cflags,$1)) \
-	  $$(FLAGS_$1) $$(if $$(filter $(SIMULATED_FILES),$$<),,$(QUICK_$1)) $(WERROR_$1) $$(PIC) $(CPPFLAGS) \
+	  $$(FLAGS_$1) $(WERROR_$1) $$(if $$(filter $(SIMULATED_FILES),$$<),,$(QUICK_$1)) \
+	  $$(if $$(filter $(TEST_FILES),$$<),$(TESTS_$1)) $$(PIC) $(CPPFLAGS) \
 	  -MMD -MP -c -o $$@ $$< 2>$$@.warned; \
 	  rc=$$$$?; if [ -s $$@.warned ]; then cat $$@.warned >&2; else rm -f $$@.warned; fi; exit $$$$rc
 
