@@ -49,18 +49,29 @@ digest()
   done
 }
 
+# passes COMMAND: many rules are found out by one command, which is run only once with all rules on
+declare -A status_of=()
+passes()
+{
+  if [ -z "${status_of[$1]-}" ]; then
+    eval "$1" >"$out/without" 2>&1
+    status_of[$1]=$?
+  fi
+  [ "${status_of[$1]}" = 0 ]
+}
+
 # by_command NAME COMMAND: another program than the simulator finds it out
 by_command()
 {
   local name=$1 with=$2 without rc
   without=${with/QD_MUTANT=$name /}
   without=${without/ --mutant $name/}
-  eval "$with" >"$out/with" 2>&1
+  UNIT_FAIL_FAST=1 eval "$with" >"$out/with" 2>&1
   rc=$?
   # 2: there is no such rule; 126 and 127: no such program
   if [ $rc != 1 ] && [ $rc -lt 128 ]; then
     fail "$name is not found out by: $with (status $rc: $(tail -n 1 "$out/with"))"
-  elif [ "$with" = "$without" ] || ! eval "$without" >"$out/without" 2>&1; then
+  elif [ "$with" = "$without" ] || ! passes "$without"; then
     fail "$name: with the rule on this fails, too: $without"
   else
     echo "ok $name: $with"
@@ -115,7 +126,7 @@ mutants()
       fi
     elif $sim --seed "$seed" --mutant "$name" >"$out/with" 2>&1; then
       fail "$name is not found out by its seed $seed"
-    elif ! $sim --seed "$seed" >"$out/without" 2>&1; then
+    elif ! passes "$sim --seed $seed"; then
       fail "$name: its seed $seed fails with the rule on too"
     else
       echo "ok $name: $seed"

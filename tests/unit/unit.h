@@ -166,12 +166,22 @@ static inline void unit_test_begin(void)
 	unit_state()->about[0] = '\0';
 }
 
+/* With UNIT_FAIL_FAST no test runs after one that has failed. */
+static inline void unit_test_end(void)
+{
+	if (CU_get_number_of_failures() == 0 || getenv("UNIT_FAIL_FAST") == NULL)
+		return;
+	for (CU_pTest test = CU_get_current_test()->pNext; test != NULL; test = test->pNext)
+		(void)CU_set_test_active(test, CU_FALSE); /* it fails only for NULL */
+}
+
 /* Run every test of the table; the value is what main() returns. */
 static inline int unit_run(const char *program, const struct unit_test *tests, size_t tests_count)
 {
 	CU_pSuite suite = NULL;
 	if (CU_initialize_registry() == CUE_SUCCESS)
-		suite = CU_add_suite_with_setup_and_teardown(program, NULL, NULL, unit_test_begin, NULL);
+		suite = CU_add_suite_with_setup_and_teardown(program, NULL, NULL, unit_test_begin,
+							     unit_test_end);
 	for (size_t i = 0; suite != NULL && i < tests_count; i++) {
 		if (CU_add_test(suite, tests[i].sentence, tests[i].run) == NULL)
 			suite = NULL;
