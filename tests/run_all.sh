@@ -61,7 +61,7 @@ stage conform-tgt waits 'CONFORM=build/gcc/conform tests/conform/run tgt'
 
 part=rest
 stage packages build 'make -s deb && tests/packages.sh'
-stage clang-tidy pool 'JOBS=1 tests/lint/run.sh clang_tidy'
+stage clang-tidy pool "JOBS=${TIDY_JOBS:-1} tests/lint/run.sh clang_tidy"
 stage lint-slow pool 'JOBS=1 tests/lint/run.sh cppcheck shell python web install headers pure'
 stage upgrade waits 'make -s upgrade'
 stage console alone 'make -s console'
