@@ -11,6 +11,7 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 	if (ev->u.group_is.epoch == 0 || s->turn != 0 || s->ordered)
 		return;
 	s->inherited = true;
+	s->returns = false; /* it is under a lease */
 	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. */
 	const bool continues = ev->u.group_is.epoch == g->first_epoch || !QD_RULE(ADOPT_EPOCH);
 	/* Its stop becomes this quorumd's, by an order, and keeps its own time. */

@@ -141,7 +141,12 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 				  (groups[i].maintenance != g->node_id || groups[i].maintenance_ends != 0);
 		s->again = s->again || ends;
 		s->waits = s->waits || ends;
-		s->returns = (s->returns || ends) && groups[i].maintenance == g->node_id;
+		/* An earlier quorumd may have left it at the end of its maintenance. */
+		const bool leftover =
+			s->turn == 0 && !s->ordered && qd_group_may_run(s->is) && QD_RULE(MAINTENANCE_LEFTOVER);
+		s->returns = (s->returns || ends || leftover) && groups[i].maintenance == g->node_id &&
+			     groups[i].maintenance_ends != 0;
+		s->waits = s->waits && s->returns;
 		s->current = s->current && s->maintenance_ends && s->maintenance == groups[i].maintenance;
 		if (!s->maintenance_ends && groups[i].maintenance_ends != 0 && QD_RULE(MAINTENANCE_CURRENT))
 			s->plan.maintained |=

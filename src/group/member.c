@@ -45,14 +45,8 @@ bool qd_group_member_in_maintenance(const struct qd_groups *g, const struct qd_g
 	return s->known && s->maintenance == g->node_id && (!s->maintenance_ends || s->waits);
 }
 
-/* An earlier quorumd has left it at the end of its maintenance. No lease counts for its stop, so that end has to wait. */
-static bool is_left_from_maintenance(const struct qd_groups *g, const struct qd_group_slot *s)
-{
-	return s->known && s->maintenance == g->node_id && s->turn == 0 && !s->ordered &&
-	       qd_group_may_run(s->is) && QD_RULE(MAINTENANCE_LEFTOVER);
-}
-
-/* A runner that is gone or hangs has not put it under a lease again. */
+/* The runner puts a group under a lease again only by an order to run it. So the end of a maintenance also waits for a
+ * group that is stopping or stuck: no watchdog would end that one if quorumd hung. */
 static bool awaits_runner(const struct qd_group_slot *s)
 {
 	return s->returns && qd_group_may_run(s->is) && QD_RULE(MAINTENANCE_RUNNER);
@@ -182,7 +176,8 @@ void qd_group_member_state(struct qd_groups_context *t, struct qd_group_slot *s,
 		s->halted_at = t->now; /* the runner has seen the end of the lease first */
 	if (s->is == QD_GROUP_IS_FAILED && is == QD_GROUP_IS_OFFLINE)
 		s->banned_until = QD_MONO_ZERO; /* its cause is gone: see lifecycle_blame.c */
-	const bool returned = s->returns && !s->again;
+	const bool under_lease = s->ordered && turn == s->run_turn;
+	const bool returned = s->returns && !s->again && (under_lease || !qd_group_may_run(is));
 	s->returns = s->returns && !returned;
 	s->status_sent = s->status_sent && s->is == is && !returned;
 	s->is = is;
@@ -211,7 +206,7 @@ struct qd_group_msg qd_group_member_status(const struct qd_groups_context *t, co
 	const bool abandoned = is_abandoned(t->g, s);
 	if (abandoned)
 		entry.is = QD_GROUP_IS_OFFLINE;
-	if (maintained || is_left_from_maintenance(t->g, s) || awaits_runner(s))
+	if (maintained || awaits_runner(s))
 		entry.why = QD_WHY_MAINTENANCE;
 	else if (t->g->lease.leaves)
 		entry.why = QD_WHY_LEAVES;

@@ -394,13 +394,19 @@ static void maintenance_outlasts_a_stop_without_lease(void)
 	static struct qd_actions out;
 	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
 	struct qd_group_slot *s = &g.slots[0];
+	static struct {
+		struct qd_table head;
+		struct qd_table_group group;
+	} next = {.head = {.group_count = 1, .config = 2},
+		  .group = {.id = GROUP, .wanted = 1, .owners = 7, .maintenance = 1}};
 	for (int waits = 0; waits <= 1; waits++) {
 		unit_case(waits ? "it ends after quorumd has started" : "quorumd starts while it ends");
 		begin_leading(&t);
-		s->maintenance = 1;
-		s->maintenance_ends = true;
-		s->waits = s->again = waits;
 		qd_group_member_state(&t, s, QD_GROUP_IS_STOPPING, 0);
+		for (int ends = !waits; ends <= 1; ends++) {
+			next.group.maintenance_ends = (uint8_t)ends;
+			UNIT_OK(qd_groups_configure(&g, &next.head));
+		}
 		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
 		UNIT_EQUAL(s->shown.why, QD_WHY_MAINTENANCE);

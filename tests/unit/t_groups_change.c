@@ -166,6 +166,30 @@ static void only_the_runner_takes_it_back(void)
 	UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_NONE);
 }
 
+/* The runner has no deadline for it, and feeds the watchdog whatever becomes of the lease. */
+static void a_stop_takes_nothing_back(void)
+{
+	static const enum qd_group_is states[] = {QD_GROUP_IS_ONLINE, QD_GROUP_IS_STOPPING, QD_GROUP_IS_STUCK};
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &groups, .now = {NOW}, .out = &out};
+	for (uint32_t i = 0; i < UNIT_COUNT(states); i++) {
+		unit_case("it is %s when the maintenance ends", qd_group_is_name(states[i]));
+		struct qd_group_slot *s = lead(WEB(.kept = 1));
+		groups.lease.held = true;
+		s->is = states[i];
+		s->sure = groups.lease.epoch;
+		UNIT_OK(qd_groups_configure(&groups, WEB(.kept = 1, .ends = 1)));
+		qd_group_member_obey(&t);
+		qd_group_member_state(&t, s, QD_GROUP_IS_STUCK, s->turn);
+		qd_group_member_obey(&t);
+		UNIT_EQUAL(out.list[out.count - 1].kind, QD_ACTION_HALT);
+		qd_group_member_state(&t, s, QD_GROUP_IS_STUCK, s->turn);
+		UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_MAINTENANCE);
+		qd_group_member_state(&t, s, QD_GROUP_IS_OFFLINE, s->turn);
+		UNIT_EQUAL(qd_group_member_status(&t, s).why, QD_WHY_NONE);
+	}
+}
+
 /* One of two that are together waits for an order on node 1. A maintenance has left the other on node 2, where it stops. */
 static void what_is_divided_starts_nothing(void)
 {
@@ -443,6 +467,7 @@ static const struct unit_test TESTS[] = {
 	{"a member judges by the last words of a leader that does not", a_member_judges_for_an_older_leader},
 	{"a maintenance ends when its node has taken the group back",
 	 a_maintenance_ends_when_it_is_taken_back},
+	{"a maintenance does not end while its group is stopping or stuck", a_stop_takes_nothing_back},
 	{"which it has only when its runner has answered", only_the_runner_takes_it_back},
 	{"groups that it has left on two nodes start nothing more until they are together",
 	 what_is_divided_starts_nothing},
