@@ -201,13 +201,15 @@ struct qd_voter_watch {
 
 /* Tracks whether work from one view may continue under a later one. */
 struct qd_continuity {
-	uint64_t breaks;	  /* counts views that may have reassigned this node's work */
-	uint64_t own_view;	  /* the last view that this incarnation installed as leader */
-	uint64_t quiet_after;	  /* it has led all views since this one, and took nothing over ... */
-	bool took_over;		  /* ... unless the last one has */
-	bool gathers;		  /* it waits only for the members of its last view */
-	uint64_t grace_view;	  /* a member of this view has restarted ... */
-	struct qd_mono grace_end; /* ... so no view without one of its members is proposed until then */
+	uint64_t breaks;     /* counts views that may have reassigned this node's work */
+	uint64_t last_break; /* the view that this node installed after the last of them */
+	uint64_t own_view;   /* the last view that this incarnation installed as leader */
+	bool took_over;	     /* that view may have reassigned the work of nodes outside it */
+	uint64_t before
+		[QD_NODES_MAX]; /* [id - 1]: the last earlier view that may have reassigned that node's work */
+	bool gathers;		/* it waits only for the members of its last view */
+	struct qd_mono lacks_since; /* the candidate set lacks a member of the view; 0: it has all */
+	struct qd_mono grace_end;   /* that may be due to a restart: no view is proposed until then */
 };
 
 /* Why there is no view or no lease. For reports only. */

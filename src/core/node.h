@@ -64,6 +64,7 @@ struct qd_node {
 	bool retires;	 /* the single group is stopping, to be replaced by `groups` */
 	uint64_t announced;	       /* with views: the epoch announced to clients; 0: none */
 	struct qd_mono notified_start; /* of the last lease sent to the runner */
+	uint64_t notified_epoch;       /* that was sent with it */
 	struct qd_mono due;	       /* the next deadline, except those of the links */
 	/* With views: until then a step without new input skips the tick, which would find nothing to do. ZERO: no step
 	 * skips it. The behaviour is the same without this (sim --every-step). */
@@ -97,6 +98,10 @@ void qd_node_adopt(struct qd_node *n);
 /* Work of an earlier start still has a lease, so the join wait ends as soon as the members of the last view are
  * heard. */
 void qd_node_hurries(struct qd_node *n);
+
+/* When quorumd ends for a restart in place that was asked for at `asked`. It first completes a view change, for at most
+ * R/3: a node that misses a view has a break, if the leader of that view restarts, too. */
+struct qd_mono qd_node_restart_at(const struct qd_node *n, struct qd_mono asked);
 
 /* Makes a new view due, so that this leader gets a new epoch. */
 void qd_node_next_view(struct qd_node *n);

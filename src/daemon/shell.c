@@ -203,7 +203,9 @@ int qd_shell_run(struct qd_shell *s)
 		serve(s);
 		if (s->off)
 			return 0;
-		if (s->restarts)
+		const struct qd_mono restart_at =
+			s->restarts ? qd_node_restart_at(&s->node, s->restart_asked) : QD_NEVER;
+		if (s->restarts && qd_mono_reached(qd_clock_now(), restart_at))
 			return -QD_ERR_IO;
 		if (is_useless(s))
 			return give_up();
@@ -221,6 +223,7 @@ int qd_shell_run(struct qd_shell *s)
 			wake = qd_mono_min(wake, qd_shell_groups_holdup(s->groups, s->shutdown_at, s->now));
 		wake = qd_mono_min(wake, qd_mono_min(qd_validator_deadline(s->validator),
 						     qd_shell_watchdog_deadline(s)));
+		wake = qd_mono_min(wake, restart_at);
 		if (s->net != NULL)
 			wake = qd_mono_min(wake, cluster_deadline(s));
 		if (s->queue_count > 0)

@@ -40,8 +40,9 @@ static void on_restart(void *context, int number)
 {
 	struct qd_shell *s = context;
 	(void)number;
-	if (s->shutting_down)
+	if (s->shutting_down || s->restarts)
 		return;
+	s->restart_asked = qd_clock_now();
 	s->restarts = s->conf.has_groups && s->runner.fd >= 0;
 	if (s->restarts)
 		qd_shell_log(QD_LEVEL_NOTICE,

@@ -7,16 +7,20 @@
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)
 {
 	const uint64_t token = ev->u.group_is.token;
+	s->status_sent = s->status_sent && s->reported;
 	s->reported = true;
 	if (ev->u.group_is.epoch == 0 || s->turn != 0 || s->ordered)
 		return;
 	s->inherited = true;
 	s->returns = false; /* it is under a lease */
-	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. */
-	const bool continues = ev->u.group_is.epoch == g->first_epoch || !QD_RULE(ADOPT_EPOCH);
-	/* Its stop becomes this quorumd's, by an order, and keeps its own time. */
-	s->covered = s->is == QD_GROUP_IS_STOPPING && continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
-	s->again = s->again || s->covered;
+	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. It may
+	 * also have accepted a later view, which did not reach the store. */
+	const uint64_t epoch = ev->u.group_is.epoch;
+	const bool continues =
+		(epoch >= g->first_epoch && epoch <= g->first_promise) || !QD_RULE(ADOPT_EPOCH);
+	/* A stop, whenever it begins, keeps its own time. One that is under way becomes this quorumd's, by an order. */
+	s->covered = continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
+	s->again = s->again || (s->covered && s->is == QD_GROUP_IS_STOPPING);
 	if (!qd_group_is_active(s->is))
 		return;
 	s->ordered = s->offered = true;
@@ -28,6 +32,11 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 	s->early = s->is == QD_GROUP_IS_RECOVERING;
 	s->token = token;
 	g->newest = token > g->newest ? token : g->newest;
+}
+
+bool qd_adoption_is_unknown(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
+{
+	return g->lease.adopting && !s->reported && qd_mono_before(now, g->old_lease_end);
 }
 
 bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s)

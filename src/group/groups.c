@@ -142,8 +142,8 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->again = s->again || ends;
 		s->waits = s->waits || ends;
 		/* An earlier quorumd may have left it at the end of its maintenance. */
-		const bool leftover =
-			s->turn == 0 && !s->ordered && qd_group_may_run(s->is) && QD_RULE(MAINTENANCE_LEFTOVER);
+		const bool leftover = s->turn == 0 && !s->ordered && qd_group_may_run(s->is) &&
+				      QD_RULE(MAINTENANCE_LEFTOVER);
 		s->returns = (s->returns || ends || leftover) && groups[i].maintenance == g->node_id &&
 			     groups[i].maintenance_ends != 0;
 		s->waits = s->waits && s->returns;

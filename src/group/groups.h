@@ -169,7 +169,7 @@ struct qd_group_slot {
 	struct qd_span stop_took;   /* how long that took the last time; for reports */
 	bool reported;		    /* the runner has reported its state */
 	bool inherited;		    /* it runs under a lease from an earlier quorumd */
-	bool covered;		    /* that quorumd left it stopping, and no break is known since */
+	bool covered;		    /* that lease had no break when this quorumd began */
 	bool offered;		    /* an earlier quorumd has started it; for the log, which clears it */
 	struct qd_mono banned_until;
 	bool status_sent;	   /* `is` and `token` were sent to the leader */
@@ -192,9 +192,10 @@ struct qd_groups {
 	uint64_t able;	  /* members of the last view that were not paused */
 	bool seen;	  /* this node has been in a view */
 	uint32_t count;
-	uint64_t turn;	      /* of the last order to the runner */
-	bool probed;	      /* nothing of an earlier start runs: the runner has probed every group */
-	uint64_t first_epoch; /* of the view that this node had installed when it began */
+	uint64_t turn;		/* of the last order to the runner */
+	bool probed;		/* nothing of an earlier start runs: the runner has probed every group */
+	uint64_t first_epoch;	/* of the view that this node had installed when it began */
+	uint64_t first_promise; /* the epoch that it had promised then */
 	struct qd_mono old_lease_end; /* W from then: no lease of an earlier start lasts longer */
 	bool stepped;		      /* the two fields above are set */
 	uint64_t newest; /* the newest accepted token of any group; a new group takes no older one */

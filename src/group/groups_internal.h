@@ -77,6 +77,8 @@ bool qd_group_member_in_maintenance(const struct qd_groups *g, const struct qd_g
 /* --- adoption.c: what an earlier quorumd has started here */
 /* The runner has reported the group's state, and perhaps that it has adopted the group. */
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev);
+/* The runner has not reported the group yet, and may still hand it on as running. */
+bool qd_adoption_is_unknown(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
 /* The group may continue, and gets no order until this start has a lease. */
 bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s);
 /* A group waits for the next lease of this start. */
@@ -97,6 +99,8 @@ bool qd_place_lacks_farm(const struct qd_groups *g, const struct qd_group_slot *
 bool qd_place_is_crowded(const struct qd_groups *g, const struct qd_group_slot *s);
 /* For a group with an owner: that node if the group stays, or a better one. 0: it must leave in any case. */
 uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s);
+/* It may not stay with its owner, wherever its colocated groups are. */
+bool qd_place_must_leave(const struct qd_groups *g, const struct qd_group_slot *s);
 /* An operator has ordered a move, and the target is allowed. */
 bool qd_place_is_moved(const struct qd_groups *g, const struct qd_group_slot *s);
 /* The nodes other than its owner that may have the group. */

@@ -216,6 +216,8 @@ struct qd_group_msg qd_group_member_status(const struct qd_groups_context *t, co
 		entry.why = QD_WHY_OTHER;
 	else if (s->mine && s->pause != QD_PAUSE_NONE && QD_RULE(RESUME_FIRST))
 		entry.why = QD_WHY_UNREPORTED; /* reported again once it serves; no group relies on it */
+	else if (qd_adoption_is_unknown(t->g, s, t->now))
+		entry.why = QD_WHY_UNREPORTED;
 	else if (qd_mono_before(t->now, s->banned_until))
 		entry.why = QD_WHY_GAVE_UP;
 	return entry;

@@ -181,6 +181,11 @@ bool qd_place_is_moved(const struct qd_groups *g, const struct qd_group_slot *s)
 	return is_moved(&s->plan, qd_place_others(g, s));
 }
 
+bool qd_place_must_leave(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return !s->known || !s->wanted || !qd_set_has(qd_place_alone(g, s), s->plan.node);
+}
+
 uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const struct qd_group_plan *l = &s->plan;
@@ -204,8 +209,10 @@ void qd_place_note(struct qd_groups *g)
 	const uint64_t able = g->lease.members & ~g->lease.paused;
 	if (g->lease.members == 0 || able == g->able)
 		return;
-	/* A node that has just joined does not know which others are new. */
-	const uint64_t came = g->seen ? able & ~g->able : able & qd_set_of(g->node_id);
+	/* A node that has just joined does not know which others are new. Without a break it has not been away itself: only
+	 * its quorumd has restarted. */
+	const uint64_t self = g->lease.breaks != 0 ? qd_set_of(g->node_id) : 0;
+	const uint64_t came = able & (g->seen ? ~g->able : self);
 	for (uint32_t i = 0; i < g->count; i++)
 		g->slots[i].came |= came;
 	qd_colocation_forget_moves(g);

@@ -61,7 +61,7 @@ void qd_scheduler_status(struct qd_groups_context *t, uint32_t from, const struc
 		return;
 	struct qd_group_plan *l = &s->plan;
 	qd_evict_reported(l, member, (enum qd_disk_access)entry->access);
-	if (entry->why == QD_WHY_UNREPORTED) { /* it is suspended there, and reported when it serves again */
+	if (entry->why == QD_WHY_UNREPORTED) { /* it is suspended there, or being adopted */
 		l->may_run |= member;
 		return;
 	}
@@ -224,8 +224,10 @@ static bool goes_on(struct qd_groups_context *t, struct qd_group_slot *s, enum q
 	const bool maintained = l->early && s->maintenance != 0 && s->maintenance != l->node;
 	const bool reported = qd_constraint_all_reported(t->g, s);
 	const uint32_t best = maintained ? 0 : stays ? l->node : qd_place_where(t->g, s);
-	/* The other groups' nodes are unknown until all have reported. */
-	const uint32_t next = best == 0 || reported ? best : l->node;
+	/* The other groups' nodes are unknown until all have reported. Until then it leaves only for a reason of its own. */
+	const uint32_t next = reported							  ? best
+			      : maintained || (best == 0 && qd_place_must_leave(t->g, s)) ? 0
+											  : l->node;
 	const bool based = !reported || qd_constraint_is_based(t->g, s, l->node);
 	const bool used = qd_constraint_is_used(t->g, s, t->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;

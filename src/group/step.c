@@ -58,6 +58,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	if (!g->stepped) {
 		g->stepped = true;
 		g->first_epoch = n->cluster.stored.installed.epoch;
+		g->first_promise = n->cluster.stored.promised;
 		g->old_lease_end = qd_mono_add(t.now, n->config.times.wait);
 		n->adopting = n->cluster.config.has_groups;
 	}

@@ -185,7 +185,10 @@ void adoption_hand_over(struct sim *s, struct sim_machine *m)
 				   (work->armed || qd_lifecycle_is_harmless(&work->lifecycle));
 		work->offered = work->lifecycle.wanted || stops ? work->epoch : 0;
 		/* Its lease was not of the last view: it cannot go on. */
-		work->breaks = work->offered == m->config.cluster.stored.installed.epoch ? 0 : UINT64_MAX;
+		const struct qd_state *stored = &m->config.cluster.stored;
+		const bool lasts =
+			work->offered >= stored->installed.epoch && work->offered <= stored->promised;
+		work->breaks = lasts && work->offered != 0 ? 0 : UINT64_MAX;
 		restore(s, m, i);
 	}
 }

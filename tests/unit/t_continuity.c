@@ -97,7 +97,8 @@ static void a_restarted_node_is_awaited(void)
 		vw_kill(w, 3);
 		vw_start(w, 3);
 		qd_node_has_groups(&w->node[3].core);
-		for (int ms = 0; ms < 2000; ms++) {
+		for (int ms = 0; ms < 3500; ms++) {
+			vw_cut(w, 1, 3, ms < 1800); /* for longer than the grace */
 			vw_run(w, 1);
 			const bool without = third_is_left_out(w) && vw_leader(w) == 1 &&
 					     qd_cluster_leads(&w->node[1].core.cluster);

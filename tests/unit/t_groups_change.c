@@ -169,7 +169,8 @@ static void only_the_runner_takes_it_back(void)
 /* The runner has no deadline for it, and feeds the watchdog whatever becomes of the lease. */
 static void a_stop_takes_nothing_back(void)
 {
-	static const enum qd_group_is states[] = {QD_GROUP_IS_ONLINE, QD_GROUP_IS_STOPPING, QD_GROUP_IS_STUCK};
+	static const enum qd_group_is states[] = {QD_GROUP_IS_ONLINE, QD_GROUP_IS_STOPPING,
+						  QD_GROUP_IS_STUCK};
 	static struct qd_actions out;
 	struct qd_groups_context t = {.g = &groups, .now = {NOW}, .out = &out};
 	for (uint32_t i = 0; i < UNIT_COUNT(states); i++) {

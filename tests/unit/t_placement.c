@@ -164,6 +164,7 @@ static void failback(void)
 	s->shown.is = QD_GROUP_IS_ONLINE;
 	s->failback = 1u << 22 | 1u << 23;
 	groups.hour = 22;
+	groups.lease.breaks = 1; /* it has been away */
 	qd_place_note(&groups);
 	UNIT_EQUAL(s->came, set(NODES(3))); /* who comes knows nothing of the others */
 	s->came = 0;

@@ -136,7 +136,6 @@ void qd_cluster_renew(struct qd_cluster_context *t, uint64_t epoch, struct qd_mo
 void qd_cluster_restarted(struct qd_cluster_context *t, uint32_t id, uint64_t incarnation)
 {
 	struct qd_cluster *c = t->c;
-	qd_continuity_restarted(t, id);
 	/* What an earlier process started may still run until this one says otherwise, under a view. */
 	c->members[id - 1] = (struct qd_member){.incarnation = incarnation, .restarts = true, .runs = true};
 	c->leader.promised_by &= ~qd_set_of(id);

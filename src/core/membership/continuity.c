@@ -3,16 +3,17 @@
  * it to another node (docs/internals/membership.md section 4). */
 #include "core/membership/internal.h"
 
-enum { GRACE_PART = 4 }; /* of R/3: all hear a restarted member that begins the exchanges */
+enum { GRACE_PART = 4 }; /* of R/3: a node that has stopped hearing a restarted member hears it again */
 
 /* If another view was led since this node's last one, its leader may have waited for this node and start its work at
  * any moment. So the new lease does not continue that work. */
-void qd_continuity_install(struct qd_cluster_context *t, uint64_t before)
+void qd_continuity_install(struct qd_cluster_context *t, uint64_t epoch, uint64_t before)
 {
 	struct qd_cluster *c = t->c;
 	if (before <= c->stored.installed.epoch || !QD_RULE(WORK_INTERRUPTED))
 		return;
 	c->continuity.breaks++;
+	c->continuity.last_break = epoch;
 	/* What an earlier start has left is stopped with or without a lease. If it is stuck, this node must still prove quorum
 	 * for the others when it leads. */
 	if (!t->runs || (c->lease.start.ns == 0 && QD_RULE(LEFTOVER_PROVES)) || c->interrupted)
@@ -28,13 +29,22 @@ void qd_continuity_lead(struct qd_cluster_context *t)
 	struct qd_leader *l = &c->leader;
 	if (k->own_view == l->view.epoch)
 		return; /* on its way to the store */
-	qd_continuity_install(t, l->before);
-	/* Only this node has led since, and has taken nothing over: for a returning node those views do not count. */
-	if (c->config.has_groups && k->own_view == l->before && (!k->took_over || !QD_RULE(QUIET_VIEWS)))
-		l->before = k->quiet_after;
-	k->quiet_after = l->before;
+	qd_continuity_install(t, l->view.epoch, l->before);
+	/* If this node has led the previous view, it knows whose work that one cannot have reassigned: nobody's before it
+	 * took over, and never that of a member which did not install it, because it waited for that member's report. */
+	const bool follows_own = c->config.has_groups && k->own_view == l->before;
+	const bool quiet = !k->took_over || !QD_RULE(QUIET_VIEWS);
+	for (uint32_t id = 1; id <= QD_NODES_MAX; id++)
+		if (!follows_own || !(quiet || qd_set_has(c->stored.installed.members, id)))
+			k->before[id - 1] = l->before;
 	k->own_view = l->view.epoch;
 	k->took_over = false;
+}
+
+uint64_t qd_continuity_reach(const struct qd_cluster *c)
+{
+	const bool unbroken = c->continuity.last_break <= c->lease_epoch || !QD_RULE(ADOPT_EPOCH);
+	return c->config.has_groups && unbroken ? c->want.installed.epoch : c->lease_epoch;
 }
 
 void qd_continuity_before(struct qd_cluster_context *t)
@@ -55,6 +65,50 @@ void qd_continuity_heard(struct qd_cluster_context *t)
 	c->joining_since = qd_mono_add(t->now, qd_span_div(c->config.detection, 2));
 }
 
+/* It is heard and wants to be a member, or its next process has begun an exchange. */
+static bool is_alive(const struct qd_cluster *c, uint32_t id)
+{
+	const struct qd_member *m = &c->members[id - 1];
+	return m->restarts || (m->heard && (!m->news_known || qd_regroup_usable(c, id)));
+}
+
+/* By this node's own exchanges, or by the news of another. */
+static bool has_restarted(const struct qd_cluster *c, uint32_t id)
+{
+	const uint64_t installed = c->stored.installed.incarnation[id - 1];
+	for (uint32_t by = qd_set_next(c->hears, 0); by != 0; by = qd_set_next(c->hears, by)) {
+		const struct qd_member *m = &c->members[by - 1];
+		if (m->news_known && qd_set_has(m->news.hears, id) && m->news.incarnation[id - 1] > installed)
+			return true;
+	}
+	return qd_cluster_incarnation(c, id) > installed;
+}
+
+/* Until all nodes hear a restarted one, the best set may lack it, or a member that has not heard it yet. Once any node
+ * installs a view of that set, the node left out has a break. The first sign is that another node stops hearing it, and
+ * the last node hears it with its next heartbeat. No grace applies once a member is missed, because the others' leases
+ * may be running out. */
+static void time_grace(struct qd_cluster_context *t)
+{
+	struct qd_cluster *c = t->c;
+	struct qd_continuity *k = &c->continuity;
+	const uint64_t members = c->stored.installed.members;
+	const uint64_t lacking = members & ~c->set;
+	k->grace_end = QD_MONO_ZERO;
+	if (lacking == 0 || !c->config.has_groups || !QD_RULE(RESTART_GRACE)) {
+		k->lacks_since = QD_MONO_ZERO;
+		return;
+	}
+	k->lacks_since = k->lacks_since.ns != 0 ? k->lacks_since : t->now;
+	bool restart = false;
+	for (uint32_t id = qd_set_next(members, 0); id != 0; id = qd_set_next(members, id)) {
+		if (qd_set_has(lacking, id) && !is_alive(c, id))
+			return;
+		restart = restart || has_restarted(c, id);
+	}
+	k->grace_end = qd_mono_add(k->lacks_since, qd_span_div(t->times->poll, restart ? 1 : GRACE_PART));
+}
+
 void qd_continuity_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -62,26 +116,7 @@ void qd_continuity_tick(struct qd_cluster_context *t)
 	if (c->continuity.gathers && qd_set_contains(c->set, members))
 		c->joining_since = qd_mono_min(c->joining_since, t->now);
 	c->continuity.gathers = c->continuity.gathers && !c->lease.held;
-}
-
-/* The grace applies once per view, and not to a node that was already missed, because the others' leases may be running
- * out. */
-void qd_continuity_restarted(struct qd_cluster_context *t, uint32_t id)
-{
-	struct qd_cluster *c = t->c;
-	const struct qd_view *v = &c->stored.installed;
-	if (!c->config.has_groups || !qd_set_has(v->members & c->set, id) ||
-	    c->continuity.grace_view == v->epoch || !QD_RULE(RESTART_GRACE))
-		return;
-	c->continuity.grace_view = v->epoch;
-	c->continuity.grace_end = qd_mono_add(t->now, qd_span_div(t->times->poll, GRACE_PART));
-}
-
-/* Until all nodes hear the restarted one, the best set may lack it, or a member that has not heard it yet. Once any
- * node installs a view of that set, the node left out has a break. */
-struct qd_mono qd_continuity_grace_end(const struct qd_cluster *c)
-{
-	return qd_set_contains(c->set, c->stored.installed.members) ? QD_MONO_ZERO : c->continuity.grace_end;
+	time_grace(t);
 }
 
 /* The members hear a restarted node one after the other, and may make a view without it meanwhile. */

@@ -128,6 +128,8 @@ bool qd_proposer_is_awaited_in_vain(const struct qd_cluster *c);
 
 /* --- membership/leader.c: leading, proof of quorum ------------------------------------------------------------------ */
 void qd_leader_begin(struct qd_cluster_context *t);
+/* Of the running round. False: this step has no room. */
+bool qd_leader_send_proof(struct qd_cluster_context *t, uint32_t id);
 void qd_leader_tick(struct qd_cluster_context *t);
 /* A member without a vote, in a view that is quorate without it. */
 bool qd_leader_gives_vote(const struct qd_cluster *c, uint32_t id);
@@ -310,16 +312,15 @@ enum qd_reply qd_force_request(struct qd_cluster_context *t, const struct qd_eve
 
 /* --- membership/continuity.c */
 /* This node installs another one's view, or its own. */
-void qd_continuity_install(struct qd_cluster_context *t, uint64_t before);
+void qd_continuity_install(struct qd_cluster_context *t, uint64_t epoch, uint64_t before);
 void qd_continuity_lead(struct qd_cluster_context *t);
+/* The newest view up to which the work under this node's lease has had no break. */
+uint64_t qd_continuity_reach(const struct qd_cluster *c);
 /* Called at the start of a step, when a node is heard again, and in each tick. */
 void qd_continuity_before(struct qd_cluster_context *t);
 void qd_continuity_heard(struct qd_cluster_context *t);
 void qd_continuity_tick(struct qd_cluster_context *t);
 /* For a leader: a node outside its view is alive, and may still run work. */
 bool qd_continuity_awaits(const struct qd_cluster *c, struct qd_mono now);
-void qd_continuity_restarted(struct qd_cluster_context *t, uint32_t id);
-/* No view of the present set is proposed before then. */
-struct qd_mono qd_continuity_grace_end(const struct qd_cluster *c);
 
 #endif

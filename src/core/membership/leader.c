@@ -242,6 +242,17 @@ void qd_leader_message(struct qd_cluster_context *t, const struct qd_msg *m)
 		(void)send_proved(t, m->from);
 }
 
+bool qd_leader_send_proof(struct qd_cluster_context *t, uint32_t id)
+{
+	struct qd_msg *m = qd_cluster_send(t, QD_MSG_PROOF, id);
+	if (m == NULL)
+		return false;
+	m->u.proof.epoch = t->c->leader.view.epoch;
+	m->u.proof.round = t->c->leader.round;
+	m->u.proof.wait_ns = (uint64_t)t->times->wait.ns;
+	return true;
+}
+
 static void begin_round(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -251,16 +262,9 @@ static void begin_round(struct qd_cluster_context *t)
 		l->next_round = qd_mono_add(l->next_round, period);
 	l->round++;
 	l->round_start[l->round % QD_ROUNDS_KEPT] = t->now;
-	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id)) {
-		if (id == c->config.node_id)
-			continue;
-		struct qd_msg *m = qd_cluster_send(t, QD_MSG_PROOF, id);
-		if (m == NULL)
+	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id))
+		if (id != c->config.node_id && !qd_leader_send_proof(t, id))
 			return;
-		m->u.proof.epoch = l->view.epoch;
-		m->u.proof.round = l->round;
-		m->u.proof.wait_ns = (uint64_t)t->times->wait.ns;
-	}
 }
 
 /* Repeats INSTALL to the members that have not confirmed it. */

@@ -352,6 +352,6 @@ struct qd_mono qd_proposer_at(const struct qd_cluster *c)
 	const struct qd_mono at = qd_mono_add(c->due_since, qd_span_mul(c->config.detection, rank));
 	const struct qd_mono short_until = c->set == c->short_set ? c->short_until : QD_MONO_ZERO;
 	const struct qd_mono paced = qd_mono_max(c->leader.resend_at, c->back_until);
-	const struct qd_mono waited = qd_mono_max(c->first_poll, qd_continuity_grace_end(c));
+	const struct qd_mono waited = qd_mono_max(c->first_poll, c->continuity.grace_end);
 	return qd_mono_max(qd_mono_max(at, short_until), qd_mono_max(paced, waited));
 }

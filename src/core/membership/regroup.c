@@ -156,7 +156,7 @@ void qd_regroup_send_install(struct qd_cluster_context *t, uint64_t nodes,
 		if (m == NULL)
 			return;
 		m->u.install.view = l->view;
-		m->u.install.before = l->before;
+		m->u.install.before = c->continuity.before[id - 1];
 		m->u.install.header = *header;
 		qd_cluster_ages_out(c, t->now, &m->u.install.ages);
 	}
@@ -199,6 +199,10 @@ static void installed(struct qd_cluster_context *t, uint32_t from, const struct 
 			abandon(t, QD_WAIT_INSTALL);
 		return;
 	}
+	/* It has ignored the running round. Adopted groups wait for its first lease, within the old one. */
+	if (c->state == QD_CLUSTER_LEADING && c->config.has_groups && l->round != 0 &&
+	    !qd_set_has(l->installed_by, from))
+		(void)qd_leader_send_proof(t, from); /* no room: the next round asks it */
 	l->installed_by |= qd_set_of(from);
 	c->members[from - 1].confirmed_at = t->now;
 }
@@ -427,7 +431,7 @@ static void asked_to_install(struct qd_cluster_context *t, uint32_t from, const 
 	qd_cluster_ages_in(t, &i->ages);
 	if (i->view.epoch > c->want.promised)
 		c->want.promised = i->view.epoch;
-	qd_continuity_install(t, i->before);
+	qd_continuity_install(t, i->view.epoch, i->before);
 	c->want.installed = i->view;
 	c->want.header = i->header;
 	c->install.open = true;

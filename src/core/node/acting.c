@@ -35,14 +35,18 @@ static void notify_lease(struct qd_arb_context *t)
 {
 	struct qd_node *n = t->node;
 	const struct qd_lease *lease = &n->cluster.lease;
-	if (!lease->held || lease->start.ns == n->notified_start.ns)
+	/* The next quorumd adopts by this epoch, so the runner learns of a view before the store has it. */
+	const uint64_t epoch = qd_continuity_reach(&n->cluster);
+	const bool new_view = n->cluster.config.has_groups && epoch != n->notified_epoch;
+	if (!lease->held || (lease->start.ns == n->notified_start.ns && !new_view))
 		return;
 	/* What an earlier quorumd has left ends by the lease that it had, unless it is adopted. */
 	if (n->adopting && QD_RULE(ADOPT_OLD_LEASE))
 		return;
 	n->notified_start = lease->start;
+	n->notified_epoch = epoch;
 	struct qd_action *action = qd_arb_act(t, QD_ACTION_LEASE);
-	action->u.group.epoch = n->cluster.lease_epoch;
+	action->u.group.epoch = epoch;
 	action->u.group.turn = n->group.turn;
 	action->u.group.begin_stop = lease->begin_stop;
 	action->u.group.stopped_by = lease->stopped_by;

@@ -212,6 +212,13 @@ void qd_node_hurries(struct qd_node *n)
 	n->rests_until = QD_MONO_ZERO;
 }
 
+struct qd_mono qd_node_restart_at(const struct qd_node *n, struct qd_mono asked)
+{
+	const bool installs =
+		n->cluster.state == QD_CLUSTER_PROMISED || n->cluster.state == QD_CLUSTER_INSTALLING;
+	return installs ? qd_mono_add(asked, n->config.times.poll) : asked;
+}
+
 void qd_node_adopt(struct qd_node *n)
 {
 	if (n->group.state == QD_GROUP_UNKNOWN)
