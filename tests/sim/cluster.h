@@ -180,6 +180,9 @@ struct sim_seen {
 struct sim_death {
 	uint64_t t; /* 0: it has not come yet */
 	uint32_t events_left;
+	uint32_t restarts_left;
+	uint64_t restarting;	 /* nodes that have no lease yet after theirs */
+	uint64_t next_restart_t; /* by a script that waits for nothing */
 	uint32_t machine;
 	bool of_leader;
 	bool has_history, has_moved;

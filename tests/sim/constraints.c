@@ -5,43 +5,93 @@
 
 #include <inttypes.h>
 
-enum { LATE_S = 40, RESUME_S = 10, PLAN_S = 2 };
+enum { LATE_S = 40, RESUME_S = 10, PLAN_S = 2, DRAWN = 4 /* related groups beside a farm */ };
+
+_Static_assert(SIM_NODES_MAX + DRAWN <= SIM_RELATED_MAX, "a farm has an instance on each node");
 
 /* ------------------------------------------------ configuration */
 
+/* With the instances of a farm, which come first. */
 static uint32_t related_count(const struct sim *s)
 {
 	const uint32_t count = s->c.groups.count - (s->c.groups.twins ? 2 : 0);
-	return count < SIM_RELATED_MAX ? count : SIM_RELATED_MAX;
+	const uint32_t most = s->c.groups.instances + DRAWN;
+	return count < most ? count : most;
+}
+
+static uint16_t draw_priority(struct sim *s)
+{
+	static const uint16_t priorities[4] = {1000, QD_PRIORITY_MEDIUM, QD_PRIORITY_MEDIUM, 3000};
+	return priorities[sim_below(s, 4)];
+}
+
+/* What src/conf allows: a priority and `after`, for all instances alike. The first other group runs after no group, so
+ * the farm can run after it without a cycle. */
+static void draw_farm(struct sim *s)
+{
+	struct sim_constraints *r = &s->c.groups.relations;
+	const uint32_t first = s->c.groups.instances;
+	const uint16_t priority = draw_priority(s);
+	const uint32_t base =
+		!s->o.c.after_farm && first < related_count(s) && sim_chance(s, 96) ? 1u << first : 0;
+	for (uint32_t i = 0; i < first; i++) {
+		r->priority[i] = priority;
+		r->after[i] = base;
+	}
+	for (uint32_t i = first; i < related_count(s); i++)
+		r->after_farm |= sim_chance(s, 96) ? 1u << i & ~base : 0;
 }
 
 void constraints_draw(struct sim *s)
 {
-	static const uint16_t priorities[4] = {1000, QD_PRIORITY_MEDIUM, QD_PRIORITY_MEDIUM, 3000};
 	struct sim_constraints *r = &s->c.groups.relations;
+	const uint32_t first = s->c.groups.instances;
+	const uint32_t count = related_count(s);
 	*r = (struct sim_constraints){.on = s->o.c.relations};
 	for (uint32_t i = 0; i < SIM_RELATED_MAX; i++)
-		r->priority[i] = r->on ? priorities[sim_below(s, 4)] : QD_PRIORITY_MEDIUM;
-	r->together = r->on && sim_chance(s, 128) ? (uint8_t)sim_below(s, 1u << related_count(s)) : 0;
-	for (uint32_t i = 1; r->on && i < related_count(s); i++)
-		for (uint32_t k = 0; k < i; k++) {
+		r->priority[i] =
+			r->on && i >= first && i < first + DRAWN ? draw_priority(s) : QD_PRIORITY_MEDIUM;
+	if (!r->on || count < first)
+		return;
+	r->together = sim_chance(s, 128) ? (uint32_t)sim_below(s, 1u << (count - first)) << first : 0;
+	for (uint32_t i = first + 1; i < count; i++)
+		for (uint32_t k = first; k < i; k++) {
 			const bool together = (r->together >> i & r->together >> k & 1) != 0;
 			const uint64_t kind = together ? 2 + sim_below(s, 4) : sim_below(s, 6);
-			r->apart[i] |= (uint8_t)(kind < 2 ? 1u << k : 0);
-			r->apart[k] |= (uint8_t)(kind < 2 ? 1u << i : 0);
-			r->after[i] |= (uint8_t)(kind == 1 || kind == 2 ? 1u << k : 0);
+			r->apart[i] |= kind < 2 ? 1u << k : 0;
+			r->apart[k] |= kind < 2 ? 1u << i : 0;
+			r->after[i] |= kind == 1 || kind == 2 ? 1u << k : 0;
 		}
+	if (first != 0)
+		draw_farm(s);
+}
+
+static bool has(uint32_t groups, uint32_t group)
+{
+	return group < SIM_RELATED_MAX && (groups >> group & 1) != 0;
+}
+
+static bool is_apart(const struct sim *s, uint32_t a, uint32_t b)
+{
+	return a < SIM_RELATED_MAX && has(s->c.groups.relations.apart[a], b);
+}
+
+/* The base is no instance. */
+static bool is_after(const struct sim *s, uint32_t user, uint32_t base)
+{
+	return user < SIM_RELATED_MAX && has(s->c.groups.relations.after[user], base);
 }
 
 static bool is_together(const struct sim *s, uint32_t a, uint32_t b)
 {
 	const uint32_t unit = s->c.groups.relations.together;
-	return a != b && a < SIM_RELATED_MAX && b < SIM_RELATED_MAX && (unit >> a & unit >> b & 1) != 0;
+	return a != b && has(unit, a) && has(unit, b);
 }
 
 static bool is_after_instance(const struct sim *s, uint32_t user, uint32_t base)
 {
-	return s->o.c.after_farm && base < s->c.groups.instances && user >= s->c.groups.instances;
+	return base < s->c.groups.instances && user >= s->c.groups.instances &&
+	       (s->o.c.after_farm || has(s->c.groups.relations.after_farm, user));
 }
 
 /* By a generator of its own: the faults of a seed are the same without these. No name of a class is looked at here. */
@@ -50,10 +100,10 @@ static void fill_wishes(const struct sim *s, struct qd_table_group *groups, uint
 	struct qd_rand rand = {s->o.seed};
 	uint64_t classes[SIM_GROUPS_MAX];
 	const uint64_t all = qd_rand_below(&rand, 4); /* none, one or two */
-	for (uint32_t i = 0; i < count; i++) {
+	for (uint32_t i = s->c.groups.instances; i < count; i++) {
 		classes[i] = qd_rand_u64(&rand) & all;
 		groups[i].random_seed = (uint32_t)qd_rand_below(&rand, 3);
-		for (uint32_t k = 0; k < i; k++) {
+		for (uint32_t k = s->c.groups.instances; k < i; k++) {
 			if ((classes[i] & classes[k]) == 0)
 				continue;
 			qd_groups_set_add(&groups[i].alike, k);
@@ -68,17 +118,14 @@ void constraints_fill(const struct sim *s, struct qd_table_group *groups, uint32
 	const struct sim_constraints *r = &s->c.groups.relations;
 	for (uint32_t i = 0; i < count; i++) {
 		groups[i].priority = i < SIM_RELATED_MAX ? r->priority[i] : QD_PRIORITY_MEDIUM;
-		for (uint32_t k = 0; k < i && i < SIM_RELATED_MAX; k++)
-			if ((r->apart[i] >> k & 1) != 0)
+		for (uint32_t k = 0; k < count && k < SIM_RELATED_MAX; k++) {
+			if (k < i && is_apart(s, i, k))
 				qd_groups_set_add(&groups[i].apart, k);
-		for (uint32_t k = 0; k < i && i < SIM_RELATED_MAX; k++)
-			if ((r->after[i] >> k & 1) != 0)
+			if (is_after(s, i, k) || is_after_instance(s, i, k))
 				qd_groups_set_add(&groups[i].after, k);
-		for (uint32_t k = 0; k < i && i < SIM_RELATED_MAX; k++)
-			if (is_together(s, i, k))
+			if (k < i && is_together(s, i, k))
 				qd_groups_set_add(&groups[i].together, k);
-		for (uint32_t k = 0; is_after_instance(s, i, k); k++)
-			qd_groups_set_add(&groups[i].after, k);
+		}
 	}
 	if (r->on)
 		fill_wishes(s, groups, s->c.groups.twins ? s->c.groups.count - 2 : count);
@@ -86,14 +133,55 @@ void constraints_fill(const struct sim *s, struct qd_table_group *groups, uint32
 
 struct qd_ties constraints_ties(const struct sim *s, uint32_t group)
 {
-	const struct sim_constraints *r = &s->c.groups.relations;
-	if (s->o.c.after_farm)
-		return (struct qd_ties){.after = group >= s->c.groups.instances,
-					.used = group < s->c.groups.instances};
-	struct qd_ties ties = {.after = group < related_count(s) && r->after[group] != 0};
-	for (uint32_t i = group + 1; i < related_count(s); i++)
-		ties.used = ties.used || (r->after[i] >> group & 1) != 0;
+	struct qd_ties ties = {0};
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		ties.after = ties.after || is_after(s, group, i) || is_after_instance(s, group, i);
+		ties.used = ties.used || is_after(s, i, group) || is_after_instance(s, i, group);
+	}
 	return ties;
+}
+
+static const struct qd_table_group *table_group(const struct sim *s, uint32_t group)
+{
+	return &qd_table_groups((const struct qd_table *)(const void *)s->room.table[0])[group];
+}
+
+/* A stop or a start of `cause` may stop the group. A failback waits while a group of its class is in the way. */
+static bool yields_to(const struct sim *s, uint32_t group, uint32_t cause)
+{
+	return is_after(s, group, cause) || is_apart(s, group, cause) || is_together(s, group, cause) ||
+	       (s->c.groups.failback[group] != 0 && qd_groups_set_has(&table_group(s, group)->alike, cause));
+}
+
+void constraints_spread(const struct sim *s, bool *disturbed)
+{
+	const struct sim_groups *c = &s->c.groups;
+	bool with_farm = false; /* the instances stop for a group that they run after */
+	for (bool grows = true; grows;) {
+		grows = false;
+		for (uint32_t cause = 0; cause < c->count; cause++)
+			for (uint32_t group = 0; disturbed[cause] && group < c->count; group++) {
+				const bool yields = yields_to(s, group, cause) ||
+						    (with_farm && is_after_instance(s, group, cause));
+				const bool stops_farm = yields && group < c->instances;
+				grows = grows || (yields && !disturbed[group]) || (stops_farm && !with_farm);
+				disturbed[group] = disturbed[group] || yields;
+				with_farm = with_farm || stops_farm;
+			}
+	}
+}
+
+bool constraints_may_delay(const struct sim *s, uint32_t group, const bool *disturbed)
+{
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		const bool is_base = is_after(s, group, i) ||
+				     (is_after_instance(s, group, i) && s->c.groups.relations.after[i] != 0);
+		const bool is_user = is_after(s, i, group) || is_after_instance(s, i, group);
+		if (((is_base || is_user) && disturbed[i]) || is_apart(s, group, i) ||
+		    is_together(s, group, i))
+			return true;
+	}
+	return false;
 }
 
 /* ------------------------------------------------ G11, G12 and G13 */
@@ -170,7 +258,7 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 	const struct sim_constraints *r = &s->c.groups.relations;
 	const struct sim_instance *instances = m->supervisor.list;
 	const uint32_t count = s->o.c.after_farm ? s->c.groups.count : related_count(s);
-	if ((!s->o.c.after_farm && (!r->on || group >= SIM_RELATED_MAX)) || !counts(s, m, group))
+	if ((!s->o.c.after_farm && (!r->on || group >= count)) || !counts(s, m, group))
 		return;
 	/* What was missing of it in maintenance starts when that ends; the others have gone on without it. */
 	const bool resumes =
@@ -184,19 +272,16 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 		    (ignored_t != 0 && s->c.groups.start[group].t <= ignored_t + PLAN_S * SIM_S &&
 		     s->t - ignored_t < LATE_S * SIM_S))
 			continue;
-		if (s->o.c.after_farm) {
-			check_after_farm(s, m, group, i, resumes);
-			continue;
-		}
+		check_after_farm(s, m, group, i, resumes);
 		if (is_together(s, group, i) && !resumes)
 			check_together(s, m, group, i);
-		if ((r->apart[group] >> i & 1) != 0 && supervisor_run(s, m, i))
+		if (is_apart(s, group, i) && supervisor_run(s, m, i))
 			sim_fail(s,
 				 "G11: group %" PRIu32 " starts beside group %" PRIu32 " on machine %" PRIu32,
 				 group, i, m->index);
-		else if ((r->after[i] >> group & 1) != 0 && !resumes)
+		else if (is_after(s, i, group) && !resumes)
 			check_used(s, m, group, i);
-		else if ((r->after[group] >> i & 1) != 0 && !was_online(s, i) && !check_clock_lied(s, m))
+		else if (is_after(s, group, i) && !was_online(s, i) && !check_clock_lied(s, m))
 			sim_fail(s,
 				 "G12: group %" PRIu32 " starts on machine %" PRIu32
 				 " without group %" PRIu32,
@@ -259,7 +344,7 @@ static uint32_t kin_of(const struct sim *s, uint32_t group)
 {
 	const struct sim_constraints *r = &s->c.groups.relations;
 	uint32_t all = group < SIM_RELATED_MAX ? 1u << group : 0;
-	for (uint32_t step = 0; step < SIM_RELATED_MAX; step++)
+	for (uint32_t step = 0; step <= DRAWN; step++)
 		for (uint32_t i = 0; i < related_count(s); i++) {
 			if (((r->apart[i] | r->after[i]) & all) != 0)
 				all |= 1u << i;
@@ -341,10 +426,11 @@ static uint32_t importance(const struct sim *s, uint32_t group)
 	const uint32_t count = related_now(s);
 	uint32_t users = 1u << group;
 	uint32_t most = 0;
-	for (uint32_t step = 0; step < SIM_RELATED_MAX; step++)
+	for (uint32_t step = 0; step <= DRAWN; step++)
 		for (uint32_t i = 0; i < count; i++) {
 			const bool together = (r->together >> i & 1) != 0 && (r->together & users) != 0;
-			users |= (r->after[i] & users) != 0 || together ? 1u << i : 0;
+			const bool on_farm = is_after_instance(s, i, 0) && has(users, 0);
+			users |= (r->after[i] & users) != 0 || together || on_farm ? 1u << i : 0;
 		}
 	for (uint32_t i = 0; i < count; i++)
 		most = (users >> i & 1) != 0 && r->priority[i] > most ? r->priority[i] : most;

@@ -42,8 +42,8 @@ static void usage(void)
 	fprintf(stderr,
 		"usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
 		"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] "
-		"[--kernel-paths] [--odd-target] [--restart-orders] [--relations | --farm | --after-farm | "
-		"--one-death | --one-shutdown | "
+		"[--kernel-paths] [--odd-target] [--restart-orders] [--relations] [--farm | --after-farm] "
+		"[--one-death | --one-shutdown | "
 		"--one-restart | --lost-disks "
 		"| --permits]\n"
 		"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"

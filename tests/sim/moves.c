@@ -44,7 +44,7 @@ static bool is_related(const struct sim *s, uint32_t group)
 	if (s->o.c.after_farm)
 		return true;
 	return group < SIM_RELATED_MAX &&
-	       (r->apart[group] != 0 || r->after[group] != 0 || (r->together >> group & 1) != 0 ||
+	       (r->apart[group] != 0 || (r->together >> group & 1) != 0 || constraints_ties(s, group).after ||
 		constraints_ties(s, group).used);
 }
 

@@ -2,9 +2,9 @@
 /* --one-death: a calm cluster with groups, at the default times, in which one node loses power
  * (docs/internals/testing.md). D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead
  * node's groups begin elsewhere within T. --one-shutdown: the same where it is shut down in order, in every model.
- * --one-restart: where only its quorumd is, and no group may be touched.
- * --lost-disks: where it loses its
- * paths to the data disks instead, or the array pauses for all and no group may be touched. */
+ * --one-restart: where the quorumd of every node is restarted, one after the other, and no group may be touched.
+ * --lost-disks: where it loses its paths to the data disks instead, or the array pauses for all and no group may be
+ * touched. A group that has to yield to a lost one is exempt from D1, and one that has to wait for another from D2. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -16,8 +16,9 @@ enum {
 	LATENCY_MAX_US = 2000, /* one way: one site */
 	AWAY_MAX_S = 15,
 	RESTART_MS = 100,
-	HISTORY_S = 28, /* a disk or witness has been adopted */
-	SETTLED_S = 75, /* all have joined, and dynamic votes have followed */
+	HASTE_MAX_MS = 1000, /* between two restarts by a script that waits for nothing */
+	HISTORY_S = 28,	     /* a disk or witness has been adopted */
+	SETTLED_S = 75,	     /* all have joined, and dynamic votes have followed */
 	DEATH_WINDOW_S = 12,
 	AFTERMATH_S = 40,
 	PAUSE_MIN_S = 5,
@@ -71,7 +72,9 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->times = o->times_later = qd_times_from_renew(qd_span_ms(RENEW_MS), QD_SPAN_ZERO);
 	o->faults = (struct sim_faults){.bits = {0}};
 	o->c.groups = o->c.one_death = true;
-	o->c.share = o->c.relations = o->c.farm = o->c.after_farm = false;
+	/* With a share, the survivor of a death may have to suspend its groups (docs/how-to/witness.md). */
+	o->c.share = request->share && o->c.has_witness &&
+		     (o->c.one_restart || o->c.one_shutdown || o->c.lost_disks);
 	o->heal_ns = SETTLED_S * SIM_S + qd_rand_below(r, DEATH_WINDOW_S * SIM_S);
 	o->end_ns = o->heal_ns + AFTERMATH_S * SIM_S;
 }
@@ -88,7 +91,9 @@ static void make_history(struct sim *s)
 	struct sim_machine *any = &s->machines[sim_below(s, s->o.machines)];
 	const uint32_t leader = s->machines[0].groups.lease.leader;
 	s->c.facts.death.has_history = true;
-	if (s->o.c.one_restart && sim_chance(s, 96)) {
+	if (s->o.c.one_restart && leader != 0 && sim_chance(s, 96)) {
+		moves_by_hand(s, &s->machines[leader - 1]); /* no failback may undo that */
+	} else if (s->o.c.one_restart && sim_chance(s, 96)) {
 		any->dead = true;
 		host_crash(s, any, SIM_S);
 	} else if (s->o.c.returns && sim_chance(s, 128)) {
@@ -110,13 +115,25 @@ static struct sim_machine *choose_victim(struct sim *s)
 	return &s->machines[leader != 0 && sim_chance(s, 160) ? leader - 1 : any];
 }
 
-static void lose_disks(struct sim *s, struct sim_machine *victim)
+/* `disturbed`: by group, those that may stop or start. */
+static void expect(struct sim *s, bool *disturbed)
+{
+	struct sim_death *d = &s->c.facts.death;
+	constraints_spread(s, disturbed);
+	d->t = s->t;
+	for (uint32_t g = 0; g < s->c.groups.count; g++) {
+		d->untouched[g] = !disturbed[g] && s->c.groups.online_t[g] != SIM_NEVER;
+		d->orphaned[g] = d->orphaned[g] && !constraints_may_delay(s, g, disturbed);
+	}
+}
+
+static void lose_disks(struct sim *s, struct sim_machine *victim, bool *disturbed)
 {
 	struct sim_death *d = &s->c.facts.death;
 	const bool pause = s->o.seed % 2 == 1;
 	for (uint32_t g = 0; g < s->c.groups.count; g++) {
 		const bool stays = pause || !data_paths_has_disk(s, g) || !d->orphaned[g];
-		d->untouched[g] = stays;
+		disturbed[g] = !stays;
 		d->orphaned[g] = !stays && s->c.groups.suspends[g];
 	}
 	if (pause)
@@ -125,29 +142,71 @@ static void lose_disks(struct sim *s, struct sim_machine *victim)
 		data_paths_cut(s, victim, AFTERMATH_S * SIM_S);
 }
 
-/* Of any node that lives, perhaps while it stops a group that an operator has moved. */
-static void restart_one(struct sim *s)
+/* An operator has moved it, and it is not online at its target yet. */
+static bool is_moving(struct sim *s, struct sim_machine *leader, uint32_t group)
+{
+	const struct qd_group_plan *plan = &qd_groups_find(&leader->groups, s->c.groups.ids[group])->plan;
+	return plan->moving != 0 || plan->may_run != plan->online || (plan->node == 0 && plan->target != 0);
+}
+
+/* A script waits until the node before is back, and then kills; or it waits for nothing, and sends SIGUSR2. */
+static bool is_hasty(const struct sim *s)
+{
+	return s->o.seed % 4 >= 2;
+}
+
+static void restart_next(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
-	const struct sim_groups *c = &s->c.groups;
-	struct sim_machine *m = &s->machines[sim_below(s, s->o.machines)];
-	if (m->dead)
-		m = &s->machines[(m->index + 1) % s->o.machines];
-	if (!d->has_moved && m->groups.lease.leader != 0) {
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		if (s->machines[i].process && s->machines[i].groups.lease.held)
+			d->restarting &= ~qd_set_of(s->machines[i].node_id);
+	if (d->restarts_left == 0 || (is_hasty(s) ? s->t < d->next_restart_t : d->restarting != 0))
+		return;
+	const uint32_t step = s->o.seed % 2 == 0 ? 1 : s->o.machines - 1;
+	struct sim_machine *m = &s->machines[d->machine];
+	do
+		m = &s->machines[(m->index + step) % s->o.machines];
+	while (m->dead);
+	if (is_hasty(s) && qd_node_restart_at(&m->node, (struct qd_mono){d->next_restart_t}).ns > s->t)
+		return;
+	d->machine = m->index;
+	d->restarts_left--;
+	d->restarting |= qd_set_of(m->node_id);
+	d->next_restart_t = s->t + sim_below(s, HASTE_MAX_MS * SIM_MS);
+	restart(s, m);
+}
+
+/* It begins at any node that lives, perhaps while a group stops that an operator has moved. */
+static void begin_restarts(struct sim *s)
+{
+	struct sim_death *d = &s->c.facts.death;
+	struct sim_machine *leader = NULL;
+	bool disturbed[SIM_GROUPS_MAX] = {false};
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		leader = s->machines[i].process && s->machines[i].groups.lease.leads ? &s->machines[i]
+										     : leader;
+	if (leader == NULL) {
+		sim_fail(s, "I6: nobody leads a calm cluster");
+		return;
+	}
+	if (!d->has_moved) {
 		struct qd_event ev = {0};
-		struct sim_machine *leader = &s->machines[m->groups.lease.leader - 1];
 		d->has_moved = true;
-		if (sim_chance(s, 64) || !operator_may_ask(s, leader, false))
+		if (sim_chance(s, 128) || !operator_may_ask(s, leader, false))
 			return;
 		moves_order(s, &ev);
 		host_step(s, leader, &ev);
 		return;
 	}
-	d->t = s->t;
-	d->machine = m->index;
-	for (uint32_t g = 0; g < c->count; g++)
-		d->untouched[g] = c->online_t[g] != SIM_NEVER && !c->reasons[g].moved;
-	restart(s, m);
+	for (uint32_t g = 0; g < s->c.groups.count; g++)
+		disturbed[g] = is_moving(s, leader, g);
+	expect(s, disturbed);
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		d->restarts_left += s->machines[i].dead ? 0 : 1;
+	d->machine = (uint32_t)sim_below(s, s->o.machines);
+	d->next_restart_t = s->t;
+	restart_next(s);
 }
 
 static void cut_power(struct sim *s)
@@ -155,21 +214,26 @@ static void cut_power(struct sim *s)
 	struct sim_death *d = &s->c.facts.death;
 	const struct sim_groups *c = &s->c.groups;
 	struct sim_machine *victim = choose_victim(s);
-	d->t = s->t;
+	bool disturbed[SIM_GROUPS_MAX] = {false};
 	d->machine = victim->index;
 	d->of_leader = victim->groups.lease.leads;
-	for (uint32_t g = 0; g < c->count; g++) {
-		if (c->online_t[g] == SIM_NEVER)
+	for (uint32_t g = 0; g < c->count; g++)
+		disturbed[g] = c->online_t[g] == SIM_NEVER;
+	for (uint32_t g = 0; g < c->count; g++)
+		if (disturbed[g] && !constraints_may_delay(s, g, disturbed))
 			sim_fail(s, "I6: group %" PRIu32 " is not online in a calm cluster", g);
-		d->orphaned[g] = c->machine[g] == victim->index && c->owners[g] != qd_set_of(victim->node_id);
-		d->untouched[g] = c->machine[g] != victim->index;
+	for (uint32_t g = 0; g < c->count; g++) {
+		const bool is_lost = !disturbed[g] && c->machine[g] == victim->index;
+		d->orphaned[g] = is_lost && c->owners[g] != qd_set_of(victim->node_id);
+		disturbed[g] = disturbed[g] || is_lost;
 	}
 	victim->dead = !s->o.c.lost_disks;
 	if (s->o.c.lost_disks)
-		lose_disks(s, victim);
-	else if (s->o.c.one_shutdown)
+		lose_disks(s, victim, disturbed);
+	expect(s, disturbed);
+	if (s->o.c.one_shutdown)
 		fault_machine(s, victim, SIM_FAULT_SHUTDOWN);
-	else
+	else if (!s->o.c.lost_disks)
 		host_crash(s, victim, SIM_S);
 }
 
@@ -177,7 +241,7 @@ static void check_leases(struct sim *s)
 {
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *m = &s->machines[i];
-		if (m->dead || (s->o.c.one_restart && i == s->c.facts.death.machine))
+		if (m->dead || qd_set_has(s->c.facts.death.restarting, m->node_id))
 			continue;
 		if (!m->process || !m->groups.lease.held || host_local(s, m) >= m->supervisor.begin_stop)
 			sim_fail(s,
@@ -231,7 +295,7 @@ void one_death_step(struct sim *s)
 			d->events_left =
 				sim_chance(s, 128) ? 1 : 1 + (uint32_t)sim_below(s, EVENTS_LATER_MAX);
 		if (--d->events_left == 0)
-			(s->o.c.one_restart ? restart_one : cut_power)(s);
+			(s->o.c.one_restart ? begin_restarts : cut_power)(s);
 		return;
 	}
 	check_leases(s);
@@ -242,4 +306,5 @@ void one_death_step(struct sim *s)
 		if (d->orphaned[g])
 			check_takeover(s, g);
 	}
+	restart_next(s);
 }

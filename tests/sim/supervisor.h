@@ -11,7 +11,7 @@ enum {
 	SIM_GROUPS_MAX = 200,
 	SIM_FEW_GROUPS = 4,   /* at most, unless a number was asked for; */
 	SIM_MORE_GROUPS = 40, /* in one seed of 32 */
-	SIM_RELATED_MAX = 4,  /* the first ones may depend on each other */
+	SIM_RELATED_MAX = 20, /* the instances of a farm and the next four may depend on each other */
 	SIM_PARTS_MAX = 9,    /* resources of one */
 	SIM_ALL_PARTS = 1674, /* of SIM_GROUPS_MAX groups */
 	SIM_FEW_PARTS = 3,
@@ -131,9 +131,10 @@ struct sim_reader {
 struct sim_constraints {
 	bool on;
 	uint16_t priority[SIM_RELATED_MAX];
-	uint8_t apart[SIM_RELATED_MAX];
-	uint8_t together;		   /* these are */
-	uint8_t after[SIM_RELATED_MAX];	   /* lower ones alone */
+	uint32_t apart[SIM_RELATED_MAX];
+	uint32_t together;		   /* these are */
+	uint32_t after[SIM_RELATED_MAX];   /* those that are no instances */
+	uint32_t after_farm;		   /* these run after the farm, also without --after-farm */
 	uint64_t online_t[SIM_GROUPS_MAX]; /* it was online last; 0: never */
 };
 
@@ -303,6 +304,10 @@ void constraints_draw(struct sim *s);
 void constraints_fill(const struct sim *s, struct qd_table_group *groups, uint32_t count);
 void constraints_note(struct sim *s, uint32_t group); /* it may be online no more */
 struct qd_ties constraints_ties(const struct sim *s, uint32_t group);
+/* By group: adds those that may be stopped because these stop or start. */
+void constraints_spread(const struct sim *s, bool *disturbed);
+/* Its start may have to wait for another group, or find no room. */
+bool constraints_may_delay(const struct sim *s, uint32_t group, const bool *disturbed);
 void constraints_check(struct sim *s, const struct sim_machine *m,
 		       uint32_t group); /* some of it starts there */
 
