@@ -91,7 +91,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_COMMAND] = {"command", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"an absolute path or a name of `scripts`, and its arguments, in one line or as a list of words", NULL,
 		"A program that is kept running; no shell is involved.\n"
-		"The resource fails when its last process ends, or when a signal ends its main process."},
+		"The resource fails when its last process ends, or when its main process ends other "
+		"than with status 0."},
 	[QD_KEY_USER] = {"user", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"the name or the number of a user", "root",
 		"The user that runs the\n.Ic command ,\nwith that user's groups and with\n.Ev HOME , USER , LOGNAME\n"

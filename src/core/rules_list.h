@@ -263,7 +263,7 @@
 	X(GROUP_PROVED, "G.14", "an agent's report of a stop is believed without a check")                   \
 	X(GROUP_UNCHECKED, "G.14", "what an earlier runner started is stopped if it cannot be checked")      \
 	X(GROUP_AS_STARTED, "G.14", "after a restart a group is checked by a newer definition than its own") \
-	X(GROUP_CRASH, "G.13", "a command whose first process was killed is online while a child lives")     \
+	X(GROUP_CRASH, "G.13", "a command whose main process has failed is online while a child lives")      \
 	X(MAINTENANCE_BY_HAND, "G.7",                                                                        \
 	  "a command starts beside a copy that an operator started in maintenance")                          \
 	X(MAINTENANCE_CGROUP, "G.7", "the work of a quorumd in another cgroup counts as stopped")            \

@@ -48,9 +48,13 @@ static int wait_for_daemon(pid_t first)
 static void send_report(int status, bool in_cgroup, bool stays)
 {
 	const struct qd_guard_report report = {.guard = getpid(), .status = status};
-	if (in_cgroup && WIFSIGNALED(status)) {
+	if (in_cgroup && status != 0) {
 		char name[QD_GUARD_NAME_BYTES];
-		(void)snprintf(name, sizeof name, QD_GUARD_PROGRAM "-%d", WTERMSIG(status) % 100);
+		if (WIFSIGNALED(status))
+			(void)snprintf(name, sizeof name, QD_GUARD_PROGRAM "-%d", WTERMSIG(status) % 100);
+		else
+			(void)snprintf(name, sizeof name, QD_GUARD_PROGRAM "+%02x",
+				       (unsigned)WEXITSTATUS(status));
 		(void)prctl(PR_SET_NAME, name); /* cannot fail with these arguments */
 	}
 	if (stays) {
@@ -84,7 +88,7 @@ _Noreturn void qd_guard_watch(pid_t child, bool in_cgroup, bool leaves_nothing)
 	const pid_t main_process = in_cgroup && status == 0 ? only_child() : 0;
 	send_report(status, in_cgroup, stays);
 	const int daemons = wait_for_daemon(main_process);
-	if (WIFSIGNALED(daemons)) {
+	if (daemons != 0) {
 		status = daemons;
 		send_report(status, true, has_children());
 	}

@@ -8,7 +8,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* The name of one that lives in a cgroup; after its process has crashed, with "-SIGNAL". */
+/* The name of one that lives in a cgroup; after its process has failed, with "-SIGNAL", or with "+STATUS" in
+ * hexadecimal. */
 #define QD_GUARD_PROGRAM "quorum-guard"
 
 enum {
@@ -23,8 +24,8 @@ struct qd_guard_report {
 	int status; /* of its process, as waitpid() has it */
 };
 
-/* `in_cgroup`: it reports only when others outlive its process, once more if a signal ends the daemon that it has left, and ends as the last report says. `leaves_nothing`: the process's group is
- * killed when it ends. */
+/* `in_cgroup`: it reports only when others outlive its process, once more if the daemon that it has left fails, and ends
+ * as the last report says. `leaves_nothing`: the process's group is killed when it ends. */
 _Noreturn void qd_guard_watch(pid_t child, bool in_cgroup, bool leaves_nothing);
 
 #endif

@@ -166,7 +166,7 @@ static bool has_crashed(struct qd_operation *op, const struct qd_scope *scope)
 		op->main_exit = qd_machine_main_exit(scope);
 		op->main_process = qd_exit_is_good(op->main_exit) ? op->main_process : QD_MAIN_ENDED;
 	}
-	return op->main_process == QD_MAIN_ENDED && op->main_exit.signal != 0 && QD_RULE(GROUP_CRASH);
+	return op->main_process == QD_MAIN_ENDED && !qd_exit_is_good(op->main_exit) && QD_RULE(GROUP_CRASH);
 }
 
 static bool uses_too_much(struct qd_operation *op, const struct qd_scope *scope)

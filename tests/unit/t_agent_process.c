@@ -177,6 +177,22 @@ static void has_crashed_beside_its_child(void)
 	end();
 }
 
+static void has_exited_beside_its_child(void)
+{
+	begin();
+	(void)add("trap 'exit 200' USR1; sleep 1000 & echo $! >>$1/children; echo 1 >>$1/starts; "
+		  "echo $$ >$1/pid; wait");
+	becomes("web", QD_GROUP_IS_ONLINE, go());
+	until(has_written, "pid", "its first lines");
+	UNIT_EQUAL(kill((pid_t)strtol(text_of("pid"), NULL, 10), SIGUSR1), 0);
+	until(end_is_judged, NULL, "its exit status");
+	if (UNIT_OK(of("web")->text[0] != '\0'))
+		until(is_second, NULL, "another start");
+	UNIT_TEXT(of("web")->text, "server: monitor: it has ended, exit status 200");
+	UNIT_OK(!is_alive("children"));
+	end();
+}
+
 static bool first_process_has_ended(const void *context)
 {
 	(void)context;
@@ -346,6 +362,7 @@ static void again_elsewhere(void)
 		is_killed_when_it_does_not_stop();
 		has_too_few_processes();
 		has_crashed_beside_its_child();
+		has_exited_beside_its_child();
 		is_followed_out_of_its_cgroup();
 	}
 	scopes = CGROUPS;
@@ -360,6 +377,7 @@ static const struct unit_test TESTS[] = {
 	{"what its signal does not stop is killed", is_killed_when_it_does_not_stop},
 	{"fewer processes than at_least are a failure", has_too_few_processes},
 	{"one that is killed has crashed, though its child lives", has_crashed_beside_its_child},
+	{"and so has one that exits with an error", has_exited_beside_its_child},
 	{"and so has one whose daemon is killed", its_daemon_has_crashed},
 	{"a descendant that leaves the cgroup is stopped, killed and frozen", is_followed_out_of_its_cgroup},
 	{"it is moved back shortly before the lease ends", is_moved_back_before_the_lease_ends},

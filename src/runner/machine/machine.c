@@ -131,7 +131,7 @@ bool qd_machine_has(const struct qd_machine *machine, pid_t child, const char *p
 	return false;
 }
 
-static struct qd_exit exit_of(int status)
+struct qd_exit qd_exit_of(int status)
 {
 	return WIFEXITED(status) ? (struct qd_exit){.status = (uint8_t)WEXITSTATUS(status)}
 				 : (struct qd_exit){.signal = (uint8_t)WTERMSIG(status)};
@@ -140,7 +140,7 @@ static struct qd_exit exit_of(int status)
 bool qd_machine_exited(struct qd_machine *machine, pid_t pid, int status, struct qd_mono now)
 {
 	if (!qd_scopes_overrule(&machine->scopes, status))
-		return qd_supervisor_exited(&machine->supervisor, pid, exit_of(status), now);
+		return qd_supervisor_exited(&machine->supervisor, pid, qd_exit_of(status), now);
 	qd_supervisor_changed(&machine->supervisor, -1, pid, now);
 	return true;
 }
@@ -150,7 +150,7 @@ void qd_machine_collect(struct qd_machine *machine, struct qd_mono now)
 	int status = 0;
 	for (pid_t pid = qd_scopes_collect(&machine->scopes, &status); pid > 0;
 	     pid = qd_scopes_collect(&machine->scopes, &status))
-		(void)qd_supervisor_exited(&machine->supervisor, pid, exit_of(status),
+		(void)qd_supervisor_exited(&machine->supervisor, pid, qd_exit_of(status),
 					   now); /* a call or not */
 	for (int watch = qd_scopes_changed(&machine->scopes); watch >= 0;
 	     watch = qd_scopes_changed(&machine->scopes))

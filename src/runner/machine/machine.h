@@ -95,4 +95,7 @@ static inline const char *qd_instance_name(const struct qd_instance *instance)
 				       : qd_table_text(instance->definition->table, instance->group->name);
 }
 
+/* Of a status from waitpid(). */
+struct qd_exit qd_exit_of(int status);
+
 #endif

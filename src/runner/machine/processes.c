@@ -265,7 +265,7 @@ uint32_t qd_machine_count(const struct qd_scope *scope)
 
 struct qd_exit qd_machine_main_exit(const struct qd_scope *scope)
 {
-	return (struct qd_exit){.signal = (uint8_t)qd_scope_crash(&scope->machine->scopes, NAME_OF(scope))};
+	return qd_exit_of(qd_scope_crash(&scope->machine->scopes, NAME_OF(scope)));
 }
 
 bool qd_machine_is_freezing(const struct qd_scope *scope)

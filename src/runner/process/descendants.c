@@ -120,9 +120,9 @@ static struct family find(const struct qd_cgroups *c, const char *cgroup)
 void qd_descendants_each(const struct qd_cgroups *c, const char *cgroup, qd_process_fn *fn, void *context)
 {
 	const struct family f = find(c, cgroup);
-	int signal = 0;
+	int status = 0;
 	for (size_t i = 0; i < f.count; i++)
-		if (!qd_guard_is(f.list[i].pid, &signal))
+		if (!qd_guard_is(f.list[i].pid, &status))
 			fn(context, f.list[i].pid);
 	free(f.list);
 }

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 /* As a copy of the runner it does the same, but holds that one's memory, and pidof(1) takes it for one. */
@@ -48,7 +49,7 @@ pid_t qd_guard_spawn(const char *name, int reports, const struct qd_process_star
 	return pid;
 }
 
-bool qd_guard_is(pid_t pid, int *signal)
+bool qd_guard_is(pid_t pid, int *status)
 {
 	char path[32], name[QD_GUARD_NAME_BYTES + 1] = "";
 	(void)snprintf(path, sizeof path, "/proc/%d/comm", (int)pid);
@@ -59,7 +60,11 @@ bool qd_guard_is(pid_t pid, int *signal)
 	}
 	const char *rest = name + strlen(QD_GUARD_PROGRAM);
 	const bool is = strncmp(name, QD_GUARD_PROGRAM, strlen(QD_GUARD_PROGRAM)) == 0 &&
-			(*rest == '\n' || *rest == '-');
-	*signal = is && *rest == '-' ? (int)strtol(rest + 1, NULL, 10) : 0;
+			(*rest == '\n' || *rest == '-' || *rest == '+');
+	*status = 0;
+	if (is && *rest == '-')
+		*status = W_EXITCODE(0, (int)strtol(rest + 1, NULL, 10));
+	else if (is && *rest == '+')
+		*status = W_EXITCODE((int)strtol(rest + 1, NULL, 16), 0);
 	return is;
 }

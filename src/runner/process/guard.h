@@ -12,7 +12,8 @@
  * ended, and reports only when others outlive that. Its id, or -1 (errno). */
 pid_t qd_guard_spawn(const char *name, int reports, const struct qd_process_start *start);
 
-/* Whether this member of a cgroup is a guard. *signal: that which has ended its process, or 0; so a later runner learns of it. */
-bool qd_guard_is(pid_t pid, int *signal);
+/* Whether this member of a cgroup is a guard. *status: how its process has failed, as waitpid() has it, or 0; so a later
+ * runner learns of it. */
+bool qd_guard_is(pid_t pid, int *status);
 
 #endif

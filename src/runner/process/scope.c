@@ -162,17 +162,17 @@ uint32_t qd_scope_count(const struct qd_scopes *r, const char *scope)
 
 static void ask_guard(void *context, pid_t pid)
 {
-	int *signal = context;
-	if (*signal < 0 && !qd_guard_is(pid, signal))
-		*signal = -1;
+	int *status = context;
+	if (*status < 0 && !qd_guard_is(pid, status))
+		*status = -1;
 }
 
 int qd_scope_crash(const struct qd_scopes *r, const char *scope)
 {
-	int signal = -1;
+	int status = -1;
 	if (has_cgroups(r))
-		qd_cgroup_each(&r->cgroups, scope, ask_guard, &signal);
-	return signal > 0 ? signal : 0;
+		qd_cgroup_each(&r->cgroups, scope, ask_guard, &status);
+	return status > 0 ? status : 0;
 }
 
 void qd_scope_each(const struct qd_scopes *r, const char *scope, qd_process_fn *fn, void *context)

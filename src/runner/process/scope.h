@@ -51,7 +51,7 @@ int qd_scopes_changed(const struct qd_scopes *r);
 bool qd_scope_is_empty(const struct qd_scopes *r, const char *scope);
 /* How many do. */
 uint32_t qd_scope_count(const struct qd_scopes *r, const char *scope);
-/* The signal that has ended the process that a guard in its cgroup has started; 0: none. */
+/* How the process that a guard in its cgroup has started has failed, as waitpid() has it; 0: it has not. */
 int qd_scope_crash(const struct qd_scopes *r, const char *scope);
 /* `fn` for each of them. */
 void qd_scope_each(const struct qd_scopes *r, const char *scope, qd_process_fn *fn, void *context);
