@@ -57,7 +57,8 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 		qd_stall_drop(stall, who);
 		fault.blameless = op->outcome == QD_OPERATION_KILLED; /* the runner itself has stood still */
 	}
-	fault.blameless = fault.blameless || qd_operation_lacks_processes(op, instance->env->machine);
+	if (!fault.blameless && resource->state == QD_RESOURCE_ONLINE && QD_RULE(CHECK_UNFORKED))
+		fault.blameless = qd_operation_lacks_processes(op, instance->env->machine);
 	fault.starved = qd_disk_access_is_troubled(instance->disks.access);
 	return fault;
 }

@@ -123,8 +123,8 @@ struct qd_usage qd_machine_usage(const struct qd_scope *scope);
 
 /* The resource's script is an OCF agent, or calls one. */
 bool qd_machine_script_is_ocf(const struct qd_scope *scope);
-/* A check that has failed with this last line could start no process. */
-bool qd_machine_lacks_processes(struct qd_machine *machine, const struct qd_last_line *line);
+/* It has room for the few processes that a check needs. */
+bool qd_machine_can_fork(struct qd_machine *machine);
 
 /* ------------------------------------------------ notes for a later runner */
 

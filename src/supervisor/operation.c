@@ -596,5 +596,5 @@ bool qd_operation_lacks_processes(const struct qd_operation *op, struct qd_machi
 {
 	if (op->outcome == QD_OPERATION_NOT_BEGUN)
 		return op->problem == EAGAIN || op->problem == ENOMEM;
-	return op->did == QD_DID_BAD && qd_machine_lacks_processes(machine, &op->line);
+	return op->did == QD_DID_BAD && op->has_spawned && !is_killed(op) && !qd_machine_can_fork(machine);
 }

@@ -166,17 +166,19 @@ bool qd_machine_script_is_ocf(const struct qd_scope *scope)
 	return strstr(qd_script_text(qd_table_text(scope->table, scope->resource->script)), "OCF_") != NULL;
 }
 
-bool qd_machine_lacks_processes(struct qd_machine *machine, const struct qd_last_line *line)
+/* They count against every limit until the runner reaps them, as it does any child. */
+bool qd_machine_can_fork(struct qd_machine *machine)
 {
-	static const char *const phrases[] = {"Cannot fork", /* dash; then bash */
-					      "fork: Resource temporarily unavailable",
-					      "fork: retry: Resource temporarily unavailable",
-					      "fork: Cannot allocate memory"};
-	bool lacks = false;
+	enum { CHILDREN = 4 }; /* a shell and its pipeline */
 	(void)machine;
-	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
-		lacks = lacks || strstr(line->text, phrases[i]) != NULL;
-	return lacks;
+	for (int i = 0; i < CHILDREN; i++) {
+		const pid_t pid = fork();
+		if (pid == 0)
+			_exit(0);
+		if (pid < 0)
+			return false;
+	}
+	return true;
 }
 
 /* ------------------------------------------------ what is done to a scope */
