@@ -457,8 +457,9 @@ bool qd_operation_step(struct qd_operation *op, const struct qd_subject *subject
 /* The command has not ended. */
 static void poll_launch(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
 {
-	/* While only its guard is there, a stop signal would reach nobody. */
-	if (qd_machine_count(&subject->scope) == 0) {
+	const bool has_executed =
+		qd_machine_exec_state(&op->child) == QD_EXEC_DONE || !QD_RULE(START_AT_EXEC);
+	if (!has_executed || qd_machine_count(&subject->scope) == 0) { /* then its end is about to be told */
 		poll_again(op, now);
 		return;
 	}
