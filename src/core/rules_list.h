@@ -245,6 +245,8 @@
 	X(GROUP_STALL_ENDS, "G.13", "checks that hang together are repeated for ever")                       \
 	X(CHECK_UNFORKED, "G.13", "a service is blamed for a check that its node could not fork")            \
 	X(START_AT_EXEC, "G.13", "a command that hangs before its exec counts as started")                   \
+	X(DEADLINE_ANSWERS, "G.13", "a start or check that survives SIGKILL never times out")                \
+	X(HANG_AWAITS_PROBER, "G.13", "a check is blamed for a pause of the disks that is not noticed yet")  \
 	X(GROUP_RESTS, "G.11", "groups move again and again for one that never starts")                      \
 	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \
 	X(GROUP_AWAITS, "G.15", "a disk is taken early from a node that is coming back")                     \

@@ -31,6 +31,8 @@ void qd_disk_watch_report(struct qd_disk_watch *w, const struct qd_probe_times *
 	if (w->stale_at.ns == 0)
 		w->answered_at = now;
 	w->stale_at = qd_mono_add(now, half);
+	w->answered_after = answered ? w->reported_at : w->answered_after;
+	w->reported_at = now;
 	if (answered) {
 		note_answer(w, times->limit, now);
 		return;

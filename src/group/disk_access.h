@@ -27,7 +27,9 @@ struct qd_disk_watch {
 	enum qd_disk_access access;
 	struct qd_mono stale_at;    /* without another report, access is unknown from then on; 0: it is */
 	struct qd_mono answered_at; /* the last answer, or the first report */
-	struct qd_mono steady_at;   /* 0: at the next answer plus `limit` */
+	struct qd_mono reported_at;
+	struct qd_mono answered_after; /* the report before that of the last answer */
+	struct qd_mono steady_at;      /* 0: at the next answer plus `limit` */
 };
 
 /* `answered`: enough disks have answered since the last report. */
@@ -45,6 +47,12 @@ static inline struct qd_mono qd_disk_watch_deadline(const struct qd_disk_watch *
 static inline bool qd_disk_access_is_troubled(enum qd_disk_access access)
 {
 	return access == QD_ACCESS_SHAKY || access == QD_ACCESS_LOST;
+}
+
+/* They are probed, and no answer is known to have come after `since`. */
+static inline bool qd_disk_watch_may_be_silent(const struct qd_disk_watch *w, struct qd_mono since)
+{
+	return w->stale_at.ns != 0 && qd_mono_before(w->answered_after, since);
 }
 
 /* A start that fails now may have come before the disks: they are probed, and have not answered for a whole limit yet. */

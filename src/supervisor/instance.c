@@ -38,6 +38,17 @@ static void take_asks(struct qd_instance *instance, struct qd_mono now)
 	instance->lifecycle.ask_count = 0;
 }
 
+/* Its checks time out sooner than the prober can notice a silence. Has a disk answered in the second half of that time? */
+static bool may_wait_for_disks(const struct qd_instance *instance, const struct qd_operation *op,
+			       struct qd_mono now)
+{
+	if (!qd_mono_reached(now, op->hangs_since))
+		return false;
+	const struct qd_mono middle =
+		qd_mono_add(op->hangs_since, qd_span_div(qd_mono_sub(now, op->hangs_since), 2));
+	return qd_disk_watch_may_be_silent(&instance->disks, middle) && QD_RULE(HANG_AWAITS_PROBER);
+}
+
 /* Adds what the machine knows of the cause of a failure. The lifecycle has not had the answer yet. */
 static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 {
@@ -59,7 +70,8 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 	}
 	if (!fault.blameless && resource->state == QD_RESOURCE_ONLINE && QD_RULE(CHECK_UNFORKED))
 		fault.blameless = qd_operation_lacks_processes(op, instance->env->machine);
-	fault.starved = qd_disk_access_is_troubled(instance->disks.access);
+	fault.starved =
+		qd_disk_access_is_troubled(instance->disks.access) || may_wait_for_disks(instance, op, now);
 	return fault;
 }
 
@@ -70,7 +82,8 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 	if (before.state == QD_RESOURCE_ONLINE && qd_operation_time(op, now))
 		instance->timed |= bit(i);
 	const enum qd_resource_did did = qd_operation_take(op);
-	qd_lifecycle_done(&instance->lifecycle, i, did, fault_of(instance, i, now), now);
+	op->fault = fault_of(instance, i, now);
+	qd_lifecycle_done(&instance->lifecycle, i, did, op->fault, now);
 	qd_instance_explain_answer(instance, i, &before, now);
 	take_asks(instance, now);
 }
@@ -155,6 +168,12 @@ bool qd_instance_exited(struct qd_instance *instance, int32_t pid, struct qd_exi
 			qd_operation_exited(op, &subject, exit, now);
 			if (is_agent)
 				qd_instance_explain_exit(instance, i, now);
+			qd_instance_settle(instance, now);
+			return true;
+		}
+		if (op->straggler_pid == pid) {
+			qd_operation_straggler_exited(op);
+			instance->due_operations |= qd_operation_is_due(op) ? bit(i) : 0;
 			qd_instance_settle(instance, now);
 			return true;
 		}

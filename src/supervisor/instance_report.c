@@ -152,14 +152,26 @@ void qd_instance_explain_eviction(struct qd_instance *instance, struct qd_mono n
 
 /* ------------------------------------------------ states */
 
+/* A command that was sent to a disk may land although its process has had SIGKILL. */
+static bool may_take_disk(const struct qd_instance *instance)
+{
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++)
+		if (instance->operations[i].straggler_pid != 0 &&
+		    instance->operations[i].straggler_does == QD_DO_START &&
+		    instance->lifecycle.rules[i].suspend_by == QD_SUSPEND_FENCE)
+			return true;
+	return false;
+}
+
 static void update_pause(struct qd_instance *instance, struct qd_mono now)
 {
 	struct qd_runner_group *report = &instance->report;
 	const struct qd_lifecycle *lifecycle = &instance->lifecycle;
 	const bool begun = qd_instance_has_begun(instance);
 	const enum qd_group_pause pause = begun ? qd_lifecycle_pause(lifecycle) : QD_PAUSE_NONE;
-	const bool harmless = begun ? qd_lifecycle_is_harmless(lifecycle) : instance->group == NULL;
-	const bool abandoned = begun && qd_lifecycle_is_abandoned(lifecycle);
+	const bool harmless = begun ? qd_lifecycle_is_harmless(lifecycle) && !may_take_disk(instance)
+				    : instance->group == NULL;
+	const bool abandoned = begun && qd_lifecycle_is_abandoned(lifecycle) && !may_take_disk(instance);
 	if (abandoned && !report->abandoned)
 		qd_machine_tell(instance, QD_TELL_ABANDONED, QD_RESOURCE_ANY, now);
 	if (pause == QD_PAUSE_SUSPENDED && harmless && !report->harmless)

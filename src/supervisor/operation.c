@@ -13,6 +13,7 @@ enum {
 	STAYS_MS = 200,	    /* a command that ends sooner was not started */
 	FREEZING_MS =
 		30, /* a process that is not frozen by then sleeps in the kernel, and freezes when it wakes */
+	DYING_MS = 100,	   /* a call that has not ended so long after SIGKILL sleeps in the kernel */
 	POLL_FIRST_MS = 1, /* then ever slower */
 	POLL_LAST_MS = 100,
 };
@@ -24,6 +25,7 @@ static void move(struct qd_operation *op, enum qd_operation_phase to)
 	enum {
 		IDLE = 1 << QD_OPERATION_IDLE,
 		ASKED = 1 << QD_OPERATION_ASKED,
+		QUEUED = 1 << QD_OPERATION_QUEUED,
 		RUNNING = 1 << QD_OPERATION_RUNNING,
 		LEAVING = 1 << QD_OPERATION_LEAVING,
 		FREEZING = 1 << QD_OPERATION_FREEZING,
@@ -31,7 +33,8 @@ static void move(struct qd_operation *op, enum qd_operation_phase to)
 	};
 	static const uint16_t allowed[QD_OPERATION_PHASE_COUNT] = {
 		[QD_OPERATION_IDLE] = ASKED,
-		[QD_OPERATION_ASKED] = RUNNING | LEAVING | FREEZING | DONE,
+		[QD_OPERATION_ASKED] = QUEUED | RUNNING | LEAVING | FREEZING | DONE,
+		[QD_OPERATION_QUEUED] = ASKED | DONE,
 		[QD_OPERATION_RUNNING] = RUNNING | LEAVING | DONE,
 		[QD_OPERATION_LEAVING] = RUNNING | DONE,
 		[QD_OPERATION_FREEZING] = DONE,
@@ -83,6 +86,7 @@ void qd_operation_init(struct qd_operation *op, bool is_noted)
 {
 	*op = (struct qd_operation){.poll_at = QD_NEVER,
 				    .leave_by = QD_NEVER,
+				    .hangs_since = QD_NEVER,
 				    .watch = -1,
 				    .presence = is_noted ? QD_PRESENCE_NOTED : QD_PRESENCE_NONE,
 				    .is_noted = is_noted};
@@ -123,7 +127,8 @@ void qd_operation_kill(struct qd_operation *op, enum qd_operation_kill what)
 		op->stop_count |= 1; /* the next stop is forced */
 	if (op->phase != QD_OPERATION_IDLE)
 		op->outcome = QD_OPERATION_KILLED;
-	if (op->phase == QD_OPERATION_ASKED || op->phase == QD_OPERATION_FREEZING)
+	if (op->phase == QD_OPERATION_ASKED || op->phase == QD_OPERATION_QUEUED ||
+	    op->phase == QD_OPERATION_FREEZING)
 		finish(op, QD_DID_BAD);
 }
 
@@ -137,6 +142,8 @@ enum qd_resource_did qd_operation_take(struct qd_operation *op)
 	move(op, QD_OPERATION_IDLE);
 	if (op->did == QD_DID_STOPPED)
 		op->stop_count = 0;
+	const bool hangs = qd_resource_do_is_check(op->what) && is_killed(op);
+	op->hangs_since = hangs ? qd_mono_min(op->hangs_since, op->begun_at) : QD_NEVER;
 	return op->did;
 }
 
@@ -236,6 +243,13 @@ void qd_operation_starter_exited(struct qd_operation *op, struct qd_exit exit)
 	}
 }
 
+void qd_operation_straggler_exited(struct qd_operation *op)
+{
+	op->straggler_pid = 0;
+	if (op->phase == QD_OPERATION_QUEUED)
+		move(op, QD_OPERATION_ASKED);
+}
+
 /* ------------------------------------------------ the steps of an operation */
 
 /* True: a process was started. Otherwise the operation is done. */
@@ -256,6 +270,7 @@ static bool spawn(struct qd_operation *op, const struct qd_subject *subject, enu
 	}
 	move(op, QD_OPERATION_RUNNING);
 	op->has_spawned = true;
+	op->leave_by = QD_NEVER;
 	op->poll_at = launches_command(op, subject) ? qd_mono_add(now, qd_span_ms(STAYS_MS)) : QD_NEVER;
 	op->pause = qd_span_ms(POLL_FIRST_MS);
 	return true;
@@ -268,6 +283,14 @@ static int32_t release_child(struct qd_operation *op, const struct qd_scope *sco
 	qd_machine_release(scope->machine, &op->child, &op->line);
 	op->child = (struct qd_child){0};
 	return pid;
+}
+
+/* Its call was killed. The answer does not wait for the end of that any longer. */
+static void abandon_call(struct qd_operation *op, const struct qd_scope *scope)
+{
+	op->straggler_pid = release_child(op, scope);
+	op->straggler_does = op->what;
+	finish(op, QD_DID_BAD);
 }
 
 static enum qd_agent_step first_step_of_start(const struct qd_table_resource *resource)
@@ -410,8 +433,11 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 				     ? QD_CALL_AWAITED
 				     : first_step_of_start(scope->resource),
 			     now);
-	if (op->what == QD_DO_LOOKS_ALIVE && !qd_agent_has_hooks(scope->resource) &&
-	    !qd_machine_is_empty(scope)) {
+	if (op->straggler_pid != 0 && subject->online && qd_resource_do_is_check(op->what)) {
+		move(op, QD_OPERATION_QUEUED); /* it would only go to sleep beside that one */
+		op->has_spawned = true;
+	} else if (op->what == QD_DO_LOOKS_ALIVE && !qd_agent_has_hooks(scope->resource) &&
+		   !qd_machine_is_empty(scope)) {
 		if (!op->has_processes) /* an earlier runner has started it */
 			op->watch = qd_machine_watch(scope);
 		op->has_processes = true;
@@ -429,22 +455,23 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 static void send_kill(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
 {
 	const enum qd_operation_kill what = op->kill;
-	const bool in_progress = op->phase == QD_OPERATION_RUNNING || op->phase == QD_OPERATION_LEAVING;
+	const bool has_call = op->phase == QD_OPERATION_RUNNING;
 	op->kill = QD_KILL_NOTHING;
-	if (what == QD_KILL_SCOPE || (op->child.pid != 0 && launches_command(op, subject))) {
+	if (what == QD_KILL_SCOPE || (has_call && launches_command(op, subject))) {
 		qd_machine_kill(&subject->scope, op->child.pid);
-		if (in_progress) { /* a process may have entered meanwhile */
-			op->leave_by = now;
+		if (has_call ||
+		    op->phase == QD_OPERATION_LEAVING) { /* a process may have entered meanwhile */
+			op->leave_by = has_call ? qd_mono_add(now, qd_span_ms(DYING_MS)) : now;
 			poll_soon(op, now);
 		}
-		return;
-	}
-	if (op->child.pid != 0)
+	} else if (has_call) {
 		qd_machine_kill_call(&subject->scope, op->child.pid);
-	if (what == QD_KILL_CALL_UNAWAITED && op->child.pid != 0)
-		(void)release_child(op, &subject->scope);
-	if (what == QD_KILL_CALL_UNAWAITED && in_progress)
+		op->poll_at = op->leave_by = qd_mono_add(now, qd_span_ms(DYING_MS));
+		if (what == QD_KILL_CALL_UNAWAITED)
+			abandon_call(op, &subject->scope);
+	} else if (what == QD_KILL_CALL_UNAWAITED && op->phase == QD_OPERATION_LEAVING) {
 		finish(op, QD_DID_BAD);
+	}
 }
 
 bool qd_operation_step(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
@@ -483,7 +510,12 @@ void qd_operation_poll(struct qd_operation *op, const struct qd_subject *subject
 		poll_leaving(op, subject, now);
 	} else if (!is_killed(op) && launches_command(op, subject)) {
 		poll_launch(op, subject, now);
-	} else {
+	} else if (op->what != QD_DO_STOP && qd_mono_reached(now, op->leave_by)) {
+		if (QD_RULE(DEADLINE_ANSWERS))
+			abandon_call(op, &subject->scope);
+		else
+			op->poll_at = QD_NEVER;
+	} else { /* a stop is over only when no process is left */
 		qd_machine_kill(&subject->scope, op->child.pid);
 		poll_again(op, now);
 	}

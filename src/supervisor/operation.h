@@ -15,6 +15,7 @@
 enum qd_operation_phase {
 	QD_OPERATION_IDLE = 0,
 	QD_OPERATION_ASKED,
+	QD_OPERATION_QUEUED, /* a check, behind the straggler of an earlier one */
 	QD_OPERATION_RUNNING,
 	QD_OPERATION_LEAVING,  /* the call has ended, and what it left behind is waited for */
 	QD_OPERATION_FREEZING, /* the resource's processes come to rest */
@@ -86,6 +87,7 @@ struct qd_operation {
 	struct qd_mono leave_by;
 	struct qd_span pause; /* between two polls */
 	struct qd_last_line line;
+	struct qd_fault fault; /* as the lifecycle was told */
 
 	/* the resource */
 	uint64_t token; /* of its last start */
@@ -95,7 +97,10 @@ struct qd_operation {
 	bool was_left_alone;   /* in maintenance, since its last check */
 	bool has_processes;    /* as last seen while nothing was done for it */
 	int32_t watch;	       /* of its scope; -1: none */
-	int32_t starter_pid;   /* of its last start, which may be the guard of what that left behind */
+	int32_t straggler_pid; /* of a call that was killed, and still sleeps in the kernel; 0: none */
+	enum qd_resource_do straggler_does;
+	struct qd_mono hangs_since; /* every check since then has timed out; QD_NEVER: the last one has not */
+	int32_t starter_pid;	    /* of its last start, which may be the guard of what that left behind */
 	enum qd_main_process main_process;
 	struct qd_exit main_exit; /* QD_MAIN_ENDED */
 	uint32_t stop_count;	  /* since it was last started or stopped; every second stop is forced */
@@ -133,6 +138,8 @@ void qd_operation_exited(struct qd_operation *op, const struct qd_subject *subje
 			 struct qd_mono now);
 /* The process of its last start has ended. */
 void qd_operation_starter_exited(struct qd_operation *op, struct qd_exit exit);
+/* Its straggler has ended. */
+void qd_operation_straggler_exited(struct qd_operation *op);
 /* The resource had processes, and they are gone, or the main one has crashed. True once. */
 bool qd_operation_has_died(struct qd_operation *op, const struct qd_subject *subject);
 

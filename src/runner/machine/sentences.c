@@ -173,7 +173,7 @@ static void add_wait(struct sentence *s, const struct qd_operation *op)
 
 static const char *why_repeated(const struct qd_instance *instance, const struct qd_operation *op)
 {
-	if (qd_disk_access_is_troubled(instance->disks.access))
+	if (qd_disk_access_is_troubled(instance->disks.access) || !op->fault.blameless)
 		return "waits for the disks";
 	return op->outcome == QD_OPERATION_KILLED ? "stalls, and gets no check done"
 						  : "can start no process: it is out of tasks or memory";
