@@ -143,7 +143,7 @@ static bool receive(struct qd_adoption *s)
 		return true;
 	s->received = (struct qd_datagram){.data = s->bytes};
 	const ssize_t n = qd_datagram_receive(s->peer, &s->received, sizeof s->bytes, 0);
-	s->has_other = n > 0 && qd_record_decode(s->bytes, (size_t)n, &s->other) == (size_t)n;
+	s->has_other = n > 0 && qd_record_decode_packet(s->bytes, (size_t)n, &s->other);
 	if (n > 0 && !s->has_other)
 		qd_datagram_close(&s->received);
 	return s->has_other || (n < 0 && errno == EAGAIN);
@@ -187,10 +187,9 @@ bool qd_adoption_replace(struct qd_adoption *s, struct qd_mono now)
 	p->data = s->bytes;
 	const bool loaded = qd_spare_load(p, sizeof s->bytes) && p->fd_count > 0;
 	const size_t len = loaded ? qd_record_decode(s->bytes, p->len_bytes, &s->other) : 0;
-	if (len == 0 || !qd_order_decode(s->bytes + len, p->len_bytes - len, &config) || !s->other.complete) {
-		qd_log_line(QD_LEVEL_ERROR,
-			    "the previous quorum-runner has ended, and cannot be replaced: %s",
-			    len == 0 ? "it has left no record" : "the definition of a group was changing");
+	if (len == 0 || !qd_order_decode(s->bytes + len, p->len_bytes - len, &config)) {
+		qd_log_line(QD_LEVEL_ERROR, "the previous quorum-runner has ended, and cannot be replaced: "
+					    "it has left no record");
 		return false;
 	}
 	int table_fd = p->fds[--p->fd_count];
@@ -346,11 +345,7 @@ static bool answer(struct qd_adoption *s, struct qd_mono now)
 		stop_waiting(s, "the next quorumd was started in another cgroup", now);
 	if (!awaits_next(s) || s->peer < 0 || !s->has_other)
 		return false;
-	const enum qd_handover handover =
-		qd_supervisor_answer(&r->machine.supervisor, &s->other, &s->own, now);
-	if (handover == QD_HANDOVER_NEVER)
-		stop_waiting(s, "a group that the next quorumd does not take is stuck", now);
-	if (handover != QD_HANDOVER_NOW)
+	if (!qd_supervisor_answer(&r->machine.supervisor, &s->other, &s->own, now))
 		return false;
 	qd_spare_end(&s->spare);
 	const struct qd_datagram p = pack(s);

@@ -362,7 +362,7 @@ void qd_instance_set_maintenance(struct qd_instance *instance, bool on, struct q
 		return;
 	qd_machine_tell(instance, on ? QD_TELL_MAINTENANCE_BEGINS : QD_TELL_MAINTENANCE_ENDS, QD_RESOURCE_ANY,
 			now);
-	instance->armed = false; /* the next start is */
+	instance->armed = instance->armed && !on; /* the next start is */
 	instance->is_unclaimed = true;
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++)
 		instance->operations[i].was_left_alone = true;

@@ -54,10 +54,22 @@ static void record_fields(struct qd_fields *f, struct qd_record *r)
 		group_fields(f, &r->groups[i]);
 }
 
+/* Its length comes first, so that a later release can add to it. Returns that. */
+static uint32_t tail_fields(struct qd_fields *f, struct qd_record *r)
+{
+	uint32_t len_bytes = r->count * (uint32_t)sizeof(int64_t);
+	qd_field_u32(f, &len_bytes);
+	for (uint32_t i = 0; i < r->count; i++)
+		qd_field_i64(f, &r->groups[i].since_unix_ms);
+	return len_bytes;
+}
+
 size_t qd_record_encode(struct qd_record *record, uint8_t *to, size_t cap_bytes)
 {
 	struct qd_fields f = qd_fields_writing(to, cap_bytes);
 	record_fields(&f, record);
+	if (record->has_tail)
+		(void)tail_fields(&f, record);
 	return qd_fields_written(&f);
 }
 
@@ -67,6 +79,17 @@ size_t qd_record_decode(const uint8_t *data, size_t len_bytes, struct qd_record 
 	memset(out, 0, sizeof *out);
 	record_fields(&f, out);
 	return f.invalid || f.r.failed ? 0 : f.r.at;
+}
+
+bool qd_record_decode_packet(const uint8_t *data, size_t len_bytes, struct qd_record *out)
+{
+	const size_t taken = qd_record_decode(data, len_bytes, out);
+	if (taken == 0 || taken == len_bytes)
+		return taken != 0;
+	struct qd_fields f = qd_fields_reading(data + taken, len_bytes - taken);
+	const uint32_t tail_bytes = tail_fields(&f, out);
+	out->has_tail = true;
+	return !f.r.failed && tail_bytes == len_bytes - taken - sizeof tail_bytes;
 }
 
 const struct qd_record_group *qd_record_find(const struct qd_record *record, uint32_t id)

@@ -130,13 +130,9 @@ bool qd_supervisor_save(struct qd_supervisor *supervisor, struct qd_record *reco
 /* What this runner can take over from that of an earlier quorumd: ids and digests. */
 void qd_supervisor_request(const struct qd_supervisor *supervisor, struct qd_record *request);
 
-enum qd_handover {
-	QD_HANDOVER_LATER = 0,
-	QD_HANDOVER_NOW,   /* the record has become the answer; after it this runner does nothing more */
-	QD_HANDOVER_NEVER, /* a group that the other runner cannot take is stuck */
-};
-/* ORPHANED: stops what the request leaves out. `record` is up to date. */
-enum qd_handover qd_supervisor_answer(struct qd_supervisor *supervisor, const struct qd_record *request,
-				      struct qd_record *record, struct qd_mono now);
+/* ORPHANED: stops what the request leaves out. `record` is up to date. True: it has become the answer, after which this
+ * runner does nothing more. */
+bool qd_supervisor_answer(struct qd_supervisor *supervisor, const struct qd_record *request,
+			  struct qd_record *record, struct qd_mono now);
 
 #endif

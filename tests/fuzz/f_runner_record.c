@@ -10,6 +10,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	static uint8_t again[QD_RECORD_BYTES_MAX];
 	static struct qd_lifecycle lifecycle;
 	static const struct qd_resource_rule rules[3] = {{.needs = 0}, {.needs = 1}, {.needs = 3}};
+	(void)qd_record_decode_packet(data, size, &record); /* it must only not crash */
 	const size_t taken = qd_record_decode(data, size, &record);
 	if (taken == 0)
 		return 0;
