@@ -90,7 +90,7 @@ static void poll_next_runner(struct qd_runner *r, struct qd_mono now)
 		return;
 	(void)close(r->lock_fd);
 	r->lock_fd = -1;
-	r->machine.supervisor.phase = QD_SUPERVISOR_RELIEVED;
+	qd_supervisor_relieve(&r->machine.supervisor);
 	qd_log_line(QD_LEVEL_NOTICE, "another quorum-runner takes over the groups in maintenance");
 }
 

@@ -169,18 +169,6 @@ bool qd_supervisor_keeps_maintenance(const struct qd_supervisor *supervisor)
 	return false;
 }
 
-bool qd_supervisor_may_pass_lock(struct qd_supervisor *supervisor, struct qd_mono now)
-{
-	if (!qd_supervisor_keeps_maintenance(supervisor) || !qd_mono_reached(now, supervisor->lock_at))
-		return false;
-	supervisor->lock_at = qd_mono_add(now, qd_span_ms(QD_LOCK_AGAIN_MS));
-	for (uint32_t i = 0; i < supervisor->count; i++)
-		if (!qd_instance_in_maintenance(supervisor->list[i]) &&
-		    !qd_instance_is_down(supervisor->list[i]))
-			return false;
-	return true;
-}
-
 /* Nothing more can be done to stop it: all of it is down or stuck. */
 static bool has_tried(const struct qd_instance *instance)
 {
@@ -190,6 +178,33 @@ static bool has_tried(const struct qd_instance *instance)
 			return false;
 	}
 	return true;
+}
+
+bool qd_supervisor_may_pass_lock(struct qd_supervisor *supervisor, struct qd_mono now)
+{
+	if (!qd_supervisor_keeps_maintenance(supervisor) || !qd_mono_reached(now, supervisor->lock_at))
+		return false;
+	supervisor->lock_at = qd_mono_add(now, qd_span_ms(QD_LOCK_AGAIN_MS));
+	for (uint32_t i = 0; i < supervisor->count; i++) {
+		const struct qd_instance *instance = supervisor->list[i];
+		const bool awaits_lease = instance->armed && supervisor->lease_phase != QD_LEASE_OVERDUE;
+		if (!qd_instance_in_maintenance(instance) && (!has_tried(instance) || awaits_lease))
+			return false;
+	}
+	return true;
+}
+
+void qd_supervisor_relieve(struct qd_supervisor *supervisor)
+{
+	uint32_t kept = 0;
+	supervisor->phase = QD_SUPERVISOR_RELIEVED;
+	for (uint32_t i = 0; i < supervisor->count; i++) {
+		if (qd_instance_in_maintenance(supervisor->list[i]))
+			supervisor->list[kept++] = supervisor->list[i];
+		else
+			qd_instance_free(supervisor->list[i]);
+	}
+	supervisor->count = kept;
 }
 
 bool qd_supervisor_is_over(const struct qd_supervisor *supervisor, bool *good)

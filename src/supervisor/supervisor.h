@@ -109,8 +109,10 @@ void qd_supervisor_reported(struct qd_supervisor *supervisor, struct qd_mono now
 
 /* ENDING, and a group in maintenance goes on. */
 bool qd_supervisor_keeps_maintenance(const struct qd_supervisor *supervisor);
-/* Then: nothing else runs any more, and it is time to see whether another runner has come for the lock. */
+/* Then: all else is down or stuck, and it is time to see whether another runner has come for the lock. */
 bool qd_supervisor_may_pass_lock(struct qd_supervisor *supervisor, struct qd_mono now);
+/* It has: what is stuck is that one's to stop. */
+void qd_supervisor_relieve(struct qd_supervisor *supervisor);
 /* ENDING or RELIEVED: nothing more can be done. *good: all is proved to be offline. */
 bool qd_supervisor_is_over(const struct qd_supervisor *supervisor, bool *good);
 
