@@ -301,6 +301,9 @@ static void obey(struct qd_instance *instance, bool may_start, struct qd_mono no
 	if (instance->age == QD_INSTANCE_REMOVED) {
 		if (starts)
 			qd_instance_explain(instance, QD_REASON_NOT_CONFIGURED, QD_RESOURCE_ANY, now);
+	} else if (starts && qd_instance_is_outdated(instance) &&
+		   qd_instance_state(instance) == QD_GROUP_IS_STUCK) {
+		/* It is answered by that: quorumd believes no report from before its order. */
 	} else if (!qd_instance_has_begun(instance) || (starts && qd_instance_is_outdated(instance)) ||
 		   ((starts || kind == QD_GROUP_ORDER_RESUME) && !may_start)) {
 		return;
