@@ -143,6 +143,14 @@ void qd_instance_define(struct qd_instance *instance, struct qd_definition *defi
 	qd_lifecycle_tie(&instance->lifecycle, qd_table_ties(definition->table, group));
 }
 
+/* An earlier runner's start of a disk would take that from the next owner, while it counts as harmless. */
+static void end_earlier_take(const struct qd_instance *instance, uint32_t i)
+{
+	const struct qd_scope scope = qd_instance_scope(instance, i);
+	if (qd_table_disks(scope.table, scope.resource) != NULL && !qd_machine_is_empty(&scope))
+		qd_machine_kill(&scope, 0);
+}
+
 void qd_instance_begin(struct qd_instance *instance, struct qd_mono now)
 {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
@@ -153,6 +161,7 @@ void qd_instance_begin(struct qd_instance *instance, struct qd_mono now)
 	for (uint32_t i = 0; i < count; i++) {
 		rules[i] = qd_instance_resource(instance, i)->rule;
 		qd_instance_init_operation(instance, i);
+		end_earlier_take(instance, i);
 		instance->operations[i].was_left_alone = instance->is_unclaimed;
 		if (instance->is_unclaimed) /* an agent that cannot be called proves no stop */
 			instance->operations[i].presence = QD_PRESENCE_SEEN;
