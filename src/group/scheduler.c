@@ -288,6 +288,8 @@ static void adopt(const struct qd_groups *g, struct qd_group_slot *s)
 	l->moving = 0; /* what this node knew of a move may be from long ago */
 	if (qd_set_has(l->waits, l->node))
 		s->shown.is = l->early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_WAITING;
+	else if (qd_set_has(l->online, l->node))
+		s->shown.is = qd_set_has(l->whole, l->node) ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_PARTIAL;
 	l->inside = runs_by_lease(l, l->claimer) && !l->early;
 	l->from = 0;
 }
