@@ -531,7 +531,7 @@ static void proved(struct qd_lifecycle *l, uint32_t i, enum qd_resource_did did,
 	}
 	if (adopts) {
 		r->state = QD_RESOURCE_ONLINE;
-		r->waits = false;
+		r->waits = r->given_up = false;
 		r->check_at = r->looks_alive_at = now;
 		return;
 	}
