@@ -15,6 +15,8 @@
 #                  odd N       N schedules before a disk that does not count key changes, or keeps the reservation under
 #                              its first key
 #                  odd-permits N  the same target, with two voters and faults in bursts
+#                  excuses N   N schedules with every option of groups: each excuse names a row of the manual, and
+#                              fewer than a tenth of all stops need one
 #                  digest N    N schedules before one disk, and a tenth of N of whole clusters, end in the same digests
 #                              built by gcc, by clang and with rules that can be switched off, and when run again; the
 #                              clusters also with --every-step
@@ -58,6 +60,18 @@ passes()
     status_of[$1]=$?
   fi
   [ "${status_of[$1]}" = 0 ]
+}
+
+excuses()
+{
+  local row share page=docs/explanation/failure-modes.md
+  build/mutants/sim --mode cluster --groups --relations --farm --restart-orders --nodes 3 --seeds 1.."$count" >"$out/run" ||
+    fail "$(cat "$out/run")"
+  while read -r row; do
+    if grep -qF "| $row" $page; then passed=$((passed + 1)); else fail "$page has no row \"$row\""; fi
+  done < <(sed -nE 's/^excused +[0-9]+  [a-z]+: //p' "$out/run")
+  share=$(sed -nE 's/.* stops are excused: ([0-9]+)\..*/\1/p' "$out/run")
+  if [ "${share:-100}" -lt 10 ]; then passed=$((passed + 1)); else fail "too many stops are excused: $(cat "$out/run")"; fi
 }
 
 # by_command NAME COMMAND: another program than the simulator finds it out
@@ -160,8 +174,8 @@ kernel-cluster) exec build/mutants/sim --mode cluster --kernel-paths --seeds 1..
 permits) exec build/mutants/sim --permits --seeds 1.."$count" --keep-going ;;
 odd) exec build/mutants/sim --odd-target --seeds 1.."$count" --keep-going ;;
 odd-permits) exec build/mutants/sim --odd-target --permits --seeds 1.."$count" --keep-going ;;
-mutants | shrink | digest) ;;
-*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|orders|farm|after-farm|death|shutdown|restart|lost|permits|kernel|kernel-cluster|odd|odd-permits|digest|mutants|shrink [N]" >&2; exit 64 ;;
+mutants | shrink | digest | excuses) ;;
+*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|orders|farm|after-farm|death|shutdown|restart|lost|permits|kernel|kernel-cluster|odd|odd-permits|excuses|digest|mutants|shrink [N]" >&2; exit 64 ;;
 esac
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

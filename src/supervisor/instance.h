@@ -5,7 +5,8 @@
 #ifndef QD_SUPERVISOR_INSTANCE_H
 #define QD_SUPERVISOR_INSTANCE_H
 
-#include "group/stall.h"
+#include "core/action.h"
+#include "supervisor/stall.h"
 #include "supervisor/definition.h"
 #include "supervisor/operation.h"
 #include "supervisor/report.h"
@@ -33,6 +34,20 @@ struct qd_group_order {
 	uint64_t turn;
 	uint64_t token; /* of a start */
 };
+
+/* Of a QD_ACTION_RUN or QD_ACTION_HALT. */
+static inline struct qd_group_order qd_group_order_of(const struct qd_action *action)
+{
+	const bool runs = action->kind == QD_ACTION_RUN;
+	struct qd_group_order order = {.turn = action->u.run.turn, .token = action->u.run.token};
+	if (action->u.run.pause)
+		order.kind = runs ? QD_GROUP_ORDER_RESUME : QD_GROUP_ORDER_SUSPEND;
+	else if (runs)
+		order.kind = action->u.run.early ? QD_GROUP_ORDER_RECOVER : QD_GROUP_ORDER_START;
+	else
+		order.kind = action->u.run.evict ? QD_GROUP_ORDER_EVICT : QD_GROUP_ORDER_STOP;
+	return order;
+}
 
 /* How an instance's definition relates to the newest table. */
 enum qd_instance_age {

@@ -425,8 +425,12 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 	op->begun_at = now;
 	if (op->what == QD_DO_SUSPEND || op->what == QD_DO_RESUME)
 		return suspend_or_resume(op, subject, now);
-	if (qd_machine_is_freezing(scope)) /* by an earlier runner, or the freeze was called off */
-		qd_machine_kill(scope, 0);
+	if (qd_machine_is_freezing(scope)) { /* by an earlier runner, or the freeze was called off */
+		if (QD_RULE(SUSPENDED_KILLED))
+			qd_machine_kill(scope, 0);
+		else
+			(void)qd_machine_freeze(scope, false); /* its stop follows either way */
+	}
 	if (op->what == QD_DO_START)
 		return spawn(op, subject,
 			     qd_agent_awaits_tests(&scope->resource->rule)

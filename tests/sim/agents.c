@@ -1,165 +1,225 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The agents of the simulated resources: they take their time, fail, hang, and leave things running. */
+/* The programs that are executed for the simulated resources: they take their time, fail, hang, and leave things
+ * running. */
 #include "sim/sim.h"
+
+#include "group/ocf_status.h"
 
 #include <inttypes.h>
 
-void agents_set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool now_runs)
+enum { FAILS = 2, NOT_EXECUTED = 127, QUICK_END_MS = 150 };
+
+/* ------------------------------------------------ kinds */
+
+/* Without a draw, and the same for twins. */
+static uint64_t variant_of(const struct sim *s, uint32_t group, uint32_t part)
 {
-	struct sim_part *p = &m->supervisor.list[group].parts[part];
-	if (p->runs == now_runs)
-		return;
-	p->runs = now_runs;
-	p->suspended = p->remnant = false;
-	if (now_runs) {
-		if (part == 0)
-			m->supervisor.list[group].fence = m->supervisor.list[group].token;
-		supervisor_check_one(s, m, group);
-		constraints_check(s, m, group);
-	}
+	return s->o.seed / 2 + s->c.groups.parts[group] + part;
 }
 
-/* It acts again. */
-static void wake(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+/* Disks, file systems and addresses have quorumd's own agents. */
+enum qd_agent agents_kind(const struct sim *s, uint32_t group, uint32_t part)
 {
-	struct sim_part *p = &m->supervisor.list[group].parts[part];
-	if (!p->suspended || p->stuck)
-		return;
-	p->suspended = false;
-	suspension_check_wakes(s, m, group);
-	supervisor_check_one(s, m, group);
-}
-
-/* SIGKILL ends processes, not what an agent has set up without any. */
-static void kill_part(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
-{
-	struct sim_part *p = &m->supervisor.list[group].parts[part];
 	const enum qd_suspend_by by = s->room.rules[group][part].suspend_by;
-	if (!p->stuck && p->runs && fault_on(s, SIM_FAULT_STOP_HANGS) && sim_chance(s, 16)) {
-		fault_count(s, SIM_FAULT_STOP_HANGS, m->index, group);
-		p->stuck = true;
-	}
-	if (p->stuck)
-		p->suspended = p->suspended || by == QD_SUSPEND_FREEZE;
-	else if (by != QD_SUSPEND_FENCE)
-		agents_set_runs(s, m, group, part, false);
+	if (by == QD_SUSPEND_AGENT || by == QD_SUSPEND_FENCE)
+		return QD_AGENT_OCF;
+	return variant_of(s, group, part) % 2 == 0 ? QD_AGENT_PROCESS : QD_AGENT_SCRIPT;
 }
 
-static uint64_t time_of(struct sim *s, enum qd_resource_do what)
+bool agents_has_tests(const struct sim *s, uint32_t group, uint32_t part)
 {
-	if (what == QD_DO_START)
-		return sim_between(s, 20, 600) * SIM_MS;
-	return what == QD_DO_STOP ? sim_between(s, 10, 300) * SIM_MS : sim_between(s, 1, 30) * SIM_MS;
+	return agents_kind(s, group, part) != QD_AGENT_OCF && variant_of(s, group, part) / 2 % 2 == 0;
 }
 
-void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_resource_ask *ask)
+/* A script that cannot be suspended has its work done elsewhere. */
+bool agents_leave_processes(const struct sim *s, uint32_t group, uint32_t part)
 {
-	struct sim_part *p = &m->supervisor.list[group].parts[ask->resource];
-	const uint64_t now = host_local(s, m);
-	if (ask->what == QD_DO_CANCEL) {
-		p->done_at = now + sim_between(s, 1, 20) * SIM_MS;
-		return;
-	}
-	if (ask->what == QD_DO_END) {
-		kill_part(s, m, group, ask->resource);
-		if (p->busy != QD_DO_NONE) /* a stop is over when no process is left */
-			p->done_at = p->stuck && p->busy == QD_DO_STOP ? SIM_NEVER
-								       : now + sim_between(s, 1, 20) * SIM_MS;
-		p->fails = true;
-		return;
-	}
-	p->busy = ask->what;
-	p->fails = p->waits = p->lies = false;
-	p->done_at = now + time_of(s, ask->what);
-	if (ask->what == QD_DO_STOP && p->runs)
-		p->done_at =
-			now + suspension_stop_time(s, &s->room.rules[group][ask->resource], p->done_at - now);
-	if (ask->what == QD_DO_STOP && p->stuck)
-		p->done_at = SIM_NEVER;
-	/* The runner of a later quorumd gives it its whole time again. */
-	const uint64_t late_t = s->t + (uint64_t)s->room.rules[group][ask->resource].stop_timeout.ns;
-	if (ask->what == QD_DO_STOP && p->stuck &&
-	    m->supervisor.list[group].lifecycle.resources[ask->resource].stop_phase <= QD_STOP_POLITE &&
-	    late_t > s->c.groups.slow_t)
-		s->c.groups.slow_t = late_t;
-	if (ask->what == QD_DO_STOP || ask->what == QD_DO_RESUME) /* what is frozen cannot stop in order */
-		wake(s, m, group, ask->resource);
-	if (ask->what == QD_DO_SUSPEND) {
-		const bool able = s->room.rules[group][ask->resource].suspend_by != QD_SUSPEND_NEVER;
-		p->fails = !p->runs || (fault_on(s, SIM_FAULT_STOP_FAILS) && sim_chance(s, 8));
-		p->lies = !able; /* freezing has no effect on it */
-		if (p->fails)
-			m->supervisor.list[group].harmless_by = 0;
-	} else if (ask->what == QD_DO_RESUME) {
-		p->fails = !p->runs;
-	} else if (ask->what == QD_DO_START) {
-		if (now < p->again_at)
-			sim_fail(s, "G11: machine %u starts group %" PRIu32 " again too soon", m->index,
-				 group);
-		p->fails = ask->resource == 0 && !definitions_take_disk(s, m, group);
-		if (!p->fails)
-			agents_set_runs(s, m, group, ask->resource,
-					true); /* some of it, from its first moment on */
-		if (!p->fails && fault_on(s, SIM_FAULT_START_WAITS) && sim_chance(s, 64)) {
-			fault_count(s, SIM_FAULT_START_WAITS, m->index, group);
-			p->waits = true;
-		} else if (fault_on(s, SIM_FAULT_START_FAILS) && sim_chance(s, 24)) {
-			fault_count(s, SIM_FAULT_START_FAILS, m->index, group);
-			p->fails = true;
-			p->done_at = sim_chance(s, 64) ? SIM_NEVER : p->done_at;
-		}
-	} else if (ask->what == QD_DO_STOP && fault_on(s, SIM_FAULT_STOP_FAILS) && sim_chance(s, 24)) {
-		fault_count(s, SIM_FAULT_STOP_FAILS, m->index, group);
-		p->lies = sim_chance(s, 128);
-		p->fails = true;
-		p->done_at = sim_chance(s, 64) ? SIM_NEVER : p->done_at;
-	}
-	blame_ask(s, m, group, ask->resource);
+	return agents_kind(s, group, part) == QD_AGENT_PROCESS ||
+	       s->room.rules[group][part].suspend_by == QD_SUSPEND_FREEZE;
 }
 
-static enum qd_resource_did answer_of(struct sim_part *p)
+/* ------------------------------------------------ before the exec */
+
+static struct sim_scope *scope_of(struct sim_machine *m, const struct sim_task *task)
 {
-	if (p->unforked)
-		return QD_DID_BAD;
-	if (p->busy == QD_DO_CHECK)
-		return p->runs ? QD_DID_GOOD : QD_DID_STOPPED;
-	if (p->busy == QD_DO_LOOKS_ALIVE)
-		return p->runs ? QD_DID_GOOD : QD_DID_BAD;
-	return p->fails && !p->lies ? QD_DID_BAD : p->waits ? QD_DID_WAITS : QD_DID_GOOD;
+	return &m->supervisor.list[task->group].scopes[task->part];
 }
 
-void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+static void sleep_until(struct sim_task *task, uint64_t at)
 {
-	struct sim_instance *w = &m->supervisor.list[group];
-	struct sim_part *p = &w->parts[part];
-	if (p->busy == QD_DO_STOP && !p->fails && !p->stuck)
-		agents_set_runs(s, m, group, part, false);
-	if (p->busy == QD_DO_SUSPEND && !p->fails && !p->lies)
-		p->suspended = p->runs && s->room.rules[group][part].suspend_by != QD_SUSPEND_FENCE;
-	const enum qd_resource_did did = answer_of(p);
-	const struct qd_resource *r = &w->lifecycle.resources[part];
-	const bool starts = r->state == QD_RESOURCE_STARTING;
-	const bool up = starts || r->state == QD_RESOURCE_ONLINE;
-	const bool fatal = starts && did == QD_DID_BAD && s->t / SIM_MS % 2 == 0;
-	struct qd_fault fault = {.cause = starts ? QD_CAUSE_START : QD_CAUSE_MONITOR,
-				 .status = fatal ? SIM_FATAL_STATUS : 0};
-	blame_answer(s, m, group, part, &fault);
-	fault.starved = qd_disk_access_is_troubled(data_paths_access(s, m, group));
-	p->busy = QD_DO_NONE;
-	p->done_at = SIM_NEVER;
-	qd_lifecycle_done(&w->lifecycle, part, did, fault, (struct qd_mono){host_local(s, m)});
-	if (up && r->waits)
-		p->again_at = host_local(s, m) + QD_WAIT_MS * SIM_MS;
-	if (fatal && s->room.rules[group][part].on_failure.statuses[0] != 0 && !w->lifecycle.given_up)
-		sim_fail(s, "G7: machine %u keeps group %" PRIu32 " after a status whose rule is move",
-			 m->index, group);
+	task->sleeps_until = at > task->sleeps_until ? at : task->sleeps_until;
+	task->at = at > task->at ? at : task->at;
 }
 
-bool agents_crash(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+static bool happens(struct sim *s, const struct sim_machine *m, enum sim_fault fault, uint32_t group,
+		    uint32_t chance)
 {
-	agents_set_runs(s, m, group, part, false);
-	if (!sim_chance(s, 128))
+	if (!fault_on(s, fault) || !sim_chance(s, chance))
 		return false;
-	qd_lifecycle_ended(&m->supervisor.list[group].lifecycle, part, (struct qd_mono){host_local(s, m)});
+	fault_count(s, fault, m->index, group);
 	return true;
+}
+
+/* A start writes its note to state_dir, and a command's file may be on its group's disk. */
+static void hold_start(struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	const uint64_t store_t = s->c.stores[m->index].stuck_until;
+	const struct sim_scope *scope = scope_of(m, task);
+	if (scope->waits_in == task->parent && host_local(s, m) < scope->start_again_at)
+		sim_fail(s, "G11: machine %u starts group %" PRIu32 " again too soon", m->index, task->group);
+	if (store_hangs(s, m))
+		sleep_until(task, host_local(s, m) + (store_t - s->t));
+	if (agents_kind(s, task->group, task->part) == QD_AGENT_PROCESS)
+		sleep_until(task, data_paths_wakes_at(s, m, task->group, task->part));
+	if (happens(s, m, SIM_FAULT_START_FAILS, task->group, 3))
+		task->at = SIM_NEVER;
+}
+
+void agents_forked(struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	task->at = host_local(s, m) + sim_between(s, 200, 3000) * 1000;
+	if (!qd_set_has(s->c.groups.owners[task->group], m->node_id))
+		sim_fail(s, "G4: node %u is asked about group %" PRIu32 ", which it does not own", m->node_id,
+			 task->group);
+	if (task->call.what == QD_DO_START && task->call.step == QD_CALL_MAIN)
+		hold_start(s, m, task);
+}
+
+/* ------------------------------------------------ the program */
+
+static uint64_t time_of(struct sim *s, const struct qd_call *call)
+{
+	if (call->what == QD_DO_START && call->step == QD_CALL_MAIN)
+		return sim_between(s, 20, 600) * SIM_MS;
+	return call->what == QD_DO_STOP ? sim_between(s, 10, 300) * SIM_MS : sim_between(s, 1, 30) * SIM_MS;
+}
+
+/* In an outage of its group. One with added checks fails those instead. */
+static bool lacks_program(const struct sim *s, const struct sim_machine *m, struct sim_task *task)
+{
+	if (!blame_has_outage(s, task->group) || agents_has_tests(s, task->group, task->part))
+		return false;
+	task->lacks_program = true;
+	task->exit.status = NOT_EXECUTED;
+	task->at = host_local(s, m);
+	return true;
+}
+
+/* Some of it runs from its first moment on. */
+static void start(struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	const bool is_command = agents_kind(s, task->group, task->part) == QD_AGENT_PROCESS;
+	m->supervisor.was_started[task->group] = true;
+	blame_draw_outage(s, m, task->group);
+	if (lacks_program(s, m, task))
+		return;
+	if (task->shared && !definitions_take_disk(s, m, task->group, task->call.token)) {
+		task->exit.status = FAILS;
+		return;
+	}
+	if (scope_of(m, task)->services[task->shared].is_by_hand)
+		sim_fail(s, "G1: machine %u starts group %" PRIu32 " beside what an operator has started",
+			 m->index, task->group);
+	task->has_effect = true;
+	processes_begin_service(s, m, task);
+	scope_of(m, task)->has_left = fault_on(s, SIM_FAULT_STOP_FAILS) && sim_chance(s, 16);
+	if (!is_command && happens(s, m, SIM_FAULT_START_WAITS, task->group, 64)) {
+		task->exit.status = QD_EXIT_WAITS;
+	} else if (happens(s, m, SIM_FAULT_START_FAILS, task->group, 24)) {
+		task->exit.status = sim_chance(s, 128) ? SIM_FATAL_STATUS : FAILS;
+		if (is_command)
+			processes_end_later(m, task,
+					    host_local(s, m) + sim_between(s, 1, QUICK_END_MS) * SIM_MS);
+		else if (sim_chance(s, 64))
+			task->at = SIM_NEVER;
+	}
+}
+
+/* What is stuck gets its whole time again from the runner of a later quorumd. */
+static uint64_t stop_time(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
+			  uint64_t usual_ns)
+{
+	const struct qd_resource_rule *rule = &s->room.rules[group][part];
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	const uint64_t late_t = s->t + (uint64_t)rule->stop_timeout.ns;
+	if (m->supervisor.list[group].scopes[part].is_stuck && instance != NULL &&
+	    instance->lifecycle.resources[part].stop_phase <= QD_STOP_POLITE && late_t > s->c.groups.slow_t)
+		s->c.groups.slow_t = late_t;
+	return suspension_stop_time(s, rule, usual_ns);
+}
+
+uint64_t agents_stops_at(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	const uint64_t at = host_local(s, m) + stop_time(s, m, group, part, sim_between(s, 1, 300) * SIM_MS);
+	const uint64_t wakes_at = data_paths_wakes_at(s, m, group, part);
+	return happens(s, m, SIM_FAULT_STOP_FAILS, group, 24) ? SIM_NEVER : at > wakes_at ? at : wakes_at;
+}
+
+static void stop(struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	const struct sim_scope *scope = scope_of(m, task);
+	const uint64_t now = host_local(s, m);
+	if (scope->services[task->shared].state != SIM_SERVICE_NONE) {
+		spared_check(s, m, task->group);
+		task->at = now + stop_time(s, m, task->group, task->part, task->at - now);
+	}
+	if (scope->is_stuck && !agents_leave_processes(s, task->group, task->part))
+		sleep_until(task, SIM_NEVER);
+	task->has_effect = !happens(s, m, SIM_FAULT_STOP_FAILS, task->group, 24);
+	if (task->has_effect)
+		return;
+	task->exit.status = sim_chance(s, 128) ? 0 : FAILS; /* it may lie */
+	task->at = sim_chance(s, 64) ? SIM_NEVER : task->at;
+}
+
+void agents_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	const enum qd_resource_do what = qd_step_is_test(task->call.step) ? QD_DO_CHECK : task->call.what;
+	task->at = host_local(s, m) + time_of(s, &task->call);
+	if (what == QD_DO_START) {
+		start(s, m, task);
+	} else if (lacks_program(s, m, task)) {
+		suspension_has_failed(m, task->group);
+		return;
+	} else if (what == QD_DO_STOP) {
+		stop(s, m, task);
+	} else if (what == QD_DO_SUSPEND) {
+		task->has_effect = !fault_on(s, SIM_FAULT_STOP_FAILS) || !sim_chance(s, 8);
+		if (!task->has_effect)
+			suspension_has_failed(m, task->group);
+	}
+	sleep_until(task, data_paths_wakes_at(s, m, task->group, task->part));
+	blame_execute(s, m, task);
+}
+
+static uint8_t answer_check(const struct sim *s, struct sim_task *task, const struct sim_service *service)
+{
+	if (!qd_step_is_test(task->call.step))
+		return processes_exist(service) ? 0 : QD_OCF_NOT_RUNNING;
+	if (task->call.what == QD_DO_START && blame_has_outage(s, task->group))
+		task->failed_test = QD_CAUSE_PING;
+	else if (service->state != SIM_SERVICE_WORKS)
+		task->failed_test = QD_CAUSE_TCP;
+	return task->failed_test != QD_CAUSE_COUNT ? 1 : 0;
+}
+
+void agents_finish(struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	struct sim_service *service = &scope_of(m, task)->services[task->shared];
+	const enum qd_resource_do what = qd_step_is_test(task->call.step) ? QD_DO_CHECK : task->call.what;
+	const bool withdraws = s->room.rules[task->group][task->part].suspend_by == QD_SUSPEND_AGENT;
+	if (task->exit.status != 0)
+		return;
+	if (qd_resource_do_is_check(what)) {
+		task->exit.status = answer_check(s, task, service);
+	} else if (what == QD_DO_STOP && task->has_effect) {
+		processes_end_service(s, m, task->group, task->part, task->shared, (struct qd_exit){0});
+	} else if (what == QD_DO_SUSPEND && !task->has_effect) {
+		task->exit.status = FAILS;
+	} else if (what == QD_DO_SUSPEND && withdraws && service->state == SIM_SERVICE_WORKS) {
+		service->state = SIM_SERVICE_WITHDRAWN;
+	} else if (what == QD_DO_RESUME && service->state == SIM_SERVICE_WITHDRAWN) {
+		service->state = SIM_SERVICE_WORKS;
+		once_check_wakes(s, m, task->group, task->part);
+	}
 }

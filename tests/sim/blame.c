@@ -1,16 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Failures that are not a service's own: machines that stall or cannot fork, and causes that all machines share. Besides checks
- * that really hang. And that nobody is blamed for them, or asked without need (G4, G18). */
+ * that really hang. And that nobody is blamed for them (G18), and that a failure has its reaction (G7). */
 #include "sim/sim.h"
 
 #include <inttypes.h>
 
-enum { STALL_PAUSE_S = 10, PROBE_S = 5 };
-
-static bool is_check(enum qd_resource_do what)
-{
-	return what == QD_DO_LOOKS_ALIVE || what == QD_DO_CHECK;
-}
+enum { STALL_PAUSE_S = 10, PROBE_S = 5, NO_FORKS_MAX_MS = 3000, CANNOT_FORK = 2 };
 
 static bool preempts(struct sim *s, const struct sim_machine *m, enum sim_fault f, uint32_t group)
 {
@@ -20,131 +15,203 @@ static bool preempts(struct sim *s, const struct sim_machine *m, enum sim_fault 
 	return true;
 }
 
-static bool has_outage(const struct sim *s, uint32_t group)
+/* ------------------------------------------------ causes that all machines share */
+
+bool blame_has_outage(const struct sim *s, uint32_t group)
 {
 	return !s->healed && s->t < s->c.groups.outage_until_t[group];
 }
 
-/* Another resource can be checked there. */
-static bool has_company(const struct sim *s, const struct sim_machine *m, const struct qd_resource *self)
+void blame_draw_outage(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const struct qd_lifecycle *l = &m->supervisor.list[i].lifecycle;
-		const bool silent = data_paths_has_disk(s, i) && s->t < m->supervisor.paths.silent_until_t;
-		for (uint32_t k = 0;
-		     k < l->count && !qd_lifecycle_in_maintenance(l) && !l->suspended && !silent; k++)
-			if (&l->resources[k] != self && l->resources[k].state == QD_RESOURCE_ONLINE &&
-			    l->resources[k].repeats == 0)
+	if (preempts(s, m, SIM_FAULT_CAUSE_OUTSIDE, group))
+		s->c.groups.outage_until_t[group] = s->t + sim_between(s, 2, 40) * SIM_S;
+}
+
+static bool awaits_probe(const struct sim *s, const struct qd_instance *instance)
+{
+	return instance->report.is == QD_GROUP_IS_FAILED && instance->group != NULL &&
+	       (instance->lifecycle.blame.objections > 0 || blame_has_outage(s, instance->group->line));
+}
+
+/* The standby probe. */
+void blame_tick(struct sim *s, struct sim_machine *m)
+{
+	struct qd_machine *runner = supervisor_awake_holder(m);
+	const struct qd_mono now = {host_local(s, m)};
+	if (runner == NULL || now.ns < m->supervisor.blame.probe_at)
+		return;
+	m->supervisor.blame.probe_at = now.ns + PROBE_S * SIM_S;
+	for (uint32_t i = 0; i < runner->supervisor.count; i++) {
+		struct qd_instance *instance = runner->supervisor.list[i];
+		if (!awaits_probe(s, instance))
+			continue;
+		qd_instance_probed(instance,
+				   blame_has_outage(s, instance->group->line) ? QD_PROBE_REFUSES : 0, now);
+		runner->turn_t = s->t;
+	}
+}
+
+uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m)
+{
+	const struct qd_machine *runner = supervisor_awake_holder(m);
+	for (uint32_t i = 0; runner != NULL && i < runner->supervisor.count; i++)
+		if (awaits_probe(s, runner->supervisor.list[i]))
+			return m->supervisor.blame.probe_at;
+	return SIM_NEVER;
+}
+
+/* ------------------------------------------------ machines that stall or cannot fork */
+
+static bool lacks_processes(const struct sim *s, const struct sim_machine *m)
+{
+	return host_local(s, m) < m->supervisor.blame.no_forks_until;
+}
+
+bool qd_machine_can_fork(struct qd_machine *machine)
+{
+	return !lacks_processes(machine->sim, machine->host);
+}
+
+/* Else its shell is forked, and can fork no further. */
+bool blame_refuses_fork(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_call *call)
+{
+	struct sim_blame *blame = &m->supervisor.blame;
+	if (call->online && qd_resource_do_is_check(call->what) &&
+	    preempts(s, m, SIM_FAULT_FORK_FAILS, group))
+		blame->no_forks_until = host_local(s, m) + sim_between(s, 100, NO_FORKS_MAX_MS) * SIM_MS;
+	if (!lacks_processes(s, m))
+		return false;
+	blame->changes++;
+	blame->hindered_t = s->t;
+	if (qd_resource_do_is_check(call->what) && sim_chance(s, 128))
+		return false;
+	if (call->what == QD_DO_SUSPEND)
+		suspension_has_failed(m, group);
+	return true;
+}
+
+static bool executes_checks(const struct qd_instance *instance, uint32_t i)
+{
+	const struct qd_table_resource *resource = qd_instance_resource(instance, i);
+	return resource->kind != QD_AGENT_PROCESS || resource->tests != 0;
+}
+
+/* Another resource can be checked there. */
+static bool has_company(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	const struct qd_supervisor *supervisor = &m->supervisor.holder->supervisor;
+	for (uint32_t i = 0; i < supervisor->count; i++) {
+		const struct qd_instance *instance = supervisor->list[i];
+		const struct qd_lifecycle *lifecycle = &instance->lifecycle;
+		if (!qd_instance_has_begun(instance) || qd_instance_in_maintenance(instance) ||
+		    lifecycle->suspended || data_paths_are_silent(s, m, instance->group->line))
+			continue;
+		for (uint32_t k = 0; k < lifecycle->count; k++)
+			if ((instance->group->line != group || k != part) && executes_checks(instance, k) &&
+			    lifecycle->resources[k].state == QD_RESOURCE_ONLINE &&
+			    lifecycle->resources[k].repeats == 0)
 				return true;
 	}
 	return false;
 }
 
-static void begin_check(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+/* Now and then all services of the machine do, at once. */
+static void hang(struct sim *s, struct sim_machine *m, const struct sim_task *check)
 {
-	struct sim_blame *b = &m->supervisor.blame;
-	struct sim_part *p = &m->supervisor.list[group].parts[part];
+	const bool all = sim_chance(s, 64);
+	m->supervisor.list[check->group].scopes[check->part].checks_hang = true;
+	for (uint32_t i = 0; all && i < s->c.groups.count; i++)
+		for (uint32_t k = 0; k < s->c.groups.parts[i]; k++) {
+			struct sim_scope *scope = &m->supervisor.list[i].scopes[k];
+			if (scope->services[0].state == SIM_SERVICE_WORKS &&
+			    (agents_kind(s, i, k) != QD_AGENT_PROCESS || agents_has_tests(s, i, k)))
+				scope->checks_hang = true;
+		}
+}
+
+static void hinder_check(struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	struct sim_blame *blame = &m->supervisor.blame;
+	struct sim_scope *scope = &m->supervisor.list[task->group].scopes[task->part];
+	const struct qd_instance *instance = supervisor_instance(s, m, task->group);
 	const uint64_t now = host_local(s, m);
-	if (preempts(s, m, SIM_FAULT_FORK_FAILS, group)) {
-		p->unforked = true;
-		b->changes++;
-		return;
+	if (now > blame->stalled_until + STALL_PAUSE_S * SIM_S &&
+	    preempts(s, m, SIM_FAULT_CHECKS_STALL, task->group))
+		blame->stalled_until = now + sim_between(s, 500, 4000) * SIM_MS;
+	if (preempts(s, m, SIM_FAULT_CHECK_HANGS, task->group))
+		hang(s, m, task);
+	if (scope->checks_hang && !s->healed) {
+		task->at = SIM_NEVER;
+		if (task->part % 2 == 0) /* on a disk that no prober reads */
+			task->sleeps_until =
+				now + (s->o.heal_ns - s->t < 40 * SIM_S ? s->o.heal_ns - s->t : 40 * SIM_S);
+	} else if (now < blame->stalled_until) {
+		task->at += blame->stalled_until - now;
+		blame->hindered_t = s->t;
 	}
-	if (now > b->stalled_until + STALL_PAUSE_S * SIM_S && preempts(s, m, SIM_FAULT_CHECKS_STALL, group))
-		b->stalled_until = now + sim_between(s, 500, 4000) * SIM_MS;
-	p->hangs = p->hangs || preempts(s, m, SIM_FAULT_CHECK_HANGS, group);
-	if (p->hangs && !s->healed)
-		p->done_at = SIM_NEVER;
-	else if (now < b->stalled_until)
-		p->done_at += b->stalled_until - now;
-	p->innocent = !p->hangs && now < b->stalled_until &&
-		      has_company(s, m, &m->supervisor.list[group].lifecycle.resources[part]);
-	p->changes = b->changes;
-	qd_stall_begun(&b->stall, qd_stall_who(group, part), (struct qd_mono){now});
+	scope->was_stalled = !scope->checks_hang && now < blame->stalled_until;
+	scope->is_innocent = scope->was_stalled && task->sleeps_until == 0 && instance != NULL &&
+			     instance->lifecycle.resources[task->part].repeats < QD_STALL_REPEATS &&
+			     has_company(s, m, task->group, task->part);
+	scope->changes = blame->changes;
 }
 
-void blame_ask(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+void blame_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 {
-	struct sim_groups *c = &s->c.groups;
-	struct sim_part *p = &m->supervisor.list[group].parts[part];
-	if (!qd_set_has(c->owners[group], m->node_id))
-		sim_fail(s, "G4: node %u is asked about group %" PRIu32 ", which it does not own", m->node_id,
-			 group);
-	p->unforked = p->innocent = false;
-	if (!is_check(p->busy)) {
+	if (!qd_resource_do_is_check(task->call.what) || task->sleeps_until != 0)
 		m->supervisor.blame.changes++;
-		p->hangs = false;
-	} else if (m->supervisor.list[group].lifecycle.resources[part].state == QD_RESOURCE_ONLINE) {
-		begin_check(s, m, group, part);
-	}
-	if (p->busy == QD_DO_START && preempts(s, m, SIM_FAULT_CAUSE_OUTSIDE, group))
-		c->outage_until_t[group] = s->t + sim_between(s, 2, 40) * SIM_S;
-	p->fails = p->fails || (p->busy == QD_DO_START && has_outage(s, group));
+	if (!qd_resource_do_is_check(task->call.what))
+		return;
+	if (lacks_processes(s, m) && m->supervisor.blame.no_forks_until > task->at + 20 * SIM_MS)
+		task->exit.status = CANNOT_FORK;
+	else if (task->call.online)
+		hinder_check(s, m, task);
 }
 
-void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, struct qd_fault *fault)
+bool blame_hinders_checks(const struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t since_t)
 {
-	struct sim_blame *b = &m->supervisor.blame;
-	const struct qd_lifecycle *l = &m->supervisor.list[group].lifecycle;
-	const struct qd_resource *r = &l->resources[part];
-	const struct sim_part *p = &m->supervisor.list[group].parts[part];
-	const struct qd_mono now = {host_local(s, m)};
-	if (r->busy == QD_DO_START && has_outage(s, group)) {
-		fault->lasting = group % 2 == 0;
-		fault->cause = fault->lasting ? QD_CAUSE_START : QD_CAUSE_PING;
-	}
-	if (!is_check(r->busy))
+	return m->supervisor.blame.hindered_t >= since_t || m->halted_until >= since_t ||
+	       data_paths_were_lost(s, m, group);
+}
+
+/* ------------------------------------------------ G7 and G18 */
+
+static void check_failure(struct sim *s, struct sim_machine *m, const struct qd_instance *instance,
+			  uint32_t part)
+{
+	const uint32_t group = instance->group->line;
+	const struct qd_operation *op = &instance->operations[part];
+	struct sim_copy *copy = &m->supervisor.list[group];
+	const struct sim_scope *scope = &copy->scopes[part];
+	const bool stood = m->halted_until + STALL_PAUSE_S * SIM_S >= s->t && m->halted_until != 0;
+	if (op->what == QD_DO_START && qd_operation_fault(op).status == SIM_FATAL_STATUS &&
+	    s->room.rules[group][part].on_failure.statuses[0] != 0 && !instance->lifecycle.given_up)
+		sim_fail(s, "G7: machine %u keeps group %" PRIu32 " after a status whose rule is move",
+			 m->index, group);
+	if (op->outcome == QD_OPERATION_NOT_EXECUTED && op->what == QD_DO_START &&
+	    !instance->lifecycle.given_up &&
+	    instance->lifecycle.rules[part].restart_action == QD_RESTART_AND_MOVE &&
+	    instance->lifecycle.rules[part].on_failure.statuses[0] == 0)
+		sim_fail(s, "G7: machine %u tries group %" PRIu32 " again, which is not installed", m->index,
+			 group);
+	if (op->outcome != QD_OPERATION_KILLED || (!scope->was_stalled && !stood))
 		return;
-	fault->blameless = p->unforked || qd_stall_ended(&b->stall, qd_stall_who(group, part), r,
-							 l->rules[part].check_timeout, now);
-	const bool late =
-		r->busy == QD_DO_CHECK && r->state == QD_RESOURCE_ONLINE && r->ended && !r->recalled;
+	copy->blamed_t = s->t;
 	/* Unless the others have come, gone or been left alone meanwhile, or the runner itself has stood. */
-	if (late && p->innocent && !fault->blameless && r->repeats < QD_STALL_REPEATS &&
-	    p->changes == b->changes && has_company(s, m, r) &&
-	    m->halted_until + STALL_PAUSE_S * SIM_S < s->t)
+	if (op->what == QD_DO_CHECK && scope->is_innocent && scope->changes == m->supervisor.blame.changes &&
+	    has_company(s, m, group, part) && !stood)
 		sim_fail(s, "G18: machine %u stalls, and blames group %" PRIu32, m->index, group);
 }
 
-static bool awaits_probe(const struct sim *s, const struct qd_lifecycle *l, uint32_t group)
+void blame_check_reason(struct qd_machine *runner, const struct qd_instance *instance, uint32_t part,
+			struct qd_mono now)
 {
-	return qd_lifecycle_group_state(l) == QD_GROUP_IS_FAILED &&
-	       (l->blame.objections > 0 || has_outage(s, group));
-}
-
-void blame_tick(struct sim *s, struct sim_machine *m)
-{
-	struct sim_blame *b = &m->supervisor.blame;
-	const struct qd_mono now = {host_local(s, m)};
-	const bool probes = now.ns >= b->probe_at;
-	uint32_t others = 0;
-	b->probe_at = probes ? now.ns + PROBE_S * SIM_S : b->probe_at;
-	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		struct qd_lifecycle *l = &m->supervisor.list[i].lifecycle;
-		others = qd_stall_calls_others(&b->stall, i, l, now) ? QD_STALL_OTHERS : others;
-		if (!probes || !awaits_probe(s, l, i))
-			continue;
-		qd_lifecycle_probed(l, has_outage(s, i) ? QD_PROBE_REFUSES : 0, now);
-		s->c.groups.reasons[i].reset = s->c.groups.reasons[i].reset || !l->given_up;
+	struct sim_scope *scope = &runner->host->supervisor.list[instance->group->line].scopes[part];
+	if (instance->report.reason == QD_REASON_FAILED) {
+		check_failure(runner->sim, runner->host, instance, part);
+	} else if (instance->report.reason == QD_REASON_WAITS) {
+		scope->waits_in = runner->number;
+		scope->start_again_at = now.ns + QD_WAIT_MS * SIM_MS;
 	}
-	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		others -= qd_lifecycle_check_now(&m->supervisor.list[i].lifecycle, UINT64_MAX, others, now);
-}
-
-uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m)
-{
-	uint64_t at = SIM_NEVER;
-	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		const struct qd_lifecycle *l = &m->supervisor.list[i].lifecycle;
-		const uint64_t due =
-			awaits_probe(s, l, i) ? m->supervisor.blame.probe_at : qd_stall_deadline(l).ns;
-		at = due < at ? due : at;
-	}
-	return at;
-}
-
-bool blame_asks(const struct sim *s, const struct sim_machine *m, uint32_t group)
-{
-	const struct qd_table *all = (const struct qd_table *)(const void *)s->room.table[0];
-	return qd_table_asks(&qd_table_groups(all)[group], m->node_id, false); /* owners never change here */
 }

@@ -452,6 +452,7 @@ static void check_active(struct sim *s, struct sim_machine *m)
 	const uint32_t tiebreakers =
 		(c->disk.held ? QD_TIEBREAKER_DISK : 0) | (c->witness.epoch != 0 ? QD_TIEBREAKER_WITNESS : 0);
 	s->cover->views++;
+	spared_note_view(s, v->members);
 	if (s->healed) {
 		s->c.facts.views_healed++;
 		s->c.facts.views_late += s->t > s->o.heal_ns + cluster_heal_bound_ns(&s->o) ? 1 : 0;

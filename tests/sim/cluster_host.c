@@ -87,8 +87,6 @@ bool cluster_act(struct sim *s, struct sim_machine *m, const struct qd_action *a
 		return true;
 	case QD_ACTION_RUN:
 	case QD_ACTION_HALT:
-		if (a->kind == QD_ACTION_HALT && !a->u.run.pause) /* the runner may hear of it much later */
-			suspension_check_halt(s, m, supervisor_group_of(s, a->u.run.group));
 		supervisor_order(s, m, a);
 		return true;
 	case QD_ACTION_LEASE:
@@ -127,10 +125,12 @@ static void flap(struct sim *s, const struct sim_machine *m, const struct sim_ev
 static void on_groups(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 {
 	if (e->kind == SIM_EV_GROUP_IS)
-		supervisor_reported(s, m, e);
+		supervisor_reported(s, m);
 	else if (e->kind == SIM_EV_GROUPS)
 		texts_read(s, m);
-	else if (e->index != 0)
+	else if (e->index == SIM_LOOK_STATUS)
+		status_check(s);
+	else if (e->index == SIM_LOOK_EDIT)
 		edits_ask_again(s);
 	else
 		maintain_poll(s);
@@ -165,7 +165,7 @@ void cluster_handle(struct sim *s, struct sim_machine *m, const struct sim_event
 		return;
 	case SIM_EV_GROUP_IS:
 	case SIM_EV_GROUPS:
-	case SIM_EV_MAINTAIN:
+	case SIM_EV_LOOK:
 		on_groups(s, m, e);
 		return;
 	case SIM_EV_SHARE:

@@ -256,7 +256,7 @@ static void check_after_farm(struct sim *s, const struct sim_machine *m, uint32_
 void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_constraints *r = &s->c.groups.relations;
-	const struct sim_instance *instances = m->supervisor.list;
+	const struct sim_copy *instances = m->supervisor.list;
 	const uint32_t count = s->o.c.after_farm ? s->c.groups.count : related_count(s);
 	if ((!s->o.c.after_farm && (!r->on || group >= count)) || !counts(s, m, group))
 		return;
@@ -395,28 +395,35 @@ static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads
 		      : 0;
 }
 
-/* Nothing can be asked of it: a group that was given up is tried again when the node's time for that is over. */
-static bool is_waived(const struct sim *s, const struct sim_machine *leads, uint32_t group)
+/* A start or stop of `other` can hold it up. */
+static bool is_bound_to(const struct sim *s, uint32_t group, uint32_t other)
 {
-	return owners_here(s, leads, group) == 0 || is_stuck(s, group) || maintained_on(s, group) != 0 ||
-	       s->c.groups.failed_t[group] + (SIM_FAILED_MAX_S + 10) * SIM_S > s->o.heal_ns;
+	return other == group || (other < related_now(s) && (kin_of(s, group) >> other & 1) != 0) ||
+	       is_after_instance(s, group, other) || is_after_instance(s, other, group);
 }
 
-/* Nor of one that makes room for such a one, at whatever time. */
-static bool is_excused(const struct sim *s, const struct sim_machine *leads, uint32_t group)
+/* It has no owner, or an operator has it; or the same holds of a group that decides where it may run. */
+static bool cannot_run(const struct sim *s, const struct sim_machine *leads, uint32_t group)
 {
-	const uint32_t all = kin_of(s, group);
-	for (uint32_t i = 0; i < related_now(s); i++)
-		if ((all >> i & 1) != 0 && is_waived(s, leads, i))
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		if (is_bound_to(s, group, i) &&
+		    (maintained_on(s, i) != 0 ||
+		     ((i == group || is_together(s, group, i)) && owners_here(s, leads, i) == 0)))
 			return true;
+	return false;
+}
+
+/* SIM_EXCUSE_COUNT: it has none. A group that was given up is tried again when the node's time for that is over. */
+static enum sim_excuse excuse_of(const struct sim *s, uint32_t group, uint64_t bound_ns)
+{
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		if (is_after_instance(s, group, i) &&
-		    (owners_here(s, leads, i) & s->c.groups.owners[group]) != 0 && is_waived(s, leads, i))
-			return true;
-		if (is_after_instance(s, i, group) && is_stuck(s, i))
-			return true;
+		if (is_bound_to(s, group, i) && is_stuck(s, i))
+			return SIM_EXCUSE_STUCK;
+		if (is_bound_to(s, group, i) &&
+		    s->c.groups.failed_t[i] + (SIM_FAILED_MAX_S + 10) * SIM_S > s->o.heal_ns)
+			return SIM_EXCUSE_BANNED;
 	}
-	return is_waived(s, leads, group);
+	return due_since(s, group, bound_ns) > s->t ? SIM_EXCUSE_LATE : SIM_EXCUSE_COUNT;
 }
 
 /* One that others run after, or are together with, is as important as they are. */
@@ -522,7 +529,30 @@ static bool all_leave(const struct sim *s)
 	return true;
 }
 
-/* G5 and G8. */
+/* Served: G5 and G8. */
+static void check_served(struct sim *s, const struct sim_machine *leads, uint32_t group, uint64_t bound_ns)
+{
+	const struct sim_groups *c = &s->c.groups;
+	const uint64_t since = c->online_t[group];
+	const uint64_t may = owners_here(s, leads, group);
+	const bool stays = since != SIM_NEVER && c->drains &&
+			   is_paused(s, &leads->groups.lease, c->machine[group]) &&
+			   !has_no_room(s, group, may);
+	const bool is_late = since == SIM_NEVER
+				     ? !has_no_room(s, group, may) && !has_no_base(s, group)
+				     : since > due_since(s, group, bound_ns) && !has_failback(s, group);
+	if ((!stays && !is_late) || cannot_run(s, leads, group))
+		return;
+	const enum sim_excuse excuse = excuse_of(s, group, bound_ns);
+	if (excuse != SIM_EXCUSE_COUNT)
+		s->cover->excuses[excuse]++;
+	else if (stays)
+		sim_fail(s, "G8: group %" PRIu32 " is still on a node that is drained", group);
+	else
+		sim_fail(s, "G5: group %" PRIu32 " is not online for good %" PRIu64 " s after healing: %s",
+			 group, bound_ns / SIM_S, said_why(leads, c->ids[group]));
+}
+
 void supervisor_check_end(struct sim *s, uint64_t bound_ns)
 {
 	const struct sim_groups *c = &s->c.groups;
@@ -537,21 +567,10 @@ void supervisor_check_end(struct sim *s, uint64_t bound_ns)
 	for (uint32_t i = 0; i < c->count && !s->failed; i++) {
 		if (!texts_has_group(s, last_text(s), i))
 			continue;
-		const uint64_t since = c->online_t[i];
-		const uint64_t may = owners_here(s, m, i);
 		if (qd_set_has(who_stays(s, m), maintained_on(s, i)) &&
 		    !maintenance_is_stuck(s, maintained_on(s, i)))
 			sim_fail(s, "G10: group %" PRIu32 " stays in maintenance", i);
-		else if (is_excused(s, m, i) || due_since(s, i, bound_ns) > s->t ||
-			 (since == SIM_NEVER && (has_no_room(s, i, may) || has_no_base(s, i))))
-			s->cover->heal_waived++;
-		else if (since != SIM_NEVER && c->drains && is_paused(s, &m->groups.lease, c->machine[i]) &&
-			 !has_no_room(s, i, may))
-			sim_fail(s, "G8: group %" PRIu32 " is still on a node that is drained", i);
-		else if (since == SIM_NEVER || (since > due_since(s, i, bound_ns) && !has_failback(s, i)))
-			sim_fail(s,
-				 "G5: group %" PRIu32 " is not online for good %" PRIu64
-				 " s after healing: %s",
-				 i, bound_ns / SIM_S, said_why(m, c->ids[i]));
+		else
+			check_served(s, m, i, bound_ns);
 	}
 }

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 /* Which kinds there are in which world. */
 static bool exists(const struct sim_cover *c, enum sim_fault f, bool with_views)
@@ -131,6 +132,29 @@ void cover_print(const struct sim_cover *c, uint64_t seeds, bool with_views)
 		printf("%" PRIu64 " groups renamed, %" PRIu64 " disks taken from another group, %" PRIu64
 		       " moves that outlived their source, %" PRIu64 " clusters restored and forced\n",
 		       c->renamed, c->disks_handed_on, c->moves_orphaned, c->restores);
+	if (c->has_groups)
+		printf("%" PRIu64 " runners replaced, %" PRIu64 " hand-overs to the next quorumd's\n",
+		       c->runners_replaced, c->handed_over);
+}
+
+void cover_print_judge(const struct sim_cover *c)
+{
+#define TEXT_OF_STOP(name, text) text,
+#define TEXTS_OF_EXCUSE(name, question, row) {question, row},
+	static const char *const reasons[] = {SIM_STOP_REASONS(TEXT_OF_STOP)};
+	static const char *const excuses[][2] = {SIM_EXCUSES(TEXTS_OF_EXCUSE)};
+	uint64_t stops = 0, excused = 0;
+	for (enum sim_stop_reason r = 0; r < SIM_STOP_COUNT && c->has_groups; r++) {
+		printf("stopped %10" PRIu64 "  %s\n", c->stops[r], reasons[r]);
+		stops += c->stops[r];
+	}
+	for (enum sim_excuse e = 0; e < SIM_EXCUSE_COUNT && c->has_groups; e++) {
+		printf("excused %10" PRIu64 "  %s: %s\n", c->excuses[e], excuses[e][0], excuses[e][1]);
+		excused += strcmp(excuses[e][0], "spared") == 0 ? c->excuses[e] : 0;
+	}
+	if (stops + excused > 0)
+		printf("%" PRIu64 " of %" PRIu64 " stops are excused: %.1f %%\n", excused, stops + excused,
+		       100.0 * (double)excused / (double)(stops + excused));
 }
 
 void cover_print_takeovers(const struct sim_cover *c)

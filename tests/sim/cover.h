@@ -6,6 +6,7 @@
 #include "core/node.h"
 #include "group/change.h"
 #include "sim/faults.h"
+#include "sim/judge.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -33,6 +34,9 @@ struct sim_cover {
 	uint64_t heal_waived;
 	uint64_t maintained[2]; /* groups put into maintenance, and taken out of it */
 	uint64_t renamed, disks_handed_on, moves_orphaned, restores;
+	uint64_t handed_over, runners_replaced;
+	uint64_t stops[SIM_STOP_COUNT]; /* of copies that were online, by their reason */
+	uint64_t excuses[SIM_EXCUSE_COUNT];
 	uint64_t objections[QD_OBJECTION_COUNT]; /* words of nodes about changes, by kind */
 	/* where there are views */
 	uint64_t states[QD_CLUSTER_STATE_COUNT][QD_CLUSTER_STATE_COUNT];
@@ -54,6 +58,7 @@ struct sim_cover {
 };
 
 void cover_print(const struct sim_cover *c, uint64_t seeds, bool with_views);
+void cover_print_judge(const struct sim_cover *c);
 void cover_print_takeovers(const struct sim_cover *c);
 /* Number of faults, transitions and trace codes never seen that are not in the list of those that cannot be. */
 uint32_t cover_missing(const struct sim_cover *c, bool with_views, bool print);

@@ -47,15 +47,20 @@ void data_paths_tick(struct sim *s, struct sim_machine *m)
 	struct sim_data_paths *d = &m->supervisor.paths;
 	const struct qd_probe_times times = {m->node.config.times.poll, m->node.config.times.begin_stop};
 	const struct qd_mono now = {host_local(s, m)};
-	qd_disk_watch_expire(&d->watch, now);
-	if (!is_probed(s) || now.ns < d->report_at)
+	struct qd_machine *runner = supervisor_awake_holder(m);
+	if (!is_probed(s) || runner == NULL || now.ns < d->report_at)
 		return;
 	d->report_at = now.ns + (uint64_t)times.interval.ns;
-	qd_disk_watch_report(&d->watch, &times, d->answers, now);
+	for (uint32_t i = 0; i < runner->supervisor.count; i++) {
+		struct qd_instance *instance = runner->supervisor.list[i];
+		if (!qd_instance_has_begun(instance) || !data_paths_has_disk(s, instance->group->line))
+			continue;
+		qd_instance_disks_report(instance, &times, d->answers, now);
+		runner->turn_t = instance->report_is_due ? s->t : runner->turn_t;
+	}
 	d->answers = s->t >= d->silent_until_t; /* the read that it sends now */
 	m->supervisor.blame.changes +=
 		d->answers ? 0 : 1; /* what hangs on a disk tells nothing of its machine */
-	d->lost_t = d->watch.access == QD_ACCESS_LOST ? s->t : d->lost_t;
 	if (preempts(s, m, SIM_FAULT_DATA_PATHS_CUT))
 		data_paths_cut(s, m, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
 	if (m->index == 0 && preempts(s, m, SIM_FAULT_ARRAY_PAUSE))
@@ -66,34 +71,25 @@ void data_paths_tick(struct sim *s, struct sim_machine *m)
 
 uint64_t data_paths_deadline(const struct sim *s, const struct sim_machine *m)
 {
-	const struct sim_data_paths *d = &m->supervisor.paths;
-	const uint64_t stale_at = qd_disk_watch_deadline(&d->watch).ns;
-	return !is_probed(s) ? SIM_NEVER : d->report_at < stale_at ? d->report_at : stale_at;
+	return is_probed(s) && supervisor_awake_holder(m) != NULL ? m->supervisor.paths.report_at : SIM_NEVER;
 }
 
-enum qd_disk_access data_paths_access(const struct sim *s, const struct sim_machine *m, uint32_t group)
+bool data_paths_are_silent(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	return data_paths_has_disk(s, group) ? m->supervisor.paths.watch.access : QD_ACCESS_UNKNOWN;
+	return data_paths_has_disk(s, group) && s->t < m->supervisor.paths.silent_until_t;
 }
 
-void data_paths_delay(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+uint64_t data_paths_wakes_at(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
 {
-	struct sim_instance *w = &m->supervisor.list[group];
-	struct sim_part *p = &w->parts[part];
-	const uint64_t until_t = m->supervisor.paths.silent_until_t;
-	const enum qd_suspend_by by = s->room.rules[group][part].suspend_by;
-	const bool freezes = (p->busy == QD_DO_SUSPEND || p->busy == QD_DO_RESUME) && by == QD_SUSPEND_FREEZE;
-	if (s->t >= until_t || !data_paths_has_disk(s, group) || by == QD_SUSPEND_AGENT || freezes ||
-	    p->busy == QD_DO_NONE || w->lifecycle.resources[part].recalled)
-		return;
-	const uint64_t at = host_local(s, m) + (until_t - s->t);
-	p->done_at = at > p->done_at ? at : p->done_at;
-	p->innocent = false;
-	m->supervisor.blame.changes++;
+	if (!data_paths_are_silent(s, m, group) || s->room.rules[group][part].suspend_by == QD_SUSPEND_AGENT)
+		return 0;
+	return host_local(s, m) + (m->supervisor.paths.silent_until_t - s->t);
 }
 
+/* By its runner's word, and they really were. */
 bool data_paths_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	const uint64_t lost_t = m->supervisor.paths.lost_t;
-	return data_paths_has_disk(s, group) && lost_t != 0 && s->t < lost_t + HEARSAY_S * SIM_S;
+	const uint64_t lost_t = m->supervisor.list[group].disks_lost_t;
+	return lost_t != 0 && lost_t < m->supervisor.paths.silent_until_t + HEARSAY_S * SIM_S &&
+	       s->t < m->supervisor.paths.silent_until_t + HEARSAY_S * SIM_S;
 }

@@ -124,19 +124,20 @@ static void draw_wish(struct sim *s, const struct sim_machine *at)
 		wish(s, texts_has_group(s, text, last) ? SIM_EDIT_REMOVE : SIM_EDIT_ADD, last);
 }
 
-/* The node that still stops what was taken from a group is lost to the others, or its quorumd restarts. */
-static void trap(struct sim *s)
+/* The node that still stops what was taken from a group is lost to the others, or its quorumd or runner ends. */
+void edits_trap(struct sim *s)
 {
 	struct sim_machine *m = &s->machines[any_machine(s)];
 	bool stops = false;
 	for (uint32_t i = 0; i < s->c.groups.count && m->process; i++)
-		stops = stops || definitions_differ(s, m, i);
-	if (!stops || !sim_chance(s, 32))
+		stops = stops || definitions_differ(s, m, i) ||
+			(m->supervisor.list[i].is_armed && !texts_has_group(s, texts_applied(s, m), i));
+	if (!stops || !sim_chance(s, 64))
 		return;
-	if (sim_chance(s, 128))
+	if (sim_chance(s, 64))
 		cluster_trap_cut(s, m);
 	else
-		cluster_trap_restart(s, m);
+		adoption_trap_change(s, m);
 }
 
 static void ask(struct sim *s, struct sim_machine *at)
@@ -152,7 +153,7 @@ static void ask(struct sim *s, struct sim_machine *at)
 	else if (w.what == SIM_EDIT_GIVE && at->groups.lease.leads && sim_chance(s, 32))
 		moves_by_hand(s, at); /* on its way a group is down everywhere */
 	else
-		trap(s);
+		edits_trap(s);
 }
 
 static bool has_wish(const struct sim *s)
@@ -172,7 +173,7 @@ void edits_nudge(struct sim *s)
 {
 	if (has_wish(s))
 		sim_push(s, s->t + sim_below(s, (sim_chance(s, 128) ? AT_ONCE_MS : SOON_MS) * SIM_MS),
-			 SIM_EV_MAINTAIN, 0, 1, 0);
+			 SIM_EV_LOOK, 0, SIM_LOOK_EDIT, 0);
 }
 
 void edits_ask_again(struct sim *s)
@@ -194,7 +195,7 @@ void edits_check_removal(struct sim *s, const struct sim_machine *leader, uint64
 			continue;
 		for (uint32_t i = 0; i < s->c.groups.count; i++)
 			for (uint32_t k = 0; k < s->c.groups.parts[i]; k++)
-				if (suspension_acts(s, m, i, k) && texts_has_group(s, texts_applied(s, m), i))
+				if (once_acts(s, m, i, k) && texts_has_group(s, texts_applied(s, m), i))
 					sim_fail(s,
 						 "G23: node %" PRIu32 " is removed while group %" PRIu32
 						 " acts there",

@@ -36,10 +36,16 @@ enum sim_event_kind {
 	SIM_EV_SLOT,	   /* the second half of command `index`, WRITE_SLOTS */
 	SIM_EV_SHARE,	   /* operation `index` on the share goes on */
 	SIM_EV_SHARE_WAKE, /* the thread of process `gen` has something to do */
-	SIM_EV_GROUP_IS,   /* the runner says what group `index` is, after turn `gen` */
+	SIM_EV_GROUP_IS,   /* the oldest report of the runner arrives; `gen`: the life of the process */
 	SIM_EV_GROUPS,	   /* a text has been read; `gen`: the life of the process */
-	SIM_EV_MAINTAIN,   /* an operator looks at what is in maintenance */
+	SIM_EV_LOOK,	   /* somebody looks at the groups: `index` is an enum sim_look */
 	SIM_EV_KIND_COUNT,
+};
+
+enum sim_look {
+	SIM_LOOK_MAINTENANCE = 0,
+	SIM_LOOK_EDIT, /* an operator asks again for a change that was refused */
+	SIM_LOOK_STATUS,
 };
 
 #endif

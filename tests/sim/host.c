@@ -148,12 +148,12 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 			check_owner(s, m, a->u.owner.mine, a->u.owner.epoch);
 		return;
 	case QD_ACTION_SELF_RESET:
-		if (s->o.c.groups && !m->supervisor.gone && supervisor_is_over(s, m))
+		if (s->o.c.groups && supervisor_is_over(m))
 			sim_fail(s,
 				 "contract: node %u resets its machine, where every group is known to be "
 				 "offline",
 				 m->node_id);
-		if (!s->o.c.groups || (suspension_has_watchdog(s, m) && !m->supervisor.gone))
+		if (!s->o.c.groups || (suspension_has_watchdog(s, m) && m->supervisor.reset_t == 0))
 			host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;
 	case QD_ACTION_REPLY:
@@ -281,8 +281,8 @@ void host_start_process(struct sim *s, struct sim_machine *m)
 	if (s->o.c.groups) {
 		qd_node_has_groups(&m->node);
 		qd_groups_init(&m->groups, m->node_id);
-		texts_process_starts(s, m);
 		supervisor_process_starts(s, m);
+		texts_process_starts(s, m);
 	}
 	m->timer_t = s->t;
 }

@@ -6,11 +6,12 @@
 # usage: [SEEDS=n] [JOBS=n] [DIR=path] tests/sim/kept.sh disk|cluster|groups
 set -eu
 kind=${1-} jobs=${JOBS-2} top=${DIR-build/kept}
-declare -A options_of=([disk]='--mode disk' [cluster]='--mode cluster' [groups]='--mode cluster --groups --relations')
+declare -A options_of=([disk]='--mode disk' [cluster]='--mode cluster' [groups]='--mode cluster --groups --relations --restart-orders')
+farms=('')
 case $kind in
 disk) seeds=1000000 nodes=('') what='before one disk' ;;
 cluster) seeds=200000 nodes=(2 5 3 2 4) what='of two to five nodes' ;;
-groups) seeds=200000 nodes=(3 2 3 2 2 3 2 3 2 4) what='of two to four nodes with 1 to 40 groups' ;; # chunk by chunk
+groups) seeds=200000 nodes=(3 2 3 2 2 3 2 3 2 4) what='of two to four nodes with 1 to 40 groups' farms=(--farm '' --after-farm) ;; # chunk by chunk
 *) sed -n 's/^# usage/usage/p' "$0" >&2; exit 64 ;;
 esac
 chunk=$((seeds / 100)) seeds=${SEEDS-$seeds} dir=$top/$kind
@@ -43,7 +44,8 @@ fi
 options()
 {
   local count=${nodes[$1 / chunk % ${#nodes[@]}]} to=$(($1 + chunk - 1))
-  echo "${options_of[$kind]}${count:+ --nodes $count} --minutes 10 --keep-going --coverage --seeds $1..$((to < seeds ? to : seeds))"
+  local farm=${farms[$1 / chunk % ${#farms[@]}]}
+  echo "${options_of[$kind]}${farm:+ $farm}${count:+ --nodes $count} --minutes 10 --keep-going --coverage --seeds $1..$((to < seeds ? to : seeds))"
 }
 
 # run_chunk FROM: its output is there when it is whole
@@ -67,6 +69,15 @@ faults()
     END { for (i = 1; i <= k; i++) printf "  %-20s %14d  %s\n", name[i], n[name[i]], what[name[i]] }' "$@"
 }
 
+# verdicts FILE...: the reasons of stops and the excuses, summed up
+verdicts()
+{
+  awk '/^(stopped|excused) / { text = $0; sub(/^[a-z]+ +[0-9]+  /, "", text); if (!(text in n)) { kind[++k] = $1; name[k] = text }; n[text] += $2 }
+    / stops are excused: / { excused += $1; all += $3 }
+    END { for (i = 1; i <= k; i++) printf "%s %10d  %s\n", kind[i], n[name[i]], name[i]
+      if (all > 0) printf "%d of %d stops are excused: %.1f %%\n", excused, all, 100 * excused / all }' "$@"
+}
+
 running=0
 for ((from = 1; from <= seeds; from += chunk)); do
   run_chunk "$from" &
@@ -88,6 +99,7 @@ scheduled=$(grep -hoE '[0-9]+ scheduled faults' "${files[@]}" | awk '{ n += $1 }
   echo "$(grep -h '^revision' "${files[@]}" | sort | uniq -c | awk '{ printf "%d chunks at %s, ", $1, $3 }')$(gcc --version | head -n 1)"
   echo "$seeds schedules $what, 10 simulated minutes each: $passed passed, $failed failed"
   [ "$kind" = disk ] || echo "$scheduled scheduled faults, $((scheduled / seeds)) in a schedule on average (faults of single packets, commands and steps not counted)"
+  verdicts "${files[@]}"
   echo
   for file in "${files[@]}"; do
     echo "\$ build/sim $(options "${file##*/}")"

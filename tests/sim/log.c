@@ -120,6 +120,18 @@ static void print_line(const struct sim_log *l)
 		printf("group %u is %s, token %" PRIu64 ", turn %" PRIu64, l->code,
 		       qd_group_is_name((enum qd_group_is)l->a), l->b, l->c);
 		break;
+	case SIM_LOG_ORDER:
+		printf("order to group %u: %s, token %" PRIu64 ", turn %" PRIu64, l->code,
+		       (const char *[]){"none", "stop", "start", "recover", "suspend", "resume",
+					"evict"}[l->a],
+		       l->b, l->c);
+		break;
+	case SIM_LOG_SERVICE:
+		printf("  resource %" PRIu64 " of group %u %s, token %" PRIu64, l->a, l->code,
+		       (const char *[]){"has ended", "works", "is withdrawn", "is orphaned",
+					"is killed"}[l->b],
+		       l->c);
+		break;
 	case SIM_LOG_EXEC:
 		print_exec(l);
 		break;

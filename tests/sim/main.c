@@ -312,6 +312,7 @@ static int run_seeds(const struct args *a)
 		missing = cover_missing(&cover, a->request.cluster, true);
 		missing = seeds >= COVER_SEEDS ? missing : 0;
 	}
+	cover_print_judge(&cover);
 	cover_print_takeovers(&cover);
 	printf("digest of %" PRIu64 "..%" PRIu64 ": %016" PRIx64 "\n", a->from, a->to, digest);
 	printf("%" PRIu64 " passed, %" PRIu64 " failed, 0 skipped\n", seeds - failed, failed + missing);

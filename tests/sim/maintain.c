@@ -112,17 +112,37 @@ static void begin_or_end(struct sim *s, struct sim_machine *at)
 		change(s, at, node, STEP_ON, false);
 }
 
+/* In a maintenance that has not begun to end, the operator stops a resource, or starts one. */
+static void work_by_hand(struct sim *s, struct sim_machine *m)
+{
+	const uint32_t group = (uint32_t)sim_below(s, s->c.groups.count);
+	const uint32_t part = (uint32_t)sim_below(s, s->c.groups.parts[group]);
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	const struct sim_scope *scope = &m->supervisor.list[group].scopes[part];
+	if (instance == NULL || instance->lifecycle.maintenance != QD_MAINTENANCE_ON ||
+	    qd_instance_is_outdated(instance) || !m->supervisor.list[group].is_meant ||
+	    scope->call_count > 0 || instance->lifecycle.early ||
+	    instance->operations[part].phase != QD_OPERATION_IDLE)
+		return;
+	if (processes_crash(s, m, group, part))
+		spared_note_crash(s, m, group);
+	else if (scope->services[0].state == SIM_SERVICE_NONE && scope->services[1].state == SIM_SERVICE_NONE)
+		processes_start_by_hand(s, m, group, part,
+					qd_instance_resource(instance, part)->claims[0] != 0);
+	supervisor_replan(s, m);
+}
+
 /* In more than half of the seeds in which texts change. */
 void maintain_set_up(struct sim *s)
 {
 	if (fault_on(s, SIM_FAULT_CHANGE_TEXT) && (s->c.groups.twins || sim_chance(s, 128)))
-		sim_push(s, AGAIN_MS * SIM_MS, SIM_EV_MAINTAIN, 0, 0, 0);
+		sim_push(s, AGAIN_MS * SIM_MS, SIM_EV_LOOK, 0, SIM_LOOK_MAINTENANCE, 0);
 }
 
 void maintain_poll(struct sim *s)
 {
 	struct sim_machine *at = &s->machines[sim_below(s, s->o.machines)];
-	sim_push(s, s->t + AGAIN_MS * SIM_MS, SIM_EV_MAINTAIN, 0, 0, 0);
+	sim_push(s, s->t + AGAIN_MS * SIM_MS, SIM_EV_LOOK, 0, SIM_LOOK_MAINTENANCE, 0);
 	for (uint32_t node = 1; node <= s->o.nodes && at->process; node++) {
 		const struct sim_text *text = texts_in_force(s, at);
 		if (maintain_keeps_any(s, text, node) && (s->healed || has_begun_to_end(s, text, node)))
@@ -130,6 +150,11 @@ void maintain_poll(struct sim *s)
 	}
 	if (s->healed || !at->process || moves_is_watched(s))
 		return;
+	edits_trap(s);
+	if (!at->process)
+		return;
+	if (sim_chance(s, 64))
+		work_by_hand(s, at);
 	if (s->o.seed % 2 == 1 && at->groups.lease.leads && fault_on(s, SIM_FAULT_CRASH) && sim_chance(s, 32))
 		moves_by_hand(s, at);
 	if (at->process)

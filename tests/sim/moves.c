@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why groups move: an operator who moves and resets them; and that nothing else stops what runs (G6), or starts what keeps
- * failing (G7). */
+/* Why groups move: an operator who moves and resets them; and that nothing else starts what keeps failing
+ * (G7). */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -16,6 +16,8 @@ static void fill_order(struct sim *s, struct qd_event *ev, uint32_t group, bool 
 	ev->u.group_order.to = to;
 	v->reset = v->reset || reset;
 	v->moved = v->moved || !reset;
+	if (!reset)
+		spared_note_order(s, group);
 	s->c.groups.sent = (struct sim_sent){0};
 }
 
@@ -57,7 +59,7 @@ static bool is_plain(const struct sim *s, uint32_t group)
 /* ------------------------------------------------ G24 */
 
 /* The node that stops a group for a move dies of it. */
-static void trap(struct sim *s, const struct sim_machine *m, uint32_t group)
+void moves_trap(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	struct sim_groups *c = &s->c.groups;
 	const uint32_t leader = m->groups.lease.leader;
@@ -123,43 +125,7 @@ void moves_check_target(struct sim *s, struct sim_machine *m)
 			 sent.group, sent.to, slot->plan.node);
 }
 
-/* ------------------------------------------------ G6 and G7 */
-
-static bool has_to_stop(const struct qd_node_lease *right)
-{
-	return !right->held || right->leaves || right->out;
-}
-
-/* An order is checked against what its node knew when it gave it. For the leader a start has been tried, also if no
- * runner hears of it. */
-void moves_note_queued(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_action *a)
-{
-	if (has_to_stop(&m->groups.lease))
-		m->supervisor.list[group].forced_turn = a->u.run.turn;
-	if (a->kind == QD_ACTION_RUN && !a->u.run.pause && s->c.groups.start[group].machine != m->index) {
-		moves_check_start(s, m, group);
-		s->c.groups.reasons[group].failed_t = 0;
-	}
-}
-
-void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group)
-{
-	const struct sim_groups *c = &s->c.groups;
-	const struct sim_moves *v = &c->reasons[group];
-	const struct qd_node_lease *right = &m->groups.lease;
-	trap(s, m, group);
-	if (qd_lifecycle_group_state(&m->supervisor.list[group].lifecycle) != QD_GROUP_IS_ONLINE ||
-	    !is_plain(s, group) || has_to_stop(right) ||
-	    m->supervisor.list[group].forced_turn == m->supervisor.list[group].turn)
-		return;
-	/* Its lease had ended, and the others went on without this node; a runner that was away hears of it only now. */
-	if (m->supervisor.list[group].lifecycle.suspended &&
-	    m->supervisor.list[group].breaks != right->breaks)
-		return;
-	if (!v->moved && c->failback[group] == 0 && !qd_set_has(c->drained, m->node_id) &&
-	    !data_paths_were_lost(s, m, group))
-		sim_fail(s, "G6: node %u stops group %" PRIu32 " without a reason", m->node_id, group);
-}
+/* ------------------------------------------------ G7 */
 
 void moves_note_failed(struct sim *s, const struct sim_machine *m, uint32_t group)
 {

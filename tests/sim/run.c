@@ -179,7 +179,7 @@ static void on_fault(struct sim *s, const struct sim_event *e)
 
 static void on_runner(struct sim *s, struct sim_machine *m, const struct sim_event *e)
 {
-	if (deliverable(s, m, e, e->kind == SIM_EV_GROUPS ? e->gen : e->gen >> 20))
+	if (deliverable(s, m, e, e->gen))
 		cluster_handle(s, m, e);
 }
 
@@ -243,7 +243,7 @@ static void handle(struct sim *s, struct sim_machine *m, const struct sim_event 
 	case SIM_EV_CRASH:
 	case SIM_EV_SHARE:
 	case SIM_EV_SHARE_WAKE:
-	case SIM_EV_MAINTAIN:
+	case SIM_EV_LOOK:
 		cluster_handle(s, m, e);
 		return;
 	case SIM_EV_GROUPS:

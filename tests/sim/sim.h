@@ -226,6 +226,8 @@ enum sim_log_kind {
 	SIM_LOG_WITNESS,
 	SIM_LOG_OPERATOR,
 	SIM_LOG_WORK,
+	SIM_LOG_ORDER,
+	SIM_LOG_SERVICE,
 	SIM_LOG_KIND_COUNT,
 };
 
@@ -259,7 +261,10 @@ struct sim_facts {
 
 /* What takes the most room: a run writes what it uses of it before it reads that. */
 struct sim_groups_room {
-	struct sim_instance instances[SIM_MACHINES_MAX][SIM_GROUPS_MAX];
+	struct sim_copy copies[SIM_MACHINES_MAX][SIM_GROUPS_MAX];
+	struct sim_task tasks[SIM_MACHINES_MAX][SIM_TASKS_MAX];
+	struct qd_machine runners[SIM_MACHINES_MAX][SIM_RUNNERS_MAX];
+	struct sim_report reports[SIM_MACHINES_MAX][SIM_REPORTS_MAX];
 	struct qd_resource_rule rules[SIM_GROUPS_MAX][SIM_PARTS_MAX];
 	_Alignas(8)
 		uint8_t table[2][SIM_TABLE_BYTES]; /* struct qd_table of all groups, and without the last */
@@ -365,10 +370,9 @@ void supervisor_order(struct sim *s, struct sim_machine *m, const struct qd_acti
 void supervisor_tick(struct sim *s, struct sim_machine *m);
 void supervisor_fail(struct sim *s, struct sim_machine *m); /* some service dies */
 void supervisor_step(struct sim *s, struct sim_machine *m,
-		     const struct qd_event *ev); /* of the node and its groups */
-void supervisor_reported(struct sim *s, struct sim_machine *m, const struct sim_event *e);
-bool supervisor_is_over(const struct sim *s, const struct sim_machine *m);	       /* and that was said */
-bool supervisor_run(const struct sim *s, const struct sim_machine *m, uint32_t group); /* some of it */
+		     const struct qd_event *ev);		/* of the node and its groups */
+void supervisor_reported(struct sim *s, struct sim_machine *m); /* SIM_EV_GROUP_IS */
+bool supervisor_is_over(const struct sim_machine *m);		/* and that was said */
 void supervisor_check_end(struct sim *s, uint64_t bound_ns);
 
 /* --- wire.c: commands between machines and the target */
@@ -445,6 +449,7 @@ void net_heal(struct sim *s);
 void net_replay(struct sim *s); /* one of the packets that somebody recorded comes again */
 
 /* --- store.c: what a node keeps on its own disk */
+bool store_hangs(const struct sim *s, const struct sim_machine *m);
 void store_init(struct sim *s);
 void store_persist(struct sim *s, struct sim_machine *m, const struct qd_action *a,
 		   const struct qd_state *kept);

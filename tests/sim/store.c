@@ -52,6 +52,12 @@ static bool is_read_only(const struct sim *s, const struct sim_store *st)
 	return st->stuck_until > s->t && st->stuck_until / SIM_MS % 2 != 0;
 }
 
+bool store_hangs(const struct sim *s, const struct sim_machine *m)
+{
+	const struct sim_store *st = &s->c.stores[m->index];
+	return st->stuck_until > s->t && !is_read_only(s, st);
+}
+
 static void probe(struct sim *s, struct sim_machine *m, uint32_t count)
 {
 	const struct sim_store *st = &s->c.stores[m->index];

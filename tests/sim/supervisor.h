@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups on the machines of the simulated world: the lifecycle that quorum-runner has, too, with simulated agents below it.
- * Part of sim/sim.h. */
+/* Groups in the simulated world. Part of sim/sim.h. */
 #ifndef QD_SIM_SUPERVISOR_H
 #define QD_SIM_SUPERVISOR_H
 
 #include "group/change.h"
-#include "group/stall.h"
+#include "sim/judge.h"
+#include "sim/processes.h"
+#include "sim/runners.h"
 
 enum {
 	SIM_GROUPS_MAX = 200,
@@ -15,6 +16,7 @@ enum {
 	SIM_PARTS_MAX = 9,    /* resources of one */
 	SIM_ALL_PARTS = 1674, /* of SIM_GROUPS_MAX groups */
 	SIM_FEW_PARTS = 3,
+	SIM_TASKS_MAX = 4 * SIM_ALL_PARTS, /* of one machine */
 	SIM_FATAL_STATUS = 99, /* of an agent, where a rule names it: the group is given up at once */
 	SIM_TABLE_BYTES = 1 << 19,
 	SIM_FAILED_MIN_S = 20,
@@ -22,87 +24,80 @@ enum {
 	SIM_BODIES_MAX = 250,	/* bodies of configurations in one run: one bit each in a store */
 };
 
-/* One resource. */
-struct sim_part {
-	enum qd_resource_do busy;
-	uint64_t done_at; /* local; SIM_NEVER: it hangs until it is killed */
-	bool fails;
-	bool lies; /* and says that it went well */
-	bool waits;
-	uint64_t again_at; /* local; not started before, since it waited */
-	bool hangs;	   /* its checks do */
-	bool unforked;	   /* this one */
-	bool innocent;	   /* the machine stalled when it began, and there were others to tell that by */
-	uint32_t changes;  /* of sim_blame then */
-	bool runs;
-	bool remnant;	/* of a group that an earlier runner was stopping */
-	bool suspended; /* frozen, or taken away; or it hangs in the kernel with SIGKILL pending */
-	bool stuck;	/* its process hangs in the kernel: only the machine's end ends it */
-};
+/* One group on one machine. */
+struct sim_copy {
+	struct sim_scope scopes[SIM_PARTS_MAX];
+	struct qd_definition *noted; /* qd_machine_note_definition() */
 
-struct sim_instance {
-	uint64_t turn; /* of the last order that was obeyed */
-	uint64_t token;
-	uint64_t fence;	       /* the token with which its first resource was started */
-	enum qd_group_is told; /* QD_GROUP_IS_COUNT: nothing yet */
-	uint32_t told_flags;
-	uint64_t told_turn, told_definition;
-	uint64_t definition;   /* digest of the text that the runner handles it by */
-	bool shared;	       /* by that its first resource is the one that texts give from group to group */
-	bool token_is_old;     /* it has gained the disk since its last order to start */
-	bool armed;	       /* started, and not proved to be harmless */
-	bool overdue;	       /* and still so when its lease gave no more time */
+	/* as the runner with the lock had it last */
+	bool is_armed;	      /* started, and not proved to be harmless */
+	bool is_overdue;      /* and still so when its lease gave no more time */
+	bool is_meant;	      /* to serve */
+	bool has_shared;      /* its first resource is the one that goes from group to group */
+	uint64_t gained_with; /* the token that it had when that became so, while it ran; 0: none */
+
+	/* what the checks remember */
+	uint32_t life;		/* of the quorumd that has ordered or adopted it last */
+	uint64_t ordered_token; /* of the last order to start it */
+	uint64_t ordered_turn;
+	uint64_t token;	       /* that a resource was started with last, */
+	uint64_t fence;	       /* and its first one */
+	uint64_t breaks;       /* of its node's lease, at its start */
 	uint64_t harmless_by;  /* local; 0: that is not asked for */
-	uint64_t breaks;       /* of its node's right, at its start */
-	uint64_t epoch;	       /* of the last lease that it ran by */
-	uint64_t maintained_t; /* it was in maintenance last, by this machine's table; 0: never */
-	uint64_t removed_t;    /* that did not have it; the same */
-	uint64_t offered;      /* that, when the runner of an earlier quorumd handed it on */
-	bool inherited;	       /* handed on, and no lease has come since */
-	struct qd_action held; /* the newest order, while the runner of an earlier quorumd has the groups */
-	struct qd_action queued;  /* the newest order, while there is no runner */
-	struct qd_action waiting; /* an order to start, until it has stopped by its former definition */
-	uint64_t forced_turn; /* of the last order that was queued while its node had to stop everything */
-	struct qd_lifecycle lifecycle;
-	struct sim_part parts[SIM_PARTS_MAX];
+	bool is_inherited;     /* handed on, and no lease has come since */
+	bool is_whole;	       /* online, and nothing of it was ended since */
+	bool is_unsuspended;   /* since then it had to be suspended, and could not be */
+	bool was_interrupted;  /* since then a runner has found it in a change that it could not go on with */
+	uint64_t lapsed_t;     /* since then its lease has ended; 0: it has not. These are all 0 for never: */
+	uint64_t sound_t;      /* it has become online, or was resumed */
+	uint64_t blamed_t;     /* it has failed by a check that its machine has held up */
+	uint64_t disks_lost_t; /* its runner has said that they are lost, or are back */
+	uint64_t untrue_t;     /* since then this node shows the opposite of what the group does */
+	uint64_t maintained_t; /* it was in maintenance last, by this machine's table */
+	uint64_t removed_t;    /* that did not have it */
 };
 
 struct sim_blame {
-	struct qd_stall stall;
-	uint64_t stalled_until; /* local */
+	uint64_t stalled_until; /* local, as the next two */
+	uint64_t no_forks_until;
 	uint64_t probe_at;
-	uint32_t changes; /* of what can be checked */
+	uint64_t hindered_t; /* a check was held up, or not forked */
+	uint32_t changes;    /* of what can be checked */
 };
 
 struct sim_data_paths {
-	struct qd_disk_watch watch; /* of all groups with disks */
-	uint64_t report_at;	    /* local */
-	bool answers;		    /* to the read that is under way */
+	uint64_t report_at; /* local */
+	bool answers;	    /* to the read that is under way */
 	uint64_t silent_until_t;
-	uint64_t lost_t; /* they were classified so last; 0: never */
 };
 
-/* quorum-runner of one machine. */
+/* The groups of one machine. All but the end of it is cleared when that goes down. */
 struct sim_supervisor {
-	bool on;	       /* it has looked at its groups */
-	bool alone;	       /* its quorumd is gone: it stops everything, and a later one waits for that */
-	bool over;	       /* the end of that was seen */
-	bool hurried;	       /* since then */
-	bool leased;	       /* a lease was told since it began */
-	bool awaits;	       /* alone, it keeps its groups for the next one instead */
-	bool gone;	       /* with its spare: the machine is reset at replaced_t */
-	uint64_t epoch;	       /* of the lease */
-	uint64_t replaced_t;   /* it is dead or hangs until then; 0: it is not */
-	struct qd_lease right; /* of its quorumd, when that ended */
-	struct qd_action queued_lease;
-	uint64_t said_t;     /* its last report comes then: none overtakes another */
-	uint64_t begin_stop; /* local */
-	uint64_t stopped_by;
-	uint64_t next_t; /* true time of the next tick */
-	uint64_t dog_t;	 /* true time at which the watchdog resets the machine */
+	struct qd_machine *holder; /* of the instance lock, or of the answer that passes it on; NULL: none */
+	struct qd_machine *own;	   /* the runner of the quorumd that runs; NULL: none */
+	struct sim_copy *list;	   /* by group */
+	struct sim_task *tasks;
+	uint32_t task_count;
+	int32_t last_pid;
+	uint64_t last_serial; /* of a definition */
+	uint32_t first_report, report_count;
+	uint64_t next_t;  /* of the next tick */
+	uint64_t reset_t; /* the runner is gone with its spare, and the machine is reset then; 0: it is not */
 	struct sim_blame blame;
 	struct sim_data_paths paths;
-	struct sim_instance *list; /* by group */
+
+	/* the holder's lease */
+	uint64_t epoch;
+	uint64_t begin_stop; /* local */
+	uint64_t overdue_at; /* local; SIM_NEVER: nothing is armed */
+
+	struct qd_lease right; /* of its quorumd, when that ended */
+	uint64_t restarted_t;  /* that was then */
+	uint64_t leaves_t;     /* its node was drained, shut down or removed last */
+	uint64_t leaseless_t;  /* its quorumd was without a lease last */
+
+	bool was_started[SIM_GROUPS_MAX]; /* in state_dir */
+	uint64_t outside_until_t;	  /* of a view; SIM_NEVER: of the newest one */
 };
 
 /* What goes from group to group. */
@@ -144,9 +139,17 @@ struct sim_start {
 	uint32_t machine, life;
 };
 
+/* The newest start of a group that has done anything. */
+struct sim_worked {
+	uint64_t token;
+	uint32_t machine;
+};
+
 /* What has happened to a group in this run that may move it. */
 struct sim_moves {
-	bool moved, reset; /* by hand; a stop by hand is a move */
+	uint64_t ordered_t; /* an operator has moved, restarted or changed it last; 0: never */
+	uint64_t changed_t; /* a copy of it has become online, or has ended, last */
+	bool moved, reset;  /* by hand; a stop by hand is a move */
 	bool removed, maintained;
 	uint64_t failed_t; /* the node that started it last gave it up */
 	int64_t failover_threshold;
@@ -198,6 +201,7 @@ struct sim_groups {
 	struct sim_shared_disk disk;
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
+	struct sim_worked worked[SIM_GROUPS_MAX];
 	struct sim_moves reasons[SIM_GROUPS_MAX];
 	bool suspends[SIM_GROUPS_MAX];		 /* all its resources can be */
 	uint64_t slow_t;			 /* the last slow stop is over by then */
@@ -224,29 +228,29 @@ struct sim_groups {
 struct sim;
 struct sim_machine;
 
-/* --- supervisor.c, for adoption.c and texts.c */
-void supervisor_configure(struct sim *s, struct sim_machine *m, const struct sim_text *old);
-void supervisor_settle(struct sim *s, struct sim_machine *m, uint32_t group);
-void supervisor_take_asks(struct sim *s, struct sim_machine *m, uint32_t group);
-void supervisor_begin_group(struct sim *s, struct sim_machine *m, uint32_t group);
+/* --- supervisor.c */
 uint32_t supervisor_group_of(const struct sim *s, uint32_t id);
-bool supervisor_in_maintenance(const struct sim *s, const struct sim_machine *m, uint32_t group);
+void supervisor_clear(struct sim *s, struct sim_machine *m); /* nothing runs */
+void supervisor_send_table(struct sim *s, struct sim_machine *m, const struct qd_table *table);
+/* Before the runner with the lock saves its record. */
+void supervisor_observe(const struct qd_machine *runner);
+/* False: its socket is full. */
+bool supervisor_report(struct qd_machine *runner, const struct qd_instance *instance);
+/* The runner with the lock; NULL: there is none, or it is being replaced. */
+struct qd_machine *supervisor_awake_holder(const struct sim_machine *m);
+uint32_t supervisor_hour(uint64_t t);
 
-/* --- adoption.c: groups that outlive their runner or their quorumd */
-void adoption_runner_lost(struct sim *s, struct sim_machine *m);
-void adoption_queue(struct sim *s, struct sim_machine *m, const struct qd_action *a);
-void adoption_deliver(struct sim *s, struct sim_machine *m, struct qd_action *queued);
-void adoption_replace(struct sim *s, struct sim_machine *m); /* at replaced_t */
-void adoption_note_epoch(struct sim_supervisor *w, struct sim_instance *work);
-void adoption_check_lease(struct sim *s, struct sim_machine *m); /* a later one comes */
-void adoption_trap(struct sim *s,
-		   struct sim_machine *m); /* a view is in its store, and it does not know that yet */
-bool adoption_is_awaited(const struct sim *s, const struct sim_machine *m);
-bool adoption_is_blocked(const struct sim *s, struct sim_machine *m); /* by a stuck group that is not taken */
-void adoption_hand_over(struct sim *s, struct sim_machine *m);	      /* if that can be now */
+/* --- notes.c */
+struct qd_definition *notes_new_definition(struct sim_machine *m, const struct qd_table *table);
+void notes_free_all(void);
 
 /* --- supervisor_table.c */
 void supervisor_set_up(struct sim *s);
+const struct qd_table *supervisor_all_groups(const struct sim *s);
+/* That which a text's table is made of. */
+const struct qd_table *supervisor_table_of(const struct sim *s, const struct sim_text *text);
+/* The parameters of a resource that goes from group to group. */
+uint32_t supervisor_shared_parameters(void);
 
 /* --- texts.c: how a configuration becomes a node's table */
 const struct sim_text *texts_in_force(const struct sim *s, const struct sim_machine *m);
@@ -255,6 +259,7 @@ bool texts_has_group(const struct sim *s, const struct sim_text *text, uint32_t 
 void texts_process_starts(struct sim *s, struct sim_machine *m);
 void texts_durable(struct sim *s, struct sim_machine *m, uint32_t body); /* before the core hears of it */
 void texts_read(struct sim *s, struct sim_machine *m);			 /* SIM_EV_GROUPS */
+void texts_send_table(struct sim *s, struct sim_machine *m);
 void texts_stepped(struct sim *s, struct sim_machine *m);
 bool texts_are_stale(const struct sim_machine *m);
 uint64_t texts_applied_digest(const struct sim_machine *m);
@@ -265,20 +270,20 @@ bool texts_are_refused(struct sim *s, struct sim_machine *m, const struct sim_te
 /* --- definitions.c: a resource that goes from group to group */
 enum sim_thing definitions_thing(const struct sim *s, uint32_t group); /* which it may be given */
 bool definitions_has(const struct sim *s, const struct sim_text *text, uint32_t group);
-void definitions_resume_starts(struct sim *s, struct sim_machine *m);
-void definitions_begin(struct sim *s, struct sim_machine *m,
-		       uint32_t group); /* a runner has no earlier one */
-/* Its runner takes the newest definition if it can; else the group is stopped for that. */
-void definitions_follow(struct sim *s, struct sim_machine *m, uint32_t group);
+/* It runs what its node's table has taken from it. */
 bool definitions_differ(const struct sim *s, const struct sim_machine *m, uint32_t group);
+void definitions_observe(struct sim_machine *m, const struct qd_instance *instance);
+void definitions_note_adopted(struct sim *s, struct sim_machine *m, uint32_t group);
 void definitions_check(struct sim *s, const struct sim_machine *m, uint32_t group); /* G20 */
-/* Its first resource starts. False: that is the disk, which refuses the token. */
-bool definitions_take_disk(struct sim *s, const struct sim_machine *m, uint32_t group);
+void definitions_check_maintenance(const struct qd_machine *runner);		    /* G22; it begins */
+/* The resource starts. False: it is the disk, which refuses the token. */
+bool definitions_take_disk(struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t token);
 void definitions_excuse(struct sim *s, uint32_t group, uint64_t token);
 
 /* --- edits.c: an operator who changes groups and removes nodes */
 bool edits_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text);
 void edits_poll(struct sim *s, struct sim_machine *at);
+void edits_trap(struct sim *s);
 void edits_nudge(struct sim *s); /* the answer may be another one now */
 void edits_ask_again(struct sim *s);
 void edits_check_removal(struct sim *s, const struct sim_machine *leader,
@@ -296,7 +301,7 @@ bool operator_restores(const struct sim *s); /* in this seed: all stores, before
 
 /* --- maintain.c */
 void maintain_set_up(struct sim *s);
-void maintain_poll(struct sim *s); /* SIM_EV_MAINTAIN */
+void maintain_poll(struct sim *s); /* SIM_EV_LOOK */
 bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32_t node);
 
 /* --- constraints.c: groups among each other */
@@ -315,32 +320,26 @@ void constraints_check(struct sim *s, const struct sim_machine *m,
 bool suspension_has_watchdog(const struct sim *s, const struct sim_machine *m);
 void suspension_draw(struct sim *s, uint32_t group);
 uint64_t suspension_stop_time(struct sim *s, const struct qd_resource_rule *rule, uint64_t usual_ns);
-/* Others can notice it. */
-bool suspension_acts(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part);
-/* It may act beside another start. */
-bool suspension_excuses(const struct sim *s, const struct sim_machine *m, uint32_t group);
 /* A process of it hangs in the kernel there; `for_all`: so that no other node can start it, either. */
 bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint32_t group, bool for_all);
-void suspension_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group);
-void suspension_check_lapse(struct sim *s, struct sim_machine *m, uint32_t group);
-void suspension_check_harmless(struct sim *s, struct sim_machine *m, uint32_t group);
+void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono now);
+/* A suspension has failed, or cannot be expected any more. */
+void suspension_has_failed(struct sim_machine *m, uint32_t group);
+void suspension_excuse_delay(struct sim_machine *m, uint32_t group);
+void suspension_tick(struct sim *s, struct sim_machine *m);
+uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m); /* local */
+void suspension_check_hurry(struct sim *s, const struct qd_instance *instance);
 void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group);
 
-/* --- agents.c: what the lifecycle asks for takes its time, fails, hangs */
-void agents_ask(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_resource_ask *ask);
-/* Its time has come: the lifecycle is told. */
-void agents_finish(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part);
-void agents_set_runs(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool runs);
-/* False: the runner is not told, and a check finds it. */
-bool agents_crash(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part);
-/* --- supervisor.c: G1 */
-void supervisor_check_one(struct sim *s, const struct sim_machine *m, uint32_t group);
-
 /* --- blame.c: whose fault a failure is */
-void blame_ask(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part); /* it has begun */
-void blame_answer(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
-		  struct qd_fault *fault);
-bool blame_asks(const struct sim *s, const struct sim_machine *m, uint32_t group); /* its runner does */
+bool blame_has_outage(const struct sim *s, uint32_t group);
+void blame_draw_outage(struct sim *s, const struct sim_machine *m, uint32_t group); /* at a start */
+bool blame_refuses_fork(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_call *call);
+void blame_execute(struct sim *s, struct sim_machine *m, struct sim_task *task);
+/* Its machine has held up checks since then. */
+bool blame_hinders_checks(const struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t since_t);
+void blame_check_reason(struct qd_machine *runner, const struct qd_instance *instance, uint32_t part,
+			struct qd_mono now);
 void blame_tick(struct sim *s, struct sim_machine *m);
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 
@@ -350,8 +349,9 @@ void data_paths_cut(struct sim *s, struct sim_machine *m, uint64_t span_ns);
 void data_paths_pause(struct sim *s, uint64_t span_ns);
 void data_paths_tick(struct sim *s, struct sim_machine *m);
 uint64_t data_paths_deadline(const struct sim *s, const struct sim_machine *m); /* local */
-enum qd_disk_access data_paths_access(const struct sim *s, const struct sim_machine *m, uint32_t group);
-void data_paths_delay(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part); /* after an ask */
+bool data_paths_are_silent(const struct sim *s, const struct sim_machine *m, uint32_t group);
+/* Local; until then the resource's processes sleep on the disks. 0: they do not. */
+uint64_t data_paths_wakes_at(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part);
 bool data_paths_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- moves.c: why groups move */
@@ -359,8 +359,7 @@ void moves_order(struct sim *s, struct qd_event *ev); /* one is drawn */
 void moves_note_failed(struct sim *s, const struct sim_machine *m,
 		       uint32_t group); /* its quorumd is told so */
 void moves_note_table(struct sim *s, struct sim_machine *m, const struct qd_table *table);
-void moves_note_queued(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_action *a);
-void moves_check_stop(struct sim *s, const struct sim_machine *m, uint32_t group);
+void moves_trap(struct sim *s, const struct sim_machine *m, uint32_t group); /* its stop is ordered */
 void moves_by_hand(struct sim *s, struct sim_machine *at); /* of some group, to some other node */
 bool moves_is_watched(const struct sim *s);		   /* the operator waits to see where it goes */
 void moves_note_death(struct sim *s, const struct sim_machine *m);

@@ -26,6 +26,7 @@ static void draw_rules(struct sim *s, uint32_t group)
 			.check_timeout = qd_span_ms(1000),
 			.looks_alive_interval = qd_span_ms(5000),
 			.is_alive_interval = qd_span_ms(20000),
+			.standby_interval = qd_span_ms(5000),
 			.restart_delay = qd_span_ms(500),
 			.restart_period = qd_span_ms(60000),
 			.restart_threshold = (uint32_t)sim_below(s, 3),
@@ -58,20 +59,68 @@ static void put_behind(struct sim *s, uint32_t group)
 	}
 }
 
-/* Before the groups' names: that of nothing, and that of every resource. An agent has the name of its group. */
-static const char first_text[] = "\0service";
-enum { TEXT_MAX = sizeof(first_text) + SIM_GROUPS_MAX * sizeof("g199") };
+/* The texts of every table. A list ends with an empty text. */
+struct texts {
+	char none[1];
+	char parts[SIM_PARTS_MAX][3];
+	char disk[sizeof "quorumd:disk"], filesystem[sizeof "quorumd:filesystem"],
+		address[sizeof "quorumd:address"];
+	char program[sizeof "/service"];
+	char tests[sizeof "tcp=1" + 1];
+	char shared[sizeof "device=shared" + 1];
+	char groups[SIM_GROUPS_MAX]
+		   [sizeof "device=g199" + 1]; /* the parameter of each resource, with its group's name */
+};
 
-/* g0, g1, ...; the length of all text, and where each begins */
-static uint32_t write_names(char *text, uint32_t *at, uint32_t count)
+#define TEXT_AT(member) ((uint32_t)offsetof(struct texts, member))
+
+uint32_t supervisor_shared_parameters(void)
 {
-	uint32_t end = sizeof(first_text);
-	memcpy(text, first_text, end);
-	for (uint32_t i = 0; i < count; i++) {
-		at[i] = end;
-		end += (uint32_t)snprintf(text + end, TEXT_MAX - end, "g%" PRIu32, i) + 1;
-	}
-	return end;
+	return TEXT_AT(shared);
+}
+
+static uint32_t parameters_of(uint32_t group)
+{
+	return TEXT_AT(groups) + group * (uint32_t)sizeof((struct texts){0}.groups[0]);
+}
+
+static void write_texts(struct texts *texts, uint32_t count)
+{
+	*texts = (struct texts){.disk = "quorumd:disk",
+				.filesystem = "quorumd:filesystem",
+				.address = "quorumd:address",
+				.program = "/service",
+				.tests = "tcp=1",
+				.shared = "device=shared"};
+	for (uint32_t i = 0; i < SIM_PARTS_MAX; i++)
+		memcpy(texts->parts[i], (char[]){'r', (char)('0' + i)}, 2);
+	for (uint32_t i = 0; i < count; i++)
+		(void)snprintf(texts->groups[i], sizeof texts->groups[i], "device=g%u", (uint8_t)i);
+}
+
+static struct qd_table_resource resource_of(const struct sim *s, uint32_t group, uint32_t part)
+{
+	const struct qd_resource_rule *rule = &s->room.rules[group][part];
+	const uint32_t fenced = part == 0 ? TEXT_AT(disk) : TEXT_AT(filesystem);
+	return (struct qd_table_resource){.name = TEXT_AT(parts) + 3 * part,
+					  .kind = agents_kind(s, group, part),
+					  .agent = rule->suspend_by == QD_SUSPEND_FENCE	  ? fenced
+						   : rule->suspend_by == QD_SUSPEND_AGENT ? TEXT_AT(address)
+											  : TEXT_AT(program),
+					  .parameters = parameters_of(group),
+					  .tests = agents_has_tests(s, group, part) ? TEXT_AT(tests) : 0,
+					  .line = part,
+					  .rule = *rule};
+}
+
+const struct qd_table *supervisor_table_of(const struct sim *s, const struct sim_text *text)
+{
+	return (const struct qd_table *)(const void *)s->room.table[text->lacks & 1];
+}
+
+const struct qd_table *supervisor_all_groups(const struct sim *s)
+{
+	return (const struct qd_table *)(const void *)s->room.table[0];
 }
 
 static void set_group(struct sim *s, struct qd_table_group *g, uint32_t group)
@@ -96,24 +145,25 @@ static void set_group(struct sim *s, struct qd_table_group *g, uint32_t group)
 /* The same block that quorumd makes of its configuration. */
 static void make_table(struct sim *s, uint32_t variant)
 {
-	char text[TEXT_MAX];
-	uint32_t names[SIM_GROUPS_MAX];
+	struct texts texts;
 	struct sim_groups *c = &s->c.groups;
 	struct qd_table *t = (struct qd_table *)(void *)s->room.table[variant];
 	const uint32_t count = c->count - variant;
-	*t = (struct qd_table){.version = QD_TABLE_VERSION, .group_count = count};
+	*t = (struct qd_table){.version = QD_TABLE_VERSION, .group_count = count, .maintenance_min = 60};
 	for (uint32_t i = 0; i < count; i++)
 		t->resource_count += c->parts[i];
-	t->text_bytes = write_names(text, names, c->count);
+	write_texts(&texts, c->count);
+	t->text_bytes = parameters_of(c->count);
 	t->bytes = (uint32_t)qd_table_bytes(t->group_count, t->resource_count, t->text_bytes);
 	qd_assert(t->bytes <= sizeof(s->room.table[0]));
 	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
 	struct qd_table_resource *resources = (struct qd_table_resource *)(void *)(groups + count);
 	uint32_t first = 0;
-	memcpy(resources + t->resource_count, text, t->text_bytes);
+	memcpy(resources + t->resource_count, &texts, t->text_bytes);
 	for (uint32_t i = 0; i < count; i++) {
 		groups[i] = (struct qd_table_group){
-			.name = names[i],
+			.name = parameters_of(i) + (uint32_t)strlen("device="),
+			.line = i,
 			.first = first,
 			.count = c->parts[i],
 			.owners = c->owners[i],
@@ -123,11 +173,10 @@ static void make_table(struct sim *s, uint32_t variant)
 			.failover_period = qd_span_ms(200000),
 			.failover_threshold = c->reasons[i].failover_threshold,
 		};
-		groups[i].id = c->ids[i] = qd_group_id(text + groups[i].name);
+		groups[i].id = c->ids[i] = qd_group_id(qd_table_text(t, groups[i].name));
 		set_group(s, &groups[i], i);
 		for (uint32_t k = 0; k < c->parts[i]; k++)
-			resources[first + k] = (struct qd_table_resource){
-				.name = 1, .agent = names[i], .rule = s->room.rules[i][k]};
+			resources[first + k] = resource_of(s, i, k);
 		first += c->parts[i];
 	}
 	constraints_fill(s, groups, count);
@@ -182,13 +231,13 @@ void supervisor_set_up(struct sim *s)
 	}
 	if (c->twins)
 		make_twins(s);
-	for (uint32_t i = 0; i < s->o.machines; i++) {
-		s->machines[i].supervisor.list = s->room.instances[i];
-		memset(s->room.instances[i], 0, c->count * sizeof(s->room.instances[i][0]));
-	}
+	notes_free_all();
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		supervisor_clear(s, &s->machines[i]);
 	c->drains = sim_chance(s, 128);
 	constraints_draw(s);
 	make_table(s, 0);
 	make_table(s, 1);
 	maintain_set_up(s);
+	status_check(s);
 }

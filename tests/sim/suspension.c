@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Machines as they are installed, and what the end of a lease does to their groups: which machine has a watchdog, which service
- * is slow to stop, what of a group others can notice; and G15 to G17 of docs/internals/testing.md. */
+ * is slow to stop, and G14, G16 and G17 of docs/internals/testing.md. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -45,33 +45,10 @@ uint64_t suspension_stop_time(struct sim *s, const struct qd_resource_rule *rule
 	return sim_between(s, 1, sim_chance(s, 192) ? 8 : SLOW_STOP_MAX_S) * SIM_S;
 }
 
-/* ------------------------------------------------ what others notice */
-
-bool suspension_acts(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
-{
-	const struct sim_part *p = &m->supervisor.list[group].parts[part];
-	if (s->room.rules[group][part].suspend_by != QD_SUSPEND_FENCE)
-		return p->runs && !p->suspended;
-	const struct qd_lifecycle *l = &m->supervisor.list[group].lifecycle;
-	const bool rests =
-		p->remnant && (qd_lifecycle_in_maintenance(l) ||
-			       qd_lifecycle_is_unconfirmed(l)); /* a maintenance wakes nothing up */
-	return p->runs && (p->busy == QD_DO_START || (l->wanted && !l->given_up && !l->suspended && !rests));
-}
-
-/* Nothing ends it there, which docs/explanation/failure-modes.md says. */
-bool suspension_excuses(const struct sim *s, const struct sim_machine *m, uint32_t group)
-{
-	const struct sim_supervisor *w = &m->supervisor;
-	const struct sim_instance *work = &w->list[group];
-	const bool overdue = work->overdue || (w->leased && host_local(s, m) >= w->stopped_by && work->armed);
-	return overdue && !suspension_has_watchdog(s, m);
-}
-
 bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint32_t group, bool for_all)
 {
 	for (uint32_t k = 0; m->powered && k < s->c.groups.parts[group]; k++)
-		if (m->supervisor.list[group].parts[k].stuck &&
+		if (m->supervisor.list[group].scopes[k].is_stuck &&
 		    (!for_all || !s->c.groups.suspends[group] ||
 		     s->room.rules[group][k].suspend_by == QD_SUSPEND_AGENT))
 			return true;
@@ -80,51 +57,79 @@ bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint3
 
 /* ------------------------------------------------ invariants */
 
-/* G15: what was suspended acts again only if nobody has started the group since. */
-void suspension_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group)
+/* G14: no forced stop keeps its own time beyond the lease's. */
+void suspension_check_hurry(struct sim *s, const struct qd_instance *instance)
 {
-	const struct sim_groups *c = &s->c.groups;
-	const struct sim_instance *work = &m->supervisor.list[group];
-	if (c->start[group].machine != m->index && c->token[group] > work->token && !c->clock_stood)
-		sim_fail(s,
-			 "G15: machine %u resumes group %" PRIu32 " of token %" PRIu64
-			 " after a start with %" PRIu64,
-			 m->index, group, work->token, c->token[group]);
+	const struct qd_lifecycle *l = &instance->lifecycle;
+	for (uint32_t i = 0; l->hurried && !qd_lifecycle_in_maintenance(l) && i < l->count; i++)
+		if (l->resources[i].state == QD_RESOURCE_STOPPING &&
+		    l->rules[i].suspend_by != QD_SUSPEND_FENCE &&
+		    host_local(s, instance->env->machine->host) + QD_KILLING_MS * SIM_MS <
+			    l->resources[i].stop_by.ns)
+			sim_fail(s, "G14: resource %" PRIu32 " takes its time to stop when there is none", i);
 }
 
 /* G16: an online group that can be suspended is, at the end of its lease, unless an agent has failed at that. */
-void suspension_check_lapse(struct sim *s, struct sim_machine *m, uint32_t group)
+void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono now)
 {
-	struct sim_instance *work = &m->supervisor.list[group];
-	const uint64_t now = host_local(s, m);
-	const bool rests = work->lifecycle.wanted && !qd_lifecycle_in_maintenance(&work->lifecycle) &&
-			   work->lifecycle.held == 0 &&
-			   qd_lifecycle_group_state(&work->lifecycle) == QD_GROUP_IS_ONLINE;
-	if (work->harmless_by == 0 && rests && s->c.groups.suspends[group])
-		work->harmless_by = now + HARMLESS_MS * SIM_MS;
+	struct sim *s = instance->env->machine->sim;
+	if (!qd_instance_has_begun(instance))
+		return;
+	struct sim_copy *copy = &instance->env->machine->host->supervisor.list[instance->group->line];
+	const bool rests = instance->lifecycle.wanted && instance->lifecycle.held == 0 &&
+			   qd_instance_state(instance) == QD_GROUP_IS_ONLINE;
+	copy->lapsed_t = copy->lapsed_t != 0 ? copy->lapsed_t : s->t;
+	copy->is_unsuspended = copy->is_unsuspended || !rests;
+	if (copy->harmless_by == 0 && rests && s->c.groups.suspends[instance->group->line])
+		copy->harmless_by = now.ns + HARMLESS_MS * SIM_MS;
 }
 
-void suspension_check_harmless(struct sim *s, struct sim_machine *m, uint32_t group)
+void suspension_excuse_delay(struct sim_machine *m, uint32_t group)
 {
-	struct sim_instance *work = &m->supervisor.list[group];
-	if (work->harmless_by == 0 || host_local(s, m) < work->harmless_by)
-		return;
-	const bool stood = m->halted_until + SIM_S > s->t;
-	work->harmless_by = 0;
-	if (!stood && supervisor_run(s, m, group))
-		sim_fail(s, "G16: group %" PRIu32 " acts on machine %u %d ms after the end of its lease",
-			 group, m->index, HARMLESS_MS);
+	m->supervisor.list[group].harmless_by = 0;
+}
+
+void suspension_has_failed(struct sim_machine *m, uint32_t group)
+{
+	suspension_excuse_delay(m, group);
+	m->supervisor.list[group].is_unsuspended = true;
+}
+
+void suspension_tick(struct sim *s, struct sim_machine *m)
+{
+	const uint64_t now = host_local(s, m);
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		struct sim_copy *copy = &m->supervisor.list[i];
+		copy->is_overdue = copy->is_overdue || (copy->is_armed && now >= m->supervisor.overdue_at);
+		if (copy->harmless_by == 0 || now < copy->harmless_by)
+			continue;
+		copy->harmless_by = 0;
+		if (m->halted_until + SIM_S <= s->t && supervisor_run(s, m, i))
+			sim_fail(s,
+				 "G16: group %" PRIu32 " acts on machine %u %d ms after the end of its lease",
+				 i, m->index, HARMLESS_MS);
+	}
+}
+
+uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m)
+{
+	uint64_t at = SIM_NEVER;
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		if (m->supervisor.list[i].harmless_by != 0 && m->supervisor.list[i].harmless_by < at)
+			at = m->supervisor.list[i].harmless_by;
+	return at;
 }
 
 /* G17: the end of a lease alone stops no group that can be suspended. */
 void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct qd_node_lease *right = &m->groups.lease;
-	const struct sim_instance *work = &m->supervisor.list[group];
-	const bool alone = !right->held && !right->leaves && !right->out && right->breaks == work->breaks;
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	const bool alone = !right->held && !right->leaves && !right->out &&
+			   right->breaks == m->supervisor.list[group].breaks;
 	if (alone && s->c.groups.suspends[group] && texts_has_group(s, texts_applied(s, m), group) &&
-	    qd_lifecycle_group_state(&work->lifecycle) == QD_GROUP_IS_ONLINE &&
-	    m->node.cluster.state == QD_CLUSTER_JOINING)
+	    instance != NULL && qd_instance_state(instance) == QD_GROUP_IS_ONLINE &&
+	    m->supervisor.list[group].life == m->life && m->node.cluster.state == QD_CLUSTER_JOINING)
 		sim_fail(s, "G17: node %u stops group %" PRIu32 ", which it could suspend", m->node_id,
 			 group);
 }

@@ -48,7 +48,7 @@ static void drop_first_twin(const struct sim *s, struct qd_table *t)
 /* Valid until the next one in that place. */
 static const struct qd_table *table_of(struct sim *s, const struct sim_text *text, uint32_t place)
 {
-	const struct qd_table *base = (const struct qd_table *)(const void *)s->room.table[text->lacks & 1];
+	const struct qd_table *base = supervisor_table_of(s, text);
 	struct qd_table *t = memcpy(s->room.made[place], base, base->bytes);
 	struct qd_table_group *groups = (struct qd_table_group *)(void *)(t + 1);
 	struct qd_table_resource *resources = (void *)(groups + t->group_count);
@@ -59,7 +59,7 @@ static const struct qd_table *table_of(struct sim *s, const struct sim_text *tex
 		groups[i].maintenance_ends = text->maintenance_ends[i];
 		if (definitions_has(s, text, i)) {
 			const uint32_t thing = definitions_thing(s, i);
-			resources[groups[i].first].agent = 1 + thing;
+			resources[groups[i].first].parameters = supervisor_shared_parameters();
 			resources[groups[i].first].claims[0] = thing << 1 | QD_CLAIM_NETWORK;
 		}
 	}
@@ -82,6 +82,20 @@ static void begin_reading(struct sim *s, struct sim_machine *m)
 	look_in(s, m, sim_between(s, 1, sim_chance(s, 128) ? 20 : READ_MAX_MS));
 }
 
+static bool changes_group(const struct sim *s, const struct sim_text *old, const struct sim_text *text,
+			  uint32_t group)
+{
+	return (old->off == group + 1) != (text->off == group + 1) ||
+	       texts_has_group(s, old, group) != texts_has_group(s, text, group) ||
+	       definitions_has(s, old, group) != definitions_has(s, text, group);
+}
+
+void texts_send_table(struct sim *s, struct sim_machine *m)
+{
+	if (!m->node.retires)
+		supervisor_send_table(s, m, table_of(s, texts_applied(s, m), 0));
+}
+
 static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 {
 	const struct sim_text *text = &s->room.texts[body];
@@ -90,6 +104,8 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 			m->supervisor.list[i].maintained_t = s->t;
 		if (!texts_has_group(s, texts_applied(s, m), i))
 			m->supervisor.list[i].removed_t = s->t;
+		if (changes_group(s, texts_applied(s, m), text, i))
+			spared_note_order(s, i);
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[i]);
 		if (slot != NULL && !definitions_has(s, texts_applied(s, m), i))
 			definitions_excuse(s, i, slot->plan.decided);
@@ -102,6 +118,7 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 	moves_note_table(s, m, table);
 	const bool all = qd_groups_configure(&m->groups, table);
 	qd_assert(all);
+	texts_send_table(s, m);
 }
 
 /* It is read once more, as if it had just come. */
@@ -134,10 +151,8 @@ bool texts_are_stale(const struct sim_machine *m)
 
 static void apply(struct sim *s, struct sim_machine *m, uint32_t body)
 {
-	const struct sim_text *old = texts_applied(s, m);
 	m->reader.holds = false;
 	configure(s, m, body);
-	supervisor_configure(s, m, old);
 }
 
 /* As qd_shell_groups_offer(). */

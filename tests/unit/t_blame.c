@@ -2,7 +2,7 @@
 /* Failures that are not the service's own: a node that stalls, what is not installed, a cause outside. */
 #include "lifecycle_rig.h"
 
-#include "group/stall.h"
+#include "supervisor/stall.h"
 #include "group/table.h"
 
 enum { LIMIT_MS = 30000, STEP_MS = 100, ALL = (1 << RESOURCES) - 1 };

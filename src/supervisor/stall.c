@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "group/stall.h"
+#include "supervisor/stall.h"
 
 #include "core/rules.h"
 

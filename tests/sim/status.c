@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* True: did a node with a quorum show the opposite of what a service does, for longer than a check interval and T? G25
+ * of docs/internals/testing.md. */
+#include "sim/sim.h"
+
+#include <inttypes.h>
+
+enum { LOOK_S = 4 };
+
+bool status_serves(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++) {
+		const struct sim_scope *scope = &m->supervisor.list[group].scopes[i];
+		if (scope->is_frozen || (scope->checks_hang && !s->healed) ||
+		    (scope->services[0].state != SIM_SERVICE_WORKS &&
+		     scope->services[1].state != SIM_SERVICE_WORKS))
+			return false;
+	}
+	return m->powered;
+}
+
+/* The machine that the node's word is untrue of; NULL: none. */
+static const struct sim_machine *belied_by(const struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
+	if (slot == NULL || !slot->known || slot->maintenance != 0)
+		return NULL;
+	const enum qd_group_why why = qd_groups_shown_why(&m->groups, slot);
+	if (why == QD_WHY_UNREPORTED || why == QD_WHY_OUTSIDE)
+		return NULL;
+	if (slot->shown.node != 0 && slot->shown.is == QD_GROUP_IS_ONLINE) {
+		const struct sim_machine *owner = &s->machines[slot->shown.node - 1];
+		return status_serves(s, owner, group) ? NULL : owner;
+	}
+	for (uint32_t i = 0; i < s->o.machines && slot->shown.is == QD_GROUP_IS_OFFLINE; i++)
+		if (qd_set_has(m->groups.lease.members, s->machines[i].node_id) &&
+		    s->machines[i].supervisor.list[group].is_whole &&
+		    status_serves(s, &s->machines[i], group))
+			return &s->machines[i];
+	return NULL;
+}
+
+/* A service that hangs is found only by a thorough check. An interval varies by a tenth. */
+static uint64_t limit_ns(const struct sim *s, const struct sim_machine *owner, uint32_t group)
+{
+	struct qd_span interval = s->room.rules[group][0].looks_alive_interval;
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
+		if (owner->supervisor.list[group].scopes[i].checks_hang)
+			interval = s->room.rules[group][i].is_alive_interval;
+	return (uint64_t)(interval.ns / 10 * 11 + s->o.times_later.takeover.ns) + LOOK_S * SIM_S;
+}
+
+/* Since then: no other view could be stored. */
+static bool has_bad_store(const struct sim *s, uint64_t since_t)
+{
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		if (s->machines[i].process && s->c.stores[i].stuck_until > since_t)
+			return true;
+	return false;
+}
+
+static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	uint64_t *since_t = &m->supervisor.list[group].untrue_t;
+	const struct sim_machine *owner = belied_by(s, m, group);
+	*since_t = owner == NULL ? 0 : *since_t != 0 ? *since_t : s->t;
+	if (owner == NULL || s->t - *since_t <= limit_ns(s, owner, group))
+		return;
+	if (owner->supervisor.reset_t != 0)
+		s->cover->excuses[SIM_EXCUSE_UNSUPERVISED]++;
+	else if (has_bad_store(s, *since_t))
+		s->cover->excuses[SIM_EXCUSE_STORE_HANGS]++;
+	else if (blame_hinders_checks(s, owner, group, *since_t))
+		s->cover->excuses[SIM_EXCUSE_UNCHECKED]++;
+	else
+		sim_fail(s,
+			 "G25: for %" PRIu64 " s node %u has shown the opposite of what group %" PRIu32
+			 " does on machine %u",
+			 (s->t - *since_t) / SIM_S, m->node_id, group, owner->index);
+	*since_t = 0;
+}
+
+void status_check(struct sim *s)
+{
+	sim_push(s, s->t + LOOK_S * SIM_S, SIM_EV_LOOK, 0, SIM_LOOK_STATUS, 0);
+	for (uint32_t i = 0; i < s->o.machines; i++) {
+		struct sim_machine *m = &s->machines[i];
+		uint64_t until = 0;
+		const bool answers = m->process && host_runs(s, m, &until) && m->groups.lease.held;
+		for (uint32_t group = 0; group < s->c.groups.count; group++) {
+			if (answers)
+				check_group(s, m, group);
+			else
+				m->supervisor.list[group].untrue_t = 0;
+		}
+	}
+}
