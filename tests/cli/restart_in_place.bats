@@ -19,10 +19,10 @@ teardown() {
   cluster_stop
 }
 
-# past NODE: the history and the groups, as that node shows them
+# past NODE: the history, and since when each group is online, as that node shows them
 past() {
   ctl "$1" history --json
-  ctl "$1" group list --json | gojq -c '[.[] | [.name, .state, .node]]'
+  ctl "$1" group list --json | gojq -c '[.[] | [.name, .state, .node, .since_unix_ms]]'
 }
 
 past_is_kept() {
@@ -37,7 +37,7 @@ adopted() {
   [ "$(grep -c 'adopted here' "$T/n$1/log")" = 1 ] && sees "$1" 3
 }
 
-@test "restarts in place leave the history as it was, on every node" {
+@test "restarts in place change neither the history nor since when a group is online" {
   groups_start 1 2 3
   for group in web:beta db:alpha; do tgt_wait 30 is 1 "${group%:*}" "online on ${group#*:}"; done
   tgt_wait 30 both_are_recorded
