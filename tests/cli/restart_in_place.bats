@@ -10,8 +10,8 @@ setup() {
   load views
   load groups
   groups_agent
-  # The default times: the next quorumd must be back before the others form a view without it.
-  VIEWS_RENEW=3s VIEWS_DELAY=650ms views_conf node_majority alpha beta gamma
+  # Half the default times: the next quorumd must be back before the others form a view without it.
+  VIEWS_RENEW=1500ms VIEWS_DELAY=325ms views_conf node_majority alpha beta gamma
   echo "groups: {web: {script: $T/agent, preferred_owners: beta}, db: {script: $T/agent, owners: alpha}}" >"$T/groups"
 }
 
