@@ -19,6 +19,7 @@
 #include "group/disk_access.h"
 #include "group/table.h"
 #include "os/process_lock.h"
+#include "supervisor/order.h"
 #include "supervisor/report.h"
 
 #include <stdbool.h>
@@ -59,6 +60,20 @@ enum qd_order_kind {
 	QD_ORDER_RESOURCE_RESTART, /* `resource` of `group`, in place; 0: all of it */
 	QD_ORDER_KIND_COUNT,
 };
+
+/* As it travels. */
+static inline enum qd_order_kind qd_order_kind_of(enum qd_group_order_kind kind)
+{
+	static const enum qd_order_kind kinds[QD_GROUP_ORDER_COUNT] = {
+		[QD_GROUP_ORDER_START] = QD_ORDER_GROUP_START,
+		[QD_GROUP_ORDER_RECOVER] = QD_ORDER_GROUP_RECOVER,
+		[QD_GROUP_ORDER_STOP] = QD_ORDER_GROUP_STOP,
+		[QD_GROUP_ORDER_EVICT] = QD_ORDER_GROUP_EVICT,
+		[QD_GROUP_ORDER_SUSPEND] = QD_ORDER_GROUP_SUSPEND,
+		[QD_GROUP_ORDER_RESUME] = QD_ORDER_GROUP_RESUME,
+	};
+	return kinds[kind];
+}
 
 /* The keys of console, for quorum-api. */
 struct qd_runner_console {

@@ -126,10 +126,7 @@ static void order(struct qd_shell_groups *g, struct qd_action *a)
 {
 	const bool run = a->kind == QD_ACTION_RUN;
 	const struct qd_order o = {
-		.kind = a->u.run.pause	 ? (run ? QD_ORDER_GROUP_RESUME : QD_ORDER_GROUP_SUSPEND)
-			: !run		 ? (a->u.run.evict ? QD_ORDER_GROUP_EVICT : QD_ORDER_GROUP_STOP)
-			: a->u.run.early ? QD_ORDER_GROUP_RECOVER
-					 : QD_ORDER_GROUP_START,
+		.kind = qd_order_kind_of(qd_group_order_of(a).kind),
 		.group = a->u.run.group,
 		.turn = a->u.run.turn,
 		.epoch = a->u.run.token,
@@ -251,21 +248,7 @@ bool qd_shell_groups_reported(struct qd_shell_groups *g, const struct qd_runner_
 	}
 	if (qd_shell_groups_is_down(r->is))
 		forget_checks(g, r->id);
-	ev->kind = QD_EVENT_GROUP_IS;
-	ev->u.group_is.group = r->id;
-	ev->u.group_is.is = (uint32_t)r->is;
-	ev->u.group_is.pause = (uint32_t)r->pause;
-	ev->u.group_is.harmless = r->harmless;
-	ev->u.group_is.abandoned = r->abandoned;
-	ev->u.group_is.evicted = r->evicted;
-	ev->u.group_is.access = (uint32_t)r->access;
-	ev->u.group_is.turn = m->turn;
-	ev->u.group_is.token = r->token;
-	ev->u.group_is.epoch = r->epoch;
-	ev->u.group_is.definition = r->definition;
-	ev->u.group_is.down = 0;
-	for (uint32_t i = 0; i < r->count; i++)
-		ev->u.group_is.down |= (uint64_t)(r->states[i] == QD_RESOURCE_OFFLINE) << i;
+	qd_runner_group_event(r, m->turn, ev);
 	qd_change_note_leftover(&g->groups, ev);
 	return t != NULL;
 }

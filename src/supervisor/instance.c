@@ -288,6 +288,7 @@ static void execute(struct qd_instance *instance, struct qd_mono now)
 		}
 		return;
 	case QD_GROUP_ORDER_NONE:
+	case QD_GROUP_ORDER_COUNT:
 		break;
 	}
 	QD_UNREACHABLE("order to a group");

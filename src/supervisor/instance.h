@@ -5,10 +5,10 @@
 #ifndef QD_SUPERVISOR_INSTANCE_H
 #define QD_SUPERVISOR_INSTANCE_H
 
-#include "core/action.h"
 #include "supervisor/stall.h"
 #include "supervisor/definition.h"
 #include "supervisor/operation.h"
+#include "supervisor/order.h"
 #include "supervisor/report.h"
 
 /* What all instances of a runner share. */
@@ -17,37 +17,6 @@ struct qd_instance_env {
 	struct qd_stall stall;
 	bool check_is_half_over; /* others are to be checked early */
 };
-
-/* The numbers are in the record. */
-enum qd_group_order_kind {
-	QD_GROUP_ORDER_NONE = 0,
-	QD_GROUP_ORDER_STOP,
-	QD_GROUP_ORDER_START,
-	QD_GROUP_ORDER_RECOVER, /* a start of what is behind its disks */
-	QD_GROUP_ORDER_SUSPEND,
-	QD_GROUP_ORDER_RESUME,
-	QD_GROUP_ORDER_EVICT, /* recorded as a stop */
-};
-
-struct qd_group_order {
-	enum qd_group_order_kind kind;
-	uint64_t turn;
-	uint64_t token; /* of a start */
-};
-
-/* Of a QD_ACTION_RUN or QD_ACTION_HALT. */
-static inline struct qd_group_order qd_group_order_of(const struct qd_action *action)
-{
-	const bool runs = action->kind == QD_ACTION_RUN;
-	struct qd_group_order order = {.turn = action->u.run.turn, .token = action->u.run.token};
-	if (action->u.run.pause)
-		order.kind = runs ? QD_GROUP_ORDER_RESUME : QD_GROUP_ORDER_SUSPEND;
-	else if (runs)
-		order.kind = action->u.run.early ? QD_GROUP_ORDER_RECOVER : QD_GROUP_ORDER_START;
-	else
-		order.kind = action->u.run.evict ? QD_GROUP_ORDER_EVICT : QD_GROUP_ORDER_STOP;
-	return order;
-}
 
 /* How an instance's definition relates to the newest table. */
 enum qd_instance_age {

@@ -81,15 +81,9 @@ static void order_resource(struct qd_instance *instance, const struct qd_order *
 
 void qd_machine_order(struct qd_machine *machine, const struct qd_order *order, struct qd_mono now)
 {
-	static const enum qd_group_order_kind kinds[QD_ORDER_KIND_COUNT] = {
-		[QD_ORDER_GROUP_START] = QD_GROUP_ORDER_START,
-		[QD_ORDER_GROUP_RECOVER] = QD_GROUP_ORDER_RECOVER,
-		[QD_ORDER_GROUP_STOP] = QD_GROUP_ORDER_STOP,
-		[QD_ORDER_GROUP_EVICT] = QD_GROUP_ORDER_EVICT,
-		[QD_ORDER_GROUP_SUSPEND] = QD_GROUP_ORDER_SUSPEND,
-		[QD_ORDER_GROUP_RESUME] = QD_GROUP_ORDER_RESUME,
-	};
-	const struct qd_group_order to_group = {kinds[order->kind], order->turn, order->epoch};
+	struct qd_group_order to_group = {QD_GROUP_ORDER_NONE, order->turn, order->epoch};
+	for (enum qd_group_order_kind kind = QD_GROUP_ORDER_STOP; kind < QD_GROUP_ORDER_COUNT; kind++)
+		to_group.kind = qd_order_kind_of(kind) == order->kind ? kind : to_group.kind;
 	if (to_group.kind == QD_GROUP_ORDER_NONE) {
 		order_resource(qd_supervisor_find(&machine->supervisor, order->group), order, now);
 		return;
