@@ -64,6 +64,8 @@ static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	uint64_t *since_t = &m->supervisor.list[group].untrue_t;
 	const struct sim_machine *owner = belied_by(s, m, group);
 	*since_t = owner == NULL ? 0 : *since_t != 0 ? *since_t : s->t;
+	if (owner != NULL && s->c.groups.reasons[group].changed_t > *since_t) /* true between two looks */
+		*since_t = s->c.groups.reasons[group].changed_t;
 	if (owner == NULL || s->t - *since_t <= limit_ns(s, owner, group))
 		return;
 	if (owner->supervisor.reset_t != 0)
