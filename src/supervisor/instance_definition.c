@@ -39,14 +39,14 @@ void qd_instance_init_operation(struct qd_instance *instance, uint32_t i)
 
 void qd_instance_note_running(struct qd_instance *instance)
 {
-	const struct qd_definition *needed = NULL;
+	bool may_run = false;
 	if (!qd_instance_has_begun(instance))
 		return;
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++)
-		needed = qd_operation_may_run(&instance->operations[i]) ? instance->definition : needed;
-	const uint64_t serial = needed != NULL ? needed->serial : 0;
+		may_run = may_run || qd_operation_may_run(&instance->operations[i]);
+	const uint64_t serial = may_run ? instance->definition->serial : 0;
 	if (serial != instance->noted_serial)
-		qd_machine_note_definition(instance, needed);
+		qd_machine_note_definition(instance, may_run ? instance->definition : NULL);
 	instance->noted_serial = serial;
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
 		struct qd_operation *op = &instance->operations[i];
