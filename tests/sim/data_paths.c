@@ -65,8 +65,10 @@ void data_paths_tick(struct sim *s, struct sim_machine *m)
 		data_paths_cut(s, m, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
 	if (m->index == 0 && preempts(s, m, SIM_FAULT_ARRAY_PAUSE))
 		data_paths_pause(s, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
-	if (preempts(s, m, SIM_FAULT_PROBER_STALLS))
-		d->report_at += sim_between(s, 1, SILENCE_MAX_S) * SIM_S;
+	if (!preempts(s, m, SIM_FAULT_PROBER_STALLS))
+		return;
+	d->report_at += sim_between(s, 1, SILENCE_MAX_S) * SIM_S;
+	d->stalled_until_t = host_global(s, m, d->report_at + (uint64_t)times.limit.ns);
 }
 
 uint64_t data_paths_deadline(const struct sim *s, const struct sim_machine *m)
@@ -86,9 +88,12 @@ uint64_t data_paths_wakes_at(const struct sim *s, const struct sim_machine *m, u
 	return host_local(s, m) + (m->supervisor.paths.silent_until_t - s->t);
 }
 
-/* By its runner's word, and they really were. */
+/* By its runner's word, and they really were; or they are silent, and no prober tells. */
 bool data_paths_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
+	const struct sim_data_paths *d = &m->supervisor.paths;
+	if (data_paths_has_disk(s, group) && s->t < d->stalled_until_t && s->t < d->silent_until_t + SIM_S)
+		return true;
 	const uint64_t lost_t = m->supervisor.list[group].disks_lost_t;
 	return lost_t != 0 && lost_t < m->supervisor.paths.silent_until_t + HEARSAY_S * SIM_S &&
 	       s->t < m->supervisor.paths.silent_until_t + HEARSAY_S * SIM_S;

@@ -127,6 +127,8 @@ void once_check_start(struct sim *s, const struct sim_machine *m, uint32_t group
 
 void once_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
 {
+	if (!once_acts(s, m, group, part))
+		return;
 	check_token(s, m, group, part, "resumes");
 	check_alone(s, m, group);
 }
@@ -174,6 +176,7 @@ void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 		      const struct qd_group_order *start)
 {
 	struct sim_copy *copy = &m->supervisor.list[group];
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
 	uint64_t *highest = &s->c.groups.token[group];
 	copy->breaks = m->groups.lease.breaks;
 	if (!goes_on(s, m, group, start->token))
@@ -181,6 +184,8 @@ void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 	/* While it recovers, who is outside may still start it, all but its disk. */
 	if (start->kind == QD_GROUP_ORDER_START && start->token > *highest)
 		*highest = start->token;
+	if (instance != NULL && instance->is_unclaimed) /* what an operator has started is this start's */
+		copy->token = start->token;
 	copy->ordered_token = start->token;
 	copy->ordered_turn = start->turn;
 }

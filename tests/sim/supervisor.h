@@ -69,6 +69,7 @@ struct sim_data_paths {
 	uint64_t report_at; /* local */
 	bool answers;	    /* to the read that is under way */
 	uint64_t silent_until_t;
+	uint64_t stalled_until_t; /* the prober has not reported, or not for long enough */
 };
 
 /* The groups of one machine. All but the end of it is cleared when that goes down. */
