@@ -4,23 +4,39 @@
  * lease. */
 #include "group/groups_internal.h"
 
+static void move(struct qd_group_slot *s, enum qd_adoption to)
+{
+	enum { INHERITED = 1 << QD_ADOPTION_UNBROKEN | 1 << QD_ADOPTION_OLD_LEASE };
+	static const uint8_t allowed[QD_ADOPTION_COUNT] = {
+		[QD_ADOPTION_UNREPORTED] = 1 << QD_ADOPTION_NONE,
+		[QD_ADOPTION_NONE] = INHERITED,
+		[QD_ADOPTION_UNBROKEN] = INHERITED,
+		[QD_ADOPTION_OLD_LEASE] = INHERITED,
+	};
+	qd_assert((allowed[s->adoption] >> to & 1) != 0);
+	s->adoption = to;
+}
+
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)
 {
 	const uint64_t token = ev->u.group_is.token;
-	s->status_sent = s->status_sent && s->reported;
-	s->reported = true;
+	if (!qd_group_is_reported(s)) {
+		move(s, QD_ADOPTION_NONE);
+		s->status_sent = false;
+	}
 	if (ev->u.group_is.epoch == 0 || s->turn != 0 || s->ordered)
 		return;
-	s->inherited = true;
-	s->returns = false; /* it is under a lease */
+	if (s->maintenance_end == QD_MAINTENANCE_END_AWAITS_RUNNER) /* it is under a lease */
+		qd_maintenance_end_move(s, QD_MAINTENANCE_END_AWAITS_CHANGE);
 	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. It may
 	 * also have accepted a later view, which did not reach the store. */
 	const uint64_t epoch = ev->u.group_is.epoch;
 	const bool continues =
 		(epoch >= g->first_epoch && epoch <= g->first_promise) || !QD_RULE(ADOPT_EPOCH);
 	/* A stop, whenever it begins, keeps its own time. One that is under way becomes this quorumd's, by an order. */
-	s->covered = continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
-	s->again = s->again || (s->covered && s->is == QD_GROUP_IS_STOPPING);
+	const bool unbroken = continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
+	move(s, unbroken ? QD_ADOPTION_UNBROKEN : QD_ADOPTION_OLD_LEASE);
+	s->again = s->again || (unbroken && s->is == QD_GROUP_IS_STOPPING);
 	if (!qd_group_is_active(s->is))
 		return;
 	s->ordered = s->offered = true;
@@ -36,7 +52,7 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 
 bool qd_adoption_is_unknown(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
 {
-	return g->lease.adopting && !s->reported && qd_mono_before(now, g->old_lease_end);
+	return g->lease.adopting && !qd_group_is_reported(s) && qd_mono_before(now, g->old_lease_end);
 }
 
 bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -46,7 +62,8 @@ bool qd_adoption_is_pending(const struct qd_groups *g, const struct qd_group_slo
 
 static bool goes_on(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const bool stops = s->covered && qd_group_may_run(s->is) && g->lease.breaks == 0;
+	const bool stops =
+		s->adoption == QD_ADOPTION_UNBROKEN && qd_group_may_run(s->is) && g->lease.breaks == 0;
 	return stops || (qd_adoption_is_pending(g, s) && s->breaks == g->lease.breaks);
 }
 
@@ -65,7 +82,7 @@ static bool old_lease_counts(const struct qd_groups *g)
 		const struct qd_group_slot *s = &g->slots[i];
 		const bool acts =
 			qd_group_member_is_running(g, s) && !s->harmless && s->is != QD_GROUP_IS_STUCK;
-		if (!s->reported || (s->inherited && acts && !goes_on(g, s)))
+		if (!qd_group_is_reported(s) || (s->adoption != QD_ADOPTION_NONE && acts && !goes_on(g, s)))
 			return true;
 	}
 	return false;

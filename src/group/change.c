@@ -306,7 +306,7 @@ static struct qd_objection validate_running(const struct qd_groups *g, const str
 static bool waits_for_runner(const struct qd_groups *g)
 {
 	for (uint32_t i = 0; i < g->count && !g->probed; i++)
-		if (!g->slots[i].reported)
+		if (!qd_group_is_reported(&g->slots[i]))
 			return QD_RULE(CHANGE_RESTARTED);
 	return false;
 }
@@ -320,7 +320,7 @@ void qd_change_note_leftover(struct qd_groups *g, const struct qd_event *ev)
 		at++;
 	const bool was = at < g->leftover_count;
 	const bool earlier = ev->u.group_is.definition != 0 && ev->u.group_is.definition != g->config;
-	const bool is = (s == NULL || (earlier && (was || !s->reported))) &&
+	const bool is = (s == NULL || (earlier && (was || !qd_group_is_reported(s)))) &&
 			qd_group_may_run((enum qd_group_is)ev->u.group_is.is) &&
 			!(ev->u.group_is.abandoned && ev->u.group_is.harmless);
 	if (was && !is)
@@ -370,7 +370,7 @@ bool qd_groups_begins_maintenance(const struct qd_groups *g, const struct qd_tab
 		const struct qd_table_group *next = &qd_table_groups(table)[i];
 		const uint32_t at = qd_groups_index(g, next->id);
 		const bool was = at < g->count && g->slots[at].maintenance == next->maintenance &&
-				 !g->slots[at].maintenance_ends;
+				 !qd_group_maintenance_ends(&g->slots[at]);
 		if (next->maintenance != 0 && next->maintenance_ends == 0 && !was)
 			return QD_RULE(MAINTENANCE_AGREED);
 	}

@@ -32,7 +32,7 @@ const char *qd_group_why_text(enum qd_group_why why)
 enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	const bool outdated = s->maintenance != 0 && s->shown.why != QD_WHY_MAINTENANCE &&
-			      (g->stale || (s->maintenance_ends && !s->current)) &&
+			      (g->stale || (qd_group_maintenance_ends(s) && !s->current)) &&
 			      QD_RULE(MAINTENANCE_CURRENT);
 	if (s->shown.group == 0 || outdated)
 		return QD_WHY_UNREPORTED;
@@ -104,6 +104,56 @@ static void forget(struct qd_groups *g)
 	g->count = kept;
 }
 
+void qd_maintenance_end_move(struct qd_group_slot *s, enum qd_maintenance_end to)
+{
+	enum {
+		NONE = 1 << QD_MAINTENANCE_END_NONE,
+		LEASE = 1 << QD_MAINTENANCE_END_AWAITS_LEASE,
+		RUNNER = 1 << QD_MAINTENANCE_END_AWAITS_RUNNER,
+		CHANGE = 1 << QD_MAINTENANCE_END_AWAITS_CHANGE,
+	};
+	/* A new table may skip states, but a group that is supervised again is left alone only by a new maintenance. */
+	static const uint8_t allowed[QD_MAINTENANCE_END_COUNT] = {
+		[QD_MAINTENANCE_END_NONE] = LEASE | RUNNER | CHANGE,
+		[QD_MAINTENANCE_END_AWAITS_LEASE] = NONE | RUNNER | CHANGE,
+		[QD_MAINTENANCE_END_AWAITS_RUNNER] = NONE | CHANGE,
+		[QD_MAINTENANCE_END_AWAITS_CHANGE] = NONE | RUNNER,
+	};
+	qd_assert(to == s->maintenance_end || (allowed[s->maintenance_end] >> to & 1) != 0);
+	s->maintenance_end = to;
+}
+
+static enum qd_maintenance_end next_maintenance_end(const struct qd_groups *g, const struct qd_group_slot *s,
+						    const struct qd_table_group *group)
+{
+	if (group->maintenance_ends == 0)
+		return QD_MAINTENANCE_END_NONE;
+	if (group->maintenance != g->node_id)
+		return QD_MAINTENANCE_END_AWAITS_CHANGE;
+	if (qd_group_member_in_maintenance(g, s))
+		return QD_MAINTENANCE_END_AWAITS_LEASE;
+	/* An earlier quorumd may have left it at the end of its maintenance. */
+	const bool leftover =
+		s->turn == 0 && !s->ordered && qd_group_may_run(s->is) && QD_RULE(MAINTENANCE_LEFTOVER);
+	return leftover || s->maintenance_end == QD_MAINTENANCE_END_AWAITS_RUNNER
+		       ? QD_MAINTENANCE_END_AWAITS_RUNNER
+		       : QD_MAINTENANCE_END_AWAITS_CHANGE;
+}
+
+static void configure_maintenance(const struct qd_groups *g, struct qd_group_slot *s,
+				  const struct qd_table_group *group)
+{
+	const bool was_ending = qd_group_maintenance_ends(s);
+	if (qd_group_member_in_maintenance(g, s) &&
+	    (group->maintenance != g->node_id || group->maintenance_ends != 0))
+		s->again = true;
+	s->current = s->current && was_ending && s->maintenance == group->maintenance;
+	if (!was_ending && group->maintenance_ends != 0 && QD_RULE(MAINTENANCE_CURRENT))
+		s->plan.maintained |= qd_set_of(group->maintenance); /* until it answers by this table */
+	qd_maintenance_end_move(s, next_maintenance_end(g, s, group));
+	s->maintenance = group->maintenance;
+}
+
 bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 {
 	const struct qd_table_group *groups = qd_table_groups(table);
@@ -137,22 +187,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->together = groups[i].together;
 		s->alike = groups[i].alike;
 		s->random_seed = groups[i].random_seed;
-		const bool ends = qd_group_member_in_maintenance(g, s) &&
-				  (groups[i].maintenance != g->node_id || groups[i].maintenance_ends != 0);
-		s->again = s->again || ends;
-		s->waits = s->waits || ends;
-		/* An earlier quorumd may have left it at the end of its maintenance. */
-		const bool leftover = s->turn == 0 && !s->ordered && qd_group_may_run(s->is) &&
-				      QD_RULE(MAINTENANCE_LEFTOVER);
-		s->returns = (s->returns || ends || leftover) && groups[i].maintenance == g->node_id &&
-			     groups[i].maintenance_ends != 0;
-		s->waits = s->waits && s->returns;
-		s->current = s->current && s->maintenance_ends && s->maintenance == groups[i].maintenance;
-		if (!s->maintenance_ends && groups[i].maintenance_ends != 0 && QD_RULE(MAINTENANCE_CURRENT))
-			s->plan.maintained |=
-				qd_set_of(groups[i].maintenance); /* until it answers by this table */
-		s->maintenance = groups[i].maintenance;
-		s->maintenance_ends = groups[i].maintenance_ends != 0;
+		configure_maintenance(g, s, &groups[i]);
 		memcpy(s->preferred, groups[i].preferred, sizeof(s->preferred));
 		s->status_sent = false;
 	}
@@ -201,7 +236,7 @@ static struct qd_group_msg status_by_table(struct qd_groups *g, const struct qd_
 {
 	struct qd_group_msg entry = m->u.groups.list[i];
 	const struct qd_group_slot *s = qd_groups_find(g, entry.group);
-	if (s != NULL && s->maintenance == m->from && s->maintenance_ends &&
+	if (s != NULL && s->maintenance == m->from && qd_group_maintenance_ends(s) &&
 	    m->u.groups.config != g->config && entry.why != QD_WHY_UNREPORTED &&
 	    qd_group_may_run((enum qd_group_is)entry.is) &&
 	    qd_set_has(s->plan.maintained | ~s->plan.reported, m->from) && QD_RULE(MAINTENANCE_CURRENT))

@@ -115,6 +115,27 @@ struct qd_bans {
 
 #define QD_ANYWHERE UINT32_MAX
 
+/* How far the end of a maintenance has come. Only the node of the maintenance passes the two middle states.
+ *
+ *   NONE -> AWAITS_LEASE -> AWAITS_RUNNER -> AWAITS_CHANGE -> NONE
+ */
+enum qd_maintenance_end {
+	QD_MAINTENANCE_END_NONE = 0,	  /* there is no maintenance, or it goes on */
+	QD_MAINTENANCE_END_AWAITS_LEASE,  /* the group is left alone until this node has a lease for it */
+	QD_MAINTENANCE_END_AWAITS_RUNNER, /* until the runner has it under that lease, or has stopped it */
+	QD_MAINTENANCE_END_AWAITS_CHANGE, /* until the second change drops the setting */
+	QD_MAINTENANCE_END_COUNT,
+};
+
+/* What the runner has reported of an earlier quorumd's work. Every state but the first follows a report. */
+enum qd_adoption {
+	QD_ADOPTION_UNREPORTED = 0,
+	QD_ADOPTION_NONE, /* nothing was handed on */
+	QD_ADOPTION_UNBROKEN, /* it runs or stops under an earlier lease, which had no break when this quorumd began */
+	QD_ADOPTION_OLD_LEASE, /* it has only that lease, and ends by it */
+	QD_ADOPTION_COUNT,
+};
+
 struct qd_group_slot {
 	uint32_t id;
 	bool known; /* it is configured; else the slot remains until it is offline */
@@ -143,11 +164,9 @@ struct qd_group_slot {
 	uint32_t level;		       /* the length of its longest chain of `after` */
 	uint64_t came;		       /* nodes that have joined or were resumed, and may cause a failback */
 	uint32_t maintenance;	       /* the node on which it is in maintenance; 0: none */
-	bool maintenance_ends;	       /* that node resumes supervision; the others wait for that */
-	bool again;		       /* the order to the runner is repeated, as after maintenance */
-	bool waits;		       /* that node is this one, and has no lease for the group yet */
-	bool returns;		       /* that node is this one, and its runner has not confirmed it yet */
-	uint64_t sure;		       /* the epoch of the last plan that named its owner, or none */
+	enum qd_maintenance_end maintenance_end;
+	bool again;    /* the order to the runner is repeated, as after maintenance */
+	uint64_t sure; /* the epoch of the last plan that named its owner, or none */
 	/* at this node */
 	enum qd_group_is is;
 	uint64_t definition;	    /* `config` of the runner's table for it; 0: not reported */
@@ -167,10 +186,8 @@ struct qd_group_slot {
 	uint64_t breaks;	    /* of the lease, when the decision was accepted */
 	struct qd_mono halted_at;   /* when its stop began, until it is harmless; else 0 */
 	struct qd_span stop_took;   /* how long that took the last time; for reports */
-	bool reported;		    /* the runner has reported its state */
-	bool inherited;		    /* it runs under a lease from an earlier quorumd */
-	bool covered;		    /* that lease had no break when this quorumd began */
-	bool offered;		    /* an earlier quorumd has started it; for the log, which clears it */
+	enum qd_adoption adoption;
+	bool offered; /* an earlier quorumd has started it; for the log, which clears it */
 	struct qd_mono banned_until;
 	bool status_sent;	   /* `is` and `token` were sent to the leader */
 	struct qd_group_msg shown; /* the leader's last plan for it, for reports */

@@ -27,6 +27,16 @@ static inline bool qd_group_is_active(enum qd_group_is is)
 	       qd_group_awaits_order(is);
 }
 
+static inline bool qd_group_is_reported(const struct qd_group_slot *s)
+{
+	return s->adoption != QD_ADOPTION_UNREPORTED;
+}
+
+static inline bool qd_group_maintenance_ends(const struct qd_group_slot *s)
+{
+	return s->maintenance_end != QD_MAINTENANCE_END_NONE;
+}
+
 /* The first element that is not below `from`; QD_GROUPS_MAX: none. */
 static inline uint32_t qd_groups_set_next(const struct qd_groups_set *set, uint32_t from)
 {
@@ -52,6 +62,9 @@ struct qd_msg *qd_groups_send(struct qd_groups_context *t, enum qd_msg_kind kind
 void qd_groups_report(struct qd_groups_context *t, const struct qd_event *ev);
 void qd_groups_receive(struct qd_groups_context *t, const struct qd_event *ev, bool good);
 void qd_groups_tick(struct qd_groups_context *t, const struct qd_event *ev, bool good);
+
+/* Asserts that the table of transitions allows it. */
+void qd_maintenance_end_move(struct qd_group_slot *s, enum qd_maintenance_end to);
 
 /* --- member.c: this node as a member */
 /* Applies a change of the lease, before anything else. */

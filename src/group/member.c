@@ -42,14 +42,16 @@ static void notify_runner(struct qd_groups_context *t, struct qd_group_slot *s, 
 
 bool qd_group_member_in_maintenance(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	return s->known && s->maintenance == g->node_id && (!s->maintenance_ends || s->waits);
+	return s->known && s->maintenance == g->node_id &&
+	       (!qd_group_maintenance_ends(s) || s->maintenance_end == QD_MAINTENANCE_END_AWAITS_LEASE);
 }
 
 /* The runner puts a group under a lease again only by an order to run it. So the end of a maintenance also waits for a
  * group that is stopping or stuck: no watchdog would end that one if quorumd hung. */
 static bool awaits_runner(const struct qd_group_slot *s)
 {
-	return s->returns && qd_group_may_run(s->is) && QD_RULE(MAINTENANCE_RUNNER);
+	return s->maintenance_end == QD_MAINTENANCE_END_AWAITS_RUNNER && qd_group_may_run(s->is) &&
+	       QD_RULE(MAINTENANCE_RUNNER);
 }
 
 /* It is suspended for as long as the lease is away. */
@@ -70,8 +72,9 @@ static void obey(struct qd_groups_context *t, struct qd_group_slot *s)
 	const struct qd_node_lease *r = &t->g->lease;
 	/* A stop that an earlier runner has begun gets no order, and so no lease. */
 	const bool stops = s->is == QD_GROUP_IS_STOPPING && QD_RULE(MAINTENANCE_LEFTOVER);
-	s->waits = s->waits && s->maintenance_ends && qd_group_may_run(s->is) &&
-		   (stops || !(r->held && r->epoch != 0 && s->sure == r->epoch));
+	const bool has_lease = !stops && r->held && r->epoch != 0 && s->sure == r->epoch;
+	if (s->maintenance_end == QD_MAINTENANCE_END_AWAITS_LEASE && (has_lease || !qd_group_may_run(s->is)))
+		qd_maintenance_end_move(s, QD_MAINTENANCE_END_AWAITS_RUNNER);
 	if (qd_group_member_in_maintenance(t->g, s)) {
 		s->breaks = r->breaks; /* nobody else is given it */
 		return;
@@ -177,8 +180,10 @@ void qd_group_member_state(struct qd_groups_context *t, struct qd_group_slot *s,
 	if (s->is == QD_GROUP_IS_FAILED && is == QD_GROUP_IS_OFFLINE)
 		s->banned_until = QD_MONO_ZERO; /* its cause is gone: see lifecycle_blame.c */
 	const bool under_lease = s->ordered && turn == s->run_turn;
-	const bool returned = s->returns && !s->again && (under_lease || !qd_group_may_run(is));
-	s->returns = s->returns && !returned;
+	const bool returned = s->maintenance_end == QD_MAINTENANCE_END_AWAITS_RUNNER && !s->again &&
+			      (under_lease || !qd_group_may_run(is));
+	if (returned)
+		qd_maintenance_end_move(s, QD_MAINTENANCE_END_AWAITS_CHANGE);
 	s->status_sent = s->status_sent && s->is == is && !returned;
 	s->is = is;
 	t->g->probed = t->g->probed || !qd_group_member_runs(t->g);
@@ -253,7 +258,7 @@ bool qd_group_member_may_have_leftovers(const struct qd_groups_context *t)
 	const struct qd_groups *g = t->g;
 	bool unknown = g->count == 0 && qd_mono_before(t->now, g->old_lease_end);
 	for (uint32_t i = 0; i < g->count; i++)
-		unknown = unknown || !g->slots[i].reported;
+		unknown = unknown || !qd_group_is_reported(&g->slots[i]);
 	return unknown && !g->probed && QD_RULE(CHANGE_EMPTY);
 }
 
@@ -343,7 +348,8 @@ bool qd_group_member_is_running(const struct qd_groups *g, const struct qd_group
 {
 	/* Others know it by the configuration. But an earlier runner may be stopping it, under an old lease. */
 	if (qd_group_member_in_maintenance(g, s))
-		return !g->probed && s->is == QD_GROUP_IS_STOPPING && (!s->reported || s->maintenance_ends);
+		return !g->probed && s->is == QD_GROUP_IS_STOPPING &&
+		       (!qd_group_is_reported(s) || qd_group_maintenance_ends(s));
 	if ((s->harmless && !g->lease.leased) || is_abandoned(g, s))
 		return false; /* with a lease its stop is waited for: a file system has its data to write */
 	/* One that is stuck keeps no other group from starting here. */

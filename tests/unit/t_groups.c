@@ -382,7 +382,7 @@ static void maintenance_waits_until_it_is_agreed(void)
 	unit_case("one that goes on or ends does not wait; one that begins again does");
 	g.slots[0].maintenance = BEST;
 	UNIT_OK(!qd_groups_begins_maintenance(&g, &next.head));
-	g.slots[0].maintenance_ends = true;
+	g.slots[0].maintenance_end = QD_MAINTENANCE_END_AWAITS_CHANGE;
 	UNIT_OK(qd_groups_begins_maintenance(&g, &next.head));
 	next.group.maintenance_ends = 1;
 	UNIT_OK(!qd_groups_begins_maintenance(&g, &next.head));
@@ -426,7 +426,7 @@ static void maintenance_is_shown_while_others_look(void)
 	struct qd_group_slot *s = &g.slots[0];
 	begin_leading(&t);
 	s->maintenance = 4; /* outside */
-	s->maintenance_ends = true;
+	s->maintenance_end = QD_MAINTENANCE_END_AWAITS_CHANGE;
 	say(&t, BEST, QD_GROUP_IS_STOPPING, QD_WHY_NONE);
 	UNIT_EQUAL(s->shown.why, QD_WHY_MAINTENANCE);
 }

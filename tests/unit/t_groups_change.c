@@ -67,7 +67,8 @@ static struct qd_group_slot *lead(const struct qd_table *t)
 	for (struct qd_group_slot *s = groups.slots; s < groups.slots + groups.count; s++) {
 		s->plan = (struct qd_group_plan){.reported = 3};
 		s->shown.group = s->id;
-		s->current = s->reported = true;
+		s->current = true;
+		s->adoption = QD_ADOPTION_NONE;
 		s->is = QD_GROUP_IS_OFFLINE;
 		s->definition = t->config;
 	}
@@ -273,7 +274,7 @@ static void nothing_is_gained_while_a_node_cannot_tell(void)
 	const struct qd_table *gains = WEB(.script = "/other"),
 			      *more = two(WISH(.name = "web"), WISH(.name = "db"));
 	for (uint32_t doubt = 0; doubt <= 3; doubt++) {
-		lead(WEB())->reported = doubt != 3;
+		lead(WEB())->adoption = doubt != 3 ? QD_ADOPTION_NONE : QD_ADOPTION_UNREPORTED;
 		groups.probed = doubt != 3;
 		groups.lease.free_at.ns = doubt == 1 ? 2 * NOW : 0;
 		proposal.unasked = doubt == 2 ? 2 : 0;
@@ -383,7 +384,7 @@ static void a_start_without_groups_knows_nothing(void)
 	UNIT_OK(qd_groups_configure(&g, WEB())); /* with another group: until the runner has told of that */
 	qd_group_member_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[2].u.groups.list[0].is, QD_GROUP_IS_STOPPING);
-	g.slots[0].reported = true;
+	g.slots[0].adoption = QD_ADOPTION_NONE;
 	qd_group_member_plan(&t, &plan);
 	UNIT_EQUAL(out.sends[3].u.groups.list[0].is, QD_GROUP_IS_OFFLINE);
 }
@@ -443,9 +444,9 @@ static void what_an_earlier_start_left_holds_changes_up(void)
 		struct qd_event ev = {.u.group_is = {.group = qd_group_id("web"),
 						     .is = QD_GROUP_IS_STUCK,
 						     .definition = 999}};
-		lead(now)->reported = false;
+		lead(now)->adoption = QD_ADOPTION_UNREPORTED;
 		qd_change_note_leftover(&groups, &ev);
-		groups.slots[0].reported = true;
+		groups.slots[0].adoption = QD_ADOPTION_NONE;
 		qd_change_note_leftover(&groups, &ev);
 		UNIT_EQUAL(member(now, two(stays, WISH(.name = "shop"))), QD_OBJECTION_UNKNOWN);
 		UNIT_EQUAL(member(now, removed ? two(stays, WISH(.name = "web")) : WEB()), QD_OBJECTION_NONE);
