@@ -36,7 +36,7 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 	/* A stop, whenever it begins, keeps its own time. One that is under way becomes this quorumd's, by an order. */
 	const bool unbroken = continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
 	move(s, unbroken ? QD_ADOPTION_UNBROKEN : QD_ADOPTION_OLD_LEASE);
-	s->again = s->again || (unbroken && s->is == QD_GROUP_IS_STOPPING);
+	s->repeats_order = s->repeats_order || (unbroken && s->is == QD_GROUP_IS_STOPPING);
 	if (!qd_group_is_active(s->is))
 		return;
 	s->ordered = s->offered = true;

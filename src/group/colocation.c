@@ -64,7 +64,7 @@ struct qd_colocation qd_colocation_of(const struct qd_groups *g, const struct qd
 		uint64_t may = qd_place_alone(g, one);
 		/* The others have gone on without it: they do not move for another attempt. */
 		if (one->plan.left_behind)
-			may &= one->came | qd_colocation_nodes(g, one);
+			may &= one->joined | qd_colocation_nodes(g, one);
 		/* Their move may have moved what is in its way, too: the next one would do the same. */
 		if (one->plan.pull == QD_PULL_SPENT && qd_colocation_nodes(g, one) != 0 &&
 		    QD_RULE(GROUP_RESTS))

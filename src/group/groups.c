@@ -146,7 +146,7 @@ static void configure_maintenance(const struct qd_groups *g, struct qd_group_slo
 	const bool was_ending = qd_group_maintenance_ends(s);
 	if (qd_group_member_in_maintenance(g, s) &&
 	    (group->maintenance != g->node_id || group->maintenance_ends != 0))
-		s->again = true;
+		s->repeats_order = true;
 	s->current = s->current && was_ending && s->maintenance == group->maintenance;
 	if (!was_ending && group->maintenance_ends != 0 && QD_RULE(MAINTENANCE_CURRENT))
 		s->plan.maintained |= qd_set_of(group->maintenance); /* until it answers by this table */

@@ -162,11 +162,11 @@ struct qd_group_slot {
 	uint32_t random_seed;	       /* 0: the node with the fewest groups gets it */
 	uint32_t farm;		       /* equal for all instances of a farm; 0: no farm */
 	uint32_t level;		       /* the length of its longest chain of `after` */
-	uint64_t came;		       /* nodes that have joined or were resumed, and may cause a failback */
+	uint64_t joined;	       /* nodes that have joined or were resumed, and may cause a failback */
 	uint32_t maintenance;	       /* the node on which it is in maintenance; 0: none */
 	enum qd_maintenance_end maintenance_end;
-	bool again;    /* the order to the runner is repeated, as after maintenance */
-	uint64_t sure; /* the epoch of the last plan that named its owner, or none */
+	bool repeats_order;	    /* the order to the runner is repeated, as after maintenance */
+	uint64_t owner_known_epoch; /* the epoch of the last plan that named its owner, or none */
 	/* at this node */
 	enum qd_group_is is;
 	uint64_t definition;	    /* `config` of the runner's table for it; 0: not reported */

@@ -152,7 +152,7 @@ static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slo
 	 * would end the reason for it, again and again. */
 	const uint64_t taken =
 		qd_constraint_used(g, s) | qd_constraint_expected(g, s) | qd_constraint_alike(g, s);
-	const uint32_t better = listed(s, others & s->came & ~taken, 0);
+	const uint32_t better = listed(s, others & s->joined & ~taken, 0);
 	const bool rests = s->shown.is == QD_GROUP_IS_ONLINE;
 	return rests && (s->failback >> g->hour & 1) != 0 && better != 0 &&
 	       rank_of(s, better) < rank_of(s, s->plan.node);
@@ -212,9 +212,9 @@ void qd_place_note(struct qd_groups *g)
 	/* A node that has just joined does not know which others are new. Without a break it has not been away itself: only
 	 * its quorumd has restarted. */
 	const uint64_t self = g->lease.breaks != 0 ? qd_set_of(g->node_id) : 0;
-	const uint64_t came = able & (g->seen ? ~g->able : self);
+	const uint64_t joined = able & (g->seen ? ~g->able : self);
 	for (uint32_t i = 0; i < g->count; i++)
-		g->slots[i].came |= came;
+		g->slots[i].joined |= joined;
 	qd_colocation_forget_moves(g);
 	g->able = able;
 	g->seen = true;

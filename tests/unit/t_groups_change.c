@@ -156,7 +156,7 @@ static void only_the_runner_takes_it_back(void)
 	struct qd_group_slot *s = lead(WEB(.kept = 1));
 	groups.lease.held = s->mine = true;
 	s->is = QD_GROUP_IS_ONLINE;
-	s->sure = groups.lease.epoch;
+	s->owner_known_epoch = groups.lease.epoch;
 	UNIT_OK(qd_groups_configure(&groups, WEB(.kept = 1, .ends = 1)));
 	qd_group_member_obey(&t);
 	UNIT_EQUAL(out.list[0].kind, QD_ACTION_RUN);
@@ -179,7 +179,7 @@ static void a_stop_takes_nothing_back(void)
 		struct qd_group_slot *s = lead(WEB(.kept = 1));
 		groups.lease.held = true;
 		s->is = states[i];
-		s->sure = groups.lease.epoch;
+		s->owner_known_epoch = groups.lease.epoch;
 		UNIT_OK(qd_groups_configure(&groups, WEB(.kept = 1, .ends = 1)));
 		qd_group_member_obey(&t);
 		qd_group_member_state(&t, s, QD_GROUP_IS_STUCK, s->turn);

@@ -166,12 +166,12 @@ static void failback(void)
 	groups.hour = 22;
 	groups.lease.breaks = 1; /* it has been away */
 	qd_place_note(&groups);
-	UNIT_EQUAL(s->came, set(NODES(3))); /* who comes knows nothing of the others */
-	s->came = 0;
+	UNIT_EQUAL(s->joined, set(NODES(3))); /* who comes knows nothing of the others */
+	s->joined = 0;
 	UNIT_OK(stays(s));
 	groups.lease.members = set(NODES(1, 2, 3));
 	qd_place_note(&groups);
-	UNIT_EQUAL(s->came, set(NODES(1)));
+	UNIT_EQUAL(s->joined, set(NODES(1)));
 	UNIT_OK(!stays(s));
 	groups.hour = 21;
 	UNIT_OK(stays(s));
@@ -220,7 +220,7 @@ static void apart(void)
 	groups.lease.members = set(NODES(1, 3));
 	s->preferred[0] = 3;
 	s->failback = QD_ALL_HOURS;
-	s->came = set(NODES(3));
+	s->joined = set(NODES(3));
 	s->shown.is = QD_GROUP_IS_ONLINE;
 	s->plan.node = 1;
 	UNIT_OK(stays(s) && stays(other));

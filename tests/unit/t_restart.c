@@ -196,7 +196,7 @@ static void only_a_break_causes_a_failback(void)
 		lead(false);
 		groups.lease.breaks = breaks;
 		qd_place_note(&groups);
-		UNIT_EQUAL(groups.slots[0].came, breaks != 0 ? qd_set_of(1) : 0);
+		UNIT_EQUAL(groups.slots[0].joined, breaks != 0 ? qd_set_of(1) : 0);
 	}
 }
 

@@ -127,7 +127,7 @@ static bool set_model(struct qd_plan_model *s, struct qd_groups *scratch)
 		struct qd_group_slot *slot = slot_of(s, s->leader, i);
 		slot->plan = plan_of(f->groups[i].node);
 		slot->plan.left_behind = s->c->kind != QD_CASE_PLACEMENT && is_left_behind(s, i);
-		slot->came = s->c->kind == QD_CASE_PLACEMENT ? s->alive : 0;
+		slot->joined = s->c->kind == QD_CASE_PLACEMENT ? s->alive : 0;
 		if (f->groups[i].held)
 			slot->failovers = (struct qd_failovers){.held = true, .until = far_away()};
 	}
@@ -151,12 +151,12 @@ static void vary_came(struct qd_plan_model *s, uint32_t i, uint64_t came)
 	const struct qd_groups *g = &s->nodes[s->leader]->groups;
 	struct qd_group_slot *slot = slot_of(s, s->leader, i);
 	for (uint32_t id = qd_set_next(s->alive, 0); id != 0; id = qd_set_next(s->alive, id))
-		slot_of(s, id, i)->came = id != s->leader ? came : 0;
+		slot_of(s, id, i)->joined = id != s->leader ? came : 0;
 	for (uint32_t id = qd_set_next(came, 0); id != 0; id = qd_set_next(came, id)) {
-		slot->came |= qd_set_of(id);
+		slot->joined |= qd_set_of(id);
 		if (slot->plan.node != 0 ? qd_place_where(g, slot) != slot->plan.node
 					 : slot->plan.left_behind && qd_colocation_of(g, slot).may != 0)
-			slot->came &= ~qd_set_of(id);
+			slot->joined &= ~qd_set_of(id);
 	}
 }
 
