@@ -138,7 +138,9 @@ static void restore_group(struct qd_instance *instance, const struct qd_record *
 	instance->turn = saved->turn;
 	instance->token = saved->token;
 	instance->report_is_due = true;
-	const struct qd_table *table = instance->group != NULL ? instance->definition->table : NULL;
+	const struct qd_table *table = instance->age == QD_INSTANCE_CURRENT && instance->group != NULL
+					       ? instance->definition->table
+					       : NULL;
 	if (table != NULL && qd_table_in_maintenance(table, instance->group))
 		return;
 	instance->armed = saved->armed;

@@ -355,6 +355,8 @@ bool qd_instance_catch_up(struct qd_instance *instance, struct qd_definition *ne
 {
 	const struct qd_table_group *group = qd_table_find(newest->table, instance->report.id);
 	const bool down = qd_instance_is_down(instance);
+	if (group == NULL && instance->group != NULL && !qd_instance_has_begun(instance))
+		return false; /* an earlier runner may have it: it is probed like any other */
 	if (group == NULL) {
 		instance->age = down ? QD_INSTANCE_REMOVED : instance->age;
 		instance->report_is_due = instance->report_is_due || down;

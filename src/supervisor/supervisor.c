@@ -82,9 +82,14 @@ static void sweep(struct qd_supervisor *supervisor, struct qd_mono now)
 		return;
 	supervisor->has_swept = true;
 	qd_supervisor_inherit(supervisor, now);
-	for (uint32_t i = 0; i < supervisor->count; i++)
-		if (supervisor->list[i]->group != NULL && !qd_instance_has_begun(supervisor->list[i]))
-			qd_instance_begin(supervisor->list[i], now);
+	for (uint32_t i = 0; i < supervisor->count; i++) {
+		struct qd_instance *instance = supervisor->list[i];
+		if (instance->group == NULL || qd_instance_has_begun(instance))
+			continue;
+		qd_instance_begin(instance, now);
+		if (qd_instance_is_outdated(instance)) /* it was removed meanwhile */
+			qd_instance_take_table(instance, supervisor->newest, now);
+	}
 	qd_machine_kill_strays(supervisor->env.machine);
 }
 
