@@ -40,14 +40,16 @@ static const struct sim_machine *belied_by(const struct sim *s, struct sim_machi
 	return NULL;
 }
 
-/* A service that hangs is found only by a thorough check. An interval varies by a tenth. */
+/* A service that hangs is found only by a thorough check, and a dead node by the slowest heartbeat. An interval varies by a tenth. */
 static uint64_t limit_ns(const struct sim *s, const struct sim_machine *owner, uint32_t group)
 {
 	struct qd_span interval = s->room.rules[group][0].looks_alive_interval;
 	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
 		if (owner->supervisor.list[group].scopes[i].checks_hang)
 			interval = s->room.rules[group][i].is_alive_interval;
-	return (uint64_t)(interval.ns / 10 * 11 + s->o.times_later.takeover.ns) + LOOK_S * SIM_S;
+	const uint64_t check_ns = (uint64_t)interval.ns / 10 * 11, detection_ns = cluster_detection_ns(&s->o);
+	return (check_ns > detection_ns ? check_ns : detection_ns) + (uint64_t)s->o.times_later.takeover.ns +
+	       LOOK_S * SIM_S;
 }
 
 /* Since then: no other view could be stored. */
