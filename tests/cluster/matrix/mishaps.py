@@ -13,7 +13,7 @@ import rig as cluster
 from matrix.judge import ALONE, CUT, END, GONE, HELD, HURT, OFF, STRAY, TIEBREAKER, UNABLE
 from matrix.kinds import CHECKED, FILES, FREE, MOVES, OWN, PROBED, UNIT
 from matrix.lab import FIFREEZE, RENEW_MS, ioctl, read, thaw, write
-from rig import wait_for
+from rig import Unexpected, wait_for
 
 T = cluster.Times(RENEW_MS).takeover
 EXT4_SHUTDOWN, WITHOUT_FLUSH = 0x8004587d, 2
@@ -54,7 +54,10 @@ def die(lab, node):
     plan = {}
     if all(o.what == ALONE for o in lab.facts.orders) and not lab.facts.harms and lab.settled():
         said = lab.nodes[1].ctl('plan', '--node-dies', node.name, '--json')[1]
-        plan = {g['name']: g['to'] is not None for g in json.loads(said)['plans'][0]['groups'] if g['certain']}
+        try:
+            plan = {g['name']: g['to'] is not None for g in json.loads(said)['plans'][0]['groups'] if g['certain']}
+        except (ValueError, KeyError):
+            raise Unexpected('quorumctl plan: ' + said) from None
     node.power_off()
     lab.forecast = plan
     yield T

@@ -17,7 +17,7 @@ POSTGRESQL = max(glob.glob('/usr/lib/postgresql/*/bin'), default='')
 
 class Server(Kind):
     phases = False
-    times = {'start_timeout': 15, 'stop_timeout': 10, 'terminate_timeout': 1, 'check_timeout': 5, 'is_alive_interval': 5, 'standby_interval': 60}
+    times = {'start_timeout': 20, 'stop_timeout': 20, 'terminate_timeout': 1, 'check_timeout': 15, 'is_alive_interval': 5, 'standby_interval': 60}
     user = 'root'
 
     def __init__(self, name, agent, parameters, settings=None, **more):
