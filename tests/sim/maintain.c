@@ -112,6 +112,16 @@ static void begin_or_end(struct sim *s, struct sim_machine *at)
 		change(s, at, node, STEP_ON, false);
 }
 
+/* It is down, and what it needs has not failed for good. */
+static bool may_start(const struct qd_instance *instance, const struct sim_scope *scope, uint32_t part)
+{
+	const uint64_t needs = qd_table_needs(instance->definition->table, instance->group, part);
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++)
+		if ((needs >> i & 1) != 0 && instance->lifecycle.resources[i].given_up)
+			return false;
+	return scope->services[0].state == SIM_SERVICE_NONE && scope->services[1].state == SIM_SERVICE_NONE;
+}
+
 /* In a maintenance that has not begun to end, the operator stops a resource, or starts one. */
 static void work_by_hand(struct sim *s, struct sim_machine *m)
 {
@@ -126,7 +136,7 @@ static void work_by_hand(struct sim *s, struct sim_machine *m)
 		return;
 	if (processes_crash(s, m, group, part))
 		spared_note_crash(s, m, group);
-	else if (scope->services[0].state == SIM_SERVICE_NONE && scope->services[1].state == SIM_SERVICE_NONE)
+	else if (may_start(instance, scope, part))
 		processes_start_by_hand(s, m, group, part,
 					qd_instance_resource(instance, part)->claims[0] != 0);
 	supervisor_replan(s, m);
