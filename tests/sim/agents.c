@@ -67,6 +67,7 @@ static void hold_start(struct sim *s, struct sim_machine *m, struct sim_task *ta
 	const struct sim_scope *scope = scope_of(m, task);
 	if (scope->waits_in == task->parent && host_local(s, m) < scope->start_again_at)
 		sim_fail(s, "G11: machine %u starts group %" PRIu32 " again too soon", m->index, task->group);
+	once_check_armed(s, m, task->group);
 	if (store_hangs(s, m))
 		sleep_until(task, host_local(s, m) + (store_t - s->t));
 	if (agents_kind(s, task->group, task->part) == QD_AGENT_PROCESS)

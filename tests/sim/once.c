@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Once: did two copies of a group work at one time, or an older token after a newer? G1 to G4 and G15 of
+/* Once: did two copies of a group work at one time, or an older token after a newer? G1 to G4, G15 and G27 of
  * docs/internals/testing.md. */
 #include "sim/sim.h"
 
@@ -131,6 +131,27 @@ void once_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group
 		return;
 	check_token(s, m, group, part, "resumes");
 	check_alone(s, m, group);
+}
+
+/* ------------------------------------------------ G27 */
+
+void once_check_report(struct sim *s, const struct sim_machine *m, const struct qd_instance *instance)
+{
+	if (!qd_instance_has_begun(instance) || (!instance->report.harmless && !instance->report.abandoned))
+		return;
+	const uint32_t group = instance->group->line;
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
+		if (once_acts(s, m, group, i))
+			sim_fail(s,
+				 "G27: machine %u calls group %" PRIu32 " harmless while resource %" PRIu32
+				 " acts",
+				 m->index, group, i);
+}
+
+void once_check_armed(struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	if (!supervisor_instance(s, m, group)->armed)
+		sim_fail(s, "G27: machine %u starts group %" PRIu32 " outside of its lease", m->index, group);
 }
 
 /* ------------------------------------------------ G3 and G4 */

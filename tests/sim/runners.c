@@ -63,7 +63,9 @@ static void obey(struct qd_machine *runner, const struct sim_order *order, struc
 		supervisor->epoch = order->epoch;
 		return;
 	case SIM_ORDER_GROUP:
-		suspension_excuse_delay(runner->host, order->group);
+		if (order->to_group.kind != QD_GROUP_ORDER_STOP &&
+		    order->to_group.kind != QD_GROUP_ORDER_SUSPEND)
+			suspension_excuse_delay(runner->host, order->group);
 		qd_assert(qd_supervisor_order(supervisor, id, &order->to_group, now));
 		return;
 	case SIM_ORDER_RESTART:

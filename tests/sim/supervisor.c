@@ -293,6 +293,7 @@ bool supervisor_report(struct qd_machine *runner, const struct qd_instance *inst
 		return false;
 	sim_log_add(s, SIM_LOG_WORK, m->index, supervisor_group_of(s, instance->report.id),
 		    instance->report.is, instance->token, instance->turn);
+	once_check_report(s, m, instance);
 	if (instance->report.is == QD_GROUP_IS_OFFLINE)
 		edits_nudge(s);
 	if (!is_heard)
