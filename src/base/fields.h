@@ -100,12 +100,20 @@ static inline void qd_field_bytes(struct qd_fields *f, uint8_t *v, size_t len_by
 		qd_write_copy(&f->w, v, len_bytes);
 }
 
+/* How many bytes come before a NUL, of at most `most_bytes`. */
+static inline size_t qd_fields_text_len(const uint8_t *text, size_t most_bytes)
+{
+	size_t len = 0;
+	while (len < most_bytes && text[len] != 0)
+		len++;
+	return len;
+}
+
 /* A NUL-terminated text in an array of cap_bytes. */
 static inline void qd_field_text(struct qd_fields *f, char *v, size_t cap_bytes)
 {
 	if (!f->reading) {
-		const char *end = memchr(v, 0, cap_bytes);
-		size_t len = end != NULL ? (size_t)(end - v) : cap_bytes - 1;
+		const size_t len = qd_fields_text_len((const uint8_t *)v, cap_bytes - 1);
 		qd_write_le(&f->w, 2, len);
 		qd_write_copy(&f->w, (const uint8_t *)v, len);
 		return;
@@ -119,7 +127,7 @@ static inline void qd_field_text(struct qd_fields *f, char *v, size_t cap_bytes)
 	const uint8_t *from = qd_read_span(&f->r, len);
 	if (from == NULL)
 		return;
-	f->invalid = f->invalid || memchr(from, 0, len) != NULL;
+	f->invalid = f->invalid || qd_fields_text_len(from, len) != len;
 	memcpy(v, from, len);
 }
 
