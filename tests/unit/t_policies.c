@@ -115,6 +115,7 @@ static void dies(uint32_t id)
 static void returns(uint32_t id)
 {
 	boot(id);
+	nodes[id].groups.lease.breaks = 1; /* it has missed a view */
 	new_view(stage.leader, 0);
 }
 

@@ -40,6 +40,7 @@ void qd_plan_model_membership(struct qd_plan_model *s, uint32_t leader, const st
 			.paused = votes->paused,
 			.leader = leader,
 			.held = leader != 0,
+			.breaks = s->nodes[id]->groups.lease.breaks,
 			.leads = id == leader,
 			.free_at = id == leader ? qd_plan_model_time(s->free_at) : QD_NEVER,
 		};
