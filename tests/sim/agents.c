@@ -7,7 +7,7 @@
 
 #include <inttypes.h>
 
-enum { FAILS = 2, NOT_EXECUTED = 127, QUICK_END_MS = 150 };
+enum { FAILS = 1, NOT_EXECUTED = 127, QUICK_END_MS = 150 };
 
 /* ------------------------------------------------ kinds */
 

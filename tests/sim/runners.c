@@ -155,6 +155,7 @@ void runners_turn(struct qd_machine *runner)
 	save(runner);
 	if (runner->reset_is_due || adoption_hands_over(runner, now))
 		return;
+	save(runner); /* an answer may have stopped groups */
 	if (!send_reports(runner, now))
 		turn_by(runner, SEND_AGAIN_MS * SIM_MS);
 	if (is_over(runner))
