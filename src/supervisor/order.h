@@ -27,14 +27,14 @@ struct qd_group_order {
 static inline struct qd_group_order qd_group_order_of(const struct qd_action *action)
 {
 	const bool runs = action->kind == QD_ACTION_RUN;
-	struct qd_group_order order = {.turn = action->u.run.turn, .token = action->u.run.token};
+	struct qd_group_order made = {.turn = action->u.run.turn, .token = action->u.run.token};
 	if (action->u.run.pause)
-		order.kind = runs ? QD_GROUP_ORDER_RESUME : QD_GROUP_ORDER_SUSPEND;
+		made.kind = runs ? QD_GROUP_ORDER_RESUME : QD_GROUP_ORDER_SUSPEND;
 	else if (runs)
-		order.kind = action->u.run.early ? QD_GROUP_ORDER_RECOVER : QD_GROUP_ORDER_START;
+		made.kind = action->u.run.early ? QD_GROUP_ORDER_RECOVER : QD_GROUP_ORDER_START;
 	else
-		order.kind = action->u.run.evict ? QD_GROUP_ORDER_EVICT : QD_GROUP_ORDER_STOP;
-	return order;
+		made.kind = action->u.run.evict ? QD_GROUP_ORDER_EVICT : QD_GROUP_ORDER_STOP;
+	return made;
 }
 
 #endif

@@ -19,7 +19,7 @@ check()
   local source=$1 key out
   local defs=(-D_GNU_SOURCE= '-DQD_VERSION="0"' '-DQD_SYSCONFDIR="/etc"' '-DQD_RUNDIR="/run"' '-DQD_LIBEXECDIR="/usr"' '-DQD_BINDIR="/usr"')
   # In the build with mutants a rule is a value and not the constant 1, which every test of it would trip over.
-  case $source in src/base/*|src/codec/*|src/core/*|src/group/*) defs=(-DQD_MUTANTS) ;; esac
+  case $source in src/base/*|src/codec/*|src/core/*|src/group/*|src/supervisor/*) defs=(-DQD_MUTANTS) ;; esac
   key=$cache/$({ echo "$2 $1"; gcc -MM "$source" -std=c11 -Iinclude -Isrc -I. "${defs[@]}" | sed 's/^.*: //; s/\\$//' |
     xargs cat; } | sha256sum | cut -c1-40)
   if [ -e "$key" ]; then return; fi

@@ -47,6 +47,7 @@ struct qd_instance *qd_machine_new_instance(struct qd_machine *machine)
 {
 	struct qd_shown_instance *shown = calloc(1, sizeof *shown);
 	(void)machine;
+	/* cppcheck-suppress memleak ; qd_shown() finds it again */
 	return shown != NULL ? &shown->instance : NULL;
 }
 
@@ -127,8 +128,9 @@ bool qd_machine_has(const struct qd_machine *machine, pid_t child, const char *p
 
 struct qd_exit qd_exit_of(int status)
 {
-	return WIFEXITED(status) ? (struct qd_exit){.status = (uint8_t)WEXITSTATUS(status)}
-				 : (struct qd_exit){.signal = (uint8_t)WTERMSIG(status)};
+	if (WIFEXITED(status))
+		return (struct qd_exit){.status = (uint8_t)WEXITSTATUS(status)};
+	return (struct qd_exit){.signal = (uint8_t)WTERMSIG(status)};
 }
 
 bool qd_machine_exited(struct qd_machine *machine, pid_t pid, int status, struct qd_mono now)

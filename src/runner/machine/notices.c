@@ -15,16 +15,16 @@
 
 static void count_failure(struct qd_instance *instance, uint32_t i)
 {
-	char text[QD_RUNNER_TEXT_MAX];
 	struct qd_failures *failures = &qd_shown(instance)->failures;
 	if (instance->report.reason == QD_REASON_FAILED) {
+		char text[QD_RUNNER_TEXT_MAX];
 		qd_failure_sentence(instance, text);
 		qd_failures_add(failures, qd_instance_resource_id(instance, i), text);
 	} else if (instance->report.reason == QD_REASON_FAILED_BY_ORDER) {
 		qd_failures_add(failures, qd_instance_resource_id(instance, i), "failed by hand");
 	} else if (instance->report.reason == QD_REASON_EVICTED &&
-		   instance->lifecycle.resources[i].state ==
-			   QD_RESOURCE_ONLINE) { /* a start that waits has lost nothing */
+		   instance->lifecycle.resources[i].state == QD_RESOURCE_ONLINE) {
+		/* A start that waits has lost nothing. */
 		qd_failures_add(failures, qd_instance_resource_id(instance, i), QD_DISKS_SILENT);
 	}
 }

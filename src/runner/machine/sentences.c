@@ -115,7 +115,6 @@ static bool was_stopped_by_others(const struct qd_operation *op)
 
 static void add_failure(struct sentence *s, const struct qd_instance *instance, uint32_t i)
 {
-	char line[QD_LINE_MAX];
 	const struct qd_operation *op = &instance->operations[i];
 	const struct qd_table_resource *resource = qd_instance_resource(instance, i);
 	const bool starts = op->what == QD_DO_START;
@@ -130,6 +129,7 @@ static void add_failure(struct sentence *s, const struct qd_instance *instance, 
 	add(s, ": ");
 	add_outcome(s, op);
 	if (op->outcome == QD_OPERATION_COMMAND_ENDED) {
+		char line[QD_LINE_MAX];
 		qd_outputs_command_line(&instance->env->machine->outputs, qd_instance_name(instance),
 					qd_table_text(instance->definition->table, resource->name), line,
 					sizeof line);
