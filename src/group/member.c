@@ -235,10 +235,9 @@ struct qd_group_msg qd_group_member_status(const struct qd_groups_context *conte
 		entry.why = QD_WHY_OUT;
 	else if (!slot->known)
 		entry.why = QD_WHY_OTHER;
-	else if (slot->mine && slot->pause != QD_PAUSE_NONE && QD_RULE(RESUME_FIRST))
+	else if ((slot->mine && slot->pause != QD_PAUSE_NONE && QD_RULE(RESUME_FIRST)) ||
+		 qd_adoption_is_unknown(context->g, slot, context->now))
 		entry.why = QD_WHY_UNREPORTED; /* reported again once it serves; no group relies on it */
-	else if (qd_adoption_is_unknown(context->g, slot, context->now))
-		entry.why = QD_WHY_UNREPORTED;
 	else if (qd_mono_before(context->now, slot->banned_until))
 		entry.why = QD_WHY_GAVE_UP;
 	return entry;
