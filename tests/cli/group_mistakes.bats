@@ -105,12 +105,12 @@ fails_with() {
   tgt_wait 30 ctl 1 status
 }
 
-# So that nobody takes its place.
+# kill_runner_and_spare QUORUMD [PID...]: so that nobody takes its place. The PIDs are stopped at the same moment.
 kill_runner_and_spare() {
   local runner spare
   runner=$(pgrep -P "$1" -x quorum-runner)
   spare=$(pgrep -P "$runner" -x quorum-spare) || true
-  kill -STOP ${spare:+"$spare"} "$runner" # a spare that runs replaces a stopped runner within 0.5 s
+  kill -STOP "${@:2}" ${spare:+"$spare"} "$runner" # a spare that runs replaces a stopped runner within 0.5 s
   spare=$(pgrep -P "$runner" -x quorum-spare) || true
   kill -KILL ${spare:+"$spare"} "$runner"
 }
@@ -241,8 +241,7 @@ kill_runner_and_spare() {
 
 @test "a start that waits for its key stops what an earlier one has left" {
   key=$(sed -n 's/^key_file: //p' "$T/n2/conf.yaml")
-  kill -STOP "$NODE_PID_2"
-  kill_runner_and_spare "$NODE_PID_2"
+  kill_runner_and_spare "$NODE_PID_2" "$NODE_PID_2" # a runner that outlasts quorumd by 1 s stops the group
   node_stop 2 KILL
   [ -e "$T/runs.web.web.beta" ]
   mv "$key" "$key.away"
