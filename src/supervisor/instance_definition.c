@@ -157,12 +157,15 @@ void qd_instance_begin(struct qd_instance *instance, struct qd_mono now)
 	const uint32_t count = instance->group->count;
 	const uint64_t seed = now.ns ^ (uint64_t)instance->report.id << 32;
 	const bool maintenance = qd_table_in_maintenance(instance->definition->table, instance->group);
+	/* It may have ended with the last quorumd: what an operator has started is looked for all the same. */
+	const bool has_left_maintenance = instance->group->maintenance_ends != 0 &&
+					  instance->group->maintenance == instance->definition->table->node;
 	instance->is_unclaimed = instance->is_unclaimed || maintenance;
 	for (uint32_t i = 0; i < count; i++) {
 		rules[i] = qd_instance_resource(instance, i)->rule;
 		qd_instance_init_operation(instance, i);
 		end_earlier_take(instance, i);
-		instance->operations[i].was_left_alone = instance->is_unclaimed;
+		instance->operations[i].was_left_alone = instance->is_unclaimed || has_left_maintenance;
 		if (instance->is_unclaimed) /* an agent that cannot be called proves no stop */
 			instance->operations[i].presence = QD_PRESENCE_SEEN;
 	}
