@@ -95,6 +95,10 @@ for suite in bookworm trixie; do
 done
 
 if [ "${1-}" = -l ]; then
+  if [[ " ${parts[*]} " != *" ${2-check} "* ]]; then
+    echo "tests/run_all.sh: no part $2; the parts are check, rest and soak" >&2
+    exit 64
+  fi
   for index in "${!names[@]}"; do
     if [ "${2-${parts[$index]}}" = "${parts[$index]}" ]; then echo "${names[$index]}"; fi
   done
