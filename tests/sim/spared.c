@@ -53,6 +53,7 @@ void spared_note_online(struct sim *s, struct sim_machine *m, const struct qd_in
 {
 	const uint32_t group = instance->group->line;
 	struct sim_copy *copy = &m->supervisor.list[group];
+	bool works = false;
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
 		const struct qd_resource *resource = &instance->lifecycle.resources[i];
 		const bool shared = qd_instance_resource(instance, i)->claims[0] != 0;
@@ -62,7 +63,10 @@ void spared_note_online(struct sim *s, struct sim_machine *m, const struct qd_in
 			     : copy->scopes[i].services[shared].state != SIM_SERVICE_WORKS ||
 				       resource->suspension != QD_SUSPENSION_NONE))
 			return;
+		works = works || resource->state == QD_RESOURCE_ONLINE;
 	}
+	if (!works) /* it is "partial online", and no stop would end it */
+		return;
 	if (!copy->is_whole)
 		s->c.groups.reasons[group].changed_t = s->t;
 	if (!copy->is_whole || copy->lapsed_t != 0)
