@@ -245,6 +245,7 @@
 	X(GROUP_STALL_ENDS, "G.13", "checks that hang together are repeated for ever")                       \
 	X(CHECK_UNFORKED, "G.13", "a service is blamed for a check that its node could not fork")            \
 	X(START_AT_EXEC, "G.13", "a command that hangs before its exec counts as started")                   \
+	X(UNEXECUTED_START, "G.14", "a start that hangs before its exec leaves its group stuck")             \
 	X(DEADLINE_ANSWERS, "G.13", "a start or check that survives SIGKILL never times out")                \
 	X(HANG_AWAITS_PROBER, "G.13", "a check is blamed for a pause of the disks that is not noticed yet")  \
 	X(GROUP_RESTS, "G.11", "groups move again and again for one that never starts")                      \

@@ -371,6 +371,12 @@ static void leave(struct qd_operation *op, const struct qd_subject *subject, enu
 	poll_leaving(op, subject, now);
 }
 
+/* Its agent has nothing to undo, and would hang where the start did. In maintenance an operator may have started it. */
+static bool is_unstarted(const struct qd_operation *op)
+{
+	return op->presence == QD_PRESENCE_UNSTARTED && !op->was_left_alone;
+}
+
 /* A command is its processes. */
 static void stop_or_check_command(struct qd_operation *op, const struct qd_subject *subject,
 				  struct qd_mono now)
@@ -423,6 +429,8 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 {
 	const struct qd_scope *scope = &subject->scope;
 	op->begun_at = now;
+	if (op->what == QD_DO_START && !qd_agent_is_command(scope->resource))
+		op->was_left_alone = false; /* it counts as stopped */
 	if (op->what == QD_DO_SUSPEND || op->what == QD_DO_RESUME)
 		return suspend_or_resume(op, subject, now);
 	if (qd_machine_is_freezing(scope)) { /* by an earlier runner, or the freeze was called off */
@@ -450,10 +458,22 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 		finish(op, QD_DID_BAD); /* before the agent, for which it may have left no room */
 	} else if (qd_agent_is_command(scope->resource)) {
 		stop_or_check_command(op, subject, now);
+	} else if (is_unstarted(op)) {
+		leave(op, subject, op->what == QD_DO_STOP ? QD_DID_GOOD : QD_DID_STOPPED, now);
 	} else {
 		return spawn(op, subject, QD_CALL_MAIN, now);
 	}
 	return false;
+}
+
+/* Of a call that is about to be killed. It is halted first, or it could reach its program between the look and SIGKILL. */
+static void note_unstarted(struct qd_operation *op, const struct qd_scope *scope)
+{
+	if (op->what == QD_DO_START && op->step == first_step_of_start(scope->resource) &&
+	    !qd_agent_is_command(scope->resource) && QD_RULE(UNEXECUTED_START) &&
+	    qd_machine_halt_call(scope, op->child.pid) &&
+	    qd_machine_exec_state(&op->child) == QD_EXEC_PENDING)
+		op->presence = QD_PRESENCE_UNSTARTED;
 }
 
 static void send_kill(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
@@ -461,6 +481,8 @@ static void send_kill(struct qd_operation *op, const struct qd_subject *subject,
 	const enum qd_operation_kill what = op->kill;
 	const bool has_call = op->phase == QD_OPERATION_RUNNING;
 	op->kill = QD_KILL_NOTHING;
+	if (has_call && what == QD_KILL_SCOPE)
+		note_unstarted(op, &subject->scope);
 	if (what == QD_KILL_SCOPE || (has_call && launches_command(op, subject))) {
 		qd_machine_kill(&subject->scope, op->child.pid);
 		if (has_call ||

@@ -50,8 +50,9 @@ enum qd_operation_kill {
 /* Whether the resource may run. If so, a check that cannot be carried out proves no stop. */
 enum qd_presence {
 	QD_PRESENCE_NONE = 0,
-	QD_PRESENCE_NOTED, /* by an earlier runner */
-	QD_PRESENCE_SEEN,  /* started, or seen running, since its last proved stop */
+	QD_PRESENCE_NOTED,     /* by an earlier runner */
+	QD_PRESENCE_SEEN,      /* started, or seen running, since its last proved stop */
+	QD_PRESENCE_UNSTARTED, /* proved to be stopped, and its start since then was killed before the exec */
 };
 
 /* The process that a command became. */
@@ -94,7 +95,7 @@ struct qd_operation {
 	enum qd_presence presence;
 	bool is_noted;	       /* qd_machine_note() has said that it may run */
 	bool agent_is_missing; /* at its last call */
-	bool was_left_alone;   /* in maintenance, since its last check */
+	bool was_left_alone;   /* in maintenance, since a command's last check or an agent's last start */
 	bool has_processes;    /* as last seen while nothing was done for it */
 	int32_t watch;	       /* of its scope; -1: none */
 	int32_t straggler_pid; /* of a call that was killed, and still sleeps in the kernel; 0: none */

@@ -76,8 +76,22 @@ static void hold_start(struct sim *s, struct sim_machine *m, struct sim_task *ta
 		task->at = SIM_NEVER;
 }
 
+/* What has held up a start before its exec would hold up the stop for good. */
+static void check_stop_is_needed(struct sim *s, struct sim_machine *m, const struct sim_task *task)
+{
+	struct sim_scope *scope = scope_of(m, task);
+	const struct qd_instance *instance = supervisor_instance(s, m, task->group);
+	if (task->call.what == QD_DO_STOP && scope->unexecuted_in == task->parent && instance != NULL &&
+	    !instance->operations[task->part].was_left_alone)
+		sim_fail(s,
+			 "G5: group %" PRIu32 " waits on machine %u for the stop of what was never executed",
+			 task->group, m->index);
+	scope->unexecuted_in = 0;
+}
+
 void agents_forked(struct sim *s, struct sim_machine *m, struct sim_task *task)
 {
+	check_stop_is_needed(s, m, task);
 	task->at = host_local(s, m) + sim_between(s, 200, 3000) * 1000;
 	if (!qd_set_has(s->c.groups.owners[task->group], m->node_id))
 		sim_fail(s, "G4: node %u is asked about group %" PRIu32 ", which it does not own", m->node_id,

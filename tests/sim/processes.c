@@ -304,6 +304,8 @@ static void kill_call(struct sim *s, struct sim_machine *m, struct sim_task *tas
 		return;
 	const uint64_t at = host_local(s, m) + sim_between(s, 1, 20) * SIM_MS;
 	scope_of_task(m, task)->start_count -= task->state == SIM_TASK_RUNS && is_start(task) ? 1 : 0;
+	if (task->state == SIM_TASK_BEFORE_EXEC && is_start(task))
+		scope_of_task(m, task)->unexecuted_in = task->parent;
 	task->state = SIM_TASK_KILLED;
 	task->at = at > task->sleeps_until ? at : task->sleeps_until;
 	task->exit = (struct qd_exit){.signal = SIGNAL_KILL};
@@ -368,6 +370,13 @@ void qd_machine_kill(const struct qd_scope *scope, int32_t pid)
 	kill_service(scope, false);
 	kill_service(scope, true);
 	scope_of(scope)->is_frozen = false;
+}
+
+bool qd_machine_halt_call(const struct qd_scope *scope, int32_t pid)
+{
+	(void)scope; /* no simulated time passes before its SIGKILL */
+	(void)pid;
+	return true;
 }
 
 void qd_machine_kill_call(const struct qd_scope *scope, int32_t pid)

@@ -39,6 +39,8 @@ struct sim_scope {
 	uint32_t changes;	 /* of struct sim_blame then */
 	uint32_t waits_in;	 /* the runner in which its last start has waited; 0: none */
 	uint64_t start_again_at; /* local; then */
+	uint32_t
+		unexecuted_in; /* the runner that has killed its last call, a start, before the exec; 0: none */
 };
 
 enum sim_task_state {

@@ -193,6 +193,11 @@ void qd_machine_kill(const struct qd_scope *scope, int32_t pid)
 	qd_scope_kill(&scope->machine->scopes, NAME_OF(scope), pid);
 }
 
+bool qd_machine_halt_call(const struct qd_scope *scope, int32_t pid)
+{
+	return qd_scope_halt_one(&scope->machine->scopes, pid);
+}
+
 void qd_machine_kill_call(const struct qd_scope *scope, int32_t pid)
 {
 	qd_scope_kill_one(&scope->machine->scopes, pid);

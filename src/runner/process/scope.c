@@ -253,6 +253,11 @@ static enum qd_process_chosen choose_one(const void *context, pid_t child, const
 	return child == *(const pid_t *)context ? QD_PROCESS_BELOW_IT : QD_PROCESS_SPARED;
 }
 
+bool qd_scope_halt_one(const struct qd_scopes *r, pid_t pid)
+{
+	return has_cgroups(r) && kill(pid, SIGSTOP) == 0;
+}
+
 void qd_scope_kill_one(const struct qd_scopes *r, pid_t pid)
 {
 	const struct qd_process_choice of_guard = {.choose = choose_one, .context = &pid};

@@ -70,6 +70,8 @@ bool qd_scope_is_frozen(const struct qd_scopes *r, const char *scope);
 void qd_scope_kill(const struct qd_scopes *r, const char *scope, pid_t pid);
 /* SIGKILL to one that qd_scope_spawn() started, not `guarded`, and that has not ended, and to its process group. */
 void qd_scope_kill_one(const struct qd_scopes *r, pid_t pid);
+/* SIGSTOP to such a one alone. False without cgroups, where `pid` is its guard. */
+bool qd_scope_halt_one(const struct qd_scopes *r, pid_t pid);
 /* One that `leaves_nothing` has ended. */
 void qd_scope_tidy(const struct qd_scopes *r, pid_t pid);
 /* It is not needed any more. */
