@@ -257,6 +257,7 @@ class Lab(many.Many):
         self.power, self.ending = threading.Lock(), threading.Event()
         self.records, self.latest, self.said = None, {}, {}
         self.owner = self.standby = None
+        self.warm_up_ms = self.times.takeover / 2  # for the first renewals of all leases
 
     def build(self):
         """As many.py does, with other machines."""
@@ -363,7 +364,7 @@ class Lab(many.Many):
         self.threads += [threading.Thread(target=self.guard)] * self.watchdog
         for thread in self.threads:
             thread.start()
-        self.last(self.times.takeover / 2)  # for the first renewals of all leases
+        self.last(self.warm_up_ms)
         self.facts.begin = self.now()
 
     def bring(self, name, place):

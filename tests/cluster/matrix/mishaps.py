@@ -104,6 +104,8 @@ def owners_disk(lab):
 
 def owners_store(lab):
     lab.owner.give_store()
+    if lab.facts.tiebreaker:  # T after a new view, a member stores that its leader holds it
+        lab.warm_up_ms = T + 3 * RENEW_MS
 
 
 def standbys_store(lab):
@@ -242,15 +244,18 @@ def switch_reboots(lab):
 
 @mishap(FREE, THREE)
 def bad_cable(lab):
-    """It loses three packets in ten, and in the end all."""
+    """It loses two packets in seven, then all those of the third node, and in the end all. Random loss does each of that
+    sooner or later, but would leave the verdict to chance."""
     harm = lab.harm(lab.owner, CUT)
-    port = lab.networks.port('lan0', lab.owner.name)
+    port = lab.networks.port
     lab.networks.switch.nft('add chain bridge faults lossy { type filter hook forward priority 1; }',
-                            *('add rule bridge faults lossy %s "%s" meta protocol ip numgen random mod 100 < 30 drop' % (way, port)
-                              for way in ('iifname', 'oifname')))
-    lab.last(12 * T)
-    lab.isolate(lab.owner.number)
+                            *('add rule bridge faults lossy iifname "%s" oifname "%s" meta protocol ip numgen inc mod 7 < 2 drop'
+                              % (port(lan, a), port(lan, b)) for lan, a, b in lab.networks.pairs([lab.owner.name], ['lan0'], lab.names)))
+    lab.last(4 * T)
+    lab.networks.cut(lab.networks.pairs([lab.owner.name, lab.nodes[3].name], ['lan0']))
     lab.networks.switch.nft('flush chain bridge faults lossy')
+    lab.last(2 * T)
+    lab.isolate(lab.owner.number)
     yield T
     mend_networks(lab, harm)
 
@@ -338,10 +343,13 @@ def system_disk_fails(lab):
 def program_hangs_then_death(lab):
     """The standby has its programs on a mount whose server never answers."""
     harm = lab.harm(lab.standby, UNABLE)
+    death = die(lab, lab.owner)
+    least_ms = next(death)  # first, for a mount can take longer than the moment lasts
     with open('/dev/fuse', 'r+b', buffering=0) as server:
         lab.standby.run('mount', '-n', '-i', '--no-canonicalize', '-t', 'fuse', '-o', 'fd=%d,rootmode=40755,user_id=0,group_id=0,allow_other'
                         % server.fileno(), 'hung', lab.folder + '/local', pass_fds=[server.fileno()])
-        yield from die(lab, lab.owner)
+        yield least_ms
+    next(death, None)
     if lab.standby.present():
         lab.standby.run('umount', '-n', '-l', '-i', '--no-canonicalize', lab.folder + '/local')
     lab.mended(harm)
