@@ -302,6 +302,34 @@ static void recovery_gives_way_to_maintenance(void)
 	}
 }
 
+/* The first group has no owner, and the second and third run after it in a chain. The fourth is apart from the third. */
+static void who_waits_in_vain_displaces_nobody(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.count = 4;
+	for (uint16_t i = 0; i < g.count; i++)
+		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
+						    .number = i,
+						    .known = true,
+						    .wanted = true,
+						    .owners = qd_set_of(i == 0 ? 4 : 2),
+						    .priority = i == 3 ? 1000 : 3000};
+	qd_groups_set_add(&g.slots[1].after, 0);
+	qd_groups_set_add(&g.slots[2].after, 1);
+	qd_groups_set_add(&g.slots[3].apart, 2);
+	qd_constraint_configure(&g);
+	for (uint32_t i = 0; i < g.count; i++)
+		for (uint32_t from = 2; from <= 3; from++)
+			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	out.count = out.send_count = 0;
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[2].shown.why, QD_WHY_AFTER);
+	UNIT_EQUAL(g.slots[3].plan.node, 2);
+}
+
 /* ------------------------------------------------ a farm */
 
 /* Its instances are on nodes 2 and 3: that one says how its own is, and the other one that it runs none of it. */
@@ -595,6 +623,8 @@ static const struct unit_test TESTS[] = {
 	{"a new configuration moves nothing, and the best node has time to get it", waits_for_a_late_member},
 	{"a packet from before a failure does not end the wait after it", an_overtaken_word_forgives_nothing},
 	{"what is left of a plan is not due when its leader leads no more", half_a_plan_is_dropped},
+	{"a group that waits for one without an owner displaces no other",
+	 who_waits_in_vain_displaces_nobody},
 	{"a drain stops a farm's instance only beside a whole one", a_drain_waits_for_a_whole_instance},
 };
 
