@@ -368,9 +368,13 @@ void qd_instance_set_maintenance(struct qd_instance *instance, bool on, struct q
 			now);
 	instance->armed = instance->armed && !on; /* the next start is */
 	instance->is_unclaimed = true;
-	for (uint32_t i = 0; i < instance->lifecycle.count; i++)
-		instance->operations[i].was_left_alone = true;
 	qd_lifecycle_set_maintenance(&instance->lifecycle, on, now);
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
+		instance->operations[i].was_left_alone = true;
+		/* An agent that cannot be called proves no stop. */
+		if (instance->lifecycle.resources[i].stop_step == QD_STEP_ADOPT)
+			instance->operations[i].presence = QD_PRESENCE_SEEN;
+	}
 	qd_instance_settle(instance, now);
 }
 

@@ -220,6 +220,31 @@ static void an_agent_that_is_gone_proves_no_stop(void)
 	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 
+static bool has_probed(const void *context)
+{
+	(void)context;
+	return !qd_lifecycle_is_probing(&supervisor->list[0]->lifecycle);
+}
+
+static void an_agent_that_is_gone_hides_no_start_by_hand(void)
+{
+	begin();
+	add_group("web", "");
+	table.node = table.groups[0].maintenance = 3;
+	put("web.disk.up", "of an earlier time");
+	send_table();
+	until(has_probed, NULL, "the probes at the beginning");
+	UNIT_EQUAL(supervisor->list[0]->lifecycle.resources[1].state, QD_RESOURCE_OFFLINE);
+	put("web.server.up", "by hand");
+	UNIT_EQUAL(chmod(script, 0644), 0);
+	table.groups[0].maintenance = 0;
+	send_table();
+	until(has_probed, NULL, "the probe at the end");
+	UNIT_OK(supervisor->list[0]->lifecycle.resources[1].state != QD_RESOURCE_OFFLINE);
+	UNIT_EQUAL(chmod(script, 0755), 0);
+	end();
+}
+
 static void finds_rooms_below_another_cgroup(void)
 {
 	struct qd_cgroups first, next;
@@ -244,6 +269,7 @@ static const struct unit_test TESTS[] = {
 	{"a command that has ended is started again, one that was started by hand is adopted",
 	 adopts_a_start_by_hand},
 	{"an agent that cannot be called proves no stop", an_agent_that_is_gone_proves_no_stop},
+	{"nor at the end of a maintenance", an_agent_that_is_gone_hides_no_start_by_hand},
 	{"processes are found that a runner in another cgroup has left", finds_rooms_below_another_cgroup},
 	{"a table that comes while an earlier runner has the groups calls none offline, and stops none",
 	 ends_maintenance_before_the_handover},
