@@ -67,7 +67,7 @@ static void hold_start(struct sim *s, struct sim_machine *m, struct sim_task *ta
 	const struct sim_scope *scope = scope_of(m, task);
 	if (scope->waits_in == task->parent && host_local(s, m) < scope->start_again_at)
 		sim_fail(s, "G11: machine %u starts group %" PRIu32 " again too soon", m->index, task->group);
-	once_check_armed(s, m, task->group);
+	once_check_armed(s, m, task->group, task->part);
 	if (store_hangs(s, m))
 		sleep_until(task, host_local(s, m) + (store_t - s->t));
 	if (agents_kind(s, task->group, task->part) == QD_AGENT_PROCESS)
@@ -174,10 +174,8 @@ static void stop(struct sim *s, struct sim_machine *m, struct sim_task *task)
 {
 	const struct sim_scope *scope = scope_of(m, task);
 	const uint64_t now = host_local(s, m);
-	if (scope->services[task->shared].state != SIM_SERVICE_NONE) {
-		spared_check(s, m, task->group);
+	if (scope->services[task->shared].state != SIM_SERVICE_NONE)
 		task->at = now + stop_time(s, m, task->group, task->part, task->at - now);
-	}
 	if (scope->is_stuck && !agents_leave_processes(s, task->group, task->part))
 		sleep_until(task, SIM_NEVER);
 	task->has_effect = !happens(s, m, SIM_FAULT_STOP_FAILS, task->group, 24);
@@ -191,6 +189,8 @@ void agents_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 {
 	const enum qd_resource_do what = qd_step_is_test(task->call.step) ? QD_DO_CHECK : task->call.what;
 	task->at = host_local(s, m) + time_of(s, &task->call);
+	if (what == QD_DO_STOP && scope_of(m, task)->services[task->shared].state != SIM_SERVICE_NONE)
+		spared_check(s, m, task->group);
 	if (what == QD_DO_START) {
 		start(s, m, task);
 	} else if (lacks_program(s, m, task)) {

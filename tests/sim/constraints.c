@@ -4,6 +4,7 @@
 #include "sim/sim.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 enum { LATE_S = 40, RESUME_S = 10, PLAN_S = 2, DRAWN = 4 /* related groups beside a farm */ };
 
@@ -553,6 +554,24 @@ static void check_served(struct sim *s, const struct sim_machine *leads, uint32_
 			 group, bound_ns / SIM_S, said_why(leads, c->ids[group]));
 }
 
+/* Sets are hexadecimal, bit 0 for the first group or node. */
+static void print_plan(const struct sim *s, const struct sim_machine *leads)
+{
+	const struct sim_constraints *r = &s->c.groups.relations;
+	for (uint32_t i = 0; i < leads->groups.count; i++) {
+		const struct qd_group_slot *slot = &leads->groups.slots[i];
+		const uint32_t group = supervisor_group_of(s, slot->id);
+		printf("group %" PRIu32 ": node %" PRIu32 ", target %" PRIu32 ", owners %" PRIx64
+		       ", banned %" PRIx64 ", priority %u",
+		       group, slot->plan.node, slot->plan.target, slot->owners, slot->plan.banned,
+		       slot->priority);
+		if (group < related_count(s))
+			printf(", after %" PRIx32 ", apart %" PRIx32 ", together %" PRIx32, r->after[group],
+			       r->apart[group], has(r->together, group) ? r->together : 0);
+		printf(": %s\n", said_why(leads, slot->id));
+	}
+}
+
 void supervisor_check_end(struct sim *s, uint64_t bound_ns)
 {
 	const struct sim_groups *c = &s->c.groups;
@@ -563,6 +582,8 @@ void supervisor_check_end(struct sim *s, uint64_t bound_ns)
 				 (s->t - s->o.heal_ns) / SIM_S);
 		return;
 	}
+	if (s->verbose)
+		print_plan(s, m);
 	check_farm_end(s, m);
 	for (uint32_t i = 0; i < c->count && !s->failed; i++) {
 		if (!texts_has_group(s, last_text(s), i))

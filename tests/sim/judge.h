@@ -57,7 +57,8 @@ void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 void once_check_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part,
 		      uint64_t token);
 void once_check_report(struct sim *s, const struct sim_machine *m, const struct qd_instance *instance);
-void once_check_armed(struct sim *s, const struct sim_machine *m, uint32_t group); /* a start is forked */
+void once_check_armed(struct sim *s, const struct sim_machine *m, uint32_t group,
+		      uint32_t part); /* a start is forked */
 void once_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part);
 
 /* --- spared.c */

@@ -96,6 +96,18 @@ static void print_operator(const struct sim_log *l)
 		printf("operator: %s", l->code == 1 ? "turns all others off" : "forces its quorum");
 }
 
+static void print_resource(const struct sim_log *l)
+{
+	static const char *const does[QD_DO_COUNT] = {
+		[QD_DO_NONE] = "",	     [QD_DO_START] = ", start",
+		[QD_DO_STOP] = ", stop",     [QD_DO_LOOKS_ALIVE] = ", quick check",
+		[QD_DO_CHECK] = ", check",   [QD_DO_SUSPEND] = ", suspend",
+		[QD_DO_RESUME] = ", resume",
+	};
+	printf("  resource %" PRIu64 " of group %u is %s%s", l->a, l->code,
+	       qd_resource_state_name((enum qd_resource_state)l->b), does[l->c]);
+}
+
 static void print_line(const struct sim_log *l)
 {
 	static const char *const machine[] = {"quorumd ends", "quorumd starts", "power off"};
@@ -131,6 +143,9 @@ static void print_line(const struct sim_log *l)
 		       (const char *[]){"has ended", "works", "is withdrawn", "is orphaned",
 					"is killed"}[l->b],
 		       l->c);
+		break;
+	case SIM_LOG_RESOURCE:
+		print_resource(l);
 		break;
 	case SIM_LOG_EXEC:
 		print_exec(l);

@@ -148,9 +148,11 @@ void once_check_report(struct sim *s, const struct sim_machine *m, const struct 
 				 m->index, group, i);
 }
 
-void once_check_armed(struct sim *s, const struct sim_machine *m, uint32_t group)
+/* A start that is under way when a maintenance begins goes on. */
+void once_check_armed(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
 {
-	if (!supervisor_instance(s, m, group)->armed)
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	if (!instance->armed && !(instance->is_unclaimed && m->supervisor.list[group].scopes[part].was_armed))
 		sim_fail(s, "G27: machine %u starts group %" PRIu32 " outside of its lease", m->index, group);
 }
 

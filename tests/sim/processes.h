@@ -41,6 +41,10 @@ struct sim_scope {
 	uint64_t start_again_at; /* local; then */
 	uint32_t
 		unexecuted_in; /* the runner that has killed its last call, a start, before the exec; 0: none */
+
+	enum qd_resource_state state; /* as the runner with the lock had it last, */
+	enum qd_resource_do busy;
+	bool was_armed; /* and its group when that operation was asked for */
 };
 
 enum sim_task_state {

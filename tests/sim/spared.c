@@ -144,7 +144,11 @@ static bool fails_back(const struct sim *s, const struct sim_machine *m, uint32_
 
 static bool is_without_lease(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	return m->supervisor.list[group].lapsed_t != 0 || is_within(s, m->supervisor.leaseless_t, STALL_S);
+	const struct qd_lease *lease = &m->node.cluster.lease;
+	const bool has_just_ended =
+		lease->held && host_local(s, m) >= lease->begin_stop.ns; /* before a step */
+	return m->supervisor.list[group].lapsed_t != 0 || has_just_ended ||
+	       is_within(s, m->supervisor.leaseless_t, STALL_S);
 }
 
 /* SIM_STOP_COUNT: it has none of its own. */

@@ -58,6 +58,19 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 	}
 }
 
+static void observe_resource(struct sim *s, struct sim_machine *m, const struct qd_instance *instance,
+			     uint32_t i)
+{
+	const struct qd_resource *resource = &instance->lifecycle.resources[i];
+	struct sim_scope *scope = &m->supervisor.list[instance->group->line].scopes[i];
+	if (scope->state == resource->state && scope->busy == resource->busy)
+		return;
+	scope->state = resource->state;
+	scope->busy = resource->busy;
+	scope->was_armed = instance->armed;
+	sim_log_add(s, SIM_LOG_RESOURCE, m->index, instance->group->line, i, resource->state, resource->busy);
+}
+
 static void observe(struct sim *s, struct sim_machine *m, const struct qd_instance *instance)
 {
 	const uint32_t group = instance->group->line;
@@ -72,6 +85,8 @@ static void observe(struct sim *s, struct sim_machine *m, const struct qd_instan
 	const bool is_leftover = copy->is_armed && !instance->armed && !instance->is_unclaimed;
 	copy->is_overdue = (copy->is_overdue || is_leftover) && !instance->report.harmless;
 	copy->is_armed = instance->armed;
+	for (uint32_t i = 0; i < lifecycle->count; i++)
+		observe_resource(s, m, instance, i);
 	note_online(s, m, group, online);
 	if (is == QD_GROUP_IS_FAILED)
 		s->c.groups.failed_t[group] = s->t;
@@ -258,7 +273,8 @@ void supervisor_fail(struct sim *s, struct sim_machine *m)
 	const uint32_t group = (uint32_t)sim_below(s, s->c.groups.count);
 	const uint32_t part = (uint32_t)sim_below(s, s->c.groups.parts[group]);
 	const struct qd_instance *instance = m->powered ? supervisor_instance(s, m, group) : NULL;
-	if (instance != NULL && s->o.c.restart_orders && sim_chance(s, 192)) {
+	uint64_t until = 0;
+	if (instance != NULL && s->o.c.restart_orders && host_runs(s, m, &until) && sim_chance(s, 192)) {
 		spared_note_order(s, group);
 		send(s, m,
 		     &(struct sim_order){
