@@ -70,9 +70,13 @@ static void add_new_groups(struct qd_supervisor *supervisor, struct qd_mono now)
 
 static void catch_up(struct qd_supervisor *supervisor, struct qd_instance *instance, struct qd_mono now)
 {
-	if (qd_instance_is_outdated(instance) && qd_instance_catch_up(instance, supervisor->newest, now) &&
-	    supervisor->has_swept)
+	if (!qd_instance_is_outdated(instance))
+		return;
+	if (qd_instance_catch_up(instance, supervisor->newest, now) && supervisor->has_swept)
 		qd_instance_begin(instance, now);
+	if (!qd_instance_is_outdated(instance) &&
+	    instance->order.kind != QD_GROUP_ORDER_NONE) /* it has waited for that */
+		qd_instance_poll(instance, may_start(supervisor, now), now);
 }
 
 /* Once, with the lock and a table. What an earlier runner has left without a definition cannot be stopped in order. */

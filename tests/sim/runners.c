@@ -3,6 +3,7 @@
  * lets that work, and sends its reports. It decides nothing. */
 #include "sim/sim.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 enum { STARTS_PER_TURN = 4, TURN_US = 300, SEND_AGAIN_MS = 10 };
@@ -100,6 +101,8 @@ static void poll(struct qd_machine *runner, struct qd_mono now)
 static void take_orders(struct qd_machine *runner, struct qd_mono now)
 {
 	while (runner->order_count > 0 && !runner->reset_is_due) {
+		if (runner->supervisor.has_lock)
+			supervisor_observe(runner);
 		const struct sim_order order = runner->orders[runner->first_order];
 		runner->first_order = (runner->first_order + 1) % SIM_ORDERS_MAX;
 		runner->order_count--;
@@ -140,6 +143,22 @@ static bool is_over(const struct qd_machine *runner)
 	       !runner->has_answer;
 }
 
+/* G5: it does not go to sleep over an order that it could obey. */
+static void check_orders(struct qd_machine *runner, struct qd_mono now)
+{
+	const struct qd_supervisor *supervisor = &runner->supervisor;
+	if (runner->is_lost || !qd_mono_before(now, supervisor->lease.begin_stop) ||
+	    qd_mono_is_never(supervisor->lease.begin_stop))
+		return;
+	for (uint32_t i = 0; i < supervisor->count; i++) {
+		const struct qd_instance *instance = supervisor->list[i];
+		if (instance->order.kind != QD_GROUP_ORDER_NONE && instance->age == QD_INSTANCE_CURRENT &&
+		    qd_instance_has_begun(instance) && qd_mono_before(now, instance->next))
+			sim_fail(runner->sim, "G5: machine %u lets an order to group %" PRIu32 " wait",
+				 runner->host->index, instance->group->line);
+	}
+}
+
 void runners_turn(struct qd_machine *runner)
 {
 	struct sim *s = runner->sim;
@@ -162,6 +181,8 @@ void runners_turn(struct qd_machine *runner)
 		runners_end(runner);
 	else if (qd_supervisor_is_due(&runner->supervisor) || processes_have_ended(runner))
 		turn_by(runner, TURN_US * 1000);
+	else
+		check_orders(runner, now);
 }
 
 uint64_t runners_due_t(const struct qd_machine *runner)
