@@ -307,6 +307,18 @@ static void adopt(const struct qd_groups *groups, struct qd_group_slot *slot)
 	plan->from = 0;
 }
 
+/* A stuck group is not adopted, but its node may still supervise the rest of it by a decision of an earlier view. */
+static void revoke_if_stuck(struct qd_groups_context *context, struct qd_group_slot *slot)
+{
+	const struct qd_groups *groups = context->g;
+	const struct qd_group_plan *plan = &slot->plan;
+	if (plan->decided != 0 || plan->stuck == 0 || groups->stale ||
+	    !qd_constraint_all_reported(groups, slot))
+		return;
+	if (!slot->wanted || !qd_constraint_is_based(groups, slot, qd_set_first(plan->stuck)))
+		(void)decide(context, slot, 0); /* else in the next view */
+}
+
 static enum qd_group_why tick(struct qd_groups_context *context, struct qd_group_slot *slot)
 {
 	struct qd_group_plan *plan = &slot->plan;
@@ -338,6 +350,7 @@ static enum qd_group_why tick(struct qd_groups_context *context, struct qd_group
 	}
 	if (plan->node != 0 && goes_on(context, slot, &why))
 		return why;
+	revoke_if_stuck(context, slot);
 	if (plan->may_run == 0)
 		qd_ban_ended(slot);
 	/* Less important ones make room already now. */

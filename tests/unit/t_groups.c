@@ -601,8 +601,23 @@ static void no_move_beside_a_stuck_copy(void)
 	}
 }
 
+static void the_rest_of_a_stuck_group_is_stopped(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
+	begin_leading(&t);
+	say(&t, BEST, QD_GROUP_IS_STUCK, QD_WHY_NONE);
+	UNIT_EQUAL(g.slots[0].shown.token, 0);
+	g.slots[0].wanted = false;
+	say(&t, BEST, QD_GROUP_IS_STUCK, QD_WHY_NONE);
+	UNIT_OK(g.slots[0].shown.token != 0 && g.slots[0].shown.node == 0);
+}
+
 static const struct unit_test TESTS[] = {
 	{"the target of a move outlasts its source and its leader", a_move_outlasts_its_source},
+	{"a new leader stops the rest of a stuck group when it must not run",
+	 the_rest_of_a_stuck_group_is_stopped},
 	{"what runs is not moved while an earlier copy is stuck", no_move_beside_a_stuck_copy},
 	{"a stop is timed, whether quorumd or its runner begins it", a_stop_is_timed_whoever_begins_it},
 	{"a maintenance ends only by words that know of its end", maintenance_ends_by_current_words},
