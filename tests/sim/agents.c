@@ -132,7 +132,8 @@ static void start(struct sim *s, struct sim_machine *m, struct sim_task *task)
 		task->exit.status = FAILS;
 		return;
 	}
-	if (scope_of(m, task)->services[task->shared].is_by_hand)
+	const struct sim_service *service = &scope_of(m, task)->services[task->shared];
+	if (service->is_by_hand && processes_exist(service))
 		sim_fail(s, "G1: machine %u starts group %" PRIu32 " beside what an operator has started",
 			 m->index, task->group);
 	task->has_effect = true;

@@ -554,11 +554,12 @@ static void check_served(struct sim *s, const struct sim_machine *leads, uint32_
 			 group, bound_ns / SIM_S, said_why(leads, c->ids[group]));
 }
 
-/* Sets are hexadecimal, bit 0 for the first group or node. */
-static void print_plan(const struct sim *s, const struct sim_machine *leads)
+/* The leader's. Sets are hexadecimal, bit 0 for the first group or node. */
+void constraints_print_plan(const struct sim *s)
 {
 	const struct sim_constraints *r = &s->c.groups.relations;
-	for (uint32_t i = 0; i < leads->groups.count; i++) {
+	const struct sim_machine *leads = s->c.groups.count > 0 ? leader(s) : NULL;
+	for (uint32_t i = 0; leads != NULL && i < leads->groups.count; i++) {
 		const struct qd_group_slot *slot = &leads->groups.slots[i];
 		const uint32_t group = supervisor_group_of(s, slot->id);
 		printf("group %" PRIu32 ": node %" PRIu32 ", target %" PRIu32 ", owners %" PRIx64
@@ -582,8 +583,6 @@ void supervisor_check_end(struct sim *s, uint64_t bound_ns)
 				 (s->t - s->o.heal_ns) / SIM_S);
 		return;
 	}
-	if (s->verbose)
-		print_plan(s, m);
 	check_farm_end(s, m);
 	for (uint32_t i = 0; i < c->count && !s->failed; i++) {
 		if (!texts_has_group(s, last_text(s), i))

@@ -398,4 +398,6 @@ void sim_run(struct sim *s, const struct sim_options *o, struct sim_cover *cover
 	if (setjmp(out_of_run) == 0)
 		run(s, o);
 	asserting = NULL;
+	if (verbose && o->c.on)
+		constraints_print_plan(s);
 }

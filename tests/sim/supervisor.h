@@ -307,6 +307,7 @@ bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32
 
 /* --- constraints.c: groups among each other */
 void constraints_draw(struct sim *s);
+void constraints_print_plan(const struct sim *s);
 void constraints_fill(const struct sim *s, struct qd_table_group *groups, uint32_t count);
 void constraints_note(struct sim *s, uint32_t group); /* it may be online no more */
 struct qd_ties constraints_ties(const struct sim *s, uint32_t group);
