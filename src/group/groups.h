@@ -75,6 +75,7 @@ struct qd_group_plan {
 	bool early;		 /* that start, or a later decision, covers only what is behind its disks */
 	uint32_t node;		 /* its owner; 0: none */
 	uint32_t target;	 /* its next owner, once less important groups have left that node */
+	uint32_t last_target;	 /* of the tick before */
 	bool blocked;		 /* a group that it runs after has no node: it displaces no group */
 	bool leaves;		 /* it stops as soon as its dependent groups have stopped */
 	bool left_behind;	 /* its colocated groups run without it */

@@ -114,6 +114,16 @@ static uint64_t rather_not(uint64_t may, uint64_t nodes)
 	return (may & ~nodes) != 0 ? may & ~nodes : may;
 }
 
+/* It is apart from some group, or one that goes with it is. */
+static bool may_displace(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	for (uint32_t i = qd_groups_set_next(&s->mates, 0); i < g->count;
+	     i = qd_groups_set_next(&s->mates, i + 1))
+		if (qd_groups_set_next(&g->slots[g->order[i]].apart, 0) < QD_GROUPS_MAX)
+			return true;
+	return false;
+}
+
 static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t left)
 {
 	const struct qd_group_plan *l = &s->plan;
@@ -137,7 +147,11 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 	const uint32_t next = l->from != 0 ? listed(s, may, rank_of(s, l->from) + 1) : 0;
 	const bool ends = l->from != 0 && qd_place_ends_in_random(s, g->lease.nodes);
 	const uint32_t first = next != 0 || ends ? next : listed(s, may, 0);
-	return first != 0 ? first : s->random_seed != 0 ? drawn(s, may) : idlest(g, may);
+	if (first != 0 || s->random_seed != 0)
+		return first != 0 ? first : drawn(s, may);
+	/* The groups that make room for it change the loads: by those it would displace them from node to node. */
+	const bool stays = qd_set_has(may, l->last_target) && may_displace(g, s);
+	return stays ? l->last_target : idlest(g, may);
 }
 
 uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *s)

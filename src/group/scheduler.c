@@ -325,6 +325,7 @@ static enum qd_group_why tick(struct qd_groups_context *context, struct qd_group
 	enum qd_group_why why = QD_WHY_NONE;
 	/* The target is reset only now: groups that are decided earlier plan for their colocated groups, and would
 	 * oscillate if this one counted only while it runs. */
+	plan->last_target = plan->target;
 	plan->target = 0;
 	plan->blocked = qd_constraint_is_blocked(context->g, slot);
 	/* Another leader may have started it meanwhile. */

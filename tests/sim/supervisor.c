@@ -68,6 +68,8 @@ static void observe_resource(struct sim *s, struct sim_machine *m, const struct 
 	scope->state = resource->state;
 	scope->busy = resource->busy;
 	scope->was_armed = instance->armed;
+	if (resource->busy == QD_DO_START && resource->state == QD_RESOURCE_STARTING)
+		scope->unexecuted_in = 0;
 	sim_log_add(s, SIM_LOG_RESOURCE, m->index, instance->group->line, i, resource->state, resource->busy);
 }
 

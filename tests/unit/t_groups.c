@@ -330,6 +330,39 @@ static void who_waits_in_vain_displaces_nobody(void)
 	UNIT_EQUAL(g.slots[3].plan.node, 2);
 }
 
+/* The second group waits for the first, which starts on node 1. It is apart from the third. */
+static void a_target_does_not_follow_the_load(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.count = 3;
+	for (uint16_t i = 0; i < g.count; i++)
+		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
+						    .number = i,
+						    .known = true,
+						    .wanted = i != 2,
+						    .owners = i == 0 ? 1 : 6,
+						    .priority = i == 2 ? 1000 : 3000};
+	qd_groups_set_add(&g.slots[1].after, 0);
+	qd_groups_set_add(&g.slots[2].apart, 1);
+	qd_constraint_configure(&g);
+	for (uint32_t i = 0; i < g.count; i++)
+		for (uint32_t from = 2; from <= 3; from++)
+			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	out.count = out.send_count = 0;
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[1].plan.target, 2);
+	unit_case("that node has become the busier one");
+	g.slots[0].owners = 2;
+	g.slots[0].plan.node = 2;
+	g.slots[0].plan.may_run = 2;
+	out.count = out.send_count = 0;
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[1].plan.target, 2);
+}
+
 /* ------------------------------------------------ a farm */
 
 /* Its instances are on nodes 2 and 3: that one says how its own is, and the other one that it runs none of it. */
@@ -640,6 +673,7 @@ static const struct unit_test TESTS[] = {
 	{"what is left of a plan is not due when its leader leads no more", half_a_plan_is_dropped},
 	{"a group that waits for one without an owner displaces no other",
 	 who_waits_in_vain_displaces_nobody},
+	{"a group that others make room for keeps its target", a_target_does_not_follow_the_load},
 	{"a drain stops a farm's instance only beside a whole one", a_drain_waits_for_a_whole_instance},
 };
 
