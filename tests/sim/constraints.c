@@ -487,8 +487,8 @@ static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 		if (c->online_t[i] != SIM_NEVER && c->online_t[i] + LATE_S * SIM_S < s->t &&
 		    maintained_on(s, i) == 0)
 			online |= qd_set_of(i + 1) & who_stays(s, leads);
-	for (uint32_t i = c->instances; s->o.c.after_farm && i < c->count; i++)
-		for (uint32_t k = 0; k < s->o.machines; k++)
+	for (uint32_t i = c->instances; i < c->count; i++)
+		for (uint32_t k = 0; is_after_instance(s, i, 0) && k < s->o.machines; k++)
 			if (is_paused(s, &leads->groups.lease, k) && supervisor_run(s, &s->machines[k], i))
 				online &= ~qd_set_of(s->machines[k].node_id); /* it stays for that group */
 	if ((online & leads->groups.lease.paused) != 0 && (online & ~leads->groups.lease.paused) != 0)
