@@ -8,7 +8,7 @@
 void qd_disk_watch_expire(struct qd_disk_watch *w, struct qd_mono now)
 {
 	/* A prober, or a machine, that has stood still has not seen the disks being silent. */
-	if (qd_mono_reached(now, qd_disk_watch_deadline(w)) && QD_RULE(PROBE_FRESH))
+	if (qd_mono_reached(now, qd_disk_watch_deadline(w)))
 		*w = (struct qd_disk_watch){0};
 }
 
@@ -30,7 +30,7 @@ void qd_disk_watch_report(struct qd_disk_watch *w, const struct qd_probe_times *
 	qd_disk_watch_expire(w, now);
 	if (w->stale_at.ns == 0)
 		w->answered_at = now;
-	w->stale_at = qd_mono_add(now, half);
+	w->stale_at = QD_RULE(PROBE_FRESH) ? qd_mono_add(now, half) : QD_NEVER;
 	w->answered_after = answered ? w->reported_at : w->answered_after;
 	w->reported_at = now;
 	if (answered) {
