@@ -165,6 +165,8 @@ void adoption_check_lapse(const struct qd_machine *runner)
 /* Its table has changed a group that runs. */
 void adoption_trap_change(struct sim *s, struct sim_machine *m)
 {
+	if (!m->process)
+		return;
 	if (sim_chance(s, 128)) {
 		cluster_trap_restart(s, m);
 	} else if (fault_on(s, SIM_FAULT_RUNNER_LOST)) {

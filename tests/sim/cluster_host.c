@@ -132,6 +132,8 @@ static void on_groups(struct sim *s, struct sim_machine *m, const struct sim_eve
 		status_check(s);
 	else if (e->index == SIM_LOOK_EDIT)
 		edits_ask_again(s);
+	else if (e->index == SIM_LOOK_CHANGED)
+		adoption_trap_change(s, m);
 	else
 		maintain_poll(s);
 }

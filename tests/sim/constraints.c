@@ -200,12 +200,13 @@ void constraints_note(struct sim *s, uint32_t group)
 		s->c.groups.relations.online_t[group] = s->t;
 }
 
-/* Whoever leads may hear late that it has failed. */
-static bool was_online(struct sim *s, uint32_t group)
+/* Whoever leads may hear late that the base has failed. That is no reason for a user that was suspended then, and has
+ * not heard from a leader since. */
+static bool was_online(struct sim *s, uint32_t base, const struct sim_copy *user)
 {
-	constraints_note(s, group);
-	const uint64_t at = s->c.groups.relations.online_t[group];
-	return at != 0 && s->t - at < LATE_S * SIM_S;
+	constraints_note(s, base);
+	const uint64_t at = s->c.groups.relations.online_t[base];
+	return at != 0 && at >= user->resumed_t && s->t - at < LATE_S * SIM_S;
 }
 
 static bool runs_on(struct sim *s, const struct sim_machine *m, uint32_t group)
@@ -246,7 +247,8 @@ static void check_after_farm(struct sim *s, const struct sim_machine *m, uint32_
 {
 	if (check_clock_lied(s, m))
 		return;
-	if (is_after_instance(s, group, other) && other + 1 == m->node_id && !was_online(s, other))
+	if (is_after_instance(s, group, other) && other + 1 == m->node_id &&
+	    !was_online(s, other, &m->supervisor.list[group]))
 		sim_fail(s, "G12: group %" PRIu32 " starts on machine %" PRIu32 " without its instance",
 			 group, m->index);
 	else if (is_after_instance(s, other, group) && !resumes && supervisor_run(s, m, other))
@@ -282,7 +284,8 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 				 group, i, m->index);
 		else if (is_after(s, i, group) && !resumes)
 			check_used(s, m, group, i);
-		else if (is_after(s, group, i) && !was_online(s, i) && !check_clock_lied(s, m))
+		else if (is_after(s, group, i) && !was_online(s, i, &instances[group]) &&
+			 !check_clock_lied(s, m))
 			sim_fail(s,
 				 "G12: group %" PRIu32 " starts on machine %" PRIu32
 				 " without group %" PRIu32,
@@ -392,7 +395,8 @@ static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads
 	uint64_t unserved = 0;
 	for (uint32_t i = 0; is_after_instance(s, group, i); i++)
 		unserved |= s->c.groups.online_t[i] == SIM_NEVER ? qd_set_of(i + 1) : 0;
-	return wanted ? who_stays(s, leads) & ~stuck & ~unserved & ~right->paused & s->c.groups.owners[group]
+	return wanted ? who_stays(s, leads) & ~stuck & ~unserved & ~right->paused &
+				texts_owners(s, last_text(s), group)
 		      : 0;
 }
 
@@ -530,7 +534,7 @@ static bool all_leave(const struct sim *s)
 	return true;
 }
 
-/* Served: G5 and G8. */
+/* Served: G4, G5 and G8. */
 static void check_served(struct sim *s, const struct sim_machine *leads, uint32_t group, uint64_t bound_ns)
 {
 	const struct sim_groups *c = &s->c.groups;
@@ -539,14 +543,18 @@ static void check_served(struct sim *s, const struct sim_machine *leads, uint32_
 	const bool stays = since != SIM_NEVER && c->drains &&
 			   is_paused(s, &leads->groups.lease, c->machine[group]) &&
 			   !has_no_room(s, group, may);
+	const bool is_astray = since != SIM_NEVER && !qd_set_has(texts_owners(s, last_text(s), group),
+								 s->machines[c->machine[group]].node_id);
 	const bool is_late = since == SIM_NEVER
 				     ? !has_no_room(s, group, may) && !has_no_base(s, group)
 				     : since > due_since(s, group, bound_ns) && !has_failback(s, group);
-	if ((!stays && !is_late) || cannot_run(s, leads, group))
+	if ((!stays && !is_astray && !is_late) || cannot_run(s, leads, group))
 		return;
 	const enum sim_excuse excuse = excuse_of(s, group, bound_ns);
 	if (excuse != SIM_EXCUSE_COUNT)
 		s->cover->excuses[excuse]++;
+	else if (is_astray)
+		sim_fail(s, "G4: group %" PRIu32 " is still on a node that owns it no more", group);
 	else if (stays)
 		sim_fail(s, "G8: group %" PRIu32 " is still on a node that is drained", group);
 	else

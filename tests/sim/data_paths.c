@@ -34,6 +34,13 @@ void data_paths_pause(struct sim *s, uint64_t span_ns)
 		data_paths_cut(s, &s->machines[i], span_ns + sim_below(s, LOGIN_MAX_MS) * SIM_MS);
 }
 
+void data_paths_stall_prober(struct sim *s, struct sim_machine *m, uint64_t span_ns)
+{
+	struct sim_data_paths *d = &m->supervisor.paths;
+	d->report_at += span_ns;
+	d->stalled_until_t = host_global(s, m, d->report_at + (uint64_t)m->node.config.times.begin_stop.ns);
+}
+
 static bool preempts(struct sim *s, const struct sim_machine *m, enum sim_fault f)
 {
 	if (!fault_on(s, f) || !sim_chance(s, 1))
@@ -65,10 +72,8 @@ void data_paths_tick(struct sim *s, struct sim_machine *m)
 		data_paths_cut(s, m, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
 	if (m->index == 0 && preempts(s, m, SIM_FAULT_ARRAY_PAUSE))
 		data_paths_pause(s, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
-	if (!preempts(s, m, SIM_FAULT_PROBER_STALLS))
-		return;
-	d->report_at += sim_between(s, 1, SILENCE_MAX_S) * SIM_S;
-	d->stalled_until_t = host_global(s, m, d->report_at + (uint64_t)times.limit.ns);
+	if (preempts(s, m, SIM_FAULT_PROBER_STALLS))
+		data_paths_stall_prober(s, m, sim_between(s, 1, SILENCE_MAX_S) * SIM_S);
 }
 
 uint64_t data_paths_deadline(const struct sim *s, const struct sim_machine *m)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An operator who edits which groups and nodes there are, and which group has the address or the disk of definitions.c. It asks at
- * any moment, and again while it is refused: so a change is taken at the first moment at which the leader allows it. */
+/* An operator who edits which groups and nodes there are, which nodes own a group, and which group has the address or
+ * the disk of definitions.c. It asks at any moment, and again while it is refused: so a change is taken at the first
+ * moment at which the leader allows it. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -21,7 +22,8 @@ bool edits_submit(struct sim *s, struct sim_machine *at, const struct sim_text *
 		struct sim_moves *v = &s->c.groups.reasons[i];
 		v->maintained = v->maintained || text->kept[i] != 0;
 		v->removed = v->removed || !texts_has_group(s, text, i);
-		v->moved = v->moved || definitions_has(s, text, i) != definitions_has(s, &now, i);
+		v->moved = v->moved || definitions_has(s, text, i) != definitions_has(s, &now, i) ||
+			   text->narrowed == i + 1;
 	}
 	return true;
 }
@@ -41,9 +43,23 @@ static uint32_t twin_of(const struct sim *s, uint32_t group)
 	return 2 * s->c.groups.count - 3 - group;
 }
 
+/* The node where it was online last. A group keeps at least one owner. */
+static bool edit_owners(const struct sim *s, struct sim_text *text, uint32_t group)
+{
+	const struct sim_groups *c = &s->c.groups;
+	const struct sim_text old = *text;
+	const bool narrows = old.narrowed != group + 1 && c->machine[group] < s->o.machines &&
+			     qd_set_count(c->owners[group]) > 1;
+	text->narrowed = narrows ? (uint8_t)(group + 1) : 0;
+	text->former_owner = narrows ? (uint8_t)s->machines[c->machine[group]].node_id : 0;
+	return text->narrowed != old.narrowed;
+}
+
 /* False: the text is that way already. */
 static bool edit(const struct sim *s, struct sim_text *text, enum sim_edit what, uint32_t group)
 {
+	if (what == SIM_EDIT_OWNERS)
+		return edit_owners(s, text, group);
 	uint8_t *holders = text->holders[definitions_thing(s, group)];
 	const bool present = texts_has_group(s, text, group);
 	if (what == SIM_EDIT_TAKE) {
@@ -122,6 +138,8 @@ static void draw_wish(struct sim *s, const struct sim_machine *at)
 		wish_give(s);
 	else if (last > 0 && sim_chance(s, 2))
 		wish(s, texts_has_group(s, text, last) ? SIM_EDIT_REMOVE : SIM_EDIT_ADD, last);
+	else if (s->o.seed % 3 != 2 && c->count > c->instances && sim_chance(s, 6))
+		wish(s, SIM_EDIT_OWNERS, c->instances + (uint32_t)sim_below(s, c->count - c->instances));
 }
 
 /* The node that still stops what was taken from a group is lost to the others, or its quorumd or runner ends. */
@@ -138,6 +156,13 @@ void edits_trap(struct sim *s)
 		cluster_trap_cut(s, m);
 	else
 		adoption_trap_change(s, m);
+}
+
+void edits_note_change(struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	if (m->supervisor.list[group].is_armed && !s->healed && sim_chance(s, 48))
+		sim_push(s, s->t + sim_between(s, 1, SOON_MS) * SIM_MS, SIM_EV_LOOK, m->index,
+			 SIM_LOOK_CHANGED, 0);
 }
 
 static void ask(struct sim *s, struct sim_machine *at)

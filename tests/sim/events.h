@@ -46,6 +46,7 @@ enum sim_look {
 	SIM_LOOK_MAINTENANCE = 0,
 	SIM_LOOK_EDIT, /* an operator asks again for a change that was refused */
 	SIM_LOOK_STATUS,
+	SIM_LOOK_CHANGED, /* the machine has just applied a change of a group that runs there */
 };
 
 #endif

@@ -56,6 +56,7 @@ void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 		      const struct qd_group_order *start);
 void once_check_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part,
 		      uint64_t token);
+void once_check_manual_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part);
 void once_check_report(struct sim *s, const struct sim_machine *m, const struct qd_instance *instance);
 void once_check_armed(struct sim *s, const struct sim_machine *m, uint32_t group,
 		      uint32_t part); /* a start is forked */

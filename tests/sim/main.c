@@ -364,7 +364,7 @@ static bool passes_unmutated(const struct args *a, uint64_t seed)
 	return run_seed(seed, &a->request, false);
 }
 
-/* The lowest seed that catches the mutant by more than being late or loud; failing that the lowest at all; else limit + 1. */
+/* The lowest seed that catches the mutant by more than being late, loud or rash; failing that the lowest at all; else limit + 1. */
 static uint64_t catching_seed(const struct args *a, uint32_t rule, char failure[SIM_TEXT_MAX])
 {
 	uint64_t late = a->limit + 1;
@@ -372,8 +372,9 @@ static uint64_t catching_seed(const struct args *a, uint32_t rule, char failure[
 		mutants_set(rule);
 		if (run_seed(seed, &a->request, false))
 			continue;
-		const bool only_late =
-			strncmp(world.failure, "I6", 2) == 0 || strstr(world.failure, "floods") != NULL;
+		const bool only_late = strncmp(world.failure, "I6", 2) == 0 ||
+				       strstr(world.failure, "floods") != NULL ||
+				       strstr(world.failure, "resets its machine") != NULL;
 		if (only_late && late <= a->limit)
 			continue;
 		char text[SIM_TEXT_MAX];

@@ -112,6 +112,44 @@ static void begin_or_end(struct sim *s, struct sim_machine *at)
 		change(s, at, node, STEP_ON, false);
 }
 
+/* ------------------------------------------------ work by hand */
+
+static bool leaves_alone(const struct sim_text *text, uint32_t group, uint32_t node)
+{
+	return text->kept[group] == node && text->maintenance_ends[group] == 0;
+}
+
+/* A node that comes back with a lost store does not know of the maintenance, and its status says so. */
+void maintain_note_text(struct sim *s, const struct sim_machine *m, const struct sim_text *text,
+			uint32_t group)
+{
+	struct sim_moves *moves = &s->c.groups.reasons[group];
+	if (!leaves_alone(text, group, moves->tended_on) && m->node_id == moves->tended_on)
+		moves->tended_on = 0;
+}
+
+static void look_at_groups(struct sim *s, const struct sim_machine *m)
+{
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		const struct qd_instance *instance = supervisor_instance(s, m, i);
+		if (instance == NULL || !qd_instance_in_maintenance(instance) ||
+		    !m->supervisor.list[i].is_meant || qd_instance_state(instance) != QD_GROUP_IS_ONLINE)
+			continue;
+		s->c.groups.reasons[i].tended_on = m->node_id;
+		s->c.groups.reasons[i].tended_from = m->reader.applied;
+	}
+}
+
+/* The operator has had it there, and has asked for no end of that since: it is still theirs after a reboot. */
+static bool is_tended(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const struct sim_moves *moves = &s->c.groups.reasons[group];
+	bool tended = moves->tended_on == m->node_id;
+	for (uint32_t body = moves->tended_from; tended && body < s->c.facts.bodies; body++)
+		tended = leaves_alone(&s->room.texts[body], group, m->node_id);
+	return tended;
+}
+
 /* It is down, and what it needs has not failed for good. */
 static bool may_start(const struct qd_instance *instance, const struct sim_scope *scope, uint32_t part)
 {
@@ -129,10 +167,13 @@ static void work_by_hand(struct sim *s, struct sim_machine *m)
 	const uint32_t part = (uint32_t)sim_below(s, s->c.groups.parts[group]);
 	const struct qd_instance *instance = supervisor_instance(s, m, group);
 	const struct sim_scope *scope = &m->supervisor.list[group].scopes[part];
-	if (instance == NULL || instance->lifecycle.maintenance != QD_MAINTENANCE_ON ||
-	    qd_instance_is_outdated(instance) || !m->supervisor.list[group].is_meant ||
+	if (instance == NULL || !qd_instance_in_maintenance(instance) || qd_instance_is_outdated(instance) ||
 	    scope->call_count > 0 || instance->lifecycle.early ||
 	    instance->operations[part].phase != QD_OPERATION_IDLE)
+		return;
+	const bool runs_here =
+		instance->lifecycle.maintenance == QD_MAINTENANCE_ON && m->supervisor.list[group].is_meant;
+	if (!runs_here && !is_tended(s, m, group))
 		return;
 	if (processes_crash(s, m, group, part))
 		spared_note_crash(s, m, group);
@@ -141,6 +182,8 @@ static void work_by_hand(struct sim *s, struct sim_machine *m)
 					qd_instance_resource(instance, part)->claims[0] != 0);
 	supervisor_replan(s, m);
 }
+
+/* ------------------------------------------------ time */
 
 /* In more than half of the seeds in which texts change. */
 void maintain_set_up(struct sim *s)
@@ -163,6 +206,7 @@ void maintain_poll(struct sim *s)
 	edits_trap(s);
 	if (!at->process)
 		return;
+	look_at_groups(s, at);
 	if (sim_chance(s, 64))
 		work_by_hand(s, at);
 	if (s->o.seed % 2 == 1 && at->groups.lease.leads && fault_on(s, SIM_FAULT_CRASH) && sim_chance(s, 32))

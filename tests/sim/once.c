@@ -133,6 +133,13 @@ void once_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group
 	check_alone(s, m, group);
 }
 
+/* It has no token. */
+void once_check_manual_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	if (once_acts(s, m, group, part))
+		check_alone(s, m, group);
+}
+
 /* ------------------------------------------------ G27 */
 
 void once_check_report(struct sim *s, const struct sim_machine *m, const struct qd_instance *instance)

@@ -127,6 +127,24 @@ static void expect(struct sim *s, bool *disturbed)
 	}
 }
 
+static bool uses_disks(const struct sim *s, const struct sim_machine *m)
+{
+	for (uint32_t g = 0; g < s->c.groups.count; g++)
+		if (data_paths_has_disk(s, g) && s->c.groups.machine[g] == m->index)
+			return true;
+	return false;
+}
+
+/* The prober of a node that stands by may hang with the array. */
+static void pause_array(struct sim *s)
+{
+	const uint64_t span_ns = sim_between(s, PAUSE_MIN_S, PAUSE_MAX_S) * SIM_S;
+	data_paths_pause(s, span_ns);
+	for (uint32_t i = 0; i < s->o.machines; i++)
+		if (!uses_disks(s, &s->machines[i]) && sim_chance(s, 128))
+			data_paths_stall_prober(s, &s->machines[i], span_ns);
+}
+
 static void lose_disks(struct sim *s, struct sim_machine *victim, bool *disturbed)
 {
 	struct sim_death *d = &s->c.facts.death;
@@ -137,7 +155,7 @@ static void lose_disks(struct sim *s, struct sim_machine *victim, bool *disturbe
 		d->orphaned[g] = !stays && s->c.groups.suspends[g];
 	}
 	if (pause)
-		data_paths_pause(s, sim_between(s, PAUSE_MIN_S, PAUSE_MAX_S) * SIM_S);
+		pause_array(s);
 	else
 		data_paths_cut(s, victim, AFTERMATH_S * SIM_S);
 }

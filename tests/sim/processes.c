@@ -106,6 +106,7 @@ void processes_start_by_hand(struct sim *s, struct sim_machine *m, uint32_t grou
 				     .is_by_hand = true,
 				     .is_outside = agents_kind(s, group, part) == QD_AGENT_PROCESS};
 	sim_log_add(s, SIM_LOG_SERVICE, m->index, group, part, SIM_SERVICE_WORKS, 0);
+	once_check_manual_start(s, m, group, part);
 }
 
 static bool is_in_scope(const struct sim_service *service)

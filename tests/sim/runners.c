@@ -64,9 +64,7 @@ static void obey(struct qd_machine *runner, const struct sim_order *order, struc
 		supervisor->epoch = order->epoch;
 		return;
 	case SIM_ORDER_GROUP:
-		if (order->to_group.kind != QD_GROUP_ORDER_STOP &&
-		    order->to_group.kind != QD_GROUP_ORDER_SUSPEND)
-			suspension_excuse_delay(runner->host, order->group);
+		suspension_note_order(runner->sim, runner->host, order->group, order->to_group.kind);
 		qd_assert(qd_supervisor_order(supervisor, id, &order->to_group, now));
 		return;
 	case SIM_ORDER_RESTART:

@@ -116,6 +116,7 @@ static bool is_ordered(struct sim *s, const struct sim_machine *m, uint32_t grou
 		if (!s->machines[i].process)
 			continue;
 		if (text->off == group + 1 || !texts_has_group(s, text, group) ||
+		    !qd_set_has(texts_owners(s, text, group), m->node_id) ||
 		    definitions_has(s, text, group) != m->supervisor.list[group].has_shared)
 			return true;
 		if (slot != NULL && slot->move_to != 0 && s->c.groups.reasons[group].ordered_t != 0)
@@ -133,9 +134,7 @@ static bool fails_back(const struct sim *s, const struct sim_machine *m, uint32_
 	if ((allowed & hours) == 0 && (allowed == 0 || !is_within(s, s->c.groups.slow_t, REASON_S)))
 		return false;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
-		const struct qd_table *table = supervisor_table_of(s, texts_applied(s, &s->machines[i]));
-		const uint32_t best =
-			group < table->group_count ? qd_table_groups(table)[group].preferred[0] : 0;
+		const uint32_t best = texts_first_preferred(s, texts_applied(s, &s->machines[i]), group);
 		if (best != 0 && best != m->node_id)
 			return true;
 	}

@@ -49,6 +49,7 @@ struct sim_copy {
 	bool is_unsuspended;   /* since then it had to be suspended, and could not be */
 	bool was_interrupted;  /* since then a runner has found it in a change that it could not go on with */
 	uint64_t lapsed_t;     /* since then its lease has ended; 0: it has not. These are all 0 for never: */
+	uint64_t resumed_t;    /* it was told to resume, and no start was ordered since */
 	uint64_t sound_t;      /* it has become online, or was resumed */
 	uint64_t blamed_t;     /* it has failed by a check that its machine has held up */
 	uint64_t disks_lost_t; /* its runner has said that they are lost, or are back */
@@ -108,6 +109,8 @@ enum sim_thing { SIM_THING_ADDRESS, SIM_THING_DISK, SIM_THING_COUNT };
 struct sim_text {
 	uint8_t lacks;				  /* 1: the last group; 2: the one before it */
 	uint8_t off;				  /* the group that a person has stopped, and 1 */
+	uint8_t narrowed;			  /* the group that has an owner less, and 1; */
+	uint8_t former_owner;			  /* that node */
 	uint8_t holders[SIM_THING_COUNT][2];	  /* groups, and 1, whose first resource is that */
 	uint8_t kept[SIM_GROUPS_MAX];		  /* as in the table */
 	uint8_t maintenance_ends[SIM_GROUPS_MAX]; /* the same */
@@ -152,7 +155,10 @@ struct sim_moves {
 	uint64_t changed_t; /* a copy of it has become online, or has ended, last */
 	bool moved, reset;  /* by hand; a stop by hand is a move */
 	bool removed, maintained;
-	uint64_t failed_t; /* the node that started it last gave it up */
+	uint32_t
+		tended_on; /* the node on which an operator has seen it online in this maintenance; 0: none */
+	uint32_t tended_from; /* the text of that moment */
+	uint64_t failed_t;    /* the node that started it last gave it up */
 	int64_t failover_threshold;
 };
 
@@ -182,6 +188,7 @@ enum sim_edit {
 	SIM_EDIT_REMOVE, /* the group */
 	SIM_EDIT_ADD,
 	SIM_EDIT_RENAME, /* the group takes the place of its twin */
+	SIM_EDIT_OWNERS, /* the group loses the owner that has it; all others get theirs back */
 	SIM_EDIT_NODE,	 /* the node is removed */
 };
 
@@ -210,7 +217,7 @@ struct sim_groups {
 	bool clock_stood;			 /* of some machine: a group may have run twice */
 	uint64_t outage_until_t[SIM_GROUPS_MAX]; /* of what it needs on every machine */
 	uint32_t ids[SIM_GROUPS_MAX];
-	uint64_t owners[SIM_GROUPS_MAX];
+	uint64_t owners[SIM_GROUPS_MAX];   /* of the first text; no other one has more */
 	uint32_t failback[SIM_GROUPS_MAX]; /* as in the table */
 	struct sim_constraints relations;
 	bool drains; /* a paused node's groups go elsewhere */
@@ -257,6 +264,9 @@ uint32_t supervisor_shared_parameters(void);
 const struct sim_text *texts_in_force(const struct sim *s, const struct sim_machine *m);
 const struct sim_text *texts_applied(const struct sim *s, const struct sim_machine *m);
 bool texts_has_group(const struct sim *s, const struct sim_text *text, uint32_t group);
+uint64_t texts_owners(const struct sim *s, const struct sim_text *text, uint32_t group);
+uint32_t texts_first_preferred(const struct sim *s, const struct sim_text *text,
+			       uint32_t group); /* 0: none */
 void texts_process_starts(struct sim *s, struct sim_machine *m);
 void texts_durable(struct sim *s, struct sim_machine *m, uint32_t body); /* before the core hears of it */
 void texts_read(struct sim *s, struct sim_machine *m);			 /* SIM_EV_GROUPS */
@@ -285,6 +295,8 @@ void definitions_excuse(struct sim *s, uint32_t group, uint64_t token);
 bool edits_submit(struct sim *s, struct sim_machine *at, const struct sim_text *text);
 void edits_poll(struct sim *s, struct sim_machine *at);
 void edits_trap(struct sim *s);
+/* The machine applies a change of the group. Its quorumd or runner may end before that is carried out. */
+void edits_note_change(struct sim *s, const struct sim_machine *m, uint32_t group);
 void edits_nudge(struct sim *s); /* the answer may be another one now */
 void edits_ask_again(struct sim *s);
 void edits_check_removal(struct sim *s, const struct sim_machine *leader,
@@ -303,6 +315,8 @@ bool operator_restores(const struct sim *s); /* in this seed: all stores, before
 /* --- maintain.c */
 void maintain_set_up(struct sim *s);
 void maintain_poll(struct sim *s); /* SIM_EV_LOOK */
+void maintain_note_text(struct sim *s, const struct sim_machine *m, const struct sim_text *text,
+			uint32_t group);
 bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32_t node);
 
 /* --- constraints.c: groups among each other */
@@ -328,6 +342,9 @@ void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono no
 /* A suspension has failed, or cannot be expected any more. */
 void suspension_has_failed(struct sim_machine *m, uint32_t group);
 void suspension_excuse_delay(struct sim_machine *m, uint32_t group);
+/* A runner is about to obey it. */
+void suspension_note_order(struct sim *s, struct sim_machine *m, uint32_t group,
+			   enum qd_group_order_kind kind);
 void suspension_tick(struct sim *s, struct sim_machine *m);
 uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 void suspension_check_hurry(struct sim *s, const struct qd_instance *instance);
@@ -349,6 +366,7 @@ uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* lo
 bool data_paths_has_disk(const struct sim *s, uint32_t group);
 void data_paths_cut(struct sim *s, struct sim_machine *m, uint64_t span_ns);
 void data_paths_pause(struct sim *s, uint64_t span_ns);
+void data_paths_stall_prober(struct sim *s, struct sim_machine *m, uint64_t span_ns);
 void data_paths_tick(struct sim *s, struct sim_machine *m);
 uint64_t data_paths_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 bool data_paths_are_silent(const struct sim *s, const struct sim_machine *m, uint32_t group);

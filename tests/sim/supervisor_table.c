@@ -27,7 +27,7 @@ static void draw_rules(struct sim *s, uint32_t group)
 			.looks_alive_interval = qd_span_ms(5000),
 			.is_alive_interval = qd_span_ms(20000),
 			.standby_interval = qd_span_ms(5000),
-			.restart_delay = qd_span_ms(500),
+			.restart_delay = qd_span_ms(s->o.seed % 7 < 2 ? 0 : 500),
 			.restart_period = qd_span_ms(60000),
 			.restart_threshold = (uint32_t)sim_below(s, 3),
 			.restart_action = sim_chance(s, 32) ? QD_RESTART_HERE : QD_RESTART_AND_MOVE,

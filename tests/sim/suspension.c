@@ -7,6 +7,7 @@
 
 enum {
 	SLOW_STOP_MAX_S = 60,
+	SUSPENDS_MS = 20,  /* an agent may need that long */
 	HARMLESS_MS = 100, /* from the end of the lease */
 };
 
@@ -55,6 +56,44 @@ bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint3
 	return false;
 }
 
+/* ------------------------------------------------ faults at chosen moments */
+
+/* An operator shuts the node down while its groups are being suspended. */
+static void trap_lapse(struct sim *s, const struct sim_machine *m)
+{
+	if (!fault_on(s, SIM_FAULT_SHUTDOWN) || !sim_chance(s, 24))
+		return;
+	fault_count(s, SIM_FAULT_SHUTDOWN, m->index, 0);
+	sim_push(s, s->t + sim_between(s, 1, SUSPENDS_MS) * SIM_MS, SIM_EV_SHUT_DOWN, m->index, 0, 0);
+}
+
+/* A frozen service has not lived to be resumed: the kernel has needed its memory. */
+static void trap_resumption(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	if (!fault_on(s, SIM_FAULT_MONITOR_FAILS) || !sim_chance(s, 96))
+		return;
+	const uint32_t part = (uint32_t)sim_below(s, s->c.groups.parts[group]);
+	if (!m->supervisor.list[group].scopes[part].is_frozen || !processes_crash(s, m, group, part))
+		return;
+	fault_count(s, SIM_FAULT_MONITOR_FAILS, m->index, group);
+	spared_note_crash(s, m, group);
+}
+
+void suspension_note_order(struct sim *s, struct sim_machine *m, uint32_t group,
+			   enum qd_group_order_kind kind)
+{
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	if (kind == QD_GROUP_ORDER_STOP || kind == QD_GROUP_ORDER_SUSPEND)
+		return;
+	suspension_excuse_delay(m, group);
+	if (kind == QD_GROUP_ORDER_START || kind == QD_GROUP_ORDER_RECOVER) {
+		m->supervisor.list[group].resumed_t = 0;
+	} else if (kind == QD_GROUP_ORDER_RESUME && instance != NULL && instance->lifecycle.suspended) {
+		m->supervisor.list[group].resumed_t = s->t;
+		trap_resumption(s, m, group);
+	}
+}
+
 /* ------------------------------------------------ invariants */
 
 /* G14: no forced stop keeps its own time beyond the lease's. */
@@ -80,8 +119,10 @@ void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono no
 			   qd_instance_state(instance) == QD_GROUP_IS_ONLINE;
 	copy->lapsed_t = copy->lapsed_t != 0 ? copy->lapsed_t : s->t;
 	copy->is_unsuspended = copy->is_unsuspended || !rests;
-	if (copy->harmless_by == 0 && rests && s->c.groups.suspends[instance->group->line])
+	if (copy->harmless_by == 0 && rests && s->c.groups.suspends[instance->group->line]) {
 		copy->harmless_by = now.ns + HARMLESS_MS * SIM_MS;
+		trap_lapse(s, instance->env->machine->host);
+	}
 }
 
 void suspension_excuse_delay(struct sim_machine *m, uint32_t group)

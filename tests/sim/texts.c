@@ -25,6 +25,36 @@ bool texts_has_group(const struct sim *s, const struct sim_text *text, uint32_t 
 	return from_end > 1 || (text->lacks >> from_end & 1) == 0;
 }
 
+static uint32_t former_owner(const struct sim_text *text, uint32_t group)
+{
+	return text->narrowed == group + 1 ? text->former_owner : 0;
+}
+
+uint64_t texts_owners(const struct sim *s, const struct sim_text *text, uint32_t group)
+{
+	const uint32_t former = former_owner(text, group);
+	return s->c.groups.owners[group] & ~(former != 0 ? qd_set_of(former) : 0);
+}
+
+uint32_t texts_first_preferred(const struct sim *s, const struct sim_text *text, uint32_t group)
+{
+	const struct qd_table *table = supervisor_table_of(s, text);
+	if (group >= table->group_count)
+		return 0;
+	const uint8_t *preferred = qd_table_groups(table)[group].preferred;
+	return preferred[preferred[0] == former_owner(text, group) ? 1 : 0];
+}
+
+/* No group has more than two preferred owners. */
+static void drop_owner(const struct sim *s, const struct sim_text *text, struct qd_table_group *group)
+{
+	const bool keeps_both =
+		group->preferred[0] != text->former_owner && group->preferred[1] != text->former_owner;
+	group->owners = texts_owners(s, text, group->line);
+	group->preferred[0] = (uint8_t)texts_first_preferred(s, text, group->line);
+	group->preferred[1] = keeps_both ? group->preferred[1] : 0;
+}
+
 /* As qd_groups_digest(): the same groups have the same one, in whichever configuration. */
 static uint32_t texts_digest(const struct sim_text *text)
 {
@@ -57,6 +87,8 @@ static const struct qd_table *table_of(struct sim *s, const struct sim_text *tex
 		groups[i].wanted = text->off != i + 1;
 		groups[i].maintenance = text->kept[i];
 		groups[i].maintenance_ends = text->maintenance_ends[i];
+		if (text->narrowed == i + 1)
+			drop_owner(s, text, &groups[i]);
 		if (definitions_has(s, text, i)) {
 			const uint32_t thing = definitions_thing(s, i);
 			resources[groups[i].first].parameters = supervisor_shared_parameters();
@@ -86,6 +118,7 @@ static bool changes_group(const struct sim *s, const struct sim_text *old, const
 			  uint32_t group)
 {
 	return (old->off == group + 1) != (text->off == group + 1) ||
+	       former_owner(old, group) != former_owner(text, group) ||
 	       texts_has_group(s, old, group) != texts_has_group(s, text, group) ||
 	       definitions_has(s, old, group) != definitions_has(s, text, group);
 }
@@ -104,8 +137,11 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 			m->supervisor.list[i].maintained_t = s->t;
 		if (!texts_has_group(s, texts_applied(s, m), i))
 			m->supervisor.list[i].removed_t = s->t;
-		if (changes_group(s, texts_applied(s, m), text, i))
+		if (changes_group(s, texts_applied(s, m), text, i)) {
 			spared_note_order(s, i);
+			edits_note_change(s, m, i);
+		}
+		maintain_note_text(s, m, text, i);
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[i]);
 		if (slot != NULL && !definitions_has(s, texts_applied(s, m), i))
 			definitions_excuse(s, i, slot->plan.decided);
