@@ -142,6 +142,10 @@ static void configure(struct sim *s, struct sim_machine *m, uint32_t body)
 			edits_note_change(s, m, i);
 		}
 		maintain_note_text(s, m, text, i);
+		/* A node that becomes an owner again takes the group for a new one. */
+		for (uint32_t k = 0; former_owner(texts_applied(s, m), i) == m->node_id && k < SIM_PARTS_MAX;
+		     k++)
+			m->supervisor.list[i].scopes[k].waits_in = 0;
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[i]);
 		if (slot != NULL && !definitions_has(s, texts_applied(s, m), i))
 			definitions_excuse(s, i, slot->plan.decided);
