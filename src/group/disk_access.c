@@ -9,7 +9,7 @@ void qd_disk_watch_expire(struct qd_disk_watch *w, struct qd_mono now)
 {
 	/* A prober, or a machine, that has stood still has not seen the disks being silent. */
 	if (qd_mono_reached(now, qd_disk_watch_deadline(w)))
-		*w = (struct qd_disk_watch){0};
+		*w = (struct qd_disk_watch){.reported_at = w->reported_at};
 }
 
 static void note_answer(struct qd_disk_watch *w, struct qd_span limit, struct qd_mono now)
@@ -28,11 +28,14 @@ void qd_disk_watch_report(struct qd_disk_watch *w, const struct qd_probe_times *
 {
 	const struct qd_span half = qd_span_div(times->limit, 2);
 	qd_disk_watch_expire(w, now);
+	const bool was_stalled = w->stale_at.ns == 0 && w->reported_at.ns != 0;
 	if (w->stale_at.ns == 0)
 		w->answered_at = now;
 	w->stale_at = QD_RULE(PROBE_FRESH) ? qd_mono_add(now, half) : QD_NEVER;
 	w->answered_after = answered ? w->reported_at : w->answered_after;
 	w->reported_at = now;
+	if (was_stalled) /* its answer may be from before a pause that still lasts */
+		return;
 	if (answered) {
 		note_answer(w, times->limit, now);
 		return;

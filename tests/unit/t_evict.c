@@ -40,6 +40,7 @@ static void steady_after_a_whole_limit(void)
 
 static void without_reports(void)
 {
+	judged("+...+--+++++++", "?????????????S"); /* the answer in the first report may be old */
 	judged("+++++++....", "??????SSS??");
 	judged("+++++++.........-+", "??????SSS?????????");
 }
@@ -214,9 +215,9 @@ static void unsettled_only_while_probed(void)
 	now = qd_disk_watch_deadline(&watch);
 	qd_disk_watch_expire(&watch, now);
 	UNIT_OK(!qd_disk_watch_is_unsettled(&watch));
-	for (int i = 0; i <= 6; i++, now = qd_mono_add(now, times.interval)) {
+	for (int i = 0; i <= 7; i++, now = qd_mono_add(now, times.interval)) {
 		qd_disk_watch_report(&watch, &times, true, now);
-		UNIT_OK(qd_disk_watch_is_unsettled(&watch) == (i < 6));
+		UNIT_OK(qd_disk_watch_is_unsettled(&watch) == (i < 7));
 	}
 }
 
