@@ -245,9 +245,9 @@ bool qd_constraint_is_blocked(const struct qd_groups *g, const struct qd_group_s
 {
 	for (uint32_t i = qd_related_next(s, 0); i < g->count; i = qd_related_next(s, i + 1)) {
 		const struct qd_group_slot *base = &g->slots[i];
+		const bool waits_in_vain = base->shown.why == QD_WHY_AFTER && base->plan.target == 0;
 		if (is_after(s, base) && base->plan.node == 0 &&
-		    (base->shown.why == QD_WHY_APART || base->plan.blocked ||
-		     !qd_constraint_will_be_based(g, base)))
+		    (base->shown.why == QD_WHY_APART || waits_in_vain || base->plan.blocked))
 			return true;
 	}
 	return false;
