@@ -198,7 +198,8 @@ void adoption_note_adopted(const struct qd_instance *instance)
 	const uint64_t epoch = instance->report.epoch;
 	copy->breaks =
 		epoch != 0 && epoch >= stored->installed.epoch && epoch <= stored->promised ? 0 : UINT64_MAX;
-	copy->is_inherited = true;
+	copy->is_inherited =
+		qd_instance_state(instance) != QD_GROUP_IS_STUCK; /* that may end at any moment */
 }
 
 /* What was handed on and cannot go on ends by the lease that it had. Others count on that one alone. */

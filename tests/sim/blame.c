@@ -208,9 +208,11 @@ void blame_check_reason(struct qd_machine *runner, const struct qd_instance *ins
 			struct qd_mono now)
 {
 	struct sim_scope *scope = &runner->host->supervisor.list[instance->group->line].scopes[part];
-	if (instance->report.reason == QD_REASON_FAILED) {
+	const bool waits = instance->report.reason == QD_REASON_WAITS;
+	if (instance->report.reason == QD_REASON_FAILED ||
+	    (waits && qd_resource_do_is_check(instance->operations[part].what)))
 		check_failure(runner->sim, runner->host, instance, part);
-	} else if (instance->report.reason == QD_REASON_WAITS) {
+	if (waits) {
 		scope->waits_in = runner->number;
 		scope->start_again_at = now.ns + QD_WAIT_MS * SIM_MS;
 	}
