@@ -104,6 +104,7 @@
 	X(DOOMED_SET, "M.3", "a set whose votes do not count proposes views for ever")                       \
 	X(CHANGE_VOTERS, "M.7", "an operator's change counts on votes that are not given yet")               \
 	X(DOOMED_CHANGE, "M.7", "dynamic votes begin a change that the old majority cannot complete")        \
+	X(VOTES_AWAIT_VIEW, "M.7", "a member loses its vote by a restart, as if it were leaving")            \
 	X(IDLE_HOLDER, "M.6", "a node that may not propose keeps the disk from the others")                  \
 	X(LOCK_LASTS, "M.6", "the witness grants its lock before the holder's lease is over")                \
 	X(LOCK_GROWS, "M.6", "a renewal that named shorter times proves the lock for longer ones")           \

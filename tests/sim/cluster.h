@@ -183,6 +183,7 @@ struct sim_death {
 	uint32_t restarts_left;
 	uint64_t restarting;	 /* nodes that have no lease yet after theirs */
 	uint64_t next_restart_t; /* by a script that waits for nothing */
+	uint64_t voteless;	 /* nodes that dynamic votes had left out before the first restart */
 	uint32_t machine;
 	bool of_leader;
 	bool has_history, has_moved;

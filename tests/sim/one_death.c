@@ -3,6 +3,7 @@
  * (docs/internals/testing.md). D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead
  * node's groups begin elsewhere within T. --one-shutdown: the same where it is shut down in order, in every model.
  * --one-restart: where the quorumd of every node is restarted, one after the other, and no group may be touched.
+ * D3: nor does any node lose its vote.
  * --lost-disks: where it loses its paths to the data disks instead, or the array pauses for all and no group may be
  * touched. A group that has to yield to a lost one is exempt from D1, and one that has to wait for another from D2. */
 #include "sim/sim.h"
@@ -224,6 +225,7 @@ static void begin_restarts(struct sim *s)
 		d->restarts_left += s->machines[i].dead ? 0 : 1;
 	d->machine = (uint32_t)sim_below(s, s->o.machines);
 	d->next_restart_t = s->t;
+	d->voteless = leader->node.cluster.stored.header.votes.out;
 	restart_next(s);
 }
 
@@ -266,6 +268,16 @@ static void check_leases(struct sim *s)
 				 "D1: the lease of node %u lapses %" PRIu64 " ms after the death of node %u",
 				 m->node_id, (s->t - s->c.facts.death.t) / SIM_MS,
 				 s->c.facts.death.machine + 1);
+	}
+}
+
+static void check_votes(struct sim *s)
+{
+	for (uint32_t i = 0; i < s->o.machines; i++) {
+		const struct sim_machine *m = &s->machines[i];
+		const uint64_t lost = m->node.cluster.stored.header.votes.out & ~s->c.facts.death.voteless;
+		if (m->process && lost != 0)
+			sim_fail(s, "D3: node %" PRIu32 " loses its vote by a restart", qd_set_first(lost));
 	}
 }
 
@@ -317,6 +329,8 @@ void one_death_step(struct sim *s)
 		return;
 	}
 	check_leases(s);
+	if (s->o.c.one_restart)
+		check_votes(s);
 	for (uint32_t g = 0; g < c->count; g++) {
 		if (d->untouched[g] && c->online_t[g] > d->t)
 			sim_fail(s, "D1: group %" PRIu32 " is stopped on node %u, which lives", g,

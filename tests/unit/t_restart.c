@@ -48,6 +48,21 @@ static void no_view_leaves_it_out(void)
 	vw_free(w);
 }
 
+static void it_keeps_its_vote(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	vw_cut(w, 2, 3, true); /* the leader hears it first */
+	restart(w, 3);
+	vw_run(w, 700);
+	vw_cut(w, 2, 3, false);
+	vw_run(w, 2000);
+	UNIT_EQUAL(cluster(w, 1)->stored.header.votes.out, 0);
+	vw_kill(w, 1);
+	vw_run(w, 6000);
+	UNIT_EQUAL(vw_leader(w), 2);
+	vw_free(w);
+}
+
 static void a_missed_view_is_no_break_for_its_member(void)
 {
 	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
@@ -229,6 +244,7 @@ static void a_stop_holds_up_no_adoption(void)
 
 static const struct unit_test TESTS[] = {
 	{"no view leaves out a node that restarts", no_view_leaves_it_out},
+	{"a member that restarts keeps its vote", it_keeps_its_vote},
 	{"a view is no break for a member that has missed it", a_missed_view_is_no_break_for_its_member},
 	{"the runner learns of a view before the store has it", the_runner_learns_of_a_view_before_the_store},
 	{"a member that installs late does not wait for the next round", a_late_member_is_asked_at_once},

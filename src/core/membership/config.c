@@ -9,11 +9,22 @@ enum {
 
 /* ------------------------------------------------ one change at a time */
 
+/* A member's process has ended since it joined this view. Its successor answers only in the next one, so no change can
+ * be done before that, and nothing is known of its vote. */
+static bool awaits_view(const struct qd_cluster *c)
+{
+	const struct qd_view *v = &c->leader.view;
+	for (uint32_t id = qd_set_next(v->members, 0); id != 0; id = qd_set_next(v->members, id))
+		if (v->incarnation[id - 1] != qd_cluster_incarnation(c, id))
+			return QD_RULE(VOTES_AWAIT_VIEW);
+	return false;
+}
+
 static bool may_begin(const struct qd_cluster *c, struct qd_mono now)
 {
 	const bool leads = qd_leader_owns_any(c, now) && !c->handing;
 	const bool settled = qd_tag_compare(c->want.header.tag, c->stored.header.tag) == 0;
-	return leads && settled &&
+	return leads && settled && !awaits_view(c) &&
 	       (!QD_RULE(ONE_CHANGE) || (!c->leader.change_open && !c->stored.header.has_old));
 }
 
@@ -268,9 +279,8 @@ static uint32_t healthy_voters(const struct qd_cluster *c)
 	       (witness ? QD_TIEBREAKER_WITNESS : 0u);
 }
 
-/* The majorities of both the old and the new votes are present, as every change requires. A member that has just
- * restarted, or is not heard, does not count: a change that waited for it would depend on it, or on this leader, for
- * ever. */
+/* The majorities of both the old and the new votes are present, as every change requires. A member that is not
+ * heard does not count: a change that waited for it would depend on it, or on this leader, for ever. */
 static bool can_be_done(const struct qd_cluster *c, const struct qd_votes *next)
 {
 	return (qd_conf_header_quorate(&c->stored.header, who_votes(c) & c->hears, qd_tiebreaker_held(c)) &&
@@ -333,7 +343,7 @@ struct qd_mono qd_change_deadline(const struct qd_cluster *c, const struct qd_ti
 			       : QD_NEVER;
 	const bool settled = qd_tag_compare(c->want.header.tag, c->stored.header.tag) == 0;
 	const bool may = c->lease.held && c->lease_epoch == c->leader.view.epoch && !c->handing && settled &&
-			 !c->stored.header.has_old;
+			 !c->stored.header.has_old && !awaits_view(c);
 	return may ? dynamic_at(c, times) : QD_NEVER;
 }
 
