@@ -155,6 +155,38 @@ static bool flag(const char *name, struct args *a)
 	return false;
 }
 
+/* A search must not pass for what it has left out. */
+static void refuse_ignored_options(const struct args *a)
+{
+	const struct sim_request *r = &a->request;
+	const int calm = r->one_death + r->one_shutdown + r->one_restart + r->lost_disks;
+	const int scenarios = calm + r->permits;
+	const bool has_views = r->cluster || scenarios > 0 || (a->hunt && !a->mode_given);
+	const struct {
+		bool applies;
+		const char *text;
+	} refusals[] = {
+		{scenarios > 1,
+		 "--one-death, --one-shutdown, --one-restart, --lost-disks and --permits exclude each other"},
+		{scenarios > 0 && a->mode_given && !r->cluster, "--mode disk has no scenarios"},
+		{r->one_death && r->share,
+		 "--one-death excludes --share, with which a survivor may suspend its groups"},
+		{calm > 0 && (r->minutes != 0 || r->restart_orders),
+		 "--minutes and --restart-orders need a schedule of faults, which this scenario lacks"},
+		{!has_views && (r->share || r->groups),
+		 "--share, --groups and --group-count need --mode cluster"},
+		{!r->groups && scenarios == 0 &&
+			 (r->relations || r->farm || r->after_farm || r->restart_orders),
+		 "--relations, --farm, --after-farm and --restart-orders need --groups"},
+	};
+	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+		if (refusals[i].applies) {
+			fprintf(stderr, "sim: %s\n", refusals[i].text);
+			exit(EXIT_USAGE);
+		}
+	}
+}
+
 static void parse(int argc, char **argv, struct args *a)
 {
 	*a = (struct args){.from = 1, .to = 5000, .mutant = QD_RULE_COUNT, .limit = 200000};
@@ -187,6 +219,7 @@ static void parse(int argc, char **argv, struct args *a)
 	}
 	if (!a->mode_given && a->mutant != QD_RULE_COUNT)
 		a->request.cluster = is_of_views(a->mutant);
+	refuse_ignored_options(a);
 	a->request.one_death = a->request.one_death || a->request.one_shutdown || a->request.one_restart ||
 			       a->request.lost_disks;
 	a->request.cluster = a->request.cluster || a->request.one_death || a->request.permits;
@@ -271,7 +304,7 @@ static void shrink(uint64_t seed, struct sim_request request, uint32_t mutant)
 		if (!fails_so(seed, &request, failure))
 			sim_faults_remove(&request.faults_off, f);
 	}
-	for (uint64_t minutes = 1; minutes < 10; minutes++) {
+	for (uint64_t minutes = 1; minutes < 10 && !request.one_death; minutes++) {
 		struct sim_request shorter = request;
 		shorter.minutes = minutes;
 		if (fails_so(seed, &shorter, failure)) {
