@@ -208,8 +208,10 @@ struct qd_continuity {
 	uint64_t before
 		[QD_NODES_MAX]; /* [id - 1]: the last earlier view that may have reassigned that node's work */
 	bool gathers;		/* it waits only for the members of its last view */
-	struct qd_mono lacks_since; /* the candidate set lacks a member of the view; 0: it has all */
-	struct qd_mono grace_end;   /* that may be due to a restart: no view is proposed until then */
+	/* Since the candidate set lacks a member of the view, or since the last restart after that; 0: it has all. */
+	struct qd_mono grace_start;
+	uint64_t graced;	  /* the members whose restarts were seen in that time */
+	struct qd_mono grace_end; /* the lack may be due to a restart: no view is proposed until then */
 };
 
 /* Why there is no view or no lease. For reports only. */

@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+enum { CALL_PART = 8 }; /* of a delay: the least time for an exchange that follows a call */
+
 /* A packet and where it belongs. */
 struct incoming {
 	struct qd_links *l;
@@ -93,6 +95,18 @@ static bool is_late(const struct qd_links *l, uint32_t id, uint32_t k, struct qd
 	return qd_mono_sub(now, next).ns > config_of(l, id, k)->delay.ns / 2;
 }
 
+static void send_hello(struct qd_links *l, uint32_t id, uint32_t k, struct qd_mono now,
+		       struct qd_link_sends *sends)
+{
+	struct qd_link *link = &l->peers[id - 1].links[k];
+	link->number = draw(l);
+	link->answers = 0;
+	link->complete = false;
+	link->bound = false;
+	link->sent = now;
+	append(l, id, k, QD_MSG_HELLO, sends)->exchange.number = link->number;
+}
+
 /* Lower id: the present exchange is over, the next begins. */
 static void begin(struct qd_links *l, uint32_t id, uint32_t k, struct qd_mono now,
 		  struct qd_link_sends *sends)
@@ -108,13 +122,14 @@ static void begin(struct qd_links *l, uint32_t id, uint32_t k, struct qd_mono no
 	} else if (!link->complete) {
 		miss(l, id, k);
 	}
-	link->number = draw(l);
-	link->answers = 0;
-	link->complete = false;
-	link->bound = false;
-	link->sent = now;
 	link->next = next;
-	append(l, id, k, QD_MSG_HELLO, sends)->exchange.number = link->number;
+	send_hello(l, id, k, now, sends);
+}
+
+static void send_call(struct qd_links *l, uint32_t id, uint32_t k, struct qd_link_sends *sends)
+{
+	l->peers[id - 1].links[k].next = QD_NEVER;
+	(void)append(l, id, k, QD_MSG_HELLO, sends);
 }
 
 /* Higher id: two delays, or one more, have passed without a BACK. */
@@ -223,6 +238,22 @@ static void answer_another(const struct incoming *in)
 	answer->exchange.echo = link->fresh.answers;
 }
 
+/* Lower id: HELLO of another session: a call, or a replay of one. */
+static void follow_call(const struct incoming *in)
+{
+	struct qd_link *link = in->link;
+	const uint64_t incarnation = in->msg->from_incarnation;
+	if (incarnation <= in->peer->incarnation || incarnation <= link->called_by) {
+		in->peer->stale++;
+		return;
+	}
+	link->called_by = incarnation;
+	/* Just before the deadline it would be cut short, and the next exchange is as good. */
+	const struct qd_span delay = config_of(in->l, in->msg->from, in->k)->delay;
+	if (qd_mono_before(qd_mono_add(in->now, qd_span_div(delay, CALL_PART)), link->next))
+		send_hello(in->l, in->msg->from, in->k, in->now, in->sends);
+}
+
 /* Lower id: HELLO_OK answers the present exchange, in time and for the first time. */
 static bool is_answer(const struct incoming *in)
 {
@@ -328,8 +359,11 @@ static bool prove_new_session(const struct incoming *in)
 	const struct qd_link *link = in->link;
 	const bool lower = begins(in->l, in->msg->from);
 	const bool mine = in->msg->to_session == in->l->config.session;
-	if (in->msg->kind == QD_MSG_HELLO && !lower) {
-		answer_another(in);
+	if (in->msg->kind == QD_MSG_HELLO) {
+		if (lower)
+			follow_call(in);
+		else
+			answer_another(in);
 		return false;
 	}
 	if (in->msg->kind == QD_MSG_HELLO_OK && lower && mine && !link->bound && is_answer(in)) {
@@ -389,14 +423,30 @@ void qd_links_tick(struct qd_links *l, struct qd_mono now, struct qd_link_sends 
 		for (uint32_t left = p->used; left != 0; left &= left - 1) {
 			const uint32_t k = (uint32_t)__builtin_ctz(left);
 			const bool due = qd_mono_reached(now, p->links[k].next);
-			if (due && !begins(l, id))
-				miss_answer(l, id, k, now);
-			else if (due && sends->count < QD_LINK_SENDS_MAX)
+			const bool may_send = due && sends->count < QD_LINK_SENDS_MAX;
+			if (may_send && begins(l, id))
 				begin(l, id, k, now, sends);
+			else if (may_send && p->session == 0)
+				send_call(l, id, k, sends);
+			else if (due && !begins(l, id) && p->session != 0)
+				miss_answer(l, id, k, now);
 			earliest = qd_mono_min(earliest, p->links[k].next);
 		}
 	}
 	l->deadline = earliest;
+}
+
+void qd_links_call(struct qd_links *l, uint64_t nodes, struct qd_mono now)
+{
+	nodes &= l->config.peers;
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
+		struct qd_peer *p = &l->peers[id - 1];
+		if (begins(l, id) || p->session != 0)
+			continue;
+		for (uint32_t left = p->used; left != 0; left &= left - 1)
+			p->links[__builtin_ctz(left)].next = now;
+		l->deadline = qd_mono_min(l->deadline, now);
+	}
 }
 
 struct qd_mono qd_links_deadline(const struct qd_links *l)

@@ -55,6 +55,10 @@ struct qd_links_config {
  * and so does a BACK_OK that is lost again and again. (No protocol does that for every pattern of loss: the node that sends the
  * last message before a cut never learns whether it came.)
  *
+ * Call. A higher id that has just started may send one HELLO, so that it need not wait for the next exchange. It proves
+ * nothing. The lower id begins its present exchange anew, with the same deadline, and only once for each incarnation: a
+ * replay neither keeps a dead node heard nor spoils exchange after exchange. Releases before 0.4.0 drop a call.
+ *
  * Late. A node that comes to a deadline more than half a delay after it (it hung, the machine was paused) counts one
  * missed exchange for all that time and lets a whole one run before the next: the delay was its own.
  */
@@ -66,8 +70,10 @@ struct qd_link {
 	uint64_t number;     /* drawn here for the present exchange; 0: none */
 	uint64_t answers;    /* the other end's number, to be echoed; lower id: 0 until HELLO_OK */
 	uint64_t asked;	     /* higher id: sequence of the HELLO that was answered last; older ones are not */
+	uint64_t called_by;  /* lower id: the highest incarnation whose call was followed */
 	struct qd_mono sent; /* HELLO or HELLO_OK of the present exchange */
-	struct qd_mono next; /* lower id: the next exchange; higher id: one is missed, QD_NEVER while down */
+	/* Lower id: the next exchange. Higher id: one is missed, QD_NEVER while down; before any session, its call. */
+	struct qd_mono next;
 	struct qd_mono heard_at; /* last proof that the other end is alive */
 	/* Higher id: an unproved session that has sent HELLO. It is kept apart, so that replays do not disturb the
 	 * proved session. There is one per link, so replays cannot fill a table. */
@@ -146,6 +152,9 @@ void qd_links_init(struct qd_links *l, const struct qd_links_config *config, str
  * Statistics and what is heard stay; a link that is new begins at once, one that is used no more is down, a node that
  * is no peer any more is forgotten. A changed delay counts from now, a changed threshold with the next miss. */
 void qd_links_configure(struct qd_links *l, const struct qd_links_config *config, struct qd_mono now);
+
+/* Calls those of `nodes` that begin the exchanges with this one and have no session yet, with the next tick. */
+void qd_links_call(struct qd_links *l, uint64_t nodes, struct qd_mono now);
 
 /* A packet came in on `link`, decrypted with the key of its direction and decoded. Appends at most one answer to *sends;
  * without room it is as if the packet had been lost. NEW may have been overtaken by a newer one: see

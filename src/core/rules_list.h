@@ -280,6 +280,9 @@
 	X(ADOPT_OLD_LEASE, "G.18", "an earlier quorumd's work gets the new lease without being adopted")     \
 	X(ADOPT_DEADLINE, "G.18", "what is not adopted gets more time to stop by a new lease")               \
 	X(RESTART_GRACE, "G.18", "a view drops a node the moment that a member restarts")                    \
+	X(RESTART_GRACE_EACH, "G.18", "the grace for one restart runs out during the next")                  \
+	X(RESTART_CALLS, "G.18", "a restarted node is heard only with the next heartbeat")                   \
+	X(RESTART_IN_TURN, "G.18", "restarts overlap, so that no view forms within the old leases")          \
 	X(ADOPT_NO_WAIT, "G.18", "the last node sits out its join wait while the old lease ends")            \
 	X(ADOPT_STOPS, "G.18", "a stop that is under way keeps the other groups from being adopted")         \
 	X(ADOPT_ENDS, "G.18", "a slow or stuck leftover keeps its node from starting any group")             \

@@ -48,6 +48,51 @@ static void both_restart(void)
 	UNIT_EQUAL(net.node[1].links.peers[0].session, net_session(1, 2));
 }
 
+/* Node 2 is away for that long, and calls. Returns its call on the first link. */
+static struct net_packet restart_and_call(int64_t away_ms)
+{
+	net.node[1].alive = false;
+	net_run_ms(&net, away_ms);
+	net_start(&net, 2, 2);
+	qd_links_call(&net.node[1].links, 3, net.now);
+	const uint32_t at = net.kept_count;
+	net_tick(&net, 2);
+	UNIT_OK(net.kept_count > at && net.kept[at].kind == QD_MSG_HELLO);
+	return net.kept[at];
+}
+
+static void a_call_is_followed_at_once(void)
+{
+	for (uint32_t phase_ms = 0; phase_ms < NET_DELAY_MS; phase_ms++) {
+		unit_case("phase %" PRIu32 " ms", phase_ms);
+		net_begin(&net, 2, 1 + phase_ms % 2, 1);
+		net_run_ms(&net, 500 + phase_ms);
+		(void)restart_and_call(30);
+		net_run_ms(&net, NET_DELAY_MS / 4);
+		hear_one_another(1, 2);
+		UNIT_EQUAL(net.node[0].links.peers[1].session, net_session(2, 2));
+		net_run_ms(&net, 3L * NET_DELAY_MS);
+		UNIT_EQUAL(net_link(&net, 1, 2, 0)->lost, 0);
+		UNIT_EQUAL(net.replayed_as_new + net.came_back, 0);
+	}
+}
+
+static void a_call_proves_nothing(void)
+{
+	net_begin(&net, 2, 1, 1);
+	net_run_ms(&net, 500);
+	const struct net_packet call = restart_and_call(0);
+	net.node[1].alive = false;
+	const uint64_t before = net.sent_by_kind[QD_MSG_HELLO];
+	for (uint32_t ms = 0; ms < (NET_THRESHOLD + 1) * NET_DELAY_MS; ms++) {
+		UNIT_EQUAL(net_deliver(&net, &call), QD_LINK_DROP);
+		net_run_ms(&net, 1);
+	}
+	UNIT_OK(!net_hears(&net, 1, 2));
+	UNIT_EQUAL(net.node[0].links.peers[1].session, net_session(2, 1));
+	UNIT_EQUAL(net.sent_by_kind[QD_MSG_HELLO] - before, NET_THRESHOLD + 2);
+}
+
 static void wiped_store(void)
 {
 	for (uint32_t id = 1; id <= 2; id++) {
@@ -392,6 +437,8 @@ static void flood(void)
 static const struct unit_test TESTS[] = {
 	{"a node that restarts is heard again within a delay", one_restarts},
 	{"two nodes that restart at once hear each other", both_restart},
+	{"a higher id that calls is heard at once", a_call_is_followed_at_once},
+	{"a call is followed once, and keeps no dead node heard", a_call_proves_nothing},
 	{"an incarnation may go back: the session decides", wiped_store},
 	{"the links of a dead session are down at once", old_links_fall},
 	{"a dead session that answers late does not come back", dead_session_answers_late},

@@ -34,7 +34,6 @@ static bool node_1_installs(const struct vw *w)
 	return w->node[1].core.cluster.state == QD_CLUSTER_INSTALLING;
 }
 
-/* Each lower id hears it with its own next heartbeat. */
 static void no_view_leaves_it_out(void)
 {
 	struct vw *w = vw_settled(4, QD_MODEL_NODE_MAJORITY, true);
@@ -45,6 +44,38 @@ static void no_view_leaves_it_out(void)
 		UNIT_EQUAL(cluster(w, 1)->views, views + 1);
 		UNIT_EQUAL(cluster(w, 1)->stored.installed.members, 15);
 	}
+	vw_free(w);
+}
+
+static void it_is_back_before_the_next_heartbeat(void)
+{
+	struct vw *w = vw_settled(5, QD_MODEL_NODE_MAJORITY, true);
+	for (uint32_t id = 5; id >= 1; id--) {
+		unit_case("node %" PRIu32, id);
+		restart(w, id);
+		vw_run(w, 250);
+		UNIT_OK(cluster(w, id)->lease.held);
+		UNIT_EQUAL(cluster(w, id)->stored.installed.members, 31);
+	}
+	vw_free(w);
+}
+
+/* Nodes 3 and 4 take most of R/3 to hear each other, and so do nodes 4 and 5 right after. */
+static void each_restart_has_its_grace(void)
+{
+	struct vw *w = vw_settled(5, QD_MODEL_NODE_MAJORITY, true);
+	const uint64_t views = cluster(w, 1)->views;
+	vw_cut(w, 3, 4, true);
+	restart(w, 3);
+	vw_run(w, 600);
+	vw_cut(w, 4, 5, true);
+	restart(w, 4);
+	vw_cut(w, 3, 4, false);
+	vw_run(w, 400);
+	vw_cut(w, 4, 5, false);
+	vw_run(w, 2000);
+	UNIT_EQUAL(cluster(w, 1)->views, views + 1);
+	UNIT_EQUAL(cluster(w, 1)->stored.installed.members, 31);
 	vw_free(w);
 }
 
@@ -131,6 +162,21 @@ static void a_view_change_is_completed_first(void)
 	const struct qd_mono asked = w->now;
 	UNIT_EQUAL(qd_mono_sub(qd_node_restart_at(n, asked), asked).ns, w->times.poll.ns);
 	vw_run(w, 100);
+	UNIT_EQUAL(qd_node_restart_at(n, asked).ns, asked.ns);
+	vw_free(w);
+}
+
+static void another_restart_is_completed_first(void)
+{
+	struct vw *w = vw_settled(4, QD_MODEL_NODE_MAJORITY, true);
+	const struct qd_node *n = &w->node[2].core;
+	vw_kill(w, 4);
+	restart(w, 3);
+	vw_run(w, 50);
+	const struct qd_mono asked = w->now;
+	UNIT_EQUAL(qd_mono_sub(qd_node_restart_at(n, asked), asked).ns, w->times.poll.ns);
+	vw_start(w, 4);
+	vw_run(w, 800);
 	UNIT_EQUAL(qd_node_restart_at(n, asked).ns, asked.ns);
 	vw_free(w);
 }
@@ -244,11 +290,14 @@ static void a_stop_holds_up_no_adoption(void)
 
 static const struct unit_test TESTS[] = {
 	{"no view leaves out a node that restarts", no_view_leaves_it_out},
+	{"a node that restarts is back before the next heartbeat", it_is_back_before_the_next_heartbeat},
+	{"each restart has its own grace", each_restart_has_its_grace},
 	{"a member that restarts keeps its vote", it_keeps_its_vote},
 	{"a view is no break for a member that has missed it", a_missed_view_is_no_break_for_its_member},
 	{"the runner learns of a view before the store has it", the_runner_learns_of_a_view_before_the_store},
 	{"a member that installs late does not wait for the next round", a_late_member_is_asked_at_once},
 	{"a restart that is asked for waits for a view change", a_view_change_is_completed_first},
+	{"... and for the view that readmits another node", another_restart_is_completed_first},
 	{"a group that is being adopted is unknown, not down", an_unreported_group_is_not_down},
 	{"a restart without a break causes no failback", only_a_break_causes_a_failback},
 	{"a group is adopted under a view that did not reach the store",

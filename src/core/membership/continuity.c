@@ -84,9 +84,18 @@ static bool has_restarted(const struct qd_cluster *c, uint32_t id)
 	return qd_cluster_incarnation(c, id) > installed;
 }
 
+uint64_t qd_continuity_restarted(const struct qd_cluster *c)
+{
+	const uint64_t members = c->stored.installed.members;
+	uint64_t restarted = 0;
+	for (uint32_t id = qd_set_next(members, 0); id != 0; id = qd_set_next(members, id))
+		restarted |= has_restarted(c, id) ? qd_set_of(id) : 0;
+	return restarted;
+}
+
 /* Until all nodes hear a restarted one, the best set may lack it, or a member that has not heard it yet. Once any node
  * installs a view of that set, the node left out has a break. The first sign is that another node stops hearing it, and
- * the last node hears it with its next heartbeat. No grace applies once a member is missed, because the others' leases
+ * the last node hears it by its next heartbeat. No grace applies once a member is missed, because the others' leases
  * may be running out. */
 static void time_grace(struct qd_cluster_context *t)
 {
@@ -96,17 +105,19 @@ static void time_grace(struct qd_cluster_context *t)
 	const uint64_t lacking = members & ~c->set;
 	k->grace_end = QD_MONO_ZERO;
 	if (lacking == 0 || !c->config.has_groups || !QD_RULE(RESTART_GRACE)) {
-		k->lacks_since = QD_MONO_ZERO;
+		k->grace_start = QD_MONO_ZERO;
+		k->graced = 0;
 		return;
 	}
-	k->lacks_since = k->lacks_since.ns != 0 ? k->lacks_since : t->now;
-	bool restart = false;
-	for (uint32_t id = qd_set_next(members, 0); id != 0; id = qd_set_next(members, id)) {
-		if (qd_set_has(lacking, id) && !is_alive(c, id))
+	const uint64_t restarted = qd_continuity_restarted(c);
+	if (k->grace_start.ns == 0 || ((restarted & ~k->graced) != 0 && QD_RULE(RESTART_GRACE_EACH)))
+		k->grace_start = t->now;
+	k->graced |= restarted;
+	for (uint32_t id = qd_set_next(lacking, 0); id != 0; id = qd_set_next(lacking, id))
+		if (!is_alive(c, id))
 			return;
-		restart = restart || has_restarted(c, id);
-	}
-	k->grace_end = qd_mono_add(k->lacks_since, qd_span_div(t->times->poll, restart ? 1 : GRACE_PART));
+	k->grace_end =
+		qd_mono_add(k->grace_start, qd_span_div(t->times->poll, restarted != 0 ? 1 : GRACE_PART));
 }
 
 void qd_continuity_tick(struct qd_cluster_context *t)

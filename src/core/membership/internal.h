@@ -320,6 +320,8 @@ uint64_t qd_continuity_reach(const struct qd_cluster *c);
 void qd_continuity_before(struct qd_cluster_context *t);
 void qd_continuity_heard(struct qd_cluster_context *t);
 void qd_continuity_tick(struct qd_cluster_context *t);
+/* The members of the installed view that are known to have restarted since, perhaps this node. */
+uint64_t qd_continuity_restarted(const struct qd_cluster *c);
 /* For a leader: a node outside its view is alive, and may still run work. */
 bool qd_continuity_awaits(const struct qd_cluster *c, struct qd_mono now);
 

@@ -183,6 +183,9 @@ void qd_node_has_groups(struct qd_node *n)
 	n->retires = !n->cluster.config.has_groups && !n->leftovers && !qd_group_is_stopped(&n->group);
 	if (n->retires)
 		return;
+	/* The members of its last view may run groups on leases that only a view with this node renews. */
+	if (!n->cluster.config.has_groups && QD_RULE(RESTART_CALLS))
+		qd_links_call(&n->links, n->cluster.stored.installed.members, n->now);
 	n->config.has_group = true;
 	n->config.stop_limit = QD_SPAN_ZERO; /* each of their resources has its own */
 	n->cluster.config.has_groups = true;
@@ -216,7 +219,8 @@ struct qd_mono qd_node_restart_at(const struct qd_node *n, struct qd_mono asked)
 {
 	const bool installs =
 		n->cluster.state == QD_CLUSTER_PROMISED || n->cluster.state == QD_CLUSTER_INSTALLING;
-	return installs ? qd_mono_add(asked, n->config.times.poll) : asked;
+	const bool readmits = qd_continuity_restarted(&n->cluster) != 0 && QD_RULE(RESTART_IN_TURN);
+	return installs || readmits ? qd_mono_add(asked, n->config.times.poll) : asked;
 }
 
 void qd_node_adopt(struct qd_node *n)
