@@ -161,11 +161,12 @@ static void lose_disks(struct sim *s, struct sim_machine *victim, bool *disturbe
 		data_paths_cut(s, victim, AFTERMATH_S * SIM_S);
 }
 
-/* An operator has moved it, and it is not online at its target yet. */
+/* An operator has moved it, and it is not online at its target yet; or its stop only waits for another one. */
 static bool is_moving(struct sim *s, struct sim_machine *leader, uint32_t group)
 {
 	const struct qd_group_plan *plan = &qd_groups_find(&leader->groups, s->c.groups.ids[group])->plan;
-	return plan->moving != 0 || plan->may_run != plan->online || (plan->node == 0 && plan->target != 0);
+	return plan->moving != 0 || plan->leaves || plan->may_run != plan->online ||
+	       (plan->node == 0 && plan->target != 0);
 }
 
 /* A script waits until the node before is back, and then kills; or it waits for nothing, and sends SIGUSR2. */
