@@ -245,7 +245,10 @@ bool qd_constraint_is_blocked(const struct qd_groups *g, const struct qd_group_s
 {
 	for (uint32_t i = qd_related_next(s, 0); i < g->count; i = qd_related_next(s, i + 1)) {
 		const struct qd_group_slot *base = &g->slots[i];
-		const bool waits_in_vain = base->shown.why == QD_WHY_AFTER && base->plan.target == 0;
+		/* The wait for nodes outside the view, which every restart repeats, hides any other reason. */
+		const bool waits = base->shown.why == QD_WHY_AFTER ||
+				   (base->shown.why == QD_WHY_OUTSIDE && base->farm == 0);
+		const bool waits_in_vain = waits && base->plan.target == 0;
 		if (is_after(s, base) && base->plan.node == 0 &&
 		    (base->shown.why == QD_WHY_APART || waits_in_vain || base->plan.blocked))
 			return true;

@@ -251,6 +251,39 @@ static void an_unreported_group_is_not_down(void)
 	UNIT_EQUAL(owner_of_user(), 2);
 }
 
+/* Node 2, the only owner of BASE, is off. Node 1 has restarted, and must wait for it again. */
+static void a_group_that_cannot_start_displaces_none(void)
+{
+	enum { RIVAL = 3 };
+	struct {
+		struct qd_table head;
+		struct qd_table_group groups[3];
+	} table = {{.group_count = 3},
+		   {{.id = BASE, .wanted = 1, .owners = 2, .priority = 2000},
+		    {.id = USER, .wanted = 1, .owners = 3, .priority = 2000},
+		    {.id = RIVAL, .wanted = 1, .owners = 1, .priority = 1000}}};
+	qd_groups_set_add(&table.groups[1].after, 0);
+	qd_groups_set_add(&table.groups[1].apart, 2);
+	qd_groups_init(&groups, 1);
+	UNIT_OK(qd_groups_configure(&groups, &table.head));
+	groups.first_epoch = groups.first_promise = EPOCH;
+	groups.lease = (struct qd_node_lease){.epoch = EPOCH + EPOCH,
+					      .members = 1,
+					      .leader = 1,
+					      .leased = true,
+					      .leads = true,
+					      .adopting = true,
+					      .free_at = {OLD_LEASE_END}};
+	context.now.ns = 1000;
+	out.count = out.send_count = 0;
+	report(BASE, QD_GROUP_IS_OFFLINE, 0);
+	report(USER, QD_GROUP_IS_OFFLINE, 0);
+	report(RIVAL, QD_GROUP_IS_ONLINE, EPOCH);
+	qd_scheduler_tick(&context);
+	UNIT_EQUAL(groups.slots[0].shown.why, QD_WHY_OUTSIDE);
+	UNIT_EQUAL(groups.slots[2].plan.node, 1);
+}
+
 static void only_a_break_causes_a_failback(void)
 {
 	for (uint64_t breaks = 0; breaks <= 1; breaks++) {
@@ -299,6 +332,7 @@ static const struct unit_test TESTS[] = {
 	{"a restart that is asked for waits for a view change", a_view_change_is_completed_first},
 	{"... and for the view that readmits another node", another_restart_is_completed_first},
 	{"a group that is being adopted is unknown, not down", an_unreported_group_is_not_down},
+	{"a group whose base has no node displaces none", a_group_that_cannot_start_displaces_none},
 	{"a restart without a break causes no failback", only_a_break_causes_a_failback},
 	{"a group is adopted under a view that did not reach the store",
 	 a_view_that_missed_the_store_is_adopted},
