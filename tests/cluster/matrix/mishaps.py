@@ -10,7 +10,7 @@ import struct
 
 import machine
 import rig as cluster
-from matrix.judge import ALONE, CUT, END, GONE, HELD, HURT, OFF, STRAY, TIEBREAKER, UNABLE
+from matrix.judge import ALONE, CUT, END, GONE, HELD, HURT, NEAR_MS, OFF, STRAY, TIEBREAKER, UNABLE
 from matrix.kinds import CHECKED, FILES, FREE, MOVES, OWN, PROBED, UNIT
 from matrix.lab import FIFREEZE, RENEW_MS, ioctl, read, thaw, write
 from rig import Unexpected, wait_for
@@ -306,8 +306,14 @@ def store_hangs(lab):
 
 @mishap(TWO, prepare=owners_store)
 def store_and_tiebreaker_hang(lab):
+    """For longer than it takes to change the votes, to give up that write, and to lose the lease."""
+    stall = tiebreaker_stalls(lab)
+    next(stall)
+    if not lab.target:  # a witness loses its vote within T, unless the store's probe has failed by then
+        lab.last(T / 2)
     ioctl(lab.owner.store, FIFREEZE)
-    yield from tiebreaker_stalls(lab)
+    yield 3 * T
+    next(stall, None)
     thaw(lab.owner.store)
 
 
@@ -326,6 +332,7 @@ def local_disk_hangs(lab):
     ioctl(lab.owner.local, FIFREEZE)
     yield T
     thaw(lab.owner.local)
+    lab.last(NEAR_MS)  # a copy that has hung before its first record is still that one
     lab.mended(harm)
     reset_failures(lab)
 
