@@ -152,7 +152,7 @@ static void lose_disks(struct sim *s, struct sim_machine *victim, bool *disturbe
 	const bool pause = s->o.seed % 2 == 1;
 	for (uint32_t g = 0; g < s->c.groups.count; g++) {
 		const bool stays = pause || !data_paths_has_disk(s, g) || !d->orphaned[g];
-		disturbed[g] = !stays;
+		disturbed[g] = !stays || s->c.groups.online_t[g] == SIM_NEVER;
 		d->orphaned[g] = !stays && s->c.groups.suspends[g];
 	}
 	if (pause)

@@ -186,11 +186,23 @@ static bool is_disturbed(struct sim *s, uint32_t group)
 	       is_pending(s, s->c.groups.reasons[group].changed_t);
 }
 
+/* Its relations have not counted meanwhile. */
+static bool has_left_maintenance(const struct sim *s, uint32_t group)
+{
+	for (uint32_t i = 0; i < s->o.machines; i++) {
+		const struct sim_machine *m = &s->machines[i];
+		if (m->process && texts_applied(s, m)->maintenance_ends[group] != 0)
+			return true;
+	}
+	return false;
+}
+
 static bool follows_another(struct sim *s, uint32_t group)
 {
 	bool disturbed[SIM_GROUPS_MAX] = {false};
 	for (uint32_t i = 0; i < s->c.groups.count && (s->o.c.relations || s->o.c.after_farm); i++)
-		disturbed[i] = i != group && is_disturbed(s, i);
+		disturbed[i] = i != group && (is_disturbed(s, i) || has_left_maintenance(s, i) ||
+					      has_left_maintenance(s, group));
 	constraints_spread(s, disturbed);
 	const struct qd_table_group *groups = qd_table_groups(supervisor_all_groups(s));
 	/* What runs after a farm depends on the instance beside it. */
