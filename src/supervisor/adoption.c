@@ -10,10 +10,11 @@
 /* No table has it, so the next runner does not go on from the lifecycle that it comes with. */
 #define NO_DIGEST UINT64_MAX
 
-/* A record has no room for the definition that a group is stopped with, nor for the probes that follow a maintenance. */
+/* A record has no room for the definition that a group is stopped with, nor for what follows a maintenance: the probes, and the wait for an order. */
 static bool can_be_saved(const struct qd_instance *instance)
 {
 	return qd_instance_has_begun(instance) && instance->age == QD_INSTANCE_CURRENT &&
+	       !instance->is_unclaimed &&
 	       (qd_instance_in_maintenance(instance) || !qd_lifecycle_is_probing(&instance->lifecycle));
 }
 
@@ -288,6 +289,8 @@ bool qd_supervisor_answer(struct qd_supervisor *supervisor, const struct qd_reco
 		ready = is_ready(supervisor, supervisor->list[i], request, now) && ready;
 	if (!ready)
 		return false;
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		qd_instance_leave(supervisor->list[i]);
 	const uint32_t count = record->count;
 	record->count = 0;
 	record->has_tail = request->complete;

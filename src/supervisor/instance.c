@@ -202,6 +202,17 @@ void qd_instance_changed(struct qd_instance *instance, int32_t watch, int32_t gu
 	}
 }
 
+void qd_instance_leave(const struct qd_instance *instance)
+{
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
+		const struct qd_operation *op = &instance->operations[i];
+		const struct qd_scope scope = qd_instance_scope(instance, i);
+		if (op->what == QD_DO_START && op->child.pid != 0 &&
+		    qd_machine_exec_state(&op->child) == QD_EXEC_PENDING)
+			qd_machine_kill_call(&scope, op->child.pid);
+	}
+}
+
 /* A resource that has lost its processes is checked at once, and not when its next check is due. */
 static void check_suspects(struct qd_instance *instance, struct qd_mono now)
 {

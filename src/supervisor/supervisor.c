@@ -208,6 +208,7 @@ void qd_supervisor_relieve(struct qd_supervisor *supervisor)
 	uint32_t kept = 0;
 	supervisor->phase = QD_SUPERVISOR_RELIEVED;
 	for (uint32_t i = 0; i < supervisor->count; i++) {
+		qd_instance_leave(supervisor->list[i]);
 		if (qd_instance_in_maintenance(supervisor->list[i]))
 			supervisor->list[kept++] = supervisor->list[i];
 		else

@@ -245,6 +245,32 @@ static void an_agent_that_is_gone_hides_no_start_by_hand(void)
 	end();
 }
 
+/* The runner is replaced between the end of the maintenance and quorumd's order. */
+static void the_next_runner_waits_for_the_order(void)
+{
+	static struct qd_record record;
+	begin();
+	add_group("web", "");
+	table.node = table.groups[0].maintenance = 3;
+	put("web.disk.up", "of an earlier time");
+	send_table();
+	until(has_probed, NULL, "the probes at the beginning");
+	table.groups[0].maintenance = 0;
+	send_table();
+	until(has_probed, NULL, "the probe at the end");
+	(void)qd_supervisor_save(supervisor, &record);
+	qd_machine_close(&machine);
+	qd_machine_open(&machine, strrchr(dir, '/') + 1);
+	send_table();
+	qd_supervisor_begin(supervisor, &record, rig_now());
+	until(has_probed, NULL, "the probes of the next runner");
+	UNIT_OK(qd_lifecycle_is_unconfirmed(&supervisor->list[0]->lifecycle));
+	lease(LIMIT_MS, 2 * LIMIT_MS);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 78));
+	UNIT_TEXT(deeds(), "start server");
+	end();
+}
+
 static void finds_rooms_below_another_cgroup(void)
 {
 	struct qd_cgroups first, next;
@@ -270,6 +296,8 @@ static const struct unit_test TESTS[] = {
 	 adopts_a_start_by_hand},
 	{"an agent that cannot be called proves no stop", an_agent_that_is_gone_proves_no_stop},
 	{"nor at the end of a maintenance", an_agent_that_is_gone_hides_no_start_by_hand},
+	{"after a maintenance, also the next runner starts nothing without an order",
+	 the_next_runner_waits_for_the_order},
 	{"processes are found that a runner in another cgroup has left", finds_rooms_below_another_cgroup},
 	{"a table that comes while an earlier runner has the groups calls none offline, and stops none",
 	 ends_maintenance_before_the_handover},
