@@ -30,6 +30,7 @@
 	X(INTERRUPTED, "spared", "The runner is replaced while it changes, suspends or resumes a group")     \
 	X(STALL_ALONE, "spared", "A node stalls, and has no other check to compare")                         \
 	X(STORE_HANGS, "true", "A node is lost while the `state_dir` of another one takes no write")         \
+	X(LEADER_LEAVES, "true", "All nodes shut down, and the leader waits for a slow stop")                \
 	X(UNSUPERVISED, "true", "The runner is killed or hangs")                                             \
 	X(UNCHECKED, "true", "A node stalls for up to four times `check_timeout`, or cannot fork")
 

@@ -26,7 +26,7 @@ static const struct sim_machine *belied_by(const struct sim *s, struct sim_machi
 	if (slot == NULL || !slot->known || slot->maintenance != 0)
 		return NULL;
 	const enum qd_group_why why = qd_groups_shown_why(&m->groups, slot);
-	if (why == QD_WHY_UNREPORTED || why == QD_WHY_OUTSIDE)
+	if (why == QD_WHY_UNREPORTED || why == QD_WHY_OUTSIDE || why == QD_WHY_MAINTENANCE)
 		return NULL;
 	if (slot->shown.node != 0 && slot->shown.is == QD_GROUP_IS_ONLINE) {
 		const struct sim_machine *owner = &s->machines[slot->shown.node - 1];
@@ -72,6 +72,8 @@ static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
 		return;
 	if (owner->supervisor.reset_t != 0)
 		s->cover->excuses[SIM_EXCUSE_UNSUPERVISED]++;
+	else if (m->groups.lease.leader != 0 && s->machines[m->groups.lease.leader - 1].groups.lease.leaves)
+		s->cover->excuses[SIM_EXCUSE_LEADER_LEAVES]++;
 	else if (has_bad_store(s, *since_t))
 		s->cover->excuses[SIM_EXCUSE_STORE_HANGS]++;
 	else if (blame_hinders_checks(s, owner, group, *since_t))
