@@ -195,6 +195,7 @@ struct qd_group_slot {
 	uint32_t move_to;	   /* by that plan, the target of a manual move; 0: none */
 	uint64_t move_token;	   /* of the plan that named the target */
 	bool current;		   /* that plan's reason is based on this node's table */
+	uint64_t shown_config;	   /* of the leader's table for that plan */
 	struct qd_group_plan plan;
 	struct qd_failovers failovers;
 	struct qd_bans bans;
@@ -202,13 +203,14 @@ struct qd_group_slot {
 
 struct qd_groups {
 	uint32_t node_id;
-	uint64_t config;  /* of the table */
-	uint64_t planned; /* of the leader's table, if a plan has come in this step; else 0 */
-	uint64_t drained; /* nodes whose groups move away while they are paused */
-	uint32_t hour;	  /* of the day, as this machine's clock shows it */
-	bool stale;	  /* the configuration in force is newer than the table */
-	uint64_t able;	  /* members of the last view that were not paused */
-	bool seen;	  /* this node has been in a view */
+	uint64_t config;       /* of the table */
+	uint64_t planned;      /* of the leader's table, if a plan has come in this step; else 0 */
+	uint64_t shown_config; /* the same of the last plan */
+	uint64_t drained;      /* nodes whose groups move away while they are paused */
+	uint32_t hour;	       /* of the day, as this machine's clock shows it */
+	bool stale;	       /* the configuration in force is newer than the table */
+	uint64_t able;	       /* members of the last view that were not paused */
+	bool seen;	       /* this node has been in a view */
 	uint32_t count;
 	uint64_t turn;		/* of the last order to the runner */
 	bool probed;		/* nothing of an earlier start runs: the runner has probed every group */

@@ -284,7 +284,7 @@ void qd_group_member_plan(struct qd_groups_context *context, const struct qd_msg
 	const struct qd_group_msgs *plan = &message->u.groups;
 	if (message->from != groups->lease.leader || plan->epoch != groups->lease.epoch)
 		return;
-	groups->planned = plan->config;
+	groups->planned = groups->shown_config = plan->config;
 	struct qd_msg *answer = qd_groups_send(context, QD_MSG_REPORT, message->from);
 	for (uint32_t i = 0; i < plan->count && i < QD_GROUP_MSGS_MAX; i++) {
 		const struct qd_group_msg *entry = &plan->list[i];
@@ -293,6 +293,7 @@ void qd_group_member_plan(struct qd_groups_context *context, const struct qd_msg
 			.group = entry->group, .token = entry->token, .why = QD_WHY_OTHER};
 		if (slot != NULL) {
 			qd_move_remember(groups, slot, entry);
+			slot->shown_config = plan->config;
 			receive(slot, entry, plan->epoch, plan->config == groups->config);
 			qd_group_member_take(context, slot, entry, plan->config);
 			report = qd_group_member_status(context, slot);

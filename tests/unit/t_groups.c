@@ -504,6 +504,28 @@ static void hear_plan(struct qd_groups_context *t, uint64_t config, enum qd_grou
 	qd_group_member_plan(t, &plan);
 }
 
+static void a_removed_group_is_not_shown_as_online(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.lease.leads = false;
+	g.lease.leader = 3;
+	hear_plan(&t, g.config, QD_WHY_NONE);
+	g.stale = true;
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_NONE);
+	const struct qd_msg without = {.from = 3,
+				       .u.groups = {.epoch = g.lease.epoch,
+						    .config = g.config + 1,
+						    .count = 1,
+						    .list = {{.group = GROUP + 1}}}};
+	qd_group_member_plan(&t, &without);
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_UNREPORTED);
+	hear_plan(&t, g.config + 1, QD_WHY_NONE);
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_NONE);
+}
+
 static void hear_online(struct qd_groups_context *t, uint64_t config)
 {
 	const struct qd_msg said = {.kind = QD_MSG_REPORT,
@@ -674,6 +696,8 @@ static const struct unit_test TESTS[] = {
 	{"a group that waits for one without an owner displaces no other",
 	 who_waits_in_vain_displaces_nobody},
 	{"a group that others make room for keeps its target", a_target_does_not_follow_the_load},
+	{"a node that is behind does not show a removed group as online",
+	 a_removed_group_is_not_shown_as_online},
 	{"a drain stops a farm's instance only beside a whole one", a_drain_waits_for_a_whole_instance},
 };
 
