@@ -89,6 +89,9 @@ static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
 	if (!(lease->held || may_wait) || !unbroken || !slot->known ||
 	    (lease->leader == 0 && !QD_RULE(GROUP_STAYS)))
 		slot->mine = false;
+	/* The order would start what is missing of it, before the leader can say that it is to stop. */
+	if (slot->repeats_order && !slot->wanted)
+		slot->mine = false;
 	if (pause_is_due(context->g, slot) && order(context, slot, lease->held, true))
 		slot->pause = lease->held ? QD_PAUSE_RESUMES : QD_PAUSE_SUSPENDED;
 	if (slot->mine != slot->ordered || (slot->repeats_order && (lease->held || !slot->mine)) ||

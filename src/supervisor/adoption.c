@@ -128,6 +128,9 @@ static void restore_lifecycle(struct qd_instance *instance, const struct qd_reco
 	}
 	qd_machine_tell(instance, QD_TELL_ADOPTED, QD_RESOURCE_ANY, now);
 	qd_instance_settle(instance, now);
+	if (saved->turn == 0 &&
+	    report->is == QD_GROUP_IS_STUCK) /* quorumd adopts no such group, and so never stops it */
+		qd_instance_stop(instance, now);
 }
 
 /* What is not restored is probed and stopped, within the lease if that applies to it. */

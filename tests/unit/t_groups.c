@@ -669,6 +669,25 @@ static void the_rest_of_a_stuck_group_is_stopped(void)
 	UNIT_OK(g.slots[0].shown.token != 0 && g.slots[0].shown.node == 0);
 }
 
+static void a_stopped_group_leaves_maintenance_by_a_stop(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
+	for (int wanted = 0; wanted < 2; wanted++) {
+		begin_leading(&t);
+		g.slots[0] = (struct qd_group_slot){.id = GROUP,
+						    .known = true,
+						    .wanted = wanted != 0,
+						    .mine = true,
+						    .repeats_order = true,
+						    .is = QD_GROUP_IS_STARTING};
+		out.count = 0;
+		qd_group_member_obey(&t);
+		UNIT_OK(out.count == 1 && out.list[0].kind == (wanted != 0 ? QD_ACTION_RUN : QD_ACTION_HALT));
+	}
+}
+
 static const struct unit_test TESTS[] = {
 	{"the target of a move outlasts its source and its leader", a_move_outlasts_its_source},
 	{"a new leader stops the rest of a stuck group when it must not run",
@@ -698,6 +717,8 @@ static const struct unit_test TESTS[] = {
 	{"a group that others make room for keeps its target", a_target_does_not_follow_the_load},
 	{"a node that is behind does not show a removed group as online",
 	 a_removed_group_is_not_shown_as_online},
+	{"the end of a maintenance starts nothing that a person has stopped",
+	 a_stopped_group_leaves_maintenance_by_a_stop},
 	{"a drain stops a farm's instance only beside a whole one", a_drain_waits_for_a_whole_instance},
 };
 

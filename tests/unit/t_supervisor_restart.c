@@ -162,7 +162,32 @@ static void a_script_that_was_moved(void)
 	end();
 }
 
+static void the_rest_of_a_stuck_group_stops(void)
+{
+	static struct qd_record record;
+	begin();
+	(void)group_table_group(&table, "web");
+	(void)group_table_script(&table, "disk", script, "");
+	(void)group_table_script(&table, "server", script, "");
+	send_table();
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	(void)qd_supervisor_save(supervisor, &record);
+	record.groups[0].turn = 0;
+	record.groups[0].lifecycle.online = 1;
+	record.groups[0].lifecycle.stuck = 2;
+	qd_machine_close(&machine);
+	qd_machine_open(&machine, strrchr(dir, '/') + 1);
+	told_count = 0;
+	send_table();
+	qd_supervisor_begin(supervisor, &record, rig_now());
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	UNIT_TEXT(deeds(), "start disk, start server, stop server, stop disk");
+	end();
+}
+
 static const struct unit_test TESTS[] = {
+	{"the rest of a stuck group stops when the next quorumd gets it", the_rest_of_a_stuck_group_stops},
 	{"a group that was changed or removed meanwhile is stopped as it was started", after_a_change},
 	{"a script that was moved is stopped by its new path at once", a_script_that_was_moved},
 	{"what was started is not proved to be stopped while its agent is missing", without_its_agent},
