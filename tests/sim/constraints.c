@@ -493,7 +493,9 @@ static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 			online |= qd_set_of(i + 1) & who_stays(s, leads);
 	for (uint32_t i = c->instances; i < c->count; i++)
 		for (uint32_t k = 0; is_after_instance(s, i, 0) && k < s->o.machines; k++)
-			if (is_paused(s, &leads->groups.lease, k) && supervisor_run(s, &s->machines[k], i))
+			if (is_paused(s, &leads->groups.lease, k) &&
+			    (supervisor_run(s, &s->machines[k], i) ||
+			     suspension_is_stuck(s, &s->machines[k], i, false)))
 				online &= ~qd_set_of(s->machines[k].node_id); /* it stays for that group */
 	if ((online & leads->groups.lease.paused) != 0 && (online & ~leads->groups.lease.paused) != 0)
 		sim_fail(s, "G8: an instance is still on node %" PRIu32 ", which is drained",

@@ -223,6 +223,9 @@ static enum sim_excuse excuse_of(const struct sim *s, const struct sim_machine *
 		return SIM_EXCUSE_INTERRUPTED;
 	if (is_within(s, copy->blamed_t, STALL_S))
 		return SIM_EXCUSE_STALL_ALONE;
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	if (!m->process && instance != NULL && instance->is_unclaimed) /* it has no token to go on with */
+		return SIM_EXCUSE_NOT_ADOPTED;
 	if (!is_without_lease(s, m, group))
 		return SIM_EXCUSE_COUNT;
 	/* A runner keeps the groups of an earlier quorumd to the end of their lease. */
