@@ -149,7 +149,7 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 	const uint32_t first = next != 0 || ends ? next : listed(s, may, 0);
 	if (first != 0 || s->random_seed != 0)
 		return first != 0 ? first : drawn(s, may);
-	/* The groups that make room for it change the loads: by those it would displace them from node to node. */
+	/* Groups that make room for it change the loads. Following those, it would displace them again and again. */
 	const bool stays = qd_set_has(may, l->last_target) && may_displace(g, s);
 	return stays ? l->last_target : idlest(g, may);
 }

@@ -10,7 +10,8 @@
 /* No table has it, so the next runner does not go on from the lifecycle that it comes with. */
 #define NO_DIGEST UINT64_MAX
 
-/* A record has no room for the definition that a group is stopped with, nor for what follows a maintenance: the probes, and the wait for an order. */
+/* A record has no room for the definition that a group is stopped with, nor for what follows a maintenance: the probes,
+ * and the wait for an order. */
 static bool can_be_saved(const struct qd_instance *instance)
 {
 	return qd_instance_has_begun(instance) && instance->age == QD_INSTANCE_CURRENT &&
@@ -128,8 +129,8 @@ static void restore_lifecycle(struct qd_instance *instance, const struct qd_reco
 	}
 	qd_machine_tell(instance, QD_TELL_ADOPTED, QD_RESOURCE_ANY, now);
 	qd_instance_settle(instance, now);
-	if (saved->turn == 0 &&
-	    report->is == QD_GROUP_IS_STUCK) /* quorumd adopts no such group, and so never stops it */
+	/* quorumd adopts no stuck group, and so would never stop the rest of it. */
+	if (saved->turn == 0 && report->is == QD_GROUP_IS_STUCK)
 		qd_instance_stop(instance, now);
 }
 

@@ -83,8 +83,8 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 		instance->timed |= bit(i);
 	const enum qd_resource_did did = qd_operation_take(op);
 	op->fault = fault_of(instance, i, now);
-	if (op->fault
-		    .blameless) /* the node has held it up: the next check may be the first to wait for a disk */
+	/* The node has held it up, so the next check may be the first to wait for a disk. */
+	if (op->fault.blameless)
 		op->hangs_since = QD_NEVER;
 	qd_lifecycle_done(&instance->lifecycle, i, did, op->fault, now);
 	qd_instance_explain_answer(instance, i, &before, now);

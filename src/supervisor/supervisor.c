@@ -74,8 +74,8 @@ static void catch_up(struct qd_supervisor *supervisor, struct qd_instance *insta
 		return;
 	if (qd_instance_catch_up(instance, supervisor->newest, now) && supervisor->has_swept)
 		qd_instance_begin(instance, now);
-	if (!qd_instance_is_outdated(instance) &&
-	    instance->order.kind != QD_GROUP_ORDER_NONE) /* it has waited for that */
+	/* A start has waited for the newest definition. */
+	if (!qd_instance_is_outdated(instance) && instance->order.kind != QD_GROUP_ORDER_NONE)
 		qd_instance_poll(instance, may_start(supervisor, now), now);
 }
 
