@@ -543,6 +543,22 @@ static void waits_for_who_may_propose(void)
 	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
 	successor_says(w, c->promise_sent + 64, 0);
 	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
+	successor_says(w, c->promise_sent - 64, 0); /* news that its proposal has overtaken */
+	UNIT_OK(!qd_proposer_is_due(c, &w->times, w->now));
+	vw_free(w);
+}
+
+/* Each one's configuration has removed the other. They would outbid each other without end. */
+static void waits_for_who_was_added_again(void)
+{
+	struct vw *w = promised(QD_MODEL_NODE_MAJORITY);
+	struct qd_cluster *c = &w->node[1].core.cluster;
+	successor_says(w, c->promise_sent, 0);
+	c->stored.header.votes.nodes &= ~qd_set_of(2);
+	c->members[1].news.tag = c->stored.header.tag;
+	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
+	c->members[1].news.tag.version++;
+	UNIT_OK(!qd_proposer_is_due(c, &w->times, w->now));
 	vw_free(w);
 }
 
@@ -571,6 +587,7 @@ static void remembers_what_the_disk_knew(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a proposer with a newer configuration is waited for", waits_for_who_was_added_again},
 	{"what the disk knew of others outlasts its vote", remembers_what_the_disk_knew},
 	{"the disk is given to the heir when that has all promises", given_when_it_knows},
 	{"also while groups run that the heir was told of", given_while_groups_run},

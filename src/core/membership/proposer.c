@@ -181,8 +181,10 @@ bool qd_proposer_could_propose(const struct qd_cluster *c, uint32_t id)
 	if ((flags & QD_NEWS_JOIN_ONLY) != 0 ||
 	    ((flags & QD_NEWS_LEAVING) != 0 && !qd_leave_may_propose(c, id)))
 		return n->leading != 0; /* a leader on its way out still takes care of its view */
-	if (!qd_change_has_node(&c->stored.header, id))
-		return false; /* it was removed: it may be a member, but does not propose */
+	/* A removed node may be a member, but does not propose. A newer configuration may have added it again. */
+	const bool knows_better = id != c->config.node_id && qd_tag_compare(n->tag, c->stored.header.tag) > 0;
+	if (!qd_change_has_node(&c->stored.header, id) && !knows_better)
+		return false;
 	/* A leader with the disk has epochs that only the disk's owner can use, and readmits members that dropped
 	 * out. */
 	const bool knows = (flags & QD_NEWS_HOLDS) != 0 && n->leading != 0;
@@ -209,9 +211,13 @@ bool qd_proposer_is_due(const struct qd_cluster *c, const struct qd_times *times
 		const struct qd_member *m = &c->members[c->promise.to - 1];
 		const bool leaves =
 			(m->news.flags & (QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY)) == QD_NEWS_LEAVING;
+		/* News from before its proposal may arrive after it. */
+		const bool lags = m->news.promised < c->promise.view.epoch &&
+				  c->promise.view.incarnation[c->promise.to - 1] ==
+					  qd_cluster_incarnation(c, c->promise.to);
 		const bool at_it =
 			qd_set_has(c->set, c->promise.to) && m->news_known &&
-			m->news.promised == c->promise.view.epoch &&
+			(m->news.promised == c->promise.view.epoch || lags) &&
 			(leaves || qd_proposer_could_propose(c, c->promise.to) || !QD_RULE(PROMISED_WAITS));
 		return c->set != 0 && !at_it;
 	}

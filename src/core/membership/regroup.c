@@ -374,9 +374,6 @@ static void asked_to_promise(struct qd_cluster_context *t, uint32_t from, const 
 	c->promise.open = true;
 	c->promise.to = from;
 	c->promise.view = *v;
-	/* Its news may come later than its proposal: it has not given that up. */
-	if (c->members[from - 1].news.promised < v->epoch)
-		c->members[from - 1].news.promised = v->epoch;
 	c->successor = 0;
 	qd_cluster_trace(t, QD_TRACE_PROMISE, v->epoch, v->members, 0);
 	if (c->state != QD_CLUSTER_PROMISED)
