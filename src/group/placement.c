@@ -162,14 +162,15 @@ uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *
 /* A preferred owner has joined, and failback is allowed at this hour. A failback displaces no group. */
 static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t others)
 {
+	if (s->shown.is != QD_GROUP_IS_ONLINE || (s->failback >> g->hour & 1) == 0 ||
+	    (others & s->joined) == 0)
+		return false;
 	/* Not to one of its class, even if one is beside it now: that one may run after it, and stop for the move, which
 	 * would end the reason for it, again and again. */
 	const uint64_t taken =
 		qd_constraint_used(g, s) | qd_constraint_expected(g, s) | qd_constraint_alike(g, s);
 	const uint32_t better = listed(s, others & s->joined & ~taken, 0);
-	const bool rests = s->shown.is == QD_GROUP_IS_ONLINE;
-	return rests && (s->failback >> g->hour & 1) != 0 && better != 0 &&
-	       rank_of(s, better) < rank_of(s, s->plan.node);
+	return better != 0 && rank_of(s, better) < rank_of(s, s->plan.node);
 }
 
 /* Another instance of its farm is online, on a node that is not drained. */
@@ -209,7 +210,7 @@ uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s
 		return 0;
 	if (colocation.first != s) /* it stays until that one knows where to */
 		return follow(&colocation) != 0 ? follow(&colocation) : l->node;
-	const uint64_t others = qd_place_others(g, s);
+	const uint64_t others = colocation.may & ~here;
 	const bool drains = (g->drained & g->lease.paused & here) != 0;
 	if (drains && s->farm != 0 && !qd_constraint_serves(g, s) &&
 	    (farm_goes_on(g, s) || !QD_RULE(GROUP_FARM_LAST)))

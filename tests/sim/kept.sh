@@ -19,15 +19,17 @@ page=tests/data/runs/$kind-$seeds.txt
 sources=(src/{base,codec,core,group,supervisor} witness/{core,peer}.c 'tests/sim/*.[ch]')
 mkdir -p "$dir" tests/data/runs
 
-# The simulator for this processor, with no room for ids that it never uses, and compiled by what a short run of it shows:
+# The simulator for this processor, with no room for ids and groups that it never uses, and compiled by what a short run of it shows:
 # nearly twice as fast as build/sim, with the same digests.
 build()
 {
-  local flags='-march=native -DQD_NODES_MAX=16 -w' each
+  local flags='-march=native -DQD_NODES_MAX=16 -DQD_GROUPS_MAX=64 -w' each
   make -s B="$top" CPPFLAGS="$flags -fprofile-generate" LDFLAGS='-w -fprofile-generate' "$top/fast/sim"
   find "$top" -name '*.gcda' -delete
   # shellcheck disable=SC2086 # words
-  for each in cluster:5 groups:3; do "$top/fast/sim" ${options_of[${each%:*}]} --nodes "${each#*:}" --seeds 1..60; done
+  for each in cluster:5 groups:2 'groups:3 --farm' 'groups:2 --after-farm'; do
+    "$top/fast/sim" ${options_of[${each%:*}]} --nodes ${each#*:} --seeds 1..30
+  done
   "$top/fast/sim" --seeds 1..600
   make -s B="$top" CPPFLAGS="$flags -fprofile-use" LDFLAGS='-w -fprofile-use' "$top/fast/sim"
 }
