@@ -34,7 +34,7 @@ enum qd_reason_code qd_shell_groups_show_one(const struct qd_shell_groups *g, st
 	to->here = s->is;
 	to->stop_took = s->stop_took;
 	/* Without a membership nobody reports on other nodes. The moment between two memberships does not count. */
-	if (g->groups.lease.leader == 0 && !g->groups.lease.held) {
+	if (g->groups.lease.leader == 0 && (!g->groups.lease.held || s->shown.why == QD_WHY_UNREPORTED)) {
 		to->node = qd_shell_groups_is_down(s->is) ? 0 : g->groups.node_id;
 		to->is = s->is;
 		to->why = QD_WHY_UNREPORTED;

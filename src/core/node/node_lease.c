@@ -13,6 +13,7 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 	*out = (struct qd_node_lease){
 		.epoch = active ? v->epoch : 0,
 		.members = active ? v->members : 0,
+		.heard = c->hears,
 		.nodes = c->stored.header.votes.nodes,
 		.paused = c->stored.header.votes.paused,
 		.leader = active ? qd_view_leader(v) : 0,
