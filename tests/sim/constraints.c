@@ -264,8 +264,10 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 	if ((!s->o.c.after_farm && (!r->on || group >= count)) || !counts(s, m, group))
 		return;
 	/* What was missing of it in maintenance starts when that ends; the others have gone on without it. */
+	const uint64_t ordered_t = s->c.groups.start[group].t, maintained_t = instances[group].maintained_t;
+	const bool is_retried = instances[group].sound_t < ordered_t;
 	const bool resumes =
-		instances[group].maintained_t != 0 && s->t - instances[group].maintained_t < RESUME_S * SIM_S;
+		maintained_t != 0 && (is_retried ? ordered_t : s->t) < maintained_t + RESUME_S * SIM_S;
 	for (uint32_t i = 0; i < count && !s->failed; i++) {
 		const uint64_t ignored_t = instances[i].maintained_t > instances[i].removed_t
 						   ? instances[i].maintained_t
@@ -403,8 +405,12 @@ static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads
 /* A start or stop of `other` can hold it up. */
 static bool is_bound_to(const struct sim *s, uint32_t group, uint32_t other)
 {
-	return other == group || (other < related_now(s) && (kin_of(s, group) >> other & 1) != 0) ||
-	       is_after_instance(s, group, other) || is_after_instance(s, other, group);
+	const uint32_t kin = kin_of(s, group);
+	for (uint32_t i = 0; i < s->c.groups.instances; i++)
+		if ((i == group || has(kin, i)) && is_after_instance(s, other, i))
+			return true;
+	return other == group || (other < related_now(s) && has(kin, other)) ||
+	       is_after_instance(s, group, other);
 }
 
 /* It has no owner, or an operator has it; or the same holds of a group that decides where it may run. */

@@ -31,6 +31,7 @@
 	X(STALL_ALONE, "spared", "A node stalls, and has no other check to compare")                         \
 	X(STORE_HANGS, "true", "A node is lost while the `state_dir` of another one takes no write")         \
 	X(LEADER_LEAVES, "true", "All nodes shut down, and the leader waits for a slow stop")                \
+	X(HANGS_UNSEEN, "true", "A command or unit hangs, and has no check")                                 \
 	X(UNSUPERVISED, "true", "The runner is killed or hangs")                                             \
 	X(UNCHECKED, "true", "A node stalls for up to four times `check_timeout`, or cannot fork")
 

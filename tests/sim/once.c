@@ -122,7 +122,8 @@ void once_check_start(struct sim *s, const struct sim_machine *m, uint32_t group
 	copy->fence = part == 0 ? token : copy->fence;
 	check_alone(s, m, group);
 	check_token(s, m, group, part, "starts");
-	constraints_check(s, m, group);
+	if (!once_is_late(s, m, group)) /* else it was forked before its machine stood still */
+		constraints_check(s, m, group);
 }
 
 void once_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)

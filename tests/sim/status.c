@@ -61,6 +61,15 @@ static bool has_bad_store(const struct sim *s, uint64_t since_t)
 	return false;
 }
 
+/* It was killed, and cannot end. A probe after a maintenance finds its processes. */
+static bool has_unkillable_process(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
+		if (m->supervisor.list[group].scopes[i].is_stuck && !agents_has_tests(s, group, i))
+			return true;
+	return false;
+}
+
 static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	uint64_t *since_t = &m->supervisor.list[group].untrue_t;
@@ -76,13 +85,17 @@ static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
 		s->cover->excuses[SIM_EXCUSE_LEADER_LEAVES]++;
 	else if (has_bad_store(s, *since_t))
 		s->cover->excuses[SIM_EXCUSE_STORE_HANGS]++;
+	else if (has_unkillable_process(s, owner, group))
+		s->cover->excuses[SIM_EXCUSE_HANGS_UNSEEN]++;
 	else if (blame_hinders_checks(s, owner, group, *since_t))
 		s->cover->excuses[SIM_EXCUSE_UNCHECKED]++;
 	else
 		sim_fail(s,
 			 "G25: for %" PRIu64 " s node %u has shown the opposite of what group %" PRIu32
-			 " does on machine %u",
-			 (s->t - *since_t) / SIM_S, m->node_id, group, owner->index);
+			 " does on machine %u: %s",
+			 (s->t - *since_t) / SIM_S, m->node_id, group, owner->index,
+			 qd_group_is_name((enum qd_group_is)qd_groups_find(&m->groups, s->c.groups.ids[group])
+						  ->shown.is));
 	*since_t = 0;
 }
 
