@@ -90,7 +90,7 @@ static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
 	    (lease->leader == 0 && !QD_RULE(GROUP_STAYS)))
 		slot->mine = false;
 	/* The order would start what is missing of it, before the leader can say that it is to stop. */
-	if (slot->repeats_order && !slot->wanted)
+	if (slot->repeats_order && !slot->wanted && QD_RULE(MAINTENANCE_UNWANTED))
 		slot->mine = false;
 	if (pause_is_due(context->g, slot) && order(context, slot, lease->held, true))
 		slot->pause = lease->held ? QD_PAUSE_RESUMES : QD_PAUSE_SUSPENDED;

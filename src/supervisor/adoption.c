@@ -15,7 +15,7 @@
 static bool can_be_saved(const struct qd_instance *instance)
 {
 	return qd_instance_has_begun(instance) && instance->age == QD_INSTANCE_CURRENT &&
-	       !instance->is_unclaimed &&
+	       !(instance->is_unclaimed && QD_RULE(MAINTENANCE_UNSAVED)) &&
 	       (qd_instance_in_maintenance(instance) || !qd_lifecycle_is_probing(&instance->lifecycle));
 }
 
