@@ -217,6 +217,7 @@ struct qd_arbiter {
 	/* standby */
 	uint32_t poll_path;
 	uint32_t poll_retries;
+	uint32_t taken_from; /* whom a take has preempted that was not completed: its times may be longer */
 	uint32_t take_failures;	    /* in a row, over incarnations: for pacing */
 	struct qd_mono take_after;  /* no takeover begins before this */
 	uint32_t own_node_renewals; /* new keys of our node id that we did not send: a copied identity */

@@ -85,6 +85,7 @@
 	X(GRANTED_START, "M.5", "a restarted node assumes that it has renewed no lease")                     \
 	X(AGES_TRAVEL, "M.5", "ages are not passed on")                                                      \
 	X(TIEBREAKER_RECORDED, "M.5", "the key shown after a roll-back counts as the last owner's")          \
+	X(TIEBREAKER_TAKEN, "M.5", "a take that was given up hides the holder before it")                    \
 	X(TIEBREAKER_AGES, "M.5", "a tiebreaker's ages are forgotten when it stops counting")                \
 	X(WAIT_FOR_DEAD, "M.5", "unfenced work starts without waiting for nodes outside the view")           \
 	X(RELEASE_UNCOUNTED, "M.6", "the disk is released while a lease depends on it")                      \
@@ -214,6 +215,7 @@
 	X(CHANGE_BEHIND, "G.23", "a node validates a change before it has applied the previous one")         \
 	X(CHANGE_EMPTY, "G.23", "a restarted node reports a group offline that its table lacks")             \
 	X(LEAVES_EMPTY, "G.23", "a node without groups leaves as if no earlier runner were at work")         \
+	X(LEAVES_STUCK, "G.23", "a node that leaves with a stuck group says that all has stopped")           \
 	X(CHANGE_SHARED, "G.24", "two groups get one address, unit or mount point")                          \
 	X(CHANGE_NODE, "G.25", "a node is removed while something may run there")                            \
 	X(GROUP_MOVE_LASTS, "G.20", "a new view forgets the target of a manual move")                        \

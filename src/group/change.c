@@ -302,6 +302,20 @@ static struct qd_objection validate_running(const struct qd_groups *g, const str
 	return o;
 }
 
+/* Its earlier definition is needed to stop the rest of it, and a quorumd that starts in maintenance lacks that. */
+static struct qd_objection validate_abandoned(const struct qd_groups *g, const struct qd_proposal *c,
+					      const struct qd_table *by, const struct qd_table_group *group,
+					      const struct qd_group_slot *s)
+{
+	const struct qd_table_group *next = qd_table_find(c->fresh, group->id);
+	if (!s->abandoned || s->definition == 0 || s->definition == g->config || next == NULL ||
+	    next->maintenance != g->node_id || s->maintenance == g->node_id || !QD_RULE(CHANGE_UNCHANGED))
+		return NONE;
+	struct qd_objection o = about(QD_OBJECTION_OUTDATED, by, group, g->node_id);
+	o.stuck = true;
+	return o;
+}
+
 /* The runner of an earlier quorumd is still at work, with definitions that this one does not have. */
 static bool waits_for_runner(const struct qd_groups *g)
 {
@@ -337,7 +351,7 @@ static struct qd_objection validate_leftovers(const struct qd_groups *g, const s
 		return NONE;
 	struct qd_objection o =
 		validate_gains_beside(c, g->node_id, g->leftover_count == 1 ? g->leftovers[0] : 0);
-	if (o.kind == QD_OBJECTION_NONE && qd_set_has(c->nodes, g->node_id))
+	if (o.kind == QD_OBJECTION_NONE && !qd_set_has(g->lease.nodes & ~c->nodes, g->node_id))
 		return NONE;
 	o.kind = QD_OBJECTION_UNKNOWN;
 	o.stuck = true;
@@ -356,8 +370,9 @@ struct qd_objection qd_change_validate_local(const struct qd_groups *g, const st
 	for (uint32_t i = 0; i < by->group_count && o.kind == QD_OBJECTION_NONE; i++) {
 		const struct qd_table_group *group = &qd_table_groups(by)[i];
 		const struct qd_group_slot *s = slot_of(g, group->id);
-		if (s != NULL && is_handled_by(g, s, by))
-			o = validate_running(g, c, by, group, s);
+		if (s != NULL)
+			o = is_handled_by(g, s, by) ? validate_running(g, c, by, group, s)
+						    : validate_abandoned(g, c, by, group, s);
 	}
 	return o;
 }

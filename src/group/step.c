@@ -20,6 +20,17 @@ static void withhold_lease_ended(struct qd_actions *out)
 	}
 }
 
+/* A stuck group that an earlier quorumd has left counts as running for no lease of this one. */
+static bool has_harmful_leftover(const struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count; i++) {
+		const struct qd_group_slot *s = &g->slots[i];
+		if (s->is == QD_GROUP_IS_STUCK && !s->harmless && !qd_group_member_in_maintenance(g, s))
+			return QD_RULE(LEAVES_STUCK);
+	}
+	return false;
+}
+
 /* This node leads, and has disks taken before the time of those outside is over. */
 static bool is_recovering(const struct qd_groups *g)
 {
@@ -81,7 +92,8 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	qd_node_runs(n, qd_group_member_runs(g));
 	qd_node_step(n, ev, out);
 	take_stop(out);
-	if (g->count == 0 && qd_group_member_may_have_leftovers(&t) && QD_RULE(LEAVES_EMPTY))
+	if ((g->count == 0 && qd_group_member_may_have_leftovers(&t) && QD_RULE(LEAVES_EMPTY)) ||
+	    (n->cluster.leaving && has_harmful_leftover(g)))
 		withhold_lease_ended(out);
 	qd_node_lease_get(n, &g->lease);
 	const bool adopts = qd_adoption_is_due(g, t.now);

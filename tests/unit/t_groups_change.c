@@ -389,31 +389,37 @@ static void a_start_without_groups_knows_nothing(void)
 	UNIT_EQUAL(out.sends[3].u.groups.list[0].is, QD_GROUP_IS_OFFLINE);
 }
 
-/* How often node 2, which has no groups, says LEASE_ENDED as it shuts down. */
-static uint32_t right_ended_by(struct vw *w, struct qd_mono old_lease_end)
+/* How often node 2 says LEASE_ENDED as it shuts down. `slot`: its only group; NULL: it has none. */
+static uint32_t right_ended_by(struct qd_mono old_lease_end, const struct qd_group_slot *slot)
 {
 	static struct qd_actions out;
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
 	struct qd_node *n = &w->node[2].core;
 	struct qd_event ev = {.kind = QD_EVENT_SHUTDOWN, .now = w->now};
 	uint32_t said = 0;
 	qd_groups_init(&groups, 2);
 	groups.stepped = true;
 	groups.old_lease_end = old_lease_end;
-	while (n->cluster.state != QD_CLUSTER_LEFT) {
+	if (slot != NULL) {
+		groups.slots[groups.count++] = *slot;
+		ev.now = n->cluster.lease.begin_stop; /* it would wait for the group while it has a lease */
+	}
+	for (int steps = 0; n->cluster.state != QD_CLUSTER_LEFT && steps < 1000; steps++) {
 		qd_groups_step(&groups, n, &ev, &out);
 		for (uint32_t i = 0; i < out.count; i++)
 			said += out.list[i].kind == QD_ACTION_SEND &&
 				out.sends[out.list[i].u.send.index].kind == QD_MSG_LEASE_ENDED;
 		ev = (struct qd_event){.kind = QD_EVENT_TIMEOUT, .now = qd_mono_add(ev.now, qd_span_ms(100))};
 	}
+	UNIT_EQUAL(n->cluster.state, QD_CLUSTER_LEFT);
 	vw_free(w);
 	return said;
 }
 
 static void nor_does_it_leave_as_stopped(void)
 {
-	UNIT_EQUAL(right_ended_by(vw_settled(3, QD_MODEL_NODE_MAJORITY, false), QD_NEVER), 0);
-	UNIT_EQUAL(right_ended_by(vw_settled(3, QD_MODEL_NODE_MAJORITY, false), QD_MONO_ZERO), 2);
+	UNIT_EQUAL(right_ended_by(QD_NEVER, NULL), 0);
+	UNIT_EQUAL(right_ended_by(QD_MONO_ZERO, NULL), 2);
 }
 
 static void an_overtaken_word_ends_no_move(void)
@@ -452,13 +458,40 @@ static void what_an_earlier_start_left_holds_changes_up(void)
 		UNIT_EQUAL(member(now, removed ? two(stays, WISH(.name = "web")) : WEB()), QD_OBJECTION_NONE);
 		proposal.nodes = 6;
 		UNIT_EQUAL(member(now, now), QD_OBJECTION_UNKNOWN);
+		groups.lease.nodes = 6; /* it was removed before */
+		UNIT_EQUAL(member(now, now), QD_OBJECTION_NONE);
 		ev.u.group_is.is = QD_GROUP_IS_OFFLINE;
 		qd_change_note_leftover(&groups, &ev);
 		UNIT_EQUAL(member(now, two(stays, WISH(.name = "shop"))), QD_OBJECTION_NONE);
 	}
 }
 
+static void a_stuck_group_has_not_stopped(void)
+{
+	struct qd_group_slot slot = {
+		.id = 5, .known = true, .is = QD_GROUP_IS_STUCK, .adoption = QD_ADOPTION_NONE};
+	UNIT_EQUAL(right_ended_by(QD_MONO_ZERO, &slot), 0);
+	slot.harmless = true;
+	UNIT_EQUAL(right_ended_by(QD_MONO_ZERO, &slot), 2);
+}
+
+static void an_abandoned_copy_is_not_forgotten(void)
+{
+	const struct qd_table *now = WEB(.script = "new");
+	struct qd_group_slot *s = lead(now);
+	s->is = QD_GROUP_IS_STUCK;
+	s->abandoned = s->harmless = true;
+	UNIT_EQUAL(member(now, WEB(.script = "new", .kept = 1)), QD_OBJECTION_NONE);
+	s->definition = 999;
+	UNIT_EQUAL(member(now, WEB(.script = "new", .kept = 1)), QD_OBJECTION_OUTDATED);
+	UNIT_EQUAL(member(now, now), QD_OBJECTION_NONE);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node that leaves with a stuck group does not say that all has stopped",
+	 a_stuck_group_has_not_stopped},
+	{"no maintenance begins while a harmless copy is stuck with an earlier definition",
+	 an_abandoned_copy_is_not_forgotten},
 	{"what an earlier start has left stuck holds changes up",
 	 what_an_earlier_start_left_holds_changes_up},
 	{"a word that was overtaken does not take the target from a move", an_overtaken_word_ends_no_move},

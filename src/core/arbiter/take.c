@@ -3,6 +3,11 @@
  * one, one full round, announce. Each step after the last (arbitration.md section 3). */
 #include "core/arbiter/internal.h"
 
+static bool preempts_itself(const struct qd_arb_context *t)
+{
+	return !t->a->taking.by_reserve && qd_key_node(t->a->taking.target) == t->config->node_id;
+}
+
 /* A retry is normally immediate, because the observation has changed. Repeated failures are paced. */
 static void note_failure(struct qd_arb_context *t)
 {
@@ -123,6 +128,8 @@ static void holder_preempted(struct qd_arb_context *t, const struct qd_batch *b)
 	const enum qd_outcome o = b->outcome[QD_ROLE_OUT];
 	if (o == QD_OUTCOME_GOOD) {
 		k->preempted = !k->by_reserve;
+		if (k->preempted && !preempts_itself(t) && QD_RULE(TIEBREAKER_TAKEN))
+			t->a->taken_from = qd_key_node(k->target);
 		ask_holder(t);
 		return;
 	}
@@ -323,7 +330,7 @@ static void announce(struct qd_arb_context *t, struct qd_mono round_start)
 		.path = k->path,
 		.start_at = k->start_at,
 		.earlier_end = k->released ? QD_MONO_ZERO : k->start_at,
-		.preempted_node = owner_before(k),
+		.preempted_node = preempts_itself(t) && a->taken_from != 0 ? a->taken_from : owner_before(k),
 		.generation = a->observation.generation,
 		.listed_after = a->observation.holder,
 		.scrub = true, /* once at the beginning: what others left registered */
@@ -332,6 +339,7 @@ static void announce(struct qd_arb_context *t, struct qd_mono round_start)
 		qd_epoch_counter(k->epoch) > a->max_counter ? qd_epoch_counter(k->epoch) : a->max_counter;
 	a->stats.takeovers++;
 	a->take_failures = 0;
+	a->taken_from = 0;
 	qd_defend_enter(t, round_start);
 }
 
