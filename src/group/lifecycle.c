@@ -383,10 +383,11 @@ void qd_lifecycle_adopt(struct qd_lifecycle *l, const struct qd_resource_rule *r
 		l->resources[i].stop_step = QD_STEP_ADOPT;
 }
 
-/* An operator may have started what was down. */
+/* An operator may have started what was down, also beside a resource that has failed. */
 static void adopt_again(struct qd_lifecycle *l, struct qd_mono now)
 {
-	for (uint32_t i = 0; i < l->count && l->wanted && !l->given_up; i++) {
+	const bool is_here = (l->wanted && !l->given_up) || !all_are_down(l);
+	for (uint32_t i = 0; i < l->count && is_here; i++) {
 		if (may_run(l, i))
 			continue;
 		begin_stopping(l, i);
@@ -473,6 +474,13 @@ void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now)
 	if (qd_lifecycle_in_maintenance(l))
 		return;
 	l->wanted = false;
+	/* What still waits for its freeze is killed like the rest. */
+	for (uint32_t i = 0; i < l->count && l->suspended; i++) {
+		struct qd_resource *r = &l->resources[i];
+		if (r->state == QD_RESOURCE_ONLINE && r->suspension == QD_SUSPENSION_NONE &&
+		    l->rules[i].suspend_by == QD_SUSPEND_FREEZE)
+			r->suspension = QD_SUSPENSION_PARTIAL;
+	}
 	qd_lifecycle_tick(l, now);
 }
 

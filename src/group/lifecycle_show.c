@@ -79,7 +79,9 @@ enum qd_group_is qd_lifecycle_group_state(const struct qd_lifecycle *l)
 		return QD_GROUP_IS_RECOVERING;
 	if (in[QD_RESOURCE_ONLINE] == l->count)
 		return QD_GROUP_IS_ONLINE;
-	const enum qd_group_is starts = needs_order(l) ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
+	/* The probes may find all of it running, and the order would then start it anew. */
+	const enum qd_group_is starts =
+		needs_order(l) && !qd_lifecycle_is_probing(l) ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
 	if (l->held != 0)
 		return starts;
 	const uint64_t off = switched_off(l);

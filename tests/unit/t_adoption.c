@@ -273,7 +273,24 @@ static void leftovers_keep_their_deadline(void)
 	vw_free(v);
 }
 
+static void a_stop_overtakes_a_freeze(void)
+{
+	begin_online();
+	w.lifecycle.resources[SERVICE].check_at = w.now;
+	qd_lifecycle_poll(&w.lifecycle, w.now);
+	take();
+	for (uint32_t i = 0; i < RESOURCES; i++)
+		w.lifecycle.rules[i].suspend_by = QD_SUSPEND_FREEZE;
+	qd_lifecycle_suspend(&w.lifecycle, w.now);
+	take();
+	UNIT_OK(strstr(w.log, "cancel3") != NULL && strstr(w.log, "suspend3") == NULL);
+	qd_lifecycle_stop(&w.lifecycle, w.now);
+	take();
+	UNIT_OK(strstr(w.log, "end3") != NULL);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a stop kills what still waits for its freeze", a_stop_overtakes_a_freeze},
 	{"a new right gives a leftover no more time", leftovers_keep_their_deadline},
 	{"a stuck group keeps no node stopping that has no reason to", a_stop_without_reason_ends},
 	{"a runner that takes over starts nothing in that step", nothing_starts_before_the_lease_is_seen},

@@ -515,7 +515,42 @@ static void what_others_run_after_asks_first(void)
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 }
 
+static void started_by_hand_beside_a_failure(void)
+{
+	begin();
+	all_obey();
+	w.lifecycle.rules[DISK].restart_threshold = 0;
+	qd_lifecycle_start(&w.lifecycle, w.now);
+	take();
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
+	take();
+	w.runs[SERVICE] = true;
+	answer(DISK, QD_DID_BAD);
+	UNIT_OK(w.lifecycle.given_up);
+	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
+	take();
+	all_obey();
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_FAILED);
+	UNIT_OK(!w.runs[SERVICE]);
+}
+
+static void probes_ask_for_no_order(void)
+{
+	begin_online();
+	qd_lifecycle_tie(&w.lifecycle, (struct qd_ties){.used = true});
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
+	w.lifecycle.resources[SERVICE] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
+	w.runs[SERVICE] = false;
+	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
+	take();
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STARTING);
+	all_obey();
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_WAITING);
+}
+
 static const struct unit_test TESTS[] = {
+	{"what an operator has started beside a failed start is stopped", started_by_hand_beside_a_failure},
+	{"a group asks for no order until its probes have found something missing", probes_ask_for_no_order},
 	{"a stop that is overdue after a maintenance does not make the runner spin",
 	 no_deadline_stays_behind},
 	{"a disk that is new to a group waits for a new token", a_new_disk_waits_for_a_token},
