@@ -10,7 +10,7 @@
 struct qd_node_lease {
 	uint64_t epoch; /* of the view that this node is in; 0: none */
 	uint64_t members;
-	uint64_t heard;
+	uint64_t silent; /* nodes whose last report may be outdated */
 	uint64_t nodes;	 /* that are configured */
 	uint64_t paused; /* nodes that start nothing */
 	uint32_t leader;

@@ -249,8 +249,10 @@ bool qd_constraint_is_blocked(const struct qd_groups *g, const struct qd_group_s
 		const bool waits = base->shown.why == QD_WHY_AFTER ||
 				   (base->shown.why == QD_WHY_OUTSIDE && base->farm == 0);
 		const bool waits_in_vain = waits && base->plan.target == 0;
+		const bool has_no_node = base->shown.why == QD_WHY_APART ||
+					 (base->shown.why == QD_WHY_NOBODY && qd_colocation_has(s, base));
 		if (is_after(s, base) && base->plan.node == 0 &&
-		    (base->shown.why == QD_WHY_APART || waits_in_vain || base->plan.blocked))
+		    (has_no_node || waits_in_vain || base->plan.blocked))
 			return true;
 	}
 	return false;

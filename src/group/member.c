@@ -347,12 +347,11 @@ void qd_group_member_obey(struct qd_groups_context *context)
 		obey(context, &context->g->slots[context->g->order[i]]);
 }
 
-/* A survivor may keep its lease for long without a view, and so without a plan that replaces the last one. */
+/* No plan comes that would replace the last one. */
 static void doubt_silent_owner(const struct qd_groups *groups, struct qd_group_slot *slot)
 {
-	const uint64_t heard = groups->lease.heard | qd_set_of(groups->node_id);
-	if (groups->lease.leader == 0 && slot->shown.node != 0 && !qd_set_has(heard, slot->shown.node) &&
-	    slot->shown.why != QD_WHY_MAINTENANCE)
+	if (groups->lease.leader == 0 && slot->shown.node != 0 &&
+	    qd_set_has(groups->lease.silent, slot->shown.node) && slot->shown.why != QD_WHY_MAINTENANCE)
 		slot->shown.why = QD_WHY_UNREPORTED;
 }
 

@@ -688,7 +688,59 @@ static void a_stopped_group_leaves_maintenance_by_a_stop(void)
 	}
 }
 
+static void a_silent_owner_is_doubted(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_NONE);
+	g.lease.silent = qd_set_of(BEST);
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_UNREPORTED);
+	unit_case("without a view");
+	g.slots[0].shown.why = QD_WHY_NONE;
+	g.lease = (struct qd_node_lease){.held = true, .silent = qd_set_of(3)};
+	qd_group_member_tick(&t);
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_NONE);
+	g.lease.silent = qd_set_of(BEST);
+	qd_group_member_tick(&t);
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_UNREPORTED);
+}
+
+/* The second group runs after the first, and together with it. The third is apart from the second. */
+static void a_base_without_owner_blocks(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.count = 3;
+	for (uint16_t i = 0; i < g.count; i++)
+		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
+						    .number = i,
+						    .known = true,
+						    .wanted = true,
+						    .owners = qd_set_of(i == 0 ? 4 : 2),
+						    .priority = i == 2 ? 1000 : 3000};
+	qd_groups_set_add(&g.slots[1].after, 0);
+	qd_groups_set_add(&g.slots[1].together, 0);
+	qd_groups_set_add(&g.slots[2].apart, 1);
+	qd_constraint_configure(&g);
+	for (uint32_t i = 0; i < g.count; i++)
+		for (uint32_t from = 2; from <= 3; from++)
+			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	out.count = out.send_count = 0;
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[0].shown.why, QD_WHY_NOBODY);
+	UNIT_EQUAL(g.slots[2].plan.node, 2);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a silent owner's group is not shown as online", a_silent_owner_is_doubted},
+	{"a group whose colocated base has no owner displaces none", a_base_without_owner_blocks},
 	{"the target of a move outlasts its source and its leader", a_move_outlasts_its_source},
 	{"a new leader stops the rest of a stuck group when it must not run",
 	 the_rest_of_a_stuck_group_is_stopped},

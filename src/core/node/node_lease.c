@@ -13,7 +13,6 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 	*out = (struct qd_node_lease){
 		.epoch = active ? v->epoch : 0,
 		.members = active ? v->members : 0,
-		.heard = c->hears,
 		.nodes = c->stored.header.votes.nodes,
 		.paused = c->stored.header.votes.paused,
 		.leader = active ? qd_view_leader(v) : 0,
@@ -28,11 +27,28 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 	};
 }
 
+/* A survivor may keep its lease without a view. A leader keeps a view with a lost member while no other one is possible. */
+static uint64_t find_silent(const struct qd_node *n, const struct qd_node_lease *lease)
+{
+	const struct qd_cluster *c = &n->cluster;
+	const uint64_t self = qd_set_of(c->config.node_id);
+	const uint64_t others = c->leader.installed_by & lease->members & ~self;
+	uint64_t silent = 0;
+	if (lease->leader == 0)
+		return ~c->hears & ~self;
+	for (uint32_t id = qd_set_first(lease->leads ? others : 0); id != 0; id = qd_set_next(others, id))
+		if (qd_mono_reached(n->now,
+				    qd_mono_add(c->members[id - 1].confirmed_at, n->config.times.takeover)))
+			silent |= qd_set_of(id);
+	return silent;
+}
+
 void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out)
 {
 	const enum qd_group_state state = n->group.state;
 	qd_node_lease_of_views(&n->cluster, n->now,
 			       state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
+	out->silent = n->config.has_cluster ? find_silent(n, out) : 0;
 	out->adopting = n->adopting;
 	out->out = n->arbiter.state == QD_ARB_RESET;
 	out->ends = !qd_cluster_lease_runs(&n->cluster,
