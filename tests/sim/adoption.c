@@ -208,8 +208,11 @@ void adoption_check_lease(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_copy *copy = &m->supervisor.list[i];
 		const struct qd_instance *instance = copy->is_inherited ? supervisor_instance(s, m, i) : NULL;
-		if (instance != NULL && instance->armed && texts_applied(s, m)->kept[i] != m->node_id &&
-		    copy->breaks != m->groups.lease.breaks &&
+		const bool is_left_out =
+			m->supervisor.holder != m->supervisor.own &&
+			!texts_has_group(s, texts_applied(s, m), i); /* its runner gets no lease */
+		if (instance != NULL && instance->armed && !is_left_out &&
+		    texts_applied(s, m)->kept[i] != m->node_id && copy->breaks != m->groups.lease.breaks &&
 		    qd_instance_state(instance) != QD_GROUP_IS_STUCK)
 			sim_fail(s,
 				 "G19: node %u gives a new lease to group %" PRIu32

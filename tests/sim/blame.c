@@ -150,7 +150,8 @@ static void hinder_check(struct sim *s, struct sim_machine *m, struct sim_task *
 		task->at += blame->stalled_until - now;
 		blame->hindered_t = s->t;
 	}
-	scope->was_stalled = !scope->checks_hang && now < blame->stalled_until;
+	const bool goes_on = scope->was_stalled && qd_step_is_test(task->call.step); /* within one timeout */
+	scope->was_stalled = !scope->checks_hang && (now < blame->stalled_until || goes_on);
 	scope->is_innocent = scope->was_stalled && task->sleeps_until == 0 && instance != NULL &&
 			     instance->lifecycle.resources[task->part].repeats < QD_STALL_REPEATS &&
 			     has_company(s, m, task->group, task->part);

@@ -272,10 +272,10 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 		const uint64_t ignored_t = instances[i].maintained_t > instances[i].removed_t
 						   ? instances[i].maintained_t
 						   : instances[i].removed_t;
-		/* Or a start that was decided while that one did not count is still under way. */
+		/* Or a start that was decided while that one did not count is still under way, or that one cannot leave. */
 		if (!counts(s, m, i) ||
 		    (ignored_t != 0 && s->c.groups.start[group].t <= ignored_t + PLAN_S * SIM_S &&
-		     s->t - ignored_t < LATE_S * SIM_S))
+		     (s->t - ignored_t < LATE_S * SIM_S || suspension_is_stuck(s, m, i, false))))
 			continue;
 		check_after_farm(s, m, group, i, resumes);
 		if (is_together(s, group, i) && !resumes)
@@ -488,14 +488,15 @@ static const char *said_why(const struct sim_machine *leads, uint32_t id)
 	return "unknown";
 }
 
-/* G8 of a farm: no instance is on a drained node while one has been online elsewhere for long. */
+/* G8 of a farm: no instance is on a drained node while a whole one has been online elsewhere for long. */
 static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 {
 	const struct sim_groups *c = &s->c.groups;
 	uint64_t online = 0;
 	for (uint32_t i = 0; i < c->instances && texts_has_group(s, last_text(s), i) && c->drains; i++)
 		if (c->online_t[i] != SIM_NEVER && c->online_t[i] + LATE_S * SIM_S < s->t &&
-		    maintained_on(s, i) == 0)
+		    maintained_on(s, i) == 0 &&
+		    (is_paused(s, &leads->groups.lease, i) || status_serves(s, &s->machines[i], i)))
 			online |= qd_set_of(i + 1) & who_stays(s, leads);
 	for (uint32_t i = c->instances; i < c->count; i++)
 		for (uint32_t k = 0; is_after_instance(s, i, 0) && k < s->o.machines; k++)

@@ -99,6 +99,10 @@ bool data_paths_were_lost(const struct sim *s, const struct sim_machine *m, uint
 	const struct sim_data_paths *d = &m->supervisor.paths;
 	if (data_paths_has_disk(s, group) && s->t < d->stalled_until_t && s->t < d->silent_until_t + SIM_S)
 		return true;
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	if (instance != NULL && instance->report.access == QD_ACCESS_LOST &&
+	    s->t < m->halted_until + HEARSAY_S * SIM_S)
+		return true; /* it has stood still since */
 	const uint64_t lost_t = m->supervisor.list[group].disks_lost_t;
 	return lost_t != 0 && lost_t < m->supervisor.paths.silent_until_t + HEARSAY_S * SIM_S &&
 	       s->t < m->supervisor.paths.silent_until_t + HEARSAY_S * SIM_S;

@@ -140,7 +140,9 @@ void moves_note_table(struct sim *s, struct sim_machine *m, const struct qd_tabl
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[i]);
 		const struct qd_table_group *g = qd_table_find(table, s->c.groups.ids[i]);
-		if (slot != NULL && g != NULL && slot->digest != qd_table_start_digest(table, g))
+		if (slot != NULL && g != NULL &&
+		    (slot->digest != qd_table_start_digest(table, g) ||
+		     !qd_set_has(slot->owners, m->node_id) != !qd_set_has(qd_table_owners(g), m->node_id)))
 			s->c.groups.reasons[i].reset = true;
 	}
 }
@@ -153,7 +155,7 @@ void moves_check_start(struct sim *s, const struct sim_machine *m, uint32_t grou
 	    !is_plain(s, group))
 		return;
 	/* The decision that numbers what is in maintenance may be taken only after that has failed. */
-	if (m->supervisor.list[group].maintained_t > last->t)
+	if (m->supervisor.list[group].maintained_t + SIM_S > last->t)
 		return;
 	if (last->machine == m->index && last->life == m->life)
 		sim_fail(s, "G7: node %u starts group %" PRIu32 ", which it has just given up", m->node_id,

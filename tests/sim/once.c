@@ -118,7 +118,9 @@ void once_check_start(struct sim *s, const struct sim_machine *m, uint32_t group
 		      uint64_t token)
 {
 	struct sim_copy *copy = &m->supervisor.list[group];
-	copy->token = token;
+	/* What is behind a disk may have been forked for the recovery that came before this start. */
+	if (token > copy->token || s->room.rules[group][part].behind == 0)
+		copy->token = token;
 	copy->fence = part == 0 ? token : copy->fence;
 	check_alone(s, m, group);
 	check_token(s, m, group, part, "starts");
@@ -147,6 +149,8 @@ void once_check_report(struct sim *s, const struct sim_machine *m, const struct 
 {
 	if (!qd_instance_has_begun(instance) || (!instance->report.harmless && !instance->report.abandoned))
 		return;
+	if (qd_instance_in_maintenance(instance) && !qd_instance_is_down(instance))
+		return; /* no other node gets it, and nothing is probed until the maintenance ends */
 	const uint32_t group = instance->group->line;
 	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
 		if (once_acts(s, m, group, i))

@@ -60,6 +60,7 @@ void processes_begin_service(struct sim *s, struct sim_machine *m, const struct 
 										.token = start->call.token};
 	sim_log_add(s, SIM_LOG_SERVICE, m->index, start->group, start->part, SIM_SERVICE_WORKS,
 		    start->call.token);
+	m->supervisor.list[start->group].is_whole = false; /* until this start is over */
 	once_check_start(s, m, start->group, start->part, start->call.token);
 }
 
@@ -90,6 +91,8 @@ void processes_end_service(struct sim *s, struct sim_machine *m, uint32_t group,
 		return;
 	tell_end(s, m, group, part, service,
 		 service->state == SIM_SERVICE_ORPHANED ? service->main_exit : exit);
+	if (m->supervisor.list[group].is_whole) /* also by a stop from before a maintenance */
+		spared_note_crash(s, m, group);
 	service->state = SIM_SERVICE_NONE;
 	service->is_by_hand = service->is_outside = false;
 	scope->has_left = scope->checks_hang = false;

@@ -219,7 +219,9 @@ static bool follows_another(struct sim *s, uint32_t group)
 static enum sim_excuse excuse_of(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_copy *copy = &m->supervisor.list[group];
-	if (copy->was_interrupted)
+	const bool misses_maintenance = m->process && m->supervisor.holder != m->supervisor.own &&
+					texts_applied(s, m)->kept[group] == m->node_id;
+	if (copy->was_interrupted || misses_maintenance)
 		return SIM_EXCUSE_INTERRUPTED;
 	if (is_within(s, copy->blamed_t, STALL_S))
 		return SIM_EXCUSE_STALL_ALONE;

@@ -61,12 +61,16 @@ static bool has_bad_store(const struct sim *s, uint64_t since_t)
 	return false;
 }
 
-/* It was killed, and cannot end. A probe after a maintenance finds its processes. */
-static bool has_unkillable_process(const struct sim *s, const struct sim_machine *m, uint32_t group)
+/* A probe in maintenance has found a process that cannot be killed, or a start that never reaches its program. */
+static bool hangs_unchecked(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
-		if (m->supervisor.list[group].scopes[i].is_stuck && !agents_has_tests(s, group, i))
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++) {
+		const struct sim_scope *scope = &m->supervisor.list[group].scopes[i];
+		const bool is_launched =
+			agents_kind(s, group, i) == QD_AGENT_PROCESS && scope->call_count > 0;
+		if ((scope->is_stuck || is_launched) && !agents_has_tests(s, group, i))
 			return true;
+	}
 	return false;
 }
 
@@ -85,7 +89,7 @@ static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
 		s->cover->excuses[SIM_EXCUSE_LEADER_LEAVES]++;
 	else if (has_bad_store(s, *since_t))
 		s->cover->excuses[SIM_EXCUSE_STORE_HANGS]++;
-	else if (has_unkillable_process(s, owner, group))
+	else if (hangs_unchecked(s, owner, group))
 		s->cover->excuses[SIM_EXCUSE_HANGS_UNSEEN]++;
 	else if (blame_hinders_checks(s, owner, group, *since_t))
 		s->cover->excuses[SIM_EXCUSE_UNCHECKED]++;

@@ -96,8 +96,6 @@ static void observe(struct sim *s, struct sim_machine *m, const struct qd_instan
 		spared_note_online(s, m, instance);
 	suspension_check_hurry(s, instance);
 	definitions_observe(m, instance);
-	for (uint32_t i = 0; instance->age == QD_INSTANCE_REMOVED && i < lifecycle->count; i++)
-		copy->scopes[i].waits_in = 0; /* it may be added again, as a new one */
 }
 
 void supervisor_observe(const struct qd_machine *runner)
@@ -111,6 +109,8 @@ void supervisor_observe(const struct qd_machine *runner)
 		if (!instance->is_saved && qd_instance_has_begun(instance))
 			observe(runner->sim, m, instance);
 	}
+	if (supervisor->lease_phase != QD_LEASE_RUNS) /* no other check begins then */
+		m->supervisor.blame.changes++;
 	m->supervisor.epoch = supervisor->epoch;
 	m->supervisor.begin_stop = supervisor->lease.begin_stop.ns;
 	m->supervisor.overdue_at = armed ? supervisor->lease.stopped_by.ns : SIM_NEVER;
@@ -312,6 +312,9 @@ bool supervisor_report(struct qd_machine *runner, const struct qd_instance *inst
 	sim_log_add(s, SIM_LOG_WORK, m->index, supervisor_group_of(s, instance->report.id),
 		    instance->report.is, instance->token, instance->turn);
 	once_check_report(s, m, instance);
+	for (uint32_t i = 0; instance->age == QD_INSTANCE_REMOVED && i < instance->lifecycle.count; i++)
+		supervisor->list[instance->group->line].scopes[i].waits_in =
+			0; /* it may be added again, as a new one */
 	if (instance->report.is == QD_GROUP_IS_OFFLINE)
 		edits_nudge(s);
 	if (!is_heard)

@@ -19,12 +19,13 @@ void wanted_draw(struct sim *s, struct sim_text *text)
 	}
 }
 
-/* Whoever forces a quorum may go back to before a stop, and is told so. */
+/* Whoever forces a quorum may go back to before a stop or a maintenance, and is told so. */
 void wanted_force(struct sim *s)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		s->c.groups.started_by[i] = s->c.facts.bodies - 1;
 		s->c.groups.stopped[i] = false;
+		s->c.groups.reasons[i].tended_on = 0;
 	}
 }
 
