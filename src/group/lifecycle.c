@@ -391,8 +391,9 @@ static void adopt_again(struct qd_lifecycle *l, struct qd_mono now)
 		if (may_run(l, i))
 			continue;
 		begin_stopping(l, i);
-		move_maintenance(l, REPROBES);
-		l->resources[i].stop_step = QD_STEP_ADOPT;
+		if (!l->hurried) /* else nothing waits for the probes */
+			move_maintenance(l, REPROBES);
+		l->resources[i].stop_step = l->hurried ? QD_STEP_PROVE : QD_STEP_ADOPT;
 		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
 	}
 }

@@ -61,14 +61,17 @@ static bool has_bad_store(const struct sim *s, uint64_t since_t)
 	return false;
 }
 
-/* A probe in maintenance has found a process that cannot be killed, or a start that never reaches its program. */
+/* A probe in maintenance has found a process that cannot be killed, or the start of a dead runner before its exec. */
 static bool hangs_unchecked(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++) {
-		const struct sim_scope *scope = &m->supervisor.list[group].scopes[i];
-		const bool is_launched =
-			agents_kind(s, group, i) == QD_AGENT_PROCESS && scope->call_count > 0;
-		if ((scope->is_stuck || is_launched) && !agents_has_tests(s, group, i))
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
+		if (m->supervisor.list[group].scopes[i].is_stuck && !agents_has_tests(s, group, i))
+			return true;
+	for (uint32_t i = 0; i < m->supervisor.task_count && m->supervisor.holder != NULL; i++) {
+		const struct sim_task *task = &m->supervisor.tasks[i];
+		if (task->group == group && task->state == SIM_TASK_BEFORE_EXEC &&
+		    task->parent != m->supervisor.holder->number &&
+		    m->supervisor.list[group].maintained_t != 0)
 			return true;
 	}
 	return false;
