@@ -117,7 +117,9 @@ void moves_check_target(struct sim *s, struct sim_machine *m)
 	if (slot == NULL || s->cover->views > sent.views + 1 || m->down_t >= sent.t ||
 	    s->c.facts.bodies != sent.bodies || slot->plan.claimer != 0 || slot->maintenance != 0 ||
 	    !slot->wanted ||
-	    !qd_set_has(right->members & ~right->paused & ~slot->plan.banned & ~slot->plan.lost, sent.to))
+	    !qd_set_has(right->members & slot->owners & ~right->paused & ~slot->plan.banned &
+				~slot->plan.lost,
+			sent.to))
 		return;
 	s->cover->moves_orphaned++;
 	if (slot->plan.node != sent.to)
