@@ -195,7 +195,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 	}
 	qd_constraint_configure(g);
 	g->config = all ? table->config : 0;
-	g->next = QD_MONO_ZERO;
+	g->next = g->rest.until = QD_MONO_ZERO;
 	return all;
 }
 

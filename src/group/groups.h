@@ -201,11 +201,22 @@ struct qd_group_slot {
 	struct qd_bans bans;
 };
 
+/* What the last tick has seen and left; see rest.c. */
+struct qd_groups_rest {
+	struct qd_mono until; /* 0: the next tick is not skipped */
+	uint64_t digest;
+	struct qd_node_lease lease;
+	uint64_t drained;
+	uint32_t hour;
+	bool stale;
+};
+
 struct qd_groups {
 	uint32_t node_id;
-	uint64_t config;       /* of the table */
+	struct qd_groups_rest rest;
 	uint64_t planned;      /* of the leader's table, if a plan has come in this step; else 0 */
-	uint64_t shown_config; /* the same of the last plan */
+	uint64_t config;       /* of the table */
+	uint64_t shown_config; /* of the leader's table for the last plan */
 	uint64_t drained;      /* nodes whose groups move away while they are paused */
 	uint32_t hour;	       /* of the day, as this machine's clock shows it */
 	bool stale;	       /* the configuration in force is newer than the table */

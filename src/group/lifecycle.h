@@ -12,8 +12,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Of one group: a mask names them. The simulator's long runs are built with fewer. */
+#ifndef QD_RESOURCES_MAX
+#define QD_RESOURCES_MAX 64
+#endif
+
 enum {
-	QD_RESOURCES_MAX = 64,			      /* of one group: a mask names them */
 	QD_LIFECYCLE_ASKS_MAX = 4 * QD_RESOURCES_MAX, /* of one call: cancel, kill, kill in a hurry, stop */
 	QD_RESTARTS_MAX = 15,		      /* one more failure than this is remembered per resource */
 	QD_WAIT_MS = 5000,		      /* the least pause before a waiting start is repeated */

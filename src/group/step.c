@@ -102,13 +102,18 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 		qd_node_adopt(n);
 		qd_node_lease_get(n, &g->lease);
 	}
-	qd_groups_tick(&t, ev, n->for_groups);
+	const bool rests = !adopts && qd_groups_may_rest(g, ev);
+	if (!rests)
+		qd_groups_tick(&t, ev, n->for_groups);
 	if (is_recovering(g))
 		qd_node_takes_over(n);
 	if (g->used_up && g->lease.leads)
 		qd_node_next_view(n);
 	qd_node_address(n, out);
+	if (rests)
+		return;
 	g->next = adopts && !n->adopting ? QD_MONO_ZERO : next_of(g, t.now);
+	qd_groups_settle(g, ev);
 }
 
 struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_node *n)

@@ -70,7 +70,7 @@ const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
 
 static bool rule_is_good(const struct qd_resource_rule *r, uint32_t count)
 {
-	const uint64_t others = count == QD_RESOURCES_MAX ? UINT64_MAX : (UINT64_C(1) << count) - 1;
+	const uint64_t others = count >= 64 ? UINT64_MAX : (UINT64_C(1) << count) - 1;
 	return (r->needs & ~others) == 0 && r->start_timeout.ns > 0 && r->stop_timeout.ns > 0 &&
 	       r->check_timeout.ns > 0 && r->looks_alive_interval.ns >= 0 && r->is_alive_interval.ns >= 0 &&
 	       r->standby_interval.ns >= 0 && r->restart_delay.ns >= 0 && r->restart_period.ns >= 0 &&

@@ -31,9 +31,12 @@ uint64_t host_global(const struct sim *s, const struct sim_machine *m, uint64_t 
 	uint64_t dl = local - m->clock_base;
 	if (dl > 1000000 * SIM_S)
 		return SIM_NEVER;
-	uint64_t dt = m->ppm == 0 ? dl : dl * 1000 / (uint64_t)(1000000 + m->ppm) * 1000;
+	const int64_t gain = (int64_t)dl * m->ppm / (1000000 + m->ppm);
+	uint64_t dt = dl - (uint64_t)gain;
+	while (dt > 0 && local_at(m, dt - 1) >= local)
+		dt--;
 	while (local_at(m, dt) < local)
-		dt += 1 + (local - local_at(m, dt)) / 2;
+		dt++;
 	uint64_t t = m->clock_t + dt;
 	return t < s->t ? s->t : t;
 }
@@ -208,7 +211,7 @@ static void step(struct sim *s, struct sim_machine *m, struct qd_event *ev)
 {
 	ev->now.ns = host_local(s, m);
 	if (s->o.every_step)
-		m->node.rests_until = QD_MONO_ZERO;
+		m->node.rests_until = m->groups.rest.until = QD_MONO_ZERO;
 	s->stepping = m;
 	if (s->o.c.groups)
 		supervisor_step(s, m, ev);

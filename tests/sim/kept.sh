@@ -23,7 +23,7 @@ mkdir -p "$dir" tests/data/runs
 # nearly twice as fast as build/sim, with the same digests.
 build()
 {
-  local flags='-march=native -DQD_NODES_MAX=16 -DQD_GROUPS_MAX=64 -w' each
+  local flags='-march=native -DQD_NODES_MAX=16 -DQD_GROUPS_MAX=64 -DQD_RESOURCES_MAX=12 -w' each
   make -s B="$top" CPPFLAGS="$flags -fprofile-generate" LDFLAGS='-w -fprofile-generate' "$top/fast/sim"
   find "$top" -name '*.gcda' -delete
   # shellcheck disable=SC2086 # words
