@@ -61,7 +61,7 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 		fault.starved = qd_disk_watch_is_unsettled(&instance->disks);
 	if (!qd_resource_do_is_check(resource->busy))
 		return fault;
-	if (op->has_spawned) {
+	if (op->has_spawned && op->outcome != QD_OPERATION_NOT_EXECUTED) {
 		fault.blameless =
 			qd_stall_ended(stall, who, resource, instance->lifecycle.rules[i].check_timeout, now);
 	} else {
