@@ -168,12 +168,29 @@ bool qd_constraint_is_based(const struct qd_groups *g, const struct qd_group_slo
 	return qd_constraint_missing_base(g, s, node) == 0;
 }
 
-/* A dependent group cannot be stopped on its node, so no part of it starts until a person helps. */
-static bool is_jammed(const struct qd_groups *g, const struct qd_group_slot *s)
+/* A dependent group on its node cannot be stopped, or waits for one that cannot. So it neither starts nor stops until a
+ * person helps. */
+static bool is_jammed(const struct qd_groups *g, const struct qd_group_slot *instance)
 {
-	for (uint32_t i = qd_related_next(s, 0); i < g->count; i = qd_related_next(s, i + 1))
-		if (is_after(&g->slots[i], s) && (g->slots[i].plan.stuck & s->owners) != 0)
-			return true;
+	const struct qd_group_slot *bases[QD_GROUPS_MAX + 1];
+	struct qd_groups_set seen = {{0}};
+	uint32_t count = 0;
+	bases[count++] = instance;
+	for (uint32_t next = 0; next < count; next++) {
+		const struct qd_group_slot *base = bases[next];
+		const uint64_t nodes = base == instance ? instance->owners : qd_set_all();
+		for (uint32_t i = qd_related_next(base, 0); i < g->count; i = qd_related_next(base, i + 1)) {
+			const struct qd_group_slot *user = &g->slots[i];
+			if (!is_after(user, base) || qd_groups_set_has(&seen, i))
+				continue;
+			if ((user->plan.stuck & nodes) != 0)
+				return true;
+			if ((user->plan.may_run & nodes) == 0 || qd_constraint_is_left_alone(g, user))
+				continue;
+			qd_groups_set_add(&seen, i);
+			bases[count++] = user;
+		}
+	}
 	return false;
 }
 
@@ -184,8 +201,8 @@ static bool is_expected(const struct qd_groups *g, const struct qd_group_slot *i
 	if (!qd_set_contains(l->reported, g->lease.members) || instance->shown.why == QD_WHY_UNREPORTED ||
 	    qd_constraint_is_left_alone(g, instance))
 		return true;
-	return l->stuck == 0 && (l->node != 0 || l->target != 0) &&
-	       (l->online != 0 || !is_jammed(g, instance));
+	const bool serves = l->online != 0 && instance->shown.why != QD_WHY_USED;
+	return l->stuck == 0 && (l->node != 0 || l->target != 0) && (serves || !is_jammed(g, instance));
 }
 
 /* The nodes of one farm that it runs after. Adds the slots of that farm to `seen`. */

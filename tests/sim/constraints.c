@@ -396,7 +396,8 @@ static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads
 				 : 0;
 	uint64_t unserved = 0;
 	for (uint32_t i = 0; is_after_instance(s, group, i); i++)
-		unserved |= s->c.groups.online_t[i] == SIM_NEVER ? qd_set_of(i + 1) : 0;
+		if (s->c.groups.online_t[i] == SIM_NEVER || last_text(s)->off == i + 1)
+			unserved |= qd_set_of(i + 1);
 	return wanted ? who_stays(s, leads) & ~stuck & ~unserved & ~right->paused &
 				texts_owners(s, last_text(s), group)
 		      : 0;
