@@ -224,6 +224,7 @@
 	X(MAINTENANCE_SHOWN, "G.7", "a maintenance is not shown while another node probes its group")        \
 	X(MAINTENANCE_CURRENT, "G.7", "a maintenance ends by a report from before its first change")         \
 	X(MAINTENANCE_STOPPED, "G.7", "a group that is found stopped in maintenance may start elsewhere")    \
+	X(MAINTENANCE_GIVEN_UP, "G.7", "what an operator has started beside a failed start is not stopped")  \
 	X(MAINTENANCE_REPROBES, "G.7", "what an operator has started in maintenance is started again")       \
 	X(MAINTENANCE_CONFIRMED, "G.7", "missing resources start the moment that a maintenance ends")        \
 	X(MAINTENANCE_UNSAVED, "G.7", "after a maintenance the next runner starts without an order")         \

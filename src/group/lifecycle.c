@@ -386,7 +386,8 @@ void qd_lifecycle_adopt(struct qd_lifecycle *l, const struct qd_resource_rule *r
 /* An operator may have started what was down, also beside a resource that has failed. */
 static void adopt_again(struct qd_lifecycle *l, struct qd_mono now)
 {
-	const bool is_here = (l->wanted && !l->given_up) || !all_are_down(l);
+	const bool is_here =
+		(l->wanted && !l->given_up) || (!all_are_down(l) && QD_RULE(MAINTENANCE_GIVEN_UP));
 	for (uint32_t i = 0; i < l->count && is_here; i++) {
 		if (may_run(l, i))
 			continue;

@@ -71,11 +71,7 @@ void definitions_check_maintenance(const struct qd_machine *runner)
 
 static bool runs(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	const struct sim_copy *copy = &m->supervisor.list[group];
-	const bool is_abandoned = copy->scopes[0].is_stuck && !copy->has_shared &&
-				  s->room.rules[group][0].suspend_by == QD_SUSPEND_FENCE;
-	return shared_acts(s, m, group) && !is_abandoned && !once_is_late(s, m, group) &&
-	       !check_clock_lied(s, m);
+	return shared_acts(s, m, group) && !once_is_late(s, m, group) && !check_clock_lied(s, m);
 }
 
 /* It recovers the disk, which it has taken from a node outside. */

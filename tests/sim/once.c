@@ -35,8 +35,10 @@ static bool acts(const struct sim *s, const struct sim_machine *m, uint32_t grou
 bool once_is_late(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_copy *copy = &m->supervisor.list[group];
-	return (copy->is_overdue || (copy->is_armed && host_local(s, m) >= m->supervisor.overdue_at)) &&
-	       !suspension_has_watchdog(s, m);
+	const uint64_t now = host_local(s, m);
+	const bool is_overdue = copy->is_overdue || (copy->is_armed && now >= m->supervisor.overdue_at) ||
+				(copy->stuck_by != 0 && now >= copy->stuck_by);
+	return is_overdue && !suspension_has_watchdog(s, m);
 }
 
 bool supervisor_run(const struct sim *s, const struct sim_machine *m, uint32_t group)

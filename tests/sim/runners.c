@@ -18,21 +18,22 @@ void runners_init(struct qd_machine *runner, struct sim *s, struct sim_machine *
 	qd_supervisor_init(&runner->supervisor, runner);
 }
 
-/* It gives up on them, and no watchdog resets the machine. The next runner does not know their lease. */
-static void note_overdue(const struct qd_machine *runner)
+/* It gives up on them. The next runner does not know their lease. */
+static void note_deadlines(const struct qd_machine *runner)
 {
 	for (uint32_t i = 0; i < runner->supervisor.count; i++) {
 		const struct qd_instance *instance = runner->supervisor.list[i];
 		if (instance->armed && qd_instance_state(instance) == QD_GROUP_IS_STUCK &&
 		    runner->supervisor.phase == QD_SUPERVISOR_ENDING)
-			runner->host->supervisor.list[instance->group->line].is_overdue = true;
+			runner->host->supervisor.list[instance->group->line].stuck_by =
+				runner->supervisor.lease.stopped_by.ns;
 	}
 }
 
 void runners_end(struct qd_machine *runner)
 {
 	struct sim_supervisor *supervisor = &runner->host->supervisor;
-	note_overdue(runner);
+	note_deadlines(runner);
 	qd_supervisor_close(&runner->supervisor);
 	supervisor->holder = supervisor->holder != runner ? supervisor->holder : NULL;
 	supervisor->own = supervisor->own != runner ? supervisor->own : NULL;

@@ -84,6 +84,9 @@ static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	*since_t = owner == NULL ? 0 : *since_t != 0 ? *since_t : s->t;
 	if (owner != NULL && s->c.groups.reasons[group].changed_t > *since_t) /* true between two looks */
 		*since_t = s->c.groups.reasons[group].changed_t;
+	if (owner != NULL && !owner->powered &&
+	    owner->down_t > *since_t) /* another fact, with its own limit */
+		*since_t = owner->down_t;
 	if (owner == NULL || s->t - *since_t <= limit_ns(s, owner, group))
 		return;
 	if (owner->supervisor.reset_t != 0)

@@ -87,6 +87,7 @@ static void observe(struct sim *s, struct sim_machine *m, const struct qd_instan
 	const bool is_leftover = copy->is_armed && !instance->armed && !instance->is_unclaimed;
 	copy->is_overdue = (copy->is_overdue || is_leftover) && !instance->report.harmless;
 	copy->is_armed = instance->armed;
+	copy->stuck_by = instance->report.harmless ? 0 : copy->stuck_by;
 	for (uint32_t i = 0; i < lifecycle->count; i++)
 		observe_resource(s, m, instance, i);
 	note_online(s, m, group, online);

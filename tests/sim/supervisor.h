@@ -32,6 +32,7 @@ struct sim_copy {
 	/* as the runner with the lock had it last */
 	bool is_armed;	      /* started, and not proved to be harmless */
 	bool is_overdue;      /* and still so when its lease gave no more time */
+	uint64_t stuck_by;    /* local; the end of that time, if its runner has left it stuck; else 0 */
 	bool is_meant;	      /* to serve */
 	bool has_shared;      /* its first resource is the one that goes from group to group */
 	uint64_t gained_with; /* the token that it had when that became so, while it ran; 0: none */
