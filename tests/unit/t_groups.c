@@ -738,7 +738,58 @@ static void a_base_without_owner_blocks(void)
 	UNIT_EQUAL(g.slots[2].plan.node, 2);
 }
 
+/* USER runs beside the instance on node 2, and LAST runs after USER, on node 1. */
+static void no_wait_for_a_jammed_instance(void)
+{
+	enum { INSTANCE, USER, LAST, OTHER, COUNT };
+	static struct qd_groups g;
+	qd_groups_init(&g, 1);
+	g.count = COUNT;
+	g.lease.members = 3;
+	for (uint32_t i = 0; i < COUNT; i++)
+		g.slots[i] = (struct qd_group_slot){
+			.id = i + 1, .known = true, .number = i, .owners = 3, .plan.reported = 3};
+	struct qd_group_slot *instance = &g.slots[INSTANCE];
+	instance->farm = 1;
+	instance->owners = instance->plan.may_run = g.slots[USER].plan.may_run = qd_set_of(2);
+	instance->plan.node = 2;
+	qd_groups_set_add(&g.slots[USER].after, INSTANCE);
+	qd_groups_set_add(&g.slots[OTHER].after, INSTANCE);
+	qd_groups_set_add(&g.slots[LAST].after, USER);
+	qd_constraint_configure(&g);
+	g.slots[LAST].plan.may_run = qd_set_of(1);
+	unit_case("it waits for its restart");
+	instance->shown.why = QD_WHY_USED;
+	UNIT_EQUAL(qd_constraint_served(&g, &g.slots[OTHER]), qd_set_of(2));
+	g.slots[LAST].plan.stuck = qd_set_of(1);
+	UNIT_EQUAL(qd_constraint_served(&g, &g.slots[OTHER]), 0);
+	unit_case("it waits for its stop");
+	instance->plan.online = qd_set_of(2);
+	UNIT_EQUAL(qd_constraint_served(&g, &g.slots[OTHER]), 0);
+	unit_case("it stays online");
+	instance->shown.why = QD_WHY_NONE;
+	UNIT_EQUAL(qd_constraint_served(&g, &g.slots[OTHER]), qd_set_of(2));
+}
+
+static void a_member_falls_silent(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
+	const uint32_t leader = vw_leader(w), lost = leader % 3 + 1;
+	struct qd_node *n = &w->node[leader].core;
+	struct qd_mono *confirmed_at = &n->cluster.members[lost - 1].confirmed_at;
+	struct qd_node_lease lease;
+	confirmed_at->ns = n->now.ns - (uint64_t)n->config.times.takeover.ns + 1;
+	qd_node_lease_get(n, &lease);
+	UNIT_EQUAL(lease.silent, 0);
+	confirmed_at->ns--;
+	qd_node_lease_get(n, &lease);
+	UNIT_EQUAL(lease.silent, qd_set_of(lost));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a member that has confirmed nothing for T is silent", a_member_falls_silent},
+	{"no group waits for an instance that a stuck group holds up", no_wait_for_a_jammed_instance},
 	{"a silent owner's group is not shown as online", a_silent_owner_is_doubted},
 	{"a group whose colocated base has no owner displaces none", a_base_without_owner_blocks},
 	{"the target of a move outlasts its source and its leader", a_move_outlasts_its_source},

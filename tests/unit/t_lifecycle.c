@@ -548,7 +548,28 @@ static void probes_ask_for_no_order(void)
 	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_WAITING);
 }
 
+static void a_hurried_stop_waits_for_no_probe(void)
+{
+	begin_online();
+	qd_lifecycle_hurry(&w.lifecycle, w.now);
+	take();
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
+	take();
+	all_obey();
+	w.runs[SERVICE] = true;
+	w.lifecycle.resources[SERVICE] = (struct qd_resource){.state = QD_RESOURCE_OFFLINE};
+	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
+	take();
+	UNIT_EQUAL(w.at[SERVICE], QD_DO_CHECK);
+	UNIT_OK(!qd_lifecycle_is_probing(&w.lifecycle));
+	pass(10000);
+	all_obey();
+	UNIT_OK(!w.runs[SERVICE]);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
+}
+
 static const struct unit_test TESTS[] = {
+	{"after the end of the lease, a stop waits for no probe", a_hurried_stop_waits_for_no_probe},
 	{"what an operator has started beside a failed start is stopped", started_by_hand_beside_a_failure},
 	{"a group asks for no order until its probes have found something missing", probes_ask_for_no_order},
 	{"a stop that is overdue after a maintenance does not make the runner spin",

@@ -186,7 +186,47 @@ static void the_rest_of_a_stuck_group_stops(void)
 	end();
 }
 
+static void a_hand_over_during_a_suspension(void)
+{
+	static struct qd_record request, record;
+	begin();
+	(void)group_table_group(&table, "web");
+	group_table_command(&table, "server", (const char *const[]){"/bin/sleep", "1000", NULL})
+		->rule.suspend_by = QD_SUSPEND_FREEZE;
+	send_table();
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	struct qd_instance *web = supervisor->list[0];
+	qd_instance_suspend(web, rig_now());
+	UNIT_OK(web->lifecycle.suspended && web->armed);
+	UNIT_OK(!qd_supervisor_answer(supervisor, &request, &record, rig_now()));
+	UNIT_OK(web->lifecycle.wanted);
+	end();
+}
+
+static bool is_restarting(const void *context)
+{
+	(void)context;
+	return supervisor->list[0]->lifecycle.resources[0].state != QD_RESOURCE_ONLINE;
+}
+
+static void a_check_without_its_agent(void)
+{
+	struct qd_stall *stall = &supervisor->env.stall;
+	begin();
+	start_with("");
+	until(has_no_call, NULL, "the end of the last call");
+	qd_stall_begun(stall, qd_stall_who(1, 0), QD_MONO_ZERO);
+	move("script", "aside");
+	until(is_restarting, NULL, "its failure");
+	UNIT_EQUAL(stall->unanswered[0].who, qd_stall_who(1, 0));
+	move("aside", "script");
+	end();
+}
+
 static const struct unit_test TESTS[] = {
+	{"a check that was not executed ends no stall", a_check_without_its_agent},
+	{"a hand-over does not turn a suspension into a stop", a_hand_over_during_a_suspension},
 	{"the rest of a stuck group stops when the next quorumd gets it", the_rest_of_a_stuck_group_stops},
 	{"a group that was changed or removed meanwhile is stopped as it was started", after_a_change},
 	{"a script that was moved is stopped by its new path at once", a_script_that_was_moved},
