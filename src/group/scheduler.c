@@ -243,6 +243,7 @@ static bool goes_on(struct qd_groups_context *context, struct qd_group_slot *slo
 	*why = QD_WHY_NONE;
 	if (based && next == plan->node) {
 		const bool due = reported && qd_set_has(plan->waits, plan->node) &&
+				 !(context->g->stale && QD_RULE(GROUP_BEHIND)) &&
 				 (!plan->early || may_open(context, plan));
 		/* A maintenance may have left them on two nodes. */
 		const bool divided = due &&

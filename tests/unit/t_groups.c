@@ -787,7 +787,26 @@ static void a_member_falls_silent(void)
 	vw_free(w);
 }
 
+/* Its table may lack a group that runs after this one. */
+static void no_restart_by_an_old_table(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
+	const uint64_t token = g.slots[0].plan.decided;
+	g.stale = true;
+	say(&t, BEST, QD_GROUP_IS_WAITING, QD_WHY_NONE);
+	UNIT_EQUAL(g.slots[0].plan.decided, token);
+	g.stale = false;
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[0].plan.decided, token + 1);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a leader that is behind allows no restart in place", no_restart_by_an_old_table},
 	{"a member that has confirmed nothing for T is silent", a_member_falls_silent},
 	{"no group waits for an instance that a stuck group holds up", no_wait_for_a_jammed_instance},
 	{"a silent owner's group is not shown as online", a_silent_owner_is_doubted},
