@@ -101,7 +101,8 @@ void qd_node_hurries(struct qd_node *n);
 
 /* When quorumd ends for a restart in place that was asked for at `asked`. It first completes a view change, for at most
  * R/3: a node that misses a view has a break, if the leader of that view restarts, too. So it does with one that is due for
- * a restarted member, whose old lease would run out in an unbroken series of restarts. */
+ * a restarted member, whose old lease would run out in an unbroken series of restarts. And it first adopts the groups of its
+ * own last restart: a runner that loses its quorumd during that stops them. */
 struct qd_mono qd_node_restart_at(const struct qd_node *n, struct qd_mono asked);
 
 /* Makes a new view due, so that this leader gets a new epoch. */

@@ -181,6 +181,7 @@ struct sim_death {
 	uint64_t t; /* 0: it has not come yet */
 	uint32_t events_left;
 	uint32_t restarts_left;
+	bool repeats;		 /* the next restart is of the same machine */
 	uint64_t restarting;	 /* nodes that have no lease yet after theirs */
 	uint64_t next_restart_t; /* by a script that waits for nothing */
 	uint64_t voteless;	 /* nodes that dynamic votes had left out before the first restart */

@@ -175,6 +175,15 @@ static bool is_hasty(const struct sim *s)
 	return s->o.seed % 4 >= 2;
 }
 
+static struct sim_machine *next_alive(struct sim *s, uint32_t machine)
+{
+	const uint32_t step = s->o.seed % 2 == 0 ? 1 : s->o.machines - 1;
+	do
+		machine = (machine + step) % s->o.machines;
+	while (s->machines[machine].dead);
+	return &s->machines[machine];
+}
+
 static void restart_next(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
@@ -183,17 +192,18 @@ static void restart_next(struct sim *s)
 			d->restarting &= ~qd_set_of(s->machines[i].node_id);
 	if (d->restarts_left == 0 || (is_hasty(s) ? s->t < d->next_restart_t : d->restarting != 0))
 		return;
-	const uint32_t step = s->o.seed % 2 == 0 ? 1 : s->o.machines - 1;
-	struct sim_machine *m = &s->machines[d->machine];
-	do
-		m = &s->machines[(m->index + step) % s->o.machines];
-	while (m->dead);
+	struct sim_machine *m = d->repeats ? &s->machines[d->machine] : next_alive(s, d->machine);
+	if (d->repeats && (!m->process || !m->groups.stepped)) { /* the signal waits for it */
+		d->next_restart_t = s->t;
+		return;
+	}
 	if (is_hasty(s) && qd_node_restart_at(&m->node, (struct qd_mono){d->next_restart_t}).ns > s->t)
 		return;
 	d->machine = m->index;
 	d->restarts_left--;
 	d->restarting |= qd_set_of(m->node_id);
 	d->next_restart_t = s->t + sim_below(s, HASTE_MAX_MS * SIM_MS);
+	d->repeats = s->o.seed % 8 >= 6 && !d->repeats && sim_chance(s, 64);
 	restart(s, m);
 }
 

@@ -220,7 +220,11 @@ struct qd_mono qd_node_restart_at(const struct qd_node *n, struct qd_mono asked)
 	const bool installs =
 		n->cluster.state == QD_CLUSTER_PROMISED || n->cluster.state == QD_CLUSTER_INSTALLING;
 	const bool readmits = qd_continuity_restarted(&n->cluster) != 0 && QD_RULE(RESTART_IN_TURN);
-	return installs || readmits ? qd_mono_add(asked, n->config.times.poll) : asked;
+	const bool lease_is_due = n->cluster.config.has_groups &&
+				  n->notified_epoch != qd_continuity_reach(&n->cluster) &&
+				  n->cluster.lease.held;
+	const bool adopts = (n->adopting || lease_is_due) && QD_RULE(RESTART_ADOPTED);
+	return installs || readmits || adopts ? qd_mono_add(asked, n->config.times.poll) : asked;
 }
 
 void qd_node_adopt(struct qd_node *n)
