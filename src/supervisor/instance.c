@@ -61,15 +61,18 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 		fault.starved = qd_disk_watch_is_unsettled(&instance->disks);
 	if (!qd_resource_do_is_check(resource->busy))
 		return fault;
-	if (op->has_spawned && op->outcome != QD_OPERATION_NOT_EXECUTED) {
+	const bool unforked = resource->state == QD_RESOURCE_ONLINE && QD_RULE(CHECK_UNFORKED) &&
+			      qd_operation_lacks_processes(op, instance->env->machine);
+	/* One that could not be carried out shows nothing about a stall. */
+	const bool was_aborted = op->outcome == QD_OPERATION_NOT_EXECUTED || (unforked && !resource->ended);
+	if (op->has_spawned && !was_aborted) {
 		fault.blameless =
 			qd_stall_ended(stall, who, resource, instance->lifecycle.rules[i].check_timeout, now);
 	} else {
 		qd_stall_drop(stall, who);
 		fault.blameless = op->outcome == QD_OPERATION_KILLED; /* the runner itself has stood still */
 	}
-	if (!fault.blameless && resource->state == QD_RESOURCE_ONLINE && QD_RULE(CHECK_UNFORKED))
-		fault.blameless = qd_operation_lacks_processes(op, instance->env->machine);
+	fault.blameless = fault.blameless || unforked;
 	fault.starved =
 		qd_disk_access_is_troubled(instance->disks.access) || may_wait_for_disks(instance, op, now);
 	return fault;
