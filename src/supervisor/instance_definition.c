@@ -165,6 +165,8 @@ void qd_instance_begin(struct qd_instance *instance, struct qd_mono now)
 		rules[i] = qd_instance_resource(instance, i)->rule;
 		qd_instance_init_operation(instance, i);
 		end_earlier_take(instance, i);
+		if (instance->armed) /* what its probe finds was started by the runner before */
+			instance->operations[i].token = instance->token;
 		instance->operations[i].was_left_alone = instance->is_unclaimed || has_left_maintenance;
 		if (instance->is_unclaimed) /* an agent that cannot be called proves no stop */
 			instance->operations[i].presence = QD_PRESENCE_SEEN;
