@@ -289,6 +289,7 @@
 	X(RESTART_GRACE_EACH, "G.18", "the grace for one restart runs out during the next")                  \
 	X(RESTART_CALLS, "G.18", "a restarted node is heard only with the next heartbeat")                   \
 	X(RESTART_ADOPTED, "G.18", "a second restart in place stops what the first one has not adopted yet") \
+	X(RESTART_CHANGED, "G.18", "a restart in place cuts the change of a group short")                    \
 	X(RESTART_IN_TURN, "G.18", "restarts overlap, so that no view forms within the old leases")          \
 	X(ADOPT_NO_WAIT, "G.18", "the last node sits out its join wait while the old lease ends")            \
 	X(ADOPT_STOPS, "G.18", "a stop that is under way keeps the other groups from being adopted")         \

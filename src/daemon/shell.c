@@ -204,7 +204,7 @@ int qd_shell_run(struct qd_shell *s)
 		if (s->off)
 			return 0;
 		const struct qd_mono restart_at =
-			s->restarts ? qd_node_restart_at(&s->node, s->restart_asked) : QD_NEVER;
+			s->restarts ? qd_shell_groups_restart_at(s->groups, &s->restart) : QD_NEVER;
 		if (s->restarts && qd_mono_reached(qd_clock_now(), restart_at))
 			return -QD_ERR_IO;
 		if (is_useless(s))

@@ -100,6 +100,16 @@ struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono 
 	return QD_NEVER;
 }
 
+struct qd_mono qd_shell_groups_restart_at(const struct qd_shell_groups *g, struct qd_restart *restart)
+{
+	const uint32_t before = restart->group;
+	const struct qd_mono at = qd_groups_restart_at(&g->groups, g->config.node, restart);
+	if (restart->group != 0 && restart->group != before)
+		qd_shell_log(QD_LEVEL_NOTICE, "the restart waits for group %s, which is being changed",
+			     name_of(g, restart->group));
+	return at;
+}
+
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table)
 {
 	qd_definitions_add(&g->earlier, &g->groups, g->table);

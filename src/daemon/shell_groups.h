@@ -27,6 +27,8 @@ bool qd_shell_groups_in_maintenance(const struct qd_shell_groups *g);
 /* During a shutdown that began at `since`: logs once which group delays it too long. Returns when to call it again.
  * The daemon stays, because its exit would let other nodes start what still runs here. */
 struct qd_mono qd_shell_groups_holdup(struct qd_shell_groups *g, struct qd_mono since, struct qd_mono now);
+/* qd_groups_restart_at(), which logs what it waits for. */
+struct qd_mono qd_shell_groups_restart_at(const struct qd_shell_groups *g, struct qd_restart *restart);
 
 /* The groups that quorumd starts with; the table is taken over (malloc'ed). */
 void qd_shell_groups_apply(struct qd_shell_groups *g, struct qd_table *table);

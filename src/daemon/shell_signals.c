@@ -12,6 +12,7 @@ static void on_terminate(void *context, int number)
 	if (s->shutting_down)
 		return;
 	s->shutting_down = true;
+	s->restarts = false; /* it may have been waiting */
 	s->shutdown_at = qd_clock_now();
 	qd_shell_notify_stopping(s);
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
@@ -42,7 +43,7 @@ static void on_restart(void *context, int number)
 	(void)number;
 	if (s->shutting_down || s->restarts)
 		return;
-	s->restart_asked = qd_clock_now();
+	s->restart = (struct qd_restart){.asked = qd_clock_now()};
 	s->restarts = s->conf.has_groups && s->runner.fd >= 0;
 	if (s->restarts)
 		qd_shell_log(QD_LEVEL_NOTICE,

@@ -42,7 +42,7 @@ struct qd_shell {
 	bool shutting_down;
 	struct qd_mono shutdown_at;
 	bool restarts; /* it leaves the groups to the next start */
-	struct qd_mono restart_asked;
+	struct qd_restart restart;
 	bool runner_lost;
 
 	struct qd_runner_link runner;

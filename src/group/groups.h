@@ -261,6 +261,17 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 		    struct qd_actions *out);
 struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_node *n);
 
+/* A restart of quorumd in place that was asked for. */
+struct qd_restart {
+	struct qd_mono asked;
+	uint32_t group; /* it waits for the change of this one; 0: none */
+};
+
+/* When quorumd ends for it; QD_NEVER: not known yet. The next runner could not go on with a change, so that is completed
+ * first, unless its stop is stuck. Then qd_node_restart_at() applies. */
+struct qd_mono qd_groups_restart_at(const struct qd_groups *g, const struct qd_node *n,
+				    struct qd_restart *restart);
+
 /* What delays a node's shutdown while none of its groups is stopping. */
 struct qd_holdup {
 	uint32_t group;	       /* a group that is stuck or waits for its dependents; 0: none */

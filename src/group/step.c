@@ -125,3 +125,27 @@ struct qd_mono qd_groups_deadline(const struct qd_groups *g, const struct qd_nod
 	return knows || n->arbiter.state == QD_ARB_RESET ? qd_mono_min(g->next, qd_node_deadline(n))
 							 : QD_MONO_ZERO;
 }
+
+static uint32_t changing_group(const struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count && g->lease.held && QD_RULE(RESTART_CHANGED); i++) {
+		const struct qd_group_slot *s = &g->slots[i];
+		if (s->definition != 0 && s->definition != g->config && qd_group_may_run(s->is) &&
+		    s->is != QD_GROUP_IS_STUCK && !s->abandoned && !qd_group_member_in_maintenance(g, s))
+			return s->id;
+	}
+	return 0;
+}
+
+struct qd_mono qd_groups_restart_at(const struct qd_groups *g, const struct qd_node *n,
+				    struct qd_restart *restart)
+{
+	if (restart->group != 0)
+		restart->asked = n->now;
+	restart->group = changing_group(g);
+	if (restart->group != 0)
+		return QD_NEVER;
+	/* Its table may be about to change one. */
+	return g->stale ? qd_mono_add(restart->asked, n->config.times.poll)
+			: qd_node_restart_at(n, restart->asked);
+}

@@ -273,6 +273,46 @@ def during_a_stop(rig, note):
     rig.undisturbed(note)
 
 
+def begin_change(rig):
+    """Returns when the stop of `slow` has begun."""
+    at = rig.now()
+    order(rig.nodes[1], 'resource', 'set', 'slow/slow', 'parameters.COLOUR=blue', '--yes', '--no-wait')
+    rig.nodes[1].wait_line('slow is o(n|ff)line pending', rig.limit(), at)
+    return at
+
+
+@case('a restart of quorumd waits for the change of a group', plan_of(groups=with_slow_stop))
+def during_a_change(rig, note):
+    alpha = rig.nodes[1]
+    rig.up()
+    at, quorumd = begin_change(rig), rig.one('quorumd')
+    os.kill(quorumd, signal.SIGUSR2)
+    alpha.wait_line('the restart waits for group slow', rig.limit(), at)
+    rig.wait_life('alpha', rig.now() + rig.times.takeover)
+    need(rig.one('quorumd') == quorumd, 'quorumd has not waited')
+    with open(os.path.join(rig.folder, 'done'), 'wb'):
+        wait_for(lambda: not os.path.exists('/proc/%d' % quorumd), rig.limit(), 'the end of quorumd')
+    rig.start_again()
+    alpha.wait_line('group slow: adopted here', rig.limit(), at)
+    rig.wait_online()
+    rig.undisturbed(note)
+
+
+@case('the runner dies during a change, and the next one does not take that group for a stray copy', plan_of(groups=with_slow_stop))
+def runner_dies_during_a_change(rig, note):
+    alpha = rig.nodes[1]
+    rig.up()
+    at = begin_change(rig)
+    os.kill(rig.one('quorum-runner'), signal.SIGKILL)
+    alpha.wait_line('slow: found running', rig.limit(), at)
+    with open(os.path.join(rig.folder, 'done'), 'wb'):
+        alpha.wait_line('slow is online$', rig.limit(), at)
+    rig.wait_online()
+    shown = alpha.ctl('status')[1]
+    need('two nodes at once' not in shown, shown)
+    rig.undisturbed(note)
+
+
 def by_hand(rig):
     """The command of web, as from a shell on alpha."""
     command = json.loads(two_groups(rig.folder))['web']['command']

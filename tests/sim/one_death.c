@@ -197,7 +197,8 @@ static void restart_next(struct sim *s)
 		d->next_restart_t = s->t;
 		return;
 	}
-	if (is_hasty(s) && qd_node_restart_at(&m->node, (struct qd_mono){d->next_restart_t}).ns > s->t)
+	struct qd_restart asked = {.asked = {d->next_restart_t}};
+	if (is_hasty(s) && qd_groups_restart_at(&m->groups, &m->node, &asked).ns > s->t)
 		return;
 	d->machine = m->index;
 	d->restarts_left--;

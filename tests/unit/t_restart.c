@@ -321,7 +321,33 @@ static void a_stop_holds_up_no_adoption(void)
 	}
 }
 
+static void a_change_is_completed_first(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
+	const struct qd_node *n = &w->node[2].core;
+	struct qd_restart asked = {.asked = n->now};
+	qd_groups_init(&groups, 2);
+	groups.count = 1;
+	groups.config = 2;
+	groups.lease.held = true;
+	groups.slots[0] = (struct qd_group_slot){.id = BASE, .is = QD_GROUP_IS_STARTING, .definition = 1};
+	UNIT_OK(qd_mono_is_never(qd_groups_restart_at(&groups, n, &asked)));
+	UNIT_EQUAL(asked.group, BASE);
+	vw_run(w, 5000);
+	unit_case("its stop is stuck");
+	groups.slots[0].is = QD_GROUP_IS_STUCK;
+	UNIT_EQUAL(qd_groups_restart_at(&groups, n, &asked).ns, n->now.ns);
+	unit_case("the runner has the new definition");
+	groups.slots[0] = (struct qd_group_slot){.id = BASE, .is = QD_GROUP_IS_STARTING, .definition = 2};
+	UNIT_EQUAL(qd_groups_restart_at(&groups, n, &asked).ns, n->now.ns);
+	unit_case("a newer table is about to come");
+	groups.stale = true;
+	UNIT_EQUAL(qd_mono_sub(qd_groups_restart_at(&groups, n, &asked), n->now).ns, w->times.poll.ns);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"the change of a group is completed before a restart in place", a_change_is_completed_first},
 	{"no view leaves out a node that restarts", no_view_leaves_it_out},
 	{"a node that restarts is back before the next heartbeat", it_is_back_before_the_next_heartbeat},
 	{"each restart has its own grace", each_restart_has_its_grace},
