@@ -93,11 +93,14 @@ class Member(sixteen.Member):
         raise cluster.Unexpected('node %d has no quorum-runner' % self.number)
 
     def stop(self):
-        """quorum-runner stops the groups and ends by itself, quorum-api when its socket is gone."""
+        """Like a power loss: a runner without its quorumd would keep the suspended groups for minutes."""
         if self.process is not None and self.process.poll() is None:
-            self.left = set(machine.below(self.process.pid))
+            self.process.send_signal(signal.SIGSTOP)
+            while new := set(machine.below(self.process.pid)) - self.left:
+                machine.signal_all(new, signal.SIGSTOP)
+                self.left |= new
+            machine.signal_all(self.left, signal.SIGKILL)
             super().stop()
-            pathlib.Path(self.socket()).unlink(missing_ok=True)
 
 
 class Client:
@@ -269,7 +272,7 @@ def measure(members, part):
         m.process.send_signal(signal.SIGSTOP)
     for m in dying:
         m.stop()
-    cluster.wait_for(lambda: time.sleep(0.5) or all(g['state'] in ('offline', 'unknown') for g in leader.status()['groups']),
+    cluster.wait_for(lambda: time.sleep(0.5) or all(g['state'] in ('offline', 'suspended', 'unknown') for g in leader.status()['groups']),
                      120000, 'the end of the groups')
     return answers(leader, 'without quorum', (2,), ASKS // part) and good
 
