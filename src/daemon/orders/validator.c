@@ -296,7 +296,7 @@ struct qd_validation *qd_validator_done(struct qd_validator *v, enum qd_validato
 	const int state = atomic_load(&slot->state);
 	if (state == DONE) {
 		atomic_store(&slot->state, FREE);
-		return slot->timed_out ? NULL : &slot->validation;
+		return slot->timed_out && which != QD_VALIDATOR_STORED ? NULL : &slot->validation;
 	}
 	if (state == FREE || slot->timed_out || qd_mono_before(now, slot->until))
 		return NULL;

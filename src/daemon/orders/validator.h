@@ -47,7 +47,7 @@ struct qd_validation {
 	 * frees it. */
 	struct qd_table *groups;
 };
-/* NULL: no result yet. */
+/* NULL: no result yet. With STORED the real result follows a timeout: that text stays in force, and nobody asks again. */
 struct qd_validation *qd_validator_done(struct qd_validator *v, enum qd_validator_slot which,
 					struct qd_mono now);
 struct qd_mono qd_validator_deadline(const struct qd_validator *v);
