@@ -201,7 +201,7 @@ struct qd_group_slot {
 	struct qd_bans bans;
 };
 
-/* What the last tick has seen and left; see rest.c. */
+/* What the last tick has seen and left, so that the next ones can be skipped. */
 struct qd_groups_rest {
 	struct qd_mono until; /* 0: the next tick is not skipped */
 	uint64_t digest;

@@ -66,11 +66,6 @@ void qd_groups_tick(struct qd_groups_context *t, const struct qd_event *ev, bool
 /* Asserts that the table of transitions allows it. */
 void qd_maintenance_end_move(struct qd_group_slot *s, enum qd_maintenance_end to);
 
-/* --- rest.c */
-bool qd_groups_may_rest(const struct qd_groups *g, const struct qd_event *ev);
-/* After every tick. */
-void qd_groups_settle(struct qd_groups *g, const struct qd_event *ev);
-
 /* --- member.c: this node as a member */
 /* Applies a change of the lease, before anything else. */
 void qd_group_member_obey(struct qd_groups_context *t);
