@@ -196,7 +196,7 @@ bool qd_adoption_replace(struct qd_adoption *s, struct qd_mono now)
 	s->has_other = true;
 	s->own.deaths = s->other.deaths + 1;
 	r->lock_fd = QD_SPARE_LOCK_FD;
-	r->alone = true;
+	r->has_instance_lock = true;
 	qd_adoption_order(s, &config, -1, now);
 	qd_outbox_note(&r->outbox, QD_LEVEL_WARNING, "quorum-runner has ended, and is replaced by process %d",
 		       (int)getpid());
@@ -261,7 +261,7 @@ static void poll_spare(struct qd_adoption *s, struct qd_mono now)
 static bool has_to_ask(const struct qd_adoption *s)
 {
 	const struct qd_runner *r = s->runner;
-	if (!r->configured || r->alone || r->machine.supervisor.phase >= QD_SUPERVISOR_ENDING ||
+	if (!r->configured || r->has_instance_lock || r->machine.supervisor.phase >= QD_SUPERVISOR_ENDING ||
 	    r->config.lock_name[0] == '\0')
 		return false;
 	return r->config.silence_limit.ns > 0 ? r->waits : !s->has_asked;

@@ -27,7 +27,7 @@ static bool is_alone(void *context)
 {
 	struct qd_runner *r = context;
 	pid_t holder = 0;
-	if (r->alone || r->config.lock_name[0] == '\0')
+	if (r->has_instance_lock || r->config.lock_name[0] == '\0')
 		return true;
 	r->lock_fd = qd_process_lock_take(r->config.lock_name, &holder);
 	if (r->lock_fd == -EADDRINUSE) {
@@ -48,7 +48,7 @@ static bool is_alone(void *context)
 		qd_outbox_note(&r->outbox, QD_LEVEL_WARNING,
 			       "a second quorum-runner of this node is not noticed: %s",
 			       strerrordesc_np(-r->lock_fd));
-	r->alone = true;
+	r->has_instance_lock = true;
 	return true;
 }
 

@@ -15,10 +15,10 @@
 struct qd_runner {
 	struct qd_runner_config config;
 	bool configured;
-	int lock_fd; /* of config.lock_name; negative: none */
-	bool alone;  /* no earlier runner of this node can start or stop anything any more */
-	bool waits;  /* for an earlier runner, and has logged that */
-	bool lost;   /* quorumd is gone */
+	int lock_fd;		/* of config.lock_name; negative: none */
+	bool has_instance_lock; /* no earlier runner of this node can start or stop anything any more */
+	bool waits;		/* for an earlier runner, and has logged that */
+	bool lost;		/* quorumd is gone */
 	bool quitting;
 	/* Calls qd_supervisor_begin(), with the record of the runner before if there is one. */
 	void (*begin_supervisor)(void *context, struct qd_mono now);
