@@ -165,8 +165,7 @@ case $mode in
 seeds) exec build/mutants/sim --seeds 1.."$count" --keep-going --coverage ;;
 cluster) exec build/mutants/sim --mode cluster --seeds 1.."$count" --keep-going --coverage ;;
 share) exec build/mutants/sim --mode cluster --share --seeds 1.."$count" --keep-going --coverage ;;
-# In seed 565 a stuck group keeps the instance on another group's preferred owner from starting.
-after-farm) exec build/mutants/sim --mode cluster --groups --after-farm --seeds 565..$((564 + count)) --keep-going ;;
+after-farm) exec build/mutants/sim --mode cluster --groups --after-farm --seeds 1.."$count" --keep-going ;;
 farm) exec build/mutants/sim --mode cluster --groups --farm --seeds 1.."$count" --keep-going ;;
 groups) exec build/mutants/sim --mode cluster --groups --relations --seeds 1.."$count" --keep-going --coverage ;;
 orders) exec build/mutants/sim --mode cluster --groups --relations --restart-orders --nodes 2 --seeds 1.."$count" --keep-going ;;

@@ -87,9 +87,13 @@ def not_survived(cell, finding):
                  if matches(cell, pattern) and question == finding.question and finding.group in groups.split()), None)
 
 
+def must_fail(listed):
+    return bool(listed) and 'sometimes' not in listed
+
+
 def verdict(findings, listed):
     """What is wrong with a cell that has these findings, and is listed as failing these questions; or None."""
     failed = {finding.question for finding in findings}
     if failed - listed:
         return 'it fails: ' + ' '.join(q for q in judge.QUESTIONS if q in failed - listed)
-    return 'it passes: take it off %s' % os.path.relpath(FAILING, TOP) if listed and not failed else None
+    return 'it passes: take it off %s' % os.path.relpath(FAILING, TOP) if must_fail(listed) and not failed else None

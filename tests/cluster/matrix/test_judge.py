@@ -167,11 +167,12 @@ class Lists(unittest.TestCase):
         self.assertIn('fails: once', cells.verdict(once, set()))
         self.assertIn('fails: once', cells.verdict(once, {'true'}))
         self.assertIn('passes', cells.verdict([], {'once'}))
+        self.assertIsNone(cells.verdict([], {'once', 'sometimes'}))
 
     def test_each_failing_cell_exists_and_has_its_questions_and_issue(self):
         self.assertEqual(len(cells.failing()), len(cells.rows(cells.FAILING)))
         for name, questions, issue, _ in cells.rows(cells.FAILING):
-            self.assertTrue(questions and set(questions.split()) <= set(judge.QUESTIONS) and issue.isdigit(), name)
+            self.assertTrue(questions and set(questions.split()) <= {*judge.QUESTIONS, 'sometimes'} and issue.isdigit(), name)
 
     def test_what_is_not_survived_has_its_row_in_the_manual(self):
         with open(os.path.join(TOP, 'docs/explanation/failure-modes.md'), encoding='utf-8') as f:
