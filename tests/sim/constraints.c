@@ -403,12 +403,25 @@ static uint64_t owners_here(const struct sim *s, const struct sim_machine *leads
 		      : 0;
 }
 
+/* Also through the groups that it runs after, which stop only when it has. A group runs only after earlier ones. */
+static bool depends_on_instance(const struct sim *s, uint32_t group, uint32_t instance)
+{
+	uint32_t bases = group < SIM_RELATED_MAX ? s->c.groups.relations.after[group] : 0;
+	bool depends = is_after_instance(s, group, instance);
+	for (uint32_t i = related_count(s); i-- > s->c.groups.instances;)
+		if (has(bases, i)) {
+			bases |= s->c.groups.relations.after[i];
+			depends = depends || is_after_instance(s, i, instance);
+		}
+	return depends;
+}
+
 /* A start or stop of `other` can hold it up. */
 static bool is_bound_to(const struct sim *s, uint32_t group, uint32_t other)
 {
 	const uint32_t kin = kin_of(s, group);
 	for (uint32_t i = 0; i < s->c.groups.instances; i++)
-		if ((i == group || has(kin, i)) && is_after_instance(s, other, i))
+		if ((i == group || has(kin, i)) && depends_on_instance(s, other, i))
 			return true;
 	return other == group || (other < related_now(s) && has(kin, other)) ||
 	       is_after_instance(s, group, other);
