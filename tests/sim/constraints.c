@@ -278,7 +278,8 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 		     (s->t - ignored_t < LATE_S * SIM_S || suspension_is_stuck(s, m, i, false))))
 			continue;
 		check_after_farm(s, m, group, i, resumes);
-		if (is_together(s, group, i) && !resumes)
+		/* A restart in place divides nothing that a maintenance has not. */
+		if (is_together(s, group, i) && !resumes && (is_retried || maintained_t == 0))
 			check_together(s, m, group, i);
 		if (is_apart(s, group, i) && supervisor_run(s, m, i))
 			sim_fail(s,
