@@ -46,7 +46,8 @@ digest()
   if cmp -s <(tail -n "$(wc -l <"$out/every")" "$out/plain-1") "$out/every"; then passed=$((passed + 1)); else
     fail "a step that was left out would have done something: $(diff "$out/plain-1" "$out/every" | tail -n 6)"; fi
   for run in '' --every-step; do
-    build/plain/sim --mode cluster --groups --relations --seeds 1..$(((count + 9) / 10)) --digest $run >"$out/groups$run" 2>&1
+    build/plain/sim --mode cluster --groups --relations --seeds 1..$(((count + 9) / 10)) --digest $run >"$out/groups$run" 2>&1 ||
+      fail "groups $run: $(tail -n 2 "$out/groups$run")"
   done
   if cmp -s "$out/groups" "$out/groups--every-step"; then passed=$((passed + 1)); else
     fail "a tick of the groups that was left out would have done something: $(diff "$out"/groups* | head -n 6)"; fi
