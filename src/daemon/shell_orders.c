@@ -78,7 +78,8 @@ void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev, const
 	for (uint32_t i = 0; s->groups != NULL && i < out->count; i++) {
 		const struct qd_action *a = &out->list[i];
 		if (a->kind != QD_ACTION_REPLY ||
-		    (a->u.reply != QD_REPLY_NOWHERE && a->u.reply != QD_REPLY_NO_SUCH_NODE))
+		    (a->u.reply != QD_REPLY_NOWHERE && a->u.reply != QD_REPLY_NO_SUCH_NODE &&
+		     a->u.reply != QD_REPLY_BUSY))
 			continue;
 		const struct qd_move_refusal refusal = {.groups = qd_shell_groups_core(s->groups),
 							.table = qd_shell_groups_table(s->groups),

@@ -535,6 +535,8 @@ static enum qd_reply move(struct qd_groups_context *context, struct qd_group_slo
 	if (slot->constrained && qd_colocation_of(context->g, slot).may != 0) /* the others follow */
 		slot = qd_groups_find(context->g, qd_colocation_of(context->g, slot).first->id);
 	struct qd_group_plan *plan = &slot->plan;
+	if (!is_reported(context->g, plan))
+		return QD_REPLY_BUSY;
 	const uint64_t others = qd_place_others(context->g, slot);
 	/* Once stopped, it would start nowhere while a copy from before cannot be stopped. */
 	const bool blocked = plan->node != 0 && (plan->stuck & ~qd_set_of(plan->node)) != 0;

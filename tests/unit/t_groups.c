@@ -656,6 +656,22 @@ static void no_move_beside_a_stuck_copy(void)
 	}
 }
 
+static void a_move_waits_for_the_reports(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
+	const struct qd_event ev = {.kind = QD_EVENT_GROUP_ORDER, .u.group_order = {.group = GROUP, .to = 1}};
+	const struct qd_group_msg runs = {.group = GROUP, .is = QD_GROUP_IS_ONLINE, .token = 10};
+	begin_leading(&t);
+	qd_scheduler_order(&t, &ev);
+	UNIT_EQUAL(out.list[out.count - 1].u.reply, QD_REPLY_BUSY);
+	qd_scheduler_status(&t, BEST, &runs);
+	qd_scheduler_tick(&t);
+	qd_scheduler_order(&t, &ev);
+	UNIT_EQUAL(out.list[out.count - 1].u.reply, QD_REPLY_DONE);
+}
+
 static void the_rest_of_a_stuck_group_is_stopped(void)
 {
 	static struct qd_groups g;
@@ -814,6 +830,7 @@ static const struct unit_test TESTS[] = {
 	{"the target of a move outlasts its source and its leader", a_move_outlasts_its_source},
 	{"a new leader stops the rest of a stuck group when it must not run",
 	 the_rest_of_a_stuck_group_is_stopped},
+	{"a move is to be repeated while a member has not reported", a_move_waits_for_the_reports},
 	{"what runs is not moved while an earlier copy is stuck", no_move_beside_a_stuck_copy},
 	{"a stop is timed, whether quorumd or its runner begins it", a_stop_is_timed_whoever_begins_it},
 	{"a maintenance ends only by words that know of its end", maintenance_ends_by_current_words},

@@ -109,7 +109,10 @@ void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_
 	const char *name = name_of(&w, s->id);
 	const uint64_t others = r->conf->members & ~(s->plan.node != 0 ? qd_set_of(s->plan.node) : 0);
 	const uint64_t nodes = r->to != 0 ? qd_set_of(r->to) & others : others;
-	if (qd_constraint_is_left_alone(g, s)) {
+	if (!qd_set_contains(s->plan.reported, g->lease.members)) {
+		explain(&w, "%s has not reported %s yet: try again",
+			r->conf->nodes[qd_set_first(g->lease.members & ~s->plan.reported)].name, name);
+	} else if (qd_constraint_is_left_alone(g, s)) {
 		explain(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", name,
 			r->conf->nodes[s->maintenance].name, r->conf->nodes[s->maintenance].name);
 	} else if (s->plan.node == 0) {

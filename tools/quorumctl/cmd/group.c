@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LEADERLESS_TRIES = 10, AGAIN_MS = 100 };
+enum { TRIES = 10, AGAIN_MS = 100 };
 
 static struct qd_edit edit;
 
@@ -24,18 +24,20 @@ static int run_show(int argc, char **argv)
 
 /* ------------------------------------------------ orders */
 
-/* Repeats the request for a second while there is no leader, as during a change of the membership. */
+/* Repeats the request during a change of the membership: for a second while there is no leader, and for five while the
+ * leader is busy. */
 static int ask_leader(const struct qd_groups_ask *a, const char *path, const char *body, json_t **answer,
 		      long *http)
 {
 	int rc = qd_api_ask(a->socket, path, body, answer, http);
-	for (int tries = 0; rc == 0 && tries < LEADERLESS_TRIES; tries++) {
-		const char *reply = json_string_value(json_object_get(*answer, "reply"));
-		if (reply == NULL || strcmp(reply, "no-view") != 0)
+	for (int tries = 1; rc == 0 && tries <= TRIES; tries++) {
+		const bool busy = qd_prop_is(*answer, "reply", "busy");
+		if (!busy && !qd_prop_is(*answer, "reply", "no-view"))
 			break;
 		json_decref(*answer);
 		*answer = NULL;
-		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
+		(void)poll(NULL, 0,
+			   busy ? tries * AGAIN_MS : AGAIN_MS); /* a pause; a signal may end it early */
 		rc = qd_api_ask(a->socket, path, body, answer, http);
 	}
 	return rc;
