@@ -137,7 +137,8 @@ two_and_witness() {
 }
 
 witness_packets() {
-  build/quorum-witnessd --status --json --socket "$DIR/status" | gojq -r '.addresses[0] | .received, .sent' | xargs
+  build/quorum-witnessd --status --json --socket "$DIR/status" |
+    gojq -r '.addresses | (map(.received) | add), (map(.sent) | add)' | xargs
 }
 
 # in PACKETS the witness's packets, in and out, when there are at least $1 and all are answered
@@ -147,22 +148,30 @@ packets_at() {
 }
 
 @test "a witness at several addresses, one packet each way a renewal, and who was away during a change" {
-  two_and_witness 500ms off
-  # the first address has been dead from the start
-  field "$L" '.witness.ways | map(.answered > 0) | tostring' | grep -qxF '[false,true,false]'
-  # one packet of the leader and one look of the other node every 500 ms: twelve are five to six renewals
+  two_and_witness 1s off
+  # the first address has been dead from the start; the second is left, too, if the witness is slow to store the first lock
+  field_is "$L" '.witness.ways | map(.answered > 0) | [.[0], any] | tostring' '[false,true]'
+  # one packet of the leader and one look of the other node every second: eight are three to four renewals
   tgt_wait 10 packets_at 1
   from=${PACKETS% *}
   begin=$(uptime_ms)
-  tgt_wait 20 packets_at $((from + 12))
+  tgt_wait 20 packets_at $((from + 4))
+  asked=$(field "$L" '.witness.ways | map(.asked) | tostring')
+  tgt_wait 20 packets_at $((from + 8))
   took=$(($(uptime_ms) - begin))
   echo "packets $from, $PACKETS in $took ms"
-  [ "$took" -ge 2400 ]
+  [ "$took" -ge 2900 ]
+  # the renewals go one way
+  used=$(field "$L" "[.witness.ways, $asked] | transpose | map(.[0].asked > .[1]) | indices(true) | tostring")
+  echo "asked $asked, used $used"
+  [[ $used == '[1]' || $used == '[2]' ]]
 
   # the address in use dies: the next one is asked, and the vote is there when it is needed
+  other=$((3 - ${used:1:1}))
+  answered=$(field "$L" ".witness.ways[$other].answered")
   witness_stop
-  witness_start 127.0.0.20
-  tgt_wait 20 field_is "$L" '.witness.ways[2].answered > 0' true
+  witness_start "127.0.0.$((18 + other))"
+  tgt_wait 20 field_is "$L" ".witness.ways[$other].answered > $answered" true
   tgt_wait 20 votes_are "$L" 3,3
   node_stop $F KILL
   tgt_wait 20 sees "$L" 1

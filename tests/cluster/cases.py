@@ -202,7 +202,7 @@ def hand_over_down_ms(rig, owner, other):
 
 # ------------------------------------------------ the storage stalls, forgets, or cuts the connection
 
-@case('the target stalls for 2/3 of R: ownership is kept, whatever the phase')
+@case('the target stalls for 2/3 of R: ownership is kept, whatever the phase', 1500)
 def short_stalls(rig, note):
     alpha, _ = both_up(rig)
     epoch = alpha.status()['epoch']

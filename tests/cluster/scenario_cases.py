@@ -19,6 +19,7 @@ from rig import HERE, TOP, wait_for
 from voter_cases import apply
 
 HELD = 'it failed on every node that may run it'
+CRASH_PERIOD_MS = 6000
 CHAIN = ('disk', 'files', 'address', 'service')
 
 
@@ -218,7 +219,7 @@ def nowhere(rig, note):
 
 
 def crashing(folder):
-    return usual(folder, restart_period='6s')
+    return usual(folder, restart_period='%dms' % CRASH_PERIOD_MS)
 
 
 @scenario(4, 'every start succeeds and every time it crashes: three starts on each node, then it is held', crashing)
@@ -227,13 +228,19 @@ def crashes(rig, note):
     rig.start_all()
     wait_for(lambda: rig.shown('g').get('why') == HELD, 2 * rig.limit(), 'g to be held')
     nodes = [node for name, node in rig.started() if name == 'service']
-    need(nodes == ['alpha'] * 3 + ['beta'] * 3 + ['gamma'] * 3, 'started on %s' % nodes)
+    order = ['alpha', 'beta', 'gamma']
+    need(nodes == sorted(nodes, key=order.index), 'started on %s' % nodes)
+    for node in order:  # a failure counts for restart_period: the last three are the first that lie within it
+        ends = [e.at for e in rig.said('stop', group='g') if e.node == node and e.resource == 'g.service']
+        spans = [third - first for first, third in zip(ends, ends[2:])]
+        need([span < CRASH_PERIOD_MS for span in spans] == [False] * (len(spans) - 1) + [True],
+             'on %s it has crashed at %s ms' % (node, [round(at) for at in ends]))
     last = max(e.at for e in rig.said('started', group='g') if e.node == 'alpha')
 
     def held():
         """it is not started again"""
-        return len([name for name, _ in rig.started() if name == 'service']) == 9
-    quiet(rig, last, 8000, held)
+        return len([name for name, _ in rig.started() if name == 'service']) == len(nodes)
+    quiet(rig, last, CRASH_PERIOD_MS + 2000, held)
     note(rig.shown('g')['text'])
 
 
