@@ -140,6 +140,13 @@ run()
   mv "$dir/$name.new" "$dir/$name.rc"
 }
 
+# failures_in STAGE LINES: each with so many lines after it
+failures_in()
+{
+  grep -aE -A "$2" --no-group-separator \
+    '^ *(FAIL|not ok|tests/[a-z_/]+\.c:[0-9]+: )|[0-9]: error:|undefined reference' "$dir/$1.log"
+}
+
 # reap INDEX: one line for a stage that ended, and the sums
 reap()
 {
@@ -163,9 +170,8 @@ reap()
     [ "$s" -le 5 ] || echo "     all of them: $dir/$name.log"
   fi
   if [ "$f" != 0 ]; then
-    grep -aE -A 12 '^ *(FAIL|not ok|tests/[a-z_/]+\.c:[0-9]+: )|[0-9]: error:|undefined reference' "$dir/$name.log" | head -n 40 >"$dir/$name.failed"
     failures+=("$name")
-    { cat "$dir/$name.failed"
+    { failures_in "$name" 12 | head -n 40
       echo '...'
       tail -n 12 "$dir/$name.log"; } | cut -c1-200 | sed 's/^/     /'
     echo "     all of it: $dir/$name.log"
@@ -234,7 +240,7 @@ done
 if [[ " ${parts[*]} " != *" $1 "* ]]; then run_stages "$@"; fi
 for name in "${failures[@]}"; do
   echo "failed: $name"
-  head -n 4 "$dir/$name.failed" | cut -c1-200 | sed 's/^/     /'
+  failures_in "$name" 2 | head -n 15 | cut -c1-200 | sed 's/^/     /'
 done
 echo "$passed passed, $failed failed, $skipped skipped"
 [ $failed = 0 ]
