@@ -57,6 +57,7 @@ enum qd_pull {
 struct qd_group_plan {
 	uint64_t reported;	 /* members that have reported */
 	uint64_t may_run;	 /* members at which something of it may run */
+	uint64_t stops;		 /* those that are stopping it */
 	uint64_t stuck;		 /* those that cannot stop it */
 	uint64_t banned;	 /* members that do not start it */
 	uint64_t gave_up;	 /* because it failed there */

@@ -84,6 +84,7 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 	plan->whole = is == QD_GROUP_IS_ONLINE && heard ? plan->whole | member : plan->whole & ~member;
 	plan->waits = qd_group_awaits_order(is) && heard ? plan->waits | member : plan->waits & ~member;
 	plan->stuck = is == QD_GROUP_IS_STUCK ? plan->stuck | member : plan->stuck & ~member;
+	plan->stops = qd_group_may_run(is) && !active ? plan->stops | member : plan->stops & ~member;
 	if (active && entry->token > plan->claim) {
 		plan->claim = entry->token;
 		plan->claimer = from;
@@ -338,11 +339,11 @@ static enum qd_group_why tick(struct qd_groups_context *context, struct qd_group
 	if (qd_constraint_is_left_alone(context->g, slot)) {
 		/* Its token is no longer known, so it gets a new one and keeps running. If it turns out not to run,
 		 * that is a start, so it waits for nodes outside like any other. A group that is stopping there gets no
-		 * token. */
+		 * token: it would serve as an order to start later. */
 		const bool outside =
 			!qd_mono_reached(context->now, context->g->lease.free_at) && QD_RULE(GROUP_PROBED);
-		if (plan->node == 0 &&
-		    qd_set_has(context->g->lease.members & ~plan->banned, slot->maintenance) && !outside)
+		const uint64_t able = context->g->lease.members & ~plan->banned & ~plan->stops;
+		if (plan->node == 0 && qd_set_has(able, slot->maintenance) && !outside)
 			(void)decide(context, slot, slot->maintenance);
 		return QD_WHY_MAINTENANCE;
 	}

@@ -656,6 +656,22 @@ static void no_move_beside_a_stuck_copy(void)
 	}
 }
 
+static void no_token_during_a_stop(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
+	const struct qd_group_msg stops = {.group = GROUP, .is = QD_GROUP_IS_STOPPING};
+	begin_leading(&t);
+	qd_scheduler_status(&t, BEST, &stops);
+	g.slots[0].maintenance = BEST;
+	g.slots[0].plan.maintained = qd_set_of(BEST); /* as a new table does */
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[0].plan.decided, 0);
+	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_MAINTENANCE);
+	UNIT_EQUAL(g.slots[0].plan.node, BEST);
+}
+
 static void a_move_waits_for_the_reports(void)
 {
 	static struct qd_groups g;
@@ -830,6 +846,7 @@ static const struct unit_test TESTS[] = {
 	{"the target of a move outlasts its source and its leader", a_move_outlasts_its_source},
 	{"a new leader stops the rest of a stuck group when it must not run",
 	 the_rest_of_a_stuck_group_is_stopped},
+	{"a group in maintenance gets no token while it stops", no_token_during_a_stop},
 	{"a move is to be repeated while a member has not reported", a_move_waits_for_the_reports},
 	{"what runs is not moved while an earlier copy is stuck", no_move_beside_a_stuck_copy},
 	{"a stop is timed, whether quorumd or its runner begins it", a_stop_is_timed_whoever_begins_it},
