@@ -20,18 +20,29 @@ const char *qd_group_is_name(enum qd_group_is is)
 	return names[is];
 }
 
-/* The resources that an operator has stopped, and their dependents. */
-static uint64_t switched_off(const struct qd_lifecycle *l)
+/* The resources that an operator has stopped, with `failed` also those that were given up, and their dependents. */
+static uint64_t staying_down(const struct qd_lifecycle *l, bool failed)
 {
 	uint64_t off = 0;
 	uint64_t before = 1;
 	while (off != before) {
 		before = off;
 		for (uint32_t i = 0; i < l->count; i++)
-			if (l->rules[i].off != 0 || (l->rules[i].needs & off) != 0)
+			if (l->rules[i].off != 0 || (failed && l->resources[i].given_up) ||
+			    (l->rules[i].needs & off) != 0)
 				off |= bit(i);
 	}
 	return off;
+}
+
+/* Otherwise an order would stop the groups that run after this one for nothing. */
+static bool has_start_ahead(const struct qd_lifecycle *l)
+{
+	const uint64_t down = staying_down(l, true);
+	for (uint32_t i = 0; i < l->count; i++)
+		if (l->resources[i].state != QD_RESOURCE_ONLINE && (down & bit(i)) == 0)
+			return true;
+	return l->held != 0;
 }
 
 static struct qd_mono due(const struct qd_lifecycle *l, uint32_t i)
@@ -80,11 +91,11 @@ enum qd_group_is qd_lifecycle_group_state(const struct qd_lifecycle *l)
 	if (in[QD_RESOURCE_ONLINE] == l->count)
 		return QD_GROUP_IS_ONLINE;
 	/* The probes may find all of it running, and the order would then start it anew. */
-	const enum qd_group_is starts =
-		needs_order(l) && !qd_lifecycle_is_probing(l) ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
+	const bool waits = needs_order(l) && !qd_lifecycle_is_probing(l) && has_start_ahead(l);
+	const enum qd_group_is starts = waits ? QD_GROUP_IS_WAITING : QD_GROUP_IS_STARTING;
 	if (l->held != 0)
 		return starts;
-	const uint64_t off = switched_off(l);
+	const uint64_t off = staying_down(l, false);
 	bool whole = true;
 	for (uint32_t i = 0; i < l->count; i++) {
 		const enum qd_resource_state state = l->resources[i].state;

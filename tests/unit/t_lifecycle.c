@@ -515,6 +515,18 @@ static void what_others_run_after_asks_first(void)
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 }
 
+static void what_stays_down_asks_for_no_order(void)
+{
+	begin_online();
+	qd_lifecycle_tie(&w.lifecycle, (struct qd_ties){.used = true});
+	w.lifecycle.rules[FILES].restart_action = QD_RESTART_NONE;
+	qd_lifecycle_ended(&w.lifecycle, FILES, w.now);
+	take();
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STARTING);
+	all_obey();
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_PARTIAL);
+}
+
 static void started_by_hand_beside_a_failure(void)
 {
 	begin();
@@ -569,6 +581,7 @@ static void a_hurried_stop_waits_for_no_probe(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a resource that stays down asks for no order", what_stays_down_asks_for_no_order},
 	{"after the end of the lease, a stop waits for no probe", a_hurried_stop_waits_for_no_probe},
 	{"what an operator has started beside a failed start is stopped", started_by_hand_beside_a_failure},
 	{"a group asks for no order until its probes have found something missing", probes_ask_for_no_order},
