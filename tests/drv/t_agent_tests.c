@@ -110,6 +110,8 @@ static _Noreturn void serve(int fd, const char *status)
 		if (with < 0 || read(with, text, sizeof text) < 0)
 			_exit(EXIT_FAILURE);
 		const bool known = memmem(text, sizeof text, "Basic bW9uaXRvcjpTZXNhbWU=", 26) != NULL;
+		while (is_there("page.hangs"))
+			(void)poll(NULL, 0, 10);
 		(void)dprintf(with, "HTTP/1.0 %s\r\nContent-Length: 0\r\n\r\n",
 			      !known		       ? "401 Who"
 			      : is_there("page.fails") ? "503 No"
@@ -125,18 +127,24 @@ static void end_server(void)
 	(void)kill(server, SIGKILL);
 }
 
-static void asks_for_a_page(void)
+static struct qd_table_resource *begin_page(void)
 {
 	uint16_t port = 0;
 	const int fd = listen_here(&port);
 	(void)snprintf(tests_text, sizeof tests_text, "http=http://monitor:Sesame@127.0.0.1:%u/health",
 		       (unsigned)port);
-	(void)begin_test(tests_text);
+	struct qd_table_resource *r = begin_test(tests_text);
 	server = fork();
 	if (server == 0)
 		serve(fd, "204 Good");
 	(void)close(fd);
 	at_end = end_server;
+	return r;
+}
+
+static void asks_for_a_page(void)
+{
+	(void)begin_page();
 	const uint64_t start = go();
 	becomes("web", QD_GROUP_IS_ONLINE, start);
 	put("page.fails", "");
@@ -146,11 +154,25 @@ static void asks_for_a_page(void)
 	at_end = NULL;
 }
 
+static void waits_for_a_page(void)
+{
+	begin_page()->rule.check_timeout = qd_span_ms(5500);
+	const uint64_t start = go();
+	becomes("web", QD_GROUP_IS_ONLINE, start);
+	put("page.hangs", "");
+	becomes("web", QD_GROUP_IS_FAILED, start);
+	UNIT_OK(strstr(of("web")->text, "monitor took longer than 5.5 s: check_http=") != NULL);
+	UNIT_EQUAL(supervisor->list[0]->lifecycle.blame.cause, QD_CAUSE_HTTP);
+	end();
+	at_end = NULL;
+}
+
 static const struct unit_test TESTS[] = {
 	{"who accepts no connection has failed", asks_for_a_connection},
 	{"a resource is online when its file is fresh", waits_for_a_file},
 	{"a command that ends while it is waited for has failed", gives_up_what_ends_meanwhile},
 	{"a page has a status from 200 to 399, and its password is not told", asks_for_a_page},
+	{"a page has all of check_timeout, and its silence is a failure of check_http", waits_for_a_page},
 };
 
 int main(void)

@@ -6,6 +6,7 @@
 #include <curl/curl.h>
 
 #include <dlfcn.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -63,7 +64,7 @@ static CURLcode fetch(const struct curl *curl, CURL *c, const char *url, int lim
 	return rc == CURLE_OK ? curl->getinfo(c, CURLINFO_RESPONSE_CODE, status) : rc;
 }
 
-bool qd_http_is_served(const char *url, int limit_ms, char *why, size_t why_cap)
+bool qd_http_is_served(const char *url, int *limit_ms, char *why, size_t why_cap)
 {
 	struct curl curl;
 	long status = 0;
@@ -72,7 +73,9 @@ bool qd_http_is_served(const char *url, int limit_ms, char *why, size_t why_cap)
 		return false;
 	}
 	CURL *c = curl.init();
-	const CURLcode rc = c != NULL ? fetch(&curl, c, url, limit_ms, &status) : CURLE_FAILED_INIT;
+	const CURLcode rc = c != NULL ? fetch(&curl, c, url, *limit_ms, &status) : CURLE_FAILED_INIT;
+	if (rc == CURLE_OPERATION_TIMEDOUT && *limit_ms < INT_MAX / 2)
+		*limit_ms *= 2;
 	if (rc == CURLE_OK)
 		(void)snprintf(why, why_cap, "HTTP status %ld", status);
 	else

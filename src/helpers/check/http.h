@@ -6,7 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* With a status from 200 to 399. `why` gets the status, or why there is none. */
-bool qd_http_is_served(const char *url, int limit_ms, char *why, size_t why_cap);
+/* With a status from 200 to 399. `why` gets the status, or why there is none. A limit that runs out is doubled for
+ * the next attempt; 0: there is none. */
+bool qd_http_is_served(const char *url, int *limit_ms, char *why, size_t why_cap);
 
 #endif

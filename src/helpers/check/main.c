@@ -6,18 +6,21 @@
 #include <errno.h>
 #include <netdb.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
 enum {
-	ANSWER_MS = 5000, /* a later one is none */
-	AGAIN_MS = 100,	  /* between two tries while a resource starts */
+	ATTEMPT_MS = 5000, /* for an echo; and for a connection or a first page, before another attempt */
+	SILENT_MS = 500,   /* then it says what it waits for */
+	AGAIN_MS = 100,	   /* between two tries while a resource starts */
 	WHY_BYTES = 256,
 };
 
@@ -32,8 +35,11 @@ static int try_one(const struct addrinfo *a, int limit_ms)
 	int problem = connect(fd, a->ai_addr, a->ai_addrlen) == 0 ? 0 : errno;
 	struct pollfd wait = {.fd = fd, .events = POLLOUT};
 	socklen_t len = sizeof(problem);
+	int ready = -1;
+	while (problem == EINPROGRESS && (ready = poll(&wait, 1, limit_ms)) < 0 && errno == EINTR)
+		;
 	if (problem == EINPROGRESS &&
-	    (poll(&wait, 1, limit_ms) != 1 || getsockopt(fd, SOL_SOCKET, SO_ERROR, &problem, &len) != 0))
+	    (ready != 1 || getsockopt(fd, SOL_SOCKET, SO_ERROR, &problem, &len) != 0))
 		problem = ETIMEDOUT;
 	(void)close(fd); /* nothing was sent */
 	return problem;
@@ -41,22 +47,21 @@ static int try_one(const struct addrinfo *a, int limit_ms)
 
 typedef int ask_fn(const struct addrinfo *a, int limit_ms);
 
-/* At one of its addresses. */
-static bool answers(const char *host, const char *port, ask_fn *ask, char why[WHY_BYTES])
+/* At one of its addresses. 0, or why not; ETIMEDOUT if any is silent. */
+static int ask_host(const char *host, const char *port, ask_fn *ask, char why[WHY_BYTES])
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
 	struct addrinfo *list = NULL;
 	const int failed = getaddrinfo(host, port, &hints, &list);
-	int problem = failed != 0 ? EHOSTUNREACH : 0;
-	for (const struct addrinfo *a = list; a != NULL; a = a->ai_next) {
-		problem = ask(a, ANSWER_MS);
-		if (problem == 0)
-			break;
+	int problem = EHOSTUNREACH;
+	for (const struct addrinfo *a = list; a != NULL && problem != 0; a = a->ai_next) {
+		const int answer = ask(a, ATTEMPT_MS);
+		problem = answer != 0 && problem == ETIMEDOUT ? problem : answer;
 	}
 	if (list != NULL)
 		freeaddrinfo(list);
 	(void)snprintf(why, WHY_BYTES, "%s", failed != 0 ? gai_strerror(failed) : strerrordesc_np(problem));
-	return problem == 0;
+	return problem;
 }
 
 /* ADDRESS:PORT, [ADDRESS]:PORT */
@@ -69,7 +74,10 @@ static bool accepts(const char *target, char why[WHY_BYTES])
 	const bool brackets = target[0] == '[';
 	(void)snprintf(host, sizeof(host), "%.*s", (int)(port - target) - (brackets ? 2 : 0),
 		       target + (brackets ? 1 : 0));
-	return answers(host, port + 1, try_one, why);
+	int problem = ETIMEDOUT;
+	while (problem == ETIMEDOUT) /* silence is for the runner to judge */
+		problem = ask_host(host, port + 1, try_one, why);
+	return problem == 0;
 }
 
 /* ------------------------------------------------ a file */
@@ -90,7 +98,8 @@ static bool is_fresh(const char *file, long long age_ms, char why[WHY_BYTES])
 
 /* ------------------------------------------------ all of them */
 
-static bool passes(const char *test, long long age_ms, char why[WHY_BYTES])
+/* `page_ms`: as of qd_http_is_served(). */
+static bool passes(const char *test, long long age_ms, int *page_ms, char why[WHY_BYTES])
 {
 	const char *what = strchr(test, '=');
 	if (what == NULL)
@@ -99,9 +108,9 @@ static bool passes(const char *test, long long age_ms, char why[WHY_BYTES])
 	if (strncmp(test, "tcp=", 4) == 0)
 		return accepts(what, why);
 	if (strncmp(test, "http=", 5) == 0)
-		return qd_http_is_served(what, ANSWER_MS, why, WHY_BYTES);
+		return qd_http_is_served(what, page_ms, why, WHY_BYTES);
 	if (strncmp(test, "ping=", 5) == 0)
-		return answers(what, NULL, qd_ping, why);
+		return ask_host(what, NULL, qd_ping, why) == 0;
 	return strncmp(test, "file=", 5) == 0 && is_fresh(what, age_ms, why);
 }
 
@@ -115,6 +124,30 @@ static const char *whole(char **argv, int i)
 	return test != NULL ? test : argv[i];
 }
 
+static char silence[2 * WHY_BYTES];
+
+static void tell_silence(int signal)
+{
+	const int problem = errno;
+	(void)signal;
+	(void)!write(STDERR_FILENO, silence, strlen(silence));
+	errno = problem;
+}
+
+/* When the runner ends this process, its last line names the check. NULL: it has printed one, or has ended. */
+static void expect_silence(const char *test)
+{
+	struct itimerval timer = {0};
+	(void)setitimer(ITIMER_REAL, &timer, NULL); /* none of these can fail with such arguments */
+	if (test == NULL)
+		return;
+	(void)snprintf(silence, sizeof silence, "<7>check_%.*s: no answer\n", WHY_BYTES, test);
+	(void)sigaction(SIGALRM, &(struct sigaction){.sa_handler = tell_silence, .sa_flags = SA_RESTART},
+			NULL);
+	timer.it_value.tv_usec = SILENT_MS * 1000L;
+	(void)setitimer(ITIMER_REAL, &timer, NULL);
+}
+
 int main(int argc, char **argv)
 {
 	char why[WHY_BYTES] = "this version has no such check";
@@ -126,7 +159,11 @@ int main(int argc, char **argv)
 	const long long age_ms = strtoll(argv[2], NULL, 10);
 	for (int i = 3; i < argc; i++) {
 		bool told = false;
-		while (!passes(whole(argv, i), age_ms, why)) {
+		/* A server that starts may accept a request and never answer it. */
+		int page_ms = waits ? ATTEMPT_MS : 0;
+		expect_silence(argv[i]);
+		while (!passes(whole(argv, i), age_ms, &page_ms, why)) {
+			expect_silence(NULL);
 			if (!told)
 				(void)fprintf(stderr, "check_%s: %s%s\n", argv[i], why,
 					      waits ? "; it is waited for" : "");
