@@ -229,6 +229,16 @@ time.sleep(1000)' "$AT/socket"
   [ "$status" = 0 ]
 }
 
+@test "one that is frozen is thawed before it is unmounted" {
+  agent start
+  inside fsfreeze --freeze "$AT"
+  run -0 agent stop
+  [[ $output == *"was frozen, and is thawed"* ]]
+  run -7 agent monitor
+  agent start
+  inside timeout 10 touch "$AT/file"
+}
+
 @test "after a crash the journal is replayed, by the mount alone" {
   for type in ext4 xfs; do
     [ $type = ext4 ] || mkfs.xfs -q -f "$DISK"

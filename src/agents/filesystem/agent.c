@@ -268,10 +268,22 @@ static long now_ms(void)
 	return t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
+/* A file system that is unmounted while frozen can no longer be thawed, and keeps its device. */
+static void thaw(const struct qd_filesystem *f, dev_t device)
+{
+	struct qd_mount shown;
+	if (qd_mounts_at(f->directory, &shown) && shown.device == device && qd_health_thaw(f->directory))
+		(void)printf(
+			"<4>%s was frozen, and is thawed to be unmounted: a snapshot that is being taken may "
+			"have later writes\n",
+			f->directory);
+}
+
 /* Copies in other namespaces come last: once they are detached, not all of their users could be found. One that was pulled out
  * is free by itself, so its mounts are asked for, too. */
-static bool let_go(dev_t device, int signal, char why[QD_MOUNTS_WHY_MAX])
+static bool let_go(const struct qd_filesystem *f, dev_t device, int signal, char why[QD_MOUNTS_WHY_MAX])
 {
+	thaw(f, device);
 	const bool unmounted = qd_mounts_remove(device, why);
 	if (unmounted && qd_device_release(device))
 		return true;
@@ -297,7 +309,7 @@ enum qd_ocf_status qd_filesystem_stop(const struct qd_filesystem *f)
 	const long polite_ms = stop_ms / 2 < POLITE_MS ? stop_ms / 2 : POLITE_MS;
 	int signal = SIGTERM;
 	long killed_ms = 0; /* after the first round of SIGKILL */
-	for (int pause_ms = PAUSE_FIRST_MS; !let_go(p.device, signal, why);) {
+	for (int pause_ms = PAUSE_FIRST_MS; !let_go(f, p.device, signal, why);) {
 		if (signal == SIGTERM) /* it may stay mounted here, and be taken by another node */
 			(void)qd_filesystem_suspend(f);
 		if (signal == SIGKILL && killed_ms == 0)

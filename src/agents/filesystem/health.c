@@ -7,9 +7,11 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -69,6 +71,17 @@ bool qd_health_has_errors(dev_t device)
 		return false;
 	(void)snprintf(path, sizeof path, "/sys/fs/ext4/%s/errors_count", name);
 	return qd_file_read_line(path, count, sizeof count) && strcmp(count, "0") != 0;
+}
+
+bool qd_health_thaw(const char *directory)
+{
+	const int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	bool thawed = false;
+	while (fd >= 0 && ioctl(fd, FITHAW, 0) == 0) /* freezes can be nested */
+		thawed = true;
+	if (fd >= 0)
+		(void)close(fd); /* read-only: nothing can be lost */
+	return thawed;
 }
 
 void qd_health_flush(const char *directory)

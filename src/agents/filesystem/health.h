@@ -14,6 +14,9 @@ int qd_health_write(const char *directory);
 /* The kernel has met errors in it since it was last repaired. Only ext2, ext3 and ext4 keep such a mark. */
 bool qd_health_has_errors(dev_t device);
 
+/* Undoes fsfreeze(8). False: it was not frozen. */
+bool qd_health_thaw(const char *directory);
+
 /* Begins to write what is only in memory, which is lost when another node takes the disk. Nobody waits: the disk may not answer. */
 void qd_health_flush(const char *directory);
 
