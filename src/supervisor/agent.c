@@ -9,7 +9,7 @@ enum {
 	HOOK_IS_MISSING = 3,
 };
 
-bool qd_agent_suspends(const struct qd_scope *scope)
+bool qd_agent_is_own(const struct qd_scope *scope)
 {
 	const char *agent = qd_table_text(scope->table, scope->resource->agent);
 	const char *own = "quorumd:";

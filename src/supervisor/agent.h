@@ -24,8 +24,9 @@ static inline bool qd_agent_has_hooks(const struct qd_table_resource *resource)
 	return resource->kind == QD_AGENT_HOOKS;
 }
 
-/* It knows the actions `suspend` and `resume`: only quorumd's own agents do. */
-bool qd_agent_suspends(const struct qd_scope *scope);
+/* It is one of quorumd's programs. These know the actions `suspend` and `resume`, and nothing that they start leaves its
+ * cgroup. */
+bool qd_agent_is_own(const struct qd_scope *scope);
 /* There is something to do at QD_CALL_AWAITED. */
 bool qd_agent_awaits_tests(const struct qd_resource_rule *rule);
 

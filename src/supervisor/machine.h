@@ -88,9 +88,8 @@ void qd_machine_release(struct qd_machine *machine, struct qd_child *child, stru
 void qd_machine_signal(const struct qd_scope *scope, uint32_t signal);
 /* SIGKILL to the scope, and to `pid`, which may still be on its way in; 0: none. The scope is thawed afterwards. */
 void qd_machine_kill(const struct qd_scope *scope, int32_t pid);
-/* SIGSTOP to the process of an agent's call, so that it executes no program that it has not reached. False: it is out of
- * reach. */
-bool qd_machine_halt_call(const struct qd_scope *scope, int32_t pid);
+/* Until qd_machine_kill(), no call in the scope runs a program that it has not reached. False: that cannot be done. */
+bool qd_machine_halt(const struct qd_scope *scope);
 /* SIGKILL to the process of one call, and to its process group. */
 void qd_machine_kill_call(const struct qd_scope *scope, int32_t pid);
 /* The same for what a call that has ended has left in its process group. */

@@ -417,7 +417,7 @@ static bool suspend_or_resume(struct qd_operation *op, const struct qd_subject *
 		freeze(op, scope, now);
 	else if (op->what == QD_DO_RESUME && qd_machine_is_freezing(scope))
 		finish(op, qd_machine_freeze(scope, false) ? QD_DID_GOOD : QD_DID_BAD);
-	else if (qd_agent_suspends(scope))
+	else if (qd_agent_is_own(scope))
 		return spawn(op, subject, QD_CALL_MAIN, now);
 	else
 		finish(op, QD_DID_GOOD);
@@ -470,8 +470,7 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 static void note_unstarted(struct qd_operation *op, const struct qd_scope *scope)
 {
 	if (op->what == QD_DO_START && op->step == first_step_of_start(scope->resource) &&
-	    !qd_agent_is_command(scope->resource) && QD_RULE(UNEXECUTED_START) &&
-	    qd_machine_halt_call(scope, op->child.pid) &&
+	    !qd_agent_is_command(scope->resource) && QD_RULE(UNEXECUTED_START) && qd_machine_halt(scope) &&
 	    qd_machine_exec_state(&op->child) == QD_EXEC_PENDING)
 		op->presence = QD_PRESENCE_UNSTARTED;
 }

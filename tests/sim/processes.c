@@ -376,10 +376,9 @@ void qd_machine_kill(const struct qd_scope *scope, int32_t pid)
 	scope_of(scope)->is_frozen = false;
 }
 
-bool qd_machine_halt_call(const struct qd_scope *scope, int32_t pid)
+bool qd_machine_halt(const struct qd_scope *scope)
 {
 	(void)scope; /* no simulated time passes before its SIGKILL */
-	(void)pid;
 	return true;
 }
 

@@ -335,4 +335,15 @@ static inline void end(void)
 	UNIT_EQUAL(nftw(dir, take_away, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 
+/* False: the test is skipped. */
+static inline bool begin_in_cgroups(void)
+{
+	begin();
+	if (machine.scopes.cgroups.folder[0] != '\0')
+		return true;
+	unit_skip("no cgroup v2");
+	end();
+	return false;
+}
+
 #endif

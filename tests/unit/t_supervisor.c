@@ -421,12 +421,8 @@ static void tidies_up(void)
 	static const char *const SLEEP[] = {"/bin/sleep", "1000", NULL};
 	static const char *const NOTHING[] = {NULL};
 	const struct qd_process_start how = {.argv = SLEEP, .variables = NOTHING, .output_fd = -1};
-	begin();
-	if (machine.scopes.cgroups.folder[0] == '\0') {
-		unit_skip("no cgroup v2: nothing tells what an earlier process left");
-		end();
+	if (!begin_in_cgroups())
 		return;
-	}
 	const pid_t pid = qd_scope_spawn(&machine.scopes, "old:server", &how);
 	int status = 0;
 	UNIT_OK(pid > 0);
@@ -471,6 +467,26 @@ static void refuses_what_is_no_table(void)
 }
 
 /* What depends on how processes are told apart: as on older kernels, which have no cgroup.kill, and without cgroups. */
+/* As pam_systemd does for su(1). */
+static void finds_daemons_in_sessions(void)
+{
+	char procs[QD_CGROUP_PATH_MAX];
+	if (!begin_in_cgroups())
+		return;
+	add_group("web", "");
+	put("web.server.forks", "");
+	send_table();
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	(void)snprintf(procs, sizeof procs, "%s/../cgroup.procs", machine.scopes.cgroups.folder);
+	const int fd = open(procs, O_WRONLY | O_CLOEXEC);
+	UNIT_OK(dprintf(fd, "%s", text_of("web.server.pid")) > 0);
+	(void)close(fd);
+	qd_instance_hurry(supervisor->list[0], rig_now());
+	becomes("web", QD_GROUP_IS_OFFLINE, turn);
+	UNIT_OK(!is_alive("web.server.pid"));
+	end();
+}
+
 static void again_elsewhere(void)
 {
 	for (scopes = OLD_CGROUPS; scopes <= GUARDS; scopes++) {
@@ -490,6 +506,7 @@ static const struct unit_test TESTS[] = {
 	{"a group whose start keeps failing is given up, and says why", gives_up},
 	{"a start and a stop that hang are killed", kills_what_hangs},
 	{"a daemon that escaped is found and killed, and no other group's", finds_daemons},
+	{"so is one that was moved to another cgroup", finds_daemons_in_sessions},
 	{"the end of the lease stops all, and nothing starts until there is a newer one", lease_ends},
 	{"what did not stop in time is reported, and stopped later", lease_ends_in_vain},
 	{"what hangs when the lease is over is killed in time", lease_hurries},

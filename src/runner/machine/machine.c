@@ -133,8 +133,19 @@ struct qd_exit qd_exit_of(int status)
 	return (struct qd_exit){.signal = (uint8_t)WTERMSIG(status)};
 }
 
+static void collect_reports(struct qd_machine *machine, struct qd_mono now)
+{
+	int status = 0;
+	for (pid_t pid = qd_scopes_collect(&machine->scopes, &status); pid > 0;
+	     pid = qd_scopes_collect(&machine->scopes, &status))
+		(void)qd_supervisor_exited(&machine->supervisor, pid, qd_exit_of(status),
+					   now); /* a call or not */
+}
+
 bool qd_machine_exited(struct qd_machine *machine, pid_t pid, int status, struct qd_mono now)
 {
+	collect_reports(machine,
+			now); /* a guard reports its call's status, and may end with that of a daemon */
 	if (!qd_scopes_overrule(&machine->scopes, status))
 		return qd_supervisor_exited(&machine->supervisor, pid, qd_exit_of(status), now);
 	qd_supervisor_changed(&machine->supervisor, -1, pid, now);
@@ -143,11 +154,7 @@ bool qd_machine_exited(struct qd_machine *machine, pid_t pid, int status, struct
 
 void qd_machine_collect(struct qd_machine *machine, struct qd_mono now)
 {
-	int status = 0;
-	for (pid_t pid = qd_scopes_collect(&machine->scopes, &status); pid > 0;
-	     pid = qd_scopes_collect(&machine->scopes, &status))
-		(void)qd_supervisor_exited(&machine->supervisor, pid, qd_exit_of(status),
-					   now); /* a call or not */
+	collect_reports(machine, now);
 	for (int watch = qd_scopes_changed(&machine->scopes); watch >= 0;
 	     watch = qd_scopes_changed(&machine->scopes))
 		qd_supervisor_changed(&machine->supervisor, watch, 0, now);

@@ -74,8 +74,9 @@ static pid_t start_process(const struct qd_scope *scope, const struct qd_call *c
 	const struct qd_started started = {table->state_dir, source.group};
 	/* The group is not harmless before that. Of OCF agents only the address is suspended so. */
 	const bool urgent = call->what == QD_DO_SUSPEND && resource->rule.suspend_by == QD_SUSPEND_AGENT;
+	const bool starts = call->what == QD_DO_START && !checks;
 	struct qd_process_start how = {.prepare = qd_process_prepare_agent,
-				       .context = call->what == QD_DO_START && !checks ? &started : NULL,
+				       .context = starts ? &started : NULL,
 				       .copy = carried ? &copy : NULL,
 				       .argv = command->arguments,
 				       .variables = command->variables,
@@ -84,7 +85,7 @@ static pid_t start_process(const struct qd_scope *scope, const struct qd_call *c
 				       .owned = is_named && (call->what == QD_DO_START || !call->has_run),
 				       .leaves_nothing = checks,
 				       .launch = is_command ? qd_table_text(table, resource->launch) : NULL,
-				       .guarded = is_command,
+				       .guarded = starts && !qd_agent_is_own(scope),
 				       .urgent = urgent,
 				       .instead = urgent && resource->kind == QD_AGENT_OCF ? qd_ip_suspend
 											   : NULL};
@@ -193,9 +194,9 @@ void qd_machine_kill(const struct qd_scope *scope, int32_t pid)
 	qd_scope_kill(&scope->machine->scopes, NAME_OF(scope), pid);
 }
 
-bool qd_machine_halt_call(const struct qd_scope *scope, int32_t pid)
+bool qd_machine_halt(const struct qd_scope *scope)
 {
-	return qd_scope_halt_one(&scope->machine->scopes, pid);
+	return qd_scope_halt(&scope->machine->scopes, NAME_OF(scope));
 }
 
 void qd_machine_kill_call(const struct qd_scope *scope, int32_t pid)

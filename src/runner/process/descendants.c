@@ -71,8 +71,7 @@ static bool each_child_of_thread(pid_t pid, const char *thread, qd_process_fn *f
 	return true;
 }
 
-/* False: some may be missing. */
-static bool each_child(pid_t pid, qd_process_fn *fn, void *context)
+bool qd_children_each(pid_t pid, qd_process_fn *fn, void *context)
 {
 	char path[32];
 	(void)snprintf(path, sizeof path, "/proc/%d/task", (int)pid);
@@ -111,8 +110,8 @@ static struct family find(const struct qd_cgroups *c, const char *cgroup)
 	if (f.count > 0)
 		qsort(f.list, f.count, sizeof *f.list, by_id);
 	for (size_t i = 0; i < f.count; i++)
-		if (!each_child(f.list[i].pid, add_child,
-				&(struct step){.family = &f, .parent = f.list[i].pid}))
+		if (!qd_children_each(f.list[i].pid, add_child,
+				      &(struct step){.family = &f, .parent = f.list[i].pid}))
 			f.partial = true;
 	return f;
 }

@@ -6,6 +6,8 @@
 
 #include "runner/process/cgroup.h"
 
+/* `fn` for each child of one process. False: some may be missing. */
+bool qd_children_each(pid_t pid, qd_process_fn *fn, void *context);
 /* `fn` for each of them but a guard. */
 void qd_descendants_each(const struct qd_cgroups *c, const char *cgroup, qd_process_fn *fn, void *context);
 /* A signal to each of them, once. */

@@ -253,9 +253,16 @@ static enum qd_process_chosen choose_one(const void *context, pid_t child, const
 	return child == *(const pid_t *)context ? QD_PROCESS_BELOW_IT : QD_PROCESS_SPARED;
 }
 
-bool qd_scope_halt_one(const struct qd_scopes *r, pid_t pid)
+bool qd_scope_halt(const struct qd_scopes *r, const char *scope)
 {
-	return has_cgroups(r) && kill(pid, SIGSTOP) == 0;
+	return has_cgroups(r) && qd_cgroup_freeze(&r->cgroups, scope, true);
+}
+
+static void kill_call(void *context, pid_t pid)
+{
+	(void)context;
+	(void)kill(pid, SIGKILL); /* it may not have made its group yet */
+	qd_process_kill_group(pid);
 }
 
 void qd_scope_kill_one(const struct qd_scopes *r, pid_t pid)
@@ -265,8 +272,11 @@ void qd_scope_kill_one(const struct qd_scopes *r, pid_t pid)
 		(void)qd_process_kill_all(&of_guard, QD_MONO_ZERO);
 		return;
 	}
-	(void)kill(pid, SIGKILL); /* it may not have made its group yet */
-	qd_process_kill_group(pid);
+	int status = 0;
+	(void)kill(pid, SIGSTOP); /* a guard forks no more, and collects no child whose id is used below */
+	if (qd_guard_is(pid, &status))
+		(void)qd_children_each(pid, kill_call, NULL); /* the rest goes with the scope */
+	kill_call(NULL, pid);
 }
 
 void qd_scope_tidy(const struct qd_scopes *r, pid_t pid)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A scope: contains the processes of one resource, whatever they start and however they detach from their parents. They
  * can be identified, proved to have ended, and killed together without affecting another scope. A scope is a cgroup
- * plus all descendants of its members; a guard process retains the descendants of a command. Without cgroup v2, each
+ * plus all descendants of its members; a guard process retains the descendants of a start. Without cgroup v2, each
  * process started in a scope gets a guard, and the scope is everything below those guards. */
 #ifndef QD_RUNNER_PROCESS_SCOPE_H
 #define QD_RUNNER_PROCESS_SCOPE_H
@@ -68,10 +68,10 @@ bool qd_scope_is_frozen(const struct qd_scopes *r, const char *scope);
 /* SIGKILL to all that live in it, and to `pid`, which may still be on its way in; 0: nobody. To be said again until the
  * scope is empty. One that was frozen can be used again. */
 void qd_scope_kill(const struct qd_scopes *r, const char *scope, pid_t pid);
-/* SIGKILL to one that qd_scope_spawn() started, not `guarded`, and that has not ended, and to its process group. */
+/* SIGKILL to one that qd_scope_spawn() started and that has not ended, and to its process group. */
 void qd_scope_kill_one(const struct qd_scopes *r, pid_t pid);
-/* SIGSTOP to such a one alone. False without cgroups, where `pid` is its guard. */
-bool qd_scope_halt_one(const struct qd_scopes *r, pid_t pid);
+/* Freezes what is in its cgroup, or enters it, until qd_scope_kill(). False without cgroups. */
+bool qd_scope_halt(const struct qd_scopes *r, const char *scope);
 /* One that `leaves_nothing` has ended. */
 void qd_scope_tidy(const struct qd_scopes *r, pid_t pid);
 /* It is not needed any more. */
