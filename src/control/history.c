@@ -7,7 +7,7 @@
 
 enum { REPORT_VERSION = 3, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
 /* The tail begins with a mark that is no version, and its length. */
-enum { TAIL_MARK = 0x5401, TAIL_BYTES_MAX = 2 + 4 + 1 + QD_GROUPS_MAX };
+enum { TAIL_MARK = 0x5401, TAIL_BYTES_MAX = 2 + 4 + 1 + 2 * QD_GROUPS_MAX };
 /* Another form of a start record is another format of the file, too. */
 enum { STARTS_FORMAT = 1, CRC_BYTES = 4 };
 
@@ -429,10 +429,12 @@ static void read_departures(struct qd_fields *f, struct qd_history *to)
 static void write_tail(struct qd_fields *f, enum qd_trouble_code trouble, struct qd_report_groups groups)
 {
 	qd_write_le(&f->w, 2, TAIL_MARK);
-	qd_write_le(&f->w, 4, 1 + groups.count);
+	qd_write_le(&f->w, 4, 1 + 2 * groups.count);
 	qd_write_le(&f->w, 1, trouble);
 	for (uint32_t i = 0; i < groups.count; i++)
 		qd_write_le(&f->w, 1, groups.list[i].reason_code);
+	for (uint32_t i = 0; i < groups.count; i++)
+		qd_write_le(&f->w, 1, groups.list[i].exposed);
 }
 
 static bool is_at_tail(const struct qd_fields *f)
@@ -441,14 +443,15 @@ static bool is_at_tail(const struct qd_fields *f)
 	return qd_read_le(&ahead, 2) == TAIL_MARK;
 }
 
-/* The code of the trouble, then one for each group; NULL: there is no tail. What a later release adds is skipped. */
+/* The code of the trouble, the reason of each group, and its exposed resource; NULL: there is no tail. What a later release
+ * adds is skipped. */
 static const uint8_t *read_tail(struct qd_fields *f, uint32_t group_count)
 {
 	if (!is_at_tail(f))
 		return NULL;
 	(void)qd_read_le(&f->r, 2); /* the mark */
 	const size_t len_bytes = (size_t)qd_read_le(&f->r, 4);
-	f->invalid = f->invalid || len_bytes < 1 + (size_t)group_count;
+	f->invalid = f->invalid || len_bytes < 1 + 2 * (size_t)group_count;
 	return qd_read_span(&f->r, len_bytes);
 }
 
@@ -514,6 +517,9 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 		walk_group(&f, &one);
 		one.node = node;
 		one.reason_code = reason_code_of(*codes, i, one.reason);
+		one.exposed = *codes != NULL && (*codes)[1 + groups + i] <= one.count
+				      ? (*codes)[1 + groups + i]
+				      : 0;
 		if (to != NULL)
 			qd_history_remote(to, &one);
 	}

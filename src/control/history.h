@@ -30,6 +30,7 @@ struct qd_group_remote {
 		count; /* of resources; as many as the configuration has, or the two nodes have different ones */
 	uint8_t resources[QD_RESOURCES_MAX]; /* enum qd_resource_state */
 	enum qd_reason_code reason_code;
+	uint32_t exposed; /* as in struct qd_runner_group */
 	char reason[QD_HISTORY_REASON_MAX];
 };
 

@@ -243,6 +243,7 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 	qd_field_i64(f, &g->since_unix_ms);
 	g->reason = (enum qd_reason_code)qd_field_below(f, (uint32_t)g->reason, QD_REASON_COUNT);
 	g->count = qd_field_below(f, g->count, QD_RESOURCES_MAX + 1);
+	g->exposed = qd_field_below(f, g->exposed, g->count + 1);
 	qd_field_u32(f, &g->culprit);
 	f->invalid = f->invalid || (g->culprit >= g->count && g->culprit != QD_RESOURCE_ANY);
 	qd_field_bytes(f, g->states, g->count);

@@ -161,6 +161,9 @@
 	X(GROUP_SUSPENDS, "G.4", "a group that could be suspended is stopped when the lease ends")           \
 	X(SUSPEND_ALL, "G.4", "a group is suspended although one of its resources cannot be")                \
 	X(SUSPEND_PROVED, "G.4", "a suspension that has failed counts")                                      \
+	X(SUSPEND_SEEN, "G.4", "a frozen client of a container engine counts as harmless")                   \
+	X(SUSPEND_FORESEEN, "G.4", "what is known to need a stop is frozen first")                           \
+	X(SUSPEND_WATCHED, "G.4", "what somebody else has thawed runs on")                                   \
 	X(SUSPEND_FINISHES, "G.4", "a stop cancels a suspension that is in progress")                        \
 	X(SUSPENDED_KILLED, "G.4", "what was suspended is thawed for its stop")                              \
 	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \

@@ -251,6 +251,7 @@ bool qd_shell_groups_reported(struct qd_shell_groups *g, const struct qd_runner_
 		t->here = (uint8_t)r->is;
 		t->culprit = r->culprit;
 		t->reason_code = r->reason;
+		t->exposed = r->exposed;
 		memcpy(t->resources, r->states, sizeof t->resources);
 		(void)snprintf(t->reason, sizeof t->reason, "%s", m->text);
 		time_resources(g, &t->start, r);

@@ -83,6 +83,30 @@ static void show_remote(const struct qd_shell_groups *g, uint32_t count, struct 
 	memcpy(to->resources, t->resources, sizeof to->resources);
 }
 
+/* As in struct qd_runner_group. */
+static uint32_t exposed_on(const struct qd_shell_groups *g, const struct qd_table_group *group, uint32_t node)
+{
+	const uint32_t at = qd_groups_index(&g->groups, group->id);
+	const struct qd_group_remote *remote = qd_history_find(&g->history, group->id, node);
+	const uint32_t exposed = node == g->groups.node_id && at < g->groups.count ? g->reported[at].exposed
+				 : remote != NULL				   ? remote->exposed
+										   : 0;
+	return exposed <= group->count ? exposed : 0;
+}
+
+/* In the copy of the table that people are shown, what was seen of a resource replaces what its type promises. */
+static void show_exposed(const struct qd_shell_groups *g, const struct qd_control_groups *shown,
+			 struct qd_table *copy)
+{
+	struct qd_table_group *groups = (void *)(copy + 1);
+	struct qd_table_resource *resources = (void *)(groups + copy->group_count);
+	for (uint32_t i = 0; i < copy->group_count; i++) {
+		const uint32_t exposed = exposed_on(g, &groups[i], shown->list[i].told_by);
+		if (exposed != 0)
+			resources[groups[i].first + exposed - 1].rule.suspend_by = QD_SUSPEND_NEVER;
+	}
+}
+
 size_t qd_shell_groups_report(const struct qd_shell_groups *g, bool with_tail, uint8_t *to, size_t cap_bytes)
 {
 	static struct qd_group_remote there[QD_GROUPS_MAX]; /* too large for the stack */
@@ -102,6 +126,7 @@ size_t qd_shell_groups_report(const struct qd_shell_groups *g, bool with_tail, u
 			.culprit = own.culprit < group->count ? own.culprit : UINT32_MAX,
 			.count = group->count,
 			.reason_code = reason_code,
+			.exposed = exposed_on(g, group, g->groups.node_id),
 		};
 		memcpy(t->resources, own.resources, sizeof t->resources);
 		memcpy(t->reason, own.reason, sizeof t->reason);
@@ -166,6 +191,7 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		show_remote(g, group->count, &shown->list[i], &codes->reasons[i]);
 	}
 	memcpy((char *)to + table_at, g->table, g->table->bytes);
+	show_exposed(g, shown, (void *)((char *)to + table_at));
 	memcpy((char *)to + failures_at, g->history.failures, failure_bytes);
 	memcpy((char *)to + failures_at + failure_bytes, g->history.start_records, start_record_bytes);
 	memcpy((char *)to + checks_at, g->history.checks, all_bytes - checks_at);

@@ -15,6 +15,7 @@ struct qd_group_reported_state {
 	uint32_t culprit;
 	uint8_t resources[QD_RESOURCES_MAX];
 	enum qd_reason_code reason_code;
+	uint32_t exposed;
 	char reason[QD_GROUP_REASON_MAX];
 	uint8_t node;
 	uint8_t why;

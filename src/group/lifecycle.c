@@ -211,7 +211,7 @@ static void tick_stopping(struct qd_lifecycle *l, uint32_t i, struct qd_mono now
 	}
 	/* The lease does not wait for a forced stop: that is killed like any other, and has a second again. */
 	const bool hurried =
-		l->hurried ? !is_fenced(l, i) : l->evicted && l->rules[i].suspend_by == QD_SUSPEND_FREEZE;
+		l->hurried ? !is_fenced(l, i) : l->evicted && suspend_by(l, i) == QD_SUSPEND_FREEZE;
 	if (hurried && r->stop_phase < QD_STOP_FORCED)
 		force(l, i, false, now);
 	else if (qd_mono_reached(now, r->stop_by))
@@ -480,7 +480,7 @@ void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now)
 	for (uint32_t i = 0; i < l->count && l->suspended; i++) {
 		struct qd_resource *r = &l->resources[i];
 		if (r->state == QD_RESOURCE_ONLINE && r->suspension == QD_SUSPENSION_NONE &&
-		    l->rules[i].suspend_by == QD_SUSPEND_FREEZE)
+		    suspend_by(l, i) == QD_SUSPEND_FREEZE)
 			r->suspension = QD_SUSPENSION_PARTIAL;
 	}
 	qd_lifecycle_tick(l, now);
@@ -582,7 +582,8 @@ void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resour
 	if (r->stop_phase == QD_STOP_UNKILLABLE)
 		move_stop(r, QD_STOP_FORCED);
 	if (what == QD_DO_SUSPEND) {
-		qd_suspension_done(l, resource, did == QD_DID_GOOD && !ended);
+		qd_suspension_done(l, resource, did == QD_DID_GOOD && !ended, fault.blameless);
+		r->looks_alive_at = later(l, l->rules[resource].looks_alive_interval, now);
 	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_RESUME) {
 		resumed(l, resource, did == QD_DID_GOOD && !ended, reaction, now);
 	} else if (r->state == QD_RESOURCE_ONLINE && r->recalled) {

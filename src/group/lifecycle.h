@@ -176,6 +176,7 @@ struct qd_resource {
 	enum qd_stop_step stop_step;
 	enum qd_resource_state state;
 	enum qd_suspension suspension;
+	bool exposed;		  /* it was seen that freezing does not make it harmless */
 	bool recalled;		  /* its check yielded to a suspension or maintenance, and is ignored */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that operation was killed */

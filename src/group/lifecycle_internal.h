@@ -17,6 +17,12 @@ static inline bool may_run(const struct qd_lifecycle *l, uint32_t i)
 	return s != QD_RESOURCE_OFFLINE && s != QD_RESOURCE_FAILED;
 }
 
+static inline enum qd_suspend_by suspend_by(const struct qd_lifecycle *l, uint32_t i)
+{
+	return l->resources[i].exposed && QD_RULE(SUSPEND_FORESEEN) ? QD_SUSPEND_NEVER
+								    : l->rules[i].suspend_by;
+}
+
 static inline bool is_fenced(const struct qd_lifecycle *l, uint32_t i)
 {
 	return l->rules[i].suspend_by == QD_SUSPEND_FENCE;
@@ -61,9 +67,9 @@ static inline bool may_start(const struct qd_lifecycle *l, uint32_t i)
  * again. */
 static inline bool is_dying(const struct qd_lifecycle *l, uint32_t i)
 {
-	const bool processes = (l->rules[i].suspend_by == QD_SUSPEND_FREEZE &&
-				l->resources[i].stop_phase == QD_STOP_UNKILLABLE) ||
-			       !QD_RULE(STUCK_HARMLESS);
+	const bool processes =
+		(suspend_by(l, i) == QD_SUSPEND_FREEZE && l->resources[i].stop_phase == QD_STOP_UNKILLABLE) ||
+		!QD_RULE(STUCK_HARMLESS);
 	return l->resources[i].state == QD_RESOURCE_STUCK && processes;
 }
 
@@ -112,7 +118,9 @@ bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now);
 /* For an online resource that is not wanted: an eviction suspends it first. True: its check must be cancelled before
  * that. */
 bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now);
-/* The answer to QD_DO_SUSPEND. */
-void qd_suspension_done(struct qd_lifecycle *l, uint32_t i, bool good);
+/* When it is asked again whether it is suspended; QD_NEVER: it is not. */
+struct qd_mono qd_suspension_watch_at(const struct qd_lifecycle *l, uint32_t i);
+/* The answer to QD_DO_SUSPEND. `blameless`: there is none. */
+void qd_suspension_done(struct qd_lifecycle *l, uint32_t i, bool good, bool blameless);
 
 #endif

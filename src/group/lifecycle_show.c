@@ -55,7 +55,7 @@ static struct qd_mono due(const struct qd_lifecycle *l, uint32_t i)
 	if (r->busy != QD_DO_NONE)
 		return r->ended && !awaits_kill(r) ? at : qd_mono_min(at, r->busy_by);
 	if (l->suspended || (r->state == QD_RESOURCE_ONLINE && r->suspension != QD_SUSPENSION_NONE))
-		return at;
+		return qd_mono_min(at, qd_suspension_watch_at(l, i));
 	if (r->state == QD_RESOURCE_ONLINE)
 		return qd_mono_min(r->looks_alive_at, r->check_at);
 	const bool waits = stopping ? r->stop_step != QD_STEP_STOP || !is_needed(l, i)

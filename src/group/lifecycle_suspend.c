@@ -8,7 +8,7 @@ static bool can_suspend(const struct qd_lifecycle *l)
 {
 	for (uint32_t i = 0; i < l->count; i++) {
 		const bool online = l->resources[i].state == QD_RESOURCE_ONLINE;
-		const bool able = l->rules[i].suspend_by != QD_SUSPEND_NEVER || !QD_RULE(SUSPEND_ALL);
+		const bool able = suspend_by(l, i) != QD_SUSPEND_NEVER || !QD_RULE(SUSPEND_ALL);
 		if (may_run(l, i) && !(online && able))
 			return false;
 	}
@@ -81,7 +81,7 @@ static bool recall_check(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
-	const bool able = l->rules[i].suspend_by != QD_SUSPEND_NEVER && !is_fenced(l, i);
+	const bool able = suspend_by(l, i) != QD_SUSPEND_NEVER && !is_fenced(l, i);
 	if (!l->evicted || l->hurried || !able || r->state != QD_RESOURCE_ONLINE ||
 	    r->suspension != QD_SUSPENSION_NONE)
 		return false;
@@ -90,6 +90,13 @@ bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 	r->suspension = QD_SUSPENSION_PARTIAL;
 	qd_lifecycle_ask(l, i, QD_DO_SUSPEND, now);
 	return false;
+}
+
+struct qd_mono qd_suspension_watch_at(const struct qd_lifecycle *l, uint32_t i)
+{
+	const bool is_held = l->suspended && l->resources[i].suspension == QD_SUSPENSION_PROVED;
+	return is_held && !is_fenced(l, i) && QD_RULE(SUSPEND_WATCHED) ? l->resources[i].looks_alive_at
+								       : QD_NEVER;
 }
 
 bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
@@ -101,19 +108,24 @@ bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 	if (r->busy == QD_DO_NONE && (l->suspended ? !held : held && needs_serve(l, i))) {
 		r->suspension = QD_SUSPENSION_PARTIAL;
 		qd_lifecycle_ask(l, i, l->suspended ? QD_DO_SUSPEND : QD_DO_RESUME, now);
+	} else if (r->busy == QD_DO_NONE && qd_mono_reached(now, qd_suspension_watch_at(l, i))) {
+		qd_lifecycle_ask(l, i, QD_DO_SUSPEND, now);
 	}
 	return l->suspended || held;
 }
 
-void qd_suspension_done(struct qd_lifecycle *l, uint32_t i, bool good)
+void qd_suspension_done(struct qd_lifecycle *l, uint32_t i, bool good, bool blameless)
 {
 	struct qd_resource *r = &l->resources[i];
-	if (good || is_fenced(l, i) || !QD_RULE(SUSPEND_PROVED)) {
+	if (r->suspension == QD_SUSPENSION_PROVED) {
+		/* Somebody has thawed it. Others may have the group by now, so it gets no time: it is killed. */
+		l->wanted = l->wanted && (good || blameless);
+	} else if (good || is_fenced(l, i) || !QD_RULE(SUSPEND_PROVED)) {
 		r->suspension = QD_SUSPENSION_PROVED;
-		return;
+	} else {
+		r->suspension = QD_SUSPENSION_NONE;
+		l->wanted = false;
 	}
-	r->suspension = QD_SUSPENSION_NONE;
-	l->wanted = false;
 }
 
 /* The start of a disk takes it from its owner. */

@@ -40,12 +40,19 @@ static inline bool qd_program_is_shell(const char *command)
 	return qd_program_is_one_of(command, NAMES);
 }
 
+/* With pam_systemd, what it starts is in the cgroup of a session. */
+static inline bool qd_program_opens_session(const char *command)
+{
+	static const char *const NAMES[] = {"su", "sudo", NULL};
+	return qd_program_is_one_of(command, NAMES);
+}
+
 /* Those processes are in another cgroup: freezing its own suspends nothing. */
 static inline bool qd_program_is_client(const char *command)
 {
-	static const char *const NAMES[] = {"conmon", "crun", "lxc-start", "podman",
-					    "runc",   "su",   "sudo",	   NULL};
-	return qd_program_is_remote(command) || qd_program_is_one_of(command, NAMES);
+	static const char *const NAMES[] = {"conmon", "crun", "lxc-start", "podman", "runc", NULL};
+	return qd_program_is_remote(command) || qd_program_opens_session(command) ||
+	       qd_program_is_one_of(command, NAMES);
 }
 
 #endif

@@ -5,10 +5,12 @@
 
 static struct qd_subject subject_of(struct qd_instance *instance, uint32_t i)
 {
+	const struct qd_resource *resource = &instance->lifecycle.resources[i];
 	return (struct qd_subject){.scope = qd_instance_scope(instance, i),
 				   .instance = instance,
 				   .index = i,
-				   .online = instance->lifecycle.resources[i].state == QD_RESOURCE_ONLINE};
+				   .online = resource->state == QD_RESOURCE_ONLINE,
+				   .suspended = resource->suspension == QD_SUSPENSION_PROVED};
 }
 
 /* ------------------------------------------------ requests and answers */
@@ -59,6 +61,8 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 	struct qd_fault fault = qd_operation_fault(op);
 	if (resource->busy == QD_DO_START)
 		fault.starved = qd_disk_watch_is_unsettled(&instance->disks);
+	if (resource->busy == QD_DO_SUSPEND)
+		fault.blameless = op->outcome == QD_OPERATION_NOT_BEGUN || op->outcome == QD_OPERATION_KILLED;
 	if (!qd_resource_do_is_check(resource->busy))
 		return fault;
 	const bool unforked = resource->state == QD_RESOURCE_ONLINE && QD_RULE(CHECK_UNFORKED) &&
@@ -78,6 +82,11 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 	return fault;
 }
 
+static void note_exposure(struct qd_instance *instance, uint32_t i)
+{
+	instance->lifecycle.resources[i].exposed = instance->operations[i].exposure == QD_EXPOSURE_FOUND;
+}
+
 static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 {
 	struct qd_operation *op = &instance->operations[i];
@@ -89,6 +98,7 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 	/* The node has held it up, so the next check may be the first to wait for a disk. */
 	if (op->fault.blameless)
 		op->hangs_since = QD_NEVER;
+	note_exposure(instance, i);
 	qd_lifecycle_done(&instance->lifecycle, i, did, op->fault, now);
 	qd_instance_explain_answer(instance, i, &before, now);
 	take_asks(instance, now);
@@ -155,6 +165,7 @@ bool qd_instance_step(struct qd_instance *instance, struct qd_mono now)
 	struct qd_operation *op = &instance->operations[i];
 	instance->due_operations &= ~bit(i);
 	const bool spawned = qd_operation_step(op, &subject, now);
+	note_exposure(instance, i);
 	if (subject.online && qd_resource_do_is_check(instance->lifecycle.resources[i].busy) &&
 	    op->has_spawned)
 		qd_stall_begun(&instance->env->stall, qd_stall_who(instance->report.id, i), now);
@@ -216,7 +227,7 @@ void qd_instance_leave(const struct qd_instance *instance)
 	}
 }
 
-/* A resource that has lost its processes is checked at once, and not when its next check is due. */
+/* A resource that has lost its processes, or was thawed, is checked at once, and not when its next check is due. */
 static void check_suspects(struct qd_instance *instance, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < instance->lifecycle.count && instance->suspects != 0; i++) {
@@ -226,6 +237,8 @@ static void check_suspects(struct qd_instance *instance, struct qd_mono now)
 		instance->suspects &= ~bit(i);
 		if (subject.online && qd_operation_has_died(&instance->operations[i], &subject))
 			instance->lifecycle.resources[i].check_at = now;
+		if (subject.suspended)
+			instance->lifecycle.resources[i].looks_alive_at = now;
 	}
 }
 

@@ -41,6 +41,9 @@ static void tell_of_answer(struct qd_instance *instance, uint32_t i, const struc
 	if (did == QD_DID_STOPPED && before->state != QD_RESOURCE_STARTING &&
 	    before->state != QD_RESOURCE_ONLINE)
 		qd_machine_tell(instance, QD_TELL_STOPPED, i, now);
+	if (before->busy == QD_DO_SUSPEND && before->suspension == QD_SUSPENSION_PROVED &&
+	    did != QD_DID_GOOD && !instance->operations[i].fault.blameless)
+		qd_machine_tell(instance, QD_TELL_THAWED, i, now);
 	if (after->slow + after->repeats != before->slow + before->repeats)
 		qd_machine_tell(instance, QD_TELL_SLOW_CHECKS, i, now);
 }
@@ -196,9 +199,12 @@ void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now)
 	const enum qd_group_is is = !begun && known ? QD_GROUP_IS_STOPPING : qd_instance_state(instance);
 	const uint32_t count = known ? instance->group->count : 0;
 	const uint64_t definition = known ? instance->definition->table->config : 0;
+	uint32_t exposed = 0;
 	for (uint32_t i = 0; i < count; i++) {
 		const enum qd_resource_state state =
 			begun ? instance->lifecycle.resources[i].state : QD_RESOURCE_STOPPING;
+		if (exposed == 0 && state == QD_RESOURCE_ONLINE && instance->lifecycle.resources[i].exposed)
+			exposed = i + 1;
 		if (i < report->count && report->states[i] == (uint8_t)state)
 			continue;
 		report->states[i] = (uint8_t)state;
@@ -207,8 +213,10 @@ void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now)
 			explain_stuck(instance, i, now);
 	}
 	const bool changed = is != report->is;
-	if (changed || count != report->count || definition != report->definition)
+	if (changed || count != report->count || definition != report->definition ||
+	    exposed != report->exposed)
 		instance->report_is_due = true;
+	report->exposed = exposed;
 	report->definition = definition;
 	report->count = count;
 	report->is = is;

@@ -37,6 +37,7 @@ struct qd_call {
 	enum qd_agent_step step;
 	uint64_t token; /* of the resource's start; 0: unknown */
 	bool forced;	/* QD_DO_STOP: asking politely was not enough */
+	bool inspects;	/* a unit's check also answers qd_machine_is_exposed(), with QD_OCF_EXPOSED */
 	bool online;	/* the resource is said to run; else a check is a probe */
 	bool has_run; /* it was started or seen running, so its file is executed whatever has become of its mode */
 };
@@ -116,6 +117,8 @@ uint32_t qd_machine_count(const struct qd_scope *scope);
 struct qd_exit qd_machine_main_exit(const struct qd_scope *scope);
 bool qd_machine_is_freezing(const struct qd_scope *scope); /* a freeze was asked for */
 bool qd_machine_is_frozen(const struct qd_scope *scope);   /* and all have come to rest */
+/* Freezing its processes does not make it harmless, and `why` says so to people. */
+bool qd_machine_is_exposed(const struct qd_scope *scope, char why[QD_LINE_MAX]);
 
 struct qd_usage {
 	uint64_t tasks;
@@ -162,6 +165,8 @@ enum qd_tell {
 	QD_TELL_SLOW_CHECKS,	  /* their number has changed */
 	QD_TELL_FAILURES_CLEARED, /* QD_RESOURCE_ANY: of all that it has or had */
 	QD_TELL_MANUAL_START,	  /* its operation has `found` the pid */
+	QD_TELL_EXPOSED,	  /* the last line of its operation says why */
+	QD_TELL_THAWED,		  /* by somebody else */
 	QD_TELL_INHERITED,	  /* an earlier runner may have left processes of it */
 	/* of a group */
 	QD_TELL_STATE,

@@ -2,6 +2,7 @@
 #include "supervisor/operation.h"
 
 #include "core/rules.h"
+#include "group/ocf_status.h"
 #include "supervisor/agent.h"
 
 #include <errno.h>
@@ -114,6 +115,7 @@ void qd_operation_ask(struct qd_operation *op, enum qd_resource_do what)
 		op->stop_count++;
 	} else if (what == QD_DO_START) {
 		op->presence = QD_PRESENCE_SEEN;
+		op->exposure = QD_EXPOSURE_UNSEEN;
 		op->stop_count = 0;
 		op->stop_exit = (struct qd_exit){0};
 		op->stop_line[0] = '\0';
@@ -250,6 +252,40 @@ void qd_operation_straggler_exited(struct qd_operation *op)
 		move(op, QD_OPERATION_ASKED);
 }
 
+/* ------------------------------------------------ whether freezing is enough */
+
+static bool is_inspected(const struct qd_table_resource *resource)
+{
+	const enum qd_suspend_by by = resource->rule.suspend_by;
+	return resource->rule.on_quorum_loss == QD_ON_LOSS_AUTO &&
+	       (by == QD_SUSPEND_FREEZE || (by == QD_SUSPEND_AGENT && qd_agent_is_unit(resource)));
+}
+
+/* With the first check after a start, and with each thorough one. */
+static bool inspects(const struct qd_operation *op, const struct qd_subject *subject)
+{
+	const bool is_due = op->what == QD_DO_CHECK ||
+			    (op->what == QD_DO_LOOKS_ALIVE && op->exposure == QD_EXPOSURE_UNSEEN);
+	return is_due && subject->online && is_inspected(subject->scope.resource);
+}
+
+static void set_exposure(struct qd_operation *op, const struct qd_subject *subject, bool found,
+			 struct qd_mono now)
+{
+	if (found && op->exposure != QD_EXPOSURE_FOUND)
+		qd_machine_tell(subject->instance, QD_TELL_EXPOSED, subject->index, now);
+	op->exposure = found ? QD_EXPOSURE_FOUND : QD_EXPOSURE_NONE;
+}
+
+/* A unit's processes are for its agent to see. True: it is exposed. */
+static bool inspect_scope(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
+{
+	if (!is_inspected(subject->scope.resource) || qd_agent_is_unit(subject->scope.resource))
+		return false;
+	set_exposure(op, subject, qd_machine_is_exposed(&subject->scope, op->line.text), now);
+	return op->exposure == QD_EXPOSURE_FOUND;
+}
+
 /* ------------------------------------------------ the steps of an operation */
 
 /* True: a process was started. Otherwise the operation is done. */
@@ -260,6 +296,8 @@ static bool spawn(struct qd_operation *op, const struct qd_subject *subject, enu
 				     .step = step,
 				     .token = op->token,
 				     .forced = op->what == QD_DO_STOP && op->stop_count % 2 == 0,
+				     .inspects = inspects(op, subject) &&
+						 qd_agent_is_unit(subject->scope.resource),
 				     .online = subject->online,
 				     .has_run = op->presence == QD_PRESENCE_SEEN};
 	op->step = step;
@@ -413,7 +451,11 @@ static void freeze(struct qd_operation *op, const struct qd_scope *scope, struct
 static bool suspend_or_resume(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
 {
 	const struct qd_scope *scope = &subject->scope;
-	if (op->what == QD_DO_SUSPEND && scope->resource->rule.suspend_by == QD_SUSPEND_FREEZE)
+	const bool freezes =
+		op->what == QD_DO_SUSPEND && scope->resource->rule.suspend_by == QD_SUSPEND_FREEZE;
+	if (freezes && subject->suspended)
+		finish(op, qd_machine_is_freezing(scope) ? QD_DID_GOOD : QD_DID_BAD);
+	else if (freezes)
 		freeze(op, scope, now);
 	else if (op->what == QD_DO_RESUME && qd_machine_is_freezing(scope))
 		finish(op, qd_machine_freeze(scope, false) ? QD_DID_GOOD : QD_DID_BAD);
@@ -445,6 +487,9 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 				     ? QD_CALL_AWAITED
 				     : first_step_of_start(scope->resource),
 			     now);
+	/* What cannot be killed is harmless only if it would be when frozen. */
+	if (inspects(op, subject) || (op->what == QD_DO_STOP && op->exposure != QD_EXPOSURE_FOUND))
+		(void)inspect_scope(op, subject, now); /* the lifecycle goes by `exposure` */
 	if (op->straggler_pid != 0 && subject->online && qd_resource_do_is_check(op->what)) {
 		move(op, QD_OPERATION_QUEUED); /* it would only go to sleep beside that one */
 		op->has_spawned = true;
@@ -522,13 +567,24 @@ static void poll_launch(struct qd_operation *op, const struct qd_subject *subjec
 	end_step(op, subject, op->has_processes ? QD_DID_GOOD : QD_DID_BAD, now);
 }
 
+/* Only now is the look exact: no process can open or start anything more. */
+static void end_freeze(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
+{
+	if (!inspect_scope(op, subject, now) || !QD_RULE(SUSPEND_SEEN)) {
+		finish(op, QD_DID_GOOD);
+		return;
+	}
+	(void)qd_machine_freeze(&subject->scope, false); /* else its stop begins with SIGKILL */
+	fail(op, QD_OPERATION_EXPOSED);
+}
+
 void qd_operation_poll(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
 {
 	if (!qd_mono_reached(now, op->poll_at))
 		return;
 	if (op->phase == QD_OPERATION_FREEZING) {
 		if (qd_machine_is_frozen(&subject->scope) || qd_mono_reached(now, op->leave_by))
-			finish(op, QD_DID_GOOD);
+			end_freeze(op, subject, now);
 		else
 			poll_again(op, now);
 	} else if (op->phase == QD_OPERATION_LEAVING) {
@@ -586,6 +642,15 @@ static void note_stop(struct qd_operation *op)
 	memcpy(op->stop_line, op->line.text, sizeof op->stop_line);
 }
 
+static void note_inspection(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
+{
+	const bool found = op->exit.status == QD_OCF_EXPOSED;
+	if (found || (inspects(op, subject) && qd_exit_is_good(op->exit)))
+		set_exposure(op, subject, found, now);
+	if (found)
+		op->exit.status = 0; /* it runs */
+}
+
 void qd_operation_exited(struct qd_operation *op, const struct qd_subject *subject, struct qd_exit exit,
 			 struct qd_mono now)
 {
@@ -602,6 +667,8 @@ void qd_operation_exited(struct qd_operation *op, const struct qd_subject *subje
 		set_outcome(op, QD_OPERATION_COMMAND_ENDED);
 	if (op->what == QD_DO_STOP)
 		note_stop(op);
+	if (op->step == QD_CALL_MAIN && qd_agent_is_unit(scope->resource))
+		note_inspection(op, subject, now);
 	enum qd_resource_did did = judge_exit(op, scope, executed);
 	if (did == QD_DID_STOPPED)
 		op->line.text[0] = '\0'; /* that says all */

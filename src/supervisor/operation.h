@@ -30,6 +30,7 @@ enum qd_operation_outcome {
 	QD_OPERATION_NOT_EXECUTED,   /* QD_EXEC_FAILED */
 	QD_OPERATION_REFUSED,	     /* qd_agent_refuses() */
 	QD_OPERATION_NOT_FROZEN,     /* the kernel has refused it */
+	QD_OPERATION_EXPOSED,	     /* so it was thawed again */
 	QD_OPERATION_COMMAND_ENDED,  /* it has crashed, or no process of it is left */
 	QD_OPERATION_FEW_PROCESSES,  /* `found` of at_least */
 	QD_OPERATION_MANY_TASKS,     /* `found` of max_tasks */
@@ -53,6 +54,13 @@ enum qd_presence {
 	QD_PRESENCE_NOTED,     /* by an earlier runner */
 	QD_PRESENCE_SEEN,      /* started, or seen running, since its last proved stop */
 	QD_PRESENCE_UNSTARTED, /* proved to be stopped, and its start since then was killed before the exec */
+};
+
+/* Whether freezing its processes makes the resource harmless: qd_machine_is_exposed(). */
+enum qd_exposure_seen {
+	QD_EXPOSURE_UNSEEN = 0, /* since its start */
+	QD_EXPOSURE_NONE,
+	QD_EXPOSURE_FOUND,
 };
 
 /* The process that a command became. */
@@ -93,6 +101,7 @@ struct qd_operation {
 	/* the resource */
 	uint64_t token; /* of its last start */
 	enum qd_presence presence;
+	enum qd_exposure_seen exposure;
 	bool is_noted;	       /* qd_machine_note() has said that it may run */
 	bool agent_is_missing; /* at its last call */
 	bool was_left_alone;   /* in maintenance, since a command's last check or an agent's last start */
@@ -116,6 +125,7 @@ struct qd_subject {
 	struct qd_instance *instance; /* for notices */
 	uint32_t index;
 	bool online;
+	bool suspended; /* QD_DO_SUSPEND asks whether it still is */
 };
 
 /* `is_noted`: by an earlier runner. */

@@ -138,6 +138,7 @@ static void start(struct sim *s, struct sim_machine *m, struct sim_task *task)
 			 m->index, task->group);
 	task->has_effect = true;
 	processes_begin_service(s, m, task);
+	suspension_draw_exposure(s, m, task->group, task->part);
 	scope_of(m, task)->has_left = fault_on(s, SIM_FAULT_STOP_FAILS) && sim_chance(s, 16);
 	if (!is_command && happens(s, m, SIM_FAULT_START_WAITS, task->group, 64)) {
 		task->exit.status = QD_EXIT_WAITS;

@@ -12,13 +12,15 @@ bool once_acts(const struct sim *s, const struct sim_machine *m, uint32_t group,
 	const struct sim_copy *copy = &m->supervisor.list[group];
 	const struct sim_scope *scope = &copy->scopes[part];
 	const enum qd_suspend_by by = s->room.rules[group][part].suspend_by;
+	const bool is_held = scope->is_frozen || scope->thawed_t != 0; /* G28 asks for that one */
 	for (int shared = 0; shared < 2; shared++) {
 		const enum sim_service_state state = scope->services[shared].state;
 		if (!processes_exist(&scope->services[shared]))
 			continue;
-		if (by == QD_SUSPEND_FENCE    ? (part == 0 && scope->start_count > 0) || copy->is_meant
-		    : by == QD_SUSPEND_FREEZE ? state != SIM_SERVICE_DYING && !scope->is_frozen
-					      : state != SIM_SERVICE_DYING || scope->is_stuck)
+		if (by == QD_SUSPEND_FENCE ? (part == 0 && scope->start_count > 0) || copy->is_meant
+		    : by == QD_SUSPEND_FREEZE
+			    ? state != SIM_SERVICE_DYING && (!is_held || scope->services[shared].is_exposed)
+			    : state != SIM_SERVICE_DYING || scope->is_stuck)
 			return true;
 	}
 	return false;

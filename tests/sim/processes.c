@@ -64,6 +64,15 @@ void processes_begin_service(struct sim *s, struct sim_machine *m, const struct 
 	once_check_start(s, m, start->group, start->part, start->call.token);
 }
 
+void processes_note_change(struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	if (m->supervisor.holder != NULL)
+		(void)add_task(m, &(struct sim_task){.state = SIM_TASK_ENDED,
+						     .parent = m->supervisor.holder->number,
+						     .group = group,
+						     .part = part});
+}
+
 /* The guard of a command tells how its main process has ended. */
 static void tell_end(const struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,
 		     const struct sim_service *service, struct qd_exit exit)
@@ -75,11 +84,8 @@ static void tell_end(const struct sim *s, struct sim_machine *m, uint32_t group,
 		news.failed_test = QD_CAUSE_COUNT;
 		(void)add_task(m, &news);
 	}
-	if (agents_leave_processes(s, group, part) && m->supervisor.holder != NULL) {
-		news.pid = 0;
-		news.parent = m->supervisor.holder->number;
-		(void)add_task(m, &news);
-	}
+	if (agents_leave_processes(s, group, part))
+		processes_note_change(m, group, part);
 }
 
 void processes_end_service(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool shared,
@@ -94,8 +100,9 @@ void processes_end_service(struct sim *s, struct sim_machine *m, uint32_t group,
 	if (m->supervisor.list[group].is_whole) /* also by a stop from before a maintenance */
 		spared_note_crash(s, m, group);
 	service->state = SIM_SERVICE_NONE;
-	service->is_by_hand = service->is_outside = false;
+	service->is_by_hand = service->is_outside = service->is_exposed = false;
 	scope->has_left = scope->checks_hang = false;
+	scope->thawed_t = 0;
 	sim_log_add(s, SIM_LOG_SERVICE, m->index, group, part, SIM_SERVICE_NONE, service->token);
 }
 
@@ -419,6 +426,9 @@ bool qd_machine_freeze(const struct qd_scope *scope, bool frozen)
 		return false;
 	}
 	const bool wakes = scope_of(scope)->is_frozen && !frozen;
+	if (frozen)
+		suspension_note_freeze(scope->machine, group, scope->resource->line);
+	scope_of(scope)->thawed_t = 0;
 	scope_of(scope)->is_frozen = frozen;
 	if (wakes)
 		once_check_wakes(s, m, group, scope->resource->line);
@@ -428,6 +438,8 @@ bool qd_machine_freeze(const struct qd_scope *scope, bool frozen)
 void qd_machine_gather(const struct qd_scope *scope)
 {
 	scope_of(scope)->has_left = false;
+	suspension_draw_exposure(scope->machine->sim, scope->machine->host, scope->group->line,
+				 scope->resource->line);
 }
 
 int32_t qd_machine_take_manual_start(const struct qd_scope *scope)
@@ -481,6 +493,14 @@ bool qd_machine_is_frozen(const struct qd_scope *scope)
 	const struct qd_machine *runner = scope->machine;
 	return scope_of(scope)->is_frozen &&
 	       data_paths_wakes_at(runner->sim, runner->host, scope->group->line, scope->resource->line) == 0;
+}
+
+bool qd_machine_is_exposed(const struct qd_scope *scope, char why[QD_LINE_MAX])
+{
+	struct sim_service *service = &scope_of(scope)->services[scope->resource->claims[0] != 0];
+	why[0] = '\0';
+	service->shown_to = service->is_exposed ? scope->machine->number : 0;
+	return service->is_exposed;
 }
 
 struct qd_usage qd_machine_usage(const struct qd_scope *scope)

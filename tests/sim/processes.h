@@ -20,6 +20,8 @@ struct sim_service {
 	uint32_t parent; /* the runner that has forked that */
 	uint64_t token;
 	struct qd_exit main_exit; /* SIM_SERVICE_ORPHANED */
+	bool is_exposed;	  /* it acts also while it is frozen */
+	uint32_t shown_to;	  /* the runner that has seen that last */
 	bool is_by_hand;	  /* an operator has started it in maintenance */
 	bool is_outside;	  /* and it is a command that no runner has taken into its scope */
 };
@@ -30,9 +32,10 @@ struct sim_scope {
 	uint32_t call_count;
 	uint32_t start_count; /* those of them that are starts, and have reached their program */
 	bool is_frozen;
-	bool has_left; /* one of its processes is outside of its cgroup */
-	bool is_stuck; /* it sleeps in the kernel, or its stops do, until the machine goes down */
-	bool is_noted; /* qd_machine_note() */
+	uint64_t thawed_t; /* by somebody else; 0: it was not */
+	bool has_left;	   /* one of its processes is outside of its cgroup */
+	bool is_stuck;	   /* it sleeps in the kernel, or its stops do, until the machine goes down */
+	bool is_noted;	   /* qd_machine_note() */
 	bool checks_hang;
 	bool was_stalled;	 /* the machine, when its last check began */
 	bool is_innocent;	 /* and others could show that */
@@ -87,6 +90,8 @@ void processes_end_service(struct sim *s, struct sim_machine *m, uint32_t group,
 			   struct qd_exit exit);
 /* The service of that start ends by itself at `at`. */
 void processes_end_later(struct sim_machine *m, const struct sim_task *start, uint64_t at);
+/* Its runner hears that the scope's cgroup has changed. */
+void processes_note_change(struct sim_machine *m, uint32_t group, uint32_t part);
 /* False: there is nothing that could. */
 bool processes_crash(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part);
 void processes_start_by_hand(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part,

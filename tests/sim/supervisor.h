@@ -41,9 +41,12 @@ struct sim_copy {
 	uint32_t life;		/* of the quorumd that has ordered or adopted it last */
 	uint64_t ordered_token; /* of the last order to start it */
 	uint64_t ordered_turn;
-	uint64_t token;	       /* that a resource was started with last, */
-	uint64_t fence;	       /* and its first one */
-	uint64_t breaks;       /* of its node's lease, at its start */
+	uint64_t token;	  /* that a resource was started with last, */
+	uint64_t fence;	  /* and its first one */
+	uint64_t breaks;  /* of its node's lease, at its start */
+	uint64_t thaw_at; /* local; of a thaw by somebody else, or of the check after it; 0: none */
+	uint32_t thawed_part;
+	uint32_t thawed_under; /* that runner */
 	uint64_t harmless_by;  /* local; 0: that is not asked for */
 	bool is_inherited;     /* handed on, and no lease has come since */
 	bool is_whole;	       /* online, and nothing of it was ended since */
@@ -339,6 +342,8 @@ void suspension_draw(struct sim *s, uint32_t group);
 uint64_t suspension_stop_time(struct sim *s, const struct qd_resource_rule *rule, uint64_t usual_ns);
 /* A process of it hangs in the kernel there; `for_all`: so that no other node can start it, either. */
 bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint32_t group, bool for_all);
+void suspension_draw_exposure(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part);
+void suspension_note_freeze(const struct qd_machine *runner, uint32_t group, uint32_t part);
 void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono now);
 /* A suspension has failed, or cannot be expected any more. */
 void suspension_has_failed(struct sim_machine *m, uint32_t group);

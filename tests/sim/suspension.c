@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Machines as they are installed, and what the end of a lease does to their groups: which machine has a watchdog, which service
- * is slow to stop, and G14, G16 and G17 of docs/internals/testing.md. */
+ * is slow to stop, and G14, G16, G17 and G28 of docs/internals/testing.md. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
 
 enum {
 	SLOW_STOP_MAX_S = 60,
-	SUSPENDS_MS = 20,  /* an agent may need that long */
+	SUSPENDS_MS = 20, /* an agent may need that long */
+	THAW_MAX_MS = 5000,
 	HARMLESS_MS = 100, /* from the end of the lease */
 };
 
@@ -46,11 +47,31 @@ uint64_t suspension_stop_time(struct sim *s, const struct qd_resource_rule *rule
 	return sim_between(s, 1, sim_chance(s, 192) ? 8 : SLOW_STOP_MAX_S) * SIM_S;
 }
 
+void suspension_draw_exposure(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	struct sim_copy *copy = &m->supervisor.list[group];
+	struct sim_service *service = &copy->scopes[part].services[0];
+	if (s->room.rules[group][part].suspend_by != QD_SUSPEND_FREEZE ||
+	    service->state != SIM_SERVICE_WORKS || copy->scopes[part].is_frozen ||
+	    copy->scopes[part].thawed_t != 0 || !fault_on(s, SIM_FAULT_EXPOSED) || !sim_chance(s, 32))
+		return;
+	fault_count(s, SIM_FAULT_EXPOSED, m->index, group);
+	service->is_exposed = true;
+}
+
+static bool is_exposed(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	for (uint32_t k = 0; k < s->c.groups.parts[group]; k++)
+		if (m->supervisor.list[group].scopes[k].services[0].is_exposed)
+			return true;
+	return false;
+}
+
 bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint32_t group, bool for_all)
 {
 	for (uint32_t k = 0; m->powered && k < s->c.groups.parts[group]; k++)
 		if (m->supervisor.list[group].scopes[k].is_stuck &&
-		    (!for_all || !s->c.groups.suspends[group] ||
+		    (!for_all || !s->c.groups.suspends[group] || is_exposed(s, m, group) ||
 		     s->room.rules[group][k].suspend_by == QD_SUSPEND_AGENT))
 			return true;
 	return false;
@@ -77,6 +98,48 @@ static void trap_resumption(struct sim *s, struct sim_machine *m, uint32_t group
 		return;
 	fault_count(s, SIM_FAULT_MONITOR_FAILS, m->index, group);
 	spared_note_crash(s, m, group);
+}
+
+void suspension_note_freeze(const struct qd_machine *runner, uint32_t group, uint32_t part)
+{
+	struct sim *s = runner->sim;
+	struct sim_machine *m = runner->host;
+	struct sim_copy *copy = &m->supervisor.list[group];
+	const struct sim_service *service = &copy->scopes[part].services[0];
+	if (service->is_exposed && service->shown_to == runner->number)
+		sim_fail(s, "G16: machine %u freezes group %" PRIu32 ", which it has seen to need a stop",
+			 m->index, group);
+	if (service->is_exposed)
+		suspension_has_failed(m, group);
+	if (copy->thaw_at != 0 || !fault_on(s, SIM_FAULT_THAWED) || !sim_chance(s, 64))
+		return;
+	copy->thaw_at = host_local(s, m) + sim_between(s, HARMLESS_MS, THAW_MAX_MS) * SIM_MS;
+	copy->thawed_part = part;
+}
+
+/* G28: what somebody else has thawed is ended, if a runner is there to see it. */
+static void thaw(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	struct sim_copy *copy = &m->supervisor.list[group];
+	struct sim_scope *scope = &copy->scopes[copy->thawed_part];
+	const struct qd_machine *runner = supervisor_awake_holder(m);
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	const bool is_watched = runner != NULL && m->halted_until + SIM_S <= s->t && instance != NULL &&
+				instance->lifecycle.suspended;
+	copy->thaw_at = 0;
+	if (scope->thawed_t != 0 && scope->services[0].state == SIM_SERVICE_WORKS && is_watched &&
+	    runner->number == copy->thawed_under)
+		sim_fail(s, "G28: group %" PRIu32 " runs on machine %u, where somebody has thawed it", group,
+			 m->index);
+	if (!scope->is_frozen || !is_watched)
+		return;
+	fault_count(s, SIM_FAULT_THAWED, m->index, group);
+	scope->is_frozen = false;
+	scope->thawed_t = s->t;
+	copy->thawed_under = runner->number;
+	copy->thaw_at = host_local(s, m) + HARMLESS_MS * SIM_MS;
+	spared_note_crash(s, m, group);
+	processes_note_change(m, group, copy->thawed_part);
 }
 
 void suspension_note_order(struct sim *s, struct sim_machine *m, uint32_t group,
@@ -116,7 +179,8 @@ void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono no
 		return;
 	struct sim_copy *copy = &instance->env->machine->host->supervisor.list[instance->group->line];
 	const bool rests = instance->lifecycle.wanted && instance->lifecycle.held == 0 &&
-			   qd_instance_state(instance) == QD_GROUP_IS_ONLINE;
+			   qd_instance_state(instance) == QD_GROUP_IS_ONLINE &&
+			   !is_exposed(s, instance->env->machine->host, instance->group->line);
 	copy->lapsed_t = copy->lapsed_t != 0 ? copy->lapsed_t : s->t;
 	copy->is_unsuspended = copy->is_unsuspended || !rests;
 	if (copy->harmless_by == 0 && rests && s->c.groups.suspends[instance->group->line]) {
@@ -142,6 +206,8 @@ void suspension_tick(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_copy *copy = &m->supervisor.list[i];
 		copy->is_overdue = copy->is_overdue || (copy->is_armed && now >= m->supervisor.overdue_at);
+		if (copy->thaw_at != 0 && now >= copy->thaw_at)
+			thaw(s, m, i);
 		if (copy->harmless_by == 0 || now < copy->harmless_by)
 			continue;
 		copy->harmless_by = 0;
@@ -155,9 +221,11 @@ void suspension_tick(struct sim *s, struct sim_machine *m)
 uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m)
 {
 	uint64_t at = SIM_NEVER;
-	for (uint32_t i = 0; i < s->c.groups.count; i++)
-		if (m->supervisor.list[i].harmless_by != 0 && m->supervisor.list[i].harmless_by < at)
-			at = m->supervisor.list[i].harmless_by;
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		const struct sim_copy *copy = &m->supervisor.list[i];
+		at = copy->harmless_by != 0 && copy->harmless_by < at ? copy->harmless_by : at;
+		at = copy->thaw_at != 0 && copy->thaw_at < at ? copy->thaw_at : at;
+	}
 	return at;
 }
 

@@ -45,12 +45,11 @@ static enum qd_ocf_status prove_stopped(const struct qd_family *f)
 {
 	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
 		char state[QD_UNIT_PROPERTY_MAX];
-		bool clients = false;
 		if (!qd_unit_property(f->bus, r->name, "ActiveState", state))
 			return QD_OCF_GENERIC;
 		if (!is_down(state))
 			return complain(f, r, state);
-		const int count = qd_unit_processes(f->bus, r->name, &clients);
+		const int count = qd_unit_processes(f->bus, r->name, NULL);
 		if (count > 0)
 			(void)fprintf(stderr, "%s: it is %s, but processes of it are left: %d\n", r->name,
 				      state, count);
@@ -66,13 +65,12 @@ static enum qd_ocf_status prove_running(const struct qd_family *f, uint32_t at_l
 	bool serves = !f->units[0].is_wrapper;
 	for (const struct qd_relative *r = f->units; r < f->units + f->count; r++) {
 		char state[QD_UNIT_PROPERTY_MAX] = "active";
-		bool clients = false;
 		if (r->role == QD_UNIT_SERVER && !qd_unit_property(f->bus, r->name, "ActiveState", state))
 			return QD_OCF_GENERIC;
 		if (!is_up(state) && (strcmp(state, "failed") == 0 || !qd_unit_may_rest(f->bus, r->name)))
 			return complain(f, r, state);
 		serves = serves || (r->role == QD_UNIT_SERVER && !r->is_wrapper && is_up(state));
-		const int count = at_least > 0 ? qd_unit_processes(f->bus, r->name, &clients) : 0;
+		const int count = at_least > 0 ? qd_unit_processes(f->bus, r->name, NULL) : 0;
 		if (count < 0)
 			return QD_OCF_GENERIC;
 		found += (uint32_t)count;
@@ -138,33 +136,48 @@ static bool starts_nothing_new(sd_bus *bus, const char *trigger)
 
 /* How many processes it has; -1: freezing them is not enough. What is active without any may have its work done by the kernel,
  * as an NFS server has. */
-static int freezable(sd_bus *bus, const struct qd_relative *r)
+static int freezable(sd_bus *bus, const struct qd_relative *r, struct qd_exposure *exposure)
 {
 	char state[QD_UNIT_PROPERTY_MAX];
-	bool clients = false;
 	const bool service = !r->is_wrapper && qd_unit_has_suffix(r->name, ".service");
-	const int count = service ? qd_unit_processes(bus, r->name, &clients) : 0;
+	const int count = service ? qd_unit_processes(bus, r->name, exposure) : 0;
 	if (count != 0 || r->is_wrapper)
-		return clients ? -1 : count;
+		return count;
 	if (qd_unit_property(bus, r->name, "ActiveState", state) && is_down(state))
 		return 0;
 	return qd_unit_is_trigger(r->name) && starts_nothing_new(bus, r->name) ? 0 : -1;
 }
 
-/* All or none: what is frozen gets SIGKILL in place of its stop. */
-static enum qd_ocf_status suspend(const struct qd_family *f)
+/* Whether freezing the processes in `counts` suspends the family; false after a message. `looks`: also at what they do. */
+static bool can_suspend(const struct qd_family *f, bool looks, int counts[QD_FAMILY_MAX])
 {
-	int counts[QD_FAMILY_MAX] = {0};
+	struct qd_exposure exposure = {0};
 	bool any = false, all = true;
 	for (uint32_t i = 0; i < f->count && all; i++) {
-		counts[i] = freezable(f->bus, &f->units[i]);
+		counts[i] = freezable(f->bus, &f->units[i], looks ? &exposure : NULL);
 		any = any || counts[i] > 0;
 		all = counts[i] >= 0;
 	}
-	if (!any || !all) {
+	if (qd_exposure_end(&exposure))
+		(void)fprintf(stderr, "%s: %s\n", f->units[0].name, exposure.why);
+	else if (!any || !all)
 		(void)fprintf(stderr, "%s: its work is not done by its own processes\n", f->units[0].name);
+	return any && all && exposure.why[0] == '\0';
+}
+
+static enum qd_ocf_status inspect(const struct qd_family *f, uint32_t at_least)
+{
+	int counts[QD_FAMILY_MAX] = {0};
+	const enum qd_ocf_status is = monitor(f, at_least);
+	return is == QD_OCF_SUCCESS && !can_suspend(f, true, counts) ? QD_OCF_EXPOSED : is;
+}
+
+/* All or none: what is frozen gets SIGKILL in place of its stop. */
+static enum qd_ocf_status suspend(const struct qd_family *f, bool looks)
+{
+	int counts[QD_FAMILY_MAX] = {0};
+	if (!can_suspend(f, looks, counts))
 		return QD_OCF_GENERIC;
-	}
 	for (uint32_t i = 0; i < f->count; i++)
 		if (counts[i] > 0 && !freeze(f->bus, f->units[i].name))
 			return QD_OCF_GENERIC;
@@ -195,8 +208,7 @@ static enum qd_ocf_status resume(const struct qd_family *f)
 /* systemd has to thaw the unit while it lives, and its processes must not run meanwhile. Whatever fails, the kill follows. */
 static void take_over_freeze(sd_bus *bus, const char *unit)
 {
-	bool clients = false;
-	if (qd_unit_processes(bus, unit, &clients) > 0 && freeze(bus, unit))
+	if (qd_unit_processes(bus, unit, NULL) > 0 && freeze(bus, unit))
 		(void)thaw_by_systemd(bus, unit);
 }
 
@@ -411,12 +423,14 @@ static enum qd_ocf_status act(const struct qd_family *f, const char *action, uin
 	claim(f);
 	if (strcmp(action, "monitor") == 0)
 		return monitor(f, at_least);
+	if (strcmp(action, "inspect") == 0)
+		return inspect(f, at_least);
 	if (strcmp(action, "start") == 0)
 		return start(f);
 	if (strcmp(action, "stop") == 0 || strcmp(action, "kill") == 0)
 		return stop(f, strcmp(action, "kill") == 0);
-	if (strcmp(action, "suspend") == 0)
-		return suspend(f);
+	if (strcmp(action, "suspend") == 0 || strcmp(action, "freeze") == 0)
+		return suspend(f, strcmp(action, "suspend") == 0);
 	if (strcmp(action, "resume") == 0)
 		return resume(f);
 	(void)fprintf(stderr, "%s: there is no action \"%s\"\n", f->units[0].name, action);

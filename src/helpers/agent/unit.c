@@ -93,7 +93,7 @@ void qd_unit_list_free(char **units)
 	free((void *)units);
 }
 
-int qd_unit_processes(sd_bus *bus, const char *unit, bool *clients)
+int qd_unit_processes(sd_bus *bus, const char *unit, struct qd_exposure *exposure)
 {
 	sd_bus_error error = SD_BUS_ERROR_NULL;
 	sd_bus_message *reply = NULL;
@@ -110,7 +110,8 @@ int qd_unit_processes(sd_bus *bus, const char *unit, bool *clients)
 	const char *command = NULL;
 	uint32_t pid = 0;
 	while (status >= 0 && (status = sd_bus_message_read(reply, "(sus)", &cgroup, &pid, &command)) > 0) {
-		*clients = *clients || qd_program_is_client(command);
+		if (exposure != NULL)
+			qd_exposure_look(exposure, (pid_t)pid, command);
 		count++;
 	}
 	if (status < 0) {

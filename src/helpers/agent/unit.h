@@ -4,6 +4,7 @@
 #define QD_HELPERS_AGENT_UNIT_H
 
 #include "helpers/agent/agent.h"
+#include "os/exposure.h"
 
 #include <systemd/sd-bus.h>
 
@@ -33,8 +34,8 @@ bool qd_unit_slice(sd_bus *bus, const char *unit, char slice[QD_UNIT_NAME_MAX]);
 bool qd_unit_list(sd_bus *bus, const char *unit, const char *property, char ***units);
 void qd_unit_list_free(char **units);
 
-/* How many processes it has; -1: nobody knows. *clients: one of them has its work done elsewhere. */
-int qd_unit_processes(sd_bus *bus, const char *unit, bool *clients);
+/* How many processes it has; -1: nobody knows. `exposure` looks at each, unless it is NULL. */
+int qd_unit_processes(sd_bus *bus, const char *unit, struct qd_exposure *exposure);
 
 bool qd_unit_has_suffix(const char *unit, const char *suffix);
 /* It only holds other units: a target, or a service whose commands are /bin/true, as Debian's postgresql.service. */

@@ -200,6 +200,15 @@ static bool prepare_ocf(const struct qd_agent_call *call, struct qd_command *to)
 	       add_ocf_call(call, to);
 }
 
+static const char *unit_action(const struct qd_agent_call *call)
+{
+	if (call->what == QD_DO_STOP && call->forced)
+		return "kill";
+	if (call->what == QD_DO_SUSPEND && call->resource->rule.on_quorum_loss == QD_ON_LOSS_SUSPEND)
+		return "freeze";
+	return call->inspects ? "inspect" : qd_agent_action(call->what);
+}
+
 /* quorum-agent speaks to systemd. */
 static bool prepare_unit(const struct qd_agent_call *call, struct qd_command *to)
 {
@@ -207,7 +216,7 @@ static bool prepare_unit(const struct qd_agent_call *call, struct qd_command *to
 	const char *bus = getenv("DBUS_SYSTEM_BUS_ADDRESS");
 	to->arguments[0] = call->helper;
 	to->arguments[1] = "systemd";
-	to->arguments[2] = call->what == QD_DO_STOP && call->forced ? "kill" : qd_agent_action(call->what);
+	to->arguments[2] = unit_action(call);
 	to->arguments[3] = qd_table_text(call->table, call->resource->agent);
 	to->arguments[4] = qd_command_text(to, "%" PRIu32, call->resource->rule.at_least);
 	return to->arguments[4] != NULL && set_usual(to, call, "") &&

@@ -15,8 +15,9 @@
 struct qd_agent_call {
 	enum qd_resource_do what; /* QD_DO_START, QD_DO_STOP, QD_DO_LOOKS_ALIVE, QD_DO_CHECK */
 	enum qd_agent_step step;
-	uint64_t token;	    /* of its start; 0: this process has not started it */
-	bool forced;	    /* QD_DO_STOP: asking politely was not enough */
+	uint64_t token; /* of its start; 0: this process has not started it */
+	bool forced;	/* QD_DO_STOP: asking politely was not enough */
+	bool inspects;
 	bool online;	    /* it is said to run: else a check is a probe */
 	const char *helper; /* the program quorum-agent */
 	const char *cluster;

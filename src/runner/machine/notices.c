@@ -88,6 +88,13 @@ static void tell_of_resource(struct qd_instance *instance, enum qd_tell notice, 
 			     "%s:%s: process %" PRIu64
 			     " was started by hand during the maintenance: it is adopted",
 			     group, name, instance->operations[i].found);
+	} else if (notice == QD_TELL_EXPOSED) {
+		qd_log_group(QD_LEVEL_NOTICE, group,
+			     "%s: %s: on quorum loss it is stopped, not suspended: %s", group, name,
+			     instance->operations[i].line.text);
+	} else if (notice == QD_TELL_THAWED) {
+		qd_log_group(QD_LEVEL_WARNING, group, "%s: %s: it has not stayed suspended: SIGKILL", group,
+			     name);
 	} else if (notice == QD_TELL_INHERITED) {
 		find_output(&scope);
 	}

@@ -3,8 +3,11 @@
 #include "runner/machine/machine.h"
 
 #include "agents/address/remove.h"
+#include "os/client_program.h"
 #include "os/datagram.h"
+#include "os/exposure.h"
 #include "os/line_level.h"
+#include "os/posix/read_file.h"
 #include "runner/process/log.h"
 #include "runner/process/manual_start.h"
 #include "runner/process/usage.h"
@@ -125,6 +128,7 @@ int qd_machine_spawn(const struct qd_scope *scope, const struct qd_call *call, s
 	of_agent.step = call->step;
 	of_agent.token = call->token;
 	of_agent.forced = call->forced;
+	of_agent.inspects = call->inspects;
 	of_agent.online = call->online;
 	of_agent.resource = scope->resource;
 	const int problem = !qd_command_begin(&command, &of_agent) ? ENOMEM
@@ -284,6 +288,22 @@ bool qd_machine_is_freezing(const struct qd_scope *scope)
 bool qd_machine_is_frozen(const struct qd_scope *scope)
 {
 	return qd_scope_is_frozen(&scope->machine->scopes, NAME_OF(scope));
+}
+
+static void look_at(void *context, pid_t pid)
+{
+	char path[32], name[32] = "";
+	(void)snprintf(path, sizeof path, "/proc/%d/comm", (int)pid);
+	if (qd_file_read_line(path, name, sizeof name)) /* a guard keeps those that go to a session */
+		qd_exposure_look(context, pid, qd_program_opens_session(name) ? "" : name);
+}
+
+bool qd_machine_is_exposed(const struct qd_scope *scope, char why[QD_LINE_MAX])
+{
+	struct qd_exposure exposure = {0};
+	qd_scope_each(&scope->machine->scopes, NAME_OF(scope), look_at, &exposure);
+	(void)snprintf(why, QD_LINE_MAX, "%s", exposure.why);
+	return qd_exposure_end(&exposure);
 }
 
 struct qd_usage qd_machine_usage(const struct qd_scope *scope)

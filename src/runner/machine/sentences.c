@@ -84,6 +84,9 @@ static void add_outcome(struct sentence *s, const struct qd_operation *op)
 		add(s, "cannot begin: %s",
 		    strerrordesc_np(op->outcome == QD_OPERATION_NOT_BEGUN ? op->problem : ENOTSUP));
 		return;
+	case QD_OPERATION_EXPOSED:
+		add(s, "%s", op->line.text);
+		return;
 	case QD_OPERATION_COMMAND_ENDED:
 		add_end_of_command(s, op);
 		return;

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether freezing processes makes them harmless. It does not if one is the client of a container engine or a hypervisor,
+ * or can change shared storage that no disk fences: the kernel keeps a frozen process's locks, and writes its cache back.
+ * Only /proc is read, never that storage. */
+#ifndef QD_OS_EXPOSURE_H
+#define QD_OS_EXPOSURE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/types.h>
+
+enum { QD_EXPOSURE_WHY_MAX = 200 };
+
+/* Zeros at first. */
+struct qd_exposure {
+	char why[QD_EXPOSURE_WHY_MAX]; /* "": nothing was found */
+	struct qd_exposure_share *shares;
+	size_t share_count;
+	ino_t own_mounts, last_mounts; /* namespaces whose tables were read; 0: none */
+};
+
+/* Looks at one more process. `command`: its name or command line. */
+void qd_exposure_look(struct qd_exposure *e, pid_t pid, const char *command);
+/* True: something was found, and `why` stays. */
+bool qd_exposure_end(struct qd_exposure *e);
+
+#endif
