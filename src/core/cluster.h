@@ -203,11 +203,15 @@ struct qd_voter_watch {
 struct qd_continuity {
 	uint64_t breaks;     /* counts views that may have reassigned this node's work */
 	uint64_t last_break; /* the view that this node installed after the last of them */
+	uint64_t last_edit;  /* `breaks` after the last one across which the text may have changed */
 	uint64_t own_view;   /* the last view that this incarnation installed as leader */
 	bool took_over;	     /* that view may have reassigned the work of nodes outside it */
 	uint64_t before
 		[QD_NODES_MAX]; /* [id - 1]: the last earlier view that may have reassigned that node's work */
 	bool gathers;		/* it waits only for the members of its last view */
+	bool misses_tiebreaker; /* without a lease, and the tiebreaker does not answer */
+	struct qd_mono
+		gathers_until; /* it answers again: no view lacks a member of the last one until then */
 	/* Since the candidate set lacks a member of the view, or since the last restart after that; 0: it has all. */
 	struct qd_mono grace_start;
 	uint64_t graced;	  /* the members whose restarts were seen in that time */

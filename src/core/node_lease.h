@@ -14,17 +14,19 @@ struct qd_node_lease {
 	uint64_t nodes;	 /* that are configured */
 	uint64_t paused; /* nodes that start nothing */
 	uint32_t leader;
-	uint64_t breaks; /* counts views that may have reassigned this node's work */
-	bool leased;	 /* no other node assumes that the work here has stopped */
-	bool ends;	 /* the lease is about to end: nothing is started under it */
-	bool held;	 /* work may run here */
-	bool leads;	 /* this node runs the scheduler */
-	bool agreed;	 /* leads, and no change is open: no later view has an older configuration */
-	bool awaits;	 /* leads, and a node outside that may still run work is coming back */
+	uint64_t breaks;    /* counts views that may have reassigned this node's work */
+	uint64_t last_edit; /* `breaks` after the last one that may also have changed the text */
+	bool leased;	    /* no other node assumes that the work here has stopped */
+	bool ends;	    /* the lease is about to end: nothing is started under it */
+	bool held;	    /* work may run here */
+	bool leads;	    /* this node runs the scheduler */
+	bool agreed;	    /* leads, and no change is open: no later view has an older configuration */
+	bool awaits;	    /* leads, and a node outside that may still run work is coming back */
 	bool leaves;
-	bool adopting;		/* what an earlier quorumd has left is neither stopped nor adopted yet */
-	bool out;		/* what runs here is unknown: nothing starts */
-	struct qd_mono free_at; /* leads: all nodes outside have stopped; QD_NEVER: not known yet */
+	bool adopting; /* what an earlier quorumd has left is neither stopped nor adopted yet */
+	bool out;      /* what runs here is unknown: nothing starts */
+	struct qd_mono superseded_at; /* no lease, and from then on others have its work; 0: not known */
+	struct qd_mono free_at;	      /* leads: all nodes outside have stopped; QD_NEVER: not known yet */
 };
 
 struct qd_node;

@@ -157,6 +157,7 @@
 	X(PAUSED_STARTS, "M.8", "a paused node starts work")                                                 \
 	X(QUIET_VIEWS, "M.4", "a returning node ignores a view that has taken groups over")                  \
 	X(RETURN_TOGETHER, "M.4", "the first nodes that hear each other again make a view at once")          \
+	X(RETURN_TIEBREAKER, "M.4", "a node that gets the tiebreaker back takes over at once")               \
 	X(LATE_STOP_RETURNS, "M.4", "a node stays out of service after a stop that was late")                \
 	X(GROUP_SUSPENDS, "G.4", "a group that could be suspended is stopped when the lease ends")           \
 	X(SUSPEND_ALL, "G.4", "a group is suspended although one of its resources cannot be")                \
@@ -167,6 +168,9 @@
 	X(SUSPEND_FINISHES, "G.4", "a stop cancels a suspension that is in progress")                        \
 	X(SUSPENDED_KILLED, "G.4", "what was suspended is thawed for its stop")                              \
 	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \
+	X(RESUME_SOLE_OWNER, "G.4", "a group that no other node can have had is killed after a break")       \
+	X(RESUME_SAME_TEXT, "G.4", "a group resumes although it may have had another owner meanwhile")       \
+	X(SUPERSEDED_ENDS, "G.4", "a frozen copy keeps its locks from the next owner")                       \
 	X(RESUME_WAITS, "G.4", "a group that has resumed restarts a resource without its `after`")           \
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
 	X(STUCK_HARMLESS, "G.4", "everything that is stuck counts as harmless")                              \

@@ -67,6 +67,14 @@ bool qd_group_member_is_due(const struct qd_groups *groups, const struct qd_grou
 	       !qd_group_member_in_maintenance(groups, slot);
 }
 
+/* No other node can have been given it, and no other group can have started or stopped because it was away. */
+static bool is_sole_owner(const struct qd_groups *groups, const struct qd_group_slot *slot)
+{
+	return slot->owners == qd_set_of(groups->node_id) && !slot->constrained && slot->maintenance == 0 &&
+	       !groups->stale && slot->pause == QD_PAUSE_SUSPENDED && slot->harmless && slot->turn != 0 &&
+	       groups->lease.last_edit <= slot->breaks && QD_RULE(RESUME_SOLE_OWNER);
+}
+
 static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
 {
 	const struct qd_node_lease *lease = &context->g->lease;
@@ -82,7 +90,12 @@ static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
 		return;
 	}
 	/* After a break another node may have had it: what is left of it here never runs again. */
-	const bool unbroken = slot->breaks == lease->breaks || !QD_RULE(RESUME_UNBROKEN);
+	const bool is_sole = is_sole_owner(context->g, slot);
+	if (is_sole)
+		slot->breaks = lease->breaks;
+	const bool superseded = lease->superseded_at.ns != 0 &&
+				qd_mono_reached(context->now, lease->superseded_at) && !is_sole;
+	const bool unbroken = (slot->breaks == lease->breaks && !superseded) || !QD_RULE(RESUME_UNBROKEN);
 	const bool lasts = qd_adoption_is_pending(context->g, slot) || (slot->suspends && !lease->leased);
 	const bool may_wait =
 		slot->ordered && lasts && !lease->leaves && !lease->out && QD_RULE(GROUP_SUSPENDS);

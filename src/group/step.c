@@ -47,6 +47,8 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 	struct qd_mono at = g->lease.leads ? g->round_at : QD_NEVER;
 	if (g->plan_due != 0)
 		return QD_MONO_ZERO;
+	if (qd_mono_before(now, g->lease.superseded_at))
+		at = qd_mono_min(at, g->lease.superseded_at);
 	if (g->lease.adopting && qd_mono_before(now, g->old_lease_end))
 		at = qd_mono_min(at, g->old_lease_end);
 	for (uint32_t i = 0; i < g->count; i++) {
@@ -97,6 +99,7 @@ static struct qd_mono next_time(const struct qd_groups *g, struct qd_mono now)
 {
 	struct qd_mono at = qd_mono_min(g->lease.leads ? g->round_at : QD_NEVER, if_later(g->spread_by, now));
 	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.free_at, now), if_later(g->old_lease_end, now)));
+	at = qd_mono_min(at, if_later(g->lease.superseded_at, now));
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *slot = &g->slots[i];
 		at = qd_mono_min(at, if_later(slot->banned_until, now));

@@ -217,7 +217,6 @@ void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 	struct sim_copy *copy = &m->supervisor.list[group];
 	const struct qd_instance *instance = supervisor_instance(s, m, group);
 	uint64_t *highest = &s->c.groups.token[group];
-	copy->breaks = m->groups.lease.breaks;
 	if (!goes_on(s, m, group, start->token))
 		check_new_start(s, m, group, start->token);
 	/* While it recovers, who is outside may still start it, all but its disk. */

@@ -267,6 +267,8 @@ void supervisor_order(struct sim *s, struct sim_machine *m, const struct qd_acti
 		suspension_check_halt(s, m, group);
 		moves_trap(s, m, group);
 	}
+	if (a->kind == QD_ACTION_RUN)
+		m->supervisor.list[group].breaks = m->groups.lease.breaks;
 	m->supervisor.list[group].life = m->life;
 	send(s, m, &(struct sim_order){.kind = SIM_ORDER_GROUP, .group = group, .to_group = order});
 }
@@ -300,6 +302,7 @@ void supervisor_step(struct sim *s, struct sim_machine *m, const struct qd_event
 	if (retired && !m->node.retires)
 		texts_send_table(s, m);
 	spared_note_step(s, m);
+	suspension_note_step(s, m);
 }
 
 bool supervisor_report(struct qd_machine *runner, const struct qd_instance *instance)

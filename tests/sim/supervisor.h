@@ -48,6 +48,9 @@ struct sim_copy {
 	uint32_t thawed_part;
 	uint32_t thawed_under; /* that runner */
 	uint64_t harmless_by;  /* local; 0: that is not asked for */
+	bool is_suspended;     /* as its quorumd has it; and the configuration when that began: */
+	uint64_t lapsed_version;
+	uint8_t lapsed_digest[QD_DIGEST_BYTES];
 	bool is_inherited;     /* handed on, and no lease has come since */
 	bool is_whole;	       /* online, and nothing of it was ended since */
 	bool is_unsuspended;   /* since then it had to be suspended, and could not be */
@@ -351,6 +354,7 @@ void suspension_excuse_delay(struct sim_machine *m, uint32_t group);
 /* A runner is about to obey it. */
 void suspension_note_order(struct sim *s, struct sim_machine *m, uint32_t group,
 			   enum qd_group_order_kind kind);
+void suspension_note_step(struct sim *s, struct sim_machine *m);
 void suspension_tick(struct sim *s, struct sim_machine *m);
 uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 void suspension_check_hurry(struct sim *s, const struct qd_instance *instance);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Machines as they are installed, and what the end of a lease does to their groups: which machine has a watchdog, which service
- * is slow to stop, and G14, G16, G17 and G28 of docs/internals/testing.md. */
+ * is slow to stop, and G14, G16, G17, G28 and G29 of docs/internals/testing.md. */
 #include "sim/sim.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 enum {
 	SLOW_STOP_MAX_S = 60,
@@ -149,6 +150,7 @@ void suspension_note_order(struct sim *s, struct sim_machine *m, uint32_t group,
 	if (kind == QD_GROUP_ORDER_STOP || kind == QD_GROUP_ORDER_SUSPEND)
 		return;
 	suspension_excuse_delay(m, group);
+	m->supervisor.list[group].is_suspended = false;
 	if (kind == QD_GROUP_ORDER_START || kind == QD_GROUP_ORDER_RECOVER) {
 		m->supervisor.list[group].resumed_t = 0;
 	} else if (kind == QD_GROUP_ORDER_RESUME && instance != NULL && instance->lifecycle.suspended) {
@@ -229,16 +231,63 @@ uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m)
 	return at;
 }
 
-/* G17: the end of a lease alone stops no group that can be suspended. */
+/* No other node may run it, and the configuration has had no change since the end of its lease. */
+static bool is_sole_owner(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const struct sim_copy *copy = &m->supervisor.list[group];
+	const struct qd_conf_header *header = &m->node.cluster.want.header;
+	return s->c.groups.owners[group] == qd_set_of(m->node_id) && !s->c.groups.relations.on &&
+	       !s->o.c.after_farm && copy->is_suspended && header->tag.version == copy->lapsed_version &&
+	       header->forced_unix_s == 0 && !texts_are_stale(m) && texts_applied(s, m)->kept[group] == 0 &&
+	       memcmp(header->digest, copy->lapsed_digest, QD_DIGEST_BYTES) == 0;
+}
+
+/* G17: the end of a lease alone stops no group that can be suspended; nor does a view that cannot have started it. */
 void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct qd_node_lease *right = &m->groups.lease;
 	const struct qd_instance *instance = supervisor_instance(s, m, group);
-	const bool alone = !right->held && !right->leaves && !right->out &&
-			   right->breaks == m->supervisor.list[group].breaks;
+	const bool is_unbroken = right->breaks == m->supervisor.list[group].breaks &&
+				 (right->superseded_at.ns == 0 || host_local(s, m) < right->superseded_at.ns);
+	const bool alone =
+		!right->held && !right->leaves && !right->out &&
+		(is_unbroken ? m->node.cluster.state == QD_CLUSTER_JOINING : is_sole_owner(s, m, group));
 	if (alone && s->c.groups.suspends[group] && texts_has_group(s, texts_applied(s, m), group) &&
 	    instance != NULL && qd_instance_state(instance) == QD_GROUP_IS_ONLINE &&
-	    m->supervisor.list[group].life == m->life && m->node.cluster.state == QD_CLUSTER_JOINING)
+	    m->supervisor.list[group].life == m->life)
 		sim_fail(s, "G17: node %u stops group %" PRIu32 ", which it could suspend", m->node_id,
 			 group);
+}
+
+/* The witness has told it of a view that a node leads which it does not hear. */
+static bool knows_of_takeover(const struct sim *s, const struct sim_machine *m)
+{
+	const struct qd_cluster *c = &m->node.cluster;
+	const uint64_t epoch = c->witness.granted;
+	return c->state == QD_CLUSTER_GETTING_TIEBREAKER && epoch > c->stored.installed.epoch &&
+	       c->hears == qd_set_of(m->node_id) && c->witness.holder == qd_epoch_node(epoch) &&
+	       c->witness.holder != m->node_id && !c->lease.held && c->lease.start.ns != 0 &&
+	       host_local(s, m) >= c->lease.stopped_by.ns;
+}
+
+/* G29: a frozen copy does not outlive its node's knowledge that another one has taken over. */
+void suspension_note_step(struct sim *s, struct sim_machine *m)
+{
+	if (m->node.cluster.lease.held)
+		return;
+	const bool is_superseded = knows_of_takeover(s, m);
+	for (uint32_t i = 0; i < m->groups.count; i++) {
+		const struct qd_group_slot *slot = &m->groups.slots[i];
+		const uint32_t group = supervisor_group_of(s, slot->id);
+		struct sim_copy *copy = &m->supervisor.list[group];
+		const bool was_suspended = copy->is_suspended;
+		copy->is_suspended = slot->mine && slot->pause == QD_PAUSE_SUSPENDED && slot->harmless;
+		if (copy->is_suspended && !was_suspended) {
+			copy->lapsed_version = m->node.cluster.stored.header.tag.version;
+			memcpy(copy->lapsed_digest, m->node.cluster.stored.header.digest, QD_DIGEST_BYTES);
+		}
+		if (is_superseded && copy->is_suspended && slot->owners != qd_set_of(m->node_id))
+			sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, which it cannot resume",
+				 m->node_id, group);
+	}
 }

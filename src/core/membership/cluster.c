@@ -528,6 +528,8 @@ struct qd_mono qd_cluster_deadline(const struct qd_cluster *c, const struct qd_t
 	}
 	if (c->hand_after.ns != 0)
 		d = qd_mono_min(d, c->hand_after);
+	if (c->continuity.gathers_until.ns != 0)
+		d = qd_mono_min(d, c->continuity.gathers_until);
 	d = qd_mono_min(d, qd_regroup_deadline(c, times));
 	d = qd_mono_min(d, qd_tiebreaker_deadline(c, times));
 	d = qd_mono_min(d, qd_member_deadline(c, times));

@@ -3,17 +3,33 @@
  * it to another node (docs/internals/membership.md section 4). */
 #include "core/membership/internal.h"
 
+#include <string.h>
+
 enum { GRACE_PART = 4 }; /* of R/3: a node that has stopped hearing a restarted member hears it again */
+
+/* An equal digest is not enough: the text may have been changed and changed back. Each change raises the version, one of
+ * the votes by two. */
+static bool has_same_text(const struct qd_conf_header *before, const struct qd_conf_header *after)
+{
+	const bool counted =
+		!before->has_old && !after->has_old && !qd_votes_equal(&before->votes, &after->votes);
+	return memcmp(before->digest, after->digest, QD_DIGEST_BYTES) == 0 &&
+	       before->forced_unix_s == after->forced_unix_s &&
+	       after->tag.version - before->tag.version <= (counted ? 2u : 1u);
+}
 
 /* If another view was led since this node's last one, its leader may have waited for this node and start its work at
  * any moment. So the new lease does not continue that work. */
-void qd_continuity_install(struct qd_cluster_context *t, uint64_t epoch, uint64_t before)
+void qd_continuity_install(struct qd_cluster_context *t, uint64_t epoch, uint64_t before,
+			   const struct qd_conf_header *header)
 {
 	struct qd_cluster *c = t->c;
 	if (before <= c->stored.installed.epoch || !QD_RULE(WORK_INTERRUPTED))
 		return;
 	c->continuity.breaks++;
 	c->continuity.last_break = epoch;
+	if (!has_same_text(&c->stored.header, header) && QD_RULE(RESUME_SAME_TEXT))
+		c->continuity.last_edit = c->continuity.breaks;
 	/* What an earlier start has left is stopped with or without a lease. If it is stuck, this node must still prove quorum
 	 * for the others when it leads. */
 	if (!t->runs || (c->lease.start.ns == 0 && QD_RULE(LEFTOVER_PROVES)) || c->interrupted)
@@ -29,7 +45,7 @@ void qd_continuity_lead(struct qd_cluster_context *t)
 	struct qd_leader *l = &c->leader;
 	if (k->own_view == l->view.epoch)
 		return; /* on its way to the store */
-	qd_continuity_install(t, l->view.epoch, l->before);
+	qd_continuity_install(t, l->view.epoch, l->before, &l->header);
 	/* If this node has led the previous view, it knows whose work that one cannot have reassigned: nobody's before it
 	 * took over, and never that of a member which did not install it, because it waited for that member's report. */
 	const bool follows_own = c->config.has_groups && k->own_view == l->before;
@@ -54,15 +70,70 @@ void qd_continuity_before(struct qd_cluster_context *t)
 		c->continuity.took_over = true;
 }
 
+static bool has_lapsed(const struct qd_cluster *c)
+{
+	return c->config.has_groups && c->lease.start.ns != 0 && !c->lease.held;
+}
+
 /* Links come back one by one. A view of the first ones would take over what the others have suspended. */
 void qd_continuity_heard(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
-	const bool lapsed = c->state == QD_CLUSTER_JOINING && c->lease.start.ns != 0 && !c->lease.held;
-	if (!c->config.has_groups || !lapsed || c->continuity.gathers || !QD_RULE(RETURN_TOGETHER))
+	if (c->state != QD_CLUSTER_JOINING || !has_lapsed(c) || c->continuity.gathers ||
+	    !QD_RULE(RETURN_TOGETHER))
 		return;
 	c->continuity.gathers = true;
 	c->joining_since = qd_mono_add(t->now, qd_span_div(c->config.detection, 2));
+}
+
+/* The way to the tiebreaker is one of them. */
+static void watch_tiebreaker(struct qd_cluster_context *t)
+{
+	struct qd_cluster *c = t->c;
+	struct qd_continuity *k = &c->continuity;
+	const uint32_t voters = qd_conf_header_tiebreakers(&c->stored.header);
+	const bool misses = ((voters & QD_TIEBREAKER_DISK) != 0 && !c->disk.reachable) ||
+			    ((voters & QD_TIEBREAKER_WITNESS) != 0 && !c->witness.answered);
+	if (k->misses_tiebreaker && !misses && QD_RULE(RETURN_TIEBREAKER))
+		k->gathers_until = qd_mono_add(t->now, qd_span_div(c->config.detection, 2));
+	k->misses_tiebreaker = misses && has_lapsed(c);
+	if (!has_lapsed(c) || qd_mono_reached(t->now, k->gathers_until))
+		k->gathers_until = QD_MONO_ZERO;
+}
+
+struct qd_mono qd_continuity_gathers_until(const struct qd_cluster *c)
+{
+	return qd_set_contains(c->set, c->stored.installed.members) ? QD_MONO_ZERO
+								    : c->continuity.gathers_until;
+}
+
+static bool is_later_view(const struct qd_cluster *c, uint64_t epoch)
+{
+	return epoch > c->want.installed.epoch && qd_epoch_node(epoch) != c->config.node_id;
+}
+
+/* The disk shows no views. But a node that has a quorum with the disk alone, and goes on renewing it, leads one. */
+static bool disk_shows_later_view(const struct qd_cluster *c)
+{
+	const struct qd_disk_voter *disk = &c->disk;
+	return disk->holder != 0 && !qd_set_has(c->hears, disk->holder) &&
+	       qd_conf_header_quorate(&c->stored.header, qd_set_of(disk->holder), QD_TIEBREAKER_DISK) &&
+	       !qd_mono_is_never(disk->evidence.watched) &&
+	       qd_mono_reached(disk->evidence.key_seen, c->lease.begin_stop);
+}
+
+/* Until its time to stop is over, a later view reassigns nothing (QUIET_VIEWS). */
+struct qd_mono qd_continuity_superseded_at(const struct qd_cluster *c)
+{
+	if (!has_lapsed(c) || c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_PROMISED ||
+	    c->state == QD_CLUSTER_INSTALLING || c->state == QD_CLUSTER_LEADING || !QD_RULE(SUPERSEDED_ENDS))
+		return QD_MONO_ZERO;
+	const struct qd_witness_voter *witness = &c->witness;
+	bool shown = disk_shows_later_view(c) ||
+		     (!qd_set_has(c->hears, witness->holder) && is_later_view(c, witness->granted));
+	for (uint32_t id = qd_set_next(c->hears, 0); id != 0 && !shown; id = qd_set_next(c->hears, id))
+		shown = c->members[id - 1].news_known && is_later_view(c, c->members[id - 1].news.installed);
+	return shown ? qd_lease_reset_at(c->lease.begin_stop, c->lease.stopped_by) : QD_MONO_ZERO;
 }
 
 /* It is heard and wants to be a member, or its next process has begun an exchange. */
@@ -127,6 +198,7 @@ void qd_continuity_tick(struct qd_cluster_context *t)
 	if (c->continuity.gathers && qd_set_contains(c->set, members))
 		c->joining_since = qd_mono_min(c->joining_since, t->now);
 	c->continuity.gathers = c->continuity.gathers && !c->lease.held;
+	watch_tiebreaker(t);
 	time_grace(t);
 }
 

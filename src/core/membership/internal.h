@@ -312,7 +312,8 @@ enum qd_reply qd_force_request(struct qd_cluster_context *t, const struct qd_eve
 
 /* --- membership/continuity.c */
 /* This node installs another one's view, or its own. */
-void qd_continuity_install(struct qd_cluster_context *t, uint64_t epoch, uint64_t before);
+void qd_continuity_install(struct qd_cluster_context *t, uint64_t epoch, uint64_t before,
+			   const struct qd_conf_header *header);
 void qd_continuity_lead(struct qd_cluster_context *t);
 /* The newest view up to which the work under this node's lease has had no break. */
 uint64_t qd_continuity_reach(const struct qd_cluster *c);
@@ -320,6 +321,10 @@ uint64_t qd_continuity_reach(const struct qd_cluster *c);
 void qd_continuity_before(struct qd_cluster_context *t);
 void qd_continuity_heard(struct qd_cluster_context *t);
 void qd_continuity_tick(struct qd_cluster_context *t);
+/* Until then a proposer with the tiebreaker waits for the other members of its last view; ZERO: it does not. */
+struct qd_mono qd_continuity_gathers_until(const struct qd_cluster *c);
+/* From then on, what this node has suspended is known to be reassigned; ZERO: that is not known. */
+struct qd_mono qd_continuity_superseded_at(const struct qd_cluster *c);
 /* The members of the installed view that are known to have restarted since, perhaps this node. */
 uint64_t qd_continuity_restarted(const struct qd_cluster *c);
 /* For a leader: a node outside its view is alive, and may still run work. */

@@ -268,7 +268,8 @@ static void got_tiebreaker(struct qd_cluster_context *t)
 		return;
 	}
 	if (!qd_conf_header_quorate(&l->header, l->voting, qd_tiebreaker_read(c)) ||
-	    qd_tiebreaker_is_below(c) || qd_tiebreaker_is_stale(c) || !qd_survivor_revoke(t))
+	    qd_tiebreaker_is_below(c) || qd_tiebreaker_is_stale(c) || !qd_survivor_revoke(t) ||
+	    qd_mono_before(t->now, qd_continuity_gathers_until(c)))
 		return;
 	if (tag.epoch > l->before)
 		l->before = tag.epoch;
@@ -428,7 +429,7 @@ static void asked_to_install(struct qd_cluster_context *t, uint32_t from, const 
 	qd_cluster_ages_in(t, &i->ages);
 	if (i->view.epoch > c->want.promised)
 		c->want.promised = i->view.epoch;
-	qd_continuity_install(t, i->view.epoch, i->before);
+	qd_continuity_install(t, i->view.epoch, i->before, &i->header);
 	c->want.installed = i->view;
 	c->want.header = i->header;
 	c->install.open = true;

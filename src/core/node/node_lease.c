@@ -17,6 +17,8 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 		.paused = c->stored.header.votes.paused,
 		.leader = active ? qd_view_leader(v) : 0,
 		.breaks = c->continuity.breaks,
+		.last_edit = c->continuity.last_edit,
+		.superseded_at = qd_continuity_superseded_at(c),
 		.leased = qd_cluster_lease_runs(c, now) && !c->interrupted,
 		.held = qd_cluster_lease_runs(c, now) && !stops && !c->interrupted,
 		.leads = qd_leader_owns_any(c, now),
