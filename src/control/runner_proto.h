@@ -58,6 +58,7 @@ enum qd_order_kind {
 	QD_ORDER_GROUP_EVICT,	   /* `group`, turn: a stop of what has lost its disks */
 	QD_ORDER_PATH,		   /* start a quorum-path on the socket that comes with the packet */
 	QD_ORDER_RESOURCE_RESTART, /* `resource` of `group`, in place; 0: all of it */
+	QD_ORDER_GROUP_PROBE, /* `group` may start here when a lease is over: it gets its standby probe now */
 	QD_ORDER_KIND_COUNT,
 };
 
@@ -215,7 +216,8 @@ static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
 	qd_field_mono(f, &o->stopped_by);
 	if (o->kind == QD_ORDER_GROUP_START || o->kind == QD_ORDER_GROUP_STOP ||
 	    o->kind == QD_ORDER_GROUP_RECOVER || o->kind == QD_ORDER_GROUP_SUSPEND ||
-	    o->kind == QD_ORDER_GROUP_RESUME || o->kind == QD_ORDER_GROUP_EVICT)
+	    o->kind == QD_ORDER_GROUP_RESUME || o->kind == QD_ORDER_GROUP_EVICT ||
+	    o->kind == QD_ORDER_GROUP_PROBE)
 		qd_field_u32(f, &o->group);
 	if (o->kind == QD_ORDER_RESOURCE_FAIL || o->kind == QD_ORDER_RESOURCE_RESET ||
 	    o->kind == QD_ORDER_RESOURCE_RESTART) {

@@ -280,6 +280,9 @@
 	X(SET_CONTINUES, "G.16", "a resource runs on when most of its disks are exchanged")                  \
 	X(GROUP_TWINS_RACE, "G.16", "two machines that come at once with one key both take a group's disk")  \
 	X(GROUP_PROVED, "G.14", "an agent's report of a stop is believed without a check")                   \
+	X(STRAY_STANDBY, "G.14", "a copy that somebody starts on a standby runs on")                         \
+	X(STRAY_AT_START, "G.14", "a start takes a copy that already runs for its own")                      \
+	X(STRAY_FIRST, "G.14", "a file system is mounted over a stray copy's files")                         \
 	X(GROUP_UNCHECKED, "G.14", "what an earlier runner started is stopped if it cannot be checked")      \
 	X(GROUP_AS_STARTED, "G.14", "after a restart a group is checked by a newer definition than its own") \
 	X(GROUP_CRASH, "G.13", "a command whose main process has failed is online while a child lives")      \

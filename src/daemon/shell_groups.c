@@ -288,7 +288,7 @@ static void log_adoptions(struct qd_shell_groups *g)
 }
 
 /* The leader's decisions, on every node. */
-static void log_moves(struct qd_shell_groups *g, struct qd_mono now)
+static void follow_plan(struct qd_shell_groups *g, struct qd_mono now)
 {
 	const struct qd_failover_timer_now instant = {now, unix_ms()};
 	qd_failover_timer_leaving(&g->failover_timer, &g->config.node->cluster);
@@ -310,6 +310,9 @@ static void log_moves(struct qd_shell_groups *g, struct qd_mono now)
 			continue;
 		t->node = s->shown.node;
 		t->why = why;
+		if (why == QD_WHY_OUTSIDE) /* the wait is time enough for what would delay its start */
+			qd_runner_order(g->config.runner,
+					&(struct qd_order){.kind = QD_ORDER_GROUP_PROBE, .group = s->id});
 		if (s->shown.node != 0)
 			qd_shell_log(QD_LEVEL_NOTICE, "group %s: belongs to %s", name_of(g, s->id),
 				     g->config.conf->nodes[s->shown.node].name);
@@ -379,7 +382,7 @@ void qd_shell_groups_step(struct qd_shell_groups *g, bool stale, const struct qd
 		if (out->list[i].kind == QD_ACTION_RUN || out->list[i].kind == QD_ACTION_HALT)
 			order(g, &out->list[i]);
 	log_adoptions(g);
-	log_moves(g, ev->now);
+	follow_plan(g, ev->now);
 	note_trouble(g);
 	qd_file_writer_tick(g->failover_log.file, ev->now);
 	if (g->pending != NULL && !stale && qd_groups_is_agreed(&g->groups, g->config.conf->groups_digest)) {

@@ -154,11 +154,18 @@ static void fail(struct qd_lifecycle *l, uint32_t i, enum qd_reaction reaction, 
 	}
 }
 
-static void stopped(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
+static void set_down(struct qd_lifecycle *l, uint32_t i)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool failed = r->given_up || (l->given_up && l->culprit == i);
 	r->state = failed ? QD_RESOURCE_FAILED : QD_RESOURCE_OFFLINE;
+	r->may_be_stray = false;
+}
+
+static void stopped(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
+{
+	struct qd_resource *r = &l->resources[i];
+	set_down(l, i);
 	r->next = r->broken || r->waits ? qd_mono_add(now, l->rules[i].restart_delay) : QD_MONO_ZERO;
 	if (r->waits)
 		r->next = qd_mono_max(r->next, qd_mono_add(now, qd_span_ms(QD_WAIT_MS)));
@@ -435,6 +442,22 @@ void qd_lifecycle_tie(struct qd_lifecycle *l, struct qd_ties ties)
 	l->ties = ties;
 }
 
+void qd_lifecycle_recheck(struct qd_lifecycle *l, uint64_t resources, struct qd_mono now)
+{
+	l->ask_count = 0;
+	for (uint32_t i = 0; i < l->count; i++) {
+		struct qd_resource *r = &l->resources[i];
+		const struct qd_mono next_start = r->next;
+		if ((resources & bit(i)) == 0 || may_run(l, i))
+			continue;
+		begin_stopping(l, i);
+		r->next = next_start;
+		r->stop_step = QD_STEP_RECHECK;
+		r->may_be_stray = true;
+		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
+	}
+}
+
 static void start(struct qd_lifecycle *l, bool early, struct qd_mono now)
 {
 	const bool goes_on = qd_group_awaits_order(qd_lifecycle_group_state(l));
@@ -534,7 +557,12 @@ static void proved(struct qd_lifecycle *l, uint32_t i, enum qd_resource_did did,
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool adopts = r->stop_step == QD_STEP_ADOPT;
+	const bool is_unchanged = r->stop_step == QD_STEP_RECHECK && did != QD_DID_GOOD;
 	r->stop_step = QD_STEP_STOP;
+	if (is_unchanged) {
+		set_down(l, i);
+		return;
+	}
 	if (did == QD_DID_STOPPED) {
 		stopped(l, i, now);
 		return;
@@ -605,7 +633,7 @@ void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resour
 		    !checked(l, resource, did, ended, now))
 			fail(l, resource, reaction, now);
 	} else if (what == QD_DO_CHECK && r->stop_step != QD_STEP_STOP) {
-		proved(l, resource, ended ? QD_DID_BAD : did, now);
+		proved(l, resource, ended && r->stop_step != QD_STEP_RECHECK ? QD_DID_BAD : did, now);
 	} else if (what == QD_DO_STOP && did == QD_DID_GOOD && !QD_RULE(GROUP_PROVED)) {
 		stopped(l, resource, now);
 	} else if (what == QD_DO_STOP) {

@@ -167,8 +167,9 @@ enum qd_stop_phase {
 /* What such a resource is asked next. A stop and its proof alternate. */
 enum qd_stop_step {
 	QD_STEP_STOP = 0,
-	QD_STEP_PROVE, /* a check; if the resource runs, it is stopped */
-	QD_STEP_ADOPT, /* a check; if the resource runs, it stays: maintenance has left it alone */
+	QD_STEP_PROVE,	 /* a check; if the resource runs, it is stopped */
+	QD_STEP_ADOPT,	 /* a check; if the resource runs, it stays: maintenance has left it alone */
+	QD_STEP_RECHECK, /* a check of what was proved to be stopped; only a clear yes has it stopped again */
 };
 
 struct qd_resource {
@@ -177,6 +178,7 @@ struct qd_resource {
 	enum qd_resource_state state;
 	enum qd_suspension suspension;
 	bool exposed;		  /* it was seen that freezing does not make it harmless */
+	bool may_be_stray;	  /* from a recheck until it is down: nothing of the group starts */
 	bool recalled;		  /* its check yielded to a suspension or maintenance, and is ignored */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that operation was killed */
@@ -330,6 +332,10 @@ void qd_lifecycle_renew(struct qd_lifecycle *l, const struct qd_lifecycle *old,
 void qd_lifecycle_gain_disk(struct qd_lifecycle *l);
 
 void qd_lifecycle_tie(struct qd_lifecycle *l, struct qd_ties ties);
+
+/* Somebody else may have started these resources, which are down. They are checked, and those that run are stopped before
+ * anything starts. */
+void qd_lifecycle_recheck(struct qd_lifecycle *l, uint64_t resources, struct qd_mono now);
 
 /* Starts the group, or continues one that is WAITING. Clears only the failures for which it was given up. */
 void qd_lifecycle_start(struct qd_lifecycle *l, struct qd_mono now);

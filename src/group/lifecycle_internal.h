@@ -56,11 +56,19 @@ static inline bool needs_order(const struct qd_lifecycle *l)
 	return l->needs_token || (!l->open && (l->ties.used || (l->ties.after && l->resumed)));
 }
 
+static inline bool may_have_strays(const struct qd_lifecycle *l)
+{
+	for (uint32_t k = 0; k < l->count; k++)
+		if (l->resources[k].may_be_stray)
+			return QD_RULE(STRAY_FIRST);
+	return false;
+}
+
 static inline bool may_start(const struct qd_lifecycle *l, uint32_t i)
 {
 	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
 	return !too_early && !qd_lifecycle_is_unconfirmed(l) && !needs_order(l) && is_wanted(l, i) &&
-	       needs_serve(l, i);
+	       needs_serve(l, i) && !may_have_strays(l);
 }
 
 /* The resource consists only of processes that have had SIGKILL. They sleep in the kernel, and never run their own code

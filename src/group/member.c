@@ -21,6 +21,7 @@ static bool order(struct qd_groups_context *context, struct qd_group_slot *slot,
 	action->u.run.evict = !run && !pause && slot->to_evict && slot->access == QD_ACCESS_LOST;
 	slot->evicted = action->u.run.evict;
 	slot->harmless = slot->harmless && !run;
+	slot->is_stray = slot->is_stray && !run;
 	return true;
 }
 
@@ -214,6 +215,9 @@ void qd_group_member_state(struct qd_groups_context *context, struct qd_group_sl
 	if (returned)
 		qd_maintenance_end_move(slot, QD_MAINTENANCE_END_AWAITS_CHANGE);
 	slot->status_sent = slot->status_sent && slot->is == is && !returned;
+	slot->is_stray =
+		qd_group_may_run(is) &&
+		(slot->is_stray || (!qd_group_may_run(slot->is) && !slot->ordered && slot->maintenance == 0));
 	slot->is = is;
 	context->g->probed = context->g->probed || !qd_group_member_runs(context->g);
 }
@@ -395,7 +399,8 @@ bool qd_group_member_is_running(const struct qd_groups *groups, const struct qd_
 		return false; /* with a lease its stop is waited for: a file system has its data to write */
 	/* One that is stuck keeps no other group from starting here. */
 	const bool leftover = groups->lease.leaves || (slot->is != QD_GROUP_IS_STUCK && !groups->probed);
-	return slot->mine || (qd_group_may_run(slot->is) && (slot->turn != 0 || leftover));
+	return slot->mine ||
+	       (qd_group_may_run(slot->is) && ((slot->turn != 0 && !slot->is_stray) || leftover));
 }
 
 bool qd_group_member_runs(const struct qd_groups *groups)

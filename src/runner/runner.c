@@ -205,6 +205,9 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	case QD_ORDER_RESOURCE_RESTART:
 		qd_machine_order(&r->machine, order, now);
 		break;
+	case QD_ORDER_GROUP_PROBE:
+		qd_standby_expect(&r->standby, &r->machine.supervisor, order->group, now);
+		break;
 	case QD_ORDER_WATCHDOG:
 		qd_keepalive_device(&r->keepalive, fd, order->watchdog);
 		break;

@@ -16,6 +16,7 @@ enum {
 	FIXED_MS = 10000,    /* after a failed probe, so that a repair shows soon */
 	OVERDUE_MS = 600000, /* a good result is withdrawn when the next probe is this late */
 	FIRST_STEP_MS = 10000,
+	PROVED_MS = 1000, /* so long after a stop, nobody asks whether it runs */
 };
 
 void qd_standby_init(struct qd_standby_queue *s)
@@ -78,6 +79,8 @@ static bool awaits_unban(struct qd_instance *k, struct qd_mono now)
 static void schedule(struct qd_instance *k, struct qd_mono now)
 {
 	int64_t ms = qd_span_to_ms(interval_of(k));
+	qd_shown(k)->standby.expects_start = false;
+	ms -= ms / 10; /* a stray copy is gone within the interval */
 	if (qd_shown(k)->standby.found.is.could == QD_READINESS_NO && ms > FIXED_MS)
 		ms = FIXED_MS;
 	if (awaits_unban(k, now) && ms > QD_WAIT_MS)
@@ -100,6 +103,7 @@ static bool follow(struct qd_instance *k, struct qd_mono now)
 		withdraw(k);
 	b->since = stands && !b->stands_by ? now : b->since;
 	b->stands_by = stands;
+	b->expects_start = b->expects_start && stands && k->group->wanted != 0;
 	b->same = true;
 	if (!anew)
 		return false;
@@ -188,10 +192,13 @@ static pid_t start_probe(struct qd_standby_queue *s, struct qd_instance *k, stru
 	s->result->allowed_ns = qd_span_ms(FIRST_STEP_MS).ns;
 	s->result->resource = 0;
 	s->result->done = false;
+	const struct qd_instance_standby *b = &qd_shown(k)->standby;
+	const bool is_proved = qd_mono_before(now, qd_mono_add(b->since, qd_span_ms(PROVED_MS)));
 	return qd_standby_probe_start(&(struct qd_standby_probe_request){
 		.call = qd_machine_call(k->env->machine, k->definition->table, k->group),
 		.group = k->group,
-		.stands_by = qd_shown(k)->standby.stands_by,
+		.stands_by = b->stands_by,
+		.seeks_copy = b->stands_by && k->group->wanted != 0 && (b->expects_start || !is_proved),
 		.failed = k->lifecycle.blame.cause,
 		.culprit = k->lifecycle.culprit,
 		.result = s->result});
@@ -216,6 +223,25 @@ void qd_standby_step(struct qd_standby_queue *s, const struct qd_supervisor *w, 
 	}
 }
 
+static bool is_start_expected(const struct qd_supervisor *w)
+{
+	for (uint32_t i = 0; i < w->count; i++)
+		if (qd_shown(w->list[i])->standby.expects_start)
+			return true;
+	return false;
+}
+
+void qd_standby_expect(struct qd_standby_queue *s, const struct qd_supervisor *w, uint32_t group,
+		       struct qd_mono now)
+{
+	struct qd_instance *k = qd_supervisor_find(w, group);
+	if (k == NULL || !qd_shown(k)->standby.stands_by || interval_of(k).ns == 0)
+		return;
+	qd_shown(k)->standby.expects_start = true;
+	qd_shown(k)->standby.current = false; /* one that is under way has begun too early */
+	s->rest_until = now;
+}
+
 bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w, pid_t pid,
 		       struct qd_mono now)
 {
@@ -227,6 +253,10 @@ bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w
 	if (k != NULL && s->result->done) {
 		answer(k, &s->result->found);
 		qd_instance_probed(k, s->result->objections, now);
+		if (s->result->found_copy)
+			qd_instance_found_copy(k, now);
+		else if (qd_shown(k)->standby.expects_start)
+			qd_instance_cleared(k, s->sent_at);
 		schedule(k, now);
 	} else if (k != NULL) { /* somebody has killed it, which says nothing about the group */
 		schedule(k, now);
@@ -234,9 +264,11 @@ bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w
 	}
 	s->pid = 0;
 	s->group = 0;
-	s->rest_until = qd_mono_add(now, qd_span_ms(rest_ms < REST_LEAST_MS  ? REST_LEAST_MS
-						    : rest_ms > REST_MOST_MS ? REST_MOST_MS
-									     : rest_ms));
+	s->rest_until = is_start_expected(w)
+				? now
+				: qd_mono_add(now, qd_span_ms(rest_ms < REST_LEAST_MS  ? REST_LEAST_MS
+							      : rest_ms > REST_MOST_MS ? REST_MOST_MS
+										       : rest_ms));
 	return true;
 }
 

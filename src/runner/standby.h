@@ -24,6 +24,9 @@ void qd_standby_init(struct qd_standby_queue *s);
 void qd_standby_poll(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now);
 /* No group has anything to begin: send a standby probe, if it is time for one. */
 void qd_standby_step(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now);
+/* QD_ORDER_GROUP_PROBE */
+void qd_standby_expect(struct qd_standby_queue *s, const struct qd_supervisor *w, uint32_t group,
+		       struct qd_mono now);
 /* False: it was not the standby probe. */
 bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w, pid_t pid,
 		       struct qd_mono now);

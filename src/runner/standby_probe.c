@@ -9,6 +9,7 @@
 #include "ocf/meta.h"
 #include "runner/process/process.h"
 #include "runner/standby_probe_agent.h"
+#include "supervisor/agent.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -301,6 +302,18 @@ static bool still_fails(const struct qd_standby_probe_request *e, struct qd_mono
 	return !qd_standby_probe_check(&call, e->failed, allow(e, call.resource, sent));
 }
 
+static bool finds_copy(const struct qd_standby_probe_request *e, struct qd_mono sent)
+{
+	struct qd_agent_call call = e->call;
+	for (uint32_t i = 0; e->seeks_copy && i < e->group->count; i++) {
+		call.resource = &qd_table_resources(call.table)[e->group->first + i];
+		if (qd_agent_is_rechecked(call.table, call.resource) &&
+		    qd_standby_probe_runs(&call, allow(e, call.resource, sent)))
+			return true;
+	}
+	return false;
+}
+
 static struct qd_span cost_of(int who)
 {
 	struct rusage used = {0};
@@ -319,6 +332,7 @@ pid_t qd_standby_probe_start(const struct qd_standby_probe_request *e)
 		.is = {.group = e->group->id,
 		       .could = e->stands_by ? QD_READINESS_YES : QD_READINESS_UNKNOWN}};
 	uint32_t doubts = 0;
+	e->result->found_copy = finds_copy(e, sent);
 	for (uint32_t i = 0; i < e->group->count; i++)
 		doubts += check_resource(e, sent, i, &found) ? 1 : 0;
 	e->result->objections =

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The standby probe of one group that does not run on this node: checks that its files and units exist, and that its
- * agents accept it. The probe is a separate process, so a hang or a flood of output delays nothing else. It starts no
- * resource and changes nothing. */
+/* The standby probe of one group that does not run on this node: checks that its files and units exist, that its
+ * agents accept it, and that none of its resources runs. The probe is a separate process, so a hang or a flood of output
+ * delays nothing else. It starts no resource and changes nothing. */
 #ifndef QD_RUNNER_STANDBY_PROBE_H
 #define QD_RUNNER_STANDBY_PROBE_H
 
@@ -19,12 +19,14 @@ struct qd_standby_probe_result {
 	struct qd_span cost;	    /* of the processor's time, with all that it has started */
 	struct qd_standby_report found;
 	uint32_t objections; /* for qd_lifecycle_probed() */
+	bool found_copy;     /* a resource runs here */
 };
 
 struct qd_standby_probe_request {
 	struct qd_agent_call call; /* who asks, and the table */
 	const struct qd_table_group *group;
-	bool stands_by;	      /* else only whether a unit starts at boot */
+	bool stands_by; /* else only whether a unit starts at boot */
+	bool seeks_copy;
 	enum qd_cause failed; /* the group was given up here for that; a check is asked again */
 	uint32_t culprit;     /* of this resource, by its index */
 	struct qd_standby_probe_result *result;

@@ -5,6 +5,7 @@
 #include "os/loop.h"
 #include "runner/process/process.h"
 #include "runner/process/secrets.h"
+#include "supervisor/agent.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -120,9 +121,9 @@ static bool classify(const struct run *r, struct qd_span limit, char why[QD_STAN
 	return false;
 }
 
-/* `command`: NULL when it could not be made. */
+/* `command`: NULL when it could not be made. `status`: its exit status; -1: it has none. */
 static bool execute(const struct qd_command *command, bool owned, struct qd_span limit,
-		    char why[QD_STANDBY_TEXT_MAX])
+		    char why[QD_STANDBY_TEXT_MAX], int *status)
 {
 	int fds[2] = {-1, -1};
 	sigset_t mask;
@@ -151,6 +152,7 @@ static bool execute(const struct qd_command *command, bool owned, struct qd_span
 	(void)close(r.out);
 	(void)close(r.signals);
 	(void)sigprocmask(SIG_UNBLOCK, &mask, NULL); /* as above */
+	*status = r.ended && WIFEXITED(r.status) ? WEXITSTATUS(r.status) : -1;
 	return r.pid > 0 && classify(&r, limit, why);
 }
 
@@ -165,9 +167,28 @@ bool qd_standby_probe_validate(const struct qd_agent_call *call, const char *fil
 			  qd_command_set(&command, "QUORUMD_STANDBY=1");
 	command.arguments[0] = file;
 	command.arguments[1] = "validate-all";
-	const bool good = execute(made ? &command : NULL, true, limit, why);
+	const bool good = execute(made ? &command : NULL, true, limit, why, &(int){0});
 	qd_command_end(&command);
 	return good;
+}
+
+bool qd_standby_probe_runs(const struct qd_agent_call *call, struct qd_span limit)
+{
+	static struct qd_command command; /* too large for the stack */
+	const struct qd_scope scope = {.table = call->table, .resource = call->resource};
+	const char *id = qd_table_text(call->table, call->resource->script);
+	char why[QD_STANDBY_TEXT_MAX], copy[QD_SCRIPT_COPY_PATH_MAX];
+	int status = -1;
+	const bool made = qd_command_begin(&command, call) && qd_agent_prepare(call, &command);
+	if (call->resource->script != 0) { /* the first probe has made that */
+		qd_script_copy_path(&(struct qd_script_copy){call->table->state_dir, id, qd_script_text(id)},
+				    copy);
+		command.arguments[0] = copy;
+	}
+	(void)execute(made ? &command : NULL, !qd_agent_is_unit(call->resource), limit, why,
+		      &status); /* only a yes counts */
+	qd_command_end(&command);
+	return status >= 0 && qd_agent_result(&scope, QD_DO_CHECK, (uint8_t)status) == QD_DID_GOOD;
 }
 
 bool qd_standby_probe_check(const struct qd_agent_call *call, enum qd_cause sort, struct qd_span limit)
@@ -175,7 +196,7 @@ bool qd_standby_probe_check(const struct qd_agent_call *call, enum qd_cause sort
 	static struct qd_command command; /* too large for the stack */
 	char why[QD_STANDBY_TEXT_MAX];
 	const bool made = qd_command_begin(&command, call) && qd_tests_prepare_sort(call, sort, &command);
-	const bool good = execute(made ? &command : NULL, false, limit, why);
+	const bool good = execute(made ? &command : NULL, false, limit, why, &(int){0});
 	qd_command_end(&command);
 	return good;
 }

@@ -11,5 +11,7 @@ bool qd_standby_probe_validate(const struct qd_agent_call *call, const char *fil
 			       char why[QD_STANDBY_TEXT_MAX]);
 /* The same of the resource's checks of that sort, without a reason. */
 bool qd_standby_probe_check(const struct qd_agent_call *call, enum qd_cause sort, struct qd_span limit);
+/* Its thorough check says that it runs. */
+bool qd_standby_probe_runs(const struct qd_agent_call *call, struct qd_span limit);
 
 #endif

@@ -18,6 +18,12 @@ bool qd_agent_is_own(const struct qd_scope *scope)
 	return qd_agent_is_unit(scope->resource) || (scope->resource->kind == QD_AGENT_OCF && *own == '\0');
 }
 
+bool qd_agent_is_rechecked(const struct qd_table *table, const struct qd_table_resource *resource)
+{
+	return resource->rule.standby_interval.ns > 0 && !qd_agent_is_command(resource) &&
+	       qd_table_disks(table, resource) == NULL;
+}
+
 bool qd_agent_awaits_tests(const struct qd_resource_rule *rule)
 {
 	for (enum qd_cause cause = QD_CAUSE_TCP; cause < QD_CAUSE_COUNT; cause++)

@@ -27,6 +27,9 @@ static inline bool qd_agent_has_hooks(const struct qd_table_resource *resource)
 /* It is one of quorumd's programs. These know the actions `suspend` and `resume`, and nothing that they start leaves its
  * cgroup. */
 bool qd_agent_is_own(const struct qd_scope *scope);
+/* Somebody else can start it, and its check would show that. Not so for a command, which is what the runner has forked,
+ * nor for a reservation. */
+bool qd_agent_is_rechecked(const struct qd_table *table, const struct qd_table_resource *resource);
 /* There is something to do at QD_CALL_AWAITED. */
 bool qd_agent_awaits_tests(const struct qd_resource_rule *rule);
 

@@ -3,6 +3,8 @@
 #include "supervisor/agent.h"
 #include "supervisor/instance_internal.h"
 
+enum { CLEARED_MS = 10000 }; /* about a takeover */
+
 static struct qd_subject subject_of(struct qd_instance *instance, uint32_t i)
 {
 	const struct qd_resource *resource = &instance->lifecycle.resources[i];
@@ -93,7 +95,10 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 	const struct qd_resource before = instance->lifecycle.resources[i];
 	if (before.state == QD_RESOURCE_ONLINE && qd_operation_time(op, now))
 		instance->timed |= bit(i);
-	const enum qd_resource_did did = qd_operation_take(op);
+	enum qd_resource_did did = qd_operation_take(op);
+	if (before.state != QD_RESOURCE_ONLINE && before.stop_step == QD_STEP_RECHECK)
+		did = op->did =
+			qd_operation_may_run(op) ? QD_DID_GOOD : did; /* whatever else was wrong with it */
 	op->fault = fault_of(instance, i, now);
 	/* The node has held it up, so the next check may be the first to wait for a disk. */
 	if (op->fault.blameless)
@@ -256,6 +261,19 @@ uint32_t qd_instance_check_now(struct qd_instance *instance, uint32_t most, stru
 
 /* ------------------------------------------------ quorumd's orders */
 
+static void recheck(struct qd_instance *instance, struct qd_mono now)
+{
+	uint64_t resources = 0;
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
+		if (!qd_agent_is_rechecked(instance->definition->table, qd_instance_resource(instance, i)))
+			continue;
+		resources |= bit(i);
+		instance->operations[i].token = 0; /* what it finds was started with none */
+	}
+	qd_lifecycle_recheck(&instance->lifecycle, resources, now);
+	take_asks(instance, now);
+}
+
 /* What maintenance has left alone runs on, under the token of this order. */
 static void claim(struct qd_instance *instance)
 {
@@ -284,6 +302,10 @@ static void start(struct qd_instance *instance, struct qd_mono now)
 		qd_lifecycle_stop(lifecycle, now);
 		take_asks(instance, now);
 	}
+	if (qd_instance_is_down(instance) && qd_mono_reached(now, instance->cleared_until) &&
+	    !qd_instance_in_maintenance(instance) && QD_RULE(STRAY_AT_START))
+		recheck(instance, now);
+	instance->cleared_until = QD_MONO_ZERO;
 	instance->token = instance->order.token;
 	if (!goes_on)
 		qd_instance_clear_reason(instance, now);
@@ -407,6 +429,23 @@ void qd_instance_set_maintenance(struct qd_instance *instance, bool on, struct q
 			instance->operations[i].presence = QD_PRESENCE_SEEN;
 	}
 	qd_instance_settle(instance, now);
+}
+
+/* A group that an operator has stopped runs nowhere else, and may have been started here for a repair. */
+void qd_instance_found_copy(struct qd_instance *instance, struct qd_mono now)
+{
+	instance->cleared_until = QD_MONO_ZERO;
+	if (!qd_instance_has_begun(instance) || !qd_instance_is_down(instance) ||
+	    instance->age != QD_INSTANCE_CURRENT || instance->group->wanted == 0 || instance->is_unasked ||
+	    qd_instance_in_maintenance(instance) || !QD_RULE(STRAY_STANDBY))
+		return;
+	recheck(instance, now);
+	qd_instance_settle(instance, now);
+}
+
+void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at)
+{
+	instance->cleared_until = qd_mono_add(begun_at, qd_span_ms(CLEARED_MS));
 }
 
 void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struct qd_mono now)

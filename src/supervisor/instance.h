@@ -41,13 +41,14 @@ struct qd_instance {
 	bool report_is_due;
 	uint64_t noted_serial; /* of the definition that the machine has noted for it; 0: none */
 	uint64_t token;
-	uint64_t epoch;		     /* of the last lease that it ran by */
-	struct qd_group_order order; /* the newest, until it is obeyed */
-	uint64_t turn;		     /* of the last one that was obeyed; 0: this quorumd has given none */
-	uint64_t due_operations;     /* by index: qd_operation_step() has something to do */
-	uint64_t suspects;	     /* their processes have changed: they are checked once they are idle */
-	uint64_t timed;		     /* the durations of their checks are to be reported */
-	struct qd_mono next;	     /* qd_instance_poll() is due */
+	uint64_t epoch;		      /* of the last lease that it ran by */
+	struct qd_group_order order;  /* the newest, until it is obeyed */
+	uint64_t turn;		      /* of the last one that was obeyed; 0: this quorumd has given none */
+	uint64_t due_operations;      /* by index: qd_operation_step() has something to do */
+	uint64_t suspects;	      /* their processes have changed: they are checked once they are idle */
+	uint64_t timed;		      /* the durations of their checks are to be reported */
+	struct qd_mono cleared_until; /* a start until then needs no recheck */
+	struct qd_mono next;	      /* qd_instance_poll() is due */
 	struct qd_runner_group report;
 	struct qd_disk_watch disks;
 	struct qd_lifecycle lifecycle; /* without resources until the instance has begun */
@@ -99,7 +100,11 @@ void qd_instance_set_maintenance(struct qd_instance *instance, bool on, struct q
 void qd_instance_fail(struct qd_instance *instance, uint32_t resource_id, struct qd_mono now);
 void qd_instance_restart(struct qd_instance *instance, uint32_t resource_id, struct qd_mono now);
 void qd_instance_reset(struct qd_instance *instance, uint32_t resource_id, struct qd_mono now);
-/* What a standby probe has found: qd_lifecycle_probed(). */
+/* A standby probe says that a resource runs here. */
+void qd_instance_found_copy(struct qd_instance *instance, struct qd_mono now);
+/* One that began at that time, while a takeover waited for its lease, says that none does. */
+void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at);
+/* What else a standby probe has found: qd_lifecycle_probed(). */
 void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struct qd_mono now);
 
 /* ------------------------------------------------ instance_report.c */

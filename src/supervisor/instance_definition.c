@@ -118,6 +118,7 @@ static void forget_resources(struct qd_instance *instance)
 	instance->due_operations = 0;
 	instance->suspects = 0;
 	instance->is_unclaimed = false;
+	instance->cleared_until = QD_MONO_ZERO;
 }
 
 static void set_definition(struct qd_instance *instance, struct qd_definition *definition,

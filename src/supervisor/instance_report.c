@@ -35,7 +35,8 @@ static void tell_of_answer(struct qd_instance *instance, uint32_t i, const struc
 	const struct qd_resource *after = &instance->lifecycle.resources[i];
 	const enum qd_resource_did did = instance->operations[i].did;
 	const bool first_probe = before->state == QD_RESOURCE_STOPPING && before->busy == QD_DO_CHECK &&
-				 before->stop_step == QD_STEP_PROVE && qd_mono_is_never(before->stop_by);
+				 (before->stop_step == QD_STEP_RECHECK ||
+				  (before->stop_step == QD_STEP_PROVE && qd_mono_is_never(before->stop_by)));
 	if (first_probe && did == QD_DID_GOOD && !qd_instance_in_maintenance(instance))
 		qd_machine_tell(instance, QD_TELL_FOUND_RUNNING, i, now);
 	if (did == QD_DID_STOPPED && before->state != QD_RESOURCE_STARTING &&

@@ -68,6 +68,7 @@ static void hold_start(struct sim *s, struct sim_machine *m, struct sim_task *ta
 	if (scope->waits_in == task->parent && host_local(s, m) < scope->start_again_at)
 		sim_fail(s, "G11: machine %u starts group %" PRIu32 " again too soon", m->index, task->group);
 	once_check_armed(s, m, task->group, task->part);
+	strays_check_start(s, m, task);
 	if (store_hangs(s, m))
 		sleep_until(task, host_local(s, m) + (store_t - s->t));
 	if (agents_kind(s, task->group, task->part) == QD_AGENT_PROCESS)
@@ -228,8 +229,11 @@ void agents_finish(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	if (task->exit.status != 0)
 		return;
 	if (qd_resource_do_is_check(what)) {
-		task->exit.status = answer_check(s, task, service);
+		const bool is_stray =
+			scope_of(m, task)->stray.since_t != 0 && !qd_step_is_test(task->call.step);
+		task->exit.status = is_stray ? 0 : answer_check(s, task, service);
 	} else if (what == QD_DO_STOP && task->has_effect) {
+		scope_of(m, task)->stray = (struct sim_stray){0};
 		processes_end_service(s, m, task->group, task->part, task->shared, (struct qd_exit){0});
 	} else if (what == QD_DO_SUSPEND && !task->has_effect) {
 		task->exit.status = FAILS;

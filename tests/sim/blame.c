@@ -28,10 +28,19 @@ void blame_draw_outage(struct sim *s, const struct sim_machine *m, uint32_t grou
 		s->c.groups.outage_until_t[group] = s->t + sim_between(s, 2, 40) * SIM_S;
 }
 
-static bool awaits_probe(const struct sim *s, const struct qd_instance *instance)
+static bool awaits_unban(const struct sim *s, const struct qd_instance *instance)
 {
-	return instance->report.is == QD_GROUP_IS_FAILED && instance->group != NULL &&
+	return instance->report.is == QD_GROUP_IS_FAILED &&
 	       (instance->lifecycle.blame.objections > 0 || blame_has_outage(s, instance->group->line));
+}
+
+/* The others would find nothing new. */
+static bool awaits_probe(const struct sim *s, const struct sim_machine *m, const struct qd_instance *instance)
+{
+	if (instance->group == NULL || qd_group_may_run(instance->report.is) ||
+	    instance->order.kind != QD_GROUP_ORDER_NONE)
+		return false;
+	return awaits_unban(s, instance) || strays_exist(s, m, instance->group->line);
 }
 
 /* The standby probe. */
@@ -44,10 +53,12 @@ void blame_tick(struct sim *s, struct sim_machine *m)
 	m->supervisor.blame.probe_at = now.ns + PROBE_S * SIM_S;
 	for (uint32_t i = 0; i < runner->supervisor.count; i++) {
 		struct qd_instance *instance = runner->supervisor.list[i];
-		if (!awaits_probe(s, instance))
+		if (!awaits_probe(s, m, instance))
 			continue;
 		qd_instance_probed(instance,
 				   blame_has_outage(s, instance->group->line) ? QD_PROBE_REFUSES : 0, now);
+		if (strays_exist(s, m, instance->group->line))
+			strays_probe(s, m, instance, now);
 		runner->turn_t = s->t;
 	}
 }
@@ -56,7 +67,7 @@ uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m)
 {
 	const struct qd_machine *runner = supervisor_awake_holder(m);
 	for (uint32_t i = 0; runner != NULL && i < runner->supervisor.count; i++)
-		if (awaits_probe(s, runner->supervisor.list[i]))
+		if (awaits_probe(s, m, runner->supervisor.list[i]))
 			return m->supervisor.blame.probe_at;
 	return SIM_NEVER;
 }

@@ -15,7 +15,8 @@ static bool exists(const struct sim_cover *c, enum sim_fault f, bool with_views)
 		return false;
 	if (f == (c->has_groups ? SIM_FAULT_LEFTOVERS : SIM_FAULT_START_WAITS))
 		return false; /* of the other runner */
-	if (f >= SIM_FAULT_CHECKS_STALL && f <= SIM_FAULT_CAUSE_OUTSIDE && !c->has_groups)
+	if (((f >= SIM_FAULT_CHECKS_STALL && f <= SIM_FAULT_CAUSE_OUTSIDE) || f >= SIM_FAULT_EXPOSED) &&
+	    !c->has_groups)
 		return false;
 	return with_views ? f != SIM_FAULT_COPIED_ID && (!disks_is_fault(f) || disks_is_for_views(f))
 			  : f <= SIM_FAULT_DISK_MOVED || f == SIM_FAULT_LEFTOVERS;

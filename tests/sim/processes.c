@@ -270,6 +270,8 @@ int qd_machine_spawn(const struct qd_scope *scope, const struct qd_call *call, s
 {
 	struct sim *s = scope->machine->sim;
 	struct sim_machine *m = scope->machine->host;
+	if (call->what == QD_DO_CHECK)
+		strays_note_check(&scope_of(scope)->stray);
 	if (blame_refuses_fork(s, m, scope->group->line, call))
 		return EAGAIN;
 	struct sim_task *task = add_task(m, &(struct sim_task){.pid = ++m->supervisor.last_pid,

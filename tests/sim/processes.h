@@ -26,9 +26,17 @@ struct sim_service {
 	bool is_outside;	  /* and it is a command that no runner has taken into its scope */
 };
 
+/* strays.c */
+struct sim_stray {
+	uint64_t since_t; /* 0: there is none */
+	uint32_t probes;  /* that have seen it since its last check */
+	uint32_t owed_by; /* the runner that has had an order to start its group, and has not checked it */
+};
+
 /* One resource on one machine. */
 struct sim_scope {
 	struct sim_service services[2]; /* its own; the one that goes from group to group (definitions.c) */
+	struct sim_stray stray;
 	uint32_t call_count;
 	uint32_t start_count; /* those of them that are starts, and have reached their program */
 	bool is_frozen;

@@ -78,6 +78,8 @@ static void obey(struct qd_machine *runner, const struct sim_order *order, struc
 		return;
 	case SIM_ORDER_GROUP:
 		suspension_note_order(runner->sim, runner->host, order->group, order->to_group.kind);
+		if (order->to_group.kind == QD_GROUP_ORDER_START)
+			strays_note_order(runner, order->group);
 		qd_assert(qd_supervisor_order(supervisor, id, &order->to_group, now));
 		return;
 	case SIM_ORDER_RESTART:

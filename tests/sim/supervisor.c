@@ -263,6 +263,7 @@ void supervisor_order(struct sim *s, struct sim_machine *m, const struct qd_acti
 	sim_log_add(s, SIM_LOG_ORDER, m->index, group, order.kind, order.token, order.turn);
 	if (a->kind == QD_ACTION_RUN && !a->u.run.pause) {
 		once_check_order(s, m, group, &order);
+		strays_draw(s, group);
 	} else if (a->kind == QD_ACTION_HALT && !a->u.run.pause) {
 		suspension_check_halt(s, m, group);
 		moves_trap(s, m, group);

@@ -372,6 +372,14 @@ void blame_check_reason(struct qd_machine *runner, const struct qd_instance *ins
 void blame_tick(struct sim *s, struct sim_machine *m);
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 
+/* --- strays.c: copies that somebody else starts */
+void strays_draw(struct sim *s, uint32_t group); /* its start is ordered */
+bool strays_exist(const struct sim *s, const struct sim_machine *m, uint32_t group);
+void strays_probe(struct sim *s, struct sim_machine *m, struct qd_instance *instance, struct qd_mono now);
+void strays_note_order(const struct qd_machine *runner, uint32_t group); /* it is about to obey a start */
+void strays_note_check(struct sim_stray *stray);
+void strays_check_start(struct sim *s, struct sim_machine *m, const struct sim_task *start);
+
 /* --- data_paths.c: data disks that do not answer */
 bool data_paths_has_disk(const struct sim *s, uint32_t group);
 void data_paths_cut(struct sim *s, struct sim_machine *m, uint64_t span_ns);

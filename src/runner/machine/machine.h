@@ -19,6 +19,7 @@ struct qd_instance_standby {
 	bool same;	/* no table has changed its resources since `found` */
 	bool stands_by; /* this node may run it, and does not */
 	bool told;
+	bool expects_start; /* a takeover waits for its lease: the next result spares the start its recheck */
 	struct qd_mono since; /* it stands by */
 	struct qd_mono at;    /* the next probe is due */
 	struct qd_standby_report found;
