@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The result of a standby probe: whether one node could start one group now. quorum-runner probes, and quorumd holds
- * the result for display. Placement does not use it. */
+ * the result for display. Placement hears of a "no" with the group's report. */
 #ifndef QD_CONTROL_STANDBY_H
 #define QD_CONTROL_STANDBY_H
 

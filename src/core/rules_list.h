@@ -175,6 +175,10 @@
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
 	X(STUCK_HARMLESS, "G.4", "everything that is stuck counts as harmless")                              \
 	X(EVICTS, "G.19", "a group stays on a node that has lost its disks")                                 \
+	X(LACK_EXCUSES, "G.19", "a lost carrier is a failure of the address")                                \
+	X(LACK_LASTS, "G.19", "a group moves at the first check without a carrier")                          \
+	X(LACK_REPROBED, "G.19", "a group moves to a node that has lost its carrier, too")                   \
+	X(PLACE_UNDOUBTED, "G.19", "a start is tried on a node whose probe has said no")                     \
 	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \
 	X(EVICT_HARMLESS, "G.19", "an evicted group starts elsewhere before it is harmless")                 \
 	X(PROBE_STEADY, "G.19", "the first answer of a disk counts as steady access")                        \

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A group whose node has lost its data disks while another owner reads them is evicted: it could not stop in order there, so
- * it is made harmless and goes on at the other one. Where no owner reads them, the array is away and nothing moves. */
+ * it is made harmless and goes on at the other one. Where no owner reads them, the array is away and nothing moves.
+ * A runner reports a carrier or bus that it lacks in the same way (supervisor/surroundings.h). */
 #include "group/groups_internal.h"
 
 void qd_evict_reported(struct qd_group_plan *l, uint64_t member, enum qd_disk_access access)
 {
 	l->reads = access == QD_ACCESS_STEADY ? l->reads | member : l->reads & ~member;
 	l->lost = access == QD_ACCESS_LOST ? l->lost | member : l->lost & ~member;
+	const bool doubted = qd_disk_access_is_troubled(access) && QD_RULE(PLACE_UNDOUBTED);
+	l->doubted = doubted ? l->doubted | member : l->doubted & ~member;
 }
 
 uint64_t qd_evict_filter(const struct qd_group_plan *l, uint64_t may)

@@ -70,6 +70,7 @@ struct qd_group_plan {
 	uint64_t report_failure; /* members whose last report was that they gave it up */
 	uint64_t reads;		 /* members whose access to its data disks is steady */
 	uint64_t lost;		 /* and those that have lost them */
+	uint64_t doubted;	 /* members whose disks are not steady, or whose standby probe has said no */
 	uint64_t unaware;	 /* members that have not acknowledged the last manual move */
 	uint64_t claim;		 /* the highest token under which a member runs it ... */
 	uint32_t claimer;	 /* ... and which one */

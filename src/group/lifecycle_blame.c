@@ -13,7 +13,7 @@ enum qd_reaction qd_lifecycle_reaction(const struct qd_resource_rule *rule, stru
 {
 	const enum qd_reaction ruled = qd_reaction_to(&rule->on_failure, fault);
 	/* Its disks, or the names and volumes on them, may not be there yet. If another owner reads them, it is evicted. */
-	if (fault.cause == QD_CAUSE_START && fault.starved &&
+	if (((fault.cause == QD_CAUSE_START && fault.starved) || (fault.lacking && QD_RULE(LACK_EXCUSES))) &&
 	    (ruled == QD_REACT_UNSET || ruled == QD_REACT_RESTART))
 		return QD_REACT_WAIT;
 	const bool moves = ruled == QD_REACT_UNSET && rule->restart_action == QD_RESTART_AND_MOVE;
@@ -24,8 +24,10 @@ bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struc
 			  struct qd_mono now)
 {
 	const bool unanswered = did == QD_DID_BAD && fault.starved && QD_RULE(DISKS_EXCUSE);
-	const bool repeats = (fault.blameless || unanswered) && r->repeats < REPEATS_MAX;
-	r->repeats = repeats ? r->repeats + 1 : 0;
+	const bool is_limited = r->repeats == REPEATS_MAX;
+	const bool repeats =
+		((fault.blameless || unanswered) && !is_limited) || (fault.lacking && QD_RULE(LACK_EXCUSES));
+	r->repeats = !repeats ? 0 : is_limited ? REPEATS_MAX : r->repeats + 1;
 	if (repeats)
 		r->check_at = r->looks_alive_at = qd_mono_add(now, qd_span_ms(REPEAT_MS));
 	return repeats;

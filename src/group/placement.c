@@ -135,7 +135,7 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 		return l->moving;
 	if (qd_set_has(may, l->back))
 		return l->back;
-	may = rather_not(may, left);
+	may = rather_not(rather_not(may, left), l->doubted);
 	if ((l->may_run & l->lost) != 0 || (left & l->lost) != 0)
 		may = rather_not(may, ~l->reads);
 	if (qd_set_has(l->gave_up, l->from)) /* each owner has its turn before one has a second */
@@ -167,8 +167,8 @@ static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slo
 		return false;
 	/* Not to one of its class, even if one is beside it now: that one may run after it, and stop for the move, which
 	 * would end the reason for it, again and again. */
-	const uint64_t taken =
-		qd_constraint_used(g, s) | qd_constraint_expected(g, s) | qd_constraint_alike(g, s);
+	const uint64_t taken = qd_constraint_used(g, s) | qd_constraint_expected(g, s) |
+			       qd_constraint_alike(g, s) | s->plan.doubted;
 	const uint32_t better = listed(s, others & s->joined & ~taken, 0);
 	return better != 0 && rank_of(s, better) < rank_of(s, s->plan.node);
 }

@@ -34,6 +34,7 @@ struct qd_fault {
 	uint8_t status; /* exit status of the agent or command; 0: none */
 	bool lasting;	/* no retry helps: it is not installed, or refuses its parameters */
 	bool blameless; /* of a check: the node failed to complete it, so it proves nothing */
+	bool lacking;	/* the node lacks a carrier or the bus */
 	bool starved;	/* the group's disks do not answer, or did not a moment ago */
 };
 

@@ -39,6 +39,7 @@ struct program {
 	sd_event_source *outputs; /* NULL: there are none yet */
 	sd_event_source *changes; /* the same */
 	sd_event_source *probes;  /* the same */
+	sd_event_source *links;
 	struct qd_runner runner;
 	struct qd_adoption adoption;
 	struct qd_log_queue group_lines;
@@ -148,6 +149,7 @@ static void settle(struct program *p)
 	watch(p, &p->outputs, p->runner.machine.outputs.epoll_fd);
 	watch(p, &p->changes, p->runner.machine.scopes.changes_fd);
 	watch(p, &p->probes, p->runner.prober.ready_fd);
+	watch(p, &p->links, p->runner.standby.links_fd);
 	int status = sd_event_source_set_enabled(p->work, qd_runner_has_work(&p->runner) ? SD_EVENT_ONESHOT
 											 : SD_EVENT_OFF);
 	if (status >= 0)
@@ -286,6 +288,8 @@ static int on_readable(sd_event_source *source, int fd, uint32_t events, void *c
 		qd_outputs_read(&p->runner.machine.outputs);
 	else if (source == p->changes)
 		qd_machine_collect(&p->runner.machine, qd_clock_now());
+	else if (source == p->links)
+		qd_standby_links_changed(&p->runner.standby, &p->runner.machine.supervisor, qd_clock_now());
 	else
 		qd_prober_read(&p->runner.prober, &p->runner.machine.supervisor, qd_clock_now());
 	settle(p);

@@ -78,6 +78,7 @@ static void begin_supervisor(struct qd_runner *r, struct qd_mono now)
 		r->config.lock_name[0] != '\0' ? qd_group_id(r->config.lock_name) : (uint32_t)getpid();
 	(void)snprintf(name, sizeof(name), QD_SCOPES_PREFIX "%08" PRIx32, tag);
 	qd_machine_open(&r->machine, name);
+	qd_standby_watch_links(&r->standby);
 	r->begin_supervisor(r->context, now);
 }
 
@@ -171,6 +172,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		qd_outputs_set_folder(&r->machine.outputs, order->config.output);
 		(void)snprintf(r->keepalive.trigger, sizeof(r->keepalive.trigger), "%s", order->config.reset);
 		qd_api_supervisor_configure(&r->api_supervisor, &order->config, now);
+		r->machine.supervisor.env.lack_limit = order->config.probe.limit;
 		qd_prober_configure(&r->prober, &order->config.probe, now);
 		if (!r->configured)
 			qd_outbox_put(&r->outbox, &(struct qd_runner_message){.kind = QD_RUNNER_READY});

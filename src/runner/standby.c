@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/standby.h"
 
+#include "agents/address/netlink.h"
 #include "base/nodeset.h"
+#include "runner/process/log.h"
 
 #include <errno.h>
+#include <libmnl/libmnl.h>
+#include <linux/rtnetlink.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
@@ -21,7 +25,43 @@ enum {
 
 void qd_standby_init(struct qd_standby_queue *s)
 {
-	*s = (struct qd_standby_queue){.next = QD_NEVER};
+	*s = (struct qd_standby_queue){.next = QD_NEVER, .links_fd = -1};
+}
+
+/* ------------------------------------------------ links */
+
+void qd_standby_watch_links(struct qd_standby_queue *s)
+{
+	s->links = qd_netlink_open(RTMGRP_LINK);
+	if (s->links != NULL)
+		s->links_fd = mnl_socket_get_fd(s->links);
+	else
+		qd_log_line(QD_LEVEL_WARNING, "a lost link is noticed only by the next standby probe: %s",
+			    strerrordesc_np(errno));
+}
+
+static bool has_address(const struct qd_instance *k)
+{
+	for (uint32_t i = 0; i < k->group->count; i++) {
+		const struct qd_table_resource *r = qd_instance_resource(k, i);
+		if (r->kind == QD_AGENT_OCF &&
+		    strcmp(qd_table_text(k->definition->table, r->agent), "quorumd:address") == 0)
+			return true;
+	}
+	return false;
+}
+
+void qd_standby_links_changed(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now)
+{
+	while (recv(s->links_fd, NULL, 0, MSG_DONTWAIT) >= 0) /* the probe finds out what has changed */
+		;
+	for (uint32_t i = 0; i < w->count; i++) {
+		struct qd_instance *k = w->list[i];
+		if (!qd_shown(k)->standby.stands_by || !has_address(k))
+			continue;
+		qd_shown(k)->standby.current = false;
+		qd_instance_link_changed(k, now);
+	}
 }
 
 /* ------------------------------------------------ one group */

@@ -14,11 +14,16 @@ struct qd_standby_queue {
 	bool ready;	/* it is time for the next one */
 	struct qd_mono sent_at;
 	struct qd_mono rest_until;
-	struct qd_mono next; /* qd_standby_poll() is due */
+	struct qd_mono next;	  /* qd_standby_poll() is due */
+	struct mnl_socket *links; /* NULL: their changes are not heard */
+	int links_fd;		  /* readable: qd_standby_links_changed() is due; -1 */
 	struct qd_runner_message message;
 };
 
 void qd_standby_init(struct qd_standby_queue *s);
+void qd_standby_watch_links(struct qd_standby_queue *s);
+/* Groups with an address are probed again. */
+void qd_standby_links_changed(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now);
 
 /* After all that happens, the calls below, too. It never starts a process. */
 void qd_standby_poll(struct qd_standby_queue *s, const struct qd_supervisor *w, struct qd_mono now);

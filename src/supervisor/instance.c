@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Between an instance's lifecycle and its operations; and its orders. */
+#include "group/ocf_status.h"
 #include "supervisor/agent.h"
 #include "supervisor/instance_internal.h"
 
@@ -53,6 +54,14 @@ static bool may_wait_for_disks(const struct qd_instance *instance, const struct 
 	return qd_disk_watch_may_be_silent(&instance->disks, middle) && QD_RULE(HANG_AWAITS_PROBER);
 }
 
+/* Without a standby probe no other node would be known to be better off. */
+static bool lacks(const struct qd_instance *instance, uint32_t i, struct qd_fault fault)
+{
+	const struct qd_scope scope = qd_instance_scope(instance, i);
+	return fault.status == QD_OCF_LACKS && qd_agent_is_own(&scope) &&
+	       scope.resource->rule.standby_interval.ns > 0;
+}
+
 /* Adds what the machine knows of the cause of a failure. The lifecycle has not had the answer yet. */
 static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 {
@@ -63,6 +72,7 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 	struct qd_fault fault = qd_operation_fault(op);
 	if (resource->busy == QD_DO_START)
 		fault.starved = qd_disk_watch_is_unsettled(&instance->disks);
+	fault.lacking = lacks(instance, i, fault);
 	if (resource->busy == QD_DO_SUSPEND)
 		fault.blameless = op->outcome == QD_OPERATION_NOT_BEGUN || op->outcome == QD_OPERATION_KILLED;
 	if (!qd_resource_do_is_check(resource->busy))
@@ -79,8 +89,9 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 		fault.blameless = op->outcome == QD_OPERATION_KILLED; /* the runner itself has stood still */
 	}
 	fault.blameless = fault.blameless || unforked;
-	fault.starved =
-		qd_disk_access_is_troubled(instance->disks.access) || may_wait_for_disks(instance, op, now);
+	fault.starved = qd_disk_access_is_troubled(instance->disks.access) ||
+			may_wait_for_disks(instance, op, now) ||
+			(instance->surroundings.lacking != 0 && qd_step_is_test(op->step));
 	return fault;
 }
 
@@ -104,6 +115,9 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 	if (op->fault.blameless)
 		op->hangs_since = QD_NEVER;
 	note_exposure(instance, i);
+	if (before.state == QD_RESOURCE_STARTING || before.state == QD_RESOURCE_ONLINE)
+		qd_surroundings_answer(&instance->surroundings, i, op->fault.lacking,
+				       instance->env->lack_limit, now);
 	qd_lifecycle_done(&instance->lifecycle, i, did, op->fault, now);
 	qd_instance_explain_answer(instance, i, &before, now);
 	take_asks(instance, now);
@@ -140,6 +154,7 @@ static struct qd_mono deadline_of(const struct qd_instance *instance, struct qd_
 			return now;
 		at = qd_mono_min(at, instance->operations[i].poll_at);
 	}
+	at = qd_mono_min(at, qd_surroundings_deadline(&instance->surroundings, now));
 	return qd_mono_min(at, qd_disk_watch_deadline(&instance->disks));
 }
 
@@ -315,6 +330,16 @@ static void start(struct qd_instance *instance, struct qd_mono now)
 		qd_lifecycle_start(lifecycle, now);
 }
 
+static void evict(struct qd_instance *instance, struct qd_mono now)
+{
+	if (instance->surroundings.lacking != 0 && instance->disks.access != QD_ACCESS_LOST) {
+		qd_lifecycle_stop(&instance->lifecycle, now); /* with its disks it can stop in order */
+		return;
+	}
+	qd_instance_explain_eviction(instance, now);
+	qd_lifecycle_evict(&instance->lifecycle, now);
+}
+
 /* Of an instance that has begun. */
 static void execute(struct qd_instance *instance, struct qd_mono now)
 {
@@ -327,8 +352,7 @@ static void execute(struct qd_instance *instance, struct qd_mono now)
 		qd_lifecycle_stop(&instance->lifecycle, now);
 		return;
 	case QD_GROUP_ORDER_EVICT:
-		qd_instance_explain_eviction(instance, now);
-		qd_lifecycle_evict(&instance->lifecycle, now);
+		evict(instance, now);
 		return;
 	case QD_GROUP_ORDER_SUSPEND:
 		qd_lifecycle_suspend(&instance->lifecycle, now);
@@ -450,12 +474,21 @@ void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at)
 
 void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struct qd_mono now)
 {
-	if (instance->report.is != QD_GROUP_IS_FAILED)
+	const bool was_banned = instance->report.is == QD_GROUP_IS_FAILED;
+	if (!qd_instance_has_begun(instance) || !qd_instance_is_down(instance))
 		return;
+	qd_surroundings_probed(&instance->surroundings, objections != QD_PROBE_REFUSES,
+			       instance->env->lack_limit, now);
 	qd_lifecycle_probed(&instance->lifecycle, objections, now);
-	if (!instance->lifecycle.given_up)
+	if (was_banned && !instance->lifecycle.given_up)
 		qd_machine_tell(instance, QD_TELL_BAN_LIFTED, QD_RESOURCE_ANY, now);
 	qd_instance_settle(instance, now);
+}
+
+void qd_instance_link_changed(struct qd_instance *instance, struct qd_mono now)
+{
+	qd_surroundings_changed(&instance->surroundings);
+	qd_instance_update_access(instance, now);
 }
 
 /* ------------------------------------------------ an operator's orders */

@@ -10,12 +10,14 @@
 #include "supervisor/operation.h"
 #include "supervisor/order.h"
 #include "supervisor/report.h"
+#include "supervisor/surroundings.h"
 
 /* What all instances of a runner share. */
 struct qd_instance_env {
 	struct qd_machine *machine;
 	struct qd_stall stall;
-	bool check_is_half_over; /* others are to be checked early */
+	struct qd_span lack_limit; /* the `limit` of struct qd_probe_times */
+	bool check_is_half_over;   /* others are to be checked early */
 };
 
 /* How an instance's definition relates to the newest table. */
@@ -51,6 +53,7 @@ struct qd_instance {
 	struct qd_mono next;	      /* qd_instance_poll() is due */
 	struct qd_runner_group report;
 	struct qd_disk_watch disks;
+	struct qd_surroundings surroundings;
 	struct qd_lifecycle lifecycle; /* without resources until the instance has begun */
 	struct qd_operation operations[QD_RESOURCES_MAX];
 };
@@ -106,6 +109,8 @@ void qd_instance_found_copy(struct qd_instance *instance, struct qd_mono now);
 void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at);
 /* What else a standby probe has found: qd_lifecycle_probed(). */
 void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struct qd_mono now);
+/* A link of this machine has changed: the last standby probe may be wrong. */
+void qd_instance_link_changed(struct qd_instance *instance, struct qd_mono now);
 
 /* ------------------------------------------------ instance_report.c */
 

@@ -119,6 +119,7 @@ static void forget_resources(struct qd_instance *instance)
 	instance->suspects = 0;
 	instance->is_unclaimed = false;
 	instance->cleared_until = QD_MONO_ZERO;
+	instance->surroundings = (struct qd_surroundings){0};
 }
 
 static void set_definition(struct qd_instance *instance, struct qd_definition *definition,
@@ -295,7 +296,7 @@ static void carry_resources(struct qd_instance *instance, const struct qd_instan
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	uint32_t from[QD_RESOURCES_MAX];
 	const struct qd_table *table = instance->definition->table;
-	instance->due_operations = instance->suspects = instance->timed = 0;
+	instance->due_operations = instance->suspects = instance->timed = instance->surroundings.lacking = 0;
 	for (uint32_t i = 0; i < instance->group->count; i++) {
 		rules[i] = qd_instance_resource(instance, i)->rule;
 		from[i] = qd_table_find_same(old->definition->table, old->group, table,

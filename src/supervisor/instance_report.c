@@ -117,8 +117,26 @@ static uint32_t disk_resource(const struct qd_instance *instance)
 	return QD_RESOURCE_ANY;
 }
 
+static void update_fitness(struct qd_instance *instance, struct qd_mono now)
+{
+	const struct qd_lifecycle *lifecycle = &instance->lifecycle;
+	struct qd_surroundings *surroundings = &instance->surroundings;
+	const bool is_meant = lifecycle->wanted && !lifecycle->given_up;
+	if (!is_meant || lifecycle->suspended || qd_instance_in_maintenance(instance))
+		surroundings->lacking = 0; /* no agent is asked */
+	if (is_meant || instance->age != QD_INSTANCE_CURRENT)
+		surroundings->standby = QD_STANDBY_UNKNOWN;
+	const bool has_disks =
+		surroundings->standby == QD_STANDBY_ABLE && disk_resource(instance) != QD_RESOURCE_ANY;
+	const enum qd_disk_access fitness =
+		qd_surroundings_access(surroundings, instance->disks.access, has_disks, now);
+	instance->report_is_due = instance->report_is_due || fitness != instance->report.fitness;
+	instance->report.fitness = fitness;
+}
+
 void qd_instance_update_access(struct qd_instance *instance, struct qd_mono now)
 {
+	update_fitness(instance, now);
 	const enum qd_disk_access before = instance->report.access;
 	const enum qd_reason_code reason = instance->report.reason;
 	if (instance->disks.access == before)
@@ -224,4 +242,5 @@ void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now)
 	if (changed)
 		qd_machine_tell(instance, QD_TELL_STATE, QD_RESOURCE_ANY, now);
 	update_pause(instance, now);
+	update_fitness(instance, now);
 }

@@ -20,10 +20,11 @@ struct qd_runner_group {
 	bool abandoned; /* and need not wait for its stop */
 	bool evicted;	/* it is on its way down by such an order */
 	enum qd_disk_access access;
-	uint64_t token;	       /* of an earlier quorumd's start, */
-	uint64_t epoch;	       /* and of the last lease that it ran by; 0: it was not taken over */
-	uint64_t definition;   /* `config` of the table that it is handled by */
-	int64_t since_unix_ms; /* when `is` last changed, for people; an adoption is no change */
+	enum qd_disk_access fitness; /* the same with its surroundings: qd_surroundings_access() */
+	uint64_t token;		     /* of an earlier quorumd's start, */
+	uint64_t epoch;		     /* and of the last lease that it ran by; 0: it was not taken over */
+	uint64_t definition;	     /* `config` of the table that it is handled by */
+	int64_t since_unix_ms;	     /* when `is` last changed, for people; an adoption is no change */
 	enum qd_reason_code reason;
 	uint32_t culprit; /* the resource that the reason is about, by its index; QD_RESOURCE_ANY */
 	uint32_t
@@ -43,7 +44,7 @@ static inline void qd_runner_group_event(const struct qd_runner_group *report, u
 	ev->u.group_is.harmless = report->harmless;
 	ev->u.group_is.abandoned = report->abandoned;
 	ev->u.group_is.evicted = report->evicted;
-	ev->u.group_is.access = (uint32_t)report->access;
+	ev->u.group_is.access = (uint32_t)report->fitness;
 	ev->u.group_is.turn = turn;
 	ev->u.group_is.token = report->token;
 	ev->u.group_is.epoch = report->epoch;

@@ -3,6 +3,8 @@
  * that really hang. And that nobody is blamed for them (G18), and that a failure has its reaction (G7). */
 #include "sim/sim.h"
 
+#include "group/ocf_status.h"
+
 #include <inttypes.h>
 
 enum { STALL_PAUSE_S = 10, PROBE_S = 5, NO_FORKS_MAX_MS = 3000, CANNOT_FORK = 2 };
@@ -34,13 +36,23 @@ static bool awaits_unban(const struct sim *s, const struct qd_instance *instance
 	       (instance->lifecycle.blame.objections > 0 || blame_has_outage(s, instance->group->line));
 }
 
+static bool refuses(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	return blame_has_outage(s, group) || links_lack(s, m, group);
+}
+
 /* The others would find nothing new. */
 static bool awaits_probe(const struct sim *s, const struct sim_machine *m, const struct qd_instance *instance)
 {
 	if (instance->group == NULL || qd_group_may_run(instance->report.is) ||
 	    instance->order.kind != QD_GROUP_ORDER_NONE)
 		return false;
-	return awaits_unban(s, instance) || strays_exist(s, m, instance->group->line);
+	const enum qd_standby_answer known = instance->surroundings.standby;
+	const bool is_outdated =
+		sim_faults_has(&s->o.faults, SIM_FAULT_LINK_LACKS) && instance->age == QD_INSTANCE_CURRENT &&
+		known != (refuses(s, m, instance->group->line) ? QD_STANDBY_UNABLE : QD_STANDBY_ABLE);
+	return is_outdated || known == QD_STANDBY_UNABLE || awaits_unban(s, instance) ||
+	       strays_exist(s, m, instance->group->line);
 }
 
 /* The standby probe. */
@@ -55,8 +67,8 @@ void blame_tick(struct sim *s, struct sim_machine *m)
 		struct qd_instance *instance = runner->supervisor.list[i];
 		if (!awaits_probe(s, m, instance))
 			continue;
-		qd_instance_probed(instance,
-				   blame_has_outage(s, instance->group->line) ? QD_PROBE_REFUSES : 0, now);
+		qd_instance_probed(instance, refuses(s, m, instance->group->line) ? QD_PROBE_REFUSES : 0,
+				   now);
 		if (strays_exist(s, m, instance->group->line))
 			strays_probe(s, m, instance, now);
 		runner->turn_t = s->t;
@@ -207,6 +219,9 @@ static void check_failure(struct sim *s, struct sim_machine *m, const struct qd_
 	    instance->lifecycle.rules[part].on_failure.statuses[0] == 0)
 		sim_fail(s, "G7: machine %u tries group %" PRIu32 " again, which is not installed", m->index,
 			 group);
+	if (qd_operation_fault(op).status == QD_OCF_LACKS && instance->lifecycle.resources[part].broken &&
+	    s->room.rules[group][part].on_failure.statuses[0] == 0)
+		sim_fail(s, "G18: machine %u has no link, and blames group %" PRIu32, m->index, group);
 	if (op->outcome != QD_OPERATION_KILLED || (!scope->was_stalled && !stood))
 		return;
 	copy->blamed_t = s->t;

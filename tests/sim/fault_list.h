@@ -121,6 +121,7 @@
 	X(ALL_SHUT_DOWN, 1, "every node is shut down in order at once")                                      \
 	X(EXPOSED, 0, "a service begins to use a share or a container engine")                               \
 	X(THAWED, 0, "somebody else thaws a frozen service")                                                 \
-	X(STRAY_COPY, 0, "somebody starts a service where its group does not run")
+	X(STRAY_COPY, 0, "somebody starts a service where its group does not run")                           \
+	X(LINK_LACKS, 0, "a machine, or all, has no carrier for its addresses for a while")
 
 #endif

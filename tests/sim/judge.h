@@ -9,7 +9,8 @@
 
 /* Why a copy that was online may be ended. None of these is an excuse: each answers "spared" with no. */
 #define SIM_STOP_REASONS(X)                                                                                  \
-	X(UNHEALTHY, "it has crashed, its checks hang or are missing, or its node has lost its disks")       \
+	X(UNHEALTHY,                                                                                         \
+	  "it has crashed, its checks hang or are missing, or its node has lost its disks or its link")      \
 	X(ORDERED, "an operator has moved, stopped, restarted, changed or removed it")                       \
 	X(NODE_LEAVES, "an operator has drained, shut down or removed its node")                             \
 	X(FAILBACK, "it fails back")                                                                         \

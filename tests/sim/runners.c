@@ -16,6 +16,7 @@ void runners_init(struct qd_machine *runner, struct sim *s, struct sim_machine *
 	runner->number = (uint32_t)++m->supervisor.last_pid;
 	runner->turn_t = SIM_NEVER;
 	qd_supervisor_init(&runner->supervisor, runner);
+	runner->supervisor.env.lack_limit = s->o.times.begin_stop;
 }
 
 /* It gives up on them. The next runner does not know their lease. */

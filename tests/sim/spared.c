@@ -95,7 +95,8 @@ static bool is_unhealthy(const struct sim *s, const struct sim_machine *m, uint3
 	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
 		if (m->supervisor.list[group].scopes[i].checks_hang)
 			return true;
-	return data_paths_were_lost(s, m, group) || is_within(s, s->c.groups.outage_until_t[group], 1);
+	return data_paths_were_lost(s, m, group) || links_were_lost(s, m, group) ||
+	       is_within(s, s->c.groups.outage_until_t[group], 1);
 }
 
 /* An order waits for the slow stops of others. */

@@ -80,6 +80,13 @@ struct sim_data_paths {
 	uint64_t stalled_until_t; /* the prober has not reported, or not for long enough */
 };
 
+/* The last time that a machine had no carrier for its addresses. */
+struct sim_link {
+	uint64_t since_t; /* 0: never */
+	uint64_t until_t;
+	bool is_alone;
+};
+
 /* The groups of one machine. All but the end of it is cleared when that goes down. */
 struct sim_supervisor {
 	struct qd_machine *holder; /* of the instance lock, or of the answer that passes it on; NULL: none */
@@ -94,6 +101,7 @@ struct sim_supervisor {
 	uint64_t reset_t; /* the runner is gone with its spare, and the machine is reset then; 0: it is not */
 	struct sim_blame blame;
 	struct sim_data_paths paths;
+	struct sim_link link;
 
 	/* the holder's lease */
 	uint64_t epoch;
@@ -220,6 +228,7 @@ struct sim_groups {
 	struct sim_moves reasons[SIM_GROUPS_MAX];
 	bool suspends[SIM_GROUPS_MAX];		 /* all its resources can be */
 	uint64_t slow_t;			 /* the last slow stop is over by then */
+	uint64_t lacked_t;			 /* the last loss of a link is over by then */
 	uint64_t drained;			 /* nodes that ever were */
 	bool clock_stood;			 /* of some machine: a group may have run twice */
 	uint64_t outage_until_t[SIM_GROUPS_MAX]; /* of what it needs on every machine */
@@ -379,6 +388,11 @@ void strays_probe(struct sim *s, struct sim_machine *m, struct qd_instance *inst
 void strays_note_order(const struct qd_machine *runner, uint32_t group); /* it is about to obey a start */
 void strays_note_check(struct sim_stray *stray);
 void strays_check_start(struct sim *s, struct sim_machine *m, const struct sim_task *start);
+
+/* --- links.c: no carrier for the groups' addresses */
+bool links_lack(const struct sim *s, const struct sim_machine *m, uint32_t group);
+bool links_refuse(struct sim *s, struct sim_machine *m, struct sim_task *task); /* true: that is its answer */
+bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- data_paths.c: data disks that do not answer */
 bool data_paths_has_disk(const struct sim *s, uint32_t group);

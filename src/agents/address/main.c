@@ -24,8 +24,8 @@ static const char META_DATA[] =
 	QD_OCF_AGENT("address", "1.0", "An IP address that clients find on one node at a time",
 		"An IPv4 or IPv6 address. A start first probes whether another machine has the address, and "
 		"waits while one does, unless that is a node that hangs. The address is announced five "
-		"times in four seconds, and at each check. The resource fails when the address is gone or "
-		"its interface has no link. Outgoing connections do not use the address as their source.")
+		"times in four seconds, and at each check. The resource fails when the address is gone, and "
+		"waits for another node or the link when its interface has none. Outgoing connections do not use the address as their source.")
 	QD_OCF_PARAMETER("ip", 1, 1, QD_OCF_STRING, "Address",
 		"The address, such as 10.0.0.7 or fd00::7. Add a prefix length, 10.0.0.7/24, if the "
 		"interface has no other address of its subnet.")
@@ -42,6 +42,12 @@ static enum qd_ocf_status unreadable(const char *what, int error)
 {
 	return qd_ocf_fail(QD_OCF_GENERIC, "the %s of this machine cannot be read: %s", what,
 			   strerrordesc_np(-error));
+}
+
+/* Pacemaker has no status for what a node lacks. */
+static enum qd_ocf_status without_link(void)
+{
+	return qd_ocf_variable("QUORUMD_NODE")[0] != '\0' ? QD_OCF_LACKS : QD_OCF_GENERIC;
 }
 
 /* The interface that has it. QD_OCF_NOT_RUNNING: none. */
@@ -86,7 +92,8 @@ static enum qd_ocf_status choose(const struct agent *a, bool needs_link, struct 
 	if (error != 0)
 		return unreadable("interfaces", error);
 	if (index == 0 || (needs_link && !to->has_link))
-		return qd_ocf_fail(QD_OCF_GENERIC, "%s has no link, so nobody would reach %s",
+		return qd_ocf_fail(index != 0 ? without_link() : QD_OCF_GENERIC,
+				   "%s has no link, so nobody would reach %s",
 				   named ? a->interface : to->name, a->ip.text);
 	return QD_OCF_SUCCESS;
 }
@@ -170,7 +177,7 @@ static enum qd_ocf_status monitor(const struct agent *a)
 		return qd_ocf_fail(QD_OCF_GENERIC, "%s is on %s, not on %s", a->ip.text, on.name,
 				   a->interface);
 	if (status == QD_OCF_SUCCESS && !on.has_link)
-		return qd_ocf_fail(QD_OCF_GENERIC, "%s has no link, so nobody reaches %s", on.name,
+		return qd_ocf_fail(without_link(), "%s has no link, so nobody reaches %s", on.name,
 				   a->ip.text);
 	/* Nothing tells that another machine has claimed it for a while. A probe has no interval: there it may be left over. */
 	const char *interval = qd_ocf_variable("OCF_RESKEY_CRM_meta_interval");

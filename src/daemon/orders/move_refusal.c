@@ -72,7 +72,7 @@ static void explain_alone(struct writer *w, const struct qd_group_slot *s, uint3
 		explain(w, "has %s, which must not run beside %s", name_of(w, rival),
 			whose != NULL ? whose : "it");
 	else
-		explain(w, "has lost the disks of %s", whose != NULL ? whose : "it");
+		explain(w, "lacks the disks, the link or the bus for %s", whose != NULL ? whose : "it");
 }
 
 static void explain_node(struct writer *w, const struct qd_group_slot *s, uint32_t node)

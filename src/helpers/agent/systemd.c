@@ -446,8 +446,10 @@ enum qd_ocf_status qd_helper_systemd(const char *action, const char *unit, uint3
 	if (status < 0) {
 		const sd_bus_error none = SD_BUS_ERROR_NULL;
 		is = qd_unit_fail(unit, "systemd cannot be asked over the system bus", &none, status);
+		if (sd_booted() != 0)
+			return QD_OCF_LACKS;
 		/* Where systemd does not run it runs nothing. */
-		return sd_booted() == 0 && strcmp(action, "start") != 0 ? QD_OCF_NOT_RUNNING : is;
+		return strcmp(action, "start") != 0 ? QD_OCF_NOT_RUNNING : is;
 	}
 	if (qd_family_find(bus, unit, &family))
 		is = act(&family, action, at_least);

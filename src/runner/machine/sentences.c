@@ -176,6 +176,8 @@ static void add_wait(struct sentence *s, const struct qd_operation *op)
 
 static const char *why_repeated(const struct qd_instance *instance, const struct qd_operation *op)
 {
+	if (instance->surroundings.lacking != 0 && !op->fault.blameless)
+		return "lacks a link or the bus";
 	if (qd_disk_access_is_troubled(instance->disks.access) || !op->fault.blameless)
 		return "waits for the disks";
 	return op->outcome == QD_OPERATION_KILLED ? "stalls, and gets no check done"
@@ -208,8 +210,11 @@ static void add_reason(struct sentence *s, const struct qd_instance *instance, u
 		    seconds(rule->check_timeout), instance->lifecycle.resources[i].slow, rule->slow_checks);
 		return;
 	case QD_REASON_CHECK_REPEATED:
-		add(s, "its check is repeated: node %s %s", instance->env->machine->node,
-		    why_repeated(instance, op));
+		if (op->fault.lacking)
+			add(s, "its check is repeated: %s", op->line.text);
+		else
+			add(s, "its check is repeated: node %s %s", instance->env->machine->node,
+			    why_repeated(instance, op));
 		return;
 	case QD_REASON_NOT_SUSPENDED:
 		add(s, "cannot be suspended, so the group is stopped: ");

@@ -95,6 +95,8 @@ bool qd_case_simulate(struct qd_case *c);
 
 /* plan/standby.c: then whether the nodes that get groups could start them, by their own word; sentences go to `notes`. */
 enum qd_case_answer qd_case_standby(const struct qd_case *c, json_t *notes);
+/* The node's standby probe has said no, so the leader prefers others. */
+bool qd_case_is_doubted(const struct qd_case *c, uint32_t group, uint32_t node);
 
 /* plan/report.c: then all of it as a document; `refusal`: why `config apply` would not do it, or NULL. NULL: out of memory. */
 json_t *qd_case_document(const struct qd_case *c, const char *refusal);

@@ -81,6 +81,7 @@ static void set_node(struct qd_plan_model *s, uint32_t id, const struct qd_group
 		slot->mine = slot->ordered = f->groups[i].node == id;
 		slot->is = w->is = w->next = slot->mine ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE;
 		slot->token = FIRST_TOKEN;
+		slot->access = qd_case_is_doubted(s->c, i, id) ? QD_ACCESS_SHAKY : QD_ACCESS_UNKNOWN;
 		slot->banned_until = qd_set_has(f->groups[i].gave_up, id) ? far_away() : QD_MONO_ZERO;
 		slot->bans.stale = is_stable(&f->groups[i]) ? qd_set_all() : 0;
 	}

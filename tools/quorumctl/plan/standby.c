@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the nodes that a plan sends groups to have said themselves: whether they could start them. Placement does not go by it. */
+/* What the nodes that a plan sends groups to have said themselves: whether they could start them. */
 #include "control/standby.h"
 #include "tools/quorumctl/document.h"
 #include "tools/quorumctl/plan/plan.h"
@@ -15,6 +15,11 @@ static const json_t *probe_result(const struct qd_case *c, uint32_t i, const cha
 	if (i >= f->config.groups->group_count || c->groups[i].changed)
 		return NULL;
 	return qd_status_standby(f->groups[i].shown, answer, f->config.conf.nodes[node].name);
+}
+
+bool qd_case_is_doubted(const struct qd_case *c, uint32_t group, uint32_t node)
+{
+	return !c->facts->offline && probe_result(c, group, "no", node) != NULL;
 }
 
 static bool is_banned(const struct qd_case *c, uint32_t i, uint32_t node)
