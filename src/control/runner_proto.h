@@ -237,6 +237,7 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 	g->pause = (enum qd_group_pause)qd_field_below(f, (uint32_t)g->pause, QD_PAUSE_COUNT);
 	g->harmless = qd_field_below(f, g->harmless ? 1 : 0, 2) != 0;
 	g->abandoned = qd_field_below(f, g->abandoned ? 1 : 0, 2) != 0;
+	g->yields = qd_field_below(f, g->yields ? 1 : 0, 2) != 0;
 	g->evicted = qd_field_below(f, g->evicted ? 1 : 0, 2) != 0;
 	g->access = (enum qd_disk_access)qd_field_below(f, (uint32_t)g->access, QD_ACCESS_COUNT);
 	g->fitness = (enum qd_disk_access)qd_field_below(f, (uint32_t)g->fitness, QD_ACCESS_COUNT);

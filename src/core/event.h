@@ -69,6 +69,7 @@ struct qd_event {
 			uint32_t pause;	     /* enum qd_group_pause */
 			bool harmless;	     /* another node may start it */
 			bool abandoned;	     /* and need not wait for its stop */
+			bool yields;	     /* it has failed, and has attempts left */
 			bool evicted;	     /* it is stopping because of an eviction */
 			uint32_t access;     /* enum qd_disk_access */
 			uint64_t turn;	     /* the newest order that the runner has obeyed; 0: none */

@@ -256,6 +256,8 @@
 	X(GROUP_ONE_TRY, "G.13", "a banned node is tried again and again")                                   \
 	X(GROUP_REDEFINED, "G.13", "a group stays failed when its definition is corrected")                  \
 	X(GROUP_CAUSE_GONE, "G.13", "a group stays failed when the cause of its failures is gone")           \
+	X(FIRST_TIMEOUT_MOVES, "G.13", "a start that never worked here times out again and again")           \
+	X(FIRST_TIMEOUT_RETURNS, "G.13", "one timed-out start on each node ends all attempts")               \
 	X(GROUP_ONE_ATTEMPT, "G.13", "what is not installed is started again in place")                      \
 	X(GROUP_NO_OWNER, "G.12", "a node is asked about a group that it never ran and does not own")        \
 	X(GROUP_FORMER_OWNER, "G.12", "a former owner is not asked about a group that it has started")       \

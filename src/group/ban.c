@@ -31,6 +31,19 @@ void qd_ban_track(struct qd_group_slot *s, struct qd_mono now)
 	b->stale &= ~qd_set_of(node);
 }
 
+void qd_ban_review(const struct qd_groups *g, struct qd_group_slot *s)
+{
+	const uint64_t others = g->lease.members & s->owners & ~g->lease.paused & ~qd_set_of(g->node_id);
+	const bool is_last = (g->lease.members != 0 && others == 0) ||
+			     qd_group_is_given_up((enum qd_group_why)s->shown.why);
+	if (!s->yields || s->is != QD_GROUP_IS_FAILED || s->ordered || !is_last ||
+	    !QD_RULE(FIRST_TIMEOUT_RETURNS))
+		return;
+	s->banned_until = QD_MONO_ZERO;
+	s->is = QD_GROUP_IS_OFFLINE; /* as when the cause is gone: the leader forgets the failover */
+	s->status_sent = false;
+}
+
 void qd_ban_ended(struct qd_group_slot *s)
 {
 	struct qd_bans *b = &s->bans;

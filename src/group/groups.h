@@ -185,6 +185,7 @@ struct qd_group_slot {
 	bool abandoned;		    /* the runner reports that no node has to wait for its stop */
 	enum qd_disk_access access; /* as the runner reports */
 	bool is_stray;		    /* what may run of it has come without an order, and so under no lease */
+	bool yields;		    /* the runner reports that it has attempts left for a failed group */
 	bool to_evict;		    /* by the leader's last plan */
 	bool evicted;		    /* the runner was ordered to evict it, and has not finished */
 	uint64_t breaks;	    /* of the lease, when the decision was accepted */

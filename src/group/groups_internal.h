@@ -124,6 +124,8 @@ void qd_place_note(struct qd_groups *g);
 /* --- ban.c: nodes that gave a group up */
 /* Runs on every node, after every plan. */
 void qd_ban_track(struct qd_group_slot *s, struct qd_mono now);
+/* As member: a ban for one timed-out start lasts only while another node can try. */
+void qd_ban_review(const struct qd_groups *g, struct qd_group_slot *s);
 /* The leader knows that the group runs on no member. */
 void qd_ban_ended(struct qd_group_slot *s);
 /* Banned members that may get the group if no other node may. */

@@ -99,6 +99,7 @@ static struct qd_mono later(struct qd_lifecycle *l, struct qd_span interval, str
 static void checks_again(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
+	r->is_tried = true;
 	r->looks_alive_at = later(l, l->rules[i].looks_alive_interval, now);
 	r->check_at = later(l, l->rules[i].is_alive_interval, now);
 }
@@ -468,7 +469,7 @@ static void start(struct qd_lifecycle *l, bool early, struct qd_mono now)
 	l->resumed = false;
 	for (uint32_t i = 0; i < l->count && !goes_on; i++) {
 		struct qd_resource *r = &l->resources[i];
-		if (r->given_up || (l->given_up && l->culprit == i))
+		if (r->given_up || (l->given_up && l->culprit == i && !l->yields))
 			r->failure_count = 0;
 		r->given_up = false;
 		if (r->state == QD_RESOURCE_FAILED)
@@ -478,7 +479,7 @@ static void start(struct qd_lifecycle *l, bool early, struct qd_mono now)
 	l->suspended = false;
 	l->ordered = true;
 	move_maintenance(l, IS_CONFIRMED);
-	l->given_up = false;
+	l->given_up = l->yields = false;
 	qd_lifecycle_blame(l, QD_CAUSE_MONITOR);
 	qd_lifecycle_tick(l, now);
 }
@@ -623,6 +624,8 @@ void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resour
 			checks_again(l, resource, now);
 		} else {
 			fail(l, resource, did == QD_DID_WAITS && !ended ? QD_REACT_WAIT : reaction, now);
+			if (ended && qd_mono_reached(now, r->busy_by))
+				qd_lifecycle_timed_out(l, resource, reaction);
 		}
 	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_LOOKS_ALIVE) {
 		r->looks_alive_at = later(l, l->rules[resource].looks_alive_interval, now);

@@ -179,6 +179,7 @@ struct qd_resource {
 	enum qd_suspension suspension;
 	bool exposed;		  /* it was seen that freezing does not make it harmless */
 	bool may_be_stray;	  /* from a recheck until it is down: nothing of the group starts */
+	bool is_tried;		  /* it was online here, or a start of it has timed out */
 	bool recalled;		  /* its check yielded to a suspension or maintenance, and is ignored */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that operation was killed */
@@ -235,10 +236,11 @@ struct qd_blame {
 	struct qd_mono lift_at; /* the next one not before this */
 };
 
-/* The group's `after` constraints. */
+/* The group's `after` constraints, and its other owners. */
 struct qd_ties {
 	bool used;  /* others run after it: once it was online, each start needs an order */
 	bool after; /* it runs after others: after a suspension, a start needs an order */
+	bool moves; /* it may fail over to another node */
 };
 
 /* lifecycle.c has the table of transitions. While resources are probed, nothing is started or stopped. */
@@ -267,8 +269,9 @@ struct qd_lifecycle {
 	uint64_t held;	  /* resources that stay down until qd_lifecycle_renew() */
 	bool hurried;	  /* until all is down: stops are forced, and nothing starts */
 	bool given_up;	  /* here: `culprit` failed too often */
-	bool suspended;	  /* what is online is held harmless: nothing is started, stopped or checked */
-	bool evicted;	  /* until all is down: it has lost its disks, and cannot stop in order */
+	bool yields;	/* or only its first start timed out, and it goes on here if no other node takes it */
+	bool suspended; /* what is online is held harmless: nothing is started, stopped or checked */
+	bool evicted;	/* until all is down: it has lost its disks, and cannot stop in order */
 	struct qd_mono suspended_until;
 	uint32_t culprit;
 	struct qd_blame blame;

@@ -20,6 +20,20 @@ enum qd_reaction qd_lifecycle_reaction(const struct qd_resource_rule *rule, stru
 	return moves && fault.lasting && QD_RULE(GROUP_ONE_ATTEMPT) ? QD_REACT_MOVE : ruled;
 }
 
+/* What has never worked here is likely to time out again, and each attempt keeps the service down for minutes. */
+void qd_lifecycle_timed_out(struct qd_lifecycle *l, uint32_t i, enum qd_reaction reaction)
+{
+	struct qd_resource *r = &l->resources[i];
+	if (reaction != QD_REACT_UNSET)
+		return;
+	if (!r->is_tried && !l->given_up && l->ties.moves &&
+	    l->rules[i].restart_action == QD_RESTART_AND_MOVE && QD_RULE(FIRST_TIMEOUT_MOVES)) {
+		l->given_up = l->yields = true;
+		l->culprit = i;
+	}
+	r->is_tried = true;
+}
+
 bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_fault fault,
 			  struct qd_mono now)
 {
@@ -70,7 +84,7 @@ void qd_lifecycle_probed(struct qd_lifecycle *l, uint32_t objections, struct qd_
 	b->lift_at = qd_mono_add(now, qd_span_ms((int64_t)QD_WAIT_MS << b->lifts));
 	b->lifts += b->lifts < LIFTS_MAX ? 1 : 0;
 	qd_lifecycle_blame(l, QD_CAUSE_MONITOR);
-	l->given_up = false;
+	l->given_up = l->yields = false;
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct qd_resource *r = &l->resources[i];
 		const struct qd_mono next =

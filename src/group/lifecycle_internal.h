@@ -117,6 +117,8 @@ enum qd_reaction qd_lifecycle_reaction(const struct qd_resource_rule *rule, stru
 /* The answer to a thorough check. True: it is inconclusive, and another one follows. */
 bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_fault fault,
 			  struct qd_mono now);
+/* Its start has failed at start_timeout, with that reaction. */
+void qd_lifecycle_timed_out(struct qd_lifecycle *l, uint32_t i, enum qd_reaction reaction);
 /* Records why the group was given up. The cause is QD_CAUSE_MONITOR while it is not given up. */
 void qd_lifecycle_blame(struct qd_lifecycle *l, enum qd_cause cause);
 

@@ -166,6 +166,7 @@ void qd_group_member_pause(struct qd_groups_context *context, struct qd_group_sl
 	if (ev->u.group_is.turn < slot->turn)
 		return;
 	slot->evicted = ev->u.group_is.evicted;
+	slot->yields = ev->u.group_is.yields;
 	slot->status_sent =
 		slot->status_sent && slot->pause == pause && slot->abandoned == ev->u.group_is.abandoned;
 	slot->harmless = ev->u.group_is.harmless;
@@ -379,6 +380,7 @@ void qd_group_member_tick(struct qd_groups_context *context)
 		obey(context, slot);
 		doubt_silent_owner(context->g, slot);
 		qd_ban_track(slot, context->now);
+		qd_ban_review(context->g, slot);
 		if (slot->banned_until.ns != 0 && qd_mono_reached(context->now, slot->banned_until)) {
 			slot->banned_until = QD_MONO_ZERO;
 			slot->status_sent = false;

@@ -40,7 +40,8 @@ bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g)
 
 struct qd_ties qd_table_ties(const struct qd_table *t, const struct qd_table_group *g)
 {
-	struct qd_ties ties = {.used = qd_table_is_used(t, g)};
+	struct qd_ties ties = {.used = qd_table_is_used(t, g),
+			       .moves = qd_set_count(qd_table_owners(g)) > 1 && g->failover_threshold != 0};
 	for (uint32_t i = 0; i < t->group_count; i++)
 		ties.after = ties.after || qd_groups_set_has(&g->after, i);
 	return ties;

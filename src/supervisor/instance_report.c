@@ -203,6 +203,7 @@ static void update_pause(struct qd_instance *instance, struct qd_mono now)
 	if (pause != report->pause || harmless != report->harmless || abandoned != report->abandoned ||
 	    lifecycle->evicted != report->evicted)
 		instance->report_is_due = true;
+	report->yields = lifecycle->yields; /* it changes with the state */
 	report->evicted = lifecycle->evicted;
 	report->abandoned = abandoned;
 	report->pause = pause;

@@ -18,6 +18,7 @@ struct qd_runner_group {
 	enum qd_group_pause pause;
 	bool harmless;	/* another node may start it */
 	bool abandoned; /* and need not wait for its stop */
+	bool yields;	/* FAILED, but it has attempts left here if no other node takes it */
 	bool evicted;	/* it is on its way down by such an order */
 	enum qd_disk_access access;
 	enum qd_disk_access fitness; /* the same with its surroundings: qd_surroundings_access() */
@@ -43,6 +44,7 @@ static inline void qd_runner_group_event(const struct qd_runner_group *report, u
 	ev->u.group_is.pause = (uint32_t)report->pause;
 	ev->u.group_is.harmless = report->harmless;
 	ev->u.group_is.abandoned = report->abandoned;
+	ev->u.group_is.yields = report->yields;
 	ev->u.group_is.evicted = report->evicted;
 	ev->u.group_is.access = (uint32_t)report->fitness;
 	ev->u.group_is.turn = turn;

@@ -219,6 +219,13 @@ static void check_failure(struct sim *s, struct sim_machine *m, const struct qd_
 	    instance->lifecycle.rules[part].on_failure.statuses[0] == 0)
 		sim_fail(s, "G7: machine %u tries group %" PRIu32 " again, which is not installed", m->index,
 			 group);
+	if (op->what == QD_DO_START && op->outcome == QD_OPERATION_KILLED && !scope->was_started &&
+	    !instance->lifecycle.given_up && qd_set_count(qd_table_owners(instance->group)) > 1 &&
+	    instance->group->failover_threshold != 0 &&
+	    instance->lifecycle.rules[part].restart_action == QD_RESTART_AND_MOVE &&
+	    instance->lifecycle.rules[part].on_failure.statuses[0] == 0)
+		sim_fail(s, "G7: machine %u tries group %" PRIu32 " again, whose first start has timed out",
+			 m->index, group);
 	if (qd_operation_fault(op).status == QD_OCF_LACKS && instance->lifecycle.resources[part].broken &&
 	    s->room.rules[group][part].on_failure.statuses[0] == 0)
 		sim_fail(s, "G18: machine %u has no link, and blames group %" PRIu32, m->index, group);
@@ -229,6 +236,20 @@ static void check_failure(struct sim *s, struct sim_machine *m, const struct qd_
 	if (op->what == QD_DO_CHECK && scope->is_innocent && scope->changes == m->supervisor.blame.changes &&
 	    has_company(s, m, group, part) && !stood)
 		sim_fail(s, "G18: machine %u stalls, and blames group %" PRIu32, m->index, group);
+}
+
+/* G7: a group is not left without an owner while this node has attempts for it. */
+void blame_note_step(struct sim *s, const struct sim_machine *m)
+{
+	for (uint32_t i = 0; i < m->groups.count; i++) {
+		const struct qd_group_slot *slot = &m->groups.slots[i];
+		if (slot->yields && slot->banned_until.ns != 0 && slot->is == QD_GROUP_IS_FAILED &&
+		    !slot->ordered && slot->shown.why == QD_WHY_FAILED)
+			sim_fail(s,
+				 "G7: node %u gives group %" PRIu32
+				 " up after one timeout, and nobody else has it",
+				 m->node_id, supervisor_group_of(s, slot->id));
+	}
 }
 
 void blame_check_reason(struct qd_machine *runner, const struct qd_instance *instance, uint32_t part,

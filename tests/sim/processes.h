@@ -55,7 +55,8 @@ struct sim_scope {
 
 	enum qd_resource_state state; /* as the runner with the lock had it last, */
 	enum qd_resource_do busy;
-	bool was_armed; /* and its group when that operation was asked for */
+	bool was_started; /* a start of it has ended since the boot, or it was online */
+	bool was_armed;	  /* and its group when that operation was asked for */
 };
 
 enum sim_task_state {

@@ -65,6 +65,9 @@ static void observe_resource(struct sim *s, struct sim_machine *m, const struct 
 	struct sim_scope *scope = &m->supervisor.list[instance->group->line].scopes[i];
 	if (scope->state == resource->state && scope->busy == resource->busy)
 		return;
+	scope->was_started =
+		scope->was_started || resource->state == QD_RESOURCE_ONLINE ||
+		(scope->state == QD_RESOURCE_STARTING && resource->state != QD_RESOURCE_STARTING);
 	scope->state = resource->state;
 	scope->busy = resource->busy;
 	scope->was_armed = instance->armed;
@@ -304,6 +307,7 @@ void supervisor_step(struct sim *s, struct sim_machine *m, const struct qd_event
 		texts_send_table(s, m);
 	spared_note_step(s, m);
 	suspension_note_step(s, m);
+	blame_note_step(s, m);
 }
 
 bool supervisor_report(struct qd_machine *runner, const struct qd_instance *instance)

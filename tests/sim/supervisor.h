@@ -378,6 +378,7 @@ void blame_execute(struct sim *s, struct sim_machine *m, struct sim_task *task);
 bool blame_hinders_checks(const struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t since_t);
 void blame_check_reason(struct qd_machine *runner, const struct qd_instance *instance, uint32_t part,
 			struct qd_mono now);
+void blame_note_step(struct sim *s, const struct sim_machine *m);
 void blame_tick(struct sim *s, struct sim_machine *m);
 uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 
