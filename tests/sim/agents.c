@@ -194,9 +194,9 @@ void agents_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	task->at = host_local(s, m) + time_of(s, &task->call);
 	if (what == QD_DO_STOP && scope_of(m, task)->services[task->shared].state != SIM_SERVICE_NONE)
 		spared_check(s, m, task->group);
-	if (links_refuse(s, m, task))
-		return;
-	if (what == QD_DO_START) {
+	if (links_refuse(s, m, task)) {
+		task->exit.status = QD_OCF_LACKS;
+	} else if (what == QD_DO_START) {
 		start(s, m, task);
 	} else if (lacks_program(s, m, task)) {
 		suspension_has_failed(m, task->group);

@@ -44,7 +44,7 @@ static bool refuses(const struct sim *s, const struct sim_machine *m, uint32_t g
 /* The others would find nothing new. */
 static bool awaits_probe(const struct sim *s, const struct sim_machine *m, const struct qd_instance *instance)
 {
-	if (instance->group == NULL || qd_group_may_run(instance->report.is) ||
+	if (!qd_instance_has_begun(instance) || !qd_instance_is_down(instance) ||
 	    instance->order.kind != QD_GROUP_ORDER_NONE)
 		return false;
 	const enum qd_standby_answer known = instance->surroundings.standby;

@@ -2,8 +2,6 @@
 /* The network of the groups' addresses, which is not that of the cluster: a cable is pulled, or its switch restarts. */
 #include "sim/sim.h"
 
-#include "group/ocf_status.h"
-
 enum {
 	LACK_MAX_S = 40,
 	PROBE_MAX_S = 15,   /* behind those of other groups */
@@ -63,17 +61,15 @@ static void draw(struct sim *s, struct sim_machine *m, uint32_t group)
 			cut(s, &s->machines[i], span_ns + sim_below(s, SKEW_MAX_MS) * SIM_MS, is_alone);
 }
 
-bool links_refuse(struct sim *s, struct sim_machine *m, struct sim_task *task)
+bool links_refuse(struct sim *s, struct sim_machine *m, const struct sim_task *task)
 {
 	const bool checks = qd_resource_do_is_check(task->call.what) && task->call.online;
 	if (!is_address(s, task->group, task->part) || (!checks && task->call.what != QD_DO_START))
 		return false;
 	if (checks)
 		draw(s, m, task->group);
-	if (!links_lack(s, m, task->group))
-		return false;
-	task->exit.status = QD_OCF_LACKS;
-	return true;
+	const struct sim_scope *scope = &m->supervisor.list[task->group].scopes[task->part];
+	return links_lack(s, m, task->group) && (!checks || processes_exist(&scope->services[task->shared]));
 }
 
 /* Its link has been away for a lease, and not with its switch. A machine that stood still or was started meanwhile may have
@@ -81,7 +77,7 @@ bool links_refuse(struct sim *s, struct sim_machine *m, struct sim_task *task)
 bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_link *link = &m->supervisor.link;
-	const uint64_t lease_ns = (uint64_t)m->supervisor.holder->supervisor.env.lack_limit.ns / 100 * 99;
+	const uint64_t lease_ns = (uint64_t)s->o.times.begin_stop.ns / 100 * 99;
 	if (link->since_t == 0 || !has_address(s, group) || s->t > link->until_t + HEARSAY_S * SIM_S ||
 	    s->t < link->since_t + lease_ns)
 		return false;

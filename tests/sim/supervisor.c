@@ -343,7 +343,7 @@ void supervisor_reported(struct sim *s, struct sim_machine *m)
 	supervisor->first_report = (supervisor->first_report + 1) % SIM_REPORTS_MAX;
 	supervisor->report_count--;
 	qd_runner_group_event(&report->group, report->turn, &ev);
-	if (report->group.is == QD_GROUP_IS_FAILED && slot != NULL && slot->ordered &&
+	if (report->group.is == QD_GROUP_IS_FAILED && !report->group.yields && slot != NULL && slot->ordered &&
 	    slot->turn == report->turn)
 		moves_note_failed(s, m, supervisor_group_of(s, report->group.id));
 	qd_change_note_leftover(&m->groups, &ev);

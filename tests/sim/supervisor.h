@@ -392,7 +392,7 @@ void strays_check_start(struct sim *s, struct sim_machine *m, const struct sim_t
 
 /* --- links.c: no carrier for the groups' addresses */
 bool links_lack(const struct sim *s, const struct sim_machine *m, uint32_t group);
-bool links_refuse(struct sim *s, struct sim_machine *m, struct sim_task *task); /* true: that is its answer */
+bool links_refuse(struct sim *s, struct sim_machine *m, const struct sim_task *task);
 bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- data_paths.c: data disks that do not answer */
