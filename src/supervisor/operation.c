@@ -212,13 +212,14 @@ static enum qd_resource_did judge_processes(struct qd_operation *op, const struc
 
 static void adopt_manual_start(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
 {
-	const bool seeks =
-		op->was_left_alone && qd_machine_is_empty(&subject->scope) && QD_RULE(MAINTENANCE_BY_HAND);
+	const bool seeks = op->was_left_alone && QD_RULE(MAINTENANCE_BY_HAND);
+	const bool is_only_copy = seeks && qd_machine_is_empty(&subject->scope);
 	op->was_left_alone = false;
 	op->found = seeks ? (uint64_t)qd_machine_take_manual_start(&subject->scope) : 0;
 	if (op->found == 0)
 		return;
-	watch(op, &subject->scope, 0);
+	if (is_only_copy) /* a second one ends with the first */
+		watch(op, &subject->scope, 0);
 	qd_machine_tell(subject->instance, QD_TELL_MANUAL_START, subject->index, now);
 }
 
