@@ -448,8 +448,9 @@ void qd_instance_set_maintenance(struct qd_instance *instance, bool on, struct q
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
 		instance->operations[i].was_left_alone = true;
 		/* An agent that cannot be called proves no stop. */
-		if (instance->lifecycle.resources[i].stop_step == QD_STEP_ADOPT &&
-		    QD_RULE(MAINTENANCE_UNPROVED))
+		const bool is_open = instance->lifecycle.resources[i].stop_step == QD_STEP_ADOPT ||
+				     instance->operations[i].presence == QD_PRESENCE_UNSTARTED;
+		if (is_open && QD_RULE(MAINTENANCE_UNPROVED))
 			instance->operations[i].presence = QD_PRESENCE_SEEN;
 	}
 	qd_instance_settle(instance, now);
