@@ -443,6 +443,8 @@ static void freeze(struct qd_operation *op, const struct qd_scope *scope, struct
 		fail(op, QD_OPERATION_NOT_FROZEN);
 	} else {
 		move(op, QD_OPERATION_FREEZING);
+		op->watch = qd_machine_watch(scope); /* for a thaw; an earlier runner may have started it */
+		op->has_processes = true;
 		op->leave_by = qd_mono_add(now, qd_span_ms(FREEZING_MS));
 		poll_soon(op, now);
 	}

@@ -16,7 +16,6 @@ void runners_init(struct qd_machine *runner, struct sim *s, struct sim_machine *
 	runner->number = (uint32_t)++m->supervisor.last_pid;
 	runner->turn_t = SIM_NEVER;
 	qd_supervisor_init(&runner->supervisor, runner);
-	runner->supervisor.env.lack_limit = s->o.times.begin_stop;
 }
 
 /* It gives up on them. The next runner does not know their lease. */
@@ -178,6 +177,7 @@ void runners_turn(struct qd_machine *runner)
 	struct sim *s = runner->sim;
 	const struct qd_mono now = {host_local(s, runner->host)};
 	runner->turn_t = SIM_NEVER;
+	runner->supervisor.env.lack_limit = runner->sim->o.times.begin_stop;
 	if (runner->is_replaced)
 		adoption_replace(runner, now);
 	poll(runner, now);

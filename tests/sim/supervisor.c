@@ -45,6 +45,12 @@ bool supervisor_is_over(const struct sim_machine *m)
 
 /* ------------------------------------------------ what the checks remember of a runner */
 
+static bool is_online(const struct qd_instance *instance)
+{
+	const enum qd_group_is is = instance != NULL ? qd_instance_state(instance) : QD_GROUP_IS_OFFLINE;
+	return (is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL) && !instance->lifecycle.suspended;
+}
+
 static void note_online(struct sim *s, const struct sim_machine *m, uint32_t group, bool online)
 {
 	struct sim_groups *c = &s->c.groups;
@@ -55,6 +61,13 @@ static void note_online(struct sim *s, const struct sim_machine *m, uint32_t gro
 		c->online_t[group] = s->t;
 	} else if (!online && c->machine[group] == m->index) {
 		c->online_t[group] = SIM_NEVER;
+		/* Where a clock has stood it may be online on another machine, whose runner has nothing new to show. */
+		for (uint32_t i = 0; i < s->o.machines && c->clock_stood; i++)
+			if (i != m->index && s->machines[i].powered &&
+			    is_online(supervisor_instance(s, &s->machines[i], group))) {
+				c->machine[group] = i;
+				c->online_t[group] = s->t;
+			}
 	}
 }
 
@@ -82,7 +95,7 @@ static void observe(struct sim *s, struct sim_machine *m, const struct qd_instan
 	const struct qd_lifecycle *lifecycle = &instance->lifecycle;
 	struct sim_copy *copy = &m->supervisor.list[group];
 	const enum qd_group_is is = qd_instance_state(instance);
-	const bool online = !lifecycle->suspended && (is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL);
+	const bool online = is_online(instance);
 	const bool meant = lifecycle->wanted && !lifecycle->given_up && !lifecycle->suspended;
 	/* A maintenance wakes nothing up. */
 	copy->is_meant = meant && (copy->is_meant || !instance->is_unclaimed);
@@ -343,8 +356,8 @@ void supervisor_reported(struct sim *s, struct sim_machine *m)
 	supervisor->first_report = (supervisor->first_report + 1) % SIM_REPORTS_MAX;
 	supervisor->report_count--;
 	qd_runner_group_event(&report->group, report->turn, &ev);
-	if (report->group.is == QD_GROUP_IS_FAILED && !report->group.yields && slot != NULL && slot->ordered &&
-	    slot->turn == report->turn)
+	if (report->group.is == QD_GROUP_IS_FAILED && !report->group.yields && slot != NULL &&
+	    slot->ordered && slot->turn == report->turn)
 		moves_note_failed(s, m, supervisor_group_of(s, report->group.id));
 	qd_change_note_leftover(&m->groups, &ev);
 	if (slot != NULL)
