@@ -147,9 +147,11 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_IS_ALIVE_INTERVAL] = {"is_alive_interval", QD_VALUE_SPAN, FIELD(is_alive_interval), 0, DAY, MINUTE, NULL, NULL,
 		"The interval between thorough checks; 0s disables them."},
 	[QD_KEY_STANDBY_INTERVAL] = {"standby_interval", QD_VALUE_SPAN, FIELD(standby_interval), 0, DAY, MINUTE, NULL, NULL,
-		"The interval of the standby probe, with which each possible owner that does not run the group tests whether it could.\n"
+		"The interval of the standby probe, with which each possible owner that does not run the group tests whether it could, and stops a copy that runs there.\n"
 		"The shortest interval in a group applies to the whole group.\n"
-		"0s excludes this resource; a disk is then probed on no node, and its loss does not move the group."},
+		"0s excludes this resource, also from the check before a start.\n"
+		"A disk is then probed on no node, and its loss does not move the group.\n"
+		"A lost link is then a failure of an address."},
 	[QD_KEY_SLOW_CHECKS] = {"slow_checks", QD_VALUE_NUMBER, FIELD(slow_checks), 0, 100, 0, NULL, NULL,
 		"How many consecutive checks may exceed\n.Ic check_timeout\nbefore the resource fails."},
 	[QD_KEY_AT_LEAST] = {"at_least", QD_VALUE_NUMBER, FIELD(at_least), 0, 10000, 0, NULL, NULL,

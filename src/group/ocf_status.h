@@ -12,9 +12,8 @@ enum qd_ocf_status {
 	QD_OCF_CONFIGURED = 6,
 	QD_OCF_NOT_RUNNING = 7,
 	QD_OCF_RUNNING_PROMOTED = 8,
-	QD_OCF_NOT_NOW = 160, /* quorumd's own: no other node could start it either */
-	QD_OCF_LACKS =
-		161, /* of quorumd's agents: the node lacks a carrier or the bus, as its standby probe would see */
+	QD_OCF_NOT_NOW = 160,  /* quorumd's own: no other node could start it either */
+	QD_OCF_LACKS = 161,    /* of quorumd's agents: the node lacks a carrier or the bus */
 	QD_OCF_EXPOSED = 162,  /* quorum-agent's own: it runs, and freezing it is not enough */
 	QD_OCF_DEGRADED = 190, /* of monitor: it runs, and needs attention */
 };

@@ -107,9 +107,9 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 	if (before.state == QD_RESOURCE_ONLINE && qd_operation_time(op, now))
 		instance->timed |= bit(i);
 	enum qd_resource_did did = qd_operation_take(op);
-	if (before.state != QD_RESOURCE_ONLINE && before.stop_step == QD_STEP_RECHECK)
-		did = op->did =
-			qd_operation_may_run(op) ? QD_DID_GOOD : did; /* whatever else was wrong with it */
+	if (before.state != QD_RESOURCE_ONLINE && before.stop_step == QD_STEP_RECHECK &&
+	    qd_operation_may_run(op))
+		did = op->did = QD_DID_GOOD; /* whatever else was wrong with it */
 	op->fault = fault_of(instance, i, now);
 	/* The node has held it up, so the next check may be the first to wait for a disk. */
 	if (op->fault.blameless)

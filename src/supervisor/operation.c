@@ -462,7 +462,7 @@ static bool suspend_or_resume(struct qd_operation *op, const struct qd_subject *
 		freeze(op, scope, now);
 	else if (op->what == QD_DO_RESUME && qd_machine_is_freezing(scope))
 		finish(op, qd_machine_freeze(scope, false) ? QD_DID_GOOD : QD_DID_BAD);
-	else if (qd_agent_is_own(scope))
+	else if (qd_agent_is_own(scope) || scope->resource->rule.suspend_by == QD_SUSPEND_AGENT)
 		return spawn(op, subject, QD_CALL_MAIN, now);
 	else
 		finish(op, QD_DID_GOOD);

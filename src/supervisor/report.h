@@ -28,9 +28,8 @@ struct qd_runner_group {
 	int64_t since_unix_ms;	     /* when `is` last changed, for people; an adoption is no change */
 	enum qd_reason_code reason;
 	uint32_t culprit; /* the resource that the reason is about, by its index; QD_RESOURCE_ANY */
-	uint32_t
-		exposed; /* 1 + the index of a resource that is seen to need a stop on quorum loss; 0: none */
-	uint32_t count;	 /* of resources */
+	uint32_t exposed; /* 1 + the index of one that is seen to need a stop on quorum loss; 0: none */
+	uint32_t count;	  /* of resources */
 	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
 };
 

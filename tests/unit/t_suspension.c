@@ -271,6 +271,7 @@ static void by_type(void)
 		{"/usr/bin/docker", 0, QD_AGENT_PROCESS, QD_ON_LOSS_AUTO, QD_SUSPEND_NEVER},
 		{"nginx.service", 0, QD_AGENT_SYSTEMD, QD_ON_LOSS_AUTO, QD_SUSPEND_AGENT},
 		{"srv.mount", 0, QD_AGENT_SYSTEMD, QD_ON_LOSS_SUSPEND, QD_SUSPEND_NEVER},
+		{"heartbeat:IPaddr2", 0, QD_AGENT_OCF, QD_ON_LOSS_AUTO, QD_SUSPEND_AGENT},
 	};
 	struct qd_table_resource resources[UNIT_COUNT(rows)];
 	char text[1024] = "";
@@ -289,6 +290,14 @@ static void by_type(void)
 	}
 }
 
+static void address_in_another_namespace(void)
+{
+	static const char text[] = "\0heartbeat:IPaddr2\0ip=10.0.0.7\0network_namespace=blue\0";
+	struct qd_table_resource address = {.agent = 1, .kind = QD_AGENT_OCF, .parameters = 19};
+	qd_suspension_choose(&address, 1, text);
+	UNIT_EQUAL(address.rule.suspend_by, QD_SUSPEND_NEVER);
+}
+
 /* No other group may start on the strength of one that does not serve yet. */
 static void unreported_until_it_has_resumed(void)
 {
@@ -304,6 +313,7 @@ static void unreported_until_it_has_resumed(void)
 
 static const struct unit_test TESTS[] = {
 	{"a group is not reported as online before it has resumed", unreported_until_it_has_resumed},
+	{"an address in another network namespace cannot be suspended", address_in_another_namespace},
 	{"no check begins in the last moments of a lease", no_check_at_the_last_moment},
 	{"a group is harmless when all that no disk fences is proved to be suspended", harmless_by_proof},
 	{"it resumes in the order of its start", resumes_in_order},

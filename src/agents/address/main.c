@@ -25,7 +25,8 @@ static const char META_DATA[] =
 		"An IPv4 or IPv6 address. A start first probes whether another machine has the address, and "
 		"waits while one does, unless that is a node that hangs. The address is announced five "
 		"times in four seconds, and at each check. The resource fails when the address is gone, and "
-		"waits for another node or the link when its interface has none. Outgoing connections do not use the address as their source.")
+		"waits for another node or the link when its interface has none. Outgoing connections do not use "
+		"the address as their source.")
 	QD_OCF_PARAMETER("ip", 1, 1, QD_OCF_STRING, "Address",
 		"The address, such as 10.0.0.7 or fd00::7. Add a prefix length, 10.0.0.7/24, if the "
 		"interface has no other address of its subnet.")

@@ -65,9 +65,11 @@ int qd_ip_suspend(const char *const *variables)
 		(void)dprintf(STDERR_FILENO, "ocf-exit-reason:parameter \"ip\" is no IP address\n");
 		return EXIT_FAILURE;
 	}
+	const char *interface = value_of(variables, "OCF_RESKEY_interface=");
 	struct mnl_socket *nl = qd_netlink_open(0);
 	if (nl != NULL)
-		qd_netlink_confine(nl, &ip, value_of(variables, "OCF_RESKEY_interface="));
+		qd_netlink_confine(nl, &ip,
+				   interface[0] != '\0' ? interface : value_of(variables, "OCF_RESKEY_nic="));
 	const bool removed = nl != NULL ? qd_ip_remove(nl, &ip) : unreadable(-errno);
 	if (nl != NULL)
 		(void)mnl_socket_close(nl); /* every request has its answer */

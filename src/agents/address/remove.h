@@ -9,7 +9,7 @@
  * alone: their connections go on when it is back. */
 bool qd_ip_remove(struct mnl_socket *nl, const struct qd_ip *ip);
 
-/* The action `suspend` of the agent, without executing it. `variables`: its environment. Its exit status. */
+/* The action `suspend` of this agent or of IPaddr2, without executing it. `variables`: its environment. Its exit status. */
 int qd_ip_suspend(const char *const *variables);
 
 #endif

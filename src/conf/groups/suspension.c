@@ -8,6 +8,7 @@ static const char *const VOLUMES[] = {"heartbeat:LVM-activate", "heartbeat:LVM",
 				      "heartbeat:Raid1",	"heartbeat:crypt", NULL};
 static const char *const FILE_SYSTEMS[] = {"quorumd:filesystem", "heartbeat:Filesystem", NULL};
 static const char *const ADDRESSES[] = {"quorumd:address", NULL};
+static const char *const OTHER_ADDRESSES[] = {"heartbeat:IPaddr2", "heartbeat:IPaddr", NULL};
 
 static bool is_one_of(const struct qd_table_resource *r, const char *text, const char *const *agents)
 {
@@ -31,6 +32,22 @@ static uint64_t fenced_devices(const struct qd_table_resource *all, uint32_t cou
 	return devices;
 }
 
+static bool is_set(const struct qd_table_resource *r, const char *text, const char *key)
+{
+	const char *at = text + r->parameters;
+	while (*at != '\0' && strncmp(at, key, strlen(key)) != 0)
+		at += strlen(at) + 1;
+	return *at != '\0';
+}
+
+/* All that it does is to put `ip` on an interface that the runner sees. */
+static bool is_plain_address(const struct qd_table_resource *r, const char *text)
+{
+	return is_one_of(r, text, ADDRESSES) ||
+	       (is_one_of(r, text, OTHER_ADDRESSES) && !is_set(r, text, "network_namespace=") &&
+		!is_set(r, text, "unique_clone_address=") && !is_set(r, text, "lvs_support="));
+}
+
 static bool is_service(const char *unit)
 {
 	const char *suffix = strrchr(unit, '.');
@@ -44,7 +61,7 @@ static enum qd_suspend_by choose(const struct qd_table_resource *r, const char *
 		return QD_SUSPEND_NEVER;
 	if (r->kind == QD_AGENT_PROCESS && (wished || !qd_program_is_client(text + r->agent)))
 		return QD_SUSPEND_FREEZE;
-	if (is_one_of(r, text, ADDRESSES) || (r->kind == QD_AGENT_SYSTEMD && is_service(text + r->agent)))
+	if (is_plain_address(r, text) || (r->kind == QD_AGENT_SYSTEMD && is_service(text + r->agent)))
 		return QD_SUSPEND_AGENT;
 	if (fenced || r->rule.behind != 0)
 		return QD_SUSPEND_FENCE;

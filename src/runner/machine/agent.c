@@ -161,6 +161,14 @@ static bool prepare_hook(const struct qd_agent_call *call, struct qd_command *to
 	return set_usual(to, call, "");
 }
 
+/* Another provider's address was removed without its agent, which knows no `resume`. */
+static const char *ocf_action(const struct qd_agent_call *call)
+{
+	const struct qd_scope scope = {.table = call->table, .resource = call->resource};
+	return qd_agent_action(call->what == QD_DO_RESUME && !qd_agent_is_own(&scope) ? QD_DO_START
+										      : call->what);
+}
+
 /* What concerns this call of an OCF agent, by the names that Pacemaker gave them. */
 static bool add_ocf_call(const struct qd_agent_call *call, struct qd_command *to)
 {
@@ -173,7 +181,7 @@ static bool add_ocf_call(const struct qd_agent_call *call, struct qd_command *to
 	const struct qd_span limit = call->what == QD_DO_START	? r->start_timeout
 				     : call->what == QD_DO_STOP ? r->stop_timeout
 								: r->check_timeout;
-	return qd_command_format(to, "OCF_RESKEY_CRM_meta_name=%s", qd_agent_action(call->what)) &&
+	return qd_command_format(to, "OCF_RESKEY_CRM_meta_name=%s", ocf_action(call)) &&
 	       qd_command_format(to, "OCF_RESKEY_CRM_meta_interval=%" PRId64, qd_span_to_ms(interval)) &&
 	       qd_command_format(to, "OCF_RESKEY_CRM_meta_timeout=%" PRId64, qd_span_to_ms(limit)) &&
 	       qd_command_format(to, "OCF_CHECK_LEVEL=%" PRIu32, thorough ? r->check_depth : 0) &&
@@ -186,7 +194,7 @@ static bool prepare_ocf(const struct qd_agent_call *call, struct qd_command *to)
 	char file[QD_OCF_FILE_MAX];
 	qd_ocf_file(agent, file);
 	to->arguments[0] = qd_command_text(to, "%s", file);
-	to->arguments[1] = qd_agent_action(call->what);
+	to->arguments[1] = ocf_action(call);
 	to->arguments[2] = NULL;
 	/* Agents name files after the instance, so no two groups may share one; '@' is in no name that a person gives. */
 	return to->arguments[0] != NULL && set_usual(to, call, "OCF_RESKEY_") &&

@@ -144,8 +144,8 @@ static void collect_reports(struct qd_machine *machine, struct qd_mono now)
 
 bool qd_machine_exited(struct qd_machine *machine, pid_t pid, int status, struct qd_mono now)
 {
-	collect_reports(machine,
-			now); /* a guard reports its call's status, and may end with that of a daemon */
+	/* A guard reports its call's status, and may end with that of a daemon. */
+	collect_reports(machine, now);
 	if (!qd_scopes_overrule(&machine->scopes, status))
 		return qd_supervisor_exited(&machine->supervisor, pid, qd_exit_of(status), now);
 	qd_supervisor_changed(&machine->supervisor, -1, pid, now);

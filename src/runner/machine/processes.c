@@ -75,7 +75,7 @@ static pid_t start_process(const struct qd_scope *scope, const struct qd_call *c
 						.is_command = is_command,
 						.filter = resource->rule.output};
 	const struct qd_started started = {table->state_dir, source.group};
-	/* The group is not harmless before that. Of OCF agents only the address is suspended so. */
+	/* The group is not harmless before that. Of OCF agents only addresses are suspended so. */
 	const bool urgent = call->what == QD_DO_SUSPEND && resource->rule.suspend_by == QD_SUSPEND_AGENT;
 	const bool starts = call->what == QD_DO_START && !checks;
 	struct qd_process_start how = {.prepare = qd_process_prepare_agent,

@@ -202,6 +202,9 @@ static void write_agent(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib
 	(void)snprintf(type, sizeof(type), "%s%s:%s", ocf ? "ocf:" : "systemd",
 		       ocf ? qd_cib_agent(r, "provider") : "", slash != NULL ? slash + 1 : name);
 	write_text(y, INDENT "type: ", type, "\n");
+	if (ocf && qd_cib_is_among(qd_cib_agent(r, "provider"), "heartbeat") &&
+	    qd_cib_is_among(name, "apache mysql nginx pgsql tomcat")) /* each is nothing but its processes */
+		qd_yaml_add(y, INDENT "on_quorum_loss: suspend\n");
 	struct qd_xml *const sources[] = {r->xml, r->template, c->groups[r->group].inner,
 					  c->groups[r->group].xml};
 	json_t *written = json_object();
