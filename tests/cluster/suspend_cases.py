@@ -17,11 +17,11 @@ ADDRESS = '10.1.0.100'
 ROUNDS = int(os.environ.get('ROUNDS', '1'))
 
 
-def shop(on_quorum_loss='auto'):
+def shop(on_quorum_loss='auto', agent='ocf:quorumd:address'):
     def groups(folder):
         shutil.copy(os.path.join(HERE, 'ticker.sh'), folder)
         return json.dumps({'shop': {'preferred_owners': ['gamma'], 'resources': {
-            'address': {'type': 'ocf:quorumd:address', 'parameters': {'ip': ADDRESS}},
+            'address': {'type': agent, 'parameters': {'ip': ADDRESS}},
             'server': {'command': folder + '/ticker.sh', 'needs': 'address', 'on_quorum_loss': on_quorum_loss,
                        'parameters': {'LOG': folder + '/groups.log', 'STOP_S': 5}}}}})
     return groups
@@ -67,6 +67,12 @@ def wait_suspended(rig, node, since):
     return done - over
 
 
+def with_ipaddr2(folder):
+    os.environ['OCF_ROOT'] = '/usr/lib/ocf'
+    return shop(agent='ocf:heartbeat:IPaddr2')(folder)
+
+
+@case('all networks are away: a service behind IPaddr2 is suspended, and resumes', with_ipaddr2)
 @case('all networks are away: the service is suspended, and resumes as the same process', shop())
 def all_networks_away(rig, note):
     rig.start_all()

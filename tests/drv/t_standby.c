@@ -248,6 +248,27 @@ static bool validate_says(const char *words)
 	return waitpid(pid, &status, 0) == pid && strstr(text_of("said"), words) != NULL;
 }
 
+static void stops_a_stray_copy(void)
+{
+	begin_web();
+	table.groups[0].wanted = 1;
+	(void)add("files", QD_AGENT_SCRIPT, script);
+	(void)add("server", QD_AGENT_SCRIPT, script);
+	send_table();
+	finds(QD_READINESS_YES, "");
+	put("web.server.up", "");
+	time_passes(60000);
+	await(is_gone, "web.server.up", "the stop on a standby");
+	const struct wanted down = {"web", QD_GROUP_IS_OFFLINE, 0};
+	await(is_so, &down, "its proof");
+	put("web.server.up", "");
+	const struct wanted up = {"web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77)};
+	await(is_so, &up, "the start");
+	UNIT_TEXT(deeds(), "stop server, start files, start server");
+	UNIT_TEXT(text_of("web.server.up"), "alpha 77 \n");
+	end_web();
+}
+
 static void looks_at_units(void)
 {
 	begin_web();
@@ -280,6 +301,7 @@ static const struct unit_test TESTS[] = {
 	{"what may come with a mount is no no", knows_what_a_mount_may_bring},
 	{"an agent's validate-all counts, and neither its flood nor its children stay", asks_agents},
 	{"a start does not wait for an agent that hangs, and ends it", waits_for_no_agent},
+	{"a copy that somebody has started is stopped, on a standby and before a start", stops_a_stray_copy},
 	{"a unit has to be loaded, and one that is enabled is told of", looks_at_units},
 };
 

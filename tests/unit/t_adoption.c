@@ -105,7 +105,10 @@ static void suspended_stays(void)
 	begin_suspending();
 	all_obey();
 	replace_runner();
-	UNIT_OK(!somebody_works() && qd_lifecycle_is_harmless(&w.lifecycle));
+	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
+	UNIT_TEXT(w.log, "suspend0 suspend1 suspend2 suspend3"); /* somebody may have thawed it meanwhile */
+	all_obey();
+	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
 	UNIT_EQUAL(qd_lifecycle_pause(&w.lifecycle), QD_PAUSE_SUSPENDED);
 	unit_case("half suspended, it is killed");
 	begin_suspending();

@@ -2,6 +2,7 @@
 /* Whether what a node runs may go on, or resume, after it has been away. */
 #include "unit.h"
 
+#include "core/membership/internal.h"
 #include "core/node_lease.h"
 #include "views.h"
 
@@ -115,7 +116,52 @@ static void a_restarted_node_is_awaited(void)
 	vw_free(w);
 }
 
+/* Whether a break across so many changes counts as an edit. The digest is the same afterwards. */
+static bool is_edit(uint64_t changes)
+{
+	static struct qd_cluster c;
+	c = (struct qd_cluster){0};
+	struct qd_conf_header header = c.stored.header;
+	header.tag.version += changes;
+	qd_continuity_install(&(struct qd_cluster_context){.c = &c}, 128, 64, &header);
+	UNIT_EQUAL(c.continuity.breaks, 1);
+	return c.continuity.last_edit == 1;
+}
+
+static void a_change_that_was_taken_back(void)
+{
+	UNIT_OK(!is_edit(1));
+	UNIT_OK(is_edit(2));
+}
+
+static bool has_leader(const struct vw *w)
+{
+	return vw_leader(w) != 0;
+}
+
+static bool reaches_witness(const struct vw *w)
+{
+	return w->node[1].core.cluster.witness.answered;
+}
+
+static void the_witness_comes_back_first(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, false);
+	for (uint32_t id = 1; id <= 2; id++)
+		vw_cut(w, id, 0, true);
+	vw_cut(w, 1, 2, true);
+	vw_run(w, 30000);
+	vw_cut(w, 1, 0, false);
+	UNIT_OK(vw_until(w, reaches_witness, 5000));
+	UNIT_OK(!vw_until(w, has_leader, 1500));
+	UNIT_OK(vw_until(w, has_leader, 4000));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a text that may have been changed and changed back counts as changed",
+	 a_change_that_was_taken_back},
+	{"a node that gets the witness back waits a moment for the other one", the_witness_comes_back_first},
 	{"a view that has taken nothing over does not count for who comes back", back_in_time},
 	{"one that has waited for the dead, or has taken a disk, does", back_too_late},
 	{"after a loss of quorum the first nodes wait a moment for the others, and no longer",

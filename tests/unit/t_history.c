@@ -214,9 +214,10 @@ static enum qd_reason_code reason_read(size_t len)
 
 static void codes_travel_in_the_tail(void)
 {
-	static const uint8_t tail[] = {0x01, 0x54, 2, 0, 0, 0, QD_TROUBLE_STILL_STOPS, QD_REASON_EVICTED};
+	static const uint8_t tail[] = {0x01, 0x54, 3, 0, 0, 0, QD_TROUBLE_STILL_STOPS, QD_REASON_EVICTED, 1};
 	struct qd_group_remote web = there();
 	web.reason_code = QD_REASON_EVICTED;
+	web.exposed = 1;
 	for (uint32_t with_checks = 0; with_checks < 2; with_checks++) {
 		begin();
 		a.trouble[1] = (struct qd_trouble){QD_TROUBLE_STILL_STOPS, "in other words"};
@@ -227,16 +228,18 @@ static void codes_travel_in_the_tail(void)
 		UNIT_BYTES(report + tail_at, tail, sizeof(tail));
 		UNIT_EQUAL(reason_read(len), QD_REASON_EVICTED);
 		UNIT_EQUAL(b.trouble[1].code, QD_TROUBLE_STILL_STOPS);
+		UNIT_EQUAL(qd_history_find(&b, WEB, 1)->exposed, 1);
 		UNIT_EQUAL(b.checks[0].count, with_checks);
 		for (size_t cut = tail_at + 1; cut < len; cut++)
 			UNIT_OK(!qd_report_read(&b, 1, report, cut));
-		report[tail_at + 2] = 1; /* too short for its group */
+		report[tail_at + 2] = 2; /* too short for its group */
 		UNIT_OK(!qd_report_read(&b, 1, report, len - 1));
-		report[tail_at + 2] = 5; /* a later release has added to it, and has more codes */
+		report[tail_at + 2] = 6; /* a later release has added to it, and has more codes */
 		UNIT_EQUAL(reason_read(len + 3), QD_REASON_EVICTED);
-		report[len - 2] = report[len - 1] = UINT8_MAX;
+		report[len - 3] = report[len - 2] = report[len - 1] = UINT8_MAX;
 		UNIT_EQUAL(reason_read(len + 3), QD_REASON_NONE);
 		UNIT_EQUAL(b.trouble[1].code, QD_TROUBLE_NEEDS_PERSON);
+		UNIT_EQUAL(qd_history_find(&b, WEB, 1)->exposed, 0);
 	}
 }
 

@@ -235,7 +235,17 @@ static void apart(void)
 	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
 }
 
+static void doubted(void)
+{
+	struct qd_group_slot *s = begin(NODES(1, 2), NODES(1, 2));
+	qd_evict_reported(&s->plan, qd_set_of(1), QD_ACCESS_SHAKY);
+	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
+	qd_evict_reported(&s->plan, qd_set_of(2), QD_ACCESS_SHAKY);
+	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node whose probe says no is tried only if all say so", doubted},
 	{"the table of preferred owners", preferred_owners},
 	{"the same with random_seed", preferred_owners_with_lots},
 	{"lots are fair", lots_are_fair},

@@ -5,6 +5,7 @@
 #include "ocf/meta.h"
 #include "os/launch.h"
 #include "runner/process/secrets.h"
+#include "supervisor/agent.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
