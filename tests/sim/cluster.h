@@ -32,6 +32,7 @@ struct sim_cluster_options {
 	bool groups;	      /* of all nodes, in place of the one */
 	uint32_t group_count; /* 0: by seed */
 	bool restart_orders;  /* an operator's, in place of most crashes of resources */
+	bool maintenance;     /* it is frequent, and so is what goes wrong around it */
 	bool after_farm;      /* all other groups run after the farm */
 	bool farm;	      /* the first ones are its instances, one for each node */
 	bool relations;	      /* and they depend on each other */

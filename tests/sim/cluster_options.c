@@ -39,6 +39,12 @@ static void draw_nets(struct sim_options *o, struct qd_rand *r)
 	}
 }
 
+static bool belongs_to_maintenance(enum sim_fault f)
+{
+	return f == SIM_FAULT_CHANGE_TEXT || f == SIM_FAULT_START_FAILS || f == SIM_FAULT_CAUSE_OUTSIDE ||
+	       f == SIM_FAULT_RUNNER_LOST;
+}
+
 /* All kinds, none, or a random part of them. */
 static void draw_faults(struct sim_options *o, struct qd_rand *r, const struct sim_request *request)
 {
@@ -47,7 +53,8 @@ static void draw_faults(struct sim_options *o, struct qd_rand *r, const struct s
 	const struct sim_faults others = {.bits = {qd_rand_u64(r), qd_rand_u64(r)}};
 	for (enum sim_fault f = 0; f < SIM_FAULT_COUNT; f++) {
 		const bool less = kind >= 10 && !sim_faults_has(&others, f);
-		if (kind == 0 || request->calm || (kind > 3 && (less || !sim_faults_has(&some, f))) ||
+		const bool is_drawn = kind != 0 && (kind <= 3 || (!less && sim_faults_has(&some, f)));
+		if (!(is_drawn || (request->maintenance && belongs_to_maintenance(f))) || request->calm ||
 		    sim_faults_has(&request->faults_off, f) || f == SIM_FAULT_COPIED_ID ||
 		    (disks_is_fault(f) && !disks_is_for_views(f)))
 			sim_faults_remove(&some, f);
@@ -114,6 +121,7 @@ void cluster_options_draw(struct sim_options *o, struct qd_rand *r, const struct
 	o->c.farm = request->farm || request->after_farm;
 	o->c.after_farm = request->after_farm;
 	o->c.restart_orders = request->restart_orders;
+	o->c.maintenance = request->maintenance;
 	o->c.relations = request->relations;
 	o->paths = o->c.has_disk ? o->paths : 0;
 	draw_nets(o, r);

@@ -39,16 +39,16 @@ static struct sim_cover cover;
 
 static void usage(void)
 {
-	fprintf(stderr,
-		"usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
-		"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] "
-		"[--kernel-paths] [--odd-target] [--restart-orders] [--relations] [--farm | --after-farm] "
-		"[--one-death | --one-shutdown | "
-		"--one-restart | --lost-disks "
-		"| --permits]\n"
-		"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
-		"           [--coverage] [--digest] [--bench]\n"
-		"       sim --hunt [--mode MODE] [--mutant NAME] [--limit SEEDS] | --list-mutants\n");
+	fprintf(stderr, "usage: sim [--mode disk|cluster] [--seed N | --seeds A..B] [-v] [--nodes N] "
+			"[--minutes N] [--calm] [--every-step] [--share] [--groups | --group-count N] "
+			"[--kernel-paths] [--odd-target] [--restart-orders] [--maintenance] [--relations] "
+			"[--farm | --after-farm] "
+			"[--one-death | --one-shutdown | "
+			"--one-restart | --lost-disks "
+			"| --permits]\n"
+			"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
+			"           [--coverage] [--digest] [--bench]\n"
+			"       sim --hunt [--mode MODE] [--mutant NAME] [--limit SEEDS] | --list-mutants\n");
 	exit(EXIT_USAGE);
 }
 
@@ -137,6 +137,7 @@ static bool flag(const char *name, struct args *a)
 		{"--share", &a->request.share},
 		{"--groups", &a->request.groups},
 		{"--restart-orders", &a->request.restart_orders},
+		{"--maintenance", &a->request.maintenance},
 		{"--after-farm", &a->request.after_farm},
 		{"--farm", &a->request.farm},
 		{"--permits", &a->request.permits},
@@ -171,13 +172,14 @@ static void refuse_ignored_options(const struct args *a)
 		{scenarios > 0 && a->mode_given && !r->cluster, "--mode disk has no scenarios"},
 		{r->one_death && r->share,
 		 "--one-death excludes --share, with which a survivor may suspend its groups"},
-		{calm > 0 && (r->minutes != 0 || r->restart_orders),
-		 "--minutes and --restart-orders need a schedule of faults, which this scenario lacks"},
+		{calm > 0 && (r->minutes != 0 || r->restart_orders || r->maintenance),
+		 "--minutes, --restart-orders and --maintenance need a schedule of faults, which this "
+		 "scenario lacks"},
 		{!has_views && (r->share || r->groups),
 		 "--share, --groups and --group-count need --mode cluster"},
 		{!r->groups && scenarios == 0 &&
-			 (r->relations || r->farm || r->after_farm || r->restart_orders),
-		 "--relations, --farm, --after-farm and --restart-orders need --groups"},
+			 (r->relations || r->farm || r->after_farm || r->restart_orders || r->maintenance),
+		 "--relations, --farm, --after-farm, --restart-orders and --maintenance need --groups"},
 	};
 	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
 		if (refusals[i].applies) {
@@ -272,6 +274,8 @@ static void print_command(uint64_t seed, const struct sim_request *request, uint
 		printf(" --odd-target");
 	if (request->restart_orders)
 		printf(" --restart-orders");
+	if (request->maintenance)
+		printf(" --maintenance");
 	if (request->after_farm)
 		printf(" --after-farm");
 	if (request->farm)

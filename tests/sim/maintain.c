@@ -160,6 +160,11 @@ static bool may_start(const struct qd_instance *instance, const struct sim_scope
 	return scope->services[0].state == SIM_SERVICE_NONE && scope->services[1].state == SIM_SERVICE_NONE;
 }
 
+static bool is_failing(const struct qd_instance *instance)
+{
+	return instance != NULL && instance->lifecycle.given_up && !qd_instance_is_down(instance);
+}
+
 /* In a maintenance that has not begun to end, the operator stops a resource, or starts one. */
 static void work_by_hand(struct sim *s, struct sim_machine *m)
 {
@@ -172,7 +177,8 @@ static void work_by_hand(struct sim *s, struct sim_machine *m)
 	    instance->operations[part].phase != QD_OPERATION_IDLE)
 		return;
 	const bool runs_here =
-		instance->lifecycle.maintenance == QD_MAINTENANCE_ON && m->supervisor.list[group].is_meant;
+		instance->lifecycle.maintenance == QD_MAINTENANCE_ON &&
+		(m->supervisor.list[group].is_meant || (s->o.c.maintenance && is_failing(instance)));
 	if (!runs_here && !is_tended(s, m, group))
 		return;
 	if (processes_crash(s, m, group, part))
@@ -183,12 +189,42 @@ static void work_by_hand(struct sim *s, struct sim_machine *m)
 	supervisor_replan(s, m);
 }
 
+/* ------------------------------------------------ --maintenance */
+
+/* The operator steps in when a group fails, and removes programs while at work. */
+static void work_more(struct sim *s, struct sim_machine *at)
+{
+	for (uint32_t i = 0; i < s->c.groups.count && at->process; i++) {
+		const struct qd_instance *instance = supervisor_instance(s, at, i);
+		const bool is_kept = instance != NULL && qd_instance_in_maintenance(instance);
+		if (is_kept)
+			work_by_hand(s, at);
+		if (is_kept && sim_chance(s, 64))
+			blame_draw_outage(s, at, i);
+		if (!is_kept && is_failing(instance))
+			change(s, at, at->node_id, STEP_ON, false);
+	}
+	if (at->process && sim_chance(s, 32))
+		begin_or_end(s, at);
+}
+
+void maintain_trap(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	const struct qd_instance *instance = s->o.c.maintenance ? supervisor_instance(s, m, group) : NULL;
+	if (instance == NULL || !instance->is_unclaimed || qd_instance_in_maintenance(instance) ||
+	    !fault_on(s, SIM_FAULT_RUNNER_LOST) || !sim_chance(s, 64))
+		return;
+	fault_count(s, SIM_FAULT_RUNNER_LOST, m->index, 0);
+	adoption_runner_lost(s, m);
+}
+
 /* ------------------------------------------------ time */
 
 /* In more than half of the seeds in which texts change. */
 void maintain_set_up(struct sim *s)
 {
-	if (fault_on(s, SIM_FAULT_CHANGE_TEXT) && (s->c.groups.twins || sim_chance(s, 128)))
+	if (fault_on(s, SIM_FAULT_CHANGE_TEXT) &&
+	    (s->o.c.maintenance || s->c.groups.twins || sim_chance(s, 128)))
 		sim_push(s, AGAIN_MS * SIM_MS, SIM_EV_LOOK, 0, SIM_LOOK_MAINTENANCE, 0);
 }
 
@@ -213,6 +249,8 @@ void maintain_poll(struct sim *s)
 		moves_by_hand(s, at);
 	if (at->process)
 		edits_poll(s, at);
+	if (s->o.c.maintenance)
+		work_more(s, at);
 	if (!at->process || !sim_chance(s, 16))
 		return;
 	if (sim_chance(s, 32))

@@ -78,6 +78,7 @@ struct sim_request {
 	bool farm;	 /* the first groups are the instances of one */
 	bool relations;	 /* of the first groups, among each other */
 	bool restart_orders;
+	bool maintenance;
 	bool every_step;
 	bool one_shutdown,
 		one_restart; /* the same, and that node is shut down in order; only its quorumd ends */

@@ -360,6 +360,10 @@ void supervisor_reported(struct sim *s, struct sim_machine *m)
 	    slot->ordered && slot->turn == report->turn)
 		moves_note_failed(s, m, supervisor_group_of(s, report->group.id));
 	qd_change_note_leftover(&m->groups, &ev);
-	if (slot != NULL)
-		host_step(s, m, &ev);
+	if (slot == NULL)
+		return;
+	const uint32_t group = supervisor_group_of(s, slot->id);
+	host_step(s, m, &ev);
+	if (m->powered)
+		maintain_trap(s, m, group);
 }

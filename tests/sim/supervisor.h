@@ -331,6 +331,8 @@ bool operator_restores(const struct sim *s); /* in this seed: all stores, before
 /* --- maintain.c */
 void maintain_set_up(struct sim *s);
 void maintain_poll(struct sim *s); /* SIM_EV_LOOK */
+/* A runner has reported the group: it may die between the end of a maintenance and its next order. */
+void maintain_trap(struct sim *s, struct sim_machine *m, uint32_t group);
 void maintain_note_text(struct sim *s, const struct sim_machine *m, const struct sim_text *text,
 			uint32_t group);
 bool maintain_keeps_any(const struct sim *s, const struct sim_text *text, uint32_t node);

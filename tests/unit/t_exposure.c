@@ -25,14 +25,16 @@ static void serve(int fuse)
 		struct fuse_init_out init = {.major = 7, .minor = 31, .max_write = 4096};
 		struct fuse_attr_out attr = {.attr = {.ino = 1, .size = 4096, .mode = S_IFREG | 0600}};
 		struct fuse_open_out opened = {0};
-		const struct iovec body = in.head.opcode == FUSE_INIT	   ? (struct iovec){&init, sizeof init}
-					  : in.head.opcode == FUSE_GETATTR ? (struct iovec){&attr, sizeof attr}
-					  : in.head.opcode == FUSE_OPEN	   ? (struct iovec){&opened, sizeof opened}
-									   : (struct iovec){0};
+		const struct iovec body =
+			in.head.opcode == FUSE_INIT	 ? (struct iovec){&init, sizeof init}
+			: in.head.opcode == FUSE_GETATTR ? (struct iovec){&attr, sizeof attr}
+			: in.head.opcode == FUSE_OPEN	 ? (struct iovec){&opened, sizeof opened}
+							 : (struct iovec){0};
 		struct fuse_out_header head = {.len = (uint32_t)(sizeof head + body.iov_len),
 					       .error = body.iov_len == 0 ? -ENOSYS : 0,
 					       .unique = in.head.unique};
-		(void)!writev(fuse, (struct iovec[]){{&head, sizeof head}, body}, 2); /* some need no answer */
+		(void)!writev(fuse, (struct iovec[]){{&head, sizeof head}, body},
+			      2); /* some need no answer */
 	}
 	_exit(0);
 }
@@ -103,10 +105,11 @@ static bool is_suspended(const void *context)
 /* A shell that runs a program named docker. */
 static void start_client(enum qd_on_quorum_loss wish)
 {
-	const char *const words[] = {"/bin/sh", "-c",
-				     "trap 'echo >$0/asked; exit' TERM; ln -s /bin/sh $0/docker; mkfifo $0/never; "
-				     "$0/docker -c 'echo >$0/up; read x <$0/never' $0 & wait",
-				     dir, NULL};
+	const char *const words[] = {
+		"/bin/sh", "-c",
+		"trap 'echo >$0/asked; exit' TERM; ln -s /bin/sh $0/docker; mkfifo $0/never; "
+		"$0/docker -c 'echo >$0/up; read x <$0/never' $0 & wait",
+		dir, NULL};
 	(void)group_table_group(&table, "web");
 	struct qd_table_resource *r = group_table_command(&table, "server", words);
 	r->rule.suspend_by = QD_SUSPEND_FREEZE;
