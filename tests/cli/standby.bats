@@ -66,9 +66,8 @@ YAML
   [[ $output == *'health   degraded'*'standby  could not take over: gamma; could take over: beta'* ]]
   [[ $output == *"warning  Node gamma could not take over web: $reason"* ]]
   { ctl 2 why || true; } | grep -Fx "Node gamma could not take over web: $reason"
-  # It informs: the group would go there all the same.
-  run -1 ctl 2 plan --node-dies alpha
-  [[ $output == *'the outcome is not certain'*'web moves from alpha to gamma'*"But gamma could not start web: $reason"* ]]
+  run -0 ctl 2 plan --node-dies alpha
+  [[ $output == *'web moves from alpha to beta'* ]]
   is 2 web 'online on alpha'
 
   cp /bin/sleep "$T/bin3/server"
