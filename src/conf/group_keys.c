@@ -169,7 +169,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_CHECK_TCP] = {"check_tcp", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 ADDRESS:PORT", "none",
 		"Addresses that must accept a TCP connection.\n"
-		"This and the next three checks must pass before the resource is online, and at every thorough check."},
+		"This and the next three checks must pass before the resource is online, and at every thorough check.\n"
+		"A connection or a page may take as long as\n.Ic check_timeout ,\nand beyond that counts towards\n.Ic slow_checks ."},
 	[QD_KEY_CHECK_HTTP] = {"check_http", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 URLs of http or https", "none",
 		"URLs that must answer with a status from 200 to 399.\n"

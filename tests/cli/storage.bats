@@ -189,6 +189,9 @@ logins() {
 # Nodes 1 and 2 with the group db. The name of its disk leads nowhere on a node until `named NODE`.
 boot_without_disk() {
   local n
+  # The prober has R for its first report, and the five mounts of `on` can take half a second.
+  rm -r "$T"/n[123]
+  VIEWS_RENEW=2s views_conf node_majority alpha beta gamma
   luns 1
   truncate -s 1M "$T/dev/sda1"
   mkdir -p "$T/dev/disk/by-id"

@@ -280,13 +280,14 @@ void suspension_note_step(struct sim *s, struct sim_machine *m)
 		const struct qd_group_slot *slot = &m->groups.slots[i];
 		const uint32_t group = supervisor_group_of(s, slot->id);
 		struct sim_copy *copy = &m->supervisor.list[group];
-		const bool was_suspended = copy->is_suspended;
-		copy->is_suspended = slot->mine && slot->pause == QD_PAUSE_SUSPENDED && slot->harmless;
-		if (copy->is_suspended && !was_suspended) {
+		const bool is_frozen = slot->mine && slot->pause == QD_PAUSE_SUSPENDED && slot->harmless;
+		if (is_frozen && !copy->is_suspended) {
+			copy->is_suspended =
+				true; /* until its next order to run: the step precedes that to stop */
 			copy->lapsed_version = m->node.cluster.stored.header.tag.version;
 			memcpy(copy->lapsed_digest, m->node.cluster.stored.header.digest, QD_DIGEST_BYTES);
 		}
-		if (is_superseded && copy->is_suspended && slot->owners != qd_set_of(m->node_id))
+		if (is_superseded && is_frozen && slot->owners != qd_set_of(m->node_id))
 			sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, which it cannot resume",
 				 m->node_id, group);
 	}

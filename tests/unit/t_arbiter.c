@@ -550,7 +550,22 @@ static void the_renewal_is_seen_soon(void)
 	UNIT_OK(sum_ms / DEATHS <= 7500 + 200);
 }
 
+static void a_second_take_names_the_first_holder(void)
+{
+	struct fx *fx = fx_owned(&TWO);
+	fx_kill(fx, 1);
+	(void)fx_fault(fx, &(struct fx_fault){.node = 2,
+					      .kind = QD_OP_WRITE_RECORD,
+					      .outcome = QD_OUTCOME_MEDIUM_ERROR});
+	UNIT_OK(fx_until(fx, 2, QD_ARB_TAKING, 10000));
+	UNIT_OK(fx_until(fx, 2, QD_ARB_STANDBY, 10000));
+	fx_no_faults(fx);
+	UNIT_OK(fx_until(fx, 2, QD_ARB_OWNER, 30000));
+	UNIT_EQUAL(fx_core(fx, 2)->arbiter.own.preempted_node, 1);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a take that was given up does not hide the holder before it", a_second_take_names_the_first_holder},
 	{"a beat is seen soon after it is made, by one look more a round", the_renewal_is_seen_soon},
 	{"a reservation by a foreign key is left alone, and named", foreign_is_left},
 	{"a reservation of another type is left alone, also with a key of ours", other_type_is_left},
