@@ -282,11 +282,11 @@ void suspension_note_step(struct sim *s, struct sim_machine *m)
 		struct sim_copy *copy = &m->supervisor.list[group];
 		const bool is_frozen = slot->mine && slot->pause == QD_PAUSE_SUSPENDED && slot->harmless;
 		if (is_frozen && !copy->is_suspended) {
-			copy->is_suspended =
-				true; /* until its next order to run: the step precedes that to stop */
 			copy->lapsed_version = m->node.cluster.stored.header.tag.version;
 			memcpy(copy->lapsed_digest, m->node.cluster.stored.header.digest, QD_DIGEST_BYTES);
 		}
+		/* Until the next order to run. Rule 18 covers what an earlier quorumd has started. */
+		copy->is_suspended = (copy->is_suspended || is_frozen) && slot->turn != 0;
 		if (is_superseded && is_frozen && slot->owners != qd_set_of(m->node_id))
 			sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, which it cannot resume",
 				 m->node_id, group);
