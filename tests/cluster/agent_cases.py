@@ -78,7 +78,7 @@ def link_fails(rig, note):
     note('online on beta %.0f ms after the link was lost' % (rig.now() - at))
 
     def why():
-        shown = rig.nodes[3].ctl('group', 'show', 'g')[1]
+        shown = rig.nodes[3].ctl('status')[1]
         return next((line.strip() for line in shown.splitlines() if 'clients has no link' in line), None)
     note(wait_for(why, rig.limit(), 'the interface in the status'))
     for _ in range(3):

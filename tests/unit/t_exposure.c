@@ -2,7 +2,7 @@
 /* Whether freezing makes a command harmless, with real processes and a real share. */
 #include "unit.h"
 
-#include "os/exposure.h"
+#include "os/exposure/exposure.h"
 #include "unit/supervisor_rig.h"
 
 #include <linux/fuse.h>

@@ -5,7 +5,7 @@
 #include "conf/objection.h"
 #include "conf/service_address.h"
 #include "conf/tree.h"
-#include "os/client_program.h"
+#include "os/exposure/client_program.h"
 
 #include <string.h>
 

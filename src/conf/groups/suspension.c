@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/groups/suspension.h"
 
-#include "os/client_program.h"
+#include "os/exposure/client_program.h"
 
 static const char *const DISKS[] = {"quorumd:disk", NULL};
 static const char *const VOLUMES[] = {"heartbeat:LVM-activate", "heartbeat:LVM",   "heartbeat:mdraid",

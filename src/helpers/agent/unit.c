@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "helpers/agent/unit.h"
 
-#include "os/client_program.h"
+#include "os/exposure/client_program.h"
 
 #include <stdio.h>
 #include <stdlib.h>

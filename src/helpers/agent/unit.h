@@ -4,7 +4,7 @@
 #define QD_HELPERS_AGENT_UNIT_H
 
 #include "helpers/agent/agent.h"
-#include "os/exposure.h"
+#include "os/exposure/exposure.h"
 
 #include <systemd/sd-bus.h>
 

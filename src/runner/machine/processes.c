@@ -3,9 +3,9 @@
 #include "runner/machine/machine.h"
 
 #include "agents/address/remove.h"
-#include "os/client_program.h"
+#include "os/exposure/client_program.h"
 #include "os/datagram.h"
-#include "os/exposure.h"
+#include "os/exposure/exposure.h"
 #include "os/line_level.h"
 #include "os/posix/read_file.h"
 #include "runner/process/log.h"

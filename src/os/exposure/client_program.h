@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Recognizes, by name, client programs that hand their work to another process. A `command` is a path or a
  * name, optionally followed by arguments. */
-#ifndef QD_OS_CLIENT_PROGRAM_H
-#define QD_OS_CLIENT_PROGRAM_H
+#ifndef QD_OS_EXPOSURE_CLIENT_PROGRAM_H
+#define QD_OS_EXPOSURE_CLIENT_PROGRAM_H
 
 #include <stdbool.h>
 #include <string.h>

@@ -2,8 +2,8 @@
 /* Whether freezing processes makes them harmless. It does not if one is the client of a container engine or a hypervisor,
  * or can change shared storage that no disk fences: the kernel keeps a frozen process's locks, and writes its cache back.
  * Only /proc is read, never that storage. */
-#ifndef QD_OS_EXPOSURE_H
-#define QD_OS_EXPOSURE_H
+#ifndef QD_OS_EXPOSURE_EXPOSURE_H
+#define QD_OS_EXPOSURE_EXPOSURE_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/exposure.h"
+#include "os/exposure/exposure.h"
 
-#include "os/client_program.h"
+#include "os/exposure/client_program.h"
 
 #include <dirent.h>
 #include <fcntl.h>
