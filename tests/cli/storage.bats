@@ -190,7 +190,7 @@ logins() {
 boot_without_disk() {
   local n
   # The prober has R for its first report, and the five mounts of `on` can take half a second.
-  rm -r "$T"/n[123]
+  rm -r "$T"/n[123] "$T/key"
   VIEWS_RENEW=2s views_conf node_majority alpha beta gamma
   luns 1
   truncate -s 1M "$T/dev/sda1"
