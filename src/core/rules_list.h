@@ -106,6 +106,7 @@
 	X(CHANGE_VOTERS, "M.7", "an operator's change counts on votes that are not given yet")               \
 	X(DOOMED_CHANGE, "M.7", "dynamic votes begin a change that the old majority cannot complete")        \
 	X(VOTES_AWAIT_VIEW, "M.7", "a member loses its vote by a restart, as if it were leaving")            \
+	X(DISK_KEPT, "M.6", "a proposer releases a disk whose vote it has not stored yet")                   \
 	X(IDLE_HOLDER, "M.6", "a node that may not propose keeps the disk from the others")                  \
 	X(LOCK_LASTS, "M.6", "the witness grants its lock before the holder's lease is over")                \
 	X(LOCK_GROWS, "M.6", "a renewal that named shorter times proves the lock for longer ones")           \

@@ -586,7 +586,31 @@ static void remembers_what_the_disk_knew(void)
 	vw_free(w);
 }
 
+static bool third_leads(const struct vw *w)
+{
+	return vw_leader(w) == 3;
+}
+
+/* Its first epoch is too low for the disk that it takes, and it waits for its turn to propose the next. */
+static void a_proposer_that_missed_the_disks_vote(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_DISK_ONLY, false);
+	for (uint32_t id = 1; id <= 3; id++)
+		vw_kill(w, id);
+	w->node[1].disk.header.tag.version++;
+	w->node[2].disk.header.tag.version++;
+	w->node[3].disk.header.votes.model = QD_MODEL_NODE_MAJORITY;
+	w->node[3].disk.header.votes.paused = qd_set_of(3); /* so it comes last, even with the disk */
+	vw_start_all(w);
+	for (uint32_t id = 1; id <= 2; id++)
+		w->node[id].core.cluster.leader.resend_at = qd_mono_add(w->now, qd_span_ms(600000));
+	UNIT_OK(vw_until(w, third_leads, 60000));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a proposer keeps the disk whose vote only the others have stored",
+	 a_proposer_that_missed_the_disks_vote},
 	{"a proposer with a newer configuration is waited for", waits_for_who_was_added_again},
 	{"what the disk knew of others outlasts its vote", remembers_what_the_disk_knew},
 	{"the disk is given to the heir when that has all promises", given_when_it_knows},

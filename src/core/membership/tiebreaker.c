@@ -158,11 +158,22 @@ bool qd_tiebreaker_disk_is_free(const struct qd_cluster *c, struct qd_mono now, 
 }
 
 /* Does the disk count, and could this node's set be quorate with it? If not, another node must be able to take it. */
-static bool disk_is_of_use(const struct qd_cluster *c)
+static bool disk_is_of_use_by(const struct qd_cluster *c, const struct qd_conf_header *h)
 {
-	const struct qd_conf_header *h = qd_tiebreaker_proposes(c) ? &c->leader.header : &c->stored.header;
 	return (qd_conf_header_tiebreakers(h) & QD_TIEBREAKER_DISK) != 0 &&
 	       qd_conf_header_quorate(h, c->set, qd_tiebreaker_held(c) | QD_TIEBREAKER_DISK);
+}
+
+/* Between two proposals the configuration that the promises have delivered counts, too. Otherwise each take would need a
+ * higher epoch, and each wait for the next proposal would release the disk. */
+static bool disk_is_of_use(const struct qd_cluster *c)
+{
+	if (qd_tiebreaker_proposes(c))
+		return disk_is_of_use_by(c, &c->leader.header);
+	const bool knows_newer = c->state == QD_CLUSTER_JOINING && QD_RULE(DISK_KEPT) &&
+				 qd_tag_compare(c->leader.header.tag, c->stored.header.tag) > 0;
+	return disk_is_of_use_by(c, &c->stored.header) ||
+	       (knows_newer && disk_is_of_use_by(c, &c->leader.header));
 }
 
 /* When a node in no view has kept the disk for long enough without proposing one, although it was its turn: the others
