@@ -178,6 +178,7 @@
 	X(EVICTS, "G.19", "a group stays on a node that has lost its disks")                                 \
 	X(LACK_EXCUSES, "G.19", "a lost carrier is a failure of the address")                                \
 	X(LACK_LASTS, "G.19", "a group moves at the first check without a carrier")                          \
+	X(LACK_ENDS, "G.19", "a group leaves for the lost link of a resource that stays down")               \
 	X(LACK_REPROBED, "G.19", "a group moves to a node that has lost its carrier, too")                   \
 	X(PLACE_UNDOUBTED, "G.19", "a start is tried on a node whose probe has said no")                     \
 	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \

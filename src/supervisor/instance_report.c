@@ -117,6 +117,18 @@ static uint32_t disk_resource(const struct qd_instance *instance)
 	return QD_RESOURCE_ANY;
 }
 
+/* The resources whose agents will be asked again. In a group at rest, one that is down stays so. */
+static uint64_t still_asked(const struct qd_instance *instance)
+{
+	const struct qd_lifecycle *lifecycle = &instance->lifecycle;
+	const enum qd_group_is is = qd_instance_state(instance);
+	const bool rests = is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL;
+	uint64_t asked = 0;
+	for (uint32_t i = 0; i < lifecycle->count; i++)
+		asked |= !rests || lifecycle->resources[i].state == QD_RESOURCE_ONLINE ? bit(i) : 0;
+	return asked;
+}
+
 static void update_fitness(struct qd_instance *instance, struct qd_mono now)
 {
 	const struct qd_lifecycle *lifecycle = &instance->lifecycle;
@@ -124,6 +136,8 @@ static void update_fitness(struct qd_instance *instance, struct qd_mono now)
 	const bool is_meant = lifecycle->wanted && !lifecycle->given_up;
 	if (!is_meant || lifecycle->suspended || qd_instance_in_maintenance(instance))
 		surroundings->lacking = 0; /* no agent is asked */
+	if (surroundings->lacking != 0 && QD_RULE(LACK_ENDS))
+		surroundings->lacking &= still_asked(instance);
 	if (is_meant || instance->age != QD_INSTANCE_CURRENT)
 		surroundings->standby = QD_STANDBY_UNKNOWN;
 	const bool has_disks =

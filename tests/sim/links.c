@@ -72,8 +72,8 @@ bool links_refuse(struct sim *s, struct sim_machine *m, const struct sim_task *t
 	return links_lack(s, m, task->group) && (!checks || processes_exist(&scope->services[task->shared]));
 }
 
-/* Its link has been away for a lease, and not with its switch. A machine that stood still or was started meanwhile may have
- * told something else. */
+/* Its link has been away for a lease, and not with its switch, or that of another machine has come back first. One
+ * that stood still or was started meanwhile may have told something else. */
 bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_link *link = &m->supervisor.link;
@@ -87,7 +87,10 @@ bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t 
 		is_unequal = is_unequal || other->link.since_t != link->since_t ||
 			     other->restarted_t + HEARSAY_S * SIM_S > link->since_t ||
 			     other->leaseless_t + HEARSAY_S * SIM_S > link->since_t ||
-			     s->machines[i].halted_until + SIM_S > link->since_t;
+			     s->machines[i].halted_until + SIM_S > link->since_t ||
+			     s->machines[i].process_halted_until + SIM_S > link->since_t ||
+			     (other->link.until_t < link->until_t && other->link.until_t <= s->t &&
+			      link->until_t >= link->since_t + lease_ns);
 	}
 	return is_unequal;
 }
