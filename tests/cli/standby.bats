@@ -68,6 +68,12 @@ YAML
   { ctl 2 why || true; } | grep -Fx "Node gamma could not take over web: $reason"
   run -0 ctl 2 plan --node-dies alpha
   [[ $output == *'web moves from alpha to beta'* ]]
+  # If no node is better off, the group goes there all the same.
+  rm "$T/bin2/server"
+  tgt_wait 30 field_is 2 '.groups[0].standby.no | length' 2
+  run -1 ctl 2 plan --node-dies alpha
+  [[ $output == *'problems are expected'*'web moves from alpha to gamma'*"But gamma could not start web: $reason"* ]]
+  cp /bin/sleep "$T/bin2/server"
   is 2 web 'online on alpha'
 
   cp /bin/sleep "$T/bin3/server"
