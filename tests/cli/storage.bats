@@ -214,7 +214,10 @@ SH
 }
 
 named() { ln -s /dev/sda1 "$T/run$1/named"; }
-waits() { ctl "$1" why | grep -q 'db starts on alpha; disk: waits: /dev/disk/by-id/wwn-0x1: No such file'; }
+waits() { ctl "$1" why | grep -E 'db starts on (alpha|beta); disk: waits: /dev/disk/by-id/wwn-0x1: No such file'; }
+
+# The number of the node where db waits: beta, if the probe of alpha has said no before that of beta.
+waiting_node() { if [[ $(waits 1) == *'db starts on alpha'* ]]; then echo 1; else echo 2; fi; }
 has_no_failure() { [ "$(ctl "$1" group show db --json | gojq '[.failures[].count] | add // 0')" = 0 ]; }
 
 @test "a group waits for a disk that no node has yet, and starts without a failure when it comes" {
@@ -224,8 +227,10 @@ has_no_failure() { [ "$(ctl "$1" group show db --json | gojq '[.failures[].count
   run -1 ctl 2 status
   [[ $output == *'disk: waits: /dev/disk/by-id/wwn-0x1'* ]]
   ctl 2 history | grep -F 'unfinished: it is still starting or waiting'
-  named 1
-  tgt_wait 30 is 2 db 'online on alpha'
+  local names=('' alpha beta) first
+  first=$(waiting_node)
+  named "$first"
+  tgt_wait 30 is 2 db "online on ${names[first]}"
   has_no_failure 1
   run -1 grep 'db is failed' "$T"/n?/log
 }
@@ -233,12 +238,14 @@ has_no_failure() { [ "$(ctl "$1" group show db --json | gojq '[.failures[].count
 @test "a group that waits for its disk goes to the owner that gets it without a failure, and may come back at once" {
   boot_without_disk
   tgt_wait 30 waits 1
-  named 2
-  tgt_wait 30 is 1 db 'online on beta'
+  local names=('' alpha beta) first
+  first=$(waiting_node)
+  named $((3 - first))
+  tgt_wait 30 is 1 db "online on ${names[3 - first]}"
   has_no_failure 1
-  named 1
-  tgt_wait 30 grep -q 'the disks answer again' "$T/n1/log"
-  ctl 1 group move db alpha
+  named "$first"
+  tgt_wait 30 grep -q 'the disks answer again' "$T/n$first/log"
+  ctl 1 group move db "${names[first]}"
 }
 
 @test "config check: warns of a disk that is named by the kernel's number" {
