@@ -119,6 +119,7 @@
 	X(VOTER_COMES, "M.6", "a node that missed the end of such a change accepts any tiebreaker")          \
 	X(VOTER_FIRST, "M.6", "a second leader accepts any unused tiebreaker as the first one")              \
 	X(VOTER_AGAIN, "M.6", "a tag from before a change of the model identifies the new tiebreaker")       \
+	X(VOTER_RETURNS, "M.6", "a node that gets its vote back counts the tiebreaker that it last knew")    \
 	X(CHANGE_RENEWED, "M.7", "votes go to a disk whose last renewal is older than the running lease")    \
 	X(VOTER_SEEN, "M.6", "a copy of the tiebreaker votes although the leader held another one")          \
 	X(VOTER_STORED, "M.6", "a member that restarts counts the tiebreaker that was replaced")             \

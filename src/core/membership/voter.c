@@ -315,6 +315,20 @@ static void follow_model(struct qd_cluster *c)
 		c->want.voter_epoch = next->tag.epoch;
 }
 
+/* With dynamic votes, nodes can have adopted another tiebreaker, or forced their quorum, without this one. So what it knew
+ * before it had no vote does not identify the tiebreaker. Durable with the header by which the two can be quorate again. */
+static void follow_votes(struct qd_cluster *c)
+{
+	const struct qd_votes *before = &c->stored.header.votes;
+	const struct qd_conf_header *next = &c->want.header;
+	const uint32_t self = c->config.node_id;
+	const bool voted = qd_votes_of_tiebreaker(before) != 0 && !qd_set_has(before->out, self);
+	const bool votes = qd_votes_of_tiebreaker(&next->votes) != 0 && !qd_set_has(next->votes.out, self);
+	if (!voted && votes && qd_votes_tiebreaker(before) == qd_votes_tiebreaker(&next->votes) &&
+	    qd_view_leader(&c->want.installed) != self && QD_RULE(VOTER_RETURNS))
+		c->want.voter_epoch = next->tag.epoch;
+}
+
 void qd_voter_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -322,6 +336,7 @@ void qd_voter_tick(struct qd_cluster_context *t)
 	const uint32_t leader = qd_view_leader(&c->stored.installed);
 	const uint32_t next = qd_voter_watched(&c->want.header);
 	follow_model(c);
+	follow_votes(c);
 	if (qd_tag_compare(c->voter.tag, c->stored.header.tag) != 0) {
 		c->voter.tag = c->stored.header.tag;
 		c->voter.tag_since = t->now;
