@@ -309,7 +309,7 @@ struct qd_cluster {
 	uint64_t lease_epoch;
 	struct qd_mono given; /* as leader: the newest lease start sent to a member; 0: none */
 
-	bool vote_is_new; /* it came with a new cluster, or a view has given it since this start */
+	bool vote_is_new; /* it came with a new cluster, or a view or force has given it since this start */
 	bool prevented;	  /* prevent quorum: it only joins, until a quorate view admits it */
 	bool leaving;
 	bool ran; /* something may have run here in the previous tick */

@@ -126,6 +126,7 @@ enum qd_reply qd_force_request(struct qd_cluster_context *t, const struct qd_eve
 	l->header.forced_unix_s = ev->u.force.unix_s;
 	c->want.promised = epoch;
 	c->want.has_vote = true;
+	c->vote_is_new = true; /* also if another machine has replaced this one: that is off, too */
 	c->promise.open = false;
 	c->install.open = false;
 	c->forcing = true;
