@@ -214,6 +214,7 @@
 	X(GROUP_TOKEN, "G.1", "a member accepts an outdated decision about a group")                         \
 	X(GROUP_REPORTED, "G.2", "a leader decides before every member has reported")                        \
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not accepted its decision")              \
+	X(GROUP_OVERTAKEN, "G.2", "a late report from before a decision stops the group")                    \
 	X(GROUP_OUTSIDE, "G.3", "a group starts while a node outside of the view may still run it")          \
 	X(MAINTENANCE_AGREED, "G.7", "maintenance takes effect before its configuration is agreed")          \
 	X(CHANGE_TAKEN_BACK, "G.21", "a maintenance ends before its node has taken the group back")          \

@@ -13,6 +13,7 @@ struct qd_groups_context {
 	struct qd_mono now;
 	struct qd_span poll; /* between two rounds */
 	struct qd_actions *out;
+	bool is_overtaken; /* the event is a message, and a later one of its sender has arrived before it */
 };
 
 static inline bool qd_group_may_run(enum qd_group_is is)

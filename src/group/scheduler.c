@@ -71,8 +71,8 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 	const bool online = is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL;
 	/* The node that was named may have reported "offline" before it received the decision. */
 	const bool heard = from != plan->named_node || entry->token >= plan->named || !QD_RULE(GROUP_ECHO);
-	if (!heard && plan->heard)
-		return; /* overtaken by a later one */
+	if (!heard && (plan->heard || (context->is_overtaken && QD_RULE(GROUP_OVERTAKEN))))
+		return; /* it may be older than the report that the decision went by */
 	plan->heard = plan->heard || (from == plan->named_node && entry->token >= plan->named);
 	plan->reported |= member;
 	note_answer(context, plan, member, entry);

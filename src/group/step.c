@@ -186,6 +186,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 		qd_node_lease_get(n, &g->lease);
 	}
 	const bool rests = !adopts && may_rest(g, ev);
+	t.is_overtaken = n->for_groups && !qd_links_newest(&n->links, ev->u.message.message);
 	if (!rests)
 		qd_groups_tick(&t, ev, n->for_groups);
 	if (is_recovering(g))
