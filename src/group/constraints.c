@@ -244,7 +244,8 @@ bool qd_constraint_serves(const struct qd_groups *g, const struct qd_group_slot 
 static bool is_hopeless(const struct qd_group_slot *s, const struct qd_group_slot *base)
 {
 	const enum qd_group_why why = (enum qd_group_why)base->shown.why;
-	const bool nowhere = why == QD_WHY_NOBODY || qd_group_is_given_up(why) || why == QD_WHY_APART;
+	const bool nowhere = why == QD_WHY_NOBODY || qd_group_is_given_up(why) || why == QD_WHY_APART ||
+			     (why == QD_WHY_AFTER && base->plan.target == 0);
 	return !base->wanted ||
 	       (base->plan.node == 0 && (base->plan.left_behind || (nowhere && !qd_colocation_has(s, base))));
 }
