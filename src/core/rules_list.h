@@ -181,6 +181,7 @@
 	X(LACK_LASTS, "G.19", "a group moves at the first check without a carrier")                          \
 	X(LACK_ENDS, "G.19", "a group leaves for the lost link of a resource that stays down")               \
 	X(LACK_REPROBED, "G.19", "a group moves to a node that has lost its carrier, too")                   \
+	X(LACK_UNSEEN, "G.19", "a probe that has missed an outage makes its node the better one")            \
 	X(PLACE_UNDOUBTED, "G.19", "a start is tried on a node whose probe has said no")                     \
 	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \
 	X(EVICT_HARMLESS, "G.19", "an evicted group starts elsewhere before it is harmless")                 \

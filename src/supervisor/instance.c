@@ -488,7 +488,7 @@ void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struc
 
 void qd_instance_link_changed(struct qd_instance *instance, struct qd_mono now)
 {
-	qd_surroundings_changed(&instance->surroundings);
+	qd_surroundings_changed(&instance->surroundings, now);
 	qd_instance_update_access(instance, now);
 }
 

@@ -15,15 +15,20 @@ void qd_surroundings_answer(struct qd_surroundings *s, uint32_t resource, bool l
 
 void qd_surroundings_probed(struct qd_surroundings *s, bool able, struct qd_span limit, struct qd_mono now)
 {
-	if (able && s->standby == QD_STANDBY_UNABLE)
+	/* A probe that comes so late may have missed an outage that another node still has. */
+	const bool is_late = s->standby == QD_STANDBY_OUTDATED && QD_RULE(LACK_UNSEEN) &&
+			     qd_mono_reached(now, qd_mono_add(s->changed_at, qd_span_div(limit, 2)));
+	if (able && (s->standby == QD_STANDBY_UNABLE || is_late))
 		s->steady_at = qd_mono_add(now, limit);
 	s->standby = able ? QD_STANDBY_ABLE : QD_STANDBY_UNABLE;
 }
 
-void qd_surroundings_changed(struct qd_surroundings *s)
+void qd_surroundings_changed(struct qd_surroundings *s, struct qd_mono now)
 {
-	if (s->standby == QD_STANDBY_ABLE && QD_RULE(LACK_REPROBED))
-		s->standby = QD_STANDBY_OUTDATED;
+	if (s->standby != QD_STANDBY_ABLE || !QD_RULE(LACK_REPROBED))
+		return;
+	s->standby = QD_STANDBY_OUTDATED;
+	s->changed_at = now;
 }
 
 enum qd_disk_access qd_surroundings_access(const struct qd_surroundings *s, enum qd_disk_access disks,

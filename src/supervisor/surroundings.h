@@ -18,14 +18,15 @@ struct qd_surroundings {
 	uint64_t lacking;	/* resources whose agents have said last that they lack something */
 	struct qd_mono lost_at; /* then that has lasted a lease */
 	enum qd_standby_answer standby;
-	struct qd_mono steady_at; /* it was unable, and counts as able from then on */
+	struct qd_mono changed_at; /* it is outdated since then */
+	struct qd_mono steady_at;  /* it was unable, or may have been, and counts as able from then on */
 };
 
 /* A start or check of the group has ended. `limit`: as of struct qd_probe_times. */
 void qd_surroundings_answer(struct qd_surroundings *s, uint32_t resource, bool lacks, struct qd_span limit,
 			    struct qd_mono now);
 void qd_surroundings_probed(struct qd_surroundings *s, bool able, struct qd_span limit, struct qd_mono now);
-void qd_surroundings_changed(struct qd_surroundings *s);
+void qd_surroundings_changed(struct qd_surroundings *s, struct qd_mono now);
 
 /* What the leader goes by: the worse of this and the access to the disks, if those are probed. */
 enum qd_disk_access qd_surroundings_access(const struct qd_surroundings *s, enum qd_disk_access disks,
