@@ -6,7 +6,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { LATE_S = 40, RESUME_S = 10, PLAN_S = 2, DRAWN = 4 /* related groups beside a farm */ };
+enum {
+	LATE_S = 40,
+	RESUME_S = 10,
+	PLAN_S = 2,
+	MAINTENANCE_END_S = 10, /* for its two changes, once its node is back */
+	DRAWN = 4,		/* related groups beside a farm */
+};
 
 _Static_assert(SIM_NODES_MAX + DRAWN <= SIM_RELATED_MAX, "a farm has an instance on each node");
 
@@ -619,10 +625,12 @@ void supervisor_check_end(struct sim *s, uint64_t bound_ns)
 	for (uint32_t i = 0; i < c->count && !s->failed; i++) {
 		if (!texts_has_group(s, last_text(s), i))
 			continue;
-		if (qd_set_has(who_stays(s, m), maintained_on(s, i)) &&
-		    !maintenance_is_stuck(s, maintained_on(s, i)))
-			sim_fail(s, "G10: group %" PRIu32 " stays in maintenance", i);
-		else
+		const uint32_t node = maintained_on(s, i);
+		if (!qd_set_has(who_stays(s, m), node) || maintenance_is_stuck(s, node))
 			check_served(s, m, i, bound_ns);
+		else if (s->c.seen[node - 1].held_t + MAINTENANCE_END_S * SIM_S > s->t)
+			s->cover->excuses[SIM_EXCUSE_LATE]++;
+		else
+			sim_fail(s, "G10: group %" PRIu32 " stays in maintenance", i);
 	}
 }
