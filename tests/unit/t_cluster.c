@@ -328,6 +328,28 @@ static void a_force_is_not_called_failed_too_early(void)
 	vw_free(w);
 }
 
+/* The machine that has replaced this one is among those that the operator has turned off. */
+static void a_force_gives_a_replaced_node_its_vote(void)
+{
+	struct vw *w = vw_new(3, QD_MODEL_NODE_MAJORITY);
+	vw_start(w, 1);
+	vw_run(w, 20000);
+	struct qd_node *n = &w->node[1].core;
+	struct qd_cluster *c = &n->cluster;
+	struct qd_cluster_context t = {
+		.c = c, .times = &w->times, .now = w->now, .out = &w->out, .gate = &n->gate};
+	const struct qd_event ev = {.kind = QD_EVENT_FORCE, .u.force = {.unix_s = 1234567}};
+	w->out.count = w->out.trace_count = w->out.send_count = 0;
+	c->vote_is_new = false;
+	c->disk.replaced = true;
+	qd_replacement_note(&t);
+	UNIT_OK(!c->want.has_vote);
+	UNIT_EQUAL(qd_force_request(&t, &ev), QD_REPLY_DONE);
+	qd_replacement_note(&t);
+	UNIT_OK(c->want.has_vote);
+	vw_free(w);
+}
+
 /* What a node that is not quorate says to a force, if what it knows of others is `seen` and `ev`. */
 static enum qd_reply force_of_first(const struct vw *w, const struct qd_disk_voter *seen,
 				    const struct qd_event *ev)
@@ -587,6 +609,7 @@ static const struct unit_test TESTS[] = {
 	 a_force_is_not_called_failed_too_early},
 	{"no quorum is forced while the disk, the witness or its own news show that another node lives",
 	 no_force_beside_a_live_holder},
+	{"a force gives a replaced node its vote", a_force_gives_a_replaced_node_its_vote},
 	{"nodes that may only join form nothing", prevented_ones_wait},
 	{"who may only join may lead once a quorate view has taken it in", prevented_until_taken_in},
 	{"and not before that is proved", prevented_without_proof},

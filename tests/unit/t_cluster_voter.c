@@ -277,6 +277,28 @@ static void an_earlier_one_has_no_vote(void)
 	vw_free(w);
 }
 
+/* Node 1 has gone on alone, perhaps at another witness. Node 2 gets its vote back, and is cut off before it has polled. */
+static void a_returning_node_asks_for_this_view(void)
+{
+	for (int witness_was_out = 0; witness_was_out <= 1; witness_was_out++) {
+		struct vw *w = settled();
+		struct qd_cluster *c = &w->node[2].core.cluster;
+		const uint64_t epoch = c->stored.installed.epoch;
+		unit_case("%s had no vote", witness_was_out ? "the witness" : "the node");
+		c->stored.voter_epoch = c->want.voter_epoch = QD_VOTER_SOME;
+		c->voter.leader_holds = QD_NEVER;
+		c->stored.header.votes.tiebreaker_out = witness_was_out;
+		c->stored.header.votes.out = witness_was_out ? 0 : qd_set_of(2);
+		tick(w, 2);
+		c->witness.epoch = epoch;
+		c->witness.tag.epoch = epoch - 1;
+		UNIT_EQUAL(qd_voter_unadopted(c), QD_TIEBREAKER_WITNESS);
+		c->witness.tag.epoch = epoch;
+		UNIT_EQUAL(qd_voter_unadopted(c), 0);
+		vw_free(w);
+	}
+}
+
 /* Node 1, alone, has the only vote and a right by it, and gives votes to the disk and to node 2. */
 static void votes_go_after_a_renewal(void)
 {
@@ -344,6 +366,7 @@ static const struct unit_test TESTS[] = {
 	{"votes go to the disk when its beat covers the right that runs", votes_go_after_a_renewal},
 	{"only the first leader takes an unused witness at once", a_second_leader_adopts},
 	{"what comes in needs the tag of the view that brought it in", an_earlier_one_has_no_vote},
+	{"a node that gets its vote back needs the tag of that view", a_returning_node_asks_for_this_view},
 	{"during a change of the model neither rule counts another disk or witness",
 	 a_change_takes_no_other_one},
 	{"what is known of the one that votes outlives a change that is dropped",

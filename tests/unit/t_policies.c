@@ -288,6 +288,20 @@ static void who_is_together_has_the_classes_of_all(void)
 	UNIT_OK(where("a") == BETA && where("b") == BETA && where("c") == BETA);
 }
 
+static void nobody_waits_for_the_end_of_a_stopped_chain(void)
+{
+	begin("groups:\n"
+	      "  base: {script: /s, wanted: offline}\n"
+	      "  middle: {script: /s, after: base}\n"
+	      "  top: {script: /s, after: middle, owners: alpha}\n"
+	      "  deep: {script: /s, after: [one, two], together: top, owners: beta}\n"
+	      "  one: {script: /s, after: two}\n"
+	      "  two: {script: /s}\n",
+	      DELTA);
+	UNIT_EQUAL(where("top"), 0);
+	UNIT_EQUAL(where("deep"), BETA);
+}
+
 static void failback_minds_the_class(void)
 {
 	static const char groups[] =
@@ -494,6 +508,8 @@ static void a_move_by_hand_outlasts_the_leader(void)
 static const struct unit_test TESTS[] = {
 	{"the templates do what their page says, whoever leads", templates_do_what_the_page_says},
 	{"groups avoid each other if they have any class in common", any_common_class_counts},
+	{"a group does not wait for a colocated one whose chain of bases is stopped",
+	 nobody_waits_for_the_end_of_a_stopped_chain},
 	{"a new leader hears where the class runs before it chooses", a_new_leader_knows_the_classes},
 	{"groups that are together have the classes of all", who_is_together_has_the_classes_of_all},
 	{"a group does not go back to its class", failback_minds_the_class},
