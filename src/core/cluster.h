@@ -177,10 +177,11 @@ struct qd_witness_voter {
 	bool answered;			 /* it has answered recently */
 	struct qd_mono last_answer;
 	bool silence_logged;
-	uint32_t holder;	 /* by the last answer */
-	uint64_t granted;	 /* its last granted epoch, by the last answer */
-	uint64_t shown_epoch;	 /* its granted epoch, as seen by a member's SHOW */
-	uint64_t locked_epoch;	 /* the epoch of the last LOCK or CONFIRM ... */
+	uint32_t holder;       /* by the last answer */
+	uint64_t granted;      /* its last granted epoch, by the last answer */
+	uint64_t installed;    /* the epoch of its tag, by the same answer: a lock alone is only a proposal */
+	uint64_t shown_epoch;  /* its granted epoch, as seen by a member's SHOW */
+	uint64_t locked_epoch; /* the epoch of the last LOCK or CONFIRM ... */
 	uint64_t locked_session; /* ... and the witness's session then */
 	uint64_t twice_epoch;	 /* an epoch that was sent to two sessions; 0: none */
 	struct qd_mono shown_at; /* of the last SHOW */

@@ -263,7 +263,7 @@ void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t 
 static bool knows_of_takeover(const struct sim *s, const struct sim_machine *m)
 {
 	const struct qd_cluster *c = &m->node.cluster;
-	const uint64_t epoch = c->witness.granted;
+	const uint64_t epoch = c->witness.installed;
 	return c->state == QD_CLUSTER_GETTING_TIEBREAKER && epoch > c->stored.installed.epoch &&
 	       c->hears == qd_set_of(m->node_id) && c->witness.holder == qd_epoch_node(epoch) &&
 	       c->witness.holder != m->node_id && !c->lease.held && c->lease.start.ns != 0 &&

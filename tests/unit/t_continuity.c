@@ -158,10 +158,46 @@ static void the_witness_comes_back_first(void)
 	vw_free(w);
 }
 
+static bool first_has_lock(const struct vw *w)
+{
+	return w->node[1].core.cluster.witness.epoch != 0;
+}
+
+static bool second_sees_lock(const struct vw *w)
+{
+	const struct qd_cluster *c = &w->node[2].core.cluster;
+	return c->witness.answered && c->witness.granted > c->stored.installed.epoch;
+}
+
+static bool second_is_superseded(const struct vw *w)
+{
+	return qd_continuity_superseded_at(&w->node[2].core.cluster).ns != 0;
+}
+
+/* A switch comes back, and both reach the witness before they hear each other. */
+static void a_lock_is_no_takeover(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, false);
+	for (uint32_t id = 1; id <= 2; id++)
+		vw_cut(w, id, 0, true);
+	vw_cut(w, 1, 2, true);
+	vw_run(w, 30000);
+	vw_cut(w, 1, 0, false);
+	UNIT_OK(vw_until(w, first_has_lock, 5000));
+	vw_cut(w, 2, 0, false);
+	UNIT_OK(vw_until(w, second_sees_lock, 5000));
+	UNIT_OK(!has_leader(w));
+	UNIT_OK(!second_is_superseded(w));
+	UNIT_OK(vw_until(w, has_leader, 4000));
+	UNIT_OK(vw_until(w, second_is_superseded, 5000));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
 	{"a text that may have been changed and changed back counts as changed",
 	 a_change_that_was_taken_back},
 	{"a node that gets the witness back waits a moment for the other one", the_witness_comes_back_first},
+	{"the witness shows a takeover by its tag, not by its lock", a_lock_is_no_takeover},
 	{"a view that has taken nothing over does not count for who comes back", back_in_time},
 	{"one that has waited for the dead, or has taken a disk, does", back_too_late},
 	{"after a loss of quorum the first nodes wait a moment for the others, and no longer",

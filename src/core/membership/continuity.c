@@ -130,7 +130,7 @@ struct qd_mono qd_continuity_superseded_at(const struct qd_cluster *c)
 		return QD_MONO_ZERO;
 	const struct qd_witness_voter *witness = &c->witness;
 	bool shown = disk_shows_later_view(c) ||
-		     (!qd_set_has(c->hears, witness->holder) && is_later_view(c, witness->granted));
+		     (!qd_set_has(c->hears, witness->holder) && is_later_view(c, witness->installed));
 	for (uint32_t id = qd_set_next(c->hears, 0); id != 0 && !shown; id = qd_set_next(c->hears, id))
 		shown = c->members[id - 1].news_known && is_later_view(c, c->members[id - 1].news.installed);
 	return shown ? qd_lease_reset_at(c->lease.begin_stop, c->lease.stopped_by) : QD_MONO_ZERO;

@@ -270,6 +270,7 @@ void qd_tiebreaker_witness(struct qd_cluster_context *t, const struct qd_witness
 	w->last_answer = t->now;
 	w->holder = a->holder;
 	w->granted = a->epoch;
+	w->installed = a->tag.epoch;
 	qd_cluster_saw_epoch(c, a->epoch);
 	if (a->verdict == QD_WITNESS_SESSION)
 		return; /* it restarted, or was never met: the same again, addressed to it */
