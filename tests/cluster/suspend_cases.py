@@ -8,19 +8,19 @@ import subprocess
 
 import many
 from cases import need
-from group_cases import Groups
+from group_cases import FRESH_MS, Groups
 from many import Plan
-from network_cases import ALL, NetworkCase, quiet
+from network_cases import ALL, FULL, NetworkCase, quiet
 from rig import HERE, TOP, wait_for
 
 ADDRESS = '10.1.0.100'
 ROUNDS = int(os.environ.get('ROUNDS', '1'))
 
 
-def shop(on_quorum_loss='auto', agent='ocf:quorumd:address'):
+def shop(on_quorum_loss='auto', agent='ocf:quorumd:address', preferred='gamma'):
     def groups(folder):
         shutil.copy(os.path.join(HERE, 'ticker.sh'), folder)
-        return json.dumps({'shop': {'preferred_owners': ['gamma'], 'resources': {
+        return json.dumps({'shop': {'preferred_owners': [preferred], 'resources': {
             'address': {'type': agent, 'parameters': {'ip': ADDRESS}},
             'server': {'command': folder + '/ticker.sh', 'needs': 'address', 'on_quorum_loss': on_quorum_loss,
                        'parameters': {'LOG': folder + '/groups.log', 'STOP_S': 5}}}}})
@@ -87,6 +87,41 @@ def all_networks_away(rig, note):
         need(owner(rig) is node and has_address(node), 'it has moved')
         note('serves %.0f ms after the mend' % (back.at - mended))
     need(len(rig.said('start')) == 1 and not rig.said('stop'), 'it was restarted')
+
+
+def switch_restarts(away_s):
+    """It is the only one: the quorum disk and the witness are behind it, too. The group runs on the node that does not lead."""
+    def run(rig, note):
+        rig.start_all()
+        node = owner(rig)
+        need(rig.settle() is not node, '%s leads' % node.name)
+        at = rig.fault('the switch has no carrier')
+        for host, (_, networks) in rig.networks.hosts.items():
+            for network in networks:
+                rig.networks.unplug(network, host)
+        quiet(rig, at, away_s * 1000, lambda: not node.find_line('shop is offline', at))
+        mended = rig.mend_all()
+        wait_for(lambda: state(node) == ('online', node.name) and has_address(node), rig.limit(), 'shop to be online again')
+        note('serves %.0f ms after the carrier' % (rig.now() - mended))
+        need(owner(rig) is node, 'it has moved')
+        quiet(rig, rig.now(), rig.times.takeover, lambda: not node.find_line('shop is offline', at))
+        need(len(rig.said('start')) == 1 and not rig.said('stop'), 'it was restarted')
+        need(rig.said('lives', rig.now() - FRESH_MS), 'it stands still')
+    return run
+
+
+def add_switch_cases():
+    """FULL=1: also with the default times, for less than a lease, for more, and for minutes."""
+    defaults = {'renew_ms': 3000, 'delay_ms': 650}
+    shapes = ((2, 'node_and_witness'), (2, 'node_and_disk'), (3, 'node_majority'))
+    longer = [(shape, away_s, defaults) for shape in shapes for away_s in (2, 15, 120) if FULL]
+    for shape, away_s, times in [(shapes[0], 5, {}), *longer]:
+        plan = Plan(*shape, family=4, groups=shop(preferred='beta'), **times)
+        ALL.append(SuspendCase('the switch has no carrier for %d s: the same process serves afterwards [%s]' % (away_s, plan),
+                               plan, switch_restarts(away_s)))
+
+
+add_switch_cases()
 
 
 @case('its node is cut off: the service is suspended, starts elsewhere, and is killed when the node is back', shop())
