@@ -545,6 +545,10 @@ static void waits_for_who_may_propose(void)
 	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
 	successor_says(w, c->promise_sent - 64, 0); /* news that its proposal has overtaken */
 	UNIT_OK(!qd_proposer_is_due(c, &w->times, w->now));
+	successor_says(w, c->promise_sent, QD_NEWS_LEAVING);
+	UNIT_OK(!qd_proposer_is_due(c, &w->times, w->now));
+	w->node[1].core.cluster.promise.view.incarnation[1]--; /* the proposal was of its last start */
+	UNIT_OK(qd_proposer_is_due(c, &w->times, w->now));
 	vw_free(w);
 }
 

@@ -207,14 +207,15 @@ bool qd_proposer_is_due(const struct qd_cluster *c, const struct qd_times *times
 				       qd_mono_reached(now, qd_proposer_leaderless_at(c, times)));
 	case QD_CLUSTER_PROMISED: {
 		/* No other node proposes while the promised proposer is still working. One that has learnt of its
-		 * removal has stopped. One that has begun to leave finishes or withdraws. */
+		 * removal has stopped. One that has begun to leave finishes or withdraws, unless it has restarted since. */
 		const struct qd_member *m = &c->members[c->promise.to - 1];
+		const bool is_same_start = c->promise.view.incarnation[c->promise.to - 1] ==
+					   qd_cluster_incarnation(c, c->promise.to);
 		const bool leaves =
+			is_same_start &&
 			(m->news.flags & (QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY)) == QD_NEWS_LEAVING;
 		/* News from before its proposal may arrive after it. */
-		const bool lags = m->news.promised < c->promise.view.epoch &&
-				  c->promise.view.incarnation[c->promise.to - 1] ==
-					  qd_cluster_incarnation(c, c->promise.to);
+		const bool lags = m->news.promised < c->promise.view.epoch && is_same_start;
 		const bool at_it =
 			qd_set_has(c->set, c->promise.to) && m->news_known &&
 			(m->news.promised == c->promise.view.epoch || lags) &&
