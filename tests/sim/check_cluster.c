@@ -338,23 +338,33 @@ static bool outlasts_restart(const struct sim *s, const struct sim_machine *lead
 	return false;
 }
 
+/* What runs by that lease may overlap. */
+static void excuse_lease(struct sim *s, const struct sim_machine *m, const struct qd_lease *lease)
+{
+	struct sim_machine *excused = &s->machines[m->index];
+	excused->runner.overlap_ok_until = host_global(s, m, lease->stopped_by.ns);
+	excused->supervisor.outlasts_until_t = excused->runner.overlap_ok_until;
+}
+
 static void check_pair(struct sim *s, const struct sim_machine *leader, const struct sim_machine *m)
 {
 	if (m == leader || in_view(leader, m) || !acts_free(s, leader))
 		return;
-	const struct qd_lease *left = &m->supervisor.right; /* its runner keeps that of an earlier quorumd */
+	/* Its groups still stop by the last one. Its runner keeps that of an earlier quorumd. */
+	const bool had_own = m->process && m->node.cluster.lease.start.ns != 0;
+	const struct qd_lease *left =
+		had_own && s->o.c.groups ? &m->node.cluster.lease : &m->supervisor.right;
 	if (!lease_open(s, m) && host_local(s, m) < left->stopped_by.ns &&
 	    outlasts_restart(s, leader, m, left))
-		s->machines[m->index].runner.overlap_ok_until = host_global(s, m, left->stopped_by.ns);
+		excuse_lease(s, m, left);
 	if (!lease_open(s, m) || check_clock_lied(s, m) || check_clock_lied(s, leader) || giver_lied(s, m))
 		return;
 	/* Of a later view one may have a lease, but it waits in turn. */
 	if (m->node.cluster.lease_epoch > s->c.seen[leader->index].free_epoch && !acts_free(s, m))
 		return;
 	if (outlasts_restart(s, leader, m, &m->node.cluster.lease)) {
-		s->cover->excluded++; /* and so is what runs by that lease */
-		s->machines[m->index].runner.overlap_ok_until =
-			host_global(s, m, m->node.cluster.lease.stopped_by.ns);
+		s->cover->excluded++;
+		excuse_lease(s, m, &m->node.cluster.lease);
 		return;
 	}
 	const struct qd_lease *r = &m->node.cluster.lease;

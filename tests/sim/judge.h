@@ -21,6 +21,7 @@
 /* What the manual lists as not survived: the question, and how its row of docs/explanation/failure-modes.md begins. */
 #define SIM_EXCUSES(X)                                                                                       \
 	X(CLOCK_STOOD, "once", "A hypervisor freezes the guest's clocks")                                    \
+	X(TIMES_SHORTENED, "once", "`times` are made shorter, and a node restarts at once")                  \
 	X(LATE_STOP, "once", "With `watchdog: none`, a group that cannot be suspended stops late")           \
 	X(RUNNER_GONE, "once", "quorumd, runner, spare and `quorum-hold` are killed together")               \
 	X(STUCK, "served", "A resource cannot be stopped, and is not harmless")                              \

@@ -70,6 +70,13 @@ static bool lease_may_be_wrong(const struct sim *s, const struct sim_machine *m)
 	       (epoch != 0 && s->machines[qd_epoch_node(epoch) - 1].lied_until > s->t);
 }
 
+static enum sim_excuse lease_excuse(const struct sim *s, const struct sim_machine *a,
+				    const struct sim_machine *b)
+{
+	const bool outlasts = a->supervisor.outlasts_until_t > s->t || b->supervisor.outlasts_until_t > s->t;
+	return outlasts ? SIM_EXCUSE_TIMES_SHORTENED : SIM_EXCUSE_CLOCK_STOOD;
+}
+
 static void check_pair(struct sim *s, const struct sim_machine *m, const struct sim_machine *other,
 		       uint32_t group)
 {
@@ -80,7 +87,7 @@ static void check_pair(struct sim *s, const struct sim_machine *m, const struct 
 		s->cover->excuses[late->supervisor.reset_t != 0 ? SIM_EXCUSE_RUNNER_GONE
 								: SIM_EXCUSE_LATE_STOP]++;
 	else if (lease_may_be_wrong(s, other) || lease_may_be_wrong(s, m))
-		s->cover->excuses[SIM_EXCUSE_CLOCK_STOOD]++;
+		s->cover->excuses[lease_excuse(s, m, other)]++;
 	else
 		sim_fail(s,
 			 "G1: group %" PRIu32 " runs on machines %u (token %" PRIu64
@@ -108,7 +115,7 @@ static void check_token(struct sim *s, const struct sim_machine *m, uint32_t gro
 	if (token >= last->token)
 		*last = (struct sim_worked){.token = token, .machine = m->index};
 	else if (lease_may_be_wrong(s, m) || lease_may_be_wrong(s, &s->machines[last->machine]))
-		s->cover->excuses[SIM_EXCUSE_CLOCK_STOOD]++;
+		s->cover->excuses[lease_excuse(s, m, &s->machines[last->machine])]++;
 	else if (once_is_late(s, m, group))
 		s->cover->excuses[SIM_EXCUSE_LATE_STOP]++;
 	else

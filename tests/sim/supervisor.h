@@ -114,6 +114,7 @@ struct sim_supervisor {
 	uint64_t leaseless_t;  /* its quorumd was without a lease last */
 
 	bool was_started[SIM_GROUPS_MAX]; /* in state_dir */
+	uint64_t outlasts_until_t;	  /* its lease is longer than a node that has restarted waits */
 	uint64_t outside_until_t;	  /* of a view; SIM_NEVER: of the newest one */
 };
 
