@@ -89,6 +89,6 @@ void qd_lifecycle_probed(struct qd_lifecycle *l, uint32_t objections, struct qd_
 		struct qd_resource *r = &l->resources[i];
 		const struct qd_mono next =
 			r->waits ? r->next : QD_MONO_ZERO; /* no probe sees what it waits for */
-		*r = (struct qd_resource){.state = QD_RESOURCE_OFFLINE, .next = next};
+		*r = (struct qd_resource){.state = QD_RESOURCE_OFFLINE, .waits = r->waits, .next = next};
 	}
 }
