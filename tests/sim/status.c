@@ -12,7 +12,8 @@ bool status_serves(const struct sim *s, const struct sim_machine *m, uint32_t gr
 	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++) {
 		const struct sim_scope *scope = &m->supervisor.list[group].scopes[i];
 		if (scope->is_frozen || (scope->checks_hang && !s->healed) ||
-		    (scope->services[0].state != SIM_SERVICE_WORKS &&
+		    (scope->stray.since_t == 0 && /* a maintenance may have adopted one */
+		     scope->services[0].state != SIM_SERVICE_WORKS &&
 		     scope->services[1].state != SIM_SERVICE_WORKS))
 			return false;
 	}
