@@ -123,6 +123,7 @@
 	X(CHANGE_RENEWED, "M.7", "votes go to a disk whose last renewal is older than the running lease")    \
 	X(VOTER_SEEN, "M.6", "a copy of the tiebreaker votes although the leader held another one")          \
 	X(VOTER_STORED, "M.6", "a member that restarts counts the tiebreaker that was replaced")             \
+	X(VOTER_RENEWED, "M.6", "a copy of the witness votes because it renews the lock")                    \
 	X(VOTER_ADOPTED, "M.6", "a new tiebreaker votes before the members have polled it")                  \
 	X(VOTER_CONFIRMED, "M.6", "a witness votes as soon as it is confirmed")                              \
 	X(VOTER_TWICE, "M.6", "another witness votes in a view whose lock the former one shows")             \

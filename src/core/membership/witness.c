@@ -290,10 +290,9 @@ void qd_tiebreaker_witness(struct qd_cluster_context *t, const struct qd_witness
 		locked(t, a);
 		break;
 	case QD_WITNESS_PUT:
-		w->tag = a->tag;
-		w->start = qd_mono_max(w->start, w->asked_at);
-		break;
-	case QD_WITNESS_RENEW:
+	case QD_WITNESS_RENEW: /* a copy of the witness may have this lock, and an older tag */
+		if (what == QD_WITNESS_PUT || QD_RULE(VOTER_RENEWED))
+			w->tag = a->tag;
 		w->start = qd_mono_max(w->start, w->asked_at);
 		break;
 	case QD_WITNESS_RELEASE:
