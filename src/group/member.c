@@ -126,7 +126,10 @@ void qd_group_member_take(struct qd_groups_context *context, struct qd_group_slo
 	 * restart. */
 	const bool spent = !qd_group_may_run(slot->is) &&
 			   (slot->turn == 0 ? qd_group_is_active(assumed) : qd_group_awaits_order(assumed));
-	const bool mine = entry->node == groups->node_id && !spent;
+	/* A token for what seemed to run in maintenance has not heeded the constraints, so it starts nothing. */
+	const bool is_moot = entry->why == QD_WHY_MAINTENANCE && slot->constrained &&
+			     !qd_group_may_run(slot->is) && QD_RULE(MAINTENANCE_MOOT);
+	const bool mine = entry->node == groups->node_id && !spent && !is_moot;
 	/* A decision that cannot be obeyed is not acknowledged. The leader repeats it, or decides again. */
 	const bool able = groups->lease.held && !groups->lease.ends && !groups->lease.leaves &&
 			  config == groups->config && slot->known &&
