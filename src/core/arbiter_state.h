@@ -184,7 +184,8 @@ struct qd_arbiter {
 	bool shutdown;
 	struct qd_span lease_challenge; /* C and W of the running lease */
 	struct qd_span lease_wait;
-	bool times_pending; /* a reload's times wait until the record announces them */
+	struct qd_mono inherited_end; /* of the leases that the holder before a hand-over may have given */
+	bool times_pending;	      /* a reload's times wait until the record announces them */
 	struct qd_times next_times;
 	bool takeable; /* a takeover would begin now, if the gate were open */
 	bool observe;  /* the last step ran late: poll once more before acting */

@@ -48,6 +48,7 @@
 	X(REPLACEMENT_RECORDED, "4.5", "a machine gets a vote before the disk records the replacement")      \
 	X(LATER_MACHINE, "4.5", "a machine that was replaced still takes the disk")                          \
 	X(RECORD_TIMES, "2", "a challenger uses its own times, though the owner's are longer")               \
+	X(RECORD_INHERITS, "2", "the record of a successor hides the longer lease of the last holder")       \
 	X(RECORD_ALTERNATES, "3", "both copies of a record are written to one sector")                       \
 	X(ABORT_WITH_PREEMPT, "4.8", "PREEMPT is sent where PREEMPT AND ABORT is supported")                 \
 	X(DISK_NAMED, "4.17", "another quorum disk is used than the configuration names")                    \

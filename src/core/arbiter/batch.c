@@ -83,6 +83,13 @@ static uint64_t longer_ns(struct qd_span now, struct qd_span of_lease)
 	return (uint64_t)(of_lease.ns > now.ns && QD_RULE(RECORD_TIMES) ? of_lease.ns : now.ns);
 }
 
+/* Who takes the disk from this node waits by its record, also for the leases of the holder that has handed it over. */
+static struct qd_span wait_to_record(const struct qd_arb_context *t, struct qd_span own)
+{
+	const bool inherits = qd_mono_before(qd_mono_add(t->now, own), t->a->inherited_end);
+	return inherits && QD_RULE(RECORD_INHERITS) ? qd_mono_sub(t->a->inherited_end, t->now) : own;
+}
+
 static void write_record(struct qd_arb_context *t, enum qd_record_state state, uint64_t epoch,
 			 uint32_t successor, uint64_t successor_offer, const struct qd_times *times)
 {
@@ -98,7 +105,7 @@ static void write_record(struct qd_arb_context *t, enum qd_record_state state, u
 		.offer = successor_offer,
 		.renew_ns = (uint64_t)times->renew.ns,
 		.challenge_ns = longer_ns(times->challenge, a->lease_challenge),
-		.wait_ns = longer_ns(times->wait, a->lease_wait),
+		.wait_ns = longer_ns(wait_to_record(t, times->wait), a->lease_wait),
 	};
 	memcpy(r.machine_id, t->config->machine_id, sizeof(r.machine_id));
 	memcpy(r.boot_id, t->config->boot_id, sizeof(r.boot_id));

@@ -302,6 +302,8 @@ static void write_record(struct qd_arb_context *t)
 	const uint64_t counter = QD_RULE(EPOCH_ABOVE_ALL) ? a->max_counter : qd_epoch_counter(a->mine.epoch);
 	const uint64_t least = t->node->gate.least;
 	k->epoch = qd_epoch_make(counter + 1 < least ? least : counter + 1, t->config->node_id);
+	if (k->released && t->config->has_cluster)
+		a->inherited_end = qd_mono_add(t->now, qd_arb_wait(t->node));
 	qd_batch_begin(t, QD_STEP_TAKE_WRITE, k->path, qd_arb_timeout_span(t, k->path));
 	qd_batch_write(t, QD_RECORD_TAKEN, k->epoch, 0, 0);
 }
