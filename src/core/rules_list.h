@@ -72,6 +72,7 @@
 	X(PROMISE_DURABLE, "M.1", "a promise, view or configuration is sent before it is durable")           \
 	X(NO_VOTE_WHEN_NEW, "M.1", "a node with a new or foreign store votes")                               \
 	X(SETS_AGREE, "M.3", "a view is proposed before its members have the same candidate set")            \
+	X(LEAVER_UNAWARE, "M.3", "a leaving node that has missed the end of its vote blocks every view")     \
 	X(ALL_PROMISE, "M.3", "a quorate part of the set is enough to promise")                              \
 	X(PROMISE_BINDS, "M.3", "a node that promised takes a view of a lower epoch")                        \
 	X(NEWEST_TAG, "M.3", "the proposer's own configuration decides, not the newest of the promises")     \
