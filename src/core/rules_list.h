@@ -232,6 +232,7 @@
 	X(CHANGE_RESTARTED, "G.23", "a group gains a resource while an earlier runner may stop it")          \
 	X(CHANGE_NEW_GROUP, "G.23", "a group is added while a node may stop it under its former name")       \
 	X(CHANGE_BEHIND, "G.23", "a node validates a change before it has applied the previous one")         \
+	X(CHANGE_OUTDATED, "G.23", "a resource is given away that an outdated table is about to start")      \
 	X(CHANGE_EMPTY, "G.23", "a restarted node reports a group offline that its table lacks")             \
 	X(LEAVES_EMPTY, "G.23", "a node without groups leaves as if no earlier runner were at work")         \
 	X(LEAVES_STUCK, "G.23", "a node that leaves with a stuck group says that all has stopped")           \

@@ -266,12 +266,14 @@ struct qd_objection qd_change_validate(const struct qd_groups *g, const struct q
 
 /* ------------------------------------------------ each node */
 
-/* Until the runner has reported it, the newest table counts. */
+/* Until the runner has reported it, the newest table counts. So it does on a node that cannot use the configuration in
+ * force: the group is about to run by a table that the leader no longer knows. */
 static bool is_handled_by(const struct qd_groups *g, const struct qd_group_slot *s, const struct qd_table *by)
 {
 	const bool harmless = s->abandoned && s->harmless;
-	return (s->definition != 0 ? s->definition : g->config) == by->config && qd_group_may_run(s->is) &&
-	       !harmless;
+	const bool by_newest = s->definition == 0 || (g->stale && QD_RULE(CHANGE_OUTDATED));
+	return (s->definition == by->config || (by_newest && g->config == by->config)) &&
+	       qd_group_may_run(s->is) && !harmless;
 }
 
 bool qd_change_needs(const struct qd_groups *g, const struct qd_table *by)
