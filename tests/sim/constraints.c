@@ -271,7 +271,9 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 		return;
 	/* What was missing of it in maintenance starts when that ends; the others have gone on without it. */
 	const uint64_t ordered_t = s->c.groups.start[group].t, maintained_t = instances[group].maintained_t;
-	const bool is_retried = instances[group].sound_t < ordered_t;
+	const bool is_still_down =
+		!instances[group].is_whole && s->c.groups.reasons[group].changed_t < maintained_t;
+	const bool is_retried = instances[group].sound_t < ordered_t || is_still_down;
 	const bool resumes =
 		maintained_t != 0 && (is_retried ? ordered_t : s->t) < maintained_t + RESUME_S * SIM_S;
 	for (uint32_t i = 0; i < count && !s->failed; i++) {
@@ -575,8 +577,10 @@ static void check_served(struct sim *s, const struct sim_machine *leads, uint32_
 			   !has_no_room(s, group, may);
 	const bool is_astray = since != SIM_NEVER && !qd_set_has(texts_owners(s, last_text(s), group),
 								 s->machines[c->machine[group]].node_id);
+	const bool fails_back =
+		has_failback(s, group) && c->reasons[group].changed_t + RESUME_S * SIM_S > s->t;
 	const bool is_late = since == SIM_NEVER
-				     ? !has_no_room(s, group, may) && !has_no_base(s, group)
+				     ? !has_no_room(s, group, may) && !has_no_base(s, group) && !fails_back
 				     : since > due_since(s, group, bound_ns) && !has_failback(s, group);
 	if ((!stays && !is_astray && !is_late) || cannot_run(s, leads, group))
 		return;
