@@ -287,7 +287,9 @@ void suspension_note_step(struct sim *s, struct sim_machine *m)
 		}
 		/* Until the next order to run. Rule 18 covers what an earlier quorumd has started. */
 		copy->is_suspended = (copy->is_suspended || is_frozen) && slot->turn != 0;
-		if (is_superseded && is_frozen && slot->owners != qd_set_of(m->node_id))
+		const bool may_be_elsewhere =
+			slot->owners != qd_set_of(m->node_id) && slot->maintenance != m->node_id;
+		if (is_superseded && is_frozen && may_be_elsewhere)
 			sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, which it cannot resume",
 				 m->node_id, group);
 	}
