@@ -109,6 +109,7 @@ void processes_end_service(struct sim *s, struct sim_machine *m, uint32_t group,
 void processes_start_by_hand(struct sim *s, struct sim_machine *m, uint32_t group, uint32_t part, bool shared)
 {
 	struct sim_copy *copy = &m->supervisor.list[group];
+	copy->scopes[part].waits_in = 0; /* that ends the wait of a start */
 	copy->scopes[part].services[shared] =
 		(struct sim_service){.state = SIM_SERVICE_WORKS,
 				     .pid = ++m->supervisor.last_pid,
