@@ -144,13 +144,20 @@ static bool reaches_witness(const struct vw *w)
 	return w->node[1].core.cluster.witness.answered;
 }
 
-static void the_witness_comes_back_first(void)
+/* For 30 s they have reached neither each other nor the witness. */
+static struct vw *pair_without_switch(void)
 {
 	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, false);
 	for (uint32_t id = 1; id <= 2; id++)
 		vw_cut(w, id, 0, true);
 	vw_cut(w, 1, 2, true);
 	vw_run(w, 30000);
+	return w;
+}
+
+static void the_witness_comes_back_first(void)
+{
+	struct vw *w = pair_without_switch();
 	vw_cut(w, 1, 0, false);
 	UNIT_OK(vw_until(w, reaches_witness, 5000));
 	UNIT_OK(!vw_until(w, has_leader, 1500));
@@ -177,11 +184,7 @@ static bool second_is_superseded(const struct vw *w)
 /* A switch comes back, and both reach the witness before they hear each other. */
 static void a_lock_is_no_takeover(void)
 {
-	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, false);
-	for (uint32_t id = 1; id <= 2; id++)
-		vw_cut(w, id, 0, true);
-	vw_cut(w, 1, 2, true);
-	vw_run(w, 30000);
+	struct vw *w = pair_without_switch();
 	vw_cut(w, 1, 0, false);
 	UNIT_OK(vw_until(w, first_has_lock, 5000));
 	vw_cut(w, 2, 0, false);
