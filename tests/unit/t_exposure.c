@@ -55,12 +55,14 @@ static pid_t mount_share(void)
 	return server;
 }
 
+static struct qd_exposure exposure;
+
 static void finds(const char *words)
 {
-	struct qd_exposure exposure = {0};
 	unit_case("%s", words);
+	qd_exposure_reset(&exposure);
 	qd_exposure_look(&exposure, getpid(), "t_exposure");
-	UNIT_EQUAL(qd_exposure_end(&exposure), words[0] != '\0');
+	UNIT_EQUAL(exposure.why[0] != '\0', words[0] != '\0');
 	UNIT_OK(strstr(exposure.why, words) != NULL);
 }
 
@@ -71,6 +73,7 @@ static void by_its_files(void)
 		return;
 	}
 	begin();
+	finds(""); /* with the mount table from before the share */
 	const pid_t server = mount_share();
 	const int local = open(script, O_RDWR | O_CLOEXEC), reads = open(path("share"), O_RDONLY | O_CLOEXEC);
 	UNIT_OK(local >= 0 && reads >= 0);
@@ -85,6 +88,7 @@ static void by_its_files(void)
 	finds("has a file mapped for writing on /tmp/");
 	UNIT_EQUAL(munmap(mapping, 4096), 0);
 	finds("");
+	UNIT_OK(!qd_exposure_end(&exposure));
 	UNIT_OK(close(local) == 0 && umount2(path("share"), MNT_DETACH) == 0 && kill(server, SIGKILL) == 0);
 	end();
 }

@@ -5,6 +5,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,26 +53,48 @@ static void add_mount(struct qd_exposure *e, char *line)
 	e->shares[e->share_count++] = share;
 }
 
-/* Returns the process's namespace. */
-static ino_t add_mounts(struct qd_exposure *e, pid_t pid)
+/* 0: the process has ended. */
+static ino_t mount_namespace(pid_t pid)
+{
+	char path[PATH_BYTES];
+	struct stat space;
+	(void)snprintf(path, sizeof path, "/proc/%d/ns/mnt", (int)pid);
+	return stat(path, &space) == 0 ? space.st_ino : 0;
+}
+
+/* Returns the process's mount table, still open, or NULL. */
+static FILE *add_mounts(struct qd_exposure *e, pid_t pid)
 {
 	char path[PATH_BYTES], *line = NULL;
 	size_t cap = 0;
-	struct stat space;
-	(void)snprintf(path, sizeof path, "/proc/%d/ns/mnt", (int)pid);
-	if (stat(path, &space) != 0)
-		return 0;
-	if (space.st_ino == e->own_mounts || space.st_ino == e->last_mounts)
-		return space.st_ino;
 	(void)snprintf(path, sizeof path, "/proc/%d/mountinfo", (int)pid);
 	FILE *table = fopen(path, "re");
-	if (table == NULL)
-		return 0;
-	while (getline(&line, &cap, table) > 0)
+	while (table != NULL && getline(&line, &cap, table) > 0)
 		add_mount(e, line);
 	free(line);
-	(void)fclose(table); /* read-only: nothing can be lost */
-	return space.st_ino;
+	return table;
+}
+
+static void close_table(FILE *table)
+{
+	if (table != NULL)
+		(void)fclose(table); /* read-only: nothing can be lost */
+}
+
+/* A process's files may be from before a chroot or a namespace of its own, so the caller's mounts always count. */
+static void add_mounts_of(struct qd_exposure *e, pid_t pid)
+{
+	if (e->own_table == NULL) {
+		e->own_mounts = mount_namespace(getpid());
+		e->own_table = add_mounts(e, getpid());
+		e->own_count = e->share_count;
+	}
+	const ino_t space = mount_namespace(pid);
+	if (space == 0 || space == e->own_mounts || space == e->last_mounts)
+		return;
+	FILE *table = add_mounts(e, pid);
+	e->last_mounts = table != NULL ? space : 0;
+	close_table(table);
 }
 
 /* ------------------------------------------------ one process */
@@ -152,19 +175,32 @@ void qd_exposure_look(struct qd_exposure *e, pid_t pid, const char *command)
 			       (int)pid, (int)strcspn(command, " "), command);
 		return;
 	}
-	if (e->own_mounts == 0) /* its files may be from before a chroot or a namespace of its own */
-		e->own_mounts = add_mounts(e, getpid());
-	e->last_mounts = add_mounts(e, pid);
+	add_mounts_of(e, pid);
 	if (e->share_count > 0)
 		look_at_files(e, pid);
 	if (e->share_count > 0)
 		look_at_mappings(e, pid);
 }
 
+void qd_exposure_reset(struct qd_exposure *e)
+{
+	/* The kernel reports a change of an open mount table as POLLPRI (proc(5)). */
+	struct pollfd table = {.fd = e->own_table != NULL ? fileno(e->own_table) : -1, .events = POLLPRI};
+	const bool may_be_partial = e->why[0] != '\0';
+	if (table.fd < 0 || may_be_partial || poll(&table, 1, 0) != 0) {
+		(void)qd_exposure_end(e); /* that has been answered */
+		*e = (struct qd_exposure){0};
+	}
+	e->share_count = e->own_count;
+	e->last_mounts = 0;
+}
+
 bool qd_exposure_end(struct qd_exposure *e)
 {
+	close_table(e->own_table);
 	free(e->shares);
+	e->own_table = NULL;
 	e->shares = NULL;
-	e->share_count = 0;
+	e->share_count = e->own_count = 0;
 	return e->why[0] != '\0';
 }

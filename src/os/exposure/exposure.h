@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <sys/types.h>
 
 enum { QD_EXPOSURE_WHY_MAX = 200 };
@@ -16,11 +17,15 @@ struct qd_exposure {
 	char why[QD_EXPOSURE_WHY_MAX]; /* "": nothing was found */
 	struct qd_exposure_share *shares;
 	size_t share_count;
+	size_t own_count;	       /* the first of them are in `own_table` */
+	FILE *own_table;	       /* the caller's mountinfo; NULL: it is not read yet */
 	ino_t own_mounts, last_mounts; /* namespaces whose tables were read; 0: none */
 };
 
 /* Looks at one more process. `command`: its name or command line. */
 void qd_exposure_look(struct qd_exposure *e, pid_t pid, const char *command);
+/* Forgets the processes so far. The caller's own mount table is read again only if it has changed. */
+void qd_exposure_reset(struct qd_exposure *e);
 /* True: something was found, and `why` stays. */
 bool qd_exposure_end(struct qd_exposure *e);
 

@@ -40,6 +40,7 @@ void qd_machine_close(struct qd_machine *machine)
 	qd_supervisor_close(&machine->supervisor);
 	qd_outputs_close(&machine->outputs);
 	qd_scopes_close(&machine->scopes);
+	(void)qd_exposure_end(&machine->exposure); /* nobody asks */
 	qd_machine_init(machine);
 }
 

@@ -5,6 +5,7 @@
 #define QD_RUNNER_MACHINE_MACHINE_H
 
 #include "control/runner_proto.h"
+#include "os/exposure/exposure.h"
 #include "runner/machine/agent.h"
 #include "runner/machine/failures.h"
 #include "runner/process/output.h"
@@ -37,6 +38,7 @@ struct qd_machine {
 	struct qd_supervisor supervisor;
 	struct qd_scopes scopes;
 	struct qd_outputs outputs;
+	struct qd_exposure exposure;
 	char cluster[QD_RUNNER_NAME_MAX];
 	char node[QD_RUNNER_NAME_MAX];
 	char peers[QD_RUNNER_PEERS_MAX];

@@ -5,7 +5,6 @@
 #include "agents/address/remove.h"
 #include "os/exposure/client_program.h"
 #include "os/datagram.h"
-#include "os/exposure/exposure.h"
 #include "os/line_level.h"
 #include "os/posix/read_file.h"
 #include "runner/process/log.h"
@@ -15,6 +14,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -99,6 +99,14 @@ static pid_t start_process(const struct qd_scope *scope, const struct qd_call *c
 	return pid;
 }
 
+/* The runner forks faster than its children, which have no real-time priority, reach their exec. Hundreds of starved
+ * copies would hold the kernel's locks for which it waits, and its spare would take it for hung. */
+static void await_exec(const struct qd_child *child)
+{
+	struct pollfd exec = {.fd = child->link->exec_fd, .events = POLLIN};
+	(void)poll(&exec, 1, QD_MACHINE_TURN_MS / 2); /* qd_machine_exec_state() tells */
+}
+
 static int start_child(const struct qd_scope *scope, const struct qd_call *call, struct qd_command *command,
 		       struct qd_child *child)
 {
@@ -136,6 +144,8 @@ int qd_machine_spawn(const struct qd_scope *scope, const struct qd_call *call, s
 				    ? E2BIG
 				    : start_child(scope, call, &command, child);
 	qd_command_end(&command);
+	if (problem == 0 && call->what == QD_DO_START)
+		await_exec(child);
 	return problem;
 }
 
@@ -300,10 +310,11 @@ static void look_at(void *context, pid_t pid)
 
 bool qd_machine_is_exposed(const struct qd_scope *scope, char why[QD_LINE_MAX])
 {
-	struct qd_exposure exposure = {0};
-	qd_scope_each(&scope->machine->scopes, NAME_OF(scope), look_at, &exposure);
-	(void)snprintf(why, QD_LINE_MAX, "%s", exposure.why);
-	return qd_exposure_end(&exposure);
+	struct qd_exposure *exposure = &scope->machine->exposure;
+	qd_exposure_reset(exposure);
+	qd_scope_each(&scope->machine->scopes, NAME_OF(scope), look_at, exposure);
+	(void)snprintf(why, QD_LINE_MAX, "%s", exposure->why);
+	return why[0] != '\0';
 }
 
 struct qd_usage qd_machine_usage(const struct qd_scope *scope)

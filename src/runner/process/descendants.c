@@ -103,8 +103,7 @@ static void add_child(void *context, pid_t pid)
 /* Its list is to be freed. */
 static struct family find(const struct qd_cgroups *c, const char *cgroup)
 {
-	struct family f = {.partial = access("/proc/thread-self/children", R_OK) !=
-				      0}; /* CONFIG_PROC_CHILDREN */
+	struct family f = {0};
 	qd_cgroup_each(c, cgroup, add_member, &f);
 	f.members = f.count;
 	if (f.count > 0)
@@ -169,5 +168,6 @@ bool qd_descendants_gather(const struct qd_cgroups *c, const char *cgroup)
 		}
 		free(f.list);
 	}
-	return !outside && !partial;
+	return !outside && !partial &&
+	       access("/proc/thread-self/children", R_OK) == 0; /* CONFIG_PROC_CHILDREN */
 }
