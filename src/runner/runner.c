@@ -242,11 +242,24 @@ void qd_runner_lost(struct qd_runner *r, struct qd_mono now)
 	qd_runner_poll(r, now);
 }
 
+/* While the lease runs and no group starts or stops, checks that are due within one turn share a wake-up. */
+static struct qd_mono supervisor_deadline(const struct qd_supervisor *supervisor)
+{
+	const struct qd_mono at = qd_supervisor_deadline(supervisor);
+	const struct qd_mono late = qd_mono_add(at, qd_span_ms(QD_MACHINE_TURN_MS));
+	bool is_at_rest = !qd_mono_reached(late, supervisor->lease.begin_stop);
+	for (uint32_t i = 0; i < supervisor->count && is_at_rest; i++) {
+		const enum qd_group_is is = supervisor->list[i]->report.is;
+		is_at_rest = is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_OFFLINE;
+	}
+	return is_at_rest ? late : at;
+}
+
 struct qd_mono qd_runner_deadline(const struct qd_runner *r)
 {
 	struct qd_mono at =
 		qd_mono_min(qd_mono_min(qd_group_script_deadline(&r->script), r->api_supervisor.next),
-			    qd_supervisor_deadline(&r->machine.supervisor));
+			    supervisor_deadline(&r->machine.supervisor));
 	return qd_mono_min(at, qd_mono_min(r->standby.next, r->prober.next));
 }
 
