@@ -2,6 +2,7 @@
 """Groups of real processes on three real nodes: how long it takes to start and to stop hundreds, what their checks cost, and
 how long a group is away when it is moved or its node dies."""
 
+import fcntl
 import os
 import re
 import signal
@@ -165,7 +166,7 @@ def late(before, after):
 
 def busy(resources, rounds):
     """Proofs of quorum while nothing runs, and while every agent works all the time."""
-    work = '[/bin/sh, -c, "while :; do :; done"]'
+    work = '[/bin/sh, -c, "flock -s %s true; while :; do :; done"]' % __file__
     found = []
     for command in ('/bin/sleep 1000000', work):
         text = '{preferred_owners: alpha, resources: {%s}}' % ', '.join(
@@ -173,9 +174,11 @@ def busy(resources, rounds):
         count = resources // A_GROUP
         plan = many.Plan(3, renew_ms=BUSY_RENEW_MS, groups=lambda _, t=text, c=count: '{%s}' % ', '.join('g%03d: %s' % (i, t) for i in range(c)))
         with Groups(plan) as rig:
-            rig.start_all()
-            all_say(rig.nodes[1], r'quorum-runner: (g\d+) is online$', count)
-            rig.settle()
+            with open(__file__, 'rb') as gate:  # the work begins when all have started
+                fcntl.flock(gate, fcntl.LOCK_EX)
+                rig.start_all()
+                all_say(rig.nodes[1], r'quorum-runner: (g\d+) is online$', count)
+                rig.settle()
             leader = rig.leader()[0]
             before = rounds_of(leader)
             cluster.wait_for(lambda l=leader, b=before: sum(rounds_of(l).values()) - sum(b.values()) >= rounds, 600000,
