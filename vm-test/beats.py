@@ -4,6 +4,7 @@
 
 beats.py record FILE NODE=ADDRESS...   until it is killed. FILE gets a line "TIME SERVICE NODE COPY" for each datagram
                                        "SERVICE NODE COPY" on port 7000, and for each answer of a PostgreSQL at an ADDRESS.
+                                       At an ADDRESS:PORT it is a MariaDB.
 beats.py judge FILE                    fails if a copy was heard after a later copy of its service.
 """
 import socket
@@ -34,6 +35,22 @@ def ask_database(node, address, put):
         time.sleep(PAUSE)
 
 
+def greet_mariadb(node, address, put):
+    """Its greeting has the number of the connection, which begins anew with each server."""
+    copy = last = 0
+    while True:
+        try:
+            with socket.create_connection(address.split(":"), timeout=1) as connection:
+                version, _, rest = connection.recv(200)[4:].partition(b"\0")
+            if b"MariaDB" in version:
+                number = int.from_bytes(rest[:4], "little")
+                copy, last = copy + (number <= last), number
+                put(f"shop {node} {copy}")
+        except OSError:
+            pass  # it does not answer
+        time.sleep(PAUSE)
+
+
 def record(file, *nodes):
     lock = threading.Lock()
     with open(file, "w", encoding="ascii", buffering=1) as log, socket.socket(type=socket.SOCK_DGRAM) as beats:
@@ -43,7 +60,7 @@ def record(file, *nodes):
 
         beats.bind(("", PORT))
         for node in nodes:
-            threading.Thread(target=ask_database, args=(*node.split("="), put), daemon=True).start()
+            threading.Thread(target=greet_mariadb if ":" in node else ask_database, args=(*node.split("="), put), daemon=True).start()
         while True:
             put(beats.recv(200).decode("ascii").strip())
 

@@ -12,6 +12,8 @@ IMAGE_PG_BIN=/usr/lib/postgresql/$IMAGE_POSTGRES/bin
 IMAGE_PACKAGES=udev,kmod,iproute2,iputils-arping,procps,psmisc,open-iscsi,sg3-utils,e2fsprogs,postgresql,resource-agents,libxml2-utils
 IMAGE_PACKAGES+=,libiscsi7,libsodium23,libyaml-0-2,libjansson4,libmicrohttpd12,libcurl4,libexpat1,libsystemd0,libmnl0
 IMAGE_PACKAGES+=,multipath-tools,systemd,systemd-sysv,libpam-systemd,dbus,targetcli-fb,lvm2,mdadm,nvme-cli
+# shellcheck disable=SC2034  # for the cases that share a second image
+IMAGE_SERVICES=,mariadb-server,nfs-kernel-server,podman,crun
 
 # image_key TEXT...: changes with them
 image_key() { printf '%s\n' "$@" | sha256sum | cut -c1-12; }

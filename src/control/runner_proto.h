@@ -54,7 +54,7 @@ enum qd_order_kind {
 			    * none from now on */
 	QD_ORDER_GROUP_RECOVER,	   /* QD_ORDER_GROUP_START for what is behind its disks */
 	QD_ORDER_GROUP_SUSPEND,	   /* `group`, turn: as at the end of the lease */
-	QD_ORDER_GROUP_RESUME,	   /* `group`, turn. It waits for a lease, as a start does. */
+	QD_ORDER_GROUP_RESUME,	   /* `group`, turn, token. It waits for a lease, as a start does. */
 	QD_ORDER_GROUP_EVICT,	   /* `group`, turn: a stop of what has lost its disks */
 	QD_ORDER_PATH,		   /* start a quorum-path on the socket that comes with the packet */
 	QD_ORDER_RESOURCE_RESTART, /* `resource` of `group`, in place; 0: all of it */

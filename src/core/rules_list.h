@@ -170,12 +170,18 @@
 	X(SUSPEND_SEEN, "G.4", "a frozen client of a container engine counts as harmless")                   \
 	X(SUSPEND_FORESEEN, "G.4", "what is known to need a stop is frozen first")                           \
 	X(SUSPEND_WATCHED, "G.4", "what somebody else has thawed runs on")                                   \
+	X(SUSPEND_USERS_FIRST, "G.4", "a group is frozen under one that runs after it and still stops")      \
 	X(SUSPEND_FINISHES, "G.4", "a stop cancels a suspension that is in progress")                        \
 	X(SUSPENDED_KILLED, "G.4", "what was suspended is thawed for its stop")                              \
 	X(RESUME_UNBROKEN, "G.4", "a group resumes although a view was led without its node")                \
 	X(RESUME_SOLE_OWNER, "G.4", "a group that no other node can have had is killed after a break")       \
 	X(RESUME_SAME_TEXT, "G.4", "a group resumes although it may have had another owner meanwhile")       \
+	X(RESUME_BY_KEYS, "G.4", "a group whose disks would show another owner is killed after a break")     \
+	X(RESUME_DECIDED, "G.4", "a group resumes by its keys while another node may be starting it")        \
+	X(RESUME_KEYED_ALL, "G.4", "a service that needs no disk resumes by the keys of its group")          \
+	X(RESUME_BLAMELESS, "G.4", "a disk that another node has had meanwhile counts as a failure")         \
 	X(SUPERSEDED_ENDS, "G.4", "a frozen copy keeps its locks from the next owner")                       \
+	X(SUPERSEDED_BY_DISK, "G.4", "a frozen copy outlives the takeover of its disk")                      \
 	X(RESUME_WAITS, "G.4", "a group that has resumed restarts a resource without its `after`")           \
 	X(RESUME_FIRST, "G.4", "a group counts as online before it has resumed")                             \
 	X(STUCK_HARMLESS, "G.4", "everything that is stuck counts as harmless")                              \

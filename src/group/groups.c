@@ -176,6 +176,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->wanted = groups[i].wanted != 0;
 		s->suspends = qd_table_unsuspendable(table, &groups[i]) == NULL;
 		s->recovers = qd_table_recovers(table, &groups[i]);
+		s->is_keyed = qd_table_is_keyed(table, &groups[i]);
 		s->owners = qd_table_owners(&groups[i]);
 		s->farm = groups[i].farm;
 		s->retry_period = groups[i].retry_period;

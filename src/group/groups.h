@@ -146,6 +146,7 @@ struct qd_group_slot {
 	bool wanted;
 	bool suspends; /* all of it can be suspended */
 	bool recovers; /* something of it is behind a disk */
+	bool is_keyed; /* qd_table_is_keyed() */
 	uint64_t owners;
 	uint8_t preferred[QD_OWNERS_MAX];
 	struct qd_span retry_period;

@@ -209,7 +209,7 @@ static void tick_stopping(struct qd_lifecycle *l, uint32_t i, struct qd_mono now
 {
 	struct qd_resource *r = &l->resources[i];
 	/* It is harmless sooner by that than by a stop, which has to wait for what needs it. */
-	if (r->busy == QD_DO_SUSPEND && !l->hurried && QD_RULE(SUSPEND_FINISHES))
+	if (r->busy == QD_DO_SUSPEND && !l->hurried && !is_disk(l, i) && QD_RULE(SUSPEND_FINISHES))
 		return;
 	if (r->stop_phase == QD_STOP_PENDING) {
 		move_stop(r, QD_STOP_POLITE);
@@ -546,7 +546,11 @@ static void resumed(struct qd_lifecycle *l, uint32_t i, bool good, enum qd_react
 {
 	struct qd_resource *r = &l->resources[i];
 	if (!good && !l->suspended) {
-		fail(l, i, reaction, now);
+		if (is_disk(l, i) && QD_RULE(RESUME_BLAMELESS))
+			begin_stopping(l,
+				       i); /* another node may have had it: its start will tell of a fault */
+		else
+			fail(l, i, reaction, now);
 		return;
 	}
 	r->suspension = QD_SUSPENSION_NONE;

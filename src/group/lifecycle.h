@@ -120,7 +120,7 @@ enum qd_resource_do {
 	QD_DO_CHECK,	   /* the thorough one; after a stop the proof that it has stopped */
 	QD_DO_CANCEL,	   /* kill the check in progress, but not the resource; the check answers */
 	QD_DO_END,	   /* kill the resource and its operation; only that operation answers */
-	QD_DO_SUSPEND,	   /* GOOD: proved harmless. BAD: it still runs, and can be stopped in order */
+	QD_DO_SUSPEND,	   /* GOOD: proved harmless. BAD: it still runs; of a disk: another node has it */
 	QD_DO_RESUME,
 	QD_DO_COUNT,
 };
@@ -236,11 +236,12 @@ struct qd_blame {
 	struct qd_mono lift_at; /* the next one not before this */
 };
 
-/* The group's `after` constraints, and its other owners. */
+/* What ties the group to other groups and nodes. */
 struct qd_ties {
-	bool used;  /* others run after it: once it was online, each start needs an order */
-	bool after; /* it runs after others: after a suspension, a start needs an order */
-	bool moves; /* it may fail over to another node */
+	uint64_t disks; /* its resources that hold reservations, a bit each */
+	bool used;	/* others run after it: once it was online, each start needs an order */
+	bool after;	/* it runs after others: after a suspension, a start needs an order */
+	bool moves;	/* it may fail over to another node */
 };
 
 /* lifecycle.c has the table of transitions. While resources are probed, nothing is started or stopped. */

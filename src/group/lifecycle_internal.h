@@ -28,6 +28,11 @@ static inline bool is_fenced(const struct qd_lifecycle *l, uint32_t i)
 	return l->rules[i].suspend_by == QD_SUSPEND_FENCE;
 }
 
+static inline bool is_disk(const struct qd_lifecycle *l, uint32_t i)
+{
+	return (l->ties.disks & bit(i)) != 0;
+}
+
 static inline bool is_wanted(const struct qd_lifecycle *l, uint32_t i)
 {
 	const struct qd_resource *r = &l->resources[i];

@@ -95,8 +95,9 @@ bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 struct qd_mono qd_suspension_watch_at(const struct qd_lifecycle *l, uint32_t i)
 {
 	const bool is_held = l->suspended && l->resources[i].suspension == QD_SUSPENSION_PROVED;
-	return is_held && !is_fenced(l, i) && QD_RULE(SUSPEND_WATCHED) ? l->resources[i].looks_alive_at
-								       : QD_NEVER;
+	const bool is_watched =
+		is_fenced(l, i) ? is_disk(l, i) && QD_RULE(SUPERSEDED_BY_DISK) : QD_RULE(SUSPEND_WATCHED);
+	return is_held && is_watched ? l->resources[i].looks_alive_at : QD_NEVER;
 }
 
 bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
@@ -118,7 +119,7 @@ void qd_suspension_done(struct qd_lifecycle *l, uint32_t i, bool good, bool blam
 {
 	struct qd_resource *r = &l->resources[i];
 	if (r->suspension == QD_SUSPENSION_PROVED) {
-		/* Somebody has thawed it. Others may have the group by now, so it gets no time: it is killed. */
+		/* It was thawed, or its disk was taken. Others may have the group, so it gets no time: it is killed. */
 		l->wanted = l->wanted && (good || blameless);
 	} else if (good || is_fenced(l, i) || !QD_RULE(SUSPEND_PROVED)) {
 		r->suspension = QD_SUSPENSION_PROVED;

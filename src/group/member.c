@@ -55,25 +55,45 @@ static bool awaits_runner(const struct qd_group_slot *slot)
 	       QD_RULE(MAINTENANCE_RUNNER);
 }
 
+/* It is suspended, its definition is the same, and no other group can have started or stopped because it was away. */
+static bool may_outlast_break(const struct qd_groups *groups, const struct qd_group_slot *slot)
+{
+	return slot->pause == QD_PAUSE_SUSPENDED && slot->harmless && slot->turn != 0 && !slot->constrained &&
+	       slot->maintenance == 0 && !groups->stale && groups->lease.last_edit <= slot->breaks;
+}
+
+static bool is_sole_owner(const struct qd_groups *groups, const struct qd_group_slot *slot)
+{
+	return slot->owners == qd_set_of(groups->node_id) && may_outlast_break(groups, slot) &&
+	       QD_RULE(RESUME_SOLE_OWNER);
+}
+
+/* When it resumes, its disks will show whether another node has had it. */
+static bool relies_on_keys(const struct qd_groups *groups, const struct qd_group_slot *slot)
+{
+	const bool is_online = slot->is == QD_GROUP_IS_ONLINE || slot->is == QD_GROUP_IS_PARTIAL;
+	return slot->is_keyed && slot->mine && is_online && may_outlast_break(groups, slot) &&
+	       QD_RULE(RESUME_BY_KEYS);
+}
+
+/* Another node may be about to take them. Only the leader can rule that out. */
+static bool awaits_decision(const struct qd_groups *groups, const struct qd_group_slot *slot)
+{
+	return slot->breaks != groups->lease.breaks && relies_on_keys(groups, slot) &&
+	       QD_RULE(RESUME_DECIDED);
+}
+
 /* It is suspended for as long as the lease is away. */
 static bool pause_is_due(const struct qd_groups *groups, const struct qd_group_slot *slot)
 {
 	return slot->mine && slot->ordered && groups->lease.held == (slot->pause == QD_PAUSE_SUSPENDED) &&
-	       !qd_adoption_is_pending(groups, slot);
+	       !qd_adoption_is_pending(groups, slot) && !awaits_decision(groups, slot);
 }
 
 bool qd_group_member_is_due(const struct qd_groups *groups, const struct qd_group_slot *slot)
 {
 	return (slot->ordered != slot->mine || pause_is_due(groups, slot) || qd_evict_is_due(slot)) &&
 	       !qd_group_member_in_maintenance(groups, slot);
-}
-
-/* No other node can have been given it, and no other group can have started or stopped because it was away. */
-static bool is_sole_owner(const struct qd_groups *groups, const struct qd_group_slot *slot)
-{
-	return slot->owners == qd_set_of(groups->node_id) && !slot->constrained && slot->maintenance == 0 &&
-	       !groups->stale && slot->pause == QD_PAUSE_SUSPENDED && slot->harmless && slot->turn != 0 &&
-	       groups->lease.last_edit <= slot->breaks && QD_RULE(RESUME_SOLE_OWNER);
 }
 
 static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
@@ -94,9 +114,12 @@ static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
 	const bool is_sole = is_sole_owner(context->g, slot);
 	if (is_sole)
 		slot->breaks = lease->breaks;
+	const bool by_keys = relies_on_keys(context->g, slot);
 	const bool superseded = lease->superseded_at.ns != 0 &&
-				qd_mono_reached(context->now, lease->superseded_at) && !is_sole;
-	const bool unbroken = (slot->breaks == lease->breaks && !superseded) || !QD_RULE(RESUME_UNBROKEN);
+				qd_mono_reached(context->now, lease->superseded_at) && !is_sole &&
+				(!by_keys || slot->access == QD_ACCESS_LOST);
+	const bool unbroken =
+		((slot->breaks == lease->breaks || by_keys) && !superseded) || !QD_RULE(RESUME_UNBROKEN);
 	const bool lasts = qd_adoption_is_pending(context->g, slot) || (slot->suspends && !lease->leased);
 	const bool may_wait =
 		slot->ordered && lasts && !lease->leaves && !lease->out && QD_RULE(GROUP_SUSPENDS);
@@ -246,7 +269,9 @@ struct qd_group_msg qd_group_member_status(const struct qd_groups_context *conte
 		entry.is = QD_GROUP_IS_STARTING;
 	else if (!maintained && !slot->mine && slot->ordered && qd_group_may_run(slot->is))
 		entry.is = QD_GROUP_IS_STOPPING;
-	if (slot->early && entry.is == QD_GROUP_IS_STARTING)
+	/* The leader lets a recovering group go on once no other node can run it (rule 15). */
+	const bool is_undecided = awaits_decision(context->g, slot);
+	if ((slot->early && entry.is == QD_GROUP_IS_STARTING) || is_undecided)
 		entry.is = QD_GROUP_IS_RECOVERING;
 	const bool abandoned = is_abandoned(context->g, slot);
 	if (abandoned)
@@ -259,7 +284,7 @@ struct qd_group_msg qd_group_member_status(const struct qd_groups_context *conte
 		entry.why = QD_WHY_OUT;
 	else if (!slot->known)
 		entry.why = QD_WHY_OTHER;
-	else if ((slot->mine && slot->pause != QD_PAUSE_NONE && QD_RULE(RESUME_FIRST)) ||
+	else if ((slot->mine && slot->pause != QD_PAUSE_NONE && !is_undecided && QD_RULE(RESUME_FIRST)) ||
 		 qd_adoption_is_unknown(context->g, slot, context->now))
 		entry.why = QD_WHY_UNREPORTED; /* reported again once it serves; no group relies on it */
 	else if (qd_mono_before(context->now, slot->banned_until))

@@ -38,9 +38,18 @@ bool qd_table_is_used(const struct qd_table *t, const struct qd_table_group *g)
 	return false;
 }
 
+static uint64_t disks_of(const struct qd_table *t, const struct qd_table_group *g)
+{
+	uint64_t disks = 0;
+	for (uint32_t i = 0; i < g->count; i++)
+		disks |= (uint64_t)(qd_table_disks(t, &qd_table_resources(t)[g->first + i]) != NULL) << i;
+	return disks;
+}
+
 struct qd_ties qd_table_ties(const struct qd_table *t, const struct qd_table_group *g)
 {
-	struct qd_ties ties = {.used = qd_table_is_used(t, g),
+	struct qd_ties ties = {.disks = disks_of(t, g),
+			       .used = qd_table_is_used(t, g),
 			       .moves = qd_set_count(qd_table_owners(g)) > 1 && g->failover_threshold != 0};
 	for (uint32_t i = 0; i < t->group_count; i++)
 		ties.after = ties.after || qd_groups_set_has(&g->after, i);
@@ -57,6 +66,20 @@ uint64_t qd_table_needs(const struct qd_table *t, const struct qd_table_group *g
 			needs |= (before >> k & 1) != 0 ? all[k].rule.needs : 0;
 	}
 	return needs;
+}
+
+bool qd_table_is_keyed(const struct qd_table *t, const struct qd_table_group *g)
+{
+	const struct qd_table_resource *all = &qd_table_resources(t)[g->first];
+	const uint64_t disks = disks_of(t, g);
+	for (uint32_t i = 0; i < g->count && disks != 0 && QD_RULE(RESUME_KEYED_ALL); i++) {
+		const bool is_address =
+			all[i].kind == QD_AGENT_OCF && all[i].rule.suspend_by == QD_SUSPEND_AGENT;
+		if (((qd_table_needs(t, g, i) | UINT64_C(1) << i) & disks) == 0 && !is_address &&
+		    all[i].rule.off == 0)
+			return false;
+	}
+	return disks != 0;
 }
 
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,

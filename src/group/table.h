@@ -186,6 +186,9 @@ uint64_t qd_table_needs(const struct qd_table *t, const struct qd_table_group *g
 /* Something of it is behind a disk. */
 bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g);
 
+/* It has disks, and nothing but an address starts without one. So their keys show whether it has run elsewhere. */
+bool qd_table_is_keyed(const struct qd_table *t, const struct qd_table_group *g);
+
 /* The first resource for which the group is stopped when the lease ends; NULL: it is suspended. */
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
 						       const struct qd_table_group *g);

@@ -74,7 +74,9 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 		fault.starved = qd_disk_watch_is_unsettled(&instance->disks);
 	fault.lacking = lacks(instance, i, fault);
 	if (resource->busy == QD_DO_SUSPEND)
-		fault.blameless = op->outcome == QD_OPERATION_NOT_BEGUN || op->outcome == QD_OPERATION_KILLED;
+		fault.blameless = op->outcome == QD_OPERATION_NOT_BEGUN ||
+				  op->outcome == QD_OPERATION_KILLED ||
+				  (qd_instance_is_disk(instance, i) && fault.status != QD_OCF_NOT_RUNNING);
 	if (!qd_resource_do_is_check(resource->busy))
 		return fault;
 	const bool unforked = resource->state == QD_RESOURCE_ONLINE && QD_RULE(CHECK_UNFORKED) &&
@@ -330,6 +332,15 @@ static void start(struct qd_instance *instance, struct qd_mono now)
 		qd_lifecycle_start(lifecycle, now);
 }
 
+/* After a break the leader has decided anew. A group that awaits an order gets its token with that. */
+static void resume(struct qd_instance *instance, struct qd_mono now)
+{
+	if (!qd_group_awaits_order(qd_instance_state(instance)) && !instance->is_unclaimed)
+		instance->token = instance->order.token;
+	instance->armed = true;
+	qd_lifecycle_resume(&instance->lifecycle, now);
+}
+
 static void evict(struct qd_instance *instance, struct qd_mono now)
 {
 	if (instance->surroundings.lacking != 0 && instance->disks.access != QD_ACCESS_LOST) {
@@ -358,10 +369,8 @@ static void execute(struct qd_instance *instance, struct qd_mono now)
 		qd_lifecycle_suspend(&instance->lifecycle, now);
 		return;
 	case QD_GROUP_ORDER_RESUME:
-		if (instance->lifecycle.suspended) {
-			instance->armed = true;
-			qd_lifecycle_resume(&instance->lifecycle, now);
-		}
+		if (instance->lifecycle.suspended)
+			resume(instance, now);
 		return;
 	case QD_GROUP_ORDER_NONE:
 	case QD_GROUP_ORDER_COUNT:
@@ -371,7 +380,7 @@ static void execute(struct qd_instance *instance, struct qd_mono now)
 }
 
 /* A start waits for a lease and for the newest definition. */
-static void obey(struct qd_instance *instance, bool may_start, struct qd_mono now)
+static void obey(struct qd_instance *instance, enum qd_obeys obeys, struct qd_mono now)
 {
 	const enum qd_group_order_kind kind = instance->order.kind;
 	const bool starts = kind == QD_GROUP_ORDER_START || kind == QD_GROUP_ORDER_RECOVER;
@@ -382,7 +391,8 @@ static void obey(struct qd_instance *instance, bool may_start, struct qd_mono no
 		   qd_instance_state(instance) == QD_GROUP_IS_STUCK) {
 		/* It is answered by that: quorumd believes no report from before its order. */
 	} else if (!qd_instance_has_begun(instance) || (starts && qd_instance_is_outdated(instance)) ||
-		   ((starts || kind == QD_GROUP_ORDER_RESUME) && !may_start)) {
+		   ((starts || kind == QD_GROUP_ORDER_RESUME) && obeys != QD_OBEYS_ALL) ||
+		   obeys == QD_OBEYS_NOTHING) {
 		return;
 	} else {
 		execute(instance, now);
@@ -392,7 +402,7 @@ static void obey(struct qd_instance *instance, bool may_start, struct qd_mono no
 	instance->report_is_due = true;
 }
 
-void qd_instance_poll(struct qd_instance *instance, bool may_start, struct qd_mono now)
+void qd_instance_poll(struct qd_instance *instance, enum qd_obeys obeys, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
 		if (!qd_mono_reached(now, instance->operations[i].poll_at))
@@ -409,7 +419,7 @@ void qd_instance_poll(struct qd_instance *instance, bool may_start, struct qd_mo
 		qd_lifecycle_poll(&instance->lifecycle, now);
 	take_asks(instance, now);
 	if (instance->order.kind != QD_GROUP_ORDER_NONE)
-		obey(instance, may_start, now);
+		obey(instance, obeys, now);
 	qd_instance_settle(instance, now);
 }
 

@@ -28,6 +28,13 @@ enum qd_instance_age {
 	QD_INSTANCE_REMOVED, /* in no table, and offline: forgotten once that is reported */
 };
 
+/* Which orders the lease allows now. The others wait. */
+enum qd_obeys {
+	QD_OBEYS_ALL = 0,
+	QD_OBEYS_STOPS,
+	QD_OBEYS_NOTHING, /* groups that run after it stop first */
+};
+
 #define QD_SERIAL_UNKNOWN UINT64_MAX
 
 struct qd_instance {
@@ -81,7 +88,7 @@ bool qd_instance_catch_up(struct qd_instance *instance, struct qd_definition *ne
 /* After every change of its lifecycle: passes on requests and results until there are none. */
 void qd_instance_settle(struct qd_instance *instance, struct qd_mono now);
 /* Obeys the order that is due, and does what the time brings; to be called at `next` and after an order. */
-void qd_instance_poll(struct qd_instance *instance, bool may_start, struct qd_mono now);
+void qd_instance_poll(struct qd_instance *instance, enum qd_obeys obeys, struct qd_mono now);
 /* Begins or kills for one of its resources. True: a process was started. */
 bool qd_instance_step(struct qd_instance *instance, struct qd_mono now);
 /* False: it was none of its calls. */
@@ -154,6 +161,11 @@ static inline const struct qd_table_resource *qd_instance_resource(const struct 
 								   uint32_t i)
 {
 	return &qd_table_resources(instance->definition->table)[instance->group->first + i];
+}
+
+static inline bool qd_instance_is_disk(const struct qd_instance *instance, uint32_t i)
+{
+	return (instance->lifecycle.ties.disks >> i & 1) != 0;
 }
 
 static inline struct qd_scope qd_instance_scope(const struct qd_instance *instance, uint32_t i)

@@ -42,9 +42,13 @@ static void tell_of_answer(struct qd_instance *instance, uint32_t i, const struc
 	if (did == QD_DID_STOPPED && before->state != QD_RESOURCE_STARTING &&
 	    before->state != QD_RESOURCE_ONLINE)
 		qd_machine_tell(instance, QD_TELL_STOPPED, i, now);
+	const bool is_disk = qd_instance_is_disk(instance, i);
 	if (before->busy == QD_DO_SUSPEND && before->suspension == QD_SUSPENSION_PROVED &&
 	    did != QD_DID_GOOD && !instance->operations[i].fault.blameless)
-		qd_machine_tell(instance, QD_TELL_THAWED, i, now);
+		qd_machine_tell(instance, is_disk ? QD_TELL_DISKS_TAKEN : QD_TELL_THAWED, i, now);
+	if (before->busy == QD_DO_RESUME && is_disk && before->state == QD_RESOURCE_ONLINE &&
+	    after->state != QD_RESOURCE_ONLINE)
+		qd_machine_tell(instance, QD_TELL_DISKS_NOT_HELD, i, now);
 	if (after->slow + after->repeats != before->slow + before->repeats)
 		qd_machine_tell(instance, QD_TELL_SLOW_CHECKS, i, now);
 }

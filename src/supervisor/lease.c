@@ -23,6 +23,63 @@ bool qd_supervisor_is_urgent(const struct qd_supervisor *supervisor)
 	return supervisor->lease_phase != QD_LEASE_RUNS && qd_supervisor_armed_count(supervisor) > 0;
 }
 
+/* ------------------------------------------------ the order of `after` */
+
+/* Neither its suspension nor its stop has begun. */
+static bool is_untouched(const struct qd_instance *instance)
+{
+	return instance->armed && instance->lifecycle.wanted && !instance->lifecycle.suspended;
+}
+
+/* Also while it is being suspended: that may fail, and a stop follows. */
+static bool is_needed_by(const struct qd_instance *base, const struct qd_instance *user)
+{
+	return user->armed && user->definition == base->definition &&
+	       qd_groups_set_has(&user->group->after,
+				 (uint32_t)(base->group - qd_table_groups(base->definition->table)));
+}
+
+static bool has_users(const struct qd_supervisor *supervisor, const struct qd_instance *instance)
+{
+	const enum qd_group_is is = instance->report.is;
+	if (!instance->lifecycle.ties.used || !is_untouched(instance) ||
+	    (is != QD_GROUP_IS_ONLINE && is != QD_GROUP_IS_PARTIAL) || !QD_RULE(SUSPEND_USERS_FIRST))
+		return false;
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		if (is_needed_by(instance, supervisor->list[i]))
+			return true;
+	return false;
+}
+
+bool qd_supervisor_awaits_users(const struct qd_supervisor *supervisor, const struct qd_instance *instance,
+				struct qd_mono now)
+{
+	return qd_mono_reached(now, supervisor->lease.begin_stop) &&
+	       qd_mono_before(now, qd_window_users_until(&supervisor->lease)) &&
+	       has_users(supervisor, instance);
+}
+
+static void suspend_unused(struct qd_supervisor *supervisor, struct qd_mono now)
+{
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		if (is_untouched(supervisor->list[i]) &&
+		    !qd_supervisor_awaits_users(supervisor, supervisor->list[i], now))
+			qd_instance_suspend(supervisor->list[i], now);
+}
+
+static struct qd_mono suspend_unused_at(const struct qd_supervisor *supervisor)
+{
+	struct qd_mono at = QD_NEVER;
+	for (uint32_t i = 0; i < supervisor->count && supervisor->lease_phase == QD_LEASE_OVER; i++)
+		if (is_untouched(supervisor->list[i]))
+			at = qd_mono_min(at, has_users(supervisor, supervisor->list[i])
+						     ? qd_window_users_until(&supervisor->lease)
+						     : supervisor->lease.begin_stop);
+	return at;
+}
+
+/* ------------------------------------------------ phases */
+
 static struct qd_mono reset_at(const struct qd_window *lease)
 {
 	return qd_lease_reset_at(lease->begin_stop, lease->stopped_by);
@@ -68,11 +125,14 @@ static void suspend_all(struct qd_supervisor *supervisor, struct qd_mono now)
 	}
 	supervisor->kill_at = qd_window_kill_at(&supervisor->lease, reset_at(&supervisor->lease), now);
 	for (uint32_t i = 0; i < supervisor->count; i++)
-		qd_instance_suspend(supervisor->list[i], now);
+		if (!qd_supervisor_awaits_users(supervisor, supervisor->list[i], now))
+			qd_instance_suspend(supervisor->list[i], now);
 }
 
 void qd_supervisor_poll_lease(struct qd_supervisor *supervisor, struct qd_mono now)
 {
+	if (supervisor->lease_phase == QD_LEASE_OVER)
+		suspend_unused(supervisor, now);
 	if (!qd_mono_reached(now, phase_ends_at(supervisor)))
 		return;
 	if (!qd_mono_reached(now, supervisor->lease.begin_stop) && supervisor->lease_phase == QD_LEASE_RUNS) {
@@ -101,5 +161,7 @@ void qd_supervisor_poll_lease(struct qd_supervisor *supervisor, struct qd_mono n
 
 struct qd_mono qd_supervisor_lease_deadline(const struct qd_supervisor *supervisor)
 {
-	return qd_supervisor_armed_count(supervisor) > 0 ? phase_ends_at(supervisor) : QD_NEVER;
+	return qd_supervisor_armed_count(supervisor) > 0
+		       ? qd_mono_min(phase_ends_at(supervisor), suspend_unused_at(supervisor))
+		       : QD_NEVER;
 }

@@ -167,6 +167,8 @@ enum qd_tell {
 	QD_TELL_MANUAL_START,	  /* its operation has `found` the pid */
 	QD_TELL_EXPOSED,	  /* the last line of its operation says why */
 	QD_TELL_THAWED,		  /* by somebody else */
+	QD_TELL_DISKS_TAKEN,	  /* by another node, while it is suspended */
+	QD_TELL_DISKS_NOT_HELD,	  /* when it is to resume */
 	QD_TELL_INHERITED,	  /* an earlier runner may have left processes of it */
 	/* of a group */
 	QD_TELL_STATE,

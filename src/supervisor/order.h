@@ -20,7 +20,7 @@ enum qd_group_order_kind {
 struct qd_group_order {
 	enum qd_group_order_kind kind;
 	uint64_t turn;
-	uint64_t token; /* of a start */
+	uint64_t token; /* of a start, or of a resumption */
 };
 
 /* Of a QD_ACTION_RUN or QD_ACTION_HALT. */

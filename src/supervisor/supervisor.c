@@ -41,10 +41,14 @@ static bool is_ending(const struct qd_supervisor *supervisor)
 }
 
 /* A start waits for a lease that lasts: quorumd, which sends both, sends a stop when it has lost the lease. */
-static bool may_start(const struct qd_supervisor *supervisor, struct qd_mono now)
+static enum qd_obeys obeys(const struct qd_supervisor *supervisor, const struct qd_instance *instance,
+			   struct qd_mono now)
 {
-	return !is_ending(supervisor) && !qd_mono_is_never(supervisor->lease.begin_stop) &&
-	       !qd_mono_reached(now, supervisor->lease.begin_stop);
+	if (qd_supervisor_awaits_users(supervisor, instance, now))
+		return QD_OBEYS_NOTHING;
+	const bool has_lease = !qd_mono_is_never(supervisor->lease.begin_stop) &&
+			       !qd_mono_reached(now, supervisor->lease.begin_stop);
+	return has_lease && !is_ending(supervisor) ? QD_OBEYS_ALL : QD_OBEYS_STOPS;
 }
 
 /* ------------------------------------------------ the table */
@@ -76,7 +80,7 @@ static void catch_up(struct qd_supervisor *supervisor, struct qd_instance *insta
 		qd_instance_begin(instance, now);
 	/* A start has waited for the newest definition. */
 	if (!qd_instance_is_outdated(instance) && instance->order.kind != QD_GROUP_ORDER_NONE)
-		qd_instance_poll(instance, may_start(supervisor, now), now);
+		qd_instance_poll(instance, obeys(supervisor, instance, now), now);
 }
 
 /* Once, with the lock and a table. What an earlier runner has left without a definition cannot be stopped in order. */
@@ -121,7 +125,7 @@ bool qd_supervisor_order(struct qd_supervisor *supervisor, uint32_t group, const
 	if (instance->group == NULL) /* it says so, and goes */
 		instance->age = QD_INSTANCE_REMOVED;
 	instance->order = *order;
-	qd_instance_poll(instance, may_start(supervisor, now), now);
+	qd_instance_poll(instance, obeys(supervisor, instance, now), now);
 	return true;
 }
 
@@ -261,7 +265,7 @@ static void poll_instance(struct qd_supervisor *supervisor, struct qd_instance *
 	qd_lifecycle_defer_checks(&instance->lifecycle, supervisor->lease.begin_stop,
 				  supervisor->lease.stopped_by, now);
 	if (instance->order.kind != QD_GROUP_ORDER_NONE || qd_mono_reached(now, instance->next))
-		qd_instance_poll(instance, may_start(supervisor, now), now);
+		qd_instance_poll(instance, obeys(supervisor, instance, now), now);
 	catch_up(supervisor, instance, now);
 	/* What cannot be stopped does not keep the others of its group from being stopped. */
 	if (is_ending(supervisor) && instance->report.is == QD_GROUP_IS_STUCK && !instance->lifecycle.hurried)

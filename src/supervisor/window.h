@@ -50,6 +50,15 @@ static inline struct qd_mono qd_window_kill_at(const struct qd_window *lease, st
 	return qd_mono_add(by, (struct qd_span){-margin.ns});
 }
 
+/* Until then a group waits for those that run after it. It has as long again before SIGKILL. */
+static inline struct qd_mono qd_window_users_until(const struct qd_window *lease)
+{
+	if (qd_mono_is_never(lease->stopped_by) || !qd_mono_before(lease->begin_stop, lease->stopped_by))
+		return lease->begin_stop;
+	return qd_mono_add(lease->begin_stop,
+			   qd_span_div(qd_mono_sub(lease->stopped_by, lease->begin_stop), QD_KILL_PART));
+}
+
 /* This machine slept through its whole time to stop: it has as much again, counted from its waking, because a stop that
  * is tried is better than a reset that a watchdog would have made long ago. Until it is done only the disk protects
  * (docs/internals/arbitration.md case 12). The core reckons the same way. */

@@ -40,6 +40,24 @@ has_met() { [ "$(wc -l <"$T/block/$1/met")" -ge "$2" ]; }
   [ ! -e "$T/run1/orders" ]
 }
 
+@test "arrays: a suspension changes nothing, and tells only of a later start" {
+  mapped_lun 1
+  agent 1 64 start
+  cp "$T/lun1" "$T/before"
+  agent 1 64 suspend
+  cmp "$T/lun1" "$T/before"
+  fault unavailable sda1 sdb1
+  agent 1 64 suspend CRM_meta_timeout=1000
+  fault none sda1 sdb1
+  agent 1 64 resume
+  agent 2 65 start
+  run -7 agent 1 64 suspend
+  agent 2 65 stop
+  run -7 agent 1 64 suspend
+  run -1 agent 1 64 resume
+  [ "$(writable 1)" = '' ]
+}
+
 @test "arrays: a controller may go at any moment of a start" {
   mapped_lun 1
   agent 1 64 start

@@ -140,6 +140,28 @@ def cut_off(rig, note):
     need(owner(rig).ctl('group', 'move', 'shop', '--to', node.name)[0] == 0, 'the node is of no use afterwards')
 
 
+def with_slow_user(folder):
+    """An application needs a moment to stop, and the shop meanwhile."""
+    shutil.copy(os.path.join(HERE, 'ticker.sh'), folder)
+    user = {'command': folder + '/ticker.sh', 'on_quorum_loss': 'stop', 'parameters': {'LOG': folder + '/groups.log', 'STOP_S': 5}}
+    return json.dumps({**json.loads(shop()(folder)), 'app': {'preferred_owners': ['gamma'], 'after': 'shop', 'resources': {'it': user}}})
+
+
+@case('a group is suspended only after one that runs after it has had time to stop', with_slow_user)
+def user_stops_first(rig, note):
+    rig.start_all()
+    node = rig.nodes[3]
+    node.wait_line('quorum-runner: app is online$', rig.limit())
+    rig.settle()
+    cut = rig.isolate(node.number)
+    _, found = node.wait_line(r'shop is suspended, (\d+) ms', rig.limit(), cut)
+    _, left = node.wait_line(r'groups are suspended or stopped, (\d+) ms left', rig.limit(), cut)
+    note('after %s of %s ms' % (found.group(1), left.group(1)))
+    need(int(found.group(1)) >= int(left.group(1)) // 3 - 1, 'it has not waited')
+    node.wait_line('app is offline$', rig.limit(), cut)
+    need(not node.find_line('shop is offline', cut), 'it was not left suspended')
+
+
 def watched_agents(folder):
     """The address agent, and a disk agent that has no disk. Both note what is left of the address when they are to suspend."""
     agents = folder + '/ocf/resource.d/quorumd'

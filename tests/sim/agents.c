@@ -237,6 +237,9 @@ void agents_finish(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	} else if (what == QD_DO_STOP && task->has_effect) {
 		scope_of(m, task)->stray = (struct sim_stray){0};
 		processes_end_service(s, m, task->group, task->part, task->shared, (struct qd_exit){0});
+	} else if ((what == QD_DO_SUSPEND || what == QD_DO_RESUME) && task->part == 0 &&
+		   data_paths_has_disk(s, task->group) && once_is_superseded(s, m, task->group, 0)) {
+		task->exit.status = what == QD_DO_SUSPEND ? QD_OCF_NOT_RUNNING : FAILS;
 	} else if (what == QD_DO_SUSPEND && !task->has_effect) {
 		task->exit.status = FAILS;
 	} else if (what == QD_DO_SUSPEND && withdraws && service->state == SIM_SERVICE_WORKS) {

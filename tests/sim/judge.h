@@ -58,6 +58,9 @@ bool supervisor_run(const struct sim *s, const struct sim_machine *m, uint32_t g
 bool once_is_late(const struct sim *s, const struct sim_machine *m, uint32_t group);
 void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 		      const struct qd_group_order *start);
+void once_note_resumption(struct sim *s, struct sim_machine *m, uint32_t group, uint64_t token);
+/* Another machine has started that resource since this one did. */
+bool once_is_superseded(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part);
 void once_check_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part,
 		      uint64_t token);
 void once_check_manual_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part);

@@ -106,10 +106,9 @@ static void check_alone(struct sim *s, const struct sim_machine *m, uint32_t gro
 
 /* What is behind a disk is refused by that, or is fenced. */
 static void check_token(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part,
-			const char *verb)
+			uint64_t token, const char *verb)
 {
 	struct sim_worked *last = &s->c.groups.worked[group];
-	const uint64_t token = m->supervisor.list[group].token;
 	if (s->room.rules[group][part].suspend_by == QD_SUSPEND_FENCE)
 		return;
 	if (token >= last->token)
@@ -133,23 +132,39 @@ void once_check_start(struct sim *s, const struct sim_machine *m, uint32_t group
 	if (token > copy->token || s->room.rules[group][part].behind == 0)
 		copy->token = token;
 	copy->fence = part == 0 ? token : copy->fence;
+	if (token >= s->c.groups.part_worked[group][part].token)
+		s->c.groups.part_worked[group][part] =
+			(struct sim_worked){.token = token, .machine = m->index};
 	check_alone(s, m, group);
-	check_token(s, m, group, part, "starts");
+	check_token(s, m, group, part, copy->token, "starts");
 	if (!once_is_late(s, m, group)) /* else it was forked before its machine stood still */
 		constraints_check(s, m, group);
 }
 
+bool once_is_superseded(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	const struct sim_worked *last = &s->c.groups.part_worked[group][part];
+	return last->token != 0 && last->machine != m->index;
+}
+
+/* A new token does not cover processes that have missed the work of another copy. */
 void once_check_wakes(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
 {
+	const struct sim_copy *copy = &m->supervisor.list[group];
+	const struct sim_service *services = copy->scopes[part].services;
 	if (!once_acts(s, m, group, part))
 		return;
-	check_token(s, m, group, part, "resumes");
+	const bool is_outdated = s->room.rules[group][part].suspend_by == QD_SUSPEND_FREEZE &&
+				 once_is_superseded(s, m, group, part);
+	check_token(s, m, group, part,
+		    is_outdated ? services[processes_exist(&services[1])].token : copy->token, "resumes");
 	check_alone(s, m, group);
 }
 
 /* It has no token. */
 void once_check_manual_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
 {
+	s->c.groups.part_worked[group][part].machine = m->index;
 	if (once_acts(s, m, group, part))
 		check_alone(s, m, group);
 }
@@ -233,4 +248,18 @@ void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 		copy->token = start->token;
 	copy->ordered_token = start->token;
 	copy->ordered_turn = start->turn;
+}
+
+/* After a break it has a new token, which the leader has decided as that of a start. */
+void once_note_resumption(struct sim *s, struct sim_machine *m, uint32_t group, uint64_t token)
+{
+	struct sim_copy *copy = &m->supervisor.list[group];
+	uint64_t *highest = &s->c.groups.token[group];
+	if (copy->breaks == m->groups.lease.breaks || token <= copy->ordered_token)
+		return;
+	if (token <= *highest && !check_clock_lied(s, m))
+		sim_fail(s, "G3: node %u resumes group %" PRIu32 " with token %" PRIu64 " after %" PRIu64,
+			 m->node_id, group, token, *highest);
+	*highest = token > *highest ? token : *highest;
+	copy->token = copy->ordered_token = token;
 }

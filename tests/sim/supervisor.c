@@ -280,6 +280,8 @@ void supervisor_order(struct sim *s, struct sim_machine *m, const struct qd_acti
 	if (a->kind == QD_ACTION_RUN && !a->u.run.pause) {
 		once_check_order(s, m, group, &order);
 		strays_draw(s, group);
+	} else if (a->kind == QD_ACTION_RUN) {
+		once_note_resumption(s, m, group, order.token);
 	} else if (a->kind == QD_ACTION_HALT && !a->u.run.pause) {
 		suspension_check_halt(s, m, group);
 		moves_trap(s, m, group);

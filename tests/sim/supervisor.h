@@ -48,7 +48,8 @@ struct sim_copy {
 	uint32_t thawed_part;
 	uint32_t thawed_under; /* that runner */
 	uint64_t harmless_by;  /* local; 0: that is not asked for */
-	bool is_suspended;     /* as its quorumd has it; and the configuration when that began: */
+	uint64_t taken_t;  /* since then its suspended disk could show its runner a takeover; 0: it cannot */
+	bool is_suspended; /* as its quorumd has it; and the configuration when that began: */
 	uint64_t lapsed_version;
 	uint8_t lapsed_digest[QD_DIGEST_BYTES];
 	bool is_inherited;     /* handed on, and no lease has come since */
@@ -226,6 +227,7 @@ struct sim_groups {
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
 	struct sim_worked worked[SIM_GROUPS_MAX];
+	struct sim_worked part_worked[SIM_GROUPS_MAX][SIM_PARTS_MAX]; /* of a disk: its key */
 	struct sim_moves reasons[SIM_GROUPS_MAX];
 	bool suspends[SIM_GROUPS_MAX];		 /* all its resources can be */
 	uint64_t slow_t;			 /* the last slow stop is over by then */
@@ -370,7 +372,7 @@ void suspension_note_step(struct sim *s, struct sim_machine *m);
 void suspension_tick(struct sim *s, struct sim_machine *m);
 uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 void suspension_check_hurry(struct sim *s, const struct qd_instance *instance);
-void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group);
+void suspension_check_halt(struct sim *s, struct sim_machine *m, uint32_t group);
 
 /* --- blame.c: whose fault a failure is */
 bool blame_has_outage(const struct sim *s, uint32_t group);

@@ -11,6 +11,7 @@ enum {
 	SUSPENDS_MS = 20, /* an agent may need that long */
 	THAW_MAX_MS = 5000,
 	HARMLESS_MS = 100, /* from the end of the lease */
+	TAKEN_S = 20,	   /* a suspended disk is asked every 5 s */
 };
 
 /* ------------------------------------------------ what a seed draws */
@@ -78,6 +79,23 @@ bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint3
 	return false;
 }
 
+/* In the first third of the time to stop, a group that runs after it is not harmless yet on that machine. */
+static bool has_user(const struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t more_ns)
+{
+	const struct qd_instance *base = supervisor_instance(s, m, group);
+	const uint64_t now = host_local(s, m), from = m->supervisor.begin_stop, to = m->supervisor.overdue_at;
+	if (base == NULL || !base->lifecycle.ties.used || now < from || to == SIM_NEVER || to < from ||
+	    now >= from + (to - from) / 3 + more_ns)
+		return false;
+	for (uint32_t i = 0; i < s->c.groups.count; i++) {
+		const struct qd_instance *user = supervisor_instance(s, m, i);
+		if (user != NULL && user->armed && user->definition == base->definition &&
+		    qd_groups_set_has(&qd_table_groups(supervisor_all_groups(s))[i].after, group))
+			return true;
+	}
+	return false;
+}
+
 /* ------------------------------------------------ faults at chosen moments */
 
 /* An operator shuts the node down while its groups are being suspended. */
@@ -112,6 +130,9 @@ void suspension_note_freeze(const struct qd_machine *runner, uint32_t group, uin
 			 m->index, group);
 	if (service->is_exposed)
 		suspension_has_failed(m, group);
+	if (copy->harmless_by != 0 && has_user(s, m, group, 0))
+		sim_fail(s, "G12: machine %u freezes group %" PRIu32 " under one that runs after it",
+			 m->index, group);
 	if (copy->thaw_at != 0 || !fault_on(s, SIM_FAULT_THAWED) || !sim_chance(s, 64))
 		return;
 	copy->thaw_at = host_local(s, m) + sim_between(s, HARMLESS_MS, THAW_MAX_MS) * SIM_MS;
@@ -210,6 +231,9 @@ void suspension_tick(struct sim *s, struct sim_machine *m)
 		copy->is_overdue = copy->is_overdue || (copy->is_armed && now >= m->supervisor.overdue_at);
 		if (copy->thaw_at != 0 && now >= copy->thaw_at)
 			thaw(s, m, i);
+		if (copy->harmless_by != 0 &&
+		    has_user(s, m, i, SIM_MS)) /* also in the turn that ends the wait */
+			copy->harmless_by = now + HARMLESS_MS * SIM_MS;
 		if (copy->harmless_by == 0 || now < copy->harmless_by)
 			continue;
 		copy->harmless_by = 0;
@@ -231,19 +255,42 @@ uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m)
 	return at;
 }
 
-/* No other node may run it, and the configuration has had no change since the end of its lease. */
-static bool is_sole_owner(const struct sim *s, const struct sim_machine *m, uint32_t group)
+/* It has a disk, and only addresses run without that. */
+static bool is_keyed(const struct sim *s, uint32_t group)
+{
+	uint64_t behind = 1;
+	for (uint32_t i = 1; i < s->c.groups.parts[group]; i++) {
+		const struct qd_resource_rule *rule = &s->room.rules[group][i];
+		if ((rule->needs & behind) != 0)
+			behind |= UINT64_C(1) << i;
+		else if (rule->suspend_by != QD_SUSPEND_AGENT)
+			return false;
+	}
+	return data_paths_has_disk(s, group);
+}
+
+/* Its disk can still show whether another node has had it. */
+static bool has_keys(const struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
+	return is_keyed(s, group) && slot != NULL && slot->access != QD_ACCESS_LOST;
+}
+
+/* No other node may run it, or its disk would show that; and the configuration has had no change since the end of its
+ * lease. */
+static bool outlasts_break(const struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	const struct sim_copy *copy = &m->supervisor.list[group];
 	const struct qd_conf_header *header = &m->node.cluster.want.header;
-	return s->c.groups.owners[group] == qd_set_of(m->node_id) && !s->c.groups.relations.on &&
+	const bool by_keys = has_keys(s, m, group) && m->groups.lease.leader == 0; /* else by a decision */
+	return (s->c.groups.owners[group] == qd_set_of(m->node_id) || by_keys) && !s->c.groups.relations.on &&
 	       !s->o.c.after_farm && copy->is_suspended && header->tag.version == copy->lapsed_version &&
 	       header->forced_unix_s == 0 && !texts_are_stale(m) && texts_applied(s, m)->kept[group] == 0 &&
 	       memcmp(header->digest, copy->lapsed_digest, QD_DIGEST_BYTES) == 0;
 }
 
 /* G17: the end of a lease alone stops no group that can be suspended; nor does a view that cannot have started it. */
-void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group)
+void suspension_check_halt(struct sim *s, struct sim_machine *m, uint32_t group)
 {
 	const struct qd_node_lease *right = &m->groups.lease;
 	const struct qd_instance *instance = supervisor_instance(s, m, group);
@@ -251,7 +298,7 @@ void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t 
 				 (right->superseded_at.ns == 0 || host_local(s, m) < right->superseded_at.ns);
 	const bool alone =
 		!right->held && !right->leaves && !right->out &&
-		(is_unbroken ? m->node.cluster.state == QD_CLUSTER_JOINING : is_sole_owner(s, m, group));
+		(is_unbroken ? m->node.cluster.state == QD_CLUSTER_JOINING : outlasts_break(s, m, group));
 	if (alone && s->c.groups.suspends[group] && texts_has_group(s, texts_applied(s, m), group) &&
 	    instance != NULL && qd_instance_state(instance) == QD_GROUP_IS_ONLINE &&
 	    m->supervisor.list[group].life == m->life)
@@ -270,9 +317,34 @@ static bool knows_of_takeover(const struct sim *s, const struct sim_machine *m)
 	       host_local(s, m) >= c->lease.stopped_by.ns;
 }
 
+static bool could_see_taken_disk(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const struct sim_blame *blame = &m->supervisor.blame;
+	const uint64_t now = host_local(s, m);
+	if (!data_paths_has_disk(s, group) || !once_is_superseded(s, m, group, 0) ||
+	    m->supervisor.list[group].scopes[0].state != QD_RESOURCE_ONLINE)
+		return false;
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	return instance != NULL && instance->lifecycle.suspended && supervisor_awake_holder(m) != NULL &&
+	       m->halted_until + SIM_S <= s->t && !data_paths_are_silent(s, m, group) &&
+	       !blame_has_outage(s, group) && now >= blame->stalled_until && now >= blame->no_forks_until;
+}
+
+static void check_taken_disk(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	uint64_t *taken_t = &m->supervisor.list[group].taken_t;
+	*taken_t = !could_see_taken_disk(s, m, group) ? 0 : *taken_t != 0 ? *taken_t : s->t;
+	if (*taken_t != 0 && s->t > *taken_t + TAKEN_S * SIM_S)
+		sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, whose disk is taken", m->node_id,
+			 group);
+}
+
 /* G29: a frozen copy does not outlive its node's knowledge that another one has taken over. */
 void suspension_note_step(struct sim *s, struct sim_machine *m)
 {
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		if (!m->node.cluster.lease.held || m->supervisor.list[i].taken_t != 0)
+			check_taken_disk(s, m, i);
 	if (m->node.cluster.lease.held)
 		return;
 	const bool is_superseded = knows_of_takeover(s, m);
@@ -289,7 +361,7 @@ void suspension_note_step(struct sim *s, struct sim_machine *m)
 		copy->is_suspended = (copy->is_suspended || is_frozen) && slot->turn != 0;
 		const bool may_be_elsewhere =
 			slot->owners != qd_set_of(m->node_id) && slot->maintenance != m->node_id;
-		if (is_superseded && is_frozen && may_be_elsewhere)
+		if (is_superseded && is_frozen && may_be_elsewhere && !has_keys(s, m, group))
 			sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, which it cannot resume",
 				 m->node_id, group);
 	}

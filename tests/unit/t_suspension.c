@@ -12,6 +12,7 @@ static void begin_suspendable(void)
 	w.lifecycle.rules[DISK].suspend_by = w.lifecycle.rules[FILES].suspend_by = QD_SUSPEND_FENCE;
 	w.lifecycle.rules[ADDRESS].suspend_by = QD_SUSPEND_AGENT;
 	w.lifecycle.rules[SERVICE].suspend_by = QD_SUSPEND_FREEZE;
+	qd_lifecycle_tie(&w.lifecycle, (struct qd_ties){.disks = 1 << DISK});
 }
 
 static void call(void (*order)(struct qd_lifecycle *, struct qd_mono))
@@ -110,6 +111,8 @@ static void no_thaw_without_the_disk(void)
 	all_obey();
 	UNIT_OK(strstr(w.log, "resume3") == NULL);
 	UNIT_OK(strstr(w.log, "end3 stop3") != NULL);
+	UNIT_EQUAL(w.lifecycle.resources[DISK].failure_count, 0);
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 }
 
 static void a_stop_kills_first(void)
@@ -128,10 +131,10 @@ static void a_stop_lets_it_finish(void)
 	begin_suspendable();
 	call(qd_lifecycle_suspend);
 	call(qd_lifecycle_stop);
-	UNIT_TEXT(w.log, "");
+	UNIT_TEXT(w.log, "end0"); /* a disk's only looks, and may hang */
 	answer(ADDRESS, QD_DID_GOOD);
 	answer(SERVICE, QD_DID_GOOD);
-	UNIT_TEXT(w.log, "end2 end3 stop3");
+	UNIT_TEXT(w.log, "end0 end2 end3 stop3");
 	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
 
 	begin_suspendable();
@@ -319,7 +322,8 @@ static const struct unit_test TESTS[] = {
 	{"it resumes in the order of its start", resumes_in_order},
 	{"a group that runs after another one, and has resumed, starts nothing unasked",
 	 a_restart_waits_after_a_resume},
-	{"what needs a disk that has another key is killed, not thawed", no_thaw_without_the_disk},
+	{"what needs a disk that has another key is killed, not thawed, and starts again without a failure",
+	 no_thaw_without_the_disk},
 	{"a stop kills what is suspended, and no resume undoes it", a_stop_kills_first},
 	{"a stop lets a suspension finish, while there is time", a_stop_lets_it_finish},
 	{"an address stops after the services that stop with it, while there is time",

@@ -182,13 +182,18 @@ static enum qd_drive_state monitor_one(void *context, uint32_t i)
 						    : check_one(context, i);
 }
 
-/* A node that is fenced waits for no further disk. */
-static bool is_decided(const struct qd_disk_set *set)
+static bool is_superseded(const struct qd_disk_set *set)
 {
 	for (uint32_t i = 0; i < set->count; i++)
 		if (set->states[i] == QD_DRIVE_SUPERSEDED)
 			return true;
-	return qd_disk_set_may_run(set);
+	return false;
+}
+
+/* A node that is fenced waits for no further disk. */
+static bool is_decided(const struct qd_disk_set *set)
+{
+	return is_superseded(set) || qd_disk_set_may_run(set);
 }
 
 static enum qd_ocf_status monitor(struct action *a)
@@ -227,6 +232,23 @@ enum qd_ocf_status qd_disks_monitor(struct qd_disks *d)
 	begin(&a, d);
 	d->patient = true;
 	return monitor(&a);
+}
+
+/* ------------------------------------------------ suspend */
+
+static enum qd_drive_state look_at_one(void *context, uint32_t i)
+{
+	const struct action *a = context;
+	return qd_key_equal(a->recorded[i], a->own) ? qd_drive_look(a->disks, i, a->own) : QD_DRIVE_AWAY;
+}
+
+enum qd_ocf_status qd_disks_suspend(struct qd_disks *d)
+{
+	struct action a;
+	begin(&a, d);
+	if (!qd_key_is_none(a.own))
+		run(&a, look_at_one, NULL, is_decided);
+	return is_superseded(&a.set) ? QD_OCF_NOT_RUNNING : QD_OCF_SUCCESS;
 }
 
 /* ------------------------------------------------ start */

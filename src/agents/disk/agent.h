@@ -9,6 +9,8 @@
 enum qd_ocf_status qd_disks_start(struct qd_disks *d);
 enum qd_ocf_status qd_disks_stop(struct qd_disks *d);
 enum qd_ocf_status qd_disks_monitor(struct qd_disks *d);
+/* Changes nothing: the next owner fences them. QD_OCF_NOT_RUNNING: a later start has one of them. */
+enum qd_ocf_status qd_disks_suspend(struct qd_disks *d);
 enum qd_ocf_status qd_disks_validate(struct qd_disks *d);
 
 #endif

@@ -24,6 +24,11 @@ static bool is_mapped(const struct qd_local_disk *d)
 	return d->found.map[0] != '\0';
 }
 
+static bool has_later_key(const struct qd_disk_taken *t)
+{
+	return t->end == QD_DISK_END_CLASSIFIED && t->classified.what == QD_DISK_HIGHER;
+}
+
 /* `good` if the step has succeeded; else the reason is said. */
 static enum qd_drive_state state_after(const struct qd_local_disk *d, const struct qd_disk_taken *t,
 				       enum qd_drive_state good)
@@ -120,9 +125,8 @@ static enum qd_drive_state verify(struct qd_local_disk *d)
 	const struct qd_disk_taken t = verify_paths(d, &keyless);
 	if (!qd_local_disk_is_ours(d, &t))
 		return qd_disk_path_is_down(&t) ? QD_DRIVE_AWAY
-		       : t.end == QD_DISK_END_CLASSIFIED && t.classified.what == QD_DISK_HIGHER
-			       ? QD_DRIVE_SUPERSEDED
-			       : QD_DRIVE_LOST;
+		       : has_later_key(&t)	? QD_DRIVE_SUPERSEDED
+						: QD_DRIVE_LOST;
 	if (t.preempted_count > 0)
 		qd_local_disk_log("%s: %" PRIu32 " keys of earlier starts have come back, and were removed",
 				  d->found.given, t.preempted_count);
@@ -137,6 +141,18 @@ static enum qd_drive_state verify(struct qd_local_disk *d)
 				  bar_path(d, keyless.paths[i]) ? "is not used" : "writes on it fail");
 	}
 	return whole ? QD_DRIVE_HELD : QD_DRIVE_IMPAIRED;
+}
+
+enum qd_drive_state qd_drive_look(const struct qd_disks *call, uint32_t disk, struct qd_key own)
+{
+	struct qd_local_disk d;
+	enum qd_drive_state state = qd_local_disk_open(call, call->given[disk], &d);
+	if (state == QD_DRIVE_READY) {
+		const struct qd_disk_taken seen = qd_local_disk_step(&d, qd_disk_probe, own);
+		state = has_later_key(&seen) ? QD_DRIVE_SUPERSEDED : state_after(&d, &seen, QD_DRIVE_HELD);
+	}
+	qd_disk_scsi_close(&d.scsi);
+	return state;
 }
 
 enum qd_drive_state qd_drive_verify(const struct qd_disks *call, uint32_t disk, struct qd_drive_seen *told)
@@ -204,8 +220,7 @@ enum qd_drive_state qd_drive_check(const struct qd_disks *call, uint32_t disk, e
 			told->highest = seen.highest;
 			memcpy(told->wwid, d.found.wwid, sizeof(told->wwid));
 		}
-		if (check == QD_DRIVE_FOR_SET && seen.end == QD_DISK_END_CLASSIFIED &&
-		    seen.classified.what == QD_DISK_HIGHER) {
+		if (check == QD_DRIVE_FOR_SET && has_later_key(&seen)) {
 			qd_local_disk_log("%s has a later key than this start: unlist it and use \"quorumctl "
 					  "disk release\", or restart the group",
 					  d.found.given);

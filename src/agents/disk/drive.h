@@ -33,6 +33,8 @@ enum qd_drive_state qd_drive_take(const struct qd_disks *call, uint32_t disk, en
 				  struct qd_key own);
 /* Under the key of its record. Paths that have no key get it. */
 enum qd_drive_state qd_drive_verify(const struct qd_disks *call, uint32_t disk, struct qd_drive_seen *told);
+/* Only reads. QD_DRIVE_SUPERSEDED: it has a later key than `own`. QD_DRIVE_HELD: it has none. */
+enum qd_drive_state qd_drive_look(const struct qd_disks *call, uint32_t disk, struct qd_key own);
 /* QD_DRIVE_READY: it is flushed, and recorded as clean. QD_DRIVE_REFUSED: it is in use. */
 enum qd_drive_state qd_drive_leave(const struct qd_disks *call, uint32_t disk);
 /* One that was taken under `own` is no longer listed. Sends no command. False: it is in use. */

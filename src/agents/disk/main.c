@@ -37,13 +37,6 @@ static const char META_DATA[] =
 	QD_OCF_ACTIONS("60s", QD_OCF_MONITOR("30s", "5s", 0));
 /* clang-format on */
 
-/* The next owner takes it, and this node never registers again by itself. */
-static enum qd_ocf_status leave_to_fence(struct qd_disks *disks)
-{
-	(void)disks;
-	return QD_OCF_SUCCESS;
-}
-
 static enum qd_ocf_status resume(struct qd_disks *disks)
 {
 	const enum qd_ocf_status status = qd_disks_monitor(disks);
@@ -58,7 +51,7 @@ static const struct {
 	{"start", qd_disks_start, true},
 	{"stop", qd_disks_stop, false},
 	{"monitor", qd_disks_monitor, false},
-	{"suspend", leave_to_fence, false},
+	{"suspend", qd_disks_suspend, false},
 	{"resume", resume, false},
 	{"validate-all", qd_disks_validate, true},
 };

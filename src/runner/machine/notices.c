@@ -95,6 +95,15 @@ static void tell_of_resource(struct qd_instance *instance, enum qd_tell notice, 
 	} else if (notice == QD_TELL_THAWED) {
 		qd_log_group(QD_LEVEL_WARNING, group, "%s: %s: it has not stayed suspended: SIGKILL", group,
 			     name);
+	} else if (notice == QD_TELL_DISKS_TAKEN) {
+		qd_log_group(QD_LEVEL_NOTICE, group,
+			     "%s: %s: another node has taken it over: what is suspended gets SIGKILL", group,
+			     name);
+	} else if (notice == QD_TELL_DISKS_NOT_HELD) {
+		qd_log_group(QD_LEVEL_WARNING, group,
+			     "%s: %s: this node's key is not confirmed: what needs it gets SIGKILL, and "
+			     "starts again",
+			     group, name);
 	} else if (notice == QD_TELL_INHERITED) {
 		find_output(&scope);
 	}
