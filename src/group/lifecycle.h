@@ -359,6 +359,7 @@ struct qd_mono qd_lifecycle_quiet_at(struct qd_mono begin_stop, struct qd_mono s
 /* No check begins in that phase: while a process enters a cgroup, the kernel blocks freezing and forking. */
 void qd_lifecycle_defer_checks(struct qd_lifecycle *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
 			       struct qd_mono now);
+void qd_lifecycle_defer_checks_until(struct qd_lifecycle *l, struct qd_mono at);
 /* The time to stop is nearly over: what still runs is killed, and stopped for what it leaves behind. What is behind a
  * fenced disk keeps its own time. */
 void qd_lifecycle_hurry(struct qd_lifecycle *l, struct qd_mono now);

@@ -51,19 +51,23 @@ struct qd_mono qd_lifecycle_quiet_at(struct qd_mono begin_stop, struct qd_mono s
 	return (struct qd_mono){begin_stop.ns > quiet_ns ? begin_stop.ns - quiet_ns : 0};
 }
 
-void qd_lifecycle_defer_checks(struct qd_lifecycle *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
-			       struct qd_mono now)
+void qd_lifecycle_defer_checks_until(struct qd_lifecycle *l, struct qd_mono at)
 {
-	if (qd_mono_reached(now, begin_stop) ||
-	    !qd_mono_reached(now, qd_lifecycle_quiet_at(begin_stop, stopped_by)))
-		return;
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct qd_resource *r = &l->resources[i];
 		if (r->state != QD_RESOURCE_ONLINE)
 			continue;
-		r->looks_alive_at = qd_mono_max(r->looks_alive_at, begin_stop);
-		r->check_at = qd_mono_max(r->check_at, begin_stop);
+		r->looks_alive_at = qd_mono_max(r->looks_alive_at, at);
+		r->check_at = qd_mono_max(r->check_at, at);
 	}
+}
+
+void qd_lifecycle_defer_checks(struct qd_lifecycle *l, struct qd_mono begin_stop, struct qd_mono stopped_by,
+			       struct qd_mono now)
+{
+	if (qd_mono_before(now, begin_stop) &&
+	    qd_mono_reached(now, qd_lifecycle_quiet_at(begin_stop, stopped_by)))
+		qd_lifecycle_defer_checks_until(l, begin_stop);
 }
 
 /* True: a check is under way. */

@@ -54,8 +54,7 @@ static bool has_users(const struct qd_supervisor *supervisor, const struct qd_in
 bool qd_supervisor_awaits_users(const struct qd_supervisor *supervisor, const struct qd_instance *instance,
 				struct qd_mono now)
 {
-	return qd_mono_reached(now, supervisor->lease.begin_stop) &&
-	       qd_mono_before(now, qd_window_users_until(&supervisor->lease)) &&
+	return supervisor->lease_phase == QD_LEASE_OVER && qd_mono_before(now, supervisor->users_until) &&
 	       has_users(supervisor, instance);
 }
 
@@ -73,7 +72,7 @@ static struct qd_mono suspend_unused_at(const struct qd_supervisor *supervisor)
 	for (uint32_t i = 0; i < supervisor->count && supervisor->lease_phase == QD_LEASE_OVER; i++)
 		if (is_untouched(supervisor->list[i]))
 			at = qd_mono_min(at, has_users(supervisor, supervisor->list[i])
-						     ? qd_window_users_until(&supervisor->lease)
+						     ? supervisor->users_until
 						     : supervisor->lease.begin_stop);
 	return at;
 }
@@ -119,6 +118,8 @@ static void gather(const struct qd_supervisor *supervisor)
 
 static void suspend_all(struct qd_supervisor *supervisor, struct qd_mono now)
 {
+	supervisor->users_until =
+		qd_window_users_until(&supervisor->lease); /* a machine that has slept waits for none */
 	if (qd_supervisor_armed_count(supervisor) > 0) {
 		qd_window_after_sleep(&supervisor->lease, now);
 		qd_machine_lease_ended(supervisor->env.machine, now);

@@ -124,6 +124,7 @@ bool qd_supervisor_order(struct qd_supervisor *supervisor, uint32_t group, const
 		return false;
 	if (instance->group == NULL) /* it says so, and goes */
 		instance->age = QD_INSTANCE_REMOVED;
+	qd_supervisor_poll_lease(supervisor, now); /* quorumd may have seen its end first */
 	instance->order = *order;
 	qd_instance_poll(instance, obeys(supervisor, instance, now), now);
 	return true;
@@ -264,6 +265,8 @@ static void poll_instance(struct qd_supervisor *supervisor, struct qd_instance *
 	qd_instance_follow_owners(instance, now);
 	qd_lifecycle_defer_checks(&instance->lifecycle, supervisor->lease.begin_stop,
 				  supervisor->lease.stopped_by, now);
+	if (qd_supervisor_awaits_users(supervisor, instance, now))
+		qd_lifecycle_defer_checks_until(&instance->lifecycle, supervisor->users_until);
 	if (instance->order.kind != QD_GROUP_ORDER_NONE || qd_mono_reached(now, instance->next))
 		qd_instance_poll(instance, obeys(supervisor, instance, now), now);
 	catch_up(supervisor, instance, now);

@@ -55,7 +55,8 @@ struct qd_supervisor {
 
 	struct qd_window lease;
 	enum qd_lease_phase lease_phase;
-	uint64_t epoch; /* of the newest lease */
+	struct qd_mono users_until; /* QD_LEASE_OVER: qd_window_users_until() */
+	uint64_t epoch;		    /* of the newest lease */
 	struct qd_mono kill_at;
 	struct qd_mono maintenance_until; /* ENDING: then what is in maintenance is stopped, too */
 };

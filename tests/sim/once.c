@@ -196,12 +196,17 @@ void once_check_armed(struct sim *s, const struct sim_machine *m, uint32_t group
 
 /* ------------------------------------------------ G3 and G4 */
 
+static struct sim_start start_of(const struct sim *s, const struct sim_machine *m)
+{
+	return (struct sim_start){s->t, m->node.cluster.config.incarnation, m->groups.lease.epoch, m->index,
+				  m->life};
+}
+
 static void check_new_start(struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t token)
 {
 	struct sim_groups *c = &s->c.groups;
 	const struct sim_start *last = &c->start[group];
-	const struct sim_start start = {s->t, m->node.cluster.config.incarnation, m->groups.lease.epoch,
-					m->index, m->life};
+	const struct sim_start start = start_of(s, m);
 	/* To the others a restart in place: the node is back with an old store under the very incarnation that it had; or the
 	 * group came out of maintenance between two leases. */
 	const bool in_place = token == c->token[group] && start.machine == last->machine &&
@@ -262,4 +267,5 @@ void once_note_resumption(struct sim *s, struct sim_machine *m, uint32_t group, 
 			 m->node_id, group, token, *highest);
 	*highest = token > *highest ? token : *highest;
 	copy->token = copy->ordered_token = token;
+	s->c.groups.start[group] = start_of(s, m);
 }

@@ -130,7 +130,7 @@ void suspension_note_freeze(const struct qd_machine *runner, uint32_t group, uin
 			 m->index, group);
 	if (service->is_exposed)
 		suspension_has_failed(m, group);
-	if (copy->harmless_by != 0 && has_user(s, m, group, 0))
+	if (copy->harmless_by != 0 && has_user(s, m, group, 0) && m->halted_until < copy->sound_t)
 		sim_fail(s, "G12: machine %u freezes group %" PRIu32 " under one that runs after it",
 			 m->index, group);
 	if (copy->thaw_at != 0 || !fault_on(s, SIM_FAULT_THAWED) || !sim_chance(s, 64))
@@ -234,6 +234,8 @@ void suspension_tick(struct sim *s, struct sim_machine *m)
 		if (copy->harmless_by != 0 &&
 		    has_user(s, m, i, SIM_MS)) /* also in the turn that ends the wait */
 			copy->harmless_by = now + HARMLESS_MS * SIM_MS;
+		if (copy->harmless_by != 0 && now < m->supervisor.begin_stop && constraints_ties(s, i).used)
+			copy->harmless_by = 0; /* a new lease has come while it waited */
 		if (copy->harmless_by == 0 || now < copy->harmless_by)
 			continue;
 		copy->harmless_by = 0;
