@@ -39,7 +39,7 @@ watchdog: required
 groups:
 END
   textbook_group payroll "$SERVER_DISK" $pg_address pgsql \
-    "pgctl: $IMAGE_PG_BIN/pg_ctl, psql: $IMAGE_PG_BIN/psql, pgdata: /srv/payroll/pg"
+    "pgctl: $IMAGE_PG_BIN/pg_ctl, psql: $IMAGE_PG_BIN/psql, pgdata: /srv/payroll/pg, socketdir: /run/postgresql"
   textbook_group shop "$shop_disk" 10.77.0.101 mysql "datadir: /srv/shop/mysql, pid: /run/mysqld/mysqld.pid,
         additional_parameters: --bind-address=0.0.0.0 --skip-name-resolve --innodb-log-file-size=8M"
 }
@@ -94,6 +94,7 @@ resumes() {
 pg_under_systemd
 pg_start_quorumd='systemctl start dbus systemd-logind quorumd'
 pg_at_boot="mkdir -p /srv/payroll /srv/shop; udevadm wait $shop_disk"
+for unit in mariadb.{service,socket} mariadb-extra.socket; do ln -s /dev/null "$VM_RUN/overlay/install/etc/systemd/system/$unit"; done
 make_shop_disk
 nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" \
   record "$VM_RUN/beats" node{1=10.77.0.1,2=10.77.0.2}{,:3306} &
