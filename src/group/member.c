@@ -116,8 +116,7 @@ static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
 		slot->breaks = lease->breaks;
 	const bool by_keys = relies_on_keys(context->g, slot);
 	const bool superseded = lease->superseded_at.ns != 0 &&
-				qd_mono_reached(context->now, lease->superseded_at) && !is_sole &&
-				(!by_keys || slot->access == QD_ACCESS_LOST);
+				qd_mono_reached(context->now, lease->superseded_at) && !is_sole && !by_keys;
 	const bool unbroken =
 		((slot->breaks == lease->breaks || by_keys) && !superseded) || !QD_RULE(RESUME_UNBROKEN);
 	const bool lasts = qd_adoption_is_pending(context->g, slot) || (slot->suspends && !lease->leased);

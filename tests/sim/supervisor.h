@@ -372,7 +372,7 @@ void suspension_note_step(struct sim *s, struct sim_machine *m);
 void suspension_tick(struct sim *s, struct sim_machine *m);
 uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m); /* local */
 void suspension_check_hurry(struct sim *s, const struct qd_instance *instance);
-void suspension_check_halt(struct sim *s, struct sim_machine *m, uint32_t group);
+void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- blame.c: whose fault a failure is */
 bool blame_has_outage(const struct sim *s, uint32_t group);

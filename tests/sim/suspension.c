@@ -271,20 +271,13 @@ static bool is_keyed(const struct sim *s, uint32_t group)
 	return data_paths_has_disk(s, group);
 }
 
-/* Its disk can still show whether another node has had it. */
-static bool has_keys(const struct sim *s, struct sim_machine *m, uint32_t group)
-{
-	const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
-	return is_keyed(s, group) && slot != NULL && slot->access != QD_ACCESS_LOST;
-}
-
 /* No other node may run it, or its disk would show that; and the configuration has had no change since the end of its
  * lease. */
-static bool outlasts_break(const struct sim *s, struct sim_machine *m, uint32_t group)
+static bool outlasts_break(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_copy *copy = &m->supervisor.list[group];
 	const struct qd_conf_header *header = &m->node.cluster.want.header;
-	const bool by_keys = has_keys(s, m, group) && m->groups.lease.leader == 0; /* else by a decision */
+	const bool by_keys = is_keyed(s, group) && m->groups.lease.leader == 0; /* else by a decision */
 	return (s->c.groups.owners[group] == qd_set_of(m->node_id) || by_keys) && !s->c.groups.relations.on &&
 	       !s->o.c.after_farm && copy->is_suspended && header->tag.version == copy->lapsed_version &&
 	       header->forced_unix_s == 0 && !texts_are_stale(m) && texts_applied(s, m)->kept[group] == 0 &&
@@ -292,7 +285,7 @@ static bool outlasts_break(const struct sim *s, struct sim_machine *m, uint32_t 
 }
 
 /* G17: the end of a lease alone stops no group that can be suspended; nor does a view that cannot have started it. */
-void suspension_check_halt(struct sim *s, struct sim_machine *m, uint32_t group)
+void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct qd_node_lease *right = &m->groups.lease;
 	const struct qd_instance *instance = supervisor_instance(s, m, group);
@@ -363,7 +356,7 @@ void suspension_note_step(struct sim *s, struct sim_machine *m)
 		copy->is_suspended = (copy->is_suspended || is_frozen) && slot->turn != 0;
 		const bool may_be_elsewhere =
 			slot->owners != qd_set_of(m->node_id) && slot->maintenance != m->node_id;
-		if (is_superseded && is_frozen && may_be_elsewhere && !has_keys(s, m, group))
+		if (is_superseded && is_frozen && may_be_elsewhere && !is_keyed(s, group))
 			sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, which it cannot resume",
 				 m->node_id, group);
 	}

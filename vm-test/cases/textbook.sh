@@ -93,7 +93,7 @@ resumes() {
 
 pg_under_systemd
 pg_start_quorumd='systemctl start dbus systemd-logind quorumd'
-pg_at_boot="mkdir -p /srv/payroll /srv/shop; udevadm wait $shop_disk"
+pg_at_boot="mkdir -p /srv/payroll /srv/shop; install -d -o mysql /var/log/mysql; udevadm wait $shop_disk"
 for unit in mariadb.{service,socket} mariadb-extra.socket; do ln -s /dev/null "$VM_RUN/overlay/install/etc/systemd/system/$unit"; done
 make_shop_disk
 nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" \
@@ -106,18 +106,19 @@ check "logind has moved MariaDB into a session" guest_exec node1 'grep session-.
 pg_all_are_back
 resumes "all networks are cut" 15 node1 node2
 pg_all_are_back
-need "node2 is paused" 0 guest_exec node1 "quorumctl node pause node2"
+need "node2 is paused" 0 guest_exec node1 "quorumctl node pause node2 >/dev/null"
 views=$(grep -ac 'leads epoch [0-9]*, nodes {node2}' "$VM_RUN/node2.log")
 resumes "node1 is cut off" 20 node1
 check "node2 has led a view without it" has_logged node2 'leads epoch [0-9]*, nodes {node2}' "$views"
-need "node2 is resumed" 30 guest_exec node1 "quorumctl node resume node2"
+need "node2 is resumed" 30 guest_exec node1 "quorumctl node resume node2 >/dev/null"
 one_copy
 
 series_begin textbook cut-off harmless-ms client
 for round in $series; do
   series_has_time || break
   pg_all_are_back
-  victim=$pg_owner other=node$((3 - ${pg_owner#node}))
+  victim=${pg_owner:0:5} # a line for each group
+  other=node$((3 - ${victim#node}))
   eat_processors "$victim"
   cut=$EPOCHREALTIME
   cut_off add "$victim"
