@@ -36,18 +36,17 @@ def ask_database(node, address, put):
 
 
 def greet_mariadb(node, address, put):
-    """Its greeting has the number of the connection, which begins anew with each server."""
-    copy = last = 0
+    """The server speaks first, if only to refuse this host. After a silence it counts as another copy."""
+    copy, answered = 0, False
     while True:
         try:
             with socket.create_connection(address.split(":"), timeout=1) as connection:
-                version, _, rest = connection.recv(200)[4:].partition(b"\0")
-            if b"MariaDB" in version:
-                number = int.from_bytes(rest[:4], "little")
-                copy, last = copy + (number <= last), number
-                put(f"shop {node} {copy}")
+                answers = b"MariaDB" in connection.recv(200)
         except OSError:
-            pass  # it does not answer
+            answers = False
+        copy, answered = copy + (answers and not answered), answers
+        if answers:
+            put(f"shop {node} {copy}")
         time.sleep(PAUSE)
 
 

@@ -304,6 +304,7 @@
 	X(GROUP_PROVED, "G.14", "an agent's report of a stop is believed without a check")                   \
 	X(STRAY_STANDBY, "G.14", "a copy that somebody starts on a standby runs on")                         \
 	X(STRAY_AT_START, "G.14", "a start takes a copy that already runs for its own")                      \
+	X(STRAY_ANSWER_ENDS, "G.14", "a start relies on a standby probe of long ago")                        \
 	X(STRAY_FIRST, "G.14", "a file system is mounted over a stray copy's files")                         \
 	X(GROUP_UNCHECKED, "G.14", "what an earlier runner started is stopped if it cannot be checked")      \
 	X(GROUP_AS_STARTED, "G.14", "after a restart a group is checked by a newer definition than its own") \

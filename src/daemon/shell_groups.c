@@ -298,6 +298,11 @@ static void follow_plan(struct qd_shell_groups *g, struct qd_mono now)
 		struct qd_group_reported_state *t = &g->reported[i];
 		const uint8_t why = s->shown.node != 0 ? 0 : s->shown.why;
 		qd_failover_timer_group(&g->failover_timer, &t->start, &g->groups, s, instant);
+		const bool awaits_takeover = qd_groups_awaits_takeover(&g->groups, s);
+		if (awaits_takeover && !t->awaits_takeover)
+			qd_runner_order(g->config.runner,
+					&(struct qd_order){.kind = QD_ORDER_GROUP_PROBE, .group = s->id});
+		t->awaits_takeover = awaits_takeover;
 		/* Its node is gone: that is known before the first decision of the view. */
 		if (s->shown.token == 0 && (t->node == 0 || why != QD_WHY_OUTSIDE))
 			continue;
@@ -310,9 +315,6 @@ static void follow_plan(struct qd_shell_groups *g, struct qd_mono now)
 			continue;
 		t->node = s->shown.node;
 		t->why = why;
-		if (why == QD_WHY_OUTSIDE) /* the wait is time enough for what would delay its start */
-			qd_runner_order(g->config.runner,
-					&(struct qd_order){.kind = QD_ORDER_GROUP_PROBE, .group = s->id});
 		if (s->shown.node != 0)
 			qd_shell_log(QD_LEVEL_NOTICE, "group %s: belongs to %s", name_of(g, s->id),
 				     g->config.conf->nodes[s->shown.node].name);

@@ -21,8 +21,9 @@ struct qd_group_reported_state {
 	uint8_t why;
 	uint8_t is; /* on that node, according to the leader */
 	bool seen;
-	int64_t seen_ms; /* since when; 0: since before this process began */
-	uint8_t here;	 /* enum qd_group_is */
+	bool awaits_takeover; /* its standby probe was ordered for that */
+	int64_t seen_ms;      /* since when; 0: since before this process began */
+	uint8_t here;	      /* enum qd_group_is */
 	int64_t here_ms;
 	struct qd_timed_start start;
 };

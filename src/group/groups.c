@@ -41,6 +41,12 @@ enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd
 	return s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
 }
 
+bool qd_groups_awaits_takeover(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return s->shown.node != 0 ? qd_set_has(g->lease.silent, s->shown.node)
+				  : s->shown.why == QD_WHY_OUTSIDE;
+}
+
 /* ------------------------------------------------ which groups there are */
 
 void qd_groups_init(struct qd_groups *g, uint32_t node_id)

@@ -293,6 +293,9 @@ uint32_t qd_groups_index(const struct qd_groups *g, uint32_t id);
  * one is QD_WHY_UNREPORTED. */
 enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd_group_slot *s);
 
+/* Its owner is missed, or its lease is waited for: there is time to prepare a start. */
+bool qd_groups_awaits_takeover(const struct qd_groups *g, const struct qd_group_slot *s);
+
 const char *qd_group_why_text(enum qd_group_why why);
 
 #endif

@@ -178,7 +178,7 @@ struct qd_resource {
 	enum qd_resource_state state;
 	enum qd_suspension suspension;
 	bool exposed;		  /* it was seen that freezing does not make it harmless */
-	bool may_be_stray;	  /* from a recheck until it is down: nothing of the group starts */
+	bool may_be_stray;	  /* from a recheck until it is down: no service starts */
 	bool is_tried;		  /* it was online here, or a start of it has timed out */
 	bool recalled;		  /* its check yielded to a suspension or maintenance, and is ignored */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */

@@ -61,10 +61,12 @@ static inline bool needs_order(const struct qd_lifecycle *l)
 	return l->needs_token || (!l->open && (l->ties.used || (l->ties.after && l->resumed)));
 }
 
-static inline bool may_have_strays(const struct qd_lifecycle *l)
+/* Taking a disk mounts nothing, so it waits only for a copy that was found. */
+static inline bool awaits_strays(const struct qd_lifecycle *l, uint32_t i)
 {
 	for (uint32_t k = 0; k < l->count; k++)
-		if (l->resources[k].may_be_stray)
+		if (l->resources[k].may_be_stray &&
+		    (!is_disk(l, i) || l->resources[k].stop_step != QD_STEP_RECHECK))
 			return QD_RULE(STRAY_FIRST);
 	return false;
 }
@@ -73,7 +75,7 @@ static inline bool may_start(const struct qd_lifecycle *l, uint32_t i)
 {
 	const bool too_early = l->early && l->rules[i].behind == 0 && QD_RULE(GROUP_EARLY);
 	return !too_early && !qd_lifecycle_is_unconfirmed(l) && !needs_order(l) && is_wanted(l, i) &&
-	       needs_serve(l, i) && !may_have_strays(l);
+	       needs_serve(l, i) && !awaits_strays(l, i);
 }
 
 /* The resource consists only of processes that have had SIGKILL. They sleep in the kernel, and never run their own code

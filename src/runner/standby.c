@@ -275,7 +275,8 @@ void qd_standby_expect(struct qd_standby_queue *s, const struct qd_supervisor *w
 		       struct qd_mono now)
 {
 	struct qd_instance *k = qd_supervisor_find(w, group);
-	if (k == NULL || !qd_shown(k)->standby.stands_by || interval_of(k).ns == 0)
+	if (k == NULL || !qd_shown(k)->standby.stands_by || qd_shown(k)->standby.expects_start ||
+	    interval_of(k).ns == 0)
 		return;
 	qd_shown(k)->standby.expects_start = true;
 	qd_shown(k)->standby.current = false; /* one that is under way has begun too early */

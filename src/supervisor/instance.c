@@ -480,7 +480,8 @@ void qd_instance_found_copy(struct qd_instance *instance, struct qd_mono now)
 
 void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at)
 {
-	instance->cleared_until = qd_mono_add(begun_at, qd_span_ms(CLEARED_MS));
+	instance->cleared_until =
+		QD_RULE(STRAY_ANSWER_ENDS) ? qd_mono_add(begun_at, qd_span_ms(CLEARED_MS)) : QD_NEVER;
 }
 
 void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struct qd_mono now)

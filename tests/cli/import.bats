@@ -47,6 +47,7 @@ payroll() {
   import 1
   run -1 grep 'less fenced' findings
   has 'cluster: payroll nodes: node1: {id: 1, addresses: ["10.77.0.1"]}'
+  has 'type: "ocf:heartbeat:pgsql" on_quorum_loss: suspend'
   has "disk: type: \"ocf:quorumd:disk\" parameters: device: \"$SERVER_DISK\" files:"
   [ "$(sed -n 's/.*needs: //p' out.yaml | xargs)" = "disk files database" ]
   OCF_ROOT=$ROOT/build/ocf quorumctl config check out.yaml

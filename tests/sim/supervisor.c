@@ -323,6 +323,7 @@ void supervisor_step(struct sim *s, struct sim_machine *m, const struct qd_event
 	spared_note_step(s, m);
 	suspension_note_step(s, m);
 	blame_note_step(s, m);
+	strays_note_step(s, m);
 }
 
 bool supervisor_report(struct qd_machine *runner, const struct qd_instance *instance)

@@ -41,10 +41,12 @@ struct sim_copy {
 	uint32_t life;		/* of the quorumd that has ordered or adopted it last */
 	uint64_t ordered_token; /* of the last order to start it */
 	uint64_t ordered_turn;
-	uint64_t token;	  /* that a resource was started with last, */
-	uint64_t fence;	  /* and its first one */
-	uint64_t breaks;  /* of its node's lease, at its start */
-	uint64_t thaw_at; /* local; of a thaw by somebody else, or of the check after it; 0: none */
+	uint64_t token;		/* that a resource was started with last, */
+	uint64_t fence;		/* and its first one */
+	uint64_t breaks;	/* of its node's lease, at its start */
+	uint64_t thaw_at;	/* local; of a thaw by somebody else, or of the check after it; 0: none */
+	uint64_t cleared_epoch; /* of the last takeover that has had a standby probe made, */
+	uint64_t cleared_until; /* local; and the end of that answer */
 	uint32_t thawed_part;
 	uint32_t thawed_under; /* that runner */
 	uint64_t harmless_by;  /* local; 0: that is not asked for */
@@ -391,6 +393,7 @@ uint64_t blame_deadline(const struct sim *s, const struct sim_machine *m); /* lo
 void strays_draw(struct sim *s, uint32_t group); /* its start is ordered */
 bool strays_exist(const struct sim *s, const struct sim_machine *m, uint32_t group);
 void strays_probe(struct sim *s, struct sim_machine *m, struct qd_instance *instance, struct qd_mono now);
+void strays_note_step(struct sim *s, struct sim_machine *m);		 /* of its quorumd */
 void strays_note_order(const struct qd_machine *runner, uint32_t group); /* it is about to obey a start */
 void strays_note_check(struct sim_stray *stray);
 void strays_check_start(struct sim *s, struct sim_machine *m, const struct sim_task *start);

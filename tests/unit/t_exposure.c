@@ -88,6 +88,10 @@ static void by_its_files(void)
 	finds("has a file mapped for writing on /tmp/");
 	UNIT_EQUAL(munmap(mapping, 4096), 0);
 	finds("");
+	for (int i = 0; i < QD_EXPOSURE_FILES_MAX && exposure.why[0] == '\0'; i++)
+		qd_exposure_look(&exposure, getpid(), "t_exposure");
+	UNIT_OK(strstr(exposure.why, "too many files to see whether one is on ") != NULL);
+	finds("");
 	UNIT_OK(!qd_exposure_end(&exposure));
 	UNIT_OK(close(local) == 0 && umount2(path("share"), MNT_DETACH) == 0 && kill(server, SIGKILL) == 0);
 	end();

@@ -12,7 +12,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { PATH_BYTES = 64, FDINFO_BYTES = 512 };
+enum {
+	PATH_BYTES = 64,
+	FDINFO_BYTES = 512,
+	FILE_STEPS = 8, /* it takes as long as so many mappings */
+	STEPS_MAX = QD_EXPOSURE_FILES_MAX * FILE_STEPS,
+};
 
 /* A mount of storage that other machines reach, in the words of /proc. */
 struct qd_exposure_share {
@@ -105,6 +110,17 @@ static void found(struct qd_exposure *e, pid_t pid, const char *has, const struc
 		       share->folder, share->type);
 }
 
+/* False: the look is over. The end of a lease cannot wait for a long one, and what was not seen is not harmless. */
+static bool goes_on(struct qd_exposure *e, size_t steps)
+{
+	e->steps += steps;
+	if (e->steps > STEPS_MAX && e->why[0] == '\0')
+		(void)snprintf(e->why, sizeof e->why,
+			       "it has too many files to see whether one is on %s, which is %s",
+			       e->shares[0].folder, e->shares[0].type);
+	return e->why[0] == '\0';
+}
+
 static long number_after(const char *text, const char *key, int base)
 {
 	const char *at = strstr(text, key);
@@ -137,7 +153,7 @@ static void look_at_files(struct qd_exposure *e, pid_t pid)
 	if (fds == NULL)
 		return;
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and this stream is nobody else's */
-	for (const struct dirent *d = readdir(fds); d != NULL && e->why[0] == '\0'; d = readdir(fds))
+	for (const struct dirent *d = readdir(fds); d != NULL && goes_on(e, FILE_STEPS); d = readdir(fds))
 		if (readlinkat(dirfd(fds), d->d_name, &first, 1) == 1 && first == '/') /* no socket or pipe */
 			look_at_file(e, pid, d->d_name);
 	(void)closedir(fds); /* read-only: nothing can be lost */
@@ -152,7 +168,7 @@ static void look_at_mappings(struct qd_exposure *e, pid_t pid)
 	FILE *maps = fopen(path, "re");
 	if (maps == NULL)
 		return;
-	while (e->why[0] == '\0' && getline(&line, &cap, maps) > 0) {
+	while (goes_on(e, 1) && getline(&line, &cap, maps) > 0) {
 		char *at = strchr(line, ' ');
 		if (at == NULL || strnlen(at, 6) < 6 || at[2] != 'w' || at[4] != 's')
 			continue;
@@ -193,6 +209,7 @@ void qd_exposure_reset(struct qd_exposure *e)
 	}
 	e->share_count = e->own_count;
 	e->last_mounts = 0;
+	e->steps = 0;
 }
 
 bool qd_exposure_end(struct qd_exposure *e)

@@ -10,13 +10,18 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-enum { QD_EXPOSURE_WHY_MAX = 200 };
+enum {
+	QD_EXPOSURE_WHY_MAX = 200,
+	QD_EXPOSURE_FILES_MAX =
+		20000, /* of all processes; they are looked at only where such storage is mounted */
+};
 
 /* Zeros at first. */
 struct qd_exposure {
 	char why[QD_EXPOSURE_WHY_MAX]; /* "": nothing was found */
 	struct qd_exposure_share *shares;
 	size_t share_count;
+	size_t steps;		       /* so far */
 	size_t own_count;	       /* the first of them are in `own_table` */
 	FILE *own_table;	       /* the caller's mountinfo; NULL: it is not read yet */
 	ino_t own_mounts, last_mounts; /* namespaces whose tables were read; 0: none */
