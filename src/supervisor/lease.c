@@ -51,18 +51,21 @@ static bool has_users(const struct qd_supervisor *supervisor, const struct qd_in
 	return false;
 }
 
-bool qd_supervisor_awaits_users(const struct qd_supervisor *supervisor, const struct qd_instance *instance,
-				struct qd_mono now)
+static bool awaits_users(const struct qd_supervisor *supervisor, const struct qd_instance *instance,
+			 struct qd_mono now)
 {
-	return supervisor->lease_phase == QD_LEASE_OVER && qd_mono_before(now, supervisor->users_until) &&
-	       has_users(supervisor, instance);
+	return qd_mono_before(now, supervisor->users_until) && has_users(supervisor, instance);
+}
+
+bool qd_supervisor_holds_back(const struct qd_supervisor *supervisor, const struct qd_instance *instance)
+{
+	return supervisor->lease_phase == QD_LEASE_OVER && is_untouched(instance);
 }
 
 static void suspend_unused(struct qd_supervisor *supervisor, struct qd_mono now)
 {
 	for (uint32_t i = 0; i < supervisor->count; i++)
-		if (is_untouched(supervisor->list[i]) &&
-		    !qd_supervisor_awaits_users(supervisor, supervisor->list[i], now))
+		if (is_untouched(supervisor->list[i]) && !awaits_users(supervisor, supervisor->list[i], now))
 			qd_instance_suspend(supervisor->list[i], now);
 }
 
@@ -126,7 +129,7 @@ static void suspend_all(struct qd_supervisor *supervisor, struct qd_mono now)
 	}
 	supervisor->kill_at = qd_window_kill_at(&supervisor->lease, reset_at(&supervisor->lease), now);
 	for (uint32_t i = 0; i < supervisor->count; i++)
-		if (!qd_supervisor_awaits_users(supervisor, supervisor->list[i], now))
+		if (!awaits_users(supervisor, supervisor->list[i], now))
 			qd_instance_suspend(supervisor->list[i], now);
 }
 

@@ -44,7 +44,7 @@ static bool is_ending(const struct qd_supervisor *supervisor)
 static enum qd_obeys obeys(const struct qd_supervisor *supervisor, const struct qd_instance *instance,
 			   struct qd_mono now)
 {
-	if (qd_supervisor_awaits_users(supervisor, instance, now))
+	if (qd_supervisor_holds_back(supervisor, instance))
 		return QD_OBEYS_NOTHING;
 	const bool has_lease = !qd_mono_is_never(supervisor->lease.begin_stop) &&
 			       !qd_mono_reached(now, supervisor->lease.begin_stop);
@@ -265,7 +265,7 @@ static void poll_instance(struct qd_supervisor *supervisor, struct qd_instance *
 	qd_instance_follow_owners(instance, now);
 	qd_lifecycle_defer_checks(&instance->lifecycle, supervisor->lease.begin_stop,
 				  supervisor->lease.stopped_by, now);
-	if (qd_supervisor_awaits_users(supervisor, instance, now))
+	if (qd_supervisor_holds_back(supervisor, instance))
 		qd_lifecycle_defer_checks_until(&instance->lifecycle, supervisor->users_until);
 	if (instance->order.kind != QD_GROUP_ORDER_NONE || qd_mono_reached(now, instance->next))
 		qd_instance_poll(instance, obeys(supervisor, instance, now), now);

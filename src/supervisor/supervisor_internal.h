@@ -12,9 +12,8 @@ struct qd_instance *qd_supervisor_add(struct qd_supervisor *supervisor, uint32_t
 /* --- lease.c */
 void qd_supervisor_poll_lease(struct qd_supervisor *supervisor, struct qd_mono now);
 struct qd_mono qd_supervisor_lease_deadline(const struct qd_supervisor *supervisor);
-/* The lease is over, and it goes on serving a group that runs after it and is not harmless yet. */
-bool qd_supervisor_awaits_users(const struct qd_supervisor *supervisor, const struct qd_instance *instance,
-				struct qd_mono now);
+/* The lease is over, and its suspension or stop has not begun: it waits for groups that run after it. */
+bool qd_supervisor_holds_back(const struct qd_supervisor *supervisor, const struct qd_instance *instance);
 
 /* --- adoption.c */
 /* Goes on from the record. The groups that it takes over have begun afterwards. */

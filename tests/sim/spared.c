@@ -54,6 +54,8 @@ void spared_note_online(struct sim *s, struct sim_machine *m, const struct qd_in
 	const uint32_t group = instance->group->line;
 	struct sim_copy *copy = &m->supervisor.list[group];
 	bool works = false;
+	if (copy->lapsed_t != 0 && instance->armed && host_local(s, m) >= m->supervisor.begin_stop)
+		return; /* its lease is over, and it waits for those that run after it */
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
 		const struct qd_resource *resource = &instance->lifecycle.resources[i];
 		const bool shared = qd_instance_resource(instance, i)->claims[0] != 0;
