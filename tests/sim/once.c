@@ -255,16 +255,18 @@ void once_check_order(struct sim *s, struct sim_machine *m, uint32_t group,
 	copy->ordered_turn = start->turn;
 }
 
-/* After a break it has a new token, which the leader has decided as that of a start. */
+/* After a break it may have a new token, which the leader has decided as that of a start. */
 void once_note_resumption(struct sim *s, struct sim_machine *m, uint32_t group, uint64_t token)
 {
 	struct sim_copy *copy = &m->supervisor.list[group];
 	uint64_t *highest = &s->c.groups.token[group];
-	if (copy->breaks == m->groups.lease.breaks || token <= copy->ordered_token)
+	if (copy->breaks == m->groups.lease.breaks)
 		return;
-	if (token <= *highest && !check_clock_lied(s, m))
+	if (token < *highest && !check_clock_lied(s, m))
 		sim_fail(s, "G3: node %u resumes group %" PRIu32 " with token %" PRIu64 " after %" PRIu64,
 			 m->node_id, group, token, *highest);
+	if (token <= copy->ordered_token)
+		return;
 	*highest = token > *highest ? token : *highest;
 	copy->token = copy->ordered_token = token;
 	s->c.groups.start[group] = start_of(s, m);

@@ -78,6 +78,10 @@ static void observe_resource(struct sim *s, struct sim_machine *m, const struct 
 	struct sim_scope *scope = &m->supervisor.list[instance->group->line].scopes[i];
 	if (scope->state == resource->state && scope->busy == resource->busy)
 		return;
+	if (scope->busy == QD_DO_RESUME && resource->broken && qd_instance_is_disk(instance, i) &&
+	    once_is_superseded(s, m, instance->group->line, i))
+		sim_fail(s, "G18: machine %u blames group %" PRIu32 " for a takeover of its disk", m->index,
+			 instance->group->line);
 	scope->was_started =
 		scope->was_started || resource->state == QD_RESOURCE_ONLINE ||
 		(scope->state == QD_RESOURCE_STARTING && resource->state != QD_RESOURCE_STARTING);
