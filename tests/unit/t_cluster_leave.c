@@ -213,7 +213,44 @@ static void the_others_cannot_propose(void)
 	}
 }
 
+/* It counts itself, so node 1 must, or their sets never agree. */
+static void a_leaver_has_missed_a_change(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	vw_shut_down(w, 3);
+	vw_run(w, 30000);
+	struct qd_cluster *c = &w->node[1].core.cluster;
+	UNIT_EQUAL(qd_votes_of(&c->stored.header.votes, 3), 0);
+	c->state = QD_CLUSTER_JOINING;
+	c->members[2] = (struct qd_member){.heard = true, .news_known = true};
+	c->members[2].news.flags = QD_NEWS_LEAVING;
+	c->members[2].news.tag = c->stored.header.tag;
+	UNIT_OK(!qd_regroup_usable(c, 3));
+	c->members[2].news.tag.version--;
+	UNIT_OK(qd_regroup_usable(c, 3));
+	vw_free(w);
+}
+
+static bool second_has_taken(const struct vw *w)
+{
+	return w->disk.holder == 2 && w->disk.records[1].state == QD_RECORD_TAKEN;
+}
+
+/* Whoever takes the disk from node 2 waits by its record, also for the leases that node 1 has given. */
+static void a_successor_with_shorter_times(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_DISK, false);
+	w->node[2].core.config.times = qd_times_from_renew(qd_span_ms(1000), QD_SPAN_ZERO);
+	vw_event(w, 1, &(struct qd_event){.kind = QD_EVENT_HANDOVER});
+	UNIT_OK(vw_until(w, second_has_taken, 30000));
+	UNIT_EQUAL(w->disk.records[1].wait_ns, w->times.wait.ns);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node that leaves, and has missed the end of its vote, still counts",
+	 a_leaver_has_missed_a_change},
+	{"a successor with shorter times records the longer wait", a_successor_with_shorter_times},
 	{"a leader that leaves gives its vote to no node that it does not hear", no_vote_for_the_dead},
 	{"a reboot of any node disturbs no group of another one, in every model", reboots_disturb_nobody},
 	{"nor does a hand-over of leadership", a_handover_disturbs_nobody},

@@ -359,7 +359,23 @@ static void no_change_counts_on_a_coming_vote(void)
 	vw_free(w);
 }
 
+static bool counts_no_tiebreaker(const struct vw *w)
+{
+	return qd_tiebreaker_counted(&w->node[1].core.cluster) == 0;
+}
+
+static void an_older_copy_with_the_lock(void)
+{
+	struct vw *w = settled();
+	UNIT_OK(!counts_no_tiebreaker(w));
+	w->tenant.record.tag = (struct qd_tag){.epoch = 1, .version = 1};
+	UNIT_OK(vw_until(w, counts_no_tiebreaker, qd_span_to_ms(w->times.renew) + 100));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a copy that has the lock and an older tag is noticed at the next renewal",
+	 an_older_copy_with_the_lock},
 	{"a change that needs a vote which is not given yet is refused", no_change_counts_on_a_coming_vote},
 	{"before its leader can adopt another one, a member's store knows",
 	 a_member_knows_before_the_adoption},

@@ -837,7 +837,22 @@ static void no_restart_by_an_old_table(void)
 	UNIT_EQUAL(g.slots[0].plan.decided, token + 1);
 }
 
+/* Node 2 was named, and its refusal from before it had the configuration comes late. */
+static void an_overtaken_refusal(void)
+{
+	static struct qd_groups g = {.node_id = 1, .count = 1};
+	const struct qd_group_msg refusal = {.group = 7, .why = QD_WHY_OTHER};
+	for (int is_overtaken = 0; is_overtaken <= 1; is_overtaken++) {
+		g.slots[0] =
+			(struct qd_group_slot){.id = 7, .plan = {.node = 2, .named_node = 2, .named = 65}};
+		qd_scheduler_status(&(struct qd_groups_context){.g = &g, .is_overtaken = is_overtaken}, 2,
+				    &refusal);
+		UNIT_EQUAL(g.slots[0].plan.banned, is_overtaken ? 0 : qd_set_of(2));
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a refusal that a later packet has overtaken bans no node", an_overtaken_refusal},
 	{"a leader that is behind allows no restart in place", no_restart_by_an_old_table},
 	{"a member that has confirmed nothing for T is silent", a_member_falls_silent},
 	{"no group waits for an instance that a stuck group holds up", no_wait_for_a_jammed_instance},
