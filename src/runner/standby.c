@@ -297,7 +297,7 @@ bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w
 		if (s->result->found_copy)
 			qd_instance_found_copy(k, now);
 		else if (qd_shown(k)->standby.expects_start)
-			qd_instance_cleared(k, s->sent_at);
+			qd_instance_cleared(k, s->sent_at, qd_mono_sub(now, s->sent_at));
 		schedule(k, now);
 	} else if (k != NULL) { /* somebody has killed it, which says nothing about the group */
 		schedule(k, now);

@@ -4,7 +4,10 @@
 #include "supervisor/agent.h"
 #include "supervisor/instance_internal.h"
 
-enum { CLEARED_MS = 10000 }; /* about a takeover */
+enum {
+	CLEARED_MS = 10000,  /* about a takeover */
+	SLOW_PROBE_MS = 200, /* a quicker one is made again at the start, which it hardly delays */
+};
 
 static struct qd_subject subject_of(struct qd_instance *instance, uint32_t i)
 {
@@ -478,8 +481,10 @@ void qd_instance_found_copy(struct qd_instance *instance, struct qd_mono now)
 	qd_instance_settle(instance, now);
 }
 
-void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at)
+void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at, struct qd_span took)
 {
+	if (took.ns < qd_span_ms(SLOW_PROBE_MS).ns)
+		return;
 	instance->cleared_until =
 		QD_RULE(STRAY_ANSWER_ENDS) ? qd_mono_add(begun_at, qd_span_ms(CLEARED_MS)) : QD_NEVER;
 }

@@ -113,7 +113,7 @@ void qd_instance_reset(struct qd_instance *instance, uint32_t resource_id, struc
 /* A standby probe says that a resource runs here. */
 void qd_instance_found_copy(struct qd_instance *instance, struct qd_mono now);
 /* One that began at that time, while a takeover waited for its lease, says that none does. */
-void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at);
+void qd_instance_cleared(struct qd_instance *instance, struct qd_mono begun_at, struct qd_span took);
 /* What else a standby probe has found: qd_lifecycle_probed(). */
 void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struct qd_mono now);
 /* A link of this machine has changed: the last standby probe may be wrong. */

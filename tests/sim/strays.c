@@ -6,8 +6,9 @@
 #include <inttypes.h>
 
 enum {
-	PROBES_MAX = 3, /* standby probes that may see one copy before the runner looks */
-	CLEARED_S = 10, /* so long the answer of a probe serves for a start */
+	PROBES_MAX = 3,	 /* standby probes that may see one copy before the runner looks */
+	PROBE_MS = 1000, /* as it is reported */
+	CLEARED_S = 10,	 /* so long the answer of a probe serves for a start */
 };
 
 static bool can_stray(const struct sim *s, uint32_t group, uint32_t part)
@@ -74,7 +75,7 @@ void strays_note_step(struct sim *s, struct sim_machine *m)
 			continue;
 		copy->cleared_epoch = m->groups.lease.epoch;
 		copy->cleared_until = host_local(s, m) + CLEARED_S * SIM_S;
-		qd_instance_cleared(instance, (struct qd_mono){host_local(s, m)});
+		qd_instance_cleared(instance, (struct qd_mono){host_local(s, m)}, qd_span_ms(PROBE_MS));
 	}
 }
 
