@@ -2,6 +2,7 @@
 /* What a group's agents say last is the reason that is shown, with real processes. */
 #include "unit.h"
 
+#include "supervisor/instance_internal.h"
 #include "unit/supervisor_rig.h"
 
 static void begin_starting(const char *file, const char *text)
@@ -88,7 +89,23 @@ static void keeps_the_reason_of_a_stop(void)
 	end();
 }
 
+/* The address has lacked its carrier, and was then stopped by an operator. */
+static void forgets_the_lack_of_what_stays_down(void)
+{
+	static struct qd_instance instance = {.lifecycle = {.count = 2, .wanted = true}};
+	const struct qd_mono now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(60000));
+	instance.lifecycle.resources[0].state = instance.lifecycle.resources[1].state = QD_RESOURCE_ONLINE;
+	qd_surroundings_answer(&instance.surroundings, 1, true, qd_span_ms(6000), QD_MONO_ZERO);
+	qd_instance_update_access(&instance, now);
+	UNIT_EQUAL(instance.report.fitness, QD_ACCESS_LOST);
+	instance.lifecycle.rules[1].off = 1;
+	instance.lifecycle.resources[1].state = QD_RESOURCE_OFFLINE;
+	qd_instance_update_access(&instance, now);
+	UNIT_EQUAL(instance.report.fitness, QD_ACCESS_UNKNOWN);
+}
+
 static const struct unit_test TESTS[] = {
+	{"what a resource that stays down has lacked moves no group", forgets_the_lack_of_what_stays_down},
 	{"the reason of a stop outlasts attempts that are silent or killed", keeps_the_reason_of_a_stop},
 	{"a start that waits is tried again here, and says why", waits_in_place},
 	{"a start that fails says why", says_why_it_failed},
