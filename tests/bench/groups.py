@@ -86,7 +86,8 @@ def load(resources, idle_s, size=A_GROUP):
         share = 100 * (cpu_s(daemon) + cpu_s(runner) - before) / ((rig.now() - since) / 1000)
         memory = resident_mib(runner)
         at = rig.now()
-        alpha.terminate()
+        os.kill(daemon, signal.SIGTERM)
+        alpha.finish()
         stopped = rig.now() - at
     print('%4d resources: online after %.0f ms, their checks take %.2f %% of a core, quorum-runner has %.1f MiB, all stopped '
           'after %.0f ms' % (resources, end - began, share, memory, stopped))
