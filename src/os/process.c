@@ -69,29 +69,6 @@ bool qd_process_prioritize(pid_t pid, enum qd_process_priority priority)
 				  &(struct sched_param){.sched_priority = (int)priority}) == 0;
 }
 
-pid_t qd_process_fork(void)
-{
-	struct sched_param priority = {0};
-	const bool lends = sched_getscheduler(0) == (SCHED_RR | SCHED_RESET_ON_FORK) &&
-			   sched_getparam(0, &priority) == 0 &&
-			   sched_setscheduler(0, SCHED_RR, &priority) == 0;
-	const pid_t pid = fork();
-	const int problem = errno;
-	if (lends && pid != 0) /* setting the flag takes no privilege */
-		(void)sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &priority);
-	errno = problem;
-	return pid;
-}
-
-/* What SCHED_RESET_ON_FORK would have done. Lowering a priority is never refused. */
-void qd_process_drop_priority(void)
-{
-	if (sched_getscheduler(0) != SCHED_RR)
-		return;
-	(void)setpriority(PRIO_PROCESS, 0, 0);
-	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){0});
-}
-
 /* Whoever the OOM killer may not touch, it makes all others pay for: that is for a lease's keepers. */
 static void give_up_oom_protection(void)
 {
@@ -223,8 +200,6 @@ static _Noreturn void become(const struct qd_process_start *start)
 	if (setsid() < 0 || chdir("/") != 0 || in < 0 || dup2(in, STDIN_FILENO) < 0 ||
 	    dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0 || !close_others(start->exec_fd))
 		_exit(126);
-	if (!start->urgent || !qd_process_prioritize(0, QD_PRIORITY_URGENT))
-		qd_process_drop_priority();
 	char why[QD_SCRIPT_COPY_WHY_MAX]; /* checked here, where a file system that hangs holds up nobody else */
 	const char *const *own = start->prepare != NULL ? start->prepare(start, why) : start->variables;
 	if (start->copy != NULL)
@@ -240,7 +215,7 @@ static _Noreturn void become(const struct qd_process_start *start)
 pid_t qd_process_spawn(const struct qd_process_start *start)
 {
 	const pid_t parent = getpid();
-	const pid_t pid = qd_process_fork();
+	const pid_t pid = fork();
 	if (pid == 0 && start->instead != NULL)
 		run_instead(start, parent);
 	if (pid == 0)

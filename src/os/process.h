@@ -27,11 +27,6 @@ enum qd_process_priority {
 /* `pid` 0: this process. What it starts does not inherit it. False: the machine does not allow it (errno). */
 bool qd_process_prioritize(pid_t pid, enum qd_process_priority priority);
 
-/* As fork(), but the child has this process's real-time priority until it drops that. So it does not starve while it has
- * the parent's descriptors, or holds the kernel's lock on cgroups. */
-pid_t qd_process_fork(void);
-void qd_process_drop_priority(void);
-
 struct qd_process_start {
 	const char *const *argv;      /* NULL-terminated; argv[0] is the file */
 	const char *const *variables; /* NULL-terminated "NAME=value"; nothing else is in the environment */

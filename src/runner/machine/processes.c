@@ -14,6 +14,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -98,6 +99,14 @@ static pid_t start_process(const struct qd_scope *scope, const struct qd_call *c
 	return pid;
 }
 
+/* The runner forks faster than its children, which have no real-time priority, reach their exec. Hundreds of starved
+ * copies would hold the kernel's locks for which it waits, and its spare would take it for hung. */
+static void await_exec(const struct qd_child *child)
+{
+	struct pollfd exec = {.fd = child->link->exec_fd, .events = POLLIN};
+	(void)poll(&exec, 1, QD_MACHINE_TURN_MS / 2); /* qd_machine_exec_state() tells */
+}
+
 static int start_child(const struct qd_scope *scope, const struct qd_call *call, struct qd_command *command,
 		       struct qd_child *child)
 {
@@ -135,6 +144,8 @@ int qd_machine_spawn(const struct qd_scope *scope, const struct qd_call *call, s
 				    ? E2BIG
 				    : start_child(scope, call, &command, child);
 	qd_command_end(&command);
+	if (problem == 0 && call->what == QD_DO_START)
+		await_exec(child);
 	return problem;
 }
 

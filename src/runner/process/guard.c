@@ -36,7 +36,6 @@ static _Noreturn void guard(const char *name, int reports, const struct qd_proce
 	/* What is printed goes on to be the processes' own, and the pipe ends with them. */
 	(void)dup2(reports, STDIN_FILENO);
 	(void)syscall(SYS_close_range, 1u, ~0u, 0u);
-	qd_process_drop_priority();
 	if (name == NULL && child > 0)
 		become_program(child);
 	qd_guard_watch(child, name == NULL, start->leaves_nothing);
@@ -44,7 +43,7 @@ static _Noreturn void guard(const char *name, int reports, const struct qd_proce
 
 pid_t qd_guard_spawn(const char *name, int reports, const struct qd_process_start *start)
 {
-	const pid_t pid = qd_process_fork();
+	const pid_t pid = fork();
 	if (pid == 0)
 		guard(name, reports, start);
 	return pid;
