@@ -546,9 +546,9 @@ static void resumed(struct qd_lifecycle *l, uint32_t i, bool good, enum qd_react
 {
 	struct qd_resource *r = &l->resources[i];
 	if (!good && !l->suspended) {
+		/* Another node may have had a disk. If that has a fault, its start will tell. */
 		if (is_disk(l, i) && QD_RULE(RESUME_BLAMELESS))
-			begin_stopping(l,
-				       i); /* another node may have had it: its start will tell of a fault */
+			begin_stopping(l, i);
 		else
 			fail(l, i, reaction, now);
 		return;

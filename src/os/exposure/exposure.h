@@ -12,8 +12,7 @@
 
 enum {
 	QD_EXPOSURE_WHY_MAX = 200,
-	QD_EXPOSURE_FILES_MAX =
-		20000, /* of all processes; they are looked at only where such storage is mounted */
+	QD_EXPOSURE_FILES_MAX = 20000, /* of all processes, where such storage is mounted */
 };
 
 /* Zeros at first. */
