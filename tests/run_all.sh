@@ -33,7 +33,7 @@ stage build-gcc build 'make -k programs tests-gcc'
 # shellcheck disable=SC2016 # the stage's own shell expands it
 stage build-mutants build 'make -k build/sim-mutants build/explore/explore $(grep -oE "build/mutants/tests/unit/[a-z_]+" tests/data/mutants.tsv | sort -u)'
 stage explore pool 'MOST=250000 make -s explore'
-stage lint pool 'JOBS=1 tests/lint/run.sh layers format man tidy size spdx paths docs openapi'
+stage lint pool 'JOBS=1 tests/lint/run.sh layers file_calls format man tidy size spdx paths docs openapi'
 stage sim-mutants pool 'tests/run_sim.sh mutants'
 stage sim pool "tests/run_sim.sh seeds $seeds"
 stage sim-cluster pool "tests/run_sim.sh cluster $((seeds / 33))"
@@ -48,6 +48,7 @@ stage sim-death pool "tests/run_sim.sh death $((seeds / 10))"
 stage sim-shutdown pool "tests/run_sim.sh shutdown $((seeds / 20))"
 stage sim-restart pool "tests/run_sim.sh restart $((seeds / 10))"
 stage sim-lost-disks pool "tests/run_sim.sh lost $((seeds / 20))"
+stage sim-bad-cable pool "tests/run_sim.sh cable $((seeds / 100))"
 stage sim-permits pool "tests/run_sim.sh permits $((seeds / 50))"
 stage sim-odd pool "tests/run_sim.sh odd $((seeds / 5))"
 stage sim-odd-permits pool "tests/run_sim.sh odd-permits $((seeds / 20))"

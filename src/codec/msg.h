@@ -60,7 +60,7 @@ static inline bool qd_msg_is_for_groups(enum qd_msg_kind kind)
 enum qd_news_flag {
 	QD_NEWS_NO_VOTE = 1u << 0,
 	QD_NEWS_STUCK = 1u << 1,     /* its store cannot be written, or does not answer */
-	QD_NEWS_HELD = 1u << 2,	     /* stays out, because it left the membership too often */
+	QD_NEWS_HELD = 1u << 2,	     /* stays out, because its links lose packets */
 	QD_NEWS_JOINING = 1u << 3,   /* in its join wait: proposes only if all nodes are present */
 	QD_NEWS_JOIN_ONLY = 1u << 4, /* quorum is prevented, it was removed, or it waits for its reset */
 	QD_NEWS_LEAVING = 1u << 5,
@@ -68,12 +68,20 @@ enum qd_news_flag {
 	QD_NEWS_RUNS = 1u << 7,	 /* something of the group may run there */
 	/* It has all promises for the epoch that it proposes, and now needs the tiebreaker. */
 	QD_NEWS_GATHERED = 1u << 8,
-	QD_NEWS_UNFIT = 1u << 9, /* it cannot use the configuration in force; with QD_FEATURE_CONDITION */
+	QD_NEWS_BAD_CONFIG =
+		1u << 9, /* it cannot use the configuration in force; with QD_FEATURE_CONDITION */
 	/* Results of the last probe of its store. They do not affect its current view. With QD_FEATURE_CONDITION. */
 	QD_NEWS_UNWRITABLE = 1u << 10, /* it cannot store a promise */
 	QD_NEWS_FULL = 1u << 11,       /* it can store a promise, but no new configuration */
-	QD_NEWS_OF_CONDITION = QD_NEWS_UNFIT | QD_NEWS_UNWRITABLE | QD_NEWS_FULL,
-	QD_NEWS_FLAGS_ALL = (1u << 12) - 1,
+	QD_NEWS_OF_CONDITION = QD_NEWS_BAD_CONFIG | QD_NEWS_UNWRITABLE | QD_NEWS_FULL,
+	/* With QD_FEATURE_SYMPTOMS. */
+	QD_NEWS_LOSSY = 1u << 12,      /* all its links lose packets */
+	QD_NEWS_FLAPS = 1u << 13,      /* it has dropped out of too many views */
+	QD_NEWS_NO_EXEC = 1u << 14,    /* it cannot execute what one of its groups needs */
+	QD_NEWS_STOP_STUCK = 1u << 15, /* with QD_NEWS_JOIN_ONLY: it is drained for its reset */
+	QD_NEWS_OF_SYMPTOMS = QD_NEWS_LOSSY | QD_NEWS_FLAPS | QD_NEWS_NO_EXEC | QD_NEWS_STOP_STUCK,
+	QD_NEWS_UNFIT = QD_NEWS_BAD_CONFIG | QD_NEWS_UNWRITABLE | QD_NEWS_OF_SYMPTOMS, /* by any of these */
+	QD_NEWS_FLAGS_ALL = (1u << 16) - 1,
 };
 
 /* Extensions of format 1 since its first release. A decoder refuses a packet with unknown content, so an extension is
@@ -82,7 +90,8 @@ enum qd_feature {
 	QD_FEATURE_CONDITION = 1u << 0, /* QD_NEWS_OF_CONDITION; membership/carrier.c */
 	QD_FEATURE_PERMITS = 1u << 1,	/* core/survivor.h; other nodes ignore permits */
 	QD_FEATURE_VALIDATES = 1u << 2, /* as leader it validates changes (group/change.h) */
-	QD_FEATURES = (1u << 3) - 1,	/* of this program */
+	QD_FEATURE_SYMPTOMS = 1u << 3,	/* QD_NEWS_OF_SYMPTOMS; membership/unfit.c */
+	QD_FEATURES = (1u << 4) - 1,	/* of this program */
 };
 
 /* A node's announcement of its current state. */

@@ -190,6 +190,7 @@ struct qd_conf {
 
 	enum qd_conf_watchdog watchdog;
 	char watchdog_device[QD_CONF_FILE_MAX];
+	bool reset_when_stuck;
 
 	char state_dir[QD_CONF_FILE_MAX];
 	char run_dir[QD_CONF_FILE_MAX];

@@ -6,7 +6,9 @@
 #include <string.h>
 
 /* The longest table, with all that is said of it. */
-_Static_assert(sizeof(struct qd_control_groups) + QD_GROUPS_MAX * (sizeof(struct qd_control_group) + 1) +
+_Static_assert(sizeof(struct qd_control_groups) +
+			       QD_GROUPS_MAX * (sizeof(struct qd_control_group) +
+						sizeof(struct qd_control_group_codes)) +
 			       sizeof(struct qd_control_codes) + sizeof(struct qd_table) +
 			       QD_GROUPS_MAX * sizeof(struct qd_table_group) +
 			       QD_TABLE_RESOURCES_MAX * sizeof(struct qd_table_resource) + QD_TABLE_TEXT_MAX +
@@ -111,13 +113,26 @@ enum qd_trouble_code qd_control_groups_trouble(const struct qd_control_groups *g
 						 : QD_TROUBLE_NEEDS_PERSON;
 }
 
-enum qd_reason_code qd_control_group_reason(const struct qd_control_groups *g, uint32_t i)
+struct qd_control_group_codes qd_control_group_codes(const struct qd_control_groups *g, uint32_t i)
 {
 	const struct qd_control_codes *codes = codes_of(g);
 	qd_assert(i < g->count);
 	if (codes == NULL)
-		return qd_codes_older_reason(g->list[i].reason);
-	return codes->reasons[i] < QD_REASON_COUNT ? (enum qd_reason_code)codes->reasons[i] : QD_REASON_NONE;
+		return (struct qd_control_group_codes){
+			.reason = (uint8_t)qd_codes_older_reason(g->list[i].reason)};
+	const struct qd_control_group_codes *one = &codes->list[i];
+	return (struct qd_control_group_codes){
+		.reason = one->reason < QD_REASON_COUNT ? one->reason : QD_REASON_NONE,
+		.next = one->next <= QD_NODE_ID_MAX ? one->next : 0,
+		.why_none = one->why_none < QD_WHY_COUNT ? one->why_none : QD_WHY_NONE,
+		.hang_guard = one->hang_guard < QD_HANG_GUARD_COUNT ? one->hang_guard : QD_HANG_GUARD_UNKNOWN,
+		.is_unheard = one->is_unheard,
+	};
+}
+
+enum qd_reason_code qd_control_group_reason(const struct qd_control_groups *g, uint32_t i)
+{
+	return (enum qd_reason_code)qd_control_group_codes(g, i).reason;
 }
 
 bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd_control_groups *b)
@@ -137,9 +152,10 @@ bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd
 		return true;
 	for (uint32_t i = 0; i < a->count; i++) {
 		struct qd_control_group one = a->list[i];
+		const struct qd_control_group_codes of_a = qd_control_group_codes(a, i),
+						    of_b = qd_control_group_codes(b, i);
 		one.held_for = b->list[i].held_for;
-		if (memcmp(&one, &b->list[i], sizeof(one)) != 0 ||
-		    qd_control_group_reason(a, i) != qd_control_group_reason(b, i))
+		if (memcmp(&one, &b->list[i], sizeof(one)) != 0 || memcmp(&of_a, &of_b, sizeof(of_a)) != 0)
 			return true;
 	}
 	return false;
@@ -162,6 +178,9 @@ enum qd_group_is qd_control_group_state(const struct qd_control_groups *g, uint3
 {
 	qd_assert(i < g->count);
 	const struct qd_control_group *one = &g->list[i];
+	if (one->node != 0 && one->is == QD_GROUP_IS_ONLINE && one->told_by == one->node &&
+	    qd_control_group_reason(g, i) == QD_REASON_AILING)
+		return QD_GROUP_IS_PARTIAL;
 	if (one->node != 0 || one->is == QD_GROUP_IS_STUCK)
 		return one->is;
 	if (runs_here(one) || one->here == QD_GROUP_IS_STUCK)

@@ -47,10 +47,18 @@ struct qd_control_groups {
 	struct qd_control_group list[];
 };
 
+struct qd_control_group_codes {
+	uint8_t reason;	    /* enum qd_reason_code */
+	uint8_t next;	    /* as `to` and ... */
+	uint8_t why_none;   /* ... `why` of struct qd_forecast */
+	uint8_t hang_guard; /* enum qd_hang_guard, of its node */
+	uint8_t is_unheard;
+};
+
 /* Right behind `list`, and as long as `table_at` leaves room. A quorumd of 0.3.0 has none, and its quorum-api skips it. */
 struct qd_control_codes {
-	uint8_t trouble;   /* enum qd_trouble_code */
-	uint8_t reasons[]; /* enum qd_reason_code, in the order of `list` */
+	uint8_t trouble; /* enum qd_trouble_code */
+	struct qd_control_group_codes list[];
 };
 
 /* Where the codes begin in a block of so many groups, and the least `table_at` that leaves room for them. */
@@ -61,7 +69,9 @@ static inline size_t qd_control_codes_at(uint32_t count)
 
 static inline size_t qd_control_codes_end(uint32_t count)
 {
-	return (qd_control_codes_at(count) + sizeof(struct qd_control_codes) + count + 7) / 8 * 8;
+	return (qd_control_codes_at(count) + sizeof(struct qd_control_codes) +
+		count * sizeof(struct qd_control_group_codes) + 7) /
+	       8 * 8;
 }
 
 /* The block that these bytes are, aligned to 8; NULL: not every offset, index and number in it may be used. */
@@ -97,6 +107,8 @@ static inline const struct qd_standbys *qd_control_groups_standbys(const struct 
 /* What `trouble` and the `reason` of a group say. */
 enum qd_trouble_code qd_control_groups_trouble(const struct qd_control_groups *g);
 enum qd_reason_code qd_control_group_reason(const struct qd_control_groups *g, uint32_t i);
+/* Each one within its range. */
+struct qd_control_group_codes qd_control_group_codes(const struct qd_control_groups *g, uint32_t i);
 
 /* They say different things, not only how much time is left or checks took. Both may be NULL: there are no groups. */
 bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd_control_groups *b);
@@ -104,6 +116,12 @@ bool qd_control_groups_differ(const struct qd_control_groups *a, const struct qd
 /* Where a group is, as far as this node knows, and what it is there; 0: nowhere. */
 uint32_t qd_control_group_node(const struct qd_control_groups *g, uint32_t i);
 enum qd_group_is qd_control_group_state(const struct qd_control_groups *g, uint32_t i);
+
+/* Its node is not heard, and no view has formed without it: its state is the last one known. */
+static inline bool qd_control_group_is_unheard(const struct qd_control_groups *g, uint32_t i)
+{
+	return qd_control_group_codes(g, i).is_unheard != 0;
+}
 
 /* The same for people: one that runs without what a person has stopped of it is "partial online". */
 enum qd_group_is qd_control_group_shown(const struct qd_control_groups *g, uint32_t i);

@@ -7,7 +7,12 @@
 
 enum { REPORT_VERSION = 3, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
 /* The tail begins with a mark that is no version, and its length. */
-enum { TAIL_MARK = 0x5401, TAIL_BYTES_MAX = 2 + 4 + 1 + 2 * QD_GROUPS_MAX };
+enum {
+	TAIL_MARK = 0x5401,
+	OUTLOOK_HEAD_BYTES = 3,
+	FORECAST_BYTES = 7,
+	TAIL_BYTES_MAX = 2 + 4 + 1 + OUTLOOK_HEAD_BYTES + (2 + FORECAST_BYTES) * QD_GROUPS_MAX,
+};
 /* Another form of a start record is another format of the file, too. */
 enum { STARTS_FORMAT = 1, CRC_BYTES = 4 };
 
@@ -426,15 +431,45 @@ static void read_departures(struct qd_fields *f, struct qd_history *to)
 	}
 }
 
-static void write_tail(struct qd_fields *f, enum qd_trouble_code trouble, struct qd_report_groups groups)
+static void write_tail(struct qd_fields *f, const struct qd_history *h, uint32_t node,
+		       struct qd_report_groups groups)
 {
+	const uint32_t forecasts = h->forecasts.leader == node ? h->forecasts.count : 0;
 	qd_write_le(&f->w, 2, TAIL_MARK);
-	qd_write_le(&f->w, 4, 1 + 2 * groups.count);
-	qd_write_le(&f->w, 1, trouble);
+	qd_write_le(&f->w, 4, 1 + 2 * groups.count + OUTLOOK_HEAD_BYTES + FORECAST_BYTES * forecasts);
+	qd_write_le(&f->w, 1, h->trouble[node].code);
 	for (uint32_t i = 0; i < groups.count; i++)
 		qd_write_le(&f->w, 1, groups.list[i].reason_code);
 	for (uint32_t i = 0; i < groups.count; i++)
 		qd_write_le(&f->w, 1, groups.list[i].exposed);
+	qd_write_le(&f->w, 1, h->hang_guards[node]);
+	qd_write_le(&f->w, 2, forecasts);
+	for (const struct qd_forecast *one = h->forecasts.list; one < h->forecasts.list + forecasts; one++) {
+		qd_write_le(&f->w, 4, one->group);
+		qd_write_le(&f->w, 1, one->from);
+		qd_write_le(&f->w, 1, one->to);
+		qd_write_le(&f->w, 1, one->why);
+	}
+}
+
+/* The end of the tail. What is cut short, or has a value of a later release, counts as not known. */
+static void read_outlook(struct qd_history *to, uint32_t node, const uint8_t *data, size_t len_bytes)
+{
+	struct qd_fields f = qd_fields_reading(data, len_bytes);
+	const uint64_t guard = qd_read_le(&f.r, 1), count = qd_read_le(&f.r, 2);
+	to->hang_guards[node] = guard < QD_HANG_GUARD_COUNT ? (uint8_t)guard : QD_HANG_GUARD_UNKNOWN;
+	if (count == 0 && to->forecasts.leader != node)
+		return;
+	to->forecasts.leader = node;
+	to->forecasts.count = 0;
+	for (uint32_t i = 0; i < count && i < QD_GROUPS_MAX; i++) {
+		struct qd_forecast one = {.group = (uint32_t)qd_read_le(&f.r, 4)};
+		one.from = (uint8_t)qd_read_le(&f.r, 1);
+		one.to = (uint8_t)qd_read_le(&f.r, 1);
+		one.why = (uint8_t)qd_read_le(&f.r, 1);
+		if (!f.r.failed && one.to <= QD_NODE_ID_MAX && one.why < QD_WHY_COUNT)
+			to->forecasts.list[to->forecasts.count++] = one;
+	}
 }
 
 static bool is_at_tail(const struct qd_fields *f)
@@ -494,7 +529,7 @@ size_t qd_report_write(const struct qd_history *h, uint32_t node, struct qd_repo
 	write_departures(&f, h);
 	write_checks(&f, h, node);
 	if (groups.with_tail)
-		write_tail(&f, trouble.code, groups);
+		write_tail(&f, h, node, groups);
 	return qd_fields_written(&f);
 }
 
@@ -533,6 +568,10 @@ static bool read_all(struct qd_history *to, uint32_t node, const uint8_t *data, 
 	if (f.r.at < len_bytes && !is_at_tail(&f))
 		read_checks(&f, to, node);
 	*codes = read_tail(&f, groups);
+	const uint8_t *outlook =
+		to != NULL && *codes != NULL ? *codes + 1 + 2 * (size_t)groups : data + len_bytes;
+	if (to != NULL)
+		read_outlook(to, node, outlook, (size_t)(data + len_bytes - outlook));
 	return qd_fields_read_all(&f);
 }
 

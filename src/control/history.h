@@ -9,7 +9,7 @@
 #include "control/checks.h"
 #include "control/codes.h"
 #include "control/failure.h"
-#include "group/groups.h"
+#include "group/forecast.h"
 
 enum {
 	QD_FAILURES_MAX = 512,	    /* of all nodes together: the oldest one makes room */
@@ -46,6 +46,20 @@ struct qd_report_groups {
 	bool with_tail; /* the client has asked for it; one of an earlier release would drop the report */
 };
 
+/* What keeps a node that hangs from going on with its groups. */
+enum qd_hang_guard {
+	QD_HANG_GUARD_UNKNOWN = 0,
+	QD_HANG_GUARD_NOTHING,
+	QD_HANG_GUARD_WATCHDOG,
+	QD_HANG_GUARD_COUNT,
+};
+
+struct qd_forecasts {
+	uint32_t leader; /* that has made them */
+	uint32_t count;
+	struct qd_forecast list[QD_GROUPS_MAX];
+};
+
 struct qd_history {
 	uint32_t failure_count;
 	struct qd_failure failures[QD_FAILURES_MAX];
@@ -56,7 +70,9 @@ struct qd_history {
 	/* The last one of each group that this node has heard of. */
 	struct qd_departure departures[QD_GROUPS_MAX];
 	uint64_t to_ask; /* nodes that may know the reason of a start record here, and were not asked yet */
-	struct qd_trouble trouble[QD_NODES_MAX + 1];	      /* by node */
+	struct qd_trouble trouble[QD_NODES_MAX + 1]; /* by node */
+	uint8_t hang_guards[QD_NODES_MAX + 1];	     /* enum qd_hang_guard, by node */
+	struct qd_forecasts forecasts;
 	const struct qd_table *table;			      /* borrowed; NULL: none yet */
 	uint64_t config;				      /* of the table */
 	struct qd_check_times checks[QD_TABLE_RESOURCES_MAX]; /* by qd_checks_first() of that */

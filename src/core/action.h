@@ -29,9 +29,10 @@ enum qd_action_kind {
 	/* Make `persist` durable, with the configuration text that its header names; fetch a missing text from node
 	 * persist.from. Answer with QD_EVENT_PERSISTED. One at a time. */
 	QD_ACTION_PERSIST,
-	QD_ACTION_WITNESS, /* send `witness` to the witness, answer with QD_EVENT_WITNESS, or never */
-	QD_ACTION_RUN,	   /* start a group and keep it online: `run`; answered by QD_EVENT_GROUP_IS */
-	QD_ACTION_HALT,	   /* take it offline: `run` */
+	QD_ACTION_WITNESS,   /* send `witness` to the witness, answer with QD_EVENT_WITNESS, or never */
+	QD_ACTION_RUN,	     /* start a group and keep it online: `run`; answered by QD_EVENT_GROUP_IS */
+	QD_ACTION_HALT,	     /* take it offline: `run` */
+	QD_ACTION_RESET_NOW, /* a stop is stuck, and nothing else runs here: reset this machine at once */
 	QD_ACTION_KIND_COUNT,
 };
 

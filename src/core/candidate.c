@@ -32,6 +32,8 @@ static bool better(const struct qd_candidate_order *o, uint64_t a, uint64_t b)
 		return qd_set_has(a, o->leader);
 	if (qd_set_has(a, o->holder) != qd_set_has(b, o->holder))
 		return qd_set_has(a, o->holder);
+	if (qd_set_count(a & ~o->lossy) != qd_set_count(b & ~o->lossy))
+		return qd_set_count(a & ~o->lossy) > qd_set_count(b & ~o->lossy);
 	if (qd_set_count(a) != qd_set_count(b))
 		return qd_set_count(a) > qd_set_count(b);
 	const uint32_t stay_a = qd_set_count(a & o->together);

@@ -23,10 +23,11 @@ struct qd_candidate_order {
 	uint32_t leader;	      /* 0: none */
 	uint32_t holder;	      /* of the tiebreaker; 0: none */
 	uint64_t together;	      /* the members of the leader's view */
+	uint64_t lossy;		      /* nodes whose own links lose packets */
 };
 
 /* The best set of usable nodes that contains `self`. The criteria, in order: most votes; contains the leader; contains
- * the holder; most members; most of `together`, so that no member is dropped for a newcomer; the lowest id in which two
+ * the holder; most members that are not lossy; most members; most of `together`, so that no member is dropped for a newcomer; the lowest id in which two
  * sets differ. {self} if no other node fits; 0 if self is not usable. The order is total, so all members of the best
  * set agree on it. The result is exact within QD_CANDIDATE_STEPS: for up to 26 nodes, or for 64 if at most 25 are
  * connected by missing links. Beyond that it is the best maximal set found, in an order that depends only on the

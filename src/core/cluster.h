@@ -64,8 +64,6 @@ enum {
 	QD_ROUNDS_KEPT = 8,	    /* proof rounds remembered; older answers do not count */
 	QD_RESEND_MS = 100,	    /* of unanswered PREPARE, INSTALL and CHANGE */
 	QD_PERSIST_STUCK_MS = 3000, /* a store that needs longer is announced as stuck */
-	QD_HOLD_MIN_S = 10,	    /* section 8: flapping */
-	QD_HOLD_MAX_S = 600,
 };
 
 /* The step by which a forced counter leads the clock (core/membership/force.c). Half a step exceeds what 2^15 unknown
@@ -114,6 +112,7 @@ struct qd_leader {
 	uint64_t round; /* number of the last one; grows over epochs */
 	struct qd_mono round_start[QD_ROUNDS_KEPT];
 	struct qd_mono next_round;
+	struct qd_mono repeat_at;    /* of this round's PROOF, to those who may have missed a part of it */
 	struct qd_mono stable_since; /* members, votes and tiebreaker are unchanged since then */
 	struct qd_mono leaving_poll; /* the next check for leaving members */
 	struct qd_mono free_at;	     /* unfenced work may start; QD_NEVER: not known yet */
@@ -219,6 +218,15 @@ struct qd_continuity {
 	struct qd_mono grace_end; /* the lack may be due to a restart: no view is proposed until then */
 };
 
+/* What keeps this node from doing its duty (membership/unfit.c). */
+struct qd_unfit {
+	uint32_t causes;    /* QD_NEWS_LOSSY and QD_NEWS_FLAPS, and what `of_groups` was at the last tick */
+	uint32_t of_groups; /* set by group/unfit.c: QD_NEWS_NO_EXEC, QD_NEWS_STOP_STUCK, QD_NEWS_JOIN_ONLY */
+	uint32_t falls;	    /* recent losses of membership */
+	struct qd_mono last_fall;
+	struct qd_mono flaps_until;
+};
+
 /* Why there is no view or no lease. For reports only. */
 enum qd_cluster_wait {
 	QD_WAIT_NONE = 0,
@@ -233,7 +241,7 @@ enum qd_cluster_wait {
 	QD_WAIT_INSTALL,     /* a quorate set has not installed it yet */
 	QD_WAIT_JOIN_ONLY,   /* prevent quorum: may only join */
 	QD_WAIT_STORE,	     /* the state store does not answer */
-	QD_WAIT_HELD,	     /* left the membership too often: stays out until held_until */
+	QD_WAIT_HELD,	     /* its links lose packets, and the others go on without it */
 	QD_WAIT_OTHER_VOTER, /* its tiebreaker is not the voting one */
 	QD_WAIT_COUNT,
 };
@@ -303,7 +311,11 @@ struct qd_cluster {
 	struct qd_continuity continuity;
 	struct qd_condition condition;
 	struct qd_carrier carrier;
-	uint64_t older; /* known to lack QD_FEATURE_CONDITION; set by core/node/node.c */
+	struct qd_unfit unfit;
+	/* Set by core/node/node.c. */
+	struct qd_losses losses;
+	uint64_t older;		   /* known to lack QD_FEATURE_CONDITION */
+	uint64_t sees_no_symptoms; /* known to lack QD_FEATURE_SYMPTOMS */
 
 	/* the lease: leader's or member's */
 	struct qd_lease lease;
@@ -327,11 +339,8 @@ struct qd_cluster {
 	struct qd_mono back_until;  /* it failed to get the tiebreaker: others propose first */
 	uint64_t short_set;	    /* lacked votes by the configuration in its promises ... */
 	struct qd_mono short_until; /* ... and is not proposed again before this */
-	uint32_t falls;		    /* recent losses of membership, for the hold-down */
-	struct qd_mono last_fall;
-	struct qd_mono held_until;
-	uint32_t successor; /* the next proposer, by LEAD or by this hand-over; 0: none */
-	bool handing;	    /* this leader hands over: what runs stops, then the successor is asked to lead */
+	uint32_t successor;	    /* the next proposer, by LEAD or by this hand-over; 0: none */
+	bool handing; /* this leader hands over: what runs stops, then the successor is asked to lead */
 	uint32_t handing_to;
 	bool handing_operator; /* an operator waits for its result */
 	struct qd_mono handing_since;
@@ -375,7 +384,8 @@ struct qd_cluster_status {
 	uint32_t survivor; /* the member with a permit, known only to it and the leader; 0: none */
 	bool leaving;
 	uint64_t views;
-	uint32_t falls; /* recent losses of membership */
+	uint32_t falls;	  /* recent losses of membership */
+	uint32_t flaps_s; /* for so long they still make it unfit; 0 from a quorumd of 0.3.0 */
 };
 
 struct qd_node;

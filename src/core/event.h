@@ -41,6 +41,7 @@ struct qd_condition {
 	bool no_carrier; /* on every network of the cluster */
 	bool bad_config; /* the configuration in force cannot be used here */
 	enum qd_store_health store;
+	bool resets_when_stuck; /* it has a watchdog, and its settings allow that */
 };
 
 enum qd_group_report {
@@ -71,6 +72,7 @@ struct qd_event {
 			bool abandoned;	     /* and need not wait for its stop */
 			bool yields;	     /* it has failed, and has attempts left */
 			bool evicted;	     /* it is stopping because of an eviction */
+			bool cannot_execute; /* a program that it needs */
 			uint32_t access;     /* enum qd_disk_access */
 			uint64_t turn;	     /* the newest order that the runner has obeyed; 0: none */
 			uint64_t token;	     /* of its start by an earlier quorumd */

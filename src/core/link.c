@@ -6,7 +6,11 @@
 
 #include <string.h>
 
-enum { CALL_PART = 8 }; /* of a delay: the least time for an exchange that follows a call */
+enum {
+	CALL_PART = 8, /* of a delay: the least time for an exchange that follows a call */
+	CLEAN_EXCHANGES = 16,
+	LOSSY_GAPS = 3,
+};
 
 /* A packet and where it belongs. */
 struct incoming {
@@ -42,12 +46,58 @@ static bool echoes(uint64_t drawn, uint64_t echo)
 	return drawn != 0 && (drawn == echo || !QD_RULE(ECHO));
 }
 
+/* Runs of missed exchanges. */
+static uint32_t gaps_of(const struct qd_link *link)
+{
+	return qd_set_count(link->history & ~(link->history >> 1));
+}
+
+static bool has_completed(const struct qd_link *link, uint32_t count)
+{
+	return link->up && (link->history & ((1u << count) - 1)) == 0;
+}
+
+static bool is_clean(const struct qd_link *link, uint32_t threshold)
+{
+	const uint32_t missed = qd_set_count(link->history);
+	const bool is_outage = gaps_of(link) == 1 && (missed >= threshold || missed >= CLEAN_EXCHANGES);
+	return has_completed(link, CLEAN_EXCHANGES) || (has_completed(link, 1) && is_outage);
+}
+
+/* It has missed exchanges again and again, and not in one outage. */
+static bool is_lossy(const struct qd_link *link)
+{
+	return !has_completed(link, CLEAN_EXCHANGES) && gaps_of(link) >= LOSSY_GAPS;
+}
+
+static uint64_t with(uint64_t set, uint32_t id, bool has)
+{
+	return has ? set | qd_set_of(id) : set & ~qd_set_of(id);
+}
+
+static void grade(struct qd_links *l, uint32_t id)
+{
+	const struct qd_peer *p = &l->peers[id - 1];
+	bool clean = false, whole = false, lossy = false;
+	for (uint32_t left = p->used; left != 0; left &= left - 1) {
+		const uint32_t k = (uint32_t)__builtin_ctz(left);
+		const uint32_t threshold = config_of(l, id, k)->threshold;
+		clean = clean || is_clean(&p->links[k], threshold);
+		whole = whole || has_completed(&p->links[k], CLEAN_EXCHANGES);
+		lossy = lossy || is_lossy(&p->links[k]);
+	}
+	l->losses.clean = with(l->losses.clean, id, clean);
+	l->losses.whole = with(l->losses.whole, id, whole);
+	l->losses.lossy = with(l->losses.lossy, id, lossy && !clean);
+}
+
 static void set_up(struct qd_links *l, uint32_t id, uint32_t k, bool up)
 {
 	struct qd_peer *p = &l->peers[id - 1];
 	p->links[k].up = up;
 	p->up = up ? p->up | 1u << k : p->up & ~(1u << k);
-	l->heard = p->up != 0 ? l->heard | qd_set_of(id) : l->heard & ~qd_set_of(id);
+	l->heard = with(l->heard, id, p->up != 0);
+	grade(l, id);
 }
 
 static struct qd_msg *append(struct qd_links *l, uint32_t id, uint32_t k, enum qd_msg_kind kind,
@@ -84,8 +134,10 @@ static void miss(struct qd_links *l, uint32_t id, uint32_t k)
 	struct qd_link *link = &l->peers[id - 1].links[k];
 	link->lost += link->bound ? 0 : 1; /* that HELLO may have left before the other node was there */
 	link->missed += link->missed < QD_LINK_MISSED_MAX ? 1 : 0;
-	if (link->up && link->missed >= config_of(l, id, k)->threshold)
-		set_up(l, id, k, false);
+	if (!link->up)
+		return;
+	link->history = link->history << 1 | 1u;
+	set_up(l, id, k, link->missed < config_of(l, id, k)->threshold);
 }
 
 /* This node is so late for a link's deadline that the silence is its own fault. */
@@ -174,6 +226,7 @@ static void replace_session(const struct incoming *in)
 	p->features = begins(l, in->msg->from) ? 0 : in->link->fresh.features;
 	for (uint32_t k = 0; k < QD_LINKS_MAX; k++) {
 		struct qd_link *link = &p->links[k];
+		link->history = 0;
 		set_up(l, in->msg->from, k, false);
 		link->complete = false;
 		link->exchanges = 0;
@@ -288,6 +341,7 @@ static void complete_back(const struct incoming *in)
 	const bool unheard = in->msg->exchange.number != 0 && link->complete;
 	note_proof(link, in->now);
 	link->exchanges++;
+	link->history <<= 1;
 	link->complete = true;
 	link->missed = 0;
 	link->number = 0;
@@ -305,6 +359,7 @@ static void complete_back_ok(const struct incoming *in)
 	    qd_mono_reached(in->now, link->next))
 		return;
 	link->exchanges++;
+	link->history <<= 1;
 	link->complete = true;
 	link->missed = 0;
 	in->peer->features = (uint32_t)(in->msg->exchange.number & QD_FEATURES);
@@ -493,13 +548,11 @@ uint64_t qd_links_lacking(const struct qd_links *l, enum qd_feature feature)
 
 uint32_t qd_links_flags(const struct qd_links *l, uint32_t id)
 {
-	uint32_t flags = QD_NEWS_FLAGS_ALL;
 	/* One that is not heard may come back with an earlier release. */
-	const bool knows =
-		(l->peers[id - 1].features & QD_FEATURE_CONDITION) != 0 && qd_set_has(l->heard, id);
-	if (!knows && QD_RULE(FLAGS_BY_FEATURE))
-		flags &= ~(uint32_t)QD_NEWS_OF_CONDITION;
-	return flags;
+	const uint32_t features = qd_set_has(l->heard, id) ? l->peers[id - 1].features : 0;
+	uint32_t unknown = (features & QD_FEATURE_CONDITION) == 0 ? QD_NEWS_OF_CONDITION : 0;
+	unknown |= (features & QD_FEATURE_SYMPTOMS) == 0 ? QD_NEWS_OF_SYMPTOMS : 0;
+	return QD_NEWS_FLAGS_ALL & ~(QD_RULE(FLAGS_BY_FEATURE) ? unknown : 0);
 }
 
 struct qd_span qd_links_detection(const struct qd_links_config *config)
@@ -526,6 +579,7 @@ static void configure_link(struct qd_links *l, uint32_t id, uint32_t k, const st
 	qd_assert(!c->used || (c->delay.ns > 0 && c->threshold > 0));
 	p->used = c->used ? p->used | 1u << k : p->used & ~(1u << k);
 	if (!c->used || !was->used) {
+		link->history = 0;
 		set_up(l, id, k, false);
 		link->complete = false;
 		link->missed = 0;
@@ -546,8 +600,10 @@ void qd_links_configure(struct qd_links *l, const struct qd_links_config *config
 	qd_assert(!qd_set_has(config->peers, config->node_id));
 	qd_assert(qd_set_contains(qd_set_all(), config->peers));
 	const uint64_t gone = l->config.peers & ~config->peers;
-	for (uint32_t id = qd_set_next(gone, 0); id != 0; id = qd_set_next(gone, id))
+	for (uint32_t id = qd_set_next(gone, 0); id != 0; id = qd_set_next(gone, id)) {
 		l->peers[id - 1] = (struct qd_peer){.sequence = l->peers[id - 1].sequence};
+		grade(l, id);
+	}
 	l->heard &= ~gone;
 	for (uint32_t id = qd_set_next(config->peers, 0); id != 0; id = qd_set_next(config->peers, id)) {
 		for (uint32_t k = 0; k < QD_LINKS_MAX; k++) {

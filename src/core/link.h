@@ -67,6 +67,7 @@ struct qd_link {
 	bool complete; /* lower id: the present exchange. Higher id: the last one, and none missed since */
 	bool bound;    /* lower id: `number` is older than peer.session, so only that session may answer it */
 	uint32_t missed;     /* in a row; ends at QD_LINK_MISSED_MAX */
+	uint32_t history;    /* the last exchanges, the newest in bit 0; 1: missed while the link was up */
 	uint64_t number;     /* drawn here for the present exchange; 0: none */
 	uint64_t answers;    /* the other end's number, to be echoed; lower id: 0 until HELLO_OK */
 	uint64_t asked;	     /* higher id: sequence of the HELLO that was answered last; older ones are not */
@@ -118,9 +119,17 @@ struct qd_peer {
 	uint64_t stale;
 };
 
+/* The peers by the history of their best link. */
+struct qd_losses {
+	uint64_t whole; /* it has missed none of the last 16 exchanges */
+	uint64_t clean; /* the same, apart from one outage that is over */
+	uint64_t lossy; /* none is clean, and one has had three gaps in the last 32 */
+};
+
 struct qd_links {
 	struct qd_links_config config;
 	struct qd_rand rand;
+	struct qd_losses losses;
 	uint64_t heard;			    /* nodes with a link up */
 	struct qd_mono deadline;	    /* nothing is due before it; may be earlier than what is */
 	struct qd_peer peers[QD_NODES_MAX]; /* [id - 1] */

@@ -13,6 +13,9 @@ struct qd_node_lease {
 	uint64_t silent; /* nodes whose last report may be outdated */
 	uint64_t nodes;	 /* that are configured */
 	uint64_t paused; /* nodes that start nothing */
+	uint64_t unfit;	 /* members that are chosen last */
+	uint64_t stuck;	 /* those of them that cannot stop something */
+	uint64_t doomed; /* those of these that are reset once their other groups have left */
 	uint32_t leader;
 	uint64_t breaks;    /* counts views that may have reassigned this node's work */
 	uint64_t last_edit; /* `breaks` after the last one that may also have changed the text */
@@ -23,8 +26,10 @@ struct qd_node_lease {
 	bool agreed;	    /* leads, and no change is open: no later view has an older configuration */
 	bool awaits;	    /* leads, and a node outside that may still run work is coming back */
 	bool leaves;
-	bool adopting; /* what an earlier quorumd has left is neither stopped nor adopted yet */
-	bool out;      /* what runs here is unknown: nothing starts */
+	bool may_reset;	     /* it has a watchdog, and its settings allow that for a stuck stop */
+	bool is_dispensable; /* qd_unfit_is_dispensable() */
+	bool adopting;	     /* what an earlier quorumd has left is neither stopped nor adopted yet */
+	bool out;	     /* what runs here is unknown: nothing starts */
 	struct qd_mono superseded_at; /* no lease, and from then on others have its work; 0: not known */
 	struct qd_mono free_at;	      /* leads: all nodes outside have stopped; QD_NEVER: not known yet */
 };

@@ -336,6 +336,25 @@
 	X(GROUP_AFTER_FARM, "G.10", "a group starts before the farm's instance on its node is online")       \
 	X(GROUP_FARM_USED, "G.10", "an instance starts while a dependent group runs on its node")            \
 	X(GROUP_USED, "G.10", "a group starts while a dependent group still runs")                           \
-	X(GROUP_TOGETHER, "G.11", "a group starts while a colocated group runs elsewhere")
+	X(GROUP_TOGETHER, "G.11", "a group starts while a colocated group runs elsewhere")                   \
+	X(PROOF_REPEATED, "M.4", "a proof round that has lost a packet renews no lease")                     \
+	X(LOSSY_LEFT_OUT, "M.2", "a sound node is left out for one whose links lose packets")                \
+	X(LOSSY_SUSPECTED, "M.8", "a node is blamed for its losses only once they have a history")           \
+	X(LOSSY_EXCLUDES_NOBODY, "M.8",                                                                      \
+	  "a leader whose links lose packets excludes a node that others hear")                              \
+	X(LOSSY_STAYS_OUT, "M.8", "a node whose links lose packets joins again and again")                   \
+	X(SYMPTOMS_AGREED, "M.8", "nodes are ranked by flags that an older release does not see")            \
+	X(FLAPS_KEEPS_VOTE, "M.8", "a node that has dropped out too often stays out")                        \
+	X(WORKING_VIEW_KEPT, "M.8", "a view that works is given up for a tiebreaker that does not answer")   \
+	X(PLACE_FIT, "G.26", "a group goes to an unfit node although another one could have it")             \
+	X(RESET_STUCK, "G.26", "a stuck stop is waited for although the machine has a watchdog")             \
+	X(RESET_DRAINED, "G.26", "a machine is reset for a stuck stop while other groups work there")        \
+	X(RESET_SPARES_WORK, "G.26", "a machine is drained for its reset although a group cannot leave it")  \
+	X(RESET_ALONE, "G.26", "a machine is reset although another one has the same symptom")               \
+	X(RESET_KEEPS_QUORUM, "G.26", "a machine is reset although the others need its vote")                \
+	X(RESET_ONCE, "G.26", "a group that hangs everywhere has one machine reset after the other")         \
+	X(ADDRESS_UNEXECUTED, "G.26", "an address is stuck while its agent cannot be executed")              \
+	X(MAINTENANCE_OBSERVES, "G.7", "a service that has ended in maintenance is shown as online")         \
+	X(SUSPEND_BEFORE_STOP, "G.4", "a stop overtakes the suspension of what was being checked")
 
 #endif

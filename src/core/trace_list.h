@@ -95,7 +95,7 @@
 	X(KEEP_FAILED, ERROR, "promise of epoch {a} could not be made durable: this node takes no part")     \
 	X(NO_TEXT, WARNING,                                                                                  \
 	  "the text of configuration {a}.{b} is not available: this node takes no part until it is")         \
-	X(HELD, WARNING, "lost {a} memberships recently: this node stays out for {b} s")                     \
+	X(HELD, WARNING, "lost {a} memberships recently: this node is unfit for {b} s")                      \
 	X(ADOPT_DISK, NOTICE, "the quorum disk has a newer configuration, {a}.{b}: adopting it")             \
 	X(OTHER_VOTER, ERROR,                                                                                \
 	  "the {a:tiebreaker} that this node reaches is not the one that node {b:node} holds: it has no "    \
@@ -131,6 +131,11 @@
 	X(UNCOUNTED, WARNING,                                                                                \
 	  "the target does not count key changes: each renewal is recorded, and no permit is used")          \
 	X(LEFT_UNRESERVED, NOTICE, "preempting key {a:x} has left the disk unreserved: reserve")             \
-	X(NVME_STATUS, WARNING, "path {a}: {b:outcome}: NVMe status {c:hex}")
+	X(NVME_STATUS, WARNING, "path {a}: {b:outcome}: NVMe status {c:hex}")                                \
+	X(LOSSY, WARNING, "all links of this node lose packets: it is unfit")                                \
+	X(NO_EXEC, WARNING, "this node cannot execute a program that a group needs: it is unfit")            \
+	X(STOP_STUCK, WARNING, "a stop is stuck on this node: it is unfit")                                  \
+	X(DOOMED, ERROR, "the stop is still stuck: the other groups leave, and then this machine is reset")  \
+	X(FIT, NOTICE, "this node is fit again")
 
 #endif

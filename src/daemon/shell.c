@@ -196,7 +196,7 @@ int qd_shell_run(struct qd_shell *s)
 {
 	if (s->off) /* ended before it had begun */
 		return 0;
-	if (s->net != NULL && qd_shell_begin(s) != 0)
+	if (qd_shell_open_store(s) != 0 || (s->net != NULL && qd_shell_begin(s) != 0))
 		return -QD_ERR_NOMEM;
 	qd_shell_notify_role(s, "READY=1\n");
 	for (;;) {
@@ -433,6 +433,7 @@ void qd_shell_close(struct qd_shell *s)
 	qd_runner_close(&s->runner);
 	qd_shell_watchdog_close(s);
 	qd_validator_close(s->validator);
+	qd_shell_close_store(s);
 	qd_io_remove(&s->control_io);
 	qd_shell_unwatch_signals();
 	qd_shell_log_attach(NULL, NULL);

@@ -134,24 +134,18 @@ int qd_shell_begin(struct qd_shell *s)
 	return rc;
 }
 
-/* If the witness knew a later incarnation, the next start must exceed that one, too. The write blocks, so it waits
- * while this node has to renew leases. */
+/* If the witness knew a later incarnation, the next start must exceed that one, too. */
 static void store_raised(struct qd_shell *s)
 {
-	char why[QD_STORE_WHY_MAX];
 	const uint64_t raised = qd_shell_witness_incarnation(qd_shell_net_witness(s->net));
-	const bool busy =
-		s->node.cluster.state == QD_CLUSTER_LEADING || s->node.arbiter.state == QD_ARB_OWNER;
-	if (raised <= s->node.config.incarnation || raised <= s->store.least || busy)
+	if (raised <= s->node.config.incarnation || raised <= s->store.least)
 		return;
-	s->store.least = raised;
 	qd_shell_log(
 		QD_LEVEL_NOTICE,
 		"the witness knew a later start of this node (its state store was restored, or its clock "
 		"was wrong): incarnation %llu there",
 		(unsigned long long)raised);
-	if (qd_store_write(&s->store, s->node.arbiter.incarnation, why) != 0)
-		qd_shell_log(QD_LEVEL_ERROR, "%s", why);
+	qd_shell_store_at_least(s, raised);
 }
 
 void qd_shell_note_witness(struct qd_shell *s)
@@ -202,13 +196,15 @@ static void notify_condition(struct qd_shell *s)
 {
 	const struct qd_condition now = {.no_carrier = !has_carrier(s),
 					 .bad_config = s->cluster->unapplied[0] != '\0',
-					 .store = qd_shell_config_monitor(s->config)->health};
+					 .store = qd_shell_config_monitor(s->config)->health,
+					 .resets_when_stuck = qd_shell_resets_when_stuck(s)};
 	if (now.no_carrier && !s->cluster->condition.no_carrier)
 		qd_shell_log(QD_LEVEL_WARNING, "interfaces: no network of the cluster has a carrier here");
 	else if (!now.no_carrier && s->cluster->condition.no_carrier)
 		qd_shell_log(QD_LEVEL_NOTICE, "interfaces: a network of the cluster has a carrier again");
 	else if (now.bad_config == s->cluster->condition.bad_config &&
-		 now.store == s->cluster->condition.store)
+		 now.store == s->cluster->condition.store &&
+		 now.resets_when_stuck == s->cluster->condition.resets_when_stuck)
 		return;
 	s->cluster->condition = now;
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_CONDITION, .u.condition = now});
@@ -326,6 +322,8 @@ void qd_shell_apply(struct qd_shell *s)
 	struct qd_conf_text body;
 	char name[QD_CLUSTER_CONF_NAME_MAX];
 	probe_store(s);
+	if (qd_shell_resets_when_stuck(s) != s->cluster->condition.resets_when_stuck)
+		notify_condition(s);
 	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_STORED, s->now);
 	if (r != NULL) {
 		qd_cluster_conf_name(s->cluster->applying, name);

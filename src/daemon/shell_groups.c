@@ -325,6 +325,22 @@ static void follow_plan(struct qd_shell_groups *g, struct qd_mono now)
 	}
 }
 
+static const char *reset_text(enum qd_reset_bar bar)
+{
+	static const char *const texts[] = {
+		[QD_RESET_BAR_USELESS] = "",
+		[QD_RESET_BAR_NONE] = ". If that lasts, the machine is reset",
+		[QD_RESET_BAR_NO_WATCHDOG] =
+			". No watchdog resets the machine: only its power switch frees the group",
+		[QD_RESET_BAR_REPEATS] =
+			". The machine is not reset, because the group was stuck elsewhere, too",
+		[QD_RESET_BAR_RESIDENT] = ". The machine is not reset, because another group cannot leave it",
+		[QD_RESET_BAR_OTHERS] =
+			". The machine is not reset, because the other nodes need it or are unfit",
+	};
+	return texts[bar];
+}
+
 /* Trouble that needs an administrator, or that the list of groups does not show. Other nodes cannot see its cause. */
 static void note_trouble(struct qd_shell_groups *g)
 {
@@ -339,8 +355,9 @@ static void note_trouble(struct qd_shell_groups *g)
 		const struct qd_group_slot *s = &g->groups.slots[i];
 		const struct qd_group_reported_state *t = &g->reported[i];
 		if (s->is == QD_GROUP_IS_STUCK)
-			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s",
-				       t->name, s->known ? "" : ", which was removed,", t->reason);
+			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s%s",
+				       t->name, s->known ? "" : ", which was removed,", t->reason,
+				       reset_text(g->groups.reset_bar));
 	}
 	for (uint32_t i = 0; i < g->groups.leftover_count && text[0] == '\0'; i++)
 		if (qd_groups_find(&g->groups, g->groups.leftovers[i]) == NULL)

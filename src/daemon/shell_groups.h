@@ -66,6 +66,8 @@ struct qd_history *qd_shell_groups_history(struct qd_shell_groups *g);
 
 /* What clients may see: the bytes that are needed; with room for them, they are written. */
 size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now, void *to, size_t cap_bytes);
+/* Renews what both say of a node's death. It runs the scheduler once for each node, so it is not for every step. */
+void qd_shell_groups_forecast(struct qd_shell_groups *g, struct qd_mono now, enum qd_hang_guard guard);
 
 /* The scheduler's state; borrowed. */
 const struct qd_groups *qd_shell_groups_core(const struct qd_shell_groups *g);

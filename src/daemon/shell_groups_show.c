@@ -83,6 +83,31 @@ static void show_remote(const struct qd_shell_groups *g, uint32_t count, struct 
 	memcpy(to->resources, t->resources, sizeof to->resources);
 }
 
+void qd_shell_groups_forecast(struct qd_shell_groups *g, struct qd_mono now, enum qd_hang_guard guard)
+{
+	static struct qd_groups scratch; /* too large for the stack */
+	struct qd_forecasts *all = &g->history.forecasts;
+	g->history.hang_guards[g->groups.node_id] = (uint8_t)guard;
+	if (!g->groups.lease.leads && all->leader != g->groups.node_id)
+		return;
+	all->leader = g->groups.node_id;
+	all->count = qd_forecast_all(&g->groups, now, &scratch, all->list);
+}
+
+/* One of another leader, or for another node, is outdated. */
+static void show_forecast(const struct qd_shell_groups *g, const struct qd_control_group *shown,
+			  struct qd_control_group_codes *to)
+{
+	const struct qd_forecasts *all = &g->history.forecasts;
+	to->hang_guard = g->history.hang_guards[shown->node];
+	for (uint32_t i = 0; all->leader == g->groups.lease.leader && i < all->count; i++)
+		if (all->list[i].group == shown->id && all->list[i].from == shown->node &&
+		    (all->list[i].to == 0 || qd_set_has(g->groups.lease.members, all->list[i].to))) {
+			to->next = all->list[i].to;
+			to->why_none = all->list[i].why;
+		}
+}
+
 /* As in struct qd_runner_group. */
 static uint32_t exposed_on(const struct qd_shell_groups *g, const struct qd_table_group *group, uint32_t node)
 {
@@ -184,11 +209,15 @@ size_t qd_shell_groups_show(const struct qd_shell_groups *g, struct qd_mono now,
 		.check_count = check_count,
 	};
 	struct qd_control_codes *codes = (void *)((char *)to + qd_control_codes_at(shown->count));
+	const uint64_t unheard = ~g->config.node->cluster.hears & ~qd_set_of(g->groups.node_id);
 	codes->trouble = (uint8_t)show_trouble(g, shown);
 	for (uint32_t i = 0; i < g->table->group_count; i++) {
 		const struct qd_table_group *group = &qd_table_groups(g->table)[i];
-		codes->reasons[i] = (uint8_t)qd_shell_groups_show_one(g, now, group->id, &shown->list[i]);
-		show_remote(g, group->count, &shown->list[i], &codes->reasons[i]);
+		codes->list[i] = (struct qd_control_group_codes){
+			.reason = (uint8_t)qd_shell_groups_show_one(g, now, group->id, &shown->list[i])};
+		show_remote(g, group->count, &shown->list[i], &codes->list[i].reason);
+		codes->list[i].is_unheard = qd_set_has(unheard, shown->list[i].node);
+		show_forecast(g, &shown->list[i], &codes->list[i]);
 	}
 	memcpy((char *)to + table_at, g->table, g->table->bytes);
 	show_exposed(g, shown, (void *)((char *)to + table_at));

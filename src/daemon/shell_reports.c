@@ -118,12 +118,22 @@ static bool has_groups(const struct qd_shell *s)
 	return s->groups != NULL && (s->conf.has_groups || qd_shell_groups_table(s->groups) != NULL);
 }
 
+static void forecast(const struct qd_shell *s)
+{
+	if (has_groups(s))
+		qd_shell_groups_forecast(s->groups, qd_clock_now(),
+					 qd_shell_watchdog_by(s) == QD_RESET_BY_WATCHDOG
+						 ? QD_HANG_GUARD_WATCHDOG
+						 : QD_HANG_GUARD_NOTHING);
+}
+
 bool qd_shell_refresh_groups(void *context)
 {
 	const struct qd_shell *s = context;
 	const struct qd_mono now = qd_clock_now();
 	if (!has_groups(s) || !qd_mono_reached(now, s->reports->fresh_until))
 		return false;
+	forecast(s);
 	if (s->reports->call.open)
 		s->reports->wanted = true;
 	else
@@ -143,6 +153,7 @@ static void poll_next(const struct qd_shell *s)
 	const uint32_t next = qd_set_next(others, r->polled);
 	r->polled = next != 0 ? next : qd_set_first(others);
 	r->poll_at = qd_mono_add(s->now, qd_span_ms(POLL_MS));
+	forecast(s);
 	if (r->polled != 0)
 		ask(s, qd_set_of(r->polled), true);
 }
@@ -178,6 +189,7 @@ static void on_request(void *context, const struct qd_rpc_incoming *in)
 	const struct qd_shell *s = context;
 	struct qd_shell_reports *r = s->reports;
 	uint8_t digest[QD_DIGEST_BYTES];
+	forecast(s);
 	const size_t at = (in->request.to & WITH_STANDBY) != 0 ? qd_shell_standby_write(s, r->own) : 0;
 	const size_t len = qd_shell_groups_report(s->groups, (in->request.to & WITH_TAIL) != 0, r->own + at,
 						  QD_REPORT_BYTES_MAX);

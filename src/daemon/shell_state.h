@@ -46,7 +46,8 @@ struct qd_shell {
 	bool runner_lost;
 
 	struct qd_runner_link runner;
-	struct qd_store store; /* of the incarnation */
+	struct qd_store store;	       /* of the incarnation */
+	struct qd_shell_store *writer; /* NULL until the loop runs */
 	struct qd_stamper stamper;
 	struct qd_control_server *control;
 	struct qd_io control_io;
@@ -80,6 +81,14 @@ bool qd_shell_take_posted(struct qd_shell *s, struct qd_event *ev);
 /* Why a part cannot be opened yet; logged once, however often it is tried. */
 void qd_shell_wait_for(struct qd_shell *s, const char *why);
 
+/* shell_store.c: none of these waits for the disk */
+int qd_shell_open_store(
+	struct qd_shell *s); /* after the process has dropped its privileges; 0 or -QD_ERR_NOMEM */
+void qd_shell_close_store(struct qd_shell *s);
+void qd_shell_store_incarnation(struct qd_shell *s, uint64_t incarnation); /* QD_ACTION_STORE */
+void qd_shell_store_at_least(struct qd_shell *s, uint64_t incarnation);	   /* the same without an answer */
+void qd_shell_store_disk(struct qd_shell *s, const struct qd_known_disk *disk); /* QD_ACTION_KNOW_DISK */
+
 /* shell_systemd.c */
 struct qd_mono qd_shell_notify_alive(const struct qd_shell *s);		 /* returns when it is due again */
 void qd_shell_notify_role(const struct qd_shell *s, const char *prefix); /* other lines for systemd, or "" */
@@ -96,8 +105,10 @@ void qd_shell_watchdog_tick(struct qd_shell *s);
 struct qd_mono qd_shell_watchdog_deadline(const struct qd_shell *s);
 enum qd_control_reset_by qd_shell_watchdog_by(const struct qd_shell *s);
 void qd_shell_watchdog_show(const struct qd_shell *s, struct qd_control_reset *out);
-void qd_shell_self_reset(struct qd_shell *s);		 /* QD_ACTION_SELF_RESET */
-bool qd_shell_watchdog_resets(const struct qd_shell *s); /* a reset is still to come */
+void qd_shell_self_reset(struct qd_shell *s);		   /* QD_ACTION_SELF_RESET */
+void qd_shell_reset_now(struct qd_shell *s);		   /* QD_ACTION_RESET_NOW */
+bool qd_shell_resets_when_stuck(const struct qd_shell *s); /* it can, and its settings allow it */
+bool qd_shell_watchdog_resets(const struct qd_shell *s);   /* a reset is still to come */
 
 /* shell_reload.c */
 /* Logs each setting that differs in `fresh`. False: none does. */

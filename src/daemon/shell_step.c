@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One step of the core: passes it an event, logs its traces and executes its actions. */
 #include "daemon/peers/replay_stats.h"
+#include "daemon/proposal_log.h"
 #include "daemon/shell_state.h"
 #include "os/recorder.h"
 #include "quorumd/errors.h"
-#include "store/known_disk.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 struct qd_shell_step {
+	struct qd_proposal_log proposals;
 	struct qd_actions out; /* of the last step */
 	struct qd_recorder *recorder;
 	struct qd_replays replays;
@@ -60,7 +61,8 @@ static void log_traces(struct qd_shell *s)
 		qd_recorder_add(s->step->recorder, s->now, t);
 		if (t->code == QD_TRACE_KEEP_FAILED && qd_shell_config_repeats(s->config))
 			continue; /* it would repeat each second while the disk is full */
-		const enum qd_trace_level level = qd_trace_level_of(t->code);
+		const bool repeats = qd_proposal_log_repeats(&s->step->proposals, t, s->now);
+		const enum qd_trace_level level = repeats ? QD_LEVEL_DEBUG : qd_trace_level_of(t->code);
 		if (level < s->conf.log_level)
 			continue; /* not worth formatting */
 		char text[QD_TRACE_TEXT_MAX];
@@ -69,29 +71,6 @@ static void log_traces(struct qd_shell *s)
 		qd_control_server_trace(s->control, s->now, t, text);
 		log_details(s, t);
 	}
-}
-
-static void store_incarnation(struct qd_shell *s, uint64_t incarnation)
-{
-	char why[QD_STORE_WHY_MAX];
-	struct qd_event ev = {.kind = QD_EVENT_STORED};
-	ev.u.stored.incarnation = incarnation;
-	/* Blocks for as long as the local disk needs: nothing is owned at this point, so no renewal waits for it. */
-	ev.u.stored.ok = qd_store_write(&s->store, incarnation, why) == 0;
-	if (!ev.u.stored.ok)
-		qd_shell_log(QD_LEVEL_ERROR, "%s", why);
-	qd_shell_post(s, &ev);
-}
-
-/* Also blocks: at most once an epoch, and before this node announces its own. */
-static void store_known_disk(struct qd_shell *s, const struct qd_known_disk *known)
-{
-	char why[QD_STORE_WHY_MAX];
-	struct qd_event ev = {.kind = QD_EVENT_DISK_KNOWN};
-	ev.u.disk_known.ok = qd_known_disk_write(s->conf.state_dir, known, why) == 0;
-	if (!ev.u.disk_known.ok)
-		qd_shell_log(QD_LEVEL_ERROR, "%s", why);
-	qd_shell_post(s, &ev);
 }
 
 static void order(struct qd_shell *s, enum qd_order_kind kind, const struct qd_action *a)
@@ -141,10 +120,10 @@ static void perform(struct qd_shell *s, const struct qd_action *a)
 		qd_paths_teardown(s->paths, a->u.path);
 		break;
 	case QD_ACTION_STORE:
-		store_incarnation(s, a->u.incarnation);
+		qd_shell_store_incarnation(s, a->u.incarnation);
 		break;
 	case QD_ACTION_KNOW_DISK:
-		store_known_disk(s, &a->u.disk);
+		qd_shell_store_disk(s, &a->u.disk);
 		break;
 	case QD_ACTION_GROUP_START:
 		order(s, QD_ORDER_START, a);
@@ -160,6 +139,9 @@ static void perform(struct qd_shell *s, const struct qd_action *a)
 		break;
 	case QD_ACTION_SELF_RESET:
 		qd_shell_self_reset(s);
+		break;
+	case QD_ACTION_RESET_NOW:
+		qd_shell_reset_now(s);
 		break;
 	case QD_ACTION_REPLY:
 		if (s->operator== NULL || !qd_operator_replied(s->operator, a->u.reply, s->now))

@@ -248,6 +248,19 @@ void qd_shell_self_reset(struct qd_shell *s)
 					     w->fd >= 0 ? w->timeout : QD_SPAN_ZERO, s->now);
 }
 
+bool qd_shell_resets_when_stuck(const struct qd_shell *s)
+{
+	return s->conf.reset_when_stuck && s->watchdog->fd >= 0 && s->watchdog->kernel;
+}
+
+void qd_shell_reset_now(struct qd_shell *s)
+{
+	qd_shell_log(
+		QD_LEVEL_ERROR,
+		"THIS MACHINE IS RESET NOW: a stop is stuck here, and keeps a group from starting elsewhere");
+	s->watchdog->reset_at = qd_mono_add(s->now, qd_span_ms(POSTPONED_MS)); /* for that line to get out */
+}
+
 bool qd_shell_watchdog_resets(const struct qd_shell *s)
 {
 	return !qd_mono_is_never(s->watchdog->reset_at);

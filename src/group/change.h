@@ -50,6 +50,10 @@ struct qd_objection {
 /* Call with a report of the runner before the step. It may concern a definition that no table of this start has. */
 void qd_change_note_leftover(struct qd_groups *g, const struct qd_event *ev);
 
+/* The members that the leader asks whether they can use a new configuration. An unfit one has no say in a configuration
+ * in which it is `paused`. */
+uint64_t qd_change_who_prechecks(const struct qd_node *n, uint64_t paused);
+
 /* Whether this node validates changes: it leads, or its leader's release leaves that to quorumctl. */
 bool qd_change_is_validated_by(const struct qd_node *n);
 /* The verdict of that node. */

@@ -60,12 +60,22 @@ static bool lift(struct qd_group_slot *s, struct qd_group_slot *other)
 /* A chain has at most as many steps as there are groups. */
 static void lift_all(struct qd_groups *g)
 {
+	uint16_t slot_of[QD_GROUPS_MAX] = {0}; /* by number; 1 + the index, or 0 */
+	for (uint32_t i = 0; i < g->count; i++)
+		if (is_known(&g->slots[i]))
+			slot_of[g->slots[i].number] = (uint16_t)(i + 1);
 	bool changed = true;
 	for (uint32_t step = 0; step < g->count && changed; step++) {
 		changed = false;
-		for (uint32_t i = 0; i < g->count; i++)
-			for (uint32_t k = 0; is_known(&g->slots[i]) && k < g->count; k++)
-				changed = lift(&g->slots[i], &g->slots[k]) || changed;
+		for (uint32_t i = 0; i < g->count; i++) {
+			struct qd_group_slot *s = &g->slots[i];
+			struct qd_groups_set others = s->after;
+			for (size_t n = 0; n < sizeof(others.bits) / sizeof(others.bits[0]); n++)
+				others.bits[n] |= s->together.bits[n];
+			for (uint32_t k = qd_groups_set_next(&others, 0); is_known(s) && k < QD_GROUPS_MAX;
+			     k = qd_groups_set_next(&others, k + 1))
+				changed = (slot_of[k] != 0 && lift(s, &g->slots[slot_of[k] - 1])) || changed;
+		}
 	}
 }
 
@@ -90,16 +100,18 @@ static void share_classes(struct qd_groups *g)
 static bool is_constrained(const struct qd_group_slot *s, const struct qd_group_slot *other)
 {
 	return is_apart(s, other) || is_after(s, other) || (is_known(other) && is_after(other, s)) ||
-	       qd_colocation_has(s, other) || is_alike(s, other);
+	       qd_colocation_has(s, other);
 }
 
 static void index_relations(const struct qd_groups *g, struct qd_group_slot *s)
 {
-	s->related = s->mates = (struct qd_groups_set){{0}};
+	s->related = s->classmates = s->mates = (struct qd_groups_set){{0}};
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *ranked = &g->slots[g->order[i]];
 		if (s->constrained && is_constrained(s, ranked))
 			qd_groups_set_add(&s->related, g->order[i]);
+		if (s->constrained && is_alike(s, ranked))
+			qd_groups_set_add(&s->classmates, g->order[i]);
 		if (ranked == s || qd_colocation_has(s, ranked))
 			qd_groups_set_add(&s->mates, i);
 	}
@@ -127,10 +139,18 @@ void qd_constraint_configure(struct qd_groups *g)
 		index_relations(g, &g->slots[i]);
 }
 
+void qd_constraint_note_reports(struct qd_groups *g)
+{
+	g->unreported = (struct qd_groups_set){{0}};
+	for (uint32_t i = 0; i < g->count; i++)
+		if (!qd_set_contains(g->slots[i].plan.reported, g->lease.members))
+			qd_groups_set_add(&g->unreported, i);
+}
+
 bool qd_constraint_all_reported(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	for (uint32_t i = qd_related_next(s, 0); i < g->count; i = qd_related_next(s, i + 1))
-		if (!qd_set_contains(g->slots[i].plan.reported, g->lease.members))
+	for (size_t n = 0; n < sizeof(g->unreported.bits) / sizeof(g->unreported.bits[0]); n++)
+		if ((g->unreported.bits[n] & (s->related.bits[n] | s->classmates.bits[n])) != 0)
 			return false;
 	return true;
 }
@@ -374,10 +394,10 @@ uint64_t qd_constraint_expected(const struct qd_groups *g, const struct qd_group
 uint64_t qd_constraint_alike(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	uint64_t nodes = 0;
-	for (uint32_t i = qd_related_next(s, 0); i < g->count; i = qd_related_next(s, i + 1)) {
+	for (uint32_t i = qd_groups_set_next(&s->classmates, 0);
+	     i < g->count && !qd_set_contains(nodes, g->lease.members & s->owners);
+	     i = qd_groups_set_next(&s->classmates, i + 1)) {
 		const struct qd_group_slot *other = &g->slots[i];
-		if (!is_alike(s, other))
-			continue;
 		/* Of two groups that need a node, only one considers the other. Otherwise both would change their
 		 * targets for ever. */
 		const bool goes = other->plan.target != 0 && comes_before(other, s);

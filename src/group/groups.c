@@ -278,4 +278,5 @@ void qd_groups_tick(struct qd_groups_context *t, const struct qd_event *ev, bool
 	qd_groups_receive(t, ev, good);
 	qd_scheduler_tick(t);
 	qd_group_member_tick(t);
+	qd_group_unfit_tick(t);
 }

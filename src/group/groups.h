@@ -139,6 +139,16 @@ enum qd_adoption {
 	QD_ADOPTION_COUNT,
 };
 
+/* Why this machine is not reset for a stop that is stuck. */
+enum qd_reset_bar {
+	QD_RESET_BAR_USELESS = 0, /* nothing is stuck, or no other node would start it */
+	QD_RESET_BAR_NONE,
+	QD_RESET_BAR_NO_WATCHDOG, /* or its settings say so */
+	QD_RESET_BAR_REPEATS,	  /* that group was stuck on its last node, too */
+	QD_RESET_BAR_RESIDENT,	  /* another group is in maintenance here, or has no other node */
+	QD_RESET_BAR_OTHERS,	  /* the other nodes need this one, or have the same symptom */
+};
+
 struct qd_group_slot {
 	uint32_t id;
 	bool known; /* it is configured; else the slot remains until it is offline */
@@ -156,18 +166,19 @@ struct qd_group_slot {
 	uint32_t failback; /* a bit for each hour of the day that allows a failback */
 	uint32_t number;   /* its index in the table, used in sets; QD_GROUPS_MAX: none */
 	uint32_t priority;
-	bool constrained;	       /* it has a constraint with another group */
-	struct qd_groups_set apart;    /* symmetric */
-	struct qd_groups_set after;    /* it runs only while these are online */
-	struct qd_groups_set together; /* symmetric and transitive; includes itself */
-	struct qd_groups_set alike;    /* groups that share a class with it; symmetric */
-	struct qd_groups_set related;  /* indices in `slots` of all that it has a constraint with */
-	struct qd_groups_set mates;    /* indices in `order` of itself and its colocated groups */
-	uint32_t random_seed;	       /* 0: the node with the fewest groups gets it */
-	uint32_t farm;		       /* equal for all instances of a farm; 0: no farm */
-	uint32_t level;		       /* the length of its longest chain of `after` */
-	uint64_t joined;	       /* nodes that have joined or were resumed, and may cause a failback */
-	uint32_t maintenance;	       /* the node on which it is in maintenance; 0: none */
+	bool constrained;		 /* it has a constraint with another group */
+	struct qd_groups_set apart;	 /* symmetric */
+	struct qd_groups_set after;	 /* it runs only while these are online */
+	struct qd_groups_set together;	 /* symmetric and transitive; includes itself */
+	struct qd_groups_set alike;	 /* groups that share a class with it; symmetric */
+	struct qd_groups_set related;	 /* indices in `slots` of all that it has a constraint with ... */
+	struct qd_groups_set classmates; /* ... and of `alike`, which may be hundreds */
+	struct qd_groups_set mates;	 /* indices in `order` of itself and its colocated groups */
+	uint32_t random_seed;		 /* 0: the node with the fewest groups gets it */
+	uint32_t farm;			 /* equal for all instances of a farm; 0: no farm */
+	uint32_t level;			 /* the length of its longest chain of `after` */
+	uint64_t joined;      /* nodes that have joined or were resumed, and may cause a failback */
+	uint32_t maintenance; /* the node on which it is in maintenance; 0: none */
 	enum qd_maintenance_end maintenance_end;
 	bool repeats_order;	    /* the order to the runner is repeated, as after maintenance */
 	uint64_t owner_known_epoch; /* the epoch of the last plan that named its owner, or none */
@@ -187,6 +198,8 @@ struct qd_group_slot {
 	enum qd_disk_access access; /* as the runner reports */
 	bool is_stray;		    /* what may run of it has come without an order, and so under no lease */
 	bool yields;		    /* the runner reports that it has attempts left for a failed group */
+	bool cannot_execute;	    /* the runner reports that of a program that it needs */
+	bool was_stuck_elsewhere;   /* and has not been online for QD_STABLE_MS since */
 	bool to_evict;		    /* by the leader's last plan */
 	bool evicted;		    /* the runner was ordered to evict it, and has not finished */
 	uint64_t breaks;	    /* of the lease, when the decision was accepted */
@@ -246,9 +259,13 @@ struct qd_groups {
 	uint32_t plan_at;	    /* ... whose next part begins at this group ... */
 	uint64_t plan_left;	    /* ... and is still to be sent to these */
 	struct qd_mono round_at;
+	uint32_t symptoms; /* for qd_node_has_symptoms() */
+	enum qd_reset_bar reset_bar;
+	struct qd_mono reset_at; /* from then on, if nothing bars it; 0: no stop is stuck */
 	/* Ids of groups that are stopping here under a definition from before this start, which only the runner has. */
 	uint32_t leftover_count;
 	uint32_t leftovers[QD_GROUPS_MAX];
+	struct qd_groups_set unreported;	   /* slots that a member has not reported, as of this tick */
 	struct qd_mono next;			   /* something is due */
 	uint16_t order[QD_GROUPS_MAX];		   /* slots, the most important first */
 	struct qd_group_slot slots[QD_GROUPS_MAX]; /* by id */

@@ -12,6 +12,7 @@ struct qd_groups_context {
 	struct qd_groups *g;
 	struct qd_mono now;
 	struct qd_span poll; /* between two rounds */
+	struct qd_span takeover;
 	struct qd_actions *out;
 	bool is_overtaken; /* the event is a message, and a later one of its sender has arrived before it */
 };
@@ -53,6 +54,12 @@ static inline uint32_t qd_groups_set_next(const struct qd_groups_set *set, uint3
 static inline uint32_t qd_related_next(const struct qd_group_slot *s, uint32_t from)
 {
 	return s->constrained ? qd_groups_set_next(&s->related, from) : QD_GROUPS_MAX;
+}
+
+/* Nodes that keep a group only while no other one may have it. */
+static inline uint64_t qd_groups_drained(const struct qd_groups *g)
+{
+	return (g->drained & g->lease.paused) | g->lease.doomed;
 }
 
 /* A message to fill, NULL when this step has no room left: what is due stays due. */
@@ -155,9 +162,14 @@ bool qd_evict_is_decided(const struct qd_group_plan *l, uint32_t node);
 /* As member: the runner must be ordered to evict the group. */
 bool qd_evict_is_due(const struct qd_group_slot *s);
 
+/* --- unfit.c: this node's symptoms, and its reset */
+void qd_group_unfit_tick(struct qd_groups_context *t);
+
 /* --- constraints.c: rules between groups */
 /* Makes the constraints symmetric, and orders the groups by importance. */
 void qd_constraint_configure(struct qd_groups *g);
+/* Before the decisions of a tick. */
+void qd_constraint_note_reports(struct qd_groups *g);
 /* Every member has reported all groups that this one has a constraint with. */
 bool qd_constraint_all_reported(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Nodes that the group must avoid or leave, because a more important `apart` group is or goes there. */
@@ -223,6 +235,8 @@ struct qd_move_reason qd_move_reason_of(const struct qd_groups *g, const struct 
 					uint32_t next);
 
 /* --- scheduler.c: this node as the leader */
+/* About one group, after all more important ones. Returns what it waits for. */
+enum qd_group_why qd_scheduler_decide(struct qd_groups_context *context, struct qd_group_slot *slot);
 void qd_scheduler_tick(struct qd_groups_context *t);
 void qd_scheduler_status(struct qd_groups_context *t, uint32_t from, const struct qd_group_msg *entry);
 void qd_scheduler_order(struct qd_groups_context *t, const struct qd_event *ev);

@@ -180,6 +180,7 @@ struct qd_resource {
 	bool exposed;		  /* it was seen that freezing does not make it harmless */
 	bool may_be_stray;	  /* from a recheck until it is down: no service starts */
 	bool is_tried;		  /* it was online here, or a start of it has timed out */
+	bool is_ailing;		  /* ONLINE in maintenance, and its last thorough check has failed */
 	bool recalled;		  /* its check yielded to a suspension or maintenance, and is ignored */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that operation was killed */
@@ -244,10 +245,10 @@ struct qd_ties {
 	bool moves;	/* it may fail over to another node */
 };
 
-/* lifecycle.c has the table of transitions. While resources are probed, nothing is started or stopped. */
+/* lifecycle/lifecycle.c has the table of transitions. While resources are probed, nothing is started or stopped. */
 enum qd_maintenance {
 	QD_MAINTENANCE_NONE = 0,
-	QD_MAINTENANCE_ON,	    /* nothing is done for the group */
+	QD_MAINTENANCE_ON,	    /* nothing is done for the group, and its checks only observe */
 	QD_MAINTENANCE_PROBING,	    /* on, and it is not known yet what runs */
 	QD_MAINTENANCE_REPROBING,   /* over; an operator may have started what was down */
 	QD_MAINTENANCE_CONFIRMED,   /* the same, and an order has said that the group belongs here */
@@ -350,6 +351,8 @@ void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now);
 /* The lease is over. A group is suspended if nothing is starting or stopping, and all that runs can be suspended.
  * Otherwise it is stopped, and also if the suspension fails or lasts QD_SUSPENDED_MAX_MS. */
 void qd_lifecycle_suspend(struct qd_lifecycle *l, struct qd_mono now);
+/* A check that was called off still keeps one of its resources from being suspended. */
+bool qd_lifecycle_awaits_recall(const struct qd_lifecycle *l);
 /* There is a lease again, and no other node was given the group. One that was stopped meanwhile stays so. */
 void qd_lifecycle_resume(struct qd_lifecycle *l, struct qd_mono now);
 /* Its disks are lost, and another node is to have it. What can be suspended is, and is then killed; the rest is stopped. */

@@ -188,6 +188,7 @@ void qd_group_member_pause(struct qd_groups_context *context, struct qd_group_sl
 	const enum qd_group_pause pause = (enum qd_group_pause)ev->u.group_is.pause;
 	slot->status_sent = slot->status_sent && slot->access == (enum qd_disk_access)ev->u.group_is.access;
 	slot->access = (enum qd_disk_access)ev->u.group_is.access;
+	slot->cannot_execute = ev->u.group_is.cannot_execute;
 	if (ev->u.group_is.turn < slot->turn)
 		return;
 	slot->evicted = ev->u.group_is.evicted;
@@ -234,7 +235,7 @@ void qd_group_member_state(struct qd_groups_context *context, struct qd_group_sl
 	if (slot->is == QD_GROUP_IS_ONLINE && is == QD_GROUP_IS_STOPPING)
 		slot->halted_at = context->now; /* the runner has seen the end of the lease first */
 	if (slot->is == QD_GROUP_IS_FAILED && is == QD_GROUP_IS_OFFLINE)
-		slot->banned_until = QD_MONO_ZERO; /* its cause is gone: see lifecycle_blame.c */
+		slot->banned_until = QD_MONO_ZERO; /* its cause is gone: see lifecycle/blame.c */
 	const bool under_lease = slot->ordered && turn == slot->run_turn;
 	const bool returned = slot->maintenance_end == QD_MAINTENANCE_END_AWAITS_RUNNER &&
 			      !slot->repeats_order && (under_lease || !qd_group_may_run(is));

@@ -39,7 +39,7 @@ struct qd_move_reason qd_move_reason_of(const struct qd_groups *g, const struct 
 	}
 	if (qd_place_is_moved(g, s))
 		return (struct qd_move_reason){QD_MOVE_REASON_BY_HAND, 0};
-	if (qd_set_has(g->drained & g->lease.paused, l->node))
+	if (qd_set_has(qd_groups_drained(g), l->node))
 		return (struct qd_move_reason){QD_MOVE_REASON_DRAIN, 0};
 	return (struct qd_move_reason){QD_MOVE_REASON_FAILBACK, next};
 }

@@ -8,7 +8,8 @@ static uint64_t candidates(const struct qd_groups *g, const struct qd_group_slot
 {
 	const uint64_t owners = QD_RULE(GROUP_OWNERS) ? s->owners : qd_set_all();
 	const uint64_t banned = s->plan.banned & ~pardoned;
-	return s->failovers.held ? 0 : g->lease.members & owners & ~g->lease.paused & ~banned;
+	return s->failovers.held ? 0
+				 : g->lease.members & owners & ~g->lease.paused & ~g->lease.doomed & ~banned;
 }
 
 uint64_t qd_place_alone(const struct qd_groups *g, const struct qd_group_slot *s)
@@ -136,6 +137,7 @@ static uint32_t choose(const struct qd_groups *g, const struct qd_group_slot *s,
 	if (qd_set_has(may, l->back))
 		return l->back;
 	may = rather_not(rather_not(may, left), l->doubted);
+	may = rather_not(may, QD_RULE(PLACE_FIT) ? g->lease.unfit : 0);
 	if ((l->may_run & l->lost) != 0 || (left & l->lost) != 0)
 		may = rather_not(may, ~l->reads);
 	if (qd_set_has(l->gave_up, l->from)) /* each owner has its turn before one has a second */
@@ -168,7 +170,7 @@ static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slo
 	/* Not to one of its class, even if one is beside it now: that one may run after it, and stop for the move, which
 	 * would end the reason for it, again and again. */
 	const uint64_t taken = qd_constraint_used(g, s) | qd_constraint_expected(g, s) |
-			       qd_constraint_alike(g, s) | s->plan.doubted;
+			       qd_constraint_alike(g, s) | s->plan.doubted | g->lease.unfit;
 	const uint32_t better = listed(s, others & s->joined & ~taken, 0);
 	return better != 0 && rank_of(s, better) < rank_of(s, s->plan.node);
 }
@@ -176,7 +178,7 @@ static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slo
 /* Another instance of its farm is online, on a node that is not drained. */
 static bool farm_goes_on(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	const uint64_t drained = g->drained & g->lease.paused;
+	const uint64_t drained = qd_groups_drained(g);
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *other = &g->slots[i];
 		const uint64_t up = QD_RULE(GROUP_FARM_WHOLE) ? other->plan.whole : other->plan.online;
@@ -211,7 +213,7 @@ uint32_t qd_place_where(const struct qd_groups *g, const struct qd_group_slot *s
 	if (colocation.first != s) /* it stays until that one knows where to */
 		return follow(&colocation) != 0 ? follow(&colocation) : l->node;
 	const uint64_t others = colocation.may & ~here;
-	const bool drains = (g->drained & g->lease.paused & here) != 0;
+	const bool drains = (qd_groups_drained(g) & here) != 0;
 	if (drains && s->farm != 0 && !qd_constraint_serves(g, s) &&
 	    (farm_goes_on(g, s) || !QD_RULE(GROUP_FARM_LAST)))
 		return 0;

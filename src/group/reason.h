@@ -3,7 +3,7 @@
 #ifndef QD_GROUP_REASON_H
 #define QD_GROUP_REASON_H
 
-/* The numbers are in reports between nodes. Each code but the first and the last is about one resource. */
+/* The numbers are in reports between nodes. Each code but NONE and NOT_CONFIGURED is about one resource. */
 enum qd_reason_code {
 	QD_REASON_NONE = 0,
 	QD_REASON_FAILED,	   /* its start, check or resume */
@@ -18,6 +18,8 @@ enum qd_reason_code {
 	QD_REASON_DISKS_LOST,
 	QD_REASON_EVICTED,
 	QD_REASON_NOT_CONFIGURED, /* a start was ordered for a group that the runner does not have */
+	QD_REASON_PENDING,	  /* its start or stop is taking its time */
+	QD_REASON_AILING,	  /* its check fails in maintenance */
 	QD_REASON_COUNT,
 };
 

@@ -321,7 +321,7 @@ static void revoke_if_stuck(struct qd_groups_context *context, struct qd_group_s
 		(void)decide(context, slot, 0); /* else in the next view */
 }
 
-static enum qd_group_why tick(struct qd_groups_context *context, struct qd_group_slot *slot)
+enum qd_group_why qd_scheduler_decide(struct qd_groups_context *context, struct qd_group_slot *slot)
 {
 	struct qd_group_plan *plan = &slot->plan;
 	enum qd_group_why why = QD_WHY_NONE;
@@ -336,7 +336,9 @@ static enum qd_group_why tick(struct qd_groups_context *context, struct qd_group
 		slot->failovers = (struct qd_failovers){0};
 	if (!is_reported(context->g, plan))
 		return QD_WHY_UNREPORTED;
-	if (qd_constraint_is_left_alone(context->g, slot)) {
+	/* A copy that still stops elsewhere is no reason to decide about the one in maintenance. */
+	if (qd_constraint_is_left_alone(context->g, slot) ||
+	    (plan->node == slot->maintenance && qd_constraint_in_maintenance(context->g, slot))) {
 		/* Its token is no longer known, so it gets a new one and keeps running. If it turns out not to run,
 		 * that is a start, so it waits for nodes outside like any other. A group that is stopping there gets no
 		 * token: it would serve as an order to start later. */
@@ -501,9 +503,10 @@ void qd_scheduler_tick(struct qd_groups_context *context)
 		groups->slots[i].plan.leaves = false;
 		adopt(groups, &groups->slots[i]); /* all before any is placed: else their nodes look free */
 	}
+	qd_constraint_note_reports(groups);
 	for (uint32_t i = 0; i < groups->count; i++) {
 		struct qd_group_slot *slot = &groups->slots[groups->order[i]];
-		slot->shown.why = (uint8_t)shown_why(groups, slot, tick(context, slot));
+		slot->shown.why = (uint8_t)shown_why(groups, slot, qd_scheduler_decide(context, slot));
 		slot->shown.node = (uint8_t)slot->plan.node;
 		slot->move_to = slot->plan.moving != QD_ANYWHERE ? slot->plan.moving : 0;
 		if (slot->plan.node == 0)

@@ -49,6 +49,8 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 		return QD_MONO_ZERO;
 	if (qd_mono_before(now, g->lease.superseded_at))
 		at = qd_mono_min(at, g->lease.superseded_at);
+	if (qd_mono_before(now, g->reset_at))
+		at = qd_mono_min(at, g->reset_at);
 	if (g->lease.adopting && qd_mono_before(now, g->old_lease_end))
 		at = qd_mono_min(at, g->old_lease_end);
 	for (uint32_t i = 0; i < g->count; i++) {
@@ -99,7 +101,7 @@ static struct qd_mono next_time(const struct qd_groups *g, struct qd_mono now)
 {
 	struct qd_mono at = qd_mono_min(g->lease.leads ? g->round_at : QD_NEVER, if_later(g->spread_by, now));
 	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.free_at, now), if_later(g->old_lease_end, now)));
-	at = qd_mono_min(at, if_later(g->lease.superseded_at, now));
+	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.superseded_at, now), if_later(g->reset_at, now)));
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *slot = &g->slots[i];
 		at = qd_mono_min(at, if_later(slot->banned_until, now));
@@ -147,7 +149,11 @@ static void settle(struct qd_groups *g, const struct qd_event *ev)
 
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
-	struct qd_groups_context t = {.g = g, .now = ev->now, .poll = n->config.times.poll, .out = out};
+	struct qd_groups_context t = {.g = g,
+				      .now = ev->now,
+				      .poll = n->config.times.poll,
+				      .takeover = n->config.times.takeover,
+				      .out = out};
 	g->planned = 0;
 	if (!g->stepped) {
 		g->stepped = true;
@@ -189,6 +195,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	t.is_overtaken = n->for_groups && !qd_links_newest(&n->links, ev->u.message.message);
 	if (!rests)
 		qd_groups_tick(&t, ev, n->for_groups);
+	qd_node_has_symptoms(n, g->symptoms);
 	if (is_recovering(g))
 		qd_node_takes_over(n);
 	if (g->used_up && g->lease.leads)

@@ -16,7 +16,9 @@ static struct qd_subject subject_of(struct qd_instance *instance, uint32_t i)
 				   .instance = instance,
 				   .index = i,
 				   .online = resource->state == QD_RESOURCE_ONLINE,
-				   .suspended = resource->suspension == QD_SUSPENSION_PROVED};
+				   .suspended = resource->suspension == QD_SUSPENSION_PROVED,
+				   .observed = resource->state == QD_RESOURCE_ONLINE &&
+					       qd_instance_in_maintenance(instance)};
 }
 
 /* ------------------------------------------------ requests and answers */
@@ -69,13 +71,16 @@ static bool lacks(const struct qd_instance *instance, uint32_t i, struct qd_faul
 static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 {
 	const struct qd_resource *resource = &instance->lifecycle.resources[i];
-	const struct qd_operation *op = &instance->operations[i];
+	struct qd_operation *op = &instance->operations[i];
 	struct qd_stall *stall = &instance->env->stall;
 	const uint64_t who = qd_stall_who(instance->report.id, i);
 	struct qd_fault fault = qd_operation_fault(op);
 	if (resource->busy == QD_DO_START)
 		fault.starved = qd_disk_watch_is_unsettled(&instance->disks);
 	fault.lacking = lacks(instance, i, fault);
+	if (op->has_spawned || op->outcome == QD_OPERATION_NOT_BEGUN)
+		op->cannot_execute = op->outcome == QD_OPERATION_NOT_BEGUN ||
+				     (op->outcome == QD_OPERATION_NOT_EXECUTED && qd_operation_may_run(op));
 	if (resource->busy == QD_DO_SUSPEND)
 		fault.blameless = op->outcome == QD_OPERATION_NOT_BEGUN ||
 				  op->outcome == QD_OPERATION_KILLED ||
@@ -94,6 +99,7 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 		fault.blameless = op->outcome == QD_OPERATION_KILLED; /* the runner itself has stood still */
 	}
 	fault.blameless = fault.blameless || unforked;
+	op->cannot_execute = op->cannot_execute || unforked;
 	fault.starved = qd_disk_access_is_troubled(instance->disks.access) ||
 			may_wait_for_disks(instance, op, now) ||
 			(instance->surroundings.lacking != 0 && qd_step_is_test(op->step));
@@ -160,6 +166,7 @@ static struct qd_mono deadline_of(const struct qd_instance *instance, struct qd_
 		at = qd_mono_min(at, instance->operations[i].poll_at);
 	}
 	at = qd_mono_min(at, qd_surroundings_deadline(&instance->surroundings, now));
+	at = qd_mono_min(at, instance->pending_at);
 	return qd_mono_min(at, qd_disk_watch_deadline(&instance->disks));
 }
 
@@ -178,6 +185,7 @@ void qd_instance_settle(struct qd_instance *instance, struct qd_mono now)
 	}
 	qd_instance_note_running(instance);
 	order_suspension(instance);
+	qd_instance_explain_pending(instance, now);
 	instance->next = deadline_of(instance, now);
 	qd_instance_update_report(instance, now);
 }
@@ -246,8 +254,9 @@ void qd_instance_leave(const struct qd_instance *instance)
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
 		const struct qd_operation *op = &instance->operations[i];
 		const struct qd_scope scope = qd_instance_scope(instance, i);
-		if (op->what == QD_DO_START && op->child.pid != 0 &&
-		    qd_machine_exec_state(&op->child) == QD_EXEC_PENDING)
+		if (op->child.pid != 0 &&
+		    (qd_resource_do_is_check(op->what) ||
+		     (op->what == QD_DO_START && qd_machine_exec_state(&op->child) == QD_EXEC_PENDING)))
 			qd_machine_kill_call(&scope, op->child.pid);
 	}
 }
@@ -395,7 +404,8 @@ static void obey(struct qd_instance *instance, enum qd_obeys obeys, struct qd_mo
 		/* It is answered by that: quorumd believes no report from before its order. */
 	} else if (!qd_instance_has_begun(instance) || (starts && qd_instance_is_outdated(instance)) ||
 		   ((starts || kind == QD_GROUP_ORDER_RESUME) && obeys != QD_OBEYS_ALL) ||
-		   obeys == QD_OBEYS_NOTHING) {
+		   obeys == QD_OBEYS_NOTHING ||
+		   (kind == QD_GROUP_ORDER_STOP && qd_lifecycle_awaits_recall(&instance->lifecycle))) {
 		return;
 	} else {
 		execute(instance, now);
@@ -457,6 +467,8 @@ void qd_instance_set_maintenance(struct qd_instance *instance, bool on, struct q
 			now);
 	instance->armed = instance->armed && !on; /* the next start is */
 	instance->is_unclaimed = true;
+	if (instance->report.reason == QD_REASON_AILING)
+		qd_instance_clear_reason(instance, now);
 	qd_lifecycle_set_maintenance(&instance->lifecycle, on, now);
 	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
 		instance->operations[i].was_left_alone = true;

@@ -57,6 +57,7 @@ struct qd_instance {
 	uint64_t suspects;	      /* their processes have changed: they are checked once they are idle */
 	uint64_t timed;		      /* the durations of their checks are to be reported */
 	struct qd_mono cleared_until; /* a start until then needs no recheck */
+	struct qd_mono pending_at;    /* a start or stop that is still in progress then is explained */
 	struct qd_mono next;	      /* qd_instance_poll() is due */
 	struct qd_runner_group report;
 	struct qd_disk_watch disks;
@@ -95,7 +96,8 @@ bool qd_instance_step(struct qd_instance *instance, struct qd_mono now);
 bool qd_instance_exited(struct qd_instance *instance, int32_t pid, struct qd_exit exit, struct qd_mono now);
 /* The processes of one of its resources have changed: in the scope with this number, or below this guard. */
 void qd_instance_changed(struct qd_instance *instance, int32_t watch, int32_t guard_pid, struct qd_mono now);
-/* The next runner gets it. A start that has not reached its program is killed: in maintenance it would pass for that. */
+/* The next runner gets it. Checks are killed, and a start that has not reached its program: in maintenance they would
+ * pass for the service. */
 void qd_instance_leave(const struct qd_instance *instance);
 /* Checks at most so many of its resources now, of those that execute something for it. Returns how many. */
 uint32_t qd_instance_check_now(struct qd_instance *instance, uint32_t most, struct qd_mono now);

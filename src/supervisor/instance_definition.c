@@ -11,7 +11,7 @@ struct qd_instance *qd_instance_new(struct qd_instance_env *env, uint32_t id)
 		return NULL;
 	memset(instance, 0, offsetof(struct qd_instance, operations));
 	instance->env = env;
-	instance->next = QD_NEVER;
+	instance->next = instance->pending_at = QD_NEVER;
 	instance->noted_serial = QD_SERIAL_UNKNOWN;
 	instance->report.id = id;
 	instance->report.culprit = QD_RESOURCE_ANY;

@@ -27,6 +27,8 @@ void qd_instance_explain_answer(struct qd_instance *instance, uint32_t i, const 
 				struct qd_mono now);
 /* The agent of resource `i` has exited. */
 void qd_instance_explain_exit(struct qd_instance *instance, uint32_t i, struct qd_mono now);
+/* Says what a start or stop waits for once it has taken a while, and again with its newest line. */
+void qd_instance_explain_pending(struct qd_instance *instance, struct qd_mono now);
 void qd_instance_explain_eviction(struct qd_instance *instance, struct qd_mono now);
 /* Brings the report up to date. */
 void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now);

@@ -3,6 +3,8 @@
 #include "group/ocf_status.h"
 #include "supervisor/instance_internal.h"
 
+enum { PENDING_MS = 3000 };
+
 /* ------------------------------------------------ reasons */
 
 void qd_instance_explain(struct qd_instance *instance, enum qd_reason_code code, uint32_t culprit,
@@ -67,6 +69,10 @@ void qd_instance_explain_answer(struct qd_instance *instance, uint32_t i, const 
 		qd_instance_explain(instance, QD_REASON_NOT_SUSPENDED, i, now);
 	else if (after->broken && !before->broken)
 		qd_instance_explain(instance, QD_REASON_FAILED, i, now);
+	else if (after->is_ailing && before->busy == QD_DO_CHECK &&
+		 !instance->operations[i].fault.blameless &&
+		 (is_culprit || instance->report.reason != QD_REASON_AILING))
+		qd_instance_explain(instance, QD_REASON_AILING, i, now);
 	else if (online && after->slow > before->slow)
 		qd_instance_explain(instance, QD_REASON_SLOW_CHECK, i, now);
 	else if (online && after->repeats > before->repeats)
@@ -79,8 +85,45 @@ void qd_instance_explain_answer(struct qd_instance *instance, uint32_t i, const 
 		qd_instance_explain(instance, QD_REASON_WAITS, i, now);
 	else if ((online && after->slow < before->slow) ||
 		 (is_culprit &&
-		  ((online && after->repeats < before->repeats) || (before->waits && !after->waits))))
+		  ((online && after->repeats < before->repeats) || (before->waits && !after->waits) ||
+		   (before->is_ailing && !after->is_ailing))))
 		qd_instance_clear_reason(instance, now);
+}
+
+/* The resource whose start or stop is in progress for the longest time; QD_RESOURCE_ANY: none. */
+static uint32_t longest_pending(const struct qd_instance *instance)
+{
+	uint32_t found = QD_RESOURCE_ANY;
+	struct qd_mono since = QD_NEVER;
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++) {
+		const struct qd_operation *op = &instance->operations[i];
+		if ((op->what == QD_DO_START || op->what == QD_DO_STOP) && op->phase != QD_OPERATION_IDLE &&
+		    qd_mono_before(op->begun_at, since)) {
+			since = op->begun_at;
+			found = i;
+		}
+	}
+	return found;
+}
+
+/* Any other reason says more. */
+void qd_instance_explain_pending(struct qd_instance *instance, struct qd_mono now)
+{
+	const struct qd_span pause = qd_span_ms(PENDING_MS);
+	const uint32_t i = longest_pending(instance);
+	if (instance->report.reason == QD_REASON_PENDING && instance->report.culprit != i)
+		qd_instance_clear_reason(instance, now);
+	const enum qd_reason_code reason = instance->report.reason;
+	if (i == QD_RESOURCE_ANY || (reason != QD_REASON_NONE && reason != QD_REASON_PENDING)) {
+		instance->pending_at = QD_NEVER;
+		return;
+	}
+	if (reason == QD_REASON_NONE)
+		instance->pending_at = qd_mono_add(instance->operations[i].begun_at, pause);
+	if (!qd_mono_reached(now, instance->pending_at))
+		return;
+	instance->pending_at = qd_mono_add(now, pause);
+	qd_instance_explain(instance, QD_REASON_PENDING, i, now);
 }
 
 /* Of several resources that are degraded, the first one is reported; and one that does not run goes before them. */
@@ -229,6 +272,21 @@ static void update_pause(struct qd_instance *instance, struct qd_mono now)
 	instance->armed = instance->armed && !harmless;
 }
 
+static enum qd_resource_state shown_state(const struct qd_instance *instance, uint32_t i)
+{
+	const struct qd_resource *resource = &instance->lifecycle.resources[i];
+	return resource->is_ailing && resource->state == QD_RESOURCE_ONLINE ? QD_RESOURCE_FAILED
+									    : resource->state;
+}
+
+/* For one that is down no further call would show that the machine has recovered. */
+static bool suffers(const struct qd_instance *instance, uint32_t i)
+{
+	const enum qd_resource_state state = instance->lifecycle.resources[i].state;
+	return instance->operations[i].cannot_execute && state != QD_RESOURCE_OFFLINE &&
+	       state != QD_RESOURCE_FAILED && !qd_instance_in_maintenance(instance);
+}
+
 void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now)
 {
 	struct qd_runner_group *report = &instance->report;
@@ -238,9 +296,10 @@ void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now)
 	const uint32_t count = known ? instance->group->count : 0;
 	const uint64_t definition = known ? instance->definition->table->config : 0;
 	uint32_t exposed = 0;
+	bool cannot_execute = false;
 	for (uint32_t i = 0; i < count; i++) {
-		const enum qd_resource_state state =
-			begun ? instance->lifecycle.resources[i].state : QD_RESOURCE_STOPPING;
+		const enum qd_resource_state state = begun ? shown_state(instance, i) : QD_RESOURCE_STOPPING;
+		cannot_execute = cannot_execute || (begun && suffers(instance, i));
 		if (exposed == 0 && state == QD_RESOURCE_ONLINE && instance->lifecycle.resources[i].exposed)
 			exposed = i + 1;
 		if (i < report->count && report->states[i] == (uint8_t)state)
@@ -252,8 +311,9 @@ void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now)
 	}
 	const bool changed = is != report->is;
 	if (changed || count != report->count || definition != report->definition ||
-	    exposed != report->exposed)
+	    exposed != report->exposed || cannot_execute != report->cannot_execute)
 		instance->report_is_due = true;
+	report->cannot_execute = cannot_execute;
 	report->exposed = exposed;
 	report->definition = definition;
 	report->count = count;

@@ -38,6 +38,7 @@ struct qd_call {
 	uint64_t token; /* of the resource's start; 0: unknown */
 	bool forced;	/* QD_DO_STOP: asking politely was not enough */
 	bool inspects;	/* a unit's check also answers qd_machine_is_exposed(), with QD_OCF_EXPOSED */
+	bool withdraws; /* an address is removed, for which no program is executed */
 	bool online;	/* the resource is said to run; else a check is a probe */
 	bool has_run; /* it was started or seen running, so its file is executed whatever has become of its mode */
 };
@@ -104,6 +105,8 @@ bool qd_machine_freeze(const struct qd_scope *scope, bool frozen);
 void qd_machine_gather(const struct qd_scope *scope);
 /* Takes in a copy of the command that an operator has started. Its pid; 0: there is none. */
 int32_t qd_machine_take_manual_start(const struct qd_scope *scope);
+/* There is such a copy. It is left where it is. */
+bool qd_machine_has_manual_start(const struct qd_scope *scope);
 /* From now on qd_supervisor_changed() is called with this number when the scope becomes empty; -1: it is not. */
 int32_t qd_machine_watch(const struct qd_scope *scope);
 void qd_machine_remove(const struct qd_scope *scope);

@@ -267,7 +267,7 @@ static bool inspects(const struct qd_operation *op, const struct qd_subject *sub
 {
 	const bool is_due = op->what == QD_DO_CHECK ||
 			    (op->what == QD_DO_LOOKS_ALIVE && op->exposure == QD_EXPOSURE_UNSEEN);
-	return is_due && subject->online && is_inspected(subject->scope.resource);
+	return is_due && subject->online && !subject->observed && is_inspected(subject->scope.resource);
 }
 
 static void set_exposure(struct qd_operation *op, const struct qd_subject *subject, bool found,
@@ -289,6 +289,20 @@ static bool inspect_scope(struct qd_operation *op, const struct qd_subject *subj
 
 /* ------------------------------------------------ the steps of an operation */
 
+static bool is_forced(const struct qd_operation *op)
+{
+	return op->what == QD_DO_STOP && op->stop_count % 2 == 0;
+}
+
+/* The stop of quorumd's own address does no more than that, and its agent may be on a disk that has failed. */
+static bool withdraws(const struct qd_operation *op, const struct qd_scope *scope)
+{
+	const bool is_address =
+		scope->resource->kind == QD_AGENT_OCF && scope->resource->rule.suspend_by == QD_SUSPEND_AGENT;
+	return is_address && (op->what == QD_DO_SUSPEND ||
+			      (is_forced(op) && qd_agent_is_own(scope) && QD_RULE(ADDRESS_UNEXECUTED)));
+}
+
 /* True: a process was started. Otherwise the operation is done. */
 static bool spawn(struct qd_operation *op, const struct qd_subject *subject, enum qd_agent_step step,
 		  struct qd_mono now)
@@ -296,10 +310,11 @@ static bool spawn(struct qd_operation *op, const struct qd_subject *subject, enu
 	const struct qd_call call = {.what = op->what,
 				     .step = step,
 				     .token = op->token,
-				     .forced = op->what == QD_DO_STOP && op->stop_count % 2 == 0,
+				     .forced = is_forced(op),
 				     .inspects = inspects(op, subject) &&
 						 qd_agent_is_unit(subject->scope.resource),
-				     .online = subject->online,
+				     .withdraws = withdraws(op, &subject->scope),
+				     .online = subject->online && !subject->observed,
 				     .has_run = op->presence == QD_PRESENCE_SEEN};
 	op->step = step;
 	op->problem = qd_machine_spawn(&subject->scope, &call, &op->child);
@@ -420,8 +435,14 @@ static bool is_unstarted(const struct qd_operation *op)
 static void stop_or_check_command(struct qd_operation *op, const struct qd_subject *subject,
 				  struct qd_mono now)
 {
-	adopt_manual_start(op, subject, now);
+	if (!subject->observed)
+		adopt_manual_start(op, subject, now);
 	const bool empty = qd_machine_is_empty(&subject->scope);
+	if (subject->observed && (empty || has_crashed(op, &subject->scope)) &&
+	    qd_machine_has_manual_start(&subject->scope)) {
+		end_step(op, subject, QD_DID_GOOD, now);
+		return;
+	}
 	if (empty)
 		set_outcome(op, QD_OPERATION_COMMAND_ENDED);
 	if (op->what == QD_DO_STOP) {
@@ -478,6 +499,10 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 		op->was_left_alone = false; /* it counts as stopped */
 	if (op->what == QD_DO_SUSPEND || op->what == QD_DO_RESUME)
 		return suspend_or_resume(op, subject, now);
+	if (subject->observed && qd_machine_is_freezing(scope)) { /* by the operator */
+		finish(op, QD_DID_BAD);
+		return false;
+	}
 	if (qd_machine_is_freezing(scope)) { /* by an earlier runner, or the freeze was called off */
 		if (QD_RULE(SUSPENDED_KILLED))
 			qd_machine_kill(scope, 0);
@@ -670,6 +695,10 @@ void qd_operation_exited(struct qd_operation *op, const struct qd_subject *subje
 		set_outcome(op, QD_OPERATION_COMMAND_ENDED);
 	if (op->what == QD_DO_STOP)
 		note_stop(op);
+	if (op->what == QD_DO_STOP && withdraws(op, scope) && qd_exit_is_good(exit)) {
+		op->presence = QD_PRESENCE_UNSTARTED; /* by the kernel's list */
+		op->was_left_alone = false;
+	}
 	if (op->step == QD_CALL_MAIN && qd_agent_is_unit(scope->resource))
 		note_inspection(op, subject, now);
 	enum qd_resource_did did = judge_exit(op, scope, executed);

@@ -53,7 +53,7 @@ enum qd_presence {
 	QD_PRESENCE_NONE = 0,
 	QD_PRESENCE_NOTED,     /* by an earlier runner */
 	QD_PRESENCE_SEEN,      /* started, or seen running, since its last proved stop */
-	QD_PRESENCE_UNSTARTED, /* proved to be stopped, and its start since then was killed before the exec */
+	QD_PRESENCE_UNSTARTED, /* proved to be stopped without its agent, which has done nothing since */
 };
 
 /* Whether freezing its processes makes the resource harmless: qd_machine_is_exposed(). */
@@ -104,6 +104,7 @@ struct qd_operation {
 	enum qd_exposure_seen exposure;
 	bool is_noted;	       /* qd_machine_note() has said that it may run */
 	bool agent_is_missing; /* at its last call */
+	bool cannot_execute;   /* its last call has found no process, or no program for what may run */
 	bool was_left_alone;   /* in maintenance, since a command's last check or an agent's last start */
 	bool has_processes;    /* as last seen while nothing was done for it */
 	int32_t watch;	       /* of its scope; -1: none */
@@ -126,6 +127,7 @@ struct qd_subject {
 	uint32_t index;
 	bool online;
 	bool suspended; /* QD_DO_SUSPEND asks whether it still is */
+	bool observed;	/* it is online in maintenance: a check must change nothing */
 };
 
 /* `is_noted`: by an earlier runner. */

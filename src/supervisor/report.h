@@ -16,10 +16,11 @@ struct qd_runner_group {
 	uint32_t id;
 	enum qd_group_is is;
 	enum qd_group_pause pause;
-	bool harmless;	/* another node may start it */
-	bool abandoned; /* and need not wait for its stop */
-	bool yields;	/* FAILED, but it has attempts left here if no other node takes it */
-	bool evicted;	/* it is on its way down by such an order */
+	bool harmless;	     /* another node may start it */
+	bool abandoned;	     /* and need not wait for its stop */
+	bool yields;	     /* FAILED, but it has attempts left here if no other node takes it */
+	bool evicted;	     /* it is on its way down by such an order */
+	bool cannot_execute; /* a program that it needs */
 	enum qd_disk_access access;
 	enum qd_disk_access fitness; /* the same with its surroundings: qd_surroundings_access() */
 	uint64_t token;		     /* of an earlier quorumd's start, */
@@ -30,7 +31,8 @@ struct qd_runner_group {
 	uint32_t culprit; /* the resource that the reason is about, by its index; QD_RESOURCE_ANY */
 	uint32_t exposed; /* 1 + the index of one that is seen to need a stop on quorum loss; 0: none */
 	uint32_t count;	  /* of resources */
-	uint8_t states[QD_RESOURCES_MAX]; /* enum qd_resource_state */
+	uint8_t states
+		[QD_RESOURCES_MAX]; /* enum qd_resource_state; FAILED also if a check says so in maintenance */
 };
 
 /* The report as the scheduler takes it. `turn`: of the newest order that the group has obeyed. */
@@ -45,6 +47,7 @@ static inline void qd_runner_group_event(const struct qd_runner_group *report, u
 	ev->u.group_is.abandoned = report->abandoned;
 	ev->u.group_is.yields = report->yields;
 	ev->u.group_is.evicted = report->evicted;
+	ev->u.group_is.cannot_execute = report->cannot_execute;
 	ev->u.group_is.access = (uint32_t)report->fitness;
 	ev->u.group_is.turn = turn;
 	ev->u.group_is.token = report->token;

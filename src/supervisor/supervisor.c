@@ -267,6 +267,8 @@ static void poll_instance(struct qd_supervisor *supervisor, struct qd_instance *
 				  supervisor->lease.stopped_by, now);
 	if (qd_supervisor_holds_back(supervisor, instance))
 		qd_lifecycle_defer_checks_until(&instance->lifecycle, supervisor->users_until);
+	if (supervisor->phase != QD_SUPERVISOR_SERVING && qd_instance_in_maintenance(instance))
+		qd_lifecycle_defer_checks_until(&instance->lifecycle, QD_NEVER); /* nobody would be told */
 	if (instance->order.kind != QD_GROUP_ORDER_NONE || qd_mono_reached(now, instance->next))
 		qd_instance_poll(instance, obeys(supervisor, instance, now), now);
 	catch_up(supervisor, instance, now);

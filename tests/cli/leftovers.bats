@@ -20,7 +20,7 @@ YAML
 }
 
 teardown() {
-  rm -f "$T/sticks.alpha"
+  rm -f "$T"/sticks.{alpha,gamma}
   cluster_stop
 }
 
@@ -40,7 +40,14 @@ leads_with_quorum() {
   tgt_wait 30 grep 'web is stuck' "$T/n1/log"
   tgt_wait 10 grep 'web: was stopped, and monitor says that it runs' "$T/n1/log" # though a stop was under way just then
   tgt_wait 30 field_is 3 '[.nodes[].vote] | add' 3
-  leads_with_quorum || tgt_wait 30 ctl 3 handover alpha
+  tgt_wait 30 field_is 3 '.nodes[0].unfit' stop-stuck
+  # An unfit node leads only if no other one is fit.
+  node_stop 3
+  touch "$T/sticks.gamma" "$T/runs.web.web.gamma"
+  node_start 3
+  tgt_wait 30 field_is 2 '[.nodes[].unfit, .view.leader.id] | @csv' '"stop-stuck",,"stop-stuck",2'
+  tgt_wait 30 field_is 3 '[.nodes[].vote] | add' 3
+  node_stop 2
   tgt_wait 30 leads_with_quorum
   tgt_wait 30 is 3 db 'online on gamma'
 }

@@ -27,10 +27,11 @@ teardown() {
 @test "promtool: the metrics of a node follow the conventions" {
   groups_agent
   views_conf node_majority alpha beta
-  echo "groups: {web: {script: $T/agent, owners: alpha}}" >"$T/groups"
+  echo "groups: {web: {script: $T/agent, preferred_owners: alpha}}" >"$T/groups"
   groups_start 1 2
   scrape() { curl -sf --unix-socket "$T/n1/run/api.sock" -o "$T/metrics" http://localhost/metrics && grep "$1" "$T/metrics"; }
   tgt_wait 30 scrape '^quorumd_group_start_duration_seconds{'
+  tgt_wait 30 scrape '^quorumd_group_can_fail_over{'
   promtool check metrics <"$T/metrics"
   # The series that the rules are tried with are those that a node has.
   names=$(grep -o 'quorumd_[a-z_]*' tests/cli/prometheus.yaml | sort -u | grep .)

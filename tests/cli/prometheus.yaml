@@ -98,3 +98,17 @@ tests:
           - exp_labels: {severity: warning, cluster: shop, peer: beta}
             exp_annotations: {summary: "beta of shop could not take a group over: quorumctl why"}
       - {eval_time: 8m, alertname: QuorumdCannotTakeOver}
+
+  # the standby is paused for 40 minutes
+  - interval: 1m
+    input_series:
+      - {series: 'quorumd_info{job="quorumd",instance="a",cluster="shop",node="alpha",version="1"}', values: 1x50}
+      - {series: 'quorumd_group_can_fail_over{job="quorumd",instance="a",group="web"}', values: 1 0x39 1x9}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: QuorumdNoFailover}
+      - eval_time: 32m
+        alertname: QuorumdNoFailover
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, group: web}
+            exp_annotations: {summary: "group web of shop has no node to go to: quorumctl why"}
+      - {eval_time: 42m, alertname: QuorumdNoFailover}

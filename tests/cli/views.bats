@@ -69,7 +69,7 @@ health_is() {
     <<<"$output"
   run ctl "$LEADER" why --json
   [ "$status" -eq 0 ]
-  gojq -e '.quorate and (.sentences | index("It survives the failure of any one node.") != null)' <<<"$output"
+  gojq -e '.quorate and (.sentences | index("The quorum survives the failure of any one node.") != null)' <<<"$output"
   other=$((LEADER % 3 + 1))
   ctl "$LEADER" events --follow --json >"$BATS_TEST_TMPDIR/events" 3>&- &
   BG_PID=$!
@@ -243,7 +243,7 @@ health_is() {
   tgt_wait 30 field_is "$at" '[.quorum.votes_present, .quorum.votes_total, .witness.verdict] | @csv' '3,3,"ok"'
   tgt_wait 30 health_is "$at" healthy
   run ctl "$at" why
-  [[ $output == *"It survives the failure of any one node, and that of the witness."* ]]
+  [[ $output == *"The quorum survives the failure of any one node, and that of the witness."* ]]
   # Dynamic votes would take the witness's vote after T, and with it what is looked for below.
   ctl "$at" quorum set --dynamic off --yes
   tgt_wait 30 health_is "$at" healthy
@@ -326,7 +326,7 @@ health_is() {
 }
 
 @test "usage: exit status 64, --help of everything, and what is not in this release" {
-  for args in "why x" "events --since x" "config" "config nonsense" "config diff a b" "config apply" "config check" \
+  for args in "why x y" "events --since x" "config" "config nonsense" "config diff a b" "config apply" "config check" \
     "config rollback 1 2" "node" "node add" "node add x" "node add x 65 127.0.0.1" "node add x/y 5 127.0.0.1" \
     "node add x 5 nowhere" "node remove" "node pause" "node resume" "quorum" "quorum set" "network" "network list x" "cluster"; do
     # shellcheck disable=SC2086

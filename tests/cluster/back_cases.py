@@ -10,7 +10,7 @@ from many import Plan
 from network_cases import case, others
 from rig import wait_for
 
-SURVIVES = 'It survives the failure of any one node'
+SURVIVES = 'The quorum survives the failure of any one node'
 NEW_MACHINE = 777
 
 

@@ -123,6 +123,7 @@ static void perform(struct pair_node *n, const struct qd_action *a, struct qd_mo
 		n->off = true;
 		break;
 	case QD_ACTION_SELF_RESET:
+	case QD_ACTION_RESET_NOW:
 		printf("  node %u: SELF_RESET\n", n->core.config.node_id);
 		break;
 	case QD_ACTION_REPLY:

@@ -88,8 +88,8 @@ static void one_owns_and_costs_little(void)
 		return;
 	CHECK(daemon_until(&b, sees_node_1, RIG_LIMIT_MS));
 	CHECK(daemon_until(&a, daemon_status, RIG_LIMIT_MS) && a.last.mine && !b.last.mine);
-	/* The loop, and the one that reads configurations. */
-	CHECK(daemon_proc(&a, "Threads") == 2 && daemon_proc(&b, "Threads") == 2);
+	/* The loop, the one that reads configurations, and the one that stores the incarnation. */
+	CHECK(daemon_proc(&a, "Threads") == 3 && daemon_proc(&b, "Threads") == 3);
 	CHECK(daemon_proc(&a, "VmRSS") <= RSS_MAX_KIB && daemon_proc(&b, "VmRSS") <= RSS_MAX_KIB);
 	printf("  resident: owner %ld KiB, standby %ld KiB\n", daemon_proc(&a, "VmRSS"),
 	       daemon_proc(&b, "VmRSS"));

@@ -5,7 +5,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 1
 if [ $# = 0 ]; then
   # The long ones first.
-  set -- clang_tidy cppcheck python web install headers shell pure layers format man tidy size spdx paths docs openapi
+  set -- clang_tidy cppcheck python web install headers shell pure file_calls layers format man tidy size spdx paths docs openapi
 fi
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

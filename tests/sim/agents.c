@@ -113,7 +113,8 @@ static uint64_t time_of(struct sim *s, const struct qd_call *call)
 /* In an outage of its group. One with added checks fails those instead. */
 static bool lacks_program(const struct sim *s, const struct sim_machine *m, struct sim_task *task)
 {
-	if (!blame_has_outage(s, task->group) || agents_has_tests(s, task->group, task->part))
+	if (!blame_has_outage(s, task->group) || agents_has_tests(s, task->group, task->part) ||
+	    task->call.withdraws)
 		return false;
 	task->lacks_program = true;
 	task->exit.status = NOT_EXECUTED;
@@ -184,7 +185,7 @@ static void stop(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	task->has_effect = !happens(s, m, SIM_FAULT_STOP_FAILS, task->group, 24);
 	if (task->has_effect)
 		return;
-	task->exit.status = sim_chance(s, 128) ? 0 : FAILS; /* it may lie */
+	task->exit.status = sim_chance(s, 128) && !task->call.withdraws ? 0 : FAILS; /* an agent may lie */
 	task->at = sim_chance(s, 64) ? SIM_NEVER : task->at;
 }
 

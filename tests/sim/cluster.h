@@ -39,6 +39,7 @@ struct sim_cluster_options {
 	bool one_shutdown;    /* with one_death: in order */
 	bool one_restart;     /* with one_death: of quorumd alone */
 	bool returns;	      /* before that death a node is away and comes back */
+	bool bad_cable;	      /* with one_death: it only loses a part of its packets */
 	bool lost_disks; /* with one_death: of its paths to the data disks instead, or the array pauses */
 	bool one_death;	 /* nothing goes wrong but that, at healing */
 	bool permits;	 /* faults come in bursts, too */
@@ -64,6 +65,8 @@ struct sim_packet {
 struct sim_net {
 	uint64_t cut_until[SIM_NODES_MAX][SIM_NODES_MAX][SIM_NETS_MAX]; /* [from][to][net], true time */
 	uint64_t storm_until;
+	uint64_t lossy_until[SIM_NODES_MAX];
+	uint32_t loss_percent[SIM_NODES_MAX]; /* of what it sends, and of what it is sent */
 	uint32_t packet_free;
 	uint32_t packet_high;
 	uint32_t past_count; /* packets ever put into `past` */
@@ -177,6 +180,8 @@ struct sim_seen {
 	struct qd_tag told_tag;
 };
 
+enum sim_forecast { SIM_FORECAST_UNKNOWN = 0, SIM_FORECAST_NODE, SIM_FORECAST_NONE };
+
 /* With --one-death. */
 struct sim_death {
 	uint64_t t; /* 0: it has not come yet */
@@ -188,9 +193,11 @@ struct sim_death {
 	uint64_t voteless;	 /* nodes that dynamic votes had left out before the first restart */
 	uint32_t machine;
 	bool of_leader;
+	bool is_doomed; /* it has lost its disks, and is drained for its reset */
 	bool has_history, has_moved;
-	bool untouched[SIM_GROUPS_MAX]; /* it ran elsewhere */
-	bool orphaned[SIM_GROUPS_MAX];	/* it ran there, has other owners, and has not begun on one yet */
+	bool untouched[SIM_GROUPS_MAX];	  /* it ran elsewhere */
+	bool orphaned[SIM_GROUPS_MAX];	  /* it ran there, has other owners, and has not begun on one yet */
+	uint8_t forecast[SIM_GROUPS_MAX]; /* enum sim_forecast, of those that ran there */
 };
 
 /* With --permits. */

@@ -79,6 +79,9 @@ static void fault_net(struct sim *s, enum sim_fault f, uint32_t i)
 	case SIM_FAULT_NET_FLAP:
 		sim_push(s, s->t, SIM_EV_FLAP, i, k, 2 * (uint32_t)sim_between(s, 2, 12));
 		return;
+	case SIM_FAULT_BAD_CABLE:
+		net_spoil_cable(s, i, fault_end(s, 3 * fault_duration(s)));
+		return;
 	case SIM_FAULT_NET_STORM:
 		s->c.net.storm_until = until;
 		return;
@@ -201,7 +204,7 @@ static void fault_other(struct sim *s, struct sim_machine *m, enum sim_fault f)
 
 static bool is_net(enum sim_fault f)
 {
-	return f >= SIM_FAULT_NET_CUT && f <= SIM_FAULT_NET_STORM;
+	return (f >= SIM_FAULT_NET_CUT && f <= SIM_FAULT_NET_STORM) || f == SIM_FAULT_BAD_CABLE;
 }
 
 static bool is_store(enum sim_fault f)

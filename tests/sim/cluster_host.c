@@ -102,6 +102,7 @@ bool cluster_act(struct sim *s, struct sim_machine *m, const struct qd_action *a
 	case QD_ACTION_GROUP_STOP:
 	case QD_ACTION_OWNER:
 	case QD_ACTION_SELF_RESET:
+	case QD_ACTION_RESET_NOW:
 	case QD_ACTION_OFF:
 	case QD_ACTION_KIND_COUNT:
 		break;

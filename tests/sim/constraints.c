@@ -372,7 +372,7 @@ static uint32_t kin_of(const struct sim *s, uint32_t group)
 }
 
 /* How long it must have been online at least, at the end: since healing, or since the last owner of it or its kin came back
- * who fell out too often. */
+ * who stayed out for its losses. */
 static uint64_t due_since(const struct sim *s, uint32_t group, uint64_t bound_ns)
 {
 	uint64_t from = s->c.groups.slow_t > s->o.heal_ns ? s->c.groups.slow_t : s->o.heal_ns;

@@ -122,6 +122,7 @@
 	X(EXPOSED, 0, "a service begins to use a share or a container engine")                               \
 	X(THAWED, 0, "somebody else thaws a frozen service")                                                 \
 	X(STRAY_COPY, 0, "somebody starts a service where its group does not run")                           \
-	X(LINK_LACKS, 0, "a machine, or all, has no carrier for its addresses for a while")
+	X(LINK_LACKS, 0, "a machine, or all, has no carrier for its addresses for a while")                  \
+	X(BAD_CABLE, 1, "a node loses a tenth to a half of its packets for a while")
 
 #endif

@@ -107,6 +107,18 @@ static void teardown(struct sim *s, struct sim_machine *m, uint32_t path)
 
 /* ---- one step of the core ---- */
 
+static void store_incarnation(struct sim *s, struct sim_machine *m, const struct qd_action *a)
+{
+	bool fails = fault_on(s, SIM_FAULT_STORE_FAILS) && sim_chance(s, 64);
+	if (fails)
+		fault_count(s, SIM_FAULT_STORE_FAILS, m->index, a->u.incarnation);
+	/* durable at once, known to be a little later: what a crash in between makes of it is a gap */
+	if (!fails && a->u.incarnation > m->stored_incarnation)
+		m->stored_incarnation = a->u.incarnation;
+	sim_push(s, s->t + sim_between(s, 1, 20) * SIM_MS, SIM_EV_STORED, m->index,
+		 (uint32_t)(a->u.incarnation << 1 | (fails ? 0 : 1)) & 0xffff, m->life);
+}
+
 static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 {
 	if (s->o.c.on && cluster_act(s, m, a))
@@ -118,17 +130,9 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 	case QD_ACTION_TEARDOWN:
 		teardown(s, m, a->u.path);
 		return;
-	case QD_ACTION_STORE: {
-		bool fails = fault_on(s, SIM_FAULT_STORE_FAILS) && sim_chance(s, 64);
-		if (fails)
-			fault_count(s, SIM_FAULT_STORE_FAILS, m->index, a->u.incarnation);
-		/* durable at once, known to be a little later: what a crash in between makes of it is a gap */
-		if (!fails && a->u.incarnation > m->stored_incarnation)
-			m->stored_incarnation = a->u.incarnation;
-		sim_push(s, s->t + sim_between(s, 1, 20) * SIM_MS, SIM_EV_STORED, m->index,
-			 (uint32_t)(a->u.incarnation << 1 | (fails ? 0 : 1)) & 0xffff, m->life);
+	case QD_ACTION_STORE:
+		store_incarnation(s, m, a);
 		return;
-	}
 	case QD_ACTION_KNOW_DISK:
 		m->disk_asked = true;
 		m->disk_unkept = fault_on(s, SIM_FAULT_STORE_FAILS) && sim_chance(s, 64);
@@ -158,6 +162,10 @@ static void act(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 				 m->node_id);
 		if (!s->o.c.groups || (suspension_has_watchdog(s, m) && m->supervisor.reset_t == 0))
 			host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
+		return;
+	case QD_ACTION_RESET_NOW:
+		unfit_check_reset(s, m);
+		host_crash(s, m, sim_between(s, 3, 15) * SIM_S);
 		return;
 	case QD_ACTION_REPLY:
 		return;

@@ -12,7 +12,7 @@
 	X(UNHEALTHY,                                                                                         \
 	  "it has crashed, its checks hang or are missing, or its node has lost its disks or its link")      \
 	X(ORDERED, "an operator has moved, stopped, restarted, changed or removed it")                       \
-	X(NODE_LEAVES, "an operator has drained, shut down or removed its node")                             \
+	X(NODE_LEAVES, "its node is drained, shut down or removed")                                          \
 	X(FAILBACK, "it fails back")                                                                         \
 	X(RELATED, "a group that it depends on, or yields to, stops or starts")                              \
 	X(OUTSIDE, "its node was outside of a view, which could start it")                                   \
@@ -26,7 +26,7 @@
 	X(RUNNER_GONE, "once", "quorumd, runner, spare and `quorum-hold` are killed together")               \
 	X(STUCK, "served", "A resource cannot be stopped, and is not harmless")                              \
 	X(BANNED, "served", "A group has failed on its owners")                                              \
-	X(LATE, "served", "A stop is slow, or a node has dropped out again and again")                       \
+	X(LATE, "served", "A stop is slow, or a lossy node stays out")                                       \
 	X(NOT_RESUMED, "spared", "A node loses its lease, and is back in another view")                      \
 	X(NOT_ADOPTED, "spared", "quorumd is killed")                                                        \
 	X(INTERRUPTED, "spared", "The runner is replaced while it changes, suspends or resumes a group")     \
@@ -78,6 +78,9 @@ void spared_note_loss(struct sim *s, struct sim_machine *m, uint32_t group); /* 
 void spared_note_order(struct sim *s, uint32_t group);
 void spared_note_step(struct sim *s, struct sim_machine *m); /* of its quorumd */
 void spared_note_view(struct sim *s, uint64_t members);
+
+/* --- unfit.c */
+void unfit_check_reset(struct sim *s, struct sim_machine *m);
 
 /* --- status.c */
 /* All of it works there. */

@@ -106,7 +106,19 @@ void net_cut(struct sim *s, uint32_t from, uint32_t to, uint32_t net, uint64_t u
 void net_heal(struct sim *s)
 {
 	memset(s->c.net.cut_until, 0, sizeof(s->c.net.cut_until));
+	memset(s->c.net.lossy_until, 0, sizeof(s->c.net.lossy_until));
 	s->c.net.storm_until = 0;
+}
+
+void net_spoil_cable(struct sim *s, uint32_t machine, uint64_t until)
+{
+	s->c.net.lossy_until[machine] = until;
+	s->c.net.loss_percent[machine] = 10 + 20 * (uint32_t)sim_below(s, 3);
+}
+
+static bool loses(struct sim *s, uint32_t machine)
+{
+	return s->c.net.lossy_until[machine] > s->t && sim_below(s, 100) < s->c.net.loss_percent[machine];
 }
 
 /* ---- on the way ---- */
@@ -184,7 +196,7 @@ static void launch(struct sim *s, struct sim_packet *p, uint32_t net)
 	const struct sim_net *n = &s->c.net;
 	const uint64_t until = n->cut_until[p->msg.from - 1][p->msg.to - 1][net];
 	uint64_t at = s->t + latency(s, net);
-	if (until > at)
+	if (until > at || loses(s, p->msg.from - 1) || loses(s, p->msg.to - 1))
 		return;
 	const uint64_t rate = n->storm_until > s->t ? 1000 + s->o.c.packet_rate * STORM : s->o.c.packet_rate;
 	if (!s->healed && (qd_rand_u64(&s->rand) & (PARTS - 1)) < rate)

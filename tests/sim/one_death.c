@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* --one-death: a calm cluster with groups, at the default times, in which one node loses power
  * (docs/internals/testing.md). D1: the lease of no other node lapses, and none of their groups is touched. D2: the dead
- * node's groups begin elsewhere within T. --one-shutdown: the same where it is shut down in order, in every model.
+ * node's groups begin elsewhere within T. D4: they end up on a node if, and only if, the leader has said that they
+ * have one. --one-shutdown: the same where it is shut down in order, in every model.
  * --one-restart: where the quorumd of every node is restarted, one after the other, and no group may be touched.
  * D3: nor does any node lose its vote.
+ * --bad-cable: where it loses a tenth to a half of its packets for five minutes. Only D1 applies.
  * --lost-disks: where it loses its paths to the data disks instead, or the array pauses for all and no group may be
  * touched. A group that has to yield to a lost one is exempt from D1, and one that has to wait for another from D2. */
+#include "group/forecast.h"
 #include "sim/sim.h"
 
 #include <inttypes.h>
@@ -22,6 +25,8 @@ enum {
 	SETTLED_S = 75,	     /* all have joined, and dynamic votes have followed */
 	DEATH_WINDOW_S = 12,
 	AFTERMATH_S = 40,
+	SETTLES_S = 30, /* after the death */
+	BAD_CABLE_S = 300,
 	PAUSE_MIN_S = 5,
 	PAUSE_MAX_S = 25,
 	EVENTS_LATER_MAX = 64,
@@ -45,7 +50,8 @@ static enum qd_model draw_model(struct qd_rand *r, uint32_t nodes, bool in_order
 void one_death_options(struct sim_options *o, struct qd_rand *r, const struct sim_request *request)
 {
 	static const uint8_t sizes[8] = {2, 2, 2, 2, 2, 3, 4, 5};
-	const uint32_t size = sizes[qd_rand_below(r, 8)];
+	const uint32_t size =
+		request->bad_cable ? 3 + 2 * (uint32_t)qd_rand_below(r, 2) : sizes[qd_rand_below(r, 8)];
 	o->machines = o->nodes = request->nodes != 0 ? request->nodes : size;
 	const enum qd_model model = draw_model(r, o->nodes, request->one_shutdown);
 	const bool needs_both = o->nodes == 2 && model == QD_MODEL_NODE_MAJORITY;
@@ -55,6 +61,7 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.has_witness = qd_votes_tiebreaker(&o->c.votes) == QD_TIEBREAKER_WITNESS;
 	o->c.one_shutdown = request->one_shutdown;
 	o->c.lost_disks = request->lost_disks;
+	o->c.bad_cable = request->bad_cable;
 	o->c.one_restart = request->one_restart;
 	/* Else the last node needs the disk, which its next start has only after C. */
 	o->c.votes.dynamic = o->c.votes.dynamic || (o->c.one_restart && o->c.has_disk);
@@ -77,13 +84,18 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.share = request->share && o->c.has_witness &&
 		     (o->c.one_restart || o->c.one_shutdown || o->c.lost_disks);
 	o->heal_ns = SETTLED_S * SIM_S + qd_rand_below(r, DEATH_WINDOW_S * SIM_S);
-	o->end_ns = o->heal_ns + AFTERMATH_S * SIM_S;
+	o->end_ns = o->heal_ns + (o->c.bad_cable ? BAD_CABLE_S : AFTERMATH_S) * SIM_S;
 }
 
 static void restart(struct sim *s, struct sim_machine *m)
 {
 	host_end_process(s, m);
 	sim_push(s, s->t + RESTART_MS * SIM_MS, SIM_EV_PROCESS, m->index, 0, m->life);
+}
+
+static bool is_plain_death(const struct sim *s)
+{
+	return !s->o.c.one_restart && !s->o.c.one_shutdown && !s->o.c.lost_disks && !s->o.c.bad_cable;
 }
 
 /* Else the lowest id would always lead, which also begins every exchange of heartbeats, and no disk would have old keys. */
@@ -97,6 +109,9 @@ static void make_history(struct sim *s)
 	} else if (s->o.c.one_restart && sim_chance(s, 96)) {
 		any->dead = true;
 		host_crash(s, any, SIM_S);
+	} else if (is_plain_death(s) && s->o.seed % 4 == 0 && leader != 0 &&
+		   operator_may_ask(s, &s->machines[leader - 1], false)) {
+		operator_change_at(s, &s->machines[leader - 1], SIM_FAULT_CHANGE_PAUSE);
 	} else if (s->o.c.returns && sim_chance(s, 128)) {
 		host_crash(s, any, sim_between(s, 1, AWAY_MAX_S) * SIM_S);
 	} else if (s->o.c.returns) {
@@ -241,6 +256,30 @@ static void begin_restarts(struct sim *s)
 	restart_next(s);
 }
 
+static void note_forecast(struct sim *s, const struct sim_machine *victim)
+{
+	static struct qd_groups scratch; /* too large for the stack */
+	struct qd_forecast all[QD_GROUPS_MAX];
+	const struct sim_machine *leader = &s->machines[victim->groups.lease.leader - 1];
+	const uint32_t count = qd_forecast_all(&leader->groups, leader->node.now, &scratch, all);
+	for (uint32_t i = 0; i < count; i++)
+		for (uint32_t g = 0; g < s->c.groups.count; g++)
+			if (all[i].group == s->c.groups.ids[g] && all[i].from == victim->node_id)
+				s->c.facts.death.forecast[g] = all[i].to != 0 ? SIM_FORECAST_NODE
+							       : all[i].why != QD_WHY_NONE
+								       ? SIM_FORECAST_NONE
+								       : SIM_FORECAST_UNKNOWN;
+}
+
+static void check_forecast(struct sim *s, uint32_t group)
+{
+	const enum sim_forecast said = (enum sim_forecast)s->c.facts.death.forecast[group];
+	const bool runs = s->c.groups.online_t[group] != SIM_NEVER;
+	if (said == (runs ? SIM_FORECAST_NONE : SIM_FORECAST_NODE))
+		sim_fail(s, "D4: group %" PRIu32 " runs %s, against the leader's forecast", group,
+			 runs ? "elsewhere" : "nowhere");
+}
+
 static void cut_power(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
@@ -248,7 +287,11 @@ static void cut_power(struct sim *s)
 	struct sim_machine *victim = choose_victim(s);
 	bool disturbed[SIM_GROUPS_MAX] = {false};
 	d->machine = victim->index;
+	const uint64_t others =
+		victim->groups.lease.members & ~victim->groups.lease.paused & ~qd_set_of(victim->node_id);
 	d->of_leader = victim->groups.lease.leads;
+	if (is_plain_death(s) && victim->groups.lease.leader != 0)
+		note_forecast(s, victim);
 	for (uint32_t g = 0; g < c->count; g++)
 		disturbed[g] = c->online_t[g] == SIM_NEVER;
 	for (uint32_t g = 0; g < c->count; g++)
@@ -256,15 +299,20 @@ static void cut_power(struct sim *s)
 			sim_fail(s, "I6: group %" PRIu32 " is not online in a calm cluster", g);
 	for (uint32_t g = 0; g < c->count; g++) {
 		const bool is_lost = !disturbed[g] && c->machine[g] == victim->index;
-		d->orphaned[g] = is_lost && c->owners[g] != qd_set_of(victim->node_id);
+		d->orphaned[g] = is_lost && !s->o.c.bad_cable && (c->owners[g] & others) != 0;
 		disturbed[g] = disturbed[g] || is_lost;
+		if (is_lost && is_plain_death(s) && g >= c->instances &&
+		    d->forecast[g] == SIM_FORECAST_UNKNOWN)
+			sim_fail(s, "D4: the leader of a calm cluster has no forecast for group %" PRIu32, g);
 	}
-	victim->dead = !s->o.c.lost_disks;
+	victim->dead = !s->o.c.lost_disks && !s->o.c.bad_cable;
 	if (s->o.c.lost_disks)
 		lose_disks(s, victim, disturbed);
 	expect(s, disturbed);
 	if (s->o.c.one_shutdown)
 		fault_machine(s, victim, SIM_FAULT_SHUTDOWN);
+	else if (s->o.c.bad_cable)
+		net_spoil_cable(s, victim->index, SIM_NEVER);
 	else if (!s->o.c.lost_disks)
 		host_crash(s, victim, SIM_S);
 }
@@ -273,7 +321,12 @@ static void check_leases(struct sim *s)
 {
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *m = &s->machines[i];
-		if (m->dead || qd_set_has(s->c.facts.death.restarting, m->node_id))
+		const bool is_unfit =
+			(s->o.c.bad_cable || s->c.facts.death.is_doomed) && i == s->c.facts.death.machine;
+		/* It hands the disk over, and needs no lease meanwhile. */
+		const bool is_idle = s->o.c.lost_disks && i == s->c.facts.death.machine &&
+				     qd_group_is_stopped(&m->node.group);
+		if (m->dead || is_unfit || is_idle || qd_set_has(s->c.facts.death.restarting, m->node_id))
 			continue;
 		if (!m->process || !m->groups.lease.held || host_local(s, m) >= m->supervisor.begin_stop)
 			sim_fail(s,
@@ -322,6 +375,22 @@ static void check_takeover(struct sim *s, uint32_t group)
 	}
 }
 
+/* A stop is stuck where the disks are lost: that node is drained and reset, and G31 judges it. */
+static void note_doom(struct sim *s)
+{
+	struct sim_death *d = &s->c.facts.death;
+	const struct sim_machine *victim = &s->machines[d->machine];
+	bool disturbed[SIM_GROUPS_MAX] = {false};
+	if (d->is_doomed || !qd_set_has(victim->groups.lease.doomed, victim->node_id))
+		return;
+	d->is_doomed = true;
+	for (uint32_t g = 0; g < s->c.groups.count; g++)
+		disturbed[g] = !d->untouched[g] || s->c.groups.machine[g] == d->machine;
+	constraints_spread(s, disturbed);
+	for (uint32_t g = 0; g < s->c.groups.count; g++)
+		d->untouched[g] = !disturbed[g];
+}
+
 void one_death_step(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
@@ -340,6 +409,8 @@ void one_death_step(struct sim *s)
 			(s->o.c.one_restart ? begin_restarts : cut_power)(s);
 		return;
 	}
+	if (s->o.c.lost_disks)
+		note_doom(s);
 	check_leases(s);
 	if (s->o.c.one_restart)
 		check_votes(s);
@@ -349,6 +420,8 @@ void one_death_step(struct sim *s)
 				 c->machine[g] + 1);
 		if (d->orphaned[g])
 			check_takeover(s, g);
+		if (s->t >= d->t + SETTLES_S * SIM_S)
+			check_forecast(s, g);
 	}
 	restart_next(s);
 }

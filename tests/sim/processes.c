@@ -453,6 +453,11 @@ int32_t qd_machine_take_manual_start(const struct qd_scope *scope)
 	return is_found ? service->pid : 0;
 }
 
+bool qd_machine_has_manual_start(const struct qd_scope *scope)
+{
+	return scope_of(scope)->services[scope->resource->claims[0] != 0].is_outside;
+}
+
 int32_t qd_machine_watch(const struct qd_scope *scope)
 {
 	return watch_of(scope->group->line, scope->resource->line);

@@ -6,7 +6,8 @@ static struct qd_condition condition_of(const struct sim *s, const struct sim_ma
 {
 	const struct sim_seen *seen = &s->c.seen[m->index];
 	return (struct qd_condition){.no_carrier = !s->healed && s->t < seen->no_carrier_until,
-				     .bad_config = !s->healed && s->t < seen->bad_config_until};
+				     .bad_config = !s->healed && s->t < seen->bad_config_until,
+				     .resets_when_stuck = s->o.c.groups && suspension_has_watchdog(s, m)};
 }
 
 /* The kernel takes a moment to say it. */
@@ -18,7 +19,7 @@ static void tell_at(struct sim *s, uint32_t machine, uint64_t t)
 void serving_process_starts(struct sim *s, const struct sim_machine *m)
 {
 	const struct qd_condition now = condition_of(s, m);
-	if (now.no_carrier || now.bad_config)
+	if (now.no_carrier || now.bad_config || now.resets_when_stuck)
 		tell_at(s, m->index, s->t);
 }
 

@@ -82,7 +82,7 @@ struct sim_request {
 	bool every_step;
 	bool one_shutdown,
 		one_restart; /* the same, and that node is shut down in order; only its quorumd ends */
-	bool lost_disks, kernel_paths;
+	bool lost_disks, bad_cable, kernel_paths;
 	bool odd_target; /* NVMe that does not count key changes, or keeps the reservation under its first key */
 	bool one_death; /* a calm cluster with groups, in which one node loses power */
 	bool permits;	/* two voters and a tiebreaker, with groups; faults in bursts */
@@ -447,6 +447,7 @@ void net_init(struct sim *s);
 void net_send(struct sim *s, struct sim_machine *m, const struct qd_action *a);
 void net_arrive(struct sim *s, struct sim_machine *m, const struct sim_event *e);
 void net_cut(struct sim *s, uint32_t from, uint32_t to, uint32_t net, uint64_t until); /* net == nets: all */
+void net_spoil_cable(struct sim *s, uint32_t machine, uint64_t until);
 void net_heal(struct sim *s);
 void net_replay(struct sim *s); /* one of the packets that somebody recorded comes again */
 

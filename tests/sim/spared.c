@@ -27,7 +27,7 @@ void spared_note_order(struct sim *s, uint32_t group)
 void spared_note_step(struct sim *s, struct sim_machine *m)
 {
 	const struct qd_node_lease *lease = &m->groups.lease;
-	const uint64_t drained = m->groups.drained & lease->paused;
+	const uint64_t drained = (m->groups.drained & lease->paused) | lease->doomed;
 	for (uint32_t id = qd_set_first(drained); id != 0 && id <= s->o.machines;
 	     id = qd_set_next(drained, id))
 		s->machines[id - 1].supervisor.leaves_t = s->t;
@@ -86,6 +86,7 @@ void spared_note_loss(struct sim *s, struct sim_machine *m, uint32_t group)
 
 void spared_note_crash(struct sim *s, struct sim_machine *m, uint32_t group)
 {
+	suspension_note_crash(s, m, group);
 	s->cover->stops[SIM_STOP_UNHEALTHY] += m->supervisor.list[group].is_whole ? 1 : 0;
 	spared_note_loss(s, m, group);
 }

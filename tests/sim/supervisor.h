@@ -235,6 +235,7 @@ struct sim_groups {
 	uint64_t slow_t;			 /* the last slow stop is over by then */
 	uint64_t lacked_t;			 /* the last loss of a link is over by then */
 	uint64_t drained;			 /* nodes that ever were */
+	uint64_t reset_t;			 /* the last reset for a stop that was stuck; 0: none */
 	bool clock_stood;			 /* of some machine: a group may have run twice */
 	uint64_t outage_until_t[SIM_GROUPS_MAX]; /* of what it needs on every machine */
 	uint32_t ids[SIM_GROUPS_MAX];
@@ -365,6 +366,7 @@ void suspension_draw_exposure(struct sim *s, struct sim_machine *m, uint32_t gro
 void suspension_note_freeze(const struct qd_machine *runner, uint32_t group, uint32_t part);
 void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono now);
 /* A suspension has failed, or cannot be expected any more. */
+void suspension_note_crash(const struct sim *s, struct sim_machine *m, uint32_t group);
 void suspension_has_failed(struct sim_machine *m, uint32_t group);
 void suspension_excuse_delay(struct sim_machine *m, uint32_t group);
 /* A runner is about to obey it. */

@@ -223,6 +223,13 @@ void suspension_has_failed(struct sim_machine *m, uint32_t group)
 	m->supervisor.list[group].is_unsuspended = true;
 }
 
+/* While it waits for those that run after it, it is still supervised. What is being restarted cannot be suspended. */
+void suspension_note_crash(const struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	if (m->supervisor.list[group].harmless_by != 0 && has_user(s, m, group, 0))
+		suspension_has_failed(m, group);
+}
+
 void suspension_tick(struct sim *s, struct sim_machine *m)
 {
 	const uint64_t now = host_local(s, m);

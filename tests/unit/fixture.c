@@ -237,6 +237,7 @@ static void act(struct fx *fx, uint32_t node, const struct qd_action *a)
 		note_owner(fx, node, a->u.owner.mine, a->u.owner.epoch);
 		break;
 	case QD_ACTION_SELF_RESET:
+	case QD_ACTION_RESET_NOW:
 		n->reset = true;
 		break;
 	case QD_ACTION_REPLY:

@@ -140,11 +140,12 @@ static void counts_what_it_does_not_keep(void)
 {
 	UNIT_EQUAL(-parse(big, many(GOOD, "keep: 1\n", 9000)), QD_ERR_CONFIG);
 	UNIT_EQUAL(messages.count, 9000);
-	UNIT_TEXT(messages.text[0],
-		  "f:11:1: keep: unknown key; expected one of cluster, node, nodes, networks, "
-		  "key_file, heartbeat, quorum, witness, quorum_disk, times, group, defaults, "
-		  "groups, maintenance_limit, scripts, watchdog, watchdog_device, state_dir, "
-		  "run_dir, api, alerts, console, log, test");
+	UNIT_TEXT(
+		messages.text[0],
+		"f:11:1: keep: unknown key; expected one of cluster, node, nodes, networks, "
+		"key_file, heartbeat, quorum, witness, quorum_disk, times, group, defaults, "
+		"groups, maintenance_limit, scripts, watchdog, watchdog_device, reset_when_stuck, state_dir, "
+		"run_dir, api, alerts, console, log, test");
 	UNIT_EQUAL(-parse(big, many(GOOD, "times: {renew: 3s}\n", 3000)), QD_ERR_CONFIG);
 	UNIT_EQUAL(messages.count, 3000);
 	UNIT_TEXT(messages.text[0], "f:11:1: times: this key is on line 9 already; remove one");

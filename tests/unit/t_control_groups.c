@@ -4,6 +4,7 @@
 
 #include "api/render/json.h"
 #include "api/render/why.h"
+#include "api/render/why_failover.h"
 #include "shown_groups.h"
 
 #include <jansson.h>
@@ -182,9 +183,9 @@ static const struct group_case {
 	{.about = "one is down, one is paused",
 	 .stays = true,
 	 .state = "offline",
-	 .sentence = "Group web runs nowhere: no possible owner is available. Start quorumd on node beta; or "
-		     "end a pause: \"quorumctl node resume alpha\"; or name another node in "
-		     "groups.web.owners.",
+	 .sentence = "Group web runs nowhere: no possible owner is available. Node beta is not up: start "
+		     "quorumd there. Node alpha is paused: \"quorumctl node resume alpha\". "
+		     "groups.web.owners rules out the other nodes.",
 	 .why = QD_WHY_NOBODY,
 	 .members = 5,
 	 .paused = 1},
@@ -277,12 +278,12 @@ static void codes_decide(void)
 	UNIT_OK(!qd_why_group_is_degraded(g, SHOWN_WEB));
 	UNIT_EQUAL(qd_control_groups_trouble(g), QD_TROUBLE_NONE);
 	other = shown;
-	codes->reasons[SHOWN_WEB] = QD_REASON_DEGRADED;
+	codes->list[SHOWN_WEB].reason = QD_REASON_DEGRADED;
 	UNIT_OK(qd_control_groups_differ(g, shown_groups(&other)));
 	g->list[SHOWN_WEB].reason[0] = '\0';
 	UNIT_OK(qd_why_group_is_degraded(g, SHOWN_WEB));
 	unit_case("codes of a later release");
-	codes->reasons[SHOWN_WEB] = codes->trouble = UINT8_MAX;
+	codes->list[SHOWN_WEB].reason = codes->trouble = UINT8_MAX;
 	UNIT_EQUAL(qd_control_group_reason(g, SHOWN_WEB), QD_REASON_NONE);
 	UNIT_EQUAL(qd_control_groups_trouble(g), QD_TROUBLE_NEEDS_PERSON);
 }
@@ -420,7 +421,8 @@ static void health(void)
 	       "offline\",\"wanted\":\"offline\",\"good\":true,"
 	       "\"since_unix_ms\":null,\"failures\":[],\"farm\":null,"
 	       "\"standby\":{\"unknown\":[\"alpha\",\"beta\",\"gamma\"],"
-	       "\"yes\":[],\"perhaps\":[],\"no\":[]},\"on_quorum_loss\":\"stop\",\"could_run_twice\":null}");
+	       "\"yes\":[],\"perhaps\":[],\"no\":[]},\"on_quorum_loss\":\"stop\",\"could_run_twice\":null,"
+	       "\"failover\":null}");
 	json_decref(s);
 	g->list[SHOWN_WEB].is = QD_GROUP_IS_STARTING;
 	s = parsed(qd_json_status(snapshot, g));
@@ -430,7 +432,7 @@ static void health(void)
 	json_decref(s);
 	s = parsed(qd_json_why(snapshot, g));
 	const json_t *sentences = json_object_get(s, "sentences");
-	equals(json_array_get(sentences, json_array_size(sentences) - 1), "\"Group web starts on beta.\"");
+	equals(json_array_get(sentences, 0), "\"Group web starts on beta.\"");
 	json_decref(s);
 }
 
@@ -472,7 +474,55 @@ static void warns_of_half_an_end(void)
 	web->maintenance = web->maintenance_ends = 0;
 }
 
+static void expect_failover(const char *expected)
+{
+	char text[QD_WHY_TEXT_MAX];
+	UNIT_EQUAL(qd_why_failover_text(snapshot, g, SHOWN_WEB, text, sizeof(text)), expected[0] != '\0');
+	UNIT_TEXT(text, expected);
+}
+
+static void says_where_a_group_goes(void)
+{
+	struct qd_control_group_codes *web = &shown_codes(&shown)->list[SHOWN_WEB];
+	fill();
+	snapshot->views.header.votes = (struct qd_votes){.nodes = 7, .weight = {1, 1, 1}};
+	expect_failover("");
+	web->next = 1;
+	expect_failover("If beta fails, group web goes to alpha.");
+	snapshot->views.news_flags[2] = QD_NEWS_UNWRITABLE;
+	expect_failover("If beta fails, group web has no node to go to: the other nodes have no quorum "
+			"without that one.");
+	*web = (struct qd_control_group_codes){.why_none = QD_WHY_NOBODY,
+					       .hang_guard = QD_HANG_GUARD_NOTHING};
+	snapshot->views.header.votes.paused = qd_set_of(1);
+	expect_failover("If beta fails, group web has no node to go to: node alpha is paused.");
+	UNIT_TEXT(qd_why_failover(snapshot, g, SHOWN_WEB).kept_out_by, "nothing");
+	unit_case("beta is not heard");
+	web->is_unheard = 1;
+	expect_failover("");
+	UNIT_OK(!qd_why_group_is_good(g, SHOWN_WEB));
+}
+
+static void names_unfit_nodes(void)
+{
+	char text[QD_WHY_TEXT_MAX];
+	fill();
+	UNIT_OK(qd_why_unfit_code(snapshot, 2) == NULL);
+	snapshot->views.news_flags[1] = QD_NEWS_LOSSY | QD_NEWS_FLAPS;
+	snapshot->links[snapshot->link_count++] =
+		(struct qd_control_link){.node = 2, .exchanges = 70, .lost = 30};
+	UNIT_OK(qd_why_unfit(snapshot, 2, text, sizeof(text)));
+	UNIT_TEXT(text, "Node beta is unfit, and is chosen last for groups: all its links lose packets. "
+			"Check its cables and switch ports. The link between alpha and beta on network 0 has "
+			"lost 30 of 100 heartbeats.");
+	snapshot->views.news_flags[0] = QD_NEWS_FLAPS;
+	snapshot->views.flaps_s = 17;
+	UNIT_OK(qd_why_unfit(snapshot, 1, text, sizeof(text)) && strstr(text, " This ends in 17 s.") != NULL);
+}
+
 static const struct unit_test TESTS[] = {
+	{"where a group goes if its node fails, or why nowhere", says_where_a_group_goes},
+	{"an unfit node is named with its cause", names_unfit_nodes},
 	{"status warns of a maintenance whose end has only begun", warns_of_half_an_end},
 	{"what may still run is neither offline nor out of maintenance", what_is_not_known},
 	{"a block is taken only when all in it may be used", whole_or_not},

@@ -27,7 +27,7 @@ static const struct why_case CASES[] = {
 	 .set = 7,
 	 .quorate = true,
 	 .sentences = {"Quorate: nodes alpha, beta and gamma have 3 of 3 votes; 2 are needed.", LEADS,
-		       "It survives the failure of any one node."}},
+		       "The quorum survives the failure of any one node."}},
 	{.about = "two of three",
 	 .nodes = 3,
 	 .links = 2,
@@ -45,7 +45,7 @@ static const struct why_case CASES[] = {
 	 .holder = 1,
 	 .sentences = {"Quorate: nodes alpha and beta have 3 of 3 votes; 2 are needed.", LEADS,
 		       "The witness has a vote, and node alpha holds it.",
-		       "It survives the failure of any one node, and that of the witness."}},
+		       "The quorum survives the failure of any one node, and that of the witness."}},
 	{.about = "one and the disk",
 	 .model = QD_MODEL_NODE_AND_DISK,
 	 .nodes = 2,
@@ -65,7 +65,7 @@ static const struct why_case CASES[] = {
 	 .holder = 1,
 	 .sentences = {"Quorate: nodes alpha and beta have 1 of 1 votes; 1 is needed.", LEADS,
 		       "The quorum disk has a vote, and node alpha holds it.",
-		       "It survives the failure of any one node, but not that of the quorum disk."}},
+		       "The quorum survives the failure of any one node, but not that of the quorum disk."}},
 	{.about = "dynamic votes have left one voter and taken the witness's vote",
 	 .model = QD_MODEL_NODE_AND_WITNESS,
 	 .nodes = 2,
@@ -293,7 +293,7 @@ static const struct why_case CASES[] = {
 		       "Nodes beta and gamma are paused: they vote, and start nothing until \"quorumctl node "
 		       "resume\".",
 		       "All members are paused: nothing is started anywhere.",
-		       "It survives the failure of any one node."}},
+		       "The quorum survives the failure of any one node."}},
 };
 
 static struct qd_control_snapshot snapshot;

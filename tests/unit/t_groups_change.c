@@ -487,7 +487,36 @@ static void an_abandoned_copy_is_not_forgotten(void)
 	UNIT_EQUAL(member(now, now), QD_OBJECTION_NONE);
 }
 
+/* The runner still has an earlier definition, and the table here is not that of the configuration in force either. */
+static void an_outdated_table_counts(void)
+{
+	const struct qd_table *earlier = WEB(.script = "a"), *own = WEB(.script = "b");
+	struct qd_group_slot *s = lead(own);
+	s->is = QD_GROUP_IS_ONLINE;
+	s->definition = earlier->config;
+	UNIT_OK(qd_change_needs(&groups, earlier) && !qd_change_needs(&groups, own));
+	groups.stale = true;
+	UNIT_OK(qd_change_needs(&groups, own));
+}
+
+/* The leader has taken the group for running in maintenance here, but it is down. */
+static void a_token_for_maintenance_starts_nothing(void)
+{
+	static struct qd_actions actions;
+	struct qd_groups_context context = {.g = &groups, .now = {NOW}, .out = &actions};
+	struct qd_group_slot *s = lead(ONE(.name = "web"));
+	const struct qd_group_msg entry = {
+		.group = s->id, .node = 1, .why = QD_WHY_MAINTENANCE, .token = 4097};
+	groups.lease.held = s->constrained = true;
+	qd_group_member_take(&context, s, &entry, groups.config);
+	UNIT_OK(s->token == entry.token && !s->mine);
+	UNIT_EQUAL(actions.count, 0);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node that is behind also validates by its own table", an_outdated_table_counts},
+	{"a token for a maintenance starts no group with constraints",
+	 a_token_for_maintenance_starts_nothing},
 	{"a node that leaves with a stuck group does not say that all has stopped",
 	 a_stuck_group_has_not_stopped},
 	{"no maintenance begins while a harmless copy is stuck with an earlier definition",

@@ -214,7 +214,8 @@ static enum qd_reason_code reason_read(size_t len)
 
 static void codes_travel_in_the_tail(void)
 {
-	static const uint8_t tail[] = {0x01, 0x54, 3, 0, 0, 0, QD_TROUBLE_STILL_STOPS, QD_REASON_EVICTED, 1};
+	static const uint8_t tail[] = {0x01, 0x54, 6, 0, 0, 0, QD_TROUBLE_STILL_STOPS, QD_REASON_EVICTED,
+				       1,    0,	   0, 0};
 	struct qd_group_remote web = there();
 	web.reason_code = QD_REASON_EVICTED;
 	web.exposed = 1;
@@ -233,14 +234,34 @@ static void codes_travel_in_the_tail(void)
 		for (size_t cut = tail_at + 1; cut < len; cut++)
 			UNIT_OK(!qd_report_read(&b, 1, report, cut));
 		report[tail_at + 2] = 2; /* too short for its group */
-		UNIT_OK(!qd_report_read(&b, 1, report, len - 1));
-		report[tail_at + 2] = 6; /* a later release has added to it, and has more codes */
+		UNIT_OK(!qd_report_read(&b, 1, report, len - 4));
+		report[tail_at + 2] = 9; /* a later release has added to it, and has more codes */
 		UNIT_EQUAL(reason_read(len + 3), QD_REASON_EVICTED);
-		report[len - 3] = report[len - 2] = report[len - 1] = UINT8_MAX;
+		report[len - 6] = report[len - 5] = report[len - 4] = UINT8_MAX;
 		UNIT_EQUAL(reason_read(len + 3), QD_REASON_NONE);
 		UNIT_EQUAL(b.trouble[1].code, QD_TROUBLE_NEEDS_PERSON);
 		UNIT_EQUAL(qd_history_find(&b, WEB, 1)->exposed, 0);
 	}
+}
+
+static void forecasts_travel_in_the_tail(void)
+{
+	begin();
+	a.hang_guards[1] = QD_HANG_GUARD_WATCHDOG;
+	a.forecasts = (struct qd_forecasts){
+		.leader = 1, .count = 2, .list = {{WEB, 1, 2, QD_WHY_NONE}, {7, 2, 0, QD_WHY_COUNT}}};
+	UNIT_OK(qd_report_read(&b, 1, report, write_report(1, NULL, true)));
+	UNIT_EQUAL(b.hang_guards[1], QD_HANG_GUARD_WATCHDOG);
+	UNIT_EQUAL(b.forecasts.count, 1); /* the second has a reason of a later release */
+	UNIT_OK(b.forecasts.list[0].group == WEB && b.forecasts.list[0].from == 1 &&
+		b.forecasts.list[0].to == 2);
+	unit_case("a member's report leaves them");
+	UNIT_OK(qd_report_read(&b, 2, report, write_report(2, NULL, true)));
+	UNIT_EQUAL(b.forecasts.count, 1);
+	unit_case("that node has gone back to a release without them");
+	UNIT_OK(qd_report_read(&b, 1, report, write_report(1, NULL, false)));
+	UNIT_EQUAL(b.forecasts.count, 0);
+	UNIT_EQUAL(b.hang_guards[1], QD_HANG_GUARD_UNKNOWN);
 }
 
 static void older_sentences_give_codes(void)
@@ -358,6 +379,7 @@ static void times_of_checks_go_with_their_table(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"the leader's forecasts travel in the tail", forecasts_travel_in_the_tail},
 	{"no wall clock changes the order of starts", no_clock_changes_the_order},
 	{"a flapping group pushes no other one out", a_flapping_group_pays_for_itself},
 	{"the file has the starts of its node, and is taken whole or not at all",

@@ -22,7 +22,7 @@ static void leftovers_are_stopped(void)
 	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_OFFLINE);
 }
 
-/* In maintenance nothing is asked of an agent, whatever happens; afterwards all are checked, and repaired. */
+/* In maintenance nothing but checks is asked of an agent, whatever happens; afterwards all are checked, and repaired. */
 static void left_alone(void)
 {
 	begin_online();
@@ -31,12 +31,13 @@ static void left_alone(void)
 	w.runs[FILES] = false;
 	qd_lifecycle_ended(&w.lifecycle, FILES, w.now);
 	take();
+	all_obey();
 	pass(600000);
 	qd_lifecycle_stop(&w.lifecycle, w.now);
 	take();
 	qd_lifecycle_hurry(&w.lifecycle, w.now);
 	take();
-	UNIT_OK(!somebody_works() && qd_mono_is_never(qd_lifecycle_deadline(&w.lifecycle)));
+	all_obey();
 	UNIT_TEXT(w.log, "");
 	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
 	take();
@@ -48,6 +49,21 @@ static void left_alone(void)
 	all_obey();
 	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_ONLINE);
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
+}
+
+static void checks_only_observe(void)
+{
+	begin_online();
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
+	take();
+	all_obey();
+	w.runs[SERVICE] = false;
+	pass(10000);
+	UNIT_OK(w.lifecycle.resources[SERVICE].is_ailing && !w.lifecycle.resources[FILES].is_ailing);
+	w.runs[SERVICE] = true;
+	pass(10000);
+	UNIT_OK(!w.lifecycle.resources[SERVICE].is_ailing);
+	UNIT_TEXT(w.log, "");
 }
 
 /* quorumd starts in a maintenance, and finds only the address, or nothing. Then a person starts the rest. */
@@ -581,6 +597,7 @@ static void a_hurried_stop_waits_for_no_probe(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"in maintenance checks go on, and only observe", checks_only_observe},
 	{"a resource that stays down asks for no order", what_stays_down_asks_for_no_order},
 	{"after the end of the lease, a stop waits for no probe", a_hurried_stop_waits_for_no_probe},
 	{"what an operator has started beside a failed start is stopped", started_by_hand_beside_a_failure},

@@ -161,13 +161,13 @@ static bool node_2_leads(const struct vw *w)
 	return leader(w) == 2;
 }
 
-static bool is_held(const struct vw *w, uint32_t id)
+static bool flaps(const struct vw *w, uint32_t id)
 {
-	return (w->node[id].core.cluster.news.flags & QD_NEWS_HELD) != 0;
+	return (w->node[id].core.cluster.news.flags & QD_NEWS_FLAPS) != 0;
 }
 
 /* Node 1 of three has fallen out too often while `paused` are paused, and nodes 2 and 3 lead without it. */
-static struct vw *held_beside(uint64_t paused)
+static struct vw *flapped_beside(uint64_t paused)
 {
 	struct vw *w = running(3, QD_MODEL_NODE_MAJORITY);
 	if (paused != 0)
@@ -175,26 +175,29 @@ static struct vw *held_beside(uint64_t paused)
 	vw_isolate(w, 1, true);
 	UNIT_OK(vw_until(w, node_2_leads, 30000));
 	vw_run(w, 20000);
-	w->node[1].core.cluster.held_until = qd_mono_add(w->now, qd_span_ms(600000));
+	w->node[1].core.cluster.unfit.flaps_until = qd_mono_add(w->now, qd_span_ms(600000));
 	vw_isolate(w, 1, false);
 	vw_run(w, 30000);
 	return w;
 }
 
-static void held_only_where_others_run(void)
+static void who_flaps_keeps_its_vote(void)
 {
-	struct vw *w = held_beside(0);
-	UNIT_OK(is_held(w, 1));
+	struct vw *w = flapped_beside(0);
+	UNIT_OK(flaps(w, 1));
+	UNIT_EQUAL(w->node[2].core.cluster.stored.installed.members, 7);
 	UNIT_EQUAL(vw_owner(w), 2);
+	vw_isolate(w, 2, true);
+	vw_run(w, 30000);
+	UNIT_EQUAL(vw_owner(w), 3);
+	UNIT_EQUAL(pause_nodes(w, qd_set_of(1)), QD_REPLY_DONE);
+	UNIT_EQUAL(pause_nodes(w, 0), QD_REPLY_DONE);
+	vw_run(w, 1000);
+	UNIT_OK(!flaps(w, 1));
 	vw_free(w);
-	w = held_beside(qd_set_of(2) | qd_set_of(3));
-	UNIT_OK(!is_held(w, 1));
+
+	w = flapped_beside(qd_set_of(2) | qd_set_of(3));
 	UNIT_EQUAL(vw_owner(w), 1);
-	vw_free(w);
-	/* Where it could run nothing either, it stays out. */
-	w = held_beside(7);
-	UNIT_OK(is_held(w, 1));
-	UNIT_EQUAL(vw_owner(w), 0);
 	vw_free(w);
 }
 
@@ -206,8 +209,8 @@ static const struct unit_test TESTS[] = {
 	{"a paused leader whose work has ended lets another one lead", gives_way_when_its_work_ends},
 	{"a paused node leads where nobody else can, starts nothing, and remembers it over a restart",
 	 leads_where_nobody_else_can},
-	{"who fell out of views too often keeps out only where others could run the group",
-	 held_only_where_others_run},
+	{"who fell out of views too often keeps its vote, and leads only where no other could run the group",
+	 who_flaps_keeps_its_vote},
 	{"a node whose pause ends runs what it leads", is_resumed},
 };
 

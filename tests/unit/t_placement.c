@@ -244,7 +244,17 @@ static void doubted(void)
 	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
 }
 
+static void unfit(void)
+{
+	struct qd_group_slot *s = begin(NODES(1, 2), NODES(1, 2));
+	groups.lease.unfit = set(NODES(1));
+	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
+	s->owners = set(NODES(1));
+	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
+}
+
 static const struct unit_test TESTS[] = {
+	{"an unfit node gets a group only if no other may have it", unfit},
 	{"a node whose probe says no is tried only if all say so", doubted},
 	{"the table of preferred owners", preferred_owners},
 	{"the same with random_seed", preferred_owners_with_lots},

@@ -174,7 +174,62 @@ static void a_blocked_call_ends_the_turn(void)
 	end();
 }
 
+/* The stop script must not find the service at work: another node may have the group by then. */
+static void suspends_before_it_stops(void)
+{
+	if (!begin_in_cgroups())
+		return;
+	(void)group_table_group(&table, "web");
+	struct qd_resource_rule *rule = &group_table_script(&table, "server", script, "")->rule;
+	rule->suspend_by = QD_SUSPEND_FREEZE;
+	rule->is_alive_interval = qd_span_ms(1000);
+	put("web.server.forks", "");
+	send_table();
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	put("web.server.monitor.hangs", "");
+	time_passes(1000);
+	until(is_gone, "web.server.monitor.hangs", "a check that hangs");
+	(void)order(QD_ORDER_GROUP_SUSPEND, "web", 77);
+	qd_supervisor_poll(supervisor, rig_now());
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 77);
+	qd_supervisor_poll(supervisor, rig_now());
+	UNIT_OK(supervisor->list[0]->lifecycle.suspended);
+	becomes("web", QD_GROUP_IS_OFFLINE, stop);
+	end();
+}
+
+static bool has_ended_or_repeats(const void *group)
+{
+	return of(group)->group.is == QD_GROUP_IS_OFFLINE ||
+	       supervisor->list[0]->operations[0].stop_count > 4;
+}
+
+static void address_stops_without_its_agent(void)
+{
+	const char *agent = "resource.d/quorumd/address";
+	begin();
+	(void)group_table_group(&table, "web");
+	group_table_agent(&table, "address", QD_AGENT_OCF, "quorumd:address", "ip=192.0.2.77")
+		->rule.suspend_by = QD_SUSPEND_AGENT;
+	UNIT_EQUAL(setenv("OCF_ROOT", dir, 1), 0);
+	UNIT_OK(mkdir(path("resource.d"), 0755) == 0 && mkdir(path("resource.d/quorumd"), 0755) == 0);
+	put(agent, "#!/bin/sh\ncase $1 in start) : >$0.up ;; monitor) [ -e $0.up ] || exit 7 ;; esac\n");
+	UNIT_EQUAL(chmod(path(agent), 0755), 0);
+	send_table();
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	UNIT_EQUAL(unlink(path(agent)), 0); /* as if its disk had failed */
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 77);
+	until(has_ended_or_repeats, "web", "the end of the stop");
+	UNIT_OK(of("web")->group.is == QD_GROUP_IS_OFFLINE && of("web")->turn == stop);
+	put(agent, "#!/bin/sh\n[ $1 = stop ] || exit 7\n");
+	UNIT_EQUAL(chmod(path(agent), 0755), 0);
+	end();
+	UNIT_EQUAL(unsetenv("OCF_ROOT"), 0);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a stop waits for the suspension of what was being checked", suspends_before_it_stops},
+	{"an address is stopped although its agent cannot be executed", address_stops_without_its_agent},
 	{"a call that the kernel has blocked ends the turn", a_blocked_call_ends_the_turn},
 	{"failures are counted, with the last words, until a person forgets them", counts_failures},
 	{"checks that only are slow are told while they are", tells_of_slow_checks},

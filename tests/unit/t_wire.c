@@ -248,7 +248,7 @@ static const struct change CHANGES[] = {
 	{"the ninth flag", QD_MSG_NEWS, BODY + 41, 1, true},
 	{"the tenth flag", QD_MSG_NEWS, BODY + 41, 2, true},
 	{"the twelfth flag", QD_MSG_NEWS, BODY + 41, 8, true},
-	{"the thirteenth flag", QD_MSG_NEWS, BODY + 41, 16, false},
+	{"the sixteenth flag", QD_MSG_NEWS, BODY + 41, 128, true},
 	{"one more node heard", QD_MSG_NEWS, BODY + 58, 0x17, false},
 	{"one less node heard", QD_MSG_NEWS, BODY + 58, 0x03, false},
 	{"another node heard", QD_MSG_NEWS, BODY + 58, 0x15, true},

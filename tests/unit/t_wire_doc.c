@@ -131,7 +131,9 @@ static void values(void)
 		 QD_MODEL_COUNT},
 		{"| 40 | 2 | `flags` | 1 no vote, 2 stuck, 4 held, 8 joining, 16 join only, 32 leaving, 64 "
 		 "holds, "
-		 "128 runs, 256 gathered, 512 unfit, 1024 unwritable, 2048 full | 0..",
+		 "128 runs, 256 gathered, 512 bad config, 1024 unwritable, 2048 full, 4096 lossy, 8192 "
+		 "flaps, "
+		 "16384 no exec, 32768 stop stuck | 0..",
 		 QD_NEWS_FLAGS_ALL + 1},
 		{"| 2 | 1 | `traffic` | 0 node to node, 1 request to the witness, 2 its answer | 0..",
 		 QD_WIRE_TRAFFIC_COUNT},

@@ -98,6 +98,7 @@ static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 			report(w, id, QD_REPORT_STOPPED, a->u.group.turn, n->stop_ms);
 		return;
 	case QD_ACTION_SELF_RESET:
+	case QD_ACTION_RESET_NOW:
 		UNIT_OK(n->sticks);
 		n->runs = false; /* from here on it is its administrator's */
 		return;
@@ -191,7 +192,7 @@ static bool has_text(const struct vw *w, const struct vw_node *n, const struct v
 static void between_releases(const struct vw *w, struct qd_msg *m)
 {
 	if (w->node[m->to].older && m->kind <= QD_MSG_NEWS)
-		UNIT_OK(m->news.flags < QD_NEWS_UNFIT); /* it would refuse the packet */
+		UNIT_OK(m->news.flags < QD_NEWS_BAD_CONFIG); /* it would refuse the packet */
 	if (w->node[m->from].older && m->kind == QD_MSG_HELLO)
 		m->exchange.echo = 0;
 	if (w->node[m->from].older && m->kind == QD_MSG_BACK_OK)

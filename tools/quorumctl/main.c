@@ -16,8 +16,9 @@ static const struct qd_ctl_command commands[] = {
 	 "  --watch        print again at every change\n" QD_CTL_SOCKET_HELP "\n"
 	 "Exit status: 0 healthy, 1 degraded, 2 no quorum or no disk holder, 3 the daemon cannot be "
 	 "reached.\n"},
-	{"why", qd_ctl_why_run, "[--json] [--socket PATH]",
-	 "Explain the state of the quorum as this node sees it, and what to do.\n\n"
+	{"why", qd_ctl_why_run, "[GROUP] [--json] [--socket PATH]",
+	 "Explain what is wrong as this node sees it, and what to do.\n"
+	 "With a GROUP: whether it serves, where it goes if its node fails, and what keeps that node out.\n\n"
 	 "  --json         as JSON\n" QD_CTL_SOCKET_HELP "\n"
 	 "Exit status: 0 quorate, 2 not quorate, 3 the daemon cannot be reached.\n"},
 	{"plan", qd_ctl_plan_run,

@@ -113,6 +113,8 @@ static bool warn_all(const struct qd_control_snapshot *s, const struct qd_contro
 	degraded = warn_degraded(s, g, warnings) || degraded;
 	degraded = qd_json_warn_maintenance(s, g, warnings) || degraded;
 	qd_json_warn_slow_stop(s, g, warnings);
+	if (qd_json_no_failover(s, g, text, sizeof(text)))
+		qd_json_warn(warnings, "no-failover", NULL, "%s", text);
 	degraded = qd_json_warn_standby(s, g, warnings) || degraded;
 	if (a->capabilities_known && !a->aptpl)
 		qd_json_warn(warnings, "no-aptpl", NULL,
@@ -323,27 +325,45 @@ char *qd_json_status(const struct qd_control_snapshot *s, const struct qd_contro
 	return qd_json_dump(qd_json_status_object(s, g));
 }
 
-char *qd_json_why(const struct qd_control_snapshot *s, const struct qd_control_groups *g)
+/* What is wrong with nodes and groups. */
+static void explain_troubles(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
+			     json_t *list)
 {
-	struct qd_why why;
-	char text[QD_WHY_TEXT_MAX];
-	json_t *list = json_array();
-	qd_why_explain(s, &why);
-	for (uint32_t i = 0; i < why.count; i++)
-		qd_json_append(list, qd_json_text(why.text[i]));
+	char text[QD_WHY_GROUP_MAX];
+	for (uint32_t id = qd_set_next(s->members, 0); s->has_cluster && id != 0;
+	     id = qd_set_next(s->members, id))
+		if (qd_why_unfit(s, id, text, sizeof(text)))
+			qd_json_append(list, qd_json_text(text));
 	if (qd_why_one_group(s) != NULL)
 		qd_json_append(list,
 			       qd_json_text(s->group.failed ? QD_WHY_ONE_GROUP_FAILED : qd_why_one_group(s)));
-	if ((s->has_group || g != NULL) && s->awaits[0] == '\0') {
-		qd_why_reset(s, text, sizeof(text));
-		qd_json_append(list, qd_json_text(text));
-	}
 	for (uint32_t i = 0; g != NULL && i < g->count; i++)
 		if (qd_why_group(s, g, i, text, sizeof(text)))
 			qd_json_append(list, qd_json_text(text));
 	if (g != NULL && g->trouble[0] != '\0')
 		qd_json_append(list, qd_json_text(g->trouble));
+	if (qd_json_no_failover(s, g, text, sizeof(text)))
+		qd_json_append(list, qd_json_text(text));
 	qd_json_why_standby(s, g, list);
+}
+
+/* The cause comes first: without quorum, that is the votes. */
+char *qd_json_why(const struct qd_control_snapshot *s, const struct qd_control_groups *g)
+{
+	struct qd_why why;
+	json_t *list = json_array();
+	qd_why_explain(s, &why);
+	if (why.quorate)
+		explain_troubles(s, g, list);
+	for (uint32_t i = 0; i < why.count; i++)
+		qd_json_append(list, qd_json_text(why.text[i]));
+	if (!why.quorate)
+		explain_troubles(s, g, list);
+	if ((s->has_group || g != NULL) && s->awaits[0] == '\0') {
+		char text[QD_WHY_TEXT_MAX];
+		qd_why_reset(s, text, sizeof(text));
+		qd_json_append(list, qd_json_text(text));
+	}
 	return qd_json_dump(json_pack("{s:b,s:o}", "quorate", why.quorate, "sentences", list));
 }
 

@@ -119,13 +119,13 @@ json_t *qd_json_node_details(const struct qd_control_snapshot *s, uint32_t id)
 			qd_json_append(links, link_of(s, &s->links[i]));
 	}
 	return json_pack(
-		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:s,s:o,s:o}", "state", qd_why_node_state(s, id), "member",
-		qd_set_has(v->members, id), "paused", qd_set_has(votes->paused, id), "weight",
+		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:s,s:o,s:o,s:s?}", "state", qd_why_node_state(s, id),
+		"member", qd_set_has(v->members, id), "paused", qd_set_has(votes->paused, id), "weight",
 		qd_json_integer(votes->weight[id - 1]), "vote", qd_json_integer(qd_votes_of(votes, id)),
 		"incarnation", qd_json_integer(v->incarnation[id - 1]), "configuration",
 		qd_json_tag(v->tags[id - 1]), "has_vote", (v->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0,
 		"store", qd_why_store_name(qd_why_store_health(s, id)), "replayed",
-		qd_json_integer(s->replayed[id - 1]), "links", links);
+		qd_json_integer(s->replayed[id - 1]), "links", links, "unfit", qd_why_unfit_code(s, id));
 }
 
 /* ------------------------------------------------ warnings */
@@ -226,6 +226,10 @@ bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings)
 					text);
 	for (uint32_t id = qd_set_next(s->members, 0); id != 0; id = qd_set_next(s->members, id))
 		degraded = warn_node(s, id, warnings) || degraded;
+	for (uint32_t id = qd_set_next(s->members, 0); id != 0; id = qd_set_next(s->members, id))
+		if (qd_why_unfit(s, id, text, sizeof(text)))
+			degraded =
+				qd_json_warn(warnings, "unfit", json_string(qd_why_name(s, id)), "%s", text);
 	degraded = warn_networks(s, warnings) || degraded;
 	degraded = qd_json_warn_witness(s, warnings) || degraded;
 	degraded = warn_tiebreaker(s, warnings) || degraded;

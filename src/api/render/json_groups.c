@@ -2,6 +2,7 @@
 /* Groups and their resources in the documents. */
 #include "api/render/json.h"
 #include "api/render/json_parts.h"
+#include "api/render/why_failover.h"
 #include "api/render/why_suspension.h"
 #include "conf/service_address.h"
 
@@ -172,12 +173,13 @@ static void short_reason(const struct qd_control_snapshot *s, const struct qd_co
 			 char *to, size_t cap_bytes)
 {
 	const struct qd_control_group *state = &g->list[i];
+	const enum qd_reason_code reason = qd_control_group_reason(g, i);
 	const bool by_hand = qd_control_group_shown(g, i) != qd_control_group_state(g, i);
 	if (state->node == 0 || state->why == QD_WHY_MAINTENANCE || state->why == QD_WHY_ROOM ||
 	    state->why == QD_WHY_USED || state->why == QD_WHY_TOGETHER)
 		qd_why_group_short(s, g, i, to, cap_bytes);
 	else if (state->told_by == state->node && !qd_why_group_is_good(g, i) &&
-		 qd_control_group_reason(g, i) == QD_REASON_WAITS)
+		 (reason == QD_REASON_WAITS || reason == QD_REASON_PENDING))
 		(void)snprintf(to, cap_bytes, "%s", state->reason);
 	else
 		(void)snprintf(to, cap_bytes, "%s", by_hand ? "stopped by hand" : "");
@@ -192,7 +194,21 @@ static const char *state_of(const struct qd_control_groups *g, uint32_t i)
 			     g->leader == 0;
 	if (g->list[i].suspended != 0 && qd_control_group_node(g, i) == g->node_id)
 		return "suspended";
-	return is == QD_GROUP_IS_OFFLINE && may_run ? "unknown" : qd_group_is_name(is);
+	return (is == QD_GROUP_IS_OFFLINE && may_run) || qd_control_group_is_unheard(g, i)
+		       ? "unknown"
+		       : qd_group_is_name(is);
+}
+
+static json_t *failover_of(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_failover f = qd_why_failover(s, g, i);
+	char text[QD_WHY_TEXT_MAX];
+	if (!qd_why_failover_text(s, g, i, text, sizeof(text)))
+		return json_null();
+	return json_pack("{s:o,s:s?,s:s?,s:o}", "to",
+			 name_or_null(s, f.answer == QD_FAILOVER_POSSIBLE ? f.to : 0), "none_because",
+			 qd_failover_code(f.answer), "kept_out_by", f.kept_out_by, "text",
+			 qd_json_text(text));
 }
 
 /* What every list of groups shows. */
@@ -205,13 +221,13 @@ static json_t *short_of(const struct qd_control_snapshot *s, const struct qd_con
 	short_reason(s, g, i, why, sizeof(why));
 	(void)qd_why_could_run_twice(s, g, i, twice, sizeof(twice)); /* "": it could not */
 	return json_pack(
-		"{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o,s:o,s:o,s:s,s:o}", "name", text_of(g, t->name), "state",
+		"{s:s,s:s,s:o,s:s,s:s,s:b,s:o,s:o,s:o,s:o,s:s,s:o,s:o}", "name", text_of(g, t->name), "state",
 		state_of(g, i), "node", name_or_null(s, qd_control_group_node(g, i)), "why", why, "wanted",
 		t->wanted != 0 ? "online" : "offline", "good", qd_why_group_is_good(g, i), "since_unix_ms",
 		since > 0 ? json_integer(since) : json_null(), "failures", failures_of(s, g, i, UINT32_MAX),
 		"farm", qd_json_text_or_null(text_of(g, t->farm)), "standby", qd_json_standby(s, g, i),
 		"on_quorum_loss", qd_why_stopped_for(g, i) != NULL ? "stop" : "suspend", "could_run_twice",
-		qd_json_text_or_null(twice));
+		qd_json_text_or_null(twice), "failover", failover_of(s, g, i));
 }
 
 /* It belongs to no node, and has not ended on this one; 0: on none that has said so. */
@@ -237,7 +253,7 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 {
 	const struct qd_table_group *t = qd_control_group_definition(g, i);
 	const struct qd_control_group *state = &g->list[i];
-	char text[QD_WHY_TEXT_MAX];
+	char text[QD_WHY_GROUP_MAX];
 	(void)qd_why_group(s, g, i, text, sizeof(text)); /* "": there is nothing to say */
 	json_t *group = short_of(s, g, i);
 	json_t *rest = json_pack(
@@ -325,6 +341,28 @@ void qd_json_warn_slow_stop(const struct qd_control_snapshot *s, const struct qd
 	}
 }
 
+/* A group with one owner is meant to be so, and a standby's "no" has its own warning. */
+static bool lacks_failover(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i)
+{
+	const enum qd_failover_answer answer = qd_why_failover(s, g, i).answer;
+	return qd_failover_is_none(answer) && answer != QD_FAILOVER_ONLY_OWNER &&
+	       answer != QD_FAILOVER_STANDBY_UNABLE;
+}
+
+bool qd_json_no_failover(const struct qd_control_snapshot *s, const struct qd_control_groups *g, char *to,
+			 size_t cap_bytes)
+{
+	uint32_t count = 0;
+	for (uint32_t i = 0; i < count_of(g); i++)
+		if (lacks_failover(s, g, i) && count++ == 0)
+			(void)qd_why_failover_text(s, g, i, to, cap_bytes); /* it is known */
+	if (count > 1)
+		(void)snprintf(to + strlen(to), cap_bytes - strlen(to),
+			       " %" PRIu32 " more group%s none: \"quorumctl why GROUP\".", count - 1,
+			       count == 2 ? " has" : "s have");
+	return count > 0;
+}
+
 bool qd_json_warn_maintenance(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			      json_t *warnings)
 {
@@ -376,6 +414,7 @@ bool qd_json_warn_groups(const struct qd_control_snapshot *s, const struct qd_co
 		return trouble == QD_TROUBLE_NEEDS_PERSON;
 	return qd_json_warn(warnings, "groups", NULL,
 			    "%" PRIu32 " of %" PRIu32
-			    " groups %s not as wanted: %s%s. \"quorumctl why\" says why.",
-			    bad, g->count, bad == 1 ? "is" : "are", names, bad > NAMED ? ", ..." : "");
+			    " group%s %s not as wanted: %s%s. \"quorumctl why\" says why.",
+			    bad, g->count, g->count == 1 ? "" : "s", bad == 1 ? "is" : "are", names,
+			    bad > NAMED ? ", ..." : "");
 }

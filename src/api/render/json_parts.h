@@ -53,6 +53,9 @@ bool qd_json_warn_cluster(const struct qd_control_snapshot *s, json_t *warnings)
 json_t *qd_json_groups_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g);
 bool qd_json_warn_groups(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			 json_t *warnings);
+/* Of the first group that has no node to go to, and how many more have none. False: there is none. */
+bool qd_json_no_failover(const struct qd_control_snapshot *s, const struct qd_control_groups *g, char *to,
+			 size_t cap_bytes);
 /* One that is between the two steps of its end. True: there is one. */
 bool qd_json_warn_maintenance(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			      json_t *warnings);

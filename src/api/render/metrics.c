@@ -2,6 +2,7 @@
 #include "api/render/metrics.h"
 
 #include "api/render/json_parts.h"
+#include "api/render/why_failover.h"
 #include "api/render/why_standby.h"
 #include "order/verbs.h"
 
@@ -137,6 +138,14 @@ static void put_groups(struct page *p, const struct qd_control_snapshot *s, cons
 	      "1 while the group is online on some node, or stopped because a person wants that.");
 	for (uint32_t i = 0; i < count; i++)
 		sample(p, LABELS("group", qd_control_group_name(g, i)), qd_why_group_is_good(g, i));
+	begin(p, "group_can_fail_over",
+	      "1 if the group has a node to go to when its own fails, 0 if not. Absent if it has one owner.");
+	for (uint32_t i = 0; i < count; i++) {
+		const enum qd_failover_answer answer = qd_why_failover(s, g, i).answer;
+		if (answer != QD_FAILOVER_UNKNOWN && answer != QD_FAILOVER_ONLY_OWNER)
+			sample(p, LABELS("group", qd_control_group_name(g, i)),
+			       answer == QD_FAILOVER_POSSIBLE);
+	}
 	begin(p, "group_start_duration_seconds",
 	      "Of its last start on this node, as quorumctl history counts it.");
 	for (uint32_t i = 0; i < count; i++)

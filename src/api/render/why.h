@@ -7,8 +7,9 @@
 #include "control/control.h"
 
 enum {
-	QD_WHY_SENTENCES = 31, /* as many as there are kinds; what is said of 64 nodes is said in one */
-	QD_WHY_TEXT_MAX = 640, /* with 64 names it is cut */
+	QD_WHY_SENTENCES = 31,	 /* as many as there are kinds; what is said of 64 nodes is said in one */
+	QD_WHY_TEXT_MAX = 640,	 /* with 64 names it is cut */
+	QD_WHY_GROUP_MAX = 2048, /* of qd_why_group() */
 };
 
 struct qd_why {
@@ -89,6 +90,10 @@ const char *qd_why_group_culprit(const struct qd_control_groups *g, uint32_t i);
 
 /* What a node does, in a word: "up" (member of the view), "joining", "down", "leaving", "held", "stuck", "left". */
 const char *qd_why_node_state(const struct qd_control_snapshot *s, uint32_t id);
+
+/* Why a node is unfit: a code, or NULL if it is not. And a sentence; false: it is not, or other sentences say it. */
+const char *qd_why_unfit_code(const struct qd_control_snapshot *s, uint32_t id);
+bool qd_why_unfit(const struct qd_control_snapshot *s, uint32_t id, char *to, size_t cap_bytes);
 
 /* How many links lead to the node. */
 uint32_t qd_why_links(const struct qd_control_snapshot *s, uint32_t id);

@@ -77,8 +77,8 @@ static void explain_apart(const struct qd_control_snapshot *s, uint64_t apart, s
 		{QD_NEWS_LEAVING, "shutting down."},
 		{QD_NEWS_STUCK, "stuck: the state store there cannot be written, or the newest configuration "
 				"does not arrive (\"quorumctl why\" there says which)."},
-		{QD_NEWS_HELD, "staying out for a while after leaving the membership too often: check the "
-			       "networks and the load there."},
+		{QD_NEWS_HELD,
+		 "staying out after losing too many packets: check the networks and the load there."},
 	};
 	uint64_t rest = apart & s->views.hears & ~qd_set_of(s->node_id);
 	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {

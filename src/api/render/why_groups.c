@@ -51,7 +51,8 @@ bool qd_why_group_is_good(const struct qd_control_groups *g, uint32_t i)
 {
 	const enum qd_group_is is = qd_control_group_state(g, i);
 	const bool wanted = qd_control_group_definition(g, i)->wanted != 0;
-	return wanted ? is == QD_GROUP_IS_ONLINE || is_spared(g, i) : is != QD_GROUP_IS_STUCK;
+	return wanted ? (is == QD_GROUP_IS_ONLINE && !qd_control_group_is_unheard(g, i)) || is_spared(g, i)
+		      : is != QD_GROUP_IS_STUCK;
 }
 
 bool qd_why_group_is_pending(const struct qd_control_groups *g, uint32_t i)
@@ -67,7 +68,7 @@ bool qd_why_group_is_pending(const struct qd_control_groups *g, uint32_t i)
 	case QD_GROUP_IS_ONLINE:
 	case QD_GROUP_IS_PARTIAL:
 		return (!wanted && state->why != QD_WHY_MAINTENANCE) || state->why == QD_WHY_ROOM ||
-		       state->why == QD_WHY_USED;
+		       state->why == QD_WHY_USED || qd_control_group_is_unheard(g, i);
 	case QD_GROUP_IS_OFFLINE:
 		/* What is not wanted may run still: the leader says when it knows. */
 		return state->why != (wanted ? QD_WHY_NOBODY : QD_WHY_NOT_WANTED) &&
@@ -117,7 +118,7 @@ static const struct qd_failure *newest_failure(const struct about *a, uint32_t n
 /* The last words of each node where it failed. */
 static void explain_failures(const struct about *a)
 {
-	enum { SAID_MAX = 3, WORDS_MAX = 80 }; /* the status has all */
+	enum { SAID_MAX = 3 }; /* the status has all */
 	uint32_t count = 0;
 	for (uint32_t id = qd_set_next(a->s->members, 0); id != 0; id = qd_set_next(a->s->members, id)) {
 		const struct qd_failure *f = newest_failure(a, id);
@@ -125,9 +126,8 @@ static void explain_failures(const struct about *a)
 			continue;
 		const char *name =
 			qd_why_resource_name(qd_control_groups_table(a->groups), a->group, f->resource);
-		explain(a, "; on %s %s: %.*s%s", qd_why_name(a->s, id),
-			name != NULL ? name : "a resource that was removed", WORDS_MAX, f->text,
-			strlen(f->text) > WORDS_MAX ? "..." : "");
+		explain(a, "; on %s %s: %s", qd_why_name(a->s, id),
+			name != NULL ? name : "a resource that was removed", f->text);
 	}
 	if (count == 0)
 		explain_reason(a, 0);
@@ -141,15 +141,18 @@ static void explain_nobody(const struct about *a)
 	const uint64_t away = owners & ~v->members;
 	const uint64_t paused = owners & v->members & v->header.votes.paused;
 	const uint64_t rest = owners & v->members & ~v->header.votes.paused;
-	explain(a, "Group %s runs nowhere: no possible owner is available. ", a->name);
+	explain(a, "Group %s runs nowhere: no possible owner is available.", a->name);
 	if (away != 0)
-		explain(a, "Start quorumd on %.159s; or ", qd_why_names(a->s, away).text);
+		explain(a, " %s %s not up: start quorumd there.", qd_why_subject(a->s, away).text,
+			qd_set_count(away) == 1 ? "is" : "are");
 	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id))
-		explain(a, "end a pause: \"quorumctl node resume %s\"; or ", qd_why_name(a->s, id));
+		explain(a, " Node %s is paused: \"quorumctl node resume %s\".", qd_why_name(a->s, id),
+			qd_why_name(a->s, id));
 	if (rest != 0)
-		explain(a, "wait until %.159s %s the present configuration; or ",
-			qd_why_names(a->s, rest).text, qd_set_count(rest) == 1 ? "has" : "have");
-	explain(a, "name another node in groups.%s.owners.", a->name);
+		explain(a, " %s %s nothing now: \"quorumctl status\" there says why.",
+			qd_why_subject(a->s, rest).text, qd_set_count(rest) == 1 ? "starts" : "start");
+	if ((a->s->members & ~owners) != 0)
+		explain(a, " groups.%s.owners rules out the other nodes.", a->name);
 }
 
 /* The same of an instance. False: its node is not what keeps it. */
@@ -272,6 +275,13 @@ static void explain_state(const struct about *a, enum qd_group_is is, uint32_t n
 		explain(a, ".");
 		return;
 	case QD_GROUP_IS_PARTIAL:
+		if (a->group->maintenance != 0) {
+			explain(a, "Group %s is in maintenance on %s, and nothing repairs it", a->name,
+				where);
+			explain_reason(a, node);
+			explain(a, ". When your work is done, \"quorumctl maintenance off %s\".", where);
+			return;
+		}
 		if (a->group->count == 1)
 			explain(a, "Group %s stays on %s, and does not run", a->name, where);
 		else
@@ -366,6 +376,9 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 			"Group %s is suspended here, because there is no quorum. It resumes when quorum "
 			"returns, unless another node was given the group meanwhile.",
 			a.name);
+	else if (!good && qd_control_group_is_unheard(g, i))
+		explain(&a, "Group %s was last %s on %s, which is not heard.", a.name, qd_group_is_name(is),
+			qd_why_name(s, node));
 	else if (!good && (node != 0 || is == QD_GROUP_IS_STUCK))
 		explain_state(&a, is, node);
 	else if (!good && !s->views.quorate)

@@ -164,21 +164,27 @@ bool qd_why_voter_unused(const struct qd_control_snapshot *s, char *to, size_t c
 	return true;
 }
 
+uint64_t qd_why_needed_nodes(const struct qd_control_snapshot *s)
+{
+	const struct qd_cluster_status *v = &s->views;
+	return needed_of(s, &v->header, v->members & ~without_store(s) & ~unable(s),
+			 qd_why_witness_store(s) == NULL ? tiebreakers_of(s, v->members) : 0);
+}
+
 void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const uint32_t tiebreakers = tiebreakers_of(s, v->members);
-	const uint64_t needed = needed_of(s, &v->header, v->members & ~without_store(s) & ~unable(s),
-					  qd_why_witness_store(s) == NULL ? tiebreakers : 0);
+	const uint64_t needed = qd_why_needed_nodes(s);
 	const bool tiebreaker_needed = tiebreakers != 0 && !qd_conf_header_quorate(&v->header, v->members, 0);
 	if (needed == 0 && !tiebreaker_needed) {
-		qd_why_add(w, "It survives the failure of any one node%s%s.",
+		qd_why_add(w, "The quorum survives the failure of any one node%s%s.",
 			   tiebreakers != 0 ? ", and that of the " : "",
 			   tiebreakers != 0 ? qd_why_tiebreaker(tiebreakers) : "");
 		return;
 	}
 	if (needed == 0)
-		qd_why_add(w, "It survives the failure of any one node, but not that of the %s.",
+		qd_why_add(w, "The quorum survives the failure of any one node, but not that of the %s.",
 			   qd_why_tiebreaker(tiebreakers));
 	else
 		qd_why_add(w, "The quorum is lost when %s%s fails%s%s.",
@@ -339,10 +345,8 @@ static void explain_wait(const struct qd_control_snapshot *s, struct qd_why *w)
 		explain_store(s, w);
 		return;
 	case QD_WAIT_HELD:
-		qd_why_add(w,
-			   "This node left the membership %" PRIu32
-			   " times recently and stays out for a while: check its networks and its load.",
-			   v->falls);
+		qd_why_add(w, "This node stays out, because all its links lose packets: check its cables and "
+			      "switch ports.");
 		return;
 	case QD_WAIT_COUNT:
 		break;

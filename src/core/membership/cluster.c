@@ -214,31 +214,6 @@ static uint64_t voters(const struct qd_votes *v)
 	return set;
 }
 
-/* That node leads only because all its members are paused, and runs nothing, whereas this node could. Pauses made while
- * this node stayed out are not known here. */
-static bool leads_in_vain(const struct qd_cluster *c, uint32_t id)
-{
-	const struct qd_conf_header *h = &c->stored.header;
-	return !c->config.has_groups && qd_change_is_paused(h, id) &&
-	       !qd_change_is_paused(h, c->config.node_id) && qd_change_has_node(h, c->config.node_id) &&
-	       (c->members[id - 1].news.flags & QD_NEWS_RUNS) == 0;
-}
-
-/* A view exists without this node. The hold-down applies only then: a view that has admitted this node may need it. Its
- * leader may still announce the previous view. */
-static bool others_lead(const struct qd_cluster *c)
-{
-	const bool inside = c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_PROMISED;
-	const uint64_t own = inside ? c->stored.installed.epoch : 0;
-	const uint32_t follows = qd_tiebreaker_successor(c);
-	for (uint32_t id = qd_set_next(c->hears, 0); id != 0; id = qd_set_next(c->hears, id))
-		if (id != c->config.node_id && id != follows && c->members[id - 1].news_known &&
-		    c->members[id - 1].news.leading != 0 && c->members[id - 1].news.leading != own &&
-		    !leads_in_vain(c, id))
-			return true;
-	return false;
-}
-
 static uint32_t own_flags(const struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
@@ -247,8 +222,6 @@ static uint32_t own_flags(const struct qd_cluster_context *t)
 		flags |= QD_NEWS_NO_VOTE;
 	if (qd_cluster_is_stuck(c, t->now))
 		flags |= QD_NEWS_STUCK;
-	if (qd_mono_before(t->now, c->held_until) && others_lead(c))
-		flags |= QD_NEWS_HELD;
 	if (c->state == QD_CLUSTER_JOINING && qd_mono_before(t->now, c->joining_since))
 		flags |= QD_NEWS_JOINING;
 	/* A node that its own configuration has removed may be a member, but does not propose. */
@@ -257,10 +230,13 @@ static uint32_t own_flags(const struct qd_cluster_context *t)
 	/* Where no reset comes, it could neither take the disk nor, once interrupted, prove quorum for the others. */
 	if (t->must_reset && QD_RULE(RESET_JOINS))
 		flags |= QD_NEWS_JOIN_ONLY;
+	/* The two together ask for a drain, which only group/unfit.c may do. */
+	const bool hides_stop = (flags & ~c->unfit.causes & QD_NEWS_JOIN_ONLY) != 0;
+	flags |= qd_unfit_flags(c) & ~(hides_stop ? (uint32_t)QD_NEWS_STOP_STUCK : 0u);
 	if (c->leaving && !qd_leave_is_silent(t))
 		flags |= QD_NEWS_LEAVING;
 	if (c->condition.bad_config)
-		flags |= QD_NEWS_UNFIT;
+		flags |= QD_NEWS_BAD_CONFIG;
 	if (c->condition.store != QD_STORE_OK)
 		flags |= c->condition.store == QD_STORE_FULL ? QD_NEWS_FULL : QD_NEWS_UNWRITABLE;
 	if (qd_tiebreaker_held(c) != 0)
@@ -316,25 +292,6 @@ static struct qd_mono join_wait_end(const struct qd_cluster *c, const struct qd_
 	return qd_mono_add(qd_mono_add(now, c->config.detection), times->challenge);
 }
 
-static void count_fall(struct qd_cluster_context *t)
-{
-	struct qd_cluster *c = t->c;
-	const struct qd_span quiet = qd_span_mul(t->times->takeover, 30);
-	if (c->falls > 0 && qd_mono_reached(t->now, qd_mono_add(c->last_fall, quiet)))
-		c->falls = 0;
-	c->falls++;
-	c->last_fall = t->now;
-	if (c->falls < 4) /* three falls in a while are bad luck */
-		return;
-	int64_t hold_s = QD_HOLD_MIN_S;
-	for (uint32_t i = 4; i < c->falls && hold_s < QD_HOLD_MAX_S; i++)
-		hold_s *= 2;
-	if (hold_s > QD_HOLD_MAX_S)
-		hold_s = QD_HOLD_MAX_S;
-	c->held_until = qd_mono_add(t->now, qd_span_ms(hold_s * 1000));
-	qd_cluster_trace(t, QD_TRACE_HELD, c->falls, (uint64_t)hold_s, 0);
-}
-
 void qd_cluster_lose(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -343,7 +300,7 @@ void qd_cluster_lose(struct qd_cluster_context *t)
 	 * rejoin. */
 	qd_persist_drop_pending(c);
 	qd_cluster_move(t, QD_CLUSTER_JOINING);
-	count_fall(t);
+	qd_unfit_fell(t);
 }
 
 void qd_cluster_init(struct qd_cluster *c, const struct qd_cluster_config *config, struct qd_mono now)
@@ -481,6 +438,7 @@ void qd_cluster_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
 	prevention_tick(t);
+	qd_unfit_tick(t);
 	c->flags = own_flags(t);
 	/* A change needs the old voters until it is done. */
 	c->own_voters = voters(&c->stored.header.votes) |
@@ -515,8 +473,7 @@ struct qd_mono qd_cluster_deadline(const struct qd_cluster *c, const struct qd_t
 		return QD_MONO_ZERO; /* never stepped */
 	if (c->lease.held)
 		d = qd_mono_min(d, c->lease.begin_stop);
-	if ((c->flags & QD_NEWS_HELD) != 0)
-		d = qd_mono_min(d, c->held_until);
+	d = qd_mono_min(d, qd_unfit_deadline(c));
 	if ((c->flags & QD_NEWS_JOINING) != 0)
 		d = qd_mono_min(d, c->joining_since);
 	if (c->leaving && !c->awaits_stop && (c->flags & QD_NEWS_RUNS) == 0)
@@ -546,8 +503,6 @@ struct qd_mono qd_cluster_rests_until(const struct qd_cluster *c, const struct q
 				      struct qd_mono now)
 {
 	struct qd_mono d = qd_tiebreaker_rests_until(c, times, now);
-	if (qd_mono_before(now, c->held_until))
-		d = qd_mono_min(d, c->held_until);
 	if (qd_mono_before(now, c->disk.renewals_until))
 		d = qd_mono_min(d, c->disk.renewals_until);
 	if (qd_mono_before(now, c->back_until))

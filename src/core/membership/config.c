@@ -184,10 +184,10 @@ static void close_change(struct qd_cluster_context *t)
 static bool can_be_successor(const struct qd_cluster *c, uint32_t id)
 {
 	const struct qd_member *m = &c->members[id - 1];
-	const uint32_t unfit = QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY | QD_NEWS_STUCK | QD_NEWS_HELD |
-			       QD_NEWS_NO_VOTE | QD_NEWS_UNWRITABLE; /* it might never have its turn */
+	const uint32_t unable = QD_NEWS_LEAVING | QD_NEWS_JOIN_ONLY | QD_NEWS_STUCK | QD_NEWS_HELD |
+				QD_NEWS_NO_VOTE | QD_NEWS_UNWRITABLE; /* it might never have its turn */
 	return qd_set_has(c->leader.view.members & c->stored.header.votes.nodes, id) &&
-	       id != c->config.node_id && m->heard && m->news_known && (m->news.flags & unfit) == 0 &&
+	       id != c->config.node_id && m->heard && m->news_known && (m->news.flags & unable) == 0 &&
 	       m->news.promised <= c->leader.view.epoch; /* else it follows no more */
 }
 
@@ -199,38 +199,36 @@ static uint32_t successor_among(const struct qd_cluster *c, uint64_t nodes)
 	return 0;
 }
 
-/* Members that can use the configuration in force. */
 static uint64_t who_is_fit(const struct qd_cluster *c)
 {
-	uint64_t fit = c->leader.view.members;
-	for (uint32_t id = qd_set_next(fit, 0); id != 0; id = qd_set_next(fit, id))
-		if ((c->members[id - 1].news.flags & QD_NEWS_UNFIT) != 0)
-			fit &= ~qd_set_of(id);
-	return fit;
+	return c->leader.view.members & ~qd_unfit_flagged(c, c->leader.view.members, QD_NEWS_UNFIT);
 }
 
-/* Members that may also run this node's work. */
-static uint64_t who_is_free(const struct qd_cluster *c)
+/* An operator may overrule a symptom, but not a configuration that the node cannot use. */
+static uint64_t who_may_run(const struct qd_cluster *c)
 {
-	return who_is_fit(c) & ~c->stored.header.votes.paused;
+	const uint64_t members = c->leader.view.members & ~c->stored.header.votes.paused;
+	return members & ~qd_unfit_flagged(c, members, QD_NEWS_BAD_CONFIG);
 }
 
+/* One that may also run this node's work; an unfit one last. */
 static uint32_t free_successor(const struct qd_cluster *c)
 {
-	return successor_among(c, who_is_free(c));
+	const uint32_t successor = successor_among(c, who_may_run(c) & who_is_fit(c));
+	return successor != 0 ? successor : successor_among(c, who_may_run(c));
 }
 
 /* A paused leader still decides about groups. */
 static uint32_t fit_successor(const struct qd_cluster *c)
 {
-	const uint32_t successor = free_successor(c);
+	const uint32_t successor = successor_among(c, who_may_run(c) & who_is_fit(c));
 	return successor != 0 || !c->config.has_groups ? successor : successor_among(c, who_is_fit(c));
 }
 
 /* A paused or unfit successor is better than none, because it inherits the knowledge of leases. */
 static uint32_t any_successor(const struct qd_cluster *c)
 {
-	const uint32_t successor = fit_successor(c);
+	const uint32_t successor = fit_successor(c) != 0 ? fit_successor(c) : free_successor(c);
 	return successor != 0 ? successor : successor_among(c, c->leader.view.members);
 }
 
@@ -293,8 +291,7 @@ static bool has_unwritable(const struct qd_cluster *c)
 {
 	const uint64_t members = c->leader.view.members & c->hears;
 	for (uint32_t id = qd_set_next(members, 0); id != 0; id = qd_set_next(members, id)) {
-		const uint32_t flags = id == c->config.node_id ? c->flags : c->members[id - 1].news.flags;
-		if ((flags & (QD_NEWS_UNWRITABLE | QD_NEWS_LEAVING)) == QD_NEWS_UNWRITABLE)
+		if ((qd_cluster_flags(c, id) & (QD_NEWS_UNWRITABLE | QD_NEWS_LEAVING)) == QD_NEWS_UNWRITABLE)
 			return QD_RULE(VOTES_SPARE_STORE);
 	}
 	return false;
@@ -398,7 +395,7 @@ enum qd_reply qd_handover_to(struct qd_cluster_context *t, uint32_t to)
 	if (c->handing || c->leader.change_open)
 		return QD_REPLY_BUSY;
 	const uint32_t successor = to != 0 ? to : free_successor(c);
-	if (successor == 0 || !can_be_successor(c, successor) || !qd_set_has(who_is_free(c), successor))
+	if (successor == 0 || !can_be_successor(c, successor) || !qd_set_has(who_may_run(c), successor))
 		return QD_REPLY_NO_SUCH_NODE;
 	begin_handover(t, successor);
 	c->handing_operator = true;
@@ -422,13 +419,30 @@ static uint32_t next_successor(const struct qd_cluster *c)
 {
 	const uint64_t members = c->leader.view.members;
 	for (uint32_t id = qd_set_next(members, c->config.node_id); id != 0; id = qd_set_next(members, id))
-		if (can_be_successor(c, id) && qd_set_has(who_is_free(c), id))
+		if (can_be_successor(c, id) && qd_set_has(who_may_run(c), id))
 			return id;
 	return free_successor(c);
 }
 
-/* The successor that this leader should yield to; 0: none. It yields if it was removed, cannot run the group, cannot
- * use the configuration, or is paused and runs nothing. */
+/* The successor of a leader that is unfit; 0: it stays. A hand-over is a new view. That would cost a member whose store
+ * fails its groups, and the single group would stop. */
+static uint32_t relieved_by(const struct qd_cluster_context *t)
+{
+	const struct qd_cluster *c = t->c;
+	const bool is_harmless = (c->config.has_groups || !t->runs) && !has_unwritable(c) &&
+				 qd_proposer_view_fits(c, &c->leader.view);
+	if (!is_harmless || !QD_RULE(UNFIT_HANDS_OVER))
+		return 0;
+	if (c->condition.bad_config) /* it starts nothing */
+		return fit_successor(c) != 0 ? fit_successor(c) : free_successor(c);
+	/* An older release does not tell whether it has the same symptom. */
+	return qd_unfit_agreed(c, qd_set_of(c->config.node_id), c->unfit.causes & QD_NEWS_OF_SYMPTOMS) != 0
+		       ? fit_successor(c)
+		       : 0;
+}
+
+/* The successor that this leader should yield to; 0: none. It yields if it was removed, cannot run the group, is unfit,
+ * or is paused and runs nothing. */
 static uint32_t gives_way_to(const struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
@@ -439,8 +453,8 @@ static uint32_t gives_way_to(const struct qd_cluster_context *t)
 		return any_successor(c);
 	if (t->gives_up)
 		return next_successor(c);
-	if (c->condition.bad_config && (c->config.has_groups || !t->runs) && QD_RULE(UNFIT_HANDS_OVER))
-		return fit_successor(c);
+	if ((c->flags & QD_NEWS_UNFIT) != 0 && relieved_by(t) != 0)
+		return relieved_by(t);
 	const bool idle = !t->acts && !c->config.has_groups;
 	return qd_change_is_paused(&c->stored.header, self) && idle ? free_successor(c) : 0;
 }

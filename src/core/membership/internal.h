@@ -95,6 +95,32 @@ static inline uint32_t qd_view_leader(const struct qd_view *v)
 	return v->epoch == 0 ? 0 : qd_epoch_node(v->epoch);
 }
 
+/* The flags of a node that is heard, or of this one. */
+static inline uint32_t qd_cluster_flags(const struct qd_cluster *c, uint32_t id)
+{
+	return id == c->config.node_id ? c->flags : c->members[id - 1].news.flags;
+}
+
+/* --- membership/unfit.c: a node that sends heartbeats and cannot do its duty ---------------------------------------- */
+/* Before its flags are needed. */
+void qd_unfit_tick(struct qd_cluster_context *t);
+struct qd_mono qd_unfit_deadline(const struct qd_cluster *c);
+/* It has lost a view. */
+void qd_unfit_fell(struct qd_cluster_context *t);
+/* What its news say of all this, with QD_NEWS_HELD. */
+uint32_t qd_unfit_flags(const struct qd_cluster *c);
+/* Those of `among` that have one of these flags. They are heard, or this node. */
+uint64_t qd_unfit_flagged(const struct qd_cluster *c, uint64_t among, uint32_t flags);
+/* The same as far as all nodes know these flags, so that all come to one result. */
+uint64_t qd_unfit_agreed(const struct qd_cluster *c, uint64_t among, uint32_t flags);
+/* Those of `lossy` that this node or another sound one has left out of its candidate set. They stay out: their news come
+ * too seldom for sets to agree, and meanwhile no lease is renewed. */
+uint64_t qd_unfit_left_out(const struct qd_cluster *c, uint64_t lossy);
+/* It is lossy, and its candidate set lacks a member that another node of that set hears. */
+bool qd_unfit_would_exclude(const struct qd_cluster *c);
+/* The other members could go on if this machine were reset, and none of them has a stuck stop, too. */
+bool qd_unfit_is_dispensable(const struct qd_cluster *c);
+
 /* --- membership/regroup.c: making views -------------------------------------------------------------------------- */
 void qd_regroup_tick(struct qd_cluster_context *t);
 void qd_regroup_message(struct qd_cluster_context *t, const struct qd_msg *m);

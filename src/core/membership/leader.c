@@ -3,6 +3,8 @@
  * (docs/internals/membership.md sections 4 and 5). proposer.c chooses the leader. */
 #include "core/membership/internal.h"
 
+enum { PROOFS_PER_ROUND = 8 }; /* at most, to one member */
+
 static struct qd_mono round_start(const struct qd_leader *l, uint64_t round)
 {
 	const bool known = round != 0 && round <= l->round && round + QD_ROUNDS_KEPT > l->round;
@@ -232,10 +234,11 @@ void qd_leader_message(struct qd_cluster_context *t, const struct qd_msg *m)
 	x->runs = a->runs;
 	x->has_vote = a->has_vote;
 	qd_survivor_answer(t, m->from, a->round, round_start(l, a->round));
-	if (a->round <= x->answered)
+	if (a->round == 0 || a->round < x->answered)
 		return;
+	if (a->round > x->answered) /* of a repeat, the first time counts */
+		x->answer_at[a->round % QD_ROUNDS_KEPT] = t->now;
 	x->answered = a->round;
-	x->answer_at[a->round % QD_ROUNDS_KEPT] = t->now;
 	const struct qd_mono before = c->lease.start;
 	renew_lease(t);
 	if (c->lease.held && c->lease_epoch == l->view.epoch && before.ns == c->lease.start.ns)
@@ -253,6 +256,25 @@ bool qd_leader_send_proof(struct qd_cluster_context *t, uint32_t id)
 	return true;
 }
 
+/* Members that have not answered this round, and those whose link may have lost PROVED. */
+static uint64_t who_may_miss_round(const struct qd_cluster *c)
+{
+	const struct qd_leader *l = &c->leader;
+	const uint64_t others = l->view.members & l->installed_by & ~qd_set_of(c->config.node_id);
+	uint64_t found = others & ~c->losses.clean;
+	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id))
+		found |= c->members[id - 1].answered != l->round ? qd_set_of(id) : 0;
+	return QD_RULE(PROOF_REPEATED) ? found : 0;
+}
+
+static void send_proofs(struct qd_cluster_context *t, uint64_t nodes)
+{
+	t->c->leader.repeat_at = qd_mono_add(t->now, qd_span_div(t->times->poll, PROOFS_PER_ROUND));
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
+		if (!qd_leader_send_proof(t, id))
+			return;
+}
+
 static void begin_round(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -262,9 +284,7 @@ static void begin_round(struct qd_cluster_context *t)
 		l->next_round = qd_mono_add(l->next_round, period);
 	l->round++;
 	l->round_start[l->round % QD_ROUNDS_KEPT] = t->now;
-	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id))
-		if (id != c->config.node_id && !qd_leader_send_proof(t, id))
-			return;
+	send_proofs(t, l->view.members & ~qd_set_of(c->config.node_id));
 }
 
 /* Repeats INSTALL to the members that have not confirmed it. */
@@ -293,6 +313,8 @@ void qd_leader_tick(struct qd_cluster_context *t)
 	}
 	if (qd_mono_reached(t->now, l->next_round))
 		begin_round(t);
+	else if (qd_mono_reached(t->now, l->repeat_at) && who_may_miss_round(c) != 0)
+		send_proofs(t, who_may_miss_round(c));
 	renew_lease(t);
 	remind(t);
 	remember_tiebreaker(t);
@@ -303,7 +325,7 @@ void qd_leader_tick(struct qd_cluster_context *t)
 struct qd_mono qd_leader_deadline(const struct qd_cluster *c, const struct qd_times *times)
 {
 	const struct qd_leader *l = &c->leader;
-	struct qd_mono d = l->next_round;
+	struct qd_mono d = qd_mono_min(l->next_round, who_may_miss_round(c) != 0 ? l->repeat_at : QD_NEVER);
 	if (!c->lease.held)
 		d = qd_mono_min(d, qd_mono_add(l->since, times->begin_stop));
 	if ((l->view.members & ~l->installed_by & ~qd_set_of(c->config.node_id)) != 0)

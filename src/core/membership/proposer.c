@@ -109,12 +109,21 @@ void qd_regroup_candidate(struct qd_cluster_context *t)
 				h.hears[id - 1] |= qd_set_of(of);
 	}
 	const struct qd_votes votes = newest_voters(c, h.usable);
+	const uint64_t lossy = QD_RULE(LOSSY_LEFT_OUT) ? qd_unfit_agreed(c, h.usable, QD_NEWS_LOSSY) : 0;
+	const uint32_t leader = leader_heard(c, h.usable), holder = holder_heard(c, h.usable);
 	const struct qd_candidate_order order = {
 		.votes = &votes,
-		.leader = leader_heard(c, h.usable),
-		.holder = holder_heard(c, h.usable),
+		.leader = qd_set_has(lossy, leader) ? 0 : leader,
+		.holder = qd_set_has(lossy, holder) ? 0 : holder,
 		.together = members_heard(c, h.usable, epoch_led(c, h.usable)),
+		.lossy = lossy,
 	};
+	const uint64_t out = qd_unfit_left_out(c, lossy);
+	h.usable &= ~out;
+	c->set = qd_candidate(&h, self, &order);
+	if (out == 0 || 2 * qd_set_count(c->set & votes.nodes) > qd_set_count(votes.nodes))
+		return;
+	h.usable |= out; /* their votes are needed */
 	c->set = qd_candidate(&h, self, &order);
 }
 
@@ -163,16 +172,11 @@ bool qd_proposer_all_are_here(const struct qd_cluster *c)
 	return qd_set_contains(c->set, c->stored.header.votes.nodes);
 }
 
-static uint32_t flags_of(const struct qd_cluster *c, uint32_t id)
-{
-	return id == c->config.node_id ? c->flags : c->members[id - 1].news.flags;
-}
-
 /* A node in the set has a store that remembers which epochs were used. */
 static bool votes_are_here(const struct qd_cluster *c)
 {
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
-		if ((flags_of(c, id) & (QD_NEWS_NO_VOTE | QD_NEWS_JOIN_ONLY)) == 0 &&
+		if ((qd_cluster_flags(c, id) & (QD_NEWS_NO_VOTE | QD_NEWS_JOIN_ONLY)) == 0 &&
 		    qd_change_has_node(&c->stored.header, id))
 			return true;
 	return false;
@@ -181,7 +185,7 @@ static bool votes_are_here(const struct qd_cluster *c)
 bool qd_proposer_could_propose(const struct qd_cluster *c, uint32_t id)
 {
 	const struct qd_news *n = id == c->config.node_id ? &c->news : &c->members[id - 1].news;
-	const uint32_t flags = flags_of(c, id);
+	const uint32_t flags = qd_cluster_flags(c, id);
 	if ((flags & QD_NEWS_JOIN_ONLY) != 0 ||
 	    ((flags & QD_NEWS_LEAVING) != 0 && !qd_leave_may_propose(c, id)))
 		return n->leading != 0; /* a leader on its way out still takes care of its view */
@@ -244,11 +248,12 @@ bool qd_proposer_may_propose(const struct qd_cluster *c)
 /* All of the set must come to one order, or each would wait for the other. */
 static bool is_unfit(const struct qd_cluster *c, uint32_t id)
 {
-	return (flags_of(c, id) & QD_NEWS_UNFIT) != 0 && (c->set & c->older) == 0 && QD_RULE(UNFIT_LAST);
+	return qd_unfit_agreed(c, qd_set_of(id), QD_NEWS_UNFIT & ~(uint32_t)QD_NEWS_UNWRITABLE) != 0 &&
+	       QD_RULE(UNFIT_LAST);
 }
 
-/* The holder of the tiebreaker comes first, then lower ids. Paused nodes come after all others, and nodes that cannot
- * use the configuration last, because as leaders they start nothing. */
+/* The holder of the tiebreaker comes first, then lower ids. Paused nodes come after all others, and unfit ones
+ * last. */
 static bool comes_first(const struct qd_cluster *c, uint32_t id, uint32_t holder)
 {
 	const uint32_t self = c->config.node_id;
@@ -272,6 +277,8 @@ uint32_t qd_proposer_rank(const struct qd_cluster *c)
 		return QD_NODES_MAX;
 	if (c->handing)
 		return QD_NODES_MAX; /* it waits for its successor */
+	if (qd_unfit_would_exclude(c))
+		return QD_NODES_MAX;
 	if (self == leader || self == c->successor)
 		return 0;
 	rank += leader != 0;
@@ -312,7 +319,7 @@ static uint64_t who_counts(const struct qd_cluster *c)
 {
 	uint64_t set = c->set;
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
-		if ((flags_of(c, id) & QD_NEWS_NO_VOTE) != 0 && QD_RULE(NO_VOTE_WHEN_NEW) &&
+		if ((qd_cluster_flags(c, id) & QD_NEWS_NO_VOTE) != 0 && QD_RULE(NO_VOTE_WHEN_NEW) &&
 		    QD_RULE(DOOMED_SET))
 			set &= ~qd_set_of(id);
 	return set;
@@ -324,14 +331,26 @@ static uint64_t who_could_store(const struct qd_cluster *c)
 {
 	uint64_t set = c->set;
 	for (uint32_t id = qd_set_next(c->set, 0); id != 0; id = qd_set_next(c->set, id))
-		if ((flags_of(c, id) & QD_NEWS_UNWRITABLE) != 0 && QD_RULE(DOOMED_STORE))
+		if ((qd_cluster_flags(c, id) & QD_NEWS_UNWRITABLE) != 0 && QD_RULE(DOOMED_STORE))
 			set &= ~qd_set_of(id);
 	return set;
 }
 
+/* A view whose members all hear each other goes on proving quorum, even if a store hangs. It is not given up for a
+ * tiebreaker that does not answer. */
+static uint32_t tiebreakers_to_try(const struct qd_cluster *c)
+{
+	const bool view_works = (c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_LEADING) &&
+				c->lease.held && qd_set_contains(c->hears, c->stored.installed.members) &&
+				QD_RULE(WORKING_VIEW_KEPT);
+	const uint32_t answering = (c->disk.reachable ? QD_TIEBREAKER_DISK : 0u) |
+				   (c->witness.answered ? QD_TIEBREAKER_WITNESS : 0u);
+	return view_works ? qd_tiebreaker_gettable(c) & answering : qd_tiebreaker_gettable(c);
+}
+
 bool qd_proposer_could_be_quorate(const struct qd_cluster *c)
 {
-	const uint32_t tiebreakers = qd_tiebreaker_held(c) | qd_tiebreaker_gettable(c);
+	const uint32_t tiebreakers = qd_tiebreaker_held(c) | tiebreakers_to_try(c);
 	const uint64_t able = who_could_store(c);
 	if (!knows_newest(c)) /* a leader can count them */
 		return able == c->set || leader_heard(c, c->set) == 0;

@@ -106,7 +106,10 @@ void qd_cluster_status_get(const struct qd_node *n, struct qd_cluster_status *ou
 	out->survivor = active ? survivor(n, out->others) : 0;
 	out->leaving = c->leaving;
 	out->views = c->views;
-	out->falls = c->falls;
+	out->falls = c->unfit.falls;
+	if (qd_mono_before(n->now, c->unfit.flaps_until))
+		out->flaps_s =
+			1 + (uint32_t)(qd_span_to_ms(qd_mono_sub(c->unfit.flaps_until, n->now)) / 1000);
 	show_nodes(c, out);
 	show_votes(c, active ? v->members : c->set, out);
 }

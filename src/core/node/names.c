@@ -129,7 +129,7 @@ const char *qd_cluster_wait_text(enum qd_cluster_wait wait)
 		[QD_WAIT_INSTALL] = "a quorate set of nodes has not installed the membership yet",
 		[QD_WAIT_JOIN_ONLY] = "this node may only join (prevent quorum)",
 		[QD_WAIT_STORE] = "this node's state store does not answer",
-		[QD_WAIT_HELD] = "this node left the membership too often, and stays out for a while",
+		[QD_WAIT_HELD] = "this node's links lose packets, so it stays out",
 		[QD_WAIT_OTHER_VOTER] = "the tiebreaker that this node reaches is not the one that votes",
 	};
 	NAME_OF(texts, wait, QD_WAIT_COUNT);

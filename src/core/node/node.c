@@ -119,13 +119,14 @@ static void send_packets(struct qd_arb_context *t, const struct qd_link_sends *s
 	}
 }
 
-/* Updates the set of heard nodes after a packet or a timeout. True: it has changed. */
+/* Updates the heard nodes and their losses after a packet or a timeout. True: they have changed. */
 static bool notify_heard(struct qd_arb_context *t, struct qd_cluster_context *ct)
 {
 	struct qd_node *n = t->node;
 	const uint64_t heard = qd_links_heard(&n->links);
 	const uint64_t before = n->cluster.hears & ~qd_set_of(n->config.node_id);
-	bool changed = false;
+	bool changed = memcmp(&n->cluster.losses, &n->links.losses, sizeof(n->links.losses)) != 0;
+	n->cluster.losses = n->links.losses;
 	for (uint32_t id = qd_set_next(heard | before, 0); id != 0; id = qd_set_next(heard | before, id))
 		if (qd_cluster_heard(ct, id, qd_set_has(heard, id), n->links.peers[id - 1].incarnation))
 			changed = true;
@@ -204,6 +205,14 @@ void qd_node_runs(struct qd_node *n, bool runs)
 	n->rests_until = QD_MONO_ZERO;
 }
 
+void qd_node_has_symptoms(struct qd_node *n, uint32_t flags)
+{
+	if (flags == n->cluster.unfit.of_groups)
+		return;
+	n->cluster.unfit.of_groups = flags;
+	n->rests_until = n->due = QD_MONO_ZERO;
+}
+
 void qd_node_takes_over(struct qd_node *n)
 {
 	n->cluster.continuity.took_over = true;
@@ -249,6 +258,7 @@ static void tick_views(struct qd_arb_context *t, const struct qd_link_sends *sen
 	struct qd_node *n = t->node;
 	show_disk(n);
 	n->cluster.older = qd_links_lacking(&n->links, QD_FEATURE_CONDITION);
+	n->cluster.sees_no_symptoms = qd_links_lacking(&n->links, QD_FEATURE_SYMPTOMS);
 	struct qd_cluster_context ct = cluster_context(t);
 	qd_cluster_tick(&ct);
 	send_packets(t, sends);

@@ -10,11 +10,17 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 	const struct qd_view *v = &c->stored.installed;
 	const bool follows = c->state == QD_CLUSTER_MEMBER && c->want.promised == v->epoch;
 	const bool active = follows || c->state == QD_CLUSTER_LEADING;
+	const uint64_t unfit =
+		active ? qd_unfit_flagged(c, v->members, QD_NEWS_UNFIT | QD_NEWS_JOIN_ONLY) : 0;
+	const uint64_t stuck = qd_unfit_flagged(c, unfit, QD_NEWS_STOP_STUCK);
 	*out = (struct qd_node_lease){
 		.epoch = active ? v->epoch : 0,
 		.members = active ? v->members : 0,
 		.nodes = c->stored.header.votes.nodes,
 		.paused = c->stored.header.votes.paused,
+		.unfit = unfit,
+		.stuck = stuck | qd_unfit_flagged(c, unfit, QD_NEWS_JOIN_ONLY),
+		.doomed = qd_unfit_flagged(c, stuck, QD_NEWS_JOIN_ONLY),
 		.leader = active ? qd_view_leader(v) : 0,
 		.breaks = c->continuity.breaks,
 		.last_edit = c->continuity.last_edit,
@@ -25,6 +31,8 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 		.agreed = qd_leader_owns_any(c, now) && !c->leader.change_open,
 		.awaits = qd_leader_owns_any(c, now) && qd_continuity_awaits(c, now),
 		.leaves = c->leaving,
+		.may_reset = c->condition.resets_when_stuck,
+		.is_dispensable = qd_set_has(stuck, c->config.node_id) && qd_unfit_is_dispensable(c),
 		.free_at = qd_leader_owns_any(c, now) ? c->leader.free_at : QD_NEVER,
 	};
 }

@@ -190,7 +190,7 @@ static void text_stored(struct qd_operator *o, const struct qd_config_result *r)
 		return;
 	memcpy(o->change, r->digest, sizeof(o->change));
 	o->prechecking = true;
-	qd_precheck_begin(o->config.precheck, r->digest, o->newer);
+	qd_precheck_begin(o->config.precheck, r->digest, o->newer, o->votes.paused);
 }
 
 /* The core decides, and its reply goes to the client. */

@@ -2,6 +2,7 @@
 #include "daemon/orders/precheck.h"
 
 #include "conf/cluster_conf.h"
+#include "group/change.h"
 #include "quorumd/errors.h"
 
 #include <stdarg.h>
@@ -73,11 +74,10 @@ static void on_all_agreed(void *context, struct qd_mono now)
 	p->result = (struct qd_control_reply){.reply = QD_REPLY_DONE};
 }
 
-void qd_precheck_begin(struct qd_precheck *p, const uint8_t digest[QD_DIGEST_BYTES], const char *newer)
+void qd_precheck_begin(struct qd_precheck *p, const uint8_t digest[QD_DIGEST_BYTES], const char *newer,
+		       uint64_t paused)
 {
-	const struct qd_cluster *c = &p->config.node->cluster;
-	const uint64_t others =
-		c->state == QD_CLUSTER_LEADING ? c->leader.view.members & ~qd_set_of(c->config.node_id) : 0;
+	const uint64_t others = qd_change_who_prechecks(p->config.node, newer[0] == '\0' ? paused : 0);
 	p->unheard = others & ~qd_rpc_heard(p->config.rpc);
 	(void)snprintf(p->newer, sizeof p->newer, "%s", newer);
 	qd_rpc_ask(&p->call, others & ~p->unheard, (struct qd_rpc_request){.kind = QD_RPC_PRECHECK}, digest);

@@ -33,8 +33,10 @@ struct qd_precheck;
 /* NULL: no memory. The caller frees it. */
 struct qd_precheck *qd_precheck_open(const struct qd_precheck_config *config);
 
-/* The leader's end. The transfer serves the text. `newer`: a setting in it that released programs do not know; "": none. */
-void qd_precheck_begin(struct qd_precheck *p, const uint8_t digest[QD_DIGEST_BYTES], const char *newer);
+/* The leader's end. The transfer serves the text. `newer`: a setting in it that released programs do not know; "": none.
+ * `paused`: the nodes that are paused in it. */
+void qd_precheck_begin(struct qd_precheck *p, const uint8_t digest[QD_DIGEST_BYTES], const char *newer,
+		       uint64_t paused);
 /* NULL: members are still being asked. Else whether all can use it, or which cannot and why. */
 const struct qd_control_reply *qd_precheck_result(const struct qd_precheck *p);
 /* Members that the last precheck left out, because they were not heard. */

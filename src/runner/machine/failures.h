@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The failures of one group's resources since they were last cleared, and which of them are not yet reported to
- * quorumd. Restarts are counted in group/lifecycle.c. */
+ * quorumd. Restarts are counted in group/lifecycle/lifecycle.c. */
 #ifndef QD_RUNNER_MACHINE_FAILURES_H
 #define QD_RUNNER_MACHINE_FAILURES_H
 

@@ -98,6 +98,9 @@ static inline const char *qd_instance_name(const struct qd_instance *instance)
 				       : qd_table_text(instance->definition->table, instance->group->name);
 }
 
+/* The last line that a running child has printed so far. */
+void qd_child_line(const struct qd_machine *machine, const struct qd_child *child, char line[QD_LINE_MAX]);
+
 /* Of a status from waitpid(). */
 struct qd_exit qd_exit_of(int status);
 

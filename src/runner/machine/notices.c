@@ -35,10 +35,12 @@ static void take_reason(struct qd_instance *instance, uint32_t i)
 	char *shown = qd_shown(instance)->reason;
 	const char *group = qd_instance_name(instance);
 	const enum qd_reason_code code = instance->report.reason;
-	const bool lasts =
-		code == QD_REASON_WAITS || code == QD_REASON_DEGRADED || code == QD_REASON_CHECK_REPEATED;
+	const bool lasts = code == QD_REASON_WAITS || code == QD_REASON_DEGRADED ||
+			   code == QD_REASON_CHECK_REPEATED || code == QD_REASON_AILING;
 	qd_reason_sentence(instance, text);
-	if (code != QD_REASON_NONE && !(lasts && strcmp(text, shown) == 0))
+	if (code == QD_REASON_PENDING && shown[0] == '\0') /* its later lines are in the log anyway */
+		qd_log_group(QD_LEVEL_NOTICE, group, "%s: %s", group, text);
+	else if (code != QD_REASON_NONE && code != QD_REASON_PENDING && !(lasts && strcmp(text, shown) == 0))
 		qd_log_group(QD_LEVEL_WARNING, group, "%s: %s", group, text);
 	memcpy(shown, text, sizeof text);
 	count_failure(instance, i);

@@ -75,7 +75,7 @@ static pid_t start_process(const struct qd_scope *scope, const struct qd_call *c
 						.is_command = is_command,
 						.filter = resource->rule.output};
 	const struct qd_started started = {table->state_dir, source.group};
-	/* The group is not harmless before that. Of OCF agents only addresses are suspended so. */
+	/* The group is not harmless before that. */
 	const bool urgent = call->what == QD_DO_SUSPEND && resource->rule.suspend_by == QD_SUSPEND_AGENT;
 	const bool starts = call->what == QD_DO_START && !checks;
 	struct qd_process_start how = {.prepare = qd_process_prepare_agent,
@@ -90,8 +90,7 @@ static pid_t start_process(const struct qd_scope *scope, const struct qd_call *c
 				       .launch = is_command ? qd_table_text(table, resource->launch) : NULL,
 				       .guarded = starts && !qd_agent_is_own(scope),
 				       .urgent = urgent,
-				       .instead = urgent && resource->kind == QD_AGENT_OCF ? qd_ip_suspend
-											   : NULL};
+				       .instead = call->withdraws ? qd_ip_suspend : NULL};
 	const pid_t pid = qd_scope_spawn(&scope->machine->scopes, NAME_OF(scope), &how);
 	const int problem = errno;
 	qd_close(&how.output_fd); /* the process has it */
@@ -121,11 +120,14 @@ static int start_child(const struct qd_scope *scope, const struct qd_call *call,
 		fds[0] >= 0 ? start_process(scope, call, command, fds[1], &child->link->output) : -1;
 	const int problem = pid < 0 ? errno : 0;
 	qd_close(&fds[1]);
-	if (pid < 0)
+	if (pid < 0) {
 		qd_machine_release(scope->machine, child, &(struct qd_last_line){0});
-	else
-		child->pid = pid;
-	return problem;
+		return problem;
+	}
+	child->pid = pid;
+	if (call->what == QD_DO_START)
+		await_exec(child);
+	return 0;
 }
 
 int qd_machine_spawn(const struct qd_scope *scope, const struct qd_call *call, struct qd_child *child)
@@ -144,8 +146,6 @@ int qd_machine_spawn(const struct qd_scope *scope, const struct qd_call *call, s
 				    ? E2BIG
 				    : start_child(scope, call, &command, child);
 	qd_command_end(&command);
-	if (problem == 0 && call->what == QD_DO_START)
-		await_exec(child);
 	return problem;
 }
 
@@ -172,6 +172,12 @@ void qd_machine_release(struct qd_machine *machine, struct qd_child *child, stru
 	qd_close(&child->link->exec_fd);
 	free(child->link);
 	child->link = NULL;
+}
+
+void qd_child_line(const struct qd_machine *machine, const struct qd_child *child, char line[QD_LINE_MAX])
+{
+	qd_output_peek(&machine->outputs, child->link != NULL ? child->link->output : NULL, line,
+		       QD_LINE_MAX);
 }
 
 bool qd_machine_script_is_ocf(const struct qd_scope *scope)
@@ -261,6 +267,11 @@ void qd_machine_gather(const struct qd_scope *scope)
 int32_t qd_machine_take_manual_start(const struct qd_scope *scope)
 {
 	return qd_manual_start_adopt(&scope->machine->scopes, NAME_OF(scope), scope->table, scope->resource);
+}
+
+bool qd_machine_has_manual_start(const struct qd_scope *scope)
+{
+	return qd_manual_start_exists(scope->table, scope->resource);
 }
 
 int32_t qd_machine_watch(const struct qd_scope *scope)

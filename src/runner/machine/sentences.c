@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/machine/sentences.h"
 
+#include "runner/machine/machine.h"
 #include "supervisor/agent.h"
 
 #include <errno.h>
@@ -174,6 +175,31 @@ static void add_wait(struct sentence *s, const struct qd_operation *op)
 		add_outcome(s, op);
 }
 
+/* Neither the time so far nor anything else that would make it a new line of the log each time. */
+static void add_pending(struct sentence *s, const struct qd_instance *instance, uint32_t i)
+{
+	const struct qd_operation *op = &instance->operations[i];
+	const struct qd_table_resource *resource = qd_instance_resource(instance, i);
+	const bool starts = op->what == QD_DO_START;
+	char line[QD_LINE_MAX];
+	qd_child_line(instance->env->machine, &op->child, line);
+	if (op->step == QD_CALL_TESTS)
+		add(s, "runs, and its start waits for a check");
+	else if (op->child.pid != 0 && qd_machine_exec_state(&op->child) == QD_EXEC_PENDING)
+		add(s, "its %s waits for its program to load", starts ? "start" : "stop");
+	else if (op->phase == QD_OPERATION_LEAVING)
+		add(s, "its stop waits for its processes to end");
+	else
+		add(s, "its %s has not returned", starts ? "start" : "stop");
+	add(s, ", for up to %g s",
+	    seconds(starts ? resource->rule.start_timeout : resource->rule.stop_timeout));
+	if (line[0] == '\0' && qd_agent_is_command(resource))
+		qd_outputs_command_line(&instance->env->machine->outputs, qd_instance_name(instance),
+					qd_table_text(instance->definition->table, resource->name), line,
+					sizeof line);
+	add_line(s, line);
+}
+
 static const char *why_repeated(const struct qd_instance *instance, const struct qd_operation *op)
 {
 	if (instance->surroundings.lacking != 0 && !op->fault.blameless)
@@ -231,6 +257,12 @@ static void add_reason(struct sentence *s, const struct qd_instance *instance, u
 		return;
 	case QD_REASON_EVICTED:
 		add(s, QD_DISKS_SILENT ", and another owner reads them: the group is evicted");
+		return;
+	case QD_REASON_PENDING:
+		add_pending(s, instance, i);
+		return;
+	case QD_REASON_AILING:
+		add_failure(s, instance, i);
 		return;
 	case QD_REASON_NONE:
 	case QD_REASON_NOT_CONFIGURED:

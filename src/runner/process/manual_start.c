@@ -117,8 +117,9 @@ static bool is_copy(int process, const struct likeness *l)
 	return is_call(line, l->table, l->resource);
 }
 
-pid_t qd_manual_start_adopt(const struct qd_scopes *scopes, const char *scope, const struct qd_table *table,
-			    const struct qd_table_resource *r)
+/* `scopes` NULL: nothing is moved. */
+static pid_t find_copies(const struct qd_scopes *scopes, const char *scope, const struct qd_table *table,
+			 const struct qd_table_resource *r)
 {
 	struct likeness l = {.table = table, .resource = r, .user = user_of(table, r)};
 	find_interpreter(qd_table_text(table, r->agent), l.interpreter);
@@ -133,10 +134,22 @@ pid_t qd_manual_start_adopt(const struct qd_scopes *scopes, const char *scope, c
 			pid > 0 ? openat(dirfd(all), d->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 		if (process < 0)
 			continue;
-		if (is_copy(process, &l) && qd_scope_take(scopes, scope, pid) && adopted == 0)
+		if (is_copy(process, &l) && (scopes == NULL || qd_scope_take(scopes, scope, pid)) &&
+		    adopted == 0)
 			adopted = pid;
 		(void)close(process); /* read-only: nothing can be lost */
 	}
 	(void)closedir(all); /* the same */
 	return adopted;
+}
+
+pid_t qd_manual_start_adopt(const struct qd_scopes *scopes, const char *scope, const struct qd_table *table,
+			    const struct qd_table_resource *r)
+{
+	return find_copies(scopes, scope, table, r);
+}
+
+bool qd_manual_start_exists(const struct qd_table *table, const struct qd_table_resource *r)
+{
+	return find_copies(NULL, NULL, table, r) != 0;
 }

@@ -11,5 +11,7 @@
  * root or of its `user`, in this network namespace, and in no scope of any runner. The id of one of them; 0: there is none. */
 pid_t qd_manual_start_adopt(const struct qd_scopes *scopes, const char *scope, const struct qd_table *table,
 			    const struct qd_table_resource *r);
+/* There is such a process. It stays where it is. */
+bool qd_manual_start_exists(const struct qd_table *table, const struct qd_table_resource *r);
 
 #endif

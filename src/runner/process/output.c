@@ -286,12 +286,18 @@ static enum qd_trace_level read_last_line(const struct qd_outputs *o, struct qd_
 	return level;
 }
 
-void qd_output_last_line(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes)
+void qd_output_peek(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes)
 {
 	to[0] = '\0';
+	if (out != NULL)
+		(void)read_last_line(o, out, to, cap_bytes); /* a reason has no level */
+}
+
+void qd_output_last_line(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes)
+{
+	qd_output_peek(o, out, to, cap_bytes);
 	if (out == NULL)
 		return;
-	(void)read_last_line(o, out, to, cap_bytes); /* a reason has no level */
 	out->asked = true;
 	drop_if_unused(out);
 }

@@ -38,7 +38,9 @@ struct qd_output_source {
 int qd_output_make(struct qd_outputs *o, const struct qd_output_source *source, struct qd_output **made);
 /* The reading end of one that an earlier runner made. It is taken, also when this fails: false. */
 bool qd_output_adopt(struct qd_outputs *o, const struct qd_output_source *source, int reader);
-/* The last line that was printed until now, kept or not, "" for none. To be called once for each that was made; NULL is legal. */
+/* The last line that was printed until now, kept or not, "" for none. NULL is legal. */
+void qd_output_peek(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes);
+/* The same for the last time: to be called once for each that was made. */
 void qd_output_last_line(const struct qd_outputs *o, struct qd_output *out, char *to, size_t cap_bytes);
 
 /* The last line of that command, running or ended; "" for none, or if its filter leaves that line out. */

@@ -134,6 +134,8 @@ static void print_whole(const json_t *all, const json_t *g)
 	print_remote(all, g);
 	if (text[0] != '\0')
 		(void)printf("  %s\n", text);
+	if (json_is_object(json_object_get(g, "failover")))
+		(void)printf("  %s\n", qd_prop_text(json_object_get(g, "failover"), "text"));
 }
 
 static void print_instance(const json_t *g)

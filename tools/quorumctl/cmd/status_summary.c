@@ -89,8 +89,9 @@ static void print_nodes_in_state(const json_t *nodes, const char *state)
 		const json_t *n = json_array_get(nodes, i);
 		if (!qd_prop_is(n, "state", state))
 			continue;
-		(void)printf("%s%s%s", separator, qd_prop_text(n, "name"),
-			     qd_prop_true(n, "paused") ? " (paused)" : "");
+		(void)printf("%s%s%s%s", separator, qd_prop_text(n, "name"),
+			     qd_prop_true(n, "paused") ? " (paused)" : "",
+			     json_is_string(json_object_get(n, "unfit")) ? " (unfit)" : "");
 		separator = ", ";
 	}
 }

@@ -76,6 +76,7 @@ struct qd_case {
 	bool needs_tiebreaker; /* the nodes' own votes are not enough */
 	bool lapses;	       /* all leases end before the disk or witness is taken over */
 	bool may_lapse;	       /* or perhaps, before the death of the leader is noticed */
+	bool may_keep_view; /* there is no quorum for a new view, but the leader can still prove the present one */
 
 	/* qd_case_simulate() */
 	bool unlike;		       /* the rules do not leave the groups where they are now */

@@ -394,6 +394,9 @@ static json_t *doubts_of(const struct qd_case *c)
 		qd_document_append(list, "The groups did not settle in the simulation.");
 	if (c->quorum == QD_CASE_UNKNOWN && c->count > 0)
 		qd_document_append(list, "Without the quorum all groups stop instead.");
+	if (c->may_keep_view)
+		qd_document_append(list, "No new membership can be stored, but the present one may last. "
+					 "Then the groups of the other nodes keep running.");
 	if (f->config.conf.has_group || c->conf->has_group)
 		qd_document_append(
 			list, "The script of the setting `group` runs on the leader, and is not part of the "

@@ -65,6 +65,8 @@ void qd_case_count(struct qd_case *c)
 		c->quorum = QD_CASE_NO;
 	else
 		c->quorum = c->needs_tiebreaker ? gets_tiebreaker(c) : QD_CASE_YES;
+	c->may_keep_view = regroups && c->quorum == QD_CASE_NO && c->node != f->leader &&
+			   qd_votes_quorate(&c->votes, f->voters & ~qd_set_of(c->node), 0);
 	const bool counted = c->needs_tiebreaker ? gets_tiebreaker(c) != QD_CASE_NO : keeps_tiebreaker(c);
 	c->votes_present = qd_votes_sum(&c->votes, voters, counted ? tiebreaker : 0);
 	/* Nobody gets it before the leases that count on it are over (docs/internals/membership.md section 6), but for

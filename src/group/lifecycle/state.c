@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "group/lifecycle_state.h"
 
-#include "group/lifecycle_internal.h"
+#include "group/lifecycle/internal.h"
 
 void qd_lifecycle_save(const struct qd_lifecycle *l, struct qd_lifecycle_state *out)
 {

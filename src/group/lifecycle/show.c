@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Read-only queries of a lifecycle. */
 #include "base/assert.h"
-#include "group/lifecycle_internal.h"
+#include "group/lifecycle/internal.h"
 
 const char *qd_resource_state_name(enum qd_resource_state state)
 {
@@ -66,8 +66,9 @@ static struct qd_mono due(const struct qd_lifecycle *l, uint32_t i)
 struct qd_mono qd_lifecycle_deadline(const struct qd_lifecycle *l)
 {
 	struct qd_mono at = QD_NEVER;
-	for (uint32_t i = 0; i < l->count && !qd_lifecycle_in_maintenance(l); i++)
-		at = qd_mono_min(at, due(l, i));
+	for (uint32_t i = 0; i < l->count; i++)
+		if (!qd_lifecycle_in_maintenance(l) || is_observed(l, i))
+			at = qd_mono_min(at, due(l, i));
 	return at;
 }
 

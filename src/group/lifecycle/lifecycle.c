@@ -2,7 +2,7 @@
 #include "group/lifecycle.h"
 
 #include "base/assert.h"
-#include "group/lifecycle_internal.h"
+#include "group/lifecycle/internal.h"
 
 #include <string.h>
 
@@ -297,6 +297,18 @@ static void wait_for_checks(struct qd_lifecycle *l, struct qd_mono now)
 	}
 }
 
+static void observe(struct qd_lifecycle *l, struct qd_mono now)
+{
+	for (uint32_t i = 0; i < l->count; i++) {
+		const struct qd_resource *r = &l->resources[i];
+		if (!is_observed(l, i))
+			continue;
+		if (r->busy != QD_DO_NONE && !r->ended && qd_mono_reached(now, r->busy_by))
+			call_off(l, i, now);
+		tick_online(l, i, now);
+	}
+}
+
 void qd_lifecycle_tick(struct qd_lifecycle *l, struct qd_mono now)
 {
 	bool changed = !qd_lifecycle_in_maintenance(l) && !qd_lifecycle_is_probing(l);
@@ -305,6 +317,8 @@ void qd_lifecycle_tick(struct qd_lifecycle *l, struct qd_mono now)
 	l->suspended = l->suspended && l->wanted;
 	if (!qd_lifecycle_in_maintenance(l) && qd_lifecycle_is_probing(l))
 		wait_for_checks(l, now);
+	if (qd_lifecycle_in_maintenance(l))
+		observe(l, now);
 	while (changed) {
 		changed = false;
 		if ((l->hurried || l->evicted) && all_are_down(l))
@@ -421,9 +435,9 @@ void qd_lifecycle_set_maintenance(struct qd_lifecycle *l, bool on, struct qd_mon
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct qd_resource *r = &l->resources[i];
 		r->check_at = now;
-		/* Its time ran out during the maintenance, when no other check could show a stall. */
-		if (!on && r->state == QD_RESOURCE_ONLINE && r->busy == QD_DO_CHECK &&
-		    qd_mono_reached(now, r->busy_by))
+		r->is_ailing = false;
+		/* It may have looked while the operator was at work. */
+		if (!on && r->state == QD_RESOURCE_ONLINE && qd_resource_do_is_check(r->busy))
 			r->recalled = true;
 	}
 	if (!on && QD_RULE(MAINTENANCE_REPROBES))
@@ -633,8 +647,11 @@ void qd_lifecycle_done(struct qd_lifecycle *l, uint32_t resource, enum qd_resour
 		}
 	} else if (r->state == QD_RESOURCE_ONLINE && what == QD_DO_LOOKS_ALIVE) {
 		r->looks_alive_at = later(l, l->rules[resource].looks_alive_interval, now);
-		if (did != QD_DID_GOOD || ended)
+		if (did != QD_DID_GOOD || ended || r->is_ailing)
 			r->check_at = now;
+	} else if (is_observed(l, resource)) {
+		r->is_ailing = fault.blameless ? r->is_ailing : did != QD_DID_GOOD || ended;
+		checks_again(l, resource, now);
 	} else if (r->state == QD_RESOURCE_ONLINE) {
 		if (!qd_lifecycle_repeats(r, ended && did == QD_DID_GOOD ? QD_DID_BAD : did, fault, now) &&
 		    !checked(l, resource, did, ended, now))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A group whose lease is over: its resources are made harmless side by side, and resumed in the order in which they start
  * (docs/internals/scheduler.md, "When the lease ends"). */
-#include "group/lifecycle_internal.h"
+#include "group/lifecycle/internal.h"
 
 /* A start or a stop that is under way has effects which nobody can hold back. */
 static bool can_suspend(const struct qd_lifecycle *l)
@@ -23,6 +23,14 @@ void qd_lifecycle_suspend(struct qd_lifecycle *l, struct qd_mono now)
 	l->wanted = l->suspended = can_suspend(l);
 	l->suspended_until = qd_mono_add(now, qd_span_ms(QD_SUSPENDED_MAX_MS));
 	qd_lifecycle_tick(l, now);
+}
+
+bool qd_lifecycle_awaits_recall(const struct qd_lifecycle *l)
+{
+	for (uint32_t i = 0; i < l->count && l->suspended; i++)
+		if (l->resources[i].recalled && qd_resource_do_is_check(l->resources[i].busy))
+			return QD_RULE(SUSPEND_BEFORE_STOP);
+	return false;
 }
 
 void qd_lifecycle_resume(struct qd_lifecycle *l, struct qd_mono now)

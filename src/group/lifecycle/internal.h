@@ -45,6 +45,13 @@ static inline bool is_wanted(const struct qd_lifecycle *l, uint32_t i)
 	return true;
 }
 
+static inline bool is_observed(const struct qd_lifecycle *l, uint32_t i)
+{
+	return l->maintenance == QD_MAINTENANCE_ON && l->resources[i].state == QD_RESOURCE_ONLINE &&
+	       (l->resources[i].busy == QD_DO_NONE || qd_resource_do_is_check(l->resources[i].busy)) &&
+	       l->resources[i].suspension == QD_SUSPENSION_NONE && QD_RULE(MAINTENANCE_OBSERVES);
+}
+
 /* Neither the group nor a resource that this one needs is suspended. */
 static inline bool needs_serve(const struct qd_lifecycle *l, uint32_t i)
 {
@@ -119,7 +126,7 @@ static inline bool is_needed(const struct qd_lifecycle *l, uint32_t i)
 void qd_lifecycle_ask(struct qd_lifecycle *l, uint32_t i, enum qd_resource_do what, struct qd_mono now);
 void qd_lifecycle_tick(struct qd_lifecycle *l, struct qd_mono now);
 
-/* --- lifecycle_blame.c */
+/* --- blame.c */
 enum qd_reaction qd_lifecycle_reaction(const struct qd_resource_rule *rule, struct qd_fault fault);
 /* The answer to a thorough check. True: it is inconclusive, and another one follows. */
 bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struct qd_fault fault,
@@ -129,7 +136,7 @@ void qd_lifecycle_timed_out(struct qd_lifecycle *l, uint32_t i, enum qd_reaction
 /* Records why the group was given up. The cause is QD_CAUSE_MONITOR while it is not given up. */
 void qd_lifecycle_blame(struct qd_lifecycle *l, enum qd_cause cause);
 
-/* --- lifecycle_suspend.c */
+/* --- suspend.c */
 /* Of a resource that is online. True: nothing else is to be done for it now. */
 bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now);
 /* For an online resource that is not wanted: an eviction suspends it first. True: its check must be cancelled before

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Failures that are not the service's own: their consequences, and when the resulting ban is lifted. */
-#include "group/lifecycle_internal.h"
+#include "group/lifecycle/internal.h"
 
 enum {
 	REPEAT_MS = 1000,   /* from a check that the node failed to complete to the next one */

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What its groups show of this node's fitness, and its reset for a stop that is stuck (docs/internals/scheduler.md,
+ * rule 26). */
+#include "group/groups_internal.h"
+
+static uint64_t others_for(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return g->lease.members & s->owners & ~g->lease.paused & ~qd_set_of(g->node_id);
+}
+
+/* Nothing but the end of this machine lets another node start it. */
+static bool is_blocked(const struct qd_group_slot *s)
+{
+	return s->is == QD_GROUP_IS_STUCK && !(s->abandoned && s->harmless);
+}
+
+/* It works, or is on its way up or down, and a reset would end that without a stop. */
+static bool is_at_work(const struct qd_group_slot *s)
+{
+	return qd_group_may_run(s->is) && s->is != QD_GROUP_IS_STUCK && !(s->abandoned && s->harmless);
+}
+
+static enum qd_reset_bar find_bar(const struct qd_groups *g)
+{
+	bool helps = false, repeats = false, has_resident = false;
+	for (uint32_t i = 0; i < g->count; i++) {
+		const struct qd_group_slot *s = &g->slots[i];
+		const bool could_go = s->known && s->wanted && others_for(g, s) != 0;
+		if (s->maintenance == g->node_id && QD_RULE(RESET_SPARES_WORK))
+			return QD_RESET_BAR_RESIDENT;
+		helps = helps || (is_blocked(s) && could_go && s->maintenance == 0);
+		repeats = repeats || (is_blocked(s) && s->was_stuck_elsewhere);
+		has_resident = has_resident || (is_at_work(s) && s->wanted && s->farm == 0 && !could_go);
+	}
+	if (!helps || g->stale)
+		return QD_RESET_BAR_USELESS;
+	if (!g->lease.may_reset)
+		return QD_RESET_BAR_NO_WATCHDOG;
+	if (repeats && QD_RULE(RESET_ONCE))
+		return QD_RESET_BAR_REPEATS;
+	if (has_resident && QD_RULE(RESET_SPARES_WORK))
+		return QD_RESET_BAR_RESIDENT;
+	return g->lease.is_dispensable && g->lease.held ? QD_RESET_BAR_NONE : QD_RESET_BAR_OTHERS;
+}
+
+/* A group that hangs wherever it goes would have one machine reset after the other. */
+static void note_stuck_elsewhere(const struct qd_groups *g, struct qd_group_slot *s, struct qd_mono now)
+{
+	if (s->shown.is == QD_GROUP_IS_STUCK && !qd_group_may_run(s->is) &&
+	    (g->lease.stuck & ~qd_set_of(g->node_id)) != 0)
+		s->was_stuck_elsewhere = true;
+	else if (s->bans.online && qd_mono_reached(now, s->bans.stable_at))
+		s->was_stuck_elsewhere = false;
+}
+
+static void order_reset(struct qd_groups_context *context)
+{
+	struct qd_groups *g = context->g;
+	for (uint32_t i = 0; i < g->count; i++)
+		if (is_at_work(&g->slots[i]) && QD_RULE(RESET_DRAINED))
+			return;
+	if (context->out->count >= QD_ACTIONS_MAX)
+		return;
+	context->out->list[context->out->count++].kind = QD_ACTION_RESET_NOW;
+	g->reset_at = qd_mono_add(context->now, context->takeover); /* should it fail */
+}
+
+void qd_group_unfit_tick(struct qd_groups_context *context)
+{
+	struct qd_groups *g = context->g;
+	bool blocks = false;
+	g->symptoms = 0;
+	for (uint32_t i = 0; i < g->count; i++) {
+		struct qd_group_slot *s = &g->slots[i];
+		note_stuck_elsewhere(g, s, context->now);
+		g->symptoms |= s->cannot_execute ? QD_NEWS_NO_EXEC : 0u;
+		g->symptoms |= s->is == QD_GROUP_IS_STUCK ? QD_NEWS_STOP_STUCK : 0u;
+		blocks = blocks || is_blocked(s);
+	}
+	g->reset_bar = blocks ? find_bar(g) : QD_RESET_BAR_USELESS;
+	if (!blocks)
+		g->reset_at = QD_MONO_ZERO;
+	else if (g->reset_at.ns == 0)
+		g->reset_at = qd_mono_add(context->now, context->takeover);
+	if (g->reset_bar != QD_RESET_BAR_NONE || !qd_mono_reached(context->now, g->reset_at) ||
+	    !QD_RULE(RESET_STUCK))
+		return;
+	g->symptoms |= QD_NEWS_JOIN_ONLY;
+	if (qd_set_has(g->lease.doomed, g->node_id)) /* the others have been told */
+		order_reset(context);
+}

@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What an unfit node does, and what it must not do (docs/internals/membership.md section 8, scheduler.md rule 26). */
+#include "views.h"
+
+#include "group/change.h"
+#include "group/groups_internal.h"
+
+enum { TAKEOVER_MS = 10000 };
+
+static struct qd_groups groups;
+static struct qd_actions actions;
+
+/* ------------------------------------------------ the reset */
+
+/* Node 1 of three has a watchdog, and cannot stop the first of two groups. The second is down. */
+static void begin_stuck(void)
+{
+	qd_groups_init(&groups, 1);
+	groups.count = 2;
+	groups.lease =
+		(struct qd_node_lease){.members = 7, .held = true, .may_reset = true, .is_dispensable = true};
+	for (uint32_t i = 0; i < groups.count; i++)
+		groups.slots[i] =
+			(struct qd_group_slot){.known = true,
+					       .wanted = true,
+					       .owners = 7,
+					       .is = i == 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE};
+}
+
+/* True: it resets the machine. The node's news follow its symptoms at once. */
+static bool resets_at(int64_t ms)
+{
+	struct qd_groups_context context = {.g = &groups,
+					    .now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(ms)),
+					    .takeover = qd_span_ms(TAKEOVER_MS),
+					    .out = &actions};
+	actions.count = 0;
+	qd_group_unfit_tick(&context);
+	groups.lease.doomed = (groups.symptoms & QD_NEWS_JOIN_ONLY) != 0 ? qd_set_of(1) : 0;
+	qd_group_unfit_tick(&context);
+	return actions.count > 0 && actions.list[0].kind == QD_ACTION_RESET_NOW;
+}
+
+static void reset_comes_last(void)
+{
+	begin_stuck();
+	groups.slots[1].is = QD_GROUP_IS_ONLINE;
+	UNIT_OK(!resets_at(1000) && !resets_at(TAKEOVER_MS));
+	UNIT_EQUAL(groups.symptoms, QD_NEWS_STOP_STUCK);
+	UNIT_OK(!resets_at(1000 + TAKEOVER_MS));
+	UNIT_EQUAL(groups.lease.doomed, qd_set_of(1));
+	groups.slots[1].is = QD_GROUP_IS_OFFLINE;
+	UNIT_OK(resets_at(2000 + TAKEOVER_MS));
+}
+
+static void expect_bar(enum qd_reset_bar bar)
+{
+	UNIT_OK(!resets_at(1000) && !resets_at(100 * TAKEOVER_MS));
+	UNIT_EQUAL(groups.lease.doomed, 0);
+	UNIT_EQUAL(groups.reset_bar, bar);
+}
+
+static void reset_is_barred(void)
+{
+	begin_stuck();
+	groups.slots[0].owners = qd_set_of(1);
+	expect_bar(QD_RESET_BAR_USELESS);
+
+	begin_stuck();
+	groups.lease.may_reset = false;
+	expect_bar(QD_RESET_BAR_NO_WATCHDOG);
+
+	begin_stuck();
+	groups.slots[1].is = QD_GROUP_IS_ONLINE;
+	groups.slots[1].owners = qd_set_of(1);
+	expect_bar(QD_RESET_BAR_RESIDENT);
+
+	begin_stuck();
+	groups.slots[1].maintenance = 1;
+	expect_bar(QD_RESET_BAR_RESIDENT);
+
+	begin_stuck();
+	groups.lease.is_dispensable = false;
+	expect_bar(QD_RESET_BAR_OTHERS);
+}
+
+static void one_reset_for_a_group(void)
+{
+	begin_stuck();
+	groups.slots[0].is = QD_GROUP_IS_OFFLINE;
+	groups.slots[0].shown.is = QD_GROUP_IS_STUCK;
+	groups.lease.stuck = qd_set_of(2);
+	UNIT_OK(!resets_at(500));
+	groups.lease.stuck = qd_set_of(1);
+	groups.slots[0].is = QD_GROUP_IS_STUCK;
+	expect_bar(QD_RESET_BAR_REPEATS);
+}
+
+/* ------------------------------------------------ among other nodes */
+
+static void set_symptoms(struct vw *w, uint32_t id, uint32_t flags)
+{
+	qd_node_has_symptoms(&w->node[id].core, flags);
+	vw_event(w, id, &(struct qd_event){.kind = QD_EVENT_TIMEOUT});
+	vw_run(w, 5000);
+}
+
+static bool is_dispensable(const struct vw *w, uint32_t id)
+{
+	struct qd_node_lease lease;
+	qd_node_lease_get(&w->node[id].core, &lease);
+	return lease.is_dispensable;
+}
+
+static void others_must_do_without_it(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
+	set_symptoms(w, 1, QD_NEWS_STOP_STUCK);
+	UNIT_EQUAL(vw_leader(w), 2);
+	UNIT_OK(is_dispensable(w, 1));
+	set_symptoms(w, 3, QD_NEWS_STOP_STUCK);
+	UNIT_OK(!is_dispensable(w, 1) && !is_dispensable(w, 3));
+	vw_kill(w, 3);
+	vw_run(w, 30000);
+	UNIT_OK(vw_leader(w) != 0);
+	UNIT_OK(!is_dispensable(w, 1));
+	vw_free(w);
+}
+
+/* That node could neither rank the others by their symptoms, nor tell of its own. */
+static void beside_an_older_release(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
+	vw_kill(w, 3);
+	w->node[3].older = true;
+	vw_start(w, 3);
+	vw_run(w, 30000);
+	set_symptoms(w, 1, QD_NEWS_STOP_STUCK);
+	UNIT_EQUAL(vw_leader(w), 1);
+	UNIT_OK(!is_dispensable(w, 1));
+	vw_free(w);
+}
+
+static void has_no_say_in_its_pause(void)
+{
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
+	UNIT_EQUAL(qd_change_who_prechecks(&w->node[1].core, qd_set_of(3)), 6);
+	set_symptoms(w, 3, QD_NEWS_NO_EXEC);
+	UNIT_EQUAL(qd_change_who_prechecks(&w->node[1].core, 0), 6);
+	UNIT_EQUAL(qd_change_who_prechecks(&w->node[1].core, qd_set_of(3)), 2);
+	vw_free(w);
+}
+
+static void store_and_witness_hang(void)
+{
+	for (uint32_t id = 1; id <= 2; id++) {
+		unit_case("the store of node %u", id);
+		struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, true);
+		vw_serve(w, 1);
+		vw_serve(w, 2);
+		w->node[id].store_hangs = true;
+		vw_cut(w, 1, 0, true);
+		vw_cut(w, 2, 0, true);
+		vw_run(w, 120000);
+		UNIT_OK(!w->node[1].lapsed && !w->node[2].lapsed);
+		vw_free(w);
+	}
+}
+
+static const struct unit_test TESTS[] = {
+	{"a machine is reset for a stuck stop after T, when its other groups have left", reset_comes_last},
+	{"it is not even drained where a reset would not help, or would do harm", reset_is_barred},
+	{"a group that is stuck on its next node, too, resets no second machine", one_reset_for_a_group},
+	{"no reset beside a node with the same symptom, or one that needs the vote",
+	 others_must_do_without_it},
+	{"symptoms change nothing while a node does not know them", beside_an_older_release},
+	{"an unfit node cannot refuse its own pause", has_no_say_in_its_pause},
+	{"a pair goes on while one store and the witness hang", store_and_witness_hang},
+};
+
+int main(void)
+{
+	return unit_run("t_unfit", TESTS, UNIT_COUNT(TESTS));
+}
