@@ -36,3 +36,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.peer }} of {{ $labels.cluster }} could not take a group over: quorumctl why"}
+      - alert: QuorumdNoFailover
+        expr: min by (cluster, group) (quorumd_group_can_fail_over * on (job, instance) group_left (cluster) quorumd_info) == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations: {summary: "group {{ $labels.group }} of {{ $labels.cluster }} has no node to go to: quorumctl why"}

@@ -1281,7 +1281,7 @@ components:
         epoch: {type: [integer, "null"], description: "Its epoch, if mine."}
         online: {type: boolean, description: "Mine, and the single script is online. Always false with `groups`."}
         group: {type: [object, "null"], description: "The single script: name, node, state, failed."}
-        groups: {type: [array, "null"], items: {$ref: "#/components/schemas/Group"}, description: Only up to could_run_twice.}
+        groups: {type: [array, "null"], items: {$ref: "#/components/schemas/Group"}, description: Only up to failover.}
         nodes:
           type: array
           items:
@@ -1299,6 +1299,7 @@ components:
               weight: {type: integer}
               vote: {type: integer}
               has_vote: {type: [boolean, "null"]}
+              unfit: {enum: [null, reset, stop-stuck, no-exec, lossy, flaps, store, configuration], description: The gravest cause.}
               incarnation: {type: [integer, "null"]}
               configuration: {type: [object, "null"], description: Its epoch and version.}
               store: {type: [string, "null"], description: The condition of its state store.}
@@ -1374,6 +1375,14 @@ components:
             "no": {type: array, items: {type: object, description: "node, resource and reason"}}
         on_quorum_loss: {enum: [suspend, stop]}
         could_run_twice: {type: [string, "null"], description: "Its last stop here was too slow, and nothing resets this machine."}
+        failover:
+          type: [object, "null"]
+          description: What happens if its node fails. Null if it has no node, is an instance of a farm, or the leader has not said it.
+          properties:
+            to: {type: [string, "null"], description: The node that it would most likely go to.}
+            none_because: {enum: [null, quorum, maintenance, only-owner, no-owner, failed, relations, standby]}
+            kept_out_by: {enum: [null, reservations, watchdog, nothing], description: What stops its node if that hangs.}
+            text: {type: string}
         ready: {type: boolean, description: What /ready says on the node that answers.}
         here: {type: string, description: Its state on that node.}
         held_ms: {type: integer, description: For how long that node is banned.}
@@ -1395,7 +1404,7 @@ components:
         reason_code:
           description: What `reason` says, for programs. Of a node before 0.4.0, only waits and degraded are known.
           enum: [null, failed, failed-by-order, waits, degraded, slow-check, check-repeated, not-suspended, not-stopped,
-                 unkillable, disks-lost, evicted, not-configured]
+                 unkillable, disks-lost, evicted, not-configured, pending, fails-in-maintenance]
         given_up:
           description: It runs nowhere because it failed on every possible owner, or more often than failover_threshold allows.
           enum: [null, everywhere, too-often]
