@@ -70,6 +70,8 @@ def configurations(page):
     for line, language, body in blocks(page.read_text()):
         if body.startswith('- hosts:'):  # a play, which ends with the configuration
             body = textwrap.dedent(body.split('quorumd_configuration:\n')[1])
+        if language == 'console' and page.name == 'read-the-status.md':
+            continue  # manual_outputs.bats compares them with a cluster
         if language != 'sh':
             check = {'yaml': check_configuration, 'fstab': check_mount}.get(language)
             yield line, check(body) if check else f'nothing checks a block of the language "{language}"'

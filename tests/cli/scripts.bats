@@ -106,6 +106,9 @@ YAML
   run ! ctl 1 script push "$T/web.sh" --yes
   [[ $output == *"web is in maintenance on alpha"* ]]
   run -0 ctl 1 maintenance off alpha
+  # A leader whose stop is stuck hands over, and the next one names no node for that group.
+  field_is 1 .view.leader.id 3 || tgt_wait 30 ctl 1 handover gamma
+  for n in 1 2 3; do tgt_wait 30 is $n web 'online on alpha'; done
   run -0 ctl 1 config rollback "$good" --yes
   tgt_wait 30 is 1 web 'stuck on alpha'
   run ! called web 'stop two alpha' 'start two alpha'

@@ -252,8 +252,10 @@ static void explain_nowhere(const struct about *a)
 static void explain_state(const struct about *a, enum qd_group_is is, uint32_t node)
 {
 	const bool here = a->state->here == QD_GROUP_IS_STUCK;
+	const bool is_told = is == QD_GROUP_IS_STUCK && a->state->told_by != a->groups->node_id;
 	const char *where = node != 0 ? qd_why_name(a->s, node)
 			    : here    ? "this node"
+			    : is_told ? qd_why_name(a->s, a->state->told_by)
 				      : "the node where it ran";
 	switch (is) {
 	case QD_GROUP_IS_RECOVERING:
@@ -299,7 +301,7 @@ static void explain_state(const struct about *a, enum qd_group_is is, uint32_t n
 		return;
 	case QD_GROUP_IS_STUCK:
 		explain(a, "Group %s cannot be stopped on %s, and so starts nowhere else", a->name, where);
-		if (node != 0 || here)
+		if (node != 0 || here || is_told)
 			explain_reason(a, node);
 		else
 			explain(a, "; \"quorumctl status\" names it");
