@@ -4,6 +4,7 @@ and without, and what a crowd of clients does to the rounds."""
 
 import collections
 import concurrent.futures
+import contextlib
 import http.client
 import json
 import os
@@ -80,7 +81,8 @@ class Member(sixteen.Member):
     def api_cpu_s(self):
         total = 0
         for pid in machine.below(self.process.pid):
-            with open('/proc/%d/cmdline' % pid, 'rb') as f:
+            # A check may have ended meanwhile.
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError), open('/proc/%d/cmdline' % pid, 'rb') as f:
                 total += cpu_s(pid) if b'--control' in f.read() else 0
         return total
 
