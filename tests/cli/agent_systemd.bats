@@ -204,6 +204,26 @@ hangs_in_exit() { [ -s "$1" ] && grep -q '^State:.D' "/proc/$(<"$1")/status" && 
   grep -q '/nest.service/own$' "$place"
 }
 
+@test "a process that is entering the service's cgroup, as systemd's executor does, is frozen all the same" {
+  # shellcheck disable=SC2016 # of the script
+  printf '%s\n' 'own=/sys/fs/cgroup$(sed -n "s/^0:://p" /proc/self/cgroup)/cgroup.procs' \
+    'while :; do echo $$ >"$own"; echo tick >>"$1"; done' >"$T/enter"
+  unit enter.service '[Service]' "ExecStart=/bin/sh $T/enter $T/ticks" Nice=19
+  systemctl --user daemon-reload
+  agent start enter.service
+  tgt_wait 20 test -s "$T/ticks"
+  for _ in {1..20}; do
+    run agent suspend enter.service
+    if [[ $output != *'Device or resource busy' ]]; then # it got away in every pass
+      [ "$status" = 0 ]
+      is_frozen enter.service
+    fi
+    before=$(ticks)
+    agent resume enter.service
+    tgt_wait 20 has_ticked_since "$before"
+  done
+}
+
 @test "nothing is frozen while a timer could start more" {
   agent start jobs.service
   run -1 agent suspend jobs.service

@@ -113,6 +113,8 @@ static int await_one(const char *own, const char *frozen)
 {
 	char path[PATH_MAX], text[EVENTS_BYTES] = "";
 	(void)own;
+	(void)write_to(frozen, "cgroup.freeze",
+		       "1"); /* waits for a move that has begun: they take one lock */
 	struct pollfd events = {.fd = open(path_to(frozen, "cgroup.events", path), O_RDONLY | O_CLOEXEC),
 				.events = POLLPRI};
 	if (events.fd < 0)
@@ -159,25 +161,30 @@ static int visit(const char *cgroup, visit_fn *fn)
 	return sum;
 }
 
-/* Until a pass finds nothing to do. */
-static int visit_all(const char *cgroup, visit_fn *fn)
-{
-	int status = 1;
-	for (int pass = 0; pass < PASSES_MAX && status > 0; pass++)
-		status = visit(cgroup, fn);
-	return status > 0 ? -EBUSY : status;
-}
-
+/* A process that is in a write to cgroup.procs when it is moved goes back by that write, as systemd's executor does just
+ * after a start. So the last pass comes after the wait. */
 int qd_freezer_freeze(const char *cgroup)
 {
-	const int status = visit_all(cgroup, freeze_one);
-	const int count = status < 0 ? status : visit(cgroup, await_one);
-	return count > 0 ? 0 : count == 0 ? -ESRCH : count;
+	int frozen = 0;
+	for (int pass = 0; pass < PASSES_MAX; pass++) {
+		const int moved = visit(cgroup, freeze_one);
+		if (moved < 0)
+			return moved;
+		if (moved == 0 && pass > 0)
+			return frozen > 0 ? 0 : -ESRCH;
+		frozen = visit(cgroup, await_one);
+		if (frozen < 0)
+			return frozen;
+	}
+	return -EBUSY;
 }
 
 int qd_freezer_thaw(const char *cgroup)
 {
-	return visit_all(cgroup, thaw_one);
+	int moved = 1;
+	for (int pass = 0; pass < PASSES_MAX && moved > 0; pass++)
+		moved = visit(cgroup, thaw_one);
+	return moved > 0 ? -EBUSY : moved;
 }
 
 int qd_freezer_holds(const char *cgroup)
