@@ -209,7 +209,7 @@ struct qd_continuity {
 	uint64_t before
 		[QD_NODES_MAX]; /* [id - 1]: the last earlier view that may have reassigned that node's work */
 	bool gathers;		/* it waits only for the members of its last view */
-	bool misses_tiebreaker; /* without a lease, and the tiebreaker does not answer */
+	bool misses_tiebreaker; /* it does not answer, while the lease is over or the view works */
 	struct qd_mono
 		gathers_until; /* it answers again: no view lacks a member of the last one until then */
 	/* Since the candidate set lacks a member of the view, or since the last restart after that; 0: it has all. */

@@ -126,6 +126,7 @@
 	X(VOTER_SEEN, "M.6", "a copy of the tiebreaker votes although the leader held another one")          \
 	X(VOTER_STORED, "M.6", "a member that restarts counts the tiebreaker that was replaced")             \
 	X(VOTER_RENEWED, "M.6", "a copy of the witness votes because it renews the lock")                    \
+	X(VOTER_ASKED, "M.6", "the lock of another witness keeps a proposer from asking the voting one")     \
 	X(VOTER_ADOPTED, "M.6", "a new tiebreaker votes before the members have polled it")                  \
 	X(VOTER_CONFIRMED, "M.6", "a witness votes as soon as it is confirmed")                              \
 	X(VOTER_TWICE, "M.6", "another witness votes in a view whose lock the former one shows")             \
@@ -191,6 +192,7 @@
 	X(LACK_ENDS, "G.19", "a group leaves for the lost link of a resource that stays down")               \
 	X(LACK_REPROBED, "G.19", "a group moves to a node that has lost its carrier, too")                   \
 	X(LACK_UNSEEN, "G.19", "a probe that has missed an outage makes its node the better one")            \
+	X(LACK_UNPROBED, "G.19", "a node that has not probed yet counts as better off")                      \
 	X(PLACE_UNDOUBTED, "G.19", "a start is tried on a node whose probe has said no")                     \
 	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \
 	X(EVICT_HARMLESS, "G.19", "an evicted group starts elsewhere before it is harmless")                 \
@@ -256,6 +258,7 @@
 	X(MAINTENANCE_UNSAVED, "G.7", "after a maintenance the next runner starts without an order")         \
 	X(MAINTENANCE_UNPROVED, "G.7", "after a maintenance an agent that is gone hides a manual start")     \
 	X(MAINTENANCE_MOOT, "G.7", "the end of a maintenance starts a stopped group without its base")       \
+	X(MAINTENANCE_UNDECIDED, "G.7", "a copy that stops elsewhere gets the one in maintenance stopped")   \
 	X(MAINTENANCE_UNWANTED, "G.7", "the end of a maintenance starts a group that a person has stopped")  \
 	X(GROUP_MAINTENANCE, "G.7", "a group starts although it is in maintenance on an absent node")        \
 	X(GROUP_PROBED, "G.3", "a probe in maintenance counts as proof that no node outside runs it")        \
@@ -284,6 +287,7 @@
 	X(UNEXECUTED_START, "G.14", "a start that hangs before its exec leaves its group stuck")             \
 	X(DEADLINE_ANSWERS, "G.13", "a start or check that survives SIGKILL never times out")                \
 	X(HANG_AWAITS_PROBER, "G.13", "a check is blamed for a pause of the disks that is not noticed yet")  \
+	X(HANG_AFTER_SILENCE, "G.13", "a check is blamed for two pauses of the disks in a row")              \
 	X(GROUP_RESTS, "G.11", "groups move again and again for one that never starts")                      \
 	X(GROUP_EARLY, "G.15", "all of a group starts while its disks are recovered")                        \
 	X(GROUP_AWAITS, "G.15", "a disk is taken early from a node that is coming back")                     \
@@ -346,6 +350,7 @@
 	X(SYMPTOMS_AGREED, "M.8", "nodes are ranked by flags that an older release does not see")            \
 	X(FLAPS_KEEPS_VOTE, "M.8", "a node that has dropped out too often stays out")                        \
 	X(WORKING_VIEW_KEPT, "M.8", "a view that works is given up for a tiebreaker that does not answer")   \
+	X(WORKING_VIEW_WAITS, "M.8", "a member is left out whose store returns just after the tiebreaker")   \
 	X(PLACE_FIT, "G.26", "a group goes to an unfit node although another one could have it")             \
 	X(RESET_STUCK, "G.26", "a stuck stop is waited for although the machine has a watchdog")             \
 	X(RESET_DRAINED, "G.26", "a machine is reset for a stuck stop while other groups work there")        \

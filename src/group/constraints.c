@@ -139,14 +139,6 @@ void qd_constraint_configure(struct qd_groups *g)
 		index_relations(g, &g->slots[i]);
 }
 
-void qd_constraint_note_reports(struct qd_groups *g)
-{
-	g->unreported = (struct qd_groups_set){{0}};
-	for (uint32_t i = 0; i < g->count; i++)
-		if (!qd_set_contains(g->slots[i].plan.reported, g->lease.members))
-			qd_groups_set_add(&g->unreported, i);
-}
-
 bool qd_constraint_all_reported(const struct qd_groups *g, const struct qd_group_slot *s)
 {
 	for (size_t n = 0; n < sizeof(g->unreported.bits) / sizeof(g->unreported.bits[0]); n++)

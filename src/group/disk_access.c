@@ -33,6 +33,7 @@ void qd_disk_watch_report(struct qd_disk_watch *w, const struct qd_probe_times *
 		w->answered_at = now;
 	w->stale_at = QD_RULE(PROBE_FRESH) ? qd_mono_add(now, half) : QD_NEVER;
 	w->answered_after = answered ? w->reported_at : w->answered_after;
+	w->missed_at = answered ? w->missed_at : now;
 	w->reported_at = now;
 	if (was_stalled) /* its answer may be from before a pause that still lasts */
 		return;

@@ -29,6 +29,7 @@ struct qd_disk_watch {
 	struct qd_mono answered_at; /* the last answer, or the first report */
 	struct qd_mono reported_at;
 	struct qd_mono answered_after; /* the report before that of the last answer */
+	struct qd_mono missed_at;      /* the last report without an answer */
 	struct qd_mono steady_at;      /* 0: at the next answer plus `limit` */
 };
 

@@ -47,7 +47,7 @@ static void copy_without(const struct qd_groups *g, uint32_t dead, struct qd_gro
 		to->slots[i].plan = plan_without(&g->slots[i].plan, to->lease.members);
 		complete(&to->slots[i]);
 	}
-	qd_constraint_note_reports(to);
+	qd_scheduler_survey(to);
 }
 
 /* False: something has changed. */

@@ -266,6 +266,7 @@ struct qd_groups {
 	uint32_t leftover_count;
 	uint32_t leftovers[QD_GROUPS_MAX];
 	struct qd_groups_set unreported;	   /* slots that a member has not reported, as of this tick */
+	uint16_t loads[QD_NODES_MAX + 1];	   /* by node, during a tick: how many groups it owns */
 	struct qd_mono next;			   /* something is due */
 	uint16_t order[QD_GROUPS_MAX];		   /* slots, the most important first */
 	struct qd_group_slot slots[QD_GROUPS_MAX]; /* by id */

@@ -168,8 +168,6 @@ void qd_group_unfit_tick(struct qd_groups_context *t);
 /* --- constraints.c: rules between groups */
 /* Makes the constraints symmetric, and orders the groups by importance. */
 void qd_constraint_configure(struct qd_groups *g);
-/* Before the decisions of a tick. */
-void qd_constraint_note_reports(struct qd_groups *g);
 /* Every member has reported all groups that this one has a constraint with. */
 bool qd_constraint_all_reported(const struct qd_groups *g, const struct qd_group_slot *s);
 /* Nodes that the group must avoid or leave, because a more important `apart` group is or goes there. */
@@ -235,8 +233,16 @@ struct qd_move_reason qd_move_reason_of(const struct qd_groups *g, const struct 
 					uint32_t next);
 
 /* --- scheduler.c: this node as the leader */
+/* Before the decisions of a tick: sums up the groups, so that no decision has to look at all of them. */
+void qd_scheduler_survey(struct qd_groups *groups);
 /* About one group, after all more important ones. Returns what it waits for. */
 enum qd_group_why qd_scheduler_decide(struct qd_groups_context *context, struct qd_group_slot *slot);
+/* The two parts of a tick, for one group: it takes this node's own report; it decides, shows and obeys. */
+void qd_scheduler_prepare(struct qd_groups_context *context, struct qd_group_slot *slot);
+void qd_scheduler_place(struct qd_groups_context *context, struct qd_group_slot *slot);
+/* What the plan says of the group to that member. */
+struct qd_group_msg qd_scheduler_entry(const struct qd_groups *groups, const struct qd_group_slot *slot,
+				       uint32_t to);
 void qd_scheduler_tick(struct qd_groups_context *t);
 void qd_scheduler_status(struct qd_groups_context *t, uint32_t from, const struct qd_group_msg *entry);
 void qd_scheduler_order(struct qd_groups_context *t, const struct qd_event *ev);

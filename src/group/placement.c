@@ -64,13 +64,8 @@ static uint32_t listed(const struct qd_group_slot *s, uint64_t may, uint32_t fro
 static uint32_t idlest(const struct qd_groups *g, uint64_t may)
 {
 	uint32_t best = qd_set_first(may);
-	if (qd_set_count(may) < 2)
-		return best;
-	uint32_t load[QD_NODES_MAX + 1] = {0};
-	for (uint32_t i = 0; i < g->count; i++)
-		load[g->slots[i].plan.node]++;
 	for (uint32_t id = qd_set_next(may, best); id != 0; id = qd_set_next(may, id))
-		best = load[id] < load[best] ? id : best;
+		best = g->loads[id] < g->loads[best] ? id : best;
 	return best;
 }
 

@@ -118,6 +118,25 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 
 /* ------------------------------------------------ decisions */
 
+void qd_scheduler_survey(struct qd_groups *groups)
+{
+	groups->unreported = (struct qd_groups_set){{0}};
+	memset(groups->loads, 0, sizeof(groups->loads));
+	for (uint32_t i = 0; i < groups->count; i++) {
+		const struct qd_group_plan *plan = &groups->slots[i].plan;
+		if (!qd_set_contains(plan->reported, groups->lease.members))
+			qd_groups_set_add(&groups->unreported, i);
+		groups->loads[plan->node]++;
+	}
+}
+
+static void set_owner(struct qd_groups *groups, struct qd_group_plan *plan, uint32_t node)
+{
+	groups->loads[plan->node]--;
+	groups->loads[node]++;
+	plan->node = node;
+}
+
 /* A node with the group in maintenance reports it as running until it has probed it, but it may run outside the view
  * instead. */
 static bool runs_by_lease(const struct qd_group_plan *plan, uint32_t node)
@@ -147,7 +166,7 @@ static bool decide(struct qd_groups_context *context, struct qd_group_slot *slot
 	if (token == 0)
 		return false;
 	plan->early = node != 0 && plan->may_run == 0 && may_run_outside(context->g, plan, context->now);
-	plan->node = node;
+	set_owner(groups, plan, node);
 	plan->decided = token;
 	if (node != 0) {
 		plan->named = token;
@@ -338,7 +357,8 @@ enum qd_group_why qd_scheduler_decide(struct qd_groups_context *context, struct 
 		return QD_WHY_UNREPORTED;
 	/* A copy that still stops elsewhere is no reason to decide about the one in maintenance. */
 	if (qd_constraint_is_left_alone(context->g, slot) ||
-	    (plan->node == slot->maintenance && qd_constraint_in_maintenance(context->g, slot))) {
+	    (plan->node == slot->maintenance && qd_constraint_in_maintenance(context->g, slot) &&
+	     QD_RULE(MAINTENANCE_UNDECIDED))) {
 		/* Its token is no longer known, so it gets a new one and keeps running. If it turns out not to run,
 		 * that is a start, so it waits for nodes outside like any other. A group that is stopping there gets no
 		 * token: it would serve as an order to start later. */
@@ -351,7 +371,7 @@ enum qd_group_why qd_scheduler_decide(struct qd_groups_context *context, struct 
 	}
 	if (plan->node != 0 && !qd_set_has(plan->may_run, plan->node)) {
 		plan->from = plan->node; /* it has ended there */
-		plan->node = 0;
+		set_owner(context->g, plan, 0);
 	}
 	if (plan->node != 0 && goes_on(context, slot, &why))
 		return why;
@@ -380,8 +400,8 @@ static struct qd_group_msg status_of(const struct qd_group_slot *slot)
 	};
 }
 
-static struct qd_group_msg status_for(const struct qd_groups *groups, const struct qd_group_slot *slot,
-				      uint32_t to)
+struct qd_group_msg qd_scheduler_entry(const struct qd_groups *groups, const struct qd_group_slot *slot,
+				       uint32_t to)
 {
 	const struct qd_group_plan *plan = &slot->plan;
 	struct qd_group_msg entry = status_of(slot);
@@ -408,7 +428,8 @@ static bool send_part(struct qd_groups_context *context, uint32_t to)
 		return false;
 	struct qd_group_msgs *entries = &message->u.groups;
 	for (uint32_t i = groups->plan_at; i < groups->count && entries->count < QD_GROUP_MSGS_MAX; i++)
-		entries->list[entries->count++] = status_for(groups, &groups->slots[groups->order[i]], to);
+		entries->list[entries->count++] =
+			qd_scheduler_entry(groups, &groups->slots[groups->order[i]], to);
 	return true;
 }
 
@@ -477,6 +498,30 @@ static void begin_leading(struct qd_groups_context *context)
 	}
 }
 
+void qd_scheduler_prepare(struct qd_groups_context *context, struct qd_group_slot *slot)
+{
+	const struct qd_group_msg own = qd_group_member_status(context, slot);
+	qd_scheduler_status(context, context->g->node_id, &own);
+	slot->status_sent = true;
+	slot->plan.leaves = false;
+	adopt(context->g, slot);
+}
+
+void qd_scheduler_place(struct qd_groups_context *context, struct qd_group_slot *slot)
+{
+	const struct qd_groups *groups = context->g;
+	slot->shown.why = (uint8_t)shown_why(groups, slot, qd_scheduler_decide(context, slot));
+	slot->shown.node = (uint8_t)slot->plan.node;
+	slot->move_to = slot->plan.moving != QD_ANYWHERE ? slot->plan.moving : 0;
+	if (slot->plan.node == 0)
+		slot->shown.is = slot->plan.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
+	const struct qd_group_msg entry = status_of(slot);
+	slot->shown = entry;
+	slot->current = true;
+	slot->to_evict = qd_evict_is_decided(&slot->plan, groups->node_id);
+	qd_group_member_take(context, slot, &entry, groups->config);
+}
+
 void qd_scheduler_tick(struct qd_groups_context *context)
 {
 	struct qd_groups *groups = context->g;
@@ -496,27 +541,12 @@ void qd_scheduler_tick(struct qd_groups_context *context)
 	}
 	if (groups->led != groups->lease.epoch)
 		begin_leading(context);
-	for (uint32_t i = 0; i < groups->count; i++) {
-		const struct qd_group_msg own = qd_group_member_status(context, &groups->slots[i]);
-		qd_scheduler_status(context, groups->node_id, &own);
-		groups->slots[i].status_sent = true;
-		groups->slots[i].plan.leaves = false;
-		adopt(groups, &groups->slots[i]); /* all before any is placed: else their nodes look free */
-	}
-	qd_constraint_note_reports(groups);
-	for (uint32_t i = 0; i < groups->count; i++) {
-		struct qd_group_slot *slot = &groups->slots[groups->order[i]];
-		slot->shown.why = (uint8_t)shown_why(groups, slot, qd_scheduler_decide(context, slot));
-		slot->shown.node = (uint8_t)slot->plan.node;
-		slot->move_to = slot->plan.moving != QD_ANYWHERE ? slot->plan.moving : 0;
-		if (slot->plan.node == 0)
-			slot->shown.is = slot->plan.stuck != 0 ? QD_GROUP_IS_STUCK : QD_GROUP_IS_OFFLINE;
-		const struct qd_group_msg entry = status_of(slot);
-		slot->shown = entry;
-		slot->current = true;
-		slot->to_evict = qd_evict_is_decided(&slot->plan, groups->node_id);
-		qd_group_member_take(context, slot, &entry, groups->config);
-	}
+	for (uint32_t i = 0; i < groups->count;
+	     i++) /* all before any is placed: else their nodes look free */
+		qd_scheduler_prepare(context, &groups->slots[i]);
+	qd_scheduler_survey(groups);
+	for (uint32_t i = 0; i < groups->count; i++)
+		qd_scheduler_place(context, &groups->slots[groups->order[i]]);
 	begin_round(context);
 	send_plan(context);
 }

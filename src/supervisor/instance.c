@@ -48,14 +48,16 @@ static void take_asks(struct qd_instance *instance, struct qd_mono now)
 	instance->lifecycle.ask_count = 0;
 }
 
-/* Its checks time out sooner than the prober can notice a silence. Has a disk answered in the second half of that time? */
+/* Its checks time out sooner than the prober can notice a silence. Has a disk answered in the second half of that time?
+ * What has hung up to an earlier silence is explained by that. */
 static bool may_wait_for_disks(const struct qd_instance *instance, const struct qd_operation *op,
 			       struct qd_mono now)
 {
 	if (!qd_mono_reached(now, op->hangs_since))
 		return false;
-	const struct qd_mono middle =
-		qd_mono_add(op->hangs_since, qd_span_div(qd_mono_sub(now, op->hangs_since), 2));
+	const struct qd_mono since = qd_mono_max(
+		op->hangs_since, QD_RULE(HANG_AFTER_SILENCE) ? instance->disks.missed_at : QD_MONO_ZERO);
+	const struct qd_mono middle = qd_mono_add(since, qd_span_div(qd_mono_sub(now, since), 2));
 	return qd_disk_watch_may_be_silent(&instance->disks, middle) && QD_RULE(HANG_AWAITS_PROBER);
 }
 

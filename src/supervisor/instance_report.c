@@ -189,8 +189,12 @@ static void update_fitness(struct qd_instance *instance, struct qd_mono now)
 		surroundings->standby = QD_STANDBY_UNKNOWN;
 	const bool has_disks =
 		surroundings->standby == QD_STANDBY_ABLE && disk_resource(instance) != QD_RESOURCE_ANY;
-	const enum qd_disk_access fitness =
+	enum qd_disk_access fitness =
 		qd_surroundings_access(surroundings, instance->disks.access, has_disks, now);
+	/* It may lack what the owner lacks. */
+	if (fitness == QD_ACCESS_STEADY && !is_meant && surroundings->standby == QD_STANDBY_UNKNOWN &&
+	    QD_RULE(LACK_UNPROBED))
+		fitness = QD_ACCESS_UNKNOWN;
 	instance->report_is_due = instance->report_is_due || fitness != instance->report.fitness;
 	instance->report.fitness = fitness;
 }

@@ -113,7 +113,7 @@ static uint64_t time_of(struct sim *s, const struct qd_call *call)
 /* In an outage of its group. One with added checks fails those instead. */
 static bool lacks_program(const struct sim *s, const struct sim_machine *m, struct sim_task *task)
 {
-	if (!blame_has_outage(s, task->group) || agents_has_tests(s, task->group, task->part) ||
+	if (!blame_has_outage(s, m, task->group) || agents_has_tests(s, task->group, task->part) ||
 	    task->call.withdraws)
 		return false;
 	task->lacks_program = true;
@@ -189,6 +189,15 @@ static void stop(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	task->at = sim_chance(s, 64) ? SIM_NEVER : task->at;
 }
 
+/* G33: an address does not stay because its agent is missing. */
+static void check_address_stop(struct sim *s, struct sim_machine *m, const struct sim_task *task)
+{
+	if (s->room.rules[task->group][task->part].suspend_by == QD_SUSPEND_AGENT && task->call.forced &&
+	    processes_exist(&scope_of(m, task)->services[task->shared]))
+		sim_fail(s, "G33: machine %u keeps an address of group %" PRIu32 ", whose agent is missing",
+			 m->index, task->group);
+}
+
 void agents_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 {
 	const enum qd_resource_do what = qd_step_is_test(task->call.step) ? QD_DO_CHECK : task->call.what;
@@ -201,6 +210,7 @@ void agents_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 		start(s, m, task);
 	} else if (lacks_program(s, m, task)) {
 		suspension_has_failed(m, task->group);
+		check_address_stop(s, m, task);
 		return;
 	} else if (what == QD_DO_STOP) {
 		stop(s, m, task);
@@ -213,11 +223,12 @@ void agents_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	blame_execute(s, m, task);
 }
 
-static uint8_t answer_check(const struct sim *s, struct sim_task *task, const struct sim_service *service)
+static uint8_t answer_check(const struct sim *s, const struct sim_machine *m, struct sim_task *task,
+			    const struct sim_service *service)
 {
 	if (!qd_step_is_test(task->call.step))
 		return processes_exist(service) ? 0 : QD_OCF_NOT_RUNNING;
-	if (task->call.what == QD_DO_START && blame_has_outage(s, task->group))
+	if (task->call.what == QD_DO_START && blame_has_outage(s, m, task->group))
 		task->failed_test = QD_CAUSE_PING;
 	else if (service->state != SIM_SERVICE_WORKS)
 		task->failed_test = QD_CAUSE_TCP;
@@ -234,7 +245,7 @@ void agents_finish(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	if (qd_resource_do_is_check(what)) {
 		const bool is_stray =
 			scope_of(m, task)->stray.since_t != 0 && !qd_step_is_test(task->call.step);
-		task->exit.status = is_stray ? 0 : answer_check(s, task, service);
+		task->exit.status = is_stray ? 0 : answer_check(s, m, task, service);
 	} else if (what == QD_DO_STOP && task->has_effect) {
 		scope_of(m, task)->stray = (struct sim_stray){0};
 		processes_end_service(s, m, task->group, task->part, task->shared, (struct qd_exit){0});

@@ -17,28 +17,40 @@ static bool preempts(struct sim *s, const struct sim_machine *m, enum sim_fault 
 	return true;
 }
 
-/* ------------------------------------------------ causes that all machines share */
+/* ------------------------------------------------ programs that are missing, for one group or on one machine */
 
-bool blame_has_outage(const struct sim *s, uint32_t group)
+uint64_t blame_outage_until_t(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	return !s->healed && s->t < s->c.groups.outage_until_t[group];
+	const uint64_t shared_t = s->c.groups.outage_until_t[group],
+		       own_t = m->supervisor.blame.outage_until_t;
+	return shared_t > own_t ? shared_t : own_t;
 }
 
-void blame_draw_outage(struct sim *s, const struct sim_machine *m, uint32_t group)
+bool blame_has_outage(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	if (preempts(s, m, SIM_FAULT_CAUSE_OUTSIDE, group))
+	return !s->healed && s->t < blame_outage_until_t(s, m, group);
+}
+
+void blame_draw_outage(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	if (!preempts(s, m, SIM_FAULT_CAUSE_OUTSIDE, group))
+		return;
+	if (sim_chance(s, 96))
+		m->supervisor.blame.outage_until_t = s->t + sim_between(s, 2, 90) * SIM_S;
+	else
 		s->c.groups.outage_until_t[group] = s->t + sim_between(s, 2, 40) * SIM_S;
 }
 
 static bool awaits_unban(const struct sim *s, const struct qd_instance *instance)
 {
 	return instance->report.is == QD_GROUP_IS_FAILED &&
-	       (instance->lifecycle.blame.objections > 0 || blame_has_outage(s, instance->group->line));
+	       (instance->lifecycle.blame.objections > 0 ||
+		blame_has_outage(s, instance->env->machine->host, instance->group->line));
 }
 
 static bool refuses(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	return blame_has_outage(s, group) || links_lack(s, m, group);
+	return blame_has_outage(s, m, group) || links_lack(s, m, group);
 }
 
 /* The others would find nothing new. */
@@ -48,8 +60,10 @@ static bool awaits_probe(const struct sim *s, const struct sim_machine *m, const
 	    instance->order.kind != QD_GROUP_ORDER_NONE)
 		return false;
 	const enum qd_standby_answer known = instance->surroundings.standby;
+	const bool counts = sim_faults_has(&s->o.faults, SIM_FAULT_LINK_LACKS) ||
+			    instance->disks.access != QD_ACCESS_UNKNOWN;
 	const bool is_outdated =
-		sim_faults_has(&s->o.faults, SIM_FAULT_LINK_LACKS) && instance->age == QD_INSTANCE_CURRENT &&
+		counts && instance->age == QD_INSTANCE_CURRENT &&
 		known != (refuses(s, m, instance->group->line) ? QD_STANDBY_UNABLE : QD_STANDBY_ABLE);
 	return is_outdated || known == QD_STANDBY_UNABLE || awaits_unban(s, instance) ||
 	       strays_exist(s, m, instance->group->line);
@@ -181,6 +195,18 @@ static void hinder_check(struct sim *s, struct sim_machine *m, struct sim_task *
 	scope->changes = blame->changes;
 }
 
+/* A check in maintenance stalls with its machine, like any other. */
+static void hinder_observation(const struct sim *s, struct sim_machine *m, struct sim_task *task)
+{
+	struct sim_blame *blame = &m->supervisor.blame;
+	const uint64_t now = host_local(s, m);
+	if (now >= blame->stalled_until ||
+	    m->supervisor.list[task->group].scopes[task->part].state != QD_RESOURCE_ONLINE)
+		return;
+	task->at += blame->stalled_until - now;
+	blame->hindered_t = s->t;
+}
+
 void blame_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 {
 	if (!qd_resource_do_is_check(task->call.what) || task->sleeps_until != 0)
@@ -191,6 +217,8 @@ void blame_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 		task->exit.status = CANNOT_FORK;
 	else if (task->call.online)
 		hinder_check(s, m, task);
+	else
+		hinder_observation(s, m, task);
 }
 
 bool blame_hinders_checks(const struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t since_t)

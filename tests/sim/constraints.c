@@ -206,6 +206,25 @@ void constraints_note(struct sim *s, uint32_t group)
 		s->c.groups.relations.online_t[group] = s->t;
 }
 
+void constraints_note_step(struct sim *s, const struct sim_machine *m)
+{
+	for (uint32_t i = 0; m->groups.lease.leads && i < m->groups.count; i++) {
+		const struct qd_group_slot *slot = &m->groups.slots[i];
+		if (slot->plan.node == 0 || slot->plan.heard)
+			continue;
+		struct sim_decision *last = &s->c.groups.decision[supervisor_group_of(s, slot->id)];
+		if (last->token != slot->plan.named)
+			*last = (struct sim_decision){.t = s->t, .token = slot->plan.named};
+	}
+}
+
+/* A member may accept a decision long after it was made. */
+static uint64_t decided_t(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const struct sim_decision *last = &s->c.groups.decision[group];
+	return last->token == m->supervisor.list[group].ordered_token ? last->t : s->c.groups.start[group].t;
+}
+
 /* Whoever leads may hear late that the base has failed. That is no reason for a user that was suspended then, and has
  * not heard from a leader since. */
 static bool was_online(struct sim *s, uint32_t base, const struct sim_copy *user)
@@ -282,7 +301,7 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 						   : instances[i].removed_t;
 		/* Or a start that was decided while that one did not count is still under way, or that one cannot leave. */
 		if (!counts(s, m, i) ||
-		    (ignored_t != 0 && s->c.groups.start[group].t <= ignored_t + PLAN_S * SIM_S &&
+		    (ignored_t != 0 && decided_t(s, m, group) <= ignored_t + PLAN_S * SIM_S &&
 		     (s->t - ignored_t < LATE_S * SIM_S || suspension_is_stuck(s, m, i, false))))
 			continue;
 		check_after_farm(s, m, group, i, resumes);

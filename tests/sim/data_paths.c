@@ -5,6 +5,7 @@
 
 enum {
 	SILENCE_MAX_S = 30,
+	FLAP_MAX_S = 4,
 	LOGIN_MAX_MS = 5000, /* after a pause, each machine in its own time */
 	HEARSAY_S = 30,	     /* so long a leader may go by what a node has said of its disks */
 };
@@ -65,7 +66,10 @@ void data_paths_tick(struct sim *s, struct sim_machine *m)
 		qd_instance_disks_report(instance, &times, d->answers, now);
 		runner->turn_t = instance->report_is_due ? s->t : runner->turn_t;
 	}
+	const bool returns = !d->answers && s->t >= d->silent_until_t;
 	d->answers = s->t >= d->silent_until_t; /* the read that it sends now */
+	if (returns && fault_on(s, SIM_FAULT_DATA_PATHS_CUT) && sim_chance(s, 64)) /* a path flaps */
+		data_paths_cut(s, m, sim_between(s, 1, FLAP_MAX_S) * SIM_S);
 	m->supervisor.blame.changes +=
 		d->answers ? 0 : 1; /* what hangs on a disk tells nothing of its machine */
 	if (preempts(s, m, SIM_FAULT_DATA_PATHS_CUT))

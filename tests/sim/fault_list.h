@@ -114,7 +114,7 @@
 	X(DATA_PATHS_CUT, 0, "a machine loses all paths to the data disks for a while")                      \
 	X(ARRAY_PAUSE, 0, "the data disks answer nobody for a while")                                        \
 	X(PROBER_STALLS, 0, "the prober of a machine reports nothing for a while")                           \
-	X(CAUSE_OUTSIDE, 0, "a group starts on no machine for a while, and their probes see that")           \
+	X(CAUSE_OUTSIDE, 0, "the programs of one group, or of one machine, are missing for a while")         \
 	X(START_WAITS, 0, "a group's start waits for what no node can change")                               \
 	X(NO_CARRIER, 1, "a node, or all, has no carrier on any network for a while")                        \
 	X(BAD_CONFIG, 1, "a node cannot use the configuration in force for a while")                         \

@@ -2,6 +2,8 @@
 /* The network of the groups' addresses, which is not that of the cluster: a cable is pulled, or its switch restarts. */
 #include "sim/sim.h"
 
+#include <inttypes.h>
+
 enum {
 	LACK_MAX_S = 40,
 	PROBE_MAX_S = 15,   /* behind those of other groups */
@@ -35,10 +37,15 @@ static void cut(struct sim *s, struct sim_machine *m, uint64_t span_ns, bool is_
 	*link = (struct sim_link){.since_t = s->t, .until_t = until_t, .is_alone = is_alone};
 	s->c.groups.slow_t = until_t > s->c.groups.slow_t ? until_t : s->c.groups.slow_t;
 	s->c.groups.lacked_t = until_t > s->c.groups.lacked_t ? until_t : s->c.groups.lacked_t;
+	for (uint32_t i = 0; i < s->c.groups.count; i++)
+		m->supervisor.list[i].link_told_in = 0;
 	for (uint32_t i = 0; runner != NULL && i < runner->supervisor.count; i++) {
 		struct qd_instance *instance = runner->supervisor.list[i];
-		if (qd_instance_has_begun(instance) && has_address(s, instance->group->line))
-			qd_instance_link_changed(instance, (struct qd_mono){host_local(s, m)});
+		if (!qd_instance_has_begun(instance) || !has_address(s, instance->group->line))
+			continue;
+		if (instance->surroundings.standby == QD_STANDBY_ABLE)
+			m->supervisor.list[instance->group->line].link_told_in = runner->number;
+		qd_instance_link_changed(instance, (struct qd_mono){host_local(s, m)});
 	}
 	if (runner == NULL)
 		return;
@@ -70,6 +77,41 @@ bool links_refuse(struct sim *s, struct sim_machine *m, const struct sim_task *t
 		draw(s, m, task->group);
 	const struct sim_scope *scope = &m->supervisor.list[task->group].scopes[task->part];
 	return links_lack(s, m, task->group) && (!checks || processes_exist(&scope->services[task->shared]));
+}
+
+static bool uses_link(const struct sim *s, const struct qd_instance *instance)
+{
+	const enum qd_group_is is = qd_instance_state(instance);
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++)
+		if (is_address(s, instance->group->line, i) &&
+		    instance->lifecycle.resources[i].state == QD_RESOURCE_ONLINE)
+			return true;
+	return is != QD_GROUP_IS_ONLINE && is != QD_GROUP_IS_PARTIAL;
+}
+
+/* G32: a group does not leave for a link that it does not use, nor for a node that has had none within a lease. */
+void links_check_report(struct sim *s, struct sim_machine *m, const struct qd_instance *instance)
+{
+	if (!qd_instance_has_begun(instance) || !has_address(s, instance->group->line))
+		return;
+	const uint32_t group = instance->group->line;
+	const struct qd_runner_group *report = &instance->report;
+	if (report->fitness == QD_ACCESS_LOST && report->access != QD_ACCESS_LOST && !uses_link(s, instance))
+		sim_fail(s, "G32: machine %u lacks a link for group %" PRIu32 ", which has no address up",
+			 m->index, group);
+	uint32_t *told_in = &m->supervisor.list[group].link_told_in;
+	*told_in = instance->surroundings.standby != QD_STANDBY_UNKNOWN ? *told_in : 0;
+	if (report->fitness != QD_ACCESS_STEADY ||
+	    (instance->lifecycle.wanted && !instance->lifecycle.given_up))
+		return;
+	const struct sim_link *link = &m->supervisor.link;
+	const uint64_t lease_ns = (uint64_t)s->o.times.begin_stop.ns;
+	const bool was_long = link->until_t > link->since_t + lease_ns / 100 * 51;
+	const bool is_recent = *told_in == instance->env->machine->number && was_long &&
+			       s->t < link->until_t + lease_ns / 100 * 99;
+	if (is_recent || (instance->surroundings.standby == QD_STANDBY_UNKNOWN && links_lack(s, m, group)))
+		sim_fail(s, "G32: machine %u offers itself for group %" PRIu32 ", and has had no link",
+			 m->index, group);
 }
 
 /* Its link has been away for a lease, and not with its switch, or that of another machine has come back first. One

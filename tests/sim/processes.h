@@ -44,6 +44,7 @@ struct sim_scope {
 	bool has_left;	   /* one of its processes is outside of its cgroup */
 	bool is_stuck;	   /* it sleeps in the kernel, or its stops do, until the machine goes down */
 	bool is_noted;	   /* qd_machine_note() */
+	uint64_t untrue_t; /* since then a maintenance shows it as online, and it has ended; 0: no */
 	bool checks_hang;
 	bool was_stalled;	 /* the machine, when its last check began */
 	bool is_innocent;	 /* and others could show that */

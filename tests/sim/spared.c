@@ -99,7 +99,7 @@ static bool is_unhealthy(const struct sim *s, const struct sim_machine *m, uint3
 		if (m->supervisor.list[group].scopes[i].checks_hang)
 			return true;
 	return data_paths_were_lost(s, m, group) || links_were_lost(s, m, group) ||
-	       is_within(s, s->c.groups.outage_until_t[group], 1);
+	       is_within(s, blame_outage_until_t(s, m, group), 1);
 }
 
 /* An order waits for the slow stops of others. */

@@ -110,6 +110,36 @@ static void check_group(struct sim *s, struct sim_machine *m, uint32_t group)
 	*since_t = 0;
 }
 
+/* In maintenance its runner shows a resource as online of which nothing is left. */
+static bool misses_end(const struct sim *s, const struct sim_machine *m, uint32_t group, uint32_t part)
+{
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	const struct sim_scope *scope = &m->supervisor.list[group].scopes[part];
+	return instance != NULL && supervisor_awake_holder(m) == m->supervisor.own &&
+	       instance->lifecycle.maintenance == QD_MAINTENANCE_ON && instance->lifecycle.wanted &&
+	       !instance->lifecycle.given_up && instance->report.states[part] == QD_RESOURCE_ONLINE &&
+	       scope->services[0].state == SIM_SERVICE_NONE && scope->services[1].state == SIM_SERVICE_NONE &&
+	       scope->stray.since_t == 0 && scope->call_count == 0;
+}
+
+static void check_maintenance(struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++) {
+		uint64_t *since_t = &m->supervisor.list[group].scopes[i].untrue_t;
+		*since_t = !misses_end(s, m, group, i) ? 0 : *since_t != 0 ? *since_t : s->t;
+		if (*since_t == 0 || s->t - *since_t <= limit_ns(s, m, group))
+			continue;
+		if (blame_hinders_checks(s, m, group, *since_t))
+			s->cover->excuses[SIM_EXCUSE_UNCHECKED]++;
+		else
+			sim_fail(s,
+				 "G25: machine %u shows group %" PRIu32
+				 " as online, which has ended in maintenance",
+				 m->index, group);
+		*since_t = 0;
+	}
+}
+
 void status_check(struct sim *s)
 {
 	sim_push(s, s->t + LOOK_S * SIM_S, SIM_EV_LOOK, 0, SIM_LOOK_STATUS, 0);
@@ -118,6 +148,8 @@ void status_check(struct sim *s)
 		uint64_t until = 0;
 		const bool answers = m->process && host_runs(s, m, &until) && m->groups.lease.held;
 		for (uint32_t group = 0; group < s->c.groups.count; group++) {
+			if (m->powered)
+				check_maintenance(s, m, group);
 			if (answers)
 				check_group(s, m, group);
 			else

@@ -328,6 +328,7 @@ void supervisor_step(struct sim *s, struct sim_machine *m, const struct qd_event
 	suspension_note_step(s, m);
 	blame_note_step(s, m);
 	strays_note_step(s, m);
+	constraints_note_step(s, m);
 }
 
 bool supervisor_report(struct qd_machine *runner, const struct qd_instance *instance)
@@ -341,6 +342,7 @@ bool supervisor_report(struct qd_machine *runner, const struct qd_instance *inst
 	sim_log_add(s, SIM_LOG_WORK, m->index, supervisor_group_of(s, instance->report.id),
 		    instance->report.is, instance->token, instance->turn);
 	once_check_report(s, m, instance);
+	links_check_report(s, m, instance);
 	for (uint32_t i = 0; instance->age == QD_INSTANCE_REMOVED && i < instance->lifecycle.count; i++)
 		supervisor->list[instance->group->line].scopes[i].waits_in =
 			0; /* it may be added again, as a new one */

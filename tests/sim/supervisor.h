@@ -63,7 +63,9 @@ struct sim_copy {
 	uint64_t sound_t;      /* it has become online, or was resumed */
 	uint64_t blamed_t;     /* it has failed by a check that its machine has held up */
 	uint64_t disks_lost_t; /* its runner has said that they are lost, or are back */
-	uint64_t untrue_t;     /* since then this node shows the opposite of what the group does */
+	uint32_t
+		link_told_in; /* the runner that had probed it when its link went, and has not run it since */
+	uint64_t untrue_t;    /* since then this node shows the opposite of what the group does */
 	uint64_t maintained_t; /* it was in maintenance last, by this machine's table */
 	uint64_t removed_t;    /* that did not have it */
 };
@@ -72,8 +74,9 @@ struct sim_blame {
 	uint64_t stalled_until; /* local, as the next two */
 	uint64_t no_forks_until;
 	uint64_t probe_at;
-	uint64_t hindered_t; /* a check was held up, or not forked */
-	uint32_t changes;    /* of what can be checked */
+	uint64_t outage_until_t; /* its system disk has failed: no program is executed */
+	uint64_t hindered_t;	 /* a check was held up, or not forked */
+	uint32_t changes;	 /* of what can be checked */
 };
 
 struct sim_data_paths {
@@ -162,6 +165,11 @@ struct sim_start {
 	uint32_t machine, life;
 };
 
+/* The last decision for a node that was not accepted in the step in which it was made. */
+struct sim_decision {
+	uint64_t t, token;
+};
+
 /* The newest start of a group that has done anything. */
 struct sim_worked {
 	uint64_t token;
@@ -228,6 +236,7 @@ struct sim_groups {
 	struct sim_shared_disk disk;
 	uint32_t parts[SIM_GROUPS_MAX];
 	struct sim_start start[SIM_GROUPS_MAX];
+	struct sim_decision decision[SIM_GROUPS_MAX];
 	struct sim_worked worked[SIM_GROUPS_MAX];
 	struct sim_worked part_worked[SIM_GROUPS_MAX][SIM_PARTS_MAX]; /* of a disk: its key */
 	struct sim_moves reasons[SIM_GROUPS_MAX];
@@ -348,6 +357,7 @@ void constraints_draw(struct sim *s);
 void constraints_print_plan(const struct sim *s);
 void constraints_fill(const struct sim *s, struct qd_table_group *groups, uint32_t count);
 void constraints_note(struct sim *s, uint32_t group); /* it may be online no more */
+void constraints_note_step(struct sim *s, const struct sim_machine *m);
 struct qd_ties constraints_ties(const struct sim *s, uint32_t group);
 /* By group: adds those that may be stopped because these stop or start. */
 void constraints_spread(const struct sim *s, bool *disturbed);
@@ -379,8 +389,9 @@ void suspension_check_hurry(struct sim *s, const struct qd_instance *instance);
 void suspension_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- blame.c: whose fault a failure is */
-bool blame_has_outage(const struct sim *s, uint32_t group);
-void blame_draw_outage(struct sim *s, const struct sim_machine *m, uint32_t group); /* at a start */
+uint64_t blame_outage_until_t(const struct sim *s, const struct sim_machine *m, uint32_t group);
+bool blame_has_outage(const struct sim *s, const struct sim_machine *m, uint32_t group);
+void blame_draw_outage(struct sim *s, struct sim_machine *m, uint32_t group); /* at a start */
 bool blame_refuses_fork(struct sim *s, struct sim_machine *m, uint32_t group, const struct qd_call *call);
 void blame_execute(struct sim *s, struct sim_machine *m, struct sim_task *task);
 /* Its machine has held up checks since then. */
@@ -403,6 +414,7 @@ void strays_check_start(struct sim *s, struct sim_machine *m, const struct sim_t
 /* --- links.c: no carrier for the groups' addresses */
 bool links_lack(const struct sim *s, const struct sim_machine *m, uint32_t group);
 bool links_refuse(struct sim *s, struct sim_machine *m, const struct sim_task *task);
+void links_check_report(struct sim *s, struct sim_machine *m, const struct qd_instance *instance); /* G32 */
 bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group);
 
 /* --- data_paths.c: data disks that do not answer */

@@ -98,10 +98,13 @@ static bool has_user(const struct sim *s, const struct sim_machine *m, uint32_t 
 
 /* ------------------------------------------------ faults at chosen moments */
 
-/* An operator shuts the node down while its groups are being suspended. */
-static void trap_lapse(struct sim *s, const struct sim_machine *m)
+/* An operator shuts the node down while its groups are being suspended; mostly if a check has to be called off for that. */
+static void trap_lapse(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
-	if (!fault_on(s, SIM_FAULT_SHUTDOWN) || !sim_chance(s, 24))
+	bool is_checked = false;
+	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
+		is_checked = is_checked || m->supervisor.list[group].scopes[i].call_count > 0;
+	if (!fault_on(s, SIM_FAULT_SHUTDOWN) || !sim_chance(s, is_checked ? 224 : 24))
 		return;
 	fault_count(s, SIM_FAULT_SHUTDOWN, m->index, 0);
 	sim_push(s, s->t + sim_between(s, 1, SUSPENDS_MS) * SIM_MS, SIM_EV_SHUT_DOWN, m->index, 0, 0);
@@ -208,7 +211,7 @@ void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono no
 	copy->is_unsuspended = copy->is_unsuspended || !rests;
 	if (copy->harmless_by == 0 && rests && s->c.groups.suspends[instance->group->line]) {
 		copy->harmless_by = now.ns + HARMLESS_MS * SIM_MS;
-		trap_lapse(s, instance->env->machine->host);
+		trap_lapse(s, instance->env->machine->host, instance->group->line);
 	}
 }
 
@@ -329,7 +332,7 @@ static bool could_see_taken_disk(const struct sim *s, const struct sim_machine *
 	const struct qd_instance *instance = supervisor_instance(s, m, group);
 	return instance != NULL && instance->lifecycle.suspended && supervisor_awake_holder(m) != NULL &&
 	       m->halted_until + SIM_S <= s->t && !data_paths_are_silent(s, m, group) &&
-	       !blame_has_outage(s, group) && now >= blame->stalled_until && now >= blame->no_forks_until;
+	       !blame_has_outage(s, m, group) && now >= blame->stalled_until && now >= blame->no_forks_until;
 }
 
 static void check_taken_disk(struct sim *s, struct sim_machine *m, uint32_t group)

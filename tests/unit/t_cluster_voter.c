@@ -373,7 +373,25 @@ static void an_older_copy_with_the_lock(void)
 	vw_free(w);
 }
 
+static void an_earlier_lock_refuses_nothing(void)
+{
+	struct vw *w = settled();
+	struct qd_node *n = &w->node[1].core;
+	struct qd_cluster *c = &n->cluster;
+	struct qd_cluster_context t = {.c = c, .times = &n->config.times, .now = w->now, .out = &w->out};
+	c->state = QD_CLUSTER_GETTING_TIEBREAKER;
+	c->leader.view.epoch = qd_epoch_make(qd_epoch_counter(c->leader.view.epoch) + 1, 1);
+	c->leader.voting = qd_set_of(1);
+	c->witness.tag = (struct qd_tag){.epoch = 1, .version = 1};
+	UNIT_OK(!qd_voter_is_refused(&t));
+	c->witness.epoch = c->leader.view.epoch;
+	UNIT_OK(qd_voter_is_refused(&t));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a proposer asks the witness before it refuses it for an earlier lock",
+	 an_earlier_lock_refuses_nothing},
 	{"a copy that has the lock and an older tag is noticed at the next renewal",
 	 an_older_copy_with_the_lock},
 	{"a change that needs a vote which is not given yet is refused", no_change_counts_on_a_coming_vote},

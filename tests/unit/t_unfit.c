@@ -167,7 +167,32 @@ static void store_and_witness_hang(void)
 	}
 }
 
+static bool witness_answers(const struct vw *w)
+{
+	return w->node[1].core.cluster.witness.answered;
+}
+
+static void witness_returns_first(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, true);
+	const struct qd_cluster *leader = &w->node[1].core.cluster;
+	vw_cut(w, 1, 0, true);
+	vw_cut(w, 2, 0, true);
+	w->node[2].store_hangs = true;
+	w->node[2].core.cluster.want.voter_epoch++; /* something to store */
+	vw_run(w, 30000);
+	UNIT_OK((leader->members[1].news.flags & QD_NEWS_STUCK) != 0);
+	vw_cut(w, 1, 0, false);
+	UNIT_OK(vw_until(w, witness_answers, 10000));
+	vw_run(w, 500);
+	UNIT_EQUAL(leader->stored.installed.members, 3);
+	vw_run(w, 20000);
+	UNIT_EQUAL(leader->stored.installed.members, 1);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a store that hung with the witness gets time to return with it", witness_returns_first},
 	{"a machine is reset for a stuck stop after T, when its other groups have left", reset_comes_last},
 	{"it is not even drained where a reset would not help, or would do harm", reset_is_barred},
 	{"a group that is stuck on its next node, too, resets no second machine", one_reset_for_a_group},

@@ -87,6 +87,12 @@ bool qd_cluster_makes(const struct qd_cluster *c)
 	       c->state == QD_CLUSTER_INSTALLING || c->state == QD_CLUSTER_LEADING;
 }
 
+bool qd_cluster_view_works(const struct qd_cluster *c)
+{
+	return (c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_LEADING) && c->lease.held &&
+	       qd_set_contains(c->hears, c->stored.installed.members);
+}
+
 bool qd_cluster_lease_runs(const struct qd_cluster *c, struct qd_mono now)
 {
 	return qd_lease_runs(&c->lease, now);

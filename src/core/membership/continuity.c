@@ -86,7 +86,7 @@ void qd_continuity_heard(struct qd_cluster_context *t)
 	c->joining_since = qd_mono_add(t->now, qd_span_div(c->config.detection, 2));
 }
 
-/* The way to the tiebreaker is one of them. */
+/* The way to the tiebreaker is one of them. And a member's store may be on the storage that returns. */
 static void watch_tiebreaker(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -96,8 +96,9 @@ static void watch_tiebreaker(struct qd_cluster_context *t)
 			    ((voters & QD_TIEBREAKER_WITNESS) != 0 && !c->witness.answered);
 	if (k->misses_tiebreaker && !misses && QD_RULE(RETURN_TIEBREAKER))
 		k->gathers_until = qd_mono_add(t->now, qd_span_div(c->config.detection, 2));
-	k->misses_tiebreaker = misses && has_lapsed(c);
-	if (!has_lapsed(c) || qd_mono_reached(t->now, k->gathers_until))
+	const bool waits = has_lapsed(c) || (qd_cluster_view_works(c) && QD_RULE(WORKING_VIEW_WAITS));
+	k->misses_tiebreaker = misses && waits;
+	if (!waits || qd_mono_reached(t->now, k->gathers_until))
 		k->gathers_until = QD_MONO_ZERO;
 }
 

@@ -74,6 +74,8 @@ void qd_cluster_lose(struct qd_cluster_context *t);
 bool qd_cluster_leads(const struct qd_cluster *c);
 /* This node proposes or leads a view. */
 bool qd_cluster_makes(const struct qd_cluster *c);
+/* It hears all members of its view, which so goes on proving quorum, even if a store hangs. */
+bool qd_cluster_view_works(const struct qd_cluster *c);
 bool qd_cluster_lease_runs(const struct qd_cluster *c, struct qd_mono now);
 /* The state store hangs, or its last write has failed. */
 static inline bool qd_cluster_is_stuck(const struct qd_cluster *c, struct qd_mono now)

@@ -336,13 +336,10 @@ static uint64_t who_could_store(const struct qd_cluster *c)
 	return set;
 }
 
-/* A view whose members all hear each other goes on proving quorum, even if a store hangs. It is not given up for a
- * tiebreaker that does not answer. */
+/* A view that works is not given up for a tiebreaker that does not answer. */
 static uint32_t tiebreakers_to_try(const struct qd_cluster *c)
 {
-	const bool view_works = (c->state == QD_CLUSTER_MEMBER || c->state == QD_CLUSTER_LEADING) &&
-				c->lease.held && qd_set_contains(c->hears, c->stored.installed.members) &&
-				QD_RULE(WORKING_VIEW_KEPT);
+	const bool view_works = qd_cluster_view_works(c) && QD_RULE(WORKING_VIEW_KEPT);
 	const uint32_t answering = (c->disk.reachable ? QD_TIEBREAKER_DISK : 0u) |
 				   (c->witness.answered ? QD_TIEBREAKER_WITNESS : 0u);
 	return view_works ? qd_tiebreaker_gettable(c) & answering : qd_tiebreaker_gettable(c);
@@ -382,6 +379,9 @@ struct qd_mono qd_proposer_at(const struct qd_cluster *c)
 	const struct qd_mono at = qd_mono_add(c->due_since, qd_span_mul(c->config.detection, rank));
 	const struct qd_mono short_until = c->set == c->short_set ? c->short_until : QD_MONO_ZERO;
 	const struct qd_mono paced = qd_mono_max(c->leader.resend_at, c->back_until);
-	const struct qd_mono waited = qd_mono_max(c->first_poll, c->continuity.grace_end);
+	const struct qd_mono gathered =
+		qd_cluster_view_works(c) ? qd_continuity_gathers_until(c) : QD_MONO_ZERO;
+	const struct qd_mono waited =
+		qd_mono_max(qd_mono_max(c->first_poll, c->continuity.grace_end), gathered);
 	return qd_mono_max(qd_mono_max(at, short_until), qd_mono_max(paced, waited));
 }

@@ -115,7 +115,9 @@ uint32_t qd_voter_unadopted(const struct qd_cluster *c)
 bool qd_voter_is_refused(struct qd_cluster_context *t)
 {
 	const struct qd_leader *l = &t->c->leader;
-	const uint32_t unadopted = qd_voter_unadopted(t->c) & qd_conf_header_tiebreakers(&l->header);
+	/* A lock of an earlier epoch says nothing of the witness that answers now. */
+	const uint32_t held = QD_RULE(VOTER_ASKED) ? qd_tiebreaker_held(t->c) : UINT32_MAX;
+	const uint32_t unadopted = qd_voter_unadopted(t->c) & held & qd_conf_header_tiebreakers(&l->header);
 	if (qd_conf_header_quorate(&l->header, l->voting,
 				   qd_conf_header_tiebreakers(&l->header) & ~unadopted))
 		return false;
