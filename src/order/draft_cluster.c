@@ -16,7 +16,7 @@ bool qd_draft_pause(struct qd_draft *d)
 	const char *const *path = QD_PATH("nodes", n->name, "paused");
 	/* Without groups a hand-over drains it. */
 	const bool drains = json_is_true(json_object_get(d->body, "drain")) && d->conf.has_groups;
-	if (d->verb == QD_VERB_NODE_RESUME)
+	if (d->verb == QD_VERB_NODE_RESUME && !d->ending)
 		return !n->paused || qd_draft_restore_usual(d, path, "off");
 	if (!n->paused)
 		return qd_draft_leave_usual(d, path, drains ? "drain" : "on", "off");

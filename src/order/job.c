@@ -287,6 +287,13 @@ static void print_unfinished(struct qd_job *j, const json_t *groups)
 	}
 }
 
+static void draft_step(struct qd_job *j, bool is_first)
+{
+	j->ending = is_first;
+	j->tries = 0;
+	get(j, QD_JOB_DRAFT, "/v1/config");
+}
+
 /* Only when the node has taken it may its quorumd end, or may the others forget that it was so. */
 static void take_maintenance(struct qd_job *j, json_t *document)
 {
@@ -302,9 +309,7 @@ static void take_maintenance(struct qd_job *j, json_t *document)
 			       : ": do not stop quorumd there until \"quorumctl group list\" shows its "
 				 "groups in maintenance");
 	} else if (j->ending) {
-		j->ending = false;
-		j->tries = 0;
-		get(j, QD_JOB_DRAFT, "/v1/config");
+		draft_step(j, false);
 	} else {
 		const char *stuck = leftover(j, "stuck");
 		print_unfinished(j, json_object_get(document, "groups"));
@@ -323,11 +328,14 @@ static void take_maintenance(struct qd_job *j, json_t *document)
 static void follow(struct qd_job *j)
 {
 	const bool pauses = j->verb == QD_VERB_NODE_PAUSE;
-	if ((pauses || j->verb == QD_VERB_NODE_RESUME) && !j->changed)
+	if (pauses && !j->changed)
 		(void)json_array_append_new(j->lines,
-					    json_sprintf("node %s is %s already", node_of(j),
-							 pauses ? "paused" : "not paused")); /* seen */
-	if (j->verb == QD_VERB_MAINTENANCE_ON || j->ending)
+					    json_sprintf("node %s is paused already", node_of(j))); /* seen */
+	if (j->verb == QD_VERB_NODE_RESUME && j->ending)
+		draft_step(j, false);
+	else if (j->verb == QD_VERB_NODE_RESUME && !j->changed)
+		get(j, QD_JOB_FLAPS, "/v1/status");
+	else if (j->verb == QD_VERB_MAINTENANCE_ON || j->ending)
 		get(j, QD_JOB_MAINTENANCE, "/v1/groups");
 	else if (j->verb == QD_VERB_MAINTENANCE_OFF)
 		succeed(j, print_maintenance(j));
@@ -337,6 +345,21 @@ static void follow(struct qd_job *j)
 		watch(j, pauses ? node_of(j) : j->name);
 	else
 		succeed(j, NULL);
+}
+
+/* A node forgets how often it has dropped out when it is paused. */
+static void take_flaps(struct qd_job *j, json_t *document)
+{
+	const json_t *node = qd_shown_find(json_object_get(document, "nodes"), node_of(j));
+	const bool flaps = strcmp(qd_text_at(node, "unfit"), "flaps") == 0;
+	(void)json_array_append_new(
+		j->lines, json_sprintf(flaps ? "node %s is paused and resumed, so that it counts as fit again"
+					     : "node %s is not paused already",
+				       node_of(j))); /* seen */
+	if (flaps)
+		draft_step(j, true);
+	else
+		watch(j, j->name);
 }
 
 static void take_change(struct qd_job *j, json_t *document)
@@ -527,6 +550,7 @@ void qd_job_take(struct qd_job *j, json_t *document)
 		[QD_JOB_CHANGE] = take_change, [QD_JOB_MAINTENANCE] = take_maintenance,
 		[QD_JOB_LEADER] = take_leader, [QD_JOB_HANDOVER] = take_handover,
 		[QD_JOB_WATCH] = take_watch,   [QD_JOB_NO_LEADER] = take_no_leader,
+		[QD_JOB_FLAPS] = take_flaps,
 	};
 	const json_t *error = json_object_get(document, "error");
 	const char *code = qd_text_at(error, "code");

@@ -26,6 +26,7 @@ enum qd_job_stage {
 	QD_JOB_MAINTENANCE, /* until the node has taken it */
 	QD_JOB_LEADER,	    /* whether the node that is drained leads */
 	QD_JOB_HANDOVER,
+	QD_JOB_FLAPS, /* whether a node that is resumed, and was not paused, is unfit for flapping */
 	QD_JOB_WATCH,
 	QD_JOB_NO_LEADER, /* why there is no leader */
 	QD_JOB_STAGE_COUNT,
@@ -53,7 +54,7 @@ struct qd_job {
 	json_t *lines;
 	struct qd_watch watch;
 	bool changed;
-	bool ending;	/* maintenance off: its first step */
+	bool ending;	/* the first of two changes: of maintenance off, or of a resume that ends flapping */
 	uint32_t tries; /* that found quorumd busy */
 	uint32_t overtaken;
 	uint32_t waits; /* in this stage */

@@ -156,7 +156,7 @@ YAML
   # 1: the runner cannot fork; 2: the script cannot
   for limit in 1 2; do
     echo $limit >"$PIDS/pids.max"
-    tgt_wait 30 shows web '.reason | test("node alpha can start no process")'
+    tgt_wait 30 shows web '.reason | test("unknown since [0-9:]{8} UTC, .*node alpha can start no process")'
     echo max >"$PIDS/pids.max"
     tgt_wait 30 shows web '.failures == [] and (.reason // "") == ""'
   done

@@ -59,7 +59,9 @@ static void describe_extent(const struct qd_control_snapshot *s, uint32_t id, ui
 			       qd_why_name(s, s->node_id), qd_why_name(s, link->node), link->network,
 			       link->lost, link->lost + link->exchanges);
 	else if (flags == QD_NEWS_FLAPS && id == s->node_id && s->views.flaps_s != 0)
-		(void)snprintf(to, cap_bytes, " This ends in %" PRIu32 " s.", s->views.flaps_s);
+		(void)snprintf(to, cap_bytes,
+			       " This ends in %" PRIu32 " s, or by \"quorumctl node resume %s\".",
+			       s->views.flaps_s, qd_why_name(s, id));
 	else if (flags == QD_NEWS_FLAPS)
 		(void)snprintf(to, cap_bytes, " \"quorumctl status\" there says when this ends.");
 }

@@ -12,6 +12,8 @@
 #include "runner/process/scope.h"
 #include "supervisor/supervisor.h"
 
+#include <time.h>
+
 enum { QD_MACHINE_TURN_MS = 20 }; /* qd_machine_work() begins nothing after so long */
 
 /* Whether a group could start here: standby.c's. Zeros at first. */
@@ -30,6 +32,7 @@ struct qd_instance_standby {
 struct qd_shown_instance {
 	struct qd_instance instance;
 	char reason[QD_RUNNER_TEXT_MAX];
+	time_t unknown_since; /* the first of the checks that its reason says are repeated began then */
 	struct qd_failures failures;
 	struct qd_instance_standby standby;
 };

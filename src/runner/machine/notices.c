@@ -29,7 +29,14 @@ static void count_failure(struct qd_instance *instance, uint32_t i)
 	}
 }
 
-static void take_reason(struct qd_instance *instance, uint32_t i)
+static void note_unknown(struct qd_instance *instance, uint32_t i, struct qd_mono now)
+{
+	const struct qd_mono begun = qd_mono_min(instance->operations[i].begun_at, now);
+	time_t *since = &qd_shown(instance)->unknown_since;
+	*since = *since != 0 ? *since : time(NULL) - qd_span_to_ms(qd_mono_sub(now, begun)) / 1000;
+}
+
+static void take_reason(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 {
 	char text[QD_RUNNER_TEXT_MAX];
 	char *shown = qd_shown(instance)->reason;
@@ -37,6 +44,10 @@ static void take_reason(struct qd_instance *instance, uint32_t i)
 	const enum qd_reason_code code = instance->report.reason;
 	const bool lasts = code == QD_REASON_WAITS || code == QD_REASON_DEGRADED ||
 			   code == QD_REASON_CHECK_REPEATED || code == QD_REASON_AILING;
+	if (code == QD_REASON_CHECK_REPEATED)
+		note_unknown(instance, i, now);
+	else
+		qd_shown(instance)->unknown_since = 0;
 	qd_reason_sentence(instance, text);
 	if (code == QD_REASON_PENDING && shown[0] == '\0') /* its later lines are in the log anyway */
 		qd_log_group(QD_LEVEL_NOTICE, group, "%s: %s", group, text);
@@ -196,7 +207,7 @@ static void tell_of_group(struct qd_instance *instance, enum qd_tell notice, str
 void qd_machine_tell(struct qd_instance *instance, enum qd_tell notice, uint32_t resource, struct qd_mono now)
 {
 	if (notice == QD_TELL_REASON)
-		take_reason(instance, resource);
+		take_reason(instance, resource, now);
 	else if (resource != QD_RESOURCE_ANY)
 		tell_of_resource(instance, notice, resource);
 	else

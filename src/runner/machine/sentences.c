@@ -210,6 +210,22 @@ static const char *why_repeated(const struct qd_instance *instance, const struct
 						  : "can start no process: it is out of tasks or memory";
 }
 
+static void add_repeated(struct sentence *s, const struct qd_instance *instance,
+			 const struct qd_operation *op)
+{
+	const time_t since = ((const struct qd_shown_instance *)instance)->unknown_since;
+	char text[sizeof "23:59:59 UTC"] = "";
+	struct tm parts;
+	if (op->fault.lacking) {
+		add(s, "its check is repeated: %s", op->line.text);
+		return;
+	}
+	if (gmtime_r(&since, &parts) != NULL) /* the local time would need a file */
+		(void)strftime(text, sizeof text, "%T UTC", &parts);
+	add(s, "unknown since %s, and its check is repeated: node %s %s", text, instance->env->machine->node,
+	    why_repeated(instance, op));
+}
+
 /* What follows the name of resource `i`. */
 static void add_reason(struct sentence *s, const struct qd_instance *instance, uint32_t i)
 {
@@ -236,11 +252,7 @@ static void add_reason(struct sentence *s, const struct qd_instance *instance, u
 		    seconds(rule->check_timeout), instance->lifecycle.resources[i].slow, rule->slow_checks);
 		return;
 	case QD_REASON_CHECK_REPEATED:
-		if (op->fault.lacking)
-			add(s, "its check is repeated: %s", op->line.text);
-		else
-			add(s, "its check is repeated: node %s %s", instance->env->machine->node,
-			    why_repeated(instance, op));
+		add_repeated(s, instance, op);
 		return;
 	case QD_REASON_NOT_SUSPENDED:
 		add(s, "cannot be suspended, so the group is stopped: ");

@@ -181,7 +181,8 @@ static const struct qd_ctl_command commands[] = {
 	 "Exit status: as quorumctl config apply; 1 the node is paused, but not all of its groups\n"
 	 "could be moved.\n"},
 	{"resume", qd_ctl_resume_run, "NODE [--json] [--socket PATH]",
-	 "Resume a paused node.\n\n"
+	 "Resume a paused node.\n"
+	 "A node that is unfit because it has dropped out too often is fit again at once.\n\n"
 	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP "\nExit status: as quorumctl config "
 	 "apply.\n"},
 };

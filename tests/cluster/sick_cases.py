@@ -1,0 +1,185 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A node whose only link loses packets, or that drops out again and again; and the status's forecast, proved by deaths."""
+
+import json
+import os
+import random
+import shutil
+
+from cases import need
+from group_cases import FRESH_MS, GroupCase
+from many import NAMES, Plan
+from network_cases import ALL, FULL, quiet
+from rig import HERE, Unexpected, wait_for
+
+LOSS_S = 300
+STILL_MS = 1000
+STEPS_A_DEATH = 4
+FALLS = 6  # it is unfit for 40 s then
+
+
+def ticking(folder, groups):
+    """Each of them is one ticker, with these settings."""
+    shutil.copy(os.path.join(HERE, 'ticker.sh'), folder)
+    ticker = {'command': folder + '/ticker.sh', 'restart_threshold': 0, 'parameters': {'LOG': folder + '/groups.log', 'STOP_S': 0}}
+    return json.dumps({name: {**settings, 'resources': {'it': ticker}} for name, settings in groups.items()})
+
+
+def living(rig):
+    """The node of each group that has just written."""
+    with open(rig.folder + '/groups.log', 'rb') as log:
+        log.seek(max(0, os.fstat(log.fileno()).st_size - 65536))
+        lines = [line.split() for line in log.read().decode().split('\n')[1:-1]]
+    since_us = (rig.now() - FRESH_MS + rig.real + rig.began) * 1000
+    return {resource.partition('.')[0]: node for us, node, resource, word, _ in lines if word == 'lives' and int(us) > since_us}
+
+
+def begin(rig):
+    open(rig.folder + '/groups.log', 'a', encoding='utf-8').close()
+    rig.start_all()
+    rig.wait_view(sorted(rig.nodes))
+
+
+# ------------------------------------------------ a bad cable
+
+def bad_cable(percent, on_leader):
+    def run(rig, note):
+        begin(rig)
+        names = [node.name for node in rig.nodes.values()]
+        wait_for(lambda: living(rig) == {name: name for name in names}, rig.limit(), 'a group on each node')
+        leader = rig.settle()
+        sick = leader.name if on_leader else next(name for name in reversed(names) if name != leader.name)
+        rig.networks.switch.nft(*('add rule bridge faults forward %s "%s.lan0" meta protocol ip numgen random mod 100 < %d drop'
+                                  % (way, sick, percent) for way in ('iifname', 'oifname')))
+        since = rig.fault('%s loses %d %% of its packets' % (sick, percent))
+        quiet(rig, since, LOSS_S * 1000, lambda: True)
+        end, lines, longest = rig.now(), rig.said('lives', since), 0
+        for name in set(names) - {sick}:
+            times = [since, *(line.at for line in lines if line.group == name and line.node == name), end]
+            longest = max(longest, *(b - a for a, b in zip(times, times[1:])))
+            need(longest < STILL_MS, 'the service of %s has stood still for %.0f ms' % (name, longest))
+        note('longest gap %.0f ms' % longest)
+    return run
+
+
+def add_cable_cases():
+    """With the default times."""
+    for nodes in (3, 5):
+        own = {NAMES[i]: {'preferred_owners': [NAMES[i]]} for i in range(1, nodes + 1)}
+        plan = Plan(nodes, family=4, renew_ms=3000, delay_ms=650, groups=lambda folder, groups=own: ticking(folder, groups))
+        for percent in (10, 30, 50):
+            for on_leader in (True, False):
+                ALL.append(GroupCase('a bad cable of %s loses %d %%: no service of another node stands still [%s]' % (
+                    'the leader' if on_leader else 'a member', percent, plan), plan, bad_cable(percent, on_leader)))
+
+
+# ------------------------------------------------ flapping
+
+def resume_ends_flapping(rig, _):
+    begin(rig)
+    alpha, gamma = rig.nodes[1], rig.nodes[3]
+    for _ in range(FALLS):
+        at = rig.isolate(gamma.number)
+        gamma.wait_line('the lease is over', rig.limit(), at)
+        rig.wait_view([1, 2])
+        at = rig.mend_all()
+        wait_for(lambda t=at: gamma.views(t), rig.limit(), 'gamma to be back')
+        wait_for(lambda: gamma.status()['quorum']['quorate'], rig.limit(), 'its lease')
+    wait_for(lambda: alpha.status()['nodes'][2]['unfit'] == 'flaps', rig.limit(), 'gamma to be unfit')
+    at = rig.now()
+    status, said = alpha.ctl('node', 'resume', 'gamma')
+    need(status == 0 and 'counts as fit again' in said, said)
+    need(gamma.find_line('this node is fit again', at), 'it is still unfit')
+    need(not alpha.status()['nodes'][2]['paused'], 'it was left paused')
+
+
+ALL.append(GroupCase('a node that has dropped out too often is unfit until it is resumed',
+                     Plan(3, groups=lambda folder: ticking(folder, {'home': {'owners': ['alpha']}})), resume_ends_flapping))
+
+
+# ------------------------------------------------ the forecast
+
+RELATED = {'free': {}, 'base': {'owners': ['alpha', 'beta']}, 'user': {'after': 'base'},
+           'rival': {'apart': 'free', 'owners': ['beta', 'gamma']}, 'home': {'owners': ['gamma']}}
+
+
+def order(rig, draw):
+    """Any of them may be refused."""
+    present = [node for node in rig.nodes.values() if node.present()]
+    group, name = draw.choice(list(RELATED)), draw.choice(present).name
+    words = draw.choices([['group', 'stop', group], ['group', 'start', group], ['group', 'move', group, name],
+                          ['resource', 'fail', group + '.it'], ['group', 'reset', group], ['node', 'pause', name],
+                          ['node', 'pause', name, '--drain'], ['node', 'resume', name], ['maintenance', 'on', name],
+                          ['maintenance', 'off', name]], [1, 4, 2, 2, 2, 1, 1, 6, 1, 6])[0]
+    rig.fault(' '.join(words))
+    draw.choice(present).ctl(*words, limit_s=120)
+
+
+def forecast(rig):
+    """(node, failover) by group, once the groups rest and all nodes say the same; else None."""
+    said = []
+    for node in (node for node in rig.nodes.values() if node.present()):
+        status = node.status()
+        if not status or not status['quorum']['quorate'] or status['quorum']['changing']:
+            return None
+        groups = node.api('GET', '/v1/groups')['groups']
+        if any(g['pending'] and not g['maintenance'] for g in groups):
+            return None
+        said.append({g['name']: (g['node'], g['failover'] and (g['failover']['to'], g['failover']['none_because']))
+                     for g in groups if g['state'] == 'online'})
+    is_known = all(failover and failover != (None, None) for _, failover in said[0].values())
+    return (said[0],) if is_known and all(other == said[0] for other in said) else None
+
+
+def prove_by_death(rig, draw, counts):
+    rig.settle()
+    said, = wait_for(lambda: forecast(rig), rig.limit(), 'one forecast on all nodes')
+    owners = sorted({node for node, _ in said.values()})
+    if not owners:
+        return
+    name = draw.choice(owners)
+    victim = next(node for node in rig.nodes.values() if node.name == name)
+    lost = {group: failover[1] for group, (node, failover) in said.items() if node == name}
+    at, _ = victim.power_off()
+
+    def elsewhere():
+        return {group for group, node in living(rig).items() if group in lost and node != name}
+    promised = {group for group, none_because in lost.items() if none_because is None}
+    try:
+        wait_for(lambda: promised <= elsewhere(), rig.limit(), 'the failover')
+        quiet(rig, at, 2 * rig.times.takeover, lambda: elsewhere() <= promised)
+    except Unexpected:
+        need(False, '%s has died, and %s run elsewhere; the status was: %s' % (name, sorted(elsewhere()), said))
+    for none_because in lost.values():
+        counts[none_because or 'a node'] = counts.get(none_because or 'a node', 0) + 1
+    if sum(node.present() for node in rig.nodes.values()) < 2 or draw.random() < 0.7:
+        rig.start_all([number for number, node in rig.nodes.items() if not node.present()])
+    rig.wait_view([number for number, node in rig.nodes.items() if node.present()])
+
+
+def forecasts(seed, steps):
+    def run(rig, note):
+        draw, counts = random.Random(seed), {}
+        begin(rig)
+        wait_for(lambda: len(living(rig)) == len(RELATED), rig.limit(), 'all groups')
+        for step in range(1, steps + 1):
+            if step % STEPS_A_DEATH == 0:
+                prove_by_death(rig, draw, counts)
+            else:
+                order(rig, draw)
+        need(counts, 'no forecast was put to the proof')
+        note('proved: %s' % ', '.join('%s %d' % each for each in sorted(counts.items())))
+    return run
+
+
+def add_forecast_cases():
+    """FULL=1: a thousand steps in all."""
+    plan = Plan(3, groups=lambda folder: ticking(folder, RELATED))
+    for seed, steps in [(seed, 100) for seed in range(1, 11)] if FULL else [(1, 8)]:
+        ALL.append(GroupCase('a group fails over if, and only if, the status has named a node for it [seed %d, %d steps]' % (
+            seed, steps), plan, forecasts(seed, steps)))
+
+
+add_forecast_cases()
+if FULL:
+    add_cable_cases()
