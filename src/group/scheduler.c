@@ -475,7 +475,7 @@ static enum qd_group_why shown_why(const struct qd_groups *groups, const struct 
 	const struct qd_group_plan *plan = &slot->plan;
 	if (plan->node != 0 && plan->early)
 		return QD_WHY_EARLY; /* part of the decision */
-	if (why == QD_WHY_NONE && qd_set_has(groups->lease.silent, plan->node) && slot->maintenance == 0)
+	if (qd_set_has(groups->lease.silent, plan->node) && slot->maintenance == 0)
 		return QD_WHY_UNREPORTED;
 	const bool maintained = (plan->node == 0 || plan->node == slot->maintenance) &&
 				qd_constraint_in_maintenance(groups, slot);

@@ -22,7 +22,7 @@ import time
 import machine
 import rig as cluster
 import sixteen
-from groups import cpu_s, late
+from groups import cpu_s, late, resident_mib
 
 GROUPS = 200
 A_GROUP = 3
@@ -93,6 +93,14 @@ class Member(sixteen.Member):
             if name.endswith('(quorum-runner'):
                 return sum(map(int, fields.split()[11:15])) / os.sysconf('SC_CLK_TCK')
         raise cluster.Unexpected('node %d has no quorum-runner' % self.number)
+
+    def memory_mib(self):
+        """Resident, by program."""
+        found = collections.Counter()
+        for pid in [self.process.pid, *machine.below(self.process.pid)]:
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError, AttributeError):  # a check that has ended
+                found[pathlib.Path('/proc/%d/comm' % pid).read_text(encoding='utf-8').strip()] += resident_mib(pid)
+        return ', '.join('%s %.1f MiB' % (name, found[name]) for name in ('quorumd', 'quorum-runner', 'quorum-api'))
 
     def stop(self):
         """Like a power loss: a runner without its quorumd would keep the suspended groups for minutes."""
@@ -269,6 +277,7 @@ def measure(members, part):
     idle(members, IDLE_S // part)
     good = answers(leader, 'with quorum', (0, 1), ASKS // part)
     good = crowd(leader, CROWD_S // part) and good
+    print('the leader has: %s' % leader.memory_mib(), flush=True)
     dying = [m for m in members if m is not leader][:len(members) // 2 + 1]
     for m in dying:  # at once: one after the other, the votes would follow
         m.process.send_signal(signal.SIGSTOP)

@@ -249,6 +249,9 @@ void suspension_tick(struct sim *s, struct sim_machine *m)
 		if (copy->harmless_by == 0 || now < copy->harmless_by)
 			continue;
 		copy->harmless_by = 0;
+		const struct qd_instance *instance = supervisor_instance(s, m, i);
+		if (instance != NULL && qd_instance_in_maintenance(instance))
+			continue; /* that has begun while it waited, and needs no lease */
 		if (m->halted_until + SIM_S <= s->t && supervisor_run(s, m, i))
 			sim_fail(s,
 				 "G16: group %" PRIu32 " acts on machine %u %d ms after the end of its lease",
