@@ -108,7 +108,7 @@ void links_check_report(struct sim *s, struct sim_machine *m, const struct qd_in
 	const uint64_t lease_ns = (uint64_t)s->o.times.begin_stop.ns;
 	const bool was_long = link->until_t > link->since_t + lease_ns / 100 * 51;
 	const bool is_recent = *told_in == instance->env->machine->number && was_long &&
-			       s->t < link->until_t + lease_ns / 100 * 99;
+			       m->halted_until < link->since_t && s->t < link->until_t + lease_ns / 100 * 99;
 	if (is_recent || (instance->surroundings.standby == QD_STANDBY_UNKNOWN && links_lack(s, m, group)))
 		sim_fail(s, "G32: machine %u offers itself for group %" PRIu32 ", and has had no link",
 			 m->index, group);
