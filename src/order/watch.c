@@ -170,8 +170,22 @@ static bool is_thwarted(struct qd_watch *w, const json_t *group)
 	return json_array_size(w->complaints) > 0;
 }
 
+/* As after a reboot in maintenance: no start would ever be seen. */
+static bool stays_down(const struct qd_watch *w, const json_t *group)
+{
+	return w->verb == QD_VERB_GROUP_START && is(group, "left_alone") &&
+	       has_text(group, "state", "offline pending");
+}
+
 static void report(struct qd_watch *w, const json_t *group)
 {
+	if (stays_down(w, group)) {
+		const char *node = qd_text_at(group, "maintenance");
+		add(w->complaints, json_sprintf("%s is in maintenance on %s, and does not start until "
+						"\"quorumctl maintenance off %s\"",
+						qd_text_at(group, "name"), node, node));
+		return;
+	}
 	if (is_contrary(w, group)) {
 		add(w->complaints, json_sprintf("%sanother order came in between: %s is wanted %s now; "
 						"\"quorumctl config history\" shows who gave it",
@@ -209,7 +223,7 @@ static bool take_groups(struct qd_watch *w, const json_t *named)
 		const bool overtaken = w->agreed && is_contrary(w, g);
 		w->agreed = w->agreed ||
 			    has_text(g, "wanted", w->verb == QD_VERB_GROUP_STOP ? "offline" : "online");
-		settled = settled && (overtaken || (heard && !is_pending(w, g)));
+		settled = settled && (overtaken || (heard && (stays_down(w, g) || !is_pending(w, g))));
 		if (heard && !overtaken && is(g, "pending"))
 			(void)report_change(w, qd_text_at(g, "name"), state_of(g, qd_text_at(g, "why")));
 		note_progress(w, g);

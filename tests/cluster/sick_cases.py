@@ -97,6 +97,28 @@ ALL.append(GroupCase('a node that has dropped out too often is unfit until it is
                      Plan(3, groups=lambda folder: ticking(folder, {'home': {'owners': ['alpha']}})), resume_ends_flapping))
 
 
+# ------------------------------------------------ a reboot in maintenance
+
+def start_in_maintenance(rig, _):
+    begin(rig)
+    alpha, beta = rig.nodes[1], rig.nodes[2]
+    wait_for(lambda: living(rig) == {'home': 'beta'}, rig.limit(), 'the group')
+    need(alpha.ctl('maintenance', 'on', 'beta')[0] == 0, 'no maintenance')
+    at, _ = beta.power_off()
+    beta.start()
+    wait_for(lambda: beta.views(at), rig.limit(), 'beta to be back')
+    wait_for(lambda: beta.api('GET', '/v1/groups')['groups'][0]['left_alone'], rig.limit(), 'its report')
+    for node in (beta, alpha):
+        status, said = node.ctl('group', 'start', 'home')
+        need(status != 0 and 'until "quorumctl maintenance off beta"' in said, said)
+        said = node.ctl('why', 'home')[1]
+        need('not a member' not in said, said)
+
+
+ALL.append(GroupCase('a start does not wait for a group that a reboot has stopped in maintenance',
+                     Plan(3, groups=lambda folder: ticking(folder, {'home': {'owners': ['beta']}})), start_in_maintenance))
+
+
 # ------------------------------------------------ the forecast
 
 RELATED = {'free': {}, 'base': {'owners': ['alpha', 'beta']}, 'user': {'after': 'base'},
@@ -175,7 +197,7 @@ def forecasts(seed, steps):
 def add_forecast_cases():
     """FULL=1: a thousand steps in all."""
     plan = Plan(3, groups=lambda folder: ticking(folder, RELATED))
-    for seed, steps in [(seed, 100) for seed in range(1, 11)] if FULL else [(1, 8)]:
+    for seed, steps in [(seed, 100) for seed in range(1, 11)] if FULL else [(5, 8)]:
         ALL.append(GroupCase('a group fails over if, and only if, the status has named a node for it [seed %d, %d steps]' % (
             seed, steps), plan, forecasts(seed, steps)))
 

@@ -177,6 +177,24 @@ static bool explain_without_node(const struct about *a)
 	return true;
 }
 
+static void explain_maintenance(const struct about *a)
+{
+	const char *node = qd_why_name(a->s, a->group->maintenance);
+	if (qd_set_has(a->s->views.members, a->group->maintenance))
+		explain(a,
+			"Group %s is in maintenance on %s, and does not start until \"quorumctl maintenance "
+			"off %s\".",
+			a->name, node, node);
+	else
+		explain(a,
+			"Group %s is in maintenance on %s, which is not a member: it may run there, and "
+			"starts "
+			"nowhere else. Start quorumd on it; if that machine is off, \"quorumctl maintenance "
+			"off %s "
+			"--is-off\".",
+			a->name, node, node);
+}
+
 static void explain_nowhere(const struct about *a)
 {
 	char why[QD_WHY_TEXT_MAX / 2];
@@ -201,13 +219,7 @@ static void explain_nowhere(const struct about *a)
 			a->name, qd_group_why_text(a->state->why));
 		return;
 	case QD_WHY_MAINTENANCE:
-		explain(a,
-			"Group %s is in maintenance on %s, which is not a member: it may run there, and "
-			"starts nowhere else. Start quorumd on it; if that machine is off, \"quorumctl "
-			"maintenance "
-			"off %s --is-off\".",
-			a->name, qd_why_name(a->s, a->group->maintenance),
-			qd_why_name(a->s, a->group->maintenance));
+		explain_maintenance(a);
 		return;
 	case QD_WHY_BEHIND:
 		explain(a, "Group %s waits: %s. If that lasts, \"quorumctl status\" on %s says why.", a->name,
