@@ -82,6 +82,8 @@
 	X(ANSWER_PROMISED, "M.4", "a node that promised a higher epoch answers the old leader")              \
 	X(PROOF_FROM_START, "M.4", "the lease counts from the answers, not from the request")                \
 	X(LEASE_ENDS, "M.4", "a lease does not end by itself")                                               \
+	X(ANSWER_FORGOTTEN, "M.4",                                                                           \
+	  "a lease counts from the late repeat of a round that was answered before")                         \
 	X(MEMBER_LEASE, "M.4", "a member's lease counts from the arrival of PROVED")                         \
 	X(GRANTED_ECHO, "M.5", "a leader does not count the leases that it granted")                         \
 	X(GRANTED_START, "M.5", "a restarted node assumes that it has renewed no lease")                     \

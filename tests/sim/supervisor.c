@@ -304,6 +304,7 @@ void supervisor_fail(struct sim *s, struct sim_machine *m)
 	uint64_t until = 0;
 	if (instance != NULL && s->o.c.restart_orders && host_runs(s, m, &until) && sim_chance(s, 192)) {
 		spared_note_order(s, group);
+		suspension_note_crash(s, m, group);
 		send(s, m,
 		     &(struct sim_order){
 			     .kind = SIM_ORDER_RESTART,

@@ -212,7 +212,34 @@ static void rights_outlast_the_leader(void)
 	UNIT_OK(lapses(3, qd_span_ms(1000)) > 0);
 }
 
+/* The repeat of a round and its PROVED are both held up, for longer than the member remembers its answers. */
+static void late_round(void)
+{
+	struct vw *w = three();
+	struct qd_cluster *c = &w->node[2].core.cluster;
+	const struct qd_mono before = c->lease.start;
+	const uint64_t round = w->node[1].core.cluster.leader.round - QD_ROUNDS_KEPT - 1;
+	struct qd_msg m = {.kind = QD_MSG_PROOF,
+			   .from = 1,
+			   .to = 2,
+			   .from_incarnation = c->stored.installed.incarnation[0]};
+	m.u.proof.epoch = c->stored.installed.epoch;
+	m.u.proof.round = round;
+	w->now = qd_mono_add(w->now, qd_span_ms(1));
+	tell(w, &m, false);
+	UNIT_EQUAL(w->out.send_count, 1);
+	m.kind = QD_MSG_PROVED;
+	m.u.proved = (struct qd_proved){.epoch = c->stored.installed.epoch,
+					.round = round,
+					.begin_stop_ns = (uint64_t)w->times.begin_stop.ns,
+					.stopped_ns = (uint64_t)w->times.stopped.ns};
+	tell(w, &m, false);
+	UNIT_EQUAL(c->lease.start.ns, before.ns);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a round that was answered long ago gives no lease", late_round},
 	{"members keep their rights where a dead leader is noticed in time", rights_outlast_the_leader},
 	{"a late farewell clears nothing that came with later promises", late_farewell},
 	{"a farewell hands over what its sender knows of others", farewell_with_ages},

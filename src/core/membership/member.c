@@ -40,8 +40,10 @@ static void answer(struct qd_cluster_context *t, uint32_t to, uint64_t epoch, ui
 		.runs = t->runs,
 	};
 	qd_survivor_answered(t);
-	if (round == 0 || c->answer_round[round % QD_ROUNDS_KEPT] == round)
-		return; /* an answer to a change, or a repeat: the first time counts */
+	/* The first answer counts. A late repeat of a round that is forgotten would pass for the first. */
+	const uint64_t kept = c->answer_round[round % QD_ROUNDS_KEPT];
+	if (round == 0 || round == kept || (round < kept && QD_RULE(ANSWER_FORGOTTEN)))
+		return;
 	c->answer_round[round % QD_ROUNDS_KEPT] = round;
 	c->answer_sent[round % QD_ROUNDS_KEPT] = t->now;
 }
