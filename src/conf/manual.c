@@ -98,7 +98,8 @@ void qd_conf_schema_print(FILE *to)
 	const struct qd_conf_key *schema = qd_conf_schema(&count);
 	(void)fputs(".Bl -tag -width Ds\n", to);
 	for (size_t i = 0; i < count; i++) {
-		print_key(&schema[i], to);
+		if (!qd_conf_is_for_tests(&schema[i]))
+			print_key(&schema[i], to);
 		if (schema[i].type == QD_CONF_TYPE_GROUPS)
 			print_groups(to);
 	}

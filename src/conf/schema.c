@@ -171,8 +171,7 @@ static const struct qd_conf_key schema[] = {
 	 "the machine is never reset, and the log says so.\n"
 	 "This is the default so that no installation or upgrade enables resets without your consent."},
 	{"watchdog_device", QD_CONF_TYPE_FILE, FIELD(watchdog_device), 0, 0, "/dev/watchdog", LOCAL, NULL,
-	 "The watchdog device.\nWith\n.Ic test.machine_id\n"
-	 "no device is opened: this is then a file that records what a device would have received."},
+	 "The watchdog device."},
 	{"reset_when_stuck", QD_CONF_TYPE_SWITCH, FIELD(reset_when_stuck), 0, 0, "on", LOCAL, NULL,
 	 "Whether a machine that has a watchdog is reset for a stop that is still stuck after\n.Ic times.takeover ,\n"
 	 "so that another node can start that group.\nIts other groups move away first.\nWith\n.Cm off\n"
@@ -239,6 +238,11 @@ const struct qd_conf_key *qd_conf_schema(size_t *count)
 {
 	*count = SCHEMA_COUNT;
 	return schema;
+}
+
+bool qd_conf_is_for_tests(const struct qd_conf_key *key)
+{
+	return strncmp(key->key, "test.", 5) == 0;
 }
 
 const struct qd_conf_key *qd_conf_schema_find(const char *key)

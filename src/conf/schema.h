@@ -59,6 +59,8 @@ struct qd_conf_key {
 
 /* All keys in the order of the manual. */
 const struct qd_conf_key *qd_conf_schema(size_t *count);
+/* It is not in the manual. */
+bool qd_conf_is_for_tests(const struct qd_conf_key *key);
 /* NULL: there is no such key. */
 const struct qd_conf_key *qd_conf_schema_find(const char *key);
 

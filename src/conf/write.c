@@ -179,7 +179,7 @@ static size_t write_keys(const struct qd_conf_full *cluster, const struct qd_con
 	for (size_t i = 0; i < count; i++) {
 		const struct qd_conf *conf = (schema[i].flags & QD_CONF_LOCAL) != 0 ? own : cluster->conf;
 		/* A test pretends things of the one machine that it runs on. */
-		if (conf == NULL || (conf->given >> i & 1) == 0 || strncmp(schema[i].key, "test.", 5) == 0)
+		if (conf == NULL || (conf->given >> i & 1) == 0 || qd_conf_is_for_tests(&schema[i]))
 			continue;
 		const int indent = write_sections(&t, schema[i].key, before);
 		if (schema[i].type == QD_CONF_TYPE_GROUPS)

@@ -103,6 +103,32 @@ def first_cluster(rig, _):
     need('was lost' in page.until('history'), 'the history does not say that beta was lost')
 
 
+@case('two nodes and a witness survive a node, and then the witness')
+def with_witness(rig, _):
+    alpha, beta, gamma = (rig.nodes[name] for name in NAMES[:3])
+    for host in (alpha, beta, gamma):
+        host.boot()
+    page = rig.page('tutorials/two-nodes-and-a-witness.md', {
+        'apt-get install ./quorumd_*.deb': 'type quorumd', 'apt-get install ./quorum-witnessd_*.deb': 'type quorum-witnessd',
+        'scp alpha:': 'cp ' + alpha.folder, ' -o quorum-witness': ''})
+    page.until('cluster init')
+    alpha.write(CONFIGURATION, alpha.read(CONFIGURATION) + FAST)
+    page.until('cluster join')
+    rig.invitation.end()
+    page.until('witness status')
+    need('beta' in page.until('why web'), 'the group has no node to go to')
+    need('moves from alpha to beta' in page.until('plan --node-dies'), 'the plan does not move the group')
+    alpha.power_off()
+    need('was lost' in page.until('history'), 'the history does not say that alpha was lost')
+    server = beta.run('pgrep --full "^/usr/bin/python3 -m http"')
+    alpha.boot()
+    wait_healthy(rig, 'alpha', 'beta')
+    gamma.power_off()
+    page.until('while quorumctl')
+    need('witness' in page.until('quorumctl status', good=(1,)), 'the status does not warn of the witness')
+    need(beta.run('pgrep --full "^/usr/bin/python3 -m http"') == server, 'the server was restarted')
+
+
 @case('the cluster of the PostgreSQL tutorial is formed on its quorum disk, and survives a node')
 def two_nodes(rig, _):
     """Only its quorumctl lines and its file, with nginx as the group: the rest needs a kernel with SCSI (vm-test/cases/install.sh)."""

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# systemctl on a machine of reader.py: it knows the units quorumd and nginx, and refuses whatever else it is asked.
+# systemctl on a machine of reader.py: it knows the units quorumd, quorum-witnessd and nginx, and refuses whatever else it is asked.
 shopt -s nullglob
 
 # As Restart=on-failure, with the command line of a drop-in if there is one.
@@ -33,6 +33,10 @@ case $* in
 'is-enabled quorumd') [ -e /etc/quorumd.enabled ] ;;
 'enable --now quorumd') : >/etc/quorumd.enabled && start ;;
 'disable --now quorumd') rm /etc/quorumd.enabled && stop ;;
+'enable --now quorum-witnessd')
+  mkdir -m 700 /var/lib/quorum-witnessd /run/quorum-witnessd
+  quorum-witnessd </dev/null >>/var/lib/journal 2>&1 &
+  ;;
 'start quorumd') start ;;
 'stop quorumd') stop ;;
 'restart quorumd') stop && start ;;

@@ -19,7 +19,7 @@ for file in $(files 'include/quorumd/*.h'); do want+=("$p/$file"); done
 for page in $(files 'docs/man/*.[13578]'); do want+=("$p/share/man/man${page##*.}/${page##*/}"); done
 for file in $(files 'tools/templates/*'); do want+=("$p/share/quorumd/templates/${file##*/}"); done
 doc=$p/share/doc/quorumd
-want+=("$doc"/{README,CHANGELOG,docs/README}.md "$doc"/docs/tutorials/{first-cluster,postgresql}.md
+want+=("$doc"/{README,CHANGELOG,docs/README}.md "$doc"/docs/tutorials/{first-cluster,postgresql,two-nodes-and-a-witness}.md
   "$doc"/docs/how-to/{choose-a-quorum,witness,shared-disks,watchdog,networks,add-a-service,placement,nodes}.md
   "$doc"/docs/how-to/{change-the-configuration,maintenance-and-upgrade,recover-without-quorum}.md
   "$doc"/docs/how-to/{monitoring,console,troubleshooting}.md
