@@ -237,8 +237,7 @@ static void check_failure(struct sim *s, struct sim_machine *m, const struct qd_
 	struct sim_copy *copy = &m->supervisor.list[group];
 	const struct sim_scope *scope = &copy->scopes[part];
 	const bool stood = m->halted_until + STALL_PAUSE_S * SIM_S >= s->t && m->halted_until != 0;
-	if (scope->checks_hang)
-		suspension_note_crash(s, m, group);
+	suspension_note_crash(s, m, group);
 	if (op->what == QD_DO_START && qd_operation_fault(op).status == SIM_FATAL_STATUS &&
 	    s->room.rules[group][part].on_failure.statuses[0] != 0 && !instance->lifecycle.given_up)
 		sim_fail(s, "G7: machine %u keeps group %" PRIu32 " after a status whose rule is move",

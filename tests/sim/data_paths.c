@@ -6,6 +6,7 @@
 enum {
 	SILENCE_MAX_S = 30,
 	FLAP_MAX_S = 4,
+	STUTTER_MAX_MS = 2500,
 	LOGIN_MAX_MS = 5000, /* after a pause, each machine in its own time */
 	HEARSAY_S = 30,	     /* so long a leader may go by what a node has said of its disks */
 };
@@ -70,6 +71,8 @@ void data_paths_tick(struct sim *s, struct sim_machine *m)
 	d->answers = s->t >= d->silent_until_t; /* the read that it sends now */
 	if (returns && fault_on(s, SIM_FAULT_DATA_PATHS_CUT) && sim_chance(s, 64)) /* a path flaps */
 		data_paths_cut(s, m, sim_between(s, 1, FLAP_MAX_S) * SIM_S);
+	if (d->answers && s->t < d->stutters_until_t)
+		data_paths_cut(s, m, sim_between(s, 1000, STUTTER_MAX_MS) * SIM_MS);
 	m->supervisor.blame.changes +=
 		d->answers ? 0 : 1; /* what hangs on a disk tells nothing of its machine */
 	if (preempts(s, m, SIM_FAULT_DATA_PATHS_CUT))

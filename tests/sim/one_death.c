@@ -151,10 +151,15 @@ static bool uses_disks(const struct sim *s, const struct sim_machine *m)
 	return false;
 }
 
-/* The prober of a node that stands by may hang with the array. */
+/* It pauses once, or again and again. The prober of a node that stands by may hang with it. */
 static void pause_array(struct sim *s)
 {
 	const uint64_t span_ns = sim_between(s, PAUSE_MIN_S, PAUSE_MAX_S) * SIM_S;
+	if (s->o.seed % 4 == 3) {
+		for (uint32_t i = 0; i < s->o.machines; i++)
+			s->machines[i].supervisor.paths.stutters_until_t = s->t + span_ns;
+		return;
+	}
 	data_paths_pause(s, span_ns);
 	for (uint32_t i = 0; i < s->o.machines; i++)
 		if (!uses_disks(s, &s->machines[i]) && sim_chance(s, 128))

@@ -83,7 +83,8 @@ struct sim_data_paths {
 	uint64_t report_at; /* local */
 	bool answers;	    /* to the read that is under way */
 	uint64_t silent_until_t;
-	uint64_t stalled_until_t; /* the prober has not reported, or not for long enough */
+	uint64_t stutters_until_t; /* they answer single reads, between short pauses */
+	uint64_t stalled_until_t;  /* the prober has not reported, or not for long enough */
 };
 
 /* The last time that a machine had no carrier for its addresses. */

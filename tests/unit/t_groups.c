@@ -492,6 +492,25 @@ static void maintenance_is_shown_while_others_look(void)
 	UNIT_EQUAL(s->shown.why, QD_WHY_MAINTENANCE);
 }
 
+static void maintenance_keeps_its_decision(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	begin_leading(&t);
+	say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+	say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
+	UNIT_EQUAL(s->plan.node, BEST);
+	const uint64_t decided = s->plan.decided;
+	s->maintenance = BEST;
+	s->wanted = false;
+	s->plan.maintained = qd_set_of(BEST);
+	s->plan.may_run |= qd_set_of(1);
+	UNIT_EQUAL(qd_scheduler_decide(&t, s), QD_WHY_MAINTENANCE);
+	UNIT_EQUAL(s->plan.decided, decided);
+}
+
 static void hear_plan(struct qd_groups_context *t, uint64_t config, enum qd_group_why why)
 {
 	const struct qd_msg plan = {
@@ -870,6 +889,7 @@ static const struct unit_test TESTS[] = {
 	 maintenance_outlasts_a_stop_without_lease},
 	{"a node that only looks at a group does not hide its maintenance",
 	 maintenance_is_shown_while_others_look},
+	{"a copy that stops elsewhere decides nothing about a maintenance", maintenance_keeps_its_decision},
 	{"maintenance takes effect only when it is agreed", maintenance_waits_until_it_is_agreed},
 	{"a stop for the sake of another group names it", names_the_group_that_it_stops_for},
 	{"a recovery goes on after the wait, unless the group is in maintenance elsewhere",
