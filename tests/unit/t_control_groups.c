@@ -517,7 +517,8 @@ static void names_unfit_nodes(void)
 			"lost 30 of 100 heartbeats.");
 	snapshot->views.news_flags[0] = QD_NEWS_FLAPS;
 	snapshot->views.flaps_s = 17;
-	UNIT_OK(qd_why_unfit(snapshot, 1, text, sizeof(text)) && strstr(text, " This ends in 17 s.") != NULL);
+	UNIT_OK(qd_why_unfit(snapshot, 1, text, sizeof(text)) &&
+		strstr(text, " This ends in 17 s, or by \"quorumctl node resume alpha\".") != NULL);
 }
 
 static const struct unit_test TESTS[] = {

@@ -16,6 +16,12 @@ static uint64_t set(const uint8_t *ids)
 	return all;
 }
 
+static uint32_t choice(struct qd_group_slot *s)
+{
+	qd_scheduler_survey(&groups);
+	return qd_place_choose(&groups, s);
+}
+
 /* One group that any node may run, and three more on node 3. */
 static struct qd_group_slot *begin(const uint8_t *listed, const uint8_t *here)
 {
@@ -60,8 +66,7 @@ static void preferred_owners(void)
 		s->plan.from = rows[i].from;
 		/* The node where it failed too often does not start it. */
 		s->plan.banned = rows[i].from != 0 ? qd_set_of(rows[i].from) : 0;
-		unit_check(qd_place_choose(&groups, s) == rows[i].goes, __FILE__, __LINE__, "%s",
-			   rows[i].what);
+		unit_check(choice(s) == rows[i].goes, __FILE__, __LINE__, "%s", rows[i].what);
 	}
 }
 
@@ -94,7 +99,7 @@ static void preferred_owners_with_lots(void)
 		s->plan.from = rows[i].from;
 		s->plan.banned = rows[i].from != 0 ? qd_set_of(rows[i].from) : 0;
 		for (s->random_seed = 1; s->random_seed <= 64; s->random_seed++)
-			seen |= set(NODES((uint8_t)qd_place_choose(&groups, s)));
+			seen |= set(NODES((uint8_t)choice(s)));
 		unit_case("%s", rows[i].what);
 		UNIT_EQUAL(seen, set(rows[i].goes));
 	}
@@ -108,9 +113,9 @@ static void lots_are_fair(void)
 	s->random_seed = 1;
 	for (s->id = 1; s->id <= 12000; s->id++) {
 		groups.lease.members = set(NODES(1, 2, 3, 4));
-		const uint32_t node = qd_place_choose(&groups, s);
+		const uint32_t node = choice(s);
 		groups.lease.members = set(NODES(2, 3, 4));
-		const uint32_t then = qd_place_choose(&groups, s);
+		const uint32_t then = choice(s);
 		count[node]++;
 		successors[then] += node == 1 ? 1 : 0;
 		UNIT_OK(node == 1 || then == node);
@@ -132,11 +137,11 @@ static void operators(void)
 	UNIT_OK(stays(s));
 	s->plan.moving = 3;
 	UNIT_OK(!stays(s));
-	UNIT_EQUAL(qd_place_choose(&groups, s), 3);
+	UNIT_EQUAL(choice(s), 3);
 	s->plan.moving = QD_ANYWHERE;
 	UNIT_OK(!stays(s));
 	s->plan.left = qd_set_of(1);
-	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
+	UNIT_EQUAL(choice(s), 2);
 	groups.lease.members = set(NODES(1));
 	UNIT_OK(stays(s));
 }
@@ -150,7 +155,7 @@ static void drained(void)
 	UNIT_OK(stays(s));
 	groups.drained = set(NODES(1));
 	UNIT_OK(!stays(s));
-	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
+	UNIT_EQUAL(choice(s), 2);
 	groups.lease.paused = set(NODES(1, 2));
 	UNIT_OK(stays(s));
 	groups.lease.paused = 0;
@@ -200,21 +205,21 @@ static void apart(void)
 	qd_groups_set_add(&other->apart, 0);
 	qd_constraint_configure(&groups);
 	unit_case("a free node is better");
-	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
+	UNIT_EQUAL(choice(s), 1);
 	unit_case("of two that are as important, the one that runs stays");
 	groups.lease.members = set(NODES(3));
-	UNIT_EQUAL(qd_place_choose(&groups, s), 0);
+	UNIT_EQUAL(choice(s), 0);
 	UNIT_OK(qd_place_is_crowded(&groups, s) && stays(other));
 	unit_case("a more important one goes there, and the other one makes room");
 	s->priority = 1;
 	qd_constraint_configure(&groups);
-	UNIT_EQUAL(qd_place_choose(&groups, s), 3);
+	UNIT_EQUAL(choice(s), 3);
 	s->plan.target = 3;
 	UNIT_OK(!stays(other));
 	unit_case("not where the other one cannot be stopped");
 	s->plan.target = 0;
 	other->plan.stuck = set(NODES(3));
-	UNIT_EQUAL(qd_place_choose(&groups, s), 0);
+	UNIT_EQUAL(choice(s), 0);
 	unit_case("nobody makes room for a way back");
 	other->plan.stuck = 0;
 	groups.lease.members = set(NODES(1, 3));
@@ -229,28 +234,28 @@ static void apart(void)
 	unit_case("its preferred owner only looks whether the other one runs");
 	s->plan.node = 0;
 	other->plan.may_run = set(NODES(3));
-	UNIT_EQUAL(qd_place_choose(&groups, s), 3);
+	UNIT_EQUAL(choice(s), 3);
 	unit_case("the other one ran there, and still stops");
 	other->plan.named_node = 3;
-	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
+	UNIT_EQUAL(choice(s), 1);
 }
 
 static void doubted(void)
 {
 	struct qd_group_slot *s = begin(NODES(1, 2), NODES(1, 2));
 	qd_evict_reported(&s->plan, qd_set_of(1), QD_ACCESS_SHAKY);
-	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
+	UNIT_EQUAL(choice(s), 2);
 	qd_evict_reported(&s->plan, qd_set_of(2), QD_ACCESS_SHAKY);
-	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
+	UNIT_EQUAL(choice(s), 1);
 }
 
 static void unfit(void)
 {
 	struct qd_group_slot *s = begin(NODES(1, 2), NODES(1, 2));
 	groups.lease.unfit = set(NODES(1));
-	UNIT_EQUAL(qd_place_choose(&groups, s), 2);
+	UNIT_EQUAL(choice(s), 2);
 	s->owners = set(NODES(1));
-	UNIT_EQUAL(qd_place_choose(&groups, s), 1);
+	UNIT_EQUAL(choice(s), 1);
 }
 
 static const struct unit_test TESTS[] = {

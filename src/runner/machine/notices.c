@@ -33,7 +33,8 @@ static void note_unknown(struct qd_instance *instance, uint32_t i, struct qd_mon
 {
 	const struct qd_mono begun = qd_mono_min(instance->operations[i].begun_at, now);
 	time_t *since = &qd_shown(instance)->unknown_since;
-	*since = *since != 0 ? *since : time(NULL) - qd_span_to_ms(qd_mono_sub(now, begun)) / 1000;
+	*since = *since != 0 ? *since
+			     : ((time_t)qd_clock_unix_ms() - qd_span_to_ms(qd_mono_sub(now, begun))) / 1000;
 }
 
 static void take_reason(struct qd_instance *instance, uint32_t i, struct qd_mono now)
