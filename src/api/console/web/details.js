@@ -36,6 +36,7 @@ function groupPage(seen, name) {
     card('facts', `Group ${name}`, actionButton('group', name), facts([
       ['State', [groupState(g), g.text || g.why]], ['Node', g.node && linkTo('node', g.node)],
       ['Since', g.since_unix_ms && clock(g.since_unix_ms)], ['Addresses', addressesOf(g)],
+      ['Failover', g.failover && g.failover.text],
       ['Possible owners', links('node', g.owners)], ['Preferred owners', links('node', g.preferred_owners)],
       ['After', links('group', g.after)], ['Together with', links('group', g.together)], ['Apart from', links('group', g.apart)],
     ])),
