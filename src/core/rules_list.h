@@ -361,6 +361,7 @@
 	X(RESET_KEEPS_QUORUM, "G.26", "a machine is reset although the others need its vote")                \
 	X(RESET_ONCE, "G.26", "a group that hangs everywhere has one machine reset after the other")         \
 	X(ADDRESS_UNEXECUTED, "G.26", "an address is stuck while its agent cannot be executed")              \
-	X(MAINTENANCE_OBSERVES, "G.7", "a service that has ended in maintenance is shown as online")
+	X(MAINTENANCE_OBSERVES, "G.7", "a service that has ended in maintenance is shown as online")         \
+	X(SUSPEND_BEFORE_STOP, "G.4", "a stop overtakes the suspension of what was being checked")
 
 #endif

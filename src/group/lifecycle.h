@@ -351,6 +351,8 @@ void qd_lifecycle_stop(struct qd_lifecycle *l, struct qd_mono now);
 /* The lease is over. A group is suspended if nothing is starting or stopping, and all that runs can be suspended.
  * Otherwise it is stopped, and also if the suspension fails or lasts QD_SUSPENDED_MAX_MS. */
 void qd_lifecycle_suspend(struct qd_lifecycle *l, struct qd_mono now);
+/* A check that was called off still keeps one of its resources from being suspended. */
+bool qd_lifecycle_awaits_recall(const struct qd_lifecycle *l);
 /* There is a lease again, and no other node was given the group. One that was stopped meanwhile stays so. */
 void qd_lifecycle_resume(struct qd_lifecycle *l, struct qd_mono now);
 /* Its disks are lost, and another node is to have it. What can be suspended is, and is then killed; the rest is stopped. */

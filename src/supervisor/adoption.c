@@ -264,7 +264,8 @@ static bool let_go(struct qd_supervisor *supervisor, struct qd_instance *instanc
 	const bool is_late =
 		qd_mono_reached(qd_mono_add(now, qd_span_ms(QD_KILLING_MS)), supervisor->lease.begin_stop) &&
 		QD_RULE(ADOPT_EACH);
-	if (instance->lifecycle.suspended && instance->armed)
+	if ((instance->lifecycle.suspended && instance->armed) ||
+	    qd_supervisor_holds_back(supervisor, instance))
 		return false; /* its suspension ends sooner than a stop, and a kill would end that */
 	if (instance->lifecycle.wanted) {
 		qd_machine_tell(instance, QD_TELL_NOT_TAKEN, QD_RESOURCE_ANY, now);

@@ -406,7 +406,8 @@ static void obey(struct qd_instance *instance, enum qd_obeys obeys, struct qd_mo
 		/* It is answered by that: quorumd believes no report from before its order. */
 	} else if (!qd_instance_has_begun(instance) || (starts && qd_instance_is_outdated(instance)) ||
 		   ((starts || kind == QD_GROUP_ORDER_RESUME) && obeys != QD_OBEYS_ALL) ||
-		   obeys == QD_OBEYS_NOTHING) {
+		   obeys == QD_OBEYS_NOTHING ||
+		   (kind == QD_GROUP_ORDER_STOP && qd_lifecycle_awaits_recall(&instance->lifecycle))) {
 		return;
 	} else {
 		execute(instance, now);

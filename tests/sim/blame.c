@@ -142,7 +142,8 @@ static bool has_company(const struct sim *s, const struct sim_machine *m, uint32
 		const struct qd_instance *instance = supervisor->list[i];
 		const struct qd_lifecycle *lifecycle = &instance->lifecycle;
 		if (!qd_instance_has_begun(instance) || qd_instance_in_maintenance(instance) ||
-		    lifecycle->suspended || data_paths_are_silent(s, m, instance->group->line))
+		    lifecycle->suspended || data_paths_are_silent(s, m, instance->group->line) ||
+		    blame_has_outage(s, m, instance->group->line))
 			continue;
 		for (uint32_t k = 0; k < lifecycle->count; k++)
 			if ((instance->group->line != group || k != part) && executes_checks(instance, k) &&

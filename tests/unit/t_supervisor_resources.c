@@ -175,6 +175,29 @@ static void a_blocked_call_ends_the_turn(void)
 }
 
 /* The stop script must not find the service at work: another node may have the group by then. */
+static void suspends_before_it_stops(void)
+{
+	if (!begin_in_cgroups())
+		return;
+	(void)group_table_group(&table, "web");
+	struct qd_resource_rule *rule = &group_table_script(&table, "server", script, "")->rule;
+	rule->suspend_by = QD_SUSPEND_FREEZE;
+	rule->is_alive_interval = qd_span_ms(1000);
+	put("web.server.forks", "");
+	send_table();
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	put("web.server.monitor.hangs", "");
+	time_passes(1000);
+	until(is_gone, "web.server.monitor.hangs", "a check that hangs");
+	(void)order(QD_ORDER_GROUP_SUSPEND, "web", 77);
+	qd_supervisor_poll(supervisor, rig_now());
+	const uint64_t stop = order(QD_ORDER_GROUP_STOP, "web", 77);
+	qd_supervisor_poll(supervisor, rig_now());
+	UNIT_OK(supervisor->list[0]->lifecycle.suspended);
+	becomes("web", QD_GROUP_IS_OFFLINE, stop);
+	end();
+}
+
 static bool has_ended_or_repeats(const void *group)
 {
 	return of(group)->group.is == QD_GROUP_IS_OFFLINE ||
@@ -205,6 +228,7 @@ static void address_stops_without_its_agent(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a stop waits for the suspension of what was being checked", suspends_before_it_stops},
 	{"an address is stopped although its agent cannot be executed", address_stops_without_its_agent},
 	{"a call that the kernel has blocked ends the turn", a_blocked_call_ends_the_turn},
 	{"failures are counted, with the last words, until a person forgets them", counts_failures},

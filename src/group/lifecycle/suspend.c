@@ -25,6 +25,14 @@ void qd_lifecycle_suspend(struct qd_lifecycle *l, struct qd_mono now)
 	qd_lifecycle_tick(l, now);
 }
 
+bool qd_lifecycle_awaits_recall(const struct qd_lifecycle *l)
+{
+	for (uint32_t i = 0; i < l->count && l->suspended; i++)
+		if (l->resources[i].recalled && qd_resource_do_is_check(l->resources[i].busy))
+			return QD_RULE(SUSPEND_BEFORE_STOP);
+	return false;
+}
+
 void qd_lifecycle_resume(struct qd_lifecycle *l, struct qd_mono now)
 {
 	l->ask_count = 0;
