@@ -244,6 +244,10 @@ void suspension_tick(struct sim *s, struct sim_machine *m)
 		if (copy->harmless_by != 0 &&
 		    has_user(s, m, i, SIM_MS)) /* also in the turn that ends the wait */
 			copy->harmless_by = now + HARMLESS_MS * SIM_MS;
+		if (copy->harmless_by != 0 && has_user(s, m, i, 0) &&
+		    m->supervisor.holder->supervisor.phase == QD_SUPERVISOR_ENDING)
+			copy->harmless_by =
+				0; /* its runner has lost quorumd for good, and stops everything */
 		if (copy->harmless_by != 0 && now < m->supervisor.begin_stop && constraints_ties(s, i).used)
 			copy->harmless_by = 0; /* a new lease has come while it waited */
 		if (copy->harmless_by == 0 || now < copy->harmless_by)
