@@ -260,8 +260,11 @@ void qd_history_remote(struct qd_history *h, const struct qd_group_remote *g)
 		if (at->id == g->id)
 			break;
 	}
-	if (to != NULL)
-		*to = *g;
+	if (to == NULL)
+		return;
+	if (to->id != 0 && to->node != g->node)
+		h->displaced |= qd_set_of(to->node);
+	*to = *g;
 }
 
 const struct qd_group_remote *qd_history_find(const struct qd_history *h, uint32_t group, uint32_t node)

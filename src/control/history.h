@@ -70,6 +70,7 @@ struct qd_history {
 	/* The last one of each group that this node has heard of. */
 	struct qd_departure departures[QD_GROUPS_MAX];
 	uint64_t to_ask; /* nodes that may know the reason of a start record here, and were not asked yet */
+	uint64_t displaced; /* nodes whose word on a group was replaced by that of another node */
 	struct qd_trouble trouble[QD_NODES_MAX + 1]; /* by node */
 	uint8_t hang_guards[QD_NODES_MAX + 1];	     /* enum qd_hang_guard, by node */
 	struct qd_forecasts forecasts;

@@ -50,6 +50,17 @@ static void count_miss(const struct qd_shell *s, uint32_t id)
 		forget_standby(s, id);
 }
 
+/* A standby that probes a group reports it, too, and its next report may take that back. */
+static void refetch_displaced(const struct qd_shell *s, uint32_t from)
+{
+	struct qd_history *h = qd_shell_groups_history(s->groups);
+	const uint64_t nodes = h->displaced & ~qd_set_of(from);
+	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
+		memset(s->reports->digests[id], 0, QD_DIGEST_BYTES);
+	h->to_ask |= nodes;
+	h->displaced = 0;
+}
+
 static bool read_report(const struct qd_shell *s, const struct qd_rpc_answer *a)
 {
 	struct qd_shell_reports *r = s->reports;
@@ -58,6 +69,7 @@ static bool read_report(const struct qd_shell *s, const struct qd_rpc_answer *a)
 		return false;
 	}
 	r->misses[a->from] = 0;
+	refetch_displaced(s, a->from);
 	const size_t at = qd_shell_standby_read(s, a->from, a->data, a->len_bytes);
 	return qd_report_read(qd_shell_groups_history(s->groups), a->from, a->data + at, a->len_bytes - at);
 }

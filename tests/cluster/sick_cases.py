@@ -119,6 +119,43 @@ ALL.append(GroupCase('a start does not wait for a group that a reboot has stoppe
                      Plan(3, groups=lambda folder: ticking(folder, {'home': {'owners': ['beta']}})), start_in_maintenance))
 
 
+# ------------------------------------------------ two nodes report one group
+
+PROBED = '''#!/bin/sh
+case $1 in
+start) : >"$0.$QUORUMD_NODE" ;;
+stop) rm -f "$0.$QUORUMD_NODE" ;;
+monitor) while [ -e "$0.hold.$QUORUMD_NODE" ]; do sleep 0.05; done; [ -e "$0.$QUORUMD_NODE" ] || exit 7 ;;
+esac
+'''
+
+
+def probed(folder):
+    with open(os.open(folder + '/probed', os.O_WRONLY | os.O_CREAT, 0o755), 'w', encoding='utf-8') as script:
+        script.write(PROBED)
+    return json.dumps({'home': {'preferred_owners': ['gamma'], 'script': folder + '/probed',
+                                'looks_alive_interval': '1h', 'is_alive_interval': '1h'}})
+
+
+def probe_hides_nothing(rig, _):
+    def shown(node):
+        return node.api('GET', '/v1/groups')['groups'][0]
+    begin(rig)
+    alpha, beta = rig.nodes[1], rig.nodes[2]
+    wait_for(lambda: shown(alpha)['state'] == 'online' and shown(alpha)['told_by'] == 'gamma', rig.limit(), 'the group')
+    before = shown(alpha)
+    open(rig.folder + '/probed.hold.beta', 'w', encoding='utf-8').close()
+    beta.power_off()
+    beta.start()
+    wait_for(lambda: shown(alpha)['told_by'] != 'gamma', rig.limit(), 'the report of the probe')
+    os.unlink(rig.folder + '/probed.hold.beta')
+    wait_for(lambda: all(shown(alpha)[key] == before[key] for key in ('told_by', 'since_unix_ms')), rig.limit(), 'what gamma has said')
+
+
+ALL.append(GroupCase('what an owner says of its group is shown again after a standby has probed it', Plan(3, groups=probed),
+                     probe_hides_nothing))
+
+
 # ------------------------------------------------ the forecast
 
 RELATED = {'free': {}, 'base': {'owners': ['alpha', 'beta']}, 'user': {'after': 'base'},

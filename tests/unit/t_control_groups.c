@@ -146,7 +146,7 @@ static const struct group_case {
 	 .stays = true,
 	 .state = "stuck",
 	 .sentence = "Group web cannot be stopped on alpha, and so starts nowhere else; address: still runs. "
-		     "The stop is retried every second: end by hand what is left of it.",
+		     "The stop is retried every second: repair it, or end by hand what is left.",
 	 .node = 1,
 	 .is = QD_GROUP_IS_STUCK,
 	 .here = QD_GROUP_IS_STUCK,
@@ -234,7 +234,7 @@ static void says(void)
 	g->list[SHOWN_DB].here = QD_GROUP_IS_STUCK;
 	UNIT_OK(qd_why_group(snapshot, g, SHOWN_DB, text, sizeof(text)));
 	UNIT_TEXT(text, "Group db cannot be stopped on this node, and so starts nowhere else. The stop is "
-			"retried every second: end by hand what is left of it.");
+			"retried every second: repair it, or end by hand what is left.");
 }
 
 static struct qd_table_group *rules_of(uint32_t i)

@@ -133,21 +133,27 @@ static void explain_failures(const struct about *a)
 		explain_reason(a, 0);
 }
 
+static void explain_paused(const struct about *a)
+{
+	const struct qd_cluster_status *v = &a->s->views;
+	const uint64_t paused = a->group->owners & a->s->members & v->members & v->header.votes.paused;
+	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id))
+		explain(a, " Node %s is paused: \"quorumctl node resume %s\".", qd_why_name(a->s, id),
+			qd_why_name(a->s, id));
+}
+
 /* Each of those that might run it, with what keeps it. */
 static void explain_nobody(const struct about *a)
 {
 	const struct qd_cluster_status *v = &a->s->views;
 	const uint64_t owners = a->group->owners & a->s->members;
 	const uint64_t away = owners & ~v->members;
-	const uint64_t paused = owners & v->members & v->header.votes.paused;
 	const uint64_t rest = owners & v->members & ~v->header.votes.paused;
 	explain(a, "Group %s runs nowhere: no possible owner is available.", a->name);
 	if (away != 0)
 		explain(a, " %s %s not up: start quorumd there.", qd_why_subject(a->s, away).text,
 			qd_set_count(away) == 1 ? "is" : "are");
-	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id))
-		explain(a, " Node %s is paused: \"quorumctl node resume %s\".", qd_why_name(a->s, id),
-			qd_why_name(a->s, id));
+	explain_paused(a);
 	if (rest != 0)
 		explain(a, " %s %s nothing now: \"quorumctl status\" there says why.",
 			qd_why_subject(a->s, rest).text, qd_set_count(rest) == 1 ? "starts" : "start");
@@ -207,6 +213,7 @@ static void explain_nowhere(const struct about *a)
 						     : "on every node that may run it");
 		explain_failures(a);
 		explain(a, ". Fix the cause, then \"quorumctl group reset %s\".", a->name);
+		explain_paused(a);
 		return;
 	case QD_WHY_NOBODY:
 		explain_nobody(a);
@@ -317,7 +324,7 @@ static void explain_state(const struct about *a, enum qd_group_is is, uint32_t n
 			explain_reason(a, node);
 		else
 			explain(a, "; \"quorumctl status\" names it");
-		explain(a, ". The stop is retried every second: end by hand what is left of it.");
+		explain(a, ". The stop is retried every second: repair it, or end by hand what is left.");
 		return;
 	case QD_GROUP_IS_ONLINE:
 	case QD_GROUP_IS_COUNT:

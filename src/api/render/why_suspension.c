@@ -18,7 +18,8 @@ bool qd_why_could_run_twice(const struct qd_control_snapshot *s, const struct qd
 	const char *resource = qd_why_stopped_for(g, i);
 	const int64_t took_ms = qd_span_to_ms(g->list[i].stop_took);
 	const int64_t left_ms = qd_span_to_ms(s->times.stopped) - qd_span_to_ms(s->times.begin_stop);
-	if (resource == NULL || took_ms <= left_ms || s->reset.by != QD_RESET_BY_NOTHING || group->farm != 0)
+	if (resource == NULL || took_ms <= left_ms || s->reset.by != QD_RESET_BY_NOTHING ||
+	    group->farm != 0 || !qd_set_has(qd_table_owners(group), g->node_id))
 		return false;
 	(void)snprintf(to, cap_bytes,
 		       "Group %s could run twice: its last stop here took %.1f s, a node that loses quorum "

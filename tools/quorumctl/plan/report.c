@@ -205,7 +205,7 @@ static void explain_why_leaves(struct words *w, const struct qd_case_group *g)
 	else if (!explain_related(w, g, APART, qd_set_of(g->from), "it makes room for ", "") &&
 		 !(moves && explain_related(w, g, TOGETHER, qd_set_of(g->outcome.node),
 					    "it is colocated with ", "")) &&
-		 !explain_related(w, g, AFTER, 0, "it has to stop before ", ", which it runs after"))
+		 !explain_related(w, g, AFTER, 0, "it runs after ", ""))
 		explain(w, "%s",
 			moves && s != NULL && s->failback != 0 ? "it fails back"
 							       : "other groups move meanwhile");
