@@ -103,6 +103,7 @@
 	X(PERSIST_GIVES_UP, "M.3", "a node waits for ever for a text whose leader is gone")                  \
 	X(TEXT_GONE, "M.3", "a node that lacks a text stores no promise after its leader's death")           \
 	X(FALLEN_MEMBER, "M.3", "a leader does not readmit a member that lost its view")                     \
+	X(FALLEN_UNINSTALLED, "M.3", "a member that promised higher before it installed stays out for ever") \
 	X(DOOMED_STORE, "M.3", "a view that works is given up for one that too few can store")               \
 	X(STUCK_AT_ONCE, "M.3", "a new view waits for a store that is known to hang")                        \
 	X(VOTES_SPARE_STORE, "M.3", "dynamic votes push out a member that cannot store them")                \

@@ -530,6 +530,13 @@ static const char *said_why(const struct sim_machine *leads, uint32_t id)
 	return "unknown";
 }
 
+/* It stays on its node, even if all of its resources have stopped for good. */
+static bool is_partial(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const struct qd_instance *instance = supervisor_instance(s, m, group);
+	return instance != NULL && qd_instance_state(instance) == QD_GROUP_IS_PARTIAL;
+}
+
 /* G8 of a farm: no instance is on a drained node while a whole one has been online elsewhere for long. */
 static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 {
@@ -543,7 +550,7 @@ static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 	for (uint32_t i = c->instances; i < c->count; i++)
 		for (uint32_t k = 0; is_after_instance(s, i, 0) && k < s->o.machines; k++)
 			if (is_paused(s, &leads->groups.lease, k) &&
-			    (supervisor_run(s, &s->machines[k], i) ||
+			    (supervisor_run(s, &s->machines[k], i) || is_partial(s, &s->machines[k], i) ||
 			     suspension_is_stuck(s, &s->machines[k], i, false)))
 				online &= ~qd_set_of(s->machines[k].node_id); /* it stays for that group */
 	if ((online & leads->groups.lease.paused) != 0 && (online & ~leads->groups.lease.paused) != 0)

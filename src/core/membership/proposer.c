@@ -149,12 +149,16 @@ struct qd_mono qd_proposer_fallen_at(const struct qd_cluster *c, const struct qd
 	struct qd_mono at = QD_NEVER;
 	if (!qd_cluster_leads(c) || !QD_RULE(FALLEN_MEMBER))
 		return at;
-	const uint64_t others = l->installed_by & l->view.members & ~qd_set_of(c->config.node_id);
+	const uint64_t others = l->view.members & ~qd_set_of(c->config.node_id);
 	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id)) {
 		const struct qd_member *m = &c->members[id - 1];
 		const bool same = m->news.promised == l->view.epoch;
-		if (m->news_known && m->news.promised >= l->view.epoch && m->news.installed != l->view.epoch)
+		if (!m->news_known || m->news.promised < l->view.epoch || m->news.installed == l->view.epoch)
+			continue;
+		if (qd_set_has(l->installed_by, id))
 			at = qd_mono_min(at, qd_mono_add(m->confirmed_at, same ? behind : times->takeover));
+		else if (!same && QD_RULE(FALLEN_UNINSTALLED)) /* it refuses every INSTALL */
+			at = qd_mono_min(at, qd_mono_add(c->view_since, times->takeover));
 	}
 	return at;
 }
