@@ -106,10 +106,11 @@ void qd_colocation_forget_moves(struct qd_groups *g)
 
 bool qd_colocation_goes_on_without(const struct qd_groups *g, const struct qd_group_slot *s)
 {
-	/* They still do while they move; not when all of them wait for this one. */
+	/* They still do while they move; not when all of them wait for this one, or have nowhere to go. */
 	for (uint32_t i = qd_related_next(s, 0); s->plan.left_behind && i < g->count;
 	     i = qd_related_next(s, i + 1))
-		if (&g->slots[i] != s && qd_colocation_has(s, &g->slots[i]) && takes_part(g, &g->slots[i]))
+		if (&g->slots[i] != s && qd_colocation_has(s, &g->slots[i]) && takes_part(g, &g->slots[i]) &&
+		    (g->slots[i].plan.node != 0 || qd_place_alone(g, &g->slots[i]) != 0))
 			return true;
 	return s->constrained && qd_colocation_of(g, s).may == 0 && qd_colocation_nodes(g, s) != 0;
 }
