@@ -316,6 +316,7 @@
 	X(GROUP_UNCHECKED, "G.14", "what an earlier runner started is stopped if it cannot be checked")      \
 	X(GROUP_AS_STARTED, "G.14", "after a restart a group is checked by a newer definition than its own") \
 	X(GROUP_CRASH, "G.13", "a command whose main process has failed is online while a child lives")      \
+	X(MAINTENANCE_BEFORE_FREEZE, "G.7", "a freeze misses what was started by hand in maintenance")       \
 	X(MAINTENANCE_BY_HAND, "G.7",                                                                        \
 	  "a command starts beside a copy that an operator started in maintenance")                          \
 	X(MAINTENANCE_CGROUP, "G.7", "the work of a quorumd in another cgroup counts as stopped")            \

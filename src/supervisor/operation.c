@@ -477,6 +477,9 @@ static bool suspend_or_resume(struct qd_operation *op, const struct qd_subject *
 	const struct qd_scope *scope = &subject->scope;
 	const bool freezes =
 		op->what == QD_DO_SUSPEND && scope->resource->rule.suspend_by == QD_SUSPEND_FREEZE;
+	/* No check may have run since the maintenance. */
+	if (freezes && qd_agent_is_command(scope->resource) && QD_RULE(MAINTENANCE_BEFORE_FREEZE))
+		adopt_manual_start(op, subject, now);
 	if (freezes && subject->suspended)
 		finish(op, qd_machine_is_freezing(scope) ? QD_DID_GOOD : QD_DID_BAD);
 	else if (freezes)
