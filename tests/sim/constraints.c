@@ -561,8 +561,11 @@ static void check_farm_end(struct sim *s, const struct sim_machine *leads)
 /* It may move in any hour, and make room by that. */
 static bool has_failback(const struct sim *s, uint32_t group)
 {
+	uint32_t kin = kin_of(s, group);
+	for (uint32_t i = 0; i < s->c.groups.instances; i++)
+		kin |= depends_on_instance(s, group, i) ? kin_of(s, i) : 0;
 	for (uint32_t i = 0; i < related_now(s); i++)
-		if ((kin_of(s, group) >> i & 1) != 0 && s->c.groups.failback[i] != 0)
+		if (has(kin, i) && s->c.groups.failback[i] != 0)
 			return true;
 	return s->c.groups.failback[group] != 0;
 }

@@ -82,6 +82,8 @@ static void observe_resource(struct sim *s, struct sim_machine *m, const struct 
 	    once_is_superseded(s, m, instance->group->line, i))
 		sim_fail(s, "G18: machine %u blames group %" PRIu32 " for a takeover of its disk", m->index,
 			 instance->group->line);
+	if (resource->state == QD_RESOURCE_ONLINE) /* also by a probe: its start waits no more */
+		scope->waits_in = 0;
 	scope->was_started =
 		scope->was_started || resource->state == QD_RESOURCE_ONLINE ||
 		(scope->state == QD_RESOURCE_STARTING && resource->state != QD_RESOURCE_STARTING);
