@@ -24,7 +24,8 @@ static void note_deadlines(const struct qd_machine *runner)
 	for (uint32_t i = 0; i < runner->supervisor.count; i++) {
 		const struct qd_instance *instance = runner->supervisor.list[i];
 		if (instance->armed && qd_instance_state(instance) == QD_GROUP_IS_STUCK &&
-		    runner->supervisor.phase == QD_SUPERVISOR_ENDING)
+		    (runner->supervisor.phase == QD_SUPERVISOR_ENDING ||
+		     runner->supervisor.lease_phase == QD_LEASE_OVERDUE))
 			runner->host->supervisor.list[instance->group->line].stuck_by =
 				runner->supervisor.lease.stopped_by.ns;
 	}
