@@ -341,6 +341,7 @@
 	X(ADOPT_EACH, "G.18", "the slow stop of a changed group costs the others their lease")               \
 	X(GROUP_APART, "G.9", "a group starts where an `apart` group still runs")                            \
 	X(GROUP_AFTER, "G.10", "a group starts while one that it runs after is not online")                  \
+	X(GROUP_AFTER_SILENT, "G.10", "a group starts after one whose node has long been silent")            \
 	X(GROUP_AFTER_FARM, "G.10", "a group starts before the farm's instance on its node is online")       \
 	X(GROUP_FARM_USED, "G.10", "an instance starts while a dependent group runs on its node")            \
 	X(GROUP_USED, "G.10", "a group starts while a dependent group still runs")                           \

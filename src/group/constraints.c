@@ -180,6 +180,18 @@ bool qd_constraint_is_based(const struct qd_groups *g, const struct qd_group_slo
 	return qd_constraint_missing_base(g, s, node) == 0;
 }
 
+bool qd_constraint_has_silent_base(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	for (uint32_t i = qd_related_next(s, 0); g->lease.silent != 0 && i < g->count;
+	     i = qd_related_next(s, i + 1)) {
+		const struct qd_group_slot *base = &g->slots[i];
+		if (is_after(s, base) && base->farm == 0 && !qd_constraint_is_left_alone(g, base) &&
+		    qd_set_has(g->lease.silent, base->plan.node))
+			return true;
+	}
+	return false;
+}
+
 /* A dependent group on its node cannot be stopped, or waits for one that cannot. So it neither starts nor stops until a
  * person helps. */
 static bool is_jammed(const struct qd_groups *g, const struct qd_group_slot *instance)

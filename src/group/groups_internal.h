@@ -192,6 +192,8 @@ bool qd_constraint_in_maintenance(const struct qd_groups *g, const struct qd_gro
 bool qd_constraint_is_left_alone(const struct qd_groups *g, const struct qd_group_slot *s);
 /* All groups that it runs after are online, and stay online. Of a farm only the instance on `node` counts. */
 bool qd_constraint_is_based(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node);
+/* A group that it runs after is on a member that has not answered for T, and so has no lease. */
+bool qd_constraint_has_silent_base(const struct qd_groups *g, const struct qd_group_slot *s);
 /* The id of one that is not; 0: none. */
 uint32_t qd_constraint_missing_base(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node);
 /* Nodes on which every farm that it runs after has an instance that runs, or can be expected to. */

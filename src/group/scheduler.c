@@ -215,6 +215,8 @@ static enum qd_group_why begin(struct qd_groups_context *context, struct qd_grou
 	if ((!qd_constraint_is_based(groups, slot, slot->plan.target) || qd_place_lacks_farm(groups, slot)) &&
 	    QD_RULE(GROUP_AFTER))
 		return QD_WHY_AFTER;
+	if (qd_constraint_has_silent_base(groups, slot) && QD_RULE(GROUP_AFTER_SILENT))
+		return QD_WHY_AFTER;
 	if (qd_constraint_is_used(groups, slot, context->now) && QD_RULE(GROUP_USED))
 		return QD_WHY_USED;
 	const uint32_t node = slot->plan.target;
