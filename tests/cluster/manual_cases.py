@@ -117,6 +117,7 @@ def with_witness(rig, _):
     rig.invitation.end()
     page.until('witness status')
     need('beta' in page.until('why web'), 'the group has no node to go to')
+    wait_for(lambda: beta.succeeds('quorumctl plan --node-dies alpha'), LIMIT_MS, 'beta to see the group settled')
     need('moves from alpha to beta' in page.until('plan --node-dies'), 'the plan does not move the group')
     alpha.power_off()
     need('was lost' in page.until('history'), 'the history does not say that alpha was lost')

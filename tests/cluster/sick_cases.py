@@ -140,16 +140,20 @@ def probed(folder):
 def probe_hides_nothing(rig, _):
     def shown(node):
         return node.api('GET', '/v1/groups')['groups'][0]
+
+    def is_told():
+        group = shown(alpha)
+        return group['told_by'] == 'gamma' and group['since_unix_ms'] == shown(gamma)['since_unix_ms']
     begin(rig)
-    alpha, beta = rig.nodes[1], rig.nodes[2]
-    wait_for(lambda: shown(alpha)['state'] == 'online' and shown(alpha)['told_by'] == 'gamma', rig.limit(), 'the group')
-    before = shown(alpha)
+    alpha, beta, gamma = rig.nodes.values()
+    wait_for(lambda: shown(gamma)['here'] == 'online', rig.limit(), 'the group')
+    wait_for(is_told, rig.limit(), 'the report of gamma')
     open(rig.folder + '/probed.hold.beta', 'w', encoding='utf-8').close()
     beta.power_off()
     beta.start()
     wait_for(lambda: shown(alpha)['told_by'] != 'gamma', rig.limit(), 'the report of the probe')
     os.unlink(rig.folder + '/probed.hold.beta')
-    wait_for(lambda: all(shown(alpha)[key] == before[key] for key in ('told_by', 'since_unix_ms')), rig.limit(), 'what gamma has said')
+    wait_for(is_told, rig.limit(), 'what gamma has said')
 
 
 ALL.append(GroupCase('what an owner says of its group is shown again after a standby has probed it', Plan(3, groups=probed),
