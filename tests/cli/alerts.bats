@@ -117,6 +117,7 @@ YAML
   told 'alpha warning-begins .*'
   chmod o+w "$T/alert"
   node_start 2
-  tgt_wait 30 grep "alerts.script: warning-ends: .*not executed: $T/alert has mode 0757" "$T/n1/log"
+  tgt_wait 30 grep "alerts.script: warning-ends: .*not executed: $T/alert has mode 0757" "$T/n1/log" ||
+    { tail -n 40 "$T"/n?/log "$T/told"; false; }
   run -1 grep warning-ends "$T/told"
 }
