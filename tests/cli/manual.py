@@ -117,7 +117,7 @@ def simple_commands(script):
         lexer = shlex.shlex(line, posix=True, punctuation_chars=';|&()')
         lexer.whitespace_split = True
         for is_operator, words in itertools.groupby(lexer, lambda word: not word.strip(';|&()')):
-            words = [word for word in words if not re.match(r'until$|do$|[<>]', word)]
+            words = [word for word in words if not re.match(r'until$|while$|do$|[<>]', word)]
             if words and not is_operator and '=' not in words[0]:
                 yield words
 
