@@ -330,8 +330,8 @@ static const char *reset_text(enum qd_reset_bar bar)
 	static const char *const texts[] = {
 		[QD_RESET_BAR_USELESS] = "",
 		[QD_RESET_BAR_NONE] = ". If that lasts, the machine is reset",
-		[QD_RESET_BAR_NO_WATCHDOG] = ". No watchdog resets the machine: until the stop succeeds, "
-					     "only its power switch frees the group",
+		[QD_RESET_BAR_NO_WATCHDOG] =
+			". Without a watchdog, only a repair or the power switch frees the group",
 		[QD_RESET_BAR_REPEATS] =
 			". The machine is not reset, because the group was stuck elsewhere, too",
 		[QD_RESET_BAR_RESIDENT] = ". The machine is not reset, because another group cannot leave it",

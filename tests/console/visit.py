@@ -73,7 +73,8 @@ def reads_pages(page):
     page.follow('#node/beta')
     page.shows('#subject', 'Node beta .* up .* Groups .* database online .* History .*database to beta')
     page.follow('#group/database')
-    page.shows('#subject', 'Group database .* Failover If beta fails, group database .* Preferred owners beta, gamma .* postgres online volume, address .*database to beta')
+    page.shows('#subject', 'Group database .* Failover If beta fails, group database .* Preferred owners beta, gamma .* '
+               'postgres online volume, address .*database to beta')
     assert page.text('#present') == ''
     page.tab_to('group:database')
     page.keys(Keys.ENTER)
