@@ -50,14 +50,14 @@ static void count_miss(const struct qd_shell *s, uint32_t id)
 		forget_standby(s, id);
 }
 
-/* A standby that probes a group reports it, too, and its next report may take that back. */
+/* A standby that probes a group reports it, too, and its next report may take that back. Nobody is asked at
+ * once: three nodes that report one group would displace each other without a pause. */
 static void refetch_displaced(const struct qd_shell *s, uint32_t from)
 {
 	struct qd_history *h = qd_shell_groups_history(s->groups);
 	const uint64_t nodes = h->displaced & ~qd_set_of(from);
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id))
 		memset(s->reports->digests[id], 0, QD_DIGEST_BYTES);
-	h->to_ask |= nodes;
 	h->displaced = 0;
 }
 

@@ -194,10 +194,8 @@ static void explain_maintenance(const struct about *a)
 	else
 		explain(a,
 			"Group %s is in maintenance on %s, which is not a member: it may run there, and "
-			"starts "
-			"nowhere else. Start quorumd on it; if that machine is off, \"quorumctl maintenance "
-			"off %s "
-			"--is-off\".",
+			"starts nowhere else. Start quorumd on it; if that machine is off, \"quorumctl "
+			"maintenance off %s --is-off\".",
 			a->name, node, node);
 }
 
