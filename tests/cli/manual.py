@@ -17,7 +17,7 @@ import tempfile
 FENCE = re.compile(r'^( *)```(\w*)\n(.*?)^\1```$', re.M | re.S)
 HERE_DOCUMENT = re.compile(r'\.yaml <<END\n(.*?)^END$', re.M | re.S)
 # Programs in the manual that the tests' packages need not bring: only the syntax around them is checked.
-NOT_INSTALLED = {'firewall-cmd', 'iscsiadm', 'mail', 'modprobe', 'pg_isready', 'psql', 'ssh', 'targetcli', 'udevadm', 'vi'}
+NOT_INSTALLED = {'firewall-cmd', 'iscsiadm', 'mail', 'modprobe', 'pg_isready', 'psql', 'scp', 'ssh', 'targetcli', 'udevadm', 'vi'}
 SHELL_WORDS = {'cd', 'umask', 'done'}
 # What a fragment gets where it does not have the setting itself.
 MINIMAL_CLUSTER = {
