@@ -27,7 +27,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 17,
+	QD_RUNNER_VERSION = 18,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -239,6 +239,7 @@ static inline void qd_runner_group_fields(struct qd_fields *f, struct qd_runner_
 	g->abandoned = qd_field_below(f, g->abandoned ? 1 : 0, 2) != 0;
 	g->yields = qd_field_below(f, g->yields ? 1 : 0, 2) != 0;
 	g->evicted = qd_field_below(f, g->evicted ? 1 : 0, 2) != 0;
+	g->cannot_execute = qd_field_below(f, g->cannot_execute ? 1 : 0, 2) != 0;
 	g->access = (enum qd_disk_access)qd_field_below(f, (uint32_t)g->access, QD_ACCESS_COUNT);
 	g->fitness = (enum qd_disk_access)qd_field_below(f, (uint32_t)g->fitness, QD_ACCESS_COUNT);
 	qd_field_u64(f, &g->token);

@@ -157,7 +157,9 @@ YAML
   for limit in 1 2; do
     echo $limit >"$PIDS/pids.max"
     tgt_wait 30 shows web '.reason | test("unknown since [0-9:]{8} UTC, .*node alpha can start no process")'
+    tgt_wait 30 field_is 3 '[.health, .nodes[0].unfit] | @csv' '"degraded","no-exec"'
     echo max >"$PIDS/pids.max"
+    tgt_wait 30 field_is 3 '.nodes[0].unfit' null
     tgt_wait 30 shows web '.failures == [] and (.reason // "") == ""'
   done
   run -1 grep stop "$T/calls"

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-VERSION = 17
+VERSION = 18
 CONFIG, START, STOP, LEASE, QUIT = range(1, 6)
 WATCHDOG = 11
 STARTED, START_FAILED, STOPPED, STOP_FAILED, MONITOR_FAILED = range(5)

@@ -115,7 +115,7 @@ all_beat_on() {
 is_well() { guest_exec node3 "quorumctl status >/run/status && ! grep -e unfit -e 'no node to go' /run/status"; }
 
 gather_on() {
-  guest_exec node3 "for group in ${SERVICES[*]}; do quorumctl group reset \$group && quorumctl group move \$group $1 & done; wait" >/dev/null
+  guest_exec node3 "(for group in ${SERVICES[*]}; do quorumctl group reset \$group && quorumctl group move \$group $1 & done; wait)" >/dev/null
   all_beat_on "$1" && is_well
 }
 
@@ -166,8 +166,9 @@ one_is_sick() {
   since=$EPOCHREALTIME
   need "$2: $1" strike "$1" "$2"
   wait_until $((SICK_S + 10)) has_passed "$since" "$SICK_S"
-  guest_exec node3 "quorumctl status" >"$VM_RUN/status"
+  guest_exec node3 "NO_COLOR=1 quorumctl status" >"$VM_RUN/status"
   for service in "${SERVICES[@]}"; do judge "$1" "$2" "$service" "$since"; done
+  if [ "$1" = forks ]; then check "the status calls $2 unfit" grep "$2 is unfit" "$VM_RUN/status"; fi
   guest_alive "$2" || note "$2 was reset"
   grep -E "group|warning|action|problem" "$VM_RUN/status" | sed 's/^/# /'
   mend "$1" "$2"
