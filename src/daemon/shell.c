@@ -375,7 +375,7 @@ static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 		rc = -QD_ERR_NOMEM;
 	if (rc == 0)
 		rc = qd_shell_open_step(s);
-	if (rc == 0 && qd_validator_open(&s->loop, s->conf_file, &s->validator) != 0) {
+	if (rc == 0 && qd_validator_open(&s->loop, s->conf_file, s->conf.key_file, &s->validator) != 0) {
 		qd_shell_log(QD_LEVEL_ERROR, "no thread or no memory to read configurations");
 		rc = -QD_ERR_NOMEM;
 	}

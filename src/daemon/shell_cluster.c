@@ -348,14 +348,18 @@ void qd_shell_apply(struct qd_shell *s)
 	qd_assert(asked);
 }
 
-void qd_shell_reload_cluster(struct qd_shell *s)
+void qd_shell_reload_cluster(struct qd_shell *s, const struct qd_validation *r)
 {
-	char why[QD_STATE_WHY_MAX] = "";
-	int rc = qd_shell_net_rekey(s->net, &s->conf, why);
-	if (rc == 0)
-		rc = qd_rpc_read_keys(s->rpc, why);
-	qd_shell_log(rc == 0 ? QD_LEVEL_NOTICE : QD_LEVEL_ERROR, "%s%s",
-		     rc == 0 ? "reload: keys read again" : why, rc == 0 ? "" : ": the old keys stay");
+	if (r->keys.count == 0) {
+		qd_shell_log(QD_LEVEL_ERROR, "%s: the old keys stay",
+			     r->keys_why[0] != '\0' ? r->keys_why : "the key file is not read in time");
+	} else if (!qd_shell_net_rekey(s->net, &r->keys)) {
+		qd_shell_log(QD_LEVEL_ERROR, "%s: it is another cluster's: the old keys stay",
+			     s->conf.key_file);
+	} else {
+		qd_rpc_set_keys(s->rpc, &r->keys);
+		qd_shell_log(QD_LEVEL_NOTICE, "reload: keys read again");
+	}
 	if (s->cluster->unapplied[0] != '\0') /* what was wrong with this machine may be fixed */
 		qd_shell_config_read_again(s->config);
 }

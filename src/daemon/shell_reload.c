@@ -31,11 +31,11 @@ void qd_shell_apply_times(struct qd_shell *s)
 	qd_shell_watchdog_times(s);
 }
 
-void qd_shell_reload(struct qd_shell *s)
+static void apply_reload(struct qd_shell *s, struct qd_validation *r)
 {
-	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_RELOAD, s->now);
-	if (r == NULL)
-		return;
+	if (s->net != NULL)
+		qd_shell_reload_cluster(s, r);
+	qd_keyfile_wipe(&r->keys);
 	if (r->status != 0) {
 		for (uint32_t i = 0; i < r->messages.count && i < QD_CONF_MESSAGES_MAX; i++)
 			qd_shell_log(QD_LEVEL_ERROR, "reload: %s", r->messages.text[i]);
@@ -56,5 +56,16 @@ void qd_shell_reload(struct qd_shell *s)
 		qd_shell_apply_times(s);
 	}
 	explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
-	(void)sd_notify(0, "READY=1");
+}
+
+void qd_shell_reload(struct qd_shell *s)
+{
+	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_RELOAD, s->now);
+	if (r != NULL)
+		apply_reload(s, r);
+	if (r != NULL && !s->reload_is_due)
+		(void)sd_notify(0, "READY=1");
+	if (s->reload_is_due)
+		s->reload_is_due =
+			!qd_validator_ask(s->validator, QD_VALIDATOR_RELOAD, NULL, s->conf.node_id, s->now);
 }

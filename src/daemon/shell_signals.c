@@ -18,17 +18,13 @@ static void on_terminate(void *context, int number)
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 }
 
-/* The key file is short enough to be read here; the validator's thread reads the configuration. */
 static void on_hangup(void *context, int number)
 {
 	struct qd_shell *s = context;
 	(void)number;
 	s->now = qd_clock_now();
 	(void)sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%llu", (unsigned long long)(s->now.ns / 1000));
-	if (s->net != NULL)
-		qd_shell_reload_cluster(s);
-	if (!qd_validator_ask(s->validator, QD_VALIDATOR_RELOAD, NULL, s->conf.node_id, s->now))
-		qd_shell_log(QD_LEVEL_WARNING, "reload: one is under way: ask again when it is done");
+	s->reload_is_due = true;
 }
 
 static void on_dump(void *context, int number)

@@ -41,7 +41,8 @@ struct qd_shell {
 	/* How the daemon ends: */
 	bool shutting_down;
 	struct qd_mono shutdown_at;
-	bool restarts; /* it leaves the groups to the next start */
+	bool reload_is_due; /* SIGHUP, and the validator has not been asked yet */
+	bool restarts;	    /* it leaves the groups to the next start */
 	struct qd_restart restart;
 	bool runner_lost;
 
@@ -131,7 +132,7 @@ void qd_shell_apply(struct qd_shell *s);
 bool qd_shell_is_stale(const struct qd_shell *s); /* the configuration in force is not yet the one in use */
 const char *qd_shell_unapplied(const struct qd_shell *s); /* why it cannot be used here; "": it can */
 qd_validate_change_fn qd_shell_validate_change;
-void qd_shell_reload_cluster(struct qd_shell *s); /* SIGHUP: reads the key file again */
+void qd_shell_reload_cluster(struct qd_shell *s, const struct qd_validation *r); /* takes its keys */
 /* Stores an incarnation that the witness has raised, and logs once what fails with the witness. */
 void qd_shell_note_witness(struct qd_shell *s);
 void qd_shell_log_stray(struct qd_shell *s); /* packets that do not come from their node's address */

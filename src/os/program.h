@@ -7,14 +7,22 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-enum { QD_PROGRAM_BYTES = 512, QD_PROGRAM_WORDS_MAX = 2 };
+enum { QD_PROGRAM_BYTES = 512, QD_PROGRAM_FDS_MAX = 8 };
 
 /* A program beside our own binary (a build tree), else the installed one. */
 void qd_program_find(const char *name, char to[QD_PROGRAM_BYTES]);
 
-/* Start such a one, in a session of its own, with `fds` as its descriptors 0 and 1, our standard error, and no others. `words`
- * end with NULL. 0 and *pid, or errno. */
-int qd_program_start(const char *name, char *const *words, const int fds[2], pid_t *pid);
+struct qd_program {
+	const char *name;
+	char *word;		     /* its one argument; NULL: none */
+	int fds[QD_PROGRAM_FDS_MAX]; /* fds[i] becomes its descriptor i; beyond those it has only our 0, 1 and 2 */
+	int fds_count;
+	bool has_own_session;
+};
+
+/* Starts such a one. 0 and *pid, or an errno. A program that is not loaded within QD_ASIDE_MS counts as started, and
+ * exits with 127 if that fails later. */
+int qd_program_start(const struct qd_program *p, pid_t *pid);
 
 /* This thread gives up all capabilities but these, a bit each. False: errno. */
 bool qd_program_keep_capabilities(uint32_t keep);

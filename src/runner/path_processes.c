@@ -17,17 +17,28 @@ static uint32_t index_of(const struct qd_path_processes *p, pid_t pid)
 	return i;
 }
 
+static char program[QD_PROGRAM_BYTES];
+
+/* In the child, which may wait for a disk. */
+static const char *const *find_program(const struct qd_process_start *start, char why[QD_SCRIPT_COPY_WHY_MAX])
+{
+	why[0] = '\0';
+	qd_program_find("quorum-path", program);
+	return start->variables;
+}
+
 void qd_path_processes_start(struct qd_path_processes *p, int socket_fd)
 {
 	static const char *const variables[] = {"LANG=C", NULL};
-	char program[QD_PROGRAM_BYTES];
 	const char *const argv[] = {program, NULL};
 	const uint32_t vacant = index_of(p, 0);
 	if (vacant == QD_PATHS_MAX) /* one has ended, and is not collected yet; quorumd asks again */
 		return;
-	qd_program_find("quorum-path", program);
-	const pid_t pid = qd_process_spawn(&(struct qd_process_start){
-		.argv = argv, .variables = variables, .input_fd = socket_fd, .output_fd = -1});
+	const pid_t pid = qd_process_spawn(&(struct qd_process_start){.argv = argv,
+								      .variables = variables,
+								      .prepare = find_program,
+								      .input_fd = socket_fd,
+								      .output_fd = -1});
 	if (pid > 0)
 		p->pids[vacant] = pid;
 	else

@@ -2,7 +2,6 @@
 #include "runner/spare.h"
 
 #include "os/program.h"
-#include "os/posix/spawn.h"
 #include "group/liveness.h"
 
 #include <errno.h>
@@ -14,18 +13,15 @@
 
 enum { FD_COUNT = QD_SPARE_FD_END - QD_RUNNER_FD };
 
-_Static_assert((int)QD_SPARE_FD_END <= (int)QD_SPAWN_FDS_MAX, "room for its descriptors");
+_Static_assert((int)QD_SPARE_FD_END <= (int)QD_PROGRAM_FDS_MAX, "room for its descriptors");
 
 /* `fds` become its descriptors from QD_RUNNER_FD on. */
 static int spawn(const int fds[FD_COUNT], pid_t *pid)
 {
-	char program[QD_PROGRAM_BYTES];
-	const char *const argv[] = {program, NULL};
-	struct qd_spawn how = {.argv = argv, .fds_count = QD_SPARE_FD_END, .closes_others = true};
-	qd_program_find("quorum-spare", program);
+	struct qd_program program = {.name = "quorum-spare", .fds_count = QD_SPARE_FD_END};
 	for (int i = 0; i < QD_SPARE_FD_END; i++)
-		how.fds[i] = i < QD_RUNNER_FD ? QD_SPAWN_KEEP : fds[i - QD_RUNNER_FD];
-	return qd_spawn(&how, pid);
+		program.fds[i] = i < QD_RUNNER_FD ? i : fds[i - QD_RUNNER_FD];
+	return qd_program_start(&program, pid);
 }
 
 int qd_spare_start(struct qd_spare *s, int lock_fd, const struct qd_datagram *first)

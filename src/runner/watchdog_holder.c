@@ -33,8 +33,13 @@ int qd_holder_begin(struct qd_holder *h, int watchdog_fd, struct qd_span timeout
 	if (pipe2(h->pipe, O_CLOEXEC | O_NONBLOCK) != 0)
 		return errno;
 	mark(h);
-	const int fds[2] = {[QD_HOLDER_PIPE_FD] = h->pipe[0], [QD_HOLDER_WATCHDOG_FD] = watchdog_fd};
-	const int problem = qd_program_start("quorum-hold", (char *const[]){timeout_ms, NULL}, fds, &h->pid);
+	const struct qd_program program = {
+		.name = "quorum-hold",
+		.word = timeout_ms,
+		.fds = {[QD_HOLDER_PIPE_FD] = h->pipe[0], [QD_HOLDER_WATCHDOG_FD] = watchdog_fd},
+		.fds_count = 2,
+		.has_own_session = true};
+	const int problem = qd_program_start(&program, &h->pid);
 	if (problem != 0)
 		close_pipe(h);
 	return problem;

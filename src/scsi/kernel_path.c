@@ -168,8 +168,11 @@ static void start(struct qd_kernel_path *k, qd_kernel_launch_fn *launch)
 	if (problem == 0 && launch != NULL)
 		launch(k->options.context, its_end);
 	else if (problem == 0)
-		problem = qd_program_start("quorum-path", (char *const[]){NULL},
-					   (const int[]){its_end, STDERR_FILENO}, &k->child);
+		problem = qd_program_start(&(struct qd_program){.name = "quorum-path",
+								.fds = {its_end, STDERR_FILENO},
+								.fds_count = 2,
+								.has_own_session = true},
+					   &k->child);
 	qd_close(&its_end);
 	qd_close(&data_fd);
 	k->launch_at = qd_mono_add(qd_clock_now(), qd_span_ms(LAUNCH_MS));

@@ -79,9 +79,7 @@ static void environment(void)
 
 static void groups(void)
 {
-	static const char *const leads[] = {[QD_SPAWN_OUR_GROUP] = "0 0\n",
-					    [QD_SPAWN_OWN_GROUP] = "1 0\n",
-					    [QD_SPAWN_OWN_SESSION] = "1 1\n"};
+	static const char *const leads[] = {[QD_SPAWN_OUR_GROUP] = "0 0\n", [QD_SPAWN_OWN_GROUP] = "1 0\n"};
 	for (size_t i = 0; i < UNIT_COUNT(leads); i++) {
 		shell((struct qd_spawn){.group = (enum qd_spawn_group)i},
 		      "set -- $(cat /proc/$$/stat); echo $(($1 == $5)) $(($1 == $6))");
@@ -107,7 +105,7 @@ static const struct unit_test TESTS[] = {
 	{"a bad descriptor is reported", bad_descriptor},
 	{"descriptors arrive at their numbers, even crossed, and others are closed on request", descriptors},
 	{"the environment is ours or the given one", environment},
-	{"it leads a process group or a session on request", groups},
+	{"it leads a process group on request", groups},
 	{"blocked signals are inherited or unblocked", signals},
 };
 

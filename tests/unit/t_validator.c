@@ -30,7 +30,7 @@ static void a_late_result(void)
 {
 	struct qd_loop loop;
 	UNIT_EQUAL(qd_loop_open(&loop), 0);
-	UNIT_EQUAL(qd_validator_open(&loop, "/dev/null", &validator), 0);
+	UNIT_EQUAL(qd_validator_open(&loop, "/dev/null", "", &validator), 0);
 	const struct qd_validation *stored = after_timeout(QD_VALIDATOR_STORED);
 	UNIT_OK(stored != NULL && stored->status != -QD_ERR_TIMEOUT);
 	UNIT_OK(after_timeout(QD_VALIDATOR_CHANGE) == NULL);

@@ -49,6 +49,7 @@ struct slot {
 
 struct qd_validator {
 	const char *file;
+	char key_file[QD_CONF_FILE_MAX];
 	int wake;
 	int done;
 	struct qd_io done_io;
@@ -97,6 +98,8 @@ static struct qd_table *groups_alone(const struct qd_conf_text *text)
 /* Without networks there is no stored configuration: the file itself is the change. */
 static int reload(struct qd_validator *v, struct qd_validation *r)
 {
+	if (v->key_file[0] != '\0')
+		(void)qd_keyfile_read(v->key_file, &r->keys, r->keys_why); /* `keys` tells */
 	const int rc = qd_shell_config_load(v->file, &r->conf, &r->messages);
 	return rc != 0 || r->conf.has_cluster
 		       ? rc
@@ -192,13 +195,14 @@ static void on_done(void *context, int fd, uint32_t events)
 	(void)!read(fd, &count, sizeof count); /* the slots say what is done */
 }
 
-int qd_validator_open(struct qd_loop *loop, const char *file, struct qd_validator **out)
+int qd_validator_open(struct qd_loop *loop, const char *file, const char *key_file, struct qd_validator **out)
 {
 	struct qd_validator *v = calloc(1, sizeof(*v));
 	*out = v;
 	if (v == NULL)
 		return -QD_ERR_NOMEM;
 	v->file = file;
+	(void)snprintf(v->key_file, sizeof v->key_file, "%s", key_file);
 	v->wake = eventfd(0, EFD_CLOEXEC);
 	v->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	v->done_io.fn = on_done;
@@ -243,6 +247,7 @@ void qd_validator_close(struct qd_validator *v)
 		return;
 	for (uint32_t i = 0; i < QD_VALIDATOR_COUNT; i++) {
 		explicit_bzero(&v->slots[i].validation.conf.chap, sizeof(v->slots[i].validation.conf.chap));
+		qd_keyfile_wipe(&v->slots[i].validation.keys);
 		free(v->slots[i].text);
 		free(v->slots[i].validation.groups);
 	}

@@ -8,6 +8,7 @@
 #include "base/time.h"
 #include "conf/conf.h"
 #include "group/table.h"
+#include "net/keyfile.h"
 #include "os/loop.h"
 #include "store/drift.h"
 
@@ -24,8 +25,9 @@ enum { QD_VALIDATOR_MS = 10000 };
 
 struct qd_validator;
 
-/* file: the machine's own; borrowed. A result wakes the loop. 0 or -QD_ERR_NOMEM. */
-int qd_validator_open(struct qd_loop *loop, const char *file, struct qd_validator **out);
+/* file: the machine's own; borrowed. key_file: "" if there is none. A result wakes the loop. 0 or -QD_ERR_NOMEM. */
+int qd_validator_open(struct qd_loop *loop, const char *file, const char *key_file,
+		      struct qd_validator **out);
 void qd_validator_close(struct qd_validator *v); /* takes NULL; abandons a thread that is still working */
 
 /* A change is refused for an address or a port of this node that neither of the two has, and that cannot be bound. */
@@ -46,6 +48,9 @@ struct qd_validation {
 	/* Not with RELOAD; with STORED perhaps also after an error. A caller that takes it sets it to NULL, and
 	 * frees it. */
 	struct qd_table *groups;
+	/* With RELOAD, whatever the status: the key file, for the caller to wipe. It has no keys if it cannot be used. */
+	struct qd_keyfile keys;
+	char keys_why[QD_KEYFILE_WHY_MAX];
 };
 /* NULL: no result yet. With STORED the real result follows a timeout: that text stays in force, and nobody asks again. */
 struct qd_validation *qd_validator_done(struct qd_validator *v, enum qd_validator_slot which,

@@ -212,23 +212,17 @@ struct qd_transfer *qd_rpc_transfer(const struct qd_rpc *rpc)
 	return rpc->transfer;
 }
 
-int qd_rpc_read_keys(struct qd_rpc *rpc, char *why)
+void qd_rpc_set_keys(struct qd_rpc *rpc, const struct qd_keyfile *keys)
 {
-	struct qd_keyfile keys;
 	struct qd_transfer_key list[QD_KEYFILE_SLOTS];
-	const int rc = qd_keyfile_read(rpc->conf->key_file, &keys, why);
-	if (rc != 0)
-		return rc;
-	const uint32_t first = qd_keyfile_send_slot(&keys); /* the transfer asks with its first key */
-	for (uint32_t i = 0; i < keys.count; i++) {
-		const uint32_t slot = (first + i) % keys.count;
-		list[i].number = keys.slot[slot].number;
-		memcpy(list[i].key, keys.slot[slot].key, QD_TRANSFER_KEY_BYTES);
+	const uint32_t first = qd_keyfile_send_slot(keys); /* the transfer asks with its first key */
+	for (uint32_t i = 0; i < keys->count; i++) {
+		const uint32_t slot = (first + i) % keys->count;
+		list[i].number = keys->slot[slot].number;
+		memcpy(list[i].key, keys->slot[slot].key, QD_TRANSFER_KEY_BYTES);
 	}
-	qd_transfer_set_keys(rpc->transfer, list, keys.count);
+	qd_transfer_set_keys(rpc->transfer, list, keys->count);
 	explicit_bzero(list, sizeof list);
-	qd_keyfile_wipe(&keys);
-	return 0;
 }
 
 void qd_rpc_configure(struct qd_rpc *rpc, struct qd_mono now)
@@ -258,7 +252,12 @@ int qd_rpc_open(struct qd_loop *loop, const struct qd_conf *conf, const struct q
 	}
 	qd_transfer_take_requests(rpc->transfer, on_request, rpc);
 	qd_rpc_configure(rpc, qd_clock_now());
-	return qd_rpc_read_keys(rpc, why);
+	struct qd_keyfile keys;
+	const int rc = qd_keyfile_read(conf->key_file, &keys, why);
+	if (rc == 0)
+		qd_rpc_set_keys(rpc, &keys);
+	qd_keyfile_wipe(&keys);
+	return rc;
 }
 
 void qd_rpc_close(struct qd_rpc *rpc)

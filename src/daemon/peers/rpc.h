@@ -14,6 +14,7 @@
 #include "conf/conf.h"
 #include "core/node.h"
 #include "daemon/peers/rpc_wire.h"
+#include "net/keyfile.h"
 
 struct qd_rpc;
 
@@ -23,7 +24,7 @@ int qd_rpc_open(struct qd_loop *loop, const struct qd_conf *conf, const struct q
 void qd_rpc_close(struct qd_rpc *rpc); /* takes NULL; calls end without a callback */
 
 void qd_rpc_configure(struct qd_rpc *rpc, struct qd_mono now); /* nodes or addresses have changed */
-int qd_rpc_read_keys(struct qd_rpc *rpc, char *why);	       /* errors as with qd_rpc_open() */
+void qd_rpc_set_keys(struct qd_rpc *rpc, const struct qd_keyfile *keys);
 
 void qd_rpc_tick(struct qd_rpc *rpc, struct qd_mono now);
 struct qd_mono qd_rpc_deadline(const struct qd_rpc *rpc);

@@ -209,20 +209,12 @@ void qd_shell_net_tick(struct qd_shell_net *n, struct qd_mono now)
 	qd_shell_witness_tick(n->witness, now);
 }
 
-int qd_shell_net_rekey(struct qd_shell_net *n, const struct qd_conf *conf, char *why)
+bool qd_shell_net_rekey(struct qd_shell_net *n, const struct qd_keyfile *keys)
 {
-	struct qd_keyfile keys;
-	int rc = qd_keyfile_read(conf->key_file, &keys, why);
-	if (rc != 0)
-		return rc;
-	rc = qd_packet_rekey(&n->packet, &keys);
-	if (rc == 0)
-		qd_link_test_derive(&n->ping_keys, &keys);
-	qd_keyfile_wipe(&keys);
-	if (rc != 0)
-		(void)snprintf(why, QD_KEYFILE_WHY_MAX, "%s: it is another cluster's: the old keys stay",
-			       conf->key_file);
-	return rc;
+	if (qd_packet_rekey(&n->packet, keys) != 0)
+		return false;
+	qd_link_test_derive(&n->ping_keys, keys);
+	return true;
 }
 
 struct qd_shell_witness *qd_shell_net_witness(const struct qd_shell_net *n)

@@ -49,8 +49,8 @@ void qd_shell_net_tick(struct qd_shell_net *n, struct qd_mono now);
 /* It is time for a line about strays; *out says which. */
 bool qd_shell_net_stray(struct qd_shell_net *n, struct qd_mono now, struct qd_stray *out);
 
-/* SIGHUP: read the key file again. 0, or an error and why[QD_KEYFILE_WHY_MAX]; then the old keys stay. */
-int qd_shell_net_rekey(struct qd_shell_net *n, const struct qd_conf *conf, char *why);
+/* False: they are another cluster's, and the old keys stay. */
+bool qd_shell_net_rekey(struct qd_shell_net *n, const struct qd_keyfile *keys);
 
 /* Borrowed. */
 struct qd_shell_witness *qd_shell_net_witness(const struct qd_shell_net *n);

@@ -34,7 +34,6 @@ static int execute(const struct qd_spawn *s, const posix_spawn_file_actions_t *f
 		char *const *wanted;
 	} argv = {.given = s->argv}, variables = {.given = s->variables};
 	const int flags = (s->group == QD_SPAWN_OWN_GROUP ? POSIX_SPAWN_SETPGROUP : 0) |
-			  (s->group == QD_SPAWN_OWN_SESSION ? POSIX_SPAWN_SETSID : 0) |
 			  (s->unblocks_signals ? POSIX_SPAWN_SETSIGMASK : 0);
 	posix_spawnattr_t how;
 	sigset_t none;

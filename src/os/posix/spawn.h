@@ -9,13 +9,13 @@
 #include <sys/types.h>
 
 enum {
-	QD_SPAWN_FDS_MAX = 8, /* quorum-spare gets the most */
+	QD_SPAWN_FDS_MAX = 8, /* more than any caller needs */
 	/* In place of a descriptor. Neither is a negative errno, which stays an error. */
 	QD_SPAWN_KEEP = INT_MIN, /* ours of that number */
 	QD_SPAWN_NULL,		 /* /dev/null */
 };
 
-enum qd_spawn_group { QD_SPAWN_OUR_GROUP = 0, QD_SPAWN_OWN_GROUP, QD_SPAWN_OWN_SESSION };
+enum qd_spawn_group { QD_SPAWN_OUR_GROUP = 0, QD_SPAWN_OWN_GROUP };
 
 struct qd_spawn {
 	const char *file;	      /* NULL: argv[0]. A name without a slash is searched for in PATH. */

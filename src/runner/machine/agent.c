@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "ocf/meta.h"
+#include "os/aside.h"
 #include "os/launch.h"
 #include "runner/process/secrets.h"
 #include "supervisor/agent.h"
@@ -331,13 +332,20 @@ bool qd_agent_prepare(const struct qd_agent_call *call, struct qd_command *to)
 
 enum { OCF_LOOK_BYTES = 65536 }; /* agents name it in their first lines */
 
-bool qd_script_is_ocf(const char *file)
+static void look_for_ocf(const void *file, void *is_ocf)
 {
 	char text[OCF_LOOK_BYTES];
 	FILE *f = fopen(file, "re");
 	if (f == NULL)
-		return true; /* it has gone: what it said proves nothing */
+		return;
 	const size_t len = fread(text, 1, sizeof(text), f);
 	(void)fclose(f);
-	return memmem(text, len, "OCF_", 4) != NULL;
+	*(bool *)is_ocf = memmem(text, len, "OCF_", 4) != NULL;
+}
+
+bool qd_script_is_ocf(const char *file)
+{
+	bool is_ocf = true; /* if it cannot be read, what it said proves nothing */
+	(void)qd_aside_ask(look_for_ocf, file, &is_ocf, sizeof is_ocf);
+	return is_ocf;
 }

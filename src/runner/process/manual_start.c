@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/process/manual_start.h"
 
+#include "os/aside.h"
+#include "runner/process/log.h"
+
 #include <dirent.h>
 #include <fcntl.h>
 #include <pwd.h>
@@ -117,12 +120,23 @@ static bool is_copy(int process, const struct likeness *l)
 	return is_call(line, l->table, l->resource);
 }
 
+static void complete_likeness(const void *unused, void *likeness)
+{
+	struct likeness *l = likeness;
+	(void)unused;
+	l->user = user_of(l->table, l->resource);
+	find_interpreter(qd_table_text(l->table, l->resource->agent), l->interpreter);
+}
+
 /* `scopes` NULL: nothing is moved. */
 static pid_t find_copies(const struct qd_scopes *scopes, const char *scope, const struct qd_table *table,
 			 const struct qd_table_resource *r)
 {
-	struct likeness l = {.table = table, .resource = r, .user = user_of(table, r)};
-	find_interpreter(qd_table_text(table, r->agent), l.interpreter);
+	struct likeness l = {.table = table, .resource = r};
+	if (!qd_aside_ask(complete_likeness, NULL, &l, sizeof l))
+		qd_log_line(QD_LEVEL_WARNING,
+			    "%s cannot be read: a copy that was started by hand may be missed",
+			    qd_table_text(table, r->agent));
 	pid_t adopted = 0;
 	DIR *all = opendir("/proc");
 	if (all == NULL)

@@ -3,6 +3,7 @@
 
 #include "conf/conf.h"
 #include "group/table.h"
+#include "os/aside.h"
 #include "os/datagram.h"
 
 #include <fcntl.h>
@@ -165,24 +166,26 @@ const char *const *qd_secrets_resolve(const char *const *variables, bool fresh, 
 	return all;
 }
 
-void qd_secrets_recall(const char *settings)
+static void recall(const void *file, void *is_read)
 {
 	const struct open_how how = {.flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY,
 				     .resolve = RESOLVE_NO_XDEV};
 	char value[QD_SECRET_VALUE_MAX];
 	char ignored[QD_SECRETS_WHY_MAX]; /* its next call says it */
+	*(bool *)is_read = syscall(SYS_openat2, AT_FDCWD, file, &how, sizeof how) >= 0 &&
+			   qd_secret_file_read(file, value, sizeof value, ignored, sizeof ignored) == 0;
+	if (*(bool *)is_read)
+		add(file, value);
+}
+
+void qd_secrets_recall(const char *settings)
+{
 	for (; *settings != '\0'; settings += strlen(settings) + 1) {
 		const char *file = qd_table_setting_file(settings);
-		const int fd =
-			file != NULL ? (int)syscall(SYS_openat2, AT_FDCWD, file, &how, sizeof how) : -1;
-		if (fd < 0)
-			continue;
-		(void)close(fd); /* read-only: nothing can be lost */
-		if (qd_secrets_open() &&
-		    qd_secret_file_read(file, value, sizeof value, ignored, sizeof ignored) == 0)
-			add(file, value);
+		bool is_read = false;
+		if (file != NULL && qd_secrets_open())
+			(void)qd_aside_ask(recall, file, &is_read, sizeof is_read);
 	}
-	explicit_bzero(value, sizeof value);
 }
 
 /* ------------------------------------------------ what they print */
