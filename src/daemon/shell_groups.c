@@ -355,8 +355,9 @@ static void note_trouble(struct qd_shell_groups *g)
 		const struct qd_group_slot *s = &g->groups.slots[i];
 		const struct qd_group_reported_state *t = &g->reported[i];
 		if (s->is == QD_GROUP_IS_STUCK)
-			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped: %.140s%s",
-				       t->name, s->known ? "" : ", which was removed,", t->reason,
+			(void)snprintf(text, QD_HISTORY_REASON_MAX, "group %s%s cannot be stopped%s%.140s%s",
+				       t->name, s->known ? "" : ", which was removed,",
+				       t->reason[0] != '\0' ? ": " : "", t->reason,
 				       reset_text(g->groups.reset_bar));
 	}
 	for (uint32_t i = 0; i < g->groups.leftover_count && text[0] == '\0'; i++)

@@ -113,6 +113,7 @@ YAML
   for group in a b; do tgt_wait 30 is 3 $group 'online on alpha'; done
   touch "$T/stall.alpha"
   tgt_wait 30 shows a '.reason | test("node alpha stalls")'
+  field_is 3 '[.health, (.warnings[] | select(.code == "unchecked") | .about)] | @csv' '"degraded","a"'
   rm "$T/stall.alpha"
   tgt_wait 30 shows a '.failures == [] and (.reason // "") == ""'
   run -1 grep stop "$T/calls"

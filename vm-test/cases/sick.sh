@@ -2,6 +2,8 @@
 # the owner cannot start a process, runs out of memory, or its system disk hangs or fails; then all nodes at once
 # SPDX-License-Identifier: Apache-2.0
 # node1 has a watchdog and node2 has none; node3 is the third vote. MISHAPS="forks hang" and VICTIMS="node1 all" choose some.
+# `memory` is a leak that the OOM killer ends again and again. `thrash` fills a tmpfs, so no kill helps and all programs stall:
+# then the times of the checks and stops must run out, which takes longer than 30 s.
 # shellcheck source=vm-test/server.sh
 . "$VM_HERE/server.sh"
 # shellcheck disable=SC2034  # for guest_exec
@@ -12,7 +14,7 @@ IMAGE_PACKAGES+=$IMAGE_SERVICES
 root=$VM_RUN/overlay/install
 SERVICES=(command unit script)
 NODES=(node1 node2 node3)
-SICK_S=${SICK_S:-75} # all times of `script` run out, and a reset follows
+SICK_S=${SICK_S:-60} # all times of `script` run out, and a reset follows
 SILENT_MAX_S=30
 
 need() {
@@ -39,7 +41,13 @@ END
 #!/bin/bash
 exec 3<> <(:)
 echo -1000 >/proc/self/oom_score_adj
-if [ "$1" = forks ]; then
+echo $$ >/sys/fs/cgroup/cgroup.procs # systemd would end it with the shell
+if [ "$1" = memory ]; then
+  while ((SECONDS < $2)); do
+    (echo 0 >/proc/self/oom_score_adj && exec tail /dev/zero)
+    read -rt 10 -u 3
+  done
+elif [ "$1" = forks ]; then
   read -r most </proc/sys/kernel/threads-max
   echo 20 >/proc/sys/kernel/threads-max
   read -rt "$2" -u 3
@@ -65,7 +73,7 @@ nodes:
 $(for n in 1 2 3; do echo "  node$n: {id: $n, addresses: [10.77.1.$n]}"; done)
 groups:
   command: {owners: [node1, node2], command: [/usr/local/bin/beat, command]}
-  unit: {owners: [node1, node2], type: "systemd:beat.service"}
+  unit: {owners: [node1, node2], type: "systemd:beat.service", check_timeout: 5s, stop_timeout: 10s}
   script: {owners: [node1, node2], script: /usr/local/bin/script, check_timeout: 5s, stop_timeout: 10s}
 END
 }
@@ -128,7 +136,7 @@ throttle() {
 # strike MISHAP NAME: a disk is sick for all that is not in memory, so the caches are dropped
 strike() {
   case $1 in
-    forks | memory) guest_exec "$2" "setsid harm $1 $((SICK_S + 10)) </dev/null >/dev/null 2>&1 &" ;;
+    forks | memory | thrash) guest_exec "$2" "setsid harm $1 $((SICK_S + 10)) </dev/null >/dev/null 2>&1 &" ;;
     hang) guest_exec "$2" sync && throttle "$2" 1 && guest_exec "$2" "echo 3 >/proc/sys/vm/drop_caches" ;;
     failure)
       guest_exec "$2" sync && guest_qmp "$2" human-monitor-command '{"command-line": "drive_del virtio0"}' &&
@@ -142,7 +150,7 @@ has_passed() { awk -v at="$1" -v now="$EPOCHREALTIME" -v s="$2" 'BEGIN { exit !(
 mend() {
   local name gone=()
   for name in "${@:2}"; do
-    if ! guest_alive "$name" || [ "$1" = failure ]; then gone+=("$name"); elif [ "$1" = hang ]; then throttle "$name" 0 >/dev/null; fi
+    if ! guest_alive "$name" || [ "$1" = failure ] || [ "$1" = thrash ]; then gone+=("$name"); elif [ "$1" = hang ]; then throttle "$name" 0 >/dev/null; fi
   done
   [ ${#gone[@]} = 0 ] || reboot "${gone[@]}"
 }
@@ -152,8 +160,8 @@ judge() {
   local node gap how="is undisturbed"
   node=$(beats_on "$3") gap=$(silence "$3" "$4")
   [ "$(copies "$3" "$4")" = 1 ] || how="runs on $node after $gap s"
-  if [ -z "$node" ] && [ "$2" = node2 ] && [ "$3" = script ]; then # its stop cannot be proved, and nothing resets the machine
-    check "$2, $1: $3 is stuck, and the status names the power switch" grep -E "script.*(power|reset)" "$VM_RUN/status"
+  if [ -z "$node" ] && [ "$2" = node2 ] && [[ $3 = script || "$1 $3" = "thrash unit" ]]; then # its stop cannot be proved, and nothing resets the machine
+    check "$2, $1: $3 is stuck, and the status names the power switch" grep -E "cannot be stopped.*(power|reset)" "$VM_RUN/status"
     return
   fi
   check "$2, $1: $3 $how" test -n "$node" -a "$gap" -le $SILENT_MAX_S
@@ -161,7 +169,8 @@ judge() {
 }
 
 one_is_sick() {
-  local since service
+  local since service SICK_S=$SICK_S SILENT_MAX_S=$SILENT_MAX_S
+  if [ "$1" = thrash ]; then SICK_S=140 SILENT_MAX_S=135; fi
   need "all run on $2" wait_until 200 gather_on "$2"
   since=$EPOCHREALTIME
   need "$2: $1" strike "$1" "$2"
@@ -197,9 +206,9 @@ write_configuration
 boot "${NODES[@]}"
 nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" record "$VM_RUN/beats" &
 for name in "${NODES[@]}"; do need "$name starts" start "$name" "quorumctl cluster create"; done
-for mishap in ${MISHAPS:-forks memory hang failure}; do
+for mishap in ${MISHAPS:-forks memory hang thrash failure}; do
   for victim in ${VICTIMS:-node1 node2 all}; do
-    if [ "$victim" = all ]; then all_are_sick "$mishap"; else one_is_sick "$mishap" "$victim"; fi
+    if [ "$victim" != all ]; then one_is_sick "$mishap" "$victim"; elif [ "$mishap" != thrash ]; then all_are_sick "$mishap"; fi
   done
 done
 check "never on two nodes" /usr/bin/python3 "$VM_HERE/beats.py" judge "$VM_RUN/beats"

@@ -94,10 +94,14 @@ static bool warn_degraded(const struct qd_control_snapshot *s, const struct qd_c
 {
 	char text[QD_WHY_TEXT_MAX];
 	bool any = false;
-	for (uint32_t i = 0; g != NULL && i < g->count; i++)
-		if (qd_why_group_is_degraded(g, i) && qd_why_group(s, g, i, text, sizeof(text)))
-			any = qd_json_warn(warnings, "resource-degraded",
-					   json_string(qd_control_group_name(g, i)), "%s", text);
+	for (uint32_t i = 0; g != NULL && i < g->count; i++) {
+		const char *code = qd_why_group_is_degraded(g, i)    ? "resource-degraded"
+				   : qd_why_group_is_unchecked(g, i) ? "unchecked"
+								     : NULL;
+		if (code != NULL && qd_why_group(s, g, i, text, sizeof(text)))
+			any = qd_json_warn(warnings, code, json_string(qd_control_group_name(g, i)), "%s",
+					   text);
+	}
 	return any;
 }
 

@@ -84,6 +84,8 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 		  char *to, size_t cap_bytes);
 /* It is online, and the agent of one of its resources says that this needs attention. */
 bool qd_why_group_is_degraded(const struct qd_control_groups *g, uint32_t i);
+/* It counts as online, but its last check had no result. */
+bool qd_why_group_is_unchecked(const struct qd_control_groups *g, uint32_t i);
 
 /* The resource that this node's runner complains of; "": none. */
 const char *qd_why_group_culprit(const struct qd_control_groups *g, uint32_t i);

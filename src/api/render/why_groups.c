@@ -249,8 +249,11 @@ static void explain_nowhere(const struct about *a)
 		return;
 	case QD_WHY_UNREPORTED:
 	case QD_WHY_MOVES:
-		explain(a, "Group %s waits: %s. Then it starts by itself.", a->name,
-			qd_group_why_text(a->state->why));
+		qd_why_group_short(a->s, a->groups, index_of(a), why, sizeof(why));
+		explain(a, "Group %s waits: %s", a->name, why);
+		if (qd_control_group_reason(a->groups, index_of(a)) == QD_REASON_PENDING)
+			explain_reason(a, 0);
+		explain(a, ". Then it starts by itself.");
 		return;
 	case QD_WHY_NONE:
 	case QD_WHY_NOT_WANTED:
@@ -374,6 +377,14 @@ bool qd_why_group_is_degraded(const struct qd_control_groups *g, uint32_t i)
 	       qd_control_group_reason(g, i) == QD_REASON_DEGRADED;
 }
 
+bool qd_why_group_is_unchecked(const struct qd_control_groups *g, uint32_t i)
+{
+	const enum qd_reason_code reason = qd_control_group_reason(g, i);
+	return qd_control_group_state(g, i) == QD_GROUP_IS_ONLINE &&
+	       g->list[i].told_by == qd_control_group_node(g, i) &&
+	       (reason == QD_REASON_SLOW_CHECK || reason == QD_REASON_CHECK_REPEATED);
+}
+
 bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
 		  char *to, size_t cap_bytes)
 {
@@ -406,6 +417,9 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 		explain_nowhere(&a);
 	else if (qd_why_group_is_degraded(g, i))
 		explain(&a, "Group %s runs, but %s.", a.name, a.state->reason);
+	else if (qd_why_group_is_unchecked(g, i))
+		explain(&a, "Group %s may not work on %s, for a check has no result; %s.", a.name,
+			qd_why_name(s, node), a.state->reason);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
 		explain_stopped(&a);
 	(void)qd_why_found_running(s, g, i, to, cap_bytes); /* `to` tells */

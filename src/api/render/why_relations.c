@@ -146,6 +146,14 @@ static bool name_culprit(const struct qd_control_snapshot *s, const struct qd_co
 	return false;
 }
 
+/* The node whose report says that it is not down there; 0: none is known. */
+static uint32_t stops_on(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_control_group *state = &g->list[i];
+	const bool is_down_here = state->here == QD_GROUP_IS_OFFLINE || state->here == QD_GROUP_IS_FAILED;
+	return state->told_by != g->node_id || !is_down_here ? state->told_by : 0;
+}
+
 void qd_why_group_short(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
 			char *to, size_t cap_bytes)
 {
@@ -169,6 +177,8 @@ void qd_why_group_short(const struct qd_control_snapshot *s, const struct qd_con
 			       !qd_set_has(s->views.members, node)		? "is not a member"
 			       : qd_set_has(s->views.header.votes.paused, node) ? "is paused"
 										: "starts nothing now");
+	else if (why == QD_WHY_MOVES && stops_on(g, i) != 0)
+		(void)snprintf(to, cap_bytes, "it has not stopped on %s yet", qd_why_name(s, stops_on(g, i)));
 	else if (names[0] == '\0')
 		(void)snprintf(to, cap_bytes, "%s", qd_group_why_text(why));
 	else if (why == QD_WHY_TOGETHER)

@@ -179,8 +179,8 @@ void qd_status_print_failures(const json_t *list, const char *indent, size_t mos
 		const char *node = qd_prop_text(f, "node");
 		char often[32] = "once";
 		if (slow > 0)
-			(void)printf("%s%s: check slow on %s, %lld timeout%s in a row\n", indent, resource,
-				     node, slow, slow == 1 ? "" : "s");
+			(void)printf("%s%s: check slow on %s, %lld in a row without a result\n", indent,
+				     resource, node, slow);
 		if (times == 0)
 			continue;
 		if (times > 1)
