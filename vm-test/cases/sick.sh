@@ -14,7 +14,7 @@ IMAGE_PACKAGES+=$IMAGE_SERVICES
 root=$VM_RUN/overlay/install
 SERVICES=(command unit script)
 NODES=(node1 node2 node3)
-SICK_S=${SICK_S:-60} # all times of `script` run out, and a reset follows
+SICK_S=${SICK_S:-95} # a thorough check is due, and what follows from it
 SILENT_MAX_S=30
 
 need() {
@@ -160,12 +160,14 @@ judge() {
   local node gap how="is undisturbed"
   node=$(beats_on "$3") gap=$(silence "$3" "$4")
   [ "$(copies "$3" "$4")" = 1 ] || how="runs on $node after $gap s"
-  if [ -z "$node" ] && [ "$2" = node2 ] && [[ $3 = script || "$1 $3" = "thrash unit" ]]; then # its stop cannot be proved, and nothing resets the machine
-    check "$2, $1: $3 is stuck, and the status names the power switch" grep -E "cannot be stopped.*(power|reset)" "$VM_RUN/status"
+  # Without a watchdog nothing frees a group whose stop cannot be proved. A node that thrashes stalls the others, too.
+  if [ "$2" = node2 ] && { grep -q "$3: stuck" "$VM_RUN/status" || [ "$1 $node" = "thrash " ]; }; then
+    check "$2, $1: $3 stays, and runs on ${node:-no node}; the status names the power switch" grep "power switch" "$VM_RUN/status"
+    if [ "$1" != thrash ]; then check "it is undisturbed" test "$node $(copies "$3" "$4")" = "node2 1"; fi
     return
   fi
   check "$2, $1: $3 $how" test -n "$node" -a "$gap" -le $SILENT_MAX_S
-  check "the status has it on ${node:-no node}" grep -E "$3: online on $node" "$VM_RUN/status"
+  check "the status has it on ${node:-no node}" grep -E "$3: online on ${node:-no node}" "$VM_RUN/status"
 }
 
 one_is_sick() {
@@ -178,6 +180,7 @@ one_is_sick() {
   guest_exec node3 "NO_COLOR=1 quorumctl status" >"$VM_RUN/status"
   for service in "${SERVICES[@]}"; do judge "$1" "$2" "$service" "$since"; done
   if [ "$1" = forks ]; then check "the status calls $2 unfit" grep "$2 is unfit" "$VM_RUN/status"; fi
+  if [ "$1" = memory ]; then check "the OOM killer has struck" grep -a 'Killed process.*tail' "$VM_RUN/$2.log"; fi
   guest_alive "$2" || note "$2 was reset"
   grep -E "group|warning|action|problem" "$VM_RUN/status" | sed 's/^/# /'
   mend "$1" "$2"
