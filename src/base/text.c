@@ -106,3 +106,33 @@ size_t qd_text_copy(const char *from, size_t len_bytes, char *to, size_t cap_byt
 	to[at] = '\0';
 	return at;
 }
+
+static size_t append(char *to, size_t at, size_t cap_bytes, const char *from, const char *end)
+{
+	while (from != end && *from != '\0' && at + 1 < cap_bytes)
+		to[at++] = *from++;
+	to[at] = '\0';
+	return at;
+}
+
+bool qd_text_hide_url(const char *from, char *to, size_t cap_bytes)
+{
+	const char *begin = from, *host = NULL, *query = NULL;
+	qd_assert(cap_bytes > 0);
+	while (*begin != '\0' && !(begin[0] == ':' && begin[1] == '/' && begin[2] == '/'))
+		begin++;
+	begin += *begin != '\0' ? 3 : 0;
+	for (const char *p = begin; *p != '\0'; p++) {
+		host = *p == '@' ? p : host; /* a password may have any character */
+		query = query == NULL && (*p == '?' || *p == '#') ? p + 1 : query;
+	}
+	size_t at = append(to, 0, cap_bytes, from, begin);
+	if (host != NULL)
+		at = append(to, at, cap_bytes, "***", NULL);
+	if (host != NULL && query != NULL && query <= host) /* either reading shows a part of a secret */
+		return true;
+	at = append(to, at, cap_bytes, host != NULL ? host : begin, query);
+	if (query != NULL)
+		(void)append(to, at, cap_bytes, "***", NULL);
+	return host != NULL || query != NULL;
+}

@@ -6,6 +6,7 @@
 #ifndef QD_BASE_TEXT_H
 #define QD_BASE_TEXT_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 enum {
@@ -20,5 +21,9 @@ size_t qd_text_piece(const char *from, size_t len_bytes, char to[QD_TEXT_PIECE_M
 /* Escapes the whole text, with a NUL, and returns its length. It is truncated after the last whole piece that fits.
  * QD_TEXT_GROWTH times the length, plus one byte, is always enough. */
 size_t qd_text_copy(const char *from, size_t len_bytes, char *to, size_t cap_bytes);
+
+/* Copies a text that ends with a URL, with "***" in place of its user and password, and of its query. It is truncated if
+ * it does not fit. Returns whether anything was replaced. */
+bool qd_text_hide_url(const char *from, char *to, size_t cap_bytes);
 
 #endif

@@ -113,10 +113,11 @@ struct qd_conf_found qd_conf_found(const yaml_node_t *node)
 		return (struct qd_conf_found){"a list"};
 	struct qd_conf_found found = {"nothing"};
 	const char *text = (const char *)node->data.scalar.value;
-	const char *at = strrchr(text, '@');
+	char shown[65];
+	const char *at = qd_text_hide_url(text, shown, sizeof shown) ? NULL : strrchr(text, '@');
 	if (text[0] != '\0')
 		(void)snprintf(found.text, sizeof(found.text), "\"%s%.64s\"", at != NULL ? "...@" : "",
-			       at != NULL ? at + 1 : text);
+			       at != NULL ? at + 1 : shown);
 	return found;
 }
 

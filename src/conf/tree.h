@@ -98,7 +98,7 @@ const char *qd_conf_tree_scalar(const yaml_node_t *node);
 /* The value is {}: its key counts as absent. */
 bool qd_conf_is_unset(const yaml_node_t *node);
 
-/* What a message shows of a value: never a password of a URL. */
+/* What a message shows of a value: never the password or the query of a URL. */
 struct qd_conf_found {
 	char text[96];
 };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Values that are well-formed and cannot work. Earlier releases let them pass, so they are faults (conf/faults.h). */
+#include "base/switch.h"
 #include "conf/groups.h"
 #include "conf/service_address.h"
 #include "conf/tree.h"
@@ -115,6 +116,28 @@ static bool is_unicast(const struct qd_ip *ip)
 	       (ip->family == AF_INET6 || (ip->bytes[0] & 0xf0) != 0xe0);
 }
 
+static void check_switches(struct qd_conf_tree *tree, struct qd_conf_mark at, const char *path,
+			   const struct qd_table *groups, uint32_t resource)
+{
+	static const struct {
+		const char *agent, *name;
+	} switches[] = {{"quorumd:address", "probe"},
+			{"quorumd:filesystem", "make_directory"},
+			{"quorumd:dns", "keep"},
+			{"quorumd:dns", "required"}};
+	const char *agent = qd_table_text(groups, qd_table_resources(groups)[resource].agent);
+	for (size_t i = 0; i < sizeof(switches) / sizeof(switches[0]); i++) {
+		char key[KEY_BYTES];
+		bool ignored = false;
+		const char *value = qd_conf_parameter(groups, resource, switches[i].name);
+		if (strcmp(agent, switches[i].agent) != 0 || value == NULL || value[0] == '\0' ||
+		    qd_switch_read(value, &ignored))
+			continue;
+		(void)snprintf(key, sizeof(key), "%s.parameters.%s", path, switches[i].name);
+		refuse(tree, at, key, QD_SWITCH_EXPECTED, value);
+	}
+}
+
 /* By the parser of our own agent. */
 static void check_ip(struct qd_conf_tree *tree, struct qd_conf_mark at, const char *path, const char *agent,
 		     const char *ip)
@@ -148,6 +171,7 @@ void qd_conf_usable_check_groups(struct qd_conf_tree *tree, const struct qd_tabl
 				check_name(tree, at, path, qd_table_text(groups, r->name));
 			check_ip(tree, at, path, qd_table_text(groups, r->agent),
 				 qd_conf_parameter(groups, i, "ip"));
+			check_switches(tree, at, path, groups, i);
 			for (const char *t = qd_table_text(groups, r->tests); *t != '\0'; t += strlen(t) + 1)
 				check_test(tree, at, path, t);
 		}

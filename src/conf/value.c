@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/value.h"
 
+#include "base/switch.h"
 #include <arpa/inet.h>
 #include <string.h>
 #include <strings.h>
@@ -93,15 +94,10 @@ bool qd_value_hex16(const char *text, uint8_t out[16])
 
 bool qd_value_switch(const char *text, bool *out, bool *loose)
 {
-	static const char *const words[] = {"off", "on", "no", "yes", "false", "true"};
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-		if (strcasecmp(text, words[i]) == 0) {
-			*out = i % 2 == 1;
-			*loose = *loose || i > 1 || strcmp(text, words[i]) != 0;
-			return true;
-		}
-	}
-	return false;
+	if (!qd_switch_read(text, out))
+		return false;
+	*loose = *loose || strcmp(text, *out ? "on" : "off") != 0;
+	return true;
 }
 
 bool qd_value_is_name(const char *text, size_t len_max)

@@ -5,6 +5,7 @@
 #include "conf/defaults.h"
 #include "conf/tree.h"
 #include "conf/value.h"
+#include "conf/yaml_load.h"
 
 #include <string.h>
 
@@ -344,6 +345,7 @@ void qd_conf_tree_walk(struct qd_conf_tree *tree, yaml_document_t *document)
 				     : "none: write each as \"key: value\", with a colon and a space");
 		return;
 	}
+	qd_conf_yaml_check_tags(tree, document);
 	w.waiting[w.waiting_count++] = (struct section){.map = root};
 	for (size_t i = 0; i < w.waiting_count; i++) {
 		struct section section = w.waiting[i];

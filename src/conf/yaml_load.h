@@ -24,4 +24,7 @@ int qd_conf_yaml_load(struct qd_conf_tree *tree, const struct qd_conf_text *text
 int qd_conf_yaml_check(struct qd_conf_tree *tree, const struct qd_conf_text *text);
 int qd_conf_yaml_merge(struct qd_conf_tree *tree, yaml_document_t *document);
 
+/* Each tag that changes what a value means is a fault (conf/faults.h). */
+void qd_conf_yaml_check_tags(struct qd_conf_tree *tree, yaml_document_t *document);
+
 #endif

@@ -2,6 +2,7 @@
 #include "group/disk_set.h"
 
 #include "base/assert.h"
+#include "base/switch.h"
 #include "core/rules.h"
 
 #include <string.h>
@@ -100,10 +101,7 @@ const char *qd_disk_policy_set(struct qd_disk_policy *policy, uint32_t count, en
 		policy->wait_s = number_of(value, "s", QD_DISK_WAIT_MAX_S);
 		return policy->wait_s != 0 ? NULL : "whole seconds from 1s to 600s";
 	case QD_DISK_FORGETS:
-		policy->may_forget = is_word(value, "true") || is_word(value, "True");
-		return policy->may_forget || is_word(value, "false") || is_word(value, "False")
-			       ? NULL
-			       : "true or false";
+		return qd_switch_read(value, &policy->may_forget) ? NULL : QD_SWITCH_EXPECTED;
 	case QD_DISK_PARAMETER_COUNT:
 		break;
 	}

@@ -6,6 +6,8 @@
 
 #include "group/ocf_status.h"
 
+#include <stdbool.h>
+
 /* The metadata is one string: QD_OCF_AGENT(), a QD_OCF_PARAMETER() for each parameter, QD_OCF_ACTIONS(). It lists neither
  * suspend nor resume: OCF's schema has no such actions, and its tester refuses an agent that lists them. */
 /* clang-format off */
@@ -40,6 +42,10 @@
 
 /* Of the environment; "" where it is not set. */
 const char *qd_ocf_variable(const char *name);
+
+/* A parameter that is yes or no. *out keeps its default if it is not set. False, after a message: it is
+ * neither. Only validate-all fails for that, because an earlier release may have stored the value. */
+bool qd_ocf_switch(const char *name, bool *out);
 
 /* Prints the reason, which the cluster shows, and returns `status`. */
 enum qd_ocf_status qd_ocf_fail(enum qd_ocf_status status, const char *format, ...)

@@ -109,10 +109,11 @@ static bool set_low(struct qd_draft *d, const json_t *low)
 bool qd_draft_quorum(struct qd_draft *d)
 {
 	json_t *model = json_object_get(d->body, "model");
-	json_t *dynamic = json_object_get(d->body, "dynamic");
+	const json_t *dynamic = json_object_get(d->body, "dynamic");
 	const json_t *low = json_object_get(d->body, "lower_priority_node");
 	return (model == NULL || qd_draft_set(d, QD_PATH("quorum", "model"), model)) &&
-	       (dynamic == NULL || qd_draft_set(d, QD_PATH("quorum", "dynamic"), dynamic)) &&
+	       (dynamic == NULL ||
+		qd_draft_set_text(d, QD_PATH("quorum", "dynamic"), json_is_true(dynamic) ? "on" : "off")) &&
 	       (low == NULL || set_low(d, low)) && set_weights(d, json_object_get(d->body, "weights"));
 }
 

@@ -59,7 +59,7 @@ static void add_scalar(struct qd_yaml *y, const json_t *v, const struct qd_style
 	} else if (json_is_real(v)) {
 		qd_yaml_add(y, "%.15g", json_real_value(v));
 	} else if (json_is_boolean(v)) {
-		qd_yaml_add(y, json_is_true(v) ? "on" : "off");
+		qd_yaml_add(y, json_is_true(v) ? "true" : "false");
 	} else if (json_is_string(v)) {
 		add_string(y, json_string_value(v), s, block_indent);
 	} else {

@@ -226,7 +226,7 @@ static void reads_switches(void)
 	}
 	bool loose = false;
 	UNIT_OK(!qd_value_switch("", &on, &loose) && !qd_value_switch("onn", &on, &loose) &&
-		!qd_value_switch("1", &on, &loose) && !loose);
+		!qd_value_switch("2", &on, &loose) && !loose);
 }
 
 static void counts_edits(void)

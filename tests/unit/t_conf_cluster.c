@@ -96,8 +96,8 @@ static void refuses_wrong_nodes(void)
 		"nodes.b.site: expected a name of 1 to 63 letters");
 	refuses(OWN "nodes:\n  b: {id: 2, wieght: 1}\n", "f:5:14: nodes.b: unknown key \"wieght\"; expected "
 							 "one of id, addresses, weight, site, paused");
-	refuses(OWN "nodes:\n  b: {id: 2, paused: 1}\n",
-		"f:5:22: nodes.b.paused: expected on, off or drain, found \"1\"");
+	refuses(OWN "nodes:\n  b: {id: 2, paused: 2}\n",
+		"f:5:22: nodes.b.paused: expected on, off or drain, found \"2\"");
 	refuses(OWN "nodes:\n  b: {id: 2, id: 3}\n",
 		"f:5:14: nodes.b: this key is on line 5 already; remove one");
 	refuses(OWN "nodes:\n  b: {id: 2, [x]: 3}\n", "nodes.b: unknown key a list");
@@ -127,7 +127,7 @@ static void refuses_wrong_values(void)
 	refuses(THREE "key_file: k\n", "this key is on line 3 already");
 	refuses(THREE "quorum: {model: majority}\n", "quorum.model: expected node_majority, node_and_disk, "
 						     "node_and_witness or disk_only, found \"majority\"");
-	refuses(THREE "quorum: {dynamic: 1}\n", "quorum.dynamic: expected on or off, found \"1\"");
+	refuses(THREE "quorum: {dynamic: 2}\n", "quorum.dynamic: expected on or off, found \"2\"");
 	refuses(THREE "quorum: {lower_priority_node: d}\n",
 		"f:8:31: quorum.lower_priority_node: expected a name or an id of nodes, found \"d\"; there "
 		"is a (1) b "

@@ -182,7 +182,25 @@ static void reads_what_windows_saves(void)
 	UNIT_EQUAL(-parse(to, 3), QD_ERR_CONFIG);
 }
 
+static void refuses_tags(void)
+{
+	refuses(big, with("demo", "!vault demo"),
+		"f:1:10: cluster: expected a plain value, found one that Ansible has encrypted (!vault); "
+		"decrypt it, or name a secret file");
+	refuses(big, with("3s", "!!binary 3s"),
+		"f:10:10: renew: expected a plain value, found a YAML tag; a value that begins with ! needs "
+		"quotes");
+	UNIT_EQUAL(parse(big, with("demo", "!!str demo")), 0);
+	unit_case("a stored configuration opens");
+	const char *stored = "cluster: !x demo\nnodes: {alpha: {id: 1, addresses: [10.0.0.1]}}\n";
+	UNIT_EQUAL(
+		qd_conf_parse_agreed(&(struct qd_conf_text){"f", stored, strlen(stored)}, &conf, &messages),
+		0);
+	UNIT_OK(messages.warning_count > 0 && strstr(messages.warning[0], "found a YAML tag") != NULL);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a tag that changes a value is refused, and is a warning in a stored configuration", refuses_tags},
 	{"what is no YAML: the line and the mend, in words of this program", names_the_line_and_the_mend},
 	{"a letter of another code page: its line and column", names_the_line_of_a_wrong_letter},
 	{"more than anybody writes is refused, with the limit", refuses_what_is_too_much},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "unit.h"
 
+#include "base/switch.h"
 #include "base/text.h"
 
 enum { ARRAY_BYTES = 64 };
@@ -73,7 +74,42 @@ static void room_for_the_end_is_needed(void)
 	UNIT_OK(unit_aborts(without_room));
 }
 
+static void secrets_of_a_url_are_hidden(void)
+{
+	static const char *const cases[][2] = {
+		{"http=http://web/health", "http=http://web/health"},
+		{"http=http://me:p@ss@web/health", "http=http://***@web/health"},
+		{"https://web/health?token=Sesame#more", "https://web/health?***"},
+		{"https://me:pw@web?token=Sesame", "https://***@web?***"},
+		{"https://web/?mail=a@b&token=Sesame", "https://***"},
+		{"https://me:p?w@web/", "https://***"},
+		{"who?@where", "who?@where"},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		char shown[64];
+		UNIT_EQUAL(qd_text_hide_url(cases[i][0], shown, sizeof shown),
+			   strcmp(cases[i][0], cases[i][1]) != 0);
+		UNIT_TEXT(shown, cases[i][1]);
+	}
+}
+
+static void words_for_yes_and_no(void)
+{
+	static const char *const words[] = {"off", "on", "No", "YES", "false", "True", "0", "1"};
+	static const char *const others[] = {"", "o", "onn", "2", "y", "true ", "\x11"};
+	for (size_t i = 0; i < UNIT_COUNT(words); i++) {
+		bool value = i % 2 == 0;
+		UNIT_OK(qd_switch_read(words[i], &value) && value == (i % 2 == 1));
+	}
+	for (size_t i = 0; i < UNIT_COUNT(others); i++) {
+		bool value = true;
+		UNIT_OK(!qd_switch_read(others[i], &value) && value);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"the user, the password and the query of a URL are hidden", secrets_of_a_url_are_hidden},
+	{"four words mean yes, four mean no, and no other is read", words_for_yes_and_no},
 	{"text stays, and what steers a terminal or breaks a line is written out; once is enough",
 	 text_stays_and_what_steers_a_terminal_is_written_out},
 	{"a NUL is written out where the length says that it is text",

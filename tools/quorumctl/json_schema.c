@@ -69,7 +69,7 @@ static json_t *one_of(json_t *words)
 
 static json_t *switches(void)
 {
-	return json_pack("[s,s,s,s,s,s,b,b]", "on", "off", "yes", "no", "true", "false", 1, 0);
+	return json_pack("[s,s,s,s,s,s,b,b,i,i]", "on", "off", "yes", "no", "true", "false", 1, 0, 1, 0);
 }
 
 static json_t *list_of(json_t *item, json_int_t max)

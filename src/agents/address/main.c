@@ -17,6 +17,7 @@ struct agent {
 	struct mnl_socket *nl;
 	struct qd_ip ip;
 	const char *interface; /* "": that of the subnet */
+	bool probes;	       /* for another machine with the address, before a start */
 };
 
 /* clang-format off */
@@ -146,8 +147,7 @@ static enum qd_ocf_status set(const struct agent *a, bool resumes)
 		status = stop(a) == QD_OCF_SUCCESS ? QD_OCF_NOT_RUNNING : QD_OCF_GENERIC;
 	if (status == QD_OCF_NOT_RUNNING) {
 		status = choose(a, !resumes, &on);
-		if (status == QD_OCF_SUCCESS && !resumes &&
-		    strcmp(qd_ocf_variable("OCF_RESKEY_probe"), "false") != 0)
+		if (status == QD_OCF_SUCCESS && !resumes && a->probes)
 			status = refuse_duplicate(a, &on);
 		const int error = status == QD_OCF_SUCCESS ? qd_netlink_add(a->nl, &a->ip, on.index) : 0;
 		if (error != 0)
@@ -207,11 +207,13 @@ static const struct {
 static enum qd_ocf_status run(enum qd_ocf_status (*action)(const struct agent *a))
 {
 	const char *ip = qd_ocf_variable("OCF_RESKEY_ip");
-	struct agent a = {.interface = qd_ocf_variable("OCF_RESKEY_interface")};
+	struct agent a = {.interface = qd_ocf_variable("OCF_RESKEY_interface"), .probes = true};
 	if (ip[0] == '\0')
 		return qd_ocf_fail(QD_OCF_CONFIGURED, "parameter \"ip\" is missing: the address");
 	if (!qd_ip_parse(ip, &a.ip))
 		return qd_ocf_fail(QD_OCF_CONFIGURED, "ip: \"%s\" is no IP address", ip);
+	if (!qd_ocf_switch("probe", &a.probes) && action == validate)
+		return QD_OCF_CONFIGURED;
 	a.nl = qd_netlink_open(0);
 	if (a.nl == NULL)
 		return unreadable("addresses", -errno);

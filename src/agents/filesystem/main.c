@@ -101,7 +101,7 @@ static enum qd_ocf_status run(enum qd_ocf_status (*action)(const struct qd_files
 {
 	char directory[PATH_MAX];
 	const char *given = qd_ocf_variable("OCF_RESKEY_directory");
-	const struct qd_filesystem f = {
+	struct qd_filesystem f = {
 		.device = qd_ocf_variable("OCF_RESKEY_device"),
 		.directory = directory,
 		.type = qd_ocf_variable("OCF_RESKEY_type"),
@@ -109,11 +109,12 @@ static enum qd_ocf_status run(enum qd_ocf_status (*action)(const struct qd_files
 		.group = qd_ocf_variable("QUORUMD_GROUP"),
 		.resource = qd_ocf_variable("QUORUMD_RESOURCE"),
 		.limit_ms = strtol(qd_ocf_variable("OCF_RESKEY_CRM_meta_timeout"), NULL, 10),
-		.make_directory = strcmp(qd_ocf_variable("OCF_RESKEY_make_directory"), "true") == 0,
 		.thorough = qd_ocf_variable("QUORUMD_THOROUGH")[0] != '\0' ||
 			    strtol(qd_ocf_variable("OCF_CHECK_LEVEL"), NULL, 10) >= THOROUGH_LEVEL,
 		.standby = qd_ocf_variable("QUORUMD_STANDBY")[0] != '\0',
 	};
+	if (!qd_ocf_switch("make_directory", &f.make_directory) && action == qd_filesystem_validate)
+		return QD_OCF_CONFIGURED;
 	if (!has_value(f.device, "/") && !has_value(f.device, "UUID=") && !has_value(f.device, "LABEL="))
 		return qd_ocf_fail(QD_OCF_CONFIGURED,
 				   "device: expected /dev/..., UUID=... or LABEL=..., found \"%s\"",

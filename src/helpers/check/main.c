@@ -114,7 +114,7 @@ static bool passes(const char *test, long long age_ms, int *page_ms, char why[WH
 	return strncmp(test, "file=", 5) == 0 && is_fresh(what, age_ms, why);
 }
 
-/* An argument lacks the password of its URL. */
+/* An argument lacks the password and the query of its URL. */
 static const char *whole(char **argv, int i)
 {
 	char name[32];

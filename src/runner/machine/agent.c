@@ -2,6 +2,7 @@
 #include "runner/machine/agent.h"
 
 #include "base/assert.h"
+#include "base/text.h"
 #include "ocf/meta.h"
 #include "os/aside.h"
 #include "os/launch.h"
@@ -254,6 +255,8 @@ static bool prepare_command(const struct qd_agent_call *call, struct qd_command 
 
 /* ------------------------------------------------ the checks that the configuration adds */
 
+enum { SHOWN_URL_BYTES = 256 };
+
 static const char BEFORE[] = "check_"; /* a test's sort, in keys and in what quorum-check says */
 
 /* Of "tcp=..." */
@@ -273,15 +276,15 @@ enum qd_cause qd_tests_cause(const char *message, enum qd_cause otherwise)
 							     : otherwise;
 }
 
-/* Everybody sees arguments, and the log repeats them: a URL that has user and password goes in the environment. */
+/* Everybody sees arguments, and the log repeats them: a URL that has a password or a query goes in the environment. */
 static bool add_test(struct qd_command *to, uint32_t argument, const char *test)
 {
-	const char *user = cause_of(test, QD_CAUSE_START) == QD_CAUSE_HTTP ? strstr(test, "://") : NULL;
-	const char *host = user != NULL ? strrchr(user, '@') : NULL;
-	to->arguments[argument] =
-		host == NULL ? test : qd_command_text(to, "%.*s://***%s", (int)(user - test), test, host);
+	char shown[SHOWN_URL_BYTES];
+	const bool hides = cause_of(test, QD_CAUSE_START) == QD_CAUSE_HTTP &&
+			   qd_text_hide_url(test, shown, sizeof shown);
+	to->arguments[argument] = hides ? qd_command_text(to, "%s", shown) : test;
 	return to->arguments[argument] != NULL &&
-	       (host == NULL || qd_command_format(to, "QUORUMD_CHECK_%" PRIu32 "=%s", argument, test));
+	       (!hides || qd_command_format(to, "QUORUMD_CHECK_%" PRIu32 "=%s", argument, test));
 }
 
 bool qd_tests_prepare_sort(const struct qd_agent_call *call, enum qd_cause sort, struct qd_command *to)

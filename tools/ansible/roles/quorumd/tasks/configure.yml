@@ -46,24 +46,44 @@
       no_log: true
       diff: false
 
+# A configuration may have passwords. So the tasks that get it log nothing, and only quorumctl's messages and keys are shown.
+- name: Check the configuration
+  ansible.builtin.command: {cmd: quorumctl config check -, stdin: "{{ quorumd_file_text }}"}
+  register: quorumd_checked
+  changed_when: false
+  failed_when: false
+  no_log: true
+
+- name: Require a valid configuration
+  ansible.builtin.assert:
+    that: quorumd_checked.rc | default(0) == 0
+    fail_msg: "{{ quorumd_checked.stderr_lines | default([]) | join('; ') }}"
+    quiet: true
+
 - name: Write the node's file
-  ansible.builtin.copy:
-    content: "{{ quorumd_own | combine(quorumd_configuration, recursive=true) | to_nice_yaml(indent=2, sort_keys=false) }}"
-    dest: /etc/quorumd/quorumd.yaml
-    mode: "0640"
-    validate: quorumctl config check %s
+  ansible.builtin.copy: {content: "{{ quorumd_file_text }}", dest: /etc/quorumd/quorumd.yaml, mode: "0640"}
+  no_log: true
+  diff: false
 
 - name: Apply the cluster configuration
   ansible.builtin.command:
     cmd: quorumctl config {{ 'diff' if ansible_check_mode else 'apply --yes' }} --keep-state --json -
-    stdin: "{{ quorumd_configuration | to_nice_yaml(indent=2, sort_keys=false) }}"
+    stdin: "{{ quorumd_plain | to_nice_yaml(indent=2, sort_keys=false) }}"
   register: quorumd_applied
   changed_when: quorumd_applied.stdout not in ['', '[]']
-  failed_when: quorumd_applied.rc != 0 and not (ansible_check_mode and quorumd_applied.stdout != '')
+  failed_when: false
   check_mode: false
+  no_log: true
   when: inventory_hostname in quorumd_members[:1]
 
-- name: Show the differences
+- name: Require that the cluster has taken it
+  ansible.builtin.assert:
+    that: quorumd_applied.rc == 0 or (ansible_check_mode and quorumd_applied.stdout != '')
+    fail_msg: "{{ quorumd_applied.stderr_lines | join('; ') }}"
+    quiet: true
+  when: quorumd_applied is not skipped
+
+- name: Show the settings that differ
   ansible.builtin.debug:
-    msg: "{{ quorumd_applied.stdout | from_json + quorumd_applied.stderr_lines }}"
+    msg: "{{ quorumd_applied.stdout | from_json | map(attribute='key') | list + quorumd_applied.stderr_lines }}"
   when: quorumd_applied is changed

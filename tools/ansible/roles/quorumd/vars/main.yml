@@ -1,5 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 quorumd_own: "{{ quorumd_node_settings | combine({'node': quorumd_node, 'key_file': quorumd_key_file}) }}"
+# to_nice_yaml would write a value from the vault as its ciphertext.
+quorumd_plain: "{{ quorumd_configuration | to_json(vault_to_text=true) | from_json }}"
+quorumd_file_text: >-
+  {{ quorumd_own | to_json(vault_to_text=true) | from_json | combine(quorumd_plain, recursive=true)
+     | to_nice_yaml(indent=2, sort_keys=false) }}
 quorumd_state_dir: "{{ quorumd_own.state_dir | default('/var/lib/quorumd') }}"
 quorumd_socket: "{{ quorumd_own.api.socket | default(quorumd_own.run_dir | default('/run/quorumd') ~ '/api.sock') }}"
 quorumd_own_digest: "{{ quorumd_own | to_json(sort_keys=true) | hash('sha256') }}"
