@@ -355,6 +355,16 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Reply"}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/nodes/{name}/restart:
+    parameters: [{$ref: "#/components/parameters/name"}]
+    post:
+      operationId: restartNode
+      summary: Begin to restart quorumd on a node, and leave its groups running
+      tags: [socket]
+      x-root: true
+      responses:
+        "200": {$ref: "#/components/responses/Reply"}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/groups/{name}/remove:
     parameters: [{$ref: "#/components/parameters/name"}]
     post:

@@ -2,6 +2,7 @@
 #include "api/jobs.h"
 
 #include "api/http/exchange.h"
+#include "os/loop.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -59,7 +60,7 @@ static bool has_turn(struct qd_jobs_entry *e)
 /* `document` is taken over. */
 static void take(struct qd_jobs_entry *e, json_t *document)
 {
-	qd_job_take(&e->job, document);
+	qd_job_take(&e->job, document, qd_clock_now());
 	json_decref(document);
 	const enum qd_job_stage stage = e->job.stage;
 	e->edits = e->edits && (stage == QD_JOB_DRAFT || stage == QD_JOB_RESET || stage == QD_JOB_CHANGE);

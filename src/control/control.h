@@ -296,6 +296,7 @@ struct qd_control_calls {
 	void (*group_order)(void *context, const char *group, bool reset, uint32_t to);
 	void (*resource_order)(void *context, const char *group, const char *resource, bool reset);
 	void (*restart)(void *context, const char *group, const char *resource);
+	void (*restart_node)(void *context, uint32_t node); /* QD_ASK_RESTART without a group */
 	void (*output)(void *context, const char *group, const char *resource);
 	void (*disks)(void *context);
 	/* No order, and answered at once: what qd_shell_groups_show() writes. A qd_control_write_fn. */
@@ -339,19 +340,32 @@ void qd_control_server_trace(struct qd_control_server *s, struct qd_mono at, con
 /* Other nodes have said what they know: whoever asked for the groups is answered. */
 void qd_control_server_groups(struct qd_control_server *s);
 
-/* What an operator asked for on another node: take the one place there is. Its answer goes to `reply`, once; `r` is
- * borrowed. False: a request is under way. */
-typedef void qd_control_reply_fn(void *context, const struct qd_control_reply *r);
-bool qd_control_server_take(struct qd_control_server *s, enum qd_control_ask ask, qd_control_reply_fn *reply,
-			    void *context);
+/* Orders wait for their turn, for at most so long. Then the reply is "busy", and names what is under way. */
+enum { QD_CONTROL_WAIT_MS = 15000 };
+/* Begins the requests whose turn has come. Call it after every step, and at _deadline() at the latest. */
+void qd_control_server_tick(struct qd_control_server *s, struct qd_mono now);
+struct qd_mono qd_control_server_deadline(const struct qd_control_server *s);
+
+/* An order that was given on another node. `reply` is called once, also without `begin`; `r` is borrowed. */
+struct qd_control_remote {
+	void (*begin)(void *context);
+	void (*reply)(void *context, const struct qd_control_reply *r);
+	void *context;
+};
+void qd_control_server_enqueue(struct qd_control_server *s, enum qd_control_ask ask,
+			       const struct qd_control_remote *remote);
+/* Refuses those that have not begun. */
+void qd_control_server_return(struct qd_control_server *s, enum qd_reply reply);
 
 /* Answers to what an operator has asked for. Nothing is under way: ignored.
  *
- * _reply() is the core's QD_ACTION_REPLY, to handover, change, force and orders about groups. _refuse() says why in words, for any of the calls:
- * `why` is cut at QD_CONTROL_WHY_MAX. _config() and _history() are the good answers to those calls; `text` is copied. */
+ * _reply() is the core's QD_ACTION_REPLY, to handover, change, force and orders about groups. _refuse() says why in words,
+ * cut at QD_CONTROL_WHY_MAX. _answer() does that for the request of any kind, a read too. _config() and _history() are the good answers to those calls; `text` is copied. */
 void qd_control_server_reply(struct qd_control_server *s, enum qd_reply reply);
 __attribute__((format(printf, 3, 4))) void
 qd_control_server_refuse(struct qd_control_server *s, enum qd_reply reply, const char *format, ...);
+void qd_control_server_answer(struct qd_control_server *s, enum qd_control_ask ask,
+			      const struct qd_control_reply *r);
 void qd_control_server_config(struct qd_control_server *s, const struct qd_control_config *config,
 			      const char *text, size_t len_bytes);
 /* The same to output: `text` as QD_ANSWER_OUTPUT has it. */

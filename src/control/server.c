@@ -407,7 +407,8 @@ void qd_control_server_close(struct qd_control_server *s)
 		(void)close(s->epoll_fd); /* nothing to lose */
 	if (s->path[0] != '\0')
 		(void)unlink(s->path); /* the next start replaces it anyway */
-	qd_control_text_unmap(&s->operation.text);
+	for (size_t i = 0; i < QD_CONTROL_OPERATIONS_MAX; i++)
+		qd_control_text_unmap(&s->operations[i].text);
 	free(s);
 }
 

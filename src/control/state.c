@@ -6,8 +6,7 @@
 
 void qd_control_drop(struct qd_control_server *s, struct qd_control_client *c)
 {
-	if (s->operation.client == c)
-		s->operation.client = NULL; /* what was asked for goes on: its answer has nobody to go to */
+	qd_control_forget(s, c);
 	(void)epoll_ctl(s->epoll_fd, EPOLL_CTL_DEL, c->fd, NULL); /* close() does it as well */
 	(void)close(c->fd);					  /* nothing was buffered here */
 	*c = (struct qd_control_client){.fd = -1};

@@ -17,15 +17,27 @@ struct qd_control_client {
 	uint64_t refresh_id;
 };
 
+/* Each queue has one request under way at a time. So no read waits for an order, or for a read of another kind. */
+enum qd_control_queue {
+	QD_QUEUE_ORDERS = 0,
+	QD_QUEUE_CONFIG,
+	QD_QUEUE_HISTORY,
+	QD_QUEUE_COLLECT,
+	QD_QUEUE_COUNT
+};
+
+enum { QD_CONTROL_OPERATIONS_MAX = 48 }; /* in all queues; a third for clients that are not root */
+
 /* What an operator has asked for, until the shell or the core has answered. */
 struct qd_control_operation {
-	enum qd_control_ask ask;	  /* QD_ASK_NONE: nothing is under way */
-	struct qd_control_client *client; /* NULL: it is gone */
-	uint64_t id;
-	qd_control_reply_fn *reply; /* NULL: the client's. Else it is another node's operator's. */
-	void *context;
-	struct qd_control_text text; /* of QD_ASK_CHANGE */
-	bool is_order;		     /* of a client: `entry` waits for its outcome */
+	struct qd_control_request request; /* `ask` is QD_ASK_NONE: the place is free */
+	uint64_t arrival;		   /* a number that grows */
+	struct qd_mono until;		   /* then it has waited too long; QD_NEVER: it is under way */
+	struct qd_control_client *client;  /* NULL: it is gone, or it is another node's */
+	bool is_roots;
+	struct qd_control_remote remote; /* its `reply` is NULL for a client */
+	struct qd_control_text text;	 /* of QD_ASK_CHANGE */
+	bool is_order;			 /* of a client: `entry` waits for its outcome */
 	struct qd_audit_entry entry;
 };
 
@@ -43,7 +55,8 @@ struct qd_control_server {
 	char path[QD_CONF_FILE_MAX];
 	struct qd_control_calls calls;
 	struct qd_control_client clients[QD_CONTROL_CLIENTS_MAX];
-	struct qd_control_operation operation;
+	struct qd_control_operation operations[QD_CONTROL_OPERATIONS_MAX];
+	uint64_t arrivals;
 	struct qd_control_snapshot snapshot;
 	struct qd_control_arbitration arbitration;
 	char begun_for[QD_TRACE_TEXT_MAX]; /* an arbitration that is under way, or "" */
@@ -60,6 +73,9 @@ void qd_control_drop(struct qd_control_server *s, struct qd_control_client *c);
 /* s->answer to the client, with a descriptor beside it (-1: none). One that does not read is dropped: it connects again
  * and asks again. */
 void qd_control_send(struct qd_control_server *s, struct qd_control_client *c, int fd);
+
+/* The client has gone. What is under way goes on, and what still waits is dropped. */
+void qd_control_forget(struct qd_control_server *s, const struct qd_control_client *c);
 
 /* An operator's request; fd: beside it, -1: none. */
 void qd_control_operation(struct qd_control_server *s, struct qd_control_client *c,

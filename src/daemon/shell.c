@@ -154,6 +154,7 @@ static void serve(struct qd_shell *s)
 	if (s->net != NULL) { /* after the events, which an order may have waited for */
 		qd_precheck_tick(s->precheck, s->now);
 		qd_operator_tick(s->operator, s->now);
+		qd_forward_tick(s->forward);
 		qd_audit_sync_tick(s->audit, s->now);
 		qd_versions_tick(s->versions, s->now);
 		qd_shell_note_witness(s);
@@ -163,6 +164,7 @@ static void serve(struct qd_shell *s)
 	}
 	if (stepped)
 		qd_shell_show_changes(s);
+	qd_control_server_tick(s->control, s->now);
 }
 
 static struct qd_mono cluster_deadline(const struct qd_shell *s)
@@ -204,9 +206,11 @@ int qd_shell_run(struct qd_shell *s)
 		if (s->off)
 			return 0;
 		const struct qd_mono restart_at =
-			s->restarts ? qd_shell_groups_restart_at(s->groups, &s->restart) : QD_NEVER;
+			s->restarts ? qd_mono_max(qd_shell_groups_restart_at(s->groups, &s->restart),
+						  s->replied_by)
+				    : QD_NEVER;
 		if (s->restarts && qd_mono_reached(qd_clock_now(), restart_at))
-			return -QD_ERR_IO;
+			return s->replied_by.ns != 0 ? -QD_ERR_STALE : -QD_ERR_IO; /* status 75 or 74 */
 		if (is_useless(s))
 			return give_up();
 		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
@@ -223,7 +227,7 @@ int qd_shell_run(struct qd_shell *s)
 			wake = qd_mono_min(wake, qd_shell_groups_holdup(s->groups, s->shutdown_at, s->now));
 		wake = qd_mono_min(wake, qd_mono_min(qd_validator_deadline(s->validator),
 						     qd_shell_watchdog_deadline(s)));
-		wake = qd_mono_min(wake, restart_at);
+		wake = qd_mono_min(wake, qd_mono_min(restart_at, qd_control_server_deadline(s->control)));
 		if (s->net != NULL)
 			wake = qd_mono_min(wake, cluster_deadline(s));
 		if (s->queue_count > 0)

@@ -134,10 +134,10 @@ void qd_shell_ask_output(void *context, const char *group, const char *resource)
 {
 	struct qd_shell *s = context;
 	const bool whole = resource[0] == '\0';
-	const struct qd_rpc_request request = {.kind = QD_RPC_OUTPUT,
-					       .group =
-						       qd_shell_find_group(s, group, whole ? NULL : resource),
-					       .to = whole ? 0 : qd_group_id(resource)};
+	const struct qd_rpc_request request = {
+		.kind = QD_RPC_OUTPUT,
+		.group = qd_shell_find_group(s, QD_ASK_OUTPUT, group, whole ? NULL : resource),
+		.to = whole ? 0 : qd_group_id(resource)};
 	if (request.group != 0)
 		collect(s, request);
 }

@@ -91,11 +91,13 @@ void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev, const
 	}
 }
 
-/* ------------------------------------------------ about single resources */
+/* ------------------------------------------------ about single resources and nodes */
 
-static struct qd_control_reply execute(const struct qd_shell *s, const struct qd_rpc_request *order)
+static struct qd_control_reply execute(struct qd_shell *s, const struct qd_rpc_request *order)
 {
 	struct qd_control_reply r = {.reply = QD_REPLY_FAILED};
+	if (order->kind == QD_RPC_NODE_RESTART)
+		return qd_shell_restart_by_order(s);
 	const struct qd_order o = {.kind = order->kind == QD_RPC_RESTART ? QD_ORDER_RESOURCE_RESTART
 					   : order->reset		 ? QD_ORDER_RESOURCE_RESET
 									 : QD_ORDER_RESOURCE_FAIL,
@@ -108,7 +110,7 @@ static struct qd_control_reply execute(const struct qd_shell *s, const struct qd
 
 static void on_request(void *context, const struct qd_rpc_incoming *in)
 {
-	const struct qd_shell *s = context;
+	struct qd_shell *s = context;
 	const struct qd_control_reply r = execute(s, &in->request);
 	qd_rpc_reply(s->rpc, in->id, r.reply, r.why);
 }
@@ -166,41 +168,44 @@ bool qd_shell_open_orders(struct qd_shell *s)
 	qd_rpc_add(s->rpc, &s->orders->call);
 	qd_rpc_serve(s->rpc, QD_RPC_RESOURCE, on_request, s);
 	qd_rpc_serve(s->rpc, QD_RPC_RESTART, on_request, s);
+	qd_rpc_serve(s->rpc, QD_RPC_NODE_RESTART, on_request, s);
 	return true;
 }
 
 /* ------------------------------------------------ by name */
 
-uint32_t qd_shell_find_group(struct qd_shell *s, const char *group, const char *resource)
+uint32_t qd_shell_find_group(struct qd_shell *s, enum qd_control_ask ask, const char *group,
+			     const char *resource)
 {
 	const struct qd_table *t = qd_shell_groups_table(s->groups);
 	const uint32_t id = qd_group_id(group);
+	struct qd_control_reply r = {.reply = QD_REPLY_INVALID};
+	const char *instance = NULL;
 	uint32_t at = 0;
-	for (uint32_t i = 0; t != NULL && i < t->group_count; i++) {
+	for (uint32_t i = 0; t != NULL && i < t->group_count && instance == NULL; i++) {
 		const struct qd_table_group *g = &qd_table_groups(t)[i];
-		if (g->farm == 0 || strcmp(qd_table_key(t, g), group) != 0)
-			continue;
-		qd_control_server_refuse(s->control, QD_REPLY_INVALID,
-					 "%s is a farm: name one of its instances, such as %s", group,
-					 qd_table_text(t, g->name));
-		return 0;
+		if (g->farm != 0 && strcmp(qd_table_key(t, g), group) == 0)
+			instance = qd_table_text(t, g->name);
 	}
-	if (resource != NULL &&
-	    (t == NULL || !qd_shell_groups_has(s->groups, id, qd_group_id(resource), &at)))
-		qd_control_server_refuse(s->control, QD_REPLY_INVALID,
-					 "the configuration has no resource \"%s/%s\"", group, resource);
+	if (instance != NULL)
+		(void)snprintf(r.why, sizeof r.why, "%s is a farm: name one of its instances, such as %s",
+			       group, instance);
+	else if (resource != NULL &&
+		 (t == NULL || !qd_shell_groups_has(s->groups, id, qd_group_id(resource), &at)))
+		(void)snprintf(r.why, sizeof r.why, "the configuration has no resource \"%s/%s\"", group,
+			       resource);
 	else if (t == NULL || qd_table_find(t, id) == NULL)
-		qd_control_server_refuse(s->control, QD_REPLY_INVALID,
-					 "the configuration has no group \"%s\"", group);
+		(void)snprintf(r.why, sizeof r.why, "the configuration has no group \"%s\"", group);
 	else
 		return id;
+	qd_control_server_answer(s->control, ask, &r);
 	return 0;
 }
 
 void qd_shell_order_group(void *context, const char *group, bool reset, uint32_t to)
 {
 	struct qd_shell *s = context;
-	const uint32_t id = qd_shell_find_group(s, group, NULL);
+	const uint32_t id = qd_shell_find_group(s, QD_ASK_GROUP_ORDER, group, NULL);
 	if (id != 0 && reset)
 		order_resource(s, s->conf.node_id,
 			       (struct qd_rpc_request){.kind = QD_RPC_RESOURCE, .group = id, .reset = true});
@@ -211,7 +216,7 @@ void qd_shell_order_group(void *context, const char *group, bool reset, uint32_t
 void qd_shell_order_resource(void *context, const char *group, const char *resource, bool reset)
 {
 	struct qd_shell *s = context;
-	const uint32_t id = qd_shell_find_group(s, group, resource);
+	const uint32_t id = qd_shell_find_group(s, QD_ASK_RESOURCE_ORDER, group, resource);
 	if (id == 0)
 		return;
 	const uint32_t node = reset ? s->conf.node_id : qd_shell_groups_node(s->groups, id);
@@ -230,9 +235,10 @@ void qd_shell_order_restart(void *context, const char *group, const char *resour
 {
 	struct qd_shell *s = context;
 	const bool whole = resource[0] == '\0';
-	const struct qd_rpc_request order = {.kind = QD_RPC_RESTART,
-					     .group = qd_shell_find_group(s, group, whole ? NULL : resource),
-					     .to = whole ? 0 : qd_group_id(resource)};
+	const struct qd_rpc_request order = {
+		.kind = QD_RPC_RESTART,
+		.group = qd_shell_find_group(s, QD_ASK_RESTART, group, whole ? NULL : resource),
+		.to = whole ? 0 : qd_group_id(resource)};
 	if (order.group == 0)
 		return;
 	const uint32_t node = qd_shell_groups_node(s->groups, order.group);
@@ -243,4 +249,13 @@ void qd_shell_order_restart(void *context, const char *group, const char *resour
 					 "group %s runs nowhere: \"quorumctl group show\" says why, and "
 					 "\"group start\" starts it",
 					 group);
+}
+
+void qd_shell_order_node_restart(void *context, uint32_t node)
+{
+	struct qd_shell *s = context;
+	if (node >= QD_NODE_ID_MIN && node <= QD_NODE_ID_MAX && qd_set_has(s->conf.members, node))
+		order_resource(s, node, (struct qd_rpc_request){.kind = QD_RPC_NODE_RESTART});
+	else
+		qd_control_server_reply(s->control, QD_REPLY_NO_SUCH_NODE);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The daemon's signals. */
+/* The daemon's signals, and the order that stands for one. */
 #include "daemon/shell_state.h"
 
 #include <signal.h>
+#include <stdlib.h>
 #include <systemd/sd-daemon.h>
 
 static void on_terminate(void *context, int number)
@@ -47,6 +48,26 @@ static void on_restart(void *context, int number)
 	else
 		qd_shell_log(QD_LEVEL_ERROR,
 			     "SIGUSR2 is ignored: there are no groups to be left running; restart quorumd");
+}
+
+struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s)
+{
+	enum { REPLY_MS = 100 };
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): nobody sets variables */
+	const bool is_supervised = getenv("INVOCATION_ID") != NULL;
+	if (!s->conf.has_groups || s->runner.fd < 0)
+		return (struct qd_control_reply){
+			QD_REPLY_FAILED,
+			"a restart in place needs the setting groups: use systemctl restart quorumd there"};
+	if (!is_supervised)
+		return (struct qd_control_reply){
+			QD_REPLY_FAILED,
+			"quorumd does not run under systemd there, so nothing would start it again"};
+	if (s->shutting_down)
+		return (struct qd_control_reply){QD_REPLY_FAILED, "quorumd is shutting down there"};
+	on_restart(s, SIGUSR2);
+	s->replied_by = qd_mono_add(qd_clock_now(), qd_span_ms(REPLY_MS));
+	return (struct qd_control_reply){.reply = QD_REPLY_DONE};
 }
 
 static struct {

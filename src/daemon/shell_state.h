@@ -42,6 +42,8 @@ struct qd_shell {
 	bool shutting_down;
 	struct qd_mono shutdown_at;
 	bool reload_is_due; /* SIGHUP, and the validator has not been asked yet */
+	struct qd_mono
+		replied_by; /* a restart that was ordered waits until its reply has left; 0: it was a signal */
 	bool restarts;	    /* it leaves the groups to the next start */
 	struct qd_restart restart;
 	bool runner_lost;
@@ -168,10 +170,12 @@ void qd_shell_ask_group(void *shell);
 void qd_shell_order_group(void *shell, const char *group, bool reset, uint32_t to);
 void qd_shell_order_resource(void *shell, const char *group, const char *resource, bool reset);
 void qd_shell_order_restart(void *shell, const char *group, const char *resource);
+void qd_shell_order_node_restart(void *context, uint32_t node);
 void qd_shell_execute_forwarded(void *shell, const struct qd_rpc_request *order, const char *text,
 				size_t len_bytes);
-/* The id of a group, which has that resource unless it is NULL. 0: there is none, and the client's order is refused. */
-uint32_t qd_shell_find_group(struct qd_shell *s, const char *group, const char *resource);
+/* The id of a group, which has that resource unless it is NULL. 0: there is none, and the client's request of that kind is refused. */
+uint32_t qd_shell_find_group(struct qd_shell *s, enum qd_control_ask ask, const char *group,
+			     const char *resource);
 /* After the step of a QD_EVENT_GROUP_ORDER: answers a refusal with its reason. The core's bare reply is then ignored. */
 void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev, const struct qd_actions *out);
 
@@ -190,6 +194,8 @@ void qd_shell_dump_steps(const struct qd_shell *s); /* writes the flight recorde
 
 /* shell_signals.c */
 int qd_shell_watch_signals(struct qd_shell *s); /* 0 or a negative errno */
+/* As SIGUSR2, but quorumd ends with a status that its unit counts as a success. */
+struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s);
 void qd_shell_unwatch_signals(void);
 
 /* shell_show.c */

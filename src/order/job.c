@@ -11,9 +11,9 @@
 
 enum {
 	AGAIN_MS = 100,
-	BUSY_TRIES = 10,  /* in 5 s, ever more slowly: each is a line of the audit log */
-	APPLY_TRIES = 15, /* 12 s: a changed resource waits for the lease of a node that has left */
-	STALE_TRIES = 50,
+	AGAIN_MAX_MS = 1000, /* retries get slower: each is a line of the audit log */
+	PATIENCE_MS =
+		20000, /* for all retries; a changed resource waits for the lease of a node that has left */
 	HANDOVER_TRIES = 50,
 	LEADERLESS_TRIES = 10, /* a second, as between two memberships */
 	MAINTENANCE_TRIES =
@@ -33,6 +33,13 @@ static bool is_maintenance(const struct qd_job *j)
 static bool is_at_once(const struct qd_job *j)
 {
 	return has(j, "is_off") || has(j, "dry_run");
+}
+
+/* NULL: the order is about a whole group. */
+static const char *resource_named(const struct qd_job *j)
+{
+	return j->draft != NULL ? j->draft->resource
+				: json_string_value(json_object_get(j->body, "resource"));
 }
 
 /* The one that the draft is about. */
@@ -116,12 +123,11 @@ static void post(struct qd_job *j, enum qd_job_stage stage, const char *path, js
 		fail(j, QD_RESULT_FAILED, "out of memory");
 }
 
-static void post_group(struct qd_job *j, enum qd_job_stage stage, const char *group, json_t *request)
+static void post_group(struct qd_job *j, const char *route, const char *group, json_t *request)
 {
 	char path[QD_VERB_PATH_MAX];
-	(void)snprintf(path, sizeof(path), "/v1/groups/%s/%s", group,
-		       stage == QD_JOB_MOVE ? "move" : "reset");
-	post(j, stage, path, request);
+	(void)snprintf(path, sizeof(path), "/v1/groups/%s/%s", group, route);
+	post(j, strcmp(route, "reset") == 0 ? QD_JOB_RESET : QD_JOB_STEER, path, request);
 }
 
 static void start_over(struct qd_job *j)
@@ -132,20 +138,31 @@ static void start_over(struct qd_job *j)
 		get(j, QD_JOB_DRAFT, "/v1/config");
 }
 
+/* For the next step of an order that has several. */
+static void renew_patience(struct qd_job *j)
+{
+	j->patient_until = QD_MONO_ZERO;
+	j->tries = j->leaderless = 0;
+}
+
 /* quorumd has not done it. Where that may pass, the same request is made again. */
 static void take_refusal(struct qd_job *j, const json_t *document)
 {
 	const enum qd_result result = qd_result_find(qd_text_at(document, "reply"));
-	const bool whole = j->verb == QD_VERB_CONFIG_APPLY;
-	j->delay_ms = result == QD_RESULT_BUSY ? (j->tries + 1) * AGAIN_MS : AGAIN_MS;
-	if (result == QD_RESULT_NO_VIEW && ++j->leaderless > LEADERLESS_TRIES)
+	const bool may_pass =
+		result == QD_RESULT_BUSY || result == QD_RESULT_STALE || result == QD_RESULT_NO_VIEW;
+	if (j->patient_until.ns == 0)
+		j->patient_until = qd_mono_add(j->now, qd_span_ms(PATIENCE_MS));
+	const bool repeats = may_pass && qd_mono_before(j->now, j->patient_until);
+	j->tries += result == QD_RESULT_BUSY && j->tries * AGAIN_MS < AGAIN_MAX_MS;
+	j->delay_ms = result == QD_RESULT_BUSY ? j->tries * AGAIN_MS : AGAIN_MS;
+	if (result == QD_RESULT_NO_VIEW && (++j->leaderless > LEADERLESS_TRIES || !repeats))
 		get(j, QD_JOB_NO_LEADER, "/v1/status");
-	else if (result == QD_RESULT_STALE && ++j->overtaken <= STALE_TRIES)
+	else if (result == QD_RESULT_STALE && repeats)
 		start_over(j);
 	else if (result == QD_RESULT_STALE)
 		fail(j, result, "other changes kept overtaking this one: try again");
-	else if (result != QD_RESULT_NO_VIEW &&
-		 (result != QD_RESULT_BUSY || ++j->tries > (whole ? APPLY_TRIES : BUSY_TRIES)))
+	else if (!repeats)
 		fail(j, result == QD_RESULT_INVALID ? QD_RESULT_FAILED : result, "%s",
 		     qd_text_at(document, "text"));
 }
@@ -162,12 +179,16 @@ static void take_no_leader(struct qd_job *j, json_t *status)
 
 static void watch(struct qd_job *j, const char *name)
 {
-	if (!has(j, "wait") || (j->draft != NULL && j->draft->resource != NULL)) {
+	const bool restarts = j->verb == QD_VERB_GROUP_RESTART;
+	if (!has(j, "wait") || (resource_named(j) != NULL && !restarts)) {
 		succeed(j, NULL);
 		return;
 	}
+	qd_watch_free(&j->watch);
 	j->watch = (struct qd_watch){.verb = j->verb,
 				     .name = name,
+				     .in_place = restarts,
+				     .on_probation = restarts,
 				     .to = json_string_value(json_object_get(j->body, "to")),
 				     .before = qd_shown_named(json_object_get(j->groups, "groups"), name)};
 	get(j, QD_JOB_WATCH, "/v1/groups");
@@ -179,7 +200,14 @@ static void take_watch(struct qd_job *j, json_t *document)
 	if (!qd_watch_take(&j->watch, json_object_get(document, "groups")))
 		return;
 	(void)json_array_extend(j->lines, j->watch.lines); /* missing ones are seen */
-	end_with(j, j->watch.result, json_incref(j->watch.complaints));
+	if (j->watch.result != QD_RESULT_DONE || json_array_size(j->instances) <= 1) {
+		end_with(j, j->watch.result, json_incref(j->watch.complaints));
+		return;
+	}
+	j->watch.name = NULL;
+	(void)json_array_remove(j->instances, 0); /* it is there */
+	renew_patience(j);
+	get(j, QD_JOB_SURVEY, "/v1/groups");
 }
 
 /* Without groups only the leader runs things. When it has handed over, everything of it has stopped. */
@@ -290,7 +318,7 @@ static void print_unfinished(struct qd_job *j, const json_t *groups)
 static void draft_step(struct qd_job *j, bool is_first)
 {
 	j->ending = is_first;
-	j->tries = 0;
+	renew_patience(j);
 	get(j, QD_JOB_DRAFT, "/v1/config");
 }
 
@@ -372,13 +400,17 @@ static void take_change(struct qd_job *j, json_t *document)
 	follow(j);
 }
 
+static json_t *resource_of(const struct qd_job *j)
+{
+	return json_pack("{s:s*}", "resource", resource_named(j));
+}
+
 /* The next reset, or what follows the last. */
 static void proceed(struct qd_job *j)
 {
 	const struct qd_draft *d = j->draft;
 	if (json_array_size(j->resets) > 0)
-		post_group(j, QD_JOB_RESET, json_string_value(json_array_get(j->resets, 0)),
-			   json_pack("{s:s*}", "resource", d != NULL ? d->resource : NULL));
+		post_group(j, "reset", json_string_value(json_array_get(j->resets, 0)), resource_of(j));
 	else if (d == NULL)
 		watch(j, j->name);
 	else if (d->changed)
@@ -473,14 +505,46 @@ static void take_config(struct qd_job *j, json_t *document)
 		proceed(j);
 }
 
-/* ------------------------------------------------ move, reset */
+/* ------------------------------------------------ move, reset, restart, fail */
 
-static void take_move(struct qd_job *j, json_t *document)
+static const char *steered(const struct qd_job *j)
+{
+	return j->instances != NULL ? json_string_value(json_array_get(j->instances, 0)) : j->name;
+}
+
+static void take_steer(struct qd_job *j, json_t *document)
 {
 	if (json_is_true(json_object_get(document, "done")))
-		watch(j, j->name);
+		watch(j, steered(j));
 	else
 		take_refusal(j, document);
+}
+
+/* Those that run. If none does, the last one: its refusal says why. */
+static json_t *running_of(const json_t *named)
+{
+	json_t *names = json_array();
+	for (size_t i = 0; i < json_array_size(named); i++) {
+		const json_t *g = json_array_get(named, i);
+		if (json_is_string(json_object_get(g, "node")) ||
+		    (json_array_size(names) == 0 && i + 1 == json_array_size(named)))
+			(void)json_array_append(names, json_object_get(g, "name")); /* seen */
+	}
+	return names;
+}
+
+static void restart(struct qd_job *j, const json_t *named)
+{
+	if (j->instances == NULL)
+		j->instances = running_of(named);
+	const char *farm = qd_shown_farm(json_array_get(named, 0));
+	if (json_array_size(j->instances) == 0)
+		fail(j, QD_RESULT_FAILED, "out of memory");
+	else if (farm != NULL && strcmp(farm, j->name) == 0 && !has(j, "wait"))
+		fail(j, QD_RESULT_USAGE,
+		     "with --no-wait the whole farm would be down at once: name one instance");
+	else
+		post_group(j, "restart", steered(j), resource_of(j));
 }
 
 static void steer(struct qd_job *j, const json_t *named)
@@ -496,12 +560,16 @@ static void steer(struct qd_job *j, const json_t *named)
 			(void)json_array_append(j->resets,
 						json_object_get(json_array_get(named, i), "name")); /* seen */
 		proceed(j);
+	} else if (j->verb == QD_VERB_GROUP_RESTART) {
+		restart(j, named);
+	} else if (j->verb == QD_VERB_RESOURCE_FAIL) {
+		post_group(j, "fail", j->name, resource_of(j));
 	} else if (qd_shown_farm(first) != NULL) {
 		fail(j, QD_RESULT_FAILED, QD_FARM_STAYS_FORMAT, qd_shown_farm(first));
 	} else if (json_is_string(to) && json_equal(to, json_object_get(first, "node")) != 0) {
 		succeed(j, json_sprintf("%s: on %s already", j->name, json_string_value(to)));
 	} else {
-		post_group(j, QD_JOB_MOVE, j->name, json_pack("{s:O?}", "to", to));
+		post_group(j, "move", j->name, json_pack("{s:O?}", "to", to));
 	}
 }
 
@@ -542,11 +610,11 @@ void qd_job_begin(struct qd_job *j, enum qd_verb verb, const char *name, json_t 
 		start_over(j);
 }
 
-void qd_job_take(struct qd_job *j, json_t *document)
+void qd_job_take(struct qd_job *j, json_t *document, struct qd_mono now)
 {
 	static void (*const takes[QD_JOB_STAGE_COUNT])(struct qd_job *, json_t *) = {
 		[QD_JOB_SURVEY] = take_survey, [QD_JOB_DRAFT] = take_config,
-		[QD_JOB_RESET] = take_reset,   [QD_JOB_MOVE] = take_move,
+		[QD_JOB_RESET] = take_reset,   [QD_JOB_STEER] = take_steer,
 		[QD_JOB_CHANGE] = take_change, [QD_JOB_MAINTENANCE] = take_maintenance,
 		[QD_JOB_LEADER] = take_leader, [QD_JOB_HANDOVER] = take_handover,
 		[QD_JOB_WATCH] = take_watch,   [QD_JOB_NO_LEADER] = take_no_leader,
@@ -556,6 +624,7 @@ void qd_job_take(struct qd_job *j, json_t *document)
 	const char *code = qd_text_at(error, "code");
 	qd_assert(j->stage != QD_JOB_ENDED);
 	j->delay_ms = 0;
+	j->now = now;
 	if (j->request != NULL && j->stage != QD_JOB_RESET)
 		j->is_on_record = true;
 	if (document == NULL)
@@ -577,6 +646,7 @@ void qd_job_free(struct qd_job *j)
 	json_decref(j->groups);
 	json_decref(j->config);
 	json_decref(j->resets);
+	json_decref(j->instances);
 	json_decref(j->lines);
 	qd_draft_free(j->draft);
 	qd_watch_free(&j->watch);

@@ -4,10 +4,10 @@
  *
  *   SURVEY -> DRAFT -> RESET -> CHANGE -> MAINTENANCE -> ENDED
  *      |        ^---------------'  |  '-> HANDOVER ----> ENDED
- *      '-> RESET or MOVE ----------+----> WATCH -------> ENDED
+ *      '-> RESET or STEER ---------+----> WATCH -------> ENDED
  *
  * Each stage may be skipped. A change that another change has overtaken starts again, and `maintenance off` makes two
- * changes. */
+ * changes. The restart of a farm goes from WATCH back to SURVEY for each instance. */
 #ifndef QD_ORDER_JOB_H
 #define QD_ORDER_JOB_H
 
@@ -21,7 +21,7 @@ enum qd_job_stage {
 	QD_JOB_SURVEY, /* what runs where */
 	QD_JOB_DRAFT,
 	QD_JOB_RESET,
-	QD_JOB_MOVE,
+	QD_JOB_STEER, /* move, restart, fail */
 	QD_JOB_CHANGE,
 	QD_JOB_MAINTENANCE, /* until the node has taken it */
 	QD_JOB_LEADER,	    /* whether the node that is drained leads */
@@ -50,13 +50,15 @@ struct qd_job {
 	json_t *groups; /* /v1/groups before the order */
 	json_t *config; /* /v1/config that the draft is made of */
 	struct qd_draft *draft;
-	json_t *resets; /* groups whose failures are still to be cleared */
+	json_t *resets;	   /* groups whose failures are still to be cleared */
+	json_t *instances; /* that are still to be restarted; the first one is in progress */
 	json_t *lines;
 	struct qd_watch watch;
 	bool changed;
-	bool ending;	/* the first of two changes: of maintenance off, or of a resume that ends flapping */
-	uint32_t tries; /* that found quorumd busy */
-	uint32_t overtaken;
+	bool ending; /* the first of two changes: of maintenance off, or of a resume that ends flapping */
+	struct qd_mono now;	      /* of the last answer */
+	struct qd_mono patient_until; /* from the first refusal on; 0: there was none */
+	uint32_t tries;
 	uint32_t waits; /* in this stage */
 	uint32_t leaderless;
 };
@@ -65,7 +67,7 @@ struct qd_job {
 void qd_job_begin(struct qd_job *j, enum qd_verb verb, const char *name, json_t *body);
 
 /* The answer to its request, borrowed: also an error of the API. */
-void qd_job_take(struct qd_job *j, json_t *document);
+void qd_job_take(struct qd_job *j, json_t *document, struct qd_mono now);
 
 void qd_job_free(struct qd_job *j);
 

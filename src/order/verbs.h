@@ -16,8 +16,10 @@ enum qd_verb {
 	QD_VERB_NONE = 0,
 	QD_VERB_GROUP_START,
 	QD_VERB_GROUP_STOP,
-	QD_VERB_GROUP_MOVE,  /* these two change no configuration: their routes go to the leader directly, */
-	QD_VERB_GROUP_RESET, /* and a job only adds the wait for what comes of it */
+	QD_VERB_GROUP_MOVE,
+	QD_VERB_GROUP_RESET,
+	QD_VERB_GROUP_RESTART,
+	QD_VERB_RESOURCE_FAIL,
 	QD_VERB_GROUP_OWNERS,
 	QD_VERB_GROUP_ADD,
 	QD_VERB_NODE_PAUSE,
@@ -66,7 +68,8 @@ struct qd_result_codes {
 /* "group stop" */
 const char *qd_verb_name(enum qd_verb verb);
 
-/* A star stands for the name of what it is about. NULL: it has no route of its own. */
+/* A star stands for the name of what it is about. NULL: it changes no configuration. Its route goes to quorumd directly,
+ * and its job adds the retries and the wait for what comes of it. */
 const char *qd_verb_route(enum qd_verb verb);
 /* That route with a name, which has passed qd_verb_check(). */
 void qd_verb_path(enum qd_verb verb, const char *name, char to[QD_VERB_PATH_MAX]);

@@ -16,7 +16,10 @@ setup() {
 }
 
 teardown() {
+  local pid
+  for pid in $(daemon_of 2) $(daemon_of 3); do kill "$pid"; done
   cluster_stop
+  tgt_wait 30 has_ended
 }
 
 # past NODE: the history, and since when each group is online, as that node shows them
@@ -53,4 +56,39 @@ adopted() {
     if [ "$n" = 3 ]; then tgt_wait 30 sees 3 3; else tgt_wait 30 adopted "$n"; fi
   done
   for n in 1 2 3; do tgt_wait 10 past_is_kept $n; done
+}
+
+# supervise NODE: as systemd would
+supervise() {
+  (
+    until INVOCATION_ID=1 build/quorumd --config "$T/n$1/conf.yaml" || [ $? != 75 ]; do :; done
+  ) >>"$T/n$1/log" 2>&1 3>&- &
+}
+
+daemon_of() {
+  pgrep -f "^build/quorumd --config $T/n$1/conf.yaml"
+}
+
+has_ended() {
+  ! daemon_of '[23]'
+}
+
+@test "cluster restart goes from node to node, disturbs no group, and stops at a node that nothing would start again" {
+  supervise 2
+  supervise 3
+  views_start 1
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
+  for group in web:beta db:alpha; do tgt_wait 30 is 1 "${group%:*}" "online on ${group#*:}"; done
+  before=$(daemon_of 2)
+  inode=$(stat -c %i.%Z "$T/runs.web.web.beta")
+  run -0 ctl 2 node restart --json
+  [[ $output == *'"name": "beta"'* ]]
+  [ "$(daemon_of 2)" != "$before" ]
+  [ "$(leader 1)" = 1 ] || ctl 2 handover alpha
+  run -1 ctl 3 cluster restart
+  [[ $output == *'beta: restarted'*'gamma: restarted'*'node alpha: quorumd does not run under systemd there'* ]]
+  [ "$(stat -c %i.%Z "$T/runs.web.web.beta")" = "$inode" ]
+  ctl 1 config history | grep 'node restart beta'
+  run -66 ctl 1 node restart delta
 }

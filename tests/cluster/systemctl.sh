@@ -9,7 +9,7 @@ supervise() {
   line=$(sed -n 's/^ExecStart=\(.\)/\1/p' /dev/null /run/systemd/system/quorumd.service.d/*.conf)
   cd / || exit
   (
-    until ${line:-quorumd} || [ $? != 74 ]; do :; done
+    until INVOCATION_ID=1 ${line:-quorumd} || [[ $? != 7[45] ]]; do :; done
     rm /run/quorumd.active
   ) </dev/null >>/var/lib/journal 2>&1 &
 }

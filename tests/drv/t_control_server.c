@@ -3,6 +3,7 @@
 #include "conf/cluster_conf.h"
 #include "control/text.h"
 #include "control/wire.h"
+#include "os/loop.h"
 #include "quorumd/errors.h"
 #include "unit/unit.h"
 
@@ -320,43 +321,60 @@ static void groups_wait_for_other_nodes(void)
 
 /* ---------------------------------------------------------------- one at a time */
 
+static bool is_silent(int who)
+{
+	return recv(client[who], &answer, 1, MSG_DONTWAIT) < 0 && errno == EAGAIN;
+}
+
 static void one_at_a_time(void)
 {
 	const struct qd_config_entry list[] = {{.tag = {1, 1}}, {.tag = {1, 2}, .unix_s = 5}};
 	begin(&ALL);
 	ask(0, QD_ASK_HISTORY, 1);
 	ask(1, QD_ASK_HANDOVER, 2);
-	UNIT_EQUAL(called.handovers, 0);
-	(void)hears_reply(1, 2, QD_REPLY_BUSY);
+	unit_case("an order waits for no read, and a read for no order");
+	ask(0, QD_ASK_CONFIG, 3);
+	UNIT_OK(called.histories == 1 && called.handovers == 1 && called.configs == 1);
 	qd_control_server_history(server, list, 2);
 	UNIT_OK(hear(0));
 	UNIT_EQUAL(answer.kind, QD_ANSWER_HISTORY);
 	UNIT_EQUAL(answer.u.history.count, 2);
 	UNIT_EQUAL(answer.u.history.list[1].unix_s, 5);
-	ask(1, QD_ASK_HANDOVER, 3);
-	UNIT_EQUAL(called.handovers, 1);
+	unit_case("orders begin in the order of their arrival");
+	ask(0, QD_ASK_FORCE, 4);
+	ask(1, QD_ASK_HANDOVER, 5);
+	qd_control_server_tick(server, qd_clock_now());
+	UNIT_OK(called.forces == 0 && is_silent(0));
 	qd_control_server_reply(server, QD_REPLY_DONE);
-	(void)hears_reply(1, 3, QD_REPLY_DONE);
-	qd_control_server_reply(server, QD_REPLY_DONE); /* to nobody */
-	UNIT_OK(recv(client[1], &answer, 1, MSG_DONTWAIT) < 0 && errno == EAGAIN);
+	(void)hears_reply(1, 2, QD_REPLY_DONE);
+	qd_control_server_reply(server, QD_REPLY_DONE); /* nothing is under way */
+	UNIT_OK(is_silent(0) && qd_control_server_deadline(server).ns == 0);
+	qd_control_server_tick(server, qd_clock_now());
+	UNIT_OK(called.forces == 1 && called.handovers == 1);
+	unit_case("one that has waited too long never begins");
+	qd_control_server_tick(server, qd_control_server_deadline(server));
+	(void)hears_reply(1, 5, QD_REPLY_BUSY);
+	qd_control_server_reply(server, QD_REPLY_DONE);
+	(void)hears_reply(0, 4, QD_REPLY_DONE);
+	UNIT_OK(called.handovers == 1 && qd_mono_is_never(qd_control_server_deadline(server)));
 	end();
 }
 
-/* Its answer goes to nobody, above all not to who asks next. */
+/* Its answer goes to nobody, above all not to who asks next. What it has left waiting is dropped. */
 static void who_asked_goes_away(void)
 {
 	begin(&ALL);
 	ask_with(0, &(struct qd_control_request){.ask = QD_ASK_FORCE, .id = 1, .since = 17}, -1);
-	UNIT_EQUAL(called.forces, 1);
+	ask(0, QD_ASK_FORCE, 2);
 	UNIT_EQUAL(called.unix_s, 17);
 	UNIT_EQUAL(close(client[0]), 0);
 	qd_control_server_service(server);
 	client[0] = connected(); /* in the same place */
-	ask(0, QD_ASK_HANDOVER, 2);
-	(void)hears_reply(0, 2, QD_REPLY_BUSY);
-	qd_control_server_reply(server, QD_REPLY_FAILED); /* of the first */
-	UNIT_OK(recv(client[0], &answer, 1, MSG_DONTWAIT) < 0 && errno == EAGAIN);
 	ask(0, QD_ASK_HANDOVER, 3);
+	qd_control_server_reply(server, QD_REPLY_FAILED); /* of the first */
+	UNIT_OK(is_silent(0));
+	qd_control_server_tick(server, qd_clock_now());
+	UNIT_OK(called.forces == 1 && called.handovers == 1);
 	qd_control_server_reply(server, QD_REPLY_DONE);
 	(void)hears_reply(0, 3, QD_REPLY_DONE);
 	end();

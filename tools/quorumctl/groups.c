@@ -74,6 +74,18 @@ const json_t *qd_groups_need(const struct qd_groups_ask *a, const json_t *list, 
 	return NULL;
 }
 
+const json_t *qd_groups_need_node(const struct qd_groups_ask *a, const json_t *nodes, const char *text)
+{
+	char id[16];
+	for (size_t i = 0; i < json_array_size(nodes); i++) {
+		const json_t *node = json_array_get(nodes, i);
+		(void)snprintf(id, sizeof(id), "%lld", qd_prop_number(node, "id"));
+		if (strcmp(id, text) == 0)
+			return node;
+	}
+	return qd_groups_need(a, nodes, "node", text);
+}
+
 int qd_groups_get_named(const struct qd_groups_ask *a, const char *name, json_t **named)
 {
 	json_t *all = NULL;

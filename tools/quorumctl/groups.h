@@ -40,6 +40,9 @@ json_t *qd_groups_only(const struct qd_groups_ask *a);
 const json_t *qd_groups_need(const struct qd_groups_ask *a, const json_t *list, const char *what,
 			     const char *name);
 
+/* The same for a node of /v1/status, by its name or its id. */
+const json_t *qd_groups_need_node(const struct qd_groups_ask *a, const json_t *nodes, const char *text);
+
 /* A group, or the instances of a farm, as a list: the caller calls json_decref(). The exit status, after a message. */
 int qd_groups_get_named(const struct qd_groups_ask *a, const char *name, json_t **named);
 
@@ -81,7 +84,8 @@ int qd_resource_remove_run(int argc, char **argv);
 /* group_owners.c: `group owners`. The exit status. */
 int qd_groups_owners_run(int argc, char **argv);
 
-/* group.c: POST /v1/groups/NAME/VERB, an order for the leader; `body` is taken over. The exit status, after a message. */
-int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char *verb, json_t *body);
+/* group.c: an order that changes no configuration, with its wait unless --no-wait was given; `body` is taken over. With
+ * --json the group or farm is printed afterwards. The exit status, after a message. */
+int qd_groups_steer(const struct qd_groups_ask *a, enum qd_verb verb, const char *name, json_t *body);
 
 #endif

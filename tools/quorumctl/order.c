@@ -5,6 +5,7 @@
 #include "conf/groups.h"
 #include "ctl.h"
 #include "document.h"
+#include "os/loop.h"
 #include "os/print.h"
 #include "effects.h"
 #include "older.h"
@@ -166,9 +167,16 @@ static int ask(const struct qd_edit *e, const char *path, const json_t *body, js
 	return rc != 0 ? QD_CTL_UNREACHABLE : 0;
 }
 
-/* Between the installation of a package and the restart of quorumd, the quorum-api that runs may be one without routes for
- * orders. The upgrade needs them just then, so the same job is carried out from here. That quorumd does not validate a change
- * against what runs either. */
+static void print_lines(FILE *to, const json_t *lines)
+{
+	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++)
+		qd_print(to, "%s", json_string_value(json_array_get(lines, i)));
+	(void)fflush(to); /* main() checks for write errors */
+}
+
+/* Runs a job here, and not in quorum-api: for a verb that has no route, so that its progress is seen. And between the
+ * installation of a package and the restart of quorumd, when the quorum-api that runs may be one without routes for orders.
+ * That quorumd does not validate a change against what runs either. */
 static int carry_out(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body,
 		     json_t **answer)
 {
@@ -185,8 +193,16 @@ static int carry_out(const struct qd_edit *e, enum qd_verb verb, const char *nam
 						  (uint32_t)qd_prop_number(job.request, "is_off"), &document);
 		if (status == 0 && document == NULL)
 			status = ask(e, job.path, job.request, &document, &http);
+		const bool watches = job.stage == QD_JOB_WATCH;
+		qd_older_add_codes(watches ? json_object_get(document, "groups") : NULL);
 		if (status == 0)
-			qd_job_take(&job, document);
+			qd_job_take(&job, document, qd_clock_now());
+		if (status == 0 && watches)
+			print_lines(stderr, job.watch.news);
+		if (job.stage == QD_JOB_SURVEY && !e->json) { /* an instance of a farm is done */
+			print_lines(stdout, job.lines);
+			(void)json_array_clear(job.lines); /* it is a list */
+		}
 		json_decref(document);
 	}
 	*answer = json_incref(job.answer);
@@ -209,6 +225,8 @@ static int send_order(const struct qd_edit *e, enum qd_verb verb, const char *na
 		qd_ctl_complain("%s: %s", e->command, why);
 		return qd_result_codes(result)->exit_status;
 	}
+	if (qd_verb_route(verb) == NULL)
+		return carry_out(e, verb, name, body, answer);
 	qd_verb_path(verb, name, path);
 	const int status = ask(e, path, body, answer, &http);
 	if (status != 0 || json_object_get(*answer, "reply") != NULL)
@@ -253,8 +271,7 @@ static void print_answer(const struct qd_edit *e, const json_t *answer)
 	}
 	if (changed && !e->quiet)
 		(void)puts(QD_CHANGE_DONE);
-	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++)
-		qd_print(stdout, "%s", json_string_value(json_array_get(lines, i)));
+	print_lines(stdout, lines);
 }
 
 int qd_ctl_order(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body)
@@ -265,6 +282,19 @@ int qd_ctl_order(const struct qd_edit *e, enum qd_verb verb, const char *name, j
 		print_answer(e, answer);
 		status = print_reasons(e, answer);
 	}
+	json_decref(answer);
+	json_decref(body);
+	return status;
+}
+
+int qd_ctl_order_steer(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body)
+{
+	json_t *answer = NULL;
+	int status = send_order(e, verb, name, body, &answer);
+	if (status == 0 && !e->json)
+		print_lines(stdout, json_object_get(answer, "lines"));
+	if (status == 0)
+		status = print_reasons(e, answer);
 	json_decref(answer);
 	json_decref(body);
 	return status;

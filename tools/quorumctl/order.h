@@ -6,10 +6,13 @@
 #include "edit.h"
 #include "order/verbs.h"
 
-/* `body` is taken over. Both return the exit status, after a message. */
+/* `body` is taken over. All return the exit status, after a message. */
 
 /* One that its reverse takes back: nobody is asked. Of `e` only the options are used. */
 int qd_ctl_order(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body);
+
+/* One that changes no configuration. With --json it prints nothing but progress and errors. */
+int qd_ctl_order_steer(const struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body);
 
 /* What it would change is shown, and confirmed first. Opens `e` unless it is open; the caller closes it. */
 int qd_ctl_order_confirmed(struct qd_edit *e, enum qd_verb verb, const char *name, json_t *body);

@@ -124,6 +124,21 @@ static bool read_node(const struct qd_exchange *x, const struct qd_control_snaps
 			  "expected {\"to\": NODE} with a name or an id of the configuration");
 }
 
+/* Its path names a node in place of a group. */
+static bool read_node_restart(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+			      struct qd_request *out, struct qd_request_problem *problem)
+{
+	json_t *body = qd_exchange_arguments(x);
+	const bool is_empty = json_is_object(body) && json_object_size(body) == 0;
+	json_decref(body);
+	memset(out->control.group, 0, sizeof(out->control.group));
+	out->control.to = node_of(snapshot, x->group);
+	if (!is_empty) /* with a key such as dry_run, its sender does not expect a restart */
+		return problem_is(problem, MHD_HTTP_BAD_REQUEST, "invalid", "expected no arguments");
+	return out->control.to != 0 || problem_is(problem, MHD_HTTP_NOT_FOUND, "no-such-node",
+						  "the configuration has no node of that name");
+}
+
 /* {"resource": name}; without one a reset is about the whole group. */
 static bool read_resource(const struct qd_exchange *x, struct qd_request *out,
 			  struct qd_request_problem *problem)
@@ -195,25 +210,27 @@ static bool read_force(const struct qd_exchange *x, struct qd_request *out,
 	return true;
 }
 
+static const enum qd_control_ask ASKS[QD_EXCHANGE_COUNT] = {
+	[QD_EXCHANGE_LOG] = QD_ASK_LOG,
+	[QD_EXCHANGE_HANDOVER] = QD_ASK_HANDOVER,
+	[QD_EXCHANGE_CONFIG] = QD_ASK_CONFIG,
+	[QD_EXCHANGE_HISTORY] = QD_ASK_HISTORY,
+	[QD_EXCHANGE_CHANGE] = QD_ASK_CHANGE,
+	[QD_EXCHANGE_FORCE] = QD_ASK_FORCE,
+	[QD_EXCHANGE_GROUP] = QD_ASK_GROUP,
+	[QD_EXCHANGE_GROUPS_MOVE] = QD_ASK_GROUP_ORDER,
+	[QD_EXCHANGE_GROUPS_RESET] = QD_ASK_GROUP_ORDER,
+	[QD_EXCHANGE_GROUPS_FAIL] = QD_ASK_RESOURCE_ORDER,
+	[QD_EXCHANGE_GROUPS_RESTART] = QD_ASK_RESTART,
+	[QD_EXCHANGE_GROUPS_OUTPUT] = QD_ASK_OUTPUT,
+	[QD_EXCHANGE_NODE_RESTART] = QD_ASK_RESTART,
+	[QD_EXCHANGE_DISKS] = QD_ASK_DISKS,
+};
+
 static bool read_request(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
 			 struct qd_request *out, struct qd_request_problem *problem)
 {
-	static const enum qd_control_ask asks[QD_EXCHANGE_COUNT] = {
-		[QD_EXCHANGE_LOG] = QD_ASK_LOG,
-		[QD_EXCHANGE_HANDOVER] = QD_ASK_HANDOVER,
-		[QD_EXCHANGE_CONFIG] = QD_ASK_CONFIG,
-		[QD_EXCHANGE_HISTORY] = QD_ASK_HISTORY,
-		[QD_EXCHANGE_CHANGE] = QD_ASK_CHANGE,
-		[QD_EXCHANGE_FORCE] = QD_ASK_FORCE,
-		[QD_EXCHANGE_GROUP] = QD_ASK_GROUP,
-		[QD_EXCHANGE_GROUPS_MOVE] = QD_ASK_GROUP_ORDER,
-		[QD_EXCHANGE_GROUPS_RESET] = QD_ASK_GROUP_ORDER,
-		[QD_EXCHANGE_GROUPS_FAIL] = QD_ASK_RESOURCE_ORDER,
-		[QD_EXCHANGE_GROUPS_RESTART] = QD_ASK_RESTART,
-		[QD_EXCHANGE_GROUPS_OUTPUT] = QD_ASK_OUTPUT,
-		[QD_EXCHANGE_DISKS] = QD_ASK_DISKS,
-	};
-	*out = (struct qd_request){.control = {.ask = asks[x->kind]}, .fd = -1};
+	*out = (struct qd_request){.control = {.ask = ASKS[x->kind]}, .fd = -1};
 	memcpy(out->control.group, x->group, sizeof(x->group));
 	out->control.reset = x->kind == QD_EXCHANGE_GROUPS_RESET;
 	if (snapshot == NULL)
@@ -242,6 +259,8 @@ static bool read_request(const struct qd_exchange *x, const struct qd_control_sn
 		(void)snprintf(out->control.resource, sizeof(out->control.resource), "%s",
 			       argument(x, "resource") != NULL ? argument(x, "resource") : "");
 		return true;
+	case QD_EXCHANGE_NODE_RESTART:
+		return read_node_restart(x, snapshot, out, problem);
 	case QD_EXCHANGE_LOG:
 		return read_log(x, out, problem);
 	case QD_EXCHANGE_HANDOVER:

@@ -4,14 +4,23 @@
 #include "conf/cluster_conf.h"
 
 #include <stdlib.h>
+#include <string.h>
+
+/* Another node's order, on the leader. */
+struct incoming {
+	struct qd_forward *forward;
+	uint64_t id; /* 0: none */
+	uint32_t from;
+	struct qd_rpc_request order;
+	uint8_t digest[QD_DIGEST_BYTES];
+};
 
 struct qd_forward {
 	struct qd_forward_config config;
 	struct qd_rpc_call to_leader;
-	/* Another node's order, on the leader: */
-	uint64_t id; /* 0: none */
-	struct qd_rpc_request order;
-	struct qd_rpc_call fetch; /* of the new configuration */
+	struct incoming incoming[QD_NODES_MAX]; /* [id - 1]: each node sends one at a time */
+	const struct incoming *under_way;	/* NULL: none */
+	struct qd_rpc_call fetch;		/* of the new configuration */
 };
 
 /* ------------------------------------------------ the member's end */
@@ -42,7 +51,7 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 bool qd_forward_order(struct qd_forward *f, struct qd_rpc_request order, const uint8_t *digest)
 {
 	/* Another node's order is answered here, even if this node no longer leads. */
-	if (f == NULL || f->id != 0)
+	if (f == NULL || f->under_way != NULL)
 		return false;
 	const struct qd_cluster *c = &f->config.node->cluster;
 	const uint64_t epoch = c->stored.installed.epoch;
@@ -56,16 +65,22 @@ bool qd_forward_order(struct qd_forward *f, struct qd_rpc_request order, const u
 
 static void on_reply(void *context, const struct qd_control_reply *reply)
 {
-	struct qd_forward *f = context;
-	qd_rpc_reply(f->config.rpc, f->id, reply->reply, reply->why);
-	f->id = 0;
+	struct incoming *in = context;
+	struct qd_forward *f = in->forward;
+	qd_rpc_reply(f->config.rpc, in->id, reply->reply, reply->why);
+	in->id = 0;
+	if (f->under_way == in)
+		f->under_way = NULL;
 }
 
 static void on_text(void *context, const struct qd_rpc_answer *a)
 {
 	const struct qd_forward *f = context;
+	if (f->under_way == NULL)
+		return;
 	if (a->len_bytes > 0 && a->len_bytes <= QD_CLUSTER_CONF_BYTES_MAX)
-		f->config.execute(f->config.context, &f->order, (const char *)a->data, a->len_bytes);
+		f->config.execute(f->config.context, &f->under_way->order, (const char *)a->data,
+				  a->len_bytes);
 	else
 		qd_control_server_refuse(f->config.control, QD_REPLY_FAILED,
 					 "the new configuration cannot be fetched from node %s: %s",
@@ -81,24 +96,43 @@ static enum qd_control_ask control_ask_of(uint32_t kind)
 				       : QD_ASK_GROUP_ORDER;
 }
 
-static void on_order(void *context, const struct qd_rpc_incoming *in)
+static void on_turn(void *context)
 {
-	struct qd_forward *f = context;
-	if (f->config.node->cluster.state != QD_CLUSTER_LEADING) {
-		qd_rpc_reply(f->config.rpc, in->id, QD_REPLY_NO_VIEW, "");
-		return;
-	}
-	if (!qd_control_server_take(f->config.control, control_ask_of(in->request.kind), on_reply, f)) {
-		qd_rpc_reply(f->config.rpc, in->id, QD_REPLY_BUSY,
-			     "another operator's request is under way: ask again when it is done");
-		return;
-	}
-	f->id = in->id;
-	f->order = in->request;
-	if (f->order.kind == QD_RPC_CHANGE)
+	const struct incoming *in = context;
+	struct qd_forward *f = in->forward;
+	f->under_way = in;
+	if (in->order.kind == QD_RPC_CHANGE)
 		qd_rpc_fetch(&f->fetch, qd_set_of(in->from), in->digest);
 	else
-		f->config.execute(f->config.context, &f->order, NULL, 0);
+		f->config.execute(f->config.context, &in->order, NULL, 0);
+}
+
+static void on_order(void *context, const struct qd_rpc_incoming *request)
+{
+	struct qd_forward *f = context;
+	struct incoming *in = &f->incoming[request->from - 1];
+	if (f->config.node->cluster.state != QD_CLUSTER_LEADING) {
+		qd_rpc_reply(f->config.rpc, request->id, QD_REPLY_NO_VIEW, "");
+		return;
+	}
+	if (in->id != 0) {
+		qd_rpc_reply(f->config.rpc, request->id, QD_REPLY_BUSY,
+			     "an earlier order of this node is not done yet: ask again");
+		return;
+	}
+	*in = (struct incoming){
+		.forward = f, .id = request->id, .from = request->from, .order = request->request};
+	memcpy(in->digest, request->digest, sizeof in->digest);
+	qd_control_server_enqueue(
+		f->config.control, control_ask_of(in->order.kind),
+		&(struct qd_control_remote){.begin = on_turn, .reply = on_reply, .context = in});
+}
+
+/* The next leader may be one of those that wait here, and this node's own order would wait there. */
+void qd_forward_tick(const struct qd_forward *f)
+{
+	if (f->config.node->cluster.state != QD_CLUSTER_LEADING)
+		qd_control_server_return(f->config.control, QD_REPLY_NO_VIEW);
 }
 
 struct qd_forward *qd_forward_open(const struct qd_forward_config *config)

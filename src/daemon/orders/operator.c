@@ -14,11 +14,13 @@
 struct qd_operator {
 	struct qd_operator_config config;
 	uint64_t turn;
-	enum qd_config_job_kind open; /* NONE: no job is under way */
+	enum qd_config_job_kind open;			   /* NONE: no job is under way */
+	struct qd_config_job waiting[QD_CONFIG_JOB_COUNT]; /* for the store's thread, by kind */
 	struct qd_tag from;
-	struct qd_votes votes; /* QD_EVENT_CHANGE points to them */
-	uint8_t digest[QD_DIGEST_BYTES];
-	size_t len_bytes;
+	struct qd_votes votes;		 /* QD_EVENT_CHANGE points to them */
+	uint8_t digest[QD_DIGEST_BYTES]; /* of the text that is read, */
+	char read_text[QD_CLUSTER_CONF_BYTES_MAX];
+	size_t len_bytes; /* and the new one */
 	char text[QD_CLUSTER_CONF_BYTES_MAX];
 	bool validating;  /* the validator has the new text */
 	bool prechecking; /* the members are checking it */
@@ -55,12 +57,25 @@ struct qd_operator *qd_operator_open(const struct qd_operator_config *config)
 	return o;
 }
 
-static void begin(struct qd_operator *o, struct qd_config_job *job)
+static void begin_next(struct qd_operator *o)
 {
-	qd_assert(o->open == QD_CONFIG_JOB_NONE && qd_state_config_idle(o->config.store));
-	job->turn = ++o->turn;
-	o->open = job->kind;
-	qd_state_config_async(o->config.store, job);
+	for (size_t i = 0; i < QD_CONFIG_JOB_COUNT && o->open == QD_CONFIG_JOB_NONE; i++) {
+		struct qd_config_job *job = &o->waiting[i];
+		if (job->kind == QD_CONFIG_JOB_NONE)
+			continue;
+		qd_assert(qd_state_config_idle(o->config.store));
+		job->turn = ++o->turn;
+		o->open = job->kind;
+		qd_state_config_async(o->config.store, job);
+		job->kind = QD_CONFIG_JOB_NONE;
+	}
+}
+
+/* The control server has one request of each kind under way. */
+static void begin(struct qd_operator *o, const struct qd_config_job *job)
+{
+	o->waiting[job->kind] = *job;
+	begin_next(o);
 }
 
 /* ------------------------------------------------ change */
@@ -309,11 +324,10 @@ static void reply_text(struct qd_operator *o, size_t len_bytes)
 		.in_force = memcmp(o->digest, header_of(o)->digest, QD_DIGEST_BYTES) == 0,
 	};
 	memcpy(config.digest, o->digest, sizeof(config.digest));
-	qd_control_server_config(o->config.control, &config, o->text, len_bytes);
+	qd_control_server_config(o->config.control, &config, o->read_text, len_bytes);
 }
 
-/* Any user may read, and all orders are refused as busy while the state store is awaited. So the text in force comes
- * from memory. */
+/* The text in force comes from memory, so that it can be read while the state store hangs. */
 void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGEST_BYTES])
 {
 	static const uint8_t in_force[QD_DIGEST_BYTES];
@@ -321,12 +335,12 @@ void qd_operator_get_config(struct qd_operator *o, const uint8_t digest[QD_DIGES
 	memcpy(o->digest, memcmp(digest, in_force, QD_DIGEST_BYTES) == 0 ? header_of(o)->digest : digest,
 	       QD_DIGEST_BYTES);
 	if (memcmp(o->digest, header_of(o)->digest, QD_DIGEST_BYTES) == 0 &&
-	    qd_shell_config_give(o->config.texts, o->digest, (uint8_t *)o->text, &len_bytes)) {
+	    qd_shell_config_give(o->config.texts, o->digest, (uint8_t *)o->read_text, &len_bytes)) {
 		reply_text(o, len_bytes);
 		return;
 	}
 	struct qd_config_job job = {
-		.kind = QD_CONFIG_JOB_GET, .to = o->text, .cap_bytes = QD_CLUSTER_CONF_BYTES_MAX};
+		.kind = QD_CONFIG_JOB_GET, .to = o->read_text, .cap_bytes = QD_CLUSTER_CONF_BYTES_MAX};
 	memcpy(job.digest, o->digest, sizeof(job.digest));
 	begin(o, &job);
 }
@@ -352,30 +366,18 @@ static void history_read(struct qd_operator *o, const struct qd_config_result *r
 	qd_control_server_history(o->config.control, o->history, o->history_count);
 }
 
-void qd_operator_tick(struct qd_operator *o, struct qd_mono now)
+static void take_result(struct qd_operator *o, enum qd_config_job_kind kind, const struct qd_config_result *r)
 {
-	if (o->overtaken)
-		tick_overtaken(o, now);
-	if (o->forcing)
-		tick_force(o, now);
-	struct qd_validation *read = qd_validator_done(o->config.validator, QD_VALIDATOR_CHANGE, now);
-	if (read != NULL && o->validating)
-		validated(o, read);
-	const struct qd_control_reply *verdict = qd_precheck_result(o->config.precheck);
-	if (o->prechecking && verdict != NULL)
-		prechecked(o, verdict);
-	const struct qd_config_result *r = qd_state_config_done(o->config.store);
-	if (r == NULL)
-		return;
-	qd_assert(r->turn == o->turn);
-	const enum qd_config_job_kind kind = o->open;
-	o->open = QD_CONFIG_JOB_NONE;
 	if (r->status != 0 && kind == QD_CONFIG_JOB_PUT) {
 		refuse_text(o, r->why);
 		return;
 	}
 	if (r->status != 0) {
-		qd_control_server_refuse(o->config.control, QD_REPLY_FAILED, "%s", r->why);
+		struct qd_control_reply refusal = {.reply = QD_REPLY_FAILED};
+		(void)snprintf(refusal.why, sizeof refusal.why, "%.*s", (int)sizeof refusal.why - 1, r->why);
+		qd_control_server_answer(o->config.control,
+					 kind == QD_CONFIG_JOB_GET ? QD_ASK_CONFIG : QD_ASK_HISTORY,
+					 &refusal);
 		return;
 	}
 	switch (kind) {
@@ -393,4 +395,25 @@ void qd_operator_tick(struct qd_operator *o, struct qd_mono now)
 		break;
 	}
 	QD_UNREACHABLE("a job that was not begun");
+}
+
+void qd_operator_tick(struct qd_operator *o, struct qd_mono now)
+{
+	if (o->overtaken)
+		tick_overtaken(o, now);
+	if (o->forcing)
+		tick_force(o, now);
+	struct qd_validation *read = qd_validator_done(o->config.validator, QD_VALIDATOR_CHANGE, now);
+	if (read != NULL && o->validating)
+		validated(o, read);
+	const struct qd_control_reply *verdict = qd_precheck_result(o->config.precheck);
+	if (o->prechecking && verdict != NULL)
+		prechecked(o, verdict);
+	const struct qd_config_result *r = qd_state_config_done(o->config.store);
+	if (r == NULL)
+		return;
+	qd_assert(r->turn == o->turn);
+	take_result(o, o->open, r);
+	o->open = QD_CONFIG_JOB_NONE;
+	begin_next(o);
 }

@@ -2,7 +2,7 @@
 /* Executes administrators' requests about the cluster configuration. A new text is validated, made durable on this node
  * and passed to the core; previous texts and the history are read from the state store. Every request is answered at
  * the control server, or by the core. Itself it refuses an invalid text, the removal of the leader and the swap of a
- * voting witness. Handles one request at a time, like the control server;
+ * voting witness. Handles one order and one read of each kind at a time, like the control server;
  * qd_operator_open() allocates everything. */
 #ifndef QD_DAEMON_ORDERS_OPERATOR_H
 #define QD_DAEMON_ORDERS_OPERATOR_H

@@ -15,14 +15,15 @@ enum qd_rpc_kind {
 	QD_RPC_GROUP = 9,
 	QD_RPC_GROUP_ORDER = 11,
 	/* To any node: */
-	QD_RPC_PRECHECK = 64, /* could the node use the configuration with that digest? */
-	QD_RPC_RESOURCE = 65, /* an order about one of its resources */
-	QD_RPC_REPORT = 66,   /* which digest has its report on its groups? */
-	QD_RPC_OUTPUT = 67,   /* which digest has the output of a resource, or of a whole group? */
-	QD_RPC_AUDIT = 68,    /* the caller's audit log has this digest: which has the node's? */
-	QD_RPC_DISKS = 69,    /* which digest has the list of the disks that it sees? */
-	QD_RPC_RESTART = 70,  /* of a resource that runs there, or of a whole group */
-	QD_RPC_VERSION = 71,  /* which version runs there? The text of the reply "done" says it */
+	QD_RPC_PRECHECK = 64,	  /* could the node use the configuration with that digest? */
+	QD_RPC_RESOURCE = 65,	  /* an order about one of its resources */
+	QD_RPC_REPORT = 66,	  /* which digest has its report on its groups? */
+	QD_RPC_OUTPUT = 67,	  /* which digest has the output of a resource, or of a whole group? */
+	QD_RPC_AUDIT = 68,	  /* the caller's audit log has this digest: which has the node's? */
+	QD_RPC_DISKS = 69,	  /* which digest has the list of the disks that it sees? */
+	QD_RPC_RESTART = 70,	  /* of a resource that runs there, or of a whole group */
+	QD_RPC_VERSION = 71,	  /* which version runs there? The text of the reply "done" says it */
+	QD_RPC_NODE_RESTART = 72, /* of its quorumd, in place */
 	QD_RPC_KIND_LIMIT,
 };
 

@@ -5,12 +5,9 @@
 #include "tools/quorumctl/order.h"
 #include "tools/quorumctl/property.h"
 
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum { TRIES = 10, AGAIN_MS = 100 };
 
 static struct qd_edit edit;
 
@@ -24,87 +21,46 @@ static int run_show(int argc, char **argv)
 
 /* ------------------------------------------------ orders */
 
-/* Repeats the request during a change of the membership: for a second while there is no leader, and for five while the
- * leader is busy. */
-static int ask_leader(const struct qd_groups_ask *a, const char *path, const char *body, json_t **answer,
-		      long *http)
+static void print_requested(const char *name)
 {
-	int rc = qd_api_ask(a->socket, path, body, answer, http);
-	for (int tries = 1; rc == 0 && tries <= TRIES; tries++) {
-		const bool busy = qd_prop_is(*answer, "reply", "busy");
-		if (!busy && !qd_prop_is(*answer, "reply", "no-view"))
-			break;
-		json_decref(*answer);
-		*answer = NULL;
-		(void)poll(NULL, 0,
-			   busy ? tries * AGAIN_MS : AGAIN_MS); /* a pause; a signal may end it early */
-		rc = qd_api_ask(a->socket, path, body, answer, http);
-	}
-	return rc;
+	(void)printf("%s: requested; \"quorumctl group show %s\" shows the result\n", name, name);
 }
 
-/* The request goes to the leader by itself: there is none, or there was none just then. */
-static void complain_no_leader(const struct qd_groups_ask *a)
+int qd_groups_steer(const struct qd_groups_ask *a, enum qd_verb verb, const char *name, json_t *body)
 {
-	json_t *s = NULL;
-	long http = 0;
-	if (qd_api_ask(a->socket, "/v1/status", NULL, &s, &http) != 0)
-		return;
-	if (qd_prop_true(json_object_get(s, "quorum"), "quorate"))
-		qd_ctl_complain("%s: the membership is changing: try again", a->command);
-	else
-		qd_ctl_complain(
-			"%s: there is no quorum, so nothing can be changed: quorumctl why says what is "
-			"missing",
-			a->command);
-	json_decref(s);
-}
-
-int qd_groups_order(const struct qd_groups_ask *a, const char *name, const char *verb, json_t *body)
-{
-	char path[2 * QD_CONF_NAME_MAX];
-	char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL;
-	json_t *answer = NULL;
-	long http = 0;
-	int status = QD_CTL_DEGRADED;
+	json_t *named = NULL, *shown = NULL;
+	int status = qd_groups_get_named(a, name, &named);
+	const bool exists = status == 0, farm = exists && qd_groups_is_farm(named, name);
+	json_decref(named);
+	edit.command = a->command;
+	edit.socket = a->socket;
+	edit.json = a->json;
+	if (json_object_set_new(body, "wait", json_boolean(!a->no_wait)) != 0 && body != NULL)
+		status = qd_ctl_exit_status(QD_ERR_NOMEM);
+	if (status == 0)
+		status = qd_ctl_order_steer(&edit, verb, name, json_incref(body));
 	json_decref(body);
-	if (text == NULL)
-		return qd_ctl_exit_status(QD_ERR_NOMEM);
-	(void)snprintf(path, sizeof(path), "/v1/groups/%s/%s", name, verb);
-	const int rc = ask_leader(a, path, text, &answer, &http);
-	free(text);
-	if (rc != 0)
-		return QD_CTL_UNREACHABLE;
-	const char *reply = json_string_value(json_object_get(answer, "reply"));
-	if (reply == NULL) {
-		status = qd_api_complain(answer, http);
-	} else if (qd_prop_true(answer, "done")) {
-		status = 0;
-	} else if (strcmp(reply, "no-view") == 0) {
-		complain_no_leader(a);
-		status = QD_CTL_NO_OWNER;
-	} else {
-		qd_ctl_complain("%s: %s", a->command, qd_prop_text(answer, "text"));
-	}
-	json_decref(answer);
+	if (status == 0 && a->no_wait && !a->json)
+		print_requested(name);
+	if (a->json && exists && status <= QD_CTL_DEGRADED &&
+	    qd_groups_show_one(a, name, farm, &shown) == 0 && shown != NULL)
+		qd_api_dump(shown);
+	json_decref(shown);
 	return status;
 }
 
 /* What comes of an order that was taken: waited for, unless it is not to be. `named` is from before it. */
-static int follow(const struct qd_groups_ask *a, enum qd_verb verb, const char *name, json_t *named,
-		  const char *to)
+static int follow(const struct qd_groups_ask *a, enum qd_verb verb, const char *name, json_t *named)
 {
 	const bool farm = qd_groups_is_farm(named, name);
 	json_t *shown = NULL;
 	int status = 0;
 	if (!a->no_wait)
 		status = qd_groups_wait(
-			a,
-			&(struct qd_watch){
-				.verb = verb, .name = name, .to = to, .before = json_incref(named)},
+			a, &(struct qd_watch){.verb = verb, .name = name, .before = json_incref(named)},
 			farm ? NULL : &shown);
 	else if (!a->json)
-		(void)printf("%s: requested; \"quorumctl group show %s\" shows the result\n", name, name);
+		print_requested(name);
 	if (a->json && (a->no_wait || farm) && status != QD_CTL_UNREACHABLE) {
 		const int showing = qd_groups_show_one(a, name, farm, &shown);
 		status = status != 0 ? status : showing;
@@ -131,7 +87,7 @@ int qd_groups_want(const struct qd_groups_ask *a, const char *name, bool online)
 		status = qd_ctl_order(&edit, verb, name, json_object());
 	qd_edit_close(&edit);
 	if (status == 0)
-		status = follow(a, verb, name, named, NULL);
+		status = follow(a, verb, name, named);
 	json_decref(named);
 	return status;
 }
@@ -156,44 +112,17 @@ static int run_stop(int argc, char **argv)
 
 /* ------------------------------------------------ move */
 
-/* The node by its name or its id. */
-static const json_t *find_node(const struct qd_groups_ask *a, const json_t *nodes, const char *text)
-{
-	char id[16];
-	for (size_t i = 0; i < json_array_size(nodes); i++) {
-		const json_t *node = json_array_get(nodes, i);
-		(void)snprintf(id, sizeof(id), "%lld", qd_prop_number(node, "id"));
-		if (strcmp(id, text) == 0)
-			return node;
-	}
-	return qd_groups_need(a, nodes, "node", text);
-}
-
 /* `to` NULL: to any other node. */
-static int move(const struct qd_groups_ask *a, const char *name, json_t *named, const char *to)
+static int move(const struct qd_groups_ask *a, const char *name, const char *to)
 {
-	const json_t *before = json_array_get(named, 0);
 	json_t *s = NULL;
-	long http = 0;
-	if (qd_shown_farm(before) != NULL) {
-		qd_ctl_complain("group move: " QD_FARM_STAYS_FORMAT, qd_shown_farm(before));
-		return QD_CTL_DEGRADED;
-	}
-	if (qd_api_ask(a->socket, "/v1/status", NULL, &s, &http) != 0)
-		return QD_CTL_UNREACHABLE;
-	const json_t *node = to != NULL ? find_node(a, json_object_get(s, "nodes"), to) : NULL;
-	const char *target = json_string_value(json_object_get(node, "name"));
-	int status = 0;
-	if (to != NULL && node == NULL) {
+	int status = to != NULL ? qd_api_get(a->socket, "/v1/status", &s) : 0;
+	const json_t *node = s != NULL ? qd_groups_need_node(a, json_object_get(s, "nodes"), to) : NULL;
+	if (s != NULL && node == NULL)
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	} else if (target == NULL || strcmp(qd_text_at(before, "node"), target) != 0) {
-		status = qd_groups_order(a, name, "move", json_pack("{s:s?}", "to", target));
-		status = status != 0 ? status : follow(a, QD_VERB_GROUP_MOVE, name, named, target);
-	} else if (a->json) {
-		qd_api_dump(before);
-	} else {
-		(void)printf("%s: on %s already\n", name, target);
-	}
+	if (status == 0)
+		status = qd_groups_steer(a, QD_VERB_GROUP_MOVE, name,
+					 json_pack("{s:O?}", "to", json_object_get(node, "name")));
 	json_decref(s);
 	return status;
 }
@@ -202,7 +131,6 @@ static int run_move(int argc, char **argv)
 {
 	struct qd_groups_ask a = {.command = "group move"};
 	const char *name = NULL, *to = NULL;
-	json_t *named = NULL;
 	const struct qd_ctl_option options[] = {{NULL, NULL, &name},	      {NULL, NULL, &to},
 						{"--to", NULL, &to},	      {"--json", &a.json, NULL},
 						{"--wait", &a.wait, NULL},    {"--no-wait", &a.no_wait, NULL},
@@ -215,12 +143,7 @@ static int run_move(int argc, char **argv)
 	json_decref(only);
 	if (hands_over)
 		return qd_ctl_hand_over(a.socket, to);
-	if (status == 0)
-		status = qd_groups_get_named(&a, name, &named);
-	if (status == 0)
-		status = move(&a, name, named, to);
-	json_decref(named);
-	return status;
+	return status != 0 ? status : move(&a, name, to);
 }
 
 /* ------------------------------------------------ reset */
@@ -229,17 +152,8 @@ static int run_reset(int argc, char **argv)
 {
 	struct qd_groups_ask a = {.command = "group reset"};
 	const char *name = NULL;
-	json_t *named = NULL;
-	int status = qd_groups_options(argc, argv, &a, &name);
-	if (status == 0)
-		status = qd_groups_get_named(&a, name, &named);
-	for (size_t i = 0; status == 0 && i < json_array_size(named); i++)
-		status = qd_groups_order(&a, qd_prop_text(json_array_get(named, i), "name"), "reset",
-					 json_object());
-	if (status == 0)
-		status = follow(&a, QD_VERB_GROUP_RESET, name, named, NULL);
-	json_decref(named);
-	return status;
+	const int status = qd_groups_options(argc, argv, &a, &name);
+	return status != 0 ? status : qd_groups_steer(&a, QD_VERB_GROUP_RESET, name, json_object());
 }
 
 #define WAIT_HELP                                                                                            \

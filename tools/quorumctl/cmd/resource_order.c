@@ -163,10 +163,11 @@ static int find(const struct qd_groups_ask *a, const char *name, struct goal *g,
 	return status;
 }
 
-/* POST /v1/groups/GROUP/VERB about one resource. The exit status after a message. */
-static int order(const struct qd_groups_ask *a, const struct goal *g, const char *verb)
+static int order(const struct qd_groups_ask *a, const struct goal *g, enum qd_verb verb)
 {
-	return qd_groups_order(a, g->group, verb, json_pack("{s:s}", "resource", g->resource));
+	edit.command = a->command;
+	edit.socket = a->socket;
+	return qd_ctl_order_steer(&edit, verb, g->group, json_pack("{s:s}", "resource", g->resource));
 }
 
 /* The resource in each group that an order is about: one, or the instances of a farm, which share its key `wanted`. */
@@ -289,7 +290,7 @@ int qd_ctl_resource_fail(int argc, char **argv)
 	if (status == 0)
 		status = find(&a, name, &goal, &found);
 	if (status == 0)
-		status = order(&a, &goal, "fail");
+		status = order(&a, &goal, QD_VERB_RESOURCE_FAIL);
 	if (status != 0)
 		return status;
 	if (a.no_wait) {
@@ -326,7 +327,7 @@ int qd_ctl_resource_reset(int argc, char **argv)
 	if (status == 0)
 		status = find(&a, name, &goal, &found);
 	if (status == 0)
-		status = order(&a, &goal, "reset");
+		status = order(&a, &goal, QD_VERB_GROUP_RESET);
 	if (status == 0 && a.json)
 		return dump_now(&a, &goal);
 	if (status == 0)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* quorumctl group restart and resource restart. The instances of a farm restart one after the other. */
+/* quorumctl group restart and resource restart. */
 #include "tools/quorumctl/api.h"
 #include "tools/quorumctl/groups.h"
 #include "tools/quorumctl/property.h"
@@ -27,55 +27,20 @@ static int print_dependents(const struct qd_groups_ask *a, const json_t *base)
 }
 
 /* `resource` NULL: the whole group. */
-static int restart_one(const struct qd_groups_ask *a, const char *group, const char *resource)
-{
-	json_t *before = NULL;
-	int status = qd_groups_get_named(a, group, &before);
-	if (status == 0 && resource != NULL &&
-	    qd_groups_need(a, json_object_get(json_array_get(before, 0), "resources"), "resource",
-			   resource) == NULL)
-		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	if (status == 0)
-		status = print_dependents(a, json_array_get(before, 0));
-	if (status == 0)
-		status = qd_groups_order(a, group, "restart", json_pack("{s:s*}", "resource", resource));
-	if (status == 0 && !a->no_wait)
-		status = qd_groups_wait(a,
-					&(struct qd_watch){.name = group,
-							   .before = json_incref(before),
-							   .in_place = true,
-							   .on_probation = true},
-					NULL);
-	else if (status == 0 && !a->json)
-		(void)printf("%s: requested; \"quorumctl group show %s\" shows the result\n", group, group);
-	json_decref(before);
-	return status;
-}
-
 static int restart(const struct qd_groups_ask *a, const char *name, const char *resource)
 {
-	json_t *named = NULL, *shown = NULL;
-	size_t count = 0;
+	json_t *named = NULL;
 	int status = qd_groups_get_named(a, name, &named);
-	const bool farm = status == 0 && qd_groups_is_farm(named, name);
-	if (farm && a->no_wait)
-		status = QD_CTL_MISUSE(
-			"%s: with --no-wait the whole farm would be down at once: name one instance",
-			a->command);
-	for (size_t i = 0; status == 0 && i < json_array_size(named); i++) {
-		const json_t *g = json_array_get(named, i);
-		const bool is_last_chance =
-			count == 0 && i + 1 == json_array_size(named); /* its refusal says why */
-		if (!json_is_string(json_object_get(g, "node")) && !is_last_chance)
-			continue;
-		count++;
-		status = restart_one(a, qd_prop_text(g, "name"), resource);
-	}
-	if (a->json && count > 0 && qd_groups_show_one(a, name, farm, &shown) == 0)
-		qd_api_dump(shown);
-	json_decref(shown);
+	if (status == 0 && resource != NULL &&
+	    qd_groups_need(a, json_object_get(json_array_get(named, 0), "resources"), "resource", resource) ==
+		    NULL)
+		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+	for (size_t i = 0; status == 0 && i < json_array_size(named); i++)
+		status = print_dependents(a, json_array_get(named, i));
 	json_decref(named);
-	return status;
+	return status != 0 ? status
+			   : qd_groups_steer(a, QD_VERB_GROUP_RESTART, name,
+					     json_pack("{s:s*}", "resource", resource));
 }
 
 int qd_groups_restart_run(int argc, char **argv)

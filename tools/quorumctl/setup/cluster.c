@@ -125,6 +125,11 @@ static const struct qd_ctl_command commands[] = {
 	 "  --json         files, checksums, vote and the check of the machine as JSON\n"
 	 "\nExit status: 0 joined, 1 joined but quorumd did not start, 2 this machine is not ready, 3 no\n"
 	 "invitation is open there, 74 it cannot be written, 75 or 76 the exchange broke off, 77 refused.\n"},
+	{"restart", qd_ctl_cluster_restart_run, "[--json] [--socket PATH]",
+	 "Restart quorumd on all nodes, one after the other, as after an upgrade. The groups keep running.\n"
+	 "Each node is checked before the next one, and the first trouble ends the command.\n\n"
+	 "  --json         the restarted nodes and their new versions as JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0 done, 1 refused or trouble, 2 no quorum, 77 only for root.\n"},
 };
 
 int qd_ctl_cluster_run(int argc, char **argv)

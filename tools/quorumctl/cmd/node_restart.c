@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* quorumctl node restart and cluster restart: quorumd restarts in place, and each node is checked before the next. */
+#include "os/loop.h"
+#include "os/print.h"
+#include "tools/quorumctl/api.h"
+#include "tools/quorumctl/groups.h"
+#include "tools/quorumctl/property.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+enum {
+	AGAIN_MS = 200,
+	LIMIT_MS = 60000, /* for the cluster to settle before a node's restart, and again after it */
+	TEXT_BYTES = 4 * QD_CONF_NAME_MAX + QD_CTL_COMPLAINT_BYTES,
+};
+
+/* The cluster at one moment. */
+struct sight {
+	json_t *status; /* NULL: this node does not answer */
+	json_t *groups;
+};
+
+static void forget(struct sight *s)
+{
+	json_decref(s->status);
+	json_decref(s->groups);
+	*s = (struct sight){0};
+}
+
+static const json_t *node_in(const struct sight *s, const char *name)
+{
+	return qd_shown_find(json_object_get(s->status, "nodes"), name);
+}
+
+static bool differs(const json_t *a, const json_t *b, const char *key)
+{
+	return json_equal(json_object_get(a, key), json_object_get(b, key)) == 0;
+}
+
+/* False: `why` says what is still under way. `before` is NULL unless that node is restarting. */
+static bool is_settled(const struct sight *s, const char *name, const struct sight *before,
+		       char why[TEXT_BYTES])
+{
+	const json_t *node = node_in(s, name), *groups = json_object_get(s->groups, "groups");
+	const json_t *old = before != NULL ? node_in(before, name) : NULL;
+	why[0] = '\0';
+	if (!qd_prop_true(json_object_get(s->status, "quorum"), "quorate"))
+		(void)snprintf(why, TEXT_BYTES, "there is no quorum");
+	else if (!qd_prop_true(node, "member") || !qd_prop_true(node, "has_vote"))
+		(void)snprintf(why, TEXT_BYTES, "%s is not a member", name);
+	else if (old != NULL && qd_prop_number(node, "incarnation") <= qd_prop_number(old, "incarnation"))
+		(void)snprintf(why, TEXT_BYTES, "%s has not restarted", name);
+	else if (!json_is_string(json_object_get(node, "version")) && old != NULL)
+		(void)snprintf(why, TEXT_BYTES, "%s has not told its version", name);
+	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		if (qd_prop_true(g, "pending") || json_is_null(json_object_get(g, "left_alone")))
+			(void)snprintf(why, TEXT_BYTES, "group %s is %s", qd_prop_text(g, "name"),
+				       qd_prop_text(g, "state"));
+	}
+	return why[0] == '\0';
+}
+
+/* False: it has not within the limit, and `why` says what is in the way. */
+static bool settle(const char *socket, const char *name, const struct sight *before, struct sight *s,
+		   char why[TEXT_BYTES])
+{
+	const struct qd_mono until = qd_mono_add(qd_clock_now(), qd_span_ms(LIMIT_MS));
+	for (;;) {
+		forget(s);
+		s->status = qd_api_try(socket, "/v1/status", why);
+		s->groups = s->status != NULL ? qd_api_try(socket, "/v1/groups", why) : NULL;
+		if (s->groups != NULL && is_settled(s, name, before, why))
+			return true;
+		if (qd_mono_reached(qd_clock_now(), until))
+			return false;
+		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
+	}
+}
+
+/* False: `why` names a group that the restart has disturbed, or a node that it has left worse off. */
+static bool is_unharmed(const struct sight *before, const struct sight *after, const char *name,
+			char why[TEXT_BYTES])
+{
+	const json_t *groups = json_object_get(before->groups, "groups");
+	const json_t *unfit = json_object_get(node_in(after, name), "unfit");
+	why[0] = '\0';
+	if (json_is_string(unfit) && differs(node_in(before, name), node_in(after, name), "unfit"))
+		(void)snprintf(why, TEXT_BYTES, "%s is unfit now (%s)", name, json_string_value(unfit));
+	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
+		const json_t *old = json_array_get(groups, i);
+		const json_t *g =
+			qd_shown_find(json_object_get(after->groups, "groups"), qd_text_at(old, "name"));
+		if (g != NULL && qd_prop_is(old, "state", "online") &&
+		    (differs(old, g, "state") || differs(old, g, "node") || differs(old, g, "token")))
+			(void)snprintf(why, TEXT_BYTES, "group %s did not keep running on %s",
+				       qd_prop_text(g, "name"), qd_prop_text(old, "node"));
+	}
+	return why[0] == '\0';
+}
+
+static int order(const struct qd_groups_ask *a, const char *name)
+{
+	char path[QD_VERB_PATH_MAX];
+	json_t *answer = NULL;
+	long http = 0;
+	(void)snprintf(path, sizeof(path), "/v1/nodes/%.63s/restart", name);
+	if (qd_api_ask(a->socket, path, "{}", &answer, &http) != 0)
+		return QD_CTL_UNREACHABLE;
+	int status = 0;
+	if (json_object_get(answer, "reply") == NULL) {
+		status = qd_api_complain(answer, http);
+	} else if (!qd_prop_true(answer, "done")) {
+		qd_ctl_complain("%s: %s", a->command, qd_prop_text(answer, "text"));
+		status = QD_CTL_DEGRADED;
+	}
+	json_decref(answer);
+	return status;
+}
+
+static int complain(const struct qd_groups_ask *a, const char *name, const char *what, const char *why)
+{
+	(void)fflush(stdout); /* main() checks for write errors */
+	qd_ctl_complain("%s: %s %s: %s. See \"quorumctl why\"", a->command, name, what, why);
+	return QD_CTL_DEGRADED;
+}
+
+/* Appends {"name", "version"} to `done`. The exit status, after a message. */
+static int restart(const struct qd_groups_ask *a, const char *name, json_t *done)
+{
+	struct sight before = {0}, after = {0};
+	char why[TEXT_BYTES];
+	int status =
+		settle(a->socket, name, NULL, &before, why) ? 0 : complain(a, name, "is not restarted", why);
+	if (status == 0)
+		status = order(a, name);
+	if (status == 0)
+		qd_print(stderr, "%s: quorumd restarts", name);
+	if (status == 0 && !settle(a->socket, name, &before, &after, why))
+		status = complain(a, name, "is not back in order after a minute", why);
+	if (status == 0 && !is_unharmed(&before, &after, name, why))
+		status = complain(a, name, "has restarted, with trouble", why);
+	const char *version = qd_text_at(node_in(&after, name), "version");
+	if (status == 0)
+		(void)json_array_append_new(
+			done, json_pack("{s:s,s:s}", "name", name, "version", version)); /* seen */
+	if (status == 0 && !a->json)
+		qd_print(stdout, "%s: restarted, version %s; no group was disturbed", name, version);
+	(void)fflush(stdout); /* as above */
+	forget(&before);
+	forget(&after);
+	return status;
+}
+
+/* Before the first restart. A node tells its version from 0.4.0 on, and since then it knows this order. */
+static int check(const struct qd_groups_ask *a, const json_t *status, const json_t *node)
+{
+	const char *name = qd_prop_text(node, "name");
+	if (!qd_prop_true(json_object_get(status, "quorum"), "quorate")) {
+		qd_ctl_complain("%s: there is no quorum: quorumctl why says what is missing", a->command);
+		return QD_CTL_NO_OWNER;
+	}
+	if (qd_prop_is(node, "state", "down"))
+		qd_ctl_complain(
+			"%s: %s is down: start it, or restart the others by \"quorumctl node restart NODE\"",
+			a->command, name);
+	else if (!json_is_string(json_object_get(node, "version")))
+		qd_ctl_complain("%s: %s has not told its version. A release before 0.4.0 cannot be asked: "
+				"run \"systemctl kill "
+				"--kill-whom=main --signal=USR2 quorumd\" there, as the manual says",
+				a->command, name);
+	else
+		return 0;
+	return QD_CTL_DEGRADED;
+}
+
+/* The leader goes last. */
+static int restart_all(const struct qd_groups_ask *a, const json_t *status, const json_t *nodes)
+{
+	const json_t *leader = json_object_get(json_object_get(status, "view"), "leader");
+	json_t *done = json_array();
+	int result = 0;
+	for (size_t i = 0; result == 0 && i < json_array_size(nodes); i++)
+		result = check(a, status, json_array_get(nodes, i));
+	for (size_t i = 0; result == 0 && i < 2 * json_array_size(nodes); i++) {
+		const json_t *node = json_array_get(nodes, i % json_array_size(nodes));
+		if (differs(node, leader, "id") == (i < json_array_size(nodes)))
+			result = restart(a, qd_prop_text(node, "name"), done);
+	}
+	if (a->json)
+		qd_api_dump(done);
+	json_decref(done);
+	return result;
+}
+
+static const json_t *find_node(const struct qd_groups_ask *a, const json_t *nodes, const char *name)
+{
+	for (size_t i = 0; name == NULL && i < json_array_size(nodes); i++)
+		if (qd_prop_true(json_array_get(nodes, i), "self"))
+			return json_array_get(nodes, i);
+	return qd_groups_need_node(a, nodes, name != NULL ? name : "");
+}
+
+int qd_ctl_node_restart_run(int argc, char **argv)
+{
+	struct qd_groups_ask a = {.command = "node restart"};
+	const char *name = NULL;
+	json_t *s = NULL;
+	const struct qd_ctl_option options[] = {
+		{NULL, NULL, &name}, {"--json", &a.json, NULL}, {"--socket", NULL, &a.socket}};
+	int status = qd_ctl_options(argc, argv, options, QD_COUNT(options));
+	if (status == 0)
+		status = qd_api_get(a.socket, "/v1/status", &s);
+	if (status != 0)
+		return status;
+	const json_t *node = find_node(&a, json_object_get(s, "nodes"), name);
+	json_t *nodes = node != NULL ? json_pack("[o]", json_deep_copy(node)) : NULL;
+	status = nodes != NULL ? restart_all(&a, s, nodes) : qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+	json_decref(nodes);
+	json_decref(s);
+	return status;
+}
+
+int qd_ctl_cluster_restart_run(int argc, char **argv)
+{
+	struct qd_groups_ask a = {.command = "cluster restart"};
+	json_t *s = NULL;
+	const struct qd_ctl_option options[] = {{"--json", &a.json, NULL}, {"--socket", NULL, &a.socket}};
+	int status = qd_ctl_options(argc, argv, options, QD_COUNT(options));
+	if (status == 0)
+		status = qd_api_get(a.socket, "/v1/status", &s);
+	if (status == 0)
+		status = restart_all(&a, s, json_object_get(s, "nodes"));
+	json_decref(s);
+	return status;
+}
