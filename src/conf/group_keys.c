@@ -71,6 +71,10 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"a name or an id of `nodes`, or ending and that; of a farm a list of these", "none",
 		"The node on which the group is in maintenance: it keeps running there without\n.Nm quorumd\n"
 		"and starts nowhere else.\nSet by\n.Ql quorumctl maintenance ."},
+	[QD_KEY_PREVIOUS_ON] = {"previous_on", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"a list of names or ids of `owners`, without the one with the lowest id", "none",
+		"The nodes on which a farm still runs with\n.Ic previous_resources .\n"
+		"A change of a farm sets both, and removes them with its last instance."},
 	[QD_KEY_FAILOVER_THRESHOLD] = {"failover_threshold", QD_VALUE_NUMBER, 0, 0, 1000, QD_FAILOVERS_BY_NODES, NULL, "the number of nodes minus one",
 		"How many times within\n.Ic failover_period\nthe group may move to another node because it failed.\n"
 		"After the next failure it stays failed for\n.Ic retry_period .\nThe loss of a node does not count."},
@@ -79,6 +83,9 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_RETRY_PERIOD] = {"retry_period", QD_VALUE_SPAN, 0, SECOND, INT64_C(30) * DAY, HOUR, NULL, NULL,
 		"How long the group is banned from a node on which it failed.\n.Xr quorumd-groups 7\n"
 		"says when a ban ends earlier."},
+	[QD_KEY_PREVIOUS_RESOURCES] = {"previous_resources", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"a map, as `resources`", "none",
+		"The resources of a farm on the nodes of\n.Ic previous_on ."},
 	[QD_KEY_RESOURCES] = {"resources", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a map of 1 to 64 names to maps of the keys below", "one resource with the group's name, whose settings are written in the group",
 		"The resources that are started and stopped together on one node."},
@@ -174,7 +181,7 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_CHECK_HTTP] = {"check_http", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 URLs of http or https", "none",
 		"URLs that must answer with a status from 200 to 399.\n"
-		"A user and password in a URL appear in no process list, status or log."},
+		"The user, the password and the query of a URL appear in no process list, status or log."},
 	[QD_KEY_CHECK_PING] = {"check_ping", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of at most 8 addresses or names of hosts", "none",
 		"Hosts that must answer one of ten ICMP echo requests within 5 seconds."},

@@ -218,6 +218,25 @@ static void add_maintenance(struct qd_yaml *y, const struct place *p)
 		qd_yaml_add(y, "]");
 }
 
+/* The next instance behind `g` that has other resources than the first one of its farm; NULL: there is none. */
+static const struct qd_table_group *next_previous(const struct place *p, const struct qd_table_group *g)
+{
+	const struct qd_table_group *all = qd_table_groups(p->table);
+	while (++g < all + p->table->group_count && !is_written(p->table, (uint32_t)(g - all)))
+		if (g->first != p->group->first)
+			return g;
+	return NULL;
+}
+
+static void add_previous_on(struct qd_yaml *y, const struct place *p)
+{
+	const struct qd_table_group *first = next_previous(p, p->group);
+	for (const struct qd_table_group *g = first; g != NULL; g = next_previous(p, g))
+		qd_yaml_add(y, "%s%s", g == first ? "[" : ", ", p->conf->nodes[g->instance].name);
+	if (first != NULL)
+		qd_yaml_add(y, "]");
+}
+
 /* True: it is what the key is when absent. */
 static bool add_usual(struct qd_yaml *y, enum qd_group_key key, int64_t number)
 {
@@ -262,6 +281,8 @@ static void add_optional(struct qd_yaml *y, const struct place *p, enum qd_group
 						    : &g->after);
 	else if (key == QD_KEY_MAINTENANCE)
 		add_maintenance(y, p);
+	else if (key == QD_KEY_PREVIOUS_ON)
+		add_previous_on(y, p);
 	else if (key == QD_KEY_TYPE || key == QD_KEY_SCRIPT || key == QD_KEY_COMMAND)
 		add_agent(y, p, key);
 	else if (key >= QD_KEY_CHECK_TCP && key <= QD_KEY_CHECK_FILE)
@@ -342,6 +363,19 @@ static void write_keys(struct qd_yaml *y, const struct place *p, enum qd_group_k
 	}
 }
 
+/* `key` NULL: the keys of its one resource stand in the group. */
+static void write_resources(struct qd_yaml *y, struct place p, const char *key)
+{
+	if (key != NULL)
+		qd_yaml_add(y, "    %s:\n", key);
+	for (uint32_t k = 0; k < p.group->count; k++) {
+		p.resource = resource_at(&p, k);
+		if (key != NULL)
+			qd_yaml_add(y, "      %s:\n", text_at(&p, p.resource->name));
+		write_keys(y, &p, QD_KEY_TYPE, QD_KEY_COUNT - 1, key == NULL ? 4 : 8);
+	}
+}
+
 void qd_groups_write(struct qd_yaml *y, const struct qd_conf_full *from)
 {
 	const struct qd_table *groups = from->groups;
@@ -352,15 +386,10 @@ void qd_groups_write(struct qd_yaml *y, const struct qd_conf_full *from)
 			continue;
 		qd_yaml_add(y, "  %s:\n", qd_table_key(groups, p.group));
 		write_keys(y, &p, QD_KEY_OWNERS, QD_KEY_RETRY_PERIOD, 4);
-		const bool single = is_single(&p);
-		if (!single)
-			qd_yaml_add(y, "    resources:\n");
-		for (uint32_t k = 0; k < p.group->count; k++) {
-			p.resource = resource_at(&p, k);
-			if (!single)
-				qd_yaml_add(y, "      %s:\n", text_at(&p, p.resource->name));
-			write_keys(y, &p, QD_KEY_TYPE, QD_KEY_COUNT - 1, single ? 4 : 8);
-		}
+		write_resources(y, p, is_single(&p) ? NULL : "resources");
+		p.group = next_previous(&p, p.group);
+		if (p.group != NULL)
+			write_resources(y, p, "previous_resources");
 	}
 }
 

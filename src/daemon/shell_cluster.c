@@ -8,6 +8,7 @@
 #include "conf/objection.h"
 #include "store/start.h"
 #include "quorumd/errors.h"
+#include "daemon/peers/former_addresses.h"
 #include "daemon/shell_state.h"
 
 #include <sodium.h>
@@ -21,6 +22,7 @@ struct qd_shell_cluster {
 	struct qd_condition condition; /* as the core was told */
 	/* this node's, by network, once an interface had them */
 	struct qd_address seen_addresses[QD_LINKS_MAX];
+	struct qd_former_addresses former;
 };
 
 int qd_shell_open_cluster(struct qd_shell *s)
@@ -247,6 +249,26 @@ static void refuse_stored(struct qd_shell *s, const char *name, const struct qd_
 	memcpy(s->cluster->unapplied, messages->text[0], sizeof s->cluster->unapplied);
 }
 
+static void follow_addresses(struct qd_shell *s)
+{
+	qd_shell_net_configure(s->net, &s->conf, s->now);
+	qd_rpc_configure(s->rpc, s->now);
+	notify_links(s);
+	notify_metrics(s);
+}
+
+static void try_former_addresses(struct qd_shell *s)
+{
+	struct qd_former_addresses *f = &s->cluster->former;
+	const bool hears = qd_rpc_heard(s->rpc) != 0;
+	if (!qd_former_addresses_tick(f, &s->conf, hears, s->node.cluster.config.detection, s->now))
+		return;
+	qd_shell_log(QD_LEVEL_DEBUG,
+		     "no node is heard since the addresses have changed: the %s ones are tried",
+		     f->in_use ? "former" : "new");
+	follow_addresses(s);
+}
+
 /* Takes over *table if the groups have changed. */
 static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fresh, struct qd_table **table)
 {
@@ -255,15 +277,13 @@ static void apply(struct qd_shell *s, const char *name, const struct qd_conf *fr
 	s->cluster->unapplied[0] = '\0';
 	s->cluster->lacks_script = fresh->has_group && (!s->conf.has_group ||
 							s->node.cluster.config.has_groups || s->node.retires);
-	if (!qd_shell_log_changes(s, name, fresh))
+	const bool differs = qd_shell_log_changes(s, name, fresh);
+	if (!differs && !s->cluster->former.in_use)
 		return;
-	qd_conf_apply_live(&s->conf, fresh);
-	qd_shell_net_configure(s->net, &s->conf, s->now);
+	qd_former_addresses_apply(&s->cluster->former, &s->conf, fresh, s->now);
+	follow_addresses(s);
 	if (qd_shell_witness_configure(qd_shell_net_witness(s->net), &s->conf, why) != 0)
 		qd_shell_log(QD_LEVEL_ERROR, "%s: %s: this node goes on without the witness", name, why);
-	qd_rpc_configure(s->rpc, s->now);
-	notify_links(s);
-	notify_metrics(s);
 	qd_shell_apply_times(s);
 	if (groups && *table != NULL) {
 		qd_shell_groups_offer(s->groups, *table);
@@ -283,6 +303,9 @@ bool qd_shell_is_stale(const struct qd_shell *s)
 
 const char *qd_shell_unapplied(const struct qd_shell *s)
 {
+	if (s->cluster->former.in_use && s->cluster->unapplied[0] == '\0')
+		return "no node answers at the new addresses of `nodes`, so the former ones are in use: "
+		       "correct them, or run quorumctl config rollback";
 	return s->cluster->lacks_script && s->cluster->unapplied[0] == '\0'
 		       ? "group.script is new, and is not run before you restart quorumd here"
 		       : s->cluster->unapplied;
@@ -322,6 +345,7 @@ void qd_shell_apply(struct qd_shell *s)
 	struct qd_conf_text body;
 	char name[QD_CLUSTER_CONF_NAME_MAX];
 	probe_store(s);
+	try_former_addresses(s);
 	if (qd_shell_resets_when_stuck(s) != s->cluster->condition.resets_when_stuck)
 		notify_condition(s);
 	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_STORED, s->now);

@@ -121,14 +121,18 @@ static bool take_text_with_state(struct qd_draft *d)
 bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes)
 {
 	const struct qd_conf_text old = {"the configuration in force", text, len_bytes};
-	const bool whole = d->verb == QD_VERB_CONFIG_APPLY;
-	const bool keeps = json_is_true(json_object_get(d->body, "keep_state"));
+	const bool whole = d->verb == QD_VERB_CONFIG_APPLY && d->continued == NULL;
+	const bool keeps = whole && json_is_true(json_object_get(d->body, "keep_state"));
 	d->differences = json_array();
+	d->changing = json_array();
+	d->rolling = json_array();
 	if (!take_groups(d, qd_conf_parse_agreed(&old, &d->conf, &d->messages), &old, &d->conf, &d->groups))
 		return false;
 	if ((!whole || keeps) && !qd_splice_open(&d->splice, text, len_bytes))
 		return qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
-	if (!(keeps ? take_text_with_state(d) : edit(d)))
+	if (!(d->continued != NULL ? qd_draft_continue_rollout(d)
+	      : keeps		   ? take_text_with_state(d)
+				   : edit(d)))
 		return false;
 	const struct qd_conf_text fresh = {"the new configuration", d->splice.text,
 					   d->splice.outline.len_bytes};
@@ -141,6 +145,9 @@ bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes)
 					      note_difference, d->differences);
 	/* The state is written where an order would not have put it, so the bytes say nothing. */
 	d->changed = keeps ? json_array_size(d->differences) > 0 : d->changed;
+	if (d->rolls && d->continued == NULL && qd_draft_changes_farm(d) &&
+	    !qd_draft_begin_rollout(d, text, len_bytes))
+		return false;
 	d->result = QD_RESULT_DONE;
 	return true;
 }
@@ -151,6 +158,8 @@ void qd_draft_free(struct qd_draft *d)
 		return;
 	qd_splice_close(&d->splice);
 	json_decref(d->differences);
+	json_decref(d->changing);
+	json_decref(d->rolling);
 	free(d->groups);
 	free(d->fresh_groups);
 	free(d);

@@ -18,6 +18,10 @@ struct qd_draft {
 	bool ending;	     /* maintenance off: its first step */
 	bool at_once;	     /* it has only the second */
 
+	bool rolls; /* farms change instance by instance; `shown` tells which instances run */
+	const json_t *
+		continued; /* the farms whose next instance changes, in place of the verb's edit; NULL: none */
+
 	struct qd_conf conf; /* in force */
 	struct qd_table *groups;
 	struct qd_splice splice; /* the new text */
@@ -25,6 +29,9 @@ struct qd_draft {
 	struct qd_conf fresh; /* of it, where it has changed */
 	struct qd_table *fresh_groups;
 	json_t *differences; /* {"key", "old", "new"} each */
+
+	json_t *changing; /* the instances that this step of a rollout restarts */
+	json_t *rolling;  /* the farms that have more steps */
 
 	uint32_t node;			    /* that it is about */
 	const struct qd_table_group *group; /* in `groups`; of a farm the first instance */
@@ -39,6 +46,9 @@ struct qd_draft {
 /* The fields behind the caller's are zero. False: `result` and `why`. The caller calls _free() in any case. */
 bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes);
 void qd_draft_free(struct qd_draft *d); /* takes NULL; frees *d, too */
+
+/* It would restart an instance of a farm. */
+bool qd_draft_changes_farm(const struct qd_draft *d);
 
 /* --- for src/order/draft*.c; each returns false after a refusal */
 __attribute__((format(printf, 3, 4))) bool qd_draft_refuse(struct qd_draft *d, enum qd_result result,
@@ -78,6 +88,10 @@ bool qd_draft_expand_group(struct qd_draft *d, const char *group);
 
 /* draft_state.c: d->splice, d->fresh and d->fresh_groups are of a whole new text */
 bool qd_draft_keep_state(struct qd_draft *d, const struct qd_splice *in_force);
+
+/* draft_rollout.c; `text` is the one in force */
+bool qd_draft_begin_rollout(struct qd_draft *d, const char *text, size_t len_bytes);
+bool qd_draft_continue_rollout(struct qd_draft *d);
 
 /* draft_cluster.c */
 bool qd_draft_pause(struct qd_draft *d);

@@ -15,6 +15,7 @@ enum {
 	PATIENCE_MS =
 		20000, /* for all retries; a changed resource waits for the lease of a node that has left */
 	HANDOVER_TRIES = 50,
+	VERSIONS_TRIES = 10,
 	LEADERLESS_TRIES = 10, /* a second, as between two memberships */
 	MAINTENANCE_TRIES =
 		150, /* half a minute until the node has the configuration and supervises its groups */
@@ -71,6 +72,7 @@ static void end_with(struct qd_job *j, enum qd_result result, json_t *reasons)
 	const struct qd_draft *d = j->draft;
 	const bool dry = has(j, "dry_run");
 	const bool shows = d != NULL && d->result == QD_RESULT_DONE && (dry || j->changed);
+	json_t *differences = j->differences != NULL ? j->differences : shows ? d->differences : NULL;
 	const char *text = json_string_value(json_array_get(reasons, 0));
 	j->stage = QD_JOB_ENDED;
 	j->result = result;
@@ -78,8 +80,8 @@ static void end_with(struct qd_job *j, enum qd_result result, json_t *reasons)
 	j->answer = json_pack("{s:s,s:s,s:b,s:b,s:o,s:O,s:o,s:o*}", "reply", qd_result_codes(result)->name,
 			      "text", text != NULL ? text : qd_result_codes(result)->name, "done",
 			      result == QD_RESULT_DONE, "changed", j->changed, "differences",
-			      shows ? json_incref(d->differences) : json_array(), "lines", j->lines,
-			      "reasons", reasons, "draft",
+			      differences != NULL ? json_incref(differences) : json_array(), "lines",
+			      j->lines, "reasons", reasons, "draft",
 			      dry && shows ? json_pack("{s:s,s:s}", "from", qd_text_at(j->config, "digest"),
 						       "text", d->splice.text)
 					   : NULL);
@@ -132,7 +134,7 @@ static void post_group(struct qd_job *j, const char *route, const char *group, j
 
 static void start_over(struct qd_job *j)
 {
-	if (is_maintenance(j) || (has(j, "wait") && j->groups == NULL))
+	if (is_maintenance(j) || j->rollout == QD_ROLLOUT_POSSIBLE || (has(j, "wait") && j->groups == NULL))
 		get(j, QD_JOB_SURVEY, "/v1/groups");
 	else
 		get(j, QD_JOB_DRAFT, "/v1/config");
@@ -179,8 +181,8 @@ static void take_no_leader(struct qd_job *j, json_t *status)
 
 static void watch(struct qd_job *j, const char *name)
 {
-	const bool restarts = j->verb == QD_VERB_GROUP_RESTART;
-	if (!has(j, "wait") || (resource_named(j) != NULL && !restarts)) {
+	const bool restarts = j->verb == QD_VERB_GROUP_RESTART || j->rolling != NULL;
+	if (j->rolling == NULL && (!has(j, "wait") || (resource_named(j) != NULL && !restarts))) {
 		succeed(j, NULL);
 		return;
 	}
@@ -194,20 +196,42 @@ static void watch(struct qd_job *j, const char *name)
 	get(j, QD_JOB_WATCH, "/v1/groups");
 }
 
+static const char *steered(const struct qd_job *j)
+{
+	return j->instances != NULL ? json_string_value(json_array_get(j->instances, 0)) : j->name;
+}
+
+/* The instances before have come back. */
+static void roll_on(struct qd_job *j)
+{
+	renew_patience(j);
+	if (j->rolling != NULL && json_array_size(j->instances) > 0)
+		watch(j, steered(j));
+	else if (json_array_size(j->instances) > 0 || json_array_size(j->rolling) > 0)
+		get(j, QD_JOB_SURVEY, "/v1/groups");
+	else
+		succeed(j, NULL);
+}
+
 static void take_watch(struct qd_job *j, json_t *document)
 {
 	j->delay_ms = QD_WATCH_AGAIN_MS;
 	if (!qd_watch_take(&j->watch, json_object_get(document, "groups")))
 		return;
 	(void)json_array_extend(j->lines, j->watch.lines); /* missing ones are seen */
-	if (j->watch.result != QD_RESULT_DONE || json_array_size(j->instances) <= 1) {
+	if (j->watch.result != QD_RESULT_DONE && json_array_size(j->rolling) > 0)
+		(void)json_array_append_new(
+			j->watch.complaints,
+			json_sprintf("the change stops at %s, and the remaining instances run as before: "
+				     "correct it, or run \"quorumctl config rollback\"",
+				     steered(j)));
+	if (j->watch.result != QD_RESULT_DONE || j->instances == NULL) {
 		end_with(j, j->watch.result, json_incref(j->watch.complaints));
 		return;
 	}
 	j->watch.name = NULL;
 	(void)json_array_remove(j->instances, 0); /* it is there */
-	renew_patience(j);
-	get(j, QD_JOB_SURVEY, "/v1/groups");
+	roll_on(j);
 }
 
 /* Without groups only the leader runs things. When it has handed over, everything of it has stopped. */
@@ -397,7 +421,17 @@ static void take_change(struct qd_job *j, json_t *document)
 		return;
 	}
 	j->changed = true;
-	follow(j);
+	if (j->rolling == NULL && json_array_size(j->draft->rolling) == 0) {
+		follow(j);
+		return;
+	}
+	if (j->rolling == NULL)
+		j->differences = json_incref(j->draft->differences);
+	json_decref(j->rolling);
+	json_decref(j->instances);
+	j->rolling = json_incref(j->draft->rolling);
+	j->instances = json_incref(j->draft->changing);
+	roll_on(j);
 }
 
 static json_t *resource_of(const struct qd_job *j)
@@ -464,6 +498,8 @@ static bool make_draft(struct qd_job *j)
 	d->shown = json_object_get(j->groups, "groups");
 	d->ending = j->ending;
 	d->at_once = is_at_once(j);
+	d->rolls = j->rollout == QD_ROLLOUT_POSSIBLE;
+	d->continued = j->rolling;
 	if (qd_draft_make(d, qd_text_at(j->config, "text"), json_string_length(text)))
 		return true;
 	j->is_on_record = false;
@@ -501,16 +537,35 @@ static void take_config(struct qd_job *j, json_t *document)
 		j->resets = instances_of(j->draft);
 	if (has(j, "dry_run"))
 		succeed(j, NULL);
+	else if (j->rollout == QD_ROLLOUT_UNASKED && qd_draft_changes_farm(j->draft))
+		get(j, QD_JOB_VERSIONS, "/v1/status");
 	else
 		proceed(j);
 }
 
-/* ------------------------------------------------ move, reset, restart, fail */
-
-static const char *steered(const struct qd_job *j)
+/* A member tells its version moments after it has started. */
+static void take_versions(struct qd_job *j, json_t *status)
 {
-	return j->instances != NULL ? json_string_value(json_array_get(j->instances, 0)) : j->name;
+	const json_t *nodes = json_object_get(status, "nodes");
+	bool all_tell = true;
+	for (size_t i = 0; i < json_array_size(nodes); i++) {
+		const json_t *node = json_array_get(nodes, i);
+		all_tell = all_tell && (json_is_string(json_object_get(node, "version")) ||
+					!json_is_true(json_object_get(node, "member")));
+	}
+	if (!all_tell && ++j->waits < VERSIONS_TRIES) {
+		j->delay_ms = AGAIN_MS;
+		return;
+	}
+	j->rollout = all_tell ? QD_ROLLOUT_POSSIBLE : QD_ROLLOUT_IMPOSSIBLE;
+	if (!all_tell)
+		(void)json_array_append_new(j->lines,
+					    json_string("the instances of a farm restart together, because a "
+							"member runs a release before 0.4.0")); /* seen */
+	start_over(j);
 }
+
+/* ------------------------------------------------ move, reset, restart, fail */
 
 static void take_steer(struct qd_job *j, json_t *document)
 {
@@ -618,7 +673,7 @@ void qd_job_take(struct qd_job *j, json_t *document, struct qd_mono now)
 		[QD_JOB_CHANGE] = take_change, [QD_JOB_MAINTENANCE] = take_maintenance,
 		[QD_JOB_LEADER] = take_leader, [QD_JOB_HANDOVER] = take_handover,
 		[QD_JOB_WATCH] = take_watch,   [QD_JOB_NO_LEADER] = take_no_leader,
-		[QD_JOB_FLAPS] = take_flaps,
+		[QD_JOB_FLAPS] = take_flaps,   [QD_JOB_VERSIONS] = take_versions,
 	};
 	const json_t *error = json_object_get(document, "error");
 	const char *code = qd_text_at(error, "code");
@@ -647,6 +702,8 @@ void qd_job_free(struct qd_job *j)
 	json_decref(j->config);
 	json_decref(j->resets);
 	json_decref(j->instances);
+	json_decref(j->rolling);
+	json_decref(j->differences);
 	json_decref(j->lines);
 	qd_draft_free(j->draft);
 	qd_watch_free(&j->watch);

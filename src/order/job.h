@@ -7,7 +7,7 @@
  *      '-> RESET or STEER ---------+----> WATCH -------> ENDED
  *
  * Each stage may be skipped. A change that another change has overtaken starts again, and `maintenance off` makes two
- * changes. The restart of a farm goes from WATCH back to SURVEY for each instance. */
+ * changes. The restart or the change of a farm goes from WATCH back to SURVEY for each instance. */
 #ifndef QD_ORDER_JOB_H
 #define QD_ORDER_JOB_H
 
@@ -26,10 +26,17 @@ enum qd_job_stage {
 	QD_JOB_MAINTENANCE, /* until the node has taken it */
 	QD_JOB_LEADER,	    /* whether the node that is drained leads */
 	QD_JOB_HANDOVER,
-	QD_JOB_FLAPS, /* whether a node that is resumed, and was not paused, is unfit for flapping */
+	QD_JOB_FLAPS,	 /* whether a node that is resumed, and was not paused, is unfit for flapping */
+	QD_JOB_VERSIONS, /* whether all members can change a farm instance by instance */
 	QD_JOB_WATCH,
 	QD_JOB_NO_LEADER, /* why there is no leader */
 	QD_JOB_STAGE_COUNT,
+};
+
+enum qd_job_rollout {
+	QD_ROLLOUT_UNASKED = 0,
+	QD_ROLLOUT_POSSIBLE,
+	QD_ROLLOUT_IMPOSSIBLE, /* a member of a release before 0.4.0 would refuse its steps */
 };
 
 /* It is not moved between _begin() and _free(). */
@@ -50,8 +57,11 @@ struct qd_job {
 	json_t *groups; /* /v1/groups before the order */
 	json_t *config; /* /v1/config that the draft is made of */
 	struct qd_draft *draft;
-	json_t *resets;	   /* groups whose failures are still to be cleared */
-	json_t *instances; /* that are still to be restarted; the first one is in progress */
+	json_t *resets;	     /* groups whose failures are still to be cleared */
+	json_t *instances;   /* that are still to be restarted; the first one is in progress */
+	json_t *rolling;     /* farms whose rollout goes on after those instances; NULL: none has begun */
+	json_t *differences; /* of the whole change, of which a rollout makes several */
+	enum qd_job_rollout rollout;
 	json_t *lines;
 	struct qd_watch watch;
 	bool changed;

@@ -123,3 +123,32 @@ edited() {
   tgt_wait 30 serves
   ready 1 404
 }
+
+@test "farm: a change goes from instance to instance, and stops at the first that fails" {
+  sed 's/^start)/start) exit 1/' "$T/agent" | install /dev/stdin "$T/broken"
+  install "$T/agent" "$T/other"
+  ctl 1 config show >"$T/before"
+  run -1 ctl 2 resource set web/server "script=$T/broken" --yes
+  [[ $output == *'the change stops at web@alpha'* ]]
+  serves beta gamma
+  [ "$(sort -u "$T/stops" | grep -c '^web [bg]')" = 0 ]
+  ctl 3 config show | grep 'previous_on: \[beta, gamma\]'
+  ctl 3 group stop db
+  serves beta gamma
+
+  : >"$T/stops"
+  ctl 2 resource set web/server "script=$T/other" --yes
+  serves alpha beta gamma
+  [ "$(grep '^web [bg]' "$T/stops" | uniq | xargs)" = 'web beta web gamma' ]
+  run -1 grep previous <(ctl 3 config show)
+
+  : >"$T/stops"
+  ctl 1 config apply "$T/before" --yes
+  [ "$(grep '^web' "$T/stops" | uniq | xargs)" = 'web alpha web beta web gamma' ]
+  ctl 3 config show | diff - "$T/before"
+
+  run -1 edited "/server:/s|/agent|/broken|"
+  ctl 1 config rollback --yes
+  tgt_wait 30 serves alpha beta gamma
+  ctl 3 config show | diff - "$T/before"
+}

@@ -137,7 +137,7 @@ static json_t *group_type(enum qd_group_key k)
 	}
 	if (k == QD_KEY_MODE)
 		return one_of(json_pack("[s,s]", "failover", "farm"));
-	if (k == QD_KEY_RESOURCES)
+	if (k == QD_KEY_RESOURCES || k == QD_KEY_PREVIOUS_RESOURCES)
 		return map_of(json_pack("{s:s}", "$ref", "#/definitions/resource"));
 	if (k == QD_KEY_PARAMETERS || k == QD_KEY_ENVIRONMENT)
 		return map_of(either(scalar(), record(json_pack("{s:o}", "file", matching("^/")))));

@@ -79,6 +79,13 @@ uint32_t qd_ctl_order_diff(struct qd_edit *e, const char *text, size_t len_bytes
 
 /* ------------------------------------------------ confirming and reporting */
 
+static void print_lines(FILE *to, const json_t *lines)
+{
+	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++)
+		qd_print(to, "%s", json_string_value(json_array_get(lines, i)));
+	(void)fflush(to); /* main() checks for write errors */
+}
+
 /* The votes that who is there would have. */
 static void complain_would_lose(const struct qd_edit *e)
 {
@@ -116,6 +123,7 @@ static int report(const struct qd_edit *e, const json_t *answer)
 	if (!e->json && !e->quiet)
 		(void)puts(QD_CHANGE_DONE);
 	(void)fflush(stdout);
+	print_lines(stderr, json_object_get(answer, "lines"));
 	qd_apply_print_later(stderr, &e->conf, &e->fresh);
 	return 0;
 }
@@ -165,13 +173,6 @@ static int ask(const struct qd_edit *e, const char *path, const json_t *body, js
 	const int rc = qd_api_ask_verbatim(e->socket, path, text, answer, http);
 	free(text);
 	return rc != 0 ? QD_CTL_UNREACHABLE : 0;
-}
-
-static void print_lines(FILE *to, const json_t *lines)
-{
-	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++)
-		qd_print(to, "%s", json_string_value(json_array_get(lines, i)));
-	(void)fflush(to); /* main() checks for write errors */
 }
 
 /* Runs a job here, and not in quorum-api: for a verb that has no route, so that its progress is seen. And between the

@@ -157,6 +157,8 @@ static bool check_all(struct qd_group_read *r, uint32_t *first)
 			last = i;
 		for (uint32_t k = 0; g->farm != 0 && k < g->count && !qd_group_enough(r); k++)
 			check_resource(r, g, &r->resources[g->first + k]);
+		for (uint32_t k = 0; k < r->farms[i].previous.count && !qd_group_enough(r); k++)
+			check_resource(r, g, &r->resources[r->farms[i].previous.first + k]);
 	}
 	if (first[r->group_count] > QD_GROUPS_MAX) {
 		char text[QD_CONF_MESSAGE_BYTES / 2];
@@ -195,6 +197,10 @@ static void put_instances(struct qd_group_read *r, uint32_t i, uint32_t at)
 		g->name = qd_group_text(r, name, strlen(name));
 		g->id = qd_group_id(name);
 		g->instance = id;
+		if (qd_set_has(r->farms[i].previous_on, id)) {
+			g->first = r->farms[i].previous.first;
+			g->count = r->farms[i].previous.count;
+		}
 		g->maintenance = qd_set_has(r->farms[i].maintenance, id) ? (uint8_t)id : 0;
 		g->maintenance_ends = qd_set_has(r->farms[i].maintenance_ends, id);
 	}

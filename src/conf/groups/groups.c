@@ -241,10 +241,11 @@ static bool is_map_of_names(struct qd_group_read *r, const char *path, const cha
 	return false;
 }
 
-static void read_resources(struct qd_group_read *r, const struct qd_group_map *group, uint32_t first)
+static void read_resources(struct qd_group_read *r, const struct qd_group_map *group, enum qd_group_key of)
 {
-	const yaml_node_t *map = group->values[QD_KEY_RESOURCES];
-	if (!is_map_of_names(r, group->path, "resources", map, QD_RESOURCES_MAX))
+	const uint32_t first = r->resource_count;
+	const yaml_node_t *map = group->values[of];
+	if (!is_map_of_names(r, group->path, qd_group_key(of)->key, map, QD_RESOURCES_MAX))
 		return;
 	for (const yaml_node_pair_t *p = map->data.mapping.pairs.start;
 	     p < map->data.mapping.pairs.top && !qd_group_enough(r); p++) {
@@ -253,12 +254,13 @@ static void read_resources(struct qd_group_read *r, const struct qd_group_map *g
 		struct qd_group_map m = {0};
 		if (name == NULL || !qd_value_is_name(name, QD_CONF_NAME_MAX - 1)) {
 			qd_group_refuse(
-				r, group, QD_KEY_RESOURCES, key,
+				r, group, of, key,
 				"expected a name of 1 to 63 letters, digits, '.', '_' or '-', found %s",
 				qd_conf_found(key).text);
 			continue;
 		}
-		(void)snprintf(m.path, sizeof(m.path), "%.71s.resources.%.63s", group->path, name);
+		(void)snprintf(m.path, sizeof(m.path), "%.71s.%.18s.%.63s", group->path,
+			       qd_group_key(of)->key, name);
 		uint32_t i = first;
 		while (i < r->resource_count && strcmp(r->text + r->resources[i].name, name) != 0)
 			i++;
@@ -272,6 +274,36 @@ static void read_resources(struct qd_group_read *r, const struct qd_group_map *g
 			qd_resource_read(r, &m, name, (uint32_t)key->start_mark.line + 1);
 		}
 	}
+}
+
+static void read_previous(struct qd_group_read *r, const struct qd_group_map *m,
+			  const struct qd_table_group *g)
+{
+	const yaml_node_t *list = m->values[QD_KEY_PREVIOUS_ON];
+	const enum qd_group_key given = list != NULL ? QD_KEY_PREVIOUS_ON : QD_KEY_PREVIOUS_RESOURCES;
+	const uint64_t nodes = g->owners & r->conf->members;
+	struct qd_group_farm *farm = &r->farms[g - r->groups];
+	if (m->keys[given] == NULL)
+		return;
+	if (g->farm == 0 || list == NULL || m->keys[QD_KEY_PREVIOUS_RESOURCES] == NULL) {
+		qd_group_refuse(r, m, given, m->keys[given],
+				"expected a farm with previous_on and previous_resources; remove this key");
+		return;
+	}
+	for (size_t i = 0; i == 0 || qd_group_entry(r, list, i) != NULL; i++) {
+		const yaml_node_t *at = qd_group_entry(r, list, i);
+		const char *text = at != NULL ? qd_conf_tree_scalar(at) : NULL;
+		const uint32_t id = text != NULL ? qd_conf_node_find(r->conf, text) : 0;
+		if (id == 0 || !qd_set_has(nodes, id) || id == qd_set_first(nodes)) {
+			qd_group_refuse_value(r, m, QD_KEY_PREVIOUS_ON, at != NULL ? at : list);
+			return;
+		}
+		farm->previous_on |= qd_set_of(id);
+	}
+	farm->previous = *g;
+	farm->previous.first = r->resource_count;
+	read_resources(r, m, QD_KEY_PREVIOUS_RESOURCES);
+	farm->previous.count = r->resource_count - farm->previous.first;
 }
 
 /* False: another group has the name, or the number that follows from it. */
@@ -343,11 +375,12 @@ static void read_group(struct qd_group_read *r, const yaml_node_t *key, const ya
 	read_failover(r, &m, g);
 	if (m.keys[QD_KEY_RESOURCES] != NULL) {
 		refuse_beside(r, &m);
-		read_resources(r, &m, g->first);
+		read_resources(r, &m, QD_KEY_RESOURCES);
 	} else {
 		qd_resource_read(r, &m, name, g->line);
 	}
 	g->count = r->resource_count - g->first;
+	read_previous(r, &m, g);
 }
 
 /* ------------------------------------------------ all groups */
@@ -367,6 +400,8 @@ static size_t count_resources(const struct qd_group_read *r, const yaml_node_t *
 				qd_group_map_size(yaml_document_get_node(r->document, pair->value));
 			if (key != NULL && strcmp(key, "resources") == 0 && size > most)
 				most = size;
+			if (key != NULL && strcmp(key, "previous_resources") == 0)
+				count += size < QD_RESOURCES_MAX ? size : QD_RESOURCES_MAX;
 		}
 		count += most < QD_RESOURCES_MAX ? most : QD_RESOURCES_MAX;
 	}
@@ -405,8 +440,11 @@ static bool read_all(struct qd_group_read *r, const yaml_node_t *groups)
 	     p < groups->data.mapping.pairs.top && !qd_group_enough(r); p++)
 		read_group(r, yaml_document_get_node(r->document, p->key),
 			   yaml_document_get_node(r->document, p->value));
-	for (uint32_t i = 0; i < r->group_count && !qd_group_enough(r); i++)
+	for (uint32_t i = 0; i < r->group_count && !qd_group_enough(r); i++) {
 		qd_resource_needs(r, &r->groups[i]);
+		if (r->farms[i].previous.count > 0)
+			qd_resource_needs(r, &r->farms[i].previous);
+	}
 	if (r->tree->messages->count == before)
 		qd_relations_read(r, groups);
 	if (r->tree->messages->count == before && !r->too_long && !r->no_memory)

@@ -18,6 +18,8 @@ struct qd_group_farm {
 	const yaml_node_t *mode;
 	uint64_t maintenance; /* nodes on which it is in maintenance */
 	uint64_t maintenance_ends;
+	uint64_t previous_on;
+	struct qd_table_group previous; /* as the farm, with previous_resources */
 };
 
 /* The table on its way. */

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The addresses of the nodes before a change. A node that the change has cut off tries them in turn with the new ones, so
+ * that it hears of the rollback. Membership does not depend on which addresses carry its packets. No I/O. */
+#ifndef QD_DAEMON_PEERS_FORMER_ADDRESSES_H
+#define QD_DAEMON_PEERS_FORMER_ADDRESSES_H
+
+#include "conf/conf.h"
+
+struct qd_addresses {
+	uint64_t nodes; /* 0: there are none */
+	uint32_t network_count;
+	struct qd_address of[QD_NODES_MAX][QD_LINKS_MAX]; /* [id - 1] */
+};
+
+/* All zeros at the start. */
+struct qd_former_addresses {
+	struct qd_addresses unused; /* the former ones, or with `in_use` those of the configuration */
+	bool in_use;
+	bool heard;	      /* another node, at the last tick */
+	struct qd_mono since; /* `heard` or the addresses have changed */
+};
+
+/* Applies `fresh` to `running`, as qd_conf_apply_live(). Former addresses stay in use if it has the same new ones. */
+void qd_former_addresses_apply(struct qd_former_addresses *f, struct qd_conf *running,
+			       const struct qd_conf *fresh, struct qd_mono now);
+
+/* `hears`: another node. `detection`: how long a link takes to go down. True: the addresses in `running` have changed. */
+bool qd_former_addresses_tick(struct qd_former_addresses *f, struct qd_conf *running, bool hears,
+			      struct qd_span detection, struct qd_mono now);
+
+#endif
