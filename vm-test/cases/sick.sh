@@ -163,7 +163,11 @@ judge() {
   # Without a watchdog nothing frees a group whose stop cannot be proved. A node that thrashes stalls the others, too.
   if [ "$2" = node2 ] && { grep -q "$3: stuck" "$VM_RUN/status" || [ "$1 $node" = "thrash " ]; }; then
     check "$2, $1: $3 stays, and runs on ${node:-no node}; the status names the power switch" grep "power switch" "$VM_RUN/status"
-    if [ "$1" != thrash ]; then check "it is undisturbed" test "$node $(copies "$3" "$4")" = "node2 1"; fi
+    if [ "$1 $3" = "failure script" ]; then # its check needs the disk, and so does the proof of its stop
+      check "no other node runs it" test "${node:-node2}" = node2 -a "$(copies "$3" "$4")" -le 1
+    elif [ "$1" != thrash ]; then
+      check "it is undisturbed" test "$node $(copies "$3" "$4")" = "node2 1"
+    fi
     return
   fi
   check "$2, $1: $3 $how" test -n "$node" -a "$gap" -le $SILENT_MAX_S
