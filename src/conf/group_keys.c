@@ -124,6 +124,10 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"a map of at most 64 names to single values", "none",
 		"The parameters of an OCF agent; other types receive them as environment variables, exactly as written.\n"
 		"Write a secret as\n.Li {file: PATH} ;\nsee\n.Xr quorumd-groups 7 ."},
+	[QD_KEY_OCF_INSTANCE] = {"ocf_instance", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"a name of 1 to 63 letters, digits, '.', '_' or '-' that no other resource has", "RESOURCE@GROUP",
+		"The name that an OCF agent gets as\n.Ev OCF_RESOURCE_INSTANCE .\n"
+		"Agents derive file names and serial numbers from it, so an import from Pacemaker keeps it."},
 	[QD_KEY_NEEDS] = {"needs", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a list of names of resources of the same group", "none",
 		"Resources that start before this one and stop after it."},

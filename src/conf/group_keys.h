@@ -40,6 +40,7 @@ enum qd_group_key {
 	QD_KEY_LIMITS,
 	QD_KEY_STOP_SIGNAL,
 	QD_KEY_PARAMETERS,
+	QD_KEY_OCF_INSTANCE,
 	QD_KEY_NEEDS,
 	QD_KEY_RECOVER,
 	QD_KEY_RESOURCE_WANTED, /* not of a group that is one resource: there the word is the group's */

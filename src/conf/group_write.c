@@ -263,7 +263,8 @@ static bool add_failover(struct qd_yaml *y, const struct qd_table_group *g, enum
 
 static bool is_setting(enum qd_group_key key)
 {
-	return (key >= QD_KEY_USER && key <= QD_KEY_LIMITS) || key == QD_KEY_PARAMETERS;
+	return (key >= QD_KEY_USER && key <= QD_KEY_LIMITS) || key == QD_KEY_PARAMETERS ||
+	       key == QD_KEY_OCF_INSTANCE;
 }
 
 /* The value of a key that is left out where it is empty. Nothing for `resources` and the keys of write_settings(). */

@@ -34,6 +34,8 @@ bool qd_conf_groups_file(const struct qd_table *groups, uint32_t i, char file[QD
 void qd_conf_groups_claim(struct qd_table *table);
 /* The `device` of a file system is no share, folder or memory. */
 bool qd_conf_is_block_device(const char *device);
+/* The GROUP of /dev/GROUP/VOLUME, or of /dev/mapper/GROUP-VOLUME, where a name's own hyphens are doubled. "": it is not in /dev. */
+void qd_conf_volume_group_of(const char *device, char *to, size_t cap_bytes);
 
 /* What a table needs of this node before a runner gets it. */
 void qd_conf_groups_sign(struct qd_table *table, const struct qd_conf *conf);

@@ -10,6 +10,7 @@
 #include <sys/resource.h>
 
 #define QD_LAUNCH_ENVIRONMENT "environment."
+#define QD_LAUNCH_INSTANCE "ocf_instance=" /* the only setting of an OCF agent */
 #define QD_LAUNCH_LIMITS "limits."
 #define QD_LAUNCH_LIMIT_NAMES                                                                                \
 	"as, core, cpu, data, fsize, locks, memlock, msgqueue, nice, nofile, nproc, rtprio, sigpending or "  \

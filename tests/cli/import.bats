@@ -33,13 +33,69 @@ payroll() {
   pcmk_corosync >corosync.conf
 }
 
-@test "groups, clones, templates and constraints are imported without a finding" {
-  import 0
+@test "groups, clones, templates and constraints are imported" {
+  import 1 '' 'web: it cannot become part of db' # which would then wait for the cache
+  [ "$(wc -l <findings)" = 1 ]
   diff <(sed 1d "$ROOT/tests/pacemaker/shop.yaml") out.yaml
   run -0 quorumctl plan --offline out.yaml
   [[ $output == *"db starts on b"*"web starts on b"*"backup does not start"* ]]
-  import 0 's|<tags>|<rsc_defaults><meta_attributes><nvpair name="resource-stickiness" value="17"/></meta_attributes></rsc_defaults>&|'
+  import 1 's|<tags>|<rsc_defaults><meta_attributes><nvpair name="resource-stickiness" value="17"/></meta_attributes></rsc_defaults>&|'
   run -1 has failback
+}
+
+@test "groups that are ordered and colocated become one, without a finding" {
+  import 0 '/"c2"/d; s|<resource_ref id="cache"/>||'
+  has 'web: type: "ocf:heartbeat:Dummy" ocf_instance: web needs: server'
+  run -0 quorumctl plan --offline out.yaml
+  [[ $output == *"db starts on b"* && $output != *"web starts"* ]]
+}
+
+@test "a failed start moves, and failures are remembered as long as in Pacemaker" {
+  import 1 's|<nvpair name="migration-threshold" value="2"/>|&<nvpair name="failure-timeout" value="90"/>|'
+  has 'restart_threshold: 1 restart_period: 90s on_failure: {start: move}'
+  has 'failover_threshold: 1000 retry_period: 90s resources: files:'
+  import 1 's|<nvpair name="cluster-name"|<nvpair name="start-failure-is-fatal" value="false"/>&|'
+  run -1 has 'start: move'
+}
+
+@test "a ping with its rule becomes a check" {
+  local ping='<clone id="pings"><primitive id="ping" class="ocf" provider="pacemaker" type="ping"><instance_attributes>'
+  ping+='<nvpair name="host_list" value="10.0.0.254"/></instance_attributes></primitive></clone>'
+  local rule='<rsc_location id="up" rsc="db"><rule score="-INFINITY" boolean-op="or">'
+  rule+='<expression attribute="pingd" operation="not_defined"/><expression attribute="pingd" operation="lt" value="1"/></rule></rsc_location>'
+  import 1 "s|<resources>|&$ping|; s|<constraints>|&$rule|"
+  [ "$(wc -l <findings)" = 1 ]
+  has 'check_ping'
+  has '10.0.0.254'
+  run -1 has 'pings:'
+  quorumctl config check out.yaml
+}
+
+# Two paths lead to the LUN below the volume group "data"; the pool "tank" has another LUN.
+storage_of_a_node() {
+  mkdir bin
+  printf '#!/bin/sh\ncat "%s/$(basename "$0").json"\n' "$PWD" | tee bin/pvs >bin/lsblk
+  chmod +x bin/*
+  echo '{"report": [{"pv": [{"pv_name": "/dev/mapper/mpatha", "vg_name": "data"}]}]}' >pvs.json
+  echo '{"blockdevices": [
+    {"name": "/dev/sdx", "kname": "/dev/sdx", "wwn": "0x61"}, {"name": "/dev/sdy", "kname": "/dev/sdy", "wwn": "0x61"},
+    {"name": "/dev/mapper/mpatha", "kname": "/dev/dm-90", "pkname": "/dev/sdx"},
+    {"name": "/dev/mapper/mpatha", "kname": "/dev/dm-90", "pkname": "/dev/sdy"},
+    {"name": "/dev/sdz", "kname": "/dev/sdz", "wwn": "0x62"},
+    {"name": "/dev/sdz1", "kname": "/dev/sdz1", "pkname": "/dev/sdz", "fstype": "zfs_member", "label": "tank"}]}' >lsblk.json
+  PATH=$PWD/bin:$PATH
+}
+
+@test "on a node, the LUNs below a volume group and a pool become disks" {
+  storage_of_a_node
+  local agent='class="ocf" provider="heartbeat" type="%s"><instance_attributes><nvpair name="%s" value="%s"/></instance_attributes></primitive>'
+  # shellcheck disable=SC2059  # it is a format
+  printf -v agent "<primitive id=\"%s\" $agent" volumes LVM-activate vgname data pool ZFS pool tank
+  import 1 "s|<resources>|&$agent|" 'volumes: its disks are not known: replace /dev/disk/by-id/DISKS-OF-volumes'
+  import 1 "s|<resources>|&$agent|; s|uname=\"c\"|uname=\"${HOSTNAME%%.*}\"|; /\"ban\"/d"
+  run -1 grep 'less fenced' findings
+  has 'disk: type: "ocf:quorumd:disk" parameters: device: "/dev/disk/by-id/wwn-0x61" volumes:'
+  has 'disk: type: "ocf:quorumd:disk" parameters: device: "/dev/disk/by-id/wwn-0x62" pool:'
 }
 
 @test "the device of fence_scsi becomes the disk of the group in vm-test" {
@@ -64,7 +120,7 @@ payroll() {
 @test "every loss of fencing is named, also in the file" {
   payroll fence_scsi
   import 1 s/fence_scsi/fence_ipmilan/ 'less fenced: primitive fence: quorumd does not call fence_ipmilan'
-  has 'less fenced: primitive files: it names no fenced device'
+  has 'less fenced: group payroll: its disks are not known'
   import 1 /fence-devices/d 'less fenced: primitive fence: it lists no devices'
   import 1 '/files-device/s|/dev/disk/by-id|/dev/vg|' 'it is reserved for payroll'
   import 1 '/files-device/d' 'so nothing reserves it'

@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		corosync.text = mark + 1;
 		corosync.len_bytes = size - cib.len_bytes - 1;
 	}
-	json_t *result = qd_pacemaker_import(&cib, mark != NULL ? &corosync : NULL);
+	json_t *result = qd_pacemaker_import(&cib, mark != NULL ? &corosync : NULL, NULL);
 	qd_assert(result != NULL);
 	const json_t *findings = json_object_get(result, "findings");
 	bool refused = false;

@@ -218,6 +218,9 @@ static void refuse_others(struct qd_group_read *r, const struct qd_group_map *m,
 	for (enum qd_group_key k = QD_KEY_USER; k <= QD_KEY_STOP_SIGNAL; k++)
 		if (types[type].kind != QD_AGENT_PROCESS && m->keys[k] != NULL)
 			qd_group_refuse(r, m, k, m->keys[k], "is only for `type: process`; remove it");
+	if (types[type].kind != QD_AGENT_OCF && m->keys[QD_KEY_OCF_INSTANCE] != NULL)
+		qd_group_refuse(r, m, QD_KEY_OCF_INSTANCE, m->keys[QD_KEY_OCF_INSTANCE],
+				"is only for an OCF agent; remove it");
 	for (enum qd_group_key k = QD_KEY_MAX_TASKS; k <= QD_KEY_MAX_MEMORY; k++)
 		if (types[type].kind == QD_AGENT_SYSTEMD && m->keys[k] != NULL)
 			qd_group_refuse(r, m, k, m->keys[k],

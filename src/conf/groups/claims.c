@@ -95,3 +95,16 @@ bool qd_conf_is_block_device(const char *device)
 			return true;
 	return false;
 }
+
+void qd_conf_volume_group_of(const char *device, char *to, size_t cap_bytes)
+{
+	const bool mapped = strncmp(device, "/dev/mapper/", strlen("/dev/mapper/")) == 0;
+	size_t len = 0;
+	device = strncmp(device, "/dev/", strlen("/dev/")) == 0
+			 ? device + strlen(mapped ? "/dev/mapper/" : "/dev/")
+			 : "";
+	while (*device != '\0' && *device != '/' && len + 1 < cap_bytes &&
+	       !(mapped && *device == '-' && *++device != '-'))
+		to[len++] = *device++;
+	to[len] = '\0';
+}

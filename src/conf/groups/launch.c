@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The keys that say how a command is launched: `user`, `group`, `directory`, `environment` and `limits`. */
+/* The keys that say how a command is launched: `user`, `group`, `directory`, `environment` and `limits`; and
+ * `ocf_instance` for an agent. */
 #include "os/launch.h"
 
 #include "conf/groups/read.h"
+#include "conf/value.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -93,6 +95,25 @@ static void read_map(struct qd_group_read *r, const struct qd_group_map *m, enum
 	}
 }
 
+/* The previous resources of a farm have the names of its present ones. */
+static void read_instance(struct qd_group_read *r, const struct qd_group_map *m,
+			  const struct qd_table_resource *of)
+{
+	const char *text = qd_conf_tree_scalar(m->values[QD_KEY_OCF_INSTANCE]);
+	const struct qd_table_group *g = &r->groups[r->group_count - 1];
+	bool good = text != NULL && qd_value_is_name(text, QD_CONF_NAME_MAX - 1);
+	for (const struct qd_table_resource *other = r->resources; good && other < of; other++) {
+		const uint32_t i = (uint32_t)(other - r->resources);
+		good = other->kind != QD_AGENT_OCF || other->launch == 0 ||
+		       (i >= g->first && i < g->first + g->count) ||
+		       strcmp(r->text + other->launch + strlen(QD_LAUNCH_INSTANCE), text) != 0;
+	}
+	if (good)
+		add(r, "", qd_group_key(QD_KEY_OCF_INSTANCE)->key, text);
+	else
+		qd_group_refuse_value(r, m, QD_KEY_OCF_INSTANCE, m->values[QD_KEY_OCF_INSTANCE]);
+}
+
 void qd_launch_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_resource *to)
 {
 	const size_t first = r->text_bytes;
@@ -104,6 +125,8 @@ void qd_launch_read(struct qd_group_read *r, const struct qd_group_map *m, struc
 		else
 			read_map(r, m, k);
 	}
+	if (m->values[QD_KEY_OCF_INSTANCE] != NULL && to->kind == QD_AGENT_OCF)
+		read_instance(r, m, to);
 	if (r->text_bytes == first)
 		return;
 	(void)qd_group_text(r, "", 0);

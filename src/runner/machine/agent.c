@@ -4,7 +4,7 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "ocf/meta.h"
-#include "os/aside.h"
+#include "os/posix/aside.h"
 #include "os/launch.h"
 #include "runner/process/secrets.h"
 #include "supervisor/agent.h"
@@ -191,6 +191,17 @@ static bool add_ocf_call(const struct qd_agent_call *call, struct qd_command *to
 	       (!thorough || qd_command_set(to, "QUORUMD_THOROUGH=1"));
 }
 
+/* Agents name files after the instance, so no two groups may share one; '@' is in no name that a person gives. */
+static bool set_instance(const struct qd_agent_call *call, struct qd_command *to)
+{
+	const char *setting = qd_table_text(call->table, call->resource->launch);
+	if (strncmp(setting, QD_LAUNCH_INSTANCE, strlen(QD_LAUNCH_INSTANCE)) == 0)
+		return qd_command_format(to, "OCF_RESOURCE_INSTANCE=%s",
+					 setting + strlen(QD_LAUNCH_INSTANCE));
+	return qd_command_format(to, "OCF_RESOURCE_INSTANCE=%s@%s",
+				 qd_table_text(call->table, call->resource->name), call->group);
+}
+
 static bool prepare_ocf(const struct qd_agent_call *call, struct qd_command *to)
 {
 	const char *agent = qd_table_text(call->table, call->resource->agent);
@@ -199,13 +210,10 @@ static bool prepare_ocf(const struct qd_agent_call *call, struct qd_command *to)
 	to->arguments[0] = qd_command_text(to, "%s", file);
 	to->arguments[1] = ocf_action(call);
 	to->arguments[2] = NULL;
-	/* Agents name files after the instance, so no two groups may share one; '@' is in no name that a person gives. */
 	return to->arguments[0] != NULL && set_usual(to, call, "OCF_RESKEY_") &&
 	       qd_command_format(to, "OCF_ROOT=%.*s", (int)(strstr(file, "/resource.d/") - file), file) &&
 	       qd_command_format(to, "OCF_RA_VERSION_MAJOR=1") &&
-	       qd_command_format(to, "OCF_RA_VERSION_MINOR=1") &&
-	       qd_command_format(to, "OCF_RESOURCE_INSTANCE=%s@%s",
-				 qd_table_text(call->table, call->resource->name), call->group) &&
+	       qd_command_format(to, "OCF_RA_VERSION_MINOR=1") && set_instance(call, to) &&
 	       qd_command_format(to, "OCF_RESOURCE_PROVIDER=%.*s", (int)strcspn(agent, ":"), agent) &&
 	       qd_command_format(to, "OCF_RESOURCE_TYPE=%s", strchr(agent, ':') + 1) &&
 	       add_ocf_call(call, to);

@@ -5,10 +5,12 @@
 
 #include "conf/cluster_conf.h"
 #include "conf/yaml_write.h"
+#include "tools/quorumctl/import/pacemaker.h"
 #include "tools/quorumctl/import/xml.h"
 
 enum {
 	QD_CIB_INFINITY = 1000000, /* Pacemaker's highest score */
+	QD_CIB_PINGS_MAX = 8,	   /* hosts of check_ping */
 	QD_CIB_RINGS_MAX = 8,	   /* links of corosync */
 	QD_CIB_DISKS_BYTES = 4096, /* half of what a parameter may have */
 };
@@ -42,6 +44,9 @@ struct qd_cib_group {
 	struct qd_xml *xml;    /* primitive, group or clone */
 	struct qd_xml *inner;  /* the group in a clone, else the same */
 	uint32_t first, count; /* of its resources */
+	uint32_t home;	       /* the group that it is written in: itself, or one that it has joined */
+	struct qd_xml *ping;   /* the primitive whose attribute a rule of it tests; NULL: none */
+	bool needs_all_pings;
 	bool farm, ordered, stopped, failback;
 	int32_t priority, stickiness;
 	int32_t scores[QD_NODES_MAX + 1];
@@ -54,6 +59,7 @@ struct qd_cib_group {
 
 struct qd_cib {
 	const char *file;
+	const struct qd_pacemaker_machine *machine; /* NULL: it is not known */
 	struct qd_xml_document document;
 	struct qd_xml *configuration, *properties, *resource_defaults, *operation_defaults;
 	json_t *findings; /* by their texts, so that none is repeated */
@@ -65,6 +71,9 @@ struct qd_cib {
 	struct qd_cib_group groups[QD_GROUPS_MAX];
 	struct qd_cib_resource resources[QD_TABLE_RESOURCES_MAX];
 	bool holds[QD_XML_ELEMENTS_MAX]; /* of the parts of the rule that is being evaluated */
+	uint32_t answering;		 /* how many hosts of a ping it is evaluated for */
+	struct qd_xml *ping;		 /* that it has tested; NULL: none */
+	char ping_value[24];
 };
 
 /* --- cib.c */
@@ -103,6 +112,13 @@ uint32_t qd_cib_find_node(const struct qd_cib *c, const char *name);
 /* --- resources.c */
 void qd_cib_read_resources(struct qd_cib *c);
 struct qd_cib_resource qd_cib_primitive(struct qd_cib *c, struct qd_xml *e);
+
+bool qd_cib_is_ping(const struct qd_cib_resource *r);
+
+/* --- join.c. `units`: by group, the lowest one that it is colocated with. */
+void qd_cib_join(struct qd_cib *c, const uint32_t *units);
+/* The other homes that the groups of this one are related to. `relation`: the offset of a set in struct qd_cib_group. */
+struct qd_groups_set qd_cib_joined(const struct qd_cib *c, uint32_t home, size_t relation);
 
 /* --- rules.c. False: it does not apply to that node. */
 bool qd_cib_rule_score(struct qd_cib *c, struct qd_xml *rule, uint32_t node, int32_t *score);

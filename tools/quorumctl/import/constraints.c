@@ -72,6 +72,44 @@ static void add_score(struct qd_cib *c, const struct operand *o, uint32_t node, 
 	}
 }
 
+/* What the rule adds for the node, if so many hosts of a ping answer. */
+static int32_t score_with(struct qd_cib *c, struct qd_xml *rule, uint32_t node, uint32_t answering)
+{
+	int32_t score = 0;
+	c->answering = answering;
+	return qd_cib_rule_score(c, rule, node, &score) ? score : 0;
+}
+
+/* The scores are those with all pings answered. A rule that says less without them becomes a check. */
+static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *rule, uint32_t node)
+{
+	int32_t score = 0;
+	c->ping = NULL;
+	c->answering = UINT32_MAX;
+	const bool holds = qd_cib_rule_score(c, rule, node, &score);
+	if (holds)
+		add_score(c, o, node, score);
+	score = holds ? score : 0;
+	if (c->ping == NULL)
+		return;
+	const int32_t with_none = score_with(c, rule, node, 0), with_one = score_with(c, rule, node, 1);
+	if (with_none > score)
+		qd_cib_report(c, QD_CIB_REFUSED, rule, "it prefers a node whose pings are not answered");
+	else if (with_none < score && with_none != -QD_CIB_INFINITY)
+		qd_cib_report(
+			c, QD_CIB_DIFFERS, rule,
+			"its preference becomes a check: the group stops while no node's pings are answered");
+	for (uint32_t i = qd_groups_set_next(&o->groups, 0); with_none < score && i < QD_GROUPS_MAX;
+	     i = qd_groups_set_next(&o->groups, i + 1)) {
+		struct qd_cib_group *g = &c->groups[i];
+		if (g->ping != NULL && g->ping != c->ping)
+			qd_cib_report(c, QD_CIB_REFUSED, rule, "%s depends on two ping resources; leave one",
+				      g->name);
+		g->ping = c->ping;
+		g->needs_all_pings = g->needs_all_pings || with_one == -QD_CIB_INFINITY;
+	}
+}
+
 static void read_location(const struct constraint *k)
 {
 	struct qd_cib *c = k->c;
@@ -89,7 +127,7 @@ static void read_location(const struct constraint *k)
 	}
 	expect(k, k->xml, "role", "Started");
 	const char *name = qd_xml_get(k->xml, "node", NULL);
-	int32_t score = qd_cib_score(c, k->xml, qd_xml_get(k->xml, "score", "0"));
+	const int32_t score = qd_cib_score(c, k->xml, qd_xml_get(k->xml, "score", "0"));
 	if (name != NULL && qd_cib_find_node(c, name) != 0)
 		add_score(c, &o, qd_cib_find_node(c, name), score);
 	else if (name != NULL)
@@ -98,8 +136,7 @@ static void read_location(const struct constraint *k)
 		struct qd_xml *rule = qd_cib_resolve(c, entry);
 		expect(k, rule, "role", "Started");
 		for (uint32_t node = 1; node <= c->node_count; node++)
-			if (qd_cib_rule_score(c, rule, node, &score))
-				add_score(c, &o, node, score);
+			read_rule(c, &o, rule, node);
 	}
 }
 

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Devices of fence agents that use reservations become disks of groups. All other fencing is named as lost. */
+/* The LUNs below storage resources, and the devices of fence agents that use reservations, become disks of groups. All
+ * other fencing is named as lost. */
 #include "conf/groups.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/import/cib.h"
 
 #include <string.h>
+#include <strings.h>
 
 #define SEPARATORS ", \t"
+#define PLACEHOLDER "/dev/disk/by-id/DISKS-OF-"
 
 bool qd_cib_is_disk(const struct qd_cib_resource *r)
 {
@@ -14,12 +17,20 @@ bool qd_cib_is_disk(const struct qd_cib_resource *r)
 	       strcmp(qd_cib_agent(r, "type"), "disk") == 0;
 }
 
+static struct qd_cib_group *home_of(struct qd_cib *c, const struct qd_cib_resource *r)
+{
+	return &c->groups[c->groups[r->group].home];
+}
+
 static bool is_storage(struct qd_cib *c, const struct qd_cib_resource *r)
 {
 	const char *type = qd_cib_agent(r, "type");
 	if (qd_cib_is_among(type, "Filesystem"))
 		return qd_conf_is_block_device(qd_cib_parameter(c, r, "device", ""));
-	return qd_cib_is_among(type, "LVM LVM-activate Raid1 mdraid ZFS crypt iSCSILogicalUnit");
+	if (qd_cib_is_among(type,
+			    "iSCSILogicalUnit")) /* a file is on a file system, which is judged itself */
+		return qd_conf_is_block_device(qd_cib_parameter(c, r, "path", ""));
+	return qd_cib_is_among(type, "LVM LVM-activate Raid1 mdraid ZFS Lustre crypt");
 }
 
 /* The list has the device, or a partition of it. */
@@ -53,9 +64,9 @@ static struct qd_cib_group *storage_group(struct qd_cib *c)
 	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++) {
 		if (!is_storage(c, r))
 			continue;
-		if (only != NULL && only != &c->groups[r->group])
+		if (only != NULL && only != home_of(c, r))
 			return NULL;
-		only = &c->groups[r->group];
+		only = home_of(c, r);
 	}
 	return only;
 }
@@ -74,14 +85,15 @@ static void assign_device(struct qd_cib *c, struct qd_xml *agent, const char *de
 	struct qd_cib_group *user = NULL;
 	bool reserved = false; /* by a resource that starts before all other users */
 	for (struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++) {
-		struct qd_cib_group *g = &c->groups[r->group];
+		struct qd_cib_group *g = home_of(c, r);
 		if (!uses_device(c, r, device))
 			continue;
 		if (user != NULL && user != g)
 			qd_cib_report(c, QD_CIB_REFUSED, agent,
 				      "%s and %s both use %s; a disk belongs to one group", user->name,
 				      g->name, device);
-		reserved = reserved || (user == NULL && qd_cib_is_disk(r) && (g->ordered || g->count == 1));
+		reserved = reserved || (user == NULL && qd_cib_is_disk(r) && g == &c->groups[r->group] &&
+					(g->ordered || g->count == 1));
 		user = g;
 		r->fenced = true;
 	}
@@ -102,6 +114,105 @@ static void assign_device(struct qd_cib *c, struct qd_xml *agent, const char *de
 		add_disk(c, user, device);
 }
 
+/* ------------------------------------------------ on a node */
+
+static bool is_on_node(const struct qd_cib *c)
+{
+	const char *name = c->machine != NULL ? c->machine->name : "";
+	const size_t len = strcspn(name, ".");
+	for (uint32_t id = 1; len > 0 && id <= c->node_count; id++)
+		if (strcspn(c->nodes[id].name, ".") == len && strncasecmp(c->nodes[id].name, name, len) == 0)
+			return true;
+	return false;
+}
+
+static json_t *luns_of(struct qd_cib *c, const struct qd_cib_resource *r)
+{
+	static const struct {
+		const char *type, *parameter;
+		enum qd_pacemaker_storage kind;
+	} places[] = {
+		{"LVM", "volgrpname", QD_PACEMAKER_VOLUME_GROUP},
+		{"LVM-activate", "vgname", QD_PACEMAKER_VOLUME_GROUP},
+		{"ZFS", "pool", QD_PACEMAKER_POOL},
+		{"Filesystem", "device", QD_PACEMAKER_DEVICE},
+		{"Lustre", "target", QD_PACEMAKER_DEVICE},
+		{"iSCSILogicalUnit", "path", QD_PACEMAKER_DEVICE},
+		{"crypt", "encrypted_dev", QD_PACEMAKER_DEVICE},
+		{"Raid1", "raiddev", QD_PACEMAKER_DEVICE},
+		{"mdraid", "md_dev", QD_PACEMAKER_DEVICE},
+	};
+	for (size_t i = 0; i < QD_COUNT(places); i++)
+		if (qd_cib_is_among(qd_cib_agent(r, "type"), places[i].type))
+			return c->machine->find_luns(c->machine->context, places[i].kind,
+						     qd_cib_parameter(c, r, places[i].parameter, ""));
+	return NULL;
+}
+
+/* NULL: no group has it. */
+static const struct qd_cib_group *group_with(const struct qd_cib *c, const char *lun)
+{
+	for (const struct qd_cib_group *g = c->groups; g < c->groups + c->group_count; g++)
+		if (names_device(g->disks, lun))
+			return g;
+	return NULL;
+}
+
+static bool has_own_disk(struct qd_cib *c, const struct qd_cib_group *g)
+{
+	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++)
+		if (home_of(c, r) == g && qd_cib_is_disk(r))
+			return true;
+	return false;
+}
+
+static void find_disks(struct qd_cib *c, struct qd_cib_resource *r)
+{
+	struct qd_cib_group *g = home_of(c, r);
+	json_t *luns = is_storage(c, r) && !g->farm && !has_own_disk(c, g) ? luns_of(c, r) : NULL;
+	for (void *at = json_object_iter(luns); at != NULL; at = json_object_iter_next(luns, at)) {
+		const char *lun = json_object_iter_key(at);
+		const struct qd_cib_group *other = group_with(c, lun);
+		if (other != NULL && other != g)
+			qd_cib_report(c, QD_CIB_REFUSED, r->xml,
+				      "%s and %s both use %s; a disk belongs to one group", other->name,
+				      g->name, lun);
+		add_disk(c, g, lun);
+		r->fenced = true;
+	}
+	json_decref(luns);
+}
+
+/* A device of a fence agent is among those that were found, by whatever name. */
+static bool was_found(const struct qd_cib *c, const char *device)
+{
+	json_t *luns = is_on_node(c) ? c->machine->find_luns(c->machine->context, QD_PACEMAKER_DEVICE, device)
+				     : NULL;
+	bool found = json_object_size(luns) > 0;
+	for (void *at = json_object_iter(luns); at != NULL; at = json_object_iter_next(luns, at))
+		found = found && group_with(c, json_object_iter_key(at)) != NULL;
+	json_decref(luns);
+	return found;
+}
+
+/* ------------------------------------------------ the whole */
+
+/* A group without any disk gets one that cannot start, so that it never runs unfenced by an oversight. */
+static void report_unfenced(struct qd_cib *c, const struct qd_cib_resource *r)
+{
+	struct qd_cib_group *g = home_of(c, r);
+	if (g->disks[0] == '\0' && !g->farm && !has_own_disk(c, g))
+		(void)snprintf(g->disks, sizeof(g->disks), PLACEHOLDER "%.64s", g->name);
+	if (strncmp(g->disks, PLACEHOLDER, strlen(PLACEHOLDER)) == 0)
+		qd_cib_report(c, QD_CIB_FENCING, g->xml,
+			      "its disks are not known: replace %s, or import on a node that sees them",
+			      g->disks);
+	else
+		qd_cib_report(c, QD_CIB_FENCING, r->xml,
+			      "it names no fenced device; make sure that it needs an "
+			      "ocf:quorumd:disk with all its disks");
+}
+
 static void read_agent(struct qd_cib *c, const struct qd_cib_resource *r)
 {
 	const char *type = qd_cib_agent(r, "type");
@@ -116,24 +227,28 @@ static void read_agent(struct qd_cib *c, const struct qd_cib_resource *r)
 	}
 	const char *list = qd_cib_parameter(c, r, "devices", "");
 	list += strspn(list, SEPARATORS);
-	if (*list == '\0')
+	if (*list == '\0' && !is_on_node(c))
 		qd_cib_report(c, QD_CIB_FENCING, r->xml,
 			      "it lists no devices; add an ocf:quorumd:disk to each group with shared disks");
 	for (; *list != '\0'; list += strspn(list, SEPARATORS)) {
 		char device[QD_CONF_FILE_MAX];
 		const size_t len = strcspn(list, SEPARATORS);
-		if (snprintf(device, sizeof(device), "%.*s", (int)len, list) >= QD_CONF_FILE_MAX ||
-		    strncmp(device, "/dev/sd", 7) == 0)
+		const bool fits = snprintf(device, sizeof(device), "%.*s", (int)len, list) < QD_CONF_FILE_MAX;
+		list += len;
+		if (fits && was_found(c, device))
+			continue;
+		if (!fits || strncmp(device, "/dev/sd", 7) == 0)
 			qd_cib_report(c, QD_CIB_REFUSED, r->xml,
 				      "devices: expected a name in /dev/disk/by-id, found \"%s\"", device);
 		else
 			assign_device(c, r->xml, device);
-		list += len;
 	}
 }
 
 void qd_cib_read_fencing(struct qd_cib *c)
 {
+	for (uint32_t i = 0; is_on_node(c) && i < c->resource_count; i++)
+		find_disks(c, &c->resources[i]);
 	for (struct qd_xml *e = c->configuration; e < c->configuration + c->configuration->size; e++) {
 		if (!qd_xml_is(e, "primitive"))
 			continue;
@@ -143,9 +258,7 @@ void qd_cib_read_fencing(struct qd_cib *c)
 	}
 	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++)
 		if (!r->fenced && is_storage(c, r))
-			qd_cib_report(c, QD_CIB_FENCING, r->xml,
-				      "it names no fenced device; make sure that it needs an "
-				      "ocf:quorumd:disk with all its disks");
+			report_unfenced(c, r);
 	const char *timeout = qd_cib_property(c, "fencing-watchdog-timeout",
 					      qd_cib_property(c, "stonith-watchdog-timeout", "0"));
 	if (qd_cib_is_true(qd_cib_property(c, "have-watchdog", "")) || !qd_cib_is_among(timeout, "0 0s"))

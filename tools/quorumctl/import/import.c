@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl import: reads the files, and prints the result. */
 #include "tools/quorumctl/ctl.h"
-#include "tools/quorumctl/import/pacemaker.h"
+#include "tools/quorumctl/import/luns.h"
 #include "tools/quorumctl/import/xml.h"
 #include "tools/quorumctl/property.h"
 
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/utsname.h>
 
 /* A CIB may be larger than qd_conf_read_file() allows. One byte beyond the limit makes the parsers refuse it. */
 static int read_file(struct qd_conf_text *text, char **bytes)
@@ -54,7 +55,13 @@ static int run_pacemaker(int argc, char **argv)
 	if (status == 0 && corosync.name != NULL)
 		status = read_file(&corosync, &corosync_bytes);
 	if (status == 0) {
-		json_t *result = qd_pacemaker_import(&cib, corosync.name != NULL ? &corosync : NULL);
+		struct qd_luns luns = {0};
+		struct utsname host = {0};
+		(void)uname(&host); /* cannot fail with a buffer of its own */
+		const struct qd_pacemaker_machine machine = {host.nodename, qd_luns_find, &luns};
+		json_t *result =
+			qd_pacemaker_import(&cib, corosync.name != NULL ? &corosync : NULL, &machine);
+		qd_luns_free(&luns);
 		status = result != NULL ? print(result, json)
 					: QD_CTL_FAIL(QD_ERR_NOMEM, "import: out of memory");
 		json_decref(result);
@@ -69,6 +76,7 @@ int qd_ctl_import_run(int argc, char **argv)
 	static const struct qd_ctl_command commands[] = {
 		{"pacemaker", run_pacemaker, "CIB [--corosync FILE] [--json]",
 		 "Print a cluster configuration for a Pacemaker cluster. Changes nothing.\n"
+		 "Run it as root on one of the nodes: then it finds the shared disks.\n"
 		 "What it cannot express is named on standard error; see quorumd-pacemaker(7).\n\n"
 		 "  CIB              a file with the output of cibadmin\n"
 		 "  --corosync FILE  corosync.conf, for the nodes' addresses\n"

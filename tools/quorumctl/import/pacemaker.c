@@ -103,13 +103,15 @@ static void translate(struct import *im)
 		validate(im, &y);
 }
 
-json_t *qd_pacemaker_import(const struct qd_conf_text *cib, const struct qd_conf_text *corosync)
+json_t *qd_pacemaker_import(const struct qd_conf_text *cib, const struct qd_conf_text *corosync,
+			    const struct qd_pacemaker_machine *machine)
 {
 	struct import *im = calloc(1, sizeof(*im));
 	if (im == NULL)
 		return NULL;
 	struct qd_cib *c = &im->cib;
 	c->file = cib->name;
+	c->machine = machine;
 	c->findings = json_object();
 	if (open_cib(c, cib) && corosync != NULL)
 		qd_cib_read_corosync(c, corosync);

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns scores and directed colocations into owners, preferred owners, failback and priorities. */
+#include "group/groups_internal.h"
 #include "tools/quorumctl/import/cib.h"
+
+#include <string.h>
 
 enum { PRIORITY_MAX = 9999 - QD_GROUPS_MAX }; /* leaves room for a chain of `apart` */
 
@@ -54,6 +57,22 @@ static bool is_partly_stopped(const struct qd_cib *c, const struct qd_cib_group 
 	return false;
 }
 
+/* `g` starts after `other`, over any number of groups. */
+static bool is_ordered(const struct qd_cib *c, const struct qd_cib_group *g, const struct qd_cib_group *other)
+{
+	struct qd_groups_set before = g->after;
+	for (bool grew = true; grew;) {
+		const struct qd_groups_set known = before;
+		for (uint32_t i = qd_groups_set_next(&known, 0); i < QD_GROUPS_MAX;
+		     i = qd_groups_set_next(&known, i + 1))
+			for (uint32_t k = qd_groups_set_next(&c->groups[i].after, 0); k < QD_GROUPS_MAX;
+			     k = qd_groups_set_next(&c->groups[i].after, k + 1))
+				qd_groups_set_add(&before, k);
+		grew = memcmp(&before, &known, sizeof(before)) != 0;
+	}
+	return qd_groups_set_has(&before, (uint32_t)(other - c->groups));
+}
+
 static void settle_relations(struct qd_cib *c, struct qd_cib_group *g)
 {
 	struct qd_groups_set together = {{0}};
@@ -61,7 +80,9 @@ static void settle_relations(struct qd_cib *c, struct qd_cib_group *g)
 	for (uint32_t k = 0; k < c->group_count; k++) {
 		const struct qd_cib_group *other = &c->groups[k];
 		const bool with = qd_groups_set_has(&g->with, k), after = qd_groups_set_has(&g->after, k);
-		if (with && !after)
+		if (other->home == g->home && !with)
+			continue;
+		if (with && !after && !(other->home == g->home && is_ordered(c, g, other)))
 			qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
 				      other->farm ? "its colocation with %s also orders it after that farm"
 						  : "it is colocated with %s, but not ordered after it, and "
@@ -70,7 +91,12 @@ static void settle_relations(struct qd_cib *c, struct qd_cib_group *g)
 		if (after && other->farm && !with && !interleaved)
 			qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
 				      "its order after %s needs the instance on its own node", other->name);
-		if (after && is_partly_stopped(c, other))
+		if (after && with && !other->farm && other->home != g->home)
+			qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+				      "it cannot become part of %s, and keeps running if only a resource of "
+				      "that is stopped",
+				      other->name);
+		if (after && other->home != g->home && is_partly_stopped(c, other))
 			qd_cib_report(c, QD_CIB_DIFFERS, g->xml, "it runs although %s is partly stopped",
 				      other->name);
 		if (with)
@@ -137,6 +163,7 @@ void qd_cib_place(struct qd_cib *c)
 	for (uint32_t step = 0; step < c->group_count; step++)
 		for (uint32_t i = 0; i < c->group_count; i++)
 			propagate(c, i, units);
+	qd_cib_join(c, units);
 	for (uint32_t i = 0; i < c->group_count; i++) {
 		struct qd_cib_group *g = &c->groups[i];
 		settle_relations(c, g);

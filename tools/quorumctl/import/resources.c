@@ -14,6 +14,12 @@ struct qd_cib_resource qd_cib_primitive(struct qd_cib *c, struct qd_xml *e)
 	return (struct qd_cib_resource){.xml = e, .template = template};
 }
 
+bool qd_cib_is_ping(const struct qd_cib_resource *r)
+{
+	return strcmp(qd_cib_agent(r, "provider"), "pacemaker") == 0 &&
+	       strcmp(qd_cib_agent(r, "type"), "ping") == 0;
+}
+
 static void check_agent(struct qd_cib *c, const struct qd_cib_resource *r)
 {
 	char agent[QD_OCF_FILE_MAX];
@@ -38,6 +44,11 @@ static void read_primitive(struct qd_cib *c, struct qd_cib_group *g, struct qd_x
 	struct qd_cib_resource r = qd_cib_primitive(c, e);
 	if (strcmp(qd_cib_agent(&r, "class"), "stonith") == 0)
 		return;
+	if (qd_cib_is_ping(&r)) { /* the rules that test its attribute become checks */
+		qd_xml_skip(e);
+		qd_xml_skip(r.template);
+		return;
+	}
 	if (c->resource_count == QD_TABLE_RESOURCES_MAX || g->count == QD_RESOURCES_MAX) {
 		qd_cib_report(c, QD_CIB_REFUSED, g->xml,
 			      "expected at most %d resources in a group and %d in all, found more",
@@ -80,6 +91,7 @@ static void read_group(struct qd_cib *c, struct qd_xml *e)
 				   .xml = e,
 				   .inner = inner != NULL ? inner : e,
 				   .first = c->resource_count,
+				   .home = c->group_count,
 				   .farm = qd_cib_is_among(e->name, "clone master")};
 	if (qd_xml_is(g->inner, "group")) {
 		g->ordered = qd_cib_is_true(qd_cib_meta(c, g->inner, "ordered", "true"));
@@ -90,7 +102,7 @@ static void read_group(struct qd_cib *c, struct qd_xml *e)
 		read_primitive(c, g, e);
 	QD_XML_EACH (primitive, g->inner, "primitive")
 		read_primitive(c, g, primitive);
-	if (g->count == 0) { /* only fence devices */
+	if (g->count == 0) { /* only fence devices or a ping */
 		qd_xml_skip(e);
 		return;
 	}

@@ -7,6 +7,28 @@
 #include <string.h>
 #include <strings.h>
 
+/* The attribute of an ocf:pacemaker:ping, with c->answering of its hosts; NULL: none has that name. */
+static const char *ping_attribute(struct qd_cib *c, const char *name)
+{
+	for (struct qd_xml *e = c->configuration; e < c->configuration + c->configuration->size; e++) {
+		const struct qd_cib_resource r =
+			qd_xml_is(e, "primitive") ? qd_cib_primitive(c, e) : (struct qd_cib_resource){0};
+		if (r.xml == NULL || !qd_cib_is_ping(&r) ||
+		    strcmp(qd_cib_parameter(c, &r, "name", "pingd"), name) != 0)
+			continue;
+		int64_t count = 0;
+		for (const char *host = qd_cib_parameter(c, &r, "host_list", "");
+		     *host != '\0' && count < c->answering; host++)
+			count += *host != ' ' && (host[1] == ' ' || host[1] == '\0');
+		c->ping = e;
+		(void)snprintf(c->ping_value, sizeof(c->ping_value), "%lld",
+			       (long long)count *
+				       qd_cib_score(c, e, qd_cib_parameter(c, &r, "multiplier", "1")));
+		return c->ping_value;
+	}
+	return NULL;
+}
+
 static const char *attribute_of(struct qd_cib *c, struct qd_xml *e, uint32_t node, const char *name)
 {
 	if (strcmp(name, "#uname") == 0)
@@ -18,8 +40,11 @@ static const char *attribute_of(struct qd_cib *c, struct qd_xml *e, uint32_t nod
 	for (uint32_t id = 1; id <= c->node_count; id++)
 		if (qd_cib_value(c, c->nodes[id].xml, "instance_attributes", name, NULL) != NULL)
 			return qd_cib_value(c, c->nodes[node].xml, "instance_attributes", name, NULL);
-	qd_cib_report(c, QD_CIB_REFUSED, e, "expected a permanent attribute of a node, found \"%s\"", name);
-	return NULL;
+	const char *pings = ping_attribute(c, name);
+	if (pings == NULL)
+		qd_cib_report(c, QD_CIB_REFUSED, e, "expected a permanent attribute of a node, found \"%s\"",
+			      name);
+	return pings;
 }
 
 static bool parse_number(const char *text, bool whole, long double *out)

@@ -12,6 +12,8 @@
 
 #define INDENT "        " /* of a resource's settings */
 
+static const int64_t FOR_EVER_MS = INT64_C(720) * 3600 * 1000; /* the longest period */
+
 struct operations {
 	int64_t start_ms, stop_ms, check_ms;
 	int64_t shortest_ms, longest_ms; /* intervals of monitors; 0: there is none */
@@ -31,10 +33,14 @@ static void write_text(struct qd_yaml *y, const char *before, const char *text, 
 	qd_yaml_add(y, "%s", after);
 }
 
+/* `key` has its indentation. */
 static void write_duration(struct qd_yaml *y, const char *key, int64_t ms)
 {
-	qd_yaml_add(y, INDENT "%s: %" PRId64 "%s\n", key, ms % 1000 == 0 ? ms / 1000 : ms,
-		    ms % 1000 == 0 ? "s" : "ms");
+	if (ms == FOR_EVER_MS)
+		qd_yaml_add(y, "%s: 720h\n", key);
+	else
+		qd_yaml_add(y, "%s: %" PRId64 "%s\n", key, ms % 1000 == 0 ? ms / 1000 : ms,
+			    ms % 1000 == 0 ? "s" : "ms");
 }
 
 /* ------------------------------------------------ nodes */
@@ -121,7 +127,8 @@ static void read_operation(struct qd_cib *c, struct qd_xml *op, struct operation
 			      "on-fail=%s is not imported", on_fail);
 }
 
-static void write_operations(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_resource *r)
+/* Returns whether a failed monitor only stops it. */
+static bool write_operations(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_resource *r)
 {
 	const int64_t usual_ms = qd_cib_duration_ms(c, r->xml, option_of(c, NULL, "timeout", "20s"));
 	struct operations inherited = {0}, own = {0};
@@ -134,40 +141,74 @@ static void write_operations(struct qd_cib *c, struct qd_yaml *y, const struct q
 	QD_XML_EACH (op, list, "op")
 		read_operation(c, op, &own);
 	const struct operations *o = own.check_ms != 0 || own.longest_ms != 0 ? &own : &inherited;
-	write_duration(y, "start_timeout", own.start_ms != 0 ? own.start_ms : usual_ms);
-	write_duration(y, "stop_timeout", own.stop_ms != 0 ? own.stop_ms : usual_ms);
-	write_duration(y, "check_timeout", o->check_ms != 0 ? o->check_ms : usual_ms);
+	write_duration(y, INDENT "start_timeout", own.start_ms != 0 ? own.start_ms : usual_ms);
+	write_duration(y, INDENT "stop_timeout", own.stop_ms != 0 ? own.stop_ms : usual_ms);
+	write_duration(y, INDENT "check_timeout", o->check_ms != 0 ? o->check_ms : usual_ms);
 	if (o->longest_ms != 0) {
-		write_duration(y, "looks_alive_interval",
+		write_duration(y, INDENT "looks_alive_interval",
 			       o->shortest_ms < o->longest_ms ? o->shortest_ms : 0);
-		write_duration(y, "is_alive_interval", o->longest_ms);
+		write_duration(y, INDENT "is_alive_interval", o->longest_ms);
 	} else {
 		qd_cib_report(c, QD_CIB_DIFFERS, r->xml,
 			      "it has no recurring monitor, but quorumd will check it");
 	}
 	if (o->depth != 0)
 		qd_yaml_add(y, INDENT "check_depth: %d\n", o->depth);
-	if (o->stops)
-		qd_yaml_add(y, INDENT "on_failure: {monitor: stop}\n");
+	return o->stops;
 }
 
+/* How long Pacemaker remembers a failure. */
+static int64_t failure_ms(struct qd_cib *c, const struct qd_cib_resource *r)
+{
+	const int64_t ms = qd_cib_duration_ms(c, r->xml, qd_cib_inherited(c, r, "failure-timeout", "0"));
+	return ms == 0 || ms > FOR_EVER_MS ? FOR_EVER_MS : ms;
+}
+
+/* Without a threshold it restarts in place for ever: so many restarts do not fit into a second. */
 static void write_restarts(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_resource *r)
 {
-	const char *threshold = qd_cib_inherited(c, r, "migration-threshold", NULL);
-	const int64_t period_ms =
-		qd_cib_duration_ms(c, r->xml, qd_cib_inherited(c, r, "failure-timeout", "0"));
-	if (threshold != NULL) {
-		int32_t restarts = qd_cib_score(c, r->xml, threshold) - 1;
-		if (restarts < 0 || restarts > QD_RESTARTS_MAX) {
-			restarts = QD_RESTARTS_MAX;
-			qd_cib_report(c, QD_CIB_DIFFERS, r->xml,
-				      "migration-threshold=%s: it moves after %d restarts", threshold,
-				      restarts);
-		}
-		qd_yaml_add(y, INDENT "restart_threshold: %d\n", restarts);
+	const int32_t threshold = qd_cib_score(c, r->xml, qd_cib_inherited(c, r, "migration-threshold", "0"));
+	const bool is_limited = threshold > 0 && threshold < QD_CIB_INFINITY;
+	if (is_limited && threshold - 1 > QD_RESTARTS_MAX)
+		qd_cib_report(c, QD_CIB_DIFFERS, r->xml, "migration-threshold=%d: it moves after %d restarts",
+			      threshold, QD_RESTARTS_MAX);
+	qd_yaml_add(y, INDENT "restart_threshold: %d\n",
+		    is_limited && threshold <= QD_RESTARTS_MAX ? threshold - 1 : QD_RESTARTS_MAX);
+	write_duration(y, INDENT "restart_period", is_limited ? failure_ms(c, r) : 1000);
+}
+
+static void write_ping(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_group *g)
+{
+	const struct qd_cib_resource ping = qd_cib_primitive(c, g->ping);
+	const char *list = qd_cib_parameter(c, &ping, "host_list", "");
+	uint32_t count = 0;
+	qd_yaml_add(y, INDENT "check_ping: [");
+	for (list += strspn(list, " "); *list != '\0' && count < (g->needs_all_pings ? QD_CIB_PINGS_MAX : 1);
+	     list += strspn(list, " ")) {
+		char host[QD_CONF_FILE_MAX];
+		(void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(list, " "), list);
+		write_text(y, count++ > 0 ? ", " : "", host, "");
+		list += strcspn(list, " ");
 	}
-	if (period_ms != 0)
-		write_duration(y, "restart_period", period_ms);
+	qd_yaml_add(y, "]\n");
+	if (*list != '\0')
+		qd_cib_report(
+			c, QD_CIB_DIFFERS, g->ping,
+			"every host of check_ping must answer, so %s gets only the first %u of host_list",
+			g->name, count);
+}
+
+static void write_reactions(struct qd_cib *c, struct qd_yaml *y, bool stops, bool pings)
+{
+	const char *const rules[] = {
+		qd_cib_is_true(qd_cib_property(c, "start-failure-is-fatal", "true")) ? "start: move" : NULL,
+		stops ? "monitor: stop" : NULL, pings ? "check_ping: move" : NULL};
+	uint32_t count = 0;
+	for (size_t i = 0; i < QD_COUNT(rules); i++)
+		if (rules[i] != NULL)
+			qd_yaml_add(y, "%s%s", count++ == 0 ? INDENT "on_failure: {" : ", ", rules[i]);
+	if (count > 0)
+		qd_yaml_add(y, "}\n");
 }
 
 /* `written`: the names so far. One too many is enough for the result to be refused. */
@@ -205,6 +246,8 @@ static void write_agent(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib
 	if (ocf && qd_cib_is_among(qd_cib_agent(r, "provider"), "heartbeat") &&
 	    qd_cib_is_among(name, "apache mysql nginx pgsql tomcat")) /* each is nothing but its processes */
 		qd_yaml_add(y, INDENT "on_quorum_loss: suspend\n");
+	if (ocf && !qd_cib_is_among(qd_cib_agent(r, "provider"), "quorumd"))
+		write_text(y, INDENT "ocf_instance: ", qd_xml_get(r->xml, "id", ""), "\n");
 	struct qd_xml *const sources[] = {r->xml, r->template, c->groups[r->group].inner,
 					  c->groups[r->group].xml};
 	json_t *written = json_object();
@@ -218,44 +261,110 @@ static void write_agent(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib
 	json_decref(written);
 }
 
+static const char *name_of(const struct qd_cib *c, uint32_t resource)
+{
+	return qd_xml_get(c->resources[resource].xml, "id", "");
+}
+
+/* Of resource `i` of `g`: the one before it, or the ends of the groups that `g` has joined, or else the disk. */
+static void write_needs(const struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_group *g, uint32_t i,
+			const char *disk)
+{
+	const char *names[QD_RESOURCES_MAX] = {disk};
+	uint32_t count = 0;
+	if (g->ordered && i > 0)
+		names[count++] = name_of(c, g->first + i - 1);
+	for (const struct qd_cib_group *base = c->groups;
+	     base < c->groups + c->group_count && !(g->ordered && i > 0); base++)
+		if (base->home == g->home && qd_groups_set_has(&g->after, (uint32_t)(base - c->groups)))
+			for (uint32_t k = base->ordered ? base->count - 1 : 0;
+			     k < base->count && count < QD_RESOURCES_MAX; k++)
+				names[count++] = name_of(c, base->first + k);
+	count += count == 0 && disk != NULL;
+	for (uint32_t k = 0; k < count; k++)
+		write_text(y,
+			   k > 0       ? ", "
+			   : count > 1 ? INDENT "needs: ["
+				       : INDENT "needs: ",
+			   names[k],
+			   k + 1 < count ? ""
+			   : count > 1	 ? "]\n"
+					 : "\n");
+}
+
+/* `disk` NULL: its home has none. `stopped`: its home is not, though this part of it is. */
+static void write_part(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_group *g, const char *disk,
+		       bool stopped)
+{
+	for (uint32_t i = 0; i < g->count; i++) {
+		const struct qd_cib_resource *r = &c->resources[g->first + i];
+		const bool pings = i == 0 && g->ping != NULL;
+		write_text(y, "      ", name_of(c, g->first + i), ":\n");
+		write_agent(c, y, r);
+		write_needs(c, y, g, i, disk);
+		if (r->stopped || stopped)
+			qd_yaml_add(y, INDENT "wanted: offline\n");
+		const bool stops = write_operations(c, y, r);
+		if (pings)
+			write_ping(c, y, g);
+		write_restarts(c, y, r);
+		write_reactions(c, y, stops, pings);
+	}
+}
+
+static bool is_stopped(const struct qd_cib *c, uint32_t home)
+{
+	for (uint32_t i = 0; i < c->group_count; i++)
+		if (c->groups[i].home == home && !c->groups[i].stopped)
+			return false;
+	return true;
+}
+
 static void write_resources(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_group *g)
 {
 	char disk[QD_CONF_NAME_MAX] = "disk";
-	const char *needs = NULL;
+	const bool has_disks = g->disks[0] != '\0', stopped = is_stopped(c, g->home);
 	qd_yaml_add(y, "    resources:\n");
-	if (g->disks[0] != '\0') {
+	if (has_disks) {
 		for (uint32_t n = 2; qd_xml_find(&c->document, disk) != NULL; n++)
 			(void)snprintf(disk, sizeof(disk), "disk%u", n);
 		write_text(y, "      ", disk, ":\n" INDENT "type: \"ocf:quorumd:disk\"\n");
 		write_text(y, INDENT "parameters:\n" INDENT "  device: ", g->disks, "\n");
-		needs = disk;
 	}
-	for (uint32_t i = 0; i < g->count; i++) {
-		const struct qd_cib_resource *r = &c->resources[g->first + i];
-		const char *name = qd_xml_get(r->xml, "id", "");
-		write_text(y, "      ", name, ":\n");
-		write_agent(c, y, r);
-		if (needs != NULL)
-			write_text(y, INDENT "needs: ", needs, "\n");
-		if (r->stopped)
-			qd_yaml_add(y, INDENT "wanted: offline\n");
-		write_operations(c, y, r);
-		write_restarts(c, y, r);
-		needs = g->ordered ? name : needs;
-	}
+	write_part(c, y, g, has_disks ? disk : NULL, g->stopped && !stopped);
+	for (const struct qd_cib_group *part = c->groups; part < c->groups + c->group_count; part++)
+		if (part != g && part->home == g->home)
+			write_part(c, y, part, has_disks ? disk : NULL, part->stopped && !stopped);
 }
 
 /* ------------------------------------------------ groups */
 
-static void write_relation(const struct qd_cib *c, struct qd_yaml *y, const char *opening,
-			   const struct qd_groups_set *set)
+static void write_relation(const struct qd_cib *c, struct qd_yaml *y, const char *opening, uint32_t home,
+			   size_t relation)
 {
+	const struct qd_groups_set set = qd_cib_joined(c, home, relation);
 	uint32_t count = 0;
 	for (uint32_t i = 0; i < c->group_count; i++)
-		if (qd_groups_set_has(set, i))
+		if (qd_groups_set_has(&set, i))
 			write_text(y, count++ == 0 ? opening : ", ", c->groups[i].name, "");
 	if (count > 0)
 		qd_yaml_add(y, "]\n");
+}
+
+/* Pacemaker sets no limit to failovers, and a node stays banned as long as it remembers the failure. */
+static void write_bans(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_group *g)
+{
+	int64_t least_ms = FOR_EVER_MS;
+	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++)
+		if (c->groups[r->group].home == g->home && failure_ms(c, r) < least_ms)
+			least_ms = failure_ms(c, r);
+	if (!g->farm)
+		qd_yaml_add(y, "    failover_threshold: 1000\n");
+	write_duration(y, "    retry_period", least_ms);
+	if (g->failback && least_ms < FOR_EVER_MS)
+		qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+			      "it does not move back when its failure-timeout is over, only when a preferred "
+			      "owner returns");
 }
 
 static void write_group(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_group *g)
@@ -270,13 +379,14 @@ static void write_group(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib
 			   id[1] == 0 ? "]\n" : "");
 	if (g->failback)
 		qd_yaml_add(y, "    failback: immediately\n");
-	if (g->stopped)
+	if (is_stopped(c, g->home))
 		qd_yaml_add(y, "    wanted: offline\n");
 	if (g->priority != QD_PRIORITY_MEDIUM)
 		qd_yaml_add(y, "    priority: %d\n", g->priority);
-	write_relation(c, y, "    together: [", &g->with);
-	write_relation(c, y, "    apart: [", &g->apart);
-	write_relation(c, y, "    after: [", &g->after);
+	write_relation(c, y, "    together: [", g->home, offsetof(struct qd_cib_group, with));
+	write_relation(c, y, "    apart: [", g->home, offsetof(struct qd_cib_group, apart));
+	write_relation(c, y, "    after: [", g->home, offsetof(struct qd_cib_group, after));
+	write_bans(c, y, g);
 	write_resources(c, y, g);
 }
 
@@ -292,5 +402,6 @@ void qd_cib_write(struct qd_cib *c, struct qd_yaml *y)
 	if (c->group_count > 0)
 		qd_yaml_add(y, "groups:\n");
 	for (uint32_t i = 0; i < c->group_count && !y->full; i++)
-		write_group(c, y, &c->groups[i]);
+		if (c->groups[i].home == i)
+			write_group(c, y, &c->groups[i]);
 }

@@ -4,6 +4,7 @@
 
 #include "agents/disk/disks.h"
 #include "agents/disk/foreign.h"
+#include "conf/groups.h"
 #include "os/posix/read_file.h"
 #include "os/posix/spawn.h"
 #include "tools/quorumctl/property.h"
@@ -76,20 +77,11 @@ static bool names_volume_group(const struct volumes *c, const char *name)
 
 /* ------------------------------------------------ /etc/fstab */
 
-/* Of /dev/GROUP/VOLUME, or of /dev/mapper/GROUP-VOLUME, where a name's own hyphens are doubled. */
 static bool is_its_volume(const struct volumes *c, const char *source)
 {
-	char name[LINE_BYTES] = "";
-	const bool mapped = strncmp(source, "/dev/mapper/", strlen("/dev/mapper/")) == 0;
-	if (strncmp(source, "/dev/", strlen("/dev/")) != 0)
-		return false;
-	source += strlen(mapped ? "/dev/mapper/" : "/dev/");
-	for (size_t len = 0; *source != '\0' && *source != '/' && len + 1 < sizeof(name); len++) {
-		if (mapped && *source == '-' && *++source != '-')
-			break;
-		name[len] = *source++;
-	}
-	return names_volume_group(c, name);
+	char name[LINE_BYTES];
+	qd_conf_volume_group_of(source, name, sizeof(name));
+	return name[0] != '\0' && names_volume_group(c, name);
 }
 
 static bool mounts(const struct volumes *c, const char *agent, const struct mntent *e)
