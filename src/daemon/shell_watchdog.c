@@ -2,7 +2,7 @@
 /* How the daemon resets this machine. It opens the watchdog, which quorum-runner feeds, and keeps a descriptor. So
  * the device stays open if either process dies: the kernel feeds a watchdog once more when it is closed. */
 #include "daemon/shell_state.h"
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 #include "quorumd/errors.h"
 
 #include <errno.h>

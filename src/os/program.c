@@ -2,7 +2,7 @@
 #include "os/program.h"
 
 #include "base/assert.h"
-#include "os/posix/aside.h"
+#include "os/aside.h"
 #include "os/datagram.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/adoption.h"
 
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 #include "runner/adoption_socket.h"
 #include "runner/process/log.h"
 #include "runner/process/secrets.h"

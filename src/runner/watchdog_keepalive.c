@@ -3,7 +3,7 @@
 
 #include "os/loop.h"
 #include "os/posix/thread.h"
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 #include "runner/process/log.h"
 #include "runner/process/process.h"
 

@@ -25,7 +25,7 @@ bool qd_feeding_allows(const struct qd_feeding *f, struct qd_span timeout, struc
 struct qd_span qd_feeding_pause(const struct qd_feeding *f, struct qd_span timeout, struct qd_mono now);
 
 struct qd_keepalive {
-	/* Where the kernel is asked for a reset (os/watchdog.h). "": this machine is never reset, and the log says so. */
+	/* Where the kernel is asked for a reset (os/watchdog/watchdog.h). "": this machine is never reset, and the log says so. */
 	char trigger[256];
 	struct qd_holder holder; /* its process is a child of this one */
 	int fd;			 /* -1: there is no watchdog */

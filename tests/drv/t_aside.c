@@ -2,7 +2,7 @@
 /* A loop gets an answer from a file, and goes on without one if the file hangs. */
 #include "unit/unit.h"
 
-#include "os/posix/aside.h"
+#include "os/aside.h"
 #include "os/program.h"
 
 #include <errno.h>

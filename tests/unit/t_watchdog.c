@@ -2,7 +2,7 @@
 /* The watchdog's driver, on devices that are made up and on plain files. No device of this machine is touched. */
 #include "unit.h"
 
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -9,7 +9,7 @@
 #include "os/print.h"
 #include "os/script_copy.h"
 #include "share/check.h"
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 #include "conf/groups.h"
 #include "conf/check/permissions.h"
 #include "quorumd/errors.h"

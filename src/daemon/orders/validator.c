@@ -9,7 +9,7 @@
 #include "conf/check/permissions.h"
 #include "os/program.h"
 #include "os/posix/thread.h"
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 #include "quorumd/errors.h"
 #include "daemon/peers/shell_config.h"
 #include "store/start.h"

@@ -2,7 +2,7 @@
 /* quorum-hold: keeps the watchdog open, and does nothing else. The kernel feeds a watchdog once more when its last descriptor is
  * closed: without this process, quorumd and quorum-runner killed together would put off the reset by a whole timeout. */
 #include "os/program.h"
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 #include "runner/watchdog_holder.h"
 
 #include <poll.h>

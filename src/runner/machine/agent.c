@@ -4,7 +4,7 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "ocf/meta.h"
-#include "os/posix/aside.h"
+#include "os/aside.h"
 #include "os/launch.h"
 #include "runner/process/secrets.h"
 #include "supervisor/agent.h"

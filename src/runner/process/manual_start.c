@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/process/manual_start.h"
 
-#include "os/posix/aside.h"
+#include "os/aside.h"
 #include "runner/process/log.h"
 
 #include <dirent.h>

@@ -3,7 +3,7 @@
 
 #include "conf/conf.h"
 #include "group/table.h"
-#include "os/posix/aside.h"
+#include "os/aside.h"
 #include "os/datagram.h"
 
 #include <fcntl.h>

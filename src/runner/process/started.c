@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "runner/process/started.h"
 
-#include "os/posix/aside.h"
+#include "os/aside.h"
 
 #include <errno.h>
 #include <fcntl.h>

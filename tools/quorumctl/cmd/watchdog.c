@@ -4,7 +4,7 @@
 #include "conf/faults.h"
 #include "tools/quorumctl/ctl.h"
 #include "os/loop.h"
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 
 #include <poll.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 
 #include <errno.h>
 #include <fcntl.h>

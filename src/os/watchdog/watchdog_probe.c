@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What can be learnt of a watchdog without opening it, which would start it. */
 #include "os/posix/read_file.h"
-#include "os/watchdog.h"
+#include "os/watchdog/watchdog.h"
 
 #include <ctype.h>
 #include <dirent.h>

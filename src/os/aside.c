@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/posix/aside.h"
+#include "os/aside.h"
 
 #include "base/assert.h"
 #include "os/datagram.h"

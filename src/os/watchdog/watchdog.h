@@ -2,8 +2,8 @@
 /* The two ways in which this machine resets itself: the watchdog device, which fires when its keepalives
  * stop, and an immediate reset by the kernel. The caller decides when to send a keepalive. Each call can
  * block for as long as the device driver does. */
-#ifndef QD_OS_WATCHDOG_H
-#define QD_OS_WATCHDOG_H
+#ifndef QD_OS_WATCHDOG_WATCHDOG_H
+#define QD_OS_WATCHDOG_WATCHDOG_H
 
 #include "core/times.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets a child process read a file for a loop that must not wait for a disk. For processes with one thread. */
-#ifndef QD_OS_POSIX_ASIDE_H
-#define QD_OS_POSIX_ASIDE_H
+#ifndef QD_OS_ASIDE_H
+#define QD_OS_ASIDE_H
 
 #include <stdbool.h>
 #include <stddef.h>
