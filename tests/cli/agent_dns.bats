@@ -158,7 +158,7 @@ agent() {
 @test "what is wrong is named, and nothing is entered" {
   agent 1 meta-data | xmllint --noout --nonet --dtdvalid /usr/share/resource-agents/ra-api-1.dtd -
   agent 1 validate-all
-  for wrong in $'name=web.cluster.test\nsend' server= ttl=1m 'ip=10.9.1.5 fd09:1::5' keep=perhaps required=no "server=a -b"; do
+  for wrong in $'name=web.cluster.test\nsend' server= ttl=1m 'ip=10.9.1.5 fd09:1::5' keep=perhaps required=some "server=a -b"; do
     run -6 agent 1 start "$wrong"
     [[ $output == "ocf-exit-reason:${wrong%%=*}: "* ]]
   done

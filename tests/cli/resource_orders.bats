@@ -154,7 +154,7 @@ teardown() {
   mail=$(ctl 1 group show mail --json | gojq -r .node)
   touch "$T/hangs.mail.box"
   for n in 1 2 3; do
-    says() { ctl "$1" status | grep -Eq "^ +box: check slow on $mail, [0-9]+ timeouts? in a row$"; }
+    says() { ctl "$1" status | grep -Eq "^ +box: check slow on $mail, [0-9]+ in a row without a result$"; }
     tgt_wait 30 says $n
     is $n mail "online on $mail"
   done
