@@ -22,7 +22,7 @@ static void refuses_bad_parameters(void)
 {
 	static const char *const bad[QD_DISK_PARAMETER_COUNT][5] = {{"2", "5", "3s", "-3", "4294967299"},
 								    {"0", "601s", "30ms", "1m", "s"},
-								    {"1", "yes", "tru", "truer", " "}};
+								    {"2", "ja", "tru", "truer", " "}};
 	struct qd_disk_policy policy = {0};
 	for (enum qd_disk_parameter p = 0; p < QD_DISK_PARAMETER_COUNT; p++)
 		for (size_t i = 0; i < UNIT_COUNT(bad[0]); i++) {
