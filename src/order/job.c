@@ -191,6 +191,7 @@ static void watch(struct qd_job *j, const char *name)
 				     .name = name,
 				     .in_place = restarts,
 				     .on_probation = restarts,
+				     .passed = j->passed,
 				     .to = json_string_value(json_object_get(j->body, "to")),
 				     .before = qd_shown_named(json_object_get(j->groups, "groups"), name)};
 	get(j, QD_JOB_WATCH, "/v1/groups");
@@ -229,6 +230,11 @@ static void take_watch(struct qd_job *j, json_t *document)
 		end_with(j, j->watch.result, json_incref(j->watch.complaints));
 		return;
 	}
+	if (j->passed == NULL)
+		j->passed = json_array();
+	(void)json_array_append_new(/* one that is missing is not watched further */
+				    j->passed, json_deep_copy(qd_shown_find(
+						       json_object_get(document, "groups"), steered(j))));
 	j->watch.name = NULL;
 	(void)json_array_remove(j->instances, 0); /* it is there */
 	roll_on(j);
@@ -704,6 +710,7 @@ void qd_job_free(struct qd_job *j)
 	json_decref(j->instances);
 	json_decref(j->rolling);
 	json_decref(j->differences);
+	json_decref(j->passed);
 	json_decref(j->lines);
 	qd_draft_free(j->draft);
 	qd_watch_free(&j->watch);

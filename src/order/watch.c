@@ -155,15 +155,22 @@ static bool is_contrary(const struct qd_watch *w, const json_t *group)
 					     : runs && has_text(group, "wanted", "offline");
 }
 
+/* Complains if so. */
+static bool has_failed_since(struct qd_watch *w, const json_t *before, const json_t *group)
+{
+	const json_t *f = failure_there(w, before, group);
+	if (f != NULL)
+		add(w->complaints, json_sprintf("%s/%s has failed: %s", qd_text_at(group, "name"),
+						qd_text_at(f, "resource"), qd_text_at(f, "text")));
+	return f != NULL;
+}
+
 /* Complains if a restart will not end well. */
 static bool is_thwarted(struct qd_watch *w, const json_t *group)
 {
-	const json_t *f = failure_there(w, json_array_get(w->before, 0), group);
 	const char *node = qd_text_at(group, "maintenance");
-	if (f != NULL)
-		add(w->complaints, json_sprintf("%s/%s has failed: %s", w->name, qd_text_at(f, "resource"),
-						qd_text_at(f, "text")));
-	else if (node[0] != '\0' && is_pending(w, group))
+	if (!has_failed_since(w, json_array_get(w->before, 0), group) && node[0] != '\0' &&
+	    is_pending(w, group))
 		add(w->complaints, json_sprintf("%s was put into maintenance meanwhile, and may stay down "
 						"until \"quorumctl maintenance off %s\"",
 						w->name, node));
@@ -294,6 +301,13 @@ bool qd_watch_take(struct qd_watch *w, const json_t *groups)
 	(void)json_array_clear(w->news); /* fails only where there is none */
 	if (w->verb == QD_VERB_NODE_PAUSE)
 		return take_drain(w, groups);
+	for (size_t i = 0; i < json_array_size(w->passed); i++) {
+		const json_t *before = json_array_get(w->passed, i);
+		if (has_failed_since(w, before, qd_shown_find(groups, qd_text_at(before, "name")))) {
+			w->result = QD_RESULT_FAILED;
+			return true;
+		}
+	}
 	json_t *named = qd_shown_named(groups, w->name);
 	const bool ended = take_groups(w, named);
 	json_decref(named);

@@ -16,6 +16,8 @@ struct qd_watch {
 	json_t *before;	   /* qd_shown_named() before the order, or NULL; owned */
 	bool in_place; /* resources restart on their node: it waits until it has seen that, and they are back */
 	bool on_probation; /* and then a little longer; any failure of that one group ends it */
+	const json_t *
+		passed; /* groups as they were when their probation ended: a failure of theirs ends it, too */
 
 	json_t *news;	    /* lines about what has begun since the document before */
 	json_t *lines;	    /* at the end: what is as it should be, */

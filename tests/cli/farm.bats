@@ -147,8 +147,27 @@ edited() {
   [ "$(grep '^web' "$T/stops" | uniq | xargs)" = 'web alpha web beta web gamma' ]
   ctl 3 config show | diff - "$T/before"
 
+  edited "/server:/s|/agent|/other|"
+  ctl 1 config rollback --yes
+  ctl 3 config show | diff - "$T/before"
+
   run -1 edited "/server:/s|/agent|/broken|"
   ctl 1 config rollback --yes
   tgt_wait 30 serves alpha beta gamma
   ctl 3 config show | diff - "$T/before"
+}
+
+@test "farm: a change stops when an instance fails that it has already passed" {
+  install /dev/stdin "$T/late" <<SH
+#!/bin/sh
+if [ "\$1 \$QUORUMD_NODE" = 'start beta' ]; then
+  : >"$T/stops"
+  rm "$T/runs.web.server.alpha"
+  until grep -q alpha "$T/stops"; do sleep 0.1; done
+fi
+exec "$T/agent" "\$@"
+SH
+  run -1 ctl 2 resource set web/server "script=$T/late" is_alive_interval=500ms --yes
+  [[ $output == *'web@alpha/server has failed'*'the change stops at web@beta'* ]]
+  ctl 3 config show | grep 'previous_on: \[gamma\]'
 }

@@ -120,7 +120,7 @@ storage_of_a_node() {
 @test "every loss of fencing is named, also in the file" {
   payroll fence_scsi
   import 1 s/fence_scsi/fence_ipmilan/ 'less fenced: primitive fence: quorumd does not call fence_ipmilan'
-  has 'less fenced: group payroll: its disks are not known'
+  has 'less fenced: primitive files: its disks are not known'
   import 1 /fence-devices/d 'less fenced: primitive fence: it lists no devices'
   import 1 '/files-device/s|/dev/disk/by-id|/dev/vg|' 'it is reserved for payroll'
   import 1 '/files-device/d' 'so nothing reserves it'

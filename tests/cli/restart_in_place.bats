@@ -92,3 +92,21 @@ has_ended() {
   ctl 1 config history | grep 'node restart beta'
   run -66 ctl 1 node restart delta
 }
+
+@test "node restart in maintenance reports no outage, and does not wait for a service that has ended" {
+  supervise 2
+  supervise 3
+  views_start 1
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
+  tgt_wait 30 is 1 web "online on beta"
+  ctl 1 maintenance on beta
+  ctl 1 node restart beta
+  rm "$T/runs.web.web.beta"
+  explains() { ctl 1 why web | tr -s ' \n' ' ' | grep 'in maintenance on beta.*maintenance off beta'; }
+  tgt_wait 30 explains
+  ctl 1 node restart beta
+  tgt_wait 10 explains
+  ctl 1 maintenance off beta
+  tgt_wait 30 is 1 web "online on beta"
+}

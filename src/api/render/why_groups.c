@@ -269,6 +269,15 @@ static void explain_nowhere(const struct about *a)
 	QD_UNREACHABLE("reason of a group");
 }
 
+/* After a restart of quorumd, what has ended in maintenance looks like a stop. */
+static bool is_left_unrepaired(const struct about *a, enum qd_group_is is)
+{
+	return is == QD_GROUP_IS_PARTIAL
+		       ? a->group->maintenance != 0
+		       : is == QD_GROUP_IS_STOPPING && a->state->why == QD_WHY_MAINTENANCE &&
+				 a->group->wanted != 0;
+}
+
 static void explain_state(const struct about *a, enum qd_group_is is, uint32_t node)
 {
 	const bool here = a->state->here == QD_GROUP_IS_STUCK;
@@ -277,6 +286,12 @@ static void explain_state(const struct about *a, enum qd_group_is is, uint32_t n
 			    : here    ? "this node"
 			    : is_told ? qd_why_name(a->s, a->state->told_by)
 				      : "the node where it ran";
+	if (is_left_unrepaired(a, is)) {
+		explain(a, "Group %s is in maintenance on %s, and nothing repairs it", a->name, where);
+		explain_reason(a, node);
+		explain(a, ". When your work is done, \"quorumctl maintenance off %s\".", where);
+		return;
+	}
 	switch (is) {
 	case QD_GROUP_IS_RECOVERING:
 		explain(a, "Group %s recovers its disks on %s", a->name, where);
@@ -297,13 +312,6 @@ static void explain_state(const struct about *a, enum qd_group_is is, uint32_t n
 		explain(a, ".");
 		return;
 	case QD_GROUP_IS_PARTIAL:
-		if (a->group->maintenance != 0) {
-			explain(a, "Group %s is in maintenance on %s, and nothing repairs it", a->name,
-				where);
-			explain_reason(a, node);
-			explain(a, ". When your work is done, \"quorumctl maintenance off %s\".", where);
-			return;
-		}
 		if (a->group->count == 1)
 			explain(a, "Group %s stays on %s, and does not run", a->name, where);
 		else

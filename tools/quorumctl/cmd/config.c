@@ -125,16 +125,24 @@ static int open_from(const char *digest)
 			   edit.command);
 }
 
-static void count_maintenance(void *context, const char *key, const char *old, const char *fresh)
+/* How an earlier configuration differs from the one in force. */
+struct distance {
+	uint32_t maintenances;
+	bool is_mid_rollout; /* a farm was changing, and that has gone on since */
+};
+
+static void note_distance(void *context, const char *key, const char *old, const char *fresh)
 {
-	uint32_t *count = context;
-	(void)old;
+	struct distance *d = context;
 	(void)fresh;
-	*count += fnmatch("groups.*.maintenance", key, 0) == 0 && fnmatch("*.parameters.*", key, 0) != 0 ? 1
-													 : 0;
+	if (fnmatch("*.parameters.*", key, 0) == 0)
+		return;
+	d->maintenances += fnmatch("groups.*.maintenance", key, 0) == 0 ? 1 : 0;
+	if (fnmatch("groups.*.previous_on", key, 0) == 0 && old != NULL && old[0] == '[')
+		d->is_mid_rollout = true;
 }
 
-/* The beginning and the end of a maintenance are no changes to undo. */
+/* The beginning and the end of a maintenance are no changes to undo, and all steps of a farm's change are one. */
 static int open_previous(const json_t *history, struct qd_edit *earlier)
 {
 	for (size_t steps = 1;; steps++) {
@@ -143,11 +151,11 @@ static int open_previous(const json_t *history, struct qd_edit *earlier)
 			digest != NULL ? qd_edit_open(earlier, digest) : qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 		if (status != 0)
 			return status;
-		uint32_t skipped = 0;
+		struct distance d = {0};
 		const uint32_t count = qd_cluster_conf_compare(
 			&(struct qd_conf_full){&earlier->conf, earlier->groups},
-			&(struct qd_conf_full){&edit.conf, edit.groups}, count_maintenance, &skipped);
-		if (count > skipped || (count == 0 && steps == 1))
+			&(struct qd_conf_full){&edit.conf, edit.groups}, note_distance, &d);
+		if (!d.is_mid_rollout && (count > d.maintenances || (count == 0 && steps == 1)))
 			return 0;
 		qd_edit_close(earlier);
 	}

@@ -56,7 +56,12 @@ static bool is_settled(const struct sight *s, const char *name, const struct sig
 		(void)snprintf(why, TEXT_BYTES, "%s has not told its version", name);
 	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
-		if (qd_prop_true(g, "pending") || json_is_null(json_object_get(g, "left_alone")))
+		const json_t *was = before != NULL ? qd_shown_find(json_object_get(before->groups, "groups"),
+								   qd_text_at(g, "name"))
+						   : NULL;
+		const bool stays_down = qd_prop_true(g, "left_alone") && !qd_prop_is(was, "state", "online");
+		if ((qd_prop_true(g, "pending") && !stays_down) ||
+		    json_is_null(json_object_get(g, "left_alone")))
 			(void)snprintf(why, TEXT_BYTES, "group %s is %s", qd_prop_text(g, "name"),
 				       qd_prop_text(g, "state"));
 	}
@@ -93,8 +98,10 @@ static bool is_unharmed(const struct sight *before, const struct sight *after, c
 		const json_t *old = json_array_get(groups, i);
 		const json_t *g =
 			qd_shown_find(json_object_get(after->groups, "groups"), qd_text_at(old, "name"));
+		/* A group in maintenance gets a new token without a start. */
+		const bool has_started = differs(old, g, "token") && !qd_prop_true(g, "left_alone");
 		if (g != NULL && qd_prop_is(old, "state", "online") &&
-		    (differs(old, g, "state") || differs(old, g, "node") || differs(old, g, "token")))
+		    (differs(old, g, "state") || differs(old, g, "node") || has_started))
 			(void)snprintf(why, TEXT_BYTES, "group %s did not keep running on %s",
 				       qd_prop_text(g, "name"), qd_prop_text(old, "node"));
 	}
@@ -163,9 +170,7 @@ static int check(const struct qd_groups_ask *a, const json_t *status, const json
 		return QD_CTL_NO_OWNER;
 	}
 	if (qd_prop_is(node, "state", "down"))
-		qd_ctl_complain(
-			"%s: %s is down: start it, or restart the others by \"quorumctl node restart NODE\"",
-			a->command, name);
+		qd_ctl_complain("%s: %s is down: start quorumd there first", a->command, name);
 	else if (!json_is_string(json_object_get(node, "version")))
 		qd_ctl_complain("%s: %s has not told its version. A release before 0.4.0 cannot be asked: "
 				"run \"systemctl kill "

@@ -204,7 +204,7 @@ static void report_unfenced(struct qd_cib *c, const struct qd_cib_resource *r)
 	if (g->disks[0] == '\0' && !g->farm && !has_own_disk(c, g))
 		(void)snprintf(g->disks, sizeof(g->disks), PLACEHOLDER "%.64s", g->name);
 	if (strncmp(g->disks, PLACEHOLDER, strlen(PLACEHOLDER)) == 0)
-		qd_cib_report(c, QD_CIB_FENCING, g->xml,
+		qd_cib_report(c, QD_CIB_FENCING, r->xml,
 			      "its disks are not known: replace %s, or import on a node that sees them",
 			      g->disks);
 	else
