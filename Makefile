@@ -441,7 +441,7 @@ clean:
 # $(call objects,variant,sources)
 objects = $(patsubst %.c,$B/$1/%.o,$2)
 # What the explorer takes of the core; core/candidate is its own.
-EXPLORED := $(call sources,src/core/membership) $(patsubst %,src/%.c,base/crc32c codec/msg codec/sense codec/votes \
+EXPLORED := $(call sources,src/core/membership) $(patsubst %,src/%.c,base/crc32c base/switch codec/msg codec/sense codec/votes \
 	codec/witness_msg core/lease core/times core/node/names core/node/node_lease core/node/trace) witness/core.c \
 	$(filter-out %/step.c %/change.c src/group/lifecycle%,$(call sources,src/group))
 # $(call archives,variant,modules)
