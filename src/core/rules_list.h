@@ -356,6 +356,7 @@
 	X(FLAPS_KEEPS_VOTE, "M.8", "a node that has dropped out too often stays out")                        \
 	X(WORKING_VIEW_KEPT, "M.8", "a view that works is given up for a tiebreaker that does not answer")   \
 	X(WORKING_VIEW_WAITS, "M.8", "a member is left out whose store returns just after the tiebreaker")   \
+	X(STORED_NOT_STUCK, "M.8", "a member is left out just when its store has taken a change")            \
 	X(PLACE_FIT, "G.26", "a group goes to an unfit node although another one could have it")             \
 	X(RESET_STUCK, "G.26", "a stuck stop is waited for although the machine has a watchdog")             \
 	X(RESET_DRAINED, "G.26", "a machine is reset for a stuck stop while other groups work there")        \

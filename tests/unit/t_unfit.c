@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an unfit node does, and what it must not do (docs/internals/membership.md section 8, scheduler.md rule 26). */
+#include "core/membership/internal.h"
 #include "views.h"
 
 #include "group/change.h"
@@ -191,7 +192,28 @@ static void witness_returns_first(void)
 	vw_free(w);
 }
 
+static void answer_overtakes_news(void)
+{
+	struct vw *w = vw_settled(2, QD_MODEL_NODE_AND_WITNESS, true);
+	struct qd_cluster *leader = &w->node[1].core.cluster;
+	struct qd_cluster_context t = {.c = leader, .now = leader->members[1].confirmed_at};
+	struct qd_msg answer = {.from = 2,
+				.from_incarnation = leader->leader.view.incarnation[1],
+				.u.answer = {.epoch = leader->leader.view.epoch,
+					     .tag = leader->members[1].tag,
+					     .has_vote = true}};
+	leader->members[1].news.flags |= QD_NEWS_STUCK;
+	qd_leader_message(&t, &answer);
+	UNIT_OK(!qd_regroup_usable(leader, 2));
+	answer.u.answer.tag.version++;
+	qd_leader_message(&t, &answer);
+	UNIT_OK(qd_regroup_usable(leader, 2));
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a member that has stored a change is not stuck, whatever its last news were",
+	 answer_overtakes_news},
 	{"a store that hung with the witness gets time to return with it", witness_returns_first},
 	{"a machine is reset for a stuck stop after T, when its other groups have left", reset_comes_last},
 	{"it is not even drained where a reset would not help, or would do harm", reset_is_barred},

@@ -230,6 +230,9 @@ void qd_leader_message(struct qd_cluster_context *t, const struct qd_msg *m)
 	struct qd_member *x = &c->members[m->from - 1];
 	l->installed_by |= qd_set_of(m->from);
 	x->confirmed_at = t->now;
+	/* Its store has taken the change. The news that say so are paced, and may come after a view without it. */
+	if (qd_tag_compare(a->tag, x->tag) > 0 && QD_RULE(STORED_NOT_STUCK))
+		x->news.flags &= ~(uint32_t)QD_NEWS_STUCK;
 	x->tag = a->tag;
 	x->runs = a->runs;
 	x->has_vote = a->has_vote;
