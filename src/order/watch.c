@@ -259,20 +259,32 @@ static const char *why_left(const json_t *group)
 					      : "no other node can run it now";
 }
 
+/* A start or stop is under way, and will end. A group that waits for another one, or is in maintenance, may do so for ever. */
+static bool makes_progress(const json_t *group)
+{
+	const json_t *resources = json_object_get(group, "resources");
+	bool changes = !has_text(group, "told_by", qd_text_at(group, "node"));
+	for (size_t i = 0; i < json_array_size(resources); i++)
+		changes = changes || qd_shown_is_changing(json_array_get(resources, i));
+	return changes && qd_shown_is_changing(group) && !waits(group) && !is(group, "left_alone");
+}
+
 /* Until nothing is left, or what is left has stayed for a while. */
 static bool take_drain(struct qd_watch *w, const json_t *groups)
 {
 	size_t left = 0;
-	bool moves = false;
+	bool pending = false, moves = false;
 	for (size_t i = 0; i < json_array_size(groups); i++) {
-		moves = moves || is(json_array_get(groups, i), "pending");
-		left += has_text(json_array_get(groups, i), "node", w->name) ? 1 : 0;
+		const json_t *g = json_array_get(groups, i);
+		pending = pending || is(g, "pending");
+		moves = moves || makes_progress(g);
+		left += has_text(g, "node", w->name) ? 1 : 0;
 	}
 	if (report_change(w, w->name,
 			  json_sprintf("%zu group%s on %s", left, left == 1 ? "" : "s", w->name)) ||
 	    moves)
 		w->idle_polls = 0;
-	if ((left > 0 || moves) && ++w->idle_polls < DRAIN_IDLE_POLLS)
+	if ((left > 0 || pending) && ++w->idle_polls < (pending ? GROUP_IDLE_POLLS : DRAIN_IDLE_POLLS))
 		return false;
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);

@@ -12,11 +12,11 @@ enum { MINUTE_POLLS = 60000 / QD_WATCH_AGAIN_MS };
 static bool follows(struct qd_watch *w, const char *reason, const char *resource_state, uint32_t polls)
 {
 	bool ended = false;
-	json_t *groups =
-		json_pack("[{s:s,s:s,s:s,s:s,s:b,s:b,s:s,s:s?,s:s,s:[{s:s}]}]", "name", "db", "state",
-			  "online pending", "node", "alpha", "wanted", "online", "pending", true, "good",
-			  false, "reason", reason, "reason_code", reason[0] != '\0' ? "waits" : NULL, "text",
-			  reason, "resources", "state", resource_state);
+	json_t *groups = json_pack("[{s:s,s:s,s:s,s:s,s:s,s:b,s:b,s:s,s:s?,s:s,s:[{s:s}]}]", "name", "db",
+				   "told_by", "alpha", "state", "online pending", "node", "alpha", "wanted",
+				   "online", "pending", true, "good", false, "reason", reason, "reason_code",
+				   reason[0] != '\0' ? "waits" : NULL, "text", reason, "resources", "state",
+				   resource_state);
 	for (uint32_t i = 0; i < polls && !ended; i++)
 		ended = qd_watch_take(w, groups);
 	json_decref(groups);
@@ -43,7 +43,18 @@ static void a_long_start_does_not(void)
 	qd_watch_free(&w);
 }
 
+static void a_drain_ends(void)
+{
+	struct qd_watch w = {.verb = QD_VERB_NODE_PAUSE, .name = "beta"};
+	UNIT_OK(!follows(&w, "", "online pending", 15 * MINUTE_POLLS));
+	UNIT_OK(!follows(&w, "", "offline", MINUTE_POLLS / 2));
+	UNIT_OK(follows(&w, "", "offline", MINUTE_POLLS / 2));
+	UNIT_EQUAL(w.result, QD_RESULT_DONE);
+	qd_watch_free(&w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},
 	{"an order ends with the reason after a minute in which a resource only waits", a_wait_ends_it},
 	{"a start may take as long as it needs, also after a wait", a_long_start_does_not},
 };
