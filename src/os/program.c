@@ -35,8 +35,6 @@ void qd_program_find(const char *name, char to[QD_PROGRAM_BYTES])
 /* `report` gets the errno if the program is not executed. It stays open above the program's descriptors until then. */
 static _Noreturn void become(const struct qd_program *p, int report)
 {
-	char file[QD_PROGRAM_BYTES];
-	char *argv[] = {file, p->word, NULL};
 	int fds[QD_PROGRAM_FDS_MAX];
 	const int end = p->fds_count > STDERR_FILENO ? p->fds_count : STDERR_FILENO + 1;
 	bool good = !p->has_own_session || setsid() >= 0;
@@ -46,6 +44,8 @@ static _Noreturn void become(const struct qd_program *p, int report)
 	for (int i = 0; i < p->fds_count; i++)
 		good = good && (fds[i] == i ? fcntl(i, F_SETFD, 0) : dup2(fds[i], i)) >= 0;
 	if (good && (report == end || dup3(report, end, O_CLOEXEC) >= 0)) {
+		char file[QD_PROGRAM_BYTES];
+		char *argv[] = {file, p->word, NULL};
 		report = end;
 		(void)syscall(SYS_close_range, (unsigned)end + 1u, ~0u, 0u); /* cannot fail with these */
 		qd_program_find(p->name, file);
