@@ -1414,7 +1414,7 @@ components:
         reason_code:
           description: What `reason` says, for programs. Of a node before 0.4.0, only waits and degraded are known.
           enum: [null, failed, failed-by-order, waits, degraded, slow-check, check-repeated, not-suspended, not-stopped,
-                 unkillable, disks-lost, evicted, not-configured, pending, fails-in-maintenance]
+                 unkillable, disks-lost, evicted, not-configured, pending, fails-in-maintenance, no-memory]
         given_up:
           description: It runs nowhere because it failed on every possible owner, or more often than failover_threshold allows.
           enum: [null, everywhere, too-often]

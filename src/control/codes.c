@@ -22,6 +22,7 @@ const char *qd_codes_reason_name(enum qd_reason_code code)
 		[QD_REASON_NOT_CONFIGURED] = "not-configured",
 		[QD_REASON_PENDING] = "pending",
 		[QD_REASON_AILING] = "fails-in-maintenance",
+		[QD_REASON_NO_MEMORY] = "no-memory",
 	};
 	_Static_assert(sizeof names / sizeof names[0] == QD_REASON_COUNT,
 		       "each code has a name, here and in docs/reference/openapi.yaml");

@@ -197,6 +197,11 @@
 	X(LACK_UNSEEN, "G.19", "a probe that has missed an outage makes its node the better one")            \
 	X(LACK_UNPROBED, "G.19", "a node that has not probed yet counts as better off")                      \
 	X(PLACE_UNDOUBTED, "G.19", "a start is tried on a node whose probe has said no")                     \
+	X(MEMORY_EVICTS, "G.19", "a group stays on a node that has run out of memory")                       \
+	X(MEMORY_LASTS, "G.19", "a group moves when its node is short of memory for a moment")               \
+	X(MEMORY_ALL_USED, "G.19", "a group moves because some cgroup has reached its own limit")            \
+	X(MEMORY_SHAKY, "G.19", "a group moves to a node that is short of memory, too")                      \
+	X(MEMORY_EXCUSES, "G.19", "a check that waits for memory is a failure of the service")               \
 	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \
 	X(EVICT_HARMLESS, "G.19", "an evicted group starts elsewhere before it is harmless")                 \
 	X(PROBE_STEADY, "G.19", "the first answer of a disk counts as steady access")                        \
@@ -323,6 +328,8 @@
 	X(CHANGE_OLDER_LEADER, "G.21", "no node validates a change while an earlier release leads")          \
 	X(PATHS_SHARE, "4.9", "the quorum disk is used though its paths keep reservations apart")            \
 	X(PATHS_BEFORE_TAKE, "4.9", "a takeover is announced before the paths were compared")                \
+	X(ADOPT_IN_TIME, "G.18",                                                                             \
+	  "a group is adopted that was removed, added and started elsewhere meanwhile")                      \
 	X(ADOPT_EPOCH, "G.18", "a group is adopted that ran by a lease of another view than the last one")   \
 	X(ADOPT_OLD_LEASE, "G.18", "an earlier quorumd's work gets the new lease without being adopted")     \
 	X(ADOPT_DEADLINE, "G.18", "what is not adopted gets more time to stop by a new lease")               \

@@ -17,7 +17,8 @@ static void move(struct qd_group_slot *s, enum qd_adoption to)
 	s->adoption = to;
 }
 
-void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)
+void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev,
+			 struct qd_mono now)
 {
 	const uint64_t token = ev->u.group_is.token;
 	if (!qd_group_is_reported(s)) {
@@ -31,8 +32,11 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. It may
 	 * also have accepted a later view, which did not reach the store. */
 	const uint64_t epoch = ev->u.group_is.epoch;
-	const bool continues =
+	const bool is_of_last_view =
 		(epoch >= g->first_epoch && epoch <= g->first_promise) || !QD_RULE(ADOPT_EPOCH);
+	/* After the old lease, a node whose table has lacked the group may have said that it does not run it. */
+	const bool continues =
+		is_of_last_view && (qd_mono_before(now, g->old_lease_end) || !QD_RULE(ADOPT_IN_TIME));
 	/* A stop, whenever it begins, keeps its own time. One that is under way becomes this quorumd's, by an order. */
 	const bool unbroken = continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
 	move(s, unbroken ? QD_ADOPTION_UNBROKEN : QD_ADOPTION_OLD_LEASE);

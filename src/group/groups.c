@@ -237,7 +237,7 @@ void qd_groups_report(struct qd_groups_context *t, const struct qd_event *ev)
 	s->down = ev->u.group_is.down;
 	qd_group_member_pause(t, s, ev);
 	qd_group_member_state(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
-	qd_adoption_offered(t->g, s, ev);
+	qd_adoption_offered(t->g, s, ev, t->now);
 }
 
 /* A member with another table may still begin the maintenance that ends by this one. */

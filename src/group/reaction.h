@@ -35,7 +35,7 @@ struct qd_fault {
 	bool lasting;	/* no retry helps: it is not installed, or refuses its parameters */
 	bool blameless; /* of a check: the node failed to complete it, so it proves nothing */
 	bool lacking;	/* the node lacks a carrier or the bus */
-	bool starved;	/* the group's disks do not answer, or did not a moment ago */
+	bool starved;	/* the group's disks do not answer or the memory is short, now or a moment ago */
 };
 
 /* The cause is an added check (check_tcp ...), whose target may be outside the node. */

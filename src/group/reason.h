@@ -20,6 +20,7 @@ enum qd_reason_code {
 	QD_REASON_NOT_CONFIGURED, /* a start was ordered for a group that the runner does not have */
 	QD_REASON_PENDING,	  /* its start or stop is taking its time */
 	QD_REASON_AILING,	  /* its check fails in maintenance */
+	QD_REASON_NO_MEMORY,	  /* on its node */
 	QD_REASON_COUNT,
 };
 

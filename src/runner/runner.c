@@ -172,7 +172,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 		qd_outputs_set_folder(&r->machine.outputs, order->config.output);
 		(void)snprintf(r->keepalive.trigger, sizeof(r->keepalive.trigger), "%s", order->config.reset);
 		qd_api_supervisor_configure(&r->api_supervisor, &order->config, now);
-		r->machine.supervisor.env.lack_limit = order->config.probe.limit;
+		r->machine.supervisor.env.probe = order->config.probe;
 		qd_prober_configure(&r->prober, &order->config.probe, now);
 		if (!r->configured)
 			qd_outbox_put(&r->outbox, &(struct qd_runner_message){.kind = QD_RUNNER_READY});

@@ -77,8 +77,10 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 	struct qd_stall *stall = &instance->env->stall;
 	const uint64_t who = qd_stall_who(instance->report.id, i);
 	struct qd_fault fault = qd_operation_fault(op);
+	const bool is_short =
+		qd_disk_access_is_troubled(instance->env->memory.access) && QD_RULE(MEMORY_EXCUSES);
 	if (resource->busy == QD_DO_START)
-		fault.starved = qd_disk_watch_is_unsettled(&instance->disks);
+		fault.starved = is_short || qd_disk_watch_is_unsettled(&instance->disks);
 	fault.lacking = lacks(instance, i, fault);
 	if (op->has_spawned || op->outcome == QD_OPERATION_NOT_BEGUN)
 		op->cannot_execute = op->outcome == QD_OPERATION_NOT_BEGUN ||
@@ -102,7 +104,7 @@ static struct qd_fault fault_of(struct qd_instance *instance, uint32_t i, struct
 	}
 	fault.blameless = fault.blameless || unforked;
 	op->cannot_execute = op->cannot_execute || unforked;
-	fault.starved = qd_disk_access_is_troubled(instance->disks.access) ||
+	fault.starved = is_short || qd_disk_access_is_troubled(instance->disks.access) ||
 			may_wait_for_disks(instance, op, now) ||
 			(instance->surroundings.lacking != 0 && qd_step_is_test(op->step));
 	return fault;
@@ -130,7 +132,7 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 	note_exposure(instance, i);
 	if (before.state == QD_RESOURCE_STARTING || before.state == QD_RESOURCE_ONLINE)
 		qd_surroundings_answer(&instance->surroundings, i, op->fault.lacking,
-				       instance->env->lack_limit, now);
+				       instance->env->probe.limit, now);
 	qd_lifecycle_done(&instance->lifecycle, i, did, op->fault, now);
 	qd_instance_explain_answer(instance, i, &before, now);
 	take_asks(instance, now);
@@ -357,12 +359,18 @@ static void resume(struct qd_instance *instance, struct qd_mono now)
 
 static void evict(struct qd_instance *instance, struct qd_mono now)
 {
-	if (instance->surroundings.lacking != 0 && instance->disks.access != QD_ACCESS_LOST) {
+	const bool has_no_memory = qd_instance_has_no_memory(instance);
+	if (!has_no_memory && instance->disks.access != QD_ACCESS_LOST &&
+	    (instance->surroundings.lacking != 0 || instance->env->memory.access != QD_ACCESS_UNKNOWN)) {
 		qd_lifecycle_stop(&instance->lifecycle, now); /* with its disks it can stop in order */
 		return;
 	}
 	qd_instance_explain_eviction(instance, now);
 	qd_lifecycle_evict(&instance->lifecycle, now);
+	if (has_no_memory) { /* a polite stop would only use up its time */
+		take_asks(instance, now);
+		qd_lifecycle_hurry(&instance->lifecycle, now);
+	}
 }
 
 /* Of an instance that has begun. */
@@ -509,7 +517,7 @@ void qd_instance_probed(struct qd_instance *instance, uint32_t objections, struc
 	if (!qd_instance_has_begun(instance) || !qd_instance_is_down(instance))
 		return;
 	qd_surroundings_probed(&instance->surroundings, objections != QD_PROBE_REFUSES,
-			       instance->env->lack_limit, now);
+			       instance->env->probe.limit, now);
 	qd_lifecycle_probed(&instance->lifecycle, objections, now);
 	if (was_banned && !instance->lifecycle.given_up)
 		qd_machine_tell(instance, QD_TELL_BAN_LIFTED, QD_RESOURCE_ANY, now);

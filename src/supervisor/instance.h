@@ -5,8 +5,10 @@
 #ifndef QD_SUPERVISOR_INSTANCE_H
 #define QD_SUPERVISOR_INSTANCE_H
 
+#include "core/rules.h"
 #include "supervisor/stall.h"
 #include "supervisor/definition.h"
+#include "supervisor/memory.h"
 #include "supervisor/operation.h"
 #include "supervisor/order.h"
 #include "supervisor/report.h"
@@ -16,8 +18,9 @@
 struct qd_instance_env {
 	struct qd_machine *machine;
 	struct qd_stall stall;
-	struct qd_span lack_limit; /* the `limit` of struct qd_probe_times */
-	bool check_is_half_over;   /* others are to be checked early */
+	struct qd_memory_watch memory;
+	struct qd_probe_times probe; /* also for what the surroundings lack, and for the memory */
+	bool check_is_half_over;     /* others are to be checked early */
 };
 
 /* How an instance's definition relates to the newest table. */
@@ -129,7 +132,15 @@ const char *qd_probed_disks(const struct qd_table *table, const struct qd_table_
 void qd_instance_disks_report(struct qd_instance *instance, const struct qd_probe_times *times, bool answered,
 			      struct qd_mono now);
 
+/* The machine's memory has changed. */
+void qd_instance_memory_changed(struct qd_instance *instance, struct qd_mono now);
+
 /* ------------------------------------------------ queries */
+
+static inline bool qd_instance_has_no_memory(const struct qd_instance *instance)
+{
+	return instance->env->memory.access == QD_ACCESS_LOST && QD_RULE(MEMORY_EVICTS);
+}
 
 static inline bool qd_instance_has_begun(const struct qd_instance *instance)
 {

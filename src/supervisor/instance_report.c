@@ -195,6 +195,10 @@ static void update_fitness(struct qd_instance *instance, struct qd_mono now)
 	if (fitness == QD_ACCESS_STEADY && !is_meant && surroundings->standby == QD_STANDBY_UNKNOWN &&
 	    QD_RULE(LACK_UNPROBED))
 		fitness = QD_ACCESS_UNKNOWN;
+	if (qd_instance_has_no_memory(instance))
+		fitness = QD_ACCESS_LOST;
+	else if (instance->env->memory.access == QD_ACCESS_SHAKY && fitness != QD_ACCESS_LOST)
+		fitness = QD_ACCESS_SHAKY;
 	instance->report_is_due = instance->report_is_due || fitness != instance->report.fitness;
 	instance->report.fitness = fitness;
 }
@@ -230,9 +234,21 @@ void qd_instance_disks_report(struct qd_instance *instance, const struct qd_prob
 	qd_instance_update_access(instance, now);
 }
 
+void qd_instance_memory_changed(struct qd_instance *instance, struct qd_mono now)
+{
+	if (!qd_instance_has_begun(instance))
+		return;
+	const enum qd_reason_code reason = instance->report.reason;
+	if (qd_instance_has_no_memory(instance) && instance->lifecycle.wanted && reason == QD_REASON_NONE)
+		qd_instance_explain(instance, QD_REASON_NO_MEMORY, 0, now);
+	else if (!qd_instance_has_no_memory(instance) && reason == QD_REASON_NO_MEMORY)
+		qd_instance_clear_reason(instance, now);
+	qd_instance_update_report(instance, now);
+}
+
 void qd_instance_explain_eviction(struct qd_instance *instance, struct qd_mono now)
 {
-	const uint32_t i = disk_resource(instance);
+	const uint32_t i = qd_instance_has_no_memory(instance) ? 0 : disk_resource(instance);
 	if (i != QD_RESOURCE_ANY && !instance->lifecycle.evicted)
 		qd_instance_explain(instance, QD_REASON_EVICTED, i, now);
 }
@@ -300,7 +316,7 @@ void qd_instance_update_report(struct qd_instance *instance, struct qd_mono now)
 	const uint32_t count = known ? instance->group->count : 0;
 	const uint64_t definition = known ? instance->definition->table->config : 0;
 	uint32_t exposed = 0;
-	bool cannot_execute = false;
+	bool cannot_execute = begun && qd_instance_has_no_memory(instance);
 	for (uint32_t i = 0; i < count; i++) {
 		const enum qd_resource_state state = begun ? shown_state(instance, i) : QD_RESOURCE_STOPPING;
 		cannot_execute = cannot_execute || (begun && suffers(instance, i));

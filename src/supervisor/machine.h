@@ -134,6 +134,14 @@ bool qd_machine_script_is_ocf(const struct qd_scope *scope);
 /* It has room for the few processes that a check needs. */
 bool qd_machine_can_fork(struct qd_machine *machine);
 
+/* How long some process has waited for memory since the boot; 0: the kernel does not tell. */
+struct qd_span qd_machine_memory_stall(struct qd_machine *machine);
+struct qd_memory {
+	uint64_t total_kib;
+	uint64_t available_kib; /* with free swap space */
+};
+struct qd_memory qd_machine_memory(struct qd_machine *machine);
+
 /* ------------------------------------------------ notes for a later runner */
 
 /* That the group was ever started here. It outlasts a boot, and the process of a start writes it. */

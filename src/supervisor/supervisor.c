@@ -277,12 +277,22 @@ static void poll_instance(struct qd_supervisor *supervisor, struct qd_instance *
 		qd_instance_hurry(instance, now);
 }
 
+static void poll_memory(struct qd_supervisor *supervisor, struct qd_mono now)
+{
+	struct qd_instance_env *env = &supervisor->env;
+	if (supervisor->count == 0 || !qd_memory_watch_poll(&env->memory, env->machine, &env->probe, now))
+		return;
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		qd_instance_memory_changed(supervisor->list[i], now);
+}
+
 void qd_supervisor_poll(struct qd_supervisor *supervisor, struct qd_mono now)
 {
 	qd_supervisor_poll_lease(supervisor, now);
 	if (qd_supervisor_keeps_maintenance(supervisor) &&
 	    qd_mono_reached(now, supervisor->maintenance_until))
 		end_maintenance(supervisor, QD_TELL_MAINTENANCE_EXPIRED, now);
+	poll_memory(supervisor, now);
 	for (uint32_t i = 0; i < supervisor->count; i++)
 		poll_instance(supervisor, supervisor->list[i], now);
 	uint32_t early_checks = supervisor->env.check_is_half_over ? QD_STALL_OTHERS : 0;
@@ -299,6 +309,9 @@ struct qd_mono qd_supervisor_deadline(const struct qd_supervisor *supervisor)
 	if ((!supervisor->has_lock && supervisor->count > 0 && !is_ending(supervisor)) ||
 	    qd_supervisor_keeps_maintenance(supervisor))
 		at = qd_mono_min(at, supervisor->lock_at);
+	if (supervisor->count > 0)
+		at = qd_mono_min(at,
+				 qd_memory_watch_deadline(&supervisor->env.memory, &supervisor->env.probe));
 	for (uint32_t i = 0; i < supervisor->count; i++)
 		at = qd_mono_min(at, supervisor->list[i]->next);
 	return at;

@@ -7,8 +7,8 @@ import random
 import shutil
 
 from cases import need
-from group_cases import FRESH_MS, GroupCase
-from many import NAMES, Plan
+from group_cases import FRESH_MS, GroupCase, Groups
+from many import NAMES, Plan, binding
 from network_cases import ALL, FULL, quiet
 from rig import HERE, Unexpected, wait_for
 
@@ -95,6 +95,54 @@ def resume_ends_flapping(rig, _):
 
 ALL.append(GroupCase('a node that has dropped out too often is unfit until it is resumed',
                      Plan(3, groups=lambda folder: ticking(folder, {'home': {'owners': ['alpha']}})), resume_ends_flapping))
+
+
+# ------------------------------------------------ no memory
+
+class Memories(Groups):
+    """Each node has its own files for what the kernel says of its memory; `vm-test/run sick` fills real memory."""
+
+    def mounting(self, node):
+        with open(node.folder + '/meminfo', 'w', encoding='utf-8') as file:
+            file.write('MemTotal: 1000000 kB\nMemAvailable: 1000 kB\nSwapFree: 0 kB\n')
+        self.stall(node)
+        return [*binding(node.folder + '/meminfo', '/proc/meminfo'), *binding(node.folder + '/pressure', '/proc/pressure/memory')]
+
+    def stall(self, node):
+        """Some process has waited for memory until now."""
+        with open(os.open(node.folder + '/pressure', os.O_WRONLY | os.O_CREAT, 0o644), 'w', encoding='utf-8') as file:
+            file.write('some avg10=99.00 avg60=99.00 avg300=99.00 total=%020d\n' % (self.now() * 1000))
+
+
+class MemoryCase(GroupCase):
+    def open(self, _):
+        return Memories(self.plan)
+
+
+def no_memory(rig, _):
+    begin(rig)
+    alpha, beta = rig.nodes[1], rig.nodes[2]
+    wait_for(lambda: living(rig) == {'home': 'alpha'}, rig.limit(), 'the group')
+    wait_for(lambda: beta.api('GET', '/v1/groups')['groups'][0]['failover'], rig.limit(), 'a node to go to')
+    short = [alpha, beta]
+
+    def meanwhile(look):
+        for node in short:
+            rig.stall(node)
+        return look()
+    wait_for(lambda: meanwhile(lambda: [node['unfit'] for node in alpha.status()['nodes']] == ['no-exec', 'no-exec', None]),
+             rig.limit(), 'both to be unfit')
+    quiet(rig, rig.now(), 2 * rig.times.takeover, lambda: meanwhile(lambda: living(rig) == {'home': 'alpha'}))
+    said = alpha.ctl('why', 'home')[1]
+    need('node alpha has run out of memory' in said, said)
+    short.pop()
+    wait_for(lambda: meanwhile(lambda: living(rig) == {'home': 'beta'}), rig.limit(), 'the group to move')
+    wait_for(lambda: meanwhile(lambda: 'has run out of memory' in beta.ctl('history')[1]), rig.limit(), 'the reason')
+    wait_for(lambda: not alpha.status()['nodes'][0]['unfit'], rig.limit(), 'alpha to be fit again')
+
+
+ALL.append(MemoryCase('a group leaves a node without memory as soon as another owner has some', Plan(
+    3, groups=lambda folder: ticking(folder, {'home': {'owners': ['alpha', 'beta'], 'preferred_owners': ['alpha']}})), no_memory))
 
 
 # ------------------------------------------------ a reboot in maintenance

@@ -221,6 +221,7 @@ void agents_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	}
 	sleep_until(task, data_paths_wakes_at(s, m, task->group, task->part));
 	blame_execute(s, m, task);
+	memory_execute(s, m, task);
 }
 
 static uint8_t answer_check(const struct sim *s, const struct sim_machine *m, struct sim_task *task,

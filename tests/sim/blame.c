@@ -60,7 +60,7 @@ static bool awaits_probe(const struct sim *s, const struct sim_machine *m, const
 	    instance->order.kind != QD_GROUP_ORDER_NONE)
 		return false;
 	const enum qd_standby_answer known = instance->surroundings.standby;
-	const bool counts = sim_faults_has(&s->o.faults, SIM_FAULT_LINK_LACKS) ||
+	const bool counts = sim_faults_has(&s->o.faults, SIM_FAULT_LINK_LACKS) || s->c.groups.lacked_t != 0 ||
 			    instance->disks.access != QD_ACCESS_UNKNOWN;
 	const bool is_outdated =
 		counts && instance->age == QD_INSTANCE_CURRENT &&
@@ -239,6 +239,7 @@ static void check_failure(struct sim *s, struct sim_machine *m, const struct qd_
 	const struct sim_scope *scope = &copy->scopes[part];
 	const bool stood = m->halted_until + STALL_PAUSE_S * SIM_S >= s->t && m->halted_until != 0;
 	suspension_note_crash(s, m, group);
+	memory_check_failure(s, instance, part);
 	if (op->what == QD_DO_START && qd_operation_fault(op).status == SIM_FATAL_STATUS &&
 	    s->room.rules[group][part].on_failure.statuses[0] != 0 && !instance->lifecycle.given_up)
 		sim_fail(s, "G7: machine %u keeps group %" PRIu32 " after a status whose rule is move",

@@ -123,6 +123,7 @@
 	X(THAWED, 0, "somebody else thaws a frozen service")                                                 \
 	X(STRAY_COPY, 0, "somebody starts a service where its group does not run")                           \
 	X(LINK_LACKS, 0, "a machine, or all, has no carrier for its addresses for a while")                  \
-	X(BAD_CABLE, 1, "a node loses a tenth to a half of its packets for a while")
+	X(BAD_CABLE, 1, "a node loses a tenth to a half of its packets for a while")                         \
+	X(MEMORY_OUT, 0, "a machine, all, or one cgroup has no memory for a while")
 
 #endif

@@ -10,7 +10,7 @@
 /* Why a copy that was online may be ended. None of these is an excuse: each answers "spared" with no. */
 #define SIM_STOP_REASONS(X)                                                                                  \
 	X(UNHEALTHY,                                                                                         \
-	  "it has crashed, its checks hang or are missing, or its node has lost its disks or its link")      \
+	  "it has crashed, its checks hang or are missing, or its node has lost its disks, link or memory")  \
 	X(ORDERED, "an operator has moved, stopped, restarted, changed or removed it")                       \
 	X(NODE_LEAVES, "its node is drained, shut down or removed")                                          \
 	X(FAILBACK, "it fails back")                                                                         \

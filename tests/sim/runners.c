@@ -178,7 +178,7 @@ void runners_turn(struct qd_machine *runner)
 	struct sim *s = runner->sim;
 	const struct qd_mono now = {host_local(s, runner->host)};
 	runner->turn_t = SIM_NEVER;
-	runner->supervisor.env.lack_limit = runner->sim->o.times.begin_stop;
+	runner->supervisor.env.probe = (struct qd_probe_times){s->o.times.poll, s->o.times.begin_stop};
 	if (runner->is_replaced)
 		adoption_replace(runner, now);
 	poll(runner, now);
@@ -189,6 +189,7 @@ void runners_turn(struct qd_machine *runner)
 	save(runner);
 	if (runner->reset_is_due || adoption_hands_over(runner, now))
 		return;
+	memory_check_turn(s, runner);
 	save(runner); /* an answer may have stopped groups */
 	if (!send_reports(runner, now))
 		turn_by(runner, SEND_AGAIN_MS * SIM_MS);

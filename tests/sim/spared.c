@@ -98,7 +98,7 @@ static bool is_unhealthy(const struct sim *s, const struct sim_machine *m, uint3
 	for (uint32_t i = 0; i < s->c.groups.parts[group]; i++)
 		if (m->supervisor.list[group].scopes[i].checks_hang)
 			return true;
-	return data_paths_were_lost(s, m, group) || links_were_lost(s, m, group) ||
+	return data_paths_were_lost(s, m, group) || links_were_lost(s, m, group) || memory_was_out(s, m) ||
 	       is_within(s, blame_outage_until_t(s, m, group), 1);
 }
 

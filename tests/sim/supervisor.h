@@ -94,6 +94,15 @@ struct sim_link {
 	bool is_alone;
 };
 
+/* The last time that processes of a machine waited for memory. */
+struct sim_memory {
+	uint64_t since_t; /* 0: never */
+	uint64_t until_t;
+	uint64_t earlier_ns; /* that they have waited before */
+	bool is_alone;
+	bool is_of_cgroup; /* the machine itself has enough */
+};
+
 /* The groups of one machine. All but the end of it is cleared when that goes down. */
 struct sim_supervisor {
 	struct qd_machine *holder; /* of the instance lock, or of the answer that passes it on; NULL: none */
@@ -109,6 +118,7 @@ struct sim_supervisor {
 	struct sim_blame blame;
 	struct sim_data_paths paths;
 	struct sim_link link;
+	struct sim_memory memory;
 
 	/* the holder's lease */
 	uint64_t epoch;
@@ -241,12 +251,13 @@ struct sim_groups {
 	struct sim_worked worked[SIM_GROUPS_MAX];
 	struct sim_worked part_worked[SIM_GROUPS_MAX][SIM_PARTS_MAX]; /* of a disk: its key */
 	struct sim_moves reasons[SIM_GROUPS_MAX];
-	bool suspends[SIM_GROUPS_MAX];		 /* all its resources can be */
-	uint64_t slow_t;			 /* the last slow stop is over by then */
-	uint64_t lacked_t;			 /* the last loss of a link is over by then */
-	uint64_t drained;			 /* nodes that ever were */
-	uint64_t reset_t;			 /* the last reset for a stop that was stuck; 0: none */
-	bool clock_stood;			 /* of some machine: a group may have run twice */
+	bool suspends[SIM_GROUPS_MAX]; /* all its resources can be */
+	uint64_t slow_t;	       /* the last slow stop is over by then */
+	uint64_t lacked_t;	       /* the last loss of a link, or of memory, is over by then */
+	struct qd_rand memory_rand;    /* a stream of its own, so that the other faults keep their draws */
+	uint64_t drained;	       /* nodes that ever were */
+	uint64_t reset_t;	       /* the last reset for a stop that was stuck; 0: none */
+	bool clock_stood;	       /* of some machine: a group may have run twice */
 	uint64_t outage_until_t[SIM_GROUPS_MAX]; /* of what it needs on every machine */
 	uint32_t ids[SIM_GROUPS_MAX];
 	uint64_t owners[SIM_GROUPS_MAX];   /* of the first text; no other one has more */
@@ -411,6 +422,12 @@ void strays_note_step(struct sim *s, struct sim_machine *m);		 /* of its quorumd
 void strays_note_order(const struct qd_machine *runner, uint32_t group); /* it is about to obey a start */
 void strays_note_check(struct sim_stray *stray);
 void strays_check_start(struct sim *s, struct sim_machine *m, const struct sim_task *start);
+
+/* --- memory.c: machines that run out of it */
+void memory_execute(struct sim *s, struct sim_machine *m, struct sim_task *task);
+void memory_check_turn(struct sim *s, const struct qd_machine *runner);
+void memory_check_failure(struct sim *s, const struct qd_instance *instance, uint32_t part);
+bool memory_was_out(const struct sim *s, const struct sim_machine *m);
 
 /* --- links.c: no carrier for the groups' addresses */
 bool links_lack(const struct sim *s, const struct sim_machine *m, uint32_t group);

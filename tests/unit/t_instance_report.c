@@ -92,7 +92,8 @@ static void keeps_the_reason_of_a_stop(void)
 /* The address has lacked its carrier, and was then stopped by an operator. */
 static void forgets_the_lack_of_what_stays_down(void)
 {
-	static struct qd_instance instance = {.lifecycle = {.count = 2, .wanted = true}};
+	static struct qd_instance_env env;
+	static struct qd_instance instance = {.env = &env, .lifecycle = {.count = 2, .wanted = true}};
 	const struct qd_mono now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(60000));
 	instance.lifecycle.resources[0].state = instance.lifecycle.resources[1].state = QD_RESOURCE_ONLINE;
 	qd_surroundings_answer(&instance.surroundings, 1, true, qd_span_ms(6000), QD_MONO_ZERO);

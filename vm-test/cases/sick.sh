@@ -2,8 +2,7 @@
 # the owner cannot start a process, runs out of memory, or its system disk hangs or fails; then all nodes at once
 # SPDX-License-Identifier: Apache-2.0
 # node1 has a watchdog and node2 has none; node3 is the third vote. MISHAPS="forks hang" and VICTIMS="node1 all" choose some.
-# `memory` is a leak that the OOM killer ends again and again. `thrash` fills a tmpfs, so no kill helps and all programs stall:
-# then the times of the checks and stops must run out, which takes longer than 30 s.
+# `memory` is a leak that the OOM killer ends again and again. `thrash` fills a tmpfs, so no kill helps and all programs stall.
 # shellcheck source=vm-test/server.sh
 . "$VM_HERE/server.sh"
 # shellcheck disable=SC2034  # for guest_exec
@@ -35,6 +34,10 @@ case $1 in
   stop) pkill -KILL -f 'bin/beat script$'; exit 0 ;;
   monitor) pgrep -f 'bin/beat script$' >/dev/null || exit 7 ;;
 esac
+END
+  install /dev/stdin "$root/usr/local/bin/shorten" <<'END'
+#!/bin/sh
+sed -i -E '/^  (unit|script):/ s/}$/, check_timeout: 5s, stop_timeout: 10s}/' "$1"
 END
   # It is forked before the harm, and ends that without a program.
   install /dev/stdin "$root/usr/local/bin/harm" <<'END'
@@ -73,8 +76,8 @@ nodes:
 $(for n in 1 2 3; do echo "  node$n: {id: $n, addresses: [10.77.1.$n]}"; done)
 groups:
   command: {owners: [node1, node2], command: [/usr/local/bin/beat, command]}
-  unit: {owners: [node1, node2], type: "systemd:beat.service", check_timeout: 5s, stop_timeout: 10s}
-  script: {owners: [node1, node2], script: /usr/local/bin/script, check_timeout: 5s, stop_timeout: 10s}
+  unit: {owners: [node1, node2], type: "systemd:beat.service"}
+  script: {owners: [node1, node2], script: /usr/local/bin/script}
 END
 }
 
@@ -110,8 +113,10 @@ reboot() {
 
 # beats_on SERVICE: the node that it was heard from in the last two seconds
 beats_on() { tail -n 200 "$VM_RUN/beats" | awk -v name="$1" -v now="$EPOCHREALTIME" '$2 == name && $1 > now - 2 { node = $3 } END { print node }'; }
-# copies SERVICE SINCE; silence SERVICE SINCE: the longest, in seconds
+# copies SERVICE SINCE; nodes_of SERVICE SINCE; silence SERVICE SINCE: the longest, in seconds
 copies() { awk -v name="$1" -v since="$2" '$2 == name && $1 > since && !seen[$3 $4]++ { n++ } END { print n + 0 }' "$VM_RUN/beats"; }
+nodes_of() { awk -v name="$1" -v since="$2" '$2 == name && $1 > since { print $3 }' "$VM_RUN/beats" | sort -u | xargs; }
+oom_kills() { grep -ac 'Killed process.*(beat)' "$VM_RUN/node1.log" || true; }
 silence() {
   awk -v name="$1" -v last="$2" -v now="$EPOCHREALTIME" '$2 == name && $1 > last { if ($1 - last > most) most = $1 - last; last = $1 }
     END { printf "%d", (now - last > most ? now - last : most) + 0.5 }' "$VM_RUN/beats"
@@ -128,6 +133,11 @@ gather_on() {
 }
 
 # ------------------------------------------------ mishaps
+
+# On a sick disk the services work on while their checks and stops run out. With the defaults that would take minutes.
+shorten_timeouts() {
+  guest_exec node3 "quorumctl config show | grep -q check_timeout || EDITOR=shorten quorumctl config edit --yes"
+}
 
 throttle() {
   guest_qmp "$1" block_set_io_throttle '{"device": "virtio0", "bps": '"$2"', "bps_rd": 0, "bps_wr": 0, "iops": 0, "iops_rd": 0, "iops_wr": 0}'
@@ -160,12 +170,12 @@ judge() {
   local node gap how="is undisturbed"
   node=$(beats_on "$3") gap=$(silence "$3" "$4")
   [ "$(copies "$3" "$4")" = 1 ] || how="runs on $node after $gap s"
-  # Without a watchdog nothing frees a group whose stop cannot be proved. A node that thrashes stalls the others, too.
-  if [ "$2" = node2 ] && { grep -q "$3: stuck" "$VM_RUN/status" || [ "$1 $node" = "thrash " ]; }; then
+  # Without a watchdog nothing frees a group whose stop needs a program. The stop of a command needs none.
+  if [ "$2" = node2 ] && [ "$3" != command ] && grep -q "$3: stuck" "$VM_RUN/status"; then
     check "$2, $1: $3 stays, and runs on ${node:-no node}; the status names the power switch" grep "power switch" "$VM_RUN/status"
-    if [ "$1 $3" = "failure script" ]; then # its check needs the disk, and so does the proof of its stop
+    if [ "$1" = thrash ] || [ "$1 $3" = "failure script" ]; then # it was killed, and nothing can prove that
       check "no other node runs it" test "${node:-node2}" = node2 -a "$(copies "$3" "$4")" -le 1
-    elif [ "$1" != thrash ]; then
+    else
       check "it is undisturbed" test "$node $(copies "$3" "$4")" = "node2 1"
     fi
     return
@@ -175,8 +185,8 @@ judge() {
 }
 
 one_is_sick() {
-  local since service SICK_S=$SICK_S SILENT_MAX_S=$SILENT_MAX_S
-  if [ "$1" = thrash ]; then SICK_S=140 SILENT_MAX_S=135; fi
+  local since service SICK_S=$SICK_S
+  [ "$1" != thrash ] || SICK_S=60
   need "all run on $2" wait_until 200 gather_on "$2"
   since=$EPOCHREALTIME
   need "$2: $1" strike "$1" "$2"
@@ -190,18 +200,24 @@ one_is_sick() {
   mend "$1" "$2"
 }
 
-# The times of `script` would run out, so this ends before them.
+# A sick disk is mended before the times of `script` run out: then its check has failed, as on any node.
 all_are_sick() {
-  local since name service SICK_S=20
+  local since name service killed restarts=0 SICK_S=60
+  [ "$1" != hang ] && [ "$1" != failure ] || SICK_S=20
   need "all run on node1" wait_until 200 gather_on node1
-  since=$EPOCHREALTIME
+  since=$EPOCHREALTIME killed=$(oom_kills)
   for name in "${NODES[@]}"; do need "$name: $1" strike "$1" "$name"; done
   wait_until $((SICK_S + 10)) has_passed "$since" "$SICK_S"
+  # A machine that thrashes holds its services up by itself.
+  [ "$1" != thrash ] || wait_until 90 is_well
   for name in "${NODES[@]}"; do check "all, $1: $name is not reset" guest_alive "$name"; done
   for service in "${SERVICES[@]}"; do
-    check "all, $1: $service is undisturbed" test "$(beats_on "$service") $(copies "$service" "$since")" = "node1 1"
+    check "all, $1: $service stays on node1" test "$(beats_on "$service") $(nodes_of "$service" "$since")" = "node1 node1"
+    restarts=$((restarts + $(copies "$service" "$since") - 1))
   done
-  [ "$1" = failure ] || mend "$1" "${NODES[@]}"
+  killed=$(($(oom_kills) - killed))
+  check "all, $1: $restarts restarts, and the kernel has killed $killed services" test "$restarts" -le "$killed"
+  [ "$1" != hang ] || mend "$1" "${NODES[@]}"
 }
 
 image_prepare
@@ -213,9 +229,10 @@ write_configuration
 boot "${NODES[@]}"
 nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" record "$VM_RUN/beats" &
 for name in "${NODES[@]}"; do need "$name starts" start "$name" "quorumctl cluster create"; done
-for mishap in ${MISHAPS:-forks memory hang thrash failure}; do
+for mishap in ${MISHAPS:-forks memory thrash hang failure}; do
+  [ "$mishap" != hang ] && [ "$mishap" != failure ] || need "the timeouts are shortened" shorten_timeouts
   for victim in ${VICTIMS:-node1 node2 all}; do
-    if [ "$victim" != all ]; then one_is_sick "$mishap" "$victim"; elif [ "$mishap" != thrash ]; then all_are_sick "$mishap"; fi
+    if [ "$victim" != all ]; then one_is_sick "$mishap" "$victim"; else all_are_sick "$mishap"; fi
   done
 done
 check "never on two nodes" /usr/bin/python3 "$VM_HERE/beats.py" judge "$VM_RUN/beats"

@@ -390,7 +390,8 @@ bool qd_why_group_is_unchecked(const struct qd_control_groups *g, uint32_t i)
 	const enum qd_reason_code reason = qd_control_group_reason(g, i);
 	return qd_control_group_state(g, i) == QD_GROUP_IS_ONLINE &&
 	       g->list[i].told_by == qd_control_group_node(g, i) &&
-	       (reason == QD_REASON_SLOW_CHECK || reason == QD_REASON_CHECK_REPEATED);
+	       (reason == QD_REASON_SLOW_CHECK || reason == QD_REASON_CHECK_REPEATED ||
+		reason == QD_REASON_NO_MEMORY);
 }
 
 bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
@@ -426,8 +427,10 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 	else if (qd_why_group_is_degraded(g, i))
 		explain(&a, "Group %s runs, but %s.", a.name, a.state->reason);
 	else if (qd_why_group_is_unchecked(g, i))
-		explain(&a, "Group %s may not work on %s, for a check has no result; %s.", a.name,
-			qd_why_name(s, node), a.state->reason);
+		explain(&a, "Group %s may not work on %s%s; %s.", a.name, qd_why_name(s, node),
+			qd_control_group_reason(g, i) == QD_REASON_NO_MEMORY ? ""
+									     : ", for a check has no result",
+			a.state->reason);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
 		explain_stopped(&a);
 	(void)qd_why_found_running(s, g, i, to, cap_bytes); /* `to` tells */

@@ -25,7 +25,9 @@ static void count_failure(struct qd_instance *instance, uint32_t i)
 	} else if (instance->report.reason == QD_REASON_EVICTED &&
 		   instance->lifecycle.resources[i].state == QD_RESOURCE_ONLINE) {
 		/* A start that waits has lost nothing. */
-		qd_failures_add(failures, qd_instance_resource_id(instance, i), QD_DISKS_SILENT);
+		qd_failures_add(failures, qd_instance_resource_id(instance, i),
+				qd_instance_has_no_memory(instance) ? "its node " QD_NO_MEMORY
+								    : QD_DISKS_SILENT);
 	}
 }
 

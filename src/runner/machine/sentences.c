@@ -202,6 +202,8 @@ static void add_pending(struct sentence *s, const struct qd_instance *instance, 
 
 static const char *why_repeated(const struct qd_instance *instance, const struct qd_operation *op)
 {
+	if (qd_disk_access_is_troubled(instance->env->memory.access))
+		return QD_NO_MEMORY;
 	if (instance->surroundings.lacking != 0 && !op->fault.blameless)
 		return "lacks a link or the bus";
 	if (qd_disk_access_is_troubled(instance->disks.access) || !op->fault.blameless)
@@ -268,7 +270,15 @@ static void add_reason(struct sentence *s, const struct qd_instance *instance, u
 		add(s, QD_DISKS_SILENT "; the group moves if another owner reads them");
 		return;
 	case QD_REASON_EVICTED:
-		add(s, QD_DISKS_SILENT ", and another owner reads them: the group is evicted");
+		if (qd_instance_has_no_memory(instance))
+			add(s, "node %s " QD_NO_MEMORY ": the group is evicted",
+			    instance->env->machine->node);
+		else
+			add(s, QD_DISKS_SILENT ", and another owner reads them: the group is evicted");
+		return;
+	case QD_REASON_NO_MEMORY:
+		add(s, "node %s " QD_NO_MEMORY "; the group moves if another owner has some",
+		    instance->env->machine->node);
 		return;
 	case QD_REASON_PENDING:
 		add_pending(s, instance, i);

@@ -5,6 +5,7 @@
 
 #include "runner/machine/machine.h"
 
+#define QD_NO_MEMORY "has run out of memory"
 #define QD_DISKS_SILENT "the disks do not answer on this node"
 
 /* "server: start: exit status 3: no such disk". To be called when the reason is given: its details pass. */
